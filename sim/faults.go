@@ -167,17 +167,33 @@ func (w *World) CutClients(from, to raft.NodeID) CutID {
 // for the clients.
 func (w *World) Impeded(from, to raft.NodeID) bool {
 	if from == raft.None || to == raft.None {
-		return w.cutsClients(from, to)
+		return slices.ContainsFunc(w.clientCuts, func(c *cut) bool { return c.from == from && c.to == to })
 	}
 	l := w.existingLink(from, to)
 	return l != nil && (l.severed != 0 || l.filter != nil)
+}
+
+// Intercept is like [World.Impeded], for a caller that carries a packet itself and drops it if the result is true. The
+// link's cuts and holds then count as [World.Matched].
+func (w *World) Intercept(from, to raft.NodeID) bool {
+	if from == raft.None || to == raft.None {
+		return w.cutsClients(from, to)
+	}
+	if l := w.existingLink(from, to); l != nil && l.filter != nil {
+		for _, c := range l.filter.cuts {
+			if c.names == "" && c.match == nil { // the packet is none of the messages that a cut can select
+				w.matched[c.id-1] = true
+			}
+		}
+	}
+	return w.Impeded(from, to)
 }
 
 // Matched reports whether a cut or hold has applied to any message, even if it has been undone since. It is false for
 // a partition.
 func (w *World) Matched(id CutID) bool { return id-1 < CutID(len(w.matched)) && w.matched[id-1] }
 
-// cutsClients reports whether a cut separates the clients, which are raft.None, from a node.
+// cutsClients reports whether a cut separates the clients, which are raft.None, from a node. It marks all that do.
 func (w *World) cutsClients(from, to raft.NodeID) (found bool) {
 	for _, c := range w.clientCuts {
 		if c.from == from && c.to == to {

@@ -32,3 +32,18 @@ func TestReleaseExaminesOnlyItsOwnLink(t *testing.T) {
 	require.False(t, w.Matched(unused))
 	require.Equal(t, len(holds), examined)
 }
+
+func TestOnlyTrafficMatchesACut(t *testing.T) {
+	w := New(Config{})
+	w.AddAbsent(nil)
+	w.AddAbsent(nil)
+	selective := w.CutSome(1, 2, "RequestVote")
+	for from, id := range []CutID{raft.None: w.CutClients(raft.None, 2), 1: w.Cut(1, 2)} {
+		require.True(t, w.Impeded(raft.NodeID(from), 2))
+		require.False(t, w.Intercept(2, raft.NodeID(from)))
+		require.False(t, w.Matched(id))
+		require.True(t, w.Intercept(raft.NodeID(from), 2))
+		require.True(t, w.Matched(id))
+	}
+	require.False(t, w.Matched(selective))
+}

@@ -189,6 +189,7 @@ func (t *timeline) undo(e *entry) {
 		t.setApply(e)
 		t.p.Watch.Note("line %d: the slow apply ends", e.Position.Line)
 	case script.Partition, script.Cut:
+		e.dropped = w.Counters().Cut - e.dropped
 		for _, c := range e.cuts {
 			w.Undo(c)
 		}

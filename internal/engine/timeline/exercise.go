@@ -190,8 +190,13 @@ func (e *entry) lack(quiet bool) string {
 	case e.burst != nil && e.burst.Answered == 0:
 		return noeffect.Unanswered
 	}
-	if e.leftQuorum && e.Trigger.Ends() && e.phase == done && e.acknowledged == 0 {
-		return "no write was acknowledged during the partition"
+	if _, ok := e.Action.(script.Partition); ok && e.Trigger.Ends() && e.phase == done && e.acknowledged == 0 {
+		if e.leftQuorum {
+			return "no write was acknowledged during the partition"
+		}
+		if e.dropped == 0 {
+			return "no message was dropped"
+		}
 	}
 	return ""
 }

@@ -81,6 +81,8 @@ type entry struct {
 	undisturbed bool
 	// leftQuorum is set for a partition in which some node reaches a quorum.
 	leftQuorum bool
+	// dropped is the count of cut messages at the start of a partition, and once it is undone, the increase since.
+	dropped uint64
 	// met says what was under way when it started, a bit for each metric from Candidacies on.
 	met uint8
 	// futile, if set, is the reason why the entry may have had no effect.

@@ -163,3 +163,11 @@ timeline:
 expect: {by: 8s, members: [n1, n2, n3, n4]}`)
 	}
 }
+
+func TestPartitionOfCrashedNodesIsNotExercised(t *testing.T) {
+	const file = "duration: 3s\nclients: {count: 1}\n" +
+		"timeline: [{during: 1s..2s, partition: [n1, n2, n3]}, {during: 500ms..2500ms, crash: "
+	r := scenariotest.Play(t, file+"all}]", scenarios.Options{})
+	require.Equal(t, []string{"line 4: partition: no message was dropped"}, r.NotExercised)
+	require.Empty(t, scenariotest.Play(t, file+"n1}]", scenarios.Options{}).NotExercised)
+}

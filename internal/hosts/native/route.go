@@ -79,13 +79,13 @@ func (h *Host) sendToService(p *kernel.Packet) {
 // carry sends a packet over a link of the numbered service. receiver returns the latest boot of the destination.
 func (h *Host) carry(p *kernel.Packet, number int, to raft.NodeID, receiver func() *Host) {
 	w := h.Env.World()
-	if w.Impeded(h.ID, to) {
+	if w.Intercept(h.ID, to) {
 		return
 	}
 	for _, at := range h.Env.CarryOutside(number, h.ID, to, p.Size()) {
 		w.At(at, func() {
 			switch r := receiver(); {
-			case r == nil || r.closed || w.Impeded(h.ID, to):
+			case r == nil || r.closed || w.Intercept(h.ID, to):
 			case r.IsService():
 				r.group.deliver(p)
 			default:
