@@ -177,6 +177,9 @@ func (r *reader) leader(f fields, n *node) (Want, bool) {
 	case len(within) == 0:
 		r.at(of[0].pos, "of requires within, as in within: {terms: 10}")
 		return nil, false
+	case within[0].value.kind == scalar:
+		r.on(within[0].value, `it counts terms; write {terms: 10}, or for a time limit an item like failover: "< 1s"`)
+		return nil, false
 	case len(of) == 0:
 		r.at(within[0].pos, "within requires the action to count from, as in of: timeout")
 		return nil, false
