@@ -110,6 +110,8 @@ type Result struct {
 	Known, Other uint64
 	// NotExercised describes the parts of a scenario file that had no effect, as raftsim run does.
 	NotExercised []string
+	// Warnings are those that raftsim run gives for a scenario file.
+	Warnings []string
 	// Reason says why the result is inconclusive, or why it still fails although no single run has failed.
 	Reason string
 	// OverLimit reports that the limit of runs is the reason.
@@ -218,6 +220,7 @@ type trial struct {
 	// missing says why the first unprovoked run did not count.
 	missing string
 	omitted triage.Unexercised
+	skipped triage.SkippedChecks
 	// ended is set once further runs cannot change the outcome.
 	ended bool
 }
@@ -342,6 +345,7 @@ func (t *trial) add(r *scenarios.Result) {
 	isListed := t.example.Listed != nil && t.result.Runs <= uint64(len(t.example.Seeds))+t.example.Listed.Len()
 	if isListed && t.example.File.Draw == nil {
 		t.omitted.AddRun(r)
+		t.skipped.Add(r)
 	}
 	failures, counts := violationsOf(r), true
 	var withKnown, withOther uint64
@@ -403,6 +407,7 @@ func (t *trial) conclude() Result {
 		return r
 	}
 	r.Outcome, r.NotExercised = Inconclusive, append(t.omitted.Lines(), r.NotExercised...)
+	r.Warnings = t.skipped.Warnings()
 	switch {
 	case r.Failed != nil:
 		r.Reason = "the new build fails in another way, which may hide the saved failure or be the same bug"

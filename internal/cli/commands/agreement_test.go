@@ -220,3 +220,31 @@ func TestOutputsThatWouldNotBeWrittenAreRefused(t *testing.T) {
 		require.Contains(t, exits(t, ExitUsage, "run x.yaml --check-determinism "+flag), "cannot be combined")
 	}
 }
+
+func TestRetestRepeatsTheWarningsOfRun(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": `
+name: x
+duration: 4s
+seeds: 1..2
+timeline: [{during: 0s..2s, partition: [n1, n2, n3]}]
+expect: {leaderless: "< 1s"}
+`})
+	const warning = "warning in 2 of 2 runs: x: leaderless leaves out the wait for the first leader"
+	for _, command := range []string{"run", "retest --failed 9/9", "retest --failed 9/9 --json"} {
+		require.Contains(t, exits(t, ExitPass, command+" x.yaml"), warning)
+	}
+}
+
+func TestRetestNamesTheSavedRunsThatItLeavesOut(t *testing.T) {
+	inFolder(t, map[string]string{"fixed.yaml": tooEarly, "x.yaml": `
+name: x
+duration: 1s
+seeds: 1..2
+timeline: [{at: 500ms, crash: all}]
+expect: {replicas: identical}
+`})
+	saveAs(t, "records.jsonl", raftsim(t, "run", "fixed.yaml", "x.yaml", "--json").out)
+	out := exits(t, ExitViolation, "retest records.jsonl")
+	require.Equal(t, 1, strings.Count(out, "not retested"), out)
+	require.Contains(t, out, "x.yaml: cannot check replicas-identical")
+}

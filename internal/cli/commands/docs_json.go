@@ -98,6 +98,7 @@ var retestFields = fieldTable("json-retest", "The JSON of retest, for each failu
 	{"before, assumed_one_in", "The old build's failed runs and all its runs, or else the assumed rate."},
 	{"needed, runs, provoked", "The runs that would show a fix, those made, and the passes in which the situation arose."},
 	{"known, not_exercised", "The number of runs with a known failure; the parts of a scenario without effect."},
+	{"warnings", "The warnings for a scenario's own seeds."},
 	{"detail, replay", "The run that failed, if any."},
 	{"caveats, scenarios", "What the passes did not test; each scenario's outcome, if there are several."},
 })

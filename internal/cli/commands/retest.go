@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -102,6 +103,7 @@ type retestRecord struct {
 	Caveats      []string       `json:"caveats,omitempty"`
 	Known        uint64         `json:"known,omitempty"`
 	NotExercised []string       `json:"not_exercised,omitempty"`
+	Warnings     []string       `json:"warnings,omitempty"`
 
 	Scenarios []retestScenarioRecord `json:"scenarios,omitempty"`
 }
@@ -187,7 +189,7 @@ func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) 
 		record := retestRecord{
 			Failure: retestName(saved), Outcome: r.Outcome, Before: saved.Rate, AssumedOneIn: r.AssumedOneIn,
 			Needed: r.Needed, Runs: r.Runs, Provoked: r.Provoked, Reason: r.Reason, Caveats: r.Caveats,
-			Known: r.Known, NotExercised: r.NotExercised,
+			Known: r.Known, NotExercised: r.NotExercised, Warnings: r.Warnings,
 		}
 		for i, e := range r.Examples {
 			one := retestScenarioRecord{
@@ -227,7 +229,7 @@ func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) 
 	case retest.Inconclusive:
 		s.Printf("%s: %s\n  %s\n", s.paint(yellow, string(r.Outcome)), retestName(saved), r.Reason)
 	}
-	for _, line := range r.NotExercised {
+	for _, line := range slices.Concat(r.Warnings, r.NotExercised) {
 		s.Printf("  %s\n", line)
 	}
 	if r.Outcome != retest.Gone {

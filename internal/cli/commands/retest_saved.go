@@ -137,6 +137,8 @@ func failureFor(all *[]retest.Failure, check, code string) *retest.Failure {
 	return &(*all)[i]
 }
 
+const notRetested = "not retested, because it is no violation of the subject: %s\n"
+
 // isRetestable reports whether a saved result is a violation by the subject.
 func isRetestable(outcome, check string) bool {
 	return outcome == string(scenarios.Violation) && check != scenarios.ExpectedViolation
@@ -158,7 +160,7 @@ func failuresOfCampaigns(s Streams, paths []string, known *triage.Known) ([]rete
 	var all []retest.Failure
 	for _, g := range report.Groups {
 		if !isRetestable(g.Verdict, g.Property) {
-			s.Sayf("not retested, because it is no violation of the subject: %s\n", g.Failures[0].Line)
+			s.Sayf(notRetested, g.Failures[0].Line)
 			continue
 		}
 		if known.Match(symptomOf(&g.Failures[0])) != nil {
@@ -214,6 +216,7 @@ func readRecords(path string, each func(*Record) error) (err error) {
 func (f *retestFlags) failuresOfRecords(s Streams, path string) ([]retest.Failure, error) {
 	var all []retest.Failure
 	var unreached []string
+	leftOut := map[string]bool{}
 	runs, passes := map[string]uint64{}, map[string]uint64{}
 	err := readRecords(path, func(r *Record) error {
 		if _, err := s.Subject.Plays(r.Subject); err != nil {
@@ -229,10 +232,19 @@ func (f *retestFlags) failuresOfRecords(s Streams, path string) ([]retest.Failur
 		}
 		failures := r.Failures
 		if len(failures) == 0 {
-			failures = []failureRecord{{Verdict: r.Verdict, Property: r.Property, Code: r.Code, Known: r.Known}}
+			failures = []failureRecord{
+				{Verdict: r.Verdict, Property: r.Property, Code: r.Code, Detail: r.Detail, Known: r.Known},
+			}
 		}
 		for _, saved := range failures {
-			if !isRetestable(saved.Verdict, saved.Property) || saved.Known {
+			if saved.Verdict == string(scenarios.Pass) || saved.Known {
+				continue
+			}
+			if !isRetestable(saved.Verdict, saved.Property) {
+				if !leftOut[name] {
+					s.Sayf(notRetested, name+": "+cmp.Or(saved.Detail, saved.Verdict))
+				}
+				leftOut[name] = true
 				continue
 			}
 			one := failureFor(&all, saved.Property, saved.Code)
