@@ -128,7 +128,7 @@ type Event struct {
 	Request  *kv.Request
 	Response *Response
 	// Timeouts is set for EventTimeouts, Change for EventReconfigure, Clock for EventClock, Disk for EventDisk, Timers
-	// for EventTimers, and Err for EventHalt.
+	// for EventTimers, and Err for EventHalt and for the EventCrash that follows [Env].Halt.
 	Timeouts Timeouts
 	Change   *Change
 	Clock    Clock

@@ -175,7 +175,8 @@ func (w *World) after(n *node) {
 // end is a crash, by a fault or a halt: the process is gone, and so is all that waited for it. What is left on the disk, leave
 // decides. What the process has sent still travels.
 func (w *World) end(n *node, leave func(*disk)) {
-	w.mark(Event{Kind: EventCrash, Node: n.id})
+	w.mark(Event{Kind: EventCrash, Node: n.id, Err: n.reason})
+	n.reason = nil // a crash before the next boot has another cause
 	w.counters.Crashes++
 	w.takeDown(n, leave)
 }

@@ -3,10 +3,12 @@
 package words
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
@@ -38,6 +40,9 @@ func Event(e *sim.Event) string {
 	case sim.EventCrash:
 		if e.Orderly {
 			return fmt.Sprintf("%v has stopped", e.Node)
+		}
+		if errors.As(e.Err, new(*failure.Error)) {
+			return fmt.Sprintf("raftsim stops %v, because %v", e.Node, e.Err)
 		}
 		return fmt.Sprintf("%v crashes", e.Node)
 	case sim.EventPause:
