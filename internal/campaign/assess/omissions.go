@@ -36,9 +36,10 @@ var activities = []activity{
 
 // Omissions lists what has taken effect in none of the runs so far, by remedy.
 func (r *Runner) Omissions() (all []Omission) {
+	inapplicable := r.subject().Capabilities().Inapplicable
 	for _, a := range activities {
 		fired := func(f scenarios.Fault) bool { return f.Kind == a.kind && f.Fired > 0 }
-		if slices.ContainsFunc(r.Summary.Faults, fired) {
+		if slices.ContainsFunc(r.Summary.Faults, fired) || slices.Contains(inapplicable, a.kind) {
 			continue
 		}
 		remedy := r.remedyFor(a.fault)

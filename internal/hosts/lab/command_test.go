@@ -128,7 +128,9 @@ func TestUnfinishedSolutionIsIncomplete(t *testing.T) {
 func TestCorrectSolutionPassesTheDefaultRun(t *testing.T) {
 	tier.Require(t, tier.All)
 	profile := filepath.Join(t.TempDir(), "cover.info")
-	require.Contains(t, buildCommand(t)(t, 0, layouts["raft1"].write(t), "run --cover "+profile), "\npass: ")
+	output := buildCommand(t)(t, 0, layouts["raft1"].write(t), "run --cover "+profile)
+	require.Contains(t, output, "\npass: ")
+	require.NotRegexp(t, "in the server file|do not skip|disk.rot", output, "a student cannot follow this advice")
 	covered, err := os.ReadFile(profile)
 	require.NoError(t, err)
 	require.Contains(t, string(covered), "raft1/follower.go")

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -35,6 +36,11 @@ const interval = 150 * time.Millisecond
 func borrowed() time.Duration { return interval }
 func run(*testing.T) { undefined() }
 `
+	clusterStandIn = `package raft
+import ("testing"; "%slabrpc")
+type testCluster struct { t *testing.T; net *labrpc.Network; rafts []*Raft }
+func (c *testCluster) restart(int) { run(c.t) }
+`
 	apiStandIn = `package raftapi
 type Raft interface { Start(any) (int, int, bool); GetState() (int, bool) }
 type ApplyMsg struct {
@@ -59,6 +65,8 @@ func (l layout) write(t *testing.T, edits ...string) string {
 		files[dir+"persister.go"] = "package raft" + persisterStandIn
 	}
 	files[dir+"config.go"] = testerStandIn
+	files[dir+"cluster.go"] = fmt.Sprintf(clusterStandIn, l.Prefix)
+	files[dir+"debug.go"] = "package raft\nfunc dump(c *testCluster) { c.restart(len(c.rafts)) }\n"
 	if strings.HasPrefix(l.Prefix, "6.") {
 		files["go.mod"] = "module " + strings.TrimSuffix(l.Prefix, "/") + "\n\ngo 1.21\n"
 	}

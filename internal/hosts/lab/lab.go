@@ -62,8 +62,10 @@ func lacksFields(c *capability.Set) bool {
 // Open runs the start-up check on the result of [Solution.Build], and returns the subject and lines for the user.
 func (s *Solution) Open(ctx context.Context, program string) (*subject.Subject, []string, error) {
 	skipped, client := "disk-error, stop", clientKeys // in the lab, Save cannot fail, and peers only crash
+	inapplicable := []string{"join", "remove", "transfer", "upgrade", "stop", "disk", "rot"}
 	if s.lacks(capability.PartPersistence) {
 		skipped += ", crash"
+		inapplicable = append(inapplicable, "crash")
 	}
 	if s.lacks(capability.PartSnapshots) {
 		skipped += ", snapshot"
@@ -84,6 +86,7 @@ func (s *Solution) Open(ctx context.Context, program string) (*subject.Subject, 
 	if err != nil {
 		return nil, nil, err
 	}
+	under.Declared.Inapplicable = inapplicable
 	if !s.lacks(capability.PartReplication) {
 		under.Declared.Monitored = []string{failure.CommandsDiffer.Check}
 		if lacksFields(under.Declared) {

@@ -139,7 +139,11 @@ func (s *Solution) reduceTester(o overlay) {
 			for _, decl := range f.Decls {
 				if !slices.Contains(kept[f], decl) && slices.ContainsFunc(declared(decl), needed) {
 					kept[f], grown = append(kept[f], decl), true
-					noteUses(used, decl)
+					if method := s.clusterMethod(decl); method != nil {
+						noteUses(used, method.Type)
+					} else {
+						noteUses(used, decl)
+					}
 				}
 			}
 		}
@@ -152,30 +156,15 @@ func (s *Solution) reduceTester(o overlay) {
 	}
 }
 
-// noteUses adds the names below a node that may refer to a top-level declaration, as "name" or "package.Name".
-func noteUses(used map[string]bool, root ast.Node) {
-	var visit func(ast.Node) bool
-	visit = func(node ast.Node) bool {
-		switch n := node.(type) {
-		case *ast.SelectorExpr:
-			if x, ok := n.X.(*ast.Ident); ok {
-				used[x.Name+"."+n.Sel.Name] = true
-			}
-			ast.Inspect(n.X, visit)
-			return false
-		case *ast.KeyValueExpr:
-			ast.Inspect(n.Value, visit)
-			return false
-		case *ast.Ident:
-			// Obj is the declaration in the same file, if there is one.
-			local := n.Obj != nil && root.Pos() <= n.Obj.Pos() && n.Obj.Pos() < root.End()
-			if !local && n.Name != "_" && n.Name != "init" {
-				used[n.Name] = true
-			}
-		}
-		return true
+// clusterMethod returns a declaration if it is a method of the tester's cluster, the type that holds the network.
+// Students write debugging helpers for that type. Only a test can call them, so the methods need no bodies.
+func (s *Solution) clusterMethod(decl ast.Decl) *ast.FuncDecl {
+	d, ok := decl.(*ast.FuncDecl)
+	isCluster := func(t *ast.TypeSpec) bool { return t.Name.Name == receiver(d) && mentions(t, "Network") }
+	if !ok || !contains(s.course, isCluster) {
+		return nil
 	}
-	ast.Inspect(root, visit)
+	return d
 }
 
 // excerpt returns a file with only some declarations. The functions that annotate the tester's timeline do nothing.
@@ -185,6 +174,9 @@ func (s *Solution) excerpt(f *file, decls []ast.Decl) string {
 	for _, decl := range decls {
 		d, ok := decl.(*ast.FuncDecl)
 		switch {
+		case s.clusterMethod(decl) != nil:
+			body += f.source(d.Type) + ` { panic("raftsim replaces the tester") }` + "\n"
+			noteUses(used, d.Type)
 		case !ok || !strings.Contains(d.Name.Name, "Annotat"):
 			body += f.source(decl) + "\n"
 			noteUses(used, decl)

@@ -36,7 +36,7 @@ func parseDir(dir string) (files []*file, err error) {
 		if readErr != nil {
 			return files, readErr
 		}
-		syntax, parseErr := parser.ParseFile(token.NewFileSet(), path, text, 0)
+		syntax, parseErr := parser.ParseFile(token.NewFileSet(), path, text, parser.SkipObjectResolution)
 		files, err = append(files, &file{syntax, path, string(text)}), errors.Join(err, parseErr)
 	}
 	return files, err

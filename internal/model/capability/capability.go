@@ -141,6 +141,8 @@ type Set struct {
 	Details []string
 	// Monitored lists the invariants that the subject's host verifies by itself.
 	Monitored []string
+	// Inapplicable lists the kinds of fault, as results name them, that no setting can add to the subject's tests.
+	Inapplicable []string
 	// Unimplemented lists the parts of Raft that the subject is known to lack. Its result is then incomplete.
 	Unimplemented []Part
 	// Waived lists the checks, or parts such as "promises/pre-vote", that the subject does not guarantee.

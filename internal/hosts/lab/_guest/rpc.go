@@ -71,6 +71,9 @@ func (s *stream) close() {
 	}
 }
 
+// Network lets the tester's types compile, if a solution refers to them.
+type Network struct{}
+
 // ClientEnd sends calls to one peer.
 type ClientEnd struct {
 	Address string

@@ -117,9 +117,14 @@ func (s *store) receive(m reflect.Value) {
 		s.locked(func() { s.apply(index, command) })
 		if takesSnapshots && index%s.snapshotEvery == 0 {
 			<-s.made
-			s.calls.run("Snapshot", func() { s.raft.(interface{ Snapshot(int, []byte) }).Snapshot(index, s.encode()) })
+			s.calls.run("Snapshot", func() { takeSnapshot(s.raft, index, s.encode()) })
 		}
 	}
+}
+
+// takeSnapshot ignores any results of Snapshot, as the course's tester does.
+func takeSnapshot(r raft, index int, data []byte) {
+	reflect.ValueOf(r).MethodByName("Snapshot").Call([]reflect.Value{reflect.ValueOf(index), reflect.ValueOf(data)})
 }
 
 func (s *store) apply(index int, command string) {
