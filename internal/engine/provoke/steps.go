@@ -27,6 +27,7 @@ const (
 // clients. It returns the leader, or raft.None.
 func (d *driver) settle() raft.NodeID {
 	d.endFaults()
+	from := d.trace.mark()
 	for range 3 {
 		leader := d.commit(d.running(), 1)
 		if leader == raft.None {
@@ -43,8 +44,22 @@ func (d *driver) settle() raft.NodeID {
 		}
 	}
 	d.unsettled = true
-	d.missed("no leader lasted long enough")
+	reason := "no leader lasted long enough"
+	d.trace.habits = habitsOf(d)
+	if d.trace.silentWins(from) >= repetitions {
+		reason += ": candidates got a majority of votes and sent no heartbeat, which is probably a bug"
+	}
+	d.missed(reason)
 	return raft.None
+}
+
+// silentWins counts the elections since a mark in which a candidate got a majority in time, and never led.
+func (t *trace) silentWins(from mark) int {
+	timely := func(e *event) bool { return e.grants() && requestTerm(e.Message) == e.node.term }
+	return t.count(from, func(won *event) bool {
+		leads := func(e *event) bool { return e.leads(won.To) && e.Term == won.node.term }
+		return t.completesMajority(won, timely) && t.first(won.place, leads) == nil
+	})
 }
 
 // followed waits until a group's nodes have accepted a leader's messages, and have its log.

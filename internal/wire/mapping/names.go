@@ -41,7 +41,7 @@ type roleName struct{ key, synonyms string }
 // in the kinds of message that have the role. Names with several usual meanings, such as index, are left out.
 var roleNames = [roles]roleName{
 	term: {"term", "currentterm currterm curterm cterm candidateterm leaderterm voterterm followerterm senderterm " +
-		"nodeterm myterm termnumber termnum termno termid epoch"},
+		"nodeterm myterm termnumber termnum termno termid replyterm responseterm respterm epoch"},
 	candidateID: {"candidate_id", "candidate candidatename candidateaddr candidateaddress cid"},
 	leaderID:    {"leader_id", "leader leadername leaderaddr leaderaddress leaderport"},
 	lastLogIndex: {"last_log_index", "lastindex lastentryindex llindex candidatelastlogindex loglength loglen " +
@@ -54,7 +54,7 @@ var roleNames = [roles]roleName{
 	entries:     {"entries", "logentries suffix newentries entrylist logs log entry logentry"},
 	leaderCommit: {"leader_commit", "leadercommitindex commitindex commit leadercommitlength commitlength commitlen " +
 		"committedindex leadercommitted lastcommitindex"},
-	voteGranted: {"vote_granted", "granted isvotegranted isgranted grantvote votegiven grant vote voted choice"},
+	voteGranted: {"vote_granted", "granted isvotegranted isgranted grantvote votegrant votegiven grant vote voted choice"},
 	success: {"success", "issuccess successful issuccessful succeeded succeed accepted accept ok ack result verdict " +
 		"status"},
 	matchIndex: {"match_index", "matchedindex match ack acklength acklen ackindex ackedlength logackindex " +
