@@ -27,7 +27,7 @@ func TestEmbeddedServerFilesParse(t *testing.T) {
 }
 
 func TestRunCountsTheGuests(t *testing.T) {
-	nativetest.Require(t)
+	nativetest.Require(t, "/usr/bin/python3", "--version")
 	w := Workload{Name: "absent", needs: []string{"/no/such/file"}, install: "luck"}
 	_, err := w.Run(t.Context())
 	require.EqualError(t, err, "absent is not installed; try luck")

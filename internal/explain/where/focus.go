@@ -123,6 +123,15 @@ func highestTerm(s *steps, action *step, _ []uint64) (found *step) {
 	return found
 }
 
+// ignoredTerm returns the step in which the node should have adopted a term. A rule reports that failure after a wait,
+// so the run's last event may be any node's.
+func ignoredTerm(s *steps, node raft.NodeID, end int) []*step {
+	if received := highestTerm(s, &step{node: node, last: end}, nil); received != nil {
+		return []*step{received}
+	}
+	return nil
+}
+
 // ofStall returns the steps of a failure without a wrong action: the last turn of the exchange that keeps failing.
 func (s *steps) ofStall(d *narrative.Diagnosis, about *topic) []*step {
 	end := len(s.Events) - 1

@@ -58,7 +58,7 @@ var topics = []topic{
 	},
 	{
 		rules: []string{failure.RuleAdoptTerm, failure.RuleTermsGrow},
-		names: []string{"term", "follower", "stepdown", "leader", "leading"}, decided: highestTerm,
+		names: []string{"term", "follower", "stepdown", "leader", "leading"}, decided: highestTerm, stalled: ignoredTerm,
 	},
 	{rules: []string{failure.RuleStaleTerm}, names: []string{"term", "stale"}},
 	{
