@@ -11,7 +11,7 @@ import (
 )
 
 func TestReplayExec(t *testing.T) {
-	nativetest.Require(t)
+	nativetest.Require(t, "awk", "BEGIN {}")
 	binary := filepath.Join(t.TempDir(), "journal")
 	nativetest.Go(t, "build", "-o", binary, "../../hosts/server/testdata/journal")
 	inFolder(t, map[string]string{

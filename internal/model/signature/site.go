@@ -19,7 +19,7 @@ func (f frame) String() string {
 // their full names depend on where the compiler inlined the enclosing function.
 func (f frame) name() string {
 	name := path.Base(majorVersion.ReplaceAllString(f.function, "."))
-	if closure.MatchString(name) {
+	if closure.MatchString(name) && !initializer.MatchString(name) {
 		pkg, _, _ := strings.Cut(name, ".")
 		return pkg + ".func"
 	}
@@ -33,7 +33,9 @@ var (
 	rustPanic       = regexp.MustCompile(`panicked at (?:'.*', )?(\S+?):(\d+):\d+`)
 
 	majorVersion = regexp.MustCompile(`/v\d+\.`)
-	closure      = regexp.MustCompile(`\.func\d|-range\d`)
+	// Go 1.27 names a closure f.1 instead of f.func1 if f is inlined into another closure. init.0 is no closure.
+	closure     = regexp.MustCompile(`\.func\d|-range\d|\.\d+$`)
+	initializer = regexp.MustCompile(`^[^.]+\.init\.\d+$`)
 	// reporter matches functions that raise a panic on behalf of their caller.
 	reporter = regexp.MustCompile(`^(panic$|runtime[./]|internal/|log[./]|go\.uber\.org/zap|github\.com/sirupsen/logrus)` +
 		`|\.(?i:panic|fatal|assert|must)(f|ln)?(\[\.\.\.\])?$`)
