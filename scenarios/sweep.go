@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
+	// determinism: the result of an abandoned run is dropped
 	"raftsim/internal/util/abandon"
 	"raftsim/scenarios/subject"
 )
