@@ -94,10 +94,8 @@ func (c contest) run(d *driver) {
 	announce(rival)
 	sent := d.trace.count(led.place, func(e *event) bool { return appends(e.Message) && e.To == rival })
 	if sent > 0 && d.trace.first(led.place, func(e *event) bool { return e.deposes(rival, v.term-1) }) == nil {
-		// The append is queued behind the winner's request, on one connection. Only a third candidate could ask.
-		if len(d.voters()) == 3 {
-			moot(d, "the winner's messages arrive in order, and three nodes leave no third candidate", atLoser)
-		}
+		// The append is queued behind the winner's request, on one connection. Only a third candidate could ask, so
+		// the bug remains possible in a larger cluster.
 		cannot(d, "the winner's append cannot overtake its vote request", atLoser)
 	}
 	v.deliver(d, requestsOf(winner, rival), rival)

@@ -80,13 +80,20 @@ func lateSnapshot(d *driver) bool {
 	if !d.until(d.timeouts(patience/2), passed) {
 		expire(d, leader)
 	}
-	if d.until(d.heartbeats(3), passed) {
-		d.fill(leader, d.snapshotWrites())
+	caughtUp, compacted := d.until(d.heartbeats(3), passed), false
+	if caughtUp {
+		d.wait(d.heartbeats(2)) // installing a snapshot that is still in flight would look like a compaction
+		compaction := watchCompaction(d, follower)
+		compaction.fill(leader, d.snapshotWrites())
+		compacted = compaction.poll()
 	}
 	from = d.trace.mark()
 	d.release(late)
 	d.wait(d.moment())
-	countOutdatedSnapshots(d, from, follower)
+	countOutdatedSnapshots(d, from, follower, compacted)
+	if caughtUp && !compacted {
+		cannot(d, "the follower was not seen to compact its log beyond the late snapshot", snapshotBelowCommit)
+	}
 	return true
 }
 
@@ -114,15 +121,21 @@ func snapshotBelowUncommitted(d *driver) {
 	d.release(all)
 	if d.await(from, d.heartbeats(3), func(e *event) bool { return e.deliveredTo(follower, wire.Snapshot) }) != nil {
 		d.wait(d.moment())
-		countOutdatedSnapshots(d, from, follower)
+		countOutdatedSnapshots(d, from, follower, false)
 	}
 }
 
-// countOutdatedSnapshots makes a follower show its log, and counts the snapshots that ended below it.
-func countOutdatedSnapshots(d *driver, from mark, follower raft.NodeID) {
+// countOutdatedSnapshots makes a follower show its log, and counts the snapshots that ended below it. A node that
+// installs an old snapshot may keep the entries after it, so that bug shows only if it has compacted them.
+func countOutdatedSnapshots(d *driver, from mark, follower raft.NodeID, compacted bool) {
 	d.split(without(d.voters(), follower))
 	if d.listen(just(follower)) > 0 {
-		tally(d, from, outdatedSnapshot)
+		tally(d, from, func(t *trace, e *event) string {
+			if what := outdatedSnapshot(t, e); compacted || what != snapshotBelowCommit {
+				return what
+			}
+			return ""
+		})
 	}
 }
 

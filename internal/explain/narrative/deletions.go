@@ -86,5 +86,22 @@ func snapshotSince(f *finder, v *Violation) Diagnosis {
 			return Diagnosis{Text: text, Damage: f.moment(i)}
 		}
 	}
+	return snapshotAnsweredSince(f, v, held)
+}
+
+// snapshotAnsweredSince adds a snapshot that arrived while the node was still saving the entry. The order of its
+// replies shows that it finished with the snapshot after the acknowledgement at the event held.
+func snapshotAnsweredSince(f *finder, v *Violation, held int) Diagnosis {
+	var arrived *recording.Transmission
+	for i, t := range f.trafficUpTo(v.at) {
+		switch id := v.Fields.Node; {
+		case t.Kind == wire.Snapshot && t.To == id && t.Delivered:
+			arrived = &f.Traffic[i]
+		case t.Kind == wire.SnapshotReply && t.From == id && !t.Delivered && arrived != nil && held >= 0 && t.Event > held:
+			f.add(arrived.Event, cause)
+			const format = "a snapshot from %v reached it, which it answered after it had acknowledged that entry"
+			return Diagnosis{Text: fmt.Sprintf(format, arrived.From), Damage: f.moment(arrived.Event)}
+		}
+	}
 	return Diagnosis{}
 }

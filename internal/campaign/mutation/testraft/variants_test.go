@@ -117,6 +117,8 @@ func TestUnseenSituationsAreStillRequired(t *testing.T) {
 	t.Parallel()
 	blocking := variants["blocking-senders"]
 	requireOutcomes(t,
+		outcomeRow{"-quirk=one-connection", rule.OneVote, "^partly: .*cannot overtake"},
+		outcomeRow{"-option=leader-compacts", rule.Snapshots, "^partly: .*not seen to compact"},
 		outcomeRow{"-client=none", rule.Heartbeats, "^partly: .*no log lags without writes"},
 		outcomeRow{blocking, "random-timeouts", "^partly: .*wait for earlier calls"},
 		outcomeRow{blocking, rule.LateVotes, "^held"},
