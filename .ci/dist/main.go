@@ -112,6 +112,9 @@ func prepare() (*release, error) {
 var shipped = []string{
 	"*.md", "LICENSE", "docs/*", "docs/*/*.svg", "scenarios/*.yaml", "scenarios/*/*.yaml",
 	"scenarios/schema.json", "examples/*/*.*", "examples/*/Dockerfile",
+	// The manual links to these pages for details.
+	"cmd/raftd/README.md", "checker/formats/README.md", "internal/*/README.md", "internal/*/*/README.md",
+	"internal/wire/scripted/shipped/README.md",
 }
 
 // modeOf keeps a script executable.
