@@ -72,7 +72,7 @@ func (c *SkippedChecks) Skipped() (lines []string) {
 func (c *SkippedChecks) Exemptions() string {
 	var lines []string
 	caveats := failure.Caveats()
-	for _, name := range slices.Sorted(maps.Keys(c.exempt)) {
+	for _, name := range c.ExemptionNames() {
 		runs, effect := fmt.Sprintf("%d of %d runs", c.exempt[name], c.runs), "had a check weakened"
 		if c.runs == 1 {
 			runs = "this run"
@@ -84,6 +84,9 @@ func (c *SkippedChecks) Exemptions() string {
 	}
 	return strings.Join(lines, "\n")
 }
+
+// ExemptionNames returns the sorted names that [SkippedChecks.Exemptions] describes.
+func (c *SkippedChecks) ExemptionNames() []string { return slices.Sorted(maps.Keys(c.exempt)) }
 
 // Warnings lists the warnings, each with the number of runs that gave it.
 func (c *SkippedChecks) Warnings() (lines []string) {

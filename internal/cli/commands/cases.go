@@ -15,33 +15,35 @@ import (
 
 // printResults prints the table of scenarios or the lines of the cases, and then the lines of the rules.
 func (t *Table) printResults(s Streams) {
-	if t.OnlyCases() {
-		t.printCases(s)
-	} else {
+	lines := slices.Concat(t.ruleLines(s.brevity), t.OtherLines(), mergeLines(t.stageLines(), "later test", s.brevity))
+	switch {
+	case !t.OnlyCases():
 		t.Print(s)
-	}
-	if len(t.Rules()) > 0 && !t.OnlyCases() {
+		if len(t.Rules()) > 0 {
+			s.Printf("\n")
+		}
+	case s.brevity > 0:
+		lines = append(t.caseLines(s.brevity), lines...)
+	case len(t.caseLines(0)) > 0:
+		printLines(s, t.caseLines(0))
 		s.Printf("\n")
 	}
-	printLines(s, slices.Concat(t.ruleLines(), t.OtherLines(), t.stageLines()))
+	printLines(s, lines)
 	printLegend(s, "", s.Subject.Capabilities().Cluster.Size)
 }
 
-// printCases prints one line for each of the five cases.
-func (t *Table) printCases(s Streams) {
+// caseLines returns the lines of the five cases.
+func (t *Table) caseLines(b brevity) []assess.Line {
 	var lines []assess.Line
 	for _, r := range t.Rows {
 		if r.Case.Rule == nil && r.Stage() == "" {
 			lines = append(lines, r.Line())
 		}
 	}
-	if len(lines) > 0 {
-		if t.brevity >= mergeCases {
-			lines = mergePassed(lines, "pass", "case")
-		}
-		printLines(s, shareLines(lines, "case"))
-		s.Printf("\n")
+	if b >= mergePasses {
+		lines = mergePassed(lines, assess.Passed, "case")
 	}
+	return shareLines(mergeLines(lines, "case", b), "case")
 }
 
 // printNextSteps says how to look into a failed case, how to make a case take place, or else how to search further.
@@ -76,7 +78,11 @@ func (t *Table) printNextSteps(s Streams, m *mutantFlag) {
 			}
 		}
 	}
-	steps = append(steps, t.ruleSteps(s, m, steps)...)
+	remedies := t.ruleSteps(s, m, steps)
+	if s.brevity >= mergeIncomplete {
+		remedies = remedies[:min(len(remedies), 1)]
+	}
+	steps = append(steps, remedies...)
 	if t.Skips(assess.OverLimit) {
 		all := m.with(cmdline.Command{Verb: "run", Seeds: cmdline.Seed(1)})
 		steps = append(steps, [2]string{"run without the limit", s.ForUser(all)})
@@ -88,6 +94,9 @@ func (t *Table) printNextSteps(s Streams, m *mutantFlag) {
 	if failed < 0 {
 		fuzz := m.with(cmdline.Command{Verb: "fuzz"}.With("--time", "5m"))
 		steps = append(steps, [2]string{"try random faults", s.ForUser(fuzz)})
+	}
+	if s.brevity > 0 {
+		steps = append(steps, [2]string{"see every line", "add --details"})
 	}
 	var labels []string
 	for _, step := range steps {

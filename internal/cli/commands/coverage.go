@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
@@ -11,9 +12,29 @@ import (
 // runsToMiss is after how many runs it says something that a state was reached by none, so that it is named.
 const runsToMiss = 100
 
-// printCoverage says what a sweep did to its clusters and which of the known states its runs came through. After many runs there is a line
-// for each group, with those never reached by name: what was not tested at all. After few most states are missing, as was to be expected.
-func printCoverage(s Streams, sum *scenarios.Summary) {
+// visibleStates knows which cluster states some runs could have shown.
+type visibleStates struct {
+	shown         capability.Capability
+	snapshotsSent bool
+}
+
+func (v *visibleStates) add(r *scenarios.Result) {
+	v.shown |= r.Shown
+	v.snapshotsSent = v.snapshotsSent || r.SnapshotsSent > 0
+}
+
+// has reports whether a state would have been seen if it had occurred.
+func (v *visibleStates) has(state string) bool {
+	caps := capability.Set{Have: v.shown}
+	if state == script.StateSnapshotInstalled && v.snapshotsSent {
+		return caps.Has(capability.Logs) // a reply need not say whether the snapshot was installed
+	}
+	return !caps.State(state).Open()
+}
+
+// printCoverage prints the faults of a sweep and counts the states that it reached. Only a long sweep names the missing
+// states, because a short one misses most.
+func printCoverage(s Streams, sum *scenarios.Summary, visible *visibleStates) {
 	if sum.Runs == 0 {
 		return
 	}
@@ -25,8 +46,12 @@ func printCoverage(s Streams, sum *scenarios.Summary) {
 	if sum.Runs < runsToMiss {
 		var counts []string
 		for _, group := range groups {
-			reached, never := reachedOf(sum, group)
-			counts = append(counts, fmt.Sprintf("%s %d/%d", group, reached, reached+len(never)))
+			reached, never, hidden := reachedOf(sum, visible, group)
+			count := fmt.Sprintf("%s %d/%d", group, reached, reached+len(never))
+			if len(hidden) > 0 {
+				count += fmt.Sprintf(" (%d more not visible)", len(hidden))
+			}
+			counts = append(counts, count)
 		}
 		s.Sayf("%s %s\n", title, strings.Join(counts, ", "))
 		return
@@ -34,27 +59,32 @@ func printCoverage(s Streams, sum *scenarios.Summary) {
 	s.Sayf("%s\n", title)
 	left := ToTheLeft(groups)
 	for _, group := range groups {
-		reached, never := reachedOf(sum, group)
+		reached, never, hidden := reachedOf(sum, visible, group)
 		line := fmt.Sprintf("  %s  %2d/%d", left(group), reached, reached+len(never))
 		if len(never) > 0 {
 			line += "  never " + strings.Join(never, ", ")
+		}
+		if len(hidden) > 0 {
+			line += "  not visible: " + strings.Join(hidden, ", ")
 		}
 		s.Sayf("%s\n", line)
 	}
 }
 
 // reachedOf counts the states of a group that were reached, and names the others.
-func reachedOf(sum *scenarios.Summary, group string) (reached int, never []string) {
+func reachedOf(sum *scenarios.Summary, visible *visibleStates, group string) (reached int, never, hidden []string) {
 	for _, state := range script.States() {
 		switch {
 		case state.Group != group:
 		case sum.States[state.Name] > 0:
 			reached++
+		case !visible.has(state.Name):
+			hidden = append(hidden, state.Name)
 		default:
 			never = append(never, state.Name)
 		}
 	}
-	return reached, never
+	return reached, never, hidden
 }
 
 // FaultList writes faults as "crash 12 of 12, wipe 0 of 3, message lost 815".

@@ -30,8 +30,6 @@ type failures struct {
 	listSeeds bool
 	// brief leaves out what the table of rules and the next steps repeat, and the entries for a file of known failures.
 	brief bool
-	// terse lists the further symptoms of a bug without examples.
-	terse bool
 	// notes are printed below a group's example.
 	notes map[*fuzz.Group][]string
 	// replaced holds the known failure that a group's example hides, if there is one.
@@ -103,7 +101,12 @@ func (all *failures) verdicts() map[scenarios.Verdict]uint64 {
 func (all *failures) print(s Streams) {
 	var entries []string
 	inLibrary := false
-	for _, bug := range all.Bugs() {
+	bugs := all.Bugs()
+	for i, bug := range bugs {
+		if i > 0 && s.brevity >= mergeBugs {
+			printOtherBugs(s, bugs[i:])
+			break
+		}
 		if bug.Groups[0].Failures[0].Fields.LibraryBug != "" && !inLibrary {
 			inLibrary = true
 			s.Printf("In the Raft library, not in your code (%s):\n", all.libraryHint())
@@ -119,7 +122,7 @@ func (all *failures) print(s Streams) {
 			}
 		}
 	}
-	if len(entries) > 0 && all.brief && !all.hasFile() {
+	if len(entries) > 0 && all.brief && (!all.hasFile() || s.brevity >= mergeBugs) {
 		s.Printf("To accept a failure with --known, run its scenario by name, which prints the entry.\n\n")
 	} else if len(entries) > 0 {
 		file := "a file and pass that to --known"
@@ -128,7 +131,9 @@ func (all *failures) print(s Streams) {
 		}
 		s.Printf("# To accept a failure as known, add its entry to %s:\n%s\n", file, strings.Join(entries, ""))
 	}
-	if all.known != nil {
+	if all.known != nil && s.brevity >= mergeBugs {
+		all.nameKnown(s)
+	} else if all.known != nil {
 		all.printKnown(s)
 	}
 }
@@ -159,7 +164,7 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 	example := &g.Failures[0]
 	s.Printf("%s: %s\n", s.paint(verdictColor(scenarios.Verdict(g.Verdict)), g.Title()), Count(g.Count, "run"))
 	s.Printf("  %s\n", strings.TrimPrefix(example.Line, g.Property+": "))
-	if example.Stack != "" {
+	if example.Stack != "" && s.brevity < mergeFailures {
 		s.Printf("%s\n", indented(indented(signature.ShortStack(example.Stack))))
 	}
 	cluster := s.Subject.Capabilities().Cluster
@@ -167,7 +172,7 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 		s.Printf("  %s\n", legend)
 	}
 	notes := library.Describe(&example.Fields)
-	if rule, _ := all.Explain(g); notes == nil {
+	if rule, _ := all.Explain(g); notes == nil && s.brevity < mergeFailures {
 		notes = append(library.Resemblance(&example.Fields), s.Subject.Capabilities().Library.Advice(rule)...)
 	}
 	for _, note := range notes {

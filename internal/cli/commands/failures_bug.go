@@ -1,6 +1,8 @@
 package commands
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 
 	"raftsim/internal/campaign/fuzz"
@@ -26,11 +28,11 @@ func (all *failures) printBug(s Streams, bug *fuzz.Bug) {
 			printable.Line(list))
 	}
 	all.printGroup(s, bug.Groups[0])
+	if s.brevity >= mergeSymptoms && len(bug.Groups) > 1 {
+		s.Printf("  also as %s\n\n", nameGroups(bug.Groups[1:]))
+		return
+	}
 	for _, g := range bug.Groups[1:] {
-		if all.terse {
-			s.Printf("  also as %s: %s\n", g.Title(), Count(g.Count, "run"))
-			continue
-		}
 		example := &g.Failures[0]
 		s.Printf("  also as %s: %s\n", g.Title(), Count(g.Count, "run"))
 		s.Printf("    %s\n", strings.TrimPrefix(example.Line, g.Property+": "))
@@ -43,4 +45,44 @@ func (all *failures) printBug(s Streams, bug *fuzz.Bug) {
 		}
 	}
 	s.Printf("\n")
+}
+
+// printOtherBugs names the failures for whose examples the screen has no room.
+func printOtherBugs(s Streams, bugs []fuzz.Bug) {
+	var groups []*fuzz.Group
+	for _, bug := range bugs {
+		groups = append(groups, bug.Groups...)
+	}
+	s.Printf("%s: %s\n", Count(uint64(len(groups)), "other failure"), nameGroups(groups))
+}
+
+// nameKnown names the known failures that occurred.
+func (all *failures) nameKnown(s Streams) {
+	var known []*fuzz.Group
+	for i := range all.Groups {
+		if all.Groups[i].Known != 0 {
+			known = append(known, &all.Groups[i])
+		}
+	}
+	if len(known) > 0 {
+		s.Printf("known: %s\n", nameGroups(known))
+	}
+}
+
+// nameGroups lists the first few codes of some groups.
+func nameGroups(groups []*fuzz.Group) string {
+	var names []string
+	for _, g := range groups {
+		name := strings.TrimSuffix(g.Property+"/"+g.Failures[0].Code, "/")
+		if g.Failures[0].Fields.LibraryBug != "" {
+			name += " (in the Raft library)"
+		}
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	if len(names) > maxNamed {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNamed], ", "), len(names)-maxNamed)
+	}
+	return strings.Join(names, ", ")
 }

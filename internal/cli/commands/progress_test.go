@@ -115,7 +115,7 @@ func TestColour(t *testing.T) {
 	inFolder(t, map[string]string{"impatient.yaml": impatient})
 	for seed, wants := range map[string][]string{
 		"1": {"\x1b[32mpass\x1b[0m\n"},
-		"3": {"\x1b[31mviolation\x1b[0m\n", "\x1b[31mleader-elected\x1b[0m: "},
+		"3": {"\x1b[31mviolation\x1b[0m\n", "\x1b[31mleader-elected\x1b[0m: ", "\x1b[31mThe cluster had no leader"},
 	} {
 		var out, err bytes.Buffer
 		Execute(t.Context(), []string{"replay", "impatient.yaml", "--seed", seed}, Streams{Out: &out, Err: &err, color: true})

@@ -251,13 +251,17 @@ func (f *replayFlags) print(s Streams, run *oneRun, r *scenarios.Result, again *
 	if f.trace {
 		s.Printf("%s\n", scenarios.TraceEnd(r))
 	}
-	describe(s, run, r)
+	var x *scenarios.Explanation
+	if f.summarizes() && f.source.event == 0 && again.Violated() {
+		x = explain(s, again, r)
+	}
+	describe(s, run, r, x != nil && len(x.Lines) > 0)
 	switch {
 	case !f.summarizes() || r.Verdict == scenarios.Error:
 	case f.source.event != 0:
 		f.source.print(s, again, nil)
 	case again.Violated():
-		f.source.print(s, again, explain(s, again))
+		f.source.print(s, again, x)
 	default:
 		printTimeline(s, timeline)
 		f.source.print(s, again, nil)
@@ -273,7 +277,7 @@ func (f *replayFlags) replayFatal(s Streams, run *oneRun, r *scenarios.Result) e
 		_ = s.PrintJSON(s.NewRecord(r, f.mutant.replay(r)))
 		return Exit(ExitViolation)
 	}
-	describe(s, run, r)
+	describe(s, run, r, false)
 	s.Printf("%s\n", indented(r.Stack))
 	if !f.log.wanted() && !f.trace {
 		return Exit(ExitViolation)
@@ -313,8 +317,8 @@ func logLine(id raft.NodeID, line string) string {
 // clock writes virtual time so that columns stay in line.
 func clock(t time.Duration) string { return fmt.Sprintf("%12.6fs", t.Seconds()) }
 
-// describe tells a person how one run ended.
-func describe(s Streams, run *oneRun, r *scenarios.Result) {
+// describe prints the verdict and size of a run. It does not repeat an expected violation that has been explained.
+func describe(s Streams, run *oneRun, r *scenarios.Result, explained bool) {
 	s.Printf("%s  seed %d  %s\n", r.Scenario, r.Seed, s.paint(verdictColor(r.Verdict), string(r.Verdict)))
 	if r.Verdict != scenarios.Pass && r.Verdict != scenarios.Stopped {
 		line := r.Line()
@@ -326,7 +330,7 @@ func describe(s Streams, run *oneRun, r *scenarios.Result) {
 			s.Printf("%s\n", indented(r.Stack))
 		}
 		describeOthers(s, r)
-	} else if r.Property != "" {
+	} else if r.Property != "" && !explained {
 		s.Printf("as expected, %s\n", r.Line())
 	}
 	counts := Count(r.Events, "event")

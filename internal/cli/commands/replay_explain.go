@@ -1,20 +1,31 @@
 package commands
 
 import (
+	"strings"
+
 	"raftsim/internal/cli/outline"
 	"raftsim/scenarios"
 )
 
-// explain prints what led to a run's violation, and returns it.
-func explain(s Streams, r *scenarios.Replay) *scenarios.Explanation {
+// explain prints the finding of a run and the events that led to it, and returns them.
+func explain(s Streams, again *scenarios.Replay, r *scenarios.Result) *scenarios.Explanation {
 	done := s.Busy("explaining the failure") // this repeats the run, and may compare it with others
-	x := r.Explain()
+	x := again.Explain()
 	done()
-	if len(x.Lines) > 0 {
-		s.Printf("%s\n", x.Text())
-		s.Printf("%s omitted; --trace prints all, --step steps through them, --open shows the run in a browser\n",
-			Count(x.LeftOut, "other event"))
+	if len(x.Lines) == 0 {
+		return &x
 	}
+	finding := x.Summary
+	if columnsOf(finding) > screenColumns {
+		finding = strings.Replace(finding, "; ", ";\n  ", 1)
+	}
+	s.Printf("%s", s.paint(red, finding))
+	if r.Verdict == scenarios.Pass {
+		s.Printf("\nas expected, %s fails: the scenario requires this violation, so the run passes", r.Property)
+	}
+	s.Printf("%s\n", strings.TrimPrefix(x.Text(), x.Summary))
+	s.Printf("%s omitted; --trace prints all, --step steps through them, --open shows the run in a browser\n",
+		Count(x.LeftOut, "other event"))
 	return &x
 }
 

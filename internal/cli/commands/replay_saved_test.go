@@ -32,7 +32,8 @@ func TestOldTraceThatLostItsFailure(t *testing.T) {
 	found := followSearch(t, got.err)
 	require.Equal(t, ExitViolation, found.code)
 	require.Contains(t, found.out, "counts: 0 commits")
-	seed := strings.Fields(found.out)[2]
+	_, verdict, _ := strings.Cut(found.out, "  seed ")
+	seed := strings.Fields(verdict)[0]
 	require.Equal(t, found.out, raftsim(t, "replay", trace, "--seed", seed).out)
 
 	require.Contains(t, raftsim(t, "shrink", trace).err, "--search")

@@ -68,7 +68,7 @@ func (f *sourceFlag) find(s Streams, r *scenarios.Replay, x *scenarios.Explanati
 
 func (f *sourceFlag) print(s Streams, r *scenarios.Replay, x *scenarios.Explanation) {
 	report := f.find(s, r, x)
-	if report == nil {
+	if report == nil || s.Subject.Capabilities().Architecture == "" { // only native programs have source lines
 		return
 	}
 	s.Printf("%s\n", report.Text(f.whole))

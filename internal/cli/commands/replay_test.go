@@ -27,7 +27,8 @@ $`, got.out)
 
 	got = raftsim(t, "replay", "impatient.yaml", "--seed", "3")
 	require.Equal(t, 1, got.code)
-	require.Regexp(t, `^impatient  seed 3  violation
+	require.Regexp(t, `(?s)^The cluster had no leader .*
+impatient  seed 3  violation
 leader-elected: no leader was ever elected \(t=0\.300s, event \d+\)
 `, got.out)
 
@@ -38,6 +39,14 @@ leader-elected: no leader was ever elected \(t=0\.300s, event \d+\)
 	require.Equal(t, swept, again, "a replay is the run that was swept")
 }
 
+func TestReplayStartsWithTheFinding(t *testing.T) {
+	got := raftsim(t, "replay", "lease-beyond-bound", "--seed", "2")
+	require.Zero(t, got.code)
+	require.Regexp(t, `^client \d+ read \S+ from k1 after .*;\n  outside .*\nas expected, linearizability fails`, got.out)
+	require.NotContains(t, got.out, "for example")
+	require.NotContains(t, got.out, "where:")
+}
+
 // Of a file that expects a violation the run to look into is the first that shows it, and need not be looked for.
 func TestAFileThatExpectsAViolationIsReplayedWithASeedThatShowsIt(t *testing.T) {
 	expecting := func(seeds string) string { return impatient + "  - violates: leader-elected\nseeds: " + seeds + "\n" }
@@ -45,7 +54,7 @@ func TestAFileThatExpectsAViolationIsReplayedWithASeedThatShowsIt(t *testing.T) 
 
 	given := raftsim(t, "replay", "third.yaml", "--seed", "3")
 	require.Zero(t, given.code, given.err)
-	require.Contains(t, given.out, "as expected, leader-elected: no leader was ever elected")
+	require.Contains(t, given.out, "as expected, leader-elected fails")
 	given.err = "third.yaml: seed 3 is the first of 1..5 that violates leader-elected\n"
 	require.Equal(t, given, raftsim(t, "replay", "third.yaml"))
 	shrunk := raftsim(t, "shrink", "third.yaml")

@@ -3,6 +3,7 @@ package commands
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/generate/cases"
@@ -33,6 +34,10 @@ func (t *Table) printRulesSummary(s Streams, took string, code Exit) {
 	} else if code == ExitViolation {
 		summary = t.OtherFailures() + summary
 	}
+	if skipped := t.SkippedStages(); s.brevity > 0 && len(skipped) > 1 { // the table names them
+		summary = strings.Replace(summary, strings.Join(skipped, ", "), Count(uint64(len(skipped)), "stage"), 1)
+	}
+	s.brevity = 0 // the verdict stays on the last line
 	s.Printf("\n%s: %s (%s)\n", s.paint(color, word), summary, took)
 }
 

@@ -33,6 +33,7 @@ type runFlags struct {
 	effort   Optional[assess.Effort]
 	all      bool
 	coverage bool
+	details  bool
 	known    Optional[string]
 	junit    Optional[string]
 	faults   faultFlags
@@ -105,6 +106,7 @@ run, compares the two event by event, and checks nothing else.`,
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per run instead of the report")
 	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers), "number of parallel runs (default: one per CPU)")
 	cmd.Flags().BoolVar(&f.first, "first", false, "stop at the first violation that is not known")
+	cmd.Flags().BoolVar(&f.details, "details", false, "print a default run's whole result, instead of one screen")
 	addKnownFlag(cmd, &f.known)
 	cmd.Flags().BoolVar(&f.coverage, "coverage", false, "list the faults injected and the cluster states reached")
 	AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")

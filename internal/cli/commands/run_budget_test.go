@@ -22,7 +22,7 @@ func TestDefaultRunEndsAtItsLimit(t *testing.T) {
 	declared.Have |= capability.Costly
 	declared.Cluster.BootCalls = assess.MaxDefaultRunCalls / 2
 	costly.Declared = &declared
-	got := mysim(t, costly, "run")
+	got := mysim(t, costly, "run", "--details")
 	require.EqualValues(t, ExitInconclusive, got.code, got.out+got.err)
 	require.Regexp(t, `leader failure +pass .*\n +3 cases +not run +`+assess.OverLimit.String(), got.out)
 	require.Contains(t, got.err, "each scenario gets 1 seed; for more, add --seeds 1..3")

@@ -11,16 +11,13 @@ import (
 	"raftsim/internal/campaign/assess"
 )
 
-// screenLines is the number of lines into which the report of a default run should fit.
-const screenLines = 40
-
 // report prints the results, and returns the command's outcome.
 func (r *runner) report(ctx context.Context, skipped skippedScenarios) error {
 	t, f := r.table, r.f
 	unstarted := slices.ContainsFunc(t.Rows, func(row *assess.Row) bool { return row.Runs == 0 && row.Skipped == "" })
 	interrupted := ctx.Err() != nil && (r.campaign.Summary.Interrupted || unstarted)
 	if !f.json {
-		r.failed.brief = f.byDefault && len(t.Rules()) > 0
+		r.failed.brief = f.byDefault && !f.details && len(t.Rules()) > 0
 		r.failed.listSeeds = !r.failed.brief
 		r.failed.findReplaced(ctx, r.s, f.options, r.files())
 	}
@@ -29,8 +26,9 @@ func (r *runner) report(ctx context.Context, skipped skippedScenarios) error {
 		untested = t.WhyInconclusive()
 	}
 	out := r.s.ForReport(f.json)
-	if f.byDefault {
-		r.fitToScreen(out, interrupted, untested)
+	lists := f.details || f.coverage || r.s.listUnchecked != nil && *r.s.listUnchecked
+	if f.byDefault && !f.json && !lists {
+		out.brevity = r.fitToScreen(out, interrupted, untested)
 	}
 	outcome := r.print(out, interrupted, untested)
 	if f.junit.Given {
@@ -46,18 +44,21 @@ func (r *runner) report(ctx context.Context, skipped skippedScenarios) error {
 	return cmp.Or(r.unwritten, End(outcome))
 }
 
-// fitToScreen shortens the report step by step, until it fits or cannot be shortened any more.
-func (r *runner) fitToScreen(out Streams, interrupted bool, untested string) {
-	for r.table.brevity < mergeSymptoms {
+// fitToScreen returns the least brevity with which the report fits, or else the greatest.
+func (r *runner) fitToScreen(out Streams, interrupted bool, untested string) brevity {
+	limit := screenLines
+	if len(r.failed.Groups) == 0 {
+		limit = min(limit, passLines+len(r.table.stageLines()))
+	}
+	for out.brevity = mergePasses; out.brevity < mergeFailures; out.brevity++ {
 		var draft bytes.Buffer
 		out.Out, out.Err = &draft, &draft
 		_ = r.print(out, interrupted, untested) // only the length of the draft matters
-		if bytes.Count(draft.Bytes(), []byte("\n")) <= screenLines {
-			return
+		if rowsOf(draft.String()) <= limit {
+			break
 		}
-		r.table.brevity++
-		r.failed.terse = r.table.brevity == mergeSymptoms
 	}
+	return out.brevity
 }
 
 // print prints the report. It returns the exit code. untested is the reason why runs without a failure are no pass,
@@ -82,7 +83,7 @@ func (r *runner) print(out Streams, interrupted bool, untested string) Exit {
 		out.Printf("inconclusive: %s\n", untested)
 	}
 	if f.coverage {
-		printCoverage(out, &sum)
+		printCoverage(out, &sum, &t.visible)
 	} else if sum.Runs > 0 && !hasRules {
 		out.Printf("%s; --coverage gives details\n", whatWentWrong(sum.Faults))
 	}

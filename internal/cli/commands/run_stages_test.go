@@ -42,13 +42,13 @@ func unrestartableSubject() *subject.Subject {
 
 func TestPassEndsWithGeneratedRuns(t *testing.T) {
 	inFolder(t, nil)
-	got := mysim(t, correctSubject(), "run")
+	got := mysim(t, correctSubject(), "run", "--details")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `election +pass +3 of 3 runs`, got.out)
 	require.Regexp(t, `generated runs +pass +50 of 50 runs`, got.out)
 	require.NotContains(t, got.out, assess.NotRun)
 
-	got = mysim(t, correctSubject(), "run", "--effort", "quick", "--junit", "r.xml")
+	got = mysim(t, correctSubject(), "run", "--effort", "quick", "--details", "--junit", "r.xml")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `election +pass +1 of 1 run`, got.out)
 	require.Regexp(t, `not run +`+assess.TooLittleEffort.String(), got.out)

@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"raftsim/internal/util/activity"
+	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/printable"
 )
 
@@ -34,6 +36,8 @@ type Streams struct {
 	isProcess bool
 	// listUnchecked is the value of --unchecked, for the commands that have it.
 	listUnchecked *bool
+	// brevity is set while a result is fitted to the screen.
+	brevity brevity
 }
 
 func terminal(in, out, err *os.File) Streams {
@@ -86,7 +90,18 @@ func (s Streams) passing(format string, a ...any) {
 // passed takes that away, so that something else can be said.
 func (s Streams) passed() { s.passing("") }
 
-func (s Streams) Printf(format string, a ...any) { fmt.Fprint(s.Out, shown(fmt.Sprintf(format, a...))) }
+// Printf prints a result. One that is fitted to the screen is wrapped, unless it has a command to be copied.
+func (s Streams) Printf(format string, a ...any) {
+	text := shown(fmt.Sprintf(format, a...))
+	isCommand := func(argument any) bool {
+		_, ok := argument.(cmdline.Command)
+		return ok
+	}
+	if s.brevity > 0 && !slices.ContainsFunc(a, isCommand) {
+		text = wrapLines(text)
+	}
+	fmt.Fprint(s.Out, text)
+}
 
 // shown is text as a terminal is to show it: names of files, and what they say, may hold control characters, which are written out. Only
 // what [paint] made is coloured.

@@ -19,8 +19,7 @@ type Table struct {
 	notes      map[*assess.Row]*rowNotes
 	unchecked  triage.SkippedChecks
 	assertions assertion.Summary
-	// brevity says how far lines are merged to fit a screen.
-	brevity brevity
+	visible    visibleStates
 }
 
 type rowNotes struct {
@@ -51,6 +50,7 @@ func (t *Table) Add(r *scenarios.Result) { t.addNotes(t.Assessment.Add(r)) }
 func (t *Table) addNotes(r *scenarios.Result) {
 	t.notesOf(t.Row(r.File)).unexercised.add(r)
 	t.unchecked.Add(r)
+	t.visible.add(r)
 	t.assertions.Add(r.Assertions)
 }
 
@@ -209,10 +209,16 @@ func printUnchecked(s Streams, checks *triage.SkippedChecks) {
 
 // printCaveats prints the warnings, and counts the exemptions.
 func printCaveats(s Streams, checks *triage.SkippedChecks) {
-	for _, line := range checks.Warnings() {
+	warnings := checks.Warnings()
+	if s.brevity >= mergeBugs && len(warnings) > 1 {
+		warnings = []string{warnings[0] + "; and " + Count(uint64(len(warnings)-1), "other warning")}
+	}
+	for _, line := range warnings {
 		s.Printf("%s\n", line)
 	}
-	if line := checks.Exemptions(); line != "" {
+	if names := checks.ExemptionNames(); s.brevity >= mergeSymptoms && len(names) > 1 {
+		s.Printf("exemptions: %s\n", strings.Join(names, ", "))
+	} else if line := checks.Exemptions(); line != "" {
 		s.Printf("%s\n", line)
 	}
 }

@@ -38,7 +38,7 @@ func TestDefaultReportFitsAScreen(t *testing.T) {
 	})
 	got := mysim(t, under, "run")
 	require.Equal(t, ExitViolation, got.code)
-	require.LessOrEqual(t, strings.Count(got.out, "\n"), screenLines, got.out)
+	require.LessOrEqual(t, rowsOf(got.out), screenLines, got.out)
 	require.Regexp(t, `\n  \d+ rules +held +all that are not listed below\n`, got.out)
 	require.Contains(t, got.out, "check a fix:")
 }

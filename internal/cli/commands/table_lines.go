@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -10,29 +11,22 @@ import (
 	"raftsim/scenarios"
 )
 
-// brevity is a step in shortening a report. Each includes the ones before it.
-type brevity int
-
-const (
-	// mergeCases and mergeRules put the cases that passed, and the rules that held, on one line each.
-	mergeCases brevity = iota + 1
-	mergeRules
-	// mergeSymptoms leaves out the examples of a bug's further symptoms.
-	mergeSymptoms
-)
-
-// ruleLines returns the lines of the rules.
-func (t *Table) ruleLines() []assess.Line {
-	var lines []assess.Line
+// ruleLines returns the lines of the rules. A rule with a warning always has its own.
+func (t *Table) ruleLines(b brevity) []assess.Line {
+	var lines, warned []assess.Line
 	for _, r := range t.Rules() {
-		if r.Stage() == "" {
+		switch {
+		case r.Stage() != "":
+		case b > 0 && r.Evidence.Warning != "":
+			warned = append(warned, r.Line())
+		default:
 			lines = append(lines, r.Line())
 		}
 	}
-	if t.brevity >= mergeRules {
+	if b >= mergePasses {
 		lines = mergePassed(lines, rule.Held, "rule")
 	}
-	return shareLines(lines, "rule")
+	return append(shareLines(mergeLines(lines, "rule", b), "rule"), warned...)
 }
 
 // stageLines returns the lines of the later stages. The stages that did not start share one.
@@ -80,6 +74,27 @@ func mergePassed(lines []assess.Line, outcome, noun string) []assess.Line {
 	return slices.Insert(rest, 0, merged)
 }
 
+// mergeLines replaces the lines that share an outcome by one that names them, as far as the brevity calls for it.
+func mergeLines(lines []assess.Line, noun string, b brevity) (merged []assess.Line) {
+	names := map[string][]string{}
+	for _, l := range lines {
+		passed := l.Outcome == assess.Passed || l.Outcome == rule.Held
+		if b >= mergeIncomplete && l.Incomplete() || b >= mergeBugs && passed || b >= mergeFailures {
+			names[l.Outcome] = append(names[l.Outcome], cmp.Or(l.Name, l.Title))
+		}
+	}
+	for _, l := range lines {
+		switch all := names[l.Outcome]; {
+		case len(all) < 2:
+			merged = append(merged, l)
+		case !slices.ContainsFunc(merged, func(m assess.Line) bool { return m.Outcome == l.Outcome }):
+			title := Count(uint64(len(all)), noun)
+			merged = append(merged, assess.Line{Title: title, Outcome: l.Outcome, Text: strings.Join(all, ", ")})
+		}
+	}
+	return merged
+}
+
 // shareLines replaces the lines that were untested for one reason by a single line. noun says what they stand for.
 func shareLines(lines []assess.Line, noun string) (shared []assess.Line) {
 	for i, l := range lines {
@@ -116,7 +131,14 @@ func printLines(s Streams, lines []assess.Line) {
 	}
 	title, outcome := ToTheLeft(titles), ToTheLeft(outcomes)
 	for _, l := range lines {
-		s.Printf("  %s  %s  %s\n", title(l.Title), s.paint(outcomeColor(l.Outcome), outcome(l.Outcome)), l.Text)
+		text, indent := l.Text, columnsOf("  "+title("")+"  "+outcome("")+"  ")
+		switch {
+		case s.brevity >= clipReasons && l.Name != "", s.brevity >= mergeFailures:
+			text = clipLine(text, screenColumns-indent)
+		case s.brevity > 0:
+			text = strings.Join(breakLine(text, screenColumns-indent), "\n"+strings.Repeat(" ", indent))
+		}
+		s.Printf("  %s  %s  %s\n", title(l.Title), s.paint(outcomeColor(l.Outcome), outcome(l.Outcome)), text)
 	}
 }
 

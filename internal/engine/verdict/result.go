@@ -132,6 +132,8 @@ type Result struct {
 	Reached []string
 	// States is the set of all states reached.
 	States observe.StateSet
+	// Shown is the evidence that the subject offered in this run. Some states cannot be seen without it.
+	Shown capability.Capability
 	// Faults counts the injected faults by kind, in file order, up to the failure if there is one. AllFaults also
 	// counts those after a failure that did not end the run.
 	Faults, AllFaults []timeline.Fault
@@ -223,7 +225,7 @@ func (r *Run) sumUp(res *Result) {
 	res.History, res.Linearizability = r.play.History(), r.history
 	ops, unknown := res.History.Len()
 	res.Ops, res.OpsUnknown = uint64(ops), uint64(unknown)
-	res.SnapshotsSent = w.SnapshotsSent()
+	res.SnapshotsSent, res.Shown = w.SnapshotsSent(), w.Capabilities().Have
 	res.States, res.Faults, res.Meetings = w.States(), r.play.Faults(), r.play.Meetings()
 	if p := &r.provocation; len(p.wants) > 0 {
 		res.Faults, res.Rules, res.AuditAt = addFaults(res.Faults, p.faults), p.evidence, p.auditAt

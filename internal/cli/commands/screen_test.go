@@ -1,0 +1,64 @@
+package commands
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/assess"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/util/cmdline"
+	"raftsim/raft"
+	"raftsim/sim"
+)
+
+func TestResultWithManyBugsFitsAScreen(t *testing.T) {
+	inFolder(t, nil)
+	under := costlySubject(func(id raft.NodeID, world *sim.World) {
+		if world.Boots(id) > 1 {
+			panic(fmt.Sprintf("bug%c %s", 'a'+rune(world.Event()%26), strings.Repeat("with a long message ", 8)))
+		}
+	})
+	got := mysim(t, under, "run")
+	require.Equal(t, ExitViolation, got.code)
+	require.LessOrEqual(t, rowsOf(got.out), screenLines, got.out)
+	require.Regexp(t, `\n\d+ other failures: `, got.out)
+	require.Contains(t, got.out, "check a fix:")
+	require.Contains(t, got.out, "--details")
+
+	whole := mysim(t, under, "run", "--details").out
+	require.Greater(t, rowsOf(whole), screenLines)
+	require.NotContains(t, whole, "other failures")
+}
+
+func TestPassFitsHalfAScreen(t *testing.T) {
+	inFolder(t, nil)
+	got := mysim(t, correctSubject(), "run", "--effort", "quick", "--skip-faults", "crash,pause")
+	require.LessOrEqual(t, rowsOf(got.out), passLines+1, got.out)
+	require.Contains(t, got.out, "\nnot tested: ")
+}
+
+func TestMergedLinesNameEveryIncompleteTest(t *testing.T) {
+	lines := []assess.Line{
+		{Name: "a", Outcome: rule.Partly}, {Name: "b", Outcome: assess.Failed}, {Name: "c", Outcome: rule.Partly},
+		{Name: "d", Outcome: rule.NotProvoked},
+	}
+	require.Equal(t, lines, mergeLines(lines, "rule", clipReasons))
+	want := []assess.Line{{Title: "2 rules", Outcome: rule.Partly, Text: "a, c"}, lines[1], lines[3]}
+	require.Equal(t, want, mergeLines(lines, "rule", mergeIncomplete))
+}
+
+func TestProseIsWrappedAndCommandsAreNot(t *testing.T) {
+	var out strings.Builder
+	s, long := Streams{Out: &out, brevity: mergePasses}, strings.Repeat("word ", 30)+"end"
+	s.Printf("  %s\n", long)
+	require.Equal(t, "  "+long[:114]+"\n    "+long[115:]+"\n", out.String())
+
+	out.Reset()
+	s.Printf("%s\n", cmdline.Command{Verb: "replay", Scenario: long})
+	require.Equal(t, 1, strings.Count(out.String(), "\n"))
+	require.Equal(t, 2, rowsOf(out.String()))
+	require.Equal(t, 1, rowsOf(red+strings.Repeat("é", screenColumns)+plain+"\n"))
+}
