@@ -39,10 +39,9 @@ type unitReader struct {
 	files     []*dwarf.LineFile
 	// known maps a file to its index in the table, or to -1 for a library's file.
 	known map[*dwarf.LineFile]int32
+	// base is the address to which the range lists of a split unit are relative, or 0.
+	base uint64
 }
-
-// gnuDwoName marks a skeleton unit before DWARF 5.
-const gnuDwoName dwarf.Attr = 0x2130
 
 // readDWARF reads the lines of an executable. name is its path, or "".
 func (t *Table) readDWARF(image *elf.File, name string) error {
@@ -55,7 +54,6 @@ func (t *Table) readDWARF(image *elf.File, name string) error {
 		return fmt.Errorf("%w: %w", errDamaged, err)
 	}
 	var units []*unitReader
-	split := false
 	for entries := data.Reader(); ; entries.SkipChildren() {
 		unit, err := entries.Next()
 		if err != nil {
@@ -64,32 +62,38 @@ func (t *Table) readDWARF(image *elf.File, name string) error {
 		if unit == nil {
 			break
 		}
-		split = split || unit.Tag == dwarf.TagSkeletonUnit || unit.Val(gnuDwoName) != nil
 		r := &unitReader{unit: unit, data: data, image: image, table: t, known: map[*dwarf.LineFile]int32{}}
 		r.directory, _ = unit.Val(dwarf.AttrCompDir).(string)
 		units = append(units, r)
 	}
+	split := &splitReader{program: debug, path: name}
 	for _, r := range units {
-		if r.unit.Tag != dwarf.TagCompileUnit {
+		if r.unit.Tag != dwarf.TagCompileUnit && r.unit.Tag != dwarf.TagSkeletonUnit {
 			continue
 		}
 		r.units = units
-		if err := r.add(r.unit); err != nil {
+		err := r.add(split)
+		if errors.Is(err, ErrSplitDWARF) {
+			return err
+		} else if err != nil {
 			return fmt.Errorf("%w: %w", errDamaged, err)
 		}
-	}
-	if split && len(t.Sites) == 0 {
-		return ErrSplitDWARF
 	}
 	return nil
 }
 
-func (r *unitReader) add(unit *dwarf.Entry) error {
-	sites, err := r.statements(unit)
+func (r *unitReader) add(split *splitReader) error {
+	sites, err := r.statements(r.unit)
 	if err != nil || len(sites) == 0 {
 		return err
 	}
-	functions, inlined, err := r.spans(unit)
+	if splitFileOf(r.unit) != "" {
+		r = split.complete(r)
+		if r == nil {
+			return ErrSplitDWARF
+		}
+	}
+	functions, inlined, err := r.spans(r.unit)
 	if err != nil {
 		return err
 	}
@@ -184,7 +188,7 @@ func (r *unitReader) spans(unit *dwarf.Entry) (functions, inlined []span, err er
 		if entry.Tag != dwarf.TagSubprogram && entry.Tag != dwarf.TagInlinedSubroutine {
 			continue
 		}
-		ranges, err := r.data.Ranges(entry)
+		ranges, err := r.ranges(entry)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -198,6 +202,16 @@ func (r *unitReader) spans(unit *dwarf.Entry) (functions, inlined []span, err er
 	slices.SortFunc(functions, byStart)
 	slices.SortFunc(inlined, byStart)
 	return functions, inlined, nil
+}
+
+// ranges returns the addresses of an entry. Package dwarf takes their base from the unit, and a split unit leaves it to
+// its skeleton, so the entry is then passed as a unit with that base.
+func (r *unitReader) ranges(entry *dwarf.Entry) ([][2]uint64, error) {
+	if r.base != 0 {
+		fields := slices.Concat([]dwarf.Field{{Attr: dwarf.AttrEntrypc, Val: r.base}}, entry.Field)
+		entry = &dwarf.Entry{Offset: entry.Offset, Tag: dwarf.TagCompileUnit, Field: fields}
+	}
+	return r.data.Ranges(entry)
 }
 
 func (r *unitReader) describe(entry *dwarf.Entry) Function {

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// tableOf builds the program p from two C files with a shell command.
+// tableOf builds the program p from C files with a shell command.
 func tableOf(t *testing.T, build string) (*Table, error) {
 	if _, err := exec.LookPath("gcc"); err != nil {
 		t.Skip("needs gcc")
@@ -18,6 +18,9 @@ func tableOf(t *testing.T, build string) (*Table, error) {
 	for name, text := range map[string]string{
 		"a.c": "int vote(int);\nint main(int n, char **v) {\n  return vote(n) + 1;\n}\n",
 		"b.c": "volatile int term;\n\n\n__attribute__((noinline)) int vote(int n) {\n  return term += n;\n}\n",
+		// The inlined loop gets a list of ranges.
+		"c.c": "int vote(int);\nstatic inline int count(int n) {\n  int sum = 0;\n  while (n--)\n    sum += vote(n);\n" +
+			"  return sum;\n}\nint elect(int n) {\n  return count(n) > vote(n);\n}\n",
 	} {
 		require.NoError(t, os.WriteFile(name, []byte(text), 0o666))
 	}
@@ -49,12 +52,37 @@ func TestFunctionsAreInTheirOwnFiles(t *testing.T) {
 
 func TestMissingLinesHaveTheirOwnReason(t *testing.T) {
 	for build, want := range map[string]error{
-		compile + "-s":                      ErrNoDebugInfo,
-		compile + "-gdwarf-4 -gsplit-dwarf": ErrSplitDWARF,
-		compile + "-gdwarf-5 -gsplit-dwarf": ErrSplitDWARF,
-		separate + "; echo >> p.debug":      ErrNoDebugFile,
+		compile + "-s": ErrNoDebugInfo,
+		compile + "-gdwarf-4 -gsplit-dwarf; rm *b.dwo":        ErrSplitDWARF,
+		compile + "-gdwarf-5 -gsplit-dwarf; cp *a.dwo *b.dwo": ErrSplitDWARF,
+		separate + "; echo >> p.debug":                        ErrNoDebugFile,
 	} {
 		_, err := tableOf(t, build)
 		require.ErrorIs(t, err, want, build)
 	}
+}
+
+func TestSplitDWARFGivesTheSameTable(t *testing.T) {
+	for _, c := range []struct{ flags, then string }{
+		{"-gdwarf-4", ""}, {"-gdwarf-5", ""}, {"-gdwarf-5 -gz -ffunction-sections", ""},
+		{"-gdwarf-4", "; if dwp -e p; then rm *.dwo; fi"}, // dwp is part of gold, which newer systems lack
+	} {
+		build := compile + "c.c -O2 " + c.flags
+		want, err := tableOf(t, build)
+		require.NoError(t, err)
+		got, err := tableOf(t, build+" -gsplit-dwarf"+c.then)
+		require.NoError(t, err, c)
+		require.Equal(t, want.Functions, got.Functions, c)
+		require.Equal(t, want.Sites, got.Sites, c)
+	}
+}
+
+func FuzzSplitSections(f *testing.F) {
+	f.Add([]byte("\x01\x11\x01\x03\x82\x3e\x3a\x21\x01\x00\x00\x00"))
+	f.Add([]byte("\x05\x00\x00\x00\x01\x00\x00\x00\x01\x00\x00\x00\x01\x00\x00\x00the unit\x01\x00\x00\x00\x01"))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		require.Len(t, standardForms(data), len(data))
+		unit := sections{"cu_index": data, "info": data}.unpack(numberAt(data, 16, 8))
+		require.Contains(t, string(data), string(unit["info"]))
+	})
 }

@@ -88,7 +88,8 @@ var (
 		"compile it with debug information (-g, or debug = true in Cargo's profile), and do not strip it")
 	ErrOnlyLibrary = errors.New("has lines only for libraries and generated code; " +
 		"compile your own code with debug information (-g, or debug = true in Cargo's profile)")
-	ErrSplitDWARF = errors.New("has split debug information, which raftsim cannot read; " +
+	ErrSplitDWARF = errors.New("has split debug information whose .dwo or .dwp files are missing or of another build; " +
+		"put them beside the program, or " +
 		`build it without -gsplit-dwarf, or with split-debuginfo = "off" in Cargo's profile`)
 	ErrNoDebugFile = errors.New("has its debug information in a separate file that is missing or of another build; " +
 		"put that file beside the program or, in an image, use the unstripped program")
