@@ -10,8 +10,9 @@ import (
 // repetitions is how often a node must ignore something before that is reported.
 const repetitions = 3
 
+// fail reports a violation. One that rests on silence needs a wait that has lasted its whole time; see [snapshotLoop].
 func (d *driver) fail(kind *failure.Kind, f failure.Fields) {
-	if !d.watch.Capabilities().Waives(kind.Check) && !d.loop.endedWait {
+	if !d.watch.Capabilities().Waives(kind.Check) {
 		if d.group != nil {
 			f.RaftGroup = d.group.Name
 		}

@@ -92,7 +92,8 @@ func stopLeader(d *driver) {
 	from, bound := d.trace.mark(), d.timeouts(failoverTimeouts)
 	defer stop(d, leader)()
 	acts := func(e *event) bool { return e.From != leader && (e.campaigns(e.From) || e.leads(e.From)) }
-	if d.await(from, bound, acts) == nil && !d.over && d.readsMessages() {
+	deadline := d.world.Now() + bound
+	if d.await(from, bound, acts) == nil && d.world.Now() >= deadline && !d.over && d.readsMessages() {
 		// The progress check comes first, so that the bug has the same code as in other scenarios. It does not know that
 		// a leader which is only paused or isolated has stopped.
 		d.over = d.allows(subject.FaultCrash) && !d.CheckProgress()

@@ -13,7 +13,7 @@ const snapshotLoops = "a follower kept installing the same snapshot"
 type snapshotLoop struct {
 	// since is when the count of repetitions was last 0.
 	since time.Duration
-	// endedWait is set once a wait has been cut short. Silence then proves nothing, for or against a rule.
+	// endedWait is set once a wait has been cut short. No situation counts after that, but a wrong answer still fails.
 	endedWait bool
 }
 
