@@ -63,6 +63,8 @@ type Row struct {
 	// with known failures, except those in an audit, which follows the case.
 	happened, known uint64
 	failures        codeCounts
+	// auditFailures counts the runs whose only new failures were in the audit.
+	auditFailures codeCounts
 	// breaches and knownBreaches count the runs of all scenarios that have broken the row's rule.
 	breaches, knownBreaches codeCounts
 	// stage is set if the row belongs to a later stage of the default run.
@@ -134,6 +136,9 @@ func (r *Row) add(run *scenarios.Result) {
 	}
 	beforeAudit := func(one scenarios.Result) bool { return !InAudit(&one) }
 	passed := run.Verdict == scenarios.Pass || !slices.ContainsFunc(run.Split(), beforeAudit)
+	if passed && triage.Failed(run) {
+		r.auditFailures.add(run.ID, 1)
+	}
 	switch {
 	case passed && run.Missed == nil:
 		r.happened++

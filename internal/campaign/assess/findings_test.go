@@ -121,7 +121,7 @@ func TestCrashRecoveryOwnsTheLossThatItFinds(t *testing.T) {
 
 func TestFailureInAuditDoesNotFailItsCase(t *testing.T) {
 	const forgotten = "durable-promises/term-forgotten"
-	for at, want := range map[time.Duration]string{time.Second: Failed, 3 * time.Second: "pass"} {
+	for at, want := range map[time.Duration]string{time.Second: Failed, 3 * time.Second: rule.Partly} {
 		r := violation("cases/election", forgotten)
 		r.At, r.AuditAt = at, 2*time.Second
 		a := assessmentOf(t, r)

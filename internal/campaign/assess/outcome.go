@@ -77,6 +77,8 @@ func (r *Row) caseOutcome() (outcome, text string) {
 		return Accepted, of(r.known) + " failed with a known cause"
 	case r.Untested() != "":
 		return NotTested, r.Untested()
+	case len(r.auditFailures) > 0:
+		return rule.Partly, "the case took place, but the audit after it failed in " + r.auditFailures.describe(of)
 	case r.limited:
 		return Passed, fmt.Sprintf("%d of %s, up to the limit of system calls: %s",
 			r.happened, countRuns(r.planned), cmp.Or(r.instance, r.Case.Happened))
