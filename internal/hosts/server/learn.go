@@ -184,7 +184,10 @@ func (u *trial) learn() error {
 	}
 	decoded, checks := vocabulary.Describe(), describeChecks(dialect)
 	u.found.Summary = slices.Concat(decoded, u.found.Summary, checks)
-	u.found.Details = slices.Concat(u.found.Details, decoded[1:], checks) // the first line names the protocol
+	details := slices.DeleteFunc(decoded[1:], func(line string) bool { // the first line names the protocol
+		return dialect.Fields[wire.AppendReply] == 0 && slices.Contains(vocabulary.Unrecognized(), line)
+	})
+	u.found.Details = slices.Concat(u.found.Details, details, checks)
 	return nil
 }
 

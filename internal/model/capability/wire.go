@@ -46,6 +46,14 @@ func missingFields(d *wire.Dialect, names []string) Gap {
 			return Gap{Reason: name + " is ignored, because " + why, Remedy: "correct " + name + " in a wire.decoder"}
 		}
 	}
+	// A reply is recognized by its term, so its other fields may well have their usual names.
+	if slices.Contains(names, "success") && d.Fields[wire.AppendReply] == 0 && d.Fields[wire.Append] != 0 {
+		return Gap{
+			Reason: "no reply to an append was recognized",
+			Remedy: "see the replies with `raftsim wire SERVER-FILE`; if their term has another name, " +
+				"add `wire.fields: {term: NAME}`",
+		}
+	}
 	remedy := fmt.Sprintf("if it has another name, add `wire.fields: {%s: NAME}`", names[0])
 	if names[0] == "vote_granted" || names[0] == "success" {
 		remedy += "; if other fields imply it, compute it in a wire.decoder"

@@ -205,7 +205,7 @@ func (m *Mapper) Vocabulary() (*Vocabulary, error) {
 	if k := &m.seen.kinds; k[wire.Vote].seen || k[wire.Append].seen || k[wire.Heartbeat].seen {
 		return v, nil
 	}
-	reasons := v.others()
+	reasons := v.Unrecognized()
 	if m.seen.problem != "" {
 		reasons = append(reasons, printable.Line(m.seen.problem))
 	}
@@ -245,7 +245,7 @@ func (v *Vocabulary) Describe() []string {
 		}
 	}
 	if !complete {
-		lines = append(lines, v.others()...)
+		lines = append(lines, v.Unrecognized()...)
 	}
 	if v.seen.kinds[wire.Append].fields[entries] != "" && !v.seen.hasEntries {
 		lines = append(lines, "no append carried an entry: the checks of logs need writes that the leader replicates")
@@ -288,7 +288,8 @@ func (v *Vocabulary) describeKind(kind wire.Kind) []string {
 	return lines
 }
 
-func (v *Vocabulary) others() []string {
+// Unrecognized returns a line for each of the first messages that were not taken for Raft's.
+func (v *Vocabulary) Unrecognized() []string {
 	var lines []string
 	for _, text := range v.seen.others {
 		if text != "" {
