@@ -17,8 +17,8 @@ func (p *Play) Ready() bool {
 		p.Disturbed() && p.World.Now() >= p.caps.Cluster.FormedBy(p.Scenario.Cluster.Nodes)
 }
 
-// Disturbed reports whether the network is faulty, or the timeline has started an action.
+// Disturbed reports whether the network is faulty, or the timeline has injected a fault.
 func (p *Play) Disturbed() bool {
-	acted := func(e entry) bool { return e.actedIn != 0 }
+	acted := func(e entry) bool { return e.actedIn != 0 && len(faultmodel.Faults(e.Action)) > 0 }
 	return slices.ContainsFunc(p.timeline.entries, acted) || len(faultmodel.NetworkFaults(p.Scenario.Network)) > 0
 }

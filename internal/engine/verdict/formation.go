@@ -16,20 +16,25 @@ func (r *Run) awaitFormation() bool {
 		return true
 	}
 	formed := func() bool { return formation.Formed() && formation.Separation() == "" }
-	// A file that injects faults before the cluster has formed asks whether the joins survive them.
-	if formed() || r.play.Disturbed() && r.scenario.Generator() == "" {
+	if formed() {
 		return true
 	}
 	r.watch.Note("waiting for the cluster to form")
 	cluster := r.opts.Subject.Capabilities().Cluster
 	round := r.progress.round(nil, r.scenario.Network.Latency.Max)
-	if _, ok := r.waitFor(cluster.FormedBy(r.scenario.Cluster.Nodes)+progressRounds*round, formed); !ok {
+	limit := cluster.FormedBy(r.scenario.Cluster.Nodes) + progressRounds*round
+	if _, ok := r.waitFor(limit, formed); !ok {
 		return false
 	}
 	text := "the nodes have not formed one cluster: " + formation.Separation()
 	switch {
-	case formation.Separation() == "":
+	case formed():
 		return true
+	case formation.Separation() == "": // the last node has only just been reached
+		_, ok := r.waitFor(limit, formed)
+		return ok
+	case r.play.Disturbed() && r.scenario.Generator() == "":
+		return true // the file asks whether the joins survive its faults, which the progress check decides
 	case r.play.Disturbed():
 		f := finding(failure.CannotCheck, failure.Fields{
 			Reason: script.Progress, Text: text + "; to have a join repeated after a fault or a late start, set members.add",

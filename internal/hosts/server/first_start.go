@@ -21,7 +21,7 @@ func (n *node) startsFirst() bool {
 // firstStartArgs returns the arguments that the node's server gets only at a first start, and records the start.
 func (n *node) firstStartArgs() []serverfile.Template {
 	args := n.main.spec.FirstStartArgs
-	if n.joins() || n.id != cmp.Or(n.server.found.Joins.Founder, 1) {
+	if n.joins() || n.id != cmp.Or(n.server.found.Joins.Founder, n.file.LikelyFounder) {
 		args = slices.Concat(args, n.file.Members.FirstStartArgs)
 	}
 	if args == nil || !n.startsFirst() {

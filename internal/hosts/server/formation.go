@@ -191,7 +191,10 @@ func (f *formation) founder() raft.NodeID {
 			return a.asked
 		}
 	}
-	return raft.NodeID(max(1, slices.IndexFunc(f.nodes[:], func(a arrival) bool { return a.own != nil })))
+	if id := slices.IndexFunc(f.nodes[:], func(a arrival) bool { return a.own != nil }); id > 0 {
+		return raft.NodeID(id)
+	}
+	return f.server.file.LikelyFounder
 }
 
 // reached reports whether a node has been part of the founder's cluster. Without Raft's messages, or for a spare node
@@ -223,6 +226,13 @@ func (f *formation) outsiders() []raft.NodeID {
 	return f.initial(func(id raft.NodeID) bool { return id != f.founder() && !f.reached(id) })
 }
 
+// missing returns the outsiders, and the initial nodes that have yet to be promoted.
+func (f *formation) missing() []raft.NodeID {
+	return f.initial(func(id raft.NodeID) bool {
+		return id != f.founder() && (!f.reached(id) || f.cluster.admission.pending(id))
+	})
+}
+
 // complete reports whether all initial nodes have joined.
 func (f *formation) complete() bool {
 	return f.initial(func(id raft.NodeID) bool {
@@ -238,7 +248,7 @@ func (f *formation) Formed() bool {
 
 // Separation implements [operator.Formation].
 func (f *formation) Separation() string {
-	if !f.server.found.Joins.grows() || f.outsiders() == nil {
+	if !f.server.found.Joins.grows() || f.missing() == nil {
 		return ""
 	}
 	return f.describe()
@@ -253,6 +263,8 @@ func (f *formation) describe() string {
 		switch {
 		case followers != nil:
 			parts = append(parts, fmt.Sprintf("%v leads %s", id, failure.List(followers)))
+		case a.leader != raft.None && f.cluster.admission.pending(id):
+			parts = append(parts, fmt.Sprintf("%v has not been promoted", id))
 		case a.leader != raft.None:
 		case a.own != nil:
 			parts = append(parts, fmt.Sprintf("%v leads only itself", id))

@@ -2,6 +2,7 @@ package server_test
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -46,6 +47,7 @@ func buildJoiner(t *testing.T) joinerDir {
 	const example = "../../../examples/library/"
 	for _, file := range []string{
 		example + "go.mod", example + "go.sum", example + "journal.go", "testdata/joiner/main.go",
+		"testdata/joiner/admin.go", "testdata/joiner/admin.proto",
 	} {
 		data, err := os.ReadFile(file)
 		require.NoError(t, err)
@@ -123,6 +125,16 @@ timeline: [{at: 1s, crash: n2}]`, o)
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 		require.Greater(t, r.Ops, r.OpsUnknown)
 	})
+	t.Run("the checks wait for the cluster after a fault", func(t *testing.T) {
+		slow, _ := dir.open(t, noGuesses+"size: 3\n"+oneBootstrap+"members: {first_start_args: [-join=n1, -delay=25s]}")
+		r := scenariotest.Play(t, `
+duration: 1s
+cluster: {nodes: 3}
+timeline: [{during: 100ms..200ms, pause: n2}]
+expect: [{rule: failover}]`, slow)
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.Equal(t, rule.Held, r.Rules[0].Outcome(), r.Rules[0].String())
+	})
 	t.Run("a removal is reported as impossible", func(t *testing.T) {
 		r := scenariotest.Play(t, `
 duration: 8s
@@ -158,6 +170,39 @@ func TestWaysToJoin(t *testing.T) {
 		o, _ := dir.open(t, noGuesses+oneBootstrap+"args: [-learners]"+addVoter+"  form: add\n"+
 			`  promote: [{method: POST, url: "http://{ip}:7000/promote/store-{member_id-1}/{member_ip}:7001"}]`)
 		requireGrowth(t, o)
+	})
+	t.Run("a node that is never promoted is an error", func(t *testing.T) {
+		// The start-up check forms clusters of three and five, so only the scenario's promotion fails.
+		o, _ := dir.open(t, noGuesses+oneBootstrap+"args: [-learners]"+addVoter+`  form: add
+  promote:
+    - command: [test, "{member}", "!=", n6]
+    - {method: POST, url: "http://{ip}:7000/promote/store-{member_id-1}/{member_ip}:7001"}`)
+		r := scenariotest.Play(t, "duration: 1s\ncluster: {nodes: 6}", o)
+		require.Equal(t, scenarios.Error, r.Verdict, r.Line())
+		require.Contains(t, r.Detail, "n6 has not been promoted")
+	})
+	t.Run("any node may bootstrap", func(t *testing.T) {
+		for _, keys := range []string{
+			"nodes: {n3: {args: [-bootstrap]}}\nmembers: {first_start_args: [-join=n3]}",
+			"args: [-founder=store-2]\nmembers: {form: late, first_start_args: [-join=n3]}",
+			"args: [-founder=store-2]" + addVoter + "  form: add",
+		} {
+			_, notes := dir.open(t, noGuesses+"size: 3\n"+keys)
+			require.Contains(t, notes, "n3 starts the cluster", keys)
+			require.NotContains(t, notes, "a cluster of its own", keys)
+		}
+	})
+	t.Run("a script that asks before the election", func(t *testing.T) {
+		if _, err := exec.LookPath("curl"); err != nil {
+			t.Skip("needs curl")
+		}
+		o, notes := dir.open(t, noGuesses+oneBootstrap+`size: 3
+services:
+  setup:
+    command: [curl, -sXPOST, "n1:7000/promote/store-1/127.0.1.2:7001", "n1:7000/promote/store-2/127.0.1.3:7001"]`)
+		require.Contains(t, notes, "raftsim starts setup after its election")
+		_, r := runNamed(t, o, "cases/election")
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	})
 	t.Run("a wrong add is quoted", func(t *testing.T) {
 		_, _, err := dir.try(t, oneBootstrap+strings.Replace(addVoter, "/voters", "/typo", 1))
@@ -204,6 +249,29 @@ expect: [{members: [n1, n2]}, {leader: n2}]`, o)
 	require.NotContains(t, notes, "removes a member")
 	_, _, err := dir.try(t, oneBootstrap+"args: [-learners]")
 	require.ErrorContains(t, err, "have not formed one cluster")
+}
+
+func TestMemberCommandsInOtherProtocols(t *testing.T) {
+	tier.Require(t, tier.All)
+	dir := buildJoiner(t)
+	for protocol, want := range map[string]string{
+		"grpc":  "Admin/AddVoter adds a member; Admin/RemoveServer removes a member; Admin/TransferLeadership transfers",
+		"rpc":   "Admin.AddVoter adds a member; Admin.RemoveServer removes a member",
+		"redis": "the Redis command MEMBER ADD <address> <id> adds a member; the Redis command MEMBER REMOVE <id> removes",
+		"line":  "the line MEMBER ADD <address> <id> adds a member; the line MEMBER REMOVE <id> removes",
+	} {
+		t.Run(protocol, func(t *testing.T) {
+			o, notes := dir.open(t, oneBootstrap+"args: [-admin="+protocol+"]")
+			require.Contains(t, notes, want)
+			r := scenariotest.Play(t, `
+duration: 16s
+cluster: {nodes: 3}
+timeline: [{at: 8s, join: n4}, {at: 12s, remove: n3}]
+expect: [{members: [n1, n2, n4]}]`, o)
+			require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+			require.Empty(t, r.NotExercised)
+		})
+	}
 }
 
 func TestComposeProjectsThatJoin(t *testing.T) {

@@ -91,8 +91,13 @@ func (m *memberSearch) search(guesses []memberGuess) (found *memberRequest) {
 		switch {
 		case errors.Is(e.Err, serverclient.ErrUnsupported):
 			return refused
-		case e.Raw != nil && (isNoSuchRoute(e.Raw.Status) || e.Raw.Status == http.StatusBadRequest && !e.waited):
-			missing[g.route] = isNoSuchRoute(e.Raw.Status)
+		case e.Raw == nil:
+		case e.Raw.Foreign():
+			return hopeless
+		case isNoSuchRoute(e.Raw.Status) || e.Raw.UnknownCommand():
+			missing[g.route] = true
+			return refused
+		case (e.Raw.Status == http.StatusBadRequest || e.Raw.WrongArguments()) && !e.waited:
 			return refused
 		case e.accepted() && m.works(&g.memberRequest):
 			found = &g.memberRequest

@@ -74,9 +74,7 @@ func (u *trial) separation() *separation {
 		return nil
 	}
 	f := u.formation()
-	missing := f.initial(func(id raft.NodeID) bool {
-		return id != f.founder() && (!f.reached(id) || u.cluster.admission.pending(id))
-	})
+	missing := f.missing()
 	if missing == nil {
 		return nil
 	}
@@ -115,6 +113,12 @@ func (u *trial) checkFormed() error {
 	if !plan.grows() && u.writtenApart() {
 		err := u.withLog(errors.New("the client has written to a node before it had joined"))
 		err.separation = &separation{founder: f.founder(), soloists: u.soloists(), joined: true}
+		return err
+	}
+	if u.file.Members.Form.Text != "" && !f.elects && f.firstLeader != raft.None && f.firstLeader != plan.Founder {
+		err := u.withLog(fmt.Errorf("%v was started first, but %v has founded the cluster; remove members.form",
+			plan.Founder, f.firstLeader))
+		err.separation = &separation{founder: f.firstLeader}
 		return err
 	}
 	plan.Founder, plan.Took = f.founder(), f.formedAt()

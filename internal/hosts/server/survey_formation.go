@@ -31,9 +31,9 @@ or, if a node joins by a flag:
 func declaredPlan(f *serverfile.File) joinPlan {
 	switch f.Members.Form.Text {
 	case serverfile.FormAdd:
-		return joinPlan{Founder: 1, AddFrom: 1, Delay: f.Startup}
+		return joinPlan{Founder: f.LikelyFounder, AddFrom: 1, Delay: f.Startup}
 	case serverfile.FormLate:
-		return joinPlan{Founder: 1, LateNodes: true, Delay: f.Startup}
+		return joinPlan{Founder: f.LikelyFounder, LateNodes: true, Delay: f.Startup}
 	}
 	return joinPlan{}
 }
@@ -100,8 +100,11 @@ func (s *survey) untilFormed(ctx context.Context, trial func() error) error {
 	initial := s.found
 	err := trial()
 	apart := s.separationOf(err)
-	if apart == nil || initial.Joins.grows() || ctx.Err() != nil {
+	switch {
+	case apart == nil || initial.Joins.Took > 0 || ctx.Err() != nil:
 		return err
+	case initial.Joins.grows():
+		return s.withOtherFounders(initial, trial, err)
 	}
 	initial.Soloists = apart.soloists
 	tried := ""
@@ -133,6 +136,20 @@ func (s *survey) untilFormed(ctx context.Context, trial func() error) error {
 		tried += "\n" + fmt.Sprintf(addAdvice, s.desc.file.Layout.Main(apart.founder).Name)
 	}
 	return fmt.Errorf("%w%s", err, tried)
+}
+
+// withOtherFounders repeats a trial of members.form, which does not name the node that bootstraps. It returns the first
+// trial's error if no founder leads to a cluster.
+func (s *survey) withOtherFounders(initial findings, trial func() error, first error) error {
+	for _, id := range initial.Joins.joiners(s.desc.file) {
+		s.found = initial
+		s.found.Joins.Founder = id
+		if err := trial(); s.separationOf(err) == nil {
+			return err
+		}
+	}
+	s.found = initial
+	return first
 }
 
 // completeJoins follows the start-up check of a cluster that has formed by joining. It finds out how further nodes

@@ -81,7 +81,8 @@ func memberOperationOf(name string) MemberOperation {
 type memberAPI struct {
 	routes []memberRoute
 	// fields holds the names that each handler or request type uses, separated by spaces.
-	fields []memberFields
+	fields   []memberFields
+	commands memberCommands
 }
 
 type memberRoute struct {
@@ -130,6 +131,7 @@ func (a *memberAPI) addFields(op MemberOperation, names []string) {
 
 // scan adds the fields of the types and functions whose names suggest a member command.
 func (a *memberAPI) scan(text string) {
+	a.commands.scan(text)
 	for _, m := range recordType.FindAllStringSubmatch(text, -1) {
 		var names []string
 		for _, f := range typedField.FindAllStringSubmatch(m[2]+m[4]+m[6], -1) {
@@ -176,12 +178,9 @@ func memberValue(op MemberOperation, name string, all []string) string {
 
 // GuessMembers returns likely requests for a member command, as the writes of clients, with blanks for the member.
 func GuessMembers(op MemberOperation, schema *framing.Schema, routes *Routes) (families []Family) {
-	for _, family := range []Family{routes.memberFamily(op), memberCalls(op, schema)} {
-		if family != nil {
-			families = append(families, family)
-		}
-	}
-	return families
+	families = slices.Concat([]Family{memberCalls(op, schema), routes.memberFamily(op)}, routes.api.memberRPCs(op),
+		routes.members.commands.families(op))
+	return slices.DeleteFunc(families, func(family Family) bool { return family == nil })
 }
 
 func (r *Routes) memberFamily(op MemberOperation) (family Family) {
@@ -278,4 +277,48 @@ func fillMember(op MemberOperation, message protoreflect.MessageDescriptor, dept
 		}
 	}
 	return request
+}
+
+// memberRPCs returns the calls of net/rpc whose names suggest the operation, for each transport that the source uses.
+func (a *goAPI) memberRPCs(op MemberOperation) (families []Family) {
+	for _, transport := range a.transports {
+		var family Family
+		for _, m := range a.methods {
+			if memberOperationOf(m.name) != op {
+				continue
+			}
+			for _, service := range addOnce(slices.Clone(a.services), m.receiver) {
+				write := object{"method": service + "." + m.name, "args": a.memberArgs(op, m.args)}
+				keys := object{"address": address, "transport": transport, "write": write}
+				family = append(family, []*Guess{guessOf("rpc", keys)})
+			}
+		}
+		families = append(families, family)
+	}
+	return families
+}
+
+// memberArgs returns the argument of a call, given the name of its type. Any type but a struct is taken for a string.
+func (a *goAPI) memberArgs(op MemberOperation, kind string) any {
+	i := slices.IndexFunc(a.structs, func(s goStruct) bool { return s.name == kind })
+	if i < 0 {
+		return memberValue(op, "node", nil)
+	}
+	var names []string
+	for _, f := range a.structs[i].fields {
+		names = append(names, f.name)
+	}
+	args := object{}
+	for _, f := range a.structs[i].fields {
+		switch value := memberValue(op, f.name, names); {
+		case value == "":
+		case f.kind == "bool":
+			args[f.name] = value == "true"
+		case numberKind.MatchString(f.kind):
+			args[f.name+"."+strings.Trim(f.kind, "*123468")] = value
+		default:
+			args[f.name] = value
+		}
+	}
+	return args
 }

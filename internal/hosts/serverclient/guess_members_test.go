@@ -24,6 +24,11 @@ func TestFirstMemberGuess(t *testing.T) {
 		{AddMember, `app.put("/members/:id/:host/:port", f)`, "/members/b/h/7"},
 		{RemoveMember, `r.DELETE("/nodes/{node}", f)`, `/nodes/b"`},
 		{RemoveMember, `r.DELETE("/keys/{key}", f)` + "\n" + `r.GET("/nodes", f)`, ""},
+		{RemoveMember, `redcon.Serve(); case "member": switch verb { case "add", "remove": }`, `"member remove b"`},
+		{RemoveMember, `in.ReadString('\n'); case "LEAVE":`, `"LEAVE b"`},
+		{RemoveMember, `redcon.Serve(); case "remove":`, ""},
+		{RemoveMember, `flag.Bool("leave")`, ""},
+		{RemoveMember, `"net/rpc"; func (a *Admin) Leave(q *Q, r *R) error; type Q struct { ID uint64 }`, `"ID.uint":"b"`},
 		{TransferLeadership, `r.POST("/join", f)`, ""},
 	} {
 		var routes Routes

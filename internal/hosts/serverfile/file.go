@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
+	"raftsim/raft"
 	"raftsim/scenarios/subject"
 )
 
@@ -35,6 +36,8 @@ type File struct {
 	Disk      Text             `key:"disk" doc:"What a power failure keeps: linux (default) or posix."`
 	// Layout is derived from the other fields.
 	Layout *Layout
+	// LikelyFounder is the node that bootstraps, as far as the command lines show. Only a trial can confirm it.
+	LikelyFounder raft.NodeID
 	// Variables holds the values that references to variables have brought into the file.
 	Variables []string
 
@@ -157,7 +160,7 @@ func (l *Log) HasGroups() bool { return l.Leader != nil && l.Leader.SubexpIndex(
 // Members holds the administrative operations.
 type Members struct {
 	script.Position
-	Form Text `key:"form" doc:"How n1 gets the other initial nodes: add, or late starts. Default: as needed."`
+	Form Text `key:"form" doc:"How the initial nodes join the first one: add, or late starts. Default: as needed."`
 
 	FirstStartArgs []Template `key:"first_start_args" doc:"Extra arguments for a joiner while its directory is new."`
 

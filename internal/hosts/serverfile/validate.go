@@ -49,6 +49,7 @@ func (d *decoder) validate(f *File) {
 	}
 	v.workload(f)
 	v.hosts(f)
+	f.LikelyFounder = f.likelyFounder()
 	v.wire(&f.Wire)
 	v.log(&f.Log)
 	v.members(&f.Members)

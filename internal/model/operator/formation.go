@@ -13,7 +13,7 @@ type Formation interface {
 	// Formed reports whether the initial nodes that were running have become one cluster. It stays true, and is true from
 	// the start for nodes that know their members.
 	Formed() bool
-	// Separation says who leads whom if an initial node has started but has never joined, and is otherwise "".
+	// Separation says who leads whom if an initial node has started but has never become a voter, or is "".
 	Separation() string
 	// OwnCluster returns the evidence that a node which was meant to join has led a cluster of its own, or nil.
 	OwnCluster(raft.NodeID) *OwnCluster

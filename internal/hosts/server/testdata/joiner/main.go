@@ -27,6 +27,8 @@ var (
 	join      = flag.String("join", "", "the node to ask once for admission")
 	delay     = flag.Duration("delay", 0, "the time before that request")
 	learners  = flag.Bool("learners", false, "admit nodes only as learners")
+	admin     = flag.String("admin", "", "the protocol that replaces HTTP for member commands")
+	founder   = flag.String("founder", "", "the ID of a node that starts a cluster")
 	hasty     = flag.Bool("hasty", false, "answer a removal before it is committed")
 )
 
@@ -67,7 +69,7 @@ func main() {
 	}
 	node, err := raft.NewRaft(config, s, logs, logs, snapshots, transport)
 	check(err)
-	if *bootstrap && !existing {
+	if (*bootstrap || *founder == *id) && !existing {
 		self := raft.Server{ID: config.LocalID, Address: transport.LocalAddr()}
 		check(node.BootstrapCluster(raft.Configuration{Servers: []raft.Server{self}}).Error())
 	}
@@ -75,7 +77,11 @@ func main() {
 		go ask(joinRequest{config.LocalID, transport.LocalAddr()})
 	}
 	serveKeys(node, s)
-	serveMembers(node)
+	if *admin == "" {
+		serveMembers(node)
+	} else {
+		go serveAdmin(node)
+	}
 	check(http.ListenAndServe(*ip+":7000", nil))
 }
 
