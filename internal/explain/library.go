@@ -13,9 +13,10 @@ func (p *Replay) addLibrary(x *narrative.Explanation, v *narrative.Violation) {
 	if x.LibraryBug = library.Describe(&v.Fields); x.LibraryBug != nil {
 		return
 	}
-	rule := x.Rule
-	if rule == "" && len(v.Contradicting) > 0 {
-		rule = library.Unexplained
+	statements := x.Diagnosis.Statements
+	if len(statements) == 0 && len(v.Contradicting) > 0 {
+		statements = []string{library.Unexplained}
 	}
-	x.Advice = slices.Concat(library.Resemblance(&v.Fields), p.o.Subject.Capabilities().Library.Advice(rule), x.Advice)
+	advice := p.o.Subject.Capabilities().Library.Advice(statements...)
+	x.Advice = slices.Concat(library.Resemblance(&v.Fields), advice, x.Advice)
 }

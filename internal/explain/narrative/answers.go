@@ -3,7 +3,6 @@ package narrative
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
@@ -39,18 +38,10 @@ func prematureAnswer(f *finder, v *Violation) Diagnosis {
 	default:
 		why, rule = followerKnew(f, id, index, traffic[k].Term, traffic[k:])
 	}
-	return Diagnosis{Text: why, Rule: v.secondRule(rule)}
+	return Diagnosis{Text: why, Rule: rule, addsRule: true}
 }
 
 func covers(a recording.Append, index raft.Index) bool { return a.Prev < index && index <= a.End }
-
-// secondRule returns the rule of the violation's kind followed by another, or "" if that is empty.
-func (v *Violation) secondRule(rule string) string {
-	if rule == "" || v.kind.Rule == "" {
-		return rule
-	}
-	return v.kind.Rule + ". " + strings.TrimSuffix(words.Sentence(rule), ".")
-}
 
 // leaderKnew counts the acknowledgements of an entry that had reached a leader, and names the last one that did not
 // cover it.

@@ -26,7 +26,7 @@ func earlierConflict(f *finder, v *Violation) Diagnosis {
 	if past := conflictingPast(f.query, &f.Nodes[id-1], index, traffic[k].Event); past != "" {
 		text := fmt.Sprintf("%v lacks entry %d, which it acknowledged in term %d after %s (paper §5.3)",
 			id, index, v.Fields.Term, past)
-		return Diagnosis{Headline: text, Rule: v.secondRule(words.Conflicts)}
+		return Diagnosis{Headline: text, Rule: words.Conflicts, addsRule: true}
 	}
 	return Diagnosis{}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/internal/explain/recording"
@@ -22,6 +23,8 @@ type Diagnosis struct {
 	Headline string `json:"headline"`
 	Text     string `json:"text,omitzero"`
 	Rule     string `json:"rule,omitzero"`
+	// Statements lists the constants from which Rule is rendered, such as [failure.RuleOneVote]. Code compares these.
+	Statements []string `json:"-"`
 	// Evidence lists the IDs of the events that show the cause, in order.
 	Evidence []uint64 `json:"evidence,omitempty"`
 	// Node is the accused node. It received the message or request Trigger, and did wrong in Action, which may be the
@@ -32,6 +35,8 @@ type Diagnosis struct {
 	Damage  Moment      `json:"damage,omitzero"`
 
 	lossesFit bool
+	// addsRule is set if Rule follows the failure's own rule instead of replacing it.
+	addsRule bool
 	// facts lists what the texts state.
 	facts []fact
 }
@@ -176,6 +181,9 @@ func (f *finder) diagnose(v *Violation, table []proposer) (d Diagnosis) {
 // or fills the empty parts of d from p. It takes the name and the evidence of p only with one of those.
 func (d Diagnosis) or(p Diagnosis) Diagnosis {
 	was := d
+	if d.Rule == "" {
+		d.addsRule = p.addsRule
+	}
 	d.Class, d.Headline, d.Text = cmp.Or(d.Class, p.Class), cmp.Or(d.Headline, p.Headline), cmp.Or(d.Text, p.Text)
 	d.Rule, d.Damage, d.Node = cmp.Or(d.Rule, p.Rule), cmp.Or(d.Damage, p.Damage), cmp.Or(d.Node, p.Node)
 	if d.Class != was.Class || d.Headline+d.Text+d.Rule != was.Headline+was.Text+was.Rule || d.Damage != was.Damage {
@@ -207,9 +215,24 @@ func (d Diagnosis) sentence(v *Violation) string {
 	return words.Insert(headline, "; "+d.Text)
 }
 
+// brokenRules returns the rules of a failure and of its cause.
+func (d Diagnosis) brokenRules(v *Violation) (statements []string) {
+	if v.kind.Rule != "" && (d.Rule == "" || d.addsRule) {
+		statements = append(statements, v.kind.Rule)
+	}
+	if d.Rule != "" {
+		statements = append(statements, d.Rule)
+	}
+	return statements
+}
+
 // locate completes a diagnosis with the failure's own headline and rule, the accused node and its wrong action.
 func locate(q query, v *Violation, d Diagnosis) Diagnosis {
-	d.Headline, d.Rule = cmp.Or(d.Headline, summary(v)), words.Sentence(cmp.Or(d.Rule, v.kind.Rule))
+	d.Headline, d.Statements = cmp.Or(d.Headline, summary(v)), d.brokenRules(v)
+	d.Rule = ""
+	for _, statement := range d.Statements {
+		d.Rule = strings.TrimSpace(d.Rule + " " + words.Sentence(statement))
+	}
 	slices.Sort(d.Evidence)
 	d.Evidence = slices.Compact(d.Evidence)
 	if v.Fields.Joiner != raft.None {

@@ -76,7 +76,7 @@ func replicaOrigins(f *finder, v *Violation) (d Diagnosis) {
 		}
 	}
 	if len(clauses) > 0 {
-		d.Text, d.Rule = strings.Join(clauses, "; "), v.secondRule(failure.RuleRestore)
+		d.Text, d.Rule, d.addsRule = strings.Join(clauses, "; "), failure.RuleRestore, true
 	}
 	return d
 }

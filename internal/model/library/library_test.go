@@ -54,9 +54,10 @@ func TestEveryBugLinksToItsSection(t *testing.T) {
 }
 
 func TestAdviceFollowsTheRule(t *testing.T) {
-	sentence := "I" + failure.RuleCommitBeforeRead[1:] + "."
-	require.Len(t, hashicorp.Advice(sentence), 1)
-	require.Contains(t, hashicorp.Advice(sentence)[0], "Barrier")
+	advice := hashicorp.Advice(failure.RuleOneVote, failure.RuleCommitBeforeRead, failure.RuleApplyBeforeRead)
+	require.Len(t, advice, 1)
+	require.Contains(t, advice[0], "Barrier")
+	require.Empty(t, hashicorp.Advice("text that quotes: "+failure.RuleDurable))
 	require.Contains(t, etcd.Advice(failure.RuleDurable)[0], "Ready")
 	require.Empty(t, hashicorp.Advice(failure.RuleOneVote))
 	require.Empty(t, (*Library)(nil).Advice(failure.RuleDurable))
