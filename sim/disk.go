@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/internal/linux/drive"
+	"raftsim/internal/linux/fileop"
 	"raftsim/raft"
 	"raftsim/raft/wal"
 )
@@ -56,6 +57,9 @@ type disk struct {
 	drive, copiedDrive *drive.Drive
 	// damagedFrom is the first boot that finds a flipped bit on the drive, or 0.
 	damagedFrom uint32
+	// watcher is set by WatchFiles. nextSyncFails carries its decision to the start of the sync.
+	watcher       func(fileop.Op) fileop.Outcome
+	nextSyncFails bool
 }
 
 var (
@@ -92,6 +96,8 @@ type syncing struct {
 	life          uint32
 	// done is true when the disk has done its part, and only the node has not been told.
 	done bool
+	// fails is set if the sync is to fail, whatever the settings are at its end.
+	fails bool
 	// finishDrive is set for a sync of the drive.
 	finishDrive func(ok bool)
 }
@@ -154,6 +160,9 @@ func (d *disk) ReadFile(name string) ([]byte, error) {
 			f.settle(f.version(), len(f.data))
 		}
 	}
+	if d.fails(fileop.Read, name, len(f.data)) {
+		return nil, d.failed("read", name, errDiskRead)
+	}
 	f.read = max(f.read, len(f.data))
 	return f.data[:len(f.data):len(f.data)], nil
 }
@@ -215,7 +224,7 @@ func (d *disk) syncNames() error {
 // syncNow is a sync that a booting process waits for.
 func (d *disk) syncNow(name string) error {
 	d.lied = d.lied || d.spec.Lies
-	if d.spec.FailSyncs {
+	if d.fails(fileop.Sync, name, 0) || d.spec.FailSyncs {
 		d.node.world.counters.FailedSyncs++
 		return d.failed("sync", name, ErrDiskWrite)
 	}
@@ -230,7 +239,7 @@ func (d *disk) Create(name string) (wal.File, error) {
 	if find(d.names, name) != nil {
 		return nil, d.fault("create", name, fs.ErrExist)
 	}
-	if d.spec.Full {
+	if d.fails(fileop.Create, name, 0) || d.spec.Full {
 		return nil, d.failed("create", name, ErrDiskFull)
 	}
 	f := &file{}
@@ -262,6 +271,9 @@ func (d *disk) Remove(name string) error {
 	if find(d.names, name) == nil {
 		return d.fault("remove", name, fs.ErrNotExist)
 	}
+	if d.fails(fileop.Remove, name, 0) {
+		return d.failed("remove", name, ErrDiskWrite)
+	}
 	d.change(nameOp{gone: name})
 	return nil
 }
@@ -275,6 +287,9 @@ func (d *disk) Rename(from, to string) error {
 	if err := d.check("rename", to); err != nil {
 		return err
 	}
+	if d.fails(fileop.Rename, to, 0) {
+		return d.failed("rename", to, ErrDiskFull)
+	}
 	if from != to {
 		d.change(nameOp{name: to, file: f, gone: from})
 	}
@@ -283,6 +298,7 @@ func (d *disk) Rename(from, to string) error {
 
 // SyncDir implements [wal.FS].
 func (d *disk) SyncDir(t wal.SyncTicket) {
+	d.nextSyncFails = d.fails(fileop.Sync, ".", 0)
 	d.begin(t, nil, 0, d.settled+len(d.ops), nil)
 }
 
@@ -294,6 +310,7 @@ func (d *disk) begin(t wal.SyncTicket, file *file, version, upTo int, err error)
 	s.file, s.upTo, s.version, s.ticket, s.err = file, upTo, version, t, err
 	s.cause, s.life, s.done = w.cause, d.node.life, false
 	s.started, s.finishDrive = w.now, nil
+	s.fails, d.nextSyncFails = d.nextSyncFails, false
 	if d.fuse != 0 {
 		d.burn()
 	}
@@ -366,7 +383,7 @@ func (d *disk) finish(s *syncing) {
 	if d.fuse != 0 {
 		d.burn()
 	}
-	if s.err == nil && d.spec.FailSyncs {
+	if s.err == nil && (s.fails || d.spec.FailSyncs) {
 		d.node.world.counters.FailedSyncs++
 		s.err = d.failed("sync", ".", ErrDiskWrite)
 		if s.file != nil {

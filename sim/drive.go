@@ -71,6 +71,7 @@ func (d *disk) configureDrive(c Disk) {
 		d.drive.Sync(nil)(true)
 	}
 	d.drive.Full, d.drive.Lies = c.Full, c.Lies
+	d.connectDrive()
 }
 
 func (d *disk) crashDrive() {

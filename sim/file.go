@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/linux/fileop"
 	"raftsim/raft/wal"
 )
 
@@ -146,6 +147,11 @@ func (h *handle) Append(p []byte) error {
 		return h.disk.fault("append", h.name, fs.ErrClosed)
 	}
 	f := h.file
+	if h.disk.intercepts() {
+		if err := h.interceptAppend(p); err != nil {
+			return err
+		}
+	}
 	if h.disk.spec.Full {
 		return h.appendFull(p)
 	}
@@ -173,6 +179,9 @@ func (h *handle) Truncate(n int64) error {
 		return h.disk.fault("truncate", h.name, errLength)
 	}
 	if n < size {
+		if h.disk.fails(fileop.Truncate, h.name, int(n)) {
+			return h.disk.failed("truncate", h.name, ErrDiskWrite)
+		}
 		h.file.truncate(int(n))
 	}
 	return nil
@@ -184,6 +193,7 @@ func (h *handle) Sync(t wal.SyncTicket) {
 	if h.void() {
 		err = h.disk.fault("sync", h.name, fs.ErrClosed)
 	}
+	h.disk.nextSyncFails = err == nil && h.disk.fails(fileop.Sync, h.name, 0)
 	h.disk.begin(t, h.file, h.file.version(), len(h.file.data), err)
 }
 

@@ -233,7 +233,7 @@ func (t *Tree) ReadAt(f *File, p []byte, at int64) (int, Errno) {
 	if err := f.load(); err != nil {
 		return 0, errnoOf(err)
 	}
-	n, err := f.inode.Read(p, at)
+	n, err := f.inode.ReadForProgram(p, at)
 	return n, errnoOf(err)
 }
 

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/linux/fileop"
 	"raftsim/internal/linux/rootfs"
 )
 
@@ -37,6 +38,9 @@ type Drive struct {
 	POSIX bool
 	// Full leaves no space for new files and blocks. Lies makes syncs and writebacks persist nothing.
 	Full, Lies bool
+	// Decide, if set, is asked for the outcome of each operation of a program. For a sync, it is asked just before the
+	// disk starts the sync, and the disk reports the error.
+	Decide func(fileop.Op) fileop.Outcome
 
 	env   Env
 	roots map[string]*File

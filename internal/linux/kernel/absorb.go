@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/linux/fileop"
 	"raftsim/internal/linux/tracer/inproc"
 )
 
@@ -169,10 +170,13 @@ func (t *thread) apply(e inproc.Entry, data []byte) {
 func (t *thread) applyWrite(d *description, offset int64, data []byte) int64 {
 	switch o := d.object.(type) {
 	case *openFile:
+		at := &offset
 		if offset < 0 {
-			return t.writeFile(o, data, &o.position, d.flags)
+			at = &o.position
 		}
-		return t.writeFile(o, data, &offset, d.flags)
+		var count int64
+		t.host.fs.WithOutcome(fileop.Succeed, func() { count = t.writeFile(o, data, at, d.flags) })
+		return count
 	case *inetSocket:
 		if !o.Connected() { // the data is lost to a reset, which the next call reports
 			return int64(len(data))

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/linux/fileop"
 	"raftsim/internal/linux/tracer"
 	"raftsim/internal/linux/tracer/inproc"
 )
@@ -31,6 +32,8 @@ type loan struct {
 	// While delivering is set, packets are queued in packets, for delivery without a timer.
 	delivering bool
 	packets    []*Packet
+	// outcome is that of the write at which the process has stopped for lack of permission.
+	outcome fileop.Outcome
 }
 
 // publish describes the process, which is about to run this thread.
@@ -43,6 +46,10 @@ func (t *thread) publish(s *inproc.Shared) {
 	s.DescriptorCount, s.WatchCount, s.InputsUsed, s.Alone = 0, 0, 0, true
 	h.loan.watches, h.loan.linked = h.loan.watches[:0], h.loan.linked[:0]
 	t.publishStats(s)
+	s.AskToWrite, s.Granted, h.loan.outcome = h.fs.Intercepted(), false, fileop.Succeed
+	if s.AskToWrite {
+		h.machine.tracer.Permit = t.permitWrite
+	}
 	if s.HasActions, s.SetActions = t.settingActions, false; s.HasActions {
 		s.Actions, t.settingActions = t.actions, false
 	}

@@ -145,7 +145,7 @@ func sysMemfdCreate(t *thread) int64 {
 func (f *openFile) readAt(n int, at int64) []byte {
 	ensure(!f.inode.Is(vfs.TypeDir), unix.EISDIR)
 	b := f.host.scratch(int(max(0, min(int64(n), f.inode.Size()-at))))
-	return b[:must(f.inode.Read(b, at))]
+	return b[:must(f.inode.ReadForProgram(b, at))]
 }
 
 // checkAlignment enforces the rules of O_DIRECT.

@@ -7,7 +7,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/linux/fileop"
 	"raftsim/internal/linux/kernel/vfs"
+	"raftsim/internal/linux/tracer/inproc"
 )
 
 // WatchFiles reports each operation on the host's [Disk] from now on, once it has taken effect. The function may call
@@ -23,6 +25,23 @@ func (h *Host) Yield() {
 	defer h.enter()()
 	h.now = max(h.now, h.outer+quantum+1)
 	h.at(h.now, func() {}) // while a timer is due, a thread answers no socket calls by itself
+}
+
+// permitWrite reports whether the running process may answer a write itself.
+func (p *process) permitWrite(r inproc.WriteRequest) bool {
+	if d := p.descriptor(int(r.FD)); d != nil {
+		p.host.loan.outcome = d.inode.Ask(fileop.Write, int64(r.Size))
+	}
+	return p.host.loan.outcome == fileop.Succeed
+}
+
+// interrupt gives the current file operation its outcome.
+func (h *Host) interrupt(outcome fileop.Outcome) {
+	if outcome == fileop.Yield {
+		h.Yield()
+	} else if t := h.current; t != nil && t.runnable {
+		t.stall(fileop.StallTime)
+	}
 }
 
 // watchChange translates an inotify event of a directory.

@@ -39,6 +39,7 @@ func (d *device) write(m *message) (int, error) {
 func (h *Host) mountAll() error {
 	h.fs = vfs.New(vfs.ReadOnly, "/", func() int64 { return int64(h.wallTime()) })
 	h.fs.Order, h.fs.Mapped = h.env.Draw("directory order", 1<<32), h.watchMappings
+	h.fs.Interrupt = h.interrupt
 	h.fs.RealCache = h.machine.realFiles
 	h.fs.Consulted, h.fs.DiskPrefix, h.fs.User = h.config.Consulted, h.config.DiskPrefix, h.currentUser
 	h.aio = map[aioID]*aioContext{}

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"raftsim/internal/linux/abi"
+	"raftsim/internal/linux/fileop"
 	"raftsim/internal/linux/tracer"
 	"raftsim/internal/linux/tracer/inproc"
 )
@@ -146,7 +147,7 @@ func (t *thread) step() {
 	if pending, _ := t.tracee.Call(); int64(pending) < 0 {
 		t.deliverSignals()
 	}
-	if !t.gone && !t.stopped {
+	if !t.gone && !t.stopped && !t.stalled {
 		t.resume()
 	}
 }
@@ -249,6 +250,8 @@ func (t *thread) resume() {
 	h.now += inproc.CallCost * (1 + time.Duration(h.busyCalls/slowdownCalls))
 	switch {
 	case last.gone:
+	case h.loan.outcome != fileop.Succeed:
+		h.fs.WithOutcome(h.loan.outcome, func() { last.settle(last.dispatch) })
 	case stop.Loop > 0:
 		last.preempt(stop.Loop)
 	case stop.Fault != nil:

@@ -107,6 +107,9 @@ func (t *Thread) Run() (Stop, error) {
 	for ticks, budget := 0, t.tracer.Shared.Budget; t.err == nil; {
 		s := t.resume(unix.PTRACE_CONT, 0)
 		if s == stopCall && t.tracer.Shared.Parked {
+			if t.tracer.grantWrite() {
+				continue
+			}
 			t.noteLive()
 			t.position = parked
 			return Stop{Parked: true}, t.err
@@ -137,6 +140,18 @@ func (t *Thread) Run() (Stop, error) {
 		}
 	}
 	return Stop{}, t.err
+}
+
+// grantWrite reports whether the parked process has asked to write, and has been set up to continue with the write.
+func (tr *Tracer) grantWrite() bool {
+	s := tr.Shared
+	request := s.Request
+	s.Request = inproc.WriteRequest{}
+	if request.Size == 0 || tr.Permit == nil || !tr.Permit(request) {
+		return false
+	}
+	s.Granted, s.Reschedule, s.Parked = true, true, false
+	return true
 }
 
 // prepareRun sets the process up to continue the thread, and to execute its call if that is unanswered.

@@ -31,6 +31,8 @@ type Tracer struct {
 	Shared *inproc.Shared
 	// NoRedirects keeps every system call a stop. It must not change once a process has started.
 	NoRedirects bool
+	// Permit answers [inproc.Shared.Request]. If it returns false, the process stops with the write unanswered.
+	Permit func(inproc.WriteRequest) bool
 
 	limits Limits
 	file   *os.File

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/hosts/wasi"
+	"raftsim/internal/linux/fileop"
 	"raftsim/internal/linux/kernel/vfs"
 	"raftsim/raft/wal"
 )
@@ -26,6 +27,7 @@ func (n *node) loadFiles() (*wasi.Tree, error) {
 	}
 	files := vfs.New(vfs.Durable, "", func() int64 { return int64(n.clock.read(true)) })
 	files.Order = n.env.Draw("directory order", 1<<32)
+	files.Interrupt = func(o fileop.Outcome) { n.mustYield = o == fileop.Yield }
 	files.Load(stored, "/")
 	t := wasi.TreeOf(files, room-files.Used())
 	t.TempDir, t.Store = "tmp", disk{n}

@@ -61,6 +61,8 @@ type node struct {
 	// ticket identifies the latest sync, and synced holds the results that the program has not collected.
 	ticket wal.SyncTicket
 	synced map[wal.SyncTicket]error
+	// mustYield lets the events that are due precede the next call.
+	mustYield bool
 }
 
 var _ wasi.World = (*node)(nil)
@@ -184,6 +186,10 @@ func (n *node) pause(how doing) {
 // Worked implements [wasi.World]: work takes time, and the world goes on meanwhile. A program that has been busy for long comes to do less and less, so
 // that one without end has it soon.
 func (n *node) Worked(loops int64) {
+	if n.mustYield {
+		n.mustYield = false
+		n.hold(time.Microsecond)
+	}
 	n.calls++
 	n.clock.spend(2*time.Duration(loops) + n.calls/5)
 	if ahead := n.clock.ahead(); ahead > mostAhead {

@@ -7,6 +7,7 @@ import (
 	"syscall"
 
 	"raftsim/internal/linux/drive"
+	"raftsim/internal/linux/fileop"
 )
 
 const (
@@ -28,6 +29,8 @@ type contents struct {
 	backing  *os.File
 	shared   bool
 	opens    int
+	// exhausted is set between a short write and the write that reports its cause.
+	exhausted bool
 	// mirrored, if set, is the file on another drive that fills pages; see [FS.Mirror].
 	mirrored *drive.File
 }
@@ -108,6 +111,10 @@ func (n *Inode) WriteSome(p []byte, at int64) (int, error) {
 	if at > maxSize {
 		return 0, syscall.EFBIG
 	}
+	p, err := n.admitWrite(p, at)
+	if err != nil {
+		return 0, err
+	}
 	if p = p[:n.allocate(at, at+int64(len(p)))-at]; len(p) == 0 {
 		return 0, syscall.ENOSPC
 	}
@@ -153,7 +160,7 @@ func (n *Inode) Reserve(from, to int64) error {
 	switch {
 	case to > maxSize:
 		return syscall.EFBIG
-	case to-from > Capacity || n.allocate(from, to) < to:
+	case to-from > Capacity || n.decide(fileop.Truncate, to).Fails() || n.allocate(from, to) < to:
 		return syscall.ENOSPC
 	}
 	n.setReserved(n.reserved.With(from/pageSize, pagesIn(to)))
@@ -170,6 +177,9 @@ func (n *Inode) setReserved(pages drive.Extents) {
 func (n *Inode) Truncate(size int64) error {
 	if size > maxSize {
 		return syscall.EFBIG
+	}
+	if size != n.pages.Size() && n.decide(fileop.Truncate, size).Fails() {
+		return syscall.EIO
 	}
 	if size <= n.pages.Size() {
 		n.setReserved(n.reserved.Below(pagesIn(size)))

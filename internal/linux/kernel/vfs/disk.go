@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"raftsim/internal/linux/drive"
+	"raftsim/internal/linux/fileop"
 )
 
 // Disk is the storage behind the [Durable] volume.
@@ -93,7 +94,10 @@ func (n *Inode) Sync(from, to int64, ticket uint64) error {
 		return err
 	}
 	finish := n.fs.drive.Sync(n.stored)
-	start := func() { n.fs.disk.StartSync(ticket, finish) }
+	start := func() {
+		n.decide(fileop.Sync, 0)
+		n.fs.disk.StartSync(ticket, finish)
+	}
 	if disk, ok := n.fs.disk.(Staller); !ok || !disk.Stall(n.Path, start) {
 		start()
 	}

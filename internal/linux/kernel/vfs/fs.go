@@ -14,6 +14,7 @@ import (
 	"syscall"
 
 	"raftsim/internal/linux/drive"
+	"raftsim/internal/linux/fileop"
 	"raftsim/internal/linux/rootfs"
 )
 
@@ -91,6 +92,8 @@ type FS struct {
 	User func() (uid, gid uint32)
 	// Mapped, if set, is called when a stored file is mapped for writing.
 	Mapped func()
+	// Interrupt, if set, is called before an operation whose outcome is to yield or to stall.
+	Interrupt func(fileop.Outcome)
 	// Consulted, if set, is called before a real path is examined, or listed as a directory.
 	Consulted func(realPath string, listed bool)
 	// RealCache, if set, may be shared with other trees of the same simulation.
@@ -103,6 +106,9 @@ type FS struct {
 	pages   int      // in all files
 	backed  []*Inode // inodes that hold a real descriptor
 	refused []string
+	// outcome is valid during [FS.WithOutcome], which sets outcomeKnown.
+	outcome      fileop.Outcome
+	outcomeKnown bool
 }
 
 // New returns a tree on the given volume that shows the real directory realRoot, or is empty if that is "". On the

@@ -5,6 +5,7 @@ import (
 	"syscall"
 
 	"raftsim/internal/linux/drive"
+	"raftsim/internal/linux/fileop"
 )
 
 // maxRefused bounds the result of [FS.Refused].
@@ -133,6 +134,9 @@ func (f *FS) Add(at Location, n *Inode) error {
 	if err := at.CanCreate(); err != nil {
 		return err
 	}
+	if at.fails(fileop.Create) {
+		return syscall.ENOSPC
+	}
 	if at.Dir.Stored() {
 		if n.stored = f.drive.Create(at.stored(), n.Mode, n.Target); n.stored == nil {
 			return syscall.ENOSPC
@@ -147,6 +151,9 @@ func (f *FS) Add(at Location, n *Inode) error {
 func (f *FS) Link(at Location, n *Inode) error {
 	if err := at.CanLink(n); err != nil {
 		return err
+	}
+	if at.fails(fileop.Create) {
+		return syscall.ENOSPC
 	}
 	if n.Stored() {
 		f.drive.Link(n.stored, at.stored())
@@ -172,6 +179,9 @@ func (f *FS) Remove(at Location, dir bool) error {
 	if err := at.CanRemove(dir); err != nil {
 		return err
 	}
+	if at.fails(fileop.Remove) {
+		return syscall.EIO
+	}
 	if at.Inode.Stored() {
 		f.drive.Remove(at.Inode.stored, at.stored())
 	}
@@ -183,6 +193,9 @@ func (f *FS) Remove(at Location, dir bool) error {
 func (f *FS) Rename(from, to Location) error {
 	if err := from.CanRename(to); err != nil || from.Inode == to.Inode {
 		return err
+	}
+	if to.fails(fileop.Rename) {
+		return syscall.ENOSPC
 	}
 	var replaced *drive.File
 	if to.Inode != nil {

@@ -23,6 +23,10 @@ func (t *Thread) context() *Context { return at[Context](t.Context) }
 // Schedule handles the call that the current thread has just made, or from which it is [Woken]. It runs the process
 // until a thread can continue, and then sets Next and clears Stop, or until the kernel model is needed.
 func Schedule(s *Shared) {
+	if s.Granted {
+		s.run()
+		return
+	}
 	t := s.current()
 	if c := t.context(); c.Call < Calls && s.Direct[c.Call] {
 		// This precedes every reason to stop or to switch, because the kernel model cannot execute most such calls.
@@ -42,8 +46,13 @@ func Schedule(s *Shared) {
 	if s.draw(SwitchOneIn) == 1 && !s.pick() {
 		return
 	}
+	s.run()
+}
+
+// run executes calls and picks threads, until a thread can continue or the process must stop.
+func (s *Shared) run() {
 	for {
-		switch t = s.current(); t.State {
+		switch t := s.current(); t.State {
 		case Ready:
 			s.Stop, s.Next = false, t.Context
 			return

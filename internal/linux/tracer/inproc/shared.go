@@ -117,6 +117,9 @@ type Action struct{ Handler, Flags, Restorer, Mask uint64 }
 // transfer holds the arguments of a pread or pwrite for the real kernel.
 type transfer struct{ call, fd, buffer, size, offset uint64 }
 
+// WriteRequest is a write that awaits permission, unless its Size is zero.
+type WriteRequest struct{ FD, Size uint32 }
+
 // Status is a struct stat.
 type Status [unsafe.Sizeof(syscall.Stat_t{}) / 8]uint64
 
@@ -168,6 +171,10 @@ type Shared struct {
 	CallCount, InputsUsed, LogUsed uint32
 	// Shortfall is not zero if a real transfer has moved fewer bytes than the process was told.
 	Shortfall int64
+	// AskToWrite makes the process pause before it answers a write to a file, and describe the write in Request. If the
+	// tracer sets Granted, the process continues exactly as it would have without the pause.
+	AskToWrite, Granted bool
+	Request             WriteRequest
 
 	// The following fields belong to the tracer and the assembly routines.
 

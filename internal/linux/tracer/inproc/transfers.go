@@ -102,10 +102,16 @@ func (s *Shared) send(fd uint32, buffers []iovec, offset int64) int64 {
 	case d.Can&Linked != 0 && uint64(s.InputsUsed+peer.InputEnd-peer.Input)+size > inputSize:
 		return unanswered
 	}
+	logged := s.LogUsed
 	data := s.record(syscall.SYS_WRITE, fd, offset, buffers)
 	if data == 0 {
 		return unanswered
 	}
+	if s.AskToWrite && d.Can&File != 0 && !s.Granted {
+		s.LogUsed, s.Request = logged, WriteRequest{fd, uint32(size)}
+		return unanswered
+	}
+	s.Granted = false
 	d.Space -= uint32(size)
 	if d.Mirror != 0 {
 		s.transferLater(syscall.SYS_PWRITE64, d, data, size, offset)

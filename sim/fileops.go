@@ -1,0 +1,75 @@
+package sim
+
+import (
+	"errors"
+
+	"raftsim/internal/linux/fileop"
+	"raftsim/raft"
+)
+
+var errDiskRead = errors.New("the disk failed to read")
+
+// WatchFiles calls decide just before each operation on a node's own files, and gives the operation the outcome that it
+// returns. It applies to the current boot and all later ones, until it is called with nil. decide runs inside the
+// node's event, so it must change the simulation only through [World.At]. WatchFiles does nothing if the node does not
+// exist.
+//
+// After an error, the node may halt or refuse to boot; see [World.GaveUp].
+func (w *World) WatchFiles(id raft.NodeID, decide func(fileop.Op) fileop.Outcome) {
+	if n := w.node(id); n != nil {
+		n.disk.watcher = decide
+		n.disk.connectDrive()
+	}
+}
+
+// intercepts reports whether operations have to pass through decide.
+func (d *disk) intercepts() bool { return d.watcher != nil }
+
+func (d *disk) connectDrive() {
+	if d.drive == nil {
+		return
+	}
+	d.drive.Decide = nil
+	if d.intercepts() {
+		d.drive.Decide = d.decideForDrive
+	}
+}
+
+func (d *disk) decide(op fileop.Op) fileop.Outcome {
+	outcome := d.watcher(op)
+	if outcome != fileop.Succeed {
+		d.node.world.Mix(uint64(op.Kind)<<8 | uint64(outcome))
+	}
+	return outcome
+}
+
+// decideForDrive also accounts for the error. That of a sync counts when the sync ends.
+func (d *disk) decideForDrive(op fileop.Op) fileop.Outcome {
+	outcome := d.decide(op)
+	switch {
+	case op.Kind == fileop.Sync:
+		d.nextSyncFails = outcome.Fails()
+	case outcome.Fails():
+		driveEnv{d.node}.Refused()
+	}
+	return outcome
+}
+
+// fails reports whether an operation on the flat disk is to fail.
+func (d *disk) fails(kind fileop.Kind, name string, size int) bool {
+	return d.intercepts() && d.decide(fileop.Op{Kind: kind, Path: name, Size: size}).Fails()
+}
+
+// interceptAppend returns the error of an append that is to fail. [wal.File] has no short count, so the error of the
+// following write is returned at once.
+func (h *handle) interceptAppend(p []byte) error {
+	f, size := h.file, len(h.file.data)
+	outcome := h.disk.decide(fileop.Op{Kind: fileop.Write, Path: h.name, Size: len(p)})
+	if !outcome.Fails() {
+		return nil
+	}
+	if outcome == fileop.Short {
+		f.data = append(f.data[:size:size], p[:fileop.ShortCount(int64(size), int64(len(p)), int64(size))]...)
+	}
+	return h.disk.failed("append", h.name, ErrDiskFull)
+}
