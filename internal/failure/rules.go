@@ -79,6 +79,10 @@ const (
 	RuleWholeSwap    = "in Raft, a member replacement adds and removes its voters in one step"
 	RuleLatestConfig = "in Raft, a node uses the latest configuration in its log, committed or not, and " +
 		"reverts to the previous one if that entry is truncated"
+	RuleKnowMembers = "in Raft, a node derives its configuration from its snapshot and its log, also after a " +
+		"restart or a truncation, and a leader replicates to all of its members"
+	RuleOnlyVotersCount = "in Raft, only the voters of the current configuration count toward a majority; learners " +
+		"and removed nodes do not"
 	RuleNewIdentity = "in Raft, a node that lost its disk has lost its votes and its log, so it must rejoin " +
 		"as a new member"
 

@@ -29,3 +29,11 @@ func (w *Watch) Enabled(name string) bool {
 func (w *Watch) ChecksState(invariant string) bool {
 	return w.Enabled(invariant) && w.Capabilities().ByState(invariant) && w.check.Violation() == nil
 }
+
+// EntryTerm returns the term of an entry in the log of a term's leader, or 0 if no decoded message shows it.
+func (w *Watch) EntryTerm(leaderTerm, index int64) int64 {
+	if !w.wireShows() {
+		return 0
+	}
+	return w.wire.check.EntryTerm(leaderTerm, index)
+}

@@ -95,7 +95,8 @@ func (w *Watch) member(n *Node) bool {
 		return n.Is(*v)
 	}
 	g := n.Configuration()
-	return g != nil && n.Seen.ConfigurationIndex > w.Members.Index && g.Member(n.ID)
+	_, unconfirmed := n.View.(administered) // its configuration includes the pending changes
+	return g != nil && (unconfirmed || n.Seen.ConfigurationIndex > w.Members.Index) && g.Member(n.ID)
 }
 
 // Strangers returns the members that were wiped and restarted, but have not rejoined.

@@ -95,7 +95,7 @@ type Watch struct {
 // New returns a Watch for a cluster, or an error if the configuration is invalid.
 func New(c Config) (*Watch, error) {
 	cluster := &c.Scenario.Cluster
-	w := &Watch{Config: c, nodes: make([]Node, cluster.Names+1)}
+	w := &Watch{Config: c, nodes: make([]Node, script.AllNodes(c.Scenario)+1)}
 	for i := range w.nodes[1:] {
 		n := &w.nodes[i+1]
 		n.ID = raft.NodeID(i + 1)

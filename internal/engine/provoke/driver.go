@@ -33,6 +33,8 @@ type driver struct {
 	without []string
 	over    bool
 
+	members membership
+
 	holds []*hold
 	// partition is the hold that keeps the groups of the latest split apart, or nil.
 	partition *hold

@@ -211,5 +211,6 @@ func (d *driver) endFaults() {
 	d.release(d.holds...)
 	d.holds, d.partition = nil, nil
 	d.favor(raft.None)
-	d.resume(d.voters()...)
+	d.resume(participants(d)...)
+	quietNonMembers(d)
 }

@@ -34,8 +34,8 @@ func (d *driver) settle() raft.NodeID {
 			break
 		}
 		followed := d.followed(leader, d.running())
-		d.wait(d.Play.Scenario.Network.Latency.Max) // for the replies, without which a leader may send nothing more
-		if len(d.voters()) < 3 {                    // a removal that the timeline requested has committed
+		d.wait(d.Play.Scenario.Network.Latency.Max)             // for the replies, without which a leader may send nothing more
+		if len(d.voters()) < 3 && len(d.members.changes) == 0 { // a removal that the timeline requested has committed
 			d.missed(tooSmall)
 			return raft.None
 		}
@@ -317,7 +317,10 @@ func (d *driver) recover() {
 	if d.over || !d.Heal() {
 		return
 	}
-	d.over = !d.CheckProgress()
+	if len(d.members.changes) > 0 {
+		d.resolveMembers()
+	}
+	d.over = d.over || !d.CheckProgress()
 	readKeys(d)
 }
 

@@ -25,7 +25,8 @@ type contact struct{ first, last time.Duration }
 // heartbeat interval since the last membership change.
 func (p *Play) Unsettled(id raft.NodeID) bool {
 	c := p.contacts.spans[id]
-	return p.caps.Has(capability.OwnMembership) && (p.Changing() || c.last-c.first < p.Scenario.Cluster.Heartbeat)
+	changing := p.Changing() || len(p.Doubts()) > 0
+	return p.caps.Has(capability.OwnMembership) && (changing || c.last-c.first < p.Scenario.Cluster.Heartbeat)
 }
 
 // noteContacts records the servers that are in contact with a node that has just answered a client.

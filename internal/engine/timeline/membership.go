@@ -14,6 +14,8 @@ import (
 type membership struct {
 	p      *Play
 	wanted []*wanted
+	// requests lists the changes that were asked for once.
+	requests []*Request
 	// asking says that the leader will be asked again.
 	asking bool
 	// admitted holds every incarnation that has been a member; see noteMembers.
@@ -82,6 +84,9 @@ func (m *membership) ask() {
 // settle drops what is so by now.
 func (m *membership) settle() {
 	m.noteMembers()
+	for _, r := range m.requests {
+		r.settle()
+	}
 	m.wanted = slices.DeleteFunc(m.wanted, func(w *wanted) bool {
 		if !m.done(&w.change) {
 			return false
@@ -175,4 +180,9 @@ func (t *timeline) wipe(id raft.NodeID) bool {
 func (p *Play) Changing() bool { return len(p.membership.wanted) > 0 }
 
 // ForgetChanges stops retrying membership changes. The cluster may still complete one in progress.
-func (p *Play) ForgetChanges() { p.membership.wanted = nil }
+func (p *Play) ForgetChanges() {
+	p.membership.wanted = nil
+	for _, r := range p.membership.requests {
+		r.abandoned = true
+	}
+}

@@ -29,6 +29,11 @@ func (p *progress) selectRunning() {
 			}
 		}
 	}
+	for _, n := range w.Nodes() { // a node that may have been added may also lead
+		if p.in[n.ID] && p.r.play.InDoubt(n.ID) && !slices.Contains(p.nodes, n.ID) {
+			p.nodes = append(p.nodes, n.ID)
+		}
+	}
 }
 
 // healthy returns the nodes that count for the quorum.

@@ -214,7 +214,7 @@ func left(id raft.NodeID, leader *observe.Node) bool {
 func (p *progress) followers(leader *observe.Node) []*observe.Node {
 	var list []*observe.Node
 	for _, id := range p.nodes {
-		if n := p.r.watch.Node(id); !left(id, leader) && !n.PutBack {
+		if n := p.r.watch.Node(id); !left(id, leader) && !n.PutBack && !p.r.play.InDoubt(id) {
 			list = append(list, n)
 		}
 	}

@@ -174,6 +174,11 @@ func (p *progress) healVoters() bool {
 	if !p.choose(true) {
 		return false
 	}
+	for _, n := range r.watch.Nodes() { // a test's learners, joiners and removed nodes stay connected
+		if r.play.AskedAbout(n.ID) && !p.in[n.ID] && n.Boot > 0 && !r.watch.Members.Voter(n.ID) {
+			p.nodes, p.in[n.ID] = append(p.nodes, n.ID), true
+		}
+	}
 	p.heal()
 	return r.playUntil(r.Now())
 }

@@ -47,6 +47,8 @@ type member struct {
 	joinedAs, disk raft.Incarnation
 	// captured outlives an attempt, because a repeated removal can no longer look the member up.
 	captured serverfile.Vars
+	// askedOnce is set if the command of the pending change is not repeated.
+	askedOnce bool
 	// participated is set once the node has run Raft in any boot.
 	participated bool
 	// startedAs identifies the disk with which the server has had its first start, and firstFiles counts the files that
@@ -56,7 +58,7 @@ type member struct {
 	gaveUp     bool
 }
 
-// cluster is the state that the nodes of one run share. At most one membership change is pending at a time.
+// cluster is the state that the nodes of one run share. At most one repeated change is pending at a time.
 type cluster struct {
 	members  [sim.MaxNodes]member
 	founders int
@@ -159,13 +161,18 @@ func (c *cluster) begin(change *raft.Change, adding status) *member {
 	if m == nil || next == removing && m.settled == voter && len(c.confirmed.Voters) == 1 {
 		return nil
 	}
+	c.propose(m, next)
+	return m
+}
+
+// propose marks a change as pending.
+func (c *cluster) propose(m *member, next status) {
 	if m.status == absent {
 		m.joinedAs, m.captured = m.disk, nil
 		c.formation.rejoins(m.id)
 	}
 	m.status = next
 	c.updateConfigurations()
-	return m
 }
 
 func (c *cluster) nextStep(change *raft.Change, adding status) (*member, status) {
@@ -173,7 +180,7 @@ func (c *cluster) nextStep(change *raft.Change, adding status) (*member, status)
 		switch m := &c.members[i]; {
 		case m.status == promoting && (slices.Contains(change.Remove, m.id) || m.joinedAs != m.disk):
 			return m, removing // the learner may never catch up
-		case m.status != m.settled:
+		case m.status != m.settled && (!m.askedOnce || names(change, m.id)):
 			return m, m.status
 		}
 	}
@@ -195,10 +202,14 @@ func (c *cluster) nextStep(change *raft.Change, adding status) (*member, status)
 	return nil, absent
 }
 
+func names(change *raft.Change, id raft.NodeID) bool {
+	return slices.Contains(slices.Concat(change.Join, change.Learn, change.Remove), id)
+}
+
 // confirm records that the pending change has taken effect.
 func (c *cluster) confirm(m *member) {
 	m.status = m.status.target()
-	m.settled = m.status
+	m.settled, m.askedOnce = m.status, false
 	c.changes++
 	c.updateConfigurations()
 }

@@ -27,6 +27,9 @@ func (n *node) daemonExited(d *daemon, err *native.ExitError) {
 	case restart != nil && err.Output.Contains(restart.Regexp):
 		h.Log("raftsim: restarting the server")
 		d.host.after(restartDelay, func() { n.whenAdmitted(d.host, d.restart) })
+	case status == addingVoter && n.cluster.member(n.id).askedOnce && !err.Accidental():
+		h.Log("raftsim: restarting the server, which may not have been added")
+		d.host.after(n.cluster.admission.election(), func() { n.whenAdmitted(d.host, d.restart) })
 	case covered:
 		d.restartByPolicy(err)
 	case n.failedToJoin(err):

@@ -23,6 +23,20 @@ func (r *reader) findJoiners(n *node) {
 	}
 }
 
+// Recruiter is a [Want] that has further nodes join.
+type Recruiter interface{ Spares() int }
+
+// AllNodes returns the highest node number of a run. The nodes of each [Recruiter] follow those that the file names.
+func AllNodes(s *Scenario) int {
+	count := s.Cluster.Names
+	for _, e := range s.Expect {
+		if want, ok := e.Want.(Recruiter); ok {
+			count = min(count+want.Spares(), mostNodes)
+		}
+	}
+	return count
+}
+
 func (r *reader) findJoinersIn(items []*node) {
 	for _, n := range items {
 		for _, p := range n.pairs {

@@ -1,0 +1,201 @@
+package provoke
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+)
+
+// This file makes a leader show its configuration: by the nodes to which it sends, and by the groups within which it
+// can commit. A leader that has acknowledged a write has applied every earlier change, so all designs must agree.
+
+var (
+	memberIgnored = failure.Define(failure.Kind{
+		Check: script.Progress, Code: "member-ignored", Rule: failure.RuleKnowMembers,
+		Detail: "{node} led term {term} and sent nothing to the member {peer} in {duration}, although both were " +
+			"running and connected; the voters are [{voters}]",
+		Summary: "{node} leads without replicating to {peer}, which is a member (dissertation §4.1)",
+	})
+	majorityIgnored = failure.Define(failure.Kind{
+		Check: script.Progress, Code: "majority-ignored", Rule: failure.RuleKnowMembers,
+		Detail: "{node}, leader of term {term}, failed {count} times to commit a write that [{group}] had stored, " +
+			"a majority of the voters [{voters}]",
+		Summary: "{node} waits for more than a majority of the voters {voters:and} (dissertation §4.1)",
+	})
+	wrongQuorum = failure.Define(failure.Kind{
+		Check: "committed-entries", Code: "wrong-voters", Rule: failure.RuleOnlyVotersCount,
+		Detail: "{node}, leader of term {term}, acknowledged a write that could reach only [{group}], which is no " +
+			"majority of the voters [{voters}]",
+		Summary: "{node} commits a write among {group:and}, but the voters are {voters:and} (dissertation §4.1)",
+	})
+)
+
+// silenceTimeouts is how long a leader may send nothing to a member, in election timeouts. Like the bound of the
+// progress check, it covers the backoff after failed connections.
+const silenceTimeouts = 40
+
+// checkFollowers checks a leader of a healed cluster against the certain members. It may cost the node its leadership.
+// It reports whether all parts of the check have taken place.
+func checkFollowers(d *driver, leader raft.NodeID) bool {
+	if len(d.Play.Doubts()) > 0 || !d.readsMessages() || d.watch.Capabilities().MaxVoters > 0 {
+		return false
+	}
+	if !checkReplication(d, leader) {
+		return false
+	}
+	if len(d.members.changes) == 0 {
+		return true
+	}
+	return answersShowCommits(d) && checkMajoritySuffices(d, leader) && checkMinorityFails(d, leader)
+}
+
+// answersShowCommits reports whether an acknowledged write is a committed one.
+func answersShowCommits(d *driver) bool {
+	return d.clients != nil && !d.AnsweredEarly() && !d.watch.Capabilities().WritesOnlyAccepted
+}
+
+func leaderFields(d *driver, leader raft.NodeID, group []raft.NodeID) failure.Fields {
+	return failure.Fields{
+		Node: leader, Term: raft.Term(d.trace.nodes[leader].led.term), Voters: d.voters(),
+		Group: slices.Sorted(slices.Values(group)),
+	}
+}
+
+// checkReplication waits until a leader has sent a request to every running member, and they have caught up. An ignored
+// member campaigns, so a leader that is deposed meanwhile is elected again.
+func checkReplication(d *driver, leader raft.NodeID) bool {
+	var members []raft.NodeID
+	for _, n := range d.watch.Running() {
+		if n.ID != leader && !d.world.Damaged(n.ID) {
+			members = append(members, n.ID)
+		}
+	}
+	silent, from, began := members, d.trace.mark(), d.world.Now()
+	reached := func() bool {
+		for _, e := range d.trace.since(from, func(e *event) bool { return e.leads(leader) }) {
+			silent = without(silent, e.To)
+		}
+		from = d.trace.mark()
+		return len(silent) == 0
+	}
+	for rounds := 0; ; rounds++ {
+		d.until(d.timeouts(1+rounds), func() bool { return reached() || d.leader() != leader })
+		if len(silent) == 0 {
+			break
+		}
+		if waited := d.world.Now() - began; rounds >= repetitions && waited > d.timeouts(silenceTimeouts)+d.bootTime() {
+			f := leaderFields(d, leader, nil)
+			f.Peer, f.Duration = silent[0], waited.Round(time.Second)
+			d.fail(memberIgnored, f)
+			return false
+		}
+		if !makeLeader(d, leader) || slices.ContainsFunc(silent, func(id raft.NodeID) bool { return !d.world.Up(id) }) {
+			return false
+		}
+		d.until(d.heartbeats(1), reached)
+	}
+	if d.followed(leader, members) {
+		return true
+	}
+	d.over = d.over || !d.CheckProgress()
+	return !d.over
+}
+
+// byChange returns the other running voters. Those that requests were about come first, because a wrong configuration
+// is likely to lack them.
+func byChange(d *driver, leader raft.NodeID) []raft.NodeID {
+	latest := func(id raft.NodeID) (place int) {
+		for i, r := range d.members.changes {
+			if r.change.Target == id {
+				place = i + 1
+			}
+		}
+		return place
+	}
+	ids := without(d.running(), leader)
+	slices.SortStableFunc(ids, func(a, b raft.NodeID) int { return cmp.Compare(latest(b), latest(a)) })
+	return ids
+}
+
+// checkMajoritySuffices requires a leader to commit with a bare majority of the voters.
+func checkMajoritySuffices(d *driver, leader raft.NodeID) bool {
+	others := byChange(d, leader)
+	if len(others)+1 < d.majority() {
+		return false
+	}
+	group := with(others[:d.majority()-1], leader)
+	for range repetitions {
+		if !makeLeader(d, leader) || !d.followed(leader, group) {
+			return false
+		}
+		if outcome := writeWithin(d, leader, group, d.timeouts(patience/3)); outcome != writeStored {
+			return outcome == writeCommitted
+		}
+	}
+	f := leaderFields(d, leader, group)
+	f.Count = repetitions
+	d.fail(majorityIgnored, f)
+	return false
+}
+
+// checkMinorityFails requires that a leader does not commit with one voter less than a majority, whatever the learners
+// and removed nodes acknowledge. The wait is short, so that the leader usually survives it.
+func checkMinorityFails(d *driver, leader raft.NodeID) bool {
+	others := byChange(d, leader)
+	began := d.world.Now()
+	if d.majority() < 2 || d.finish(d.timeouts(2), d.put(leader)) == 0 {
+		return false
+	}
+	slices.Reverse(others)
+	group := slices.Concat(just(leader), others[:d.majority()-2], without(participants(d), d.voters()...))
+	outcome := writeWithin(d, leader, group, 2*(d.world.Now()-began)+d.heartbeats(1))
+	if outcome == writeCommitted {
+		d.fail(wrongQuorum, leaderFields(d, leader, group))
+	}
+	return outcome == writeStored
+}
+
+// writeOutcome is what a write within a group has shown.
+type writeOutcome int
+
+const (
+	writeUnclear writeOutcome = iota
+	// writeStored: the group's members have acknowledged the entry, but the client got no success.
+	writeStored
+	writeCommitted
+)
+
+// writeWithin writes at a leader whose messages reach only a group, and then ends all faults.
+func writeWithin(d *driver, leader raft.NodeID, group []raft.NodeID, limit time.Duration) writeOutcome {
+	from, base := d.trace.mark(), d.trace.nodes[leader].led
+	if d.leader() != leader {
+		return writeUnclear
+	}
+	defer d.endFaults()
+	d.split(group)
+	crawl(d, without(d.voters(), group...)...)
+	succeeded := d.finish(limit, d.put(leader)) > 0
+	lacks := func(id raft.NodeID) bool {
+		acked := d.trace.nodes[id].acked
+		member := d.watch.Members.Find(id) != nil || d.Play.InDoubt(id)
+		return id != leader && member && (acked.term != base.term || acked.index <= base.index)
+	}
+	deposed := d.trace.first(from, func(e *event) bool {
+		// The write may have been forwarded to a later leader. A candidate within the group also ends the attempt.
+		return e.Term > base.term && (e.leads(e.From) && succeeded ||
+			e.delivered && e.To == leader && e.node.leading() && e.at < d.trace.events[from].at+d.heartbeats(1))
+	})
+	switch {
+	case d.over || deposed != nil:
+		return writeUnclear
+	case succeeded:
+		return writeCommitted
+	case slices.ContainsFunc(group, lacks):
+		return writeUnclear
+	}
+	return writeStored
+}

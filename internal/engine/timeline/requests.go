@@ -1,0 +1,189 @@
+package timeline
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/model/operator"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/scenarios/subject"
+)
+
+// This file asks for membership changes once. A repeated request would repair what an interrupted one has left behind.
+
+// Request is a membership change that one node has been asked for once.
+type Request struct {
+	At, Target raft.NodeID
+	// Goal is the standing that Target is to have. Step is the one that the latest request was for, and Before the one
+	// that Target had then. A voter joins as a learner first, if the subject has learners.
+	Goal, Step, Before operator.Standing
+
+	p *Play
+	// boot is the boot of At that was asked, and inFlight is set while its command runs.
+	boot     uint32
+	inFlight bool
+	// open is set while the outcome of Step is unknown, and administered if the nodes do not report their members.
+	open, administered bool
+	// abandoned is set once no further step may be taken.
+	abandoned, confirmed bool
+	// onConfirmed may be nil.
+	onConfirmed func()
+}
+
+// Ask starts a joining node, and asks a node once to give it a standing. Nothing is asked of a node that is down.
+func (p *Play) Ask(at, target raft.NodeID, goal operator.Standing) *Request {
+	r := &Request{At: at, Target: target, Goal: goal, p: p, boot: p.World.Boots(at)}
+	p.membership.requests = append(p.membership.requests, r)
+	p.membership.noteMembers()
+	if !p.subject.Has(subject.Learners) && goal == operator.Learner {
+		r.Goal = operator.Voter
+	}
+	step := r.Goal
+	if goal == operator.NonMember || r.standing() != operator.NonMember {
+		r.take(step)
+		return r
+	}
+	if p.subject.Has(subject.Learners) {
+		step = operator.Learner
+	}
+	if n := p.Watch.Node(target); n.Boot == 0 || n.Blank {
+		p.World.Restart(target)
+	}
+	p.membership.identify(at, &replica.Change{Join: []raft.NodeID{target}}) // it may renew the node's ID
+	r.inFlight = true
+	p.World.At(p.World.Now()+1, func() { r.take(step) }) // after the boot, which gives the node its identity
+	return r
+}
+
+// Confirmed reports whether the change is known to be committed.
+func (r *Request) Confirmed() bool { return r.confirmed }
+
+// InFlight reports whether the node that was asked has yet to answer.
+func (r *Request) InFlight() bool { return r.inFlight && r.reachable() }
+
+func (r *Request) reachable() bool { return r.p.World.Up(r.At) && r.p.World.Boots(r.At) == r.boot }
+
+func (r *Request) standing() operator.Standing {
+	return operator.StandingIn(r.p.Watch.Members.Configuration, r.Target)
+}
+
+// change returns the current step.
+func (r *Request) change() *replica.Change {
+	switch ids := []raft.NodeID{r.Target}; r.Step {
+	case operator.Voter:
+		return &replica.Change{Join: ids}
+	case operator.Learner:
+		return &replica.Change{Learn: ids}
+	default:
+		return &replica.Change{Remove: ids}
+	}
+}
+
+// take makes the request for one step.
+func (r *Request) take(step operator.Standing) {
+	p := r.p
+	r.inFlight = false
+	if !r.reachable() {
+		return
+	}
+	r.Step, r.Before, r.open = step, r.standing(), true
+	change := r.change()
+	p.Watch.Note("%v is asked once to %v", r.At, change)
+	p.Watch.Asked(change)
+	p.Watch.MembersChanging()
+	server, administered := p.World.Process(r.At).(operator.Administrator)
+	if !administered {
+		p.membership.identify(r.At, change)
+		p.World.Reconfigure(r.At, change)
+		r.settle()
+		return
+	}
+	r.administered, r.inFlight = true, true
+	server.Change(r.Target, step, func(err error) {
+		r.inFlight = false
+		if err == nil && r.open {
+			p.World.At(p.World.Now(), r.complete) // once the watch has the new members
+		}
+	})
+}
+
+// settle completes the step if the nodes report it as committed.
+func (r *Request) settle() {
+	if r.open && !r.administered && r.standing() == r.Step && !r.p.Watch.Members.Configuration.Joint() {
+		r.complete()
+	}
+}
+
+// complete records that the step is committed, which also ends the doubt about earlier requests for its node.
+func (r *Request) complete() {
+	p := r.p
+	for _, other := range p.membership.requests[:slices.Index(p.membership.requests, r)+1] {
+		if other.Target == r.Target && other.open {
+			other.end(r.Step)
+		}
+	}
+	if r.Step != r.Goal {
+		r.promoteAt(p.Watch.Commit, p.World.Now())
+	}
+}
+
+func (r *Request) end(as operator.Standing) {
+	r.open, r.confirmed = false, as == r.Goal
+	r.p.contacts = contacts{reconfigured: true}
+	if r.confirmed && r.onConfirmed != nil {
+		r.onConfirmed()
+	}
+}
+
+// promoteAt asks for the promotion one heartbeat after the learner has reached an index, so that the leader knows it.
+// If nothing shows the learner's log, the time since it was added stands in.
+func (r *Request) promoteAt(index raft.Index, added time.Duration) {
+	p, cluster := r.p, &r.p.Scenario.Cluster
+	caughtUp := p.World.Now() >= added+p.caps.Startup+2*cluster.ElectionTimeout.Max
+	if n := p.Watch.Node(r.Target); !r.administered {
+		caughtUp = n.Up && n.Seen.LastIndex >= index
+	} else if s, _ := p.Watch.Wire(r.Target); s.IndexesKnown && !s.AckUnknown {
+		caughtUp = s.AckedAt >= added && s.Acked >= index
+	}
+	p.World.At(p.World.Now()+cluster.Heartbeat, func() {
+		switch {
+		case r.abandoned || !r.reachable() || r.standing() != operator.Learner:
+		case caughtUp:
+			r.take(operator.Voter)
+		default:
+			r.promoteAt(index, added)
+		}
+	})
+}
+
+// Resolve records the standing that the cluster has shown for the node of a request in doubt. via is a running node.
+func (r *Request) Resolve(via raft.NodeID, as operator.Standing) {
+	if server, ok := r.p.World.Process(via).(operator.Administrator); ok {
+		server.Resolve(r.Target, as)
+		r.end(as)
+	}
+}
+
+// Doubts returns the requests that may or may not have taken effect, unless the nodes report their members.
+func (p *Play) Doubts() (doubts []*Request) {
+	for _, r := range p.membership.requests {
+		if r.open && r.administered {
+			doubts = append(doubts, r)
+		}
+	}
+	return doubts
+}
+
+// InDoubt reports whether one of the [Play.Doubts] is about a node.
+func (p *Play) InDoubt(id raft.NodeID) bool {
+	return slices.ContainsFunc(p.Doubts(), func(r *Request) bool { return r.Target == id })
+}
+
+// AskedAbout reports whether a node has been the target of [Play.Ask].
+func (p *Play) AskedAbout(id raft.NodeID) bool {
+	return slices.ContainsFunc(p.membership.requests, func(r *Request) bool { return r.Target == id })
+}
+
+// Wipe crashes a node and erases its disk.
+func (p *Play) Wipe(id raft.NodeID) { p.timeline.wipe(id) }
