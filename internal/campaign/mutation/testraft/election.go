@@ -11,6 +11,8 @@ type voteRequest struct {
 	CandidateID  string `json:"candidateId"`
 	LastLogIndex int    `json:"lastLogIndex"`
 	LastLogTerm  int    `json:"lastLogTerm"`
+	// Transfer permits the candidate to depose a working leader.
+	Transfer bool `json:"transfer,omitempty"`
 }
 
 type voteReply struct {
@@ -40,7 +42,10 @@ func (n *node) onTimeout() {
 	if n.role == candidate && noSecondElection.on || noFailover.on && !n.leaderSeen.IsZero() {
 		return
 	}
-	if preVote.on && len(n.peers) > 0 {
+	if !n.mayCampaign() {
+		return
+	}
+	if preVote.on && len(n.electorate()) > 0 {
 		n.requestPreVotes()
 	} else {
 		n.campaign()
@@ -49,6 +54,9 @@ func (n *node) onTimeout() {
 
 func (n *node) voteRequest(term int) voteRequest {
 	request := voteRequest{Term: term, CandidateID: n.id, LastLogIndex: n.lastLogIndex(), LastLogTerm: n.log.lastTerm()}
+	if n.dynamic {
+		request.Transfer = term == n.invitedTo
+	}
 	if sameCandidateID.on {
 		request.CandidateID = "0"
 	}
@@ -64,16 +72,17 @@ func (n *node) lastLogIndex() int {
 }
 
 func (n *node) requestPreVotes() {
-	request, round, granted := n.voteRequest(n.term+1), n.deadline, 1
-	for _, peer := range n.peers {
+	request, round, granted := n.voteRequest(n.term+1), n.deadline, map[string]bool{}
+	for _, peer := range n.electorate() {
 		send(n, peer, preVotePath, request, func(reply voteReply) {
 			if !reply.VoteGranted {
 				n.observeTerm(reply.Term)
 				return
 			}
-			granted++
+			granted[peer] = true
+			won := n.quorum(learnerVotes, func(peer string) bool { return granted[peer] })
 			// Whatever resets the timer also ends this round.
-			if granted == n.majority() && n.role != leader && n.term+1 == request.Term && n.deadline.Equal(round) {
+			if won && n.role != leader && n.term+1 == request.Term && n.deadline.Equal(round) {
 				n.resetTimer()
 				n.campaign()
 			}
@@ -96,12 +105,15 @@ func (n *node) campaign() {
 		n.votedFor = n.id
 	}
 	log.Printf("campaigning in term %d", n.term)
-	n.votes, n.answered = 1, map[string]bool{}
+	n.votes, n.answered, n.granted = 0, map[string]bool{}, map[string]bool{}
+	if n.counts(n.address, learnerCampaigns) {
+		n.votes++
+	}
 	n.countVotes()
 	request := n.voteRequest(n.term)
 	n.spawn(func() {
 		for n.role == candidate && n.term == request.Term {
-			for _, peer := range n.peers {
+			for _, peer := range n.electorate() {
 				if !n.answered[peer] {
 					send(n, peer, votePath, request, func(reply voteReply) { n.onVoteReply(peer, request, reply) })
 				}
@@ -115,7 +127,10 @@ func (n *node) campaign() {
 }
 
 func (n *node) onVote(request voteRequest) voteReply {
-	if stickyLeader.on && n.role == follower && time.Since(n.leaderSeen) < n.electionMin {
+	if n.dynamic && !request.Transfer && n.protectsLeader() {
+		return voteReply{Term: n.term}
+	}
+	if stickyLeader.on && !n.dynamic && n.role == follower && time.Since(n.leaderSeen) < n.electionMin {
 		return voteReply{Term: n.term}
 	}
 	if leaderIgnoresVotes.on && n.role == leader {
@@ -129,6 +144,9 @@ func (n *node) onVote(request voteRequest) voteReply {
 	}
 	n.observeTerm(request.Term)
 	if request.Term < n.term && !staleVoteGranted.on {
+		return voteReply{Term: n.term}
+	}
+	if learnerRefuses.on && n.members.standing(n.address) == asLearner {
 		return voteReply{Term: n.term}
 	}
 	if onlyFollowersVote.on && n.role != follower {
@@ -151,6 +169,8 @@ func (n *node) upToDate(request voteRequest) bool {
 	switch {
 	case noLogComparison.on, lastTermCompacted.on && len(n.log.Entries) == 0:
 		return true
+	case transferSkipsLogs.on && request.Transfer:
+		return true
 	case lengthBeforeTerm.on:
 		return request.LastLogIndex > index || request.LastLogIndex == index && request.LastLogTerm >= term
 	case onlyTermCompared.on:
@@ -170,8 +190,8 @@ func (n *node) onVoteReply(peer string, request voteRequest, reply voteReply) {
 	if n.answered[peer] && !voteCountedTwice.on {
 		return
 	}
-	n.answered[peer] = true
-	if reply.VoteGranted || refusalCounted.on {
+	n.answered[peer], n.granted[peer] = true, reply.VoteGranted
+	if (reply.VoteGranted || refusalCounted.on) && n.counts(peer, learnerVotes) {
 		n.votes++
 	}
 	if len(n.answered) == len(n.peers) || !allVotesAwaited.on {
@@ -184,7 +204,7 @@ func (n *node) countVotes() {
 	if halfWins.on {
 		needed = (n.size() + 1) / 2
 	}
-	if n.votes >= needed {
+	if n.votes >= needed && n.outgoingAgree(func(peer string) bool { return n.granted[peer] }) {
 		n.becomeLeader()
 	}
 }

@@ -45,9 +45,13 @@ func (n *node) onAppend(request appendRequest) appendReply {
 		return appendReply{Term: n.term, ConflictIndex: n.conflictIndex(request.PrevLogIndex), mismatch: true}
 	}
 	replaces := len(request.Entries) > 0 && request.PrevLogIndex < n.log.lastIndex()
+	lastChange := n.log.lastChange(n.log.lastIndex())
 	changed := n.merge(request.PrevLogIndex, request.Entries)
 	if changed && !entriesNotSaved.on && (!replaces || !truncationNotSaved.on) {
 		n.saveLog()
+	}
+	if changed {
+		n.noteMerged(request.Entries, lastChange > request.PrevLogIndex)
 	}
 	checked := request.PrevLogIndex + len(request.Entries)
 	if commitUnchecked.on {

@@ -6,23 +6,36 @@ import (
 	"time"
 )
 
+// maxBatch limits the entries of an append, with -members.
+const maxBatch = 8
+
 // progress is the leader's knowledge of one follower.
 type progress struct {
 	next, match int
 	probing     bool // after a rejection, appends carry no entries until the follower accepts one
 	busy        bool // a request is unanswered
 	heard       time.Time
+	granted     time.Time // the start of the latest lease
+	sent        int       // the highest index that has been sent
+	removed     bool      // later replies are from an earlier membership
+}
+
+func (n *node) newProgress() *progress {
+	return &progress{next: n.log.lastIndex() + 1, heard: time.Now()}
 }
 
 func (n *node) becomeLeader() {
 	log.Printf("leader of term %d", n.term)
-	n.role = leader
+	n.role, n.leaseVoid = leader, false
+	if !transferOutlives.on {
+		n.successor = ""
+	}
 	if winnerClearsVote.on {
 		n.votedFor = ""
 		n.saveTerm()
 	}
 	for _, peer := range n.peers {
-		p := &progress{next: n.log.lastIndex() + 1, heard: time.Now()}
+		p := n.newProgress()
 		if old := n.progress[peer]; old != nil && matchNotReset.on {
 			p.match = old.match
 		}
@@ -31,7 +44,7 @@ func (n *node) becomeLeader() {
 	if initialConfiguration.on && n.log.lastIndex() == 0 || hiddenMembers.on {
 		n.appendConfiguration()
 	}
-	if noOp.on {
+	if noOp.on && (!readNeedsWrite.on || n.log.lastIndex() == 0) {
 		n.appendCommand(command{Op: "noop"})
 		n.advanceCommit()
 	}
@@ -71,13 +84,7 @@ func (n *node) sendHeartbeats(term int) {
 func (n *node) majorityAnswers() bool { return n.majorityHeardSince(time.Now().Add(-n.electionMax)) }
 
 func (n *node) majorityHeardSince(t time.Time) bool {
-	count := 1
-	for _, p := range n.progress {
-		if p.heard.After(t) {
-			count++
-		}
-	}
-	return count >= n.majority()
+	return n.quorum(learnerConfirms, func(peer string) bool { return n.progress[peer].heard.After(t) })
 }
 
 func (n *node) appendCommand(c command) {
@@ -101,7 +108,7 @@ func (n *node) replicate(peer string) { n.replicateIn(n.term, peer) }
 
 func (n *node) replicateIn(term int, peer string) {
 	p := n.progress[peer]
-	if p.busy && oneInFlight.on {
+	if p == nil || p.busy && oneInFlight.on {
 		return
 	}
 	p.busy = true
@@ -120,7 +127,20 @@ func (n *node) replicateIn(term int, peer string) {
 	if oneEntry.on {
 		request.Entries = request.Entries[:min(1, len(request.Entries))]
 	}
-	sendTo(n, p, peer, appendPath, request, func(reply appendReply) { n.onAppendReply(peer, request, reply) })
+	if n.dynamic {
+		request.Entries = request.Entries[:min(maxBatch, len(request.Entries))]
+	}
+	if idleNotResent.on && p.sent == n.log.lastIndex() && p.match > 0 {
+		request.Entries = []entry{}
+	}
+	p.sent = max(p.sent, prev+len(request.Entries))
+	built := time.Now()
+	sendTo(n, p, peer, appendPath, request, func(reply appendReply) {
+		if reply.Term == request.Term {
+			p.extendLease(built)
+		}
+		n.onAppendReply(peer, request, reply)
+	})
 }
 
 func (n *node) onAppendReply(peer string, request appendRequest, reply appendReply) {
@@ -137,6 +157,9 @@ func (n *node) onAppendReply(peer string, request appendRequest, reply appendRep
 		if lateReplyMovesMatch.on && len(request.Entries) > 0 || heartbeatMovesMatch.on && len(request.Entries) == 0 {
 			end = n.log.lastIndex()
 		}
+		if batchAcksAll.on && len(request.Entries) == maxBatch {
+			end = n.log.lastIndex()
+		}
 		if repliesAddUp.on && request.PrevLogIndex < p.match {
 			end = min(p.match+len(request.Entries), n.log.lastIndex())
 		}
@@ -145,6 +168,9 @@ func (n *node) onAppendReply(peer string, request appendRequest, reply appendRep
 	}
 	if rejectionsAddUp.on {
 		p.next--
+		return
+	}
+	if staleProgress.on && request.PrevLogIndex <= p.match { // a follower does not lose what it has acknowledged
 		return
 	}
 	late := request.PrevLogIndex != min(p.next-1, n.log.lastIndex())
@@ -161,9 +187,11 @@ func (n *node) onAppendReply(peer string, request appendRequest, reply appendRep
 // acknowledge records that peer has the leader's log up to index.
 func (n *node) acknowledge(peer string, index int) {
 	p := n.progress[peer]
+	fullBatch := n.dynamic && index-p.match >= maxBatch
 	p.match, p.next = max(p.match, index), max(p.next, index+1)
 	n.advanceCommit()
-	more := (oneEntry.on || oneInFlight.on) && !onHeartbeat.on && index < n.log.lastIndex()
+	n.handOver(peer)
+	more := (oneEntry.on || oneInFlight.on || fullBatch) && !onHeartbeat.on && index < n.log.lastIndex()
 	if (p.probing || more) && p.next == index+1 && n.role == leader {
 		p.probing = false
 		n.replicate(peer)
@@ -179,13 +207,16 @@ func (n *node) advanceCommit() {
 		needed = n.size() / 2
 	}
 	for index := n.log.lastIndex(); index > n.commit; index-- {
-		copies := 1
-		for _, p := range n.progress {
-			if p.match >= index {
+		copies, holds := 0, func(peer string) bool { return n.progress[peer].match >= index }
+		if n.counts(n.address, learnerCampaigns) || removedLeaderCounts.on {
+			copies++
+		}
+		for _, peer := range n.peers {
+			if holds(peer) && n.counts(peer, learnerCommits) {
 				copies++
 			}
 		}
-		if copies >= needed && (n.log.term(index) == n.term || commitOldTerm.on) {
+		if copies >= needed && n.outgoingAgree(holds) && (n.log.term(index) == n.term || commitOldTerm.on) {
 			n.commitTo(index)
 			return
 		}
@@ -200,7 +231,7 @@ func sendTo[Reply any](n *node, p *progress, peer, path string, request any, han
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		p.busy = false
-		if err == nil {
+		if err == nil && !p.removed {
 			handle(reply)
 		}
 	}()

@@ -3,7 +3,7 @@ package main
 import "slices"
 
 type command struct {
-	Op    string `json:"op"` // put, get or noop
+	Op    string `json:"op"` // put, get, noop or change
 	Key   string `json:"key,omitempty"`
 	Value string `json:"value,omitempty"`
 }
@@ -11,7 +11,7 @@ type command struct {
 type entry struct {
 	Term    int     `json:"term"`
 	Command command `json:"command"`
-	// Configuration describes the members, which never change.
+	// Configuration lets an observer recognize an entry about the members.
 	Configuration string `json:"configuration,omitempty"`
 }
 
@@ -20,6 +20,8 @@ type snapshot struct {
 	Index int               `json:"index"`
 	Term  int               `json:"term"`
 	Data  map[string]string `json:"data"`
+	// Members is the encoded configuration, or "" for the initial one.
+	Members string `json:"members,omitempty"`
 }
 
 // raftLog is a snapshot and the entries that follow it. The first entry of a new log has index 1.

@@ -18,18 +18,20 @@ import (
 	"time"
 )
 
-// config holds the settings that do not change while a node runs.
+// config holds the settings of a node. Only peers changes while it runs.
 type config struct {
-	id            string
-	peers         []string // addresses of the other nodes
-	dir           string
-	electionMin   time.Duration
-	electionMax   time.Duration
-	heartbeat     time.Duration
-	rpcTimeout    time.Duration
-	snapshotEvery int
-	refusalStatus int
-	commitOffset  int
+	id             string
+	address        string
+	peers          []string // addresses of the other members
+	dynamic, joins bool
+	dir            string
+	electionMin    time.Duration
+	electionMax    time.Duration
+	heartbeat      time.Duration
+	rpcTimeout     time.Duration
+	snapshotEvery  int
+	refusalStatus  int
+	commitOffset   int
 }
 
 func main() {
@@ -51,11 +53,21 @@ func main() {
 	optionNames := flag.String("option", "", "options to switch on, separated by commas:\n"+options.String())
 	listBugs := flag.Bool("bugs", false, "list the bugs and exit")
 	listQuirks := flag.Bool("quirks", false, "list the correct variations and exit")
+	flag.BoolVar(&c.dynamic, "members", false, "support membership changes, leadership transfers and lease reads")
+	flag.BoolVar(&c.joins, "join", false, "start without members, and wait for a leader")
+	listMembers := flag.Bool("member-switches", false, "list the bugs and variations that need -members, and exit")
 	flag.Parse()
+	if c.dynamic {
+		bugs, quirks = append(bugs, memberBugs...), append(quirks, memberQuirks...)
+		*quirkNames += ",noop,checkquorum,fast-backtracking"
+	}
 
 	switch {
 	case *listBugs:
 		fmt.Print(bugs)
+		return
+	case *listMembers:
+		fmt.Print(memberBugs, "\n", memberQuirks)
 		return
 	case *listQuirks:
 		fmt.Print(quirks)
@@ -72,7 +84,7 @@ func main() {
 	if err := options.enable(split(*optionNames)); err != nil {
 		log.Fatalf("%v; -help lists the names", err)
 	}
-	c.peers = split(*peers)
+	c.address, c.peers = *listen, split(*peers)
 	n, err := start(c)
 	if err != nil {
 		log.Fatal(err)

@@ -20,7 +20,7 @@ const (
 type node struct {
 	config
 	client  *http.Client
-	senders map[string]*sender
+	senders sync.Map // of *sender, by peer
 	mu      sync.Mutex
 	// turn is held by the client that is being served, if they are served one at a time.
 	turn sync.Mutex
@@ -41,7 +41,18 @@ type node struct {
 
 	votes    int             // granted in the current election
 	answered map[string]bool // peers that have replied in the current election
+	granted  map[string]bool // those of them that have voted for this node
 	progress map[string]*progress
+
+	initial, members configuration
+	initialSize      int
+	advanced         sync.Cond // signals a commit, and the end of a leadership
+	booted           time.Time
+
+	successor  string // during a transfer
+	handedOver bool   // TimeoutNow has been sent to successor
+	leaseVoid  bool
+	invitedTo  int // the term of the election that a TimeoutNow has started
 }
 
 // start recovers a node from its directory and starts its election timer.
@@ -59,15 +70,14 @@ func start(c config) (*node, error) {
 		client:   &http.Client{Timeout: c.rpcTimeout, Transport: transport},
 		waiters:  map[int][]waiter{},
 		progress: map[string]*progress{},
-		senders:  map[string]*sender{},
+		booted:   time.Now(),
 	}
-	for _, peer := range c.peers {
-		n.senders[peer] = &sender{}
-	}
+	n.advanced.L = &n.mu
 	if err := n.load(); err != nil {
 		return nil, err
 	}
 	n.restoreSnapshot()
+	n.loadMembers()
 	log.Printf("starting in term %d with last index %d", n.term, n.log.lastIndex())
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -87,7 +97,13 @@ func (n *node) restoreSnapshot() {
 	maps.Copy(n.data, n.log.Snapshot.Data)
 }
 
-func (n *node) size() int     { return len(n.peers) + 1 }
+func (n *node) size() int {
+	if quorumFixed.on {
+		return n.initialSize
+	}
+	return len(n.members.voters)
+}
+
 func (n *node) majority() int { return n.size()/2 + 1 }
 
 // observeTerm makes the node a follower in term, if that is higher than its own.
@@ -119,6 +135,7 @@ func (n *node) stepDown() {
 		n.dismissClients()
 	}
 	n.role = follower
+	n.advanced.Broadcast()
 }
 
 // sleep releases the lock for d.

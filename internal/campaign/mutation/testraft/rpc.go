@@ -12,10 +12,11 @@ import (
 )
 
 const (
-	preVotePath  = "/pre_vote"
-	votePath     = "/request_vote"
-	appendPath   = "/append_entries"
-	snapshotPath = "/install_snapshot"
+	preVotePath    = "/pre_vote"
+	votePath       = "/request_vote"
+	appendPath     = "/append_entries"
+	snapshotPath   = "/install_snapshot"
+	timeoutNowPath = "/timeout_now"
 )
 
 func (n *node) routes() http.Handler {
@@ -26,6 +27,11 @@ func (n *node) routes() http.Handler {
 	mux.Handle("POST "+snapshotPath, serve(n, n.onSnapshot))
 	mux.HandleFunc("PUT /kv/{key}", n.put)
 	mux.HandleFunc("GET /kv/{key}", n.get)
+	if n.dynamic {
+		mux.Handle("POST "+timeoutNowPath, serve(n, n.onTimeoutNow))
+		mux.Handle("POST /members/{standing}/{address}", n.administer(n.changeMember))
+		mux.Handle("POST /transfer/{address}", n.administer(n.transfer))
+	}
 	return mux
 }
 
@@ -72,7 +78,8 @@ type sender struct {
 // call makes a request without holding the node's lock.
 func (n *node) call(peer, path string, request, reply any) error {
 	if blockingSenders.on {
-		s := n.senders[peer]
+		known, _ := n.senders.LoadOrStore(peer, &sender{})
+		s := known.(*sender)
 		number := s.latest.Add(1)
 		s.turn.Lock()
 		defer s.turn.Unlock()

@@ -15,6 +15,7 @@ type snapshotRequest struct {
 	LastIncludedIndex int               `json:"lastIncludedIndex"`
 	LastIncludedTerm  int               `json:"lastIncludedTerm"`
 	Data              map[string]string `json:"data"`
+	Members           string            `json:"members,omitempty"`
 }
 
 type snapshotReply struct {
@@ -27,6 +28,7 @@ func (n *node) compact() {
 		return
 	}
 	compacted := raftLog{Snapshot: snapshot{Index: n.commit, Term: n.log.term(n.commit), Data: maps.Clone(n.data)}}
+	compacted.Snapshot.Members = n.snapshotMembers()
 	if !compactionDropsSuffix.on {
 		compacted.Entries = n.log.after(n.commit)
 	}
@@ -50,6 +52,7 @@ func (n *node) sendSnapshot(peer string) {
 	s := n.log.Snapshot
 	request := snapshotRequest{
 		Term: n.term, LeaderID: n.id, LastIncludedIndex: s.Index, LastIncludedTerm: s.Term, Data: s.Data,
+		Members: s.Members,
 	}
 	sendTo(n, n.progress[peer], peer, snapshotPath, request, func(reply snapshotReply) {
 		n.observeTerm(reply.Term)
@@ -67,6 +70,7 @@ func (n *node) onSnapshot(request snapshotRequest) snapshotReply {
 	n.follow(request.Term)
 	n.resetTimer()
 	s := snapshot{Index: request.LastIncludedIndex, Term: request.LastIncludedTerm, Data: request.Data}
+	s.Members = request.Members
 	if s.Index <= n.commit && !oldSnapshotInstalled.on {
 		return snapshotReply{Term: n.term}
 	}
@@ -77,6 +81,9 @@ func (n *node) onSnapshot(request snapshotRequest) snapshotReply {
 	n.log = installed
 	n.saveLog()
 	n.restoreSnapshot()
+	if !installIgnores.on {
+		n.refreshMembers()
+	}
 	log.Printf("installed a snapshot at index %d", s.Index)
 	return snapshotReply{Term: n.term}
 }

@@ -90,6 +90,14 @@ func (n *node) propose(c command, done chan result) {
 		n.spawn(func() { done <- n.readOnceHeard(c) })
 		return
 	}
+	if c.Op == "get" && n.holdsLease() {
+		done <- n.resultOf(c)
+		return
+	}
+	if n.successor != "" || c.Op == "get" && readNeedsWrite.on && n.log.term(n.commit) != n.term {
+		done <- notLeader
+		return
+	}
 	n.appendCommand(c)
 	if c.Op == "put" && answerBeforeCommit.on {
 		done <- stored
@@ -135,10 +143,13 @@ func (n *node) commitTo(index int) {
 	if index <= n.commit {
 		return
 	}
-	for n.commit < index {
+	for first := n.commit; n.commit < index; {
 		n.commit++
 		e := n.log.at(n.commit)
-		if e.Command.Op == "put" {
+		if e.Command.Op == changeOp && membersOnApply.on {
+			n.refreshMembers()
+		}
+		if e.Command.Op == "put" && (!applySkips.on || n.commit-first != maxBatch) {
 			n.data[e.Command.Key] = e.Command.Value
 		}
 		for _, w := range n.waiters[n.commit] {
@@ -153,6 +164,7 @@ func (n *node) commitTo(index int) {
 	if !timerCompacts.on {
 		n.compact()
 	}
+	n.finishChange()
 }
 
 func (n *node) resultOf(c command) result {

@@ -1,0 +1,95 @@
+package main
+
+import (
+	"log"
+	"net/http"
+	"slices"
+)
+
+var (
+	changeRefused = result{http.StatusConflict, "the change is not possible now"}
+	badRequest    = result{http.StatusBadRequest, "no such standing or voter"}
+)
+
+// administer runs an operator's request under the node's lock.
+func (n *node) administer(handle func(*http.Request) result) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		n.mu.Lock()
+		res := handle(r)
+		n.mu.Unlock()
+		http.Error(w, res.body, res.status)
+	}
+}
+
+// changeMember gives a node a standing, and answers once that is committed. A voter is never demoted.
+func (n *node) changeMember(r *http.Request) result {
+	address, standing, term := r.PathValue("address"), r.PathValue("standing"), n.term
+	leading := func() bool { return n.role == leader && n.term == term }
+	for queuedChanges.on && leading() && !n.mayChange() {
+		n.advanced.Wait()
+	}
+	latest := n.configurationAt(n.log.lastIndex())
+	if !membersOnApply.on {
+		latest = n.members
+	}
+	was, next := latest.standing(address), latest.with(address, standing)
+	switch {
+	case !slices.Contains([]string{asVoter, asLearner, asNonMember}, standing):
+		return badRequest
+	case !leading():
+		return notLeader
+	case !n.mayChange() || n.successor != "" || len(next.voters) == 0:
+		return changeRefused
+	case was == standing || was == asVoter && standing == asLearner:
+		n.appendCommand(command{Op: "noop"}) // it confirms the leadership
+	default:
+		n.appendChange(next)
+	}
+	index := n.log.lastIndex()
+	n.broadcast()
+	n.advanceCommit()
+	committed := func() bool {
+		return n.term == term && n.commit >= index && len(n.configurationAt(n.commit).outgoing) == 0
+	}
+	for leading() && !committed() {
+		n.advanced.Wait()
+	}
+	if committed() {
+		return stored
+	}
+	return timedOut
+}
+
+// mayChange reports whether no other change can be in progress.
+func (n *node) mayChange() bool {
+	pending := n.log.lastChange(n.log.lastIndex()) > n.commit || len(n.members.outgoing) > 0
+	return (!pending || twoChanges.on) && (n.log.term(n.commit) == n.term || earlyChange.on)
+}
+
+func (n *node) appendChange(next configuration) {
+	log.Printf("proposing the members %s", next.encode())
+	e := entry{Term: n.term, Command: command{Op: changeOp, Value: next.encode()}}
+	if !unmarkedChanges.on {
+		e.Configuration = "changed"
+	}
+	n.log.Entries = append(n.log.Entries, e)
+	n.saveLog()
+	n.refreshMembers()
+}
+
+// finishChange takes a leader's next step once its configuration is committed.
+func (n *node) finishChange() {
+	n.advanced.Broadcast()
+	if n.role != leader || n.log.lastChange(n.log.lastIndex()) > n.commit {
+		return
+	}
+	switch c := n.members; {
+	case len(c.outgoing) > 0:
+		n.appendChange(configuration{voters: c.voters, learners: c.learners})
+		n.broadcast()
+		n.advanceCommit()
+	case c.standing(n.address) == asNonMember && !removedLeaderStays.on:
+		n.broadcast()
+		n.stepDown()
+	}
+}

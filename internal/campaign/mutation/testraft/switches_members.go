@@ -1,0 +1,69 @@
+package main
+
+// These switches need -members. -bug and -quirk accept them, and -member-switches lists them.
+var memberBugs, memberQuirks toggles
+
+// Keeping the configuration.
+var (
+	notRolledBack    = memberBugs.add("members-not-rolled-back", "a truncated configuration stays in force")
+	snapshotOmits    = memberBugs.add("snapshot-omits-members", "a snapshot has the initial configuration")
+	snapshotTooNew   = memberBugs.add("snapshot-members-too-new", "a snapshot has the latest configuration of the log")
+	installIgnores   = memberBugs.add("install-ignores-members", "an installed snapshot's configuration is not adopted")
+	bootIgnoresLog   = memberBugs.add("boot-ignores-log-members", "a node starts with its snapshot's configuration")
+	bootIgnoresSaved = memberBugs.add("boot-ignores-snapshot-members", "a node does not load its snapshot's members")
+	onlyLastEntry    = memberBugs.add("members-in-batch-missed", "a change is noticed only as an append's last entry")
+)
+
+// Changing it.
+var (
+	twoChanges         = memberBugs.add("two-changes", "a change begins while the previous one is uncommitted")
+	earlyChange        = memberBugs.add("change-before-own-commit", "a change begins before the leader's first commit")
+	staleProgress      = memberBugs.add("stale-progress", "a node that is added again keeps its matchIndex")
+	removedLeaderStays = memberBugs.add("removed-leader-stays", "a leader does not step down after its removal")
+	learnerRefuses     = memberBugs.add("learner-refuses-votes", "a node that believes it is a learner grants no vote")
+)
+
+// Counting.
+var (
+	learnerCommits      = memberBugs.add("learner-commits", "a learner's copy counts toward a commit")
+	learnerVotes        = memberBugs.add("learner-votes", "a learner's vote counts")
+	learnerConfirms     = memberBugs.add("learner-confirms-lease", "a learner's reply counts toward the lease")
+	learnerCampaigns    = memberBugs.add("learner-campaigns", "a learner campaigns, and votes for itself")
+	removedLeaderCounts = memberBugs.add("removed-leader-counts", "a leader counts its own copy while it removes itself")
+	quorumFixed         = memberBugs.add("quorum-size-fixed", "the size of a majority is that of the initial cluster")
+)
+
+// Transfers.
+var (
+	transferNeverEnds = memberBugs.add("transfer-never-ends", "a transfer does not time out")
+	transferOutlives  = memberBugs.add("transfer-outlives-term", "a re-elected leader still waits for its successor")
+	transferTooSoon   = memberBugs.add("transfer-before-catch-up", "TimeoutNow is sent to a successor that lags")
+	transferSkipsLogs = memberBugs.add("transfer-skips-log-check", "a successor gets votes whatever its log")
+	staleTimeoutNow   = memberBugs.add("stale-timeout-now", "a TimeoutNow of an earlier term starts an election")
+)
+
+// Leases.
+var (
+	transferKeepsLease = memberBugs.add("transfer-keeps-lease", "the lease is used during a transfer")
+	leaseAfterTransfer = memberBugs.add("lease-after-failed-transfer", "the lease is used once a transfer has timed out")
+	leaseFromReply     = memberBugs.add("lease-from-reply", "the lease counts from a reply instead of its request")
+	bootForgetsLease   = memberBugs.add("boot-forgets-lease", "a node votes right after its boot")
+	leaseBeforeCommit  = memberBugs.add("lease-before-own-commit", "the lease is used before the leader's first commit")
+)
+
+// Bugs that depend on the load.
+var (
+	idleNotResent  = memberBugs.add("idle-not-resent", "entries that were lost are sent again only with a new one")
+	readNeedsWrite = memberBugs.add("read-needs-write", "a new leader serves reads only after a client's write")
+	batchAcksAll   = memberBugs.add("batch-acks-all", "the reply to a full batch acknowledges the whole log")
+	applySkips     = memberBugs.add("apply-skips-backlog", "a full batch of commits loses its last write")
+)
+
+// Correct variations.
+var (
+	jointChanges    = memberQuirks.add("joint", "every change of the voters goes through a joint configuration")
+	membersOnApply  = memberQuirks.add("members-on-apply", "a configuration takes effect when it is applied")
+	unmarkedChanges = memberQuirks.add("unmarked-changes", "a configuration entry looks like any other")
+	queuedChanges   = memberQuirks.add("queued-changes", "a change waits for its turn instead of being refused")
+	noLeases        = memberQuirks.add("no-leases", "reads go through the log")
+)
