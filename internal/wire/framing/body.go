@@ -59,11 +59,18 @@ type jsonBody struct {
 	emitted, opaque bool
 }
 
+// mayBeProtobuf reports whether a body is a request that starts with an integer field 1, as etcd's raftpb.Message does.
+// Applications post that message under any content type, and it is recognized without a schema.
+func (j *jsonBody) mayBeProtobuf(b []byte) bool {
+	const firstTag = 0x08
+	return !j.template.Reply && !j.emitted && len(b) > 0 && len(b) <= MaxMessage/2 && b[0] == firstTag
+}
+
 func (j *jsonBody) step(b []byte, at int64) (int, error) {
 	switch {
 	case j.opaque:
 		return len(b), nil
-	case compressed(j.encoding):
+	case compressed(j.encoding), j.mayBeProtobuf(b):
 		return 0, nil
 	case b[0] == ' ' || b[0] == '\t' || b[0] == '\r' || b[0] == '\n':
 		return 1, nil
@@ -91,6 +98,9 @@ func (j *jsonBody) finish(rest []byte, end int64) error {
 		}
 		j.emit(value, err, end)
 	case j.emitted || j.template.Reply:
+	case j.mayBeProtobuf(rest):
+		j.template.Protocol, j.template.Undescribed = record.HTTPProto, true
+		j.emit(record.String(string(rest)), fmt.Errorf("the body is not JSON, and %w", errUndescribed), end)
 	case j.opaque || len(rest) > 0 && !j.form:
 		j.emit(record.Value{}, errors.New("the body is not JSON"), end)
 	case len(rest) > 0 || j.query != "":

@@ -59,6 +59,15 @@ func TestProtobufOverHTTP(t *testing.T) {
 	}
 }
 
+func TestUndescribedProtobufKeepsItsBytes(t *testing.T) {
+	const heartbeat = "\x08\x08\x10\x01\x18\x02\x20\x0a"
+	records := postTo(t, nil, "/raft", heartbeat, 200, "")
+	require.Len(t, records, 1)
+	require.True(t, records[0].Undescribed)
+	require.Equal(t, heartbeat, records[0].Body.Text)
+	require.False(t, postTo(t, nil, "/kv", "a value", 200, "")[0].Undescribed)
+}
+
 func FuzzProtobufOverHTTP(f *testing.F) {
 	schema := routeSchema(f)
 	f.Add("\n\x02n1\x10\x03", "\x08\x03")
