@@ -118,10 +118,17 @@ func (t *Trial) Answered(from raft.NodeID, r *sim.Response) {
 	case r.Result.Swapped != step.want.Swapped:
 		t.startOver(fmt.Errorf("swapped is %t, expected %t", r.Result.Swapped, step.want.Swapped))
 	case r.Status == kv.OK && !step.want.Swapped && r.Result.Value != step.want.Value:
-		t.startOver(fmt.Errorf("it returned %.200q, expected %q", r.Result.Value, step.want.Value))
+		t.startOver(&WrongValueError{Got: r.Result.Value, Want: step.want.Value})
 	default:
 		t.step++
 	}
+}
+
+// WrongValueError is the problem of a step that has succeeded with another value than expected.
+type WrongValueError struct{ Got, Want string }
+
+func (e *WrongValueError) Error() string {
+	return fmt.Sprintf("it returned %.200q, expected %q", e.Got, e.Want)
 }
 
 func (t *Trial) startOver(err error) {

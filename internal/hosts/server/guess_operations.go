@@ -254,7 +254,7 @@ func (o *operationTrial) addRead(found *findings, routes *serverclient.Routes) b
 	}
 	if write != nil {
 		found.ClientKeys = append(found.ClientKeys, write.JSON())
-		found.notef("client: the write takes effect only with another command name: %s", write.JSON())
+		found.notef("client: the write takes effect only in another form: %s", write.JSON())
 	}
 	found.ClientKeys = append(found.ClientKeys, guess.JSON())
 	if slices.ContainsFunc(answers, func(a isolatedAnswers) bool { return a.follower && a.accepted[serverfile.OpRead] }) {

@@ -5,10 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"time"
 
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/model/capability"
 	"raftsim/raft"
 )
@@ -125,6 +127,7 @@ func (u *trial) trialProblem(ports []uint16) error {
 	p := u.problem()
 	err := fmt.Errorf("a %s still fails: %w", p.Step, p.Err)
 	tcp, _ := u.suspect().gateway.client.(*serverclient.TCP)
+	value, isValue := errors.AsType[*workload.WrongValueError](err)
 	switch {
 	case p.Err == nil:
 		return errors.New("no request was answered")
@@ -133,12 +136,25 @@ func (u *trial) trialProblem(ports []uint16) error {
 			tcp.Unfinished())
 	case errors.Is(err, serverclient.ErrNotSent):
 		return fmt.Errorf("%w; the server listens on ports %v", err, ports)
-	case p.Step != workload.ReadOfMissingKey || !errors.As(err, new(*serverclient.ResponseError)):
+	case p.Step == workload.ReadOfMissingKey && isValue && missingSetting(&u.file.Client) != "":
+		return fmt.Errorf("%w; if that is the normal response, set %s: %q", err, missingSetting(&u.file.Client),
+			regexp.QuoteMeta(fmt.Sprintf("%.60s", value.Got)))
+	case p.Step != workload.ReadOfMissingKey || missingSetting(&u.file.Client) == "" ||
+		!errors.As(err, new(*serverclient.ResponseError)):
 		return err
-	case u.file.Client.GRPC != nil:
-		return fmt.Errorf("%w; if that is the normal response, set client.grpc.read.missing", err)
 	}
-	return fmt.Errorf("%w; if that is the normal response, set client.http.read.missing", err)
+	return fmt.Errorf("%w; if that is the normal response, set %s", err, missingSetting(&u.file.Client))
+}
+
+// missingSetting returns the key that describes the response for a missing key, or "" if the client has none.
+func missingSetting(c *serverfile.Client) string {
+	switch {
+	case c.Kind() == "" || c.Redis != nil:
+		return ""
+	case c.Lines != nil:
+		return "client.line.missing"
+	}
+	return "client." + c.Kind() + ".read.missing"
 }
 
 // diagnose returns the reason why the check has not passed yet.

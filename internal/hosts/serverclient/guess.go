@@ -218,7 +218,7 @@ func guessHTTP() Family {
 			add("PUT", prefix+"/"+noun+"/{key}", valueBody, "{value}")
 			add("POST", prefix+"/"+noun+"/{key}", valueBody, "{value}")
 			add("POST", prefix+"/"+noun, pair, mapBody)
-			add("PUT", prefix+"/"+noun, pair)
+			add("PUT", prefix+"/"+noun, pair, "{key}={value}")
 		}
 		for verb := range strings.FieldsSeq("set put write") {
 			add("POST", prefix+"/"+verb, pair)

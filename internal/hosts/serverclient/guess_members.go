@@ -198,7 +198,7 @@ func (r *Routes) memberFamily(op MemberOperation) (family Family) {
 			routes = addOnce(routes, memberRoute{op, "", path})
 		}
 	} else {
-		fields = append(fields, "id", "node_id nodeId")
+		fields = append(fields, "id", "node_id nodeId", "id addr address")
 	}
 	methods := map[bool]string{false: "POST GET PUT", true: "POST DELETE GET"}[op == RemoveMember]
 	for _, prefix := range r.mounts() {
@@ -224,8 +224,11 @@ func memberRequests(op MemberOperation, method, path string, fields []string) (r
 		}
 	}
 	path = strings.Join(segments, "/")
-	if strings.Contains(path, blankAddress) || op != AddMember && strings.Contains(path, blankID) {
+	if strings.Contains(path, blankAddress) {
 		return httpRoute(method, path, "")
+	}
+	if op != AddMember && strings.Contains(path, blankID) {
+		route = httpRoute(method, path, "")
 	}
 	for _, list := range fields {
 		var query, members []string

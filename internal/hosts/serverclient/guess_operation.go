@@ -137,7 +137,7 @@ func (d *derivation) addHTTP(methods []string, url, body string) {
 			d.add(object{"method": method, "url": strings.TrimSuffix(url, "/") + "/{key}"}, true)
 		}
 		request := object{"method": method, "url": url}
-		if body != "" && body != "{}" && method != http.MethodGet {
+		if body != "" && body != "{}" && (method != http.MethodGet || !strings.Contains(url, "{key")) {
 			request["body"] = body
 		}
 		d.add(request, true)
