@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/raft"
 	"raftsim/scenarios"
 )
 
@@ -166,6 +167,9 @@ func testedRule(r *scenarios.Result) *rule.Rule {
 func BrokenRule(r *scenarios.Result) *rule.Rule {
 	if r.Property == "" || r.Verdict != scenarios.Violation && r.Verdict != KnownFailure {
 		return nil
+	}
+	if r.Fields.Joiner != raft.None {
+		return nil // the rules assume one cluster, and this node has led another
 	}
 	tested := testedRule(r)
 	aboutReads := tested != nil && (tested.Name == rule.FreshReads || tested.Area == rule.StateMachine)

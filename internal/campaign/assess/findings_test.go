@@ -174,3 +174,10 @@ func TestLibraryBugDoesNotStopLaterStages(t *testing.T) {
 	result.Fields = failure.Fields{LibraryBug: "hashicorp/deposed-leader"}
 	require.False(t, r.blocks(&result))
 }
+
+func TestJoinerThatHasLedBreaksNoRule(t *testing.T) {
+	r := violation("cases/election", "log-matching/accepted-without-previous")
+	require.NotNil(t, BrokenRule(&r))
+	r.Fields.Joiner = 2
+	require.Nil(t, BrokenRule(&r))
+}
