@@ -375,7 +375,8 @@ func Respell(client *serverfile.Client) (writes []*Guess) {
 		}
 		writes = append(writes, guessOf(client.Kind(), object{"write": other}))
 	}
-	if bodies := []string{valueBody, mapBody, pairBody}; key == "body" && slices.Contains(bodies, text) {
+	bodies := []string{"{value}", valueBody, mapBody, pairBody}
+	if key == "body" && slices.Contains(bodies, text) {
 		for _, body := range slices.DeleteFunc(bodies, func(body string) bool { return body == text }) {
 			writes = append(writes, guessOf(client.Kind(), object{"write": object{key: body}}))
 		}
