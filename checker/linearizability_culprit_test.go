@@ -92,10 +92,22 @@ func TestPictureOpensOnTheCulprit(t *testing.T) {
 	h := historyOf(put("<b>").by(1, 1, 2), put("new").by(1, 3, 4), get("<b>").by(2, 5, 6))
 	require.NoError(t, Linearizable(h, 0).WritePicture(&page))
 	for _, want := range []string{
-		`<title>Linearizability violation on key`, `class="legend"`, `autofocus><td>2<td><code>get → &#34;&lt;b&gt;`,
-		`"possible"><td>1<td><code>put &#34;new`, `"observed"><td>1<td><code>put &#34;&lt;b`,
+		`<title>Linearizability violation on key`, `class="legend"`, `autofocus>get → &#34;&lt;b&gt;`,
+		`"possible">put &#34;new`, `"observed">put &#34;&lt;b`,
 	} {
 		require.Contains(t, page.String(), want)
 	}
 	require.NotContains(t, page.String(), "<b>")
+}
+
+func TestPictureHasARowPerClientAndRoundedTimes(t *testing.T) {
+	var page strings.Builder
+	h := historyOf(put("a").by(1, 1, 2), put("b").by(1, 3, 4), get("a").by(2, 1_649_871_045, 1_651_871_045))
+	require.NoError(t, Linearizable(h, 0).WritePicture(&page))
+	require.Equal(t, 2, strings.Count(page.String(), "<h3"))
+	for _, want := range []string{
+		"grid-area:1/2/auto/4", "grid-area:1/4/auto/6", "grid-area:2/6/auto/8", ">1.6498s to 1.6518s<", "(at 1.6518s)",
+	} {
+		require.Contains(t, page.String(), want)
+	}
 }

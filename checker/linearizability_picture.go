@@ -82,7 +82,9 @@ func (o Outcome) WritePicture(w io.Writer) error {
 	if o.Key != "" {
 		title += fmt.Sprintf(" on key %q", o.Key)
 	}
-	_, err := fmt.Fprintf(w, picturePage, html.EscapeString(title), html.EscapeString(o.String()), o.timelineHTML(),
+	rounded := o
+	rounded.labels.Time = o.readableTime
+	_, err := fmt.Fprintf(w, picturePage, html.EscapeString(title), html.EscapeString(rounded.String()), o.timelineHTML(),
 		html.EscapeString(string(withRows(page.Bytes(), rows))))
 	return err
 }

@@ -50,17 +50,59 @@ func timelineAround(ops []handled, at int, possible []string) (rows []timelineRo
 }
 
 const timelineLegend = `<ul class="legend">
-<li class="culprit"><i></i>impossible result</li>
-<li class="possible"><i></i>wrote a value that it could have observed</li>
-<li class="observed"><i></i>wrote the value that it observed</li>
+<li><i class="culprit"></i>impossible result</li>
+<li><i class="observed"></i>wrote the value that it observed</li>
+<li><i class="possible"></i>wrote a value that it could have observed</li>
+<li><i class="concurrent"></i>the same, but still in flight</li>
 <li><i></i>nearby operation</li>
-<li class="unknown"><i></i>no response: may take effect later, or never</li>
+<li><i class="unknown"></i>no response: may take effect later, or never</li>
 </ul>
+<p class="note">Calls and returns are in order, not to scale. Point at an operation for its exact times.</p>
 `
 
-// timelineHTML returns the legend and the table of the operations around the culprit, or "" without a culprit.
+// readableTime rounds a time to a tenth of the culprit's duration, or finer. Times of a wall clock count from the first
+// call in the picture.
+func (o Outcome) readableTime(at time.Duration) string {
+	if o.labels.Time != nil || o.culprit == nil || len(o.timeline) == 0 {
+		return o.labels.time(at)
+	}
+	unit, took := time.Millisecond, o.culprit.Operation.Return-o.culprit.Operation.Call
+	for unit > 1 && unit > took/10 {
+		unit /= 10
+	}
+	if origin := o.timeline[0].Call; origin > 24*time.Hour {
+		return "+" + (at - origin).Truncate(unit).String()
+	}
+	return at.Truncate(unit).String()
+}
+
+// timelineClients returns the operations by client. The clients that take part in the contradiction come first.
+func (o Outcome) timelineClients() (clients [][]timelineRow) {
+	for _, r := range o.timeline {
+		if r.role == "possible" && r.deadline() >= o.culprit.Operation.Call {
+			r.role = "concurrent"
+		}
+		k := slices.IndexFunc(clients, func(ops []timelineRow) bool { return ops[0].Client == r.Client })
+		if k < 0 {
+			k, clients = len(clients), append(clients, nil)
+		}
+		clients[k] = append(clients[k], r)
+	}
+	rank := func(ops []timelineRow) time.Duration {
+		if k := slices.IndexFunc(ops, timelineRow.prominent); k >= 0 {
+			return ops[k].Call
+		}
+		return forever
+	}
+	slices.SortStableFunc(clients, func(a, b []timelineRow) int { return cmp.Compare(rank(a), rank(b)) })
+	return clients
+}
+
+func (r timelineRow) prominent() bool { return r.role != "other" && r.role != "concurrent" }
+
+// timelineHTML returns the legend and a row for each client around the culprit, or "" without a culprit.
 func (o Outcome) timelineHTML() string {
-	if len(o.timeline) == 0 {
+	if len(o.timeline) == 0 || o.culprit == nil {
 		return ""
 	}
 	var times []time.Duration
@@ -69,26 +111,54 @@ func (o Outcome) timelineHTML() string {
 	}
 	slices.Sort(times)
 	times = slices.Compact(times)
-	lines := []string{timelineLegend +
-		`<table><tr><th>Client<th>Operation<th>Where<th class="axis">Call to return (in order, not to scale)`}
-	for _, r := range o.timeline {
-		class, attributes, returned := r.role, "", o.labels.time(r.Return)
-		if r.Unknown {
-			class, returned = class+" unknown", "no response"
+	// Grid lines count from 1, and the first column has the clients' names.
+	column := func(at time.Duration) int { return slices.Index(times, at) + 2 }
+	var cells strings.Builder
+	row := 1
+	for _, ops := range o.timelineClients() {
+		// An operation without a response overlaps the client's later ones, so a row can have several lanes.
+		var ends []int
+		for _, r := range ops {
+			from, to := column(r.Call), column(r.deadline())+1
+			lane := slices.IndexFunc(ends, func(end int) bool { return end <= from+1 && end < to })
+			if lane < 0 {
+				lane, ends = len(ends), append(ends, 0)
+			}
+			cells.WriteString(o.barHTML(&r, row+lane, max(from, ends[lane]), to))
+			ends[lane] = to
 		}
-		if r.role == "culprit" {
-			attributes = ` id="culprit" tabindex="-1" autofocus` // scrolls the row into view
-		}
-		span := o.labels.time(r.Call) + " to " + returned
-		from, to := slices.Index(times, r.Call), slices.Index(times, r.deadline())
-		lines = append(lines, fmt.Sprintf(`<tr class="%s"%s><td>%s<td><code>%s</code><td>%s`+
-			`<td><i title="%s" style="margin-left:calc(100%%*%d/%d);width:calc(100%%*%d/%d - 3px)"></i>`,
-			class, attributes, html.EscapeString(o.labels.client(r.Client)),
-			html.EscapeString(describeWith(&r.Operation, o.labels.brief)),
-			html.EscapeString(cmp.Or(o.labels.place(r.handle), span)), html.EscapeString(span),
-			from, len(times), to-from+1, len(times)))
+		fmt.Fprintf(&cells, `<h3 style="grid-row:%d/span %d">client %s</h3>`+"\n",
+			row, len(ends), html.EscapeString(o.labels.client(ops[0].Client)))
+		row += len(ends)
 	}
-	return strings.Join(lines, "\n") + "\n</table>"
+	wrong := &o.culprit.Operation
+	return timelineLegend + fmt.Sprintf(`<div class="timeline" style="--times:%d"><hr style="grid-area:1/%d/%d/%d">`,
+		len(times), column(wrong.Call), row, column(wrong.Return)+1) + "\n" + cells.String() + "</div>"
+}
+
+func (o Outcome) barHTML(r *timelineRow, row, from, to int) string {
+	span := func(format func(time.Duration) string) string {
+		if r.Unknown {
+			return "from " + format(r.Call) + ", no response"
+		}
+		return format(r.Call) + " to " + format(r.Return)
+	}
+	class, attributes, when, place := r.role, "", "", o.labels.place(r.handle)
+	if r.Unknown {
+		class += " unknown"
+	}
+	if r.role == "culprit" {
+		attributes = ` id="culprit" tabindex="-1" autofocus` // scrolls it into view
+	}
+	if r.prominent() {
+		when = span(o.readableTime)
+		if place != "" {
+			when += ", " + place
+		}
+	}
+	return fmt.Sprintf(`<p style="grid-area:%d/%d/auto/%d" title="%s" class="%s"%s>%s<small>%s</small></p>`+"\n",
+		row, from, to, html.EscapeString(strings.TrimSpace(span(o.labels.time)+" "+place)), class, attributes,
+		html.EscapeString(describeWith(&r.Operation, o.labels.brief)), html.EscapeString(when))
 }
 
 // picturePage takes the title, the summary, the timeline and porcupine's page.
@@ -98,21 +168,24 @@ const picturePage = `<!doctype html>
 <meta name="viewport" content="width=device-width">
 <title>%[1]s</title>
 <style>
-body { font: 15px/1.4 system-ui, sans-serif; margin: 1.5em 2em; color: #1f2328; background: #fff; --bar: #afb8c1 }
+body { font: 15px/1.4 system-ui, sans-serif; margin: 1.5em 2em; color: #1f2328; background: #fff; --bar: #dfe3e9 }
 h1 { font-size: 1.5em; margin: 0 }
 h2 { font-size: 1.1em; margin-top: 2em }
-table { width: 100%%; border-collapse: collapse }
-th, td { text-align: left; padding: 2px 8px; border-bottom: 1px solid #eaeef2 }
-.axis { width: 55%% }
-i { display: block; height: 14px; border-radius: 3px; background: var(--bar) }
-.legend { display: flex; flex-wrap: wrap; gap: 4px 20px; padding: 0; font-size: 13px }
+.legend { display: flex; flex-wrap: wrap; gap: 4px 20px; margin: 0; padding: 0; font-size: 13px }
 .legend li { display: flex; align-items: center; gap: 6px }
-.legend i { width: 24px }
-.culprit { --bar: #cf222e }
-.possible { --bar: #0969da }
-.observed { --bar: #d4a72c }
-.unknown i { background: repeating-linear-gradient(135deg, var(--bar) 0 4px, #fff 4px 7px) }
-#culprit { background: #ffebe9; font-weight: bold; outline: none }
+.legend i { width: 24px; height: 14px }
+.note { margin: 4px 0 12px; color: #59636e; font-size: 13px }
+.timeline { display: grid; grid-template-columns: 7em repeat(var(--times), auto); overflow-x: auto; font-size: 13px }
+.timeline h3 { grid-column: 1/-1; margin: 0; align-content: center; border-bottom: 1px solid #eaeef2; font: inherit }
+.timeline hr { margin: 0; border: 0; background: #ffebe9 }
+.timeline p { z-index: 1; align-content: center; margin: 2px; padding: 1px 6px; min-width: max-content; outline: none }
+.timeline small { display: block; font-weight: 400 }
+.timeline p, .legend i { border-radius: 4px; background-color: var(--bar) }
+.culprit { --bar: #c24400; color: #fff; font-weight: 700 }
+.possible { --bar: #0063a1; color: #fff; font-weight: 700 }
+.observed { --bar: #f0c24b; font-weight: 700 }
+.concurrent { --bar: #cfe5f5 }
+.unknown { background-image: repeating-linear-gradient(135deg, #fff0 0 5px, #fffa 5px 8px) }
 iframe { width: 100%%; height: 70vh; border: 1px solid #d0d7de }
 </style>
 <h1>%[1]s</h1>

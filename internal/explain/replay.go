@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain/figure"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/report"
@@ -166,20 +167,7 @@ func (p *Replay) Explain() Explanation {
 	if !p.Violated() {
 		return Explanation{}
 	}
-	v := narrative.Violation{
-		Nodes: r.Nodes, Event: r.Event, At: r.At, Contradicting: p.contradicting(),
-		Parted: p.parted, Instead: p.instead, Patience: p.patience,
-	}
-	v.Property, v.Detail = r.Violation()
-	if v.Code, v.Fields = r.Code, r.Fields; r.Finding != nil {
-		v.Code = r.Finding.Code
-	}
-	if len(v.Contradicting) > 0 {
-		v.Before, v.After = p.around(v.Contradicting)
-		if c := r.Linearizability.Culprit(); c != nil {
-			v.Culprit = &c.Operation
-		}
-	}
+	v := p.violation()
 	recorded := p.recording()
 	if p.err != nil {
 		return Explanation{Summary: v.Detail}
@@ -204,6 +192,33 @@ func (p *Replay) Explain() Explanation {
 	leftOut := p.recording().Last - uint64(len(events))
 	summary := withServices(told.Summary, r.Services)
 	return Explanation{Summary: summary, Rule: told.Rule, Lines: told.Steps, LeftOut: leftOut, Context: told.Context}
+}
+
+func (p *Replay) violation() narrative.Violation {
+	r := p.result
+	v := narrative.Violation{
+		Nodes: r.Nodes, Event: r.Event, At: r.At, Contradicting: p.contradicting(),
+		Parted: p.parted, Instead: p.instead, Patience: p.patience,
+	}
+	v.Property, v.Detail = r.Violation()
+	if v.Code, v.Fields = r.Code, r.Fields; r.Finding != nil {
+		v.Code = r.Finding.Code
+	}
+	if len(v.Contradicting) > 0 {
+		v.Before, v.After = p.around(v.Contradicting)
+		if c := r.Linearizability.Culprit(); c != nil {
+			v.Culprit = &c.Operation
+		}
+	}
+	return v
+}
+
+// Figure returns the picture of the contradiction that an explanation describes, or nil.
+func (p *Replay) Figure(x *Explanation) *figure.Figure {
+	if len(x.Lines) == 0 {
+		return nil
+	}
+	return figure.Of(p.recording(), new(p.violation()), x.Cause)
 }
 
 // Violated reports whether the run violated a property, whether or not the scenario expects that.
@@ -241,6 +256,7 @@ func (p *Replay) WriteReport(w io.Writer, sc *script.Scenario, source []byte, co
 	}
 	if x := p.Explain(); len(x.Lines) > 0 {
 		page.Headline, page.Rule, page.Steps, page.Sections = x.Summary, x.Rule, x.Lines, x.Sections()
+		page.Figure = p.Figure(&x)
 		if where.Unavailable(&p.o) == nil {
 			page.Where = p.Where(&x)
 		}

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"raftsim/internal/cli/outline"
+	"raftsim/internal/explain/report"
 	"raftsim/scenarios"
 )
 
@@ -23,7 +24,9 @@ func explain(s Streams, again *scenarios.Replay, r *scenarios.Result) *scenarios
 	if r.Verdict == scenarios.Pass {
 		s.Printf("\nas expected, %s fails: the scenario requires this violation, so the run passes", r.Property)
 	}
-	s.Printf("%s\n", strings.TrimPrefix(x.Text(), x.Summary))
+	brief := x
+	brief.Lines = report.MergeRepeats(x.Lines, r.Event)
+	s.Printf("%s\n", strings.TrimPrefix(brief.Text(), x.Summary))
 	s.Printf("%s omitted; --trace prints all, --step steps through them, --open shows the run in a browser\n",
 		Count(x.LeftOut, "other event"))
 	return &x

@@ -116,6 +116,9 @@ func (r *Recorder) each(run *verdict.Run, e *sim.Event) {
 		was := r.asked[e.Client]
 		r.asked[e.Client] = asked{e.Request.Seq, e.Request.Op, was.seq == e.Request.Seq && was.op == e.Request.Op && was.seq != 0}
 	}
+	if e.Kind == sim.EventWipe {
+		r.Nodes[e.Node-1].wire = wireLog{}
+	}
 	if uint64(e.ID) != r.current {
 		r.settle()
 		r.current, r.Last, r.now = uint64(e.ID), uint64(e.ID), e.At
@@ -331,6 +334,7 @@ func (r *Recorder) look() {
 		} else {
 			t.look(n, decoding, paused, r.main)
 		}
+		t.keepWireLog(r.main)
 		if t.Now.Role == raft.Leader && t.Now.LastIndex > had && ran {
 			r.adds(n, had+1)
 		}

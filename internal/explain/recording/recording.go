@@ -113,6 +113,24 @@ func (r *Run) Voters(event int) [][]raft.NodeID {
 	return nil
 }
 
+// Learners returns the cluster's learners after an event.
+func (r *Run) Learners(event int) []raft.NodeID {
+	for _, m := range slices.Backward(r.memberships) {
+		if m.event <= event {
+			return m.learners
+		}
+	}
+	return nil
+}
+
+// MembershipChanges returns the first event of each configuration.
+func (r *Run) MembershipChanges() (events []int) {
+	for _, m := range r.memberships {
+		events = append(events, m.event)
+	}
+	return events
+}
+
 // Place returns the index of the event with an ID, or -1 if it was not recorded.
 func (r *Run) Place(id uint64) int {
 	if r.places == nil {

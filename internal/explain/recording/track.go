@@ -18,6 +18,9 @@ type Track struct {
 	// Runs is the current log as runs of equal terms, and Logs lists its changes.
 	Runs []Terms
 	Logs []LogChange
+	// WireLogs lists the versions of the log that decoded messages have shown. Unlike Logs, it assumes no rule of Raft.
+	WireLogs []KnownLog
+	wire     wireLog
 }
 
 // State is a node's state from one event on.

@@ -78,14 +78,18 @@ func decode(w *wire.Message) sim.Message {
 }
 
 func (r *Recorder) listenToWire(w *observe.Watch) {
+	record := func(m *wire.Message, delivered bool) {
+		r.wire(m, delivered)
+		r.followLog(m, delivered)
+	}
 	if r.Group != "" {
-		r.groupView = w.ViewGroup(r.Group, r.wire)
+		r.groupView = w.ViewGroup(r.Group, record)
 		return
 	}
 	other := w.OnWire
 	w.OnWireError = r.callFailed
 	w.OnWire = func(m *wire.Message, delivered bool) {
-		r.wire(m, delivered)
+		record(m, delivered)
 		r.transmitted(m, delivered)
 		if other != nil {
 			other(m, delivered)

@@ -40,8 +40,9 @@ type data struct {
 	Logs   [][]int64 `json:"logs"`
 	Spells []jsSpell `json:"spells"`
 
-	Splits []jsSplit `json:"splits"`
-	Output []jsLine  `json:"output"`
+	Standings []jsStanding `json:"standings"`
+	Splits    []jsSplit    `json:"splits"`
+	Output    []jsLine     `json:"output"`
 	// PreVotes are the indexes of the PreVote requests and replies.
 	PreVotes []int `json:"preVotes"`
 
@@ -114,7 +115,11 @@ func encode(r *recording.Run, p *Page, told []step) ([]byte, error) {
 	}
 	for i := range r.Nodes {
 		d.Nodes = append(d.Nodes, encodeStates(r.Nodes[i].States))
-		d.Logs = append(d.Logs, encodeLogs(r.Nodes[i].Logs))
+		if r.Nodes[i].Now.Decoded {
+			d.Logs = append(d.Logs, encodeWireLogs(r.Nodes[i].WireLogs))
+		} else {
+			d.Logs = append(d.Logs, encodeLogs(r.Nodes[i].Logs))
+		}
 	}
 	for _, s := range r.Spells {
 		if s.To < 0 && s.Kind == recording.ByScenario {
@@ -127,7 +132,7 @@ func encode(r *recording.Run, p *Page, told []step) ([]byte, error) {
 			d.Steps = append(d.Steps, jsStep{i + s.Part, told[k].Text, told[k].Notes, s.Fails})
 		}
 	}
-	d.Focus = focus(r, p)
+	d.Focus, d.Standings = focus(r, p), standings(r)
 	for _, s := range narrative.Splits(r) {
 		for _, id := range s.Candidates {
 			d.Splits = append(d.Splits, jsSplit{id, s.Term})
@@ -212,6 +217,32 @@ func encodeLogs(logs []recording.LogChange) []int64 {
 		for _, r := range c.Runs {
 			all = append(all, int64(r.First), int64(r.Term))
 		}
+	}
+	return all
+}
+
+// encodeWireLogs has the format of encodeLogs. The term of unknown entries is 0, and that of inferred ones negative.
+func encodeWireLogs(versions []recording.KnownLog) []int64 {
+	all, was := []int64{0, 0, 1, 0, 0}, [][2]int64(nil)
+	for _, log := range versions {
+		var runs [][2]int64
+		for _, s := range log.Spans {
+			term := int64(s.Term)
+			if s.Inferred {
+				term = -term
+			}
+			runs = append(runs, [2]int64{int64(s.First), term}, [2]int64{int64(s.Last) + 1, 0})
+		}
+		same := 0
+		for same < min(len(was), len(runs)) && was[same] == runs[same] {
+			same++
+		}
+		changed := append([][2]int64{{0, 0}}, runs...)[same:] // from the last run that both versions share
+		all = append(all, int64(log.Event), changed[0][0], int64(len(changed)))
+		for _, run := range changed {
+			all = append(all, run[:]...)
+		}
+		was = runs
 	}
 	return all
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/explain/figure"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/where"
@@ -37,6 +38,8 @@ type Page struct {
 	Warnings []string
 	// Sections are the parts of the explanation other than its steps.
 	Sections []narrative.Section
+	// Figure is the picture of the contradiction, or nil.
+	Figure *figure.Figure
 	// Where holds the source lines of the failure, or is nil.
 	Where *where.Report
 	// Rule states the Raft rule that was broken, or is "".
@@ -87,6 +90,13 @@ func Write(w io.Writer, r *recording.Run, p *Page) error {
 	}
 	filled := *p
 	p = &filled
+	if p.Figure != nil && p.Figure.History != nil { // the timeline highlights the same operations
+		p.Contradicting = nil
+		for _, bar := range p.Figure.History.Bars {
+			p.Contradicting = append(p.Contradicting, bar.Operation)
+		}
+	}
+	p.Steps = MergeRepeats(p.Steps, p.Event)
 	if len(p.Steps) == 0 {
 		p.Steps = milestones(r)
 	}
@@ -107,26 +117,24 @@ func Write(w io.Writer, r *recording.Run, p *Page) error {
 	for _, name := range scripts {
 		program.Write(part(name))
 	}
-	page, err := template.ParseFS(files, "page/page.html")
+	page, err := template.ParseFS(files, "page/page.html", "page/figure.html")
 	if err != nil {
 		return err
 	}
-	if !aNode.MatchString(said) && said != "" {
-		said = strings.ToUpper(said[:1]) + said[1:]
-	}
+	said, cause, _ := strings.Cut(said, "; ")
 	return page.Execute(w, struct {
 		*Page
 		Style  template.CSS
 		Script template.JS
 		Data   template.JS
 		Left   uint64
-		// Said is the headline, and Reference where to read about it.
-		Said, Reference string
-		Told            []step
-		Run             *recording.Run
+		// Said is the headline's first clause, Cause the rest, and Reference its section of the paper.
+		Said, Cause, Reference string
+		Told                   []step
+		Run                    *recording.Run
 	}{
-		p, template.CSS(part("page.css")), template.JS(program.String()), template.JS(data),
-		leftOut(r), said, reference, steps, r,
+		p, template.CSS(append(part("page.css"), part("figure.css")...)), template.JS(program.String()), template.JS(data),
+		leftOut(r), capital(said), capital(cause), reference, steps, r,
 	})
 }
 
@@ -147,6 +155,13 @@ func noted(steps []narrative.Step) []step {
 
 // aNode begins with the name of a node, which is written small.
 var aNode = regexp.MustCompile(`^n\d`)
+
+func capital(text string) string {
+	if text == "" || text[0] < 'a' || text[0] > 'z' || aNode.MatchString(text) {
+		return text
+	}
+	return strings.ToUpper(text[:1]) + text[1:]
+}
 
 // leftOut is how many events of the run the page does not have.
 func leftOut(r *recording.Run) uint64 {

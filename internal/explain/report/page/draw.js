@@ -1,6 +1,6 @@
 // What is drawn on the canvas: only what is on the screen, and only what there is room for.
 
-const TIMES = 28, HEAD = 56, ODDS = 46, BAND = 22, BOX = 15, SPELL = 16, ROW = 20;
+const TIMES = 28, HEAD = 56, ODDS = 46, BAND = 22, BOX = 15, SPELL = 16, ROW = 20, MARGIN = 8;
 // Where the parts of a lane begin, where there is room and where there are many nodes.
 const WIDE = { band: 12, log: 41, spell: 61 }, TIGHT = { band: 6, log: 30, spell: 48 };
 const LABELS = {
@@ -35,10 +35,11 @@ class Drawing {
     this.found = [];
     // row has the place of each node's lane; one that was never there has none.
     this.row = new Map(run.nodes.filter(n => n.event.length).map((n, k) => [n.id, k]));
-    this.spells = run.nodes.map(n => run.spells.filter(s => s.node === n.id && s.kind !== BY_SCENARIO));
+    const spells = [...run.standings, ...run.spells].sort((a, b) => a.from - b.from);
+    this.spells = run.nodes.map(n => spells.filter(s => s.node === n.id && s.kind !== BY_SCENARIO));
     // head is where the lanes begin: below the times, what the scenario does, and the share of futures that fail where somebody asked for it.
     this.head = HEAD + (run.chances.length > 1 ? ODDS : 0);
-    this.slots = Math.max(0, ...this.spells.map(slotted));
+    this.slots = this.spells.map(slotted);
     this.script = run.spells.filter(s => s.kind === BY_SCENARIO);
     [this.rows, this.clients] = packed(run);
     this.fit(0);
@@ -53,15 +54,25 @@ class Drawing {
     for (const k of [i, ...chain, ...this.run.steps.map(s => s.event)]) this.told[k] = this.run.fails(k) ? 0 : 1;
   }
 
-  // fit has the lanes fill a height, where they need less.
+  // fit divides a height among the lanes and the clients. Rows without a highlighted operation get thinner first.
   fit(height) {
-    const clients = this.rows.length ? 26 + this.rows.length * ROW + 10 : 6;
-    const least = parts => parts.spell + 5 + this.slots * SPELL, each = Math.floor((height - this.head - clients) / this.row.size);
-    this.parts = each < least(WIDE) && this.row.size > 5 ? TIGHT : WIDE;
-    this.laneHeight = Math.max(least(this.parts), Math.min(least(this.parts) + 48, each));
-    this.clientsTop = this.head + this.row.size * this.laneHeight + 26;
-    this.height = this.head + this.row.size * this.laneHeight + clients;
+    const sum = all => all.reduce((a, b) => a + b, 0), ids = [...this.row.keys()];
+    const label = this.run.services.length ? 76 : 61;
+    const least = parts => ids.map(id => Math.max(label, parts.spell + 3 + this.slots[id - 1] * SPELL));
+    const marked = this.rows.filter(row => row[0].marked).length, plain = this.rows.length - marked;
+    const free = height - this.head - 2 * MARGIN - marked * ROW;
+    this.parts = sum(least(WIDE)) + Math.min(plain, 4) * ROW > free ? TIGHT : WIDE;
+    const left = free - sum(least(this.parts));
+    const thin = left >= plain * ROW ? ROW : Math.max(1, Math.min(6, Math.floor(left / Math.max(plain, 1))));
+    const spare = Math.max(0, Math.min(48, Math.floor((left - plain * thin) / ids.length)));
+    this.heights = least(this.parts).map(h => h + spare);
+    this.tops = ids.map((_, k) => this.head + sum(this.heights.slice(0, k)));
+    this.rowTops = [this.head + sum(this.heights) + MARGIN];
+    for (const row of this.rows) this.rowTops.push(this.rowTops.at(-1) + (row[0].marked ? ROW : thin));
+    this.height = this.rowTops.at(-1) + MARGIN;
   }
+
+  rowHeight(r) { return this.rowTops[r + 1] - this.rowTops[r]; }
 
   colours() {
     const style = getComputedStyle(document.documentElement);
@@ -85,7 +96,8 @@ class Drawing {
     this.hatches = {};
   }
 
-  top(node) { return this.head + (this.row.get(node) ?? 0) * this.laneHeight; }
+  top(node) { return this.tops[this.row.get(node) ?? 0]; }
+  bottom(node) { return this.top(node) + this.heights[this.row.get(node) ?? 0]; }
   middle(node) { return this.top(node) + this.parts.band + BAND / 2; }
   x(i) { return this.label + this.axis.px(i); }
 
@@ -125,7 +137,7 @@ class Drawing {
   grid() {
     const { pen, run } = this;
     pen.fillStyle = this.c.rule;
-    for (const id of this.row.keys()) pen.fillRect(0, this.top(id) + this.laneHeight - 1, this.wide, 1);
+    for (const id of this.row.keys()) pen.fillRect(0, this.bottom(id) - 1, this.wide, 1);
     if (this.axis.even) {
       pen.globalAlpha = 0.6;
       for (const s of run.steps) pen.fillRect(Math.round(this.x(s.event)), 0, 1, this.height);
@@ -267,7 +279,7 @@ class Drawing {
 
   lane(node) {
     const { pen, c } = this, top = this.top(node.id), left = this.label, right = this.wide;
-    if (top + this.laneHeight < this.scroll || top > this.scroll + this.high) return;
+    if (this.bottom(node.id) < this.scroll || top > this.scroll + this.high) return;
     const y = top + this.parts.band, stops = this.run.steps.filter(s => s.lane === node.id).map(s => this.x(s.event));
     for (const b of node.bands) {
       let a = this.x(b.from), z = b.to === Infinity ? this.x(this.run.size - 1) + 12 : this.x(b.to);
@@ -315,7 +327,7 @@ class Drawing {
     const { pen, c } = this;
     const a = Math.max(this.x(s.from), this.label - 5), z = Math.min(s.to < 0 ? this.x(this.run.size - 1) + 12 : this.x(s.to), this.wide + 5);
     if (z < this.label || a > this.wide || z - a < 0.5) return;
-    const colour = s.kind === CUT ? c.cut : s.kind === CLOCK ? c.candidate : c.down;
+    const colour = { [CUT]: c.cut, [CLOCK]: c.candidate, [STANDING]: c.good }[s.kind] ?? c.down;
     pen.fillStyle = colour;
     pen.globalAlpha = 0.16;
     pen.fillRect(a, y, z - a, 15);
@@ -342,17 +354,19 @@ class Drawing {
       pen.textAlign = 'center';
       pen.font = '600 10.5px system-ui, sans-serif';
       for (const e of tail) {
-        pen.fillStyle = e.kept ? c.soft : c.paper;
+        pen.fillStyle = !e.kept ? c.paper : e.inferred ? c.rule : c.soft;
         pen.fillRect(at, y, wide, BOX);
         pen.strokeStyle = c.soft;
         pen.lineWidth = 1;
+        pen.setLineDash(e.inferred ? [3, 2] : []);
         pen.strokeRect(at + 0.5, y + 0.5, wide - 1, BOX - 1);
+        pen.setLineDash([]);
         if (e.index === run.index) {
           pen.strokeStyle = c.bad;
           pen.lineWidth = 2.5;
           pen.strokeRect(at, y, wide, BOX);
         }
-        pen.fillStyle = e.kept ? c.paper : c.ink;
+        pen.fillStyle = e.kept && !e.inferred ? c.paper : c.ink;
         pen.fillText(e.term > 99 ? '…' : e.term || '?', at + wide / 2, y + BOX / 2 + 0.5);
         at += wide + 1;
       }
@@ -378,7 +392,8 @@ class Drawing {
   operations() {
     const { pen, c, run } = this;
     this.rows.forEach((row, r) => {
-      const y = this.clientsTop + r * ROW;
+      const y = this.rowTops[r], thin = this.rowHeight(r) < ROW;
+      const high = thin ? Math.max(1, this.rowHeight(r) - 1) : ROW - 4;
       if (y + ROW < this.scroll || y > this.scroll + this.high) return;
       for (const op of row) {
         let a = this.x(op.call), z = op.to >= run.size ? this.x(run.size - 1) + 20 : this.x(op.to);
@@ -404,12 +419,12 @@ class Drawing {
         }
         const near = op === this.op;
         pen.fillStyle = near ? c.select : c.follower;
-        pen.fillRect(a, y, Math.max(1, z - a - 1), ROW - 4);
+        pen.fillRect(a, y, Math.max(1, z - a - 1), high);
         if (op.ret < 0 && z - a > 8) {
           pen.fillStyle = this.hatch(c.faint, c.follower);
-          pen.fillRect(a, y, z - a - 1, ROW - 4);
+          pen.fillRect(a, y, z - a - 1, high);
         }
-        if (z - at <= 24) continue;
+        if (thin || z - at <= 24) continue;
         const texts = [text, text.replace('client ', 'c'), text.replace(/^client (\d+): (\w+) .*/, 'c$1 $2')];
         const [ink, plate] = near ? [c['on-select'], c.select] : [c['on-follower'], c.follower];
         this.words(texts, at + 5, y + 8.5, z - at - 8, ink, '11px system-ui, sans-serif', op.ret < 0 && plate);
@@ -451,7 +466,7 @@ class Drawing {
       const kind = run.kind[i];
       if (!(isMessage(kind) || kind === LOST) || !run.from[i] || !run.node[i]) continue;
       // Some of what led to the selected event happened in a time that is squeezed between two steps.
-      if (i !== this.selected && !run.stepAt.has(i) && run.cause[i] >= 0 && this.x(i) - this.x(run.cause[i]) < 4) continue;
+      if (i !== this.selected && !run.stepAt.has(i) && run.cause[i] >= 0 && this.x(i) - this.x(run.cause[i]) < 16) continue;
       const votes = kind === ASK || kind === VOTE || kind === NO_VOTE;
       const colour = kind === LOST ? c.bad : votes ? c.candidate : kind === ENTRIES || kind === HEARTBEAT ? c.leader : c.soft;
       const ends = this.arrow(i, colour, 2.2);
@@ -546,7 +561,7 @@ class Drawing {
     pen.setLineDash([2, 3]);
     pen.beginPath();
     pen.moveTo(x, this.middle(node) + 9);
-    pen.lineTo(x, this.clientsTop + row * ROW);
+    pen.lineTo(x, this.rowTops[row]);
     pen.stroke();
     pen.setLineDash([]);
   }
@@ -632,15 +647,15 @@ class Drawing {
   // hit is the event at a place on the screen, -1 for none.
   hit(px, py) {
     const { run, axis } = this, y = py + this.scroll;
-    const node = [...this.row.keys()][Math.floor((y - this.head) / this.laneHeight)];
+    const node = [...this.row.keys()][after(this.tops, y) - 1];
     let best = -1, nearest = 16;
     for (const { event, lane } of run.steps) {
       const far = Math.hypot(this.x(event) - px, (lane ? this.middle(lane) : TIMES + 14) - y);
       if (far < nearest) [best, nearest] = [event, far];
     }
     if (best >= 0) return best;
-    if (y >= this.clientsTop - 4) {
-      const op = (this.rows[Math.floor((y - this.clientsTop) / ROW)] || []).find(op => this.x(op.call) - 2 <= px && px <= this.x(op.to) + 3);
+    if (y >= this.rowTops[0] - 4) {
+      const op = (this.rows[after(this.rowTops, y) - 1] || []).find(op => this.x(op.call) - 2 <= px && px <= this.x(op.to) + 3);
       return op ? (op.ret >= 0 ? op.ret : op.call) : -1;
     }
     const middle = axis.event(px - this.label);
@@ -674,9 +689,9 @@ function packed(run) {
     op.to = op.ret >= 0 ? op.ret : next.get(op.client) ?? run.size;
     next.set(op.client, op.call);
   }
-  const rows = [], clients = [], most = 14;
+  const rows = [], clients = [], most = 32;
   const add = (client, ops) => { rows.push(ops); clients.push(client); };
-  for (const op of run.operations) if (op.marked) add(0, [op]);
+  for (const op of run.operations) if (op.marked) add(op.client, [op]);
   const plain = run.operations.filter(op => !op.marked), counts = new Map();
   for (const op of plain) counts.set(op.client, (counts.get(op.client) ?? 0) + 1);
   const busy = [...counts].filter(([, n]) => n > 3).map(([client]) => client).sort((a, b) => a - b);

@@ -8,6 +8,8 @@ const isMessage = kind => kind >= ASK && kind <= MESSAGE;
 const ROLES = ['follower', 'pre-candidate', 'candidate', 'leader'];
 // Kinds of spell, in the order of spell.go.
 const [BY_SCENARIO, CUT, CLOCK, DISK] = Array(4).keys();
+// STANDING is the kind of the periods in which a node is not simply a voter.
+const STANDING = -1;
 // Flags of a node that does not report its log, or its role.
 const NO_LOG = 4, NO_ROLE = 8;
 const FIELDS = ['flags', 'role', 'term', 'vote', 'leader', 'base', 'last', 'lastTerm', 'commit', 'applied', 'durable'];
@@ -41,6 +43,7 @@ class Run {
     }
     this.nodes = d.nodes.map((states, n) => new Node(n + 1, states, d.logs[n]));
     this.spells = d.spells || [];
+    this.standings = (d.standings || []).map(s => ({ ...s, kind: STANDING }));
     this.output = d.output || [];
     this.preVotes = new Set(d.preVotes);
     const splits = new Set((d.splits || []).map(s => `${s.node} ${s.term}`));
@@ -157,7 +160,7 @@ class Node {
   state(event) { return this.nth(this.place(event)); }
 
   // term is that of an entry of its log after an event: 0 if no message has shown it, and null if the log
-  // has no record that far back.
+  // has no record that far back. It is negative for an inferred entry.
   term(index, event) {
     for (let k = this.logs.length - 1; k >= 0; k--) {
       const c = this.logs[k];
@@ -175,7 +178,8 @@ class Node {
     if (!s || s.flags & NO_LOG) return [];
     const found = [];
     for (let i = s.last; i > s.base && found.length < most; i--) {
-      found.unshift({ index: i, term: this.term(i, event) ?? s.lastTerm, kept: i <= s.commit });
+      const term = this.term(i, event) ?? s.lastTerm;
+      found.unshift({ index: i, term: Math.abs(term), inferred: term < 0, kept: i <= s.commit });
     }
     return found;
   }

@@ -98,7 +98,7 @@ class Names {
     if (drawing.head > HEAD) add('lane-title', 'failing reruns').style.top = HEAD + 14 + 'px';
     this.nodes = run.nodes.filter(n => drawing.row.has(n.id));
     this.lanes = this.nodes.map(() => add('lane'));
-    this.clients = drawing.clients.map((client, r) => add('lane-title', client ? `client ${client}` : r && !drawing.clients[r - 1] ? '' : 'clients'));
+    this.clients = drawing.clients.map(() => add('lane-title'));
   }
 
   // place puts them beside their lanes.
@@ -106,10 +106,15 @@ class Names {
     const { drawing } = this;
     this.lanes.forEach((lane, k) => {
       lane.style.top = drawing.top(this.nodes[k].id) + 'px';
-      lane.style.height = drawing.laneHeight + 'px';
+      lane.style.height = drawing.heights[k] + 'px';
       lane.style.paddingTop = drawing.parts.band - 3 + 'px';
     });
-    this.clients.forEach((title, r) => { title.style.top = drawing.clientsTop + r * ROW - 1 + 'px'; });
+    this.clients.forEach((title, r) => {
+      const client = drawing.rowHeight(r) === ROW && drawing.clients[r];
+      const first = r === 0 || drawing.rowHeight(r - 1) === ROW && drawing.clients[r - 1];
+      title.textContent = client ? `client ${client}` : !first ? '' : r ? 'other operations' : 'clients';
+      title.style.top = drawing.rowTops[r] - 1 + 'px';
+    });
   }
 
   show(event) {
@@ -121,6 +126,8 @@ class Names {
       const look = s ? node.look(s) : 'not started', role = make('span', look);
       role.className = 'role ' + (s ? look : 'down');
       lane.append(role);
+      const standing = this.run.standings.find(p => p.node === node.id && p.from <= event && (p.to < 0 || event < p.to));
+      if (standing) lane.append(Object.assign(make('span', standing.text), { className: 'standing' }));
       const service = this.run.services[node.id - 1];
       if (service) lane.append(Object.assign(make('small', service), { className: 'service', title: service }));
       if (!s || s.flags & NO_ROLE) return;
@@ -132,6 +139,7 @@ class Names {
       for (const e of node.tail(event, 6)) {
         const b = make('span', e.term || '?');
         b.className = 'box' + (e.kept ? ' kept' : '') + (e.index === this.run.index ? ' wrong' : '');
+        b.classList.toggle('inferred', e.inferred);
         b.title = `entry ${e.index} of term ${e.term || 'unknown'}` + (e.kept ? ', committed' : '');
         log.append(b);
       }

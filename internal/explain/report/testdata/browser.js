@@ -21,6 +21,11 @@
     check('opens at the violation', drawing.selected === run.focus && text('where').includes('occurs'), text('where'));
     const x = drawing.x(run.focus);
     check('and shows it', x > drawing.label && x < drawing.wide, x);
+    check('the clients fit', drawing.height <= box.clientHeight, `${drawing.height} of ${box.clientHeight}`);
+    const written = /write of (\S+) was/.exec(document.querySelector('h1').textContent)[1];
+    const marked = run.operations.filter(op => op.marked).map(op => run.did(op));
+    check('the write of the headline is highlighted', marked.some(op => op.includes(`write ${written} `)), marked);
+    check('and is in the figure', document.querySelector('#figure .missed').title.endsWith(written), text('figure'));
     check('something is drawn', painted() > 8, painted());
 
     for (const { event, node, term, role, last, commit, up } of expected) {

@@ -1,0 +1,146 @@
+package figure
+
+import (
+	"fmt"
+	"slices"
+
+	"raftsim/internal/explain/narrative"
+	"raftsim/internal/explain/recording"
+	"raftsim/raft"
+)
+
+// Quorum is the support for one decision.
+type Quorum struct {
+	Title string
+	Seats []Seat
+	// Count compares the support with a majority, and Short reports that it is less.
+	Count string
+	Short bool
+}
+
+// Seat is one node in a quorum.
+type Seat struct {
+	Node raft.NodeID
+	// Supports reports that the node has voted or acknowledged, and Twice that it has done so for a rival too.
+	Supports, Twice bool
+	// Outside is "learner" or "no voter" for a node that does not count, and otherwise "".
+	Outside string
+}
+
+// minority holds the templates for a failure whose Group is too few of its Voters.
+type minority struct{ caption, title string }
+
+var (
+	tooFewVotes  = minority{"The votes for {node} in term {term}", "{node} leads term {term}"}
+	tooFewAcks   = minority{"The nodes that have acknowledged entry {index}", "{node} commits entry {index}"}
+	tooFewCopies = minority{"The nodes that have entry {index} on disk", "{node} commits entry {index}"}
+)
+
+var minorities = map[string]minority{
+	"election-safety/minority-leader":          tooFewVotes,
+	"refinement/leader-without-majority":       tooFewVotes,
+	"refinement/leader-without-joint-majority": tooFewVotes,
+	"committed-entries/not-acknowledged":       tooFewAcks,
+	"refinement/commit-without-majority":       tooFewAcks,
+	"refinement/commit-without-joint-majority": tooFewAcks,
+	"committed-entries/no-majority":            tooFewCopies,
+	"committed-entries/no-joint-majority":      tooFewCopies,
+	"refinement/read-unconfirmed":              {"The nodes that have confirmed the leader", "{node} serves a read"},
+}
+
+func (s scene) minority(m minority) *Figure {
+	return &Figure{Caption: s.Prose(m.caption), Quorums: []Quorum{s.quorum(s.Prose(m.title), s.Group, s.Voters)}}
+}
+
+// quorum gives a seat to every voter and every node that has run. It counts the support in each set of voters.
+func (s scene) quorum(title string, support []raft.NodeID, sets ...[]raft.NodeID) Quorum {
+	q := Quorum{Title: title}
+	for i := range s.run.Nodes {
+		t := &s.run.Nodes[i]
+		seat := Seat{Node: t.ID, Supports: slices.Contains(support, t.ID)}
+		switch {
+		case slices.Contains(slices.Concat(sets...), t.ID):
+		case slices.Contains(s.run.Learners(s.at), t.ID):
+			seat.Outside = "learner"
+		case t.Index(s.at) >= 0:
+			seat.Outside = "no voter"
+		default:
+			continue
+		}
+		q.Seats = append(q.Seats, seat)
+	}
+	for i, voters := range sets {
+		n := len(slices.DeleteFunc(slices.Clone(voters), func(id raft.NodeID) bool { return !slices.Contains(support, id) }))
+		if i > 0 {
+			q.Count += "; old voters: "
+		}
+		q.Count += fmt.Sprintf("%d of %d", n, len(voters))
+		if majority := len(voters)/2 + 1; n < majority {
+			q.Count, q.Short = q.Count+fmt.Sprintf(", needs %d", majority), true
+		}
+	}
+	return q
+}
+
+// election shows the votes of one term that have reached each candidate.
+func (s scene) election(caption string, term raft.Term, candidates ...raft.NodeID) *Figure {
+	f, cast := &Figure{Caption: s.Prose(caption)}, map[raft.NodeID]int{}
+	for _, id := range candidates {
+		var votes []raft.NodeID
+		began := s.campaign(id, term)
+		if began >= 0 {
+			votes = append(votes, id)
+		} else {
+			began = s.at
+		}
+		for i := range s.at + 1 {
+			e := &s.run.Events[i]
+			granted := e.Kind == recording.Vote && e.RPC == raft.MsgVoteReply && e.Node == id && e.Term == term
+			if granted && !slices.Contains(votes, e.From) {
+				votes = append(votes, e.From)
+			}
+		}
+		for _, voter := range votes {
+			cast[voter]++
+		}
+		f.Quorums = append(f.Quorums, s.quorum("votes for "+id.String(), votes, s.run.Voters(began)...))
+	}
+	if !slices.ContainsFunc(s.run.Events, func(e recording.Event) bool { return e.RPC == raft.MsgVoteReply }) {
+		return nil // the subject's votes are not visible
+	}
+	for _, q := range f.Quorums {
+		for i, seat := range q.Seats {
+			q.Seats[i].Twice = seat.Supports && cast[seat.Node] > 1
+		}
+	}
+	return f
+}
+
+// change shows the voters before and after a membership change.
+func (s scene) change() *Figure {
+	voters := func(title string, ids []raft.NodeID) Quorum {
+		q := s.quorum(title, ids, ids)
+		q.Count = fmt.Sprintf("any %d decide", len(ids)/2+1)
+		return q
+	}
+	return &Figure{
+		Caption: s.Prose("Entry {index} changes the voters in one step"),
+		Quorums: []Quorum{voters("before", s.Group), voters("after", s.Voters)},
+	}
+}
+
+// maxRows bounds the height of a figure.
+const maxRows = 4
+
+func (s scene) splitVote() *Figure {
+	splits := slices.DeleteFunc(narrative.Splits(s.run), func(split narrative.Split) bool {
+		began := s.campaign(split.Candidates[0], split.Term)
+		return began < 0 || s.To > 0 && s.run.Events[began].At > s.To // after the outage
+	})
+	if len(splits) == 0 {
+		return nil
+	}
+	last := splits[len(splits)-1]
+	caption := fmt.Sprintf("The split vote of term %d, between %d candidates", last.Term, len(last.Candidates))
+	return s.election(caption, last.Term, last.Candidates[:min(len(last.Candidates), maxRows)]...)
+}
