@@ -102,13 +102,13 @@ func (t *Tap) Failed(request *Message, text string) {
 
 // SkipObserver is an [Observer] that also hears of traffic that may have been a Raft message.
 type SkipObserver interface {
-	Skipped(clause string)
+	Skipped(from, to raft.NodeID, clause string)
 }
 
 // Skipped reports such traffic. The checks go on, but the absence of a message no longer proves anything.
-func (t *Tap) Skipped(clause string) {
+func (t *Tap) Skipped(from, to raft.NodeID, clause string) {
 	if o, ok := t.observer.(SkipObserver); ok {
-		o.Skipped(clause)
+		o.Skipped(from, to, clause)
 	}
 }
 

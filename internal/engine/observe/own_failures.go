@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire/check"
+	"raftsim/raft"
 )
 
 // This file keeps the failures of raftsim and of decoders from being reported as the subject's.
@@ -26,28 +27,37 @@ func (w *Watch) asError(f Finding) Finding {
 		// A sandboxed program has a process of its own, so it cannot panic in this one.
 		own.Detail = fmt.Sprintf("the testbed panicked in an event of %v, which is a bug in raftsim: %s",
 			f.Fields.Node, f.Fields.Reason)
-	case w.wire != nil && w.wire.skipped != "" && arguesFromAbsence(&f):
+	case w.wire != nil && w.wire.refutation(&f) != "":
 		own.Detail = fmt.Sprintf("%s, so a Raft message may be missing and this is not certain: %s: %s; "+
-			"decode that message, or return [] if it is not Raft's", w.wire.skipped, f.Property, f.Detail)
+			"decode that message, or return [] if it is not Raft's", w.wire.refutation(&f), f.Property, f.Detail)
 	default:
 		return f
 	}
 	return own
 }
 
-// arguesFromAbsence reports whether a message that was not decoded could refute a violation.
-func arguesFromAbsence(f *Finding) bool {
-	if f.Origin == failure.FromWire {
-		return check.NeedsLogs(f.Property, f.Code) || check.NeedsVoters(f.Property, f.Code)
-	}
+// refutation describes undecoded traffic that could refute a violation, or returns "". A majority consists of replies
+// to the accused node, so no other node's traffic can complete one.
+func (ww *wireWatch) refutation(f *Finding) string {
 	availability := []string{script.Progress, script.LeaderPresent, script.CountsHold, script.TimingHolds}
-	return slices.Contains(availability, f.Property)
+	switch onWire := f.Origin == failure.FromWire; {
+	case onWire && check.NeedsVoters(f.Property, f.Code):
+		return ww.skipped[f.Fields.Node]
+	case onWire && check.NeedsLogs(f.Property, f.Code), !onWire && slices.Contains(availability, f.Property):
+		return ww.skipped[raft.None]
+	}
+	return ""
 }
 
 // Skipped implements [wire.SkipObserver].
-func (ww *wireWatch) Skipped(clause string) {
-	if ww.skipped == "" {
-		ww.skipped = fmt.Sprintf("at %v, %s", ww.w.world.Now().Round(time.Millisecond), clause)
+func (ww *wireWatch) Skipped(from, to raft.NodeID, clause string) {
+	if ww.skipped == nil {
+		ww.skipped = map[raft.NodeID]string{}
+	}
+	for _, id := range []raft.NodeID{raft.None, from, to} {
+		if ww.skipped[id] == "" {
+			ww.skipped[id] = fmt.Sprintf("at %v, %s", ww.w.world.Now().Round(time.Millisecond), clause)
+		}
 	}
 }
 

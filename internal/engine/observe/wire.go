@@ -39,8 +39,9 @@ type wireWatch struct {
 	hasGroups bool
 	// sideFed is set once a message has had [wire.Message].SideFed.
 	sideFed bool
-	// skipped describes the first traffic that a decoder may have failed to recognize, or is "".
-	skipped string
+	// skipped describes, for each node, its first traffic that a decoder may have failed to recognize. That of any node
+	// is under raft.None.
+	skipped map[raft.NodeID]string
 }
 
 // tapWire starts observing the messages of a process that has just booted, if they are decoded.

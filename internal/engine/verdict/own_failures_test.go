@@ -43,10 +43,21 @@ func TestPanicBelongsToTheCodeThatRaisedIt(t *testing.T) {
 func TestSkippedTrafficGivesNoViolationByAbsence(t *testing.T) {
 	for lost, want := range map[raft.MessageKind]scenarios.Verdict{0: scenarios.Pass, raft.MsgVoteReply: scenarios.Error} {
 		r := scenariotest.Play(t, "duration: 2s\nclients: {count: 0}", withTap(func(tap *wire.Tap, m *raft.Message) bool {
-			tap.Skipped("d.star began to return None")
+			tap.Skipped(m.From, m.To, "d.star began to return None")
 			return m.Kind == lost
 		}))
 		require.Equal(t, want, r.Verdict, r.Line())
 		require.Equal(t, lost != 0, strings.Contains(r.Detail, "d.star began to return None"))
+	}
+}
+
+func TestSkippedTrafficOfOtherNodesCompletesNoMajority(t *testing.T) {
+	for receiver, want := range map[raft.NodeID]string{1: "error", 2: "election-safety/minority-leader"} {
+		r := scenariotest.Play(t, "duration: 2s\nclients: {count: 0}", withTap(func(tap *wire.Tap, _ *raft.Message) bool {
+			tap.Skipped(3, receiver, "d.star began to return None")
+			tap.Sent(&wire.Message{Kind: wire.Heartbeat, From: 1, To: 2, Has: wire.HasTerm, Term: 50})
+			return false
+		}))
+		require.Equal(t, want, r.ID, r.Line())
 	}
 }

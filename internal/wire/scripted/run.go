@@ -110,7 +110,7 @@ func (r *Run) step(d *Decoder, s *stream, b []byte) (int, []record.Record, error
 	if err != nil {
 		return 0, nil, fmt.Errorf("%s:%d: %w", d.file, d.decode.Position().Line, err)
 	}
-	r.skips.note(d, s, result, len(records))
+	r.skips.note(d, s, b[:consumed], result, len(records))
 	return consumed, records, nil
 }
 
@@ -141,6 +141,7 @@ func (d *Decoder) records(result starlark.Value, fromServer bool) ([]record.Reco
 type stream struct {
 	reader
 	sender, receiver           starlark.Value
+	from, to                   raft.NodeID
 	fromClient                 bool
 	port                       uint16
 	state, connection, cluster *starlark.Dict
@@ -157,6 +158,7 @@ type stream struct {
 
 func (s *stream) setEnds(sender, receiver raft.NodeID, fromClient bool) {
 	s.sender, s.receiver = starlark.String(sender.String()), starlark.String(receiver.String())
+	s.from, s.to = sender, receiver
 	s.fromClient, s.open, s.state = fromClient, true, new(starlark.Dict)
 	s.asArguments = starlark.Tuple{s}
 }
