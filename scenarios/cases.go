@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
 )
@@ -23,18 +24,32 @@ func caseFile(c *cases.Case) File {
 }
 
 // loadedCase returns the file's case, with the load that makes the subject take a snapshot if the case needs one.
-func (f File) loadedCase(under *subject.Subject) *cases.Case {
+func (f File) loadedCase(under *subject.Subject, canceled func() error) *cases.Case {
 	c := f.basic
 	if !c.NeedsLoad() {
 		return c
 	}
-	return c.WithLoad(compaction.For(c.Name, under, f.faults).LoadOf(c.Name))
+	return c.WithLoad(compaction.Until(canceled, c.Name, under, f.faults).LoadOf(c.Name))
+}
+
+// loadAudit gives the audit of a generated scenario the writes that make the subject take a snapshot, if it is to
+// cause one.
+func (f File) loadAudit(s *script.Scenario, under *subject.Subject, canceled func() error) *script.Scenario {
+	for i := range s.Expect {
+		audit, _ := s.Expect[i].Want.(script.Audit)
+		if audit.SnapshotWrites > 0 && under.Capabilities().Has(capability.Costly) {
+			survey := compaction.Until(canceled, rule.Snapshots, under, f.faults)
+			audit.SnapshotWrites = survey.AuditWrites(&s.Cluster, audit.SnapshotWrites)
+			s.Expect[i].Want = audit
+		}
+	}
+	return s
 }
 
 // explainNoSnapshot gives a run that has lacked a snapshot the reason of the survey, which has tried larger loads.
-func (f File) explainNoSnapshot(r *Result, under *subject.Subject) {
+func (f File) explainNoSnapshot(r *Result, o *Options) {
 	if c := f.basic; c != nil && c.NeedsLoad() && len(r.Rules) > 0 {
-		r.Rules[0].ExplainNoSnapshot(compaction.For(c.Name, under, f.faults).Reason)
+		r.Rules[0].ExplainNoSnapshot(compaction.Until(o.Canceled, c.Name, o.Subject, f.faults).Reason)
 	}
 }
 

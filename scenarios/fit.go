@@ -19,11 +19,16 @@ import (
 // model, features and timing. A built-in scenario is stretched to its timing. Any other file runs as written. The
 // caller must not modify the result.
 func (f File) For(under *subject.Subject, seed uint64) *script.Scenario {
+	return f.fitted(under, seed, nil)
+}
+
+// fitted is [File.For] for a run. canceled is that run's [Options].Canceled, and also ends the survey of snapshots.
+func (f File) fitted(under *subject.Subject, seed uint64, canceled func() error) *script.Scenario {
 	if f.around != nil {
-		return generate.Around(f.around.For(under, seed), seed, under, f.faults)
+		return generate.Around(f.around.fitted(under, seed, canceled), seed, under, f.faults)
 	}
 	if f.basic != nil {
-		return f.loadedCase(under).Scenario(under, seed, f.faults)
+		return f.loadedCase(under, canceled).Scenario(under, seed, f.faults)
 	}
 	s, caps := f.Scenario, under.Capabilities()
 	if f.sized != nil && caps.Cluster.Size > 0 {
@@ -36,7 +41,7 @@ func (f File) For(under *subject.Subject, seed uint64) *script.Scenario {
 	}
 	switch {
 	case f.generated:
-		return generate.Fit(s, seed, under, f.faults)
+		return f.loadAudit(generate.Fit(s, seed, under, f.faults), under, canceled)
 	case faultmodel.OwnTiming(under) && f.builtIn():
 		return faultmodel.Stretch(s, under)
 	}

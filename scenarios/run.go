@@ -91,17 +91,17 @@ func (f File) Run(seed uint64, o Options) Result {
 		res = o.Elsewhere(f.Path, source, seed, o)
 	} else {
 		memory := memoryFor(&o)
-		res = verdict.Scenario(f.Path, f.For(o.Subject, seed), seed, o, memory)
+		res = verdict.Scenario(f.Path, f.fitted(o.Subject, seed, o.Canceled), seed, o, memory)
 		reuse(memory, &res)
 	}
 	f.warnIgnored(&res, o.Subject)
-	f.explainNoSnapshot(&res, o.Subject)
+	f.explainNoSnapshot(&res, &o)
 	checkProvoked(&res, f.own)
 	if f.own {
 		requireChecks(&res, o)
 	}
 	if f.basic != nil {
-		checkHappened(&res, f.For(o.Subject, seed), o.Subject)
+		checkHappened(&res, f.fitted(o.Subject, seed, o.Canceled), o.Subject)
 	}
 	res.Wall = elapsed()
 	return res

@@ -112,5 +112,7 @@ const (
 	RuleResetTimer      = "in Raft, a follower restarts its election timer whenever it hears from the current leader"
 	RuleVoteResetsTimer = "in Raft, a node restarts its election timer when it grants a vote, so that the winner has " +
 		"time to announce itself"
+	RuleSendHeartbeats = "in Raft, a node sends heartbeats from each election that it wins until it steps down, also " +
+		"while no client writes"
 	RuleLeaderHasNoTimer = "in Raft, only followers and candidates time out and start an election"
 )

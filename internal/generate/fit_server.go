@@ -57,8 +57,8 @@ func (f *fitter) fitTraits() {
 	f.addAudit(outage, f.snapshotWrites())
 }
 
-// snapshotWrites returns the writes with which the audit tries to reach a snapshot, or 0. They are wasted on a server
-// that takes none, so the larger bound is rare. The longest absence of a follower is 250 or 1,250 writes.
+// snapshotWrites returns the writes with which the audit tries to reach a snapshot, or 0. The subject's survey
+// replaces the number, unless its snapshots wait for a timer.
 func (f *fitter) snapshotWrites() int {
 	caps, d := f.under.Capabilities(), f.roll("snapshot transfer")
 	ownBacklog := slices.ContainsFunc(caps.Activities, func(a capability.Activity) bool { return a.NeedsLag })

@@ -40,6 +40,11 @@ type outcome struct {
 // For surveys a subject with the loads that the test of a rule can afford. It returns the zero Survey for a subject
 // whose threshold is not its own. It is safe for concurrent use.
 func For(name string, under *subject.Subject, faults faultmodel.Selection) Survey {
+	return Until(nil, name, under, faults)
+}
+
+// Until is like [For], but ends with an incomplete survey once canceled, which may be nil, returns an error.
+func Until(canceled func() error, name string, under *subject.Subject, faults faultmodel.Selection) Survey {
 	if !under.Capabilities().Has(capability.Costly | capability.Writes) {
 		return Survey{}
 	}
@@ -47,7 +52,7 @@ func For(name string, under *subject.Subject, faults faultmodel.Selection) Surve
 	if name != rule.SnapshotRecovery {
 		loads = slices.DeleteFunc(loads, func(l cases.SnapshotLoad) bool { return !l.Repeatable() })
 	}
-	return escalate(loads, func(l cases.SnapshotLoad) outcome { return tryOnce(under, l, faults) })
+	return escalate(loads, func(l cases.SnapshotLoad) outcome { return tryOnce(under, l, faults, canceled) })
 }
 
 func escalate(loads []cases.SnapshotLoad, try func(cases.SnapshotLoad) outcome) (s Survey) {
@@ -93,6 +98,17 @@ func (s Survey) LoadOf(name string) script.SnapshotLoad {
 		load.Writes = min(max(rule.FewWrites, cmp.Or(s.Entries, load.Writes)), 2*load.Writes) // a log may grow by itself
 	}
 	return load
+}
+
+// AuditWrites returns the writes that a follower has to miss in the audit of a generated scenario. bound is the
+// generator's choice, which stays if the writes must also outlast a snapshot timer.
+func (s Survey) AuditWrites(cluster *script.Cluster, bound int) int {
+	if s.Load.Idle > 0 {
+		return max(bound, s.Load.Writes)
+	}
+	// A subject may take its threshold from the scenario.
+	own := min(2*int(cluster.SnapshotEvery)+int(cluster.SnapshotKeep), bound)
+	return max(s.LoadOf(rule.Snapshots).Writes, min(s.Suspect.Writes, bound), own, rule.FewWrites)
 }
 
 // joinReasons lists reasons, and leaves out the words with which one repeats the start of the first.

@@ -1,6 +1,7 @@
 package compaction
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"testing"
@@ -10,8 +11,13 @@ import (
 
 	"raftsim/internal/engine/provoke"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/generate/faultmodel"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/scenarios/subject"
 )
 
 func TestEscalation(t *testing.T) {
@@ -56,4 +62,36 @@ func TestRulesWriteAsMuchAsTheSnapshotTook(t *testing.T) {
 		require.Equal(t, script.SnapshotLoad{Writes: want, Idle: time.Minute}, s.LoadOf(rule.Snapshots))
 	}
 	require.Zero(t, Survey{}.LoadOf(rule.Snapshots))
+}
+
+func TestAuditWrites(t *testing.T) {
+	type load = script.SnapshotLoad
+	for want, s := range map[int]Survey{
+		rule.FewWrites: {},
+		104:            {Load: load{Writes: 200}, Entries: 104},
+		200:            {Suspect: load{Writes: 200}},
+		310:            {Load: load{Writes: 40, Idle: time.Minute}},
+		1500:           {Load: load{Writes: 1500, Idle: time.Minute}},
+	} {
+		require.Equal(t, want, s.AuditWrites(&script.Cluster{}, 310))
+	}
+	require.Equal(t, 110, Survey{}.AuditWrites(&script.Cluster{SnapshotEvery: 50, SnapshotKeep: 10}, 310))
+}
+
+func TestCanceledSurveyIsRepeated(t *testing.T) {
+	var builtIn *subject.Subject
+	caps, boots := builtIn.Capabilities(), 0
+	caps.Have |= capability.Costly
+	under := &subject.Subject{Name: "costly", Declared: &caps}
+	under.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		boots++
+		return replica.New(o)(id, env)
+	}
+	var faults faultmodel.Selection
+	require.Zero(t, Until(func() error { return context.Canceled }, rule.Snapshots, under, faults))
+	require.Equal(t, rule.FewWrites, For(rule.Snapshots, under, faults).Load.Writes)
+	boots = 0
+	require.Equal(t, rule.FewWrites, For(rule.SnapshotRecovery, under, faults).Load.Writes)
+	require.Zero(t, boots, "a complete survey serves every rule")
+	require.Zero(t, For(rule.Snapshots, builtIn, faults))
 }

@@ -35,10 +35,8 @@ type snapshotSyncs struct {
 	// lastBlocked is when a stall last reached its limit.
 	lastBlocked time.Duration
 	nodes       [sim.MaxNodes + 1]syncingNode
-	// blocked counts the stalls that stopped the writes. Of the others, overlapped is set for a file that is named like
-	// a snapshot, and overlappedUnnamed for any other.
-	blocked                       int
-	overlapped, overlappedUnnamed bool
+	// blocked counts the stalls that stopped the writes.
+	blocked int
 }
 
 type syncingNode struct {
@@ -48,12 +46,34 @@ type syncingNode struct {
 	// stall is nil unless syncs are waiting. They pass up to the time openUntil.
 	stall     *stall
 	openUntil time.Duration
+	// named follows the files that are named like a snapshot, and unnamed all other new files.
+	named, unnamed overlap
+}
+
+// overlap relates a node's latest stall that let writes pass to its snapshots. The indexes are ends of the cluster's
+// log.
+type overlap struct {
+	// stalled is set once there has been such a stall.
+	stalled bool
+	// began and ended span the stall. The stalled snapshot ends at began or earlier, and any later one beyond it.
+	began, ended int64
+	// superseded is set if a file was synced after further writes, so that it may belong to a later snapshot.
+	superseded bool
+}
+
+func (n *syncingNode) overlapOf(named bool) *overlap {
+	if named {
+		return &n.named
+	}
+	return &n.unnamed
 }
 
 type stall struct {
 	since time.Duration
-	waves int
-	named bool
+	// logEnd is the end of the log at that time.
+	logEnd int64
+	waves  int
+	named  bool
 }
 
 func watchSyncs(d *driver) *snapshotSyncs {
@@ -74,12 +94,15 @@ func namedLikeSnapshot(name string) bool {
 // stalls reports whether the sync of a node's file has to wait.
 func (s *snapshotSyncs) stalls(id raft.NodeID, file string) bool {
 	d, n := s.d, &s.nodes[id]
+	isNew := !s.familiar[file]
+	named := namedLikeSnapshot(path.Base(file)) || isNew && namedLikeSnapshot(file)
+	if o := n.overlapOf(named); (named || isNew) && d.world.Now() > n.openUntil {
+		o.superseded = o.superseded || logEnd(d) > o.ended || !d.showsLogs()
+	}
 	if s.limit == 0 {
 		s.familiar[file] = true
 		return false
 	}
-	isNew := !s.familiar[file]
-	named := namedLikeSnapshot(path.Base(file)) || isNew && namedLikeSnapshot(file)
 	n.tookSnapshot = n.tookSnapshot || isNew && named
 	switch {
 	case !named && !isNew, d.world.Now() <= n.openUntil, !d.allows(subject.FaultSlowDisk):
@@ -92,7 +115,7 @@ func (s *snapshotSyncs) stalls(id raft.NodeID, file string) bool {
 	if !named {
 		n.newFiles++
 	}
-	begun := &stall{since: d.world.Now(), named: named}
+	begun := &stall{since: d.world.Now(), logEnd: logEnd(d), named: named}
 	n.stall = begun
 	s.releaseIfBlocking(id, begun)
 	return true
@@ -155,16 +178,27 @@ func (s *snapshotSyncs) wrote(began time.Duration) {
 		}
 		current.waves++
 		if current.waves == wavesPerStall {
-			s.overlapped, s.overlappedUnnamed = s.overlapped || current.named, s.overlappedUnnamed || !current.named
+			*s.nodes[id].overlapOf(current.named) = overlap{stalled: true, began: current.logEnd, ended: logEnd(s.d)}
 			s.release(id)
 		}
 	}
 }
 
-// delayedSnapshot reports whether writes were applied while a snapshot's sync waited. A new file with another name may
-// be a segment of the log, so it counts only for a subject whose snapshots cannot be told by their names.
-func (s *snapshotSyncs) delayedSnapshot() bool {
-	return s.overlapped || s.overlappedUnnamed && !s.tookSnapshot()
+// overlapsFrom reports whether writes were applied while a node saved the snapshot of an index, or a later one. A new
+// file with another name may be a segment of the log, so it counts only if no file is named like a snapshot.
+func (s *snapshotSyncs) overlapsFrom(id raft.NodeID, index int64) bool {
+	return s.overlap(id).began >= index
+}
+
+// overlapsLatest is like overlapsFrom, for the snapshot from which the node would restart.
+func (s *snapshotSyncs) overlapsLatest(id raft.NodeID) bool {
+	o := s.overlap(id)
+	return o.stalled && !o.superseded
+}
+
+func (s *snapshotSyncs) overlap(id raft.NodeID) *overlap {
+	n := &s.nodes[id]
+	return n.overlapOf(n.named.stalled || s.tookSnapshot())
 }
 
 // tookSnapshot reports whether any node has written a file that is named like a snapshot.

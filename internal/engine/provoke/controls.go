@@ -19,10 +19,28 @@ import (
 // event that completes the situation, or nil if no single message does.
 type control func(d *driver, e *event) (blind string)
 
-// armed is the control for a wrong answer that the test detects by itself, such as a silence or an early timeout.
+// armed is the control for a wrong answer that is a silence, or the length of one. The test has a deadline for it.
 func armed(kind *failure.Kind) control {
 	return func(d *driver, _ *event) string { return d.suppresses(kind, failure.FromOutcome) }
 }
+
+// byTest is the control for a check that the rule's test makes. notices gives that check a wrong answer.
+func byTest(kind *failure.Kind, notices func(*driver, *event) bool) control {
+	return func(d *driver, e *event) string {
+		blind := d.suppresses(kind, failure.FromOutcome)
+		if blind == "" && !notices(d, e) {
+			return overlooks(kind.Check)
+		}
+		return blind
+	}
+}
+
+// tested is like [byTest], for a wrong answer that only the test can build. The situation counts through [sawTested].
+func tested(kind *failure.Kind) control {
+	return byTest(kind, func(d *driver, _ *event) bool { return d.noticed })
+}
+
+func overlooks(name string) string { return "the check " + name + " would not notice a wrong answer" }
 
 // either is the control for a wrong answer that two checks can detect.
 func either(first, second control) control {
@@ -46,42 +64,53 @@ func (d *driver) suppresses(kind *failure.Kind, origin failure.Origin) string {
 	return ""
 }
 
-// onWire is the control for a wrong message that violates an invariant. Where nodes report their state, the invariant
-// sees the wrong step itself, so it only has to be on. Roles alone, as a server logs them, do not replace the wire.
+// onWire is the control for a wrong message that violates an invariant. Nodes that report their state take the usual
+// wrong step for that invariant.
 func onWire(invariant string, wrong func(*forgery, *event)) control {
+	return onWireOrState(invariant, wrong, usualMisstep(invariant))
+}
+
+// onWireOrState is the control for a wrong answer that shows as a message, or as a step in a node's reported state.
+// Roles alone, as a server logs them, do not replace the wire.
+func onWireOrState(invariant string, wrong func(*forgery, *event), step misstep) control {
 	return func(d *driver, e *event) string {
 		caps := d.watch.Capabilities()
 		decoded := d.trace.recording != nil && caps.HasAny(capability.Wire)
-		switch {
-		case d.watch.ChecksState(invariant) && (!decoded || caps.Has(capability.Logs)):
-			return ""
-		case !decoded:
-			return "the check " + invariant + " is off"
+		blind := "the check " + invariant + " is off"
+		if d.watch.ChecksState(invariant) && (!decoded || caps.Has(capability.Logs)) {
+			blind = tryMisstep(d, invariant, step)
 		}
-		f := &forgery{trace: d.trace}
-		wrong(f, e)
-		blind := "the check " + invariant + " would not notice a wrong answer"
-		// The present state decides, because the wrong message itself may have hidden the voters.
-		counts := d.trace.recording.QuorumsChecked()
-		if !counts {
-			blind += " (the messages do not show the voters)"
-		}
-		for _, kind := range f.fired {
-			if kind.Check == invariant && blind != "" && (counts || !check.NeedsVoters(kind.Check, kind.Code)) {
-				blind = d.suppresses(kind, failure.FromWire)
-			}
+		if blind != "" && decoded {
+			blind = tryMessage(d, invariant, wrong, e)
 		}
 		return blind
 	}
 }
 
+func tryMessage(d *driver, invariant string, wrong func(*forgery, *event), e *event) (blind string) {
+	f := &forgery{trace: d.trace}
+	wrong(f, e)
+	blind = overlooks(invariant)
+	// The present state decides, because the wrong message itself may have hidden the voters.
+	counts := d.trace.recording.QuorumsChecked()
+	if !counts {
+		blind += " (the messages do not show the voters)"
+	}
+	for _, kind := range f.fired {
+		if kind.Check == invariant && blind != "" && (counts || !check.NeedsVoters(kind.Check, kind.Code)) {
+			blind = d.suppresses(kind, failure.FromWire)
+		}
+	}
+	return blind
+}
+
 // The controls that several rules share.
 var (
-	secondVote      = onWire("durable-promises", (*forgery).grant)
+	secondVote      = onWireOrState("durable-promises", (*forgery).grant, voteTwice)
 	unelectedLeader = onWire("election-safety", (*forgery).lead)
 	earlyCommit     = onWire("committed-entries", (*forgery).commitAll)
 	lostEntry       = onWire("durable-promises", (*forgery).loseEntry)
-	lostTerm        = onWire("durable-promises", (*forgery).loseTerm)
+	lostTerm        = onWireOrState("durable-promises", (*forgery).loseTerm, leaveTerm)
 	lostWrite       = either(wrongRead, earlyAnswer)
 )
 

@@ -5,7 +5,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/rule"
+	"raftsim/raft"
 	"raftsim/scenarios"
 )
 
@@ -27,4 +29,19 @@ func TestSkippedFaultLeavesItsSituationRequired(t *testing.T) {
 	e := run(t, "rules/"+rule.IdenticalReplicas+":skip=crash", 1, scenarios.Options{}).Rules[0]
 	require.Equal(t, rule.Partly, e.Outcome())
 	require.Contains(t, e.String(), "it needs the fault crash")
+}
+
+func TestOutdatedAppendIsCheckedWithoutRefinement(t *testing.T) {
+	e := run(t, "rules/"+rule.EarlierTerm, 1, scenarios.Options{Without: "refinement"}).Rules[0]
+	require.Equal(t, rule.Held, e.Outcome(), e.String())
+
+	o := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(b *scenariotest.Broken, m *raft.Message) bool {
+		if s := b.Core().Status(); m.Kind == raft.MsgAppendEntries && s.Role == raft.Follower {
+			m.Term = max(m.Term, s.Term)
+		}
+		return false
+	}})
+	o.Without = "refinement"
+	r := scenariotest.Play(t, "duration: 1s\nclients: {count: 0}\nexpect: {rule: earlier-term}", o)
+	require.Equal(t, "monotonic/accepted-from-earlier-term", r.ID, r.Line())
 }

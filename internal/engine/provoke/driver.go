@@ -51,6 +51,8 @@ type driver struct {
 	// controls has the controls of the rule under test, and blind the latest reason why each has not fired.
 	controls map[string]control
 	blind    map[string]string
+	// noticed is the outcome of a control during [sawTested].
+	noticed bool
 	// readUnchecked is set if the latest read of the contested key was allowed to be stale.
 	readUnchecked bool
 

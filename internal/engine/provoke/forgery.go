@@ -1,6 +1,8 @@
 package provoke
 
 import (
+	"time"
+
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
@@ -14,6 +16,21 @@ type forgery struct {
 	// checker is nil until the forgery has chosen its moment.
 	checker *check.Checker
 	fired   []*failure.Kind
+}
+
+// movedTo returns a copy of an event at another time.
+func (e *event) movedTo(at time.Duration) *event {
+	moved := *e
+	moved.at = at
+	return &moved
+}
+
+// altered returns a copy of an event with a changed message.
+func (e *event) altered(alter func(*wire.Message)) *event {
+	copied := *e
+	copied.Message = new(*e.Message)
+	alter(copied.Message)
+	return &copied
 }
 
 func (f *forgery) rewind(inputs int) {

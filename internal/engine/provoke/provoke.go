@@ -33,8 +33,8 @@ type Env struct {
 	Heal func() bool
 	// CheckProgress checks that the running nodes elect a leader and serve a new client.
 	CheckProgress func() bool
-	// CompareDigests compares the digests of the running nodes, and reports whether they have any and all agree.
-	CompareDigests func() bool
+	// CompareDigests compares the digests of the running nodes. It returns their hash if they have any and all agree.
+	CompareDigests func() (hash string, agreed bool)
 	// AnsweredEarly reports whether the run has continued after a premature commit or answer. An acknowledged write
 	// may then be lost without a further bug, so reads show nothing.
 	AnsweredEarly func() bool

@@ -48,6 +48,11 @@ type replicas struct {
 	unverified [sim.MaxNodes + 1]bool
 	// versions names the parts of a response, besides the value, that belong to the key's state.
 	versions []string
+	// reference is the view against which the latest comparison checked the others, or nil.
+	reference *view
+	// earlyDigest is the hash before most keys were written. digestsCount is set if the latest comparison had another.
+	earlyDigest  string
+	digestsCount bool
 }
 
 // newReplicas returns nil, and records the reason, if the nodes' data cannot be seen.
@@ -177,6 +182,9 @@ func (r *replicas) write(pending ...change) bool {
 
 // populate writes the initial data, and reports whether that succeeded.
 func (r *replicas) populate() bool {
+	if r.d.watch.Capabilities().Has(capability.Digests) && r.converge() != raft.None {
+		r.earlyDigest, _ = r.d.CompareDigests()
+	}
 	if !r.write(slices.Concat(changes(kv.Put, r.steady, r.changed, r.deleted, r.recent), r.repeatable)...) {
 		return false
 	}

@@ -1,6 +1,7 @@
 package provoke
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -53,7 +54,8 @@ func (r *replicas) compare(last raft.NodeID) (compared []raft.NodeID) {
 	if d.watch.Capabilities().Has(capability.Reads) {
 		compared = r.compareReads(r.order(leader, last))
 	}
-	if !d.over && d.CompareDigests() {
+	r.compareDigests()
+	if r.digestsCount {
 		compared = d.running()
 	}
 	d.wait(0)
@@ -62,6 +64,33 @@ func (r *replicas) compare(last raft.NodeID) (compared []raft.NodeID) {
 	}
 	return compared
 }
+
+// compareDigests compares the digests. Their agreement counts only if a replica without the writes would differ.
+func (r *replicas) compareDigests() {
+	r.digestsCount = false
+	if r.d.over {
+		return
+	}
+	hash, agreed := r.d.CompareDigests()
+	r.digestsCount = agreed && hash != r.earlyDigest
+	if agreed && !r.digestsCount {
+		r.d.missed("the digest's hash does not change when keys are written")
+	}
+}
+
+// notices reports whether the latest comparison would have failed if a replica had wrong values for some items.
+func (r *replicas) notices(items []item, wrong func(value string) string) bool {
+	return r.digestsCount || r.reference != nil && slices.ContainsFunc(items, func(it item) bool {
+		right := r.reference.readings[slices.Index(r.compared, it)]
+		_, _, differs := r.difference(reading{value: wrong(right.value)}, right)
+		return differs
+	})
+}
+
+// The wrong values of a key that a replica has lost, has not deleted, or has updated twice.
+func lostValue(string) string          { return "" }
+func keptValue(value string) string    { return cmp.Or(value, "its old value") }
+func doubledValue(value string) string { return value + value }
 
 // order puts the nodes that have not recovered since the last comparison first, because the first node is the
 // reference. Otherwise it starts with the leader, which saves an election.
@@ -99,6 +128,7 @@ func (r *replicas) compareReads(ids []raft.NodeID) (compared []raft.NodeID) {
 	if len(compared) < 2 {
 		return nil
 	}
+	r.reference = reference
 	return compared
 }
 

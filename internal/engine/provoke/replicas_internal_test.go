@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
+	"raftsim/raft"
 )
 
 func TestOnlyStateOfTheKeyIsAVersion(t *testing.T) {
@@ -77,10 +78,42 @@ func TestSnapshotIsInferredFromEntriesThatNoAppendBrought(t *testing.T) {
 }
 
 func TestDelayedLogSegmentIsNoDelayedSnapshot(t *testing.T) {
-	s := &snapshotSyncs{overlappedUnnamed: true}
-	require.True(t, s.delayedSnapshot(), "no name tells the snapshots from other files")
-	s.nodes[1].tookSnapshot = true
-	require.False(t, s.delayedSnapshot())
-	s.overlapped = true
-	require.True(t, s.delayedSnapshot())
+	s := &snapshotSyncs{}
+	s.nodes[1].unnamed.stalled = true
+	require.True(t, s.overlapsLatest(1), "no name tells the snapshots from other files")
+	s.nodes[2].tookSnapshot = true
+	require.False(t, s.overlapsLatest(1))
+	s.nodes[1].named.stalled = true
+	require.True(t, s.overlapsLatest(1))
+	s.nodes[1].named.superseded = true
+	require.False(t, s.overlapsLatest(1))
+}
+
+func TestOnlyTheRestoredSnapshotMustOverlap(t *testing.T) {
+	s, syncs := newStory(), &snapshotSyncs{}
+	syncs.nodes[1].named = overlap{stalled: true, began: 20, ended: 26}
+	installs := func(from raft.NodeID, index int64) bool {
+		s.deliver(&wire.Message{Kind: wire.Snapshot, From: from, To: 3, Has: wire.HasIndex, Index: index})
+		return (&catchUp{node: 3, sent: s.events[0], sender: from}).restoredOverlap(s.trace, syncs)
+	}
+	require.True(t, installs(1, 20))
+	require.False(t, installs(2, 20), "another node's snapshot")
+	require.False(t, installs(1, 21), "a later snapshot")
+}
+
+func TestComparisonMustTellAWrongReplica(t *testing.T) {
+	present, absent := []item{{number: 1}}, []item{{number: 2}}
+	r := &replicas{d: &driver{}, compared: []item{present[0], absent[0]}, earlyDigest: "early"}
+	require.False(t, r.notices(present, lostValue), "nothing was read")
+
+	r.reference = &view{readings: []reading{{value: "v"}, {}}}
+	require.True(t, r.notices(present, lostValue) && r.notices(present, doubledValue) && r.notices(absent, keptValue))
+	require.False(t, r.notices(absent, lostValue) || r.notices(absent, doubledValue), "the write had no effect")
+	require.False(t, r.notices(present, keptValue), "the deletion had no effect")
+
+	for hash, want := range map[string]bool{"early": false, "later": true, "": false} {
+		r.d.CompareDigests = func() (string, bool) { return hash, hash != "" }
+		r.compareDigests()
+		require.Equal(t, want, r.notices(absent, lostValue), hash)
+	}
 }

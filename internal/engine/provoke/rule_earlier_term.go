@@ -12,10 +12,11 @@ var _ = define(60, earlierTerms, rule.Rule{
 	Needs: rule.Messages,
 	About: "A deposed leader's appends reach a voter, and a follower of its successor. An outdated " +
 		"vote request reaches a node without a vote.",
-	Check: "monotonic", Code: "answered-in-earlier-term", Statements: []string{failure.RuleStaleTerm},
+	Check: "election-safety", Code: "two-leaders", Statements: []string{failure.RuleStaleTerm},
 },
-	requires(onWire("monotonic", (*forgery).accept), outdatedAtVoter, outdatedAtFollower),
-	requires(armed(grantedEarlierTerm), outdatedVote),
+	requires(either(onWire("monotonic", (*forgery).accept), byTest(acceptedEarlierTerm, noticesOutdatedAck)),
+		outdatedAtVoter, outdatedAtFollower),
+	requires(byTest(grantedEarlierTerm, noticesOutdatedGrant), outdatedVote),
 )
 
 const (
@@ -30,11 +31,19 @@ var grantedEarlierTerm = failure.Define(failure.Kind{
 	Summary: "{node} votes for {peer} in term {term} after it has reached term {other_term} (paper §5.1)",
 })
 
+var acceptedEarlierTerm = failure.Define(failure.Kind{
+	Check: "monotonic", Code: "accepted-from-earlier-term", Rule: failure.RuleStaleTerm,
+	Detail: "{node} acknowledged {peer}'s append of term {term}, although it was in term {other_term}",
+})
+
 func earlierTerms(d *driver) {
 	const unanswered = "the node did not answer that request"
 	try(d, appendAfterVote, unanswered, outdatedAtVoter)
 	try(d, appendAfterSuccessor, unanswered, outdatedAtFollower)
 	try(d, outdatedVoteRequest, unanswered, outdatedVote)
+	if d.trace.recording != nil && !d.trace.paired { // such nodes drop the request, or get a later one before it
+		cannot(d, unanswered, outdatedVote)
+	}
 }
 
 // appendAfterVote delivers the leader's entry to a node that has just voted in the next term. Its log still matches.
@@ -55,6 +64,7 @@ func appendAfterVote(d *driver) {
 	runFor(d, d.moment(), voters...)
 	only(d, func(m *wire.Message) bool { return m.From == old })
 	runFor(d, d.moment(), voters...)
+	checkOutdatedAppends(d, from)
 	tally(d, from, outdatedMessage)
 }
 
@@ -67,6 +77,7 @@ func appendAfterSuccessor(d *driver) {
 	from := d.trace.mark()
 	only(d, within(v.rest...), func(m *wire.Message) bool { return m.From == v.old })
 	runFor(d, d.heartbeats(2), v.old)
+	checkOutdatedAppends(d, from)
 	tally(d, from, outdatedMessage)
 }
 
@@ -100,13 +111,61 @@ func outdatedVoteRequest(d *driver) {
 	runFor(d, d.moment(), old)
 	// Nothing else has reached the voter meanwhile, so the term in its reply is the one that it had before.
 	for _, e := range d.trace.since(asked, func(e *event) bool { return e.deliveredTo(old, wire.Vote) }) {
-		if reply := d.trace.reply(e); reply != nil && reply.OK && reply.Term > e.Term && d.trace.paired && !d.over {
+		if reply := d.trace.reply(e); reply != nil && d.trace.grantsOutdated(e, reply) && !d.over {
 			d.fail(grantedEarlierTerm, failure.Fields{
 				Node: old, Peer: late, Term: raft.Term(e.Term), OtherTerm: raft.Term(reply.Term),
 			})
 		}
 	}
 	tally(d, from, outdatedMessage)
+}
+
+// checkOutdatedAppends covers replies that do not name their requests. The wire checks cannot tell which append such
+// a reply accepts, and a node's state shows that only to the refinement check, which some subjects waive.
+func checkOutdatedAppends(d *driver, from mark) {
+	outdated := func(e *event) bool { return e.deliveredTo(e.To, wire.Append) && e.Term < e.node.term }
+	for _, e := range d.trace.since(from, outdated) {
+		accepts := func(reply *event) bool { return answers(reply, e) && d.trace.acceptsOutdated(e, reply) }
+		if !d.over && d.trace.first(e.place, accepts) != nil {
+			d.fail(acceptedEarlierTerm, failure.Fields{
+				Node: e.To, Peer: e.From, Term: raft.Term(e.Term), OtherTerm: raft.Term(e.node.term),
+			})
+		}
+	}
+}
+
+// acceptsOutdated reports whether a reply acknowledges an entry that its leader has delivered only too late. It needs
+// an index in the reply, because etcd's raft announces its term with a success that has none.
+func (t *trace) acceptsOutdated(request, reply *event) bool {
+	index := reply.acknowledges()
+	if t.paired || index <= request.Index || index > request.End() || t.nodes[request.From].term != request.Term {
+		return false
+	}
+	return t.first(0, func(e *event) bool {
+		timely := e.delivered && e.From == request.From && e.To == request.To && e.Term >= e.node.term
+		return timely && e.Kind.FromLeader() && e.End() >= index
+	}) == nil
+}
+
+// noticesOutdatedAck answers an outdated append like the latest one that a node has acknowledged.
+func noticesOutdatedAck(d *driver, request *event) bool {
+	model := d.trace.last(request.place, func(e *event) bool {
+		return e.Kind == wire.AppendReply && e.acknowledges() > 0
+	})
+	acknowledge := func(m *wire.Message) { m.Index = request.End() }
+	return model != nil && d.trace.acceptsOutdated(request, model.altered(acknowledge))
+}
+
+// grantsOutdated reports whether a reply grants a request of an earlier term. If replies do not name their requests,
+// the sender of the request must not have reached the reply's term.
+func (t *trace) grantsOutdated(request, reply *event) bool {
+	return reply.OK && reply.Term > request.Term && (t.paired || t.nodes[request.From].term < reply.Term)
+}
+
+// noticesOutdatedGrant turns the refusal of a request into a vote.
+func noticesOutdatedGrant(d *driver, request *event) bool {
+	granted := d.trace.reply(request).altered(func(m *wire.Message) { m.OK = m.Has.All(wire.HasOK) })
+	return d.trace.grantsOutdated(request, granted)
 }
 
 // outdatedMessage classifies a request that its receiver can refuse only because of its term.

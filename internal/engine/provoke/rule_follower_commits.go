@@ -16,7 +16,7 @@ var _ = define(125, followerCommits, rule.Rule{
 	Needs: rule.Messages | rule.Writes,
 	About: "A follower is elected, and shows its commit index before it can commit an entry.",
 	Check: "committed-entries", Code: "not-acknowledged", Failures: []string{"progress/commit-not-learned"},
-}, requires(armed(commitNotLearned), commitShown))
+}, requires(tested(commitNotLearned), commitShown))
 
 const commitShown = "former follower(s) announced a commit index"
 
@@ -56,17 +56,30 @@ func electFollower(d *driver) {
 		return
 	}
 	d.wait(d.heartbeats(3))
+	d.startWrites(successor, 1) // an idle leader may send no append to a follower that has matched its log
 	d.trace.habits = habitsOf(d)
 	learned, forgotten := d.trace.inheritedCommit(from, successor, committed.index)
 	switch {
 	case learned:
-		d.saw(commitShown, 1)
+		sawTested(d, commitShown, d.trace.noticesForgottenCommit(from, successor, committed.index))
 	case forgotten != nil:
 		d.fail(commitNotLearned, failure.Fields{
 			Node: successor, Term: raft.Term(forgotten.Term), Index: raft.Index(committed.index),
 			OtherIndex: raft.Index(forgotten.Commit),
 		})
 	}
+}
+
+// noticesForgottenCommit lowers the commit index in a new leader's messages. In a cluster of three, the first
+// acknowledgement of a no-op commits it, so the test allows none. The wrong index then only prevents a count.
+func (t *trace) noticesForgottenCommit(from mark, leader raft.NodeID, index int64) bool {
+	forged := &trace{habits: t.habits}
+	for _, e := range t.events[from:] {
+		forged.events = append(forged.events, e.altered(func(m *wire.Message) { m.Commit = min(m.Commit, index-1) }))
+	}
+	_, proof := forged.inheritedCommit(0, leader, index)
+	acknowledges := func(e *event) bool { return e.deliveredTo(leader, wire.AppendReply) && e.OK }
+	return proof != nil || t.first(from, acknowledges) == nil
 }
 
 // inheritedCommit reports whether a new leader announces a committed index that it was told as a follower. Otherwise

@@ -33,9 +33,11 @@ func TestLowCommitIndexIsProofOnlyAfterAnAcknowledgement(t *testing.T) {
 	check(false, false)
 
 	s.deliver(s.answer(first, true))
+	require.False(t, s.noticesForgottenCommit(0, 2, 1), "no append has followed the acknowledgement")
 	announce(0)
 	check(false, true)
 
 	announce(1)
 	check(true, false)
+	require.True(t, s.noticesForgottenCommit(0, 2, 1))
 }

@@ -1,6 +1,7 @@
 package provoke
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -14,14 +15,17 @@ import (
 var _ = define(70, electionTimers, rule.Rule{
 	Name: rule.Heartbeats, Title: "heartbeats reset the timer", Area: rule.Elections, Section: "§5.2", Nodes: 3,
 	Needs: rule.Messages,
-	About: "An idle leader sends heartbeats, also to former candidates. A follower's timer is measured after a vote " +
-		"and after a rejection.",
+	About: "An idle leader sends heartbeats, also to former candidates and after a re-election. A follower's timer " +
+		"is measured after a vote and after a rejection.",
 	Check: "election-safety", Code: "two-leaders",
-	Statements: []string{failure.RuleResetTimer, failure.RuleVoteResetsTimer, failure.RuleLeaderHasNoTimer},
+	Statements: []string{
+		failure.RuleResetTimer, failure.RuleVoteResetsTimer, failure.RuleLeaderHasNoTimer, failure.RuleSendHeartbeats,
+	},
 },
-	requires(armed(timerNotReset), quietFollower, quietCandidate),
-	requires(armed(voteKeepsTimer), timerAfterVote),
-	requires(armed(rejectionKeepsTimer), timerAfterRejection),
+	requires(byTest(timerNotReset, noticesEarlyCampaign), quietFollower, quietCandidate),
+	requires(tested(voteKeepsTimer), timerAfterVote),
+	requires(tested(rejectionKeepsTimer), timerAfterRejection),
+	requires(armed(leaderSilent), idleReelection),
 )
 
 const (
@@ -29,6 +33,7 @@ const (
 	quietCandidate      = "timeout(s) elapsed while a former candidate received heartbeats"
 	timerAfterVote      = "timeout(s) measured after a vote"
 	timerAfterRejection = "timeout(s) measured after a rejected append"
+	idleReelection      = "re-elected leader(s) sent heartbeats while idle"
 )
 
 var (
@@ -69,6 +74,55 @@ func electionTimers(d *driver) {
 		checkTimerRestarts(d, timerAfterVote, voteKeepsTimer, shortest, voteWithAgedTimer)
 		checkTimerRestarts(d, timerAfterRejection, rejectionKeepsTimer, shortest, rejectWithAgedTimer)
 	}
+	reelectLeader(d)
+}
+
+// reelectLeader has a deposed leader win again, and leaves it idle. Its first leadership may have stopped a timer or a
+// thread that only its start-up creates.
+func reelectLeader(d *driver) {
+	var id raft.NodeID
+	trial := func(d *driver) {
+		var silent []*event
+		for len(silent) < repetitions {
+			leader := d.settle()
+			id = cmp.Or(id, leader)
+			won := winAgain(d, id, leader)
+			if won == nil {
+				return
+			}
+			d.wait(d.timeouts(1) + d.heartbeats(2))
+			lasts := func(e *event) bool { return e.leads(id) && e.Term == won.node.term && e.at-won.at > d.timeouts(1) }
+			if d.trace.silentEnd(won) == nil {
+				d.saw(idleReelection, min(1, d.trace.count(won.place, lasts)))
+				return
+			}
+			silent = append(silent, won)
+			checkHeartbeats(d, silent)
+		}
+	}
+	try(d, trial, "no former leader won another election and stayed the leader", idleReelection)
+}
+
+// winAgain has a former leader win an election, after another node has led. It ends all faults, and returns the winning
+// vote or nil.
+func winAgain(d *driver, id, leader raft.NodeID) *event {
+	if leader == id && id != raft.None {
+		rest := d.others(id)
+		d.split(rest)
+		d.leaderAmong(rest, d.timeouts(patience))
+		leader = d.settle()
+	}
+	if leader == raft.None || leader == id {
+		return nil
+	}
+	group := without(d.voters(), leader)
+	d.split(group)
+	defer d.endFaults()
+	d.trace.habits = habitsOf(d)
+	if won := campaignUntil(d, id, group, d.trace.wins); won != nil && won.To == id {
+		return won
+	}
+	return nil
 }
 
 // voteWithAgedTimer has the first follower that times out ask another, whose timer has run just as long.
@@ -113,11 +167,20 @@ func rejectWithAgedTimer(d *driver) (reply *event, age time.Duration) {
 	switch {
 	case d.trace.first(from, func(e *event) bool { return e.campaigns(short) }) != nil:
 		return nil, 0
-	case d.trace.first(from, func(e *event) bool { return e.follows(short) }) != nil:
-		moot(d, "a follower accepted a heartbeat although its log lagged", timerAfterRejection)
+	case d.trace.first(from, func(e *event) bool { return e.From == short && answersBareHeartbeat(e) }) != nil:
+		moot(d, "heartbeats name no previous entry, so a follower that lags accepts them", timerAfterRejection)
 		return nil, 0
+	case d.trace.first(from, func(e *event) bool { return e.follows(short) }) != nil:
+		return nil, 0 // the accepted append has restarted the timer
 	}
 	return d.trace.first(from, func(e *event) bool { return e.sentBy(short, wire.AppendReply) && e.To == leader }), age
+}
+
+// answersBareHeartbeat reports whether a node accepts a heartbeat that no log can fail to match. That it accepts any
+// other append may be chance, or a missing check of the previous entry.
+func answersBareHeartbeat(e *event) bool {
+	q := e.Request
+	return e.follows(e.From) && (e.Kind == wire.HeartbeatReply || q != nil && q.Index == 0 && len(q.Entries) == 0)
 }
 
 // idleLeader watches a fault-free cluster, in which no follower has a reason to campaign. It then isolates the nodes,
@@ -132,8 +195,8 @@ func idleLeader(d *driver) {
 		}
 		for range repetitions {
 			d.wait(d.timeouts(4))
-			if needlessCampaigns(d, from, timerNotReset, followerContact)+
-				needlessCampaigns(d, from, leaderTimesOut, leaderContact) == 0 {
+			if checkCampaigns(d, from, timerNotReset, followerContact)+
+				checkCampaigns(d, from, leaderTimesOut, leaderContact) == 0 {
 				break
 			}
 		}
@@ -188,11 +251,28 @@ func leaderContact(e *event) (id, peer raft.NodeID) {
 	return e.To, e.From
 }
 
-// needlessCampaigns counts the elections that began less than a heartbeat after the candidate's latest contact, and
-// reports them if they repeat. An election that the leader has asked for is a transfer.
-func needlessCampaigns(d *driver, from mark, kind *failure.Kind, contactIn contact) (count int) {
+// checkCampaigns counts the needless campaigns since a mark, and reports them if they repeat.
+func checkCampaigns(d *driver, from mark, kind *failure.Kind, contactIn contact) int {
+	d.trace.habits = habitsOf(d)
+	found := d.trace.needlessCampaigns(d.trace.events[from:], contactIn)
+	if len(found) >= repetitions && !d.over {
+		d.fail(kind, found[repetitions-1])
+	}
+	return len(found)
+}
+
+// noticesEarlyCampaign moves a follower's campaign to the moment of its last heartbeat.
+func noticesEarlyCampaign(d *driver, campaign *event) bool {
+	heard := d.trace.last(campaign.place, func(e *event) bool { return e.follows(campaign.From) })
+	return heard != nil &&
+		len(d.trace.needlessCampaigns([]*event{heard, campaign.movedTo(heard.at)}, followerContact)) > 0
+}
+
+// needlessCampaigns describes the elections that began less than a heartbeat after the candidate's latest contact. An
+// election that the leader has asked for is a transfer.
+func (t *trace) needlessCampaigns(events []*event, contactIn contact) (found []failure.Fields) {
 	latest, asked := map[raft.NodeID]*event{}, map[raft.NodeID]bool{}
-	for _, e := range d.trace.events[from:] {
+	for _, e := range events {
 		id, _ := contactIn(e)
 		last := latest[e.From]
 		switch {
@@ -205,19 +285,15 @@ func needlessCampaigns(d *driver, from mark, kind *failure.Kind, contactIn conta
 			delete(latest, e.From)
 		case e.campaigns(e.From) && last != nil:
 			delete(latest, e.From)
-			silence := e.at - last.at
-			if silence > d.cluster.Heartbeat || e.Term <= requestTerm(last.Message) {
-				continue
-			}
-			count++
-			if count == repetitions && !d.over {
-				_, peer := contactIn(last)
-				d.fail(kind, failure.Fields{
-					Node: e.From, Peer: peer, Term: raft.Term(requestTerm(last.Message)), Count: repetitions,
+			silence, term := e.at-last.at, requestTerm(last.Message)
+			fresh := e.Term > term || e.Kind == wire.PreVote && e.Term == term && !t.preVotesForNextTerm()
+			if _, peer := contactIn(last); fresh && silence <= t.habits.heartbeat {
+				found = append(found, failure.Fields{
+					Node: e.From, Peer: peer, Term: raft.Term(term), Count: repetitions,
 					Text: silence.Round(time.Millisecond).String(),
 				})
 			}
 		}
 	}
-	return count
+	return found
 }

@@ -19,9 +19,9 @@ var _ = define(50, higherTerms, rule.Rule{
 	Check: "election-safety", Code: "two-leaders", Statements: []string{failure.RuleAdoptTerm},
 	Failures: []string{"monotonic/sent-entry-from-later-term"},
 },
-	requires(armed(leaderIgnoresTerm), leaderToldByReply),
+	requires(byTest(leaderIgnoresTerm, noticesIgnoredReply), leaderToldByReply),
 	requires(unelectedLeader, leaderToldByAppend, leaderToldByRequest),
-	requires(armed(candidateIgnoresTerm), candidateToldByReply),
+	requires(byTest(candidateIgnoresTerm, noticesIgnoredReply), candidateToldByReply),
 )
 
 const (
@@ -118,7 +118,7 @@ func deposeByReply(d *driver) {
 	from, term, peer := d.trace.mark(), d.trace.nodes[old].term, d.others(old, leader)[0]
 	d.split(without(d.voters(), old), []raft.NodeID{old, peer})
 	d.wait(max(d.heartbeats(2*repetitions), d.cluster.ElectionTimeout.Min/2))
-	checkAdopts(d, leaderIgnoresTerm, from, old, func(e *event) bool {
+	checkAdopts(d, leaderIgnoresTerm, from, func(e *event) bool {
 		return e.leads(old) && e.To == peer && e.Term == term
 	})
 	if showsAdoptedTerm(d, from, old) {
@@ -148,9 +148,28 @@ func deposeByRequest(d *driver, behind bool) {
 		return
 	}
 	leadsOn := func(e *event) bool { return e.leads(leader) && e.Term < request.Term && e.at-request.at > d.moment() }
-	if d.trace.first(request.place, leadsOn) != nil {
-		moot(d, "the leader ignored a candidate and kept its term (dissertation §4.2.3)", leaderToldByRequest)
+	switch {
+	case behind || d.trace.first(request.place, leadsOn) == nil:
+	case followerIgnores(d, leader, candidate):
+		moot(d, "the leader and its followers ignore candidates (dissertation §4.2.3)", leaderToldByRequest)
+	default:
+		cannot(d, "the leader ignores the term of a vote request, and no follower was seen to do the same",
+			leaderToldByRequest)
 	}
+}
+
+// followerIgnores delivers a candidate's held request to a follower that hears from its leader, and reports whether
+// the follower stays in its term. That shows a design; a leader that alone ignores candidates may lack a term check.
+func followerIgnores(d *driver, leader, candidate raft.NodeID) bool {
+	from, follower := d.trace.mark(), without(d.voters(), leader, candidate)[0]
+	only(d, within(without(d.voters(), candidate)...), requestsOf(candidate, follower), preVotesOf(candidate))
+	runFor(d, d.heartbeats(3), leader, follower)
+	request := d.trace.first(from, func(e *event) bool {
+		return e.deliveredTo(follower, wire.Vote) && d.trace.handled(e)
+	})
+	return request != nil && !d.trace.adopted(request) && d.trace.first(request.place, func(e *event) bool {
+		return e.follows(follower) && e.Term < request.Term && e.at-request.at > d.moment()
+	}) != nil
 }
 
 // deposeByAppend lets a new leader's appends reach the old one, which hears from no other node. A leader that does not
@@ -288,32 +307,70 @@ func outpaceCandidate(d *driver) {
 	d.await(from, d.timeouts(2*repetitions+2), func(e *event) bool {
 		return asks(e) && (e.Term >= high || d.trace.count(from, asks) > repetitions)
 	})
-	checkAdopts(d, candidateIgnoresTerm, from, candidate, asks)
-	d.saw(candidateToldByReply, min(1, d.trace.count(from, func(e *event) bool {
+	checkAdopts(d, candidateIgnoresTerm, from, asks)
+	told := d.trace.first(from, func(e *event) bool {
 		return e.deliveredTo(candidate, wire.VoteReply) && e.Term >= high && e.node.term+repetitions < e.Term
-	})))
+	})
+	if told != nil {
+		d.sawAt(told, candidateToldByReply, 1)
+	}
 }
 
-// checkAdopts reports a node that keeps sending requests in a term below that of the replies. Each request must follow
-// a reply that arrived promptly, and that answered a request which was sent after the previous such reply.
-func checkAdopts(d *driver, kind *failure.Kind, from mark, id raft.NodeID, request func(*event) bool) {
+// checkAdopts reports a node that has kept sending requests since a mark in a term below that of the replies.
+func checkAdopts(d *driver, kind *failure.Kind, from mark, request func(*event) bool) {
+	if f := ignoredReplies(d, d.trace.events[from:], request); f != nil && !d.over {
+		d.fail(kind, *f)
+	}
+}
+
+// noticesIgnoredReply repeats the exchange that ends in a delivered reply, with the time that the peer took to answer.
+func noticesIgnoredReply(d *driver, reply *event) bool {
+	sent := d.trace.last(reply.place, func(e *event) bool { return e.Message == reply.Message })
+	if sent == nil {
+		return false
+	}
+	arrival := d.trace.last(sent.place, func(e *event) bool { return e.delivered && answers(reply, e) })
+	if arrival == nil {
+		return false
+	}
+	roundTrip := sent.at - arrival.at + 2*d.Play.Scenario.Network.Latency.Max
+	var events []*event
+	for i := range time.Duration(repetitions + 1) {
+		request := arrival.movedTo(i * d.heartbeats(1))
+		request.delivered = false
+		events = append(events, request, reply.movedTo(request.at+roundTrip))
+	}
+	return ignoredReplies(d, events, func(e *event) bool { return !e.delivered }) != nil
+}
+
+// answers reports whether a message can be the reply to a request. etcd's raft refuses an outdated heartbeat with the
+// reply to an append.
+func answers(reply, request *event) bool {
+	if reply.Request != nil {
+		return reply.Request == request.Message
+	}
+	fits := reply.Kind == request.Kind+1 || reply.Kind == wire.AppendReply && request.Kind == wire.Heartbeat
+	return fits && reply.From == request.To && reply.To == request.From
+}
+
+// ignoredReplies describes a node that repeats its requests despite replies with a higher term, or returns nil. Each
+// request must follow a prompt reply, which answered a request that was sent after the previous such reply.
+func ignoredReplies(d *driver, events []*event, request func(*event) bool) *failure.Fields {
 	var pending, reply *event
 	ignored := 0
-	for _, e := range d.trace.events[from:] {
+	for _, e := range events {
 		switch {
 		case request(e) && reply != nil && e.Term >= reply.Term:
-			return
+			return nil
 		case request(e) && pending == nil && (reply == nil || e.at-reply.at > d.cluster.Heartbeat/2):
 			pending = e
-			if ignored >= repetitions && !d.over {
-				d.fail(kind, failure.Fields{
-					Node: id, Peer: reply.From, Term: raft.Term(e.Term), OtherTerm: raft.Term(reply.Term),
+			if ignored >= repetitions {
+				return &failure.Fields{
+					Node: e.From, Peer: reply.From, Term: raft.Term(e.Term), OtherTerm: raft.Term(reply.Term),
 					Count: uint64(ignored),
-				})
-				return
+				}
 			}
-		case pending != nil && e.delivered && e.To == id && e.From == pending.To && e.Kind == pending.Kind+1 &&
-			(e.Request == nil || e.Request == pending.Message):
+		case pending != nil && e.delivered && answers(e, pending):
 			if e.Term > pending.Term && e.at-pending.at <= d.moment() {
 				reply = e
 				ignored++
@@ -321,6 +378,7 @@ func checkAdopts(d *driver, kind *failure.Kind, from mark, id raft.NodeID, reque
 			pending = nil
 		}
 	}
+	return nil
 }
 
 // preVotesForNextTerm reports whether a pre-vote has carried the term of the election that followed it. In other

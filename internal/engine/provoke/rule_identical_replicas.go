@@ -20,8 +20,8 @@ var _ = define(190, compareReplicas, rule.Rule{
 	Statements: []string{failure.RuleDeterministic, failure.RuleRecoverState},
 	Symptoms:   stateMachineSymptoms(),
 },
-	requires(armed(failure.AppliedStateDiffers), replicasCompared),
-	requires(armed(failure.RecoveredStateDiffers), restartsCompared),
+	requires(tested(failure.AppliedStateDiffers), replicasCompared),
+	requires(tested(failure.RecoveredStateDiffers), restartsCompared),
 )
 
 func stateMachineSymptoms() []string {
@@ -34,10 +34,10 @@ func compareReplicas(d *driver) {
 		return
 	}
 	if len(r.compare(raft.None)) == len(d.voters()) {
-		d.saw(replicasCompared, 1)
+		sawTested(d, replicasCompared, r.notices(r.changed, lostValue))
 	}
 	if mayRestart(d, restartsCompared) && len(r.restartAll(d.others()[0], restartedFromFiles)) == len(d.voters()) {
-		d.saw(restartsCompared, 1)
+		sawTested(d, restartsCompared, r.notices(r.recent, lostValue))
 	}
 	r.checkProgress()
 }

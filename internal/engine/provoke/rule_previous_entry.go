@@ -52,6 +52,7 @@ func appendBeyondLog(d *driver) {
 }
 
 func appendAfterConflict(d *driver) {
+	defer beginTrial(d, suffixReplaced, repairedState)() // the repair that follows replaces a suffix too
 	v := diverge(d, d.settle(), 1, dismissClients)
 	if v == nil {
 		return

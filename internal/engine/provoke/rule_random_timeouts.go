@@ -138,7 +138,10 @@ func compareElections(d *driver) {
 		// Its pre-votes were queued behind its vote requests, and a round of them alone need not draw a new timeout.
 		cannot(d, "the candidate got no pre-votes for a second election", candidateTimeouts)
 		return
-	case hasty() && !d.preVotes():
+	case hasty() && d.preVotes():
+		cannot(d, "the candidate repeats its pre-votes at once, so they do not show its timeouts", candidateTimeouts)
+		return
+	case hasty():
 		d.fail(noTimeout, failure.Fields{Node: id, Count: timeoutSamples, Duration: slices.Max(gaps)})
 	case spread(gaps) <= timerTolerance(d):
 		d.evidence.Warning = fmt.Sprintf("%v campaigns exactly every %v, so a split vote can repeat%s", id,

@@ -27,7 +27,7 @@ var _ = define(200, recoverFromSnapshots, rule.Rule{
 		"compared after each step.",
 	Statements: []string{failure.RuleRecoverState},
 	Symptoms:   stateMachineSymptoms(),
-}, requires(armed(failure.RecoveredStateDiffers),
+}, requires(tested(failure.RecoveredStateDiffers),
 	rule.RestartFromSnapshot, rule.SnapshotOverState, restoredOverDeleted, concurrentSnapshot))
 
 const (
@@ -100,6 +100,7 @@ func (t *snapshotTest) cycle(absent raft.NodeID) bool {
 		t.missedSnapshot(t.whyNoSnapshot(back, load, caughtUp))
 		return false
 	case installed:
+		back.overlapped = back.restoredOverlap(d.trace, syncs)
 		t.recovered(absent, back.String())
 	case !back.opaque:
 		t.missedSnapshot(t.whyNoSnapshot(back, load, caughtUp))
@@ -146,7 +147,7 @@ func (t *snapshotTest) missedSnapshot(reason string) {
 
 // checkRecoveries compares the replicas after a node has caught up, and after each node has restarted.
 func (t *snapshotTest) checkRecoveries(back *catchUp, load *bulkLoad) {
-	d, restored := t.d, 0
+	d, restored, overlapped := t.d, 0, false
 	if t.load.ValueSize == 0 && !slices.Contains(t.compared, t.fillers[0]) { // a client may cut large values short
 		t.compared = append(t.compared, t.fillers[:load.width]...)
 	}
@@ -154,10 +155,11 @@ func (t *snapshotTest) checkRecoveries(back *catchUp, load *bulkLoad) {
 		compared := slices.Contains(t.compare(raft.None), back.node)
 		if compared && back.installed {
 			restored++
-			d.saw(rule.SnapshotOverState, 1)
+			overlapped = back.overlapped
+			sawTested(d, rule.SnapshotOverState, t.notices(t.steady, lostValue))
 			covered := func(s span) bool { return back.received <= s.after && s.last <= back.index }
 			if slices.ContainsFunc(load.deletions, covered) {
-				d.saw(restoredOverDeleted, 1)
+				sawTested(d, restoredOverDeleted, t.notices(t.deleted, keptValue))
 			}
 		}
 	}
@@ -175,15 +177,16 @@ func (t *snapshotTest) checkRecoveries(back *catchUp, load *bulkLoad) {
 		for _, id := range t.restartAll(d.others(back.node)[0], how) {
 			if hasSnapshot(id) {
 				restored++
-				d.saw(rule.RestartFromSnapshot, 1)
+				overlapped = overlapped || load.syncs.overlapsLatest(id)
+				sawTested(d, rule.RestartFromSnapshot, t.notices(t.steady, lostValue))
 			}
 		}
 	}
 	// If no sync of a snapshot lets writes pass, the most that can be done is to have writes waiting during one.
 	blocks := !load.syncs.tookSnapshot() || load.syncs.blocked >= maxBlocked
 	amid := back.installed && load.indexes.after < back.index && back.index < load.indexes.last
-	if restored > 0 && !d.evidence.Require(concurrentSnapshot).Futile && (load.syncs.delayedSnapshot() || blocks && amid) {
-		d.saw(concurrentSnapshot, 1)
+	if restored > 0 && !d.evidence.Require(concurrentSnapshot).Futile && (overlapped || blocks && amid) {
+		sawTested(d, concurrentSnapshot, t.notices([]item{t.repeatable[0].item}, doubledValue))
 	}
 	if back.installed {
 		t.checkProgress()
@@ -205,6 +208,8 @@ type catchUp struct {
 	index     int64
 	// opaque is set if the node may have caught up by messages that are not understood.
 	opaque bool
+	// overlapped is set if writes were applied while the sender saved the snapshot that the node has ended up with.
+	overlapped bool
 }
 
 func (c *catchUp) observe(e *event) {
@@ -229,6 +234,16 @@ func (c *catchUp) observe(e *event) {
 			c.index = min(c.sent.Index, e.acknowledges())
 		}
 	}
+}
+
+// restoredOverlap reports whether the last snapshot that has reached the node was saved during writes. It replaces any
+// damage from an earlier one.
+func (c *catchUp) restoredOverlap(t *trace, syncs *snapshotSyncs) bool {
+	last := t.last(t.mark(), func(e *event) bool { return e.deliveredTo(c.node, wire.Snapshot) })
+	if c.sent == nil || !last.Has.All(wire.HasIndex) {
+		return syncs.overlapsLatest(c.sender)
+	}
+	return syncs.overlapsFrom(last.From, last.Index)
 }
 
 func (c *catchUp) String() string {

@@ -1,6 +1,7 @@
 package provoke
 
 import (
+	"strconv"
 	"strings"
 
 	"raftsim/internal/engine/workload"
@@ -31,7 +32,7 @@ var _ = define(175, unacknowledgedWrites, rule.Rule{
 	About:    "A leader is deposed after sending a write that its successor commits. The server must not retry it.",
 	Failures: []string{"linearizability/write-repeated"},
 	Symptoms: []string{"linearizability/increment-repeated"},
-}, requires(armed(writeRepeated), deposedWrite))
+}, requires(tested(writeRepeated), deposedWrite))
 
 // unacknowledgedWrites leaves a leader in doubt about each kind of write. A server that takes the loss of its
 // leadership for a failure, and sends the request to the next leader, has it applied twice.
@@ -53,21 +54,20 @@ func unacknowledgedWrites(d *driver) {
 		d.controls[s.what] = d.controls[deposedWrite]
 		last = s.op
 		for range attempts {
-			if deposeDuring(d, s.op, false) {
-				d.saw(s.what, 1)
+			if deposeDuring(d, s.op, s.what) {
 				break
 			}
 		}
 	}
 	// A follower that passes requests on may retry them, too. Many refuse them instead.
-	if d.readsMessages() && deposeDuring(d, last, true) {
-		d.saw(deposedForwarded, 1)
+	if d.readsMessages() {
+		deposeDuring(d, last, deposedForwarded)
 	}
 }
 
-// deposeDuring isolates the leader between the delivery of a write and the acknowledgements. It reports whether the
-// next leader has committed that write, and a read after the old leader's return would have shown a repetition.
-func deposeDuring(d *driver, op kv.Op, atFollower bool) bool {
+// deposeDuring isolates the leader between the delivery of a write and the acknowledgements. It counts a situation
+// and reports true if the next leader has committed that write, and its key was read after the old leader's return.
+func deposeDuring(d *driver, op kv.Op, what string) bool {
 	old := d.settle()
 	if old == raft.None || d.over {
 		return false
@@ -82,7 +82,7 @@ func deposeDuring(d *driver, op kv.Op, atFollower bool) bool {
 		const firstCounter = 100
 		key, get, start = firstCounter+key, d.clients.GetCounter, d.clients.Increment
 	}
-	if atFollower {
+	if what == deposedForwarded {
 		at = rest[0]
 	}
 	read := func(leader raft.NodeID) *workload.Call {
@@ -114,7 +114,8 @@ func deposeDuring(d *driver, op kv.Op, atFollower bool) bool {
 	}
 	d.split(rest)
 	leader := d.commit(rest, 1)
-	if after := read(leader); !after.OK || after.Value == before.Value {
+	after := read(leader)
+	if !after.OK || after.Value == before.Value {
 		d.missed("the next leader did not commit the write")
 		return false
 	}
@@ -129,11 +130,37 @@ func deposeDuring(d *driver, op kv.Op, atFollower bool) bool {
 	leader = d.settle()
 	final := read(leader)
 	// The workload checks counters itself.
-	if final.OK && (op == kv.Put && final.Value == write.Value || op == kv.Append &&
-		strings.HasSuffix(final.Value, write.Value+write.Value)) {
+	if final.OK && op != kv.Increment && showsRepetition(op, write.Value, final.Value) {
 		d.fail(writeRepeated, failure.Fields{
 			Node: leader, Peer: at, Key: write.Key, Text: write.Value, OtherText: final.Value,
 		})
 	}
+	if final.OK {
+		sawTested(d, what, showsRepetition(op, write.Value, applyAgain(op, before.Value, after.Value)))
+	}
 	return final.OK
+}
+
+// showsRepetition reports whether a value proves that a write took effect twice. A put has been overwritten, and an
+// increment is the only one of its counter.
+func showsRepetition(op kv.Op, written, value string) bool {
+	switch op {
+	case kv.Append:
+		return strings.HasSuffix(value, written+written)
+	case kv.Increment:
+		count, err := strconv.Atoi(value)
+		return err == nil && count > 1
+	}
+	return value == written
+}
+
+// applyAgain returns the value after a repetition of a write, given the subject's values before and after that write.
+func applyAgain(op kv.Op, before, after string) string {
+	if op == kv.Append {
+		return after + strings.TrimPrefix(after, before)
+	}
+	if count, err := strconv.Atoi(after); err == nil && op == kv.Increment {
+		return strconv.Itoa(count + 1)
+	}
+	return after
 }

@@ -27,10 +27,23 @@ func habitsOf(d *driver) habits {
 // saw counts situations that no single message completes.
 func (d *driver) saw(what string, count int) { d.sawAt(nil, what, count) }
 
+// sawTested counts a situation whose control is [tested]. noticed is the verdict of the test's check on a wrong answer.
+func sawTested(d *driver, what string, noticed bool) {
+	d.noticed = noticed
+	d.saw(what, 1)
+	d.noticed = false
+}
+
 // sawAt counts situations, unless a failure has ended the run before they were checked. A required situation counts
 // only from the first time that its control fires.
 func (d *driver) sawAt(e *event, what string, count int) {
-	if d.over || d.loop.endedWait || count <= 0 {
+	if count <= 0 {
+		return
+	}
+	if d.controls[what] != nil {
+		d.evidence.Require(what).Arose = true
+	}
+	if d.over || d.loop.endedWait {
 		return
 	}
 	if c := d.controls[what]; c != nil && d.evidence.Count(what) == 0 {

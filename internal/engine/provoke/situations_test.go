@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
+	"raftsim/internal/wire/check"
 	"raftsim/raft"
 )
 
@@ -17,6 +18,8 @@ type story struct {
 	*trace
 	now     time.Duration
 	reboots [4]uint32
+	// checker, if set, gets the messages too.
+	checker *check.Checker
 }
 
 func (s *story) Now() time.Duration          { return s.now }
@@ -31,11 +34,17 @@ func newStory() *story {
 
 func (s *story) send(m *wire.Message) *wire.Message {
 	s.add(m, false)
+	if s.checker != nil {
+		s.checker.Sent(0, m)
+	}
 	return m
 }
 
 func (s *story) deliver(m *wire.Message) *wire.Message {
 	s.add(m, true)
+	if s.checker != nil {
+		s.checker.Delivered(0, m)
+	}
 	return m
 }
 

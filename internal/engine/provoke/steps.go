@@ -44,22 +44,10 @@ func (d *driver) settle() raft.NodeID {
 		}
 	}
 	d.unsettled = true
-	reason := "no leader lasted long enough"
 	d.trace.habits = habitsOf(d)
-	if d.trace.silentWins(from) >= repetitions {
-		reason += ": candidates got a majority of votes and sent no heartbeat, which is probably a bug"
-	}
-	d.missed(reason)
+	checkHeartbeats(d, d.trace.since(from, d.trace.wins))
+	d.missed("no leader lasted long enough")
 	return raft.None
-}
-
-// silentWins counts the elections since a mark in which a candidate got a majority in time, and never led.
-func (t *trace) silentWins(from mark) int {
-	timely := func(e *event) bool { return e.grants() && requestTerm(e.Message) == e.node.term }
-	return t.count(from, func(won *event) bool {
-		leads := func(e *event) bool { return e.leads(won.To) && e.Term == won.node.term }
-		return t.completesMajority(won, timely) && t.first(won.place, leads) == nil
-	})
 }
 
 // followed waits until a group's nodes have accepted a leader's messages, and have its log.
@@ -96,7 +84,16 @@ func (d *driver) leaderAmong(group []raft.NodeID, limit time.Duration) raft.Node
 
 // elect makes a node the leader of a connected majority in a new term, and reports whether it succeeded.
 func (d *driver) elect(id raft.NodeID, group []raft.NodeID) bool {
-	from, term := d.trace.mark(), d.trace.nodes[id].term
+	term := d.trace.nodes[id].term
+	led := campaignUntil(d, id, group, func(e *event) bool {
+		return e.leads(e.From) && e.Term > term && slices.Contains(group, e.From)
+	})
+	return led != nil && led.From == id
+}
+
+// campaignUntil favors one candidate in a connected majority up to an event, and returns that event or nil.
+func campaignUntil(d *driver, id raft.NodeID, group []raft.NodeID, ends func(*event) bool) *event {
+	from := d.trace.mark()
 	d.favor(id)
 	if !paces(d) {
 		defer d.release(d.hold("vote requests", without(group, id), group, kinds(wire.Vote)))
@@ -104,11 +101,8 @@ func (d *driver) elect(id raft.NodeID, group []raft.NodeID) bool {
 	if d.preVotes() && d.trace.paired { // a follower may refuse pre-votes until its own timer fires, and would win then
 		defer d.release(d.hold("pre-votes", without(group, id), group, kinds(wire.PreVote)))
 	}
-	won := d.await(from, d.timeouts(patience), func(e *event) bool {
-		return e.leads(e.From) && e.Term > term && slices.Contains(group, e.From)
-	})
-	d.favor(raft.None)
-	return won != nil && won.From == id
+	defer d.favor(raft.None)
+	return d.await(from, d.timeouts(patience), ends)
 }
 
 // put starts a write of a new key at a node.

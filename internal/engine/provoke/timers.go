@@ -11,8 +11,8 @@ import (
 // from the message to the next campaign is then measured.
 
 const (
-	// timerTrials bounds the measurements. A timer that is not restarted is caught in about every second one, so
-	// cleanTrials without a catch count as a restart.
+	// timerTrials bounds the measurements. A timer counts as restarted after cleanTrials timeouts that would have been
+	// too short if they had begun before the message.
 	timerTrials, cleanTrials = 14, 7
 )
 
@@ -38,8 +38,8 @@ func shortestTimeout(d *driver) time.Duration {
 // checkTimerRestarts repeats a trial until the timer has outlived the longest timeout, or has repeatedly fired too
 // soon.
 func checkTimerRestarts(d *driver, what string, kind *failure.Kind, shortest time.Duration, trial timerTrial) {
-	early, clean := 0, 0
-	for i := 0; i < timerTrials && wanted(d, what) && i < early+clean+attempts; i++ {
+	early, clean, measured := 0, 0, 0
+	for i := 0; i < timerTrials && wanted(d, what) && i < measured+attempts; i++ {
 		reply, age := trial(d)
 		if reply == nil {
 			continue
@@ -53,10 +53,14 @@ func checkTimerRestarts(d *driver, what string, kind *failure.Kind, shortest tim
 			continue
 		}
 		silence := request.node.clock - reply.node.clock
+		measured++
 		if silence >= shortest {
-			clean++
+			if silence-age < shortest {
+				clean++
+			}
 			if early == 0 && (clean == cleanTrials || age+silence > d.timeouts(1)+timerTolerance(d)) {
-				d.saw(what, 1)
+				// The wrong answer is the shortest timeout, counted from before the message.
+				sawTested(d, what, min(silence, d.cluster.ElectionTimeout.Min)-age < shortest)
 			}
 			continue
 		}

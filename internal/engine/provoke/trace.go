@@ -134,6 +134,16 @@ func (t *trace) first(from mark, match func(*event) bool) *event {
 	return nil
 }
 
+// last returns the last matching event before a mark, or nil.
+func (t *trace) last(before mark, match func(*event) bool) *event {
+	for _, e := range slices.Backward(t.events[:before]) {
+		if match(e) {
+			return e
+		}
+	}
+	return nil
+}
+
 // reply returns the event in which a delivered request was answered, or nil. If replies do not name their requests,
 // that is the next reply of its kind.
 func (t *trace) reply(request *event) *event {

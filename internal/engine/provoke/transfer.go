@@ -31,8 +31,8 @@ type transferLoad struct {
 	limited   bool
 }
 
-// SnapshotTransfer keeps a follower away during more and more writes, until the leader sends it a snapshot or the
-// audit's writes are used up. It does nothing if the run has had a snapshot.
+// SnapshotTransfer keeps a follower away during the audit's writes, so that the leader sends it a snapshot. A generated
+// scenario takes their number from the subject's survey. It does nothing if the run has had a snapshot.
 func SnapshotTransfer(env Env, want script.Audit) (t Transfer) {
 	if want.SnapshotWrites == 0 || env.Play.Watch.SnapshotsSent() > 0 {
 		return t
@@ -44,18 +44,11 @@ func SnapshotTransfer(env Env, want script.Audit) (t Transfer) {
 	if !decoded || d.clients == nil || !separable || !env.Heal() || len(d.voters()) < 3 {
 		return t
 	}
-	d.note("up to %d writes follow, until a snapshot is sent", want.SnapshotWrites)
-	// The threshold is unknown, so each absence is five times as long as the previous one.
 	total := want.SnapshotWrites
+	d.note("a follower misses %d writes, so that it needs a snapshot", total)
 	load := &transferLoad{d: d, workLimit: work(d) + baseWork + int64(total)*workPerMissedWrite}
-	for _, writes := range []int{total / 31, 5 * total / 31, total - total/31 - 5*total/31} {
-		snapshot, ok := missWrites(load, writes)
-		if snapshot != nil {
-			interrupt(d, snapshot)
-		}
-		if snapshot != nil || !ok {
-			break
-		}
+	if snapshot := missWrites(load, total); snapshot != nil {
+		interrupt(d, snapshot)
 	}
 	d.recover()
 	if load.limited {
@@ -65,33 +58,30 @@ func SnapshotTransfer(env Env, want script.Audit) (t Transfer) {
 	return t
 }
 
-// fill makes some writes, and reports whether all were served. It stops as soon as the remaining ones would exceed the
-// limit at the cost of the latest.
-func (l *transferLoad) fill(leader raft.NodeID, writes int) bool {
-	const sample = 48
-	for writes > 0 {
-		began, count := work(l.d), min(writes, sample)
+// fill makes some writes, for as long as they are served. Once they have passed the usual thresholds of a server under
+// test, it stops if the remaining ones would exceed the limit at the cost of the latest.
+func (l *transferLoad) fill(leader raft.NodeID, writes int) {
+	const sample, usualThreshold = 48, 250
+	for l.written < writes && !l.limited {
+		began, count := work(l.d), min(writes-l.written, sample)
 		if !l.d.fill(leader, count) {
-			return false
+			return
 		}
-		writes, l.written = writes-count, l.written+count
-		now := work(l.d)
-		if writes > 0 && now+(now-began)*int64(writes)/sample > l.workLimit {
-			l.d.note("the remaining writes would exceed the limit of system calls")
-			l.limited = true
-			return false
+		l.written += count
+		expected := work(l.d)
+		if l.written >= usualThreshold {
+			expected += (expected - began) * int64(writes-l.written) / sample
 		}
+		l.limited = l.written < writes && expected > l.workLimit
 	}
-	return true
 }
 
-// missWrites has a follower miss some writes and return. It returns the snapshot that the follower is sent, or nil, and
-// reports whether the cluster served the writes.
-func missWrites(load *transferLoad, writes int) (snapshot *event, ok bool) {
+// missWrites has a follower miss some writes and return. It returns the snapshot that the follower is sent, or nil.
+func missWrites(load *transferLoad, writes int) *event {
 	d := load.d
 	leader := d.settle()
 	if leader == raft.None {
-		return nil, false
+		return nil
 	}
 	from, follower := d.trace.mark(), d.others(leader)[0]
 	if d.allows(subject.FaultCrash) {
@@ -99,7 +89,7 @@ func missWrites(load *transferLoad, writes int) (snapshot *event, ok bool) {
 	} else {
 		d.split(without(d.voters(), follower))
 	}
-	ok = load.fill(leader, writes)
+	load.fill(leader, writes)
 	end := d.trace.nodes[leader].led
 	d.endFaults()
 	d.restart(follower)
@@ -107,9 +97,9 @@ func missWrites(load *transferLoad, writes int) (snapshot *event, ok bool) {
 		return e.deliveredTo(follower, wire.Snapshot) || e.From == follower && e.acknowledges() >= end.index
 	})
 	if first == nil || first.Kind != wire.Snapshot {
-		return nil, ok
+		return nil
 	}
-	return first, ok
+	return first
 }
 
 // interrupt may cut the power of the sender or the receiver of a snapshot that has just arrived.

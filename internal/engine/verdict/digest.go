@@ -52,10 +52,10 @@ func (d *digested) steady(length time.Duration) bool {
 }
 
 // compareDigests continues the run until the replicas agree, or until it is clear that they do not. It reports
-// whether all of them have agreed.
-func (r *Run) compareDigests() bool {
+// whether all of them have agreed, and returns the latest hash.
+func (r *Run) compareDigests() (hash string, agreed bool) {
 	if !r.expect.digests || r.over() || !r.watch.Judges(script.ReplicasAgree) {
-		return false
+		return "", false
 	}
 	r.freezeMeasurements()
 	p, w := &r.progress, r.play.World
@@ -75,18 +75,19 @@ func (r *Run) compareDigests() bool {
 		waited := r.Now() - start
 		if waited > progressRounds*c.round || waited > 2*confirmRounds*c.round && agree(c.required()) {
 			c.conclude()
-			return false
+			return "", false
 		}
 		c.ask()
 		if !r.playUntil(r.Now()+pause) || c.reportMismatch() {
-			return false
+			return "", false
 		}
 		c.replicas = slices.DeleteFunc(c.replicas, func(d *digested) bool { return any(w.Process(d.id)) != d.server })
 	}
 	if len(c.replicas) < 2 {
 		r.cannotTell(script.ReplicasAgree, "fewer than two replicas were running")
+		return "", false
 	}
-	return len(c.replicas) >= 2
+	return c.replicas[0].latest().Hash, true
 }
 
 func (c *digestCheck) required() []*digested {

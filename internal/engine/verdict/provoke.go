@@ -105,9 +105,9 @@ func (r *Run) provoke() {
 }
 
 // TryLoad runs the scenario of a rule only to see whether its load leads to a snapshot. The run continues after
-// violations, and failed reports whether it had any failure.
-func TryLoad(sc *script.Scenario, under *subject.Subject) (s provoke.Sighting, failed bool) {
-	o := Options{Subject: under, sighting: &s, ignore: func(*observe.Finding) bool {
+// violations, and failed reports whether it had any failure. canceled is [Options].Canceled.
+func TryLoad(sc *script.Scenario, under *subject.Subject, canceled func() error) (s provoke.Sighting, failed bool) {
+	o := Options{Subject: under, Canceled: canceled, sighting: &s, ignore: func(*observe.Finding) bool {
 		failed = true
 		return true
 	}}
@@ -127,9 +127,9 @@ func (r *Run) transferSnapshot(want script.Audit) {
 
 // compareDigestsNow implements [provoke.Env].CompareDigests. The test that calls it takes over the comparison at the
 // end of the run, because it may leave a node far behind.
-func (r *Run) compareDigestsNow() bool {
+func (r *Run) compareDigestsNow() (hash string, agreed bool) {
 	if !r.watch.Capabilities().Has(capability.Digests) || !r.watch.Judges(script.ReplicasAgree) {
-		return false
+		return "", false
 	}
 	r.expect.digests = true
 	defer func() { r.expect.digests = false }()

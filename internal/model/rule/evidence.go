@@ -27,6 +27,8 @@ type Requirement struct {
 	Moot bool
 	// Tried is set once a trial for the situation has begun, and Skipped if the run was over when one was due.
 	Tried, Skipped bool
+	// Arose is set if the situation occurred in any trial, even if a failure kept it from counting.
+	Arose bool
 }
 
 // Evidence is what one or more runs have shown of a rule.

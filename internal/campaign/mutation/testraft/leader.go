@@ -49,7 +49,10 @@ func (n *node) becomeLeader() {
 		n.advanceCommit()
 	}
 	term := n.term
-	n.spawn(func() { n.sendHeartbeats(term) })
+	if !n.hasLed || !heartbeatsStartOnce.on {
+		n.spawn(func() { n.sendHeartbeats(term) })
+	}
+	n.hasLed = true
 }
 
 // sendHeartbeats runs until the leadership that began in term ends.

@@ -43,6 +43,7 @@ type node struct {
 	answered map[string]bool // peers that have replied in the current election
 	granted  map[string]bool // those of them that have voted for this node
 	progress map[string]*progress
+	hasLed   bool
 
 	initial, members configuration
 	initialSize      int

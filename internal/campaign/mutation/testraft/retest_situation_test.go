@@ -1,6 +1,8 @@
 package main_test
 
 import (
+	"maps"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -11,6 +13,7 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
 )
 
 func TestBugBehindAHigherThresholdIsNotGone(t *testing.T) {
@@ -32,5 +35,38 @@ func TestBugBehindAHigherThresholdIsNotGone(t *testing.T) {
 		if want == retest.Inconclusive {
 			require.Contains(t, r.Reason, "the failure's situation arose in 0 of 10 runs")
 		}
+	}
+}
+
+// requireNotGone retests the failure that a bug causes in the plain server, on a variant in which the bug has survived
+// a seed. That run must not count as evidence of a fix.
+func requireNotGone(t *testing.T, under *subject.Subject, bug string, seed uint64) {
+	old := runRule(t, openVariant(t, "-bug="+bug), revealing[bug][0], seed)
+	if old.Verdict == scenarios.Pass {
+		return // there is no failure to save
+	}
+	scenario, err := scenarios.LoadFor(under, old.File)
+	require.NoError(t, err)
+	saved := &retest.Failure{Check: old.Property, Code: old.Code}
+	saved.Examples = []retest.Example{{File: scenario, Seeds: []uint64{seed}, Situations: triage.Situations(&old)}}
+	r := retest.Run(t.Context(), saved, retest.Options{Run: scenarios.Options{Subject: under}, Limit: 1})
+	require.Zero(t, r.Provoked, "the saved situations are %q", saved.Examples[0].Situations)
+}
+
+// A retest requires the situations that were saved with a failure, so the one that reveals the bug must be among them.
+func TestFailureIsSavedWithItsRevealingSituation(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	bugs := slices.Sorted(maps.Keys(revealing))
+	if !*matrix {
+		bugs = append(tier.Sample(t, bugs, 3), "vote-counted-twice") // it fails in the trial for another situation
+	}
+	for _, bug := range bugs {
+		t.Run(bug, func(t *testing.T) {
+			r := runRule(t, openVariant(t, "-bug="+bug), revealing[bug][0], 1)
+			if r.Verdict != scenarios.Pass && len(r.Rules) > 0 { // a failure in the fault-free start needs no situation
+				require.Contains(t, triage.Situations(&r), revealing[bug][1])
+			}
+		})
 	}
 }

@@ -132,7 +132,7 @@ func sampled(t *testing.T, all []string) []string {
 	return tier.Sample(t, all, 8)
 }
 
-// A run in which a bug survives must not count the situation that reveals it, nor report its rule as held.
+// A run in which a bug survives must not count the situation that reveals it, nor read held or gone.
 // `make situations` runs every pair of a bug and a habit.
 func TestCountedSituationRevealsItsBug(t *testing.T) {
 	t.Parallel()
@@ -159,6 +159,7 @@ func TestCountedSituationRevealsItsBug(t *testing.T) {
 				if r := runRule(t, under, name, seed); r.Verdict == scenarios.Pass {
 					require.Zero(t, r.Rules[0].Count(situation), "seed %d: %s", seed, r.Rules[0].Counts())
 					require.NotEqual(t, rule.Held, r.Rules[0].Outcome(), "seed %d", seed)
+					requireNotGone(t, under, bug, seed)
 					t.Logf("seed %d: survived, %s: %s", seed, r.Rules[0].Outcome(), r.Rules[0].String())
 				}
 			}

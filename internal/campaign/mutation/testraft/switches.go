@@ -147,6 +147,7 @@ var (
 	blockingSenders      = options.add("blocking-senders", "one sender per peer waits for each reply, and skips requests")
 	refusalWithoutTerm   = options.add("refusal-without-term", "a bug: the refusal of an outdated append has term 0")
 	commitStopsAtOld     = options.add("commit-stops-at-old", "a bug: an uncommitted entry of an old term blocks commits")
+	heartbeatsStartOnce  = options.add("heartbeats-start-once", "a bug: only a first leadership starts the heartbeats")
 	leaderIgnoresVotes   = options.add("leader-ignores-votes", "a leader ignores vote requests")
 	leaderCompacts       = options.add("leader-compacts", "only a leader compacts its log")
 	timerCompacts        = options.add("timer-compacts", "a node looks at its snapshot threshold only every five minutes")

@@ -9,11 +9,12 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/server"
+	"raftsim/internal/model/script"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
-func TestAuditWritesUntilASnapshotIsSent(t *testing.T) {
+func TestGeneratedAuditWritesWhatTheSurveyFound(t *testing.T) {
 	t.Parallel()
 	under, err := server.Open(buildServer(t), "-snapshot-every=128")
 	require.NoError(t, err)
@@ -25,9 +26,15 @@ func TestAuditWritesUntilASnapshotIsSent(t *testing.T) {
 	}
 	require.Zero(t, run(62).SnapshotsSent)
 
-	r := run(1550)
-	require.Positive(t, r.SnapshotsSent)
-	require.Less(t, r.Ops, uint64(400), "the longest absence is not needed")
+	generated, err := scenarios.LoadFor(under, scenarios.Fuzz)
+	require.NoError(t, err)
+	var audit script.Audit
+	for seed := uint64(1); seed < 100 && audit.SnapshotWrites == 0; seed++ {
+		expect := generated.For(under, seed).Expect
+		audit, _ = expect[len(expect)-1].Want.(script.Audit)
+	}
+	require.Less(t, audit.SnapshotWrites, 300)
+	require.Positive(t, run(audit.SnapshotWrites).SnapshotsSent)
 }
 
 // Without snapshots, this Raft saves its whole log for each write, so the cost of the writes grows with their square.

@@ -76,11 +76,13 @@ func TestSurvivingBugHoldsInNoVariant(t *testing.T) {
 	for _, pair := range pairs {
 		t.Run(pair, func(t *testing.T) {
 			variant, bug, _ := strings.Cut(pair, "/")
-			r := runRule(t, openVariant(t, variants[variant]+" -bug="+bug), revealing[bug][0], 1)
+			under := openVariant(t, variants[variant]+" -bug="+bug)
+			r := runRule(t, under, revealing[bug][0], 1)
 			if r.Verdict == scenarios.Pass {
 				e := &r.Rules[0]
 				require.Zero(t, e.Count(revealing[bug][1]), e.Counts())
 				require.NotEqual(t, rule.Held, e.Outcome(), e.String())
+				requireNotGone(t, under, bug, 1)
 				t.Log("survived")
 			}
 		})
@@ -112,6 +114,14 @@ func TestControlsShowWhetherQuorumsAreChecked(t *testing.T) {
 	)
 }
 
+func TestReelectedLeaderMustSendHeartbeats(t *testing.T) {
+	t.Parallel()
+	requireOutcomes(t,
+		outcomeRow{"-option=heartbeats-start-once", rule.Heartbeats, "progress/no-heartbeats"},
+		outcomeRow{"-option=heartbeats-start-once -quirk=prevote,noop", rule.Heartbeats, "progress/no-heartbeats"},
+	)
+}
+
 func TestUnseenSituationsAreStillRequired(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
@@ -119,6 +129,8 @@ func TestUnseenSituationsAreStillRequired(t *testing.T) {
 	requireOutcomes(t,
 		outcomeRow{"-quirk=one-connection", rule.OneVote, "^partly: .*cannot overtake"},
 		outcomeRow{"-option=leader-compacts", rule.Snapshots, "^partly: .*not seen to compact"},
+		outcomeRow{"-option=leader-ignores-votes", rule.HigherTerm, "^partly: .*no follower was seen to do the same"},
+		outcomeRow{"-option=leader-ignores-votes -quirk=sticky-leader", rule.HigherTerm, "^held: .*ignore candidates"},
 		outcomeRow{"-client=none", rule.Heartbeats, "^partly: .*no log lags without writes"},
 		outcomeRow{blocking, "random-timeouts", "^partly: .*wait for earlier calls"},
 		outcomeRow{blocking, rule.LateVotes, "^held"},

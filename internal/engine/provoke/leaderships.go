@@ -1,0 +1,68 @@
+package provoke
+
+import (
+	"time"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// This file checks that the winner of an election sends heartbeats. The progress check cannot, because its writes make
+// a leader replicate, and another node takes over from a silent one.
+
+var leaderSilent = failure.Define(failure.Kind{
+	Check: script.Progress, Code: "no-heartbeats", About: failure.Votes, Rule: failure.RuleSendHeartbeats,
+	Detail: "{node} won the election of term {term}, but had sent no heartbeat for {duration} when {peer} started " +
+		"another; {count} leaderships in a row ended so without any fault",
+	Summary: "{node} wins term {term} and sends no heartbeat for {duration}, so {peer} starts an election (paper §5.2)",
+})
+
+// wins reports whether an event is the vote that gives a candidate its majority.
+func (t *trace) wins(e *event) bool {
+	return t.completesMajority(e, func(e *event) bool { return e.grants() && requestTerm(e.Message) == e.node.term })
+}
+
+// silentEnd describes a leadership that ended because its leader had sent nothing to any node, or returns nil. won is
+// the winning vote. A leader that has restarted, campaigned or heard of a higher term is right to be silent.
+func (t *trace) silentEnd(won *event) *failure.Fields {
+	id, term, last := won.To, won.node.term, won.at
+	for _, e := range t.events[won.place:] {
+		switch silence := e.at - last; {
+		case e.actor() == id && e.Term > term:
+			return nil
+		case e.leads(id):
+			last = e.at
+		case e.campaigns(e.From) && e.From != id && silence > max(2*t.habits.heartbeat, t.habits.timeout.Min/2):
+			if t.world.Boots(id) != won.node.boot || e.Kind == wire.Vote && e.Term <= term {
+				continue
+			}
+			return &failure.Fields{Node: id, Peer: e.From, Term: raft.Term(term), Duration: silence.Round(time.Millisecond)}
+		}
+	}
+	return nil
+}
+
+// silentLeaders returns the last of several leaderships in a row that ended in silence, or nil.
+func (t *trace) silentLeaders(wins []*event) (last *failure.Fields) {
+	silent := 0
+	for _, won := range wins {
+		f := t.silentEnd(won)
+		silent++
+		if f == nil {
+			silent = 0
+		} else if silent >= repetitions {
+			last, f.Count = f, uint64(silent)
+		}
+	}
+	return last
+}
+
+// checkHeartbeats reports leaders that stay silent. Their leaderships must have been free of faults.
+func checkHeartbeats(d *driver, wins []*event) {
+	d.trace.habits = habitsOf(d)
+	if f := d.trace.silentLeaders(wins); f != nil && !d.over {
+		d.fail(leaderSilent, *f)
+	}
+}
