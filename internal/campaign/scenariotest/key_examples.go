@@ -138,6 +138,7 @@ func addTriggers(examples map[string]string) {
 		{"during", "{during: 2s..<<3s|4s>>, pause: n1}"},
 		{"for", "{at: 2s, for: <<1s|2s>>, pause: n1}"},
 		{"on", "{at: 2s, network: {latency: 20ms}, on: <<n1|n2>>}"},
+		{"once_at", "{at: 2s, remove: n3, once_at: <<leader|follower>>}"},
 		{"after", await + "{<<at: 2s|after: a>>, pause: n1}"},
 		{"delay", await + "{after: a, delay: <<1ms|1s>>, pause: n1}"},
 		{"until", await + "{during: 1s..4s, pause: n1<<|, until: a>>}"},

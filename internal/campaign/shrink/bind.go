@@ -66,6 +66,9 @@ func bound(sc *script.Scenario, e *script.Entry, st *scenarios.Started) (script.
 		b.Trigger.From = st.At
 	}
 	b.Trigger.Until = ""
+	if st.Asked != raft.None {
+		b.OnceAt = new(nodes([]raft.NodeID{st.Asked}))
+	}
 	if st.EndedEarly > 0 && b.Trigger.Kind == script.During {
 		b.Trigger.To = min(max(st.EndedEarly+time.Nanosecond, b.Trigger.From+time.Microsecond), b.Trigger.To)
 	}

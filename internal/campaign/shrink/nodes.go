@@ -60,6 +60,11 @@ func withoutNode(sc *script.Scenario, id raft.NodeID) *script.Scenario {
 		if script.GoesWithOn(e.Action) && !gone && e.On.Kind != script.SelAll {
 			e.On, gone, ok = selectorWithout(e.On, id)
 		}
+		if e.OnceAt != nil && !gone && e.OnceAt.Kind != script.SelAwaited {
+			at := *e.OnceAt
+			at, gone, ok = selectorWithout(at, id)
+			e.OnceAt = &at
+		}
 		if !ok {
 			return nil
 		}

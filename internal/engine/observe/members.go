@@ -13,13 +13,13 @@ type Members struct {
 	Index         raft.Index
 }
 
-// configured takes in the configuration of a node that has it committed.
-func (w *Watch) configured(config *raft.Configuration, index raft.Index) {
+// configured records a configuration that a node has committed.
+func (w *Watch) configured(n *Node, config *raft.Configuration, index raft.Index) {
 	if index <= w.Members.Index || !config.Known() {
 		return
 	}
 	was := w.Members.Configuration
-	w.Members = Members{config, index}
+	w.Members, w.membersFrom = Members{config, index}, n.ID
 	w.promises.checkMembers(was, config)
 	w.states.membersChanged(was)
 	if w.MembersChanged != nil {

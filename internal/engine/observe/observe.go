@@ -93,7 +93,8 @@ func (w *Watch) look(n *Node) {
 		}
 		w.judge(n, &was)
 		if v, ok := n.View.(administered); ok {
-			w.configured(v.ConfirmedMembers())
+			members, changes := v.ConfirmedMembers()
+			w.configured(n, members, changes)
 		}
 	}
 	if w.promises.on {
@@ -183,7 +184,7 @@ func (w *Watch) progressed(n *Node, last raft.Index) {
 	w.LongestLog = max(w.LongestLog, uint64(s.LastIndex-s.Base))
 	if s.ConfigurationIndex > w.Members.Index && s.ConfigurationIndex <= s.Commit {
 		if g := n.View.Configuration(); g != nil {
-			w.configured(g, s.ConfigurationIndex)
+			w.configured(n, g, s.ConfigurationIndex)
 		}
 	}
 }

@@ -90,6 +90,10 @@ type Watch struct {
 	// underWay counts what began, by metric from Candidacies on; begun is when it did last.
 	underWay [script.Gets - script.Candidacies + 1]uint64
 	begun    [script.Gets - script.Candidacies + 1]time.Duration
+
+	// membersFrom is the node that has shown Members. formed is nil unless the formation of the cluster is awaited.
+	membersFrom raft.NodeID
+	formed      func() bool
 }
 
 // New returns a Watch for a cluster, or an error if the configuration is invalid.

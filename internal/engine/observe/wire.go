@@ -97,6 +97,7 @@ func (ww *wireWatch) Sent(m *wire.Message) {
 	ww.witness.Sent(m)
 	ww.check.Sent(uint64(w.world.Event()), m)
 	ww.noteSent(&ww.nodes[m.From], m)
+	ww.pollFormation()
 }
 
 // Delivered implements [wire.Observer].
@@ -163,17 +164,14 @@ func (w *Watch) erased(id raft.NodeID) {
 	}
 }
 
-// MembersChanging records that a membership change is about to be requested.
+// MembersChanging records that the voters may change in ways that no request describes.
 func (w *Watch) MembersChanging() {
 	if w.Mirror != nil {
 		w.Mirror.MembersChanging()
 	}
 	if w.wire != nil {
 		w.wire.check.MembersChanging()
-		w.wire.groups.MembersChanging()
-		for i := range w.wire.nodes {
-			w.wire.nodes[i].Settled = false
-		}
+		w.wire.unsettle()
 	}
 }
 

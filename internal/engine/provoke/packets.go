@@ -96,3 +96,17 @@ func (c converter) MembersChanging() {
 		c.next.MembersChanging()
 	}
 }
+
+func (c converter) ChangeRequested(id raft.NodeID, votes bool) {
+	if next, ok := c.next.(observe.ChangeObserver); ok {
+		next.ChangeRequested(id, votes)
+	} else {
+		c.MembersChanging()
+	}
+}
+
+func (c converter) ChangeCommitted(id raft.NodeID, votes bool, by raft.NodeID) {
+	if next, ok := c.next.(observe.ChangeObserver); ok {
+		next.ChangeCommitted(id, votes, by)
+	}
+}

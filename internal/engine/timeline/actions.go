@@ -15,6 +15,10 @@ import (
 
 // act does what an entry says, to those it has bound.
 func (t *timeline) act(e *entry) {
+	if e.OnceAt != nil {
+		t.askOnce(e)
+		return
+	}
 	w := t.p.World
 	switch a := e.Action.(type) {
 	case script.Crash:

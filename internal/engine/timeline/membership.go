@@ -37,6 +37,7 @@ func (m *membership) members() *observe.Members { return &m.p.Watch.Members }
 // still is, as it is when a leader has begun with it.
 func (m *membership) want(e *entry, change replica.Change) {
 	m.p.Watch.Asked(&change)
+	m.p.Watch.ChangeRequested(&change) // a new node may ask by itself
 	m.noteMembers()
 	for _, id := range slices.Concat(change.Join, change.Learn, change.Remove) {
 		other := func(k raft.NodeID) bool { return k == id }
@@ -69,7 +70,7 @@ func (m *membership) ask() {
 		for _, w := range m.wanted {
 			m.nameDirectVoters(w)
 			m.identify(leader, &w.change)
-			m.p.Watch.MembersChanging()
+			m.p.Watch.ChangeRequested(&w.change)
 			m.p.World.Reconfigure(leader, &w.change)
 		}
 	}
@@ -92,6 +93,9 @@ func (m *membership) settle() {
 			return false
 		}
 		w.entry.effects++
+		if !slices.ContainsFunc(w.change.Join, m.wipedAndDown) {
+			m.p.Watch.ChangeCommitted(&w.change)
+		}
 		if k := slices.IndexFunc(w.change.Join, m.wipedAndDown); k >= 0 {
 			w.entry.ignored = w.change.Join[k].String() + " was still down after its wipe; let it join a moment later"
 		}

@@ -148,6 +148,9 @@ func (p *Play) start(id raft.NodeID, env replica.Env) (replica.Process, error) {
 		p.paceApply(id, process)
 	}
 	if node, ok := process.(operator.Forming); ok {
+		if p.formation == nil && p.caps.Cluster.Founder != raft.None && p.caps.MaxVoters == 0 {
+			p.Watch.AwaitFormation(node.Formation().Formed)
+		}
 		p.formation = node.Formation()
 	}
 	if err == nil {

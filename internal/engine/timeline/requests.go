@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/operator"
+	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
@@ -27,8 +28,6 @@ type Request struct {
 	open, administered bool
 	// abandoned is set once no further step may be taken.
 	abandoned, confirmed bool
-	// onConfirmed may be nil.
-	onConfirmed func()
 }
 
 // Ask starts a joining node, and asks a node once to give it a standing. Nothing is asked of a node that is down.
@@ -87,12 +86,16 @@ func (r *Request) take(step operator.Standing) {
 	if !r.reachable() {
 		return
 	}
+	server, administered := p.World.Process(r.At).(operator.Administrator)
+	if administered && step == operator.Learner && r.standing() == operator.Voter {
+		p.Watch.Note("%v stays a voter, because a server file has no command to demote it", r.Target)
+		return
+	}
 	r.Step, r.Before, r.open = step, r.standing(), true
 	change := r.change()
 	p.Watch.Note("%v is asked once to %v", r.At, change)
 	p.Watch.Asked(change)
-	p.Watch.MembersChanging()
-	server, administered := p.World.Process(r.At).(operator.Administrator)
+	p.Watch.ChangeRequested(change)
 	if !administered {
 		p.membership.identify(r.At, change)
 		p.World.Reconfigure(r.At, change)
@@ -118,6 +121,7 @@ func (r *Request) settle() {
 // complete records that the step is committed, which also ends the doubt about earlier requests for its node.
 func (r *Request) complete() {
 	p := r.p
+	p.Watch.ChangeCommitted(r.change())
 	for _, other := range p.membership.requests[:slices.Index(p.membership.requests, r)+1] {
 		if other.Target == r.Target && other.open {
 			other.end(r.Step)
@@ -131,9 +135,6 @@ func (r *Request) complete() {
 func (r *Request) end(as operator.Standing) {
 	r.open, r.confirmed = false, as == r.Goal
 	r.p.contacts = contacts{reconfigured: true}
-	if r.confirmed && r.onConfirmed != nil {
-		r.onConfirmed()
-	}
 }
 
 // promoteAt asks for the promotion one heartbeat after the learner has reached an index, so that the leader knows it.
@@ -187,3 +188,41 @@ func (p *Play) AskedAbout(id raft.NodeID) bool {
 
 // Wipe crashes a node and erases its disk.
 func (p *Play) Wipe(id raft.NodeID) { p.timeline.wipe(id) }
+
+// bindAsked picks the node at which an entry makes its request, if it has once_at.
+func (t *timeline) bindAsked(e *entry) bool {
+	if e.OnceAt == nil {
+		return true
+	}
+	ids, ok := t.p.bind(e.site()+", asked node", upNode).group(e.OnceAt)
+	if ok && len(ids) > 0 {
+		e.asked = ids[0]
+	}
+	return ok && len(ids) > 0
+}
+
+// askOnce executes an entry with once_at. A refusal is one of its outcomes, so the request itself is its effect.
+func (t *timeline) askOnce(e *entry) {
+	p := t.p
+	p.Watch.Note("line %d: %s %v, once at %v", e.Position.Line, e.Action.Verb(), e.nodes, e.asked)
+	e.ignored = p.caps.Cluster.Members.AmidFaults(e.Action).Reason
+	if !p.World.Up(e.asked) {
+		e.ignored = e.asked.String() + " was down"
+	}
+	if e.ignored != "" {
+		return
+	}
+	for _, id := range e.nodes {
+		e.effects++
+		switch j, joins := e.Action.(script.Join); {
+		case j.Learner:
+			p.Ask(e.asked, id, operator.Learner)
+		case joins:
+			p.Ask(e.asked, id, operator.Voter)
+		case e.Action.Verb() == script.Remove{}.Verb():
+			p.Ask(e.asked, id, operator.NonMember)
+		default:
+			p.World.Transfer(e.asked, id)
+		}
+	}
+}

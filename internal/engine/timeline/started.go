@@ -19,6 +19,8 @@ type Started struct {
 	// Nodes lists the selected nodes. Groups holds a partition's groups or the two ends of a cut.
 	Nodes  []raft.NodeID
 	Groups [][]raft.NodeID
+	// Asked is the node that once_at has selected, or [raft.None].
+	Asked raft.NodeID `json:",omitzero"`
 	// Files lists the paths of a server's files in which the entry has flipped a bit.
 	Files []string
 	// After describes the event inside a server that the entry has followed, as in "n1 syncs /node/wal", or is "".
@@ -36,7 +38,7 @@ func (p *Play) Started() []Started {
 			continue
 		}
 		s := Started{Entry: i, At: e.started, EndedEarly: e.endedEarly, Nodes: slices.Clone(e.nodes)}
-		s.Event, s.EndEvent = uint64(e.actedIn), uint64(e.undoneIn)
+		s.Event, s.EndEvent, s.Asked = uint64(e.actedIn), uint64(e.undoneIn), e.asked
 		s.Files, s.After, s.FirstBoot = slices.Clone(e.files), e.aimedAt, e.firstBoot
 		for _, g := range e.groups {
 			s.Groups = append(s.Groups, slices.Clone(g))

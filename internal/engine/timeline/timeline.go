@@ -63,6 +63,7 @@ type entry struct {
 	endedEarly time.Duration
 	// nodes are those it changed, or all whom it concerns where it concerns links; groups a partition's.
 	nodes  []raft.NodeID
+	asked  raft.NodeID // with once_at
 	groups [][]raft.NodeID
 	cuts   []sim.CutID
 	// effects counts what it did; an entry that did nothing was not exercised.
@@ -214,7 +215,7 @@ func (t *timeline) start(i int) {
 	if t.closed || e.phase == active || e.phase == done {
 		return
 	}
-	if !t.bind(e) {
+	if !t.bind(e) || !t.bindAsked(e) {
 		e.phase = waiting
 		t.waiting = append(t.waiting, i)
 		return
@@ -299,7 +300,7 @@ func (t *timeline) bind(e *entry) bool {
 		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.Nodes)
 	case script.Transfer:
 		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.To)
-		ok = ok && t.p.Watch.Leader() != raft.None
+		ok = ok && (e.OnceAt != nil || t.p.Watch.Leader() != raft.None)
 	case script.SetNetwork:
 		if a.From != nil {
 			return t.bindCut(e, a.From, a.To)

@@ -21,6 +21,8 @@ func (x *expectations) members(want script.Members) {
 	wrongVoters := len(want.Nodes) > 0 && (config.Joint() || !slices.Equal(have.Nodes, want.Nodes))
 	wrongLearners := !slices.Equal(have.Learners, want.Learners)
 	switch onlyVoters := len(want.Nodes) > 0 && len(want.Learners) == 0; {
+	case len(r.play.Doubts()) > 0:
+		r.lacksEvidence(script.MembersAgree, "a change with once_at was not confirmed, and may have taken effect")
 	case wrongVoters, wrongLearners && onlyVoters:
 		f.Added, f.Removed = failure.Without(have.Nodes, want.Nodes), failure.Without(want.Nodes, have.Nodes)
 		r.miss(failure.WrongMembers, f)

@@ -29,6 +29,9 @@ func Moment(e *script.Entry, s *timeline.Started) string {
 
 func action(e *script.Entry, s *timeline.Started) string {
 	nodes := endpoints(s.Nodes...)
+	if s.Asked != raft.None {
+		return s.Asked.String() + " is asked once to " + request(e.Action, nodes)
+	}
 	switch a := e.Action.(type) {
 	case script.Crash:
 		return "the scenario crashes " + nodes
@@ -186,4 +189,18 @@ func Count(n int, noun string) string {
 		return "1 " + noun
 	}
 	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// request describes what a join, a removal or a transfer asks for.
+func request(action script.Action, nodes string) string {
+	switch a := action.(type) {
+	case script.Transfer:
+		return "transfer the leadership to " + nodes
+	case script.Join:
+		if a.Learner {
+			return "add " + nodes + " without a vote"
+		}
+		return "add " + nodes
+	}
+	return "remove " + nodes
 }

@@ -82,6 +82,9 @@ func FormatEntry(e *Entry) string {
 	if GoesWithOn(e.Action) {
 		on = " on " + e.On.String()
 	}
+	if e.OnceAt != nil {
+		on = " once at " + e.OnceAt.String()
+	}
 	if e.Trigger.Delay != 0 {
 		value += " + " + e.Trigger.Delay.String()
 	}
@@ -263,6 +266,9 @@ func (w *writer) entry(e *Entry) {
 	w.key(4, verb, what)
 	if GoesWithOn(e.Action) {
 		w.key(4, "on", e.On.String())
+	}
+	if e.OnceAt != nil {
+		w.key(4, "once_at", e.OnceAt.String())
 	}
 }
 

@@ -150,6 +150,8 @@ func actionSchema() *jsonschema.Schema {
 			"options with which they start.", configureSchema()},
 		property{"on", "The nodes that network, timeouts, timers, clock, disk, apply, run and configure affect.",
 			with(ref("selector"), "all")},
+		property{"once_at", "Asks this node once for a join, remove or transfer, instead of retrying at the leader.",
+			ref("selector")},
 	)
 	final := []string{}
 	for _, v := range verbKeys {
@@ -159,12 +161,13 @@ func actionSchema() *jsonschema.Schema {
 	}
 	s.AllOf = []*jsonschema.Schema{{OneOf: having(triggerKeys...)}, {OneOf: having(verbKeys...)}}
 	s.DependentSchemas = map[string]*jsonschema.Schema{
-		"during": {Not: needing(final...)},
-		"for":    {Not: needing(final...), AnyOf: having("at", "when", "after")},
-		"delay":  needing("after"),
-		"until":  needing("during", "for"),
-		"hold":   needing("during", "for"),
-		"on":     needing(onVerbs...),
+		"during":  {Not: needing(final...)},
+		"for":     {Not: needing(final...), AnyOf: having("at", "when", "after")},
+		"delay":   needing("after"),
+		"until":   needing("during", "for"),
+		"hold":    needing("during", "for"),
+		"on":      needing(onVerbs...),
+		"once_at": needing(onceVerbs...),
 	}
 	return s
 }

@@ -214,6 +214,8 @@ type Entry struct {
 	Action  Action
 	// On selects the target nodes of actions such as timeouts and network. The default is all.
 	On Selector
+	// OnceAt, if set, is the node that is asked for a join, a removal or a transfer. The request is not repeated.
+	OnceAt *Selector
 }
 
 // Action is one of the *Action types below.

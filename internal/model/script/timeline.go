@@ -12,7 +12,7 @@ var (
 		"crash", "restart", "pause", "wipe", "partition", "cut", "hold", "heal", "network", "timeouts", "timeout", "timers", "clock", "disk",
 		"join", "remove", "transfer", "snapshot", "burst", "apply", "await", "run", "stop", "upgrade", "configure",
 	}
-	entryKeys = slices.Concat(triggerKeys, verbKeys, []string{"for", "delay", "until", "on", "repeat"})
+	entryKeys = slices.Concat(triggerKeys, verbKeys, []string{"for", "delay", "until", "on", "once_at", "repeat"})
 )
 
 // placed is an entry with what messages about it point at.
@@ -184,6 +184,9 @@ func (r *reader) entry(n *node, depth int) (placed, bool) {
 		} else if e.On, ok = r.selector(on[0].value); !ok {
 			sound = false
 		}
+	}
+	if at := f.among([]string{"once_at"}); len(at) == 1 {
+		sound = r.onceAt(&e.Entry, at[0], verb.key) && sound
 	}
 	return e, sound
 }

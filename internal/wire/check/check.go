@@ -43,6 +43,7 @@ type Checker struct {
 	// committed is the known part of the log that leaders have announced as committed.
 	committed log
 	members   members
+	requests  requests
 	writes    writes
 	// preVotesShowLogs is set once a request for a pre-vote has named the end of a log.
 	preVotesShowLogs bool
@@ -79,6 +80,7 @@ func (c *Checker) Sent(event uint64, m *wire.Message) {
 		c.checkReplyKeepsLog(n, m)
 		if succeeded(m) {
 			c.accepts(n, m)
+			c.noteAccepted(n, m)
 		}
 	}
 }
@@ -94,6 +96,7 @@ func (c *Checker) Delivered(event uint64, m *wire.Message) {
 	}
 	switch {
 	case m.Kind.FromLeader():
+		c.noteOffer(c.node(m.To), m)
 		c.receives(c.node(m.To), m)
 	case m.Kind == wire.VoteReply && !failed(m):
 		c.countVote(m)
@@ -140,6 +143,7 @@ func (c *Checker) leads(n *node, m *wire.Message) {
 	n.led = max(n.led, m.Term)
 	n.firstLed = cmp.Or(n.firstLed, m.Term)
 	c.noteMembers(m)
+	c.noteLeading(n, m)
 	c.findWrites(m)
 	t := c.terms.get(m.Term)
 	if t == nil || !c.checkLeader(n, t) || !c.checkEntryTerms(m) {

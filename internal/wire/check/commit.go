@@ -1,8 +1,6 @@
 package check
 
 import (
-	"slices"
-
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/raft"
@@ -50,6 +48,9 @@ func (t *term) holds(index int64) func(raft.NodeID) bool {
 
 // justify raises the justified index to index, if the leader of t may commit it, and then to any lower match index.
 func (c *Checker) justify(t *term, index int64) {
+	if c.followsRequests() { // no leader is a quorum by itself, so every committed entry has been sent
+		index = min(index, c.requests.highest)
+	}
 	for index > t.justified {
 		if c.mayCommit(t, index) {
 			c.raiseJustified(t, index)
@@ -85,9 +86,7 @@ func (c *Checker) mayCommit(t *term, index int64) bool {
 	if _, alone := c.quorum(t, index, func(id raft.NodeID) bool { return id == t.leader }); alone {
 		return true
 	}
-	return slices.ContainsFunc(c.members.seen, func(g configuration) bool {
-		return count(g.Voters, holds) == len(g.Voters)
-	})
+	return c.unanimous(t, index, holds)
 }
 
 // announces checks a commit index in a leader's message. It may be lower than the leader's own.
@@ -115,7 +114,7 @@ func (c *Checker) recount(t *term, index int64) {
 // endSoleCommits withdraws the justification of all indexes, which a leader gets while it may be a quorum by itself,
 // once the cluster has outgrown that. The announced commits stay justified, and [Checker.recount] finds the others.
 func (c *Checker) endSoleCommits() {
-	if c.terms.justified() != unbounded || !c.Dialect.Joins || !c.commitsNeedAcks() {
+	if c.terms.justified() != unbounded || !c.Dialect.Joins || c.followsRequests() || !c.commitsNeedAcks() {
 		return
 	}
 	announced := c.members.committedAt
@@ -139,7 +138,7 @@ func (c *Checker) checkCommit(t *term, index int64) {
 	f := failure.Fields{Node: t.leader, Term: raft.Term(t.number), Index: raft.Index(index)}
 	f.Events = []uint64{t.elected}
 	voters, ok := c.quorum(t, index, holds)
-	if ok {
+	if ok && voters == nil {
 		voters = c.members.seen[len(c.members.seen)-1].Voters
 	}
 	for _, id := range voters {

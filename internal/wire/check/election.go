@@ -16,6 +16,8 @@ type campaign struct {
 	// last is the end of the candidate's log. It is known if every request of the term gave the same one.
 	last  position
 	known bool
+	// commit is a commit index that the candidate certainly had.
+	commit int64
 }
 
 func lastOf(request *wire.Message) (last position, known bool) {
@@ -34,6 +36,9 @@ func (c *Checker) campaigns(n *node, m *wire.Message) {
 	switch old := p.campaign; {
 	case old == nil:
 		p.campaign = &campaign{mark: c.mark(n, t.number), last: last, known: known}
+		if n.aware.term < t.number {
+			p.campaign.commit = n.aware.commit
+		}
 	case old.last != last:
 		old.known = false
 	case old.boot == n.boot:

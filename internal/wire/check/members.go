@@ -42,16 +42,20 @@ func newMembers(voters int) members {
 	return members{seen: []configuration{initial}}
 }
 
-// MembersChanging records that a membership change has been requested. A leader can use a configuration before any
-// message shows it, so the call must precede the request.
+// MembersChanging records that the voters may change in any way. A leader can use a configuration before any message
+// shows it, so the call must precede the change.
 func (c *Checker) MembersChanging() {
 	c.recording.add((*Checker).MembersChanging)
-	c.members.changing, c.members.requested = true, true
+	c.members.changing, c.members.requested, c.requests.incomplete = true, true, true
 }
 
 // QuorumsChecked reports whether the rules that count votes and acknowledgements still apply. They end at a membership
-// change that the messages do not show. A group that has shown one configuration is expected to show the next.
-func (c *Checker) QuorumsChecked() bool {
+// change that neither the messages nor the requests show.
+func (c *Checker) QuorumsChecked() bool { return c.decodesMembers() || c.followsRequests() }
+
+// decodesMembers reports whether the messages have shown every configuration. A group that has shown one is expected to
+// show the next.
+func (c *Checker) decodesMembers() bool {
 	return !c.members.hidden && (c.Dialect.ShowsMembers || len(c.members.seen) > 1 || !c.membersVary())
 }
 
@@ -62,7 +66,7 @@ func (c *Checker) membersVary() bool { return c.members.changing || c.Dialect.Jo
 // that has not been sent yet leaves at least two.
 func (c *Checker) commitsNeedAcks() bool {
 	ms := &c.members
-	if !c.membersVary() {
+	if !c.membersVary() || c.followsRequests() {
 		return true
 	}
 	if ms.requested || !c.QuorumsChecked() {
@@ -91,6 +95,7 @@ func (c *Checker) noteMembers(m *wire.Message) {
 			continue
 		}
 		c.members.changing = true
+		c.explainEntry(e.Index)
 		c.members.add(position{e.Index, e.Term}, e.Members, false)
 	}
 }
@@ -107,19 +112,50 @@ func (ms *members) add(at position, m *wire.Members, inSnapshot bool) {
 
 // quorum reports whether the nodes for which counts is true may be a quorum for the leader of t, while its log reaches
 // at least index. Otherwise it also returns the voters of which they are not a majority.
+func (c *Checker) quorum(t *term, index int64, counts func(raft.NodeID) bool) (voters []raft.NodeID, ok bool) {
+	if c.followsRequests() {
+		voters, ok = c.requestedQuorum(t, index, counts)
+		if !ok || !c.decodesMembers() {
+			return voters, ok
+		}
+	}
+	return c.decodedQuorum(t, index, counts)
+}
+
+// unanimous reports whether all voters count, in a configuration that the leader of t may use for an index.
+func (c *Checker) unanimous(t *term, index int64, counts func(raft.NodeID) bool) bool {
+	all := func(voters []raft.NodeID) bool { return count(voters, counts) == len(voters) }
+	if c.followsRequests() && !c.decodesMembers() {
+		return all(c.requestedVoters(t, index, counts))
+	}
+	latest := c.latestConfiguration(t, index)
+	return slices.ContainsFunc(c.members.seen, func(g configuration) bool { return g.index >= latest && all(g.Voters) })
+}
+
+// latestConfiguration returns the index of the latest decoded configuration that the leader of t has up to an index. A
+// leader that has not shown its log must have those that earlier terms have committed.
+func (c *Checker) latestConfiguration(t *term, index int64) (latest int64) {
+	for _, g := range c.members.seen[1:] {
+		inherited := t.campaign == nil && g.index <= t.inherited.index && c.committed.termAt(g.index) == g.term
+		if inherited || g.index <= index && t.log.termAt(g.index) == g.term {
+			latest = max(latest, g.index)
+		}
+	}
+	return latest
+}
+
+// decodedQuorum is [Checker.quorum] by the decoded configurations.
 //
 // The leader uses the latest configuration in its log. That is one of those seen, or follows a committed one and has
 // not been sent yet. Such a change adds or removes one voter, or enters or leaves a joint configuration, so its quorum
 // still includes half of the voters before it.
-func (c *Checker) quorum(t *term, index int64, counts func(raft.NodeID) bool) (voters []raft.NodeID, ok bool) {
+func (c *Checker) decodedQuorum(t *term, index int64, counts func(raft.NodeID) bool) (voters []raft.NodeID, ok bool) {
 	// The leader cannot have left a joint configuration of its own before it has committed that.
-	latest, limit := int64(0), int64(unbounded)
+	latest, limit := c.latestConfiguration(t, index), int64(unbounded)
 	for _, g := range c.members.seen[1:] {
-		if g.index <= index && t.log.termAt(g.index) == g.term {
-			latest = max(latest, g.index)
-			if len(g.Outgoing) > 1 && g.term == t.number && !g.within(t.justified) {
-				limit = index
-			}
+		own := g.index <= index && g.term == t.number && t.log.termAt(g.index) == g.term
+		if own && len(g.Outgoing) > 1 && !g.within(t.justified) {
+			limit = index
 		}
 	}
 	if latest == 0 && c.Dialect.Joins {

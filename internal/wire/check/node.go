@@ -47,6 +47,7 @@ type node struct {
 	acceptsEmpty bool
 
 	inbox inbox
+	aware awareness
 }
 
 func (n *node) restart(event uint64) {
@@ -55,6 +56,7 @@ func (n *node) restart(event uint64) {
 	n.shown = n.shown[:0]
 	n.holdings = slices.DeleteFunc(n.holdings, func(h holding) bool { return h.volatile })
 	n.inbox.restart()
+	n.aware = awareness{}
 }
 
 func (n *node) erase() {

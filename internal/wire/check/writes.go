@@ -107,7 +107,7 @@ func (c *Checker) WritesGap() string {
 		return ""
 	case !has(c.Dialect, needsWrites):
 		return "the messages do not show which entries a follower has acknowledged"
-	case c.members.requested:
+	case c.members.requested && !c.followsRequests():
 		return "writes are not followed in the entries after a membership change"
 	case !c.QuorumsChecked():
 		return "the messages do not show the voters of a cluster that has formed by joins or changed its members"

@@ -138,3 +138,12 @@ func (o *observer) Stopped(id raft.NodeID) {
 
 func (o *observer) Erased(id raft.NodeID) { o.checker.Erased(id) }
 func (o *observer) MembersChanging()      { o.checker.MembersChanging() }
+
+func (o *observer) ChangeRequested(id raft.NodeID, votes bool) {
+	o.outcome.Changes = true
+	o.checker.ChangeRequested(id, votes)
+}
+
+func (o *observer) ChangeCommitted(id raft.NodeID, votes bool, by raft.NodeID) {
+	o.checker.ChangeCommitted(id, votes, by)
+}

@@ -27,7 +27,7 @@ func drawStyle(world *sim.World, t Trial) style {
 	known := t.Subject.Capabilities().Has(capability.Internals)
 	s := style{maxDelay: delays[draw("delay", uint64(len(delays)))], rejectsAtOnce: known}
 	d := &s.dialect
-	d.Paired, d.ShowsMembers = draw("paired", 2) == 1, known
+	d.Paired, d.ShowsMembers = draw("paired", 2) == 1, known && !t.HideMembers
 	if draw("first index", 2) == 1 {
 		d.Shift = wire.Shifts{Prev: 1, Last: 1, Commit: 1, Match: 1, Entry: 1}
 	}

@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -24,6 +25,8 @@ type Trial struct {
 	Complete bool
 	// Clients adds what is checked for a server with a client: the history, the audit, and that no node exits.
 	Clients bool
+	// HideMembers hides the contents of configuration entries, and skips the scenarios without membership changes.
+	HideMembers bool
 	// Scenarios, if set, replace the generators.
 	Scenarios []*script.Scenario
 }
@@ -63,6 +66,8 @@ type Outcome struct {
 	// Style describes how the messages were presented, and Messages counts them.
 	Style    string
 	Messages int
+	// Changes is set if a membership change was requested, and Counted if quorums were still checked at the end.
+	Changes, Counted bool
 }
 
 // Scenario returns the scenario for a seed. The seeds take turns among the scenarios, or among the generators.
@@ -91,6 +96,9 @@ func (t Trial) Scenario(seed uint64) *script.Scenario {
 // Run runs the scenario of a seed with no checks of node state.
 func (t Trial) Run(seed uint64) (Outcome, error) {
 	scenario := t.Scenario(seed)
+	if t.HideMembers && !slices.Contains(faultmodel.Injected(scenario), subject.FaultMembership) {
+		return Outcome{}, nil
+	}
 	var o *observer
 	options := verdict.Options{Subject: t.Subject, Blind: true}
 	options.Each = func(r *verdict.Run, _ *sim.Event) {
@@ -111,5 +119,6 @@ func (t Trial) Run(seed uint64) (Outcome, error) {
 	if f := o.world.Failure(); t.Clients && o.outcome.Violation == "" && f != nil && slices.Contains(exits, f.Kind) {
 		o.outcome.Violation = fmt.Sprintf("%s: %v", script.NoPanic, f)
 	}
+	o.outcome.Counted = o.checker.QuorumsChecked()
 	return o.outcome, nil
 }

@@ -39,3 +39,10 @@ func TestNoFalseAlarmWithClients(t *testing.T) {
 		require.Empty(t, summary.Violations)
 	}
 }
+
+func TestNoFalseAlarmWithHiddenConfigurations(t *testing.T) {
+	summary, err := Trial{HideMembers: true}.Campaign(1, 200, 5)
+	require.NoError(t, err)
+	require.Empty(t, summary.Violations)
+	require.Greater(t, 2*summary.Counted, summary.Changes)
+}

@@ -17,6 +17,7 @@ func main() {
 	violations := flag.Int("violations", 1, "stop after this many violations")
 	flag.BoolVar(&trial.Complete, "complete", false, "remove no fields from the messages")
 	flag.BoolVar(&trial.Clients, "clients", false, "also check the client history, and audit generated runs")
+	flag.BoolVar(&trial.HideMembers, "hide-members", false, "run only membership changes, with undecoded configurations")
 	rules := flag.Bool("rules", false, "run the scenarios of the rules instead of generated ones")
 	builtIn := flag.Bool("built-in", false, "run the built-in scenarios instead of generated ones")
 	flag.Parse()
