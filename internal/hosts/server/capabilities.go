@@ -37,6 +37,7 @@ func (s *server) capabilities() *capability.Set {
 	}
 	c.Have, c.Operator = c.Have|capability.Operated, s.operatorCapabilities()
 	c.Options = s.file.Options()
+	grant(capability.ThreadStalls, c.Architecture == "amd64")
 	grant(capability.Digests, s.found.Digests)
 	grant(capability.Roles, s.file.Log.Leader != nil)
 	grant(capability.Candidates, s.file.Log.Candidate != nil)

@@ -249,3 +249,10 @@ func (n *node) Yield() {
 		h.machine.Kernel.Yield()
 	}
 }
+
+// WatchLocks implements [operator.Staller].
+func (n *node) WatchLocks(decide func(operator.Lock) time.Duration) {
+	for _, h := range n.hosts {
+		h.machine.Kernel.WatchLocks(decide)
+	}
+}

@@ -62,7 +62,7 @@ func (p *process) exec(n *vfs.Inode, name string, argv, env []string, mask sigse
 	if p.real != nil {
 		p.dropImage()
 	}
-	p.real, p.memory = tracee.Process, &addressSpace{}
+	p.real, p.memory, p.locksTrapped = tracee.Process, &addressSpace{}, false
 	p.exe, p.exePath, p.argv, p.credentials = n, n.Path(), argv, user
 	for s, action := range p.actions {
 		if action.Handler != handlerIgnore {

@@ -15,6 +15,7 @@ import (
 
 	"raftsim/internal/linux/kernel/netstack"
 	"raftsim/internal/linux/kernel/vfs"
+	"raftsim/internal/linux/source"
 )
 
 // Host is one boot of a simulated computer with one CPU. Guests run only inside Wake, Deliver and Synced.
@@ -49,8 +50,9 @@ type Host struct {
 	spinner  *thread
 	spinLoop int
 	// schedule is the state of the generator with which a running process picks its threads.
-	schedule uint64
-	loan     loan
+	schedule    uint64
+	loan        loan
+	lockWatcher func(source.Lock) time.Duration
 	// treeEpoch counts the calls that may have changed where a path leads.
 	treeEpoch uint64
 	// dialed holds the local addresses of the open connections of Go code.

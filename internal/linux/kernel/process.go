@@ -49,6 +49,8 @@ type process struct {
 	described *openFile
 	// settingActions means that the process has just set a signal action, and will probably set more.
 	settingActions bool
+	// locksTrapped is set while the real process reports its locks.
+	locksTrapped bool
 
 	undirected  signalQueue
 	itimers     [3]intervalTimer

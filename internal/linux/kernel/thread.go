@@ -235,6 +235,7 @@ func (t *thread) fruitless(result int64) bool {
 func (t *thread) resume() {
 	h := t.host
 	shared := h.machine.tracer.Shared
+	t.updateLockTraps()
 	t.publish(shared)
 	budget := shared.Budget
 	h.spinner = nil
@@ -252,6 +253,8 @@ func (t *thread) resume() {
 	case last.gone:
 	case h.loan.outcome != fileop.Succeed:
 		h.fs.WithOutcome(h.loan.outcome, func() { last.settle(last.dispatch) })
+	case stop.Stall > 0:
+		last.stall(stop.Stall)
 	case stop.Loop > 0:
 		last.preempt(stop.Loop)
 	case stop.Fault != nil:

@@ -120,6 +120,9 @@ func (*Host) ReadOnlyPaths() []string { return nil }
 // WatchFiles reports each operation on the host's disk.
 func (*Host) WatchFiles(func(FileEvent)) {}
 
+// WatchLocks reports each acquisition of a mutex.
+func (*Host) WatchLocks(func(source.Lock) time.Duration) {}
+
 // Yield returns control to the event loop.
 func (*Host) Yield() {}
 

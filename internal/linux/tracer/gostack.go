@@ -58,6 +58,10 @@ func goSymbols(path string) *gosym.Table {
 	if err != nil {
 		return nil
 	}
+	return goTable(image)
+}
+
+func goTable(image *elf.File) *gosym.Table {
 	section, text := source.GoSection(image), image.Section(".text")
 	if section == nil || text == nil {
 		return nil

@@ -32,14 +32,19 @@ type fileLines struct {
 	isInterpreter              bool
 }
 
+// lineTable returns the lines of a program's own code, or nil.
+func (s *fileSites) lineTable(file *os.File) *source.Table {
+	s.lines.readTable.Do(func() {
+		machine := source.Machine{AnchorName: goAnchorFunction, Anchor: s.goAnchor, Decode: describeInstruction}
+		s.lines.table, s.lines.err = source.Read(file, machine)
+	})
+	return s.lines.table
+}
+
 // watchLines reports a program to the process's observer. file is its original.
 func (p *Process) watchLines(file *os.File, sites *fileSites, bias uint64) {
 	lines := &sites.lines
-	lines.readTable.Do(func() {
-		machine := source.Machine{AnchorName: goAnchorFunction, Anchor: sites.goAnchor, Decode: describeInstruction}
-		lines.table, lines.err = source.Read(file, machine)
-	})
-	p.hasLines, p.isGo = lines.table != nil, sites.isGo
+	p.hasLines, p.isGo = sites.lineTable(file) != nil, sites.isGo
 	if listener := p.observer(lines.table, lines.err); listener != nil && lines.table != nil {
 		p.lines = &lineWatch{listener, lines.table, bias}
 	}

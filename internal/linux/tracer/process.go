@@ -81,6 +81,10 @@ type Process struct {
 	realStack *signalStack
 	keyLog    keyLogHook
 	selects   selectTraps
+	locks     lockTraps
+	// sites describes the program, and bias is the distance by which it has been moved in memory.
+	sites *fileSites
+	bias  uint64
 	// goAnchor is the address of goAnchorFunction in memory, or 0.
 	goAnchor uint64
 	// random generates the results of instructions that return random numbers.
@@ -164,6 +168,7 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 			return nil, errors.Join(unix.ENOEXEC, p.Kill())
 		}
 	}
+	p.sites, p.bias = sites, entry-image.Entry
 	if p.observer != nil {
 		p.entry = entry
 		t.keepAuxv(&program)
@@ -334,7 +339,7 @@ func (t *Thread) fork(flags uint64) *Thread {
 		return nil
 	}
 	p := &Process{tracer: t.tracer, pid: int(pid), contexts: t.contexts, redirects: t.redirects, heap: t.heap}
-	p.selects = t.selects.clone()
+	p.selects, p.locks, p.sites, p.bias = t.selects.clone(), t.locks.clone(), t.sites, t.bias
 	p.files, p.keyLog, p.unrecognized = slices.Clone(t.files), t.keyLog, t.unrecognized
 	p.patches, p.observation = t.patches, t.observation
 	p.random.Seed(t.random.Uint64(), t.random.Uint64())

@@ -72,6 +72,8 @@ type Stop struct {
 	Fault *Siginfo
 	// Loop, unless zero, is the number of instructions in the spin loop at which the thread was preempted.
 	Loop int
+	// Stall, unless zero, is the time for which the thread is to stall before it acquires a lock.
+	Stall time.Duration
 }
 
 // Address returns the address of the next instruction.
@@ -228,6 +230,14 @@ func (t *Thread) handleSignal(s stop) (Stop, bool) {
 	info := new(Siginfo)
 	t.ptrace(unix.PTRACE_GETSIGINFO, 0, unsafe.Pointer(info))
 	if isTrap(s) && info.Code > 0 {
+		locks, stall := t.passLock()
+		if stall > 0 {
+			t.regs = t.state()
+			t.capture(elsewhere)
+		}
+		if locks {
+			return Stop{Stall: stall}, stall > 0
+		}
 		trapped, preempt := t.passSelect()
 		if preempt {
 			t.regs = t.state()

@@ -1,0 +1,47 @@
+package source
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// Lock is a place at which a program acquires a mutex.
+type Lock struct {
+	// Function is the short name of the function, or "" if the program is stripped.
+	Function string
+	// Address is the link address, which tells the places of one build apart.
+	Address uint64
+}
+
+// IsMangled reports whether a symbol is a function of C++ or Rust.
+func IsMangled(symbol string) bool {
+	return strings.HasPrefix(symbol, "_Z") || strings.HasPrefix(symbol, "_R")
+}
+
+var (
+	// nextIdentifier matches up to the length of an identifier. It skips the disambiguators and back references of Rust.
+	nextIdentifier = regexp.MustCompile(`^(?:[sB][0-9a-zA-Z]*_|[A-DF-Za-z_])*([0-9]+)`)
+	// unnamed matches the hashes and closures in Rust's symbols.
+	unnamed = regexp.MustCompile(`^(h[0-9a-f]{16})?$|\$`)
+)
+
+// PlainName returns the last identifier of a symbol's path. It is a label for reports, and no full demangling.
+func PlainName(symbol string) string {
+	if !IsMangled(symbol) {
+		return symbol
+	}
+	name, rest := symbol, symbol
+	for match := nextIdentifier.FindStringSubmatch(rest); match != nil; match = nextIdentifier.FindStringSubmatch(rest) {
+		rest = rest[len(match[0]):]
+		length, err := strconv.Atoi(match[1])
+		if err != nil || length > len(rest) {
+			break
+		}
+		if !unnamed.MatchString(rest[:length]) {
+			name = rest[:length]
+		}
+		rest = rest[length:]
+	}
+	return name
+}

@@ -1,0 +1,191 @@
+//go:build linux
+
+package tracer
+
+import (
+	"errors"
+	"maps"
+	"os"
+	"slices"
+	"time"
+
+	"raftsim/internal/linux/source"
+)
+
+// Threads otherwise switch only at system calls, so nothing could come between two critical sections. A lock trap
+// stops a thread just before it acquires a mutex. Unless the thread is to stall, the tracer steps over the instruction,
+// and the process cannot notice the trap.
+//
+// A stalled thread of a Go program would keep the only P, so a goroutine is put to sleep instead:
+//
+//  1. The inlined compare-and-swap of Mutex.Lock is made to fail. The slow path also acquires a free mutex.
+//  2. At the start of the called method, the goroutine enters time.Sleep in its place. Both take one word and return
+//     nothing, so the caller's frame is valid for the GC and for a move of the stack.
+//  3. Where time.Sleep would return, the goroutine enters the method. The mutex is not on the stack, so it has not
+//     moved, and the caller keeps it alive to unlock it.
+
+// maxLockHits is the number of hits after which a trap is removed. A spin loop is recognized only without traps.
+const maxLockHits = 4096
+
+// lockTraps is the state of a process.
+type lockTraps struct {
+	decide func(source.Lock) time.Duration
+	// traps is keyed by the address in memory, and sleepers by the goroutine.
+	traps    map[uint64]lockTrap
+	sleepers map[uint64]lockCall
+}
+
+type lockTrap struct {
+	lockSite
+	hits int
+}
+
+// lockCall is a call that a sleeping goroutine has yet to make.
+type lockCall struct{ method, mutex uint64 }
+
+// clone returns the state of a fork, which only passes the traps that it has inherited.
+func (l lockTraps) clone() lockTraps { return lockTraps{traps: maps.Clone(l.traps)} }
+
+// WatchLocks calls decide whenever the program's own code is about to acquire a mutex. The thread or goroutine stalls
+// for the result, if that is positive; see [Stop].Stall. file is the program.
+func (t *Thread) WatchLocks(file *os.File, decide func(source.Lock) time.Duration) {
+	found := &t.sites.locks
+	found.find.Do(func() { found.read(file, t.sites) })
+	t.locks.decide = decide
+	for _, site := range found.sites {
+		if site.kind != sleepReturn {
+			t.setLockTrap(site.Address+t.bias, site)
+		}
+	}
+	for _, m := range t.redirects.mappings {
+		if offset := m.sites.pthreadLock; offset != 0 && offset-m.offset < m.size && !t.sites.isGo {
+			t.setLockTrap(m.address+offset-m.offset, lockSite{kind: lockEntry})
+		}
+	}
+}
+
+// UnwatchLocks undoes WatchLocks. Stalls that have begun take their course.
+func (t *Thread) UnwatchLocks() {
+	t.locks.decide = nil
+	for _, address := range slices.Sorted(maps.Keys(t.locks.traps)) {
+		if t.locks.traps[address].kind != sleepReturn {
+			t.removeLockTrap(address)
+		}
+	}
+}
+
+func (t *Thread) setLockTrap(address uint64, site lockSite) {
+	if t.locks.traps == nil {
+		t.locks.traps = map[uint64]lockTrap{}
+	}
+	t.locks.traps[address] = lockTrap{lockSite: site}
+	t.patch(address, trapCode)
+}
+
+func (t *Thread) removeLockTrap(address uint64) {
+	delete(t.locks.traps, address)
+	t.unpatch(address)
+}
+
+// passLock reports whether the thread has stopped at a lock trap, and for how long it is to stall there.
+func (t *Thread) passLock() (trapped bool, stall time.Duration) {
+	address := t.regs.IP
+	trap, trapped := t.locks.traps[address]
+	switch {
+	case !trapped:
+		return false, 0
+	case trap.kind == sleepReturn:
+		t.passSleepReturn()
+		return true, 0
+	case trap.hits == maxLockHits:
+		t.removeLockTrap(address)
+		return true, 0
+	}
+	trap.hits++
+	t.locks.traps[address] = trap
+	if lock, ok := t.lockOf(trap.lockSite); ok && t.locks.decide != nil {
+		stall = t.locks.decide(lock)
+	}
+	switch {
+	case stall <= 0:
+		t.stepOverTrap()
+	case trap.kind == lockGo:
+		t.sleepBeforeLock(trap.lockSite, stall)
+	default:
+		return true, stall
+	}
+	return true, 0
+}
+
+// lockOf reports whether the program's own code acquires a mutex at the site that the thread has reached.
+func (t *Thread) lockOf(site lockSite) (source.Lock, bool) {
+	if site.kind != lockEntry {
+		return site.Lock, site.kind == lockGo || uint8(t.regs.AX) == 0
+	}
+	var returnAddress uint64
+	ok := t.Read(t.regs.SP, Bytes(&returnAddress))
+	found, call := &t.sites.locks, returnAddress-t.bias-1
+	return found.lockAt(call), ok && found.start <= call && call < found.end
+}
+
+// stepOverTrap executes the instruction under a lock trap. If that faults, the trap is removed, so that the program
+// gets the fault.
+func (t *Thread) stepOverTrap() bool {
+	address := t.regs.IP
+	if i, found := t.patches.search(address); found {
+		t.writeCode(address, t.patches.entries[i].original[:len(trapCode)])
+		if t.step() {
+			t.writeCode(address, trapCode)
+			return true
+		}
+	}
+	t.removeLockTrap(address)
+	return false
+}
+
+func (t *Thread) sleepBeforeLock(site lockSite, d time.Duration) {
+	const zeroFlag, maxSteps = 1 << 6, 256
+	r, method := &t.regs, site.callee+t.bias
+	if site.fastPath != 0 {
+		r.IP, r.Flags = r.IP+site.fastPath, r.Flags&^zeroFlag
+		t.setRegs(r)
+	} else if !t.stepOverTrap() {
+		return
+	}
+	for steps := 0; r.IP != method; steps++ {
+		if steps == maxSteps || !t.step() {
+			t.fail(errors.New("cannot stall a goroutine in " + site.Function + ", because its call of Mutex.Lock " +
+				"is not recognized; skip the fault pause"))
+			return
+		}
+	}
+	var stack struct{ low, high uint64 } // the first field of the runtime's g
+	if !t.Read(goroutine(r), Bytes(&stack)) || stack.low <= r.AX && r.AX < stack.high {
+		return // no other goroutine can use this mutex
+	}
+	if t.locks.sleepers == nil {
+		t.locks.sleepers = map[uint64]lockCall{}
+	}
+	t.locks.sleepers[goroutine(r)] = lockCall{method, r.AX}
+	for _, exit := range t.sites.locks.sites {
+		if exit.kind == sleepReturn {
+			t.setLockTrap(exit.Address+t.bias, exit)
+		}
+	}
+	r.IP, r.AX = t.sites.locks.sleep+t.bias, uint64(d)
+	t.setRegs(r)
+}
+
+func (t *Thread) passSleepReturn() {
+	r := &t.regs
+	switch call, stalled := t.locks.sleepers[goroutine(r)]; {
+	case stalled:
+		delete(t.locks.sleepers, goroutine(r))
+		r.IP, r.AX = call.method, call.mutex
+		t.setRegs(r)
+	case len(t.locks.sleepers) == 0:
+		t.removeLockTrap(r.IP)
+	default:
+		t.stepOverTrap()
+	}
+}
