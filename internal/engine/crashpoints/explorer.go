@@ -47,6 +47,7 @@ type identity struct {
 	site
 	overtaken  string
 	tear       drive.Tear
+	skips      bool
 	overwrites bool
 	guaranteed bool
 }
@@ -115,7 +116,7 @@ func withoutStreams(m Moment) []drive.Change {
 }
 
 // states lists the states of a moment: the changes survive up to each operation, also with the next write torn, or
-// they all survive except for one file's data, or for the latest names.
+// they all survive except for one change, one file's data, or the latest names.
 func states(m Moment, significant []drive.Change) (all []drive.State) {
 	const everything = ^uint64(0)
 	if len(m.Pending) > 0 {
@@ -127,6 +128,9 @@ func states(m Moment, significant []drive.Change) (all []drive.State) {
 		for _, tear := range c.Tears(m.POSIX) {
 			before.Torn, before.Tear = c.Serial, tear
 			all = append(all, before)
+		}
+		if c.Skippable {
+			all = append(all, drive.State{Names: everything, Data: everything, Skipped: c.Serial})
 		}
 	}
 	var files []string
@@ -187,6 +191,9 @@ func (e *Explorer) identify(p Point, guaranteed bool) identity {
 	var labels []string
 	for _, c := range p.overtaken {
 		labels = append(labels, e.label(c))
+		if c.Serial == p.State.Skipped {
+			id.skips, id.overwrites = true, !c.Grows
+		}
 	}
 	if len(labels) > 0 {
 		id.site = site{kept: e.label(p.kept)}

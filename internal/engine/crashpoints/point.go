@@ -39,6 +39,9 @@ func (p Point) String() string {
 	}
 	if len(p.overtaken) > 0 {
 		text += ", and undid an unsynced operation: " + describe(p.overtaken[0])
+		if c := p.overtaken[0]; c.Serial == p.State.Skipped && c.Kind == drive.Write {
+			text += fmt.Sprintf(" (%d B at offset %d), although later writes arrived", c.Size, c.Offset)
+		}
 	}
 	return printable.Text(text)
 }

@@ -91,6 +91,7 @@ func (r *Run) newFailure(f *observe.Finding, earlier []Failure) Failure {
 		r.noteFormation(&one)
 		r.adviseDiskless(&one)
 		r.notePOSIX(&one)
+		r.noteReplacement(&one)
 		r.labelOutsideModel(&one)
 		one.Fields.LibraryBug, one.Fields.LibraryEvidence = r.watch.LibraryBug(f)
 	}

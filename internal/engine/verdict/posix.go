@@ -1,6 +1,12 @@
 package verdict
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+
+	"raftsim/internal/util/printable"
+	"raftsim/raft"
+)
 
 // notePOSIX says so if a violation follows a power failure that only the POSIX disk rules allow.
 func (r *Run) notePOSIX(f *Failure) {
@@ -12,5 +18,20 @@ func (r *Run) notePOSIX(f *Failure) {
 				return
 			}
 		}
+	}
+}
+
+// noteReplacement says so if a node's latest loss includes data that ext4 would have saved with a rename.
+func (r *Run) noteReplacement(f *Failure) {
+	seen := map[raft.NodeID]bool{}
+	for _, crash := range slices.Backward(r.play.World.PowerFailures()) {
+		for _, lost := range crash.Lost {
+			if lost.Replacing && !seen[crash.Node] {
+				f.Detail += fmt.Sprintf("; %v kept a rename over %s but lost the new file's unsynced data, which ext4 "+
+					"prevents by default (auto_da_alloc) and other file systems may not", crash.Node, printable.Text(lost.Path))
+				return
+			}
+		}
+		seen[crash.Node] = true
 	}
 }

@@ -75,6 +75,9 @@ func (d *Drive) crashNames(fate Fate, plan *State) (losses []Loss) {
 	}
 	prefix := d.journal[:uint64(len(d.journal))-undone]
 	kept := d.closure(func(c *nameChange) bool {
+		if plan != nil && c.serial == plan.Skipped {
+			return false
+		}
 		return len(prefix) > 0 && c.serial <= prefix[len(prefix)-1].serial ||
 			reorder && d.env.Draw("crash keeps name", 2) == 1
 	}, false)
@@ -83,6 +86,9 @@ func (d *Drive) crashNames(fate Fate, plan *State) (losses []Loss) {
 		if kept[i] {
 			overtaken = overtaken || !d.safeOnLinux(c.stamp)
 			continue
+		}
+		if c.file.replacement == c.serial {
+			c.file.replacement = 0
 		}
 		loss := Loss{Kind: c.kind, Path: cmp.Or(c.to.Path, c.from.Path), At: c.at}
 		if c.kind == Rename {
@@ -192,10 +198,18 @@ func (c *fileCrash) scatter(change *dataChange) {
 	} else if change.data == nil {
 		change.applyTo(&c.file.pages)
 	}
+	c.applySectors(change, func(sector int64) bool {
+		c.behind[sector] = c.behind[sector] || c.draw("crash sector", 2) == 1
+		return !c.behind[sector]
+	})
+}
+
+// applySectors applies the sectors of a write that arrive, and loses the others.
+func (c *fileCrash) applySectors(change *dataChange, arrives func(sector int64) bool) {
 	for from := change.offset; from < change.end(); {
 		sector := from / sectorSize
 		to := min((sector+1)*sectorSize, change.end())
-		if c.behind[sector] = c.behind[sector] || c.draw("crash sector", 2) == 1; c.behind[sector] {
+		if !arrives(sector) {
 			c.lose(change, from, to)
 			c.extend(from, to)
 		} else {
@@ -222,6 +236,7 @@ func (c *fileCrash) lose(change *dataChange, from, to int64) {
 	loss.Offset = min(loss.Offset, from)
 	loss.Bytes += to - from
 	loss.POSIXOnly = loss.POSIXOnly || !change.failed && c.drive.safeOnLinux(change.stamp)
+	loss.Replacing = loss.Replacing || !change.failed && !c.drive.Lies && change.serial < c.file.replacement
 	if kind == Write && change.serial != c.lastWrite {
 		c.lastWrite = change.serial
 		loss.Writes++

@@ -83,6 +83,8 @@ type File struct {
 	changes []dataChange
 	failed  int
 	listed  bool // in Drive.dirty
+	// replacement is the serial of the latest rename of this file over another, or 0.
+	replacement uint64
 }
 
 // stamp identifies a change that is not durable.

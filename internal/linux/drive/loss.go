@@ -34,6 +34,8 @@ type Loss struct {
 	Offset int64 `json:"offset,omitempty"`
 	// POSIXOnly is set if ext4, XFS and btrfs cannot lose the change in this way.
 	POSIXOnly bool `json:"posix_only,omitempty"`
+	// Replacing is set if a later rename of the file over another has survived. By default, ext4 writes the data first.
+	Replacing bool `json:"-"`
 }
 
 // String returns a noun phrase for the lost change.

@@ -45,6 +45,9 @@ func (d *Drive) Remove(f *File, at Name) { d.addName(nameChange{kind: Remove, fi
 // Rename records a rename. replaced may be nil.
 func (d *Drive) Rename(f *File, from, to Name, replaced *File) {
 	d.addName(nameChange{kind: Rename, file: f, from: from, to: to, replaced: replaced})
+	if replaced != nil {
+		f.replacement = d.lastChange
+	}
 }
 
 // Chmod records a new mode of the file at a path.

@@ -18,6 +18,8 @@ type Change struct {
 	Offset, Size int64
 	// Grows is set for a write that ends beyond the file.
 	Grows bool
+	// Skippable is set if the change can be lost while later changes of its file, or later names, survive.
+	Skippable bool
 }
 
 // OnData reports whether the change is a write or a new length.
@@ -43,6 +45,9 @@ type State struct {
 	Names, Data uint64
 	// Without is the path of a file that loses its changes of data all the same, or "".
 	Without string
+	// Skipped is the serial of a skippable change that is lost all the same, or 0. A write keeps the sectors that it
+	// shares with later writes.
+	Skipped uint64
 	// Torn is the serial of a write after Data that survives in part, or 0. It must be its file's next change.
 	Torn uint64
 	Tear Tear
@@ -50,6 +55,9 @@ type State struct {
 
 // Keeps reports whether a change survives whole.
 func (s State) Keeps(c Change) bool {
+	if c.Serial == s.Skipped {
+		return false
+	}
 	if c.OnData() {
 		return c.Serial <= s.Data && c.Path != s.Without
 	}
@@ -94,17 +102,18 @@ func (d *Drive) paths() map[*File]string {
 // have no name.
 func (d *Drive) Pending() (pending []Change) {
 	d.WriteBack()
-	for _, c := range d.journal {
+	for i, c := range d.journal {
 		change := Change{Serial: c.serial, Kind: c.kind, Path: cmp.Or(c.to.Path, c.from.Path)}
 		if c.kind == Rename {
 			change.From = c.from.Path
 		}
+		change.Skippable = d.canSkipName(i)
 		pending = append(pending, change)
 	}
 	paths := d.paths()
 	for _, f := range d.dirty {
 		if path := paths[f]; path != "" {
-			pending = append(pending, f.pending(path)...)
+			pending = append(pending, d.markSkippable(f.pending(path))...)
 		}
 	}
 	slices.SortFunc(pending, func(a, b Change) int { return cmp.Compare(a.Serial, b.Serial) })
@@ -140,6 +149,8 @@ func (c *fileCrash) follow(s *State) []Loss {
 		switch change := &c.file.changes[i]; {
 		case change.serial == s.Torn:
 			torn = append(torn, *change)
+		case change.serial == s.Skipped:
+			c.skip(change, c.file.changes[i+1:])
 		case change.serial <= s.Data && c.path != s.Without:
 			change.applyTo(&c.file.pages)
 		default:

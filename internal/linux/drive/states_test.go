@@ -53,8 +53,8 @@ func TestPlannedCrashLeavesItsState(t *testing.T) {
 		{Names: create, Data: create}: {"a": "old", "tmp": ""},
 		{Names: write, Data: write}:   {"a": "old", "tmp": "new"},
 		{Names: rename, Data: rename}: {"a": "new"},
-		{rename, rename, "/a", 0, ""}: {"a": ""},
-		{create, 0, "", write, Blank}: {"a": "old", "tmp": "\x00\x00\x00"},
+		{Names: rename, Data: rename, Without: "/a"}: {"a": ""},
+		{Names: create, Torn: write, Tear: Blank}:    {"a": "old", "tmp": "\x00\x00\x00"},
 	} {
 		d, _ := replacing()
 		d.Plan(state)
