@@ -37,6 +37,9 @@ func (n *node) onAppend(request appendRequest) appendReply {
 		return appendReply{Term: n.term}
 	}
 	n.follow(request.Term)
+	if appendRace.on {
+		n.relock()
+	}
 	matches := n.matches(request.PrevLogIndex, request.PrevLogTerm)
 	if (len(request.Entries) > 0 || !heartbeatNoReset.on) && (matches || !rejectionKeepsTimer.on) {
 		n.resetTimer()

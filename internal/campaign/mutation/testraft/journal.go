@@ -76,15 +76,12 @@ func decodeRecords(data []byte) (records []record, size int) {
 }
 
 func (n *node) loadJournal() error {
-	if err := storages.enable(split(*storageNames)); err != nil {
-		return fmt.Errorf("%w; -storage takes one of\n%s", err, storages)
-	}
 	if err := readFile(filepath.Join(n.dir, snapshotFile), &n.log.Snapshot); err != nil {
 		return err
 	}
 	path := filepath.Join(n.dir, journalFile)
 	data, err := os.ReadFile(path)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err != nil && !errors.Is(err, fs.ErrNotExist) && !readErrorIgnored.on {
 		return err
 	}
 	records, size := decodeRecords(data)
@@ -121,7 +118,10 @@ func (n *node) updateJournal() error {
 		if installed && installEmptiesLog.on || !installed && journalFirst.on {
 			return errors.Join(n.rewriteJournal(), saveSnapshot())
 		}
-		return errors.Join(saveSnapshot(), n.rewriteJournal())
+		if err := saveSnapshot(); err != nil {
+			return err
+		}
+		return n.rewriteJournal()
 	}
 	common := n.log.Snapshot.Index
 	for common < min(n.log.lastIndex(), journaled.lastIndex()) && n.log.at(common+1) == journaled.at(common+1) {
@@ -150,8 +150,7 @@ func writeSynced(path string, mode int, data []byte) error {
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(data)
-	return errors.Join(err, f.Sync(), f.Close())
+	return errors.Join(writeAndSync(f, data), f.Close())
 }
 
 func createTemporary(path string) (*os.File, error) {

@@ -20,7 +20,7 @@ func crashPoints(t *testing.T, file string, flags ...string) scenarios.Result {
 
 func TestCrashPointsPassACorrectJournal(t *testing.T) {
 	t.Parallel()
-	r := crashPoints(t, buildServer(t), "-storage=correct")
+	r := crashPoints(t, buildServer(t), "-storage=term-pointer")
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Equal(t, rule.Held, r.Rules[0].Outcome(), r.Rules[0].String())
 }
@@ -29,10 +29,11 @@ func TestCrashPointsNameTheWindowOfABug(t *testing.T) {
 	t.Parallel()
 	file := buildServer(t)
 	for bug, want := range map[string]string{
-		"term-in-place":     `between truncating \S+/term.json to 0 B and writing \S+/term.json`,
-		"torn-record-fatal": `no-panic: .* writing \S+/journal, which tore that write`,
-		"torn-record-kept":  `without that entry; .* writing \S+/journal, which tore that write`,
-		"journal-first":     `between renaming \S+/journal.tmp to \S+/journal and creating \S+/snapshot.json.tmp`,
+		"term-in-place":                 `between truncating \S+/term.json to 0 B and writing \S+/term.json`,
+		"torn-record-fatal":             `no-panic: .* writing \S+/journal, which tore that write`,
+		"torn-record-kept":              `without that entry; .* writing \S+/journal, which tore that write`,
+		"term-pointer,pointer-one-sync": `no-panic: .*writing \S+/term.json .*although later writes arrived`,
+		"journal-first":                 `between renaming \S+/journal.tmp to \S+/journal and creating \S+/snapshot.json.tmp`,
 	} {
 		t.Run(bug, func(t *testing.T) {
 			r := crashPoints(t, file, "-storage="+bug)

@@ -25,6 +25,9 @@ func (n *node) newProgress() *progress {
 }
 
 func (n *node) becomeLeader() {
+	if electionRace.on {
+		n.relock()
+	}
 	log.Printf("leader of term %d", n.term)
 	n.role, n.leaseVoid = leader, false
 	if !transferOutlives.on {

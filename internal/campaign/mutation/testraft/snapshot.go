@@ -32,6 +32,9 @@ func (n *node) compact() {
 	if !compactionDropsSuffix.on {
 		compacted.Entries = n.log.after(n.commit)
 	}
+	if compactionRace.on {
+		n.relock()
+	}
 	n.log = compacted
 	if compactionRemovesLog.on {
 		if err := errors.Join(os.Remove(filepath.Join(n.dir, logFile)), syncDir(n.dir)); err != nil {

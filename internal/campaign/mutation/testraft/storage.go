@@ -21,6 +21,9 @@ type termState struct {
 }
 
 func (n *node) load() error {
+	if err := storages.enable(split(*storageNames)); err != nil {
+		return fmt.Errorf("%w; -storage takes one of\n%s", err, storages)
+	}
 	// A process that was killed between a rename and its sync leaves a file that is visible but not yet durable.
 	if err := syncDir(n.dir); err != nil {
 		return err
@@ -83,7 +86,11 @@ func readFile(path string, value any) error {
 	if len(data) == 0 {
 		return nil
 	}
-	if err := json.Unmarshal(data, value); err != nil {
+	decode := json.Unmarshal
+	if termPointer.on && filepath.Base(path) == termFile {
+		decode = decodePointed
+	}
+	if err := decode(data, value); err != nil {
 		return fmt.Errorf("cannot read %s: %w", path, err)
 	}
 	return nil
@@ -101,6 +108,9 @@ func replaceBytes(path string, data []byte) error {
 	if termInPlace.on && filepath.Base(path) == termFile {
 		return overwrite(path, data)
 	}
+	if termPointer.on && filepath.Base(path) == termFile {
+		return appendPointed(path, data)
+	}
 	f, err := createTemporary(path + ".tmp")
 	if err != nil {
 		return err
@@ -117,10 +127,10 @@ func replaceBytes(path string, data []byte) error {
 			return err
 		}
 	}
-	if err := os.Rename(f.Name(), path); err != nil {
+	if err := os.Rename(f.Name(), path); err != nil && !renameErrorIgnored.on {
 		return err
 	}
-	if noDirSync.on {
+	if noDirSync.on || renamesOneSync.on && filepath.Base(path) == snapshotFile {
 		return nil
 	}
 	return syncDir(filepath.Dir(path))

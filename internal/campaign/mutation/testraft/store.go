@@ -98,6 +98,9 @@ func (n *node) propose(c command, done chan result) {
 		done <- notLeader
 		return
 	}
+	if proposalRace.on {
+		n.relock()
+	}
 	n.appendCommand(c)
 	if c.Op == "put" && answerBeforeCommit.on {
 		done <- stored

@@ -1,0 +1,16 @@
+package main
+
+// These bugs release the lock between a check and the action that relies on it. They make no system call in between, so
+// they show only if a goroutine stalls there.
+var (
+	appendRace     = options.add("append-race", "a bug: a follower unlocks after it has checked an append's term")
+	proposalRace   = options.add("proposal-race", "a bug: a leader unlocks after it has checked that it leads")
+	electionRace   = options.add("election-race", "a bug: a candidate unlocks after it has counted a majority")
+	compactionRace = options.add("compaction-race", "a bug: a node unlocks before it replaces its log by a shorter copy")
+)
+
+// relock ends a critical section and starts the next.
+func (n *node) relock() {
+	n.mu.Unlock()
+	n.mu.Lock()
+}
