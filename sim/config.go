@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
+	"raftsim/internal/linux/fileop"
 	"raftsim/raft"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
@@ -88,6 +89,8 @@ type Disk struct {
 	// process, until a power failure. Later syncs succeed without persisting it, unless it is rewritten; see
 	// [wal.Rewriter].
 	FailSyncs bool
+	// Errors makes every operation of some other kinds fail. Scenario files set it.
+	Errors fileop.Errors `json:",omitempty"`
 	// Lies makes syncs succeed without persisting anything. The data stays readable until a crash, and the first sync
 	// after Lies is cleared persists it. This fault is outside Raft's model.
 	Lies bool

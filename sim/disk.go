@@ -121,6 +121,7 @@ func (d *disk) set(c Disk) {
 	}
 	d.configureDrive(c)
 	d.spec = c
+	d.connectDrive()
 	d.least = max(c.SyncLatency.Min, 0)
 	d.spread = uint64(max(c.SyncLatency.Max, d.least)-d.least) + 1
 }

@@ -111,7 +111,7 @@ func (w *World) Disk(id raft.NodeID) Disk {
 	return Disk{}
 }
 
-// DiskFaults returns the number of failed writes and syncs on a node's disk.
+// DiskFaults returns the number of failed operations on a node's disk.
 func (w *World) DiskFaults(id raft.NodeID) uint64 {
 	if n := w.node(id); n != nil {
 		return n.disk.faults
@@ -262,6 +262,9 @@ func (c Disk) String() string {
 	}
 	if c.FailSyncs {
 		text += ", syncs fail"
+	}
+	if c.Errors != 0 {
+		text += ", these operations fail: " + c.Errors.String()
 	}
 	if c.Crashes > 0 {
 		text += fmt.Sprintf(", the node crashes at one of the first %d moments at which a sync begins or ends", c.Crashes)

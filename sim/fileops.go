@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 
 	"raftsim/internal/linux/fileop"
@@ -22,8 +23,22 @@ func (w *World) WatchFiles(id raft.NodeID, decide func(fileop.Op) fileop.Outcome
 	}
 }
 
+// FileError is an operation that a function of [World.WatchFiles] has made fail.
+type FileError struct {
+	Node raft.NodeID
+	// Event is the event in which the node started the operation.
+	Event EventID
+	Op    fileop.Op
+}
+
+// FileErrors returns the operations that have been made to fail so far. The caller must not modify the result.
+func (w *World) FileErrors() []FileError { return w.fileErrors }
+
+// Failing reports whether the settings make any operation return an error.
+func (c Disk) Failing() bool { return c.Full || c.FailSyncs || c.Errors != 0 }
+
 // intercepts reports whether operations have to pass through decide.
-func (d *disk) intercepts() bool { return d.watcher != nil }
+func (d *disk) intercepts() bool { return d.watcher != nil || d.spec.Errors != 0 }
 
 func (d *disk) connectDrive() {
 	if d.drive == nil {
@@ -36,7 +51,14 @@ func (d *disk) connectDrive() {
 }
 
 func (d *disk) decide(op fileop.Op) fileop.Outcome {
-	outcome := d.watcher(op)
+	outcome := d.spec.Errors.Outcome(op.Kind)
+	if d.watcher != nil {
+		chosen := d.watcher(op)
+		if w := d.node.world; chosen.Fails() {
+			w.fileErrors = append(w.fileErrors, FileError{d.node.id, w.event, op})
+		}
+		outcome = cmp.Or(outcome, chosen)
+	}
 	if outcome != fileop.Succeed {
 		d.node.world.Mix(uint64(op.Kind)<<8 | uint64(outcome))
 	}

@@ -62,6 +62,7 @@ type World struct {
 	resource io.Closer
 	// powerFailures is the result of [World.PowerFailures].
 	powerFailures []PowerFailure
+	fileErrors    []FileError
 }
 
 // script is a callback to come.

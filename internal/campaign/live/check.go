@@ -92,7 +92,7 @@ func impossible(a script.Action) string {
 		switch {
 		case a.Full:
 			what = "full"
-		case a.FailSyncs:
+		case a.FailSyncs || a.Errors != 0:
 			what = "failing"
 		case a.Stall != "":
 			return "disk: raftsim cannot stall the files of real nodes"

@@ -273,7 +273,7 @@ func (s *shrinker) plainEntry(i int) {
 	case script.SetDisk:
 		for _, less := range []script.SetDisk{
 			{Sync: a.Sync}, {Full: a.Full}, {FailSyncs: a.FailSyncs}, {Unsynced: a.Unsynced}, {Sync: a.Sync, Unsynced: a.Unsynced}, {Sync: a.Sync, AnyOrder: a.AnyOrder}, {Crashes: a.Crashes}, {Sync: a.Sync, Crashes: a.Crashes}, {Copied: a.Copied},
-			{Stall: a.Stall},
+			{Stall: a.Stall}, {Errors: a.Errors},
 		} {
 			if change(func(e *script.Entry) { e.Action = less }) {
 				break

@@ -38,7 +38,7 @@ func (t *timeline) mendDisks(e *entry) {
 	t.setDisks(e)
 	t.endStall(e)
 	for _, id := range e.nodes {
-		if d := t.p.Disk(id); t.p.World.GaveUp(id) != nil && !d.Full && !d.FailSyncs {
+		if d := t.p.Disk(id); t.p.World.GaveUp(id) != nil && !d.Failing() {
 			t.p.World.Restart(id)
 		}
 	}

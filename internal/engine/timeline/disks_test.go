@@ -72,6 +72,22 @@ expect:
 	require.Contains(t, r.Reached, "halted-by-disk")
 }
 
+func TestReplicaRecoversFromEachKindOfFileError(t *testing.T) {
+	for _, kind := range []string{"create", "write", "short-write", "sync", "rename", "read"} {
+		_, r := diskFaults(t, `
+duration: 6s
+cluster: {nodes: 3, snapshot_every: 10}
+clients: {count: 2, rate: 50/s, mix: {put: 100%}}
+timeline:
+  - {during: 2s..4s, disk: {fail: `+kind+`}, on: n1}
+  - {during: 1900ms..2100ms, crash: n1}
+expect:
+  - {by: end, replicas: identical}
+`)
+		require.Empty(t, r.NotExercised, kind)
+	}
+}
+
 func TestAFullDiskThatNobodyWritesToWasNotExercised(t *testing.T) {
 	_, r := diskFaults(t, `
 duration: 4s

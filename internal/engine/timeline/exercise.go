@@ -117,6 +117,9 @@ func (p *Play) lack(e *entry, quiet bool) string {
 	if a, ok := e.Action.(script.SetDisk); ok && what == "" && (a.Full || a.FailSyncs) && !p.timeline.metFaults(e) {
 		return "no write occurred during the fault"
 	}
+	if a, ok := e.Action.(script.SetDisk); ok && what == "" && a.Errors != 0 && !p.timeline.metFaults(e) {
+		return "no such file operation occurred during the fault"
+	}
 	if what == "" && p.keptSyncOrder(e) && e.Action == (script.SetDisk{AnyOrder: true}) {
 		return inOrder
 	}

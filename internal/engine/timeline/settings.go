@@ -89,6 +89,7 @@ func (p *Play) Disk(id raft.NodeID) sim.Disk {
 		now.Lies = now.Lies || a.Lies
 		now.AnyOrder = now.AnyOrder || a.AnyOrder
 		now.FailSyncs = now.FailSyncs || a.FailSyncs
+		now.Errors |= a.Errors
 		now.Crashes = max(now.Crashes, a.Crashes)
 		now.Copied = now.Copied || a.Copied
 		if a.Unsynced != script.FateDrawn {

@@ -68,7 +68,7 @@ func (p *progress) obstacle() exemption {
 	}
 	for _, a := range ids {
 		disk, drift := r.play.Disk(a), r.play.Drift(a)
-		if disk.Full || disk.FailSyncs || disk.Crashes > 0 || r.play.Timers(a).Early.Max > 0 ||
+		if disk.Failing() || disk.Crashes > 0 || r.play.Timers(a).Early.Max > 0 ||
 			max(drift, -drift) > maxDrift {
 			return exemptFault
 		}

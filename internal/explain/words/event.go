@@ -396,6 +396,7 @@ func disk(id raft.NodeID, d sim.Disk) string {
 	}{
 		{d.Full, "is full"},
 		{d.FailSyncs, "fails every sync"},
+		{d.Errors != 0, "returns errors (" + d.Errors.String() + ")"},
 		{d.Lies, "reports syncs without persisting them"},
 		{d.Copied, "will be rolled back to its current contents"},
 		{d.Crashes > 0, "crashes the node repeatedly during syncs"},

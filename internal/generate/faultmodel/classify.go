@@ -50,7 +50,7 @@ func Faults(action script.Action) []subject.Fault {
 		add(subject.FaultReorder, c.Reorder != nil && *c.Reorder > 0)
 	case script.SetDisk:
 		add(subject.FaultSlowDisk, a.Sync != nil || a.AnyOrder || a.Stall != "")
-		add(subject.FaultDiskError, a.Full || a.FailSyncs)
+		add(subject.FaultDiskError, a.Full || a.FailSyncs || a.Errors != 0)
 		add(subject.FaultCrash, a.Crashes > 0 || a.Unsynced != script.FateDrawn && !a.FailSyncs)
 		add(subject.FaultLyingSync, a.Lies)
 		add(subject.FaultRollback, a.Copied)

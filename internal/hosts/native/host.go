@@ -263,7 +263,7 @@ func (h *Host) Crashed(err *ExitError) {
 	// The end of a disk fault restarts the nodes that it has stopped, but a program may take longer to exit.
 	w := h.Env.World()
 	w.At(w.Now()+restartDelay, func() {
-		if d := w.Disk(h.ID); errors.Is(w.GaveUp(h.ID), err) && h.diskFailed() && !d.Full && !d.FailSyncs {
+		if d := w.Disk(h.ID); errors.Is(w.GaveUp(h.ID), err) && h.diskFailed() && !d.Failing() {
 			w.Restart(h.ID)
 		}
 	})

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftsim/internal/linux/fileop"
 	"raftsim/internal/util/glob"
 )
 
@@ -88,8 +89,11 @@ func (r *reader) disk(n *node) (Action, bool) {
 		d.Sync, sound = &v, sound && ok
 	}
 	if n := f.get("fail"); n != nil {
-		_, ok := r.word(n, "operation", []string{"sync"})
-		d.FailSyncs, sound = true, sound && ok
+		word, ok := r.word(n, "operation", fileop.ErrorNames())
+		d.FailSyncs, sound = word == fileop.Sync.String(), sound && ok
+		if !d.FailSyncs {
+			d.Errors = fileop.ErrorNamed(word)
+		}
 	}
 	if n := f.get("unsynced"); n != nil {
 		word, ok := r.word(n, "outcome", fateWords)
@@ -127,6 +131,9 @@ func (d SetDisk) parts() string {
 	}
 	if d.FailSyncs {
 		keys = append(keys, "fail: sync")
+	}
+	if d.Errors != 0 {
+		keys = append(keys, "fail: "+d.Errors.String())
 	}
 	if d.Unsynced != FateDrawn {
 		keys = append(keys, "unsynced: "+d.Unsynced.String())

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/google/jsonschema-go/jsonschema"
+
+	"raftsim/internal/linux/fileop"
 )
 
 func selectorSchema() *jsonschema.Schema {
@@ -64,7 +66,7 @@ func actionSchema() *jsonschema.Schema {
 	disk := object("",
 		property{"sync", "How long a sync takes. With the value lies, syncs succeed without persisting anything.",
 			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{times(), oneWord("lies")}}},
-		property{"fail", "Makes every sync return an error.", oneWord("sync")},
+		property{"fail", "Makes every operation of this kind return an error.", oneWord(fileop.ErrorNames()...)},
 		property{"unsynced", "The effect of a crash on unsynced writes. Random if not set.", oneWord(fateWords...)},
 		property{"order", "Lets syncs of different files complete out of order.", oneWord("any")},
 		property{"crash",

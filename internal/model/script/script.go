@@ -3,6 +3,7 @@ package script
 import (
 	"time"
 
+	"raftsim/internal/linux/fileop"
 	"raftsim/raft"
 )
 
@@ -295,6 +296,8 @@ type (
 		Sync                  *DurationRange
 		Full, FailSyncs, Lies bool
 		Unsynced              Fate
+		// Errors is the value of fail, unless that is sync.
+		Errors fileop.Errors
 		// AnyOrder lets syncs of different files complete out of order.
 		AnyOrder bool
 		// Crashes, if not 0, repeatedly crashes nodes at one of the first Crashes sync boundaries after each boot.
