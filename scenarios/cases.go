@@ -77,7 +77,7 @@ func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 	if (r.Verdict != Pass || r.Property != "") && !failedInAudit {
 		return
 	}
-	if c.Rule != nil {
+	if !c.Basic() {
 		return
 	}
 	e := &cases.Evidence{
@@ -99,20 +99,26 @@ func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 	}
 }
 
-// checkProvoked records the rules that a run was to test and did not. In a file of the user's, each is an expectation
-// that could not be checked.
+// checkProvoked records the rules that a run was to test and did not, and likewise its interruption. In a file of the
+// user's, each is an expectation that could not be checked.
 func checkProvoked(r *Result, own bool) {
+	var all []verdict.Unchecked
 	for _, e := range r.Rules {
-		if e.Total() > 0 {
-			continue
+		if e.Total() == 0 {
+			all = append(all, verdict.Unchecked{Check: "rule " + e.Rule, Reason: e.Reason, Remedy: e.Remedy})
 		}
-		missed := verdict.Unchecked{Check: "rule " + e.Rule, Reason: e.Reason, Remedy: e.Remedy, Expected: own}
+	}
+	if in := r.Interruption; in != nil && !in.Tested {
+		all = append(all, verdict.Unchecked{Check: "interrupt " + in.Activity, Reason: in.Reason, Remedy: in.Remedy})
+	}
+	for _, missed := range all {
+		missed.Expected = own
 		if own {
 			r.Unchecked = append(slices.Clip(r.Unchecked), missed)
 		}
 		if r.Verdict == Pass {
 			r.Missed = cmp.Or(r.Missed, &missed)
-			r.Omissions = append(slices.Clip(r.Omissions), noeffect.Note{Topic: missed.Check, Reason: e.Reason})
+			r.Omissions = append(slices.Clip(r.Omissions), noeffect.Note{Topic: missed.Check, Reason: missed.Reason})
 			r.NotExercised = noeffect.Lines(r.Omissions)
 		}
 	}

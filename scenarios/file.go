@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/explain"
 	"raftsim/internal/generate"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
@@ -104,7 +105,7 @@ func Shipped() ([]File, error) {
 //
 // "cases/election", "cases/leader-failure", "cases/rapid-timeouts", "cases/late-joiner" and "cases/log-inconsistency"
 // generate a scenario for each subject. So does "rules/" followed by the name of one of Raft's rules, such as
-// "rules/one-vote-per-term".
+// "rules/one-vote-per-term", and "interrupt/" followed by an activity, such as "interrupt/join/start/isolate-leader".
 func Load(name string) (File, error) { return LoadFor(nil, name) }
 
 // LoadFor is like [Load], for a subject that may fix its cluster. A file may then name nodes by their services, and
@@ -158,6 +159,9 @@ func load(under *subject.Subject, name string) (File, error) {
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
 		return File{}, err
+	}
+	if _, err := interruption.Parse(name); err != nil && strings.HasPrefix(name, interruption.Group+"/") {
+		return File{}, fmt.Errorf("%s: %w", name, err)
 	}
 	base, err := meant(name, shippedNames())
 	if err != nil {

@@ -57,6 +57,8 @@ type Row struct {
 	// Evidence is the sum of the runs of a rule's test.
 	Evidence rule.Evidence
 
+	// activity sums up the trials of a row that stands for an activity.
+	activity ActivityRecord
 	// instance is [scenarios.Result].Instance of the latest run in which the case took place.
 	instance string
 	// happened counts the passing runs in which the case took place. failures and known count the runs with new and
@@ -134,6 +136,7 @@ func (r *Row) add(run *scenarios.Result) {
 	for i := range run.Rules {
 		r.Evidence.Add(&run.Rules[i])
 	}
+	r.activity.add(run)
 	beforeAudit := func(one scenarios.Result) bool { return !InAudit(&one) }
 	passed := run.Verdict == scenarios.Pass || !slices.ContainsFunc(run.Split(), beforeAudit)
 	if passed && triage.Failed(run) {

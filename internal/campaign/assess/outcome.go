@@ -29,6 +29,8 @@ type Line struct {
 	// Text backs the outcome. Remedy, which may be empty, says how to complete the test.
 	Text   string `json:"detail"`
 	Remedy string `json:"remedy,omitempty"`
+	// Activity is set for an activity that has shown its steps.
+	Activity *ActivityRecord `json:"activity,omitempty"`
 }
 
 // Incomplete reports whether the line's runs have neither failed nor completed its test.
@@ -44,7 +46,10 @@ func (r *Row) Line() Line {
 	} else {
 		l.Outcome, l.Text = r.caseOutcome()
 	}
-	if l.Outcome == NotTested {
+	if r.IsActivity() && r.activity.Possible > 0 {
+		l.Activity = &r.activity
+	}
+	if l.Outcome == NotTested || l.Outcome == rule.NotCheckable && r.IsActivity() {
 		l.Remedy = r.Missed.Remedy
 	} else if l.Incomplete() {
 		l.Remedy = remedyOf(&r.Evidence)
@@ -75,6 +80,8 @@ func (r *Row) caseOutcome() (outcome, text string) {
 		return string(scenarios.Error), of(errors) + " could not be run"
 	case r.known > 0:
 		return Accepted, of(r.known) + " failed with a known cause"
+	case r.IsActivity():
+		return r.activityOutcome()
 	case r.Untested() != "":
 		return NotTested, r.Untested()
 	case len(r.auditFailures) > 0:

@@ -74,6 +74,9 @@ func (r *Runner) Run(ctx context.Context) error {
 	if r.Seeds == nil && r.subject().Capabilities().Has(capability.Costly) {
 		r.repeatRules(ctx)
 	}
+	if err := r.interruptActivities(ctx); err != nil {
+		return err
+	}
 	return r.runStages(ctx)
 }
 

@@ -43,6 +43,10 @@ func laterStages() []*stage {
 			seeds: amount{normal: 1, thorough: 8},
 		},
 		{
+			title: "interruptions", paths: cases.InterruptPaths(), seeds: amount{normal: 1, thorough: 1},
+			run: runInterruptStage,
+		},
+		{
 			title: "generated runs", paths: []string{scenarios.Fuzz}, seeds: amount{normal: 50, thorough: 500},
 			passed: "no check failed under random and aimed faults", run: runSearch,
 		},

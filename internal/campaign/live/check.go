@@ -43,8 +43,8 @@ func Check(f scenarios.File, seed uint64) error {
 			if sc.Generator() == "" { // a case runs without its audit
 				say(x.Position, "audit: real nodes cannot lose power; use raftsim run --server raftd")
 			}
-		case script.Rule:
-			say(x.Position, "rule: real nodes cannot lose power or change pace; use raftsim run --server raftd")
+		case script.Rule, script.Interrupt:
+			say(x.Position, want.Key()+": real nodes cannot lose power or change pace; use raftsim run --server raftd")
 		case script.Always:
 			unseen := func(p string) bool { return slices.Contains(Unwatched(), p) }
 			if len(want.Properties) > 0 && !slices.ContainsFunc(want.Properties, func(p string) bool { return !unseen(p) }) {

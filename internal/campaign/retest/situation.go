@@ -25,6 +25,9 @@ func (f *Failure) missing(e *Example, r *scenarios.Result, continued bool) strin
 		return r.Missed.Reason
 	}
 	// A run that goes on after another failure has no Missed.
+	if in := r.Interruption; in != nil && !in.Tested {
+		return in.Reason
+	}
 	for i := range r.Rules {
 		if e := &r.Rules[i]; e.Total() == 0 {
 			return cmp.Or(e.Reason, "the rule "+e.Rule+" was not provoked")

@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/retest"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/util/cmdline"
 	"raftsim/raft"
 	"raftsim/scenarios"
@@ -67,7 +68,7 @@ func (t *Table) printNextSteps(s Streams, m *mutantFlag) {
 		}
 	}
 	for _, r := range t.Rows {
-		if r.Untested() != "" && r.Example == nil && r.Case.Rule == nil && r.Case.Name != "" {
+		if r.Untested() != "" && r.Example == nil && r.Case.Basic() {
 			more := m.with(cmdline.Command{Verb: "run", Scenario: r.Case.Path(), Seeds: cmdline.FirstSeeds(20)})
 			step := s.inProse(r.Missed.Remedy)
 			if step == "" && t.Verdicts[scenarios.Violation] == 0 { // otherwise the failure may be why
@@ -120,7 +121,7 @@ func printLegend(s Streams, indent string, count int) {
 	}
 }
 
-// expandCases replaces the names of the groups of cases and rules by their members, unless a file has that name.
+// expandCases replaces the names of the groups of generated scenarios by their members, unless a file has that name.
 func expandCases(paths []string) (expanded []string) {
 	for _, path := range paths {
 		switch name := strings.TrimSuffix(path, "/"); {
@@ -128,11 +129,19 @@ func expandCases(paths []string) (expanded []string) {
 			expanded = append(expanded, cases.Paths()...)
 		case name == cases.RuleGroup && !exists(path):
 			expanded = append(expanded, cases.RulePaths()...)
+		case name == interruption.Group && !exists(path):
+			expanded = append(expanded, cases.InterruptPaths()...)
 		default:
 			expanded = append(expanded, path)
 		}
 	}
 	return expanded
+}
+
+// namesSweep reports whether an argument selects the sweep, or one of its activities.
+func namesSweep(path string) bool {
+	group, _, _ := strings.Cut(path, "/")
+	return group == interruption.Group
 }
 
 func exists(path string) bool {

@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/assertion"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/signature"
 	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/printable"
@@ -65,6 +66,8 @@ type Record struct {
 	Faults     []string `json:"faults,omitempty"`
 	// Rules lists the rules of Raft that the run has tested or broken.
 	Rules []assess.RuleRecord `json:"rules,omitempty"`
+	// Interruption describes the activity that the run has interrupted, or whose steps it has recorded.
+	Interruption *interruption.Report `json:"interruption,omitempty"`
 	// Assessment is set in the last record of a command that tests rules, and covers all its runs.
 	Assessment *assess.Record `json:"assessment,omitempty"`
 	// Unreached is set in the last record. Each item fails the command, although no single run has failed.
@@ -102,7 +105,7 @@ func (s Streams) NewRecord(r *scenarios.Result, replay cmdline.Command) Record {
 		Arch:         s.Subject.Capabilities().Architecture,
 		NotExercised: r.NotExercised, NotChecked: r.NotJudged, Site: signature.Site(r.Stack, r.Fatal),
 		Code: r.Code, Fields: r.Fields, Exemptions: r.Exemptions, Checked: checked, Warnings: r.Warnings,
-		Services: r.Services, Rules: assess.RuleRecords(r),
+		Services: r.Services, Rules: assess.RuleRecords(r), Interruption: r.Interruption,
 		RunJSON: sweep.NewRunJSON(&r.Measurements), Assertions: r.Assertions,
 	}
 }

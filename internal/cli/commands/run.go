@@ -84,8 +84,9 @@ run, compares the two event by event, and checks nothing else.`,
 				args, f.turns, f.byDefault = slices.Concat(cases.Paths(), cases.RulePaths()), true, true
 			}
 			f.covered = cmd.Flags().Changed("cover")
-			if f.effort.Given && !f.byDefault {
-				return errors.New("--effort applies to the default run of a server; select seeds with --seeds instead")
+			if f.effort.Given && !f.byDefault && !slices.ContainsFunc(args, namesSweep) {
+				return errors.New("--effort applies to the default run of a server and to interrupt; " +
+					"select seeds with --seeds instead")
 			}
 			if len(args) == 0 && cmd.Flags().NFlag() == 0 {
 				return tour(cmd.Context(), s, &f)
@@ -184,7 +185,7 @@ func (f *runFlags) chosenEffort() assess.Effort {
 	switch {
 	case f.effort.Given:
 		return f.effort.Value
-	case f.seeds.one.Given || f.seeds.many.Given:
+	case f.byDefault && (f.seeds.one.Given || f.seeds.many.Given):
 		return assess.Quick
 	}
 	return assess.Normal

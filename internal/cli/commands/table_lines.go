@@ -41,6 +41,7 @@ func (t *Table) stageLines() (lines []assess.Line) {
 			lines = append(lines, r.Line())
 		}
 	}
+	lines = shareLines(lines, "test")
 	switch len(skipped) {
 	case 0:
 		return lines

@@ -143,10 +143,13 @@ func steady(s *script.Scenario) bool {
 		!slices.ContainsFunc(s.Timeline, func(e script.Entry) bool { return e.AltersClocks() })
 }
 
-// provokesRule reports whether an expectation tests a rule, which may pause nodes and change the pace of their clocks.
+// provokesRule reports whether an expectation may pause nodes and change the pace of their clocks.
 func provokesRule(e script.Expectation) bool {
-	_, ok := e.Want.(script.Rule)
-	return ok
+	switch e.Want.(type) {
+	case script.Rule, script.Interrupt:
+		return true
+	}
+	return false
 }
 
 func slowsDisk(e script.Entry) bool {

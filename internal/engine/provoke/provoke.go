@@ -33,6 +33,8 @@ type Env struct {
 	Heal func() bool
 	// CheckProgress checks that the running nodes elect a leader and serve a new client.
 	CheckProgress func() bool
+	// CheckIdleProgress is the same check without the client.
+	CheckIdleProgress func() bool
 	// CompareDigests compares the digests of the running nodes. It returns their hash if they have any and all agree.
 	CompareDigests func() (hash string, agreed bool)
 	// AnsweredEarly reports whether the run has continued after a premature commit or answer. An acknowledged write
@@ -44,6 +46,8 @@ type Env struct {
 	CheckHistory func() bool
 	// Preceded sets a clause about the latest fault, which the failures from now on mention. "" removes it.
 	Preceded func(clause string)
+	// Interrupting sets a further clause, about the trial in progress.
+	Interrupting func(clause string)
 
 	// load is that of the rule under test.
 	load script.SnapshotLoad

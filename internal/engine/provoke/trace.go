@@ -55,6 +55,8 @@ type trace struct {
 	// converted holds the messages of packets that are not decoded from the wire.
 	converted map[packetKey][]*wire.Message
 	detach    func()
+	// observer, if set, is called with each new event.
+	observer func(*event)
 	// recording is nil unless a rule is being tested on decoded messages.
 	recording *check.Recording
 	// groups selects the Raft groups whose messages can be held. If it is nil, that is the primary group alone.
@@ -91,6 +93,9 @@ func (t *trace) add(m *wire.Message, delivered bool) {
 		e.inputs = t.recording.Len()
 	}
 	t.events = append(t.events, e)
+	if t.observer != nil {
+		t.observer(e)
+	}
 	if delivered {
 		n.receive(m)
 		return

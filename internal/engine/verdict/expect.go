@@ -85,7 +85,7 @@ func (x *expectations) add(want script.Want) {
 		l := &leaderWithin{LeaderWithin: want}
 		x.within = append(x.within, l)
 		x.end = append(x.end, func() { x.leaderWithin(l) })
-	case script.Audit, script.Rule:
+	case script.Audit, script.Rule, script.Interrupt:
 		x.history = true // their reads would otherwise go unchecked
 		x.r.provocation.wants = append(x.r.provocation.wants, want)
 	case script.Liveness:
@@ -140,7 +140,7 @@ func namedInvariants(sc *script.Scenario) []string {
 			}
 			always = true
 			names = append(names, want.Properties...)
-		case script.Audit, script.Rule:
+		case script.Audit, script.Rule, script.Interrupt:
 			return nil // any invariant may be the one that shows a breach
 		case script.Violates:
 			if slices.Contains(checker.Properties(), want.Property) {

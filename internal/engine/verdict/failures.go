@@ -85,8 +85,10 @@ func (r *Run) newFailure(f *observe.Finding, earlier []Failure) Failure {
 	}
 	if one.Verdict == Violation {
 		one.LostFiles = r.lostFiles(f)
-		if clause := r.provocation.preceded; clause != "" {
-			one.Detail += "; " + clause
+		for _, clause := range []string{r.provocation.preceded, r.provocation.interrupting} {
+			if clause != "" {
+				one.Detail += "; " + clause
+			}
 		}
 		r.noteFormation(&one)
 		r.adviseDiskless(&one)

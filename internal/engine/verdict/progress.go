@@ -31,6 +31,8 @@ type progress struct {
 	in    []bool
 	// healed reports whether the check has healed the nodes.
 	healed bool
+	// idle is set if the nodes must make progress without a new client.
+	idle bool
 	// begun is when the wait began, and within its length.
 	begun, within time.Duration
 	// probe is the new client, or nil. symptom is the outage that it was started to confirm, if any.
@@ -212,7 +214,10 @@ func (p *progress) checkService(limit time.Duration) bool {
 	p.begun, p.target = r.Now(), target{}
 	delay := max(r.play.World.HeldUp(p.nodes)-p.begun, 0) + r.startup()
 	p.within = delay + factor*bound
-	if p.probe = r.play.Workload().Probe(p.nodes); p.probe == nil {
+	if !p.idle {
+		p.probe = r.play.Workload().Probe(p.nodes)
+	}
+	if p.probe == nil {
 		p.exempt(exemptNoClient)
 	}
 	if !r.watch.Capabilities().Has(capability.Logs) && !(p.onWire() && p.wire(p.nodes[0]).IndexesKnown) {

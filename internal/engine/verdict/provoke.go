@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
@@ -16,7 +17,7 @@ import (
 
 // provocation holds the state of a run's audit and of its tests of rules.
 type provocation struct {
-	// wants lists the [script.Audit] and [script.Rule] expectations in file order.
+	// wants lists the [script.Audit], [script.Rule] and [script.Interrupt] expectations in file order.
 	wants    []script.Want
 	evidence []rule.Evidence
 	faults   []timeline.Fault
@@ -28,16 +29,19 @@ type provocation struct {
 	skipped bool
 	// preceded describes the fault whose consequences a test is checking, or is "".
 	preceded string
+	// interruption is the outcome of the scenario's trial, or nil. interrupting says how far that trial has got.
+	interruption *interruption.Report
+	interrupting string
 }
 
-// onlyTestsRule reports whether the scenario was generated to test one rule, and does nothing before that.
+// onlyTestsRule reports whether the scenario was generated for one rule or trial, and does nothing before that.
 func (r *Run) onlyTestsRule() bool {
 	p := &r.provocation
 	if len(p.wants) != 1 || len(r.scenario.Timeline) > 0 || r.scenario.Origin == "" {
 		return false
 	}
-	_, ok := p.wants[0].(script.Rule)
-	return ok
+	_, audits := p.wants[0].(script.Audit)
+	return !audits
 }
 
 // untestable reports whether the scenario exists only to test a rule that the subject cannot be tested for. It then
@@ -47,6 +51,12 @@ func (r *Run) untestable() bool {
 		return false
 	}
 	p := &r.provocation
+	if want, ok := r.scenario.Interrupt(); ok {
+		if gap := provoke.InterruptGap(r.opts.Subject, r.opts.Subject.Capabilities(), want); gap.Open() {
+			p.skipped, p.interruption = true, provoke.Unsupported(want, gap)
+		}
+		return p.skipped
+	}
 	want := p.wants[0].(script.Rule)
 	gap := provoke.Gap(r.opts.Subject, r.opts.Subject.Capabilities(), want)
 	if gap.Open() {
@@ -79,6 +89,8 @@ func (r *Run) provoke() {
 				return
 			}
 			faults = provoke.Audit(r.provokeEnv(), want)
+		case script.Interrupt:
+			r.interrupt(want)
 		case script.Rule:
 			if r.opts.sighting != nil {
 				*r.opts.sighting, r.brokenOff = provoke.TryLoad(r.provokeEnv(), want), true
@@ -144,6 +156,7 @@ func (r *Run) provokeEnv() provoke.Env {
 		CompareDigests: r.compareDigestsNow,
 		AnsweredEarly:  func() bool { return r.continuation.answers != "" },
 		Preceded:       func(clause string) { r.provocation.preceded = clause },
+		Interrupting:   func(clause string) { r.provocation.interrupting = clause },
 		DisabledBy: func(k *failure.Kind, origin failure.Origin) string {
 			return r.continuation.invalidatedBy(&observe.Finding{Property: k.Check, Code: k.Code, Origin: origin})
 		},
@@ -154,14 +167,17 @@ func (r *Run) provokeEnv() provoke.Env {
 			}
 			return !r.over()
 		},
-		CheckProgress: func() bool {
-			if r.continuation.commits != "" { // that failure has ended the check
-				return true
-			}
-			p.selectRunning()
-			return p.clientObstacle() != "" || p.checkService(0)
-		},
+		CheckProgress: p.checkRecovery, CheckIdleProgress: (&progress{r: r, idle: true}).checkRecovery,
 	}
+}
+
+// checkRecovery applies the rule of progress to the running nodes. It returns false if the run is over.
+func (p *progress) checkRecovery() bool {
+	if p.r.continuation.commits != "" { // that failure has ended the check
+		return true
+	}
+	p.selectRunning()
+	return p.clientObstacle() != "" || p.checkService(0)
 }
 
 // healVoters heals all voters that have their data, and reports whether they are a quorum.

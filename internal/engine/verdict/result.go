@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/assertion"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
@@ -109,6 +110,8 @@ type Result struct {
 	Missed *Unchecked
 	// Rules holds the evidence for each rule of Raft that the scenario has provoked.
 	Rules []rule.Evidence
+	// Interruption is set if the scenario has interrupted an activity.
+	Interruption *interruption.Report
 	// WritesAccounted reports that every acknowledged put was found in an entry that was committed and not replaced.
 	WritesAccounted bool
 	// SnapshotsSent counts the decoded messages that carried a snapshot, or a part of one.
@@ -229,6 +232,7 @@ func (r *Run) sumUp(res *Result) {
 	res.States, res.Faults, res.Meetings = w.States(), r.play.Faults(), r.play.Meetings()
 	if p := &r.provocation; len(p.wants) > 0 {
 		res.Faults, res.Rules, res.AuditAt = addFaults(res.Faults, p.faults), p.evidence, p.auditAt
+		res.Interruption = p.interruption
 	}
 	res.AllFaults = res.Faults
 	for _, e := range r.scenario.Expect {

@@ -274,6 +274,7 @@ func (r *Run) toEnd() {
 		r.ended = true
 		return
 	}
+	r.interruptFormation()
 	ok := r.playScenario()
 	if ok {
 		r.play.Close()

@@ -97,7 +97,7 @@ func (r *Run) coverage() (checked []string, unchecked []Unchecked) {
 			expected = append(expected, want.Properties...)
 		case script.Violates:
 			expected = append(expected, want.Property)
-		case script.Audit, script.Rule: // they give the other checks more to see
+		case script.Audit, script.Rule, script.Interrupt: // they give the other checks more to see
 		case script.Sometimes:
 			for _, state := range want.States {
 				if gap := caps.State(state); gap.Open() && !r.watch.States().Has(state) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 )
@@ -20,7 +21,7 @@ const FaultFree = "election"
 
 const lateJoiner = "late-joiner"
 
-// Case is one of the five cases, or the test of a rule.
+// Case is one of the five cases, the test of a rule, or a trial of the sweep.
 type Case struct {
 	// Name is the case's name in commands, and Title in prose.
 	Name, Title string
@@ -28,8 +29,10 @@ type Case struct {
 	Classic string
 	// Happened describes a run in which the case took place.
 	Happened string
-	// Rule is the rule that the case tests, or nil for one of the five.
+	// Rule is the rule that the case tests, or nil.
 	Rule *rule.Rule
+	// Trial is set if the case interrupts an activity.
+	Trial *interruption.Trial
 
 	// variant distinguishes the scenarios of a rule that has several.
 	variant string
@@ -78,6 +81,9 @@ func All() []Case {
 
 // Path returns the name by which the case is loaded.
 func (c *Case) Path() string {
+	if c.Trial != nil {
+		return c.Trial.Path()
+	}
 	if c.Rule != nil {
 		return RuleGroup + "/" + c.fullName()
 	}
@@ -86,11 +92,25 @@ func (c *Case) Path() string {
 
 // ScenarioName returns the name of the case's scenarios.
 func (c *Case) ScenarioName() string {
+	if c.Trial != nil {
+		return interruption.Group + "-" + c.Trial.Activity
+	}
 	if c.Rule != nil {
 		return "rule-" + c.fullName()
 	}
 	return "case-" + c.Name
 }
+
+// origin returns the generator that the case's scenarios name. All trials of an activity have the same.
+func (c *Case) origin() string {
+	if c.Trial != nil {
+		return interruption.Trial{Activity: c.Trial.Activity}.Path()
+	}
+	return c.Path()
+}
+
+// Basic reports whether the case is one of the five.
+func (c *Case) Basic() bool { return c.missing != nil }
 
 func (c *Case) fullName() string {
 	if c.variant == "" {
@@ -115,6 +135,11 @@ func At(path string) *Case {
 	match := func(c Case) bool { return c.Path() == path }
 	if strings.HasPrefix(path, RuleGroup+"/") {
 		return find(slices.Concat(ruleCases(), variants()), match)
+	}
+	if strings.HasPrefix(path, interruption.Group+"/") {
+		if t, err := interruption.Parse(path); err == nil {
+			return trialCase(t)
+		}
 	}
 	return find(All(), match)
 }

@@ -62,9 +62,11 @@ func (w *writer) rule(r *rule.Rule) {
 }
 
 // without returns the key that keeps an audit or a rule from the faults that the selection rules out, or "".
-func (w *writer) without() string {
+func (w *writer) without() string { return w.excluding(script.ProvokingFaults()) }
+
+func (w *writer) excluding(faults []string) string {
 	var excluded []string
-	for _, name := range script.ProvokingFaults() {
+	for _, name := range faults {
 		if f := subject.Fault(name); w.under.Survives(f) && !w.allows(f) {
 			excluded = append(excluded, name)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
@@ -69,6 +70,9 @@ func variants() (all []Case) {
 
 // NeedsLoad reports whether the case should be given the load under which its subject takes a snapshot.
 func (c *Case) NeedsLoad() bool {
+	if c.Trial != nil {
+		return interruption.Named(c.Trial.Activity).Snapshots
+	}
 	return c.Rule != nil && c.Rule.Needs&rule.Compaction != 0 && c.load.Writes == 0
 }
 

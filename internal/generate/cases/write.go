@@ -54,7 +54,7 @@ func (c *Case) Scenario(under *subject.Subject, seed uint64, faults faultmodel.S
 	w := newWriter(under, seed, faults)
 	w.load = c.load
 	c.write(w)
-	if c.Rule == nil {
+	if c.Basic() {
 		w.expect = append(w.expect, "audit: all"+w.without())
 	}
 	s, err := script.Read(c.Path(), []byte(w.text(c)))
@@ -130,7 +130,7 @@ func (w *writer) text(c *Case) string {
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "name: %s\nabout: %q\nduration: %v\n", c.ScenarioName(), c.about, w.end)
-	fmt.Fprintf(&b, "origin: %s\n", c.Path())
+	fmt.Fprintf(&b, "origin: %s\n", c.origin())
 	fmt.Fprintf(&b, "network: {latency: %v}\n", latency)
 	fmt.Fprintf(&b, "cluster: {nodes: %d, late: %d, election_timeout: %v, heartbeat: %v, ",
 		w.nodes, w.late, w.election, w.heartbeat)

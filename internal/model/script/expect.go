@@ -10,12 +10,12 @@ import (
 var (
 	wantKeys = slices.Concat(
 		[]string{"always", "history", "leader", "liveness", "members", "learners", "replicas", "lag"},
-		measureKeys, metricNames, []string{"sometimes", "violates", "audit", "rule"})
+		measureKeys, metricNames, []string{"sometimes", "violates", "audit", "rule", "interrupt"})
 	deadlineKeys = []string{"leader", "members", "learners", "replicas", "lag"}
 	windowKeys   = slices.Concat([]string{"leader", "lag"}, measureKeys, metricNames)
 	expectKeys   = slices.Concat(
 		[]string{"by", "during"}, wantKeys, []string{"within", "of", "subject"}, provokingKeys)
-	provokingKeys = []string{"without", "snapshot_writes", "snapshot_value_size", "snapshot_idle"}
+	provokingKeys = append([]string{"without", "snapshot_writes", "snapshot_value_size", "snapshot_idle"}, trialKeys...)
 )
 
 func (r *reader) expect(n, root *node) {
@@ -98,7 +98,7 @@ func (r *reader) check(f fields, want pair) (w Want, ok bool) {
 		w, ok = Sometimes{names}, sound
 	case "violates":
 		w, ok = r.violates(want.value)
-	case "audit", "rule":
+	case "audit", "rule", "interrupt":
 		w, ok = r.provocation(f, want)
 	default:
 		w, ok = r.counts(f, f.among(metricNames))

@@ -18,7 +18,12 @@ func qualified(qualifier string) []string {
 	case "within", "of":
 		return []string{"leader"}
 	case "without", "snapshot_writes":
-		return []string{"audit", "rule"}
+		return []string{"audit", "rule", "interrupt"}
+	case "snapshot_idle":
+		return []string{"rule", "interrupt"}
+	}
+	if slices.Contains(trialKeys, qualifier) {
+		return []string{"interrupt"}
 	}
 	return []string{"rule"}
 }

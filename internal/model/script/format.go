@@ -419,6 +419,8 @@ func (w *writer) expectation(want Want) {
 	case Rule:
 		w.provocation("rule", want.Name, want.Without)
 		w.snapshotLoad(want.Load)
+	case Interrupt:
+		w.interrupt(want)
 	case LeaderElected:
 		w.key(2, "- by", want.By.String())
 		w.line(4, "leader: elected")

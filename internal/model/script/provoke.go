@@ -56,12 +56,19 @@ func ProvokingFaults() []string {
 	return []string{"delay", "crash", "pause", "clock", "duplicate", "slow-disk"}
 }
 
-// provocation reads an audit or a rule.
+// SweepFaults is like [ProvokingFaults], for an [Interrupt].
+func SweepFaults() []string { return append(ProvokingFaults(), "disk-error", "membership", "transfer") }
+
+// provocation reads an audit, a rule or an interruption.
 func (r *reader) provocation(f fields, want pair) (Want, bool) {
 	var without []string
 	listed := true
 	if n := f.get("without"); n != nil {
-		without, listed = r.names(n, "fault", "faults", ProvokingFaults())
+		without, listed = r.names(n, "fault", "faults", SweepFaults())
+	}
+	if want.key == "interrupt" {
+		in, ok := r.interrupt(f, want, without)
+		return in, ok && listed
 	}
 	if want.key == "audit" {
 		audit := Audit{Without: without}

@@ -7,6 +7,7 @@ import (
 	"github.com/google/jsonschema-go/jsonschema"
 
 	"raftsim/checker"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/rule"
 )
 
@@ -95,7 +96,15 @@ func expectationSchema() *jsonschema.Schema {
 			"every key. The word audit alone means the same.", oneWord("all")},
 		property{"rule", "After the other checks, provokes the situations in which this rule of Raft matters.",
 			oneWord(rule.Names()...)},
-		property{"without", "With audit or rule, the faults that it must not inject.", oneOrMore(ProvokingFaults())},
+		property{"interrupt", "After the other checks, runs this activity, injects a fault at one of its steps, and " +
+			"probes the cluster.", oneWord(interruption.Names()...)},
+		property{"step", "With interrupt, the step at which the fault is injected.", matching(interruption.StepPattern)},
+		property{"fault", "With interrupt, the fault.", oneWord(interruption.Faults()...)},
+		property{"backlog", "With interrupt, the number of writes that the activity has to deal with.",
+			whole(1, interruption.MaxBacklog)},
+		property{"then", "With interrupt, an activity that the next leader is asked for while the fault lasts.",
+			oneWord(interruption.RequestedNames()...)},
+		property{"without", "With audit, rule or interrupt, the faults that it must not inject.", oneOrMore(SweepFaults())},
 		property{"snapshot_writes", "With audit, the most writes with which it first makes a leader send a snapshot. " +
 			"With a rule that needs a snapshot, the writes that a follower misses.",
 			whole(1, mostSnapshotWrites)},
@@ -108,7 +117,10 @@ func expectationSchema() *jsonschema.Schema {
 	)
 	s.AnyOf = having(wantKeys...)
 	s.DependentRequired = map[string][]string{"within": {"of", "leader"}, "of": {"within", "leader"}}
-	s.DependentRequired["snapshot_value_size"], s.DependentRequired["snapshot_idle"] = []string{"rule"}, []string{"rule"}
+	s.DependentRequired["snapshot_value_size"], s.DependentRequired["backlog"] = []string{"rule"}, []string{"interrupt"}
+	for _, key := range []string{"step", "fault", "then"} {
+		s.DependentRequired[key] = []string{"interrupt", "step", "fault"}
+	}
 	s.DependentSchemas = map[string]*jsonschema.Schema{
 		"by": {
 			AnyOf: []*jsonschema.Schema{
@@ -117,8 +129,9 @@ func expectationSchema() *jsonschema.Schema {
 			},
 			Not: needing("within"),
 		},
-		"without":         {AnyOf: having("audit", "rule")},
-		"snapshot_writes": {AnyOf: having("audit", "rule")},
+		"without":         {AnyOf: having("audit", "rule", "interrupt")},
+		"snapshot_idle":   {AnyOf: having("rule", "interrupt")},
+		"snapshot_writes": {AnyOf: having("audit", "rule", "interrupt")},
 		"during": {
 			Not:        needing(append(checksWithout("during"), "by")...),
 			Properties: map[string]*jsonschema.Schema{"leader": {Not: oneWord("elected")}},

@@ -1,0 +1,238 @@
+package assess
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+// This file runs the sweep of interrupted activities, and sums it up in a line for each activity.
+
+// The numbers of trials with a fault, for all activities together.
+var (
+	costlyTrials = amount{quick: 40, normal: 150, thorough: 1500}
+	cheapTrials  = amount{quick: 150, normal: 5000, thorough: 20_000}
+)
+
+const (
+	// firstBacklog and longBacklog exceed the usual limits of a message: 64 or 100 entries, and 1,000 or 1,024.
+	firstBacklog, longBacklog = 130, 1100
+	// minBacklog is beyond a lowered snapshot threshold. maxBacklog is the most that every activity can afford.
+	minBacklog, maxBacklog = 20, firstBacklog
+)
+
+// ActivityRecord is what the sweep has tried of one activity.
+type ActivityRecord struct {
+	// Steps lists the steps that the activity has shown, and Tried those at which a fault was tested.
+	Steps []string `json:"steps"`
+	Tried []string `json:"tried"`
+	// Possible counts the combinations of step, fault and load, and Tested those whose probes have all run.
+	Possible int `json:"possible"`
+	Tested   int `json:"tested"`
+	// Backlog is the largest with which the activity was completed.
+	Backlog int `json:"backlog"`
+
+	// recordings holds the runs without a fault, and trials the other ones that count.
+	recordings []recording
+	trials     []interruption.Trial
+	// possible holds the trials that the recordings allow.
+	possible map[interruption.Trial]bool
+}
+
+type recording struct {
+	*interruption.Report
+	seed uint64
+}
+
+// IsActivity reports whether the row stands for all trials of an activity.
+func (r *Row) IsActivity() bool {
+	return r.Case != nil && r.Case.Trial != nil && *r.Case.Trial == interruption.Trial{Activity: r.Case.Trial.Activity}
+}
+
+func (a *ActivityRecord) add(run *scenarios.Result) {
+	switch report := run.Interruption; {
+	case report == nil:
+	case report.Fault == "":
+		a.recordings = append(a.recordings, recording{report, run.Seed})
+		if report.Tested {
+			a.Backlog = max(a.Backlog, report.Backlog)
+		}
+	case report.Tested:
+		a.Tried, a.trials = appendNew(a.Tried, report.Step), appendNew(a.trials, report.Trial)
+		a.Tested = len(a.trials)
+	}
+}
+
+// offer records trials that could be run.
+func (a *ActivityRecord) offer(trials ...interruption.Trial) {
+	if a.possible == nil {
+		a.possible = map[interruption.Trial]bool{}
+	}
+	for _, t := range trials {
+		a.Steps, a.possible[t] = appendNew(a.Steps, t.Step), true
+	}
+	a.Possible = len(a.possible)
+}
+
+// recorded returns the recording of a completed activity with a seed and a backlog, or nil.
+func (a *ActivityRecord) recorded(seed uint64, backlog int) *interruption.Report {
+	for _, r := range a.recordings {
+		if r.seed == seed && r.Backlog == backlog && len(r.Steps) > 0 {
+			return r.Report
+		}
+	}
+	return nil
+}
+
+func appendNew[T comparable](list []T, item T) []T {
+	if slices.Contains(list, item) {
+		return list
+	}
+	return append(list, item)
+}
+
+// activityOutcome returns the outcome of an activity in which nothing has failed.
+func (r *Row) activityOutcome() (outcome, text string) {
+	a := &r.activity
+	switch {
+	case len(a.recordings) > 0 && a.recordings[0].Unsupported:
+		return rule.NotCheckable, a.recordings[0].Reason
+	case a.Tested == 0 && r.Missed != nil:
+		return NotTested, r.Missed.Reason
+	case a.Tested == 0:
+		return NotRun, cmp.Or(r.Skipped, "no run was left for it").String()
+	}
+	text = fmt.Sprintf("%d of %s tried, with %d of %d possible faults",
+		len(a.Tried), count(uint64(len(a.Steps)), "step"), a.Tested, a.Possible)
+	if a.Backlog > 0 {
+		text += fmt.Sprintf("; backlog of %d", a.Backlog)
+	}
+	if r.limited {
+		text += "; reached the limit of system calls"
+	}
+	return Passed, text
+}
+
+// runInterruptStage records the steps of each activity, and then interrupts them.
+func runInterruptStage(ctx context.Context, r *Runner, jobs []scenarios.Job) error {
+	r.sweep(ctx, jobs)
+	return r.interruptActivities(ctx)
+}
+
+// interruptActivities runs the trials of the activities that have been recorded.
+func (r *Runner) interruptActivities(ctx context.Context) error {
+	s := activitySweep{Runner: r}
+	var seeds []uint64
+	for _, row := range r.Rows {
+		if row.IsActivity() && row.stage == r.stage {
+			s.rows = append(s.rows, row)
+			for _, recorded := range row.activity.recordings {
+				seeds = appendNew(seeds, recorded.seed)
+			}
+		}
+	}
+	for _, seed := range seeds {
+		s.seed = seed
+		s.run(ctx)
+	}
+	return s.err
+}
+
+// activitySweep is the sweep with one seed. A trial repeats its recording up to the fault, so its step is sure to occur.
+type activitySweep struct {
+	*Runner
+	rows []*Row
+	seed uint64
+	err  error
+}
+
+func (s *activitySweep) run(ctx context.Context) {
+	backlog := s.findBacklog(ctx)
+	var loaded []interruption.Trial
+	var second []string
+	for _, row := range s.rows {
+		name := row.Case.Trial.Activity
+		if row.activity.recorded(s.seed, 0) == nil {
+			continue
+		}
+		if name != interruption.Formation && row.activity.recorded(s.seed, backlog) == nil {
+			loaded = append(loaded, interruption.Trial{Activity: name, Backlog: backlog})
+		}
+		if interruption.Named(name).Requested && s.Effort == Thorough {
+			second = append(second, name)
+		}
+	}
+	s.try(ctx, loaded...)
+
+	var recordings []*interruption.Report
+	for _, row := range s.rows {
+		for _, writes := range []int{0, backlog} {
+			if recorded := row.activity.recorded(s.seed, writes); recorded != nil {
+				recordings = append(recordings, recorded)
+				row.activity.offer(interruption.Cross(recorded)...)
+			}
+		}
+	}
+	limit := cheapTrials
+	if s.subject().Capabilities().Has(capability.Costly) {
+		limit = costlyTrials
+	}
+	trials := interruption.Plan(recordings, second, s.seed, int(limit.at(s.Effort)))
+	for _, t := range trials {
+		s.rowOf(t.Activity).activity.offer(t)
+	}
+	s.try(ctx, trials...)
+}
+
+// findBacklog lengthens a catch-up until the leader splits it into batches, and returns a backlog just beyond one
+// batch. A larger batch than every activity can afford is exceeded only by that catch-up.
+func (s *activitySweep) findBacklog(ctx context.Context) int {
+	row := s.rowOf(interruption.CatchUp)
+	if row == nil || row.activity.recorded(s.seed, 0) == nil {
+		return minBacklog
+	}
+	for _, writes := range []int{firstBacklog, longBacklog} {
+		s.try(ctx, interruption.Trial{Activity: interruption.CatchUp, Backlog: writes})
+		switch recorded := row.activity.recorded(s.seed, writes); {
+		case recorded == nil:
+			return minBacklog
+		case recorded.Batch < maxBacklog:
+			return max(recorded.Batch+2, minBacklog)
+		}
+	}
+	return minBacklog
+}
+
+func (s *activitySweep) rowOf(activity string) *Row {
+	if i := slices.IndexFunc(s.rows, func(row *Row) bool { return row.Case.Trial.Activity == activity }); i >= 0 {
+		return s.rows[i]
+	}
+	return nil
+}
+
+// try runs some trials, each in the row of its activity.
+func (s *activitySweep) try(ctx context.Context, trials ...interruption.Trial) {
+	if s.err != nil || s.stopped || s.stage != nil && s.blocked || ctx.Err() != nil || len(trials) == 0 {
+		return
+	}
+	var jobs []scenarios.Job
+	for _, t := range trials {
+		row := s.rowOf(t.Activity)
+		faults := row.File.Path[len(row.Case.Path()):]
+		file, err := scenarios.LoadFor(s.subject(), t.Path()+faults)
+		if err != nil {
+			s.err = err
+			return
+		}
+		s.index[file.Path] = row
+		jobs = append(jobs, scenarios.Job{File: file, Seeds: script.Seeds{{First: s.seed, Last: s.seed}}})
+	}
+	s.sweep(ctx, jobs)
+}

@@ -1,0 +1,259 @@
+package provoke
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// This file runs one trial of the sweep: an activity, a fault at one of its steps, and the probes. Each of the three
+// has a table in a file of its own, whose rows know nothing of the rows of the others.
+
+// sweepTrial is a trial in progress.
+type sweepTrial struct {
+	d *driver
+	interruption.Report
+	// leader and target are the participants of the activity.
+	leader, target raft.NodeID
+	steps          stepRecorder
+
+	// unsent counts the writes that are still to be made at writer, and writing holds those in flight.
+	unsent  int
+	writer  raft.NodeID
+	writing []*workload.Call
+
+	// fault is nil in a run that records the steps. hit is the step at which it was injected, or nil.
+	fault *sweepFault
+	hit   *step
+	// victim is the node that the fault was aimed at, and isolated lists those that it has cut off.
+	victim   raft.NodeID
+	isolated []raft.NodeID
+	// abandoned is set once the remaining probes would show nothing.
+	abandoned bool
+}
+
+// InterruptGap returns the reason why a subject cannot run a trial, or the zero Gap.
+func InterruptGap(under *subject.Subject, caps capability.Set, want script.Interrupt) capability.Gap {
+	if !allowed(under, want.Without, subject.FaultDelay) {
+		return excluded(subject.FaultDelay)
+	}
+	if f := faultNamed(want.Fault); f != nil && !f.usable(under, caps, want.Without) {
+		return capability.Gap{Reason: "the fault " + f.name + " is excluded, or cannot be injected into these nodes"}
+	}
+	for _, a := range sweepActivities() {
+		if a.name != want.Activity && a.name != want.Then {
+			continue
+		}
+		if gap := a.gap(under, caps, want); gap.Open() {
+			return gap
+		}
+	}
+	return capability.Gap{}
+}
+
+func excluded(f subject.Fault) capability.Gap {
+	return capability.Gap{Reason: fmt.Sprintf("it needs the fault %s, which is excluded", f)}
+}
+
+// Unsupported returns the report of a trial that cannot run.
+func Unsupported(want script.Interrupt, gap capability.Gap) *interruption.Report {
+	return &interruption.Report{Trial: want.Trial, Unsupported: true, Reason: gap.Reason, Remedy: gap.Remedy}
+}
+
+// Interrupt runs a trial. It returns what the trial has shown, and the faults that it injected.
+func Interrupt(env Env, want script.Interrupt) (*interruption.Report, []timeline.Fault) {
+	caps := env.Subject.Capabilities()
+	if want.Activity != interruption.Formation {
+		startGroup(env)
+		caps = env.Play.Watch.Capabilities()
+	}
+	if gap := InterruptGap(env.Subject, caps, want); gap.Open() {
+		return Unsupported(want, gap), nil
+	}
+	env.load = want.Load
+	d := newDriver(env, want.Without)
+	defer func() { d.trace.detach() }()
+	x := &sweepTrial{d: d, Report: interruption.Report{Trial: want.Trial}, fault: faultNamed(want.Fault)}
+	x.run(activityNamed(want.Activity))
+	if d.over {
+		x.Reason = "the run ended first"
+	}
+	x.Tested = x.Reason == ""
+	return &x.Report, d.faults
+}
+
+// missed records the first reason why the trial does not count.
+func (x *sweepTrial) missed(reason string) { x.Reason = cmp.Or(x.Reason, reason) }
+
+func (x *sweepTrial) run(a sweepActivity) {
+	d := x.d
+	d.Interrupting("while preparing the activity " + a.name)
+	if !x.prepare(a) {
+		x.missed(cmp.Or(d.evidence.Reason, "the cluster did not reach the start of the activity"))
+		d.recover()
+		return
+	}
+	completed := x.perform(a)
+	switch {
+	case x.fault != nil && x.hit == nil:
+		x.missed("the step " + x.Step + " did not occur")
+	case x.fault == nil && !completed:
+		x.missed("the activity was not completed, even without a fault")
+	case x.fault == nil:
+		x.Steps = x.steps.distinct(x.faultsAt)
+		for _, s := range x.Steps {
+			d.note("the step %s takes the faults %s", s.Name, strings.Join(s.Faults, ", "))
+		}
+	}
+	for _, p := range sweepProbes() {
+		if !d.over && !x.abandoned && p.applies(x) {
+			p.run(x)
+		}
+	}
+}
+
+// prepare chooses the participants, and brings the cluster to the start of the activity.
+func (x *sweepTrial) prepare(a sweepActivity) bool {
+	d := x.d
+	if len(d.voters()) < 3 {
+		d.missed(tooSmall)
+		return false
+	}
+	if a.name == interruption.Formation {
+		x.target = d.voters()[0]
+		return true
+	}
+	if len(d.Play.Scenario.Timeline) > 0 && !d.Heal() {
+		d.missed("the scenario leaves no quorum")
+		return false
+	}
+	overwrite(d, d.running())
+	x.leader = d.settle()
+	if x.leader == raft.None {
+		return false
+	}
+	x.target = d.others(x.leader)[0]
+	if a.prepare != nil && !a.prepare(x) {
+		return false
+	}
+	d.wait(d.heartbeats(1)) // for the latest commit to be announced, which is no step of the activity
+	return !d.over
+}
+
+// perform runs the activity until it is completed, or the fault has taken its course. It reports the former.
+func (x *sweepTrial) perform(a sweepActivity) (completed bool) {
+	d := x.d
+	d.note("the activity %s begins: %s", a.name, x.participants())
+	d.Interrupting(fmt.Sprintf("in the activity %s, without a fault at any step", a.name))
+	x.steps.begin(x, a.heartbeats)
+	defer x.steps.end()
+	if a.name != interruption.Formation { // before the first boot, there is nothing to interrupt
+		x.steps.reach(&step{name: interruption.Start})
+		d.wait(0)
+	}
+	done := a.start(x)
+	interrupted := func() bool { return x.hit != nil }
+	completed = x.until(d.timeouts(patience)+2*d.bootTime(), func() bool { return interrupted() || done() })
+	if completed && !interrupted() {
+		x.steps.reach(&step{name: interruption.End})
+		x.until(d.heartbeats(1), interrupted) // the other nodes learn the outcome
+	}
+	d.wait(0)
+	if interrupted() && x.fault.follow != nil {
+		x.fault.follow(x, done)
+	}
+	x.unsent = 0
+	return completed
+}
+
+func (x *sweepTrial) participants() string {
+	if x.leader == raft.None {
+		return fmt.Sprintf("target %v", x.target)
+	}
+	return fmt.Sprintf("leader %v, target %v", x.leader, x.target)
+}
+
+// inject is called from within the event of the trial's step, so it leaves the fault to an event of its own.
+func (x *sweepTrial) inject(s *step) {
+	d := x.d
+	if !x.fault.fits(x, s) {
+		x.missed(fmt.Sprintf("the fault %s does not apply to the step %s", x.Fault, s.name))
+		return
+	}
+	x.hit = s
+	d.Interrupting(fmt.Sprintf("in the activity %s (%s), after the fault %s at the step %s",
+		x.Activity, x.participants(), x.Fault, s.name))
+	d.world.At(d.world.Now(), func() {
+		d.note("the fault %s interrupts the step %s", x.Fault, s.name)
+		x.fault.inject(x, s)
+	})
+}
+
+// write has some writes made at a node while the trial waits.
+func (x *sweepTrial) write(id raft.NodeID, writes int) { x.writer, x.unsent = id, x.unsent+writes }
+
+func (x *sweepTrial) written() bool { return x.unsent == 0 && pending(x.writing) == 0 }
+
+// until is like [driver.until], but keeps the writes going. Each wave that succeeds renews the time limit.
+func (x *sweepTrial) until(limit time.Duration, holds func() bool) bool {
+	width := fillBatch
+	if x.Backlog > 0 {
+		width = maxWriters
+	}
+	nextWave := func() bool { return x.unsent > 0 && pending(x.writing) == 0 }
+	for x.d.until(limit, func() bool { return nextWave() || holds() }) {
+		if !nextWave() {
+			return true
+		}
+		if len(x.writing) > 0 && !slices.ContainsFunc(x.writing, func(c *workload.Call) bool { return c.OK }) {
+			x.unsent = 0
+		}
+		for x.writing = nil; x.unsent > 0 && len(x.writing) < width; x.unsent-- {
+			x.writing = append(x.writing, x.d.put(x.writer))
+		}
+	}
+	return false
+}
+
+// fill makes some writes at the leader, and reports whether it still leads after them.
+func (x *sweepTrial) fill(writes int) bool {
+	d := x.d
+	x.write(x.leader, writes)
+	if !x.until(d.timeouts(patience), x.written) || !d.watch.Hidden() && d.leader() != x.leader {
+		d.missed("the leader did not serve the writes")
+		return false
+	}
+	return true
+}
+
+// nodes returns all nodes of the run, whether or not they are members.
+func (x *sweepTrial) nodes() (ids []raft.NodeID) {
+	for _, n := range x.d.watch.Nodes() {
+		ids = append(ids, n.ID)
+	}
+	return ids
+}
+
+// up returns those of some nodes that are running.
+func (x *sweepTrial) up(ids []raft.NodeID) []raft.NodeID {
+	return slices.DeleteFunc(slices.Clone(ids), func(id raft.NodeID) bool { return !x.d.world.Up(id) })
+}
+
+// restartAll starts the nodes that are down, as a supervisor would.
+func (x *sweepTrial) restartAll() {
+	down := slices.DeleteFunc(x.nodes(), func(id raft.NodeID) bool { return x.d.world.Up(id) || x.d.world.Boots(id) == 0 })
+	if len(down) > 0 {
+		x.d.restart(down...)
+		x.d.wait(0)
+	}
+}

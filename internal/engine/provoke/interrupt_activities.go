@@ -1,0 +1,280 @@
+package provoke
+
+import (
+	"cmp"
+	"slices"
+
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// sweepActivity is a row of the table of activities.
+type sweepActivity struct {
+	name string
+	// The subject must have needs, allow faults and support operations.
+	needs      capability.Capability
+	faults     []subject.Fault
+	operations []operation
+	// prepare, if set, takes a settled cluster to the start of the activity, and reports whether it got there.
+	prepare func(*sweepTrial) bool
+	// start sets the activity off, once. done reports whether the nodes' messages, answers or files show it completed.
+	start func(*sweepTrial) (done func() bool)
+	// heartbeats is set if they are among its steps.
+	heartbeats bool
+}
+
+func sweepActivities() []sweepActivity {
+	const writes = capability.Writes
+	crash := []subject.Fault{subject.FaultCrash}
+	return []sweepActivity{
+		{name: interruption.Formation, start: startFormation},
+		{name: interruption.Election, start: startElection},
+		{name: interruption.Write, needs: writes, start: startWrite},
+		{name: interruption.Read, needs: writes | capability.Reads, start: startRead, heartbeats: true},
+		{name: interruption.Restart, faults: crash, prepare: prepareRestart, start: startReturn},
+		{name: interruption.CatchUp, needs: writes, prepare: prepareCatchUp, start: startReturn},
+		{name: interruption.Repair, needs: writes, prepare: prepareRepair, start: startReturn},
+		{name: interruption.Compaction, needs: writes, start: startCompaction},
+		{name: interruption.Snapshot, needs: writes, faults: crash, prepare: prepareSnapshot, start: startSnapshot},
+		requested(interruption.Join, prepareJoin, opJoin),
+		requested(interruption.Promotion, preparePromotion, opPromote, opLearn),
+		requested(interruption.Removal, nil, opRemove),
+		requested(interruption.LeaderRemoval, nil, opRemove),
+		requested(interruption.Transfer, prepareTransfer, opTransfer),
+	}
+}
+
+func activityNamed(name string) sweepActivity {
+	all := sweepActivities()
+	return all[slices.IndexFunc(all, func(a sweepActivity) bool { return a.name == name })]
+}
+
+func (a *sweepActivity) gap(under *subject.Subject, caps capability.Set, want script.Interrupt) capability.Gap {
+	for _, op := range a.operations {
+		if gap := operationGap(under, caps, op); gap.Open() {
+			return gap
+		}
+	}
+	for _, f := range a.faults {
+		if !allowed(under, want.Without, f) {
+			return excluded(f)
+		}
+	}
+	compacts := want.Load.Writes > 0 || under.Has(subject.Snapshots)
+	switch {
+	case !caps.Has(a.needs):
+		return caps.Need(a.needs)
+	case want.Backlog > 0 && !caps.Has(capability.Writes):
+		return caps.Need(capability.Writes)
+	case interruption.Named(a.name).Snapshots && !compacts:
+		return capability.Gap{Reason: "no load has led to a snapshot", Remedy: snapshotRemedy()}
+	case a.name == interruption.Formation && (caps.Cluster.Founder != 0 || caps.Commands != nil):
+		return capability.Gap{Reason: "the cluster is set up by requests that no node would repeat after a fault"}
+	}
+	return capability.Gap{}
+}
+
+// followedSince returns a condition that holds once a node has accepted the whole log of the current leader. If no
+// message shows that, the time for it stands in.
+func (x *sweepTrial) followedSince(id raft.NodeID) func() bool {
+	d, from, enough := x.d, x.d.trace.mark(), x.d.world.Now()+x.d.timeouts(1)+x.d.bootTime()
+	return func() bool {
+		if !d.readsMessages() {
+			return d.world.Now() >= enough
+		}
+		leader := d.leader()
+		if leader == raft.None || leader == id {
+			return leader == id
+		}
+		end := d.trace.nodes[leader].led
+		return (end.index == 0 || acknowledged(d, id, end)) &&
+			d.trace.first(from, func(e *event) bool { return e.follows(id) && e.To == leader }) != nil
+	}
+}
+
+func startFormation(x *sweepTrial) func() bool {
+	d := x.d
+	// A server's messages can be decoded only once a node has booted.
+	d.trace.detach()
+	d.wait(0)
+	d.trace = attach(d.world, d.watch)
+	d.trace.observer = x.steps.onMessage
+	return x.followedSince(x.target)
+}
+
+// startElection isolates the leader. The first node to campaign is the target.
+func startElection(x *sweepTrial) func() bool {
+	d, rest := x.d, without(x.d.voters(), x.leader)
+	if x.Backlog > 0 { // the successor inherits entries that it does not know to be committed
+		d.hold("replies", rest, just(x.leader), kinds(wire.AppendReply))
+		d.startWrites(x.leader, min(x.Backlog, maxWaitingWrites))
+		d.wait(d.moment())
+	}
+	if x.hit == nil {
+		x.isolated = just(x.leader)
+		d.split(rest)
+	}
+	x.steps.candidates = rest
+	return func() bool {
+		leader := d.leader()
+		if d.watch.Hidden() || !slices.Contains(rest, leader) {
+			return false
+		}
+		return !d.readsMessages() || slices.ContainsFunc(rest, func(id raft.NodeID) bool {
+			return d.trace.nodes[id].heard && d.trace.nodes[id].term == d.trace.nodes[leader].term
+		})
+	}
+}
+
+func startWrite(x *sweepTrial) func() bool {
+	call := x.d.putKey(x.leader, contestedKey)
+	x.write(x.leader, x.Backlog)
+	return func() bool { return call.OK && x.written() }
+}
+
+func startRead(x *sweepTrial) func() bool {
+	calls := []*workload.Call{readContested(x.d, x.leader)}
+	if x.d.watch.Capabilities().Has(capability.FollowerReads) {
+		calls = append(calls, readContested(x.d, x.target))
+	}
+	x.write(x.leader, x.Backlog)
+	return func() bool { return calls[0].OK && pending(calls) == 0 && x.written() }
+}
+
+func prepareRestart(x *sweepTrial) bool {
+	if !x.fill(x.Backlog) || !x.d.followed(x.leader, x.d.voters()) {
+		return false
+	}
+	x.d.crash(x.target)
+	return true
+}
+
+func prepareCatchUp(x *sweepTrial) bool {
+	stop(x.d, x.target)
+	return x.fill(max(x.Backlog, 1))
+}
+
+func prepareRepair(x *sweepTrial) bool {
+	d, old, rest := x.d, x.leader, without(x.d.voters(), x.leader)
+	d.split(rest)
+	d.startWrites(old, min(max(x.Backlog, 1), maxWaitingWrites))
+	x.leader, x.target = overwrite(d, rest), old
+	return x.leader != raft.None && x.fill(x.Backlog/2)
+}
+
+// startReturn brings the target back, and is completed once it has the leader's log.
+func startReturn(x *sweepTrial) func() bool {
+	d := x.d
+	if x.hit == nil { // a fault at the start has replaced the partition
+		d.endFaults()
+	}
+	d.resume(x.target)
+	if !d.over && d.world.Restart(x.target) {
+		d.trace.refresh(x.target)
+	}
+	return x.followedSince(x.target)
+}
+
+func startCompaction(x *sweepTrial) func() bool {
+	d := x.d
+	watches := []*compactionWatch{watchCompaction(d, x.leader), watchCompaction(d, x.target)}
+	x.write(x.leader, d.snapshotWrites())
+	if d.load.Idle > 0 && x.until(d.timeouts(patience), x.written) && x.hit == nil {
+		d.pauseAll(d.load.Idle)
+		d.resume(d.voters()...)
+	}
+	polled, compacted := d.world.Now(), 0
+	return func() bool {
+		if d.world.Now()-polled >= d.moment()/4 {
+			polled, compacted = d.world.Now(), 0
+			for _, w := range watches {
+				if w.poll() {
+					compacted++
+				}
+			}
+		}
+		return compacted > 0 && x.written()
+	}
+}
+
+func prepareSnapshot(x *sweepTrial) bool {
+	d := x.d
+	d.crash(x.target)
+	if !x.fill(d.snapshotWrites()) {
+		return false
+	}
+	d.awaitSnapshotTimer()
+	x.leader = d.commit(d.running(), 1)
+	return x.leader != raft.None
+}
+
+func startSnapshot(x *sweepTrial) func() bool {
+	d, from := x.d, x.d.trace.mark()
+	caughtUp, installed := startReturn(x), false
+	return func() bool {
+		if !installed && d.trace.first(from, func(e *event) bool { return e.deliveredTo(x.target, wire.Snapshot) }) != nil {
+			installed = true
+			x.write(x.leader, x.Backlog) // the log moves on during the installation
+		}
+		from = d.trace.mark()
+		return installed && x.written() && caughtUp()
+	}
+}
+
+// requested returns an activity that an operator asks the leader for, once. Its preparation may need other operations.
+func requested(name string, prepare func(*sweepTrial) bool, op operation, more ...operation) sweepActivity {
+	fault := subject.FaultMembership
+	if op == opTransfer {
+		fault = subject.FaultTransfer
+	}
+	return sweepActivity{
+		name: name, prepare: prepare, operations: append([]operation{op}, more...), faults: []subject.Fault{fault},
+		start: func(x *sweepTrial) func() bool {
+			about := x.target
+			if name == interruption.LeaderRemoval {
+				about = x.leader
+			}
+			asked := x.d.ask(op, x.leader, about)
+			x.write(x.leader, x.Backlog) // the change commits in a batch, and snapshots are taken around it
+			return func() bool {
+				// A leader that has removed itself need not answer.
+				return asked.confirmed() || about == x.leader && cmp.Or(x.d.leader(), about) != about
+			}
+		},
+	}
+}
+
+func prepareJoin(x *sweepTrial) bool {
+	x.target = x.d.spare()
+	return x.target != raft.None && x.fill(x.Backlog)
+}
+
+func preparePromotion(x *sweepTrial) bool {
+	d := x.d
+	if !prepareJoin(x) {
+		return false
+	}
+	limit, caughtUp := d.timeouts(patience)+d.bootTime(), x.followedSince(x.target)
+	if !d.until(limit, d.ask(opLearn, x.leader, x.target).confirmed) || !d.until(limit, caughtUp) {
+		d.missed("no learner was added")
+		return false
+	}
+	return d.leader() == x.leader
+}
+
+// prepareTransfer leaves the target behind if the trial has a backlog. The entries reach it just after the request.
+func prepareTransfer(x *sweepTrial) bool {
+	d := x.d
+	if x.Backlog == 0 || !d.readsMessages() {
+		return true
+	}
+	d.pause(x.target) // so that it handles the entries before its election timer
+	filled := x.fill(x.Backlog)
+	d.world.At(d.world.Now()+d.heartbeats(1)+d.moment(), func() { d.resume(x.target) })
+	return filled
+}

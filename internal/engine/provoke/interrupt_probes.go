@@ -1,0 +1,271 @@
+package provoke
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// sweepProbe is a row of the table of probes. A probe makes the nodes show their state, and the usual checks verify it.
+type sweepProbe struct {
+	applies func(*sweepTrial) bool
+	run     func(*sweepTrial)
+}
+
+// sweepProbes returns the probes in their order. Each may repair what another would show: a later write repairs a file,
+// and a restart repairs a node's memory. So the power fails first after a disk error, and otherwise last.
+func sweepProbes() []sweepProbe {
+	always := func(*sweepTrial) bool { return true }
+	diskError := func(x *sweepTrial) bool { return x.hit != nil && x.fault.kind == subject.FaultDiskError }
+	powerLast := func(x *sweepTrial) bool { return !diskError(x) && x.d.allows(subject.FaultCrash) }
+	return []sweepProbe{
+		{func(x *sweepTrial) bool { return x.isolated != nil && !diskError(x) }, useBothSides},
+		{func(x *sweepTrial) bool { return x.Then != "" }, startSecondActivity},
+		{func(x *sweepTrial) bool { return diskError(x) && x.Backlog > 0 }, writeOn},
+		{diskError, cutAllPower},
+		{always, healInSilence},
+		{func(x *sweepTrial) bool { return x.Backlog == 0 }, sendLoneRequests},
+		{always, letAllLead},
+		{powerLast, cutAllPower},
+		{powerLast, letVictimLead},
+	}
+}
+
+// useBothSides has the contested key overwritten on whichever side of the partition accepts it, and reads the key on
+// the other side at once, while a lease or a stale configuration may still be in use.
+func useBothSides(x *sweepTrial) {
+	d, old := x.d, cmp.Or(x.leader, x.target)
+	near, far := x.isolated, without(x.nodes(), x.isolated...)
+	if !slices.Contains(near, old) {
+		near, far = far, near
+	}
+	if d.clients == nil {
+		d.leaderAmong(far, d.timeouts(3))
+		return
+	}
+	contest := func(writer raft.NodeID, readers []raft.NodeID) bool {
+		if d.finish(d.heartbeats(2), d.putKey(writer, contestedKey)) == 0 {
+			return false
+		}
+		var reads []*workload.Call
+		for _, id := range x.up(readers) {
+			if d.watch.Capabilities().Has(capability.Reads) && !d.over {
+				reads = append(reads, readContested(d, id))
+			}
+		}
+		d.finish(d.heartbeats(1), reads...)
+		return true
+	}
+	farLeads := func() bool { return slices.Contains(far, d.leader()) }
+	fresh := d.put(old)
+	d.until(d.heartbeats(1), func() bool { return fresh.Done || farLeads() })
+	if fresh.OK && !farLeads() {
+		contest(old, far)
+	}
+	// A minority gets the time for one election, which it must lose.
+	limit := d.timeouts(1) + d.heartbeats(1)
+	if 2*len(x.up(far)) > len(x.up(x.nodes())) {
+		limit = d.timeouts(patience / 3)
+	}
+	d.until(limit, farLeads)
+	for _, id := range x.up(far) {
+		if (d.watch.Hidden() || d.leader() == id) && contest(id, near) {
+			d.finish(d.moment(), d.put(old))
+			return
+		}
+	}
+}
+
+// startSecondActivity asks the next leader for another activity while the first may be half finished.
+func startSecondActivity(x *sweepTrial) {
+	d, leader := x.d, x.d.leader()
+	others := without(d.voters(), with(x.isolated, leader)...)
+	if leader == raft.None || leader == x.leader || len(others) == 0 {
+		x.missed("no other leader was elected during the fault")
+		return
+	}
+	about := others[0]
+	switch x.Then {
+	case interruption.Join:
+		about = d.spare()
+	case interruption.LeaderRemoval:
+		about = leader
+	}
+	d.until(d.timeouts(2)+d.bootTime(), d.ask(activityNamed(x.Then).operations[0], leader, about).confirmed)
+	useBothSides(x)
+}
+
+// writeOn puts further records behind the one that a node has failed to save.
+func writeOn(x *sweepTrial) {
+	d := x.d
+	for i := 0; i < 2 && d.leader() != raft.None && d.world.Up(x.victim); i++ {
+		d.finish(d.heartbeats(2), d.put(d.leader()))
+	}
+}
+
+// cutAllPower restarts all nodes in isolation, so that their vote requests show their terms and logs.
+func cutAllPower(x *sweepTrial) {
+	d := x.d
+	d.crash(x.up(x.nodes())...)
+	d.endFaults()
+	if d.readsMessages() {
+		d.isolateAll()
+	}
+	x.restartAll()
+	if d.readsMessages() {
+		d.showLogs(d.running(), d.timeouts(1)+d.heartbeats(1)+d.bootTime())
+	}
+}
+
+// healInSilence requires the nodes to catch up without a request, whose entry would make a leader send again.
+func healInSilence(x *sweepTrial) {
+	d := x.d
+	d.endFaults()
+	x.restartAll()
+	if !d.resolveMembers() {
+		d.recover()
+		x.missed("the cluster did not show whether its members had changed")
+		x.abandoned = true
+		return
+	}
+	d.over = d.over || !d.CheckIdleProgress()
+}
+
+var needsTraffic = failure.Define(failure.Kind{
+	Check: script.Progress, Code: "needs-traffic", About: failure.Votes,
+	Detail: "{node}, the leader of term {term}, did not serve a lone {text} while the cluster was idle, and served " +
+		"one as soon as a write had followed",
+	Summary: "{node} serves a {text} only when further writes arrive",
+})
+
+// sendLoneRequests sends one read and one write to an idle leader. A request that stays unserved is a failure only if
+// further traffic is seen to release it, under the same leader.
+func sendLoneRequests(x *sweepTrial) {
+	d, leader := x.d, x.d.leader()
+	if d.clients == nil || leader == raft.None || d.watch.Hidden() {
+		return
+	}
+	term := d.watch.Node(leader).Seen.Term
+	stable := func() bool { return !d.over && d.leader() == leader && d.watch.Node(leader).Seen.Term == term }
+	fail := func(request string) { d.fail(needsTraffic, failure.Fields{Node: leader, Term: term, Text: request}) }
+	read := func() bool { return d.finish(d.timeouts(2), readContested(d, leader)) > 0 }
+	served := !d.checksReads()
+	for end := d.world.Now() + d.timeouts(patience/2); !served && stable() && d.world.Now() < end; {
+		served = read()
+		if !served {
+			d.wait(d.heartbeats(2))
+		}
+	}
+	write := d.put(leader)
+	d.finish(d.timeouts(patience/2), write)
+	switch {
+	case !stable():
+	case write.OK && !served && read():
+		fail("read")
+	case !write.Done && d.finish(d.heartbeats(2), d.put(leader), write) > 0 && write.OK && stable():
+		fail("write")
+	}
+}
+
+// letAllLead has each voter lead once, because a node's wrong state often shows only then. The victim of the fault
+// comes early, before other leaders can repair it.
+func letAllLead(x *sweepTrial) {
+	d := x.d
+	order := slices.Concat(just(d.leader()), just(x.victim), just(x.target), d.running())
+	x.inspectLeaders(order)
+}
+
+// letVictimLead follows a power failure, after which the node that the activity has affected most shows its state.
+func letVictimLead(x *sweepTrial) {
+	d := x.d
+	voters := d.watch.Members.Voters([]raft.NodeID{x.victim, x.target, x.leader})
+	first := slices.Concat(voters, d.voters())[0]
+	d.favor(first)
+	d.release(d.partition)
+	if !d.watch.Hidden() {
+		d.leaderAmong(d.voters(), d.timeouts(patience))
+	}
+	x.inspectLeaders(just(first))
+}
+
+// inspectLeaders makes some nodes lead in turn, sees whom each replicates to, and compares every key among them.
+func (x *sweepTrial) inspectLeaders(order []raft.NodeID) {
+	d := x.d
+	if d.clients == nil {
+		x.electInTurn(order)
+		return
+	}
+	r := &replicas{d: d, calls: map[item][]*workload.Call{}}
+	for _, number := range d.clients.UsedKeys() {
+		r.inherited = append(r.inherited, item{number: number})
+	}
+	r.marker, r.compared = r.newKeys(1)[0], r.inherited
+	reads := d.watch.Capabilities().Has(capability.Reads)
+	var reference *view
+	for i, id := range order {
+		if d.over || slices.Contains(order[:i], id) || !slices.Contains(d.running(), id) {
+			continue
+		}
+		v := &view{node: id, own: x.lead(r, id)}
+		if x.abandoned {
+			return
+		}
+		if reads && (d.checksReads() && v.own || r.awaitMarker(id)) {
+			v.readings = r.read(id, r.compared)
+		}
+		switch {
+		case v.readings == nil && reads && v.own:
+			x.missed(fmt.Sprintf("%v did not serve the reads", id))
+			d.recover()
+		case v.readings == nil:
+		case reference == nil:
+			reference = v
+		default:
+			r.checkAgainst(reference, v)
+		}
+		if v.own && d.leader() == id {
+			checkFollowers(d, id)
+		}
+	}
+	d.over = d.over || !d.CheckHistory()
+}
+
+// lead makes a node the leader, and reports whether it succeeded. If not, the progress check looks for the cause.
+func (x *sweepTrial) lead(r *replicas, id raft.NodeID) bool {
+	d := x.d
+	// Of two voters, neither can be elected without the other.
+	if d.watch.Hidden() || len(d.voters()) < 3 {
+		leader := r.converge()
+		if leader != raft.None {
+			return leader == id && !d.watch.Hidden()
+		}
+	} else if r.lead(id) {
+		return true
+	}
+	x.missed(fmt.Sprintf("%v did not become the leader", id))
+	d.recover()
+	x.abandoned = r.converge() == raft.None
+	return false
+}
+
+// electInTurn stands in for [sweepTrial.inspectLeaders] if there is no client.
+func (x *sweepTrial) electInTurn(order []raft.NodeID) {
+	d := x.d
+	for i, id := range order {
+		if slices.Contains(order[:i], id) || !slices.Contains(d.running(), id) {
+			continue
+		}
+		if makeLeader(d, id) {
+			checkFollowers(d, id)
+		}
+	}
+	d.recover()
+}

@@ -1,0 +1,211 @@
+package provoke
+
+import (
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftsim/internal/linux/fileop"
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/sim"
+)
+
+// This file names the steps of an activity: the messages that carry news, and the participants' file operations.
+
+// step is a message that has just been sent, a file operation that is about to be made, or the start or end.
+type step struct {
+	// kind is the name without the number of the occurrence.
+	name, kind string
+	// actor is raft.None for the start and the end.
+	actor   raft.NodeID
+	message *wire.Message
+	file    *fileop.Op
+	site    string
+}
+
+// stepRecorder follows the steps of a trial's activity.
+type stepRecorder struct {
+	x     *sweepTrial
+	steps []*step
+	// counts has the occurrences of each kind. A message that repeats the news of another is none.
+	counts map[string]int
+	told   map[news]bool
+	// heartbeats is set if they are part of the activity.
+	heartbeats bool
+	// candidates, if set, lists the nodes of which the first to act becomes the target.
+	candidates []raft.NodeID
+	// previous is each node's latest file operation.
+	previous [sim.MaxNodes + 1]string
+}
+
+// news is the content by which the messages of a kind differ.
+type news struct {
+	kind string
+	position
+}
+
+func (r *stepRecorder) begin(x *sweepTrial, heartbeats bool) {
+	*r = stepRecorder{x: x, counts: map[string]int{}, told: map[news]bool{}, heartbeats: heartbeats}
+	x.d.trace.observer = r.onMessage
+	for _, id := range x.nodes() {
+		x.d.world.WatchFiles(id, func(op fileop.Op) fileop.Outcome { return r.onFile(id, op) })
+	}
+}
+
+func (r *stepRecorder) end() {
+	r.x.d.trace.observer = nil
+	for _, id := range r.x.nodes() {
+		r.x.d.world.WatchFiles(id, nil)
+	}
+}
+
+// reach records a step, and injects the trial's fault if it is due.
+func (r *stepRecorder) reach(s *step) {
+	s.kind = s.name
+	r.counts[s.kind]++
+	if n := r.counts[s.kind]; n > 1 {
+		s.name = fmt.Sprint(s.kind, ".", n)
+	}
+	r.steps = append(r.steps, s)
+	if r.x.hit == nil && s.name == r.x.Step {
+		r.x.inject(s)
+	}
+}
+
+func (r *stepRecorder) part(id raft.NodeID) string {
+	switch id {
+	case r.x.target:
+		return "target"
+	case r.x.leader:
+		return "leader"
+	}
+	return "follower"
+}
+
+func (r *stepRecorder) onMessage(e *event) {
+	x := r.x
+	if e.delivered {
+		return
+	}
+	if x.leader == raft.None && e.campaigns(e.From) && e.From != x.target { // the cluster is forming
+		x.leader = e.From
+	}
+	if e.campaigns(e.From) && slices.Contains(r.candidates, e.From) {
+		x.target, r.candidates = e.From, nil
+	}
+	if e.To == x.target {
+		x.Batch = max(x.Batch, len(e.Entries))
+	}
+	noun, index := describeNews(e, &x.d.trace.nodes[e.To], r.heartbeats)
+	n := news{fmt.Sprintf("%s-sends-%s-to-%s", r.part(e.From), noun, r.part(e.To)), position{e.Term, index}}
+	if noun == "" || r.told[n] && e.Kind != wire.Snapshot { // the chunks of a snapshot have one index
+		return
+	}
+	r.told[n] = true
+	r.reach(&step{name: n.kind, actor: e.From, message: e.Message})
+}
+
+// describeNews returns a noun for a message that is being sent, and the index that it is about. The noun is "" for the
+// traffic of an idle cluster, unless heartbeats is set.
+func describeNews(e *event, receiver *tracedNode, heartbeats bool) (noun string, index int64) {
+	acked := position{requestTerm(e.Message), e.acknowledges()}
+	switch {
+	case e.Kind == wire.PreVote:
+		return "pre-vote-request", 0
+	case e.Kind == wire.Vote:
+		return "vote-request", 0
+	case e.Kind == wire.PreVoteReply && e.OK:
+		return "pre-vote", 0
+	case e.grants():
+		return "vote", 0
+	case e.Kind == wire.PreVoteReply, e.Kind == wire.VoteReply:
+		return "denial", 0
+	case e.Kind == wire.TimeoutNow:
+		return "timeout-now", 0
+	case e.Kind == wire.Snapshot:
+		return "snapshot", e.Index
+	case e.Kind == wire.SnapshotReply:
+		return "snapshot-reply", acked.index
+	case slices.ContainsFunc(e.Entries, func(entry wire.Entry) bool { return entry.Configuration }):
+		return "configuration", e.End()
+	case len(e.Entries) > 0:
+		return "entries", e.End()
+	case e.Kind.FromLeader() && e.Commit > receiver.told:
+		return "commit", e.Commit
+	case e.Kind.FromLeader() && (heartbeats || !receiver.contacted || e.Term > receiver.term):
+		return "heartbeat", 0
+	case e.Kind.FromLeader():
+		return "", 0
+	case !e.follows(e.From):
+		return "rejection", 0
+	case acked.index > 0 && later(e.node.acked, acked) != e.node.acked:
+		return "ack", acked.index
+	case heartbeats:
+		return "heartbeat-reply", 0
+	}
+	return "", 0
+}
+
+func (r *stepRecorder) onFile(id raft.NodeID, op fileop.Op) fileop.Outcome {
+	x := r.x
+	if slices.Contains(r.candidates, id) && x.d.trace.refresh(id).clock-x.d.trace.nodes[id].contact > x.d.heartbeats(1) {
+		x.target, r.candidates = id, nil // it saves its vote before it sends a request
+	}
+	if id != x.leader && id != x.target && x.Activity != interruption.Election { // they run the target's code
+		return fileop.Succeed
+	}
+	operation := fmt.Sprintf("%ss-%s", op.Kind, fileNoun(op.Path))
+	s := &step{name: r.part(id) + "-" + operation, actor: id, file: &op, site: operation}
+	// One function syncs a directory for several callers, and a leader has other callers than a follower.
+	if op.Kind == fileop.Sync && !strings.HasSuffix(r.previous[id], "s-"+fileNoun(op.Path)) {
+		s.site += " after " + r.previous[id]
+	}
+	if x.d.trace.nodes[id].leading() && (op.Kind == fileop.Sync || op.Kind == fileop.Write) {
+		s.site += " as the leader"
+	}
+	r.previous[id] = operation
+	r.reach(s)
+	if x.hit != s {
+		return fileop.Succeed
+	}
+	return x.fault.outcome
+}
+
+var (
+	// varyingPart matches a word of a file name that holds an index, a time or a random suffix.
+	varyingPart = regexp.MustCompile(`[0-9a-f]{8,}|[0-9]+`)
+	separators  = regexp.MustCompile(`[^a-z]+`)
+)
+
+// fileNoun reduces a path to the words that are the same on every node and in every run.
+func fileNoun(name string) string {
+	const maxLength = 60
+	name = varyingPart.ReplaceAllString(strings.ToLower(path.Base(name)), "")
+	name = strings.Trim(separators.ReplaceAllString(name, "-"), "-")
+	if name == "" {
+		return "file"
+	}
+	return name[:min(len(name), maxLength)]
+}
+
+// distinct returns the steps that are worth a fault. Of a kind that repeats, those are the first two, the last, and
+// the first at each site.
+func (r *stepRecorder) distinct(faultsAt func(*step) []string) (steps []interruption.Step) {
+	seen, sites := map[string]int{}, map[[2]string]bool{}
+	for _, s := range r.steps {
+		seen[s.kind]++
+		site := [2]string{s.kind, s.site}
+		if n := seen[s.kind]; n > 2 && n < r.counts[s.kind] && sites[site] {
+			continue
+		}
+		sites[site] = true
+		if faults := faultsAt(s); len(faults) > 0 {
+			steps = append(steps, interruption.Step{Name: s.name, Site: s.site, Faults: faults})
+		}
+	}
+	return steps
+}

@@ -1,0 +1,24 @@
+package verdict
+
+import (
+	"raftsim/internal/engine/provoke"
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/script"
+)
+
+// interruptFormation runs the one trial that must precede the scenario, if the scenario has it.
+func (r *Run) interruptFormation() {
+	if want, ok := r.scenario.Interrupt(); ok && want.Activity == interruption.Formation && r.opts.Advance == nil {
+		r.interrupt(want)
+	}
+}
+
+// interrupt runs the scenario's trial, unless it has already run.
+func (r *Run) interrupt(want script.Interrupt) {
+	p := &r.provocation
+	if p.interruption != nil {
+		return
+	}
+	report, faults := provoke.Interrupt(r.provokeEnv(), want)
+	p.interruption, p.faults = report, addFaults(p.faults, faults)
+}

@@ -1,0 +1,61 @@
+package cases
+
+import (
+	"fmt"
+
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+)
+
+// InterruptPaths returns the paths of the activities of the sweep.
+func InterruptPaths() (paths []string) {
+	for _, name := range interruption.Names() {
+		paths = append(paths, interruption.Trial{Activity: name}.Path())
+	}
+	return paths
+}
+
+// trialCase returns the scenario of a trial. Its cluster starts without faults, and the expectation does the rest.
+func trialCase(t interruption.Trial) *Case {
+	return &Case{
+		Name: t.Path(), Title: "interrupted " + t.Activity, Trial: &t, about: interruption.Named(t.Activity).About,
+		Happened: "all probes ran", write: func(w *writer) { w.trial(t) },
+	}
+}
+
+// compacts reports whether the nodes should take snapshots in a trial. A backlog leads to some, unless the activity
+// is about sending its entries.
+func compacts(t interruption.Trial) bool {
+	return interruption.Named(t.Activity).Snapshots ||
+		t.Backlog > 0 && t.Activity != interruption.CatchUp && t.Activity != interruption.Repair
+}
+
+func (w *writer) trial(t interruption.Trial) {
+	if w.caps.Cluster.Size == 0 {
+		w.nodes = interruption.Named(t.Activity).Nodes
+		if most := w.caps.MaxVoters; most > 0 {
+			w.nodes = min(w.nodes, most)
+		}
+	}
+	w.clients, w.keys, w.end = 0, ruleKeys+t.Backlog, w.start
+	want := "interrupt: " + t.Activity + w.excluding(script.SweepFaults())
+	if t.Backlog > 0 {
+		want += fmt.Sprint(", backlog: ", t.Backlog)
+	}
+	if t.Fault != "" {
+		want += fmt.Sprintf(", step: %s, fault: %s", t.Step, t.Fault)
+	}
+	if t.Then != "" {
+		want += ", then: " + t.Then
+	}
+	w.expect = append(w.expect, want)
+	if compacts(t) {
+		w.snapshots(rule.Named(rule.CrashRecovery))
+	}
+	// The built-in Raft has several ways to read. Those that bypass the log depend on the activities.
+	if w.caps.Has(capability.Internals) {
+		w.options += ", reads: index"
+	}
+}
