@@ -47,7 +47,8 @@ const (
 // Run stops shortly before go test's -timeout. It then reports the failures so far, and fails.
 //
 // Each of Raft's rules is a subtest too, such as "rules/one-vote-per-term". It is skipped, with the reason, if one of
-// its situations did not arise, or if it cannot be checked.
+// its situations did not arise, or if it cannot be checked. A core that raftsim steps also gets a sample of the
+// interruptions of each activity, in subtests such as "interrupt/join".
 //
 // A real server runs only the five cases, with 3 seeds each, and the rules, with 2. A case that took place in no run
 // is skipped, and the test fails if all cases and rules are, or all rules about replication. The later stages of
@@ -98,8 +99,14 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	}
 	if onlyCases {
 		t.Run("later-stages", func(t *testing.T) {
-			t.Skip("not tested: snapshots, crash points and generated runs; raftsim run includes them")
+			t.Skip("not tested: snapshots, crash points, interruptions and generated runs; raftsim run includes them")
 		})
+	} else if under.Capabilities().HasAny(capability.StateMachine | capability.Internals) {
+		seed := uint64(1)
+		if len(asked) > 0 {
+			seed = asked[0].First
+		}
+		runner.Interrupt(t, seed)
 	}
 	own, err := owned(folders)
 	if err != nil {

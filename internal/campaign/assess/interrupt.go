@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/rule"
@@ -15,10 +16,11 @@ import (
 
 // This file runs the sweep of interrupted activities, and sums it up in a line for each activity.
 
-// The numbers of trials with a fault, for all activities together.
+// The numbers of trials with a fault, for all activities together. A run of a program costs as much as a hundred
+// runs of a core that raftsim steps.
 var (
-	costlyTrials = amount{quick: 40, normal: 150, thorough: 1500}
-	cheapTrials  = amount{quick: 150, normal: 5000, thorough: 20_000}
+	programTrials = amount{quick: 40, normal: 150, thorough: 1500}
+	coreTrials    = amount{quick: 40, normal: 5000, thorough: 20_000}
 )
 
 const (
@@ -120,6 +122,30 @@ func (r *Row) activityOutcome() (outcome, text string) {
 	return Passed, text
 }
 
+// Interrupt runs a quick sweep of some activities, up to its first new failure. known may be nil.
+func Interrupt(
+	ctx context.Context, o scenarios.Options, known *triage.Known, seed uint64, activities ...string,
+) (*Assessment, error) {
+	var files []scenarios.File
+	for _, name := range activities {
+		file, err := scenarios.LoadFor(o.Subject, interruption.Trial{Activity: name}.Path())
+		if err != nil {
+			return nil, err
+		}
+		files = append(files, file)
+	}
+	r := &Runner{Assessment: New(files, known), Observer: unobserved{}, Plan: Plan{
+		Sweep: scenarios.SweepOptions{Run: o}, Seeds: script.Seeds{{First: seed, Last: seed}}, Effort: Quick, First: true,
+	}}
+	return r.Assessment, r.Run(ctx)
+}
+
+type unobserved struct{}
+
+func (unobserved) Planned(uint64)             {}
+func (unobserved) Reduced(_, _ uint64)        {}
+func (unobserved) Ran(_, _ *scenarios.Result) {}
+
 // runInterruptStage records the steps of each activity, and then interrupts them.
 func runInterruptStage(ctx context.Context, r *Runner, jobs []scenarios.Job) error {
 	r.sweep(ctx, jobs)
@@ -180,9 +206,9 @@ func (s *activitySweep) run(ctx context.Context) {
 			}
 		}
 	}
-	limit := cheapTrials
-	if s.subject().Capabilities().Has(capability.Costly) {
-		limit = costlyTrials
+	limit := programTrials
+	if s.subject().Capabilities().HasAny(capability.StateMachine | capability.Internals) {
+		limit = coreTrials
 	}
 	trials := interruption.Plan(recordings, second, s.seed, int(limit.at(s.Effort)))
 	for _, t := range trials {

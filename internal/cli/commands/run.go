@@ -139,7 +139,11 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 		return err
 	}
 	if len(paths) == 0 && !f.all && !s.Subject.Capabilities().Has(capability.Reference) {
-		rules, err := load(s, cases.RulePaths())
+		generated := cases.RulePaths()
+		if seeds == nil { // each seed would repeat the whole sweep
+			generated = append(generated, cases.InterruptPaths()...)
+		}
+		rules, err := load(s, generated)
 		if err != nil {
 			return err
 		}

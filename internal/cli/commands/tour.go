@@ -7,8 +7,10 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
@@ -90,12 +92,18 @@ func tour(ctx context.Context, s Streams, f *runFlags) error {
 		tellFound(s, shown)
 	}
 	if !s.Subject.Capabilities().Has(capability.Reference) && CodeFor(all.Verdicts) == ExitPass {
-		s.Printf("Testing Raft's rules one by one:\n\n")
-		return run(ctx, s, cases.RulePaths(), *f)
+		s.Printf("Testing Raft's rules one by one, and interrupting each activity:\n\n")
+		return run(ctx, s, append(cases.RulePaths(), cases.InterruptPaths()...), *f)
+	}
+	if CodeFor(all.Verdicts) == ExitPass {
+		if err := tourInterruptions(ctx, s, f.options); err != nil {
+			return err
+		}
 	}
 	s.Printf("%s", s.inProse(`Next steps:
 
   raftsim run --all             run every built-in scenario with all its seeds
+  raftsim run interrupt         interrupt every activity at every step
   raftsim fuzz --time 1m        search for failures in generated scenarios
   raftsim --help
 `))
@@ -103,6 +111,27 @@ func tour(ctx context.Context, s Streams, f *runFlags) error {
 		s.Printf("\nTo test your own Raft:\n\n%s\n", s.inProse(waysIn))
 	}
 	return End(CodeFor(all.Verdicts))
+}
+
+// tourInterruptions runs a sample of the sweep, and prints a line or its first failure.
+func tourInterruptions(ctx context.Context, s Streams, o scenarios.Options) error {
+	a, err := assess.Interrupt(ctx, o, nil, 1, interruption.Names()...)
+	if err != nil {
+		return err
+	}
+	if ctx.Err() != nil {
+		s.Sayf("interrupted\n")
+		return Exit(ExitInconclusive)
+	}
+	for _, row := range a.Rows {
+		if row.Example != nil {
+			tellFound(s, &found{Result: *row.Example})
+			return End(CodeFor(a.Verdicts))
+		}
+	}
+	s.Printf("Another %d runs went through %d activities, such as a join, and interrupted some steps. All passed.\n\n",
+		a.Verdicts[scenarios.Pass], len(a.Rows))
+	return nil
 }
 
 // playStop plays a scenario, and returns the failure that is quickest to look at, nil where there is none.

@@ -196,7 +196,7 @@ func letVictimLead(x *sweepTrial) {
 	x.inspectLeaders(just(first))
 }
 
-// inspectLeaders makes some nodes lead in turn, sees whom each replicates to, and compares every key among them.
+// inspectLeaders makes some nodes lead in turn, reads every key at each, and sees whom it replicates to.
 func (x *sweepTrial) inspectLeaders(order []raft.NodeID) {
 	d := x.d
 	if d.clients == nil {
@@ -205,27 +205,19 @@ func (x *sweepTrial) inspectLeaders(order []raft.NodeID) {
 	}
 	r := &replicas{d: d, calls: map[item][]*workload.Call{}}
 	for _, number := range d.clients.UsedKeys() {
-		r.inherited = append(r.inherited, item{number: number})
+		if number <= d.nextKey {
+			r.inherited = append(r.inherited, item{number: number})
+		}
 	}
 	r.marker, r.compared = r.newKeys(1)[0], r.inherited
-	reads := d.watch.Capabilities().Has(capability.Reads)
 	var reference *view
 	for i, id := range order {
-		if d.over || slices.Contains(order[:i], id) || !slices.Contains(d.running(), id) {
+		if d.over || x.abandoned || slices.Contains(order[:i], id) || !slices.Contains(d.running(), id) {
 			continue
 		}
-		v := &view{node: id, own: x.lead(r, id)}
-		if x.abandoned {
-			return
-		}
-		if reads && (d.checksReads() && v.own || r.awaitMarker(id)) {
-			v.readings = r.read(id, r.compared)
-		}
+		v := x.inspect(r, id)
 		switch {
-		case v.readings == nil && reads && v.own:
-			x.missed(fmt.Sprintf("%v did not serve the reads", id))
-			d.recover()
-		case v.readings == nil:
+		case v.readings == nil, v.own && d.checksReads(): // the history shows a wrong value
 		case reference == nil:
 			reference = v
 		default:
@@ -238,22 +230,43 @@ func (x *sweepTrial) inspectLeaders(order []raft.NodeID) {
 	d.over = d.over || !d.CheckHistory()
 }
 
-// lead makes a node the leader, and reports whether it succeeded. If not, the progress check looks for the cause.
-func (x *sweepTrial) lead(r *replicas, id raft.NodeID) bool {
-	d := x.d
-	// Of two voters, neither can be elected without the other.
-	if d.watch.Hidden() || len(d.voters()) < 3 {
-		leader := r.converge()
-		if leader != raft.None {
-			return leader == id && !d.watch.Hidden()
+// inspect makes a node the leader if anything shows who leads, and reads the keys there. If that fails, the progress
+// check looks for the cause.
+func (x *sweepTrial) inspect(r *replicas, id raft.NodeID) *view {
+	d, v := x.d, &view{node: id}
+	reads := d.watch.Capabilities().Has(capability.Reads) && len(r.compared) > 0
+	for range 2 {
+		v.own = !d.watch.Hidden() && (handOver(r, id) || len(d.voters()) < 3 && makeLeader(d, id) || r.lead(id))
+		if reads && (d.checksReads() && v.own || r.awaitMarker(id)) {
+			v.readings = r.read(id, r.compared)
 		}
-	} else if r.lead(id) {
-		return true
+		if d.watch.Hidden() && r.converge() != raft.None || v.own && (!reads || v.readings != nil) {
+			return v
+		}
+		d.recover()
+		if !v.own {
+			break
+		}
 	}
-	x.missed(fmt.Sprintf("%v did not become the leader", id))
-	d.recover()
+	x.missed(fmt.Sprintf("%v did not lead and serve the reads", id))
 	x.abandoned = r.converge() == raft.None
-	return false
+	return v
+}
+
+// handOver is one cheap attempt to make a node the leader of a healed cluster. It reports whether it succeeded. The
+// other clocks slow down only once the leader's silence has almost freed their nodes to vote.
+func handOver(r *replicas, id raft.NodeID) bool {
+	d, old := r.d, r.d.leader()
+	if old != id && old != raft.None && len(d.voters()) > 2 && d.readsMessages() {
+		d.until(d.heartbeats(2), func() bool { return acknowledged(d, id, d.trace.nodes[old].led) })
+		rest := without(d.voters(), old)
+		d.split(rest)
+		d.wait(max(d.cluster.ElectionTimeout.Min-d.cluster.Heartbeat, 0))
+		d.favor(id)
+		crawl(d, old)
+		d.leaderAmong(rest, d.timeouts(3))
+	}
+	return r.converge() == id
 }
 
 // electInTurn stands in for [sweepTrial.inspectLeaders] if there is no client.

@@ -9,6 +9,9 @@ import (
 	"raftsim/internal/model/script"
 )
 
+// trialKeys gives each write of the probes a fresh key.
+const trialKeys = 64
+
 // InterruptPaths returns the paths of the activities of the sweep.
 func InterruptPaths() (paths []string) {
 	for _, name := range interruption.Names() {
@@ -39,7 +42,7 @@ func (w *writer) trial(t interruption.Trial) {
 			w.nodes = min(w.nodes, most)
 		}
 	}
-	w.clients, w.keys, w.end = 0, ruleKeys+t.Backlog, w.start
+	w.clients, w.keys, w.end = 0, trialKeys+2*t.Backlog, w.start
 	want := "interrupt: " + t.Activity + w.excluding(script.SweepFaults())
 	if t.Backlog > 0 {
 		want += fmt.Sprint(", backlog: ", t.Backlog)
