@@ -194,6 +194,7 @@ func (p *progress) healVoters() bool {
 		if r.play.AskedAbout(n.ID) && !p.in[n.ID] && n.Boot > 0 && !r.watch.Members.Voter(n.ID) {
 			p.nodes, p.in[n.ID] = append(p.nodes, n.ID), true
 		}
+		p.in[n.ID] = p.in[n.ID] || int(n.ID) > r.scenario.Cluster.Names // so do the nodes that have yet to join
 	}
 	p.heal()
 	return r.playUntil(r.Now())
