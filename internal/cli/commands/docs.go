@@ -60,6 +60,7 @@ check, exemption or failure code. Without an argument, print the scenario langua
 // lookUp returns a topic, or every entry of the reference for a word, or else the entries that mention a phrase.
 func lookUp(d *dictionary, all []reference.Topic, word string) (string, error) {
 	word = strings.TrimPrefix(strings.TrimSuffix(strings.TrimSpace(word), ":"), "rules/")
+	word = strings.TrimPrefix(word, "cases/")
 	if i := slices.IndexFunc(all, func(t reference.Topic) bool { return t.Name == word }); i >= 0 {
 		var tables []string
 		for _, table := range all[i].Tables {
@@ -82,6 +83,11 @@ func lookUp(d *dictionary, all []reference.Topic, word string) (string, error) {
 	}
 	if len(parts) > 0 {
 		return strings.Join(parts, "\n"), nil
+	}
+	for _, plural := range []string{"s", "es"} {
+		if one, ok := strings.CutSuffix(word, plural); ok && slices.Contains(allWords(d, all), one) {
+			return lookUp(d, all, one)
+		}
 	}
 	if near := script.Nearest(word, allWords(d, all)); near != "" {
 		return "", fmt.Errorf("the reference has no entry for %q; did you mean raftsim docs %s?", word, near)
@@ -108,7 +114,9 @@ func allWords(d *dictionary, all []reference.Topic) []string {
 	}
 	for _, table := range definingTables(all) {
 		for _, row := range table.Rows {
-			words = append(words, row[0], row[0][strings.LastIndex(row[0], ".")+1:])
+			for _, term := range reference.Terms(row) {
+				words = append(words, term, term[strings.LastIndex(term, ".")+1:])
+			}
 		}
 	}
 	slices.Sort(words)

@@ -22,6 +22,8 @@ func Topics() []reference.Topic {
 		topic("the exit codes and verdicts", exitCodes()),
 		topic("the words of a result, such as held and partly", outcomes()),
 		topic("terms such as situation, stage and audit", reference.Glossary()),
+		topic("the five cases of a default run", reference.Cases()),
+		topic("the headings and phrases of results and reports", reference.Labels()),
 		{Name: "json", About: "the fields that --json prints", Tables: []reference.Table{
 			runFields, replayFields, retestFields,
 		}},

@@ -37,8 +37,12 @@ func (t *Table) printRulesSummary(s Streams, took string, code Exit) {
 	if skipped := t.SkippedStages(); s.brevity > 0 && len(skipped) > 1 { // the table names them
 		summary = strings.Replace(summary, strings.Join(skipped, ", "), Count(uint64(len(skipped)), "stage"), 1)
 	}
+	format := "\n%s: %s (%s)\n"
+	if s.brevity > 0 && columnsOf(word+": "+summary+" ("+took+")") > screenColumns {
+		format = "\n%[3]s\n%[1]s: %[2]s\n"
+	}
 	s.brevity = 0 // the verdict stays on the last line
-	s.Printf("\n%s: %s (%s)\n", s.paint(color, word), summary, took)
+	s.Printf(format, s.paint(color, word), summary, took)
 }
 
 // ruleSteps says how to test the rules that were not tested, once for each remedy that is not among the steps yet.

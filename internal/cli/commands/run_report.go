@@ -51,6 +51,9 @@ func (r *runner) fitToScreen(out Streams, interrupted bool, untested string) bre
 		limit = min(limit, passLines+len(r.table.stageLines()))
 	}
 	for out.brevity = mergePasses; out.brevity < mergeFailures; out.brevity++ {
+		if out.brevity == mergeIncomplete { // only a full screen justifies leaving warnings out
+			limit = screenLines
+		}
 		var draft bytes.Buffer
 		out.Out, out.Err = &draft, &draft
 		_ = r.print(out, interrupted, untested) // only the length of the draft matters

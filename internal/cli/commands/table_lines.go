@@ -133,8 +133,9 @@ func printLines(s Streams, lines []assess.Line) {
 	title, outcome := ToTheLeft(titles), ToTheLeft(outcomes)
 	for _, l := range lines {
 		text, indent := l.Text, columnsOf("  "+title("")+"  "+outcome("")+"  ")
+		distracts := s.brevity > 0 && l.Incomplete() && slices.Contains(outcomes, assess.Failed)
 		switch {
-		case s.brevity >= clipReasons && l.Name != "", s.brevity >= mergeFailures:
+		case l.Name != "" && (s.brevity >= clipReasons || distracts), s.brevity >= mergeFailures:
 			text = clipLine(text, screenColumns-indent)
 		case s.brevity > 0:
 			text = strings.Join(breakLine(text, screenColumns-indent), "\n"+strings.Repeat(" ", indent))

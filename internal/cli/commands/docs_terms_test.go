@@ -1,0 +1,63 @@
+package commands
+
+import (
+	"regexp"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/retest"
+	"raftsim/internal/explain/narrative"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+)
+
+// The terms come from their declarations and from real results, so a new stage, outcome or label needs an entry in
+// the reference, such as a row of reference.Labels.
+func TestDocsFindsEveryTermOfAResult(t *testing.T) {
+	inFolder(t, nil)
+	terms := []string{string(retest.Gone), string(retest.StillFails)}
+	for _, kind := range failure.Kinds() {
+		terms = append(terms, kind.Check, kind.Code, kind.Check+"/"+kind.Code)
+	}
+	for _, caveat := range failure.Caveats() {
+		terms = append(terms, caveat.Name)
+	}
+	for _, state := range script.States() {
+		terms = append(terms, state.Name)
+	}
+	for _, fault := range wentWrong {
+		terms = append(terms, fault.kind)
+	}
+	some := []string{""}
+	for _, section := range (&narrative.Context{Faults: some, Lost: some, Advice: some, Repeats: some}).Sections() {
+		terms = append(terms, section.Title)
+	}
+
+	got := mysim(t, correctSubject(), "run", "--seed", "1", "--skip-faults", "crash,pause,clock,partition", "--json")
+	runs := records(t, got.out)
+	assessment := runs[len(runs)-1].Assessment
+	require.NotEmpty(t, assessment.NotTested)
+	for _, l := range assessment.Lines {
+		terms = append(terms, l.Name, l.Title, l.Outcome)
+	}
+	for _, omission := range assessment.NotTested {
+		terms = append(terms, omission.What...)
+	}
+	text := got.err + mysim(t, unrestartableSubject(), "run", "--seed", "1").out +
+		mysim(t, unrestartableSubject(), "replay", "cases/leader-failure", "--seed", "1").out
+	for _, label := range regexp.MustCompile(`(?m)^([A-Za-z][A-Za-z -]*):`).FindAllStringSubmatch(text, -1) {
+		terms = append(terms, label[1])
+	}
+	require.Subset(t, terms, []string{"next", "FAIL", "what led to it", "generated runs"})
+
+	d, all := newDictionary(), Topics()
+	for _, term := range slices.Compact(slices.Sorted(slices.Values(terms))) {
+		if term != "" {
+			_, err := lookUp(d, all, term)
+			assert.NoError(t, err)
+		}
+	}
+}

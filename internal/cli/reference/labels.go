@@ -1,0 +1,67 @@
+package reference
+
+import "raftsim/internal/generate/cases"
+
+// Cases lists the cases by name and title.
+func Cases() Table {
+	t := Table{
+		Name: "cases", Title: "Cases. raftsim run cases/NAME runs one. Each is tested if:",
+		Header: []string{"case", "tested if"},
+	}
+	for _, c := range cases.All() {
+		terms := c.Name
+		if c.Title != c.Name {
+			terms += ", " + c.Title
+		}
+		t.Rows = append(t.Rows, []string{terms, c.Happened})
+	}
+	return t
+}
+
+// Labels explains the headings and phrases of results and reports that no other table defines.
+func Labels() Table {
+	return Table{
+		Name: "labels", Title: "Labels in results and reports.", Header: []string{"label", "meaning"},
+		Rows: [][]string{
+			{"violation", "A check failed. The exit code is 1."},
+			{"as expected, expected violation", "The scenario asks for this failure with violates, so the run passes."},
+			{"stopped", "--at or --event ended the run before it had a verdict."},
+			{"gone", "retest made enough runs in the failure's situation, and none had the failure."},
+			{"still fails", "A run of retest failed with the same check and code."},
+			{"also as", "Another code with which the same broken rule has shown."},
+			{"checked, not checked", "The checks that were made, and those for which the subject shows too little. " +
+				"--unchecked gives the reasons."},
+			{"cannot apply", "The run has shown that this situation cannot arise in your Raft, so the rule omits it."},
+			{"warning", "A setting had no effect, or an event was suspicious. The exit code is unaffected."},
+			{"outside the fault model", "The run had a fault that Raft does not promise to survive, such as a lying sync."},
+			{"later stages, later tests", "The parts of a default run that start only if no case or rule has failed."},
+			{"the state machine and snapshots", "The stage that compares the replicas after restarts and snapshots."},
+			{"crash points, disk state, site", "The stage that cuts the power between file operations. A site is such " +
+				"an operation, and a disk state is one content of the files that the power failure can leave."},
+			{"generated runs", "The stage that runs scenarios with random faults, as raftsim fuzz does."},
+			{"limit of system calls", "The bound on a stage's work. It is a count, so that all machines agree."},
+			{"removals, graceful stops, corrupt files, clock faults, disk faults",
+				"The effects of the actions remove, stop, disk with rot, clock and disk."},
+			{"message lost, message repeated, message overtaken", "Messages that were dropped, duplicated or reordered."},
+			{"never ran", "Functions of your program that no run has called. --cover FILE writes the line coverage."},
+			{"never, not visible", "In --coverage, states that no run reached, and states that the subject cannot show."},
+			{"never true, never reached", "An assertion that was false every time, or was never evaluated."},
+			{"next", "Commands that explain a failure, check a fix or test more."},
+			{"replay, shrink, retest", "The commands that explain a run, reduce its scenario, and verify a fix."},
+			{"what led to it", "Up to 36 events before a failure, each with its time, its ID and the state that it changed."},
+			{"state at, what repeats", "If the cluster was stuck, what each node waited for, and the events that recurred."},
+			{"lost in power failures", "The unsynced changes that crashes undid, and whether the run fails without that."},
+			{"other faults and actions before the failure", "Everything else that was injected, necessary or not."},
+			{"advice", "A setting or a call of your Raft library that may account for the failure."},
+			{"where", "The source lines that the accused node ran. They show what ran, not which line is wrong."},
+			{"virtual time, cluster time", "Time in the simulation, which does not depend on the machine."},
+			{"fingerprint", "The hash of all events of a run."},
+			{"unknown outcome", "A client got no definite response, so its operation may or may not have taken effect."},
+			{"inferred", "A server has only acknowledged this entry, or may have changed it since it last sent it."},
+			{"non-member, incoming, outgoing", "A node outside the committed configuration, and the voters that are " +
+				"only in the new or the old half of a joint one."},
+			{"witness, zones, search", "The algorithms that check a history: by a known order, for unique values, " +
+				"and by a search that --budget bounds."},
+		},
+	}
+}
