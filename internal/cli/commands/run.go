@@ -61,8 +61,10 @@ leader failure, rapid timeouts, late joiner and log inconsistency. The group "ru
 of Raft by itself; "raftsim docs rules" lists them.
 
 The default run of a server starts with these two groups. If nothing has failed, it goes on to
-snapshots, crash points and generated runs. --effort quick runs only the two groups, with one seed;
-thorough runs about ten times as much as normal. With --seed or --seeds, the default is quick.
+snapshots, crash points, interruptions and generated runs. --effort quick runs only the two groups,
+with one seed; thorough runs about ten times as much as normal. With --seed or --seeds, the default
+is quick. The group "interrupt" injects a fault at each step of each activity, and "interrupt/join"
+at those of one.
 
 Failures are grouped by cause, rarest first. Each group has one example, with the commands that
 replay and shrink it, and the entry that accepts it in a --known file. Faults that never took
@@ -103,7 +105,7 @@ run, compares the two event by event, and checks nothing else.`,
 	cmd.Flags().BoolVar(&f.all, "all", false, "run every built-in scenario")
 	f.seeds.Add(cmd)
 	AddOptional(cmd, &f.effort, "effort", "level", assess.ParseEffort,
-		"size of a server's default run: quick, normal or thorough")
+		"size of a server's default run, or of interrupt: quick, normal or thorough")
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per run instead of the report")
 	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers), "number of parallel runs (default: one per CPU)")
 	cmd.Flags().BoolVar(&f.first, "first", false, "stop at the first violation that is not known")

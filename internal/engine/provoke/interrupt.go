@@ -35,6 +35,7 @@ type sweepTrial struct {
 	// fault is nil in a run that records the steps. hit is the step at which it was injected, or nil.
 	fault *sweepFault
 	hit   *step
+	hitAt mark
 	// victim is the node that the fault was aimed at, and isolated lists those that it has cut off.
 	victim   raft.NodeID
 	isolated []raft.NodeID
@@ -110,7 +111,7 @@ func (x *sweepTrial) run(a sweepActivity) {
 	case x.fault == nil && !completed:
 		x.missed("the activity was not completed, even without a fault")
 	case x.fault == nil:
-		x.Steps = x.steps.distinct(x.faultsAt)
+		x.Steps = x.steps.distinct()
 		for _, s := range x.Steps {
 			d.note("the step %s takes the faults %s", s.Name, strings.Join(s.Faults, ", "))
 		}
@@ -190,7 +191,7 @@ func (x *sweepTrial) inject(s *step) {
 		x.missed(fmt.Sprintf("the fault %s does not apply to the step %s", x.Fault, s.name))
 		return
 	}
-	x.hit = s
+	x.hit, x.hitAt = s, d.trace.mark()
 	d.Interrupting(fmt.Sprintf("in the activity %s (%s), after the fault %s at the step %s",
 		x.Activity, x.participants(), x.Fault, s.name))
 	d.world.At(d.world.Now(), func() {

@@ -33,7 +33,7 @@ func sweepActivities() []sweepActivity {
 	crash := []subject.Fault{subject.FaultCrash}
 	return []sweepActivity{
 		{name: interruption.Formation, start: startFormation},
-		{name: interruption.Election, start: startElection},
+		{name: interruption.Election, prepare: prepareElection, start: startElection},
 		{name: interruption.Write, needs: writes, start: startWrite},
 		{name: interruption.Read, needs: writes | capability.Reads, start: startRead, heartbeats: true},
 		{name: interruption.Restart, faults: crash, prepare: prepareRestart, start: startReturn},
@@ -83,6 +83,7 @@ func (a *sweepActivity) gap(under *subject.Subject, caps capability.Set, want sc
 // message shows that, the time for it stands in.
 func (x *sweepTrial) followedSince(id raft.NodeID) func() bool {
 	d, from, enough := x.d, x.d.trace.mark(), x.d.world.Now()+x.d.timeouts(1)+x.d.bootTime()
+	caughtUp := false
 	return func() bool {
 		if !d.readsMessages() {
 			return d.world.Now() >= enough
@@ -92,8 +93,13 @@ func (x *sweepTrial) followedSince(id raft.NodeID) func() bool {
 			return leader == id
 		}
 		end := d.trace.nodes[leader].led
-		return (end.index == 0 || acknowledged(d, id, end)) &&
-			d.trace.first(from, func(e *event) bool { return e.follows(id) && e.To == leader }) != nil
+		accepted := d.trace.first(from, func(e *event) bool {
+			// After a snapshot, only the previous index of a heartbeat may show how far the log reaches.
+			reaches := end.index == 0 || acknowledged(d, id, end) || e.Request != nil && e.Request.End() >= end.index
+			return e.follows(id) && e.To == leader && reaches
+		})
+		from, caughtUp = d.trace.mark(), caughtUp || accepted != nil
+		return caughtUp
 	}
 }
 
@@ -107,14 +113,18 @@ func startFormation(x *sweepTrial) func() bool {
 	return x.followedSince(x.target)
 }
 
+// prepareElection gives the followers a backlog of entries that they do not know to be committed.
+func prepareElection(x *sweepTrial) bool {
+	if d := x.d; x.Backlog > 0 {
+		d.hold("replies", d.voters(), just(x.leader), kinds(wire.AppendReply))
+		d.startWrites(x.leader, min(x.Backlog, maxWaitingWrites))
+	}
+	return true
+}
+
 // startElection isolates the leader. The first node to campaign is the target.
 func startElection(x *sweepTrial) func() bool {
 	d, rest := x.d, without(x.d.voters(), x.leader)
-	if x.Backlog > 0 { // the successor inherits entries that it does not know to be committed
-		d.hold("replies", rest, just(x.leader), kinds(wire.AppendReply))
-		d.startWrites(x.leader, min(x.Backlog, maxWaitingWrites))
-		d.wait(d.moment())
-	}
 	if x.hit == nil {
 		x.isolated = just(x.leader)
 		d.split(rest)

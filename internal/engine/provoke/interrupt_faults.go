@@ -157,9 +157,18 @@ func relyOnActor(x *sweepTrial, s *step) {
 	}
 }
 
-// carryOn gives a node the time to retry, or to acknowledge what it has not saved.
+// carryOn gives a node the time to retry, or to acknowledge what it has not saved. Without a backlog, it ends at that
+// acknowledgement, before the node saves anything else.
 func carryOn(x *sweepTrial, done func() bool) {
-	d := x.d
-	x.until(d.timeouts(1)+d.bootTime(), func() bool { return !d.world.Up(x.victim) || done() })
-	d.wait(d.moment())
+	d, began := x.d, x.d.world.Now()
+	guarantees := func(e *event) bool {
+		return !e.delivered && e.From == x.victim &&
+(e.grants() || acknowledgesMore(e) || e.Kind == wire.SnapshotReply && e.OK)
+	}
+	x.until(d.timeouts(1)+d.bootTime(), func() bool {
+		guaranteed := d.trace.first(x.hitAt, guarantees) != nil
+		// The activity may be completed without a follower, whose answer is still to come.
+		settled := guaranteed || x.victim == d.leader() || d.world.Now() >= began+d.heartbeats(1)
+		return !d.world.Up(x.victim) || settled && done() || x.Backlog == 0 && guaranteed
+	})
 }

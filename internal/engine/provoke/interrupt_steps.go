@@ -25,6 +25,8 @@ type step struct {
 	message *wire.Message
 	file    *fileop.Op
 	site    string
+	// faults lists those that apply. Only a run without a fault fills it in.
+	faults []string
 }
 
 // stepRecorder follows the steps of a trial's activity.
@@ -40,6 +42,8 @@ type stepRecorder struct {
 	candidates []raft.NodeID
 	// previous is each node's latest file operation.
 	previous [sim.MaxNodes + 1]string
+	// handling is the kind of the latest request that has given a node something to save.
+	handling [sim.MaxNodes + 1]wire.Kind
 }
 
 // news is the content by which the messages of a kind differ.
@@ -70,7 +74,9 @@ func (r *stepRecorder) reach(s *step) {
 	if n := r.counts[s.kind]; n > 1 {
 		s.name = fmt.Sprint(s.kind, ".", n)
 	}
-	r.steps = append(r.steps, s)
+	if r.x.fault == nil {
+		s.faults, r.steps = r.x.faultsAt(s), append(r.steps, s)
+	}
 	if r.x.hit == nil && s.name == r.x.Step {
 		r.x.inject(s)
 	}
@@ -89,6 +95,9 @@ func (r *stepRecorder) part(id raft.NodeID) string {
 func (r *stepRecorder) onMessage(e *event) {
 	x := r.x
 	if e.delivered {
+		if e.Kind == wire.Vote || e.Kind == wire.Snapshot || len(e.Entries) > 0 {
+			r.handling[e.To] = e.Kind
+		}
 		return
 	}
 	if x.leader == raft.None && e.campaigns(e.From) && e.From != x.target { // the cluster is forming
@@ -109,10 +118,11 @@ func (r *stepRecorder) onMessage(e *event) {
 	r.reach(&step{name: n.kind, actor: e.From, message: e.Message})
 }
 
+const configurationNoun = "configuration"
+
 // describeNews returns a noun for a message that is being sent, and the index that it is about. The noun is "" for the
 // traffic of an idle cluster, unless heartbeats is set.
 func describeNews(e *event, receiver *tracedNode, heartbeats bool) (noun string, index int64) {
-	acked := position{requestTerm(e.Message), e.acknowledges()}
 	switch {
 	case e.Kind == wire.PreVote:
 		return "pre-vote-request", 0
@@ -129,9 +139,14 @@ func describeNews(e *event, receiver *tracedNode, heartbeats bool) (noun string,
 	case e.Kind == wire.Snapshot:
 		return "snapshot", e.Index
 	case e.Kind == wire.SnapshotReply:
-		return "snapshot-reply", acked.index
-	case slices.ContainsFunc(e.Entries, func(entry wire.Entry) bool { return entry.Configuration }):
-		return "configuration", e.End()
+		return "snapshot-reply", e.acknowledges()
+	case carriesConfiguration(e.Message):
+		for i, entry := range e.Entries {
+			if entry.Configuration {
+				index = e.Index + int64(i) + 1
+			}
+		}
+		return configurationNoun, index
 	case len(e.Entries) > 0:
 		return "entries", e.End()
 	case e.Kind.FromLeader() && e.Commit > receiver.told:
@@ -142,12 +157,18 @@ func describeNews(e *event, receiver *tracedNode, heartbeats bool) (noun string,
 		return "", 0
 	case !e.follows(e.From):
 		return "rejection", 0
-	case acked.index > 0 && later(e.node.acked, acked) != e.node.acked:
-		return "ack", acked.index
+	case acknowledgesMore(e):
+		return "ack", e.acknowledges()
 	case heartbeats:
 		return "heartbeat-reply", 0
 	}
 	return "", 0
+}
+
+// acknowledgesMore reports whether a node sends an acknowledgement beyond its earlier ones.
+func acknowledgesMore(e *event) bool {
+	acked := position{requestTerm(e.Message), e.acknowledges()}
+	return acked.index > 0 && later(e.node.acked, acked) != e.node.acked
 }
 
 func (r *stepRecorder) onFile(id raft.NodeID, op fileop.Op) fileop.Outcome {
@@ -160,12 +181,15 @@ func (r *stepRecorder) onFile(id raft.NodeID, op fileop.Op) fileop.Outcome {
 	}
 	operation := fmt.Sprintf("%ss-%s", op.Kind, fileNoun(op.Path))
 	s := &step{name: r.part(id) + "-" + operation, actor: id, file: &op, site: operation}
-	// One function syncs a directory for several callers, and a leader has other callers than a follower.
-	if op.Kind == fileop.Sync && !strings.HasSuffix(r.previous[id], "s-"+fileNoun(op.Path)) {
+	// Each caller of a function that saves a file handles its errors itself. Failing the sync tests them all.
+	switch {
+	case op.Kind != fileop.Sync:
+	case !strings.HasSuffix(r.previous[id], "s-"+fileNoun(op.Path)): // a directory
 		s.site += " after " + r.previous[id]
-	}
-	if x.d.trace.nodes[id].leading() && (op.Kind == fileop.Sync || op.Kind == fileop.Write) {
+	case x.d.trace.nodes[id].leading() && r.handling[id] == 0:
 		s.site += " as the leader"
+	case r.handling[id] != 0:
+		s.site += " for " + r.handling[id].String()
 	}
 	r.previous[id] = operation
 	r.reach(s)
@@ -194,7 +218,7 @@ func fileNoun(name string) string {
 
 // distinct returns the steps that are worth a fault. Of a kind that repeats, those are the first two, the last, and
 // the first at each site.
-func (r *stepRecorder) distinct(faultsAt func(*step) []string) (steps []interruption.Step) {
+func (r *stepRecorder) distinct() (steps []interruption.Step) {
 	seen, sites := map[string]int{}, map[[2]string]bool{}
 	for _, s := range r.steps {
 		seen[s.kind]++
@@ -203,9 +227,20 @@ func (r *stepRecorder) distinct(faultsAt func(*step) []string) (steps []interrup
 			continue
 		}
 		sites[site] = true
-		if faults := faultsAt(s); len(faults) > 0 {
-			steps = append(steps, interruption.Step{Name: s.name, Site: s.site, Faults: faults})
+		if len(s.faults) > 0 {
+			typical := r.typical(s, seen[s.kind])
+			steps = append(steps, interruption.Step{Name: s.name, Site: s.site, Typical: typical, Faults: s.faults})
 		}
 	}
 	return steps
+}
+
+// typical reports whether an occurrence of a step belongs to the activity itself. Each configuration does.
+func (r *stepRecorder) typical(s *step, occurrence int) bool {
+	m := s.message
+	if m != nil && strings.Contains(s.kind, configurationNoun) {
+		return true
+	}
+	replicates := m != nil && m.Kind == wire.Append && m.To != r.x.target
+	return occurrence == 1 && (r.x.Backlog == 0 || !replicates)
 }

@@ -193,6 +193,8 @@ type Step struct {
 	Name string `json:"name"`
 	// Site is set for a file operation. It is the same wherever the same code is likely to have run.
 	Site string `json:"site,omitempty"`
+	// Typical is set unless the step repeats an earlier one, or only carries the writes of the backlog.
+	Typical bool `json:"typical,omitempty"`
 	// Faults lists the faults that apply to the step and to the subject.
 	Faults []string `json:"faults"`
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"hash/fnv"
 	"slices"
-	"strings"
 )
 
 // Cross returns a trial for each fault at each recorded step.
@@ -74,7 +73,7 @@ type aspectKey struct {
 
 // worth falls steeply with each use of an aspect.
 func (c *candidate) worth() (sum int) {
-	const scale, fall = 1 << 20, 16
+	const scale, fall = 1 << 16, 64
 	for _, a := range c.aspects {
 		sum += a.weight * scale / (1 + fall**a.uses)
 	}
@@ -92,8 +91,8 @@ func candidates(recorded *Report, second []string) (all []*candidate) {
 			for _, then := range second {
 				t.Then = then
 				pair := aspectKey{Trial: Trial{Activity: t.Activity, Then: then}}
-				weight := Named(t.Activity).weight
-				all = append(all, &candidate{Trial: t, aspects: []*aspect{{aspectKey: pair, weight: 4 * weight * weight}}})
+				weight := newSite / 8 * Named(t.Activity).weight
+				all = append(all, &candidate{Trial: t, aspects: []*aspect{{aspectKey: pair, weight: weight}}})
 			}
 		}
 	}
@@ -102,31 +101,45 @@ func candidates(recorded *Report, second []string) (all []*candidate) {
 
 func isolatesLeader(fault string) bool { return fault == IsolateLeader || fault == IsolateBoth }
 
+// The weights of aspects. An error at a new site outweighs anything else.
+const (
+	newSite = 2000
+	// unit is the weight of a step that only repeats, or belongs to the load. An activity's own steps have ownStep units.
+	unit, ownStep = 4, 6
+)
+
 func aspectsOf(t Trial, step Step) []*aspect {
-	const siteWeight = 40
-	weight := Named(t.Activity).weight
 	of := func(weight int, shared Trial) *aspect {
 		shared.Activity = t.Activity
 		return &aspect{aspectKey: aspectKey{Trial: shared}, weight: weight}
 	}
+	share, load := Named(t.Activity).weight, min(t.Backlog, 1)+1
+	weight := unit * share
+	if step.Typical {
+		weight *= ownStep
+	}
 	site := aspectKey{Trial{Fault: t.Fault}, step.Site}
 	switch {
 	case t.Fault == FileError || t.Fault == ShortWrite:
-		loaded := site
-		loaded.Backlog = min(t.Backlog, 1) // later writes may hide the damage, or build on it
+		// In silence, no later write repairs the damage. Under load, later records follow a damaged one.
+		loaded, again := aspectKey{Trial{Fault: t.Fault, Backlog: load}, step.Site}, unit
+		if t.Backlog == 0 || t.Fault == ShortWrite && step.Typical {
+			again = newSite / 8
+		}
 		return []*aspect{
-			{aspectKey: site, weight: siteWeight}, {aspectKey: loaded, weight: 4}, of(1, Trial{Step: t.Step}),
+			{aspectKey: site, weight: newSite}, {aspectKey: loaded, weight: again},
+			of(ownStep*unit, Trial{Fault: t.Fault}), of(weight/share, Trial{Step: t.Step}),
 		}
 	case step.Site != "": // the test of crash recovery tries every disk state of most sites
-		return []*aspect{{aspectKey: site, weight: weight}, of(1, Trial{Step: t.Step})}
+		return []*aspect{{aspectKey: site, weight: weight}, of(unit, Trial{Step: t.Step})}
 	}
-	kind, _, _ := strings.Cut(t.Step, ".")
-	pair := weight
-	if isolatesLeader(t.Fault) { // two leaders meet the half-finished activity
-		pair *= 2
+	pair := weight / 2
+	if t.Fault == IsolateLeader { // two leaders meet the half-finished activity
+		pair = weight
 	}
 	return []*aspect{
-		of(2*weight, Trial{Step: t.Step}), of(3*weight, Trial{Fault: t.Fault}),
-		of(weight, Trial{Fault: t.Fault, Backlog: t.Backlog + 1}), of(pair, Trial{Step: kind, Fault: t.Fault}),
+		of(weight, Trial{Step: t.Step}), of(pair, Trial{Step: t.Step, Fault: t.Fault}),
+		of(pair/2, Trial{Step: t.Step, Fault: t.Fault, Backlog: load}),
+		of(ownStep*unit*(share+1), Trial{Fault: t.Fault}), of(2*unit*share, Trial{Fault: t.Fault, Backlog: load}),
 	}
 }

@@ -1,0 +1,76 @@
+package assess
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/internal/util/tier"
+	"raftsim/scenarios"
+)
+
+func sweepOf(t *testing.T, plan Plan, paths ...string) *Runner {
+	var files []scenarios.File
+	for _, path := range paths {
+		f, err := scenarios.Load(path)
+		require.NoError(t, err)
+		files = append(files, f)
+	}
+	r := &Runner{Assessment: New(files, nil), Observer: unobserved{}, Plan: plan}
+	require.NoError(t, r.Run(t.Context()))
+	return r
+}
+
+func TestBuiltInRaftSurvivesEveryFaultAtEveryStep(t *testing.T) {
+	plan := Plan{Effort: Normal}
+	if tier.Includes(t, tier.All) {
+		plan.Seeds = script.Seeds{{First: 1, Last: 5}}
+	}
+	var injected []string
+	for _, row := range sweepOf(t, plan, cases.InterruptPaths()...).Rows {
+		l := row.Line()
+		require.Equal(t, Passed, l.Outcome, "%s: %s", l.Name, l.Text)
+		require.ElementsMatch(t, l.Activity.Steps, l.Activity.Tried, l.Name)
+		require.Equal(t, l.Activity.Possible, l.Activity.Tested, "%s: %v", l.Name, row.Missed)
+		for _, trial := range l.Activity.trials {
+			injected = appendNew(injected, trial.Fault)
+		}
+	}
+	require.Subset(t, injected, interruption.Faults()[:9], "all faults but those of threads")
+}
+
+func TestOnlyThoroughStartsASecondActivity(t *testing.T) {
+	for effort, want := range map[Effort]bool{Normal: false, Thorough: true} {
+		row := sweepOf(t, Plan{Effort: effort}, "interrupt/removal").Rows[0]
+		require.Equal(t, Passed, row.Line().Outcome)
+		require.Equal(t, want, slices.ContainsFunc(row.activity.trials, func(t interruption.Trial) bool {
+			return t.Then != ""
+		}))
+	}
+}
+
+func TestExcludedFaultsAreNotInjected(t *testing.T) {
+	r := sweepOf(t, Plan{Effort: Normal}, "interrupt/write:skip=crash", "interrupt/join:skip=membership")
+	require.Equal(t, Passed, r.Rows[0].Line().Outcome)
+	require.Equal(t, rule.NotCheckable, r.Rows[1].Line().Outcome)
+	for _, f := range r.Summary.Faults {
+		require.NotContains(t, []string{"crash", "disk", "join"}, f.Kind)
+	}
+}
+
+func TestFaultThatWasNotInjectedIsNoPass(t *testing.T) {
+	for path, want := range map[string]string{
+		"interrupt/write/leader-sends-snapshot-to-target/delay": "the step leader-sends-snapshot-to-target did not occur",
+		"interrupt/write/start/file-error":                      "the fault file-error does not apply to the step start",
+	} {
+		r := sweepOf(t, Plan{}, path)
+		require.Equal(t, NotTested, r.Rows[0].Line().Outcome)
+		require.Equal(t, want, r.Rows[0].Line().Text)
+		require.NotEmpty(t, r.WhyInconclusive())
+	}
+}
