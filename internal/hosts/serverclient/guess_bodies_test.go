@@ -24,5 +24,4 @@ func TestGuessedBodies(t *testing.T) {
 	const getWithBody = `"body":"{\"key\": \"{key}\"}","method":"GET"`
 	require.Contains(t, reads(writing("/kv", pairBody)), getWithBody)
 	require.NotContains(t, reads(writing("/kv/{key}", pairBody)), getWithBody)
-	require.Contains(t, Respell(writing("/kv/{key}", valueBody))[0].JSON(), `"body":"{value}"`)
 }

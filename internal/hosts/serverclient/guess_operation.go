@@ -375,7 +375,7 @@ func Respell(client *serverfile.Client) (writes []*Guess) {
 		}
 		writes = append(writes, guessOf(client.Kind(), object{"write": other}))
 	}
-	bodies := []string{"{value}", valueBody, mapBody, pairBody}
+	bodies := []string{valueBody, mapBody, pairBody, "{value}"} // a state machine that parses JSON may die of the last
 	if key == "body" && slices.Contains(bodies, text) {
 		for _, body := range slices.DeleteFunc(bodies, func(body string) bool { return body == text }) {
 			writes = append(writes, guessOf(client.Kind(), object{"write": object{key: body}}))

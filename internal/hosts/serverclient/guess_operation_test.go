@@ -69,6 +69,7 @@ func TestRespellTriesOtherBodies(t *testing.T) {
 	require.Equal(t, []string{
 		`{"http":{"write":{"body":"{\"{key}\": \"{value}\"}"}}}`,
 		`{"http":{"write":{"body":"{\"key\": \"{key}\", \"value\": \"{value}\"}"}}}`,
+		`{"http":{"write":{"body":"{value}"}}}`,
 	}, all)
 }
 
