@@ -39,8 +39,8 @@ func TestFailedCaseSaysWhatToTryNext(t *testing.T) {
 	got := mysim(t, &subject.Subject{Name: "fragile", Boot: boot}, "run", "cases", "--seed", "1")
 	require.Equal(t, ExitViolation, got.code)
 	require.Regexp(t, `\n  no-panic +FAIL  5 runs: no-panic/panic\n`, got.out)
-	require.Regexp(t, `  election +pass  1 of 1 run: .*\n`+
-		`  leader failure +FAIL  1 of 1 run: no-panic/panic\n`, got.out)
+	require.Regexp(t, `  election +partly .* audit after it failed in 1 of 1 run: no-panic/panic\n`+
+		`  leader failure +FAIL +1 of 1 run: no-panic/panic\n`, got.out)
 	require.Contains(t, got.out, "see what happened: go run ./cmd/mysim replay cases/election --seed 1 --open\n")
 }
 

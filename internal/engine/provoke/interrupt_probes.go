@@ -167,7 +167,7 @@ func sendLoneRequests(x *sweepTrial) {
 	write := d.put(leader)
 	d.finish(d.timeouts(patience/2), write)
 	switch {
-	case !stable():
+	case !stable() || d.loop.endedWait:
 	case write.OK && !served && read():
 		fail("read")
 	case !write.Done && d.finish(d.heartbeats(2), d.put(leader), write) > 0 && write.OK && stable():

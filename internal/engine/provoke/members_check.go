@@ -136,9 +136,11 @@ func checkMajoritySuffices(d *driver, leader raft.NodeID) bool {
 			return outcome == writeCommitted
 		}
 	}
-	f := leaderFields(d, leader, group)
-	f.Count = repetitions
-	d.fail(majorityIgnored, f)
+	if !d.loop.endedWait { // the writes have had their whole time
+		f := leaderFields(d, leader, group)
+		f.Count = repetitions
+		d.fail(majorityIgnored, f)
+	}
 	return false
 }
 

@@ -126,7 +126,10 @@ timeline: [{at: 1s, crash: n2}]`, o)
 		require.Greater(t, r.Ops, r.OpsUnknown)
 	})
 	t.Run("the checks wait for the cluster after a fault", func(t *testing.T) {
-		slow, _ := dir.open(t, noGuesses+"size: 3\n"+oneBootstrap+"members: {first_start_args: [-join=n1, -delay=25s]}")
+		slow, _ := dir.open(t, noGuesses+oneBootstrap+"size: 3\nargs: [-learners]"+addVoter+`  form: add
+  promote:
+    - command: [sleep, "10"]
+    - {method: POST, url: "http://{ip}:7000/promote/store-{member_id-1}/{member_ip}:7001"}`)
 		r := scenariotest.Play(t, `
 duration: 1s
 cluster: {nodes: 3}

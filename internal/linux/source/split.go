@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// With split DWARF (DWARF 5 §7.3.2), a program keeps its lines and addresses, and a skeleton of each unit. The functions
+// With split DWARF (DWARF 5 §7.3.2), a program keeps its lines, addresses and a skeleton of each unit. The functions
 // are in one .dwo file per unit, or in one .dwp package (§7.3.5). Package dwarf knows neither, so this file gives it
 // sections that start where a unit's indexes do. All supported architectures are little-endian.
 
