@@ -65,7 +65,7 @@ func TestMissingLinesHaveTheirOwnReason(t *testing.T) {
 func TestSplitDWARFGivesTheSameTable(t *testing.T) {
 	for _, c := range []struct{ flags, then string }{
 		{"-gdwarf-4", ""}, {"-gdwarf-5", ""}, {"-gdwarf-5 -gz -ffunction-sections", ""},
-		{"-gdwarf-4 -O1", ""},                             // a unit in one section has ranges that are relative to its skeleton
+		{"-gdwarf-4 -O1", ""},                             // its ranges are relative to the skeleton
 		{"-gdwarf-4", "; if dwp -e p; then rm *.dwo; fi"}, // dwp is part of gold, which newer systems lack
 	} {
 		build := compile + "c.c -O2 " + c.flags
