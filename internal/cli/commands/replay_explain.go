@@ -5,6 +5,7 @@ import (
 
 	"raftsim/internal/cli/outline"
 	"raftsim/internal/explain/report"
+	"raftsim/internal/explain/words"
 	"raftsim/scenarios"
 )
 
@@ -17,7 +18,7 @@ func explain(s Streams, again *scenarios.Replay, r *scenarios.Result) *scenarios
 		return &x
 	}
 	finding := x.Summary
-	if columnsOf(finding) > screenColumns {
+	if columnsOf(finding) > screenColumns && strings.Contains(words.Unreferenced(finding), "; ") {
 		finding = strings.Replace(finding, "; ", ";\n  ", 1)
 	}
 	s.Printf("%s", s.paint(red, finding))

@@ -74,7 +74,7 @@ func index(s scene) raft.Index      { return cmp.Or(s.Index, s.Last) }
 func otherIndex(s scene) raft.Index { return s.OtherIndex }
 
 var (
-	lostEntry   = comparison{"{node} reports entry {index}, and later contradicts that", index, scene.beforeAndAfter, true}
+	lostEntry   = comparison{"{node} reports entry {index}, then contradicts that", index, scene.beforeAndAfter, true}
 	staleVote   = comparison{"{node} votes for {peer}, whose log is behind its own", index, scene.voterAndCandidate, true}
 	staleLeader = comparison{"{node} is elected without committed entry {index}", index, scene.committerAndWinner, true}
 	otherCommit = comparison{"Two different entries at committed index {index}", index, scene.committerAndNode, false}
@@ -179,8 +179,8 @@ func (s scene) dissenterAndNode(i raft.Index) []view {
 	return nil
 }
 
-// beforeAndAfter compares the node's log with its log at the message that the failure cites, or else with the latest one
-// that had the entry.
+// beforeAndAfter compares the node's log with its log at the message that the failure cites, or else with the latest
+// one that had the entry.
 func (s scene) beforeAndAfter(i raft.Index) []view {
 	t, before := s.track(s.Node), -1
 	if len(s.Events) > 0 {

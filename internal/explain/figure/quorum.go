@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
+	"raftsim/internal/failure"
 	"raftsim/raft"
 )
 
@@ -70,7 +71,7 @@ func (s scene) quorum(title string, support []raft.NodeID, sets ...[]raft.NodeID
 		q.Seats = append(q.Seats, seat)
 	}
 	for i, voters := range sets {
-		n := len(slices.DeleteFunc(slices.Clone(voters), func(id raft.NodeID) bool { return !slices.Contains(support, id) }))
+		n := len(voters) - len(failure.Without(voters, support))
 		if i > 0 {
 			q.Count += "; old voters: "
 		}

@@ -126,7 +126,8 @@ class Names {
       const look = s ? node.look(s) : 'not started', role = make('span', look);
       role.className = 'role ' + (s ? look : 'down');
       lane.append(role);
-      const standing = this.run.standings.find(p => p.node === node.id && p.from <= event && (p.to < 0 || event < p.to));
+      const standing = this.run.standings
+        .find(p => p.node === node.id && p.from <= event && (p.to < 0 || event < p.to));
       if (standing) lane.append(Object.assign(make('span', standing.text), { className: 'standing' }));
       const service = this.run.services[node.id - 1];
       if (service) lane.append(Object.assign(make('small', service), { className: 'service', title: service }));
