@@ -8,7 +8,7 @@ import (
 
 // interruptFormation runs the one trial that must precede the scenario, if the scenario has it.
 func (r *Run) interruptFormation() {
-	if want, ok := r.scenario.Interrupt(); ok && want.Activity == interruption.Formation && r.opts.Advance == nil {
+	if want, ok := r.scenario.Interrupt(); ok && want.Activity == interruption.Formation && !r.external() {
 		r.interrupt(want)
 	}
 }

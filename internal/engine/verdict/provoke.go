@@ -66,12 +66,15 @@ func (r *Run) untestable() bool {
 	return gap.Open()
 }
 
+// external reports whether the nodes are proxies of real processes, which cannot lose power. Advance alone does not show
+// that, because a worker's watchdog sets it too.
+func (r *Run) external() bool { return r.opts.Advance != nil && r.opts.Boot != nil }
+
 // provoke runs the audit and the tests of rules. They come after the scenario's own checks, whose counts and deadlines
 // they would disturb, so the history is checked again.
 func (r *Run) provoke() {
 	p := &r.provocation
-	// External processes, which Advance paces, cannot lose power.
-	if len(p.wants) == 0 || r.over() || r.opts.Advance != nil {
+	if len(p.wants) == 0 || r.over() || r.external() {
 		return
 	}
 	r.freezeMeasurements()
