@@ -74,6 +74,8 @@ var runFields = fieldTable("json-run", "The JSON of a run, from run, fuzz and re
 		"stage. A default run adds not_tested and functions, which say what it left out."},
 	{"rules", "The rules that this run tested or broke: name, outcome, situations, missing, detail and remedy. " +
 		"An outcome is never known or not run."},
+	{"interruption", "The activity, backlog, step and fault of an interrupted run, and whether it was tested. " +
+		"A run without a fault lists the steps."},
 	{"checked, not_checked", "The checks that were made and skipped, if any was skipped."},
 	{"not_exercised, exemptions, warnings", "Faults and settings without effect, weakened checks, and suspicious events."},
 	{"unreached", "In the last record: each sometimes state that no seed reached, which fails the command."},

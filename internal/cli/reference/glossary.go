@@ -22,7 +22,9 @@ func Glossary() Table {
 			{"run, seed", "A run is one execution of a scenario. Its seed determines every random choice."},
 			{"start-up check", "The trial in which raftsim learns a server's protocol, client and timeouts."},
 			{"stage", "One part of a server's default run: cases and rules, the state machine, crash points, " +
-				"or generated runs."},
+				"interruptions or generated runs."},
+			{"activity, step", "An activity, such as a join, is interrupted at its messages and file operations."},
+			{"backlog", "The writes that an interrupted activity has to deal with."},
 			{"effort", "The size of the default run: --effort quick, normal or thorough."},
 			{"audit", "The last step of a run, which cuts the power of all nodes and checks what they have kept."},
 			{"workload", "The source of a run's requests: key-value clients, etcd's API clients or your commands."},

@@ -108,6 +108,9 @@ func (x *sweepTrial) run(a sweepActivity) {
 	switch {
 	case x.fault != nil && x.hit == nil:
 		x.missed("the step " + x.Step + " did not occur")
+	case x.fault == nil && !completed && interruption.Named(a.name).Snapshots:
+		x.missed(fmt.Sprintf("no %s was completed within %d writes", a.name, d.snapshotWrites()))
+		x.Remedy = snapshotRemedy()
 	case x.fault == nil && !completed:
 		x.missed("the activity was not completed, even without a fault")
 	case x.fault == nil:

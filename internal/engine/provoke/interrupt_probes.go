@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/failure"
@@ -34,8 +35,7 @@ func sweepProbes() []sweepProbe {
 		{always, healInSilence},
 		{func(x *sweepTrial) bool { return x.Backlog == 0 }, sendLoneRequests},
 		{always, letAllLead},
-		{powerLast, cutAllPower},
-		{powerLast, letVictimLead},
+		{powerLast, restartUnderVictim},
 	}
 }
 
@@ -183,15 +183,16 @@ func letAllLead(x *sweepTrial) {
 	x.inspectLeaders(order)
 }
 
-// letVictimLead follows a power failure, after which the node that the activity has affected most shows its state.
-func letVictimLead(x *sweepTrial) {
+// restartUnderVictim cuts the power of all nodes, and then has the one that the activity has affected most lead. The
+// others show a loss in their replies.
+func restartUnderVictim(x *sweepTrial) {
 	d := x.d
 	voters := d.watch.Members.Voters([]raft.NodeID{x.victim, x.target, x.leader})
 	first := slices.Concat(voters, d.voters())[0]
-	d.favor(first)
-	d.release(d.partition)
+	d.crash(x.up(x.nodes())...)
+	x.restartAll()
 	if !d.watch.Hidden() {
-		d.leaderAmong(d.voters(), d.timeouts(patience))
+		electFirst(d, first, d.voters())
 	}
 	x.inspectLeaders(just(first))
 }
@@ -253,20 +254,37 @@ func (x *sweepTrial) inspect(r *replicas, id raft.NodeID) *view {
 	return v
 }
 
-// handOver is one cheap attempt to make a node the leader of a healed cluster. It reports whether it succeeded. The
-// other clocks slow down only once the leader's silence has almost freed their nodes to vote.
+// handOver is one cheap attempt to make a node the leader of a healed cluster. It reports whether it succeeded.
 func handOver(r *replicas, id raft.NodeID) bool {
 	d, old := r.d, r.d.leader()
 	if old != id && old != raft.None && len(d.voters()) > 2 && d.readsMessages() {
 		d.until(d.heartbeats(2), func() bool { return acknowledged(d, id, d.trace.nodes[old].led) })
 		rest := without(d.voters(), old)
 		d.split(rest)
-		d.wait(max(d.cluster.ElectionTimeout.Min-d.cluster.Heartbeat, 0))
-		d.favor(id)
 		crawl(d, old)
-		d.leaderAmong(rest, d.timeouts(3))
+		electFirst(d, id, rest)
 	}
 	return r.converge() == id
+}
+
+// electFirst gives a node the first election in a group without a leader. A voter may ignore candidates for the shortest
+// election timeout, and campaigns soon after it, so its clock almost stops just then.
+func electFirst(d *driver, id raft.NodeID, group []raft.NodeID) {
+	pace(d, fastClock, id)
+	silence := func(id raft.NodeID) time.Duration { return d.trace.refresh(id).clock - d.trace.nodes[id].contact }
+	voters := slices.SortedStableFunc(slices.Values(without(group, id)), func(a, b raft.NodeID) int {
+		return cmp.Compare(silence(b), silence(a))
+	})
+	for _, voter := range voters {
+		if d.leaderAmong(group, max(d.cluster.ElectionTimeout.Min+time.Millisecond-silence(voter), 0)) != raft.None {
+			return
+		}
+		crawl(d, voter)
+	}
+	if d.leaderAmong(group, d.timeouts(1)) == raft.None { // the shortest timeout was an underestimate
+		d.favor(id)
+		d.leaderAmong(group, d.timeouts(3)+d.bootTime())
+	}
 }
 
 // electInTurn stands in for [sweepTrial.inspectLeaders] if there is no client.

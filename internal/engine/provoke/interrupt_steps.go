@@ -40,8 +40,8 @@ type stepRecorder struct {
 	heartbeats bool
 	// candidates, if set, lists the nodes of which the first to act becomes the target.
 	candidates []raft.NodeID
-	// previous is each node's latest file operation.
-	previous [sim.MaxNodes + 1]string
+	// named is each node's latest change of a directory.
+	named [sim.MaxNodes + 1]fileop.Op
 	// handling is the kind of the latest request that has given a node something to save.
 	handling [sim.MaxNodes + 1]wire.Kind
 }
@@ -184,14 +184,16 @@ func (r *stepRecorder) onFile(id raft.NodeID, op fileop.Op) fileop.Outcome {
 	// Each caller of a function that saves a file handles its errors itself. Failing the sync tests them all.
 	switch {
 	case op.Kind != fileop.Sync:
-	case !strings.HasSuffix(r.previous[id], "s-"+fileNoun(op.Path)): // a directory
-		s.site += " after " + r.previous[id]
+	case op.Path == path.Dir(r.named[id].Path):
+		s.site += fmt.Sprint(" after ", r.named[id].Kind, " ", fileNoun(r.named[id].Path))
 	case x.d.trace.nodes[id].leading() && r.handling[id] == 0:
 		s.site += " as the leader"
 	case r.handling[id] != 0:
 		s.site += " for " + r.handling[id].String()
 	}
-	r.previous[id] = operation
+	if op.Kind == fileop.Create || op.Kind == fileop.Rename || op.Kind == fileop.Remove {
+		r.named[id] = op
+	}
 	r.reach(s)
 	if x.hit != s {
 		return fileop.Succeed
@@ -226,9 +228,10 @@ func (r *stepRecorder) distinct() (steps []interruption.Step) {
 		if n := seen[s.kind]; n > 2 && n < r.counts[s.kind] && sites[site] {
 			continue
 		}
+		newSite := !sites[site]
 		sites[site] = true
 		if len(s.faults) > 0 {
-			typical := r.typical(s, seen[s.kind])
+			typical := r.typical(s, newSite)
 			steps = append(steps, interruption.Step{Name: s.name, Site: s.site, Typical: typical, Faults: s.faults})
 		}
 	}
@@ -236,11 +239,14 @@ func (r *stepRecorder) distinct() (steps []interruption.Step) {
 }
 
 // typical reports whether an occurrence of a step belongs to the activity itself. Each configuration does.
-func (r *stepRecorder) typical(s *step, occurrence int) bool {
+func (r *stepRecorder) typical(s *step, first bool) bool {
 	m := s.message
 	if m != nil && strings.Contains(s.kind, configurationNoun) {
 		return true
 	}
+	if s.file != nil { // a program can hardly go on without a file, and loses nothing by keeping one
+		return first && s.file.Kind != fileop.Create && s.file.Kind != fileop.Remove
+	}
 	replicates := m != nil && m.Kind == wire.Append && m.To != r.x.target
-	return occurrence == 1 && (r.x.Backlog == 0 || !replicates)
+	return first && (r.x.Backlog == 0 || !replicates)
 }

@@ -61,13 +61,13 @@ func TestUnlimitedPlanIsTheWholeCrossProduct(t *testing.T) {
 	require.Len(t, Plan(all, []string{Transfer}, 1, 1000), 66+20, "a second activity needs a second leader")
 }
 
-func TestLimitedPlanCoversSitesAndThenFaults(t *testing.T) {
+func TestLimitedPlanCoversSitesAndFaults(t *testing.T) {
 	plans := map[string]bool{}
 	for seed := range uint64(20) {
 		plan := Plan(recordings(), nil, seed, 14)
 		require.Equal(t, plan, Plan(recordings(), nil, seed, 14))
 		require.ElementsMatch(t, []string{"target-writes", "target-syncs", "target-renames"},
-			[]string{plan[0].Step, plan[1].Step, plan[2].Step})
+			[]string{plan[0].Step, plan[3].Step, plan[5].Step})
 		pairs := map[[2]string]bool{}
 		for _, trial := range plan {
 			if trial.Fault != FileError {

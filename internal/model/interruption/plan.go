@@ -18,8 +18,8 @@ func Cross(recorded *Report) (trials []Trial) {
 // Plan chooses at most limit of the trials that the recordings allow, the most valuable first. second lists the
 // activities to start under the next leader. The seed decides among equals, so other seeds try other trials.
 //
-// A trial is worth what it adds to those before it. An error at each site of a file operation comes first, because
-// every site has its own error handling. Then each step and each fault of an activity get their turn.
+// A trial is worth what it adds to those before it. Every site of a file operation has its own error handling, so disk
+// errors take two of five trials while a site is untried. The rest gives each step and fault of an activity its turn.
 func Plan(recordings []*Report, second []string, seed uint64, limit int) (trials []Trial) {
 	var all []*candidate
 	uses := map[aspectKey]*int{}
@@ -36,12 +36,10 @@ func Plan(recordings []*Report, second []string, seed uint64, limit int) (trials
 		}
 	}
 	slices.SortStableFunc(all, func(a, b *candidate) int { return cmp.Compare(a.rank, b.rank) })
-	for len(all) > 0 && len(trials) < limit {
-		best, most := 0, -1
-		for i, c := range all {
-			if worth := c.worth(); worth > most {
-				best, most = i, worth
-			}
+	for errors := 0; len(all) > 0 && len(trials) < limit; {
+		best := mostValuable(all, 5*errors <= 2*len(trials))
+		if failsFile(all[best].Fault) {
+			errors++
 		}
 		for _, a := range all[best].aspects {
 			*a.uses++
@@ -51,6 +49,19 @@ func Plan(recordings []*Report, second []string, seed uint64, limit int) (trials
 	}
 	return trials
 }
+
+// mostValuable returns the index of the best candidate. Unless errors is set, a disk error is the last resort.
+func mostValuable(all []*candidate, errors bool) (best int) {
+	most := -1
+	for i, c := range all {
+		if worth := c.worth(); worth > most && (errors || !failsFile(c.Fault)) {
+			best, most = i, worth
+		}
+	}
+	return best
+}
+
+func failsFile(fault string) bool { return fault == FileError || fault == ShortWrite }
 
 type candidate struct {
 	Trial
@@ -120,14 +131,18 @@ func aspectsOf(t Trial, step Step) []*aspect {
 	}
 	site := aspectKey{Trial{Fault: t.Fault}, step.Site}
 	switch {
-	case t.Fault == FileError || t.Fault == ShortWrite:
+	case failsFile(t.Fault):
 		// In silence, no later write repairs the damage. Under load, later records follow a damaged one.
 		loaded, again := aspectKey{Trial{Fault: t.Fault, Backlog: load}, step.Site}, unit
-		if t.Backlog == 0 || t.Fault == ShortWrite && step.Typical {
+		if t.Backlog == 0 || t.Fault == ShortWrite {
 			again = newSite / 8
 		}
+		first := newSite
+		if !step.Typical {
+			first, again = newSite/16, unit
+		}
 		return []*aspect{
-			{aspectKey: site, weight: newSite}, {aspectKey: loaded, weight: again},
+			{aspectKey: site, weight: first}, {aspectKey: loaded, weight: again},
 			of(ownStep*unit, Trial{Fault: t.Fault}), of(weight/share, Trial{Step: t.Step}),
 		}
 	case step.Site != "": // the test of crash recovery tries every disk state of most sites
