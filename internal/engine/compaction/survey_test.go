@@ -40,6 +40,7 @@ func TestEscalation(t *testing.T) {
 		"overloaded": {
 			3, outcome{Sighting: sighting{Taken: true, Overloaded: true, Reason: "slow"}}, 5, 0, 100, "none after 200; slow",
 		},
+		"opaque": {0, outcome{Sighting: sighting{Opaque: true, Reason: "?"}}, 6, 0, 100, "?"},
 		"failed": {3, outcome{Failed: true}, 4, 0, 1500, "none after 200"},
 	} {
 		loads, tried := cases.SnapshotLoads(), 0
@@ -62,6 +63,10 @@ func TestRulesWriteAsMuchAsTheSnapshotTook(t *testing.T) {
 		require.Equal(t, script.SnapshotLoad{Writes: want, Idle: time.Minute}, s.LoadOf(rule.Snapshots))
 	}
 	require.Zero(t, Survey{}.LoadOf(rule.Snapshots))
+}
+
+func TestReasonsWithoutNumbersStaySeparate(t *testing.T) {
+	require.Equal(t, "slow; stopped", joinReasons([]string{"slow", "stopped"}))
 }
 
 func TestAuditWrites(t *testing.T) {

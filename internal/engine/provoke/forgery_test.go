@@ -9,6 +9,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/timeline"
+	"raftsim/internal/engine/workload"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
@@ -68,19 +69,27 @@ func TestForgedMessagesAndNearMisses(t *testing.T) {
 		want  string
 		tell  func(*story)
 	}{
-		"second vote":                {(*forgery).grant, "two-votes", func(s *story) { s.deliver(s.vote(3, 1, 1, none)) }},
-		"first vote":                 {(*forgery).grant, "", func(s *story) { s.deliver(s.vote(2, 3, 2, whole)) }},
-		"stale candidate":            {(*forgery).elect, "elected-with-short-log", func(s *story) { s.deliver(s.vote(3, 2, 2, none)) }},
-		"stale pre-vote":             {(*forgery).elect, "vote-for-stale-log", func(s *story) { s.deliver(s.preVote(3, 2, 1, none)) }},
-		"eligible candidate":         {(*forgery).elect, "", func(s *story) { s.deliver(s.vote(2, 3, 2, whole)) }},
-		"eligible pre-vote":          {(*forgery).elect, "", func(s *story) { s.deliver(s.preVote(2, 1, 1, whole)) }},
-		"leads on":                   {(*forgery).lead, "minority-leader", func(s *story) { s.deliver(s.vote(2, 1, 2, whole)) }},
+		"second vote": {(*forgery).grant, "two-votes", func(s *story) { s.deliver(s.vote(3, 1, 1, none)) }},
+		"first vote":  {(*forgery).grant, "", func(s *story) { s.deliver(s.vote(2, 3, 2, whole)) }},
+		"stale candidate": {(*forgery).elect, "elected-with-short-log", func(s *story) {
+			s.deliver(s.vote(3, 2, 2, none))
+		}},
+		"stale pre-vote": {(*forgery).elect, "vote-for-stale-log", func(s *story) {
+			s.deliver(s.preVote(3, 2, 1, none))
+		}},
+		"eligible candidate": {(*forgery).elect, "", func(s *story) { s.deliver(s.vote(2, 3, 2, whole)) }},
+		"eligible pre-vote":  {(*forgery).elect, "", func(s *story) { s.deliver(s.preVote(2, 1, 1, whole)) }},
+		"leads on": {(*forgery).lead, "minority-leader", func(s *story) {
+			s.deliver(s.vote(2, 1, 2, whole))
+		}},
 		"leads the term that it won": {(*forgery).lead, "", func(s *story) { s.vote(1, 2, 2, whole) }},
 		"outdated append": {(*forgery).accept, "answered-in-earlier-term|acknowledged-unsent", func(s *story) {
 			campaigns(s)
 			s.deliver(s.entries(1, 2, 1, 2, 1))
 		}},
-		"gap":                  {(*forgery).acceptEntries, "accepted-without-previous", func(s *story) { s.deliver(s.entries(1, 3, 1, 2)) }},
+		"gap": {(*forgery).acceptEntries, "accepted-without-previous", func(s *story) {
+			s.deliver(s.entries(1, 3, 1, 2))
+		}},
 		"no gap":               {(*forgery).acceptEntries, "", func(s *story) { s.deliver(s.entries(1, 2, 1, 2, 1)) }},
 		"unacknowledged entry": {(*forgery).commitAll, "not-acknowledged", func(s *story) { s.entries(1, 2, 1, 2, 1) }},
 		"acknowledged entries": {(*forgery).commitAll, "", func(s *story) {
@@ -128,6 +137,24 @@ func TestForgedMessagesAndNearMisses(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestForgedReplyHasOnlyTheSubjectsFields(t *testing.T) {
+	s := checkedStory(t, true)
+	s.vote(2, 3, 2, position{1, 2})
+	s.deliver(s.entries(1, 2, 1, 2, 1))
+	require.Empty(t, tryMessage(s.driver(t), "monotonic", (*forgery).accept, s.latest()))
+	s.paired = false
+	require.NotEmpty(t, tryMessage(s.driver(t), "monotonic", (*forgery).accept, s.latest()))
+}
+
+func TestWritesNeedAClientOrTheirEntries(t *testing.T) {
+	d := newStory().driver(t)
+	d.AnsweredEarly = func() bool { return false }
+	require.Contains(t, wrongRead(d, nil), "cannot read")
+	require.Contains(t, earlyAnswer(d, nil), "not followed")
+	d.clients, d.AnsweredEarly = &workload.KeyValue{}, func() bool { return true }
+	require.Contains(t, wrongRead(d, nil), "cannot read")
 }
 
 func TestWrongMessageMustFailTheRun(t *testing.T) {
@@ -224,8 +251,8 @@ func TestUnpairedSuccessMayAnswerALaterRequest(t *testing.T) {
 	s.vote(2, 3, 3, position{})
 	s.deliver(s.entries(1, 2, 2, 1, 2))
 	require.False(t, noticesOutdatedAck(d, s.latest()), "n2 had received the entry in time")
-	require.False(t, s.grantsOutdated(asked, refusal))
 	require.True(t, noticesOutdatedGrant(d, asked) && noticesOutdatedAck(d, appended))
+	require.False(t, s.grantsOutdated(asked, refusal), "the control leaves the trace alone")
 	s.vote(1, 3, 3, position{})
 	require.False(t, noticesOutdatedGrant(d, asked) || noticesOutdatedAck(d, appended))
 }

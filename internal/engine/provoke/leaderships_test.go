@@ -21,9 +21,14 @@ func TestSilentLeadersAndNearMisses(t *testing.T) {
 		"one message":                {3, func(s *story, term int64) { s.entries(1, 2, term, 0); idle(s, 0) }, true},
 		"heartbeats to another node": {3, func(s *story, term int64) { idle(s, 0); s.entries(1, 3, term, 0) }, false},
 		"early campaign":             {3, func(s *story, _ int64) { s.now += time.Second / 2 }, false},
-		"deposed":                    {3, func(s *story, term int64) { s.deliver(s.vote(3, 1, term+1, none)); idle(s, 0) }, false},
-		"restarted":                  {3, func(s *story, _ int64) { s.reboots[1]++; idle(s, 0) }, false},
-		"not in a row":               {5, func(s *story, term int64) { s.now += time.Duration(term%3) * time.Second }, false},
+		"deposed": {3, func(s *story, term int64) {
+			s.deliver(s.vote(3, 1, term+1, none))
+			idle(s, 0)
+		}, false},
+		"restarted": {3, func(s *story, _ int64) { s.reboots[1]++; idle(s, 0) }, false},
+		"not in a row": {5, func(s *story, term int64) {
+			s.now += time.Duration(term%3) * time.Second
+		}, false},
 	} {
 		s := newStory()
 		for term := int64(2); term <= 2*c.terms; term += 2 {
@@ -49,7 +54,7 @@ func TestOnlyAHeartbeatWithoutAPositionIsBare(t *testing.T) {
 	s := newStory()
 	bare := func(ok bool, prev int64, terms ...int64) bool {
 		s.answer(s.entries(1, 2, 1, prev, terms...), ok)
-		return answersBareHeartbeat(s.latest())
+		return s.acceptsBareHeartbeat(s.latest())
 	}
 	require.True(t, bare(true, 0))
 	require.False(t, bare(true, 5), "the follower may have skipped the check of its log")

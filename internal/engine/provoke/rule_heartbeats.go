@@ -167,7 +167,7 @@ func rejectWithAgedTimer(d *driver) (reply *event, age time.Duration) {
 	switch {
 	case d.trace.first(from, func(e *event) bool { return e.campaigns(short) }) != nil:
 		return nil, 0
-	case d.trace.first(from, func(e *event) bool { return e.From == short && answersBareHeartbeat(e) }) != nil:
+	case d.trace.first(from, func(e *event) bool { return e.From == short && d.trace.acceptsBareHeartbeat(e) }) != nil:
 		moot(d, "heartbeats name no previous entry, so a follower that lags accepts them", timerAfterRejection)
 		return nil, 0
 	case d.trace.first(from, func(e *event) bool { return e.follows(short) }) != nil:
@@ -176,11 +176,14 @@ func rejectWithAgedTimer(d *driver) (reply *event, age time.Duration) {
 	return d.trace.first(from, func(e *event) bool { return e.sentBy(short, wire.AppendReply) && e.To == leader }), age
 }
 
-// answersBareHeartbeat reports whether a node accepts a heartbeat that no log can fail to match. That it accepts any
+// acceptsBareHeartbeat reports whether a node accepts a heartbeat that no log can fail to match. That it accepts any
 // other append may be chance, or a missing check of the previous entry.
-func answersBareHeartbeat(e *event) bool {
-	q := e.Request
-	return e.follows(e.From) && (e.Kind == wire.HeartbeatReply || q != nil && q.Index == 0 && len(q.Entries) == 0)
+func (t *trace) acceptsBareHeartbeat(reply *event) bool {
+	if !reply.follows(reply.From) {
+		return false
+	}
+	q := t.last(reply.place, func(e *event) bool { return e.delivered && answers(reply, e) })
+	return q != nil && (q.Kind == wire.Heartbeat || q.Index == 0 && len(q.Entries) == 0)
 }
 
 // idleLeader watches a fault-free cluster, in which no follower has a reason to campaign. It then isolates the nodes,
