@@ -23,6 +23,7 @@ func Topics() []reference.Topic {
 		topic("the words of a result, such as held and partly", outcomes()),
 		topic("terms such as situation, stage and audit", reference.Glossary()),
 		topic("the five cases of a default run", reference.Cases()),
+		topic("the activities that a default run interrupts", reference.Interruptions()),
 		topic("the headings and phrases of results and reports", reference.Labels()),
 		{Name: "json", About: "the fields that --json prints", Tables: []reference.Table{
 			runFields, replayFields, retestFields,

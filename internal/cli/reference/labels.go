@@ -1,6 +1,9 @@
 package reference
 
-import "raftsim/internal/generate/cases"
+import (
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/interruption"
+)
 
 // Cases lists the cases by name and title.
 func Cases() Table {
@@ -14,6 +17,19 @@ func Cases() Table {
 			terms += ", " + c.Title
 		}
 		t.Rows = append(t.Rows, []string{terms, c.Happened})
+	}
+	return t
+}
+
+// Interruptions lists the activities that the default run interrupts.
+func Interruptions() Table {
+	t := Table{
+		Name: "interruptions", Title: "Activities that a stage of the default run interrupts with faults, step by step.",
+		Header: []string{"scenario", "activity"},
+	}
+	for _, name := range interruption.Names() {
+		c := cases.At(interruption.Trial{Activity: name}.Path())
+		t.Rows = append(t.Rows, []string{c.Name + ", " + c.Title, interruption.Named(name).About})
 	}
 	return t
 }

@@ -72,6 +72,7 @@ var pairs = map[string]pairTemplate{
 	"monotonic/term-decreased":              twoTerms("{node} is in", then, "{node} is in"),
 	"monotonic/term-decreased-in-restart":   twoTerms("{node} has saved", restarted, "{node} is in"),
 	"monotonic/answered-in-earlier-term":    twoTerms("{node} is in", then, "{node} answers {peer} in"),
+	"monotonic/accepted-from-earlier-term":  twoTerms("{node} is in", then, "{node} accepts an append of"),
 	"monotonic/vote-for-earlier-term":       twoTerms("{node} is in", then, "{node} votes for {peer} in"),
 	"monotonic/leads-after-higher-term":     twoTerms("{peer} replies to {node} in", then, "{node} still leads"),
 	"monotonic/campaigns-below-higher-term": twoTerms("{peer} replies to {node} in", then, "{node} campaigns in"),

@@ -53,6 +53,9 @@ func TestDrawnLogsMatchTheFiles(t *testing.T) {
 			for _, row := range rows {
 				base, terms := savedLog(t, f, r.Seed, o, row)
 				for _, c := range row.Cells {
+					if bug == "prev-term-unchecked" && c.Index == drawn.Logs.Index {
+						require.NotZero(t, c.Term, "both nodes have sent or acknowledged an entry there")
+					}
 					switch {
 					case c.Index <= base, c.Evidence == figure.Unknown:
 					case c.Evidence == figure.Inferred && slices.Contains(unsaving, bug):
