@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/explain/where"
 	"raftsim/internal/linux/source"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -52,6 +53,10 @@ func (r *Runner) Omissions() (all []Omission) {
 			i, all = len(all), append(all, Omission{Remedy: remedy})
 		}
 		all[i].What = append(all[i].What, a.name)
+	}
+	stalled := func(f scenarios.Fault) bool { return f.Kind == interruption.ThreadStalls && f.Fired > 0 }
+	if r.subject().Capabilities().Has(capability.OpaqueEvents) && !slices.ContainsFunc(r.Summary.Faults, stalled) {
+		all = append(all, Omission{What: []string{"thread races"}, Remedy: "raftsim go build"})
 	}
 	return all
 }

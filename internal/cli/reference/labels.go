@@ -58,6 +58,8 @@ func Labels() Table {
 			{"limit of system calls", "The bound on a stage's work. It is a count, so that all machines agree."},
 			{"removals, graceful stops, corrupt files, clock faults, disk faults",
 				"The effects of the actions remove, stop, disk with rot, clock and disk."},
+			{"thread races, thread-stall", "Stalls of a thread just before it acquires a mutex. Where raftsim finds " +
+				"no mutex, a Go server that is built with raftsim go build is still preempted at random."},
 			{"message lost, message repeated, message overtaken", "Messages that were dropped, duplicated or reordered."},
 			{"never ran", "Functions of your program that no run has called. --cover FILE writes the line coverage."},
 			{"never, not visible", "In --coverage, states that no run reached, and states that the subject cannot show."},

@@ -54,6 +54,10 @@ func sweepFaults() []sweepFault {
 			},
 			inject: relyOnActor, follow: carryOn,
 		},
+		{
+			name: interruption.Stall, kind: subject.FaultPause, needs: capability.ThreadStalls, outcome: fileop.Stall,
+			fits: canStall, inject: deposeDuringStall, follow: outlastStall,
+		},
 	}
 }
 
@@ -106,6 +110,9 @@ func powerCut(name string, choose func(*sweepTrial) []raft.NodeID) sweepFault {
 	return sweepFault{
 		name: name, kind: subject.FaultCrash, outcome: fileop.Yield,
 		fits: func(x *sweepTrial, s *step) bool {
+			if s.lock != nil {
+				return false
+			}
 			ids := choose(x)
 			if s.file != nil { // unsynced changes are lost, so the disk differs only from one sync to the next
 				return len(ids) == 1 && ids[0] == s.actor && s.file.Kind == fileop.Sync
@@ -163,7 +170,7 @@ func carryOn(x *sweepTrial, done func() bool) {
 	d, began := x.d, x.d.world.Now()
 	guarantees := func(e *event) bool {
 		return !e.delivered && e.From == x.victim &&
-(e.grants() || acknowledgesMore(e) || e.Kind == wire.SnapshotReply && e.OK)
+			(e.grants() || acknowledgesMore(e) || e.Kind == wire.SnapshotReply && e.OK)
 	}
 	x.until(d.timeouts(1)+d.bootTime(), func() bool {
 		guaranteed := d.trace.first(x.hitAt, guarantees) != nil

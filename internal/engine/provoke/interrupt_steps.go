@@ -16,7 +16,7 @@ import (
 
 // This file names the steps of an activity: the messages that carry news, and the participants' file operations.
 
-// step is a message that has just been sent, a file operation that is about to be made, or the start or end.
+// step is a message that has just been sent, a file operation or a lock that is next, or the start or end.
 type step struct {
 	// kind is the name without the number of the occurrence.
 	name, kind string
@@ -24,6 +24,7 @@ type step struct {
 	actor   raft.NodeID
 	message *wire.Message
 	file    *fileop.Op
+	lock    *lockStep
 	site    string
 	// faults lists those that apply. Only a run without a fault fills it in.
 	faults []string
@@ -33,6 +34,7 @@ type step struct {
 type stepRecorder struct {
 	x     *sweepTrial
 	steps []*step
+	locks lockRecorder
 	// counts has the occurrences of each kind. A message that repeats the news of another is none.
 	counts map[string]int
 	told   map[news]bool
@@ -55,6 +57,7 @@ type news struct {
 func (r *stepRecorder) begin(x *sweepTrial, heartbeats bool) {
 	*r = stepRecorder{x: x, counts: map[string]int{}, told: map[news]bool{}, heartbeats: heartbeats}
 	x.d.trace.observer = r.onMessage
+	r.beginLocks()
 	for _, id := range x.nodes() {
 		x.d.world.WatchFiles(id, func(op fileop.Op) fileop.Outcome { return r.onFile(id, op) })
 	}
@@ -62,6 +65,7 @@ func (r *stepRecorder) begin(x *sweepTrial, heartbeats bool) {
 
 func (r *stepRecorder) end() {
 	r.x.d.trace.observer = nil
+	r.endLocks()
 	for _, id := range r.x.nodes() {
 		r.x.d.world.WatchFiles(id, nil)
 	}
@@ -95,6 +99,7 @@ func (r *stepRecorder) part(id raft.NodeID) string {
 func (r *stepRecorder) onMessage(e *event) {
 	x := r.x
 	if e.delivered {
+		r.noteDelivery(e.Message)
 		if e.Kind == wire.Vote || e.Kind == wire.Snapshot || len(e.Entries) > 0 {
 			r.handling[e.To] = e.Kind
 		}
@@ -223,6 +228,9 @@ func fileNoun(name string) string {
 func (r *stepRecorder) distinct() (steps []interruption.Step) {
 	seen, sites := map[string]int{}, map[[2]string]bool{}
 	for _, s := range r.steps {
+		if s.lock != nil && !s.lock.first {
+			continue
+		}
 		seen[s.kind]++
 		site := [2]string{s.kind, s.site}
 		if n := seen[s.kind]; n > 2 && n < r.counts[s.kind] && sites[site] {
@@ -240,6 +248,9 @@ func (r *stepRecorder) distinct() (steps []interruption.Step) {
 
 // typical reports whether an occurrence of a step belongs to the activity itself. Each configuration does.
 func (r *stepRecorder) typical(s *step, first bool) bool {
+	if s.lock != nil {
+		return s.lock.continues
+	}
 	m := s.message
 	if m != nil && strings.Contains(s.kind, configurationNoun) {
 		return true

@@ -100,12 +100,21 @@ const (
 	Delay         = "delay"
 	FileError     = "file-error"
 	ShortWrite    = "short-write"
+	Stall         = "stall"
+)
+
+const (
+	// LockVerb follows the node's part in the name of a step at which a thread acquires a mutex.
+	LockVerb = "-locks"
+	// ThreadStalls is the kind under which results count the stalls at such steps.
+	ThreadStalls = "thread-stall"
 )
 
 // Faults returns the names of the faults.
 func Faults() []string {
 	return []string{
 		IsolateLeader, IsolateTarget, IsolateBoth, CrashLeader, CrashTarget, CrashAll, Delay, FileError, ShortWrite,
+		Stall,
 	}
 }
 
@@ -191,7 +200,7 @@ func (t Trial) Joiners() int { return Named(t.Activity).Joiners + Named(t.Then).
 type Step struct {
 	// Name refers to nodes by their parts in the activity, so it also fits other seeds and builds.
 	Name string `json:"name"`
-	// Site is set for a file operation. It is the same wherever the same code is likely to have run.
+	// Site is set for a file operation or a lock. It is the same wherever the same code is likely to have run.
 	Site string `json:"site,omitempty"`
 	// Typical is set unless the step repeats an earlier one, or only carries the writes of the backlog.
 	Typical bool `json:"typical,omitempty"`

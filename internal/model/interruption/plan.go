@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"hash/fnv"
 	"slices"
+	"strings"
 )
 
 // Cross returns a trial for each fault at each recorded step.
@@ -36,7 +37,9 @@ func Plan(recordings []*Report, second []string, seed uint64, limit int) (trials
 		}
 	}
 	slices.SortStableFunc(all, func(a, b *candidate) int { return cmp.Compare(a.rank, b.rank) })
-	for errors := 0; len(all) > 0 && len(trials) < limit; {
+	// A large program has hundreds of locks, which must not displace the other faults.
+	const stallShare = 8
+	for errors, stalls := 0, 0; len(all) > 0 && len(trials) < limit; {
 		best := mostValuable(all, 5*errors <= 2*len(trials))
 		if failsFile(all[best].Fault) {
 			errors++
@@ -45,7 +48,13 @@ func Plan(recordings []*Report, second []string, seed uint64, limit int) (trials
 			*a.uses++
 		}
 		trials = append(trials, all[best].Trial)
+		if all[best].Fault == Stall {
+			stalls++
+		}
 		all = slices.Delete(all, best, best+1)
+		if stalls > limit/stallShare && len(trials)+len(all) > limit {
+			all = slices.DeleteFunc(all, func(c *candidate) bool { return c.Fault == Stall })
+		}
 	}
 	return trials
 }
@@ -145,6 +154,12 @@ func aspectsOf(t Trial, step Step) []*aspect {
 			{aspectKey: site, weight: first}, {aspectKey: loaded, weight: again},
 			of(ownStep*unit, Trial{Fault: t.Fault}), of(weight/share, Trial{Step: t.Step}),
 		}
+	case t.Fault == Stall && strings.Contains(t.Step, LockVerb):
+		first := newSite / 16
+		if step.Typical { // it continues another critical section
+			first = newSite / 2
+		}
+		return []*aspect{{aspectKey: site, weight: first}, of(unit/load, Trial{Step: t.Step})}
 	case step.Site != "": // the test of crash recovery tries every disk state of most sites
 		return []*aspect{{aspectKey: site, weight: weight}, of(unit, Trial{Step: t.Step})}
 	}

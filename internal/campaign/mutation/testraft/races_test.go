@@ -1,0 +1,69 @@
+package main_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/hosts/server"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/util/tier"
+	"raftsim/scenarios"
+)
+
+// firstFailure runs the trials with one fault that a default run would plan for some activities. It returns the first
+// that does not pass with its explanation, or else the last.
+func firstFailure(t *testing.T, o scenarios.Options, fault string, activities ...string) (scenarios.Result, string) {
+	run := func(trial interruption.Trial) (scenarios.File, scenarios.Result) {
+		f, err := scenarios.LoadFor(o.Subject, trial.Path())
+		require.NoError(t, err)
+		return f, f.Run(1, o)
+	}
+	var recordings []*interruption.Report
+	for _, activity := range activities {
+		_, r := run(interruption.Trial{Activity: activity})
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		recordings = append(recordings, r.Interruption)
+	}
+	var last scenarios.Result
+	for _, trial := range interruption.Plan(recordings, nil, 1, 150) {
+		if trial.Fault != fault {
+			continue
+		}
+		f, r := run(trial)
+		t.Log(trial.Path(), r.Verdict)
+		if r.Verdict != scenarios.Pass {
+			x := f.Again(&r, o).Explain()
+			return r, x.Text()
+		}
+		require.True(t, r.Interruption.Tested, r.Interruption.Reason)
+		last = r
+	}
+	require.NotNil(t, last.Interruption, "no trial had the fault")
+	return last, ""
+}
+
+func withFlags(t *testing.T, file string, flags ...string) scenarios.Options {
+	under, err := server.Open(file, flags...)
+	require.NoError(t, err)
+	return scenarios.Options{Subject: under}
+}
+
+func TestStallsRevealRaces(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	file := buildServer(t)
+	correct := withFlags(t, file)
+	if !correct.Subject.Capabilities().Has(capability.ThreadStalls) {
+		t.Skip("locks are trapped only on amd64")
+	}
+	r, _ := firstFailure(t, correct, interruption.Stall, interruption.Write)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	for race, activity := range map[string]string{
+		"append-race": interruption.Write, "proposal-race": interruption.Write, "election-race": interruption.Election,
+	} {
+		r, _ := firstFailure(t, withFlags(t, file, "-option="+race), interruption.Stall, activity)
+		require.Equal(t, scenarios.Violation, r.Verdict, race)
+	}
+}
