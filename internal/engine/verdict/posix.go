@@ -8,9 +8,10 @@ import (
 	"raftsim/raft"
 )
 
-// notePOSIX says so if a violation follows a power failure that only the POSIX disk rules allow.
+// notePOSIX says so if a violation follows a power failure that only the POSIX disk rules allow. It names
+// the latest.
 func (r *Run) notePOSIX(f *Failure) {
-	for _, crash := range r.play.World.PowerFailures() {
+	for _, crash := range slices.Backward(r.play.World.PowerFailures()) {
 		for _, lost := range crash.Lost {
 			if lost.POSIXOnly {
 				f.Detail += fmt.Sprintf("; this run needs the setting disk: posix, because %v lost %v at %v in a "+

@@ -101,6 +101,8 @@ func forgottenState(f *finder, v *Violation) Diagnosis {
 		return Diagnosis{}
 	case !v.kind.Forgets() || shown < 0 || !f.decoded(at):
 		return Diagnosis{lossesFit: lostBefore(f.query, v, raft.None, f.Events[at].At, 0, at)}
+	case survivedFileError(f.query, id, shown, at) != nil:
+		d.Text, d.Rule = describeFileError(survivedFileError(f.query, id, shown, at))
 	case failingDisk(f.query, id, shown) != nil:
 		f.add(failingDisk(f.query, id, shown).From, cause)
 		d.Text, d.Rule = "it had sent that while its disk was returning errors", ruleDiskErrors

@@ -36,6 +36,8 @@ type Run struct {
 
 	// PowerFailures lists the crashes that lost changes to a program's files.
 	PowerFailures []sim.PowerFailure
+	// FileErrors lists the single file operations that were made to fail.
+	FileErrors []sim.FileError
 	// Traffic lists all decoded messages and RPC errors in order, also those of events that were omitted.
 	Traffic []Transmission
 	// Commands lists the entries in that traffic, each once.

@@ -8,6 +8,8 @@ import (
 
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/server"
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -40,5 +42,18 @@ timeline:
 	for seed := range nativetest.Seeds(t) {
 		require.Contains(t, explain("{fail: sync}", "-option=save-error-ignored", seed), cause)
 		require.NotContains(t, explain("{sync: 2ms}", "-bug=entries-not-saved,term-not-saved", seed), cause)
+	}
+}
+
+func TestInjectedFileErrorIsNamedAsTheCause(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	file := buildServer(t)
+	for _, c := range []struct{ bug, activity, want string }{
+		{"sync-retried", interruption.Write, "after a sync of /node/journal had failed"},
+		{"read-error-ignored", interruption.Restart, "although a read of /node/journal had failed"},
+	} {
+		_, explanation := firstFailure(t, withFlags(t, file, "-storage="+c.bug), interruption.FileError, c.activity)
+		require.Contains(t, strings.Join(strings.Fields(explanation), " "), c.want)
 	}
 }

@@ -1,6 +1,7 @@
 package main_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -33,10 +34,11 @@ func TestCrashPointsNameTheWindowOfABug(t *testing.T) {
 		"torn-record-fatal":             `no-panic: .* writing \S+/journal, which tore that write`,
 		"torn-record-kept":              `without that entry; .* writing \S+/journal, which tore that write`,
 		"term-pointer,pointer-one-sync": `no-panic: .*writing \S+/term.json .*although later writes arrived`,
+		"correct -bug=no-file-sync":     `kept a rename over \S+ but .*auto_da_alloc`,
 		"journal-first":                 `between renaming \S+/journal.tmp to \S+/journal and creating \S+/snapshot.json.tmp`,
 	} {
 		t.Run(bug, func(t *testing.T) {
-			r := crashPoints(t, file, "-storage="+bug)
+			r := crashPoints(t, file, strings.Fields("-storage="+bug)...)
 			require.Equal(t, scenarios.Violation, r.Verdict)
 			require.Regexp(t, want, r.Line())
 		})
