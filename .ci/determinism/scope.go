@@ -95,6 +95,7 @@ var product = scope{
 		{path: "internal/util/collector"},
 		{path: "internal/util/memory"},
 		{path: "internal/linux/drive", sealed: true},
+		{path: "internal/linux/fileop", sealed: true},
 		{path: "internal/linux/rootfs", sealed: true},
 		{path: "internal/linux/kernel", platform: true},
 		{path: "internal/model"},
@@ -171,6 +172,7 @@ var product = scope{
 		// It reads line tables and source files, for observers that change no run.
 		{"raftsim/internal/linux/source", "internal/linux/kernel"},
 		{"raftsim/internal/linux/source", "internal/explain"},
+		{"raftsim/internal/linux/source", "internal/model/operator"},
 		// Names of architectures, and system call numbers.
 		{"raftsim/internal/linux/abi", "internal/linux/kernel"},
 		{"raftsim/internal/linux/abi", "scenarios/subject"},
