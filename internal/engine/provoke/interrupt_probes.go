@@ -72,7 +72,7 @@ func useBothSides(x *sweepTrial) {
 	}
 	// A minority gets the time for one election, which it must lose.
 	limit := d.timeouts(1) + d.heartbeats(1)
-	if 2*len(x.up(far)) > len(x.up(x.nodes())) {
+	if len(d.watch.Members.Voters(x.up(far))) >= d.majority() {
 		limit = d.timeouts(patience / 3)
 	}
 	d.until(limit, farLeads)
