@@ -1,0 +1,66 @@
+package main_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/retest"
+	"raftsim/internal/hosts/native/nativetest"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+)
+
+const deposedByTransfer = "transfer/target-sends-vote-request-to-leader/isolate-leader"
+
+func runTrial(t *testing.T, under *subject.Subject, trial string, seed uint64) scenarios.Result {
+	f, err := scenarios.LoadFor(under, "interrupt/"+trial)
+	require.NoError(t, err)
+	return f.Run(seed, scenarios.Options{Subject: under})
+}
+
+func TestEachProbeRevealsABug(t *testing.T) {
+	t.Parallel()
+	runPairs(t, []string{
+		// both sides
+		"transfer-keeps-lease/" + deposedByTransfer,
+		"removed-leader-counts/leader-removal/start/isolate-both",
+		// silence, and lone requests
+		"idle-not-resent/catch-up",
+		"read-needs-write/write/end/crash-all",
+		// every node leads
+		"apply-skips-backlog/catch-up/backlog-130",
+		"members-not-rolled-back/removal/leader-sends-configuration-to-follower/isolate-leader",
+		// the final power failure
+		"boot-ignores-snapshot-members/removal/backlog-20",
+	}, func(t *testing.T, bug, trial string) {
+		broken, correct := openMembers(t, "plain", bug), openMembers(t, "plain", "")
+		for seed := range nativetest.Seeds(t) {
+			r := runTrial(t, broken, trial, seed)
+			require.Equal(t, scenarios.Violation, r.Verdict, "seed %d", seed)
+			for part := range strings.SplitSeq(trial, "/") {
+				if !strings.HasPrefix(part, "backlog") {
+					require.Contains(t, r.Detail, part)
+				}
+			}
+			r = runTrial(t, correct, trial, seed)
+			require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+			require.True(t, r.Interruption.Tested, r.Interruption.Reason)
+		}
+	})
+}
+
+func TestRetestOfAnInterruptionNeedsItsStep(t *testing.T) {
+	t.Parallel()
+	under := openMembers(t, "plain", "")
+	for trial, want := range map[string]int{
+		deposedByTransfer: 1, "transfer/target-sends-snapshot-to-leader/isolate-leader": 0,
+	} {
+		f, err := scenarios.LoadFor(under, "interrupt/"+trial)
+		require.NoError(t, err)
+		saved := &retest.Failure{Check: "linearizability", Code: "wrong-read", Examples: []retest.Example{{File: f}}}
+		r := retest.Run(t.Context(), saved, retest.Options{Run: scenarios.Options{Subject: under}, Limit: 1})
+		require.EqualValues(t, want, r.Provoked, trial)
+	}
+}
