@@ -83,6 +83,11 @@ const (
 		"restart or a truncation, and a leader replicates to all of its members"
 	RuleOnlyVotersCount = "in Raft, only the voters of the current configuration count toward a majority; learners " +
 		"and removed nodes do not"
+	RuleVoteForAnyone = "in Raft, a node answers vote requests without consulting its own configuration, which may be " +
+		"out of date"
+	RuleRemovedLeader = "in Raft, a leader steps down once its own removal is committed"
+	RuleTransfer      = "in Raft, a leader brings its successor up to date before it sends TimeoutNow, and serves " +
+		"writes again if the transfer takes longer than an election timeout"
 	RuleNewIdentity = "in Raft, a node that lost its disk has lost its votes and its log, so it must rejoin " +
 		"as a new member"
 

@@ -32,12 +32,13 @@ type stage struct {
 }
 
 // laterStages returns the stages in the order in which they run.
-func laterStages() []*stage {
-	return []*stage{
+func (r *Runner) laterStages() []*stage {
+	all := []*stage{
 		{
 			title: "the state machine and snapshots", seeds: amount{normal: 1, thorough: 4}, run: runStateMachineStage,
 			paths: []string{cases.RuleGroup + "/" + rule.IdenticalReplicas, cases.RuleGroup + "/" + rule.SnapshotRecovery},
 		},
+		{title: "members and transfers", paths: r.memberRulePaths(), seeds: amount{normal: 1, thorough: 4}},
 		{
 			title: "crash points", paths: []string{cases.RuleGroup + "/" + rule.CrashRecovery},
 			seeds: amount{normal: 1, thorough: 8},
@@ -51,6 +52,7 @@ func laterStages() []*stage {
 			passed: "no check failed under random and aimed faults", run: runSearch,
 		},
 	}
+	return slices.DeleteFunc(all, func(st *stage) bool { return len(st.paths) == 0 })
 }
 
 // runStateMachineStage compares the replicas, and then tests snapshots. A small load may miss a situation by being
@@ -123,7 +125,7 @@ var maxRuleSeeds = amount{quick: 1, normal: 4, thorough: 20}
 
 // addStages loads the scenarios of the later stages and gives them their rows.
 func (r *Runner) addStages() error {
-	r.stages = laterStages()
+	r.stages = r.laterStages()
 	for _, st := range r.stages {
 		for _, path := range st.paths {
 			file, err := scenarios.LoadFor(r.subject(), path+r.Faults.Suffix())

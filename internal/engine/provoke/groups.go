@@ -36,7 +36,8 @@ func testGroups(d *driver, r *rule.Rule) {
 	groups := slices.DeleteFunc(d.watch.Groups(), func(g observe.Group) bool {
 		return len(g.Voters) < 3 || g.MembersVary && check.NeedsVoters(r.Check, r.Code)
 	})
-	if len(groups) == 0 || r.Needs&rule.Messages == 0 || r.Needs&rule.Writes != 0 && d.clients == nil {
+	applies := r.Needs&rule.Messages != 0 && r.Area != rule.Membership // a member command names no group
+	if len(groups) == 0 || !applies || r.Needs&rule.Writes != 0 && d.clients == nil {
 		return
 	}
 	first := d.world.Draw("provoked group", uint64(len(groups)))

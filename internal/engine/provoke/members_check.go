@@ -26,6 +26,12 @@ var (
 			"a majority of the voters [{voters}]",
 		Summary: "{node} waits for more than a majority of the voters {voters:and} (dissertation §4.1)",
 	})
+	voterPassive = failure.Define(failure.Kind{
+		Check: script.Progress, Code: "voter-never-campaigns", Rule: failure.RuleKnowMembers,
+		Detail: "{node}, one of the voters [{voters}], had the whole log and did not campaign in {duration} without a " +
+			"leader",
+		Summary: "{node} is a voter, but never campaigns (dissertation §4.1)",
+	})
 	wrongQuorum = failure.Define(failure.Kind{
 		Check: "committed-entries", Code: "wrong-voters", Rule: failure.RuleOnlyVotersCount,
 		Detail: "{node}, leader of term {term}, acknowledged a write that could reach only [{group}], which is no " +
@@ -53,6 +59,13 @@ func checkFollowers(d *driver, leader raft.NodeID) bool {
 	return answersShowCommits(d) && checkMajoritySuffices(d, leader) && checkMinorityFails(d, leader)
 }
 
+// failAfterWait reports that something has not happened in time, unless a snapshot loop has cut a wait short.
+func failAfterWait(d *driver, kind *failure.Kind, f failure.Fields) {
+	if !d.over && !d.loop.endedWait {
+		d.fail(kind, f)
+	}
+}
+
 // answersShowCommits reports whether an acknowledged write is a committed one.
 func answersShowCommits(d *driver) bool {
 	return d.clients != nil && !d.AnsweredEarly() && !d.watch.Capabilities().WritesOnlyAccepted
@@ -65,15 +78,34 @@ func leaderFields(d *driver, leader raft.NodeID, group []raft.NodeID) failure.Fi
 	}
 }
 
+// runningMembers is [driver.running] with the learners.
+func runningMembers(d *driver) (ids []raft.NodeID) {
+	for _, n := range d.watch.Running() {
+		if !d.world.Damaged(n.ID) {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
+// checkVoterCampaigns requires a voter that has not campaigned since a mark to do so in isolation. An initial node
+// may be configured never to lead, so it must have campaigned before.
+func checkVoterCampaigns(d *driver, from mark, id raft.NodeID) {
+	campaigns := func(e *event) bool { return e.campaigns(id) || e.leads(id) }
+	able := d.trace.nodes[id].ran || int(id) > d.cluster.Nodes
+	if !able || d.trace.first(from, campaigns) != nil || d.settle() == raft.None || !slices.Contains(d.running(), id) {
+		return
+	}
+	d.split(without(d.voters(), id))
+	if d.await(from, d.timeouts(silenceTimeouts), campaigns) == nil && !d.over {
+		failAfterWait(d, voterPassive, failure.Fields{Node: id, Voters: d.voters(), Duration: d.timeouts(silenceTimeouts)})
+	}
+}
+
 // checkReplication waits until a leader has sent a request to every running member, and they have caught up. An ignored
 // member campaigns, so a leader that is deposed meanwhile is elected again.
 func checkReplication(d *driver, leader raft.NodeID) bool {
-	var members []raft.NodeID
-	for _, n := range d.watch.Running() {
-		if n.ID != leader && !d.world.Damaged(n.ID) {
-			members = append(members, n.ID)
-		}
-	}
+	members := without(runningMembers(d), leader)
 	silent, from, began := members, d.trace.mark(), d.world.Now()
 	reached := func() bool {
 		for _, e := range d.trace.since(from, func(e *event) bool { return e.leads(leader) }) {
@@ -90,7 +122,7 @@ func checkReplication(d *driver, leader raft.NodeID) bool {
 		if waited := d.world.Now() - began; rounds >= repetitions && waited > d.timeouts(silenceTimeouts)+d.bootTime() {
 			f := leaderFields(d, leader, nil)
 			f.Peer, f.Duration = silent[0], waited.Round(time.Second)
-			d.fail(memberIgnored, f)
+			failAfterWait(d, memberIgnored, f)
 			return false
 		}
 		if !makeLeader(d, leader) || slices.ContainsFunc(silent, func(id raft.NodeID) bool { return !d.world.Up(id) }) {
@@ -139,7 +171,7 @@ func checkMajoritySuffices(d *driver, leader raft.NodeID) bool {
 	if !d.loop.endedWait { // the writes have had their whole time
 		f := leaderFields(d, leader, group)
 		f.Count = repetitions
-		d.fail(majorityIgnored, f)
+		failAfterWait(d, majorityIgnored, f)
 	}
 	return false
 }
@@ -149,12 +181,16 @@ func checkMajoritySuffices(d *driver, leader raft.NodeID) bool {
 func checkMinorityFails(d *driver, leader raft.NodeID) bool {
 	others := byChange(d, leader)
 	began := d.world.Now()
-	if d.majority() < 2 || d.finish(d.timeouts(2), d.put(leader)) == 0 {
+	if d.majority() < 2 || len(others)+2 < d.majority() || d.finish(d.timeouts(2), d.put(leader)) == 0 {
+		return false
+	}
+	limit := 2*(d.world.Now()-began) + d.heartbeats(1)
+	if !d.followed(leader, runningMembers(d)) {
 		return false
 	}
 	slices.Reverse(others)
 	group := slices.Concat(just(leader), others[:d.majority()-2], without(participants(d), d.voters()...))
-	outcome := writeWithin(d, leader, group, 2*(d.world.Now()-began)+d.heartbeats(1))
+	outcome := writeWithin(d, leader, group, limit)
 	if outcome == writeCommitted {
 		d.fail(wrongQuorum, leaderFields(d, leader, group))
 	}
@@ -183,8 +219,10 @@ func writeWithin(d *driver, leader raft.NodeID, group []raft.NodeID, limit time.
 	succeeded := d.finish(limit, d.put(leader)) > 0
 	lacks := func(id raft.NodeID) bool {
 		acked := d.trace.nodes[id].acked
-		member := d.watch.Members.Find(id) != nil || d.Play.InDoubt(id)
-		return id != leader && member && (acked.term != base.term || acked.index <= base.index)
+		// A leader may keep uncommitted entries from its learners, and then cannot count them.
+		offered := d.trace.first(from, func(e *event) bool { return e.leads(leader) && e.To == id && e.End() > base.index })
+		needed := d.watch.Members.Voter(id) || d.Play.InDoubt(id) || d.watch.Members.Find(id) != nil && offered != nil
+		return id != leader && needed && (acked.term != base.term || acked.index <= base.index)
 	}
 	deposed := d.trace.first(from, func(e *event) bool {
 		// The write may have been forwarded to a later leader. A candidate within the group also ends the attempt.

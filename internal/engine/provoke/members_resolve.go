@@ -67,11 +67,12 @@ func resolveDoubts(d *driver, try int) bool {
 	leader := d.commit(participants(d), 2) // a joint configuration ends with a second entry
 	for _, r := range d.members.changes {
 		doubts := d.Play.Doubts()
-		if leader == raft.None || !ended || !slices.Contains(doubts, r.change) || !d.readsMessages() || !writes(d) {
+		if leader == raft.None || !slices.Contains(doubts, r.change) || !d.readsMessages() || !writes(d) {
 			continue
 		}
+		// A server may never answer a request whose entry was replaced.
 		took, known := effectInLog(d, leader, r)
-		if !known && len(doubts) == 1 && try == 0 {
+		if !known && ended && len(doubts) == 1 && try == 0 {
 			took, known = effectOnQuorum(d, leader, r.change)
 		}
 		// A leader may replicate to a joiner for a while before it appends the change.
@@ -163,8 +164,11 @@ func changesVote(r *timeline.Request) bool {
 
 // effectOnQuorum has a leader write within a group that is a quorum only with, or only without, the target's vote.
 func effectOnQuorum(d *driver, leader raft.NodeID, r *timeline.Request) (took, known bool) {
-	if !changesVote(r) || !answersShowCommits(d) || leader == r.Target {
+	if !changesVote(r) || !answersShowCommits(d) {
 		return false, false
+	}
+	if leader == r.Target { // it has been elected since, unless it is the node that was asked
+		return r.Step == operator.Voter, leader != r.At
 	}
 	rest := with(just(leader), without(d.voters(), leader, r.Target)...)
 	group, needsTarget := rest[:(len(rest)+1)/2], len(rest)%2 == 0

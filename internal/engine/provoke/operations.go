@@ -5,6 +5,7 @@ import (
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/timeline"
+	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
@@ -71,8 +72,9 @@ type request struct {
 // membership is the driver's record of its requests.
 type membership struct {
 	changes []*request
-	// muted holds the vote requests of non-members, or is nil.
-	muted *hold
+	// muted holds the vote requests of the nodes in silenced, or is nil.
+	muted    *hold
+	silenced []raft.NodeID
 }
 
 // ask asks a node once for an operation, and does not wait. A server that joins again gets an empty disk, unless it is
@@ -157,10 +159,14 @@ func nonMembers(d *driver) []raft.NodeID {
 
 // mute holds the vote requests of some nodes, in place of those that were held before.
 func mute(d *driver, ids []raft.NodeID) {
+	if slices.Equal(ids, d.members.silenced) {
+		return
+	}
 	previous := d.members.muted
-	d.members.muted = nil
+	d.members.muted, d.members.silenced = nil, ids
 	if len(ids) > 0 && !d.over {
-		d.members.muted = d.hold("vote requests", ids, participants(d), kinds(wire.Vote))
+		d.note("vote requests from %s are held", failure.List(ids))
+		d.members.muted = d.holdLinks(func(from, _ raft.NodeID) bool { return slices.Contains(ids, from) }, kinds(wire.Vote))
 		d.holds = d.holds[:len(d.holds)-1] // it outlasts the faults
 	}
 	d.release(previous)
@@ -183,6 +189,7 @@ func quietNonMembers(d *driver) {
 
 // makeLeader makes a voter the leader of a healed cluster, and reports whether it succeeded.
 func makeLeader(d *driver, id raft.NodeID) bool {
+	d.wait(0) // for the boots of nodes that have just been restarted
 	for range attempts {
 		d.endFaults()
 		old := d.commit(d.running(), 1)

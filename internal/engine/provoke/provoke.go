@@ -61,6 +61,9 @@ func Gap(under *subject.Subject, caps capability.Set, want script.Rule) capabili
 	if gap := caps.Unfinished(r); gap.Open() {
 		return gap
 	}
+	if gap := membersGap(under, caps, r, want.Without); gap.Open() {
+		return gap
+	}
 	needed := []subject.Fault{subject.FaultDelay}
 	if r.Needs&rule.Crashes != 0 {
 		needed = append(needed, subject.FaultCrash)

@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
+	"raftsim/internal/wire/check"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 )
@@ -51,6 +52,7 @@ func staleReads(d *driver) {
 		return
 	}
 	try(d, readAtNewLeader, "each new leader knew of the latest commit", atNewLeader)
+	readDuringFirstRepair(d)
 	readWithLateReplies(d, true)
 	for i := 0; i < attempts && !d.unsettled; i++ {
 		readWithLateReplies(d, false)
@@ -129,6 +131,32 @@ func readAtNewLeader(d *driver) {
 	d.finish(d.heartbeats(4), call)
 	if led.node.told <= base.index {
 		d.saw(atNewLeader, 1)
+	}
+}
+
+// readDuringFirstRepair reads at a new leader whose followers lack the latest write. Their rejections confirm its
+// leadership before its first commit, even if every heartbeat carries its own entry.
+func readDuringFirstRepair(d *driver) {
+	if d.unsettled {
+		return
+	}
+	old := d.settle()
+	if old == raft.None {
+		return
+	}
+	rest, base := d.others(old), d.trace.nodes[old].led
+	d.hold("later commits", just(old), rest, func(m *wire.Message) bool { return m.Commit > base.index })
+	d.split(with(rest[:d.majority()-1], old))
+	if d.finish(d.timeouts(2), d.putKey(old, contestedKey)) == 0 {
+		return
+	}
+	end := d.trace.nodes[old].led
+	d.split(rest)
+	d.hold("acknowledgements", rest, rest, func(m *wire.Message) bool { return check.Acknowledged(m) > end.index })
+	led := d.await(d.trace.mark(), d.timeouts(patience), func(e *event) bool { return e.leads(e.From) && e.From != old })
+	d.wait(d.moment())
+	if led != nil && !d.over {
+		d.finish(d.heartbeats(1), readContested(d, led.From))
 	}
 }
 

@@ -32,21 +32,27 @@ type Seat struct {
 type minority struct{ caption, title string }
 
 var (
-	tooFewVotes  = minority{"The votes for {node} in term {term}", "{node} leads term {term}"}
-	tooFewAcks   = minority{"The nodes that have acknowledged entry {index}", "{node} commits entry {index}"}
-	tooFewCopies = minority{"The nodes that have entry {index} on disk", "{node} commits entry {index}"}
+	tooFewVotes   = minority{"The votes for {node} in term {term}", "{node} leads term {term}"}
+	tooFewAcks    = minority{"The nodes that have acknowledged entry {index}", "{node} commits entry {index}"}
+	tooFewCopies  = minority{"The nodes that have entry {index} on disk", "{node} commits entry {index}"}
+	tooFewReached = minority{"The nodes that {node} could reach", "{node} commits in term {term}"}
 )
 
 var minorities = map[string]minority{
-	"election-safety/minority-leader":          tooFewVotes,
-	"refinement/leader-without-majority":       tooFewVotes,
-	"refinement/leader-without-joint-majority": tooFewVotes,
-	"committed-entries/not-acknowledged":       tooFewAcks,
-	"refinement/commit-without-majority":       tooFewAcks,
-	"refinement/commit-without-joint-majority": tooFewAcks,
-	"committed-entries/no-majority":            tooFewCopies,
-	"committed-entries/no-joint-majority":      tooFewCopies,
-	"refinement/read-unconfirmed":              {"The nodes that have confirmed the leader", "{node} serves a read"},
+	"election-safety/minority-leader":            tooFewVotes,
+	"refinement/leader-without-majority":         tooFewVotes,
+	"refinement/leader-without-joint-majority":   tooFewVotes,
+	"committed-entries/not-acknowledged":         tooFewAcks,
+	"refinement/commit-without-majority":         tooFewAcks,
+	"refinement/commit-without-joint-majority":   tooFewAcks,
+	"committed-entries/no-majority":              tooFewCopies,
+	"committed-entries/wrong-voters":             tooFewReached,
+	"committed-entries/change-too-early":         tooFewReached,
+	"committed-entries/removal-without-majority": tooFewReached,
+	"committed-entries/changes-overlap":          {"The nodes that have the first change", "{node} starts a second"},
+	"election-safety/non-voter-counted":          {"The nodes that {node} could reach", "{node} leads term {term}"},
+	"committed-entries/no-joint-majority":        tooFewCopies,
+	"refinement/read-unconfirmed":                {"The nodes that have confirmed the leader", "{node} serves a read"},
 }
 
 func (s scene) minority(m minority) *Figure {

@@ -208,6 +208,7 @@ func Explain(r *recording.Run, v *Violation) (x Explanation) {
 		}
 		d = invariant(f, v)
 	}
+	d = addOperations(f, v, d)
 	for _, id := range v.Fields.Events {
 		f.follow(r.Place(id), itself)
 	}

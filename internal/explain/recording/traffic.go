@@ -20,6 +20,8 @@ type Transmission struct {
 	Term     raft.Term
 	// Append describes an append, or the append that a reply is paired with.
 	Append Append
+	// Change is the last configuration entry in an append, or zero.
+	Change Change
 	// Match is the index in a reply to an append, or 0.
 	Match raft.Index
 	// Delivered is false for the sending. Rejected marks a reply that says no.
@@ -51,6 +53,21 @@ func appendOf(m *wire.Message) Append {
 	}
 }
 
+// Change identifies a configuration entry.
+type Change struct {
+	Index raft.Index
+	Term  raft.Term
+}
+
+func changeOf(m *wire.Message) (last Change) {
+	for _, e := range m.Entries {
+		if e.Configuration && e.Index > 0 {
+			last = Change{raft.Index(e.Index), raft.Term(e.Term)}
+		}
+	}
+	return last
+}
+
 func matchOf(m *wire.Message) raft.Index {
 	if m.Kind != wire.AppendReply || !m.Has.All(wire.HasIndex) {
 		return 0
@@ -64,7 +81,7 @@ func (r *Recorder) transmitted(m *wire.Message, delivered bool) {
 	}
 	r.Traffic = append(r.Traffic, Transmission{
 		Event: r.main, At: r.now, Kind: m.Kind, From: m.From, To: m.To, Term: raft.Term(m.Term),
-		Append: appendOf(m), Delivered: delivered, Rejected: m.Has.All(wire.HasOK) && !m.OK,
+		Change: changeOf(m), Append: appendOf(m), Delivered: delivered, Rejected: m.Has.All(wire.HasOK) && !m.OK,
 		CandidateID: m.CandidateID, Match: matchOf(m), HasCommit: m.Has.All(wire.HasCommit),
 	})
 }

@@ -20,6 +20,9 @@ const ruleKeys = 24
 // crashKeys replaces ruleKeys in the test of crash recovery, where some keys must be older than any snapshot.
 const crashKeys = 1000
 
+// leaseReads is the option for reads with a lease, which needs CheckQuorum.
+const leaseReads = ", reads: lease"
+
 // Rules returns a case for each rule of Raft, except those of later stages. Its cluster starts without faults, and the
 // expectation `rule` does the rest.
 func Rules() []Case { return slices.DeleteFunc(ruleCases(), func(c Case) bool { return c.Rule.Later }) }
@@ -51,11 +54,18 @@ func (w *writer) rule(r *rule.Rule) {
 	if r.Name == rule.OwnTermCommits && w.caps.Has(capability.Internals) {
 		w.options = ", max_entries: 1" // so that the earlier entry is acknowledged without the leader's no-op
 	}
+	if r.Name == rule.Leases && w.caps.Has(capability.Internals) {
+		w.options = leaseReads
+	}
 	w.clients, w.keys, w.end = 0, ruleKeys, w.start
 	if r.Name == rule.CrashRecovery {
 		w.keys = crashKeys
 	}
-	w.expect = append(w.expect, "rule: "+r.Name+w.without())
+	without := w.without()
+	if r.Area == rule.Membership {
+		without = w.excluding(script.SweepFaults())
+	}
+	w.expect = append(w.expect, "rule: "+r.Name+without)
 	if r.Needs&rule.Compaction != 0 {
 		w.snapshots(r)
 	}

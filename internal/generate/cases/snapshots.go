@@ -94,6 +94,9 @@ func (w *writer) snapshots(r *rule.Rule) {
 	case rule.CrashRecovery:
 		lowest = 16 // leaves room for plain appends
 	}
+	if r.Needs&rule.Members != 0 {
+		lowest = 16 // leaves room for the writes of one check
+	}
 	settable := w.under.Has(subject.Snapshots) && (r.Later || !w.caps.Has(capability.OwnFeatures))
 	if settable || w.caps.Has(capability.ServerFile) {
 		w.options = fmt.Sprint(", snapshot_every: ", max(load.Writes/snapshotsPerLoad, lowest))

@@ -135,7 +135,7 @@ func (w *writer) text(c *Case) string {
 	fmt.Fprintf(&b, "cluster: {nodes: %d, late: %d, election_timeout: %v, heartbeat: %v, ",
 		w.nodes, w.late, w.election, w.heartbeat)
 	fmt.Fprintf(&b, "pre_vote: %t, check_quorum: %t%s}\n",
-		w.declares(subject.PreVote), w.declares(subject.CheckQuorum), w.options)
+		w.declares(subject.PreVote), w.declares(subject.CheckQuorum) || w.options == leaseReads, w.options)
 	// Each client sends two requests per unit. Some Rafts replicate only one entry per heartbeat.
 	rate := max(2000*time.Second/w.unit, 1)
 	fmt.Fprintf(&b, "clients: {count: %d, rate: %d.%03d/s, keys: %d, timeout: %v, mix: %s}\n",

@@ -28,9 +28,11 @@ func (n *node) Change(id raft.NodeID, to operator.Standing, done func(error)) {
 	}
 	c.propose(m, pending)
 	m.askedOnce = true
+	proposal := m.proposals
 	n.machine.Kernel.After(0, func() {
 		n.administer(op, m, func(err error) {
-			if err == nil && m.status == pending {
+			if err == nil && (m.status == pending || m.proposals == proposal) { // a success outweighs [node.Resolve]
+				m.status = pending
 				c.confirm(m)
 			}
 			done(err)

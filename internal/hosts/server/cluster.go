@@ -49,6 +49,8 @@ type member struct {
 	captured serverfile.Vars
 	// askedOnce is set if the command of the pending change is not repeated.
 	askedOnce bool
+	// proposals counts the changes that have been asked for.
+	proposals int
 	// participated is set once the node has run Raft in any boot.
 	participated bool
 	// startedAs identifies the disk with which the server has had its first start, and firstFiles counts the files that
@@ -172,6 +174,7 @@ func (c *cluster) propose(m *member, next status) {
 		c.formation.rejoins(m.id)
 	}
 	m.status = next
+	m.proposals++
 	c.updateConfigurations()
 }
 

@@ -19,6 +19,8 @@ const (
 	Clients     Area = "clients"
 	// StateMachine is the application on top of Raft.
 	StateMachine Area = "state machine"
+	// Membership covers changes of the members, and leadership transfers.
+	Membership Area = "membership"
 )
 
 // Need is a set of things that the test of a rule needs from the subject.
@@ -35,6 +37,9 @@ const (
 	Crashes
 	// Compaction: some of its situations need the load under which the subject takes a snapshot.
 	Compaction
+	// Members and Transfers: the subject can be asked to add or remove a node, and to transfer its leadership.
+	Members
+	Transfers
 )
 
 // The names of the rules to which other code refers. Names are permanent, because scenario files contain them.
@@ -60,6 +65,7 @@ const (
 	CrashRecovery     = "crash-recovery"
 	IdenticalReplicas = "identical-replicas"
 	SnapshotRecovery  = "snapshot-recovery"
+	Leases            = "leases"
 )
 
 // The amounts that the test of [CrashRecovery] counts beside its situations.
@@ -82,7 +88,7 @@ type Rule struct {
 	// Name is the rule's name in files and commands, and Title states it in a few words.
 	Name, Title string
 	Area        Area
-	// Section is the part of the paper that has the rule, and About describes the test.
+	// Section is the part of the paper or the dissertation that has the rule, and About describes the test.
 	Section, About string
 	// Nodes is the cluster size for the test, if the size is free.
 	Nodes int

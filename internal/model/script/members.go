@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/model/rule"
 	"raftsim/raft"
 )
 
@@ -25,6 +26,14 @@ func (r *reader) findJoiners(n *node) {
 
 // Recruiter is a [Want] that has further nodes join.
 type Recruiter interface{ Spares() int }
+
+// Spares implements [Recruiter]. A trial that is repeated needs a further node.
+func (r Rule) Spares() int {
+	if named := rule.Named(r.Name); named != nil && named.Needs&rule.Members != 0 {
+		return 3
+	}
+	return 0
+}
 
 // AllNodes returns the highest node number of a run. The nodes of each [Recruiter] follow those that the file names.
 func AllNodes(s *Scenario) int {

@@ -56,7 +56,7 @@ func ProvokingFaults() []string {
 	return []string{"delay", "crash", "pause", "clock", "duplicate", "slow-disk"}
 }
 
-// SweepFaults is like [ProvokingFaults], for an [Interrupt].
+// SweepFaults is like [ProvokingFaults], for an [Interrupt] and the rules of membership.
 func SweepFaults() []string { return append(ProvokingFaults(), "disk-error", "membership", "transfer") }
 
 // provocation reads an audit, a rule or an interruption.
@@ -91,8 +91,8 @@ func (r *reader) snapshotLoad(f fields, name string, valid bool) (load SnapshotL
 			valid && rule.Named(name).Needs&rule.Compaction != 0 && p.key != "snapshot_value_size"
 		switch {
 		case valid && !takesKey && p.key != "snapshot_value_size":
-			r.at(p.pos, "%s cannot be used with this rule, only with %s, %s, %s and %s",
-				p.key, rule.SnapshotRecovery, rule.CrashRecovery, rule.Snapshots, rule.UpToDate)
+			r.at(p.pos, "%s cannot be used with this rule, only with those that need a snapshot, such as %s",
+				p.key, rule.SnapshotRecovery)
 		case valid && !takesKey:
 			r.at(p.pos, "%s cannot be used with this rule, only with %s", p.key, rule.SnapshotRecovery)
 		case p.key == "snapshot_writes":

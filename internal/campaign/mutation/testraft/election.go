@@ -42,7 +42,7 @@ func (n *node) onTimeout() {
 	if n.role == candidate && noSecondElection.on || noFailover.on && !n.leaderSeen.IsZero() {
 		return
 	}
-	if !n.mayCampaign() {
+	if !n.mayCampaign() || n.joins && joinerPassive.on {
 		return
 	}
 	if preVote.on && len(n.electorate()) > 0 {

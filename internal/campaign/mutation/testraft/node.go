@@ -102,6 +102,9 @@ func (n *node) size() int {
 	if quorumFixed.on {
 		return n.initialSize
 	}
+	if learnerInSize.on {
+		return len(n.members.voters) + len(n.members.learners)
+	}
 	return len(n.members.voters)
 }
 

@@ -11,6 +11,8 @@ var (
 	installIgnores   = memberBugs.add("install-ignores-members", "an installed snapshot's configuration is not adopted")
 	bootIgnoresLog   = memberBugs.add("boot-ignores-log-members", "a node starts with its snapshot's configuration")
 	bootIgnoresSaved = memberBugs.add("boot-ignores-snapshot-members", "a node does not load its snapshot's members")
+	joinerPassive    = memberBugs.add("joiner-never-campaigns", "a node that was started with -join never campaigns")
+	learnerInSize    = memberBugs.add("learner-raises-majority", "learners count toward the size of the cluster")
 	onlyLastEntry    = memberBugs.add("members-in-batch-missed", "a change is noticed only as an append's last entry")
 )
 

@@ -1,0 +1,155 @@
+package main_test
+
+import (
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/hosts/server"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/util/tier"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+)
+
+// memberRules gives the rule that each bug breaks, and the habits with which the bug is harmless.
+var memberRules = map[string][]string{
+	"members-not-rolled-back":       {"members-in-logs", "members-on-apply"},
+	"boot-ignores-log-members":      {"members-in-logs", "members-on-apply"},
+	"members-in-batch-missed":       {"members-in-logs", "members-on-apply"},
+	"joiner-never-campaigns":        {"members-in-logs"},
+	"learner-raises-majority":       {"only-voters", noLearners},
+	"stale-progress":                {"members-in-logs"},
+	"snapshot-omits-members":        {"members-in-snapshots"},
+	"snapshot-members-too-new":      {"members-in-snapshots"},
+	"install-ignores-members":       {"members-in-snapshots"},
+	"boot-ignores-snapshot-members": {"members-in-snapshots"},
+	"two-changes":                   {"one-change"},
+	"change-before-own-commit":      {"one-change", "members-on-apply", "joint"},
+	"removed-leader-stays":          {"only-voters"},
+	"removed-leader-counts":         {"only-voters", "members-on-apply"},
+	"quorum-size-fixed":             {"only-voters"},
+	"learner-refuses-votes":         {"only-voters", noLearners},
+	"learner-commits":               {"only-voters", noLearners},
+	"learner-votes":                 {"only-voters", noLearners},
+	"learner-campaigns":             {"only-voters", noLearners},
+	"learner-confirms-lease":        {"only-voters", noLearners, "no-leases"},
+	"transfer-never-ends":           {"transfers"},
+	"transfer-outlives-term":        {"transfers"},
+	"transfer-before-catch-up":      {"transfers"},
+	"transfer-skips-log-check":      {"transfers"},
+	"stale-timeout-now":             {"transfers"},
+	"transfer-keeps-lease":          {rule.Leases, "no-leases"},
+	"lease-after-failed-transfer":   {rule.Leases, "no-leases"},
+	"lease-from-reply":              {rule.Leases, "no-leases"},
+	"boot-forgets-lease":            {rule.Leases, "no-leases"},
+	"lease-before-own-commit":       {rule.FreshReads, "no-leases"},
+}
+
+// noLearners is a habit of the server file: its add makes a voter.
+const noLearners = "no-learners"
+
+// memberDesigns lists correct designs.
+var memberDesigns = []string{
+	"plain", "joint,prevote", "members-on-apply,one-connection", "no-learners,unmarked-changes,queued-changes",
+	"members-on-apply,unmarked-changes,no-leases", "one-in-flight,replicate-on-heartbeat,ask-once",
+}
+
+func openMembers(t *testing.T, design, bug string) *subject.Subject {
+	file := buildServer(t)
+	text, err := os.ReadFile("members.yaml")
+	require.NoError(t, err)
+	if strings.Contains(design, noLearners) {
+		text = regexp.MustCompile(`add: .*\n  promote:`).ReplaceAll(text, []byte("add:"))
+	}
+	require.NoError(t, os.WriteFile(file, text, 0o600))
+	under, err := server.Open(file, "-bug="+bug, "-quirk="+strings.NewReplacer(noLearners, "", "plain", "").Replace(design))
+	require.NoError(t, err)
+	return under
+}
+
+// runPairs runs all cases "a/b" with -matrix, and otherwise a sample.
+func runPairs(t *testing.T, pairs []string, test func(t *testing.T, a, b string)) {
+	switch {
+	case *matrix:
+	case tier.Includes(t, tier.CI):
+		pairs = tier.Sample(t, pairs, 5)
+	default:
+		pairs = tier.Sample(t, pairs, 2)
+	}
+	for _, pair := range pairs {
+		a, b, _ := strings.Cut(pair, "/")
+		t.Run(pair, func(t *testing.T) { test(t, a, b) })
+	}
+}
+
+func TestMemberDesignsRaiseNoAlarm(t *testing.T) {
+	t.Parallel()
+	var pairs []string
+	for _, design := range memberDesigns {
+		for _, r := range rule.All() {
+			if r.Area == rule.Membership {
+				pairs = append(pairs, design+"/"+r.Name)
+			}
+		}
+	}
+	runPairs(t, pairs, func(t *testing.T, design, name string) {
+		under := openMembers(t, design, "")
+		for seed := uint64(1); seed <= *matrixSeeds; seed++ {
+			r := runRule(t, under, name, seed)
+			require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+			if e := &r.Rules[0]; e.Outcome() != rule.Held {
+				t.Logf("seed %d: %s: %s", seed, e.Outcome(), e)
+			}
+		}
+	})
+}
+
+// In the plain design, every bug must fail. In the others, a bug that survives must not leave its rule held.
+func TestMemberBugsBreakTheirRules(t *testing.T) {
+	t.Parallel()
+	var pairs []string
+	for _, design := range memberDesigns {
+		for _, bug := range slices.Sorted(maps.Keys(memberRules)) {
+			if !slices.ContainsFunc(memberRules[bug][1:], func(habit string) bool { return strings.Contains(design, habit) }) {
+				pairs = append(pairs, design+"/"+bug)
+			}
+		}
+	}
+	runPairs(t, pairs, func(t *testing.T, design, bug string) {
+		under := openMembers(t, design, bug)
+		for seed := uint64(1); seed <= *matrixSeeds; seed++ {
+			r := runRule(t, under, memberRules[bug][0], seed)
+			if r.Verdict == scenarios.Violation {
+				t.Logf("seed %d: %s", seed, r.ID)
+				continue
+			}
+			e := &r.Rules[0]
+			require.True(t, design != "plain" && e.Outcome() != rule.Held, "seed %d: survived, %s: %s", seed, e.Outcome(), e)
+			t.Logf("seed %d: survived, %s: %s", seed, e.Outcome(), e)
+		}
+	})
+}
+
+func TestMemberBugsAreExplained(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	for bug, want := range map[string]string{
+		"two-changes":              `(?s)changes the members.*changes the members`,
+		"boot-ignores-log-members": `(?s)changes the members.*restarts`,
+		"transfer-keeps-lease":     `had sent TimeoutNow to n\d`,
+	} {
+		o := scenarios.Options{Subject: openMembers(t, "plain", bug)}
+		f, err := scenarios.LoadFor(o.Subject, "rules/"+memberRules[bug][0])
+		require.NoError(t, err)
+		r := f.Run(1, o)
+		require.Equal(t, scenarios.Violation, r.Verdict, bug)
+		x := f.Again(&r, o).Explain()
+		require.Regexp(t, want, x.Text())
+	}
+}

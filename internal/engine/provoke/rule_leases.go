@@ -1,0 +1,181 @@
+package provoke
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+var _ = define(250, outliveLeases, rule.Rule{
+	Name: rule.Leases, Title: "leases end in time", Area: rule.Membership, Section: "dissertation §6.4.1", Nodes: 3,
+	Needs: rule.Messages | rule.Writes | rule.Reads | rule.Transfers, Later: true,
+	About:      "Clients read at a leader that was replaced early: by a transfer, after late replies, or by a restarted voter.",
+	Statements: []string{failure.RuleConfirmRead}, Symptoms: []string{"linearizability"},
+}, requires(staleRead, afterTransfer, afterLateTransfer, afterSlowReplies, afterVoterRestart))
+
+const (
+	afterTransfer     = "read(s) just after a transfer"
+	afterLateTransfer = "read(s) after a transfer that had timed out"
+	afterSlowReplies  = "read(s) while old replies kept arriving"
+	afterVoterRestart = "read(s) after a candidate asked a restarted follower"
+)
+
+// outliveLeases never slows the leader's clock, nor hastens that of a follower with a leader, so leases stay valid.
+func outliveLeases(d *driver) {
+	const slow = "no other leader committed a write within the time of a lease"
+	if !d.checksReads() {
+		d.missed("the client cannot read the leader's state")
+		return
+	}
+	if confirmsEachRead(d) {
+		moot(d, "the leader served no read without fresh replies", afterLateTransfer, afterSlowReplies, afterVoterRestart)
+	}
+	try(d, func(d *driver) { readAfterTransfer(d, 0, afterTransfer) }, slow, afterTransfer)
+	try(d, func(d *driver) { readAfterTransfer(d, d.timeouts(3), afterLateTransfer) }, slow, afterLateTransfer)
+	try(d, readAmidSlowReplies, slow, afterSlowReplies)
+	if mayRestart(d, afterVoterRestart) {
+		try(d, readAfterVoterRestart, "the follower's restart took longer than a lease", afterVoterRestart)
+	}
+}
+
+// leaseHolder returns a settled leader that has just written and read the contested key, or raft.None.
+func leaseHolder(d *driver) raft.NodeID {
+	leader := d.settle()
+	if leader == raft.None || overwrite(d, d.running()) != leader || d.over ||
+		d.finish(d.timeouts(1), readContested(d, leader)) == 0 || !d.followed(leader, d.running()) {
+		return raft.None
+	}
+	return leader
+}
+
+// confirmsEachRead reports whether a leader that has just heard from its followers keeps a read waiting until it hears
+// from them again.
+func confirmsEachRead(d *driver) bool {
+	leader := leaseHolder(d)
+	if leader == raft.None {
+		return false
+	}
+	d.wait(d.moment())
+	d.isolateAll()
+	call := readContested(d, leader)
+	early := d.finish(d.heartbeats(1), call) > 0
+	d.endFaults()
+	return !early && d.finish(d.timeouts(1), call) > 0
+}
+
+// readAtReplaced has the other nodes overwrite the key, and reads it at the isolated leader. It returns the time of the
+// read, or 0.
+func readAtReplaced(d *driver, old raft.NodeID) time.Duration {
+	if overwrite(d, without(d.voters(), old)) == raft.None || d.over {
+		return 0
+	}
+	at := d.world.Now()
+	d.finish(d.heartbeats(1), readContested(d, old))
+	d.over = d.over || !d.CheckHistory()
+	return at
+}
+
+// readAfterTransfer lets a successor win after a delay, without the leader's knowledge.
+func readAfterTransfer(d *driver, delay time.Duration, what string) {
+	old := leaseHolder(d)
+	if old == raft.None {
+		return
+	}
+	rest, from, term := d.others(old), d.trace.mark(), d.trace.nodes[old].term
+	if !stallSuccessor(d, old, rest[0]) {
+		return
+	}
+	if delay > 0 {
+		slowSuccessor(d, rest[0], crawlingClock)
+		d.wait(delay)
+		d.await(d.trace.mark(), d.heartbeats(1), func(e *event) bool { return e.delivered && e.To == old })
+	}
+	isolated := d.world.Now()
+	d.split(rest)
+	slowSuccessor(d, rest[0], evenClock)
+	at := readAtReplaced(d, old)
+	told := d.trace.first(from, func(e *event) bool { return e.delivered && e.To == old && e.Term > term }) != nil
+	if at > 0 && at-isolated < d.cluster.ElectionTimeout.Min/2 && !told {
+		d.saw(what, 1)
+	}
+}
+
+// slowSuccessor is like [pace], but also applies where leases are declared, because a candidate holds none.
+func slowSuccessor(d *driver, id raft.NodeID, drift int64) {
+	if !d.over && d.allows(subject.FaultClock) && d.trace.clocks[id].drift != drift {
+		setClock(d, id, sim.Clock{Drift: drift})
+	}
+}
+
+// readAmidSlowReplies collects the followers' replies, and delivers them one at a time during the next election. A
+// lease that counts from their arrival then lasts until the read.
+func readAmidSlowReplies(d *driver) {
+	old := leaseHolder(d)
+	if old == raft.None {
+		return
+	}
+	rest, from, gap := d.others(old), d.trace.mark(), d.cluster.ElectionTimeout.Min/2
+	all := d.hold("replies", rest, just(old), everything)
+	for range staleWrites {
+		d.put(old)
+		d.wait(gap / staleWrites)
+	}
+	replies := d.trace.since(from, func(e *event) bool { return e.follows(e.From) && e.To == old })
+	deliverNext := func() {
+		// Each step passes the oldest reply of as many followers as the leader needs.
+		var senders []raft.NodeID
+		var passing []*wire.Message
+		replies = slices.DeleteFunc(replies, func(e *event) bool {
+			next := len(senders) < d.majority()-1 && !slices.Contains(senders, e.From)
+			if next {
+				senders, passing = append(senders, e.From), append(passing, e.Message)
+			}
+			return next
+		})
+		only(d, within(rest...), func(m *wire.Message) bool { return slices.Contains(passing, m) })
+		d.release(all)
+	}
+	for len(replies) > 0 && !slices.Contains(rest, d.leader()) && !d.over {
+		deliverNext()
+		d.leaderAmong(rest, gap)
+	}
+	from = d.trace.mark()
+	deliverNext()
+	last := d.await(from, d.moment(), func(e *event) bool { return e.delivered && e.To == old })
+	if at := readAtReplaced(d, old); at > 0 && last != nil && at-last.at < gap {
+		d.saw(afterSlowReplies, 1)
+	}
+}
+
+// readAfterVoterRestart has a candidate ask the followers on which a lease rests, just after their restart.
+func readAfterVoterRestart(d *driver) {
+	old := leaseHolder(d)
+	if old == raft.None {
+		return
+	}
+	rest := d.others(old)
+	candidate, voters := rest[0], rest[1:]
+	d.split(with(voters, old))
+	d.wait(d.timeouts(1)) // the candidate's own part in the lease ends
+	d.await(d.trace.mark(), d.heartbeats(1), func(e *event) bool { return e.delivered && e.To == old })
+	from, expiry := d.trace.mark(), d.world.Now()+d.cluster.ElectionTimeout.Min/2
+	d.crash(voters...)
+	d.split(rest)
+	d.restart(voters...)
+	var asked *event
+	for asked == nil && d.world.Now() < expiry && !d.over {
+		jumpClock(d, candidate, d.timeouts(1))
+		asked = d.await(from, d.moment(), func(e *event) bool {
+			return e.deliveredTo(voters[0], wire.Vote) || e.deliveredTo(voters[0], wire.PreVote)
+		})
+	}
+	if readAtReplaced(d, old) > 0 && asked != nil && d.trace.handled(asked) {
+		d.saw(afterVoterRestart, 1)
+	}
+}

@@ -1,0 +1,124 @@
+package provoke
+
+import (
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+var _ = define(225, membersFromSnapshots, rule.Rule{
+	Name: "members-in-snapshots", Title: "snapshots keep the members", Area: rule.Membership, Section: "§7", Nodes: 3,
+	Needs: rule.Messages | rule.Writes | rule.Crashes | rule.Compaction | rule.Members, Later: true,
+	About:      "A node leads after it has got its members from a snapshot, also from one that it took during a change.",
+	Statements: aboutVoters(), Symptoms: append(lostWrites(), "progress"),
+}, requires(wrongMembers, changeInstalled, installedAtBoot, compactedAtBoot, compactedDuringChange))
+
+const (
+	changeInstalled       = "leader(s) had received a change in a snapshot"
+	installedAtBoot       = "leader(s) had restarted from a received snapshot"
+	compactedAtBoot       = "leader(s) had restarted after compacting a change"
+	compactedDuringChange = "leader(s) had compacted before a change that was then lost"
+
+	// maxUncommitted bounds the writes that wait at a leader at once.
+	maxUncommitted = 64
+)
+
+func membersFromSnapshots(d *driver) {
+	try(d, installChange, "the change did not complete, or the node did not lead",
+		changeInstalled, installedAtBoot, compactedAtBoot)
+	if d.evidence.NoSnapshot != "" || d.snapshotWrites() > maxUncommitted || d.load.Idle > 0 {
+		cannotUntil(d, "no snapshot follows at once on the writes that can wait at a leader", snapshotRemedy(),
+			compactedDuringChange)
+	}
+	if supports(d, opRemove, compactedDuringChange) {
+		try(d, compactDuringChange, "the leader did not compact its log while its change was uncommitted",
+			compactedDuringChange)
+	}
+}
+
+// installChange changes the voters and compacts the log while a follower is down.
+func installChange(d *driver) {
+	leader := settleMembers(d)
+	if leader == raft.None {
+		return
+	}
+	late := d.others(leader)[0]
+	d.crash(late)
+	if !changeVoters(d, leader, late) {
+		return
+	}
+	change := d.trace.nodes[leader].led
+	if !d.fill(leader, d.snapshotWrites()) {
+		return
+	}
+	d.awaitSnapshotTimer()
+	from := d.trace.mark()
+	if settleMembers(d) == raft.None {
+		return
+	}
+	installed := d.trace.first(from, func(e *event) bool {
+		return e.deliveredTo(late, wire.Snapshot) && e.Index >= change.index
+	})
+	if installed == nil {
+		lacksSnapshot(d, changeInstalled, installedAtBoot, compactedAtBoot)
+		return
+	}
+	compaction := watchCompaction(d, late)
+	if wanted(d, changeInstalled) { // its writes may lead to the next snapshot
+		showMembers(d, late, "received a membership change in a snapshot from "+installed.From.String(), changeInstalled)
+	}
+	kept := !compaction.poll()
+	d.crash(late, installed.From)
+	d.restart(late, installed.From)
+	if kept {
+		showMembers(d, late, "restarted from a snapshot that it had received", installedAtBoot)
+	}
+	if wanted(d, compactedAtBoot) && !installedSince(d, from, installed.From) {
+		showMembers(d, installed.From, "restarted from its own snapshot of a membership change", compactedAtBoot)
+	}
+}
+
+// compactDuringChange has a leader commit enough writes for a snapshot after it has appended a removal, which reaches
+// no follower. The snapshot must have the members as of its last entry.
+func compactDuringChange(d *driver) {
+	old := settleMembers(d)
+	if old == raft.None || len(d.voters()) < 3 {
+		return
+	}
+	if d.watch.Capabilities().Has(capability.Sessions) { // a client's first write waits for its session
+		calls, _ := d.startWrites(old, d.snapshotWrites())
+		d.finish(d.timeouts(2), calls...)
+		d.followed(old, d.voters())
+	}
+	rest, end := d.others(old), d.trace.nodes[old].led.index+int64(d.snapshotWrites())
+	crawl(d, rest...)
+	pace(d, slowClock, old)
+	replies := d.hold("replies", rest, just(old), kinds(wire.AppendReply))
+	calls, _ := d.startWrites(old, d.snapshotWrites())
+	d.wait(d.heartbeats(1))
+	beyond := func(m *wire.Message) bool { return carriesConfiguration(m) || m.Kind == wire.Append && m.End() > end }
+	d.hold("later entries", just(old), rest, beyond)
+	removal := d.ask(opRemove, old, rest[0])
+	awaitHandling(d, removal)
+	compaction := watchCompaction(d, old)
+	d.release(replies)
+	d.finish(d.heartbeats(4), calls...)
+	d.wait(d.heartbeats(1))
+	appended := d.trace.first(removal.from, func(e *event) bool { return e.leads(old) && beyond(e.Message) }) != nil
+	compacted := compaction.poll()
+	pace(d, evenClock, d.voters()...)
+	if !appended || !compacted {
+		discardChange(d, removal)
+		return
+	}
+	history := "took a snapshot during a removal of " + rest[0].String() + " that never committed"
+	defer mentionHistory(d, old, history)()
+	if !discardChange(d, removal) {
+		d.recover()
+		return
+	}
+	d.crash(old)
+	d.restart(old)
+	showMembers(d, old, history, compactedDuringChange)
+}

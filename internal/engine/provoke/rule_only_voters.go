@@ -1,0 +1,250 @@
+package provoke
+
+import (
+	"raftsim/internal/failure"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+var _ = define(210, countNonVoters, rule.Rule{
+	Name: "only-voters", Title: "the current voters decide", Area: rule.Membership, Section: "dissertation §4.2",
+	Nodes: 3, Needs: rule.Messages | rule.Writes | rule.Members, Later: true,
+	About:      "A learner, a new voter and a leader that removes itself are each the node that a majority lacks.",
+	Statements: append(aboutVoters(), failure.RuleVoteForAnyone, failure.RuleRemovedLeader), Symptoms: lostWrites(),
+	Failures: []string{"election-safety/learner-leads"},
+},
+	requires(wrongMembers, besideLearner, afterJoin, duringOwnRemoval, afterRemoval),
+	requires(armed(wrongElectorate), candidateWithLearner),
+	requires(armed(learnerLeads), learnerTimedOut),
+	requires(staleRead, readWithLearner),
+	requires(armed(voteWithheld), unawareVoter),
+	requires(armed(removedLeaderLeads), leaderRemoved))
+
+const (
+	besideLearner        = "write(s) reached a minority and a learner"
+	readWithLearner      = "read(s) at a deposed leader that a learner followed"
+	candidateWithLearner = "candidate(s) reached a minority and a learner"
+	learnerTimedOut      = "learner(s) went without a leader"
+	unawareVoter         = "election(s) needed a voter that had missed its promotion"
+	afterJoin            = "leader(s) checked after a join"
+	duringOwnRemoval     = "leader(s) reached a minority while removing themselves"
+	leaderRemoved        = "removed leader(s) replaced"
+	afterRemoval         = "leader(s) checked after a removal"
+)
+
+var (
+	wrongElectorate = failure.Define(failure.Kind{
+		Check: "election-safety", Code: "non-voter-counted", Rule: failure.RuleOnlyVotersCount, About: failure.Votes,
+		Detail: "{node} became the leader of term {term} among [{group}], of which {peer} is a learner; the voters are " +
+			"[{voters}]",
+		Summary: "{node} wins term {term} by counting the learner {peer} (dissertation §4.2.1)",
+	})
+	learnerLeads = failure.Define(failure.Kind{
+		Check: "election-safety", Code: "learner-leads", Rule: failure.RuleVotersCampaign, About: failure.Votes,
+		Detail:  "the learner {node} became the leader of term {term}; the voters are [{voters}]",
+		Summary: "{node} leads term {term}, although it is a learner (dissertation §4.2.1)",
+	})
+	voteWithheld = failure.Define(failure.Kind{
+		Check: script.Progress, Code: "new-voter-abstains", Rule: failure.RuleVoteForAnyone, About: failure.Votes,
+		Detail: "[{group}], a majority of the voters [{voters}], elected no leader in {duration}: {node}, which has not " +
+			"received its promotion, granted none of {count} requests",
+		Summary: "{node} grants no vote until it learns that it is a voter, so no leader can be elected (dissertation §4.1)",
+	})
+	removedLeaderLeads = failure.Define(failure.Kind{
+		Check: script.Progress, Code: "removed-leader-leads", Rule: failure.RuleRemovedLeader,
+		Detail:  "{node} still led term {term} {duration} after its own removal was committed; the voters are [{voters}]",
+		Summary: "{node} keeps leading after its removal (dissertation §4.2.2)",
+	})
+)
+
+func countNonVoters(d *driver) {
+	const unchanged = "the change did not complete, or the leader did not last"
+	if supports(d, opLearn, besideLearner, readWithLearner, candidateWithLearner, learnerTimedOut, unawareVoter) {
+		try(d, writeBesideLearner, unchanged, besideLearner)
+		try(d, readBesideLearner, unchanged, readWithLearner)
+		try(d, electBesideLearner, unchanged, candidateWithLearner)
+		try(d, timeOutLearner, "the learner campaigned, but was not elected", learnerTimedOut)
+		try(d, electWithUnawareVoter, "the promotion did not commit without its node", unawareVoter)
+	}
+	if supports(d, opJoin, afterJoin) {
+		try(d, checkGrownCluster, unchanged, afterJoin)
+	}
+	if supports(d, opRemove, duringOwnRemoval, leaderRemoved, afterRemoval) {
+		try(d, removeLeader, unchanged, duringOwnRemoval, leaderRemoved, afterRemoval)
+	}
+}
+
+func writeBesideLearner(d *driver) {
+	leader := settleMembers(d)
+	if learnerOf(d, leader) != raft.None && checkFollowers(d, leader) {
+		d.saw(besideLearner, 1)
+	}
+}
+
+// readBesideLearner reads at a deposed leader that would keep its majority if the learner's replies counted.
+func readBesideLearner(d *driver) {
+	if !d.checksReads() {
+		cannot(d, "the client cannot read the leader's state", readWithLearner)
+		return
+	}
+	old := resize(d, len(d.voters())|1, readWithLearner)
+	learner := learnerOf(d, old)
+	if learner == raft.None || overwrite(d, d.voters()) != old {
+		return
+	}
+	others := d.others(old)
+	rest := others[d.majority()-2:]
+	d.split(with(others[:d.majority()-2], old, learner), rest)
+	if overwrite(d, rest) != raft.None && !d.over {
+		d.finish(d.heartbeats(2), readContested(d, old))
+		d.saw(readWithLearner, 1)
+	}
+}
+
+// electBesideLearner lets a candidate's requests reach a learner, and one voter less than it needs.
+func electBesideLearner(d *driver) {
+	leader := settleMembers(d)
+	learner := learnerOf(d, leader)
+	if learner == raft.None {
+		return
+	}
+	v := openElection(d, leader, d.others(leader), 1)
+	if v == nil {
+		return
+	}
+	candidate, from := v.candidates[0], d.trace.mark()
+	asked := with(d.others(leader, candidate)[:d.majority()-2], learner)
+	runFor(d, d.timeouts(1), learner) // after that, it does not protect the leader
+	if v.win(d, candidate, asked) != nil {
+		f := leaderFields(d, candidate, with(asked, candidate))
+		f.Term, f.Peer = raft.Term(v.term), learner
+		d.fail(wrongElectorate, f)
+		return
+	}
+	// Each request to the learner must have been handled, if there was one.
+	request := func(e *event) bool { return e.Kind == wire.Vote && e.To == learner && e.Term == v.term }
+	handled := d.trace.first(from, func(e *event) bool { return request(e) && d.trace.handled(e) }) != nil
+	granted := d.trace.count(from, func(e *event) bool { return e.delivered && e.grants() && e.From != learner })
+	if granted >= d.majority()-2 && (handled || d.trace.first(0, request) == nil) {
+		d.saw(candidateWithLearner, 1)
+	}
+}
+
+// timeOutLearner isolates a learner. If it campaigns, the voters get the chance to elect it.
+func timeOutLearner(d *driver) {
+	leader := settleMembers(d)
+	learner := learnerOf(d, leader)
+	if learner == raft.None {
+		return
+	}
+	d.split(d.voters())
+	pace(d, fastClock, learner)
+	if d.await(d.trace.mark(), d.timeouts(2), func(e *event) bool { return e.campaigns(learner) }) == nil {
+		d.saw(learnerTimedOut, 1)
+		return
+	}
+	group := with(without(d.voters(), leader), learner)
+	d.split(group)
+	if d.elect(learner, group) {
+		d.fail(learnerLeads, leaderFields(d, learner, nil))
+	}
+}
+
+// electWithUnawareVoter keeps a promotion from its node, and then needs that node's vote.
+func electWithUnawareVoter(d *driver) {
+	leader := resize(d, 3, unawareVoter)
+	learner := learnerOf(d, leader)
+	if learner == raft.None {
+		return
+	}
+	withhold := func(after int64) *hold {
+		return d.hold("new entries", just(leader), just(learner), func(m *wire.Message) bool {
+			return m.Kind == wire.Snapshot || m.End() > after
+		})
+	}
+	held, promotion := withhold(d.trace.nodes[leader].led.index), d.ask(opPromote, leader, learner)
+	if !d.until(d.heartbeats(1), promotion.confirmed) { // a first entry may only record the intention
+		withhold(d.trace.nodes[leader].led.index)
+		d.release(held)
+	}
+	if !d.until(d.timeouts(2), promotion.confirmed) {
+		return
+	}
+	unaware := d.trace.nodes[learner].acked.index < d.trace.nodes[leader].led.index
+	if !unaware || d.commit(just(leader), 1) != leader || !d.followed(leader, without(d.voters(), learner)) {
+		return
+	}
+	from, group := d.trace.mark(), without(d.voters(), leader)
+	d.split(group)
+	if d.leaderAmong(group, d.timeouts(silenceTimeouts)) != raft.None {
+		d.saw(unawareVoter, 1)
+		return
+	}
+	asked := d.trace.count(from, func(e *event) bool {
+		return e.deliveredTo(learner, wire.Vote) || e.deliveredTo(learner, wire.PreVote)
+	})
+	if asked >= repetitions && d.trace.first(from, func(e *event) bool { return e.From == learner && e.grants() }) == nil {
+		failAfterWait(d, voteWithheld, failure.Fields{
+			Node: learner, Group: group, Voters: d.voters(), Count: uint64(asked), Duration: d.timeouts(silenceTimeouts),
+		})
+	}
+}
+
+// checkGrownCluster checks the leader of a cluster whose majority a join has raised.
+func checkGrownCluster(d *driver) {
+	leader := resize(d, d.cluster.Nodes/2*2+2, afterJoin)
+	if leader != raft.None && checkFollowers(d, leader) {
+		d.saw(afterJoin, 1)
+	}
+}
+
+// removeLeader has the leader of four voters remove itself while it reaches one follower. The two are a majority of
+// neither configuration, unless the leader counts itself toward the new one.
+func removeLeader(d *driver) {
+	old := resize(d, 4, duringOwnRemoval, leaderRemoved, afterRemoval)
+	if old == raft.None {
+		return
+	}
+	follower, from, base := d.others(old)[0], d.trace.mark(), d.trace.nodes[old].led
+	f := leaderFields(d, old, []raft.NodeID{old, follower})
+	confine(d, old, follower)
+	removal := d.ask(opRemove, old, old)
+	stored := d.until(d.heartbeats(4), func() bool { return d.trace.nodes[follower].acked.index > base.index })
+	awaitHandling(d, removal)
+	switch {
+	case removal.confirmed() && d.trace.first(from, func(e *event) bool { return e.Term > base.term }) == nil:
+		d.fail(removalWithoutQuorum, f)
+	case !stored:
+		cannot(d, "the leader did not append its own removal", duringOwnRemoval)
+	case d.await(d.trace.mark(), d.heartbeats(4), func(e *event) bool { return e.leads(old) }) != nil:
+		d.saw(duringOwnRemoval, 1) // after a commit, it would have stepped down
+	}
+	d.endFaults()
+	d.until(d.timeouts(1), removal.confirmed)
+	if !d.resolveMembers() || d.watch.Members.Voter(old) {
+		return
+	}
+	leader := d.leaderAmong(d.voters(), d.timeouts(silenceTimeouts))
+	if leader == raft.None {
+		stays := d.await(d.trace.mark(), d.timeouts(1), func(e *event) bool { return e.leads(old) }) != nil
+		if stays && !d.watch.Capabilities().Waives("promises/removed-leader") {
+			f.Group, f.Voters, f.Duration = nil, d.voters(), d.timeouts(silenceTimeouts)
+			failAfterWait(d, removedLeaderLeads, f)
+		}
+		stop(d, old) // as its operator would
+		return
+	}
+	d.saw(leaderRemoved, 1)
+	if makeLeader(d, leader) && checkFollowers(d, leader) {
+		d.saw(afterRemoval, 1)
+	}
+}
+
+var removalWithoutQuorum = failure.Define(failure.Kind{
+	Check: "committed-entries", Code: "removal-without-majority", Rule: failure.RuleOnlyVotersCount,
+	Detail: "{node}, leader of term {term}, confirmed its own removal when it could reach only [{group}] of the voters " +
+		"[{voters}]; it has counted itself, or members.remove succeeds before the change is committed",
+	Summary: "{node} confirms its own removal without a majority of the old or the new voters (dissertation §4.2.2)",
+})

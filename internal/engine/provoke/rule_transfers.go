@@ -1,0 +1,222 @@
+package provoke
+
+import (
+	"time"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+var _ = define(240, disturbTransfers, rule.Rule{
+	Name: "transfers", Title: "transfers finish or abort", Area: rule.Membership, Section: "dissertation §3.10", Nodes: 3,
+	Needs: rule.Messages | rule.Writes | rule.Transfers, Later: true,
+	About:      "A leader's successor lags, is unreachable, campaigns late, or gets its TimeoutNow in a later term.",
+	Statements: []string{failure.RuleTransfer, failure.RuleStaleTerm, failure.RuleUpToDate}, Symptoms: lostWrites(),
+},
+	requires(tested(successorLags), toLaggard),
+	requires(armed(transferBlocks), abortedInCatchUp, abortedAfterHandover, ledAgain),
+	requires(onWire("leader-completeness", (*forgery).elect), outdatedSuccessor),
+	requires(tested(staleTimeoutNow), lateTimeoutNow))
+
+const (
+	toLaggard            = "transfer(s) to a follower that lagged"
+	abortedInCatchUp     = "transfer(s) to a follower that never caught up"
+	abortedAfterHandover = "transfer(s) whose election never arrived"
+	outdatedSuccessor    = "successor(s) asked for votes after further commits"
+	ledAgain             = "node(s) led again after a transfer"
+	lateTimeoutNow       = "TimeoutNow request(s) arrived in a later term"
+)
+
+var (
+	successorLags = failure.Define(failure.Kind{
+		Check: script.Progress, Code: "successor-lags", Rule: failure.RuleTransfer,
+		Detail: "{node}, leader of term {term}, told {peer} to campaign, although {peer} had not received the committed " +
+			"entry {index}",
+		Summary: "{node} hands over to {peer}, whose log is too short to win (dissertation §3.10)",
+	})
+	transferBlocks = failure.Define(failure.Kind{
+		Check: script.Progress, Code: "transfer-blocks-writes", Rule: failure.RuleTransfer,
+		Detail: "{node} led term {term} with a majority, and served no write for {duration} after it had been asked to " +
+			"transfer its leadership to {peer} in term {other_term}",
+		Summary: "{node} serves no writes after its transfer to {peer} (dissertation §3.10)",
+	})
+	staleTimeoutNow = failure.Define(failure.Kind{
+		Check: "monotonic", Code: "stale-timeout-now", Rule: failure.RuleStaleTerm,
+		Detail:  "{node} was in term {term}, and campaigned when a TimeoutNow of term {other_term} arrived from {peer}",
+		Summary: "{node} obeys a TimeoutNow from {peer}, which no longer leads (paper §5.1)",
+	})
+)
+
+func disturbTransfers(d *driver) {
+	const failed = "the transfer did not start an election"
+	try(d, transferAndReturn, failed, toLaggard, ledAgain)
+	if d.evidence.Total() > 0 { // otherwise the requests may have had no effect at all
+		try(d, transferToAbsent, failed, abortedInCatchUp)
+	}
+	try(d, delaySuccessor, failed, abortedAfterHandover, outdatedSuccessor)
+	if d.trace.first(0, func(e *event) bool { return e.Kind == wire.TimeoutNow && e.Has.All(wire.HasTerm) }) == nil {
+		cannot(d, "no TimeoutNow with a term was decoded", lateTimeoutNow)
+	}
+	try(d, delayTimeoutNow, "the successor did not enter a later term before the request arrived", lateTimeoutNow)
+}
+
+// lagBehind commits a write without a follower, which gets all other messages. It returns the hold, or nil.
+func lagBehind(d *driver, leader, id raft.NodeID) *hold {
+	base := d.trace.nodes[leader].led
+	crawl(d, id)
+	entries := d.hold("new entries", just(leader), just(id), func(m *wire.Message) bool {
+		return m.Kind == wire.Snapshot || m.Kind == wire.Append && m.End() > base.index
+	})
+	if d.finish(d.timeouts(2), d.put(leader)) == 0 {
+		return nil
+	}
+	return entries
+}
+
+// prompted reports whether an event is a node's campaign, and too early for its election timer.
+func prompted(d *driver, e *event, id raft.NodeID) bool {
+	return e.campaigns(id) && e.node.contacted && e.node.clock-e.node.contact < d.cluster.ElectionTimeout.Min/2
+}
+
+// transferAndReturn transfers the leadership to a follower that lags for a moment, and then back.
+func transferAndReturn(d *driver) {
+	old := d.settle()
+	if old == raft.None {
+		return
+	}
+	heir := d.others(old)[0]
+	entries := lagBehind(d, old, heir)
+	if entries == nil {
+		return
+	}
+	end, transfer := d.trace.nodes[old].led, d.ask(opTransfer, old, heir)
+	early := d.await(transfer.from, d.cluster.ElectionTimeout.Min/3, func(e *event) bool {
+		return e.sentBy(old, wire.TimeoutNow) && e.To == heir || prompted(d, e, heir)
+	})
+	if early != nil {
+		d.fail(successorLags, failure.Fields{Node: old, Peer: heir, Term: raft.Term(end.term), Index: raft.Index(end.index)})
+		return
+	}
+	d.endFaults()
+	// A leader may also refuse a successor that lags.
+	if !d.until(d.timeouts(2), transfer.confirmed) && !perform(d, opTransfer, old, heir) {
+		return
+	}
+	// The handover has now been seen. One that does not decode must be able to overtake the entries.
+	sawTested(d, toLaggard, d.trace.first(transfer.from, func(e *event) bool {
+		return e.sentBy(old, wire.TimeoutNow) || prompted(d, e, heir) && d.trace.paired
+	}) != nil)
+	if d.settle() == heir && perform(d, opTransfer, heir, old) && resumesWrites(d, old, heir, end.term, d.voters()) {
+		d.saw(ledAgain, 1)
+	}
+}
+
+// resumesWrites requires a connected majority to serve a write, after its leader was asked for a transfer in a term.
+func resumesWrites(d *driver, leader, heir raft.NodeID, asked int64, group []raft.NodeID) bool {
+	began, term := d.world.Now(), d.trace.nodes[leader].term
+	for !d.over && !d.unsettled && d.world.Now()-began < d.timeouts(silenceTimeouts) {
+		if d.commit(group, 1) != raft.None {
+			return true
+		}
+	}
+	if d.leader() == leader && d.trace.nodes[leader].term == term && d.followed(leader, group) {
+		failAfterWait(d, transferBlocks, failure.Fields{
+			Node: leader, Peer: heir, Term: raft.Term(term), OtherTerm: raft.Term(asked),
+			Duration: (d.world.Now() - began).Round(time.Second),
+		})
+	}
+	return false
+}
+
+func transferToAbsent(d *driver) {
+	leader := d.settle()
+	if leader == raft.None {
+		return
+	}
+	heir := d.others(leader)[0]
+	if lagBehind(d, leader, heir) == nil {
+		return
+	}
+	rest, term := without(d.voters(), heir), d.trace.nodes[leader].term
+	d.split(rest)
+	awaitHandling(d, d.ask(opTransfer, leader, heir))
+	if resumesWrites(d, leader, heir, term, rest) {
+		d.saw(abortedInCatchUp, 1)
+	}
+}
+
+// stallSuccessor transfers the leadership, and isolates the successor with its vote requests. Its clock crawls, so that
+// the election stays open. It reports whether the successor has campaigned.
+func stallSuccessor(d *driver, leader, heir raft.NodeID) bool {
+	rest := without(d.voters(), heir)
+	defer d.release(d.hold("vote requests", just(heir), rest, kinds(wire.Vote)))
+	transfer := d.ask(opTransfer, leader, heir)
+	if d.await(transfer.from, d.timeouts(1), func(e *event) bool { return e.sentBy(heir, wire.Vote) }) == nil {
+		return false
+	}
+	d.split(rest)
+	crawl(d, heir)
+	return true
+}
+
+// delaySuccessor holds a successor's vote requests until the leader has given up and committed another entry.
+func delaySuccessor(d *driver) {
+	leader := d.settle()
+	if leader == raft.None {
+		return
+	}
+	heir, term := d.others(leader)[0], d.trace.nodes[leader].term
+	rest := without(d.voters(), heir)
+	if !stallSuccessor(d, leader, heir) || !resumesWrites(d, leader, heir, term, rest) {
+		return
+	}
+	d.saw(abortedAfterHandover, 1)
+	if d.trace.nodes[leader].term > term {
+		cannot(d, "the leader's term ended with its transfer", outdatedSuccessor)
+		return
+	}
+	from := d.trace.mark()
+	d.split(without(d.voters(), leader))
+	d.wait(d.heartbeats(1))
+	tally(d, from, func(t *trace, e *event) string {
+		if e.Kind == wire.Vote && e.From == heir && e.Term == term+1 && t.handled(e) && !t.upToDate(e) {
+			return outdatedSuccessor
+		}
+		return ""
+	})
+}
+
+// delayTimeoutNow delivers a TimeoutNow to a node that follows a later leader.
+func delayTimeoutNow(d *driver) {
+	old := d.settle()
+	if old == raft.None {
+		return
+	}
+	rest := d.others(old)
+	heir, next := rest[0], rest[1]
+	held := d.hold("TimeoutNow requests", just(old), just(heir), kinds(wire.TimeoutNow))
+	sent := d.await(d.ask(opTransfer, old, heir).from, d.timeouts(1), func(e *event) bool {
+		return e.sentBy(old, wire.TimeoutNow)
+	})
+	d.split(rest)
+	if sent == nil || !d.elect(next, rest) || !d.followed(next, rest) {
+		return
+	}
+	from := d.trace.mark()
+	d.release(held)
+	only(d, within(rest...), func(m *wire.Message) bool { return m.From == old && m.Term <= sent.Term })
+	late := d.await(from, d.heartbeats(1), func(e *event) bool { return e.deliveredTo(heir, wire.TimeoutNow) })
+	if late == nil || late.Term >= late.node.term {
+		return
+	}
+	if d.await(late.place, d.heartbeats(1), func(e *event) bool { return prompted(d, e, heir) }) != nil {
+		d.fail(staleTimeoutNow, failure.Fields{
+			Node: heir, Peer: old, Term: raft.Term(late.node.term), OtherTerm: raft.Term(late.Term),
+		})
+		return
+	}
+	sawTested(d, lateTimeoutNow, d.trace.first(0, func(e *event) bool { return prompted(d, e, e.From) }) != nil)
+}
