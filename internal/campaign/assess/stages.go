@@ -48,7 +48,7 @@ func (r *Runner) laterStages() []*stage {
 			run: runInterruptStage,
 		},
 		{
-			title: "generated runs", paths: []string{scenarios.Fuzz}, seeds: amount{normal: 50, thorough: 500},
+			title: "generated runs", paths: []string{scenarios.Fuzz}, seeds: amount{normal: 20, thorough: 500},
 			passed: "no check failed under random and aimed faults", run: runSearch,
 		},
 	}

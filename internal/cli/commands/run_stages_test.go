@@ -45,7 +45,7 @@ func TestPassEndsWithGeneratedRuns(t *testing.T) {
 	got := mysim(t, correctSubject(), "run", "--details")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `election +pass +3 of 3 runs`, got.out)
-	require.Regexp(t, `generated runs +pass +50 of 50 runs`, got.out)
+	require.Regexp(t, `generated runs +pass +20 of 20 runs`, got.out)
 	require.NotContains(t, got.out, assess.NotRun)
 
 	got = mysim(t, correctSubject(), "run", "--effort", "quick", "--details", "--junit", "r.xml")
@@ -74,7 +74,7 @@ func TestOnlyNewFailuresSkipLaterStages(t *testing.T) {
 	got = mysim(t, unrestartableSubject(), "run", "cases/election", "--seed", "1")
 	writeKnown(t, regexp.MustCompile(`(?s)- check: .*?\n\n`).FindString(got.out))
 	got = mysim(t, unrestartableSubject(), "run", "--known", "known.yaml")
-	require.Regexp(t, `generated runs +known +\d+ of 50 runs`, got.out, got.err)
+	require.Regexp(t, `generated runs +known +\d+ of 20 runs`, got.out, got.err)
 }
 
 func TestFailedFaultFreeRunEndsTheDefaultRun(t *testing.T) {
@@ -95,7 +95,7 @@ func TestStageEndsAtItsLimit(t *testing.T) {
 	under.Declared.Cluster.BootCalls = assess.StageCalls / 10
 	got := mysim(t, under, "run", "--seed", "1", "--effort", "normal")
 	require.Zero(t, got.code, got.out+got.err)
-	require.Regexp(t, `generated runs +pass +10 of 50 runs, up to the limit of system calls`, got.out)
+	require.Regexp(t, `generated runs +pass +10 of 20 runs, up to the limit of system calls`, got.out)
 }
 
 func TestEffortIsRejectedWhereItHasNoEffect(t *testing.T) {
