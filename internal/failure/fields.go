@@ -61,6 +61,10 @@ type Fields struct {
 	// Events are earlier events that prove the failure. The explanation shows them.
 	Events []uint64 `json:"events,omitempty"`
 
+	// Stall is the class of a stall, and Leader the node that leads during it, if any.
+	Stall  StallClass  `json:"stall,omitzero"`
+	Leader raft.NodeID `json:"leader,omitzero"`
+
 	// RaftGroup names the Raft group, if the subject has several and the failure is not in the primary one.
 	RaftGroup string `json:"raft_group,omitzero"`
 	// Key is a key of the store, and Name a role, message type or operator.

@@ -333,6 +333,7 @@ func (r *Run) replicaBehind(ahead, behind *observe.Node) {
 		leader := r.watch.Node(id)
 		if lockedOut := r.whyLockedOut(behind, leader); lockedOut != nil {
 			kind, f.Term, f.OtherTerm = lockedOut, leader.Seen.Term, behind.Seen.Term
+			f.Stall, f.Leader = failure.StallTermIgnored, id
 		}
 	}
 	r.miss(kind, f, ahead.ID, behind.ID)

@@ -106,6 +106,7 @@ var clientStalls = map[string]struct {
 // fail reports a stall as a violation.
 func (p *progress) fail(s stall) {
 	r, f := p.r, s.fields
+	f.Stall, f.Leader = p.classify(s)
 	f.From, f.Bound, f.Text = p.begun, p.within, f.Expand(s.symptom)
 	switch {
 	case p.symptom != "" && f.Name != "":

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"slices"
 	"time"
 
 	"raftsim/internal/engine/observe"
@@ -39,25 +40,34 @@ func (p *progress) lastIndex(id raft.NodeID) raft.Index {
 	return max(p.r.watch.Node(id).Seen.LastIndex, s.Last, s.Acked)
 }
 
+// wireLeader returns the node that has sent messages as the leader of the highest term since the wait began, or
+// [raft.None].
+func (p *progress) wireLeader() raft.NodeID {
+	leader := raft.None
+	for _, id := range p.possibleLeaders() {
+		if s := p.wire(id); s.LedAt > p.begun && (leader == raft.None || s.Term > p.wire(leader).Term) {
+			leader = id
+		}
+	}
+	return leader
+}
+
 // wireStall checks the messages since the wait began: a leader's appends must be accepted by all of its followers, up
 // to the end of its log.
 func (p *progress) wireStall() stall {
-	leader, led, kind := raft.None, observe.WireState{}, stuckNoCampaign
-	for _, id := range p.possibleLeaders() {
-		s := p.wire(id)
-		if s.LedAt > p.begun && (leader == raft.None || s.Term > led.Term) {
-			leader, led = id, s
-		}
-		if s.CampaignedAt > p.begun {
+	leader := p.wireLeader()
+	if leader == raft.None {
+		kind := stuckNoCampaign
+		campaigns := func(id raft.NodeID) bool { return p.wire(id).CampaignedAt > p.begun }
+		if slices.ContainsFunc(p.possibleLeaders(), campaigns) {
 			kind = stuckNoWinner
 		}
-	}
-	if leader == raft.None {
 		if p.r.watch.Elections > p.elections {
 			kind = stuckUnstable
 		}
 		return stall{kind: kind, symptom: noLeader}
 	}
+	led := p.wire(leader)
 	if p.target.term != led.Term {
 		p.target = target{led.Term, led.Last, led.LastTerm}
 	}

@@ -32,10 +32,12 @@ func prematureAnswer(f *finder, v *Violation) Diagnosis {
 	case term != 0 && term != traffic[k].Term && now.Role == raft.Leader:
 		// It was deposed and elected again, so the acknowledgements of that index are for another entry.
 		why = fmt.Sprintf("an entry of term %d had replaced that entry of term %d in its log", term, traffic[k].Term)
+		f.claim(some{kinds: leading, to: id, delivered: true, since: first})
 		rule = words.Replaced
 	case now.Role == raft.Leader:
 		why, rule = leaderKnew(f, &now, index, traffic[k].Term, v.at)
 	default:
+		f.claim(some{kinds: appendReplies, from: id, says: saysYes, since: first})
 		why, rule = followerKnew(f, id, index, traffic[k].Term, traffic[k:])
 	}
 	return Diagnosis{Text: why, Rule: rule, addsRule: true}
@@ -64,6 +66,8 @@ func leaderKnew(f *finder, leader *recording.State, index raft.Index, entryTerm 
 	}
 	slices.Sort(holders)
 	holders = slices.Compact(holders)
+	replies := messages{kinds: appendReplies, to: leader.ID, term: leader.Term, reaching: index}
+	f.claim(quorum{len(holders) > 1 && f.majority(holders, at), replies})
 	if f.majority(holders, at) {
 		if entryTerm == leader.Term {
 			return "", ""

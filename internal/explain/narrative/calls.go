@@ -131,6 +131,22 @@ func failing(q query, c *calls, at int) string {
 	return ""
 }
 
+// claimFailing is [failing] for a cause.
+func (f *finder) claimFailing(c *calls, at int) string {
+	text := failing(f.query, c, at)
+	if persists(f.query, c.errors, at) {
+		f.claim(atLeast{c.errors.count, messages{from: c.to, to: c.from, says: rpcError}})
+	} else if text != "" {
+		f.claim(noReplyTo(c.ignored.last))
+	}
+	return text
+}
+
+// noReplyTo returns the fact that no reply has followed a request.
+func noReplyTo(request *recording.Transmission) fact {
+	return noneAfter{request, messages{kinds: []wire.Kind{request.Kind + 1}, from: request.To, to: request.From}}
+}
+
 // goFrame matches the position in a line of a Go stack trace.
 var goFrame = regexp.MustCompile(`^\s*(\S+\.go:\d+)`)
 
@@ -211,6 +227,7 @@ func blockedCaller(f *finder, id raft.NodeID, timeout time.Duration, since, at i
 		f.lastBoot(id, open.Event, at) >= 0 {
 		return ""
 	}
+	f.claim(noReplyTo(open), noneAfter{latest, messages{kinds: allRequests, from: id}})
 	f.add(open.Event, cause)
 	f.note(open.Event, fmt.Sprintf("the call to %v never returns", open.To))
 	return fmt.Sprintf("%v's %v call to %v at %s never returned, and %[1]v has sent no request for %[5]s",
@@ -231,12 +248,14 @@ func blockedCandidates(f *finder, v *Violation) Diagnosis {
 func unreplicated(f *finder, v *Violation) Diagnosis {
 	leader, behind := v.leader, v.behind
 	if behind != raft.None && !slices.Contains(f.reachable(leader, v.at), behind) {
+		f.claim(unreachable{leader, behind})
 		return stalled(SlowLeader, fmt.Sprintf("the leader %v cannot reach %v", leader, behind), "")
 	}
 	if why := blockedCaller(f, leader, v.Patience, v.since, v.at); why != "" {
 		return stalled(SlowLeader, why, "")
 	}
 	if last := lastBeforeSilence(f.query, leader, v.Patience, v.at); last != nil {
+		f.claim(noneAfter{last, messages{from: leader}})
 		f.add(last.Event, cause)
 		why := fmt.Sprintf("%v, the last leader, has sent no Raft message since %s", leader, words.Duration(last.At))
 		return stalled(SlowLeader, why, "")
@@ -245,10 +264,12 @@ func unreplicated(f *finder, v *Violation) Diagnosis {
 		if c.election || c.from != leader || c.to != behind {
 			continue
 		}
-		if why := failing(f.query, c, v.at); why != "" {
+		if why := f.claimFailing(c, v.at); why != "" {
 			return stalled(SlowLeader, why, words.BacksUp)
 		}
 		if persists(f.query, c.rejected, v.at) && persists(f.query, c.sameIndex, v.at) {
+			f.claim(atLeast{c.sameIndex.count, messages{kinds: appends, from: leader, to: behind}},
+				noneAfter{c.rejected.first, messages{kinds: appendReplies, from: behind, to: leader, says: saysYes}})
 			f.add(c.sameIndex.last.Event, cause)
 			f.add(c.rejected.last.Event, cause)
 			why := fmt.Sprintf("%v has sent %v %d appends in a row that follow index %d, although %[2]v rejects them",
@@ -256,7 +277,8 @@ func unreplicated(f *finder, v *Violation) Diagnosis {
 			sendsSnapshot := func(t recording.Transmission) bool { return t.Kind == wire.Snapshot && t.To == behind }
 			lacks := f.Nodes[behind-1].At(v.at).LastIndex < c.sameIndex.last.Append.Prev
 			if lacks && !slices.ContainsFunc(f.trafficUpTo(v.at), sendsSnapshot) {
-				return stalled(SlowLeader, why+", and it has sent no snapshot", words.BacksUp+". "+words.Compacted)
+				f.claim(none{kinds: snapshots, to: behind})
+				return stalled(SlowLeader, why+", and it has sent no snapshot", words.BacksUpOrCompacted)
 			}
 			return stalled(SlowLeader, why, words.BacksUp)
 		}

@@ -51,6 +51,7 @@ func unstableLeaders(f *finder, v *Violation) Diagnosis {
 	}
 	last := &lost[len(lost)-1]
 	f.elected(last.ID, last.Event, cause)
+	f.claim(hasLed{last.ID, last.Term})
 	d := Diagnosis{Class: NoWinner}
 	silent, hasty := endings(f.query, lost, v.Patience, v.at)
 	switch {
@@ -63,7 +64,7 @@ func unstableLeaders(f *finder, v *Violation) Diagnosis {
 		d.Text = fmt.Sprintf("%d leaders were replaced", len(lost))
 	}
 	d.Text += fmt.Sprintf(" (the last leader was %v, in term %d)", last.ID, last.Term)
-	if text := rejecter(f.query, lost[0].Event, v.at); text != "" {
+	if text := rejecter(f, lost[0].Event, v.at); text != "" {
 		d.Text += ", while " + text
 	}
 	return d
@@ -97,18 +98,20 @@ func endings(q query, leaders []recording.State, timeout time.Duration, at int) 
 }
 
 // rejecter describes a node that has rejected many appends and accepted none between two events, or returns "".
-func rejecter(q query, since, at int) string {
+func rejecter(f *finder, since, at int) string {
 	rejected, accepted := map[raft.NodeID]int{}, map[raft.NodeID]bool{}
 	for i := since + 1; i <= at; i++ {
-		switch e := &q.Events[i]; e.Kind {
+		switch e := &f.Events[i]; e.Kind {
 		case recording.Refusal:
 			rejected[e.From]++
 		case recording.Reply:
 			accepted[e.From] = true
 		}
 	}
-	for n := range q.Nodes {
-		if id := q.Nodes[n].ID; rejected[id] > few && !accepted[id] {
+	for n := range f.Nodes {
+		if id := f.Nodes[n].ID; rejected[id] > few && !accepted[id] {
+			f.claim(atLeast{rejected[id], messages{kinds: appendReplies, from: id, says: saysNo}},
+				none{kinds: appendReplies, from: id, says: saysYes, reaching: 1, delivered: true, since: since})
 			return fmt.Sprintf("%v rejected %d appends and accepted none", id, rejected[id])
 		}
 	}
@@ -152,6 +155,8 @@ func unusedMajority(f *finder, v *Violation) Diagnosis {
 	for _, i := range events {
 		f.add(i, cause)
 	}
+	f.claim(quorum{true, messages{kinds: voteReplies, to: last.ID, since: last.Event}},
+		none{kinds: leading, from: last.ID, term: last.Term})
 	why := fmt.Sprintf("in %d of %d terms a candidate received a majority of the votes and did not lead, "+
 		"most recently %v in term %d, with the votes of %s", terms, len(all), last.ID, last.Term, words.List(voters))
 	return stalled(NoWinner, why, words.Wins)
@@ -167,7 +172,7 @@ func missingVoter(f *finder, v *Violation) Diagnosis {
 		}
 		var why string
 		useful := slices.DeleteFunc(f.reachable(id, v.at), func(voter raft.NodeID) bool {
-			reason := whyNoVote(f.query, id, voter, asked, routes, v.since, v.at)
+			reason := whyNoVote(f, id, voter, asked, routes, v.since, v.at)
 			why = cmp.Or(why, reason)
 			return reason != ""
 		})
@@ -193,13 +198,14 @@ func askedBy(q query, id raft.NodeID, since, at int) (asked []raft.NodeID) {
 	return slices.Compact(asked)
 }
 
-func whyNoVote(q query, id, voter raft.NodeID, asked []raft.NodeID, routes []*calls, since, at int) string {
-	if voter == id || !slices.Contains(slices.Concat(q.Voters(at)...), voter) {
+func whyNoVote(f *finder, id, voter raft.NodeID, asked []raft.NodeID, routes []*calls, since, at int) string {
+	if voter == id || !slices.Contains(slices.Concat(f.Voters(at)...), voter) {
 		return ""
 	}
 	if !slices.Contains(asked, voter) {
+		f.claim(none{kinds: campaigning, from: id, to: voter, since: since})
 		text := fmt.Sprintf("%v asks only %s for votes and never %v", id, words.List(asked), voter)
-		if q.WasLearner(voter, at) && !q.campaigned(voter, since, at) {
+		if f.WasLearner(voter, at) && !f.campaigned(voter, since, at) {
 			return fmt.Sprintf("%v still acts as a learner, although its promotion was acknowledged: it never campaigns, "+
 				"and %s", voter, text)
 		}
@@ -207,7 +213,7 @@ func whyNoVote(q query, id, voter raft.NodeID, asked []raft.NodeID, routes []*ca
 	}
 	for _, c := range routes {
 		if c.route == (route{from: id, to: voter, election: true}) {
-			return failing(q, c, at)
+			return f.claimFailing(c, at)
 		}
 	}
 	return ""
@@ -240,6 +246,7 @@ func refusedVotes(f *finder, v *Violation) Diagnosis {
 		if id := f.Nodes[n].ID; refusals[id] >= often {
 			f.add(f.CausedBy(last[id]), cause)
 			f.add(last[id], cause)
+			f.claim(atLeast{refusals[id], messages{kinds: voteReplies, from: id, says: saysNo}})
 			why := fmt.Sprintf("in %d terms %v refused its vote to the only candidate, whose log was as up to date as its own",
 				refusals[id], id)
 			return stalled(NoWinner, why, words.Grants)
@@ -301,11 +308,15 @@ func unled(f *finder, v *Violation) Diagnosis {
 				set = " after a clock jump"
 			}
 		}
+		f.claim(occurred{first, recording.ElectionTimer})
 		why := fmt.Sprintf("their election timers fire %d times%s without starting an election", len(silent), set)
 		return stalled(NoCampaign, why, words.Stands)
 	case len(deposed) >= often && len(deposed) >= split:
 		f.add(deposed[0], cause)
 		f.note(deposed[0], fmt.Sprintf("this is the last of %d disruptions by a node with a higher term", len(deposed)))
+		last := &f.Events[deposed[0]]
+		f.claim(some{from: last.From, to: last.Node, delivered: true, since: deposed[0]},
+			none{kinds: leading, from: last.From, since: deposed[0]})
 		why := fmt.Sprintf("nodes that cannot win disrupt them %d times with a higher term", len(deposed))
 		return stalled(NoWinner, why, words.Asks)
 	}

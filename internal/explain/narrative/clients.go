@@ -259,8 +259,8 @@ func missedWrite(q query, v *Violation) (read *checker.Operation, written, answe
 // overwrittenRequest diagnoses an out-of-date read where the entry of the read or of the write was overwritten.
 func overwrittenRequest(f *finder, v *Violation) Diagnosis {
 	read, written, answer := missedWrite(f.query, v)
-	text := cmp.Or(answeredAfterOverwrite(f.query, answer, "read"),
-		answeredAfterOverwrite(f.query, written, "earlier request"))
+	text := cmp.Or(answeredAfterOverwrite(f, answer, "read"),
+		answeredAfterOverwrite(f, written, "earlier request"))
 	if read == nil || text == "" {
 		return Diagnosis{}
 	}
@@ -286,10 +286,12 @@ func readerRole(f *finder, v *Violation) (d Diagnosis) {
 	id, at := e.Answerer(), max(f.CausedBy(answer), 0)
 	s := f.Nodes[id-1].At(at)
 	text := fmt.Sprintf("%v answered as a %v in term %d", id, s.Role, s.Term)
+	f.claim(hasRole{s, at})
 	switch leader := f.leader(at); {
 	case s.Shows == subject.ShowsNothing && !s.Decoded:
 		text = fmt.Sprintf("%v answered, and its role is unknown", id)
 	case leader != raft.None && leader != id:
+		f.claim(hasRole{f.Nodes[leader-1].At(at), at})
 		text += fmt.Sprintf(" while %v led term %d", leader, f.Nodes[leader-1].At(at).Term)
 		if s.Role == raft.Leader && read.Op == kv.Get && v.kind.Rule == "" {
 			d.Rule = failure.RuleConfirmRead

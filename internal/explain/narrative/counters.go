@@ -133,6 +133,8 @@ func surplusEntry(f *finder, v *Violation) Diagnosis {
 
 // retried describes an entry that follows the one for the latest request.
 func retried(f *finder, request int, first, second recording.Command) Diagnosis {
+	f.claim(some{kinds: appends, from: first.From, reaching: first.Index},
+		some{kinds: appends, from: second.From, reaching: second.Index})
 	f.add(request, itself)
 	f.add(first.Event, itself)
 	f.leadership(second.From, second.Event)
@@ -184,6 +186,7 @@ func recoveredCounter(f *finder, v *Violation) Diagnosis {
 	if v.Code == incrementLost || entries == 0 || boot < 0 || f.lastBoot(id, -1, boot-1) < 0 {
 		return Diagnosis{}
 	}
+	f.claim(rebooted{id, since, v.at})
 	f.restart(boot)
 	return Diagnosis{
 		Name: "log-replayed", Rule: failure.RuleRecoverState, Damage: f.moment(boot),

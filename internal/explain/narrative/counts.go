@@ -60,6 +60,7 @@ func impatient(f *finder, i int, patience time.Duration) bool {
 	if k < 0 || f.Events[stood].At-f.Events[k].At >= patience*9/10 { // clocks may be a little fast
 		return false
 	}
+	f.claim(some{kinds: appends, from: leader, to: id, delivered: true, since: k, until: stood})
 	f.note(i, fmt.Sprintf("%v had heard from its leader %v only %v before it campaigned",
 		id, leader, (f.Events[stood].At-f.Events[k].At).Round(time.Millisecond)))
 	return true
@@ -89,6 +90,7 @@ func stranded(f *finder, at int) string {
 	for _, i := range asked[:min(len(asked), 3)] {
 		f.add(i, cause)
 	}
+	f.claim(hasRole{f.Nodes[leader-1].At(at), at}, occurred{asked[0], recording.Request})
 	return fmt.Sprintf("the clients were still waiting for %v after %v became leader", from, leader)
 }
 

@@ -36,10 +36,12 @@ func unearnedLeadership(f *finder, v *Violation) (d Diagnosis) {
 			copies[e.From]++
 			if n := copies[e.From]; n > 1 {
 				f.add(i, cause)
+				f.claim(atLeast{n, messages{kinds: voteReplies, from: e.From, to: id, says: saysYes, delivered: true}})
 				d = because("it had received %v's vote %d times", e.From, n)
 			}
 		case e.Term < term && (i >= stood || e.Term == t.At(i).Term && f.lastLed(t, term, v.at) < e.Term):
 			f.add(i, cause)
+			f.claim(some{kinds: voteReplies, from: e.From, to: id, says: saysYes, delivered: true, since: i, until: i})
 			d = because("it had also received %v's vote from term %d", e.From, e.Term)
 		}
 	}
@@ -59,8 +61,13 @@ func ledWithoutAsking(f *finder, v *Violation) Diagnosis {
 	voted := f.Nodes[id-1].At(v.at).Vote == id // the request left in the same event
 	if voted {
 		d = because("%v did not wait for any vote", id)
+		won := max(f.lastChange(id, v.at, wins), 0)
+		f.claim(none{kinds: voteReplies, to: id, term: term, says: saysYes, delivered: true, until: won})
+	} else {
+		f.claim(none{kinds: voteRequests, from: id, term: term})
 	}
 	if led := f.lastLed(&f.Nodes[id-1], term, v.at); led != 0 {
+		f.claim(hasLed{id, led})
 		d.Text += fmt.Sprintf(", and last led term %d", led)
 		if !voted {
 			d.Rule = failure.RuleAdoptTerm
@@ -84,9 +91,11 @@ func rareElections(f *finder, v *Violation) Diagnosis {
 		f.follow(c.Event, cause)
 	}
 	if id := repeatsRequest(f.query, last.term, v.since, v.at); id != raft.None {
+		f.claim(none{kinds: voteRequests, from: id, term: last.term + 1})
 		why := fmt.Sprintf("%v keeps asking for votes in term %d instead of starting a new term", id, last.term)
 		return stalled(NoCampaign, why, words.Retries)
 	}
+	f.claim(none{kinds: voteRequests, term: last.term + 1})
 	why := fmt.Sprintf("only %s began in %s, although the election timeout starts at %s",
 		words.Count(n, "election"), words.Duration(stall), words.Duration(v.Patience))
 	return stalled(NoCampaign, why, words.Retries)
@@ -112,7 +121,13 @@ func repeatsRequest(q query, term raft.Term, since, at int) raft.NodeID {
 func betweenVotes(f *finder, v *Violation) Diagnosis {
 	id, term, t := v.Fields.Node, v.Fields.Term, &f.Nodes[v.Fields.Node-1]
 	if shared := sharedID(f.query, v.Fields.Peer, v.Fields.Other, term); shared != "" {
-		return because("both sent the candidate ID %.40q", shared)
+		d := because("both sent the candidate ID %.40q", shared)
+		second := messages{kinds: voteRequests, from: v.Fields.Other, term: term}
+		f.claim(some{kinds: voteRequests, from: v.Fields.Peer, term: term}, some(second))
+		if requests := second.find(f.query, v, true); len(requests) > 0 {
+			d.Damage = f.moment(requests[0].Event)
+		}
+		return d
 	}
 	if v.Fields.Other == id {
 		return Diagnosis{}
@@ -133,19 +148,21 @@ func betweenVotes(f *finder, v *Violation) Diagnosis {
 
 // passiveRejecters describes the nodes that keep rejecting candidates but never campaign themselves, or returns "".
 // Their messages do not show why: a deposed leader may hold entries that it never sent.
-func passiveRejecters(q query, connected []raft.NodeID, since, at int) string {
+func passiveRejecters(f *finder, connected []raft.NodeID, since, at int) string {
 	rejections := map[raft.NodeID]int{}
 	for i := since + 1; i <= at; i++ {
-		if e := &q.Events[i]; e.Kind == recording.NoVote {
+		if e := &f.Events[i]; e.Kind == recording.NoVote {
 			rejections[e.From]++
 		}
 	}
 	var clauses []string
 	for _, id := range connected {
-		t := &q.Nodes[id-1]
-		if now := t.At(at); now.Decoded && rejections[id] >= often && !q.campaigned(id, since, at) {
+		t := &f.Nodes[id-1]
+		if now := t.At(at); now.Decoded && rejections[id] >= often && !f.campaigned(id, since, at) {
+			f.claim(idle{[]raft.NodeID{id}, since},
+				atLeast{rejections[id], messages{kinds: ballotReplies, from: id, delivered: true, since: since}})
 			name := id.String()
-			if led := q.lastLed(t, now.Term, at); led != 0 {
+			if led := f.lastLed(t, now.Term, at); led != 0 {
 				name += fmt.Sprintf(", the former leader of term %d,", led)
 			}
 			clauses = append(clauses,
@@ -157,19 +174,20 @@ func passiveRejecters(q query, connected []raft.NodeID, since, at int) string {
 
 // answeredAfterOverwrite describes a node that took a request as leader and answered it only after it had accepted
 // entries of a later term, or returns "". what names the request.
-func answeredAfterOverwrite(q query, answer int, what string) string {
-	e := &q.Events[answer]
+func answeredAfterOverwrite(f *finder, answer int, what string) string {
+	e := &f.Events[answer]
 	if e.Kind != recording.Answer || e.Answerer() == raft.None {
 		return ""
 	}
-	asked := q.asked(answer)
+	asked := f.asked(answer)
 	if asked < 0 {
 		return ""
 	}
-	then, now := q.Nodes[e.Answerer()-1].At(asked), q.Nodes[e.Answerer()-1].At(answer)
+	then, now := f.Nodes[e.Answerer()-1].At(asked), f.Nodes[e.Answerer()-1].At(answer)
 	if !now.Decoded || then.Role != raft.Leader || now.Role == raft.Leader || now.LastTerm <= then.Term {
 		return ""
 	}
+	f.claim(hasLed{then.ID, then.Term}, some{kinds: leading, to: then.ID, delivered: true, since: asked, until: answer})
 	return fmt.Sprintf("%v received the %s as leader of term %d and answered after it had accepted entries of term %d",
 		e.Answerer(), what, then.Term, now.LastTerm)
 }

@@ -23,7 +23,7 @@ func TestVoterThatRejectsAndNeverCampaignsIsNamed(t *testing.T) {
 		r.Events = append(r.Events, recording.Event{Kind: recording.NoVote, Node: 1, From: 2})
 	}
 	require.Equal(t, "n2, the former leader of term 1, rejected 10 vote requests but never campaigned",
-		passiveRejecters(query{r}, []raft.NodeID{1, 2}, 0, 10))
+		passiveRejecters(newFinder(r), []raft.NodeID{1, 2}, 0, 10))
 }
 
 func TestRareElectionsAreNamed(t *testing.T) {

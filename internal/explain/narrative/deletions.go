@@ -24,8 +24,14 @@ func earlierConflict(f *finder, v *Violation) Diagnosis {
 		return Diagnosis{}
 	}
 	if past := conflictingPast(f.query, &f.Nodes[id-1], index, traffic[k].Event); past != "" {
+		f.claim(some{kinds: appendReplies, from: id, term: v.Fields.Term, says: saysYes, reaching: index})
 		text := fmt.Sprintf("%v lacks entry %d, which it acknowledged in term %d after %s (paper §5.3)",
 			id, index, v.Fields.Term, past)
+		if now := f.Nodes[id-1].At(v.at); now.Role == raft.Candidate && now.LastIndex > index {
+			// It may have the entry, followed by older ones that it should have deleted.
+			text = fmt.Sprintf("%v's log ends at %s, although it acknowledged entry %d in term %d after %s (paper §5.3)",
+				id, words.Place(now.LastIndex, now.LastTerm), index, v.Fields.Term, past)
+		}
 		return Diagnosis{Headline: text, Rule: words.Conflicts, addsRule: true}
 	}
 	return Diagnosis{}
@@ -82,6 +88,7 @@ func snapshotSince(f *finder, v *Violation) Diagnosis {
 	for i := v.at; held >= 0 && i > held; i-- {
 		if e := &f.Events[i]; e.RPC == raft.MsgInstallSnapshot && e.Kind.Sent() && e.Node == v.Fields.Node {
 			f.add(i, cause)
+			f.claim(some{kinds: snapshots, from: e.From, to: e.Node, delivered: true, since: held})
 			text := fmt.Sprintf("a snapshot from %v reached it after it had acknowledged that entry", e.From)
 			return Diagnosis{Text: text, Damage: f.moment(i)}
 		}
@@ -99,6 +106,7 @@ func snapshotAnsweredSince(f *finder, v *Violation, held int) Diagnosis {
 			arrived = &f.Traffic[i]
 		case t.Kind == wire.SnapshotReply && t.From == id && !t.Delivered && arrived != nil && held >= 0 && t.Event > held:
 			f.add(arrived.Event, cause)
+			f.claim(some{kinds: []wire.Kind{wire.SnapshotReply}, from: id, to: arrived.From, since: held})
 			const format = "a snapshot from %v reached it, which it answered after it had acknowledged that entry"
 			return Diagnosis{Text: fmt.Sprintf(format, arrived.From), Damage: f.moment(arrived.Event)}
 		}

@@ -37,8 +37,6 @@ type Diagnosis struct {
 	lossesFit bool
 	// addsRule is set if Rule follows the failure's own rule instead of replacing it.
 	addsRule bool
-	// facts lists what the texts state.
-	facts []fact
 }
 
 // Moment is an event at a node.
@@ -48,8 +46,8 @@ type Moment struct {
 	Node  raft.NodeID   `json:"node"`
 }
 
-// proposer is a row of a table of causes. find adds its evidence to the steps, and returns the zero value if it has
-// none. when limits the violations that it sees, unless it is nil.
+// proposer is a row of a table of causes. find adds its evidence to the steps and claims its facts, or returns the zero
+// value. when limits the violations that it sees, unless it is nil.
 type proposer struct {
 	name string
 	when func(*Violation) bool
@@ -112,35 +110,6 @@ var countCauses = []proposer{
 	{"snapshot-restored", func(v *Violation) bool { return v.Code != writeRepeated }, recoveredCounter},
 	{"majority-restarted", nil, restartedMajority},
 	{"stale-read", nil, readerRole},
-}
-
-// stallCauses explain an availability failure. The last row continues with majorityCauses.
-var stallCauses = []proposer{
-	{"members-as-requested", is(failure.WrongMembers, failure.WrongLearners), membersAsRequested},
-	{"higher-term-ignored", hasCode("higher-term-ignored"), keepsLeading},
-	{"no-majority", nil, noMajority},
-	{"term-not-adopted", aheadInTerm, termNotAdopted},
-	{"snapshot-loop", nil, snapshotLoop},
-	{"late-majority", nil, lateMajority},
-}
-
-// majorityCauses explain a stall throughout which a majority was connected.
-var majorityCauses = []proposer{
-	{"timers-or-disruption", leaderless, unled},
-	{"unstable-leaders", nil, unstableLeaders},
-	{"not-committed", led, uncommitted},
-	{"not-replicated", led, unreplicated},
-	{"standstill", led, standstill},
-	{"late-election", led, lateElection},
-	{"slow-leader", led, slowLeader},
-	{"blocked-candidate", nil, blockedCandidates},
-	{"majority-unused", nil, unusedMajority},
-	{"missing-voter", nil, missingVoter},
-	{"stale-candidates", nil, staleCandidates},
-	{"rare-elections", nil, rareElections},
-	{"votes-refused", nil, refusedVotes},
-	{"split-vote", nil, dominantSplits},
-	{"no-winner", nil, noWinner},
 }
 
 func is(kinds ...*failure.Kind) func(*Violation) bool {

@@ -39,6 +39,7 @@ func TestEarlierProposalWins(t *testing.T) {
 	propose := func(event int, d Diagnosis) func(*finder, *Violation) Diagnosis {
 		return func(f *finder, _ *Violation) Diagnosis {
 			f.add(event, cause)
+			f.claim(fromVerdict{})
 			return d
 		}
 	}

@@ -144,6 +144,7 @@ func splitVotes(f *finder, since, at int) Diagnosis {
 	for _, c := range e.candidates {
 		ids = append(ids, c.ID)
 		f.follow(c.Event, cause)
+		f.claim(lostElection(f.query, &c, at), none{kinds: leading, from: c.ID, term: c.Term})
 		addBallots(f, &c, at)
 	}
 	slices.Sort(ids)
@@ -233,7 +234,7 @@ func noteBallot(f *finder, i int) {
 
 // staleCandidates explains a stall in which only nodes that cannot win have campaigned.
 func staleCandidates(f *finder, v *Violation) Diagnosis {
-	var stale, idle []raft.NodeID
+	var stale, passive []raft.NodeID
 	for _, id := range f.connected(v.at) {
 		s := f.Nodes[id-1].At(v.at)
 		willing := slices.DeleteFunc(f.reachable(id, v.at), func(voter raft.NodeID) bool {
@@ -244,7 +245,7 @@ func staleCandidates(f *finder, v *Violation) Diagnosis {
 		case canWin && tried:
 			return Diagnosis{}
 		case canWin:
-			idle = append(idle, id)
+			passive = append(passive, id)
 		case tried:
 			stale = append(stale, id)
 		}
@@ -260,9 +261,17 @@ func staleCandidates(f *finder, v *Violation) Diagnosis {
 			f.follow(f.CausedBy(i), cause)
 		}
 	}
+	for _, e := range f.elections(v.since, v.at) {
+		for _, c := range e.candidates {
+			if slices.Contains(stale, c.ID) && c.Term+often > f.Nodes[c.ID-1].At(v.at).Term {
+				f.claim(lostElection(f.query, &c, v.at))
+			}
+		}
+	}
+	f.claim(idle{passive, v.since})
 	why := words.List(stale) + " cannot win with an out-of-date log"
-	if len(idle) > 0 {
-		return stalled(StaleLog, why+", and "+idleNodes(f.query, idle, v.at), words.Stands)
+	if len(passive) > 0 {
+		return stalled(StaleLog, why+", and "+idleNodes(f.query, passive, v.at), words.Stands)
 	}
 	return stalled(StaleLog, why, words.UpToDate)
 }
@@ -285,12 +294,39 @@ func idleNodes(q query, ids []raft.NodeID, at int) string {
 	return text
 }
 
+// idleQuorum names the nodes of a stall in which the verdict has seen no campaign, and the last one before that.
+func idleQuorum(f *finder, v *Violation) Diagnosis {
+	nodes, since := f.connected(v.at), v.since
+	if len(v.Fields.Voters) > 0 {
+		nodes = v.Fields.Voters
+	}
+	if len(nodes) == 0 {
+		return Diagnosis{}
+	}
+	for _, id := range nodes {
+		since = max(since, f.lastChange(id, v.at, func(_, is state) bool {
+			return is.Role == raft.Candidate || is.Role == raft.PreCandidate
+		}))
+		for _, t := range (messages{kinds: campaigning, from: id, since: since}).find(f.query, v, false) {
+			since = t.Event
+		}
+	}
+	f.claim(idle{nodes, since})
+	why := idleNodes(f.query, nodes, v.at)
+	if since > v.since {
+		f.follow(since, cause)
+		why += " after " + f.timeOf(since)
+	}
+	return stalled(NoCampaign, why, words.Stands)
+}
+
 // noWinner explains a stall in which no node has campaigned, or no campaign has succeeded yet.
 func noWinner(f *finder, v *Violation) Diagnosis {
 	connected := f.connected(v.at)
 	passive := func(id raft.NodeID) bool { return !f.campaigned(id, v.since, v.at) }
 	tried := slices.DeleteFunc(slices.Clone(connected), passive)
 	if len(tried) == 0 {
+		f.claim(idle{connected, v.since})
 		return stalled(NoCampaign, idleNodes(f.query, connected, v.at), words.Stands)
 	}
 	all := f.elections(v.since, v.at)
@@ -299,6 +335,7 @@ func noWinner(f *finder, v *Violation) Diagnosis {
 			f.follow(c.Event, cause)
 		}
 		if e.won {
+			f.claim(hasLed{raft.None, e.term})
 			return stalled(NoWinner, fmt.Sprintf("the leader of term %d did not last", e.term), "")
 		}
 	}
@@ -306,11 +343,16 @@ func noWinner(f *finder, v *Violation) Diagnosis {
 		c := all[0].candidates[0]
 		why := fmt.Sprintf("the first election started only at %s (%v, term %d)", f.timeOf(c.Event), c.ID, c.Term)
 		if f.Events[v.at+1].At-f.Events[c.Event].At < f.Events[c.Event].At-f.Events[v.since].At {
+			f.claim(none{kinds: voteRequests, term: c.Term, until: c.Event})
 			return stalled(NoCampaign, why, words.Stands)
 		}
 	}
-	if why := passiveRejecters(f.query, connected, v.since, v.at); why != "" {
+	if why := passiveRejecters(f, connected, v.since, v.at); why != "" {
 		return stalled(NoWinner, why, words.Stands)
+	}
+	f.claim(some{kinds: campaigning})
+	if len(all) > 0 {
+		f.claim(lostElection(f.query, &all[len(all)-1].candidates[0], v.at))
 	}
 	why := words.List(tried) + " campaigned but did not receive enough votes in time" + lastTally(f.query, all, v.at)
 	return stalled(NoWinner, why, "")
@@ -324,6 +366,7 @@ func reelection(f *finder, v *Violation) Diagnosis {
 			f.elected(t.ID, s.Event, cause)
 			f.add(s.Event, itself)
 			if f.restarted(t.ID, s.Event, v.at) {
+				f.claim(rebooted{t.ID, s.Event, v.at})
 				return because("it crashed and restarted between the two elections")
 			}
 			break

@@ -38,9 +38,11 @@ func journey(f *finder, v *Violation) (d Diagnosis) {
 		return d
 	}
 	if e.Kind == recording.Vote && e.RPC == raft.MsgVoteReply && 0 < e.Term && e.Term < f.Nodes[e.Node-1].At(i-1).Term {
+		f.claim(some{kinds: voteReplies, from: e.From, to: e.Node, says: saysYes, delivered: true, since: i})
 		d.Text = fmt.Sprintf("%v counts a vote from term %d", e.Node, e.Term)
 	}
 	if asked := f.CausedBy(sent); asked >= 0 && f.Events[sent].From == e.Node && f.restarted(e.Node, asked, i-1) {
+		f.claim(rebooted{e.Node, asked, i})
 		d.Text = fmt.Sprintf("%v accepts a reply to a request that it sent before restarting", e.Node)
 		return d
 	}
@@ -55,6 +57,7 @@ func journey(f *finder, v *Violation) (d Diagnosis) {
 		case o.Cause == e.Cause && o.Kind == e.Kind && f.Texts.Text(o.Text) == f.Texts.Text(e.Text):
 			f.add(k, cause)
 			if f.note(i, "this message is a duplicate"); e.Kind == recording.Vote {
+				f.claim(atLeast{2, messages{kinds: ballotReplies, from: e.From, to: e.Node, delivered: true, since: k}})
 				d.Text = fmt.Sprintf("the vote from %v is duplicated and counted twice", e.From)
 			}
 			return d
@@ -90,6 +93,7 @@ func promise(f *finder, v *Violation) Diagnosis {
 	f.add(i, cause)
 	f.note(i, fmt.Sprintf("by replying, %v grants %v a lease", id, leader))
 	if i >= 0 && f.restarted(id, i, v.at) {
+		f.claim(rebooted{id, i, v.at})
 		return because("%v has restarted since then and forgotten the lease", id)
 	}
 	return Diagnosis{}
@@ -106,6 +110,7 @@ func round(f *finder, v *Violation) Diagnosis {
 	}
 	f.add(i, cause)
 	f.restarted(leader, max(f.CausedBy(i), 0), v.at)
+	f.claim(some{kinds: appends, from: leader, to: id, delivered: true, since: i})
 	text := fmt.Sprintf("%v answers a message that %v sent in term %d with term %d and echoes its round %d, "+
 		"which %[2]v may mistake for a current confirmation (dissertation §6.4)",
 		id, leader, f.Nodes[leader-1].At(f.CausedBy(i)).Term, v.Fields.Term, number)
@@ -123,6 +128,7 @@ func overwrittenRead(f *finder, id raft.NodeID, request, at int) string {
 	if term := t.Term(i, at); term == 0 || term == then.LastTerm {
 		return ""
 	}
+	f.claim(occurred{request, recording.Request}, some{kinds: leading, to: id, delivered: true, since: request})
 	client := f.Events[request].Client
 	f.note(request, fmt.Sprintf("%v appends the request as entry %d", id, i))
 	f.note(at, fmt.Sprintf("the committed entry %d is from term %d, but %v treats it as client %d's request",
@@ -211,6 +217,7 @@ func members(f *finder, v *Violation) Diagnosis {
 	if from <= index {
 		return Diagnosis{}
 	}
+	f.claim(reported{t.ID})
 	arrives := func(was, is state) bool { return was.LastIndex < from && from <= is.LastIndex }
 	f.follow(f.lastChange(t.ID, v.at, arrives), cause)
 	return Diagnosis{Headline: fmt.Sprintf("%v still uses the configuration from the overwritten entry %d: "+
@@ -220,8 +227,10 @@ func members(f *finder, v *Violation) Diagnosis {
 // uncounted finds out whether a leader counts a copy of its own that does not count.
 func uncounted(f *finder, v *Violation) Diagnosis {
 	if now := f.Nodes[v.Fields.Node-1].At(v.at); now.Shows == subject.ShowsAll && now.DurableIndex < v.Fields.Index {
+		f.claim(reported{now.ID})
 		return because("%v counts itself, but has synced its log only up to index %d", now.ID, now.DurableIndex)
 	} else if len(v.Fields.Voters) > 0 && !slices.Contains(v.Fields.Voters, v.Fields.Node) {
+		f.claim(fromVerdict{})
 		return because("%v counts itself although it is no longer a voter", now.ID)
 	}
 	return Diagnosis{}
@@ -233,6 +242,7 @@ func kept(f *finder, v *Violation) Diagnosis {
 	if was.Vote != v.Fields.Peer || was.Term >= v.Fields.Term {
 		return Diagnosis{}
 	}
+	f.claim(some{kinds: voteReplies, from: v.Fields.Node, to: v.Fields.Peer, says: saysYes})
 	text := fmt.Sprintf("%v carries its vote for %v from term %d over into term %d (paper §5.2)",
 		v.Fields.Node, v.Fields.Peer, was.Term, v.Fields.Term)
 	return Diagnosis{Headline: text, Rule: words.NewVote}
@@ -251,7 +261,8 @@ func obeys(f *finder, v *Violation) Diagnosis {
 	if now.Role == raft.Leader {
 		is = "leads"
 	}
-	d := Diagnosis{Rule: words.OlderTerm, facts: []fact{accepted{v.at}}}
+	f.claim(accepted{v.at}, hasRole{now, v.at - 1})
+	d := Diagnosis{Rule: words.OlderTerm}
 	if v.is(failure.AcksUnverified) {
 		d.Text = fmt.Sprintf("it acknowledges the entries up to %d", v.Fields.Index)
 	}
@@ -266,6 +277,7 @@ func overwrites(f *finder, v *Violation) Diagnosis {
 	if facts.EntryTerm != facts.Term || now.Event != v.at || now.Role != raft.Leader || was.LastIndex < facts.Index {
 		return Diagnosis{}
 	}
+	f.claim(hasRole{now, v.at})
 	text := v.Fields.Prose("{node}, leader of term {term}, overwrites its own entry {index} of term {other_entry_term} " +
 		"(paper §5.3, Leader Append-Only)")
 	return Diagnosis{Headline: text, Rule: words.AppendOnly}
@@ -280,6 +292,7 @@ func misread(f *finder, v *Violation) Diagnosis {
 	t := &f.Nodes[e.Node-1]
 	was := t.At(f.lastChange(t.ID, v.at-1, func(_, is state) bool { return is.Up }))
 	if was.Up && was.LastIndex >= v.Fields.Index && t.Term(v.Fields.Index, was.Event) == v.Fields.EntryTerm {
+		f.claim(rebooted{e.Node, was.Event, v.at})
 		return because("%v had the correct entry before it crashed and read a different one from disk", e.Node)
 	}
 	return Diagnosis{}
@@ -292,6 +305,7 @@ func twice(f *finder, v *Violation) Diagnosis {
 		return Diagnosis{}
 	}
 	e := &f.Events[max(first, last)]
+	f.claim(occurred{max(first, last), recording.Request})
 	text := fmt.Sprintf("The request of client %d to %s was applied twice: as entry %d and as entry %d (paper §8)",
 		e.Client, words.Operation(e.Request.Op, e.Request.Key, e.Request.Value, e.Request.Expect),
 		v.Fields.OtherIndex, v.Fields.Index)
@@ -328,6 +342,7 @@ func clockBeyondBound(f *finder, v *Violation) Diagnosis {
 	for _, a := range slices.Backward(f.actionsUpTo(v.at)) {
 		if drift := faultmodel.ExcessDrift(&f.Scenario.Cluster, a.Entry.Action); drift != "" && len(a.Nodes) > 0 {
 			f.add(a.From, itself)
+			f.claim(fromVerdict{})
 			d := because("outside the fault model, the clock of %s had %s", words.List(a.Nodes), drift)
 			d.Rule = failure.RuleLease
 			return d

@@ -50,7 +50,7 @@ type Violation struct {
 	since, at int
 	// leader is the leader that a majority follows at the end of a stall, and behind the node that lags, if any.
 	leader, behind raft.NodeID
-	// unled is set once the nodes' states have shown no such leader.
+	// unled is set once it is known that there is no such leader.
 	unled bool
 }
 
@@ -161,6 +161,8 @@ type finder struct {
 	notes map[int][]string
 	// cited lists every event that was added, in order, so that each cause can claim its own.
 	cited []int
+	// facts lists the statements of the causes that stand, followed by those of the current proposal.
+	facts []fact
 	// memory is set if the failure is about durable state, and ballots if it is about votes, which are then all shown.
 	memory, ballots bool
 }
@@ -265,7 +267,7 @@ func expectation(f *finder, v *Violation, x *Explanation) Diagnosis {
 	since, at := stallPeriod(f.query, v, v.at)
 	stall.since, stall.at = since, at
 	addConditions(f, at)
-	d := f.diagnose(&stall, stallCauses)
+	d := f.diagnoseStall(&stall)
 	x.Waiting = append(waits(f.query, v.Patience, at), openCalls(f.query, v.Patience, at)...)
 	if d.Text == "" {
 		x.Waiting = append(x.Waiting, lastResponses(f.query, since, at)...)

@@ -45,6 +45,8 @@ func uncommitted(f *finder, v *Violation) Diagnosis {
 	f.leadership(v.leader, v.at)
 	f.add(reply.Event, itself)
 	f.note(reply.Event, fmt.Sprintf("a majority has now acknowledged entry %d", index))
+	f.claim(hasRole{leader, v.at},
+		quorum{true, messages{kinds: appendReplies, to: v.leader, term: leader.Term, reaching: index}})
 	why := fmt.Sprintf("%v does not commit entry %d of its term %d, although a majority has acknowledged it",
 		v.leader, index, leader.Term)
 	if stood := f.stood(v.leader, leader.Term, v.at); stood >= 0 && t.At(stood).LastIndex > leader.Commit {

@@ -119,6 +119,7 @@ func forgottenState(f *finder, v *Violation) Diagnosis {
 		d.Headline = v.Fields.Prose("{node} votes for {peer} in term {term}, and after a restart for {other} too " +
 			"(paper Figure 2)")
 	}
+	f.claim(rebooted{id, shown, at})
 	f.follow(shown, itself)
 	f.restarted(id, shown, at)
 	return d

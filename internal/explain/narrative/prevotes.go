@@ -84,6 +84,9 @@ func stickyPreVoters(f *finder, since, at int) Diagnosis {
 			continue
 		}
 		f.follow(f.CausedBy(withheld[0]), cause)
+		for _, i := range withheld {
+			f.claim(some{kinds: leading, to: f.Events[i].Node, delivered: true, until: i})
+		}
 		voters, reason := citeVoters(f, withheld, whyWithheld)
 		why := fmt.Sprintf("%s gave %v no pre-vote: %s", voters, f.Events[first].From, reason)
 		return Diagnosis{Name: "pre-vote-withheld", Class: WithheldPreVote, Text: why, Rule: words.StickyPreVote}

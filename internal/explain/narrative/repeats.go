@@ -128,6 +128,10 @@ func snapshotLoop(f *finder, v *Violation) Diagnosis {
 		if len(g) <= few || !f.ongoing(first, last, v.at) {
 			continue
 		}
+		f.claim(occurred{last, e.Kind})
+		if e.Kind == recording.Snapshot {
+			f.claim(atLeast{len(g), messages{kinds: snapshots, from: e.From, to: e.Node, delivered: true, since: first}})
+		}
 		f.add(first, cause)
 		f.add(last, cause)
 		f.restarted(e.Node, len(f.Nodes), first)

@@ -59,6 +59,9 @@ func miscountedReplies(f *finder, v *Violation) Diagnosis {
 			f.note(t.Event, fmt.Sprintf("this reply is to an append of term %d that ends at index %d",
 				t.Append.Term, t.Append.End))
 		}
+		for _, peer := range from {
+			f.claim(some{kinds: appendReplies, from: peer, to: id, says: saysYes, delivered: true})
+		}
 		last := replies[len(replies)-1]
 		d := because("it had also received late replies from %s, to appends of term %d", words.List(from), last.Append.Term)
 		if last.Append.Term == term {
@@ -103,6 +106,8 @@ func earlyReader(f *finder, v *Violation) Diagnosis {
 	if f.majority(holders, answer) || s.Commit >= inherited {
 		return Diagnosis{}
 	}
+	own := messages{kinds: appendReplies, to: s.ID, term: s.Term, reaching: inherited + 1, until: answer}
+	f.claim(hasRole{s, answer}, quorum{false, own})
 	f.leadership(s.ID, answer)
 	d := because("%v answered as a leader in term %d, before it had committed an entry of that term", s.ID, s.Term)
 	d.Rule = failure.RuleCommitBeforeRead

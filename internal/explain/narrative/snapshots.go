@@ -37,6 +37,7 @@ func stateOrigin(f *finder, id raft.NodeID, after, at int) (clause string, first
 	if t := installed(f.query, id, at); t != nil && t.Event > after {
 		first, after = t.Event, t.Event
 		f.add(first, itself)
+		f.claim(some{kinds: snapshots, from: t.From, to: id, delivered: true, until: at})
 		text := fmt.Sprintf("installed a snapshot from %v at %s", t.From, words.Duration(t.At))
 		if held := f.Nodes[id-1].At(first - 1).LastIndex; held > 0 {
 			text += " over older state"
@@ -47,6 +48,7 @@ func stateOrigin(f *finder, id raft.NodeID, after, at int) (clause string, first
 	for _, l := range slices.Backward(f.Restores) {
 		boot := f.lastBoot(id, after, l.Event)
 		if l.Node == id && l.Event <= at && boot >= 0 {
+			f.claim(rebooted{id, after, at})
 			f.restart(boot)
 			f.note(boot, fmt.Sprintf("it logs %.120q", l.Text))
 			if parts = append(parts, "restored a snapshot when it restarted at "+f.timeOf(boot)); first < 0 {

@@ -92,6 +92,11 @@ func lastProgress(q query, at int) int {
 
 // laggard returns the node that a violation reports as being behind, or [raft.None].
 func laggard(q query, v *Violation, at int) raft.NodeID {
+	if class := v.Fields.Stall; class == failure.StallBehind || class == failure.StallTermIgnored {
+		return v.Fields.Node
+	} else if class != "" {
+		return raft.None
+	}
 	leader := q.leader(at)
 	if leader == raft.None || v.Property == script.LeaderPresent {
 		return raft.None
@@ -112,53 +117,56 @@ func laggard(q query, v *Violation, at int) raft.NodeID {
 const otherRequest Cause = "the timeline asks for other members than the scenario expects"
 
 // membersAsRequested diagnoses an expectation that contradicts the timeline.
-func membersAsRequested(_ *finder, v *Violation) Diagnosis {
+func membersAsRequested(f *finder, v *Violation) Diagnosis {
 	if v.Fields.OtherText == "" {
 		return Diagnosis{}
 	}
+	f.claim(fromVerdict{})
 	return stalled(otherRequest, "the timeline has asked for "+v.Fields.Text, "")
 }
 
 // ignoredTerm is the cause of a node that cannot rejoin, because its term is ahead of its leader's.
 const ignoredTerm Cause = "the leader never adopts a node's later term"
 
-// termNotAdopted classifies a failure whose code and message already state that cause.
-func termNotAdopted(*finder, *Violation) Diagnosis { return Diagnosis{Class: ignoredTerm} }
-
-func aheadInTerm(v *Violation) bool {
-	return v.Code == "follower-in-later-term" || v.Code == "mixed-check-quorum"
-}
-
 // noMajority adds the state of the cluster, and diagnoses a message storm or the lack of a connected majority.
 func noMajority(f *finder, v *Violation) Diagnosis {
 	powerless := f.cluster(v.at)
 	if v.is(failure.MessageStorm) {
+		f.claim(fromVerdict{})
 		return Diagnosis{Name: "message-storm", Class: MessageStorm, Text: "its nodes are caught in a message storm"}
 	}
 	if !powerless && (f.Voters(v.at) == nil || len(f.connected(v.at)) > 0) {
 		return Diagnosis{}
 	}
-	if s := f.spell(recording.NoMajority, raft.None, v.at); s != nil && v.Property == script.TimingHolds {
-		return stalled(NoMajority, unreached+" after "+f.timeOf(s.From), "")
+	why, since := unreached, v.at
+	if s := f.spell(recording.NoMajority, raft.None, v.at); s != nil {
+		since = s.From
+		if v.Property == script.TimingHolds {
+			why += " after " + f.timeOf(since)
+		}
 	}
-	return stalled(NoMajority, unreached, "")
+	f.claim(disconnected{since, v.at})
+	return stalled(NoMajority, why, "")
 }
 
 // lateMajority diagnoses a stall that was mostly spent without a majority, or else the time since the recovery.
 func lateMajority(f *finder, v *Violation) (d Diagnosis) {
 	rest, lost := *v, time.Duration(0)
+	var outages []fact
 	for _, s := range f.Spells {
 		if s.Kind != recording.NoMajority || s.To <= v.since || s.To > v.at {
 			continue
 		}
 		if length := f.Events[s.To].At - f.Events[max(s.From, v.since)].At; length > 0 {
 			lost, rest.since = lost+length, s.To
+			outages = append(outages, disconnected{s.From, s.To})
 			f.add(s.From, cause)
 		}
 	}
 	why := fmt.Sprintf("%s for a total of %s before %s", unreached, words.Duration(lost), f.timeOf(rest.since))
 	// Progress is timed from the recovery, so the outage before it does not count.
 	if lost > 0 && v.Property != script.Progress && 2*lost > f.Events[v.at+1].At-f.Events[v.since].At {
+		f.claim(outages...)
 		return stalled(LateMajority, why, "")
 	}
 	if !f.anyNode(v.at, func(s recording.State) bool { return s.Up && (s.Shows != subject.ShowsNothing || s.Decoded) }) {
@@ -169,8 +177,8 @@ func lateMajority(f *finder, v *Violation) (d Diagnosis) {
 	}
 	rest.unled = leaderless(&rest)
 	d = f.diagnose(&rest, majorityCauses)
-	d.Class = cmp.Or(d.Class, Unexplained) // the messages may refute every proposal
 	if lost > 0 && d.Text != "" && v.Property == script.TimingHolds {
+		f.claim(outages...)
 		d.Text = why + ", and then " + d.Text
 	}
 	return d
@@ -181,6 +189,9 @@ func lateElection(f *finder, v *Violation) Diagnosis {
 	t := &f.Nodes[v.leader-1]
 	before := *v
 	before.at = f.lastChange(t.ID, v.at, wins)
+	if before.at < 0 {
+		return Diagnosis{}
+	}
 	late := f.Events[v.at].At-f.Events[before.at].At < f.Events[before.at].At-f.Events[v.since].At
 	if v.behind != raft.None || !late && !v.is(failure.TooManyTerms) {
 		return Diagnosis{}
@@ -188,12 +199,14 @@ func lateElection(f *finder, v *Violation) Diagnosis {
 	if d := dominantSplits(f, &before); d.Class != "" {
 		return d
 	}
+	f.claim(hasRole{t.At(before.at), before.at})
 	return stalled(NoWinner, fmt.Sprintf("the latest leader, %v, was elected only at %s", t.ID, f.timeOf(before.at)), "")
 }
 
 // slowLeader diagnoses any other stall under a leader: by a slow state machine, faulty disks or stranded clients.
 func slowLeader(f *finder, v *Violation) Diagnosis {
 	if s := f.Nodes[cmp.Or(v.behind, v.leader)-1].At(v.at); s.Applied < s.Commit && s.Shows == subject.ShowsAll {
+		f.claim(reported{s.ID})
 		return Diagnosis{Name: "slow-apply", Class: SlowApply, Text: s.ID.String() + " is slow to apply committed entries"}
 	}
 	reached := f.reachable(v.leader, v.at)
@@ -201,7 +214,11 @@ func slowLeader(f *finder, v *Violation) Diagnosis {
 		s := f.Nodes[id-1].At(v.at)
 		return s.DurableIndex < s.LastIndex && f.spell(recording.BadDisk, id, v.at) != nil
 	})
-	if !f.majority(healthy, v.at) {
+	if len(healthy) < len(reached) && !f.majority(healthy, v.at) {
+		last := f.Nodes[v.leader-1].At(v.at).LastIndex
+		for _, id := range failure.Without(reached, healthy) {
+			f.claim(none{kinds: appendReplies, from: id, says: saysYes, reaching: last})
+		}
 		why := "commits were waiting for disk syncs on " + words.List(failure.Without(reached, healthy))
 		return Diagnosis{Name: "slow-disk", Class: SlowDisk, Text: why}
 	}

@@ -22,6 +22,7 @@ func standstill(f *finder, v *Violation) Diagnosis {
 	start := advanced(f.query, leader, behind, v.at)
 	f.leadership(leader, v.at)
 	if behind == raft.None && now.LastTerm != now.Term && now.Shows == subject.ShowsAll {
+		f.claim(reported{leader})
 		why := fmt.Sprintf("%v leads term %d and has no entry of that term in its log", leader, now.Term)
 		return stalled(SlowLeader, why, words.NoOp)
 	}
@@ -50,9 +51,11 @@ func standstill(f *finder, v *Violation) Diagnosis {
 		f.add(lost[0], cause)
 		f.note(lost[0], fmt.Sprintf("from now on, %d of the %d messages with entries that %v sends to %s are lost",
 			len(lost), len(lost)+arrived, leader, to))
+		f.claim(occurred{lost[0], recording.Lost}, some{kinds: appends, from: leader, delivered: true, since: start})
 		why := fmt.Sprintf("most entries that %v sends to %s are lost, while its heartbeats arrive", leader, to)
 		return stalled(SlowLeader, why, "")
 	case behind != raft.None && len(refused) > few && 2*len(refused) > arrived:
+		f.claim(atLeast{len(refused), messages{kinds: appendReplies, from: behind, to: leader, says: saysNo}})
 		refusedInARow(f, leader, behind, refused)
 		why := fmt.Sprintf("%v has rejected %v's entries %d times while %[2]v searches for their common prefix",
 			behind, leader, len(refused))

@@ -96,6 +96,10 @@ func stickyVoters(f *finder, since, at int) Diagnosis {
 	}
 	first := &f.Events[last[0]]
 	f.follow(f.stood(first.From, first.Term, last[0]), cause)
+	for _, i := range last {
+		voter := f.Events[i].Node
+		f.claim(none{kinds: voteReplies, from: voter, to: first.From, term: first.Term, says: saysYes, until: at})
+	}
 	voters, reason := citeVoters(f, last, whyIgnored)
 	why := fmt.Sprintf("%s ignored %v's vote request for term %d: %s%s",
 		voters, first.From, first.Term, reason, checkQuorumLabel(f.query))

@@ -34,6 +34,9 @@ const (
 		"that times out earlier must wait for its next timeout (dissertation §9.6)"
 	Compacted = "If the leader has compacted the entries that the follower lacks, it must send a snapshot instead " +
 		"(paper §7)"
+	// BacksUpOrCompacted is for a follower that may lack entries which its leader no longer has.
+	BacksUpOrCompacted = BacksUp + ". " + Compacted
+
 	Conflicts  = inRaft + "a follower replaces an entry that conflicts with the leader's, and deletes all that follow it"
 	Retries    = inRaft + "a candidate whose election times out starts a new one in the next term (paper §5.2)"
 	UpToDate   = failure.RuleUpToDate

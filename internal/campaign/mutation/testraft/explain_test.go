@@ -149,12 +149,7 @@ func explain(t *testing.T, file string, want explained) scenarios.Explanation {
 	const seeds = 2
 	under, err := server.Open(file, "-bug="+want.bug)
 	require.NoError(t, err)
-	name := want.scenario
-	if !strings.Contains(name, "/") {
-		name = "rules/" + name
-	}
-	f, err := scenarios.Load(name)
-	require.NoError(t, err)
+	f := want.load(t)
 	o := scenarios.Options{Subject: under}
 	for seed := uint64(1); seed <= seeds; seed++ {
 		if r := f.Run(seed, o); r.Verdict == scenarios.Violation {
@@ -163,4 +158,15 @@ func explain(t *testing.T, file string, want explained) scenarios.Explanation {
 	}
 	require.FailNow(t, "the scenario does not show the bug")
 	return scenarios.Explanation{}
+}
+
+// load returns the scenario that shows the bug.
+func (e explained) load(t *testing.T) scenarios.File {
+	name := e.scenario
+	if !strings.Contains(name, "/") {
+		name = "rules/" + name
+	}
+	f, err := scenarios.Load(name)
+	require.NoError(t, err)
+	return f
 }

@@ -1,12 +1,17 @@
 package main_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/explain/narrative"
+	"raftsim/internal/hosts/server"
 	"raftsim/internal/util/tier"
+	"raftsim/raft"
 	"raftsim/scenarios"
 )
 
@@ -31,6 +36,47 @@ func TestExplanationAgreesWithTheMessages(t *testing.T) {
 			x := scenariotest.Parse(t, c.scenario).Explain(1, scenarios.Options{Subject: openVariant(t, c.flags)})
 			require.Regexp(t, c.want, x.Text())
 			require.NotRegexp(t, c.wrong, x.Text())
+		})
+	}
+}
+
+// stallingBugs are paired with each other, because either breaks the rules by which the other's stall is read.
+var stallingBugs = []string{
+	"vote-never-cleared", "all-votes-awaited", "no-second-election", "deposed-without-timer", "no-backtracking",
+	"reject-by-error", "append-reply-term-ignored", "heartbeat-no-reset",
+}
+
+func TestTwoBugsGetNoThirdCause(t *testing.T) {
+	tier.Require(t, tier.All)
+	t.Parallel()
+	file := buildServer(t)
+	for i, first := range explanations {
+		// Every third bug, and each that stalls, runs its scenario beside a second one.
+		second := stallingBugs[i%len(stallingBugs)]
+		if first.bug == second || i%3 != 0 && !slices.Contains(stallingBugs, first.bug) {
+			continue
+		}
+		t.Run(first.bug+","+second, func(t *testing.T) {
+			under, err := server.Open(file, "-bug="+first.bug+","+second)
+			require.NoError(t, err)
+			f, o := first.load(t), scenarios.Options{Subject: under}
+			r := f.Run(1, o)
+			if r.Verdict != scenarios.Violation {
+				t.Logf("the second bug hides the first: %s", r.Line())
+				return
+			}
+			x := f.Again(&r, o).Explain()
+			t.Logf("%s, %s: %s", r.Code, r.Fields.Stall, x.Summary)
+			for cause, bugs := range causes {
+				if strings.Contains(x.Text(), cause) {
+					require.True(t, slices.Contains(bugs, first.bug) || slices.Contains(bugs, second), "false cause: %s", cause)
+				}
+			}
+			if r.Fields.Leader != raft.None {
+				require.NotRegexp(t, `no leader|no new election|cannot win|enough votes`, x.Summary)
+			} else if r.Fields.Stall != "" {
+				require.NotEqual(t, narrative.SlowLeader, x.Cause)
+			}
 		})
 	}
 }

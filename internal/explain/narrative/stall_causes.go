@@ -1,0 +1,103 @@
+package narrative
+
+import (
+	"slices"
+
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
+
+// The verdict classifies a stall, and names its leader and the node that lags. This file only lists the causes that can
+// lie behind each class. A missed deadline has no class, because the cluster may merely have been slow.
+
+// refinement holds the causes within one class of stall.
+type refinement struct {
+	// classes are the values of [Diagnosis].Class that agree with the verdict. The first is the general one.
+	classes []Cause
+	causes  []proposer
+}
+
+var (
+	// loopCauses explain a cluster that keeps repeating itself, whether or not it has a leader at the end.
+	loopCauses = []proposer{{"snapshot-loop", nil, snapshotLoop}, {"unstable-leaders", nil, unstableLeaders}}
+	// leaderCauses explain too little progress under a leader.
+	leaderCauses = []proposer{
+		{"not-committed", led, uncommitted},
+		{"not-replicated", led, unreplicated},
+		{"standstill", led, standstill},
+		{"late-election", led, lateElection},
+		{"slow-leader", led, slowLeader},
+	}
+	// timerCauses explain nodes that do not get to campaign, and electionCauses campaigns that fail.
+	timerCauses = []proposer{
+		{"timers-or-disruption", leaderless, unled},
+		{"blocked-candidate", leaderless, blockedCandidates},
+	}
+	electionCauses = []proposer{
+		{"majority-unused", leaderless, unusedMajority},
+		{"missing-voter", leaderless, missingVoter},
+		{"stale-candidates", leaderless, staleCandidates},
+		{"rare-elections", leaderless, rareElections},
+		{"votes-refused", leaderless, refusedVotes},
+		{"split-vote", leaderless, dominantSplits},
+		{"no-winner", leaderless, noWinner},
+	}
+	// deadlineCauses explain an availability failure without a class. The last row continues with majorityCauses.
+	deadlineCauses = []proposer{
+		{"members-as-requested", is(failure.WrongMembers, failure.WrongLearners), membersAsRequested},
+		{"no-majority", nil, noMajority},
+		{"snapshot-loop", nil, snapshotLoop},
+		{"late-majority", nil, lateMajority},
+	}
+	majorityCauses = slices.Concat(
+		[]proposer{{"unstable-leaders", nil, unstableLeaders}}, leaderCauses, timerCauses, electionCauses)
+)
+
+// refinementOf returns the causes within the class of a stall.
+func refinementOf(v *Violation) refinement {
+	switch v.Fields.Stall {
+	case failure.StallNodeDown:
+		return refinement{[]Cause{Unexplained, NoMajority}, []proposer{{"no-majority", nil, noMajority}}}
+	case failure.StallNoCampaign:
+		return refinement{[]Cause{NoCampaign}, slices.Concat(timerCauses, []proposer{
+			{"rare-elections", nil, rareElections}, {"no-winner", nil, idleQuorum},
+		})}
+	case failure.StallNoWinner, failure.StallUnstable:
+		return refinement{
+			[]Cause{NoWinner, SplitVote, StaleLog, IgnoredRequest, WithheldPreVote, SnapshotLoop},
+			slices.Concat(loopCauses, timerCauses, electionCauses),
+		}
+	case failure.StallTermIgnored:
+		return refinement{[]Cause{ignoredTerm}, []proposer{
+			{"higher-term-ignored", hasCode("higher-term-ignored"), keepsLeading},
+			{"term-not-adopted", nil, only(ignoredTerm)},
+		}}
+	}
+	if v.Fields.Leader == raft.None {
+		return refinement{[]Cause{Unexplained, SnapshotLoop}, []proposer{
+			{"snapshot-loop", nil, snapshotLoop}, {"roles-hidden", nil, only(Unexplained)},
+		}}
+	}
+	return refinement{[]Cause{SlowLeader, SlowDisk, SlowApply, SnapshotLoop}, slices.Concat(loopCauses, leaderCauses)}
+}
+
+// only returns a cause that adds nothing to the failure's own message.
+func only(class Cause) func(*finder, *Violation) Diagnosis {
+	return func(*finder, *Violation) Diagnosis { return Diagnosis{Class: class} }
+}
+
+// diagnoseStall returns the cause of an availability failure.
+func (f *finder) diagnoseStall(v *Violation) Diagnosis {
+	if v.Fields.Stall == "" {
+		return f.diagnose(v, deadlineCauses).or(Diagnosis{Class: Unexplained}) // the run may refute every proposal
+	}
+	f.cluster(v.at)
+	v.leader, v.behind = v.Fields.Leader, laggard(f.query, v, v.at)
+	v.unled = leaderless(v)
+	within := refinementOf(v)
+	d := f.diagnose(v, within.causes)
+	if !slices.Contains(within.classes, d.Class) {
+		d.Class = within.classes[0]
+	}
+	return d
+}

@@ -1,0 +1,24 @@
+package failure
+
+// StallClass says which part of progress a cluster lacks. The check that finds a stall classifies it, and the
+// explanation looks for a cause only within that class.
+type StallClass string
+
+const (
+	// StallNodeDown is a member of the quorum that does not run.
+	StallNodeDown StallClass = "node-down"
+	// StallNoCampaign is a cluster without a leader in which no node campaigns.
+	StallNoCampaign StallClass = "no-campaign"
+	// StallNoWinner is a cluster in which no node can win an election.
+	StallNoWinner StallClass = "no-winner"
+	// StallUnstable is a cluster whose leaders are elected but do not last.
+	StallUnstable StallClass = "unstable-leaders"
+	// StallTermIgnored is a leader that does not adopt the later term of Node.
+	StallTermIgnored StallClass = "term-ignored"
+	// StallBehind is a leader with which Node does not catch up.
+	StallBehind StallClass = "follower-behind"
+	// StallUncommitted is a leader that does not commit its log, or does not leave a joint configuration.
+	StallUncommitted StallClass = "not-committed"
+	// StallUnserved is a cluster that shows nothing else wrong, and does not serve a new client.
+	StallUnserved StallClass = "client-unserved"
+)
