@@ -45,12 +45,6 @@ func (s *steps) ofFailure(d *narrative.Diagnosis, r *verdict.Result, about *topi
 		return []*step{action}
 	}
 	earlier.decisive = earlier.decisive || about.revealsLater
-	if about.between != nil {
-		if middle := about.between(s, earlier, action); middle != nil {
-			middle.decisive = true
-			return []*step{action, middle, earlier}
-		}
-	}
 	return []*step{action, earlier}
 }
 
@@ -92,23 +86,22 @@ func lastHandled(kinds ...wire.Kind) func(*steps, *step, []uint64) *step {
 	}
 }
 
-// winningVote returns the step in which a campaign got the vote that completed its majority, if that was before the
-// action.
-func winningVote(s *steps, campaign, action *step) *step {
-	if campaign.kind != (kind{sending, wire.Vote}) {
-		return nil
+// lastAcknowledgement returns the leader's handling of the last acknowledgement in the proof, or else of any. The
+// commit index rises there, although only a later message shows it.
+func lastAcknowledgement(s *steps, action *step, evidence []uint64) *step {
+	reply := kind{handling, wire.AppendReply}
+	if cited := lastEvidence(s, action, evidence); cited != nil && cited.kind == reply && action.kind != cited.kind {
+		return cited
 	}
-	missing := len(s.Nodes) / 2
-	for _, o := range s.all {
-		if o.node != campaign.node || o.kind != (kind{handling, wire.VoteReply}) || o.transmission.Rejected ||
-			o.first <= campaign.last || o.first >= action.first {
-			continue
-		}
-		if missing--; missing == 0 {
-			return o
-		}
-	}
-	return nil
+	return lastHandled(wire.AppendReply)(s, action, nil)
+}
+
+// decidedBeforeRequest reports whether the earliest step of a wrong answer precedes the client's request. That step
+// cannot have decided about the request.
+func (s *steps) decidedBeforeRequest(d *narrative.Diagnosis, focus []*step) bool {
+	request := s.Place(d.Trigger.Event)
+	return len(focus) > 1 && d.Damage.Event == 0 && request >= 0 && s.Events[request].Kind == recording.Request &&
+		focus[len(focus)-1].first < request
 }
 
 // highestTerm returns the step in which the node first received the highest term that it had seen by its action.
@@ -213,27 +206,38 @@ func lastAcceptedAppend(s *steps, node raft.NodeID, end int) []*step {
 	return []*step{accepted}
 }
 
-// campaignAfterHeartbeat returns the node's last campaign, and its handling of the leader's message before it.
-func campaignAfterHeartbeat(s *steps, node raft.NodeID, end int) []*step {
-	campaign := s.latest(node, end, func(o *step) bool {
-		return o.activity == sending && (o.message == wire.Vote || o.message == wire.PreVote)
-	})
-	if campaign == nil {
-		return nil
+// campaignAfter returns a function that finds the node's last campaign, and its handling of the message before it that
+// should have restarted its timer, if any.
+func campaignAfter(kinds ...wire.Kind) func(*steps, raft.NodeID, int) []*step {
+	return func(s *steps, node raft.NodeID, end int) []*step {
+		campaign := s.latest(node, end, (*step).isCampaign)
+		if campaign == nil {
+			return nil
+		}
+		heard := s.latest(campaign.node, campaign.last, func(o *step) bool {
+			refusedVote := o.message == wire.Vote && (o.reply == nil || o.reply.Rejected)
+			return o.activity == handling && slices.Contains(kinds, o.message) && !refusedVote
+		})
+		if heard == nil {
+			return []*step{campaign}
+		}
+		heard.decisive = true
+		return []*step{campaign, heard}
 	}
-	heard := lastHandled(wire.Append, wire.Heartbeat)(s, campaign, nil)
-	if heard == nil {
-		return nil
-	}
-	heard.decisive = true
-	return []*step{campaign, heard}
 }
 
-// missedCampaign returns the last two election timeouts of a node that runs at the end, preferably the named one.
+// missedCampaign returns the last two election timeouts of a node that runs at the end: the named one, or else the
+// one that has gone longest without a campaign.
 func missedCampaign(s *steps, named raft.NodeID, end int) []*step {
-	node := raft.None
+	node, campaigned := raft.None, map[raft.NodeID]int{}
+	for _, o := range s.all {
+		if o.isCampaign() {
+			campaigned[o.node] = o.first
+		}
+	}
+	campaigned[named] = -1
 	for i := range s.Nodes {
-		if t := &s.Nodes[i]; new(t.At(end)).Runs() && (node == raft.None || t.ID == named) {
+		if t := &s.Nodes[i]; new(t.At(end)).Runs() && (node == raft.None || campaigned[t.ID] < campaigned[node]) {
 			node = t.ID
 		}
 	}

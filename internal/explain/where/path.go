@@ -13,9 +13,9 @@ const maxRepeats, maxHits = 64, 50_000
 // pathCollector adds every hit to its windows.
 type pathCollector struct{}
 
-func (pathCollector) wants(source.Line) bool { return true }
+func (pathCollector) wants(*source.Table, int) bool { return true }
 
-func (pathCollector) finished() bool { return false }
+func (pathCollector) finished(uint64) bool { return false }
 
 func (pathCollector) collect(open []*window, h hit, repeats int) (again bool) {
 	for _, w := range open {
@@ -90,7 +90,7 @@ func pathOf(hits []hit, otherInputs []uint64, finder *source.Finder) []Line {
 			Function: source.ShortName(h.table.Functions[site.Function].Name),
 		}
 		if text := finder.Find(h.table, position.File); text != nil {
-			line.Path, line.Text = text.Path, text.Line(position.Number)
+			line.Path, line.Text, line.file = text.Path, text.Line(position.Number), text
 			if site.Inlined {
 				line.Function = cmp.Or(text.Enclosing(position.Number), line.Function)
 			}

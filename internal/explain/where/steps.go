@@ -29,6 +29,8 @@ const (
 	booting
 	// waiting is a span in which the node should have campaigned.
 	waiting
+	// assigning is a span in which only the assignments to some fields are of interest.
+	assigning
 )
 
 // kind is equal for steps that are worth comparing.
@@ -62,6 +64,10 @@ func (s *step) text() string {
 		return fmt.Sprintf("%v started no election", s.node)
 	}
 	return fmt.Sprintf("%v ran", s.node)
+}
+
+func (s *step) isCampaign() bool {
+	return s.activity == sending && (s.message == wire.Vote || s.message == wire.PreVote)
 }
 
 func (s *step) contains(event int) bool { return s.first <= event && event <= s.last }

@@ -49,14 +49,28 @@ type hit struct {
 
 // collector receives the hits within the windows of a run.
 type collector interface {
-	// wants reports whether a line still needs a trap.
-	wants(source.Line) bool
+	// wants reports whether a site still needs a trap.
+	wants(table *source.Table, site int) bool
 	// collect reports whether the site should be reported again before the next window opens. repeats counts its hits
 	// since the latest one did.
 	collect(open []*window, h hit, repeats int) (again bool)
-	// finished reports whether the rest of the run is of no interest.
-	finished() bool
+	// finished reports whether the run is of no interest from an event on.
+	finished(event uint64) bool
 }
+
+// both lets two collectors share a run.
+type both [2]collector
+
+func (b both) wants(table *source.Table, site int) bool {
+	return b[0].wants(table, site) || b[1].wants(table, site)
+}
+
+func (b both) collect(open []*window, h hit, repeats int) bool {
+	first, second := b[0].collect(open, h, repeats), b[1].collect(open, h, repeats)
+	return first || second
+}
+
+func (b both) finished(event uint64) bool { return b[0].finished(event) && b[1].finished(event) }
 
 // nodeTrace is the state of one node.
 type nodeTrace struct {
@@ -92,7 +106,7 @@ func (r *Run) repeat(windows []*window, c collector) (t *tracing, mismatch strin
 	o.Each = func(run *verdict.Run, e *sim.Event) {
 		record(run, e)
 		t.before(uint64(e.ID))
-		if c.finished() {
+		if c.finished(t.event) {
 			run.World().Stop()
 		}
 	}
@@ -100,7 +114,7 @@ func (r *Run) repeat(windows []*window, c collector) (t *tracing, mismatch strin
 		o.StopAtEvent = r.Result.Events
 	}
 	switch result := r.Repeat(o); {
-	case result.Fingerprint == r.Result.Fingerprint || c.finished():
+	case result.Fingerprint == r.Result.Fingerprint || c.finished(t.event):
 	case !t.python:
 		return t, "the run differs when it is repeated with line traps; the program may not be deterministic"
 	case result.Events != r.Result.Events || !sameMessages(recorder.Traffic, r.Recording.Traffic):
@@ -148,7 +162,7 @@ type listener struct {
 	table   *source.Table
 }
 
-func (l *listener) Wants(site int) bool { return l.tracing.wants(l.table.LineOf(site)) }
+func (l *listener) Wants(site int) bool { return l.tracing.wants(l.table, site) }
 
 func (l *listener) Round() uint64 {
 	if len(l.node.open) == 0 {

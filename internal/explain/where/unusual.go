@@ -11,11 +11,16 @@ import (
 type comparison struct {
 	// unseen lists, for each line, the kinds of step in which it is still looked for.
 	unseen map[source.Line][]kind
+	// windows are the other steps, and counts has their number for each kind.
+	windows []*window
+	counts  map[kind]int
 }
 
-func (c *comparison) wants(line source.Line) bool { return c.unseen[line] != nil }
+func (c *comparison) wants(table *source.Table, site int) bool {
+	return c.unseen[table.LineOf(site)] != nil
+}
 
-func (c *comparison) finished() bool { return len(c.unseen) == 0 }
+func (c *comparison) finished(uint64) bool { return len(c.unseen) == 0 }
 
 func (c *comparison) collect(open []*window, h hit, _ int) bool {
 	line := h.table.LineOf(h.site)
@@ -28,33 +33,31 @@ func (c *comparison) collect(open []*window, h hit, _ int) bool {
 	return false
 }
 
-// markUnusual marks the lines of the steps in focus that ran in no other step of the same kind.
-func (r *Run) markUnusual(described []Step, all *steps, focus []*step) {
-	var others []*window
-	counts := map[kind]int{}
-	for _, o := range all.all {
+// compare returns the comparison for the steps in focus, whose paths are in described.
+func (s *steps) compare(described []Step, focus []*step) *comparison {
+	c := &comparison{unseen: map[source.Line][]kind{}, counts: map[kind]int{}}
+	for _, o := range s.all {
 		sameKind := slices.ContainsFunc(focus, func(f *step) bool { return f.kind == o.kind })
 		if sameKind && !slices.ContainsFunc(focus, o.overlaps) {
-			others = append(others, all.windowOf(o))
-			counts[o.kind]++
+			c.windows = append(c.windows, s.windowOf(o))
+			c.counts[o.kind]++
 		}
 	}
-	c := &comparison{unseen: map[source.Line][]kind{}}
 	for i, f := range focus {
 		for _, line := range described[i].Lines {
-			if at := line.position(); counts[f.kind] > 0 && !line.Concurrent && !slices.Contains(c.unseen[at], f.kind) {
+			at := line.position()
+			if c.counts[f.kind] > 0 && !line.Concurrent && !slices.Contains(c.unseen[at], f.kind) {
 				c.unseen[at] = append(c.unseen[at], f.kind)
 			}
 		}
 	}
-	if c.finished() {
-		return
-	}
-	if _, mismatch := r.repeat(others, c); mismatch != "" {
-		return
-	}
+	return c
+}
+
+// markUnusual marks the lines of the steps in focus that ran in no other step of the same kind.
+func (c *comparison) markUnusual(described []Step, focus []*step) {
 	for i, f := range focus {
-		described[i].Compared = counts[f.kind]
+		described[i].Compared = c.counts[f.kind]
 		for k := range described[i].Lines {
 			line := &described[i].Lines[k]
 			line.Unusual = !line.Concurrent && slices.Contains(c.unseen[line.position()], f.kind)

@@ -60,6 +60,9 @@ type Line struct {
 	Unusual bool `json:"unusual,omitempty"`
 	// Selected marks the few lines that are shown by default.
 	Selected bool `json:"selected,omitempty"`
+
+	// file is the text of the whole file, or nil.
+	file *source.Text
 }
 
 func (l *Line) position() source.Line { return source.Line{File: l.File, Number: l.Number} }
@@ -88,13 +91,20 @@ func (r *Run) OfFailure(d *narrative.Diagnosis) *Report {
 	if failure.Lookup(r.Result.Property, r.Result.Code) == failure.CallBlocked {
 		return &Report{Waiting: strings.Split(r.Result.Stack, "\n"), Missing: "the node is blocked"}
 	}
-	all, about := findSteps(r.Recording), topicOf(d.Rule)
+	all, about := findSteps(r.Recording), topicOf(r.Result.Property, r.Result.Code, d.Statements)
 	focus := all.ofFailure(d, r.Result, about)
+	if about.symptom != nil && all.decidedBeforeRequest(d, focus) {
+		about = about.symptom
+		focus = all.ofFailure(d, r.Result, about)
+	}
 	if len(focus) == 0 {
 		return &Report{Missing: "the failure points to no step of one node; --source --event ID shows any event"}
 	}
-	report := r.trace(all, focus)
-	selectLines(report.Steps, about, focus, r.Result.Property)
+	report := r.trace(all, focus, about)
+	for len(focus) < len(report.Steps) {
+		focus = append(focus, &step{kind: kind{activity: assigning}})
+	}
+	selectLines(report.Steps, about, focus)
 	return report
 }
 
@@ -112,11 +122,12 @@ func (r *Run) OfEvent(id uint64) *Report {
 		return &Report{Missing: fmt.Sprintf("no node runs in event %d: %s", id, r.Recording.Sentence(event))}
 	}
 	all := findSteps(r.Recording)
-	return r.trace(all, []*step{all.around(node, event)})
+	return r.trace(all, []*step{all.around(node, event)}, &topic{})
 }
 
-// trace repeats the run, and describes some steps. If none has lines, the report says why.
-func (r *Run) trace(all *steps, focus []*step) *Report {
+// trace repeats the run, and describes some steps, followed by the last other assignments to the watched fields. If no
+// step has lines, the report says why.
+func (r *Run) trace(all *steps, focus []*step, about *topic) *Report {
 	var windows []*window
 	for _, one := range focus {
 		windows = append(windows, all.windowOf(one))
@@ -138,6 +149,16 @@ func (r *Run) trace(all *steps, focus []*step) *Report {
 	if !slices.ContainsFunc(report.Steps, func(s Step) bool { return len(s.Lines) > 0 }) {
 		return &Report{Missing: t.whyEmpty(&report.Steps[0])}
 	}
-	r.markUnusual(report.Steps, all, focus)
+	others := all.compare(report.Steps, focus)
+	watch := all.watchAssignments(focus[0], r.Result.Fields.Events, about, report.Steps, finder)
+	second := both{others, watch}
+	if second.finished(0) {
+		return report
+	}
+	_, mismatch = r.repeat(slices.Concat(others.windows, watch.windows), second)
+	if mismatch == "" {
+		others.markUnusual(report.Steps, focus)
+		report.Steps = append(report.Steps, watch.steps()...)
+	}
 	return report
 }

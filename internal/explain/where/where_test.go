@@ -11,7 +11,6 @@ import (
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/recording"
-	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/linux/source"
 	"raftsim/internal/model/script"
@@ -102,9 +101,9 @@ func TestComparisonKeepsKindsApart(t *testing.T) {
 	c := &comparison{unseen: map[source.Line][]kind{line: {votes, appends}}}
 	c.collect([]*window{{step: &step{kind: votes}}}, hit{table: exampleTable}, 1)
 	require.Equal(t, []kind{appends}, c.unseen[line])
-	require.True(t, c.wants(line))
+	require.True(t, c.wants(exampleTable, 0))
 	c.collect([]*window{{step: &step{kind: appends}}}, hit{table: exampleTable}, 1)
-	require.True(t, c.finished())
+	require.True(t, c.finished(0))
 }
 
 func TestSelectionPrefersDecisions(t *testing.T) {
@@ -123,7 +122,7 @@ func TestSelectionPrefersDecisions(t *testing.T) {
 	}
 	add("if request.Term < n.term {", false)
 	add("n.votedFor = none", true)
-	selectLines(steps, topicOf(""), []*step{{}}, "")
+	selectLines(steps, topicOf("", "", nil), []*step{{}})
 
 	text := (&Report{Steps: steps}).Text(false)
 	require.Len(t, steps[0].Shown(false), maxSelected)
@@ -157,8 +156,8 @@ func TestMissingSyncShowsTheFileOperations(t *testing.T) {
 	for i, text := range texts {
 		steps[0].Lines = append(steps[0].Lines, Line{File: "kv/raft/disk.go", Path: "/disk.go", Number: i + 1, Text: text})
 	}
-	about := topicOf(words.Sentence(failure.RuleSyncFirst))
-	selectLines(steps, about, []*step{{kind: kind{handling, wire.Vote}, decisive: true}}, "")
+	about := ruleTopic(failure.RuleSyncFirst)
+	selectLines(steps, about, []*step{{kind: kind{handling, wire.Vote}, decisive: true}})
 	text := (&Report{Steps: steps, programFiles: []string{"kv/main.go"}}).Text(false)
 	require.Contains(t, text, " raft/disk.go:13  if err := os.WriteFile(")
 	require.Contains(t, text, " raft/disk.go:14  return os.Rename(")
@@ -172,7 +171,7 @@ func TestRestoreOutranksTheEntriesAppliedBesideIt(t *testing.T) {
 	steps[0].Lines = append(steps[0].Lines, Line{
 		Number: 50, Text: "return json.NewDecoder(r).Decode(&f.items)", Function: "(*fsm).Restore",
 	})
-	selectLines(steps, topicOf(words.Sentence(failure.RuleRestore)), []*step{{kind: kind{handling, wire.Snapshot}}}, "")
+	selectLines(steps, ruleTopic(failure.RuleRestore), []*step{{kind: kind{handling, wire.Snapshot}}})
 	require.True(t, steps[0].Lines[maxSelected].Selected)
 }
 
@@ -185,21 +184,4 @@ func TestEntriesAreAppliedWhenTheCommitIndexRises(t *testing.T) {
 	s := findSteps(traffic(commits(4), commits(5), commits(5)))
 	require.Equal(t, []*step{s.all[1]}, lastCommit(s, 2, len(s.Events)))
 	require.Nil(t, lastCommit(s, 1, len(s.Events)))
-}
-
-func TestClearedVoteOutranksTheBranches(t *testing.T) {
-	names := topicOf(words.Sentence(failure.RuleOneVote)).names
-	require.Greater(t, score(&Line{Text: `n.votedFor = ""`}, names, nil),
-		score(&Line{Text: "if votedForChanged {"}, names, nil))
-}
-
-func TestWinningVoteLiesBetweenACampaignAndASecondVote(t *testing.T) {
-	s := findSteps(traffic(
-		recording.Transmission{Kind: wire.Vote, From: 1, To: 2, Term: 1},
-		recording.Transmission{Kind: wire.VoteReply, From: 2, To: 1, Delivered: true, Rejected: true},
-		recording.Transmission{Kind: wire.VoteReply, From: 2, To: 1, Delivered: true},
-		recording.Transmission{Kind: wire.Vote, From: 2, To: 1, Term: 1, Delivered: true},
-	))
-	require.Same(t, s.all[2], winningVote(s, s.all[0], s.all[3]))
-	require.Nil(t, winningVote(s, s.all[0], s.all[2]))
 }

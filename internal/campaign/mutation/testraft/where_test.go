@@ -27,7 +27,7 @@ var allBugs = flag.Bool("all-bugs", false, "measure the source lines of every bu
 var whereSample = []string{
 	"vote-cleared", "own-vote-unrecorded", "half-wins", "no-log-comparison", "heartbeat-no-reset",
 	"append-reply-term-ignored", "late-append-truncates", "no-backtracking", "no-dir-sync", "local-read",
-	"commit-not-learned",
+	"commit-not-learned", "step-down-clears-vote",
 }
 
 // faultyLines returns the lines of each bug: those that test its switch, and the branches that the switch turns on.
@@ -88,12 +88,7 @@ func whereOf(t *testing.T, file string, want explained) *where.Report {
 	const seeds = 4
 	under, err := server.Open(file, "-bug="+want.bug)
 	require.NoError(t, err)
-	name := want.scenario
-	if !strings.Contains(name, "/") {
-		name = "rules/" + name
-	}
-	f, err := scenarios.Load(name)
-	require.NoError(t, err)
+	f := want.load(t)
 	o := scenarios.Options{Subject: under}
 	for seed := uint64(1); seed <= seeds; seed++ {
 		if r := f.Run(seed, o); r.Verdict == scenarios.Violation {
@@ -149,7 +144,7 @@ func TestWhereShowsTheFaultyLine(t *testing.T) {
 	t.Logf("%d of %d bugs have a faulty line in the default output, and %d with --source; missed: %v",
 		tried-len(missed), tried, inPath, missed)
 	if *allBugs {
-		require.GreaterOrEqual(t, 100*(tried-len(missed)), 45*tried, "fewer than docs/evidence.md reports")
+		require.GreaterOrEqual(t, 100*(tried-len(missed)), 78*tried, "fewer than docs/evidence.md reports")
 	} else {
 		require.Empty(t, missed)
 	}

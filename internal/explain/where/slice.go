@@ -1,0 +1,221 @@
+package where
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"raftsim/internal/linux/source"
+)
+
+// This file computes a backward slice over the lines that ran in a step: the lines that gave another its values, or
+// decided that it would run. Variables are matched by name, because traps show no values.
+
+// statement is a distinct line of a step.
+type statement struct {
+	syntax
+	// line is its first execution, preferably one that is not concurrent. last is the position of its last in the path.
+	line *Line
+	last int
+	in   *function
+	// diverges marks the line after which the path leaves those of all compared steps.
+	diverges bool
+	// relays marks a call that only leads to a statement of the slice.
+	relays bool
+	// relevance is highest where the slice starts, and falls with each dependency.
+	relevance int
+}
+
+// function holds the statements of one function that ran, in the order of the source.
+type function struct {
+	name          string
+	body, callers []*statement
+}
+
+// flow holds the statements of a step, in the order of their first executions.
+type flow struct {
+	statements []*statement
+	functions  []*function
+	// writers and callees are indexed by the name of a field, and by the unqualified name of a function.
+	writers map[string][]*statement
+	callees map[string][]*function
+}
+
+func flowOf(path []Line) *flow {
+	f := &flow{writers: map[string][]*statement{}, callees: map[string][]*function{}}
+	known, previous := map[source.Line]*statement{}, map[int]*statement{}
+	for i := range path {
+		line := &path[i]
+		s := known[line.position()]
+		if s == nil {
+			s = f.add(line)
+			known[line.position()] = s
+		} else if s.line.Concurrent && !line.Concurrent {
+			s.line = line
+		}
+		if before := previous[line.Task]; before != nil && line.Unusual && !before.line.Unusual {
+			before.diverges = true
+		}
+		s.last, previous[line.Task] = i, s
+	}
+	for _, in := range f.functions {
+		slices.SortStableFunc(in.body, func(a, b *statement) int { return cmp.Compare(a.line.Number, b.line.Number) })
+	}
+	for _, s := range f.statements {
+		for _, callee := range f.calledBy(s) {
+			callee.callers = append(callee.callers, s)
+		}
+	}
+	return f
+}
+
+func (f *flow) add(line *Line) *statement {
+	s := &statement{syntax: readLine(line.Text), line: line}
+	name := line.Function[strings.LastIndexAny(line.Function, ".:")+1:]
+	if i := slices.IndexFunc(f.callees[name], func(in *function) bool { return in.name == line.Function }); i >= 0 {
+		s.in = f.callees[name][i]
+	} else {
+		s.in = &function{name: line.Function}
+		f.functions, f.callees[name] = append(f.functions, s.in), append(f.callees[name], s.in)
+	}
+	if s.code != "" && routine.MatchString(s.code) {
+		return s
+	}
+	f.statements, s.in.body = append(f.statements, s), append(s.in.body, s)
+	for _, target := range s.writes {
+		if isField(target) {
+			f.writers[target] = append(f.writers[target], s)
+		}
+	}
+	return s
+}
+
+// calledBy returns the other functions of the step that a statement calls.
+func (f *flow) calledBy(s *statement) (found []*function) {
+	for _, name := range s.calls {
+		for _, callee := range f.callees[name] {
+			if callee != s.in && !slices.Contains(found, callee) {
+				found = append(found, callee)
+			}
+		}
+	}
+	return found
+}
+
+// The relevance that is lost along a dependency.
+const (
+	// direct is a local variable, a result, an enclosing branch or a call.
+	direct = 1
+	// indirect is a field, whose name other objects may share, or an earlier branch that may have ended the function.
+	indirect = 3
+)
+
+// raise gives a statement at least some relevance, and passes that on to the statements that it depends on. A slice
+// that has entered a function for its result does not leave through the function's other callers.
+func (f *flow) raise(s *statement, relevance int, toCallers bool) {
+	if relevance <= s.relevance {
+		return
+	}
+	s.relevance = relevance
+	indent, undefined := s.indent, slices.DeleteFunc(slices.Clone(s.reads), isField)
+	for _, earlier := range slices.Backward(s.in.body[:slices.Index(s.in.body, s)]) {
+		count := len(undefined)
+		undefined = slices.DeleteFunc(undefined, func(name string) bool { return slices.Contains(earlier.writes, name) })
+		encloses := earlier.indent < indent && (earlier.isBranch() || loop.MatchString(earlier.code))
+		if encloses || len(undefined) < count {
+			f.raise(earlier, relevance-direct, toCallers)
+		} else if earlier.isBranch() {
+			f.raise(earlier, relevance-indirect, toCallers)
+		}
+		indent = min(indent, earlier.indent)
+	}
+	for _, name := range s.reads {
+		for _, writer := range f.writers[name] {
+			f.raise(writer, relevance-indirect, true)
+		}
+	}
+	for _, callee := range f.calledBy(s) {
+		for _, result := range callee.body {
+			if exit.MatchString(result.code) || len(callee.body) == 1 {
+				f.raise(result, relevance-direct, false)
+			}
+		}
+	}
+	for _, caller := range s.in.callers {
+		if toCallers {
+			caller.relays = len(caller.writes) == 0 && !caller.isBranch()
+			f.raise(caller, relevance-direct, true)
+		}
+	}
+}
+
+// dependsOn reports whether a statement of the slice uses a name.
+func (f *flow) dependsOn(name string) bool {
+	return slices.ContainsFunc(f.statements, func(s *statement) bool {
+		return s.relevance > 0 && mentions(s.code, []string{name}) > 0
+	})
+}
+
+// guard returns the branch whose body starts with the statement, or nil.
+func (s *statement) guard() *statement {
+	if i := slices.Index(s.in.body, s); i > 0 && s.in.body[i-1].taken() {
+		return s.in.body[i-1]
+	}
+	return nil
+}
+
+// leavesEarly reports whether a statement ends its function or loop at the start of a block, and so skips the rest.
+func (s *statement) leavesEarly() bool {
+	i := slices.Index(s.in.body, s)
+	return exit.MatchString(s.code) && i > 0 && s.in.body[i-1].indent < s.indent
+}
+
+// guardsExit reports whether a branch has led straight to an early exit.
+func (s *statement) guardsExit() bool {
+	return s.taken() && s.in.body[slices.Index(s.in.body, s)+1].leavesEarly()
+}
+
+// taken reports whether the body of a branch ran.
+func (s *statement) taken() bool {
+	next := slices.Index(s.in.body, s) + 1
+	return s.isBranch() && next < len(s.in.body) && s.in.body[next].indent > s.indent
+}
+
+// skipped returns the first lines that a branch has kept from running: its body, or those after its early exit.
+func (s *statement) skipped() (lines []syntax) {
+	const mostLines = 8
+	indent := s.indent + 1
+	if s.guardsExit() {
+		indent = s.indent
+	} else if !s.isBranch() || s.taken() {
+		return nil
+	}
+	for i := 1; i <= mostLines; i++ {
+		line := readLine(s.line.file.Line(s.line.Number + i))
+		if line.code != "" && line.indent < indent {
+			break
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// isAccessor reports whether a function has only chosen a result, and has no name that ties it to the broken rule.
+func (in *function) isAccessor(names []string) bool {
+	acts := func(s *statement) bool {
+		return !s.isBranch() && !exit.MatchString(s.code) && !strings.HasPrefix(s.code, "func ")
+	}
+	return len(in.callers) > 0 && !slices.ContainsFunc(in.body, acts) && mentions(in.name, names) == 0
+}
+
+// handler returns the outermost function that has one of some names and does more than delegate, or nil.
+func (f *flow) handler(names []string) *function {
+	const fewestStatements = 3
+	for _, in := range f.functions {
+		if len(in.body) >= fewestStatements && !in.body[0].line.Concurrent && mentions(in.name, names) > 0 &&
+			!slices.ContainsFunc(in.body, func(s *statement) bool { return transport.MatchString(s.code) }) {
+			return in
+		}
+	}
+	return nil
+}
