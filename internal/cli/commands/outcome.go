@@ -65,6 +65,7 @@ var wentWrong = []struct{ kind, one, several string }{
 	{"timeout", "forced timeout", "forced timeouts"},
 	{"timers", "timer fault", "timer faults"},
 	{"hold", "message hold", "message holds"},
+	{"thread-stall", "thread stall", "thread stalls"},
 	{"network", "link change", "link changes"},
 	{"apply", "slow state machine", "slow state machines"},
 }
