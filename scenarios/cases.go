@@ -111,6 +111,11 @@ func checkProvoked(r *Result, own bool) {
 	if in := r.Interruption; in != nil && !in.Tested {
 		all = append(all, verdict.Unchecked{Check: "interrupt " + in.Activity, Reason: in.Reason, Remedy: in.Remedy})
 	}
+	if in := r.Interruption; in != nil && in.Tested && in.Skipped != "" {
+		r.Instance = "no check failed, but " + in.Skipped
+		r.Omissions = append(slices.Clip(r.Omissions), noeffect.Note{Topic: "probes", Reason: in.Skipped})
+		r.NotExercised = noeffect.Lines(r.Omissions)
+	}
 	for _, missed := range all {
 		missed.Expected = own
 		if own {

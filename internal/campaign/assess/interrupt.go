@@ -38,8 +38,11 @@ type ActivityRecord struct {
 	// Possible counts the combinations of step, fault and load, and Tested those whose probes have all run.
 	Possible int `json:"possible"`
 	Tested   int `json:"tested"`
-	// Backlog is the largest with which the activity was completed.
+	// Backlog is the largest with which a fault was tested.
 	Backlog int `json:"backlog"`
+	// Incomplete counts the runs in which the fault or a probe was left out. Reason is that of the first.
+	Incomplete int    `json:"incomplete"`
+	Reason     string `json:"reason,omitempty"`
 
 	// recordings holds the runs without a fault, and trials the other ones that count.
 	recordings []recording
@@ -63,12 +66,19 @@ func (a *ActivityRecord) add(run *scenarios.Result) {
 	case report == nil:
 	case report.Fault == "":
 		a.recordings = append(a.recordings, recording{report, run.Seed})
-		if report.Tested {
-			a.Backlog = max(a.Backlog, report.Backlog)
-		}
 	case report.Tested:
 		a.Tried, a.trials = appendNew(a.Tried, report.Step), appendNew(a.trials, report.Trial)
-		a.Tested = len(a.trials)
+		a.Tested, a.Backlog = len(a.trials), max(a.Backlog, report.Backlog)
+		a.noteIncomplete(report.Skipped)
+	case report.Then == "": // a second activity is planned without knowing that there will be a second leader
+		a.noteIncomplete(report.Reason)
+	}
+}
+
+func (a *ActivityRecord) noteIncomplete(reason string) {
+	if reason != "" {
+		a.Incomplete++
+		a.Reason = cmp.Or(a.Reason, reason)
 	}
 }
 
@@ -119,7 +129,18 @@ func (r *Row) activityOutcome() (outcome, text string) {
 	if r.limited {
 		text += "; reached the limit of system calls"
 	}
+	if a.Incomplete > 0 {
+		return rule.Partly, fmt.Sprintf("%s; in %s, %s", text, countRuns(uint64(a.Incomplete)), a.Reason)
+	}
 	return Passed, text
+}
+
+// transferFailed reports whether the subject offers transfers, and none has happened even without a fault. Either the
+// request or the code is wrong.
+func (r *Row) transferFailed() bool {
+	excused := func(one recording) bool { return !one.Unfinished }
+	return r.IsActivity() && r.Case.Trial.Activity == interruption.Transfer && len(r.activity.recordings) > 0 &&
+		!slices.ContainsFunc(r.activity.recordings, excused)
 }
 
 // Interrupt runs a quick sweep of some activities, up to its first new failure. known may be nil.
@@ -221,19 +242,40 @@ func (s *activitySweep) run(ctx context.Context) {
 // batch. A larger batch than every activity can afford is exceeded only by that catch-up.
 func (s *activitySweep) findBacklog(ctx context.Context) int {
 	row := s.rowOf(interruption.CatchUp)
-	if row == nil || row.activity.recorded(s.seed, 0) == nil {
+	if row == nil { // its result was not asked for
+		file := s.load(s.rows[0], interruption.Trial{Activity: interruption.CatchUp, Backlog: firstBacklog})
+		if s.err != nil {
+			return minBacklog
+		}
+		o := s.Sweep.Run
+		o.Canceled = ctx.Err
+		return beyondBatch(file.Run(s.seed, o).Interruption)
+	}
+	if row.activity.recorded(s.seed, 0) == nil {
 		return minBacklog
 	}
 	for _, writes := range []int{firstBacklog, longBacklog} {
 		s.try(ctx, interruption.Trial{Activity: interruption.CatchUp, Backlog: writes})
-		switch recorded := row.activity.recorded(s.seed, writes); {
-		case recorded == nil:
-			return minBacklog
-		case recorded.Batch < maxBacklog:
-			return max(recorded.Batch+2, minBacklog)
+		if recorded := row.activity.recorded(s.seed, writes); recorded == nil || recorded.Batch > 0 {
+			return beyondBatch(recorded)
 		}
 	}
 	return minBacklog
+}
+
+// beyondBatch returns the backlog for all activities. The report of the catch-up may be nil.
+func beyondBatch(catchUp *interruption.Report) int {
+	if catchUp == nil || catchUp.Batch >= maxBacklog {
+		return minBacklog
+	}
+	return max(catchUp.Batch+2, minBacklog)
+}
+
+// load returns the scenario of a trial, with the selection of faults that a row has. It records any error.
+func (s *activitySweep) load(row *Row, t interruption.Trial) scenarios.File {
+	file, err := scenarios.LoadFor(s.subject(), t.Path()+row.File.Path[len(row.Case.Path()):])
+	s.err = cmp.Or(s.err, err)
+	return file
 }
 
 func (s *activitySweep) rowOf(activity string) *Row {
@@ -251,10 +293,8 @@ func (s *activitySweep) try(ctx context.Context, trials ...interruption.Trial) {
 	var jobs []scenarios.Job
 	for _, t := range trials {
 		row := s.rowOf(t.Activity)
-		faults := row.File.Path[len(row.Case.Path()):]
-		file, err := scenarios.LoadFor(s.subject(), t.Path()+faults)
-		if err != nil {
-			s.err = err
+		file := s.load(row, t)
+		if s.err != nil {
 			return
 		}
 		s.index[file.Path] = row

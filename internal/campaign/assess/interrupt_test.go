@@ -74,3 +74,27 @@ func TestFaultThatWasNotInjectedIsNoPass(t *testing.T) {
 		require.NotEmpty(t, r.WhyInconclusive())
 	}
 }
+
+func TestActivityLineShowsWhatWasLeftOut(t *testing.T) {
+	f, err := scenarios.Load("interrupt/transfer")
+	require.NoError(t, err)
+	faulted := interruption.Trial{Activity: interruption.Transfer, Step: interruption.End, Fault: interruption.CrashAll}
+	assessed := func(reports ...interruption.Report) *Assessment {
+		a := New([]scenarios.File{f}, nil)
+		for _, report := range reports {
+			a.Add(&scenarios.Result{File: f.Path, Verdict: scenarios.Pass, Interruption: &report})
+		}
+		return a
+	}
+	complete := interruption.Report{Trial: faulted, Tested: true}
+	require.Equal(t, Passed, assessed(complete).Rows[0].Line().Outcome)
+	for _, report := range []interruption.Report{
+		{Trial: faulted, Tested: true, Skipped: "n2 never led"}, {Trial: faulted, Reason: "n2 never led"},
+	} {
+		l := assessed(complete, report).Rows[0].Line()
+		require.Equal(t, rule.Partly, l.Outcome)
+		require.Contains(t, l.Text, "in 1 run, n2 never led")
+	}
+	require.Contains(t, assessed(interruption.Report{Unfinished: true}).WhyInconclusive(), "never did")
+	require.Empty(t, assessed(interruption.Report{Unfinished: true}, interruption.Report{}).WhyInconclusive())
+}

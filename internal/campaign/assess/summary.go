@@ -91,6 +91,8 @@ func (a *Assessment) WhyInconclusive() string {
 	switch {
 	case a.Skips(OverLimit):
 		return OverLimit.String()
+	case slices.ContainsFunc(a.Rows, (*Row).transferFailed):
+		return "the leader was asked to hand over without any fault, and never did; check the request and its handler"
 	case slices.ContainsFunc(a.Rows, isCase) && !slices.ContainsFunc(a.Rows, tested):
 		return "no case was tested"
 	case a.OnlyCases() && slices.Contains(a.UntestedAreas(), string(rule.Replication)) &&

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 
 	"raftsim/internal/campaign/assess"
 )
@@ -82,7 +83,7 @@ func (r *runner) print(out Streams, interrupted bool, untested string) Exit {
 		totals[unreachedState] = uint64(len(sum.Unreached))
 		printOutcome(out, took, t.Virtual(), totals, sum.Interrupted)
 	}
-	if untested != "" && !hasRules {
+	if untested != "" && (!hasRules || !strings.Contains(t.RulesSummary(), untested)) {
 		out.Printf("inconclusive: %s\n", untested)
 	}
 	if f.coverage {

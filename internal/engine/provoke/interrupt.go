@@ -41,6 +41,8 @@ type sweepTrial struct {
 	isolated []raft.NodeID
 	// abandoned is set once the remaining probes would show nothing.
 	abandoned bool
+	// showedMembers is set once a leader has passed all of [checkFollowers].
+	showedMembers bool
 }
 
 // InterruptGap returns the reason why a subject cannot run a trial, or the zero Gap.
@@ -81,6 +83,9 @@ func Interrupt(env Env, want script.Interrupt) (*interruption.Report, []timeline
 	if gap := InterruptGap(env.Subject, caps, want); gap.Open() {
 		return Unsupported(want, gap), nil
 	}
+	if activityNamed(want.Activity).movesLeader && env.Play.Watch.Hidden() {
+		return Unsupported(want, capability.Gap{Reason: "nothing shows which node leads", Remedy: caps.Leader().Remedy}), nil
+	}
 	env.load = want.Load
 	d := newDriver(env, want.Without)
 	defer func() { d.trace.detach() }()
@@ -105,6 +110,7 @@ func (x *sweepTrial) run(a sweepActivity) {
 		return
 	}
 	completed := x.perform(a)
+	x.Unfinished = x.fault == nil && !completed && !d.over
 	switch {
 	case x.fault != nil && x.hit == nil:
 		x.missed("the step " + x.Step + " did not occur")
@@ -161,7 +167,7 @@ func (x *sweepTrial) perform(a sweepActivity) (completed bool) {
 	d.Interrupting(fmt.Sprintf("in the activity %s, without a fault at any step", a.name))
 	x.steps.begin(x, a.heartbeats)
 	defer x.steps.end()
-	if a.name != interruption.Formation { // before the first boot, there is nothing to interrupt
+	if !a.startsByItself {
 		x.steps.reach(&step{name: interruption.Start})
 		d.wait(0)
 	}

@@ -26,14 +26,18 @@ type sweepActivity struct {
 	start func(*sweepTrial) (done func() bool)
 	// heartbeats is set if they are among its steps.
 	heartbeats bool
+	// startsByItself is set if a timer starts it, so that it has no step before its first message or file operation.
+	startsByItself bool
+	// movesLeader is set if only a new leader shows it completed.
+	movesLeader bool
 }
 
 func sweepActivities() []sweepActivity {
 	const writes = capability.Writes
 	crash := []subject.Fault{subject.FaultCrash}
 	return []sweepActivity{
-		{name: interruption.Formation, start: startFormation},
-		{name: interruption.Election, prepare: prepareElection, start: startElection},
+		{name: interruption.Formation, start: startFormation, startsByItself: true},
+		{name: interruption.Election, prepare: prepareElection, start: startElection, startsByItself: true, movesLeader: true},
 		{name: interruption.Write, needs: writes, start: startWrite},
 		{name: interruption.Read, needs: writes | capability.Reads, start: startRead, heartbeats: true},
 		{name: interruption.Restart, faults: crash, prepare: prepareRestart, start: startReturn},
@@ -125,14 +129,12 @@ func prepareElection(x *sweepTrial) bool {
 // startElection isolates the leader. The first node to campaign is the target.
 func startElection(x *sweepTrial) func() bool {
 	d, rest := x.d, without(x.d.voters(), x.leader)
-	if x.hit == nil {
-		x.isolated = just(x.leader)
-		d.split(rest)
-	}
+	x.isolated = just(x.leader)
+	d.split(rest)
 	x.steps.candidates = rest
 	return func() bool {
 		leader := d.leader()
-		if d.watch.Hidden() || !slices.Contains(rest, leader) {
+		if !slices.Contains(rest, leader) {
 			return false
 		}
 		return !d.readsMessages() || slices.ContainsFunc(rest, func(id raft.NodeID) bool {
@@ -242,8 +244,10 @@ func requested(name string, prepare func(*sweepTrial) bool, op operation, more .
 	if op == opTransfer {
 		fault = subject.FaultTransfer
 	}
+	movesLeader := op == opTransfer || name == interruption.LeaderRemoval
 	return sweepActivity{
 		name: name, prepare: prepare, operations: append([]operation{op}, more...), faults: []subject.Fault{fault},
+		movesLeader: movesLeader,
 		start: func(x *sweepTrial) func() bool {
 			about := x.target
 			if name == interruption.LeaderRemoval {
@@ -252,8 +256,8 @@ func requested(name string, prepare func(*sweepTrial) bool, op operation, more .
 			asked := x.d.ask(op, x.leader, about)
 			x.write(x.leader, x.Backlog) // the change commits in a batch, and snapshots are taken around it
 			return func() bool {
-				// A leader that has removed itself need not answer.
-				return asked.confirmed() || about == x.leader && cmp.Or(x.d.leader(), about) != about
+				// A leader that has removed itself need not answer, and one that hands over may choose its successor.
+				return asked.confirmed() || movesLeader && cmp.Or(x.d.leader(), x.leader) != x.leader
 			}
 		},
 	}

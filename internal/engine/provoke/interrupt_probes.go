@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 )
@@ -29,6 +30,7 @@ func sweepProbes() []sweepProbe {
 	powerLast := func(x *sweepTrial) bool { return !diskError(x) && x.d.allows(subject.FaultCrash) }
 	return []sweepProbe{
 		{func(x *sweepTrial) bool { return x.isolated != nil && !diskError(x) }, useBothSides},
+		{(*sweepTrial).leaderKeepsMajority, serveWithoutTarget},
 		{func(x *sweepTrial) bool { return x.Then != "" }, startSecondActivity},
 		{func(x *sweepTrial) bool { return diskError(x) && x.Backlog > 0 }, writeOn},
 		{diskError, cutAllPower},
@@ -84,6 +86,23 @@ func useBothSides(x *sweepTrial) {
 	}
 }
 
+// leaderKeepsMajority reports whether the fault leaves the leader with a majority of every configuration.
+func (x *sweepTrial) leaderKeepsMajority() bool {
+	needsTarget := x.Activity == interruption.LeaderRemoval || x.Activity == interruption.Formation
+	return x.hit != nil && x.Fault == interruption.IsolateTarget && !needsTarget
+}
+
+// serveWithoutTarget requires that an activity which cannot finish does not block the cluster. Healing would let it
+// finish, so the target goes down with its messages before the progress check decides.
+func serveWithoutTarget(x *sweepTrial) {
+	d := x.d
+	if d.commit(without(d.running(), x.target), 1) == raft.None && d.allows(subject.FaultCrash) {
+		d.crash(x.up(just(x.target))...)
+		d.endFaults()
+		d.over = d.over || !d.CheckProgress()
+	}
+}
+
 // startSecondActivity asks the next leader for another activity while the first may be half finished.
 func startSecondActivity(x *sweepTrial) {
 	d, leader := x.d, x.d.leader()
@@ -99,7 +118,14 @@ func startSecondActivity(x *sweepTrial) {
 	case interruption.LeaderRemoval:
 		about = leader
 	}
-	d.until(d.timeouts(2)+d.bootTime(), d.ask(activityNamed(x.Then).operations[0], leader, about).confirmed)
+	d.wait(d.heartbeats(1)) // a leader refuses changes until its first commit
+	asked := d.ask(activityNamed(x.Then).operations[0], leader, about)
+	begins := func(e *event) bool {
+		return e.From == leader && (carriesConfiguration(e.Message) || e.Kind == wire.TimeoutNow)
+	}
+	if !d.until(d.timeouts(2)+d.bootTime(), asked.confirmed) && d.trace.first(asked.from, begins) == nil {
+		x.missed("the next leader did not begin the second activity")
+	}
 	useBothSides(x)
 }
 
@@ -181,6 +207,12 @@ func letAllLead(x *sweepTrial) {
 	d := x.d
 	order := slices.Concat(just(d.leader()), just(x.victim), just(x.target), d.running())
 	x.inspectLeaders(order)
+	switch {
+	case d.watch.Hidden():
+		x.Skipped = "nothing shows which node leads, so the nodes did not lead in turn"
+	case len(d.members.changes) > 0 && !x.showedMembers:
+		x.Skipped = "no leader showed which voters it counts"
+	}
 }
 
 // restartUnderVictim cuts the power of all nodes, and then has the one that the activity has affected most lead. The
@@ -225,7 +257,7 @@ func (x *sweepTrial) inspectLeaders(order []raft.NodeID) {
 			r.checkAgainst(reference, v)
 		}
 		if v.own && d.leader() == id {
-			checkFollowers(d, id)
+			x.showedMembers = checkFollowers(d, id) || x.showedMembers
 		}
 	}
 	d.over = d.over || !d.CheckHistory()
@@ -234,7 +266,7 @@ func (x *sweepTrial) inspectLeaders(order []raft.NodeID) {
 // inspect makes a node the leader if anything shows who leads, and reads the keys there. If that fails, the progress
 // check looks for the cause.
 func (x *sweepTrial) inspect(r *replicas, id raft.NodeID) *view {
-	d, v := x.d, &view{node: id}
+	d, v, from := x.d, &view{node: id}, x.d.trace.mark()
 	reads := d.watch.Capabilities().Has(capability.Reads) && len(r.compared) > 0
 	for range 2 {
 		v.own = !d.watch.Hidden() && (handOver(r, id) || len(d.voters()) < 3 && makeLeader(d, id) || r.lead(id))
@@ -248,6 +280,9 @@ func (x *sweepTrial) inspect(r *replicas, id raft.NodeID) *view {
 		if !v.own {
 			break
 		}
+	}
+	if !v.own && d.readsMessages() {
+		checkVoterCampaigns(d, from, id)
 	}
 	x.missed(fmt.Sprintf("%v did not lead and serve the reads", id))
 	x.abandoned = r.converge() == raft.None
@@ -295,7 +330,9 @@ func (x *sweepTrial) electInTurn(order []raft.NodeID) {
 			continue
 		}
 		if makeLeader(d, id) {
-			checkFollowers(d, id)
+			x.showedMembers = checkFollowers(d, id) || x.showedMembers
+		} else {
+			x.Skipped = fmt.Sprintf("%v did not become the leader", id)
 		}
 	}
 	d.recover()

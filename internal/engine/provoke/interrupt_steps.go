@@ -40,6 +40,8 @@ type stepRecorder struct {
 	told   map[news]bool
 	// heartbeats is set if they are part of the activity.
 	heartbeats bool
+	// largest is the most entries that one message to the target has had.
+	largest int
 	// candidates, if set, lists the nodes of which the first to act becomes the target.
 	candidates []raft.NodeID
 	// named is each node's latest change of a directory.
@@ -111,8 +113,11 @@ func (r *stepRecorder) onMessage(e *event) {
 	if e.campaigns(e.From) && slices.Contains(r.candidates, e.From) {
 		x.target, r.candidates = e.From, nil
 	}
-	if e.To == x.target {
-		x.Batch = max(x.Batch, len(e.Entries))
+	if e.To == x.target && len(e.Entries) > r.largest {
+		r.largest, x.Batch = len(e.Entries), 0
+		if e.End() < e.node.led.index {
+			x.Batch = r.largest
+		}
 	}
 	noun, index := describeNews(e, &x.d.trace.nodes[e.To], r.heartbeats)
 	n := news{fmt.Sprintf("%s-sends-%s-to-%s", r.part(e.From), noun, r.part(e.To)), position{e.Term, index}}

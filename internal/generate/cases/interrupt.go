@@ -24,7 +24,7 @@ func InterruptPaths() (paths []string) {
 func trialCase(t interruption.Trial) *Case {
 	return &Case{
 		Name: t.Path(), Title: "interrupted " + t.Activity, Trial: &t, about: interruption.Named(t.Activity).About,
-		Happened: "all probes ran", write: func(w *writer) { w.trial(t) },
+		Happened: "no check failed", write: func(w *writer) { w.trial(t) },
 	}
 }
 

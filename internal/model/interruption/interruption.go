@@ -189,6 +189,8 @@ func Parse(path string) (Trial, error) {
 		return unknown("fault", t.Fault, Faults())
 	case t.Then != "" && !Named(t.Then).Requested:
 		return unknown("second activity", t.Then, RequestedNames())
+	case t.Then != "" && !IsolatesLeader(t.Fault):
+		return Trial{}, fmt.Errorf("a second activity needs the fault %s or %s", IsolateLeader, IsolateBoth)
 	}
 	return t, nil
 }
@@ -213,10 +215,14 @@ type Report struct {
 	Trial
 	// Steps lists the distinct steps of a trial without a fault, if its activity was completed.
 	Steps []Step `json:"steps,omitempty"`
-	// Batch is the largest number of entries that the target was sent in one message.
+	// Batch is the number of entries in the largest message to the target, if its sender had more. Otherwise it is 0.
 	Batch int `json:"batch,omitempty"`
 	// Tested is set if the activity was completed, or the fault was injected at its step, and the probes have all run.
 	Tested bool `json:"tested"`
+	// Skipped, if set, says which part of a probe could not run.
+	Skipped string `json:"skipped,omitempty"`
+	// Unfinished is set if the activity was started without a fault, and was not completed.
+	Unfinished bool `json:"unfinished,omitempty"`
 	// Unsupported is set if no run can test the activity with this subject.
 	Unsupported bool `json:"unsupported,omitempty"`
 	// Reason says why the trial was not tested. Remedy, which may be empty, says what to change.

@@ -105,7 +105,7 @@ func candidates(recorded *Report, second []string) (all []*candidate) {
 		for _, fault := range step.Faults {
 			t := Trial{Activity: recorded.Activity, Backlog: recorded.Backlog, Step: step.Name, Fault: fault}
 			all = append(all, &candidate{Trial: t, aspects: aspectsOf(t, step)})
-			if !isolatesLeader(fault) || t.Backlog > 0 {
+			if !IsolatesLeader(fault) || t.Backlog > 0 {
 				continue
 			}
 			for _, then := range second {
@@ -119,7 +119,8 @@ func candidates(recorded *Report, second []string) (all []*candidate) {
 	return all
 }
 
-func isolatesLeader(fault string) bool { return fault == IsolateLeader || fault == IsolateBoth }
+// IsolatesLeader reports whether a fault lets another node lead while it lasts.
+func IsolatesLeader(fault string) bool { return fault == IsolateLeader || fault == IsolateBoth }
 
 // The weights of aspects. An error at a new site outweighs anything else.
 const (

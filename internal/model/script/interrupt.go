@@ -58,7 +58,9 @@ func (r *reader) interrupt(f fields, want pair, without []string) (Interrupt, bo
 		r.at(want.pos, "a scenario can interrupt only one activity; use then for a second one")
 	case hasFault != (f.get("step") != nil):
 		r.at(want.pos, "step and fault go together; without both, a replay lists the steps")
-	case f.get("then") != nil && !hasFault:
+	case in.Activity == interruption.Formation && len(r.to.Timeline) > 0:
+		r.on(want.value, "the formation is interrupted from the first boot on, so remove the timeline")
+	case f.get("then") != nil && !interruption.IsolatesLeader(in.Fault):
 		r.on(f.get("then"), "then starts an activity under the next leader; add a step, and fault: isolate-leader")
 	}
 	return in, len(r.errs)+r.more == before

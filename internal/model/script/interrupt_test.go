@@ -14,14 +14,16 @@ func readExpecting(items string) (*script.Scenario, error) {
 }
 
 func TestInterruptSurvivesFormatting(t *testing.T) {
-	s, err := readExpecting("{interrupt: join, backlog: 9, step: target-syncs-wal.2, fault: delay, then: join, " +
+	s, err := readExpecting("{interrupt: join, backlog: 9, step: target-syncs-wal.2, fault: isolate-both, then: join, " +
 		"without: [disk-error], snapshot_writes: 50}")
 	require.NoError(t, err)
 	s, err = script.Read("a.yaml", script.Format(s))
 	require.NoError(t, err)
 	got, _ := s.Interrupt()
 	require.Equal(t, script.Interrupt{
-		Trial:   interruption.Trial{Activity: "join", Backlog: 9, Step: "target-syncs-wal.2", Fault: "delay", Then: "join"},
+		Trial: interruption.Trial{
+			Activity: "join", Backlog: 9, Step: "target-syncs-wal.2", Fault: "isolate-both", Then: "join",
+		},
 		Without: []string{"disk-error"}, Load: script.SnapshotLoad{Writes: 50},
 	}, got)
 	require.Equal(t, 5, script.AllNodes(s))
@@ -29,13 +31,15 @@ func TestInterruptSurvivesFormatting(t *testing.T) {
 
 func TestMalformedInterruptIsRejected(t *testing.T) {
 	for items, want := range map[string]string{
-		"{interrupt: jion}":                           "jion",
-		"{interrupt: join, step: start}":              "step and fault go together",
-		"{interrupt: join, fault: delay}":             "step and fault go together",
-		"{interrupt: join, step: soon, fault: delay}": "is not a step",
-		"{interrupt: join, then: transfer}":           "add a step",
-		"{interrupt: join}, {interrupt: read}":        "only one activity",
-		"{rule: failover, step: start}":               "only with interrupt",
+		"{interrupt: jion}":                                          "jion",
+		"{interrupt: join, step: start}":                             "step and fault go together",
+		"{interrupt: join, fault: delay}":                            "step and fault go together",
+		"{interrupt: join, step: soon, fault: delay}":                "is not a step",
+		"{interrupt: join, then: transfer}":                          "add a step",
+		"{interrupt: join}, {interrupt: read}":                       "only one activity",
+		"{interrupt: join, step: end, fault: crash-all, then: join}": "isolate-leader",
+		"{interrupt: formation}]\ntimeline: [{at: 0s, crash: n1}":    "remove the timeline",
+		"{rule: failover, step: start}":                              "only with interrupt",
 	} {
 		_, err := readExpecting(items)
 		require.ErrorContains(t, err, want, items)

@@ -26,6 +26,7 @@ func TestEachProbeRevealsABug(t *testing.T) {
 		// both sides
 		"transfer-keeps-lease/" + deposedByTransfer,
 		"removed-leader-counts/leader-removal/start/isolate-both",
+		"transfer-never-ends/transfer/start/isolate-target",
 		// silence, and lone requests
 		"idle-not-resent/catch-up",
 		"read-needs-write/write/end/crash-all",
