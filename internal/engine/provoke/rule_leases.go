@@ -15,7 +15,8 @@ import (
 var _ = define(250, outliveLeases, rule.Rule{
 	Name: rule.Leases, Title: "leases end in time", Area: rule.Membership, Section: "dissertation §6.4.1", Nodes: 3,
 	Needs: rule.Messages | rule.Writes | rule.Reads | rule.Transfers, Later: true,
-	About:      "Clients read at a leader that was replaced early: by a transfer, after late replies, or by a restarted voter.",
+	About: "Clients read at a leader that was replaced early: " +
+		"by a transfer, after late replies, or by a restarted voter.",
 	Statements: []string{failure.RuleConfirmRead}, Symptoms: []string{"linearizability"},
 }, requires(staleRead, afterTransfer, afterLateTransfer, afterSlowReplies, afterVoterRestart))
 

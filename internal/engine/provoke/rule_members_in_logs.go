@@ -11,7 +11,8 @@ import (
 var _ = define(220, membersFromLogs, rule.Rule{
 	Name: "members-in-logs", Title: "members follow the log", Area: rule.Membership, Section: "dissertation §4.1",
 	Nodes: 3, Needs: rule.Messages | rule.Writes | rule.Crashes | rule.Members, Later: true,
-	About:      "A node leads after it has caught up on a change, restarted, or lost a change; a removed node joins again.",
+	About: "A node leads after it has caught up on a change, restarted, or lost a change; " +
+		"a removed node joins again.",
 	Statements: append(aboutVoters(), failure.RuleLatestConfig), Symptoms: append(lostWrites(), "progress"),
 }, requires(wrongMembers, changeInBacklog, changeAtBoot, ownJoinAtBoot, changeTruncated, joinedAgain))
 

@@ -11,7 +11,8 @@ import (
 var _ = define(230, overlappingChanges, rule.Rule{
 	Name: "one-change", Title: "one change at a time", Area: rule.Membership, Section: "dissertation §4.1", Nodes: 5,
 	Needs: rule.Messages | rule.Writes | rule.Members, Later: true,
-	About:      "A leader without a majority is asked for a second removal, and a new leader for one before its first commit.",
+	About: "A leader without a majority is asked for a second removal, " +
+		"and a new leader for one before its first commit.",
 	Statements: []string{failure.RuleOneChange, failure.RuleOwnEntryFirst}, Symptoms: lostWrites(),
 },
 	requires(armed(changesOverlap), duringOwnChange, duringInheritedChange),
@@ -94,17 +95,23 @@ func removeTwo(d *driver) {
 		return
 	}
 	marked := configurationSince(d, from, leader, base.index) != nil
+	sentTo := func(id raft.NodeID) bool {
+		entry := func(e *event) bool { return e.leads(leader) && e.To == id && e.End() > base.index }
+		return d.trace.first(from, entry) != nil
+	}
+	// A leader that has already dropped the first node uses a change as soon as it has appended it.
+	d.wait(d.moment())
+	atOnce := sentTo(second) && !sentTo(first)
 	askSecond := func(at, follower raft.NodeID, what string) {
 		from, end := d.trace.mark(), d.trace.nodes[at].led
 		committed, led := removeConfined(d, at, second)
-		replicated := d.trace.first(from, func(e *event) bool { return e.leads(at) && e.To == first }) != nil
 		switch {
 		case committed || marked && len(configurationsAfter(d, from, at, end)) > 0:
 			d.fail(changesOverlap, failure.Fields{
 				Node: at, Peer: second, Other: first, Term: raft.Term(end.term), Voters: voters,
 				Group: slices.Sorted(slices.Values([]raft.NodeID{at, follower})),
 			})
-		case led && (marked || !replicated): // a leader that has dropped the first node uses changes at once
+		case led && (marked || atOnce):
 			d.saw(what, 1)
 		case led:
 			cannot(d, "neither the entries nor the leader's quorum would show a second change", what)

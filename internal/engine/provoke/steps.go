@@ -34,8 +34,9 @@ func (d *driver) settle() raft.NodeID {
 			break
 		}
 		followed := d.followed(leader, d.running())
-		d.wait(d.Play.Scenario.Network.Latency.Max)             // for the replies, without which a leader may send nothing more
-		if len(d.voters()) < 3 && len(d.members.changes) == 0 { // a removal that the timeline requested has committed
+		d.wait(d.Play.Scenario.Network.Latency.Max) // for the replies, without which a leader may send nothing more
+		// a removal that the timeline requested has committed
+		if len(d.voters()) < 3 && len(d.members.changes) == 0 {
 			d.missed(tooSmall)
 			return raft.None
 		}

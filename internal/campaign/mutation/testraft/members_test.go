@@ -68,7 +68,8 @@ func openMembers(t *testing.T, design, bug string) *subject.Subject {
 		text = regexp.MustCompile(`add: .*\n  promote:`).ReplaceAll(text, []byte("add:"))
 	}
 	require.NoError(t, os.WriteFile(file, text, 0o600))
-	under, err := server.Open(file, "-bug="+bug, "-quirk="+strings.NewReplacer(noLearners, "", "plain", "").Replace(design))
+	quirks := strings.NewReplacer(noLearners, "", "plain", "").Replace(design)
+	under, err := server.Open(file, "-bug="+bug, "-quirk="+quirks)
 	require.NoError(t, err)
 	return under
 }
@@ -141,7 +142,7 @@ func TestMemberBugsAreExplained(t *testing.T) {
 	t.Parallel()
 	for bug, want := range map[string]string{
 		"two-changes":              `(?s)changes the members.*changes the members`,
-		"boot-ignores-log-members": `(?s)changes the members.*restarts`,
+		"boot-ignores-log-members": `(?s)changes the members.*n\d starts`,
 		"transfer-keeps-lease":     `had sent TimeoutNow to n\d`,
 	} {
 		o := scenarios.Options{Subject: openMembers(t, "plain", bug)}
