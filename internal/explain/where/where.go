@@ -88,6 +88,9 @@ func Unavailable(o *verdict.Options) *Report {
 
 // OfFailure returns the lines of the steps that a diagnosis points to.
 func (r *Run) OfFailure(d *narrative.Diagnosis) *Report {
+	if r.Result.Fields.LibraryBug != "" {
+		return &Report{Missing: "the bug is in the Raft library; --source --event ID shows any event"}
+	}
 	if failure.Lookup(r.Result.Property, r.Result.Code) == failure.CallBlocked {
 		return &Report{Waiting: strings.Split(r.Result.Stack, "\n"), Missing: "the node is blocked"}
 	}

@@ -133,10 +133,11 @@ func olderSnapshot(w *Witness, id string, f *failure.Fields) (string, bool) {
 		return "", false
 	}
 	if s.newer > s.index && (int64(f.Index) <= s.newer || id == "no-panic/halt") {
-		return fmt.Sprintf("%v received a snapshot of index %d when it had one of index %d", victim, s.index, s.newer), true
+		return fmt.Sprintf("%v %s a snapshot of index %d when it had one of index %d",
+			victim, s.verb, s.index, s.newer), true
 	}
-	return fmt.Sprintf("%v received a snapshot of index %d after it had acknowledged entry %d",
-		victim, s.index, s.acknowledged), false
+	return fmt.Sprintf("%v %s a snapshot of index %d after it had acknowledged entry %d",
+		victim, s.verb, s.index, s.acknowledged), false
 }
 
 // stuckFollowers returns the nodes whose failure to catch up could explain a failure.

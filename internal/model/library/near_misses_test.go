@@ -91,6 +91,15 @@ func TestOlderSnapshotMustUndoAnAcknowledgement(t *testing.T) {
 	require.Equal(t, "hashicorp/older-snapshot", bug)
 }
 
+func TestRepliesOrderSnapshotsThatArriveTogether(t *testing.T) {
+	old, recent := message(wire.Snapshot, 3, 25, 3), message(wire.Snapshot, 3, 50, 3)
+	arrive := all(handles(2, message(wire.Append, 3, 0, 0), true, 0), receives(2, old), receives(2, recent))
+	requireBug(t, "older-snapshot", "durable-promises/entry-deleted", failure.Fields{Index: 26},
+		[]step{all(arrive, replies(2, recent, true, 0), replies(2, old, true, 0))},
+		all(arrive, replies(2, old, true, 0), replies(2, recent, true, 0)),
+		all(arrive, replies(2, recent, true, 0), replies(2, old, false, 0)))
+}
+
 func TestRejectionsMustFollowTheInstalledSnapshot(t *testing.T) {
 	const stuck = "progress/follower-rejects"
 	installs := snapshotOf(20, true)

@@ -27,8 +27,20 @@ timeline:
 expect: audit
 `
 
-// Every matcher sees each of these failures, and none may claim it.
-func TestBrokenStoreIsNoLibraryBug(t *testing.T) {
+// simultaneousSnapshots lets a leader's attempts to send a snapshot reach a follower together.
+const simultaneousSnapshots = `
+duration: 34s
+cluster: {nodes: 3}
+clients: {count: 1, rate: 2/s, mix: {put: 100%}}
+timeline:
+  - {during: 10ms..8s, crash: n3}
+  - {during: 7s..30s, hold: {to: n3, messages: [InstallSnapshot]}}
+  - {during: 29900ms..30100ms, pause: n3}
+  - {during: 30050ms..34s, hold: {to: n3}}
+`
+
+// buildApplication builds examples/library with the switches in testdata, and returns its server file.
+func buildApplication(t *testing.T) string {
 	tier.Require(t, tier.CI)
 	nativetest.Require(t)
 	dir := t.TempDir()
@@ -39,13 +51,32 @@ func TestBrokenStoreIsNoLibraryBug(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(main, bytes.Replace(text, []byte("raft.NewRaft"), []byte("newBrokenRaft"), 1), 0o600))
 	nativetest.Go(t, "-C", dir, "build", "-trimpath", "-buildvcs=false", "-o", "settings", ".")
+	return filepath.Join(dir, "server.yaml")
+}
 
+// The follower's threads decide the order of the snapshots, and in most runs the newest is not the last.
+func TestOlderSnapshotIsTheLibrarysBug(t *testing.T) {
+	under, err := server.Open(buildApplication(t), "-eager")
+	require.NoError(t, err)
+	for seed := range uint64(20) {
+		r := scenariotest.Parse(t, simultaneousSnapshots).Run(seed+1, scenarios.Options{Subject: under})
+		if r.Code == "entry-deleted" {
+			require.Equal(t, "hashicorp/older-snapshot", r.Fields.LibraryBug, "%s\n%s", r.Line(), r.Fields.LibraryEvidence)
+			return
+		}
+	}
+	t.Fatal("the bug did not show")
+}
+
+// Every matcher sees each of these failures, and none may claim it.
+func TestBrokenStoreIsNoLibraryBug(t *testing.T) {
+	file := buildApplication(t)
 	for bug, name := range map[string]string{
 		"refuses-gaps": "", "deletes-too-much": "", "oldest-snapshot": "",
 		"volatile-entries": rule.DurableEntries, "volatile-vote": rule.DurableVotes, "volatile-term": rule.DurableVotes,
 	} {
 		t.Run(bug, func(t *testing.T) {
-			under, err := server.Open(filepath.Join(dir, "server.yaml"), "-bug="+bug)
+			under, err := server.Open(file, "-bug="+bug)
 			require.NoError(t, err)
 			f := scenariotest.Parse(t, laggingFollower)
 			if name != "" {

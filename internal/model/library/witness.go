@@ -96,6 +96,8 @@ type snapshot struct {
 	// mismatch is [wire.Message].Mismatch of that rejection, and newer the newest snapshot that the node had before.
 	mismatch bool
 	newer    int64
+	// verb says how far the node is known to have got with an older snapshot.
+	verb string
 }
 
 // NewWitness returns a witness for a run of a number of nodes, or nil if the library is nil or has no known bugs.
@@ -190,9 +192,14 @@ func (w *Witness) Delivered(m *wire.Message) {
 		n.latest = max(n.latest, m.Term)
 	case wire.Snapshot:
 		n.latest, n.misled = max(n.latest, m.Term), n.candidate
-		if held := max(n.acknowledged, n.newest); m.Index < held {
-			n.older = snapshot{index: m.Index, acknowledged: held, newer: n.newest}
-		}
+		n.noteOlder(m, "received")
+	}
+}
+
+// noteOlder records a snapshot that ends before the entries which the node holds.
+func (n *node) noteOlder(m *wire.Message, verb string) {
+	if held := max(n.acknowledged, n.newest); m.Index < held {
+		n.older = snapshot{index: m.Index, acknowledged: held, newer: n.newest, verb: verb}
 	}
 }
 
@@ -262,6 +269,7 @@ func (n *node) replied(m *wire.Message, now uint64) {
 		}
 	case wire.Snapshot:
 		if m.OK {
+			n.noteOlder(q, "installed") // snapshots that arrive together are installed in any order
 			n.newest = max(n.newest, q.Index)
 		}
 		if m.OK && q.Index != n.snapshot.index {

@@ -9,12 +9,18 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-var bug = flag.String("bug", "", "bug to switch on")
+var (
+	bug   = flag.String("bug", "", "bug to switch on")
+	eager = flag.Bool("eager", false, "take a snapshot every few entries")
+)
 
 func newBrokenRaft(
 	c *raft.Config, fsm raft.FSM, logs, _ *journal, snapshots raft.SnapshotStore, transport raft.Transport,
 ) (*raft.Raft, error) {
 	c.SnapshotThreshold, c.TrailingLogs, c.SnapshotInterval = 20, 10, time.Second
+	if *eager {
+		c.SnapshotThreshold, c.TrailingLogs, c.SnapshotInterval = 4, 2, 300*time.Millisecond
+	}
 	store := brokenStore{logs}
 	return raft.NewRaft(c, fsm, store, store, brokenSnapshots{snapshots}, transport)
 }
