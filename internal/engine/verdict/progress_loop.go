@@ -36,7 +36,8 @@ func (p *progress) snapshotStall(f failure.Fields) stall {
 }
 
 // loopWatch detects a run that only repeats itself: a follower installs a snapshot, accepts no append and gets the
-// same snapshot again, while neither the term nor the leader's log changes.
+// same snapshot again, while neither the term nor the leader's commit index changes. Only a commit can lead to a newer
+// snapshot. The leader's log grows without one, because the new client repeats its write.
 type loopWatch struct {
 	state loopState
 	// since is when that state was first seen, and cycles the count at that time.
@@ -45,9 +46,9 @@ type loopWatch struct {
 }
 
 type loopState struct {
-	node           raft.NodeID
-	term           raft.Term
-	snapshot, last raft.Index
+	node             raft.NodeID
+	term             raft.Term
+	snapshot, commit raft.Index
 }
 
 // endless reports whether waiting any longer would only repeat the loop.
@@ -66,7 +67,12 @@ func (l *loopWatch) endless(p *progress) bool {
 		return false
 	}
 	f, now := &s.fields, p.r.Now()
-	if state := (loopState{f.Node, f.Term, f.Index, p.wire(f.Peer).Last}); state != l.state || f.Count < l.cycles {
+	led := p.wire(f.Peer)
+	state := loopState{f.Node, f.Term, f.Index, led.Commit}
+	if !led.CommitKnown { // any entry may have been committed
+		state.commit = led.Last
+	}
+	if state != l.state || f.Count < l.cycles {
 		*l = loopWatch{state, now, f.Count}
 	}
 	return f.Count-l.cycles >= loopCycles && now-l.since >= loopRounds*p.round(p.nodes, p.latency(p.nodes))

@@ -1,6 +1,7 @@
 package verdict_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -37,9 +38,16 @@ type exchange struct {
 
 // runExchanges runs two nodes whose wire shows the result of next every millisecond.
 func runExchanges(t *testing.T, next func(now time.Duration) []exchange) scenarios.Result {
+	return runEditedExchanges(t, next, func(time.Duration, *wire.Message) {})
+}
+
+// runEditedExchanges also passes each append to edit before it is sent.
+func runEditedExchanges(
+	t *testing.T, next func(now time.Duration) []exchange, edit func(time.Duration, *wire.Message),
+) scenarios.Result {
 	const position, outcome = wire.HasTerm | wire.HasIndex | wire.HasLogTerm, wire.HasTerm | wire.HasOK
 	fields := [wire.Kinds]wire.Fields{
-		wire.Append: position | wire.HasEntries, wire.AppendReply: outcome,
+		wire.Append: position | wire.HasEntries | wire.HasCommit, wire.AppendReply: outcome,
 		wire.Snapshot: position, wire.SnapshotReply: outcome,
 	}
 	tap := wire.NewTap(&wire.Dialect{Fields: fields, Paired: true, Joins: true})
@@ -54,6 +62,7 @@ func runExchanges(t *testing.T, next func(now time.Duration) []exchange) scenari
 			q := &wire.Message{Kind: e.kind, From: 1, To: 2, Has: fields[e.kind], Term: 1, Index: e.index, LogTerm: 1}
 			if e.kind == wire.Append {
 				q.Entries = make([]wire.Entry, 1)
+				edit(w.Now(), q)
 			}
 			reply := &wire.Message{Kind: e.kind + 1, From: 2, To: 1, Has: outcome, Term: 1, OK: e.accepted, Request: q}
 			if e.kind == wire.Append && !e.accepted {
@@ -91,6 +100,35 @@ func TestSnapshotLoopIsNamedAndEndsTheRun(t *testing.T) {
 	require.Equal(t, "follower-needs-snapshot", refused.Code, refused.Line())
 	require.Empty(t, refused.Fields.LibraryEvidence, "the application may have failed to restore it")
 	require.Less(t, 5*endless.Virtual, refused.Virtual)
+
+	growing := func(commits bool) scenarios.Result {
+		next := func(now time.Duration) []exchange { return loop(now, 20, true) }
+		return runEditedExchanges(t, next, func(now time.Duration, m *wire.Message) {
+			added := int64(now / (300 * time.Millisecond))
+			m.Entries = make([]wire.Entry, 1+added)
+			if commits {
+				m.Commit = min(added, 20)
+			}
+		})
+	}
+	retried := growing(false)
+	require.Equal(t, endless.Code, retried.Code, retried.Line())
+	require.Equal(t, endless.Virtual, retried.Virtual, "uncommitted entries cannot end the loop")
+	require.Greater(t, growing(true).Virtual, 2*endless.Virtual, "commits may lead to a newer snapshot")
+
+	// The second snapshot covers every entry that the leader had shown when the wait began.
+	covered := runExchanges(t, func(now time.Duration) []exchange {
+		switch {
+		case now < endless.Virtual-300*time.Millisecond:
+			return loop(now, 20, true)
+		case now/time.Millisecond%2 == 0:
+			return slices.Repeat([]exchange{{wire.Append, 21, false}, {wire.Snapshot, 21, true}}, 4)
+		}
+		return nil
+	})
+	require.Equal(t, endless.Code, covered.Code, covered.Line())
+	require.Contains(t, covered.Detail, "snapshot of index 21")
+	require.Less(t, 3*covered.Virtual, refused.Virtual)
 
 	resent := runExchanges(t, func(now time.Duration) []exchange {
 		if now == time.Millisecond {

@@ -80,9 +80,11 @@ func (p *progress) wireStall() stall {
 			behind = false
 			p.exempt(exemptHidden)
 		}
+		// A snapshot may cover the target. A node that keeps installing it instead of later entries has not caught up.
+		loops := s.Snapshot.Repeats >= resentSnapshots && led.IndexesKnown && !s.AckUnknown && s.Acked < led.Last
 		switch loop := p.snapshotStall(f); {
 		case n.ID == leader:
-		case behind && s.Term == led.Term && loop.kind != nil:
+		case (behind || loops) && s.Term == led.Term && loop.kind != nil:
 			return loop
 		case !s.RepliesKnown:
 			p.exempt(exemptHidden)
