@@ -98,7 +98,9 @@ func stopLeader(d *driver) {
 		// a leader which is only paused or isolated has stopped.
 		d.over = d.allows(subject.FaultCrash) && !d.CheckProgress()
 		if !d.over {
-			d.fail(noFailover, failure.Fields{Node: d.others(leader)[0], Peer: leader, Bound: bound})
+			d.fail(noFailover, failure.Fields{
+				Node: d.others(leader)[0], Peer: leader, Bound: bound, Stall: failure.StallNoCampaign,
+			})
 		}
 	}
 	if serves(d, without(d.voters(), leader)) {

@@ -1,7 +1,10 @@
 package timeline
 
 import (
+	"slices"
+
 	"raftsim/internal/engine/measure"
+	"raftsim/internal/engine/observe"
 	"raftsim/raft"
 	"raftsim/sim"
 )
@@ -40,13 +43,10 @@ func (p *Play) ReachableLeader() raft.NodeID {
 }
 
 // QuorumConnected reports whether some running node can exchange messages with a quorum.
-func (p *Play) QuorumConnected() bool {
-	for _, n := range p.Watch.Running() {
-		if p.Watch.Members.Quorum(func(v raft.Member) bool { return p.Watch.Runs(v) && p.talk(n.ID, v.ID) }) {
-			return true
-		}
-	}
-	return false
+func (p *Play) QuorumConnected() bool { return slices.ContainsFunc(p.Watch.Running(), p.reachesQuorum) }
+
+func (p *Play) reachesQuorum(n *observe.Node) bool {
+	return p.Watch.Members.Quorum(func(v raft.Member) bool { return p.Watch.Runs(v) && p.talk(n.ID, v.ID) })
 }
 
 func (p *Play) talk(a, b raft.NodeID) bool { return a == b || p.delivers(a, b) && p.delivers(b, a) }
@@ -56,7 +56,11 @@ func (p *Play) delivers(from, to raft.NodeID) bool {
 }
 
 // measureLeader is called whenever the result of ReachableLeader may have changed.
-func (p *Play) measureLeader() { p.meter.Leader(p.World.Now(), p.ReachableLeader() != raft.None) }
+func (p *Play) measureLeader() {
+	leader := p.ReachableLeader()
+	p.meter.Leader(p.World.Now(), leader != raft.None)
+	p.leaderships.add(p.leadership(leader))
+}
 
 // acted is called after a timeline entry has started or ended.
 func (p *Play) acted() {

@@ -57,6 +57,8 @@ type Play struct {
 	memory     *sim.Memory
 	membership membership
 	meter      measure.Recorder
+
+	leaderships leaderships
 	// afterEvent is called after every event of a node, unless it is nil.
 	afterEvent    func()
 	contacts      contacts

@@ -111,6 +111,7 @@ func (c *continuation) masks(f *observe.Finding) bool {
 
 // continues implements [observe.Config].Continues.
 func (c *continuation) continues(f *observe.Finding) bool {
+	c.r.classifyFinding(f)
 	if f.Kind == observe.Faulty || c.r.watch == nil {
 		return false
 	}

@@ -54,6 +54,7 @@ func (x *expectations) timing(want *script.Timing) {
 			at = max(at, want.To+l.Value)
 		}
 	}
+	x.r.play.KeepLeaderships()
 	meter := x.r.play.Meter()
 	tracked := meter.Track(want.From, want.To, limits...)
 	by := script.Deadline{At: at, End: want.To == 0 || at > x.r.scenario.Duration}

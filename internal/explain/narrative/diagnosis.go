@@ -204,7 +204,7 @@ func locate(q query, v *Violation, d Diagnosis) Diagnosis {
 	}
 	slices.Sort(d.Evidence)
 	d.Evidence = slices.Compact(d.Evidence)
-	if v.Fields.Joiner != raft.None {
+	if d.Name == ownClusterName {
 		return d
 	}
 	at := v.at

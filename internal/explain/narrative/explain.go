@@ -60,7 +60,7 @@ func (v Violation) resolved() *Violation {
 		v.kind, v.Fields, _ = failure.Recognize(v.Property, v.Detail)
 	}
 	if v.kind == nil {
-		v.kind = &failure.Kind{Detail: "{text}"}
+		v.kind = &failure.Kind{Check: v.Property, Detail: "{text}"}
 		v.Fields.Text = words.Ending(v.Property, v.Detail)
 	}
 	return &v

@@ -105,7 +105,7 @@ func TestStallKeepsTheClassOfItsVerdict(t *testing.T) {
 		for i := range f.Nodes {
 			f.Nodes[i].States = []state{{Up: true, Decoded: true, Status: raft.Status{ID: f.Nodes[i].ID}}}
 		}
-		return f.diagnoseStall(&Violation{Fields: fields, Patience: time.Second, at: 30})
+		return f.diagnoseStall(&Violation{Property: "progress", Fields: fields, Patience: time.Second, at: 30})
 	}
 	d := diagnose(failure.Fields{Stall: failure.StallBehind, Leader: 1, Node: 2})
 	require.Equal(t, SlowLeader, d.Class)
@@ -115,5 +115,27 @@ func TestStallKeepsTheClassOfItsVerdict(t *testing.T) {
 		failure.StallTermIgnored: ignoredTerm, failure.StallUnserved: Unexplained, failure.StallNodeDown: Unexplained,
 	} {
 		require.Equal(t, want, diagnose(failure.Fields{Stall: class}).Class, class)
+	}
+}
+
+func TestJoinerThatHadFollowedIsNotBlamed(t *testing.T) {
+	for acknowledged, want := range map[int]string{3: "stale-read", 7: ownClusterName} {
+		f := scripted(sent{acknowledged: {{Kind: wire.AppendReply, From: 2, To: 1, Match: 4}}})
+		for i := range f.Events {
+			f.Events[i].ID = uint64(i + 1)
+		}
+		v := &Violation{Fields: failure.Fields{Joiner: 2, JoinerEvent: 6}, at: 10}
+		require.Equal(t, want, blameJoiner(f, v, Diagnosis{Name: "stale-read"}).Name)
+	}
+}
+
+func TestTimeoutNowMustHaveArrivedBeforeTheRead(t *testing.T) {
+	request := recording.Transmission{Kind: wire.TimeoutNow, From: 1, To: 2, Term: 3}
+	arrival := request
+	arrival.Delivered = true
+	row := proposer{find: func(f *finder, _ *Violation) Diagnosis { return handoverClause(f, 1, 3, 5) }}
+	for arrived, want := range map[int]string{4: ", after n1 had sent TimeoutNow to n2", 6: ""} {
+		f := scripted(sent{2: {request}, arrived: {arrival}})
+		require.Equal(t, want, f.propose(row, &Violation{at: 10}).Text)
 	}
 }

@@ -35,18 +35,30 @@ func addOperations(f *finder, v *Violation, d Diagnosis) Diagnosis {
 	case failure.RuleStaleTerm:
 		addHandover(f, v.Fields.Peer, v.Fields.OtherTerm, v.at)
 	}
-	if d.Name != "deposed-leader-read" {
-		return d
-	}
-	read, _, answer := missedWrite(f.query, v)
-	if read == nil || f.Events[answer].Answerer() == raft.None {
-		return d
-	}
-	reader := f.Nodes[f.Events[answer].Answerer()-1].At(answer)
-	if heir := addHandover(f, reader.ID, reader.Term, answer); heir != raft.None {
-		d.Text += fmt.Sprintf(", after %v had sent TimeoutNow to %v", reader.ID, heir)
+	if d.Name == "deposed-leader-read" {
+		d.Text += f.propose(proposer{find: readAfterHandover}, v).Text
 	}
 	return d
+}
+
+// readAfterHandover returns the clause for a stale read at a leader that had started a transfer.
+func readAfterHandover(f *finder, v *Violation) Diagnosis {
+	read, _, answer := missedWrite(f.query, v)
+	if read == nil || f.Events[answer].Answerer() == raft.None {
+		return Diagnosis{}
+	}
+	reader := f.Nodes[f.Events[answer].Answerer()-1].At(answer)
+	return handoverClause(f, reader.ID, reader.Term, answer)
+}
+
+// handoverClause names a leader's successor. A TimeoutNow that has not arrived explains nothing.
+func handoverClause(f *finder, id raft.NodeID, term raft.Term, at int) Diagnosis {
+	heir := addHandover(f, id, term, at)
+	if heir == raft.None {
+		return Diagnosis{}
+	}
+	f.claim(some{kinds: []wire.Kind{wire.TimeoutNow}, from: id, to: heir, term: term, delivered: true, until: at})
+	return because(", after %v had sent TimeoutNow to %v", id, heir)
 }
 
 // addChanges adds the latest configuration entries, the arrival of the last one at a node, and the snapshot and the

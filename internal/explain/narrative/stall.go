@@ -43,7 +43,7 @@ func Unavailable(property, detail string) bool {
 }
 
 func (v *Violation) unavailable() bool {
-	return v.about(failure.Stall) || v.Property == script.Progress && !v.about(failure.Votes)
+	return v.kind.Unavailable()
 }
 
 // stallPeriod returns the events between which the cluster was stuck, for a check that failed after the event end.
@@ -59,7 +59,7 @@ func stallPeriod(q query, v *Violation, end int) (since, at int) {
 	case v.is(failure.TooManyTerms):
 		return q.until(max(v.Fields.From, 1), at), at
 	}
-	if behind := laggard(q, v, at); behind != raft.None {
+	if behind := v.laggard(); behind != raft.None {
 		return advanced(q, behind, behind, at), at
 	}
 	return lastProgress(q, at), at
@@ -91,26 +91,11 @@ func lastProgress(q query, at int) int {
 }
 
 // laggard returns the node that a violation reports as being behind, or [raft.None].
-func laggard(q query, v *Violation, at int) raft.NodeID {
+func (v *Violation) laggard() raft.NodeID {
 	if class := v.Fields.Stall; class == failure.StallBehind || class == failure.StallTermIgnored {
 		return v.Fields.Node
-	} else if class != "" {
-		return raft.None
 	}
-	leader := q.leader(at)
-	if leader == raft.None || v.Property == script.LeaderPresent {
-		return raft.None
-	}
-	if v.Property == script.Progress && q.Nodes[leader-1].At(at).Shows != subject.ShowsAll && q.decoded(at) {
-		return v.Fields.Node // messages do not show what a node has applied
-	}
-	behind, applied := raft.None, q.Nodes[leader-1].At(at).Commit
-	for _, id := range v.Nodes {
-		if s := q.Nodes[id-1].At(at); s.Applied < applied || v.is(failure.Lag) {
-			behind, applied = id, s.Applied
-		}
-	}
-	return behind
+	return raft.None
 }
 
 // otherRequest is the cause of an unexpected membership in a cluster that has done all that was asked of it.
@@ -128,13 +113,14 @@ func membersAsRequested(f *finder, v *Violation) Diagnosis {
 // ignoredTerm is the cause of a node that cannot rejoin, because its term is ahead of its leader's.
 const ignoredTerm Cause = "the leader never adopts a node's later term"
 
-// noMajority adds the state of the cluster, and diagnoses a message storm or the lack of a connected majority.
+func messageStorm(f *finder, _ *Violation) Diagnosis {
+	f.claim(fromVerdict{})
+	return stalled(MessageStorm, "its nodes are caught in a message storm", "")
+}
+
+// noMajority adds the state of the cluster, and diagnoses the lack of a connected majority.
 func noMajority(f *finder, v *Violation) Diagnosis {
 	powerless := f.cluster(v.at)
-	if v.is(failure.MessageStorm) {
-		f.claim(fromVerdict{})
-		return Diagnosis{Name: "message-storm", Class: MessageStorm, Text: "its nodes are caught in a message storm"}
-	}
 	if !powerless && (f.Voters(v.at) == nil || len(f.connected(v.at)) > 0) {
 		return Diagnosis{}
 	}
@@ -164,19 +150,11 @@ func lateMajority(f *finder, v *Violation) (d Diagnosis) {
 		}
 	}
 	why := fmt.Sprintf("%s for a total of %s before %s", unreached, words.Duration(lost), f.timeOf(rest.since))
-	// Progress is timed from the recovery, so the outage before it does not count.
-	if lost > 0 && v.Property != script.Progress && 2*lost > f.Events[v.at+1].At-f.Events[v.since].At {
+	if lost > 0 && 2*lost > f.Events[v.at+1].At-f.Events[v.since].At {
 		f.claim(outages...)
 		return stalled(LateMajority, why, "")
 	}
-	if !f.anyNode(v.at, func(s recording.State) bool { return s.Up && (s.Shows != subject.ShowsNothing || s.Decoded) }) {
-		return Diagnosis{Name: "roles-hidden", Class: Unexplained}
-	}
-	if leader := f.leader(v.at); leader != raft.None && f.followed(leader, v.at) {
-		rest.leader, rest.behind = leader, laggard(f.query, v, v.at)
-	}
-	rest.unled = leaderless(&rest)
-	d = f.diagnose(&rest, majorityCauses)
+	d = refine(f, &rest)
 	if lost > 0 && d.Text != "" && v.Property == script.TimingHolds {
 		f.claim(outages...)
 		d.Text = why + ", and then " + d.Text

@@ -1,14 +1,16 @@
 package narrative
 
 import (
+	"cmp"
 	"slices"
 
 	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
 	"raftsim/raft"
 )
 
 // The verdict classifies a stall, and names its leader and the node that lags. This file only lists the causes that can
-// lie behind each class. A missed deadline has no class, because the cluster may merely have been slow.
+// lie behind each class.
 
 // refinement holds the causes within one class of stall.
 type refinement struct {
@@ -42,22 +44,31 @@ var (
 		{"split-vote", leaderless, dominantSplits},
 		{"no-winner", leaderless, noWinner},
 	}
-	// deadlineCauses explain an availability failure without a class. The last row continues with majorityCauses.
-	deadlineCauses = []proposer{
+	// stallCauses can lie behind several classes.
+	stallCauses = []proposer{
 		{"members-as-requested", is(failure.WrongMembers, failure.WrongLearners), membersAsRequested},
-		{"no-majority", nil, noMajority},
-		{"snapshot-loop", nil, snapshotLoop},
-		{"late-majority", nil, lateMajority},
+		{"message-storm", is(failure.MessageStorm), messageStorm},
+		{"snapshot-loop", tooLate, snapshotLoop},
+		{"late-majority", tooLate, lateMajority},
 	}
-	majorityCauses = slices.Concat(
-		[]proposer{{"unstable-leaders", nil, unstableLeaders}}, leaderCauses, timerCauses, electionCauses)
+	// electionDelays can make a cluster miss a deadline, even if it has got further by then.
+	electionDelays = []Cause{NoCampaign, NoWinner, SplitVote}
 )
+
+// tooLate reports whether a connected quorum has missed a scenario's deadline. Unlike the bound of the progress check,
+// that includes the time before the recovery.
+func tooLate(v *Violation) bool {
+	class := v.Fields.Stall
+	return v.Property != script.Progress && class != failure.StallNoQuorum && class != failure.StallTermIgnored
+}
 
 // refinementOf returns the causes within the class of a stall.
 func refinementOf(v *Violation) refinement {
 	switch v.Fields.Stall {
 	case failure.StallNodeDown:
 		return refinement{[]Cause{Unexplained, NoMajority}, []proposer{{"no-majority", nil, noMajority}}}
+	case failure.StallNoQuorum:
+		return refinement{[]Cause{NoMajority}, []proposer{{"no-majority", nil, noMajority}}}
 	case failure.StallNoCampaign:
 		return refinement{[]Cause{NoCampaign}, slices.Concat(timerCauses, []proposer{
 			{"rare-elections", nil, rareElections}, {"no-winner", nil, idleQuorum},
@@ -88,16 +99,23 @@ func only(class Cause) func(*finder, *Violation) Diagnosis {
 
 // diagnoseStall returns the cause of an availability failure.
 func (f *finder) diagnoseStall(v *Violation) Diagnosis {
-	if v.Fields.Stall == "" {
-		return f.diagnose(v, deadlineCauses).or(Diagnosis{Class: Unexplained}) // the run may refute every proposal
-	}
 	f.cluster(v.at)
-	v.leader, v.behind = v.Fields.Leader, laggard(f.query, v, v.at)
+	v.leader, v.behind = v.Fields.Leader, v.laggard()
 	v.unled = leaderless(v)
+	if d := f.diagnose(v, stallCauses); d.Class != "" {
+		return d
+	}
+	return refine(f, v)
+}
+
+// refine returns a cause within the class of a stall.
+func refine(f *finder, v *Violation) Diagnosis {
 	within := refinementOf(v)
 	d := f.diagnose(v, within.causes)
-	if !slices.Contains(within.classes, d.Class) {
+	delayed := tooLate(v) && v.Fields.Stall != failure.StallNoCampaign && slices.Contains(electionDelays, d.Class)
+	if !delayed && !slices.Contains(within.classes, d.Class) {
 		d.Class = within.classes[0]
 	}
+	d.Name = cmp.Or(d.Name, string(v.Fields.Stall)) // the run may refute every proposal
 	return d
 }

@@ -1,0 +1,72 @@
+package timeline
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/raft"
+)
+
+// Leadership says how far a cluster has got towards having a leader.
+type Leadership struct {
+	// Leader is the result of [Play.ReachableLeader].
+	Leader raft.NodeID
+	// Connected reports whether a running node reaches a quorum, and Campaigned whether such a node has campaigned since
+	// the cluster last had a leader or lacked a quorum.
+	Connected, Campaigned bool
+
+	since time.Duration
+}
+
+// leaderships records the changes of a [Leadership], at most one for each instant.
+type leaderships struct {
+	changes []Leadership
+	// keepAll is set if a check looks back further than the previous instant.
+	keepAll bool
+}
+
+func (l *leaderships) add(next Leadership) {
+	if last := len(l.changes) - 1; last >= 0 && l.changes[last].since == next.since {
+		l.changes = l.changes[:last]
+	}
+	unchanged := l.at(next.since)
+	unchanged.since = next.since
+	if next == unchanged {
+		return
+	}
+	if !l.keepAll && len(l.changes) > 1 {
+		l.changes = slices.Delete(l.changes, 0, 1)
+	}
+	l.changes = append(l.changes, next)
+}
+
+func (l *leaderships) at(t time.Duration) Leadership {
+	for _, change := range slices.Backward(l.changes) {
+		if change.since <= t {
+			return change
+		}
+	}
+	return Leadership{}
+}
+
+// Leadership returns the current state.
+func (p *Play) Leadership() Leadership { return p.leadership(p.ReachableLeader()) }
+
+// LeadershipBefore returns the state just before a time. A time in the past requires [Play.KeepLeaderships].
+func (p *Play) LeadershipBefore(t time.Duration) Leadership { return p.leaderships.at(max(t-1, 0)) }
+
+// KeepLeaderships retains every later change.
+func (p *Play) KeepLeaderships() { p.leaderships.keepAll = true }
+
+func (p *Play) leadership(leader raft.NodeID) Leadership {
+	l := Leadership{Leader: leader, Connected: leader != raft.None || p.QuorumConnected(), since: p.World.Now()}
+	if leader != raft.None || !l.Connected {
+		return l
+	}
+	l.Campaigned = p.leaderships.at(l.since).Campaigned
+	for _, n := range p.Watch.Running() {
+		campaigns := n.Seen.Role == raft.Candidate || n.Seen.Role == raft.PreCandidate
+		l.Campaigned = l.Campaigned || campaigns && p.reachesQuorum(n)
+	}
+	return l
+}
