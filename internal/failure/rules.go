@@ -88,6 +88,8 @@ const (
 	RuleRemovedLeader = "in Raft, a leader steps down once its own removal is committed"
 	RuleTransfer      = "in Raft, a leader brings its successor up to date before it sends TimeoutNow, and serves " +
 		"writes again if the transfer takes longer than an election timeout"
+	RuleSuccessorVotes = "in Raft, a node considers the vote request of a leader's chosen successor even while it " +
+		"hears from that leader"
 	RuleNewIdentity = "in Raft, a node that lost its disk has lost its votes and its log, so it must rejoin " +
 		"as a new member"
 

@@ -172,7 +172,8 @@ func BrokenRule(r *scenarios.Result) *rule.Rule {
 		return nil // the rules assume one cluster, and this node has led another
 	}
 	tested := testedRule(r)
-	aboutReads := tested != nil && (tested.Name == rule.FreshReads || tested.Area == rule.StateMachine)
+	aboutReads := tested != nil &&
+		(tested.Name == rule.FreshReads || tested.Name == rule.Leases || tested.Area == rule.StateMachine)
 	listed := tested != nil && slices.Contains(tested.Symptoms, r.Property+"/"+r.Code)
 	if r.Property == script.Linearizability && r.WritesAccounted && !aboutReads && !listed {
 		tested = nil // no write was lost, so the wrong read is not a symptom of that rule

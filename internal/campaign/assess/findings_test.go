@@ -114,6 +114,12 @@ func TestOneBugFailsOneLine(t *testing.T) {
 	}
 }
 
+func TestLeasesOwnTheStaleReadThatTheyFind(t *testing.T) {
+	r := violation("rules/"+rule.Leases, "linearizability/wrong-read")
+	r.WritesAccounted = true
+	require.Equal(t, rule.Named(rule.Leases), BrokenRule(&r))
+}
+
 func TestCrashRecoveryOwnsTheLossThatItFinds(t *testing.T) {
 	r := violation("rules/"+rule.CrashRecovery, "durable-promises/entry-forgotten")
 	require.Equal(t, rule.CrashRecovery, BrokenRule(&r).Name)

@@ -38,7 +38,7 @@ func (r *Runner) laterStages() []*stage {
 			title: "the state machine and snapshots", seeds: amount{normal: 1, thorough: 4}, run: runStateMachineStage,
 			paths: []string{cases.RuleGroup + "/" + rule.IdenticalReplicas, cases.RuleGroup + "/" + rule.SnapshotRecovery},
 		},
-		{title: "members and transfers", paths: r.memberRulePaths(), seeds: amount{normal: 1, thorough: 4}},
+		{title: "members and leases", paths: r.memberRulePaths(), seeds: amount{normal: 1, thorough: 4}},
 		{
 			title: "crash points", paths: []string{cases.RuleGroup + "/" + rule.CrashRecovery},
 			seeds: amount{normal: 1, thorough: 8},

@@ -117,6 +117,8 @@ var guides = map[string]guide{
 		"Nothing compares a committed configuration with the leader's own ID."},
 	failure.RuleTransfer: {"dissertation §3.10",
 		"TimeoutNow does not wait for matchIndex, or the successor is not cleared after a timeout or in a new term."},
+	failure.RuleSuccessorVotes: {"dissertation §4.2.3",
+		"The successor's request lacks the transfer flag, or followers check their lease without consulting that flag."},
 	failure.RuleNewIdentity: {"dissertation §3.8",
 		"A node with an empty disk votes and acknowledges under its old ID."},
 	failure.RuleOnce: {"paper §8",

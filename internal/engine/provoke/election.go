@@ -175,9 +175,14 @@ func (v *election) win(d *driver, winner raft.NodeID, voters []raft.NodeID) *eve
 	from := d.trace.mark()
 	only(d, v.background, votesOf(winner, voters...))
 	pace(d, evenClock, with(voters, winner)...)
-	led := d.await(from, d.heartbeats(2), func(e *event) bool { return e.leads(winner) && e.Term == v.term })
+	led := d.await(from, d.heartbeats(2), v.wonBy(winner))
 	crawl(d, d.voters()...)
 	return led
+}
+
+// wonBy selects the messages that show a node to have won the election.
+func (v *election) wonBy(id raft.NodeID) func(*event) bool {
+	return func(e *event) bool { return e.leads(id) && e.Term == v.term }
 }
 
 const winnerHasNewerLog = "a new leader appends an entry at once, so it refuses its rivals for their logs"

@@ -47,6 +47,7 @@ const silenceTimeouts = 40
 // checkFollowers checks a leader of a healed cluster against the certain members. It may cost the node its leadership.
 // It reports whether all parts of the check have taken place.
 func checkFollowers(d *driver, leader raft.NodeID) bool {
+	d.members.minorityWrite = groupWrite{}
 	if len(d.Play.Doubts()) > 0 || !d.readsMessages() || d.watch.Capabilities().MaxVoters > 0 {
 		return false
 	}
@@ -103,15 +104,16 @@ func checkVoterCampaigns(d *driver, from mark, id raft.NodeID) {
 }
 
 // checkReplication waits until a leader has sent a request to every running member, and they have caught up. An ignored
-// member campaigns, so a leader that is deposed meanwhile is elected again.
+// member campaigns, so a leader that is deposed meanwhile is elected again. It owes nothing to a node that has left.
 func checkReplication(d *driver, leader raft.NodeID) bool {
 	members := without(runningMembers(d), leader)
-	silent, from, began := members, d.trace.mark(), d.world.Now()
+	silent, from, began := slices.Clone(members), d.trace.mark(), d.world.Now()
+	left := func(id raft.NodeID) bool { return d.watch.Members.Find(id) == nil }
 	reached := func() bool {
 		for _, e := range d.trace.since(from, func(e *event) bool { return e.leads(leader) }) {
 			silent = without(silent, e.To)
 		}
-		from = d.trace.mark()
+		silent, from = slices.DeleteFunc(silent, left), d.trace.mark()
 		return len(silent) == 0
 	}
 	for rounds := 0; ; rounds++ {
@@ -125,12 +127,13 @@ func checkReplication(d *driver, leader raft.NodeID) bool {
 			failAfterWait(d, memberIgnored, f)
 			return false
 		}
-		if !makeLeader(d, leader) || slices.ContainsFunc(silent, func(id raft.NodeID) bool { return !d.world.Up(id) }) {
+		down := func(id raft.NodeID) bool { return !left(id) && !d.world.Up(id) }
+		if !makeLeader(d, leader) || slices.ContainsFunc(silent, down) {
 			return false
 		}
 		d.until(d.heartbeats(1), reached)
 	}
-	if d.followed(leader, members) {
+	if d.followed(leader, slices.DeleteFunc(members, left)) {
 		return true
 	}
 	d.over = d.over || !d.CheckProgress()
@@ -164,7 +167,8 @@ func checkMajoritySuffices(d *driver, leader raft.NodeID) bool {
 		if !makeLeader(d, leader) || !d.followed(leader, group) {
 			return false
 		}
-		if outcome := writeWithin(d, leader, group, d.timeouts(patience/3)); outcome != writeStored {
+		outcome := writeWithin(d, leader, group, d.timeouts(patience/3)).outcome()
+		if outcome != writeStored {
 			return outcome == writeCommitted
 		}
 	}
@@ -190,7 +194,8 @@ func checkMinorityFails(d *driver, leader raft.NodeID) bool {
 	}
 	slices.Reverse(others)
 	group := slices.Concat(just(leader), others[:d.majority()-2], without(participants(d), d.voters()...))
-	outcome := writeWithin(d, leader, group, limit)
+	d.members.minorityWrite = writeWithin(d, leader, group, limit)
+	outcome := d.members.minorityWrite.outcome()
 	if outcome == writeCommitted {
 		d.fail(wrongQuorum, leaderFields(d, leader, group))
 	}
@@ -207,11 +212,30 @@ const (
 	writeCommitted
 )
 
+// groupWrite is the evidence about a write at a leader whose messages reach only a group.
+type groupWrite struct {
+	// handled is set if the leader had the time to handle the write, and stored if its group has acknowledged the entry.
+	handled, stored bool
+	// replaced is set if a later leader has appeared, to which the write may have been forwarded.
+	replaced  bool
+	succeeded bool
+}
+
+func (w groupWrite) outcome() writeOutcome {
+	switch {
+	case w.handled && w.succeeded && !w.replaced:
+		return writeCommitted
+	case w.handled && !w.succeeded && w.stored:
+		return writeStored
+	}
+	return writeUnclear
+}
+
 // writeWithin writes at a leader whose messages reach only a group, and then ends all faults.
-func writeWithin(d *driver, leader raft.NodeID, group []raft.NodeID, limit time.Duration) writeOutcome {
+func writeWithin(d *driver, leader raft.NodeID, group []raft.NodeID, limit time.Duration) groupWrite {
 	from, base := d.trace.mark(), d.trace.nodes[leader].led
 	if d.leader() != leader {
-		return writeUnclear
+		return groupWrite{}
 	}
 	defer d.endFaults()
 	d.split(group)
@@ -224,18 +248,12 @@ func writeWithin(d *driver, leader raft.NodeID, group []raft.NodeID, limit time.
 		needed := d.watch.Members.Voter(id) || d.Play.InDoubt(id) || d.watch.Members.Find(id) != nil && offered != nil
 		return id != leader && needed && (acked.term != base.term || acked.index <= base.index)
 	}
-	deposed := d.trace.first(from, func(e *event) bool {
-		// The write may have been forwarded to a later leader. A candidate within the group also ends the attempt.
-		return e.Term > base.term && (e.leads(e.From) && succeeded ||
-			e.delivered && e.To == leader && e.node.leading() && e.at < d.trace.events[from].at+d.heartbeats(1))
+	deposed := d.trace.first(from, func(e *event) bool { // by a candidate within the group
+		return e.Term > base.term && e.delivered && e.To == leader && e.node.leading() &&
+			e.at < d.trace.events[from].at+d.heartbeats(1)
 	})
-	switch {
-	case d.over || deposed != nil:
-		return writeUnclear
-	case succeeded:
-		return writeCommitted
-	case slices.ContainsFunc(group, lacks):
-		return writeUnclear
+	return groupWrite{
+		handled: !d.over && deposed == nil, stored: !slices.ContainsFunc(group, lacks), succeeded: succeeded,
+		replaced: d.trace.first(from, func(e *event) bool { return e.Term > base.term && e.leads(e.From) }) != nil,
 	}
-	return writeStored
 }

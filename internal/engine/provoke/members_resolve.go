@@ -178,7 +178,7 @@ func effectOnQuorum(d *driver, leader raft.NodeID, r *timeline.Request) (took, k
 		}
 		group = with(group, r.Target)
 	}
-	outcome := writeWithin(d, leader, group, d.timeouts(2))
+	outcome := writeWithin(d, leader, group, d.timeouts(2)).outcome()
 	votes := (outcome == writeCommitted) == needsTarget
 	return votes == (r.Step == operator.Voter), outcome != writeUnclear
 }

@@ -38,14 +38,17 @@ func HasOperations(under *subject.Subject, r *rule.Rule) bool {
 
 // supports reports whether the subject has an operation, and otherwise records that for the situations that need it.
 func supports(d *driver, op operation, whats ...string) bool {
-	caps := d.watch.Capabilities()
+	caps, fault := d.watch.Capabilities(), subject.FaultMembership
+	if op == opTransfer {
+		fault = subject.FaultTransfer
+	}
 	switch gap := operationGap(d.Subject, caps, op); {
 	case op == opLearn && !d.Subject.Has(subject.Learners) && !operationGap(d.Subject, caps, opJoin).Open():
 		moot(d, "nodes are declared to join as voters", whats...)
 	case gap.Open():
 		cannotUntil(d, gap.Reason, gap.Remedy, whats...)
-	case !d.allows(subject.FaultMembership):
-		cannot(d, excluded(subject.FaultMembership).Reason, whats...)
+	case !d.allows(fault):
+		cannot(d, excluded(fault).Reason, whats...)
 	default:
 		return true
 	}
@@ -105,6 +108,17 @@ func learnerOf(d *driver, leader raft.NodeID) raft.NodeID {
 	return id
 }
 
+// limitedToThree reports whether the cluster cannot have more than three voters, and if so records that for the
+// situations that need more.
+func limitedToThree(d *driver, whats ...string) bool {
+	gap := operationGap(d.Subject, d.watch.Capabilities(), opJoin)
+	if len(d.voters()) > 3 || !gap.Open() {
+		return false
+	}
+	cannotUntil(d, "it needs more than three voters, and "+gap.Reason, gap.Remedy, whats...)
+	return true
+}
+
 // changeVoters adds a voter if it can, and otherwise removes one that is not spared. It reports whether it did.
 func changeVoters(d *driver, leader raft.NodeID, spared ...raft.NodeID) bool {
 	caps := d.watch.Capabilities()
@@ -155,16 +169,6 @@ func mentionHistory(d *driver, id raft.NodeID, history string) (end func()) {
 	}
 	set(fmt.Sprintf("before that, %v %s", id, history))
 	return func() { set("") }
-}
-
-// wrongMembers is the control for [checkFollowers].
-func wrongMembers(d *driver, e *event) string {
-	for _, kind := range []*failure.Kind{memberIgnored, majorityIgnored, wrongQuorum} {
-		if blind := armed(kind)(d, e); blind != "" {
-			return blind
-		}
-	}
-	return ""
 }
 
 // aboutVoters lists the statements that a wrong configuration breaks.

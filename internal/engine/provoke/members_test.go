@@ -22,7 +22,11 @@ func TestMemberRulesHoldForTheBuiltInRaft(t *testing.T) {
 		}
 		require.Equal(t, rule.Held, sum.Outcome(), "%s: %s", r.Name, &sum)
 		skipped := run(t, "rules/"+r.Name+":skip=membership,transfer", 1, scenarios.Options{}).Rules[0]
-		require.Equal(t, rule.NotCheckable, skipped.Outcome(), r.Name)
+		want := rule.NotCheckable
+		if r.Name == rule.Leases {
+			want = rule.Partly
+		}
+		require.Equal(t, want, skipped.Outcome(), r.Name)
 	}
 }
 

@@ -75,6 +75,8 @@ type membership struct {
 	// muted holds the vote requests of the nodes in silenced, or is nil.
 	muted    *hold
 	silenced []raft.NodeID
+	// minorityWrite is the write that the latest [checkFollowers] has confined to a minority, or the zero value.
+	minorityWrite groupWrite
 }
 
 // ask asks a node once for an operation, and does not wait. A server that joins again gets an empty disk, unless it is

@@ -14,13 +14,14 @@ import (
 
 var _ = define(250, outliveLeases, rule.Rule{
 	Name: rule.Leases, Title: "leases end in time", Area: rule.Membership, Section: "dissertation §6.4.1", Nodes: 3,
-	Needs: rule.Messages | rule.Writes | rule.Reads | rule.Transfers, Later: true,
-	About: "Clients read at a leader that was replaced early: " +
-		"by a transfer, after late replies, or by a restarted voter.",
+	Needs: rule.Messages | rule.Writes | rule.Reads, Later: true,
+	About: "Clients read at a leader that was replaced: " +
+		"by an election, by a transfer, after late replies, or by a restarted voter.",
 	Statements: []string{failure.RuleConfirmRead}, Symptoms: []string{"linearizability"},
-}, requires(staleRead, afterTransfer, afterLateTransfer, afterSlowReplies, afterVoterRestart))
+}, requires(staleRead, afterElection, afterTransfer, afterLateTransfer, afterSlowReplies, afterVoterRestart))
 
 const (
+	afterElection     = "read(s) just after an election"
 	afterTransfer     = "read(s) just after a transfer"
 	afterLateTransfer = "read(s) after a transfer that had timed out"
 	afterSlowReplies  = "read(s) while old replies kept arriving"
@@ -35,10 +36,17 @@ func outliveLeases(d *driver) {
 		return
 	}
 	if confirmsEachRead(d) {
-		moot(d, "the leader served no read without fresh replies", afterLateTransfer, afterSlowReplies, afterVoterRestart)
+		const noLease = "the leader served no read without fresh replies"
+		moot(d, noLease, afterLateTransfer, afterSlowReplies, afterVoterRestart)
+		if !supports(d, opTransfer) {
+			moot(d, noLease, afterTransfer)
+		}
 	}
-	try(d, func(d *driver) { readAfterTransfer(d, 0, afterTransfer) }, slow, afterTransfer)
-	try(d, func(d *driver) { readAfterTransfer(d, d.timeouts(3), afterLateTransfer) }, slow, afterLateTransfer)
+	try(d, readAfterElection, "no other leader committed a write", afterElection)
+	if supports(d, opTransfer, afterTransfer, afterLateTransfer) {
+		try(d, func(d *driver) { readAfterTransfer(d, 0, afterTransfer) }, slow, afterTransfer)
+		try(d, func(d *driver) { readAfterTransfer(d, d.timeouts(3), afterLateTransfer) }, slow, afterLateTransfer)
+	}
 	try(d, readAmidSlowReplies, slow, afterSlowReplies)
 	if mayRestart(d, afterVoterRestart) {
 		try(d, readAfterVoterRestart, "the follower's restart took longer than a lease", afterVoterRestart)
@@ -80,6 +88,18 @@ func readAtReplaced(d *driver, old raft.NodeID) time.Duration {
 	d.finish(d.heartbeats(1), readContested(d, old))
 	d.over = d.over || !d.CheckHistory()
 	return at
+}
+
+// readAfterElection isolates a leader just after a read. Its lease must end before the followers' timers fire.
+func readAfterElection(d *driver) {
+	old := leaseHolder(d)
+	if old == raft.None {
+		return
+	}
+	d.split(without(d.voters(), old))
+	if readAtReplaced(d, old) > 0 {
+		d.saw(afterElection, 1)
+	}
 }
 
 // readAfterTransfer lets a successor win after a delay, without the leader's knowledge.

@@ -26,7 +26,10 @@ const (
 
 func membersFromLogs(d *driver) {
 	const missed = "the change did not complete, a snapshot came between, or the node did not lead"
-	try(d, catchUpOnChange, missed, changeInBacklog, changeAtBoot)
+	small := limitedToThree(d, changeInBacklog)
+	if !small {
+		try(d, catchUpOnChange, missed, changeInBacklog, changeAtBoot)
+	}
 	if supports(d, opJoin, ownJoinAtBoot, joinedAgain) {
 		try(d, restartJoiner, missed, ownJoinAtBoot)
 	}
@@ -37,6 +40,21 @@ func membersFromLogs(d *driver) {
 		try(d, truncateChange, missed, changeTruncated)
 		try(d, joinAgain, missed, joinedAgain)
 	}
+	if small { // last, because the removed node cannot return
+		compaction := watchCompaction(d, d.voters()[0])
+		try(d, func(d *driver) { restartAfterRemoval(d, compaction.poll) }, missed, changeAtBoot)
+	}
+}
+
+// restartAfterRemoval leaves two voters, and restarts the first unless it has compacted its log.
+func restartAfterRemoval(d *driver, compacted func() bool) {
+	id := d.voters()[0]
+	if resize(d, 2, changeAtBoot) == raft.None || compacted() {
+		return
+	}
+	d.crash(id)
+	d.restart(id)
+	showMembers(d, id, "restarted with a membership change in its log", changeAtBoot)
 }
 
 // catchUpOnChange changes the voters while one follower is down, and then restarts another.

@@ -25,8 +25,11 @@ const (
 )
 
 func membersFromSnapshots(d *driver) {
-	try(d, installChange, "the change did not complete, or the node did not lead",
-		changeInstalled, installedAtBoot, compactedAtBoot)
+	small := limitedToThree(d, changeInstalled, installedAtBoot)
+	if !small {
+		try(d, installChange, "the change did not complete, or the node did not lead",
+			changeInstalled, installedAtBoot, compactedAtBoot)
+	}
 	if d.evidence.NoSnapshot != "" || d.snapshotWrites() > maxUncommitted || d.load.Idle > 0 {
 		cannotUntil(d, "no snapshot follows at once on the writes that can wait at a leader", snapshotRemedy(),
 			compactedDuringChange)
@@ -34,6 +37,25 @@ func membersFromSnapshots(d *driver) {
 	if supports(d, opRemove, compactedDuringChange) {
 		try(d, compactDuringChange, "the leader did not compact its log while its change was uncommitted",
 			compactedDuringChange)
+	}
+	if small { // last, because the removed node cannot return
+		try(d, compactRemoval, "no node compacted a removal and then led", compactedAtBoot)
+	}
+}
+
+// compactRemoval leaves two voters, and restarts the leader once it has compacted its log.
+func compactRemoval(d *driver) {
+	leader := resize(d, 2, compactedAtBoot)
+	if leader == raft.None {
+		return
+	}
+	compaction := watchCompaction(d, leader)
+	compaction.fill(leader, d.snapshotWrites())
+	d.awaitSnapshotTimer()
+	if compaction.poll() {
+		d.crash(leader)
+		d.restart(leader)
+		showMembers(d, leader, "restarted from its own snapshot of a membership change", compactedAtBoot)
 	}
 }
 

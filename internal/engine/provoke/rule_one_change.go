@@ -1,10 +1,12 @@
 package provoke
 
 import (
+	"cmp"
 	"slices"
 
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
+	"raftsim/internal/wire"
 	"raftsim/raft"
 )
 
@@ -15,8 +17,8 @@ var _ = define(230, overlappingChanges, rule.Rule{
 		"and a new leader for one before its first commit.",
 	Statements: []string{failure.RuleOneChange, failure.RuleOwnEntryFirst}, Symptoms: lostWrites(),
 },
-	requires(armed(changesOverlap), duringOwnChange, duringInheritedChange),
-	requires(armed(changeTooEarly), beforeFirstCommit))
+	requires(tested(changesOverlap), duringOwnChange, duringInheritedChange),
+	requires(tested(changeTooEarly), beforeFirstCommit))
 
 const (
 	duringOwnChange       = "change(s) requested during the leader's own change"
@@ -50,7 +52,7 @@ func overlappingChanges(d *driver) {
 
 // confine lets a leader reach only one follower. Its clock slows down, so that it outlasts a few requests.
 func confine(d *driver, leader, follower raft.NodeID) {
-	d.split([]raft.NodeID{leader, follower})
+	d.split(slices.Compact([]raft.NodeID{leader, follower}))
 	crawl(d, without(d.voters(), leader, follower)...)
 	pace(d, slowClock, leader, follower)
 }
@@ -67,31 +69,42 @@ func electConfined(d *driver, id, follower, old raft.NodeID) bool {
 	return d.followed(id, just(follower))
 }
 
-// removeConfined asks a confined leader for a removal, and then for a write. It reports whether the write has
-// succeeded, and whether the node has led until then.
-func removeConfined(d *driver, leader, target raft.NodeID) (committed, led bool) {
+// removeConfined asks a confined leader for a removal, and then for a write. A leader alone is its own follower.
+func removeConfined(d *driver, leader, follower, target raft.NodeID) groupWrite {
 	term := d.trace.nodes[leader].led.term
 	awaitHandling(d, d.ask(opRemove, leader, target))
-	from := d.trace.mark()
-	committed = d.finish(d.heartbeats(2), d.put(leader)) > 0
-	led = d.await(from, d.heartbeats(4), func(e *event) bool { return e.leads(leader) && e.Term == term }) != nil
-	// A later leader could have got the write by forwarding.
-	led = led && answersShowCommits(d) && d.leader() == leader
-	return committed && led, led
+	from, call := d.trace.mark(), d.put(leader)
+	d.finish(d.heartbeats(2), call)
+	led := d.await(from, d.heartbeats(4), func(e *event) bool { return e.leads(leader) && e.Term == term }) != nil
+	sent := d.trace.nodes[leader].led
+	d.finish(d.moment(), call) // that message may have been the first with the entry
+	has := d.trace.nodes[follower].end()
+	return groupWrite{
+		// A later leader could have got the write by forwarding.
+		handled: (led || call.OK) && answersShowCommits(d) && d.leader() == leader,
+		stored:  later(has, sent) == has, succeeded: call.OK,
+	}
 }
 
-// removeTwo confines the leader of five voters to one follower. The two are a majority only after two removals, so a
-// commit shows a second change even if no entry does.
+// removeTwo confines the leader of five voters to one follower, or isolates the leader of three. Its group is a
+// majority only after two removals, so a commit shows a second change even if no entry does.
 func removeTwo(d *driver) {
-	leader := resize(d, 5, duringOwnChange, duringInheritedChange)
+	size := 5
+	if limitedToThree(d, duringInheritedChange, beforeFirstCommit) {
+		size = 3
+	}
+	leader := resize(d, size, duringOwnChange, duringInheritedChange)
 	if leader == raft.None {
 		return
 	}
 	others, voters, from, base := d.others(leader), d.voters(), d.trace.mark(), d.trace.nodes[leader].led
-	heir, first, second := others[0], others[2], others[3]
+	heir, first, second := others[0], others[size-3], others[size-2]
+	if size == 3 {
+		heir = leader
+	}
 	confine(d, leader, heir)
 	d.ask(opRemove, leader, first)
-	if !d.until(d.heartbeats(4), func() bool { return d.trace.nodes[heir].acked.index > base.index }) {
+	if !d.until(d.heartbeats(4), func() bool { return d.trace.nodes[heir].end().index > base.index }) {
 		return
 	}
 	marked := configurationSince(d, from, leader, base.index) != nil
@@ -104,35 +117,40 @@ func removeTwo(d *driver) {
 	atOnce := sentTo(second) && !sentTo(first)
 	askSecond := func(at, follower raft.NodeID, what string) {
 		from, end := d.trace.mark(), d.trace.nodes[at].led
-		committed, led := removeConfined(d, at, second)
+		write := removeConfined(d, at, follower, second)
+		entries := entriesAfter(d.trace, from, at, end.index)
 		switch {
-		case committed || marked && len(configurationsAfter(d, from, at, end)) > 0:
+		case write.outcome() == writeCommitted || marked && addsChange(entries):
 			d.fail(changesOverlap, failure.Fields{
 				Node: at, Peer: second, Other: first, Term: raft.Term(end.term), Voters: voters,
-				Group: slices.Sorted(slices.Values([]raft.NodeID{at, follower})),
+				Group: slices.Compact(slices.Sorted(slices.Values([]raft.NodeID{at, follower}))),
 			})
-		case led && (marked || atOnce):
-			d.saw(what, 1)
-		case led:
+		case write.handled && (marked || atOnce):
+			sawTested(d, what, atOnce && write.noticesCommit() || marked && addsChange(withChange(entries, end.index)))
+		case write.handled:
 			cannot(d, "neither the entries nor the leader's quorum would show a second change", what)
 		}
 	}
 	askSecond(leader, heir, duringOwnChange)
-	if electConfined(d, heir, others[1], leader) {
+	if heir != leader && electConfined(d, heir, others[1], leader) {
 		askSecond(heir, others[1], duringInheritedChange)
 	}
 }
 
-// configurationsAfter returns the indexes of a leader's configuration entries beyond the end of its log at a mark. It
-// returns nil if its last entry, which is a client's write, looks like a configuration too.
-func configurationsAfter(d *driver, from mark, leader raft.NodeID, end position) (indexes []int64) {
-	for e := configurationSince(d, from, leader, end.index); e != nil; e = configurationSince(d, from, leader, e.Index) {
-		if e.Index == d.trace.nodes[leader].led.index {
-			return nil
-		}
-		indexes = append(indexes, e.Index)
+// entriesAfter returns the entries beyond an index that a leader has sent since a mark.
+func entriesAfter(t *trace, from mark, leader raft.NodeID, index int64) (entries []wire.Entry) {
+	for _, e := range t.since(from, func(e *event) bool { return e.leads(leader) }) {
+		entries = append(entries, e.Entries...)
 	}
-	return indexes
+	return slices.DeleteFunc(entries, func(e wire.Entry) bool { return e.Index <= index })
+}
+
+// addsChange reports whether some entries include a configuration. They show nothing if the last one, which is a
+// client's write, looks like a configuration too.
+func addsChange(entries []wire.Entry) bool {
+	byIndex := func(a, b wire.Entry) int { return cmp.Compare(a.Index, b.Index) }
+	return slices.ContainsFunc(entries, func(e wire.Entry) bool { return e.Configuration }) &&
+		!slices.MaxFunc(entries, byIndex).Configuration
 }
 
 // removeAtNewLeader confines a new leader of four voters to one follower. The two are a majority only if a removal
@@ -149,10 +167,11 @@ func removeAtNewLeader(d *driver) {
 	}
 	f := leaderFields(d, others[0], others[:2])
 	f.Peer = others[2]
-	switch committed, led := removeConfined(d, f.Node, f.Peer); {
-	case committed:
+	write := removeConfined(d, f.Node, others[1], f.Peer)
+	switch {
+	case write.outcome() == writeCommitted:
 		d.fail(changeTooEarly, f)
-	case led:
-		d.saw(beforeFirstCommit, 1)
+	case write.handled:
+		sawTested(d, beforeFirstCommit, write.noticesCommit())
 	}
 }

@@ -1,6 +1,8 @@
 package provoke
 
 import (
+	"slices"
+
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
@@ -16,11 +18,11 @@ var _ = define(210, countNonVoters, rule.Rule{
 	Failures: []string{"election-safety/learner-leads"},
 },
 	requires(wrongMembers, besideLearner, afterJoin, duringOwnRemoval, afterRemoval),
-	requires(armed(wrongElectorate), candidateWithLearner),
-	requires(armed(learnerLeads), learnerTimedOut),
+	requires(tested(wrongElectorate), candidateWithLearner),
+	requires(tested(learnerLeads), learnerTimedOut),
 	requires(staleRead, readWithLearner),
-	requires(armed(voteWithheld), unawareVoter),
-	requires(armed(removedLeaderLeads), leaderRemoved))
+	requires(tested(voteWithheld), unawareVoter),
+	requires(tested(removedLeaderLeads), leaderRemoved))
 
 const (
 	besideLearner        = "write(s) reached a minority and a learner"
@@ -59,6 +61,9 @@ var (
 	})
 )
 
+// stepsDown is the guarantee that a subject waives if its removed leaders go on leading.
+const stepsDown = "promises/removed-leader"
+
 func countNonVoters(d *driver) {
 	const unchanged = "the change did not complete, or the leader did not last"
 	if supports(d, opLearn, besideLearner, readWithLearner, candidateWithLearner, learnerTimedOut, unawareVoter) {
@@ -72,7 +77,14 @@ func countNonVoters(d *driver) {
 		try(d, checkGrownCluster, unchanged, afterJoin)
 	}
 	if supports(d, opRemove, duringOwnRemoval, leaderRemoved, afterRemoval) {
-		try(d, removeLeader, unchanged, duringOwnRemoval, leaderRemoved, afterRemoval)
+		if d.watch.Capabilities().Waives(stepsDown) {
+			cannot(d, "the subject waives "+stepsDown, leaderRemoved)
+		}
+		trial := removeLeader
+		if limitedToThree(d, duringOwnRemoval) {
+			trial = removeLeaderOfThree
+		}
+		try(d, trial, unchanged, duringOwnRemoval, leaderRemoved, afterRemoval)
 	}
 }
 
@@ -128,7 +140,7 @@ func electBesideLearner(d *driver) {
 	handled := d.trace.first(from, func(e *event) bool { return request(e) && d.trace.handled(e) }) != nil
 	granted := d.trace.count(from, func(e *event) bool { return e.delivered && e.grants() && e.From != learner })
 	if granted >= d.majority()-2 && (handled || d.trace.first(0, request) == nil) {
-		d.saw(candidateWithLearner, 1)
+		sawTested(d, candidateWithLearner, d.trace.noticesRequest(candidate, wire.Append, v.wonBy(candidate)))
 	}
 }
 
@@ -141,8 +153,11 @@ func timeOutLearner(d *driver) {
 	}
 	d.split(d.voters())
 	pace(d, fastClock, learner)
-	if d.await(d.trace.mark(), d.timeouts(2), func(e *event) bool { return e.campaigns(learner) }) == nil {
-		d.saw(learnerTimedOut, 1)
+	campaigns := func(e *event) bool { return e.campaigns(learner) }
+	if d.await(d.trace.mark(), d.timeouts(2), campaigns) == nil {
+		n := d.trace.refresh(learner)
+		due := d.world.Up(learner) && n.clock-n.contact >= d.timeouts(1)
+		sawTested(d, learnerTimedOut, due && d.trace.noticesRequest(learner, wire.Vote, campaigns))
 		return
 	}
 	group := with(without(d.voters(), leader), learner)
@@ -179,17 +194,30 @@ func electWithUnawareVoter(d *driver) {
 	from, group := d.trace.mark(), without(d.voters(), leader)
 	d.split(group)
 	if d.leaderAmong(group, d.timeouts(silenceTimeouts)) != raft.None {
-		d.saw(unawareVoter, 1)
+		// A refusal matters only if the winner had this vote. The election would then have been repeated.
+		events := d.trace.events[from:]
+		wrong := slices.Repeat(withRefusals(events, learner), repetitions)
+		sawTested(d, unawareVoter, requestsInVain(events, learner) == 0 && requestsInVain(wrong, learner) >= repetitions)
 		return
 	}
-	asked := d.trace.count(from, func(e *event) bool {
-		return e.deliveredTo(learner, wire.Vote) || e.deliveredTo(learner, wire.PreVote)
-	})
-	if asked >= repetitions && d.trace.first(from, func(e *event) bool { return e.From == learner && e.grants() }) == nil {
+	if asked := requestsInVain(d.trace.events[from:], learner); asked >= repetitions {
 		failAfterWait(d, voteWithheld, failure.Fields{
 			Node: learner, Group: group, Voters: d.voters(), Count: uint64(asked), Duration: d.timeouts(silenceTimeouts),
 		})
 	}
+}
+
+// requestsInVain returns how often a node was asked for a vote or a pre-vote, or 0 if it has granted a vote.
+func requestsInVain(events []*event, id raft.NodeID) (asked int) {
+	for _, e := range events {
+		switch {
+		case e.From == id && e.grants():
+			return 0
+		case e.deliveredTo(id, wire.Vote), e.deliveredTo(id, wire.PreVote):
+			asked++
+		}
+	}
+	return asked
 }
 
 // checkGrownCluster checks the leader of a cluster whose majority a join has raised.
@@ -222,21 +250,37 @@ func removeLeader(d *driver) {
 		d.saw(duringOwnRemoval, 1) // after a commit, it would have stepped down
 	}
 	d.endFaults()
+	awaitReplacement(d, old, removal)
+}
+
+// removeLeaderOfThree injects no fault, because the leader and one follower would be a majority of the old voters.
+func removeLeaderOfThree(d *driver) {
+	old := settleMembers(d)
+	if old != raft.None && len(d.voters()) == 3 {
+		awaitReplacement(d, old, d.ask(opRemove, old, old))
+	}
+}
+
+// awaitReplacement requires a leader to step down after its removal, and checks the next one.
+func awaitReplacement(d *driver, old raft.NodeID, removal *request) {
+	stays := func(e *event) bool { return e.leads(old) && !d.watch.Capabilities().Waives(stepsDown) }
 	d.until(d.timeouts(1), removal.confirmed)
 	if !d.resolveMembers() || d.watch.Members.Voter(old) {
 		return
 	}
 	leader := d.leaderAmong(d.voters(), d.timeouts(silenceTimeouts))
 	if leader == raft.None {
-		stays := d.await(d.trace.mark(), d.timeouts(1), func(e *event) bool { return e.leads(old) }) != nil
-		if stays && !d.watch.Capabilities().Waives("promises/removed-leader") {
-			f.Group, f.Voters, f.Duration = nil, d.voters(), d.timeouts(silenceTimeouts)
+		if d.await(d.trace.mark(), d.timeouts(1), stays) != nil {
+			f := leaderFields(d, old, nil)
+			f.Duration = d.timeouts(silenceTimeouts)
 			failAfterWait(d, removedLeaderLeads, f)
 		}
 		stop(d, old) // as its operator would
 		return
 	}
-	d.saw(leaderRemoved, 1)
+	if wanted(d, leaderRemoved) {
+		sawTested(d, leaderRemoved, d.trace.noticesRequest(old, wire.Append, stays))
+	}
 	if makeLeader(d, leader) && checkFollowers(d, leader) {
 		d.saw(afterRemoval, 1)
 	}

@@ -11,15 +11,19 @@ import (
 )
 
 var _ = define(240, disturbTransfers, rule.Rule{
-	Name: "transfers", Title: "transfers finish or abort", Area: rule.Membership, Section: "dissertation §3.10", Nodes: 3,
+	Name: "transfers", Title: "transfers finish or abort", Area: rule.Membership, Section: "dissertation §3.10", Nodes: 4,
 	Needs: rule.Messages | rule.Writes | rule.Transfers, Later: true,
-	About:      "A leader's successor lags, is unreachable, campaigns late, or gets its TimeoutNow in a later term.",
-	Statements: []string{failure.RuleTransfer, failure.RuleStaleTerm, failure.RuleUpToDate}, Symptoms: lostWrites(),
+	About: "Every voter receives the leadership; " +
+		"a successor lags, is unreachable, campaigns late, or gets its TimeoutNow in a later term.",
+	Statements: []string{failure.RuleTransfer, failure.RuleSuccessorVotes, failure.RuleStaleTerm, failure.RuleUpToDate},
+	Symptoms:   lostWrites(),
 },
 	requires(tested(successorLags), toLaggard),
 	requires(armed(transferBlocks), abortedInCatchUp, abortedAfterHandover, ledAgain),
 	requires(onWire("leader-completeness", (*forgery).elect), outdatedSuccessor),
-	requires(tested(staleTimeoutNow), lateTimeoutNow))
+	requires(tested(staleTimeoutNow), lateTimeoutNow),
+	requires(tested(successorRefused), followersVoted),
+	requires(armed(successorRefused), everyVoterLed))
 
 const (
 	toLaggard            = "transfer(s) to a follower that lagged"
@@ -28,6 +32,8 @@ const (
 	outdatedSuccessor    = "successor(s) asked for votes after further commits"
 	ledAgain             = "node(s) led again after a transfer"
 	lateTimeoutNow       = "TimeoutNow request(s) arrived in a later term"
+	followersVoted       = "successor(s) needed the votes of followers"
+	everyVoterLed        = "round(s) of transfers reached every voter"
 )
 
 var (
@@ -61,6 +67,7 @@ func disturbTransfers(d *driver) {
 		cannot(d, "no TimeoutNow with a term was decoded", lateTimeoutNow)
 	}
 	try(d, delayTimeoutNow, "the successor did not enter a later term before the request arrived", lateTimeoutNow)
+	transferToEach(d)
 }
 
 // lagBehind commits a write without a follower, which gets all other messages. It returns the hold, or nil.

@@ -95,6 +95,11 @@ func try(d *driver, trial func(*driver), reason string, whats ...string) {
 			explainMissing(d)
 		}
 	}
+	missedBecause(d, reason, whats...)
+}
+
+// missedBecause records why some situations have not arisen with this seed.
+func missedBecause(d *driver, reason string, whats ...string) {
 	for _, what := range whats {
 		if wanted(d, what) {
 			d.evidence.Require(what).Reason = reason

@@ -13,11 +13,11 @@ import (
 	"raftsim/raft"
 )
 
-// story writes a trace of three nodes whose replies name their requests.
+// story writes a trace of up to four nodes whose replies name their requests.
 type story struct {
 	*trace
 	now     time.Duration
-	reboots [4]uint32
+	reboots [5]uint32
 	// checker, if set, gets the messages too.
 	checker *check.Checker
 }

@@ -32,7 +32,7 @@ func addOperations(f *finder, v *Violation, d Diagnosis) Diagnosis {
 		}
 	case failure.RuleTransfer:
 		addHandover(f, v.Fields.Node, 0, v.at)
-	case failure.RuleStaleTerm:
+	case failure.RuleStaleTerm, failure.RuleSuccessorVotes:
 		addHandover(f, v.Fields.Peer, v.Fields.OtherTerm, v.at)
 	}
 	if d.Name == "deposed-leader-read" {

@@ -127,7 +127,8 @@ func (n *node) campaign() {
 }
 
 func (n *node) onVote(request voteRequest) voteReply {
-	if n.dynamic && !request.Transfer && n.protectsLeader() {
+	invited := request.Transfer && (n.role == leader || !successorRefused.on)
+	if n.dynamic && !invited && n.protectsLeader() {
 		return voteReply{Term: n.term}
 	}
 	if stickyLeader.on && !n.dynamic && n.role == follower && time.Since(n.leaderSeen) < n.electionMin {

@@ -43,6 +43,7 @@ var memberRules = map[string][]string{
 	"transfer-outlives-term":        {"transfers"},
 	"transfer-before-catch-up":      {"transfers"},
 	"transfer-skips-log-check":      {"transfers"},
+	"successor-refused":             {"transfers"},
 	"stale-timeout-now":             {"transfers"},
 	"transfer-keeps-lease":          {rule.Leases, "no-leases"},
 	"lease-after-failed-transfer":   {rule.Leases, "no-leases"},
@@ -51,8 +52,8 @@ var memberRules = map[string][]string{
 	"lease-before-own-commit":       {rule.FreshReads, "no-leases"},
 }
 
-// noLearners is a habit of the server file: its add makes a voter.
-const noLearners = "no-learners"
+// The habits of the server file: its add makes a voter, it has no member commands, or it fixes the cluster's size.
+const noLearners, noCommands, threeNodes = "no-learners", "no-commands", "three-nodes"
 
 // memberDesigns lists correct designs.
 var memberDesigns = []string{
@@ -67,8 +68,14 @@ func openMembers(t *testing.T, design, bug string) *subject.Subject {
 	if strings.Contains(design, noLearners) {
 		text = regexp.MustCompile(`add: .*\n  promote:`).ReplaceAll(text, []byte("add:"))
 	}
+	if strings.Contains(design, noCommands) {
+		text = regexp.MustCompile(`members:\n(  .*\n)+`).ReplaceAll(text, nil)
+	}
+	if strings.Contains(design, threeNodes) {
+		text = append(text, "size: 3\n"...)
+	}
 	require.NoError(t, os.WriteFile(file, text, 0o600))
-	quirks := strings.NewReplacer(noLearners, "", "plain", "").Replace(design)
+	quirks := strings.NewReplacer(noLearners, "", noCommands, "", threeNodes, "", "plain", "").Replace(design)
 	under, err := server.Open(file, "-bug="+bug, "-quirk="+quirks)
 	require.NoError(t, err)
 	return under
@@ -134,6 +141,42 @@ func TestMemberBugsBreakTheirRules(t *testing.T) {
 			require.True(t, design != "plain" && e.Outcome() != rule.Held, "seed %d: survived, %s: %s", seed, e.Outcome(), e)
 			t.Logf("seed %d: survived, %s: %s", seed, e.Outcome(), e)
 		}
+	})
+}
+
+func TestMemberRulesOnLimitedServers(t *testing.T) {
+	t.Parallel()
+	outcomes := map[string]string{
+		"no-commands/leases":                           `^partly.*has no members.transfer`,
+		"no-commands,no-leases/leases":                 `^held`,
+		"no-commands/leases/boot-forgets-lease":        `^linearizability`,
+		"plain/transfers":                              `^held`,
+		"plain/transfers/successor-refused":            `^progress/successor-refused`,
+		"plain/transfers/transfer-skips-first":         `^partly.*no transfer made n1 the leader`,
+		"three-nodes/transfers/successor-refused":      `^partly.*fewer than four voters`,
+		"three-nodes/only-voters":                      `^partly: 2 of`,
+		"three-nodes/only-voters/removed-leader-stays": `^progress/removed-leader-leads`,
+		"three-nodes/one-change":                       `^partly: 1 of`,
+		"three-nodes/one-change/two-changes":           `^committed-entries`,
+		"three-nodes/members-in-logs":                  `^partly: 2 of`,
+		"three-nodes/members-in-snapshots":             `^partly: 2 of`,
+	}
+	runPairs(t, slices.Sorted(maps.Keys(outcomes)), func(t *testing.T, design, rest string) {
+		name, bug, _ := strings.Cut(rest, "/")
+		under := openMembers(t, design, bug)
+		var sum rule.Evidence
+		var got string
+		for seed := uint64(1); seed == 1 || seed <= 3 && sum.NeedsMoreSeeds(); seed++ {
+			r := runRule(t, under, name, seed)
+			if r.Verdict == scenarios.Violation {
+				got = r.ID
+				break
+			}
+			sum.Add(&r.Rules[0])
+			got = sum.Outcome() + ": " + sum.String()
+		}
+		require.Regexp(t, outcomes[design+"/"+rest], got)
+		require.NotContains(t, got, "did not complete")
 	})
 }
 

@@ -41,6 +41,8 @@ var (
 	transferOutlives  = memberBugs.add("transfer-outlives-term", "a re-elected leader still waits for its successor")
 	transferTooSoon   = memberBugs.add("transfer-before-catch-up", "TimeoutNow is sent to a successor that lags")
 	transferSkipsLogs = memberBugs.add("transfer-skips-log-check", "a successor gets votes whatever its log")
+	successorRefused  = memberBugs.add("successor-refused", "followers protect their leader from its own successor")
+	firstNeverChosen  = memberBugs.add("transfer-skips-first", "a transfer to the first voter is always refused")
 	staleTimeoutNow   = memberBugs.add("stale-timeout-now", "a TimeoutNow of an earlier term starts an election")
 )
 

@@ -18,7 +18,7 @@ func (n *node) transfer(r *http.Request) result {
 		return notLeader
 	case address == n.address || !slices.Contains(n.members.voters, address):
 		return badRequest
-	case n.successor != "":
+	case n.successor != "", firstNeverChosen.on && address == slices.Min(n.members.voters):
 		return changeRefused
 	}
 	n.successor, n.handedOver = address, false
