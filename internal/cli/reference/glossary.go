@@ -21,8 +21,8 @@ func Glossary() Table {
 			{"habit", "A choice that Raft leaves to an implementation, such as a no-op entry after an election."},
 			{"run, seed", "A run is one execution of a scenario. Its seed determines every random choice."},
 			{"start-up check", "The trial in which raftsim learns a server's protocol, client and timeouts."},
-			{"stage", "One part of a server's default run: cases and rules, the state machine, crash points, " +
-				"interruptions or generated runs."},
+			{"stage", "One part of a server's default run: cases and rules, the state machine, members and leases, " +
+				"crash points, interruptions or generated runs."},
 			{"activity, step", "An activity, such as a join, is interrupted at its messages and file operations."},
 			{"backlog", "The writes that an interrupted activity has to deal with."},
 			{"effort", "The size of the default run: --effort quick, normal or thorough."},
