@@ -60,6 +60,7 @@ func emptyRunOutcomes() map[string]string {
 		`sometimes: snapshot-installed`:                  "nnnnn", // the command fails unless another seed reaches it
 		`audit: all`:                                     "...n.", // like a rule, it first restarts and heals all nodes
 		`rule: one-vote-per-term`:                        ".....",
+		`interrupt: write`:                               ".....",
 	}
 	for m := script.Commits; m <= script.SplitVotes; m++ {
 		table[m.String()+`: "< 9999999"`] = "?...."
