@@ -20,7 +20,9 @@ import (
 // runs of a core that raftsim steps.
 var (
 	programTrials = amount{quick: 40, normal: 150, thorough: 1500}
-	coreTrials    = amount{quick: 40, normal: 5000, thorough: 20_000}
+	// Without membership changes and transfers, a default run does not spend their share on the other activities.
+	fixedClusterTrials = amount{normal: 100, thorough: 1000}
+	coreTrials         = amount{quick: 40, normal: 5000, thorough: 20_000}
 )
 
 const (
@@ -204,6 +206,7 @@ func (s *activitySweep) run(ctx context.Context) {
 	backlog := s.findBacklog(ctx)
 	var loaded []interruption.Trial
 	var second []string
+	operated := false
 	for _, row := range s.rows {
 		name := row.Case.Trial.Activity
 		if row.activity.recorded(s.seed, 0) == nil {
@@ -212,6 +215,7 @@ func (s *activitySweep) run(ctx context.Context) {
 		if name != interruption.Formation && row.activity.recorded(s.seed, backlog) == nil {
 			loaded = append(loaded, interruption.Trial{Activity: name, Backlog: backlog})
 		}
+		operated = operated || interruption.Named(name).Requested
 		if interruption.Named(name).Requested && s.Effort == Thorough {
 			second = append(second, name)
 		}
@@ -230,6 +234,8 @@ func (s *activitySweep) run(ctx context.Context) {
 	limit := programTrials
 	if s.subject().Capabilities().HasAny(capability.StateMachine | capability.Internals) {
 		limit = coreTrials
+	} else if s.stage != nil && !operated {
+		limit = fixedClusterTrials
 	}
 	trials := interruption.Plan(recordings, second, s.seed, int(limit.at(s.Effort)))
 	for _, t := range trials {

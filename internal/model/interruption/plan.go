@@ -91,13 +91,13 @@ type aspectKey struct {
 	site string
 }
 
-// worth falls steeply with each use of an aspect.
+// worth falls steeply with each use of an aspect. It is relative to the cost, which grows with a long backlog.
 func (c *candidate) worth() (sum int) {
-	const scale, fall = 1 << 16, 64
+	const scale, fall, writesPerRun = 1 << 16, 64, 24
 	for _, a := range c.aspects {
 		sum += a.weight * scale / (1 + fall**a.uses)
 	}
-	return sum
+	return sum / (1 + c.Backlog/writesPerRun)
 }
 
 func candidates(recorded *Report, second []string) (all []*candidate) {
