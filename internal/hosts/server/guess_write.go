@@ -40,6 +40,8 @@ type writeSearch struct {
 	patience time.Duration
 	// newest is the position of the latest new entry outside any named group. Its term is 0 if there is none.
 	newest entryID
+	// configurations counts the new entries that change the members. A request that appends one is no write.
+	configurations int
 }
 
 type nodePort struct {
@@ -96,6 +98,9 @@ func (w *writeSearch) observe(m *wire.Message, listener raft.NodeID, port uint16
 	w.raftPorts[nodePort{listener, port}] = true
 	for i, e := range m.Entries {
 		id := entryID{m.Index + int64(i), e.Term, e.Digest}
+		if !w.trial.entries[id] && e.Configuration {
+			w.configurations++
+		}
 		if !w.trial.entries[id] && m.Has&wire.HasIndex != 0 && m.Group == "" {
 			w.newest = entryID{index: id.index, term: m.Term}
 		}
@@ -178,7 +183,7 @@ func (w *writeSearch) searchPort(e *endpoint) bool {
 func (w *writeSearch) try(e *endpoint, guess *serverclient.Guess) outcome {
 	var reply serverclient.Reply
 	for successes := range probeRepeats {
-		before, begun := len(w.trial.entries), w.trial.world.Now()
+		before, begun, configurations := len(w.trial.entries), w.trial.world.Now(), w.configurations
 		reply = w.send(e, e.leader, guess, "k1")
 		if reply.Raw != nil {
 			e.answered = guess.Protocol()
@@ -188,6 +193,9 @@ func (w *writeSearch) try(e *endpoint, guess *serverclient.Guess) outcome {
 		}
 		switch {
 		case reply.Err == nil && w.grows(before):
+			if w.configurations > configurations && successes > 0 { // the first may overlap with the last join
+				return noRoute
+			}
 		case reply.Err != nil && reply.Raw == nil && (e.answered == "" || e.answered != guess.Protocol()):
 			return hopeless
 		case reply.Err != nil && successes > 0 && guess.WithNewKeys() != nil:
