@@ -48,7 +48,7 @@ func TestRunThatTestsNoCaseIsInconclusive(t *testing.T) {
 	inFolder(t, nil)
 	silent := opaque()
 	silent.Declared = &capability.Set{Have: capability.Costly} // a server without a client
-	got := mysim(t, silent, "run", "--effort", "quick", "--junit", "r.xml")
+	got := mysim(t, silent, "run", "--effort", "quick", "--details", "--junit", "r.xml")
 	require.Equal(t, 5, strings.Count(got.out, "  not tested  "), got.out+got.err)
 	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
 	require.Regexp(t, `\ninconclusive: 0 of \d+ rules held, \d+ not checkable; `+

@@ -61,9 +61,9 @@ func TestSeedSelectsTheGeneratedRuns(t *testing.T) {
 	inFolder(t, nil)
 	require.NotContains(t, mysim(t, correctSubject(), "run", "--seed", "3", "--json").out, `"fuzz-`)
 	got := mysim(t, correctSubject(), "run", "--seed", "3", "--effort", "normal", "--json")
-	require.Equal(t, 50, strings.Count(got.out, `"scenario":"fuzz-`))
-	require.Contains(t, got.out, `"scenario":"fuzz-101"`)
-	require.Contains(t, got.out, `"scenario":"fuzz-150"`)
+	require.Equal(t, 20, strings.Count(got.out, `"scenario":"fuzz-`))
+	require.Contains(t, got.out, `"scenario":"fuzz-41"`)
+	require.Contains(t, got.out, `"scenario":"fuzz-60"`)
 }
 
 func TestOnlyNewFailuresSkipLaterStages(t *testing.T) {

@@ -89,17 +89,32 @@ func useBothSides(x *sweepTrial) {
 // leaderKeepsMajority reports whether the fault leaves the leader with a majority of every configuration.
 func (x *sweepTrial) leaderKeepsMajority() bool {
 	needsTarget := x.Activity == interruption.LeaderRemoval || x.Activity == interruption.Formation
-	return x.hit != nil && x.Fault == interruption.IsolateTarget && !needsTarget
+	return x.hit != nil && x.Fault == interruption.IsolateTarget && !needsTarget && x.d.readsMessages()
 }
 
-// serveWithoutTarget requires that an activity which cannot finish does not block the cluster. Healing would let it
-// finish, so the target goes down with its messages before the progress check decides.
+var waitsForMinority = failure.Define(failure.Kind{
+	Check: script.Progress, Code: "waits-for-minority", About: failure.Votes,
+	Detail:  "{node} led term {term} with a majority, and served no write for {duration} while {peer} was unreachable",
+	Summary: "{node} serves no writes while {peer} is unreachable, although it has a majority",
+})
+
+// serveWithoutTarget requires that an activity which cannot finish does not block the cluster. The progress check would
+// come too late, because healing lets the activity finish.
 func serveWithoutTarget(x *sweepTrial) {
-	d := x.d
-	if d.commit(without(d.running(), x.target), 1) == raft.None && d.allows(subject.FaultCrash) {
-		d.crash(x.up(just(x.target))...)
-		d.endFaults()
-		d.over = d.over || !d.CheckProgress()
+	d, began := x.d, x.d.world.Now()
+	rest, term := without(d.running(), x.target), d.trace.nodes[x.leader].term
+	leads := func() bool {
+		return !d.over && !d.unsettled && d.leader() == x.leader && d.trace.nodes[x.leader].term == term
+	}
+	for leads() && d.world.Now()-began < d.timeouts(silenceTimeouts) {
+		if d.commit(rest, 1) != raft.None {
+			return
+		}
+	}
+	if leads() && d.followed(x.leader, rest) {
+		failAfterWait(d, waitsForMinority, failure.Fields{
+			Node: x.leader, Peer: x.target, Term: raft.Term(term), Duration: (d.world.Now() - began).Round(time.Second),
+		})
 	}
 }
 
