@@ -71,7 +71,8 @@ mutation-sample:
 	$(TEST) $(MUTATION)
 
 situations: ## test every bug of the test Raft with every habit and variant; MATRIX_SEEDS=3 for more seeds
-	$(TEST) $(MUTATION)/testraft -run 'TestCountedSituation|TestHabits|TestSurvivingBug|TestFailureIsSaved|TestMember' \
+	$(TEST) $(MUTATION)/testraft \
+		-run 'TestCountedSituation|TestHabits|TestSurvivingBug|TestFailureIsSaved|TestMember|TestEachProbe' \
 		-timeout 0 -matrix -matrix-seeds $(or $(MATRIX_SEEDS),1)
 
 explanations: ## test that every mutant is caught, and that its explanation shows the first wrong step
