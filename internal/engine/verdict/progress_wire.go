@@ -147,6 +147,8 @@ func (b *slowBacklog) extend() {
 	needed := min(r.Now()-p.begun+slowBacklogRounds*p.round(p.nodes, p.latency(p.nodes)), b.limit)
 	kind := p.stall().kind
 	slow := kind == stuckUncommitted || kind == stuckBehind || kind == stuckNoSnapshot
+	// Commits beyond the target are no part of the backlog. A log that grows by itself would extend every wait.
+	slow = slow && (catchingUp || r.watch.Commit <= p.target.index)
 	if needed > p.within && (slow || catchingUp && kind == stuckRejecting) {
 		p.within = needed
 		p.exempt(exemptBacklog)

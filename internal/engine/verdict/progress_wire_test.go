@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
 	"raftsim/raft"
+	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -202,4 +203,42 @@ func TestHeartbeatsWithoutACommitIndex(t *testing.T) {
 	r := run(-1)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Contains(t, r.Exemptions, "commit-hidden")
+}
+
+// selfWriting is a node that proposes an entry of its own every 100 ms.
+type selfWriting struct {
+	tapped
+	env  replica.Env
+	next time.Duration
+}
+
+func (p *selfWriting) Receive(from raft.NodeID, m replica.Message) {
+	p.tapped.Receive(from, m)
+	if now := p.env.Now(); now >= p.next {
+		p.next = now + 100*time.Millisecond
+		p.r.Request(1, &kv.Request{Session: 1, Seq: uint64(now), Op: kv.Get, Key: "k"})
+	}
+}
+
+type withoutClients struct{ replica.Env }
+
+func (withoutClients) Answer(replica.ClientID, *replica.Response) {}
+
+func TestLogThatGrowsByItselfIsNoBacklog(t *testing.T) {
+	o := onTheWire(func(m *raft.Message) bool {
+		if m.To == 3 && m.Kind == raft.MsgAppendEntries {
+			m.Append = raft.AppendEntries{}
+		}
+		return false
+	})
+	boot := o.Subject.Boot
+	o.Subject.Boot = func(id raft.NodeID, env replica.Env, options replica.Options) (replica.Process, error) {
+		p, err := boot(id, withoutClients{env}, options)
+		return &selfWriting{tapped: p.(tapped), env: env}, err
+	}
+	r := scenariotest.Play(t, "duration: 2s\ncluster: {nodes: 3, snapshot_every: 100000}\n"+
+		"timeline: [{at: 0s, timeout: n1}]\nexpect: {replicas: identical}", o)
+	requireStall(t, r, "follower-behind")
+	require.Greater(t, r.Commits, uint64(20))
+	require.NotContains(t, r.Exemptions, "backlog")
 }
