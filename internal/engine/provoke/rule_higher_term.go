@@ -68,6 +68,12 @@ func higherTerms(d *driver) {
 		moot(d, "the nodes use PreVote, so none campaigns in a term that its voters have left", candidateToldByReply)
 	}
 	try(d, outpaceCandidate, unreached, candidateToldByReply)
+	// Every trial ends by releasing vote requests to an old leader, so its failure may be due to one of them.
+	if d.over && d.trace.first(0, func(e *event) bool {
+		return e.deliveredTo(e.To, wire.Vote) && e.node.leading() && e.Term > e.node.term
+	}) != nil {
+		d.evidence.Require(leaderToldByRequest).Arose = true
+	}
 }
 
 // higherTerm classifies the first message that tells a leader of a higher term.
