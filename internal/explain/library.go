@@ -17,6 +17,6 @@ func (p *Replay) addLibrary(x *narrative.Explanation, v *narrative.Violation) {
 	if len(statements) == 0 && len(v.Contradicting) > 0 {
 		statements = []string{library.Unexplained}
 	}
-	advice := p.o.Subject.Capabilities().Library.Advice(statements...)
+	advice := p.o.Subject.Capabilities().Library.AdviceFor(statements...)
 	x.Advice = slices.Concat(library.Resemblance(&v.Fields), advice, x.Advice)
 }

@@ -173,7 +173,7 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 	}
 	notes := library.Describe(&example.Fields)
 	if rule, _ := all.Explain(g); notes == nil && s.brevity < mergeFailures {
-		notes = append(library.Resemblance(&example.Fields), s.Subject.Capabilities().Library.Advice(rule)...)
+		notes = append(library.Resemblance(&example.Fields), s.Subject.Capabilities().Library.AdviceFor(rule)...)
 	}
 	for _, note := range notes {
 		s.Printf("  %s\n", note)

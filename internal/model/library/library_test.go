@@ -54,13 +54,14 @@ func TestEveryBugLinksToItsSection(t *testing.T) {
 }
 
 func TestAdviceFollowsTheRule(t *testing.T) {
-	advice := hashicorp.Advice(failure.RuleOneVote, failure.RuleCommitBeforeRead, failure.RuleApplyBeforeRead)
+	advice := hashicorp.AdviceFor(failure.RuleOneVote, failure.RuleCommitBeforeRead, failure.RuleApplyBeforeRead)
 	require.Len(t, advice, 1)
 	require.Contains(t, advice[0], "Barrier")
-	require.Empty(t, hashicorp.Advice("text that quotes: "+failure.RuleDurable))
-	require.Contains(t, etcd.Advice(failure.RuleDurable)[0], "Ready")
-	require.Empty(t, hashicorp.Advice(failure.RuleOneVote))
-	require.Empty(t, (*Library)(nil).Advice(failure.RuleDurable))
+	require.Empty(t, hashicorp.AdviceFor("text that quotes: "+failure.RuleDurable))
+	require.NotEmpty(t, etcd.Advice("text that quotes: "+failure.RuleDurable))
+	require.Contains(t, etcd.AdviceFor(failure.RuleDurable)[0], "Ready")
+	require.Empty(t, hashicorp.AdviceFor(failure.RuleOneVote))
+	require.Empty(t, (*Library)(nil).AdviceFor(failure.RuleDurable))
 }
 
 // step is something that happens to n1.
