@@ -194,7 +194,7 @@ func (r *Runner) interruptActivities(ctx context.Context) error {
 	return s.err
 }
 
-// activitySweep is the sweep with one seed. A trial repeats its recording up to the fault, so its step is sure to occur.
+// activitySweep is the sweep with one seed. A trial repeats its recording up to the fault, so its step recurs.
 type activitySweep struct {
 	*Runner
 	rows []*Row

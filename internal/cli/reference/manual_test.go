@@ -20,7 +20,9 @@ import (
 var update = flag.Bool("update", false, "rewrite the generated tables of the manual")
 
 // onlyInTerminal lists the topics for which the manual refers to raftsim docs.
-var onlyInTerminal = []string{"codes", "states", "rule-situations", "exemptions", "json", "cases", "interruptions", "labels"}
+var onlyInTerminal = []string{
+	"codes", "states", "rule-situations", "exemptions", "json", "cases", "interruptions", "labels",
+}
 
 func TestManualIsCurrent(t *testing.T) {
 	var tables []reference.Table

@@ -37,7 +37,10 @@ func sweepActivities() []sweepActivity {
 	crash := []subject.Fault{subject.FaultCrash}
 	return []sweepActivity{
 		{name: interruption.Formation, start: startFormation, startsByItself: true},
-		{name: interruption.Election, prepare: prepareElection, start: startElection, startsByItself: true, movesLeader: true},
+		{
+			name: interruption.Election, prepare: prepareElection, start: startElection,
+			startsByItself: true, movesLeader: true,
+		},
 		{name: interruption.Write, needs: writes, start: startWrite},
 		{name: interruption.Read, needs: writes | capability.Reads, start: startRead, heartbeats: true},
 		{name: interruption.Restart, faults: crash, prepare: prepareRestart, start: startReturn},

@@ -317,8 +317,8 @@ func handOver(r *replicas, id raft.NodeID) bool {
 	return r.converge() == id
 }
 
-// electFirst gives a node the first election in a group without a leader. A voter may ignore candidates for the shortest
-// election timeout, and campaigns soon after it, so its clock almost stops just then.
+// electFirst gives a node the first election in a group without a leader. A voter may ignore candidates for the
+// shortest election timeout, and campaigns soon after it, so its clock almost stops just then.
 func electFirst(d *driver, id raft.NodeID, group []raft.NodeID) {
 	pace(d, fastClock, id)
 	silence := func(id raft.NodeID) time.Duration { return d.trace.refresh(id).clock - d.trace.nodes[id].contact }

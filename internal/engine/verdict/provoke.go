@@ -66,8 +66,8 @@ func (r *Run) untestable() bool {
 	return gap.Open()
 }
 
-// external reports whether the nodes are proxies of real processes, which cannot lose power. Advance alone does not show
-// that, because a worker's watchdog sets it too.
+// external reports whether the nodes are proxies of real processes, which cannot lose power. Advance alone does not
+// show that, because a worker's watchdog sets it too.
 func (r *Run) external() bool { return r.opts.Advance != nil && r.opts.Boot != nil }
 
 // provoke runs the audit and the tests of rules. They come after the scenario's own checks, whose counts and deadlines
