@@ -102,6 +102,8 @@ var waitsForMinority = failure.Define(failure.Kind{
 // come too late, because healing lets the activity finish.
 func serveWithoutTarget(x *sweepTrial) {
 	d, began := x.d, x.d.world.Now()
+	// The activity's own holds may keep the majority from the leader.
+	d.release(slices.DeleteFunc(slices.Clone(d.holds), func(h *hold) bool { return h == d.partition })...)
 	rest, term := without(d.running(), x.target), d.trace.nodes[x.leader].term
 	leads := func() bool {
 		return !d.over && !d.unsettled && d.leader() == x.leader && d.trace.nodes[x.leader].term == term
