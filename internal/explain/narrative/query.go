@@ -142,13 +142,6 @@ func (q query) reachesMajority(id raft.NodeID, at int) bool {
 	return q.majority(q.reachable(id, at), at)
 }
 
-// followed reports whether a leader can reach a majority that has not moved to a later term.
-func (q query) followed(leader raft.NodeID, at int) bool {
-	term := q.Nodes[leader-1].At(at).Term
-	ahead := func(id raft.NodeID) bool { return q.Nodes[id-1].At(at).Term > term }
-	return q.majority(slices.DeleteFunc(q.reachable(leader, at), ahead), at)
-}
-
 // connected returns the running voters that can reach a majority at an event.
 func (q query) connected(at int) []raft.NodeID {
 	var ids []raft.NodeID
