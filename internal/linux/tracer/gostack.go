@@ -14,7 +14,7 @@ import (
 )
 
 // goCaller names the innermost function outside Go's runtime on the stack of a stopped thread, with its line. It
-// returns "" for a program that is not written in Go, or that a loader has started.
+// returns "" for a program that is not written in Go, or that a loader has started. It may advance the thread.
 func (t *Thread) goCaller() string {
 	const maxFrames = 16
 	if t.goAnchor == 0 {
@@ -25,6 +25,12 @@ func (t *Thread) goCaller() string {
 		return ""
 	}
 	shift := table.LookupFunc(goAnchorFunction).Entry - t.goAnchor
+	// In a function's prologue, the frame pointers skip its caller. A short loop soon returns to that caller.
+	for range maxLoop {
+		if f := table.PCToFunc(t.regs.IP + shift); f == nil || !isGoRuntime(f.Name) || !t.step() {
+			break
+		}
+	}
 	address, pointer := t.regs.IP, goFramePointer(&t.regs)
 	for range maxFrames {
 		file, line, function := table.PCToLine(address + shift)
