@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/failure"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/script"
 	"raftsim/raft/kv"
@@ -12,17 +13,23 @@ import (
 const staleReadAdvice = "only reads are wrong. If this server may answer reads from its local state, set " +
 	"`reads: leader` (fresh only at the leader) or `reads: stale` under `client` in the server file"
 
+const deposedReadAdvice = "only reads are wrong. If even a leader may answer with stale data, set `reads: stale` " +
+	"under `client` in the server file"
+
 const unaccountedAdvice = "only reads are wrong, but not every acknowledged write was found in the committed log, so " +
 	"a lost write would look the same"
 
 const leaseAdvice = ". This scenario also changes clocks. If the reads rely on a lease, set `clock_drift` in the " +
 	"server file to the drift that the lease allows for"
 
-// readAdvice suggests weaker reads only if no lost write can hide behind them.
-func (p *Replay) readAdvice() string {
-	advice := unaccountedAdvice
-	if p.result.WritesAccounted {
-		advice = staleReadAdvice
+// readAdvice suggests weaker reads only if no lost write can hide behind them. rule is the one that the read broke.
+func (p *Replay) readAdvice(rule string) string {
+	advice := staleReadAdvice
+	switch {
+	case !p.result.WritesAccounted:
+		advice = unaccountedAdvice
+	case rule == failure.RuleConfirmRead: // a node that believed it led has answered, so reads: leader fails too
+		advice = deposedReadAdvice
 	}
 	endangersLease := func(e script.Entry) bool { return faultmodel.BeyondLease(new(script.PPM), &e) != "" }
 	if p.o.Subject.Capabilities().Cluster.ClockDrift == nil && slices.ContainsFunc(p.scenario.Timeline, endangersLease) {

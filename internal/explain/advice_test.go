@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
 	"raftsim/raft/kv"
 )
 
@@ -37,4 +38,10 @@ func TestOnlyReadsFail(t *testing.T) {
 		h.Return(h.Call(2, &kv.Request{Op: op, Key: "k", Value: "b"}, 3), kv.Result{Swapped: true}, 4)
 		require.Equal(t, want, (&Replay{result: &verdict.Result{History: h}}).onlyReadsFail(), op)
 	}
+}
+
+func TestDeposedLeaderGetsNoAdviceToReadAtTheLeader(t *testing.T) {
+	p := &Replay{result: &verdict.Result{WritesAccounted: true}, scenario: &script.Scenario{}}
+	require.Contains(t, p.readAdvice(""), "reads: leader")
+	require.NotContains(t, p.readAdvice(failure.RuleConfirmRead), "reads: leader")
 }

@@ -183,7 +183,7 @@ func (p *Replay) Explain() Explanation {
 		told.Lost = append(told.Lost, killedOnly+describeComparison(*compared, told.LossesFit && len(r.LostFiles) > 0))
 	}
 	if told.StaleRead && p.o.Subject.Capabilities().Has(capability.ServerFile) && p.onlyReadsFail() {
-		told.Advice = append(told.Advice, p.readAdvice())
+		told.Advice = append(told.Advice, p.readAdvice(told.Diagnosis.Rule))
 	}
 	p.addLibrary(&told, &v)
 	if p.same {

@@ -45,18 +45,27 @@ func (k *Known) Match(s Symptom) *Entry {
 	return nil
 }
 
-// NearMiss explains why an entry with the failure's check and its code or message does not match, or returns "".
-func (k *Known) NearMiss(s Symptom) string {
+// NearMiss explains why an entry with the failure's check and its code or message does not match, or returns "". It
+// prefers an entry that has the failure's reason too.
+func (k *Known) NearMiss(s Symptom) (first string) {
 	if k == nil {
 		return ""
 	}
 	for _, e := range k.Entries {
-		if why := e.mismatch(s); e.describes(s) && why != "" {
-			return fmt.Sprintf("%s:%d has the same %s but %s", k.Path, e.Line, e.key(), why)
+		why := e.mismatch(s)
+		if why == "" || !e.describes(s) {
+			continue
 		}
+		text := fmt.Sprintf("%s:%d has the same %s but %s", k.Path, e.Line, e.key(), why)
+		if why != differentReason {
+			return text
+		}
+		first = cmp.Or(first, text)
 	}
-	return ""
+	return first
 }
+
+const differentReason = "a different reason"
 
 func (e *Entry) acceptsBug(id string) bool {
 	return id != "" && (e.Library == id || e.Library == library.All)
@@ -82,7 +91,7 @@ func (e *Entry) mismatch(s Symptom) string {
 	if e.Message == "" { // a message includes both
 		reason := signature.Reason(s.Check, s.Fields.Reason)
 		if e.Reason != reason && signature.Reason(s.Check, e.Reason) != reason {
-			return "a different reason"
+			return differentReason
 		}
 		if e.Outside != s.Fields.Outside {
 			return "different faults outside the fault model"

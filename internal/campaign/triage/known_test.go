@@ -160,3 +160,12 @@ func TestKnownFaultMatchesUnfinishedJoin(t *testing.T) {
 	require.NotNil(t, parse(t, s.Cause().Entry()+"  faults: [join]").Match(s), r.Line())
 	require.Nil(t, parse(t, s.Cause().Entry()+"  faults: [remove]").Match(s), "it was never requested")
 }
+
+func TestNearMissPrefersTheEntryWithTheSameReason(t *testing.T) {
+	const other = "- {check: no-panic, code: halt, reason: disk is full}\n"
+	halt := crash
+	halt.Code, halt.Fields.Reason = "halt", "log is corrupt"
+	require.Contains(t, parse(t, other).NearMiss(halt), ":1 has the same code but a different reason")
+	both := parse(t, other+"- {check: no-panic, code: halt, reason: log is corrupt}")
+	require.Contains(t, both.NearMiss(halt), ":2 has the same code but a different site")
+}

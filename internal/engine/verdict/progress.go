@@ -35,6 +35,8 @@ type progress struct {
 	idle bool
 	// begun is when the wait began, and within its length.
 	begun, within time.Duration
+	// faultsEnded is when a test that follows the timeline asked for the check, or 0.
+	faultsEnded time.Duration
 	// probe is the new client, or nil. symptom is the outage that it was started to confirm, if any.
 	probe   workload.Probe
 	symptom string

@@ -119,7 +119,7 @@ func (p *progress) fail(s stall) {
 		f.Voters = p.nodes
 		f.OtherText = f.Expand("the quorum {voters:and} was healed but did not recover within {bound}: ")
 	default:
-		f.Duration = r.Now() - r.scenario.Duration
+		f.Duration = r.Now() - max(r.scenario.Duration, p.faultsEnded)
 		f.OtherText = f.Expand("{duration} after the last fault ended, ")
 	}
 	if missing := p.neverWorked(); missing != "" {

@@ -181,6 +181,7 @@ func (r *Run) provokeEnv() provoke.Env {
 
 // checkRecovery applies the rule of progress to the running nodes. It returns false if the run is over.
 func (p *progress) checkRecovery() bool {
+	p.faultsEnded = p.r.Now()
 	if p.r.continuation.commits != "" { // that failure has ended the check
 		return true
 	}
