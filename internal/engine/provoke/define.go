@@ -19,33 +19,45 @@ type test struct {
 	provoke  func(*driver)
 	// controls has the control of each required situation.
 	controls map[string]control
+	// always lists the situations that every subject must show.
+	always []string
 }
 
 // requirement lists situations that a rule requires, with their control.
 type requirement struct {
 	control    control
 	situations []string
+	ofDesign   bool
 }
 
 func requires(c control, situation string, more ...string) requirement {
-	return requirement{c, append([]string{situation}, more...)}
+	return requirement{control: c, situations: append([]string{situation}, more...)}
+}
+
+// requiresOfDesign declares a situation that only some designs have. It is required once the test tries it.
+func requiresOfDesign(c control, situation string) requirement {
+	return requirement{control: c, situations: []string{situation}, ofDesign: true}
 }
 
 // tests is complete once the package is initialized.
 var tests []test
 
 // define registers a rule. Its Situations come from the requirements, so none lacks a control. Run go generate
-// after changing a definition, to update [rule.All].
+// after changing a definition, to update [rule.All]. Add new situations last, because retest numbers them.
 func define(position int, provoke func(*driver), r rule.Rule, first requirement, more ...requirement) struct{} {
 	controls := map[string]control{}
+	var always []string
 	r.Situations = nil
 	for _, required := range append([]requirement{first}, more...) {
 		for _, what := range required.situations {
 			r.Situations, controls[what] = append(r.Situations, what), required.control
 		}
+		if !required.ofDesign {
+			always = append(always, required.situations...)
+		}
 	}
 	// determinism: it runs only while the package is initialized
-	tests = append(tests, test{r, position, provoke, controls})
+	tests = append(tests, test{r, position, provoke, controls, always})
 	return struct{}{}
 }
 

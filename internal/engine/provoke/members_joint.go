@@ -61,11 +61,7 @@ func marksJoint(f record.Field) bool {
 // confineJointChange has the leader of four voters remove one while it reaches one other. The two are a majority of
 // the new voters, but not of the old ones, so they must neither commit nor elect.
 func confineJointChange(d *driver) {
-	joint := func(e *event) bool { return slices.ContainsFunc(e.Entries, isJoint) }
-	if d.unsettled || d.trace.first(0, joint) == nil {
-		return
-	}
-	leader := resize(d, 4)
+	leader := resize(d, 4, duringJointChange)
 	if leader == raft.None {
 		return
 	}
@@ -73,19 +69,25 @@ func confineJointChange(d *driver) {
 	follower := others[0]
 	f := leaderFields(d, leader, []raft.NodeID{leader, follower})
 	confine(d, leader, follower)
-	outcome := removeConfined(d, leader, follower, others[1]).outcome()
+	write := removeConfined(d, leader, follower, others[1])
 	change := configurationSince(d, from, leader, base.index)
-	if change == nil || !isJoint(*change) {
+	if change == nil {
+		return
+	}
+	if !isJoint(*change) {
+		moot(d, "the entry that removes one node is not joint", duringJointChange)
 		return
 	}
 	f.Index = raft.Index(change.Index)
 	// A single-server change may list the previous voters too. But then no entry follows that drops them, and it does
 	// not wait for them.
 	switch next := configurationSince(d, from, leader, change.Index); {
-	case outcome == writeCommitted && next != nil && !isJoint(*next):
+	case write.outcome() == writeCommitted && next != nil && !isJoint(*next):
 		d.fail(commitsWithoutOld, f)
-	case outcome == writeStored && next == nil:
-		d.saw(duringJointChange, 1)
+	case write.outcome() == writeCommitted:
+		cannot(d, "the removal committed like a single-server change", duringJointChange)
+	case write.outcome() == writeStored && next == nil:
+		sawTested(d, duringJointChange, write.noticesCommit())
 		if won := electInPair(d, leader, follower); won != nil {
 			f.Node, f.Term = won.From, raft.Term(won.Term)
 			d.fail(electedWithoutOld, f)

@@ -91,7 +91,7 @@ func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
 	d := newDriver(env, want.Without)
 	defer d.trace.detach()
 	d.evidence.Rule, d.evidence.Checkable = want.Name, true
-	for _, what := range rule.Named(want.Name).Situations {
+	for _, what := range testOf(want.Name).always {
 		d.evidence.Require(what)
 	}
 	d.note("testing the rule %q", rule.Named(want.Name).Title)

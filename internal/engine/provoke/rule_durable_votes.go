@@ -20,6 +20,7 @@ var _ = define(130, crashAfterVote, rule.Rule{
 },
 	requires(secondVote, atRestartedVoter, atRestartedWinner),
 	requires(lostTerm, termShown),
+	requires(secondVote, afterRewrite),
 )
 
 const (
@@ -36,12 +37,7 @@ func crashAfterVote(d *driver) {
 		restartAndAsk(d, atRestartedVoter, i == 1)
 	}
 	try(d, func(d *driver) { restartAndAsk(d, atRestartedVoter, true) }, unasked, atRestartedVoter)
-	for i := 0; i < attempts && !d.unsettled; i++ {
-		restartAndAsk(d, afterRewrite, false)
-		if d.evidence.Count(afterRewrite) > 0 || d.evidence.Count(atRestartedVoter) == 0 {
-			break
-		}
-	}
+	try(d, func(d *driver) { restartAndAsk(d, afterRewrite, false) }, unasked, afterRewrite)
 	restartAndAsk(d, atRestartedWinner, false)
 	try(d, func(d *driver) { restartAndAsk(d, atRestartedWinner, true) }, unasked, atRestartedWinner)
 	try(d, crashAfterNewTerm, "no restarted node campaigned", termShown)

@@ -12,13 +12,16 @@ var _ = define(225, membersFromSnapshots, rule.Rule{
 	Needs: rule.Messages | rule.Writes | rule.Crashes | rule.Compaction | rule.Members, Later: true,
 	About:      "A node leads after it has got its members from a snapshot, also from one that it took during a change.",
 	Statements: aboutVoters(), Symptoms: append(lostWrites(), "progress"),
-}, requires(wrongMembers, changeInstalled, installedAtBoot, compactedAtBoot, compactedDuringChange))
+},
+	requires(wrongMembers, changeInstalled, installedAtBoot, compactedAtBoot, compactedDuringChange),
+	requiresOfDesign(wrongMembers, learnerInSnapshot))
 
 const (
 	changeInstalled       = "leader(s) had received a change in a snapshot"
 	installedAtBoot       = "leader(s) had restarted from a received snapshot"
 	compactedAtBoot       = "leader(s) had restarted after compacting a change"
 	compactedDuringChange = "leader(s) had compacted before a change that was then lost"
+	learnerInSnapshot     = "leader(s) had got a learner from a snapshot"
 
 	// maxUncommitted bounds the writes that wait at a leader at once.
 	maxUncommitted = 64
@@ -28,9 +31,18 @@ const (
 
 func membersFromSnapshots(d *driver) {
 	small := limitedToThree(d, changeInstalled, installedAtBoot)
+	learners := !small && !operationGap(d.Subject, d.watch.Capabilities(), opLearn).Open()
+	if learners {
+		d.evidence.Require(learnerInSnapshot)
+	}
 	if !small {
 		try(d, installChange, "the change did not complete, or the node did not lead",
 			changeInstalled, installedAtBoot, compactedAtBoot)
+	}
+	if learners && d.evidence.NoSnapshot != "" {
+		lacksSnapshot(d, learnerInSnapshot)
+	} else if learners {
+		missedBecause(d, "no learner was added, or the snapshot's receiver did not lead", learnerInSnapshot)
 	}
 	if d.evidence.NoSnapshot != "" || d.snapshotWrites() > maxApproach || d.load.Idle > 0 {
 		cannotUntil(d, "no snapshot follows at once on the writes that can wait at a leader", snapshotRemedy(),
@@ -72,7 +84,12 @@ func compactRemoval(d *driver) {
 func addLearner(d *driver, leader raft.NodeID) (remove func()) {
 	id := d.spare()
 	added := int(id) <= d.cluster.Nodes+2 && supports(d, opLearn) && perform(d, opLearn, leader, id)
+	receivers := func() int { return d.evidence.Count(changeInstalled) + d.evidence.Count(installedAtBoot) }
+	before := receivers()
 	return func() {
+		if added && receivers() > before {
+			d.saw(learnerInSnapshot, 1)
+		}
 		if added && !d.unsettled && supports(d, opRemove) {
 			perform(d, opRemove, settleMembers(d), id)
 		}

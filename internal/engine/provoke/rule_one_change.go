@@ -18,7 +18,8 @@ var _ = define(230, overlappingChanges, rule.Rule{
 	Statements: []string{failure.RuleOneChange, failure.RuleOwnEntryFirst, failure.RuleJoint}, Symptoms: lostWrites(),
 },
 	requires(tested(changesOverlap), duringOwnChange, duringInheritedChange),
-	requires(tested(changeTooEarly), beforeFirstCommit))
+	requires(tested(changeTooEarly), beforeFirstCommit),
+	requiresOfDesign(tested(commitsWithoutOld), duringJointChange))
 
 const (
 	duringOwnChange       = "change(s) requested during the leader's own change"
@@ -47,7 +48,9 @@ func overlappingChanges(d *driver) {
 	if supports(d, opRemove, duringOwnChange, duringInheritedChange, beforeFirstCommit) {
 		try(d, removeTwo, lost, duringOwnChange, duringInheritedChange)
 		try(d, removeAtNewLeader, lost, beforeFirstCommit)
-		confineJointChange(d)
+		if d.trace.first(0, func(e *event) bool { return slices.ContainsFunc(e.Entries, isJoint) }) != nil {
+			try(d, confineJointChange, lost, duringJointChange)
+		}
 	}
 }
 

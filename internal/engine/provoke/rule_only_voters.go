@@ -22,7 +22,8 @@ var _ = define(210, countNonVoters, rule.Rule{
 	requires(tested(learnerLeads), learnerTimedOut),
 	requires(staleRead, readWithLearner),
 	requires(tested(voteWithheld), unawareVoter),
-	requires(tested(removedLeaderLeads), leaderRemoved))
+	requires(tested(removedLeaderLeads), leaderRemoved),
+	requiresOfDesign(tested(learnerLeads), learnerAsSuccessor))
 
 const (
 	besideLearner        = "write(s) reached a minority and a learner"
@@ -72,7 +73,9 @@ func countNonVoters(d *driver) {
 		try(d, readBesideLearner, unchanged, readWithLearner)
 		try(d, electBesideLearner, unchanged, candidateWithLearner)
 		try(d, timeOutLearner, "the learner campaigned, but was not elected", learnerTimedOut)
-		transferToLearner(d)
+		if !operationGap(d.Subject, d.watch.Capabilities(), opTransfer).Open() {
+			try(d, transferToLearner, unchanged, learnerAsSuccessor)
+		}
 		try(d, electWithUnawareVoter, "the promotion did not commit without its node", unawareVoter)
 	}
 	if supports(d, opJoin, afterJoin) {
@@ -173,7 +176,7 @@ func timeOutLearner(d *driver) {
 // transferToLearner asks for a transfer that the leader, the learner or the voters must refuse. A leader may also
 // promote its successor first, so nothing follows if it appends an entry.
 func transferToLearner(d *driver) {
-	if d.unsettled || d.evidence.Count(besideLearner) == 0 || !supports(d, opTransfer) {
+	if !supports(d, opTransfer, learnerAsSuccessor) {
 		return
 	}
 	leader := settleMembers(d)
@@ -182,10 +185,13 @@ func transferToLearner(d *driver) {
 		return
 	}
 	end, transfer := d.trace.nodes[leader].led, d.ask(opTransfer, leader, learner)
-	led := d.await(transfer.from, d.timeouts(1), func(e *event) bool { return e.leads(learner) })
-	if led == nil {
-		d.saw(learnerAsSuccessor, 1)
-	} else if d.trace.nodes[leader].led == end {
+	leads := func(e *event) bool { return e.leads(learner) }
+	switch led := d.await(transfer.from, d.timeouts(1), leads); {
+	case led == nil:
+		sawTested(d, learnerAsSuccessor, d.trace.noticesRequest(learner, wire.Append, leads))
+	case d.trace.nodes[leader].led != end:
+		cannot(d, "the leader may have promoted the learner first", learnerAsSuccessor)
+	default:
 		defer mentionHistory(d, learner, "was named as the successor in a transfer")()
 		f := leaderFields(d, learner, nil)
 		f.Term = raft.Term(led.Term)

@@ -199,3 +199,19 @@ func TestMemberBugsAreExplained(t *testing.T) {
 		require.Regexp(t, want, x.Text())
 	}
 }
+
+func TestMemberRulesRequireWhatTheDesignAllows(t *testing.T) {
+	t.Parallel()
+	situations := map[string]string{
+		"one-change": "joint change(s)", "only-voters": "to a learner", "members-in-snapshots": "got a learner",
+	}
+	var pairs []string
+	for _, name := range slices.Sorted(maps.Keys(situations)) {
+		pairs = append(pairs, "joint/"+name, noLearners+"/"+name)
+	}
+	runPairs(t, pairs, func(t *testing.T, design, name string) {
+		e := &runRule(t, openMembers(t, design, ""), name, 1).Rules[0]
+		required := func(r rule.Requirement) bool { return strings.Contains(r.What, situations[name]) }
+		require.Equal(t, design == "joint", slices.ContainsFunc(e.Required, required), e.String())
+	})
+}
