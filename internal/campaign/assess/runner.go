@@ -25,6 +25,8 @@ type Plan struct {
 	Default bool
 	// First stops at the first violation that is not known.
 	First bool
+	// KeepGoing runs the later stages after a failure too.
+	KeepGoing bool
 }
 
 // Observer follows a [Runner]. Its methods are called one at a time.
@@ -157,7 +159,7 @@ func (r *Runner) record(ctx context.Context, run scenarios.Result) {
 	r.sampler.CompareLosses(ctx, r.index[run.File].File, &run)
 	counted := r.Add(&run)
 	r.done++
-	r.blocked = r.blocked || r.blocks(counted)
+	r.blocked = r.blocked || r.blocks(counted) && !r.KeepGoing
 	r.checkStop(counted)
 	r.Observer.Ran(&run, counted)
 }

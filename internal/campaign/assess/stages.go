@@ -224,6 +224,6 @@ func (r *Runner) endsStage() bool {
 // fault was injected. Every other run would only repeat that failure.
 func (r *Runner) faultFreeFailure(result *scenarios.Result) bool {
 	row := r.index[result.File]
-	return r.blocked && r.done == 1 && row.Case != nil && row.Case.Name == cases.FaultFree &&
+	return r.done == 1 && r.blocks(result) && row.Case != nil && row.Case.Name == cases.FaultFree &&
 		result.Verdict == scenarios.Violation && result.AuditAt == 0
 }

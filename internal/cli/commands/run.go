@@ -25,6 +25,7 @@ type runFlags struct {
 	workers     Optional[int]
 	determinism bool
 	first       bool
+	keepGoing   bool
 	turns       bool
 	// byDefault is set if raftsim has chosen the scenarios of a costly subject.
 	byDefault bool
@@ -85,6 +86,9 @@ run, compares the two event by event, and checks nothing else.`,
 			if len(args) == 0 && !f.all && s.Subject.Capabilities().Has(capability.Costly) {
 				args, f.turns, f.byDefault = slices.Concat(cases.Paths(), cases.RulePaths()), true, true
 			}
+			if f.first && f.keepGoing {
+				return errors.New("--first stops at a failure, and --keep-going continues after it; remove one of them")
+			}
 			f.covered = cmd.Flags().Changed("cover")
 			if f.effort.Given && !f.byDefault && !slices.ContainsFunc(args, namesSweep) {
 				return errors.New("--effort applies to the default run of a server and to interrupt; " +
@@ -109,6 +113,7 @@ run, compares the two event by event, and checks nothing else.`,
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per run instead of the report")
 	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers), "number of parallel runs (default: one per CPU)")
 	cmd.Flags().BoolVar(&f.first, "first", false, "stop at the first violation that is not known")
+	cmd.Flags().BoolVar(&f.keepGoing, "keep-going", false, "run the later stages of a default run after a failure too")
 	cmd.Flags().BoolVar(&f.details, "details", false, "print a default run's whole result, instead of one screen")
 	addKnownFlag(cmd, &f.known)
 	cmd.Flags().BoolVar(&f.coverage, "coverage", false, "list the faults injected and the cluster states reached")
@@ -169,6 +174,7 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	r.campaign = &assess.Runner{Assessment: r.table.Assessment, Observer: r, Plan: assess.Plan{
 		Sweep: scenarios.SweepOptions{Workers: f.workers.Value, Turns: f.turns, Run: f.options},
 		Seeds: seeds, Effort: f.chosenEffort(), Faults: f.faults.selection(), Default: f.byDefault, First: f.first,
+		KeepGoing: f.keepGoing,
 	}}
 	if f.determinism {
 		jobs, total := r.campaign.FirstJobs()

@@ -72,6 +72,12 @@ func TestOnlyNewFailuresSkipLaterStages(t *testing.T) {
 	require.Equal(t, ExitViolation, got.code, got.out+got.err)
 	require.Regexp(t, `not run +`+assess.FailedEarlier.String(), got.out)
 
+	got = mysim(t, unrestartableSubject(), "run", "--keep-going", "--details")
+	require.Equal(t, ExitViolation, got.code, got.out+got.err)
+	require.Regexp(t, `generated runs .* of 20 runs`, got.out)
+	require.NotContains(t, got.out, assess.FailedEarlier.String())
+	require.Contains(t, mysim(t, correctSubject(), "run", "--keep-going", "--first").err, "remove one of them")
+
 	got = mysim(t, unrestartableSubject(), "run", "cases/election", "--seed", "1")
 	writeKnown(t, regexp.MustCompile(`(?s)- check: .*?\n\n`).FindString(got.out))
 	got = mysim(t, unrestartableSubject(), "run", "--known", "known.yaml")
