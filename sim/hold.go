@@ -1,6 +1,10 @@
 package sim
 
-import "raftsim/raft"
+import (
+	"slices"
+
+	"raftsim/raft"
+)
 
 // Hold queues messages from one node to another, including those in flight, until [World.Undo] delivers them together
 // and in order. Loss still applies, and the reverse direction is unaffected. [World.Heal] and [World.Mend] do not
@@ -30,6 +34,29 @@ func (w *World) Held(from, to raft.NodeID) uint64 {
 		return 0
 	}
 	return w.between(from, to).held
+}
+
+// LoseHeld drops those messages held from one node to another for which match returns true. Call it within an event.
+func (w *World) LoseHeld(from, to raft.NodeID, match func(Message) bool) {
+	l := w.existingLink(from, to)
+	if l == nil || l.filter == nil {
+		return
+	}
+	l.filter.kept = slices.DeleteFunc(l.filter.kept, func(e queued) bool {
+		lost := match(w.packets.at(e.ref()).message)
+		if lost {
+			w.counters.Lost++
+			w.dropPacket(e.ref(), to, DropLost)
+		}
+		return lost
+	})
+}
+
+// SendAs sends a message in a node's name, as a firewall does when it resets a connection. Call it within an event.
+func (w *World) SendAs(from, to raft.NodeID, m Message) {
+	if n := w.node(from); n != nil {
+		n.Send(to, m)
+	}
 }
 
 // hold queues an arriving message if a hold applies to it, and reports whether it did.

@@ -61,3 +61,22 @@ func TestReleasedMessagesMeetCutsAndNodesThatAreDown(t *testing.T) {
 	require.EqualValues(t, 1, s.Counters().Unreachable)
 	s.eachReleasedOnce()
 }
+
+func TestLoseHeldDropsOnlyTheSelectedMessage(t *testing.T) {
+	s := newStage(t, 2, sim.Config{Link: steady(5 * ms)})
+	heard, hold, seen := s.heard(2), s.Hold(1, 2), 0
+	for range 3 {
+		s.say(1, 2)
+	}
+	s.At(10*ms, func() {
+		s.LoseHeld(1, 2, func(sim.Message) bool {
+			seen++
+			return seen == 2
+		})
+		s.Undo(hold)
+	})
+	s.RunUntil(20 * ms)
+	require.Equal(t, []int{0, 2}, *heard)
+	require.EqualValues(t, 1, s.Counters().Lost)
+	s.eachReleasedOnce()
+}

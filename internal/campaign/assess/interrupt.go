@@ -19,9 +19,9 @@ import (
 // The numbers of trials with a fault, for all activities together. A run of a program costs as much as a hundred
 // runs of a core that raftsim steps.
 var (
-	programTrials = amount{quick: 40, normal: 150, thorough: 1500}
+	programTrials = amount{quick: 40, normal: 175, thorough: 1500}
 	// Without membership changes and transfers, a default run does not spend their share on the other activities.
-	fixedClusterTrials = amount{normal: 100, thorough: 1000}
+	fixedClusterTrials = amount{normal: 116, thorough: 1000}
 	coreTrials         = amount{quick: 40, normal: 5000, thorough: 20_000}
 )
 

@@ -66,6 +66,8 @@ func Labels() Table {
 				"node of the activity, or both are cut off."},
 			{"crash-leader, crash-target, crash-all", "At a step of an interrupted activity, these nodes lose their power."},
 			{"file-error, short-write", "At a step of an interrupted activity, a file operation fails or stores only a part."},
+			{"lose", "At a step of an interrupted activity, the message is lost, and its TCP connection is reset."},
+			{"outage-leader, outage-target", "That node is cut off at a step for 12 s or more, so that calls time out."},
 			{"transient-error", "At a step of an interrupted activity, one sync fails, and later ones succeed."},
 			{"overtake, overtake-restart", "The reply to a follower's ReadIndex or forwarded request arrives during a " +
 				"later one, without or after a restart."},

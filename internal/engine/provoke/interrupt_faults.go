@@ -70,6 +70,9 @@ func sweepFaults() []sweepFault {
 			name: interruption.Stall, kind: subject.FaultPause, needs: capability.ThreadStalls, outcome: fileop.Stall,
 			fits: canStall, inject: deposeDuringStall, follow: outlastStall,
 		},
+		{name: interruption.Lose, kind: subject.FaultLoss, fits: canLose, inject: interceptMessage, follow: loseMessage},
+		prolonged(isolation(interruption.OutageLeader, leader)),
+		prolonged(isolation(interruption.OutageTarget, target)),
 	}
 }
 

@@ -96,7 +96,8 @@ func useBothSides(x *sweepTrial) {
 // leaderKeepsMajority reports whether the fault leaves the leader with a majority of every configuration.
 func (x *sweepTrial) leaderKeepsMajority() bool {
 	needsTarget := x.Activity == interruption.LeaderRemoval || x.Activity == interruption.Formation
-	return x.hit != nil && x.Fault == interruption.IsolateTarget && !needsTarget && x.d.readsMessages()
+	lostTarget := x.Fault == interruption.IsolateTarget || x.Fault == interruption.OutageTarget
+	return x.hit != nil && lostTarget && !needsTarget && x.d.readsMessages()
 }
 
 var waitsForMinority = failure.Define(failure.Kind{

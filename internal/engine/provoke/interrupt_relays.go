@@ -4,6 +4,7 @@ import (
 	"net/netip"
 
 	"raftsim/internal/engine/workload"
+	"raftsim/internal/linux/kernel/netstack"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/wire"
@@ -19,6 +20,7 @@ type segment interface {
 	HasData() bool
 	Ends() [2]netip.AddrPort
 	Resets(ends [2]netip.AddrPort) bool
+	ConnectionResets() (toReceiver, toSender *netstack.Packet)
 }
 
 // relays reports whether a packet has data, but none of Raft's own messages.

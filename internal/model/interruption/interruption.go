@@ -105,6 +105,10 @@ const (
 	Overtake        = "overtake"
 	OvertakeRestart = "overtake-restart"
 	TransientError  = "transient-error"
+
+	Lose         = "lose"
+	OutageLeader = "outage-leader"
+	OutageTarget = "outage-target"
 )
 
 const (
@@ -118,7 +122,7 @@ const (
 func Faults() []string {
 	return []string{
 		IsolateLeader, IsolateTarget, IsolateBoth, CrashLeader, CrashTarget, CrashAll, Delay, Overtake, OvertakeRestart,
-		FileError, ShortWrite, TransientError, Stall,
+		FileError, ShortWrite, TransientError, Stall, Lose, OutageLeader, OutageTarget,
 	}
 }
 

@@ -79,3 +79,18 @@ func TestLimitedPlanCoversSitesAndFaults(t *testing.T) {
 	}
 	require.Greater(t, len(plans), 5, "seeds must choose different trials")
 }
+
+func TestFailedCallsHaveTheirOwnShare(t *testing.T) {
+	all := recordings()
+	steps := []string{"entries-to-follower", "entries-to-follower.2", "commit-to-target", "snapshot-to-target"}
+	for _, name := range steps {
+		all[1].Steps = append(all[1].Steps, Step{Name: "leader-sends-" + name, Faults: []string{Lose}})
+	}
+	for seed := range uint64(20) {
+		plan := Plan(all, nil, seed, 14)
+		require.Equal(t, Plan(recordings(), nil, seed, 12), slices.Concat(plan[:6], plan[7:13]))
+		require.ElementsMatch(t, []string{"entries", "snapshot"},
+			[]string{callAspect(plan[6]).site, callAspect(plan[13]).site})
+	}
+	require.Len(t, Plan(all, nil, 1, 70), 70)
+}

@@ -21,7 +21,8 @@ func Cross(recorded *Report) (trials []Trial) {
 //
 // A trial is worth what it adds to those before it. Every site of a file operation has its own error handling, so disk
 // errors take two of five trials while a site is untried. The rest gives each step and fault of an activity its turn.
-func Plan(recordings []*Report, second []string, seed uint64, limit int) (trials []Trial) {
+// The faults that fail a call to a peer take every seventh trial.
+func Plan(recordings []*Report, second []string, seed uint64, limit int) []Trial {
 	var all []*candidate
 	uses := map[aspectKey]*int{}
 	for _, recorded := range recordings {
@@ -37,6 +38,18 @@ func Plan(recordings []*Report, second []string, seed uint64, limit int) (trials
 		}
 	}
 	slices.SortStableFunc(all, func(a, b *candidate) int { return cmp.Compare(a.rank, b.rank) })
+	const callShare = 7
+	calls := slices.DeleteFunc(slices.Clone(all), func(c *candidate) bool { return !failsCall(c.Fault) })
+	others := slices.DeleteFunc(all, func(c *candidate) bool { return failsCall(c.Fault) })
+	trials := choose(others, limit-min(len(calls), limit/callShare))
+	for i, t := range choose(calls, limit-len(trials)) {
+		trials = slices.Insert(trials, min((i+1)*callShare-1, len(trials)), t)
+	}
+	return trials
+}
+
+// choose returns the trials of at most limit candidates, the most valuable first.
+func choose(all []*candidate, limit int) (trials []Trial) {
 	// A large program has hundreds of locks, which must not displace the other faults.
 	const stallShare = 8
 	for errors, stalls := 0, 0; len(all) > 0 && len(trials) < limit; {
@@ -71,6 +84,10 @@ func mostValuable(all []*candidate, errors bool) (best int) {
 }
 
 func failsFile(fault string) bool { return fault == FileError || fault == ShortWrite }
+
+func failsCall(fault string) bool {
+	return fault == Lose || fault == OutageLeader || fault == OutageTarget
+}
 
 type candidate struct {
 	Trial
@@ -165,6 +182,10 @@ func aspectsOf(t Trial, step Step) []*aspect {
 		return []*aspect{{aspectKey: site, weight: newSite / 8}}
 	case t.Fault == Overtake:
 		return []*aspect{of(newSite/8, Trial{Step: t.Step, Fault: t.Fault})}
+	case failsCall(t.Fault):
+		return []*aspect{
+			callAspect(t), of(ownStep*unit*share, Trial{Fault: t.Fault}), of(weight/2, Trial{Step: t.Step, Fault: t.Fault}),
+		}
 	case t.Step == RelayedRequest: // each load draws other request IDs after the restart
 		return []*aspect{of(newSite/8, Trial{Step: t.Step, Fault: t.Fault, Backlog: load})}
 	case step.Site != "": // the test of crash recovery tries every disk state of most sites
@@ -179,4 +200,17 @@ func aspectsOf(t Trial, step Step) []*aspect {
 		of(pair/2, Trial{Step: t.Step, Fault: t.Fault, Backlog: load}),
 		of(ownStep*unit*(share+1), Trial{Fault: t.Fault}), of(2*unit*share, Trial{Fault: t.Fault, Backlog: load}),
 	}
+}
+
+// callAspect is the kind of a step's message, because each kind of call has its own error handling in all activities.
+// A message that carries no state of its own is worth less, since a timer repeats it anyway.
+func callAspect(t Trial) *aspect {
+	_, noun, _ := strings.Cut(t.Step, "-sends-")
+	noun, _, _ = strings.Cut(noun, "-to-")
+	weight := newSite
+	switch noun {
+	case "heartbeat", "heartbeat-reply", "commit", "pre-vote-request", "pre-vote", "denial", "rejection":
+		weight = unit
+	}
+	return &aspect{aspectKey: aspectKey{Trial{Fault: t.Fault}, noun}, weight: weight}
 }

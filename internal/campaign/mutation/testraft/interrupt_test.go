@@ -32,6 +32,9 @@ func TestEachProbeRevealsABug(t *testing.T) {
 		"read-needs-write/write/end/crash-all",
 		"promotion-needs-write/promotion",
 		"forwarded-read-hangs/read",
+		// a failed call under the same leader
+		"reset-ends-appends/write/leader-sends-entries-to-target/lose",
+		"timeout-ends-appends/join/leader-sends-configuration-to-target/outage-target",
 		// a reply that is not Raft's
 		"forwarded-read-shared/read/leader-answers-target/overtake",
 		// the same work after a disk error

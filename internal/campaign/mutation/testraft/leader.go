@@ -1,8 +1,11 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"log"
+	"os"
+	"syscall"
 	"time"
 )
 
@@ -17,6 +20,7 @@ type progress struct {
 	heard       time.Time
 	granted     time.Time // the start of the latest lease
 	sent        int       // the highest index that has been sent
+	abandoned   bool      // a bug has ended the replication after a failed call
 	removed     bool      // later replies are from an earlier membership
 }
 
@@ -127,7 +131,7 @@ func (n *node) replicateIn(term int, peer string) {
 		Term: term, LeaderID: n.id, PrevLogIndex: prev, PrevLogTerm: n.log.term(prev),
 		Entries: []entry{}, LeaderCommit: n.commit + n.commitOffset,
 	}
-	if !p.probing {
+	if !p.probing && !p.abandoned {
 		request.Entries = append(request.Entries, n.log.after(prev)...)
 	}
 	if oneEntry.on {
@@ -238,6 +242,9 @@ func sendTo[Reply any](n *node, p *progress, peer, path string, request any, han
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		p.busy = false
+		if resetEndsAppends.on && errors.Is(err, syscall.ECONNRESET) || timeoutEndsAppends.on && os.IsTimeout(err) {
+			p.abandoned = true
+		}
 		if err == nil && !p.removed {
 			handle(reply)
 		}

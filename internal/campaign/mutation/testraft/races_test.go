@@ -29,7 +29,7 @@ func firstFailure(t *testing.T, o scenarios.Options, fault string, activities ..
 		recordings = append(recordings, r.Interruption)
 	}
 	var last scenarios.Result
-	for _, trial := range interruption.Plan(recordings, nil, 1, 150) {
+	for _, trial := range interruption.Plan(recordings, nil, 1, 175) {
 		if trial.Fault != fault {
 			continue
 		}

@@ -58,4 +58,14 @@ func (p *Packet) Size() int { return headerSize + len(p.Data) }
 // Release does nothing. It lets a Packet serve as a message of the simulated network.
 func (*Packet) Release() {}
 
+// ConnectionResets returns the packets that end a segment's connection at its receiver and at its sender. Both are nil
+// for a datagram.
+func (p *Packet) ConnectionResets() (toReceiver, toSender *Packet) {
+	if p.has(flagUDP) {
+		return nil, nil
+	}
+	return &Packet{From: p.From, To: p.To, flags: flagRST, conn: p.conn},
+		&Packet{From: p.To, To: p.From, flags: flagRST, conn: p.conn}
+}
+
 func (p *Packet) has(f flags) bool { return p.flags&f != 0 }
