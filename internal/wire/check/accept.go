@@ -33,6 +33,9 @@ func (c *Checker) accepts(n *node, m *wire.Message) {
 	if !ok || t == nil || t.disputed || index == 0 {
 		return
 	}
+	if t.peer(n.id).misled { // the reply may acknowledge a later leader's log, which is not this term's
+		return
+	}
 	if m.Request == nil && !c.checkOffered(n, t, m) || t.leader != m.To {
 		return
 	}

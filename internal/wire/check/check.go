@@ -146,7 +146,11 @@ func (c *Checker) leads(n *node, m *wire.Message) {
 	c.noteLeading(n, m)
 	c.findWrites(m)
 	t := c.terms.get(m.Term)
-	if t == nil || !c.checkLeader(n, t) || !c.checkEntryTerms(m) {
+	if t == nil || !c.checkLeader(n, t) {
+		return
+	}
+	if !c.checkEntryTerms(m) {
+		t.peer(m.To).misled = true
 		return
 	}
 	c.learnLog(t, m)

@@ -18,3 +18,14 @@ func TestOnlyRulesAboutTermsAndVotesSurviveBrokenLogs(t *testing.T) {
 	require.True(t, NeedsLogs(committedReplaced.Check, committedReplaced.Code))
 	require.False(t, NeedsLogs(voteForgotten.Check, voteForgotten.Code))
 }
+
+func TestFollowerIsNotBlamedForADeposedLeadersEntries(t *testing.T) {
+	c := newCluster()
+	c.replicated()
+	c.send(appends(1, 3, 1, 2, 1, 0, 1))
+	c.granted(appends(1, 2, 1, 2, 1, 0, 2))
+	require.Equal(t, []string{laterEntry.Code}, c.codes)
+
+	c.granted(appends(1, 3, 1, 3, 1, 0, 1))
+	require.Equal(t, []string{laterEntry.Code, acceptedMismatch.Code}, c.codes, "other followers are still checked")
+}

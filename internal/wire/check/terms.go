@@ -51,6 +51,8 @@ type peer struct {
 	matched uint64
 	// verified is the highest acknowledgement that has been checked.
 	verified int64
+	// misled is set once the leader has sent the node an entry of a later term.
+	misled bool
 }
 
 func (t *term) peer(id raft.NodeID) *peer {
