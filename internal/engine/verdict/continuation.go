@@ -41,6 +41,8 @@ type continuation struct {
 	// The following fields hold the ID of the failure that has invalidated a group of checks, or "".
 	availability, state, logs, answers, commits string
 	restarts                                    [sim.MaxNodes + 1]uint8
+	// looped marks the nodes that were found in a snapshot loop, even if an earlier failure kept that unreported.
+	looped [sim.MaxNodes + 1]bool
 	// tested is the rule whose test is in progress, or nil.
 	tested *rule.Rule
 }
@@ -118,6 +120,9 @@ func (c *continuation) continues(f *observe.Finding) bool {
 	if ignore := c.r.opts.ignore; ignore != nil && ignore(f) {
 		return true
 	}
+	if f.Property == script.Progress && f.Code == stuckAtSnapshot.Code {
+		c.looped[f.Fields.Node] = true
+	}
 	if c.invalidatedBy(f) != "" || slices.Contains(c.keys, keyOf(f)) {
 		return true
 	}
@@ -184,11 +189,7 @@ func (c *continuation) invalidatedBy(f *observe.Finding) string {
 
 // passedLoop reports whether the run has continued after the snapshot loop of a node. Such a loop is expensive to
 // simulate, and no further stall would be reported, so the checks do not wait for it to end.
-func (c *continuation) passedLoop(id raft.NodeID) bool {
-	return slices.ContainsFunc(c.passed, func(f Failure) bool {
-		return f.Code == stuckAtSnapshot.Code && f.Property == script.Progress && f.Fields.Node == id
-	})
-}
+func (c *continuation) passedLoop(id raft.NodeID) bool { return c.looped[id] }
 
 // endedTest returns the ID of the failure after which a breach of a rule could no longer be seen, or "". A premature
 // commit counts as justified from then on, so it would hide any other.

@@ -35,7 +35,7 @@ func (p *progress) snapshotStall(f failure.Fields) stall {
 	return stall{}
 }
 
-// stillLoops reports whether a node is in a snapshot loop that the run has already reported.
+// stillLoops reports whether a node is in a snapshot loop that the run has already found.
 func (p *progress) stillLoops(id raft.NodeID) bool {
 	return p.r.continuation.passedLoop(id) && p.wire(id).Snapshot.Repeats >= resentSnapshots
 }

@@ -101,10 +101,11 @@ func (p digesting) Digest(done func(operator.Digest, error)) { done(p.digest, ni
 func (digesting) Observe(func(operator.Occurrence)) {}
 
 func TestKnownSnapshotLoopIsNotAwaitedAgain(t *testing.T) {
+	alter := func(time.Duration, *wire.Message) {}
 	run := func(thirdHash string) scenarios.Result {
 		o := exchanging(func(time.Duration) []exchange {
 			return []exchange{{wire.Snapshot, 20, true}, {wire.Append, 20, false}}
-		}, func(time.Duration, *wire.Message) {})
+		}, alter)
 		digests := []operator.Digest{
 			{Indexed: true, Index: 21, Hash: "new"},
 			{Indexed: true, Index: 20, Hash: "old"},
@@ -117,7 +118,7 @@ func TestKnownSnapshotLoopIsNotAwaitedAgain(t *testing.T) {
 			return digesting{dubbed: node, digest: digests[id-1]}, err
 		}
 		o.Subject.Declared.Have |= capability.Digests
-		o.Continue = []string{"progress/follower-stuck-at-snapshot"}
+		o.Continue = []string{"progress/follower-stuck-at-snapshot", "monotonic"}
 		return scenariotest.Play(t, "duration: 100ms\ncluster: {nodes: 3}\nexpect: {replicas: identical}", o)
 	}
 	r := run("new")
@@ -125,6 +126,15 @@ func TestKnownSnapshotLoopIsNotAwaitedAgain(t *testing.T) {
 	require.Less(t, r.Virtual-r.At, time.Second)
 	require.Contains(t, r.Exemptions, "replica-not-compared")
 	require.Contains(t, failureIDs(run("wrong")), "replicas-identical/different-digest", "the others are still compared")
+
+	alter = func(now time.Duration, m *wire.Message) {
+		if now == 5*time.Millisecond {
+			m.LogTerm = 2
+		}
+	}
+	r = run("new")
+	require.Equal(t, "sent-entry-from-later-term", r.Code, r.Line())
+	require.Contains(t, r.Exemptions, "replica-not-compared", "an earlier failure keeps the loop unreported")
 }
 
 func TestSnapshotLoopIsNamedAndEndsTheRun(t *testing.T) {
