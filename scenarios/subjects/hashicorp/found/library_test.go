@@ -43,12 +43,18 @@ func config() *raft.Config {
 }
 
 func start(t *testing.T, c *raft.Config, logs raft.LogStore, stable raft.StableStore) *follower {
+	return startWith(t, c, discardFSM{}, logs, stable, raft.NewInmemSnapshotStore())
+}
+
+func startWith(
+	t *testing.T, c *raft.Config, fsm raft.FSM, logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore,
+) *follower {
 	f := &follower{t: t}
 	_, f.InmemTransport = raft.NewInmemTransport("follower")
 	_, f.peer = raft.NewInmemTransportWithTimeout("peer", time.Minute)
 	f.peer.Connect("follower", f.InmemTransport)
 	var err error
-	f.raft, err = raft.NewRaft(c, discardFSM{}, logs, stable, raft.NewInmemSnapshotStore(), f)
+	f.raft, err = raft.NewRaft(c, fsm, logs, stable, snapshots, f)
 	check(t, err)
 	t.Cleanup(func() { check(t, f.raft.Shutdown().Error()) })
 	return f
