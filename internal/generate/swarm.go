@@ -6,7 +6,7 @@ import (
 	"raftsim/internal/model/script"
 )
 
-// aimedShare is the percentage of seeds for which [Swarm] aims its faults. docs/evidence.md has the comparison.
+// aimedShare is the percentage of seeds for which [Swarm] aims its faults.
 const aimedShare = 50
 
 // Swarm is the default generator. Each seed selects [Aimed] or [WorldOf], since each finds bugs that the other misses.

@@ -22,7 +22,7 @@ var wireClients = flag.Bool("wire-clients", false, "with -wire-runs, add the rul
 // wireSeeds is the number of seeds of each built-in scenario.
 const wireSeeds = 3
 
-// TestWireChecksAlone measures which safety mutants the wire checks catch; docs/evidence.md has the result.
+// TestWireChecksAlone measures which safety mutants the wire checks catch.
 func TestWireChecksAlone(t *testing.T) {
 	if *wireRuns == 0 {
 		t.Skip("a measurement: set -wire-runs")

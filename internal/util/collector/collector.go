@@ -1,4 +1,4 @@
-// Package collector tunes the GC for many short simulations. docs/evidence.md has the measured effect of each setting.
+// Package collector tunes the GC for many short simulations.
 package collector
 
 import (
