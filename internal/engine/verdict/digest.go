@@ -74,9 +74,18 @@ func (r *Run) compareDigests() (hash string, agreed bool) {
 		}
 	}
 	start := max(r.Now(), w.HeldUp(p.nodes)) + r.startup()
+	bound, search := progressRounds*c.round, p.newSlowBacklog()
+	limit := bound
 	for pause := p.interval(); !agree(c.replicas); pause = min(2*pause, c.round) {
 		waited := r.Now() - start
-		if waited > progressRounds*c.round || waited > 2*confirmRounds*c.round && agree(c.required()) {
+		// As in the check of progress, a slow repair of a log is no stall.
+		if p.onWire() && search.searchNarrowed() {
+			limit = min(max(limit, waited+slowBacklogRounds*c.round), (1+maxExtensions)*bound)
+		}
+		if bound < waited && waited <= limit {
+			p.exempt(exemptBacklog)
+		}
+		if waited > limit || waited > 2*confirmRounds*c.round && agree(c.required()) {
 			c.conclude()
 			return "", false
 		}
