@@ -50,7 +50,7 @@ func Labels() Table {
 			{"cannot apply", "The run has shown that this situation cannot arise in your Raft, so the rule omits it."},
 			{"warning", "A setting had no effect, or an event was suspicious. The exit code is unaffected."},
 			{"outside the fault model", "The run had a fault that Raft does not promise to survive, such as a lying sync."},
-			{"later stages, later-stage tests", "The parts of a default run that start only if no case or rule has failed."},
+			{"later stages, later-stage tests", "The parts of a default run that a failure skips, except with --keep-going."},
 			{"the state machine and snapshots", "The stage that compares the replicas after restarts and snapshots."},
 			{"crash points, disk state, site", "The stage that cuts the power between file operations. A site is such " +
 				"an operation, and a disk state is one content of the files that the power failure can leave."},

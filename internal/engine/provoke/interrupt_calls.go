@@ -13,7 +13,7 @@ import (
 // longOutage exceeds the usual deadlines of a call to a peer.
 const longOutage = 12 * time.Second
 
-// prolonged makes an isolation last until the call with the step's message has timed out, and its retries too.
+// prolonged makes an isolation last for [longOutage] or more. A call with a longer deadline does not fail.
 func prolonged(f sweepFault) sweepFault {
 	crosses := f.fits
 	f.fits = func(x *sweepTrial, s *step) bool { return s.message != nil && crosses(x, s) }
