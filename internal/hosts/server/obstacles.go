@@ -115,6 +115,9 @@ func (d *trial) obstacles() string {
 			if d.listens(h, address) {
 				continue // it had not started yet
 			}
+			if d.isDown(address.Addr()) {
+				continue // it refuses the right port too
+			}
 			refused = append(refused, d.describeAddress(address))
 			ownHealthCheck := d.cluster.record(h.spec).unhealthy != nil && !d.hosts().missesPeerAtLocalhost()
 			if d.file.Layout.At(address.Addr()) == nil && !d.file.SharesLocalhost() && !ownHealthCheck {
@@ -166,6 +169,12 @@ func (d *trial) listens(from *host, address netip.AddrPort) bool {
 		}
 		return (h == from || d.file.SharesLocalhost()) && slices.Contains(h.machine.Kernel.Listening(), address.Port())
 	})
+}
+
+// isDown reports whether a failure has ended the check while the host at an address had no listener at all.
+func (d *trial) isDown(addr netip.Addr) bool {
+	h := d.hostAt(addr)
+	return d.world.Failure() != nil && h != nil && len(h.machine.Kernel.Listening()) == 0
 }
 
 // loopbackListeners names the ports that other hosts were refused at, because the program listens only on localhost.

@@ -1,6 +1,7 @@
 package main_test
 
 import (
+	"os"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -21,4 +22,16 @@ func TestStartupCheckPointsToTheServersBug(t *testing.T) {
 	_, err = server.Open(file, "-no-such-flag")
 	require.ErrorContains(t, err, "exited with code 2")
 	require.NotContains(t, err.Error(), "look for a bug in the server")
+}
+
+func TestExitedNodeIsNotTakenForAWrongPort(t *testing.T) {
+	t.Parallel()
+	file := buildServer(t)
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	text = append(text, "nodes: {n3: {command: [sh, -c, 'sleep 2; exit 7']}}\n"...)
+	require.NoError(t, os.WriteFile(file, text, 0o600))
+	_, err = server.Open(file)
+	require.ErrorContains(t, err, "exited with code 7")
+	require.NotContains(t, err.Error(), "check the ports")
 }
