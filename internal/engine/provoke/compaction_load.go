@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
@@ -58,6 +59,14 @@ func TryLoad(env Env, want script.Rule) Sighting {
 
 // snapshotWrites returns the number of writes within which the subject compacts its log.
 func (d *driver) snapshotWrites() int { return cmp.Or(d.load.Writes, rule.FewWrites) }
+
+// awaitAbsence precedes those writes if a follower is to miss them. A server may keep its log for the followers that
+// have answered lately, so the leader needs time to notice that this one is gone.
+func (d *driver) awaitAbsence() {
+	if d.Subject.Capabilities().Has(capability.Costly) {
+		d.wait(d.timeouts(2))
+	}
+}
 
 // awaitSnapshotTimer follows those writes with the time that the subject needs to take its snapshot. The leader may
 // change meanwhile.

@@ -78,6 +78,16 @@ func (d *driver) hold(what string, from, to []raft.NodeID, selected selector) *h
 	return d.holdLinks(links, selected)
 }
 
+// holdPackets holds everything on a link until the faults end, including handshakes and messages that are not decoded.
+func (d *driver) holdPackets(from, to raft.NodeID) {
+	if d.over {
+		return
+	}
+	d.note("all packets from %v to %v are held", from, to)
+	d.count("hold")
+	d.holds = append(d.holds, &hold{cuts: []sim.CutID{d.world.Hold(from, to)}})
+}
+
 func (d *driver) release(holds ...*hold) {
 	for _, h := range holds {
 		if h == nil || d.over {

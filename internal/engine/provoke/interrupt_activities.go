@@ -236,6 +236,7 @@ func startCompaction(x *sweepTrial) func() bool {
 func prepareSnapshot(x *sweepTrial) bool {
 	d := x.d
 	d.crash(x.target)
+	d.awaitAbsence()
 	if !x.fill(d.snapshotWrites()) {
 		return false
 	}

@@ -283,6 +283,7 @@ func (x *crashTest) fallBehind() raft.NodeID {
 	}
 	follower, base := d.others(leader)[0], d.trace.nodes[leader].led
 	d.crash(follower)
+	d.awaitAbsence()
 	if !d.fill(leader, writes) {
 		d.restart(follower)
 		return raft.None

@@ -110,7 +110,7 @@ func readAfterTransfer(d *driver, delay time.Duration, what string) {
 		return
 	}
 	rest, from, term := d.others(old), d.trace.mark(), d.trace.nodes[old].term
-	if !stallSuccessor(d, old, rest[0]) {
+	if !stallSuccessor(d, old, rest[0], true) {
 		return
 	}
 	if delay > 0 {

@@ -36,7 +36,9 @@ func membersFromSnapshots(d *driver) {
 		d.evidence.Require(learnerInSnapshot)
 	}
 	if !small {
-		try(d, installChange, "the change did not complete, or the node did not lead",
+		overtaken := false
+		try(d, func(d *driver) { overtaken = installChange(d, overtaken) || overtaken },
+			"the change did not complete or arrived in an append, or the node did not lead",
 			changeInstalled, installedAtBoot, compactedAtBoot)
 	}
 	if learners && d.evidence.NoSnapshot != "" {
@@ -96,33 +98,46 @@ func addLearner(d *driver, leader raft.NodeID) (remove func()) {
 	}
 }
 
-// installChange changes the voters and compacts the log while a follower is down.
-func installChange(d *driver) {
+// installChange changes the voters and compacts the log while a follower is down. It reports whether an append that
+// was still waiting for a connection brought the change before the snapshot did. If drain is set, such calls get time
+// to expire.
+func installChange(d *driver, drain bool) (overtaken bool) {
 	leader := settleMembers(d)
 	if leader == raft.None {
-		return
+		return false
 	}
 	late := d.others(leader)[0]
 	d.crash(late)
 	if !changeVoters(d, leader, late) {
-		return
+		return false
 	}
+	voters := d.trace.nodes[leader].led
 	defer addLearner(d, leader)()
 	change := d.trace.nodes[leader].led
+	d.awaitAbsence()
 	if !d.fill(leader, d.snapshotWrites()) {
-		return
+		return false
 	}
 	d.awaitSnapshotTimer()
+	if drain {
+		d.wait(d.timeouts(patience))
+	}
 	from := d.trace.mark()
 	if settleMembers(d) == raft.None {
-		return
+		return false
 	}
 	installed := d.trace.first(from, func(e *event) bool {
 		return e.deliveredTo(late, wire.Snapshot) && e.Index >= change.index
 	})
 	if installed == nil {
 		lacksSnapshot(d, changeInstalled, installedAtBoot, compactedAtBoot)
-		return
+		return false
+	}
+	if d.trace.first(from, func(e *event) bool {
+		return e.place < installed.place && e.deliveredTo(late, wire.Append) && e.Index < voters.index &&
+			voters.index <= e.End()
+	}) != nil {
+		return true
 	}
 	compaction := watchCompaction(d, late)
 	if wanted(d, changeInstalled) { // its writes may lead to the next snapshot
@@ -137,6 +152,7 @@ func installChange(d *driver) {
 	if wanted(d, compactedAtBoot) && !installedSince(d, from, installed.From) {
 		showMembers(d, installed.From, "restarted from its own snapshot of a membership change", compactedAtBoot)
 	}
+	return false
 }
 
 // approachCompaction counts the writes between two compactions of a leader, and then makes one less. It reports whether

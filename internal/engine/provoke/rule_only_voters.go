@@ -13,7 +13,7 @@ import (
 var _ = define(210, countNonVoters, rule.Rule{
 	Name: "only-voters", Title: "the current voters decide", Area: rule.Membership, Section: "dissertation §4.2",
 	Nodes: 3, Needs: rule.Messages | rule.Writes | rule.Members, Later: true,
-	About:      "A learner, a new voter and a leader that removes itself are each the node that a majority lacks.",
+	About:      "A majority depends in turn on a learner, a new voter, and a leader that is removing itself.",
 	Statements: append(aboutVoters(), failure.RuleVoteForAnyone, failure.RuleRemovedLeader), Symptoms: lostWrites(),
 	Failures: []string{"election-safety/learner-leads"},
 },

@@ -12,7 +12,7 @@ import (
 var _ = define(160, outdatedSnapshots, rule.Rule{
 	Name: rule.Snapshots, Title: "snapshots keep later entries", Area: rule.Durability, Section: "§7", Nodes: 3,
 	Needs: rule.Messages | rule.Writes | rule.Crashes | rule.Compaction,
-	About: "A snapshot reaches a follower that has later entries, and an append one that has compacted them.",
+	About: "A follower receives a snapshot that ends before its log does, and entries that it has compacted.",
 	Check: "durable-promises", Code: "entry-forgotten", Statements: []string{failure.RuleKeepMatching},
 	Symptoms: []string{claimedUnreceived, "no-panic"},
 }, requires(lostEntry, snapshotBelowCommit, snapshotBelowEnd, compactedAppend))
@@ -50,6 +50,7 @@ func lateSnapshot(d *driver) bool {
 	follower, base := d.others(leader)[0], d.trace.nodes[leader].led
 	writes := int64(d.snapshotWrites())
 	d.crash(follower)
+	d.awaitAbsence()
 	d.fill(leader, d.snapshotWrites())
 	// A leader that answers early may not have sent the entries yet.
 	d.until(d.heartbeats(2), func() bool { return d.trace.nodes[leader].led.index-base.index >= writes })

@@ -142,12 +142,18 @@ func transferToAbsent(d *driver) {
 }
 
 // stallSuccessor transfers the leadership, and isolates the successor with its vote requests. Its clock crawls, so that
-// the election stays open. It reports whether the successor has campaigned.
-func stallSuccessor(d *driver, leader, heir raft.NodeID) bool {
+// the election stays open. If mute is set, the leader does not get the reply to its TimeoutNow either, which is not
+// decoded but may carry the new term. It reports whether the successor has campaigned.
+func stallSuccessor(d *driver, leader, heir raft.NodeID, mute bool) bool {
 	rest := without(d.voters(), heir)
 	defer d.release(d.hold("vote requests", just(heir), rest, kinds(wire.Vote)))
 	transfer := d.ask(opTransfer, leader, heir)
-	if d.await(transfer.from, d.timeouts(1), func(e *event) bool { return e.sentBy(heir, wire.Vote) }) == nil {
+	campaigns := func(e *event) bool { return e.sentBy(heir, wire.Vote) }
+	invited := func(e *event) bool { return e.deliveredTo(heir, wire.TimeoutNow) || campaigns(e) }
+	if mute && d.await(transfer.from, d.timeouts(1), invited) != nil {
+		d.holdPackets(heir, leader)
+	}
+	if d.await(transfer.from, d.timeouts(1), campaigns) == nil {
 		return false
 	}
 	d.split(rest)
@@ -163,7 +169,7 @@ func delaySuccessor(d *driver) {
 	}
 	heir, term := d.others(leader)[0], d.trace.nodes[leader].term
 	rest := without(d.voters(), heir)
-	if !stallSuccessor(d, leader, heir) || !resumesWrites(d, leader, heir, term, rest) {
+	if !stallSuccessor(d, leader, heir, false) || !resumesWrites(d, leader, heir, term, rest) {
 		return
 	}
 	d.saw(abortedAfterHandover, 1)

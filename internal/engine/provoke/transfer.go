@@ -89,6 +89,7 @@ func missWrites(load *transferLoad, writes int) *event {
 	} else {
 		d.split(without(d.voters(), follower))
 	}
+	d.awaitAbsence()
 	load.fill(leader, writes)
 	end := d.trace.nodes[leader].led
 	d.endFaults()

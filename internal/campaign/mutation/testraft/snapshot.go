@@ -30,6 +30,9 @@ func (n *node) compact() {
 	if compactionStaysBusy.on && n.saveFailed {
 		return
 	}
+	if keepsLog.on && n.role == leader && n.followerNeedsLog() {
+		return
+	}
 	compacted := raftLog{Snapshot: snapshot{Index: n.commit, Term: n.log.term(n.commit), Data: maps.Clone(n.data)}}
 	compacted.Snapshot.Members = n.snapshotMembers()
 	if !compactionDropsSuffix.on {
@@ -45,6 +48,16 @@ func (n *node) compact() {
 		}
 	}
 	n.saveLog()
+}
+
+// followerNeedsLog reports whether a follower is well behind, and has answered lately.
+func (n *node) followerNeedsLog() bool {
+	for _, p := range n.progress {
+		if n.commit-p.match > n.snapshotEvery/2 && time.Since(p.heard) < 2*n.electionMax {
+			return true
+		}
+	}
+	return false
 }
 
 func (n *node) compactPeriodically() {

@@ -145,6 +145,8 @@ var (
 	bootstrapEntry       = options.add("bootstrap-entry", "every log begins with a configuration of term 0")
 	hiddenMembers        = options.add("hidden-members", "each leader appends another configuration")
 	blockingSenders      = options.add("blocking-senders", "one sender per peer waits for each reply, and skips requests")
+	keepsLog             = options.add("keeps-log", "a leader does not compact what a responsive follower still needs")
+	successorReplies     = options.add("successor-replies", "the reply to a TimeoutNow has the new term")
 	refusalWithoutTerm   = options.add("refusal-without-term", "a bug: the refusal of an outdated append has term 0")
 	commitStopsAtOld     = options.add("commit-stops-at-old", "a bug: an uncommitted entry of an old term blocks commits")
 	heartbeatsStartOnce  = options.add("heartbeats-start-once", "a bug: only a first leadership starts the heartbeats")

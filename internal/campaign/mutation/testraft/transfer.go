@@ -10,6 +10,10 @@ type timeoutNowRequest struct {
 	LeaderID string `json:"leaderId"`
 }
 
+type timeoutNowReply struct {
+	Term int `json:"term,omitempty"`
+}
+
 // transfer begins to hand the leadership over. The node takes no writes until that has succeeded or timed out.
 func (n *node) transfer(r *http.Request) result {
 	address, term := r.PathValue("address"), n.term
@@ -45,15 +49,22 @@ func (n *node) handOver(peer string) {
 	}
 	// The message may arrive at any time, so the lease is void for the rest of the term.
 	n.handedOver, n.leaseVoid = true, !transferKeepsLease.on
-	send(n, peer, timeoutNowPath, timeoutNowRequest{Term: n.term, LeaderID: n.id}, func(struct{}) {})
+	send(n, peer, timeoutNowPath, timeoutNowRequest{Term: n.term, LeaderID: n.id}, func(reply timeoutNowReply) {
+		if successorReplies.on {
+			n.observeTerm(reply.Term)
+		}
+	})
 }
 
-func (n *node) onTimeoutNow(request timeoutNowRequest) struct{} {
+func (n *node) onTimeoutNow(request timeoutNowRequest) timeoutNowReply {
 	n.observeTerm(request.Term)
 	if (request.Term == n.term || staleTimeoutNow.on) && n.role != leader && (n.mayCampaign() || learnerSucceeds.on) {
 		n.invitedTo = n.term + 1
 		n.resetTimer()
 		n.campaign()
 	}
-	return struct{}{}
+	if successorReplies.on {
+		return timeoutNowReply{Term: n.term}
+	}
+	return timeoutNowReply{}
 }
