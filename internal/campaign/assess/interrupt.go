@@ -126,7 +126,7 @@ func (r *Row) activityOutcome() (outcome, text string) {
 	case a.Tested == 0 && r.Missed != nil:
 		return NotTested, r.Missed.Reason
 	case a.Tested == 0:
-		return NotRun, cmp.Or(r.Skipped, "no run was left for it").String()
+		return NotRun, cmp.Or(r.Skipped, "no run left at this effort").String()
 	}
 	text = fmt.Sprintf("%d of %s tried, with %d of %d possible faults",
 		len(a.Tried), count(uint64(len(a.Steps)), "step"), a.Tested, a.Possible)

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/cli/reference"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 )
 
@@ -109,6 +110,10 @@ func lookUp(d *dictionary, all []reference.Topic, word string) (string, error) {
 	}
 	if len(parts) > 0 {
 		return strings.Join(parts, "\n"), nil
+	}
+	// The names of steps come from the subject. A name of only two parts is more likely a misspelled key.
+	if interruption.ValidStep(word) && strings.Count(word, "-") > 1 {
+		return reference.Glossary().Find("step").Text(), nil
 	}
 	if near := script.Nearest(word, allWords(d, all)); near != "" {
 		return "", fmt.Errorf("the reference has no entry for %q; did you mean raftsim docs %s?", word, near)

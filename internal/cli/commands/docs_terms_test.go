@@ -8,10 +8,13 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/retest"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
+	"raftsim/scenarios/subject"
 )
 
 // The terms come from their declarations and from real results, so a new stage, outcome or label needs an entry in
@@ -31,6 +34,10 @@ func TestDocsFindsEveryTermOfAResult(t *testing.T) {
 	for _, fault := range wentWrong {
 		terms = append(terms, fault.kind, fault.one, fault.several)
 	}
+	for _, fault := range subject.AllFaults() {
+		terms = append(terms, string(fault))
+	}
+	terms = slices.Concat(terms, fuzz.Strategies(), interruption.Faults())
 	some := []string{""}
 	for _, section := range (&narrative.Context{Faults: some, Lost: some, Advice: some, Repeats: some}).Sections() {
 		terms = append(terms, section.Title)
@@ -66,10 +73,12 @@ func TestDocsFindsFlagsPluralsAndMentions(t *testing.T) {
 	for word, want := range map[string]string{
 		"--failed": "retest", "--known": "fuzz", "situations": "that arose", "busiest": "progress line",
 		"thread stalls": "mutex", "durability": "incomplete", "probe": "once the faults", "Figure": "own-term-commits",
-		"isolate-leader": "cut off",
+		"isolate-leader": "cut off", "leader-sends-configuration-to-follower.2": "is interrupted at",
+		"lying-sync": "saves nothing", "premise": "definition", "resembles": "known bug",
 	} {
 		got := raftsim(t, "docs", "--", word)
 		assert.Contains(t, got.out, want, got.err)
 	}
+	require.Contains(t, raftsim(t, "docs", "leader-crashd").err, "did you mean")
 	require.Equal(t, ExitUsage, raftsim(t, "docs", "--", "--no-such-flag").code)
 }

@@ -116,7 +116,7 @@ run, compares the two event by event, and checks nothing else.`,
 	cmd.Flags().BoolVar(&f.keepGoing, "keep-going", false, "run the later stages of a default run after a failure too")
 	cmd.Flags().BoolVar(&f.details, "details", false, "print a default run's whole result, instead of one screen")
 	addKnownFlag(cmd, &f.known)
-	cmd.Flags().BoolVar(&f.coverage, "coverage", false, "list the faults injected and the cluster states reached")
+	cmd.Flags().BoolVar(&f.coverage, "coverage", false, "count the faults injected and the cluster states reached")
 	AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
 	cmd.Flags().BoolVar(&f.turns, "turns", false, "interleave the scenarios, one seed at a time")
 	f.faults.add(cmd)

@@ -74,3 +74,12 @@ func TestListOfChecksIsWrapped(t *testing.T) {
 	printUnchecked(Streams{Out: &out, listUnchecked: new(false)}, &checks)
 	require.Equal(t, strings.Count(out.String(), "\n"), rowsOf(out.String()), out.String())
 }
+
+func TestSharedLineNamesAFewTestsThatDidNotRun(t *testing.T) {
+	lines := []assess.Line{{Name: "x", Outcome: assess.Passed}, {Name: "y", Outcome: assess.Passed}}
+	for _, name := range "abc" {
+		lines = append(lines, assess.Line{Name: string(name), Outcome: assess.NotRun, Text: "why"})
+	}
+	require.Equal(t, "why (a, b)", shareLines(lines[:4], "case")[2].Text)
+	require.Equal(t, "why", shareLines(lines, "case")[2].Text)
+}

@@ -116,7 +116,8 @@ func shareLines(lines []assess.Line, noun string) (shared []assess.Line) {
 		if len(names) > 1 {
 			l.Title = Count(uint64(len(names)), noun)
 		}
-		if len(names) > 1 && len(names) < len(lines) && l.Outcome != assess.NotRun {
+		endedEarly := l.Outcome == assess.NotRun && len(names) > len(lines)/2
+		if len(names) > 1 && len(names) < len(lines) && !endedEarly {
 			l.Text += " (" + strings.Join(names, ", ") + ")"
 		}
 		shared = append(shared, l)

@@ -23,7 +23,8 @@ func Glossary() Table {
 			{"start-up check", "The trial in which raftsim learns a server's protocol, client and timeouts."},
 			{"stage", "One part of a server's default run: cases and rules, the state machine, members and leases, " +
 				"crash points, interruptions or generated runs."},
-			{"activity, step", "An activity, such as a join, is interrupted at its messages and file operations."},
+			{"activity, step", "An activity, such as a join, is interrupted at its messages and file operations. " +
+				"The step leader-syncs-wal.2 is the leader's second sync of that file."},
 			{"backlog", "The writes that an interrupted activity has to deal with."},
 			{"effort", "The size of the default run: --effort quick, normal or thorough."},
 			{"audit", "The last step of a run, which cuts the power of all nodes and checks what they have kept."},

@@ -85,7 +85,13 @@ func Labels() Table {
 			{"situations", "A rule's line counts the situations that arose: the moments at which a node that breaks " +
 				"the rule would reveal it. raftsim docs rules/NAME lists them."},
 			{"probe, alive", "A client that checks progress once the faults end. It writes alive to the key probe, and " +
-				"reads it back."},
+				"reads it back. The probes of an interruption are the reads, writes and restarts after its fault."},
+			{"steps tried, possible faults", "An activity can get several faults at each of its steps. A run injects " +
+				"one of them, and --effort thorough tries more."},
+			{"resembles", "The failure looks like a known bug of your Raft library, but the version or the messages " +
+				"do not confirm that, so it counts as yours."},
+			{"premise, missing evidence", "Two kinds of names under exemptions: a part of a check's definition, and " +
+				"something that the run did not show."},
 			{"healed quorum", "The random majority whose faults the expectation liveness ends. It must make progress."},
 			{"next", "Commands that explain a failure, check a fix or test more."},
 			{"replay, shrink, retest", "The commands that explain a run, reduce its scenario, and verify a fix."},

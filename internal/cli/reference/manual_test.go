@@ -31,7 +31,8 @@ func TestManualIsCurrent(t *testing.T) {
 			tables = append(tables, topic.Tables...)
 		}
 	}
-	for _, page := range []string{"docs/checks.md", "docs/limits.md", "docs/results.md", "docs/server-file.md"} {
+	pages := []string{"docs/checks.md", "docs/fuzzing.md", "docs/limits.md", "docs/results.md", "docs/server-file.md"}
+	for _, page := range pages {
 		had, err := os.ReadFile(path.Join(root, page))
 		require.NoError(t, err)
 		want := string(had)

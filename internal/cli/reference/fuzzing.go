@@ -1,0 +1,43 @@
+package reference
+
+// Strategies lists the values of fuzz --strategy.
+func Strategies() Table {
+	return Table{
+		Name: "strategies", Title: "Strategies of raftsim fuzz.", Header: []string{"`--strategy`", "scenarios"},
+		Rows: [][]string{
+			{"swarm", "The default: aimed for half of the seeds, and random for the others."},
+			{"aimed", "Chains of faults that react to the cluster, with clients that probe for stale reads."},
+			{"random", "A random subset of the faults in each run, to reach rare combinations."},
+			{"priority", "Up to six delays, cuts, pauses, crashes or early timeouts in an otherwise fault-free run."},
+			{"timeouts", "Election timers that fire early, late and together, in small clusters."},
+			{"guided", "Mutations of the scenarios in --corpus that reached new cluster states."},
+		},
+	}
+}
+
+// Faults lists the values of --faults and --skip-faults, within and outside the fault model.
+func Faults() []Table {
+	header := []string{"fault", "meaning"}
+	return []Table{{
+		Name: "faults", Title: "Faults that Raft is designed to survive.", Header: header,
+		Rows: [][]string{
+			{"loss, duplicate, reorder, delay", "Messages are dropped, repeated, overtaken or held back."},
+			{"partition", "Links are cut in one or both directions."},
+			{"crash, pause", "Nodes crash and lose unsynced writes, or freeze."},
+			{"clock, timeout", "Clocks drift and jump, within the bound if leases are on. Timers fire early or late."},
+			{"slow-disk, slow-apply, disk-error", "Syncs or the state machine are slow. Disks fill up or fail syncs."},
+			{"wipe", "A node loses its disk and returns with a new ID."},
+			{"membership, transfer, snapshot", "Nodes join and leave, leaders hand over, and logs are compacted."},
+			{"action, stop, upgrade", "An operator runs one of a server's actions, stops it, or changes its version."},
+		},
+	}, {
+		Name: "opt-in-faults", Title: "Faults outside Raft's fault model. A subject has to opt in.", Header: header,
+		Rows: [][]string{
+			{"rollback", "A disk reverts to an older copy."},
+			{"lying-sync", "A sync reports success and saves nothing."},
+			{"corruption", "A bit flips in a stored file."},
+			{"reused-id", "A removed node rejoins under its old ID. The built-in Raft opts in. " +
+				"If a Go core does not, its node is wiped before it rejoins."},
+		},
+	}}
+}
