@@ -108,7 +108,7 @@ bench-compare: ## print the table in docs/evidence.md: raftsim beside go.etcd.io
 	$(GO) build -o bin/ ./cmd/raftsim
 	$(GO) -C scenarios/bench/peer run . -raftsim "$(CURDIR)/bin/raftsim"
 
-real-bugs: ## print the table in docs/evidence.md: CPU time until fuzz reports each bug (Linux; ARGS=-h lists options)
+real-bugs: ## print the CPU time until fuzz reports each bug (Linux; ARGS=-h lists options)
 	$(GO) run ./.ci/realbugs $(ARGS)
 
 bench-live: ## compare three raftd nodes with three etcd nodes (apt-get install etcd-server), with fsync on

@@ -1,5 +1,5 @@
 // Command realbugs measures the CPU time that raftsim fuzz needs to report bugs in released Rafts, and prints the table
-// in docs/evidence.md. It runs on Linux, from the root of the repository.
+// in the README beside it. It runs on Linux, from the root of the repository.
 package main
 
 import (
