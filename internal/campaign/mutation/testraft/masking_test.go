@@ -25,9 +25,11 @@ func withMembers(t *testing.T, flags ...string) scenarios.Options {
 func TestRetainedLogDoesNotPreventSnapshots(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
-	const scenario = "duration: 2s\ncluster: {nodes: 3}\nexpect: [{%s}]"
+	const scenario = "duration: 2s\ncluster: {nodes: 3}\nexpect: [{%s, snapshot_writes: 40}]"
 	o := withMembers(t, "-option=keeps-log")
-	for _, want := range []string{"rule: snapshots", "interrupt: snapshot", "audit: all, snapshot_writes: 40"} {
+	for _, want := range []string{
+		"rule: snapshots", "rule: snapshot-recovery", "interrupt: snapshot", "audit: all",
+	} {
 		t.Run(want, func(t *testing.T) {
 			r := scenariotest.Play(t, fmt.Sprintf(scenario, want), o)
 			require.Equal(t, scenarios.Pass, r.Verdict, r.Line())

@@ -59,6 +59,8 @@ type node struct {
 	handedOver bool   // TimeoutNow has been sent to successor
 	leaseVoid  bool
 	invitedTo  int // the term of the election that a TimeoutNow has started
+
+	keptUntil int // the commit index to which the option keeps-log has put off the next compaction
 }
 
 // start recovers a node from its directory and starts its election timer.

@@ -30,7 +30,10 @@ func (n *node) compact() {
 	if compactionStaysBusy.on && n.saveFailed {
 		return
 	}
-	if keepsLog.on && n.role == leader && n.followerNeedsLog() {
+	if keepsLog.on && n.commit >= n.keptUntil && n.role == leader && n.followerNeedsLog() {
+		n.keptUntil = n.commit + n.snapshotEvery
+	}
+	if n.commit < n.keptUntil {
 		return
 	}
 	compacted := raftLog{Snapshot: snapshot{Index: n.commit, Term: n.log.term(n.commit), Data: maps.Clone(n.data)}}
