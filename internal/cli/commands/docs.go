@@ -111,11 +111,15 @@ func lookUp(d *dictionary, all []reference.Topic, word string) (string, error) {
 	if len(parts) > 0 {
 		return strings.Join(parts, "\n"), nil
 	}
-	// The names of steps come from the subject. A name of only two parts is more likely a misspelled key.
-	if interruption.ValidStep(word) && strings.Count(word, "-") > 1 {
-		return reference.Glossary().Find("step").Text(), nil
+	// The names of steps come from the subject, so a word of that form is one unless it is a misspelled entry.
+	known, short := allWords(d, all), func(name string) bool { return strings.Count(name, "-") < 2 }
+	if interruption.ValidStep(word) && !short(word) {
+		known = slices.DeleteFunc(known, short)
+		if script.Nearest(word, known) == "" {
+			return reference.Glossary().Find("step").Text(), nil
+		}
 	}
-	if near := script.Nearest(word, allWords(d, all)); near != "" {
+	if near := script.Nearest(word, known); near != "" {
 		return "", fmt.Errorf("the reference has no entry for %q; did you mean raftsim docs %s?", word, near)
 	}
 	return "", fmt.Errorf("the reference has no entry for %q; raftsim docs --help lists its topics", word)

@@ -80,5 +80,6 @@ func TestDocsFindsFlagsPluralsAndMentions(t *testing.T) {
 		assert.Contains(t, got.out, want, got.err)
 	}
 	require.Contains(t, raftsim(t, "docs", "leader-crashd").err, "did you mean")
+	require.Contains(t, raftsim(t, "docs", "leader-apend-only").err, "did you mean raftsim docs leader-append-only?")
 	require.Equal(t, ExitUsage, raftsim(t, "docs", "--", "--no-such-flag").code)
 }
