@@ -29,7 +29,9 @@ func TestExitedNodeIsNotTakenForAWrongPort(t *testing.T) {
 	file := buildServer(t)
 	text, err := os.ReadFile(file)
 	require.NoError(t, err)
-	text = append(text, "nodes: {n3: {command: [sh, -c, 'sleep 2; exit 7']}}\n"...)
+	// n1 has no majority, so the check cannot pass before the exits, and n1 has campaigned by then.
+	const exits = "{command: [sh, -c, 'sleep 3; exit 7']}"
+	text = append(text, "nodes: {n2: "+exits+", n3: "+exits+"}\n"...)
 	require.NoError(t, os.WriteFile(file, text, 0o600))
 	_, err = server.Open(file)
 	require.ErrorContains(t, err, "exited with code 7")
