@@ -8,10 +8,10 @@ import (
 )
 
 // HeldUp returns the time until which past faults may still delay the given nodes: through messages queued on a slow
-// link, syncs queued on a slow disk, delayed timers, or clocks that were set back. The time is in the past if no delay
-// remains. Unknown nodes are ignored.
+// link, syncs queued on a slow disk, stalled threads, delayed timers, or clocks that were set back. The time is in the
+// past if no delay remains. Unknown nodes are ignored.
 func (w *World) HeldUp(ids []raft.NodeID) time.Duration {
-	until := time.Duration(0)
+	until := w.faults.StalledUntil(ids)
 	for _, id := range ids {
 		n := w.node(id)
 		if n == nil {

@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"time"
 
+	"raftsim/internal/fault"
 	"raftsim/raft"
 )
 
@@ -63,6 +64,7 @@ type World struct {
 	// powerFailures is the result of [World.PowerFailures].
 	powerFailures []PowerFailure
 	fileErrors    []FileError
+	faults        fault.Record
 }
 
 // script is a callback to come.
@@ -82,6 +84,7 @@ func New(c Config) *World {
 		patience:  patience{atOnce: mostAtOnce, underWay: mostUnderWay},
 	}
 	w.queue.seq = firstSeq
+	w.faults.Now = func() fault.Moment { return fault.Moment{At: w.now, Event: uint64(w.event)} }
 	return w
 }
 
@@ -208,6 +211,9 @@ func (w *World) Mix(x uint64) { w.print.mix(x) }
 
 // Counters returns the live counters.
 func (w *World) Counters() *Counters { return &w.counters }
+
+// Faults returns the record of the faults that have been injected into the simulation.
+func (w *World) Faults() *fault.Record { return &w.faults }
 
 // At runs f as an event at time t, or at the current time when t has passed.
 func (w *World) At(t time.Duration, f func()) {

@@ -80,6 +80,7 @@ var product = scope{
 		{path: "sim", sealed: true},
 		{path: "checker", sealed: true},
 		{path: "internal/failure", sealed: true},
+		{path: "internal/fault", sealed: true},
 		{path: "internal/wire"},
 		{path: "internal/util/printable"},
 		{path: "internal/util/accident", sealed: true},

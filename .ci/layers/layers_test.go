@@ -41,6 +41,7 @@ var layers = []string{
 	"internal/model",
 	"raft/server",
 	"sim",
+	"internal/fault",
 	"internal/wire",
 	"checker",
 	"internal/failure",

@@ -3,6 +3,7 @@ package observe
 import (
 	"time"
 
+	"raftsim/internal/fault"
 	"raftsim/raft"
 	"raftsim/sim"
 )
@@ -18,4 +19,15 @@ type Stall struct {
 	Length, End time.Duration
 	// QuietUntil ends the period after the stall in which the run injects no fault and makes no request.
 	QuietUntil time.Duration
+}
+
+// StallOf converts a stall of the run's record. It returns nil for nil.
+func StallOf(f *fault.Fault) *Stall {
+	if f == nil {
+		return nil
+	}
+	return &Stall{
+		Node: f.Nodes[0], Path: f.Stall.Path, Function: f.Stall.Function, Event: sim.EventID(f.Start.Event),
+		Length: f.End.At - f.Start.At, End: f.End.At, QuietUntil: f.Stall.QuietUntil,
+	}
 }

@@ -68,7 +68,8 @@ type Watch struct {
 	OnWireError func(request *wire.Message, text string)
 	// Mirror, if not nil, receives the run's messages and faults.
 	Mirror Mirror
-	// Stall is the thread stall that the run has injected, or nil.
+	// Stall is the thread stall that the run has injected, or nil. It is a copy for released callers; raftsim itself
+	// reads [sim.World.Faults].
 	Stall *Stall
 
 	world *sim.World

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/observe"
+	"raftsim/internal/fault"
 	"raftsim/internal/linux/fileop"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/operator"
@@ -99,17 +100,17 @@ func (r *stepRecorder) onLock(id raft.NodeID, lock operator.Lock) time.Duration 
 	if x.hit != s {
 		return 0
 	}
-	return x.beginStall(observe.Stall{Node: id, Function: lock.Function})
+	return x.beginStall(id, fault.ThreadStall, fault.Stall{Function: lock.Function})
 }
 
 // beginStall records a stall that starts in the current event, and returns its length.
-func (x *sweepTrial) beginStall(s observe.Stall) time.Duration {
-	d := x.d
-	s.Event, s.Length = d.world.Event(), d.timeouts(stallTimeouts)
-	s.End = d.world.Now() + s.Length
-	s.QuietUntil = s.End + d.heartbeats(2)
-	d.watch.Stall = &s
-	return s.Length
+func (x *sweepTrial) beginStall(id raft.NodeID, kind string, s fault.Stall) time.Duration {
+	d, length := x.d, x.d.timeouts(stallTimeouts)
+	s.QuietUntil = d.world.Now() + length + d.heartbeats(2)
+	f := &fault.Fault{Origin: fault.Interruption, Kind: kind, Nodes: just(id), Stall: &s}
+	d.world.Faults().AddStall(f, length)
+	d.watch.Stall = observe.StallOf(f)
+	return length
 }
 
 func canStall(_ *sweepTrial, s *step) bool {
@@ -132,16 +133,16 @@ func deposeDuringStall(x *sweepTrial, s *step) {
 
 // outlastStall has another leader commit a write and reach all nodes, before the thread continues.
 func outlastStall(x *sweepTrial, _ func() bool) {
-	d, stall := x.d, x.d.watch.Stall
+	d, stall := x.d, x.d.world.Faults().LastStall()
 	var term raft.Term
 	for _, node := range d.watch.Nodes() {
 		term = max(term, node.Seen.Term)
 	}
 	succeeded := func() bool { return d.leader() != raft.None && d.watch.Node(d.leader()).Seen.Term > term }
-	if d.until(max(0, stall.End-d.world.Now()-d.heartbeats(3)), succeeded) && d.clients != nil {
+	if d.until(max(0, stall.End.At-d.world.Now()-d.heartbeats(3)), succeeded) && d.clients != nil {
 		d.finish(d.heartbeats(2), d.putKey(d.leader(), contestedKey), d.put(d.leader()))
 	}
 	d.endFaults()
 	x.isolated = nil
-	d.wait(max(d.heartbeats(2), stall.QuietUntil-d.world.Now()))
+	d.wait(max(d.heartbeats(2), stall.Stall.QuietUntil-d.world.Now()))
 }

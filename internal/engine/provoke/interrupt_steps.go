@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/engine/observe"
+	"raftsim/internal/fault"
 	"raftsim/internal/linux/fileop"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/wire"
@@ -215,7 +215,7 @@ func (r *stepRecorder) onFile(id raft.NodeID, op fileop.Op) fileop.Outcome {
 		return fileop.Succeed
 	}
 	if x.fault.outcome == fileop.Stall {
-		x.d.world.Drive(id).StallTime = x.beginStall(observe.Stall{Node: id, Path: op.Path})
+		x.d.world.Drive(id).StallTime = x.beginStall(id, fault.SyncStall, fault.Stall{Path: op.Path})
 	}
 	return x.fault.outcome
 }

@@ -90,7 +90,7 @@ func (r *Recorder) Listen(o verdict.Options) verdict.Options {
 		r.settle()
 		r.resolveActions()
 		r.powerFailures()
-		r.FileErrors, r.Stall = r.run.World().FileErrors(), r.run.Watch().Stall
+		r.FileErrors, r.Stall = r.run.World().FileErrors(), observe.StallOf(r.run.World().Faults().LastStall())
 		for i := range r.Spells {
 			r.noteErrors(&r.Spells[i])
 		}

@@ -136,3 +136,19 @@ func TestCorrectSolutionPassesTheDefaultRun(t *testing.T) {
 	require.Contains(t, string(covered), "raft1/follower.go")
 	require.NotContains(t, string(covered), "_gen.go")
 }
+
+// A stall lasts four election timeouts, which is longer than a call may take.
+func TestStallIsNoDeadlock(t *testing.T) {
+	tier.Require(t, tier.CI)
+	raftsim, l := buildCommand(t), layouts["6.5840"]
+	slow := []string{"time.Second / 2, electionMax: time.Second", "time.Second, electionMax: 1500 * time.Millisecond"}
+	const stall = "run interrupt/write/leader-locks-in-raft-lock/stall --seeds 1..2"
+	raftsim(t, 0, l.write(t, slow...), stall)
+
+	// Start never returns if it had to wait for its lock.
+	deadlock := []string{
+		"(int, int, bool) {\n\tdefer r.lock()()",
+		"(int, int, bool) {\n\tbegan := time.Now(); defer r.lock()(); if time.Since(began) > time.Second { select {} }",
+	}
+	require.Contains(t, raftsim(t, 1, l.write(t, slices.Concat(slow, deadlock)...), stall), "has not returned for 4s")
+}

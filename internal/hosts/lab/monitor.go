@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
+	"raftsim/internal/fault"
 	"raftsim/internal/hosts/server"
 	"raftsim/raft"
 )
@@ -22,6 +23,9 @@ type monitor struct {
 	erased map[raft.NodeID]bool
 }
 
+// callLimit is the time within which a call into the solution must return. The harness reports none before that.
+const callLimit = 4 * time.Second
+
 type application struct {
 	node    raft.NodeID
 	command string
@@ -32,7 +36,7 @@ func newMonitor() server.Monitor {
 	return m.check
 }
 
-func (m *monitor) check(node raft.NodeID, line string) *failure.Error {
+func (m *monitor) check(node raft.NodeID, line string, faults *fault.Record) *failure.Error {
 	line, ok := strings.CutPrefix(line, "[lab] ")
 	if !ok {
 		return nil
@@ -74,8 +78,12 @@ func (m *monitor) check(node raft.NodeID, line string) *failure.Error {
 	case strings.HasPrefix(line, "waiting: "):
 		m.waiting[node] = append(m.waiting[node], line)
 	case matches("blocked in %s for %d ms", &f.Name, &amount):
-		e.Kind, f.Duration = failure.CallBlocked, time.Duration(amount)*time.Millisecond
-		e.Goroutines = strings.Join(m.waiting[node], "\n")
+		// The harness cannot see a stall. It repeats its report, so a deadlock is found once the rest is long enough.
+		blocked := time.Duration(amount) * time.Millisecond
+		if blocked-faults.Stalled(node, faults.Now().At-blocked) >= callLimit {
+			e.Kind, f.Duration = failure.CallBlocked, callLimit
+			e.Goroutines = strings.Join(m.waiting[node], "\n")
+		}
 		delete(m.waiting, node)
 	}
 	if e.Kind == nil {

@@ -1,11 +1,16 @@
 package lab
 
 import (
+	"fmt"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/failure"
+	"raftsim/internal/fault"
+	"raftsim/raft"
+	"raftsim/sim"
 )
 
 func TestMonitor(t *testing.T) {
@@ -26,12 +31,35 @@ func TestMonitor(t *testing.T) {
 		"[lab] waiting: sleep in ticker (raft.go:1)":     nil,
 		"[lab] blocked in Start for 4000 ms":             failure.CallBlocked,
 	} {
-		check := newMonitor()
-		require.Nil(t, check(1, `[lab] applied 5 after 4: "#1 get a"`))
+		check, faults := newMonitor(), sim.New(sim.Config{}).Faults()
+		require.Nil(t, check(1, `[lab] applied 5 after 4: "#1 get a"`, faults))
 		var got *failure.Kind
-		if err := check(2, line); err != nil {
+		if err := check(2, line, faults); err != nil {
 			got = err.Kind
 		}
 		require.Same(t, want, got, line)
+	}
+}
+
+func TestStalledTimeIsNotBlockedTime(t *testing.T) {
+	const s = time.Second
+	for name, c := range map[string]struct {
+		node         raft.NodeID
+		now, blocked time.Duration
+		fails        bool
+	}{
+		"during the stall":       {1, 15 * s, 5 * s, false},
+		"just short of the rest": {1, 19*s + s/2, 9*s + s/2, false},
+		"outlasts the stall":     {1, 20 * s, 10 * s, true},
+		"began before the stall": {1, 11 * s, 5 * s, true},
+		"began after the stall":  {1, 20 * s, 4 * s, true},
+		"another node":           {2, 15 * s, 5 * s, true},
+	} {
+		w := sim.New(sim.Config{})
+		w.RunUntil(10 * s)
+		w.Faults().AddStall(&fault.Fault{Nodes: []raft.NodeID{1}, Stall: &fault.Stall{}}, 6*s)
+		w.RunUntil(c.now)
+		line := fmt.Sprintf("[lab] blocked in Start for %d ms", c.blocked.Milliseconds())
+		require.Equal(t, c.fails, newMonitor()(c.node, line, w.Faults()) != nil, name)
 	}
 }

@@ -7,13 +7,15 @@ import (
 	"strings"
 
 	"raftsim/internal/failure"
+	"raftsim/internal/fault"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 )
 
-// Monitor checks the output of all nodes in one run, line by line. A failure halts the node.
-type Monitor func(node raft.NodeID, line string) *failure.Error
+// Monitor checks the output of all nodes in one run, line by line. A failure halts the node. faults is the run's
+// record.
+type Monitor func(node raft.NodeID, line string, faults *fault.Record) *failure.Error
 
 // Generated is a server file that another host has written for a program of its own.
 type Generated struct {
@@ -55,7 +57,7 @@ func (n *node) monitorLine(line string) {
 	}
 	type key struct{}
 	monitor := n.env.Shared(key{}, func() any { return g.NewMonitor() }).(Monitor)
-	err := monitor(n.id, line)
+	err := monitor(n.id, line, n.env.World().Faults())
 	if !n.server.checked {
 		g.early = cmp.Or(g.early, err)
 	} else if err != nil {

@@ -62,31 +62,31 @@ func (w *watchdog) probe(r raft) {
 	}
 }
 
-// watch does not count the time on a slow disk, because the course's persister never waits.
+// watch reports a blocked call at every tick, because the monitor does not count the time for which raftsim has stalled
+// a thread. Time on a slow disk does not count either, because the course's persister never waits.
 func (w *watchdog) watch(d *disk) {
 	for range time.Tick(tick) {
 		if d.saving.Load() {
 			continue
 		}
-		if name := w.advance(); name != "" {
+		if name, ticks := w.advance(); name != "" {
 			reportGoroutines()
-			report("blocked in %s for %d ms", name, (maxTicks * tick).Milliseconds())
-			return
+			report("blocked in %s for %d ms", name, (time.Duration(ticks) * tick).Milliseconds())
 		}
 	}
 }
 
-// advance counts a tick, and returns the name of a blocked call, or "".
-func (w *watchdog) advance() string {
+// advance counts a tick. It returns the name of a blocked call, or "", and the whole ticks since that call began.
+func (w *watchdog) advance() (name string, ticks int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.ticks++
 	for _, list := range [][]*call{w.calls, w.handlers[min(maxHandlers, len(w.handlers)):]} {
-		if len(list) > 0 && w.ticks-list[0].began > maxTicks {
-			return list[0].name
+		if len(list) > 0 && w.ticks-list[0].began > max(maxTicks, ticks) {
+			name, ticks = list[0].name, w.ticks-list[0].began-1
 		}
 	}
-	return ""
+	return name, ticks
 }
 
 // reportGoroutines prints one line for each distinct stack, with only the solution's frames.

@@ -1,0 +1,90 @@
+// Package fault is the record of the faults that one run injects, whoever injects them.
+//
+// An injector opens a [Fault] in the run's [Record], and changes the simulation within [Record.Apply]. The simulator
+// attributes those changes and their later effects to that fault. A change outside any fault gets an entry of its own,
+// so none is missing. Deadlines, counts, the notes on unexercised faults and explanations all read the record.
+//
+// The record keeps two invariants:
+//
+//  1. A node is down or paused for as long as any open fault keeps it so. Ending one fault never ends another.
+//  2. A fault closes as soon as nothing of it remains, as after an explicit heal or restart.
+package fault
+
+import (
+	"time"
+
+	"raftsim/internal/linux/fileop"
+	"raftsim/raft"
+)
+
+// Origin identifies the injector of a fault.
+type Origin uint8
+
+const (
+	// Code is a caller of the simulator's API, such as a Go test.
+	Code Origin = iota
+	// Timeline is an entry of the scenario.
+	Timeline
+	// Rule is the test of a rule, Audit the audit, and Interruption the interruption of an activity.
+	Rule
+	Audit
+	Interruption
+	// Liveness is the progress check, which isolates the nodes that it does not heal.
+	Liveness
+	// Baseline sets up or restores the fault-free state. Its changes are not recorded.
+	Baseline
+)
+
+// Kinds of fault that are not named after a scenario's action.
+const (
+	// ThreadStall stops one thread before it acquires a mutex, and SyncStall in a sync.
+	ThreadStall = "thread-stall"
+	SyncStall   = "sync-stall"
+)
+
+// Moment is a point in a run. Event is the current event, or the latest one between two events.
+type Moment struct {
+	At    time.Duration
+	Event uint64
+}
+
+// Link is one direction between two nodes. [raft.None] stands for the clients.
+type Link struct{ From, To raft.NodeID }
+
+// Fault is one entry of the record.
+type Fault struct {
+	Origin Origin
+	// Kind is the fault's name in counts: the verb of the equivalent action, if there is one.
+	Kind string
+	// Text describes the fault in a clause. It is "" for a timeline entry, which the scenario describes.
+	Text string
+	// Entry is the index of a timeline entry.
+	Entry int
+	// Nodes lists the targeted nodes.
+	Nodes []raft.NodeID
+	// Start and End delimit the fault. End is set once the fault is no longer open, and equals Start for an
+	// instantaneous one. The End of a stall is known in advance, and has no event.
+	Start, End Moment
+	// Effects counts what the fault has done, such as the messages that it dropped.
+	Effects int
+	// Stall is set for a stalled thread.
+	Stall *Stall
+	// File is the operation that the fault has made fail, or nil.
+	File *fileop.Op
+
+	state state
+}
+
+type state uint8
+
+const (
+	unstarted state = iota
+	open
+	closed
+)
+
+// Started reports whether the fault is in a record.
+func (f *Fault) Started() bool { return f.state != unstarted }
+
+// Open reports whether the fault has started, and has yet to get its End.
+func (f *Fault) Open() bool { return f.state == open }

@@ -1,0 +1,54 @@
+package fault
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/raft"
+)
+
+// Stall is the place at which one thread waits while its node's other threads run.
+type Stall struct {
+	// Path is the file that the thread is syncing. If it is "", the thread is about to acquire a mutex in Function,
+	// which is "" for a stripped program.
+	Path, Function string
+	// QuietUntil ends the period after the stall in which the run injects no fault and makes no request.
+	QuietUntil time.Duration
+}
+
+// AddStall records a fault that has a Stall and one node, and that lasts for a known time from now.
+func (r *Record) AddStall(f *Fault, length time.Duration) {
+	r.Close(r.Open(f))
+	f.End, f.Effects = Moment{At: f.Start.At + length}, 1
+	r.stalls = append(r.stalls, f)
+}
+
+// LastStall returns the latest stall, or nil.
+func (r *Record) LastStall() *Fault {
+	if len(r.stalls) == 0 {
+		return nil
+	}
+	return r.stalls[len(r.stalls)-1]
+}
+
+// Stalled returns for how long, from a time until now, a thread of a node has been stalled. The thread may hold a lock
+// that the whole node needs, so no deadline of the node may count that time.
+func (r *Record) Stalled(id raft.NodeID, since time.Duration) (total time.Duration) {
+	now := r.Now().At
+	for _, f := range r.stalls { // in the order of their starts, so advancing since merges the overlaps
+		if from, to := max(since, f.Start.At), min(now, f.End.At); f.Nodes[0] == id && from < to {
+			total, since = total+to-from, to
+		}
+	}
+	return total
+}
+
+// StalledUntil returns the end of the last stall of some nodes, or 0.
+func (r *Record) StalledUntil(ids []raft.NodeID) (until time.Duration) {
+	for _, f := range r.stalls {
+		if slices.Contains(ids, f.Nodes[0]) {
+			until = max(until, f.End.At)
+		}
+	}
+	return until
+}
