@@ -199,6 +199,7 @@ func AddFaults(all, more []Fault) []Fault {
 		}
 		all[k].Asked += f.Asked
 		all[k].Fired += f.Fired
+		all[k].Refused += f.Refused
 	}
 	return all
 }

@@ -80,7 +80,12 @@ func (w *World) SetClock(id raft.NodeID, c Clock) bool {
 	if n == nil || c.Drift <= -million || c.Drift >= million {
 		return false
 	}
-	w.mark(Event{Kind: EventClock, Node: id, Clock: c})
+	e := Event{Kind: EventClock, Node: id, Clock: c}
+	w.mark(e)
+	w.recordSetting("clock", &e, c.Drift != 0)
+	if c.Drift == 0 && c.Jump != 0 {
+		w.recordOnce("clock", &e)
+	}
 	w.Mix(uint64(c.Drift))
 	w.Mix(uint64(c.Jump))
 	w.counters.ClockChanges++

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/fault"
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/linux/fileop"
 	"raftsim/raft"
@@ -57,8 +58,10 @@ type disk struct {
 	drive, copiedDrive *drive.Drive
 	// damagedFrom is the first boot that finds a flipped bit on the drive, or 0.
 	damagedFrom uint32
-	// watcher is set by WatchFiles. nextSyncFails carries its decision to the start of the sync.
+	// watcher is set by WatchFiles, and its errors are faults of watcherOrigin. nextSyncFails carries its decision to the
+	// start of the sync.
 	watcher       func(fileop.Op) fileop.Outcome
+	watcherOrigin fault.Origin
 	nextSyncFails bool
 }
 
@@ -225,6 +228,7 @@ func (d *disk) syncNames() error {
 // syncNow is a sync that a booting process waits for.
 func (d *disk) syncNow(name string) error {
 	d.lied = d.lied || d.spec.Lies
+	d.occur(fault.Sync)
 	if d.fails(fileop.Sync, name, 0) || d.spec.FailSyncs {
 		d.node.world.counters.FailedSyncs++
 		return d.failed("sync", name, ErrDiskWrite)
@@ -315,6 +319,7 @@ func (d *disk) begin(t wal.SyncTicket, file *file, version, upTo int, err error)
 	if d.fuse != 0 {
 		d.burn()
 	}
+	d.occur(fault.Sync)
 	at := w.now + d.least
 	if d.spread > 1 {
 		at += time.Duration(d.latency.below(d.spread))
@@ -329,6 +334,7 @@ func (d *disk) begin(t wal.SyncTicket, file *file, version, upTo int, err error)
 	}
 	if at < d.last {
 		w.counters.ReorderedSyncs++
+		d.occur(fault.SyncOvertakes)
 	}
 	d.last = max(at, d.last)
 	w.queue.push(at, queuedSync.of(uint16(d.node.id), ref))
@@ -395,6 +401,7 @@ func (d *disk) finish(s *syncing) {
 		d.syncedAt = max(d.syncedAt, s.started)
 	}
 	d.lied = d.lied || s.err == nil && d.spec.Lies
+	d.occur(fault.Sync)
 	switch {
 	case s.finishDrive != nil:
 		s.finishDrive(s.err == nil)

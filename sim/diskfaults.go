@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/fault"
+	"raftsim/internal/linux/fileop"
 	"raftsim/raft"
 )
 
@@ -54,7 +56,9 @@ func (w *World) SetDisk(id raft.NodeID, c Disk) bool {
 	if n == nil {
 		return false
 	}
-	w.mark(Event{Kind: EventDisk, Node: id, Disk: c})
+	e := Event{Kind: EventDisk, Node: id, Disk: c}
+	w.mark(e)
+	w.recordSetting("disk", &e, c != w.config.Disk)
 	w.Mix(uint64(c.SyncLatency.Min))
 	w.Mix(uint64(c.SyncLatency.Max))
 	w.Mix(flag(c.Full) | flag(c.FailSyncs)<<1 | uint64(c.Unsynced)<<2 | flag(c.Lies)<<4 | flag(c.Copied)<<5 | uint64(c.Crashes)<<8)
@@ -64,10 +68,10 @@ func (w *World) SetDisk(id raft.NodeID, c Disk) bool {
 	if !back {
 		return true
 	}
-	up := w.Crash(id)
+	up := w.crash(n)
 	n.disk.putBack()
 	if up {
-		w.Restart(id)
+		w.Revive(id)
 	}
 	return true
 }
@@ -154,14 +158,15 @@ func (d *disk) burn() {
 	n := d.node
 	w, life := n.world, n.life
 	w.At(w.now, func() {
-		if n.life != life || !w.Crash(n.id) {
+		if n.life != life || !w.crash(n) {
 			return
 		}
+		w.faults.Occur(n.id, fault.SyncCrash)
 		down := n.life
 		d.restarts = true
 		w.At(w.now+downtime, func() {
 			if n.life == down && d.restarts {
-				w.Restart(n.id)
+				w.Revive(n.id)
 			}
 		})
 	})
@@ -185,7 +190,7 @@ func (w *World) Rot(id raft.NodeID, suffix string) bool {
 	}
 	at := n.Draw("rot", total)
 	bit := n.Draw("rot bit", 8)
-	w.mark(Event{Kind: EventRot, Node: id})
+	w.markRot(id)
 	w.Mix(at<<3 | bit)
 	w.counters.Rots++
 	for i := range n.disk.durable {
@@ -200,6 +205,12 @@ func (w *World) Rot(id raft.NodeID, suffix string) bool {
 		at -= uint64(d.file.durable)
 	}
 	return true
+}
+
+func (w *World) markRot(id raft.NodeID) {
+	e := Event{Kind: EventRot, Node: id}
+	w.mark(e)
+	w.recordOnce("disk", &e)
 }
 
 // rot flips bits of one byte. The process may share what it once read or wrote, which stays as it was.
@@ -223,12 +234,24 @@ func (d *disk) rotten() bool {
 	return slices.ContainsFunc(d.names, func(n name) bool { return n.file.rotten })
 }
 
-// failed is a fault that the world caused on purpose.
+// failed returns an injected error.
 func (d *disk) failed(op, name string, err error) error {
-	d.faults++
-	d.failing = true
+	d.noteError()
+	switch {
+	case op == "sync" && d.spec.FailSyncs:
+		d.occur(fault.FileError(fileop.Sync))
+	case (op == "create" || op == "append") && d.spec.Full:
+		d.occur(fault.DiskFull)
+	}
 	return d.fault(op, name, err)
 }
+
+func (d *disk) noteError() {
+	d.faults++
+	d.failing = true
+}
+
+func (d *disk) occur(o fault.Occasion) { d.node.world.faults.Occur(d.node.id, o) }
 
 // gaveUp reports whether the disk has given the process cause to end, and records that. The causes are an error since
 // the boot, corruption that the process may have read, and a false sync at any time. They cover only a deliberate exit.

@@ -3,6 +3,7 @@ package sim
 import (
 	"time"
 
+	"raftsim/internal/fault"
 	"raftsim/internal/linux/drive"
 	"raftsim/raft"
 	"raftsim/raft/wal"
@@ -56,8 +57,8 @@ type driveEnv struct{ *node }
 func (e driveEnv) Now() time.Duration { return e.world.now }
 
 func (e driveEnv) Refused() {
-	e.disk.faults++
-	e.disk.failing = true
+	e.disk.noteError()
+	e.disk.occur(fault.DiskFull)
 }
 
 // configureDrive is called before new settings take effect. A disk that stops keeping unsynced changes writes them

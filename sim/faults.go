@@ -3,8 +3,8 @@ package sim
 import (
 	"cmp"
 	"slices"
-	"time"
 
+	"raftsim/internal/fault"
 	"raftsim/raft"
 )
 
@@ -25,6 +25,8 @@ type cut struct {
 	match func(Message) bool
 	// clients says that it parts clients from nodes: the end that is raft.None is all of them.
 	clients bool
+	// fault is the entry of the record that the cut belongs to.
+	fault *fault.Fault
 }
 
 func (c *cut) parts(from, to raft.NodeID) bool {
@@ -44,83 +46,6 @@ func (c *cut) group(id raft.NodeID) uint8 {
 	return c.groups[id-1]
 }
 
-// Crash simulates a power failure: the node loses its memory and a random part of its unsynced data. Messages in flight
-// are unaffected, but are dropped if they arrive while it is down. It returns false if the node is already down or does
-// not exist. It cancels a pending restart from [Disk].Crashes.
-func (w *World) Crash(id raft.NodeID) bool {
-	n := w.node(id)
-	if n == nil {
-		return false
-	}
-	returns := n.disk.restarts
-	n.disk.restarts = false
-	if n.process == nil && !n.booting {
-		return returns
-	}
-	w.end(n, (*disk).crash)
-	return true
-}
-
-// Restart schedules a boot of a stopped node at the current time. It returns false if the node is up, is already
-// scheduled to boot, or does not exist.
-func (w *World) Restart(id raft.NodeID) bool {
-	n := w.node(id)
-	if n == nil || n.process != nil || n.booting {
-		return false
-	}
-	n.disk.restarts = false
-	w.scheduleBoot(n)
-	return true
-}
-
-// Wipe erases the disk of a node, which crashes if it is up; the next boot finds nothing. It is not restarted. It returns
-// false when there is no such node, or it has never booted.
-func (w *World) Wipe(id raft.NodeID) bool {
-	n := w.node(id)
-	if n == nil || n.boots == 0 && !n.booting {
-		return false
-	}
-	if n.process != nil || n.booting {
-		w.end(n, (*disk).crash)
-	}
-	w.mark(Event{Kind: EventWipe, Node: id})
-	w.counters.Wipes++
-	n.wipes++
-	n.gaveUp = nil
-	n.disk.restarts = false
-	n.disk.wipe()
-	return true
-}
-
-// Pause suspends a node, like a long VM pause. Its messages and timers are queued. It returns false if the node is down
-// or already paused.
-func (w *World) Pause(id raft.NodeID) bool {
-	n := w.node(id)
-	if n == nil || n.process == nil || n.paused {
-		return false
-	}
-	w.mark(Event{Kind: EventPause, Node: id})
-	w.counters.Pauses++
-	n.paused = true
-	return true
-}
-
-// Resume ends a pause. Queued events are handled at the current time, in order, before new ones. It returns false if
-// the node is not paused.
-func (w *World) Resume(id raft.NodeID) bool {
-	n := w.node(id)
-	if n == nil || !n.paused {
-		return false
-	}
-	w.mark(Event{Kind: EventResume, Node: id})
-	n.paused = false
-	if p, ok := n.process.(interface{ ResumedAt(time.Duration) }); ok {
-		p.ResumedAt(w.now)
-	}
-	w.requeueHeld(n)
-	return true
-}
-
 // Partition blocks all messages between the groups, including those in flight. Unlisted nodes and nodes added later
 // form one more group. A node listed twice belongs to its first group, and unknown nodes are ignored. Clients are
 // unaffected. Partitions and cuts accumulate.
@@ -134,33 +59,31 @@ func (w *World) Partition(groups [][]raft.NodeID) CutID {
 			}
 		}
 	}
-	w.mark(Event{Kind: EventPartition, Groups: groups})
+	e := Event{Kind: EventPartition, Groups: groups}
+	w.mark(e)
 	for _, g := range c.groups {
 		w.Mix(uint64(g))
 	}
 	w.counters.Partitions++
+	c.fault, _ = w.claim("partition", &e)
 	return w.sever(c)
 }
 
 // Cut blocks messages from one node to another, including those in flight. The reverse direction is unaffected. Cuts of
 // one link accumulate.
 func (w *World) Cut(from, to raft.NodeID) CutID {
-	w.mark(Event{Kind: EventCut, From: from, Node: to})
-	return w.sever(cut{from: from, to: to})
+	return w.impede(cut{from: from, to: to})
 }
 
 // CutSome is like [World.Cut] but affects only messages in a space-separated list of names.
 func (w *World) CutSome(from, to raft.NodeID, names string) CutID {
-	w.mark(Event{Kind: EventCut, From: from, Node: to})
-	w.mixText(names)
-	return w.sever(cut{from: from, to: to, names: names})
+	return w.impede(cut{from: from, to: to, names: names})
 }
 
 // CutClients blocks client traffic, including messages in flight: requests to a node if from is [raft.None], and
 // responses from a node if to is.
 func (w *World) CutClients(from, to raft.NodeID) CutID {
-	w.mark(Event{Kind: EventCut, From: from, Node: to})
-	return w.sever(cut{from: from, to: to, clients: true})
+	return w.impede(cut{from: from, to: to, clients: true})
 }
 
 // Impeded reports whether a partition, cut or hold affects any message from one node to another. [raft.None] stands
@@ -182,10 +105,11 @@ func (w *World) Intercept(from, to raft.NodeID) bool {
 	if l := w.existingLink(from, to); l != nil && l.filter != nil {
 		for _, c := range l.filter.cuts {
 			if c.names == "" && c.match == nil { // the packet is none of the messages that a cut can select
-				w.matched[c.id-1] = true
+				w.hit(c)
 			}
 		}
 	}
+	w.hitPartitions(from, to)
 	return w.Impeded(from, to)
 }
 
@@ -197,7 +121,8 @@ func (w *World) Matched(id CutID) bool { return id-1 < CutID(len(w.matched)) && 
 func (w *World) cutsClients(from, to raft.NodeID) (found bool) {
 	for _, c := range w.clientCuts {
 		if c.from == from && c.to == to {
-			w.matched[c.id-1], found = true, true
+			w.hit(c)
+			found = true
 		}
 	}
 	return found
@@ -255,7 +180,42 @@ func (w *World) Heal() bool {
 	return true
 }
 
+// impede cuts or holds one link.
+func (w *World) impede(c cut) CutID {
+	e, kind := Event{Kind: EventCut, From: c.from, Node: c.to}, "cut"
+	if c.hold {
+		e.Kind, kind = EventHold, "hold"
+	}
+	f, opened := w.claim(kind, &e)
+	if opened {
+		f.Selective = c.names != "" || c.match != nil
+	}
+	c.fault, f.Links = f, append(f.Links, fault.Link{From: c.from, To: c.to})
+	w.mark(e)
+	w.mixText(c.names)
+	return w.sever(c)
+}
+
+// hit records that a cut or hold has applied to a message.
+func (w *World) hit(c *cut) {
+	w.matched[c.id-1] = true
+	c.fault.Effects++
+}
+
+// hitPartitions credits the partitions that separate two nodes with a dropped message.
+func (w *World) hitPartitions(from, to raft.NodeID) {
+	for _, c := range w.partitions {
+		if c.parts(from, to) {
+			c.fault.Effects++
+		}
+	}
+}
+
 func (w *World) sever(c cut) CutID {
+	w.faults.Attach(c.fault)
+	if c.groups != nil {
+		w.partitions = append(w.partitions, &c)
+	}
 	w.matched = append(w.matched, false)
 	c.id = CutID(len(w.matched))
 	w.cuts = append(w.cuts, &c)
@@ -276,7 +236,11 @@ func (w *World) unsever(i int) {
 	if c.clients {
 		w.clientCuts = without(w.clientCuts, c)
 	}
+	if c.groups != nil {
+		w.partitions = without(w.partitions, c)
+	}
 	w.eachLink(c, func(l *link) { w.detach(l, c) })
+	w.faults.Detach(c.fault)
 }
 
 // eachLink visits the links between nodes that a cut affects.
@@ -316,21 +280,48 @@ func (w *World) SetLink(from, to raft.NodeID, l Link) bool {
 	if w.node(from) == nil || w.node(to) == nil || from == to {
 		return false
 	}
-	w.mark(Event{Kind: EventLink, From: from, Node: to, Link: l})
+	e := Event{Kind: EventLink, From: from, Node: to, Link: l}
+	w.mark(e)
+	w.recordSetting("network", &e, l != w.config.Link)
 	w.between(from, to).renew(w.manner(l), w.now)
 	return true
 }
 
 // SetClientLink changes the settings of all current and future client links.
 func (w *World) SetClientLink(l Link) {
-	w.mark(Event{Kind: EventLink, Link: l})
-	w.config.ClientLink = l
+	e := Event{Kind: EventLink, Link: l}
+	w.mark(e)
+	w.recordSetting("network", &e, l != w.baseClientLink)
+	w.config.ClientLink, w.layeredClients = l, nil
 	m := w.manner(l)
+	w.eachClientLink(func(l *link) { l.renew(m, w.now) })
+}
+
+// LayerLink names the faults behind the latest settings of a link, or of the client links if both ends are
+// [raft.None]. The layers also decide the chances of the messages that they select, because a [Link] has only one
+// selection. The simulation retains them until the next settings.
+func (w *World) LayerLink(from, to raft.NodeID, layers *fault.Layers) {
+	if l := w.existingLink(from, to); l != nil {
+		l.manner = l.layered(layers)
+	} else if from == raft.None && to == raft.None {
+		w.layeredClients = w.manner(w.config.ClientLink).layered(layers)
+		w.eachClientLink(func(l *link) { l.manner = w.layeredClients })
+	}
+}
+
+func (w *World) clientManner() *manner {
+	if w.layeredClients != nil {
+		return w.layeredClients
+	}
+	return w.manner(w.config.ClientLink)
+}
+
+func (w *World) eachClientLink(visit func(*link)) {
 	for _, h := range w.hosts {
 		for _, to := range h.links {
 			if to != nil {
-				to.up.renew(m, w.now)
-				to.down.renew(m, w.now)
+				visit(&to.up)
+				visit(&to.down)
 			}
 		}
 	}

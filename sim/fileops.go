@@ -3,8 +3,11 @@ package sim
 import (
 	"cmp"
 	"errors"
+	"fmt"
 
+	"raftsim/internal/fault"
 	"raftsim/internal/linux/fileop"
+	"raftsim/internal/util/printable"
 	"raftsim/raft"
 )
 
@@ -19,6 +22,7 @@ var errDiskRead = errors.New("the disk failed to read")
 func (w *World) WatchFiles(id raft.NodeID, decide func(fileop.Op) fileop.Outcome) {
 	if n := w.node(id); n != nil {
 		n.disk.watcher = decide
+		_, n.disk.watcherOrigin = w.faults.Acting()
 		n.disk.connectDrive()
 	}
 }
@@ -31,8 +35,15 @@ type FileError struct {
 	Op    fileop.Op
 }
 
-// FileErrors returns the operations that have been made to fail so far. The caller must not modify the result.
-func (w *World) FileErrors() []FileError { return w.fileErrors }
+// FileErrors returns the operations that have been made to fail so far.
+func (w *World) FileErrors() (all []FileError) {
+	for _, f := range w.faults.All() {
+		if f.File != nil {
+			all = append(all, FileError{f.Nodes[0], EventID(f.Start.Event), *f.File})
+		}
+	}
+	return all
+}
 
 // Failing reports whether the settings make any operation return an error.
 func (c Disk) Failing() bool { return c.Full || c.FailSyncs || c.Errors != 0 }
@@ -52,10 +63,13 @@ func (d *disk) connectDrive() {
 
 func (d *disk) decide(op fileop.Op) fileop.Outcome {
 	outcome := d.spec.Errors.Outcome(op.Kind)
+	if outcome.Fails() {
+		d.occur(fault.FileError(op.Kind))
+	}
 	if d.watcher != nil {
 		chosen := d.watcher(op)
-		if w := d.node.world; chosen.Fails() {
-			w.fileErrors = append(w.fileErrors, FileError{d.node.id, w.event, op})
+		if chosen.Fails() {
+			d.recordFileError(op)
 		}
 		outcome = cmp.Or(outcome, chosen)
 	}
@@ -65,6 +79,14 @@ func (d *disk) decide(op fileop.Op) fileop.Outcome {
 	return outcome
 }
 
+func (d *disk) recordFileError(op fileop.Op) {
+	id := d.node.id
+	d.node.world.faults.Add(&fault.Fault{
+		Origin: d.watcherOrigin, Kind: "disk", Nodes: []raft.NodeID{id}, Effects: 1, File: &op,
+		Text: fmt.Sprintf("%v's %v of %s fails", id, op.Kind, printable.Text(op.Path)),
+	})
+}
+
 // decideForDrive also accounts for the error. That of a sync counts when the sync ends.
 func (d *disk) decideForDrive(op fileop.Op) fileop.Outcome {
 	outcome := d.decide(op)
@@ -72,7 +94,7 @@ func (d *disk) decideForDrive(op fileop.Op) fileop.Outcome {
 	case op.Kind == fileop.Sync:
 		d.nextSyncFails = outcome.Fails()
 	case outcome.Fails():
-		driveEnv{d.node}.Refused()
+		d.noteError()
 	}
 	return outcome
 }

@@ -52,7 +52,8 @@ func without(cuts []*cut, c *cut) []*cut {
 func (w *World) matches(f *filter, m Message, hold bool) (found bool) {
 	for _, c := range f.cuts {
 		if c.hold == hold && (c.names == "" || w.named(m, c.names)) && (c.match == nil || c.match(m)) {
-			w.matched[c.id-1], found = true, true
+			w.hit(c)
+			found = true
 		}
 	}
 	return found

@@ -47,7 +47,7 @@ func (w *World) Wake(id raft.NodeID) bool {
 	n.behind = 0
 	for t := range n.timers {
 		if n.timers[t].armed != never {
-			w.FireTimer(id, TimerID(t))
+			w.fireTimer(n, TimerID(t))
 		}
 	}
 	return true

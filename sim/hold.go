@@ -10,22 +10,18 @@ import (
 // and in order. Loss still applies, and the reverse direction is unaffected. [World.Heal] and [World.Mend] do not
 // release a hold.
 func (w *World) Hold(from, to raft.NodeID) CutID {
-	w.mark(Event{Kind: EventHold, From: from, Node: to})
-	return w.sever(cut{from: from, to: to, hold: true})
+	return w.impede(cut{from: from, to: to, hold: true})
 }
 
 // HoldSome is like [World.Hold] but affects only messages in a space-separated list of names.
 func (w *World) HoldSome(from, to raft.NodeID, names string) CutID {
-	w.mark(Event{Kind: EventHold, From: from, Node: to})
-	w.mixText(names)
-	return w.sever(cut{from: from, to: to, hold: true, names: names})
+	return w.impede(cut{from: from, to: to, hold: true, names: names})
 }
 
 // HoldIf is like [World.Hold] but affects only the messages for which match returns true. match may be called several
 // times for one message, and must give the same answer.
 func (w *World) HoldIf(from, to raft.NodeID, match func(Message) bool) CutID {
-	w.mark(Event{Kind: EventHold, From: from, Node: to})
-	return w.sever(cut{from: from, to: to, hold: true, match: match})
+	return w.impede(cut{from: from, to: to, hold: true, match: match})
 }
 
 // Held returns the total number of messages held from one node to another.
@@ -46,6 +42,7 @@ func (w *World) LoseHeld(from, to raft.NodeID, match func(Message) bool) {
 		lost := match(w.packets.at(e.ref()).message)
 		if lost {
 			w.counters.Lost++
+			w.recordOnce("loss", &Event{Kind: EventDrop, From: from, Node: to, Drop: DropLost})
 			w.dropPacket(e.ref(), to, DropLost)
 		}
 		return lost

@@ -66,7 +66,7 @@ func (h *host) link(w *World, to raft.NodeID) *hostLink {
 	}
 	l := h.links[to-1]
 	if l == nil {
-		n, m := uint64(to), w.manner(w.config.ClientLink)
+		n, m := uint64(to), w.clientManner()
 		l = &hostLink{
 			up:   w.linkDraws.link(ofRequests.of(uint64(h.id), n), m),
 			down: w.linkDraws.link(ofAnswers.of(n, uint64(h.id)), m),

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/fault"
 	"raftsim/raft"
 )
 
@@ -33,6 +34,18 @@ type manner struct {
 	// faulty is true when any chance is not 0, picky when some messages have chances of their own.
 	faulty, picky bool
 	usual, some   chances
+	// layers is nil unless [World.LayerLink] has set it.
+	layers *fault.Layers
+}
+
+// layered returns a copy with layers, or m itself if there are none.
+func (m *manner) layered(layers *fault.Layers) *manner {
+	if layers == nil {
+		return m
+	}
+	with := *m
+	with.layers, with.faulty = layers, true
+	return &with
 }
 
 // chances are thresholds of draws.
@@ -110,6 +123,9 @@ func (l *link) tailDelay() time.Duration {
 	if t.Chance == 0 || !l.tail.happens(threshold(t.Chance)) {
 		return 0
 	}
+	if l.layers != nil {
+		fault.Credit(l.layers.Tails)
+	}
 	least := max(t.Delay.Min, 0)
 	return least + time.Duration(l.tail.below(uint64(max(t.Delay.Max, least)-least)+1))
 }
@@ -128,13 +144,17 @@ func (l *link) carry(w *World, size int, m Message) (copies uint8, at, again tim
 
 func (l *link) carryFaulty(w *World, size int, m Message) (copies uint8, at, again time.Duration) {
 	now, c := w.now, &w.counters
-	chance := &l.usual
-	if l.picky && l.spec.Some.selects(w, size, m) {
-		chance = &l.some
+	selects := func(s fault.Selection) bool {
+		return uint64(size) > uint64(s.Above) && (s.Names == "" || m != nil && w.named(m, s.Names)) || s == fault.Selection{}
 	}
+	chance := l.chances(selects)
 	if chance.loss != impossible && l.loss.happens(chance.loss) {
 		c.Lost++
+		l.hit(fault.Loss, selects)
 		return 0, 0, 0
+	}
+	if l.layers != nil {
+		fault.Credit(l.layers.Delays)
 	}
 	if l.spec.Bandwidth != 0 {
 		l.free = max(l.free, now) + transmission(size, l.spec.Bandwidth)
@@ -143,6 +163,7 @@ func (l *link) carryFaulty(w *World, size int, m Message) (copies uint8, at, aga
 	at = now + l.delay() + l.tailDelay()
 	if chance.reorder != impossible && l.reorder.happens(chance.reorder) {
 		c.Reordered++
+		l.hit(fault.Reorder, selects)
 		at += time.Duration(l.reorder.below(4*max(uint64(l.least)+l.spread-1, uint64(time.Millisecond/4)) + 1))
 	} else {
 		at = max(at, l.last)
@@ -150,6 +171,7 @@ func (l *link) carryFaulty(w *World, size int, m Message) (copies uint8, at, aga
 	}
 	if chance.duplicate != impossible && l.duplicate.happens(chance.duplicate) {
 		c.Duplicated++
+		l.hit(fault.Duplicate, selects)
 		// Its latency is drawn from its own stream, so that a copy shifts no other message.
 		again = max(now+l.least+time.Duration(l.duplicate.below(l.spread)), at)
 		return 2, at, again
@@ -157,9 +179,24 @@ func (l *link) carryFaulty(w *World, size int, m Message) (copies uint8, at, aga
 	return 1, at, 0
 }
 
-// selects says whether a message is one of them.
-func (s *Some) selects(w *World, size int, m Message) bool {
-	return uint64(size) > uint64(s.Above) && (s.Names == "" || m != nil && w.named(m, s.Names))
+// chances returns the thresholds for a message. selects reports whether a selection includes it.
+func (m *manner) chances(selects func(fault.Selection) bool) chances {
+	switch {
+	case !m.picky:
+	case m.layers != nil:
+		of := func(c fault.Chance) uint64 { return threshold(m.layers.PPM(c, selects)) }
+		return chances{of(fault.Loss), of(fault.Duplicate), of(fault.Reorder)}
+	case selects(fault.Selection{Above: m.spec.Some.Above, Names: m.spec.Some.Names}):
+		return m.some
+	}
+	return m.usual
+}
+
+// hit credits the faults that have made a chance happen to a message.
+func (m *manner) hit(c fault.Chance, selects func(fault.Selection) bool) {
+	if m.layers != nil {
+		m.layers.Hit(c, selects)
+	}
 }
 
 // named says whether a message has one of the names, which blanks separate.
@@ -204,6 +241,7 @@ func (n *node) Send(to raft.NodeID, m Message) {
 	}
 	l := w.between(n.id, to)
 	if l.filter != nil && w.matches(l.filter, m, false) || l.severed != 0 {
+		w.hitPartitions(n.id, to)
 		w.dropMessage(m, n.id, to, DropCut, w.cause, true)
 		return
 	}
@@ -239,6 +277,7 @@ func (w *World) passes(e queued, n *node, p *packet) bool {
 		return false
 	}
 	if l.filter != nil && w.matches(l.filter, p.message, false) || l.severed != 0 {
+		w.hitPartitions(raft.NodeID(p.from), n.id)
 		w.beginVain(e.at)
 		w.dropPacket(e.ref(), n.id, DropCut)
 		return false

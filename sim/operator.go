@@ -28,7 +28,7 @@ func (w *World) RotFile(id raft.NodeID, matches func(path string) bool) (drive.F
 	if !ok {
 		return flip, false
 	}
-	w.mark(Event{Kind: EventRot, Node: id})
+	w.markRot(id)
 	w.Mix(uint64(flip.Offset)<<3 | uint64(flip.Bit))
 	w.counters.Rots++
 	if n.disk.damagedFrom == 0 {

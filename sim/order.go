@@ -3,6 +3,7 @@ package sim
 import (
 	"time"
 
+	"raftsim/internal/fault"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 )
@@ -15,6 +16,8 @@ type order struct {
 	change    *Change
 	life      uint32
 	cause     EventID
+	// request is the fault that awaits the process's answer, or nil.
+	request *fault.Fault
 }
 
 // FireTimer forces a node's timer to fire at the current time, whether or not it is set. It returns false if the node
@@ -24,9 +27,14 @@ func (w *World) FireTimer(id raft.NodeID, t TimerID) bool {
 	if n == nil || n.process == nil || t >= replica.Timers {
 		return false
 	}
-	ref := w.forcings.put(forcing{cause: w.cause, life: n.life, timer: t})
-	w.queue.push(w.now, queuedForce.of(uint16(id), ref))
+	w.recordOnce("timeout", &Event{Kind: EventTimer, Node: id, Timer: t, Forced: true})
+	w.fireTimer(n, t)
 	return true
+}
+
+func (w *World) fireTimer(n *node, t TimerID) {
+	ref := w.forcings.put(forcing{cause: w.cause, life: n.life, timer: t})
+	w.queue.push(w.now, queuedForce.of(uint16(n.id), ref))
 }
 
 // SetTimeouts delivers new timeouts to a process at the current time. They do not survive a crash. It returns false if
@@ -35,6 +43,7 @@ func (w *World) SetTimeouts(id raft.NodeID, t Timeouts) bool {
 	if !can[Tunable](w, id) {
 		return false
 	}
+	w.recordOnce("timeouts", &Event{Kind: EventTimeouts, Node: id, Timeouts: t})
 	return w.order(id, order{kind: EventTimeouts, timeouts: t})
 }
 
@@ -76,13 +85,13 @@ func can[T any](w *World, id raft.NodeID) bool {
 }
 
 func (w *World) order(id raft.NodeID, o order) bool {
-	o.life, o.cause = w.node(id).life, w.cause
+	o.life, o.cause, o.request = w.node(id).life, w.cause, w.request()
 	w.queue.push(w.now, queuedOrder.of(uint16(id), w.orders.put(o)))
 	return true
 }
 
 func (w *World) dropOrder(ref uint32) {
-	w.orders.at(ref).change = nil
+	*w.orders.at(ref) = order{}
 	w.orders.drop(ref)
 }
 
@@ -105,13 +114,15 @@ func (w *World) obey(e queued) {
 	case EventTimeouts:
 		n.process.(Tunable).SetTimeouts(o.timeouts)
 	case EventTransfer:
-		_ = n.process.(Transferable).TransferLeadership(o.successor)
+		o.request.Answer(n.id, n.process.(Transferable).TransferLeadership(o.successor))
 	case EventReconfigure:
-		if err := n.process.(Reconfigurable).Reconfigure(o.change); err != nil && w.hooks.Refused != nil {
+		err := n.process.(Reconfigurable).Reconfigure(o.change)
+		o.request.Answer(n.id, err)
+		if err != nil && w.hooks.Refused != nil {
 			w.hooks.Refused(n.id, o.change, err)
 		}
 	case EventCompact:
-		_ = n.process.(Compactable).Compact()
+		o.request.Answer(n.id, n.process.(Compactable).Compact())
 	}
 	w.running = raft.None
 	w.after(n)

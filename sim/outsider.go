@@ -45,10 +45,12 @@ func (n *node) CarryOutside(number int, from, to raft.NodeID, size int) []time.D
 		if from != raft.None {
 			o = ofAnswers.of(uint64(from), outsiderOwner(number))
 		}
-		return new(w.linkDraws.link(o, w.manner(w.config.ClientLink)))
+		return new(w.linkDraws.link(o, w.clientManner()))
 	}).(*link)
 	if l.spec != w.config.ClientLink {
-		l.renew(w.manner(w.config.ClientLink), w.now)
+		l.renew(w.clientManner(), w.now)
+	} else if l.layers != nil || w.layeredClients != nil {
+		l.manner = w.clientManner()
 	}
 	copies, at, again := l.carry(w, size, nil)
 	return []time.Duration{at, again}[:copies]

@@ -5,6 +5,7 @@ import (
 	"io"
 	"time"
 
+	"raftsim/internal/fault"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/raft/wal"
@@ -116,11 +117,18 @@ func (w *World) scheduleBoot(n *node) {
 // boot starts a node's process.
 func (w *World) boot(n *node) {
 	n.booting = false
+	if w.faults.Defer(n.id, fault.Down) { // a stop has begun since the boot was scheduled
+		return
+	}
 	n.boots++
 	n.halted, n.reason, n.gaveUp = false, nil, nil
 	n.disk.failing = false
 	n.disk.light(n.disk.spec.Crashes)
 	w.counters.Boots++
+	w.faults.Occur(n.id, fault.Boot)
+	if w.counters.Rots > 0 && (n.disk.rotten() || w.Damaged(n.id)) {
+		w.faults.Occur(n.id, fault.CorruptBoot)
+	}
 	w.begin(w.now, word(EventBoot, uint16(n.id), 0, n.boots), n.bootCause)
 	if w.hooks.Trace != nil {
 		e := w.trace(EventBoot, n.bootCause)
@@ -150,6 +158,9 @@ func (w *World) boot(n *node) {
 			w.hooks.Booted(n.id)
 		}
 		w.after(n)
+		if n.process != nil && w.faults.Defer(n.id, fault.Paused) {
+			w.pause(n)
+		}
 		return
 	}
 	w.end(n, (*disk).exit)
@@ -193,6 +204,7 @@ func (w *World) takeDown(n *node, leave func(*disk)) {
 	}
 	n.held = n.held[:0]
 	leave(&n.disk)
+	w.faults.Stopped(n.id)
 	if w.hooks.Stopped != nil {
 		w.hooks.Stopped(n.id)
 	}

@@ -24,7 +24,9 @@ func (w *World) SetTimers(id raft.NodeID, t Timers) bool {
 	if n == nil {
 		return false
 	}
-	w.mark(Event{Kind: EventTimers, Node: id, Timers: t})
+	e := Event{Kind: EventTimers, Node: id, Timers: t}
+	w.mark(e)
+	w.recordSetting("timers", &e, t != Timers{})
 	for _, d := range [...]time.Duration{t.Late.Min, t.Late.Max, t.Early.Min, t.Early.Max} {
 		w.Mix(uint64(d))
 	}

@@ -32,8 +32,9 @@ type World struct {
 	nodes  []*node
 	links  []link
 	stride int
-	// cuts lists the cuts, partitions and holds in force by ID, and clientCuts those between clients and nodes.
-	cuts, clientCuts []*cut
+	// cuts lists the cuts, partitions and holds in force by ID. clientCuts has those between clients and nodes, and
+	// partitions the partitions.
+	cuts, clientCuts, partitions []*cut
 	// matched has an element for each [CutID] issued; see [World.Matched].
 	matched []bool
 
@@ -50,20 +51,23 @@ type World struct {
 	hooks    Hooks
 	config   Config
 	// latest is how links were last set.
-	latest    *manner
-	linkDraws linkDraws
-	streams   streams
-	failure   *Failure
-	patience  patience
-	traced    Event
-	queue     queue
+	latest *manner
+	// layeredClients is the manner of the client links if they have layers, and otherwise nil.
+	layeredClients *manner
+	// baseClientLink is the initial value of config.ClientLink.
+	baseClientLink Link
+	linkDraws      linkDraws
+	streams        streams
+	failure        *Failure
+	patience       patience
+	traced         Event
+	queue          queue
 	// shared holds the values of [node.Shared].
 	shared map[any]any
 	// resource is the value of [World.Resource].
 	resource io.Closer
 	// powerFailures is the result of [World.PowerFailures].
 	powerFailures []PowerFailure
-	fileErrors    []FileError
 	faults        fault.Record
 }
 
@@ -83,8 +87,10 @@ func New(c Config) *World {
 		print:     fingerprint(scramble(c.Seed)),
 		patience:  patience{atOnce: mostAtOnce, underWay: mostUnderWay},
 	}
-	w.queue.seq = firstSeq
-	w.faults.Now = func() fault.Moment { return fault.Moment{At: w.now, Event: uint64(w.event)} }
+	w.queue.seq, w.baseClientLink = firstSeq, c.ClientLink
+	w.faults.Now = func() fault.Moment {
+		return fault.Moment{At: w.now, Event: uint64(w.event), Between: !w.inside}
+	}
 	return w
 }
 
@@ -211,9 +217,6 @@ func (w *World) Mix(x uint64) { w.print.mix(x) }
 
 // Counters returns the live counters.
 func (w *World) Counters() *Counters { return &w.counters }
-
-// Faults returns the record of the faults that have been injected into the simulation.
-func (w *World) Faults() *fault.Record { return &w.faults }
 
 // At runs f as an event at time t, or at the current time when t has passed.
 func (w *World) At(t time.Duration, f func()) {

@@ -107,6 +107,10 @@ var (
 		"message storm: nodes exchanged {count} messages within {duration}{text}", noProgress)
 )
 
+// RetryStorm is no failure, but evidence for the progress check. A host reports it when Peer has sent Node a Count of
+// small packets within a Duration, which neither requests nor heartbeats account for.
+var RetryStorm = &Kind{}
+
 const noProgress = "The cluster stopped making progress"
 
 // Miscount returns the kind of a count that fails its comparison.

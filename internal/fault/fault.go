@@ -11,6 +11,7 @@
 package fault
 
 import (
+	"fmt"
 	"time"
 
 	"raftsim/internal/linux/fileop"
@@ -35,17 +36,23 @@ const (
 	Baseline
 )
 
+// Test reports whether the origin is one of raftsim's own tests, which follow the timeline.
+func (o Origin) Test() bool { return o == Rule || o == Audit || o == Interruption }
+
 // Kinds of fault that are not named after a scenario's action.
 const (
 	// ThreadStall stops one thread before it acquires a mutex, and SyncStall in a sync.
 	ThreadStall = "thread-stall"
 	SyncStall   = "sync-stall"
+	// Activity marks the start of the activity that an interruption tests. It is no fault, and is not counted.
+	Activity = "activity"
 )
 
-// Moment is a point in a run. Event is the current event, or the latest one between two events.
+// Moment is a point in a run. Event is the current event, or the latest one if the moment is Between two events.
 type Moment struct {
-	At    time.Duration
-	Event uint64
+	At      time.Duration
+	Event   uint64
+	Between bool
 }
 
 // Link is one direction between two nodes. [raft.None] stands for the clients.
@@ -58,21 +65,39 @@ type Fault struct {
 	Kind string
 	// Text describes the fault in a clause. It is "" for a timeline entry, which the scenario describes.
 	Text string
+	// Step names the step of an activity at which the fault was injected, or is "".
+	Step string
 	// Entry is the index of a timeline entry.
 	Entry int
-	// Nodes lists the targeted nodes.
+	// Nodes lists the targeted nodes, and Links the links on which messages are cut or held.
 	Nodes []raft.NodeID
+	Links []Link
+	// Selective is set if the fault applies to only some of the messages on its links.
+	Selective bool
+	// Bounded is set if the fault has a planned end. Only such a pause outlasts a crash.
+	Bounded bool
 	// Start and End delimit the fault. End is set once the fault is no longer open, and equals Start for an
 	// instantaneous one. The End of a stall is known in advance, and has no event.
 	Start, End Moment
-	// Effects counts what the fault has done, such as the messages that it dropped.
+	// Effects counts what the fault has done, such as the messages that it dropped. A fault without any was not
+	// exercised, and Futile is then the reason, if one is known.
 	Effects int
+	Futile  string
+	// Met holds the occasions on which the fault has acted; see [Record.Await].
+	Met Occasion
+	// Request is set if the fault asks a node for something, and has its effect only if that node accepts. Refused is
+	// set once the node has declined.
+	Request, Refused bool
 	// Stall is set for a stalled thread.
 	Stall *Stall
 	// File is the operation that the fault has made fail, or nil.
 	File *fileop.Op
 
 	state state
+	// parts counts the cuts, settings and nodes that the fault still keeps.
+	parts int
+	// awaits holds the occasions that have yet to arise.
+	awaits Occasion
 }
 
 type state uint8
@@ -88,3 +113,26 @@ func (f *Fault) Started() bool { return f.state != unstarted }
 
 // Open reports whether the fault has started, and has yet to get its End.
 func (f *Fault) Open() bool { return f.state == open }
+
+// Lasts reports whether the fault has a window, rather than a single moment.
+func (f *Fault) Lasts() bool { return f.Open() || f.End != f.Start }
+
+// Noteworthy reports whether an account of the run has to mention the fault: it has had an effect, or it is what an
+// interruption was about.
+func (f *Fault) Noteworthy() bool {
+	return f.Effects > 0 || f.Refused || f.Step != "" || f.Kind == Activity
+}
+
+// Steers reports whether the fault is a test's change of a clock's pace, which only decides who campaigns first.
+func (f *Fault) Steers() bool { return f.Origin.Test() && f.Kind == "clock" && f.Lasts() }
+
+// Answer records a node's answer to a request. It does nothing unless f is one, and f may be nil.
+func (f *Fault) Answer(id raft.NodeID, refusal error) {
+	switch {
+	case f == nil || !f.Request:
+	case refusal == nil:
+		f.Effects++
+	default:
+		f.Refused, f.Futile = true, fmt.Sprintf("%v refused: %v", id, refusal)
+	}
+}

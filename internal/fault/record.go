@@ -1,28 +1,144 @@
 package fault
 
-// Record lists the faults of one run. It is not safe for concurrent use.
+import (
+	"slices"
+	"time"
+)
+
+// Record lists the faults of one run. It is not safe for concurrent use. While it is empty, it costs nothing per event.
 type Record struct {
 	// Now returns the current moment. The simulator sets it.
 	Now func() Moment
 
 	all []*Fault
-	// stalls lists the faults that have a Stall.
-	stalls []*Fault
+	// The remaining lists are indexes. settings holds the open faults from which settings are derived, awaiting those
+	// with an occasion still to come, and stalls those that have a Stall.
+	settings, awaiting, stalls []*Fault
+	grips                      []grip
+	// slots holds the fault behind each setting that a later change replaces.
+	slots map[Slot]*Fault
+
+	// acting is the fault to which the simulator's changes belong. If it is nil, each is a fault of origin.
+	acting *Fault
+	origin Origin
 }
 
 // All returns the faults in the order in which they started. The caller must not modify the list.
 func (r *Record) All() []*Fault { return r.all }
 
+// ChangedSince reports whether a fault that has had an effect has started or ended after a time, or still keeps a
+// thread or a node waiting.
+func (r *Record) ChangedSince(t time.Duration) bool {
+	paused := slices.ContainsFunc(r.grips, func(g grip) bool { return g.condition == Paused })
+	return paused || slices.ContainsFunc(r.all, func(f *Fault) bool {
+		return f.Effects > 0 && (max(f.Start.At, f.End.At) > t || f.Open() && f.Kind == SyncStall)
+	})
+}
+
 // Open starts a fault now, and returns it.
 func (r *Record) Open(f *Fault) *Fault {
 	f.Start, f.state = r.Now(), open
-	r.all = append(r.all, f)
+	if f.Origin != Baseline {
+		r.all = append(r.all, f)
+	}
 	return f
 }
 
-// Close ends a fault now, unless it has already ended.
+// Add records an instantaneous fault, and returns it.
+func (r *Record) Add(f *Fault) *Fault {
+	r.Close(r.Open(f))
+	return f
+}
+
+// Close ends a fault now, unless it has already ended. Undoing its changes is up to the injector.
 func (r *Record) Close(f *Fault) {
-	if f.Open() {
-		f.End, f.state = r.Now(), closed
+	if !f.Open() {
+		return
 	}
+	f.End, f.state = r.Now(), closed
+	r.settings, r.awaiting = without(r.settings, f), without(r.awaiting, f)
+}
+
+func without(faults []*Fault, f *Fault) []*Fault {
+	if i := slices.Index(faults, f); i >= 0 {
+		return slices.Delete(faults, i, i+1)
+	}
+	return faults
+}
+
+// Apply attributes the changes that a function makes to the simulation to one fault.
+func (r *Record) Apply(f *Fault, change func()) {
+	acting := r.acting
+	r.acting = f
+	change()
+	r.acting = acting
+}
+
+// As records each change that a function makes to the simulation as a separate fault of an origin.
+func (r *Record) As(o Origin, change func()) {
+	acting, origin := r.acting, r.origin
+	r.acting, r.origin = nil, o
+	change()
+	r.acting, r.origin = acting, origin
+}
+
+// Acting returns the fault of the current [Record.Apply]. Outside one, it returns nil and the origin of a change.
+func (r *Record) Acting() (*Fault, Origin) {
+	if r.acting != nil {
+		return r.acting, r.acting.Origin
+	}
+	return nil, r.origin
+}
+
+// Attach counts a part of a fault, such as the cut of one link.
+func (r *Record) Attach(f *Fault) { f.parts++ }
+
+// Detach undoes Attach, and closes the fault with its last part.
+func (r *Record) Detach(f *Fault) {
+	if f.parts--; f.parts == 0 {
+		r.Close(f)
+	}
+}
+
+// Settle closes a fault that has left nothing behind: no part, and no occasion to wait for.
+func (r *Record) Settle(f *Fault) {
+	if f.parts == 0 && f.awaits == 0 {
+		r.Close(f)
+	}
+}
+
+// AddSetting lists an open fault among the [Record.Settings].
+func (r *Record) AddSetting(f *Fault) {
+	r.settings = append(r.settings, f)
+	r.Attach(f)
+}
+
+// Settings returns the open faults that change the settings of nodes or links, in the order in which they started. The
+// injector derives the current settings from all of them. The caller must not modify the list.
+func (r *Record) Settings() []*Fault { return r.settings }
+
+// Slot identifies one setting of a link, or of the node To.
+type Slot struct {
+	Kind string
+	Link
+}
+
+// Replace ends the fault that has last changed a setting, and puts another in its place unless that is nil. It is for
+// changes that are made one by one, and not derived from the [Record.Settings].
+func (r *Record) Replace(s Slot, f *Fault) {
+	if previous := r.slots[s]; previous != nil {
+		r.Detach(previous)
+		if !previous.Lasts() {
+			previous.Effects = 0
+		}
+		delete(r.slots, s)
+	}
+	if f == nil {
+		return
+	}
+	if r.slots == nil {
+		r.slots = map[Slot]*Fault{}
+	}
+	r.slots[s] = f
+	r.Attach(f)
 }

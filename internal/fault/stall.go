@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/util/printable"
 	"raftsim/raft"
 )
 
@@ -16,9 +17,20 @@ type Stall struct {
 	QuietUntil time.Duration
 }
 
+// String says where the thread waits.
+func (s Stall) String() string {
+	switch {
+	case s.Path != "":
+		return "in a sync of " + printable.Text(s.Path)
+	case s.Function != "":
+		return "before a lock in " + printable.Text(s.Function)
+	}
+	return "before a lock"
+}
+
 // AddStall records a fault that has a Stall and one node, and that lasts for a known time from now.
 func (r *Record) AddStall(f *Fault, length time.Duration) {
-	r.Close(r.Open(f))
+	r.Add(f)
 	f.End, f.Effects = Moment{At: f.Start.At + length}, 1
 	r.stalls = append(r.stalls, f)
 }
@@ -51,4 +63,13 @@ func (r *Record) StalledUntil(ids []raft.NodeID) (until time.Duration) {
 		}
 	}
 	return until
+}
+
+// endStalls cuts short the stalls of a node whose process has ended.
+func (r *Record) endStalls(id raft.NodeID) {
+	for _, f := range r.stalls {
+		if now := r.Now(); f.Nodes[0] == id && now.At < f.End.At {
+			f.End = now
+		}
+	}
 }

@@ -75,10 +75,11 @@ func (e *Example) missingFault(r *scenarios.Result) string {
 	minimal := e.File.Scenario.Violates() != ""
 	asked, fired := false, false
 	for _, fault := range r.AllFaults {
-		if fault.Asked > 0 && fault.Fired == 0 && (minimal || slices.Contains(e.Faults, fault.Kind)) {
+		tried := fault.Fired+fault.Refused > 0 // a fix may be to refuse the request
+		if fault.Asked > 0 && !tried && (minimal || slices.Contains(e.Faults, fault.Kind)) {
 			return "the fault " + fault.Kind + " had no effect"
 		}
-		asked, fired = asked || fault.Asked > 0, fired || fault.Fired > 0
+		asked, fired = asked || fault.Asked > 0, fired || tried
 	}
 	if asked && !fired {
 		return "no fault had any effect"

@@ -8,8 +8,10 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/engine/timeline"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/words"
+	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/sim"
@@ -54,7 +56,11 @@ func (t *Outline) event(r *verdict.Run, e *sim.Event) {
 	t.observe(r)
 	t.now = e.At
 	switch e.Kind {
-	case sim.EventCrash, sim.EventHalt, sim.EventPause, sim.EventResume, sim.EventWipe, sim.EventClock:
+	case sim.EventCrash, sim.EventPause, sim.EventWipe, sim.EventClock:
+		if _, origin := r.World().Faults().Acting(); origin == fault.Timeline || origin == fault.Code {
+			t.addf("%s", words.Event(e)) // a test describes its faults itself
+		}
+	case sim.EventHalt, sim.EventResume:
 		t.addf("%s", words.Event(e))
 	case sim.EventBoot:
 		if e.At > 0 {
@@ -88,26 +94,39 @@ func (t *Outline) observe(r *verdict.Run) {
 	}
 }
 
-// end merges the scenario's actions with the events.
+// end merges the record of faults with the events.
 func (t *Outline) end(r *verdict.Run) {
 	t.observe(r)
-	var actions []Line
+	started := map[int]*timeline.Started{}
 	for _, s := range r.Started() {
-		e := &r.Scenario().Timeline[s.Entry]
-		switch e.Action.(type) {
-		case script.Crash, script.Restart, script.Pause, script.Wipe, script.SetClock:
-			if s.After == "" {
-				continue // already recorded as events
-			}
-		}
-		actions = append(actions, Line{s.At, words.Action(e, &s)})
-		end := cmp.Or(s.EndedEarly, e.Trigger.To, min(s.At+e.Trigger.For, r.Scenario().Duration))
-		if e.Trigger.Ends() && end <= r.Now() {
-			actions = append(actions, Line{end, words.ActionEnd(e, &s)})
+		started[s.Entry] = &s
+	}
+	var actions []Line
+	for _, f := range r.World().Faults().All() {
+		if s := started[f.Entry]; f.Origin == fault.Timeline && s != nil {
+			actions = append(actions, entryLines(f, &r.Scenario().Timeline[f.Entry], s)...)
+		} else if f.Origin.Test() && f.Noteworthy() && !f.Steers() {
+			actions = append(actions, Line{f.Start.At, words.Fault(f)})
 		}
 	}
 	t.Lines = append(actions, t.Lines...)
 	slices.SortStableFunc(t.Lines, func(a, b Line) int { return cmp.Compare(a.At, b.At) })
 	t.Omitted += max(0, len(t.Lines)-maxLines)
 	t.Lines = t.Lines[:min(len(t.Lines), maxLines)]
+}
+
+// entryLines describes the start and the end of a timeline entry, unless its events already have.
+func entryLines(f *fault.Fault, e *script.Entry, s *timeline.Started) (lines []Line) {
+	shown := false
+	switch e.Action.(type) {
+	case script.Crash, script.Restart, script.Pause, script.Wipe, script.SetClock:
+		shown = s.After == ""
+	}
+	if !shown {
+		lines = append(lines, Line{s.At, words.Action(e, s)})
+	}
+	if s.EndEvent != 0 && (!shown || len(s.Kept) > 0) {
+		lines = append(lines, Line{f.End.At, words.ActionEnd(e, s)})
+	}
+	return lines
 }

@@ -93,6 +93,7 @@ var conditions = map[string]string{
 	"workload/command-hung": "A command is still running after workload.timeout without faults.",
 
 	"progress/never-worked":          "Native programs elected no leader or served no request in the whole run.",
+	"progress/livelock":              "Servers exchange packets in a tight loop, and answer no request.",
 	"progress/node-down":             "A healed node has stopped.",
 	"progress/no-campaign":           "No node campaigns.",
 	"progress/no-winner":             "No candidate wins.",

@@ -73,6 +73,15 @@ func (w *Watch) Fail(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
 // The kind need not be registered. Of the violations with one cause, the first is kept.
 func (w *Watch) Report(k *failure.Kind, f failure.Fields) { w.fail(failure.FromReport, k, f, nil) }
 
+// reported receives what a process has detected.
+func (w *Watch) reported(k *failure.Kind, f failure.Fields) {
+	if k != failure.RetryStorm {
+		w.Report(k, f)
+	} else if w.Storm != nil {
+		w.Storm(f)
+	}
+}
+
 func (w *Watch) fail(origin failure.Origin, k *failure.Kind, f failure.Fields, nodes []raft.NodeID) {
 	m := w.moment()
 	w.Found(Finding{

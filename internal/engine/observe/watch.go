@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft"
@@ -42,6 +43,8 @@ type Config struct {
 	// [sim.Hooks].Exited.
 	Continues func(*Finding) bool
 	Exited    func(*sim.Failure) bool
+	// Storm receives each [failure.RetryStorm], and may be nil.
+	Storm func(failure.Fields)
 	// Canceled, if set, reports whether the run has been canceled, and then stops it.
 	Canceled func() bool
 	// Joining reports whether a join is pending. Calm reports whether no network or clock fault is active.
@@ -148,7 +151,7 @@ func (w *Watch) Hooks() sim.Hooks {
 	return sim.Hooks{
 		Touched: w.touched(), Sent: w.sent(), Received: w.received(), Booted: w.booted, Stopped: w.stopped,
 		Requested: w.requested, Answered: w.answered, Refused: w.promises.refuses,
-		Exited: w.Exited, Reported: w.Report,
+		Exited: w.Exited, Reported: w.reported,
 	}
 }
 

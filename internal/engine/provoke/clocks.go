@@ -1,6 +1,7 @@
 package provoke
 
 import (
+	"fmt"
 	"time"
 
 	"raftsim/internal/failure"
@@ -57,9 +58,6 @@ func pace(d *driver, drift int64, ids ...raft.NodeID) (changed []raft.NodeID) {
 			changed = append(changed, id)
 		}
 	}
-	if len(changed) > 0 && drift != evenClock {
-		d.count("clock")
-	}
 	return changed
 }
 
@@ -84,9 +82,9 @@ func jumpClock(d *driver, id raft.NodeID, jump time.Duration) {
 	if d.over || !paces(d) {
 		return
 	}
-	d.note("the clock of %v jumps by %v, so that its deadlines expire", id, jump)
-	setClock(d, id, sim.Clock{Drift: d.trace.clocks[id].drift, Jump: jump})
-	d.count("clock")
+	f := d.open("clock", fmt.Sprintf("the clock of %v jumps by %v, so that its deadlines expire", id, jump), id)
+	f.Effects++
+	d.inject(f, func() { setClock(d, id, sim.Clock{Drift: d.trace.clocks[id].drift, Jump: jump}) })
 }
 
 // favor makes a node's election timer fire first. raft.None returns all clocks to their pace.

@@ -1,11 +1,14 @@
 package provoke
 
 import (
+	"fmt"
 	"path"
 	"strings"
 	"time"
 
+	"raftsim/internal/fault"
 	"raftsim/internal/model/operator"
+	"raftsim/internal/util/printable"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
@@ -74,6 +77,7 @@ type stall struct {
 	logEnd int64
 	waves  int
 	named  bool
+	fault  *fault.Fault
 }
 
 func watchSyncs(d *driver) *snapshotSyncs {
@@ -116,6 +120,8 @@ func (s *snapshotSyncs) stalls(id raft.NodeID, file string) bool {
 		n.newFiles++
 	}
 	begun := &stall{since: d.world.Now(), logEnd: logEnd(d), named: named}
+	begun.fault = d.open(fault.SyncStall, fmt.Sprintf("%v's sync of %s waits", id, printable.Text(file)), id)
+	begun.fault.Effects++
 	n.stall = begun
 	s.releaseIfBlocking(id, begun)
 	return true
@@ -149,6 +155,9 @@ func (s *snapshotSyncs) stallFor(limit time.Duration) {
 
 func (s *snapshotSyncs) release(id raft.NodeID) {
 	d, n := s.d, &s.nodes[id]
+	if n.stall != nil {
+		d.world.Faults().Close(n.stall.fault)
+	}
 	n.stall, n.openUntil = nil, d.world.Now()+d.moment()/2
 	if server, ok := d.world.Process(id).(operator.Server); ok && !d.over {
 		server.ResumeSyncs()

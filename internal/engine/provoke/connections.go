@@ -14,20 +14,10 @@ import (
 // tcpTimeout exceeds the time for which Linux retransmits a segment.
 const tcpTimeout = 16 * time.Minute
 
-// holdPackets holds the matching packets on a link, whether or not they carry Raft's messages.
-func holdPackets(d *driver, from, to raft.NodeID, match func(sim.Message) bool) *hold {
-	h := &hold{}
-	if !d.over {
-		h.cuts, d.holds = []sim.CutID{d.world.HoldIf(from, to, match)}, append(d.holds, h)
-		d.count("hold")
-	}
-	return h
-}
-
 // holdDuring holds the packets that reach a node from another while wait runs, except those that open a connection.
-func holdDuring(d *driver, from, to raft.NodeID, wait func()) *hold {
+func holdDuring(d *driver, what string, from, to raft.NodeID, wait func()) *hold {
 	held, collecting := map[packetKey]bool{}, true
-	h := holdPackets(d, from, to, func(packet sim.Message) bool {
+	h := d.holdPackets(what, from, to, func(packet sim.Message) bool {
 		key, identifiable := keyOf(to, packet)
 		if identifiable && collecting && packet.Name() != "SYN" {
 			held[key] = true
@@ -43,14 +33,13 @@ func holdDuring(d *driver, from, to raft.NodeID, wait func()) *hold {
 // timeout. It returns a function that delivers those packets. The ones that the jump causes cancel the calls, and the
 // sender would answer an acknowledgement with a reset, so both kinds stay held.
 func breakConnection(d *driver, from, to raft.NodeID) (deliver func()) {
-	d.note("the packets from %v to %v are held until their connection times out", from, to)
-	inFlight := holdDuring(d, from, to, func() { d.wait(d.moment()) })
-	holdDuring(d, from, to, func() {
+	inFlight := holdDuring(d, "the packets in flight", from, to, func() { d.wait(d.moment()) })
+	holdDuring(d, "the packets that end their connection", from, to, func() {
 		jumpClock(d, from, tcpTimeout)
 		d.wait(d.Play.Scenario.Network.Latency.Max)
 	})
 	return func() {
-		holdPackets(d, to, from, func(sim.Message) bool { return true })
+		d.holdPackets("all packets", to, from, nil)
 		d.release(inFlight)
 	}
 }

@@ -154,11 +154,10 @@ func (x *crashTest) offer(syncing string) {
 		x.expose = nil
 	}
 	x.disarm()
-	d.note("the power of %v fails %v", x.victim, point)
+	cut := d.open("crash", fmt.Sprintf("the power of %v fails %v", x.victim, point), x.victim)
 	d.Preceded(fmt.Sprintf("the power of %v had failed %v", x.victim, point))
 	disk.Plan(point.State)
-	d.world.Crash(x.victim)
-	d.count("crash")
+	d.inject(cut, func() { d.world.Crash(x.victim) })
 }
 
 // until is like [driver.until], but reports false once the victim's power has failed.

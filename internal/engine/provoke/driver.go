@@ -57,7 +57,6 @@ type driver struct {
 	readUnchecked bool
 
 	evidence rule.Evidence
-	faults   []timeline.Fault
 }
 
 func newDriver(env Env, without []string) *driver {

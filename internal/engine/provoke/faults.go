@@ -1,12 +1,13 @@
 package provoke
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
-	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
+	"raftsim/internal/fault"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
@@ -34,61 +35,96 @@ func exceptPreVotes(m *wire.Message) bool {
 
 // hold delays some messages until it is released. Tests hold messages instead of cutting links, because handshakes then
 // still pass, so that every request is sent and seen, and no TCP backoff follows the fault.
-type hold struct{ cuts []sim.CutID }
+type hold struct {
+	cuts []sim.CutID
+	// fault is nil if the run was over.
+	fault *fault.Fault
+}
 
-func (d *driver) count(kind string) {
-	i := slices.IndexFunc(d.faults, func(f timeline.Fault) bool { return f.Kind == kind })
-	if i < 0 {
-		i, d.faults = len(d.faults), append(d.faults, timeline.Fault{Kind: kind})
-	}
-	d.faults[i].Asked++
-	d.faults[i].Fired++
-	if d.Injected != nil {
-		d.Injected(kind)
+// open starts a fault of the test in the run's record, and logs it.
+func (d *driver) open(kind, text string, nodes ...raft.NodeID) *fault.Fault {
+	d.note("%s", text)
+	record := d.world.Faults()
+	_, origin := record.Acting()
+	return record.Open(&fault.Fault{Origin: origin, Kind: kind, Text: text, Nodes: nodes})
+}
+
+// inject makes a change that lasts until the simulator undoes it, as a restart undoes a crash.
+func (d *driver) inject(f *fault.Fault, change func()) {
+	d.world.Faults().Apply(f, change)
+	d.world.Faults().Settle(f)
+}
+
+// injectUntil makes a change, and returns a function that undoes it.
+func (d *driver) injectUntil(f *fault.Fault, change, restore func()) (undo func()) {
+	d.world.Faults().Apply(f, change)
+	return func() {
+		d.world.Faults().Apply(f, restore)
+		d.world.Faults().Close(f)
 	}
 }
 
-// holdLinks holds the selected messages on some links. If messages cannot be read, it holds all packets.
-func (d *driver) holdLinks(links func(from, to raft.NodeID) bool, selected selector) *hold {
+// holdLinks holds the selected messages on some links. A nil selector stands for all of Raft's messages. If messages
+// cannot be read, it holds all packets.
+func (d *driver) holdLinks(text string, links func(from, to raft.NodeID) bool, selected selector) *hold {
 	h := &hold{}
 	if d.over {
 		return h
 	}
-	opaque := !d.readsMessages()
-	for _, a := range d.watch.Nodes() {
-		for _, b := range d.watch.Nodes() {
-			from, to := a.ID, b.ID
-			if from == to || !links(from, to) {
-				continue
-			}
-			h.cuts = append(h.cuts, d.world.HoldIf(from, to, func(packet sim.Message) bool {
-				return opaque || slices.ContainsFunc(d.trace.messagesIn(from, to, packet), selected)
-			}))
-		}
+	f, opaque := d.open("hold", text), !d.readsMessages()
+	h.fault, f.Selective = f, selected != nil && !opaque
+	if selected == nil {
+		selected = everything
 	}
-	d.count("hold")
+	d.inject(f, func() {
+		for _, a := range d.watch.Nodes() {
+			for _, b := range d.watch.Nodes() {
+				from, to := a.ID, b.ID
+				if from == to || !links(from, to) {
+					continue
+				}
+				h.cuts = append(h.cuts, d.world.HoldIf(from, to, func(packet sim.Message) bool {
+					return opaque || slices.ContainsFunc(d.trace.messagesIn(from, to, packet), selected)
+				}))
+			}
+		}
+	})
 	d.holds = append(d.holds, h)
 	return h
 }
 
-// hold holds the selected messages from some nodes to others. what names them in the log.
+// hold holds the selected messages from some nodes to others. what names those messages.
 func (d *driver) hold(what string, from, to []raft.NodeID, selected selector) *hold {
-	d.note("%s from %s to %s are held", what, failure.List(from), failure.List(to))
 	links := func(a, b raft.NodeID) bool { return slices.Contains(from, a) && slices.Contains(to, b) }
-	return d.holdLinks(links, selected)
+	return d.holdLinks(fmt.Sprintf("%s from %s to %s are held", what, failure.List(from), failure.List(to)), links, selected)
 }
 
-// holdPackets holds everything on a link until the faults end, including handshakes and messages that are not decoded.
-func (d *driver) holdPackets(from, to raft.NodeID) {
+// holdPackets holds the matching packets on a link, whether or not they carry Raft's messages. what names those
+// packets. A nil match stands for all of them, including handshakes.
+func (d *driver) holdPackets(what string, from, to raft.NodeID, match func(sim.Message) bool) *hold {
+	h := &hold{}
 	if d.over {
-		return
+		return h
 	}
-	d.note("all packets from %v to %v are held", from, to)
-	d.count("hold")
-	d.holds = append(d.holds, &hold{cuts: []sim.CutID{d.world.Hold(from, to)}})
+	f := d.open("hold", fmt.Sprintf("%s from %v to %v are held", what, from, to))
+	h.fault, f.Selective = f, match != nil
+	d.inject(f, func() { h.cuts = []sim.CutID{d.world.HoldIf(from, to, match)} })
+	d.holds = append(d.holds, h)
+	return h
 }
 
+// release delivers the held messages, and logs that.
 func (d *driver) release(holds ...*hold) {
+	for _, h := range holds {
+		if h != nil && len(h.cuts) > 0 && h.fault.Effects > 0 {
+			d.note("the hold that began at %v ends", h.fault.Start.At.Round(100*time.Microsecond))
+		}
+	}
+	d.undo(holds...)
+}
+
+// undo is [driver.release] for a caller whose own log line implies the end of the holds.
+func (d *driver) undo(holds ...*hold) {
 	for _, h := range holds {
 		if h == nil || d.over {
 			continue
@@ -101,18 +137,18 @@ func (d *driver) release(holds ...*hold) {
 }
 
 // split holds all messages except those within a group, in place of the previous split. A node in no group is alone.
-func (d *driver) split(groups ...[]raft.NodeID) { d.splitFor(everything, groups...) }
+func (d *driver) split(groups ...[]raft.NodeID) { d.splitFor(nil, groups...) }
 
 func (d *driver) isolateAll() { d.split() }
 
 // only holds all messages but the selected ones, in place of the previous split.
 func only(d *driver, passes ...selector) {
-	d.note("all messages are held, except those of the next step")
+	const text = "all messages are held, except those of the next step"
 	previous := d.partition
-	d.partition = d.holdLinks(func(_, _ raft.NodeID) bool { return true }, func(m *wire.Message) bool {
+	d.partition = d.holdLinks(text, func(_, _ raft.NodeID) bool { return true }, func(m *wire.Message) bool {
 		return !slices.ContainsFunc(passes, func(pass selector) bool { return pass(m) })
 	})
-	d.release(previous)
+	d.undo(previous)
 }
 
 // within selects the messages between the nodes of a group.
@@ -122,23 +158,31 @@ func within(group ...raft.NodeID) selector {
 
 // splitFor is like split, but holds only the selected messages.
 func (d *driver) splitFor(selected selector, groups ...[]raft.NodeID) {
-	if len(groups) == 0 {
-		d.note("the messages between all nodes are held")
-	} else {
-		var names []string
-		for _, group := range groups {
-			names = append(names, failure.List(group))
-		}
-		d.note("messages are held, except between %s", strings.Join(names, ", and between "))
-	}
 	apart := func(from, to raft.NodeID) bool {
 		return !slices.ContainsFunc(groups, func(g []raft.NodeID) bool {
 			return slices.Contains(g, from) && slices.Contains(g, to)
 		})
 	}
 	previous := d.partition
-	d.partition = d.holdLinks(apart, selected)
-	d.release(previous)
+	d.partition = d.holdLinks(describeSplit(selected != nil, groups), apart, selected)
+	d.undo(previous)
+}
+
+func describeSplit(selective bool, groups [][]raft.NodeID) string {
+	messages := "messages"
+	if selective {
+		messages = "some messages"
+	}
+	var connected []string
+	for _, group := range groups {
+		if len(group) > 1 {
+			connected = append(connected, failure.List(group))
+		}
+	}
+	if len(connected) == 0 {
+		return messages + " between all nodes are held"
+	}
+	return messages + " are held, except between " + strings.Join(connected, ", and between ")
 }
 
 // pause freezes a node, if that is allowed. A frozen node does not cancel its requests or start another election.
@@ -146,8 +190,7 @@ func (d *driver) pause(id raft.NodeID) {
 	if d.over || !d.allows(subject.FaultPause) {
 		return
 	}
-	d.world.Pause(id)
-	d.count("pause")
+	d.inject(d.open("pause", id.String()+" is paused", id), func() { d.world.Pause(id) })
 	d.watch.UpdateRoles()
 }
 
@@ -165,16 +208,17 @@ func (d *driver) crash(ids ...raft.NodeID) {
 	if d.over || len(ids) == 0 {
 		return
 	}
-	d.note("the power of %s fails, and unsynced writes are lost", failure.List(ids))
-	for _, id := range ids {
-		disk := d.world.Disk(id)
-		losing := disk
-		losing.Unsynced = sim.FateLost
-		d.world.SetDisk(id, losing)
-		d.world.Crash(id)
-		d.world.SetDisk(id, disk)
-	}
-	d.count("crash")
+	text := fmt.Sprintf("the power of %s fails, and unsynced writes are lost", failure.List(ids))
+	d.inject(d.open("crash", text, ids...), func() {
+		for _, id := range ids {
+			disk := d.world.Disk(id)
+			losing := disk
+			losing.Unsynced = sim.FateLost
+			d.world.SetDisk(id, losing)
+			d.world.Crash(id)
+			d.world.SetDisk(id, disk)
+		}
+	})
 }
 
 func (d *driver) restart(ids ...raft.NodeID) {
@@ -198,8 +242,12 @@ func (d *driver) duplicate(from, to raft.NodeID) (undo func()) {
 	link := d.world.Link(from, to)
 	doubling := link
 	doubling.Duplicate = 1_000_000
-	d.world.SetLink(from, to, doubling)
-	return func() { d.world.SetLink(from, to, link) }
+	f := d.open("duplicate", fmt.Sprintf("messages from %v to %v arrive twice", from, to), from, to)
+	before := d.world.Counters().Duplicated
+	return d.injectUntil(f, func() { d.world.SetLink(from, to, doubling) }, func() {
+		f.Effects = int(d.world.Counters().Duplicated - before)
+		d.world.SetLink(from, to, link)
+	})
 }
 
 // slowDisk makes each sync of a node take longer than a round trip, if that is allowed, and returns a function that
@@ -211,9 +259,9 @@ func (d *driver) slowDisk(id raft.NodeID) (undo func()) {
 	disk := d.world.Disk(id)
 	slow := disk
 	slow.SyncLatency = sim.Range{Min: d.moment(), Max: d.moment()}
-	d.world.SetDisk(id, slow)
-	d.note("each sync of %v takes %v", id, d.moment())
-	return func() { d.world.SetDisk(id, disk) }
+	f := d.open("slow-disk", fmt.Sprintf("each sync of %v takes %v", id, d.moment()), id)
+	d.world.Faults().Await(f, fault.Sync)
+	return d.injectUntil(f, func() { d.world.SetDisk(id, slow) }, func() { d.world.SetDisk(id, disk) })
 }
 
 // endFaults releases all messages, evens the clocks and resumes all nodes. Crashed nodes stay down.
@@ -221,7 +269,7 @@ func (d *driver) endFaults() {
 	if slices.ContainsFunc(d.holds, func(h *hold) bool { return len(h.cuts) > 0 }) {
 		d.note("all held messages are released")
 	}
-	d.release(d.holds...)
+	d.undo(d.holds...)
 	d.holds, d.partition = nil, nil
 	d.favor(raft.None)
 	d.resume(participants(d)...)

@@ -52,7 +52,7 @@ func testGroups(d *driver, r *rule.Rule) {
 		}
 		in.endFaults()
 		in.trace.detach()
-		d.over, d.faults = in.over, in.faults
+		d.over = in.over
 		d.saw("situation(s) in group "+g.Name, in.evidence.Total())
 		d.recover()
 	}
@@ -73,8 +73,7 @@ func inGroup(d *driver, g observe.Group) *driver {
 		}
 	}
 	return &driver{
-		Env: d.Env, world: d.world, watch: d.watch, cluster: d.cluster, without: d.without, faults: d.faults,
-		trace: t, group: s,
+		Env: d.Env, world: d.world, watch: d.watch, cluster: d.cluster, without: d.without, trace: t, group: s,
 	}
 }
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/engine/timeline"
 	"raftsim/internal/engine/workload"
+	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
@@ -81,18 +81,18 @@ func Unsupported(want script.Interrupt, gap capability.Gap) *interruption.Report
 	return &interruption.Report{Trial: want.Trial, Unsupported: true, Reason: gap.Reason, Remedy: gap.Remedy}
 }
 
-// Interrupt runs a trial. It returns what the trial has shown, and the faults that it injected.
-func Interrupt(env Env, want script.Interrupt) (*interruption.Report, []timeline.Fault) {
+// Interrupt runs a trial, and returns what it has shown.
+func Interrupt(env Env, want script.Interrupt) *interruption.Report {
 	caps := env.Subject.Capabilities()
 	if want.Activity != interruption.Formation {
 		startGroup(env)
 		caps = env.Play.Watch.Capabilities()
 	}
 	if gap := InterruptGap(env.Subject, caps, want); gap.Open() {
-		return Unsupported(want, gap), nil
+		return Unsupported(want, gap)
 	}
 	if activityNamed(want.Activity).movesLeader && env.Play.Watch.Hidden() {
-		return Unsupported(want, capability.Gap{Reason: "nothing shows which node leads", Remedy: caps.Leader().Remedy}), nil
+		return Unsupported(want, capability.Gap{Reason: "nothing shows which node leads", Remedy: caps.Leader().Remedy})
 	}
 	env.load = want.Load
 	d := newDriver(env, want.Without)
@@ -103,7 +103,7 @@ func Interrupt(env Env, want script.Interrupt) (*interruption.Report, []timeline
 		x.Reason = "the run ended first"
 	}
 	x.Tested = x.Reason == ""
-	return &x.Report, d.faults
+	return &x.Report
 }
 
 // missed records the first reason why the trial does not count.
@@ -153,7 +153,7 @@ func (x *sweepTrial) prepare(a sweepActivity) bool {
 		return true
 	}
 	if len(d.Play.Scenario.Timeline) > 0 && !d.Heal() {
-		d.missed("the scenario leaves no quorum")
+		d.missed(d.Unhealed())
 		return false
 	}
 	overwrite(d, d.running())
@@ -172,7 +172,7 @@ func (x *sweepTrial) prepare(a sweepActivity) bool {
 // perform runs the activity until it is completed, or the fault has taken its course. It reports the former.
 func (x *sweepTrial) perform(a sweepActivity) (completed bool) {
 	d := x.d
-	d.note("the activity %s begins: %s", a.name, x.participants())
+	d.world.Faults().Close(d.open(fault.Activity, fmt.Sprintf("the activity %s begins: %s", a.name, x.participants())))
 	d.Interrupting(fmt.Sprintf("in the activity %s, without a fault at any step", a.name))
 	x.steps.begin(x, a.heartbeats)
 	defer x.steps.end()
@@ -212,9 +212,13 @@ func (x *sweepTrial) inject(s *step) {
 	x.hit, x.hitAt = s, d.trace.mark()
 	d.Interrupting(fmt.Sprintf("in the activity %s (%s), after the fault %s at the step %s",
 		x.Activity, x.participants(), x.Fault, s.name))
+	earlier := len(d.world.Faults().All())
 	d.world.At(d.world.Now(), func() {
 		d.note("the fault %s interrupts the step %s", x.Fault, s.name)
 		x.fault.inject(x, s)
+		for _, f := range d.world.Faults().All()[earlier:] {
+			f.Step = s.name
+		}
 	})
 }
 

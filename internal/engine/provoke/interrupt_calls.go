@@ -1,6 +1,7 @@
 package provoke
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -42,7 +43,7 @@ func interceptMessage(x *sweepTrial, s *step) {
 	caught := &interception{carries: func(packet sim.Message) bool {
 		return slices.Contains(x.d.trace.messagesIn(from, to, packet), s.message)
 	}}
-	caught.hold = holdPackets(x.d, from, to, func(packet sim.Message) bool {
+	caught.hold = x.d.holdPackets("the packets of that message", from, to, func(packet sim.Message) bool {
 		if !caught.carries(packet) {
 			return false
 		}
@@ -65,7 +66,9 @@ func loseMessage(x *sweepTrial, done func() bool) {
 	}
 	if caught.toSender != nil {
 		d.world.At(d.world.Now(), func() {
-			d.note("a connection between %v and %v is reset", from, to)
+			reset := d.open("reset", fmt.Sprintf("a connection between %v and %v is reset", from, to), from, to)
+			reset.Effects++
+			d.world.Faults().Close(reset)
 			d.world.SendAs(from, to, caught.toReceiver)
 			d.world.SendAs(to, from, caught.toSender)
 		})

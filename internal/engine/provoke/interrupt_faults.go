@@ -166,10 +166,7 @@ func deliverAfterElection(x *sweepTrial, done func() bool) {
 	}
 }
 
-func noteDiskError(x *sweepTrial, s *step) {
-	x.victim = s.actor
-	x.d.count("disk")
-}
+func noteDiskError(x *sweepTrial, s *step) { x.victim = s.actor }
 
 // relyOnActor keeps entries from as many other followers as a majority can spare, so that the next commit depends on
 // the copy of the node whose disk has failed.

@@ -60,12 +60,8 @@ type packetBatch struct {
 
 // collect starts a batch. It leaves out the packets of some earlier ones.
 func collect(d *driver, from, to raft.NodeID, earlier ...*packetBatch) *packetBatch {
-	b := &packetBatch{hold: &hold{}, packets: map[packetKey]bool{}}
-	if d.over {
-		return b
-	}
-	d.note("the next packets from %v to %v are held", from, to)
-	b.cuts = append(b.cuts, d.world.HoldIf(from, to, func(packet sim.Message) bool {
+	b := &packetBatch{packets: map[packetKey]bool{}}
+	b.hold = d.holdPackets("the next packets", from, to, func(packet sim.Message) bool {
 		key, ok := keyOf(to, packet)
 		for _, other := range earlier {
 			ok = ok && !other.packets[key]
@@ -74,9 +70,7 @@ func collect(d *driver, from, to raft.NodeID, earlier ...*packetBatch) *packetBa
 			b.packets[key] = true
 		}
 		return ok && b.packets[key]
-	}))
-	d.count("hold")
-	d.holds = append(d.holds, b.hold)
+	})
 	return b
 }
 
@@ -96,12 +90,11 @@ func restartBeforeReply(x *sweepTrial, done func() bool) {
 	d := x.d
 	d.wait(d.moment())
 	x.delayed.closed = true
-	if x.hit.actor == x.target && !d.over { // a reset must not overtake the request
-		cut := d.world.HoldIf(x.target, x.leader, func(packet sim.Message) bool {
+	if x.hit.actor == x.target { // a reset must not overtake the request
+		d.holdPackets("resets of that connection", x.target, x.leader, func(packet sim.Message) bool {
 			p, ok := packet.(segment)
 			return ok && p.Resets(x.steps.relayEnds)
 		})
-		d.holds = append(d.holds, &hold{cuts: []sim.CutID{cut}})
 	}
 	d.crash(x.target)
 	d.restart(x.target)

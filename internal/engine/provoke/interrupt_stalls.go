@@ -108,6 +108,7 @@ func (x *sweepTrial) beginStall(id raft.NodeID, kind string, s fault.Stall) time
 	d, length := x.d, x.d.timeouts(stallTimeouts)
 	s.QuietUntil = d.world.Now() + length + d.heartbeats(2)
 	f := &fault.Fault{Origin: fault.Interruption, Kind: kind, Nodes: just(id), Stall: &s}
+	f.Text = fmt.Sprintf("a thread of %v stalls for %v %v", id, length, s)
 	d.world.Faults().AddStall(f, length)
 	d.watch.Stall = observe.StallOf(f)
 	return length
@@ -120,9 +121,6 @@ func canStall(_ *sweepTrial, s *step) bool {
 // deposeDuringStall isolates the leader or candidate for which the stalled thread is working.
 func deposeDuringStall(x *sweepTrial, s *step) {
 	x.steps.endLocks()
-	if s.lock != nil {
-		x.d.count(interruption.ThreadStalls)
-	}
 	var sender raft.NodeID
 	if request := x.steps.locks.nodes[s.actor].request; request != nil {
 		sender = request.From

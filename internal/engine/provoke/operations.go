@@ -1,6 +1,7 @@
 package provoke
 
 import (
+	"fmt"
 	"slices"
 
 	"raftsim/internal/engine/observe"
@@ -86,12 +87,12 @@ func (d *driver) ask(op operation, at, target raft.NodeID) *request {
 	if d.over || at == raft.None || target == raft.None || !d.world.Up(at) {
 		return r
 	}
-	goal, verb := operator.Voter, "join"
+	goal, verb, wish := operator.Voter, "join", "make %v a voter"
 	switch op {
 	case opTransfer:
-		d.note("%v is asked once to transfer its leadership to %v", at, target)
-		d.count("transfer")
-		d.world.Transfer(at, target)
+		f := d.open("transfer", fmt.Sprintf("%v is asked once to transfer its leadership to %v", at, target), at)
+		f.Request = true
+		d.inject(f, func() { d.world.Transfer(at, target) })
 		led := false
 		r.confirmed = func() bool {
 			led = led || d.leader() == target
@@ -99,9 +100,9 @@ func (d *driver) ask(op operation, at, target raft.NodeID) *request {
 		}
 		return r
 	case opLearn:
-		goal = operator.Learner
+		goal, wish = operator.Learner, "make %v a learner"
 	case opRemove:
-		goal, verb = operator.NonMember, "remove"
+		goal, verb, wish = operator.NonMember, "remove", "remove %v"
 	case opJoin, opPromote:
 	}
 	if op != opRemove && slices.Contains(nonMembers(d), target) {
@@ -111,8 +112,8 @@ func (d *driver) ask(op operation, at, target raft.NodeID) *request {
 		pace(d, evenClock, target)
 		mute(d, without(nonMembers(d), target))
 	}
-	d.count(verb)
-	r.change = d.Play.Ask(at, target, goal)
+	f := d.open(verb, fmt.Sprintf("%v is asked once to %s", at, fmt.Sprintf(wish, target)), at)
+	d.inject(f, func() { r.change = d.Play.Ask(at, target, goal) })
 	r.confirmed = r.change.Confirmed
 	d.members.changes = append(d.members.changes, r)
 	return r
@@ -121,8 +122,7 @@ func (d *driver) ask(op operation, at, target raft.NodeID) *request {
 // wipe erases the disk of a non-member.
 func wipe(d *driver, id raft.NodeID) {
 	if !d.over && !d.watch.Node(id).Blank {
-		d.note("the disk of %v is erased", id)
-		d.Play.Wipe(id)
+		d.inject(d.open("wipe", fmt.Sprintf("the disk of %v is erased", id), id), func() { d.Play.Wipe(id) })
 		d.trace.nodes[id] = tracedNode{}
 	}
 }
@@ -167,8 +167,8 @@ func mute(d *driver, ids []raft.NodeID) {
 	previous := d.members.muted
 	d.members.muted, d.members.silenced = nil, ids
 	if len(ids) > 0 && !d.over {
-		d.note("vote requests from %s are held", failure.List(ids))
-		d.members.muted = d.holdLinks(func(from, _ raft.NodeID) bool { return slices.Contains(ids, from) }, kinds(wire.Vote))
+		links := func(from, _ raft.NodeID) bool { return slices.Contains(ids, from) }
+		d.members.muted = d.holdLinks("vote requests from "+failure.List(ids)+" are held", links, kinds(wire.Vote))
 		d.holds = d.holds[:len(d.holds)-1] // it outlasts the faults
 	}
 	d.release(previous)

@@ -31,6 +31,8 @@ type Env struct {
 	// Heal ends the faults of all voters that have their data, and restarts those that are down. It reports whether
 	// they are a quorum. Holds stay in effect.
 	Heal func() bool
+	// Unhealed returns the reason why Heal has found no quorum.
+	Unhealed func() string
 	// CheckProgress checks that the running nodes elect a leader and serve a new client.
 	CheckProgress func() bool
 	// CheckIdleProgress is the same check without the client.
@@ -48,8 +50,6 @@ type Env struct {
 	Preceded func(clause string)
 	// Interrupting sets a further clause, about the trial in progress.
 	Interrupting func(clause string)
-	// Injected, if set, receives the kind of each fault at once, because a failure may precede the end of the test.
-	Injected func(kind string)
 
 	// load is that of the rule under test.
 	load script.SnapshotLoad
@@ -81,11 +81,11 @@ func Gap(under *subject.Subject, caps capability.Set, want script.Rule) capabili
 	return caps.Rule(r)
 }
 
-// Rule tests a rule, and then lets the cluster recover. It returns the evidence and the faults that it injected.
-func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
+// Rule tests a rule, and then lets the cluster recover.
+func Rule(env Env, want script.Rule) *rule.Evidence {
 	startGroup(env)
 	if gap := Gap(env.Subject, env.Play.Watch.Capabilities(), want); gap.Open() {
-		return &rule.Evidence{Rule: want.Name, Reason: gap.Reason, Remedy: gap.Remedy}, nil
+		return &rule.Evidence{Rule: want.Name, Reason: gap.Reason, Remedy: gap.Remedy}
 	}
 	env.load = want.Load
 	d := newDriver(env, want.Without)
@@ -98,7 +98,7 @@ func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
 	healed := env.Heal()
 	switch {
 	case !healed:
-		d.missed("the scenario leaves no quorum")
+		d.missed(env.Unhealed())
 	case len(d.voters()) < 3:
 		d.missed(tooSmall)
 	case !findWrites(d, rule.Named(want.Name)):
@@ -134,7 +134,7 @@ func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
 	case d.over:
 		d.evidence.Checkable, d.evidence.Reason, d.evidence.Remedy = true, "the run ended first", ""
 	}
-	return &d.evidence, d.faults
+	return &d.evidence
 }
 
 // startGroup writes once if no Raft message has been seen yet. Some servers create a group at its first write.
@@ -154,8 +154,8 @@ func startGroup(env Env) {
 
 // Audit makes the nodes show their state. An isolated node campaigns, and its request gives its term and the end of
 // its log. The audit listens to those requests, cuts the power of all nodes and listens again. Then it lets the cluster
-// recover, and reads every key. It returns the faults that it injected.
-func Audit(env Env, want script.Audit) []timeline.Fault {
+// recover, and reads every key.
+func Audit(env Env, want script.Audit) {
 	d := newDriver(env, want.Without)
 	defer d.trace.detach()
 	d.trace.groups = func(string) bool { return true }
@@ -175,5 +175,4 @@ func Audit(env Env, want script.Audit) []timeline.Fault {
 		}
 	}
 	d.recover()
-	return d.faults
 }

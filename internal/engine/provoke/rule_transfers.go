@@ -151,7 +151,7 @@ func stallSuccessor(d *driver, leader, heir raft.NodeID, mute bool) bool {
 	campaigns := func(e *event) bool { return e.sentBy(heir, wire.Vote) }
 	invited := func(e *event) bool { return e.deliveredTo(heir, wire.TimeoutNow) || campaigns(e) }
 	if mute && d.await(transfer.from, d.timeouts(1), invited) != nil {
-		d.holdPackets(heir, leader)
+		d.holdPackets("all packets", heir, leader, nil)
 	}
 	if d.await(transfer.from, d.timeouts(1), campaigns) == nil {
 		return false

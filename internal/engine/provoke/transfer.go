@@ -3,7 +3,6 @@ package provoke
 import (
 	"time"
 
-	"raftsim/internal/engine/timeline"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft"
@@ -16,13 +15,6 @@ import (
 // or resend its whole log for each write, and would need minutes of CPU time and gigabytes of memory for a long one.
 const workPerMissedWrite = 150
 
-// Transfer is the outcome of [SnapshotTransfer].
-type Transfer struct {
-	Faults []timeline.Fault
-	// LimitedTo is the number of writes after which the rest became too expensive to simulate, or 0.
-	LimitedTo int
-}
-
 // transferLoad makes the writes that a follower misses, within a limit of work.
 type transferLoad struct {
 	d         *driver
@@ -32,17 +24,18 @@ type transferLoad struct {
 }
 
 // SnapshotTransfer keeps a follower away during the audit's writes, so that the leader sends it a snapshot. A generated
-// scenario takes their number from the subject's survey. It does nothing if the run has had a snapshot.
-func SnapshotTransfer(env Env, want script.Audit) (t Transfer) {
+// scenario takes their number from the subject's survey. It does nothing if the run has had a snapshot. It returns the
+// number of writes after which the rest became too expensive to simulate, or 0.
+func SnapshotTransfer(env Env, want script.Audit) (limitedTo int) {
 	if want.SnapshotWrites == 0 || env.Play.Watch.SnapshotsSent() > 0 {
-		return t
+		return 0
 	}
 	d := newDriver(env, want.Without)
 	defer d.trace.detach()
 	_, decoded := d.watch.Wire(1)
 	separable := d.allows(subject.FaultCrash) || d.allows(subject.FaultDelay)
 	if !decoded || d.clients == nil || !separable || !env.Heal() || len(d.voters()) < 3 {
-		return t
+		return 0
 	}
 	total := want.SnapshotWrites
 	d.note("a follower misses %d writes, so that it needs a snapshot", total)
@@ -52,10 +45,9 @@ func SnapshotTransfer(env Env, want script.Audit) (t Transfer) {
 	}
 	d.recover()
 	if load.limited {
-		t.LimitedTo = load.written
+		return load.written
 	}
-	t.Faults = d.faults
-	return t
+	return 0
 }
 
 // fill makes some writes, for as long as they are served. Once they have passed the usual thresholds of a server under

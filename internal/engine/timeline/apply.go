@@ -1,35 +1,32 @@
 package timeline
 
 import (
-	"slices"
 	"time"
 
+	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/sim"
 )
 
-// slowApply returns the latest active `apply` entry for a node, or nil. Slow state machines end with the scenario's
-// duration, because the final checks would otherwise have to wait for a backlog of any length.
-func (t *timeline) slowApply(id raft.NodeID) *entry {
+// slowApply returns the time that a node currently takes to apply one entry, and the faults behind it. Slow state
+// machines end with the scenario's duration, because the final checks would otherwise have to wait for a backlog of any
+// length.
+func (t *timeline) slowApply(id raft.NodeID) (cost sim.Range, faults []*fault.Fault) {
 	if t.closed {
-		return nil
+		return cost, nil
 	}
-	for _, i := range slices.Backward(t.changes) {
-		e := &t.entries[i]
-		if _, ok := e.Action.(script.SetApply); ok && slices.Contains(e.nodes, id) {
-			return e
-		}
+	for e, a := range settingsOf[script.SetApply](t, id) {
+		stack(e, &cost, &faults, sim.Range(a.Time), sim.Range{}, longer)
 	}
-	return nil
+	return cost, faults
 }
 
 // applyTime returns the time that a node currently takes to apply one entry.
-func (p *Play) applyTime(id raft.NodeID) script.DurationRange {
-	if e := p.timeline.slowApply(id); e != nil {
-		return e.Action.(script.SetApply).Time
-	}
-	return script.DurationRange{}
+func (p *Play) applyTime(id raft.NodeID) sim.Range {
+	cost, _ := p.timeline.slowApply(id)
+	return cost
 }
 
 // paceApply passes the current apply time to a process, which may be nil.
@@ -38,17 +35,15 @@ func (p *Play) paceApply(id raft.NodeID, process replica.Process) {
 	if !ok {
 		return
 	}
-	e, cost := p.timeline.slowApply(id), p.applyTime(id)
+	cost, faults := p.timeline.slowApply(id)
 	if cost.Max == 0 {
-		if e != nil {
-			e.effects++ // `apply: 0s` restores full speed
-		}
+		fault.Credit(faults) // `apply: 0s` restores full speed
 		paceable.PaceApply(nil)
 		return
 	}
 	site := "apply time of " + id.String()
 	paceable.PaceApply(func() time.Duration {
-		e.effects++
+		fault.Credit(faults)
 		return cost.Min + time.Duration(p.World.Draw(site, uint64(cost.Max-cost.Min)+1))
 	})
 }
@@ -62,8 +57,8 @@ func (t *timeline) setApply(e *entry) {
 
 // endSlowApply restores full speed once the timeline is closed.
 func (p *Play) endSlowApply() {
-	for _, i := range p.timeline.changes {
-		e := &p.timeline.entries[i]
+	for _, f := range p.timeline.faults.Settings() {
+		e := &p.timeline.entries[f.Entry]
 		if _, ok := e.Action.(script.SetApply); ok {
 			p.timeline.setApply(e)
 		}

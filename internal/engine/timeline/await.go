@@ -40,7 +40,7 @@ func (t *timeline) randomNode(e *entry) raft.NodeID {
 // arm starts an await.
 func (t *timeline) arm(e *entry, a script.Await) {
 	if a.Event == "" {
-		e.effects++
+		e.fault.Effects++
 		t.complete(e, t.randomNode(e))
 		return
 	}
@@ -86,7 +86,7 @@ func (t *timeline) reach(e *entry, o operator.Occurrence, id raft.NodeID) {
 		e.occurrence = o.String()
 		t.p.Watch.Note("line %d: %v %s", e.Position.Line, id, e.occurrence)
 	}
-	e.effects++
+	e.fault.Effects++
 	t.complete(e, id)
 }
 
@@ -117,7 +117,7 @@ func (t *timeline) complete(await *entry, id raft.NodeID) {
 func (p *Play) Observed() (names []string) {
 	for i := range p.timeline.entries {
 		e := &p.timeline.entries[i]
-		if a, ok := e.Action.(script.Await); ok && e.effects > 0 {
+		if a, ok := e.Action.(script.Await); ok && e.fault.Effects > 0 {
 			names = append(names, a.Name)
 		}
 	}

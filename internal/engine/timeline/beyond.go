@@ -94,7 +94,7 @@ func (p *Play) Injected() []subject.Fault {
 		}
 		for _, f := range faultmodel.Faults(e.Action) {
 			// A rollback happens at the end of its window.
-			if e.effects > 0 && (f != subject.FaultRollback || e.phase == done) {
+			if e.fault.Effects > 0 && (f != subject.FaultRollback || e.phase == done) {
 				faults = append(faults, f)
 			}
 		}

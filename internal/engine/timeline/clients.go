@@ -31,7 +31,7 @@ func (p *Play) workloadEnv() workload.Env {
 // clientLink adapts a link for clients. Without sessions, a duplicated write would be applied twice.
 func (p *Play) clientLink(l sim.Link) sim.Link {
 	if !p.caps.Has(capability.Sessions) {
-		l.Duplicate = 0
+		l.Duplicate, l.Some.Duplicate = 0, 0
 	}
 	return l
 }

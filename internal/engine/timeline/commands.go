@@ -5,6 +5,7 @@ import (
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
+	"raftsim/internal/fault"
 	"raftsim/internal/model/template"
 	"raftsim/raft"
 	"raftsim/sim"
@@ -27,20 +28,15 @@ func (p *Play) startTimeline() {
 func (p *Play) FaultFreeLinks() {
 	longest := min(p.Scenario.Network.Latency.Max, localLatency)
 	link := sim.Link{Latency: sim.Range{Min: min(p.Scenario.Network.Latency.Min, longest/2), Max: longest}}
-	p.setLinks(func(_, _ raft.NodeID) sim.Link { return link })
+	p.resetLinks(func(_, _ raft.NodeID) (sim.Link, *fault.Layers) { return link, nil })
 }
 
 const localLatency = time.Millisecond
 
-func (p *Play) setLinks(link func(from, to raft.NodeID) sim.Link) {
-	for _, from := range p.Watch.Nodes() {
-		for _, to := range p.Watch.Nodes() {
-			if l := link(from.ID, to.ID); from != to && l != p.World.Link(from.ID, to.ID) {
-				p.World.SetLink(from.ID, to.ID, l)
-			}
-		}
-	}
-	p.World.SetClientLink(p.clientLink(link(raft.None, raft.None)))
+// resetLinks is like [Play.setBaseLinks], and includes the clients' links.
+func (p *Play) resetLinks(settings func(from, to raft.NodeID) (sim.Link, *fault.Layers)) {
+	p.setBaseLinks(settings)
+	p.World.Faults().As(fault.Baseline, func() { p.setClientLink(settings(raft.None, raft.None)) })
 }
 
 // Commands returns the runner of the subject's workload commands, or nil if it has none.
@@ -52,7 +48,7 @@ func (p *Play) BeginFaults() {
 	if delay := template.Postpone(p.Scenario, p.World.Now()); delay > 0 {
 		p.Watch.Note("workload: the set-up postpones all times of the scenario by %v", delay)
 	}
-	p.setLinks(p.Link)
+	p.resetLinks(p.layeredLink)
 	p.timeline.schedule()
 	p.commands.StartDrivers()
 }

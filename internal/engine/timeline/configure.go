@@ -21,12 +21,12 @@ func (t *timeline) configureFirstBoots() {
 // configure records an entry's options for the next boot of its nodes.
 func (t *timeline) configure(e *entry) {
 	if !t.hasConfigured(e) {
-		t.configured = append(t.configured, e.place)
-		e.unbooted, e.futile = slices.Clone(e.nodes), "the nodes already had these options"
+		t.configured = append(t.configured, e.fault.Entry)
+		e.unbooted, e.fault.Futile = slices.Clone(e.nodes), "the nodes already had these options"
 	}
 }
 
-func (t *timeline) hasConfigured(e *entry) bool { return slices.Contains(t.configured, e.place) }
+func (t *timeline) hasConfigured(e *entry) bool { return slices.Contains(t.configured, e.fault.Entry) }
 
 // bootOptions returns the options with which a node boots now, and credits the entries that have changed them.
 func (t *timeline) bootOptions(id raft.NodeID) *script.Cluster {
@@ -38,7 +38,7 @@ func (t *timeline) bootOptions(id raft.NodeID) *script.Cluster {
 		}
 		changed := e.Action.(script.Configure).Apply(*options)
 		if changed != *options {
-			e.effects++
+			e.fault.Effects++
 		}
 		e.unbooted = slices.DeleteFunc(e.unbooted, func(other raft.NodeID) bool { return other == id })
 		options = &changed

@@ -1,6 +1,9 @@
 package timeline
 
 import (
+	"raftsim/internal/fault"
+	"raftsim/internal/linux/fileop"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/sim"
 )
@@ -16,65 +19,102 @@ var fates = [...]sim.Fate{
 	script.FateDrawn: sim.FateDrawn, script.FateKept: sim.FateKept, script.FateLost: sim.FateLost, script.FateTorn: sim.FateTorn,
 }
 
-// setDisks brings the disks that an entry changes to what they are to be now. It returns how many it set.
-func (t *timeline) setDisks(e *entry) int {
-	set := 0
+// diskErrors returns the occasions on which a `disk` entry makes an operation fail.
+func diskErrors(a script.SetDisk) (o fault.Occasion) {
+	for kind := fileop.Create; kind <= fileop.Read; kind++ {
+		if a.Errors.Outcome(kind).Fails() || kind == fileop.Sync && a.FailSyncs {
+			o |= fault.FileError(kind)
+		}
+	}
+	if a.Full {
+		o |= fault.DiskFull
+	}
+	return o
+}
+
+// awaitDisk names the occasions on which a `disk` entry has its effects. A rollback has its own at the entry's end.
+func (t *timeline) awaitDisk(e *entry, a script.SetDisk) {
+	occasions := diskErrors(a)
+	for _, key := range [...]struct {
+		set      bool
+		occasion fault.Occasion
+		futile   string
+	}{
+		{a.Copied, 0, "another rollback of the disk was still to come"},
+		{a.AnyOrder, fault.SyncOvertakes, inOrder},
+		{a.Unsynced != script.FateDrawn, fault.Stop, "no node crashed during the fault"},
+		{a.Crashes > 0, fault.SyncCrash, "too few syncs occurred during the fault to reach the crash"},
+		{a.Sync != nil, fault.Sync, noSync},
+		{a.Lies, fault.Sync | fault.Stop, noSync}, // a crash may also lose what the kernel has written back
+	} {
+		if key.set {
+			occasions, e.fault.Futile = occasions|key.occasion, key.futile
+		}
+	}
+	t.faults.Await(&e.fault, occasions)
+}
+
+const noSync = "no sync occurred during the fault"
+
+// missedOperations returns the reason if a `disk` entry was to fail or stall an operation and has not, or else "".
+func (e *entry) missedOperations() string {
+	a, _ := e.Action.(script.SetDisk)
+	switch errors := diskErrors(a); {
+	case errors != 0 && e.fault.Met&errors == 0 && (a.Full || a.FailSyncs):
+		return "no write occurred during the fault"
+	case errors != 0 && e.fault.Met&errors == 0:
+		return "no such file operation occurred during the fault"
+	case a.Stall != "" && e.fault.Met&fault.SyncWaits == 0:
+		return "no such file was synced during the fault"
+	}
+	return ""
+}
+
+// setDisks updates the disks of an entry that starts or ends.
+func (t *timeline) setDisks(e *entry) {
 	for _, id := range e.nodes {
 		copied := t.p.World.Disk(id).Copied
-		if !t.p.World.SetDisk(id, t.p.Disk(id)) {
-			continue
-		}
-		set++
-		if copied && !t.p.World.Disk(id).Copied {
+		if t.p.World.SetDisk(id, t.p.Disk(id)) && copied && !t.p.World.Disk(id).Copied {
+			e.fault.Effects++
 			t.p.Watch.PutBack(id)
 		}
 	}
-	return set
 }
 
-// mendDisks ends what an entry did to disks, and restarts those who gave up because of it. Who finds that its disk has rotted
-// gives up again.
+// mendDisks ends a `disk` entry, and restarts the nodes that have halted because of it. A node whose disk is corrupt
+// halts again.
 func (t *timeline) mendDisks(e *entry) {
 	t.setDisks(e)
 	t.endStall(e)
 	for _, id := range e.nodes {
 		if d := t.p.Disk(id); t.p.World.GaveUp(id) != nil && !d.Failing() {
-			t.p.World.Restart(id)
+			t.p.World.Revive(id)
 		}
 	}
 }
 
-// diskFaults is how often the disks of an entry have refused to write or failed to sync by now.
-func (t *timeline) diskFaults(e *entry) int {
-	faults := uint64(0)
-	for _, id := range e.nodes {
-		faults += t.p.World.DiskFaults(id)
-	}
-	return int(faults)
-}
-
-// metFaults says whether anything met the fault of an entry that makes disks fail.
-func (t *timeline) metFaults(e *entry) bool {
-	switch e.phase {
-	case active:
-		return t.diskFaults(e) > e.faults
-	case done:
-		if !e.Trigger.Ends() {
-			return t.diskFaults(e) > e.faults
-		}
-	}
-	return e.faults > 0
-}
-
-// rot flips a bit on each of the disks.
+// rot flips a bit on each of an entry's disks. That has no effect until the node boots.
 func (t *timeline) rot(e *entry, a script.RotDisk) {
+	flip := t.rotDisks
+	if t.p.caps.Has(capability.Operated) {
+		flip = t.rotServer
+	}
+	if !flip(e, a) {
+		e.fault.Futile = "no such file had any data"
+		return
+	}
+	e.fault.Futile = "no node booted from the corrupt file; restart it before the file is replaced"
+	t.faults.Await(&e.fault, fault.CorruptBoot)
+}
+
+func (t *timeline) rotDisks(e *entry, a script.RotDisk) (flipped bool) {
 	files := logFiles
 	if a.Snapshot {
 		files = snapshotFiles
 	}
 	for _, id := range e.nodes {
-		if t.p.World.Rot(id, files) {
-			e.effects++
-		}
+		flipped = t.p.World.Rot(id, files) || flipped
 	}
+	t.p.Watch.Note("line %d: corrupt the disk of %v", e.Position.Line, e.nodes)
+	return flipped
 }

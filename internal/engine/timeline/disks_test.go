@@ -33,17 +33,20 @@ func TestTheChangeOfADiskEndsAndOthersStay(t *testing.T) {
 duration: 5s
 timeline:
   - {during: 1s..4s, disk: {sync: 5ms..9ms}, on: n1}
-  - {during: 2s..3s, disk: {unsynced: torn, sync: 2ms}, on: n1}
+  - {during: 2s..3s, disk: {unsynced: torn, sync: 2ms..20ms}, on: n1}
   - {at: 4500ms, disk: {unsynced: lost}, on: n2}
 `)
 	require.Equal(t, []string{
 		"1s the disk of n1 is changed: syncs take 5ms..9ms, what is not synced is drawn at a crash",
-		"2s the disk of n1 is changed: syncs take 2ms..2ms, what is not synced is torn at a crash",
+		"2s the disk of n1 is changed: syncs take 5ms..20ms, what is not synced is torn at a crash",
 		"3s the disk of n1 is changed: syncs take 5ms..9ms, what is not synced is drawn at a crash",
 		"4s the disk of n1 is changed: as at first",
 		"4.5s the disk of n2 is changed: what is not synced is lost at a crash",
 	}, lines)
-	require.Empty(t, r.NotExercised)
+	require.Equal(t, []string{
+		"line 4: disk: no sync occurred during the fault", "line 5: disk: no sync occurred during the fault",
+		"line 6: disk: no node crashed during the fault",
+	}, r.NotExercised, "the cluster is idle")
 }
 
 func TestWhoGaveUpOnAFullDiskComesBackWhenThereIsRoom(t *testing.T) {
@@ -135,7 +138,7 @@ expect:
 func TestRotOfASnapshotNeedsASnapshot(t *testing.T) {
 	lines, r := diskFaults(t, "duration: 2s\ntimeline:\n  - {at: 1s, disk: {rot: snapshot}}\n")
 	require.Empty(t, lines)
-	require.Equal(t, []string{"line 4: disk: it had no effect"}, r.NotExercised)
+	require.Equal(t, []string{"line 4: disk: no such file had any data"}, r.NotExercised)
 }
 
 // Whoever halts although its disk has done nothing has failed, and so has who refuses a disk that is whole.
@@ -160,7 +163,8 @@ func TestSyncOrderWithoutEffectIsReported(t *testing.T) {
 		"{order: any}":            "disk: no sync overtook another",
 		"{order: any, sync: 5ms}": "disk: order: no sync overtook another",
 	} {
-		r := scenariotest.Play(t, "duration: 2s\ntimeline: [{at: 1s, disk: "+disk+"}]", scenarios.Options{})
+		text := "duration: 2s\nclients: {count: 1}\ntimeline: [{at: 1s, disk: " + disk + "}]"
+		r := scenariotest.Play(t, text, scenarios.Options{})
 		require.Len(t, r.NotExercised, 1)
 		require.Contains(t, r.NotExercised[0], want)
 	}

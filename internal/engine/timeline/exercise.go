@@ -3,8 +3,8 @@ package timeline
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
+	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/script"
@@ -43,47 +43,15 @@ func (p *Play) Omissions(quiet func(*script.Entry) bool) []noeffect.Note {
 	return append(notes, noeffect.About(noeffect.Clients, p.clients.Untried()...)...)
 }
 
-const inOrder = "no sync overtook another"
+const (
+	inOrder     = "no sync overtook another"
+	noneDropped = "no message was dropped"
+)
 
 // keptSyncOrder reports whether a user's entry has let syncs complete out of order, and none did.
 func (p *Play) keptSyncOrder(e *entry) bool {
 	a, _ := e.Action.(script.SetDisk)
-	return a.AnyOrder && e.Position.Line > 0 && p.World.Counters().ReorderedSyncs == 0
-}
-
-// Fault counts how often one kind of fault was requested and how often it took effect. For per-message network faults,
-// Asked is 0 and Fired counts messages.
-type Fault struct {
-	Kind         string
-	Asked, Fired uint64
-}
-
-// Faults returns the fault counts.
-func (p *Play) Faults() []Fault {
-	var faults []Fault
-	for i := range p.timeline.entries {
-		e := &p.timeline.entries[i]
-		if isAwait(*e.Entry) && !awaitsInside(*e.Entry) {
-			continue
-		}
-		kind := countedAs(e.Action)
-		k := slices.IndexFunc(faults, func(f Fault) bool { return f.Kind == kind })
-		if k < 0 {
-			k = len(faults)
-			faults = append(faults, Fault{Kind: kind})
-		}
-		faults[k].Asked++
-		if p.lack(e, true) == "" {
-			faults[k].Fired++
-		}
-	}
-	c := p.World.Counters()
-	for _, f := range [...]Fault{{"message lost", 0, c.Lost}, {"message repeated", 0, c.Duplicated}, {"message overtaken", 0, c.Reordered}} {
-		if f.Fired > 0 {
-			faults = append(faults, f)
-		}
-	}
-	return faults
+	return a.AnyOrder && e.Position.Line > 0 && e.fault.Met&fault.SyncOvertakes == 0
 }
 
 // countedAs returns the name of an action in the fault counts.
@@ -114,55 +82,13 @@ func (p *Play) lack(e *entry, quiet bool) string {
 	if what == Unchanged && p.membership.unpromoted(e) {
 		return Unpromoted
 	}
-	if a, ok := e.Action.(script.SetDisk); ok && what == "" && (a.Full || a.FailSyncs) && !p.timeline.metFaults(e) {
-		return "no write occurred during the fault"
-	}
-	if a, ok := e.Action.(script.SetDisk); ok && what == "" && a.Errors != 0 && !p.timeline.metFaults(e) {
-		return "no such file operation occurred during the fault"
-	}
-	if what == "" && p.keptSyncOrder(e) && e.Action == (script.SetDisk{AnyOrder: true}) {
-		return inOrder
-	}
-	if what == "" && stallsFiles(*e.Entry) && !e.stalled {
-		return "no such file was synced during the fault"
-	}
-	return cmp.Or(what, p.timeline.missedMessages(e))
-}
-
-// missedMessages returns the reason if a fault on links has affected no message, or else "".
-func (t *timeline) missedMessages(e *entry) string {
-	matched := slices.ContainsFunc(e.cuts, t.p.World.Matched)
-	switch a := e.Action.(type) {
-	case script.Hold:
-		if !matched {
-			return "no message was held"
-		}
-	case script.Cut:
-		if !matched {
-			return "no message was dropped"
-		}
-	case script.SetNetwork:
-		c := &a.Change
-		positive := func(chance *script.PPM) bool { return chance != nil && *chance > 0 }
-		byChance := positive(c.Loss) || positive(c.Duplicate) || positive(c.Reorder)
-		delays := c.Latency != nil || c.Tail != nil || c.Bandwidth != nil
-		if byChance && !delays && (e.undisturbed || e.disturbed == t.disturbed()) {
-			return "no message was lost, duplicated or reordered"
-		}
-	}
-	return ""
-}
-
-// disturbed counts the messages that any link has lost, duplicated or reordered.
-func (t *timeline) disturbed() uint64 {
-	c := t.p.World.Counters()
-	return c.Lost + c.Duplicated + c.Reordered
+	return what
 }
 
 // TookEffect reports whether an entry with this action has had an effect. For an await, its event must have occurred.
 func (p *Play) TookEffect(verb string) bool {
 	for i := range p.timeline.entries {
-		if e := &p.timeline.entries[i]; e.Action.Verb() == verb && e.effects > 0 {
+		if e := &p.timeline.entries[i]; e.Action.Verb() == verb && e.fault.Effects > 0 {
 			return true
 		}
 	}
@@ -182,24 +108,21 @@ func (e *entry) lack(quiet bool) string {
 		return cmp.Or(e.beyond, e.ignored)
 	case len(e.unbooted) > 0:
 		return notRebooted(e.unbooted)
-	case e.effects == 0 && (e.Action.Verb() == "join" || e.Action.Verb() == "remove"):
+	case e.missedOperations() != "":
+		return e.missedOperations()
+	case e.fault.Effects == 0 && !e.fault.Refused && (e.Action.Verb() == "join" || e.Action.Verb() == "remove"):
 		return Unchanged
-	case e.effects == 0 && isAwait(*e.Entry):
+	case e.fault.Effects == 0 && isAwait(*e.Entry):
 		return "the event was not observed"
-	case e.effects == 0:
-		return cmp.Or(e.futile, "it had no effect")
+	case e.fault.Effects == 0:
+		return cmp.Or(e.fault.Futile, "it had no effect")
 	case quiet:
 		return ""
 	case e.burst != nil && e.burst.Answered == 0:
 		return noeffect.Unanswered
 	}
-	if _, ok := e.Action.(script.Partition); ok && e.Trigger.Ends() && e.phase == done && e.acknowledged == 0 {
-		if e.leftQuorum {
-			return "no write was acknowledged during the partition"
-		}
-		if e.dropped == 0 {
-			return "no message was dropped"
-		}
+	if e.leftQuorum && e.Trigger.Ends() && e.phase == done && e.acknowledged == 0 {
+		return "no write was acknowledged during the partition"
 	}
 	return ""
 }

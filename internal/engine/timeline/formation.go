@@ -3,6 +3,7 @@ package timeline
 import (
 	"slices"
 
+	"raftsim/internal/fault"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/operator"
 )
@@ -19,6 +20,8 @@ func (p *Play) Ready() bool {
 
 // Disturbed reports whether the network is faulty, or the timeline has injected a fault.
 func (p *Play) Disturbed() bool {
-	acted := func(e entry) bool { return e.actedIn != 0 && len(faultmodel.Faults(e.Action)) > 0 }
-	return slices.ContainsFunc(p.timeline.entries, acted) || len(faultmodel.NetworkFaults(p.Scenario.Network)) > 0
+	injected := func(f *fault.Fault) bool {
+		return f.Origin == fault.Timeline && len(faultmodel.Faults(p.Scenario.Timeline[f.Entry].Action)) > 0
+	}
+	return slices.ContainsFunc(p.World.Faults().All(), injected) || len(faultmodel.NetworkFaults(p.Scenario.Network)) > 0
 }

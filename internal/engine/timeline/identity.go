@@ -3,6 +3,7 @@ package timeline
 import (
 	"slices"
 
+	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/raft/replica"
@@ -45,12 +46,20 @@ func (m *membership) identify(leader raft.NodeID, change *replica.Change) {
 		case m.retired(raft.Member{ID: id, Incarnation: incarnation}):
 			target.Introduce(id, 0)
 			m.p.Watch.Note("%v was removed, so it is wiped and joins under a new ID", id)
-			m.p.timeline.wipe(id)
-			m.p.World.Restart(id)
+			m.p.replaceMachine(id)
 		default:
 			target.Introduce(id, incarnation)
 		}
 	}
+}
+
+// replaceMachine wipes a node and boots it, unless a fault keeps it down. That is a part of its join, and no fault.
+func (p *Play) replaceMachine(id raft.NodeID) {
+	faults := p.World.Faults()
+	wipe := faults.Open(&fault.Fault{Origin: fault.Baseline})
+	faults.Apply(wipe, func() { p.timeline.wipe(id) })
+	faults.Release(wipe, id)
+	p.World.Revive(id)
 }
 
 // retired reports whether an incarnation was a member and its removal is committed.

@@ -3,27 +3,147 @@ package timeline
 import (
 	"slices"
 
+	"raftsim/internal/fault"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/sim"
 )
 
 // Link returns the current settings of a link: the scenario's network, then its link rules, then the active timeline
-// entries. The clients' links have [raft.None] at both ends; only entries for all nodes change them.
+// entries. The clients' links have [raft.None] at both ends; only entries for all nodes change them. If several
+// selections of messages have chances of their own, Some is the one that loses or reorders most.
 func (p *Play) Link(from, to raft.NodeID) sim.Link {
-	now := BaseLink(p.Scenario.Network)
+	link, _ := p.layeredLink(from, to)
+	return link
+}
+
+// layeredLink is like [Play.Link], and also returns the layers behind the settings. They are nil if only the scenario's
+// network applies.
+func (p *Play) layeredLink(from, to raft.NodeID) (sim.Link, *fault.Layers) {
+	b := linkBuilder{link: BaseLink(p.Scenario.Network), network: &p.Scenario.Network}
 	for _, rule := range p.linkRules() {
 		if rule.Covers(from, to) {
-			changeLink(&now, &rule.Change)
+			b.addRule(&rule.Change)
 		}
 	}
-	for _, i := range p.timeline.changes {
-		e := &p.timeline.entries[i]
+	base := b.link
+	for _, f := range p.timeline.faults.Settings() {
+		e := &p.timeline.entries[f.Entry]
 		if a, ok := e.Action.(script.SetNetwork); ok && p.timeline.changesLink(e, from, to) {
-			changeLink(&now, &a.Change)
+			b.addEntry(e, &a.Change, &base)
 		}
 	}
-	return now
+	return b.finish()
+}
+
+// linkBuilder combines the changes of one link.
+type linkBuilder struct {
+	link    sim.Link
+	network *script.Network
+	// layers is nil until the first change. latency and bandwidth list the faults behind those settings.
+	layers             *fault.Layers
+	latency, bandwidth []*fault.Fault
+}
+
+func selection(s script.Some) fault.Selection {
+	return fault.Selection{Above: uint32(s.Above), Names: s.Messages}
+}
+
+// addShares adds the chances of a change. f is nil for a link rule.
+func (b *linkBuilder) addShares(f *fault.Fault, c *script.NetworkChange) {
+	if n := b.network; b.layers == nil {
+		b.layers = &fault.Layers{}
+		for chance, ppm := range [...]script.PPM{n.Loss, n.Duplicate, n.Reorder} {
+			if ppm > 0 {
+				b.layers.Set(fault.Chance(chance), fault.Share{Selection: selection(n.Some), PPM: uint32(ppm)})
+			}
+		}
+	}
+	for chance, ppm := range [...]*script.PPM{c.Loss, c.Duplicate, c.Reorder} {
+		if ppm != nil {
+			b.layers.Set(fault.Chance(chance), fault.Share{Fault: f, Selection: selection(c.Some), PPM: uint32(*ppm)})
+		}
+	}
+}
+
+func (b *linkBuilder) addRule(c *script.NetworkChange) {
+	b.addShares(nil, c)
+	if c.Latency != nil {
+		b.link.Latency = sim.Range(*c.Latency)
+	}
+	if c.Tail != nil {
+		b.link.Tail = tail(*c.Tail)
+	}
+	if c.Bandwidth != nil {
+		b.link.Bandwidth = uint64(*c.Bandwidth)
+	}
+}
+
+// addEntry adds an open entry. base is the link without any.
+func (b *linkBuilder) addEntry(e *entry, c *script.NetworkChange, base *sim.Link) {
+	b.addShares(&e.fault, c)
+	if c.Latency != nil {
+		stack(e, &b.link.Latency, &b.latency, sim.Range(*c.Latency), base.Latency, longer)
+	}
+	if c.Tail != nil {
+		stack(e, &b.link.Tail, &b.layers.Tails, tail(*c.Tail), base.Tail, longerTail)
+	}
+	if c.Bandwidth != nil {
+		stack(e, &b.link.Bandwidth, &b.bandwidth, uint64(*c.Bandwidth), base.Bandwidth, narrower)
+	}
+}
+
+// stack applies [overlay] to a setting, and updates the list of the faults behind it.
+func stack[T comparable](e *entry, setting *T, faults *[]*fault.Fault, next, base T, harsher func(a, b T) T) {
+	value, replaces := overlay(e, *setting, next, base, harsher)
+	if replaces {
+		*faults = (*faults)[:0]
+	}
+	*setting, *faults = value, append(*faults, &e.fault)
+}
+
+func longerTail(a, b sim.Tail) sim.Tail {
+	return sim.Tail{Chance: max(a.Chance, b.Chance), Delay: longer(a.Delay, b.Delay)}
+}
+
+// narrower returns the lower bandwidth, where 0 is unlimited.
+func narrower(a, b uint64) uint64 {
+	if a == 0 || b == 0 {
+		return max(a, b)
+	}
+	return min(a, b)
+}
+
+// finish derives the link's chances from its layers.
+func (b *linkBuilder) finish() (sim.Link, *fault.Layers) {
+	l := &b.link
+	if b.layers == nil {
+		return *l, nil
+	}
+	b.layers.Delays = append(b.latency, b.bandwidth...)
+	usual := b.chancesOf(fault.Selection{})
+	l.Loss, l.Duplicate, l.Reorder, l.Some = usual.Loss, usual.Duplicate, usual.Reorder, sim.Some{}
+	for _, shares := range b.layers.Shares {
+		for _, share := range shares {
+			if share.Selection == (fault.Selection{}) {
+				continue
+			}
+			if s := b.chancesOf(share.Selection); max(s.Loss, s.Reorder) >= max(l.Some.Loss, l.Some.Reorder) {
+				l.Some = s
+			}
+		}
+	}
+	return *l, b.layers
+}
+
+// chancesOf returns the chances of a message that is in one selection, and in no other.
+func (b *linkBuilder) chancesOf(only fault.Selection) sim.Some {
+	selects := func(s fault.Selection) bool { return s == only || s == fault.Selection{} }
+	return sim.Some{
+		Above: only.Above, Names: only.Names, Loss: b.layers.PPM(fault.Loss, selects),
+		Duplicate: b.layers.PPM(fault.Duplicate, selects), Reorder: b.layers.PPM(fault.Reorder, selects),
+	}
 }
 
 func (p *Play) linkRules() []script.LinkRule {
@@ -35,18 +155,85 @@ func (p *Play) linkRules() []script.LinkRule {
 
 func namesMessages(rule script.LinkRule) bool { return rule.Change.Some.Messages != "" }
 
-// setTopology applies the scenario's link rules before the run starts.
-func (p *Play) setTopology() {
-	if len(p.linkRules()) == 0 {
-		return
-	}
+// setBaseLinks gives the links between nodes settings that are no fault.
+func (p *Play) setBaseLinks(settings func(from, to raft.NodeID) (sim.Link, *fault.Layers)) {
+	p.World.Faults().As(fault.Baseline, func() {
+		for from, to := range p.links {
+			link, layers := settings(from, to)
+			if link != p.World.Link(from, to) {
+				p.World.SetLink(from, to, link)
+			}
+			if link.Some != (sim.Some{}) {
+				p.World.LayerLink(from, to, layers)
+			}
+		}
+	})
+}
+
+// links yields the ends of every link between nodes.
+func (p *Play) links(yield func(from, to raft.NodeID) bool) {
 	for _, from := range p.Watch.Nodes() {
 		for _, to := range p.Watch.Nodes() {
-			if link := p.Link(from.ID, to.ID); from != to && link != p.World.Link(from.ID, to.ID) {
-				p.World.SetLink(from.ID, to.ID, link)
+			if from != to && !yield(from.ID, to.ID) {
+				return
 			}
 		}
 	}
+}
+
+// beginNetwork opens a `network` entry. One that only ends faults needs no message to have its effect.
+func (t *timeline) beginNetwork(e *entry, c *script.NetworkChange) {
+	positive := func(chance *script.PPM) bool { return chance != nil && *chance > 0 }
+	switch {
+	case c.Latency != nil || c.Bandwidth != nil:
+		e.fault.Futile = "no message was sent on its links"
+	case c.Tail != nil && c.Tail.Share > 0:
+		e.fault.Futile = "no message was delayed"
+	case positive(c.Loss) || positive(c.Duplicate) || positive(c.Reorder):
+		e.fault.Futile = "no message was lost, duplicated or reordered"
+	default:
+		e.fault.Effects++
+	}
+	t.faults.AddSetting(&e.fault)
+	t.setLinks(e)
+}
+
+// setLinks updates the links of a `network` entry that starts or ends.
+func (t *timeline) setLinks(e *entry) {
+	p, w := t.p, t.p.World
+	var link sim.Link
+	var layers *fault.Layers
+	// Mostly, nothing tells the links apart, and they can share their settings.
+	alike, known := len(p.linkRules()) == 0 && !slices.ContainsFunc(t.faults.Settings(), t.changesSomeLinks), false
+	for from, to := range p.links {
+		if !t.changesLink(e, from, to) {
+			continue
+		}
+		if !known {
+			link, layers = p.layeredLink(from, to)
+			known = alike
+		}
+		w.SetLink(from, to, link)
+		w.LayerLink(from, to, layers)
+	}
+	if len(e.nodes) == len(p.Watch.Nodes()) {
+		p.setClientLink(p.layeredLink(raft.None, raft.None))
+	}
+}
+
+// setClientLink leaves out duplicates unless the subject has sessions, without which it cannot recognize them.
+func (p *Play) setClientLink(link sim.Link, layers *fault.Layers) {
+	if layers != nil && !p.caps.Has(capability.Sessions) {
+		layers.Shares[fault.Duplicate] = nil
+	}
+	p.World.SetClientLink(p.clientLink(link))
+	p.World.LayerLink(raft.None, raft.None, layers)
+}
+
+func (t *timeline) changesSomeLinks(f *fault.Fault) bool {
+	e := &t.entries[f.Entry]
+	_, network := e.Action.(script.SetNetwork)
+	return network && len(e.nodes) != len(t.p.Watch.Nodes())
 }
 
 // changesLink reports whether a started `network` entry applies to a link.
@@ -55,23 +242,6 @@ func (t *timeline) changesLink(e *entry, from, to raft.NodeID) bool {
 		return slices.Contains(e.groups[0], from) && slices.Contains(e.groups[1], to)
 	}
 	return len(e.nodes) == len(t.p.Watch.Nodes()) || slices.Contains(e.nodes, from) || slices.Contains(e.nodes, to)
-}
-
-func changeLink(l *sim.Link, c *script.NetworkChange) {
-	if c.Latency != nil {
-		l.Latency = sim.Range(*c.Latency)
-	}
-	if c.Tail != nil {
-		l.Tail = tail(*c.Tail)
-	}
-	if c.Bandwidth != nil {
-		l.Bandwidth = uint64(*c.Bandwidth)
-	}
-	if chances := someOf(c, *l); c.Some.All() {
-		l.Loss, l.Duplicate, l.Reorder = chances.Loss, chances.Duplicate, chances.Reorder
-	} else {
-		l.Some = chances
-	}
 }
 
 func tail(t script.Tail) sim.Tail {

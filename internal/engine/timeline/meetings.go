@@ -26,7 +26,7 @@ func (p *Play) Meetings() []Meeting {
 			all = append(all, m)
 		}
 	}
-	took := func(e *entry) bool { return e.met != 0 && e.effects > 0 }
+	took := func(e *entry) bool { return e.met != 0 && e.fault.Effects > 0 }
 	for i := range p.timeline.entries {
 		a := &p.timeline.entries[i]
 		if !took(a) {
@@ -40,7 +40,7 @@ func (p *Play) Meetings() []Meeting {
 			add(Meeting{With: m, Fault: a.Action.Verb()})
 			for j := range p.timeline.entries[:i] {
 				b := &p.timeline.entries[j]
-				if took(b) && b.met&bit != 0 && (a.started-b.started).Abs() <= together {
+				if took(b) && b.met&bit != 0 && (a.fault.Start.At-b.fault.Start.At).Abs() <= together {
 					add(Meeting{m, min(a.Action.Verb(), b.Action.Verb()), max(a.Action.Verb(), b.Action.Verb())})
 				}
 			}

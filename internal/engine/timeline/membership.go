@@ -94,7 +94,7 @@ func (m *membership) settle() {
 		if !certain || !m.done(&w.change) {
 			return false
 		}
-		w.entry.effects++
+		w.entry.fault.Effects++
 		if !slices.ContainsFunc(w.change.Join, m.wipedAndDown) {
 			m.p.Watch.ChangeCommitted(&w.change)
 		}
@@ -158,7 +158,7 @@ func (m *membership) joining() bool {
 func (t *timeline) join(e *entry, a *script.Join) {
 	for _, id := range e.nodes {
 		if t.p.World.Boots(id) == 0 && !a.Down {
-			t.p.World.Restart(id)
+			t.p.World.Revive(id)
 		}
 	}
 	change := replica.Change{Join: e.nodes}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/fault"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/glob"
@@ -61,11 +62,11 @@ func (t *timeline) run(e *entry, action string) {
 		if server == nil {
 			continue
 		}
-		e.effects++
+		e.fault.Effects++
 		server.Run(action, func(err error) {
 			if err != nil {
-				e.effects--
-				e.futile = "the action " + action + " failed"
+				e.fault.Effects--
+				e.fault.Futile = "the action " + action + " failed"
 			}
 		})
 	}
@@ -74,26 +75,25 @@ func (t *timeline) run(e *entry, action string) {
 
 func (t *timeline) stop(e *entry, a script.Stop) {
 	for _, id := range e.nodes {
-		if t.beginStop(id, a.Grace) {
-			t.crashedBy[id] = e.place + 1
-			e.effects++
+		if t.p.World.Boots(id) > 0 {
+			t.faults.Keep(&e.fault, id, fault.Down, t.beginStop(id, a.Grace))
 		}
 	}
 	t.p.Watch.Note("line %d: stop %v", e.Position.Line, e.nodes)
 }
 
-// upgrade leaves a node that is down to the entry that took it down.
+// upgrade does not start a node that is already down.
 func (t *timeline) upgrade(e *entry, a script.Upgrade) {
 	for _, id := range e.nodes {
 		if t.servers[id].upgraded {
-			e.futile = "the node was already upgraded"
+			e.fault.Futile = "the node was already upgraded"
 			continue
 		}
 		t.servers[id].upgraded = true
-		e.effects++
-		if !t.stopping(id) && t.beginStop(id, a.Grace) {
-			t.crashedBy[id] = e.place + 1
-			t.servers[id].restart = !e.Trigger.Ends()
+		e.fault.Effects++
+		t.faults.Keep(&e.fault, id, fault.Down, !t.stopping(id) && t.beginStop(id, a.Grace))
+		if !e.Trigger.Ends() {
+			t.endOutage(e, id)
 		}
 	}
 	t.p.Watch.Note("line %d: upgrade %v", e.Position.Line, e.nodes)
@@ -116,8 +116,9 @@ func (t *timeline) beginStop(id raft.NodeID, grace time.Duration) bool {
 		if kill {
 			server.Kill(grace)
 		}
-		if w.ShutDown(id); o.restart {
-			w.Restart(id)
+		w.ShutDown(id)
+		if o.restart {
+			w.Revive(id)
 		}
 		t.p.acted()
 	}
@@ -130,15 +131,6 @@ func (t *timeline) stopping(id raft.NodeID) bool {
 	return t.servers != nil && t.servers[id].stopping != nil && t.servers[id].stopping == t.p.server(id)
 }
 
-// restart boots a node that is down, or that is shutting down once it has. It reports whether the node was either.
-func (t *timeline) restart(id raft.NodeID) bool {
-	if t.stopping(id) {
-		t.servers[id].restart = true
-		return true
-	}
-	return t.p.World.Restart(id)
-}
-
 // Stopping reports whether a server is shutting down. That ends within its grace period.
 func (p *Play) Stopping() bool {
 	for _, n := range p.Watch.Nodes() {
@@ -149,18 +141,17 @@ func (p *Play) Stopping() bool {
 	return false
 }
 
-// rotServer flips a bit in a file of each node.
-func (t *timeline) rotServer(e *entry, a script.RotDisk) {
-	e.futile = "no such file had any data"
+// rotServer flips a bit in a file of each node, and reports whether there was any.
+func (t *timeline) rotServer(e *entry, a script.RotDisk) bool {
 	for _, id := range e.nodes {
 		flip, ok := t.p.World.RotFile(id, func(name string) bool { return selectsFile(a, name) })
 		if ok {
-			e.effects++
 			t.p.Watch.Note("line %d: bit %d of byte %d flips in %s on %v",
 				e.Position.Line, flip.Bit, flip.Offset, flip.Path, id)
 			e.files = append(e.files, flip.Path)
 		}
 	}
+	return len(e.files) > 0
 }
 
 // selectsFile reports whether a rot applies to a server's file. Without a pattern, the path has to suggest its kind.

@@ -61,7 +61,9 @@ func (t *timeline) partition(e *entry) {
 	case len(e.groups) > 1:
 		e.cuts = append(e.cuts, w.Partition(e.groups))
 	}
-	e.effects, e.dropped = len(e.cuts), w.Counters().Cut
+	if len(e.cuts) > 0 {
+		e.fault.Futile = noneDropped
+	}
 	e.leftQuorum = slices.ContainsFunc(nodes, func(n *observe.Node) bool {
 		reached := reachedFrom(n.ID, e.groups)
 		return t.p.Watch.Members.Quorum(func(v raft.Member) bool { return slices.Contains(reached, v.ID) })

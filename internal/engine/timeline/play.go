@@ -90,7 +90,7 @@ func New(c Config) (*Play, error) {
 		p.measureLeader()
 	}
 	o.Joining = p.membership.joining
-	o.Calm = func() bool { return len(p.timeline.changes) == 0 }
+	o.Calm = func() bool { return len(p.timeline.faults.Settings()) == 0 }
 	var err error
 	if p.Watch, err = observe.New(o); err != nil {
 		return nil, err
@@ -118,7 +118,9 @@ func New(c Config) (*Play, error) {
 		}
 	}
 	p.timeline.configureFirstBoots()
-	p.setTopology()
+	if len(p.linkRules()) > 0 {
+		p.setBaseLinks(p.layeredLink)
+	}
 	p.startWorkload(c.Workload)
 	p.startTimeline()
 	return p, nil

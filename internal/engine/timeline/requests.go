@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/fault"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
@@ -21,18 +22,24 @@ type Request struct {
 	Goal, Step, Before operator.Standing
 
 	p *Play
+	// fault is the entry of the record that the node's answers count for, or nil.
+	fault *fault.Fault
 	// boot is the boot of At that was asked, and inFlight is set while its command runs.
 	boot     uint32
 	inFlight bool
 	// open is set while the outcome of Step is unknown, and administered if the nodes do not report their members.
 	open, administered bool
-	// abandoned is set once no further step may be taken.
-	abandoned, confirmed bool
+	// taken is set after the first step, and abandoned once no further one may be taken.
+	taken, abandoned, confirmed bool
 }
 
 // Ask starts a joining node, and asks a node once to give it a standing. Nothing is asked of a node that is down.
 func (p *Play) Ask(at, target raft.NodeID, goal operator.Standing) *Request {
 	r := &Request{At: at, Target: target, Goal: goal, p: p, boot: p.World.Boots(at)}
+	r.fault, _ = p.World.Faults().Acting()
+	if r.fault != nil {
+		r.fault.Request = true
+	}
 	p.membership.requests = append(p.membership.requests, r)
 	p.membership.noteMembers()
 	if !p.subject.Has(subject.Learners) && goal == operator.Learner {
@@ -47,7 +54,8 @@ func (p *Play) Ask(at, target raft.NodeID, goal operator.Standing) *Request {
 		step = operator.Learner
 	}
 	if n := p.Watch.Node(target); n.Boot == 0 || n.Blank {
-		p.World.Restart(target)
+		p.World.Faults().Wiped(target) // the wipe was for this join
+		p.World.Revive(target)
 	}
 	p.membership.identify(at, &replica.Change{Join: []raft.NodeID{target}}) // it may renew the node's ID
 	r.inFlight = true
@@ -91,18 +99,22 @@ func (r *Request) take(step operator.Standing) {
 		p.Watch.Note("%v stays a voter, because a server file has no command to demote it", r.Target)
 		return
 	}
-	r.Step, r.Before, r.open = step, r.standing(), true
+	logged := !r.taken && r.fault != nil && r.fault.Text != "" // by the injector
+	r.Step, r.Before, r.open, r.taken = step, r.standing(), true, true
 	change := r.change()
-	p.Watch.Note("%v is asked once to %v", r.At, change)
+	if !logged {
+		p.Watch.Note("%v is asked once to %v", r.At, change)
+	}
 	p.Watch.Asked(change)
 	p.Watch.ChangeRequested(change)
 	if !administered {
 		p.membership.identify(r.At, change)
-		p.World.Reconfigure(r.At, change)
+		p.World.Faults().Apply(r.fault, func() { p.World.Reconfigure(r.At, change) })
 		r.settle()
 		return
 	}
 	r.administered, r.inFlight = true, true
+	r.fault.Answer(r.At, nil) // a command that fails may still have taken effect
 	server.Change(r.Target, step, func(err error) {
 		r.inFlight = false
 		if err == nil && r.open {
@@ -229,7 +241,7 @@ func (t *timeline) bindAsked(e *entry) bool {
 	return ok && len(ids) > 0
 }
 
-// askOnce executes an entry with once_at. A refusal is one of its outcomes, so the request itself is its effect.
+// askOnce executes an entry with once_at. It has its effect if the node accepts the request, whatever follows.
 func (t *timeline) askOnce(e *entry) {
 	p := t.p
 	p.Watch.Note("line %d: %s %v, once at %v", e.Position.Line, e.Action.Verb(), e.nodes, e.asked)
@@ -240,8 +252,8 @@ func (t *timeline) askOnce(e *entry) {
 	if e.ignored != "" {
 		return
 	}
+	e.fault.Request = true
 	for _, id := range e.nodes {
-		e.effects++
 		switch j, joins := e.Action.(script.Join); {
 		case j.Learner:
 			p.Ask(e.asked, id, operator.Learner)

@@ -14,8 +14,11 @@ type eligible uint8
 
 const (
 	anyNode eligible = iota
-	// upNode: crash and pause have no use for a node that is down.
+	// upNode is for actions that need a running process.
 	upNode
+	// keptNode is like upNode, but `all` and `rest` include the nodes that are down, which must not return during the
+	// fault.
+	keptNode
 	// downNode is for restart.
 	downNode
 	// bornNode is one that has booted once: not a joiner to come.
@@ -85,7 +88,11 @@ func (b *binding) pick(group []raft.NodeID, s *script.Selector) ([]raft.NodeID, 
 	case script.SelLearners:
 		return b.some(group, s, b.allLearners(), nodes)
 	case script.SelRest, script.SelAll:
-		for _, id := range b.free() {
+		all := *b
+		if b.from == keptNode {
+			all.from = bornNode
+		}
+		for _, id := range all.free() {
 			group = b.take(group, id)
 		}
 		return group, true
@@ -134,7 +141,8 @@ func (b *binding) free() []raft.NodeID {
 	var ids []raft.NodeID
 	for _, n := range b.p.Watch.Nodes() {
 		born := b.p.World.Boots(n.ID) > 0
-		if b.picked[n.ID] || b.from == upNode && !n.Up || b.from == downNode && (n.Up || !born) || b.from == bornNode && !born {
+		needsUp := b.from == upNode || b.from == keptNode
+		if b.picked[n.ID] || needsUp && !n.Up || b.from == downNode && (n.Up || !born) || b.from == bornNode && !born {
 			continue
 		}
 		ids = append(ids, n.ID)

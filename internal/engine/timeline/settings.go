@@ -1,17 +1,65 @@
 package timeline
 
 import (
+	"iter"
 	"slices"
 	"time"
 
+	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/sim"
 )
 
-// The timeline changes links, clocks, timers, timeouts and disks. How each is at a moment follows from the scenario's cluster and all changes in
-// force, in the order in which they began.
+// The settings of a node or a link follow from the scenario's own and from all open entries, in the order in which they
+// started. An entry without an end is a new setting, and so is one that asks for nothing harsher than the scenario's own
+// value. Otherwise the harsher value applies, so that one window does not weaken another. Timeouts, clock offsets and
+// the fate of unsynced writes have no such order, and the latest entry decides them.
+
+// overlay returns a setting after an entry has asked for the value next, and reports whether that replaces the current
+// value. base is the scenario's own.
+func overlay[T comparable](e *entry, current, next, base T, harsher func(a, b T) T) (value T, replaces bool) {
+	if !e.fault.Bounded || current == base || harsher(base, next) == base {
+		return next, true
+	}
+	return harsher(current, next), false
+}
+
+func longer(a, b sim.Range) sim.Range {
+	return sim.Range{Min: max(a.Min, b.Min), Max: max(a.Max, b.Max)}
+}
+
+// furtherOff returns the drift that is further from true time, or else the later one.
+func furtherOff(a, b int64) int64 {
+	if max(a, -a) > max(b, -b) {
+		return a
+	}
+	return b
+}
+
+// settingsOf yields the open entries with an action of type A for a node.
+func settingsOf[A script.Action](t *timeline, id raft.NodeID) iter.Seq2[*entry, A] {
+	return func(yield func(*entry, A) bool) {
+		for _, f := range t.faults.Settings() {
+			e := &t.entries[f.Entry]
+			if a, ok := e.Action.(A); ok && slices.Contains(e.nodes, id) && !yield(e, a) {
+				return
+			}
+		}
+	}
+}
+
+// beginSetting opens an entry that changes how processes run. It has no effect while all of its nodes are down.
+func (t *timeline) beginSetting(e *entry) {
+	t.faults.AddSetting(&e.fault)
+	if slices.ContainsFunc(e.nodes, t.p.World.Up) {
+		e.fault.Effects++
+		return
+	}
+	e.fault.Futile = "its nodes were down for as long as it lasted"
+	t.faults.Await(&e.fault, fault.Boot)
+}
 
 // Timeouts returns a node's current timeouts, including timeline overrides.
 func (p *Play) Timeouts(id raft.NodeID) replica.Timeouts {
@@ -19,11 +67,10 @@ func (p *Play) Timeouts(id raft.NodeID) replica.Timeouts {
 	now := replica.Timeouts{
 		ElectionMin: c.ElectionTimeout.Min, ElectionMax: c.ElectionTimeout.Max, Heartbeat: c.Heartbeat,
 	}
-	for _, i := range p.timeline.changes {
-		a, ok := p.timeline.entries[i].Action.(script.SetTimeouts)
-		if !ok || p.timeline.healed[id] || !slices.Contains(p.timeline.entries[i].nodes, id) {
-			continue
-		}
+	if p.timeline.healed[id] {
+		return now
+	}
+	for _, a := range settingsOf[script.SetTimeouts](&p.timeline, id) {
 		if a.Election != nil {
 			now.ElectionMin, now.ElectionMax = a.Election.Min, a.Election.Max
 		}
@@ -34,56 +81,79 @@ func (p *Play) Timeouts(id raft.NodeID) replica.Timeouts {
 	return now
 }
 
+func (t *timeline) setTimeouts(e *entry) {
+	for _, id := range e.nodes {
+		t.p.World.SetTimeouts(id, t.p.Timeouts(id))
+	}
+}
+
 // Timers returns a node's current timer jitter.
-func (p *Play) Timers(id raft.NodeID) sim.Timers {
-	var now sim.Timers
-	for _, i := range p.timeline.changes {
-		a, ok := p.timeline.entries[i].Action.(script.SetTimers)
-		if !ok || p.timeline.healed[id] || !slices.Contains(p.timeline.entries[i].nodes, id) {
-			continue
-		}
+func (p *Play) Timers(id raft.NodeID) (now sim.Timers) {
+	if p.timeline.healed[id] {
+		return now
+	}
+	for e, a := range settingsOf[script.SetTimers](&p.timeline, id) {
 		if a.Late != nil {
-			now.Late = sim.Range{Min: a.Late.Min, Max: a.Late.Max}
+			now.Late, _ = overlay(e, now.Late, sim.Range(*a.Late), sim.Range{}, longer)
 		}
 		if a.Early != nil {
-			now.Early = sim.Range{Min: a.Early.Min, Max: a.Early.Max}
+			now.Early, _ = overlay(e, now.Early, sim.Range(*a.Early), sim.Range{}, longer)
 		}
 	}
 	return now
 }
 
+func (t *timeline) setTimers(e *entry) {
+	for _, id := range e.nodes {
+		t.p.World.SetTimers(id, t.p.Timers(id))
+	}
+}
+
 // Drift returns a node's current clock drift in parts per million.
-func (p *Play) Drift(id raft.NodeID) int64 {
-	drift := int64(0)
-	for _, i := range p.timeline.changes {
-		if a, ok := p.timeline.entries[i].Action.(script.SetClock); ok && a.Drift != nil && !p.timeline.healed[id] && slices.Contains(p.timeline.entries[i].nodes, id) {
-			drift = *a.Drift
+func (p *Play) Drift(id raft.NodeID) (drift int64) {
+	if p.timeline.healed[id] {
+		return 0
+	}
+	for e, a := range settingsOf[script.SetClock](&p.timeline, id) {
+		if a.Drift != nil {
+			drift, _ = overlay(e, drift, *a.Drift, 0, furtherOff)
 		}
 	}
 	return drift
 }
 
-// offset is how far ahead of true time a node's clock is to be set now: by the last change in force.
-func (p *Play) offset(id raft.NodeID) time.Duration {
-	offset := time.Duration(0)
-	for _, i := range p.timeline.changes {
-		if a, ok := p.timeline.entries[i].Action.(script.SetClock); ok && a.Offset != nil && slices.Contains(p.timeline.entries[i].nodes, id) {
+// offset returns how far ahead of true time the open entries set a node's clock.
+func (p *Play) offset(id raft.NodeID) (offset time.Duration) {
+	for _, a := range settingsOf[script.SetClock](&p.timeline, id) {
+		if a.Offset != nil {
 			offset = *a.Offset
 		}
 	}
 	return offset
 }
 
+// setClocks gives the clocks of an entry's nodes their current drift. It also steps them by jump, or to their current
+// offset if toOffset is set.
+func (t *timeline) setClocks(e *entry, jump time.Duration, toOffset bool) {
+	for _, id := range e.nodes {
+		if toOffset {
+			jump = t.p.World.Now() + t.p.offset(id) - t.p.World.Clock(id)
+		}
+		if t.p.World.SetClock(id, sim.Clock{Drift: t.p.Drift(id), Jump: jump}) && jump != 0 && e.AltersClocks() {
+			t.p.Watch.ClockSet(id)
+		}
+	}
+}
+
 // Disk returns a node's current disk settings, including timeline overrides.
 func (p *Play) Disk(id raft.NodeID) sim.Disk {
 	now := BaseDisk()
-	for _, i := range p.timeline.changes {
-		a, ok := p.timeline.entries[i].Action.(script.SetDisk)
-		if !ok || p.timeline.healed[id] || !slices.Contains(p.timeline.entries[i].nodes, id) {
-			continue
-		}
+	if p.timeline.healed[id] {
+		return now
+	}
+	for e, a := range settingsOf[script.SetDisk](&p.timeline, id) {
 		if a.Sync != nil {
-			now.SyncLatency = sim.Range{Min: a.Sync.Min, Max: a.Sync.Max}
+			now.SyncLatency, _ = overlay(e, now.SyncLatency, sim.Range(*a.Sync), BaseDisk().SyncLatency, longer)
 		}
 		now.Full = now.Full || a.Full
 		now.Lies = now.Lies || a.Lies
@@ -102,14 +172,3 @@ func (p *Play) Disk(id raft.NodeID) sim.Disk {
 // Healed cancels all current and future overrides of a node's Timeouts, Timers, Drift and Disk. The caller applies the
 // result to the simulation.
 func (p *Play) Healed(id raft.NodeID) { p.timeline.healed[id] = true }
-
-// someOf are the messages that a change is for. What it does not say of them is as on the rest of the link.
-func someOf(c *script.NetworkChange, l sim.Link) sim.Some {
-	of := func(change *script.PPM, now uint32) uint32 {
-		if change != nil {
-			return uint32(*change)
-		}
-		return now
-	}
-	return some(c.Some, of(c.Loss, l.Loss), of(c.Duplicate, l.Duplicate), of(c.Reorder, l.Reorder))
-}

@@ -1,8 +1,7 @@
 package timeline
 
 import (
-	"slices"
-
+	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/glob"
 	"raftsim/raft"
@@ -16,10 +15,10 @@ func stallsFiles(e script.Entry) bool {
 
 // stalls reports whether a sync of a node's file has to wait now, and counts that for the entries that stall it.
 func (t *timeline) stalls(id raft.NodeID, path string) (stalled bool) {
-	for _, i := range t.changes {
-		e := &t.entries[i]
-		if stallsFiles(*e.Entry) && slices.Contains(e.nodes, id) && glob.Match(e.Action.(script.SetDisk).Stall, path) {
-			e.stalled, stalled = true, true
+	for e, a := range settingsOf[script.SetDisk](t, id) {
+		if a.Stall != "" && glob.Match(a.Stall, path) {
+			e.fault.Act(fault.SyncWaits)
+			stalled = true
 		}
 	}
 	return stalled

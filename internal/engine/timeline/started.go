@@ -14,13 +14,16 @@ type Started struct {
 	At    time.Duration
 	// EndedEarly is the time at which `until` ended the entry, or 0.
 	EndedEarly time.Duration
-	// Event and EndEvent are the events that executed the action and undid it, or 0.
+	// Event and EndEvent are the events that executed the action and ended its window, or 0. A heal or a
+	// restart may end a window early.
 	Event, EndEvent uint64
 	// Nodes lists the selected nodes. Groups holds a partition's groups or the two ends of a cut.
 	Nodes  []raft.NodeID
 	Groups [][]raft.NodeID
 	// Asked is the node that once_at has selected, or [raft.None].
 	Asked raft.NodeID `json:",omitzero"`
+	// Kept lists the nodes that another fault still kept down or paused when the entry ended.
+	Kept []raft.NodeID `json:",omitzero"`
 	// Files lists the paths of a server's files in which the entry has flipped a bit.
 	Files []string
 	// After describes the event inside a server that the entry has followed, as in "n1 syncs /node/wal", or is "".
@@ -37,8 +40,11 @@ func (p *Play) Started() []Started {
 		if e.phase != active && e.phase != done || isAwait(*e.Entry) || e.selfLink() {
 			continue
 		}
-		s := Started{Entry: i, At: e.started, EndedEarly: e.endedEarly, Nodes: slices.Clone(e.nodes)}
-		s.Event, s.EndEvent, s.Asked = uint64(e.actedIn), uint64(e.undoneIn), e.asked
+		s := Started{Entry: i, At: max(e.fault.Start.At, e.skipped), EndedEarly: e.endedEarly, Nodes: slices.Clone(e.nodes)}
+		s.Event, s.Asked, s.Kept = e.fault.Start.Event, e.asked, slices.Clone(e.kept)
+		if e.fault.Bounded && e.fault.Lasts() {
+			s.EndEvent = e.fault.End.Event
+		}
 		s.Files, s.After, s.FirstBoot = slices.Clone(e.files), e.aimedAt, e.firstBoot
 		for _, g := range e.groups {
 			s.Groups = append(s.Groups, slices.Clone(g))

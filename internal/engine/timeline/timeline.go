@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/workload"
+	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
@@ -25,12 +26,10 @@ type timeline struct {
 	// woken says that the waiting will be tried again within the current event's time.
 	woken  bool
 	closed bool
-	// changes are the entries that changed links or timeouts and are in force, in the order they started.
-	changes []int
+	// faults is the run's record. It has every entry that has acted.
+	faults *fault.Record
 	// configured lists the entries that have changed options, in the order they started.
 	configured []int
-	// crashedBy and pausedBy say which entry, counted from 1, did so last, so that its end undoes nothing else.
-	crashedBy, pausedBy []int
 	// healed are the nodes for which no change is in force any more; see [liveness].
 	healed []bool
 	// beyond is why the nodes cannot do something that was asked of them, "" for nothing; see [Play.Beyond].
@@ -50,15 +49,14 @@ const (
 	done
 )
 
-// entry is an entry of the timeline, and what it did.
+// entry is the state of one entry of the timeline.
 type entry struct {
 	*script.Entry
-	// actedIn and undoneIn are the events that executed and undid the action, or 0.
-	actedIn, undoneIn sim.EventID
-	place             int
-	phase             phase
-	// started is when it did.
-	started time.Duration
+	// fault has the entry's window and effects. It is in the record unless the entry is an await or was skipped.
+	fault fault.Fault
+	phase phase
+	// skipped is when the entry was due, if the subject could not execute it.
+	skipped time.Duration
 	// endedEarly is when `until` ended it, or 0.
 	endedEarly time.Duration
 	// nodes are those it changed, or all whom it concerns where it concerns links; groups a partition's.
@@ -66,28 +64,17 @@ type entry struct {
 	asked  raft.NodeID // with once_at
 	groups [][]raft.NodeID
 	cuts   []sim.CutID
-	// effects counts what it did; an entry that did nothing was not exercised.
-	effects int
-	// stalled is set once the entry has made a sync wait.
-	stalled bool
+	// kept lists the nodes that another fault still kept down or paused when the entry ended.
+	kept []raft.NodeID
 	// beyond says why the Raft under test cannot do it, "" when it can.
 	beyond string
 	// writes is how many writes had been acknowledged when it started, acknowledged how many were while it lasted.
 	writes, acknowledged uint64
 	burst                *workload.Burst
-	// faults is what the disks had failed when it started; once it is undone, what they failed while it lasted.
-	faults int
-	// disturbed is [timeline.disturbed] at the start of a `network` entry, and undisturbed is set if it ended with that.
-	disturbed   uint64
-	undisturbed bool
 	// leftQuorum is set for a partition in which some node reaches a quorum.
 	leftQuorum bool
-	// dropped is the count of cut messages at the start of a partition, and once it is undone, the increase since.
-	dropped uint64
 	// met says what was under way when it started, a bit for each metric from Candidacies on.
 	met uint8
-	// futile, if set, is the reason why the entry may have had no effect.
-	futile string
 	// awaited tests the events for an armed await, and occurred counts the matches by node ID.
 	awaited  func(operator.Occurrence) bool
 	occurred []int
@@ -105,14 +92,14 @@ type entry struct {
 }
 
 func (t *timeline) init(p *Play) {
-	t.p = p
+	t.p, t.faults = p, p.World.Faults()
 	t.awaits.nodes = map[string]raft.NodeID{}
 	t.entries = make([]entry, len(p.Scenario.Timeline))
 	for i := range t.entries {
-		t.entries[i] = entry{Entry: &p.Scenario.Timeline[i], place: i}
+		e := &t.entries[i]
+		e.Entry = &p.Scenario.Timeline[i]
+		e.fault = fault.Fault{Origin: fault.Timeline, Entry: i, Kind: countedAs(e.Action), Bounded: e.Trigger.Ends()}
 	}
-	t.crashedBy = make([]int, len(p.Watch.Nodes())+1)
-	t.pausedBy = make([]int, len(p.Watch.Nodes())+1)
 	if p.caps.Has(capability.Operated) {
 		t.servers = make([]operated, len(p.Watch.Nodes())+1)
 	}
@@ -221,7 +208,7 @@ func (t *timeline) start(i int) {
 		return
 	}
 	if a, ok := e.Action.(script.Await); ok {
-		e.phase, e.started = done, t.p.World.Now()
+		e.phase = done
 		t.p.happened(a.Verb())
 		t.arm(e, a)
 		return
@@ -233,7 +220,7 @@ func (t *timeline) start(i int) {
 	if e.phase == waiting {
 		t.p.Watch.Note("line %d: %s starts late, now that a node matches its selector", e.Position.Line, e.Action.Verb())
 	}
-	e.phase, e.started = active, t.p.World.Now()
+	e.phase = active
 	e.writes = t.p.clients.Counts().Written
 	t.p.happened(e.Action.Verb())
 	for m := script.Candidacies; m <= script.Gets; m++ {
@@ -244,15 +231,16 @@ func (t *timeline) start(i int) {
 	t.ask(e)
 	if e.beyond != "" {
 		t.p.Watch.Note("line %d: %s is skipped: %s", e.Position.Line, e.Action.Verb(), e.beyond)
-		e.phase = done
+		e.phase, e.skipped = done, t.p.World.Now()
 		return
 	}
-	e.actedIn = t.p.World.Event()
-	t.act(e)
+	e.fault.Nodes = e.nodes
+	t.faults.Apply(t.faults.Open(&e.fault), func() { t.act(e) })
+	t.faults.Settle(&e.fault)
 	t.p.acted()
 	switch {
 	case e.Trigger.For > 0:
-		t.p.World.At(e.started+e.Trigger.For, func() { t.end(i) })
+		t.p.World.At(e.fault.Start.At+e.Trigger.For, func() { t.end(i) })
 	case e.Trigger.Kind != script.During:
 		e.phase = done
 	}
@@ -265,8 +253,7 @@ func (t *timeline) end(i int) {
 		t.waiting = slices.DeleteFunc(t.waiting, func(w int) bool { return w == i })
 	}
 	if e.phase == active {
-		e.undoneIn = t.p.World.Event()
-		t.undo(e)
+		t.faults.Apply(&e.fault, func() { t.undo(e) })
 		t.p.acted()
 		e.acknowledged = t.p.clients.Counts().Written - e.writes
 		e.phase = done
@@ -274,18 +261,18 @@ func (t *timeline) end(i int) {
 }
 
 // site names the random draws of an entry.
-func (e *entry) site() string { return fmt.Sprintf("timeline entry %d", e.place+1) }
+func (e *entry) site() string { return fmt.Sprintf("timeline entry %d", e.fault.Entry+1) }
 
 // bind picks whom the entry is for.
 func (t *timeline) bind(e *entry) bool {
 	var ok bool
 	switch a := e.Action.(type) {
 	case script.Crash:
-		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.Nodes)
+		e.nodes, ok = t.p.bind(e.site(), keptNode).group(&a.Nodes)
 	case script.Pause:
-		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.Nodes)
+		e.nodes, ok = t.p.bind(e.site(), keptNode).group(&a.Nodes)
 	case script.Stop:
-		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.Nodes)
+		e.nodes, ok = t.p.bind(e.site(), keptNode).group(&a.Nodes)
 	case script.Upgrade:
 		e.nodes, ok = t.p.bind(e.site(), bornNode).group(&a.Nodes)
 	case script.Run:

@@ -102,7 +102,7 @@ timeline:
   - {during: 2s..2500ms, crash: n1}
   - {at: 3s, pause: n1}               # by another entry, for good
 `, sim.EventPause, sim.EventResume, sim.EventCrash, sim.EventBoot)
-	require.Equal(t, []string{"1s n1 pauses", "2s n1 crashes", "2.5s n1 boots", "3s n1 pauses"}, lines)
+	require.Equal(t, []string{"1s n1 pauses", "2s n1 crashes", "2.5s n1 boots", "2.5s n1 pauses"}, lines)
 }
 
 // Where windows touch, the end of one comes before the start of the next, so that they do not overlap.

@@ -17,13 +17,13 @@ func (t *timeline) fireTimeouts(e *entry) {
 		own := n.Configuration()
 		switch {
 		case p.Watch.Hidden():
-			e.effects++
+			e.fault.Effects++
 		case n.Seen.Role == raft.Leader:
-			e.futile = "a leader has no election timer"
+			e.fault.Futile = "a leader has no election timer"
 		case !p.Watch.Members.Voter(id) && (own == nil || !own.Voter(id)):
-			e.futile = "a node without a vote has no election timer"
+			e.fault.Futile = "a node without a vote has no election timer"
 		default:
-			e.effects++
+			e.fault.Effects++
 		}
 	}
 }

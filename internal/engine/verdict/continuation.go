@@ -246,7 +246,7 @@ func (c *continuation) restart(id raft.NodeID) {
 	boots := w.Boots(id)
 	w.At(w.Now()+c.r.scenario.Cluster.ElectionTimeout.Max, func() {
 		if w.Boots(id) == boots {
-			w.Restart(id)
+			w.Revive(id)
 		}
 	})
 }

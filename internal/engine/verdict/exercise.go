@@ -28,6 +28,9 @@ func (r *Run) omissions() []noeffect.Note {
 			add("leader", fmt.Sprintf(" within %d terms", l.Terms), fmt.Sprintf("there was no %s to count from", l.Of))
 		}
 	}
+	if r.expect.noFailover {
+		add(string(script.Failover), "", "no leader was lost, so there was no failover to measure")
+	}
 	if reason := r.progress.shortfall(); reason != "" {
 		add(noeffect.Liveness, "", reason)
 	}

@@ -22,6 +22,8 @@ type expectations struct {
 	others []string
 	// warnings describe periods that an expectation has left out.
 	warnings []string
+	// noFailover is set if a limit on the failover has had no period without a leader to apply to.
+	noFailover bool
 	// timed are those with a time, in its order; end those without, in the order of the file.
 	timed []judgement
 	end   []func()

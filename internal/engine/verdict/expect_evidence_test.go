@@ -141,7 +141,7 @@ func TestUnmeasuredWaitForFirstLeaderIsReported(t *testing.T) {
 		r := runUserFile(t, split+"expect: {"+measure+`: "< 1s"}`)
 		require.Len(t, r.Warnings, 1)
 		require.Contains(t, r.Warnings[0], "add during: 0s..4s")
-		require.Empty(t, r.NotExercised)
+		require.Equal(t, measure == "failover", len(r.NotExercised) > 0, "no leader is lost")
 		r = runUserFile(t, split+"expect: {during: 0s..4s, "+measure+`: "< 1s"}`)
 		require.Equal(t, scenarios.Violation, r.Verdict)
 		require.Empty(t, runUserFile(t, split+"expect: {"+measure+`: "< 5s"}`).Warnings)

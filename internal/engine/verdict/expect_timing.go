@@ -86,6 +86,8 @@ func (x *expectations) checkTiming(want *script.Timing, w *measure.Window) {
 		r.lacksEvidence(script.TimingHolds,
 			fmt.Sprintf("there was no leader, but the limit on %s exceeds the time measured", want.Measure))
 	default:
+		permitsOne := want.Measure == script.Failover && want.Limits[0].Longest() > 0
+		x.noFailover = x.noFailover || permitsOne && w.Failover.Length == 0
 		x.warnOfUnmeasuredStart(want, w.From)
 	}
 }

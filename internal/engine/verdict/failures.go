@@ -75,7 +75,7 @@ func (r *Run) newFailure(f *observe.Finding, earlier []Failure) Failure {
 	if r.watch == nil {
 		return one
 	}
-	one.Faults, one.Requested = addFaults(r.play.Faults(), r.provocation.injected), r.requested()
+	one.Faults, one.Requested = r.play.Faults(), r.requested()
 	for _, id := range f.Nodes {
 		role := raft.Follower // of a node that does not exist
 		if int(id) <= len(r.watch.Nodes()) {

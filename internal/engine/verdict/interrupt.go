@@ -19,6 +19,5 @@ func (r *Run) interrupt(want script.Interrupt) {
 	if p.interruption != nil {
 		return
 	}
-	report, faults := provoke.Interrupt(r.provokeEnv(), want)
-	p.interruption, p.faults = report, addFaults(p.faults, faults)
+	p.interruption = provoke.Interrupt(r.provokeEnv(), want)
 }

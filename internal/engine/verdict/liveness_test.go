@@ -274,7 +274,7 @@ func TestWhatNoCoreCanDoIsProven(t *testing.T) {
 		"a majority's disks have rotted": {
 			"timeline: [{at: 1s, crash: all}, {at: 1s, disk: {rot: log}, on: [n1, n2]}]", "no quorum of n1 n2 n3 has its data: the disk of n1 and n2 was erased or is damaged"},
 		"timers are alike": {
-			"cluster: {election_timeout: 150ms}", "leave no time for a round trip"},
+			"cluster: {election_timeout: 150ms}", "too close together for one candidate to get ahead"},
 		"timers leave no room": {
 			"cluster: {election_timeout: 51ms..100ms, heartbeat: 50ms}", "leave no time for a round trip"},
 	} {

@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/engine/workload"
+	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
@@ -40,6 +41,8 @@ type progress struct {
 	// probe is the new client, or nil. symptom is the outage that it was started to confirm, if any.
 	probe   workload.Probe
 	symptom string
+	// livelock describes the packets that have made the check fail before its bound, or is "".
+	livelock string
 	// term and elections are the run's totals when the second half of the wait began.
 	term      raft.Term
 	elections uint64
@@ -351,14 +354,16 @@ func (p *progress) outage() (symptom string, never bool) {
 	return "", false
 }
 
-// calmSince returns when the last timeline entry started or ended.
+// calmSince returns when a fault of the scenario or of its Go code last started or ended.
 func (p *progress) calmSince() (last time.Duration) {
-	for _, st := range p.r.play.Started() {
-		trigger := &p.r.scenario.Timeline[st.Entry].Trigger
-		if trigger.Kind == script.During {
-			last = max(last, trigger.To)
+	for _, f := range p.r.play.World.Faults().All() {
+		// Only the progress check ends a fault after the duration, unless the scenario has planned that end.
+		if (f.Origin == fault.Timeline || f.Origin == fault.Code) && f.Start.At <= p.r.scenario.Duration {
+			last = max(last, f.Start.At)
+			if f.Bounded || f.End.At < p.r.scenario.Duration {
+				last = max(last, f.End.At)
+			}
 		}
-		last = max(last, st.At+trigger.For)
 	}
 	return last
 }

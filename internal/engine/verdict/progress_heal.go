@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
+	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
@@ -56,9 +57,12 @@ func (p *progress) checkHealed(all bool, limit time.Duration) bool {
 func (p *progress) choose(all bool) bool {
 	r := p.r
 	if c := &r.scenario.Cluster; p.maxLatency() < 1 {
-		p.giveUp(exemptTimeouts, fmt.Sprintf(
-			"election timeouts of %v to %v with heartbeats every %v leave no time for a round trip",
-			c.ElectionTimeout.Min, c.ElectionTimeout.Max, c.Heartbeat))
+		why := fmt.Sprintf("with heartbeats every %v leave no time for a round trip", c.Heartbeat)
+		if c.ElectionTimeout.Max-c.ElectionTimeout.Min <= 4*timeline.SyncMax {
+			why = "are too close together for one candidate to get ahead; widen election_timeout"
+		}
+		p.giveUp(exemptTimeouts, fmt.Sprintf("election timeouts of %v to %v %s",
+			c.ElectionTimeout.Min, c.ElectionTimeout.Max, why))
 		r.cannotCheck(script.Progress, capability.Gap{
 			Reason: "the timeouts leave no time for a round trip", Remedy: "widen election_timeout",
 		})
@@ -128,7 +132,9 @@ func (p *progress) link() sim.Link {
 }
 
 // heal makes the chosen nodes and the links between them healthy, and nothing else.
-func (p *progress) heal() {
+func (p *progress) heal() { p.r.play.World.Faults().As(fault.Baseline, p.restore) }
+
+func (p *progress) restore() {
 	r, w, link := p.r, p.r.play.World, p.link()
 	r.play.ForgetChanges() // a membership change in progress is for the quorum to finish
 	p.healed = true
@@ -191,12 +197,17 @@ func (p *progress) isolate() {
 		}
 	}
 	w.Heal()
-	for _, l := range severed {
-		w.Cut(l.from, l.to)
+	if len(severed)+len(added) == 0 {
+		return
 	}
-	for _, l := range added {
-		p.cuts = append(p.cuts, w.Cut(l.from, l.to))
-	}
+	w.Faults().Apply(w.Faults().Open(&fault.Fault{Origin: fault.Liveness, Kind: "cut"}), func() {
+		for _, l := range severed {
+			w.Cut(l.from, l.to)
+		}
+		for _, l := range added {
+			p.cuts = append(p.cuts, w.Cut(l.from, l.to))
+		}
+	})
 }
 
 // reconnect undoes the cuts that isolate added.
@@ -234,9 +245,11 @@ func (p *progress) restartAborted() (restarted bool) {
 		disk := w.Disk(id)
 		killed := disk
 		killed.Unsynced = sim.FateKept
-		w.SetDisk(id, killed)
-		w.Crash(id)
-		w.SetDisk(id, disk)
+		w.Faults().Apply(w.Faults().Open(&fault.Fault{Origin: fault.Liveness, Kind: "crash"}), func() {
+			w.SetDisk(id, killed)
+			w.Crash(id)
+			w.SetDisk(id, disk)
+		})
 		w.Restart(id)
 		p.exempt(exemptAborted)
 		restarted = true

@@ -109,6 +109,8 @@ func (p *progress) fail(s stall) {
 	f.Stall, f.Leader = p.classify(s)
 	f.From, f.Bound, f.Text = p.begun, p.within, f.Expand(s.symptom)
 	switch {
+	case p.livelock != "":
+		f.OtherText = p.livelock
 	case p.symptom != "" && f.Name != "":
 		f.Text = clientStalls[f.Name].symptom
 		f.OtherText = p.symptom + f.Expand(", and a new client was not served within {bound}: ")

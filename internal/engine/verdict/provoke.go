@@ -1,13 +1,12 @@
 package verdict
 
 import (
-	"slices"
 	"time"
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/provoke"
-	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
+	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/rule"
@@ -20,12 +19,9 @@ type provocation struct {
 	// wants lists the [script.Audit], [script.Rule] and [script.Interrupt] expectations in file order.
 	wants    []script.Want
 	evidence []rule.Evidence
-	faults   []timeline.Fault
-	// injected is like faults, but includes the test in progress.
-	injected []timeline.Fault
 	// auditAt is when the audit began, or 0.
 	auditAt time.Duration
-	// writesLimitedTo is [provoke.Transfer.LimitedTo] of the audit.
+	// writesLimitedTo is the result of the audit's [provoke.SnapshotTransfer].
 	writesLimitedTo int
 	// skipped is set if the run did not take place, because its rule cannot be tested.
 	skipped bool
@@ -85,40 +81,44 @@ func (r *Run) provoke() {
 		if r.over() {
 			return
 		}
-		var faults []timeline.Fault
-		switch want := want.(type) {
+		switch faults := r.play.World.Faults(); want := want.(type) {
 		case script.Audit:
-			p.auditAt = r.Now()
-			r.transferSnapshot(want)
-			if r.over() {
-				return
-			}
-			faults = provoke.Audit(r.provokeEnv(), want)
+			faults.As(fault.Audit, func() { r.audit(want) })
 		case script.Interrupt:
-			r.interrupt(want)
+			faults.As(fault.Interruption, func() { r.interrupt(want) })
 		case script.Rule:
-			if r.opts.sighting != nil {
-				*r.opts.sighting, r.brokenOff = provoke.TryLoad(r.provokeEnv(), want), true
-				return
-			}
-			var evidence *rule.Evidence
-			r.continuation.tested = rule.Named(want.Name)
-			evidence, faults = provoke.Rule(r.provokeEnv(), want)
-			r.continuation.tested = nil
-			if failed := r.continuation.endedTest(rule.Named(want.Name)); failed != "" {
-				evidence.Situations, evidence.Remedy = nil, ""
-				evidence.Reason = "not tested: " + failed + " failed first and disabled this check"
-			}
-			if f := r.watch.Finding(); f != nil && f.Kind == observe.Violated && evidence.Total() == 0 {
-				evidence.Reason = "the run failed first with " + failureID(f, r.continuation.passed)
-			}
-			p.evidence = append(p.evidence, *evidence)
+			faults.As(fault.Rule, func() { r.testRule(want) })
 		}
-		p.faults = addFaults(p.faults, faults)
 	}
 	if !r.over() {
 		r.checkOutcomes()
 	}
+}
+
+func (r *Run) audit(want script.Audit) {
+	r.provocation.auditAt = r.Now()
+	r.transferSnapshot(want)
+	if !r.over() {
+		provoke.Audit(r.provokeEnv(), want)
+	}
+}
+
+func (r *Run) testRule(want script.Rule) {
+	if r.opts.sighting != nil {
+		*r.opts.sighting, r.brokenOff = provoke.TryLoad(r.provokeEnv(), want), true
+		return
+	}
+	r.continuation.tested = rule.Named(want.Name)
+	evidence := provoke.Rule(r.provokeEnv(), want)
+	r.continuation.tested = nil
+	if failed := r.continuation.endedTest(rule.Named(want.Name)); failed != "" {
+		evidence.Situations, evidence.Remedy = nil, ""
+		evidence.Reason = "not tested: " + failed + " failed first and disabled this check"
+	}
+	if f := r.watch.Finding(); f != nil && f.Kind == observe.Violated && evidence.Total() == 0 {
+		evidence.Reason = "the run failed first with " + failureID(f, r.continuation.passed)
+	}
+	r.provocation.evidence = append(r.provocation.evidence, *evidence)
 }
 
 // TryLoad runs the scenario of a rule only to see whether its load leads to a snapshot. The run continues after
@@ -134,9 +134,8 @@ func TryLoad(sc *script.Scenario, under *subject.Subject, canceled func() error)
 
 // transferSnapshot compares the replicas before the audit's restarts can repair a wrongly installed snapshot.
 func (r *Run) transferSnapshot(want script.Audit) {
-	p, before := &r.provocation, r.watch.SnapshotsSent()
-	transfer := provoke.SnapshotTransfer(r.provokeEnv(), want)
-	p.faults, p.writesLimitedTo = addFaults(p.faults, transfer.Faults), transfer.LimitedTo
+	before := r.watch.SnapshotsSent()
+	r.provocation.writesLimitedTo = provoke.SnapshotTransfer(r.provokeEnv(), want)
 	if r.watch.SnapshotsSent() > before {
 		r.compareDigests()
 	}
@@ -160,11 +159,9 @@ func (r *Run) provokeEnv() provoke.Env {
 		Play: r.play, Subject: r.opts.Subject, RunUntil: r.playUntil, Heal: p.healVoters,
 		CompareDigests: r.compareDigestsNow,
 		AnsweredEarly:  func() bool { return r.continuation.answers != "" },
+		Unhealed:       func() string { return p.lack },
 		Preceded:       func(clause string) { r.provocation.preceded = clause },
 		Interrupting:   func(clause string) { r.provocation.interrupting = clause },
-		Injected: func(kind string) {
-			r.provocation.injected = addFaults(r.provocation.injected, []timeline.Fault{{Kind: kind, Asked: 1, Fired: 1}})
-		},
 		DisabledBy: func(k *failure.Kind, origin failure.Origin) string {
 			return r.continuation.invalidatedBy(&observe.Finding{Property: k.Check, Code: k.Code, Origin: origin})
 		},
@@ -207,19 +204,4 @@ func (p *progress) healVoters() bool {
 	}
 	p.heal()
 	return r.playUntil(r.Now())
-}
-
-// addFaults returns the sum of two lists of counts.
-func addFaults(to, more []timeline.Fault) []timeline.Fault {
-	to = slices.Clone(to)
-	for _, f := range more {
-		i := slices.IndexFunc(to, func(other timeline.Fault) bool { return other.Kind == f.Kind })
-		if i < 0 {
-			to = append(to, f)
-			continue
-		}
-		to[i].Asked += f.Asked
-		to[i].Fired += f.Fired
-	}
-	return to
 }

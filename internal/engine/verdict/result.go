@@ -231,7 +231,7 @@ func (r *Run) sumUp(res *Result) {
 	res.SnapshotsSent, res.Shown = w.SnapshotsSent(), w.Capabilities().Have
 	res.States, res.Faults, res.Meetings = w.States(), r.play.Faults(), r.play.Meetings()
 	if p := &r.provocation; len(p.wants) > 0 {
-		res.Faults, res.Rules, res.AuditAt = addFaults(res.Faults, p.faults), p.evidence, p.auditAt
+		res.Rules, res.AuditAt = p.evidence, p.auditAt
 		res.Interruption = p.interruption
 	}
 	res.AllFaults = res.Faults

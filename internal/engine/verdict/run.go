@@ -111,6 +111,7 @@ type Run struct {
 	watch    *observe.Watch
 	expect   expectations
 	progress progress
+	storms   []storm
 
 	replication replication
 
@@ -207,6 +208,7 @@ func (r *Run) build() error {
 			Promises:  o.Subject.Capabilities().Has(capability.Reference) && o.Boot == nil && o.Advance == nil,
 			Subject:   r.otherRaft(),
 			Continues: r.continuation.continues, Exited: r.continuation.exited, Canceled: r.pollCanceled,
+			Storm: r.noteStorm,
 		},
 	})
 	if err != nil {

@@ -37,6 +37,11 @@ func Of(r *recording.Run, v *narrative.Violation, cause narrative.Cause) *Figure
 		s.at++
 	}
 	id := v.Property + "/" + v.Code
+	if id == earlyAnswer {
+		if f := s.acknowledgements(); f != nil {
+			return f
+		}
+	}
 	if pair, ok := pairs[id]; ok {
 		return s.pair(pair)
 	}

@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
+	"raftsim/internal/wire"
 	"raftsim/raft"
 )
 
@@ -59,6 +60,34 @@ var minorities = map[string]minority{
 
 func (s scene) minority(m minority) *Figure {
 	return &Figure{Caption: s.Prose(m.caption), Quorums: []Quorum{s.quorum(s.Prose(m.title), s.Group, s.Voters)}}
+}
+
+const earlyAnswer = "committed-entries/answered-before-commit"
+
+// acknowledgements shows the nodes that a leader knew to have an entry when it answered the entry's client. It returns
+// nil if they are a majority, or if the messages do not show them.
+func (s scene) acknowledgements() *Figure {
+	leader := s.track(s.Node).At(s.at)
+	if leader.Role != raft.Leader {
+		return nil
+	}
+	holders := []raft.NodeID{s.Node}
+	for _, t := range s.run.Traffic {
+		if t.Event > s.at || t.Kind != wire.AppendReply || !t.Delivered || t.To != s.Node || t.Rejected {
+			continue
+		}
+		if t.Append.Term == 0 {
+			return nil
+		}
+		if t.Append.Term == leader.Term && t.Append.End >= s.Index {
+			holders = append(holders, t.From)
+		}
+	}
+	q := s.quorum(s.Prose("{node} answers the client"), holders, s.run.Voters(s.at)...)
+	if !q.Short {
+		return nil
+	}
+	return &Figure{Caption: s.Prose(tooFewAcks.caption), Quorums: []Quorum{q}}
 }
 
 // quorum gives a seat to every voter and every node that has run. It counts the support in each set of voters.

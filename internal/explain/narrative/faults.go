@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
+	injection "raftsim/internal/fault"
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
@@ -18,20 +19,40 @@ import (
 // A fault can matter without being on a chain of causes: a partition leaves a log stale, a long timeout keeps a node
 // from campaigning. An explanation therefore accounts for every action before the failure, as a step or in a list.
 
-// fewActions is the number of actions up to which each is a step. Shrunk scenarios are usually within it.
-const fewActions = 10
+const (
+	// fewActions is the number of timeline entries up to which each is a step. Shrunk scenarios are usually within it.
+	fewActions = 10
+	// lastFaults is the number of a test's latest faults that are steps. The earlier ones belong to other situations.
+	lastFaults = 4
+)
 
-// addActions makes steps of the actions before an event, if there are few. An action that is a step for any reason has
-// its end shown too, so that it does not appear to be still in force.
+// addActions makes steps of the actions before an event that are most likely to matter. An action that is a step for
+// any reason has its end shown too, so that it does not appear to be still in force.
 func addActions(f *finder, end int) {
 	addDiskFaults(f)
-	actions := f.actionsUpTo(end)
+	actions, scripted, later := f.actionsUpTo(end), 0, 0
 	for _, a := range actions {
-		if _, shown := f.steps[a.From]; !shown && len(actions) > fewActions {
+		if a.Fault == nil || !a.Fault.Origin.Test() {
+			scripted++
+		}
+	}
+	for _, a := range slices.Backward(actions) {
+		ended, relevant := a.To >= 0 && a.To <= end, scripted <= fewActions
+		if t := a.Fault; t != nil && t.Origin.Test() {
+			if t.Steers() {
+				continue // the lanes show it
+			}
+			later++
+			relevant = later <= lastFaults || t.Step != "" || t.Kind == injection.Activity || t.Lasts() && !ended
+		}
+		if _, shown := f.steps[a.From]; !shown && !relevant {
 			continue
 		}
 		events := outcome(f.query, a.From)
-		if a.To >= 0 && a.To <= end {
+		if ended && a.Fault != nil && f.Events[a.To].Kind != recording.Script {
+			ended = false // its end has no record of its own
+		}
+		if ended {
 			events = append(events, outcome(f.query, a.To)...)
 		}
 		for _, i := range events {
@@ -44,7 +65,7 @@ func addActions(f *finder, end int) {
 // or else the event itself.
 func outcome(q query, i int) []int {
 	replaceable := !slices.ContainsFunc(q.Actions, func(a recording.Action) bool {
-		switch a.Entry.Action.(type) {
+		switch a.Scripted().(type) {
 		case script.FireTimeout, script.Restart:
 			return false
 		case script.Crash, script.Wipe:
@@ -64,21 +85,32 @@ func outcome(q query, i int) []int {
 	return events
 }
 
-// otherFaults lists the faults before an event that are not among the steps. A repeated entry gets one line.
+// otherFaults lists the faults before an event that are not among the steps. A repeated entry gets one line, and so
+// does each kind of the faults that are no entries.
 func otherFaults(q query, end int, steps []int) []string {
 	var lines []string
 	if text := background(q); text != "" {
 		lines = append(lines, text)
 	}
 	var rounds [][]recording.Action
-	index := map[script.Position]int{}
+	type series struct {
+		script.Position
+		kind string
+	}
+	index := map[series]int{}
 	for _, a := range q.actionsUpTo(end) {
 		if slices.Contains(steps, a.From) || slices.Contains(steps, outcome(q, a.From)[0]) {
 			continue
 		}
-		k, ok := index[a.Entry.Position]
-		if !ok || a.Entry.Round == 0 {
-			k, index[a.Entry.Position] = len(rounds), len(rounds)
+		var s series
+		if a.Entry != nil {
+			s.Position = a.Entry.Position
+		} else {
+			s.kind = a.Fault.Kind
+		}
+		k, ok := index[s]
+		if !ok || a.Entry != nil && a.Entry.Round == 0 {
+			k, index[s] = len(rounds), len(rounds)
 			rounds = append(rounds, nil)
 		}
 		rounds[k] = append(rounds[k], a)
@@ -90,8 +122,12 @@ func otherFaults(q query, end int, steps []int) []string {
 		if a.To >= 0 && a.To <= end {
 			when = "from " + q.timeOf(a.From) + " to " + q.timeOf(a.To)
 		}
-		if len(r) > 1 {
+		switch {
+		case len(r) == 1:
+		case a.Entry != nil:
 			when += fmt.Sprintf(" (last of %d repetitions)", len(r))
+		default:
+			when += fmt.Sprintf(" (last of %d %s faults)", len(r), a.Fault.Kind)
 		}
 		lines = append(lines, when+": "+a.Text)
 	}
@@ -183,11 +219,13 @@ func noteRestart(f *finder, i int) {
 // addConditions adds the faults in force at an event that no node's state shows.
 func addConditions(f *finder, at int) {
 	for _, a := range f.actionsUpTo(at) {
-		switch a.Entry.Action.(type) {
+		hidden := a.Fault != nil && len(a.Fault.Links) > 0
+		switch a.Scripted().(type) {
 		case script.SetNetwork, script.SetTimers, script.SetApply, script.Hold, script.Cut:
-			if a.To < 0 || a.To > at {
-				f.add(a.From, cause)
-			}
+			hidden = true
+		}
+		if hidden && (a.To < 0 || a.To > at) {
+			f.add(a.From, cause)
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/explain/words"
-	"raftsim/internal/util/printable"
+	injection "raftsim/internal/fault"
 )
 
 const ruleCheckUnderLock = "in Raft, a node checks its term, role and log in the same critical section in which it " +
@@ -61,11 +61,5 @@ func resumedThread(f *finder, v *Violation) Diagnosis {
 }
 
 func stallSite(s *observe.Stall) string {
-	switch {
-	case s.Path != "":
-		return "in a sync of " + printable.Text(s.Path)
-	case s.Function != "":
-		return "before a lock in " + printable.Text(s.Function)
-	}
-	return "before a lock"
+	return injection.Stall{Path: s.Path, Function: s.Function}.String()
 }

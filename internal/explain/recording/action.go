@@ -6,13 +6,16 @@ import (
 
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/explain/words"
+	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 )
 
-// Action is a timeline entry that started during the run.
+// Action is a timeline entry that started during the run, or another fault that has had an effect.
 type Action struct {
+	// Either Entry or Fault is set.
 	Entry *script.Entry
+	Fault *fault.Fault
 	// From and To are the indexes of the events that started and ended it. To is -1 if it did not end.
 	From, To int
 	Text     string
@@ -20,6 +23,14 @@ type Action struct {
 	Nodes []raft.NodeID
 	// Groups are the sides of a partition, or the senders and receivers of an action on links.
 	Groups [][]raft.NodeID
+}
+
+// Scripted returns the action of a timeline entry, or nil for another fault.
+func (a *Action) Scripted() script.Action {
+	if a.Entry == nil {
+		return nil
+	}
+	return a.Entry.Action
 }
 
 // resolveActions describes the events in which timeline entries started and ended. It runs once, at the end, because

@@ -35,6 +35,8 @@ type Recorder struct {
 	skipped uint64
 	parts   []string
 	notes   []string
+	// narrated reports that the notes describe the current record better than its parts, because a test has logged them.
+	narrated bool
 	// cuts are the links that were cut in the event under way: whom each node does not reach any more.
 	cuts map[raft.NodeID][]raft.NodeID
 	// reset lists the nodes whose clocks have returned to normal speed in the current event.
@@ -89,6 +91,7 @@ func (r *Recorder) Listen(o verdict.Options) verdict.Options {
 		r.begin(run)
 		r.settle()
 		r.resolveActions()
+		r.resolveFaults()
 		r.powerFailures()
 		r.FileErrors, r.Stall = r.run.World().FileErrors(), observe.StallOf(r.run.World().Faults().LastStall())
 		for i := range r.Spells {
@@ -134,10 +137,18 @@ func (r *Recorder) each(run *verdict.Run, e *sim.Event) {
 		r.add(e)
 		return
 	}
-	if e.At > r.now {
+	if r.unrecorded(e.At) {
 		r.interject(e.At)
 	}
 	r.part(e)
+}
+
+// unrecorded reports whether a change at a time is made between two events, and has no record yet.
+func (r *Recorder) unrecorded(at time.Duration) bool {
+	if r.current == 0 {
+		return at > r.now
+	}
+	return at > r.now || r.run.World().Faults().Now().Between && !(r.open && r.Events[r.main].between)
 }
 
 // interject starts a record for something that the testbed does between events. It shares the previous event's ID.
@@ -145,7 +156,8 @@ func (r *Recorder) interject(at time.Duration) {
 	r.settle()
 	r.gap(at)
 	r.main, r.open, r.now = len(r.Events), true, at
-	r.Events = append(r.Events, Event{ID: r.current, At: at, Kind: Script, Text: r.Texts.Phrase(words.Acts)})
+	acts := r.Texts.Phrase(words.Acts)
+	r.Events = append(r.Events, Event{ID: r.current, At: at, Kind: Script, Text: acts, between: true})
 }
 
 // gap stands for the events that were not written down, and has what they did to nodes.
@@ -272,8 +284,13 @@ func (r *Recorder) log(at time.Duration, id raft.NodeID, line string) {
 		}
 		return
 	}
-	if r.current != 0 && (at > r.now || strings.HasPrefix(line, livenessNote)) {
-		r.interject(at)
+	if r.current != 0 {
+		liveness := strings.HasPrefix(line, livenessNote)
+		if liveness || r.unrecorded(at) {
+			r.interject(at)
+		}
+		_, origin := r.run.World().Faults().Acting()
+		r.narrated = r.narrated || r.open && r.Events[r.main].Kind == Script && (liveness || origin.Test())
 	}
 	r.notes = append(r.notes, line)
 }
@@ -290,7 +307,7 @@ func (r *Recorder) settle() {
 	if r.open && (len(r.parts) > 0 || len(r.notes) > 0) {
 		e := &r.Events[r.main]
 		text := r.parts
-		if len(text) == 0 || len(r.notes) > 0 && strings.HasPrefix(r.notes[0], livenessNote) {
+		if len(text) == 0 || r.narrated {
 			text = nil
 			for _, note := range r.notes {
 				text = append(text, words.Scenario(note))
@@ -302,7 +319,7 @@ func (r *Recorder) settle() {
 		}
 		e.Text, e.effects = r.Texts.Phrase(said), len(r.parts) > 0
 	}
-	r.parts, r.notes, r.incidental = r.parts[:0], r.notes[:0], false
+	r.parts, r.notes, r.incidental, r.narrated = r.parts[:0], r.notes[:0], false, false
 	if !r.open {
 		return // what it did shows with the next event that is written down
 	}

@@ -25,7 +25,7 @@ type Run struct {
 	Texts  Texts
 	// Last is the id of the run's last event.
 	Last uint64
-	// Scenario is the scenario that ran, and Actions are its timeline entries in the order in which they started.
+	// Scenario is the scenario that ran, and Actions are the faults of the run in the order in which they started.
 	Scenario *script.Scenario
 	Actions  []Action
 	// Output is the merged log of all nodes, without OmittedLines. It is empty for the built-in Raft, whose log lines
@@ -83,6 +83,8 @@ type Event struct {
 
 	// effects reports that Text lists the effects of the event, such as the nodes that crashed.
 	effects bool
+	// between reports that the record is of changes that were made after the event with its ID.
+	between bool
 	// spelled reports that the event delivers a decoded message for which the built-in Raft has no equivalent.
 	spelled bool
 }
@@ -155,6 +157,9 @@ func (r *Run) Place(id uint64) int {
 // PlaceOfCrash returns the index of the record of a power failure, or -1. A crash between two events has the ID of the
 // earlier one, but a record of its own.
 func (r *Run) PlaceOfCrash(p *sim.PowerFailure) int {
+	if i := r.interjection(uint64(p.Event), p.At); i >= 0 && r.Nodes[p.Node-1].At(i-1).Up {
+		return i
+	}
 	first := r.Place(uint64(p.Event))
 	for i := first; i >= 0 && i < len(r.Events) && r.Events[i].ID == uint64(p.Event); i++ {
 		if r.Events[i].At >= p.At {
@@ -162,6 +167,17 @@ func (r *Run) PlaceOfCrash(p *sim.PowerFailure) int {
 		}
 	}
 	return first
+}
+
+// interjection returns the index of the record of what was done at a time, between an event and the next one, or -1.
+func (r *Run) interjection(event uint64, at time.Duration) int {
+	i, _ := slices.BinarySearchFunc(r.Events, event, func(e Event, id uint64) int { return cmp.Compare(e.ID, id) })
+	for ; i < len(r.Events) && r.Events[i].ID == event; i++ {
+		if r.Events[i].between && r.Events[i].At == at {
+			return i
+		}
+	}
+	return -1
 }
 
 // CausedBy returns the index of an event's cause, or -1.

@@ -40,6 +40,8 @@ const (
 	NoMajority
 	// Timeouts is an election timeout that differs from the cluster's.
 	Timeouts
+	// Impeded is a hold, a cut of only some messages, or a stall.
+	Impeded
 )
 
 // lasts ends a node's open spell of a kind, and begins a new one unless text is "".

@@ -105,7 +105,12 @@ func encode(r *recording.Run, p *Page, told []step) ([]byte, error) {
 		if c := r.CausedBy(i); c >= 0 {
 			cause = i - c
 		}
-		d.Kind, d.Node, d.From, d.Client = append(d.Kind, int(e.Kind)), append(d.Node, int(e.Node)), append(d.From, int(e.From)), append(d.Client, e.Client)
+		from := e.From
+		if len(r.Traffic) > 0 && e.Kind == recording.Message && e.Packet() {
+			from = raft.None // beside the arrows of decoded messages, a packet's would look like a message
+		}
+		d.Kind, d.Node = append(d.Kind, int(e.Kind)), append(d.Node, int(e.Node))
+		d.From, d.Client = append(d.From, int(from)), append(d.Client, e.Client)
 		d.Cause = append(d.Cause, cause)
 		if e.RPC == raft.MsgRequestPreVote || e.RPC == raft.MsgPreVoteReply {
 			d.PreVotes = append(d.PreVotes, i)

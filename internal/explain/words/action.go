@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/timeline"
+	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 )
@@ -108,7 +109,22 @@ func ActionEnd(e *script.Entry, s *timeline.Started) string {
 	case script.SetTimeouts:
 		what = "timeout change"
 	}
-	return fmt.Sprintf("the %s that began at %s ends", what, Duration(s.At))
+	text := fmt.Sprintf("the %s that began at %s ends", what, Duration(s.At))
+	if len(s.Kept) > 0 {
+		text += ", but another fault still applies to " + List(s.Kept)
+	}
+	return text
+}
+
+// Fault describes a fault that is no timeline entry.
+func Fault(f *fault.Fault) string {
+	if f.Steers() {
+		return "the clock of " + List(f.Nodes) + " changes its pace, which decides who campaigns first"
+	}
+	if f.Step != "" {
+		return "at the step " + f.Step + ", " + f.Text
+	}
+	return f.Text
 }
 
 func join(a script.Join, s *timeline.Started) string {

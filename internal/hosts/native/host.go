@@ -264,7 +264,7 @@ func (h *Host) Crashed(err *ExitError) {
 	w := h.Env.World()
 	w.At(w.Now()+restartDelay, func() {
 		if d := w.Disk(h.ID); errors.Is(w.GaveUp(h.ID), err) && h.diskFailed() && !d.Failing() {
-			w.Restart(h.ID)
+			w.Revive(h.ID)
 		}
 	})
 }

@@ -24,7 +24,7 @@ func TestStormDetection(t *testing.T) {
 		var link traffic
 		timeouts, storm := raft.Timeouts{ElectionMax: 9 * time.Second, Heartbeat: c.heartbeat}, false
 		for now := time.Duration(0); now < 3*stormPackets*c.packet && !storm; now += c.packet {
-			storm = link.add(now, int64(now/c.request), timeouts) != nil
+			storm = link.add(now, int64(now/c.request), timeouts) > 0
 		}
 		assert.Equal(t, c.storm, storm, name)
 	}

@@ -176,6 +176,13 @@ func (n *node) onAppendReply(peer string, request appendRequest, reply appendRep
 		n.acknowledge(peer, end)
 		return
 	}
+	if rejectionLoop.on {
+		if !p.probing || request.PrevLogIndex == p.next-1 && len(request.Entries) == 0 {
+			p.probing = true
+			n.replicate(peer)
+		}
+		return
+	}
 	if rejectionsAddUp.on {
 		p.next--
 		return

@@ -154,6 +154,7 @@ var (
 	leaderCompacts       = options.add("leader-compacts", "only a leader compacts its log")
 	timerCompacts        = options.add("timer-compacts", "a node looks at its snapshot threshold only every five minutes")
 	compactionRemovesLog = options.add("compaction-removes-log", "a bug: compaction removes the log before it saves it")
+	rejectionLoop        = options.add("rejection-loop", "a bug: a rejected append is sent again at once, unchanged")
 	timeoutDrawnOnce     = options.add("timeout-drawn-once", "a node draws its election timeout when it starts")
 )
 

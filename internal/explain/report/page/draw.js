@@ -327,14 +327,14 @@ class Drawing {
     const { pen, c } = this;
     const a = Math.max(this.x(s.from), this.label - 5), z = Math.min(s.to < 0 ? this.x(this.run.size - 1) + 12 : this.x(s.to), this.wide + 5);
     if (z < this.label || a > this.wide || z - a < 0.5) return;
-    const colour = { [CUT]: c.cut, [CLOCK]: c.candidate, [STANDING]: c.good }[s.kind] ?? c.down;
+    const colour = { [CUT]: c.cut, [IMPEDED]: c.cut, [CLOCK]: c.candidate, [STANDING]: c.good }[s.kind] ?? c.down;
     pen.fillStyle = colour;
     pen.globalAlpha = 0.16;
     pen.fillRect(a, y, z - a, 15);
     pen.globalAlpha = 1;
     pen.fillRect(a, y, Math.min(3, z - a), 15);
     const text = s.text.replace(/^n\d+'s /, ''), at = Math.max(a, this.label);
-    this.words([text, text.split(' from ')[0]], at + 8, y + 8, z - at - 12, c.ink, '11px system-ui, sans-serif');
+    this.words([text, text.split(/: | from | before | in a /)[0]], at + 8, y + 8, z - at - 12, c.ink, '11px system-ui, sans-serif');
   }
 
   // logs draws the end of a node's log where it has changed, as the paper does: a box for each entry, with its term.

@@ -7,7 +7,7 @@ const [OTHER, BOOT, CRASH, SCRIPT, ELECTION, TIMER, SYNC, WAKE, REQUEST, ANSWER,
 const isMessage = kind => kind >= ASK && kind <= MESSAGE;
 const ROLES = ['follower', 'pre-candidate', 'candidate', 'leader'];
 // Kinds of spell, in the order of spell.go.
-const [BY_SCENARIO, CUT, CLOCK, DISK] = Array(4).keys();
+const [BY_SCENARIO, CUT, CLOCK, DISK, , , IMPEDED] = Array(7).keys();
 // STANDING is the kind of the periods in which a node is not simply a voter.
 const STANDING = -1;
 // Flags of a node that does not report its log, or its role.

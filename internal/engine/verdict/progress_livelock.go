@@ -1,0 +1,86 @@
+package verdict
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/fault"
+	"raftsim/raft"
+)
+
+// Servers that retry without a delay make the bound of the progress check too expensive to wait for. Their host reports
+// each long series of such packets as a [failure.RetryStorm]. This file decides when the series prove a livelock.
+
+// blindStorms is the number of series without progress that prove a livelock if nothing shows what the packets do. One
+// is enough if the messages show that a follower keeps rejecting appends, and that its leader does not back up.
+const blindStorms = 4
+
+var stuckLivelock = stuck("livelock", "", "")
+
+// storm follows the series of packets on one link, for as long as the cluster is healthy and nothing advances.
+type storm struct {
+	link  fault.Link
+	state stormState
+	// since is the end of the series at which that state was first seen, and started the clients' requests until then.
+	since   time.Duration
+	started uint64
+	// series and packets count what has followed.
+	series  int
+	packets uint64
+}
+
+// stormState has all that would change if the packets were of use. A leader's search for a follower's last matching
+// entry may take one round trip for each entry, and lowers rejected.
+type stormState struct {
+	last, rejected, commit raft.Index
+	answered               uint64
+}
+
+// noteStorm receives a series of packets that has just ended.
+func (r *Run) noteStorm(f failure.Fields) {
+	if r.continuation.availability != "" { // no further stall would be reported
+		r.play.World.Stop()
+		return
+	}
+	p := &progress{r: r, begun: r.Now() - f.Duration}
+	p.selectRunning()
+	link := fault.Link{From: f.Peer, To: f.Node}
+	k := slices.IndexFunc(r.storms, func(s storm) bool { return s.link == link })
+	if k < 0 {
+		k, r.storms = len(r.storms), append(r.storms, storm{})
+	}
+	s, counts := &r.storms[k], r.play.Workload().Counts()
+	stalled, state, needed := p.stormStall(link)
+	if s.link != link || s.state != state || p.obstacle() != "" || r.play.World.Faults().ChangedSince(s.since) {
+		*s = storm{link: link, state: state, since: r.Now(), started: counts.Started}
+		return
+	}
+	s.series, s.packets = s.series+1, s.packets+f.Count
+	if stalled.kind == nil && counts.Started > s.started && p.clientObstacle() == "" {
+		stalled = stall{kind: stuckLivelock, symptom: "no request has been answered"}
+	}
+	if stalled.kind == nil || s.series < needed {
+		return
+	}
+	f.Count, f.Duration = s.packets, (r.Now() - s.since).Round(time.Millisecond)
+	p.begun, p.within = s.since, r.Now()-s.since
+	p.livelock = f.Expand("{peer} has sent {node} {count} packets within {duration}, in a tight loop: ")
+	p.fail(stalled)
+	r.play.World.Stop()
+}
+
+// stormStall returns what the cluster lacks, the state that has to change, and for how many series it may stay the same.
+func (p *progress) stormStall(link fault.Link) (s stall, state stormState, series int) {
+	if len(p.nodes) == 0 {
+		return stall{}, stormState{}, blindStorms
+	}
+	s = p.stall()
+	leader, follower := s.fields.Peer, s.fields.Node
+	between := link == fault.Link{From: leader, To: follower} || link == fault.Link{From: follower, To: leader}
+	if w := p.wire(follower); between && p.onWire() && w.IndexesKnown && w.RejectedAt > p.begun {
+		return s, stormState{last: p.lastIndex(follower), rejected: w.LowestRejected}, 1
+	}
+	answered := p.r.play.Workload().Counts().Answered
+	return s, stormState{last: p.shortestLog(), commit: p.r.watch.Commit, answered: answered}, blindStorms
+}
