@@ -51,12 +51,18 @@ func (r *Recorder) resolveActions() {
 		}
 		rewritten[i] = true
 	}
+	ends := map[int]fault.Moment{}
+	for _, f := range r.run.World().Faults().All() {
+		if f.Origin == fault.Timeline {
+			ends[f.Entry] = f.End
+		}
+	}
 	for _, s := range started {
 		a := Action{Entry: &r.Scenario.Timeline[s.Entry], From: r.recordOf(s.Event), To: -1, Nodes: s.Nodes, Groups: s.Groups}
 		a.Text = words.Action(a.Entry, &s)
 		describe(a.From, a.Entry, &s, a.Text)
 		if s.EndEvent != 0 {
-			a.To = r.recordOf(s.EndEvent)
+			a.To = r.placeOf(ends[s.Entry])
 			describe(a.To, a.Entry, &s, words.ActionEnd(a.Entry, &s))
 		}
 		r.Actions = append(r.Actions, a)
