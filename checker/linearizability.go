@@ -111,6 +111,7 @@ type Outcome struct {
 	labels        Labels
 	culprit       *Culprit
 	culpritHandle int
+	contention    *contention
 	timeline      []timelineRow
 }
 

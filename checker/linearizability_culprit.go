@@ -78,6 +78,9 @@ func (o Outcome) describeCulprit() string {
 			action += "succeeded"
 		}
 	}
+	if o.contention != nil {
+		return fmt.Sprintf("client %s%s (%s), but %s", c.Client, action, where, o.describeContention())
+	}
 	if len(listed) == 0 {
 		return fmt.Sprintf("client %s%s (%s), which no order of the operations allows", c.Client, action, where)
 	}
@@ -183,6 +186,9 @@ func (w *work) diagnose(out *Outcome, ops []handled, start string, since time.Du
 		}
 	}
 	ops[at] = op
+	if op.Op == kv.CAS && op.Result.Swapped && op.Result.Value == op.Expect && slices.Contains(possible, op.Expect) {
+		out.contention = d.contentionOf(at)
+	}
 	out.culprit, out.culpritHandle, out.timeline = c, op.handle, timelineAround(ops, at, possible)
 }
 
