@@ -182,6 +182,12 @@ func (s *shrinker) begin(f scenarios.File) error {
 		return fmt.Errorf("the scenario cannot be written as a file: %w", err)
 	}
 	res := s.run(s.now, s.seed)
+	if res.Verdict == scenarios.Pass {
+		// The rewritten scenario skips an expectation that cannot be checked, but the user's file does not.
+		if original := s.run(f, s.seed); original.Verdict == scenarios.Inconclusive {
+			res = original
+		}
+	}
 	switch res.Verdict {
 	case scenarios.Pass:
 		return ErrPasses

@@ -1,6 +1,8 @@
 package shrink_test
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -210,4 +212,15 @@ func TestABudgetEndsTheSearch(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, scenarios.Pass, f.Run(m.Seeds[0].First, scenarios.Options{}).Verdict)
 	}
+}
+
+func TestInconclusiveRunIsNotCalledAPass(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "x.yaml")
+	text := "name: x\nduration: 1s\nclients: {count: 1}\nexpect: [{interrupt: write, step: start, fault: file-error}]\n"
+	require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
+	f, err := scenarios.Load(path)
+	require.NoError(t, err)
+	_, err = shrink.Shrink(f, 1, shrink.Options{})
+	require.NotErrorIs(t, err, shrink.ErrPasses)
+	require.ErrorContains(t, err, "cannot check")
 }

@@ -188,6 +188,10 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 		s.Sayf("%v\n", err)
 		return Exit(ExitInconclusive)
 	}
+	if reason := whyInconclusive(&original); err != nil && reason != "" {
+		s.Sayf("%s with seed %d: the run is inconclusive, so there is nothing to shrink: %s\n", file.Path, seed, reason)
+		return Exit(ExitInconclusive)
+	}
 	if errors.Is(err, shrink.ErrPasses) {
 		s.Sayf("%s with seed %d: %v\n", file.Path, seed, err)
 		return Exit(ExitNothingRan)
@@ -216,6 +220,17 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 		return Exit(ExitInconclusive)
 	}
 	return nil
+}
+
+// whyInconclusive returns the reason why a run neither failed nor made its test, or "".
+func whyInconclusive(r *scenarios.Result) string {
+	switch {
+	case r.Verdict == scenarios.Inconclusive:
+		return r.Line()
+	case r.Verdict == scenarios.Pass && r.Missed != nil:
+		return r.Missed.Check + " was not tested: " + r.Missed.Reason
+	}
+	return ""
 }
 
 func EntriesOf(n int) string {
