@@ -48,7 +48,7 @@ type Row struct {
 	Runs, Events, Commits uint64
 	CommitsUnknown        bool
 	Virtual, Wall         time.Duration
-	// Skipped is the reason why a row without runs has none, or "" after an interruption.
+	// Skipped is the reason why a row lacks some or all of its runs, or "" after an interruption.
 	Skipped Skip
 	// Example is the first run with the most severe new failure, or nil.
 	Example *scenarios.Result
@@ -71,7 +71,7 @@ type Row struct {
 	breaches, knownBreaches codeCounts
 	// stage is set if the row belongs to a later stage of the default run.
 	stage *stage
-	// planned counts the runs that sweeps were given. limited is set if the stage's limit has left some out.
+	// planned counts the runs that the row was to get. limited is set if the stage's limit has left some out.
 	planned uint64
 	limited bool
 }

@@ -136,8 +136,14 @@ func (r *Row) activityOutcome() (outcome, text string) {
 	if r.limited {
 		text += "; reached the limit of system calls"
 	}
+	if r.cutShort() {
+		text += "; " + r.whyCutShort()
+	}
 	if a.Incomplete > 0 {
-		return rule.Partly, fmt.Sprintf("%s; in %s, %s", text, countRuns(uint64(a.Incomplete)), a.Reason)
+		text += fmt.Sprintf("; in %s, %s", countRuns(uint64(a.Incomplete)), a.Reason)
+	}
+	if a.Incomplete > 0 || r.cutShort() {
+		return rule.Partly, text
 	}
 	return Passed, text
 }
@@ -313,6 +319,9 @@ func (s *activitySweep) rowOf(activity string) *Row {
 // try runs some trials, each in the row of its activity.
 func (s *activitySweep) try(ctx context.Context, trials ...interruption.Trial) {
 	if s.err != nil || s.stopped || s.stage != nil && s.blocked || ctx.Err() != nil || len(trials) == 0 {
+		for _, t := range trials {
+			s.rowOf(t.Activity).planned++ // so that the row shows that they are missing
+		}
 		return
 	}
 	var jobs []scenarios.Job

@@ -86,12 +86,20 @@ func (r *Row) caseOutcome() (outcome, text string) {
 		return NotTested, r.Untested()
 	case len(r.auditFailures) > 0:
 		return rule.Partly, "the case took place, but the audit after it failed in " + r.auditFailures.describe(of)
+	case r.cutShort():
+		return rule.Partly, fmt.Sprintf("%d of %s passed; %s", r.Runs, countRuns(r.planned), r.whyCutShort())
 	case r.limited:
 		return Passed, fmt.Sprintf("%d of %s, up to the limit of system calls: %s",
 			r.happened, countRuns(r.planned), cmp.Or(r.instance, r.Case.Happened))
 	}
 	return Passed, of(r.happened) + ": " + cmp.Or(r.instance, r.Case.Happened)
 }
+
+// cutShort reports whether the command ended before some planned runs of the row. The limit of a stage does not count,
+// because it is part of the plan.
+func (r *Row) cutShort() bool { return r.Runs < r.planned && !r.limited }
+
+func (r *Row) whyCutShort() string { return "the rest did not run: " + r.Skipped.String() }
 
 // ruleOutcome returns the outcome of a rule's row, and a clause that backs it.
 func (r *Row) ruleOutcome() (outcome, text string) {

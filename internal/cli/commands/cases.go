@@ -16,8 +16,7 @@ import (
 
 // printResults prints the table of scenarios or the lines of the cases, and then the lines of the rules.
 func (t *Table) printResults(s Streams) {
-	later := mergeLines(t.stageLines(), "later-stage test", s.brevity)
-	lines := slices.Concat(t.ruleLines(s.brevity), t.OtherLines(), later)
+	lines := slices.Concat(t.ruleLines(s.brevity), t.OtherLines(), t.stageLines(s.brevity))
 	switch {
 	case !t.OnlyCases():
 		t.Print(s)

@@ -197,13 +197,16 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 	}
 }
 
+// otherSeeds lists a group's runs after its example. A run of another scenario has that scenario's path, because
+// trials and variants of a file share their name.
 func otherSeeds(g *fuzz.Group) string {
 	var own, others []string
 	for _, f := range g.Failures[1:] {
-		if seed := strconv.FormatUint(f.Seed, 10); f.Name == g.Failures[0].Name {
+		seed, path := strconv.FormatUint(f.Seed, 10), scenarioOfCommand(f.Replay)
+		if path == scenarioOfCommand(g.Failures[0].Replay) {
 			own = append(own, seed)
 		} else {
-			others = append(others, seed+" ("+f.Name+")")
+			others = append(others, seed+" ("+path+")")
 		}
 	}
 	text := strings.Join(append(own, others...), ", ")

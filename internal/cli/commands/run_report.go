@@ -49,7 +49,7 @@ func (r *runner) report(ctx context.Context, skipped skippedScenarios) error {
 func (r *runner) fitToScreen(out Streams, interrupted bool, untested string) brevity {
 	limit := screenLines
 	if len(r.failed.Groups) == 0 {
-		limit = min(limit, passLines+len(r.table.stageLines()))
+		limit = min(limit, passLines+len(r.table.stageLines(0)))
 	}
 	for out.brevity = mergePasses; out.brevity < mergeFailures; out.brevity++ {
 		if out.brevity == mergeIncomplete { // only a full screen justifies leaving warnings out

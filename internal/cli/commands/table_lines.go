@@ -30,7 +30,7 @@ func (t *Table) ruleLines(b brevity) []assess.Line {
 }
 
 // stageLines returns the lines of the later stages. The stages that did not start share one.
-func (t *Table) stageLines() (lines []assess.Line) {
+func (t *Table) stageLines(b brevity) (lines []assess.Line) {
 	skipped, reason := t.SkippedStages(), ""
 	for _, r := range t.Rows {
 		switch {
@@ -41,7 +41,8 @@ func (t *Table) stageLines() (lines []assess.Line) {
 			lines = append(lines, r.Line())
 		}
 	}
-	lines = shareLines(lines, "test")
+	// Lines are merged first, because a line that stands for several tests must not be counted as one.
+	lines = shareLines(mergeLines(lines, "later-stage test", b), "test")
 	switch len(skipped) {
 	case 0:
 		return lines
@@ -110,7 +111,7 @@ func shareLines(lines []assess.Line, noun string) (shared []assess.Line) {
 		var names []string
 		for _, other := range lines[i:] {
 			if same(other) {
-				names = append(names, other.Name)
+				names = append(names, cmp.Or(other.Name, other.Title))
 			}
 		}
 		if len(names) > 1 {
