@@ -3,7 +3,6 @@ package formats
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/util/compressed"
 	"raftsim/raft/kv"
 )
 
@@ -59,9 +59,12 @@ func watchFiles(operations []string) ([]string, error) {
 		return nil, nil
 	}
 	report := filepath.Dir(filepath.Dir(operations[0]))
-	paths, err := fs.Glob(os.DirFS(report), "client-*/watch.json")
-	for i, path := range paths {
-		paths[i] = filepath.Join(report, path)
+	clients, err := fs.Glob(os.DirFS(report), "client-*")
+	var paths []string
+	for _, client := range clients {
+		if path := compressed.Find(filepath.Join(report, client, "watch.json")); path != "" {
+			paths = append(paths, path)
+		}
 	}
 	return paths, err
 }
@@ -84,14 +87,14 @@ func readEtcdFile[T any, R etcdRecord[T]](path, name string, memory uint64) ([]R
 		return nil, err
 	}
 	defer func() { _ = file.Close() }() // read-only
-	in, err := plain(&guard{in: file, memory: memory})
+	in, err := newSource(file, Options{Memory: memory})
 	if err != nil {
 		return nil, err
 	}
 	return decodeEtcd[T, R](in, name)
 }
 
-func readEtcd(in io.Reader, _ *guard) (*History, error) {
+func readEtcd(in *source) (*History, error) {
 	ops, err := decodeEtcd[etcdOperation](in, "")
 	if err != nil {
 		return nil, err

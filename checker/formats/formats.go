@@ -14,6 +14,7 @@ import (
 	"golang.org/x/text/encoding/unicode/utf32"
 
 	"raftsim/checker"
+	"raftsim/internal/util/compressed"
 )
 
 // TransactionError reports a transaction with several operations, which cannot be checked key by key.
@@ -27,39 +28,87 @@ func (e *TransactionError) Error() string {
 		"so use Elle for this workload", e.Text)
 }
 
-// Read reads a history in any supported format, encoded as UTF-8, UTF-16 or UTF-32. Its lines may be numbered, as by
-// cat -n or grep -n. Errors include the line number.
-func Read(in io.Reader) (*History, error) { return ReadWithin(in, 0) }
+// Read reads a history in any supported format, encoded as UTF-8, UTF-16 or UTF-32. It may be compressed with gzip or
+// bzip2, have a terminal's escape sequences in it, and have its lines numbered, as by cat -n or grep -n. Errors include
+// the line number.
+func Read(in io.Reader) (*History, error) { return ReadWith(in, Options{}) }
 
 // ReadWithin is like [Read], but returns an error once the heap exceeds memory bytes. 0 means no limit.
 func ReadWithin(in io.Reader, memory uint64) (*History, error) {
-	g := &guard{in: in, memory: memory}
-	r, err := plain(g)
+	return ReadWith(in, Options{Memory: memory})
+}
+
+// Options configure [ReadWith].
+type Options struct {
+	// Memory is the limit of [ReadWithin].
+	Memory uint64
+	// LockValue says what the value of a lock operation in Jepsen's formats means. If it is empty, the value is ignored,
+	// and [History.Assumptions] and [History.Ambiguity] report when that affects the verdict.
+	LockValue LockValue
+}
+
+// LockValue is a meaning of the value with which a lock is acquired or released.
+type LockValue string
+
+const (
+	// LockValueName says that the value names the lock.
+	LockValueName LockValue = "name"
+	// LockValueIgnore says that the value is something else, such as the owner.
+	LockValueIgnore LockValue = "ignore"
+)
+
+// ReadWith is like [Read], with options.
+func ReadWith(in io.Reader, o Options) (*History, error) {
+	if !slices.Contains([]LockValue{"", LockValueName, LockValueIgnore}, o.LockValue) {
+		return nil, fmt.Errorf("LockValue %q is unknown, want %s or %s", o.LockValue, LockValueName, LockValueIgnore)
+	}
+	src, err := newSource(in, o)
 	if err != nil {
 		return nil, err
 	}
-	begin, err := r.Peek(sniffed)
+	begin, err := src.Peek(sniffed)
 	if err != nil && err != io.EOF {
 		return nil, err
 	}
 	f := formatOf(begin)
-	h, err := f.read(r, g)
+	h, err := f.read(src)
 	if err != nil {
 		return nil, err
 	}
 	h.Format = f.name
+	src.escapes.report(h)
 	return h, nil
 }
 
 // sniffed is how much of a history is looked at to tell its format.
 const sniffed = 64 << 10
 
-// plain returns the input as UTF-8, without byte-order marks and line numbers, and with lines that end in a line feed.
-func plain(in io.Reader) (*bufio.Reader, error) {
-	r, err := utf8Text(in)
+// source is the text of a history: decompressed, in UTF-8, without byte-order marks, escape sequences and line numbers,
+// and with lines that end in a line feed.
+type source struct {
+	*bufio.Reader
+	options Options
+	guard   *guard
+	escapes *escapeFilter
+}
+
+func newSource(in io.Reader, o Options) (*source, error) {
+	in, err := compressed.NewReader(in)
 	if err != nil {
 		return nil, err
 	}
+	src := &source{options: o, guard: &guard{in: in, memory: o.Memory}}
+	text, err := utf8Text(src.guard)
+	if err != nil {
+		return nil, err
+	}
+	src.escapes = &escapeFilter{in: text}
+	src.Reader, err = plainLines(bufio.NewReaderSize(src.escapes, sniffed))
+	return src, err
+}
+
+// plainLines returns text without line numbers, and with lines that end in a line feed.
+func plainLines(r *bufio.Reader) (*bufio.Reader, error) {
 	begin, err := r.Peek(sniffed)
 	if err != nil && err != io.EOF {
 		return nil, err
@@ -100,7 +149,7 @@ func utf8Text(in io.Reader) (*bufio.Reader, error) {
 // format is a file format for histories.
 type format struct {
 	name string
-	read func(r io.Reader, g *guard) (*History, error)
+	read func(*source) (*History, error)
 }
 
 var (
@@ -120,7 +169,7 @@ var (
 	porcupineLine = regexp.MustCompile(`^\s*(INFO|WARN)\s+jepsen\.\S+\s+-\s`)
 )
 
-func readOwn(r io.Reader, _ *guard) (*History, error) {
+func readOwn(r *source) (*History, error) {
 	h, err := checker.ReadHistory(r)
 	if err != nil {
 		return nil, err
@@ -130,12 +179,12 @@ func readOwn(r io.Reader, _ *guard) (*History, error) {
 }
 
 func jepsen(name string, d dialect) format {
-	return format{name, func(r io.Reader, g *guard) (*History, error) {
+	return format{name, func(r *source) (*History, error) {
 		text, err := io.ReadAll(r)
 		if err != nil {
 			return nil, err
 		}
-		return readJepsen(text, d, g)
+		return readJepsen(text, d, r)
 	}}
 }
 

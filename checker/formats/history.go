@@ -33,6 +33,11 @@ type History struct {
 	nilAsAbsent *checker.History
 	// byRevision is an etcd report with revisions in place of times. It must be linearizable too.
 	byRevision *checker.History
+	// alternatives and premises record the choices that the file leaves open. namedLocks is the alternative in which the
+	// values of lock operations name the locks, or nil.
+	alternatives []alternative
+	premises     []premise
+	namedLocks   *History
 }
 
 // note adds a note about n things, unless n is 0.
@@ -116,7 +121,7 @@ func (h *History) Assumptions(out checker.Outcome, initial string, budget int) (
 			assumptions = append(assumptions, "a read of nil is always legal, as in Knossos; otherwise "+strict.String())
 		}
 	}
-	return assumptions
+	return append(assumptions, h.openChoices(out, budget)...)
 }
 
 func shellWord(s string) string {

@@ -41,31 +41,49 @@ type operation struct {
 // maxErrors is the number of errors that are reported for one history.
 const maxErrors = 10
 
-// jepsenHistory converts events to a history.
+// jepsenHistory converts events to a history, in one reading.
 type jepsenHistory struct {
 	eventLog
+	reading
+	ambiguities
 	codec
-	tuples bool
-	ops    []operation
-	failed int
-	errs   []error
+	dialect dialect
+	ops     []operation
+	failed  int
+	errs    []error
 }
 
-func readJepsen(text []byte, d dialect, g *guard) (*History, error) {
-	j := jepsenHistory{eventLog: eventLog{guard: g}, codec: codec{floats: !d.json}}
+func readJepsen(text []byte, d dialect, src *source) (*History, error) {
+	j := jepsenHistory{eventLog: eventLog{guard: src.guard}, dialect: d}
 	if err := d.read(&j.eventLog, text); err != nil {
 		return nil, err
 	}
 	if err := checkWorkload(j.events); err != nil {
 		return nil, err
 	}
-	j.tuples = independent(j.events)
-	j.match()
-	j.events = nil
-	j.inferType()
-	if len(j.errs) > 0 {
-		return nil, errors.Join(j.errs...)
+	j.reading = reading{tuples: independent(j.events), lockNames: src.options.LockValue == LockValueName}
+	if err := j.interpret(); err != nil {
+		return nil, err
 	}
+	if !j.hasAlternatives() {
+		j.events = nil // frees their memory for the history
+	}
+	h := j.history()
+	j.addAlternatives(h, src.options.LockValue)
+	return h, nil
+}
+
+// interpret turns the events into operations.
+func (j *jepsenHistory) interpret() error {
+	j.floats = !j.dialect.json
+	j.match()
+	j.inferType()
+	return errors.Join(j.errs...)
+}
+
+// history returns the history of the operations, with its notes.
+func (j *jepsenHistory) history() *History {
+	d := j.dialect
 	// Knossos has no delete. Where there is one, nil can only mean that the key is absent.
 	nilIsAbsent := d.porcupine || j.data != registers ||
 		slices.ContainsFunc(j.ops, func(o operation) bool { return operationOf(o.f) == kv.Delete })
@@ -86,6 +104,7 @@ func readJepsen(text []byte, d dialect, g *guard) (*History, error) {
 	}
 	j.times.report(h)
 	h.note(j.failed, "failed operation", "left out: :fail means that it did not happen")
+	h.note(j.refused, "lock operation", "that returned false left out")
 	h.note(nilReads, "read", "of nil not checked: Knossos accepts nil in any state")
 	if nilReads > 0 {
 		h.nilAsAbsent = j.build(true)
@@ -93,7 +112,12 @@ func readJepsen(text []byte, d dialect, g *guard) (*History, error) {
 	if len(j.skipped) > 0 {
 		h.note(len(j.skipped), "line", fmt.Sprintf("without an operation ignored, first line %d", slices.Min(j.skipped)))
 	}
-	return h, nil
+	if j.damagedLine > 0 {
+		h.assume(always, "line %d holds no operation", j.damagedLine)
+	}
+	j.ignored.report(h)
+	j.reportMissingKey(h)
+	return h
 }
 
 func (o *operation) readsNil() bool {
@@ -130,21 +154,30 @@ func (j *jepsenHistory) match() {
 			delete(open, e.process)
 		}
 	}
+	lastLock := map[string]*edn.Value{}
 	for i, e := range j.events {
 		if e.kind != "invoke" {
 			continue
 		}
 		o := operation{event: j.unwrap(e), call: time.Duration(i + 1), ret: time.Duration(completions[i] + 1)}
 		o.kind = "info"
-		switch completion := j.events[completions[i]]; {
-		case completions[i] == 0:
-		case completion.kind == "fail":
+		completion := j.events[completions[i]]
+		if completions[i] == 0 {
+			completion.kind = "info"
+		}
+		if completion.kind == "fail" {
 			j.failed++
 			continue
-		case completion.kind == "ok":
-			j.complete(&o, j.unwrap(completion))
 		}
-		j.ops = append(j.ops, o)
+		if isLockOperation(o.f) {
+			j.takeLockArgument(&o, lastLock)
+		} else if operationOf(o.f) == kv.Delete && o.value.Kind != edn.Nil {
+			j.ignored.add("the argument of "+o.f, o.line)
+		}
+		tookEffect := completion.kind != "ok" || j.complete(&o, j.unwrap(completion))
+		if tookEffect {
+			j.ops = append(j.ops, o)
+		}
 	}
 }
 
@@ -182,15 +215,14 @@ func (j *jepsenHistory) unwrapTuple(e event) event {
 
 const keyedCAS = "[key [expected new]] or [key expected new], since the other operations have keys"
 
-// complete merges an :ok event into its invocation.
-func (j *jepsenHistory) complete(o *operation, ok event) {
+// complete merges an :ok event into its invocation. It reports whether the operation took effect.
+func (j *jepsenHistory) complete(o *operation, ok event) bool {
 	if o.key != nil && ok.key != nil && canonical(o.key, j.floats) != canonical(ok.key, j.floats) {
 		j.errorf(ok.line, "the key is %s, but the invocation on line %d has %s", short(ok.key), o.line, short(o.key))
 	}
+	tookEffect := j.takeResult(o, &ok)
 	o.kind, o.line, o.key = "ok", ok.line, cmp.Or(ok.key, o.key)
-	if ok.value.Kind != edn.Nil || operationOf(ok.f) == kv.Get || operationOf(o.f) == kv.Get {
-		o.f, o.value = ok.f, ok.value
-	}
+	return tookEffect
 }
 
 // keyHint names the form for a cas with a key, if a value that was refused may be meant as one.
@@ -206,7 +238,7 @@ func (j *jepsenHistory) inferType() {
 	var appends, writes, elements, keyValue bool
 	for i := range j.ops {
 		o := &j.ops[i]
-		mutex, op := locks(o.f) || unlocks(o.f), operationOf(o.f)
+		mutex, op := isLockOperation(o.f), operationOf(o.f)
 		if mutex && i == 0 {
 			j.data = mutexes
 		}

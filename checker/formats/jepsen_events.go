@@ -27,7 +27,10 @@ type eventLog struct {
 	events []event
 	// skipped has the numbers of the lines that hold no client operation and that the user may have meant as one.
 	skipped []int
-	times   timeOrder
+	// damagedLine is the first skipped line that mentions an invocation or a success, or 0.
+	damagedLine int
+	times       timeOrder
+	ignored     ignoredData
 }
 
 // add appends an event, unless it belongs to the nemesis, Jepsen's fault injector.
@@ -64,8 +67,30 @@ func (l *eventLog) readForms(text []byte) error {
 			return fmt.Errorf("line %d: %w", e.line, err)
 		}
 		l.times.add(&e, &form)
+		l.ignoreOtherFields(&e, &form)
 		if err := l.add(e); err != nil {
 			return err
+		}
+	}
+}
+
+// constrains reports whether an event says what a client asked or observed. Other events usually carry an error.
+func (e *event) constrains() bool {
+	return e.process != "nemesis" && (e.kind == "invoke" || e.kind == "ok")
+}
+
+// ignoreOtherFields records the fields that could change what an event means, such as the name of a register.
+func (l *eventLog) ignoreOtherFields(e *event, form *edn.Value) {
+	if form.Kind != edn.Map || !e.constrains() {
+		return
+	}
+	for i := 0; i < len(form.Items); i += 2 {
+		switch field := name(&form.Items[i]); field {
+		case "process", "type", "f", "value", "key", "time", "index":
+		default:
+			if form.Items[i+1].Kind != edn.Nil {
+				l.ignored.add("the field :"+field, e.line)
+			}
 		}
 	}
 }

@@ -57,4 +57,7 @@ func timeOf(form *edn.Value) (float64, bool) {
 func (o *timeOrder) report(h *History) {
 	h.note(o.contradictions, "event", "whose time contradicts the order of the lines ("+o.example+
 		"): only that order was checked, so sort the events by time if the times are right")
+	if o.contradictions > 0 {
+		h.assume(always, "the order of the lines is right, not :time")
+	}
 }

@@ -28,6 +28,8 @@ func operationOf(f string) kv.Op {
 func locks(f string) bool   { return f == "acquire" || f == "lock" }
 func unlocks(f string) bool { return f == "release" || f == "unlock" }
 
+func isLockOperation(f string) bool { return locks(f) || unlocks(f) }
+
 // swaps reports whether an operation is a compare-and-swap that names its two values.
 func swaps(f string) bool { return operationOf(f) == kv.CAS && !locks(f) && !unlocks(f) }
 

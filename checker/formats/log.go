@@ -2,9 +2,12 @@ package formats
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
+	"regexp"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"raftsim/checker/formats/edn"
 )
@@ -32,26 +35,59 @@ func (l *eventLog) readLines(text []byte, log bool) error {
 		e, value, ok := lineEvent(line)
 		e.line = number
 		switch {
-		case log && !logged && (!ok || !numeric(e.process)), e.process == "", e.process == "nemesis":
+		case e.process == "", e.process == "nemesis":
 			continue
-		case !ok && !log:
-			l.skipped = append(l.skipped, number)
-			continue
-		case !ok:
+		case !ok || log && !logged && !numeric(e.process):
+			l.skipLine(line, number, log)
 			continue
 		case isEventType(e.process) || e.f == "":
 			return fmt.Errorf("line %d: incomplete event, want a process, type, operation and value: 0 :ok :read 1", number)
 		}
-		if len(value) > 0 {
-			var err error
-			if e.value, err = edn.NewReader(value).Form(); err != nil {
-				return fmt.Errorf("line %d: %w", number, err)
-			}
+		if err := l.readValue(&e, value); err != nil {
+			return fmt.Errorf("line %d: %w", number, err)
 		}
 		if err := l.add(e); err != nil {
 			return err
 		}
 	}
+	return nil
+}
+
+// eventInLine matches the process, type and operation of an event anywhere in a line. It does not match the maps in
+// Jepsen's analysis, in which :type precedes the type.
+var eventInLine = regexp.MustCompile(`\d[^\s,]*\s+[^\s,]*:(invoke|ok)[^\s,]*\s+[^\s,]*:\w`)
+
+// skipLine records a line that is no event. The other lines of a log are expected, unless they resemble an event.
+func (l *eventLog) skipLine(line []byte, number int, log bool) {
+	mentionsType := bytes.Contains(line, []byte(":invoke")) || bytes.Contains(line, []byte(":ok"))
+	damaged := mentionsType && eventInLine.Match(line)
+	if damaged {
+		l.damagedLine = cmp.Or(l.damagedLine, number)
+	}
+	if damaged || !log {
+		l.skipped = append(l.skipped, number)
+	}
+}
+
+// readValue reads the value of an event from the rest of its line.
+func (l *eventLog) readValue(e *event, text []byte) (err error) {
+	if len(text) == 0 {
+		return nil
+	}
+	r := edn.NewReader(text)
+	if e.value, err = r.Form(); err != nil {
+		return err
+	}
+	rest := r.Rest()
+	if len(rest) == 0 || !e.constrains() {
+		return nil
+	}
+	if first, _ := utf8.DecodeRune(rest); !unicode.IsSpace(first) && first != ',' {
+		joined, _ := word(rest)
+		return fmt.Errorf("unexpected %q directly after the value %s; remove it, or put the value in quotes",
+			joined, short(&e.value))
+	}
+	l.ignored.add("the text after the value", e.line)
 	return nil
 }
 

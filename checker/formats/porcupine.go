@@ -44,7 +44,7 @@ func otherModel(problem string) error {
 }
 
 // readPorcupine reads a sequence or an array of operations.
-func readPorcupine(in io.Reader, g *guard) (*History, error) {
+func readPorcupine(in *source) (*History, error) {
 	text, err := io.ReadAll(in)
 	if err != nil {
 		return nil, err
@@ -74,7 +74,7 @@ func readPorcupine(in io.Reader, g *guard) (*History, error) {
 		}
 		lines = append(lines, line)
 		if len(lines)%(1<<16) == 0 {
-			if err := g.check(); err != nil {
+			if err := in.guard.check(); err != nil {
 				return nil, err
 			}
 		}

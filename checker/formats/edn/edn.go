@@ -13,6 +13,7 @@ import (
 	"math"
 	"strconv"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 )
 
@@ -117,6 +118,9 @@ func (r *Reader) Form() (Value, error) {
 	return r.form(0)
 }
 
+// Rest returns the text that has not been read.
+func (r *Reader) Rest() []byte { return r.text[r.at:] }
+
 // nests says whether the sequence that begins here is empty, or one of collections.
 func (r *Reader) nests() bool {
 	ahead := Reader{text: r.text, at: r.at + 1}
@@ -214,7 +218,7 @@ func (r *Reader) form(depth int) (Value, error) {
 		if name == "" {
 			return Value{}, errors.New("a colon without a name")
 		}
-		return Value{Kind: Keyword, Text: name}, nil
+		return Value{Kind: Keyword, Text: name}, checkVisible(name)
 	}
 	return r.word()
 }
@@ -313,6 +317,9 @@ func (r *Reader) noBreak() bool { return bytes.HasPrefix(r.text[r.at:], []byte(n
 // word reads a number or a symbol.
 func (r *Reader) word() (Value, error) {
 	text := r.token()
+	if err := checkVisible(text); err != nil {
+		return Value{}, err
+	}
 	switch text {
 	case "":
 		return Value{}, fmt.Errorf("unexpected character %q", r.text[r.at])
@@ -332,6 +339,16 @@ func (r *Reader) word() (Value, error) {
 		text = text[:len(text)-1]
 	}
 	return Value{Kind: Number, Text: Whole(text), Float: strings.ContainsAny(text, ".eE")}, nil
+}
+
+// checkVisible rejects a token with a control or format character, which would differ from a token that looks the same.
+func checkVisible(token string) error {
+	for _, c := range token {
+		if c < ' ' || c > '~' && unicode.In(c, unicode.Cc, unicode.Cf) {
+			return fmt.Errorf("%q contains the invisible character %U; remove it", token, c)
+		}
+	}
+	return nil
 }
 
 // Whole rewrites a whole number such as 1.0 or 1e3 as an integer, and returns any other text unchanged.
