@@ -10,10 +10,8 @@ import (
 	"flag"
 	"fmt"
 	"hash/maphash"
-	"io/fs"
 	"math"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -21,6 +19,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/checker/formats"
+	"raftsim/internal/util/dirwalk"
 	"raftsim/internal/util/cputime"
 	"raftsim/raft/kv"
 )
@@ -38,30 +37,43 @@ func main() {
 	}
 	fmt.Printf("%10s %10s %10s  %-18s %s\n", "read", "raftsim", "porcupine", "verdict", "history")
 	var read, own, other time.Duration
-	for _, root := range flag.Args() {
-		err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-			if err != nil || d.IsDir() {
-				return err
-			}
-			c, err := compare(path, *patience)
-			if err != nil {
-				fmt.Printf("%32s  %-18s %s: %s\n", "", "not checked", path, strings.SplitN(err.Error(), "\n", 2)[0])
-				return nil
-			}
-			verdict := c.verdict.String()
-			if c.porcupine != verdict {
-				verdict += ", porcupine: " + c.porcupine
-			}
-			fmt.Printf("%10s %10s %10s  %-18s %s\n", ms(c.read), ms(c.own), ms(c.other), verdict, path)
-			read, own, other = read+c.read, own+c.own, other+c.other
-			return nil
-		})
+	paths, err := expand(flag.Args())
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	for _, path := range paths {
+		c, err := compare(path, *patience)
 		if err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1)
+			fmt.Printf("%32s  %-18s %s: %s\n", "", "not checked", path, strings.SplitN(err.Error(), "\n", 2)[0])
+			continue
 		}
+		verdict := c.verdict.String()
+		if c.porcupine != verdict {
+			verdict += ", porcupine: " + c.porcupine
+		}
+		fmt.Printf("%10s %10s %10s  %-18s %s\n", ms(c.read), ms(c.own), ms(c.other), verdict, path)
+		read, own, other = read+c.read, own+c.own, other+c.other
 	}
 	fmt.Printf("%10s %10s %10s  total CPU time\n", ms(read), ms(own), ms(other))
+}
+
+// expand replaces each directory by the files under it.
+func expand(args []string) (paths []string, err error) {
+	for _, arg := range args {
+		if info, err := os.Stat(arg); err == nil && !info.IsDir() {
+			paths = append(paths, arg)
+			continue
+		}
+		files, err := dirwalk.Files(arg)
+		if err != nil {
+			return nil, err
+		}
+		for _, f := range files {
+			paths = append(paths, f.Path)
+		}
+	}
+	return paths, nil
 }
 
 func ms(d time.Duration) string { return fmt.Sprintf("%.1fms", float64(d)/float64(time.Millisecond)) }

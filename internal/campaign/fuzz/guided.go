@@ -1,14 +1,15 @@
 package fuzz
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/generate"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
@@ -30,6 +31,8 @@ type kept struct {
 	seed     uint64
 	// fresh is how many states it was the first to reach, picked how often it was gone on from.
 	fresh, picked uint64
+	// path is its file in the corpus directory, or "".
+	path string
 }
 
 const (
@@ -97,44 +100,47 @@ func (g *guided) keep(k kept) {
 	if len(g.corpus) < mostKept {
 		g.corpus = append(g.corpus, k)
 	} else {
+		k.path = cmp.Or(k.path, g.corpus[g.added%mostKept].path)
 		g.corpus[g.added%mostKept] = k
 	}
 	g.added++
 }
 
-// load reads a corpus that was kept before: every scenario of its folder, in the order of their names.
+// load reads the scenarios of an earlier campaign, in the order of their names.
 func (g *guided) load() error {
 	if g.o.Corpus == "" {
 		return nil
 	}
-	entries, err := os.ReadDir(g.o.Corpus)
+	found, err := userfile.Corpus(g.o.Corpus)
 	if errors.Is(err, fs.ErrNotExist) {
 		return os.MkdirAll(g.o.Corpus, 0o777)
 	}
 	if err != nil {
 		return fmt.Errorf("cannot read the corpus: %w", err)
 	}
-	for _, e := range entries { // they are sorted
-		if !strings.HasPrefix(e.Name(), "kept-") || !strings.HasSuffix(e.Name(), ".yaml") {
-			continue
-		}
-		path := filepath.Join(g.o.Corpus, e.Name())
+	for _, path := range found.Paths {
 		f, err := scenarios.Load(path)
 		if err != nil {
 			return fmt.Errorf("cannot read the corpus; remove this file or use another directory:\n%w", err)
 		}
-		g.keep(kept{scenario: f.Scenario, seed: f.Scenario.Seeds[0].First, fresh: 1})
+		g.keep(kept{scenario: f.Scenario, seed: f.Scenario.Seeds[0].First, fresh: 1, path: path})
 	}
 	return nil
 }
 
-// save writes what was kept last into the corpus. There are never more files than worlds in it.
+// save writes the newest scenario to the corpus directory. It replaces only the file of the scenario that it evicted.
 func (g *guided) save() error {
 	if g.o.Corpus == "" {
 		return nil
 	}
 	k := (g.added - 1) % mostKept
-	path := filepath.Join(g.o.Corpus, fmt.Sprintf("kept-%04d.yaml", k))
+	for n := k; g.corpus[k].path == ""; n++ { // the numbers have gaps if the user has deleted files
+		free := filepath.Join(g.o.Corpus, fmt.Sprintf("kept-%04d.yaml", n))
+		if _, err := os.Lstat(free); err != nil {
+			g.corpus[k].path = free
+		}
+	}
+	path := g.corpus[k].path
 	part := path + ".part"
 	if err := os.WriteFile(part, script.Format(g.corpus[k].scenario), 0o666); err != nil {
 		return fmt.Errorf("cannot write the corpus: %w", err)

@@ -4,14 +4,17 @@ package userfile
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io"
+	"io/fs"
 	"os"
 	"regexp"
 	"slices"
 
 	"raftsim/internal/explain"
+	"raftsim/internal/util/compressed"
 	"raftsim/internal/util/yamlfile"
 )
 
@@ -34,25 +37,36 @@ const (
 	Coverage      Kind = "a coverage file"
 	Core          Kind = "a core file"
 	SystemCalls   Kind = "a log of system calls"
+	Archive       Kind = "a compressed file or an archive"
 )
 
-// headSize is the number of bytes by which a file is recognized. It covers a JSON record with a scenario in it.
-const headSize = 1 << 20
+const (
+	// headSize is the number of bytes by which a file is recognized. It covers a JSON record with a scenario in it.
+	headSize = 1 << 20
+	// glanceSize is the number of bytes that are read of a file only to describe it. A tree may have many such files.
+	glanceSize = 64 << 10
+)
 
 // KindOf recognizes a regular file, which need not be valid or complete. Any other or unreadable path is Unknown.
 func KindOf(path string) Kind {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
-		return Unknown // reading a pipe would consume it
-	}
-	file, err := os.Open(path)
+	head, err := readHead(path, headSize)
 	if err != nil {
 		return Unknown
 	}
-	head, err := io.ReadAll(io.LimitReader(file, headSize))
-	if errors.Join(err, file.Close()) != nil {
-		return Unknown
-	}
 	return recognize(head)
+}
+
+// readHead returns the first bytes of a regular file.
+func readHead(path string, size int64) ([]byte, error) {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return nil, cmp.Or(err, fs.ErrInvalid) // reading a pipe would consume it
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	head, err := io.ReadAll(io.LimitReader(file, size))
+	return head, errors.Join(err, file.Close())
 }
 
 var signatures = []struct {
@@ -67,6 +81,9 @@ var signatures = []struct {
 }
 
 func recognize(head []byte) Kind {
+	if compressed.Is(head) {
+		return Archive
+	}
 	if explain.IsTrace(head) {
 		return Trace
 	}

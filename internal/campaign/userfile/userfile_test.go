@@ -61,7 +61,8 @@ func TestScenarios(t *testing.T) {
 	found, err := Scenarios(".", "./known.yaml")
 	require.NoError(t, err)
 	require.Equal(t, Found{
-		Paths: []string{".valid.yaml", "a.yaml", "b/c/d.YML", "b/typo.yaml", "top.yaml"},
-		Notes: []string{"skipped b/server.yaml, which is a configuration file"},
+		Paths:  []string{".valid.yaml", "a.yaml", "b/c/d.YML", "b/typo.yaml", "top.yaml"},
+		Notes:  []string{"skipped b/server.yaml, which is a configuration file"},
+		Others: "skipped 1 other file in .: .editor.yaml",
 	}, found)
 }

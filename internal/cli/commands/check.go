@@ -21,10 +21,11 @@ import (
 
 // checkFlags are those of `raftsim check`.
 type checkFlags struct {
-	json    bool
-	picture Optional[string]
-	budget  Optional[int]
-	initial Optional[string]
+	json      bool
+	picture   Optional[string]
+	budget    Optional[int]
+	initial   Optional[string]
+	lockValue Optional[formats.LockValue]
 }
 
 // mostBudget is as many steps as --budget gives: about a quarter of an hour for one key.
@@ -43,7 +44,7 @@ HISTORY is a file, a directory to search for histories, or "-" for standard inpu
 detected from the content: raftsim's own; EDN, JSON, history.txt or jepsen.log from Jepsen,
 Maelstrom or Knossos; porcupine's test files; or a report directory of etcd's robustness tests.
 Registers, key-value maps, append-only lists and mutexes are supported. The watches in an etcd
-report are checked against etcd's guarantees.
+report are checked against etcd's guarantees. Files may be compressed with gzip, bzip2 or zstd.
 
 raftsim's format has one operation per line:
 
@@ -75,7 +76,16 @@ exhausted, 4 no completed operation.`,
 		fmt.Sprintf("maximum search steps per key (default %d)", checker.DefaultBudget))
 	AddOptional(cmd, &f.initial, "initial", "value", func(v string) (string, error) { return v, nil },
 		"initial value of every key (default: absent; 0 is also tried for a single Jepsen register)")
+	AddOptional(cmd, &f.lockValue, "lock-value", "meaning", readLockValue,
+		"name: a lock operation's value names the lock; ignore: there is one lock")
 	return cmd
+}
+
+func readLockValue(text string) (formats.LockValue, error) {
+	if v := formats.LockValue(text); v == formats.LockValueName || v == formats.LockValueIgnore {
+		return v, nil
+	}
+	return "", fmt.Errorf("want %s or %s", formats.LockValueName, formats.LockValueIgnore)
 }
 
 // checked is the --json record of one history. Operations, From and To describe the conflict, or the part on which
@@ -127,8 +137,9 @@ func check(ctx context.Context, s Streams, paths []string, f checkFlags) error {
 	if limit > 0 {
 		defer debug.SetMemoryLimit(debug.SetMemoryLimit(int64(limit)))
 	}
-	found, err := findHistories(paths)
+	found, searches, err := findHistories(paths)
 	if err != nil {
+		s.SaySkipped(searches...)
 		return err
 	}
 	if len(found) != 1 && f.picture.Value != "" {
@@ -138,6 +149,7 @@ func check(ctx context.Context, s Streams, paths []string, f checkFlags) error {
 		return checkInChild(ctx)
 	}
 	LeaveSignals()
+	s.SaySkipped(searches...)
 	if len(found) == 1 {
 		_, err := checkOne(s, found[0], f, limit, true)
 		return err
@@ -166,7 +178,7 @@ func check(ctx context.Context, s Streams, paths []string, f checkFlags) error {
 
 // checkOne checks one history and prints the verdict. If it is the only history, checkOne also suggests a next step.
 func checkOne(s Streams, found foundHistory, f checkFlags, limit uint64, only bool) (scenarios.Verdict, error) {
-	h, err := found.read(s, limit)
+	h, err := found.read(s, formats.Options{Memory: limit, LockValue: f.lockValue.Value})
 	if err != nil {
 		return scenarios.Error, err
 	}
@@ -174,6 +186,9 @@ func checkOne(s Streams, found foundHistory, f checkFlags, limit uint64, only bo
 		h.Initial = []string{f.initial.Value}
 	}
 	out, initial := h.Check(f.budget.Value)
+	if err := h.Ambiguity(out, f.budget.Value); err != nil {
+		return scenarios.Error, found.reject(s, err)
+	}
 	record := newChecked(found.name, h, out)
 	record.Initial, record.Assumptions = initial, h.Assumptions(out, initial, f.budget.Value)
 	verdict := scenarios.Verdict(record.Verdict)

@@ -7,6 +7,7 @@ import (
 	"os"
 	"regexp"
 
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/campaign/worker"
 )
 
@@ -25,6 +26,9 @@ func mayExhaustMemory(found []foundHistory, limit uint64) bool {
 		for _, name := range h.files() {
 			info, err := os.Stat(name)
 			if err != nil || !info.Mode().IsRegular() && !info.IsDir() { // a stream has no known size
+				return limit > 0
+			}
+			if userfile.KindOf(name) == userfile.Archive { // nor has a compressed file's content
 				return limit > 0
 			}
 			needed += perInputByte * uint64(info.Size())

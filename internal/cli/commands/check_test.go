@@ -138,7 +138,7 @@ testdata/malformed.jsonl: line 5: not JSON: unterminated object
 	inFolder(t, map[string]string{"empty.jsonl": "\n", "binary.jsonl": "\x00\xff\n", "folder/x": "", "calm.yaml": calm})
 	for path, says := range map[string]string{
 		"nope.jsonl":   "raftsim: open nope.jsonl: no such file or directory\n",
-		"folder":       "raftsim: no history in directory folder; looked for files ending in .edn, .json",
+		"folder":       "skipped 1 other file in folder: x\nraftsim: no history in directory folder; looked for files",
 		"binary.jsonl": "binary.jsonl: line 1: not UTF-8\n",
 		"calm.yaml":    "calm.yaml: line 2: not JSON",
 	} {

@@ -15,7 +15,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/explain/where"
 	"raftsim/internal/linux/source"
 	"raftsim/scenarios"
@@ -109,55 +108,30 @@ func readCoverage(name string) (*source.Profile, error) {
 	return profile, errors.Join(err, file.Close())
 }
 
-// splitCoverage separates the coverage files among the arguments of merge, and those in its directories, from the
-// rest. The output of an earlier merge is left out.
-func splitCoverage(args []string, output string) (rest, files []string, err error) {
-	for _, arg := range args {
-		if userfile.KindOf(arg) == userfile.Coverage {
-			files = append(files, arg)
-			continue
-		}
-		rest = append(rest, arg)
-		if output == "" || !isDirectory(arg) {
-			continue
-		}
-		found, err := userfile.OfKind(arg, userfile.Coverage)
-		if err != nil {
-			return nil, nil, err
-		}
-		files = append(files, slices.DeleteFunc(found, func(name string) bool { return sameFile(name, output) })...)
-	}
-	return rest, files, nil
-}
-
-// mergeCoverage returns the union of the coverage files among merge's arguments, and the other arguments. The union is
-// nil without --cover.
-func mergeCoverage(args []string, output Optional[string]) (rest []string, all *source.Profile, err error) {
-	rest, files, err := splitCoverage(args, output.Value)
+// mergeCoverage returns the union of coverage files, or nil without --cover.
+func mergeCoverage(files []string, output Optional[string]) (all *source.Profile, err error) {
 	switch {
-	case err != nil:
-		return nil, nil, err
-	case !output.Given && len(rest) < len(args):
-		return nil, nil, errors.New("coverage files need --cover, which names the file to merge them into")
+	case !output.Given && len(files) > 0:
+		return nil, errors.New("coverage files need --cover, which names the file to merge them into")
 	case !output.Given:
-		return rest, nil, nil
+		return nil, nil
 	case len(files) == 0:
-		return nil, nil, errors.New("--cover: no argument is a coverage file; run each shard with --cover, and name those")
+		return nil, errors.New("--cover: no argument is a coverage file; run each shard with --cover, and name those")
 	}
 	for _, name := range files {
 		one, err := readCoverage(name)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		if all == nil {
 			all = &source.Profile{Build: one.Build}
 		}
 		if one.Build != all.Build {
-			return nil, nil, fmt.Errorf("%s and %s cover different builds; merge them separately", files[0], name)
+			return nil, fmt.Errorf("%s and %s cover different builds; merge them separately", files[0], name)
 		}
 		all.Merge(one)
 	}
-	return rest, all, nil
+	return all, nil
 }
 
 // writeCoverage writes a profile, and prints its summary.

@@ -30,9 +30,11 @@ func TestMergeUnitesCoverage(t *testing.T) {
 		"  raft.go:9  node.installSnapshot\n"+
 		"1 function with other names never ran\n", out.String())
 
-	rest, files, err := splitCoverage([]string{dir}, f.cover.Value)
+	results := filepath.Join(dir, "r.jsonl")
+	require.NoError(t, os.WriteFile(results, nil, 0o600))
+	rest, files, err := mergeInputs(s, []string{dir}, f.cover)
 	require.NoError(t, err)
-	require.Equal(t, []string{dir}, rest)
+	require.Equal(t, []string{results}, rest)
 	require.Equal(t, []string{votes, appends}, files, "the earlier output is left out")
 
 	err = merge(t.Context(), s, []string{votes, shard("3.info", "b", "usage")}, &f)

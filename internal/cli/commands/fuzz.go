@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/generate"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
@@ -193,6 +195,13 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 	}
 	f.options.Continue = failed.known.Continue()
 	o.Run.Continue = f.options.Continue
+	if isDirectory(o.Corpus) {
+		corpus, err := userfile.Corpus(o.Corpus)
+		if err != nil {
+			return fmt.Errorf("--corpus: %w", err)
+		}
+		s.SaySkipped(corpus)
+	}
 	log, err := f.open(&o)
 	if err != nil {
 		return err

@@ -107,6 +107,8 @@ func wrongKind(path string) error {
 		remedy = "pass the results files of raftsim fuzz that it was merged from"
 	case userfile.History:
 		remedy = "pass it to raftsim check"
+	case userfile.Archive:
+		remedy = "unpack it first"
 	case userfile.JUnit, userfile.HTML, userfile.Coverage, userfile.Core:
 		remedy = "pass the scenario that it was written for"
 	default:
@@ -115,12 +117,16 @@ func wrongKind(path string) error {
 	return fmt.Errorf("%s is %s; %s", path, kind, remedy)
 }
 
-// pathsOf prints the notes of a search, and returns its files.
-func pathsOf(s Streams, found userfile.Found) []string {
-	for _, note := range found.Notes {
-		s.Sayf("%s\n", note)
+// SaySkipped names the files that searches have skipped.
+func (s Streams) SaySkipped(searches ...userfile.Found) {
+	for _, found := range searches {
+		for _, note := range found.Notes {
+			s.Sayf("%s\n", note)
+		}
+		if found.Others != "" {
+			s.Sayf("%s\n", found.Others)
+		}
 	}
-	return found.Paths
 }
 
 func isDirectory(path string) bool {
@@ -136,7 +142,8 @@ func loadFolder(s Streams, path string, otherInputs []string) (files []scenarios
 		return nil, false
 	}
 	ok = true
-	for _, name := range pathsOf(s, found) {
+	s.SaySkipped(found)
+	for _, name := range found.Paths {
 		if strings.HasPrefix(name, "-") {
 			name = "." + string(filepath.Separator) + name // or it would be a flag where it is replayed
 		}

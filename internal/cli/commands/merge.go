@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -32,7 +33,7 @@ func mergeCommand(s Streams) *cobra.Command {
 		Long: `Combine the results files that raftsim fuzz wrote with --out or --resume into one report.
 
 Failures are grouped by cause, rarest first, with the commands that replay and shrink them.
-A directory selects the .jsonl files anywhere under it. --known applies to all saved failures,
+A directory selects the results files anywhere under it. --known applies to all saved failures,
 whether or not the campaign used it. If another build found a failure, merge repeats the run and
 reports any change.
 
@@ -57,19 +58,19 @@ the exit code is the same as for raftsim fuzz.`,
 }
 
 func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
-	args, profile, err := mergeCoverage(args, f.cover)
+	paths, coverage, err := mergeInputs(s, args, f.cover)
 	if err != nil {
 		return err
 	}
-	if len(args) == 0 && (f.out.Given || f.junit.Given) {
+	profile, err := mergeCoverage(coverage, f.cover)
+	if err != nil {
+		return err
+	}
+	if len(paths) == 0 && (f.out.Given || f.junit.Given) {
 		return errors.New("--out and --junit need a results file, but every argument is a coverage file")
 	}
-	if len(args) == 0 {
+	if len(paths) == 0 {
 		return writeCoverage(s, profile, f.cover.Value)
-	}
-	paths, err := resultFiles(s, args)
-	if err != nil {
-		return err
 	}
 	all, err := newFailures(f.known.Value)
 	if err != nil {
@@ -123,26 +124,39 @@ func printGaps(s Streams, r *fuzz.Report) {
 // mostUnfinished is how many parts are named that were not played to their end.
 const mostUnfinished = 5
 
-// resultFiles replaces each directory among the arguments by the results files under it.
-func resultFiles(s Streams, args []string) (paths []string, err error) {
+// mergeInputs separates the results files from the coverage files, among the arguments and in their directories. It
+// searches for coverage only if there is a file to merge it into, and leaves that file out.
+func mergeInputs(s Streams, args []string, cover Optional[string]) (results, coverage []string, err error) {
+	wanted := []userfile.Kind{userfile.Results}
+	if cover.Given {
+		wanted = append(wanted, userfile.Coverage)
+	}
 	for _, arg := range args {
-		if !isDirectory(arg) {
-			if kind := userfile.KindOf(arg); kind == userfile.Findings || kind == userfile.Records {
-				return nil, wrongKind(arg)
+		paths := []string{arg}
+		if isDirectory(arg) {
+			found, err := userfile.Outputs(arg, wanted...)
+			if err != nil {
+				return nil, nil, err
 			}
-			paths = append(paths, arg)
-			continue
+			s.SaySkipped(found)
+			paths = slices.DeleteFunc(found.Paths, func(path string) bool { return sameFile(path, cover.Value) })
 		}
-		found, err := userfile.JSONLines(arg, userfile.Results)
-		if err != nil {
-			return nil, err
+		before := len(results)
+		for _, path := range paths {
+			switch userfile.KindOf(path) {
+			case userfile.Findings, userfile.Records, userfile.Archive:
+				return nil, nil, wrongKind(path)
+			case userfile.Coverage:
+				coverage = append(coverage, path)
+			default:
+				results = append(results, path)
+			}
 		}
-		paths = append(paths, pathsOf(s, found)...)
-		if len(found.Paths) == 0 {
-			return nil, fmt.Errorf("directory %s has no .jsonl files", arg)
+		if isDirectory(arg) && len(results) == before {
+			return nil, nil, fmt.Errorf("directory %s has no .jsonl files or other results of raftsim fuzz", arg)
 		}
 	}
-	return paths, nil
+	return results, coverage, nil
 }
 
 // finding is a kind of failure as merge --out writes it.

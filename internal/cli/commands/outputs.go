@@ -100,12 +100,12 @@ func inputsOf(cmd *cobra.Command, args []string) (inputs []string) {
 		inputs = append(inputs, embeddedPaths(arg)...)
 		switch cmd.Name() {
 		case "check":
-			histories, _ := findHistories([]string{arg})
+			histories, _, _ := findHistories([]string{arg}) // the command reports any error
 			for _, h := range histories {
 				inputs = append(inputs, h.files()...)
 			}
 		case "merge":
-			if found, err := userfile.JSONLines(arg, userfile.Results); err == nil {
+			if found, err := userfile.Outputs(arg, userfile.Results); err == nil {
 				inputs = append(inputs, found.Paths...)
 			}
 		default:

@@ -109,21 +109,23 @@ func (f *retestFlags) expand(s Streams, args []string) (paths []string, err erro
 			paths = append(paths, arg)
 			continue
 		}
-		saved, savedErr := userfile.OfKind(arg, userfile.Results, userfile.Records, userfile.Trace)
-		lines, linesErr := userfile.JSONLines(arg, userfile.Results, userfile.Records)
-		written, writtenErr := userfile.Scenarios(arg, append([]string{f.known.Value}, s.SubjectFiles...)...)
-		if err := cmp.Or(savedErr, linesErr, writtenErr); err != nil {
+		found, err := userfile.SavedRuns(arg, append([]string{f.known.Value}, s.SubjectFiles...)...)
+		if err != nil {
 			return nil, err
 		}
-		found := slices.Concat(saved, pathsOf(s, lines), pathsOf(s, written))
-		if len(found) == 0 {
+		s.SaySkipped(found)
+		if len(found.Paths) == 0 {
 			return nil, fmt.Errorf("directory %s has no results files, traces or scenarios", arg)
 		}
-		if len(saved) > 0 { // results often lie beside a list of known failures
-			found = slices.DeleteFunc(found, func(p string) bool { return userfile.KindOf(p) == userfile.OtherYAML })
+		// Results often lie beside a list of known failures.
+		hasResults := slices.ContainsFunc(found.Paths, func(path string) bool { return !userfile.IsYAML(path) })
+		for _, path := range found.Paths {
+			if hasResults && userfile.KindOf(path) == userfile.OtherYAML {
+				s.Sayf("skipped %s, which is %s\n", path, userfile.OtherYAML)
+			} else {
+				paths = append(paths, path)
+			}
 		}
-		slices.Sort(found)
-		paths = append(paths, slices.Compact(found)...)
 	}
 	return paths, nil
 }

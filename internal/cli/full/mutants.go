@@ -12,6 +12,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/campaign/mutation"
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/commands"
 )
 
@@ -138,6 +139,9 @@ func huntMutants(ctx context.Context, s commands.Streams, names []string, f muta
 	if c.Sound, err = os.Executable(); err != nil {
 		return err
 	}
+	if err := f.saySkipped(s); err != nil {
+		return err
+	}
 	all, err := pickMutants(c, names, f.dir)
 	if err != nil {
 		return err
@@ -194,6 +198,16 @@ func pickMutants(c *mutation.Checkout, names []string, dir string) ([]*mutation.
 		}
 	}
 	return all, errors.Join(stale...)
+}
+
+// saySkipped names the files under --dir that are not read as mutants.
+func (f *mutantsFlags) saySkipped(s commands.Streams) error {
+	if f.dir == "" {
+		return nil
+	}
+	found, err := userfile.TopLevel(f.dir, mutation.Extension)
+	s.SaySkipped(found)
+	return err
 }
 
 // findMutants reads the mutants of those names, all when there are no names: of a folder, "" for those that ship.

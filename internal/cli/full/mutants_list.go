@@ -34,6 +34,9 @@ func listMutants(cmd *cobra.Command, s commands.Streams, names []string, f mutan
 	if err != nil {
 		return err
 	}
+	if err := f.saySkipped(s); err != nil {
+		return err
+	}
 	all, err := findMutants(c, names, f.dir)
 	if err != nil {
 		return err

@@ -90,6 +90,10 @@ func TestMutantsAreListed(t *testing.T) {
 	require.Equal(t, said{0, "two\n  It does too much.\n", ""}, raftsim(t, "mutants", "two", "--list", "--dir", dir))
 	require.Equal(t, said{0, `{"mutant":"two","about":"It does too much.","source":"b","expected":"monotonic"}` + "\n", ""},
 		raftsim(t, "mutants", "two", "--list", "--dir", dir, "--json"))
+
+	require.NoError(t, os.Mkdir(filepath.Join(dir, "sub"), 0o777))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "sub", "three"+mutation.Extension), nil, 0o666))
+	require.Contains(t, raftsim(t, "mutants", "--list", "--dir", dir).err, "three.mutant, which is in a subdirectory")
 }
 
 // A mutant that was caught is played again by the line that came with it, and its own lines carry it.
