@@ -34,6 +34,8 @@ const (
 	History       Kind = "a history in raftsim's format"
 	JUnit         Kind = "a JUnit report"
 	HTML          Kind = "an HTML page"
+	Plot          Kind = "a plot from raftsim sweep"
+	OtherMarkup   Kind = "an XML or HTML file that raftsim did not write"
 	Coverage      Kind = "a coverage file"
 	Core          Kind = "a core file"
 	SystemCalls   Kind = "a log of system calls"
@@ -69,12 +71,17 @@ func readHead(path string, size int64) ([]byte, error) {
 	return head, errors.Join(err, file.Close())
 }
 
+// pageTitles matches the titles of a run's report, a sweep's report and the picture of a history, in every release.
+const pageTitles = `[^<]*(, seed \d+\)|: raftsim sweep)</title>|Linearizability violation|Inconclusive lin|Porcupine`
+
 var signatures = []struct {
 	kind  Kind
 	start *regexp.Regexp
 }{
 	{JUnit, regexp.MustCompile(`^(<\?xml[^>]*>\s*)?<testsuite`)},
-	{HTML, regexp.MustCompile(`^(?i)<(!doctype )?html`)},
+	{HTML, regexp.MustCompile(`^(?is)<(!doctype )?html.{0,1000}<title>(` + pageTitles + `)`)},
+	{Plot, regexp.MustCompile(`^<svg [^>]* role="img" aria-label="[^"]*" font-family="system-ui, sans-serif"`)},
+	{OtherMarkup, regexp.MustCompile(`^(?s)<[?!A-Za-z].*(</|/>)`)}, // without an end tag, it may be a truncated output
 	{Coverage, regexp.MustCompile(`^(TN|SF):`)},
 	{Core, regexp.MustCompile(`^(?s)\x7fELF.{12}\x04\x00`)},
 	{SystemCalls, regexp.MustCompile(`^\d[\d.hm]*[nµ]?s \S* `)},

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/explain/where"
 	"raftsim/internal/linux/source"
 	"raftsim/scenarios"
@@ -132,6 +133,31 @@ func mergeCoverage(files []string, output Optional[string]) (all *source.Profile
 		all.Merge(one)
 	}
 	return all, nil
+}
+
+// keepCoverage adds the coverage in merge's output file to the union, because in `merge --cover *.info` that file is a
+// shard's. Another build's coverage cannot be added. It is replaced only if no argument follows the flag, since a
+// pattern cannot have put the name there.
+func keepCoverage(s Streams, union *source.Profile, file string, argumentsFollow bool) error {
+	if isDescriptor(file) || userfile.KindOf(file) != userfile.Coverage {
+		return nil
+	}
+	earlier, err := readCoverage(file)
+	foreign := err != nil || earlier.Build != union.Build
+	if foreign && argumentsFollow {
+		return fmt.Errorf("--cover %s would overwrite the coverage of another build; "+
+			"name another file after --cover, or put the flag last to replace this one", file)
+	}
+	if foreign {
+		s.Sayf("replacing %s, which covers another build\n", file)
+		return nil
+	}
+	ran, all := union.Count()
+	union.Merge(earlier)
+	if ranNow, allNow := union.Count(); ranNow != ran || allNow != all {
+		s.Sayf("kept the coverage that %s already had; delete the file first to start again\n", file)
+	}
+	return nil
 }
 
 // writeCoverage writes a profile, and prints its summary.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/generate"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
 	"raftsim/internal/util/abandon"
 	"raftsim/scenarios"
 )
@@ -125,12 +125,29 @@ func (c *campaign) unordered(p *fuzz.Played) {
 		c.unsaved[r.Verdict]++
 		c.failed.Assertions.Add(r.Assertions)
 		c.Update(func() { c.runs++ })
-		c.err = cmp.Or(c.err, c.report(p, newFailure(c.s, p, &c.f.mutant)))
+		unwritten := c.saveScenario(p)
+		c.err = cmp.Or(c.err, unwritten, c.report(p, newFailure(c.s, p, &c.f.mutant)))
 	}
+}
+
+// saveScenario writes the scenario of a failure that no name and seed reproduce. Its usual file may hold the failure of
+// another campaign, so this can change the run's path, and must precede any command that quotes it.
+func (c *campaign) saveScenario(p *fuzz.Played) (err error) {
+	if p.Scenario == nil {
+		return nil
+	}
+	text := script.Format(p.File.For(c.s.Subject, p.Result.Seed))
+	if name := subjectName(c.s.Subject); name != "" && p.Scenario.Subject == "" { // or another Raft would pass it
+		text = fmt.Appendf(text, "subject: %q\n", name)
+	}
+	p.Result.File, err = SaveAs(p.Result.File, text)
+	p.File.Path = p.Result.File
+	return err
 }
 
 func (c *campaign) recordFailure(p *fuzz.Played) error {
 	f, r := c.f, &p.Result
+	unwritten := c.saveScenario(p)
 	failure := newFailure(c.s, p, &f.mutant)
 	failure.Continue = f.options.Continue
 	isExample := slices.ContainsFunc(failure.Split(), func(one fuzz.Failure) bool {
@@ -142,24 +159,14 @@ func (c *campaign) recordFailure(p *fuzz.Played) error {
 			return triage.Checkpoints(p.File, r.Seed, f.options, r.Events)
 		})
 	}
-	return errors.Join(c.log.Record(p, failure), c.report(p, failure))
+	return errors.Join(unwritten, c.log.Record(p, failure), c.report(p, failure))
 }
 
 // report adds a failure to its group, and writes the outputs that are wanted for each failure.
 func (c *campaign) report(p *fuzz.Played, failure *fuzz.Failure) (err error) {
 	f, r := c.f, &p.Result
 	known, first := c.failed.add(failure)
-	if p.Scenario != nil { // the seed alone does not reproduce it
-		text := failure.Scenario
-		if name := subjectName(c.s.Subject); name != "" && p.Scenario.Subject == "" { // or another Raft would pass it
-			text += fmt.Sprintf("subject: %q\n", name)
-		}
-		err = writeFile(r.File, func(w io.Writer) error {
-			_, err := io.WriteString(w, text)
-			return err
-		})
-	}
-	if err == nil && f.json {
+	if f.json {
 		c.Aside(func() { err = c.s.PrintJSON(c.s.recordOf(r, &f.mutant, c.failed.known)) })
 	}
 	if err != nil || known {

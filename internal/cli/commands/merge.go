@@ -23,6 +23,8 @@ type mergeFlags struct {
 	known Optional[string]
 	junit Optional[string]
 	cover Optional[string]
+	// argsBeforeCover counts the arguments that precede --cover.
+	argsBeforeCover int
 }
 
 func mergeCommand(s Streams) *cobra.Command {
@@ -54,6 +56,11 @@ the exit code is the same as for raftsim fuzz.`,
 	addKnownFlag(cmd, &f.known)
 	AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
 	AddFile(cmd, &f.cover, "cover", "merge the shards' coverage files, which are among the arguments, into this file")
+	readPath := f.cover.Read
+	f.cover.Read = func(text string) (string, error) {
+		f.argsBeforeCover = cmd.Flags().NArg()
+		return readPath(text)
+	}
 	return cmd
 }
 
@@ -68,6 +75,11 @@ func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
 	}
 	if len(paths) == 0 && (f.out.Given || f.junit.Given) {
 		return errors.New("--out and --junit need a results file, but every argument is a coverage file")
+	}
+	if profile != nil {
+		if err := keepCoverage(s, profile, f.cover.Value, f.argsBeforeCover < len(args)); err != nil {
+			return err
+		}
 	}
 	if len(paths) == 0 {
 		return writeCoverage(s, profile, f.cover.Value)

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/util/dirwalk"
 )
 
 // Annotations of the flags that name a file.
@@ -52,6 +52,14 @@ func pathFlags(cmd *cobra.Command, access string) (flags []pathFlag) {
 	return flags
 }
 
+// namedOutputs returns the paths of a command's output flags.
+func namedOutputs(cmd *cobra.Command) (paths []string) {
+	for _, f := range pathFlags(cmd, writesFile) {
+		paths = append(paths, f.path)
+	}
+	return paths
+}
+
 // checkOutputs refuses a command line that would overwrite one of its inputs or a file of another kind, or write two
 // outputs to one file. It runs before every command. Only --force, where a command has it, replaces any file.
 func checkOutputs(s Streams, cmd *cobra.Command, args []string) error {
@@ -69,6 +77,10 @@ func checkOutputs(s Streams, cmd *cobra.Command, args []string) error {
 				return fmt.Errorf("--%s %s would overwrite an input of this command; name another file", out.name, out.path)
 			}
 		}
+		if !isDescriptor(out.path) && (sameFile("/dev/stdout", out.path) || sameFile("/dev/stderr", out.path)) {
+			return fmt.Errorf("--%s %s is also where this command's output is redirected; name two files",
+				out.name, out.path)
+		}
 		for _, other := range outputs[:i] {
 			if samePath(other.path, out.path) {
 				return fmt.Errorf("--%s and --%s both write to %s; name two files", other.name, out.name, out.path)
@@ -85,7 +97,7 @@ func checkOutputs(s Streams, cmd *cobra.Command, args []string) error {
 
 // samePath reports whether two paths name one file, which need not exist yet.
 func samePath(a, b string) bool {
-	return sameFile(a, b) || filepath.Base(a) == filepath.Base(b) && sameFile(filepath.Dir(a), filepath.Dir(b))
+	return sameFile(a, b) || dirwalk.Resolve(a) == dirwalk.Resolve(b)
 }
 
 // inputsOf returns the paths that a command may read, apart from its subject's. Some may not exist.

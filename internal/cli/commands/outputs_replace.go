@@ -80,5 +80,6 @@ func (f outputFormat) checkReplaceable(out pathFlag) error {
 
 // isDescriptor reports whether a path names an open stream, which the shell may have redirected to a regular file.
 func isDescriptor(path string) bool {
-	return path == "/dev/stdout" || path == "/dev/stderr" || strings.HasPrefix(path, "/dev/fd/")
+	return path == "/dev/stdout" || path == "/dev/stderr" || strings.HasPrefix(path, "/dev/fd/") ||
+		strings.HasPrefix(path, "/proc/self/fd/")
 }

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -257,8 +256,10 @@ func (d *coreDump) executable(snapshot *source.Snapshot) (string, error) {
 		return snapshot.Executable, nil
 	case d.s.Remote != nil: // only the outputs that the command line names reach the user
 		return "PROGRAM-OF-THE-IMAGE", nil
-	case slices.ContainsFunc(d.s.SubjectFiles, func(input string) bool { return sameFile(input, name) }):
-		return "", fmt.Errorf("a copy of the program would overwrite %s; name another file", name)
 	}
-	return name, os.WriteFile(name, snapshot.Image, 0o700)
+	name, err := SaveAs(name, snapshot.Image)
+	if err != nil {
+		return "", err
+	}
+	return name, os.Chmod(name, 0o700)
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/util/abandon"
 	"raftsim/scenarios"
 )
@@ -75,12 +76,15 @@ type reportsFlag struct {
 	folder Optional[string]
 	// written counts the pages by what failed.
 	written map[string]int
+	files   generatedFiles
+	// cmd is the command whose other outputs a report must not replace, or nil.
+	cmd *cobra.Command
 }
 
 func (f *reportsFlag) add(cmd *cobra.Command) {
 	AddFile(cmd, &f.folder, "reports",
 		fmt.Sprintf("write HTML reports to this directory, up to %d per kind of failure", tellMost))
-	f.folder.Kind = "dir"
+	f.folder.Kind, f.cmd = "dir", cmd
 }
 
 // write writes the page of a run that failed, unless there are enough of its kind, and says where.
@@ -91,12 +95,15 @@ func (f *reportsFlag) write(ctx context.Context, s Streams, file scenarios.File,
 	}
 	if f.written == nil {
 		f.written = map[string]int{}
+		if f.cmd != nil {
+			f.files.taken = namedOutputs(f.cmd)
+		}
 		if err := os.MkdirAll(f.folder.Value, 0o777); err != nil {
 			return err
 		}
 	}
 	f.written[kind]++
-	path := filepath.Join(f.folder.Value, reportName(r))
+	path := f.files.claim(filepath.Join(f.folder.Value, reportName(r)), isEarlier(userfile.HTML))
 	var page bytes.Buffer
 	err, finished := abandon.Call(ctx, func() error {
 		again := file.Again(r, o)
@@ -110,8 +117,12 @@ func (f *reportsFlag) write(ctx context.Context, s Streams, file scenarios.File,
 	if err != nil {
 		return err
 	}
+	replaces := exists(path)
 	if err := os.WriteFile(path, page.Bytes(), 0o666); err != nil {
 		return err
+	}
+	if replaces { // it may be from another scenario of the same name
+		s.Sayf("  replaced the earlier %s\n", path)
 	}
 	s.Sayf("  report: %s\n", path)
 	return nil

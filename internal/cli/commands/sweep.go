@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/sweep"
 	"raftsim/scenarios"
 )
@@ -222,9 +223,15 @@ func (f *sweepFlags) export(s Streams, plan *sweep.Sweep, program sweep.Program)
 	if !f.plots.Given {
 		return nil
 	}
+	var files generatedFiles
 	for _, section := range plan.Plots(program) {
 		for _, plot := range section.Plots {
-			if err := os.WriteFile(filepath.Join(f.plots.Value, plot.Name+".svg"), []byte(plot.SVG), 0o666); err != nil {
+			usual := filepath.Join(f.plots.Value, plot.Name+".svg")
+			path := files.claim(usual, isEarlier(userfile.Plot))
+			if path != usual {
+				s.Sayf("%s holds something else, so the plot is in %s\n", usual, path)
+			}
+			if err := os.WriteFile(path, []byte(plot.SVG), 0o666); err != nil {
 				return err
 			}
 		}

@@ -233,7 +233,7 @@ func (h *changes) conclude(all []auto.Result, picked map[string]*auto.Change) er
 				err = os.MkdirAll(h.f.auto.survivors.Value, 0o777)
 			}
 			if err == nil {
-				err = os.WriteFile(filepath.Join(h.f.auto.survivors.Value, name), text, 0o666)
+				_, err = commands.SaveAs(filepath.Join(h.f.auto.survivors.Value, name), text)
 			}
 			if err != nil {
 				return err
