@@ -109,7 +109,11 @@ func etcdHistory(ops []*etcdOperation, watches []*etcdWatch) *History {
 	h := &History{History: x.build(false), byRevision: x.build(true), Format: etcdFormat, Recorded: true}
 	h.Watches, h.Watch = len(watches), x.checkWatches(watches)
 	unchecked := 0
+	var ignored ignoredData
 	for _, o := range ops {
+		for _, name := range slices.Compact(o.otherFields) {
+			ignored.add("the field "+name, o.line)
+		}
 		if o.succeeded() {
 			h.Completed++
 		} else if !o.unknown() {
@@ -117,6 +121,7 @@ func etcdHistory(ops []*etcdOperation, watches []*etcdWatch) *History {
 		}
 	}
 	h.note(unchecked, "request", "not checked: compactions, defragmentations and rejected requests")
+	ignored.report(h)
 	return h
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"hash/fnv"
 	"io"
+	"reflect"
 	"slices"
 	"strconv"
 )
@@ -35,7 +36,12 @@ type etcdOperation struct {
 	line int
 	// floor is the highest revision that any client had seen when the request was sent.
 	floor int64
+	// otherFields names the fields that the request has and that are not checked.
+	otherFields []string
 }
+
+// etcdFields adds the requests whose content does not affect any key to the fields that are decoded.
+var etcdFields = append(fieldNames(reflect.TypeFor[etcdOperation]()), "LeaseGrant", "Defragment", "Compact")
 
 type etcdRange struct {
 	Start, End      string
@@ -219,6 +225,11 @@ func decodeEtcd[T any, R etcdRecord[T]](in io.Reader, file string) (ops []R, err
 		}
 		if err == nil {
 			err = o.validate()
+		}
+		if op, ok := any(o).(*etcdOperation); ok && err == nil {
+			err = checkFields(text[start:dec.InputOffset()], etcdFields, func(name string) {
+				op.otherFields = append(op.otherFields, name)
+			})
 		}
 		if err != nil {
 			return nil, fmt.Errorf("line %d: %w", line, err)

@@ -46,7 +46,8 @@ func (j *jepsenHistory) addAlternatives(h *History, chosen LockValue) {
 		return built
 	}
 	if j.mayNameLocks() && chosen == "" {
-		h.namedLocks = add("the :value of a lock operation does not name the lock", func(r *reading) { r.lockNames = true })
+		h.namedLocks = add("the :value of a lock operation does not name the lock",
+			func(r *reading) { r.lockNames = true })
 	}
 	if j.refused > 0 {
 		add("a lock operation that returned false had no effect", func(r *reading) { r.falseSucceeds = true })

@@ -30,6 +30,9 @@ type porcupineOperation struct {
 	Metadata     json.RawMessage
 }
 
+// porcupineFields are the fields that are checked, which Metadata is not.
+var porcupineFields = []string{"ClientID", "Input", "Op", "Key", "Value", "Output", "Unknown", "Call", "Return"}
+
 // porcupineOps maps the JSON text of Input.Op, in lower case, to an operation.
 var porcupineOps = map[string]kv.Op{
 	`0`: kv.Get, `"get"`: kv.Get, `"read"`: kv.Get,
@@ -60,12 +63,19 @@ func readPorcupine(in *source) (*History, error) {
 	}
 	h := &History{History: &checker.History{}, Recorded: true}
 	var lines []int
+	var unchecked ignoredData
 	line, counted, ignored := 1, 0, 0
 	for dec.More() {
 		start := len(text) - len(bytes.TrimLeft(text[dec.InputOffset():], ", \t\r\n"))
 		line, counted = line+bytes.Count(text[counted:start], []byte("\n")), start
 		var o porcupineOperation
 		if err := o.decode(dec); err != nil {
+			return nil, fmt.Errorf("line %d: %w", line, err)
+		}
+		err := checkFields(text[start:dec.InputOffset()], porcupineFields, func(name string) {
+			unchecked.add("the field "+name, line)
+		})
+		if err != nil {
 			return nil, fmt.Errorf("line %d: %w", line, err)
 		}
 		o.addTo(h)
@@ -83,6 +93,7 @@ func readPorcupine(in *source) (*History, error) {
 		return nil, fmt.Errorf("after line %d: want one complete array of operations, or one operation per line", line)
 	}
 	h.note(ignored, "value", "returned by writes not checked")
+	unchecked.report(h)
 	h.SetLabels(checker.Labels{Position: func(handle int) (string, int) {
 		if handle >= len(lines) {
 			return "", 0 // added after the file was read

@@ -50,8 +50,7 @@ func (h *History) checkAlternative(other *History, budget int) checker.Outcome {
 func (h *History) openChoices(out checker.Outcome, budget int) (choices []string) {
 	for _, a := range h.alternatives {
 		other := h.checkAlternative(a.history, budget)
-		// The locks' names also decide which operation is to blame.
-		if other.Verdict != out.Verdict || a.history == h.namedLocks && !sameCulprit(out, other) {
+		if other.String() != out.String() { // a violation in both readings may be a different one
 			choices = append(choices, a.choice+"; otherwise "+other.String())
 		}
 	}
@@ -61,11 +60,6 @@ func (h *History) openChoices(out checker.Outcome, budget int) (choices []string
 		}
 	}
 	return choices
-}
-
-func sameCulprit(a, b checker.Outcome) bool {
-	x, y := a.Culprit(), b.Culprit()
-	return x == y || x != nil && y != nil && x.Line == y.Line
 }
 
 // Ambiguity takes the outcome of [History.Check], and returns an error if it is a violation only because the values of

@@ -47,19 +47,26 @@ func TestVerdictsNameWhatTheReaderAssumed(t *testing.T) {
 			write + op(1, "read", ":b", "2"), `the argument of read \(line 3\) does not change`,
 		},
 		"key as a delete's argument": {
-			write + op(1, "delete", ":b", ":b") + op(1, "read", "nil", "1"), `the argument of delete \(line 3\) does not`,
+			write + op(1, "delete", ":b", ":b") + op(1, "read", "nil", "1"),
+			`the argument of delete \(line 3\) does not`,
 		},
 		"result in a read's invocation": {write + op(1, "read", "1", "1"), `^linearizable$`},
 		"status as a write's value": {
 			op(0, "write", "1", "true") + op(1, "read", "nil", "1"),
 			`expected true \| a write has the value of its completion, not of its invocation \(line 2\); otherwise lin`,
 		},
+		"refusal as a write's value": {
+			write + op(1, "write", "2", "false") + op(1, "read", "nil", "1"),
+			`expected false \| a write has the value of`,
+		},
+		"8-bit escape": {text + "0 :ok :read 1\x9b0m\n", `^line 4: .*invisible character U\+009B`},
 		"pairs without a keyed read": {
 			op(0, "write", "[:a 1]", "[:a 1]") + op(0, "write", "[:b 2]", "[:b 2]") + op(1, "read", "nil", "[:a 1]"),
 			`expected \[:b 2\] \| a pair is one value, not \[key value\]; otherwise linearizable`,
 		},
 		"missing key": {
-			op(0, "write", "1 :key :a", "1") + op(1, "read", "nil", "1"), `operations without a key \(line 4\) share a key`,
+			op(0, "write", "1 :key :a", "1") + op(1, "read", "nil", "1"),
+			`operations without a key \(line 4\) share a key`,
 		},
 		"times out of order": {
 			op(0, "write", "1 :time 5", "1 :time 6") + op(0, "write", "2 :time 7", "2 :time 8") +
@@ -82,7 +89,8 @@ func TestTerminalEscapesAreRemoved(t *testing.T) {
 	for name, text := range staleReads {
 		want := outcomeOf(t, text)
 		for _, escape := range []string{
-			"\x1b[0m", "\x1b[1;38:5:196m", "\x1b[K", "\x1b[?25l", "\x1b[2 q", "\x1b(B\x1b[m", "\x1b[m\x0f", "\x1b7", "\x1bc",
+			"\x1b[0m", "\x1b[1;38:5:196m", "\x1b[K", "\x1b[?25l", "\x1b[2 q", "\x1b(B\x1b[m", "\x1b[m\x0f",
+			"\x1b7", "\x1bc",
 			"\x1b]0;a \"title\a", "\x1b]8;;file:///x\x1b\\", "\x1bP1$r\x1b\\", "\x1b_x\x1b\\", "\u009b31m", "\a",
 		} {
 			for _, variant := range []string{
@@ -110,4 +118,23 @@ func TestEscapesInsideStrings(t *testing.T) {
 	require.Regexp(t, `^client 1 read "a\\x1bcb"`, summary(history(`"ab"`, "\"a\x1bcb\"")))
 	require.Regexp(t, `^client 1 read "\\"\\a"`, summary(history(`"\""`, "\"\\\"\a\"")))
 	require.Regexp(t, `^client 1 read "ab\\x1b\[m"`, summary(history(`"ab"`, `"ab\u001b[m"`)))
+}
+
+func TestJSONFormatsNameWhatTheyIgnore(t *testing.T) {
+	const put = `{"Input":{"Op":1,"Key":"a","Value":"1"%s},"Output":{},"Call":1,"Return":2%s}` + "\n"
+	const get = `{"Input":{"Op":0,"Key":"a"},"Output":{"Value":"2"},"Call":3,"Return":4}`
+	first := request(1, 1, 2, txn("", putStep("a", "1")), did(2))
+	staleRange := func(fields string) string {
+		return first + request(2, 3, 4, `"Type":"range","Range":{"Start":"a"`+fields+`}`, saw(2, found("a", "0", 2)))
+	}
+	for text, want := range map[string]string{
+		fmt.Sprintf(put, `,"value":"2"`, "") + get:         `^line 1: field "value" is given twice`,
+		fmt.Sprintf(put, "", `,"Metadata":{"ok":0}`) + get: `"1" \| the field Metadata \(line 1\) does not`,
+		fmt.Sprintf(put, "", `,"Metadata":null`) + get:     `expected "1"$`,
+		staleRange(`,"Start":"b"`):                         `^line 2: field "Start" is given twice`,
+		staleRange(`,"Serializable":true`):                 `@2 \| the field Serializable \(line 2\) does not`,
+		staleRange(`,"Serializable":false`):                `@2$`,
+	} {
+		require.Regexp(t, want, summary(text), text)
+	}
 }

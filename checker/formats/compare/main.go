@@ -19,8 +19,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/checker/formats"
-	"raftsim/internal/util/dirwalk"
 	"raftsim/internal/util/cputime"
+	"raftsim/internal/util/dirwalk"
 	"raftsim/raft/kv"
 )
 

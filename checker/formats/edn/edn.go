@@ -343,7 +343,10 @@ func (r *Reader) word() (Value, error) {
 
 // checkVisible rejects a token with a control or format character, which would differ from a token that looks the same.
 func checkVisible(token string) error {
-	for _, c := range token {
+	for i, c := range token {
+		if c == utf8.RuneError && token[i] < 0xa0 { // an 8-bit control character, which is not UTF-8
+			c = rune(token[i])
+		}
 		if c < ' ' || c > '~' && unicode.In(c, unicode.Cc, unicode.Cf) {
 			return fmt.Errorf("%q contains the invisible character %U; remove it", token, c)
 		}

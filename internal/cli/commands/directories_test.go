@@ -122,7 +122,8 @@ func TestCheckReadsCompressedRuns(t *testing.T) {
 }
 
 func TestTruncatedHistoryIsAnError(t *testing.T) {
-	for _, text := range []string{goodEDN, "0 :invoke :write 1\n0 :ok :write 1\n", contentOf(t, "testdata/linearizable.jsonl")} {
+	own := contentOf(t, "testdata/linearizable.jsonl")
+	for _, text := range []string{goodEDN, "0 :invoke :write 1\n0 :ok :write 1\n", own} {
 		whole := gzipped(t, text)
 		for size := 2; size < len(whole); size++ {
 			got := raftsimReading(t, whole[:size], "check", "-")
@@ -162,10 +163,13 @@ func TestCheckNamesWhatItDoesNotRead(t *testing.T) {
 
 func TestCheckAsksWhatLockValuesMean(t *testing.T) {
 	locks := func(first, second string) string {
-		return "[0 :invoke :acquire " + first + "]\n[0 :ok :acquire]\n[1 :invoke :acquire " + second + "]\n[1 :ok :acquire]\n"
+		return "[0 :invoke :acquire " + first + "]\n[0 :ok :acquire]\n" +
+			"[1 :invoke :acquire " + second + "]\n[1 :ok :acquire]\n"
 	}
-	inFolder(t, map[string]string{"two.edn": locks(":a", ":b"), "one.edn": locks(":a", ":a"), "owners.edn": locks("0", "1")})
-	require.Contains(t, exits(t, ExitUsage, "check two.edn"), "if it names the lock, pass --lock-value name: linearizable")
+	inFolder(t, map[string]string{
+		"two.edn": locks(":a", ":b"), "one.edn": locks(":a", ":a"), "owners.edn": locks("0", "1"),
+	})
+	require.Contains(t, exits(t, ExitUsage, "check two.edn"), "pass --lock-value name: linearizable")
 	require.Contains(t, exits(t, ExitPass, "check two.edn --lock-value name"), "two.edn  pass\n")
 	require.Contains(t, exits(t, ExitViolation, "check two.edn --lock-value ignore"), "two.edn  violation\n")
 	require.Contains(t, exits(t, ExitViolation, "check one.edn --lock-value name"), `acquired lock "a" (line 4)`)

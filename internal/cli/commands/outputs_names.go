@@ -36,8 +36,8 @@ func isEarlier(kind userfile.Kind) func(string) bool {
 	return func(path string) bool { return userfile.KindOf(path) == kind }
 }
 
-// SaveAs writes text to path, or to a numbered variant of it if that file exists with other content. It returns the path
-// that it used.
+// SaveAs writes text to path, or to a numbered variant of it if that file exists with other content. It returns the
+// path that it used.
 func SaveAs(path string, text []byte) (string, error) {
 	path = new(generatedFiles).claim(path, func(existing string) bool {
 		if !isRegularFile(existing) {
@@ -46,5 +46,8 @@ func SaveAs(path string, text []byte) (string, error) {
 		old, err := os.ReadFile(existing)
 		return err == nil && slices.Equal(old, text)
 	})
+	if exists(path) {
+		return path, nil
+	}
 	return path, os.WriteFile(path, text, 0o666)
 }

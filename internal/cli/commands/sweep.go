@@ -223,7 +223,7 @@ func (f *sweepFlags) export(s Streams, plan *sweep.Sweep, program sweep.Program)
 	if !f.plots.Given {
 		return nil
 	}
-	var files generatedFiles
+	files := generatedFiles{taken: []string{f.report.Value}}
 	for _, section := range plan.Plots(program) {
 		for _, plot := range section.Plots {
 			usual := filepath.Join(f.plots.Value, plot.Name+".svg")
