@@ -47,7 +47,8 @@ func outcomes() reference.Table {
 		Rows: [][]string{
 			{"held", "Every situation that the rule requires arose, in a way that would have revealed a node " +
 				"that breaks it, and nothing failed. Other situations were not tested."},
-			{"partly", "Nothing failed, but a required situation or run is missing, so a bug may remain. " +
+			{"partly", "Nothing failed, but a required situation did not arise or some runs were left out, " +
+				"so a bug may remain. " +
 				"The line names it and says why. The exit code is unaffected."},
 			{"not provoked", "None of the rule's situations arose."},
 			{"not checkable", "The subject lacks the evidence that the rule needs, such as a client."},

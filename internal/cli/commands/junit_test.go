@@ -69,7 +69,8 @@ func TestMergeWritesFindings(t *testing.T) {
 	require.Equal(t, "raftsim fuzz", u.Name)
 	require.Positive(t, u.Failures)
 	require.Contains(t, u.Cases[1].Failure.Text, "  replay: raftsim replay fuzz --seed ")
-	require.Equal(t, said{ExitUsage, "", "raftsim: directory empty has no .jsonl files\n"}, raftsim(t, "merge", "empty"))
+	require.Equal(t, said{ExitUsage, "", "skipped 1 other file in empty: x\n" +
+		"raftsim: directory empty has no .jsonl files or other results of raftsim fuzz\n"}, raftsim(t, "merge", "empty"))
 }
 
 // A hunt that was interrupted before it had played its part ends with a code of its own, and so does a report of which parts lack.
