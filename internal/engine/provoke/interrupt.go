@@ -103,7 +103,7 @@ func Interrupt(env Env, want script.Interrupt) *interruption.Report {
 		x.Reason = "the run ended first"
 	}
 	x.Tested = x.Reason == ""
-	return &x.Report
+	return new(x.Report) // a pointer into x would keep the simulation alive
 }
 
 // missed records the first reason why the trial does not count.

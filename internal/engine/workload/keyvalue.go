@@ -15,8 +15,9 @@ import (
 // KeyValue is the workload of clients that get and put keys. It uses only the operations that the subject has.
 type KeyValue struct {
 	Env
-	spec    *script.Clients
-	history checker.History
+	spec *script.Clients
+	// history is allocated separately, because a run's result keeps it and must not keep the simulation.
+	history *checker.History
 	clients []*client
 	// keys holds the names of the keys, and seen the value that a client saw last, both by key number.
 	keys, seen []string
@@ -51,7 +52,7 @@ type sessionAt struct {
 }
 
 func newKeyValue(env Env) *KeyValue {
-	w := &KeyValue{Env: env, spec: &env.Scenario.Clients}
+	w := &KeyValue{Env: env, spec: &env.Scenario.Clients, history: new(checker.History)}
 	w.chosen = make([]sessionAt, 1, 1+w.spec.Count)
 	w.keys, w.seen = make([]string, w.spec.Keys), make([]string, w.spec.Keys)
 	for range w.spec.Count {
@@ -210,7 +211,7 @@ func (w *KeyValue) FaultsChanged() {
 }
 
 // History implements [Workload].
-func (w *KeyValue) History() *checker.History { return &w.history }
+func (w *KeyValue) History() *checker.History { return w.history }
 
 // Counts implements [Workload].
 func (w *KeyValue) Counts() Counts { return w.counts }
