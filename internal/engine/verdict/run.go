@@ -220,9 +220,7 @@ func (r *Run) build() error {
 	if r.expect.r = r; r.play.Commands() == nil { // or else the set-up decides the times first
 		r.expect.init(r)
 	}
-	if o.Canceled != nil {
-		r.play.World.OnProgress(func() { r.pollCanceled() })
-	}
+	r.play.World.OnProgress(r.poll)
 	if o.Start != nil {
 		o.Start(r.play.World)
 	}
@@ -350,15 +348,6 @@ func (r *Run) playUntil(t time.Duration) bool {
 		if r.over() {
 			return false
 		}
-	}
-}
-
-// advance runs the world up to a time.
-func (r *Run) advance(t time.Duration) {
-	if r.opts.Advance == nil {
-		r.runWithinMemory(t)
-	} else if !r.opts.Advance(r.play.World, t) {
-		r.brokenOff = true
 	}
 }
 
