@@ -96,6 +96,7 @@ func Interrupt(env Env, want script.Interrupt) *interruption.Report {
 	}
 	env.load = want.Load
 	d := newDriver(env, want.Without)
+	d.trace.thins = true
 	defer func() { d.trace.detach() }()
 	x := &sweepTrial{d: d, Report: interruption.Report{Trial: want.Trial}, fault: faultNamed(want.Fault)}
 	x.run(activityNamed(want.Activity))

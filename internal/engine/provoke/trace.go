@@ -63,6 +63,12 @@ type trace struct {
 	recording *check.Recording
 	// groups selects the Raft groups whose messages can be held. If it is nil, that is the primary group alone.
 	groups func(name string) bool
+
+	// latestAppend is the only message whose ordinary entries still have their commands, or nil.
+	latestAppend *wire.Message
+	// thins lets the trace forget old routine events; see [trace.thin]. It has done so for the events before thinned.
+	thins   bool
+	thinned mark
 }
 
 func attach(world *sim.World, watch *observe.Watch) *trace {
@@ -96,6 +102,7 @@ func (t *trace) add(m *wire.Message, delivered bool) {
 		e.inputs = t.recording.Len()
 	}
 	t.events = append(t.events, e)
+	t.limitMemory(e)
 	if t.observer != nil {
 		t.observer(e)
 	}

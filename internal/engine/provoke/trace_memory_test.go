@@ -1,0 +1,61 @@
+package provoke
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/wire"
+	"raftsim/internal/wire/record"
+)
+
+// replicate has n1 replicate the entries after one index up to another to n2, one at a time.
+func (s *story) replicate(term, after, last int64) {
+	for index := after; index < last; index++ {
+		request := s.deliver(s.entries(1, 2, term, index, term))
+		s.deliver(s.send(&wire.Message{
+			Kind: wire.AppendReply, From: 2, To: 1, Term: term, Index: index + 1, OK: true, Request: request,
+			Has: wire.HasTerm | wire.HasIndex | wire.HasOK,
+		}))
+	}
+}
+
+func TestTraceThinsOldReplication(t *testing.T) {
+	const half = 2 * recentEvents
+	s := newStory()
+	s.thins = true
+	s.replicate(1, 0, half)
+	between := s.mark()
+	vote := s.vote(3, 2, 2, position{})
+	s.replicate(1, half, 2*half)
+
+	require.Less(t, s.count(0, func(e *event) bool { return e.Kind != 0 }), 2*recentEvents+200)
+	require.Same(t, vote, s.first(0, func(e *event) bool { return e.campaigns(3) }).Message)
+	require.Same(t, vote, s.events[between].Message, "marks stay valid")
+	acknowledges := func(e *event) bool { return e.follows(2) }
+	require.EqualValues(t, 1, s.first(0, acknowledges).Index)
+	require.EqualValues(t, half, s.last(between, acknowledges).Index)
+	require.EqualValues(t, half+1, s.first(between, acknowledges).Index)
+	require.Equal(t, recentEvents/4, s.count(s.mark()-recentEvents, acknowledges), "recent events are complete")
+}
+
+func TestTraceOfRuleKeepsEveryEvent(t *testing.T) {
+	s := newStory()
+	s.replicate(1, 0, recentEvents)
+	require.Equal(t, recentEvents, s.count(0, func(e *event) bool { return e.follows(2) }))
+}
+
+func TestTraceReleasesCommands(t *testing.T) {
+	s := newStory()
+	send := func() *wire.Message {
+		return s.send(&wire.Message{Kind: wire.Append, From: 1, To: 2, Term: 1, Entries: []wire.Entry{
+			{Command: new(record.String("value"))},
+			{Command: new(record.String("voters")), Configuration: true},
+		}})
+	}
+	earlier := send()
+	require.NotNil(t, earlier.Entries[0].Command, "the checker reads a message after the trace")
+	send()
+	require.Nil(t, earlier.Entries[0].Command)
+	require.NotNil(t, earlier.Entries[1].Command)
+}
