@@ -88,6 +88,9 @@ func (w *Watch) received() func(to, from raft.NodeID, m sim.Message) {
 			w.check.ReceivedUnexplained(w.moment(), to)
 			return
 		}
+		if n := &w.nodes[to]; w.promises.exact && n.Seen.Role == raft.Follower {
+			w.promises.noteTimer(n, rm)
+		}
 		if !w.check.Knows(rm) {
 			w.states.told(to, rm)
 			w.check.ReceivedNews(w.moment(), rm)

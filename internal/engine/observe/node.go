@@ -58,6 +58,7 @@ type Node struct {
 	classes  classes
 	tenure   tenure
 	election election
+	timer    runningTimer
 	// shipping is the snapshot that it is being sent.
 	shipping shipping
 	// acked is what it has told its leader that it has, forgot what of that an older copy of its disk may lack.

@@ -69,6 +69,9 @@ func (p *promises) observed(n *Node) {
 	if p.exact && n.took != n.Seen.Applied || n.gap != 0 {
 		p.complete(n)
 	}
+	if n.timer.event != 0 {
+		p.checkTimer(n)
+	}
 	if p.leads && n.Seen.Role == raft.Leader {
 		p.checkTenure(n)
 	}

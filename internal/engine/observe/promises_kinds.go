@@ -13,6 +13,8 @@ func promise(code, detail, summary, rule string) *failure.Kind {
 const (
 	ruleRequested = "the membership changes only on request"
 	ruleSessions  = "a session expires only when its client has been idle for the whole session_ttl"
+	ruleTimer     = "in Raft, a follower restarts its election timer only when it hears from the current leader or " +
+		"grants a vote (Figure 2); otherwise nodes that cannot lead keep it from campaigning"
 )
 
 // Violations that any Raft can have.
@@ -54,6 +56,11 @@ var (
 
 // Violations of the built-in Raft's own limits and policies.
 var (
+	timerRestartedByRefusal = promise("timer-restarted-by-refused-vote",
+		"{node} restarts its election timer although it does not grant {peer} its vote in term {term}", "", ruleTimer)
+	timerRestartedByMessage = promise("timer-restarted-without-leader",
+		"{node} restarts its election timer on {name} of term {term} from {peer}, which is not its current leader", "",
+		ruleTimer)
 	lateRejection = promise("accepted-request-rejected",
 		"{node} reports no effect for request {request} of session {session} ({text}) after accepting it",
 		"{node} tells a client that its request had no effect, after appending the request to its log",
