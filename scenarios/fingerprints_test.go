@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/testrun"
 	"raftsim/scenarios"
 )
 
@@ -34,6 +35,11 @@ func TestPinnedFingerprints(t *testing.T) {
 		require.NoError(t, err)
 		for seed := range f.Scenario.Seeds.All() {
 			r := f.Run(seed, scenarios.Options{})
+			if r.Verdict != scenarios.Pass { // a failure of Raft, which new fingerprints would hide
+				r.File = "scenarios/" + filepath.ToSlash(path)
+				(&testrun.Config{Commands: commands}).Report(t, f, &r, scenarios.Options{})
+				return
+			}
 			fmt.Fprintf(&got, "%s seed %d: %s, %d events, fingerprint %016x\n",
 				r.Scenario, seed, r.Verdict, r.Events, r.Fingerprint)
 		}
@@ -43,7 +49,24 @@ func TestPinnedFingerprints(t *testing.T) {
 	}
 	want, err := os.ReadFile(pinned)
 	require.NoError(t, err)
-	require.Equal(t, strings.ReplaceAll(string(want), "\r\n", "\n"), got.String(),
-		"Seeds now produce different runs. If that is intended, say so in CHANGELOG.md and run\n"+
-			"go test ./scenarios -run TestPinnedFingerprints -update-fingerprints")
+	if was, is := firstDifference(strings.ReplaceAll(string(want), "\r\n", "\n"), got.String()); was != is {
+		t.Errorf("the pinned scenarios pass, but their seeds now produce other runs, as after any change of behavior:\n"+
+			"  was: %s\n  now: %s\n"+
+			"This alone shows no bug. To search for one, run\n  go run %s fuzz --time 1m\n"+
+			"If the change is intended, say so in CHANGELOG.md and run\n"+
+			"  go test raftsim/scenarios -run TestPinnedFingerprints -update-fingerprints",
+			was, is, testrun.BuiltInProgram)
+	}
+}
+
+// firstDifference returns the first lines in which two texts differ, or two empty strings.
+func firstDifference(a, b string) (lineA, lineB string) {
+	for lineA == lineB && a+b != "" {
+		lineA, a, _ = strings.Cut(a, "\n")
+		lineB, b, _ = strings.Cut(b, "\n")
+	}
+	if lineA == lineB {
+		return "", ""
+	}
+	return lineA, lineB
 }

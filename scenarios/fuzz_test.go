@@ -2,6 +2,7 @@ package scenarios_test
 
 import (
 	"flag"
+	"fmt"
 	"os"
 	"testing"
 
@@ -16,7 +17,11 @@ var tally = flag.String("tally", "",
 
 func TestMain(m *testing.M) {
 	collector.Seldom()
-	os.Exit(m.Run())
+	code := m.Run()
+	if !raftFailures.Empty() {
+		fmt.Printf("\n%sThe tests after TestScenarios need a correct Raft, and run once it passes.\n", raftFailures.Summary())
+	}
+	os.Exit(code)
 }
 
 // FuzzTimeouts has go test look for schedules of timers and messages under which something fails:

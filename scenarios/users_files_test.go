@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -35,6 +36,12 @@ func goTest(t *testing.T, files map[string]string, args ...string) (out string, 
 	return string(text), err == nil
 }
 
+// replayOf returns a pattern for the command that replays a user's file, which has its absolute path.
+func replayOf(name string) string {
+	file := regexp.QuoteMeta(string(filepath.Separator) + filepath.FromSlash(name))
+	return `replay: go run raftsim/cmd/raftsim replay '?(/|\w:)[^\n]*` + file + `'? --seed `
+}
+
 func TestUsersFilesAreFoundAnywhere(t *testing.T) {
 	names := []string{
 		"mine.yaml", "mine.yml", "mine-upper.YAML", "mine/testdata/a/b.yaml", "mine/_c/d.yaml", "mine/.e/.f.yaml",
@@ -46,7 +53,7 @@ func TestUsersFilesAreFoundAnywhere(t *testing.T) {
 	out, passed := goTest(t, files)
 	require.False(t, passed)
 	for _, name := range names {
-		require.Contains(t, out, "replay: raftsim replay scenarios/"+name+" --seed ")
+		require.Regexp(t, replayOf(name), out)
 	}
 	require.Equal(t, len(names), strings.Count(out, "replay: "), out)
 	require.NotContains(t, out, "editor")
@@ -56,7 +63,7 @@ func TestUsersFilesRunFirst(t *testing.T) {
 	files := map[string]string{"mine.yaml": fails}
 	out, passed := goTest(t, files, "-test.run=^TestScenarios$/^(mine|basic-election)$", "-test.v")
 	require.False(t, passed)
-	require.Regexp(t, `(?s)replay scenarios/mine.yaml.*=== RUN +TestScenarios/basic-election`, out)
+	require.Regexp(t, `(?s)`+replayOf("mine.yaml")+`.*=== RUN +TestScenarios/basic-election`, out)
 }
 
 func TestUsersFilesGetTheVerdictOfRun(t *testing.T) {
@@ -89,7 +96,7 @@ func TestFailuresBeforeTheTimeoutAreReported(t *testing.T) {
 	files := map[string]string{"mine-a.yaml": fails, "mine-b.yaml": passes}
 	out, passed := goTest(t, files, "-seeds=1..1000000000", "-test.timeout=4s")
 	require.False(t, passed)
-	require.Contains(t, out, "replay: raftsim replay scenarios/mine-a.yaml --seed ")
+	require.Regexp(t, replayOf("mine-a.yaml"), out)
 	require.Regexp(t, `stopped after [1-9]\d* of 1000000000 seeds`, out)
 	require.Contains(t, out, "-timeout left no time for TestScenarios/mine-b")
 }

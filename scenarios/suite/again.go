@@ -3,101 +3,87 @@ package suite
 import (
 	"os"
 	"os/exec"
-	"path"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
 
-	"raftsim/internal/engine/verdict"
+	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/model/capability"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
 
-// again returns the commands that replay and shrink a run with the module's program. It returns a go test command if
-// there is no such program, or if the subject is a server, which that program would not run without further flags.
+// again returns the commands that replay and shrink a run, which work in any directory of the module. If no program
+// runs the subject, it returns a go test command.
 func again(t *testing.T, r *scenarios.Result, under *subject.Subject) string {
-	root, program := programHere()
-	if program == "" || under.Capabilities().Has(capability.ServerFile) {
-		return "  again: " + testAgain(t.Name(), r.Seed)
+	program := programFor(under)
+	if program == "" {
+		return "  again: " + testrun.TestCommand(t.Name(), "-raftsim.seeds", r.Seed)
 	}
-	at := *r
-	at.File = fromRoot(root, r.File)
-	replay, shrink := verdict.ReplayCommand(&at), verdict.ShrinkCommand(&at)
-	replay.Program, shrink.Program = program, program
-	text := "  replay: " + replay.String()
-	if shrink.Verb != "" {
-		text += "\n  shrink: " + shrink.String()
-	}
-	return text
+	return testrun.Commands(program, absolute(r.File), r)
 }
 
-// testAgain is what plays the scenario of a subtest with one seed.
-func testAgain(name string, seed uint64) string {
-	name, _, _ = strings.Cut(name, "/seed=")
-	return "go test -run '^" + strings.ReplaceAll(name, "/", "$/^") + "$' -raftsim.seeds " + strconv.FormatUint(seed, 10)
+// programFor returns the import path of the main package that runs a subject without further flags, or "".
+func programFor(under *subject.Subject) string {
+	switch caps := under.Capabilities(); {
+	case caps.Has(capability.ServerFile):
+		return ""
+	case !caps.Has(capability.Reference):
+		return programHere()
+	case testrun.InRaftsim():
+		return testrun.BuiltInProgram
+	}
+	return "" // another module's program runs another Raft, and its go.sum may not suffice to build raftsim's
 }
 
-// fromRoot is the path of a scenario as it is typed in the module's root. That of a shipped one stays as it is.
-func fromRoot(root, file string) string {
-	abs, err := filepath.Abs(file)
+// absolute returns the absolute path of a scenario file. The name of a built-in scenario stays as it is.
+func absolute(file string) string {
+	path, err := filepath.Abs(file)
 	if err != nil {
 		return file
 	}
-	if _, err := os.Stat(abs); err != nil {
+	if info, err := os.Stat(path); err != nil || info.IsDir() {
 		return file
 	}
-	if rel, err := filepath.Rel(root, abs); err == nil {
-		return filepath.ToSlash(rel)
-	}
-	return abs
+	return path
 }
 
-// programHere finds the program of this module that has raftsim's commands for a subject: the module's root, and what starts the
-// program from there, "" where there is none, or several, or no Go tool.
-var programHere = sync.OnceValues(func() (root, program string) {
+// programHere returns the import path of the main package in this module that has raftsim's commands. It returns "" if
+// there is none, there are several, or the go command is missing.
+var programHere = sync.OnceValue(func() string {
 	mod, err := exec.Command("go", "env", "GOMOD").Output()
 	file := strings.TrimSpace(string(mod))
 	if err != nil || file == "" || file == os.DevNull {
-		return "", ""
+		return ""
 	}
-	root = filepath.Dir(file)
 	list := exec.Command("go", "list", "-e", "-f", mainPackages, "./...")
-	list.Dir = root
+	list.Dir = filepath.Dir(file)
 	out, err := list.Output()
 	if err != nil {
-		return root, ""
+		return ""
 	}
-	return root, onlyProgram(root, string(out))
+	return onlyProgram(string(out))
 })
 
-// mainPackages has go list print the folder of every main package, and below it what that imports.
-const mainPackages = `{{if eq .Name "main"}}{{.Dir}}{{range .Imports}}{{"\n\t"}}{{.}}{{end}}{{end}}`
+// mainPackages makes go list print the import path of every main package, and below it the package's imports.
+const mainPackages = `{{if eq .Name "main"}}{{.ImportPath}}{{range .Imports}}{{"\n\t"}}{{.}}{{end}}{{end}}`
 
-// onlyProgram picks the one that imports the commands.
-func onlyProgram(root, list string) string {
-	dir, found := "", ""
+// onlyProgram returns the one package in such a list that imports the commands, or "".
+func onlyProgram(list string) string {
+	current, found := "", ""
 	for line := range strings.Lines(list) {
 		line = strings.TrimRight(line, "\r\n")
 		imported, is := strings.CutPrefix(line, "\t")
 		entryPoint := imported == "raftsim/scenarios/cli" || imported == "raftsim/scenarios/command"
 		switch {
 		case !is:
-			dir = line
+			current = line
 		case entryPoint && found != "":
 			return ""
 		case entryPoint:
-			found = dir
+			found = current
 		}
 	}
-	rel, err := filepath.Rel(root, found)
-	if found == "" || err != nil {
-		return ""
-	}
-	if rel = filepath.ToSlash(rel); rel != "." {
-		rel = "./" + path.Clean(rel)
-	}
-	return "go run " + rel
+	return found
 }

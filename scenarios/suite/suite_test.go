@@ -115,7 +115,8 @@ func TestAFailure(t *testing.T) {
 	require.Error(t, err)
 	require.Contains(t, out, "--- FAIL: TestExample/testdata/scenarios/mine/seed=1 ")
 	require.Contains(t, out, "no-panic: ")
-	require.Contains(t, out, "  again: go test -run '^TestExample$/^testdata$/^scenarios$/^mine$' -raftsim.seeds 1\n")
+	require.Contains(t, out,
+		"  again: go test raftsim/scenarios/suite -run '^TestExample$/^testdata$/^scenarios$/^mine$' -raftsim.seeds 1\n")
 	require.Contains(t, out, "what led to it:\n")
 	require.Contains(t, out, "4 of 4 runs failed with this cause")
 	require.Contains(t, out, "artifacts (kept with -artifacts): ")
@@ -162,11 +163,14 @@ func TestWhatIsWrong(t *testing.T) {
 
 // The program for a subject is found by what it imports; one of several cannot be known.
 func TestOnlyProgram(t *testing.T) {
-	const mine, plain = "/m/cmd/my sim\n\tos\n\traftsim/scenarios/command\n", "/m/cmd/other\n\tfmt\n\traftsim/scenarios/commands\n"
-	require.Equal(t, "go run ./cmd/my sim", onlyProgram("/m", plain+mine))
-	require.Equal(t, "go run .", onlyProgram("/m", "/m\n\traftsim/scenarios/command\n"))
-	require.Empty(t, onlyProgram("/m", plain))
-	require.Empty(t, onlyProgram("/m", mine+strings.ReplaceAll(mine, "my sim", "x")))
+	const (
+		mine  = "m/cmd/mysim\n\tos\n\traftsim/scenarios/command\n"
+		plain = "m/cmd/other\n\tfmt\n\traftsim/scenarios/commands\n"
+	)
+	require.Equal(t, "m/cmd/mysim", onlyProgram(plain+mine))
+	require.Equal(t, "m", onlyProgram("m\n\traftsim/scenarios/cli\n"))
+	require.Empty(t, onlyProgram(plain))
+	require.Empty(t, onlyProgram(mine+strings.ReplaceAll(mine, "mysim", "x")))
 }
 
 // A player says of a schedule whether it reached something new, and goes on after the end of its process.
@@ -237,12 +241,20 @@ func TestFuzzReportsAViolationAfterAnInconclusiveCheck(t *testing.T) {
 	require.True(t, failed(nil, &r))
 }
 
-func TestServerFailureIsRepeatedWithGoTest(t *testing.T) {
+func TestCommandsRunTheFailedSubject(t *testing.T) {
 	find := programHere
 	t.Cleanup(func() { programHere = find })
-	programHere = func() (root, program string) { return ".", "go run ./cmd/mysim" }
-	r := &scenarios.Result{File: "cases/election", Seed: 2}
-	require.Contains(t, again(t, r, nil), "go run ./cmd/mysim replay cases/election")
+	programHere = func() string { return "example.com/m/cmd/mysim" }
+	r, core := &scenarios.Result{File: "cases/election", Seed: 2}, &subject.Subject{Name: "mine", Boot: examples().Boot}
+	require.Equal(t, "  replay: go run example.com/m/cmd/mysim replay cases/election --seed 2", again(t, r, core))
+	require.Equal(t, "  replay: go run raftsim/cmd/raftsim replay cases/election --seed 2", again(t, r, nil))
 	server := &subject.Subject{Declared: &capability.Set{Have: capability.ServerFile}}
-	require.Contains(t, again(t, r, server), "again: go test -run ")
+	require.Contains(t, again(t, r, server), "again: go test raftsim/scenarios/suite -run ")
+
+	t.Chdir(t.TempDir())
+	r.File = "mine.yaml"
+	require.NoError(t, os.WriteFile(r.File, []byte(own), 0o666))
+	path, err := filepath.Abs(r.File)
+	require.NoError(t, err)
+	require.Contains(t, again(t, r, core), path, "the user need not be in the test's directory")
 }

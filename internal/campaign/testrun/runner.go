@@ -2,6 +2,7 @@
 package testrun
 
 import (
+	"flag"
 	"fmt"
 	"os/exec"
 	"path/filepath"
@@ -53,6 +54,8 @@ type Job struct {
 	UntilReached bool
 	// Partly, if set, is called before the subtest of a rule is skipped because some of its situations did not arise.
 	Partly func()
+	// Digest, if set, records the failures. One of a kind that it already has is then reported briefly.
+	Digest *Digest
 }
 
 // Run runs a scenario in a subtest, and reports its failures there.
@@ -74,8 +77,15 @@ func (r *Runner) Run(t *testing.T, job Job) {
 	if job.UntilReached && !summary.Interrupted {
 		r.reachStates(batch, f, &summary)
 	}
-	batch.Report(t.Logf, func(failed *scenarios.Result, text string) {
+	logf := t.Logf
+	if job.Digest != nil && !testing.Verbose() {
+		logf = func(string, ...any) {} // go test would show the notes only beside a failure, which has caused most of them
+	}
+	batch.Report(logf, func(failed *scenarios.Result, text string) {
 		t.Fail() // even if -run filters out the subtest
+		if r.reportRepeat(t, job.Digest, failed) {
+			return
+		}
 		t.Run(fmt.Sprintf("seed=%d", failed.Seed), func(t *testing.T) {
 			r.report(t, f, failed)
 			t.Log(text)
@@ -98,6 +108,22 @@ func (r *Runner) Run(t *testing.T, job Job) {
 	if row := assessment.Rows[0]; row.Case != nil && !t.Failed() {
 		skipIfIncomplete(t, job, row.Line())
 	}
+}
+
+// reportRepeat adds a failure to a digest, which may be nil. If an earlier test had the same kind of failure, it prints
+// two lines and returns true. With -artifacts, every failure gets its full report.
+func (r *Runner) reportRepeat(t *testing.T, d *Digest, failed *scenarios.Result) bool {
+	if d == nil {
+		return false
+	}
+	commands := r.Commands(t, failed)
+	earlier := d.add(t.Name(), failed, commands)
+	if keep := flag.Lookup("test.artifacts"); earlier == "" || keep != nil && keep.Value.String() == "true" {
+		return false
+	}
+	replay, _, _ := strings.Cut(commands, "\n")
+	t.Errorf("%s, as in %s\n%s", failed.ID, earlier, replay)
+	return true
 }
 
 // skipIfIncomplete keeps a case or a rule that was not fully tested from counting as a pass.
@@ -170,7 +196,7 @@ func (r *Runner) reachStates(batch *triage.Batch, f scenarios.File, summary *sce
 func (r *Runner) report(t *testing.T, f scenarios.File, failed *scenarios.Result) {
 	t.Helper()
 	if r.deadline.passed() {
-		t.Error(strings.TrimSpace(failed.Line() + "\n" + r.Commands(t, failed) + "\n" + failed.Stack))
+		t.Error(strings.TrimSpace(describe(failed) + "\n" + r.Commands(t, failed) + "\n" + failed.Stack))
 		return
 	}
 	r.Report(t, f, failed, scenarios.Options{Subject: r.Subject})
@@ -180,7 +206,7 @@ func (r *Runner) report(t *testing.T, f scenarios.File, failed *scenarios.Result
 func (c *Config) Report(t *testing.T, f scenarios.File, failed *scenarios.Result, o scenarios.Options) {
 	t.Helper()
 	o.Failure = failed.Selector
-	text := failed.Line() + "\n" + c.Commands(t, failed)
+	text := describe(failed) + "\n" + c.Commands(t, failed)
 	if failed.Property == verdict.Determinism { // another run would not show the same events
 		t.Error(text)
 		return
@@ -211,7 +237,7 @@ func (r *Runner) runMutant(t *testing.T, job Job) {
 	if err := testcache.DependOnModule(); err != nil {
 		t.Fatal(err)
 	}
-	args := []string{"run", "raftsim/cmd/raftsim", "run"}
+	args := []string{"run", BuiltInProgram, "run"}
 	if job.Seeds != nil {
 		args = append(args, "--seeds", job.Seeds.String())
 	}

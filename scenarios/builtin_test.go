@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"flag"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,6 +13,7 @@ import (
 	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
@@ -30,15 +32,56 @@ const shortSeeds = 10
 // notRun lists the project's YAML files that are no scenarios, or that other tests run.
 const notRun = userfile.NotRun
 
+// ruleSeeds is the number of seeds for each rule, and shortRuleSeeds that with -short.
+const ruleSeeds, shortRuleSeeds = 10, 3
+
+// raftFailures holds the failures of the built-in Raft. TestMain prints their summary last, where it stays on the screen.
+var raftFailures testrun.Digest
+
+// TestRules tests the rules of Raft one by one. Files run in the order of their names, and this one is named to be the
+// first that runs Raft, so that the output after an edit of raft/ starts with the broken rule.
+func TestRules(t *testing.T) {
+	runner := newRunner(t)
+	for _, c := range cases.Rules() {
+		t.Run(c.Rule.Name, func(t *testing.T) {
+			f, err := scenarios.LoadFor(nil, c.Path())
+			require.NoError(t, err)
+			job := testrun.Job{File: f, Seeds: askedSeeds(t), Digest: &raftFailures}
+			switch {
+			case job.Seeds != nil:
+			case testing.Short():
+				job.Seeds = f.Scenario.Seeds.First(shortRuleSeeds)
+			default:
+				job.Seeds = f.Scenario.Seeds.First(ruleSeeds)
+			}
+			runner.Run(t, job)
+		})
+	}
+}
+
+func newRunner(t *testing.T) *testrun.Runner {
+	known, err := triage.LoadTestKnown(*knownFile)
+	require.NoError(t, err)
+	return testrun.New(t, testrun.Config{Known: known, Commands: commands, Root: ".."})
+}
+
+// stopIfRaftFailed leaves out the remaining tests after a failure of the built-in Raft. They test raftsim itself and
+// assume a correct Raft, so their failures would only hide the cause.
+func stopIfRaftFailed(t *testing.T) {
+	if !raftFailures.Empty() {
+		require.NoError(t, flag.Set("test.failfast", "true"))
+		require.NoError(t, flag.Set("test.skip", "^Example")) // examples ignore -failfast
+	}
+}
+
 // TestScenarios runs the built-in scenarios, and every other .yaml or .yml file under this directory. Those are the
 // user's, and run first. -short and -most do not reduce their seeds, so they get the verdict of raftsim run.
 func TestScenarios(t *testing.T) {
 	files, err := scenarios.Shipped()
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
-	known, err := triage.LoadTestKnown(*knownFile)
-	require.NoError(t, err)
-	runner := testrun.New(t, testrun.Config{Known: known, Commands: commands, Root: ".."})
+	defer stopIfRaftFailed(t)
+	runner := newRunner(t)
 	for _, name := range usersFiles(t, files) {
 		t.Run(strings.TrimSuffix(name, ".yaml"), func(t *testing.T) {
 			f, err := scenarios.Load(filepath.FromSlash(name))
@@ -51,7 +94,8 @@ func TestScenarios(t *testing.T) {
 	}
 	for _, f := range files {
 		t.Run(f.Short(), func(t *testing.T) {
-			runner.Run(t, testrun.Job{File: f, Seeds: seeds(t, f), UntilReached: *most > 0 && *oneSeed+*someSeeds == ""})
+			untilReached := *most > 0 && *oneSeed+*someSeeds == ""
+			runner.Run(t, testrun.Job{File: f, Seeds: seeds(t, f), UntilReached: untilReached, Digest: &raftFailures})
 		})
 	}
 }
@@ -99,11 +143,15 @@ func seeds(t *testing.T, f scenarios.File) script.Seeds {
 	return nil
 }
 
-// commands returns the commands that replay and shrink a run.
-func commands(_ *testing.T, r *scenarios.Result) string {
-	text := "  replay: " + r.Replay()
-	if shrink := r.Shrink(); shrink != "" {
-		text += "\n  shrink: " + shrink
+// commands returns the commands that replay and shrink a run with the code under test, anywhere in the module.
+func commands(t *testing.T, r *scenarios.Result) string {
+	shipped, err := scenarios.Shipped()
+	require.NoError(t, err)
+	file := r.File
+	name, inDirectory := strings.CutPrefix(file, "scenarios/")
+	if inDirectory && !slices.ContainsFunc(shipped, func(f scenarios.File) bool { return f.Path == file }) {
+		file, err = filepath.Abs(name)
+		require.NoError(t, err)
 	}
-	return text
+	return testrun.Commands(testrun.BuiltInProgram, file, r)
 }

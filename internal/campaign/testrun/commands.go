@@ -1,0 +1,73 @@
+package testrun
+
+import (
+	"fmt"
+	"regexp"
+	"runtime/debug"
+	"strings"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/util/cmdline"
+	"raftsim/scenarios"
+)
+
+// A test prints commands that build the code again, because an installed raftsim lacks the edit that made the test fail.
+// They name packages by import path and files by absolute path: go test runs a test in its package's directory, and does
+// not say in which directory the user typed the command.
+
+// BuiltInProgram is the import path of the command that runs the built-in Raft.
+const BuiltInProgram = "raftsim/cmd/raftsim"
+
+// Commands returns the lines that replay and shrink a run with the main package at an import path. file is the absolute
+// path of the scenario, or the name of a built-in one.
+func Commands(program, file string, r *scenarios.Result) string {
+	text := ""
+	for _, c := range []struct {
+		label string
+		cmdline.Command
+	}{{"  replay: ", verdict.ReplayCommand(r)}, {"\n  shrink: ", verdict.ShrinkCommand(r)}} {
+		if c.Verb != "" {
+			c.Program, c.Scenario = goCommand("run", program), file
+			text += c.label + c.String()
+		}
+	}
+	return text
+}
+
+// TestCommand returns the go test command that repeats a subtest with one seed, which seedFlag selects.
+func TestCommand(subtest, seedFlag string, seed uint64) string {
+	subtest, _, _ = strings.Cut(subtest, "/seed=")
+	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(subtest), "/", "$/^") + "$"
+	return fmt.Sprintf("%s -run %s %s %d", goCommand("test", testedPackage()), cmdline.Quote(pattern), seedFlag, seed)
+}
+
+// InRaftsim reports whether the running test belongs to raftsim's own module.
+func InRaftsim() bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && info.Main.Path == "raftsim"
+}
+
+// testedPackage returns the import path of the running test's package, or "" if go test was given files.
+func testedPackage() string {
+	info, ok := debug.ReadBuildInfo()
+	if !ok || strings.HasPrefix(info.Path, "command-line-arguments") {
+		return ""
+	}
+	return strings.TrimSuffix(info.Path, ".test")
+}
+
+// goCommand returns a go command with the build tags of the running test. pkg may be "".
+func goCommand(verb, pkg string) string {
+	words := []string{"go", verb}
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, s := range info.Settings {
+			if s.Key == "-tags" {
+				words = append(words, s.Key, cmdline.Quote(s.Value))
+			}
+		}
+	}
+	if pkg != "" {
+		words = append(words, cmdline.Quote(pkg))
+	}
+	return strings.Join(words, " ")
+}

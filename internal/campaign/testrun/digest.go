@@ -1,0 +1,83 @@
+package testrun
+
+import (
+	"fmt"
+	"slices"
+
+	"raftsim/internal/campaign/assess"
+	"raftsim/internal/failure"
+	"raftsim/scenarios"
+)
+
+// Digest collects the failures of many tests of one Raft. One bug fails most scenarios, so each kind of failure is
+// reported in full only once, and [Digest.Summary] says where to start. The zero value is empty.
+type Digest struct {
+	// kinds is in order of appearance.
+	kinds []*failureKind
+	tests map[string]bool
+}
+
+// failureKind holds the failures with one check and code.
+type failureKind struct {
+	check, code string
+	// test is the first test that had such a failure, and text describes that failure with its commands.
+	test, text string
+	namesBug   bool
+}
+
+// add records a failure of a test. It returns the earlier test that had the same kind of failure, or "".
+func (d *Digest) add(test string, r *scenarios.Result, commands string) (earlier string) {
+	if d.tests == nil {
+		d.tests = map[string]bool{}
+	}
+	d.tests[test] = true
+	same := func(k *failureKind) bool { return k.check == r.Property && k.code == r.Code }
+	if i := slices.IndexFunc(d.kinds, same); i >= 0 {
+		return d.kinds[i].test
+	}
+	d.kinds = append(d.kinds, &failureKind{
+		check: r.Property, code: r.Code, test: test, text: describe(r) + "\n" + commands,
+		namesBug: brokenRule(r) != "" || r.Stack != "",
+	})
+	return ""
+}
+
+// Empty reports whether no test has failed.
+func (d *Digest) Empty() bool { return len(d.kinds) == 0 }
+
+// Summary describes the failure to look into first, or returns "" if there is none. That is the earliest one that names
+// a broken rule or a line of code. A missed count or deadline is usually a consequence.
+func (d *Digest) Summary() string {
+	if d.Empty() {
+		return ""
+	}
+	first := d.kinds[max(slices.IndexFunc(d.kinds, func(k *failureKind) bool { return k.namesBug }), 0)]
+	tests := "1 test"
+	if len(d.tests) > 1 {
+		tests = fmt.Sprintf("%d tests", len(d.tests))
+	}
+	return fmt.Sprintf("Raft failed %s. Start with %s:\n  %s\n", tests, first.test, first.text)
+}
+
+// describe returns a failure's line, followed by the rule that it breaks if that is known.
+func describe(r *scenarios.Result) string {
+	if rule := brokenRule(r); rule != "" {
+		return r.Line() + "\n  broken rule: " + rule
+	}
+	return r.Line()
+}
+
+// brokenRule states the rule of Raft that a failure breaks, or returns "".
+func brokenRule(r *scenarios.Result) string {
+	kind, rule := failure.Lookup(r.Property, r.Code), assess.BrokenRule(r)
+	stated := r.Verdict == scenarios.Violation && kind != nil && kind.Rule != ""
+	switch {
+	case stated && rule != nil:
+		return fmt.Sprintf("%s (%s): %s", rule.Title, rule.Section, kind.Rule)
+	case stated:
+		return kind.Rule
+	case rule != nil:
+		return fmt.Sprintf("%s (%s)", rule.Title, rule.Section)
+	}
+	return ""
+}
