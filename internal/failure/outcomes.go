@@ -54,6 +54,12 @@ var (
 	Latency = define("timing", "latency", Stall, "",
 		"{count} of {limit} requests were slow or unanswered (longest wait: {other_text}), expected {name} latency {text}",
 		"{count} of {limit} requests were slow or unanswered (longest wait: {other_text})")
+	FirstLeader = define("timing", "first-leader", Stall, "",
+		"no leader in the first {duration}, expected first_leader {text}",
+		"The cluster had no leader in its first {duration}")
+	Abandoned = define("timing", "abandoned", Stall, "",
+		"clients gave up {count} of {limit} requests (longest wait: {other_text}), expected abandoned {text}",
+		"Clients gave up {count} of {limit} requests (longest wait: {other_text})")
 	EndsLeaderless = define("timing", "ends-without-leader", Stall, "",
 		"the run ended without a leader, expected {name} {text}", "An outage or a request lasted longer than expected")
 

@@ -225,6 +225,11 @@ func addExpectations(examples map[string]string) {
 		{"failover", "<<always: safety|failover: " + never + ">>"},
 		{"downtime", "<<always: safety|downtime: " + never + ">>"},
 		{"latency", "<<always: safety|latency: " + never + ">>"},
+		{"latency_p50", "<<always: safety|latency_p50: " + never + ">>"},
+		{"latency_p99", "<<always: safety|latency_p99: " + never + ">>"},
+		{"latency_max", "<<always: safety|latency_max: " + never + ">>"},
+		{"first_leader", "<<always: safety|first_leader: " + never + ">>"},
+		{"abandoned", "<<always: safety|abandoned: 0>>"},
 		{"sometimes", "<<always: safety|sometimes: leader-elected>>"},
 		{"violates", "<<always: safety|violates: election-safety>>"},
 		{"audit", "<<always: safety|audit: all>>"},
@@ -246,6 +251,7 @@ func addExpectations(examples map[string]string) {
 	}
 	// The restart never happens, so that nothing can be counted from it.
 	const uncounted = "\ntimeline: [{at: 2s, restart: random(1)}, {at: 2s, heal: all}]"
+	examples["expect.abandoned"] += "\ntimeline: [{at: 2s, crash: all}]\nclients: {count: 1, timeout: 100ms}"
 	examples["expect.of"] += uncounted
 	examples["expect.within.terms"] += uncounted
 	for _, p := range []string{"p50", "p90", "p95", "p99", "p99.9", "max"} {

@@ -43,8 +43,13 @@ func (x *expectations) leaderIs(named *script.LeaderIs) {
 	}
 }
 
-// timing schedules the check of a bound on a measured duration.
+// timing schedules the check of a bound on a measurement.
 func (x *expectations) timing(want *script.Timing) {
+	x.r.play.KeepLeaderships()
+	if want.Measure == script.FirstLeader {
+		x.by(script.Deadline{End: true}, func() { x.checkFirstLeader(want.Limits[0]) })
+		return
+	}
 	var limits []time.Duration
 	at := want.To
 	if want.Measure == script.Latency {
@@ -54,19 +59,33 @@ func (x *expectations) timing(want *script.Timing) {
 			at = max(at, want.To+l.Value)
 		}
 	}
-	x.r.play.KeepLeaderships()
 	meter := x.r.play.Meter()
 	tracked := meter.Track(want.From, want.To, limits...)
-	by := script.Deadline{At: at, End: want.To == 0 || at > x.r.scenario.Duration}
+	// A request of the window may be given up at any later time.
+	by := script.Deadline{At: at, End: want.To == 0 || at > x.r.scenario.Duration || want.Measure == script.Abandoned}
 	x.by(by, func() {
 		w := meter.Read(tracked, x.r.Now())
 		x.checkTiming(want, &w)
 	})
 }
 
+func (x *expectations) checkFirstLeader(limit script.TimeLimit) {
+	r := x.r
+	switch m := r.measure(); {
+	case r.watch.Hidden():
+		r.cannotTell(script.TimingHolds, noRoles)
+	case m.FirstLeader > limit.Longest():
+		r.miss(failure.FirstLeader, periodFields(measure.Period{Length: m.FirstLeader}, limit))
+	case m.NeverLed && x.liveness == nil:
+		r.miss(failure.EndsLeaderless, failure.Fields{Name: string(script.FirstLeader), Text: limit.String()})
+	case m.NeverLed:
+		r.lacksEvidence(script.TimingHolds, "there was no leader, but the limit on first_leader exceeds the time measured")
+	}
+}
+
 func (x *expectations) checkTiming(want *script.Timing, w *measure.Window) {
 	r := x.r
-	byClients := want.Measure == script.Latency || want.Measure == script.Downtime
+	byClients := want.Measure == script.Latency || want.Measure == script.Downtime || want.Measure == script.Abandoned
 	// An outage that never ends exceeds every limit, however little of it the run has seen.
 	m := r.measure()
 	endless := want.To == 0 && x.liveness == nil && m.NoLeader &&
@@ -94,14 +113,13 @@ func (x *expectations) checkTiming(want *script.Timing, w *measure.Window) {
 
 // exceeded describes the first limit that a window exceeds. The kind is nil if there is none.
 func exceeded(want *script.Timing, w *measure.Window) (*failure.Kind, failure.Fields) {
+	if want.Measure == script.Abandoned && !want.Count.Holds(w.Abandoned) {
+		f := periodFields(w.Slowest, script.TimeLimit{})
+		f.Count, f.Limit, f.Text = w.Abandoned, w.Requests, fmt.Sprintf("%v %d", want.Count.Op, want.Count.Value)
+		return failure.Abandoned, f
+	}
 	for i, l := range want.Limits {
-		during := func(p measure.Period) failure.Fields {
-			length := p.Length.Round(time.Microsecond)
-			return failure.Fields{
-				From: p.Start, To: p.Start + p.Length, Duration: length, Bound: l.Value, Text: l.String(),
-				OtherText: fmt.Sprintf("%v from t=%s", length, seconds(p.Start)),
-			}
-		}
+		during := func(p measure.Period) failure.Fields { return periodFields(p, l) }
 		switch m := want.Measure; {
 		case m == script.Leaderless && w.Leaderless > l.Longest():
 			f := during(w.Failover)
@@ -118,4 +136,13 @@ func exceeded(want *script.Timing, w *measure.Window) (*failure.Kind, failure.Fi
 		}
 	}
 	return nil, failure.Fields{}
+}
+
+// periodFields describes a period that has exceeded a limit.
+func periodFields(p measure.Period, l script.TimeLimit) failure.Fields {
+	length := p.Length.Round(time.Microsecond)
+	return failure.Fields{
+		From: p.Start, To: p.Start + p.Length, Duration: length, Bound: l.Value, Text: l.String(),
+		OtherText: fmt.Sprintf("%v from t=%s", length, seconds(p.Start)),
+	}
 }

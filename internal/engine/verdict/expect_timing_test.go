@@ -43,6 +43,13 @@ func TestTimingExpectations(t *testing.T) {
 		{outage, `during: 3s..4s, latency: "<= 20ms"`, `during: 3s..4s, latency: "< 20ms"`,
 			script.TimingHolds, "longest wait: 20ms"},
 		{outage, `latency: {p50: "<= 20ms"}`, `latency: {p50: "<= 20ms", p99: "< 1h"}`, script.TimingHolds, "p99"},
+		{outage, `latency_p50: "<= 20ms"`, `latency_p99: "< 1h"`, script.TimingHolds, "expected p99 latency"},
+		{outage, `during: 3s..4s, latency_max: "<= 20ms"`, `latency_max: "< 1s"`, script.TimingHolds, "expected max latency"},
+		{outage, `during: 3s..4s, abandoned: 0`, `abandoned: 0`, script.TimingHolds, "expected abandoned <= 0"},
+		{outage, `abandoned: "<= 6"`, `during: 1s..1.1s, abandoned: "< 2"`, script.TimingHolds, "clients gave up 2 of"},
+		{"during: 0s..1s, crash: all", `first_leader: "< 3s"`, `first_leader: "< 1s"`,
+			script.TimingHolds, "no leader in the first 1."},
+		{"at: 3s, crash: all", `first_leader: "< 1s"`, `first_leader: "< 1ms"`, script.TimingHolds, "first_leader < 1ms"},
 		{"at: 3s, crash: all", `during: 1s..3s, leaderless: "<= 0s"`, `failover: "< 1h"`,
 			script.TimingHolds, "ended without a leader"},
 		{"at: 3s, crash: all", `during: 1s..4s, downtime: "< 2s"`, `downtime: "< 2s"`,
@@ -58,6 +65,21 @@ func TestTimingExpectations(t *testing.T) {
 			scenariotest.RequireViolation(t, runTimed(t, c.entry, c.fails), c.property, c.detail)
 		})
 	}
+}
+
+func TestLimitOnFirstLeaderNeedsALeader(t *testing.T) {
+	const down, limit = "at: 0s, crash: all", `first_leader: "< 1h"`
+	scenariotest.RequireViolation(t, runTimed(t, down, limit), script.TimingHolds, "ended without a leader")
+	require.Contains(t, runTimed(t, down, limit+", liveness: core").NotJudged,
+		"timing: there was no leader, but the limit on first_leader exceeds the time measured")
+}
+
+func TestLimitOnAbandonedMatchesTheMeasurement(t *testing.T) {
+	const outage = "during: 1s..2s, crash: all"
+	abandoned := runTimed(t, outage, "always: safety").Measurements.Abandoned
+	require.Positive(t, abandoned)
+	require.Equal(t, scenarios.Pass, runTimed(t, outage, fmt.Sprintf(`abandoned: "<= %d"`, abandoned)).Verdict)
+	require.Equal(t, "abandoned", runTimed(t, outage, fmt.Sprintf(`abandoned: "< %d"`, abandoned)).Code)
 }
 
 // An unreachable leader keeps its role and its term until a successor is elected.

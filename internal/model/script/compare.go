@@ -128,8 +128,8 @@ func (r *reader) comparison(p pair) (Comparison, bool) {
 	digits = strings.Trim(digits, " ")
 	v, err := strconv.ParseUint(digits, 10, 64)
 	switch {
-	case c.Op == 0 && decimal(s) && p.key == "lag":
-		r.on(p.value, `%s has no operator; write lag: "<= %[1]s"`, s)
+	case c.Op == 0 && decimal(s) && c.Metric == 0: // only an upper bound is valid
+		r.on(p.value, `%s has no operator; write %s: "<= %[1]s"`, s, p.key)
 	case c.Op == 0 && decimal(s):
 		r.on(p.value, `%s has no operator; write %s: "== %[1]s", "<= %[1]s" or ">= %[1]s"`, s, p.key)
 	case c.Op == 0 || !decimal(digits):

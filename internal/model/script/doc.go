@@ -188,6 +188,8 @@
 //	  - during: 1s..8s
 //	    downtime: "< 1s"           # the longest wait for a committed write
 //	  - latency: {p99: "< 300ms"}  # or "< 300ms" for every request
+//	  - abandoned: "<= 5"          # requests that a client gave up
+//	  - first_leader: "< 1s"
 //	  - liveness: {within: 5s}     # heal only a quorum, which must recover; core derives the limit from the timeouts
 //	  - members: [n1, n2, n3, n4, n5]
 //	    learners: none

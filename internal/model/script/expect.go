@@ -10,7 +10,8 @@ import (
 var (
 	wantKeys = slices.Concat(
 		[]string{"always", "history", "leader", "liveness", "members", "learners", "replicas", "lag"},
-		measureKeys, metricNames, []string{"sometimes", "violates", "audit", "rule", "interrupt"})
+		[]string{string(FirstLeader)}, measureKeys, metricNames,
+		[]string{"sometimes", "violates", "audit", "rule", "interrupt"})
 	deadlineKeys = []string{"leader", "members", "learners", "replicas", "lag"}
 	windowKeys   = slices.Concat([]string{"leader", "lag"}, measureKeys, metricNames)
 	expectKeys   = slices.Concat(
@@ -73,6 +74,9 @@ func (r *reader) agree(root *node) {
 
 // check reads one check of an item. f has the keys of that check, and the qualifiers that apply to it.
 func (r *reader) check(f fields, want pair) (w Want, ok bool) {
+	if want.key == string(FirstLeader) || slices.Contains(measureKeys, want.key) {
+		return r.timeLimits(f, want)
+	}
 	switch want.key {
 	case "always":
 		w, ok = r.always(want.value)
@@ -91,8 +95,6 @@ func (r *reader) check(f fields, want pair) (w Want, ok bool) {
 		w, ok = r.replicas(f, want.value)
 	case "lag":
 		w, ok = r.lag(f, want)
-	case string(Leaderless), string(Failover), string(Downtime), string(Latency):
-		w, ok = r.timeLimits(f, want)
 	case "sometimes":
 		names, sound := r.names(want.value, "state", "states", stateNames())
 		w, ok = Sometimes{names}, sound
@@ -228,6 +230,12 @@ func (r *reader) noLeader(f fields, n *node, none bool) (Want, bool) {
 // lag reads how far members may be behind.
 func (r *reader) lag(f fields, p pair) (Want, bool) {
 	by, window, sound := r.deadlineOrWindow(f)
+	c, ok := r.upperBound(p)
+	return Lag{By: by, Lag: c, From: window.Min, To: window.Max}, ok && sound
+}
+
+// upperBound reads "< 100", "<= 100" or 0.
+func (r *reader) upperBound(p pair) (Comparison, bool) {
 	c, ok := r.comparison(p)
 	if p.value.text == "0" {
 		c.Op = LessEqual
@@ -236,7 +244,7 @@ func (r *reader) lag(f fields, p pair) (Want, bool) {
 		r.on(p.value, `want an upper bound like "< 100"`)
 		ok = false
 	}
-	return Lag{By: by, Lag: c, From: window.Min, To: window.Max}, ok && sound
+	return c, ok
 }
 
 // liveness reads a bound, or the word that leaves it to the run.

@@ -296,7 +296,7 @@ func documented(t *testing.T) *script.Scenario {
 func TestDocumentedLanguageReads(t *testing.T) {
 	sc := documented(t)
 	require.Equal(t, "leader-crash", sc.Name)
-	require.Len(t, sc.Expect, 15)
+	require.Len(t, sc.Expect, 17)
 	verbs := map[string]bool{}
 	for _, e := range sc.Timeline {
 		verbs[e.Action.Verb()] = true

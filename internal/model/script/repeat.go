@@ -1,6 +1,8 @@
 package script
 
 import (
+	"math"
+	"slices"
 	"strings"
 	"time"
 )
@@ -14,8 +16,7 @@ const (
 
 var repeatKeys = []string{"repeat", "every", "timeline"}
 
-// repeat reads entries that recur, and writes them out: the times in round k are k times `every`
-// later than they stand in the file.
+// repeat reads a group of entries that recurs, and returns the entries of all its rounds.
 func (r *reader) repeat(n *node, depth int) []placed {
 	f, _ := r.mapping(n, "a repeat", repeatKeys)
 	if depth == mostNested {
@@ -51,41 +52,125 @@ func (r *reader) repeat(n *node, depth int) []placed {
 		r.full = true
 		return nil
 	}
-	if every == 0 {
-		every = span(entries)
-	}
-	if every == 0 && rounds > 1 {
-		r.on(f.get("repeat"), "all entries start at the same time; set the interval between rounds with every")
-		return nil
-	}
-	// An entry of a repeat within this one recurs several times in each round.
-	perRound := map[Position]int{}
-	for _, e := range entries {
-		perRound[e.Position]++
-	}
-	all := make([]placed, 0, len(entries)*rounds)
-	for k := range rounds {
-		shift := time.Duration(k) * every
-		for _, e := range entries {
-			e.Trigger.From += shift
-			if e.Trigger.Kind == During {
-				e.Trigger.To += shift
-			}
-			e.Round += k * perRound[e.Position]
-			all = append(all, e)
+	g := &group{entries: entries, rounds: rounds, every: every, at: f.get("repeat")}
+	if every == 0 && !slices.ContainsFunc(entries, isAwait) {
+		g.every = span(entries)
+		if g.every == 0 && rounds > 1 {
+			r.on(g.at, "all entries start at the same time; set the interval between rounds with every")
+			return nil
 		}
+	}
+	all := r.unroll(g)
+	if len(r.errs)+r.more > before {
+		return nil
 	}
 	return all
 }
 
-// span is the time from the start of the first entry to the end of the last.
+// group is a repeat with the entries of its first round.
+type group struct {
+	entries []placed
+	rounds  int
+	// every is 0 if each round starts when the last await of the previous round completes.
+	every time.Duration
+	at    *node
+}
+
+// unroll returns the entries of all rounds. It stops at the first error.
+func (r *reader) unroll(g *group) []placed {
+	// An entry of a repeat within this one recurs several times in each round.
+	perRound := map[Position]int{}
+	for _, e := range g.entries {
+		perRound[e.Position]++
+	}
+	all := make([]placed, 0, len(g.entries)*g.rounds)
+	start, previousAwait := earliest(g.entries), ""
+	for k := range g.rounds {
+		round := slices.Clone(g.entries)
+		for i := range round {
+			round[i].Round += k * perRound[round[i].Position]
+		}
+		names, ok := r.roundNames(g, round, k)
+		if !ok {
+			return nil
+		}
+		lastAwait := ""
+		for _, e := range round {
+			_, followsOwnAwait := names[e.Trigger.After]
+			e.renameAwaits(names)
+			switch {
+			case k == 0 || followsOwnAwait:
+			case g.every > 0:
+				ok = r.postpone(&e, time.Duration(k)*g.every)
+			default:
+				ok = r.follow(&e, previousAwait, start)
+			}
+			if !ok {
+				return nil
+			}
+			if a, is := e.Action.(Await); is {
+				lastAwait = a.Name
+			}
+			all = append(all, e)
+		}
+		previousAwait = lastAwait
+	}
+	return all
+}
+
+// postpone makes an entry start later, and reports whether it can.
+func (r *reader) postpone(e *placed, by time.Duration) bool {
+	t := &e.Trigger
+	switch t.Kind {
+	case When:
+		t.Delay += by
+	case During:
+		t.From, t.To = t.From+by, t.To+by
+	default:
+		t.From += by
+	}
+	if t.Delay > r.to.Duration {
+		r.on(e.trigger, "round %d of the repeat has a delay of %v, longer than the scenario's duration of %v",
+			e.Round+1, t.Delay, r.to.Duration)
+	}
+	return t.Delay <= r.to.Duration
+}
+
+// follow makes an entry's time count from an await instead of from start, and reports whether it can.
+func (r *reader) follow(e *placed, await string, start time.Duration) bool {
+	t := e.Trigger
+	if t.Kind == When || t.Spread > 0 {
+		r.on(e.trigger, "this time cannot count from the await that ends the previous round; "+
+			"give a single time, or set the interval between rounds with every")
+		return false
+	}
+	e.Trigger = Trigger{Kind: When, After: await, Delay: t.From - start, For: t.For, Until: t.Until}
+	if t.Kind == During {
+		e.Trigger.For = t.To - t.From
+	}
+	return true
+}
+
+// earliest returns the start of the first entry that has a time.
+func earliest(entries []placed) time.Duration {
+	first := time.Duration(math.MaxInt64)
+	for _, e := range entries {
+		if e.Trigger.Kind != When {
+			first = min(first, e.Trigger.From)
+		}
+	}
+	return first
+}
+
+// span returns the time from the start of the first entry to the end of the last. A delay counts as a time.
 func span(entries []placed) time.Duration {
 	var first, last time.Duration
 	for i, e := range entries {
-		if i == 0 || e.Trigger.From < first {
-			first = e.Trigger.From
+		t := &e.Trigger
+		if i == 0 || t.From+t.Delay < first {
+			first = t.From + t.Delay
 		}
-		last = max(last, e.Trigger.latest())
+		last = max(last, t.latest()+t.Delay)
 	}
 	return last - first
 }

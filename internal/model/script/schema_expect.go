@@ -79,6 +79,7 @@ func expectationSchema() *jsonschema.Schema {
 			"and all have the same state.", oneWord("identical")},
 		property{"lag", "A bound on the committed entries that each running member has yet to apply.",
 			anyOf(matching(lagFormat), zero)},
+		property{"first_leader", "The time until the first leader.", matching(timeLimitFormat)},
 		property{"leaderless", "The total time without a leader.", matching(timeLimitFormat)},
 		property{"failover", "The longest single period without a leader.", matching(timeLimitFormat)},
 		property{"downtime", "The longest period in which clients waited and no write was acknowledged.",
@@ -86,6 +87,11 @@ func expectationSchema() *jsonschema.Schema {
 		property{"latency", "The latency of every client request, or of a percentile: " + join(percentileKeys) + ".",
 			anyOf(matching(timeLimitFormat), percentiles)},
 	)
+	for _, key := range latencyKeys {
+		about := "Short for latency with " + strings.TrimPrefix(key, "latency_") + "."
+		add(s, property{key, about, matching(timeLimitFormat)})
+	}
+	add(s, property{"abandoned", "A bound on the requests that a client gave up.", anyOf(matching(lagFormat), zero)})
 	add(s, comparisonsSchema(matching(comparisonFormat), zero)...)
 	add(s,
 		property{"sometimes", "States that at least one of the file's seeds reaches.", oneOrMore(stateNames())},

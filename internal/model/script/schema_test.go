@@ -108,7 +108,8 @@ var beyondSchema = map[string]bool{
 	"repeat of a milestone": true, "repeat of too many": true, "repeats nested too deep": true,
 	"repeats that add up to too many": true,
 	"a clock bound beyond reason":     true,
-	"violated and held":               true, "two violations": true,
+	"awaits in repeats":               true, "abandoned without clients": true,
+	"violated and held": true, "two violations": true,
 }
 
 func TestSchemaRefusesBadFiles(t *testing.T) {

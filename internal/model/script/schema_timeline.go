@@ -216,9 +216,10 @@ func namesSchema() *jsonschema.Schema {
 }
 
 func repeatSchema() *jsonschema.Schema {
-	s := object("A group of entries that repeats at a fixed interval.",
+	s := object("A group of entries that repeats.",
 		property{"repeat", "The number of rounds.", whole(1, mostEntries)},
-		property{"every", "The interval between rounds. Defaults to the time that the entries span.", aTime()},
+		property{"every", "The interval between rounds. Defaults to the time that the entries span. If they have an " +
+			"await, a round then starts when the last await of the previous round completes.", aTime()},
 		property{"timeline", "The entries, with their times in the first round.", listOf(ref("entry"), 1)},
 	)
 	s.Required = []string{"repeat", "timeline"}

@@ -19,6 +19,8 @@ var (
 type placed struct {
 	Entry
 	trigger *node
+	// awaitName is the name of an await as it was written. A repeat gives each round another.
+	awaitName string
 }
 
 func (r *reader) timeline(n *node) {
@@ -158,9 +160,8 @@ func (r *reader) entry(n *node, depth int) (placed, bool) {
 		}
 	}
 	r.relativeTimes(f, &e.Trigger)
-	if verb.key == "await" && depth > 0 {
-		r.at(verb.pos, "an await completes only once; move the entry out of the repeat")
-		sound = false
+	if a, is := e.Action.(Await); is {
+		e.awaitName = a.Name
 	}
 	if verb.key == "hold" && len(triggers) == 1 && triggers[0].key != "during" && f.get("for") == nil {
 		r.at(triggers[0].pos, "hold needs an end, at which the messages are delivered; use during")
@@ -230,12 +231,12 @@ func (r *reader) trigger(p pair, depth int) (Trigger, bool) {
 		w, ok := r.window(p.value)
 		return Trigger{Kind: During, From: w.Min, To: w.Max}, ok
 	}
+	if p.key == "after" {
+		return r.after(p.value)
+	}
 	if depth > 0 {
 		r.at(p.pos, "the %s trigger fires only once; move the entry out of the repeat", p.key)
 		return Trigger{}, false
-	}
-	if p.key == "after" {
-		return r.after(p.value)
 	}
 	c, ok := r.milestone(p.value)
 	return Trigger{Kind: When, Milestone: c}, ok

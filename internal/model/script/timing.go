@@ -2,16 +2,17 @@ package script
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"raftsim/raft"
 )
 
-// Measure names a duration that a run measures.
+// Measure names a quantity that a run measures. All but [Abandoned] are durations.
 type Measure string
 
-// The durations that a scenario can bound. Each value is the key in a file.
+// The measurements that a scenario can bound. Each value is the key in a file.
 const (
 	// Leaderless is the total time without a leader.
 	Leaderless Measure = "leaderless"
@@ -21,6 +22,10 @@ const (
 	Downtime Measure = "downtime"
 	// Latency is the time from a client's first attempt at a request to its answer.
 	Latency Measure = "latency"
+	// FirstLeader is the time until the first leader.
+	FirstLeader Measure = "first_leader"
+	// Abandoned is the number of requests that a client gave up.
+	Abandoned Measure = "abandoned"
 )
 
 // TimeLimit is an upper bound on a duration.
@@ -51,13 +56,15 @@ func (l TimeLimit) Percentile() string {
 	return "p" + strings.TrimSuffix(l.Quantile.String(), "%")
 }
 
-// Timing expects a measured duration to stay within limits over From..To. If To is 0, the window starts with the first
-// leader and lasts to the end of the run.
+// Timing expects a measurement to stay within limits over From..To. If To is 0, the window starts with the first leader
+// and lasts to the end of the run. [FirstLeader] has no window.
 type Timing struct {
 	Measure  Measure
 	From, To time.Duration
-	// Limits has one element, or one for each percentile of [Latency].
+	// Limits has one element, or one for each percentile of [Latency]. It is empty for [Abandoned].
 	Limits []TimeLimit
+	// Count is the upper bound on [Abandoned]. Its Metric is 0.
+	Count Comparison
 }
 
 // LeaderIs expects a majority to follow a particular node: throughout From..To, or at By if To is 0.
@@ -78,7 +85,12 @@ func (LeaderIs) Key() string { return "leader" }
 const everyRequest PPM = 1_000_000
 
 var (
-	measureKeys    = []string{string(Leaderless), string(Failover), string(Downtime), string(Latency)}
+	// measureKeys are the keys of the measurements that have a window.
+	measureKeys = slices.Concat(
+		[]string{string(Leaderless), string(Failover), string(Downtime), string(Latency)},
+		latencyKeys, []string{string(Abandoned)})
+	// latencyKeys are the names under which a sweep reports percentiles. Each is short for latency: {PERCENTILE: ...}.
+	latencyKeys    = []string{"latency_p50", "latency_p99", "latency_max"}
 	percentileKeys = []string{"p50", "p90", "p95", "p99", "p99.9", "max"}
 	// quantiles are in the order of percentileKeys.
 	quantiles = []PPM{500_000, 900_000, 950_000, 990_000, 999_000, everyRequest}
@@ -87,24 +99,30 @@ var (
 // timeLimits reads an expectation about a [Measure].
 func (r *reader) timeLimits(f fields, p pair) (Want, bool) {
 	before := len(r.errs) + r.more
-	t := Timing{Measure: Measure(p.key)}
+	t, quantile := Timing{Measure: Measure(p.key)}, everyRequest
+	if percentile, short := strings.CutPrefix(p.key, "latency_"); short {
+		t.Measure, quantile = Latency, quantiles[slices.Index(percentileKeys, percentile)]
+	}
 	_, window, _ := r.deadlineOrWindow(f)
 	t.From, t.To = window.Min, window.Max
 	switch c := &r.to.Clients; {
-	case (t.Measure == Latency || t.Measure == Downtime) && c.Count == 0:
+	case (t.Measure == Latency || t.Measure == Downtime || t.Measure == Abandoned) && c.Count == 0:
 		r.at(p.pos, "%s is measured by clients, and there are none; add clients: {count: 1}", p.key)
 	case t.Measure == Downtime && c.Mix.Get == everyRequest:
 		r.at(p.pos, "downtime is measured by writes, and the clients only read; change clients.mix, or use latency")
 	}
-	if t.Measure == Latency && len(p.value.pairs) > 0 {
+	switch {
+	case t.Measure == Abandoned:
+		t.Count, _ = r.upperBound(p)
+	case p.key == string(Latency) && len(p.value.pairs) > 0:
 		given, _ := r.mapping(p.value, "latency", percentileKeys)
 		for i, key := range percentileKeys {
 			if n := given.get(key); n != nil {
 				t.Limits = append(t.Limits, r.timeLimit(n, quantiles[i]))
 			}
 		}
-	} else {
-		t.Limits = []TimeLimit{r.timeLimit(p.value, everyRequest)}
+	default:
+		t.Limits = []TimeLimit{r.timeLimit(p.value, quantile)}
 	}
 	return t, len(r.errs)+r.more == before
 }
@@ -177,6 +195,9 @@ func (w *writer) timing(t *Timing) {
 	value := "{" + join(limits) + "}"
 	if len(t.Limits) == 1 && t.Limits[0].Quantile == everyRequest {
 		value = fmt.Sprintf("%q", t.Limits[0])
+	}
+	if t.Measure == Abandoned {
+		value = fmt.Sprintf(`"%v %d"`, t.Count.Op, t.Count.Value)
 	}
 	w.key(2, "- "+t.Key(), value)
 	if t.To != 0 {
