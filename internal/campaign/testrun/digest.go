@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
 )
 
@@ -69,15 +70,22 @@ func describe(r *scenarios.Result) string {
 
 // brokenRule states the rule of Raft that a failure breaks, or returns "".
 func brokenRule(r *scenarios.Result) string {
-	kind, rule := failure.Lookup(r.Property, r.Code), assess.BrokenRule(r)
-	stated := r.Verdict == scenarios.Violation && kind != nil && kind.Rule != ""
-	switch {
-	case stated && rule != nil:
-		return fmt.Sprintf("%s (%s): %s", rule.Title, rule.Section, kind.Rule)
-	case stated:
-		return kind.Rule
-	case rule != nil:
-		return fmt.Sprintf("%s (%s)", rule.Title, rule.Section)
+	statement := ""
+	if kind := failure.Lookup(r.Property, r.Code); kind != nil && r.Verdict == scenarios.Violation {
+		statement = kind.Rule
 	}
-	return ""
+	broken := assess.BrokenRule(r)
+	if broken == nil {
+		return statement
+	}
+	// The failure's fields may point to another rule than its code does, whose statement would then mislead.
+	usual := rule.Broken(r.Property, r.Code, broken)
+	if usual != nil && usual.Name != broken.Name && len(broken.Statements) > 0 {
+		statement = broken.Statements[0]
+	}
+	title := fmt.Sprintf("%s (%s)", broken.Title, broken.Section)
+	if statement == "" {
+		return title
+	}
+	return title + ": " + statement
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"raftsim/internal/failure"
+	"raftsim/raft"
 )
 
 // Area is a part of Raft.
@@ -149,6 +150,9 @@ func Broken(check, code string, tested *Rule) *Rule {
 func BrokenBy(check, code string, f *failure.Fields, tested *Rule) *Rule {
 	kind := failure.Lookup(check, code)
 	if (kind == failure.MinorityLeader || kind == failure.TwoLeaders) && f.OtherTerm != 0 {
+		return Named(HigherTerm)
+	}
+	if kind == failure.LeadsWithoutCampaign && f.Name == raft.Leader.String() {
 		return Named(HigherTerm)
 	}
 	if code == "entry-deleted" && f.OtherEntryTerm != 0 {
