@@ -35,7 +35,7 @@ const notRun = userfile.NotRun
 // ruleSeeds is the number of seeds for each rule, and shortRuleSeeds that with -short.
 const ruleSeeds, shortRuleSeeds = 10, 3
 
-// raftFailures holds the failures of the built-in Raft. TestMain prints their summary last, where it stays on the screen.
+// raftFailures holds the failures of the built-in Raft. TestMain prints their summary last.
 var raftFailures testrun.Digest
 
 // TestRules tests the rules of Raft one by one. Files run in the order of their names, and this one is named to be the

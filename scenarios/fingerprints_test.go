@@ -50,7 +50,7 @@ func TestPinnedFingerprints(t *testing.T) {
 	want, err := os.ReadFile(pinned)
 	require.NoError(t, err)
 	if was, is := firstDifference(strings.ReplaceAll(string(want), "\r\n", "\n"), got.String()); was != is {
-		t.Errorf("the pinned scenarios pass, but their seeds now produce other runs, as after any change of behavior:\n"+
+		t.Errorf("the pinned scenarios pass, but their seeds produce other runs, as after any change of behavior:\n"+
 			"  was: %s\n  now: %s\n"+
 			"This alone shows no bug. To search for one, run\n  go run %s fuzz --time 1m\n"+
 			"If the change is intended, say so in CHANGELOG.md and run\n"+

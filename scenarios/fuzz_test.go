@@ -19,7 +19,8 @@ func TestMain(m *testing.M) {
 	collector.Seldom()
 	code := m.Run()
 	if !raftFailures.Empty() {
-		fmt.Printf("\n%sThe tests after TestScenarios need a correct Raft, and run once it passes.\n", raftFailures.Summary())
+		fmt.Printf("\n%sThe tests after TestScenarios need a correct Raft, and run once it passes.\n",
+			raftFailures.Summary())
 	}
 	os.Exit(code)
 }

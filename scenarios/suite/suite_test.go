@@ -115,8 +115,8 @@ func TestAFailure(t *testing.T) {
 	require.Error(t, err)
 	require.Contains(t, out, "--- FAIL: TestExample/testdata/scenarios/mine/seed=1 ")
 	require.Contains(t, out, "no-panic: ")
-	require.Contains(t, out,
-		"  again: go test raftsim/scenarios/suite -run '^TestExample$/^testdata$/^scenarios$/^mine$' -raftsim.seeds 1\n")
+	require.Contains(t, out, "  again: go test raftsim/scenarios/suite "+
+		"-run '^TestExample$/^testdata$/^scenarios$/^mine$' -raftsim.seeds 1\n")
 	require.Contains(t, out, "what led to it:\n")
 	require.Contains(t, out, "4 of 4 runs failed with this cause")
 	require.Contains(t, out, "artifacts (kept with -artifacts): ")

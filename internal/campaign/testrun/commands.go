@@ -11,9 +11,9 @@ import (
 	"raftsim/scenarios"
 )
 
-// A test prints commands that build the code again, because an installed raftsim lacks the edit that made the test fail.
-// They name packages by import path and files by absolute path: go test runs a test in its package's directory, and does
-// not say in which directory the user typed the command.
+// A test prints commands that build the code again, because an installed raftsim lacks the edit that made the test
+// fail. They name packages by import path and files by absolute path: go test runs a test in its package's directory,
+// and does not say in which directory the user typed the command.
 
 // BuiltInProgram is the import path of the command that runs the built-in Raft.
 const BuiltInProgram = "raftsim/cmd/raftsim"

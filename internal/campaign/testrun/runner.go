@@ -79,7 +79,8 @@ func (r *Runner) Run(t *testing.T, job Job) {
 	}
 	logf := t.Logf
 	if job.Digest != nil && !testing.Verbose() {
-		logf = func(string, ...any) {} // go test would show the notes only beside a failure, which has caused most of them
+		// go test would show the notes only beside a failure, which has caused most of them.
+		logf = func(string, ...any) {}
 	}
 	batch.Report(logf, func(failed *scenarios.Result, text string) {
 		t.Fail() // even if -run filters out the subtest

@@ -79,7 +79,8 @@ func (x *expectations) checkFirstLeader(limit script.TimeLimit) {
 	case m.NeverLed && x.liveness == nil:
 		r.miss(failure.EndsLeaderless, failure.Fields{Name: string(script.FirstLeader), Text: limit.String()})
 	case m.NeverLed:
-		r.lacksEvidence(script.TimingHolds, "there was no leader, but the limit on first_leader exceeds the time measured")
+		r.lacksEvidence(script.TimingHolds,
+			"there was no leader, but the limit on first_leader exceeds the time measured")
 	}
 }
 

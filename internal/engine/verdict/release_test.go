@@ -17,7 +17,8 @@ import (
 // A campaign keeps the result of every distinct failure, so a result must not keep its simulation alive.
 func TestResultReleasesSimulation(t *testing.T) {
 	const (
-		plain     = "name: plain\nduration: 1s\nclients: {count: 2}\ntimeline: [{during: 500ms..700ms, crash: leader}]\n"
+		plain = "name: plain\nduration: 1s\nclients: {count: 2}\n" +
+			"timeline: [{during: 500ms..700ms, crash: leader}]\n"
 		rule      = plain + "expect: [{history: linearizable}, {rule: durable-entries}]\n"
 		audit     = plain + "expect: [{history: linearizable}, {audit: all}]\n"
 		recording = plain + "expect: [{history: linearizable}, {interrupt: write}]\n"

@@ -62,8 +62,8 @@ func (e *Entry) renameAwaits(names map[string]string) {
 	})
 }
 
-// editSelectors calls edit with every selector in a settable value, and so covers every action. It replaces whatever the
-// value refers to by a copy first.
+// editSelectors calls edit with every selector in a settable value, and so covers every action. It replaces whatever
+// the value refers to by a copy first.
 func editSelectors(v reflect.Value, edit func(*Selector)) {
 	switch v.Kind() {
 	case reflect.Struct:
