@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/failure"
+	"raftsim/internal/fault"
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/tier"
@@ -29,7 +30,7 @@ func TestStartupCheckDistinguishesLagFromDivergence(t *testing.T) {
 
 	generated := server.Generated{
 		Name: "generated", Text: []byte(lagging), Dir: filepath.Dir(file(lagging)),
-		NewMonitor: func() server.Monitor { return func(raft.NodeID, string) *failure.Error { return nil } },
+		NewMonitor: func() server.Monitor { return func(raft.NodeID, string, *fault.Record) *failure.Error { return nil } },
 	}
 	under, notes, err := generated.Open(t.Context())
 	require.NoError(t, err)
