@@ -10,10 +10,11 @@ import (
 
 	"raftsim/internal/cli/commands"
 	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/tap"
 )
 
 func wireCommand(s commands.Streams) *cobra.Command {
-	var o server.CaptureOptions
+	var o tap.CaptureOptions
 	cmd := &cobra.Command{
 		Use:   "wire server",
 		Short: "Show the bytes between a server's nodes, and what they decode to",

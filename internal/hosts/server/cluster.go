@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"raftsim/internal/hosts/native"
+	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/wire"
 	"raftsim/raft"
@@ -84,7 +85,7 @@ type cluster struct {
 	lastNumber int64
 
 	// decoder and tap are nil unless messages are decoded. The start-up check has no tap.
-	decoder *decoder
+	decoder *tap.Decoder
 	tap     *wire.Tap
 	// nodes holds the latest boot of each node, and listeners the address of the host that last listened on a port.
 	nodes     [sim.MaxNodes + 1]*node
@@ -119,7 +120,7 @@ func newCluster() *cluster {
 }
 
 // decoderSource returns the decoder of a run that starts with the given number of nodes, and its tap.
-type decoderSource func(nodes int) (*decoder, *wire.Tap)
+type decoderSource func(c *cluster, nodes int) (*tap.Decoder, *wire.Tap)
 
 // clusterOf returns the cluster of a run. Only the first boot, which creates it, needs more than env.
 func clusterOf(s *server, env native.Env, o replica.Options, source decoderSource) *cluster {
@@ -127,12 +128,9 @@ func clusterOf(s *server, env native.Env, o replica.Options, source decoderSourc
 	return env.Shared(key{}, func() any {
 		c := newCluster()
 		c.firstOptions = o
-		c.decoder, c.tap = source(len(o.Voters))
+		c.decoder, c.tap = source(c, len(o.Voters))
 		c.formation = formation{world: env.World(), server: s, cluster: c}
 		c.admission = admission{formation: &c.formation, plan: &s.found.Joins}
-		if c.decoder != nil {
-			c.decoder.formation = &c.formation
-		}
 		return c
 	}).(*cluster)
 }

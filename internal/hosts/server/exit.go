@@ -117,8 +117,7 @@ func (n *node) forgetState() {
 	n.noteParticipation()
 	n.logged.role, n.servedSinceStart = raft.Follower, false
 	if d := n.cluster.decoder; d != nil {
-		d.stopping(n.id)
-		d.states[n.id] = state{}
+		d.Exited(n.id)
 		n.cluster.tap.Restarted(n.id)
 	}
 }
@@ -159,4 +158,10 @@ func (n *node) stop(graceful bool, done func(exits []*native.ExitError)) {
 	if running == 0 {
 		done(nil)
 	}
+}
+
+// serves reports whether one of the node's hosts listens on a TCP port, or awaits datagrams.
+func (n *node) serves() bool {
+	return len(n.listening()) > 0 ||
+		slices.ContainsFunc(n.hosts, func(h *host) bool { return h.machine.Kernel.AwaitsDatagrams() })
 }

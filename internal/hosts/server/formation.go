@@ -144,7 +144,7 @@ func (f *formation) exited(id raft.NodeID) {
 // onWire reports whether the absence of Raft's messages means anything.
 func (f *formation) onWire() bool {
 	d := f.cluster.decoder
-	return d != nil && !d.off && (f.server.found.Protocol != nil || f.firstLeader != raft.None)
+	return d != nil && d.Trouble() == "" && (f.server.found.Protocol != nil || f.firstLeader != raft.None)
 }
 
 // logged looks for a leadership that no vote can have preceded.

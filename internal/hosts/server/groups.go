@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"raftsim/internal/failure"
+	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/util/printable"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/group"
@@ -141,65 +142,10 @@ func (d *trial) countGroups() func(*wire.Message, raft.NodeID, uint16) {
 	}
 }
 
-// groupLeaders holds the latest leader of each secondary group.
-type groupLeaders struct {
-	primary string
-	latest  map[string]groupLeader
-}
-
-type groupLeader struct {
-	node raft.NodeID
-	term raft.Term
-}
-
-func (l *groupLeaders) elected(name string, leader groupLeader) {
-	if l.latest == nil {
-		l.latest = map[string]groupLeader{}
-	}
-	if leader.term >= l.latest[name].term {
-		l.latest[name] = leader
-	}
-}
-
-// sent passes on a message that a node has written.
-func (d *decoder) sent(m *wire.Message) {
-	if d.formation != nil {
-		d.formation.sent(m)
-	}
-	if !m.Secondary {
-		d.leaders.primary = cmp.Or(m.Group, d.leaders.primary)
-		d.observer.Sent(m)
-		d.states[m.From].sent(m)
-		return
-	}
-	if o, ok := d.observer.(wire.GroupObserver); ok {
-		o.SentInGroup(m)
-	}
-	switch term, old := raft.Term(max(m.Term, 0)), d.leaders.latest[m.Group]; {
-	case m.Kind.FromLeader():
-		d.leaders.elected(m.Group, groupLeader{m.From, term})
-	case m.From == old.node && term > old.term && m.Kind != wire.PreVote && m.Kind != wire.PreVoteReply:
-		d.leaders.elected(m.Group, groupLeader{raft.None, term})
-	}
-}
-
-// delivered passes on a message that has reached its receiver.
-func (d *decoder) delivered(m *wire.Message) {
-	if d.formation != nil {
-		d.formation.delivered(m)
-	}
-	if !m.Secondary {
-		d.observer.Delivered(m)
-		d.states[m.To].received(m)
-	} else if o, ok := d.observer.(wire.GroupObserver); ok {
-		o.DeliveredInGroup(m)
-	}
-}
-
 // loggedGroups is the state of the groups that only log lines show.
 type loggedGroups struct {
 	router  *group.Router
-	leaders groupLeaders
+	leaders tap.Leaders
 	// winners holds the leader of each group and term.
 	winners map[groupTerm]raft.NodeID
 }
@@ -225,13 +171,13 @@ func (n *node) logsSecondary(d *daemon, captured string, now state) bool {
 	primary := groups.router.Primary
 	runsPrimary := primary == mainProcess && d.host.spec.Command != nil || d.host.spec.Processes[primary] != nil
 	if captured == "" && !runsPrimary || groups.router.IsPrimary(name) {
-		groups.leaders.primary = name
+		groups.leaders.SetPrimary(name)
 		return false
 	}
 	if now.role != raft.Leader {
 		return true
 	}
-	groups.leaders.elected(name, groupLeader{n.id, now.term})
+	groups.leaders.Elected(name, n.id, now.term)
 	key := groupTerm{name, now.term}
 	if other := groups.winners[key]; other != raft.None && other != n.id && n.file.Log.HasTerms() &&
 		!n.cluster.rolesOnWire() {
@@ -251,7 +197,7 @@ func (s *server) logsMixGroups() bool {
 func (n *node) GroupLeader(name string) (leader raft.NodeID, primary bool) {
 	leaders := &n.cluster.loggedGroups.leaders
 	if n.cluster.rolesOnWire() {
-		leaders = &n.cluster.decoder.leaders
+		leaders = n.cluster.decoder.Leaders()
 	}
-	return leaders.latest[name].node, name == leaders.primary
+	return leaders.Of(name)
 }

@@ -79,12 +79,12 @@ const logGrowsNote = "the log grows although raftsim sends no request"
 
 // newWriteSearch observes an idle cluster. It returns nil if messages cannot show a write, with a note or "".
 func newWriteSearch(t *trial, routes *serverclient.Routes) (_ *writeSearch, note string) {
-	vocabulary, err := t.decoder.mapper.Vocabulary()
+	vocabulary, err := t.decoder.Mapper().Vocabulary()
 	if err != nil {
 		return nil, ""
 	}
 	w := &writeSearch{trial: t, routes: routes, protocol: vocabulary.Protocol(), raftPorts: map[nodePort]bool{}}
-	t.decoder.counted = w.observe
+	t.decoder.OnMessage = w.observe
 	w.patience = 2*t.measureHeartbeat() + startupPoll
 	grew := w.appends(func() {}) // once may be a new leader's no-op
 	if grew && w.appends(func() {}) {

@@ -38,10 +38,10 @@ func (u *trial) awaitQuietLog() bool {
 // observeIdleCluster shows the mapper a cluster in which every follower has the whole log, and all of it is committed.
 // It returns an error if wire.fields makes that cluster look broken.
 func (u *trial) observeIdleCluster() error {
-	if u.undecoded() != nil || !u.decoder.mapper.Learns() || !u.awaitQuietLog() {
+	if u.undecoded() != nil || !u.decoder.Mapper().Learns() || !u.awaitQuietLog() {
 		return nil
 	}
-	w, mapper := &u.stopwatch, u.decoder.mapper
+	w, mapper := &u.stopwatch, u.decoder.Mapper()
 	begun, entries := u.world.Now(), len(u.entries)
 	mapper.MarkIdle()
 	u.runFor(idleHeartbeats*u.heartbeat + startupPoll)
@@ -61,7 +61,7 @@ func (u *trial) testCommitNumbering() {
 	if u.undecoded() != nil || u.writes == 0 {
 		return
 	}
-	vocabulary, err := u.decoder.mapper.Vocabulary()
+	vocabulary, err := u.decoder.Mapper().Vocabulary()
 	if err != nil || vocabulary.Dialect().Untested&wire.CommitIsLength == 0 {
 		return
 	}
@@ -79,7 +79,7 @@ func (u *trial) testCommitNumbering() {
 	write := u.request(w.leader, u.newWrite())
 	sent := u.within(u.replicationTime(), func() bool { return len(u.entries) > before })
 	if sent && u.runFor(u.replicationTime()) && !write.accepted() {
-		u.decoder.mapper.MarkWaitsForAcks()
+		u.decoder.Mapper().MarkWaitsForAcks()
 	}
 	for _, hold := range holds {
 		u.world.Undo(hold)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"raftsim/internal/hosts/native"
+	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/kernel"
 	"raftsim/raft"
@@ -66,9 +67,19 @@ func (h *host) configure(c *kernel.Config) {
 	h.configureFiles(c)
 	h.configurePolling(c)
 	if d := h.cluster.decoder; d != nil && h.node != nil {
-		c.Tap, h.machine.Label = d, d.label
-		d.keyLog.attach(h, c)
+		h.machine.Label = d.Label
+		d.Attach(c, h.keyLog())
 	}
+}
+
+// keyLog returns the host's file of wire.keylog, or nil.
+func (h *host) keyLog() *tap.KeyLogFile {
+	if h.file.Wire.KeyLog == nil {
+		return nil
+	}
+	// The kernel does not exist yet.
+	peek := func(path string, offset int64) []byte { return h.machine.Kernel.Peek(path, offset) }
+	return &tap.KeyLogFile{Host: h.spec, Path: h.absolute(h.file.Wire.KeyLog), Peek: peek, Now: h.env.World().Now}
 }
 
 // generateFiles returns the host's configuration files by path.

@@ -2,34 +2,20 @@ package server
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
-	"maps"
 	"net/netip"
 	"slices"
 	"strings"
 
+	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/hosts/serverfile"
-	"raftsim/internal/linux/kernel"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/mapping"
-	"raftsim/internal/wire/scripted"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 )
 
-// protocol is what the start-up check has learned about the messages between nodes.
-type protocol struct {
-	Learned mapping.Learned
-	Dialect *wire.Dialect
-	// Foreign holds the ports on which nodes speak something that is not decoded, such as gossip.
-	Foreign []uint16
-	// TLS is set if connections between nodes were decrypted.
-	TLS bool
-}
-
 // newDecoder returns the decoder of a run, and the tap to which it reports. Both are nil if nothing is decoded.
-func (s *server) newDecoder(nodes int) (*decoder, *wire.Tap) {
+func (s *server) newDecoder(c *cluster, nodes int) (*tap.Decoder, *wire.Tap) {
 	p := s.found.Protocol
 	if p == nil {
 		return nil, nil
@@ -40,49 +26,38 @@ func (s *server) newDecoder(nodes int) (*decoder, *wire.Tap) {
 	}
 	dialect.Joins = dialect.Joins || s.file.Voters > 0 && nodes > s.file.Voters // the initial voters are then unknown, too
 	dialect.Joins = dialect.Joins || s.found.Groups.PartialPrimary
-	tap := wire.NewTap(&dialect)
-	scripts := scripted.NewRun(s.desc.decoders, nil)
-	scripts.InterruptWhen(tap.Interrupted)
-	scripts.OnSkip(tap.Skipped)
-	d := &decoder{
-		layout: s.file.Layout, schema: s.schema, observer: tap,
-		scripts:     scripts,
-		keyLog:      newKeyLog(p.TLS),
-		connections: map[kernel.Stream]*connection{},
-		foreign:     func(port uint16, _ error) bool { return slices.Contains(p.Foreign, port) },
-	}
-	d.mapper = p.Learned.NewMapper(s.mappingOptions(d))
-	return d, tap
+	observer, config := wire.NewTap(&dialect), s.decoderConfig(func() *cluster { return c })
+	config.Protocol, config.Interrupted = p, observer.Interrupted
+	return tap.New(config, tap.Hooks{Observer: observer}), observer
 }
 
-func (s *server) mappingOptions(d *decoder) mapping.Options {
+// decoderConfig returns the settings that runs and trials share. cluster is called only once a node has booted.
+func (s *server) decoderConfig(cluster func() *cluster) tap.Config {
 	options := mapping.Options{Fields: s.file.Wire.FieldNames(), Values: s.file.Wire.FieldValues()}
-	options.Node = func(name string) raft.NodeID { return cmp.Or(s.nodeNamed(name), d.nodeAtLocalhost(name)) }
+	options.Node = func(name string) raft.NodeID { return cmp.Or(s.nodeNamed(name), s.nodeAtLocalhost(cluster(), name)) }
 	options.Route = s.groupRouter()
 	if first := s.file.Wire.FirstIndex.Text; first != "" {
 		options.FirstIndex = new(int64(first[0] - '0'))
 	}
-	return options
+	return tap.Config{
+		Layout: s.file.Layout, Schema: s.schema, SchemaProblem: s.desc.protoProblem, Scripts: s.desc.decoders,
+		Mapping:     options,
+		OnSent:      func(m *wire.Message) { cluster().formation.sent(m) },
+		OnDelivered: func(m *wire.Message) { cluster().formation.delivered(m) },
+	}
 }
 
 func (d *trial) listen() {
-	d.foreign, d.entries = map[uint16]error{}, map[entryID]bool{}
+	d.entries = map[entryID]bool{}
 	if d.file.Wire.None {
 		return
 	}
-	d.decoder = &decoder{
-		layout: d.file.Layout, schema: d.server.schema, observer: d,
-		connections: map[kernel.Stream]*connection{},
-		scripts:     d.server.desc.newScripts(d.ctx, nil),
-		keyLog:      newKeyLog(true),
-		counted:     d.countGroups(),
-		foreign: func(port uint16, err error) bool {
-			d.foreign[port] = err
-			return true
-		},
-		outdated: func(path string) { d.found.outdatedProto = cmp.Or(d.found.outdatedProto, path) },
-	}
-	d.decoder.mapper = mapping.New(d.server.mappingOptions(d.decoder))
+	config := d.server.decoderConfig(func() *cluster { return d.cluster })
+	config.Interrupted = func() bool { return d.ctx.Err() != nil }
+	d.decoder = tap.New(config, tap.Hooks{
+		Observer: d, OnMessage: d.countGroups(),
+		OnOutdated: func(path string) { d.found.outdatedProto = cmp.Or(d.found.outdatedProto, path) },
+	})
 }
 
 func (d *trial) Sent(m *wire.Message) {
@@ -96,7 +71,9 @@ func (d *trial) Sent(m *wire.Message) {
 
 func (d *trial) Delivered(m *wire.Message) { d.stopwatch.delivered(m, d.world.Now()) }
 func (d *trial) Restarted(raft.NodeID)     {}
-func (d *trial) Off(reason string)         { d.trouble = reason }
+func (d *trial) Off(string)                {}
+
+func (d *trial) undecoded() error { return d.decoder.Undecoded() }
 
 // nodeNamed returns the node that a message means by a name or an address, or [raft.None].
 func (s *server) nodeNamed(name string) raft.NodeID {
@@ -113,31 +90,6 @@ func (s *server) nodeNamed(name string) raft.NodeID {
 		}
 	}
 	return raft.None
-}
-
-// undecoded returns the reason why the messages so far cannot be checked, or nil if they can.
-func (d *trial) undecoded() error {
-	switch {
-	case d.decoder == nil:
-		return errors.New("the server file says wire: none")
-	case d.trouble != "":
-		return errors.New(d.trouble)
-	case d.decoder.keyLog.incomplete():
-		return errors.New("the secrets of some TLS connections are unknown; every node must write the file in wire.keylog")
-	case d.decoder.lastID == 0:
-		return errors.New("the nodes opened no TCP connection to each other")
-	}
-	_, err := d.decoder.mapper.Vocabulary()
-	if err == nil {
-		return nil
-	}
-	if ports := slices.Sorted(maps.Keys(d.foreign)); len(ports) > 0 {
-		err = fmt.Errorf("%w; on port %d, %w", err, ports[0], d.foreign[ports[0]])
-	}
-	if d.server.desc.protoProblem != nil {
-		err = fmt.Errorf("%w; %w", err, d.server.desc.protoProblem)
-	}
-	return err
 }
 
 // learn tests the client, measures the timeouts, and fixes the protocol for later runs.
@@ -171,15 +123,14 @@ func (u *trial) learn() error {
 		}
 		return nil
 	}
-	vocabulary, err := u.decoder.mapper.Vocabulary()
+	vocabulary, err := u.decoder.Mapper().Vocabulary()
 	if err != nil {
 		return err
 	}
-	dialect := vocabulary.Dialect()
+	u.found.Protocol = u.decoder.Learned(vocabulary)
+	dialect := u.found.Protocol.Dialect
 	u.server.override(dialect)
-	decrypts := len(u.decoder.keyLog.known) > 0
-	u.found.Protocol = &protocol{vocabulary.Learned(), dialect, slices.Sorted(maps.Keys(u.foreign)), decrypts}
-	if decrypts {
+	if u.found.Protocol.TLS {
 		u.found.notef("TLS between the nodes is decrypted")
 	}
 	decoded, checks := vocabulary.Describe(), describeChecks(dialect)

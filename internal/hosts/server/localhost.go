@@ -53,18 +53,16 @@ func (s *survey) mayShareLocalhost() bool {
 }
 
 // nodeAtLocalhost returns the node that an address of a shared localhost means, or [raft.None].
-func (d *decoder) nodeAtLocalhost(address string) raft.NodeID {
+func (s *server) nodeAtLocalhost(c *cluster, address string) raft.NodeID {
 	host, digits, _ := strings.Cut(address, ":")
 	port, err := strconv.ParseUint(digits, 10, 16)
-	if err != nil || host != "localhost" && host != "127.0.0.1" && host != "" || d.formation == nil ||
-		!d.formation.server.file.SharesLocalhost() {
+	if err != nil || host != "localhost" && host != "127.0.0.1" && host != "" || !s.file.SharesLocalhost() {
 		return raft.None
 	}
-	c := d.formation.cluster
 	for _, n := range c.nodes {
 		if n != nil && !n.down && slices.Contains(n.listening(), uint16(port)) {
 			return n.id
 		}
 	}
-	return d.layout.NodeAt(c.listeners[uint16(port)])
+	return s.file.Layout.NodeAt(c.listeners[uint16(port)])
 }

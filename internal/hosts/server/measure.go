@@ -65,7 +65,7 @@ func (d *trial) await(condition func() bool) bool {
 	if longest := slices.Max(d.stopwatch.silence[:]); longest > 0 {
 		limit = min(limit, max(probeRounds*longest, minMeasureLimit))
 	}
-	return d.within(limit, func() bool { return d.trouble != "" || condition() }) && condition()
+	return d.within(limit, func() bool { return d.decoder.Trouble() != "" || condition() }) && condition()
 }
 
 // measureHeartbeat returns the median interval between the messages of an idle leader, or 0.

@@ -156,10 +156,7 @@ func (n *node) Close() error {
 	n.noteParticipation()
 	n.down = true
 	if d := n.cluster.decoder; d != nil {
-		d.stopping(n.id)
-		d.keyLog.detach(n)
-		d.powerless = n.env.World().Disk(n.id).Unsynced != sim.FateKept
-		defer func() { d.powerless, d.states[n.id] = false, state{} }()
+		return d.Crash(n.id, n.env.World().Disk(n.id).Unsynced != sim.FateKept, n.machine.Close)
 	}
 	return n.machine.Close()
 }

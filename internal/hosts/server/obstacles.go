@@ -87,7 +87,7 @@ func (d *trial) noteHosts() {
 		d.found.Timing.Startup += rounded(delay)
 	}
 	relays := func(h *host) bool { return h.node == nil && len(h.machine.Kernel.Listening()) > 0 }
-	if slices.ContainsFunc(d.hosts(), relays) && d.decoder != nil && d.decoder.lastID == 0 && d.file.StartupNodes() > 1 {
+	if slices.ContainsFunc(d.hosts(), relays) && d.decoder != nil && !d.decoder.Connected() && d.file.StartupNodes() > 1 {
 		d.found.notef("the nodes do not connect to each other; " +
 			"if they talk through a service, partitions do not separate them")
 	}

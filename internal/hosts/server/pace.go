@@ -53,7 +53,7 @@ func (u *trial) measureLatency() {
 	if u.found.Protocol == nil {
 		return
 	}
-	if deadline := u.decoder.shortestDeadline(); deadline > 0 {
+	if deadline := u.decoder.ShortestDeadline(); deadline > 0 {
 		if limit := max(rounded(deadline)/deadlineShare, minLatency); limit < slowLatency/2 {
 			u.found.MaxLatency = limit
 			u.found.detailf("RPC deadline: %v, so generated scenarios have at most %v of latency", rounded(deadline), limit)
@@ -101,22 +101,4 @@ func (u *trial) setLinks(link sim.Link) {
 			}
 		}
 	}
-}
-
-// noteDeadline records the time that a call with a Raft message had left. Part of it may have been spent connecting, so
-// the longest one of a method is its deadline.
-func (d *decoder) noteDeadline(method string, left time.Duration) {
-	if d.deadlines == nil {
-		d.deadlines = map[string]time.Duration{}
-	}
-	d.deadlines[method] = max(d.deadlines[method], left)
-}
-
-// shortestDeadline returns the shortest deadline of any method, or 0 if no call had one.
-func (d *decoder) shortestDeadline() (shortest time.Duration) {
-	// determinism: the minimum does not depend on the order
-	for _, deadline := range d.deadlines {
-		shortest = min(cmp.Or(shortest, deadline), deadline)
-	}
-	return shortest
 }

@@ -84,8 +84,8 @@ func (d *trial) runSurvey(p *compose.Project, names []string, routes serverclien
 		},
 	}
 	d.setPhase("finding the nodes")
-	v.routes, v.builtins, d.decoder.unmapped = &routes, d.server.findBuiltins(names), v.noteRequest
-	d.decoder.observer, d.decoder.opened, d.decoder.lenient = v, v.opened, true
+	v.routes, v.builtins, d.decoder.OnUnmapped = &routes, d.server.findBuiltins(names), v.noteRequest
+	d.decoder.Observer, d.decoder.OnOpen, d.decoder.Lenient = v, v.opened, true
 	for !v.settled() {
 		if !d.runFor(startupPoll) {
 			return surveyResult{}, v.stopped()
@@ -99,7 +99,7 @@ func (d *trial) runSurvey(p *compose.Project, names []string, routes serverclien
 		return v.proposeNodes(), err
 	}
 	result.Unformed = v.unformed(result.Nodes)
-	d.decoder.unmapped, result.Decoded = nil, v.firstMessage > 0
+	d.decoder.OnUnmapped, result.Decoded = nil, v.firstMessage > 0
 	result.Notes, result.Sought = v.describe(result.Nodes), v.sought(result.Nodes)
 	if v.firstLeader > slowStart {
 		result.Startup = min(rounded(v.firstLeader-slowStart+time.Second), 10*time.Minute)
@@ -153,7 +153,7 @@ func (v *projectSurvey) Delivered(m *wire.Message) {
 }
 
 func (v *projectSurvey) Restarted(raft.NodeID) {}
-func (v *projectSurvey) Off(reason string)     { v.trial.Off(reason) }
+func (v *projectSurvey) Off(string)            {}
 
 // relay tells a proxy from a node: all its requests repeat those that it has received.
 type relay struct {
@@ -313,7 +313,7 @@ func (v *projectSurvey) explainNoRaft() error {
 		return v.explainSilence(n)
 	}
 	reason, advice := "the services opened no TCP connection to each other", "check the addresses of their peers"
-	if v.trial.decoder.lastID > 0 {
+	if v.trial.decoder.Connected() {
 		reason = cmp.Or(v.trial.undecoded(), errors.New("only clients sent such messages")).Error()
 		advice = "for a protocol that raftsim does not decode, add a client or log.leader under x-raftsim"
 	}

@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/tap"
 	"raftsim/scenarios"
 )
 
@@ -101,7 +102,7 @@ func TestKeyLogs(t *testing.T) {
 			"wire: {keylog: '{dir}/keys.log'" + wire + "}\n"
 		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
 		var out strings.Builder
-		options := server.CaptureOptions{Count: 99, Duration: 3 * time.Second}
+		options := tap.CaptureOptions{Count: 99, Duration: 3 * time.Second}
 		require.NoError(t, server.Capture(t.Context(), path, &out, options))
 		return out.String()
 	}

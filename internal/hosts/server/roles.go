@@ -89,14 +89,15 @@ func (n *node) superseded() bool {
 // state returns the node's role and term, from its messages if they are decoded and otherwise from its log.
 func (n *node) state() state {
 	if n.cluster.rolesOnWire() {
-		return n.cluster.decoder.states[n.id]
+		role, term := n.cluster.decoder.State(n.id)
+		return state{role, term}
 	}
 	return n.logged
 }
 
 // rolesOnWire reports whether messages show the roles. A sole voter leads without sending any.
 func (c *cluster) rolesOnWire() bool {
-	return c.decoder != nil && !c.decoder.off && !c.hadSoleVoter
+	return c.decoder != nil && c.decoder.Trouble() == "" && !c.hadSoleVoter
 }
 
 // Show implements [subject.View].

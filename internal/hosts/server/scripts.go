@@ -1,7 +1,6 @@
 package server
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -37,11 +36,4 @@ func (s *description) loadDecoders(name, dir string) (err error) {
 	s.programs.Hash(source)
 	s.decoders = slices.Concat([]*scripted.Decoder{own}, s.decoders)
 	return nil
-}
-
-// newScripts returns the state of the decoders for a trial, which the context can interrupt.
-func (s *description) newScripts(ctx context.Context, print func(line string)) *scripted.Run {
-	run := scripted.NewRun(s.decoders, print)
-	run.InterruptWhen(func() bool { return ctx.Err() != nil })
-	return run
 }

@@ -88,7 +88,7 @@ func (u *trial) awaitsElection() bool {
 	if u.decoder == nil || !u.file.Client.Present() || u.client.Have&capability.Reads != 0 {
 		return false
 	}
-	u.earlyWrites = u.earlyWrites || u.trouble == "" && len(u.foreign) == 0 && u.undecoded() != nil
+	u.earlyWrites = u.earlyWrites || u.decoder.Trouble() == "" && !u.decoder.SawForeign() && u.undecoded() != nil
 	timing := u.file.Timing()
 	return u.earlyWrites && !u.stopwatch.followed(0) && u.world.Now() < timing.Startup+max(4*timing.ElectionMax, slowStart)
 }

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/runcache"
+	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/model/capability"
 	"raftsim/raft"
@@ -28,7 +29,7 @@ type findings struct {
 	WritesOnlyAccepted bool
 	Timing             subject.Timing
 	// Protocol is nil if messages are not decoded, and WireOff then gives the reason.
-	Protocol *protocol
+	Protocol *tap.Protocol
 	WireOff  string
 	Groups   groupPlans
 	// OutdatedProtos lists the .proto files that do not match the traffic, although a copy does.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/hosts/native"
+	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/linux/kernel"
 	"raftsim/raft"
 	"raftsim/raft/replica"
@@ -65,8 +66,8 @@ func (n *node) TimerName() string { return n.machine.TimerName() }
 
 // Receive implements [replica.Process].
 func (n *node) Receive(from raft.NodeID, packet replica.Message) {
-	if c, ok := packet.(interface{ packet() *kernel.Packet }); ok {
-		packet = c.packet()
+	if c, ok := packet.(tap.Carrier); ok {
+		packet = c.Unlabelled()
 	}
 	n.checkStorm(from, packet)
 	if p, ok := packet.(*kernel.Packet); ok {

@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/model/script"
 )
@@ -107,7 +108,7 @@ func TestCaptureWithKeyLogAndDecoder(t *testing.T) {
 	require.NoError(t, os.WriteFile(path, []byte(opensslFile), 0o600))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "lines.star"), []byte(linesDecoder), 0o600))
 	var out strings.Builder
-	require.NoError(t, server.Capture(t.Context(), path, &out, server.CaptureOptions{
+	require.NoError(t, server.Capture(t.Context(), path, &out, tap.CaptureOptions{
 		Count: 10, Bytes: 16, Duration: 7 * time.Second,
 	}))
 	require.Regexp(t, `(?s)n1 to n2, port 7000.* 16 03 01 .*record: \{type: "RequestVote", term: 3\}.*`+

@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/engine/await"
 	"raftsim/internal/engine/workload"
+	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/model/capability"
@@ -35,14 +36,11 @@ type trial struct {
 	world    *sim.World
 	watchdog watchdog
 
-	decoder   *decoder
+	decoder   *tap.Decoder
 	stopwatch stopwatch
 	consensus consensus
-	foreign   map[uint16]error
 	// entries holds the log entries that leaders have sent.
 	entries map[entryID]bool
-	// trouble is the reason why decoding has stopped.
-	trouble string
 
 	// phase names the current step for the progress line and for errors.
 	phase string
@@ -110,7 +108,7 @@ func (d *trial) setPhase(name string) {
 }
 
 func (d *trial) bootTrialNode(id raft.NodeID, env sim.Env) (sim.Process, error) {
-	n, err := d.server.bootNode(id, env, d.options, func(int) (*decoder, *wire.Tap) { return d.decoder, nil })
+	n, err := d.server.bootNode(id, env, d.options, func(*cluster, int) (*tap.Decoder, *wire.Tap) { return d.decoder, nil })
 	if err != nil {
 		return nil, err
 	}

@@ -71,7 +71,7 @@ func (d *trial) giveUp(n *node, problem error) error {
 	now := d.world.Now().Round(10 * time.Millisecond)
 	cause := n.machine.Explain(fmt.Errorf("%s: after %v, %w", n.main.spec.Name, now, problem))
 	obstacles, output := d.obstacles(), lastOutput(n.main.spec.Name, n.machine.Output())
-	if step := d.consensus.missingStep(); step != "" && d.trouble == "" {
+	if step := d.consensus.missingStep(); step != "" && d.decoder.Trouble() == "" {
 		obstacles = "\n" + step + obstacles
 	}
 	return d.broken(fmt.Errorf("%w%s%s%s", cause, obstacles, d.watchdog.locateLoop(), output))

@@ -1,11 +1,8 @@
-package server
+package tap
 
 import (
-	"context"
 	"encoding/hex"
-	"errors"
 	"fmt"
-	"io"
 	"strings"
 	"time"
 
@@ -16,7 +13,7 @@ import (
 	"raftsim/raft"
 )
 
-// CaptureOptions bound the output of [Capture].
+// CaptureOptions bound the output of a [Capture].
 type CaptureOptions struct {
 	// Count is the number of items, and Bytes the number of bytes that are shown of each.
 	Count, Bytes int
@@ -24,39 +21,11 @@ type CaptureOptions struct {
 	Duration time.Duration
 }
 
-// Capture runs a server without faults, and prints the bytes between its nodes beside the records and the Raft messages
-// that they decode to. It needs no start-up check to pass.
-func Capture(ctx context.Context, name string, out io.Writer, o CaptureOptions) error {
-	s, err := load(ctx, name, nil)
-	if err != nil {
-		return err
-	}
-	if s.file.Wire.None {
-		return fmt.Errorf("%s says wire: none; remove that line to see the messages", name)
-	}
-	assumed := newSurvey(s).found
-	assumed.groups = &groupSurvey{logged: map[string]bool{}}
-	d, err := newTrial(ctx, s, assumed, false)
-	if err != nil {
-		return err
-	}
-	defer d.world.Close()
-	c := &capture{CaptureOptions: o, trial: d, streams: map[kernel.Stream]*capturedStream{}}
-	d.decoder.capture, d.decoder.lenient = c, true
-	d.decoder.scripts = s.newScripts(ctx, func(line string) { c.printf("print: %s\n", printable.Line(line)) })
-	d.within(o.Duration, func() bool { return c.Count <= 0 })
-	c.finish()
-	_, err = io.WriteString(out, c.text.String())
-	if ctx.Err() != nil || d.world.Failure() != nil {
-		return errors.Join(err, d.failure())
-	}
-	return err
-}
-
-// capture formats the traffic that a [decoder] sees. Its methods do nothing on a nil capture.
-type capture struct {
+// Capture formats the traffic that a [Decoder] sees. Its unexported methods do nothing on a nil Capture.
+type Capture struct {
 	CaptureOptions
-	trial   *trial
+	decoder *Decoder
+	now     func() time.Duration
 	streams map[kernel.Stream]*capturedStream
 	order   []kernel.Stream
 	text    strings.Builder
@@ -68,14 +37,30 @@ type capturedStream struct {
 	start   int64
 }
 
-func (c *capture) printf(format string, args ...any) {
+// StartCapture makes the decoder lenient, and formats its traffic. now returns the virtual time.
+func (d *Decoder) StartCapture(o CaptureOptions, now func() time.Duration) *Capture {
+	d.capture = &Capture{CaptureOptions: o, decoder: d, now: now, streams: map[kernel.Stream]*capturedStream{}}
+	d.Lenient = true
+	return d.capture
+}
+
+// Full reports whether all items have been shown.
+func (c *Capture) Full() bool { return c.Count <= 0 }
+
+func (c *Capture) scriptPrinted(line string) {
+	if c != nil {
+		c.printf("print: %s\n", printable.Line(line))
+	}
+}
+
+func (c *Capture) printf(format string, args ...any) {
 	if c.Count > 0 {
 		fmt.Fprintf(&c.text, format, args...)
 	}
 }
 
 // wrote records bytes before they are decoded. Those of a connection that is not decoded are shown as they come.
-func (c *capture) wrote(out kernel.Stream, data []byte, decoded bool) {
+func (c *Capture) wrote(out kernel.Stream, data []byte, decoded bool) {
 	if c == nil {
 		return
 	}
@@ -92,7 +77,7 @@ func (c *capture) wrote(out kernel.Stream, data []byte, decoded bool) {
 	}
 }
 
-func (c *capture) decoded(out kernel.Stream, r *record.Record, messages []*wire.Message) {
+func (c *Capture) decoded(out kernel.Stream, r *record.Record, messages []*wire.Message) {
 	if c == nil || c.streams[out] == nil {
 		return
 	}
@@ -110,21 +95,21 @@ func (c *capture) decoded(out kernel.Stream, r *record.Record, messages []*wire.
 	c.show(out, r.End, lines...)
 }
 
-func (c *capture) failed(out kernel.Stream, err error) {
+func (c *Capture) failed(out kernel.Stream, err error) {
 	if c != nil && err != nil && c.streams[out] != nil {
 		s := c.streams[out]
 		c.show(out, s.start+int64(len(s.pending)), "error: "+err.Error())
 	}
 }
 
-// finish shows the bytes that have given no record, which a decoder may still be waiting to complete, and then the
-// fields that were recognized or are missing.
-func (c *capture) finish() {
-	c.trial.decoder.abandonReadBy(raft.None)
+// Finish shows the bytes that have given no record, which a decoder may still be waiting to complete, and then the
+// fields that were recognized or are missing. It returns the whole text.
+func (c *Capture) Finish() string {
+	c.decoder.abandonReadBy(raft.None)
 	for _, out := range c.order {
 		if s := c.streams[out]; len(s.pending) > 0 {
 			lines := []string{"no record by the end of the run"}
-			if conn, dir := c.trial.decoder.lookup(out); conn != nil && conn.framer.Waiting(dir) != "" {
+			if conn, dir := c.decoder.lookup(out); conn != nil && conn.framer.Waiting(dir) != "" {
 				lines = append(lines, conn.framer.Waiting(dir))
 			}
 			c.show(out, s.start+int64(len(s.pending)), lines...)
@@ -133,16 +118,17 @@ func (c *capture) finish() {
 	if len(c.order) == 0 {
 		c.printf("the nodes sent each other no bytes over TCP within %v\n", c.Duration)
 	}
-	if vocabulary, err := c.trial.decoder.mapper.Vocabulary(); err == nil {
+	if vocabulary, err := c.decoder.mapper.Vocabulary(); err == nil {
 		fmt.Fprintf(&c.text, "\nrecognized so far:\n  %s\n", strings.Join(vocabulary.Describe(), "\n  "))
 	}
+	return c.text.String()
 }
 
 // show prints the bytes of a stream up to an offset, followed by the lines.
-func (c *capture) show(out kernel.Stream, end int64, lines ...string) {
-	s, layout := c.streams[out], c.trial.server.file.Layout
+func (c *Capture) show(out kernel.Stream, end int64, lines ...string) {
+	s, layout := c.streams[out], c.decoder.config.Layout
 	n := int(min(max(end-s.start, 0), int64(len(s.pending))))
-	c.printf("%.3fs  %v to %v, port %d, %d bytes at offset %d\n", c.trial.world.Now().Seconds(),
+	c.printf("%.3fs  %v to %v, port %d, %d bytes at offset %d\n", c.now().Seconds(),
 		layout.NodeAt(out.From.Addr()), layout.NodeAt(out.To.Addr()), dialed(out).To.Port(), n, s.start)
 	for line := range strings.Lines(hex.Dump(s.pending[:min(n, c.Bytes)])) {
 		c.printf("  %s", line[4:])

@@ -1,4 +1,6 @@
-package server
+// Package tap turns the traffic between the nodes of one simulation into Raft's messages. It only observes: nothing in
+// it changes a run.
+package tap
 
 import (
 	"cmp"
@@ -21,30 +23,58 @@ import (
 	"raftsim/sim"
 )
 
-// decoder turns the traffic between the nodes of one run into Raft's messages. It implements [kernel.Tap].
-type decoder struct {
-	layout   *serverfile.Layout
-	schema   *framing.Schema
-	scripts  *scripted.Run
-	mapper   *mapping.Mapper
-	observer wire.Observer
-	// foreign reports whether a connection to the port may be ignored, although its protocol is unknown.
-	foreign func(port uint16, err error) bool
-	// opened, if set, is called for each connection that is decoded.
-	opened func(from, to raft.NodeID, address netip.AddrPort)
-	// counted, if set, receives each message with the address to which its connection was made.
-	counted func(m *wire.Message, listener raft.NodeID, port uint16)
-	// outdated, if set, is called with [record.Record.Outdated], and unmapped with each record that is not Raft's.
-	outdated func(path string)
-	unmapped func(mapping.Link, *record.Record)
-	// formation, if set, sees the messages of all groups.
-	formation *formation
+// Protocol is what the start-up check has learned about the messages between nodes.
+type Protocol struct {
+	Learned mapping.Learned
+	Dialect *wire.Dialect
+	// Foreign holds the ports on which nodes speak something that is not decoded, such as gossip.
+	Foreign []uint16
+	// TLS is set if connections between nodes were decrypted.
+	TLS bool
+}
+
+// Config holds the inputs of a [Decoder].
+type Config struct {
+	Layout *serverfile.Layout
+	// Schema holds the gRPC descriptors. SchemaProblem, if set, may explain why no message is recognized.
+	Schema        *framing.Schema
+	SchemaProblem error
+	// Scripts are the decoders written in Starlark. They stop once Interrupted returns true.
+	Scripts     []*scripted.Decoder
+	Interrupted func() bool
+	Mapping     mapping.Options
+	// Protocol is nil for a decoder that learns it.
+	Protocol *Protocol
+	// OnSent and OnDelivered see the messages of all groups, before the observer does.
+	OnSent, OnDelivered func(*wire.Message)
+}
+
+// Hooks receive what a [Decoder] sees. They may be replaced between events.
+type Hooks struct {
+	Observer wire.Observer
+	// OnOpen, if set, is called for each connection that is decoded.
+	OnOpen func(from, to raft.NodeID, address netip.AddrPort)
+	// OnMessage, if set, receives each message with the address to which its connection was made.
+	OnMessage func(m *wire.Message, listener raft.NodeID, port uint16)
+	// OnOutdated, if set, is called with [record.Record.Outdated], and OnUnmapped with each record that is not Raft's.
+	OnOutdated func(path string)
+	OnUnmapped func(mapping.Link, *record.Record)
+	// Lenient makes bytes that do not decode end only their own connection. No rule may be checked then.
+	Lenient bool
+}
+
+// Decoder turns the traffic between the nodes of one run into Raft's messages. It implements [kernel.Tap].
+type Decoder struct {
+	Hooks
+	config  Config
+	mapper  *mapping.Mapper
+	scripts *scripted.Run
+	// foreign holds the latest error of each port whose protocol is unknown, while the decoder learns.
+	foreign map[uint16]error
 	// keyLog is nil if the nodes do not use TLS.
 	keyLog *keyLog
 	// capture is nil unless the traffic is being shown.
-	capture *capture
-	// lenient makes bytes that do not decode end only their own connection. No rule may be checked then.
-	lenient bool
+	capture *Capture
 
 	// connections is keyed by the stream of the side that dialed.
 	connections map[kernel.Stream]*connection
@@ -53,16 +83,76 @@ type decoder struct {
 	waiting []*connection
 	// datagramPorts holds the UDP ports to which Raft's requests have been sent.
 	datagramPorts []uint16
-	// off is set once a message may have been missed.
-	off bool
+	// off is set once a message may have been missed, and trouble then gives the reason.
+	off     bool
+	trouble string
 	// states holds each node's role and term, as far as its messages show them.
 	states [sim.MaxNodes + 1]state
 	// leaders does the same for the secondary groups.
-	leaders groupLeaders
+	leaders Leaders
 	// powerless is set while a host without power is being closed. Its peers see no end of its streams.
 	powerless bool
 	// deadlines holds the deadline of each method that carries Raft's messages, if its calls state one.
 	deadlines map[string]time.Duration
+}
+
+// New returns the decoder for one simulation.
+func New(c Config, hooks Hooks) *Decoder {
+	d := &Decoder{Hooks: hooks, config: c, connections: map[kernel.Stream]*connection{}}
+	d.scripts = scripted.NewRun(c.Scripts, func(line string) { d.capture.scriptPrinted(line) })
+	d.scripts.InterruptWhen(c.Interrupted)
+	if t, ok := hooks.Observer.(*wire.Tap); ok {
+		d.scripts.OnSkip(t.Skipped)
+	}
+	if p := c.Protocol; p != nil {
+		d.mapper, d.keyLog = p.Learned.NewMapper(c.Mapping), newKeyLog(p.TLS)
+	} else {
+		d.mapper, d.keyLog, d.foreign = mapping.New(c.Mapping), newKeyLog(true), map[uint16]error{}
+	}
+	return d
+}
+
+// Mapper returns the mapper from records to messages.
+func (d *Decoder) Mapper() *mapping.Mapper { return d.mapper }
+
+// Connected reports whether a node has opened a connection, or sent a datagram, to another.
+func (d *Decoder) Connected() bool { return d != nil && d.lastID > 0 }
+
+// Trouble returns the reason why decoding has stopped, or "".
+func (d *Decoder) Trouble() string {
+	if d == nil {
+		return ""
+	}
+	return d.trouble
+}
+
+// State returns a node's role and term, as far as its messages show them.
+func (d *Decoder) State(id raft.NodeID) (raft.Role, raft.Term) {
+	return d.states[id].role, d.states[id].term
+}
+
+// Exited notes that a node's program has ended.
+func (d *Decoder) Exited(id raft.NodeID) {
+	d.stopping(id)
+	d.states[id] = state{}
+}
+
+// Crash calls closeHosts, which closes the hosts of a node. If powerless is set, its peers see no end of its streams.
+func (d *Decoder) Crash(id raft.NodeID, powerless bool, closeHosts func() error) error {
+	d.stopping(id)
+	d.keyLog.detach(id)
+	d.powerless = powerless
+	defer func() { d.powerless, d.states[id] = false, state{} }()
+	return closeHosts()
+}
+
+// ignores reports whether a connection to the port may be ignored, although its protocol is unknown.
+func (d *Decoder) ignores(port uint16, err error) bool {
+	if p := d.config.Protocol; p != nil {
+		return slices.Contains(p.Foreign, port)
+	}
+	d.foreign[port] = err
+	return true
 }
 
 type connection struct {
@@ -100,7 +190,7 @@ type span struct {
 }
 
 // lookup returns a stream's connection, which is nil if it is not being decoded.
-func (d *decoder) lookup(s kernel.Stream) (*connection, framing.Direction) {
+func (d *Decoder) lookup(s kernel.Stream) (*connection, framing.Direction) {
 	if s.Dialed {
 		return d.connections[s], framing.FromClient
 	}
@@ -115,22 +205,22 @@ func dialed(s kernel.Stream) kernel.Stream {
 }
 
 // Opened implements [kernel.Tap]. Connections with a service, or between the hosts of one node, are not decoded.
-func (d *decoder) Opened(out kernel.Stream) {
-	from, to := d.layout.NodeAt(out.From.Addr()), d.layout.NodeAt(out.To.Addr())
+func (d *Decoder) Opened(out kernel.Stream) {
+	from, to := d.config.Layout.NodeAt(out.From.Addr()), d.config.Layout.NodeAt(out.To.Addr())
 	if out.Dialed && !d.off && from != to && to != raft.None {
 		d.lastID++
-		c := &connection{id: d.lastID, dialed: out, framer: framing.NewConn(d.schema)}
+		c := &connection{id: d.lastID, dialed: out, framer: framing.NewConn(d.config.Schema)}
 		d.connections[out] = c
 		c.framer.Offer(d.scripts.Protocols(from, to, out.To.Port()))
 		d.keyLog.configure(c.framer, out)
-		if d.opened != nil {
-			d.opened(from, to, out.To)
+		if d.OnOpen != nil {
+			d.OnOpen(from, to, out.To)
 		}
 	}
 }
 
 // Wrote implements [kernel.Tap].
-func (d *decoder) Wrote(out kernel.Stream, data []byte) {
+func (d *Decoder) Wrote(out kernel.Stream, data []byte) {
 	d.retryWaiting()
 	c, dir := d.lookup(out)
 	d.capture.wrote(out, data, c != nil && !c.framer.Failed())
@@ -151,7 +241,7 @@ func (d *decoder) Wrote(out kernel.Stream, data []byte) {
 }
 
 // Closed implements [kernel.Tap].
-func (d *decoder) Closed(out kernel.Stream) {
+func (d *Decoder) Closed(out kernel.Stream) {
 	d.retryWaiting()
 	c, dir := d.lookup(out)
 	if c == nil {
@@ -165,40 +255,40 @@ func (d *decoder) Closed(out kernel.Stream) {
 	d.releaseIfClosed(c)
 }
 
-func (d *decoder) releaseIfClosed(c *connection) {
+func (d *Decoder) releaseIfClosed(c *connection) {
 	if c.closed == len(c.streams) && !slices.Contains(d.waiting, c) {
 		d.drop(c)
 	}
 }
 
 // drop stops decoding a connection.
-func (d *decoder) drop(c *connection) {
+func (d *Decoder) drop(c *connection) {
 	delete(d.connections, c.dialed)
 	d.waiting = slices.DeleteFunc(d.waiting, func(other *connection) bool { return other == c })
 	d.mapper.Forget(c.id)
 }
 
-func (d *decoder) link(c *connection, dir framing.Direction) mapping.Link {
+func (d *Decoder) link(c *connection, dir framing.Direction) mapping.Link {
 	out := c.stream(dir)
 	return mapping.Link{
-		Conn: c.id, From: d.layout.NodeAt(out.From.Addr()), To: d.layout.NodeAt(out.To.Addr()), Port: c.dialed.To.Port(),
+		Conn: c.id, From: d.config.Layout.NodeAt(out.From.Addr()), To: d.config.Layout.NodeAt(out.To.Addr()), Port: c.dialed.To.Port(),
 	}
 }
 
 // report passes on the messages in the records that a write has completed.
-func (d *decoder) report(c *connection, dir framing.Direction, records []record.Record, err error) {
+func (d *Decoder) report(c *connection, dir framing.Direction, records []record.Record, err error) {
 	if d.off {
 		return
 	}
 	s, out, link, address := &c.streams[dir], c.stream(dir), d.link(c, dir), c.dialed.To
 	for i := range records {
 		r := &records[i]
-		if r.Outdated != "" && d.outdated != nil {
-			d.outdated(r.Outdated)
+		if r.Outdated != "" && d.OnOutdated != nil {
+			d.OnOutdated(r.Outdated)
 		}
 		messages, err := d.mapper.Map(link, r)
-		if len(messages) == 0 && d.unmapped != nil {
-			d.unmapped(link, r)
+		if len(messages) == 0 && d.OnUnmapped != nil {
+			d.OnUnmapped(link, r)
 		}
 		d.capture.decoded(out, r, messages)
 		if err != nil {
@@ -209,11 +299,11 @@ func (d *decoder) report(c *connection, dir framing.Direction, records []record.
 		if r.Timeout > 0 && len(messages) > 0 {
 			d.noteDeadline(r.Method, r.Timeout)
 		}
-		c.calls.note(r, messages, d.observer)
+		c.calls.note(r, messages, d.Observer)
 		for _, m := range messages {
 			s.inFlight = append(s.inFlight, span{s.decoded, r.End, m})
-			if d.counted != nil {
-				d.counted(m, d.layout.NodeAt(address.Addr()), link.Port)
+			if d.OnMessage != nil {
+				d.OnMessage(m, d.config.Layout.NodeAt(address.Addr()), link.Port)
 			}
 			d.sent(m)
 		}
@@ -221,13 +311,13 @@ func (d *decoder) report(c *connection, dir framing.Direction, records []record.
 	}
 	d.capture.failed(out, err)
 	d.deliver(s) // a response that ends with its connection may have arrived already
-	if err != nil && !(errors.Is(err, framing.ErrUnknownProtocol) && d.foreign(link.Port, err)) {
+	if err != nil && !(errors.Is(err, framing.ErrUnknownProtocol) && d.ignores(link.Port, err)) {
 		d.turnOff(link, err)
 	}
 }
 
 // Delivered implements [kernel.Tap].
-func (d *decoder) Delivered(in kernel.Stream, end int64) {
+func (d *Decoder) Delivered(in kernel.Stream, end int64) {
 	d.retryWaiting()
 	if c, dir := d.lookup(in); c != nil {
 		c.streams[dir].delivered = end
@@ -236,7 +326,7 @@ func (d *decoder) Delivered(in kernel.Stream, end int64) {
 }
 
 // Read implements [kernel.Tap]. A message counts from its delivery, which is never later.
-func (d *decoder) Read(in kernel.Stream, end int64) {
+func (d *Decoder) Read(in kernel.Stream, end int64) {
 	if len(d.waiting) == 0 {
 		return
 	}
@@ -245,7 +335,7 @@ func (d *decoder) Read(in kernel.Stream, end int64) {
 	}
 }
 
-func (d *decoder) deliver(s *stream) {
+func (d *Decoder) deliver(s *stream) {
 	n := 0
 	for ; n < len(s.inFlight) && s.inFlight[n].end <= s.delivered; n++ {
 		d.delivered(s.inFlight[n].message)
@@ -253,8 +343,8 @@ func (d *decoder) deliver(s *stream) {
 	s.inFlight = slices.Delete(s.inFlight, 0, n)
 }
 
-func (d *decoder) turnOff(link mapping.Link, err error) {
-	if d.lenient {
+func (d *Decoder) turnOff(link mapping.Link, err error) {
+	if d.Lenient {
 		// determinism: the predicate has no state
 		maps.DeleteFunc(d.connections, func(_ kernel.Stream, c *connection) bool { return c.id == link.Conn })
 		d.waiting = slices.DeleteFunc(d.waiting, func(c *connection) bool { return c.id == link.Conn })
@@ -262,7 +352,14 @@ func (d *decoder) turnOff(link mapping.Link, err error) {
 	}
 	d.off, d.waiting = true, nil
 	clear(d.connections)
-	d.observer.Off(fmt.Sprintf("the bytes from %v to %v do not decode: %v", link.From, link.To, err))
+	d.trouble = fmt.Sprintf("the bytes from %v to %v do not decode: %v", link.From, link.To, err)
+	d.Observer.Off(d.trouble)
+}
+
+// state is the part of a node's Raft state that its messages reveal.
+type state struct {
+	role raft.Role
+	term raft.Term
 }
 
 // sent updates the state of a message's sender. A message may have been built long before, so terms only grow.
@@ -296,7 +393,10 @@ type carrier struct {
 // GroupMessages implements [wire.GroupCarrier].
 func (c *carrier) GroupMessages() []*wire.Message { return c.all }
 
-func (c *carrier) packet() *kernel.Packet { return c.Packet }
+// Carrier is a packet that [Decoder.Label] has wrapped.
+type Carrier interface{ Unlabelled() *kernel.Packet }
+
+func (c *carrier) Unlabelled() *kernel.Packet { return c.Packet }
 
 // labelled is a carrier with messages of the primary group.
 type labelled struct {
@@ -304,9 +404,9 @@ type labelled struct {
 	messages []*wire.Message
 }
 
-// label names a packet after its messages of the primary group. Retransmissions get the same name, so a fault that
+// Label names a packet after its messages of the primary group. Retransmissions get the same name, so a fault that
 // holds or drops the messages of that name stalls their connection.
-func (d *decoder) label(p *kernel.Packet) replica.Message {
+func (d *Decoder) Label(p *kernel.Packet) replica.Message {
 	all := d.messagesIn(p)
 	primary, isSecondary := all, func(m *wire.Message) bool { return m.Secondary }
 	if slices.ContainsFunc(all, isSecondary) {
@@ -321,7 +421,7 @@ func (d *decoder) label(p *kernel.Packet) replica.Message {
 	return &labelled{carrier{p, all}, primary}
 }
 
-func (d *decoder) messagesIn(p *kernel.Packet) (messages []*wire.Message) {
+func (d *Decoder) messagesIn(p *kernel.Packet) (messages []*wire.Message) {
 	if messages, ok := p.Note().([]*wire.Message); ok {
 		return messages
 	}
@@ -361,4 +461,22 @@ func (l *labelled) String() string {
 		return fmt.Sprintf("%v, and %d more", l.messages[0], len(l.messages)-1)
 	}
 	return l.messages[0].String()
+}
+
+// noteDeadline records the time that a call with a Raft message had left. Part of it may have been spent connecting, so
+// the longest one of a method is its deadline.
+func (d *Decoder) noteDeadline(method string, left time.Duration) {
+	if d.deadlines == nil {
+		d.deadlines = map[string]time.Duration{}
+	}
+	d.deadlines[method] = max(d.deadlines[method], left)
+}
+
+// ShortestDeadline returns the shortest deadline of any method, or 0 if no call had one.
+func (d *Decoder) ShortestDeadline() (shortest time.Duration) {
+	// determinism: the minimum does not depend on the order
+	for _, deadline := range d.deadlines {
+		shortest = min(cmp.Or(shortest, deadline), deadline)
+	}
+	return shortest
 }

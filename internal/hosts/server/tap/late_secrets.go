@@ -1,4 +1,4 @@
-package server
+package tap
 
 import (
 	"slices"
@@ -38,14 +38,14 @@ func (c *connection) awaitsSecret() (waiting, read bool) {
 }
 
 // noteWaiting adds a connection to the list of those that wait, if it does.
-func (d *decoder) noteWaiting(c *connection) {
+func (d *Decoder) noteWaiting(c *connection) {
 	if waiting, _ := c.awaitsSecret(); waiting && !slices.Contains(d.waiting, c) {
 		d.waiting = append(d.waiting, c)
 	}
 }
 
 // retryWaiting decodes the records whose secrets have appeared.
-func (d *decoder) retryWaiting() {
+func (d *Decoder) retryWaiting() {
 	for _, c := range slices.Clone(d.waiting) {
 		d.retry(c, framing.FromClient)
 		d.retry(c, framing.FromServer)
@@ -64,7 +64,7 @@ func (d *decoder) retryWaiting() {
 	}
 }
 
-func (d *decoder) retry(c *connection, dir framing.Direction) {
+func (d *Decoder) retry(c *connection, dir framing.Direction) {
 	if waiting, _ := c.undecrypted(dir); !waiting || !slices.Contains(d.waiting, c) {
 		return
 	}
@@ -78,7 +78,7 @@ func (d *decoder) retry(c *connection, dir framing.Direction) {
 
 // abandonReadBy abandons the connections from which a node has read records that still wait. It must precede the
 // report of the node's next message. With [raft.None], it applies to every node.
-func (d *decoder) abandonReadBy(node raft.NodeID) {
+func (d *Decoder) abandonReadBy(node raft.NodeID) {
 	for _, c := range slices.Clone(d.waiting) {
 		for _, dir := range []framing.Direction{framing.FromClient, framing.FromServer} {
 			_, read := c.undecrypted(dir)
@@ -90,14 +90,14 @@ func (d *decoder) abandonReadBy(node raft.NodeID) {
 }
 
 // abandon treats a connection like one whose protocol is unknown.
-func (d *decoder) abandon(c *connection, reason error) {
+func (d *Decoder) abandon(c *connection, reason error) {
 	d.keyLog.noteUnknown(c.dialed)
 	d.drop(c)
 	d.report(c, framing.FromClient, nil, secretsError{reason})
 }
 
 // stopping notes that a node's program is about to end, or has just ended.
-func (d *decoder) stopping(node raft.NodeID) {
+func (d *Decoder) stopping(node raft.NodeID) {
 	d.retryWaiting()
 	for _, c := range d.waiting {
 		for dir := range c.late.outlived {

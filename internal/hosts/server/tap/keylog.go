@@ -1,4 +1,4 @@
-package server
+package tap
 
 import (
 	"bytes"
@@ -11,9 +11,11 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/util/printable"
 	"raftsim/internal/wire/framing"
+	"raftsim/raft"
 )
 
 // keyLog holds the TLS session secrets of one run. They come from the memory of Go programs and from wire.keylog, and
@@ -32,9 +34,17 @@ type keyLog struct {
 
 type secretName struct{ label, clientRandom string }
 
+// KeyLogFile is the file of wire.keylog on one host of a node.
+type KeyLogFile struct {
+	Host *serverfile.Placement
+	Path string
+	// Peek returns the contents of a file on the host from an offset on, and Now the virtual time.
+	Peek func(path string, offset int64) []byte
+	Now  func() time.Duration
+}
+
 type keyLogFile struct {
-	host *host
-	path string
+	KeyLogFile
 	// read is the length of the lines that have been read, and tail their last bytes.
 	read       int64
 	tail       []byte
@@ -52,15 +62,17 @@ func newKeyLog(wanted bool) *keyLog {
 	return &keyLog{secrets: map[secretName][]byte{}, files: map[netip.Addr]*keyLogFile{}}
 }
 
-// attach collects the secrets of a host that is about to boot. A nil keyLog does nothing.
-func (k *keyLog) attach(h *host, c *kernel.Config) {
+// Attach taps a host that is about to boot, and collects its secrets. log is nil without wire.keylog.
+func (d *Decoder) Attach(c *kernel.Config, log *KeyLogFile) {
+	c.Tap = d
+	k := d.keyLog
 	if k == nil {
 		return
 	}
 	c.TLSSecret = k.add
-	if name := h.file.Wire.KeyLog; name != nil {
-		file := &keyLogFile{host: h, path: h.absolute(name)}
-		k.now = h.node.env.World().Now
+	if log != nil {
+		file := &keyLogFile{KeyLogFile: *log}
+		k.now = log.Now
 		for _, addr := range append([]netip.Addr{c.Addr}, c.ExtraAddrs...) {
 			k.files[addr] = file
 		}
@@ -72,13 +84,13 @@ func (k *keyLog) add(label string, clientRandom, secret []byte) {
 }
 
 // detach forgets the files of a node that is about to lose its power. A nil keyLog does nothing.
-func (k *keyLog) detach(n *node) {
+func (k *keyLog) detach(id raft.NodeID) {
 	if k == nil {
 		return
 	}
 	// determinism: the order is total
 	for _, addr := range slices.SortedFunc(maps.Keys(k.files), netip.Addr.Compare) {
-		if file := k.files[addr]; file.host.node == n {
+		if file := k.files[addr]; file.Host.Node == id {
 			k.readFile(file)
 			delete(k.files, addr)
 		}
@@ -130,10 +142,9 @@ func (k *keyLog) incomplete() bool {
 
 // readFile adds the new lines of the form LABEL CLIENT_RANDOM SECRET. They end in LF, CRLF or CR (RFC 9850).
 func (k *keyLog) readFile(file *keyLogFile) {
-	peek := file.host.machine.Kernel.Peek
-	data, unchanged := bytes.CutPrefix(peek(file.path, file.read-int64(len(file.tail))), file.tail)
+	data, unchanged := bytes.CutPrefix(file.Peek(file.Path, file.read-int64(len(file.tail))), file.tail)
 	if !unchanged { // a new process has replaced the file
-		file.read, file.tail, data = 0, nil, peek(file.path, 0)
+		file.read, file.tail, data = 0, nil, file.Peek(file.Path, 0)
 	}
 	data = data[:bytes.LastIndexAny(data, "\r\n")+1]
 	if len(data) == 0 {
@@ -172,7 +183,7 @@ func (k *keyLog) missing(dialed kernel.Stream) error {
 	advice := "have the program write its secrets there, as with SSLKEYLOGFILE"
 	for _, file := range k.filesOf(dialed) {
 		state := "lacks the secrets of this session"
-		switch data := file.host.machine.Kernel.Peek(file.path, 0); {
+		switch data := file.Peek(file.Path, 0); {
 		case data == nil:
 			state = "does not exist"
 		case len(data) == 0:
@@ -184,7 +195,7 @@ func (k *keyLog) missing(dialed kernel.Stream) error {
 		default:
 			advice = "log the secrets of every session, and " + synchronousLogging
 		}
-		states = append(states, fmt.Sprintf("%s on %s %s", printable.Line(file.path), file.host.spec.Name, state))
+		states = append(states, fmt.Sprintf("%s on %s %s", printable.Line(file.Path), file.Host.Name, state))
 	}
 	if len(states) == 0 {
 		states = []string{"both nodes have lost power"}

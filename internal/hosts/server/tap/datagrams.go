@@ -1,4 +1,4 @@
-package server
+package tap
 
 import (
 	"errors"
@@ -16,9 +16,9 @@ import (
 const firstEphemeralPort = 32768
 
 // SentDatagram implements [netstack.DatagramTap]. The note is the list of Raft's messages in the datagram.
-func (d *decoder) SentDatagram(p *kernel.Packet) any {
+func (d *Decoder) SentDatagram(p *kernel.Packet) any {
 	d.retryWaiting()
-	link := mapping.Link{From: d.layout.NodeAt(p.From.Addr()), To: d.layout.NodeAt(p.To.Addr())}
+	link := mapping.Link{From: d.config.Layout.NodeAt(p.From.Addr()), To: d.config.Layout.NodeAt(p.To.Addr())}
 	if d.off || link.From == link.To || link.To == raft.None {
 		return nil
 	}
@@ -28,8 +28,8 @@ func (d *decoder) SentDatagram(p *kernel.Packet) any {
 		served = p.From
 	}
 	link.Conn, link.Port = d.lastID, served.Port()
-	if d.opened != nil {
-		d.opened(link.From, link.To, netip.AddrPort{})
+	if d.OnOpen != nil {
+		d.OnOpen(link.From, link.To, netip.AddrPort{})
 	}
 	records, err := framing.Datagram(p.Data)
 	// Gossip and discovery use datagrams too. Broken JSON may have been a Raft message only where those go.
@@ -44,8 +44,8 @@ func (d *decoder) SentDatagram(p *kernel.Packet) any {
 			return nil
 		}
 		for _, m := range messages {
-			if d.counted != nil {
-				d.counted(m, d.layout.NodeAt(served.Addr()), link.Port)
+			if d.OnMessage != nil {
+				d.OnMessage(m, d.config.Layout.NodeAt(served.Addr()), link.Port)
 			}
 			d.sent(m)
 			if !m.Kind.IsReply() && !slices.Contains(d.datagramPorts, p.To.Port()) {
@@ -61,16 +61,10 @@ func (d *decoder) SentDatagram(p *kernel.Packet) any {
 }
 
 // DeliveredDatagram implements [netstack.DatagramTap].
-func (d *decoder) DeliveredDatagram(note any) {
+func (d *Decoder) DeliveredDatagram(note any) {
 	if messages, ok := note.([]*wire.Message); ok && !d.off {
 		for _, m := range messages {
 			d.delivered(m)
 		}
 	}
-}
-
-// serves reports whether one of the node's hosts listens on a TCP port, or awaits datagrams.
-func (n *node) serves() bool {
-	return len(n.listening()) > 0 ||
-		slices.ContainsFunc(n.hosts, func(h *host) bool { return h.machine.Kernel.AwaitsDatagrams() })
 }
