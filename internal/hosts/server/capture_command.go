@@ -19,7 +19,7 @@ func Capture(ctx context.Context, name string, out io.Writer, o tap.CaptureOptio
 	if s.file.Wire.None {
 		return fmt.Errorf("%s says wire: none; remove that line to see the messages", name)
 	}
-	assumed := newSurvey(s).found
+	assumed := s.declared()
 	assumed.groups = &groupSurvey{logged: map[string]bool{}}
 	d, err := newTrial(ctx, s, assumed, false)
 	if err != nil {

@@ -176,27 +176,23 @@ func (d *derivation) survey(ctx context.Context) error {
 		return nil
 	}
 	s.programs.Consulted = entry.Consult
-	v := newSurvey(s)
-	err = v.withEitherLocalhost(ctx, func() error {
-		return v.untilSchemaFits(func() error {
-			t, err := newTrial(ctx, s, v.found, true)
-			if err != nil {
-				return err
-			}
-			defer t.close()
-			d.found, err = t.runSurvey(p, names, *routes)
-			v.found = *t.found
-			return err
-		})
+	fitted, err := fit(ctx, s, func(assumed findings) (findings, error) {
+		t, err := newTrial(ctx, s, assumed, true)
+		if err != nil {
+			return assumed, err
+		}
+		defer t.close()
+		d.found, err = t.runSurvey(p, names, *routes)
+		return *t.found, err
 	})
 	if err != nil && d.found.Unformed && ctx.Err() == nil {
-		v.found.SharedLocalhost = false // the start-up check decides that again
+		fitted.SharedLocalhost = false // the start-up check decides that again
 		err = d.formProposed(ctx, err)
 	}
 	if err != nil {
 		return err
 	}
-	if v.found.SharedLocalhost {
+	if fitted.SharedLocalhost {
 		d.found.SharedLocalhost, d.found.Notes = true, append(d.found.Notes, sharedLocalhostNote)
 	}
 	if err := entry.Store(d.found); err != nil {

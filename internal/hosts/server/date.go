@@ -54,22 +54,21 @@ func (c certificateFiles) invalidAt(date time.Time) (string, *x509.Certificate) 
 
 // checkWithDate runs the start-up check. If that fails and a certificate is not valid at the simulated date, the error
 // says so. The date is named as the cause only if the check passes on another date.
-func (s *survey) checkWithDate(check func() error, files *certificateFiles) error {
-	initial := s.found
-	err := check()
+func (s *survey) checkWithDate(assumed findings, files *certificateFiles) (findings, error) {
+	found, err := s.check(assumed)
 	var failed *startupError
 	if !errors.As(err, &failed) {
-		return err
+		return found, err
 	}
 	date := s.desc.file.StartDate()
 	today := date.Format(time.DateOnly)
 	path, cert := files.invalidAt(date)
 	if cert == nil {
 		if complaint := invalidCertificate.FindString(failed.log); complaint != "" {
-			return fmt.Errorf("%w\nthe output says %q, and the simulated date is %s; the key date sets it",
+			return found, fmt.Errorf("%w\nthe output says %q, and the simulated date is %s; the key date sets it",
 				err, complaint, today)
 		}
-		return err
+		return found, err
 	}
 	const day = 24 * time.Hour
 	valid, layout := cert.NotBefore.UTC().Add(day).Truncate(day), time.DateOnly
@@ -78,12 +77,11 @@ func (s *survey) checkWithDate(check func() error, files *certificateFiles) erro
 	}
 	advice := fmt.Sprintf("%s is valid only from %s to %s; add `date: %s` to the server file", printable.Line(path),
 		cert.NotBefore.UTC().Format(time.DateOnly), cert.NotAfter.UTC().Format(time.DateOnly), valid.Format(layout))
-	s.found = initial
-	s.found.date = valid
-	if check() != nil {
-		return fmt.Errorf("%w\nbesides, the simulated date is %s, and %s", err, today, advice)
+	assumed.date = valid
+	if _, again := s.check(assumed); again != nil {
+		return found, fmt.Errorf("%w\nbesides, the simulated date is %s, and %s", err, today, advice)
 	}
 	failed.error = fmt.Errorf("%s does not work at the simulated date, %s, because %s",
 		s.desc.file.Name.Text, today, advice)
-	return failed
+	return found, failed
 }

@@ -2,7 +2,6 @@ package server
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -39,26 +38,26 @@ type groupSurvey struct {
 
 // checkGroups runs the start-up check. If its messages show several groups, the check has measured a mixture of them,
 // so it is repeated with only the primary group in view.
-func (s *survey) checkGroups(ctx context.Context) (err error) {
-	initial, groups := s.found, &groupSurvey{logged: map[string]bool{}}
-	s.found.groups = groups
-	s.found, err = s.desc.check(ctx, s.found)
-	s.found.groups = nil
-	if ctx.Err() != nil {
-		return err
+func (s *survey) checkGroups(initial findings) (findings, error) {
+	assumed, groups := initial, &groupSurvey{logged: map[string]bool{}}
+	assumed.groups = groups
+	found, err := s.desc.check(s.ctx, assumed)
+	found.groups = nil
+	if s.ctx.Err() != nil {
+		return found, err
 	}
 	plans, planErr := s.desc.planGroups(groups)
 	if planErr != nil {
-		return errors.Join(planErr, err)
+		return found, errors.Join(planErr, err)
 	}
 	if plans.Wire.Several() {
-		initial.Groups, initial.outdatedProto = plans, s.found.outdatedProto
-		s.found, err = s.desc.check(ctx, initial)
+		initial.Groups, initial.outdatedProto = plans, found.outdatedProto
+		found, err = s.desc.check(s.ctx, initial)
 	}
-	s.found.Groups = plans
-	s.found.noteGroups("messages", plans.Wire)
-	s.found.noteGroups("log lines", plans.Log)
-	return err
+	found.Groups = plans
+	found.noteGroups("messages", plans.Wire)
+	found.noteGroups("log lines", plans.Log)
+	return found, err
 }
 
 func (s *description) planGroups(survey *groupSurvey) (plans groupPlans, err error) {

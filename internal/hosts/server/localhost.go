@@ -1,7 +1,6 @@
 package server
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -28,28 +27,26 @@ func (hosts hostList) missesPeerAtLocalhost() bool {
 
 // withEitherLocalhost runs a trial. If that fails after refused connections at localhost, and the file leaves the key
 // localhost open, it runs the trial again as if all hosts were one machine.
-func (s *survey) withEitherLocalhost(ctx context.Context, trial func() error) error {
-	initial := s.found
-	err := trial()
+func (s *survey) withEitherLocalhost(assumed findings, try attempt) (findings, error) {
+	found, err := try(assumed)
 	failed, ok := errors.AsType[*startupError](err)
-	if !ok || !failed.missesPeer || !s.mayShareLocalhost() || ctx.Err() != nil {
-		return err
+	if !ok || !failed.missesPeer || !s.mayShareLocalhost(&found) || s.ctx.Err() != nil {
+		return found, err
 	}
-	s.found = initial
-	s.found.SharedLocalhost = true
-	second := trial()
+	assumed.SharedLocalhost = true
+	found, second := try(assumed)
 	if second == nil {
-		return nil
+		return found, nil
 	}
-	if apart := s.separationOf(second); apart != nil && apart.certain {
-		return fmt.Errorf("with localhost: shared, %w", second)
+	if apart := s.separationOf(&found, second); apart != nil && apart.certain {
+		return found, fmt.Errorf("with localhost: shared, %w", second)
 	}
-	return fmt.Errorf("%w\nlocalhost: shared was tried, and is not enough: %s", err, disproof(second))
+	return found, fmt.Errorf("%w\nlocalhost: shared was tried, and is not enough: %s", err, disproof(second))
 }
 
 // mayShareLocalhost reports whether localhost: shared is neither in effect nor ruled out.
-func (s *survey) mayShareLocalhost() bool {
-	return s.desc.file.Localhost.Text == "" && !s.desc.file.SharesLocalhost() && !s.found.SharedLocalhost
+func (s *survey) mayShareLocalhost(found *findings) bool {
+	return s.desc.file.Localhost.Text == "" && !s.desc.file.SharesLocalhost() && !found.SharedLocalhost
 }
 
 // nodeAtLocalhost returns the node that an address of a shared localhost means, or [raft.None].

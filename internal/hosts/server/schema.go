@@ -59,13 +59,13 @@ func (s *description) addProto(path string) error {
 
 // untilSchemaFits runs a trial, and repeats it whenever its traffic shows that another copy of a .proto file is the
 // right one.
-func (s *survey) untilSchemaFits(trial func() error) error {
-	for initial := s.found; ; s.found = initial {
-		err := trial()
-		if s.found.outdatedProto == "" || slices.Contains(initial.OutdatedProtos, s.found.outdatedProto) {
-			return err
+func untilSchemaFits(assumed findings, try attempt) (findings, error) {
+	for {
+		found, err := try(assumed)
+		if found.outdatedProto == "" || slices.Contains(assumed.OutdatedProtos, found.outdatedProto) {
+			return found, err
 		}
-		initial.OutdatedProtos = append(initial.OutdatedProtos, s.found.outdatedProto)
+		assumed.OutdatedProtos = append(assumed.OutdatedProtos, found.outdatedProto)
 	}
 }
 

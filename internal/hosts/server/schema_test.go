@@ -31,20 +31,20 @@ func TestTrialIsRepeatedWithAnotherCopy(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, s.loadSchema("s.yaml", dir))
 
-	v := &survey{desc: s}
-	require.NoError(t, v.untilSchemaFits(func() error {
-		corrected, err := s.with(v.found)
+	found, err := untilSchemaFits(findings{}, func(found findings) (findings, error) {
+		corrected, err := s.with(found)
 		require.NoError(t, err)
 		method, err := corrected.schema.Method("Put")
 		require.NoError(t, err)
 		if method.Input().Fields().ByName("current") != nil {
-			return nil
+			return found, nil
 		}
-		v.found.notef("learned from the wrong file")
-		v.found.outdatedProto = old
-		return errors.New("nothing was decoded")
-	}))
-	require.Equal(t, findings{OutdatedProtos: []string{old}}, v.found)
+		found.notef("learned from the wrong file")
+		found.outdatedProto = old
+		return found, errors.New("nothing was decoded")
+	})
+	require.NoError(t, err)
+	require.Equal(t, findings{OutdatedProtos: []string{old}}, found)
 }
 
 func TestCacheKeyCoversImports(t *testing.T) {

@@ -124,7 +124,7 @@ func OpenContext(ctx context.Context, name string, args ...string) (*subject.Sub
 
 // open runs the start-up check, and returns the subject and the lines for the user.
 func (d *description) open(ctx context.Context) (*subject.Subject, []string, error) {
-	found, err := newSurvey(d).checkOnce(ctx)
+	found, err := (&survey{ctx, d}).checkOnce()
 	if err != nil {
 		return nil, nil, err
 	}

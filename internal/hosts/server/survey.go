@@ -82,27 +82,34 @@ func (f *findings) detailf(format string, args ...any) {
 	f.Details = append(f.Details, fmt.Sprintf(format, args...))
 }
 
-// survey combines trials. It repeats one under other assumptions until they fit.
+// survey combines trials. It repeats one under other assumptions until they fit. It has no state: each step takes the
+// findings so far by value, so a step that is abandoned leaves no trace.
 type survey struct {
+	ctx  context.Context
 	desc *description
-	// found holds the assumptions before a trial, and its findings afterwards.
-	found findings
 }
 
-func newSurvey(d *description) *survey {
-	return &survey{d, findings{
-		Timing: d.file.Timing(), Operations: declaredOperations(&d.file.Client), Joins: declaredPlan(d.file),
-	}}
+// attempt runs trials. It returns the assumed findings together with its own, even after an error.
+type attempt func(assumed findings) (findings, error)
+
+// declared returns the findings that follow from the server file alone.
+func (d *description) declared() findings {
+	return findings{Timing: d.file.Timing(), Operations: declaredOperations(&d.file.Client), Joins: declaredPlan(d.file)}
+}
+
+// check runs the start-up check under each assumption that its failures suggest.
+func (s *survey) check(assumed findings) (findings, error) {
+	return s.withEitherLocalhost(assumed, s.untilFormed)
 }
 
 // checkOnce takes the findings from the cache, or else runs the start-up check and stores them.
 //
 // The check is deterministic. Besides the files that its guests consult, it depends only on the inputs that were passed
 // to [native.Programs.Hash], and on where the programs were found.
-func (s *survey) checkOnce(ctx context.Context) (findings, error) {
+func (s *survey) checkOnce() (findings, error) {
 	restrictions, err := native.Probe()
 	if err != nil {
-		return s.found, err
+		return findings{}, err
 	}
 	key := []string{s.desc.programs.Identity(), restrictions, fmt.Sprint(s.desc.protoProblem)}
 	for _, command := range s.desc.allCommands() {
@@ -111,7 +118,7 @@ func (s *survey) checkOnce(ctx context.Context) (findings, error) {
 		}
 	}
 	entry := runcache.Open[findings]("start-up", key...)
-	if found, ok := entry.Load(); ok && ctx.Err() == nil {
+	if found, ok := entry.Load(); ok && s.ctx.Err() == nil {
 		found.memo = memo{entry}
 		return found, nil
 	}
@@ -120,30 +127,30 @@ func (s *survey) checkOnce(ctx context.Context) (findings, error) {
 		entry.Consult(path, listed)
 		certificates.consulted(path)
 	}
-	check := func() error {
-		return s.withEitherLocalhost(ctx, func() error {
-			return s.untilFormed(ctx, func() error {
-				return s.untilSchemaFits(func() error { return s.checkGroups(ctx) })
-			})
-		})
-	}
-	err = s.checkWithDate(check, &certificates)
-	if err == nil && !s.found.CutShort {
-		err = s.completeClient(ctx, check)
+	found, err := s.checkWithDate(s.desc.declared(), &certificates)
+	if err == nil && !found.CutShort {
+		found, err = s.completeClient(found)
 	}
 	if err == nil {
-		err = s.completeJoins(ctx)
+		found, err = s.completeJoins(found)
 	}
 	s.desc.programs.Consulted = nil
-	if s.found.SharedLocalhost {
-		s.found.notef(sharedLocalhostNote)
+	if found.SharedLocalhost {
+		found.notef(sharedLocalhostNote)
 	}
-	if err != nil || s.found.CutShort {
-		return s.found, err
+	if err != nil || found.CutShort {
+		return found, err
 	}
-	if err := entry.Store(s.found); err != nil {
-		s.found.notef("the start-up check cannot be cached: %v", err)
+	if err := entry.Store(found); err != nil {
+		found.notef("the start-up check cannot be cached: %v", err)
 	}
-	s.found.memo = memo{entry}
-	return s.found, nil
+	found.memo = memo{entry}
+	return found, nil
+}
+
+// fit repeats an attempt until its assumptions about localhost and the .proto files fit.
+func fit(ctx context.Context, d *description, try attempt) (findings, error) {
+	return (&survey{ctx, d}).withEitherLocalhost(d.declared(), func(assumed findings) (findings, error) {
+		return untilSchemaFits(assumed, try)
+	})
 }

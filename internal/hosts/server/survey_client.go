@@ -31,21 +31,22 @@ func (s *server) findMethods() (err error) {
 }
 
 // completeClient follows a start-up check that has passed. It looks for a write if the file has no client, tests the
-// optional operations, and looks for those that are missing. check runs the start-up check again.
-func (s *survey) completeClient(ctx context.Context, check func() error) error {
+// optional operations, and looks for those that are missing.
+func (s *survey) completeClient(found findings) (_ findings, err error) {
 	client := &s.desc.file.Client
-	if !client.Present() && !client.None && s.desc.plan == nil && s.found.Protocol != nil {
-		if err := s.addWrite(ctx, check); err != nil {
-			return err
+	if !client.Present() && !client.None && s.desc.plan == nil && found.Protocol != nil {
+		found, err = s.addWrite(found)
+		if err != nil {
+			return found, err
 		}
 	}
 	if s.desc.generated != nil { // its client is correct, so a wrong answer is for the scenarios to report
-		s.found.Operations |= optionalOperations(client)
-		return nil
+		found.Operations |= optionalOperations(client)
+		return found, nil
 	}
-	t, err := newTrial(ctx, s.desc, s.found, false)
+	t, err := newTrial(s.ctx, s.desc, found, false)
 	if err != nil {
-		return err
+		return found, err
 	}
 	o := &operationTrial{trial: t, server: t.server}
 	defer func() { o.trial.close() }()
@@ -53,28 +54,28 @@ func (s *survey) completeClient(ctx context.Context, check func() error) error {
 	// A workload of commands has data of its own, and etcd's API has a workload.
 	guesses := client.Kind() != "" && !client.WriteOnly() && s.desc.plan == nil && client.Etcd == nil
 	if client.Guess != nil {
-		guesses = *client.Guess && client.Kind() != "" && !s.found.WritesOnlyAccepted
+		guesses = *client.Guess && client.Kind() != "" && !found.WritesOnlyAccepted
 	}
 	if !guesses && optionalOperations(client) == 0 || !restart(t, "trying the client's operations") {
-		return ctx.Err()
+		return found, s.ctx.Err()
 	}
-	if err := o.verifyDeclared(); err != nil && ctx.Err() == nil {
-		return err
+	if err := o.verifyDeclared(); err != nil && s.ctx.Err() == nil {
+		return found, err
 	}
 	if guesses {
 		routes := s.desc.findRoutes()
-		if !client.WriteOnly() || o.addRead(&s.found, routes) {
-			o.addOptionals(&s.found, routes)
+		if !client.WriteOnly() || o.addRead(&found, routes) {
+			o.addOptionals(&found, routes)
 		}
 	}
-	if ctx.Err() != nil {
-		return o.trial.interrupted()
+	if s.ctx.Err() != nil {
+		return found, o.trial.interrupted()
 	}
-	completed, err := s.desc.with(s.found)
+	completed, err := s.desc.with(found)
 	if err == nil && !completed.file.Client.WriteOnly() {
-		s.found.Operations |= capability.Reads | optionalOperations(&completed.file.Client)
+		found.Operations |= capability.Reads | optionalOperations(&completed.file.Client)
 	}
-	return err
+	return found, err
 }
 
 // restart waits until a cluster that has passed the start-up check works again, and reports whether it does.
@@ -88,39 +89,34 @@ func restart(t *trial, phase string) bool {
 }
 
 // addWrite looks for a write, and keeps it if the start-up check passes with it.
-func (s *survey) addWrite(ctx context.Context, check func() error) error {
-	write, advice, err := s.desc.findWrite(ctx, s.found)
-	if err != nil {
-		return err
-	}
+func (s *survey) addWrite(without findings) (findings, error) {
+	write, advice, err := s.desc.findWrite(s.ctx, without)
 	if write == nil {
 		if advice != "" {
-			s.found.notef("%s", advice)
+			without.notef("%s", advice)
 		}
-		return nil
+		return without, err
 	}
-	without := s.found
-	s.found = newSurvey(s.desc).found
-	s.found.SharedLocalhost, s.found.OutdatedProtos = without.SharedLocalhost, without.OutdatedProtos
-	s.found.Joins, s.found.Soloists = without.Joins, without.Soloists
-	s.found.ClientKeys = []string{write.Incomplete().JSON()}
-	guessed, err := s.desc.with(s.found)
+	found := s.desc.declared()
+	found.SharedLocalhost, found.OutdatedProtos = without.SharedLocalhost, without.OutdatedProtos
+	found.Joins, found.Soloists = without.Joins, without.Soloists
+	found.ClientKeys = []string{write.Incomplete().JSON()}
+	guessed, err := s.desc.with(found)
 	if err == nil {
-		s.found.Operations = declaredOperations(&guessed.file.Client)
-		err = check()
+		found.Operations = declaredOperations(&guessed.file.Client)
+		found, err = s.check(found)
 	}
 	switch {
-	case ctx.Err() != nil:
-		return err
-	case err == nil && s.found.Protocol == nil:
-		err = errors.New(s.found.WireOff)
+	case s.ctx.Err() != nil:
+		return found, err
+	case err == nil && found.Protocol == nil:
+		err = errors.New(found.WireOff)
 	case err == nil:
-		s.found.notef("%s", describeWrite(write))
-		return nil
+		found.notef("%s", describeWrite(write))
+		return found, nil
 	}
-	s.found = without
-	s.found.notef("a request that seemed to append entries is not used: %s", disproof(err))
-	return nil
+	without.notef("a request that seemed to append entries is not used: %s", disproof(err))
+	return without, nil
 }
 
 func describeWrite(write *serverclient.Guess) string {

@@ -2,7 +2,6 @@ package server
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -40,25 +39,28 @@ func declaredPlan(f *serverfile.File) joinPlan {
 
 // separationOf returns the separation for which a trial has failed, or nil. Nodes that miss each other at localhost are
 // left to [survey.withEitherLocalhost].
-func (s *survey) separationOf(err error) *separation {
+func (s *survey) separationOf(found *findings, err error) *separation {
 	failed, ok := errors.AsType[*startupError](err)
-	if !ok || failed.missesPeer && s.mayShareLocalhost() {
+	if !ok || failed.missesPeer && s.mayShareLocalhost(found) {
 		return nil
 	}
 	return failed.separation
 }
 
-// remedy is a way to form a cluster. plan returns nil if it turns out not to apply.
+// remedy is a way to form a cluster. apply adds it to the assumptions, and reports false if it turns out not to apply.
 type remedy struct {
-	name string
-	plan func() *joinPlan
+	name  string
+	apply func(assumed *findings) bool
 }
 
 // remedies returns the ways that may bring separate nodes together, the likeliest first.
-func (s *survey) remedies(ctx context.Context, apart *separation) (all []remedy) {
+func (s *survey) remedies(apart *separation) (all []remedy) {
 	add := func(name string, plan joinPlan) {
 		plan.Founder = apart.founder
-		all = append(all, remedy{name, func() *joinPlan { return &plan }})
+		all = append(all, remedy{name, func(assumed *findings) bool {
+			assumed.Joins = plan
+			return true
+		}})
 	}
 	if apart.joined {
 		add("making the client wait", joinPlan{})
@@ -75,59 +77,57 @@ func (s *survey) remedies(ctx context.Context, apart *separation) (all []remedy)
 		add(fmt.Sprintf("joining after %v", slowElection), late)
 	}
 	if s.desc.file.Members.Add == nil && !apart.ended {
-		all = append(all, remedy{"a guessed request to join", func() *joinPlan { return s.guessAdd(ctx, apart) }})
+		all = append(all, remedy{"a guessed request to join", func(assumed *findings) bool {
+			return s.guessAdd(assumed, apart)
+		}})
 	}
 	return all
 }
 
-// guessAdd returns a plan that adds all nodes with a guessed request, or nil. It may assume localhost: shared, for
-// which nodes that never connect give no other sign than their listeners.
-func (s *survey) guessAdd(ctx context.Context, apart *separation) *joinPlan {
-	s.found.Joins = joinPlan{Founder: apart.founder}
-	add := s.desc.guessMemberRequest(ctx, s.found, addMember)
-	if add == nil && apart.local && s.mayShareLocalhost() {
-		s.found.SharedLocalhost = true
-		add = s.desc.guessMemberRequest(ctx, s.found, addMember)
+// guessAdd plans to add all nodes with a guessed request, and reports whether there is one. It may assume localhost:
+// shared, for which nodes that never connect give no other sign than their listeners.
+func (s *survey) guessAdd(assumed *findings, apart *separation) bool {
+	assumed.Joins = joinPlan{Founder: apart.founder}
+	add := s.desc.guessMemberRequest(s.ctx, *assumed, addMember)
+	if add == nil && apart.local && s.mayShareLocalhost(assumed) {
+		assumed.SharedLocalhost = true
+		add = s.desc.guessMemberRequest(s.ctx, *assumed, addMember)
 	}
-	if add == nil {
-		return nil
-	}
-	return &joinPlan{Founder: apart.founder, AddFrom: 1, Add: add}
+	assumed.Joins = joinPlan{Founder: apart.founder, AddFrom: 1, Add: add}
+	return add != nil
 }
 
 // untilFormed runs a trial. If its nodes stay separate, it repeats the trial with each remedy.
-func (s *survey) untilFormed(ctx context.Context, trial func() error) error {
-	initial := s.found
-	err := trial()
-	apart := s.separationOf(err)
+func (s *survey) untilFormed(initial findings) (findings, error) {
+	try := func(assumed findings) (findings, error) { return untilSchemaFits(assumed, s.checkGroups) }
+	found, err := try(initial)
+	apart := s.separationOf(&found, err)
 	switch {
-	case apart == nil || initial.Joins.Took > 0 || ctx.Err() != nil:
-		return err
+	case apart == nil || initial.Joins.Took > 0 || s.ctx.Err() != nil:
+		return found, err
 	case initial.Joins.grows():
-		return s.withOtherFounders(initial, trial, err)
+		return s.withOtherFounders(initial, try, err)
 	}
 	initial.Soloists = apart.soloists
 	tried := ""
-	for _, r := range s.remedies(ctx, apart) {
-		s.found = initial
-		plan := r.plan()
-		if plan == nil {
+	for _, r := range s.remedies(apart) {
+		assumed := initial
+		applies := r.apply(&assumed)
+		if !applies {
 			continue
 		}
-		s.found.Joins = *plan
-		again := trial()
-		if s.separationOf(again) == nil || ctx.Err() != nil {
-			return again
+		found, again := try(assumed)
+		if s.separationOf(&found, again) == nil || s.ctx.Err() != nil {
+			return found, again
 		}
 		tried += fmt.Sprintf("\n%s was tried, and is not enough: %s", r.name, disproof(again))
 	}
-	s.found = initial
 	switch {
 	case !apart.certain && apart.serves:
-		s.found.Apart = true
-		return trial()
+		initial.Apart = true
+		return try(initial)
 	case !apart.certain:
-		return err
+		return initial, err
 	case apart.soloists != nil:
 		tried += fmt.Sprintf("\nonly one node should bootstrap; if a flag does that, give it to %v alone",
 			apart.founder)
@@ -135,43 +135,42 @@ func (s *survey) untilFormed(ctx context.Context, trial func() error) error {
 	if s.desc.file.Members.Add == nil && !apart.ended {
 		tried += "\n" + fmt.Sprintf(addAdvice, s.desc.file.Layout.Main(apart.founder).Name)
 	}
-	return fmt.Errorf("%w%s", err, tried)
+	return initial, fmt.Errorf("%w%s", err, tried)
 }
 
 // withOtherFounders repeats a trial of members.form, which does not name the node that bootstraps. It returns the first
 // trial's error if no founder leads to a cluster.
-func (s *survey) withOtherFounders(initial findings, trial func() error, first error) error {
+func (s *survey) withOtherFounders(initial findings, try attempt, first error) (findings, error) {
 	for _, id := range initial.Joins.joiners(s.desc.file) {
-		s.found = initial
-		s.found.Joins.Founder = id
-		if err := trial(); s.separationOf(err) == nil {
-			return err
+		assumed := initial
+		assumed.Joins.Founder = id
+		if found, err := try(assumed); s.separationOf(&found, err) == nil {
+			return found, err
 		}
 	}
-	s.found = initial
-	return first
+	return initial, first
 }
 
 // completeJoins follows the start-up check of a cluster that has formed by joining. It finds out how further nodes
 // join, and guesses the member commands that the file lacks.
-func (s *survey) completeJoins(ctx context.Context) error {
-	plan, file := &s.found.Joins, s.desc.file
-	if !plan.grows() || s.found.CutShort {
-		return nil
+func (s *survey) completeJoins(found findings) (findings, error) {
+	plan, file := &found.Joins, s.desc.file
+	if !plan.grows() || found.CutShort {
+		return found, nil
 	}
-	s.found.notef("%s", plan.describe())
-	if s.found.Soloists != nil {
-		s.found.notef("before joining, %s led a cluster of its own; a write that it acknowledges there is lost, so only "+
-			"%v should bootstrap", eachOf(s.found.Soloists), plan.Founder)
+	found.notef("%s", plan.describe())
+	if found.Soloists != nil {
+		found.notef("before joining, %s led a cluster of its own; a write that it acknowledges there is lost, so only "+
+			"%v should bootstrap", eachOf(found.Soloists), plan.Founder)
 	}
 	if file.Size == 0 {
-		s.planGrowth(ctx)
+		s.planGrowth(&found)
 	}
 	if file.Members.Remove == nil {
-		plan.Remove = s.desc.guessMemberRequest(ctx, s.found, removeMember)
+		plan.Remove = s.desc.guessMemberRequest(s.ctx, found, removeMember)
 	}
 	if file.Members.Transfer == nil {
-		plan.Transfer = s.desc.guessMemberRequest(ctx, s.found, transferLeadership)
+		plan.Transfer = s.desc.guessMemberRequest(s.ctx, found, transferLeadership)
 	}
 	var used []string
 	for _, r := range []*memberRequest{plan.Add, plan.Remove, plan.Transfer} {
@@ -180,9 +179,9 @@ func (s *survey) completeJoins(ctx context.Context) error {
 		}
 	}
 	if used != nil {
-		s.found.notef("members: %s", strings.Join(used, "; "))
+		found.notef("members: %s", strings.Join(used, "; "))
 	}
-	return ctx.Err()
+	return found, s.ctx.Err()
 }
 
 func eachOf(ids []raft.NodeID) string {
@@ -218,37 +217,37 @@ func (p *joinPlan) joiners(f *serverfile.File) (ids []raft.NodeID) {
 }
 
 // planGrowth finds a way to form the larger clusters that some rules need, or else fixes the size.
-func (s *survey) planGrowth(ctx context.Context) {
-	base, file := s.found.Joins, s.desc.file
+func (s *survey) planGrowth(found *findings) {
+	base, file := found.Joins, s.desc.file
 	next, joiners := raft.NodeID(file.StartupNodes()+1), base.joiners(file)
 	if int(next) > file.Layout.MaxNodes() {
-		s.found.Joins.Fixed = true
+		found.Joins.Fixed = true
 		return
 	}
 	base.LikeJoiners = file.Members.JoinArgs == nil && file.WithJoinersLike(joiners[0], joiners[1]) != nil
-	err := s.tryGrowth(ctx, base)
+	err := s.tryGrowth(found, base)
 	if err != nil && base.AddFrom == raft.None {
-		if found := s.found; file.Members.Add == nil {
-			found.Joins, found.nodes = base, int(next)
-			base.Add = s.desc.guessMemberRequest(ctx, found, addMember)
+		if assumed := *found; file.Members.Add == nil {
+			assumed.Joins, assumed.nodes = base, int(next)
+			base.Add = s.desc.guessMemberRequest(s.ctx, assumed, addMember)
 		}
 		if file.Members.Add != nil || base.Add != nil {
 			base.AddFrom = next
-			err = s.tryGrowth(ctx, base)
+			err = s.tryGrowth(found, base)
 		}
 	}
 	if err != nil && file.Nodes[next.String()] == nil { // otherwise scenarios may use the nodes that the file describes
-		s.found.Joins.Fixed = true
-		s.found.notef("the cluster keeps its size, because a larger one does not form (%s); to change that, describe how "+
+		found.Joins.Fixed = true
+		found.notef("the cluster keeps its size, because a larger one does not form (%s); to change that, describe how "+
 			"%v joins under members", disproof(err), next)
 	}
 }
 
 // tryGrowth forms a large cluster with a plan, and keeps the plan if that works.
-func (s *survey) tryGrowth(ctx context.Context, plan joinPlan) error {
-	found, file := s.found, s.desc.file
-	found.Joins, found.Operations, found.nodes = plan, 0, min(largestRuleCluster, file.Layout.MaxNodes())
-	t, err := newTrial(ctx, s.desc, found, false)
+func (s *survey) tryGrowth(found *findings, plan joinPlan) error {
+	assumed, file := *found, s.desc.file
+	assumed.Joins, assumed.Operations, assumed.nodes = plan, 0, min(largestRuleCluster, file.Layout.MaxNodes())
+	t, err := newTrial(s.ctx, s.desc, assumed, false)
 	if err != nil {
 		return err
 	}
@@ -256,20 +255,20 @@ func (s *survey) tryGrowth(ctx context.Context, plan joinPlan) error {
 	t.setPhase("forming a larger cluster")
 	t.watchdog.starting = false
 	if !t.runFor(startupPoll) || !t.within(2*(plan.Took+t.cluster.admission.election()), t.formation().Formed) {
-		if t.world.Stopped() || ctx.Err() != nil {
+		if t.world.Stopped() || s.ctx.Err() != nil {
 			return t.failure()
 		}
 		return t.unformed()
 	}
-	f, last := t.formation(), raft.NodeID(found.nodes)
+	f, last := t.formation(), raft.NodeID(assumed.nodes)
 	// A node that has taken another's ID replaces it.
 	if formed := t.world.Now(); found.Protocol != nil && file.Voters == 0 && !found.Groups.PartialPrimary &&
 		!t.await(func() bool { return t.stopwatch.followed(formed) }) {
 		return errors.New("the leader does not keep sending to all nodes")
 	}
 	plan.ByItself = !plan.adds(last) && f.nodes[last].asked != raft.None
-	plan.PerNode = max(f.formedAt()-plan.Took, 0) / time.Duration(found.nodes-file.StartupNodes())
-	s.found.Joins = plan
+	plan.PerNode = max(f.formedAt()-plan.Took, 0) / time.Duration(assumed.nodes-file.StartupNodes())
+	found.Joins = plan
 	return nil
 }
 
