@@ -33,7 +33,7 @@ var moves = []move{
 	},
 	{from: "scenarios/shrink", to: "internal/campaign/shrink"},
 	{
-		from: "scenarios/subject/server", to: "internal/hosts/server",
+		from: "scenarios/subject/server", to: "internal/hosts/server/project",
 		doc: "puts a real, unmodified server under test.",
 	},
 	{from: "scenarios/subject/wasi", to: "internal/hosts/wasi"},

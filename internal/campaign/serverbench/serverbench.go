@@ -14,7 +14,7 @@ import (
 	"path/filepath"
 
 	"raftsim/internal/hosts/native"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/util/cputime"
 	"raftsim/scenarios"
 )
@@ -128,7 +128,7 @@ func (w Workload) measure(ctx context.Context, name string) (Figures, error) {
 	if err != nil {
 		return Figures{}, err
 	}
-	under, _, err := server.OpenContext(ctx, name)
+	under, _, err := project.OpenContext(ctx, name)
 	if err != nil {
 		return Figures{}, err
 	}

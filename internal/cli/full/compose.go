@@ -8,14 +8,14 @@ import (
 
 	"raftsim/internal/cli/commands"
 	"raftsim/internal/hosts/compose"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/util/activity"
 	"raftsim/scenarios/subject"
 )
 
 // project returns the project that the flags select. Its build writes to standard error.
-func (c *composeFlags) project(s commands.Streams) server.Compose {
-	project := server.Compose{Files: c.files, Profiles: c.profiles, SkipServices: c.skip}
+func (c *composeFlags) project(s commands.Streams) project.Compose {
+	project := project.Compose{Files: c.files, Profiles: c.profiles, SkipServices: c.skip}
 	if c.build {
 		project.Build = s.Err
 	}

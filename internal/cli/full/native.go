@@ -19,7 +19,7 @@ import (
 	"raftsim/internal/cli/commands"
 	"raftsim/internal/hosts/maelstrom"
 	"raftsim/internal/hosts/native"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/image"
 	"raftsim/internal/util/activity"
@@ -51,7 +51,7 @@ func openServer(ctx context.Context, s commands.Streams, value string, o startup
 	s.Activity = new(activity.Meter)
 	return openChecked(ctx, s, o, func(ctx context.Context) (*subject.Subject, []string, error) {
 		defer s.Busy("checking " + filepath.Base(words[0]))()
-		return server.OpenContext(ctx, words[0], words[1:]...)
+		return project.OpenContext(ctx, words[0], words[1:]...)
 	})
 }
 

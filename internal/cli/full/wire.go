@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/cli/commands"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/survey"
 	"raftsim/internal/hosts/server/tap"
 )
 
@@ -31,7 +31,7 @@ wire.fields. A decoder's print() appears here.`,
 			case o.Count < 1 || o.Bytes < 0 || o.Duration <= 0:
 				return errors.New("--count and --duration must be positive, and --bytes must not be negative")
 			}
-			return inContainer(s, server.Capture(cmd.Context(), args[0], s.Out, o))
+			return inContainer(s, survey.Capture(cmd.Context(), args[0], s.Out, o))
 		},
 	}
 	cmd.Flags().IntVar(&o.Count, "count", 40, "stop after `n` pieces")

@@ -10,9 +10,9 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
-	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject/server"
 )
 
 // buildApplication builds the example on hashicorp/raft with the state machine in testdata. It returns the server

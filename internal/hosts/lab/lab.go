@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"raftsim/internal/failure"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/model/capability"
 	"raftsim/scenarios/subject"
 )
@@ -79,7 +79,7 @@ func (s *Solution) Open(ctx context.Context, program string) (*subject.Subject, 
 		return nil, nil, err
 	}
 	// The settings come first, so that errors have their line numbers.
-	under, notes, err := server.Generated{
+	under, notes, err := project.Generated{
 		Name: name, Text: fmt.Appendf(settings, serverFile, skipped, client),
 		Dir: filepath.Dir(program), NewMonitor: newMonitor,
 	}.Open(ctx)

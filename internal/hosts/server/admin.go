@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	commandTimeout   = time.Minute
+	CommandTimeout   = time.Minute
 	maxCommandOutput = 1 << 20
 )
 
@@ -171,7 +171,7 @@ func (h *host) runCommand(args []string, finished func(ok bool, code int, output
 	)
 	// One more byte shows that the output was cut.
 	collect := func(p []byte) { output = append(output, p[:min(len(p), maxCommandOutput+1-len(output))]...) }
-	cancel := h.machine.Kernel.After(commandTimeout, func() { process.Signal(int(syscall.SIGKILL)) })
+	cancel := h.machine.Kernel.After(CommandTimeout, func() { process.Signal(int(syscall.SIGKILL)) })
 	process = h.start(kernel.Command{Args: args, Stdout: collect, Stderr: collect, Exited: func(exit kernel.Exit) {
 		cancel()
 		finished(exit.Code == 0, exit.Code, output)

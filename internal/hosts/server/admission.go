@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/hosts/serverfile"
 	"raftsim/raft"
 	"raftsim/sim"
 )
@@ -12,8 +13,8 @@ import (
 // admissionPoll is how often raftsim looks at a cluster that it is forming.
 const admissionPoll = 50 * time.Millisecond
 
-// joinPlan says how a cluster forms. The zero value is for nodes that know their members from the start.
-type joinPlan struct {
+// JoinPlan says how a cluster forms. The zero value is for nodes that know their members from the start.
+type JoinPlan struct {
 	// Founder is the node that the others join.
 	Founder raft.NodeID
 	// LateNodes makes the other nodes wait for the founder's election, and start one at a time. LateServices names the
@@ -32,15 +33,17 @@ type joinPlan struct {
 	// Took is when the cluster of the start-up check had formed, and PerNode the time for each further node.
 	Took, PerNode time.Duration
 	// Add, Remove and Transfer are guesses that have passed their tests, or nil.
-	Add, Remove, Transfer *memberRequest
+	Add, Remove, Transfer *MemberRequest
 }
 
-func (p *joinPlan) grows() bool { return p.Founder != raft.None }
+// Grows reports whether the cluster forms by joining.
+func (p *JoinPlan) Grows() bool { return p.Founder != raft.None }
 
 // staged reports whether the cluster of the start-up check waits for the founder's election.
-func (p *joinPlan) staged() bool { return p.LateNodes || p.LateServices != nil || p.AddFrom == 1 }
+func (p *JoinPlan) staged() bool { return p.LateNodes || p.LateServices != nil || p.AddFrom == 1 }
 
-func (p *joinPlan) adds(id raft.NodeID) bool {
+// Adds reports whether raftsim adds a node.
+func (p *JoinPlan) Adds(id raft.NodeID) bool {
 	return p.AddFrom != raft.None && id >= p.AddFrom && id != p.Founder
 }
 
@@ -48,7 +51,7 @@ func (p *joinPlan) adds(id raft.NodeID) bool {
 // time. The checks take all initial nodes for voters, so this is no membership change to them.
 type admission struct {
 	formation *formation
-	plan      *joinPlan
+	plan      *JoinPlan
 	nodes     [sim.MaxNodes + 1]entrance
 	polling   bool
 	// founderLate is set if the scenario starts the founder after the other nodes.
@@ -70,14 +73,14 @@ type entrance struct {
 
 // booted starts to poll, unless the nodes need no help.
 func (a *admission) booted() {
-	if w := a.formation.world; a.plan.grows() && !a.polling {
+	if w := a.formation.world; a.plan.Grows() && !a.polling {
 		a.polling = true
 		w.At(w.Now()+1, a.poll) // after the boots of all nodes at this instant
 	}
 }
 
 func (a *admission) manages(id raft.NodeID) bool {
-	return id != a.plan.Founder && (a.plan.LateNodes || a.founderLate || a.plan.adds(id))
+	return id != a.plan.Founder && (a.plan.LateNodes || a.founderLate || a.plan.Adds(id))
 }
 
 // holds reports whether a host has to wait before its first start.
@@ -91,13 +94,13 @@ func (a *admission) holds(h *host) bool {
 
 // pending reports whether a node has yet to be promoted.
 func (a *admission) pending(id raft.NodeID) bool {
-	return a.plan.adds(id) && a.formation.server.file.Members.Promote != nil && a.nodes[id].promotedAt == 0
+	return a.plan.Adds(id) && a.formation.server.file.Members.Promote != nil && a.nodes[id].promotedAt == 0
 }
 
 // members returns those of the initial nodes that an operator would list for a node's start.
 func (a *admission) members(initial []raft.NodeID, self raft.NodeID) []raft.NodeID {
 	return slices.DeleteFunc(slices.Clone(initial), func(id raft.NodeID) bool {
-		return a.plan.adds(id) && (id > self || !a.plan.adds(self)) && a.nodes[id].startedAt == 0
+		return a.plan.Adds(id) && (id > self || !a.plan.Adds(self)) && a.nodes[id].startedAt == 0
 	})
 }
 
@@ -139,7 +142,7 @@ func (a *admission) watchFounder() {
 func (a *admission) advance(n *node) bool {
 	f, e, now, commands := a.formation, &a.nodes[n.id], a.formation.world.Now(), &n.file.Members
 	switch {
-	case !a.plan.adds(n.id):
+	case !a.plan.Adds(n.id):
 		e.startedAt = cmp.Or(e.startedAt, now)
 		return f.joined(n.id) || now >= e.startedAt+a.election()
 	case e.startedAt == 0 && f.initial(func(id raft.NodeID) bool { return !a.manages(id) && a.awaits(id) }) != nil:
@@ -176,8 +179,26 @@ func (a *admission) ask(n *node, op memberOperation, succeededAt *time.Duration)
 		leader.administer(op, f.cluster.member(n.id), func(err error) {
 			e.via, e.failure, e.retryAt = nil, err, f.world.Now()+restartDelay
 			if err == nil {
-				*succeededAt, e.retryAt = f.world.Now(), f.world.Now()+joinCatchUp
+				*succeededAt, e.retryAt = f.world.Now(), f.world.Now()+JoinCatchUp
 			}
 		})
 	})
+}
+
+// Joiners returns the nodes of the start-up check other than the founder.
+func (p *JoinPlan) Joiners(f *serverfile.File) (ids []raft.NodeID) {
+	for id := raft.NodeID(1); int(id) <= f.StartupNodes(); id++ {
+		if id != p.Founder {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// applyJoins describes the nodes that start like the joiners of the start-up check.
+func (s *server) applyJoins() {
+	if plan := &s.found.Joins; plan.LikeJoiners {
+		joiners := plan.Joiners(s.file)
+		s.file = cmp.Or(s.file.WithJoinersLike(joiners[0], joiners[1]), s.file)
+	}
 }

@@ -23,8 +23,8 @@ func (h *host) compiling() bool {
 	return h.spec.Root != nil && !h.server.checked && !h.server.surveying
 }
 
-// collectBytecode records the bytecode that has been written for the modules of images.
-func (u *trial) collectBytecode() error {
+// CollectBytecode records the bytecode that has been written for the modules of images.
+func (u *TrialCluster) CollectBytecode() error {
 	for _, p := range u.file.Layout.All(u.file.StartupNodes()) {
 		h := u.cluster.host(p)
 		if h == nil || p.Root == nil {

@@ -1,26 +1,15 @@
 package server
 
 import (
-	"slices"
-	"strings"
+	"cmp"
+	"time"
 
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/abi"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
-	"raftsim/internal/wire/check"
+	"raftsim/raft"
 )
-
-// declaredOperations returns the operations that the start-up check tries.
-func declaredOperations(c *serverfile.Client) capability.Capability {
-	switch {
-	case !c.Present():
-		return 0
-	case c.WriteOnly():
-		return capability.Writes
-	}
-	return capability.Writes | capability.Reads | capability.CAS | optionalOperations(c)
-}
 
 const decodeRemedy = "see the bytes with `raftsim wire SERVER-FILE`, and describe them under wire in that file"
 
@@ -29,7 +18,7 @@ func (s *server) capabilities() *capability.Set {
 	c := &capability.Set{Have: capability.Native | capability.Sizes | s.found.Operations, MaxVoters: s.file.Voters}
 	c.Commands, c.RealFiles, c.Architecture = s.desc.plan, &s.desc.programs.Files, abi.Native().Name
 	c.Cluster, c.Details, c.WritesOnlyAccepted = s.shape(), s.found.Details, s.found.WritesOnlyAccepted
-	c.Memo, c.Meter = s.found.memo, s.desc.programs.Meter
+	c.Meter = s.desc.programs.Meter
 	grant := func(have capability.Capability, condition bool) {
 		if condition {
 			c.Have |= have
@@ -66,18 +55,27 @@ func (s *server) capabilities() *capability.Set {
 	return new(c.WithWire(&wire.Dialect{}))
 }
 
-// describeChecks lists the invariants that follow from a dialect, and the rules that do not.
-func describeChecks(d *wire.Dialect) []string {
-	var checked, skipped []string
-	for _, rule := range check.Coverage(d) {
-		if len(rule.Missing) > 0 {
-			skipped = append(skipped, "not checked without "+strings.Join(rule.Missing, ", ")+": "+rule.Text)
-		} else if !slices.Contains(checked, rule.Check) {
-			checked = append(checked, rule.Check)
+// usualStart is how many election timeouts a cluster may need to start without counting as slow.
+const usualStart = 3
+
+// shape returns the surroundings that the server file and the start-up check have fixed.
+func (s *server) shape() capability.Cluster {
+	c := capability.Cluster{Size: s.file.Size, MaxLatency: s.found.MaxLatency, ClockDrift: s.file.ClockDrift}
+	c.BootCalls, c.CallsPerSecond = s.found.BootCalls, s.found.CallsPerSecond
+	usual := s.found.Timing.Startup + max(usualStart*cmp.Or(s.found.Timing.ElectionMax, time.Second), 2*time.Second)
+	c.Warmup, c.Members = max(s.found.Ready-usual, 0), s.memberLimits()
+	plan := &s.found.Joins
+	c.Founder, c.PerJoin = plan.Founder, plan.PerNode
+	c.Forming = plan.Took - time.Duration(s.file.StartupNodes())*plan.PerNode
+	if plan.Fixed {
+		c.Size = s.file.StartupNodes()
+	}
+	for id := raft.NodeID(1); int(id) <= s.file.Layout.MaxNodes(); id++ {
+		for _, host := range s.file.Layout.Hosts(id) {
+			if host.Service != nil {
+				c.Services = append(c.Services, capability.Service{Name: host.Name, Node: id})
+			}
 		}
 	}
-	if len(checked) == 0 {
-		return skipped
-	}
-	return append([]string{"checked on the wire: " + strings.Join(checked, ", ")}, skipped...)
+	return c
 }

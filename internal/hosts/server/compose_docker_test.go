@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/hosts/native/nativetest"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/linux/image"
 	"raftsim/internal/linux/image/imagetest"
 	"raftsim/internal/util/tier"
@@ -115,9 +115,9 @@ func TestComposeBehavesAsDocker(t *testing.T) {
 	const want = "/plain [image] rw; /nocopy [] rw; /ro [image] ro; /missing [] rw; /missing-ro [] ro; " +
 		"/device [real] rw; /fresh-device [image] rw; /memory [] rw; PROBE_UNSET unset; PROBE_KEPT=image; PROBE_FILE=more"
 
-	_, _, err := server.Compose{Files: []string{dir}}.Open(t.Context())
+	_, _, err := project.Compose{Files: []string{dir}}.Open(t.Context())
 	require.ErrorContains(t, err, "services.twice.volumes.1 mounts twice at both /a and /b")
-	_, _, err = server.Compose{Files: []string{dir}, SkipServices: []string{"twice"}}.Open(t.Context())
+	_, _, err = project.Compose{Files: []string{dir}, SkipServices: []string{"twice"}}.Open(t.Context())
 	require.Equal(t, want, observed(t, fmt.Sprint(err)))
 	require.NoFileExists(t, dir+"/device/written")
 
@@ -143,7 +143,7 @@ func TestComposeBehavesAsDocker(t *testing.T) {
 func TestOptionalDependenciesMayFail(t *testing.T) {
 	name, _ := probeImage(t)
 	start := func(required bool) error {
-		_, _, err := server.Compose{Files: []string{writeProject(t, map[string]string{"compose.yaml": fmt.Sprintf(`
+		_, _, err := project.Compose{Files: []string{writeProject(t, map[string]string{"compose.yaml": fmt.Sprintf(`
 services:
   a:
     image: %[1]s

@@ -121,7 +121,7 @@ func (d *daemon) commandLine() []string {
 	}
 	// Flags often have to precede a program's other arguments, which the file can then keep under args.
 	command = slices.Insert(command, len(command)-len(d.program.Args), h.node.firstStartArgs()...)
-	if h.node.joins() || h.server.found.Joins.adds(h.node.id) {
+	if h.node.joins() || h.server.found.Joins.Adds(h.node.id) {
 		command = append(command, h.file.Members.JoinArgs...)
 	}
 	return append(serverfile.ExpandAll(command, h.vars()), h.server.desc.args...)

@@ -9,7 +9,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/linux/image"
 	"raftsim/internal/linux/image/imagetest"
 	"raftsim/scenarios"
@@ -32,7 +32,7 @@ network: {latency: 100ms..150ms, duplicate: 10%, loss: 5%}
 expect: [{always: safety}]
 `
 	run := func(args string) scenarios.Result {
-		under, summary, err := server.OpenContext(t.Context(), writeProject(t, map[string]string{"compose.yaml": `
+		under, summary, err := project.OpenContext(t.Context(), writeProject(t, map[string]string{"compose.yaml": `
 x-node: &node {image: udp, command: [` + args + `]}
 services:
   a: {<<: *node, environment: {ME: a, PEERS: b c}}

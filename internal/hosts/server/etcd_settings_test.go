@@ -9,7 +9,7 @@ import (
 )
 
 func TestEtcdSettingsFitTheRelease(t *testing.T) {
-	s := &server{file: &serverfile.File{}, found: &findings{}}
+	s := &server{file: &serverfile.File{}, found: &Profile{}}
 	s.file.Client.Etcd = &serverfile.Template{}
 	s.noteUnknownSetting(`W | pkg/flags: unrecognized environment variable ETCD_OLD_LOG=4`)
 	s.noteUnknownSetting(`{"msg":"unrecognized environment variable","environment-variable":"ETCD_JSON_LOG=1s"}`)

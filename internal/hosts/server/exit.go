@@ -57,7 +57,7 @@ func (n *node) daemonExited(d *daemon, err *native.ExitError) {
 // no member yet, so an operator would start it again.
 func (n *node) failedToJoin(err *native.ExitError) bool {
 	f := &n.cluster.formation
-	return n.server.checked && n.server.found.Joins.grows() && n.id != f.founder() && !err.Accidental() &&
+	return n.server.checked && n.server.found.Joins.Grows() && n.id != f.founder() && !err.Accidental() &&
 		!f.nodes[n.id].spoke && !f.reached(n.id) && n.env.World().Boots(n.id) == 1 && !n.served
 }
 

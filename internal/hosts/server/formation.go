@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	// joinSettle follows a joiner's first acknowledgement, so that its configuration commits. joinCatchUp replaces it if
+	// joinSettle follows a joiner's first acknowledgement, so that its configuration commits. JoinCatchUp replaces it if
 	// no acknowledgement is seen; the checks then decide whether the node follows.
-	joinSettle, joinCatchUp = 200 * time.Millisecond, 2 * time.Second
+	joinSettle, JoinCatchUp = 200 * time.Millisecond, 2 * time.Second
 	// steadyBursts bursts of data, at least burstGap apart, are more than a request to join and a few retries.
 	steadyBursts, burstGap = 8, 20 * time.Millisecond
 )
@@ -208,7 +208,7 @@ func (f *formation) reached(id raft.NodeID) bool {
 // joined reports whether a node has been reached, and has had the time to become a voter.
 func (f *formation) joined(id raft.NodeID) bool {
 	a, now := &f.nodes[id], f.world.Now()
-	return f.reached(id) && (a.ackedAt > 0 && now >= a.ackedAt+joinSettle || now >= a.reachedAt+joinCatchUp)
+	return f.reached(id) && (a.ackedAt > 0 && now >= a.ackedAt+joinSettle || now >= a.reachedAt+JoinCatchUp)
 }
 
 // initial returns the nodes with which the run begins, as far as they have booted, that meet a condition.
@@ -242,13 +242,13 @@ func (f *formation) complete() bool {
 
 // Formed implements [operator.Formation].
 func (f *formation) Formed() bool {
-	f.formed = f.formed || !f.server.found.Joins.grows() || f.complete()
+	f.formed = f.formed || !f.server.found.Joins.Grows() || f.complete()
 	return f.formed
 }
 
 // Separation implements [operator.Formation].
 func (f *formation) Separation() string {
-	if !f.server.found.Joins.grows() || f.missing() == nil {
+	if !f.server.found.Joins.Grows() || f.missing() == nil {
 		return ""
 	}
 	return f.describe()
@@ -282,7 +282,7 @@ func (f *formation) describe() string {
 // OwnCluster implements [operator.Formation].
 func (f *formation) OwnCluster(id raft.NodeID) *operator.OwnCluster {
 	own := f.nodes[id].own
-	if own == nil || !f.cluster.nodes[id].joins() && (!f.server.found.Joins.grows() || id == f.founder()) {
+	if own == nil || !f.cluster.nodes[id].joins() && (!f.server.found.Joins.Grows() || id == f.founder()) {
 		return nil
 	}
 	own.Joined = f.reached(id)

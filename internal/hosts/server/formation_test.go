@@ -11,7 +11,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/linux/image"
 	"raftsim/internal/linux/image/imagetest"
 	"raftsim/internal/model/rule"
@@ -61,7 +61,7 @@ func (dir joinerDir) try(t *testing.T, keys string) (o scenarios.Options, notes 
 	t.Helper()
 	file := filepath.Join(string(dir), "server.yaml")
 	require.NoError(t, os.WriteFile(file, []byte(joinerHead+keys), 0o600))
-	under, lines, err := server.OpenContext(t.Context(), file)
+	under, lines, err := project.OpenContext(t.Context(), file)
 	return scenarios.Options{Subject: under}, strings.Join(lines, "\n"), err
 }
 
@@ -295,7 +295,7 @@ services:
   b: {image: joiner, command: -id=beta -ip=b FLAG}
   seed: {image: joiner, command: -id=gamma -ip=seed -bootstrap}
 x-raftsim: {skip_faults: [crash]}`, "FLAG", c.flag)), 0o600))
-		under, notes, err := server.OpenContext(t.Context(), file)
+		under, notes, err := project.OpenContext(t.Context(), file)
 		require.NoError(t, err)
 		require.Contains(t, strings.Join(notes, "\n"), c.note)
 		_, r := runNamed(t, scenarios.Options{Subject: under}, "cases/late-joiner")

@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/verdict"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/util/tier"
 	"raftsim/internal/wire"
 	"raftsim/raft"
@@ -30,7 +30,7 @@ func TestGroupsOnPorts(t *testing.T) {
 	tier.Require(t, tier.CI)
 	file := build(t, "elector")
 	two := electorFile + "election_timeout: 300ms..600ms\nprocesses: {second: {command: [./elector, -port=7100]}}\n"
-	under, summary, err := server.OpenContext(t.Context(), file(two))
+	under, summary, err := project.OpenContext(t.Context(), file(two))
 	require.NoError(t, err)
 	require.Contains(t, strings.Join(summary, "\n"), "the ports show 2 Raft groups, which are checked separately: 7000")
 	requireVerdict(t, scenarios.Pass, scenariotest.Play(t, secondLeaderCutOff, scenarios.Options{Subject: under}))
@@ -40,7 +40,7 @@ func TestGroupsOnPorts(t *testing.T) {
 	require.Equal(t, "election-safety", r.Property, r.Line())
 	require.Equal(t, "7100", r.Fields.RaftGroup)
 
-	_, err = server.Open(file(two + "primary_group: 7200\n"))
+	_, err = project.Open(file(two + "primary_group: 7200\n"))
 	require.ErrorContains(t, err, `is "7200", but the groups of elector are [7000, 7100]`)
 }
 

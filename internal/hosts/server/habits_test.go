@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/scenarios"
 )
 
@@ -27,7 +27,7 @@ func TestHabits(t *testing.T) {
 	t.Run("a candidate steps down silently, and no node logs that it follows", func(t *testing.T) {
 		patterns := `, candidate: 'candidate in (?P<term>\d+)', follower: 'follower in (?P<term>\d+)'}`
 		text := strings.Replace(httpStore, `\d+)'}`, `\d+)'`+patterns, 1)
-		under, summary, err := server.OpenContext(t.Context(), file(text), "-bug=silent")
+		under, summary, err := project.OpenContext(t.Context(), file(text), "-bug=silent")
 		require.NoError(t, err)
 		require.Contains(t, summary, "log.follower (line 3) matched no output without faults")
 		requirePass(t, scenariotest.Play(t, faultFree, scenarios.Options{Subject: under}))
@@ -36,21 +36,21 @@ func TestHabits(t *testing.T) {
 		requirePass(t, scenariotest.Play(t, faultFree, open(t, file(httpStore), "-bug=console")))
 	})
 	t.Run("one node differs", func(t *testing.T) {
-		_, err := server.Open(file(httpStore + "nodes: {n2: {args: [-unknown]}}"))
+		_, err := project.Open(file(httpStore + "nodes: {n2: {args: [-unknown]}}"))
 		require.ErrorContains(t, err, "n2: store exited with code 2")
 	})
 	t.Run("a failed start-up has the whole log", func(t *testing.T) {
-		_, err := server.Open(file("name: s\ncommand: [/bin/sh, -c, 'echo the cause; seq 40; false']"))
+		_, err := project.Open(file("name: s\ncommand: [/bin/sh, -c, 'echo the cause; seq 40; false']"))
 		var log interface{ Log() string }
 		require.ErrorAs(t, err, &log)
 		require.Regexp(t, `(?s)n1 the cause\n.*n1 40\n`, log.Log())
 	})
 	t.Run("a failed start-up names read-only paths", func(t *testing.T) {
-		_, err := server.Open(file("name: s\ncommand: [/bin/mkdir, /var/lib/raft_data]"))
+		_, err := project.Open(file("name: s\ncommand: [/bin/mkdir, /var/lib/raft_data]"))
 		require.ErrorContains(t, err, "read-only paths: /var/lib/raft_data (see data)")
 	})
 	t.Run("a server in the background", func(t *testing.T) {
-		_, err := server.Open(file("name: s\ncommand: [/bin/sh, -c, 'sleep 100 &']"))
+		_, err := project.Open(file("name: s\ncommand: [/bin/sh, -c, 'sleep 100 &']"))
 		require.ErrorContains(t, err, "must stay in the foreground")
 	})
 }

@@ -12,7 +12,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/raft"
 	"raftsim/scenarios"
 )
@@ -326,7 +326,7 @@ func testStartupMessages(t *testing.T, file func(string) string) {
 		"depends_on: {db: healthy}\nservices: {db: {command: [./agent], healthcheck: " +
 			"{command: [./agent], interval: 1s, timeout: 2s}}}": `the health check, after 2s, was killed`,
 	} {
-		_, err := server.Open(file(agentFile + extra))
+		_, err := project.Open(file(agentFile + extra))
 		require.Error(t, err, extra)
 		require.Regexp(t, want, err.Error())
 	}

@@ -23,7 +23,7 @@ import (
 const maxHashedMount = 256 << 20
 
 // openImages opens the image of each host, and applies its defaults. name is the server file.
-func (s *description) openImages(ctx context.Context, name string) error {
+func (s *Description) openImages(ctx context.Context, name string) error {
 	opened := map[string]*image.Image{}
 	for _, p := range s.file.Layout.Descriptions() {
 		if p.Image == nil {
@@ -52,7 +52,7 @@ func (s *description) openImages(ctx context.Context, name string) error {
 	return nil
 }
 
-func (s *description) openImage(ctx context.Context, ref string) (*image.Image, error) {
+func (s *Description) openImage(ctx context.Context, ref string) (*image.Image, error) {
 	location := ref
 	if image.IsPath(ref) {
 		location = s.programs.RealPath(ref)
@@ -75,7 +75,7 @@ func (s *description) openImage(ctx context.Context, ref string) (*image.Image, 
 }
 
 // binds returns a host's mounts, with their real sources.
-func (s *description) binds(p *serverfile.Placement) (binds []kernel.Bind) {
+func (s *Description) binds(p *serverfile.Placement) (binds []kernel.Bind) {
 	vars := p.Identity()
 	for _, t := range p.Mounts {
 		t.Text = strings.Replace(t.Text, "{here}", ".", 1)
@@ -88,7 +88,7 @@ func (s *description) binds(p *serverfile.Placement) (binds []kernel.Bind) {
 }
 
 // checkMounts checks the sources of all mounts, and includes the mounted files in the version. name is the server file.
-func (s *description) checkMounts(name string) error {
+func (s *Description) checkMounts(name string) error {
 	var missing []string
 	for _, p := range s.file.Layout.All(s.file.StartupNodes()) {
 		for i, b := range s.binds(p) {
@@ -115,7 +115,7 @@ func (s *description) checkMounts(name string) error {
 }
 
 // hashFile includes a regular file in the version, and ignores anything else.
-func (s *description) hashFile(name string) error {
+func (s *Description) hashFile(name string) error {
 	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() || info.Size() > maxHashedMount {
 		return nil
 	}
@@ -125,7 +125,7 @@ func (s *description) hashFile(name string) error {
 }
 
 // mounted returns the real path behind a guest's path in a mount or in {here}, or "" if it is in neither.
-func (s *description) mounted(p *serverfile.Placement, name string) (real string) {
+func (s *Description) mounted(p *serverfile.Placement, name string) (real string) {
 	longest := 0
 	for _, b := range append(s.binds(p), kernel.Bind{Path: p.Identity()["here"], Source: s.programs.RealPath(".")}) {
 		if strings.HasPrefix(name+"/", b.Path+"/") && len(b.Path) > longest {
@@ -137,7 +137,7 @@ func (s *description) mounted(p *serverfile.Placement, name string) (real string
 
 // noteImageCommand includes the mounted files that a command on a host with an image names in the version. Unlike on
 // this machine, the command needs no change.
-func (s *description) noteImageCommand(p *serverfile.Placement, command []serverfile.Template) error {
+func (s *Description) noteImageCommand(p *serverfile.Placement, command []serverfile.Template) error {
 	vars, dir := p.Identity(), workdirOf(p, &p.Program)
 	for i, t := range command {
 		word := t.Expand(vars)

@@ -12,7 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/native/nativetest"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/linux/image"
 	"raftsim/internal/linux/image/imagetest"
 	"raftsim/internal/model/script"
@@ -139,8 +140,26 @@ services:
 
 			"image: empty\ncommand: [agent]\ndepends_on: {n1: healthy}": "nor its image has a healthcheck",
 		} {
-			_, err := server.Open(file(head + text + "\n"))
+			_, err := project.Open(file(head + text + "\n"))
 			assert.ErrorContains(t, err, message, text)
 		}
 	})
+}
+
+func TestNATSIsRecognizedInAnImage(t *testing.T) {
+	nativetest.Require(t, "nats-server", "--version")
+	useImages(t, imagetest.Image{
+		Tags: []string{"queue:latest"}, Config: image.Config{Entrypoint: []string{"nats-server"}},
+		Layers: [][]byte{imagetest.Tar(t, imagetest.Programs(t, "nats-server")...)},
+	})
+	text := "services:\n"
+	for name := range strings.FieldsSeq("a b c") {
+		text += "  " + name + ": {image: queue, command: '--name=" + name + " --port=4333 --js --sd=/data " +
+			"--cluster_name=c --cluster=nats://0.0.0.0:3000 --routes=nats://a:3000,nats://b:3000,nats://c:3000'}\n"
+	}
+	under, summary, err := project.OpenContext(t.Context(), writeProject(t, map[string]string{"compose.yaml": text}))
+	require.NoError(t, err)
+	require.Subset(t, summary, []string{"nodes: a (n1), b (n2), c (n3)", "client: a JetStream stream"})
+	require.NotContains(t, strings.Join(summary, "\n"), "are not used")
+	require.NotEmpty(t, under.Excludes, "skip_faults of the built-in file")
 }

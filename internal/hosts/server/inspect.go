@@ -3,7 +3,6 @@ package server
 import (
 	"slices"
 
-	"raftsim/internal/hosts/runcache"
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/util/printable"
@@ -50,13 +49,3 @@ func (n *node) Work() int64 {
 func (n *node) AbortedAfterDiskError() bool {
 	return slices.ContainsFunc(n.hosts, func(h *host) bool { return h.machine.AbortedAfterDiskError() })
 }
-
-// memo implements capability.Memo. Its entries last as long as that of the start-up check.
-type memo struct{ startUp *runcache.Entry[findings] }
-
-func (m memo) entry(name string) *runcache.Entry[[]byte] {
-	return runcache.Beside[[]byte](m.startUp, "memo", name)
-}
-
-func (m memo) Load(name string) ([]byte, bool)       { return m.entry(name).Load() }
-func (m memo) Store(name string, value []byte) error { return m.entry(name).Store(value) }

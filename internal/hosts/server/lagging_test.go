@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
 	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/tier"
 	"raftsim/raft"
@@ -24,11 +25,11 @@ func TestStartupCheckDistinguishesLagFromDivergence(t *testing.T) {
 	}
 	lagging, diverged := withDigest("{id} x"), withDigest("1 {id}")
 
-	_, err := server.Open(file(lagging))
+	_, err := project.Open(file(lagging))
 	require.ErrorContains(t, err, "n1 stays at index 1 while n3 is at 3")
 	require.NotContains(t, err.Error(), "diverged")
 
-	generated := server.Generated{
+	generated := project.Generated{
 		Name: "generated", Text: []byte(lagging), Dir: filepath.Dir(file(lagging)),
 		NewMonitor: func() server.Monitor { return func(raft.NodeID, string, *fault.Record) *failure.Error { return nil } },
 	}

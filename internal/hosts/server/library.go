@@ -15,7 +15,7 @@ func (s *server) recognizeLibrary() *library.Library {
 	programs := []string{s.desc.programs.Main()}
 	for _, p := range s.file.Layout.Descriptions() {
 		if p.Root != nil && p.Node != raft.None {
-			programs = append(programs, programsOf(p)...)
+			programs = append(programs, ProgramsOf(p)...)
 		}
 	}
 	var modules []*debug.Module

@@ -18,9 +18,9 @@ import (
 	"raftsim/internal/util/activity"
 )
 
-// load reads a server file, and locates its programs.
-func load(ctx context.Context, name string, args []string) (*description, error) {
-	src, dir, err := source(name)
+// Load reads a server file, and locates its programs.
+func Load(ctx context.Context, name string, args []string) (*Description, error) {
+	src, dir, err := ReadFile(name)
 	if err != nil {
 		return nil, err
 	}
@@ -28,15 +28,28 @@ func load(ctx context.Context, name string, args []string) (*description, error)
 	if err != nil {
 		return nil, err
 	}
-	return prepare(ctx, name, file, src, dir, args)
+	return Prepare(ctx, Source{Name: name, File: file, Text: src, Dir: dir, Args: args, SourceDirs: []string{dir}})
 }
 
-// prepare locates the programs and images of a server file, whose text is src. name appears in errors. Relative paths
-// start at dir, which may be empty.
-func prepare(
-	ctx context.Context, name string, file *serverfile.File, src []byte, dir string, args []string,
-) (_ *description, err error) {
-	s := &description{file: file, args: slices.Clone(args), sourceDirs: []string{dir}}
+// Source is a parsed server file and its surroundings.
+type Source struct {
+	// Name appears in errors. Relative paths start at Dir, which may be empty.
+	Name, Dir string
+	File      *serverfile.File
+	Text      []byte
+	// Args are appended to the command line, and SourceDirs may hold the server's source.
+	Args, SourceDirs []string
+	// NewMonitor is nil for a file that a user has written.
+	NewMonitor func() Monitor
+}
+
+// Prepare locates the programs and images of a server file.
+func Prepare(ctx context.Context, from Source) (_ *Description, err error) {
+	name, dir, file, src, args := from.Name, from.Dir, from.File, from.Text, from.Args
+	s := &Description{file: file, args: slices.Clone(args), sourceDirs: from.SourceDirs}
+	if from.NewMonitor != nil {
+		s.generated = &generated{newMonitor: from.NewMonitor}
+	}
 	if _, err := native.Probe(); err != nil {
 		return nil, err
 	}
@@ -84,7 +97,7 @@ func prepare(
 }
 
 // locatePrograms prepares every command line for the host on which it runs.
-func (s *description) locatePrograms(name, dir string) error {
+func (s *Description) locatePrograms(name, dir string) error {
 	locate := func(p *serverfile.Placement, commands []*[]serverfile.Template) error {
 		for _, command := range commands {
 			var err error
@@ -109,17 +122,23 @@ func (s *description) locatePrograms(name, dir string) error {
 	return locate(s.file.Layout.Main(1), s.file.Commands())
 }
 
-// allCommands returns every command line that may run, starting with that of n1.
-func (s *description) allCommands() []*[]serverfile.Template {
+// CacheKey identifies the inputs of a trial, apart from the files that its guests consult.
+func (s *Description) CacheKey() []string {
+	key := []string{s.programs.Identity(), fmt.Sprint(s.protoProblem)}
 	var commands []*[]serverfile.Template
 	for _, p := range s.file.Layout.Descriptions() {
 		commands = append(commands, p.Commands()...)
 	}
-	return append(commands, s.file.Commands()...)
+	for _, command := range append(commands, s.file.Commands()...) {
+		for _, word := range *command {
+			key = append(key, word.Text)
+		}
+	}
+	return key
 }
 
-// source returns the text of a server file and its directory, which is empty for a built-in file.
-func source(name string) (src []byte, dir string, err error) {
+// ReadFile returns the text of a server file and its directory, which is empty for a built-in file.
+func ReadFile(name string) (src []byte, dir string, err error) {
 	if src, ok := serverfile.Builtin(name); ok {
 		return src, "", nil
 	}
@@ -136,7 +155,7 @@ func source(name string) (src []byte, dir string, err error) {
 }
 
 // resolve replaces the paths in a command line by the paths that the guest sees.
-func (s *description) resolve(command *[]serverfile.Template) error {
+func (s *Description) resolve(command *[]serverfile.Template) error {
 	var args []string
 	for _, t := range *command {
 		args = append(args, t.Text)
@@ -148,6 +167,23 @@ func (s *description) resolve(command *[]serverfile.Template) error {
 	*command = nil
 	for _, arg := range args {
 		*command = append(*command, serverfile.Template{Text: arg})
+	}
+	return nil
+}
+
+// borrowDigest takes the digest of a built-in server for a file that runs the same program and has none. The start-up
+// check drops it unless it works.
+func (s *Description) borrowDigest() error {
+	for _, name := range serverfile.BuiltinNames() {
+		src, _ := serverfile.Builtin(name)
+		builtin, err := serverfile.Parse(name, src)
+		if err != nil {
+			return err
+		}
+		portable := !slices.ContainsFunc(builtin.Digest, func(s serverfile.Step) bool { return s.Command != nil })
+		if s.file.Digest == nil && portable && builtin.Command[0].Text == filepath.Base(s.programs.Main()) {
+			s.file.Digest, s.digestFrom = builtin.Digest, name
+		}
 	}
 	return nil
 }

@@ -7,17 +7,14 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/util/printable"
 	"raftsim/raft"
 )
 
 // This file explains what the hosts of the start-up check have run into.
 
-type hostList []*host
-
 // hosts returns the hosts that have booted.
-func (d *trial) hosts() (hosts hostList) {
+func (d *TrialCluster) hosts() (hosts []*host) {
 	for _, p := range d.file.Layout.All(d.file.StartupNodes()) {
 		if d.cluster != nil && d.cluster.host(p) != nil {
 			hosts = append(hosts, d.cluster.host(p))
@@ -26,24 +23,27 @@ func (d *trial) hosts() (hosts hostList) {
 	return hosts
 }
 
-// waitingHost returns a host of a node that depends_on has not let start yet, or nil.
-func (hosts hostList) waitingHost() *host {
-	for _, h := range hosts {
+// Waiting returns a node with a host that depends_on has not let start yet, and the reason. Otherwise both are nil.
+func (d *TrialCluster) Waiting() (*Node, error) {
+	for _, h := range d.hosts() {
 		if h.node != nil && h.waitingFor != nil {
-			return h
+			return d.nodes[h.node.id], h.explainWait()
 		}
 	}
-	return nil
+	return nil, nil
 }
 
-// explainWait follows the dependencies of a host to the one that holds it up.
-func (d *trial) explainWait(h *host) error {
-	cause := d.cluster.host(h.waitingFor)
+// explainWait follows the dependencies of a host to the one that holds it up. It returns nil if there is none.
+func (h *host) explainWait() error {
+	if h.waitingFor == nil {
+		return nil
+	}
+	cause := h.cluster.host(h.waitingFor)
 	for cause.waitingFor != nil {
-		cause = d.cluster.host(cause.waitingFor)
+		cause = h.cluster.host(cause.waitingFor)
 	}
 	reason := "has not completed; if it is meant to keep running, wait for started or healthy"
-	switch r := d.cluster.record(cause.spec); {
+	switch r := h.cluster.record(cause.spec); {
 	case r.lastExit != nil:
 		reason = "does not stay up: " + r.lastExit.Error()
 	case r.unhealthy != nil:
@@ -54,20 +54,20 @@ func (d *trial) explainWait(h *host) error {
 	return fmt.Errorf("%s is still waiting for %s, which %s", h.spec.Name, cause.spec.Name, reason)
 }
 
-// orderAllowance returns the time that the deadline of the check is extended by, for the health checks.
-func (hosts hostList) orderAllowance() (total time.Duration) {
+// OrderAllowance returns the time that the deadline of the check is extended by, for the health checks.
+func (d *TrialCluster) OrderAllowance() (total time.Duration) {
 	const limit = 10 * time.Minute
-	for _, h := range hosts {
+	for _, h := range d.hosts() {
 		if r := h.cluster.record(h.spec); h.checkingHealth && !r.healthy {
 			total = max(total, r.startedAt+patience(h.spec.Healthcheck))
 		}
 	}
-	return min(max(total, hosts.lastDelayedStart()), limit)
+	return min(max(total, d.LastDelayedStart()), limit)
 }
 
-// lastDelayedStart returns the latest time at which depends_on, init or a restart policy let a node's daemon start.
-func (hosts hostList) lastDelayedStart() (latest time.Duration) {
-	for _, h := range hosts {
+// LastDelayedStart returns the latest time at which depends_on, init or a restart policy let a node's daemon start.
+func (d *TrialCluster) LastDelayedStart() (latest time.Duration) {
+	for _, h := range d.hosts() {
 		r := h.cluster.record(h.spec)
 		if h.node != nil && (h.spec.DependsOn != nil || h.spec.Init != nil) {
 			latest = max(latest, r.startedAt)
@@ -81,19 +81,19 @@ func (hosts hostList) lastDelayedStart() (latest time.Duration) {
 	return latest
 }
 
-// noteHosts records the time that the start order takes, and the exits during a check that has passed.
-func (d *trial) noteHosts() {
-	if delay := d.hosts().lastDelayedStart(); delay > 0 && !d.found.Joins.staged() {
-		d.found.Timing.Startup += rounded(delay)
+// NoteHosts records the time that the start order takes, and the exits during a check that has passed.
+func (d *TrialCluster) NoteHosts() {
+	if delay := d.LastDelayedStart(); delay > 0 && !d.found.Joins.staged() {
+		d.found.Timing.Startup += Rounded(delay)
 	}
 	relays := func(h *host) bool { return h.node == nil && len(h.machine.Kernel.Listening()) > 0 }
 	if slices.ContainsFunc(d.hosts(), relays) && d.decoder != nil && !d.decoder.Connected() && d.file.StartupNodes() > 1 {
-		d.found.notef("the nodes do not connect to each other; " +
+		d.found.Notef("the nodes do not connect to each other; " +
 			"if they talk through a service, partitions do not separate them")
 	}
 	for _, h := range d.hosts() {
 		if r := d.cluster.record(h.spec); r.lastExit != nil && r.lastExit.Exit.Code != 0 {
-			d.found.notef("without faults, %s", describeExits(h, r))
+			d.found.Notef("without faults, %s", describeExits(h, r))
 		}
 	}
 }
@@ -105,9 +105,8 @@ func describeExits(h *host, r *hostRecord) string {
 	return fmt.Sprintf("on %v, %v", h.machine, r.lastExit)
 }
 
-// obstacles names what the hosts have tried in vain, with the key of the server file that may help, and what they
-// keep repeating.
-func (d *trial) obstacles() string {
+// Obstacles names what the hosts have tried in vain, with the key of the server file that may help.
+func (d *TrialCluster) Obstacles() string {
 	var refused, unreachable, unresolved, readOnly, exits []string
 	remedy := "check the ports"
 	for _, h := range d.hosts() {
@@ -119,7 +118,7 @@ func (d *trial) obstacles() string {
 				continue // it refuses the right port too
 			}
 			refused = append(refused, d.describeAddress(address))
-			ownHealthCheck := d.cluster.record(h.spec).unhealthy != nil && !d.hosts().missesPeerAtLocalhost()
+			ownHealthCheck := d.cluster.record(h.spec).unhealthy != nil && !d.MissesPeerAtLocalhost()
 			if d.file.Layout.At(address.Addr()) == nil && !d.file.SharesLocalhost() && !ownHealthCheck {
 				remedy = "if those are other nodes, set localhost: shared"
 			}
@@ -138,22 +137,19 @@ func (d *trial) obstacles() string {
 	return obstacle("refused connections", refused, remedy) +
 		obstacle("addresses that no host has", unreachable, "see ip, ports and services") +
 		obstacle("unresolved names", unresolved, "see hostnames") + obstacle("read-only paths", readOnly, "see data") +
-		d.loopbackListeners() + strings.Join(exits[:min(len(exits), maxObstacles)], "") + d.watchdog.repetitions()
+		d.loopbackListeners() + strings.Join(exits[:min(len(exits), maxObstacles)], "")
 }
 
-// earlyHint names an obstacle that waiting does not remove, for a start-up that is slow to give up. It may return "".
-func (d *trial) earlyHint() string {
-	switch {
-	case d.stopwatch.leader != raft.None || d.servedAt > 0:
-		return ""
-	case !d.file.SharesLocalhost() && d.hosts().missesPeerAtLocalhost():
+// EarlyHint names an obstacle that waiting does not remove, for a start-up that is slow to give up. It may return "".
+func (d *TrialCluster) EarlyHint() string {
+	if !d.file.SharesLocalhost() && d.MissesPeerAtLocalhost() {
 		return "the nodes seem to look for each other at localhost; if so, set localhost: shared"
 	}
 	return strings.TrimSpace(d.loopbackListeners())
 }
 
 // describeAddress adds the name of the host, if the file gives it one.
-func (d *trial) describeAddress(address netip.AddrPort) string {
+func (d *TrialCluster) describeAddress(address netip.AddrPort) string {
 	if p := d.file.Layout.At(address.Addr()); p != nil && (p.Service != nil || !p.IsMain()) {
 		return fmt.Sprintf("%s:%d", p.Name, address.Port())
 	}
@@ -161,7 +157,7 @@ func (d *trial) describeAddress(address netip.AddrPort) string {
 }
 
 // listens reports whether an address, as a host sees it, has a listener that accepts the host's connections.
-func (d *trial) listens(from *host, address netip.AddrPort) bool {
+func (d *TrialCluster) listens(from *host, address netip.AddrPort) bool {
 	to := d.file.Layout.At(address.Addr())
 	return slices.ContainsFunc(d.hosts(), func(h *host) bool {
 		if to != nil {
@@ -172,13 +168,13 @@ func (d *trial) listens(from *host, address netip.AddrPort) bool {
 }
 
 // isDown reports whether a failure has ended the check while the host at an address had no listener at all.
-func (d *trial) isDown(addr netip.Addr) bool {
+func (d *TrialCluster) isDown(addr netip.Addr) bool {
 	h := d.hostAt(addr)
 	return d.world.Failure() != nil && h != nil && len(h.machine.Kernel.Listening()) == 0
 }
 
 // loopbackListeners names the ports that other hosts were refused at, because the program listens only on localhost.
-func (d *trial) loopbackListeners() string {
+func (d *TrialCluster) loopbackListeners() string {
 	var addresses []string
 	for _, from := range d.hosts() {
 		for _, address := range from.machine.Kernel.Refused() {
@@ -191,26 +187,21 @@ func (d *trial) loopbackListeners() string {
 	return obstacle("listening only on localhost", addresses, "bind to 0.0.0.0 or {ip}, or set localhost: shared")
 }
 
-func (d *trial) hostAt(addr netip.Addr) *host {
+func (d *TrialCluster) hostAt(addr netip.Addr) *host {
 	if p := d.file.Layout.At(addr); p != nil {
 		return d.cluster.host(p)
 	}
 	return nil
 }
 
-// silentNode returns a node that has started but listens on no TCP port, or nil.
-func (d *trial) silentNode() *node {
+// SilentNode returns a node that has started but listens on no TCP port, or nil.
+func (d *TrialCluster) SilentNode() *Node {
 	for id := raft.NodeID(1); int(id) <= d.file.StartupNodes(); id++ {
 		if n := d.cluster.nodes[id]; !n.serves() && !d.cluster.admission.holds(n.main) {
-			return n
+			return d.nodes[id]
 		}
 	}
 	return nil
-}
-
-// errSilent is the diagnosis for a node without a listener.
-func errSilent(main *serverfile.Placement) error {
-	return fmt.Errorf("the server is not listening on any TCP port; check the command and environment of %s", main.Name)
 }
 
 // maxObstacles is the most items of one kind that are shown.
@@ -223,4 +214,18 @@ func obstacle(kind string, items []string, remedy string) string {
 	}
 	shown := printable.Text(strings.Join(items[:min(len(items), maxObstacles)], ", "))
 	return fmt.Sprintf("\n%s: %s (%s)", kind, shown, remedy)
+}
+
+// MissesPeerAtLocalhost reports whether a host was refused at a port of localhost on which only another host listens.
+func (d *TrialCluster) MissesPeerAtLocalhost() bool {
+	hosts := d.hosts()
+	for _, from := range hosts {
+		for _, address := range from.machine.Kernel.Refused() {
+			listens := func(h *host) bool { return slices.Contains(h.machine.Kernel.Listening(), address.Port()) }
+			if from.file.Layout.At(address.Addr()) == nil && !listens(from) && slices.ContainsFunc(hosts, listens) {
+				return true
+			}
+		}
+	}
+	return false
 }

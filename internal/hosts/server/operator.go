@@ -116,7 +116,7 @@ func (n *node) Exec(command string, stdout, stderr func([]byte), exited func(cod
 	}
 	n.machine.Kernel.After(0, func() {
 		var process *kernel.Process
-		cancel := n.machine.Kernel.After(commandTimeout, func() { process.KillSession() })
+		cancel := n.machine.Kernel.After(CommandTimeout, func() { process.KillSession() })
 		process = n.main.start(kernel.Command{
 			Args: n.main.shell(command), Stdout: stdout, Stderr: stderr,
 			Exited: func(exit kernel.Exit) {

@@ -11,7 +11,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/tier"
 	"raftsim/raft"
@@ -206,17 +206,17 @@ expect: [{liveness: core}]
 	})
 	t.Run("a digest is never taken from truncated output", func(t *testing.T) {
 		const digest = `digest: [{command: [/bin/sh, -c, "printf %1100000s {id}"], capture: '(?P<hash>.*)'}]`
-		_, err := server.Open(file(journalHead + digest))
+		_, err := project.Open(file(journalHead + digest))
 		require.ErrorContains(t, err, "the output is longer than 1 MiB")
 	})
 	t.Run("an empty hash is an error", func(t *testing.T) {
 		for _, pattern := range []string{`(?P<hash>\d*)`, `(?P<hash>\s+)`, `(?P<hash>\d)?`} {
-			_, err := server.Open(file(journalHead + "digest: [{command: [/bin/echo], capture: '" + pattern + "'}]"))
+			_, err := project.Open(file(journalHead + "digest: [{command: [/bin/echo], capture: '" + pattern + "'}]"))
 			require.ErrorContains(t, err, "the digest (line 11) fails on n1: the captured hash is empty; make", pattern)
 		}
 	})
 	t.Run("the start-up check names a rot pattern that matches nothing", func(t *testing.T) {
-		_, summary, err := server.OpenContext(t.Context(), file(journalHead+`rot: ["log-*", "wall/*"]`))
+		_, summary, err := project.OpenContext(t.Context(), file(journalHead+`rot: ["log-*", "wall/*"]`))
 		require.NoError(t, err)
 		require.Contains(t, strings.Join(summary, "\n"), `the rot pattern "wall/*" (line 11) matches no file`)
 		require.NotContains(t, strings.Join(summary, "\n"), "log-*")
@@ -228,7 +228,7 @@ expect: [{liveness: core}]
 			`digest: [{command: [/bin/echo], capture: '(?P<hash>\d)'}]`:        "fails on n1: the output does not match",
 			"upgrade: [./journal, -unknown]":                                   "flag provided but not defined",
 		} {
-			_, err := server.Open(file(journalHead + text))
+			_, err := project.Open(file(journalHead + text))
 			require.ErrorContains(t, err, want)
 		}
 	})

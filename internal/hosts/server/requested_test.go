@@ -11,7 +11,8 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
+	"raftsim/internal/hosts/server/survey"
 	"raftsim/internal/hosts/server/tap"
 	"raftsim/scenarios"
 )
@@ -39,7 +40,7 @@ func TestRequestedDecoding(t *testing.T) {
 	}
 
 	t.Run("a decoder that fails at once stops the start-up check", func(t *testing.T) {
-		_, err := server.Open(withDecoder("stream.u24()"))
+		_, err := project.Open(withDecoder("stream.u24()"))
 		require.ErrorContains(t, err, "cannot be checked as wire (line 8) asks")
 		require.ErrorContains(t, err, "d.star:5: stream has no .u24")
 	})
@@ -68,12 +69,12 @@ func TestRequestedDecoding(t *testing.T) {
 		requireVerdict(t, scenarios.Stopped, scenariotest.Play(t, leaderCrash, o))
 	})
 	t.Run("a field that no message has stops the start-up check", func(t *testing.T) {
-		_, err := server.Open(file(timed + "wire: {fields: {vote_granted: voteGrunted}}\n"))
+		_, err := project.Open(file(timed + "wire: {fields: {vote_granted: voteGrunted}}\n"))
 		require.ErrorContains(t, err, "takes voteGrunted for vote_granted, but no RequestVoteReply has such a field")
 		require.ErrorContains(t, err, "the fields are term, voteGranted")
 	})
 	t.Run("with wire.fields, bytes that do not decode after a restart are an error", func(t *testing.T) {
-		_, err := server.Open(file(timed+"wire: {fields: {vote_granted: voteGranted}}\n"), "-bug=garble")
+		_, err := project.Open(file(timed+"wire: {fields: {vote_granted: voteGranted}}\n"), "-bug=garble")
 		require.ErrorContains(t, err, "do not decode")
 	})
 	t.Run("followers make progress although their replies are not decoded", func(t *testing.T) {
@@ -103,7 +104,7 @@ func TestKeyLogs(t *testing.T) {
 		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
 		var out strings.Builder
 		options := tap.CaptureOptions{Count: 99, Duration: 3 * time.Second}
-		require.NoError(t, server.Capture(t.Context(), path, &out, options))
+		require.NoError(t, survey.Capture(t.Context(), path, &out, options))
 		return out.String()
 	}
 	for _, logs := range []string{"client", "server", "late"} {
@@ -118,6 +119,6 @@ func TestKeyLogs(t *testing.T) {
 
 	require.Contains(t, capture("unfinished", ""), "keys.log on n1 ends in an unfinished line")
 	require.Contains(t, capture("nobody", ""), "keys.log on n1 does not exist")
-	_, err = server.Open(path)
+	_, err = project.Open(path)
 	require.ErrorContains(t, err, "cannot be decrypted with wire.keylog")
 }

@@ -14,7 +14,7 @@ import (
 
 // loadSchema collects the gRPC descriptors, and looks up the client's methods. name is the server file, and dir its
 // directory or "".
-func (s *description) loadSchema(name, dir string) error {
+func (s *Description) loadSchema(name, dir string) error {
 	if s.file.Wire.None && s.file.Client.GRPC == nil {
 		return nil
 	}
@@ -47,7 +47,7 @@ func (s *description) loadSchema(name, dir string) error {
 	return nil
 }
 
-func (s *description) addProto(path string) error {
+func (s *Description) addProto(path string) error {
 	schema, text, err := framing.CompileProto(path, s.importable)
 	if err != nil {
 		return err
@@ -57,19 +57,7 @@ func (s *description) addProto(path string) error {
 	return nil
 }
 
-// untilSchemaFits runs a trial, and repeats it whenever its traffic shows that another copy of a .proto file is the
-// right one.
-func untilSchemaFits(assumed findings, try attempt) (findings, error) {
-	for {
-		found, err := try(assumed)
-		if found.outdatedProto == "" || slices.Contains(assumed.OutdatedProtos, found.outdatedProto) {
-			return found, err
-		}
-		assumed.OutdatedProtos = append(assumed.OutdatedProtos, found.outdatedProto)
-	}
-}
-
-// dropOutdatedProtos applies [findings.OutdatedProtos].
+// dropOutdatedProtos applies [Profile.OutdatedProtos].
 func (s *server) dropOutdatedProtos() error {
 	for _, path := range s.found.OutdatedProtos {
 		s.schema = s.schema.Without(path)
@@ -87,7 +75,7 @@ func (s *server) protoNotes() (notes []string) {
 
 // discoverSchema adds the descriptors in the programs and images, which cannot be out of date, and then those of
 // nearby files.
-func (s *description) discoverSchema(dir string) error {
+func (s *Description) discoverSchema(dir string) error {
 	if program := s.programs.Main(); program != "" {
 		embedded, err := framing.LoadBinary(program)
 		if err != nil {
@@ -98,14 +86,14 @@ func (s *description) discoverSchema(dir string) error {
 	if err := s.discoverInImages(); err != nil || s.file.Wire.Proto != nil {
 		return err
 	}
-	for _, path := range findProtos(dir) {
+	for _, path := range FindProtos(dir) {
 		s.addDiscovered(path)
 	}
 	return nil
 }
 
 // addDiscovered adds a .proto file that the server file does not name.
-func (s *description) addDiscovered(path string) {
+func (s *Description) addDiscovered(path string) {
 	if err := s.addProto(path); err != nil && s.protoProblem == nil {
 		s.protoProblem = err // it matters only if a method stays unknown
 	}
@@ -116,16 +104,16 @@ const maxProtoFiles = 200
 
 func isProto(path string) bool { return filepath.Ext(path) == ".proto" }
 
-// findProtos returns the project's own .proto files in and below a directory, the nearest first.
-func findProtos(root string) []string {
+// FindProtos returns the project's own .proto files in and below a directory, the nearest first.
+func FindProtos(root string) []string {
 	found := sourcetree.Find(root, sourcetree.IsOwn, isProto)
 	return found[:min(len(found), maxProtoFiles)]
 }
 
 // importableProtos returns the .proto files that others may import, which include those of dependencies.
-func (s *description) importableProtos(dir string) []string {
+func (s *Description) importableProtos(dir string) []string {
 	notGit := func(name string) bool { return name != ".git" }
-	found := slices.Concat(findProtos(dir), sourcetree.Find(dir, notGit, isProto))
+	found := slices.Concat(FindProtos(dir), sourcetree.Find(dir, notGit, isProto))
 	for _, p := range s.file.Layout.Descriptions() {
 		if p.Root != nil {
 			found = append(found, imageProtos(p.Root.Root, workdirOf(p, &p.Program))...)

@@ -19,13 +19,13 @@ import (
 const maxImagePrograms = 4
 
 // discoverInImages adds the descriptors in the programs of the nodes' images, and then those of their .proto files.
-func (s *description) discoverInImages() error {
+func (s *Description) discoverInImages() error {
 	var programs, protos []string
 	for _, p := range s.file.Layout.Descriptions() {
 		if p.Root == nil || p.Node == raft.None {
 			continue
 		}
-		programs = append(programs, programsOf(p)...)
+		programs = append(programs, ProgramsOf(p)...)
 		if s.file.Wire.Proto == nil {
 			protos = append(protos, imageProtos(p.Root.Root, workdirOf(p, &p.Program))...)
 		}
@@ -48,9 +48,9 @@ func (s *description) discoverInImages() error {
 	return nil
 }
 
-// programsOf returns the real paths of the executables that a host's command names. A server is often started by a
+// ProgramsOf returns the real paths of the executables that a host's command names. A server is often started by a
 // shell, so these include the words of its arguments, and of a script that it runs.
-func programsOf(p *serverfile.Placement) []string {
+func ProgramsOf(p *serverfile.Placement) []string {
 	vars, dir := p.Identity(), workdirOf(p, &p.Program)
 	split := func(text string) []string {
 		return strings.FieldsFunc(text, func(c rune) bool { return strings.ContainsRune(" \t\r\n;&|\"'()", c) })
@@ -123,4 +123,20 @@ func imageFiles(root *rootfs.File, dirs []string, match func(path string) bool) 
 		walk(dir)
 	}
 	return found
+}
+
+// SourceFiles returns the real paths of the project's files on this machine and in the images, if they match.
+func (s *Description) SourceFiles(match func(path string) bool) []string {
+	var files []string
+	for _, dir := range slices.Compact(slices.Clone(s.sourceDirs)) {
+		if dir != "" {
+			files = append(files, sourcetree.Find(dir, sourcetree.IsOwn, match)...)
+		}
+	}
+	for _, host := range s.file.Layout.Descriptions() {
+		if host.Root != nil {
+			files = append(files, imageFiles(host.Root.Root, []string{workdirOf(host, &host.Program)}, match)...)
+		}
+	}
+	return files
 }

@@ -32,7 +32,7 @@ func TestDescriptorsAreFoundInImages(t *testing.T) {
 	for _, path := range protos {
 		require.Equal(t, "raft.proto", filepath.Base(path))
 	}
-	programs := programsOf(host)
+	programs := ProgramsOf(host)
 	require.Len(t, programs, 1)
 	text, err := os.ReadFile(programs[0])
 	require.NoError(t, err)

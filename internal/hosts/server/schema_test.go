@@ -1,7 +1,6 @@
 package server
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -11,41 +10,6 @@ import (
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/serverfile"
 )
-
-func TestTrialIsRepeatedWithAnotherCopy(t *testing.T) {
-	dir := t.TempDir()
-	old, current := filepath.Join(dir, "raft.proto"), filepath.Join(dir, "1/2/3/4/5/6/raft.proto")
-	for path, text := range map[string]string{
-		old:     "message M { int32 old = 1; } service R { rpc Put(M) returns (M); }",
-		current: `import "lib/m.proto"; service R { rpc Put(M) returns (M); }`,
-
-		filepath.Join(dir, "third_party/lib/m.proto"): "message M { int32 current = 1; }",
-	} {
-		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
-		require.NoError(t, os.WriteFile(path, []byte(`syntax = "proto3"; `+text), 0o644))
-	}
-	f, err := serverfile.Parse("s.yaml", []byte("name: s\ncommand: [s]"))
-	require.NoError(t, err)
-	s := &description{file: f}
-	s.programs, err = native.NewPrograms(dir)
-	require.NoError(t, err)
-	require.NoError(t, s.loadSchema("s.yaml", dir))
-
-	found, err := untilSchemaFits(findings{}, func(found findings) (findings, error) {
-		corrected, err := s.with(found)
-		require.NoError(t, err)
-		method, err := corrected.schema.Method("Put")
-		require.NoError(t, err)
-		if method.Input().Fields().ByName("current") != nil {
-			return found, nil
-		}
-		found.notef("learned from the wrong file")
-		found.outdatedProto = old
-		return found, errors.New("nothing was decoded")
-	})
-	require.NoError(t, err)
-	require.Equal(t, findings{OutdatedProtos: []string{old}}, found)
-}
 
 func TestCacheKeyCoversImports(t *testing.T) {
 	dir := t.TempDir()
@@ -57,7 +21,7 @@ func TestCacheKeyCoversImports(t *testing.T) {
 		write("m.proto", "message M { int32 "+field+" = 1; }")
 		f, err := serverfile.Parse("s.yaml", []byte("name: s\ncommand: [s]\nwire: {proto: [raft.proto]}"))
 		require.NoError(t, err)
-		s := &description{file: f}
+		s := &Description{file: f}
 		s.programs, err = native.NewPrograms(dir)
 		require.NoError(t, err)
 		require.NoError(t, s.loadSchema("s.yaml", dir))

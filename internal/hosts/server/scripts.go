@@ -13,7 +13,7 @@ import (
 var shippedDecoders = sync.OnceValues(scripted.Shipped)
 
 // loadDecoders loads wire.decoder and the shipped decoders. name is the server file, and dir its directory or "".
-func (s *description) loadDecoders(name, dir string) (err error) {
+func (s *Description) loadDecoders(name, dir string) (err error) {
 	if s.file.Wire.None {
 		return nil
 	}

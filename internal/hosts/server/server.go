@@ -1,28 +1,19 @@
-// Package server puts a real, unmodified server under test. Its nodes are native processes that run in the
-// simulator's virtual time, on its network and disks. It needs Linux on amd64 or arm64.
+// Package server runs the nodes of a real, unmodified server. They are native processes in the simulator's virtual
+// time, on its network and disks. It needs Linux on amd64 or arm64.
 //
-//	func TestEtcd(t *testing.T) {
-//		etcd, err := server.Open("etcd")
-//		if err != nil {
-//			t.Fatal(err)
-//		}
-//		suite.Run(t, etcd)
-//	}
-//
-// docs/server-file.md describes server files, and docs/limits.md the limits of the simulation.
+// A [Description] is a server file whose programs have been located. A [Profile] is what fault-free trials have learned
+// about it. Together they give a subject, or the [TrialCluster] of a further trial. Package project opens a server in
+// one call.
 package server
 
 import (
 	"cmp"
-	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverfile"
-	"raftsim/internal/linux/kernel"
 	"raftsim/internal/linux/rootfs"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/template"
@@ -31,11 +22,8 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// ErrUnavailable is wrapped by the error of [Open] on a platform that cannot run native programs.
-var ErrUnavailable = kernel.ErrUnavailable
-
-// description is a server file whose programs have been located. It does not change once [prepare] has returned it.
-type description struct {
+// Description is a server file whose programs have been located. It does not change once [Prepare] has returned it.
+type Description struct {
 	file     *serverfile.File
 	programs *native.Programs
 	// args are appended to the command line as they are.
@@ -61,14 +49,29 @@ type description struct {
 	// digestFrom names the built-in server whose digest is used, if the file has none of its own.
 	digestFrom string
 	// generated is nil for a file that a user has written.
-	generated *Generated
+	generated *generated
 }
+
+// File returns the server file, without the corrections of a profile.
+func (s *Description) File() *serverfile.File { return s.file }
+
+// Schema returns the gRPC descriptors, including those that a profile drops.
+func (s *Description) Schema() *framing.Schema { return s.schema }
+
+// Programs returns the real files behind the server's commands.
+func (s *Description) Programs() *native.Programs { return s.programs }
+
+// HasWorkload reports whether the server has a workload of commands.
+func (s *Description) HasWorkload() bool { return s.plan != nil }
+
+// BorrowedDigest names the built-in server whose digest is used, or returns "".
+func (s *Description) BorrowedDigest() string { return s.digestFrom }
 
 // server is a description as corrected by findings. Nodes boot from it. Each trial has its own, and adds to its
 // findings. The runs of a subject share one, which no longer changes.
 type server struct {
-	desc  *description
-	found *findings
+	desc  *Description
+	found *Profile
 	// file, schema and methods replace those of desc.
 	file    *serverfile.File
 	schema  *framing.Schema
@@ -77,15 +80,17 @@ type server struct {
 	compiled map[string]*rootfs.File
 	// surveying is set in a trial in which any host may exit, and checked once the start-up check has passed.
 	surveying, checked bool
+	// loggedLeader is [TrialOptions.OnLoggedLeader].
+	loggedLeader func(group string)
 }
 
 // with applies findings to a copy of the description.
-func (s *description) with(found findings) (*server, error) {
-	c := &server{desc: s, found: &found, file: new(*s.file), schema: s.schema, methods: s.methods}
+func (s *Description) with(found Profile) (*server, error) {
+	c := &server{desc: s, found: found.clone(), file: new(*s.file), schema: s.schema, methods: s.methods}
 	if found.SharedLocalhost {
 		c.file.Localhost.Text = "shared"
 	}
-	c.file.Date.Time = cmp.Or(found.date, c.file.Date.Time)
+	c.file.Date.Time = cmp.Or(found.Date, c.file.Date.Time)
 	c.applyJoins()
 	err := c.dropOutdatedProtos()
 	for _, keys := range found.ClientKeys {
@@ -94,50 +99,18 @@ func (s *description) with(found findings) (*server, error) {
 	return c, errors.Join(err, c.addRefusals())
 }
 
-// Open returns the subject for a built-in server ("etcd", "nats" or "raftd") or for the path of a server file. The
-// arguments are appended to the server's command line. The path may also be that of a compose file; see [Compose].
-//
-// Open first runs three nodes without faults, and returns an error unless they work as the file describes. A check
-// that has passed is not repeated until one of its inputs changes.
-func Open(name string, args ...string) (*subject.Subject, error) {
-	under, _, err := OpenContext(context.Background(), name, args...)
-	return under, err
-}
-
-// OpenContext is like [Open], but stops when the context is canceled. It also returns lines to show to the user: what
-// the fault-free run has learned about the server, and which checks follow from that.
-//
-// If that run fails, the error has a method Log() string, which returns the output of all nodes.
-func OpenContext(ctx context.Context, name string, args ...string) (*subject.Subject, []string, error) {
-	if isComposeProject(name) {
-		if len(args) > 0 {
-			return nil, nil, fmt.Errorf("%s is a compose project, so its arguments belong under x-raftsim", name)
-		}
-		return Compose{Files: []string{name}}.Open(ctx)
-	}
-	s, err := load(ctx, name, args)
+// Subject returns the subject for a profile, and the lines for the user. Runs only read the profile. memo may be nil.
+func (s *Description) Subject(found Profile, memo capability.Memo) (*subject.Subject, []string, error) {
+	c, err := s.with(found)
 	if err != nil {
 		return nil, nil, err
 	}
-	return s.open(ctx)
-}
-
-// open runs the start-up check, and returns the subject and the lines for the user.
-func (d *description) open(ctx context.Context) (*subject.Subject, []string, error) {
-	found, err := (&survey{ctx, d}).checkOnce()
-	if err != nil {
-		return nil, nil, err
-	}
-	s, err := d.with(found)
-	if err != nil {
-		return nil, nil, err
-	}
-	s.checked = true
-	s.addBytecode()
-	under := s.subject()
-	under.Declared.Library = s.recognizeLibrary()
-	notes := slices.Concat(d.notes, s.protoNotes(), s.found.Summary, libraryNotes(under.Declared.Library))
-	return under, append(notes, d.workloadNotes...), under.Check()
+	c.checked = true
+	c.addBytecode()
+	under := c.subject()
+	under.Declared.Library, under.Declared.Memo = c.recognizeLibrary(), memo
+	notes := slices.Concat(s.notes, c.protoNotes(), found.Summary, libraryNotes(under.Declared.Library))
+	return under, append(notes, s.workloadNotes...), under.Check()
 }
 
 func (s *server) subject() *subject.Subject {

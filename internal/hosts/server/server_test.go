@@ -13,7 +13,8 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/scenarios"
@@ -45,7 +46,7 @@ expect: [{always: safety}, {history: linearizable}, {by: end, leader: elected}]
 
 func open(t *testing.T, name string, args ...string) scenarios.Options {
 	t.Helper()
-	under, err := server.Open(name, args...)
+	under, err := project.Open(name, args...)
 	require.NoError(t, err)
 	return scenarios.Options{Subject: under}
 }
@@ -210,13 +211,30 @@ func TestOpenExplainsMistakes(t *testing.T) {
 		{", missing: 404", "", "a read of a missing key still fails: HTTP 404.*set client.http.read.missing"},
 		{"leader of", "boss of", `no output matches log.leader \(line 3\)`},
 	} {
-		_, err := server.Open(file(strings.Replace(httpStore, c.old, c.new, 1)))
+		_, err := project.Open(file(strings.Replace(httpStore, c.old, c.new, 1)))
 		require.Error(t, err)
 		require.Regexp(t, c.want, err.Error())
 	}
 }
 
 func TestOpenListsBuiltinServers(t *testing.T) {
-	_, err := server.Open("ectd")
+	_, err := project.Open("ectd")
 	require.ErrorContains(t, err, "(etcd, nats, raftd)")
+}
+
+func TestCommandClientWithDeletesAndCounters(t *testing.T) {
+	t.Parallel()
+	const everyOperation = `
+duration: 5s
+cluster: {nodes: 3}
+clients: {count: 2, rate: 20/s, keys: 2, mix: {get: 50%, put: 15%, append: 25%, delete: 10%}}
+expect: [{always: safety}, {history: linearizable}]
+`
+	file := build(t, "store")
+	o := open(t, file(commandStore+"  also: [delete, increment]"))
+	require.True(t, o.Subject.Capabilities().Has(capability.Deletes|capability.Increments))
+	requirePass(t, scenariotest.Play(t, everyOperation, o))
+
+	o = open(t, file(commandStore+"  also: [delete, increment]"), "-bug=late-double-increment")
+	require.Equal(t, "increment-repeated", scenariotest.Play(t, everyOperation, o).Code)
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/hosts/native/nativetest"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/linux/image"
 	"raftsim/internal/linux/image/imagetest"
 	"raftsim/internal/util/tier"
@@ -37,7 +37,7 @@ func TestSuiteRunsAComposeProject(t *testing.T) {
 		fmt.Sprintf(service, "b", "a:7000,c:7000") + fmt.Sprintf(service, "c", "a:7000,b:7000")
 	path := filepath.Join(dir, "compose.yaml")
 	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
-	under, err := server.Open(path)
+	under, err := project.Open(path)
 	require.NoError(t, err)
 
 	seeds := flag.Lookup("raftsim.seeds").Value

@@ -28,7 +28,7 @@ const (
 
 // loadWorkload finds the workload's commands, and sets s.plan if there are any. name is the server file, and dir its
 // directory.
-func (s *description) loadWorkload(name, dir string) error {
+func (s *Description) loadWorkload(name, dir string) error {
 	w := cmp.Or(s.file.Workload, &serverfile.Workload{})
 	plan := &template.Plan{
 		Parallel: cmp.Or(w.Parallel, defaultParallel), Interval: cmp.Or(w.Interval, defaultInterval),
@@ -84,7 +84,7 @@ func describePlan(p *template.Plan) string {
 }
 
 // localCommands returns the commands in a real directory, or else those of the templates in its subdirectories.
-func (s *description) localCommands(base, name string) ([]template.Command, error) {
+func (s *Description) localCommands(base, name string) ([]template.Command, error) {
 	dir := strings.TrimPrefix(name, "{here}/")
 	if !filepath.IsAbs(dir) {
 		dir = filepath.Join(base, dir)
@@ -127,7 +127,7 @@ func ignored(name string) bool {
 
 // localTemplate returns the commands in one directory. A file that looks like a command and cannot run is an error,
 // because its checks would be missing silently.
-func (s *description) localTemplate(dir string) (commands []template.Command, _ error) {
+func (s *Description) localTemplate(dir string) (commands []template.Command, _ error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, err
@@ -169,7 +169,7 @@ func (s *description) localTemplate(dir string) (commands []template.Command, _ 
 }
 
 // commandLine returns the arguments with which the workload's host runs a real file.
-func (s *description) commandLine(file string) ([]string, error) {
+func (s *Description) commandLine(file string) ([]string, error) {
 	if s.workloadHost().Root == nil {
 		return s.programs.Resolve([]string{file})
 	}
@@ -184,7 +184,7 @@ func (s *description) commandLine(file string) ([]string, error) {
 	return []string{path.Join(serverfile.ImageHereDir, filepath.ToSlash(rel))}, s.hashFile(file)
 }
 
-func (s *description) workloadHost() *serverfile.Placement {
+func (s *Description) workloadHost() *serverfile.Placement {
 	isWorkload := func(p *serverfile.Placement) bool { return p.Key == serverfile.WorkloadHost }
 	return s.file.Layout.Services[slices.IndexFunc(s.file.Layout.Services, isWorkload)]
 }
@@ -208,7 +208,7 @@ func head(name string) []byte {
 }
 
 // hashHelpers includes the helpers in the server's version, because the commands load them.
-func (s *description) hashHelpers(dir string) error {
+func (s *Description) hashHelpers(dir string) error {
 	count := 0
 	return fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error {
 		switch {

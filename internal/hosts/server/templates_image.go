@@ -14,7 +14,7 @@ import (
 )
 
 // imageCommands returns the commands of the templates that hosts have in their images or mounts.
-func (s *description) imageCommands() (commands []template.Command, _ error) {
+func (s *Description) imageCommands() (commands []template.Command, _ error) {
 	for _, p := range s.file.Layout.All(s.file.StartupNodes()) {
 		if p.Root == nil {
 			continue
@@ -49,7 +49,7 @@ func (s *description) imageCommands() (commands []template.Command, _ error) {
 }
 
 // checkImageScript checks the line endings of a file in a template, if it is a command or a helper.
-func (s *description) checkImageScript(p *serverfile.Placement, name string) error {
+func (s *Description) checkImageScript(p *serverfile.Placement, name string) error {
 	base := path.Base(name)
 	runs := template.KindOf(base) != "" && !ignored(base) || strings.HasPrefix(base, template.HelperPrefix)
 	real := s.mounted(p, name)
@@ -65,7 +65,7 @@ func (s *description) checkImageScript(p *serverfile.Placement, name string) err
 	return nil
 }
 
-func (s *description) skipCommand(file string, kind template.Kind) {
+func (s *Description) skipCommand(file string, kind template.Kind) {
 	note := fmt.Sprintf("workload: %s is not run, because it is not executable", file)
 	if kind == "" {
 		note = fmt.Sprintf("workload: %s is not run, because its name has no known prefix", file)
@@ -76,7 +76,7 @@ func (s *description) skipCommand(file string, kind template.Kind) {
 }
 
 // list returns the sorted names in a directory of a host with an image, or nil if it is no directory.
-func (s *description) list(p *serverfile.Placement, dir string) (names []string) {
+func (s *Description) list(p *serverfile.Placement, dir string) (names []string) {
 	if real := s.mounted(p, dir); real != "" {
 		if entries, err := os.ReadDir(real); err == nil {
 			for _, e := range entries {
@@ -97,7 +97,7 @@ func (s *description) list(p *serverfile.Placement, dir string) (names []string)
 	return slices.Compact(names)
 }
 
-func (s *description) isExecutable(p *serverfile.Placement, name string) bool {
+func (s *Description) isExecutable(p *serverfile.Placement, name string) bool {
 	if real := s.mounted(p, name); real != "" {
 		info, err := os.Stat(real)
 		return err == nil && info.Mode().IsRegular() && info.Mode()&0o111 != 0

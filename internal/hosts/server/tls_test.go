@@ -12,7 +12,8 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
+	"raftsim/internal/hosts/server/survey"
 	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/model/script"
@@ -108,7 +109,7 @@ func TestCaptureWithKeyLogAndDecoder(t *testing.T) {
 	require.NoError(t, os.WriteFile(path, []byte(opensslFile), 0o600))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "lines.star"), []byte(linesDecoder), 0o600))
 	var out strings.Builder
-	require.NoError(t, server.Capture(t.Context(), path, &out, tap.CaptureOptions{
+	require.NoError(t, survey.Capture(t.Context(), path, &out, tap.CaptureOptions{
 		Count: 10, Bytes: 16, Duration: 7 * time.Second,
 	}))
 	require.Regexp(t, `(?s)n1 to n2, port 7000.* 16 03 01 .*record: \{type: "RequestVote", term: 3\}.*`+
@@ -125,7 +126,7 @@ date: 2099-01-01
 `
 	path := withCertificate(t, filepath.Join(t.TempDir(), "server.yaml"))
 	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
-	_, err := server.Open(path)
+	_, err := project.Open(path)
 	require.ErrorContains(t, err, "does not work at the simulated date, 2099-01-01, because")
 	_, advice, found := strings.Cut(err.Error(), "add `")
 	require.True(t, found, err)
@@ -134,6 +135,6 @@ date: 2099-01-01
 	open(t, path)
 
 	require.NoError(t, os.WriteFile(path, []byte(strings.Replace(text, "echo leads", "exit 7", 1)), 0o600))
-	_, err = server.Open(path)
+	_, err = project.Open(path)
 	require.ErrorContains(t, err, "besides, the simulated date is 2099-01-01", "another date does not help")
 }

@@ -12,7 +12,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/util/activity"
 	"raftsim/scenarios"
 )
@@ -29,7 +29,7 @@ func TestStartupThatOnlyRepeatsItselfEnds(t *testing.T) {
 	nativetest.Require(t)
 	const retrying = `[/bin/sh, -c, 'while :; do i=$((i+1)); echo attempt $i failed; done']`
 	t.Run("a repeated log line", func(t *testing.T) {
-		_, err := server.Open(commandFile(t, retrying))
+		_, err := project.Open(commandFile(t, retrying))
 		require.ErrorContains(t, err, "keeps the CPU busy without making progress")
 		require.Regexp(t, `n1 has logged \d+ lines like: attempt \d+ failed`, err.Error())
 	})
@@ -37,7 +37,7 @@ func TestStartupThatOnlyRepeatsItselfEnds(t *testing.T) {
 		if _, err := os.Stat("/usr/bin/python3"); err != nil {
 			t.Skip("python3 is not installed")
 		}
-		_, err := server.Open(commandFile(t, `[/usr/bin/python3, -S, -c, "leads = False\nwhile not leads: pass"]`))
+		_, err := project.Open(commandFile(t, `[/usr/bin/python3, -S, -c, "leads = False\nwhile not leads: pass"]`))
 		require.Regexp(t, `n1: python3\S* spins in a loop.*\n.* was at File "<string>", line 2`, err.Error())
 	})
 	t.Run("the progress line and an interruption name the phase and the node", func(t *testing.T) {
@@ -51,7 +51,7 @@ func TestStartupThatOnlyRepeatsItselfEnds(t *testing.T) {
 			cancel()
 			progress <- line
 		}()
-		_, _, err := server.OpenContext(ctx, commandFile(t, retrying))
+		_, _, err := project.OpenContext(ctx, commandFile(t, retrying))
 		cancel()
 		require.Regexp(t, `^waiting for a listener, t=\d+ms, busiest: n\d$`, <-progress)
 		require.ErrorIs(t, err, context.Canceled)

@@ -10,7 +10,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/explain/recording"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -39,7 +39,7 @@ func requireVerdict(t *testing.T, want scenarios.Verdict, r scenarios.Result) {
 func TestWire(t *testing.T) {
 	t.Parallel()
 	file := build(t, "elector")
-	under, summary, err := server.OpenContext(t.Context(), file(electorFile))
+	under, summary, err := project.OpenContext(t.Context(), file(electorFile))
 	require.NoError(t, err)
 	correct := scenarios.Options{Subject: under}
 
@@ -62,7 +62,7 @@ func TestWire(t *testing.T) {
     -e, 's/"write"/"write_ok"/; s/"(read|cas)"/"error","code":10/; p']
 `
 		late := strings.Replace(electorFile, "[./elector]", `[/bin/sh, -c, "sleep 3; exec {here}/elector"]`, 1)
-		_, summary, err := server.OpenContext(t.Context(), file(late+eager))
+		_, summary, err := project.OpenContext(t.Context(), file(late+eager))
 		require.NoError(t, err)
 		require.Contains(t, strings.Join(summary, "\n"), "checked on the wire: election-safety")
 	})
@@ -125,7 +125,7 @@ expect: [{always: safety}, {by: end, leader: elected}]
 	t.Run("peers at localhost", func(t *testing.T) {
 		local := strings.ReplaceAll(electorFile, "node{id-1}:7000", "localhost:{id+7000}")
 		requireVerdict(t, scenarios.Pass, scenariotest.Play(t, leaderCrash, open(t, file(local))))
-		_, err := server.Open(file(local + "localhost: private\n"))
+		_, err := project.Open(file(local + "localhost: private\n"))
 		require.ErrorContains(t, err, "refused connections: 127.0.0.1:7001, 127.0.0.1:7002, 127.0.0.1:7003 (if those")
 	})
 	t.Run("localhost is shared after connections to it are refused", func(t *testing.T) {
@@ -137,7 +137,7 @@ files: [{path: peers.conf, text: "localhost:{id+7000}\n{others|lines}"}]
 peer: "LOCALHOST:{id+7000}"
 `)
 		for range 2 { // the second time from the cache
-			under, summary, err := server.OpenContext(t.Context(), path)
+			under, summary, err := project.OpenContext(t.Context(), path)
 			require.NoError(t, err)
 			require.Contains(t, strings.Join(summary, "\n"), "localhost: shared is assumed")
 			requireVerdict(t, scenarios.Pass, scenariotest.Play(t, leaderCrash, scenarios.Options{Subject: under}))
@@ -148,14 +148,14 @@ peer: "LOCALHOST:{id+7000}"
 			{"hostnames:", "#", "unresolved names: node"},
 			{"name: elector", "name: elector\nwire: none", "there is nothing to check"},
 		} {
-			_, err := server.Open(file(strings.Replace(electorFile, c.old, c.new, 1)))
+			_, err := project.Open(file(strings.Replace(electorFile, c.old, c.new, 1)))
 			require.ErrorContains(t, err, c.want)
 		}
 	})
 	t.Run("the start-up check can be canceled", func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
-		_, _, err := server.OpenContext(ctx, file(electorFile))
+		_, _, err := project.OpenContext(ctx, file(electorFile))
 		require.ErrorIs(t, err, context.Canceled)
 	})
 }

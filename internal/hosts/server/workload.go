@@ -17,7 +17,7 @@ type commandHosts struct {
 	cluster *cluster
 }
 
-func (s *description) commandHosts(w *sim.World) template.Hosts {
+func (s *Description) commandHosts(w *sim.World) template.Hosts {
 	return commandHosts{s.file, clusterOf(nil, native.EnvOf(w), replica.Options{}, nil)}
 }
 

@@ -13,7 +13,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/linux/image"
 	"raftsim/internal/linux/image/imagetest"
 	"raftsim/internal/model/assertion"
@@ -205,7 +205,7 @@ func TestCRLFInAnImageIsRefused(t *testing.T) {
 		t.Setenv(image.SourcesVariable, saved)
 		file := filepath.Join(t.TempDir(), "a.yaml")
 		require.NoError(t, os.WriteFile(file, []byte("name: a\nimage: a\ncommand: [/start]\n"), 0o600))
-		_, err := server.Open(file)
+		_, err := project.Open(file)
 		require.ErrorContains(t, err, dir+name+":2 ends in CRLF")
 	}
 }
@@ -216,7 +216,7 @@ func TestAssertionsUnderANameWithCRAreAnError(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "a.yaml")
 	text := "name: a\ncommand: [/bin/sh, -c, \"echo >> $ANTITHESIS_SDK_LOCAL_OUTPUT\\r\\nsleep 100\"]\n"
 	require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
-	_, err := server.Open(file)
+	_, err := project.Open(file)
 	require.ErrorContains(t, err, "probably from a script with CRLF line endings")
 }
 
@@ -249,7 +249,7 @@ func TestBadWorkloads(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "tests", c.name), []byte(c.text), c.mode))
 		text := "name: a\ncommand: [sleep, \"9\"]\nworkload: {" + c.keys + "}\n"
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "a.yaml"), []byte(text), 0o600))
-		_, err := server.Open(filepath.Join(dir, "a.yaml"))
+		_, err := project.Open(filepath.Join(dir, "a.yaml"))
 		require.ErrorContains(t, err, c.want)
 	}
 }
@@ -312,7 +312,7 @@ func TestTemplatesInComposeImages(t *testing.T) {
 volumes: {one: {}}
 x-raftsim: {nodes: [a, b, c], client: none, log: {leader: 'leader of term (?P<term>\d+)'}}
 `), 0o600))
-	under, notes, err := server.OpenContext(t.Context(), file)
+	under, notes, err := project.OpenContext(t.Context(), file)
 	require.NoError(t, err)
 	require.Contains(t, notes, "workload: /"+dir+"check is not run, because its name has no known prefix")
 	requireAllHeld(t, scenariotest.Play(t, calmRun, scenarios.Options{Subject: under}), 6)

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/scenarios"
 )
 
@@ -35,7 +35,7 @@ func TestStartupTestsWhatItLearns(t *testing.T) {
 	file := buildFrom(t, "../../campaign/mutation/testraft")
 	const polite, line = "-refusal-status=200", `unknown: ['^\s*not the']`
 	t.Run("a refusal with status 200 stops a client that reads", func(t *testing.T) {
-		_, err := server.Open(file(readWriteRaft), polite)
+		_, err := project.Open(file(readWriteRaft), polite)
 		require.ErrorContains(t, err, "answers a write with HTTP 200: `not the leader`")
 		require.ErrorContains(t, err, line)
 		requireVerdict(t, scenarios.Pass, scenariotest.Play(t, faultFree, open(t, file(readWriteRaft+"  "+line), polite)))
@@ -43,7 +43,7 @@ func TestStartupTestsWhatItLearns(t *testing.T) {
 	t.Run("a client that only writes learns the refusal, also from the cache", func(t *testing.T) {
 		path := file(writeOnlyRaft)
 		for range 2 {
-			under, summary, err := server.OpenContext(t.Context(), path, polite)
+			under, summary, err := project.OpenContext(t.Context(), path, polite)
 			require.NoError(t, err)
 			require.Contains(t, strings.Join(summary, "\n"), line)
 			r := scenariotest.Play(t, someWrites, scenarios.Options{Subject: under})

@@ -11,11 +11,11 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
-	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/library"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject/server"
 )
 
 const laggingFollower = `

@@ -9,10 +9,10 @@ import (
 
 	"raftsim/internal/generate"
 	"raftsim/internal/generate/cases"
-	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cputime"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject/server"
 )
 
 // BenchmarkAudit measures how much CPU time the audit adds to the five cases. An iteration is one seed of each case,

@@ -7,10 +7,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/hosts/native/nativetest"
-	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject/server"
 )
 
 // Only the followers restart, so the first candidate is a node that has acknowledged the lost entries.

@@ -7,9 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject/server"
 )
 
 // slowLeaseHolder outlasts a correct lease: the isolated leader's clock runs slowly, and the others run fast.

@@ -9,10 +9,10 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
-	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject/server"
 )
 
 // buildServer builds the program beside a copy of its server file, and returns the path of that file.

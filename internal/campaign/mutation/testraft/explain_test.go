@@ -10,9 +10,9 @@ import (
 
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
-	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject/server"
 )
 
 // explained says how the failure of a bug must be explained.

@@ -12,9 +12,9 @@ import (
 
 	"raftsim/internal/explain/figure"
 	"raftsim/internal/generate/cases"
-	"raftsim/internal/hosts/server"
 	"raftsim/raft"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject/server"
 )
 
 // unsaving lists the bugs with which a node's file lacks entries that it has acknowledged. Messages cannot show that,

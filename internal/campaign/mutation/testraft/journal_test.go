@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject/server"
 )
 
 func crashPoints(t *testing.T, file string, flags ...string) scenarios.Result {

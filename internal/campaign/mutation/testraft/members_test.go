@@ -10,11 +10,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
+	"raftsim/scenarios/subject/server"
 )
 
 // memberRules gives the rule that each bug breaks, and the habits with which the bug is harmless.

@@ -7,11 +7,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/retest"
-	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject/server"
 )
 
 // firstFailure runs the trials with one fault that a default run would plan for some activities. It returns the first

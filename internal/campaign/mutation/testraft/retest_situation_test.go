@@ -10,11 +10,11 @@ import (
 	"raftsim/internal/campaign/retest"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/hosts/native/nativetest"
-	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
+	"raftsim/scenarios/subject/server"
 )
 
 func TestBugBehindAHigherThresholdIsNotGone(t *testing.T) {

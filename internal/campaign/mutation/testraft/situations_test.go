@@ -15,11 +15,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/generate/cases"
-	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
+	"raftsim/scenarios/subject/server"
 )
 
 var (

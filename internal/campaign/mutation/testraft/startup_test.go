@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/hosts/server"
+	"raftsim/scenarios/subject/server"
 )
 
 func TestStartupCheckPointsToTheServersBug(t *testing.T) {

@@ -8,10 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject/server"
 )
 
 func TestGeneratedAuditWritesWhatTheSurveyFound(t *testing.T) {

@@ -9,10 +9,10 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/explain/narrative"
-	"raftsim/internal/hosts/server"
 	"raftsim/internal/util/tier"
 	"raftsim/raft"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject/server"
 )
 
 func TestExplanationAgreesWithTheMessages(t *testing.T) {

@@ -10,11 +10,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
+	"raftsim/scenarios/subject/server"
 )
 
 // variants lists the flags of correct servers that change what raftsim can see. -client= and -threshold= stand for

@@ -16,9 +16,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/explain/where"
-	"raftsim/internal/hosts/server"
 	"raftsim/internal/linux/source"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject/server"
 )
 
 var allBugs = flag.Bool("all-bugs", false, "measure the source lines of every bug, in copies without switches")

@@ -118,7 +118,7 @@ func (d *Decoder) Mapper() *mapping.Mapper { return d.mapper }
 // Connected reports whether a node has opened a connection, or sent a datagram, to another.
 func (d *Decoder) Connected() bool { return d != nil && d.lastID > 0 }
 
-// Trouble returns the reason why decoding has stopped, or "".
+// Trouble returns the reason why decoding has stopped, or "". Like Connected and Undecoded, it works on a nil Decoder.
 func (d *Decoder) Trouble() string {
 	if d == nil {
 		return ""
@@ -269,9 +269,9 @@ func (d *Decoder) drop(c *connection) {
 }
 
 func (d *Decoder) link(c *connection, dir framing.Direction) mapping.Link {
-	out := c.stream(dir)
+	out, layout := c.stream(dir), d.config.Layout
 	return mapping.Link{
-		Conn: c.id, From: d.config.Layout.NodeAt(out.From.Addr()), To: d.config.Layout.NodeAt(out.To.Addr()), Port: c.dialed.To.Port(),
+		Conn: c.id, From: layout.NodeAt(out.From.Addr()), To: layout.NodeAt(out.To.Addr()), Port: c.dialed.To.Port(),
 	}
 }
 

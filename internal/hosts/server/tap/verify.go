@@ -40,7 +40,8 @@ func (d *Decoder) Undecoded() error {
 
 // Learned returns the protocol of a vocabulary, with what the decoder has found out about ports and TLS.
 func (d *Decoder) Learned(vocabulary *mapping.Vocabulary) *Protocol {
-	return &Protocol{vocabulary.Learned(), vocabulary.Dialect(), slices.Sorted(maps.Keys(d.foreign)), len(d.keyLog.known) > 0}
+	ports := slices.Sorted(maps.Keys(d.foreign))
+	return &Protocol{vocabulary.Learned(), vocabulary.Dialect(), ports, len(d.keyLog.known) > 0}
 }
 
 // SawForeign reports whether a connection has had an unknown protocol.

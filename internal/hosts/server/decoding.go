@@ -1,0 +1,79 @@
+package server
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftsim/internal/hosts/server/tap"
+	"raftsim/internal/wire"
+	"raftsim/internal/wire/mapping"
+	"raftsim/raft"
+)
+
+// newDecoder returns the decoder of a run, and the tap to which it reports. Both are nil if nothing is decoded.
+func (s *server) newDecoder(c *cluster, nodes int) (*tap.Decoder, *wire.Tap) {
+	p := s.found.Protocol
+	if p == nil {
+		return nil, nil
+	}
+	dialect := *p.Dialect
+	if tried := s.file.StartupNodes(); dialect.Bootstrap >= int64(tried) { // one entry per founding member, as in etcd
+		dialect.Bootstrap += int64(nodes - tried)
+	}
+	dialect.Joins = dialect.Joins || s.file.Voters > 0 && nodes > s.file.Voters // the initial voters are then unknown, too
+	dialect.Joins = dialect.Joins || s.found.Groups.PartialPrimary
+	observer, config := wire.NewTap(&dialect), s.decoderConfig(func() *cluster { return c })
+	config.Protocol, config.Interrupted = p, observer.Interrupted
+	return tap.New(config, tap.Hooks{Observer: observer}), observer
+}
+
+// decoderConfig returns the settings that runs and trials share. cluster is called only once a node has booted.
+func (s *server) decoderConfig(cluster func() *cluster) tap.Config {
+	options := mapping.Options{Fields: s.file.Wire.FieldNames(), Values: s.file.Wire.FieldValues()}
+	options.Node = func(name string) raft.NodeID { return cmp.Or(s.nodeNamed(name), s.nodeAtLocalhost(cluster(), name)) }
+	options.Route = s.groupRouter()
+	if first := s.file.Wire.FirstIndex.Text; first != "" {
+		options.FirstIndex = new(int64(first[0] - '0'))
+	}
+	return tap.Config{
+		Layout: s.file.Layout, Schema: s.schema, SchemaProblem: s.desc.protoProblem, Scripts: s.desc.decoders,
+		Mapping:     options,
+		OnSent:      func(m *wire.Message) { cluster().formation.sent(m) },
+		OnDelivered: func(m *wire.Message) { cluster().formation.delivered(m) },
+	}
+}
+
+// nodeNamed returns the node that a message means by a name or an address, or [raft.None].
+func (s *server) nodeNamed(name string) raft.NodeID {
+	host, _, _ := strings.Cut(name, ":")
+	if addr, err := netip.ParseAddr(host); err == nil && s.file.Layout.NodeAt(addr) != raft.None {
+		return s.file.Layout.NodeAt(addr)
+	}
+	if p := s.file.Layout.Named(host); p != nil {
+		return p.Node
+	}
+	for id := raft.NodeID(1); s.file.Peer != nil && int(id) <= s.file.Layout.MaxNodes(); id++ {
+		if s.file.Peer.Expand(s.identity(id)) == name {
+			return id
+		}
+	}
+	return raft.None
+}
+
+// nodeAtLocalhost returns the node that an address of a shared localhost means, or [raft.None].
+func (s *server) nodeAtLocalhost(c *cluster, address string) raft.NodeID {
+	host, digits, _ := strings.Cut(address, ":")
+	port, err := strconv.ParseUint(digits, 10, 16)
+	if err != nil || host != "localhost" && host != "127.0.0.1" && host != "" || !s.file.SharesLocalhost() {
+		return raft.None
+	}
+	for _, n := range c.nodes {
+		if n != nil && !n.down && slices.Contains(n.listening(), uint16(port)) {
+			return n.id
+		}
+	}
+	return s.file.Layout.NodeAt(c.listeners[uint16(port)])
+}

@@ -1,0 +1,335 @@
+package guess
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/trial"
+	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+)
+
+// This file looks for the operations that a client lacks. A guess must have the right effect, and must not be weaker
+// than the requests that the user has described: the server has made no claim about it.
+
+// tryEach tries those of some guesses that are valid for a client. try receives the client with the guess.
+func tryEach(
+	base *server.Client, guesses []*serverclient.Guess, try func(*serverclient.Guess, *server.Client) outcome,
+) {
+	tryGuesses(slices.Collect(slices.Chunk(guesses, 1)), func(guess *serverclient.Guess) outcome {
+		if s := extend(base, guess); s != nil {
+			return try(guess, s)
+		}
+		return refused
+	})
+}
+
+// outcomeOf is [disproved] for a port that is known to speak the protocol, where a closed connection is a quick
+// refusal.
+func outcomeOf(e *trial.Exchange) outcome {
+	if e.Answered() && !e.Accepted() {
+		return refused
+	}
+	return disproved(e.Reply)
+}
+
+// extend returns a client that also has the guesses, or nil if they are not valid for it.
+func extend(s *server.Client, guesses ...*serverclient.Guess) *server.Client {
+	var objects []string
+	for _, guess := range guesses {
+		objects = append(objects, guess.JSON())
+	}
+	extended, err := s.With(objects...)
+	if err != nil {
+		return nil
+	}
+	return extended
+}
+
+// guessRead returns a request that returns the value of a key, and nothing for a missing key. It may return nil.
+func (o *operationTrial) guessRead(routes *serverclient.Routes) *serverclient.Guess {
+	key, value := o.newKey(kv.Get), ""
+	fill := func() (string, error) {
+		value, err := o.put(key)
+		o.trial.RunFor(o.trial.ReplicationTime())
+		return value, err
+	}
+	return o.findRead(o.client, serverfile.OpRead, routes, key, fill, func(s *server.Client) (err error) {
+		for _, key := range []string{o.newKey(kv.Get), key} {
+			if value, err = o.put(key); err != nil {
+				return err
+			}
+			if err := o.expect(s, key, value); err != nil {
+				return err
+			}
+		}
+		o.trial.RunFor(o.trial.ReplicationTime())
+		for _, id := range o.followers() {
+			if e := o.call(s, id, kv.Get, key); e.Accepted() && e.Result.Value != value {
+				return declined{e} // a refusal that looks like a value, or like a missing key
+			}
+		}
+		return nil
+	})
+}
+
+// findRead returns the first guess for a read or a counter whose response has a key's value, that recognizes a missing
+// key, and that passes a test. fill gives the key a value, and returns it.
+func (o *operationTrial) findRead(
+	base *server.Client, name serverfile.OperationName, routes *serverclient.Routes, key string,
+	fill func() (string, error), test func(*server.Client) error,
+) (found *serverclient.Guess) {
+	like, unset, value := kv.Get, "", ""
+	if name == serverfile.OpCounter {
+		like, unset = kv.Increment, "0"
+	}
+	guesses := serverclient.GuessOperation(name, base.Spec(), base.Schema(), routes)
+	tryEach(base, guesses, func(guess *serverclient.Guess, s *server.Client) outcome {
+		var err error
+		if value == "" {
+			value, err = fill()
+		}
+		if err != nil {
+			return hopeless
+		}
+		e := o.call(s, o.writer, kv.Get, key)
+		if e.Raw == nil {
+			return outcomeOf(e)
+		}
+		for _, located := range guess.Locate(name, e.Raw, key, value) {
+			s = extend(base, located)
+			if s == nil {
+				continue
+			}
+			if e := o.call(s, o.writer, kv.Get, o.newKey(like)); e.Raw != nil && located.WithMissing(name, e.Raw) != nil {
+				located = located.WithMissing(name, e.Raw)
+				s = extend(base, located)
+			}
+			if s != nil && o.expect(s, o.newKey(like), unset) == nil && test(s) == nil {
+				found = located
+				return confirmed
+			}
+		}
+		if e.Accepted() { // the request may have been a write
+			value = ""
+		}
+		return outcomeOf(e)
+	})
+	return found
+}
+
+// guessOptional returns the guesses that describe an optional operation, or nil.
+func (o *operationTrial) guessOptional(op kv.Op, routes *serverclient.Routes) (found []*serverclient.Guess) {
+	key := ""
+	guesses := serverclient.GuessOperation(serverclient.OperationOf(op), o.client.Spec(), o.client.Schema(), routes)
+	tryEach(o.client, guesses, func(guess *serverclient.Guess, s *server.Client) outcome {
+		if key == "" {
+			key = o.newKey(op)
+			if op != kv.Increment && !o.call(s, o.writer, kv.Put, key).Accepted() {
+				return hopeless
+			}
+		}
+		switch e := o.call(s, o.writer, op, key); {
+		case !e.Answered():
+			return unanswered
+		case e.Status != kv.OK:
+			return refused
+		}
+		found = o.complete(guess, op, key, routes)
+		if found != nil {
+			return confirmed
+		}
+		key = ""
+		return wrongEffect
+	})
+	return found
+}
+
+// complete tests a request that has just succeeded for a key. It adds the description of a missing key for a delete,
+// and a request that reads the counter if the client's read does not.
+func (o *operationTrial) complete(
+	guess *serverclient.Guess, op kv.Op, key string, routes *serverclient.Routes,
+) []*serverclient.Guess {
+	s := extend(o.client, guess)
+	if o.verify(s, op) == nil {
+		if op == kv.Delete && s.Spec().Lines == nil { // a line client has one pattern for all operations
+			if e := o.call(s, o.writer, op, key); !e.Accepted() && e.Raw != nil {
+				guess = cmp.Or(guess.WithMissing(serverfile.OpDelete, e.Raw), guess)
+			}
+		}
+		return []*serverclient.Guess{guess}
+	}
+	// Three is less likely than one to be in a response by chance.
+	if op != kv.Increment || !o.call(s, o.writer, op, key).Accepted() || !o.call(s, o.writer, op, key).Accepted() {
+		return nil
+	}
+	o.trial.RunFor(o.trial.ReplicationTime())
+	three := func() (string, error) { return "3", nil }
+	test := func(s *server.Client) error { return o.verify(s, op) }
+	if counter := o.findRead(s, serverfile.OpCounter, routes, key, three, test); counter != nil {
+		return []*serverclient.Guess{guess, counter}
+	}
+	return nil
+}
+
+// isolatedAnswers is what a node without its peers has answered.
+type isolatedAnswers struct {
+	// follower is set unless messages have shown that the node leads.
+	follower bool
+	// accepted holds the operations that have succeeded, and wrongRead is set if the read has returned another value.
+	accepted  map[serverfile.OperationName]bool
+	wrongRead bool
+}
+
+// isolate cuts off a follower and then the leader, or every node in turn if messages do not show the leader, and sends
+// it each operation. It returns nil if the cluster stops working.
+func (o *operationTrial) isolate() (all []isolatedAnswers) {
+	t := o.trial
+	ids := append(o.followers(), o.writer)
+	if leader := t.Leader(); leader != raft.None {
+		ids = []raft.NodeID{leader%t.Size() + 1, raft.None}
+	}
+	for _, id := range ids {
+		key := o.newKey(kv.Get)
+		doomed := o.newKey(kv.Delete)
+		if _, err := o.put(doomed); err != nil {
+			return nil
+		}
+		value, err := o.put(key)
+		if err != nil || !t.RunFor(t.ReplicationTime()) {
+			return nil
+		}
+		id = cmp.Or(id, t.Leader())
+		a := isolatedAnswers{follower: id != t.Leader(), accepted: map[serverfile.OperationName]bool{}}
+		cut := t.World().Partition([][]raft.NodeID{{id}})
+		names := []serverfile.OperationName{
+			serverfile.OpRead, serverfile.OpCounter, serverfile.OpWrite, serverfile.OpDelete, serverfile.OpAppend,
+			serverfile.OpIncrement,
+		}
+		started := []*trial.Exchange{
+			o.start(o.client, id, kv.Get, key), o.start(o.client, id, kv.Get, o.newKey(kv.Increment)),
+			o.start(o.client, id, kv.Put, o.newKey(kv.Put)), o.start(o.client, id, kv.Delete, doomed),
+			o.start(o.client, id, kv.Append, o.newKey(kv.Append)), o.start(o.client, id, kv.Increment, o.newKey(kv.Increment)),
+		}
+		t.Within(max(trial.RequestTimeout, 2*t.Cluster().Profile().Timing.ElectionMax), func() bool {
+			return !slices.ContainsFunc(started, func(e *trial.Exchange) bool { return !e.Answered() })
+		})
+		for i, e := range started {
+			a.accepted[names[i]] = e.Status == kv.OK
+		}
+		a.wrongRead = a.accepted[serverfile.OpRead] && started[0].Result.Value != value
+		t.World().Undo(cut)
+		all = append(all, a)
+	}
+	if t.World().Stopped() {
+		return nil
+	}
+	return all
+}
+
+// addRead looks for the read of a client that only writes, and reports whether it has added one to the findings.
+func (o *operationTrial) addRead(found *server.Profile, routes *serverclient.Routes) bool {
+	base, guess := o.client, o.guessRead(routes)
+	var write *serverclient.Guess
+	if guess == nil {
+		tryEach(base, serverclient.Respell(base.Spec()), func(other *serverclient.Guess, s *server.Client) outcome {
+			// A write that the server refuses would look like a cluster that is down.
+			e := o.call(s, o.writer, kv.Put, server.ProbeKey)
+			if e.Accepted() {
+				o.client, write = s, other
+				guess = o.guessRead(routes)
+			}
+			if guess != nil {
+				return confirmed
+			}
+			return outcomeOf(e)
+		})
+	}
+	var answers []isolatedAnswers
+	if guess != nil {
+		o.client = extend(o.client, guess)
+		answers = o.isolate()
+	}
+	if answers == nil || slices.ContainsFunc(answers, func(a isolatedAnswers) bool { return a.wrongRead }) {
+		found.Notef("no request was found that reads a key; to check reads too, describe one under client")
+		return false
+	}
+	if write != nil {
+		found.ClientKeys = append(found.ClientKeys, write.JSON())
+		found.Notef("client: the write takes effect only in another form: %s", write.JSON())
+	}
+	found.ClientKeys = append(found.ClientKeys, guess.JSON())
+	if slices.ContainsFunc(answers, func(a isolatedAnswers) bool { return a.follower && a.accepted[serverfile.OpRead] }) {
+		found.ClientKeys = append(found.ClientKeys, `{"reads": "stale"}`)
+		found.Notef("client: %s reads a key; a node answers it without its peers, so reads may be stale",
+			guess.Describe(serverfile.OpRead))
+	} else {
+		found.Notef("client: %s reads a key", guess.Describe(serverfile.OpRead))
+	}
+	return true
+}
+
+// revive starts a new cluster if a guess has ended this one, as an unknown command does in many state machines. It
+// reports whether the cluster takes writes.
+func (o *operationTrial) revive(found *server.Profile) bool {
+	if _, err := o.put(server.ProbeKey); err == nil {
+		return true
+	}
+	t, err := trial.New(o.ctx, o.desc, *found, trial.Options{})
+	if err != nil {
+		return false
+	}
+	o.trial.Close()
+	o.trial, o.writer = t, raft.None
+	if !t.AwaitService(operationsPhase) {
+		return false
+	}
+	_, err = o.put(server.ProbeKey)
+	return err == nil
+}
+
+// addOptionals looks for the optional operations that the client lacks, and adds them to the findings.
+func (o *operationTrial) addOptionals(found *server.Profile, routes *serverclient.Routes) {
+	guesses := map[kv.Op][]*serverclient.Guess{}
+	for _, optional := range optionals() {
+		if found.Operations&optional.have == 0 && o.revive(found) {
+			guesses[optional.op] = o.guessOptional(optional.op, routes)
+			o.client = extend(o.client, guesses[optional.op]...)
+		}
+	}
+	if optionalOperations(o.client.Spec())&^found.Operations == 0 || !o.revive(found) {
+		return
+	}
+	answers := o.isolate()
+	exceeds := func(guessed, own serverfile.OperationName) bool {
+		return slices.ContainsFunc(answers, func(a isolatedAnswers) bool { return a.accepted[guessed] && !a.accepted[own] })
+	}
+	var used []string
+	for _, optional := range optionals() {
+		own, name := guesses[optional.op], serverclient.OperationOf(optional.op)
+		if own == nil || answers == nil {
+			continue
+		}
+		text := fmt.Sprintf("%s as the %s", own[0].Describe(name), name)
+		if len(own) > 1 {
+			text += ", read by " + own[1].Describe(serverfile.OpCounter)
+		}
+		if exceeds(name, serverfile.OpWrite) || len(own) > 1 && exceeds(serverfile.OpCounter, serverfile.OpRead) {
+			found.Notef("client: not using %s: a node answers without its peers; to have that checked, add it under client",
+				text)
+			continue
+		}
+		for _, guess := range own {
+			found.ClientKeys = append(found.ClientKeys, guess.JSON())
+		}
+		used = append(used, text)
+	}
+	if used != nil {
+		found.Notef("client: also using %s", strings.Join(used, "; "))
+	}
+}

@@ -1,0 +1,257 @@
+package guess
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+
+	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/trial"
+	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/model/capability"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+)
+
+// optional is an operation that shows the bugs of a state machine, and that a client need not have.
+type optional struct {
+	op   kv.Op
+	have capability.Capability
+}
+
+func optionals() []optional {
+	return []optional{
+		{kv.Delete, capability.Deletes}, {kv.Increment, capability.Increments}, {kv.Append, capability.Appends},
+	}
+}
+
+func optionalOperations(c *serverfile.Client) (have capability.Capability) {
+	for _, o := range optionals() {
+		if c.Declares(serverclient.OperationOf(o.op)) > 0 {
+			have |= o.have
+		}
+	}
+	return have
+}
+
+// operationTrial tests the operations of a client by their effects. It is a trial of its own, because a guessed request
+// may do anything to the cluster.
+type operationTrial struct {
+	ctx   context.Context
+	desc  *server.Description
+	trial *trial.Trial
+	// client includes the guesses that have passed their tests.
+	client *server.Client
+	// writer is the node that last took a write.
+	writer raft.NodeID
+}
+
+const operationsPhase = "trying the client's operations"
+
+// Operations tests the optional operations of a server's client, and adds those that it can guess to the profile.
+func Operations(ctx context.Context, desc *server.Description, found server.Profile) (server.Profile, error) {
+	generated, _ := desc.Monitored()
+	if generated { // its client is correct, so a wrong answer is for the scenarios to report
+		found.Operations |= optionalOperations(&desc.File().Client)
+		return found, nil
+	}
+	t, err := trial.New(ctx, desc, found, trial.Options{})
+	if err != nil {
+		return found, err
+	}
+	o := &operationTrial{ctx: ctx, desc: desc, trial: t, client: t.Cluster().Client()}
+	defer func() { o.trial.Close() }()
+	client := o.client.Spec()
+	// A workload of commands has data of its own, and etcd's API has a workload.
+	guesses := client.Kind() != "" && !client.WriteOnly() && !desc.HasWorkload() && client.Etcd == nil
+	if client.Guess != nil {
+		guesses = *client.Guess && client.Kind() != "" && !found.WritesOnlyAccepted
+	}
+	if !guesses && optionalOperations(client) == 0 || !t.AwaitService(operationsPhase) {
+		return found, ctx.Err()
+	}
+	if err := o.verifyDeclared(); err != nil && ctx.Err() == nil {
+		return found, err
+	}
+	if guesses {
+		routes := Routes(desc)
+		if !client.WriteOnly() || o.addRead(&found, routes) {
+			o.addOptionals(&found, routes)
+		}
+	}
+	if ctx.Err() != nil {
+		return found, o.trial.Interrupted()
+	}
+	completed, err := desc.Client(found)
+	if err == nil && !completed.Spec().WriteOnly() {
+		found.Operations |= capability.Reads | optionalOperations(completed.Spec())
+	}
+	return found, err
+}
+
+// errUnavailable ends a test for a reason that has nothing to do with its operation.
+var errUnavailable = errors.New("the cluster does not serve reads and writes")
+
+// declined is a request that the client has not taken for a success.
+type declined struct{ *trial.Exchange }
+
+func (d declined) Error() string { return fmt.Sprintf("a %v fails: %v", d.Request.Op, d.Err) }
+
+func (o *operationTrial) start(s *server.Client, id raft.NodeID, op kv.Op, key string) *trial.Exchange {
+	id = cmp.Or(id, o.trial.Leader(), 1) // there is no writer before the first write
+	q := kv.Request{Op: op, Key: key}
+	if op == kv.Put || op == kv.Append {
+		q.Value = o.trial.NewWrite().Value
+	}
+	return o.trial.Start(s, o.trial.Cluster().Node(id), 0, q)
+}
+
+func (o *operationTrial) call(s *server.Client, id raft.NodeID, op kv.Op, key string) *trial.Exchange {
+	e := o.start(s, id, op, key)
+	o.trial.Within(max(trial.RequestTimeout, o.trial.ReplicationTime()), e.Answered)
+	return e
+}
+
+// newKey returns a key that no request has named. It is a counter for an increment.
+func (o *operationTrial) newKey(op kv.Op) string {
+	const firstKey = 10 // beyond those of the trial's client
+	number := strconv.FormatInt(firstKey+o.trial.Cluster().Number(), 10)
+	if op == kv.Increment {
+		return capability.CounterPrefix + number
+	}
+	return "k" + number
+}
+
+// put writes a new value at whichever node takes it.
+func (o *operationTrial) put(key string) (value string, err error) {
+	t := o.trial
+	for end := t.World().Now() + trial.MeasureLimit; t.World().Now() < end; {
+		o.writer = cmp.Or(o.writer, t.Leader(), 1)
+		e := o.call(o.client, o.writer, kv.Put, key)
+		if e.Accepted() {
+			return e.Request.Value, nil
+		}
+		if !t.RunFor(trial.StartupPoll) {
+			break
+		}
+		o.writer = o.writer%t.Size() + 1
+	}
+	return "", errUnavailable
+}
+
+// expect returns an error unless a key comes to hold a value. A read may lag behind a write.
+func (o *operationTrial) expect(s *server.Client, key, want string) error {
+	holds := func(e *trial.Exchange) bool {
+		return e.Accepted() && (e.Result.Value == want || capability.IsCounter(key) && e.Result.Value == "" && want == "0")
+	}
+	e := o.call(s, o.writer, kv.Get, key)
+	if !holds(e) && o.trial.RunFor(o.trial.ReplicationTime()) {
+		e = o.call(s, o.writer, kv.Get, key)
+	}
+	switch {
+	case !e.Accepted():
+		return fmt.Errorf("the read of %s then fails: %w", key, e.Err)
+	case !holds(e):
+		return fmt.Errorf("%s then holds %.100q instead of %q", key, e.Result.Value, want)
+	}
+	return nil
+}
+
+// change sends an operation to a node, and verifies its effect on a key that holds a value. It returns the new value.
+func (o *operationTrial) change(s *server.Client, id raft.NodeID, op kv.Op, key, value string) (string, error) {
+	e := o.call(s, id, op, key)
+	switch {
+	case !e.Accepted():
+		return value, declined{e}
+	case op == kv.Delete:
+		value = ""
+	case op == kv.Append:
+		value += e.Request.Value
+	default:
+		count, err := strconv.Atoi(cmp.Or(value, "0"))
+		if err != nil {
+			return value, err
+		}
+		value = strconv.Itoa(count + 1)
+	}
+	if err := o.expect(s, key, value); err != nil {
+		return value, fmt.Errorf("it succeeds at %v, but %w", id, err)
+	}
+	return value, nil
+}
+
+// verify returns an error unless an optional operation does what the history assumes, to its own key alone, at every
+// node that accepts it.
+func (o *operationTrial) verify(s *server.Client, op kv.Op) error {
+	key, bystander, value := o.newKey(op), o.newKey(kv.Put), ""
+	untouched, err := o.put(bystander)
+	if err != nil {
+		return err
+	}
+	if op == kv.Increment {
+		bystander, untouched = o.newKey(op), "0"
+	}
+	for i, id := range append([]raft.NodeID{o.writer, o.writer}, o.followers()...) {
+		if op == kv.Delete || op == kv.Append && i == 1 {
+			if value, err = o.put(key); err != nil {
+				return err
+			}
+		}
+		value, err = o.change(s, id, op, key, value)
+		if refusal, ok := errors.AsType[declined](err); ok && id != o.writer {
+			if !refusal.Answered() { // it may still take effect
+				key, value = o.newKey(op), ""
+			}
+		} else if err != nil {
+			return err
+		}
+	}
+	if err := o.expect(s, bystander, untouched); err != nil {
+		return fmt.Errorf("it is sent for %s, but %w", key, err)
+	}
+	return nil
+}
+
+// followers returns the nodes other than the writer.
+func (o *operationTrial) followers() (ids []raft.NodeID) {
+	for id := raft.NodeID(1); id <= o.trial.Size(); id++ {
+		if id != o.writer {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// verifyDeclared returns an error if an optional operation of the server file does not work. A mistake in it would
+// otherwise look like a violation.
+func (o *operationTrial) verifyDeclared() error {
+	for _, optional := range optionals() {
+		line := o.client.Spec().Declares(serverclient.OperationOf(optional.op))
+		if line == 0 {
+			continue
+		}
+		err := o.verify(o.client, optional.op)
+		if f := o.trial.World().Failure(); f != nil {
+			output, cause := trial.ExplainFailure(f)
+			err = fmt.Errorf("%w%s", cause, output)
+		}
+		if err != nil && !errors.Is(err, errUnavailable) {
+			return o.trial.Broken(fmt.Errorf("the client's %v (line %d) does not work: %w", optional.op, line, err))
+		}
+	}
+	return nil
+}
+
+// DeclaredOperations returns the operations that the start-up check tries.
+func DeclaredOperations(c *serverfile.Client) capability.Capability {
+	switch {
+	case !c.Present():
+		return 0
+	case c.WriteOnly():
+		return capability.Writes
+	}
+	return capability.Writes | capability.Reads | capability.CAS | optionalOperations(c)
+}

@@ -1,0 +1,88 @@
+package server
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"raftsim/internal/hosts/server/tap"
+	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/model/capability"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// Profile is everything that the start-up check learns. It is cached as JSON, so whatever later runs need must be
+// exported data.
+type Profile struct {
+	// Operations are those that the client supports.
+	Operations capability.Capability
+	// ClientKeys holds the guesses that have passed their tests, as JSON objects that are added to the client in order.
+	ClientKeys []string
+	// Missing is [serverclient.Interpreter.Missing].
+	Missing string
+	// Refusals are added to client.unknown.
+	Refusals []serverclient.Refusal
+	// WritesOnlyAccepted is that of [capability.Set].
+	WritesOnlyAccepted bool
+	Timing             subject.Timing
+	// Protocol is nil if messages are not decoded, and WireOff then gives the reason.
+	Protocol *tap.Protocol
+	WireOff  string
+	Groups   GroupPlans
+	// OutdatedProtos lists the .proto files that do not match the traffic, although a copy does.
+	OutdatedProtos []string
+	// Digests is set if replicas can be compared.
+	Digests   bool
+	Landmarks []capability.Landmark
+	// UnknownSettings lists the environment variables that etcd has said it does not know.
+	UnknownSettings []string
+	// Ready is when the cluster first worked, and MaxLatency is [capability.Cluster].MaxLatency.
+	Ready, MaxLatency time.Duration
+	// BootCalls and CallsPerSecond are those of [capability.Cluster].
+	BootCalls, CallsPerSecond int64
+	// PollsClock is set if a program has polled the clock in the start-up check.
+	PollsClock bool
+	// SharedLocalhost is set if the nodes have found each other only with localhost: shared.
+	SharedLocalhost bool
+	Joins           JoinPlan
+	Bytecode        bytecode
+	// Apart is set for nodes that are not expected to join each other.
+	Apart bool
+	// Soloists lists the nodes that have led a cluster of their own before joining.
+	Soloists []raft.NodeID
+	// Summary describes the findings to the user.
+	Summary []string
+	// Details lists the lines of Summary that call for no action.
+	Details []string
+	// CutShort is set if the simulation stopped during the measurements. The cause may be a passing shortage on the real
+	// machine, so such findings are not cached.
+	CutShort bool
+
+	// Date, if set, replaces that of the server file. OutdatedProto is a .proto file that the trial has disproved.
+	Date          time.Time `json:"-"`
+	OutdatedProto string    `json:"-"`
+}
+
+// clone returns a copy to which a trial can add without changing the original.
+func (f *Profile) clone() *Profile {
+	c := *f
+	c.Summary, c.Details = slices.Clone(f.Summary), slices.Clone(f.Details)
+	c.UnknownSettings, c.Bytecode = slices.Clone(f.UnknownSettings), maps.Clone(f.Bytecode)
+	return &c
+}
+
+// Notef adds a line to the summary.
+func (f *Profile) Notef(format string, args ...any) {
+	f.Summary = append(slices.Clip(f.Summary), fmt.Sprintf(format, args...))
+}
+
+// Rounded keeps two significant digits, and at least a millisecond.
+func Rounded(d time.Duration) time.Duration {
+	unit := time.Millisecond
+	for d >= 100*unit {
+		unit *= 10
+	}
+	return max(d.Round(unit), time.Millisecond)
+}

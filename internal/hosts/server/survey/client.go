@@ -1,0 +1,53 @@
+package survey
+
+import (
+	"errors"
+
+	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/server/guess"
+	"raftsim/internal/hosts/server/trial"
+)
+
+// completeClient follows a start-up check that has passed. It looks for a write if the file has no client, tests the
+// optional operations, and looks for those that are missing.
+func (s *survey) completeClient(found server.Profile) (_ server.Profile, err error) {
+	client := &s.desc.File().Client
+	if !client.Present() && !client.None && !s.desc.HasWorkload() && found.Protocol != nil {
+		found, err = s.addWrite(found)
+		if err != nil {
+			return found, err
+		}
+	}
+	return guess.Operations(s.ctx, s.desc, found)
+}
+
+// addWrite looks for a write, and keeps it if the start-up check passes with it.
+func (s *survey) addWrite(without server.Profile) (server.Profile, error) {
+	write, advice, err := guess.Write(s.ctx, s.desc, without)
+	if write == nil {
+		if advice != "" {
+			without.Notef("%s", advice)
+		}
+		return without, err
+	}
+	found := declared(s.desc.File())
+	found.SharedLocalhost, found.OutdatedProtos = without.SharedLocalhost, without.OutdatedProtos
+	found.Joins, found.Soloists = without.Joins, without.Soloists
+	found.ClientKeys = []string{write.Incomplete().JSON()}
+	guessed, err := s.desc.Client(found)
+	if err == nil {
+		found.Operations = guess.DeclaredOperations(guessed.Spec())
+		found, err = s.check(found)
+	}
+	switch {
+	case s.ctx.Err() != nil:
+		return found, err
+	case err == nil && found.Protocol == nil:
+		err = errors.New(found.WireOff)
+	case err == nil:
+		found.Notef("%s", guess.DescribeWrite(write))
+		return found, nil
+	}
+	without.Notef("a request that seemed to append entries is not used: %s", trial.Disproof(err))
+	return without, nil
+}

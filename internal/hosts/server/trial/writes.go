@@ -1,0 +1,290 @@
+package trial
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/model/capability"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+)
+
+// This file tests the client's idea of success. Many servers answer "not the leader" with status 200. Taken for an
+// acknowledgement, that makes a correct server lose writes.
+
+const (
+	// RequestTimeout is the time within which a trial needs a response, unless two heartbeats take longer.
+	RequestTimeout = 3 * time.Second
+	// leaderWrites is enough to show which parts of a success vary, and how a leader sends a growing log.
+	leaderWrites = 3
+	// earlyWriteInterval separates the attempts to reach a node before the first election.
+	earlyWriteInterval = 20 * time.Millisecond
+	// missingKey is never written.
+	missingKey = "k2"
+)
+
+// Exchange is a request of a trial and its reply.
+type Exchange struct {
+	node    raft.NodeID
+	Request kv.Request
+	serverclient.Reply
+	// leaderless is set if no leader had sent a message when the reply came.
+	leaderless bool
+}
+
+// Accepted reports whether the client has taken a response for a definite result.
+func (e *Exchange) Accepted() bool { return e.Err == nil }
+
+// request starts a request of the server's own client at a node.
+func (d *Trial) request(id raft.NodeID, q kv.Request) *Exchange {
+	q.Session = 1 << 20 // beyond those of the trial's client
+	return d.Start(d.cluster.Client(), d.cluster.Node(id), 0, q)
+}
+
+// Start starts a request at a node, in a new session. port replaces the node's {port} unless it is 0. The result has an
+// error until the node replies.
+func (d *Trial) Start(c *server.Client, n *server.Node, port int, q kv.Request) *Exchange {
+	q.Session, q.Seq = q.Session+kv.SessionID(d.cluster.Number()), 1
+	e := &Exchange{node: n.ID, Request: q, Reply: serverclient.Reply{Err: errNoResponse}}
+	send := n.Sender(c, port)
+	d.world.At(d.world.Now(), func() { send(q, func(reply serverclient.Reply) { e.Reply = reply }) })
+	return e
+}
+
+// Ask is like [Trial.Start], for a request about a member.
+func (d *Trial) Ask(n *server.Node, r *server.MemberRequest, member raft.NodeID) *Exchange {
+	e := &Exchange{node: n.ID, Reply: serverclient.Reply{Err: errNoResponse}}
+	d.world.At(d.world.Now(), func() { n.Ask(r, member, func(reply serverclient.Reply) { e.Reply = reply }) })
+	return e
+}
+
+var errNoResponse = errors.New("no response")
+
+// Answered reports whether the node has replied.
+func (e *Exchange) Answered() bool { return !errors.Is(e.Err, errNoResponse) }
+
+// call makes a request at a node, and waits for the reply.
+func (d *Trial) call(id raft.NodeID, q kv.Request) *Exchange {
+	e := d.request(id, q)
+	d.Within(max(RequestTimeout, 2*d.heartbeat), e.Answered)
+	return e
+}
+
+// NewWrite returns a write of a value that no other request has.
+func (d *Trial) NewWrite() kv.Request {
+	return kv.Request{Op: kv.Put, Key: server.ProbeKey, Value: fmt.Sprintf("c2-%d", d.cluster.Number())}
+}
+
+// interpretsResponses reports whether the server file, rather than a protocol, decides what a response means.
+func (u *Trial) interpretsResponses() bool {
+	return u.file.Client.Kind() != ""
+}
+
+// writeEarly sends n1 a write as soon as it accepts connections, unless there is a leader by then. previous is the
+// latest attempt, or nil.
+func (u *Trial) writeEarly(previous *Exchange) {
+	u.world.At(u.world.Now()+earlyWriteInterval, func() {
+		switch {
+		case u.stopwatch.leader != raft.None || u.client.Done():
+		case previous != nil && previous.Answered() && !errors.Is(previous.Err, serverclient.ErrNotSent):
+		case previous != nil && !previous.Answered(), u.cluster.Node(1) == nil, len(u.cluster.Node(1).Listening()) == 0:
+			u.writeEarly(previous)
+		default:
+			u.writeEarly(u.request(1, u.NewWrite()))
+		}
+	})
+}
+
+// writeCheck compares the successes that the client reports with their effects.
+type writeCheck struct {
+	trial  *Trial
+	leader raft.NodeID
+	// successes holds the leader's responses by operation.
+	successes map[kv.Op][]*serverclient.Response
+	// latest is the value that the last effective write has stored.
+	latest string
+	// doubtful holds the requests that the client has accepted, and that have had no effect.
+	doubtful []*Exchange
+}
+
+// checkWrites writes at the leader and at each follower. It returns an error if the client takes a refusal for a
+// success, unless it only writes: it then learns the refusal, because no history depends on its having found them all.
+func (u *Trial) checkWrites() error {
+	c := &writeCheck{trial: u, leader: u.writer(), successes: map[kv.Op][]*serverclient.Response{}}
+	if c.leader == raft.None || !c.tryLeader() || !u.interpretsResponses() {
+		return nil
+	}
+	c.noteOnlyAccepted()
+	for _, e := range u.exchanges {
+		// Without an election, the first node may have been a leader that had no follower to send to.
+		if e.leaderless && e.Accepted() && e.Request.Op == kv.Put && u.stopwatch.lastCampaign > 0 {
+			c.doubtful = append(c.doubtful, e)
+		}
+	}
+	for id := raft.NodeID(1); int(id) <= u.file.StartupNodes(); id++ {
+		if id != c.leader {
+			c.tryFollower(id)
+		}
+	}
+	if u.world.Stopped() || u.ctx.Err() != nil {
+		return nil
+	}
+	return c.conclude()
+}
+
+// writer returns the node that is known to take writes, or [raft.None].
+func (u *Trial) writer() raft.NodeID {
+	switch {
+	case !u.interpretsResponses() && u.file.Client.Command == nil:
+		return raft.None
+	case u.undecoded() == nil:
+		return u.stopwatch.leader
+	case u.client.Have&capability.Reads != 0:
+		return u.exchanges[len(u.exchanges)-1].node // it has completed the trial
+	}
+	return raft.None
+}
+
+// tryLeader collects responses that mean success, and reports whether each write had a visible effect.
+func (c *writeCheck) tryLeader() bool {
+	for range leaderWrites {
+		e, effective := c.change(c.leader, c.trial.NewWrite())
+		if !effective {
+			return false
+		}
+		c.trial.writes++
+		c.keep(e)
+	}
+	if c.trial.client.Have&capability.Reads != 0 {
+		c.keep(c.trial.call(c.leader, kv.Request{Op: kv.Get, Key: server.ProbeKey}))
+		c.keep(c.trial.call(c.leader, kv.Request{Op: kv.Get, Key: missingKey}))
+	}
+	if c.trial.client.Have&capability.CAS != 0 {
+		for _, expect := range []string{"c2-0", c.latest} {
+			e, _ := c.change(c.leader, c.newCAS(expect))
+			c.keep(e)
+		}
+	}
+	return true
+}
+
+// noteOnlyAccepted finds out whether the leader answers writes with 202, which says that processing is not complete
+// (RFC 9110, section 15.3.3). A client that also reads declares a history, in which every success counts.
+func (c *writeCheck) noteOnlyAccepted() {
+	responses := c.successes[kv.Put]
+	completed := func(r *serverclient.Response) bool { return r.Status != http.StatusAccepted }
+	if c.trial.file.Client.WriteOnly() && len(responses) > 0 && !slices.ContainsFunc(responses, completed) {
+		c.trial.found.WritesOnlyAccepted = true
+		c.trial.found.Notef("the leader answers writes with 202 Accepted, so they are not assumed to be committed")
+	}
+}
+
+func (c *writeCheck) newCAS(expect string) kv.Request {
+	q := c.trial.NewWrite()
+	q.Op, q.Expect = kv.CAS, expect
+	return q
+}
+
+func (c *writeCheck) keep(e *Exchange) {
+	if e.Accepted() && e.Raw != nil {
+		c.successes[e.Request.Op] = append(c.successes[e.Request.Op], e.Raw)
+	}
+}
+
+// tryFollower sends a follower each operation. One that forwards its requests gives no cause for doubt.
+func (c *writeCheck) tryFollower(id raft.NodeID) {
+	e, effective := c.change(id, c.trial.NewWrite())
+	if e.Accepted() && !effective {
+		c.doubtful = append(c.doubtful, e)
+	}
+	if c.trial.client.Have&capability.Reads != 0 {
+		if e := c.trial.call(id, kv.Request{Op: kv.Get, Key: server.ProbeKey}); e.Accepted() && e.Result.Value != c.latest {
+			c.doubtful = append(c.doubtful, e)
+		}
+	}
+	if c.trial.client.Have&capability.CAS != 0 && !effective {
+		if e, effective := c.change(id, c.newCAS(c.latest)); e.Accepted() && !effective {
+			c.doubtful = append(c.doubtful, e)
+		}
+	}
+}
+
+// change sends a write or a cas, and reports whether the client has accepted the response and the request has had an
+// effect: a new entry on the wire, or a value that the leader returns. A leader may answer before either happens.
+func (c *writeCheck) change(id raft.NodeID, q kv.Request) (e *Exchange, effective bool) {
+	quiet := c.trial.awaitQuietLog()
+	before := len(c.trial.entries)
+	e = c.trial.call(id, q)
+	if !e.Accepted() {
+		return e, false
+	}
+	effective = c.trial.Within(c.trial.ReplicationTime(), func() bool { return quiet && len(c.trial.entries) > before })
+	if !effective && c.trial.client.Have&capability.Reads != 0 {
+		effective = c.trial.call(c.leader, kv.Request{Op: kv.Get, Key: q.Key}).Result.Value == q.Value
+	} else if !quiet {
+		effective = len(c.trial.entries) > before // the entry may be another's, but that accuses no response
+	}
+	if effective && (q.Op == kv.Put || e.Result.Swapped) {
+		c.latest = q.Value
+	}
+	return e, effective
+}
+
+// conclude describes the refusals among the doubtful responses. A response that equals a success is no refusal: the
+// server claims to have done something, and the scenarios check that claim.
+func (c *writeCheck) conclude() error {
+	var items, examples []string
+	var refusals []serverclient.Refusal
+	for _, e := range c.doubtful {
+		refusal, ok := c.distinguish(e)
+		if !ok && !e.leaderless && e.Request.Op == kv.Put {
+			c.trial.found.Notef("%s, as the leader does, but the write has no effect", e.describe())
+		}
+		if ok && !slices.Contains(refusals, refusal) {
+			refusals, items = append(refusals, refusal), append(items, refusal.String())
+			examples = append(examples, e.describe())
+		}
+	}
+	if refusals == nil {
+		return nil
+	}
+	line := "unknown: [" + strings.Join(items, ", ") + "]"
+	if !c.trial.file.Client.WriteOnly() {
+		return c.trial.errorf("the client of %s treats a refusal as a success:\n    %s\n"+
+			"The leader answers a write with %v. To treat such refusals as errors, add under client:\n    %s",
+			c.trial.file.Name.Text, strings.Join(examples, "\n    "), c.successes[kv.Put][0], line)
+	}
+	c.trial.found.Notef("%s, which is a refusal; assuming client: {%s}", examples[0], line)
+	return c.trial.cluster.SetRefusals(refusals)
+}
+
+func (c *writeCheck) distinguish(e *Exchange) (serverclient.Refusal, bool) {
+	s := serverclient.Successes{}
+	for _, op := range []kv.Op{kv.Put, kv.Get, kv.CAS} {
+		s.Others = append(s.Others, c.successes[op]...)
+	}
+	if e.Request.Op == kv.Put { // only writes were repeated, to show what varies
+		s.Alike = c.successes[kv.Put]
+	}
+	for _, p := range c.trial.file.Layout.All(c.trial.file.StartupNodes()) {
+		s.Names = append(s.Names, p.Names()...)
+	}
+	if e.Raw == nil || len(c.successes[e.Request.Op]) == 0 {
+		return serverclient.Refusal{}, false
+	}
+	return s.Distinguish(e.Raw)
+}
+
+func (e *Exchange) describe() string {
+	operation := map[kv.Op]string{kv.Put: "write", kv.Get: "read", kv.CAS: "cas"}[e.Request.Op]
+	if e.leaderless {
+		return fmt.Sprintf("before the first election, %v answers a %s with %v", e.node, operation, e.Raw)
+	}
+	return fmt.Sprintf("%v, a follower, answers a %s with %v", e.node, operation, e.Raw)
+}
