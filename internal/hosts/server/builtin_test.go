@@ -146,6 +146,7 @@ expect: [{replicas: identical}]
 
 func TestNATS(t *testing.T) {
 	t.Parallel()
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "/usr/sbin/nats-server", "--version")
 	o := open(t, "nats")
 	requireRepeatablePass(t, strings.Replace(slowPowerFailure(), "lost", "kept", 1), o)
@@ -156,6 +157,7 @@ func TestNATS(t *testing.T) {
 
 func TestPySyncObj(t *testing.T) {
 	t.Parallel()
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "/usr/bin/python3", "-c", "import pysyncobj")
 	requireBuiltinPass(t, "basic-election", open(t, "testdata/syncobj/syncobj.yaml"))
 }

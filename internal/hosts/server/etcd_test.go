@@ -30,6 +30,7 @@ expect: [{history: linearizable}, {replicas: identical}]
 
 func TestEtcdAPI(t *testing.T) {
 	t.Parallel()
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "etcd", "--version")
 	o := open(t, "etcd")
 	r := scenariotest.Play(t, everydayUse, o)

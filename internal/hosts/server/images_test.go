@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/linux/image"
 	"raftsim/internal/linux/image/imagetest"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/tier"
 )
 
 // useImages makes the images the only ones that a test finds, in a cache of its own.
@@ -147,6 +148,7 @@ services:
 }
 
 func TestNATSIsRecognizedInAnImage(t *testing.T) {
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "nats-server", "--version")
 	useImages(t, imagetest.Image{
 		Tags: []string{"queue:latest"}, Config: image.Config{Entrypoint: []string{"nats-server"}},

@@ -24,6 +24,7 @@ func TestEveryKeyTakesEffectOrIsReported(t *testing.T) {
 
 func TestConfigureReachesOneServerAtItsRestart(t *testing.T) {
 	t.Parallel()
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "etcd", "--version")
 	o := open(t, "etcd")
 	// Only a node without PreVote raises its term while it is cut off.

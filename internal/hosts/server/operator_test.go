@@ -250,6 +250,7 @@ timeline:
 
 func TestNATSReplicasAreCompared(t *testing.T) {
 	t.Parallel()
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "/usr/sbin/nats-server", "--version")
 	r := scenariotest.Play(t, `
 duration: 40s
@@ -264,6 +265,7 @@ expect: [{history: linearizable}, {replicas: identical}]
 // NATS has no stream, and so no digest, before the rule's first write.
 func TestReplicasAreComparedAfterARule(t *testing.T) {
 	t.Parallel()
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "/usr/sbin/nats-server", "--version")
 	r := scenariotest.Play(t, `
 origin: rules/heartbeats

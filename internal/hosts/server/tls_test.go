@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/tier"
 )
 
 // withCertificate puts a certificate that expires in a year beside a server file.
@@ -57,6 +58,7 @@ expect: [{always: safety}]
 // and the digest.
 func TestClientTLS(t *testing.T) {
 	t.Parallel()
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "etcd", "--version")
 	src, _ := serverfile.Builtin("etcd")
 	text := strings.NewReplacer("http://{ip}:2379", "https://{ip}:2379",
