@@ -35,6 +35,23 @@ jobs:
           job: ${{ matrix.name }}
       - run: .ci/run ${{ matrix.steps }}
 
+  # .ci/arm64 needs Debian's kernel and arm64 packages, and TestEtcdBugs needs Debian 12's etcd 3.4.23.
+  all:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0
+      - run: docker build -q -t raftsim-ci .github/debian
+      # The tests trace programs, mount loop devices, and start containers on the runner's Docker Engine. They reach
+      # those at localhost and mount files from /tmp into them, which a job's own container would not allow.
+      - run: >-
+          docker run --rm --init --privileged --network host -e CI
+          -v /var/run/docker.sock:/var/run/docker.sock -v /dev:/dev -v /tmp:/tmp -v "$PWD:/src" -w /src
+          raftsim-ci .ci/run all
+
   nightly:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     name: ${{ matrix.name }}
@@ -44,7 +61,6 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - {name: all, go: "1.26", command: .ci/run all}
           - {name: mutation, go: "1.26", command: make mutation}
           - {name: situations, go: "1.26", command: make situations}
           - {name: next-go, go: "1.27", command: .ci/run readme}
