@@ -37,6 +37,7 @@ type digested struct {
 	server operator.Server
 	// required is set if the replica has to catch up.
 	required, pending bool
+	askedAt           time.Duration
 	// seen lists the distinct digests in order. The last one was first reported at since, and most recently at until.
 	seen         []operator.Digest
 	since, until time.Duration
@@ -113,12 +114,14 @@ func agree(replicas []*digested) bool {
 	})
 }
 
+// ask requests the digests. It repeats an unanswered request, which may be waiting for an entry of a deposed leader,
+// and whose own deadline may exceed the bound of a cluster with short timeouts.
 func (c *digestCheck) ask() {
 	for _, d := range c.replicas {
-		if d.pending {
+		if d.pending && c.r.Now()-d.askedAt < 2*confirmRounds*c.round {
 			continue
 		}
-		d.pending = true
+		d.pending, d.askedAt = true, c.r.Now()
 		d.server.Digest(func(digest operator.Digest, err error) {
 			if d.pending, d.err = false, err; err != nil {
 				return

@@ -152,3 +152,18 @@ func TestStallIsNoDeadlock(t *testing.T) {
 	}
 	require.Contains(t, raftsim(t, 1, l.write(t, slices.Concat(slow, deadlock)...), stall), "has not returned for 4s")
 }
+
+// A leader adds an entry before it reports its digest. If it is deposed meanwhile, that request is never answered.
+func TestUnansweredDigestIsRequestedAgain(t *testing.T) {
+	tier.Require(t, tier.CI)
+	raftsim := buildCommand(t)
+	dir := layouts["6.5840"].write(t,
+		"time.Second / 2, electionMax: time.Second, heartbeat: borrowed()",
+		"time.Second / 20, electionMax: time.Second / 10, heartbeat: borrowed() / 10",
+		"if r.role == leader {\n\t\tr.appendCommand",
+		"if text := value.(string); r.role == leader && text[len(text)-4:] != \"none\" {\n\t\tr.appendCommand")
+	file := filepath.Join(t.TempDir(), "digest.yaml")
+	const text = "name: digest\nduration: 1s\nclients: {count: 1}\nexpect: [{replicas: identical}]\n"
+	require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+	raftsim(t, 0, dir, "run --seed 1 "+file)
+}
