@@ -56,6 +56,12 @@ func emptyRunOutcomes() map[string]string {
 		`downtime: "< 1h"`:                               "FFF?.",
 		`downtime: "< 1h", during: 2s..3s`:               "????.",
 		`latency: "< 1h", during: 2s..3s`:                "F???.",
+		`latency_p50: "< 1h", during: 2s..3s`:            "????.",
+		`latency_p99: "< 1h", during: 2s..3s`:            "F???.",
+		`latency_max: "< 1h", during: 2s..3s`:            "F???.",
+		`abandoned: "< 999"`:                             "?.??.",
+		`abandoned: "< 999", during: 2s..3s`:             "????.",
+		`first_leader: "< 1h"`:                           "F.F..",
 		`violates: election-safety`:                      "FFFFF",
 		`sometimes: snapshot-installed`:                  "nnnnn", // the command fails unless another seed reaches it
 		`audit: all`:                                     "...n.", // like a rule, it first restarts and heals all nodes
