@@ -94,6 +94,9 @@ func TestScenarios(t *testing.T) {
 	}
 	for _, f := range files {
 		t.Run(f.Short(), func(t *testing.T) {
+			if raftFailures.Enough() {
+				t.Skip("Raft has failed many tests already")
+			}
 			untilReached := *most > 0 && *oneSeed+*someSeeds == ""
 			runner.Run(t, testrun.Job{File: f, Seeds: seeds(t, f), UntilReached: untilReached, Digest: &raftFailures})
 		})

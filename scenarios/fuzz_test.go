@@ -19,8 +19,11 @@ func TestMain(m *testing.M) {
 	collector.Seldom()
 	code := m.Run()
 	if !raftFailures.Empty() {
-		fmt.Printf("\n%sThe tests after TestScenarios need a correct Raft, and run once it passes.\n",
-			raftFailures.Summary())
+		fmt.Print("\n", raftFailures.Summary())
+		if raftFailures.Enough() {
+			fmt.Println("After that many failures, the remaining scenarios were skipped; -v runs them all.")
+		}
+		fmt.Println("The tests after TestScenarios need a correct Raft, and run once it passes.")
 	}
 	os.Exit(code)
 }

@@ -28,7 +28,7 @@ func TestEditOfRaftLeadsToTheBug(t *testing.T) {
 		{
 			name: "commit beyond the verified entries", file: "follow.go", tier: tier.All,
 			old: "c.commit(min(a.Commit, match))", edited: "c.commit(min(a.Commit, c.log.last))",
-			rule: "commit",
+			rule: "in Raft, ",
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -43,6 +43,7 @@ func TestEditOfRaftLeadsToTheBug(t *testing.T) {
 			}
 			out := fail("..", "go test ./scenarios -short")
 			require.Regexp(t, `^--- FAIL: Test(Rules|Scenarios) `, out)
+			require.Less(t, strings.Count(out, "\n"), 150, "one bug must not flood the terminal")
 			require.NotContains(t, strings.ToLower(out), "fingerprint")
 			require.NotContains(t, out, "replay: raftsim ", "an installed raftsim lacks the edit")
 

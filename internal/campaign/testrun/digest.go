@@ -3,6 +3,7 @@ package testrun
 import (
 	"fmt"
 	"slices"
+	"testing"
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/failure"
@@ -18,6 +19,8 @@ type Digest struct {
 	tests map[string]bool
 }
 
+const enoughTests = 10
+
 // failureKind holds the failures with one check and code.
 type failureKind struct {
 	check, code string
@@ -27,7 +30,10 @@ type failureKind struct {
 }
 
 // add records a failure of a test. It returns the earlier test that had the same kind of failure, or "".
-func (d *Digest) add(test string, r *scenarios.Result, commands string) (earlier string) {
+// explain repeats the run, so it is called only for a new kind whose code names no rule.
+func (d *Digest) add(
+	test string, r *scenarios.Result, commands string, explain func() scenarios.Explanation,
+) (earlier string) {
 	if d.tests == nil {
 		d.tests = map[string]bool{}
 	}
@@ -36,15 +42,25 @@ func (d *Digest) add(test string, r *scenarios.Result, commands string) (earlier
 	if i := slices.IndexFunc(d.kinds, same); i >= 0 {
 		return d.kinds[i].test
 	}
-	d.kinds = append(d.kinds, &failureKind{
-		check: r.Property, code: r.Code, test: test, text: describe(r) + "\n" + commands,
-		namesBug: brokenRule(r) != "" || r.Stack != "",
-	})
+	k := &failureKind{check: r.Property, code: r.Code, test: test, text: describe(r), namesBug: true}
+	if brokenRule(r) == "" && r.Stack == "" {
+		x := explain()
+		k.namesBug = x.Rule != ""
+		if k.namesBug {
+			k.text += "\n  cause: " + x.Summary + "\n  broken rule: " + x.Rule
+		}
+	}
+	k.text += "\n" + commands
+	d.kinds = append(d.kinds, k)
 	return ""
 }
 
 // Empty reports whether no test has failed.
 func (d *Digest) Empty() bool { return len(d.kinds) == 0 }
+
+// Enough reports whether so many tests have failed that more would add nothing. A broken Raft can also make a scenario
+// very slow.
+func (d *Digest) Enough() bool { return len(d.tests) >= enoughTests && !testing.Verbose() }
 
 // Summary describes the failure to look into first, or returns "" if there is none. That is the earliest one that names
 // a broken rule or a line of code. A missed count or deadline is usually a consequence.

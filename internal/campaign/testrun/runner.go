@@ -84,7 +84,7 @@ func (r *Runner) Run(t *testing.T, job Job) {
 	}
 	batch.Report(logf, func(failed *scenarios.Result, text string) {
 		t.Fail() // even if -run filters out the subtest
-		if r.reportRepeat(t, job.Digest, failed) {
+		if r.reportRepeat(t, job, failed) {
 			return
 		}
 		t.Run(fmt.Sprintf("seed=%d", failed.Seed), func(t *testing.T) {
@@ -111,14 +111,19 @@ func (r *Runner) Run(t *testing.T, job Job) {
 	}
 }
 
-// reportRepeat adds a failure to a digest, which may be nil. If an earlier test had the same kind of failure, it prints
-// two lines and returns true. With -artifacts, every failure gets its full report.
-func (r *Runner) reportRepeat(t *testing.T, d *Digest, failed *scenarios.Result) bool {
-	if d == nil {
+// reportRepeat adds a failure to the job's digest, if it has one. If an earlier test had the same kind of failure, it
+// prints two lines and returns true. With -artifacts, every failure gets its full report.
+func (r *Runner) reportRepeat(t *testing.T, job Job, failed *scenarios.Result) bool {
+	if job.Digest == nil {
 		return false
 	}
 	commands := r.Commands(t, failed)
-	earlier := d.add(t.Name(), failed, commands)
+	earlier := job.Digest.add(t.Name(), failed, commands, func() scenarios.Explanation {
+		if r.deadline.passed() {
+			return scenarios.Explanation{}
+		}
+		return job.File.Explain(failed.Seed, scenarios.Options{Subject: r.Subject, Failure: failed.Selector})
+	})
 	if keep := flag.Lookup("test.artifacts"); earlier == "" || keep != nil && keep.Value.String() == "true" {
 		return false
 	}
