@@ -117,17 +117,27 @@ func (l *link) delay() time.Duration {
 	return l.least + time.Duration(l.latency.below(l.spread))
 }
 
-// tailDelay returns the extra delay of the next message, which is 0 unless it falls into the link's [Tail].
-func (l *link) tailDelay() time.Duration {
-	t := &l.spec.Tail
-	if t.Chance == 0 || !l.tail.happens(threshold(t.Chance)) {
+// tailDelay returns the extra delay of the next message, which is 0 unless it falls into one of the link's tails.
+func (l *link) tailDelay() (longest time.Duration) {
+	if l.layers == nil || len(l.layers.Tails) == 0 {
+		t := &l.spec.Tail
+		return l.drawTail(fault.Tail{PPM: t.Chance, Min: t.Delay.Min, Max: t.Delay.Max})
+	}
+	for _, t := range l.layers.Tails {
+		longest = max(longest, l.drawTail(t))
+	}
+	return longest
+}
+
+func (l *link) drawTail(t fault.Tail) time.Duration {
+	if t.PPM == 0 || !l.tail.happens(threshold(t.PPM)) {
 		return 0
 	}
-	if l.layers != nil {
-		fault.Credit(l.layers.Tails)
+	if t.Fault != nil {
+		t.Fault.Effects++
 	}
-	least := max(t.Delay.Min, 0)
-	return least + time.Duration(l.tail.below(uint64(max(t.Delay.Max, least)-least)+1))
+	least := max(t.Min, 0)
+	return least + time.Duration(l.tail.below(uint64(max(t.Max, least)-least)+1))
 }
 
 // carry decides when a message of some bytes sent now arrives, and in how many copies; none when it is

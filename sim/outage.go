@@ -34,7 +34,7 @@ func (w *World) crash(n *node) bool {
 	return true
 }
 
-// Restart schedules a boot of a stopped node at the current time, and ends the faults that keep it down or paused. It
+// Restart schedules a boot of a stopped node at the current time, and ends the faults that keep it down. It
 // returns false if the node is up, is already scheduled to boot, or does not exist.
 func (w *World) Restart(id raft.NodeID) bool {
 	if n := w.node(id); n != nil && n.process == nil {

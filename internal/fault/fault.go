@@ -74,7 +74,7 @@ type Fault struct {
 	Links []Link
 	// Selective is set if the fault applies to only some of the messages on its links.
 	Selective bool
-	// Bounded is set if the fault has a planned end. Only such a pause outlasts a crash.
+	// Bounded is set if the fault has a planned end. Only such a pause outlasts an explicit restart.
 	Bounded bool
 	// Start and End delimit the fault. End is set once the fault is no longer open, and equals Start for an
 	// instantaneous one. The End of a stall is known in advance, and has no event.

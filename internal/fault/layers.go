@@ -1,6 +1,9 @@
 package fault
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // Chance is something that may happen to a message.
 type Chance uint8
@@ -34,9 +37,21 @@ type Share struct {
 type Layers struct {
 	// Shares lists the values of each chance, oldest first.
 	Shares [chances][]Share
-	// Delays lists the faults that act on every message, and Tails those that act on the messages with an extra delay.
-	Delays, Tails []*Fault
+	// Delays lists the faults that act on every message.
+	Delays []*Fault
+	// Tails lists the extra delays. If there are any, they take the place of the link's own.
+	Tails []Tail
 }
+
+// Tail is an extra delay between Min and Max, for a share of the messages in parts per million.
+type Tail struct {
+	Fault    *Fault
+	PPM      uint32
+	Min, Max time.Duration
+}
+
+// Masked is the reason why a setting has had no effect beside another.
+const Masked = "a harsher fault applied at the same time"
 
 // Set adds the newest value of a chance.
 func (l *Layers) Set(c Chance, s Share) {
@@ -81,11 +96,16 @@ func (l *Layers) PPM(c Chance, selects func(Selection) bool) (ppm uint32) {
 	return ppm
 }
 
-// Hit counts a chance that has happened to a message as an effect of each fault that asks for it.
+// Hit counts a chance that has happened to a message as an effect of the faults that have decided its probability.
 func (l *Layers) Hit(c Chance, selects func(Selection) bool) {
+	highest := l.PPM(c, selects)
 	l.inForce(c, selects, func(s *Share) {
-		if s.Fault != nil && s.PPM > 0 {
+		switch {
+		case s.Fault == nil || s.PPM == 0:
+		case s.PPM == highest:
 			s.Fault.Effects++
+		default:
+			s.Fault.Futile = Masked
 		}
 	})
 }

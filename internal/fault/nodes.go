@@ -67,22 +67,22 @@ func (r *Record) Release(f *Fault, id raft.NodeID) bool {
 	return g.due && !r.Defer(id, g.condition)
 }
 
-// Restarted ends all claims on a node, because an explicit restart overrides them.
-func (r *Record) Restarted(id raft.NodeID) { r.drop(id, func(*grip) bool { return true }) }
+// Restarted ends the faults that keep a node down, because an explicit restart overrides them. It is also the only way
+// to end a pause without a planned end.
+func (r *Record) Restarted(id raft.NodeID) {
+	r.drop(id, func(g *grip) bool { return g.condition == Down || !g.fault.Bounded })
+}
 
 // Resumed ends all pauses of a node.
 func (r *Record) Resumed(id raft.NodeID) {
 	r.drop(id, func(g *grip) bool { return g.condition == Paused })
 }
 
-// Wiped ends the faults that would keep a node down for good, because a new machine replaces it.
-func (r *Record) Wiped(id raft.NodeID) {
-	r.drop(id, func(g *grip) bool { return g.condition == Down && !g.fault.Bounded })
-}
+// Wiped ends the faults that would keep a node down or paused for good, because a new machine replaces it.
+func (r *Record) Wiped(id raft.NodeID) { r.drop(id, func(g *grip) bool { return !g.fault.Bounded }) }
 
-// Stopped records the end of a node's process. A pause with a planned end also applies to the next one.
+// Stopped records the end of a node's process. A pause also applies to the next one.
 func (r *Record) Stopped(id raft.NodeID) {
-	r.drop(id, func(g *grip) bool { return g.condition == Paused && !g.fault.Bounded })
 	r.endStalls(id)
 	r.Occur(id, Stop)
 }

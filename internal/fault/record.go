@@ -26,11 +26,10 @@ type Record struct {
 // All returns the faults in the order in which they started. The caller must not modify the list.
 func (r *Record) All() []*Fault { return r.all }
 
-// ChangedSince reports whether a fault that has had an effect has started or ended after a time, or still keeps a
-// thread or a node waiting.
+// ChangedSince reports whether a fault that has had an effect has started or ended after a time, or still keeps a sync
+// waiting.
 func (r *Record) ChangedSince(t time.Duration) bool {
-	paused := slices.ContainsFunc(r.grips, func(g grip) bool { return g.condition == Paused })
-	return paused || slices.ContainsFunc(r.all, func(f *Fault) bool {
+	return slices.ContainsFunc(r.all, func(f *Fault) bool {
 		return f.Effects > 0 && (max(f.Start.At, f.End.At) > t || f.Open() && f.Kind == SyncStall)
 	})
 }

@@ -57,8 +57,8 @@ func TestChangedSince(t *testing.T) {
 	now = 2 * time.Second
 	r.Restarted(1)
 	require.True(t, r.ChangedSince(time.Second))
-	r.Keep(r.Open(&Fault{Nodes: []raft.NodeID{2}}), 2, Paused, true)
-	require.True(t, r.ChangedSince(time.Hour), "a paused node cannot advance")
+	r.Open(&Fault{Kind: SyncStall, Nodes: []raft.NodeID{2}, Effects: 1})
+	require.True(t, r.ChangedSince(time.Hour), "the node cannot advance")
 }
 
 func TestSharesCompose(t *testing.T) {

@@ -83,6 +83,10 @@ func pairActions() []PairAction {
 		{Text: "disk: {sync: LEVEL0ms}, on: NODE", applies: func(s *pairRun, id raft.NodeID, level int) bool {
 			return s.world.Disk(id).SyncLatency.Min >= tens(level)
 		}},
+		{Text: "disk: {crash: LEVEL00}, on: NODE", applies: func(s *pairRun, id raft.NodeID, level int) bool {
+			crashes := int(s.world.Disk(id).Crashes)
+			return crashes > 0 && crashes <= level*100
+		}},
 		{Text: "disk: full, on: NODE", applies: func(s *pairRun, id raft.NodeID, _ int) bool {
 			return s.world.Disk(id).Full
 		}},
@@ -92,7 +96,7 @@ func pairActions() []PairAction {
 				return f.Kind == "apply" && slices.Contains(f.Nodes, id)
 			})
 		}},
-		{Text: "restart: NODE", ends: "crash wipe stop upgrade pause"},
+		{Text: "restart: NODE", ends: "crash wipe stop upgrade"},
 		{Text: "heal: all", ends: "partition cut"},
 		{Text: "timeout: NODE"},
 		{Text: "join: NODE"},
@@ -224,7 +228,7 @@ func (s *pairRun) check(e, other *pairEntry) []string {
 		return []string{fmt.Sprintf("at %v, %s does not apply", now, e.Verb())}
 	case now > max(e.to, other.to) && !halted && applies:
 		return []string{fmt.Sprintf("at %v, %s still applies", now, e.Verb())}
-	case overridden && other.from > e.from && e.Verb() != "pause" && applies:
+	case overridden && other.from > e.from && applies:
 		return []string{fmt.Sprintf("at %v, %s applies although %s has ended it", now, e.Verb(), other.Verb())}
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/util/tier"
 )
 
 func TestEmbeddedServerFilesParse(t *testing.T) {
@@ -27,6 +28,7 @@ func TestEmbeddedServerFilesParse(t *testing.T) {
 }
 
 func TestRunCountsTheGuests(t *testing.T) {
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "/usr/bin/python3", "--version")
 	w := Workload{Name: "absent", needs: []string{"/no/such/file"}, install: "luck"}
 	_, err := w.Run(t.Context())

@@ -27,8 +27,8 @@ func TestOutlineOfAnInterruptionHasActivityStepAndFault(t *testing.T) {
 	f, err := scenarios.LoadFor(nil, "interrupt/transfer/start/isolate-target")
 	require.NoError(t, err)
 	text := outlineOf(t, f)
-	require.Regexp(t, `the activity transfer begins: .*\n.* at the step start, messages are held, except between `+
-		`.*\n.* is asked once to transfer its leadership`, text)
+	require.Regexp(t, `the activity transfer begins: .*\n.* at the step start, messages to and from n\d `+
+		`are held\n.* is asked once to transfer its leadership`, text)
 	require.NotContains(t, text, "clock")
 }
 

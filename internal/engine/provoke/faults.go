@@ -164,23 +164,33 @@ func (d *driver) splitFor(selected selector, groups ...[]raft.NodeID) {
 		})
 	}
 	previous := d.partition
-	d.partition = d.holdLinks(describeSplit(selected != nil, groups), apart, selected)
+	d.partition = d.holdLinks(d.describeSplit(selected != nil, groups), apart, selected)
 	d.undo(previous)
 }
 
-func describeSplit(selective bool, groups [][]raft.NodeID) string {
+// describeSplit names the nodes that a split isolates, or else its groups. It leaves out the nodes that have never run.
+func (d *driver) describeSplit(selective bool, groups [][]raft.NodeID) string {
 	messages := "messages"
 	if selective {
 		messages = "some messages"
 	}
 	var connected []string
-	for _, group := range groups {
-		if len(group) > 1 {
-			connected = append(connected, failure.List(group))
+	var alone []raft.NodeID
+	for _, n := range d.watch.Nodes() {
+		if n.Boot > 0 {
+			alone = append(alone, n.ID)
 		}
 	}
-	if len(connected) == 0 {
+	for _, group := range groups {
+		if len(group) > 1 {
+			connected, alone = append(connected, failure.List(group)), without(alone, group...)
+		}
+	}
+	switch {
+	case len(connected) == 0:
 		return messages + " between all nodes are held"
+	case len(connected) == 1 && len(alone) > 0:
+		return messages + " to and from " + failure.List(alone) + " are held"
 	}
 	return messages + " are held, except between " + strings.Join(connected, ", and between ")
 }

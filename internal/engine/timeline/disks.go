@@ -1,10 +1,13 @@
 package timeline
 
 import (
+	"slices"
+
 	"raftsim/internal/fault"
 	"raftsim/internal/linux/fileop"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
+	"raftsim/raft"
 	"raftsim/sim"
 )
 
@@ -81,13 +84,18 @@ func (t *timeline) setDisks(e *entry) {
 	}
 }
 
-// mendDisks ends a `disk` entry, and restarts the nodes that have halted because of it. A node whose disk is corrupt
-// halts again.
+// mendDisks ends a `disk` entry, and restarts the nodes that may have halted because of it. A node halts again if its
+// disk is corrupt, or if another fault affects it.
 func (t *timeline) mendDisks(e *entry) {
+	improved := slices.DeleteFunc(slices.Clone(e.nodes), func(id raft.NodeID) bool {
+		was, is := t.p.World.Disk(id), t.p.Disk(id)
+		same := was.Full == is.Full && was.FailSyncs == is.FailSyncs && was.Errors == is.Errors
+		return is.Failing() && (same || e.fault.Effects == 0)
+	})
 	t.setDisks(e)
 	t.endStall(e)
-	for _, id := range e.nodes {
-		if d := t.p.Disk(id); t.p.World.GaveUp(id) != nil && !d.Failing() {
+	for _, id := range improved {
+		if t.p.World.GaveUp(id) != nil {
 			t.p.World.Revive(id)
 		}
 	}

@@ -87,32 +87,38 @@ func (b *linkBuilder) addEntry(e *entry, c *script.NetworkChange, base *sim.Link
 		stack(e, &b.link.Latency, &b.latency, sim.Range(*c.Latency), base.Latency, longer)
 	}
 	if c.Tail != nil {
-		stack(e, &b.link.Tail, &b.layers.Tails, tail(*c.Tail), base.Tail, longerTail)
+		next := tail(*c.Tail)
+		combined, replaces := overlay(e, b.link.Tail, next, base.Tail, longerTail)
+		if replaces {
+			b.layers.Tails = nil
+		}
+		b.link.Tail = combined
+		b.layers.Tails = append(b.layers.Tails, fault.Tail{
+			Fault: &e.fault, PPM: next.Chance, Min: next.Delay.Min, Max: next.Delay.Max,
+		})
 	}
 	if c.Bandwidth != nil {
-		stack(e, &b.link.Bandwidth, &b.bandwidth, uint64(*c.Bandwidth), base.Bandwidth, narrower)
+		stack(e, &b.link.Bandwidth, &b.bandwidth, uint64(*c.Bandwidth), base.Bandwidth, lowerLimit)
 	}
 }
 
-// stack applies [overlay] to a setting, and updates the list of the faults behind it.
+// stack applies [overlay] to a setting, and updates the list of the faults that contribute to it.
 func stack[T comparable](e *entry, setting *T, faults *[]*fault.Fault, next, base T, harsher func(a, b T) T) {
 	value, replaces := overlay(e, *setting, next, base, harsher)
-	if replaces {
-		*faults = (*faults)[:0]
+	switch {
+	case replaces || value == next && value != *setting:
+		*faults = append((*faults)[:0], &e.fault)
+	case value != *setting || value == next:
+		*faults = append(*faults, &e.fault)
+	default:
+		e.fault.Futile = fault.Masked
 	}
-	*setting, *faults = value, append(*faults, &e.fault)
+	*setting = value
 }
 
+// longerTail returns a bound on two tails. Each still applies by itself; see [fault.Layers].
 func longerTail(a, b sim.Tail) sim.Tail {
 	return sim.Tail{Chance: max(a.Chance, b.Chance), Delay: longer(a.Delay, b.Delay)}
-}
-
-// narrower returns the lower bandwidth, where 0 is unlimited.
-func narrower(a, b uint64) uint64 {
-	if a == 0 || b == 0 {
-		return max(a, b)
-	}
-	return min(a, b)
 }
 
 // finish derives the link's chances from its layers.

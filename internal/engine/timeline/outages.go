@@ -14,6 +14,7 @@ import (
 
 func (t *timeline) crash(e *entry) {
 	w := t.p.World
+	e.fault.Futile = "its nodes were down anyway"
 	for _, id := range e.nodes {
 		if !w.Crash(id) && int(id) > t.p.Scenario.Cluster.Nodes && w.Boots(id) == 0 {
 			e.fault.Futile = fmt.Sprintf(
@@ -32,6 +33,7 @@ func (t *timeline) restartNodes(e *entry) {
 			e.fault.Effects++
 		}
 	}
+	e.fault.Futile = "its nodes were not down"
 }
 
 // revive boots a node that is down, or that is shutting down once it has, unless a fault keeps it down. It reports

@@ -20,8 +20,15 @@ func TestAddedFaultDoesNotHideAFailure(t *testing.T) {
 			"{during: 1s..3500ms, network: {loss: 100%, messages: AppendEntries}}",
 			"{during: 1200ms..3500ms, network: {loss: 10%, messages: AppendEntriesReply}}",
 		},
-		"lower loss":       {"{during: 1s..3500ms, network: {loss: 100%}}", "{during: 1200ms..3500ms, network: {loss: 1%}}"},
-		"earlier crash":    {"{during: 1900ms..3900ms, crash: [n1, n2, n3]}", "{during: 1s..2s, crash: n1}"},
+		"lower loss":    {"{during: 1s..3500ms, network: {loss: 100%}}", "{during: 1200ms..3500ms, network: {loss: 1%}}"},
+		"earlier crash": {"{during: 1900ms..3900ms, crash: [n1, n2, n3]}", "{during: 1s..2s, crash: n1}"},
+		"restart in a pause": {
+			"{during: 1s..3500ms, pause: [n1, n2, n3]}", "{at: 1100ms, crash: n1}, {at: 1200ms, restart: n1}",
+		},
+		"crash in a lasting pause": {"{at: 1s, pause: [n1, n2, n3]}", "{during: 1100ms..1200ms, crash: n1}"},
+		"rarer disk crashes": {
+			"{during: 1s..3500ms, disk: {crash: 1}}", "{during: 1100ms..3500ms, disk: {crash: 1000}}",
+		},
 		"shorter pause":    {"{during: 1s..3500ms, pause: [n1, n2, n3]}", "{during: 1100ms..1200ms, pause: n1}"},
 		"crash in a pause": {"{during: 1s..3500ms, pause: [n1, n2, n3]}", "{during: 1100ms..1200ms, crash: n1}"},
 	} {
@@ -29,8 +36,22 @@ func TestAddedFaultDoesNotHideAFailure(t *testing.T) {
 			for _, timeline := range []string{entries[0], entries[0] + ", " + entries[1]} {
 				r := scenariotest.Play(t, "duration: 4s\ncluster: {nodes: 5}\nclients: {count: 2}\ntimeline: ["+timeline+
 					"]\nexpect: [{downtime: '< 1500ms'}]", scenarios.Options{})
-				scenariotest.RequireViolation(t, r, "timing", "no write was acknowledged")
+				scenariotest.RequireViolation(t, r, "timing", "downtime < 1.5s")
 			}
+		})
+	}
+}
+
+func TestOverlapIsNoHarsherThanItsFaults(t *testing.T) {
+	for name, timeline := range map[string]string{
+		"tails": "{during: 1s..3s, network: {tail: {share: 100%, delay: 1ms}}}, " +
+			"{during: 1s..3s, network: {tail: {share: 0.001%, delay: 5s}}}",
+		"disk errors": "{during: 1s..1500ms, disk: full}, {during: 1s..3900ms, disk: {fail: rename}}",
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := scenariotest.Play(t, "duration: 4s\nclients: {count: 2, timeout: 200ms}\ntimeline: ["+timeline+
+				"]\nexpect: [{downtime: '< 1500ms'}]", scenarios.Options{})
+			require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 		})
 	}
 }
@@ -59,6 +80,12 @@ func TestNotExercisedFollowsEachFaultsOwnEffect(t *testing.T) {
 		},
 		"loss of a message that is sent": {
 			"network: {loss: 5%}\ntimeline: [{during: 1s..2s, network: {loss: 50%, messages: AppendEntries}}]", "",
+		},
+		"loss beside a higher one": {
+			"timeline: [{during: 1s..2s, network: {loss: 50%}}, {during: 1s..2s, network: {loss: 1%}}]", fault.Masked,
+		},
+		"latency beside a longer one": {
+			"timeline: [{during: 1s..2s, network: {latency: 30ms}}, {during: 1s..2s, network: {latency: 20ms}}]", fault.Masked,
 		},
 		"refused transfer":  {learner + "{at: 1s, transfer: n4}]", "the node is not a voter"},
 		"accepted transfer": {"timeline: [{at: 1s, transfer: follower}]", ""},

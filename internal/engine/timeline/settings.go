@@ -30,6 +30,14 @@ func longer(a, b sim.Range) sim.Range {
 	return sim.Range{Min: max(a.Min, b.Min), Max: max(a.Max, b.Max)}
 }
 
+// lowerLimit returns the lower of two limits, where 0 is unlimited.
+func lowerLimit[T ~uint16 | ~uint32 | ~uint64 | ~int](a, b T) T {
+	if a == 0 || b == 0 {
+		return max(a, b)
+	}
+	return min(a, b)
+}
+
 // furtherOff returns the drift that is further from true time, or else the later one.
 func furtherOff(a, b int64) int64 {
 	if max(a, -a) > max(b, -b) {
@@ -160,7 +168,9 @@ func (p *Play) Disk(id raft.NodeID) sim.Disk {
 		now.AnyOrder = now.AnyOrder || a.AnyOrder
 		now.FailSyncs = now.FailSyncs || a.FailSyncs
 		now.Errors |= a.Errors
-		now.Crashes = max(now.Crashes, a.Crashes)
+		if a.Crashes > 0 { // a lower bound on the syncs makes crashes more frequent
+			now.Crashes, _ = overlay(e, now.Crashes, a.Crashes, 0, lowerLimit)
+		}
 		now.Copied = now.Copied || a.Copied
 		if a.Unsynced != script.FateDrawn {
 			now.Unsynced = fates[a.Unsynced]

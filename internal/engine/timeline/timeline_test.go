@@ -93,7 +93,7 @@ timeline:
 expect: {always: safety}
 `, sim.EventCrash, sim.EventBoot)
 	require.Equal(t, []string{"1s n1 crashes", "2s n2 crashes", "3s n2 boots", "4s n2 crashes"}, lines)
-	require.Contains(t, strings.Join(r.NotExercised, "\n"), "crash: it had no effect")
+	require.Contains(t, strings.Join(r.NotExercised, "\n"), "crash: its nodes were down anyway")
 
 	lines, _ = faults(t, `
 duration: 5s

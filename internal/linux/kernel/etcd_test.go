@@ -19,6 +19,7 @@ import (
 
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/util/cputime"
+	"raftsim/internal/util/tier"
 )
 
 // startEtcd starts three members with default timers, and returns the leader.
@@ -71,9 +72,7 @@ func putAll(w *world, leader *node, count int) {
 }
 
 func TestEtcdIsDeterministic(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts etcd")
-	}
+	tier.Require(t, tier.CI)
 	checkDeterminism(t, func(w *world) { putAll(w, startEtcd(w), 20) })
 }
 

@@ -85,6 +85,6 @@ func TestReportOfARuleShowsItsFaults(t *testing.T) {
 	held := func(steps string) bool { return strings.Contains(steps, "are held") }
 	steps, page := reportOf(t, "rules/only-voters", withFlags(t, file, "-bug=learner-commits"), held)
 	require.Regexp(t, `n\d is asked once to make n4 a learner`, steps)
-	require.Regexp(t, `messages are held, except between n\d and n4`, steps)
+	require.Regexp(t, `messages to and from n\d and n\d are held`, steps)
 	require.Contains(t, page, "The nodes that have acknowledged entry")
 }

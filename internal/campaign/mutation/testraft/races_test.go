@@ -68,7 +68,7 @@ func TestStallsRevealRaces(t *testing.T) {
 		r, text := firstFailure(t, withFlags(t, file, "-option="+race), interruption.Stall, activity)
 		require.Equal(t, scenarios.Violation, r.Verdict, race)
 		require.Regexp(t, `a thread of n\d stalls for 4s before a lock in node\.`, text)
-		require.Regexp(t, `the fault stall interrupts the step \S+; messages are held, except between n\d and n\d`, text)
+		require.Regexp(t, `the fault stall interrupts the step \S+; messages to and from n\d are held`, text)
 	}
 }
 
