@@ -1,9 +1,10 @@
 package assess
 
 import (
-	"fmt"
 	"slices"
 	"strings"
+
+	"raftsim/internal/util/phrase"
 )
 
 // codeCounts counts runs by their failure, in the order of first occurrence.
@@ -31,11 +32,6 @@ func (c codeCounts) describe(format func(runs uint64) string) string {
 	return strings.Join(parts, "; ")
 }
 
-func count(n uint64, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}
+func count(n uint64, noun string) string { return phrase.Count(n, noun) }
 
 func countRuns(n uint64) string { return count(n, "run") }

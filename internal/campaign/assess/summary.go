@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -58,7 +59,7 @@ func (a *Assessment) RulesSummary() string {
 	case 1:
 		text += "; " + areas[0] + " was not tested"
 	case 2, 3:
-		text += "; " + strings.Join(areas[:len(areas)-1], ", ") + " and " + areas[len(areas)-1] + " were not tested"
+		text += "; " + phrase.And(areas) + " were not tested"
 	}
 	if skipped := a.SkippedStages(); len(skipped) > 0 {
 		text += "; not run: " + strings.Join(skipped, ", ")

@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
 )
 
@@ -53,7 +54,7 @@ func (e *Example) AddRun(situations, faults []string) {
 	if e.Situations == nil || situations == nil {
 		e.Situations = nil
 	} else {
-		e.Situations = appendNew(slices.Clip(e.Situations), situations...)
+		e.Situations = lists.AppendNew(slices.Clip(e.Situations), situations...)
 	}
 	e.Faults = slices.DeleteFunc(slices.Clone(e.Faults), func(f string) bool { return !slices.Contains(faults, f) })
 }
@@ -189,18 +190,9 @@ func combine(results []Result) Result {
 	for _, r := range results {
 		all.Known, all.Other = all.Known+r.Known, all.Other+r.Other
 		all.Needed, all.Runs, all.Provoked = all.Needed+r.Needed, all.Runs+r.Runs, all.Provoked+r.Provoked
-		all.Caveats = appendNew(all.Caveats, r.Caveats...)
+		all.Caveats = lists.AppendNew(all.Caveats, r.Caveats...)
 	}
 	return all
-}
-
-func appendNew(list []string, items ...string) []string {
-	for _, item := range items {
-		if !slices.Contains(list, item) {
-			list = append(list, item)
-		}
-	}
-	return list
 }
 
 // trial counts the runs of one example. It stops at the first that still fails.

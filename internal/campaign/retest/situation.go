@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
 )
 
@@ -100,7 +101,7 @@ func (t *trial) addEvidence(r *scenarios.Result) {
 		hides := slices.Contains(failure.Exemptions(), c) ||
 			c.Name == "stale-reads" && t.failure.Check == script.Linearizability
 		if hides && slices.Contains(r.Exemptions, c.Name) {
-			t.result.Caveats = appendNew(t.result.Caveats, fmt.Sprintf("runs %s (%s)", c.Effect, c.Name))
+			t.result.Caveats = lists.AppendNew(t.result.Caveats, fmt.Sprintf("runs %s (%s)", c.Effect, c.Name))
 		}
 	}
 }
@@ -116,7 +117,7 @@ func (t *trial) countSituations(r *scenarios.Result) {
 			t.arose[what]++
 		case requirement(r.Rules, what).Moot: // this run has shown that the build cannot have such a bug
 			t.arose[what]++
-			t.result.Caveats = appendNew(t.result.Caveats, "a situation cannot apply to this build: "+singular(what))
+			t.result.Caveats = lists.AppendNew(t.result.Caveats, "a situation cannot apply to this build: "+singular(what))
 		}
 		t.result.Provoked = min(t.result.Provoked, t.arose[what])
 	}

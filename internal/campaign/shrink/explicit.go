@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/lists"
 	"raftsim/raft"
 	"raftsim/scenarios"
 )
@@ -95,9 +96,7 @@ func (s *shrinker) explicitTimers() {
 		at := w.timers[i].at
 		var ids []raft.NodeID
 		for ; i < len(w.timers) && w.timers[i].at == at; i++ {
-			if !slices.Contains(ids, w.timers[i].node) {
-				ids = append(ids, w.timers[i].node)
-			}
+			ids = lists.AppendNew(ids, w.timers[i].node)
 		}
 		if at <= c.Duration {
 			c.Timeline = append(c.Timeline, script.Entry{

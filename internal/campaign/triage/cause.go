@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/signature"
+	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
 )
 
@@ -63,11 +64,7 @@ func SymptomOf(r *scenarios.Result) Symptom {
 			s.Faults = append(s.Faults, f.Kind)
 		}
 	}
-	for _, kind := range r.Requested {
-		if !slices.Contains(s.Faults, kind) {
-			s.Faults = append(s.Faults, kind)
-		}
-	}
+	s.Faults = lists.AppendNew(s.Faults, r.Requested...)
 	return s
 }
 

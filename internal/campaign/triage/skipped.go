@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftsim/internal/failure"
+	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
 )
 
@@ -26,11 +27,7 @@ func (c *SkippedChecks) Add(r *scenarios.Result) {
 	}
 	c.runs++
 	if !slices.Equal(c.checked, r.Checked) {
-		for _, name := range r.Checked {
-			if !slices.Contains(c.checked, name) {
-				c.checked = append(c.checked, name)
-			}
-		}
+		c.checked = lists.AppendNew(c.checked, r.Checked...)
 	}
 	for _, line := range r.NotJudged {
 		c.skipped[line]++

@@ -4,10 +4,11 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/model/noeffect"
+	"raftsim/internal/util/lists"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -70,9 +71,7 @@ func (u *Unexercised) Lines() (lines []string) {
 		}
 		group := topic{Note: t.Note, missed: t.missed}
 		group.Round = min(group.Round, 1)
-		if !slices.Contains(groups, group) {
-			groups = append(groups, group)
-		}
+		groups = lists.AppendNew(groups, group)
 		if t.Round > 0 {
 			rounds[group] = append(rounds[group], strconv.Itoa(t.Round+1))
 		}
@@ -109,7 +108,7 @@ func listRounds(numbers []string) string {
 	case n > most:
 		return fmt.Sprintf(", %d rounds", n)
 	default:
-		return ", rounds " + strings.Join(numbers[:n-1], ", ") + " and " + numbers[n-1]
+		return ", rounds " + phrase.And(numbers)
 	}
 }
 

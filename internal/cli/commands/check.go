@@ -16,6 +16,7 @@ import (
 	"raftsim/checker/formats"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/memory"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -257,7 +258,7 @@ func (c *checked) print(s Streams) {
 		s.Printf("%s\n", detail)
 	}
 	s.Printf("  %s, %d with unknown outcome; tier %s, %s\n",
-		Count(uint64(c.Ops), "operation"), c.OpsUnknown, c.Tier, Count(uint64(c.Steps), "step"))
+		phrase.Count(c.Ops, "operation"), c.OpsUnknown, c.Tier, phrase.Count(c.Steps, "step"))
 	if c.Watches > 0 {
 		s.Printf("  watches checked: %d\n", c.Watches)
 	}

@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/explain/where"
 	"raftsim/internal/linux/source"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -183,7 +184,7 @@ func writeCoverage(s Streams, p *source.Profile, file string) error {
 		s.Printf("  and %d more\n", more)
 	}
 	if others > 0 {
-		s.Printf("%s with other names never ran\n", Count(others, "function"))
+		s.Printf("%s with other names never ran\n", phrase.Count(others, "function"))
 	}
 	return nil
 }
@@ -197,7 +198,7 @@ func printCoverageLimits(s Streams, p *source.Profile) {
 	if missing := slices.DeleteFunc(names, isRegularFile); len(missing) > 0 {
 		s.Printf("warning: genhtml needs the source, but %d of %s cannot be found, such as %s; "+
 			"collect coverage in a directory that holds the source\n",
-			len(missing), Count(uint64(len(p.Files)), "file"), missing[0])
+			len(missing), phrase.Count(len(p.Files), "file"), missing[0])
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/abandon"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -94,7 +95,7 @@ func checkDeterminism(ctx context.Context, s Streams, jobs []scenarios.Job, tota
 		s.Printf("%s: incomplete, no difference so far\n", p.took(true))
 		return Exit(ExitInconclusive)
 	}
-	s.Printf("%s repeated, all identical event by event\n", Count(p.done, "run"))
+	s.Printf("%s repeated, all identical event by event\n", phrase.Count(p.done, "run"))
 	s.Sayf("%s\n", p.took(false))
 	if total == 0 {
 		return Exit(ExitNothingRan)

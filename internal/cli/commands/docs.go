@@ -3,6 +3,7 @@ package commands
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -138,7 +139,7 @@ func definingTables(all []reference.Topic) (tables []reference.Table) {
 
 // allWords returns the sorted words that lookUp knows.
 func allWords(d *dictionary, all []reference.Topic) []string {
-	words := append(d.words(), reference.FailureWords()...)
+	words := slices.AppendSeq(reference.FailureWords(), maps.Keys(d.meanings))
 	for _, topic := range all {
 		words = append(words, topic.Name)
 	}
@@ -205,7 +206,7 @@ func (d *dictionary) keys(schema any) {
 		}
 	case map[string]any:
 		properties, _ := schema["properties"].(map[string]any)
-		for _, key := range sortedKeys(properties) {
+		for _, key := range slices.Sorted(maps.Keys(properties)) {
 			if about, ok := properties[key].(map[string]any); ok {
 				if text, ok := about["description"].(string); ok {
 					if usual, ok := about["default"]; ok {
@@ -215,21 +216,12 @@ func (d *dictionary) keys(schema any) {
 				}
 			}
 		}
-		for _, key := range sortedKeys(schema) {
+		for _, key := range slices.Sorted(maps.Keys(schema)) {
 			if key != "configure" { // its keys are those of cluster
 				d.keys(schema[key])
 			}
 		}
 	}
-}
-
-func sortedKeys(m map[string]any) []string {
-	keys := make([]string, 0, len(m))
-	for key := range m {
-		keys = append(keys, key)
-	}
-	slices.Sort(keys)
-	return keys
 }
 
 // add takes in a meaning, unless it is known; one that says more takes the place of another.
@@ -244,15 +236,6 @@ func (d *dictionary) add(word, text string) {
 		}
 	}
 	d.meanings[word] = append(d.meanings[word], text)
-}
-
-func (d *dictionary) words() []string {
-	words := make([]string, 0, len(d.meanings))
-	for word := range d.meanings {
-		words = append(words, word)
-	}
-	slices.Sort(words)
-	return words
 }
 
 // whole finds a word that is not part of another.

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/library"
 	"raftsim/internal/model/signature"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -155,14 +156,14 @@ func (all *failures) libraryHint() string {
 func (all *failures) printLibraryBugs(s Streams, entry int) {
 	for _, g := range all.Groups {
 		if bug := library.Describe(&g.Failures[0].Fields); g.Known == entry && bug != nil {
-			s.Printf("%s; %s: %s\n  replay: %s\n", bug[0], g.Title(), Count(g.Count, "run"), s.stored(g.Failures[0].Replay))
+			s.Printf("%s; %s: %s\n  replay: %s\n", bug[0], g.Title(), phrase.Count(g.Count, "run"), s.stored(g.Failures[0].Replay))
 		}
 	}
 }
 
 func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 	example := &g.Failures[0]
-	s.Printf("%s: %s\n", s.paint(verdictColor(scenarios.Verdict(g.Verdict)), g.Title()), Count(g.Count, "run"))
+	s.Printf("%s: %s\n", s.paint(verdictColor(scenarios.Verdict(g.Verdict)), g.Title()), phrase.Count(g.Count, "run"))
 	s.Printf("  %s\n", strings.TrimPrefix(example.Line, g.Property+": "))
 	if example.Stack != "" && s.brevity < mergeFailures {
 		s.Printf("%s\n", indented(indented(signature.ShortStack(example.Stack))))
@@ -236,7 +237,7 @@ func (all *failures) printKnown(s Streams) {
 			unseen = append(unseen, strconv.Itoa(e.Line))
 			continue
 		}
-		s.Printf("known (%s:%d), %s: %s: %s\n  replay: %s\n", all.known.Path, e.Line, Count(count, "run"),
+		s.Printf("known (%s:%d), %s: %s: %s\n  replay: %s\n", all.known.Path, e.Line, phrase.Count(count, "run"),
 			e.Check, e.Title(), s.stored(replay))
 	}
 	if len(unseen) > 0 {

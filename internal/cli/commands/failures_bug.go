@@ -1,12 +1,12 @@
 package commands
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/explain/words"
+	"raftsim/internal/util/lists"
+	"raftsim/internal/util/phrase"
 	"raftsim/internal/util/printable"
 )
 
@@ -17,12 +17,12 @@ const maxLostFiles = 4
 func (all *failures) printBug(s Streams, bug *fuzz.Bug) {
 	inLibrary := bug.Groups[0].Failures[0].Fields.LibraryBug != ""
 	if len(bug.Groups) > 1 && !inLibrary || len(bug.LostFiles) > 0 {
-		s.Printf("the rule behind %s: %s\n", Count(bug.Count, "failure"), words.Sentence(bug.Rule))
+		s.Printf("the rule behind %s: %s\n", phrase.Count(bug.Count, "failure"), words.Sentence(bug.Rule))
 	}
 	if files := bug.LostFiles; len(files) > 0 {
 		list := strings.Join(files[:min(len(files), maxLostFiles)], ", ")
 		if more := len(files) - maxLostFiles; more > 0 {
-			list += " and " + Count(uint64(more), "other file")
+			list += " and " + phrase.Count(more, "other file")
 		}
 		s.Printf("  power failures lost unsynced changes to %s; runs repeated without that loss do not fail this way\n",
 			printable.Line(list))
@@ -34,7 +34,7 @@ func (all *failures) printBug(s Streams, bug *fuzz.Bug) {
 	}
 	for _, g := range bug.Groups[1:] {
 		example := &g.Failures[0]
-		s.Printf("  also as %s: %s\n", g.Title(), Count(g.Count, "run"))
+		s.Printf("  also as %s: %s\n", g.Title(), phrase.Count(g.Count, "run"))
 		s.Printf("    %s\n", strings.TrimPrefix(example.Line, g.Property+": "))
 		s.Printf("    replay: %s\n", s.stored(example.Replay))
 		if why := all.known.NearMiss(symptomOf(example)); why != "" {
@@ -53,7 +53,7 @@ func printOtherBugs(s Streams, bugs []fuzz.Bug) {
 	for _, bug := range bugs {
 		groups = append(groups, bug.Groups...)
 	}
-	s.Printf("%s: %s\n", Count(uint64(len(groups)), "other failure"), nameGroups(groups))
+	s.Printf("%s: %s\n", phrase.Count(len(groups), "other failure"), nameGroups(groups))
 }
 
 // nameKnown names the known failures that occurred.
@@ -77,12 +77,7 @@ func nameGroups(groups []*fuzz.Group) string {
 		if g.Failures[0].Fields.LibraryBug != "" {
 			name += " (in the Raft library)"
 		}
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
+		names = lists.AppendNew(names, name)
 	}
-	if len(names) > maxNamed {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNamed], ", "), len(names)-maxNamed)
-	}
-	return strings.Join(names, ", ")
+	return phrase.First(names, maxNamed)
 }

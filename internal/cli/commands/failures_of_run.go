@@ -4,6 +4,7 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/signature"
+	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
 
@@ -57,7 +58,7 @@ func (s Streams) recordOf(r *scenarios.Result, m *mutantFlag, known *triage.Know
 func describeOthers(s Streams, r *scenarios.Result) {
 	for _, other := range r.Split()[1:] {
 		s.Printf("  also: %s\n", other.Line())
-		s.Printf("    --failure %s explains it\n", ShellWord(other.ID))
+		s.Printf("    --failure %s explains it\n", cmdline.Quote(other.ID))
 	}
 }
 

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/generate/faultmodel"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -54,7 +54,7 @@ func (f *faultFlags) applicable(s Streams, files []scenarios.File) ([]scenarios.
 		kept = append(kept, file)
 	}
 	for _, reason := range slices.Sorted(maps.Keys(skipped)) {
-		s.Sayf("skipped %s: %s\n", firstNames(skipped[reason]), reason)
+		s.Sayf("skipped %s: %s\n", phrase.First(skipped[reason], 2), reason)
 	}
 	if len(kept) == 0 {
 		return nil, nil, errors.New("nothing to run: every scenario was skipped")
@@ -74,13 +74,4 @@ func skipReason(file scenarios.File, under *subject.Subject, selection faultmode
 		under = &chosen
 	}
 	return file.Skip(under)
-}
-
-// firstNames abbreviates a list of scenario names to fit on one line.
-func firstNames(names []string) string {
-	const shown = 2
-	if len(names) <= shown {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
 }

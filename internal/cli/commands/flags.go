@@ -8,12 +8,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-
-	"raftsim/internal/util/clihelp"
 )
-
-// Quoted quotes a flag's value for an error message if necessary.
-func Quoted(value string) string { return clihelp.Quoted(value) }
 
 // Optional is a flag's value that may not have been given, and at most once.
 type Optional[T any] struct {

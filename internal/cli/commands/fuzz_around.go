@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
 
@@ -22,7 +23,7 @@ func (f *fuzzFlags) takeScenario(ctx context.Context, s Streams, args []string, 
 		return errors.New("--strategy generates its own scenarios; give either a scenario or --strategy")
 	case f.nodes.Given:
 		return fmt.Errorf("the scenario sets the cluster size; to change it, fuzz %s",
-			ShellWord(fmt.Sprintf("%s@cluster.nodes=%d", args[0], f.nodes.Value)))
+			cmdline.Quote(fmt.Sprintf("%s@cluster.nodes=%d", args[0], f.nodes.Value)))
 	}
 	file, err := LoadOne(s, args[0])
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/abandon"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -68,7 +69,7 @@ func (c *campaign) start(s Streams) error {
 		if err != nil {
 			return err
 		}
-		s.Sayf("resuming %s after %s\n", path, Count(c.runs, "run"))
+		s.Sayf("resuming %s after %s\n", path, phrase.Count(c.runs, "run"))
 		if header.Source != Source() {
 			s.Sayf("%s was started by another build, %s; its runs still count but are not repeated\n", path, header.Source)
 		}
@@ -199,7 +200,7 @@ func (c *campaign) reached() string {
 func (c *campaign) text() string {
 	rate := float64(c.runs-c.before.Runs) / max(c.f.now().Sub(c.begun).Seconds(), 1e-9)
 	return fmt.Sprintf("fuzz %s: %s, %s%s%s",
-		c.f.strategy, Count(c.runs, "run"), Count(c.newFailures, "failure"), c.reached(), rateClause(rate))
+		c.f.strategy, phrase.Count(c.runs, "run"), phrase.Count(c.newFailures, "failure"), c.reached(), rateClause(rate))
 }
 
 // rateClause formats runs per second in a unit in which they do not round to zero. It is empty before the first run.
@@ -236,7 +237,7 @@ func (c *campaign) end(ctx context.Context, seedsRemain bool) error {
 		ended = fuzz.Interrupted
 	}
 	unwritten := cmp.Or(c.err, c.log.End(ended))
-	runs := fmt.Sprintf("%s in %.1fs%s", Count(c.runs, "run"), c.f.now().Sub(c.begun).Seconds(), c.reached())
+	runs := fmt.Sprintf("%s in %.1fs%s", phrase.Count(c.runs, "run"), c.f.now().Sub(c.begun).Seconds(), c.reached())
 	if interrupted {
 		runs = "interrupted after " + runs
 	}
@@ -256,11 +257,11 @@ func (c *campaign) end(ctx context.Context, seedsRemain bool) error {
 	}
 	if !interrupted && len(c.abandoned) > 0 {
 		out.Printf("abandoned %s still in progress after --time, such as: %s\n",
-			Count(uint64(len(c.abandoned)), "run"), c.abandoned[0])
+			phrase.Count(len(c.abandoned), "run"), c.abandoned[0])
 	}
 	if unsaved > 0 && (c.f.out.Given || c.f.resume.Given) {
 		out.Printf("the results file lacks %s that finished behind an abandoned run; --resume adds them\n",
-			Count(unsaved, "failure"))
+			phrase.Count(unsaved, "failure"))
 	}
 	code := c.failed.conclude(out, runs, interrupted)
 	if c.runs > c.before.Runs {
@@ -278,7 +279,7 @@ func (c *campaign) end(ctx context.Context, seedsRemain bool) error {
 
 // printSnapshots reports a campaign in which a server sent no snapshot. --coverage counts the runs that sent one.
 func (c *campaign) printSnapshots(s Streams) {
-	runs := Count(c.runs-c.before.Runs, "run")
+	runs := phrase.Count(c.runs-c.before.Runs, "run")
 	switch {
 	case !s.Subject.Capabilities().Has(capability.Operated | capability.WireElections):
 	case c.withSnapshots == 0:

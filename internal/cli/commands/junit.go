@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/model/rule"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -122,11 +123,11 @@ func writeJUnit(path string, s Streams, name string, r *fuzz.Report, unfinished 
 	name = s.Called() + " " + name
 	u := junitSuite{Name: name, Time: seconds(r.RunS), Warnings: strings.Join(warnings, "\n")}
 	passed := r.Runs - r.Violations - r.Inconclusive - r.Errors
-	output := strings.Join(append([]string{Count(passed, "run") + " passed"}, notes...), "\n")
+	output := strings.Join(append([]string{phrase.Count(passed, "run") + " passed"}, notes...), "\n")
 	// CI systems follow a test by its name, so the name has no count.
 	u.Cases = append(u.Cases, junitCase{Class: name, Name: "runs that passed", Time: seconds(r.RunS), Output: output})
 	for _, g := range r.Groups {
-		fault := &junitFault{Message: Count(g.Count, "run") + ": " + g.Failures[0].Line, Type: g.Property}
+		fault := &junitFault{Message: phrase.Count(g.Count, "run") + ": " + g.Failures[0].Line, Type: g.Property}
 		for _, f := range g.Failures {
 			fault.Text += f.Line + "\n  replay: " + f.Replay + "\n"
 			if f.Shrink != "" {
@@ -143,7 +144,7 @@ func writeJUnit(path string, s Streams, name string, r *fuzz.Report, unfinished 
 		u.Cases = append(u.Cases, c)
 	}
 	if unfinished || r.Runs == 0 {
-		u.addUnfinished("the campaign is incomplete after " + Count(r.Runs, "run"))
+		u.addUnfinished("the campaign is incomplete after " + phrase.Count(r.Runs, "run"))
 	}
 	return u.write(path)
 }
@@ -174,13 +175,13 @@ func (t *Table) junit(s Streams, m *mutantFlag, unreached []scenarios.Unreached)
 		if text != "" {
 			first, _, _ := strings.Cut(text, "\n")
 			failed := r.Runs - r.Verdicts[scenarios.Pass] - r.Verdicts[assess.KnownFailure]
-			message := fmt.Sprintf("%d of %s failed: %s", failed, Count(r.Runs, "run"), first)
+			message := fmt.Sprintf("%d of %s failed: %s", failed, phrase.Count(r.Runs, "run"), first)
 			if failed == 0 {
 				message = first
 			}
 			c.fault(worst, &junitFault{Message: message, Text: text})
 		} else if known := r.Verdicts[assess.KnownFailure]; known > 0 {
-			c.fault(assess.KnownFailure, &junitFault{Message: Count(known, "known failure") + " in " + Count(r.Runs, "run")})
+			c.fault(assess.KnownFailure, &junitFault{Message: phrase.Count(known, "known failure") + " in " + phrase.Count(r.Runs, "run")})
 		} else if reason := r.Untested(); reason != "" {
 			c.Skipped = &junitFault{Message: "not tested: " + reason}
 		}

@@ -14,6 +14,7 @@ import (
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -88,7 +89,7 @@ func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
 	if err != nil {
 		return err
 	}
-	reading := s.Busy("reading " + Count(uint64(len(paths)), "file"))
+	reading := s.Busy("reading " + phrase.Count(len(paths), "file"))
 	err = all.Read(paths)
 	reading()
 	if err != nil {
@@ -102,7 +103,7 @@ func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
 	out := s.ForReport(false)
 	all.print(out)
 	unfinished := len(all.Missing)+len(all.Unfinished) > 0
-	code := all.conclude(out, Count(uint64(all.Files), "file")+": "+Count(all.Runs, "run"), unfinished)
+	code := all.conclude(out, phrase.Count(uint64(all.Files), "file")+": "+phrase.Count(all.Runs, "run"), unfinished)
 	printGaps(out, &all.Report)
 	if f.out.Given {
 		err = writeFile(f.out.Value, func(w io.Writer) error { return writeFindings(w, &all.Report) })

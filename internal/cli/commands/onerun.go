@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/clihelp"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
@@ -81,7 +82,7 @@ func (r *oneRun) lacksFailure(s Streams, res *scenarios.Result) bool {
 func requireCheck(id string, others ...string) error {
 	check, _, _ := strings.Cut(id, "/")
 	if known := append(script.Properties(), others...); id != "" && !slices.Contains(known, check) {
-		return fmt.Errorf("--failure %s: unknown check; want one of %s", Quoted(check), strings.Join(known, ", "))
+		return fmt.Errorf("--failure %s: unknown check; want one of %s", clihelp.Quoted(check), strings.Join(known, ", "))
 	}
 	return nil
 }

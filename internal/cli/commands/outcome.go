@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftsim/internal/campaign/assess"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -31,7 +32,7 @@ func printOutcome(s Streams, runs string, virtual time.Duration, n map[scenarios
 		}
 	}
 	if n[unreachedState] > 0 {
-		parts = append(parts, s.paint(red, "but "+Count(n[unreachedState], "expected state")+" never occurred"))
+		parts = append(parts, s.paint(red, "but "+phrase.Count(n[unreachedState], "expected state")+" never occurred"))
 	}
 	allPassed := len(parts) == 1 && n[scenarios.Pass] > 0
 	switch {
@@ -101,9 +102,5 @@ func faultWords(faults []scenarios.Fault, most int) string {
 			words = append(words, fmt.Sprintf("%s %s", grouped(n), w.several))
 		}
 	}
-	words = words[:min(len(words), most)]
-	if last := len(words) - 1; last > 0 {
-		return strings.Join(words[:last], ", ") + " and " + words[last]
-	}
-	return strings.Join(words, "")
+	return phrase.And(words[:min(len(words), most)])
 }

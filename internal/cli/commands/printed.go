@@ -59,6 +59,3 @@ func (p program) message(text string) string {
 	}
 	return p.inProse(text)
 }
-
-// ShellWord quotes a word for a shell where that is needed.
-func ShellWord(word string) string { return cmdline.Quote(word) }

@@ -88,7 +88,7 @@ func thisProgram(name string) program {
 	// Whoever would not find the program by its name has to type what was typed: a path, or the name that it was built or linked under.
 	if arg := os.Args[0]; !strings.HasSuffix(baseOf(arg), ".test") {
 		if found, err := exec.LookPath(name); err != nil || !sameFile(found, exe) {
-			p.typed = ShellWord(arg)
+			p.typed = cmdline.Quote(arg)
 		}
 	}
 	return p
@@ -122,7 +122,7 @@ func goCommand(pkg, module, dir string) string {
 			if rel = filepath.ToSlash(rel); !strings.HasPrefix(rel, ".") {
 				rel = "./" + rel
 			}
-			return "go run " + ShellWord(rel)
+			return "go run " + cmdline.Quote(rel)
 		}
 	}
 	if slices.ContainsFunc(mod.Tool, func(t *modfile.Tool) bool { return t.Path == pkg }) {

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"time"
+
+	"raftsim/internal/util/phrase"
 )
 
 // slowRun is the age from which the progress line shows how long a run has taken.
@@ -37,7 +39,7 @@ func (p *progress) step(what string, bad bool) {
 }
 
 func (p *progress) text() string {
-	text := fmt.Sprintf("%d of %s", p.done, Count(p.total, "run"))
+	text := fmt.Sprintf("%d of %s", p.done, phrase.Count(p.total, "run"))
 	if p.bad > 0 {
 		text += fmt.Sprintf(", %d failed", p.bad)
 	}
@@ -59,9 +61,9 @@ func (p *progress) text() string {
 
 // took says how much was done, and in what time.
 func (p *progress) took(interrupted bool) string {
-	done := Count(p.done, "run")
+	done := phrase.Count(p.done, "run")
 	if p.done < p.total {
-		done = fmt.Sprintf("%d of %s", p.done, Count(p.total, "run"))
+		done = fmt.Sprintf("%d of %s", p.done, phrase.Count(p.total, "run"))
 	}
 	if interrupted {
 		done = "interrupted after " + done
@@ -73,21 +75,13 @@ func (p *progress) took(interrupted bool) string {
 func roughly(d time.Duration) string {
 	switch {
 	case d < 2*time.Minute:
-		return Count(uint64(d.Seconds()+0.5), "second")
+		return phrase.Count(uint64(d.Seconds()+0.5), "second")
 	case d < 2*time.Hour:
-		return Count(uint64(d.Minutes()+0.5), "minute")
+		return phrase.Count(uint64(d.Minutes()+0.5), "minute")
 	case d < 72*time.Hour:
-		return Count(uint64(d.Hours()+0.5), "hour")
+		return phrase.Count(uint64(d.Hours()+0.5), "hour")
 	}
-	return Count(uint64(d.Hours()/24+0.5), "day")
-}
-
-// Count writes a number and what it counts.
-func Count(n uint64, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
+	return phrase.Count(uint64(d.Hours()/24+0.5), "day")
 }
 
 // grouped writes a number with commas: "22,960".

@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/outline"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/phrase"
 	"raftsim/raft"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -333,15 +334,15 @@ func describe(s Streams, run *oneRun, r *scenarios.Result, explained bool) {
 	} else if r.Property != "" && !explained {
 		s.Printf("as expected, %s\n", r.Line())
 	}
-	counts := Count(r.Events, "event")
+	counts := phrase.Count(r.Events, "event")
 	if !r.CommitsUnknown {
-		counts += ", " + Count(r.Commits, "commit")
+		counts += ", " + phrase.Count(r.Commits, "commit")
 	}
 	if !r.ElectionsUnknown {
-		counts += fmt.Sprintf(", %s, term %d", Count(r.Elections, "election"), r.Term)
+		counts += fmt.Sprintf(", %s, term %d", phrase.Count(r.Elections, "election"), r.Term)
 	}
 	s.Printf("  %v of virtual time, %s\n", r.Virtual, counts)
-	s.Printf("  %s, %d with unknown outcome, fingerprint %016x\n", Count(r.Ops, "operation"), r.OpsUnknown, r.Fingerprint)
+	s.Printf("  %s, %d with unknown outcome, fingerprint %016x\n", phrase.Count(r.Ops, "operation"), r.OpsUnknown, r.Fingerprint)
 	printLegend(s, "  ", len(r.Services))
 	early := 0
 	var generated []string
@@ -358,7 +359,7 @@ func describe(s Streams, run *oneRun, r *scenarios.Result, explained bool) {
 	if n := uint64(len(generated)); n > 0 {
 		slices.Sort(generated)
 		actions := strings.Join(slices.Compact(generated), ", ")
-		s.Printf("  not exercised: %s (%s)\n", Count(n, "generated action"), actions)
+		s.Printf("  not exercised: %s (%s)\n", phrase.Count(n, "generated action"), actions)
 	}
 	printUnconfirmed(s, run.file, r)
 	var skipped triage.SkippedChecks

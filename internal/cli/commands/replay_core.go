@@ -14,6 +14,7 @@ import (
 
 	"raftsim/internal/explain/where"
 	"raftsim/internal/linux/source"
+	"raftsim/internal/util/clihelp"
 	"raftsim/internal/util/cmdline"
 	"raftsim/raft"
 	"raftsim/scenarios"
@@ -82,7 +83,7 @@ func (f *replayFlags) writeCore(s Streams, file scenarios.File, seed uint64) err
 		}
 	}
 	if d.node == raft.None {
-		return fmt.Errorf("--core: there is no node %s; name one as in n1=%s", Quoted(f.core.node), f.core.file.Value)
+		return fmt.Errorf("--core: there is no node %s; name one as in n1=%s", clihelp.Quoted(f.core.node), f.core.file.Value)
 	}
 	o := f.options
 	if !f.core.line.Given {

@@ -6,6 +6,7 @@ import (
 	"raftsim/internal/cli/outline"
 	"raftsim/internal/explain/report"
 	"raftsim/internal/explain/words"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -29,7 +30,7 @@ func explain(s Streams, again *scenarios.Replay, r *scenarios.Result) *scenarios
 	brief.Lines = report.MergeRepeats(x.Lines, r.Event)
 	s.Printf("%s\n", strings.TrimPrefix(brief.Text(), x.Summary))
 	s.Printf("%s omitted; --trace prints all, --step steps through them, --open shows the run in a browser\n",
-		Count(x.LeftOut, "other event"))
+		phrase.Count(x.LeftOut, "other event"))
 	return &x
 }
 

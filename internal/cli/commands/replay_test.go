@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/util/phrase"
 	"raftsim/raft"
 )
 
@@ -130,7 +131,7 @@ func TestReplayTrace(t *testing.T) {
 	for _, l := range events {
 		require.Regexp(t, `^#\d+ \S+ \S`, l)
 	}
-	require.Contains(t, summary, " "+Count(uint64(len(events)), "event")+",")
+	require.Contains(t, summary, " "+phrase.Count(len(events), "event")+",")
 	require.Regexp(t, `(?m)^#\d+ \S+ n\d receives AppendEntries from n\d \(by #\d+\)$`, got.out)
 }
 

@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/campaign/retest"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/util/cmdline"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -148,7 +149,7 @@ func retestAll(ctx context.Context, s Streams, paths []string, f *retestFlags) e
 	}
 	if len(saved) > 1 {
 		s.ForReport(f.json).Printf("\n%s: %d gone, %d still failing, %d inconclusive\n",
-			Count(uint64(len(saved)), "failure"), counts[retest.Gone], counts[retest.StillFails], counts[retest.Inconclusive])
+			phrase.Count(len(saved), "failure"), counts[retest.Gone], counts[retest.StillFails], counts[retest.Inconclusive])
 	}
 	switch {
 	case counts[retest.StillFails] > 0:
@@ -163,7 +164,7 @@ func retestAll(ctx context.Context, s Streams, paths []string, f *retestFlags) e
 func (f *retestFlags) selection() string {
 	switch {
 	case f.failure != "":
-		return " matches --failure " + ShellWord(f.failure)
+		return " matches --failure " + cmdline.Quote(f.failure)
 	case f.known.Given:
 		return " is new to --known"
 	}
@@ -218,7 +219,7 @@ func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) 
 		s.Printf("%s: %s\n  %s; the situation arose in %d\n", s.paint(green, string(r.Outcome)),
 			retestName(saved), r.Tally(), r.Provoked)
 		if saved.Rate.Known() {
-			s.Printf("  the old build failed %d of %s\n", saved.Rate.Failed, Count(saved.Rate.Runs, "run"))
+			s.Printf("  the old build failed %d of %s\n", saved.Rate.Failed, phrase.Count(saved.Rate.Runs, "run"))
 		} else {
 			s.Printf("  this covers a bug that fails at least 1 run in %d; --failed gives the old build's rate\n",
 				r.AssumedOneIn)

@@ -25,6 +25,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/clihelp"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
@@ -41,7 +42,7 @@ func (f *retestFlags) load(
 	}
 	if code != "" && check != script.Assertion && check != verdict.Determinism && failure.Lookup(check, code) == nil {
 		return nil, nil, fmt.Errorf("--failure %s: unknown code; raftsim docs %s lists the codes",
-			Quoted(f.failure), check)
+			clihelp.Quoted(f.failure), check)
 	}
 	paths, err = f.expand(s, paths)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/util/cmdline"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -35,7 +36,7 @@ func (t *Table) printRulesSummary(s Streams, took string, code Exit) {
 		summary = t.OtherFailures() + summary
 	}
 	if skipped := t.SkippedStages(); s.brevity > 0 && len(skipped) > 1 { // the table names them
-		summary = strings.Replace(summary, strings.Join(skipped, ", "), Count(uint64(len(skipped)), "stage"), 1)
+		summary = strings.Replace(summary, strings.Join(skipped, ", "), phrase.Count(len(skipped), "stage"), 1)
 	}
 	if s.brevity > 0 && code == ExitViolation && columnsOf(word+": "+summary) > screenColumns {
 		summary, _, _ = strings.Cut(summary, "; not run: ") // the table says so, and a failure claims no coverage

@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/clihelp"
 	"raftsim/scenarios"
 )
 
@@ -135,7 +136,7 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	}
 	if known := script.Properties(); f.options.Without != "" && !slices.Contains(known, f.options.Without) {
 		return fmt.Errorf("--without %s: unknown property; want one of %s",
-			Quoted(f.options.Without), strings.Join(known, ", "))
+			clihelp.Quoted(f.options.Without), strings.Join(known, ", "))
 	}
 	seeds, err := f.seeds.Pick(nil)
 	if err != nil {

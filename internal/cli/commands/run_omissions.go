@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"raftsim/internal/campaign/assess"
+	"raftsim/internal/util/phrase"
 )
 
 // namedFunctions is the number of functions that the report of a default run names.
@@ -32,5 +33,5 @@ func printOmissions(s Streams, a *assess.Record) {
 	}
 	names := slices.Concat(likely, others)
 	s.Printf("never ran: %d of %s, such as %s (--cover FILE has the lines)\n", len(names),
-		Count(uint64(a.Functions.Total), "function"), strings.Join(names[:min(len(names), namedFunctions)], ", "))
+		phrase.Count(a.Functions.Total, "function"), strings.Join(names[:min(len(names), namedFunctions)], ", "))
 }

@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -46,7 +47,7 @@ func (r *runner) Planned(runs uint64) { r.progress.Update(func() { r.progress.to
 
 func (r *runner) Reduced(seeds, usual uint64) {
 	r.s.Sayf("the nodes make %s system calls per second, so each scenario gets %s; for more, add --seeds 1..%d\n",
-		grouped(uint64(r.s.Subject.Capabilities().Cluster.CallsPerSecond)), Count(seeds, "seed"), usual)
+		grouped(uint64(r.s.Subject.Capabilities().Cluster.CallsPerSecond)), phrase.Count(seeds, "seed"), usual)
 }
 
 // Ran prints what should not wait for the report.

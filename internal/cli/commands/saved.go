@@ -38,7 +38,7 @@ func loadSaved(s Streams, name string) (scenarios.File, bool, error) {
 	switch {
 	case err != nil:
 	case saved.Verdict == "":
-		err = fmt.Errorf("%s has no failure with index %s; raftsim merge %s lists its failures", m[1], m[2], ShellWord(m[1]))
+		err = fmt.Errorf("%s has no failure with index %s; raftsim merge %s lists its failures", m[1], m[2], cmdline.Quote(m[1]))
 	case saved.Scenario == "":
 		useSaved(&saved)
 		err = fmt.Errorf("%s was saved by a release that kept only the seed; try %s", name, saved.Replay)

@@ -19,6 +19,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/abandon"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -179,7 +180,7 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 	p := s.Pulse(func() string { return text })
 	o.Each = func(runs uint64, entries int) {
 		p.Update(func() {
-			text = fmt.Sprintf("shrinking %s: %s, %s left", file.Scenario.Name, Count(runs, "run"), EntriesOf(entries))
+			text = fmt.Sprintf("shrinking %s: %s, %s left", file.Scenario.Name, phrase.Count(runs, "run"), EntriesOf(entries))
 		})
 	}
 	m, err := shrinkWithin(searching, file, seed, o)
@@ -209,8 +210,8 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 		s.Printf("%s", m.Format()) // it took long
 		return err
 	}
-	s.Sayf("%s, %s, after %s: %s\n", EntriesOf(len(m.Scenario.Timeline)), Count(uint64(m.Scenario.Cluster.Nodes), "node"),
-		Count(m.Runs, "run"), m.Result.Line())
+	s.Sayf("%s, %s, after %s: %s\n", EntriesOf(len(m.Scenario.Timeline)), phrase.Count(m.Scenario.Cluster.Nodes, "node"),
+		phrase.Count(m.Runs, "run"), m.Result.Line())
 	if f.out.Given {
 		m.Result.File = f.out.Value
 		s.SayVerbatimf("  replay: %s\n", s.ForUser(verdict.ReplayCommand(&m.Result))) // the file names its mutant

@@ -12,6 +12,7 @@ import (
 
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/sweep"
+	"raftsim/internal/util/clihelp"
 	"raftsim/scenarios"
 )
 
@@ -78,7 +79,7 @@ func (f *sweepFlags) plan(ctx context.Context, s Streams, path string) (*sweep.S
 	for _, text := range f.vary {
 		axis, err := sweep.ParseAxis(text)
 		if err != nil {
-			return nil, fmt.Errorf("--vary %s: %w", Quoted(text), err)
+			return nil, fmt.Errorf("--vary %s: %w", clihelp.Quoted(text), err)
 		}
 		axes = append(axes, axis)
 	}

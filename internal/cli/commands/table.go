@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/model/assertion"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -120,7 +121,7 @@ func (t *Table) Print(s Streams) {
 	}
 	PrintCells(s, rows)
 	if unplayed > 0 {
-		s.Sayf("%s of %d did not start\n", Count(uint64(unplayed), "scenario"), len(t.Rows))
+		s.Sayf("%s of %d did not start\n", phrase.Count(unplayed, "scenario"), len(t.Rows))
 	}
 }
 
@@ -211,7 +212,7 @@ func printUnchecked(s Streams, checks *triage.SkippedChecks) {
 func printCaveats(s Streams, checks *triage.SkippedChecks) {
 	warnings := checks.Warnings()
 	if s.brevity >= mergeBugs && len(warnings) > 1 {
-		warnings = []string{warnings[0] + "; and " + Count(uint64(len(warnings)-1), "other warning")}
+		warnings = []string{warnings[0] + "; and " + phrase.Count(len(warnings)-1, "other warning")}
 	}
 	for _, line := range warnings {
 		s.Printf("%s\n", line)

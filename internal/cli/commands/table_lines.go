@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/retest"
 	"raftsim/internal/model/rule"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -68,7 +69,7 @@ func mergePassed(lines []assess.Line, outcome, noun string) []assess.Line {
 	if len(names) < 2 {
 		return lines
 	}
-	merged := assess.Line{Title: Count(uint64(len(names)), noun), Outcome: outcome}
+	merged := assess.Line{Title: phrase.Count(len(names), noun), Outcome: outcome}
 	merged.Text = strings.Join(names, ", ")
 	if len(names) > maxNamed {
 		merged.Text = "all that are not listed below"
@@ -90,7 +91,7 @@ func mergeLines(lines []assess.Line, noun string, b brevity) (merged []assess.Li
 		case len(all) < 2:
 			merged = append(merged, l)
 		case !slices.ContainsFunc(merged, func(m assess.Line) bool { return m.Outcome == l.Outcome }):
-			title := Count(uint64(len(all)), noun)
+			title := phrase.Count(len(all), noun)
 			merged = append(merged, assess.Line{Title: title, Outcome: l.Outcome, Text: strings.Join(all, ", ")})
 		}
 	}
@@ -115,7 +116,7 @@ func shareLines(lines []assess.Line, noun string) (shared []assess.Line) {
 			}
 		}
 		if len(names) > 1 {
-			l.Title = Count(uint64(len(names)), noun)
+			l.Title = phrase.Count(len(names), noun)
 		}
 		endedEarly := l.Outcome == assess.NotRun && len(names) > len(lines)/2
 		if len(names) > 1 && len(names) < len(lines) && !endedEarly {

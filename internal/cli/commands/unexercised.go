@@ -10,6 +10,8 @@ import (
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/lists"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -43,9 +45,7 @@ func (u *unexercised) lack(why, action string) {
 	if u.lacks == nil {
 		u.lacks = map[string][]string{}
 	}
-	if !slices.Contains(u.lacks[why], action) {
-		u.lacks[why] = append(u.lacks[why], action)
-	}
+	u.lacks[why] = lists.AppendNew(u.lacks[why], action)
 }
 
 // printLacks prints, for each method that the subject lacks, the actions that needed it.
@@ -60,7 +60,7 @@ func (t *Table) printLacks(s Streams) {
 	for _, why := range slices.Sorted(maps.Keys(actions)) {
 		slices.Sort(actions[why])
 		s.Sayf("not exercised with %v: %s, in %s that passed (%s)\n",
-			s.Subject, strings.Join(slices.Compact(actions[why]), ", "), Count(files[why], "scenario"), why)
+			s.Subject, strings.Join(slices.Compact(actions[why]), ", "), phrase.Count(files[why], "scenario"), why)
 	}
 }
 

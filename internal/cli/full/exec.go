@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/cli/commands"
 	"raftsim/internal/model/assertion"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/phrase"
 )
 
 // maxExitCode is the highest exit code without a special meaning to shells.
@@ -204,7 +205,7 @@ func concludeExec(s commands.Streams, args []string, shown *played, runs []*play
 	if shown.outcome.why == "" {
 		if isGoTest(args) {
 			s.Sayf("no failure with %s; raftsim go test also preempts goroutines, and so tries more schedules\n",
-				commands.Count(seeds, "seed"))
+				phrase.Count(seeds, "seed"))
 		}
 		return nil
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/util/cmdline"
 )
 
 // envSelector, if set, lists the only variables that a program inherits. That is not the default, because a test that
@@ -42,7 +42,7 @@ func describesUser(name string) bool {
 // envPrefix returns the assignment that a replay command needs to select the same variables.
 func envPrefix() string {
 	if list, selected := os.LookupEnv(envSelector); selected {
-		return envSelector + "=" + commands.ShellWord(list) + " "
+		return envSelector + "=" + cmdline.Quote(list) + " "
 	}
 	return ""
 }

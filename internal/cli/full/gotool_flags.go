@@ -12,6 +12,7 @@ import (
 
 	"raftsim/internal/cli/commands"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/cmdline"
 )
 
 // defaultMaxStall is well below common timeouts, so that stalls alone do not fail correct programs.
@@ -110,7 +111,7 @@ func (l *goLine) replay() (r goReplay) {
 // command fills the gap. A pattern overrides any earlier -run.
 func (r goReplay) command(seed uint64, pattern string) string {
 	line := fmt.Sprintf("%s --seed %d", r.head, seed)
-	if run := " -run " + commands.ShellWord(pattern); pattern != "" && !strings.Contains(line, run+" ") {
+	if run := " -run " + cmdline.Quote(pattern); pattern != "" && !strings.Contains(line, run+" ") {
 		line += run
 	}
 	return envPrefix() + line + r.tail
@@ -119,5 +120,5 @@ func (r goReplay) command(seed uint64, pattern string) string {
 // goWord quotes an argument for a shell, and leaves a flag's dashes outside the quotes.
 func goWord(arg string) string {
 	rest := strings.TrimLeft(arg, "-")
-	return strings.TrimSuffix(arg, rest) + commands.ShellWord(rest)
+	return strings.TrimSuffix(arg, rest) + cmdline.Quote(rest)
 }

@@ -17,7 +17,9 @@ import (
 	"raftsim/internal/cli/commands"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/clihelp"
 	"raftsim/internal/util/cmdline"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -90,7 +92,7 @@ func playLive(ctx context.Context, s commands.Streams, path string, f liveFlags)
 	}
 	if f.raftd.Given {
 		if _, err := exec.LookPath(f.raftd.Value); err != nil {
-			return fmt.Errorf("--raftd %s: no such program", commands.Quoted(f.raftd.Value))
+			return fmt.Errorf("--raftd %s: no such program", clihelp.Quoted(f.raftd.Value))
 		}
 	}
 	file, err := commands.LoadOne(s, path)
@@ -167,7 +169,7 @@ func playLive(ctx context.Context, s commands.Streams, path string, f liveFlags)
 	s.Sayf("not checked with real nodes: %s\n", strings.Join(live.Unwatched(), ", "))
 	code := commands.CodeFor(verdicts)
 	if interrupted {
-		s.Sayf("interrupted after %d of %s\n", done, commands.Count(seeds.Len(), "run"))
+		s.Sayf("interrupted after %d of %s\n", done, phrase.Count(seeds.Len(), "run"))
 		if code == commands.ExitPass || code == commands.ExitNothingRan {
 			code = commands.ExitInconclusive
 		}
@@ -181,7 +183,7 @@ func (f *liveFlags) folder() (string, error) {
 		return os.MkdirTemp("", "raftsim-live-")
 	}
 	if names, err := os.ReadDir(f.keep.Value); err == nil && len(names) > 0 {
-		return "", fmt.Errorf("--keep %s: directory is not empty", commands.Quoted(f.keep.Value))
+		return "", fmt.Errorf("--keep %s: directory is not empty", clihelp.Quoted(f.keep.Value))
 	}
 	return f.keep.Value, os.MkdirAll(f.keep.Value, 0o777)
 }

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/commands"
+	"raftsim/internal/util/phrase"
 )
 
 // mutantsFlags are those of `raftsim mutants`.
@@ -166,7 +167,7 @@ func huntMutants(ctx context.Context, s commands.Streams, names []string, f muta
 		}
 		if score.Errors > 0 {
 			p.Aside(func() {
-				s.Sayf("%s: %s ended with an error in raftsim itself\n", m.Name, commands.Count(score.Errors, "run"))
+				s.Sayf("%s: %s ended with an error in raftsim itself\n", m.Name, phrase.Count(score.Errors, "run"))
 			})
 		}
 		p.scores = append(p.scores, score)

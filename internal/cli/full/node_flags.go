@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"raftsim/internal/cli/commands"
 	"raftsim/internal/hosts/maelstrom"
+	"raftsim/internal/util/cmdline"
 )
 
 // nodeFlags are the flags that select a subject: a server, a compose project, a lab solution or a node program.
@@ -70,7 +70,7 @@ func (n *nodeFlags) take(args []string) (rest []string, err error) {
 				i++
 				value = args[i]
 			}
-			n.typed = append(n.typed, name, commands.ShellWord(value))
+			n.typed = append(n.typed, name, cmdline.Quote(value))
 		}
 		if err := flags.Set(flag.Name, value); err != nil {
 			return nil, err

@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/cli/commands"
+	"raftsim/internal/util/phrase"
 )
 
 // printBoard prints the scoreboard: a table to look at, or one in Markdown. shrunken says that the catches were shrunk.
@@ -49,7 +50,7 @@ func without(r *mutation.Score) string {
 	case w == nil:
 		return "-"
 	case w.Next == "":
-		return fmt.Sprintf("missed in %s", commands.Count(w.Seeds, "seed"))
+		return fmt.Sprintf("missed in %s", phrase.Count(w.Seeds, "seed"))
 	default:
 		return fmt.Sprintf("%s, %d", w.Next, w.Seeds)
 	}
@@ -60,7 +61,7 @@ func shrunk(r *mutation.Score) []string {
 	if r.Shrunk == nil {
 		return []string{"-", "-"}
 	}
-	return []string{commands.EntriesOf(r.Shrunk.Entries) + ", " + commands.Count(uint64(r.Shrunk.Nodes), "node"),
+	return []string{commands.EntriesOf(r.Shrunk.Entries) + ", " + phrase.Count(uint64(r.Shrunk.Nodes), "node"),
 		fmt.Sprintf("%.1fs", r.Shrunk.CPU)}
 }
 

@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/lists"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
 )
@@ -80,9 +81,7 @@ var checkNotes = map[string]checkNote{
 func checkNames() []string {
 	names := append(script.Properties(), "determinism")
 	for _, k := range failure.Kinds() {
-		if !slices.Contains(names, k.Check) {
-			names = append(names, k.Check)
-		}
+		names = lists.AppendNew(names, k.Check)
 	}
 	return names
 }

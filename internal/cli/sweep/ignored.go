@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/util/lists"
 	"raftsim/scenarios/subject"
 )
 
@@ -19,11 +20,7 @@ func (s *Sweep) Ignored(under *subject.Subject) []string {
 			under.Name, int64(factor)))
 	}
 	for _, c := range s.Combinations {
-		for _, warning := range c.File.Ignored(under) {
-			if !slices.Contains(warnings, warning) {
-				warnings = append(warnings, warning)
-			}
-		}
+		warnings = lists.AppendNew(warnings, c.File.Ignored(under)...)
 	}
 	return warnings
 }

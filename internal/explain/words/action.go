@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/phrase"
 	"raftsim/raft"
 )
 
@@ -200,12 +201,7 @@ func Span(least, most time.Duration) string {
 }
 
 // Count formats a number with a regular noun: "1 vote", "2 votes".
-func Count(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}
+func Count(n int, noun string) string { return phrase.Count(n, noun) }
 
 // request describes what a join, a removal or a transfer asks for.
 func request(action script.Action, nodes string) string {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"raftsim/internal/util/lists"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 )
@@ -131,9 +132,7 @@ func drift(messages []*wire.Message, number func(*wire.Message) int64) string {
 	seen := map[[2]raft.NodeID][]int64{}
 	for _, m := range messages {
 		link := [2]raft.NodeID{m.From, m.To}
-		if !slices.Contains(seen[link], number(m)) {
-			seen[link] = append(seen[link], number(m))
-		}
+		seen[link] = lists.AppendNew(seen[link], number(m))
 		if values := seen[link]; len(values) > 2 {
 			return fmt.Sprintf("it keeps changing in an idle cluster: %d, %d, %d", values[0], values[1], values[2])
 		}

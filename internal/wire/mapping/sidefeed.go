@@ -3,6 +3,7 @@ package mapping
 import (
 	"slices"
 
+	"raftsim/internal/util/lists"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
 	"raftsim/raft"
@@ -18,9 +19,7 @@ func (m *Mapper) noteSideFeed(link Link, r *record.Record, messages []*wire.Mess
 }
 
 func (m *Mapper) markSideFed(node raft.NodeID) {
-	if !slices.Contains(m.sideFed, node) {
-		m.sideFed = append(m.sideFed, node)
-	}
+	m.sideFed = lists.AppendNew(m.sideFed, node)
 }
 
 // holdsEntries reports whether a value has a list of objects with terms, within some levels of objects.

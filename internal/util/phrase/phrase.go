@@ -1,0 +1,31 @@
+// Package phrase writes numbers and lists in English.
+package phrase
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Count formats a number with a regular noun: "1 vote", "2 votes".
+func Count[N int | uint64](n N, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// And joins items as in "a, b and c".
+func And(items []string) string {
+	if last := len(items) - 1; last > 0 {
+		return strings.Join(items[:last], ", ") + " and " + items[last]
+	}
+	return strings.Join(items, "")
+}
+
+// First lists at most n items and counts the others: "a, b and 3 more".
+func First(items []string, n int) string {
+	if len(items) <= n {
+		return strings.Join(items, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(items[:n], ", "), len(items)-n)
+}
