@@ -1,12 +1,12 @@
 package commands
 
 import (
-	"os"
 	"slices"
 	"strings"
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/retest"
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/util/cmdline"
@@ -125,11 +125,11 @@ func printLegend(s Streams, indent string, count int) {
 func expandCases(paths []string) (expanded []string) {
 	for _, path := range paths {
 		switch name := strings.TrimSuffix(path, "/"); {
-		case name == cases.Group && !exists(path):
+		case name == cases.Group && !userfile.Exists(path):
 			expanded = append(expanded, cases.Paths()...)
-		case name == cases.RuleGroup && !exists(path):
+		case name == cases.RuleGroup && !userfile.Exists(path):
 			expanded = append(expanded, cases.RulePaths()...)
-		case name == interruption.Group && !exists(path):
+		case name == interruption.Group && !userfile.Exists(path):
 			expanded = append(expanded, cases.InterruptPaths()...)
 		default:
 			expanded = append(expanded, path)
@@ -142,9 +142,4 @@ func expandCases(paths []string) (expanded []string) {
 func namesSweep(path string) bool {
 	group, _, _ := strings.Cut(path, "/")
 	return group == interruption.Group
-}
-
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
 }

@@ -1,11 +1,9 @@
 package commands
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"runtime/debug"
@@ -14,6 +12,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/checker/formats"
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/memory"
 	"raftsim/internal/util/phrase"
@@ -278,17 +277,7 @@ func drawHistory(s Streams, path string, out *checker.Outcome) error {
 	case path != "" && !drawable:
 		s.Sayf("no picture was written: the history is linearizable\n")
 	case path != "":
-		return writeFile(path, out.WritePicture)
+		return userfile.Write(path, out.WritePicture)
 	}
 	return nil
-}
-
-// writeFile makes a file of what fill writes.
-func writeFile(path string, fill func(io.Writer) error) error {
-	file, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	w := bufio.NewWriter(file)
-	return errors.Join(fill(w), w.Flush(), file.Close())
 }

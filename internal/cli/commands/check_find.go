@@ -36,8 +36,8 @@ func (f *foundHistory) files() []string {
 // findHistories returns the histories at the paths, and the searches of the directories among them.
 func findHistories(paths []string) (found []foundHistory, searches []userfile.Found, err error) {
 	for _, path := range paths {
-		if path == "-" || !isDirectory(path) {
-			if report := userfile.EtcdReportOf(path); report != "" && isRegularFile(path) {
+		if path == "-" || !userfile.IsDirectory(path) {
+			if report := userfile.EtcdReportOf(path); report != "" && userfile.IsRegular(path) {
 				path = report // one client's part alone would lack what the others wrote
 			}
 			found = append(found, historyAt(path))

@@ -163,7 +163,7 @@ func keepCoverage(s Streams, union *source.Profile, file string, argumentsFollow
 
 // writeCoverage writes a profile, and prints its summary.
 func writeCoverage(s Streams, p *source.Profile, file string) error {
-	if err := writeFile(file, p.WriteLCOV); err != nil {
+	if err := userfile.Write(file, p.WriteLCOV); err != nil {
 		return err
 	}
 	ran, all := p.Count()
@@ -195,7 +195,7 @@ func printCoverageLimits(s Streams, p *source.Profile) {
 	if slices.ContainsFunc(names, func(name string) bool { return path.Ext(name) != ".go" }) {
 		s.Printf("only the executable's lines are counted; link your own shared libraries statically to include them\n")
 	}
-	if missing := slices.DeleteFunc(names, isRegularFile); len(missing) > 0 {
+	if missing := slices.DeleteFunc(names, userfile.IsRegular); len(missing) > 0 {
 		s.Printf("warning: genhtml needs the source, but %d of %s cannot be found, such as %s; "+
 			"collect coverage in a directory that holds the source\n",
 			len(missing), phrase.Count(len(p.Files), "file"), missing[0])

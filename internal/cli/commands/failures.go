@@ -166,7 +166,7 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 	s.Printf("%s: %s\n", s.paint(verdictColor(scenarios.Verdict(g.Verdict)), g.Title()), phrase.Count(g.Count, "run"))
 	s.Printf("  %s\n", strings.TrimPrefix(example.Line, g.Property+": "))
 	if example.Stack != "" && s.brevity < mergeFailures {
-		s.Printf("%s\n", indented(indented(signature.ShortStack(example.Stack))))
+		s.Printf("%s\n", phrase.Indented(phrase.Indented(signature.ShortStack(example.Stack))))
 	}
 	cluster := s.Subject.Capabilities().Cluster
 	if legend := cluster.Legend(example.Fields.Named()); legend != "" && !all.brief {

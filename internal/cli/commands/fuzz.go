@@ -195,7 +195,7 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 	}
 	f.options.Continue = failed.known.Continue()
 	o.Run.Continue = f.options.Continue
-	if isDirectory(o.Corpus) {
+	if userfile.IsDirectory(o.Corpus) {
 		corpus, err := userfile.Corpus(o.Corpus)
 		if err != nil {
 			return fmt.Errorf("--corpus: %w", err)

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/generate"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
@@ -141,7 +142,7 @@ func (c *campaign) saveScenario(p *fuzz.Played) (err error) {
 	if name := subjectName(c.s.Subject); name != "" && p.Scenario.Subject == "" { // or another Raft would pass it
 		text = fmt.Appendf(text, "subject: %q\n", name)
 	}
-	p.Result.File, err = SaveAs(p.Result.File, text)
+	p.Result.File, err = userfile.SaveAs(p.Result.File, text)
 	p.File.Path = p.Result.File
 	return err
 }

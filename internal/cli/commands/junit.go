@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
@@ -81,7 +82,7 @@ func (u *junitSuite) write(path string) error {
 			u.Skipped++
 		}
 	}
-	return writeFile(path, func(w io.Writer) error {
+	return userfile.Write(path, func(w io.Writer) error {
 		if _, err := io.WriteString(w, xml.Header); err != nil {
 			return err
 		}

@@ -129,11 +129,6 @@ func (s Streams) SaySkipped(searches ...userfile.Found) {
 	}
 }
 
-func isDirectory(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.IsDir()
-}
-
 // loadFolder reads the scenarios anywhere under a directory.
 func loadFolder(s Streams, path string, otherInputs []string) (files []scenarios.File, ok bool) {
 	found, err := userfile.Scenarios(path, slices.Concat(otherInputs, s.SubjectFiles)...)

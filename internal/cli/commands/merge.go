@@ -106,7 +106,7 @@ func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
 	code := all.conclude(out, phrase.Count(uint64(all.Files), "file")+": "+phrase.Count(all.Runs, "run"), unfinished)
 	printGaps(out, &all.Report)
 	if f.out.Given {
-		err = writeFile(f.out.Value, func(w io.Writer) error { return writeFindings(w, &all.Report) })
+		err = userfile.Write(f.out.Value, func(w io.Writer) error { return writeFindings(w, &all.Report) })
 	}
 	if f.junit.Given && err == nil {
 		err = writeJUnit(f.junit.Value, s, "fuzz", &all.Report, unfinished, nil, nil)
@@ -146,13 +146,13 @@ func mergeInputs(s Streams, args []string, cover Optional[string]) (results, cov
 	}
 	for _, arg := range args {
 		paths := []string{arg}
-		if isDirectory(arg) {
+		if userfile.IsDirectory(arg) {
 			found, err := userfile.Outputs(arg, wanted...)
 			if err != nil {
 				return nil, nil, err
 			}
 			s.SaySkipped(found)
-			paths = slices.DeleteFunc(found.Paths, func(path string) bool { return sameFile(path, cover.Value) })
+			paths = slices.DeleteFunc(found.Paths, func(path string) bool { return userfile.Same(path, cover.Value) })
 		}
 		before := len(results)
 		for _, path := range paths {
@@ -165,7 +165,7 @@ func mergeInputs(s Streams, args []string, cover Optional[string]) (results, cov
 				results = append(results, path)
 			}
 		}
-		if isDirectory(arg) && len(results) == before {
+		if userfile.IsDirectory(arg) && len(results) == before {
 			return nil, nil, fmt.Errorf("directory %s has no .jsonl files or other results of raftsim fuzz", arg)
 		}
 	}

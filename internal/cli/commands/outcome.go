@@ -28,7 +28,7 @@ func printOutcome(s Streams, runs string, virtual time.Duration, n map[scenarios
 		{scenarios.Error, red, "could not be run"},
 	} {
 		if n[part.verdict] > 0 {
-			parts = append(parts, s.paint(part.color, grouped(n[part.verdict])+" "+part.label))
+			parts = append(parts, s.paint(part.color, phrase.Grouped(n[part.verdict])+" "+part.label))
 		}
 	}
 	if n[unreachedState] > 0 {
@@ -44,7 +44,7 @@ func printOutcome(s Streams, runs string, virtual time.Duration, n map[scenarios
 	case allPassed:
 		parts[0] = s.paint(green, "all passed")
 	}
-	s.Printf("%s, %s of cluster time: %s\n", runs, roughly(virtual), strings.Join(parts, ", "))
+	s.Printf("%s, %s of cluster time: %s\n", runs, phrase.Roughly(virtual), strings.Join(parts, ", "))
 }
 
 // wentWrong are the kinds of faults in the words of a summary, the worst first. Others are changes rather than faults.
@@ -99,7 +99,7 @@ func faultWords(faults []scenarios.Fault, most int) string {
 		case 1:
 			words = append(words, "1 "+w.one)
 		default:
-			words = append(words, fmt.Sprintf("%s %s", grouped(n), w.several))
+			words = append(words, fmt.Sprintf("%s %s", phrase.Grouped(n), w.several))
 		}
 	}
 	return phrase.And(words[:min(len(words), most)])

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"raftsim/internal/campaign/userfile"
-	"raftsim/internal/util/dirwalk"
 )
 
 // Annotations of the flags that name a file.
@@ -73,16 +72,16 @@ func checkOutputs(s Streams, cmd *cobra.Command, args []string) error {
 			continue // a directory, or a device such as /dev/stdout
 		}
 		for _, in := range inputs {
-			if sameFile(in, out.path) {
+			if userfile.Same(in, out.path) {
 				return fmt.Errorf("--%s %s would overwrite an input of this command; name another file", out.name, out.path)
 			}
 		}
-		if !isDescriptor(out.path) && (sameFile("/dev/stdout", out.path) || sameFile("/dev/stderr", out.path)) {
+		if !isDescriptor(out.path) && (userfile.Same("/dev/stdout", out.path) || userfile.Same("/dev/stderr", out.path)) {
 			return fmt.Errorf("--%s %s is also where this command's output is redirected; name two files",
 				out.name, out.path)
 		}
 		for _, other := range outputs[:i] {
-			if samePath(other.path, out.path) {
+			if userfile.SamePath(other.path, out.path) {
 				return fmt.Errorf("--%s and --%s both write to %s; name two files", other.name, out.name, out.path)
 			}
 		}
@@ -93,11 +92,6 @@ func checkOutputs(s Streams, cmd *cobra.Command, args []string) error {
 		}
 	}
 	return nil
-}
-
-// samePath reports whether two paths name one file, which need not exist yet.
-func samePath(a, b string) bool {
-	return sameFile(a, b) || dirwalk.Resolve(a) == dirwalk.Resolve(b)
 }
 
 // inputsOf returns the paths that a command may read, apart from its subject's. Some may not exist.

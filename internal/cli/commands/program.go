@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/mod/modfile"
 
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -87,7 +88,7 @@ func thisProgram(name string) program {
 	}
 	// Whoever would not find the program by its name has to type what was typed: a path, or the name that it was built or linked under.
 	if arg := os.Args[0]; !strings.HasSuffix(baseOf(arg), ".test") {
-		if found, err := exec.LookPath(name); err != nil || !sameFile(found, exe) {
+		if found, err := exec.LookPath(name); err != nil || !userfile.Same(found, exe) {
 			p.typed = cmdline.Quote(arg)
 		}
 	}
@@ -95,12 +96,6 @@ func thisProgram(name string) program {
 }
 
 func baseOf(arg string) string { return strings.TrimSuffix(filepath.Base(arg), ".exe") }
-
-func sameFile(a, b string) bool {
-	x, err1 := os.Stat(a)
-	y, err2 := os.Stat(b)
-	return err1 == nil && err2 == nil && os.SameFile(x, y)
-}
 
 // goBuilt is where go run and go tool put what they build: in a folder for this run, or in Go's build cache.
 var goBuilt = regexp.MustCompile(`/go-build\d+/b\d+/exe/[^/]+$|/[0-9a-f]{2}/[0-9a-f]{64}-d/[^/]+$`)

@@ -50,7 +50,7 @@ func (p *progress) text() string {
 	if took := time.Since(p.begun); p.done > 0 {
 		left := time.Duration(float64(took) / float64(p.done) * float64(p.total-min(p.done, p.total)))
 		if left >= 2*time.Second {
-			text += ", about " + roughly(left) + " left" + p.scope
+			text += ", about " + phrase.Roughly(left) + " left" + p.scope
 		}
 	}
 	if what := cmp.Or(running, p.what); what != "" {
@@ -69,26 +69,4 @@ func (p *progress) took(interrupted bool) string {
 		done = "interrupted after " + done
 	}
 	return fmt.Sprintf("%s in %.1fs", done, time.Since(p.begun).Seconds())
-}
-
-// roughly writes a time in words, with one unit: "40 seconds", "3 minutes", "43 hours".
-func roughly(d time.Duration) string {
-	switch {
-	case d < 2*time.Minute:
-		return phrase.Count(uint64(d.Seconds()+0.5), "second")
-	case d < 2*time.Hour:
-		return phrase.Count(uint64(d.Minutes()+0.5), "minute")
-	case d < 72*time.Hour:
-		return phrase.Count(uint64(d.Hours()+0.5), "hour")
-	}
-	return phrase.Count(uint64(d.Hours()/24+0.5), "day")
-}
-
-// grouped writes a number with commas: "22,960".
-func grouped(n uint64) string {
-	text := fmt.Sprint(n)
-	for i := len(text) - 3; i > 0; i -= 3 {
-		text = text[:i] + "," + text[i:]
-	}
-	return text
 }

@@ -13,6 +13,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/outline"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/phrase"
@@ -216,7 +217,7 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 		return err
 	}
 	if f.history.Given {
-		err := writeFile(f.history.Value, func(w io.Writer) error { return checker.WriteHistory(w, res.History) })
+		err := userfile.Write(f.history.Value, func(w io.Writer) error { return checker.WriteHistory(w, res.History) })
 		if err != nil {
 			return err
 		}
@@ -279,7 +280,7 @@ func (f *replayFlags) replayFatal(s Streams, run *oneRun, r *scenarios.Result) e
 		return Exit(ExitViolation)
 	}
 	describe(s, run, r, false)
-	s.Printf("%s\n", indented(r.Stack))
+	s.Printf("%s\n", phrase.Indented(r.Stack))
 	if !f.log.wanted() && !f.trace {
 		return Exit(ExitViolation)
 	}
@@ -328,7 +329,7 @@ func describe(s Streams, run *oneRun, r *scenarios.Result, explained bool) {
 		}
 		s.Printf("%s\n", line)
 		if r.Stack != "" {
-			s.Printf("%s\n", indented(r.Stack))
+			s.Printf("%s\n", phrase.Indented(r.Stack))
 		}
 		describeOthers(s, r)
 	} else if r.Property != "" && !explained {
@@ -367,7 +368,7 @@ func describe(s Streams, run *oneRun, r *scenarios.Result, explained bool) {
 	printUnchecked(s, &skipped)
 	printAssertions(s, &r.Assertions)
 	if early > 0 {
-		s.Printf("  the run ended with %s of the timeline still to come\n", EntriesOf(early))
+		s.Printf("  the run ended with %s of the timeline still to come\n", phrase.Entries(early))
 	}
 }
 

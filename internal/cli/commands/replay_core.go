@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/explain/where"
 	"raftsim/internal/linux/source"
 	"raftsim/internal/util/clihelp"
@@ -258,7 +259,7 @@ func (d *coreDump) executable(snapshot *source.Snapshot) (string, error) {
 	case d.s.Remote != nil: // only the outputs that the command line names reach the user
 		return "PROGRAM-OF-THE-IMAGE", nil
 	}
-	name, err := SaveAs(name, snapshot.Image)
+	name, err := userfile.SaveAs(name, snapshot.Image)
 	if err != nil {
 		return "", err
 	}

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 
+	"raftsim/internal/campaign/userfile"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -45,7 +46,7 @@ func (f *replayFlags) traceCalls(s Streams, file scenarios.File, seed uint64) er
 	if s.Subject.Capabilities().Architecture == "" {
 		return errors.New("--strace needs --server, --compose, or --node with a native program")
 	}
-	return writeFile(f.calls.Value, func(w io.Writer) error {
+	return userfile.Write(f.calls.Value, func(w io.Writer) error {
 		o := f.untilStop()
 		// The first boot creates the resource, and its programs start to run in a later event.
 		o.Each = func(r *scenarios.Run, _ *sim.Event) {

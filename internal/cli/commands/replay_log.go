@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/util/phrase"
 	"raftsim/raft"
 )
 
@@ -66,7 +67,7 @@ func (l *logger) line(at time.Duration, id raft.NodeID, line string) {
 // fold tells how many lines were left out.
 func (l *logger) fold() {
 	if l.many > 0 {
-		l.s.Printf("%15s… %s AppendEntries\n", "", grouped(l.many))
+		l.s.Printf("%15s… %s AppendEntries\n", "", phrase.Grouped(l.many))
 		l.many = 0
 	}
 }

@@ -47,7 +47,7 @@ func (f *reportFlag) write(s Streams, again *scenarios.Replay, r *scenarios.Resu
 		}
 	}
 	done := s.Busy("writing the report")
-	err := writeFile(path, func(w io.Writer) error { return writeReport(s, w, again, r, m) })
+	err := userfile.Write(path, func(w io.Writer) error { return writeReport(s, w, again, r, m) })
 	done()
 	if err != nil {
 		return err
@@ -76,7 +76,7 @@ type reportsFlag struct {
 	folder Optional[string]
 	// written counts the pages by what failed.
 	written map[string]int
-	files   generatedFiles
+	files   userfile.Names
 	// cmd is the command whose other outputs a report must not replace, or nil.
 	cmd *cobra.Command
 }
@@ -96,14 +96,14 @@ func (f *reportsFlag) write(ctx context.Context, s Streams, file scenarios.File,
 	if f.written == nil {
 		f.written = map[string]int{}
 		if f.cmd != nil {
-			f.files.taken = namedOutputs(f.cmd)
+			f.files.Taken = namedOutputs(f.cmd)
 		}
 		if err := os.MkdirAll(f.folder.Value, 0o777); err != nil {
 			return err
 		}
 	}
 	f.written[kind]++
-	path := f.files.claim(filepath.Join(f.folder.Value, reportName(r)), isEarlier(userfile.HTML))
+	path := f.files.Claim(filepath.Join(f.folder.Value, reportName(r)), userfile.HTML)
 	var page bytes.Buffer
 	err, finished := abandon.Call(ctx, func() error {
 		again := file.Again(r, o)
@@ -117,7 +117,7 @@ func (f *reportsFlag) write(ctx context.Context, s Streams, file scenarios.File,
 	if err != nil {
 		return err
 	}
-	replaces := exists(path)
+	replaces := userfile.Exists(path)
 	if err := os.WriteFile(path, page.Bytes(), 0o666); err != nil {
 		return err
 	}

@@ -106,7 +106,7 @@ func openText(path string) (io.Reader, io.Closer, error) {
 // expand replaces each directory by the saved runs under it, and by the scenarios that run finds there.
 func (f *retestFlags) expand(s Streams, args []string) (paths []string, err error) {
 	for _, arg := range args {
-		if !isDirectory(arg) {
+		if !userfile.IsDirectory(arg) {
 			paths = append(paths, arg)
 			continue
 		}

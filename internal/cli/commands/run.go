@@ -207,11 +207,6 @@ func (f *runFlags) chosenEffort() assess.Effort {
 	return assess.Normal
 }
 
-// indented sets a text of several lines in by two blanks.
-func indented(text string) string {
-	return "  " + strings.ReplaceAll(strings.TrimRight(text, "\n"), "\n", "\n  ")
-}
-
 // conclude reports unreached states and picks the exit code. An incomplete sweep, which was interrupted or tested none
 // of its cases, cannot pass: without a failure, it is inconclusive.
 func conclude(s Streams, sum scenarios.Summary, incomplete bool) error {

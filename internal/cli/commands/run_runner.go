@@ -47,7 +47,7 @@ func (r *runner) Planned(runs uint64) { r.progress.Update(func() { r.progress.to
 
 func (r *runner) Reduced(seeds, usual uint64) {
 	r.s.Sayf("the nodes make %s system calls per second, so each scenario gets %s; for more, add --seeds 1..%d\n",
-		grouped(uint64(r.s.Subject.Capabilities().Cluster.CallsPerSecond)), phrase.Count(seeds, "seed"), usual)
+		phrase.Grouped(uint64(r.s.Subject.Capabilities().Cluster.CallsPerSecond)), phrase.Count(seeds, "seed"), usual)
 }
 
 // Ran prints what should not wait for the report.

@@ -3,7 +3,6 @@ package commands
 import (
 	"context"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -26,7 +25,7 @@ var savedName = regexp.MustCompile(`^(.+):(\d+)$`)
 // loadSaved loads the scenario of a failure from a results file. It reports false if name does not have that form.
 func loadSaved(s Streams, name string) (scenarios.File, bool, error) {
 	m := savedName.FindStringSubmatch(name)
-	if m == nil || isRegularFile(name) || !isRegularFile(m[1]) {
+	if m == nil || userfile.IsRegular(name) || !userfile.IsRegular(m[1]) {
 		return scenarios.File{}, false, nil
 	}
 	var saved fuzz.Failure
@@ -52,11 +51,6 @@ func loadSaved(s Streams, name string) (scenarios.File, bool, error) {
 	}
 	file, err := scenarios.Parse(name, []byte(saved.Scenario))
 	return file, true, err
-}
-
-func isRegularFile(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().IsRegular()
 }
 
 // useSaved points a failure's commands at its saved scenario, unless they would load that same scenario anyway.

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/shrink"
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/abandon"
@@ -180,7 +181,7 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 	p := s.Pulse(func() string { return text })
 	o.Each = func(runs uint64, entries int) {
 		p.Update(func() {
-			text = fmt.Sprintf("shrinking %s: %s, %s left", file.Scenario.Name, phrase.Count(runs, "run"), EntriesOf(entries))
+			text = fmt.Sprintf("shrinking %s: %s, %s left", file.Scenario.Name, phrase.Count(runs, "run"), phrase.Entries(entries))
 		})
 	}
 	m, err := shrinkWithin(searching, file, seed, o)
@@ -202,15 +203,14 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 	}
 	if !f.out.Given {
 		s.Printf("%s", m.Format())
-	} else if err := writeFile(f.out.Value, func(w io.Writer) error {
-		_,
-			err := w.Write(m.Format())
+	} else if err := userfile.Write(f.out.Value, func(w io.Writer) error {
+		_, err := w.Write(m.Format())
 		return err
 	}); err != nil {
 		s.Printf("%s", m.Format()) // it took long
 		return err
 	}
-	s.Sayf("%s, %s, after %s: %s\n", EntriesOf(len(m.Scenario.Timeline)), phrase.Count(m.Scenario.Cluster.Nodes, "node"),
+	s.Sayf("%s, %s, after %s: %s\n", phrase.Entries(len(m.Scenario.Timeline)), phrase.Count(m.Scenario.Cluster.Nodes, "node"),
 		phrase.Count(m.Runs, "run"), m.Result.Line())
 	if f.out.Given {
 		m.Result.File = f.out.Value
@@ -232,11 +232,4 @@ func whyInconclusive(r *scenarios.Result) string {
 		return r.Missed.Check + " was not tested: " + r.Missed.Reason
 	}
 	return ""
-}
-
-func EntriesOf(n int) string {
-	if n == 1 {
-		return "1 entry"
-	}
-	return fmt.Sprintf("%d entries", n)
 }

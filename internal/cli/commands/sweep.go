@@ -216,7 +216,7 @@ func (f *sweepFlags) export(s Streams, plan *sweep.Sweep, program sweep.Program)
 		printRows(s, plan.Overview())
 	}
 	if f.report.Given {
-		if err := writeFile(f.report.Value, func(w io.Writer) error { return plan.WriteReport(w, program) }); err != nil {
+		if err := userfile.Write(f.report.Value, func(w io.Writer) error { return plan.WriteReport(w, program) }); err != nil {
 			return err
 		}
 		s.Sayf("report: %s\n", f.report.Value)
@@ -224,11 +224,11 @@ func (f *sweepFlags) export(s Streams, plan *sweep.Sweep, program sweep.Program)
 	if !f.plots.Given {
 		return nil
 	}
-	files := generatedFiles{taken: []string{f.report.Value}}
+	files := userfile.Names{Taken: []string{f.report.Value}}
 	for _, section := range plan.Plots(program) {
 		for _, plot := range section.Plots {
 			usual := filepath.Join(f.plots.Value, plot.Name+".svg")
-			path := files.claim(usual, isEarlier(userfile.Plot))
+			path := files.Claim(usual, userfile.Plot)
 			if path != usual {
 				s.Sayf("%s holds something else, so the plot is in %s\n", usual, path)
 			}

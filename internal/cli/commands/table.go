@@ -199,7 +199,7 @@ func printUnchecked(s Streams, checks *triage.SkippedChecks) {
 	switch summary := checks.Summary(); {
 	case summary == "":
 	case s.listUnchecked != nil && *s.listUnchecked:
-		s.Printf("%s\n%s\n", wrapLines(summary), indented(strings.Join(checks.Skipped(), "\n")))
+		s.Printf("%s\n%s\n", wrapLines(summary), phrase.Indented(strings.Join(checks.Skipped(), "\n")))
 	case s.listUnchecked != nil:
 		s.Printf("%s\n", wrapLines(summary+" (--unchecked lists them)"))
 	default:

@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -82,7 +83,7 @@ func tour(ctx context.Context, s Streams, f *runFlags) error {
 		}
 		all.Faults = append(all.Faults, sum.Faults...)
 	}
-	lived := roughly(virtual)
+	lived := phrase.Roughly(virtual)
 	if faults := faultWords(all.Faults, 4); faults != "" {
 		lived += ", " + faults
 	}

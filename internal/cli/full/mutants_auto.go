@@ -16,6 +16,7 @@ import (
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/campaign/mutation/auto"
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/commands"
 )
 
@@ -233,7 +234,7 @@ func (h *changes) conclude(all []auto.Result, picked map[string]*auto.Change) er
 				err = os.MkdirAll(h.f.auto.survivors.Value, 0o777)
 			}
 			if err == nil {
-				_, err = commands.SaveAs(filepath.Join(h.f.auto.survivors.Value, name), text)
+				_, err = userfile.SaveAs(filepath.Join(h.f.auto.survivors.Value, name), text)
 			}
 			if err != nil {
 				return err

@@ -8,7 +8,6 @@ import (
 	"text/tabwriter"
 
 	"raftsim/internal/campaign/mutation"
-	"raftsim/internal/cli/commands"
 	"raftsim/internal/util/phrase"
 )
 
@@ -61,7 +60,7 @@ func shrunk(r *mutation.Score) []string {
 	if r.Shrunk == nil {
 		return []string{"-", "-"}
 	}
-	return []string{commands.EntriesOf(r.Shrunk.Entries) + ", " + phrase.Count(uint64(r.Shrunk.Nodes), "node"),
+	return []string{phrase.Entries(r.Shrunk.Entries) + ", " + phrase.Count(uint64(r.Shrunk.Nodes), "node"),
 		fmt.Sprintf("%.1fs", r.Shrunk.CPU)}
 }
 
