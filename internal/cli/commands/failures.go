@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/library"
 	"raftsim/internal/model/signature"
+	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
@@ -46,19 +47,12 @@ func newFailures(path string) (*failures, error) {
 	all := &failures{known: known, notes: map[*fuzz.Group][]string{}}
 	all.replaced = map[*fuzz.Group]*triage.Replacement{}
 	all.Known = func(f *fuzz.Failure) int {
-		if e := known.Match(symptomOf(f)); e != nil {
+		if e := known.Match(fuzz.SymptomOf(f)); e != nil {
 			return slices.Index(known.Entries, e) + 1
 		}
 		return 0
 	}
 	return all, nil
-}
-
-func symptomOf(f *fuzz.Failure) triage.Symptom {
-	return triage.Symptom{
-		Verdict: scenarios.Verdict(f.Verdict), Check: f.Property, Site: f.Site, Line: f.Line,
-		Scenario: f.Name, Faults: f.Faults, Reads: f.Reads, Code: f.Code, Fields: f.Fields,
-	}
 }
 
 // newFailure describes a failed run, with commands that also work on other machines.
@@ -190,7 +184,7 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 	if all.listSeeds && g.Count > 1 {
 		s.Printf("  other seeds: %s\n", otherSeeds(g))
 	}
-	if why := all.known.NearMiss(symptomOf(example)); why != "" {
+	if why := all.known.NearMiss(fuzz.SymptomOf(example)); why != "" {
 		s.Printf("  not known: %s\n", why)
 	}
 	for _, note := range all.notes[g] {
@@ -203,8 +197,8 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 func otherSeeds(g *fuzz.Group) string {
 	var own, others []string
 	for _, f := range g.Failures[1:] {
-		seed, path := strconv.FormatUint(f.Seed, 10), scenarioOfCommand(f.Replay)
-		if path == scenarioOfCommand(g.Failures[0].Replay) {
+		seed, path := strconv.FormatUint(f.Seed, 10), cmdline.ScenarioOf(f.Replay)
+		if path == cmdline.ScenarioOf(g.Failures[0].Replay) {
 			own = append(own, seed)
 		} else {
 			others = append(others, seed+" ("+path+")")

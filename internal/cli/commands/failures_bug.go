@@ -37,7 +37,7 @@ func (all *failures) printBug(s Streams, bug *fuzz.Bug) {
 		s.Printf("  also as %s: %s\n", g.Title(), phrase.Count(g.Count, "run"))
 		s.Printf("    %s\n", strings.TrimPrefix(example.Line, g.Property+": "))
 		s.Printf("    replay: %s\n", s.stored(example.Replay))
-		if why := all.known.NearMiss(symptomOf(example)); why != "" {
+		if why := all.known.NearMiss(fuzz.SymptomOf(example)); why != "" {
 			s.Printf("    not known: %s\n", why)
 		}
 		for _, note := range all.notes[g] {

@@ -30,7 +30,7 @@ func (all *failures) findReplaced(
 			continue
 		}
 		tried++
-		if r := all.known.Replaced(ctx, file, f.Seed, o, symptomOf(f), f.Events); r != nil {
+		if r := all.known.Replaced(ctx, file, f.Seed, o, fuzz.SymptomOf(f), f.Events); r != nil {
 			all.replaced[g], all.notes[g] = r, append(all.notes[g], r.Note)
 		}
 	}
@@ -41,7 +41,7 @@ func (all *failures) entriesFor(g *fuzz.Group) []string {
 	if r := all.replaced[g]; r != nil {
 		return r.Entries
 	}
-	return []string{symptomOf(&g.Failures[0]).Cause().Entry()}
+	return []string{fuzz.SymptomOf(&g.Failures[0]).Cause().Entry()}
 }
 
 // scenarioOf returns the scenario of a failure. It reports false if this program cannot run it.

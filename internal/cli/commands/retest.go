@@ -6,12 +6,18 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/retest"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	"raftsim/internal/util/clihelp"
 	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
@@ -273,4 +279,83 @@ func (f *mutantFlag) retest(r *scenarios.Result, rate retest.Rate) cmdline.Comma
 		c = c.With("--situations", situations)
 	}
 	return f.with(c)
+}
+
+// load reads the saved failures, and returns those that the flags select and all of them.
+func (f *retestFlags) load(
+	ctx context.Context, s Streams, paths []string, known *triage.Known,
+) (selected, all []retest.Failure, err error) {
+	check, code, _ := strings.Cut(f.failure, "/")
+	if err := requireCheck(f.failure, verdict.Determinism); err != nil {
+		return nil, nil, err
+	}
+	if code != "" && check != script.Assertion && check != verdict.Determinism && failure.Lookup(check, code) == nil {
+		return nil, nil, fmt.Errorf("--failure %s: unknown code; raftsim docs %s lists the codes",
+			clihelp.Quoted(f.failure), check)
+	}
+	paths, err = f.expand(s, paths)
+	if err != nil {
+		return nil, nil, err
+	}
+	loader := retest.Loader{
+		Subject: s.Subject, Known: known, Notef: s.Sayf,
+		Scenarios: func(path string) ([]scenarios.File, error) { return load(s, []string{path}) },
+	}
+	if f.seed.Given {
+		loader.Seeds = []uint64{f.seed.Value}
+	}
+	if all, err = loader.Load(paths); err != nil {
+		return nil, nil, err
+	}
+	var files []scenarios.File
+	for _, one := range all {
+		one.Check, one.Code = cmp.Or(one.Check, check), cmp.Or(one.Code, code)
+		if one.Check != cmp.Or(check, one.Check) || one.Code != cmp.Or(code, one.Code) {
+			continue
+		}
+		one.Rate = cmp.Or(f.failed.Value, one.Rate)
+		selected = append(selected, one)
+		for i := range one.Examples {
+			e := &one.Examples[i]
+			if f.failed.Given {
+				e.Rate = retest.Rate{}
+			}
+			if f.situations != "" {
+				e.Situations, err = retest.ParseSituations(e.File.Path, f.situations)
+				if err != nil {
+					return nil, nil, fmt.Errorf("--situations: %w", err)
+				}
+			}
+			files = append(files, e.File)
+		}
+	}
+	return selected, all, f.mutant.asFilesSay(ctx, s, files)
+}
+
+// expand replaces each directory by the saved runs under it, and by the scenarios that run finds there.
+func (f *retestFlags) expand(s Streams, args []string) (paths []string, err error) {
+	for _, arg := range args {
+		if !userfile.IsDirectory(arg) {
+			paths = append(paths, arg)
+			continue
+		}
+		found, err := userfile.SavedRuns(arg, append([]string{f.known.Value}, s.SubjectFiles...)...)
+		if err != nil {
+			return nil, err
+		}
+		s.SaySkipped(found)
+		if len(found.Paths) == 0 {
+			return nil, fmt.Errorf("directory %s has no results files, traces or scenarios", arg)
+		}
+		// Results often lie beside a list of known failures.
+		hasResults := slices.ContainsFunc(found.Paths, func(path string) bool { return !userfile.IsYAML(path) })
+		for _, path := range found.Paths {
+			if hasResults && userfile.KindOf(path) == userfile.OtherYAML {
+				s.Sayf("skipped %s, which is %s\n", path, userfile.OtherYAML)
+			} else {
+				paths = append(paths, path)
+			}
+		}
+	}
+	return paths, nil
 }

@@ -4,12 +4,9 @@ import (
 	"context"
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
-	"strings"
 
 	"raftsim/internal/campaign/fuzz"
-	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/linux/abi"
@@ -39,14 +36,14 @@ func loadSaved(s Streams, name string) (scenarios.File, bool, error) {
 	case saved.Verdict == "":
 		err = fmt.Errorf("%s has no failure with index %s; raftsim merge %s lists its failures", m[1], m[2], cmdline.Quote(m[1]))
 	case saved.Scenario == "":
-		useSaved(&saved)
+		fuzz.UpdateSeedOnly(&saved)
 		err = fmt.Errorf("%s was saved by a release that kept only the seed; try %s", name, saved.Replay)
 	}
 	if err != nil {
 		return scenarios.File{}, true, err
 	}
 	if _, err := s.Subject.Plays(header.Subject); err != nil {
-		setScenario(&saved, name)
+		fuzz.SetScenario(&saved, name)
 		return scenarios.File{}, true, fmt.Errorf("cannot run %s: %w; try %s", name, err, saved.Replay)
 	}
 	file, err := scenarios.Parse(name, []byte(saved.Scenario))
@@ -59,26 +56,13 @@ func useSaved(f *fuzz.Failure) {
 		return
 	}
 	if f.Scenario == "" {
-		// The releases that saved only the seed had one generator behind this name, which is now called fuzz-random.
-		if cmdline.Parse(f.Replay).Scenario == scenarios.Fuzz {
-			setScenario(f, scenarios.FuzzRandom)
-		}
+		fuzz.UpdateSeedOnly(f)
 		return
 	}
 	if name := cmdline.Parse(f.Replay).Scenario; f.Source == Source() && !userfile.IsYAML(name) {
 		return // this build generates it from the seed
 	}
-	setScenario(f, fmt.Sprintf("%s:%d", f.Path, f.Place))
-}
-
-// setScenario replaces the scenario argument in a failure's commands.
-func setScenario(f *fuzz.Failure, scenario string) {
-	for _, line := range []*string{&f.Replay, &f.Shrink} {
-		if c := cmdline.Parse(*line); c.Scenario != "" {
-			c.Scenario = scenario
-			*line = c.String()
-		}
-	}
+	fuzz.SetScenario(f, fmt.Sprintf("%s:%d", f.Path, f.Place))
 }
 
 // revisit prepares failures that were read from results files for printing. It repeats each example that another build
@@ -98,7 +82,7 @@ func (all *failures) revisit(ctx context.Context, s Streams, o scenarios.Options
 			all.notes[g] = []string{"found by another build, " + f.Source + "; the run may differ now", searchHint(s, f)}
 		default:
 			done := s.Busy("repeating a run that another build saved")
-			change, finished := abandon.Call(ctx, func() string { return repeatSaved(f, o) })
+			change, finished := abandon.Call(ctx, func() string { return fuzz.Repeat(f, o) })
 			if !finished {
 				change = "the run may differ now"
 			}
@@ -111,41 +95,6 @@ func (all *failures) revisit(ctx context.Context, s Streams, o scenarios.Options
 	if otherSubject == nil {
 		all.findReplaced(ctx, s, o, nil)
 	}
-}
-
-// repeatSaved runs a saved failure again and describes how the run differs, or returns "" if it does not.
-func repeatSaved(f *fuzz.Failure, o scenarios.Options) string {
-	file, err := scenarios.Parse(f.Path, []byte(f.Scenario))
-	if f.Scenario == "" {
-		file, err = scenarios.Load(cmdline.Parse(f.Replay).Scenario)
-	}
-	if err != nil {
-		first, _, _ := strings.Cut(err.Error(), "\n")
-		return "cannot load its scenario: " + first
-	}
-	o.Continue = f.Continue
-	r := file.Run(f.Seed, o)
-	recurs := slices.ContainsFunc(r.Split(), func(one scenarios.Result) bool {
-		return string(one.Verdict) == f.Verdict && one.Property == f.Property
-	})
-	sameRun := r.Events == f.Events && (f.Fingerprint == "" || f.Fingerprint == fmt.Sprintf("%016x", r.Fingerprint))
-	outcome := "passes"
-	if triage.Failed(&r) {
-		outcome = "fails with " + r.Line()
-	}
-	switch {
-	case sameRun && recurs:
-		return ""
-	case f.Scenario == "":
-		return "it saved only the seed, which now " + outcome
-	case sameRun || f.Checkpoints == nil || r.Fatal:
-		return "the run now " + outcome
-	}
-	first, last := triage.Divergence(f.Checkpoints, triage.Checkpoints(file, f.Seed, o, f.Events), f.Events)
-	if first == last {
-		return fmt.Sprintf("the run now differs from event %d on, and %s", first, outcome)
-	}
-	return fmt.Sprintf("the run now diverges between events %d and %d, and %s", first, last, outcome)
 }
 
 // searchHint returns the command that looks for a saved failure with other seeds.

@@ -93,3 +93,6 @@ func Parse(line string) Command {
 	c.Rest = strings.Join(rest, " ")
 	return c
 }
+
+// ScenarioOf returns the scenario that a stored command runs.
+func ScenarioOf(line string) string { return cmp.Or(Parse(line).Scenario, line) }

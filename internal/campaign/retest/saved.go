@@ -1,10 +1,9 @@
-package commands
+package retest
 
 import (
 	"bufio"
 	"bytes"
 	"cmp"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -17,81 +16,54 @@ import (
 	"golang.org/x/text/transform"
 
 	"raftsim/internal/campaign/fuzz"
-	"raftsim/internal/campaign/retest"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
-	"raftsim/internal/engine/verdict"
 	tell "raftsim/internal/explain"
-	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/internal/util/clihelp"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
 )
 
 // This file reads the failures that retest takes: from results files, run --json, traces and scenarios.
 
-// load reads the saved failures, and returns those that the flags select and all of them.
-func (f *retestFlags) load(
-	ctx context.Context, s Streams, paths []string, known *triage.Known,
-) (selected, all []retest.Failure, err error) {
-	check, code, _ := strings.Cut(f.failure, "/")
-	if err := requireCheck(f.failure, verdict.Determinism); err != nil {
-		return nil, nil, err
-	}
-	if code != "" && check != script.Assertion && check != verdict.Determinism && failure.Lookup(check, code) == nil {
-		return nil, nil, fmt.Errorf("--failure %s: unknown code; raftsim docs %s lists the codes",
-			clihelp.Quoted(f.failure), check)
-	}
-	paths, err = f.expand(s, paths)
-	if err != nil {
-		return nil, nil, err
-	}
+// Loader reads saved failures. Only Known and Seeds may be left out, and Subject for the built-in Raft.
+type Loader struct {
+	Subject *subject.Subject
+	// Known leaves out the failures of results files that it accepts.
+	Known *triage.Known
+	// Seeds are those with which the old build failed the scenarios.
+	Seeds []uint64
+	// Scenarios reads a scenario, or a group of built-in scenarios.
+	Scenarios func(path string) ([]scenarios.File, error)
+	// Notef reports a saved result that is not retested.
+	Notef func(format string, a ...any)
+}
+
+// Load returns the failures in the files.
+func (l *Loader) Load(paths []string) (all []Failure, err error) {
 	var campaigns []string
 	for _, path := range paths {
-		var found []retest.Failure
+		var found []Failure
 		switch userfile.KindOf(path) {
 		case userfile.Results:
 			campaigns = append(campaigns, path)
 		case userfile.Records:
-			found, err = f.failuresOfRecords(s, path)
+			found, err = l.failuresOfRecords(path)
 		default:
-			found, err = f.failuresOfFile(s, path)
+			found, err = l.failuresOfFile(path)
 		}
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		all = append(all, found...)
 	}
-	ofCampaigns, err := failuresOfCampaigns(s, campaigns, known)
+	ofCampaigns, err := l.failuresOfCampaigns(campaigns)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	all = append(all, ofCampaigns...)
-	var files []scenarios.File
-	for _, one := range all {
-		one.Check, one.Code = cmp.Or(one.Check, check), cmp.Or(one.Code, code)
-		if one.Check != cmp.Or(check, one.Check) || one.Code != cmp.Or(code, one.Code) {
-			continue
-		}
-		one.Rate = cmp.Or(f.failed.Value, one.Rate)
-		selected = append(selected, one)
-		for i := range one.Examples {
-			e := &one.Examples[i]
-			if f.failed.Given {
-				e.Rate = retest.Rate{}
-			}
-			if f.situations != "" {
-				e.Situations, err = retest.ParseSituations(e.File.Path, f.situations)
-				if err != nil {
-					return nil, nil, fmt.Errorf("--situations: %w", err)
-				}
-			}
-			files = append(files, e.File)
-		}
-	}
-	return selected, all, f.mutant.asFilesSay(ctx, s, files)
+	return append(all, ofCampaigns...), nil
 }
 
 // openText opens a file as UTF-8, whether it has a byte-order mark or is UTF-16, as PowerShell's redirection writes.
@@ -103,39 +75,11 @@ func openText(path string) (io.Reader, io.Closer, error) {
 	return transform.NewReader(file, unicode.BOMOverride(transform.Nop)), file, nil
 }
 
-// expand replaces each directory by the saved runs under it, and by the scenarios that run finds there.
-func (f *retestFlags) expand(s Streams, args []string) (paths []string, err error) {
-	for _, arg := range args {
-		if !userfile.IsDirectory(arg) {
-			paths = append(paths, arg)
-			continue
-		}
-		found, err := userfile.SavedRuns(arg, append([]string{f.known.Value}, s.SubjectFiles...)...)
-		if err != nil {
-			return nil, err
-		}
-		s.SaySkipped(found)
-		if len(found.Paths) == 0 {
-			return nil, fmt.Errorf("directory %s has no results files, traces or scenarios", arg)
-		}
-		// Results often lie beside a list of known failures.
-		hasResults := slices.ContainsFunc(found.Paths, func(path string) bool { return !userfile.IsYAML(path) })
-		for _, path := range found.Paths {
-			if hasResults && userfile.KindOf(path) == userfile.OtherYAML {
-				s.Sayf("skipped %s, which is %s\n", path, userfile.OtherYAML)
-			} else {
-				paths = append(paths, path)
-			}
-		}
-	}
-	return paths, nil
-}
-
 // failureFor returns the failure with a check and code, which it adds if there is none.
-func failureFor(all *[]retest.Failure, check, code string) *retest.Failure {
-	i := slices.IndexFunc(*all, func(f retest.Failure) bool { return f.Check == check && f.Code == code })
+func failureFor(all *[]Failure, check, code string) *Failure {
+	i := slices.IndexFunc(*all, func(f Failure) bool { return f.Check == check && f.Code == code })
 	if i < 0 {
-		i, *all = len(*all), append(*all, retest.Failure{Check: check, Code: code})
+		i, *all = len(*all), append(*all, Failure{Check: check, Code: code})
 	}
 	return &(*all)[i]
 }
@@ -149,7 +93,7 @@ func isRetestable(outcome, check string) bool {
 
 // failuresOfCampaigns reads results files. Groups that differ only in a panic's site or message become one failure,
 // because an edit changes both.
-func failuresOfCampaigns(s Streams, paths []string, known *triage.Known) ([]retest.Failure, error) {
+func (l *Loader) failuresOfCampaigns(paths []string) ([]Failure, error) {
 	if len(paths) == 0 {
 		return nil, nil
 	}
@@ -157,30 +101,30 @@ func failuresOfCampaigns(s Streams, paths []string, known *triage.Known) ([]rete
 	if err != nil {
 		return nil, err
 	}
-	if _, err := s.Subject.Plays(report.Subject); err != nil {
+	if _, err := l.Subject.Plays(report.Subject); err != nil {
 		return nil, fmt.Errorf("cannot retest %s: %w", paths[0], err)
 	}
-	var all []retest.Failure
+	var all []Failure
 	for _, g := range report.Groups {
 		if !isRetestable(g.Verdict, g.Property) {
-			s.Sayf(notRetested, g.Failures[0].Line)
+			l.Notef(notRetested, g.Failures[0].Line)
 			continue
 		}
-		if known.Match(symptomOf(&g.Failures[0])) != nil {
+		if l.Known.Match(fuzz.SymptomOf(&g.Failures[0])) != nil {
 			continue
 		}
 		one := failureFor(&all, g.Property, g.Code)
-		one.Rate = retest.Rate{Failed: min(one.Rate.Failed+g.Count, report.Runs), Runs: report.Runs}
+		one.Rate = Rate{Failed: min(one.Rate.Failed+g.Count, report.Runs), Runs: report.Runs}
 		for _, saved := range g.Failures {
 			file, err := scenarios.Parse(fmt.Sprintf("%s:%d", saved.Path, saved.Place), []byte(saved.Scenario))
 			if saved.Scenario == "" { // an early release saved only the seed
-				useSaved(&saved)
-				file, err = scenarios.LoadFor(s.Subject, cmdline.Parse(saved.Replay).Scenario)
+				fuzz.UpdateSeedOnly(&saved)
+				file, err = scenarios.LoadFor(l.Subject, cmdline.Parse(saved.Replay).Scenario)
 			}
 			if err != nil {
 				return nil, err
 			}
-			one.Examples = append(one.Examples, retest.Example{
+			one.Examples = append(one.Examples, Example{
 				File: file, Seeds: []uint64{saved.Seed}, Faults: saved.Faults, Situations: saved.Situations,
 			})
 		}
@@ -191,8 +135,24 @@ func failuresOfCampaigns(s Streams, paths []string, known *triage.Known) ([]rete
 // maxRecordLine bounds a line of run --json.
 const maxRecordLine = 16 << 20
 
+// record holds the fields of a line of run --json that a retest needs.
+type record struct {
+	recordedFailure
+	Seed               uint64
+	Subject, Replay    string
+	Situations, Faults []string
+	// Failures is set if the run has several.
+	Failures  []recordedFailure
+	Unreached []struct{ File string }
+}
+
+type recordedFailure struct {
+	Verdict, Property, Code, Detail string
+	Known                           bool
+}
+
 // readRecords calls each for every line that run --json has printed.
-func readRecords(path string, each func(*Record) error) (err error) {
+func readRecords(path string, each func(*record) error) (err error) {
 	text, file, err := openText(path)
 	if err != nil {
 		return err
@@ -204,7 +164,7 @@ func readRecords(path string, each func(*Record) error) (err error) {
 		if len(bytes.TrimSpace(lines.Bytes())) == 0 {
 			continue
 		}
-		var r Record
+		var r record
 		if err := json.Unmarshal(lines.Bytes(), &r); err != nil {
 			return fmt.Errorf("%s:%d: not a record of raftsim run --json; save only its standard output: %w", path, n, err)
 		}
@@ -216,28 +176,26 @@ func readRecords(path string, each func(*Record) error) (err error) {
 }
 
 // failuresOfRecords reads the output of run --json. A failure's rate covers the scenarios that showed it.
-func (f *retestFlags) failuresOfRecords(s Streams, path string) ([]retest.Failure, error) {
-	var all []retest.Failure
+func (l *Loader) failuresOfRecords(path string) ([]Failure, error) {
+	var all []Failure
 	var unreached []string
 	leftOut := map[string]bool{}
 	runs, passes := map[string]uint64{}, map[string]uint64{}
-	err := readRecords(path, func(r *Record) error {
-		if _, err := s.Subject.Plays(r.Subject); err != nil {
+	err := readRecords(path, func(r *record) error {
+		if _, err := l.Subject.Plays(r.Subject); err != nil {
 			return err
 		}
 		for _, u := range r.Unreached {
 			unreached = append(unreached, u.File)
 		}
-		name := scenarioOfCommand(r.Replay)
+		name := cmdline.ScenarioOf(r.Replay)
 		runs[name]++
 		if r.Verdict == string(scenarios.Pass) {
 			passes[name]++
 		}
 		failures := r.Failures
 		if len(failures) == 0 {
-			failures = []failureRecord{
-				{Verdict: r.Verdict, Property: r.Property, Code: r.Code, Detail: r.Detail, Known: r.Known},
-			}
+			failures = []recordedFailure{r.recordedFailure}
 		}
 		for _, saved := range failures {
 			if saved.Verdict == string(scenarios.Pass) || saved.Known {
@@ -245,20 +203,20 @@ func (f *retestFlags) failuresOfRecords(s Streams, path string) ([]retest.Failur
 			}
 			if !isRetestable(saved.Verdict, saved.Property) {
 				if !leftOut[name] {
-					s.Sayf(notRetested, name+": "+cmp.Or(saved.Detail, saved.Verdict))
+					l.Notef(notRetested, name+": "+cmp.Or(saved.Detail, saved.Verdict))
 				}
 				leftOut[name] = true
 				continue
 			}
 			one := failureFor(&all, saved.Property, saved.Code)
-			i := slices.IndexFunc(one.Examples, func(e retest.Example) bool { return e.File.Path == name })
+			i := slices.IndexFunc(one.Examples, func(e Example) bool { return e.File.Path == name })
 			if i < 0 {
-				file, err := scenarios.LoadFor(s.Subject, name)
+				file, err := scenarios.LoadFor(l.Subject, name)
 				if err != nil {
 					return err
 				}
 				file.Path = name
-				example := retest.Example{File: file, Faults: r.Faults, Situations: r.Situations}
+				example := Example{File: file, Faults: r.Faults, Situations: r.Situations}
 				i, one.Examples = len(one.Examples), append(one.Examples, example)
 			}
 			if e := &one.Examples[i]; !slices.Contains(e.Seeds, r.Seed) {
@@ -275,18 +233,18 @@ func (f *retestFlags) failuresOfRecords(s Streams, path string) ([]retest.Failur
 			e := &one.Examples[k]
 			// fuzz --json prints only the failures of its generator, so their rate is unknown.
 			if name := e.File.Path; passes[name] == 0 && strings.HasPrefix(name, scenarios.Fuzz) {
-				e.Rate = retest.Rate{}
+				e.Rate = Rate{}
 				continue
 			}
 			e.Rate.Runs = runs[e.File.Path]
-			one.Rate = retest.Rate{Failed: one.Rate.Failed + e.Rate.Failed, Runs: one.Rate.Runs + e.Rate.Runs}
+			one.Rate = Rate{Failed: one.Rate.Failed + e.Rate.Failed, Runs: one.Rate.Runs + e.Rate.Runs}
 		}
-		if slices.ContainsFunc(one.Examples, func(e retest.Example) bool { return !e.Rate.Known() }) {
-			one.Rate = retest.Rate{}
+		if slices.ContainsFunc(one.Examples, func(e Example) bool { return !e.Rate.Known() }) {
+			one.Rate = Rate{}
 		}
 	}
 	for _, name := range slices.Compact(unreached) {
-		more, loadErr := f.failuresOfFile(s, name)
+		more, loadErr := l.failuresOfFile(name)
 		all, err = append(all, more...), cmp.Or(err, loadErr)
 	}
 	return all, err
@@ -295,30 +253,27 @@ func (f *retestFlags) failuresOfRecords(s Streams, path string) ([]retest.Failur
 // maxSavedSeeds bounds the seeds that are kept of one scenario.
 const maxSavedSeeds = 5
 
-// scenarioOfCommand returns the scenario that a stored command runs.
-func scenarioOfCommand(line string) string { return cmp.Or(cmdline.Parse(line).Scenario, line) }
-
 // failuresOfFile reads a trace, a scenario, or a group of built-in scenarios.
-func (f *retestFlags) failuresOfFile(s Streams, path string) ([]retest.Failure, error) {
+func (l *Loader) failuresOfFile(path string) ([]Failure, error) {
 	trace, err := scenarios.OpenTrace(path)
 	if err == nil {
 		defer trace.Close()
-		return f.failureOfTrace(s, trace)
+		return l.failureOfTrace(trace)
 	}
 	if !errors.Is(err, scenarios.ErrNoTrace) {
 		return nil, err
 	}
-	files, err := load(s, []string{path})
-	var all []retest.Failure
+	files, err := l.Scenarios(path)
+	var all []Failure
 	for _, file := range files {
-		all = append(all, f.failureOfScenario(s, file))
+		all = append(all, l.failureOfScenario(file))
 	}
 	return all, err
 }
 
 // failureOfScenario returns the violation that a scenario expects, or else a failure that matches any violation.
-func (f *retestFlags) failureOfScenario(s Streams, file scenarios.File) retest.Failure {
-	var one retest.Failure
+func (l *Loader) failureOfScenario(file scenarios.File) Failure {
+	var one Failure
 	seeds := file.Scenario.Seeds
 	for _, e := range file.Scenario.Expect {
 		if v, ok := e.Want.(script.Violates); ok {
@@ -327,30 +282,27 @@ func (f *retestFlags) failureOfScenario(s Streams, file scenarios.File) retest.F
 	}
 	// shrink lists the first seeds only if all of them fail. A single seed was selected for failing.
 	if one.Check != "" && len(seeds) == 1 && seeds[0].First == 1 && seeds.Len() > 1 {
-		one.Rate = retest.Rate{Failed: seeds.Len(), Runs: seeds.Len()}
+		one.Rate = Rate{Failed: seeds.Len(), Runs: seeds.Len()}
 	}
-	example := retest.Example{File: file, Listed: file.SeedsFor(s.Subject)}
+	example := Example{File: file, Seeds: slices.Clone(l.Seeds), Listed: file.SeedsFor(l.Subject)}
 	if example.Listed == nil {
 		example.Listed = seeds
 	}
-	if f.seed.Given {
-		example.Seeds = []uint64{f.seed.Value}
-	}
-	if f.seed.Given && (file.Draw != nil || s.Subject.Capabilities().Has(capability.Costly)) {
+	if len(l.Seeds) > 0 && (file.Draw != nil || l.Subject.Capabilities().Has(capability.Costly)) {
 		example.Listed = nil // as for run --seed; the default seeds would take far longer than the retest itself
 	}
-	one.Examples = []retest.Example{example}
+	one.Examples = []Example{example}
 	return one
 }
 
 // failureOfTrace reads a trace. It records the failed check, so every code of that check matches.
-func (f *retestFlags) failureOfTrace(s Streams, t *scenarios.Trace) ([]retest.Failure, error) {
-	if _, err := s.Subject.Plays(t.Subject); err != nil {
+func (l *Loader) failureOfTrace(t *scenarios.Trace) ([]Failure, error) {
+	if _, err := l.Subject.Plays(t.Subject); err != nil {
 		return nil, fmt.Errorf("cannot retest %s: %w", t.File.Path, err)
 	}
 	check, err := tell.RecordedFailure(t.File.Path)
 	if err != nil || check == "" {
 		return nil, err
 	}
-	return []retest.Failure{{Check: check, Examples: []retest.Example{{File: t.File, Seeds: []uint64{t.Seed}}}}}, nil
+	return []Failure{{Check: check, Examples: []Example{{File: t.File, Seeds: []uint64{t.Seed}}}}}, nil
 }
