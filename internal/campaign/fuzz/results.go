@@ -240,6 +240,9 @@ type nowhere struct{}
 func (nowhere) Write(p []byte) (int, error) { return len(p), nil }
 func (nowhere) Close() error                { return nil }
 
+// IsSaved reports whether a log writes to a file.
+func IsSaved(l *Log) bool { return l.file != nowhere{} }
+
 func newLog(f io.WriteCloser, h Header) *Log {
 	h.Ends = true
 	return &Log{assertions: &assertion.Summary{}, file: f, w: bufio.NewWriter(f), header: h}

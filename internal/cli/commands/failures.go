@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -239,19 +240,46 @@ func (all *failures) printKnown(s Streams) {
 	}
 }
 
+// Outputs selects what run and fuzz print and write.
+type Outputs struct {
+	JSON, Coverage, Details bool
+	// JUnit is the path of the JUnit report, or "".
+	JUnit   string
+	Reports *reportsFlag
+	// Mutant completes the printed commands.
+	Mutant *mutantFlag
+}
+
 // writePages writes the HTML reports of a run's failures if --reports asks for them. Each cause has its own quota.
 // Failures that skip lists get no report.
-func writePages(ctx context.Context, s Streams, reports *reportsFlag, file scenarios.File, r *scenarios.Result,
-	o scenarios.Options, m *mutantFlag, skip *triage.Known) error {
-	if !reports.folder.Given || r.Property == verdict.Determinism {
+func (f *Outputs) writePages(ctx context.Context, s Streams, file scenarios.File, r *scenarios.Result,
+	o scenarios.Options, skip *triage.Known) error {
+	if !f.Reports.folder.Given || r.Property == verdict.Determinism {
 		return nil
 	}
 	for _, one := range triage.Failures(r) {
 		if symptom := triage.SymptomOf(&one); skip.Match(symptom) == nil {
-			if err := reports.write(ctx, s, file, &one, fmt.Sprint(symptom.Cause()), o, m); err != nil {
+			if err := f.Reports.write(ctx, s, file, &one, fmt.Sprint(symptom.Cause()), o, f.Mutant); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// conclude prints the totals of a campaign and returns its exit code.
+func (all *failures) conclude(s Streams, runs string, unfinished bool) Exit {
+	printAssertions(s, &all.Assertions)
+	verdicts := all.verdicts()
+	printOutcome(s, runs, time.Duration(all.VirtualS*float64(time.Second)), verdicts, unfinished)
+	return campaignCode(verdicts, unfinished)
+}
+
+// campaignCode tells a scheduler to resume an unfinished campaign, unless it has already failed.
+func campaignCode(verdicts map[scenarios.Verdict]uint64, unfinished bool) Exit {
+	code := CodeFor(verdicts)
+	if unfinished && code != ExitViolation && code != ExitUsage {
+		return ExitUnfinished
+	}
+	return code
 }

@@ -1,7 +1,6 @@
 package commands
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/fuzz"
-	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/generate"
 	"raftsim/internal/model/script"
@@ -214,25 +212,19 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 	if o.Shard.Total > 1 {
 		s.Sayf("running shard %v, selected by %s\n", o.Shard, by)
 	}
-	c := &campaign{running: running, f: &f, log: log, failed: failed, met: meetings{}}
-	if err := c.start(s); err != nil {
-		return errors.Join(err, log.Close())
-	}
-	defer c.Stop()
-	sampler := &triage.Sampler{Options: o.Run, Known: failed.known}
-	o.Verify = func(_ context.Context, index uint64, file scenarios.File, r *scenarios.Result) {
-		sampler.Verify(running, index, file, r)
-	}
-	o.Run.Canceled, o.Unordered = running.Err, c.unordered
-	err = fuzz.Run(starting, o, func(p *fuzz.Played) bool {
-		sampler.CompareLosses(running, p.File, &p.Result)
-		return c.each(p)
+	c := &fuzz.Campaign{Options: o, Log: log, Base: f.scenario, First: f.first, Now: f.now}
+	view, err := observeFuzz(running, s, c, failed, f.resume.Value, Outputs{
+		JSON: f.json, Coverage: f.coverage, JUnit: f.junit.Value, Reports: &f.reports, Mutant: &f.mutant,
 	})
-	if err != nil && log.Totals().Runs == c.before.Runs {
+	if err != nil {
 		return errors.Join(err, log.Close())
 	}
-	c.err = cmp.Or(err, c.err)
-	return c.end(ctx, o.Count == 0 || log.Totals().Next < o.Count)
+	defer view.stop()
+	outcome, err := c.Run(ctx, starting, running)
+	if err != nil {
+		return err
+	}
+	return view.report(outcome)
 }
 
 // findShard finds out which part of the worlds is played here, and returns who says so.

@@ -10,12 +10,6 @@ import (
 // meetings collects which faults of a hunt met what was under way: a pair is one fault, a triple two at the same time.
 type meetings map[scenarios.Meeting]bool
 
-func (m meetings) add(all []scenarios.Meeting) {
-	for _, one := range all {
-		m[one] = true
-	}
-}
-
 // print says how many of the pairs and triples that worlds are drawn for have met, and on demand which never did.
 func (m meetings) print(s Streams, every bool) {
 	pairs, triples, metPairs, metTriples := 0, 0, 0, 0

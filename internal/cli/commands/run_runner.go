@@ -75,7 +75,8 @@ func (r *runner) Ran(run, counted *scenarios.Result) {
 		if !f.json && !r.campaign.Stopped() && !s.Still && time.Since(r.progress.begun) >= plainEvery {
 			announce(s, first)
 		}
-		err := writePages(r.ctx, s, &f.reports, t.Row(counted.File).File, counted, f.options, &f.mutant, t.Known)
+		err := (&Outputs{Reports: &f.reports, Mutant: &f.mutant}).writePages(
+			r.ctx, s, t.Row(counted.File).File, counted, f.options, t.Known)
 		r.unwritten = errors.Join(r.unwritten, err)
 	})
 }

@@ -1,0 +1,213 @@
+package fuzz
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/generate"
+	"raftsim/internal/model/script"
+	"raftsim/internal/util/abandon"
+	"raftsim/scenarios"
+)
+
+// Campaign records the runs of [Run] in a results file, and sums them up.
+type Campaign struct {
+	Options Options
+	Log     *Log
+	// Report holds the groups of failures, to which the observer adds. The campaign sets its totals at the end.
+	Report *Report
+	// Known lists the accepted failures, and Base is the scenario to fuzz around. Both may be nil.
+	Known *triage.Known
+	Base  *scenarios.File
+	// First stops at the first violation that is not known.
+	First    bool
+	Observer Observer
+	Now      func() time.Time
+
+	// running bounds every run, also those that repeat a failure.
+	running   context.Context
+	nextFlush time.Time
+	progress  Progress
+	outcome   Outcome
+	// err is the write error that ended the campaign.
+	err error
+	// found is set when First has ended the campaign.
+	found bool
+	// unsaved counts, by verdict, the failures that finished behind a canceled run: the results file has no place for
+	// these.
+	unsaved map[scenarios.Verdict]uint64
+	// omitted is used for the variations of a file, and vacuous for generated scenarios, which share no entries.
+	omitted triage.Unexercised
+	vacuous triage.VacuousChecks
+}
+
+// Observer follows a [Campaign]. Its methods are called one at a time.
+type Observer interface {
+	// Describe returns the failure of a run, with the commands that replay and shrink it.
+	Describe(p *Played) *Failure
+	// Failed adds a failure to the report. last is set if the failure ends the campaign.
+	Failed(p *Played, f *Failure, last bool) error
+	// Advanced reports that another run has been counted.
+	Advanced(Progress)
+}
+
+// Progress counts the runs, including those of a resumed file, and their abstract states. Full means that States is a
+// lower bound.
+type Progress struct {
+	Runs, States uint64
+	Full         bool
+}
+
+// Outcome describes the runs of a campaign since it was started or resumed, apart from their failures.
+type Outcome struct {
+	// Interrupted is set if an interrupt or an error has left seeds to run, and Err is the error of writing results.
+	Interrupted bool
+	Err         error
+	// Abandoned holds the canceled runs. Unsaved counts the failures that finished behind one of them.
+	Abandoned []Played
+	Unsaved   uint64
+	// WithSnapshots counts the runs in which a snapshot was decoded.
+	WithSnapshots uint64
+	Meetings      map[scenarios.Meeting]bool
+	Faults        []scenarios.Fault
+	Unchecked     triage.SkippedChecks
+	NotExercised  []string
+}
+
+// Run runs the campaign and closes its results file. No run starts once starting is done, and runs stop once running is
+// done. Only an interrupt cancels ctx: a campaign that reaches its time limit is complete, even if seeds remain.
+func (c *Campaign) Run(ctx, starting, running context.Context) (*Outcome, error) {
+	o, before := c.Options, c.Log.Totals().Runs
+	c.running, c.progress.Runs, c.nextFlush = running, before, c.Now().Add(FlushEvery)
+	c.unsaved, c.outcome.Meetings = map[scenarios.Verdict]uint64{}, map[scenarios.Meeting]bool{}
+	sampler := &triage.Sampler{Options: o.Run, Known: c.Known}
+	o.Verify = func(_ context.Context, index uint64, file scenarios.File, r *scenarios.Result) {
+		sampler.Verify(running, index, file, r)
+	}
+	o.Run.Canceled, o.Unordered = running.Err, c.unordered
+	err := Run(starting, o, func(p *Played) bool {
+		sampler.CompareLosses(running, p.File, &p.Result)
+		return c.each(p)
+	})
+	if err != nil && c.Log.Totals().Runs == before {
+		return nil, errors.Join(err, c.Log.Close())
+	}
+	c.err = cmp.Or(err, c.err)
+	c.end(ctx, o.Count == 0 || c.Log.Totals().Next < o.Count)
+	return &c.outcome, nil
+}
+
+// each records a run and reports whether the campaign should continue.
+func (c *Campaign) each(p *Played) bool {
+	for _, met := range p.Result.Meetings {
+		c.outcome.Meetings[met] = true
+	}
+	c.outcome.WithSnapshots += min(p.Result.SnapshotsSent, 1)
+	c.outcome.Faults = scenarios.AddFaults(c.outcome.Faults, p.Result.AllFaults)
+	c.outcome.Unchecked.Add(&p.Result)
+	c.addOmissions(&p.Result)
+	failed := triage.Failed(&p.Result)
+	if failed {
+		c.err = c.recordFailure(p)
+	} else {
+		c.err = c.Log.Record(p, nil)
+	}
+	c.progress = Progress{c.Log.Totals().Runs, p.States, p.Full}
+	c.Observer.Advanced(c.progress)
+	if now := c.Now(); c.err == nil && (failed || !now.Before(c.nextFlush)) {
+		c.err = c.Log.Flush()
+		c.nextFlush = now.Add(FlushEvery)
+	}
+	return c.err == nil && !c.found
+}
+
+func (c *Campaign) addOmissions(r *scenarios.Result) {
+	switch base, under := c.Base, c.Options.Run.Subject; {
+	case base == nil || base.Draw != nil:
+		c.vacuous.Add(r)
+	case r.Verdict == scenarios.Pass:
+		c.omitted.Add(generate.NotesOnBase(r.Omissions, base.For(under, r.Seed), r.Seed, under, c.Options.Faults))
+	}
+}
+
+// unordered records a canceled run, or a run that finished behind one.
+func (c *Campaign) unordered(p *Played) {
+	switch r := &p.Result; {
+	case r.Verdict == scenarios.Stopped:
+		c.outcome.Abandoned = append(c.outcome.Abandoned, *p)
+	case triage.Failed(r):
+		c.unsaved[r.Verdict]++
+		c.Report.Assertions.Add(r.Assertions)
+		c.progress.Runs++
+		c.Observer.Advanced(c.progress)
+		unwritten := c.saveScenario(p)
+		c.err = cmp.Or(c.err, unwritten, c.report(p, c.Observer.Describe(p)))
+	}
+}
+
+// saveScenario writes the scenario of a failure that no name and seed reproduce. Its usual file may hold the failure of
+// another campaign, so this can change the run's path, and must precede any command that quotes it.
+func (c *Campaign) saveScenario(p *Played) (err error) {
+	if p.Scenario == nil {
+		return nil
+	}
+	text := script.Format(p.File.For(c.Options.Run.Subject, p.Result.Seed))
+	if name := c.Report.Subject; name != "" && p.Scenario.Subject == "" { // or another Raft would pass it
+		text = fmt.Appendf(text, "subject: %q\n", name)
+	}
+	p.Result.File, err = userfile.SaveAs(p.Result.File, text)
+	p.File.Path = p.Result.File
+	return err
+}
+
+func (c *Campaign) recordFailure(p *Played) error {
+	r := &p.Result
+	unwritten := c.saveScenario(p)
+	failure := c.Observer.Describe(p)
+	failure.Continue = c.Options.Run.Continue
+	isExample := slices.ContainsFunc(failure.Split(), func(one Failure) bool {
+		group := c.Report.GroupOf(&one)
+		return group == nil || one.Events < group.Failures[0].Events
+	})
+	if isExample && IsSaved(c.Log) && r.Shrink() != "" {
+		failure.Checkpoints, _ = abandon.Call(c.running, func() []byte {
+			return triage.Checkpoints(p.File, r.Seed, c.Options.Run, r.Events)
+		})
+	}
+	return errors.Join(unwritten, c.Log.Record(p, failure), c.report(p, failure))
+}
+
+// report passes a failure to the observer, and decides whether it ends the campaign.
+func (c *Campaign) report(p *Played, failure *Failure) error {
+	if slices.ContainsFunc(failure.Split(), func(one Failure) bool { return c.Known.Match(SymptomOf(&one)) == nil }) {
+		decisive, _ := c.Known.Decisive(&p.Result)
+		c.found = c.First && decisive.Verdict == scenarios.Violation
+	}
+	return c.Observer.Failed(p, failure, c.found)
+}
+
+// end completes the totals and the outcome, and closes the results file.
+func (c *Campaign) end(ctx context.Context, seedsRemain bool) {
+	totals := c.Log.Totals()
+	unsaved := c.progress.Runs - totals.Runs
+	totals.Runs = c.progress.Runs
+	totals.Violations += c.unsaved[scenarios.Violation]
+	totals.Inconclusive += c.unsaved[scenarios.Inconclusive]
+	totals.Errors += c.unsaved[scenarios.Error]
+	c.Report.Totals = totals
+	c.Report.Assertions.Add(c.Log.Assertions())
+	interrupted := seedsRemain && (ctx.Err() != nil && !c.found || c.err != nil)
+	ended := Done
+	// merge --known may accept the failure that --first stopped at.
+	if interrupted || unsaved > 0 || seedsRemain && c.found {
+		ended = Interrupted
+	}
+	c.outcome.Interrupted, c.outcome.Unsaved, c.outcome.Err = interrupted, unsaved, cmp.Or(c.err, c.Log.End(ended))
+	c.outcome.NotExercised = append(c.omitted.Lines(), c.vacuous.Lines()...)
+}
