@@ -2,13 +2,10 @@ package commands
 
 import (
 	"slices"
-	"strings"
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/retest"
-	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/generate/cases"
-	"raftsim/internal/model/interruption"
 	"raftsim/internal/util/cmdline"
 	"raftsim/raft"
 	"raftsim/scenarios"
@@ -119,27 +116,4 @@ func printLegend(s Streams, indent string, count int) {
 	if legend := cluster.Legend(nodes); legend != "" {
 		s.Printf("%s%s\n", indent, legend)
 	}
-}
-
-// expandCases replaces the names of the groups of generated scenarios by their members, unless a file has that name.
-func expandCases(paths []string) (expanded []string) {
-	for _, path := range paths {
-		switch name := strings.TrimSuffix(path, "/"); {
-		case name == cases.Group && !userfile.Exists(path):
-			expanded = append(expanded, cases.Paths()...)
-		case name == cases.RuleGroup && !userfile.Exists(path):
-			expanded = append(expanded, cases.RulePaths()...)
-		case name == interruption.Group && !userfile.Exists(path):
-			expanded = append(expanded, cases.InterruptPaths()...)
-		default:
-			expanded = append(expanded, path)
-		}
-	}
-	return expanded
-}
-
-// namesSweep reports whether an argument selects the sweep, or one of its activities.
-func namesSweep(path string) bool {
-	group, _, _ := strings.Cut(path, "/")
-	return group == interruption.Group
 }

@@ -12,7 +12,6 @@ import (
 
 	"raftsim/checker"
 	"raftsim/checker/formats"
-	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/memory"
 	"raftsim/internal/util/phrase"
@@ -264,20 +263,4 @@ func (c *checked) print(s Streams) {
 	for _, note := range c.Notes {
 		s.Printf("  %s\n", note)
 	}
-}
-
-// drawHistory writes the picture of what a check could not explain, if one is wanted, and otherwise says how to get it.
-func drawHistory(s Streams, path string, out *checker.Outcome) error {
-	drawable := out != nil && out.Verdict != checker.VerdictLinearizable
-	switch {
-	case path != "" && out == nil:
-		s.Sayf("no picture was written: the clients' history was not checked\n")
-	case path == "" && drawable:
-		s.Sayf("  --picture FILE draws the history\n")
-	case path != "" && !drawable:
-		s.Sayf("no picture was written: the history is linearizable\n")
-	case path != "":
-		return userfile.Write(path, out.WritePicture)
-	}
-	return nil
 }

@@ -9,7 +9,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -217,7 +216,7 @@ func uncoveredFunctions(p *source.Profile) (found []uncoveredFunction, others ui
 		for _, f := range file.SortedFunctions() {
 			switch {
 			case file.Functions[f]:
-			case raftFunction.MatchString(f.Name) && !accessor.MatchString(f.Name):
+			case suggestsRaft(f.Name):
 				place := fmt.Sprintf("%s:%d", path.Base(name), f.Line)
 				found = append(found, uncoveredFunction{place, f.Name, 100 * ran / max(all, 1)})
 			default:
@@ -231,11 +230,3 @@ func uncoveredFunctions(p *source.Profile) (found []uncoveredFunction, others ui
 
 // maxUncovered is the number of functions that the summary names.
 const maxUncovered = 12
-
-// A function's name is the only evidence of its purpose if it has never run.
-var (
-	raftFunction = regexp.MustCompile(`(?i)vote|elect(ion|ed)|campaign|candidate|heartbeat|append|replicat|entries|` +
-		`commit|snapshot|install|compact|truncat|conflict|step_?down|timeout_?now|transfer|read_?index|` +
-		`persist|save|restore|recover|replay|load|sync|flush|(^|[._])wal`)
-	accessor = regexp.MustCompile(`\.(String|Error|Reset|Size|Get[A-Z]\w*)$`)
-)

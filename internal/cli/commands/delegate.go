@@ -2,7 +2,10 @@ package commands
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
+	"runtime"
+	"time"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
@@ -54,32 +57,6 @@ func (s Streams) OnBehalfOf(c Caller, machine Remote) Streams {
 	return s
 }
 
-// prepare runs before every command. An error that it returns replaces the command's.
-func prepare(s Streams, cmd *cobra.Command, args []string) error {
-	if err := checkOutputs(s, cmd, args); err != nil {
-		return err
-	}
-	outputs := pathFlags(cmd, writesFile)
-	if s.Remote != nil {
-		for _, f := range outputs {
-			path, err := s.Remote.Output(f.path)
-			if err != nil {
-				return err
-			}
-			cmd.Flag(f.name).Value.(*Optional[string]).Value = path
-		}
-		return nil
-	}
-	if s.Delegate == nil {
-		return nil
-	}
-	inv := Invocation{Command: cmd, Positional: args, Inputs: inputsOf(cmd, args)}
-	for _, f := range outputs {
-		inv.Outputs = append(inv.Outputs, f.path)
-	}
-	return s.Delegate(s, inv)
-}
-
 // tempReport returns the path of a report in the user's temporary directory.
 func (s Streams) tempReport(name string) (string, error) {
 	if s.Remote != nil {
@@ -114,3 +91,34 @@ func (s Streams) rawMode() func(raw bool) error {
 		return err
 	}
 }
+
+// Browse shows a file in the browser that the system opens such files with.
+func Browse(path string) error {
+	path, err := filepath.Abs(path)
+	if err != nil {
+		return err
+	}
+	command := []string{"xdg-open", path}
+	switch runtime.GOOS {
+	case "darwin":
+		command = []string{"open", path}
+	case "windows":
+		command = []string{"rundll32", "url.dll,FileProtocolHandler", path}
+	}
+	opener := exec.Command(command[0], command[1:]...)
+	if err := opener.Start(); err != nil {
+		return err
+	}
+	// It ends soon, or goes on as the browser.
+	ended := make(chan error, 1)
+	go func() { ended <- opener.Wait() }()
+	select {
+	case err := <-ended:
+		return err
+	case <-time.After(openerFails):
+		return nil
+	}
+}
+
+// openerFails is how long what opens a browser may take to say that there is none.
+const openerFails = 3 * time.Second

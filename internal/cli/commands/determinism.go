@@ -46,7 +46,7 @@ func (t *twice) compare(o scenarios.Options) {
 // checkDeterminismFlags refuses the flags that --check-determinism would ignore, because it gives no verdict on a run.
 func (f *runFlags) checkDeterminismFlags() error {
 	given := map[string]bool{
-		"json": f.json, "junit": f.junit.Given, "reports": f.reports.folder.Given, "coverage": f.coverage,
+		"json": f.json, "junit": f.junit.Given, "reports": f.reports.wanted(), "coverage": f.coverage,
 	}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		if f.determinism && given[name] {
@@ -91,11 +91,11 @@ func checkDeterminism(ctx context.Context, s Streams, jobs []scenarios.Job, tota
 		}
 	}
 	p.Stop()
-	if p.done < total {
+	if p.incomplete() {
 		s.Printf("%s: incomplete, no difference so far\n", p.took(true))
 		return Exit(ExitInconclusive)
 	}
-	s.Printf("%s repeated, all identical event by event\n", phrase.Count(p.done, "run"))
+	s.Printf("%s repeated, all identical event by event\n", phrase.Count(total, "run"))
 	s.Sayf("%s\n", p.took(false))
 	if total == 0 {
 		return Exit(ExitNothingRan)

@@ -2,6 +2,9 @@ package commands
 
 import (
 	"errors"
+	"os"
+	"os/signal"
+	"syscall"
 
 	"raftsim/scenarios"
 )
@@ -59,3 +62,6 @@ func CodeFor(n map[scenarios.Verdict]uint64) Exit {
 	}
 	return ExitPass
 }
+
+// LeaveSignals gives Ctrl-C back its usual meaning, for a command that has nothing to show halfway.
+func LeaveSignals() { signal.Reset(os.Interrupt, syscall.SIGTERM) }

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/cli/reference"
+	"raftsim/internal/model/capability"
 )
 
 // Extension adds the features that have heavy dependencies. Any field may be nil.
@@ -35,4 +36,9 @@ func addSubjectFlags(cmd *cobra.Command, s Streams) {
 	if s.Extension.AddSubjectFlags != nil && !s.HasOwnSubject() {
 		s.Extension.AddSubjectFlags(cmd)
 	}
+}
+
+// mayBeNative reports whether the subject is a native program, or flags can select one.
+func (s Streams) mayBeNative() bool {
+	return s.Extension.AddSubjectFlags != nil || s.Subject.Capabilities().Has(capability.DataDirectory)
 }

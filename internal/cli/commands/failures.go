@@ -8,8 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/spf13/cobra"
-
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
@@ -19,11 +17,6 @@ import (
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
-
-func addKnownFlag(cmd *cobra.Command, path *Optional[string]) {
-	AddInputFile(cmd, path, "known",
-		"accept the failures in this YAML file; \"library\" accepts a Raft library's known bugs")
-}
 
 // failures groups the failed runs of run, fuzz and merge by cause, and separates known failures from new ones.
 type failures struct {
@@ -180,7 +173,7 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 	}
 	if g.Property == scenarios.ExpectedViolation {
 		s.Printf("  the expected violation no longer shows with this seed; other seeds may show it\n")
-		s.Printf("  search: %s\n", searchCommand(s.stored(example.Replay)))
+		s.Printf("  search: %s\n", cmdline.SearchCommand(s.stored(example.Replay)))
 	}
 	if all.listSeeds && g.Count > 1 {
 		s.Printf("  other seeds: %s\n", otherSeeds(g))

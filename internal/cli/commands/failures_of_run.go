@@ -4,7 +4,6 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/signature"
-	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
 
@@ -29,12 +28,12 @@ type failureRecord struct {
 }
 
 // recordOf returns the record of a run, with all its failures. known may be nil.
-func (s Streams) recordOf(r *scenarios.Result, m *mutantFlag, known *triage.Known) Record {
+func recordOf(s Streams, r *scenarios.Result, m *mutantFlag, known *triage.Known) Record {
 	decisive, accepted := *r, false
 	if known != nil {
 		decisive, accepted = known.Decisive(r)
 	}
-	record := s.NewRecord(&decisive, m.replay(&decisive))
+	record := NewRecord(s, &decisive, m.replay(&decisive))
 	record.Known, record.Situations = accepted, triage.Situations(r)
 	for _, fault := range r.AllFaults {
 		if triage.Failed(r) && fault.Fired > 0 {
@@ -52,17 +51,4 @@ func (s Streams) recordOf(r *scenarios.Result, m *mutantFlag, known *triage.Know
 		})
 	}
 	return record
-}
-
-// describeOthers lists the failures that a replay does not explain.
-func describeOthers(s Streams, r *scenarios.Result) {
-	for _, other := range r.Split()[1:] {
-		s.Printf("  also: %s\n", other.Line())
-		s.Printf("    --failure %s explains it\n", cmdline.Quote(other.ID))
-	}
-}
-
-// isSelected reports whether a result describes the failure that --failure names, if it names one.
-func isSelected(r *scenarios.Result, name string) bool {
-	return name == "" || r.ID == name || r.Property == name
 }

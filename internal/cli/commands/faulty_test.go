@@ -63,8 +63,12 @@ func runs(f runFlags, paths ...string) func(context.Context, Streams) error {
 	return func(ctx context.Context, s Streams) error { return run(ctx, s, paths, f) }
 }
 
-// replays makes `raftsim replay` likewise.
-func replays(f replayFlags, seed uint64, path string) func(context.Context, Streams) error {
-	f.seed.Value, f.seed.Given = seed, true
-	return func(ctx context.Context, s Streams) error { return replay(ctx, s, path, f) }
+// replays makes `raftsim replay` of seed 1 likewise.
+func replays(o scenarios.Options, args ...string) func(context.Context, Streams) error {
+	return func(ctx context.Context, s Streams) error {
+		cmd := replayCommand(s, o)
+		cmd.SilenceErrors, cmd.SilenceUsage = true, true
+		cmd.SetArgs(append(args, "--seed", "1"))
+		return cmd.ExecuteContext(ctx)
+	}
 }

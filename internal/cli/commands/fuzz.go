@@ -55,8 +55,7 @@ const mostFuzzNodes = 9
 const mostFuzzed = 1_000_000_000
 
 func fuzzCommand(s Streams) *cobra.Command {
-	f := fuzzFlags{now: time.Now}
-	f.options.Subject, f.options.Elsewhere = s.Subject, s.elsewhere
+	f := fuzzFlags{now: time.Now, options: s.RunOptions()}
 	cmd := &cobra.Command{
 		Use:   "fuzz [SCENARIO]",
 		Short: "Search for failures in randomly generated scenarios",
@@ -164,7 +163,7 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 	switch guided := f.strategy == fuzz.Guided; {
 	case f.print && !f.from.Given:
 		return errors.New("--print requires --seed")
-	case f.print && (f.out.Given || f.resume.Given || f.junit.Given || f.reports.folder.Given):
+	case f.print && (f.out.Given || f.resume.Given || f.junit.Given || f.reports.wanted()):
 		return errors.New("--print runs nothing, so it writes no results or reports; redirect it to save the scenario")
 	case f.corpus.Given && !guided:
 		return errors.New("--corpus requires --strategy guided")
@@ -253,7 +252,7 @@ func printWorld(s Streams, f *fuzzFlags) error {
 // open opens the file of results, if there is to be one, and has the hunt go on after what is in it.
 func (f *fuzzFlags) open(o *fuzz.Options) (*fuzz.Log, error) {
 	h := fuzz.Header{
-		Format: fuzz.Format, Strategy: o.Strategy, From: o.From, Shard: o.Shard.String(), Mutant: f.mutant.argument,
+		Format: fuzz.Format, Strategy: o.Strategy, From: o.From, Shard: o.Shard.String(), Mutant: f.mutant.Argument(),
 		Nodes: o.Nodes, Subject: subjectName(f.options.Subject), Source: Source(), Scenario: f.scenarioID(),
 		Faults: strings.TrimPrefix(o.Faults.Suffix(), ":"), Arch: f.options.Subject.Capabilities().Architecture,
 	}

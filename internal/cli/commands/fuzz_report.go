@@ -69,7 +69,7 @@ func (c *fuzzer) Failed(p *fuzz.Played, failure *fuzz.Failure, last bool) (err e
 	f, r := c.f, &p.Result
 	known, first := c.failed.add(failure)
 	if f.JSON {
-		c.pulse.Aside(func() { err = c.s.PrintJSON(c.s.recordOf(r, f.Mutant, c.failed.known)) })
+		c.pulse.Aside(func() { err = c.s.PrintJSON(recordOf(c.s, r, f.Mutant, c.failed.known)) })
 	}
 	if err != nil || known {
 		return err

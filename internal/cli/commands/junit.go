@@ -102,7 +102,7 @@ func (u *junitSuite) addUnfinished(why string) {
 }
 
 // addSkipped adds a skipped case for each scenario that did not apply.
-func (u *junitSuite) addSkipped(skipped skippedScenarios) {
+func (u *junitSuite) addSkipped(skipped map[string][]string) {
 	for _, reason := range slices.Sorted(maps.Keys(skipped)) {
 		for _, name := range skipped[reason] {
 			u.Cases = append(u.Cases, junitCase{Class: u.Name, Name: name, Time: "0", Skipped: &junitFault{Message: reason}})

@@ -7,11 +7,19 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
 
@@ -56,18 +64,6 @@ func load(s Streams, paths []string, otherInputs ...string) ([]scenarios.File, e
 		}
 	}
 	return files, nil
-}
-
-// plays refuses a file of another subject than the one that this program tests, and says when it is of another version.
-func (s Streams) plays(path, of string) error {
-	notice, err := s.Subject.Plays(of)
-	if err != nil {
-		return fmt.Errorf("cannot run %s: %w", path, err)
-	}
-	if notice != "" {
-		s.Sayf("%s: %s\n", path, notice)
-	}
-	return nil
 }
 
 // loadNamed reads one file or a directory. It prints any errors, and reports whether there were none.
@@ -115,18 +111,6 @@ func wrongKind(path string) error {
 		return nil
 	}
 	return fmt.Errorf("%s is %s; %s", path, kind, remedy)
-}
-
-// SaySkipped names the files that searches have skipped.
-func (s Streams) SaySkipped(searches ...userfile.Found) {
-	for _, found := range searches {
-		for _, note := range found.Notes {
-			s.Sayf("%s\n", note)
-		}
-		if found.Others != "" {
-			s.Sayf("%s\n", found.Others)
-		}
-	}
 }
 
 // loadFolder reads the scenarios anywhere under a directory.
@@ -186,4 +170,78 @@ func sayBadScenario(s Streams, err error) {
 		return
 	}
 	s.Sayf("raftsim: %v\n", err)
+}
+
+// expandCases replaces the names of the groups of generated scenarios by their members, unless a file has that name.
+func expandCases(paths []string) (expanded []string) {
+	for _, path := range paths {
+		switch name := strings.TrimSuffix(path, "/"); {
+		case name == cases.Group && !userfile.Exists(path):
+			expanded = append(expanded, cases.Paths()...)
+		case name == cases.RuleGroup && !userfile.Exists(path):
+			expanded = append(expanded, cases.RulePaths()...)
+		case name == interruption.Group && !userfile.Exists(path):
+			expanded = append(expanded, cases.InterruptPaths()...)
+		default:
+			expanded = append(expanded, path)
+		}
+	}
+	return expanded
+}
+
+// savedName matches the name of a scenario saved in a results file: the file and the run's index, "night.jsonl:172".
+var savedName = regexp.MustCompile(`^(.+):(\d+)$`)
+
+// loadSaved loads the scenario of a failure from a results file. It reports false if name does not have that form.
+func loadSaved(s Streams, name string) (scenarios.File, bool, error) {
+	m := savedName.FindStringSubmatch(name)
+	if m == nil || userfile.IsRegular(name) || !userfile.IsRegular(m[1]) {
+		return scenarios.File{}, false, nil
+	}
+	var saved fuzz.Failure
+	header, err := fuzz.ReadFailures(m[1], func(f *fuzz.Failure) {
+		if strconv.FormatUint(f.Place, 10) == m[2] {
+			saved = *f
+		}
+	})
+	switch {
+	case err != nil:
+	case saved.Verdict == "":
+		err = fmt.Errorf("%s has no failure with index %s; raftsim merge %s lists its failures", m[1], m[2], cmdline.Quote(m[1]))
+	case saved.Scenario == "":
+		fuzz.UpdateSeedOnly(&saved)
+		err = fmt.Errorf("%s was saved by a release that kept only the seed; try %s", name, saved.Replay)
+	}
+	if err != nil {
+		return scenarios.File{}, true, err
+	}
+	if _, err := s.Subject.Plays(header.Subject); err != nil {
+		fuzz.SetScenario(&saved, name)
+		return scenarios.File{}, true, fmt.Errorf("cannot run %s: %w; try %s", name, err, saved.Replay)
+	}
+	file, err := scenarios.Parse(name, []byte(saved.Scenario))
+	return file, true, err
+}
+
+// completeFiles offers the shipped scenarios and lets the shell offer files.
+func completeFiles(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	files, err := scenarios.Shipped()
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveError
+	}
+	var names []string
+	for _, f := range files {
+		if !slices.Contains(args, f.Short()) {
+			names = append(names, f.Short())
+		}
+	}
+	return names, cobra.ShellCompDirectiveDefault
+}
+
+// CompleteOneFile is completeFiles for commands that take one.
+func CompleteOneFile(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+	if len(args) > 0 {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	return completeFiles(cmd, args, word)
 }

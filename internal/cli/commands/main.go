@@ -7,7 +7,6 @@ package commands
 
 import (
 	"context"
-	"errors"
 	"os"
 	"os/signal"
 	"syscall"
@@ -24,21 +23,15 @@ func Main(ext Extension, under ...*subject.Subject) {
 	if len(under) == 1 && under[0] != nil && subprocess.Wanted() {
 		subprocess.Serve(under[0])
 	}
-	if unmutatedRole.Wanted() {
-		unmutatedRole.Serve(answerUnmutated)
-	}
+	serveUnmutated()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	// After the first Ctrl-C what was found so far is printed; a second one ends the program at once.
 	context.AfterFunc(ctx, stop)
 	ctx = abandon.After(ctx, abandon.Grace)
-	s := terminal(os.Stdin, os.Stdout, os.Stderr)
-	var err error
-	if s.program, err = programFor(under); err != nil {
+	s, err := Open(under)
+	if err != nil {
 		s.Sayf("raftsim: %v\n", err)
 		os.Exit(ExitUsage)
-	}
-	if s.HasOwnSubject() {
-		s.elsewhere = subprocess.New(s.Subject, nil).Play // the players end with this process
 	}
 	s.Extension = ext
 	if ext.Serve != nil {
@@ -51,22 +44,3 @@ func Main(ext Extension, under ...*subject.Subject) {
 	stop()
 	os.Exit(code)
 }
-
-// programFor is this program, which tests one subject or the Raft that ships.
-func programFor(under []*subject.Subject) (program, error) {
-	switch len(under) {
-	case 0:
-		return thisProgram(shippedName), nil
-	case 1:
-		if under[0] == nil {
-			return programFor(nil)
-		}
-		p := thisProgram("")
-		p.Subject = under[0]
-		return p, p.Subject.Check()
-	}
-	return thisProgram(""), errors.New("command.Main takes one subject; write a separate program for each")
-}
-
-// LeaveSignals gives Ctrl-C back its usual meaning, for a command that has nothing to show halfway.
-func LeaveSignals() { signal.Reset(os.Interrupt, syscall.SIGTERM) }

@@ -15,7 +15,6 @@ import (
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/util/phrase"
-	"raftsim/scenarios"
 )
 
 // mergeFlags are those of `raftsim merge`.
@@ -99,7 +98,7 @@ func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
 	if _, err := s.Subject.Plays(all.Subject); err != nil && s.HasOwnSubject() {
 		return fmt.Errorf("cannot merge %s: %w", paths[0], err)
 	}
-	all.revisit(ctx, s, scenarios.Options{Subject: s.Subject, Elsewhere: s.elsewhere})
+	all.revisit(ctx, s, s.RunOptions())
 	out := s.ForReport(false)
 	all.print(out)
 	unfinished := len(all.Missing)+len(all.Unfinished) > 0

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/campaign/retest"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
@@ -71,10 +72,7 @@ func (f *mutantFlag) become(ctx context.Context, s Streams) error {
 	if err != nil {
 		return err
 	}
-	env := append(os.Environ(), unmutatedVariable+"="+me)
-	if s.typed != "" {
-		env = append(env, typedVariable+"="+s.typed)
-	}
+	env := append(s.Environ(), unmutatedVariable+"="+me)
 	if err := syscall.Exec(raftsim, os.Args, env); err != nil {
 		return fmt.Errorf("cannot run mutant %s: %w", f.argument, err)
 	}
@@ -106,6 +104,25 @@ func (f *mutantFlag) asFilesSay(ctx context.Context, s Streams, files []scenario
 	return f.become(ctx, s)
 }
 
+// asTraceSays is [mutantFlag.asFilesSay] for a trace. It also refuses the trace of another subject.
+func (f *mutantFlag) asTraceSays(ctx context.Context, s Streams, t *scenarios.Trace) error {
+	if f.argument != "" && script.MutantName(f.argument) != script.MutantName(t.Mutant) {
+		return fmt.Errorf("%s is a trace of %s, not of %s", t.File.Path, coreOf(t.Mutant), coreOf(f.argument))
+	}
+	if err := s.plays(t.File.Path, t.Subject); err != nil {
+		return err
+	}
+	f.inFile = true
+	if f.argument == "" && t.Mutant != "" {
+		f.argument = t.Mutant
+		return f.become(ctx, s)
+	}
+	return nil
+}
+
+// Argument returns the name or file of the mutant, or "".
+func (f *mutantFlag) Argument() string { return f.argument }
+
 func coreOf(mutant string) string {
 	if mutant == "" {
 		return "the unmutated core"
@@ -129,4 +146,18 @@ func (f *mutantFlag) with(c cmdline.Command) cmdline.Command {
 		return c
 	}
 	return c.With("--mutant", f.argument)
+}
+
+// retest returns the command that checks a fix of a run's failure, which occurred at a rate in its scenario.
+func (f *mutantFlag) retest(r *scenarios.Result, rate retest.Rate) cmdline.Command {
+	if r.Verdict != scenarios.Violation || r.Property == scenarios.ExpectedViolation || !rate.Known() {
+		return cmdline.Command{}
+	}
+	id := (&retest.Failure{Check: r.Property, Code: r.Code}).ID()
+	c := cmdline.Command{Verb: "retest", Scenario: r.File, Seeds: cmdline.Seed(r.Seed), Failure: id}
+	c = c.With("--failed", rate.String())
+	if situations := retest.FormatSituations(r); situations != "" {
+		c = c.With("--situations", situations)
+	}
+	return f.with(c)
 }

@@ -177,18 +177,8 @@ func (f *selectionFlags) fromTrace(
 		file: t.File, seed: t.Seed, origin: t.Source, failure: cmp.Or(f.failure, t.Failure), tolerated: t.Continue,
 	}
 	o = run.with(o)
-	if m.argument != "" && script.MutantName(m.argument) != script.MutantName(t.Mutant) {
-		return run, fmt.Errorf("%s is a trace of %s, not of %s", t.File.Path, coreOf(t.Mutant), coreOf(m.argument))
-	}
-	if err := s.plays(t.File.Path, t.Subject); err != nil {
+	if err := m.asTraceSays(ctx, s, t); err != nil {
 		return run, err
-	}
-	m.inFile = true
-	if m.argument == "" && t.Mutant != "" {
-		m.argument = t.Mutant
-		if err := m.become(ctx, s); err != nil {
-			return run, err
-		}
 	}
 	LeaveSignals()
 	if f.seed.Given && f.seed.Value != t.Seed {
@@ -225,12 +215,11 @@ func (r *oneRun) lostFailure(s Streams, res *scenarios.Result, m *mutantFlag) bo
 	} else {
 		s.Sayf("the recorded violation of %s no longer shows with seed %d; other seeds may show it\n", property, r.seed)
 	}
-	s.SayVerbatimf("  search: %s\n", s.ForUser(searchCommand(m.replay(res))))
+	s.SayVerbatimf("  search: %s\n", s.ForUser(cmdline.SearchCommand(m.replay(res))))
 	return true
 }
 
-// searchCommand turns a replay command into one that searches other seeds for the same failure.
-func searchCommand(c cmdline.Command) cmdline.Command {
-	c.Seeds = cmdline.Search(1000)
-	return c
+// isSelected reports whether a result describes the failure that --failure names, if it names one.
+func isSelected(r *scenarios.Result, name string) bool {
+	return name == "" || r.ID == name || r.Property == name
 }

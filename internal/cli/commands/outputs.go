@@ -1,68 +1,20 @@
 package commands
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"raftsim/internal/campaign/userfile"
 )
 
-// Annotations of the flags that name a file.
-const (
-	readsFile  = "raftsim_reads_file"
-	writesFile = "raftsim_writes_file"
-)
-
-// AddFile declares a flag that names a file or directory to be written. List it in [outputFormats].
-func AddFile(cmd *cobra.Command, o *Optional[string], name, usage string) {
-	addPath(cmd, o, writesFile, name, "", usage)
-}
-
-// AddInputFile declares a flag that names a file to be read.
-func AddInputFile(cmd *cobra.Command, o *Optional[string], name, usage string) {
-	addPath(cmd, o, readsFile, name, "", usage)
-}
-
-func addPath(cmd *cobra.Command, o *Optional[string], access, name, letter, usage string) {
-	o.Kind, o.Read = "file", func(text string) (string, error) {
-		if text == "" {
-			return "", errors.New("want a file name")
-		}
-		return text, nil
-	}
-	cmd.Flags().VarPF(o, name, letter, usage).Annotations = map[string][]string{access: nil}
-}
-
-// pathFlag is a flag of the command line that names a file.
-type pathFlag struct{ name, path string }
-
-func pathFlags(cmd *cobra.Command, access string) (flags []pathFlag) {
-	cmd.Flags().Visit(func(f *pflag.Flag) {
-		if _, ok := f.Annotations[access]; ok {
-			flags = append(flags, pathFlag{f.Name, f.Value.(*Optional[string]).Value})
-		}
-	})
-	return flags
-}
-
-// namedOutputs returns the paths of a command's output flags.
-func namedOutputs(cmd *cobra.Command) (paths []string) {
-	for _, f := range pathFlags(cmd, writesFile) {
-		paths = append(paths, f.path)
-	}
-	return paths
-}
-
 // checkOutputs refuses a command line that would overwrite one of its inputs or a file of another kind, or write two
 // outputs to one file. It runs before every command. Only --force, where a command has it, replaces any file.
 func checkOutputs(s Streams, cmd *cobra.Command, args []string) error {
-	outputs := pathFlags(cmd, writesFile)
+	outputs := outputFlags(cmd)
 	if force := cmd.Flag("force"); len(outputs) == 0 || force != nil && force.Value.String() == "true" {
 		return nil
 	}
@@ -96,7 +48,7 @@ func checkOutputs(s Streams, cmd *cobra.Command, args []string) error {
 
 // inputsOf returns the paths that a command may read, apart from its subject's. Some may not exist.
 func inputsOf(cmd *cobra.Command, args []string) (inputs []string) {
-	for _, f := range pathFlags(cmd, readsFile) {
+	for _, f := range inputFlags(cmd) {
 		inputs = append(inputs, f.path)
 	}
 	if mutant := cmd.Flag("mutant"); mutant != nil {

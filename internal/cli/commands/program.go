@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path"
@@ -54,6 +55,19 @@ func (p program) Called() string {
 
 // HasOwnSubject reports whether the program was built for one subject, so that no flag can select another.
 func (p program) HasOwnSubject() bool { return p.Subject != nil && p.SubjectFlags == "" }
+
+// RunOptions returns the options that run the subject.
+func (p program) RunOptions() scenarios.Options {
+	return scenarios.Options{Subject: p.Subject, Elsewhere: p.elsewhere}
+}
+
+// Environ returns the environment for a program that takes the place of this one.
+func (p program) Environ() []string {
+	if p.typed == "" {
+		return os.Environ()
+	}
+	return append(os.Environ(), typedVariable+"="+p.typed)
+}
 
 // typedVariable hands what the user typed on to a program that takes the place of this one.
 const typedVariable = "RAFTSIM_TYPED"
@@ -138,4 +152,28 @@ func nearestModule(dir string) (root string, mod *modfile.File) {
 			return root, nil
 		}
 	}
+}
+
+// sourceDirs returns the directory of the subject's file, unless that is the working directory.
+func (p program) sourceDirs() []string {
+	if len(p.SubjectFiles) == 0 || filepath.Dir(p.SubjectFiles[0]) == "." {
+		return nil
+	}
+	return []string{filepath.Dir(p.SubjectFiles[0])}
+}
+
+// programFor is this program, which tests one subject or the Raft that ships.
+func programFor(under []*subject.Subject) (program, error) {
+	switch len(under) {
+	case 0:
+		return thisProgram(shippedName), nil
+	case 1:
+		if under[0] == nil {
+			return programFor(nil)
+		}
+		p := thisProgram("")
+		p.Subject = under[0]
+		return p, p.Subject.Check()
+	}
+	return thisProgram(""), errors.New("command.Main takes one subject; write a separate program for each")
 }

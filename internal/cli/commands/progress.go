@@ -21,6 +21,7 @@ type progress struct {
 	scope string
 }
 
+// newProgress starts a progress line for a number of runs.
 func newProgress(s Streams, total uint64) *progress {
 	p := &progress{total: total}
 	p.Pulse = s.Pulse(p.text)
@@ -37,6 +38,18 @@ func (p *progress) step(what string, bad bool) {
 		}
 	})
 }
+
+// setTotal changes the number of runs that are planned.
+func (p *progress) setTotal(runs uint64) { p.Update(func() { p.total = runs }) }
+
+// setScope sets the words that follow the estimate.
+func (p *progress) setScope(scope string) { p.Update(func() { p.scope = scope }) }
+
+// incomplete reports whether a planned run has not been counted.
+func (p *progress) incomplete() bool { return p.done < p.total }
+
+// slow reports whether the command has taken so long that a failure should not wait for the report.
+func (p *progress) slow() bool { return time.Since(p.begun) >= plainEvery }
 
 func (p *progress) text() string {
 	text := fmt.Sprintf("%d of %s", p.done, phrase.Count(p.total, "run"))
@@ -62,7 +75,7 @@ func (p *progress) text() string {
 // took says how much was done, and in what time.
 func (p *progress) took(interrupted bool) string {
 	done := phrase.Count(p.done, "run")
-	if p.done < p.total {
+	if p.incomplete() {
 		done = fmt.Sprintf("%d of %s", p.done, phrase.Count(p.total, "run"))
 	}
 	if interrupted {

@@ -1,8 +1,6 @@
 package commands
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 
 	"raftsim/internal/campaign/assess"
@@ -13,7 +11,6 @@ import (
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/signature"
 	"raftsim/internal/util/cmdline"
-	"raftsim/internal/util/printable"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -90,7 +87,7 @@ func subjectName(under *subject.Subject) string {
 }
 
 // NewRecord returns the record of a run, with the command that replays it.
-func (s Streams) NewRecord(r *scenarios.Result, replay cmdline.Command) Record {
+func NewRecord(s Streams, r *scenarios.Result, replay cmdline.Command) Record {
 	var checked []string
 	if len(r.NotJudged) > 0 {
 		checked = r.Checked
@@ -108,16 +105,4 @@ func (s Streams) NewRecord(r *scenarios.Result, replay cmdline.Command) Record {
 		Services: r.Services, Rules: assess.RuleRecords(r), Interruption: r.Interruption,
 		RunJSON: sweep.NewRunJSON(&r.Measurements), Assertions: r.Assertions,
 	}
-}
-
-// PrintJSON prints one object on a line of its own.
-func (s Streams) PrintJSON(v any) error {
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	if err := e.Encode(v); err != nil {
-		return err
-	}
-	_, err := s.Out.Write(printable.JSON(b.Bytes()))
-	return err
 }

@@ -5,14 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"raftsim/checker"
-	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/outline"
 	"raftsim/internal/model/script"
@@ -46,9 +43,9 @@ type replayFlags struct {
 	options scenarios.Options
 }
 
-func replayCommand(s Streams) *cobra.Command {
-	var f replayFlags
-	f.options.Subject, f.options.Elsewhere = s.Subject, s.elsewhere
+// replayCommand returns `raftsim replay`. The options are given to the run.
+func replayCommand(s Streams, options scenarios.Options) *cobra.Command {
+	f := replayFlags{options: options}
 	cmd := &cobra.Command{
 		Use:   "replay FILE [--seed N]",
 		Short: "Replay one run and explain it",
@@ -172,7 +169,7 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 		o.Log = log.line
 	}
 	if f.trace && !f.json {
-		head := run.with(scenarios.Options{Mutant: f.mutant.argument, Subject: s.Subject})
+		head := run.with(scenarios.Options{Mutant: f.mutant.Argument(), Subject: s.Subject})
 		s.Printf("%s", file.TraceHeadOf(seed, head, Source()))
 		o.Trace = func(e *sim.Event) { s.Printf("%s\n", scenarios.TraceLine(e)) }
 	}
@@ -257,7 +254,7 @@ func (f *replayFlags) print(s Streams, run *oneRun, r *scenarios.Result, again *
 	if f.summarizes() && f.source.event == 0 && again.Violated() {
 		x = explain(s, again, r)
 	}
-	describe(s, run, r, x != nil && len(x.Lines) > 0)
+	describe(s, run.file, r, run.generated(), x != nil && len(x.Lines) > 0)
 	switch {
 	case !f.summarizes() || r.Verdict == scenarios.Error:
 	case f.source.event != 0:
@@ -276,10 +273,10 @@ func (f *replayFlags) print(s Streams, run *oneRun, r *scenarios.Result, again *
 // replayFatal tells of a run that ends its process. Its log and trace can be had up to a moment before.
 func (f *replayFlags) replayFatal(s Streams, run *oneRun, r *scenarios.Result) error {
 	if f.json {
-		_ = s.PrintJSON(s.NewRecord(r, f.mutant.replay(r)))
+		_ = s.PrintJSON(NewRecord(s, r, f.mutant.replay(r)))
 		return Exit(ExitViolation)
 	}
-	describe(s, run, r, false)
+	describe(s, run.file, r, run.generated(), false)
 	s.Printf("%s\n", phrase.Indented(r.Stack))
 	if !f.log.wanted() && !f.trace {
 		return Exit(ExitViolation)
@@ -318,66 +315,3 @@ func logLine(id raft.NodeID, line string) string {
 
 // clock writes virtual time so that columns stay in line.
 func clock(t time.Duration) string { return fmt.Sprintf("%12.6fs", t.Seconds()) }
-
-// describe prints the verdict and size of a run. It does not repeat an expected violation that has been explained.
-func describe(s Streams, run *oneRun, r *scenarios.Result, explained bool) {
-	s.Printf("%s  seed %d  %s\n", r.Scenario, r.Seed, s.paint(verdictColor(r.Verdict), string(r.Verdict)))
-	if r.Verdict != scenarios.Pass && r.Verdict != scenarios.Stopped {
-		line := r.Line()
-		if rest, ok := strings.CutPrefix(line, r.Property+": "); ok && r.Property != "" {
-			line = s.paint(verdictColor(r.Verdict), r.Property) + ": " + rest
-		}
-		s.Printf("%s\n", line)
-		if r.Stack != "" {
-			s.Printf("%s\n", phrase.Indented(r.Stack))
-		}
-		describeOthers(s, r)
-	} else if r.Property != "" && !explained {
-		s.Printf("as expected, %s\n", r.Line())
-	}
-	counts := phrase.Count(r.Events, "event")
-	if !r.CommitsUnknown {
-		counts += ", " + phrase.Count(r.Commits, "commit")
-	}
-	if !r.ElectionsUnknown {
-		counts += fmt.Sprintf(", %s, term %d", phrase.Count(r.Elections, "election"), r.Term)
-	}
-	s.Printf("  %v of virtual time, %s\n", r.Virtual, counts)
-	s.Printf("  %s, %d with unknown outcome, fingerprint %016x\n", phrase.Count(r.Ops, "operation"), r.OpsUnknown, r.Fingerprint)
-	printLegend(s, "  ", len(r.Services))
-	early := 0
-	var generated []string
-	for i, line := range r.NotExercised {
-		switch {
-		case r.Verdict != scenarios.Pass && strings.HasSuffix(line, scenarios.NotComeTo):
-			early++
-		case run.generated() && i < len(r.Omissions) && r.Omissions[i].Line > 0:
-			generated = append(generated, r.Omissions[i].Topic)
-		default:
-			s.Printf("  not exercised: %s\n", line)
-		}
-	}
-	if n := uint64(len(generated)); n > 0 {
-		slices.Sort(generated)
-		actions := strings.Join(slices.Compact(generated), ", ")
-		s.Printf("  not exercised: %s (%s)\n", phrase.Count(n, "generated action"), actions)
-	}
-	printUnconfirmed(s, run.file, r)
-	var skipped triage.SkippedChecks
-	skipped.Add(r)
-	printUnchecked(s, &skipped)
-	printAssertions(s, &r.Assertions)
-	if early > 0 {
-		s.Printf("  the run ended with %s of the timeline still to come\n", phrase.Entries(early))
-	}
-}
-
-func verdictColor(v scenarios.Verdict) string {
-	switch v {
-	case scenarios.Pass, scenarios.Stopped:
-		return green
-	case scenarios.Inconclusive:
-		return yellow
-	}
-	return red
-}

@@ -121,5 +121,5 @@ func (f *replayFlags) printJSON(s Streams, r *scenarios.Result, again *scenarios
 		d.Where = f.source.record(s, again, x)
 	}
 	d.Odds = newOddsRecord(findOdds(s, again, f.odds))
-	return s.PrintJSON(replayRecord{s.recordOf(r, &f.mutant, nil), d})
+	return s.PrintJSON(replayRecord{recordOf(s, r, &f.mutant, nil), d})
 }

@@ -2,13 +2,11 @@ package commands
 
 import (
 	"errors"
-	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/explain/where"
-	"raftsim/internal/model/capability"
 	"raftsim/scenarios"
 )
 
@@ -35,19 +33,6 @@ func (f *replayFlags) checkSource() error {
 	}
 	f.source.event, f.event = f.event.Value, Optional[uint64]{}
 	return nil
-}
-
-// mayBeNative reports whether the subject is a native program, or flags can select one.
-func (s Streams) mayBeNative() bool {
-	return s.Extension.AddSubjectFlags != nil || s.Subject.Capabilities().Has(capability.DataDirectory)
-}
-
-// sourceDirs returns the directory of the subject's file, unless that is the working directory.
-func (s Streams) sourceDirs() []string {
-	if len(s.SubjectFiles) == 0 || filepath.Dir(s.SubjectFiles[0]) == "." {
-		return nil
-	}
-	return []string{filepath.Dir(s.SubjectFiles[0])}
 }
 
 // find returns the source lines of --event, or else those of the failure that x explains. x is nil without a failure.

@@ -177,7 +177,7 @@ func TestReplayStops(t *testing.T) {
 
 func TestReplayPanic(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm})
-	got := running(t.Context(), replays(replayFlags{options: panicking()}, 1, "calm.yaml"))
+	got := running(t.Context(), replays(panicking(), "calm.yaml"))
 	require.Equal(t, 1, got.code)
 	require.Regexp(t, `(?m)^no-panic: n\d panicked: out of patience \(t=0\.\d{3}s, event \d+\)$`, got.out)
 	require.Contains(t, got.out, "panics.Timer")
@@ -187,15 +187,12 @@ func TestReplayPanic(t *testing.T) {
 // clients saw can be had of any run, and `raftsim check` comes to the same verdict.
 func TestReplayHistory(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm, "impatient.yaml": impatient})
-	got := running(t.Context(), replays(replayFlags{options: lying()}, 1, "calm.yaml"))
+	got := running(t.Context(), replays(lying(), "calm.yaml"))
 	require.Equal(t, 1, got.code)
 	require.Regexp(t, `(?m)^linearizability: key "k\d": client \d+`, got.out)
 	require.Equal(t, "  --picture FILE draws the history\n", got.err)
 
-	f := replayFlags{options: lying()}
-	f.picture.Value, f.picture.Given = "p.html", true
-	f.history.Value, f.history.Given = "h.jsonl", true
-	got = running(t.Context(), replays(f, 1, "calm.yaml"))
+	got = running(t.Context(), replays(lying(), "calm.yaml", "--picture", "p.html", "--history", "h.jsonl"))
 	require.Equal(t, 1, got.code)
 	require.Empty(t, got.err)
 	picture, err := os.ReadFile("p.html")

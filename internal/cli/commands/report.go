@@ -6,15 +6,13 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
-	"time"
 	"unicode"
 
 	"github.com/spf13/cobra"
 
+	"raftsim/checker"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/util/abandon"
 	"raftsim/scenarios"
@@ -87,6 +85,9 @@ func (f *reportsFlag) add(cmd *cobra.Command) {
 	f.folder.Kind, f.cmd = "dir", cmd
 }
 
+// wanted reports whether the flag is given.
+func (f *reportsFlag) wanted() bool { return f.folder.Given }
+
 // write writes the page of a run that failed, unless there are enough of its kind, and says where.
 func (f *reportsFlag) write(ctx context.Context, s Streams, file scenarios.File, r *scenarios.Result, kind string,
 	o scenarios.Options, m *mutantFlag) error {
@@ -96,7 +97,9 @@ func (f *reportsFlag) write(ctx context.Context, s Streams, file scenarios.File,
 	if f.written == nil {
 		f.written = map[string]int{}
 		if f.cmd != nil {
-			f.files.Taken = namedOutputs(f.cmd)
+			for _, out := range outputFlags(f.cmd) {
+				f.files.Taken = append(f.files.Taken, out.path)
+			}
 		}
 		if err := os.MkdirAll(f.folder.Value, 0o777); err != nil {
 			return err
@@ -138,37 +141,6 @@ func safeName(text string) string {
 	}, text)
 }
 
-// Browse shows a file in the browser that the system opens such files with.
-func Browse(path string) error {
-	path, err := filepath.Abs(path)
-	if err != nil {
-		return err
-	}
-	command := []string{"xdg-open", path}
-	switch runtime.GOOS {
-	case "darwin":
-		command = []string{"open", path}
-	case "windows":
-		command = []string{"rundll32", "url.dll,FileProtocolHandler", path}
-	}
-	opener := exec.Command(command[0], command[1:]...)
-	if err := opener.Start(); err != nil {
-		return err
-	}
-	// It ends soon, or goes on as the browser.
-	ended := make(chan error, 1)
-	go func() { ended <- opener.Wait() }()
-	select {
-	case err := <-ended:
-		return err
-	case <-time.After(openerFails):
-		return nil
-	}
-}
-
-// openerFails is how long what opens a browser may take to say that there is none.
-const openerFails = 3 * time.Second
-
 // writeReport writes the page of a run, with the commands that investigate it further.
 func writeReport(s Streams, w io.Writer, again *scenarios.Replay, r *scenarios.Result, m *mutantFlag) error {
 	again.SourceDirs = s.sourceDirs()
@@ -180,4 +152,20 @@ func writeReport(s Streams, w io.Writer, again *scenarios.Replay, r *scenarios.R
 		next = append(next, scenarios.ReportCommand{Does: "shrink it to a minimal scenario", Line: shrink})
 	}
 	return again.WriteReport(w, next...)
+}
+
+// drawHistory writes the picture of what a check could not explain, if one is wanted, and otherwise says how to get it.
+func drawHistory(s Streams, path string, out *checker.Outcome) error {
+	drawable := out != nil && out.Verdict != checker.VerdictLinearizable
+	switch {
+	case path != "" && out == nil:
+		s.Sayf("no picture was written: the clients' history was not checked\n")
+	case path == "" && drawable:
+		s.Sayf("  --picture FILE draws the history\n")
+	case path != "" && !drawable:
+		s.Sayf("no picture was written: the history is linearizable\n")
+	case path != "":
+		return userfile.Write(path, out.WritePicture)
+	}
+	return nil
 }

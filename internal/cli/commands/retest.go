@@ -43,8 +43,7 @@ type retestFlags struct {
 const maxRetestRuns = 1_000_000_000
 
 func retestCommand(s Streams) *cobra.Command {
-	var f retestFlags
-	f.options.Subject, f.options.Elsewhere = s.Subject, s.elsewhere
+	f := retestFlags{options: s.RunOptions()}
 	cmd := &cobra.Command{
 		Use:   "retest FILE…",
 		Short: "Check whether a new build has fixed saved failures",
@@ -185,7 +184,7 @@ func retestOne(ctx context.Context, s Streams, saved *retest.Failure, o retest.O
 	p := newProgress(s, 1)
 	defer p.Stop()
 	o.Each = func(r *retest.Result) {
-		p.Update(func() { p.total = max(r.Needed, r.Runs) })
+		p.setTotal(max(r.Needed, r.Runs))
 		p.step(retestName(saved), false)
 	}
 	return retest.Run(ctx, saved, o)
@@ -265,20 +264,6 @@ func printRetestScenarios(s Streams, saved *retest.Failure, results []retest.Res
 		lines = append(lines, l)
 	}
 	printLines(s, lines)
-}
-
-// retest returns the command that checks a fix of a run's failure, which occurred at a rate in its scenario.
-func (f *mutantFlag) retest(r *scenarios.Result, rate retest.Rate) cmdline.Command {
-	if r.Verdict != scenarios.Violation || r.Property == scenarios.ExpectedViolation || !rate.Known() {
-		return cmdline.Command{}
-	}
-	id := (&retest.Failure{Check: r.Property, Code: r.Code}).ID()
-	c := cmdline.Command{Verb: "retest", Scenario: r.File, Seeds: cmdline.Seed(r.Seed), Failure: id}
-	c = c.With("--failed", rate.String())
-	if situations := retest.FormatSituations(r); situations != "" {
-		c = c.With("--situations", situations)
-	}
-	return f.with(c)
 }
 
 // load reads the saved failures, and returns those that the flags select and all of them.

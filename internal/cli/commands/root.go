@@ -3,7 +3,7 @@ package commands
 import (
 	"context"
 	"errors"
-	"runtime/debug"
+	"io"
 
 	"github.com/spf13/cobra"
 
@@ -66,7 +66,8 @@ Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scena
 		},
 	}
 	cobra.EnableCommandSorting = false // those that people use most come first
-	root.AddCommand(withCover(withUnchecked(s, runCommand), s), listCommand(s), withUnchecked(s, replayCommand))
+	root.AddCommand(withCover(withUnchecked(s, runCommand), s), listCommand(s))
+	root.AddCommand(withUnchecked(s, func(s Streams) *cobra.Command { return replayCommand(s, s.RunOptions()) }))
 	root.AddCommand(shrinkCommand(s), retestCommand(s), withCover(withUnchecked(s, fuzzCommand), s))
 	root.AddCommand(withUnchecked(s, sweepCommand))
 	root.AddCommand(mergeCommand(s), checkCommand(s))
@@ -112,22 +113,44 @@ func tested(under *subject.Subject) string {
 	return ", which tests " + under.String()
 }
 
-// version is the module's version or source revision, as far as the build knows it.
-func version() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "unknown"
+// prepare runs before every command. An error that it returns replaces the command's.
+func prepare(s Streams, cmd *cobra.Command, args []string) error {
+	if err := checkOutputs(s, cmd, args); err != nil {
+		return err
 	}
-	rev, dirty := "", ""
-	for _, kv := range info.Settings {
-		switch kv.Key {
-		case "vcs.revision":
-			rev = " " + kv.Value[:min(12, len(kv.Value))]
-		case "vcs.modified":
-			if kv.Value == "true" {
-				dirty = "+"
+	outputs := outputFlags(cmd)
+	if s.Remote != nil {
+		for _, f := range outputs {
+			path, err := s.Remote.Output(f.path)
+			if err != nil {
+				return err
 			}
+			cmd.Flag(f.name).Value.(*Optional[string]).Value = path
 		}
+		return nil
 	}
-	return builtFrom(info).Version + rev + dirty
+	if s.Delegate == nil {
+		return nil
+	}
+	inv := Invocation{Command: cmd, Positional: args, Inputs: inputsOf(cmd, args)}
+	for _, f := range outputs {
+		inv.Outputs = append(inv.Outputs, f.path)
+	}
+	return s.Delegate(s, inv)
+}
+
+// results is an out that remembers its first error, so that a full disk is told once, at the end,
+// and no command ends well whose results went nowhere.
+type results struct {
+	to  io.Writer
+	err error
+}
+
+func (r *results) Write(p []byte) (int, error) {
+	if r.err != nil {
+		return 0, r.err
+	}
+	n, err := r.to.Write(p)
+	r.err = err
+	return n, err
 }

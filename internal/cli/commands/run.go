@@ -10,10 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/assess"
-	"raftsim/internal/campaign/triage"
 	"raftsim/internal/explain/where"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/clihelp"
 	"raftsim/scenarios"
@@ -49,8 +49,7 @@ type runFlags struct {
 const mostWorkers = 1024
 
 func runCommand(s Streams) *cobra.Command {
-	var f runFlags
-	f.options.Subject, f.options.Elsewhere = s.Subject, s.elsewhere
+	f := runFlags{options: s.RunOptions()}
 	cmd := &cobra.Command{
 		Use:   "run [FILE…]",
 		Short: "Run scenarios with many seeds and report the failures",
@@ -170,30 +169,30 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 		return err
 	}
 	f.options.Continue = failed.known.Continue()
-	r := &runner{ctx: ctx, s: s, f: &f, table: NewTable(files), failed: failed}
-	r.table.Known = failed.known
-	r.campaign = &assess.Runner{Assessment: r.table.Assessment, Observer: r, Plan: assess.Plan{
+	campaign := &assess.Runner{Assessment: assess.New(files, failed.known), Plan: assess.Plan{
 		Sweep: scenarios.SweepOptions{Workers: f.workers.Value, Turns: f.turns, Run: f.options},
 		Seeds: seeds, Effort: f.chosenEffort(), Faults: f.faults.selection(), Default: f.byDefault, First: f.first,
 		KeepGoing: f.keepGoing,
 	}}
+	r := observeRun(ctx, s, campaign, failed, Outputs{
+		JSON: f.json, Coverage: f.coverage, Details: f.details, JUnit: f.junit.Value, Reports: &f.reports,
+		Mutant: &f.mutant,
+	})
 	if f.determinism {
-		jobs, total := r.campaign.FirstJobs()
+		jobs, total := campaign.FirstJobs()
 		return checkDeterminism(ctx, s, jobs, total, &f)
 	}
+	var functions func() *assess.Functions
 	if f.byDefault && !f.covered && where.Unavailable(&f.options) == nil {
-		r.functions = r.campaign.WatchFunctions()
+		functions = campaign.WatchFunctions()
 	}
-	r.progress = newProgress(s, 0)
-	if f.byDefault && f.chosenEffort() != assess.Quick {
-		r.progress.Update(func() { r.progress.scope = " in this stage" })
-	}
-	err = r.campaign.Run(ctx)
+	r.start(functions)
+	err = campaign.Run(ctx)
 	r.finish()
 	if err != nil {
 		return err
 	}
-	return r.report(ctx, skipped)
+	return r.report(skipped)
 }
 
 // chosenEffort returns the effort of a run. Seeds without --effort select only the cases and rules.
@@ -201,45 +200,19 @@ func (f *runFlags) chosenEffort() assess.Effort {
 	switch {
 	case f.effort.Given:
 		return f.effort.Value
-	case f.byDefault && (f.seeds.one.Given || f.seeds.many.Given):
+	case f.byDefault && f.seeds.Given():
 		return assess.Quick
 	}
 	return assess.Normal
 }
 
-// conclude reports unreached states and picks the exit code. An incomplete sweep, which was interrupted or tested none
-// of its cases, cannot pass: without a failure, it is inconclusive.
-func conclude(s Streams, sum scenarios.Summary, incomplete bool) error {
-	code := CodeFor(sum.Verdicts)
-	if incomplete && code == ExitPass {
-		code = ExitInconclusive
-	}
-	for _, u := range sum.Unreached {
-		s.Sayf("%s: %s\n", u.File.Path, triage.Unreached(u))
-		code = ExitViolation
-	}
-	return End(code)
+func addKnownFlag(cmd *cobra.Command, path *Optional[string]) {
+	AddInputFile(cmd, path, "known",
+		"accept the failures in this YAML file; \"library\" accepts a Raft library's known bugs")
 }
 
-// completeFiles offers the shipped scenarios and lets the shell offer files.
-func completeFiles(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-	files, err := scenarios.Shipped()
-	if err != nil {
-		return nil, cobra.ShellCompDirectiveError
-	}
-	var names []string
-	for _, f := range files {
-		if !slices.Contains(args, f.Short()) {
-			names = append(names, f.Short())
-		}
-	}
-	return names, cobra.ShellCompDirectiveDefault
-}
-
-// CompleteOneFile is completeFiles for commands that take one.
-func CompleteOneFile(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
-	if len(args) > 0 {
-		return nil, cobra.ShellCompDirectiveNoFileComp
-	}
-	return completeFiles(cmd, args, word)
+// namesSweep reports whether an argument selects the sweep, or one of its activities.
+func namesSweep(path string) bool {
+	group, _, _ := strings.Cut(path, "/")
+	return group == interruption.Group
 }

@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -25,7 +26,7 @@ func printOmissions(s Streams, a *assess.Record) {
 	}
 	var likely, others []string
 	for _, name := range a.Functions.NeverRan {
-		if raftFunction.MatchString(name) && !accessor.MatchString(name) {
+		if suggestsRaft(name) {
 			likely = append(likely, name)
 		} else {
 			others = append(others, name)
@@ -35,3 +36,16 @@ func printOmissions(s Streams, a *assess.Record) {
 	s.Printf("never ran: %d of %s, such as %s (--cover FILE has the lines)\n", len(names),
 		phrase.Count(a.Functions.Total, "function"), strings.Join(names[:min(len(names), namedFunctions)], ", "))
 }
+
+// suggestsRaft reports whether the name of a function suggests Raft's messages or files.
+func suggestsRaft(name string) bool {
+	return raftFunction.MatchString(name) && !accessor.MatchString(name)
+}
+
+// A function's name is the only evidence of its purpose if it has never run.
+var (
+	raftFunction = regexp.MustCompile(`(?i)vote|elect(ion|ed)|campaign|candidate|heartbeat|append|replicat|entries|` +
+		`commit|snapshot|install|compact|truncat|conflict|step_?down|timeout_?now|transfer|read_?index|` +
+		`persist|save|restore|recover|replay|load|sync|flush|(^|[._])wal`)
+	accessor = regexp.MustCompile(`\.(String|Error|Reset|Size|Get[A-Z]\w*)$`)
+)

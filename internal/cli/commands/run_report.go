@@ -3,44 +3,46 @@ package commands
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"errors"
 	"maps"
 	"slices"
 	"strings"
 
 	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/triage"
+	"raftsim/scenarios"
 )
 
-// report prints the results, and returns the command's outcome.
-func (r *runner) report(ctx context.Context, skipped skippedScenarios) error {
-	t, f := r.table, r.f
+// report prints the results, and returns the command's outcome. skipped lists the scenarios that did not apply, by
+// reason.
+func (r *runner) report(skipped map[string][]string) error {
+	ctx, t, f := r.ctx, r.table, r.f
 	unstarted := slices.ContainsFunc(t.Rows, func(row *assess.Row) bool { return row.Runs == 0 && row.Skipped == "" })
 	interrupted := ctx.Err() != nil && (r.campaign.Summary.Interrupted || unstarted)
-	if !f.json {
-		r.failed.brief = f.byDefault && !f.details && len(t.Rules()) > 0
+	if !f.JSON {
+		r.failed.brief = r.campaign.Default && !f.Details && len(t.Rules()) > 0
 		r.failed.listSeeds = !r.failed.brief
-		r.failed.findReplaced(ctx, r.s, f.options, r.files())
+		r.failed.findReplaced(ctx, r.s, r.options, r.files())
 	}
 	untested := ""
 	if CodeFor(t.Verdicts) == ExitPass {
 		untested = t.WhyInconclusive()
 	}
-	out := r.s.ForReport(f.json)
-	lists := f.details || f.coverage || r.s.listUnchecked != nil && *r.s.listUnchecked
-	if f.byDefault && !f.json && !lists {
+	out := r.s.ForReport(f.JSON)
+	lists := f.Details || f.Coverage || r.s.ListsUnchecked()
+	if r.campaign.Default && !f.JSON && !lists {
 		out.brevity = r.fitToScreen(out, interrupted, untested)
 	}
 	outcome := r.print(out, interrupted, untested)
-	if f.junit.Given {
-		suite := t.junit(r.s, &f.mutant, r.campaign.Summary.Unreached)
+	if f.JUnit != "" {
+		suite := t.junit(r.s, f.Mutant, r.campaign.Summary.Unreached)
 		suite.addSkipped(skipped)
 		if interrupted {
 			suite.addUnfinished(r.progress.took(true))
 		} else if untested != "" {
 			suite.addUnfinished(untested)
 		}
-		r.unwritten = errors.Join(r.unwritten, suite.write(f.junit.Value))
+		r.unwritten = errors.Join(r.unwritten, suite.write(f.JUnit))
 	}
 	return cmp.Or(r.unwritten, End(outcome))
 }
@@ -69,7 +71,7 @@ func (r *runner) fitToScreen(out Streams, interrupted bool, untested string) bre
 // or "".
 func (r *runner) print(out Streams, interrupted bool, untested string) Exit {
 	f, t, sum, took := r.f, r.table, r.campaign.Summary, r.progress.took(interrupted)
-	if !f.json {
+	if !f.JSON {
 		r.failed.print(out)
 		t.printResults(out)
 	}
@@ -86,17 +88,31 @@ func (r *runner) print(out Streams, interrupted bool, untested string) Exit {
 	if untested != "" && (!hasRules || !strings.Contains(t.RulesSummary(), untested)) {
 		out.Printf("inconclusive: %s\n", untested)
 	}
-	if f.coverage {
+	if f.Coverage {
 		printCoverage(out, &sum, &t.visible)
 	} else if sum.Runs > 0 && !hasRules {
 		out.Printf("%s; --coverage gives details\n", whatWentWrong(sum.Faults))
 	}
-	if t.OnlyCases() && !f.json && !interrupted {
-		t.printNextSteps(out, &f.mutant)
+	if t.OnlyCases() && !f.JSON && !interrupted {
+		t.printNextSteps(out, f.Mutant)
 	}
 	code := Exit(CodeOf(conclude(out, sum, interrupted || untested != "")))
 	if hasRules {
 		t.printRulesSummary(out, took, code)
 	}
 	return code
+}
+
+// conclude reports unreached states and picks the exit code. An incomplete sweep, which was interrupted or tested none
+// of its cases, cannot pass: without a failure, it is inconclusive.
+func conclude(s Streams, sum scenarios.Summary, incomplete bool) error {
+	code := CodeFor(sum.Verdicts)
+	if incomplete && code == ExitPass {
+		code = ExitInconclusive
+	}
+	for _, u := range sum.Unreached {
+		s.Sayf("%s: %s\n", u.File.Path, triage.Unreached(u))
+		code = ExitViolation
+	}
+	return End(code)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz"
@@ -18,7 +17,9 @@ import (
 type runner struct {
 	ctx context.Context
 	s   Streams
-	f   *runFlags
+	f   Outputs
+	// options repeat a run, without recording its functions.
+	options scenarios.Options
 
 	campaign *assess.Runner
 	table    *Table
@@ -34,6 +35,21 @@ type runner struct {
 	unwritten error
 }
 
+// observeRun becomes the observer of a campaign.
+func observeRun(ctx context.Context, s Streams, campaign *assess.Runner, failed *failures, f Outputs) *runner {
+	r := &runner{ctx: ctx, s: s, f: f, campaign: campaign, table: tableOf(campaign.Assessment), failed: failed}
+	r.options, campaign.Observer = campaign.Sweep.Run, r
+	return r
+}
+
+// start starts the progress line. functions is nil unless the calls of the user's functions are recorded.
+func (r *runner) start(functions func() *assess.Functions) {
+	r.functions, r.progress = functions, newProgress(r.s, 0)
+	if r.campaign.Default && r.campaign.Effort != assess.Quick {
+		r.progress.setScope(" in this stage")
+	}
+}
+
 // files returns the scenarios by path.
 func (r *runner) files() map[string]scenarios.File {
 	byPath := map[string]scenarios.File{}
@@ -43,7 +59,7 @@ func (r *runner) files() map[string]scenarios.File {
 	return byPath
 }
 
-func (r *runner) Planned(runs uint64) { r.progress.Update(func() { r.progress.total = runs }) }
+func (r *runner) Planned(runs uint64) { r.progress.setTotal(runs) }
 
 func (r *runner) Reduced(seeds, usual uint64) {
 	r.s.Sayf("the nodes make %s system calls per second, so each scenario gets %s; for more, add --seeds 1..%d\n",
@@ -55,11 +71,11 @@ func (r *runner) Ran(run, counted *scenarios.Result) {
 	s, f, t := r.s, r.f, r.table
 	var first []fuzz.Failure
 	if triage.Failed(run) {
-		_, first = r.failed.add(newFailure(s, &fuzz.Played{Result: *run}, &f.mutant))
+		_, first = r.failed.add(newFailure(s, &fuzz.Played{Result: *run}, f.Mutant))
 	}
-	if f.json {
+	if f.JSON {
 		r.printLatest()
-		r.latest = new(s.recordOf(run, &f.mutant, t.Known))
+		r.latest = new(recordOf(s, run, f.Mutant, t.Known))
 		mayMissState := counted.Verdict != scenarios.Violation && slices.ContainsFunc(t.Rows, expectsStates)
 		if !mayMissState && !slices.ContainsFunc(t.Rows, (*assess.Row).IsRule) {
 			r.printLatest()
@@ -67,16 +83,15 @@ func (r *runner) Ran(run, counted *scenarios.Result) {
 	}
 	r.progress.step(counted.Scenario, triage.Failed(counted))
 	t.addNotes(counted)
-	t.keep(s, counted, &f.mutant)
+	t.keep(s, counted, f.Mutant)
 	if !triage.Failed(counted) {
 		return
 	}
 	r.progress.Aside(func() {
-		if !f.json && !r.campaign.Stopped() && !s.Still && time.Since(r.progress.begun) >= plainEvery {
+		if !f.JSON && !r.campaign.Stopped() && !s.Still && r.progress.slow() {
 			announce(s, first)
 		}
-		err := (&Outputs{Reports: &f.reports, Mutant: &f.mutant}).writePages(
-			r.ctx, s, t.Row(counted.File).File, counted, f.options, t.Known)
+		err := f.writePages(r.ctx, s, t.Row(counted.File).File, counted, r.options, t.Known)
 		r.unwritten = errors.Join(r.unwritten, err)
 	})
 }
@@ -104,7 +119,7 @@ func (r *runner) printLatest() {
 func (r *runner) finish() {
 	r.table.settleStates(&r.campaign.Summary)
 	r.assessment = r.table.Record()
-	if r.f.byDefault {
+	if r.campaign.Default {
 		r.assessment.NotTested = r.campaign.Omissions()
 	}
 	if r.functions != nil {

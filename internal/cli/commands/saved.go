@@ -3,8 +3,6 @@ package commands
 import (
 	"context"
 	"fmt"
-	"regexp"
-	"strconv"
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/userfile"
@@ -15,40 +13,6 @@ import (
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
-
-// savedName matches the name of a scenario saved in a results file: the file and the run's index, "night.jsonl:172".
-var savedName = regexp.MustCompile(`^(.+):(\d+)$`)
-
-// loadSaved loads the scenario of a failure from a results file. It reports false if name does not have that form.
-func loadSaved(s Streams, name string) (scenarios.File, bool, error) {
-	m := savedName.FindStringSubmatch(name)
-	if m == nil || userfile.IsRegular(name) || !userfile.IsRegular(m[1]) {
-		return scenarios.File{}, false, nil
-	}
-	var saved fuzz.Failure
-	header, err := fuzz.ReadFailures(m[1], func(f *fuzz.Failure) {
-		if strconv.FormatUint(f.Place, 10) == m[2] {
-			saved = *f
-		}
-	})
-	switch {
-	case err != nil:
-	case saved.Verdict == "":
-		err = fmt.Errorf("%s has no failure with index %s; raftsim merge %s lists its failures", m[1], m[2], cmdline.Quote(m[1]))
-	case saved.Scenario == "":
-		fuzz.UpdateSeedOnly(&saved)
-		err = fmt.Errorf("%s was saved by a release that kept only the seed; try %s", name, saved.Replay)
-	}
-	if err != nil {
-		return scenarios.File{}, true, err
-	}
-	if _, err := s.Subject.Plays(header.Subject); err != nil {
-		fuzz.SetScenario(&saved, name)
-		return scenarios.File{}, true, fmt.Errorf("cannot run %s: %w; try %s", name, err, saved.Replay)
-	}
-	file, err := scenarios.Parse(name, []byte(saved.Scenario))
-	return file, true, err
-}
 
 // useSaved points a failure's commands at its saved scenario, unless they would load that same scenario anyway.
 func useSaved(f *fuzz.Failure) {

@@ -21,6 +21,9 @@ func (f *SeedFlags) Add(cmd *cobra.Command) {
 		"run these seeds, such as 1..500 or 3,9 (default: the scenario's)")
 }
 
+// Given reports whether either flag is given.
+func (f *SeedFlags) Given() bool { return f.one.Given || f.many.Given }
+
 // Pick returns the seeds asked for, or otherwise.
 func (f *SeedFlags) Pick(otherwise script.Seeds) (script.Seeds, error) {
 	switch {
@@ -34,6 +37,7 @@ func (f *SeedFlags) Pick(otherwise script.Seeds) (script.Seeds, error) {
 	return otherwise, nil
 }
 
+// readSeed reads a single seed.
 func readSeed(text string) (uint64, error) {
 	seeds, err := script.ParseSeeds(text)
 	if err != nil {

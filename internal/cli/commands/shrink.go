@@ -40,8 +40,7 @@ type shrinkFlags struct {
 const mostShrinkRuns = 10_000_000
 
 func shrinkCommand(s Streams) *cobra.Command {
-	var f shrinkFlags
-	f.options.Subject, f.options.Elsewhere = s.Subject, s.elsewhere
+	f := shrinkFlags{options: s.RunOptions()}
 	cmd := &cobra.Command{
 		Use:   "shrink FILE [--seed N]",
 		Short: "Reduce a failing run to a minimal scenario",
@@ -80,7 +79,7 @@ replay.`,
 		},
 	}
 	f.selectionFlags.add(cmd)
-	addPath(cmd, &f.out, writesFile, "out", "o", "write the scenario to this file instead of stdout")
+	AddFileP(cmd, &f.out, "out", "o", "write the scenario to this file instead of stdout")
 	AddOptional(cmd, &f.runs, "runs", "n", ReadCount(mostShrinkRuns),
 		fmt.Sprintf("stop after about this many runs (default %d)", shrink.DefaultRuns))
 	AddOptional(cmd, &f.time, "time", "time", readTime, "stop after about this time; 0 for no limit (default 10m)")
@@ -176,7 +175,7 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 	if sound == nil && !f.options.Subject.Capabilities().Has(capability.Reference) {
 		sound = shrink.Sound // compare with the built-in Raft
 	}
-	o := shrink.Options{Sound: sound, Run: f.options, Runs: uint64(f.runs.Value), Mutant: f.mutant.argument}
+	o := shrink.Options{Sound: sound, Run: f.options, Runs: uint64(f.runs.Value), Mutant: f.mutant.Argument()}
 	text := "shrinking " + file.Scenario.Name
 	p := s.Pulse(func() string { return text })
 	o.Each = func(runs uint64, entries int) {

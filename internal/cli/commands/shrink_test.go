@@ -66,7 +66,7 @@ func TestTheInputOfAGoFuzzTestIsShrunk(t *testing.T) {
 	require.NoError(t, os.MkdirAll(folder, 0o777))
 	require.NoError(t, os.WriteFile(folder+"2d0f", []byte("go test fuzz v1\n[]byte(\"\\x03\\x01d\\x05\\x01\\x02\\n\")\n"), 0o666))
 	for _, name := range []string{"fuzz-timeouts:0301640501020a", folder + "2d0f"} {
-		got := running(t.Context(), replays(replayFlags{options: panicking()}, 1, name))
+		got := running(t.Context(), replays(panicking(), name))
 		require.Equal(t, 1, got.code)
 		require.Contains(t, got.out, "fuzz-timeouts  seed 1  violation\nno-panic: n3 panicked: out of patience (t=0.110s, ")
 

@@ -37,6 +37,13 @@ type soundAnswer struct {
 	Error   string           `json:"error,omitempty"`
 }
 
+// serveUnmutated answers a mutant's questions and exits, if a mutant has started this process.
+func serveUnmutated() {
+	if unmutatedRole.Wanted() {
+		unmutatedRole.Serve(answerUnmutated)
+	}
+}
+
 // soundCommand is how the mutants of earlier releases reach [answerUnmutated].
 func soundCommand(s Streams) *cobra.Command {
 	return &cobra.Command{

@@ -70,3 +70,23 @@ func executableSum() string {
 	}
 	return hex.EncodeToString(h.Sum(nil)[:6])
 }
+
+// version is the module's version or source revision, as far as the build knows it.
+func version() string {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return "unknown"
+	}
+	rev, dirty := "", ""
+	for _, kv := range info.Settings {
+		switch kv.Key {
+		case "vcs.revision":
+			rev = " " + kv.Value[:min(12, len(kv.Value))]
+		case "vcs.modified":
+			if kv.Value == "true" {
+				dirty = "+"
+			}
+		}
+	}
+	return builtFrom(info).Version + rev + dirty
+}

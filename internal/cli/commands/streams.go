@@ -1,16 +1,22 @@
 package commands
 
 import (
+	"bytes"
 	"crypto/rand"
+	"encoding/json"
 	"fmt"
 	"io"
 	"os"
 	"slices"
 	"strings"
 
+	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/campaign/worker/subprocess"
 	"raftsim/internal/util/activity"
 	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/printable"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
 )
 
 // Streams are where the program reads and writes. Results go to out, words for people
@@ -39,6 +45,20 @@ type Streams struct {
 	// brevity is set while a result is fitted to the screen.
 	brevity brevity
 }
+
+// Open returns the streams of this process, which tests one subject or else the built-in Raft. They can print an error
+// that it returns.
+func Open(under []*subject.Subject) (s Streams, err error) {
+	s = terminal(os.Stdin, os.Stdout, os.Stderr)
+	s.program, err = programFor(under)
+	if err == nil && s.HasOwnSubject() {
+		s.elsewhere = subprocess.New(s.Subject, nil).Play // the players end with this process
+	}
+	return s, err
+}
+
+// ListsUnchecked reports whether --unchecked is given.
+func (s Streams) ListsUnchecked() bool { return s.listUnchecked != nil && *s.listUnchecked }
 
 func terminal(in, out, err *os.File) Streams {
 	dumb := os.Getenv("TERM") == "dumb"
@@ -140,18 +160,48 @@ func (s Streams) ForReport(json bool) Streams {
 	return s
 }
 
-// results is an out that remembers its first error, so that a full disk is told once, at the end,
-// and no command ends well whose results went nowhere.
-type results struct {
-	to  io.Writer
-	err error
+// PrintJSON prints one object on a line of its own.
+func (s Streams) PrintJSON(v any) error {
+	var b bytes.Buffer
+	e := json.NewEncoder(&b)
+	e.SetEscapeHTML(false)
+	if err := e.Encode(v); err != nil {
+		return err
+	}
+	_, err := s.Out.Write(printable.JSON(b.Bytes()))
+	return err
 }
 
-func (r *results) Write(p []byte) (int, error) {
-	if r.err != nil {
-		return 0, r.err
+// SaySkipped names the files that searches have skipped.
+func (s Streams) SaySkipped(searches ...userfile.Found) {
+	for _, found := range searches {
+		for _, note := range found.Notes {
+			s.Sayf("%s\n", note)
+		}
+		if found.Others != "" {
+			s.Sayf("%s\n", found.Others)
+		}
 	}
-	n, err := r.to.Write(p)
-	r.err = err
-	return n, err
+}
+
+// plays refuses a file of another subject than the one that this program tests, and says when it is of another version.
+func (s Streams) plays(path, of string) error {
+	notice, err := s.Subject.Plays(of)
+	if err != nil {
+		return fmt.Errorf("cannot run %s: %w", path, err)
+	}
+	if notice != "" {
+		s.Sayf("%s: %s\n", path, notice)
+	}
+	return nil
+}
+
+func verdictColor(v scenarios.Verdict) string {
+	switch v {
+	case scenarios.Pass, scenarios.Stopped:
+		return green
+	case scenarios.Inconclusive:
+		return yellow
+	}
+	return red
 }

@@ -131,9 +131,8 @@ func (f *sweepFlags) run(ctx context.Context, s Streams, plan *sweep.Sweep) erro
 	for _, warning := range plan.Ignored(s.Subject) {
 		s.Sayf("warning: %s\n", warning)
 	}
-	options := scenarios.SweepOptions{
-		Workers: f.workers.Value, Run: scenarios.Options{Subject: s.Subject, Elsewhere: s.elsewhere, Mutant: Mutated},
-	}
+	options := scenarios.SweepOptions{Workers: f.workers.Value, Run: s.RunOptions()}
+	options.Run.Mutant = Mutated
 	program := sweep.Program{
 		Subject: subjectName(s.Subject),
 		Replay:  func(r *scenarios.Result) string { return s.forOthers(f.mutant.replay(r)) },
@@ -166,7 +165,7 @@ func (f *sweepFlags) run(ctx context.Context, s Streams, plan *sweep.Sweep) erro
 	for _, warning := range plan.Caveats() {
 		s.Sayf("warning: %s\n", warning)
 	}
-	interrupted := p.done < p.total
+	interrupted := p.incomplete()
 	s.Sayf("%s\n", p.took(interrupted))
 	code := CodeFor(counts)
 	if interrupted && code == ExitPass {

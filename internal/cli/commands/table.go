@@ -34,8 +34,10 @@ type rowNotes struct {
 const tellMost = 5
 
 // NewTable returns an empty table for the files.
-func NewTable(files []scenarios.File) *Table {
-	return &Table{Assessment: assess.New(files, nil), notes: map[*assess.Row]*rowNotes{}}
+func NewTable(files []scenarios.File) *Table { return tableOf(assess.New(files, nil)) }
+
+func tableOf(a *assess.Assessment) *Table {
+	return &Table{Assessment: a, notes: map[*assess.Row]*rowNotes{}}
 }
 
 func (t *Table) notesOf(r *assess.Row) *rowNotes {
@@ -179,7 +181,7 @@ func (t *Table) PrintUntold(s Streams) {
 		}
 	}
 	t.printLacks(s)
-	if len(t.Rules()) == 0 || s.listUnchecked != nil && *s.listUnchecked {
+	if len(t.Rules()) == 0 || s.ListsUnchecked() {
 		printUnchecked(s, &t.unchecked)
 	} else {
 		printCaveats(s, &t.unchecked) // the lines of the rules say what was checked
@@ -198,7 +200,7 @@ func printAssertions(s Streams, all *assertion.Summary) {
 func printUnchecked(s Streams, checks *triage.SkippedChecks) {
 	switch summary := checks.Summary(); {
 	case summary == "":
-	case s.listUnchecked != nil && *s.listUnchecked:
+	case s.ListsUnchecked():
 		s.Printf("%s\n%s\n", wrapLines(summary), phrase.Indented(strings.Join(checks.Skipped(), "\n")))
 	case s.listUnchecked != nil:
 		s.Printf("%s\n", wrapLines(summary+" (--unchecked lists them)"))

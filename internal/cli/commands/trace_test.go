@@ -37,8 +37,7 @@ func TestATraceOfWhatIsNoFile(t *testing.T) {
 		require.NoError(t, os.WriteFile("trace.txt", []byte(trace), 0o666))
 		require.Equal(t, raftsim(t, "replay", name, "--seed", "2"), raftsim(t, "replay", "trace.txt"), name)
 	}
-	f := replayFlags{options: panicking(), trace: true}
-	trace := running(t.Context(), replays(f, 1, "fuzz-timeouts:0301640501020a")).out
+	trace := running(t.Context(), replays(panicking(), "--trace", "fuzz-timeouts:0301640501020a")).out
 	require.NoError(t, os.WriteFile("trace.txt", []byte(trace), 0o666))
 	got := running(t.Context(), func(ctx context.Context, s Streams) error {
 		return shrinkRun(ctx, s, "trace.txt", shrinkFlags{options: panicking()})

@@ -209,7 +209,7 @@ func sayRefused(s commands.Streams, file scenarios.File, err error) error {
 
 // newLiveRecord is the record of a run with real nodes, which has no fingerprint.
 func newLiveRecord(s commands.Streams, r *live.Result, again cmdline.Command) commands.Record {
-	out := s.NewRecord(&r.Result, again)
+	out := commands.NewRecord(s, &r.Result, again)
 	out.Fingerprint = ""
 	return out
 }

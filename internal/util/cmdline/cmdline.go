@@ -96,3 +96,9 @@ func Parse(line string) Command {
 
 // ScenarioOf returns the scenario that a stored command runs.
 func ScenarioOf(line string) string { return cmp.Or(Parse(line).Scenario, line) }
+
+// SearchCommand turns a replay command into one that searches other seeds for the same failure.
+func SearchCommand(c Command) Command {
+	c.Seeds = Search(1000)
+	return c
+}
