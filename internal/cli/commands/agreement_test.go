@@ -114,8 +114,8 @@ func notesIn(text string) (notes []string) {
 	return notes
 }
 
-func junitCases(t *testing.T, path string) []junitCase {
-	var report junitReport
+func junitCases(t *testing.T, path string) []xmlCase {
+	var report xmlReport
 	require.NoError(t, xml.Unmarshal([]byte(contentOf(t, path)), &report))
 	return report.Suites[0].Cases
 }
@@ -129,7 +129,7 @@ func requireGoTestAgrees(t *testing.T, out string, seed uint64, run said) {
 	require.Equal(t, notesIn(run.out), notesIn(log))
 }
 
-func requireJUnitAgrees(t *testing.T, c junitCase, run said) {
+func requireJUnitAgrees(t *testing.T, c xmlCase, run said) {
 	require.Equal(t, run.code == ExitPass, strings.Contains(run.out, "all passed"), run.out)
 	require.Equal(t, run.code == ExitViolation, c.Failure != nil)
 	require.Equal(t, run.code == ExitInconclusive, c.Skipped != nil)

@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
 )
 
@@ -110,9 +112,10 @@ func records(t *testing.T, out string) []Record {
 }
 
 // seedsOf are the seeds from 1 to n.
-func seedsOf(n uint64) SeedFlags {
+func seedsOf(t *testing.T, n uint64) SeedFlags {
 	var f SeedFlags
-	f.many.Given = true
-	f.many.Value = append(f.many.Value, struct{ First, Last uint64 }{1, n})
+	var cmd cobra.Command
+	f.Add(&cmd)
+	require.NoError(t, cmd.Flags().Set("seeds", fmt.Sprintf("1..%d", n)))
 	return f
 }

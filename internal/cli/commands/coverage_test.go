@@ -8,9 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/scenarios"
 )
 
 // A sweep lists on demand what its runs did not come to, by name and group.
@@ -53,18 +51,4 @@ timeline: [{at: 1s, crash: leader}, {at: 1500ms, join: n4}, {at: 1600ms, restart
 	require.Regexp(t, `(?m)^cluster states reached, by group: elections \d+/\d+, .*\d+/\d+$`, got.err)
 	require.NotContains(t, got.err, "never", "three runs do not say much")
 	require.NotContains(t, got.err, "faults that", "there were none")
-}
-
-func TestCoverageSeparatesInvisibleStates(t *testing.T) {
-	printed := func(r scenarios.Result) string {
-		var out strings.Builder
-		var visible visibleStates
-		visible.add(&r)
-		printCoverage(Streams{Err: &out}, &scenarios.Summary{Runs: runsToMiss}, &visible)
-		return out.String()
-	}
-	require.Regexp(t, `never [^:\n]*snapshot-installed  not visible: .*logs-diverge,`,
-		printed(scenarios.Result{Shown: capability.Wire}))
-	require.Regexp(t, `never conflict-truncated.* not visible: .*snapshot-installed`,
-		printed(scenarios.Result{Shown: capability.Wire, SnapshotsSent: 1}))
 }

@@ -31,9 +31,6 @@ func TestDocsFindsEveryTermOfAResult(t *testing.T) {
 	for _, state := range script.States() {
 		terms = append(terms, state.Name)
 	}
-	for _, fault := range wentWrong {
-		terms = append(terms, fault.kind, fault.one, fault.several)
-	}
 	for _, fault := range subject.AllFaults() {
 		terms = append(terms, string(fault))
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/fuzz"
+	"raftsim/scenarios"
 )
 
 // A hunt ends with the code of the worst that it met: 0 says that every world passed.
@@ -22,4 +23,12 @@ func TestTheExitCodeOfAHunt(t *testing.T) {
 	} {
 		require.Equal(t, c.code, CodeFor((&failures{Report: fuzz.Report{Totals: c.met}}).verdicts()), "%+v", c.met)
 	}
+}
+
+func TestUnfinishedCampaignIsResumedUnlessItFailed(t *testing.T) {
+	broken := map[scenarios.Verdict]uint64{scenarios.Pass: 2, scenarios.Violation: 1}
+	unsettled := map[scenarios.Verdict]uint64{scenarios.Pass: 2, scenarios.Inconclusive: 1}
+	require.EqualValues(t, ExitViolation, campaignCode(broken, true), "what was found is not to be looked for again")
+	require.EqualValues(t, ExitUnfinished, campaignCode(unsettled, true))
+	require.EqualValues(t, ExitInconclusive, campaignCode(unsettled, false))
 }

@@ -11,15 +11,40 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/fuzz"
-	"raftsim/scenarios"
 )
 
-func readJUnit(t *testing.T, path string) junitSuite {
+// xmlReport holds the parts of a report that the tests read.
+type xmlReport struct {
+	Suites []xmlSuite `xml:"testsuite"`
+}
+
+type xmlSuite struct {
+	Name     string    `xml:"name,attr"`
+	Tests    int       `xml:"tests,attr"`
+	Failures int       `xml:"failures,attr"`
+	Errors   int       `xml:"errors,attr"`
+	Skipped  int       `xml:"skipped,attr"`
+	Cases    []xmlCase `xml:"testcase"`
+}
+
+type xmlCase struct {
+	Name    string    `xml:"name,attr"`
+	Failure *xmlFault `xml:"failure"`
+	Skipped *xmlFault `xml:"skipped"`
+	Output  string    `xml:"system-out"`
+}
+
+type xmlFault struct {
+	Message string `xml:"message,attr"`
+	Text    string `xml:",chardata"`
+}
+
+func readJUnit(t *testing.T, path string) xmlSuite {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	require.NoError(t, err)
 	require.True(t, strings.HasPrefix(string(text), `<?xml version="1.0" encoding="UTF-8"?>`))
-	var r junitReport
+	var r xmlReport
 	require.NoError(t, xml.Unmarshal(text, &r))
 	require.Len(t, r.Suites, 1)
 	return r.Suites[0]
@@ -38,7 +63,7 @@ func TestRunJUnit(t *testing.T) {
 	failed := u.Cases[1].Failure
 	require.Regexp(t, `^\d+ of 200 runs failed: leader-elected: no leader was ever elected`, failed.Message)
 	require.Contains(t, failed.Text, "\n  replay: raftsim replay impatient.yaml --seed 3\n  shrink: raftsim shrink impatient.yaml --seed 3\n")
-	require.Equal(t, tellMost, strings.Count(failed.Text, "replay: "))
+	require.Equal(t, 5, strings.Count(failed.Text, "replay: "))
 	require.Contains(t, u.Cases[2].Failure.Text, `no seed reached "leader-crashed"`)
 }
 
@@ -91,10 +116,4 @@ func TestAnInterruptedHuntIsNotDone(t *testing.T) {
 
 	require.Zero(t, raftsim(t, "fuzz", "--count", "2", "--shard", "1/2", "--out", "half.jsonl").code)
 	require.Equal(t, ExitUnfinished, raftsim(t, "merge", "half.jsonl").code, "the other half is missing")
-
-	broken := map[scenarios.Verdict]uint64{scenarios.Pass: 2, scenarios.Violation: 1}
-	unsettled := map[scenarios.Verdict]uint64{scenarios.Pass: 2, scenarios.Inconclusive: 1}
-	require.EqualValues(t, ExitViolation, campaignCode(broken, true), "what was found is not to be looked for again")
-	require.EqualValues(t, ExitUnfinished, campaignCode(unsettled, true))
-	require.EqualValues(t, ExitInconclusive, campaignCode(unsettled, false))
 }

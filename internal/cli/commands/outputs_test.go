@@ -62,8 +62,8 @@ func TestEveryFileFlagIsAnInputOrAnOutput(t *testing.T) {
 	for _, cmd := range newRoot(Streams{}).Commands() {
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
 			if kind := f.Value.Type(); kind == "file" || kind == "dir" {
-				_, reads := f.Annotations[readsFile]
-				_, writes := f.Annotations[writesFile]
+				_, reads := f.Annotations["raftsim_reads_file"]
+				_, writes := f.Annotations["raftsim_writes_file"]
 				require.NotEqual(t, reads, writes, "%s --%s", cmd.Name(), f.Name)
 				files++
 			}

@@ -109,19 +109,3 @@ func TestTerminal(t *testing.T) {
 	require.False(t, s.color)
 	require.False(t, s.live)
 }
-
-// A verdict is coloured where colour is wanted, as is the property that broke, and nothing else is.
-func TestColour(t *testing.T) {
-	inFolder(t, map[string]string{"impatient.yaml": impatient})
-	for seed, wants := range map[string][]string{
-		"1": {"\x1b[32mpass\x1b[0m\n"},
-		"3": {"\x1b[31mviolation\x1b[0m\n", "\x1b[31mleader-elected\x1b[0m: ", "\x1b[31mThe cluster had no leader"},
-	} {
-		var out, err bytes.Buffer
-		Execute(t.Context(), []string{"replay", "impatient.yaml", "--seed", seed}, Streams{Out: &out, Err: &err, color: true})
-		for _, want := range wants {
-			require.Contains(t, out.String(), want)
-		}
-		require.Equal(t, 2*len(wants), strings.Count(out.String(), "\x1b"))
-	}
-}

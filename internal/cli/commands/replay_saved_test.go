@@ -73,12 +73,14 @@ func TestReplayOddsAsJSON(t *testing.T) {
 	require.Equal(t, ExitViolation, got.code)
 	var record struct {
 		Verdict string
-		Odds    oddsRecord
+		Odds    struct {
+			Points []struct{ Event, Failed int }
+		}
 	}
 	require.NoError(t, json.Unmarshal([]byte(got.out), &record))
 	require.Equal(t, "violation", record.Verdict)
 	require.Contains(t, got.out, `"odds":{"reruns":50,"certain_event":3,"description":"n3 starts","points":[{"event":0,`)
-	require.Subset(t, record.Odds.Points, []oddsPoint{{2, 42}, {3, 50}})
+	require.Subset(t, record.Odds.Points, []struct{ Event, Failed int }{{2, 42}, {3, 50}})
 
 	got = raftsim(t, "replay", "impatient.yaml", "--seed", "1", "--odds", "5", "--json")
 	require.Zero(t, got.code)

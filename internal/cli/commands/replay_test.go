@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/util/phrase"
-	"raftsim/raft"
 )
 
 func TestReplay(t *testing.T) {
@@ -110,11 +109,6 @@ func matching(lines []string, form string) (found []string) {
 		}
 	}
 	return found
-}
-
-func TestLogLine(t *testing.T) {
-	require.Equal(t, "Node n1 becomes leader", logLine(1, "Node n1 becomes leader"))
-	require.Equal(t, "scenario: line 3: heal", logLine(raft.None, "line 3: heal"))
 }
 
 // --trace prints what is played, every event, and which one caused it.

@@ -11,10 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/assess"
-	"raftsim/internal/model/noeffect"
 	"raftsim/scenarios"
-	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
 
@@ -111,7 +108,7 @@ func TestRunWorkersAtOnce(t *testing.T) {
 	const workers = 5
 	var begun atomic.Int32
 	all := make(chan struct{})
-	f := runFlags{seeds: seedsOf(workers), options: scenarios.Options{Start: func(*sim.World) {
+	f := runFlags{seeds: seedsOf(t, workers), options: scenarios.Options{Start: func(*sim.World) {
 		if begun.Add(1) == workers {
 			close(all)
 		}
@@ -130,7 +127,7 @@ func TestRunWorkersAtOnce(t *testing.T) {
 // and the sweep goes on.
 func TestRunPanic(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm})
-	got := running(t.Context(), runs(runFlags{options: panicking(), seeds: seedsOf(3)}, "calm.yaml"))
+	got := running(t.Context(), runs(runFlags{options: panicking(), seeds: seedsOf(t, 3)}, "calm.yaml"))
 	require.Equal(t, 1, got.code)
 	require.Regexp(t, `(?m)^  calm +3 +0 +3 +0 +0 `, got.out)
 	require.Regexp(t, `(?m)^  n\d panicked: out of patience \(t=0\.\d{3}s, event \d+\)$`, got.out)
@@ -138,7 +135,7 @@ func TestRunPanic(t *testing.T) {
 	require.Equal(t, 1, strings.Count(got.out, "  replay: raftsim replay calm.yaml --seed "))
 	require.Equal(t, 1, strings.Count(got.out, "panics.Timer  "), "one stack is enough")
 
-	got = running(t.Context(), runs(runFlags{options: panicking(), seeds: seedsOf(3), json: true}, "calm.yaml"))
+	got = running(t.Context(), runs(runFlags{options: panicking(), seeds: seedsOf(t, 3), json: true}, "calm.yaml"))
 	require.Equal(t, 1, got.code)
 	for _, r := range records(t, got.out) {
 		require.Equal(t, "no-panic", r.Property)
@@ -153,7 +150,7 @@ func TestRunInterrupted(t *testing.T) {
 		ctx, interrupt := context.WithCancel(t.Context())
 		defer interrupt()
 		var ended atomic.Int32
-		f := runFlags{seeds: seedsOf(1_000_000), options: scenarios.Options{AtEnd: func(*scenarios.Run) {
+		f := runFlags{seeds: seedsOf(t, 1_000_000), options: scenarios.Options{AtEnd: func(*scenarios.Run) {
 			if ended.Add(1) == 10 {
 				interrupt()
 			}
@@ -210,80 +207,6 @@ expect:
 	require.Len(t, records(t, got.out)[0].NotExercised, 1)
 }
 
-func TestUnexercised(t *testing.T) {
-	passed := func(notes ...noeffect.Note) *scenarios.Result {
-		return &scenarios.Result{Verdict: scenarios.Pass, Omissions: notes}
-	}
-	crash := func(line, round int, reason string) noeffect.Note {
-		return noeffect.Note{Line: line, Round: round, Topic: "crash", Reason: reason}
-	}
-	loss := noeffect.Note{Topic: "network", Detail: ": loss", Reason: "none"}
-	reorder := noeffect.Note{Topic: "network", Detail: ": reorder", Reason: "none"}
-	join := noeffect.Note{Line: 7, Topic: "join", Reason: "the membership change was not committed"}
-	say := func(results ...*scenarios.Result) string {
-		var u unexercised
-		for _, r := range results {
-			u.add(r)
-		}
-		var err bytes.Buffer
-		u.print(Streams{Err: &err}, "x")
-		return err.String()
-	}
-	many := func(n int, r *scenarios.Result) (all []*scenarios.Result) {
-		for range n {
-			all = append(all, r)
-		}
-		return all
-	}
-	require.Empty(t, say())
-	require.Empty(t, say(many(10, passed())...))
-	require.Equal(t, "x: not exercised in any of the 4 runs that passed: line 5: crash: no node matched the selector\n",
-		say(append(many(3, passed(crash(5, 0, "no node matched the selector"))),
-			passed(crash(5, 0, "the run ended before it was due")))...),
-		"for whatever reasons")
-	require.Equal(t, "x: exercised in only 1 of the 20 runs that passed: network: loss: none\n",
-		say(append(many(19, passed(loss)), passed())...))
-	require.Empty(t, say(append(many(18, passed(loss)), passed(), passed())...), "one in ten is not hardly any")
-	require.Equal(t, "x: line 7: join: the membership change was not committed in 3 of the 10 runs that passed\n",
-		say(append(many(3, passed(join)), many(7, passed())...)...),
-		"a pass may rest on members that never came")
-	require.Empty(t, say(append(many(9, passed(loss)), many(9, passed(reorder))...)...),
-		"these are two things")
-	require.Empty(t, say(&scenarios.Result{Verdict: scenarios.Violation, Omissions: []noeffect.Note{loss}}),
-		"a run that was cut short tried what it could")
-	require.Empty(t, say(passed(crash(5, 0, "c"), crash(5, 0, "d")), passed()), "a run counts once")
-	var seven []noeffect.Note
-	for line := range 7 {
-		seven = append(seven, crash(line+1, 0, "nobody"))
-	}
-	require.Contains(t, say(passed(seven...)), "x: 2 more actions were rarely or never exercised")
-	require.Equal(t, "x: not exercised: line 5, rounds 2 and 4: crash: nobody\nx: not exercised: line 6, round 2: crash: nobody\n",
-		say(passed(crash(5, 1, "nobody"), crash(6, 1, "nobody"), crash(5, 3, "nobody"))),
-		"rounds of an entry go together")
-}
-
-// What a core has no method for is one line for each method, however many scenarios ask for it.
-func TestMissingMethodsAreToldOnce(t *testing.T) {
-	table := NewTable(nil)
-	for range 2 {
-		r := &assess.Row{}
-		for range 2 {
-			table.notesOf(r).unexercised.add(&scenarios.Result{Verdict: scenarios.Pass, Omissions: []noeffect.Note{
-				{Line: 5, Topic: "join", Reason: "its core has no ChangeMembers"},
-				{Line: 7, Round: 1, Topic: "join", Reason: "its core has no ChangeMembers"},
-				{Line: 8, Topic: "remove", Reason: "its core has no ChangeMembers"},
-				{Line: 9, Topic: "transfer", Reason: "its core has no TransferLeader"},
-			}})
-		}
-		table.Rows = append(table.Rows, r)
-	}
-	var err bytes.Buffer
-	table.PrintUntold(Streams{Err: &err, program: program{Subject: &subject.Subject{Name: "mini", Version: "v0"}}})
-	require.Equal(t,
-		"not exercised with mini v0: join, remove, in 2 scenarios that passed (its core has no ChangeMembers)\n"+
-			"not exercised with mini v0: transfer, in 2 scenarios that passed (its core has no TransferLeader)\n", err.String())
-}
-
 // A state that the scenario lists under sometimes, and that no seed of the file's own reached, is a violation of the
 // sweep.
 func TestRunUnreachedState(t *testing.T) {
@@ -326,7 +249,7 @@ func TestCheckDeterminism(t *testing.T) {
 	require.Equal(t, "9 runs repeated, all identical event by event\n", got.out)
 	require.Regexp(t, `^9 runs in `, got.err)
 
-	f := runFlags{options: fickle(), determinism: true, seeds: seedsOf(9)}
+	f := runFlags{options: fickle(), determinism: true, seeds: seedsOf(t, 9)}
 	f.workers.Value = 1
 	got = running(t.Context(), runs(f, "calm.yaml"))
 	require.Equal(t, 1, got.code)
@@ -340,7 +263,7 @@ func TestCheckDeterminismInterrupted(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm})
 	ctx, interrupt := context.WithCancel(t.Context())
 	interrupt()
-	f := runFlags{determinism: true, seeds: seedsOf(1_000_000)}
+	f := runFlags{determinism: true, seeds: seedsOf(t, 1_000_000)}
 	f.workers.Value = 2
 	got := running(ctx, runs(f, "calm.yaml"))
 	require.Equal(t, 3, got.code)

@@ -5,6 +5,7 @@ import (
 	"os"
 	"testing"
 
+	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
 )
 
@@ -71,7 +72,9 @@ func TestTheInputOfAGoFuzzTestIsShrunk(t *testing.T) {
 		require.Contains(t, got.out, "fuzz-timeouts  seed 1  violation\nno-panic: n3 panicked: out of patience (t=0.110s, ")
 
 		f := shrinkFlags{options: panicking()}
-		f.seed.Value, f.seed.Given = 1, true
+		var cmd cobra.Command
+		f.selectionFlags.add(&cmd)
+		require.NoError(t, cmd.Flags().Set("seed", "1"))
 		got = running(t.Context(), func(ctx context.Context, s Streams) error { return shrinkRun(ctx, s, name, f) })
 		require.Zero(t, got.code, got.err)
 		require.Contains(t, got.out, "# Shrunk from "+name+" with seed 1.")

@@ -2,6 +2,7 @@ package commands
 
 import (
 	"bytes"
+	"io"
 	"strings"
 	"testing"
 
@@ -13,7 +14,7 @@ func TestOnlyOwnColoursReachATerminal(t *testing.T) {
 	const evil = "a\x1b[31m\u009b2Jb"
 	const text = `a\x1b[31m\u009b2Jb`
 	var out, err bytes.Buffer
-	s := Streams{Out: &out, Err: &err, color: true, colorErr: true}
+	s := colored(&out, &err)
 	s.Printf("%s %s %s\n", evil, s.paint(magenta, evil), evil)
 	require.Equal(t, text+" \x1b[35m"+text+"\x1b[0m "+text+"\n", out.String())
 	out.Reset()
@@ -27,10 +28,30 @@ func TestOnlyOwnColoursReachATerminal(t *testing.T) {
 		Execute(t.Context(), args, s)
 		said := out.String() + err.String()
 		require.Contains(t, said, `\x1b[31m`, args)
-		for _, own := range []string{red, green, yellow, magenta, plain} {
+		for _, own := range []string{red, green, yellow, magenta, "\x1b[0m"} {
 			said = strings.ReplaceAll(strings.ReplaceAll(said, "a"+own, "a!\x1b"), own, "")
 		}
 		require.NotContains(t, said, "\x1b", args)
 		require.NotContains(t, said, "\u009b", args)
 	}
+}
+
+// A verdict is coloured where colour is wanted, as is the property that broke, and nothing else is.
+func TestColour(t *testing.T) {
+	inFolder(t, map[string]string{"impatient.yaml": impatient})
+	for seed, wants := range map[string][]string{
+		"1": {"\x1b[32mpass\x1b[0m\n"},
+		"3": {"\x1b[31mviolation\x1b[0m\n", "\x1b[31mleader-elected\x1b[0m: ", "\x1b[31mThe cluster had no leader"},
+	} {
+		var out, err bytes.Buffer
+		Execute(t.Context(), []string{"replay", "impatient.yaml", "--seed", seed}, colored(&out, &err))
+		for _, want := range wants {
+			require.Contains(t, out.String(), want)
+		}
+		require.Equal(t, 2*len(wants), strings.Count(out.String(), "\x1b"))
+	}
+}
+
+func colored(out, err io.Writer) Streams {
+	return Streams{Out: out, Err: err}.OnBehalfOf(Caller{Color: true, ColorErr: true}, nil)
 }

@@ -123,18 +123,6 @@ func TestTourOfASubject(t *testing.T) {
 	require.Contains(t, got.out, "\n  go run ./cmd/mysim run --all ")
 }
 
-func TestMainTakesOneSubject(t *testing.T) {
-	for _, shipped := range [][]*subject.Subject{nil, {nil}} {
-		p, err := programFor(shipped)
-		require.NoError(t, err)
-		require.Equal(t, shippedName, p.Called())
-	}
-	_, err := programFor([]*subject.Subject{mine("v1"), mine("v2")})
-	require.ErrorContains(t, err, "command.Main takes one subject")
-	_, err = programFor([]*subject.Subject{{Name: "x"}})
-	require.ErrorContains(t, err, "the subject x has no Boot")
-}
-
 // What another Raft misses is not shrunk to a scenario that asks too much of any.
 func TestShrinkAsksTheShippedRaft(t *testing.T) {
 	inFolder(t, map[string]string{"served.yaml": "name: served\nduration: 1s\nclients: {count: 2, rate: 50/s}\nexpect:\n  - during: 500ms..1s\n    commits: \">= 10\"\n"})

@@ -65,7 +65,7 @@ func TestNoOutputFlagReplacesAFileOfAnotherKind(t *testing.T) {
 	inFolder(t, files)
 	for _, cmd := range newRoot(Streams{}).Commands() {
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
-			if _, writes := f.Annotations[writesFile]; !writes {
+			if _, writes := f.Annotations["raftsim_writes_file"]; !writes {
 				return
 			}
 			format := formatOf(cmd, f.Name)
