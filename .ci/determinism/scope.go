@@ -119,6 +119,11 @@ var product = scope{
 		{"internal/campaign/worker/", "talks to subprocesses, between runs"},
 		{"scenarios/cli/", "the command line's entry point"},
 		{"internal/cli/commands/", "the command line: reads flags and files, and starts simulations"},
+		{"internal/cli/console/", "the terminal: progress lines, colors and the program's name"},
+		{"internal/cli/load/", "reads scenario files before any run"},
+		{"internal/cli/mutant/", "starts other builds, before and between runs"},
+		{"internal/cli/render/", "prints the results of finished runs"},
+		{"internal/cli/replay/", "prints a run and writes its files, without changing it"},
 		{"internal/cli/container/", "runs the command line in a container"},
 		{"internal/cli/full/", "the command line: reads flags and files, and runs worlds"},
 		{"scenarios/subjects/small/cmd/", "a command line, too"},
@@ -165,6 +170,8 @@ var product = scope{
 		{"internal/campaign/live/", "runs real nodes in real time"},
 		{"internal/campaign/mutation/", "builds and scores mutants, which run in processes of their own"},
 		{"internal/cli/commands/", "starts runs and sums up their results"},
+		{"internal/cli/console/", "updates the progress line while runs go on"},
+		{"internal/cli/replay/", "makes the independent reruns of --odds on all CPUs"},
 	},
 	third: []third{
 		// The tracer controls real processes and hides real time from its caller. Repeated runs check that.

@@ -17,6 +17,7 @@ package cli
 
 import (
 	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/scenarios/subject"
 )
 
@@ -25,4 +26,4 @@ import (
 //
 // Main starts further copies of the program as workers, so that a subject that hangs or exits fails only one run.
 // Code that runs before Main also runs in each worker.
-func Main(under *subject.Subject) { commands.Main(commands.Extension{}, under) }
+func Main(under *subject.Subject) { commands.Main(console.Extension{}, under) }

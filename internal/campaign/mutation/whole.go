@@ -20,7 +20,7 @@ type workshop struct {
 
 // named is the linker's flag that makes a raftsim know which mutant it is.
 func (w *workshop) named() string {
-	return "raftsim/internal/cli/commands.Mutated=" + w.mutant.Name
+	return "raftsim/internal/cli/mutant.Built=" + w.mutant.Name
 }
 
 // noInlining keeps the core's function bodies out of the packages that import it. A mutant that edits a small function

@@ -15,6 +15,7 @@ import (
 
 	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
@@ -77,7 +78,7 @@ func checkAgreement(t *testing.T, first, last uint64) {
 		files[pathOf(seed)] = usersScenario(seed)
 	}
 	inFolder(t, files)
-	exits(t, ExitViolation, "run suite --junit all.xml")
+	exits(t, console.ExitViolation, "run suite --junit all.xml")
 	require.Len(t, junitCases(t, "all.xml"), len(files))
 
 	exe, err := os.Executable()
@@ -101,7 +102,8 @@ func checkAgreement(t *testing.T, first, last uint64) {
 			requireFuzzAgrees(t, path, run)
 		})
 	}
-	require.Equal(t, map[int]bool{ExitPass: true, ExitViolation: true, ExitInconclusive: true}, codes)
+	require.Equal(t, map[int]bool{console.ExitPass: true, console.ExitViolation: true, console.ExitInconclusive: true},
+		codes)
 	require.NotZero(t, noted)
 }
 
@@ -125,14 +127,14 @@ func requireGoTestAgrees(t *testing.T, out string, seed uint64, run said) {
 	_, log, ran := strings.Cut(out, "=== RUN   "+name+"\n")
 	require.True(t, ran)
 	log, _, _ = strings.Cut(log, "=== RUN")
-	require.Equal(t, run.code == ExitPass, strings.Contains(out, "--- PASS: "+name+" "))
+	require.Equal(t, run.code == console.ExitPass, strings.Contains(out, "--- PASS: "+name+" "))
 	require.Equal(t, notesIn(run.out), notesIn(log))
 }
 
 func requireJUnitAgrees(t *testing.T, c xmlCase, run said) {
-	require.Equal(t, run.code == ExitPass, strings.Contains(run.out, "all passed"), run.out)
-	require.Equal(t, run.code == ExitViolation, c.Failure != nil)
-	require.Equal(t, run.code == ExitInconclusive, c.Skipped != nil)
+	require.Equal(t, run.code == console.ExitPass, strings.Contains(run.out, "all passed"), run.out)
+	require.Equal(t, run.code == console.ExitViolation, c.Failure != nil)
+	require.Equal(t, run.code == console.ExitInconclusive, c.Skipped != nil)
 	require.Equal(t, notesIn(run.out), notesIn(c.Output))
 }
 
@@ -145,18 +147,18 @@ func requireJSONAndReplayAgree(t *testing.T, path string, run said) {
 		verdicts[verdict]++
 		verdicts[scenarios.Violation] += uint64(len(r.Unreached))
 		replay := fmt.Sprint("replay ", path, " --seed ", r.Seed)
-		text := exits(t, int(CodeFor(map[scenarios.Verdict]uint64{verdict: 1})), replay)
+		text := exits(t, int(console.CodeFor(map[scenarios.Verdict]uint64{verdict: 1})), replay)
 		require.Contains(t, text, r.Fingerprint)
 		if verdict == scenarios.Pass {
 			require.Equal(t, r.NotExercised, notesIn(text))
 			notes = append(notes, r.NotExercised...)
 		}
 	}
-	require.EqualValues(t, run.code, CodeFor(verdicts))
+	require.EqualValues(t, run.code, console.CodeFor(verdicts))
 	require.Subset(t, notes, notesIn(run.out))
-	if run.code == ExitViolation {
+	if run.code == console.ExitViolation {
 		saveAs(t, "records.jsonl", got.out)
-		exits(t, ExitViolation, "retest records.jsonl")
+		exits(t, console.ExitViolation, "retest records.jsonl")
 	}
 }
 
@@ -165,17 +167,17 @@ func requireRetestAgrees(t *testing.T, path string, run said) {
 	got := raftsim(t, "retest", path, "--failed", "9/9", "--json")
 	var record retestRecord
 	require.NoError(t, json.Unmarshal([]byte(got.out), &record), got.err)
-	if got.code == ExitPass || run.code == ExitViolation {
+	if got.code == console.ExitPass || run.code == console.ExitViolation {
 		require.Equal(t, run.code, got.code, got.out)
 	}
-	if got.code != ExitViolation {
+	if got.code != console.ExitViolation {
 		require.Equal(t, notesIn(run.out), notesIn(strings.Join(record.NotExercised, "\n")))
 	}
 }
 
 // requireFuzzAgrees compares the notes that hold at any timing. fuzz drops the deadlines, so every variation passes.
 func requireFuzzAgrees(t *testing.T, path string, run said) {
-	notes := notesIn(exits(t, ExitPass, "fuzz "+path+" --count 2 --junit f.xml"))
+	notes := notesIn(exits(t, console.ExitPass, "fuzz "+path+" --count 2 --junit f.xml"))
 	c := junitCases(t, "f.xml")[0]
 	require.Equal(t, "runs that passed", c.Name)
 	require.Equal(t, notes, notesIn(c.Output))
@@ -188,8 +190,8 @@ func requireFuzzAgrees(t *testing.T, path string, run said) {
 
 func TestRetestRunsTheSeedsOfTheFile(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": impatient + "seeds: 1..5\n"})
-	require.Contains(t, exits(t, ExitViolation, "retest x.yaml"), "replay x.yaml --seed 3\n")
-	require.Contains(t, exits(t, ExitViolation, "retest x.yaml --seed 5"), "replay x.yaml --seed 3\n")
+	require.Contains(t, exits(t, console.ExitViolation, "retest x.yaml"), "replay x.yaml --seed 3\n")
+	require.Contains(t, exits(t, console.ExitViolation, "retest x.yaml --seed 5"), "replay x.yaml --seed 3\n")
 }
 
 func TestRetestCountsKnownFailures(t *testing.T) {
@@ -198,26 +200,27 @@ func TestRetestCountsKnownFailures(t *testing.T) {
 		"known.yaml": "- {check: leader-elected, code: never-elected}\n",
 	})
 	const flags = " --known known.yaml --failed 1/4"
-	require.Regexp(t, `all \d+ runs failed with a known cause`, exits(t, ExitInconclusive, "retest all.yaml"+flags))
-	require.Regexp(t, `of which \d+ failed with a known cause`, exits(t, ExitPass, "retest some.yaml"+flags))
+	require.Regexp(t, `all \d+ runs failed with a known cause`,
+		exits(t, console.ExitInconclusive, "retest all.yaml"+flags))
+	require.Regexp(t, `of which \d+ failed with a known cause`, exits(t, console.ExitPass, "retest some.yaml"+flags))
 }
 
 func TestUnreachedStateIsNamedByEveryCommand(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": calm + "  - sometimes: [all-down]\n"})
 	for _, command := range []string{"run", "retest"} {
-		require.Contains(t, exits(t, ExitViolation, command+" x.yaml"), `no seed reached "all-down"`)
+		require.Contains(t, exits(t, console.ExitViolation, command+" x.yaml"), `no seed reached "all-down"`)
 	}
 	for _, command := range []string{"run", "replay"} {
-		require.Contains(t, exits(t, ExitPass, command+" x.yaml --seed 1"), `no run reached "all-down"`)
+		require.Contains(t, exits(t, console.ExitPass, command+" x.yaml --seed 1"), `no run reached "all-down"`)
 	}
 }
 
 func TestOutputsThatWouldNotBeWrittenAreRefused(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": calm, "a.info": "TN:\nSF:a.go\nDA:1,1\nend_of_record\n"})
-	require.Contains(t, exits(t, ExitUsage, "fuzz --seed 1 --print --junit r.xml"), "--print runs nothing")
-	require.Contains(t, exits(t, ExitUsage, "merge a.info --cover b.info --junit r.xml"), "need a results file")
+	require.Contains(t, exits(t, console.ExitUsage, "fuzz --seed 1 --print --junit r.xml"), "--print runs nothing")
+	require.Contains(t, exits(t, console.ExitUsage, "merge a.info --cover b.info --junit r.xml"), "need a results file")
 	for _, flag := range []string{"--json", "--junit r.xml", "--reports r", "--coverage"} {
-		require.Contains(t, exits(t, ExitUsage, "run x.yaml --check-determinism "+flag), "cannot be combined")
+		require.Contains(t, exits(t, console.ExitUsage, "run x.yaml --check-determinism "+flag), "cannot be combined")
 	}
 }
 
@@ -231,7 +234,7 @@ expect: {leaderless: "< 1s"}
 `})
 	const warning = "warning in 2 of 2 runs: x: leaderless leaves out the wait for the first leader"
 	for _, command := range []string{"run", "retest --failed 9/9", "retest --failed 9/9 --json"} {
-		require.Contains(t, exits(t, ExitPass, command+" x.yaml"), warning)
+		require.Contains(t, exits(t, console.ExitPass, command+" x.yaml"), warning)
 	}
 }
 
@@ -244,7 +247,7 @@ timeline: [{at: 500ms, crash: all}]
 expect: {replicas: identical}
 `})
 	saveAs(t, "records.jsonl", raftsim(t, "run", "fixed.yaml", "x.yaml", "--json").out)
-	out := exits(t, ExitViolation, "retest records.jsonl")
+	out := exits(t, console.ExitViolation, "retest records.jsonl")
 	require.Equal(t, 1, strings.Count(out, "not retested"), out)
 	require.Contains(t, out, "x.yaml: cannot check replicas-identical")
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
 	"raftsim/internal/model/capability"
 	"raftsim/raft"
 	"raftsim/raft/replica"
@@ -37,7 +38,7 @@ func TestFailedCaseSaysWhatToTryNext(t *testing.T) {
 		return replica.New(o)(id, env)
 	}
 	got := mysim(t, &subject.Subject{Name: "fragile", Boot: boot}, "run", "cases", "--seed", "1")
-	require.Equal(t, ExitViolation, got.code)
+	require.Equal(t, console.ExitViolation, got.code)
 	require.Regexp(t, `\n  no-panic +FAIL  5 runs: no-panic/panic\n`, got.out)
 	require.Regexp(t, `  election +partly .* audit after it failed in 1 of 1 run: no-panic/panic\n`+
 		`  leader failure +FAIL +1 of 1 run: no-panic/panic\n`, got.out)
@@ -50,11 +51,11 @@ func TestRunThatTestsNoCaseIsInconclusive(t *testing.T) {
 	silent.Declared = &capability.Set{Have: capability.Costly} // a server without a client
 	got := mysim(t, silent, "run", "--effort", "quick", "--details", "--junit", "r.xml")
 	require.Equal(t, 5, strings.Count(got.out, "  not tested  "), got.out+got.err)
-	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
+	require.Equal(t, console.ExitInconclusive, got.code, got.out+got.err)
 	require.Regexp(t, `\ninconclusive: 0 of \d+ rules held, \d+ not checkable; `+
 		`replication and durability were not tested; .*\n$`, got.out)
 	require.Equal(t, 1, readJUnit(t, "r.xml").Errors)
 
 	got = raftsim(t, "run", "cases/log-inconsistency", "--seed", "1", "--skip-faults", "partition", "--json")
-	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
+	require.Equal(t, console.ExitInconclusive, got.code, got.out+got.err)
 }

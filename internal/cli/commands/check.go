@@ -12,6 +12,9 @@ import (
 
 	"raftsim/checker"
 	"raftsim/checker/formats"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/option"
+	"raftsim/internal/cli/render"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/memory"
 	"raftsim/internal/util/phrase"
@@ -21,16 +24,16 @@ import (
 // checkFlags are those of `raftsim check`.
 type checkFlags struct {
 	json      bool
-	picture   Optional[string]
-	budget    Optional[int]
-	initial   Optional[string]
-	lockValue Optional[formats.LockValue]
+	picture   option.Optional[string]
+	budget    option.Optional[int]
+	initial   option.Optional[string]
+	lockValue option.Optional[formats.LockValue]
 }
 
 // mostBudget is as many steps as --budget gives: about a quarter of an hour for one key.
 const mostBudget = 1_000_000_000
 
-func checkCommand(s Streams) *cobra.Command {
+func checkCommand(s console.Streams) *cobra.Command {
 	var f checkFlags
 	cmd := &cobra.Command{
 		Use:   "check HISTORY...",
@@ -70,12 +73,12 @@ exhausted, 4 no completed operation.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return check(cmd.Context(), s, args, f) },
 	}
 	cmd.Flags().BoolVar(&f.json, "json", false, "print each verdict as one JSON object")
-	AddFile(cmd, &f.picture, "picture", "write an HTML timeline of the violation to this file")
-	AddOptional(cmd, &f.budget, "budget", "n", ReadCount(mostBudget),
+	option.AddFile(cmd, &f.picture, "picture", "write an HTML timeline of the violation to this file")
+	option.AddOptional(cmd, &f.budget, "budget", "n", option.ReadCount(mostBudget),
 		fmt.Sprintf("maximum search steps per key (default %d)", checker.DefaultBudget))
-	AddOptional(cmd, &f.initial, "initial", "value", func(v string) (string, error) { return v, nil },
+	option.AddOptional(cmd, &f.initial, "initial", "value", func(v string) (string, error) { return v, nil },
 		"initial value of every key (default: absent; 0 is also tried for a single Jepsen register)")
-	AddOptional(cmd, &f.lockValue, "lock-value", "meaning", readLockValue,
+	option.AddOptional(cmd, &f.lockValue, "lock-value", "meaning", readLockValue,
 		"name: a lock operation's value names the lock; ignore: there is one lock")
 	return cmd
 }
@@ -130,7 +133,7 @@ type checkedCulprit struct {
 // emptyHistory is the verdict on a history without a completed operation.
 const emptyHistory scenarios.Verdict = "empty"
 
-func check(ctx context.Context, s Streams, paths []string, f checkFlags) error {
+func check(ctx context.Context, s console.Streams, paths []string, f checkFlags) error {
 	defer memory.Frugal()()
 	limit := memory.Limit() / 4 * 3
 	if limit > 0 {
@@ -144,10 +147,10 @@ func check(ctx context.Context, s Streams, paths []string, f checkFlags) error {
 	if len(found) != 1 && f.picture.Value != "" {
 		return fmt.Errorf("--picture needs exactly one history, found %d", len(found))
 	}
-	if s.isProcess && os.Getenv(supervisedVariable) == "" && mayExhaustMemory(found, limit) {
+	if s.IsProcess && os.Getenv(supervisedVariable) == "" && mayExhaustMemory(found, limit) {
 		return checkInChild(ctx)
 	}
-	LeaveSignals()
+	console.LeaveSignals()
 	s.SaySkipped(searches...)
 	if len(found) == 1 {
 		_, err := checkOne(s, found[0], f, limit, true)
@@ -156,7 +159,7 @@ func check(ctx context.Context, s Streams, paths []string, f checkFlags) error {
 	verdicts := map[scenarios.Verdict]uint64{}
 	for _, h := range found {
 		verdict, err := checkOne(s, h, f, limit, false)
-		var code Exit
+		var code console.Exit
 		if err != nil && !errors.As(err, &code) {
 			return err
 		}
@@ -169,14 +172,14 @@ func check(ctx context.Context, s Streams, paths []string, f checkFlags) error {
 			verdicts[scenarios.Pass], verdicts[scenarios.Violation], verdicts[scenarios.Inconclusive],
 			verdicts[scenarios.Error]+empty)
 	}
-	if err := End(CodeFor(verdicts)); err != nil || empty == 0 {
+	if err := console.End(console.CodeFor(verdicts)); err != nil || empty == 0 {
 		return err
 	}
-	return Exit(ExitNothingRan)
+	return console.Exit(console.ExitNothingRan)
 }
 
 // checkOne checks one history and prints the verdict. If it is the only history, checkOne also suggests a next step.
-func checkOne(s Streams, found foundHistory, f checkFlags, limit uint64, only bool) (scenarios.Verdict, error) {
+func checkOne(s console.Streams, found foundHistory, f checkFlags, limit uint64, only bool) (scenarios.Verdict, error) {
 	h, err := found.read(s, formats.Options{Memory: limit, LockValue: f.lockValue.Value})
 	if err != nil {
 		return scenarios.Error, err
@@ -198,17 +201,17 @@ func checkOne(s Streams, found foundHistory, f checkFlags, limit uint64, only bo
 	}
 	if verdict == emptyHistory {
 		s.Sayf("raftsim: %s has no operation that completed successfully, so there is nothing to check\n", found.name)
-		return verdict, Exit(ExitNothingRan)
+		return verdict, console.Exit(console.ExitNothingRan)
 	}
 	if only {
-		if err := drawHistory(s, f.picture.Value, &out); err != nil {
+		if err := render.DrawHistory(s, f.picture.Value, &out); err != nil {
 			return verdict, err
 		}
 	}
 	if only && verdict == scenarios.Inconclusive {
 		s.Sayf("  --budget N searches longer\n")
 	}
-	return verdict, End(CodeFor(map[scenarios.Verdict]uint64{verdict: 1}))
+	return verdict, console.End(console.CodeFor(map[scenarios.Verdict]uint64{verdict: 1}))
 }
 
 func newChecked(path string, h *formats.History, out checker.Outcome) checked {
@@ -239,9 +242,9 @@ func newChecked(path string, h *formats.History, out checker.Outcome) checked {
 	return c
 }
 
-func (c *checked) print(s Streams) {
+func (c *checked) print(s console.Streams) {
 	verdict := scenarios.Verdict(c.Verdict)
-	headline, detail := s.paint(verdictColor(verdict), c.Verdict), c.Detail
+	headline, detail := s.Paint(console.VerdictColor(verdict), c.Verdict), c.Detail
 	if verdict == emptyHistory {
 		headline, detail = detail, ""
 	}

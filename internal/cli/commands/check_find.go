@@ -11,6 +11,7 @@ import (
 
 	"raftsim/checker/formats"
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/cli/console"
 )
 
 // foundHistory locates a history. The name "-" means standard input.
@@ -75,7 +76,7 @@ func (f *foundHistory) parse(stdin io.Reader, o formats.Options) (*formats.Histo
 }
 
 // read reads the history. It prints any parse errors.
-func (f *foundHistory) read(s Streams, o formats.Options) (*formats.History, error) {
+func (f *foundHistory) read(s console.Streams, o formats.Options) (*formats.History, error) {
 	h, err := f.parse(s.In, o)
 	if _, unreadable := errors.AsType[*fs.PathError](err); err == nil || unreadable {
 		return h, err
@@ -84,9 +85,9 @@ func (f *foundHistory) read(s Streams, o formats.Options) (*formats.History, err
 }
 
 // reject prints each line of an error after the history's name, and returns the exit code.
-func (f *foundHistory) reject(s Streams, err error) error {
+func (f *foundHistory) reject(s console.Streams, err error) error {
 	for line := range strings.Lines(err.Error()) {
 		s.Sayf("%s: %s\n", f.name, strings.TrimRight(line, "\n"))
 	}
-	return Exit(ExitUsage)
+	return console.Exit(console.ExitUsage)
 }

@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/campaign/worker"
+	"raftsim/internal/cli/console"
 )
 
 // Go cannot recover from a failed allocation, and a guard that polls misses a single large one. A check that may run
@@ -52,9 +53,9 @@ func checkInChild(ctx context.Context) error {
 	crash, crashed := errors.AsType[*worker.ExitError](err)
 	switch {
 	case err == nil:
-		return End(Exit(code))
+		return console.End(console.Exit(code))
 	case ctx.Err() != nil:
-		return Exit(ExitInconclusive)
+		return console.Exit(console.ExitInconclusive)
 	case crashed && outOfMemory.MatchString(crash.Crash):
 		return errors.New("the history does not fit in memory; " + remedy)
 	case crashed && crash.Crash == "":

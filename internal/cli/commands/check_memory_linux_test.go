@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
 )
 
 func TestHistoryBeyondMemoryGetsOneLine(t *testing.T) {
@@ -21,11 +23,11 @@ func TestHistoryBeyondMemoryGetsOneLine(t *testing.T) {
 		return cmd.ProcessState.ExitCode(), string(out)
 	}
 	code, out := check(strings.NewReader(contentOf(t, "testdata/stale-read.jsonl")))
-	require.Equal(t, ExitViolation, code, out)
+	require.Equal(t, console.ExitViolation, code, out)
 
 	// The memory runs out within one event, where the reader does not poll.
 	code, out = check(strings.NewReader("{:process 0 :value [" + strings.Repeat("1 ", 15_000_000) + "]}"))
-	require.Equal(t, ExitUsage, code)
+	require.Equal(t, console.ExitUsage, code)
 	require.Regexp(t, `^.*the history does not fit in memory; .*\n$`, out)
 }
 

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
 )
 
 func TestCheck(t *testing.T) {
@@ -228,6 +230,6 @@ func TestCheckDoesNotPassWhatItDidNotCheck(t *testing.T) {
 
 func TestCheckReportsAWatchThatGoesBack(t *testing.T) {
 	got := raftsim(t, "check", "testdata/watch-goes-back")
-	require.Equal(t, ExitViolation, got.code)
+	require.Equal(t, console.ExitViolation, got.code)
 	require.Contains(t, got.out, `watch: the watch of "k" (client-1/watch.json:1) received revision 3 after revision 4`)
 }

@@ -13,6 +13,11 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/option"
+	"raftsim/internal/cli/render"
+	"raftsim/internal/cli/replay"
 )
 
 // asCommand makes the test binary be raftsim, for tests of what only a process has: signals, pipes, its exit code.
@@ -20,7 +25,7 @@ const asCommand = "RAFTSIM_TEST_IS_RAFTSIM"
 
 func TestMain(m *testing.M) {
 	if os.Getenv(asCommand) != "" {
-		Main(Extension{})
+		Main(console.Extension{})
 	}
 	os.Exit(m.Run())
 }
@@ -49,14 +54,14 @@ func raftsim(t *testing.T, args ...string) said {
 func raftsimReading(t *testing.T, in string, args ...string) said {
 	t.Helper()
 	var out, err bytes.Buffer
-	code := Execute(t.Context(), args, Streams{In: strings.NewReader(in), Out: &out, Err: &err, Still: true})
+	code := Execute(t.Context(), args, console.Streams{In: strings.NewReader(in), Out: &out, Err: &err, Still: true})
 	return said{code, out.String(), err.String()}
 }
 
 // running runs one command's function, whose options a command line cannot give.
-func running(ctx context.Context, command func(context.Context, Streams) error) said {
+func running(ctx context.Context, command func(context.Context, console.Streams) error) said {
 	var out, err bytes.Buffer
-	code := CodeOf(command(ctx, Streams{In: strings.NewReader(""), Out: &out, Err: &err, Still: true}))
+	code := console.CodeOf(command(ctx, console.Streams{In: strings.NewReader(""), Out: &out, Err: &err, Still: true}))
 	return said{code, out.String(), err.String()}
 }
 
@@ -94,11 +99,11 @@ expect:
 `
 
 // records reads what --json printed: one object on every line, with the fields that are promised and no others.
-func records(t *testing.T, out string) []Record {
+func records(t *testing.T, out string) []render.Record {
 	t.Helper()
-	var all []Record
+	var all []render.Record
 	for line := range strings.Lines(out) {
-		var r replayRecord
+		var r replay.Record
 		d := json.NewDecoder(strings.NewReader(line))
 		d.DisallowUnknownFields()
 		require.NoError(t, d.Decode(&r), line)
@@ -112,8 +117,8 @@ func records(t *testing.T, out string) []Record {
 }
 
 // seedsOf are the seeds from 1 to n.
-func seedsOf(t *testing.T, n uint64) SeedFlags {
-	var f SeedFlags
+func seedsOf(t *testing.T, n uint64) option.SeedFlags {
+	var f option.SeedFlags
 	var cmd cobra.Command
 	f.Add(&cmd)
 	require.NoError(t, cmd.Flags().Set("seeds", fmt.Sprintf("1..%d", n)))

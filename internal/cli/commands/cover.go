@@ -15,6 +15,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/option"
+	"raftsim/internal/cli/render"
 	"raftsim/internal/explain/where"
 	"raftsim/internal/linux/source"
 	"raftsim/internal/util/phrase"
@@ -22,12 +25,12 @@ import (
 )
 
 // withCover gives a command that runs scenarios the flag --cover, if its subject can be a native program.
-func withCover(cmd *cobra.Command, s Streams) *cobra.Command {
-	if !s.mayBeNative() {
+func withCover(cmd *cobra.Command, s console.Streams) *cobra.Command {
+	if !s.MayBeNative() {
 		return cmd
 	}
-	var file Optional[string]
-	AddFile(cmd, &file, "cover", "write the source lines that native nodes ran to this file, as LCOV")
+	var file option.Optional[string]
+	option.AddFile(cmd, &file, "cover", "write the source lines that native nodes ran to this file, as LCOV")
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if !file.Given {
@@ -59,8 +62,8 @@ func withCover(cmd *cobra.Command, s Streams) *cobra.Command {
 }
 
 // finishCoverage writes and summarizes the coverage. A failure to do so does not hide the outcome of failed runs.
-func finishCoverage(s Streams, c *source.Coverage, profile *source.Profile, file string, outcome error) error {
-	collected, err := c.Profile(&source.Finder{Dirs: append(s.sourceDirs(), ".")})
+func finishCoverage(s console.Streams, c *source.Coverage, profile *source.Profile, file string, outcome error) error {
+	collected, err := c.Profile(&source.Finder{Dirs: append(s.SourceDirs(), ".")})
 	switch {
 	case collected != nil:
 		profile.Merge(collected)
@@ -84,8 +87,8 @@ func finishCoverage(s Streams, c *source.Coverage, profile *source.Profile, file
 }
 
 // resumeCoverage adds the coverage of a resumed campaign's earlier runs, or says that it is missing.
-func resumeCoverage(s Streams, profile *source.Profile, file string, results *pflag.Flag) error {
-	if _, err := os.Stat(results.Value.(*Optional[string]).Value); errors.Is(err, fs.ErrNotExist) {
+func resumeCoverage(s console.Streams, profile *source.Profile, file string, results *pflag.Flag) error {
+	if _, err := os.Stat(results.Value.(*option.Optional[string]).Value); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	earlier, err := readCoverage(file)
@@ -110,7 +113,7 @@ func readCoverage(name string) (*source.Profile, error) {
 }
 
 // mergeCoverage returns the union of coverage files, or nil without --cover.
-func mergeCoverage(files []string, output Optional[string]) (all *source.Profile, err error) {
+func mergeCoverage(files []string, output option.Optional[string]) (all *source.Profile, err error) {
 	switch {
 	case !output.Given && len(files) > 0:
 		return nil, errors.New("coverage files need --cover, which names the file to merge them into")
@@ -138,7 +141,7 @@ func mergeCoverage(files []string, output Optional[string]) (all *source.Profile
 // keepCoverage adds the coverage in merge's output file to the union, because in `merge --cover *.info` that file is a
 // shard's. Another build's coverage cannot be added. It is replaced only if no argument follows the flag, since a
 // pattern cannot have put the name there.
-func keepCoverage(s Streams, union *source.Profile, file string, argumentsFollow bool) error {
+func keepCoverage(s console.Streams, union *source.Profile, file string, argumentsFollow bool) error {
 	if isDescriptor(file) || userfile.KindOf(file) != userfile.Coverage {
 		return nil
 	}
@@ -161,7 +164,7 @@ func keepCoverage(s Streams, union *source.Profile, file string, argumentsFollow
 }
 
 // writeCoverage writes a profile, and prints its summary.
-func writeCoverage(s Streams, p *source.Profile, file string) error {
+func writeCoverage(s console.Streams, p *source.Profile, file string) error {
 	if err := userfile.Write(file, p.WriteLCOV); err != nil {
 		return err
 	}
@@ -177,7 +180,7 @@ func writeCoverage(s Streams, p *source.Profile, file string) error {
 		places = append(places, f.place)
 	}
 	for _, f := range shown {
-		s.Printf("  %s  %s\n", ToTheLeft(places)(f.place), f.name)
+		s.Printf("  %s  %s\n", render.ToTheLeft(places)(f.place), f.name)
 	}
 	if more := len(uncovered) - len(shown); more > 0 {
 		s.Printf("  and %d more\n", more)
@@ -189,7 +192,7 @@ func writeCoverage(s Streams, p *source.Profile, file string) error {
 }
 
 // printCoverageLimits says which code the figure leaves out, and which files other tools will not find.
-func printCoverageLimits(s Streams, p *source.Profile) {
+func printCoverageLimits(s console.Streams, p *source.Profile) {
 	names := slices.Sorted(maps.Keys(p.Files))
 	if slices.ContainsFunc(names, func(name string) bool { return path.Ext(name) != ".go" }) {
 		s.Printf("only the executable's lines are counted; link your own shared libraries statically to include them\n")
@@ -216,7 +219,7 @@ func uncoveredFunctions(p *source.Profile) (found []uncoveredFunction, others ui
 		for _, f := range file.SortedFunctions() {
 			switch {
 			case file.Functions[f]:
-			case suggestsRaft(f.Name):
+			case render.SuggestsRaft(f.Name):
 				place := fmt.Sprintf("%s:%d", path.Base(name), f.Line)
 				found = append(found, uncoveredFunction{place, f.Name, 100 * ran / max(all, 1)})
 			default:

@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/option"
 	"raftsim/internal/linux/source"
 )
 
@@ -21,9 +23,9 @@ func TestMergeUnitesCoverage(t *testing.T) {
 		return filepath.Join(dir, name)
 	}
 	votes, appends := shard("1.info", "a", "node.onVote"), shard("2.info", "a", "node.onAppend")
-	f := mergeFlags{cover: Optional[string]{Value: filepath.Join(dir, "all.info"), Given: true}}
+	f := mergeFlags{cover: option.Optional[string]{Value: filepath.Join(dir, "all.info"), Given: true}}
 	var out bytes.Buffer
-	s := Streams{In: strings.NewReader(""), Out: &out, Err: &out, Still: true}
+	s := console.Streams{In: strings.NewReader(""), Out: &out, Err: &out, Still: true}
 	require.NoError(t, merge(t.Context(), s, []string{votes, appends}, &f))
 	require.Equal(t, "lines: 1 of 2 ran (50%); wrote "+f.cover.Value+"\n"+
 		"never ran, although their names suggest Raft's messages or files:\n"+
@@ -45,7 +47,7 @@ func TestFinishedCampaignKeepsItsCoverage(t *testing.T) {
 	earlier, err := source.ReadLCOV("earlier", strings.NewReader("TN:a\nSF:raft.go\nDA:1,1\nend_of_record\n"))
 	require.NoError(t, err)
 	var out bytes.Buffer
-	s := Streams{Out: &out, Err: &out, Still: true}
+	s := console.Streams{Out: &out, Err: &out, Still: true}
 	require.NoError(t, finishCoverage(s, new(source.Coverage), earlier, filepath.Join(t.TempDir(), "a.info"), nil))
 	require.Contains(t, out.String(), "lines: 1 of 1 ran")
 }

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"raftsim/internal/cli/console"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/abandon"
 	"raftsim/internal/util/phrase"
@@ -46,7 +47,7 @@ func (t *twice) compare(o scenarios.Options) {
 // checkDeterminismFlags refuses the flags that --check-determinism would ignore, because it gives no verdict on a run.
 func (f *runFlags) checkDeterminismFlags() error {
 	given := map[string]bool{
-		"json": f.json, "junit": f.junit.Given, "reports": f.reports.wanted(), "coverage": f.coverage,
+		"json": f.json, "junit": f.junit.Given, "reports": f.reports.Wanted(), "coverage": f.coverage,
 	}
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		if f.determinism && given[name] {
@@ -57,8 +58,8 @@ func (f *runFlags) checkDeterminismFlags() error {
 }
 
 // checkDeterminism executes every run twice, in parallel batches, and stops at the first run that differs.
-func checkDeterminism(ctx context.Context, s Streams, jobs []scenarios.Job, total uint64, f *runFlags) error {
-	p := newProgress(s, total)
+func checkDeterminism(ctx context.Context, s console.Streams, jobs []scenarios.Job, total uint64, f *runFlags) error {
+	p := console.NewProgress(s, total)
 	defer p.Stop()
 	options := f.options
 	options.Canceled = ctx.Err
@@ -76,7 +77,7 @@ func checkDeterminism(ctx context.Context, s Streams, jobs []scenarios.Job, tota
 			if t.trial.Fatal {
 				p.Stop()
 				s.Printf("cannot repeat %s with seed %d: %s\n", t.file.Path, t.seed, t.trial.Line())
-				return Exit(ExitViolation)
+				return console.Exit(console.ExitViolation)
 			}
 			if t.diff != nil {
 				p.Stop()
@@ -84,21 +85,21 @@ func checkDeterminism(ctx context.Context, s Streams, jobs []scenarios.Job, tota
 				if t.changes != "" {
 					s.Printf("  %s\n", t.changes)
 				}
-				s.Sayf("%s\n", p.took(false))
-				return Exit(ExitViolation)
+				s.Sayf("%s\n", p.Took(false))
+				return console.Exit(console.ExitViolation)
 			}
-			p.step(t.file.Scenario.Name, false)
+			p.Step(t.file.Scenario.Name, false)
 		}
 	}
 	p.Stop()
-	if p.incomplete() {
-		s.Printf("%s: incomplete, no difference so far\n", p.took(true))
-		return Exit(ExitInconclusive)
+	if p.Incomplete() {
+		s.Printf("%s: incomplete, no difference so far\n", p.Took(true))
+		return console.Exit(console.ExitInconclusive)
 	}
 	s.Printf("%s repeated, all identical event by event\n", phrase.Count(total, "run"))
-	s.Sayf("%s\n", p.took(false))
+	s.Sayf("%s\n", p.Took(false))
 	if total == 0 {
-		return Exit(ExitNothingRan)
+		return console.Exit(console.ExitNothingRan)
 	}
 	return nil
 }

@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
 )
 
 const (
@@ -63,7 +65,7 @@ func TestEveryCommandFollowsLinksOnce(t *testing.T) {
 		} {
 			require.NoError(t, os.Symlink(target, link))
 		}
-		out := exits(t, ExitViolation, c.command+" runs")
+		out := exits(t, console.ExitViolation, c.command+" runs")
 		require.Contains(t, out, c.once)
 		require.NotContains(t, out, "tuesday")
 		require.Contains(t, out, "skipped runs/gone, which is a broken link")
@@ -79,15 +81,15 @@ func TestMergeAndRetestFindResultsByContent(t *testing.T) {
 	saveAs(t, "r/old.jsonl.gz", gzipped(t, contentOf(t, "r/a.jsonl")))
 	for _, command := range []string{"merge", "retest"} {
 		got := mysim(t, broken(), command, "r")
-		require.Equal(t, ExitViolation, got.code, got.err)
+		require.Equal(t, console.ExitViolation, got.code, got.err)
 		require.Contains(t, got.err, "skipped r/old.jsonl.gz, which is a compressed file or an archive")
 	}
-	require.Contains(t, exits(t, ExitUsage, "merge r/old.jsonl.gz"), "unpack it first")
+	require.Contains(t, exits(t, console.ExitUsage, "merge r/old.jsonl.gz"), "unpack it first")
 }
 
 func TestRunNamesScenariosWithAnotherExtension(t *testing.T) {
 	inFolder(t, map[string]string{"d/a.yaml": calm, "d/b.yaml.txt": tooEarly, "d/.c.yaml": tooEarly + "typo: 1\n"})
-	out := exits(t, ExitPass, "run d")
+	out := exits(t, console.ExitPass, "run d")
 	require.Contains(t, out, "skipped d/b.yaml.txt, which is a scenario with another extension")
 	require.Contains(t, out, "skipped d/.c.yaml, which is hidden and not a valid scenario")
 }
@@ -104,8 +106,8 @@ func TestCheckReadsCompressedHistories(t *testing.T) {
 		"joined.edn.gz": gzipped(t, staleEDN[:half]) + gzipped(t, staleEDN[half:]), "history.edn.bz2": bzipped,
 	} {
 		inFolder(t, map[string]string{"runs/good.edn": goodEDN, "runs/" + name: text})
-		require.Contains(t, exits(t, ExitViolation, "check runs"), "client 1 read 1 (line 6), expected 2", name)
-		require.Equal(t, ExitViolation, raftsimReading(t, text, "check", "-").code, name)
+		require.Contains(t, exits(t, console.ExitViolation, "check runs"), "client 1 read 1 (line 6), expected 2", name)
+		require.Equal(t, console.ExitViolation, raftsimReading(t, text, "check", "-").code, name)
 	}
 }
 
@@ -117,8 +119,8 @@ func TestCheckReadsCompressedRuns(t *testing.T) {
 		"jepsen/history.edn.gz":            gzipped(t, staleEDN),
 		"jepsen/results.edn.gz":            gzipped(t, "{:valid? false}"),
 	})
-	require.Contains(t, exits(t, ExitViolation, "check etcd"), "received revision 3 after revision 4")
-	require.NotContains(t, exits(t, ExitViolation, "check jepsen"), "2 histories")
+	require.Contains(t, exits(t, console.ExitViolation, "check etcd"), "received revision 3 after revision 4")
+	require.NotContains(t, exits(t, console.ExitViolation, "check jepsen"), "2 histories")
 }
 
 func TestTruncatedHistoryIsAnError(t *testing.T) {
@@ -127,7 +129,7 @@ func TestTruncatedHistoryIsAnError(t *testing.T) {
 		whole := gzipped(t, text)
 		for size := 2; size < len(whole); size++ {
 			got := raftsimReading(t, whole[:size], "check", "-")
-			require.Equal(t, ExitUsage, got.code, "%d bytes", size)
+			require.Equal(t, console.ExitUsage, got.code, "%d bytes", size)
 			require.Contains(t, got.err, "the gzip data is truncated or corrupt")
 		}
 	}
@@ -136,7 +138,7 @@ func TestTruncatedHistoryIsAnError(t *testing.T) {
 	for _, text := range []string{goodEDN, line} {
 		whole := gzipped(t, strings.Repeat(text, 10_000))
 		got := raftsimReading(t, whole[:len(whole)-1], "check", "-")
-		require.Equal(t, ExitUsage, got.code)
+		require.Equal(t, console.ExitUsage, got.code)
 		require.Contains(t, got.err, "the gzip data is truncated or corrupt")
 	}
 }
@@ -148,7 +150,7 @@ func TestCheckNamesWhatItDoesNotRead(t *testing.T) {
 		"runs/j/history.edn": goodEDN, "runs/j/results.edn": "{}", "runs/j/history.txt": goodEDN,
 		"runs/j/second.edn": staleEDN,
 	})
-	out := exits(t, ExitPass, "check runs")
+	out := exits(t, console.ExitPass, "check runs")
 	for _, want := range []string{
 		"skipped runs/a.zip, which is a compressed file or an archive", "skipped runs/b.tar.gz, which is a compressed",
 		"skipped runs/jepsen.log.1, which looks like a history", "skipped runs/.old/history.edn, which looks like a",
@@ -156,9 +158,9 @@ func TestCheckNamesWhatItDoesNotRead(t *testing.T) {
 	} {
 		require.Contains(t, out, want)
 	}
-	require.Contains(t, exits(t, ExitUsage, "check runs/a.zip"), "this is a zip archive; unpack it first")
-	require.Contains(t, exits(t, ExitUsage, "check runs/b.tar.gz"), "this is a tar archive; unpack it first")
-	require.Contains(t, exits(t, ExitUsage, "check c.edn.xz"), "does not read xz compression")
+	require.Contains(t, exits(t, console.ExitUsage, "check runs/a.zip"), "this is a zip archive; unpack it first")
+	require.Contains(t, exits(t, console.ExitUsage, "check runs/b.tar.gz"), "this is a tar archive; unpack it first")
+	require.Contains(t, exits(t, console.ExitUsage, "check c.edn.xz"), "does not read xz compression")
 }
 
 func TestCheckAsksWhatLockValuesMean(t *testing.T) {
@@ -169,18 +171,18 @@ func TestCheckAsksWhatLockValuesMean(t *testing.T) {
 	inFolder(t, map[string]string{
 		"two.edn": locks(":a", ":b"), "one.edn": locks(":a", ":a"), "owners.edn": locks("0", "1"),
 	})
-	require.Contains(t, exits(t, ExitUsage, "check two.edn"), "pass --lock-value name: linearizable")
-	require.Contains(t, exits(t, ExitPass, "check two.edn --lock-value name"), "two.edn  pass\n")
-	require.Contains(t, exits(t, ExitViolation, "check two.edn --lock-value ignore"), "two.edn  violation\n")
-	require.Contains(t, exits(t, ExitViolation, "check one.edn --lock-value name"), `acquired lock "a" (line 4)`)
-	require.Contains(t, exits(t, ExitViolation, "check one.edn"), "one.edn  violation\n")
-	require.Contains(t, exits(t, ExitViolation, "check owners.edn"), "owners.edn  violation\n")
-	require.Contains(t, exits(t, ExitUsage, "check two.edn --lock-value owner"), "want name or ignore")
+	require.Contains(t, exits(t, console.ExitUsage, "check two.edn"), "pass --lock-value name: linearizable")
+	require.Contains(t, exits(t, console.ExitPass, "check two.edn --lock-value name"), "two.edn  pass\n")
+	require.Contains(t, exits(t, console.ExitViolation, "check two.edn --lock-value ignore"), "two.edn  violation\n")
+	require.Contains(t, exits(t, console.ExitViolation, "check one.edn --lock-value name"), `acquired lock "a" (line 4)`)
+	require.Contains(t, exits(t, console.ExitViolation, "check one.edn"), "one.edn  violation\n")
+	require.Contains(t, exits(t, console.ExitViolation, "check owners.edn"), "owners.edn  violation\n")
+	require.Contains(t, exits(t, console.ExitUsage, "check two.edn --lock-value owner"), "want name or ignore")
 }
 
 func TestCorpusNamesOtherFilesAndKeepsItsOwn(t *testing.T) {
 	inFolder(t, map[string]string{"c/kept-0001.yaml": calm, "c/mine.yaml": calm})
-	out := exits(t, ExitPass, "fuzz --strategy guided --corpus c --count 20")
+	out := exits(t, console.ExitPass, "fuzz --strategy guided --corpus c --count 20")
 	require.Contains(t, out, "skipped c/mine.yaml, which is not named like kept-0001.yaml")
 	require.FileExists(t, "c/kept-0002.yaml")
 	require.Equal(t, calm, contentOf(t, "c/kept-0001.yaml"))

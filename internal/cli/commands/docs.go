@@ -10,12 +10,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/reference"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 )
 
-func docsCommand(s Streams) *cobra.Command {
+func docsCommand(s console.Streams) *cobra.Command {
 	all := topics(s)
 	list := reference.Table{Title: "Topics:"}
 	for _, topic := range all {

@@ -7,6 +7,8 @@ import (
 	"github.com/google/jsonschema-go/jsonschema"
 
 	"raftsim/internal/cli/reference"
+	"raftsim/internal/cli/render"
+	"raftsim/internal/cli/replay"
 )
 
 // jsonOutput describes the objects that one command prints with --json. A test compares its tables with its type.
@@ -18,8 +20,8 @@ type jsonOutput struct {
 
 func jsonOutputs() []jsonOutput {
 	return []jsonOutput{
-		{"run", reflect.TypeFor[Record](), []reference.Table{runFields}},
-		{"replay", reflect.TypeFor[replayRecord](), []reference.Table{runFields, replayFields}},
+		{"run", reflect.TypeFor[render.Record](), []reference.Table{runFields}},
+		{"replay", reflect.TypeFor[replay.Record](), []reference.Table{runFields, replayFields}},
 		{"retest", reflect.TypeFor[retestRecord](), []reference.Table{retestFields}},
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/retest"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/interruption"
@@ -78,5 +79,5 @@ func TestDocsFindsFlagsPluralsAndMentions(t *testing.T) {
 	}
 	require.Contains(t, raftsim(t, "docs", "leader-crashd").err, "did you mean")
 	require.Contains(t, raftsim(t, "docs", "leader-apend-only").err, "did you mean raftsim docs leader-append-only?")
-	require.Equal(t, ExitUsage, raftsim(t, "docs", "--", "--no-such-flag").code)
+	require.Equal(t, console.ExitUsage, raftsim(t, "docs", "--", "--no-such-flag").code)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
 	"raftsim/internal/model/script"
 )
 
@@ -39,10 +40,10 @@ cluster:
 		"timeline:\n  - during: 12s..13s\n    pause: random(2)\n\nSelectors are resolved ")
 	require.Contains(t, raftsim(t, "docs", "split-vote").out, "a term had a candidate but ended without a leader")
 
-	require.Equal(t, said{ExitUsage, "",
+	require.Equal(t, said{console.ExitUsage, "",
 		"raftsim: the reference has no entry for \"partiton\"; did you mean raftsim docs partition?\n"},
 		raftsim(t, "docs", "partiton"))
-	require.Equal(t, said{ExitUsage, "",
+	require.Equal(t, said{console.ExitUsage, "",
 		"raftsim: the reference has no entry for \"a(b\"; raftsim docs --help lists its topics\n"},
 		raftsim(t, "docs", "a(b"))
 }

@@ -3,6 +3,7 @@ package commands
 import (
 	"strconv"
 
+	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/reference"
 	"raftsim/internal/model/script"
 )
@@ -65,7 +66,7 @@ func outcomes() reference.Table {
 }
 
 // topics adds the topics of the program's extension.
-func topics(s Streams) []reference.Topic {
+func topics(s console.Streams) []reference.Topic {
 	if s.Extension.Topics == nil {
 		return Topics()
 	}
@@ -79,13 +80,13 @@ func exitCodes() reference.Table {
 	return reference.Table{
 		Name: "exit-codes", Title: "Exit codes.", Header: []string{"exit code", "meaning", "verdict"},
 		Rows: [][]string{
-			row(ExitPass, "Every expectation held, or every failure is known.", "pass"),
-			row(ExitViolation, "A check failed.", "violation"),
-			row(ExitUsage, "Invalid usage or input, a scenario that cannot run, or a bug in raftsim.", "error"),
-			row(ExitInconclusive, "An expectation could not be checked, a check exhausted its budget, or the "+
+			row(console.ExitPass, "Every expectation held, or every failure is known.", "pass"),
+			row(console.ExitViolation, "A check failed.", "violation"),
+			row(console.ExitUsage, "Invalid usage or input, a scenario that cannot run, or a bug in raftsim.", "error"),
+			row(console.ExitInconclusive, "An expectation could not be checked, a check exhausted its budget, or the "+
 				"command was interrupted before anything failed.", "inconclusive"),
-			row(ExitNothingRan, "Nothing ran, or a history has no successful operation.", "empty, in check"),
-			row(ExitUnfinished, "fuzz was interrupted before it found a failure, or merge lacks a shard.", ""),
+			row(console.ExitNothingRan, "Nothing ran, or a history has no successful operation.", "empty, in check"),
+			row(console.ExitUnfinished, "fuzz was interrupted before it found a failure, or merge lacks a shard.", ""),
 		},
 	}
 }

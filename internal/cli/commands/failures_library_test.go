@@ -7,12 +7,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
 )
 
 func TestLibraryBugsComeLastAndCanBeAccepted(t *testing.T) {
 	inFolder(t, nil)
 	first := mysim(t, twoBugs(), "fuzz", "--count", "30", "--out", "r.jsonl")
-	require.Equal(t, ExitViolation, first.code, first.err)
+	require.Equal(t, console.ExitViolation, first.code, first.err)
 	sites := regexp.MustCompile(`(?m)^no-panic \(panic\) at (.*): \d+ runs$`).FindAllStringSubmatch(first.out, -1)
 	require.Len(t, sites, 2)
 	rare, common := sites[0][1], sites[1][1]
@@ -31,16 +33,16 @@ func TestLibraryBugsComeLastAndCanBeAccepted(t *testing.T) {
 	}
 	attribute(rare)
 	got := mysim(t, twoBugs(), "merge", "r.jsonl")
-	require.Equal(t, ExitViolation, got.code, got.err)
+	require.Equal(t, console.ExitViolation, got.code, got.err)
 	own, inLibrary, found := strings.Cut(got.out, "In the Raft library")
 	require.True(t, found, got.out)
 	require.Contains(t, own, common)
 	require.NotContains(t, own, rare)
 	require.Contains(t, inLibrary, "found/README.md#a-follower-goes-back-to-an-older-snapshot")
-	require.Equal(t, ExitViolation, mysim(t, twoBugs(), "merge", "r.jsonl", "--known", "library").code)
+	require.Equal(t, console.ExitViolation, mysim(t, twoBugs(), "merge", "r.jsonl", "--known", "library").code)
 
 	attribute(common)
-	require.Equal(t, ExitViolation, mysim(t, twoBugs(), "merge", "r.jsonl").code)
+	require.Equal(t, console.ExitViolation, mysim(t, twoBugs(), "merge", "r.jsonl").code)
 	got = mysim(t, twoBugs(), "merge", "r.jsonl", "--known", "library")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Contains(t, got.out, "known bug of hashicorp/raft v1.7.3")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
@@ -49,7 +50,7 @@ func asserting() *subject.Subject {
 func TestEveryFailureOfARunIsReported(t *testing.T) {
 	inFolder(t, map[string]string{"r.yaml": restarts})
 	got := mysim(t, asserting(), "run", "r.yaml", "--seeds", "1..2", "--junit", "r.xml", "--reports", "pages")
-	require.Equal(t, ExitViolation, got.code, got.err)
+	require.Equal(t, console.ExitViolation, got.code, got.err)
 	require.Contains(t, got.out, "replay r.yaml --seed 1 --failure 'assertion/a restart'\n")
 	require.NotContains(t, got.out, "the cause", "the order of two failures is no evidence")
 	require.Contains(t, got.out, ": 2 failed\n")
@@ -73,7 +74,8 @@ func TestEveryFailureOfARunIsReported(t *testing.T) {
 	require.Contains(t, got.out, "violation\nlinearizability: ")
 	got = mysim(t, asserting(), "replay", "r.yaml", "--seed", "1", "--failure", "progress")
 	require.Contains(t, got.err, "seed 1 does not fail progress; its failures: "+bootAssertion)
-	require.Equal(t, ExitUsage, mysim(t, asserting(), "replay", "r.yaml", "--seed", "1", "--failure", "porgress").code)
+	require.Equal(t, console.ExitUsage,
+		mysim(t, asserting(), "replay", "r.yaml", "--seed", "1", "--failure", "porgress").code)
 }
 
 func TestKnownFailureInEveryRunHidesNoLaterOne(t *testing.T) {
@@ -83,7 +85,7 @@ func TestKnownFailureInEveryRunHidesNoLaterOne(t *testing.T) {
 		args := strings.Fields(line + " --known known.yaml --junit r.xml")
 		writeKnown(t, `- {check: assertion, code: "it's #1: a boot"}`+"\n", "- {check: assertion, code: a restart}\n")
 		got := mysim(t, asserting(), args...)
-		require.Equal(t, ExitViolation, got.code, line+got.err)
+		require.Equal(t, console.ExitViolation, got.code, line+got.err)
 		require.Contains(t, got.out, ": 2 failed\n", line)
 		require.Contains(t, got.out, "known (known.yaml:1), 2 runs", line)
 		require.NotContains(t, got.out, "- check: assertion", line)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
@@ -44,7 +45,7 @@ func TestKnownFailureHidesNoOther(t *testing.T) {
 			args := strings.Fields(line + " --known known.yaml --junit r.xml")
 			writeKnown(t)
 			got := mysim(t, twoBugs(), args...)
-			require.Equal(t, ExitViolation, got.code, got.err)
+			require.Equal(t, console.ExitViolation, got.code, got.err)
 			const title = `no-panic \(panic\) at [^\n]*`
 			require.Regexp(t, `(?s)^`+title+`: \d runs\n.*\n`+title+`: \d\d runs\n`, got.out, "rarest first")
 			entries := knownEntry.FindAllString(got.out, -1)
@@ -52,7 +53,7 @@ func TestKnownFailureHidesNoOther(t *testing.T) {
 
 			writeKnown(t, entries[1])
 			got = mysim(t, twoBugs(), args...)
-			require.Equal(t, ExitViolation, got.code)
+			require.Equal(t, console.ExitViolation, got.code)
 			require.Equal(t, entries[:1], knownEntry.FindAllString(got.out, -1))
 			require.Regexp(t, `known \(known.yaml:1\), \d\d runs`, got.out)
 			require.Equal(t, 1, readJUnit(t, "r.xml").Failures)
@@ -73,8 +74,9 @@ func TestKnownFailureHidesNoOther(t *testing.T) {
 		require.Equal(t, r.Known, r.Site != "")
 	}
 
-	require.Equal(t, ExitViolation, mysim(t, twoBugs(), "fuzz", "--count", "30", "--first", "--out", "first.jsonl").code)
-	require.Equal(t, ExitUnfinished, mysim(t, twoBugs(), "merge", "first.jsonl", "--known", "known.yaml").code)
+	require.Equal(t, console.ExitViolation,
+		mysim(t, twoBugs(), "fuzz", "--count", "30", "--first", "--out", "first.jsonl").code)
+	require.Equal(t, console.ExitUnfinished, mysim(t, twoBugs(), "merge", "first.jsonl", "--known", "known.yaml").code)
 }
 
 // flaky uses a different election timeout at every boot.
@@ -93,14 +95,14 @@ func TestNondeterminismIsReported(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm, "failing.yaml": calm + "  - commits: '> 9999'\n"})
 	for _, line := range []string{"run calm.yaml", "fuzz --count 2", "run failing.yaml --seed 1"} {
 		got := mysim(t, flaky(), strings.Fields(line)...)
-		require.Equal(t, ExitViolation, got.code, line)
+		require.Equal(t, console.ExitViolation, got.code, line)
 		require.Regexp(t,
 			`^determinism \(runs-differ\): 1 run\n.* differ at event \d+: .* versus .*\n.* --check-determinism\n`, got.out)
 		writeKnown(t, knownEntry.FindString(got.out))
 	}
 	require.Zero(t, mysim(t, flaky(), "run", "calm.yaml", "--known", "known.yaml").code)
 	got := mysim(t, flaky(), "run", "failing.yaml", "--seed", "1", "--known", "known.yaml")
-	require.Equal(t, ExitViolation, got.code, "known nondeterminism hides no failure")
+	require.Equal(t, console.ExitViolation, got.code, "known nondeterminism hides no failure")
 	require.Contains(t, got.out, "- check: counts")
 }
 

@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/option"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
@@ -16,12 +18,13 @@ import (
 
 // faultFlags are --faults and --skip-faults.
 type faultFlags struct {
-	only, skip Optional[[]subject.Fault]
+	only, skip option.Optional[[]subject.Fault]
 }
 
 func (f *faultFlags) add(cmd *cobra.Command) {
-	AddOptional(cmd, &f.only, "faults", "kinds", faultmodel.Parse, "inject only these faults, such as partition,pause")
-	AddOptional(cmd, &f.skip, "skip-faults", "kinds", faultmodel.Parse, "never inject these faults, such as crash")
+	option.AddOptional(cmd, &f.only, "faults", "kinds", faultmodel.Parse,
+		"inject only these faults, such as partition,pause")
+	option.AddOptional(cmd, &f.skip, "skip-faults", "kinds", faultmodel.Parse, "never inject these faults, such as crash")
 }
 
 func (f *faultFlags) selection() faultmodel.Selection {
@@ -33,7 +36,7 @@ type skippedScenarios map[string][]string
 
 // applicable returns the files that apply to the subject and the selected faults, and prints why the others are
 // skipped. It is an error if none is left, because a run that checks nothing must not pass.
-func (f *faultFlags) applicable(s Streams, files []scenarios.File) ([]scenarios.File, skippedScenarios, error) {
+func (f *faultFlags) applicable(s console.Streams, files []scenarios.File) ([]scenarios.File, skippedScenarios, error) {
 	selection := f.selection()
 	if err := selection.Check(s.Subject); err != nil {
 		return nil, nil, err

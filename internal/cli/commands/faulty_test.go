@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync/atomic"
 
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/replay"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
@@ -59,14 +61,14 @@ func fickle() scenarios.Options {
 }
 
 // runs makes `raftsim run` with flags that a command line cannot give.
-func runs(f runFlags, paths ...string) func(context.Context, Streams) error {
-	return func(ctx context.Context, s Streams) error { return run(ctx, s, paths, f) }
+func runs(f runFlags, paths ...string) func(context.Context, console.Streams) error {
+	return func(ctx context.Context, s console.Streams) error { return run(ctx, s, paths, f) }
 }
 
 // replays makes `raftsim replay` of seed 1 likewise.
-func replays(o scenarios.Options, args ...string) func(context.Context, Streams) error {
-	return func(ctx context.Context, s Streams) error {
-		cmd := replayCommand(s, o)
+func replays(o scenarios.Options, args ...string) func(context.Context, console.Streams) error {
+	return func(ctx context.Context, s console.Streams) error {
+		cmd := replay.Command(s, o)
 		cmd.SilenceErrors, cmd.SilenceUsage = true, true
 		cmd.SetArgs(append(args, "--seed", "1"))
 		return cmd.ExecuteContext(ctx)

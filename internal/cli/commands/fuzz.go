@@ -13,6 +13,11 @@ import (
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/load"
+	"raftsim/internal/cli/mutant"
+	"raftsim/internal/cli/option"
+	"raftsim/internal/cli/render"
 	"raftsim/internal/generate"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
@@ -21,26 +26,26 @@ import (
 // fuzzFlags are those of `raftsim fuzz`.
 type fuzzFlags struct {
 	strategy string
-	from     Optional[uint64]
-	time     Optional[time.Duration]
-	count    Optional[int]
+	from     option.Optional[uint64]
+	time     option.Optional[time.Duration]
+	count    option.Optional[int]
 	first    bool
 	print    bool
-	shard    Optional[fuzz.Shard]
-	total    Optional[int]
-	out      Optional[string]
-	resume   Optional[string]
-	workers  Optional[int]
-	nodes    Optional[int]
-	corpus   Optional[string]
+	shard    option.Optional[fuzz.Shard]
+	total    option.Optional[int]
+	out      option.Optional[string]
+	resume   option.Optional[string]
+	workers  option.Optional[int]
+	nodes    option.Optional[int]
+	corpus   option.Optional[string]
 	states   bool
 	coverage bool
 	json     bool
-	known    Optional[string]
-	junit    Optional[string]
+	known    option.Optional[string]
+	junit    option.Optional[string]
 	faults   faultFlags
-	mutant   mutantFlag
-	reports  reportsFlag
+	mutant   mutant.Flag
+	reports  render.ReportsFlag
 	// scenario is the scenario to fuzz around, or nil.
 	scenario *scenarios.File
 	// options are given to every run.
@@ -54,7 +59,7 @@ const mostFuzzNodes = 9
 // mostFuzzed bounds --count.
 const mostFuzzed = 1_000_000_000
 
-func fuzzCommand(s Streams) *cobra.Command {
+func fuzzCommand(s console.Streams) *cobra.Command {
 	f := fuzzFlags{now: time.Now, options: s.RunOptions()}
 	cmd := &cobra.Command{
 		Use:   "fuzz [SCENARIO]",
@@ -104,9 +109,9 @@ raftsim merge combines the results of all shards.
   raftsim fuzz rapid-timeouts --time 1m        fuzz around a scenario
   raftsim fuzz --seed 173 --print              print one generated scenario
   raftsim fuzz --time 8h --resume night.jsonl  run a campaign that survives interruptions`,
-		ValidArgsFunction: CompleteOneFile,
+		ValidArgsFunction: load.CompleteOneFile,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := f.mutant.become(cmd.Context(), s); err != nil {
+			if err := f.mutant.Become(cmd.Context(), s); err != nil {
 				return err
 			}
 			if err := f.takeScenario(cmd.Context(), s, args, cmd.Flags().Changed("strategy")); err != nil {
@@ -119,34 +124,36 @@ raftsim merge combines the results of all shards.
 		"scenario generator: "+strings.Join(fuzz.Strategies(), ", "))
 	_ = cmd.RegisterFlagCompletionFunc("strategy",
 		cobra.FixedCompletions(fuzz.Strategies(), cobra.ShellCompDirectiveNoFileComp))
-	AddOptional(cmd, &f.from, "seed", "seed", readSeed, "first seed (default 1)")
-	AddOptional(cmd, &f.time, "time", "time", readTime, "stop after this time, such as 20s or 8h")
-	AddOptional(cmd, &f.count, "count", "n", ReadCount(mostFuzzed), "stop after this many runs (per shard)")
+	option.AddOptional(cmd, &f.from, "seed", "seed", option.ReadSeed, "first seed (default 1)")
+	option.AddOptional(cmd, &f.time, "time", "time", option.ReadTime, "stop after this time, such as 20s or 8h")
+	option.AddOptional(cmd, &f.count, "count", "n", option.ReadCount(mostFuzzed), "stop after this many runs (per shard)")
 	cmd.Flags().BoolVar(&f.first, "first", false, "stop at the first violation that is not known")
 	addKnownFlag(cmd, &f.known)
 	cmd.Flags().BoolVar(&f.print, "print", false, "print the scenario for --seed instead of running it")
-	AddOptional(cmd, &f.shard, "shard", "k/n", fuzz.ParseShard, "run only this shard, such as 2/8")
-	AddOptional(cmd, &f.total, "shard-total", "n", ReadCount(mostFuzzed),
+	option.AddOptional(cmd, &f.shard, "shard", "k/n", fuzz.ParseShard, "run only this shard, such as 2/8")
+	option.AddOptional(cmd, &f.total, "shard-total", "n", option.ReadCount(mostFuzzed),
 		"total number of shards, if the environment gives only the index")
-	AddFile(cmd, &f.out, "out", "write results to this new file")
-	AddFile(cmd, &f.resume, "resume", "continue this results file, or create it")
-	AddOptional(cmd, &f.nodes, "nodes", "n", ReadCount(mostFuzzNodes), "initial cluster size (default: random)")
-	AddFile(cmd, &f.corpus, "corpus", "corpus directory for --strategy guided")
+	option.AddFile(cmd, &f.out, "out", "write results to this new file")
+	option.AddFile(cmd, &f.resume, "resume", "continue this results file, or create it")
+	option.AddOptional(cmd, &f.nodes, "nodes", "n", option.ReadCount(mostFuzzNodes),
+		"initial cluster size (default: random)")
+	option.AddFile(cmd, &f.corpus, "corpus", "corpus directory for --strategy guided")
 	f.corpus.Kind = "dir"
 	cmd.Flags().BoolVar(&f.states, "states", false, "count the abstract states reached (always on for guided)")
 	cmd.Flags().BoolVar(&f.coverage, "coverage", false,
 		"list the faults that never overlapped an election, transfer or snapshot")
-	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers), "number of parallel runs (default: one per CPU)")
-	AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
+	option.AddOptional(cmd, &f.workers, "workers", "n", option.ReadCount(mostWorkers),
+		"number of parallel runs (default: one per CPU)")
+	option.AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per failed run instead of the report")
 	f.faults.add(cmd)
-	f.mutant.add(cmd, s)
-	f.reports.add(cmd)
-	addSubjectFlags(cmd, s)
+	f.mutant.Add(cmd, s)
+	f.reports.Add(cmd)
+	console.AddSubjectFlags(cmd, s)
 	return cmd
 }
 
-func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
+func fuzzWorlds(ctx context.Context, s console.Streams, f fuzzFlags) error {
 	o := fuzz.Options{Strategy: f.strategy, From: 1, Count: uint64(f.count.Value), Workers: f.workers.Value,
 		Run: f.options, Nodes: f.nodes.Value, Corpus: f.corpus.Value, States: f.states, Faults: f.faults.selection()}
 	if err := o.Faults.Check(o.Run.Subject); err != nil {
@@ -163,7 +170,7 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 	switch guided := f.strategy == fuzz.Guided; {
 	case f.print && !f.from.Given:
 		return errors.New("--print requires --seed")
-	case f.print && (f.out.Given || f.resume.Given || f.junit.Given || f.reports.wanted()):
+	case f.print && (f.out.Given || f.resume.Given || f.junit.Given || f.reports.Wanted()):
 		return errors.New("--print runs nothing, so it writes no results or reports; redirect it to save the scenario")
 	case f.corpus.Given && !guided:
 		return errors.New("--corpus requires --strategy guided")
@@ -186,11 +193,11 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 	if err != nil {
 		return err
 	}
-	failed, err := newFailures(f.known.Value)
+	failed, err := render.NewFailures(f.known.Value)
 	if err != nil {
 		return err
 	}
-	f.options.Continue = failed.known.Continue()
+	f.options.Continue = failed.Accepted.Continue()
 	o.Run.Continue = f.options.Continue
 	if userfile.IsDirectory(o.Corpus) {
 		corpus, err := userfile.Corpus(o.Corpus)
@@ -212,18 +219,18 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 		s.Sayf("running shard %v, selected by %s\n", o.Shard, by)
 	}
 	c := &fuzz.Campaign{Options: o, Log: log, Base: f.scenario, First: f.first, Now: f.now}
-	view, err := observeFuzz(running, s, c, failed, f.resume.Value, Outputs{
+	view, err := render.ObserveFuzz(running, s, c, failed, f.resume.Value, render.Outputs{
 		JSON: f.json, Coverage: f.coverage, JUnit: f.junit.Value, Reports: &f.reports, Mutant: &f.mutant,
 	})
 	if err != nil {
 		return errors.Join(err, log.Close())
 	}
-	defer view.stop()
+	defer view.Stop()
 	outcome, err := c.Run(ctx, starting, running)
 	if err != nil {
 		return err
 	}
-	return view.report(outcome)
+	return view.Report(outcome)
 }
 
 // findShard finds out which part of the worlds is played here, and returns who says so.
@@ -240,7 +247,7 @@ func (f *fuzzFlags) findShard(o *fuzz.Options) (by string, err error) {
 }
 
 // printWorld prints the scenario of a seed.
-func printWorld(s Streams, f *fuzzFlags) error {
+func printWorld(s console.Streams, f *fuzzFlags) error {
 	world, err := fuzz.World(f.strategy, f.from.Value, f.nodes.Value)
 	if err != nil {
 		return err
@@ -253,7 +260,7 @@ func printWorld(s Streams, f *fuzzFlags) error {
 func (f *fuzzFlags) open(o *fuzz.Options) (*fuzz.Log, error) {
 	h := fuzz.Header{
 		Format: fuzz.Format, Strategy: o.Strategy, From: o.From, Shard: o.Shard.String(), Mutant: f.mutant.Argument(),
-		Nodes: o.Nodes, Subject: subjectName(f.options.Subject), Source: Source(), Scenario: f.scenarioID(),
+		Nodes: o.Nodes, Subject: render.SubjectName(f.options.Subject), Source: console.Source(), Scenario: f.scenarioID(),
 		Faults: strings.TrimPrefix(o.Faults.Suffix(), ":"), Arch: f.options.Subject.Capabilities().Architecture,
 	}
 	switch {

@@ -7,13 +7,16 @@ import (
 	"fmt"
 
 	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/load"
+	"raftsim/internal/cli/mutant"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
 
 // takeScenario handles the argument of `raftsim fuzz SCENARIO`.
-func (f *fuzzFlags) takeScenario(ctx context.Context, s Streams, args []string, strategyGiven bool) error {
+func (f *fuzzFlags) takeScenario(ctx context.Context, s console.Streams, args []string, strategyGiven bool) error {
 	switch {
 	case len(args) == 0:
 		return nil
@@ -25,7 +28,7 @@ func (f *fuzzFlags) takeScenario(ctx context.Context, s Streams, args []string, 
 		return fmt.Errorf("the scenario sets the cluster size; to change it, fuzz %s",
 			cmdline.Quote(fmt.Sprintf("%s@cluster.nodes=%d", args[0], f.nodes.Value)))
 	}
-	file, err := LoadOne(s, args[0])
+	file, err := load.One(s, args[0])
 	if err != nil {
 		return err
 	}
@@ -36,8 +39,8 @@ func (f *fuzzFlags) takeScenario(ctx context.Context, s Streams, args []string, 
 		return err
 	}
 	f.strategy, f.scenario = fuzz.Around, &file
-	f.options.Mutant = Mutated
-	return f.mutant.asFilesSay(ctx, s, []scenarios.File{file})
+	f.options.Mutant = mutant.Built
+	return f.mutant.AsFilesSay(ctx, s, []scenarios.File{file})
 }
 
 // scenarioID identifies the fuzzed scenario in a results file, so that an edited scenario is a different campaign.
@@ -50,7 +53,7 @@ func (f *fuzzFlags) scenarioID() string {
 }
 
 // printVariation prints the variation of the scenario that --seed selects.
-func (f *fuzzFlags) printVariation(s Streams) error {
+func (f *fuzzFlags) printVariation(s console.Streams) error {
 	file, err := scenarios.LoadFor(s.Subject, scenarios.FuzzAround+f.scenario.Path+f.faults.selection().Suffix())
 	if err != nil {
 		return err

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/cli/console"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
@@ -51,11 +52,11 @@ func TestInterruptedFuzzReportsFailuresBehindASlowRun(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	f := fuzzFlags{strategy: fuzz.Timeouts, now: time.Now, options: slowFirstRun(t, ctx, interrupt)}
 	f.workers.Value, f.out.Value, f.out.Given = 2, "r.jsonl", true
-	got := running(ctx, func(ctx context.Context, s Streams) error { return fuzzWorlds(ctx, s, f) })
-	require.Equal(t, ExitViolation, got.code, got.out+got.err)
+	got := running(ctx, func(ctx context.Context, s console.Streams) error { return fuzzWorlds(ctx, s, f) })
+	require.Equal(t, console.ExitViolation, got.code, got.out+got.err)
 	require.Contains(t, got.out, "cannot boot")
 	require.Contains(t, got.out, "--resume adds them")
-	require.Equal(t, ExitUnfinished, raftsim(t, "merge", "r.jsonl").code)
+	require.Equal(t, console.ExitUnfinished, raftsim(t, "merge", "r.jsonl").code)
 }
 
 func TestInterruptedRunReportsFailuresBehindASlowRun(t *testing.T) {
@@ -63,7 +64,7 @@ func TestInterruptedRunReportsFailuresBehindASlowRun(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	f := runFlags{options: slowFirstRun(t, ctx, interrupt)}
 	f.workers.Value = 2
-	got := running(ctx, func(ctx context.Context, s Streams) error { return run(ctx, s, []string{"x.yaml"}, f) })
-	require.Equal(t, ExitViolation, got.code, got.out+got.err)
+	got := running(ctx, func(ctx context.Context, s console.Streams) error { return run(ctx, s, []string{"x.yaml"}, f) })
+	require.Equal(t, console.ExitViolation, got.code, got.out+got.err)
 	require.Contains(t, got.out, "cannot boot")
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/generate"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/scenarios/subject"
@@ -15,7 +16,7 @@ const faultSample = 500
 
 // checkFaults refuses a selection under which a strategy would inject nothing, and warns of selected faults that the
 // strategy does not generate.
-func (f *fuzzFlags) checkFaults(s Streams) error {
+func (f *fuzzFlags) checkFaults(s console.Streams) error {
 	selection := f.faults.selection()
 	if f.scenario != nil || len(selection.Only)+len(selection.Skip) == 0 {
 		return nil

@@ -5,13 +5,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/scenarios/subject"
 )
 
 func TestFuzzRefusesFaultsThatTheStrategyLacks(t *testing.T) {
 	got := raftsim(t, "fuzz", "--count", "1", "--strategy", "timeouts", "--faults", "crash")
-	require.Equal(t, ExitUsage, got.code)
+	require.Equal(t, console.ExitUsage, got.code)
 	require.Contains(t, got.err, "--strategy timeouts does not inject crash")
 
 	got = raftsim(t, "fuzz", "--count", "1", "--strategy", "timeouts", "--faults", "crash,timeout")

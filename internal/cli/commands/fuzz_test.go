@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/cli/console"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
@@ -48,7 +49,7 @@ func TestFuzzTellsFailuresByKind(t *testing.T) {
 	refuse := func(raft.NodeID, replica.Env, replica.Options) (replica.Process, error) { return nil, errors.New("no") }
 	f := fuzzFlags{strategy: fuzz.Swarm, now: time.Now, options: scenarios.Options{Boot: refuse}}
 	f.count.Value, f.out.Value, f.out.Given = 8, "r.jsonl", true
-	got := running(t.Context(), func(ctx context.Context, s Streams) error { return fuzzWorlds(ctx, s, f) })
+	got := running(t.Context(), func(ctx context.Context, s console.Streams) error { return fuzzWorlds(ctx, s, f) })
 	require.Equal(t, 1, got.code)
 	require.Equal(t, 1, strings.Count(got.out, ": 8 runs\n"), got.out)
 	require.Contains(t, got.out, "  replay: raftsim replay fuzz --seed ")
@@ -63,11 +64,11 @@ func TestFuzzTellsFailuresByKind(t *testing.T) {
 	f.out.Given = false
 	hours := time.Now()
 	f.now = func() time.Time { hours = hours.Add(time.Hour); return hours }
-	got = running(t.Context(), func(ctx context.Context, s Streams) error { return fuzzWorlds(ctx, s, f) })
+	got = running(t.Context(), func(ctx context.Context, s console.Streams) error { return fuzzWorlds(ctx, s, f) })
 	require.Equal(t, 1, strings.Count(got.err, "\n  replay: raftsim replay fuzz --seed "), "a long hunt tells at once of what is new")
 
 	f.first = true
-	got = running(t.Context(), func(ctx context.Context, s Streams) error { return fuzzWorlds(ctx, s, f) })
+	got = running(t.Context(), func(ctx context.Context, s console.Streams) error { return fuzzWorlds(ctx, s, f) })
 	require.Regexp(t, `(?m)^1 run in [\d.]+s, \d+ seconds? of cluster time: 1 failed\n.*injected`, got.out)
 }
 
@@ -102,7 +103,7 @@ func TestFuzzTellsWhatItFoundBeforeItFailed(t *testing.T) {
 	f := fuzzFlags{strategy: fuzz.Guided, now: time.Now, options: scenarios.Options{Boot: twice}}
 	f.count.Value, f.corpus.Value, f.corpus.Given = 40, "corpus", true
 	var failure error
-	got := running(t.Context(), func(ctx context.Context, s Streams) error {
+	got := running(t.Context(), func(ctx context.Context, s console.Streams) error {
 		failure = fuzzWorlds(ctx, s, f)
 		return failure
 	})

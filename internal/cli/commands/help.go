@@ -6,23 +6,24 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"raftsim/internal/cli/console"
 	"raftsim/internal/util/clihelp"
 )
 
 // describeCommands installs the help and usage errors of all commands.
-func describeCommands(root *cobra.Command, s Streams) {
-	if s.typed != "" {
-		root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: s.typed}
+func describeCommands(root *cobra.Command, s console.Streams) {
+	if s.Typed != "" {
+		root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: s.Typed}
 	}
 	groupCommands(root)
 	groupSubjectFlags(root, s)
-	nameProgram(root, s.program)
-	clihelp.Install(root, Exit(ExitUsage))
+	nameProgram(root, s.Program)
+	clihelp.Install(root, console.Exit(console.ExitUsage))
 }
 
 // nameProgram rewrites the help of a command and its subcommands to name the program as the user types it.
-func nameProgram(cmd *cobra.Command, p program) {
-	cmd.Long, cmd.Example = p.inProse(cmd.Long), p.inProse(cmd.Example)
+func nameProgram(cmd *cobra.Command, p console.Program) {
+	cmd.Long, cmd.Example = p.InProse(cmd.Long), p.InProse(cmd.Example)
 	for _, sub := range cmd.Commands() {
 		nameProgram(sub, p)
 	}
@@ -51,11 +52,11 @@ func groupCommands(root *cobra.Command) {
 }
 
 // groupSubjectFlags gives the flags that select a subject a section of their own.
-func groupSubjectFlags(root *cobra.Command, s Streams) {
+func groupSubjectFlags(root *cobra.Command, s console.Streams) {
 	var declared cobra.Command
-	addSubjectFlags(&declared, s)
+	console.AddSubjectFlags(&declared, s)
 	for _, cmd := range root.Commands() {
-		if !slices.Contains(SubjectCommands, cmd.Name()) {
+		if !slices.Contains(console.SubjectCommands, cmd.Name()) {
 			continue
 		}
 		cmd.Flags().VisitAll(func(flag *pflag.Flag) {

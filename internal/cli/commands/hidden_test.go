@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
@@ -34,7 +35,7 @@ func TestKnownFailureLimitedToAReadMode(t *testing.T) {
 	got := raftsim(t, "fuzz", "a.yaml", "--count", "8", "--out", "a.jsonl")
 	entries := knownEntry.FindAllString(got.out, -1)
 	require.NotEmpty(t, entries, got)
-	for mode, want := range map[string]int{"lease": ExitPass, "index": ExitViolation} {
+	for mode, want := range map[string]int{"lease": console.ExitPass, "index": console.ExitViolation} {
 		limit := "  reads: " + mode + "\n"
 		require.NoError(t, os.WriteFile("known.yaml", []byte(strings.Join(entries, limit)+limit), 0o666))
 		require.Equal(t, want, raftsim(t, "merge", "a.jsonl", "--known", "known.yaml").code, mode)
@@ -61,7 +62,7 @@ func TestTimeLimitCompletesTheRunInProgress(t *testing.T) {
 	if !started {
 		t.Skip("the time limit passed before the first run")
 	}
-	require.Equal(t, ExitPass, got.code, got)
+	require.Equal(t, console.ExitPass, got.code, got)
 }
 
 func TestJUnitListsSkippedScenarios(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/cli/console"
 )
 
 // xmlReport holds the parts of a report that the tests read.
@@ -79,12 +80,12 @@ func TestMergeWritesFindings(t *testing.T) {
 		require.NoError(t, err)
 		f.out.Given, f.out.Value = true, "parts/"+part[:1]+".jsonl"
 		require.NoError(t, os.MkdirAll("parts", 0o777))
-		got := running(t.Context(), func(ctx context.Context, s Streams) error { return fuzzWorlds(ctx, s, f) })
-		require.Equal(t, ExitViolation, got.code)
+		got := running(t.Context(), func(ctx context.Context, s console.Streams) error { return fuzzWorlds(ctx, s, f) })
+		require.Equal(t, console.ExitViolation, got.code)
 		require.Contains(t, got.err, "running shard "+part+", selected by --shard\n")
 	}
 	got := raftsim(t, "merge", "parts", "--out", "found.jsonl", "--junit", "found.xml")
-	require.Equal(t, ExitViolation, got.code)
+	require.Equal(t, console.ExitViolation, got.code)
 	require.Contains(t, got.out, "2 files: 6 runs, ")
 	text, err := os.ReadFile("found.jsonl")
 	require.NoError(t, err)
@@ -94,7 +95,7 @@ func TestMergeWritesFindings(t *testing.T) {
 	require.Equal(t, "raftsim fuzz", u.Name)
 	require.Positive(t, u.Failures)
 	require.Contains(t, u.Cases[1].Failure.Text, "  replay: raftsim replay fuzz --seed ")
-	require.Equal(t, said{ExitUsage, "", "skipped 1 other file in empty: x\n" +
+	require.Equal(t, said{console.ExitUsage, "", "skipped 1 other file in empty: x\n" +
 		"raftsim: directory empty has no .jsonl files or other results of raftsim fuzz\n"}, raftsim(t, "merge", "empty"))
 }
 
@@ -105,15 +106,15 @@ func TestAnInterruptedHuntIsNotDone(t *testing.T) {
 	interrupt()
 	f := fuzzFlags{strategy: fuzz.Swarm, now: time.Now}
 	f.count.Value, f.out.Value, f.out.Given = 1000, "r.jsonl", true
-	got := running(ctx, func(ctx context.Context, s Streams) error { return fuzzWorlds(ctx, s, f) })
-	require.Equal(t, ExitUnfinished, got.code, got.err)
+	got := running(ctx, func(ctx context.Context, s console.Streams) error { return fuzzWorlds(ctx, s, f) })
+	require.Equal(t, console.ExitUnfinished, got.code, got.err)
 	got = raftsim(t, "merge", "r.jsonl")
-	require.Equal(t, ExitUnfinished, got.code)
+	require.Equal(t, console.ExitUnfinished, got.code)
 	require.Contains(t, got.out, "unfinished: shard 1/1 after 0 runs (r.jsonl); continue it with raftsim fuzz --resume\n")
 
 	require.Zero(t, raftsim(t, "fuzz", "--count", "2", "--resume", "r.jsonl").code)
 	require.Zero(t, raftsim(t, "merge", "r.jsonl").code)
 
 	require.Zero(t, raftsim(t, "fuzz", "--count", "2", "--shard", "1/2", "--out", "half.jsonl").code)
-	require.Equal(t, ExitUnfinished, raftsim(t, "merge", "half.jsonl").code, "the other half is missing")
+	require.Equal(t, console.ExitUnfinished, raftsim(t, "merge", "half.jsonl").code, "the other half is missing")
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/cli/console"
 	"raftsim/scenarios"
 )
 
@@ -22,7 +23,7 @@ type listedScenario struct {
 	File  string `json:"file"`
 }
 
-func listCommand(s Streams) *cobra.Command {
+func listCommand(s console.Streams) *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "list [TEXT]",
@@ -72,7 +73,7 @@ func listScenarios(text string) ([]listedScenario, error) {
 	return listed, nil
 }
 
-func printScenarios(s Streams, listed []listedScenario, asJSON bool) error {
+func printScenarios(s console.Streams, listed []listedScenario, asJSON bool) error {
 	// Each directory is aligned separately, because their names differ widely in length.
 	widths := map[string]int{}
 	for _, l := range listed {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
 	"raftsim/scenarios"
 )
 
@@ -24,5 +25,5 @@ func TestList(t *testing.T) {
 	require.Equal(t, basicScenarios, names[:5])
 
 	require.Regexp(t, `^\{"name":"rapid-timeouts",.*\}\n$`, raftsim(t, "list", "RAPID-T", "--json").out)
-	require.Equal(t, ExitUsage, raftsim(t, "list", "no such text").code)
+	require.Equal(t, console.ExitUsage, raftsim(t, "list", "no such text").code)
 }

@@ -8,6 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/load"
+	"raftsim/internal/cli/render"
 	"raftsim/scenarios"
 )
 
@@ -98,16 +101,16 @@ func TestAFolderOfScenarios(t *testing.T) {
 		"some/b.yml": calm, "some/a.yaml": still, "some/notes.txt": "", "some/.a.yaml": "", "some/more.yaml/x": "",
 		"other/bad.yaml": "name: bad\n", "other/worse.yaml": "", "fuzz/a.yaml": calm, "fuzz/b.yaml": still, "-dash.yaml": calm,
 	})
-	play := func(paths ...string) []Record {
+	play := func(paths ...string) []render.Record {
 		t.Helper()
 		got := raftsim(t, append(append([]string{"run"}, paths...), "--seed", "2", "--json")...)
-		require.Equal(t, ExitPass, got.code, got.err)
+		require.Equal(t, console.ExitPass, got.code, got.err)
 		return records(t, got.out)
 	}
 	refuses := func(says string, args ...string) {
 		t.Helper()
 		got := raftsim(t, args...)
-		require.Equal(t, ExitUsage, got.code)
+		require.Equal(t, console.ExitUsage, got.code)
 		require.Empty(t, got.out)
 		require.Contains(t, got.err, says)
 	}
@@ -139,10 +142,10 @@ func TestAFolderOfShippedScenarios(t *testing.T) {
 	inFolder(t, nil)
 	all := scenarios.ShippedIn("mit-6.5840")
 	require.NotEmpty(t, all)
-	files, err := load(Streams{}, []string{"mit-6.5840", "mit-3a-initial-election"})
+	files, err := load.Scenarios(console.Streams{}, []string{"mit-6.5840", "mit-3a-initial-election"})
 	require.NoError(t, err)
 	require.Len(t, files, len(all))
 	c := raftsim(t, "replay", "mit-6.5840", "--seed", "1")
-	require.Equal(t, ExitUsage, c.code)
+	require.Equal(t, console.ExitUsage, c.code)
 	require.Contains(t, c.err, "mit-6.5840 is a directory of")
 }

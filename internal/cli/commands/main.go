@@ -1,8 +1,7 @@
-// Package commands implements the commands that work with any subject, and the output, flag and exit-code helpers
-// that all commands share. Results go to stdout; progress and diagnostics go to stderr.
+// Package commands declares the flags of the commands that work with any subject, and dispatches a command line.
 //
 // Every adapter compiles this package, so it must not import gRPC, Prometheus, a WebAssembly runtime or go/types.
-// Commands that need them are in raftsim/internal/cli/full, which adds them through an [Extension].
+// Commands that need them are in raftsim/internal/cli/full, which adds them through a [console.Extension].
 package commands
 
 import (
@@ -12,26 +11,28 @@ import (
 	"syscall"
 
 	"raftsim/internal/campaign/worker/subprocess"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/mutant"
 	"raftsim/internal/util/abandon"
 	"raftsim/internal/util/collector"
 	"raftsim/scenarios/subject"
 )
 
 // Main runs the process's command line and exits. Without a subject it tests the built-in Raft.
-func Main(ext Extension, under ...*subject.Subject) {
+func Main(ext console.Extension, under ...*subject.Subject) {
 	collector.Seldom()
 	if len(under) == 1 && under[0] != nil && subprocess.Wanted() {
 		subprocess.Serve(under[0])
 	}
-	serveUnmutated()
+	mutant.ServeUnmutated()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	// After the first Ctrl-C what was found so far is printed; a second one ends the program at once.
 	context.AfterFunc(ctx, stop)
 	ctx = abandon.After(ctx, abandon.Grace)
-	s, err := Open(under)
+	s, err := console.Open(under)
 	if err != nil {
 		s.Sayf("raftsim: %v\n", err)
-		os.Exit(ExitUsage)
+		os.Exit(console.ExitUsage)
 	}
 	s.Extension = ext
 	if ext.Serve != nil {
@@ -39,7 +40,7 @@ func Main(ext Extension, under ...*subject.Subject) {
 			os.Exit(code)
 		}
 	}
-	s.isProcess = true
+	s.IsProcess = true
 	code := Execute(ctx, os.Args[1:], s)
 	stop()
 	os.Exit(code)

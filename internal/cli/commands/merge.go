@@ -14,20 +14,24 @@ import (
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/load"
+	"raftsim/internal/cli/option"
+	"raftsim/internal/cli/render"
 	"raftsim/internal/util/phrase"
 )
 
 // mergeFlags are those of `raftsim merge`.
 type mergeFlags struct {
-	out   Optional[string]
-	known Optional[string]
-	junit Optional[string]
-	cover Optional[string]
+	out   option.Optional[string]
+	known option.Optional[string]
+	junit option.Optional[string]
+	cover option.Optional[string]
 	// argsBeforeCover counts the arguments that precede --cover.
 	argsBeforeCover int
 }
 
-func mergeCommand(s Streams) *cobra.Command {
+func mergeCommand(s console.Streams) *cobra.Command {
 	var f mergeFlags
 	cmd := &cobra.Command{
 		Use:   "merge FILE…",
@@ -52,10 +56,11 @@ the exit code is the same as for raftsim fuzz.`,
 		},
 		RunE: func(cmd *cobra.Command, args []string) error { return merge(cmd.Context(), s, args, &f) },
 	}
-	AddFile(cmd, &f.out, "out", "write one JSON object per group of failures to this file")
+	option.AddFile(cmd, &f.out, "out", "write one JSON object per group of failures to this file")
 	addKnownFlag(cmd, &f.known)
-	AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
-	AddFile(cmd, &f.cover, "cover", "merge the shards' coverage files, which are among the arguments, into this file")
+	option.AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
+	option.AddFile(cmd, &f.cover, "cover",
+		"merge the shards' coverage files, which are among the arguments, into this file")
 	readPath := f.cover.Read
 	f.cover.Read = func(text string) (string, error) {
 		f.argsBeforeCover = cmd.Flags().NArg()
@@ -64,7 +69,7 @@ the exit code is the same as for raftsim fuzz.`,
 	return cmd
 }
 
-func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
+func merge(ctx context.Context, s console.Streams, args []string, f *mergeFlags) error {
 	paths, coverage, err := mergeInputs(s, args, f.cover)
 	if err != nil {
 		return err
@@ -84,7 +89,7 @@ func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
 	if len(paths) == 0 {
 		return writeCoverage(s, profile, f.cover.Value)
 	}
-	all, err := newFailures(f.known.Value)
+	all, err := render.NewFailures(f.known.Value)
 	if err != nil {
 		return err
 	}
@@ -98,26 +103,26 @@ func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
 	if _, err := s.Subject.Plays(all.Subject); err != nil && s.HasOwnSubject() {
 		return fmt.Errorf("cannot merge %s: %w", paths[0], err)
 	}
-	all.revisit(ctx, s, s.RunOptions())
+	all.Revisit(ctx, s, s.RunOptions())
 	out := s.ForReport(false)
-	all.print(out)
+	all.Print(out)
 	unfinished := len(all.Missing)+len(all.Unfinished) > 0
-	code := all.conclude(out, phrase.Count(uint64(all.Files), "file")+": "+phrase.Count(all.Runs, "run"), unfinished)
+	code := all.Conclude(out, phrase.Count(uint64(all.Files), "file")+": "+phrase.Count(all.Runs, "run"), unfinished)
 	printGaps(out, &all.Report)
 	if f.out.Given {
 		err = userfile.Write(f.out.Value, func(w io.Writer) error { return writeFindings(w, &all.Report) })
 	}
 	if f.junit.Given && err == nil {
-		err = writeJUnit(f.junit.Value, s, "fuzz", &all.Report, unfinished, nil, nil)
+		err = render.WriteJUnit(f.junit.Value, s, "fuzz", &all.Report, unfinished, nil, nil)
 	}
 	if profile != nil && err == nil {
 		err = writeCoverage(out, profile, f.cover.Value)
 	}
-	return cmp.Or(err, End(code))
+	return cmp.Or(err, console.End(code))
 }
 
 // printGaps lists the shards that are missing or unfinished, and warns of mixed builds.
-func printGaps(s Streams, r *fuzz.Report) {
+func printGaps(s console.Streams, r *fuzz.Report) {
 	for _, shards := range r.Missing {
 		s.Sayf("missing: shard %s\n", shards)
 	}
@@ -138,7 +143,9 @@ const mostUnfinished = 5
 
 // mergeInputs separates the results files from the coverage files, among the arguments and in their directories. It
 // searches for coverage only if there is a file to merge it into, and leaves that file out.
-func mergeInputs(s Streams, args []string, cover Optional[string]) (results, coverage []string, err error) {
+func mergeInputs(
+	s console.Streams, args []string, cover option.Optional[string],
+) (results, coverage []string, err error) {
 	wanted := []userfile.Kind{userfile.Results}
 	if cover.Given {
 		wanted = append(wanted, userfile.Coverage)
@@ -157,7 +164,7 @@ func mergeInputs(s Streams, args []string, cover Optional[string]) (results, cov
 		for _, path := range paths {
 			switch userfile.KindOf(path) {
 			case userfile.Findings, userfile.Records, userfile.Archive:
-				return nil, nil, wrongKind(path)
+				return nil, nil, load.WrongKind(path)
 			case userfile.Coverage:
 				coverage = append(coverage, path)
 			default:

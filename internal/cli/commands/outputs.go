@@ -9,37 +9,39 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/option"
 )
 
 // checkOutputs refuses a command line that would overwrite one of its inputs or a file of another kind, or write two
 // outputs to one file. It runs before every command. Only --force, where a command has it, replaces any file.
-func checkOutputs(s Streams, cmd *cobra.Command, args []string) error {
-	outputs := outputFlags(cmd)
+func checkOutputs(s console.Streams, cmd *cobra.Command, args []string) error {
+	outputs := option.OutputFlags(cmd)
 	if force := cmd.Flag("force"); len(outputs) == 0 || force != nil && force.Value.String() == "true" {
 		return nil
 	}
 	inputs := slices.Concat(s.SubjectFiles, inputsOf(cmd, args), []string{"/dev/stdin"})
 	for i, out := range outputs {
-		if info, err := os.Stat(out.path); err == nil && !info.Mode().IsRegular() {
+		if info, err := os.Stat(out.Path); err == nil && !info.Mode().IsRegular() {
 			continue // a directory, or a device such as /dev/stdout
 		}
 		for _, in := range inputs {
-			if userfile.Same(in, out.path) {
-				return fmt.Errorf("--%s %s would overwrite an input of this command; name another file", out.name, out.path)
+			if userfile.Same(in, out.Path) {
+				return fmt.Errorf("--%s %s would overwrite an input of this command; name another file", out.Name, out.Path)
 			}
 		}
-		if !isDescriptor(out.path) && (userfile.Same("/dev/stdout", out.path) || userfile.Same("/dev/stderr", out.path)) {
+		if !isDescriptor(out.Path) && (userfile.Same("/dev/stdout", out.Path) || userfile.Same("/dev/stderr", out.Path)) {
 			return fmt.Errorf("--%s %s is also where this command's output is redirected; name two files",
-				out.name, out.path)
+				out.Name, out.Path)
 		}
 		for _, other := range outputs[:i] {
-			if userfile.SamePath(other.path, out.path) {
-				return fmt.Errorf("--%s and --%s both write to %s; name two files", other.name, out.name, out.path)
+			if userfile.SamePath(other.Path, out.Path) {
+				return fmt.Errorf("--%s and --%s both write to %s; name two files", other.Name, out.Name, out.Path)
 			}
 		}
 	}
 	for _, out := range outputs {
-		if err := formatOf(cmd, out.name).checkReplaceable(out); err != nil {
+		if err := formatOf(cmd, out.Name).checkReplaceable(out); err != nil {
 			return err
 		}
 	}
@@ -48,8 +50,8 @@ func checkOutputs(s Streams, cmd *cobra.Command, args []string) error {
 
 // inputsOf returns the paths that a command may read, apart from its subject's. Some may not exist.
 func inputsOf(cmd *cobra.Command, args []string) (inputs []string) {
-	for _, f := range inputFlags(cmd) {
-		inputs = append(inputs, f.path)
+	for _, f := range option.InputFlags(cmd) {
+		inputs = append(inputs, f.Path)
 	}
 	if mutant := cmd.Flag("mutant"); mutant != nil {
 		inputs = append(inputs, mutant.Value.String())

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/cli/option"
 )
 
 // outputFormat says which existing files an output flag may replace. The zero value allows only empty ones.
@@ -52,22 +53,22 @@ func formatOf(cmd *cobra.Command, flag string) outputFormat {
 
 // checkReplaceable refuses an existing path unless it holds an earlier output of the same kind. In
 // `run --junit *.yaml`, the flag takes a file that was meant as an input, so comparing with the inputs is not enough.
-func (f outputFormat) checkReplaceable(out pathFlag) error {
-	info, err := os.Stat(out.path)
+func (f outputFormat) checkReplaceable(out option.PathFlag) error {
+	info, err := os.Stat(out.Path)
 	switch {
 	case err != nil || f.guarded:
 		return nil // writing reports any error
 	case f.directory && !info.IsDir():
-		return fmt.Errorf("--%s %s: not a directory; name the directory to write to", out.name, out.path)
+		return fmt.Errorf("--%s %s: not a directory; name the directory to write to", out.Name, out.Path)
 	case !f.directory && info.IsDir():
-		return fmt.Errorf("--%s %s: is a directory; name the file to write", out.name, out.path)
-	case !info.Mode().IsRegular() || info.Size() == 0 || isDescriptor(out.path):
+		return fmt.Errorf("--%s %s: is a directory; name the file to write", out.Name, out.Path)
+	case !info.Mode().IsRegular() || info.Size() == 0 || isDescriptor(out.Path):
 		return nil
 	}
-	kind := userfile.KindOf(out.path)
+	kind := userfile.KindOf(out.Path)
 	content := string(kind)
 	switch {
-	case kind == userfile.Unknown && slices.Contains(f.extensions, strings.ToLower(filepath.Ext(out.path))):
+	case kind == userfile.Unknown && slices.Contains(f.extensions, strings.ToLower(filepath.Ext(out.Path))):
 		return nil
 	case kind == userfile.Unknown:
 		content = "a file that is no earlier output of this flag"
@@ -75,7 +76,7 @@ func (f outputFormat) checkReplaceable(out pathFlag) error {
 		return nil
 	}
 	return fmt.Errorf("--%s %s would overwrite %s; name another file after --%[1]s, or delete this one",
-		out.name, out.path, content)
+		out.Name, out.Path, content)
 }
 
 // isDescriptor reports whether a path names an open stream, which the shell may have redirected to a regular file.

@@ -7,6 +7,8 @@ import (
 
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
 )
 
 func TestOutputsCannotOverwriteInputs(t *testing.T) {
@@ -34,7 +36,7 @@ func TestOutputsCannotOverwriteInputs(t *testing.T) {
 		"merge logs/h.jsonl --junit logs/h.jsonl",
 	} {
 		got := raftsim(t, strings.Fields(line)...)
-		require.Equal(t, ExitUsage, got.code, line)
+		require.Equal(t, console.ExitUsage, got.code, line)
 		require.Contains(t, got.err, "would overwrite an input", line)
 	}
 	for name, want := range files {
@@ -59,7 +61,7 @@ func TestOutputsReplaceEarlierOutputs(t *testing.T) {
 
 func TestEveryFileFlagIsAnInputOrAnOutput(t *testing.T) {
 	files := 0
-	for _, cmd := range newRoot(Streams{}).Commands() {
+	for _, cmd := range newRoot(console.Streams{}).Commands() {
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
 			if kind := f.Value.Type(); kind == "file" || kind == "dir" {
 				_, reads := f.Annotations["raftsim_reads_file"]

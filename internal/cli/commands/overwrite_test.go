@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
 )
 
 func coverageOf(build, file string) string {
@@ -14,20 +16,23 @@ func coverageOf(build, file string) string {
 
 func TestMergeKeepsTheLinesOfItsCoverageOutput(t *testing.T) {
 	inFolder(t, map[string]string{"a.info": coverageOf("", "a.go"), "b.info": coverageOf("", "b.go")})
-	require.Contains(t, exits(t, ExitPass, "merge --cover a.info b.info"), "kept the coverage that a.info already had")
+	require.Contains(t, exits(t, console.ExitPass, "merge --cover a.info b.info"),
+		"kept the coverage that a.info already had")
 	require.Regexp(t, `(?s)SF:a.go.*SF:b.go`, contentOf(t, "a.info"))
 	for range 2 {
-		require.NotContains(t, exits(t, ExitPass, "merge b.info --cover all.info"), "kept")
+		require.NotContains(t, exits(t, console.ExitPass, "merge b.info --cover all.info"), "kept")
 	}
 }
 
 func TestMergeReplacesCoverageOfAnotherBuildOnlyIfMeant(t *testing.T) {
 	old := coverageOf("old", "a.go")
 	inFolder(t, map[string]string{"a.info": old, "b.info": coverageOf("new", "b.go"), "c.info": old + "BRDA:1,0,0,1\n"})
-	require.Contains(t, exits(t, ExitUsage, "merge --cover a.info b.info"), "would overwrite the coverage of another")
-	require.Contains(t, exits(t, ExitUsage, "merge --cover c.info b.info"), "would overwrite the coverage of another")
+	require.Contains(t, exits(t, console.ExitUsage, "merge --cover a.info b.info"),
+		"would overwrite the coverage of another")
+	require.Contains(t, exits(t, console.ExitUsage, "merge --cover c.info b.info"),
+		"would overwrite the coverage of another")
 	require.Equal(t, old, contentOf(t, "a.info"))
-	require.Contains(t, exits(t, ExitPass, "merge b.info --cover a.info"), "replacing a.info")
+	require.Contains(t, exits(t, console.ExitPass, "merge b.info --cover a.info"), "replacing a.info")
 	require.NotContains(t, contentOf(t, "a.info"), "a.go")
 }
 
@@ -39,24 +44,24 @@ func TestEveryReportGetsItsOwnFile(t *testing.T) {
 		require.NoError(t, err)
 		return names
 	}
-	require.NotContains(t, exits(t, ExitViolation, run+"rep"), "replaced")
+	require.NotContains(t, exits(t, console.ExitViolation, run+"rep"), "replaced")
 	require.Equal(t, []string{"rep/too-early-1.2.html", "rep/too-early-1.html"}, pages("rep"))
-	require.Contains(t, exits(t, ExitViolation, run+"rep"), "replaced the earlier rep/too-early-1.html")
+	require.Contains(t, exits(t, console.ExitViolation, run+"rep"), "replaced the earlier rep/too-early-1.html")
 	require.Len(t, pages("rep"), 2)
 
-	exits(t, ExitViolation, run+"taken --junit taken/too-early-1.2.html")
+	exits(t, console.ExitViolation, run+"taken --junit taken/too-early-1.2.html")
 	require.Len(t, pages("taken"), 4)
 	require.Equal(t, "my notes", contentOf(t, "taken/too-early-1.html"))
 }
 
 func TestPlotsReplaceOnlyPlots(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": calm})
-	exits(t, ExitPass, "sweep x.yaml --plots p")
+	exits(t, console.ExitPass, "sweep x.yaml --plots p")
 	plots, err := filepath.Glob("p/*.svg")
 	require.NoError(t, err)
 	const drawing = `<svg xmlns="http://www.w3.org/2000/svg"><circle/></svg>`
 	saveAs(t, plots[0], drawing)
-	require.Contains(t, exits(t, ExitPass, "sweep x.yaml --plots p"), plots[0]+" holds something else")
+	require.Contains(t, exits(t, console.ExitPass, "sweep x.yaml --plots p"), plots[0]+" holds something else")
 	require.Equal(t, drawing, contentOf(t, plots[0]))
 	again, err := filepath.Glob("p/*.svg")
 	require.NoError(t, err)
@@ -90,7 +95,7 @@ func TestOutputsDoNotReplaceOtherFilesOfTheirExtension(t *testing.T) {
 		"run x.yaml --junit pom.xml", "run x.yaml --junit z.xml", "replay x.yaml --seed 1 --report index.html",
 		"sweep x.yaml --report part.html",
 	} {
-		require.Contains(t, exits(t, ExitUsage, line), "would overwrite")
+		require.Contains(t, exits(t, console.ExitUsage, line), "would overwrite")
 	}
 	for name, text := range files {
 		require.Equal(t, text, contentOf(t, name))
@@ -100,8 +105,8 @@ func TestOutputsDoNotReplaceOtherFilesOfTheirExtension(t *testing.T) {
 func TestOutputsCannotShareAFileThroughALink(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": calm})
 	require.NoError(t, os.Symlink("out", "link"))
-	require.Contains(t, exits(t, ExitUsage, "replay x.yaml --seed 1 --history out --report link"), "both write to")
-	require.Contains(t, exits(t, ExitUsage, "run x.yaml --junit new/r --reports ./new/r/"), "both write to")
+	require.Contains(t, exits(t, console.ExitUsage, "replay x.yaml --seed 1 --history out --report link"), "both write to")
+	require.Contains(t, exits(t, console.ExitUsage, "run x.yaml --junit new/r --reports ./new/r/"), "both write to")
 }
 
 func TestOutputCannotBeTheRedirectedStdout(t *testing.T) {
@@ -112,5 +117,5 @@ func TestOutputCannotBeTheRedirectedStdout(t *testing.T) {
 	cmd.Stdout = out
 	require.Error(t, cmd.Run())
 	require.NoError(t, out.Close())
-	require.Equal(t, ExitUsage, cmd.ProcessState.ExitCode())
+	require.Equal(t, console.ExitUsage, cmd.ProcessState.ExitCode())
 }

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
 )
 
 // Ctrl-C ends a sweep with a partial table and the code of what was found. So does a service manager's SIGTERM.
@@ -62,7 +64,7 @@ func TestSignalLeavesAHuntUnfinished(t *testing.T) {
 		rest, e := io.ReadAll(lines)
 		require.NoError(t, e)
 		_ = cmd.Wait()
-		require.EqualValues(t, ExitUnfinished, cmd.ProcessState.ExitCode(), "%s", rest)
+		require.EqualValues(t, console.ExitUnfinished, cmd.ProcessState.ExitCode(), "%s", rest)
 		require.Contains(t, out.String(), "interrupted after")
 		require.NotContains(t, out.String(), "all passed")
 	}

@@ -8,20 +8,23 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
 )
 
 // Every command that there is can be renamed.
 func TestAllCommandsAreKnownAsSuch(t *testing.T) {
-	for _, cmd := range newRoot(Streams{}).Commands() {
+	for _, cmd := range newRoot(console.Streams{}).Commands() {
 		if !cmd.Hidden {
-			require.Equal(t, "x "+cmd.Name()+" y", program{typed: "x"}.inProse("raftsim "+cmd.Name()+" y"))
+			require.Equal(t, "x "+cmd.Name()+" y", console.Program{Typed: "x"}.InProse("raftsim "+cmd.Name()+" y"))
 		}
 	}
 }
 
 // Help shows what the user has to type.
 func TestHelpNamesTheProgram(t *testing.T) {
-	root := newRoot(Streams{program: program{name: "mysim", typed: "go run ./cmd/mysim", recorded: "mysim"}})
+	root := newRoot(console.Streams{Program: console.Program{Name: "mysim", Typed: "go run ./cmd/mysim",
+		Recorded: "mysim"}})
 	var visit func(*cobra.Command)
 	visit = func(cmd *cobra.Command) {
 		require.True(t, strings.HasPrefix(cmd.UseLine(), "go run ./cmd/mysim"), cmd.UseLine())

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
@@ -42,20 +43,20 @@ func TestNewFailureNamesTheEntryThatItReplaces(t *testing.T) {
 	require.Zero(t, run("late.yaml", old).code)
 
 	got := run("both.yaml", old)
-	require.Equal(t, ExitViolation, got.code)
+	require.Equal(t, console.ExitViolation, got.code)
 	require.Contains(t, got.out, "replaces known.yaml:1 (no-panic: bug 7), which this run would fail later; keep that")
 	updated := entries.FindString(got.out)
 	require.Contains(t, updated, "early trouble")
 	require.Contains(t, updated, "  faults: [\"crash\"]\n  note: \"bug 7\"\n")
 	require.Zero(t, run("both.yaml", old+updated).code)
 
-	require.Equal(t, ExitViolation, run("both.yaml", old).code)
+	require.Equal(t, console.ExitViolation, run("both.yaml", old).code)
 	got = mysim(t, haltsAtRestarts(), "fuzz", "both.yaml", "--count", "4", "--known", "known.yaml", "--out", "r.jsonl")
 	require.Contains(t, got.out, "replaces known.yaml:1 ")
 	require.Contains(t, mysim(t, haltsAtRestarts(), "merge", "r.jsonl", "--known", "known.yaml").out, "replaces known")
 
 	got = run("early.yaml", old)
-	require.Equal(t, ExitViolation, got.code)
+	require.Equal(t, console.ExitViolation, got.code)
 	require.NotContains(t, got.out, "replaces", "the known failure does not follow in this run")
 	require.NotContains(t, run("both.yaml", updated).out, "replaces", "the known failure comes first")
 }

@@ -10,20 +10,22 @@ import (
 	"github.com/google/jsonschema-go/jsonschema"
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/reference"
+	"raftsim/internal/cli/replay"
 )
 
 func TestReplayJSONHasWhatTheTextHas(t *testing.T) {
 	inFolder(t, map[string]string{"impatient.yaml": impatient})
-	replay := func(flags ...string) said {
+	replayed := func(flags ...string) said {
 		return raftsim(t, append([]string{"replay", "impatient.yaml", "--seed", "3"}, flags...)...)
 	}
-	got := replay("--json", "--log", "--trace")
-	require.Equal(t, ExitViolation, got.code)
-	var r replayRecord
+	got := replayed("--json", "--log", "--trace")
+	require.Equal(t, console.ExitViolation, got.code)
+	var r replay.Record
 	require.NoError(t, json.Unmarshal([]byte(got.out), &r))
 
-	text := replay().out
+	text := replayed().out
 	require.Contains(t, r.Explanation.Summary, "split vote")
 	require.Contains(t, text, r.Explanation.Summary)
 	require.NotEmpty(t, r.Explanation.Cause.Name)
@@ -31,17 +33,17 @@ func TestReplayJSONHasWhatTheTextHas(t *testing.T) {
 	for _, step := range r.Explanation.Steps {
 		require.Contains(t, text, step.Text)
 	}
-	log := replay("--log").out
+	log := replayed("--log").out
 	require.NotEmpty(t, r.Log)
 	for _, line := range r.Log {
 		require.Contains(t, log, line.Text)
 	}
-	trace := replay("--trace").out
+	trace := replayed("--trace").out
 	require.Len(t, r.Trace, strings.Count(trace, "\n#"))
 	require.Equal(t, r.Events, r.Trace[len(r.Trace)-1].Event)
 
-	r = replayRecord{}
-	require.NoError(t, json.Unmarshal([]byte(replay("--json", "--at", "170ms").out), &r))
+	r = replay.Record{}
+	require.NoError(t, json.Unmarshal([]byte(replayed("--json", "--at", "170ms").out), &r))
 	require.Equal(t, "stopped", r.Verdict)
 	require.Nil(t, r.Explanation)
 	require.Len(t, r.State.Nodes, 3)

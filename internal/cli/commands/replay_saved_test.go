@@ -9,6 +9,8 @@ import (
 	"unicode/utf16"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
 )
 
 var suggestedSearch = regexp.MustCompile(`(?m)^  search: raftsim (.*)$`)
@@ -24,13 +26,13 @@ func followSearch(t *testing.T, output string) said {
 func TestOldTraceThatLostItsFailure(t *testing.T) {
 	const trace = "testdata/1ff3bd4/trace.txt"
 	got := raftsim(t, "replay", trace)
-	require.Equal(t, ExitInconclusive, got.code, "a different run that passes is not a pass")
+	require.Equal(t, console.ExitInconclusive, got.code, "a different run that passes is not a pass")
 	require.Regexp(t, `differs from the trace from event \d+ on`, got.err)
 	require.Contains(t, got.err, "the recorded violation of counts no longer shows with seed 101")
 	require.Contains(t, got.out, "quick-failover  seed 101  pass")
 
 	found := followSearch(t, got.err)
-	require.Equal(t, ExitViolation, found.code)
+	require.Equal(t, console.ExitViolation, found.code)
 	require.Contains(t, found.out, "counts: 0 commits")
 	_, verdict, _ := strings.Cut(found.out, "  seed ")
 	seed := strings.Fields(verdict)[0]
@@ -44,12 +46,12 @@ func TestOldMinimalFileThatLostItsFailure(t *testing.T) {
 	const minimal = "testdata/1ff3bd4/minimal.yaml"
 	for _, command := range []string{"run", "replay"} {
 		got := raftsim(t, command, minimal)
-		require.Equal(t, ExitViolation, got.code)
+		require.Equal(t, console.ExitViolation, got.code)
 		require.Contains(t, got.out+got.err, "no longer shows")
 		require.Contains(t, followSearch(t, got.out+got.err).out, "as expected, linearizability")
 	}
 	got := raftsim(t, "replay", minimal, "--search", "1")
-	require.Equal(t, ExitInconclusive, got.code)
+	require.Equal(t, console.ExitInconclusive, got.code)
 	require.Contains(t, got.err, "no seed of 1 violates linearizability")
 }
 
@@ -70,7 +72,7 @@ func TestOldTraceInAnyEncoding(t *testing.T) {
 func TestReplayOddsAsJSON(t *testing.T) {
 	inFolder(t, map[string]string{"impatient.yaml": impatient})
 	got := raftsim(t, "replay", "impatient.yaml", "--seed", "3", "--odds", "50", "--json")
-	require.Equal(t, ExitViolation, got.code)
+	require.Equal(t, console.ExitViolation, got.code)
 	var record struct {
 		Verdict string
 		Odds    struct {

@@ -14,6 +14,11 @@ import (
 	"raftsim/internal/campaign/retest"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/load"
+	"raftsim/internal/cli/mutant"
+	"raftsim/internal/cli/option"
+	"raftsim/internal/cli/render"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
@@ -25,14 +30,14 @@ import (
 
 // retestFlags are the flags of `raftsim retest`.
 type retestFlags struct {
-	seed    Optional[uint64]
+	seed    option.Optional[uint64]
 	failure string
-	failed  Optional[retest.Rate]
-	runs    Optional[int]
-	workers Optional[int]
-	known   Optional[string]
+	failed  option.Optional[retest.Rate]
+	runs    option.Optional[int]
+	workers option.Optional[int]
+	known   option.Optional[string]
 	json    bool
-	mutant  mutantFlag
+	mutant  mutant.Flag
 	// situations is in the form of [retest.FormatSituations].
 	situations string
 	// options are given to every run.
@@ -42,7 +47,7 @@ type retestFlags struct {
 // maxRetestRuns bounds --runs.
 const maxRetestRuns = 1_000_000_000
 
-func retestCommand(s Streams) *cobra.Command {
+func retestCommand(s console.Streams) *cobra.Command {
 	f := retestFlags{options: s.RunOptions()}
 	cmd := &cobra.Command{
 		Use:   "retest FILE…",
@@ -70,27 +75,28 @@ A scenario must also pass with its own seeds. A directory selects all such files
 			}
 			return nil
 		},
-		ValidArgsFunction: completeFiles,
+		ValidArgsFunction: load.CompleteFiles,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := f.mutant.become(cmd.Context(), s); err != nil {
+			if err := f.mutant.Become(cmd.Context(), s); err != nil {
 				return err
 			}
 			return retestAll(cmd.Context(), s, args, &f)
 		},
 	}
-	AddOptional(cmd, &f.seed, "seed", "seed", readSeed, "a seed with which the old build failed the scenario")
+	option.AddOptional(cmd, &f.seed, "seed", "seed", option.ReadSeed,
+		"a seed with which the old build failed the scenario")
 	cmd.Flags().StringVar(&f.failure, "failure", "", "retest only this failure: `check[/code]`")
-	AddOptional(cmd, &f.failed, "failed", "k/n", retest.ParseRate, "the old build failed k of n runs")
+	option.AddOptional(cmd, &f.failed, "failed", "k/n", retest.ParseRate, "the old build failed k of n runs")
 	cmd.Flags().StringVar(&f.situations, "situations", "",
 		"the failure's situations: a `list` that raftsim run prints (default: all)")
-	AddOptional(cmd, &f.runs, "runs", "n", ReadCount(maxRetestRuns),
+	option.AddOptional(cmd, &f.runs, "runs", "n", option.ReadCount(maxRetestRuns),
 		"limit of runs per scenario (default: 1000 for a server, else 100000)")
-	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers),
+	option.AddOptional(cmd, &f.workers, "workers", "n", option.ReadCount(mostWorkers),
 		"number of parallel runs (default: one per CPU)")
 	addKnownFlag(cmd, &f.known)
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per failure")
-	f.mutant.add(cmd, s)
-	addSubjectFlags(cmd, s)
+	f.mutant.Add(cmd, s)
+	console.AddSubjectFlags(cmd, s)
 	return cmd
 }
 
@@ -123,7 +129,7 @@ type retestScenarioRecord struct {
 	Replay   string         `json:"replay,omitempty"`
 }
 
-func retestAll(ctx context.Context, s Streams, paths []string, f *retestFlags) error {
+func retestAll(ctx context.Context, s console.Streams, paths []string, f *retestFlags) error {
 	known, err := triage.LoadKnown(f.known.Value)
 	if err != nil {
 		return err
@@ -134,14 +140,14 @@ func retestAll(ctx context.Context, s Streams, paths []string, f *retestFlags) e
 	}
 	if len(saved) == 0 {
 		s.Sayf("there is nothing to retest: no saved violation%s\n", f.selection())
-		return Exit(ExitNothingRan)
+		return console.Exit(console.ExitNothingRan)
 	}
 	o := retest.Options{
 		Run: f.options, Workers: f.workers.Value, Limit: uint64(f.runs.Value), Known: known, Others: all,
 	}
-	o.Run.Mutant = Mutated
+	o.Run.Mutant = mutant.Built
 	counts := map[retest.Outcome]uint64{}
-	code := Exit(ExitPass)
+	code := console.Exit(console.ExitPass)
 	for i := range saved {
 		result := retestOne(ctx, s, &saved[i], o)
 		counts[result.Outcome]++
@@ -149,7 +155,7 @@ func retestAll(ctx context.Context, s Streams, paths []string, f *retestFlags) e
 			return err
 		}
 		if result.Failed != nil && result.Failed.Verdict == scenarios.Error {
-			code = ExitUsage
+			code = console.ExitUsage
 		}
 	}
 	if len(saved) > 1 {
@@ -158,11 +164,11 @@ func retestAll(ctx context.Context, s Streams, paths []string, f *retestFlags) e
 	}
 	switch {
 	case counts[retest.StillFails] > 0:
-		code = ExitViolation
+		code = console.ExitViolation
 	case counts[retest.Inconclusive] > 0:
-		code = cmp.Or(code, ExitInconclusive)
+		code = cmp.Or(code, console.ExitInconclusive)
 	}
-	return End(code)
+	return console.End(code)
 }
 
 // selection describes the flags that leave saved failures out.
@@ -180,17 +186,17 @@ func (f *retestFlags) selection() string {
 func retestName(saved *retest.Failure) string { return cmp.Or(saved.ID(), saved.Examples[0].File.Path) }
 
 // retestOne retests a failure with a progress line.
-func retestOne(ctx context.Context, s Streams, saved *retest.Failure, o retest.Options) retest.Result {
-	p := newProgress(s, 1)
+func retestOne(ctx context.Context, s console.Streams, saved *retest.Failure, o retest.Options) retest.Result {
+	p := console.NewProgress(s, 1)
 	defer p.Stop()
 	o.Each = func(r *retest.Result) {
-		p.setTotal(max(r.Needed, r.Runs))
-		p.step(retestName(saved), false)
+		p.SetTotal(max(r.Needed, r.Runs))
+		p.Step(retestName(saved), false)
 	}
 	return retest.Run(ctx, saved, o)
 }
 
-func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) error {
+func (f *retestFlags) print(s console.Streams, saved *retest.Failure, r *retest.Result) error {
 	if f.json {
 		record := retestRecord{
 			Failure: retestName(saved), Outcome: r.Outcome, Before: saved.Rate, AssumedOneIn: r.AssumedOneIn,
@@ -202,12 +208,12 @@ func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) 
 				Scenario: saved.Examples[i].File.Path, Outcome: e.Outcome, Runs: e.Runs, Reason: e.Reason,
 			}
 			if e.Failed != nil {
-				one.Replay = s.forOthers(f.mutant.replay(e.Failed))
+				one.Replay = s.ForOthers(f.mutant.Replay(e.Failed))
 			}
 			record.Scenarios = append(record.Scenarios, one)
 		}
 		if r.Failed != nil {
-			record.Detail, record.Replay = r.Failed.Line(), s.forOthers(f.mutant.replay(r.Failed))
+			record.Detail, record.Replay = r.Failed.Line(), s.ForOthers(f.mutant.Replay(r.Failed))
 		}
 		return s.PrintJSON(record)
 	}
@@ -219,9 +225,9 @@ func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) 
 		} else if r.Failed == nil {
 			when = "\n  " + r.Reason
 		}
-		s.Printf("%s: %s%s\n", s.paint(red, string(r.Outcome)), retestName(saved), when)
+		s.Printf("%s: %s%s\n", s.Paint(console.Red, string(r.Outcome)), retestName(saved), when)
 	case retest.Gone:
-		s.Printf("%s: %s\n  %s; the situation arose in %d\n", s.paint(green, string(r.Outcome)),
+		s.Printf("%s: %s\n  %s; the situation arose in %d\n", s.Paint(console.Green, string(r.Outcome)),
 			retestName(saved), r.Tally(), r.Provoked)
 		if saved.Rate.Known() {
 			s.Printf("  the old build failed %d of %s\n", saved.Rate.Failed, phrase.Count(saved.Rate.Runs, "run"))
@@ -233,7 +239,7 @@ func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) 
 			s.Printf("  but %s\n", caveat)
 		}
 	case retest.Inconclusive:
-		s.Printf("%s: %s\n  %s\n", s.paint(yellow, string(r.Outcome)), retestName(saved), r.Reason)
+		s.Printf("%s: %s\n  %s\n", s.Paint(console.Yellow, string(r.Outcome)), retestName(saved), r.Reason)
 	}
 	for _, line := range slices.Concat(r.Warnings, r.NotExercised) {
 		s.Printf("  %s\n", line)
@@ -242,7 +248,7 @@ func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) 
 		printRetestScenarios(s, saved, r.Examples)
 	}
 	if r.Failed != nil {
-		s.Printf("  %s\n  replay: %s\n", r.Failed.Line(), s.ForUser(f.mutant.replay(r.Failed)))
+		s.Printf("  %s\n  replay: %s\n", r.Failed.Line(), s.ForUser(f.mutant.Replay(r.Failed)))
 	}
 	if r.OverLimit {
 		s.Printf("  pass --runs %d, or retest a minimal file, which fails more often\n", 2*r.Needed)
@@ -251,7 +257,7 @@ func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) 
 }
 
 // printRetestScenarios prints the outcome in each scenario of a failure, which tells a partial fix from none.
-func printRetestScenarios(s Streams, saved *retest.Failure, results []retest.Result) {
+func printRetestScenarios(s console.Streams, saved *retest.Failure, results []retest.Result) {
 	var lines []assess.Line
 	for i, r := range results {
 		l := assess.Line{Title: saved.Examples[i].File.Path, Outcome: string(r.Outcome), Text: r.Reason}
@@ -263,15 +269,15 @@ func printRetestScenarios(s Streams, saved *retest.Failure, results []retest.Res
 		}
 		lines = append(lines, l)
 	}
-	printLines(s, lines)
+	render.PrintLines(s, lines)
 }
 
 // load reads the saved failures, and returns those that the flags select and all of them.
 func (f *retestFlags) load(
-	ctx context.Context, s Streams, paths []string, known *triage.Known,
+	ctx context.Context, s console.Streams, paths []string, known *triage.Known,
 ) (selected, all []retest.Failure, err error) {
 	check, code, _ := strings.Cut(f.failure, "/")
-	if err := requireCheck(f.failure, verdict.Determinism); err != nil {
+	if err := load.RequireCheck(f.failure, verdict.Determinism); err != nil {
 		return nil, nil, err
 	}
 	if code != "" && check != script.Assertion && check != verdict.Determinism && failure.Lookup(check, code) == nil {
@@ -284,7 +290,7 @@ func (f *retestFlags) load(
 	}
 	loader := retest.Loader{
 		Subject: s.Subject, Known: known, Notef: s.Sayf,
-		Scenarios: func(path string) ([]scenarios.File, error) { return load(s, []string{path}) },
+		Scenarios: func(path string) ([]scenarios.File, error) { return load.Scenarios(s, []string{path}) },
 	}
 	if f.seed.Given {
 		loader.Seeds = []uint64{f.seed.Value}
@@ -314,11 +320,11 @@ func (f *retestFlags) load(
 			files = append(files, e.File)
 		}
 	}
-	return selected, all, f.mutant.asFilesSay(ctx, s, files)
+	return selected, all, f.mutant.AsFilesSay(ctx, s, files)
 }
 
 // expand replaces each directory by the saved runs under it, and by the scenarios that run finds there.
-func (f *retestFlags) expand(s Streams, args []string) (paths []string, err error) {
+func (f *retestFlags) expand(s console.Streams, args []string) (paths []string, err error) {
 	for _, arg := range args {
 		if !userfile.IsDirectory(arg) {
 			paths = append(paths, arg)

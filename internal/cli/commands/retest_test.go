@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"raftsim/internal/campaign/retest"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/util/cmdline"
 )
 
@@ -37,13 +38,13 @@ func TestRetestReadsEverySavedForm(t *testing.T) {
 		t.Run(args, func(t *testing.T) {
 			args := append([]string{"retest"}, strings.Fields(args)...)
 			got := mysim(t, broken(), args...)
-			require.Equal(t, ExitViolation, got.code, got.err)
+			require.Equal(t, console.ExitViolation, got.code, got.err)
 			require.Contains(t, got.out, "still fails: no-panic")
 			_, command, _ := strings.Cut(got.out, "replay: go run ./cmd/mysim ")
 			require.Contains(t, mysim(t, broken(), strings.Fields(command)...).out, "out of patience")
 
 			got = mysim(t, mine("v2"), args...)
-			require.Equal(t, ExitPass, got.code, got.out+got.err)
+			require.Equal(t, console.ExitPass, got.code, got.out+got.err)
 			require.Contains(t, got.out, "gone: no-panic")
 		})
 	}
@@ -56,11 +57,11 @@ func TestRetestReadsEverySavedForm(t *testing.T) {
 	}, record)
 
 	got := mysim(t, mine("v2"), "retest", "trace.txt", "--runs", "5")
-	require.Equal(t, ExitInconclusive, got.code)
+	require.Equal(t, console.ExitInconclusive, got.code)
 	require.Contains(t, got.out, "no failure in 5 runs, but only 919 would show a fix")
 
 	got = raftsim(t, "retest", "results.jsonl")
-	require.Equal(t, ExitUsage, got.code)
+	require.Equal(t, console.ExitUsage, got.code)
 	require.Contains(t, got.err, "recorded with mine v1, but this program tests")
 }
 
@@ -73,12 +74,12 @@ func TestRetestRejectsInputsWithoutAFailure(t *testing.T) {
 		"passed.jsonl": records, "mixed.jsonl": records + "4 runs passed\n",
 	})
 	for args, want := range map[string]said{
-		"passed.txt":                       {code: ExitNothingRan, err: "nothing to retest"},
-		"passed.jsonl":                     {code: ExitNothingRan, err: "nothing to retest"},
-		"cut.txt":                          {code: ExitUsage, err: "does not record a failure"},
-		"mixed.jsonl":                      {code: ExitUsage, err: "mixed.jsonl:5: not a record"},
-		"calm.yaml --failure no-panic/pnc": {code: ExitUsage, err: "unknown code"},
-		"calm.yaml --failed 5/4":           {code: ExitUsage, err: "such as 3/10"},
+		"passed.txt":                       {code: console.ExitNothingRan, err: "nothing to retest"},
+		"passed.jsonl":                     {code: console.ExitNothingRan, err: "nothing to retest"},
+		"cut.txt":                          {code: console.ExitUsage, err: "does not record a failure"},
+		"mixed.jsonl":                      {code: console.ExitUsage, err: "mixed.jsonl:5: not a record"},
+		"calm.yaml --failure no-panic/pnc": {code: console.ExitUsage, err: "unknown code"},
+		"calm.yaml --failed 5/4":           {code: console.ExitUsage, err: "such as 3/10"},
 	} {
 		got := raftsim(t, append([]string{"retest"}, strings.Fields(args)...)...)
 		require.Equal(t, want.code, got.code, args)
@@ -101,7 +102,7 @@ func TestRetestAnswersForEachScenario(t *testing.T) {
 }
 
 func TestOnlyRetestBuildsAgain(t *testing.T) {
-	p := program{SubjectFlags: "--compose c.yaml", BuildFlag: "--build"}
+	p := console.Program{SubjectFlags: "--compose c.yaml", BuildFlag: "--build"}
 	require.Equal(t, "raftsim retest --compose c.yaml --build", p.ForUser(cmdline.Command{Verb: "retest"}))
 	require.Equal(t, "raftsim replay --compose c.yaml", p.ForUser(cmdline.Command{Verb: "replay"}))
 }

@@ -7,12 +7,16 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/mutant"
+	"raftsim/internal/cli/option"
+	"raftsim/internal/cli/replay"
 	"raftsim/internal/model/capability"
 	"raftsim/scenarios/subject"
 )
 
 // Execute runs one command line and returns the exit code.
-func Execute(ctx context.Context, args []string, s Streams) int {
+func Execute(ctx context.Context, args []string, s console.Streams) int {
 	out := &results{to: s.Out}
 	s.Out = out
 	var err error
@@ -22,23 +26,23 @@ func Execute(ctx context.Context, args []string, s Streams) int {
 	if err == nil {
 		root := newRoot(s)
 		if completeWrongFlag(root, args, out) {
-			return ExitPass
+			return console.ExitPass
 		}
 		root.SetArgs(args)
 		err = root.ExecuteContext(ctx)
 	}
-	var quiet Exit
+	var quiet console.Exit
 	if err != nil && !errors.As(err, &quiet) {
 		s.Sayf("raftsim: %v\n", err)
 	}
 	if out.err != nil {
 		s.Sayf("raftsim: cannot write results: %v\n", out.err)
-		return ExitUsage
+		return console.ExitUsage
 	}
-	return CodeOf(err)
+	return console.CodeOf(err)
 }
 
-func newRoot(s Streams) *cobra.Command {
+func newRoot(s console.Streams) *cobra.Command {
 	root := &cobra.Command{
 		Use:   s.Called() + " COMMAND",
 		Short: "A deterministic simulation testbed for Raft",
@@ -58,7 +62,7 @@ Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scena
   raftsim fuzz --strategy timeouts         search timer and message schedules
   raftsim docs two-votes                   explain a failure code, or look up a key
   raftsim check history.jsonl              check any database's client history`,
-		Version:       version(),
+		Version:       console.Version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
@@ -67,7 +71,7 @@ Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scena
 	}
 	cobra.EnableCommandSorting = false // those that people use most come first
 	root.AddCommand(withCover(withUnchecked(s, runCommand), s), listCommand(s))
-	root.AddCommand(withUnchecked(s, func(s Streams) *cobra.Command { return replayCommand(s, s.RunOptions()) }))
+	root.AddCommand(withUnchecked(s, func(s console.Streams) *cobra.Command { return replay.Command(s, s.RunOptions()) }))
 	root.AddCommand(shrinkCommand(s), retestCommand(s), withCover(withUnchecked(s, fuzzCommand), s))
 	root.AddCommand(withUnchecked(s, sweepCommand))
 	root.AddCommand(mergeCommand(s), checkCommand(s))
@@ -76,10 +80,10 @@ Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scena
 	}
 	root.AddCommand(docsCommand(s), schemaCommand(s), specCommand(s))
 	if s.Subject.Capabilities().Has(capability.Reference) {
-		root.AddCommand(soundCommand(s))
+		root.AddCommand(mutant.UnmutatedCommand(s))
 	}
 	// The sum that may be in it takes a moment, so it is made when it is asked for.
-	cobra.AddTemplateFunc("source", Source)
+	cobra.AddTemplateFunc("source", console.Source)
 	root.SetVersionTemplate(s.Called() + " version {{source}}" + tested(s.Subject) + "\n")
 	root.SetIn(s.In)
 	root.SetOut(s.Out)
@@ -89,10 +93,10 @@ Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scena
 }
 
 // withUnchecked builds a command that has the flag --unchecked.
-func withUnchecked(s Streams, build func(Streams) *cobra.Command) *cobra.Command {
-	s.listUnchecked = new(bool)
+func withUnchecked(s console.Streams, build func(console.Streams) *cobra.Command) *cobra.Command {
+	s.Unchecked = new(bool)
 	cmd := build(s)
-	cmd.Flags().BoolVar(s.listUnchecked, "unchecked", false,
+	cmd.Flags().BoolVar(s.Unchecked, "unchecked", false,
 		"list the skipped checks with their reasons, and what was decoded")
 	return cmd
 }
@@ -114,27 +118,27 @@ func tested(under *subject.Subject) string {
 }
 
 // prepare runs before every command. An error that it returns replaces the command's.
-func prepare(s Streams, cmd *cobra.Command, args []string) error {
+func prepare(s console.Streams, cmd *cobra.Command, args []string) error {
 	if err := checkOutputs(s, cmd, args); err != nil {
 		return err
 	}
-	outputs := outputFlags(cmd)
+	outputs := option.OutputFlags(cmd)
 	if s.Remote != nil {
 		for _, f := range outputs {
-			path, err := s.Remote.Output(f.path)
+			path, err := s.Remote.Output(f.Path)
 			if err != nil {
 				return err
 			}
-			cmd.Flag(f.name).Value.(*Optional[string]).Value = path
+			cmd.Flag(f.Name).Value.(*option.Optional[string]).Value = path
 		}
 		return nil
 	}
 	if s.Delegate == nil {
 		return nil
 	}
-	inv := Invocation{Command: cmd, Positional: args, Inputs: inputsOf(cmd, args)}
+	inv := console.Invocation{Command: cmd, Positional: args, Inputs: inputsOf(cmd, args)}
 	for _, f := range outputs {
-		inv.Outputs = append(inv.Outputs, f.path)
+		inv.Outputs = append(inv.Outputs, f.Path)
 	}
 	return s.Delegate(s, inv)
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/assess"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/render"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/raft"
@@ -32,7 +34,7 @@ func TestRunPrintsOneLinePerRule(t *testing.T) {
 	require.Equal(t, 6, readJUnit(t, "r.xml").Skipped, "two more are partly tested without a restart")
 
 	got = raftsim(t, "run", "rules/late-votes", "--seed", "1", "--json")
-	var record Record
+	var record render.Record
 	require.NoError(t, json.Unmarshal([]byte(got.out), &record))
 	require.Equal(t, []assess.RuleRecord{
 		{Name: "late-votes", Outcome: "held", Situations: 2, Detail: "2 of 2 situations"},
@@ -52,7 +54,7 @@ func TestFailureThatBreaksNoRuleFailsTheRun(t *testing.T) {
 		return replica.New(o)(id, env)
 	}
 	got := mysim(t, &subject.Subject{Name: "fragile", Boot: boot}, "run", "rules", "--seed", "1")
-	require.Equal(t, ExitViolation, got.code)
+	require.Equal(t, console.ExitViolation, got.code)
 	require.Regexp(t, `only a majority elects +held`, got.out)
 	require.Regexp(t, `not provoked +the run failed first with no-panic/panic \(.*durable-entries`, got.out)
 	require.Regexp(t, `\nFAIL: no-panic failed; \d+ of \d+ rules held, .* \(.*, \d+ failed\)\n$`,
@@ -71,6 +73,6 @@ func TestFailureThatBreaksNoRuleFailsTheRun(t *testing.T) {
 func TestRuleInOwnFileMustBeProvoked(t *testing.T) {
 	inFolder(t, map[string]string{"mine.yaml": "name: mine\nduration: 1s\nexpect: {rule: snapshots}\n"})
 	got := raftsim(t, "run", "mine.yaml", "--seed", "1")
-	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
+	require.Equal(t, console.ExitInconclusive, got.code, got.out+got.err)
 	require.Contains(t, got.out, "cannot check rule snapshots: no snapshot was sent")
 }

@@ -10,6 +10,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/assess"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/load"
+	"raftsim/internal/cli/mutant"
+	"raftsim/internal/cli/option"
+	"raftsim/internal/cli/render"
 	"raftsim/internal/explain/where"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
@@ -21,9 +26,9 @@ import (
 
 // runFlags are those of `raftsim run`.
 type runFlags struct {
-	seeds       SeedFlags
+	seeds       option.SeedFlags
 	json        bool
-	workers     Optional[int]
+	workers     option.Optional[int]
 	determinism bool
 	first       bool
 	keepGoing   bool
@@ -32,15 +37,15 @@ type runFlags struct {
 	byDefault bool
 	// covered is set if --cover observes the programs.
 	covered  bool
-	effort   Optional[assess.Effort]
+	effort   option.Optional[assess.Effort]
 	all      bool
 	coverage bool
 	details  bool
-	known    Optional[string]
-	junit    Optional[string]
+	known    option.Optional[string]
+	junit    option.Optional[string]
 	faults   faultFlags
-	mutant   mutantFlag
-	reports  reportsFlag
+	mutant   mutant.Flag
+	reports  render.ReportsFlag
 	// options are given to every run.
 	options scenarios.Options
 }
@@ -48,7 +53,7 @@ type runFlags struct {
 // mostWorkers bounds --workers: more than any machine has processors.
 const mostWorkers = 1024
 
-func runCommand(s Streams) *cobra.Command {
+func runCommand(s console.Streams) *cobra.Command {
 	f := runFlags{options: s.RunOptions()}
 	cmd := &cobra.Command{
 		Use:   "run [FILE…]",
@@ -81,7 +86,7 @@ run, compares the two event by event, and checks nothing else.`,
   raftsim run leader-failure my-dir        run a built-in scenario and a directory
   raftsim run --all --known known.yaml     run all built-in scenarios; fail only on new failures
   raftsim run --compose compose.yaml       test your compose project; see also --server and --node`,
-		ValidArgsFunction: completeFiles,
+		ValidArgsFunction: load.CompleteFiles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 && !f.all && s.Subject.Capabilities().Has(capability.Costly) {
 				args, f.turns, f.byDefault = slices.Concat(cases.Paths(), cases.RulePaths()), true, true
@@ -100,7 +105,7 @@ run, compares the two event by event, and checks nothing else.`,
 			if f.all && len(args) > 0 {
 				return fmt.Errorf("--all runs every built-in scenario; remove either %s or --all", args[0])
 			}
-			if err := f.mutant.become(cmd.Context(), s); err != nil {
+			if err := f.mutant.Become(cmd.Context(), s); err != nil {
 				return err
 			}
 			return run(cmd.Context(), s, args, f)
@@ -108,28 +113,29 @@ run, compares the two event by event, and checks nothing else.`,
 	}
 	cmd.Flags().BoolVar(&f.all, "all", false, "run every built-in scenario")
 	f.seeds.Add(cmd)
-	AddOptional(cmd, &f.effort, "effort", "level", assess.ParseEffort,
+	option.AddOptional(cmd, &f.effort, "effort", "level", assess.ParseEffort,
 		"size of a server's default run, or of interrupt: quick, normal or thorough")
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per run instead of the report")
-	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers), "number of parallel runs (default: one per CPU)")
+	option.AddOptional(cmd, &f.workers, "workers", "n", option.ReadCount(mostWorkers),
+		"number of parallel runs (default: one per CPU)")
 	cmd.Flags().BoolVar(&f.first, "first", false, "stop at the first violation that is not known")
 	cmd.Flags().BoolVar(&f.keepGoing, "keep-going", false, "run the later stages of a default run after a failure too")
 	cmd.Flags().BoolVar(&f.details, "details", false, "print a default run's whole result, instead of one screen")
 	addKnownFlag(cmd, &f.known)
 	cmd.Flags().BoolVar(&f.coverage, "coverage", false, "count the faults injected and the cluster states reached")
-	AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
+	option.AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
 	cmd.Flags().BoolVar(&f.turns, "turns", false, "interleave the scenarios, one seed at a time")
 	f.faults.add(cmd)
-	f.mutant.add(cmd, s)
-	f.reports.add(cmd)
-	addSubjectFlags(cmd, s)
+	f.mutant.Add(cmd, s)
+	f.reports.Add(cmd)
+	console.AddSubjectFlags(cmd, s)
 	cmd.Flags().StringVar(&f.options.Without, "without", "", "do not check this `property`")
 	_ = cmd.Flags().MarkHidden("without") // the replay lines do not carry it: it is for raftsim mutants
 	cmd.Flags().BoolVar(&f.determinism, "check-determinism", false, "repeat every run and stop at the first difference")
 	return cmd
 }
 
-func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
+func run(ctx context.Context, s console.Streams, paths []string, f runFlags) error {
 	if err := f.checkDeterminismFlags(); err != nil {
 		return err
 	}
@@ -141,7 +147,7 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	if err != nil {
 		return err
 	}
-	files, err := load(s, paths, f.known.Value)
+	files, err := load.Scenarios(s, paths, f.known.Value)
 	if err != nil {
 		return err
 	}
@@ -150,7 +156,7 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 		if seeds == nil { // each seed would repeat the whole sweep
 			generated = append(generated, cases.InterruptPaths()...)
 		}
-		rules, err := load(s, generated)
+		rules, err := load.Scenarios(s, generated)
 		if err != nil {
 			return err
 		}
@@ -160,21 +166,21 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	if err != nil {
 		return err
 	}
-	if err := f.mutant.asFilesSay(ctx, s, files); err != nil {
+	if err := f.mutant.AsFilesSay(ctx, s, files); err != nil {
 		return err
 	}
-	f.options.Mutant = Mutated
-	failed, err := newFailures(f.known.Value)
+	f.options.Mutant = mutant.Built
+	failed, err := render.NewFailures(f.known.Value)
 	if err != nil {
 		return err
 	}
-	f.options.Continue = failed.known.Continue()
-	campaign := &assess.Runner{Assessment: assess.New(files, failed.known), Plan: assess.Plan{
+	f.options.Continue = failed.Accepted.Continue()
+	campaign := &assess.Runner{Assessment: assess.New(files, failed.Accepted), Plan: assess.Plan{
 		Sweep: scenarios.SweepOptions{Workers: f.workers.Value, Turns: f.turns, Run: f.options},
 		Seeds: seeds, Effort: f.chosenEffort(), Faults: f.faults.selection(), Default: f.byDefault, First: f.first,
 		KeepGoing: f.keepGoing,
 	}}
-	r := observeRun(ctx, s, campaign, failed, Outputs{
+	r := render.ObserveRun(ctx, s, campaign, failed, render.Outputs{
 		JSON: f.json, Coverage: f.coverage, Details: f.details, JUnit: f.junit.Value, Reports: &f.reports,
 		Mutant: &f.mutant,
 	})
@@ -186,13 +192,13 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	if f.byDefault && !f.covered && where.Unavailable(&f.options) == nil {
 		functions = campaign.WatchFunctions()
 	}
-	r.start(functions)
+	r.Start(functions)
 	err = campaign.Run(ctx)
-	r.finish()
+	r.Finish()
 	if err != nil {
 		return err
 	}
-	return r.report(skipped)
+	return r.Report(skipped)
 }
 
 // chosenEffort returns the effort of a run. Seeds without --effort select only the cases and rules.
@@ -206,8 +212,8 @@ func (f *runFlags) chosenEffort() assess.Effort {
 	return assess.Normal
 }
 
-func addKnownFlag(cmd *cobra.Command, path *Optional[string]) {
-	AddInputFile(cmd, path, "known",
+func addKnownFlag(cmd *cobra.Command, path *option.Optional[string]) {
+	option.AddInputFile(cmd, path, "known",
 		"accept the failures in this YAML file; \"library\" accepts a Raft library's known bugs")
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/assess"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/model/capability"
 	"raftsim/raft"
 	"raftsim/raft/replica"
@@ -69,11 +70,11 @@ func TestSeedSelectsTheGeneratedRuns(t *testing.T) {
 func TestOnlyNewFailuresSkipLaterStages(t *testing.T) {
 	inFolder(t, nil)
 	got := mysim(t, unrestartableSubject(), "run")
-	require.Equal(t, ExitViolation, got.code, got.out+got.err)
+	require.Equal(t, console.ExitViolation, got.code, got.out+got.err)
 	require.Regexp(t, `not run +`+assess.FailedEarlier.String(), got.out)
 
 	got = mysim(t, unrestartableSubject(), "run", "--keep-going", "--details")
-	require.Equal(t, ExitViolation, got.code, got.out+got.err)
+	require.Equal(t, console.ExitViolation, got.code, got.out+got.err)
 	require.Regexp(t, `generated runs .* of 20 runs`, got.out)
 	require.NotContains(t, got.out, assess.FailedEarlier.String())
 	require.Contains(t, mysim(t, correctSubject(), "run", "--keep-going", "--first").err, "remove one of them")
@@ -91,7 +92,7 @@ func TestFailedFaultFreeRunEndsTheDefaultRun(t *testing.T) {
 			panic("cannot start")
 		}
 	}), "run")
-	require.Equal(t, ExitViolation, got.code, got.out+got.err)
+	require.Equal(t, console.ExitViolation, got.code, got.out+got.err)
 	require.Regexp(t, `4 cases +not run +the fault-free run failed\n`, got.out)
 	require.Regexp(t, `\nFAIL: the fault-free run failed, so nothing else was tested \(1 of \d+ runs`, got.out)
 }
@@ -108,7 +109,7 @@ func TestStageEndsAtItsLimit(t *testing.T) {
 func TestEffortIsRejectedWhereItHasNoEffect(t *testing.T) {
 	inFolder(t, nil)
 	got := mysim(t, correctSubject(), "run", "cases", "--effort", "quick")
-	require.Equal(t, ExitUsage, got.code)
+	require.Equal(t, console.ExitUsage, got.code)
 	require.Contains(t, got.err, "--effort applies to the default run")
 	require.Contains(t, mysim(t, correctSubject(), "run", "--effort", "fast").err, "want quick, normal or thorough")
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -236,7 +237,7 @@ func TestResultsCannotBeWritten(t *testing.T) {
 		{"schema"}, {"completion", "zsh"}, {"run", "--help"},
 	} {
 		var err bytes.Buffer
-		require.Equal(t, 2, Execute(t.Context(), args, Streams{Out: &fullDisk{room: 30}, Err: &err}), args)
+		require.Equal(t, 2, Execute(t.Context(), args, console.Streams{Out: &fullDisk{room: 30}, Err: &err}), args)
 		require.Contains(t, err.String(), "raftsim: cannot write results: no space left on device\n", args)
 	}
 }

@@ -11,12 +11,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
 	"raftsim/scenarios/subject"
 )
 
 // The files in testdata/releases were written by those releases.
 func TestResultsAndCorporaOfEarlierReleases(t *testing.T) {
-	for release, code := range map[string]int{"1ff3bd4": ExitPass, "7ff84d8": ExitViolation} {
+	for release, code := range map[string]int{"1ff3bd4": console.ExitPass, "7ff84d8": console.ExitViolation} {
 		t.Run(release, func(t *testing.T) {
 			dir := t.TempDir()
 			require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", "releases", release))))
@@ -24,7 +25,7 @@ func TestResultsAndCorporaOfEarlierReleases(t *testing.T) {
 
 			got := raftsim(t, "merge", "results.jsonl")
 			require.Equal(t, code, got.code, got.err)
-			if code == ExitViolation {
+			if code == console.ExitViolation {
 				require.Contains(t, got.out, "it saved only the seed, which now passes\n  search other seeds: ")
 			}
 			got = raftsim(t, "fuzz", "--seed", "130094140", "--count", "4", "--resume", "results.jsonl")
@@ -35,7 +36,7 @@ func TestResultsAndCorporaOfEarlierReleases(t *testing.T) {
 			ctx, interrupt := context.WithCancel(t.Context())
 			interrupt()
 			Execute(ctx, strings.Fields("fuzz --seed 130094140 --resume results.jsonl"),
-				Streams{Out: io.Discard, Err: io.Discard})
+				console.Streams{Out: io.Discard, Err: io.Discard})
 			require.Contains(t, raftsim(t, "merge", "results.jsonl").out, "unfinished: ")
 
 			got = raftsim(t, "fuzz", "--strategy", "guided", "--corpus", "corpus", "--count", "3")
@@ -50,7 +51,7 @@ func TestSavedScenarioOutlivesTheBuild(t *testing.T) {
 	found := records(t, mysim(t, buggy, "fuzz", "--count", "1", "--json", "--out", "new.jsonl").out)[0]
 	text, err := os.ReadFile("new.jsonl")
 	require.NoError(t, err)
-	require.NoError(t, os.WriteFile("old.jsonl", bytes.ReplaceAll(text, []byte(Source()), []byte("v0")), 0o666))
+	require.NoError(t, os.WriteFile("old.jsonl", bytes.ReplaceAll(text, []byte(console.Source()), []byte("v0")), 0o666))
 
 	got := mysim(t, buggy, "merge", "old.jsonl")
 	require.Contains(t, got.out, " replay old.jsonl:0 --seed 1\n")
@@ -60,7 +61,7 @@ func TestSavedScenarioOutlivesTheBuild(t *testing.T) {
 	require.Contains(t, mysim(t, buggy, "replay", "old.jsonl:5").err, "old.jsonl has no failure with index 5")
 
 	got = mysim(t, &subject.Subject{Name: "mine", Boot: flaky().Boot}, "merge", "old.jsonl")
-	require.Equal(t, ExitViolation, got.code)
+	require.Equal(t, console.ExitViolation, got.code)
 	require.Regexp(t, `found by another build, v0; the run now differs from event \d+ on, and passes\n`, got.out)
 	require.Contains(t, got.out, " run old.jsonl:0 --seeds 1..2000\n")
 }
@@ -68,7 +69,7 @@ func TestSavedScenarioOutlivesTheBuild(t *testing.T) {
 func TestMergeDoesNotOverwriteItsInput(t *testing.T) {
 	inFolder(t, nil)
 	require.Zero(t, raftsim(t, "fuzz", "--count", "1", "--out", "r.jsonl").code)
-	require.Equal(t, ExitUsage, raftsim(t, "merge", ".", "--out", "r.jsonl").code)
+	require.Equal(t, console.ExitUsage, raftsim(t, "merge", ".", "--out", "r.jsonl").code)
 	require.Zero(t, raftsim(t, "merge", "r.jsonl").code)
 }
 
@@ -85,7 +86,7 @@ func TestMergeAcceptsShardsOfTwoBuilds(t *testing.T) {
 	require.Zero(t, raftsim(t, "fuzz", "--count", "1", "--shard", "2/2", "--out", "b.jsonl").code)
 	text, err := os.ReadFile("b.jsonl")
 	require.NoError(t, err)
-	require.NoError(t, os.WriteFile("b.jsonl", bytes.ReplaceAll(text, []byte(Source()), []byte("v0")), 0o666))
+	require.NoError(t, os.WriteFile("b.jsonl", bytes.ReplaceAll(text, []byte(console.Source()), []byte("v0")), 0o666))
 	got := raftsim(t, "merge", ".")
 	require.Zero(t, got.code, got.out)
 	require.NotContains(t, got.out, "missing")

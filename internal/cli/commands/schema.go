@@ -7,10 +7,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/cli/console"
 	"raftsim/internal/model/script"
 )
 
-func schemaCommand(s Streams) *cobra.Command {
+func schemaCommand(s console.Streams) *cobra.Command {
 	return &cobra.Command{
 		Use:   "schema [run | replay | retest]",
 		Short: "Print the JSON Schema of scenario files, or of a command's --json",

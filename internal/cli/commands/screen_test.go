@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
 	"raftsim/raft"
 	"raftsim/sim"
 )
@@ -19,20 +20,20 @@ func TestResultWithManyBugsFitsAScreen(t *testing.T) {
 		}
 	})
 	got := mysim(t, under, "run")
-	require.Equal(t, ExitViolation, got.code)
-	require.LessOrEqual(t, rowsOf(got.out), screenLines, got.out)
+	require.Equal(t, console.ExitViolation, got.code)
+	require.LessOrEqual(t, console.RowsOf(got.out), console.ScreenLines, got.out)
 	require.Regexp(t, `\n\d+ other failures: `, got.out)
 	require.Contains(t, got.out, "check a fix:")
 	require.Contains(t, got.out, "--details")
 
 	whole := mysim(t, under, "run", "--details").out
-	require.Greater(t, rowsOf(whole), screenLines)
+	require.Greater(t, console.RowsOf(whole), console.ScreenLines)
 	require.NotContains(t, whole, "other failures")
 }
 
 func TestPassFitsHalfAScreen(t *testing.T) {
 	inFolder(t, nil)
 	got := mysim(t, correctSubject(), "run", "--effort", "quick", "--skip-faults", "crash,pause")
-	require.LessOrEqual(t, rowsOf(got.out), passLines+1, got.out)
+	require.LessOrEqual(t, console.RowsOf(got.out), console.PassLines+1, got.out)
 	require.Contains(t, got.out, "\nnot tested: ")
 }

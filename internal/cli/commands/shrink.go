@@ -17,6 +17,10 @@ import (
 
 	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/load"
+	"raftsim/internal/cli/mutant"
+	"raftsim/internal/cli/option"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/abandon"
@@ -26,12 +30,12 @@ import (
 
 // shrinkFlags are those of `raftsim shrink`.
 type shrinkFlags struct {
-	selectionFlags
-	time   Optional[time.Duration]
-	out    Optional[string]
-	runs   Optional[int]
+	load.Selection
+	time   option.Optional[time.Duration]
+	out    option.Optional[string]
+	runs   option.Optional[int]
 	force  bool
-	mutant mutantFlag
+	mutant mutant.Flag
 	// options are given to every run.
 	options scenarios.Options
 }
@@ -39,7 +43,7 @@ type shrinkFlags struct {
 // mostShrinkRuns bounds --runs.
 const mostShrinkRuns = 10_000_000
 
-func shrinkCommand(s Streams) *cobra.Command {
+func shrinkCommand(s console.Streams) *cobra.Command {
 	f := shrinkFlags{options: s.RunOptions()}
 	cmd := &cobra.Command{
 		Use:   "shrink FILE [--seed N]",
@@ -67,25 +71,26 @@ replay.`,
 			}
 			return nil
 		},
-		ValidArgsFunction: CompleteOneFile,
+		ValidArgsFunction: load.CompleteOneFile,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.spare(); err != nil {
 				return err
 			}
-			if err := f.mutant.become(cmd.Context(), s); err != nil {
+			if err := f.mutant.Become(cmd.Context(), s); err != nil {
 				return err
 			}
 			return shrinkRun(cmd.Context(), s, args[0], f)
 		},
 	}
-	f.selectionFlags.add(cmd)
-	AddFileP(cmd, &f.out, "out", "o", "write the scenario to this file instead of stdout")
-	AddOptional(cmd, &f.runs, "runs", "n", ReadCount(mostShrinkRuns),
+	f.Selection.Add(cmd)
+	option.AddFileP(cmd, &f.out, "out", "o", "write the scenario to this file instead of stdout")
+	option.AddOptional(cmd, &f.runs, "runs", "n", option.ReadCount(mostShrinkRuns),
 		fmt.Sprintf("stop after about this many runs (default %d)", shrink.DefaultRuns))
-	AddOptional(cmd, &f.time, "time", "time", readTime, "stop after about this time; 0 for no limit (default 10m)")
+	option.AddOptional(cmd, &f.time, "time", "time", option.ReadTime,
+		"stop after about this time; 0 for no limit (default 10m)")
 	cmd.Flags().BoolVar(&f.force, "force", false, "overwrite the --out file if it exists")
-	f.mutant.add(cmd, s)
-	addSubjectFlags(cmd, s)
+	f.mutant.Add(cmd, s)
+	console.AddSubjectFlags(cmd, s)
 	return cmd
 }
 
@@ -138,14 +143,14 @@ func (f *shrinkFlags) spare() error {
 	return fmt.Errorf("%s exists; use --force to overwrite it", f.out.Value)
 }
 
-func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error {
-	run, err := f.resolve(ctx, s, path, &f.mutant, f.options)
+func shrinkRun(ctx context.Context, s console.Streams, path string, f shrinkFlags) error {
+	run, err := f.Resolve(ctx, s, path, &f.mutant, f.options)
 	if err != nil {
 		return err
 	}
-	file, seed := run.file, run.seed
-	f.options = run.with(f.options)
-	f.options.Mutant = Mutated
+	file, seed := run.File, run.Seed
+	f.options = run.With(f.options)
+	f.options.Mutant = mutant.Built
 	searching, signaled, release := f.limit(ctx)
 	defer release()
 	first := f.options
@@ -153,17 +158,17 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 	original, finished := abandon.Call(searching, func() scenarios.Result { return file.Run(seed, first) })
 	if !finished || original.Verdict == scenarios.Stopped {
 		s.Sayf("%v\n", errNotReproduced)
-		return Exit(ExitInconclusive)
+		return console.Exit(console.ExitInconclusive)
 	}
 	if original.Fatal {
 		return fmt.Errorf("cannot shrink %s with seed %d, because it crashes or hangs the process: %s",
 			file.Path, seed, original.Detail)
 	}
-	if run.lacksFailure(s, &original) {
-		return Exit(ExitNothingRan)
+	if run.LacksFailure(s, &original) {
+		return console.Exit(console.ExitNothingRan)
 	}
-	run.lostFailure(s, &original, &f.mutant)
-	sound, end, err := askSound()
+	run.LostFailure(s, &original, &f.mutant)
+	sound, end, err := mutant.AskUnmutated()
 	if err != nil {
 		return err
 	}
@@ -180,22 +185,23 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 	p := s.Pulse(func() string { return text })
 	o.Each = func(runs uint64, entries int) {
 		p.Update(func() {
-			text = fmt.Sprintf("shrinking %s: %s, %s left", file.Scenario.Name, phrase.Count(runs, "run"), phrase.Entries(entries))
+			text = fmt.Sprintf("shrinking %s: %s, %s left", file.Scenario.Name, phrase.Count(runs, "run"),
+				phrase.Entries(entries))
 		})
 	}
 	m, err := shrinkWithin(searching, file, seed, o)
 	p.Stop()
 	if errors.Is(err, errNotReproduced) {
 		s.Sayf("%v\n", err)
-		return Exit(ExitInconclusive)
+		return console.Exit(console.ExitInconclusive)
 	}
 	if reason := whyInconclusive(&original); err != nil && reason != "" {
 		s.Sayf("%s with seed %d: the run is inconclusive, so there is nothing to shrink: %s\n", file.Path, seed, reason)
-		return Exit(ExitInconclusive)
+		return console.Exit(console.ExitInconclusive)
 	}
 	if errors.Is(err, shrink.ErrPasses) {
 		s.Sayf("%s with seed %d: %v\n", file.Path, seed, err)
-		return Exit(ExitNothingRan)
+		return console.Exit(console.ExitNothingRan)
 	}
 	if err != nil {
 		return err
@@ -209,15 +215,15 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 		s.Printf("%s", m.Format()) // it took long
 		return err
 	}
-	s.Sayf("%s, %s, after %s: %s\n", phrase.Entries(len(m.Scenario.Timeline)), phrase.Count(m.Scenario.Cluster.Nodes, "node"),
-		phrase.Count(m.Runs, "run"), m.Result.Line())
+	s.Sayf("%s, %s, after %s: %s\n", phrase.Entries(len(m.Scenario.Timeline)),
+		phrase.Count(m.Scenario.Cluster.Nodes, "node"), phrase.Count(m.Runs, "run"), m.Result.Line())
 	if f.out.Given {
 		m.Result.File = f.out.Value
 		s.SayVerbatimf("  replay: %s\n", s.ForUser(verdict.ReplayCommand(&m.Result))) // the file names its mutant
 	}
 	if signaled.Err() != nil {
 		s.Sayf("interrupted; this is the smallest scenario so far\n")
-		return Exit(ExitInconclusive)
+		return console.Exit(console.ExitInconclusive)
 	}
 	return nil
 }

@@ -7,6 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
 )
 
 // What is shrunk is a file on which `raftsim run` passes, since it expects the violation, and which replay plays.
@@ -73,9 +75,9 @@ func TestTheInputOfAGoFuzzTestIsShrunk(t *testing.T) {
 
 		f := shrinkFlags{options: panicking()}
 		var cmd cobra.Command
-		f.selectionFlags.add(&cmd)
+		f.Selection.Add(&cmd)
 		require.NoError(t, cmd.Flags().Set("seed", "1"))
-		got = running(t.Context(), func(ctx context.Context, s Streams) error { return shrinkRun(ctx, s, name, f) })
+		got = running(t.Context(), func(ctx context.Context, s console.Streams) error { return shrinkRun(ctx, s, name, f) })
 		require.Zero(t, got.code, got.err)
 		require.Contains(t, got.out, "# Shrunk from "+name+" with seed 1.")
 		require.Contains(t, got.out, "- violates: no-panic")

@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
 )
 
 // A test is built without a revision, like what is built in a worktree: two such programs have two names, one has one.
 func TestResumeNoticesAnotherBuild(t *testing.T) {
-	_, sum, ok := strings.Cut(Source(), " ")
-	require.True(t, ok, Source())
+	_, sum, ok := strings.Cut(console.Source(), " ")
+	require.True(t, ok, console.Source())
 	require.Len(t, sum, 12)
 
 	inFolder(t, nil)
@@ -23,6 +25,6 @@ func TestResumeNoticesAnotherBuild(t *testing.T) {
 	other := strings.Replace(string(text), sum, "0123456789ab", 1)
 	require.NoError(t, os.WriteFile("r.jsonl", []byte(other), 0o666))
 	got := raftsim(t, "fuzz", "--count", "3", "--resume", "r.jsonl")
-	require.Equal(t, ExitPass, got.code)
+	require.Equal(t, console.ExitPass, got.code)
 	require.Contains(t, got.err, "was started by another build")
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/checker/spec"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/model/script"
 )
 
@@ -17,7 +18,7 @@ type specFlags struct {
 	large bool
 }
 
-func specCommand(s Streams) *cobra.Command {
+func specCommand(s console.Streams) *cobra.Command {
 	var f specFlags
 	cmd := &cobra.Command{
 		Use:   "spec [SEARCH…]",
@@ -55,12 +56,12 @@ type searched struct {
 	Trace    []string `json:"trace,omitempty"`
 }
 
-func searchSpec(s Streams, names []string, f specFlags) error {
+func searchSpec(s console.Streams, names []string, f specFlags) error {
 	picked, err := pickSearches(names, f.large)
 	if err != nil {
 		return err
 	}
-	LeaveSignals()
+	console.LeaveSignals()
 	var invariants []string
 	for _, v := range spec.Invariants() {
 		invariants = append(invariants, v.Name)
@@ -92,7 +93,7 @@ func searchSpec(s Streams, names []string, f specFlags) error {
 		printSearches(s, rows)
 	}
 	if last.Violated != "" {
-		return Exit(ExitViolation)
+		return console.Exit(console.ExitViolation)
 	}
 	return nil
 }
@@ -130,7 +131,7 @@ func pickSearches(names []string, large bool) ([]spec.Bounded, error) {
 }
 
 // printSearches prints the table, and what held, or what did not.
-func printSearches(s Streams, rows []searched) {
+func printSearches(s console.Streams, rows []searched) {
 	w := tabwriter.NewWriter(s.Out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "search\tstates\tsteps\tdepth\tbounds")
 	for _, r := range rows {

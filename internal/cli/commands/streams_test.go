@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
 )
 
 // What comes from elsewhere has no colour, not even one that this program uses, and nothing else that a terminal obeys.
@@ -15,7 +17,7 @@ func TestOnlyOwnColoursReachATerminal(t *testing.T) {
 	const text = `a\x1b[31m\u009b2Jb`
 	var out, err bytes.Buffer
 	s := colored(&out, &err)
-	s.Printf("%s %s %s\n", evil, s.paint(magenta, evil), evil)
+	s.Printf("%s %s %s\n", evil, s.Paint(console.Magenta, evil), evil)
 	require.Equal(t, text+" \x1b[35m"+text+"\x1b[0m "+text+"\n", out.String())
 	out.Reset()
 	require.NoError(t, s.PrintJSON(evil))
@@ -28,7 +30,7 @@ func TestOnlyOwnColoursReachATerminal(t *testing.T) {
 		Execute(t.Context(), args, s)
 		said := out.String() + err.String()
 		require.Contains(t, said, `\x1b[31m`, args)
-		for _, own := range []string{red, green, yellow, magenta, "\x1b[0m"} {
+		for _, own := range []string{console.Red, console.Green, console.Yellow, console.Magenta, "\x1b[0m"} {
 			said = strings.ReplaceAll(strings.ReplaceAll(said, "a"+own, "a!\x1b"), own, "")
 		}
 		require.NotContains(t, said, "\x1b", args)
@@ -52,6 +54,6 @@ func TestColour(t *testing.T) {
 	}
 }
 
-func colored(out, err io.Writer) Streams {
-	return Streams{Out: out, Err: err}.OnBehalfOf(Caller{Color: true, ColorErr: true}, nil)
+func colored(out, err io.Writer) console.Streams {
+	return console.Streams{Out: out, Err: err}.OnBehalfOf(console.Caller{Color: true, ColorErr: true}, nil)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/shrink"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/util/abandon"
 	"raftsim/raft"
 	"raftsim/raft/replica"
@@ -40,14 +41,14 @@ func TestStuckRunDelaysNoCommand(t *testing.T) {
 		runs       int64
 		code       int
 	}{
-		{"fuzz x.yaml --time 1m", "abandoned 1 run", 0, ExitNothingRan},
-		{"fuzz x.yaml --time 1m", "abandoned 1 run", 1, ExitPass},
-		{"fuzz x.yaml", "interrupted after 1 run", 1, ExitUnfinished},
-		{"run x.yaml", "incomplete, no failure so far", 1, ExitInconclusive},
-		{"run x.yaml --check-determinism", "no difference so far", 2, ExitInconclusive},
-		{"run early.yaml --reports r", "no time was left", 2, ExitViolation},
-		{"retest x.yaml", "interrupted after 1 of", 1, ExitInconclusive},
-		{"sweep x.yaml", "1 of 1 run", 1, ExitInconclusive},
+		{"fuzz x.yaml --time 1m", "abandoned 1 run", 0, console.ExitNothingRan},
+		{"fuzz x.yaml --time 1m", "abandoned 1 run", 1, console.ExitPass},
+		{"fuzz x.yaml", "interrupted after 1 run", 1, console.ExitUnfinished},
+		{"run x.yaml", "incomplete, no failure so far", 1, console.ExitInconclusive},
+		{"run x.yaml --check-determinism", "no difference so far", 2, console.ExitInconclusive},
+		{"run early.yaml --reports r", "no time was left", 2, console.ExitViolation},
+		{"retest x.yaml", "interrupted after 1 of", 1, console.ExitInconclusive},
+		{"sweep x.yaml", "1 of 1 run", 1, console.ExitInconclusive},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, interrupt := context.WithCancel(t.Context())
@@ -56,7 +57,7 @@ func TestStuckRunDelaysNoCommand(t *testing.T) {
 				time.AfterFunc(time.Minute, interrupt)
 			}
 			var out bytes.Buffer
-			s, start := Streams{Out: &out, Err: &out, Still: true}, time.Now()
+			s, start := console.Streams{Out: &out, Err: &out, Still: true}, time.Now()
 			s.Subject = stuckAfter(t, c.runs)
 			code := Execute(abandon.After(ctx, abandon.Grace), strings.Fields(c.line+" --workers 1"), s)
 			require.Less(t, time.Since(start), time.Minute+2*time.Second, c.line)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
 	"raftsim/internal/model/capability"
 	"raftsim/scenarios/subject"
 )
@@ -14,5 +15,5 @@ func TestNoDeclarationReplacesASubjectByTheBuiltInRaft(t *testing.T) {
 	under := broken()
 	under.Declared = new((*subject.Subject)(nil).Capabilities())
 	require.False(t, under.Capabilities().HasAny(capability.Internals|capability.Reference))
-	require.Equal(t, ExitViolation, mysim(t, under, "run", "calm.yaml", "--seed", "1").code)
+	require.Equal(t, console.ExitViolation, mysim(t, under, "run", "calm.yaml", "--seed", "1").code)
 }

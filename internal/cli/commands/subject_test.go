@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/cli/console"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
@@ -19,8 +20,8 @@ import (
 func mysim(t *testing.T, under *subject.Subject, args ...string) said {
 	t.Helper()
 	var out, err bytes.Buffer
-	p := program{name: "mysim", typed: "go run ./cmd/mysim", recorded: "go run ./cmd/mysim", Subject: under}
-	code := Execute(t.Context(), args, Streams{program: p, In: strings.NewReader(""), Out: &out, Err: &err})
+	p := console.Program{Name: "mysim", Typed: "go run ./cmd/mysim", Recorded: "go run ./cmd/mysim", Subject: under}
+	code := Execute(t.Context(), args, console.Streams{Program: p, In: strings.NewReader(""), Out: &out, Err: &err})
 	return said{code, out.String(), err.String()}
 }
 
@@ -54,7 +55,7 @@ func TestCommandsOfASubject(t *testing.T) {
 func TestAFailureOfASubject(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm})
 	got := mysim(t, broken(), "run", "calm.yaml", "--seed", "2")
-	require.Equal(t, ExitViolation, got.code)
+	require.Equal(t, console.ExitViolation, got.code)
 	require.Contains(t, got.out,
 		"\n  replay: go run ./cmd/mysim replay calm.yaml --seed 2\n  shrink: go run ./cmd/mysim shrink calm.yaml --seed 2\n")
 
@@ -65,11 +66,11 @@ func TestAFailureOfASubject(t *testing.T) {
 	require.Equal(t, "go run ./cmd/mysim replay calm.yaml --seed 2", r["replay"])
 
 	trace := mysim(t, broken(), "replay", "calm.yaml", "--seed", "2", "--trace")
-	require.Equal(t, ExitViolation, trace.code)
+	require.Equal(t, console.ExitViolation, trace.code)
 	require.Contains(t, trace.out, "\nsubject: mine v1\n")
 	require.NoError(t, os.WriteFile("trace.txt", []byte(trace.out), 0o666))
-	require.Equal(t, ExitViolation, mysim(t, broken(), "replay", "trace.txt").code)
-	refused := said{ExitUsage, "",
+	require.Equal(t, console.ExitViolation, mysim(t, broken(), "replay", "trace.txt").code)
+	refused := said{console.ExitUsage, "",
 		"raftsim: cannot run trace.txt: recorded with mine v1, but this program tests raftsim\n"}
 	require.Equal(t, refused, raftsim(t, "replay", "trace.txt"))
 
@@ -85,13 +86,13 @@ func TestAFailureOfASubject(t *testing.T) {
 
 	// Another version plays it, and says so; this one is mended.
 	got = mysim(t, mine("v2"), "run", "minimal.yaml")
-	require.Equal(t, ExitViolation, got.code)
+	require.Equal(t, console.ExitViolation, got.code)
 	require.Contains(t, got.err,
 		"minimal.yaml: recorded with mine v1, but this is mine v2, which may behave differently\n")
 	require.Contains(t, got.out, "expected a violation of no-panic, but the run passed")
 
 	got = mysim(t, broken(), "fuzz", "--count", "3", "--out", "found.jsonl")
-	require.Equal(t, ExitViolation, got.code)
+	require.Equal(t, console.ExitViolation, got.code)
 	require.Contains(t, got.out, "  replay: go run ./cmd/mysim replay fuzz --seed ")
 	found, err := os.ReadFile("found.jsonl")
 	require.NoError(t, err)
@@ -108,7 +109,7 @@ func TestWhatIsOfTheRaftThatShips(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm, "fault.yaml": calm + "mutant: figure-8\n"})
 	require.NoError(t, os.WriteFile("trace.txt", []byte(raftsim(t, "replay", "calm.yaml", "--seed", "2", "--trace").out), 0o666))
 	require.Zero(t, raftsim(t, "replay", "trace.txt").code)
-	require.Equal(t, said{ExitUsage, "",
+	require.Equal(t, said{console.ExitUsage, "",
 		"mysim: cannot run trace.txt: recorded with raftsim, but this program tests mine v1\n"},
 		mysim(t, mine("v1"), "replay", "trace.txt"))
 	require.Equal(t, "mysim: mutant figure-8 applies to the built-in Raft, but this program tests mine v1\n",
@@ -118,7 +119,7 @@ func TestWhatIsOfTheRaftThatShips(t *testing.T) {
 // The first command of a program with a subject plays that, and shows what fails with it.
 func TestTourOfASubject(t *testing.T) {
 	got := mysim(t, broken(), "run")
-	require.Equal(t, ExitViolation, got.code)
+	require.Equal(t, console.ExitViolation, got.code)
 	require.Contains(t, got.out, "\n  go run ./cmd/mysim replay ")
 	require.Contains(t, got.out, "\n  go run ./cmd/mysim run --all ")
 }

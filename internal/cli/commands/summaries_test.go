@@ -4,11 +4,13 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
 )
 
 func TestOtherSeedsNameTheirScenarios(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": tooEarly})
-	out := exits(t, ExitViolation, "run x.yaml x.yaml@cluster.nodes=5 --seed 1")
+	out := exits(t, console.ExitViolation, "run x.yaml x.yaml@cluster.nodes=5 --seed 1")
 	require.Regexp(t, `other seeds: 1 \(x.yaml`, out)
 }
 
@@ -19,8 +21,8 @@ func TestShrinkReportsAnInconclusiveRun(t *testing.T) {
 		"down.yaml": head + "timeline: [{at: 500ms, crash: all}]\nexpect: {replicas: identical}\n",
 	})
 	for _, name := range []string{"step.yaml", "down.yaml", "interrupt/write/start/file-error"} {
-		exits(t, ExitInconclusive, "run "+name+" --seed 1")
-		out := exits(t, ExitInconclusive, "shrink "+name+" --seed 1")
+		exits(t, console.ExitInconclusive, "run "+name+" --seed 1")
+		out := exits(t, console.ExitInconclusive, "shrink "+name+" --seed 1")
 		require.Regexp(t, `the run is inconclusive, so there is nothing to shrink: \S`, out)
 	}
 }

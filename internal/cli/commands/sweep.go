@@ -11,6 +11,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/load"
+	"raftsim/internal/cli/mutant"
+	"raftsim/internal/cli/option"
+	"raftsim/internal/cli/render"
 	"raftsim/internal/cli/sweep"
 	"raftsim/internal/util/clihelp"
 	"raftsim/scenarios"
@@ -19,14 +24,14 @@ import (
 // sweepFlags are the flags of `raftsim sweep`.
 type sweepFlags struct {
 	vary          []string
-	seeds         SeedFlags
+	seeds         option.SeedFlags
 	json, csv     bool
-	report, plots Optional[string]
-	workers       Optional[int]
-	mutant        mutantFlag
+	report, plots option.Optional[string]
+	workers       option.Optional[int]
+	mutant        mutant.Flag
 }
 
-func sweepCommand(s Streams) *cobra.Command {
+func sweepCommand(s console.Streams) *cobra.Command {
 	var f sweepFlags
 	cmd := &cobra.Command{
 		Use:   "sweep FILE",
@@ -43,7 +48,7 @@ and start with ">". The exit code is 1 if any run fails. See docs/timeouts.md.`,
 		Example: `  raftsim sweep one-datacenter --vary cluster.election_timeout=50ms..100ms,150ms..300ms
   raftsim sweep my.yaml --vary cluster.nodes=3,5 --vary network.loss=0%,5% --report my.html
   raftsim sweep my.yaml --vary cluster.pre_vote+cluster.check_quorum=false+false,true+true`,
-		ValidArgsFunction: CompleteOneFile,
+		ValidArgsFunction: load.CompleteOneFile,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case f.json && f.csv:
@@ -64,17 +69,18 @@ and start with ">". The exit code is 1 if any run fails. See docs/timeouts.md.`,
 	f.seeds.Add(cmd)
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per combination")
 	cmd.Flags().BoolVar(&f.csv, "csv", false, "print one CSV row per combination")
-	AddFile(cmd, &f.report, "report", "write an HTML page with plots to this file")
-	AddFile(cmd, &f.plots, "plots", "write the plots as SVG files to this directory")
+	option.AddFile(cmd, &f.report, "report", "write an HTML page with plots to this file")
+	option.AddFile(cmd, &f.plots, "plots", "write the plots as SVG files to this directory")
 	f.plots.Kind = "dir"
-	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers), "parallel runs (default: one per CPU)")
-	f.mutant.add(cmd, s)
-	addSubjectFlags(cmd, s)
+	option.AddOptional(cmd, &f.workers, "workers", "n", option.ReadCount(mostWorkers),
+		"parallel runs (default: one per CPU)")
+	f.mutant.Add(cmd, s)
+	console.AddSubjectFlags(cmd, s)
 	return cmd
 }
 
 // plan validates the command line and every combination.
-func (f *sweepFlags) plan(ctx context.Context, s Streams, path string) (*sweep.Sweep, error) {
+func (f *sweepFlags) plan(ctx context.Context, s console.Streams, path string) (*sweep.Sweep, error) {
 	var axes []sweep.Axis
 	for _, text := range f.vary {
 		axis, err := sweep.ParseAxis(text)
@@ -87,7 +93,7 @@ func (f *sweepFlags) plan(ctx context.Context, s Streams, path string) (*sweep.S
 	if err != nil {
 		return nil, err
 	}
-	file, err := LoadOne(s, path)
+	file, err := load.One(s, path)
 	if err != nil {
 		return nil, err
 	}
@@ -101,10 +107,10 @@ func (f *sweepFlags) plan(ctx context.Context, s Streams, path string) (*sweep.S
 	if err != nil {
 		return nil, err
 	}
-	if err := f.mutant.become(ctx, s); err != nil {
+	if err := f.mutant.Become(ctx, s); err != nil {
 		return nil, err
 	}
-	if err := f.mutant.asFilesSay(ctx, s, []scenarios.File{file}); err != nil {
+	if err := f.mutant.AsFilesSay(ctx, s, []scenarios.File{file}); err != nil {
 		return nil, err
 	}
 	return plan, f.createOutputs()
@@ -127,25 +133,25 @@ func (f *sweepFlags) createOutputs() error {
 	return file.Close()
 }
 
-func (f *sweepFlags) run(ctx context.Context, s Streams, plan *sweep.Sweep) error {
+func (f *sweepFlags) run(ctx context.Context, s console.Streams, plan *sweep.Sweep) error {
 	for _, warning := range plan.Ignored(s.Subject) {
 		s.Sayf("warning: %s\n", warning)
 	}
 	options := scenarios.SweepOptions{Workers: f.workers.Value, Run: s.RunOptions()}
-	options.Run.Mutant = Mutated
+	options.Run.Mutant = mutant.Built
 	program := sweep.Program{
-		Subject: subjectName(s.Subject),
-		Replay:  func(r *scenarios.Result) string { return s.forOthers(f.mutant.replay(r)) },
+		Subject: render.SubjectName(s.Subject),
+		Replay:  func(r *scenarios.Result) string { return s.ForOthers(f.mutant.Replay(r)) },
 	}
 	// The combinations share a row, so that skipped checks and unexercised faults are listed once.
-	gaps := NewTable([]scenarios.File{plan.Base})
+	gaps := render.NewTable([]scenarios.File{plan.Base})
 	counts := map[scenarios.Verdict]uint64{}
-	p := newProgress(s, plan.Total())
+	p := console.NewProgress(s, plan.Total())
 	var err error
 	for _, c := range plan.Combinations {
 		label := plan.Label(c)
 		c.Run(ctx, options, func(r scenarios.Result) {
-			p.step(label, r.Verdict != scenarios.Pass)
+			p.Step(label, r.Verdict != scenarios.Pass)
 			counts[r.Verdict]++
 			r.File = plan.Base.Path
 			gaps.Add(&r)
@@ -165,17 +171,17 @@ func (f *sweepFlags) run(ctx context.Context, s Streams, plan *sweep.Sweep) erro
 	for _, warning := range plan.Caveats() {
 		s.Sayf("warning: %s\n", warning)
 	}
-	interrupted := p.incomplete()
-	s.Sayf("%s\n", p.took(interrupted))
-	code := CodeFor(counts)
-	if interrupted && code == ExitPass {
-		code = ExitInconclusive
+	interrupted := p.Incomplete()
+	s.Sayf("%s\n", p.Took(interrupted))
+	code := console.CodeFor(counts)
+	if interrupted && code == console.ExitPass {
+		code = console.ExitInconclusive
 	}
-	return End(code)
+	return console.End(code)
 }
 
 // print prints the results of one combination.
-func (f *sweepFlags) print(s Streams, c *sweep.Combination, program sweep.Program) error {
+func (f *sweepFlags) print(s console.Streams, c *sweep.Combination, program sweep.Program) error {
 	if f.json {
 		return s.PrintJSON(c.JSON(program))
 	}
@@ -187,26 +193,26 @@ func (f *sweepFlags) print(s Streams, c *sweep.Combination, program sweep.Progra
 		s.Printf("  nothing was measured: the nodes do not report their roles, and no client sent a request\n")
 	} else {
 		printRows(s, c.Table())
-		s.Printf("  worst: %s\n", s.ForUser(f.mutant.replay(c.Worst())))
+		s.Printf("  worst: %s\n", s.ForUser(f.mutant.Replay(c.Worst())))
 	}
 	if c.Failure != nil {
-		s.Printf("  %s %s\n", s.paint(red, "failed:"), c.Failure.Line())
-		s.Printf("  replay: %s\n", s.ForUser(f.mutant.replay(c.Failure)))
+		s.Printf("  %s %s\n", s.Paint(console.Red, "failed:"), c.Failure.Line())
+		s.Printf("  replay: %s\n", s.ForUser(f.mutant.Replay(c.Failure)))
 	}
 	s.Printf("\n")
 	return nil
 }
 
-func printRows(s Streams, rows [][]string) {
-	cells := make([][]Cell, len(rows))
+func printRows(s console.Streams, rows [][]string) {
+	cells := make([][]render.Cell, len(rows))
 	for i, row := range rows {
-		cells[i] = PlainCells(row...)
+		cells[i] = render.PlainCells(row...)
 	}
-	PrintCells(s, cells)
+	render.PrintCells(s, cells)
 }
 
 // export writes the outputs that cover all combinations.
-func (f *sweepFlags) export(s Streams, plan *sweep.Sweep, program sweep.Program) error {
+func (f *sweepFlags) export(s console.Streams, plan *sweep.Sweep, program sweep.Program) error {
 	if f.csv {
 		if err := plan.WriteCSV(s.Out, program); err != nil {
 			return err
@@ -215,7 +221,8 @@ func (f *sweepFlags) export(s Streams, plan *sweep.Sweep, program sweep.Program)
 		printRows(s, plan.Overview())
 	}
 	if f.report.Given {
-		if err := userfile.Write(f.report.Value, func(w io.Writer) error { return plan.WriteReport(w, program) }); err != nil {
+		err := userfile.Write(f.report.Value, func(w io.Writer) error { return plan.WriteReport(w, program) })
+		if err != nil {
 			return err
 		}
 		s.Sayf("report: %s\n", f.report.Value)

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
 )
 
 const leaderCrash = `
@@ -22,7 +24,7 @@ timeline: [{at: 1s..1.075s, crash: leader}]
 func TestSweepWorstSeedReplays(t *testing.T) {
 	inFolder(t, map[string]string{"a.yaml": leaderCrash})
 	got := raftsim(t, "sweep", "a.yaml", "--json", "--vary", "cluster.election_timeout=100ms..200ms,400ms..800ms")
-	require.Equal(t, ExitPass, got.code, got.err)
+	require.Equal(t, console.ExitPass, got.code, got.err)
 	var medians []float64
 	for line := range strings.Lines(got.out) {
 		var row struct {
@@ -56,7 +58,7 @@ func TestSweepOutputs(t *testing.T) {
 	require.Equal(t, []string{"2", "1%", "10", "true", "1", "10"}, rows[2][:6])
 
 	got = raftsim(t, "sweep", "a.yaml", "--vary", `expect.failover="< 1ms"`)
-	require.Equal(t, ExitViolation, got.code)
+	require.Equal(t, console.ExitViolation, got.code)
 	require.Contains(t, got.out, "failed: timing: no leader for")
 }
 
@@ -72,7 +74,7 @@ func TestSweepRefusesBeforeRunning(t *testing.T) {
 		"--csv a.csv":                                   "redirect",
 	} {
 		got := raftsim(t, strings.Fields("sweep a.yaml "+args)...)
-		require.Equal(t, ExitUsage, got.code, args)
+		require.Equal(t, console.ExitUsage, got.code, args)
 		require.Contains(t, got.err, want)
 		require.Empty(t, got.out)
 	}
@@ -91,7 +93,7 @@ func TestInterruptedSweepIsNoPass(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	var stderr strings.Builder
-	s := Streams{Out: cancelOnWrite(cancel), Err: &stderr, Still: true}
-	require.Equal(t, ExitInconclusive, Execute(ctx, []string{"sweep", "a.yaml", "--vary", "cluster.nodes=3,5"}, s))
+	s := console.Streams{Out: cancelOnWrite(cancel), Err: &stderr, Still: true}
+	require.Equal(t, console.ExitInconclusive, Execute(ctx, []string{"sweep", "a.yaml", "--vary", "cluster.nodes=3,5"}, s))
 	require.Contains(t, stderr.String(), "interrupted after 10 of 20 runs")
 }

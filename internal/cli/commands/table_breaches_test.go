@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
 	"raftsim/raft"
 	"raftsim/sim"
 )
@@ -13,7 +14,7 @@ import (
 func TestJUnitFailsTheSameLinesAsTheReport(t *testing.T) {
 	inFolder(t, nil)
 	got := mysim(t, unrestartableSubject(), "run", "--seed", "1", "--junit", "r.xml")
-	require.Equal(t, ExitViolation, got.code)
+	require.Equal(t, console.ExitViolation, got.code)
 	var failed []string
 	for _, c := range readJUnit(t, "r.xml").Cases {
 		if c.Failure != nil {
@@ -37,8 +38,8 @@ func TestDefaultReportFitsAScreen(t *testing.T) {
 		}
 	})
 	got := mysim(t, under, "run")
-	require.Equal(t, ExitViolation, got.code)
-	require.LessOrEqual(t, rowsOf(got.out), screenLines, got.out)
+	require.Equal(t, console.ExitViolation, got.code)
+	require.LessOrEqual(t, console.RowsOf(got.out), console.ScreenLines, got.out)
 	require.Regexp(t, `\n  \d+ rules +held +all that are not listed below\n`, got.out)
 	require.Contains(t, got.out, "check a fix:")
 }

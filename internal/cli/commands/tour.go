@@ -8,6 +8,8 @@ import (
 	"unicode/utf8"
 
 	"raftsim/internal/campaign/assess"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/render"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
@@ -46,7 +48,7 @@ type found struct {
 }
 
 // tour plays a few scenarios, says in plain words what they came to, and shows how to go on.
-func tour(ctx context.Context, s Streams, f *runFlags) error {
+func tour(ctx context.Context, s console.Streams, f *runFlags) error {
 	s.Printf("Simulating Raft clusters, %d seeds per scenario. Clients read and write while faults are injected:\n\n",
 		tourSeeds)
 	var all scenarios.Summary
@@ -70,7 +72,7 @@ func tour(ctx context.Context, s Streams, f *runFlags) error {
 		worst, sum := playStop(ctx, s, file, f.options, &virtual)
 		if ctx.Err() != nil {
 			s.Sayf("interrupted\n")
-			return Exit(ExitInconclusive)
+			return console.Exit(console.ExitInconclusive)
 		}
 		s.Printf("  %s%s  %s\n",
 			at.what, strings.Repeat(" ", widest-utf8.RuneCountInString(at.what)), stopOutcome(s, &sum, worst))
@@ -84,7 +86,7 @@ func tour(ctx context.Context, s Streams, f *runFlags) error {
 		all.Faults = append(all.Faults, sum.Faults...)
 	}
 	lived := phrase.Roughly(virtual)
-	if faults := faultWords(all.Faults, 4); faults != "" {
+	if faults := render.FaultWords(all.Faults, 4); faults != "" {
 		lived += ", " + faults
 	}
 	s.Printf("\nIn %.1fs, %d runs simulated %s.\n", time.Since(begun).Seconds(), all.Runs, lived)
@@ -92,16 +94,16 @@ func tour(ctx context.Context, s Streams, f *runFlags) error {
 	if shown != nil {
 		tellFound(s, shown)
 	}
-	if !s.Subject.Capabilities().Has(capability.Reference) && CodeFor(all.Verdicts) == ExitPass {
+	if !s.Subject.Capabilities().Has(capability.Reference) && console.CodeFor(all.Verdicts) == console.ExitPass {
 		s.Printf("Testing Raft's rules one by one, and interrupting each activity:\n\n")
 		return run(ctx, s, append(cases.RulePaths(), cases.InterruptPaths()...), *f)
 	}
-	if CodeFor(all.Verdicts) == ExitPass {
+	if console.CodeFor(all.Verdicts) == console.ExitPass {
 		if err := tourInterruptions(ctx, s, f.options); err != nil {
 			return err
 		}
 	}
-	s.Printf("%s", s.inProse(`Next steps:
+	s.Printf("%s", s.InProse(`Next steps:
 
   raftsim run --all             run every built-in scenario with all its seeds
   raftsim run interrupt         interrupt every activity at every step
@@ -109,25 +111,25 @@ func tour(ctx context.Context, s Streams, f *runFlags) error {
   raftsim --help
 `))
 	if s.Subject.Capabilities().Has(capability.Reference) && s.Extension.TakeSubject != nil {
-		s.Printf("\nTo test your own Raft:\n\n%s\n", s.inProse(waysIn))
+		s.Printf("\nTo test your own Raft:\n\n%s\n", s.InProse(waysIn))
 	}
-	return End(CodeFor(all.Verdicts))
+	return console.End(console.CodeFor(all.Verdicts))
 }
 
 // tourInterruptions runs a sample of the sweep, and prints a line or its first failure.
-func tourInterruptions(ctx context.Context, s Streams, o scenarios.Options) error {
+func tourInterruptions(ctx context.Context, s console.Streams, o scenarios.Options) error {
 	a, err := assess.Interrupt(ctx, o, nil, 1, interruption.Names()...)
 	if err != nil {
 		return err
 	}
 	if ctx.Err() != nil {
 		s.Sayf("interrupted\n")
-		return Exit(ExitInconclusive)
+		return console.Exit(console.ExitInconclusive)
 	}
 	for _, row := range a.Rows {
 		if row.Example != nil {
 			tellFound(s, &found{Result: *row.Example})
-			return End(CodeFor(a.Verdicts))
+			return console.End(console.CodeFor(a.Verdicts))
 		}
 	}
 	s.Printf("Another %d runs went through %d activities, such as a join, and interrupted some steps. All passed.\n\n",
@@ -136,14 +138,14 @@ func tourInterruptions(ctx context.Context, s Streams, o scenarios.Options) erro
 }
 
 // playStop plays a scenario, and returns the failure that is quickest to look at, nil where there is none.
-func playStop(ctx context.Context, s Streams, file scenarios.File, o scenarios.Options,
+func playStop(ctx context.Context, s console.Streams, file scenarios.File, o scenarios.Options,
 	virtual *time.Duration) (*found, scenarios.Summary) {
 	var worst *found
-	p := newProgress(s, tourSeeds)
+	p := console.NewProgress(s, tourSeeds)
 	defer p.Stop()
 	job := scenarios.Job{File: file, Seeds: script.Seeds{{First: 1, Last: tourSeeds}}}
 	sum := scenarios.Sweep(ctx, []scenarios.Job{job}, scenarios.SweepOptions{Run: o}, func(r scenarios.Result) {
-		p.step(file.Scenario.Name, r.Verdict != scenarios.Pass)
+		p.Step(file.Scenario.Name, r.Verdict != scenarios.Pass)
 		*virtual += r.Virtual
 		if r.Property == "" {
 			return
@@ -157,15 +159,15 @@ func playStop(ctx context.Context, s Streams, file scenarios.File, o scenarios.O
 }
 
 // stopOutcome says in a few words what became of a scenario.
-func stopOutcome(s Streams, sum *scenarios.Summary, worst *found) string {
+func stopOutcome(s console.Streams, sum *scenarios.Summary, worst *found) string {
 	passed := sum.Verdicts[scenarios.Pass]
 	switch {
 	case worst == nil && passed == sum.Runs:
-		return s.paint(green, "all passed")
+		return s.Paint(console.Green, "all passed")
 	case worst != nil && worst.meant:
-		return s.paint(red, inPlainWords(worst.Property))
+		return s.Paint(console.Red, inPlainWords(worst.Property))
 	}
-	return s.paint(red, fmt.Sprintf("%d of %d failed", sum.Runs-passed, sum.Runs))
+	return s.Paint(console.Red, fmt.Sprintf("%d of %d failed", sum.Runs-passed, sum.Runs))
 }
 
 // inPlainWords says what a client or an operator would call the violation of a property.
@@ -177,7 +179,7 @@ func inPlainWords(property string) string {
 }
 
 // tellFound says what was found, and what to type to see it.
-func tellFound(s Streams, f *found) {
+func tellFound(s console.Streams, f *found) {
 	if f.meant {
 		s.Printf("The last scenario expects stale reads, so it counts as a pass. A leader with a lease answers reads\n" +
 			"without contacting its followers, which is safe only while clock drift is bounded. This leader's\n" +

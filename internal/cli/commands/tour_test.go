@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
 )
 
 // The first command shows something within seconds, and ends with what to type to see it.
@@ -33,7 +35,9 @@ func TestTour(t *testing.T) {
 // A failure of the Raft under test is what the tour shows, and not the one that is meant to be.
 func TestTourOfABrokenRaft(t *testing.T) {
 	got := running(t.Context(),
-		func(ctx context.Context, s Streams) error { return tour(ctx, s, &runFlags{options: panicking()}) })
+		func(ctx context.Context, s console.Streams) error {
+			return tour(ctx, s, &runFlags{options: panicking()})
+		})
 	require.Equal(t, 1, got.code)
 	require.Contains(t, got.out, "  20 of 20 failed\n")
 	require.Regexp(t, `(?m)^no-panic: n\d panicked: out of patience .*\nSee what led to it:\n\n  raftsim replay [a-z-]+ --seed \d+\n$`, got.out)

@@ -8,6 +8,9 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/mutant"
 )
 
 // A trace holds all that it takes to play its run again: neither the scenario's file nor the seed is needed any more.
@@ -39,7 +42,7 @@ func TestATraceOfWhatIsNoFile(t *testing.T) {
 	}
 	trace := running(t.Context(), replays(panicking(), "--trace", "fuzz-timeouts:0301640501020a")).out
 	require.NoError(t, os.WriteFile("trace.txt", []byte(trace), 0o666))
-	got := running(t.Context(), func(ctx context.Context, s Streams) error {
+	got := running(t.Context(), func(ctx context.Context, s console.Streams) error {
 		return shrinkRun(ctx, s, "trace.txt", shrinkFlags{options: panicking()})
 	})
 	require.Zero(t, got.code, got.err)
@@ -122,8 +125,8 @@ func TestWhatIsWrongWithATraceIsSaid(t *testing.T) {
 func TestATraceIsPlayedWithItsMutant(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm})
 	sound := raftsim(t, "replay", "calm.yaml", "--seed", "1", "--trace").out
-	defer func() { Mutated = "" }()
-	Mutated = "figure-8" // which does not show in this run
+	defer func() { mutant.Built = "" }()
+	mutant.Built = "figure-8" // which does not show in this run
 	faulty := raftsim(t, "replay", "calm.yaml", "--seed", "1", "--trace").out
 	require.Equal(t, sound, strings.Replace(faulty, "mutant: figure-8\n", "", 1))
 	require.NoError(t, os.WriteFile("sound.txt", []byte(sound), 0o666))

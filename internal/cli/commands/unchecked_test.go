@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/cli/console"
 	"raftsim/internal/model/capability"
 	"raftsim/raft"
 	"raftsim/raft/replica"
@@ -35,7 +36,7 @@ func TestUncheckableExpectationIsInconclusive(t *testing.T) {
 		inFolder(t, map[string]string{"x.yaml": text})
 		for _, name := range []string{"x.yaml", "x.yaml@cluster.nodes=5"} {
 			got := mysim(t, opaque(), "run", name)
-			require.Equal(t, ExitInconclusive, got.code, expectation+got.out+got.err)
+			require.Equal(t, console.ExitInconclusive, got.code, expectation+got.out+got.err)
 			require.Regexp(t, `cannot check `+check+`: .* \(expose that state through an adapter`, got.out)
 		}
 	}
@@ -44,8 +45,9 @@ func TestUncheckableExpectationIsInconclusive(t *testing.T) {
 func TestTraceReplaysWithTheVerdictOfItsScenario(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + "expect: [{always: [log-matching]}]"})
 	for name, code := range map[string]int{
-		"x.yaml": ExitInconclusive, "x.yaml@cluster.nodes=5": ExitInconclusive,
-		"leader-failure": ExitPass, "leader-failure@cluster.heartbeat=40ms": ExitPass, "cases/election": ExitPass,
+		"x.yaml": console.ExitInconclusive, "x.yaml@cluster.nodes=5": console.ExitInconclusive,
+		"leader-failure": console.ExitPass, "leader-failure@cluster.heartbeat=40ms": console.ExitPass,
+		"cases/election": console.ExitPass,
 	} {
 		recorded := mysim(t, opaque(), "replay", name, "--seed", "1", "--trace")
 		require.Equal(t, code, recorded.code, name+recorded.err)
@@ -81,7 +83,7 @@ clients: {count: 2, rate: 5/s, timeout: 1ms}
 expect: [{history: linearizable}]
 `})
 	got := raftsim(t, "run", "x.yaml")
-	require.Equal(t, ExitInconclusive, got.code, got.out)
+	require.Equal(t, console.ExitInconclusive, got.code, got.out)
 	require.Contains(t, got.out, "cannot check linearizability: no operation was answered")
 	writeKnown(t, knownEntry.FindString(got.out))
 	require.Zero(t, raftsim(t, "run", "x.yaml", "--known", "known.yaml").code)
@@ -121,7 +123,7 @@ func TestCostlyRunsStopIfTheFirstCannotRun(t *testing.T) {
 	}
 	costly := &subject.Subject{Name: "costly", Boot: boot, Declared: &capability.Set{Have: capability.Costly}}
 	got := mysim(t, costly, "run", "x.yaml")
-	require.Equal(t, ExitUsage, got.code)
+	require.Equal(t, console.ExitUsage, got.code)
 	require.Contains(t, got.out, ": 1 could not be run\n")
 }
 
@@ -136,7 +138,7 @@ func TestKnownFailureHidesNoUncheckableExpectation(t *testing.T) {
 	const known = "- {check: assertion, code: \"it's #1: a boot\"}\n"
 	writeKnown(t, known)
 	got := mysim(t, under, "run", "x.yaml", "--known", "known.yaml")
-	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
+	require.Equal(t, console.ExitInconclusive, got.code, got.out+got.err)
 	require.Regexp(t, `replay x.yaml --seed \d --failure unchecked/cannot-check\n`, got.out)
 
 	writeKnown(t, knownEntry.FindString(got.out), known)
@@ -144,6 +146,6 @@ func TestKnownFailureHidesNoUncheckableExpectation(t *testing.T) {
 	require.Zero(t, got.code, got.out+got.err)
 
 	got = mysim(t, under, "replay", "x.yaml", "--seed", "1", "--failure", "unchecked/cannot-check")
-	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
+	require.Equal(t, console.ExitInconclusive, got.code, got.out+got.err)
 	require.Contains(t, got.out, "cannot check log-matching")
 }

@@ -9,6 +9,8 @@ import (
 
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
 )
 
 const tooEarly = "name: too-early\nduration: 1s\nseeds: 1..3\nexpect: [{by: 100ms, leader: elected}]\n"
@@ -38,18 +40,19 @@ func TestDirectoriesAreSearchedAtAnyDepth(t *testing.T) {
 		"d/calm.yaml": calm, "d/a/b/early.yml": tooEarly, "d/a/server.yaml": "command: [x]\n", "d/known.yaml": "[]\n",
 	})
 	for _, command := range []string{"run d", "retest d --failed 1/1"} {
-		out := exits(t, ExitViolation, command+" --known d/known.yaml")
+		out := exits(t, console.ExitViolation, command+" --known d/known.yaml")
 		require.Contains(t, out, "replay d/a/b/early.yml")
 		require.Contains(t, out, "skipped d/a/server.yaml")
 	}
 
 	inFolder(t, map[string]string{"calm.yaml": calm, "r/a/empty": ""})
-	require.Equal(t, ExitPass, mysim(t, mine("v2"), "fuzz", "calm.yaml", "--count", "1", "--out", "r/1.jsonl").code)
+	require.Equal(t, console.ExitPass,
+		mysim(t, mine("v2"), "fuzz", "calm.yaml", "--count", "1", "--out", "r/1.jsonl").code)
 	mysim(t, broken(), "fuzz", "--count", "6", "--out", "r/a/2.jsonl")
 	for range 2 { // the second time, the directory holds the summary too
-		require.Contains(t, exits(t, ExitViolation, "merge r --out r/summary.jsonl"), "2 files: 7 runs")
+		require.Contains(t, exits(t, console.ExitViolation, "merge r --out r/summary.jsonl"), "2 files: 7 runs")
 	}
-	require.Equal(t, ExitViolation, mysim(t, broken(), "retest", "r").code)
+	require.Equal(t, console.ExitViolation, mysim(t, broken(), "retest", "r").code)
 }
 
 func TestNoOutputFlagReplacesAFileOfAnotherKind(t *testing.T) {
@@ -58,12 +61,12 @@ func TestNoOutputFlagReplacesAFileOfAnotherKind(t *testing.T) {
 		"history.jsonl": contentOf(t, "testdata/stale-read.jsonl"), "jepsen.jsonl": `{"process":1,"f":"read"}`,
 	}
 	inFolder(t, files)
-	exits(t, ExitPass, "fuzz x.yaml --count 1 --out results.jsonl")
+	exits(t, console.ExitPass, "fuzz x.yaml --count 1 --out results.jsonl")
 	files["results.jsonl"] = contentOf(t, "results.jsonl")
 	files["trace.txt"] = raftsim(t, "replay", "x.yaml", "--seed", "1", "--trace").out
 	files["records.jsonl"] = raftsim(t, "run", "x.yaml", "--json").out
 	inFolder(t, files)
-	for _, cmd := range newRoot(Streams{}).Commands() {
+	for _, cmd := range newRoot(console.Streams{}).Commands() {
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
 			if _, writes := f.Annotations["raftsim_writes_file"]; !writes {
 				return
@@ -78,7 +81,7 @@ func TestNoOutputFlagReplacesAFileOfAnotherKind(t *testing.T) {
 				if f.Name == "core" {
 					value = "n1=" + name
 				}
-				require.Contains(t, exits(t, ExitUsage, cmd.Name()+" x.yaml --"+f.Name+" "+value), name)
+				require.Contains(t, exits(t, console.ExitUsage, cmd.Name()+" x.yaml --"+f.Name+" "+value), name)
 				require.Equal(t, text, contentOf(t, name))
 			}
 		})
@@ -88,35 +91,35 @@ func TestNoOutputFlagReplacesAFileOfAnotherKind(t *testing.T) {
 func TestOutputsAreRecognizedWhateverTheirNames(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": calm, "stale": contentOf(t, "testdata/stale-read.jsonl")})
 	for range 2 {
-		exits(t, ExitPass, "run x.yaml --junit a --reports b")
-		exits(t, ExitPass, "replay x.yaml --seed 1 --report c --history d")
-		exits(t, ExitPass, "sweep x.yaml --report e --plots f")
-		exits(t, ExitViolation, "check stale --picture g")
+		exits(t, console.ExitPass, "run x.yaml --junit a --reports b")
+		exits(t, console.ExitPass, "replay x.yaml --seed 1 --report c --history d")
+		exits(t, console.ExitPass, "sweep x.yaml --report e --plots f")
+		exits(t, console.ExitViolation, "check stale --picture g")
 	}
 }
 
 func TestResultsFilesTolerateEditedLineEnds(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": calm})
-	exits(t, ExitPass, "fuzz x.yaml --count 2 --out f.jsonl")
+	exits(t, console.ExitPass, "fuzz x.yaml --count 2 --out f.jsonl")
 	text := contentOf(t, "f.jsonl")
 	for _, edited := range []string{text + "\n", text[:len(text)-1], "\n" + strings.ReplaceAll(text, "\n", "\r\n \n")} {
 		saveAs(t, "f.jsonl", edited)
-		require.Contains(t, exits(t, ExitPass, "merge f.jsonl"), "1 file: 2 runs")
-		require.Contains(t, exits(t, ExitPass, "fuzz x.yaml --count 3 --resume f.jsonl"), "after 2 runs")
-		require.Contains(t, exits(t, ExitPass, "merge f.jsonl"), "1 file: 3 runs")
+		require.Contains(t, exits(t, console.ExitPass, "merge f.jsonl"), "1 file: 2 runs")
+		require.Contains(t, exits(t, console.ExitPass, "fuzz x.yaml --count 3 --resume f.jsonl"), "after 2 runs")
+		require.Contains(t, exits(t, console.ExitPass, "merge f.jsonl"), "1 file: 3 runs")
 	}
 	saveAs(t, "f.jsonl", text[:len(text)-2])
-	exits(t, ExitUnfinished, "merge f.jsonl")
+	exits(t, console.ExitUnfinished, "merge f.jsonl")
 }
 
 func TestFilesOfAnotherCommandGetOneLine(t *testing.T) {
 	inFolder(t, nil)
 	mysim(t, broken(), "fuzz", "--count", "6", "--out", "results.jsonl")
-	exits(t, ExitViolation, "merge results.jsonl --out summary.jsonl")
+	exits(t, console.ExitViolation, "merge results.jsonl --out summary.jsonl")
 	for _, command := range []string{"retest", "run", "replay", "shrink", "fuzz", "merge"} {
-		require.Regexp(t, `^.* pass the results files .*\n$`, exits(t, ExitUsage, command+" summary.jsonl"))
+		require.Regexp(t, `^.* pass the results files .*\n$`, exits(t, console.ExitUsage, command+" summary.jsonl"))
 	}
-	require.Regexp(t, `^.* pass it to raftsim merge .*\n$`, exits(t, ExitUsage, "run results.jsonl"))
+	require.Regexp(t, `^.* pass it to raftsim merge .*\n$`, exits(t, console.ExitUsage, "run results.jsonl"))
 }
 
 func TestRetestReadsRecordsWithSortedKeys(t *testing.T) {
@@ -126,15 +129,15 @@ func TestRetestReadsRecordsWithSortedKeys(t *testing.T) {
 	sorted, err := json.Marshal(record)
 	require.NoError(t, err)
 	saveAs(t, "sorted.jsonl", string(sorted))
-	require.Contains(t, exits(t, ExitViolation, "retest sorted.jsonl"), "still fails: leader-elected")
+	require.Contains(t, exits(t, console.ExitViolation, "retest sorted.jsonl"), "still fails: leader-elected")
 }
 
 func TestSavedFailureNeedsItsSubject(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": calm})
 	mysim(t, broken(), "fuzz", "x.yaml", "--count", "1", "--out", "r.jsonl")
-	require.Equal(t, ExitViolation, mysim(t, broken(), "replay", "r.jsonl:0").code)
+	require.Equal(t, console.ExitViolation, mysim(t, broken(), "replay", "r.jsonl:0").code)
 	for _, command := range []string{"replay", "run", "shrink", "retest", "sweep", "fuzz"} {
-		require.Regexp(t, `recorded with mine v1.*mysim replay r.jsonl:0`, exits(t, ExitUsage, command+" r.jsonl:0"))
+		require.Regexp(t, `recorded with mine v1.*mysim replay r.jsonl:0`, exits(t, console.ExitUsage, command+" r.jsonl:0"))
 	}
 }
 
@@ -144,12 +147,12 @@ func TestSavedScenarioOfAFailureNeedsItsSubject(t *testing.T) {
 	saved, err := filepath.Glob("failed-*.yaml")
 	require.NoError(t, err)
 	require.NotEmpty(t, saved)
-	require.Equal(t, ExitViolation, mysim(t, broken(), "replay", saved[0]).code)
-	require.Contains(t, exits(t, ExitUsage, "replay "+saved[0]), "recorded with mine v1")
+	require.Equal(t, console.ExitViolation, mysim(t, broken(), "replay", saved[0]).code)
+	require.Contains(t, exits(t, console.ExitUsage, "replay "+saved[0]), "recorded with mine v1")
 }
 
 func TestCheckFindsLinkedHistories(t *testing.T) {
 	inFolder(t, map[string]string{"stale": contentOf(t, "testdata/stale-read.jsonl"), "d/README": ""})
 	require.NoError(t, os.Symlink("../stale", "d/h.jsonl"))
-	exits(t, ExitViolation, "check d")
+	exits(t, console.ExitViolation, "check d")
 }

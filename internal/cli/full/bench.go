@@ -12,7 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/bench"
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/render"
 )
 
 // benchmark is one row of a table of figures.
@@ -43,7 +44,7 @@ func benchmarks() (all []benchmark) {
 }
 
 // selectBenchmarks returns the named benchmarks or, without names, all that can run here.
-func selectBenchmarks(s commands.Streams, names []string) []benchmark {
+func selectBenchmarks(s console.Streams, names []string) []benchmark {
 	return slices.DeleteFunc(benchmarks(), func(b benchmark) bool {
 		if len(names) > 0 || b.missing == nil {
 			return len(names) > 0 && !slices.Contains(names, b.name)
@@ -56,7 +57,7 @@ func selectBenchmarks(s commands.Streams, names []string) []benchmark {
 	})
 }
 
-func benchCommand(s commands.Streams) *cobra.Command {
+func benchCommand(s console.Streams) *cobra.Command {
 	var asJSON bool
 	names := make([]string, 0, 8)
 	about := &strings.Builder{}
@@ -96,7 +97,7 @@ counts too. Unless you name a server, it is skipped if it is not installed. Use 
 	return cmd
 }
 
-func runBench(ctx context.Context, s commands.Streams, names []string, asJSON bool) error {
+func runBench(ctx context.Context, s console.Streams, names []string, asJSON bool) error {
 	loads := selectBenchmarks(s, names)
 	var measured []string
 	var failed error
@@ -127,20 +128,20 @@ func runBench(ctx context.Context, s commands.Streams, names []string, asJSON bo
 	case len(measured) < len(loads):
 		s.Sayf("interrupted after %d of %d workloads\n", len(measured), len(loads))
 		if len(measured) > 0 {
-			return commands.Exit(commands.ExitInconclusive)
+			return console.Exit(console.ExitInconclusive)
 		}
-		return commands.Exit(commands.ExitNothingRan)
+		return console.Exit(console.ExitNothingRan)
 	}
 	return nil
 }
 
 // printFigures prints a table for each run of benchmarks with the same heading.
-func printFigures(s commands.Streams, loads []benchmark, rows []string) error {
+func printFigures(s console.Streams, loads []benchmark, rows []string) error {
 	names := []string{"workload"}
 	for _, load := range loads {
 		names = append(names, load.name)
 	}
-	left := commands.ToTheLeft(names)
+	left := render.ToTheLeft(names)
 	var text strings.Builder
 	for i, load := range loads {
 		if i == 0 || load.heading != loads[i-1].heading {

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 )
 
 func TestBench(t *testing.T) {
@@ -37,6 +38,6 @@ func TestBenchInterrupted(t *testing.T) {
 	interrupt()
 	var out, err bytes.Buffer
 	require.Equal(t, 4, commands.Execute(ctx, []string{"bench", "idle-3", "load-3"},
-		commands.Streams{Extension: extension(), Out: &out, Err: &err}))
+		console.Streams{Extension: extension(), Out: &out, Err: &err}))
 	require.Equal(t, "interrupted after 0 of 2 workloads\n", err.String())
 }

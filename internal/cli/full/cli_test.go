@@ -14,6 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/render"
 )
 
 var update = flag.Bool("update", false, "write the files in testdata that hold what is printed")
@@ -50,16 +52,16 @@ type said struct {
 // raftsim runs a command line, without a terminal.
 func raftsim(t *testing.T, args ...string) said {
 	t.Helper()
-	return running(t.Context(), func(ctx context.Context, s commands.Streams) error {
-		return commands.Exit(commands.Execute(ctx, args, s))
+	return running(t.Context(), func(ctx context.Context, s console.Streams) error {
+		return console.Exit(commands.Execute(ctx, args, s))
 	})
 }
 
 // running runs one command's function, whose options a command line cannot give.
-func running(ctx context.Context, command func(context.Context, commands.Streams) error) said {
+func running(ctx context.Context, command func(context.Context, console.Streams) error) said {
 	var out, err bytes.Buffer
-	s := commands.Streams{In: strings.NewReader(""), Out: &out, Err: &err, Still: true, Extension: extension()}
-	code := commands.CodeOf(command(ctx, s))
+	s := console.Streams{In: strings.NewReader(""), Out: &out, Err: &err, Still: true, Extension: extension()}
+	code := console.CodeOf(command(ctx, s))
 	return said{code, out.String(), err.String()}
 }
 
@@ -87,12 +89,12 @@ expect:
 `
 
 // records reads what --json printed: one object on every line, with the fields that are promised and no others.
-func records(t *testing.T, out string) []commands.Record {
+func records(t *testing.T, out string) []render.Record {
 	t.Helper()
-	var all []commands.Record
+	var all []render.Record
 	for line := range strings.Lines(out) {
 		var r struct {
-			commands.Record
+			render.Record
 			Explanation, Where json.RawMessage // replay adds these
 		}
 		d := json.NewDecoder(strings.NewReader(line))

@@ -6,7 +6,7 @@ import (
 	"context"
 	"path/filepath"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/compose"
 	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/util/activity"
@@ -14,7 +14,7 @@ import (
 )
 
 // project returns the project that the flags select. Its build writes to standard error.
-func (c *composeFlags) project(s commands.Streams) project.Compose {
+func (c *composeFlags) project(s console.Streams) project.Compose {
 	project := project.Compose{Files: c.files, Profiles: c.profiles, SkipServices: c.skip}
 	if c.build {
 		project.Build = s.Err
@@ -23,7 +23,7 @@ func (c *composeFlags) project(s commands.Streams) project.Compose {
 }
 
 // busy shows progress. A build shows its own, so the line then stays empty until a simulation runs.
-func (c *composeFlags) busy(s commands.Streams, text string) (done func()) {
+func (c *composeFlags) busy(s console.Streams, text string) (done func()) {
 	if c.build {
 		return s.Pulse(func() string { return "" }).Stop
 	}
@@ -31,7 +31,7 @@ func (c *composeFlags) busy(s commands.Streams, text string) (done func()) {
 }
 
 // openCompose makes a compose project the subject.
-func openCompose(ctx context.Context, s commands.Streams, c *composeFlags, o startupOptions) (commands.Streams, error) {
+func openCompose(ctx context.Context, s console.Streams, c *composeFlags, o startupOptions) (console.Streams, error) {
 	s.Activity = new(activity.Meter)
 	return openChecked(ctx, s, o, func(ctx context.Context) (*subject.Subject, []string, error) {
 		defer c.busy(s, "checking "+filepath.Base(c.files[0]))()
@@ -49,7 +49,7 @@ func (c *composeFlags) inputs(ctx context.Context) []string {
 }
 
 // printDerived prints the server file that a compose project becomes.
-func printDerived(ctx context.Context, s commands.Streams, c *composeFlags, printLog bool) error {
+func printDerived(ctx context.Context, s console.Streams, c *composeFlags, printLog bool) error {
 	if err := checkNative(s); err != nil {
 		return err
 	}

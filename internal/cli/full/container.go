@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/container"
 	"raftsim/internal/hosts/compose"
 	"raftsim/internal/hosts/native"
@@ -24,8 +25,8 @@ import (
 // This file hands the command lines that run native programs to package container, and serves them inside.
 
 // containerized returns the delegate for a command line. flags are its subject flags, if it is of a command with them.
-func containerized(args []string, flags nodeFlags) func(commands.Streams, commands.Invocation) error {
-	return func(s commands.Streams, inv commands.Invocation) error {
+func containerized(args []string, flags nodeFlags) func(console.Streams, console.Invocation) error {
+	return func(s console.Streams, inv console.Invocation) error {
 		ctx := inv.Command.Context()
 		forced := flags.container
 		if f := inv.Command.Flag(containerFlag); f != nil {
@@ -36,7 +37,7 @@ func containerized(args []string, flags nodeFlags) func(commands.Streams, comman
 		}
 		job := container.Job{
 			Args: args, Caller: container.Caller(s.Caller()), Inputs: inv.Inputs, Outputs: inv.Outputs,
-			In: s.In, Out: s.Out, Err: s.Err, Docker: image.Docker, Browse: commands.Browse, Busy: s.Busy, Source: sourceDir,
+			In: s.In, Out: s.Out, Err: s.Err, Docker: image.Docker, Browse: console.Browse, Busy: s.Busy, Source: sourceDir,
 		}
 		switch found, err := addNativeParts(ctx, s, &job, inv, flags); {
 		case err != nil:
@@ -48,11 +49,11 @@ func containerized(args []string, flags nodeFlags) func(commands.Streams, comman
 		}
 		code, err := container.Run(ctx, job)
 		if err != nil && ctx.Err() != nil {
-			return commands.Exit(commands.ExitInconclusive)
+			return console.Exit(console.ExitInconclusive)
 		} else if err != nil {
 			return err
 		}
-		return commands.Exit(code)
+		return console.Exit(code)
 	}
 }
 
@@ -66,7 +67,7 @@ func sourceDir() (string, error) {
 
 // addNativeParts adds to a job what its native programs need, and reports whether it has any.
 func addNativeParts(
-	ctx context.Context, s commands.Streams, job *container.Job, inv commands.Invocation, flags nodeFlags,
+	ctx context.Context, s console.Streams, job *container.Job, inv console.Invocation, flags nodeFlags,
 ) (bool, error) {
 	switch name := inv.Command.Name(); {
 	case name == "exec":
@@ -138,7 +139,7 @@ func addServer(job *container.Job, name string) {
 }
 
 // addCompose adds a project's files. It also runs the project's build, which needs the host's Docker.
-func addCompose(ctx context.Context, s commands.Streams, job *container.Job, c *composeFlags, sources []string) error {
+func addCompose(ctx context.Context, s console.Streams, job *container.Job, c *composeFlags, sources []string) error {
 	p, err := compose.Read(ctx, compose.Options{Files: c.files, Profiles: c.profiles, Skip: c.skip})
 	if err != nil {
 		return err
@@ -161,21 +162,21 @@ func addCompose(ctx context.Context, s commands.Streams, job *container.Job, c *
 }
 
 // serveHost runs the host's command line if this process is the one in a container.
-func serveHost(ctx context.Context, s commands.Streams) (code int, served bool) {
+func serveHost(ctx context.Context, s console.Streams) (code int, served bool) {
 	if !container.Inside() {
 		return 0, false
 	}
 	session, err := container.Attach()
 	if err != nil {
 		s.Sayf("raftsim: %v\n", err)
-		return commands.ExitUsage, true
+		return console.ExitUsage, true
 	}
-	host := s.OnBehalfOf(commands.Caller(session.Caller), session)
+	host := s.OnBehalfOf(console.Caller(session.Caller), session)
 	host.In, host.Out, host.Err = session.In, session.Out, session.Err
 	code = commands.Execute(image.WithDocker(ctx, session.Docker), session.Args, host)
 	if err := session.Close(); err != nil {
 		host.Sayf("raftsim: %v\n", err)
-		code = commands.ExitUsage
+		code = console.ExitUsage
 	}
 	if err := session.Exit(code); err != nil {
 		s.Sayf("raftsim: %v\n", err)
@@ -184,7 +185,7 @@ func serveHost(ctx context.Context, s commands.Streams) (code int, served bool) 
 }
 
 // inContainer adds the likely cause to an error about a missing program, interpreter or file.
-func inContainer(s commands.Streams, err error) error {
+func inContainer(s console.Streams, err error) error {
 	if s.Remote == nil || !errors.Is(err, native.ErrNoProgram) && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/container"
 )
 
@@ -25,7 +25,7 @@ func TestContainerGetsTheHostsProjectName(t *testing.T) {
 	t.Chdir(link)
 	var job container.Job
 	flags := composeFlags{files: []string{"compose.yaml"}}
-	require.NoError(t, addCompose(t.Context(), commands.Streams{}, &job, &flags, nil))
+	require.NoError(t, addCompose(t.Context(), console.Streams{}, &job, &flags, nil))
 	require.Contains(t, job.Env, "COMPOSE_PROJECT_NAME=kv")
 }
 

@@ -14,7 +14,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/option"
 	"raftsim/internal/model/assertion"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/phrase"
@@ -23,8 +24,8 @@ import (
 // maxExitCode is the highest exit code without a special meaning to shells.
 const maxExitCode = 125
 
-func execCommand(s commands.Streams) *cobra.Command {
-	var seeds commands.SeedFlags
+func execCommand(s console.Streams) *cobra.Command {
+	var seeds option.SeedFlags
 	var forced, strace bool
 	cmd := &cobra.Command{
 		Use:   "exec PROGRAM [ARG…]",
@@ -103,7 +104,7 @@ type played struct {
 	output  transcript
 }
 
-func play(ctx context.Context, s commands.Streams, seeds script.Seeds, args []string, strace bool) error {
+func play(ctx context.Context, s console.Streams, seeds script.Seeds, args []string, strace bool) error {
 	dir, err := os.Getwd()
 	if err != nil {
 		return err
@@ -118,7 +119,7 @@ func play(ctx context.Context, s commands.Streams, seeds script.Seeds, args []st
 		return err
 	}
 	if seeds.Len() == 1 {
-		commands.LeaveSignals()
+		console.LeaveSignals()
 		p := played{seed: seeds[0].First}
 		p.outcome = run(p.seed, s.Out, s.Err)
 		printAssertions(s, &p.outcome.assertions)
@@ -129,7 +130,7 @@ func play(ctx context.Context, s commands.Streams, seeds script.Seeds, args []st
 	if finished < seeds.Len() {
 		s.Sayf("raftsim: interrupted after %d of %d seeds\n", finished, seeds.Len())
 		if len(failed) == 0 {
-			return commands.Exit(commands.ExitInconclusive) // without the output, which would say PASS
+			return console.Exit(console.ExitInconclusive) // without the output, which would say PASS
 		}
 	}
 	if err := shown.output.replay(s.Out, s.Err); err != nil {
@@ -139,7 +140,7 @@ func play(ctx context.Context, s commands.Streams, seeds script.Seeds, args []st
 	return concludeExec(s, args, shown, failed, finished)
 }
 
-func printAssertions(s commands.Streams, all *assertion.Summary) {
+func printAssertions(s console.Streams, all *assertion.Summary) {
 	for _, line := range all.Lines() {
 		s.Sayf("%s\n", line)
 	}
@@ -194,7 +195,7 @@ func playAll(
 }
 
 // concludeExec prints what failed and how to repeat it, and passes on the exit code.
-func concludeExec(s commands.Streams, args []string, shown *played, runs []*played,
+func concludeExec(s console.Streams, args []string, shown *played, runs []*played,
 	seeds uint64) error {
 	if err := shown.outcome.keep(); err != nil {
 		return err
@@ -229,7 +230,7 @@ func concludeExec(s commands.Streams, args []string, shown *played, runs []*play
 		s.SayVerbatimf("  replay: %s\n", execReplay(s, args, shown.seed))
 	}
 	if shown.outcome.limit {
-		return commands.Exit(commands.ExitInconclusive)
+		return console.Exit(console.ExitInconclusive)
 	}
-	return commands.Exit(max(1, min(shown.outcome.code, maxExitCode)))
+	return console.Exit(max(1, min(shown.outcome.code, maxExitCode)))
 }

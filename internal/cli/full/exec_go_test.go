@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/wasi/guest"
 	"raftsim/internal/util/tier"
 )
@@ -28,9 +29,9 @@ func TestExecBehavesLikeGoTest(t *testing.T) {
 	program := guest.BuildTest(t, "testdata/exec")
 	dir := t.TempDir()
 	var out bytes.Buffer
-	s := commands.Streams{In: &bytes.Buffer{}, Out: &out, Err: &out, Still: true, Extension: extension()}
+	s := console.Streams{In: &bytes.Buffer{}, Out: &out, Err: &out, Still: true, Extension: extension()}
 	args := []string{"exec", "--seeds=1..2", program, "-test.v", "-test.artifacts", "-test.outputdir=" + dir}
-	require.Equal(t, commands.ExitPass, commands.Execute(t.Context(), args, s), &out)
+	require.Equal(t, console.ExitPass, commands.Execute(t.Context(), args, s), &out)
 	require.Regexp(t, `RUN   TestLog\n.*to stderr\n--- PASS: TestLog`, out.String())
 	artifacts := regexp.MustCompile(`=== ARTIFACTS TestArtifact (.*)`).FindStringSubmatch(out.String())
 	require.NotNil(t, artifacts, &out)
@@ -41,7 +42,7 @@ func TestExecBehavesLikeGoTest(t *testing.T) {
 	defer cancel()
 	s.In = cancelOnRead(cancel)
 	code := commands.Execute(ctx, []string{"exec", "--seeds=1..100000", program}, s)
-	require.Equal(t, commands.ExitInconclusive, code)
+	require.Equal(t, console.ExitInconclusive, code)
 	require.Contains(t, out.String(), "interrupted after")
 	require.NotContains(t, out.String(), "PASS")
 }

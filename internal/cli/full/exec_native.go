@@ -14,13 +14,13 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/wasi/exec"
 	"raftsim/internal/linux/kernel"
 )
 
-func nativeRunner(ctx context.Context, s commands.Streams, dir string, args []string, strace bool) (runner, error) {
+func nativeRunner(ctx context.Context, s console.Streams, dir string, args []string, strace bool) (runner, error) {
 	if err := checkNative(s); err != nil {
 		return nil, err
 	}
@@ -94,7 +94,7 @@ func redirectOutputs(dir string, args []string) ([]string, testOutputs) {
 }
 
 // stage redirects the outputs to the user's machine, if that is another one.
-func (o testOutputs) stage(machine commands.Remote) (err error) {
+func (o testOutputs) stage(machine console.Remote) (err error) {
 	if machine == nil {
 		return nil
 	}

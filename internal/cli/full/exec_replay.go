@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/util/cmdline"
 )
 
@@ -16,7 +16,7 @@ import (
 // environment, so the command for a test must make the go command build it in the same way.
 
 // execReplay returns the command that repeats the run of a program with a seed.
-func execReplay(s commands.Streams, args []string, seed uint64) string {
+func execReplay(s console.Streams, args []string, seed uint64) string {
 	run := cmdline.Command{Verb: "exec", Subject: s.SubjectFlags, Seeds: cmdline.Seed(seed)}
 	dir, err := os.Getwd() // the go command runs a test in its package's directory
 	if err != nil || !startedByGoTest(args) {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/util/cmdline"
 )
 
@@ -23,7 +23,7 @@ func TestReplayOfTestInGOPATHMode(t *testing.T) {
 	require.NoError(t, err)
 	t.Setenv("GO111MODULE", "off")
 	t.Setenv("GOPATH", "/my path")
-	line := execReplay(commands.Streams{}, []string{self, "-test.paniconexit0", "-test.run=^A$", "-n=1"}, 7)
+	line := execReplay(console.Streams{}, []string{self, "-test.paniconexit0", "-test.run=^A$", "-n=1"}, 7)
 	require.Contains(t, line, "GO111MODULE=off GOPATH='/my path' ")
 	require.Contains(t, line, "go -C "+cmdline.Quote(dir)+" test -exec 'raftsim exec --seed 7' ")
 	require.Contains(t, line, " -run='^A$' . -args '-n=1'")

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/wasi/guest"
 	"raftsim/internal/util/tier"
 )
@@ -43,7 +43,7 @@ func TestExecFindsAFlakyTestAndHasItAgain(t *testing.T) {
 	t.Setenv("GOARCH", "wasm")
 
 	many := raftsim(t, "exec", "--seeds", "0..30", program, "-test.paniconexit0", "-test.timeout=10m0s", "-test.run=.")
-	require.Equal(t, commands.ExitViolation, many.code, many.err)
+	require.Equal(t, console.ExitViolation, many.code, many.err)
 	require.Contains(t, many.out, "--- FAIL: TestLate")
 	require.Contains(t, many.err, "of 31 seeds failed; the output above is from seed ")
 	require.Contains(t, many.err, "TestLate failed with seed ")
@@ -54,11 +54,11 @@ func TestExecFindsAFlakyTestAndHasItAgain(t *testing.T) {
 	seed := regexp.MustCompile(`the output above is from seed (\d+)`).FindStringSubmatch(many.err)[1]
 	for range 2 {
 		one := raftsim(t, "exec", "--seed", seed, program, "-test.paniconexit0", "-test.timeout=10m0s", "-test.run=.")
-		require.Equal(t, commands.ExitViolation, one.code)
+		require.Equal(t, console.ExitViolation, one.code)
 		require.Equal(t, many.out, one.out, "the same run")
 	}
 	calm := raftsim(t, "exec", "--seed", "0", program, "-test.v")
-	require.Equal(t, commands.ExitPass, calm.code, calm.out)
+	require.Equal(t, console.ExitPass, calm.code, calm.out)
 	require.Contains(t, calm.out, "--- PASS: TestFine")
 	require.Contains(t, calm.err, "no failure with 1 seed; raftsim go test also preempts")
 }

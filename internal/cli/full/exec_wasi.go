@@ -4,7 +4,7 @@ import (
 	"io"
 	"path/filepath"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/wasi"
 	"raftsim/internal/hosts/wasi/exec"
 )
@@ -18,7 +18,7 @@ const (
 	wasiAssertions = wasiTemp + "/sdk.jsonl"
 )
 
-func wasiRunner(s commands.Streams, dir string, args []string) (runner, error) {
+func wasiRunner(s console.Streams, dir string, args []string) (runner, error) {
 	program, err := wasi.Open(args[0], execMemory)
 	if err != nil {
 		return nil, err
@@ -26,7 +26,7 @@ func wasiRunner(s commands.Streams, dir string, args []string) (runner, error) {
 	return programRunner(s, program, dir, args), nil
 }
 
-func programRunner(s commands.Streams, program *wasi.Program, dir string, args []string) runner {
+func programRunner(s console.Streams, program *wasi.Program, dir string, args []string) runner {
 	// The first value of a variable counts.
 	env := []string{"ANTITHESIS_OUTPUT_DIR=" + wasiTemp, "ANTITHESIS_SDK_LOCAL_OUTPUT=" + wasiAssertions}
 	env = append(env, guestEnv(nil)...)

@@ -14,11 +14,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/linux/preempt"
 )
 
-func goCommand(s commands.Streams) *cobra.Command {
+func goCommand(s console.Streams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "go COMMAND",
 		Short: "Test or build Go code with seeded goroutine preemption",
@@ -49,7 +49,7 @@ Other flags are passed to go build.`,
 }
 
 // wrapGo makes cmd run the go subcommand of the same name.
-func wrapGo(s commands.Streams, cmd *cobra.Command) *cobra.Command {
+func wrapGo(s console.Streams, cmd *cobra.Command) *cobra.Command {
 	var line goLine
 	line.declare(cmd)
 	cmd.DisableFlagParsing = true
@@ -65,7 +65,7 @@ func wrapGo(s commands.Streams, cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-func runGo(ctx context.Context, s commands.Streams, verb string, line *goLine) error {
+func runGo(ctx context.Context, s console.Streams, verb string, line *goLine) error {
 	if err := checkGo(ctx, line.chdir, nil); err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func runGo(ctx context.Context, s commands.Streams, verb string, line *goLine) e
 	cmd.Stdout, cmd.Stderr = s.Out, s.Err
 	err = cmd.Run()
 	if ctx.Err() != nil {
-		return commands.Exit(commands.ExitInconclusive)
+		return console.Exit(console.ExitInconclusive)
 	}
 	return forwardExit(err)
 }
@@ -131,13 +131,13 @@ func checkGo(ctx context.Context, chdir, environ []string) error {
 // forwardExit passes on the exit code of a child process, which has already printed its error.
 func forwardExit(err error) error {
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() > 0 {
-		return commands.Exit(exit.ExitCode())
+		return console.Exit(exit.ExitCode())
 	}
 	return err
 }
 
 // toolexecCommand is the value of the go command's -toolexec flag.
-func toolexecCommand(s commands.Streams) *cobra.Command {
+func toolexecCommand(s console.Streams) *cobra.Command {
 	return &cobra.Command{
 		Use: "toolexec MAX-STALL TOOL [ARG…]", Hidden: true, DisableFlagParsing: true, Args: cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {

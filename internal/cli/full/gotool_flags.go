@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/option"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
 )
@@ -20,7 +20,7 @@ const defaultMaxStall = 20 * time.Millisecond
 
 // goLine is the command line of raftsim go test or raftsim go build.
 type goLine struct {
-	seedFlags commands.SeedFlags
+	seedFlags option.SeedFlags
 	seeds     script.Seeds
 	maxStall  time.Duration
 	help      bool

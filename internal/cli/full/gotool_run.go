@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/wasi"
 	"raftsim/internal/linux/preempt"
 	"raftsim/internal/model/assertion"
@@ -22,7 +22,7 @@ import (
 )
 
 // testexecCommand is the value of go test's -exec flag.
-func testexecCommand(s commands.Streams) *cobra.Command {
+func testexecCommand(s console.Streams) *cobra.Command {
 	return &cobra.Command{
 		Use: "testexec SEEDS HEAD TAIL BINARY [ARG…]", Hidden: true, DisableFlagParsing: true, Args: cobra.MinimumNArgs(4),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -47,7 +47,7 @@ func testexecCommand(s commands.Streams) *cobra.Command {
 // testBinary runs a package's tests. Each top-level test gets its own process, whose arguments do not depend on the
 // verbosity or on the other tests selected. A seed therefore gives the same run with and without -v and -run.
 type testBinary struct {
-	commands.Streams
+	console.Streams
 	path, dir string
 	wasm      *wasi.Program // nil for a native binary
 	seeds     script.Seeds
@@ -72,7 +72,7 @@ func (b *testBinary) run(ctx context.Context, args []string) error {
 	if len(tests) == 0 {
 		return b.sweep(ctx, testProcess{name: filepath.Base(b.path), args: args})
 	}
-	summary, code := "PASS", commands.Exit(commands.ExitPass)
+	summary, code := "PASS", console.Exit(console.ExitPass)
 	for _, test := range tests {
 		if err := b.sweep(ctx, test); errors.Is(err, errTestFailed) {
 			summary, code = "FAIL", errTestFailed
@@ -92,10 +92,10 @@ func (b *testBinary) run(ctx context.Context, args []string) error {
 	if _, err := fmt.Fprintln(b.Out, summary); err != nil {
 		return err
 	}
-	return commands.End(code)
+	return console.End(code)
 }
 
-const errTestFailed = commands.Exit(commands.ExitViolation)
+const errTestFailed = console.Exit(console.ExitViolation)
 
 func (b *testBinary) runner(ctx context.Context, args []string) (runner, error) {
 	args = append([]string{b.path}, args...)
@@ -146,7 +146,7 @@ func (b *testBinary) sweep(ctx context.Context, test testProcess) error {
 	printAssertions(b.Streams, &assertions)
 	if finished < b.seeds.Len() && len(failed) == 0 {
 		b.Sayf("raftsim: interrupted in %s after %d of %d seeds\n", test.name, finished, b.seeds.Len())
-		return commands.Exit(commands.ExitInconclusive)
+		return console.Exit(console.ExitInconclusive)
 	}
 	var out strings.Builder
 	if err := errors.Join(shown.output.replay(&out, &out), shown.outcome.keep()); err != nil {

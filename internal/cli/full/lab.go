@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/container"
 	"raftsim/internal/hosts/lab"
 	"raftsim/internal/util/activity"
@@ -19,7 +19,7 @@ import (
 const labProgramVariable = "RAFTSIM_LAB_PROGRAM"
 
 // openLab makes the solution in a directory the subject.
-func openLab(ctx context.Context, s commands.Streams, dir string, o startupOptions) (commands.Streams, error) {
+func openLab(ctx context.Context, s console.Streams, dir string, o startupOptions) (console.Streams, error) {
 	solution, program, err := buildLab(ctx, s, dir)
 	if err != nil {
 		return s, err
@@ -32,7 +32,7 @@ func openLab(ctx context.Context, s commands.Streams, dir string, o startupOptio
 }
 
 // buildLab compiles a solution with preemption points.
-func buildLab(ctx context.Context, s commands.Streams, dir string) (_ *lab.Solution, program string, err error) {
+func buildLab(ctx context.Context, s console.Streams, dir string) (_ *lab.Solution, program string, err error) {
 	solution, err := lab.Find(dir)
 	if err != nil {
 		return nil, "", fmt.Errorf("--lab: %w", err)
@@ -67,7 +67,7 @@ func labFiles(dir string) []string {
 }
 
 // addLab builds a solution on the host, and adds the program and its source to a job.
-func addLab(ctx context.Context, s commands.Streams, job *container.Job, dir string) error {
+func addLab(ctx context.Context, s console.Streams, job *container.Job, dir string) error {
 	solution, program, err := buildLab(ctx, s, dir)
 	if err != nil {
 		return err

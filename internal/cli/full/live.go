@@ -14,7 +14,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/live"
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/load"
+	"raftsim/internal/cli/option"
+	"raftsim/internal/cli/render"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/clihelp"
@@ -25,15 +28,15 @@ import (
 
 // liveFlags are those of `raftsim live`.
 type liveFlags struct {
-	seeds   commands.SeedFlags
+	seeds   option.SeedFlags
 	json    bool
 	compose bool
-	slow    commands.Optional[int]
-	raftd   commands.Optional[string]
-	keep    commands.Optional[string]
+	slow    option.Optional[int]
+	raftd   option.Optional[string]
+	keep    option.Optional[string]
 }
 
-func liveCommand(s commands.Streams) *cobra.Command {
+func liveCommand(s console.Streams) *cobra.Command {
 	var f liveFlags
 	cmd := &cobra.Command{
 		Use:   "live FILE",
@@ -63,15 +66,15 @@ names that directory and keeps passing runs too. --compose needs Docker Compose 
 			}
 			return nil
 		},
-		ValidArgsFunction: commands.CompleteOneFile,
+		ValidArgsFunction: load.CompleteOneFile,
 		RunE:              func(cmd *cobra.Command, args []string) error { return playLive(cmd.Context(), s, args[0], f) },
 	}
 	f.seeds.Add(cmd)
 	cmd.Flags().Lookup("seeds").Usage = "run these seeds, such as 1..5 or 3,9 (default: the scenario's first)"
 	cmd.Flags().BoolVar(&f.compose, "compose", false, "run the nodes in containers")
-	commands.AddOptional(cmd, &f.slow, "slow", "n", commands.ReadCount(mostSlow),
+	option.AddOptional(cmd, &f.slow, "slow", "n", option.ReadCount(mostSlow),
 		"multiply all durations by n, for a slow or busy machine")
-	commands.AddInputFile(cmd, &f.raftd, "raftd", "path of the raftd executable")
+	option.AddInputFile(cmd, &f.raftd, "raftd", "path of the raftd executable")
 	f.keep.Kind, f.keep.Read = "dir", func(text string) (string, error) {
 		if text == "" {
 			return "", errors.New("want a directory name")
@@ -86,7 +89,7 @@ names that directory and keeps passing runs too. --compose needs Docker Compose 
 // mostSlow bounds --slow.
 const mostSlow = 1000
 
-func playLive(ctx context.Context, s commands.Streams, path string, f liveFlags) error {
+func playLive(ctx context.Context, s console.Streams, path string, f liveFlags) error {
 	if f.compose && f.raftd.Given {
 		return errors.New("--raftd cannot be combined with --compose: containers use the raftd in their image")
 	}
@@ -95,7 +98,7 @@ func playLive(ctx context.Context, s commands.Streams, path string, f liveFlags)
 			return fmt.Errorf("--raftd %s: no such program", clihelp.Quoted(f.raftd.Value))
 		}
 	}
-	file, err := commands.LoadOne(s, path)
+	file, err := load.One(s, path)
 	if err != nil {
 		return err
 	}
@@ -127,7 +130,7 @@ func playLive(ctx context.Context, s commands.Streams, path string, f liveFlags)
 			return err
 		}
 	}
-	t := commands.NewTable([]scenarios.File{file})
+	t := render.NewTable([]scenarios.File{file})
 	done := 0
 	verdicts := make(map[scenarios.Verdict]uint64)
 	interrupted := false
@@ -149,7 +152,7 @@ func playLive(ctx context.Context, s commands.Streams, path string, f liveFlags)
 		if f.json && s.PrintJSON(newLiveRecord(s, &r, f.again(&r.Result))) != nil {
 			break // nobody hears what more runs have to say
 		}
-		if faults := commands.FaultList(r.Faults); faults != "" {
+		if faults := render.FaultList(r.Faults); faults != "" {
 			s.Sayf("seed %d: faults that took effect: %s\n", seed, faults)
 		}
 		switch {
@@ -167,14 +170,14 @@ func playLive(ctx context.Context, s commands.Streams, path string, f liveFlags)
 	}
 	t.PrintUntold(s)
 	s.Sayf("not checked with real nodes: %s\n", strings.Join(live.Unwatched(), ", "))
-	code := commands.CodeFor(verdicts)
+	code := console.CodeFor(verdicts)
 	if interrupted {
 		s.Sayf("interrupted after %d of %s\n", done, phrase.Count(seeds.Len(), "run"))
-		if code == commands.ExitPass || code == commands.ExitNothingRan {
-			code = commands.ExitInconclusive
+		if code == console.ExitPass || code == console.ExitNothingRan {
+			code = console.ExitInconclusive
 		}
 	}
-	return commands.End(code)
+	return console.End(code)
 }
 
 // folder is where the runs keep what they have.
@@ -202,14 +205,14 @@ func (f *liveFlags) again(r *scenarios.Result) cmdline.Command {
 }
 
 // sayRefused prints why a scenario cannot be played with real nodes.
-func sayRefused(s commands.Streams, file scenarios.File, err error) error {
+func sayRefused(s console.Streams, file scenarios.File, err error) error {
 	s.Sayf("%v\n%s: %s cannot run with real nodes; use raftsim run to simulate it\n", err, s.Called(), file.Path)
-	return commands.Exit(commands.ExitUsage)
+	return console.Exit(console.ExitUsage)
 }
 
 // newLiveRecord is the record of a run with real nodes, which has no fingerprint.
-func newLiveRecord(s commands.Streams, r *live.Result, again cmdline.Command) commands.Record {
-	out := commands.NewRecord(s, &r.Result, again)
+func newLiveRecord(s console.Streams, r *live.Result, again cmdline.Command) render.Record {
+	out := render.NewRecord(s, &r.Result, again)
 	out.Fingerprint = ""
 	return out
 }

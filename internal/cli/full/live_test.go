@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/util/testcache"
 )
 
@@ -84,7 +84,7 @@ func TestLiveFails(t *testing.T) {
 	require.Contains(t, got.out, "gentle        1     1          0             0      0            1s")
 
 	got = raftsim(t, "live", "bad.yaml", "--raftd", raftd, "--slow", "4")
-	require.Contains(t, []int{commands.ExitViolation, commands.ExitInconclusive}, got.code,
+	require.Contains(t, []int{console.ExitViolation, console.ExitInconclusive}, got.code,
 		"inconclusive where the machine is busy: %s", got.err)
 	require.Contains(t, got.out, "counts: ")
 	require.Contains(t, got.out, "  again: raftsim live bad.yaml --seed 5 --slow 4\n")
@@ -111,7 +111,7 @@ func TestSignalEndsLive(t *testing.T) {
 	}, time.Minute, 20*time.Millisecond)
 	require.NoError(t, cmd.Process.Signal(os.Interrupt))
 	_ = cmd.Wait()
-	require.Equal(t, commands.ExitInconclusive, cmd.ProcessState.ExitCode(), err.String())
+	require.Equal(t, console.ExitInconclusive, cmd.ProcessState.ExitCode(), err.String())
 	require.Contains(t, err.String(), "interrupted after 0 of 1 run")
 	// No node has the folder any more.
 	for _, n := range nodes {
@@ -130,7 +130,7 @@ func TestLiveRefuses(t *testing.T) {
 		"bad.yaml":           "bad.yaml:1:1: duration is missing\n",
 	} {
 		got := raftsim(t, "live", file, "--keep", "kept")
-		require.Equal(t, commands.ExitUsage, got.code)
+		require.Equal(t, console.ExitUsage, got.code)
 		require.Empty(t, got.out)
 		require.Contains(t, got.err, says)
 		require.NoDirExists(t, "kept")

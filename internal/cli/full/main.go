@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/scenarios/subject"
 )
 
@@ -17,9 +18,9 @@ import (
 // Without one, Main tests the built-in Raft and offers the additional commands.
 func Main(under ...*subject.Subject) { commands.Main(extension(), under...) }
 
-func extension() commands.Extension {
-	return commands.Extension{
-		Commands: func(s commands.Streams) []*cobra.Command {
+func extension() console.Extension {
+	return console.Extension{
+		Commands: func(s console.Streams) []*cobra.Command {
 			return []*cobra.Command{
 				liveCommand(s), execCommand(s), goCommand(s), serverCommand(s), mutantsCommand(s), benchCommand(s),
 				wireCommand(s),

@@ -13,7 +13,9 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/campaign/userfile"
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/mutant"
+	"raftsim/internal/cli/option"
 	"raftsim/internal/util/phrase"
 )
 
@@ -21,11 +23,11 @@ import (
 type mutantsFlags struct {
 	list  bool
 	json  bool
-	hunts commands.Optional[int]
-	seeds commands.Optional[int]
+	hunts option.Optional[int]
+	seeds option.Optional[int]
 	// worlds is one of worldsWords, drawn how many seeds worlds are drawn from.
 	worlds string
-	drawn  commands.Optional[int]
+	drawn  option.Optional[int]
 	dir    string
 	alone  bool
 	// minimal is the folder that catches are shrunk into, "" for none.
@@ -46,9 +48,9 @@ const (
 // worldsWords say what mutants are hunted with.
 var worldsWords = []string{"all", "shipped", "drawn"}
 
-func mutantsCommand(s commands.Streams) *cobra.Command {
-	f := mutantsFlags{hunts: commands.Optional[int]{Value: usualHunts}, seeds: commands.Optional[int]{Value: usualSeeds},
-		drawn: commands.Optional[int]{Value: usualDrawn}}
+func mutantsCommand(s console.Streams) *cobra.Command {
+	f := mutantsFlags{hunts: option.Optional[int]{Value: usualHunts}, seeds: option.Optional[int]{Value: usualSeeds},
+		drawn: option.Optional[int]{Value: usualDrawn}}
 	cmd := &cobra.Command{
 		Use:   "mutants [NAME…]",
 		Short: "Mutation-test the checks with deliberately broken Raft cores",
@@ -93,11 +95,11 @@ This command needs Go and raftsim's source. Builds are kept in the user's cache 
 	}
 	cmd.Flags().BoolVar(&f.list, "list", false, "list the mutants and their bugs without testing them")
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per mutant instead of the table")
-	commands.AddOptional(cmd, &f.hunts, "hunts", "n", commands.ReadCount(mostHunts),
+	option.AddOptional(cmd, &f.hunts, "hunts", "n", option.ReadCount(mostHunts),
 		"number of trials per mutant (default: 10)")
-	commands.AddOptional(cmd, &f.seeds, "most-seeds", "n", commands.ReadCount(mutation.SeedsPerHunt),
+	option.AddOptional(cmd, &f.seeds, "most-seeds", "n", option.ReadCount(mutation.SeedsPerHunt),
 		"seeds per trial for built-in scenarios (default: 30)")
-	commands.AddOptional(cmd, &f.drawn, "most-drawn", "n", commands.ReadCount(mostDrawn),
+	option.AddOptional(cmd, &f.drawn, "most-drawn", "n", option.ReadCount(mostDrawn),
 		"seeds per trial for generated scenarios (default: 2000)")
 	cmd.Flags().StringVar(&f.worlds, "worlds", worldsWords[0],
 		"scenarios to use: all, shipped (built-in) or drawn (generated)")
@@ -114,8 +116,8 @@ This command needs Go and raftsim's source. Builds are kept in the user's cache 
 
 // fit says what keeps any hunt from beginning.
 func (f *mutantsFlags) fit() error {
-	if commands.Mutated != "" {
-		return fmt.Errorf("this raftsim was built with mutant %s; use an unmutated one", commands.Mutated)
+	if mutant.Built != "" {
+		return fmt.Errorf("this raftsim was built with mutant %s; use an unmutated one", mutant.Built)
 	}
 	if f.json && f.markdown {
 		return errors.New("--json cannot be combined with --markdown")
@@ -126,7 +128,7 @@ func (f *mutantsFlags) fit() error {
 	return nil
 }
 
-func huntMutants(ctx context.Context, s commands.Streams, names []string, f mutantsFlags) error {
+func huntMutants(ctx context.Context, s console.Streams, names []string, f mutantsFlags) error {
 	if err := f.fit(); err != nil {
 		return err
 	}
@@ -202,7 +204,7 @@ func pickMutants(c *mutation.Checkout, names []string, dir string) ([]*mutation.
 }
 
 // saySkipped names the files under --dir that are not read as mutants.
-func (f *mutantsFlags) saySkipped(s commands.Streams) error {
+func (f *mutantsFlags) saySkipped(s console.Streams) error {
 	if f.dir == "" {
 		return nil
 	}
@@ -252,8 +254,8 @@ func named(all []*mutation.Mutant, names []string, dir string) ([]*mutation.Muta
 
 // hunt is `raftsim mutants` under way.
 type hunt struct {
-	*commands.Pulse
-	s           commands.Streams
+	*console.Pulse
+	s           console.Streams
 	f           mutantsFlags
 	total, done int
 	missed      int
@@ -348,13 +350,13 @@ func (p *hunt) conclude(wanted int) error {
 	}
 	switch {
 	case len(survivors) > 0:
-		return commands.Exit(commands.ExitViolation)
+		return console.Exit(console.ExitViolation)
 	case len(p.broken) > 0:
-		return commands.Exit(commands.ExitUsage)
+		return console.Exit(console.ExitUsage)
 	case len(p.scores) == 0:
-		return commands.Exit(commands.ExitNothingRan)
+		return console.Exit(console.ExitNothingRan)
 	case len(p.scores) < wanted:
-		return commands.Exit(commands.ExitInconclusive) // the rest may survive
+		return console.Exit(console.ExitInconclusive) // the rest may survive
 	}
 	return nil
 }

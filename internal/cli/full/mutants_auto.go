@@ -17,16 +17,18 @@ import (
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/campaign/mutation/auto"
 	"raftsim/internal/campaign/userfile"
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/option"
+	"raftsim/internal/cli/render"
 )
 
 // autoFlags are those of `raftsim mutants --auto` alone.
 type autoFlags struct {
 	on        bool
-	sample    commands.Optional[int]
-	shard     commands.Optional[fuzz.Shard]
-	resume    commands.Optional[string]
-	survivors commands.Optional[string]
+	sample    option.Optional[int]
+	shard     option.Optional[fuzz.Shard]
+	resume    option.Optional[string]
+	survivors option.Optional[string]
 }
 
 // What a change is hunted with unless it is said otherwise. There are thousands of them.
@@ -41,11 +43,11 @@ const (
 
 func (a *autoFlags) add(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&a.on, "auto", false, "generate mutants for the given packages (default: the whole core)")
-	commands.AddOptional(cmd, &a.sample, "sample", "n", commands.ReadCount(mostSample),
+	option.AddOptional(cmd, &a.sample, "sample", "n", option.ReadCount(mostSample),
 		"with --auto, test a fixed random sample of n mutants per package")
-	commands.AddOptional(cmd, &a.shard, "shard", "k/n", fuzz.ParseShard, "with --auto, test only this shard, such as 3/50")
-	commands.AddFile(cmd, &a.resume, "resume", "with --auto, continue this results file, or create it")
-	commands.AddFile(cmd, &a.survivors, "survivors", "with --auto, save the survivors in this directory, for --mutant")
+	option.AddOptional(cmd, &a.shard, "shard", "k/n", fuzz.ParseShard, "with --auto, test only this shard, such as 3/50")
+	option.AddFile(cmd, &a.resume, "resume", "with --auto, continue this results file, or create it")
+	option.AddFile(cmd, &a.survivors, "survivors", "with --auto, save the survivors in this directory, for --mutant")
 	a.survivors.Kind = "dir"
 }
 
@@ -68,7 +70,7 @@ func (a *autoFlags) fit(cmd *cobra.Command, on bool) error {
 }
 
 // huntChanges is `raftsim mutants --auto`.
-func huntChanges(ctx context.Context, s commands.Streams, args []string, f mutantsFlags) error {
+func huntChanges(ctx context.Context, s console.Streams, args []string, f mutantsFlags) error {
 	if err := f.fit(); err != nil {
 		return err
 	}
@@ -109,8 +111,8 @@ func huntChanges(ctx context.Context, s commands.Streams, args []string, f mutan
 
 // changes is `raftsim mutants --auto` under way.
 type changes struct {
-	*commands.Pulse
-	s       commands.Streams
+	*console.Pulse
+	s       console.Streams
 	f       *mutantsFlags
 	c       *mutation.Checkout
 	woven   *auto.Woven
@@ -243,31 +245,31 @@ func (h *changes) conclude(all []auto.Result, picked map[string]*auto.Change) er
 	}
 	switch {
 	case len(survivors) > 0:
-		return commands.Exit(commands.ExitViolation)
+		return console.Exit(console.ExitViolation)
 	case h.done < h.total:
-		return commands.Exit(commands.ExitUnfinished)
+		return console.Exit(console.ExitUnfinished)
 	case len(all) == 0:
 		h.s.Sayf("no mutant was selected\n")
-		return commands.Exit(commands.ExitNothingRan)
+		return console.Exit(console.ExitNothingRan)
 	}
 	return nil
 }
 
 // printScores prints the table of files.
-func printScores(s commands.Streams, all []auto.Result, markdown bool) {
+func printScores(s console.Streams, all []auto.Result, markdown bool) {
 	files, sum := auto.Sum(all)
 	sum.File = "all"
-	rows := [][]commands.Cell{commands.PlainCells("file", "changes", "equivalent", "killed", "by tests alone", "survived",
+	rows := [][]render.Cell{render.PlainCells("file", "changes", "equivalent", "killed", "by tests alone", "survived",
 		"never reached", "score")}
 	for _, f := range append(files, sum) {
 		permille := f.Permille()
 		rows = append(rows,
-			commands.PlainCells(f.File, fmt.Sprint(f.Counted()+f.Equivalent), fmt.Sprint(f.Equivalent), fmt.Sprint(f.Killed),
+			render.PlainCells(f.File, fmt.Sprint(f.Counted()+f.Equivalent), fmt.Sprint(f.Equivalent), fmt.Sprint(f.Killed),
 				fmt.Sprint(f.Tested), fmt.Sprint(f.Survived), fmt.Sprint(f.Unreached), fmt.Sprintf("%d.%d%%",
 					permille/10, permille%10)))
 	}
 	if !markdown {
-		commands.PrintCells(s, rows)
+		render.PrintCells(s, rows)
 		return
 	}
 	for i, row := range rows {

@@ -8,10 +8,11 @@ import (
 
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 )
 
 // buildMutant builds raftsim with a mutant applied and returns the executable's path.
-func buildMutant(ctx context.Context, s commands.Streams, mutant string) (string, error) {
+func buildMutant(ctx context.Context, s console.Streams, mutant string) (string, error) {
 	c, err := mutation.Open(".")
 	if err != nil {
 		return "", err
@@ -25,7 +26,7 @@ func buildMutant(ctx context.Context, s commands.Streams, mutant string) (string
 	done()
 	if ctx.Err() != nil {
 		s.Sayf("interrupted before mutant %s was built\n", m.Name)
-		return "", commands.Exit(commands.ExitNothingRan)
+		return "", console.Exit(console.ExitNothingRan)
 	}
 	return path, err
 }

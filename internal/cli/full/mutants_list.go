@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"raftsim/internal/campaign/mutation"
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 )
 
 // listedMutant is a mutant as `raftsim mutants --list --json` prints it. What scores have, too, has the same name there.
@@ -20,7 +20,7 @@ type listedMutant struct {
 }
 
 // listMutants is `raftsim mutants --list`: it builds and hunts nothing.
-func listMutants(cmd *cobra.Command, s commands.Streams, names []string, f mutantsFlags) error {
+func listMutants(cmd *cobra.Command, s console.Streams, names []string, f mutantsFlags) error {
 	var idle error
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
 		if idle == nil && !slices.Contains([]string{"list", "json", "dir"}, flag.Name) {

@@ -14,7 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/mutation"
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/render"
 	"raftsim/internal/util/tier"
 )
 
@@ -99,7 +100,7 @@ func TestMutantsAreListed(t *testing.T) {
 // A mutant that was caught is played again by the line that came with it, and its own lines carry it.
 func TestMutantFlag(t *testing.T) {
 	tier.Require(t, tier.CI)
-	run := func(args ...string) (commands.Record, int) {
+	run := func(args ...string) (render.Record, int) {
 		cmd := process(t, args...)
 		var out strings.Builder
 		cmd.Stdout, cmd.Stderr = &out, os.Stderr
@@ -130,12 +131,12 @@ func TestInterruptedHuntsAreInconclusive(t *testing.T) {
 		wanted int
 		code   int
 	}{
-		{nil, 2, commands.ExitNothingRan},
-		{[]mutation.Score{caught}, 2, commands.ExitInconclusive},
-		{[]mutation.Score{survived}, 2, commands.ExitViolation},
-		{[]mutation.Score{caught, caught}, 2, commands.ExitPass},
+		{nil, 2, console.ExitNothingRan},
+		{[]mutation.Score{caught}, 2, console.ExitInconclusive},
+		{[]mutation.Score{survived}, 2, console.ExitViolation},
+		{[]mutation.Score{caught, caught}, 2, console.ExitPass},
 	} {
-		got := running(t.Context(), func(_ context.Context, s commands.Streams) error {
+		got := running(t.Context(), func(_ context.Context, s console.Streams) error {
 			return (&hunt{s: s, scores: c.scores}).conclude(c.wanted)
 		})
 		require.Equal(t, c.code, got.code)

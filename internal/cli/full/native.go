@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"go.yaml.in/yaml/v4"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/maelstrom"
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/server/project"
@@ -28,7 +28,7 @@ import (
 )
 
 // checkNative fails where native programs cannot run, and prints any restriction of this machine.
-func checkNative(s commands.Streams) error {
+func checkNative(s console.Streams) error {
 	notice, err := native.Probe()
 	if notice != "" {
 		s.Sayf("raftsim: %s\n", notice)
@@ -46,7 +46,7 @@ func serverWords(value string) []string {
 }
 
 // openServer opens the value of --server.
-func openServer(ctx context.Context, s commands.Streams, value string, o startupOptions) (commands.Streams, error) {
+func openServer(ctx context.Context, s console.Streams, value string, o startupOptions) (console.Streams, error) {
 	words := serverWords(value)
 	s.Activity = new(activity.Meter)
 	return openChecked(ctx, s, o, func(ctx context.Context) (*subject.Subject, []string, error) {
@@ -57,9 +57,9 @@ func openServer(ctx context.Context, s commands.Streams, value string, o startup
 
 // openChecked opens a subject that has a start-up check, and prints the check's findings.
 func openChecked(
-	ctx context.Context, s commands.Streams, o startupOptions,
+	ctx context.Context, s console.Streams, o startupOptions,
 	open func(context.Context) (*subject.Subject, []string, error),
-) (commands.Streams, error) {
+) (console.Streams, error) {
 	if err := checkNative(s); err != nil {
 		return s, err
 	}
@@ -80,7 +80,7 @@ func openChecked(
 }
 
 // startupError prints the log of a failed start-up check, or says how to see it.
-func startupError(ctx context.Context, s commands.Streams, err error, printLog bool) error {
+func startupError(ctx context.Context, s console.Streams, err error, printLog bool) error {
 	var failed interface{ Log() string }
 	hasLog := errors.As(err, &failed) && failed.Log() != ""
 	if hasLog && printLog {
@@ -89,7 +89,7 @@ func startupError(ctx context.Context, s commands.Streams, err error, printLog b
 	switch {
 	case err != nil && ctx.Err() != nil:
 		s.Sayf("raftsim: %v\n", err)
-		return commands.Exit(commands.ExitInconclusive)
+		return console.Exit(console.ExitInconclusive)
 	case hasLog && !printLog:
 		return fmt.Errorf("%w\nadd --log to see the nodes' whole log", err)
 	}
@@ -142,7 +142,7 @@ func serverFileWords(path string) []string {
 	return words
 }
 
-func openNativeNode(s commands.Streams, path string, profile maelstrom.Profile) (*subject.Subject, error) {
+func openNativeNode(s console.Streams, path string, profile maelstrom.Profile) (*subject.Subject, error) {
 	if err := checkNative(s); err != nil {
 		return nil, err
 	}
@@ -151,7 +151,7 @@ func openNativeNode(s commands.Streams, path string, profile maelstrom.Profile) 
 	return under, inContainer(s, err)
 }
 
-func serverCommand(s commands.Streams) *cobra.Command {
+func serverCommand(s console.Streams) *cobra.Command {
 	names := append(serverfile.BuiltinNames(), "schema")
 	var project composeFlags
 	var printLog bool

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/maelstrom"
 	"raftsim/scenarios/subject"
 )
@@ -16,40 +16,40 @@ import (
 // Mutant builds leave native programs out, because they are linked often and test only the built-in Raft.
 var errMutantBuild = errors.New("a build with a mutant cannot run native programs")
 
-func openServer(_ context.Context, s commands.Streams, _ string, _ startupOptions) (commands.Streams, error) {
+func openServer(_ context.Context, s console.Streams, _ string, _ startupOptions) (console.Streams, error) {
 	return s, errMutantBuild
 }
 
-func openLab(_ context.Context, s commands.Streams, _ string, _ startupOptions) (commands.Streams, error) {
+func openLab(_ context.Context, s console.Streams, _ string, _ startupOptions) (console.Streams, error) {
 	return s, errMutantBuild
 }
 
-func openCompose(_ context.Context, s commands.Streams, _ *composeFlags, _ startupOptions) (commands.Streams, error) {
+func openCompose(_ context.Context, s console.Streams, _ *composeFlags, _ startupOptions) (console.Streams, error) {
 	return s, errMutantBuild
 }
 
 func (n *nodeFlags) files(context.Context) []string { return []string{n.path} }
 
-func openNativeNode(commands.Streams, string, maelstrom.Profile) (*subject.Subject, error) {
+func openNativeNode(console.Streams, string, maelstrom.Profile) (*subject.Subject, error) {
 	return nil, errMutantBuild
 }
 
-func nativeRunner(context.Context, commands.Streams, string, []string, bool) (runner, error) {
+func nativeRunner(context.Context, console.Streams, string, []string, bool) (runner, error) {
 	return nil, errMutantBuild
 }
 
-func serverCommand(commands.Streams) *cobra.Command {
+func serverCommand(console.Streams) *cobra.Command {
 	return &cobra.Command{Use: "server", Hidden: true}
 }
 
-func wireCommand(commands.Streams) *cobra.Command {
+func wireCommand(console.Streams) *cobra.Command {
 	return &cobra.Command{Use: "wire", Hidden: true}
 }
 
-func containerized([]string, nodeFlags) func(commands.Streams, commands.Invocation) error {
+func containerized([]string, nodeFlags) func(console.Streams, console.Invocation) error {
 	return nil
 }
 
-func serveHost(context.Context, commands.Streams) (code int, served bool) { return 0, false }
+func serveHost(context.Context, console.Streams) (code int, served bool) { return 0, false }
 
 func serverBenchmarks() []benchmark { return nil }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/native/nativetest"
 )
 
@@ -85,7 +85,7 @@ func TestNativeNode(t *testing.T) {
 	args := []string{"replay", "crashing.yaml", "--node", binary, "--seed", "1", "--save-data", "data"}
 	args = append(args, "--strace", "calls")
 	got := raftsim(t, args...)
-	require.Equal(t, commands.ExitViolation, got.code, got.err)
+	require.Equal(t, console.ExitViolation, got.code, got.err)
 	require.Contains(t, got.out, "lineariz")
 	require.NotContains(t, got.out, "0 commits", "the node does not report commits")
 	require.FileExists(t, "data/n1/log")
@@ -98,7 +98,7 @@ func TestNativeNode(t *testing.T) {
 
 	require.NoError(t, os.WriteFile("broken", []byte("#!/usr/bin/env sh\necho no such library >&2; exit 3\n"), 0o700))
 	got = raftsim(t, "run", "crashing.yaml", "--node", "broken", "--seed", "1")
-	require.Equal(t, commands.ExitUsage, got.code)
+	require.Equal(t, console.ExitUsage, got.code)
 	require.Contains(t, got.out+got.err, "exited with code 3: no such library")
 }
 

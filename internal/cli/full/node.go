@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/wasi"
 	"raftsim/internal/hosts/wasi/wasinode"
 	"raftsim/internal/linux/image"
@@ -23,12 +23,12 @@ import (
 
 // takeNode removes --node and its related flags from a command line, and makes the program the subject. It runs before
 // the command is parsed, so commands treat the program like a subject that was compiled in.
-func takeNode(ctx context.Context, s commands.Streams, args []string) (commands.Streams, []string, error) {
+func takeNode(ctx context.Context, s console.Streams, args []string) (console.Streams, []string, error) {
 	var flags nodeFlags
 	if len(args) == 0 || s.HasOwnSubject() {
 		return s, args, nil
 	}
-	if !slices.Contains(commands.SubjectCommands, args[0]) {
+	if !slices.Contains(console.SubjectCommands, args[0]) {
 		s.Delegate = containerized(args, flags)
 		return s, args, nil
 	}
@@ -67,7 +67,7 @@ func takeNode(ctx context.Context, s commands.Streams, args []string) (commands.
 	return s, rest, nil
 }
 
-func openNode(s commands.Streams, path string, profile wasinode.Profile) (*subject.Subject, error) {
+func openNode(s console.Streams, path string, profile wasinode.Profile) (*subject.Subject, error) {
 	if isNative(path) {
 		return openNativeNode(s, path, profile)
 	}

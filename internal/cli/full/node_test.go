@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/wasi/guest"
 )
 
@@ -26,7 +26,7 @@ func TestWhatIsNoProgramForWASI(t *testing.T) {
 		"missing.wasm": "missing.wasm: no such file",
 	} {
 		got := raftsim(t, "run", "--node", file, "leader-failure")
-		require.Equal(t, commands.ExitUsage, got.code)
+		require.Equal(t, console.ExitUsage, got.code)
 		require.Contains(t, got.err, says)
 		require.Contains(t, raftsim(t, "exec", file).err, says)
 	}
@@ -44,7 +44,7 @@ func TestWhatIsNoProgramForWASI(t *testing.T) {
 		{[]string{"exec"}, "exec takes a program"},
 	} {
 		got := raftsim(t, c.args...)
-		require.Equal(t, commands.ExitUsage, got.code)
+		require.Equal(t, console.ExitUsage, got.code)
 		require.Contains(t, got.err, c.says)
 	}
 }
@@ -66,11 +66,11 @@ func TestEveryLineNamesTheNode(t *testing.T) {
 	inFolder(t, map[string]string{"crashing.yaml": crashing})
 	require.NoError(t, os.Link(program, "a node.wasm"))
 	got := raftsim(t, "run", "--node", "a node.wasm", "crashing.yaml", "--seed", "1")
-	require.Equal(t, commands.ExitViolation, got.code, got.err)
+	require.Equal(t, console.ExitViolation, got.code, got.err)
 	require.Contains(t, got.out, "replay: raftsim replay --node 'a node.wasm' crashing.yaml --seed 1\n")
 	require.Contains(t, got.out, "shrink: raftsim shrink --node 'a node.wasm' crashing.yaml --seed 1\n")
 	got = raftsim(t, "replay", "--node=a node.wasm", "crashing.yaml", "--seed", "1")
-	require.Equal(t, commands.ExitViolation, got.code, got.err)
+	require.Equal(t, console.ExitViolation, got.code, got.err)
 	require.Regexp(t, `client \d .* after client \d's write of \S+ was acknowledged; n1 answered.*
 what led to it:
 (.*\n)+ .* n1 answers client \d: .*

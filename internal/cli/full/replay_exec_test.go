@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/native/nativetest"
 )
 
@@ -30,7 +30,7 @@ client: {http: {write: {url: "http://{ip}:7000/{key}?set={value}"}}}`,
 	require.Equal(t, "n1 1\nn3 1\n", got.out)
 	require.Regexp(t, `n3 at \S+ echo oops`, got.err, "a service names its node")
 	require.Contains(t, got.err, "oops\nthe command exited with code 7")
-	require.Equal(t, commands.ExitViolation, got.code)
+	require.Equal(t, console.ExitViolation, got.code)
 
 	for _, c := range []struct{ at, exec, want string }{
 		{"2200ms", "n2: ls", "n2 is down or paused at 2.2s"},
@@ -40,7 +40,7 @@ client: {http: {write: {url: "http://{ip}:7000/{key}?set={value}"}}}`,
 		{"1h", "n1: ls", "choose an earlier --at"},
 	} {
 		got := raftsim(t, replay("--at", c.at, "--exec", c.exec)...)
-		require.Equal(t, commands.ExitUsage, got.code, c.exec)
+		require.Equal(t, console.ExitUsage, got.code, c.exec)
 		require.Contains(t, got.err, c.want)
 	}
 	require.Contains(t, raftsim(t, replay("--exec", "n1: ls")...).err, "--exec needs --at")

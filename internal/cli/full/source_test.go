@@ -14,7 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/explain/where"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/util/tier"
@@ -115,7 +115,7 @@ func TestFromTheExamplesFailureToItsLine(t *testing.T) {
 	replay := func(args ...string) []string { return slices.Concat([]string{"replay"}, run, args) }
 
 	got := raftsim(t, replay("--report", "report.html")...)
-	require.Equal(t, commands.ExitViolation, got.code, got.err)
+	require.Equal(t, console.ExitViolation, got.code, got.err)
 	_, lines, _ := strings.Cut(got.out, "\nwhere: ")
 	place := regexp.MustCompile(`(replication.go:\d+) +` + regexp.QuoteMeta(check)).FindStringSubmatch(lines)
 	require.NotNil(t, place, got.out)
@@ -169,7 +169,7 @@ func TestFromTheExamplesFailureToItsLine(t *testing.T) {
 			"--source --at 1s":                        "cannot be combined",
 		} {
 			got := raftsim(t, replay(strings.Fields(args)...)...)
-			require.Equal(t, commands.ExitUsage, got.code, args)
+			require.Equal(t, console.ExitUsage, got.code, args)
 			require.Contains(t, got.err, want)
 		}
 	})
@@ -179,7 +179,7 @@ func TestSourceFlagsNeedNativePrograms(t *testing.T) {
 	inFolder(t, nil)
 	for _, args := range []string{"replay --source", "replay --core n1=core", "run --cover lines.info"} {
 		got := raftsim(t, append(strings.Fields(args), "leader-failure", "--seed=1")...)
-		require.Equal(t, commands.ExitUsage, got.code, args)
+		require.Equal(t, console.ExitUsage, got.code, args)
 		require.Contains(t, got.err, "--server, --compose", args)
 	}
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 )
 
 // A wrong command line is told in one line that says what to do, on stderr, with exit code 2, and nothing is done.
@@ -141,7 +141,7 @@ func TestHelp(t *testing.T) {
 func TestVersion(t *testing.T) {
 	got := raftsim(t, "--version")
 	require.Zero(t, got.code)
-	require.Equal(t, "raftsim version "+commands.Source()+"\n", got.out) // as a trace says it
+	require.Equal(t, "raftsim version "+console.Source()+"\n", got.out) // as a trace says it
 }
 
 func TestCompletionScripts(t *testing.T) {

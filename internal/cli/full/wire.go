@@ -8,12 +8,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/server/survey"
 	"raftsim/internal/hosts/server/tap"
 )
 
-func wireCommand(s commands.Streams) *cobra.Command {
+func wireCommand(s console.Streams) *cobra.Command {
 	var o tap.CaptureOptions
 	cmd := &cobra.Command{
 		Use:   "wire server",

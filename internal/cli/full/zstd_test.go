@@ -8,7 +8,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/console"
 )
 
 func TestCheckReadsZstd(t *testing.T) {
@@ -21,9 +21,9 @@ func TestCheckReadsZstd(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "history.edn.zst"), whole[:size], 0o666))
 		got := raftsim(t, "check", dir)
 		if size == len(whole) {
-			require.Equal(t, commands.ExitViolation, got.code, got.err)
+			require.Equal(t, console.ExitViolation, got.code, got.err)
 		} else {
-			require.Equal(t, commands.ExitUsage, got.code, "%d bytes", size)
+			require.Equal(t, console.ExitUsage, got.code, "%d bytes", size)
 			require.Contains(t, got.err, "the zstd data is truncated or corrupt")
 		}
 	}

@@ -1,0 +1,85 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"raftsim/internal/util/phrase"
+)
+
+// slowRun is the age from which the progress line shows how long a run has taken.
+const slowRun = 3 * time.Second
+
+// Progress tells on stderr how far a sweep is.
+type Progress struct {
+	*Pulse
+	total, done, bad uint64
+	// what is being played.
+	what string
+	// scope follows the estimate, if more runs may be planned later.
+	scope string
+}
+
+// NewProgress starts a progress line for a number of runs.
+func NewProgress(s Streams, total uint64) *Progress {
+	p := &Progress{total: total}
+	p.Pulse = s.Pulse(p.text)
+	return p
+}
+
+// Step counts a finished run, and prints what there is to say of it.
+func (p *Progress) Step(what string, bad bool) {
+	p.Update(func() {
+		p.what = what
+		p.done++
+		if bad {
+			p.bad++
+		}
+	})
+}
+
+// SetTotal changes the number of runs that are planned.
+func (p *Progress) SetTotal(runs uint64) { p.Update(func() { p.total = runs }) }
+
+// SetScope sets the words that follow the estimate.
+func (p *Progress) SetScope(scope string) { p.Update(func() { p.scope = scope }) }
+
+// Incomplete reports whether a planned run has not been counted.
+func (p *Progress) Incomplete() bool { return p.done < p.total }
+
+// Slow reports whether the command has taken so long that a failure should not wait for the report.
+func (p *Progress) Slow() bool { return time.Since(p.begun) >= PlainEvery }
+
+func (p *Progress) text() string {
+	text := fmt.Sprintf("%d of %s", p.done, phrase.Count(p.total, "run"))
+	if p.bad > 0 {
+		text += fmt.Sprintf(", %d failed", p.bad)
+	}
+	running, age := p.s.Activity.Slowest()
+	if age >= slowRun { // the finished runs say nothing about the time that it needs
+		return fmt.Sprintf("%s: %s for %v", text, running, age.Round(time.Second))
+	}
+	if took := time.Since(p.begun); p.done > 0 {
+		left := time.Duration(float64(took) / float64(p.done) * float64(p.total-min(p.done, p.total)))
+		if left >= 2*time.Second {
+			text += ", about " + phrase.Roughly(left) + " left" + p.scope
+		}
+	}
+	if what := cmp.Or(running, p.what); what != "" {
+		text += ": " + what
+	}
+	return text
+}
+
+// Took says how much was done, and in what time.
+func (p *Progress) Took(interrupted bool) string {
+	done := phrase.Count(p.done, "run")
+	if p.Incomplete() {
+		done = fmt.Sprintf("%d of %s", p.done, phrase.Count(p.total, "run"))
+	}
+	if interrupted {
+		done = "interrupted after " + done
+	}
+	return fmt.Sprintf("%s in %.1fs", done, time.Since(p.begun).Seconds())
+}

@@ -1,0 +1,250 @@
+// Package load resolves a command's arguments to scenarios, and selects the single run of replay and shrink.
+package load
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/script"
+	"raftsim/internal/util/cmdline"
+	"raftsim/scenarios"
+)
+
+// Scenarios reads the named files and directories, or all built-in scenarios, and prints the errors of all of them. A
+// file that is named twice counts once. otherInputs are no scenarios, even if one of the directories holds them.
+func Scenarios(s console.Streams, paths []string, otherInputs ...string) ([]scenarios.File, error) {
+	if len(paths) == 0 {
+		return scenarios.Shipped()
+	}
+	if slices.Contains(paths, "") {
+		return nil, errors.New("empty scenario name")
+	}
+	var files []scenarios.File
+	seen := map[string]bool{}
+	bad := false
+	for _, path := range expandCases(paths) {
+		several, ok := loadNamed(s, path, otherInputs)
+		bad = bad || !ok
+		for _, file := range several {
+			if name := filepath.Clean(file.Path); !seen[name] {
+				seen[name] = true
+				files = append(files, file)
+			}
+		}
+	}
+	if bad {
+		return nil, console.Exit(console.ExitUsage)
+	}
+	for _, file := range files {
+		for _, notice := range file.Scenario.Notices {
+			s.Sayf("%s\n", notice)
+		}
+		if s.Unchecked == nil { // the other commands print these warnings with their results
+			for _, warning := range file.Ignored(s.Subject) {
+				s.Sayf("warning: %s\n", warning)
+			}
+		}
+		if of := file.Scenario.Subject; of != "" {
+			if err := s.CheckSubject(file.Path, of); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return files, nil
+}
+
+// loadNamed reads one file or a directory. It prints any errors, and reports whether there were none.
+func loadNamed(s console.Streams, path string, otherInputs []string) ([]scenarios.File, bool) {
+	file, saved, err := loadSaved(s, path)
+	if !saved {
+		file, err = scenarios.LoadFor(s.Subject, path)
+	}
+	if err == nil {
+		return []scenarios.File{file}, true
+	}
+	info, missing := os.Stat(path)
+	switch {
+	case missing == nil && info.IsDir():
+		return loadFolder(s, path, otherInputs)
+	case errors.Is(missing, fs.ErrNotExist):
+		if _, dangling := os.Lstat(path); dangling == nil {
+			break
+		}
+		if folder := scenarios.ShippedIn(path); len(folder) > 0 {
+			return folder, true
+		}
+	}
+	sayBadScenario(s, cmp.Or(WrongKind(path), err))
+	return nil, false
+}
+
+// WrongKind says what to do with one of raftsim's outputs that a command cannot read. It returns nil for other files.
+func WrongKind(path string) error {
+	kind, remedy := userfile.KindOf(path), ""
+	switch kind {
+	case userfile.Results:
+		remedy = "pass it to raftsim merge or raftsim retest"
+	case userfile.Records:
+		remedy = "pass it to raftsim retest"
+	case userfile.Findings:
+		remedy = "pass the results files of raftsim fuzz that it was merged from"
+	case userfile.History:
+		remedy = "pass it to raftsim check"
+	case userfile.Archive:
+		remedy = "unpack it first"
+	case userfile.JUnit, userfile.HTML, userfile.Coverage, userfile.Core:
+		remedy = "pass the scenario that it was written for"
+	default:
+		return nil
+	}
+	return fmt.Errorf("%s is %s; %s", path, kind, remedy)
+}
+
+// loadFolder reads the scenarios anywhere under a directory.
+func loadFolder(s console.Streams, path string, otherInputs []string) (files []scenarios.File, ok bool) {
+	found, err := userfile.Scenarios(path, slices.Concat(otherInputs, s.SubjectFiles)...)
+	if err != nil {
+		sayBadScenario(s, err)
+		return nil, false
+	}
+	ok = true
+	s.SaySkipped(found)
+	for _, name := range found.Paths {
+		if strings.HasPrefix(name, "-") {
+			name = "." + string(filepath.Separator) + name // or it would be a flag where it is replayed
+		}
+		_, err := os.Stat(name) // before it can be taken for the name of a shipped one
+		var file scenarios.File
+		if err == nil {
+			file, err = scenarios.LoadFor(s.Subject, name)
+		}
+		if err != nil {
+			sayBadScenario(s, err)
+			ok = false
+			continue
+		}
+		files = append(files, file)
+	}
+	if ok && len(files) == 0 {
+		sayBadScenario(s, fmt.Errorf("directory %s has no .yaml or .yml files", path))
+		ok = false
+	}
+	return files, ok
+}
+
+// One is load for one file.
+func One(s console.Streams, path string) (scenarios.File, error) {
+	files, err := Scenarios(s, []string{path})
+	if err != nil {
+		return scenarios.File{}, err
+	}
+	if len(files) > 1 {
+		one := files[0].Path
+		if _, err := os.Stat(one); err != nil { // it is a shipped one
+			one = files[0].Short()
+		}
+		s.Sayf("raftsim: %s is a directory of %d scenarios; name one, such as %s\n", path, len(files), one)
+		return scenarios.File{}, console.Exit(console.ExitUsage)
+	}
+	return files[0], nil
+}
+
+// sayBadScenario prints why a file is no scenario.
+func sayBadScenario(s console.Streams, err error) {
+	var errs script.Errors
+	if errors.As(err, &errs) {
+		s.Sayf("%v\n", errs)
+		return
+	}
+	s.Sayf("raftsim: %v\n", err)
+}
+
+// expandCases replaces the names of the groups of generated scenarios by their members, unless a file has that name.
+func expandCases(paths []string) (expanded []string) {
+	for _, path := range paths {
+		switch name := strings.TrimSuffix(path, "/"); {
+		case name == cases.Group && !userfile.Exists(path):
+			expanded = append(expanded, cases.Paths()...)
+		case name == cases.RuleGroup && !userfile.Exists(path):
+			expanded = append(expanded, cases.RulePaths()...)
+		case name == interruption.Group && !userfile.Exists(path):
+			expanded = append(expanded, cases.InterruptPaths()...)
+		default:
+			expanded = append(expanded, path)
+		}
+	}
+	return expanded
+}
+
+// savedName matches the name of a scenario saved in a results file: the file and the run's index, "night.jsonl:172".
+var savedName = regexp.MustCompile(`^(.+):(\d+)$`)
+
+// loadSaved loads the scenario of a failure from a results file. It reports false if name does not have that form.
+func loadSaved(s console.Streams, name string) (scenarios.File, bool, error) {
+	m := savedName.FindStringSubmatch(name)
+	if m == nil || userfile.IsRegular(name) || !userfile.IsRegular(m[1]) {
+		return scenarios.File{}, false, nil
+	}
+	var saved fuzz.Failure
+	header, err := fuzz.ReadFailures(m[1], func(f *fuzz.Failure) {
+		if strconv.FormatUint(f.Place, 10) == m[2] {
+			saved = *f
+		}
+	})
+	switch {
+	case err != nil:
+	case saved.Verdict == "":
+		err = fmt.Errorf("%s has no failure with index %s; raftsim merge %s lists its failures", m[1], m[2],
+			cmdline.Quote(m[1]))
+	case saved.Scenario == "":
+		fuzz.UpdateSeedOnly(&saved)
+		err = fmt.Errorf("%s was saved by a release that kept only the seed; try %s", name, saved.Replay)
+	}
+	if err != nil {
+		return scenarios.File{}, true, err
+	}
+	if _, err := s.Subject.Plays(header.Subject); err != nil {
+		fuzz.SetScenario(&saved, name)
+		return scenarios.File{}, true, fmt.Errorf("cannot run %s: %w; try %s", name, err, saved.Replay)
+	}
+	file, err := scenarios.Parse(name, []byte(saved.Scenario))
+	return file, true, err
+}
+
+// CompleteFiles offers the shipped scenarios and lets the shell offer files.
+func CompleteFiles(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	files, err := scenarios.Shipped()
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveError
+	}
+	var names []string
+	for _, f := range files {
+		if !slices.Contains(args, f.Short()) {
+			names = append(names, f.Short())
+		}
+	}
+	return names, cobra.ShellCompDirectiveDefault
+}
+
+// CompleteOneFile is completeFiles for commands that take one.
+func CompleteOneFile(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+	if len(args) > 0 {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	return CompleteFiles(cmd, args, word)
+}

@@ -1,0 +1,75 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/util/cmdline"
+	"raftsim/internal/util/phrase"
+	"raftsim/scenarios"
+)
+
+// Describe prints the verdict and size of a run. It does not repeat an expected violation that has been explained.
+func Describe(s console.Streams, file scenarios.File, r *scenarios.Result, isGenerated, explained bool) {
+	s.Printf("%s  seed %d  %s\n", r.Scenario, r.Seed, s.Paint(console.VerdictColor(r.Verdict), string(r.Verdict)))
+	if r.Verdict != scenarios.Pass && r.Verdict != scenarios.Stopped {
+		line := r.Line()
+		if rest, ok := strings.CutPrefix(line, r.Property+": "); ok && r.Property != "" {
+			line = s.Paint(console.VerdictColor(r.Verdict), r.Property) + ": " + rest
+		}
+		s.Printf("%s\n", line)
+		if r.Stack != "" {
+			s.Printf("%s\n", phrase.Indented(r.Stack))
+		}
+		describeOthers(s, r)
+	} else if r.Property != "" && !explained {
+		s.Printf("as expected, %s\n", r.Line())
+	}
+	counts := phrase.Count(r.Events, "event")
+	if !r.CommitsUnknown {
+		counts += ", " + phrase.Count(r.Commits, "commit")
+	}
+	if !r.ElectionsUnknown {
+		counts += fmt.Sprintf(", %s, term %d", phrase.Count(r.Elections, "election"), r.Term)
+	}
+	s.Printf("  %v of virtual time, %s\n", r.Virtual, counts)
+	s.Printf("  %s, %d with unknown outcome, fingerprint %016x\n", phrase.Count(r.Ops, "operation"), r.OpsUnknown,
+		r.Fingerprint)
+	printLegend(s, "  ", len(r.Services))
+	early := 0
+	var generated []string
+	for i, line := range r.NotExercised {
+		switch {
+		case r.Verdict != scenarios.Pass && strings.HasSuffix(line, scenarios.NotComeTo):
+			early++
+		case isGenerated && i < len(r.Omissions) && r.Omissions[i].Line > 0:
+			generated = append(generated, r.Omissions[i].Topic)
+		default:
+			s.Printf("  not exercised: %s\n", line)
+		}
+	}
+	if n := uint64(len(generated)); n > 0 {
+		slices.Sort(generated)
+		actions := strings.Join(slices.Compact(generated), ", ")
+		s.Printf("  not exercised: %s (%s)\n", phrase.Count(n, "generated action"), actions)
+	}
+	printUnconfirmed(s, file, r)
+	var skipped triage.SkippedChecks
+	skipped.Add(r)
+	printUnchecked(s, &skipped)
+	printAssertions(s, &r.Assertions)
+	if early > 0 {
+		s.Printf("  the run ended with %s of the timeline still to come\n", phrase.Entries(early))
+	}
+}
+
+// describeOthers lists the failures that a replay does not explain.
+func describeOthers(s console.Streams, r *scenarios.Result) {
+	for _, other := range r.Split()[1:] {
+		s.Printf("  also: %s\n", other.Line())
+		s.Printf("    --failure %s explains it\n", cmdline.Quote(other.ID))
+	}
+}

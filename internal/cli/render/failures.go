@@ -1,0 +1,283 @@
+package render
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/mutant"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/library"
+	"raftsim/internal/model/signature"
+	"raftsim/internal/util/cmdline"
+	"raftsim/internal/util/phrase"
+	"raftsim/scenarios"
+)
+
+// Failures groups the failed runs of run, fuzz and merge by cause, and separates known failures from new ones.
+type Failures struct {
+	fuzz.Report
+	Accepted *triage.Known
+	// listSeeds adds a few more failing seeds to each group's example.
+	listSeeds bool
+	// brief leaves out what the table of rules and the next steps repeat, and the entries for a file of known failures.
+	brief bool
+	// notes are printed below a group's example.
+	notes map[*fuzz.Group][]string
+	// replaced holds the known failure that a group's example hides, if there is one.
+	replaced map[*fuzz.Group]*triage.Replacement
+}
+
+// NewFailures loads the known failures at path, which may be empty.
+func NewFailures(path string) (*Failures, error) {
+	known, err := triage.LoadKnown(path)
+	if err != nil {
+		return nil, err
+	}
+	all := &Failures{Accepted: known, notes: map[*fuzz.Group][]string{}}
+	all.replaced = map[*fuzz.Group]*triage.Replacement{}
+	all.Known = func(f *fuzz.Failure) int {
+		if e := known.Match(fuzz.SymptomOf(f)); e != nil {
+			return slices.Index(known.Entries, e) + 1
+		}
+		return 0
+	}
+	return all, nil
+}
+
+// newFailure describes a failed run, with commands that also work on other machines.
+func newFailure(s console.Streams, p *fuzz.Played, m *mutant.Flag) *fuzz.Failure {
+	p.Subject = s.Subject
+	f := fuzz.NewFailure(p, s.ForOthers(m.Replay(&p.Result)), s.ForOthers(m.Shrink(&p.Result)))
+	all := triage.Failures(&p.Result)
+	for i := range f.Others {
+		other := &all[i+1]
+		f.Others[i].Replay, f.Others[i].Shrink = s.ForOthers(m.Replay(other)), s.ForOthers(m.Shrink(other))
+	}
+	return f
+}
+
+// add records a failed run. It reports whether all its failures are known, and returns the others that start a group.
+func (all *Failures) add(f *fuzz.Failure) (known bool, first []fuzz.Failure) {
+	unknown := slices.DeleteFunc(f.Split(), func(one fuzz.Failure) bool { return all.Known(&one) != 0 })
+	known = len(unknown) == 0
+	first = slices.DeleteFunc(unknown, func(one fuzz.Failure) bool { return all.GroupOf(&one) != nil })
+	all.Add(f)
+	return known, first
+}
+
+// announce prints failures at once, for commands whose final report may be hours away.
+func announce(s console.Streams, failures []fuzz.Failure) {
+	for i := range failures {
+		s.SayVerbatimf("%s\n  replay: %s\n", failures[i].Line, s.Stored(failures[i].Replay))
+	}
+}
+
+// verdicts counts the runs of the report's totals by verdict.
+func (all *Failures) verdicts() map[scenarios.Verdict]uint64 {
+	n := map[scenarios.Verdict]uint64{}
+	for outcome, runs := range all.Outcomes() {
+		n[scenarios.Verdict(outcome)] = runs
+	}
+	return n
+}
+
+// Print prints one example of each new group, the entries that would accept them, and the known failures.
+func (all *Failures) Print(s console.Streams) {
+	var entries []string
+	inLibrary := false
+	bugs := all.Bugs()
+	for i, bug := range bugs {
+		if i > 0 && s.Brevity >= console.MergeBugs {
+			printOtherBugs(s, bugs[i:])
+			break
+		}
+		if bug.Groups[0].Failures[0].Fields.LibraryBug != "" && !inLibrary {
+			inLibrary = true
+			s.Printf("In the Raft library, not in your code (%s):\n", all.libraryHint())
+		}
+		if all.printBug(s, &bug); inLibrary {
+			continue
+		}
+		for _, g := range bug.Groups {
+			for _, entry := range all.entriesFor(g) {
+				if entry != "" && !slices.Contains(entries, entry) {
+					entries = append(entries, entry)
+				}
+			}
+		}
+	}
+	if len(entries) > 0 && all.brief && (!all.hasFile() || s.Brevity >= console.MergeBugs) {
+		s.Printf("To accept a failure with --known, run its scenario by name, which prints the entry.\n\n")
+	} else if len(entries) > 0 {
+		file := "a file and pass that to --known"
+		if all.hasFile() {
+			file = all.Accepted.Path
+		}
+		s.Printf("# To accept a failure as known, add its entry to %s:\n%s\n", file, strings.Join(entries, ""))
+	}
+	if all.Accepted != nil && s.Brevity >= console.MergeBugs {
+		all.nameKnown(s)
+	} else if all.Accepted != nil {
+		all.printKnown(s)
+	}
+}
+
+// hasFile reports whether the known failures come from a file, to which the user can add entries.
+func (all *Failures) hasFile() bool {
+	return all.Accepted != nil &&
+		!slices.ContainsFunc(all.Accepted.Entries, func(e *triage.Entry) bool { return e.Line == 0 })
+}
+
+// libraryHint says how to accept the known bugs of a library.
+func (all *Failures) libraryHint() string {
+	if all.hasFile() {
+		return `the entry "- library: all" in ` + all.Accepted.Path + " accepts these"
+	}
+	return "--known library accepts these"
+}
+
+// printLibraryBugs prints the groups that an entry for library bugs has accepted.
+func (all *Failures) printLibraryBugs(s console.Streams, entry int) {
+	for _, g := range all.Groups {
+		if bug := library.Describe(&g.Failures[0].Fields); g.Known == entry && bug != nil {
+			s.Printf("%s; %s: %s\n  replay: %s\n", bug[0], g.Title(), phrase.Count(g.Count, "run"),
+				s.Stored(g.Failures[0].Replay))
+		}
+	}
+}
+
+func (all *Failures) printGroup(s console.Streams, g *fuzz.Group) {
+	example := &g.Failures[0]
+	s.Printf("%s: %s\n", s.Paint(console.VerdictColor(scenarios.Verdict(g.Verdict)), g.Title()),
+		phrase.Count(g.Count, "run"))
+	s.Printf("  %s\n", strings.TrimPrefix(example.Line, g.Property+": "))
+	if example.Stack != "" && s.Brevity < console.MergeFailures {
+		s.Printf("%s\n", phrase.Indented(phrase.Indented(signature.ShortStack(example.Stack))))
+	}
+	cluster := s.Subject.Capabilities().Cluster
+	if legend := cluster.Legend(example.Fields.Named()); legend != "" && !all.brief {
+		s.Printf("  %s\n", legend)
+	}
+	notes := library.Describe(&example.Fields)
+	if rule, _ := all.Explain(g); notes == nil && s.Brevity < console.MergeFailures {
+		notes = append(library.Resemblance(&example.Fields), s.Subject.Capabilities().Library.AdviceFor(rule)...)
+	}
+	for _, note := range notes {
+		s.Printf("  %s\n", note)
+	}
+	s.Printf("  replay: %s\n", s.Stored(example.Replay))
+	if example.Shrink != "" && g.Verdict == string(scenarios.Violation) && !all.brief {
+		s.Printf("  shrink: %s\n", s.Stored(example.Shrink))
+	}
+	if g.Property == scenarios.ExpectedViolation {
+		s.Printf("  the expected violation no longer shows with this seed; other seeds may show it\n")
+		s.Printf("  search: %s\n", cmdline.SearchCommand(s.Stored(example.Replay)))
+	}
+	if all.listSeeds && g.Count > 1 {
+		s.Printf("  other seeds: %s\n", otherSeeds(g))
+	}
+	if why := all.Accepted.NearMiss(fuzz.SymptomOf(example)); why != "" {
+		s.Printf("  not known: %s\n", why)
+	}
+	for _, note := range all.notes[g] {
+		s.Printf("  %s\n", note)
+	}
+}
+
+// otherSeeds lists a group's runs after its example. A run of another scenario has that scenario's path, because
+// trials and variants of a file share their name.
+func otherSeeds(g *fuzz.Group) string {
+	var own, others []string
+	for _, f := range g.Failures[1:] {
+		seed, path := strconv.FormatUint(f.Seed, 10), cmdline.ScenarioOf(f.Replay)
+		if path == cmdline.ScenarioOf(g.Failures[0].Replay) {
+			own = append(own, seed)
+		} else {
+			others = append(others, seed+" ("+path+")")
+		}
+	}
+	text := strings.Join(append(own, others...), ", ")
+	if more := g.Count - uint64(len(g.Failures)); more > 0 {
+		text += fmt.Sprintf(" and %d more; --json lists all", more)
+	}
+	return text
+}
+
+// printKnown prints how often each entry matched, so that both a surge and a fixed bug are visible.
+func (all *Failures) printKnown(s console.Streams) {
+	var unseen []string
+	for i, e := range all.Accepted.Entries {
+		if e.Library != "" {
+			all.printLibraryBugs(s, i+1)
+			continue
+		}
+		var count uint64
+		var replay string
+		for _, g := range all.Groups {
+			if g.Known == i+1 {
+				count += g.Count
+				replay = g.Failures[0].Replay
+			}
+		}
+		if count == 0 {
+			unseen = append(unseen, strconv.Itoa(e.Line))
+			continue
+		}
+		s.Printf("known (%s:%d), %s: %s: %s\n  replay: %s\n", all.Accepted.Path, e.Line, phrase.Count(count, "run"),
+			e.Check, e.Title(), s.Stored(replay))
+	}
+	if len(unseen) > 0 {
+		s.Printf("known but not seen: %s:%s\n", all.Accepted.Path, strings.Join(unseen, ", "))
+	}
+}
+
+// Outputs selects what run and fuzz print and write.
+type Outputs struct {
+	JSON, Coverage, Details bool
+	// JUnit is the path of the JUnit report, or "".
+	JUnit   string
+	Reports *ReportsFlag
+	// Mutant completes the printed commands.
+	Mutant *mutant.Flag
+}
+
+// writePages writes the HTML reports of a run's failures if --reports asks for them. Each cause has its own quota.
+// Failures that skip lists get no report.
+func (f *Outputs) writePages(ctx context.Context, s console.Streams, file scenarios.File, r *scenarios.Result,
+	o scenarios.Options, skip *triage.Known) error {
+	if !f.Reports.folder.Given || r.Property == verdict.Determinism {
+		return nil
+	}
+	for _, one := range triage.Failures(r) {
+		if symptom := triage.SymptomOf(&one); skip.Match(symptom) == nil {
+			if err := f.Reports.write(ctx, s, file, &one, fmt.Sprint(symptom.Cause()), o, f.Mutant); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// Conclude prints the totals of a campaign and returns its exit code.
+func (all *Failures) Conclude(s console.Streams, runs string, unfinished bool) console.Exit {
+	printAssertions(s, &all.Assertions)
+	verdicts := all.verdicts()
+	printOutcome(s, runs, time.Duration(all.VirtualS*float64(time.Second)), verdicts, unfinished)
+	return campaignCode(verdicts, unfinished)
+}
+
+// campaignCode tells a scheduler to resume an unfinished campaign, unless it has already failed.
+func campaignCode(verdicts map[scenarios.Verdict]uint64, unfinished bool) console.Exit {
+	code := console.CodeFor(verdicts)
+	if unfinished && code != console.ExitViolation && code != console.ExitUsage {
+		return console.ExitUnfinished
+	}
+	return code
+}

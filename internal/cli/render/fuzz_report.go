@@ -1,0 +1,182 @@
+package render
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/util/phrase"
+)
+
+// Fuzzer prints the progress and the report of `raftsim fuzz`. It implements [fuzz.Observer].
+type Fuzzer struct {
+	pulse    *console.Pulse
+	s        console.Streams
+	f        Outputs
+	campaign *fuzz.Campaign
+	failed   *Failures
+	// running bounds the runs that repeat a failure for a report.
+	running context.Context
+	begun   time.Time
+	// before counts the runs of the resumed file.
+	before uint64
+	// The progress line reads these fields; change them through Update.
+	progress    fuzz.Progress
+	newFailures uint64
+}
+
+// ObserveFuzz becomes the observer of a campaign. It loads the failures of the file that is resumed, if there is one,
+// and starts the progress line.
+func ObserveFuzz(
+	running context.Context, s console.Streams, campaign *fuzz.Campaign, failed *Failures, path string, f Outputs,
+) (*Fuzzer, error) {
+	c := &Fuzzer{s: s, f: f, campaign: campaign, failed: failed, running: running, before: campaign.Log.Totals().Runs}
+	campaign.Observer, campaign.Report, campaign.Known = c, &failed.Report, failed.Accepted
+	c.progress.Runs = c.before
+	c.failed.Subject = SubjectName(s.Subject)
+	if c.progress.Runs > 0 {
+		header, err := fuzz.ReadFailures(path, func(f *fuzz.Failure) {
+			if known, _ := c.failed.add(f); !known {
+				c.newFailures++
+			}
+		})
+		if err != nil {
+			return nil, err
+		}
+		s.Sayf("resuming %s after %s\n", path, phrase.Count(c.progress.Runs, "run"))
+		if header.Source != console.Source() {
+			s.Sayf("%s was started by another build, %s; its runs still count but are not repeated\n", path, header.Source)
+		}
+	}
+	c.begun = c.campaign.Now()
+	c.pulse = s.Pulse(c.text)
+	return c, nil
+}
+
+// Stop ends the progress line. It may be called again.
+func (c *Fuzzer) Stop() { c.pulse.Stop() }
+
+func (c *Fuzzer) Advanced(p fuzz.Progress) { c.pulse.Update(func() { c.progress = p }) }
+
+func (c *Fuzzer) Describe(p *fuzz.Played) *fuzz.Failure { return newFailure(c.s, p, c.f.Mutant) }
+
+// Failed adds a failure to its group, and writes the outputs that are wanted for each failure.
+func (c *Fuzzer) Failed(p *fuzz.Played, failure *fuzz.Failure, last bool) (err error) {
+	f, r := c.f, &p.Result
+	known, first := c.failed.add(failure)
+	if f.JSON {
+		c.pulse.Aside(func() { err = c.s.PrintJSON(RecordOf(c.s, r, f.Mutant, c.failed.Accepted)) })
+	}
+	if err != nil || known {
+		return err
+	}
+	c.pulse.Aside(func() {
+		c.newFailures++
+		if !f.JSON && !last && c.campaign.Now().Sub(c.begun) >= console.PlainEvery {
+			announce(c.s, first)
+		}
+		err = f.writePages(c.running, c.s, p.File, r, c.campaign.Options.Run, c.failed.Accepted)
+	})
+	return err
+}
+
+// reached describes the number of abstract states, if they are counted.
+func (c *Fuzzer) reached() string {
+	switch {
+	case c.progress.States == 0:
+		return ""
+	case c.progress.Full:
+		return fmt.Sprintf(", at least %d abstract states", c.progress.States)
+	}
+	return fmt.Sprintf(", %d abstract states", c.progress.States)
+}
+
+// text returns the progress line.
+func (c *Fuzzer) text() string {
+	rate := float64(c.progress.Runs-c.before) / max(c.campaign.Now().Sub(c.begun).Seconds(), 1e-9)
+	return fmt.Sprintf("fuzz %s: %s, %s%s%s", c.campaign.Options.Strategy,
+		phrase.Count(c.progress.Runs, "run"), phrase.Count(c.newFailures, "failure"), c.reached(), rateClause(rate))
+}
+
+// rateClause formats runs per second in a unit in which they do not round to zero. It is empty before the first run.
+func rateClause(rate float64) string {
+	switch {
+	case rate == 0:
+		return ""
+	case rate >= 10:
+		return fmt.Sprintf(", %.0f runs/s", rate)
+	case rate >= 1:
+		return fmt.Sprintf(", %.1f runs/s", rate)
+	case rate*60 >= 1:
+		return fmt.Sprintf(", %.1f runs/min", rate*60)
+	}
+	return fmt.Sprintf(", %.1f runs/h", rate*3600)
+}
+
+// Report prints the report, and returns the command's outcome.
+func (c *Fuzzer) Report(o *fuzz.Outcome) error {
+	c.Stop()
+	interrupted, unwritten := o.Interrupted, o.Err
+	runs := fmt.Sprintf("%s in %.1fs%s", phrase.Count(c.progress.Runs, "run"), c.campaign.Now().Sub(c.begun).Seconds(),
+		c.reached())
+	if interrupted {
+		runs = "interrupted after " + runs
+	}
+	c.failed.Revisit(c.running, c.s, c.campaign.Options.Run)
+	if c.f.JUnit != "" {
+		name, notes := "fuzz "+c.campaign.Options.Strategy, slices.Concat(o.NotExercised, limitsOf(&o.Unchecked))
+		err := WriteJUnit(c.f.JUnit, c.s, name, &c.failed.Report, interrupted, o.Unchecked.Warnings(), notes)
+		unwritten = errors.Join(unwritten, err)
+	}
+	out := c.s.ForReport(c.f.JSON)
+	if !c.f.JSON {
+		c.failed.Print(out)
+	}
+	printUnchecked(out, &o.Unchecked)
+	for _, line := range o.NotExercised {
+		out.Printf("%s\n", line)
+	}
+	if !interrupted && len(o.Abandoned) > 0 {
+		first := &o.Abandoned[0]
+		example := fmt.Sprintf("seed %d", first.Result.Seed)
+		if first.Scenario == nil { // or else no command generates its scenario
+			example = c.s.ForUser(c.f.Mutant.Replay(&first.Result))
+		}
+		out.Printf("abandoned %s still in progress after --time, such as: %s\n",
+			phrase.Count(len(o.Abandoned), "run"), example)
+	}
+	if o.Unsaved > 0 && fuzz.IsSaved(c.campaign.Log) {
+		out.Printf("the results file lacks %s that finished behind an abandoned run; --resume adds them\n",
+			phrase.Count(o.Unsaved, "failure"))
+	}
+	code := c.failed.Conclude(out, runs, interrupted)
+	if c.progress.Runs > c.before {
+		out.Printf("%s\n", whatWentWrong(o.Faults))
+		c.printSnapshots(out, o.WithSnapshots)
+	}
+	if c.f.Coverage || c.campaign.Options.Strategy == fuzz.Swarm && c.progress.Runs-c.before >= runsToMiss {
+		meetings(o.Meetings).print(out, c.f.Coverage)
+	}
+	if unwritten != nil {
+		return fmt.Errorf("cannot write results: %w", unwritten)
+	}
+	return console.End(code)
+}
+
+// printSnapshots reports a campaign in which a server sent no snapshot. --coverage counts the runs that sent one.
+func (c *Fuzzer) printSnapshots(s console.Streams, withSnapshots uint64) {
+	runs := phrase.Count(c.progress.Runs-c.before, "run")
+	switch {
+	case !s.Subject.Capabilities().Has(capability.Operated | capability.WireElections):
+	case withSnapshots == 0:
+		s.Sayf("no snapshot was sent in %s, so snapshots are untested; if the server takes them, "+
+			"fuzz for longer or lower its threshold\n", runs)
+	case c.f.Coverage:
+		s.Sayf("a snapshot was sent in %d of %s\n", withSnapshots, runs)
+	}
+}

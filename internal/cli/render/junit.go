@@ -1,0 +1,234 @@
+package render
+
+import (
+	"encoding/xml"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/mutant"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/util/phrase"
+	"raftsim/scenarios"
+)
+
+// junitReport is a summary in the format that CI systems take from JUnit: a test case for each scenario, or for each kind of failure.
+type junitReport struct {
+	XMLName xml.Name     `xml:"testsuites"`
+	Suites  []junitSuite `xml:"testsuite"`
+}
+
+type junitSuite struct {
+	Name     string      `xml:"name,attr"`
+	Tests    int         `xml:"tests,attr"`
+	Failures int         `xml:"failures,attr"`
+	Errors   int         `xml:"errors,attr"`
+	Skipped  int         `xml:"skipped,attr"`
+	Time     string      `xml:"time,attr"`
+	Cases    []junitCase `xml:"testcase"`
+	// Output lists the checks that were skipped or weakened.
+	Output string `xml:"system-out,omitempty"`
+	// Warnings names the settings without effect, one per line.
+	Warnings string `xml:"system-err,omitempty"`
+}
+
+type junitCase struct {
+	Class   string      `xml:"classname,attr"`
+	Name    string      `xml:"name,attr"`
+	Time    string      `xml:"time,attr"`
+	Failure *junitFault `xml:"failure"`
+	Error   *junitFault `xml:"error"`
+	// Skipped is for what was not settled: it neither passed nor failed.
+	Skipped *junitFault `xml:"skipped"`
+	// Output is the evidence for a rule, or what the runs did not exercise.
+	Output string `xml:"system-out,omitempty"`
+}
+
+type junitFault struct {
+	Message string `xml:"message,attr"`
+	Type    string `xml:"type,attr,omitempty"`
+	Text    string `xml:",chardata"`
+}
+
+// fault puts what was wrong where its verdict belongs.
+func (c *junitCase) fault(verdict scenarios.Verdict, f *junitFault) {
+	switch verdict {
+	case scenarios.Violation:
+		c.Failure = f
+	case scenarios.Inconclusive, assess.KnownFailure:
+		f.Type, c.Skipped = "", f
+	default:
+		c.Error = f
+	}
+}
+
+func seconds(s float64) string { return fmt.Sprintf("%.3f", s) }
+
+// write writes a report of one suite.
+func (u *junitSuite) write(path string) error {
+	u.Tests = len(u.Cases)
+	for _, c := range u.Cases {
+		switch {
+		case c.Failure != nil:
+			u.Failures++
+		case c.Error != nil:
+			u.Errors++
+		case c.Skipped != nil:
+			u.Skipped++
+		}
+	}
+	return userfile.Write(path, func(w io.Writer) error {
+		if _, err := io.WriteString(w, xml.Header); err != nil {
+			return err
+		}
+		to := xml.NewEncoder(w)
+		to.Indent("", "  ")
+		if err := to.Encode(junitReport{Suites: []junitSuite{*u}}); err != nil {
+			return err
+		}
+		_, err := io.WriteString(w, "\n")
+		return err
+	})
+}
+
+// addUnfinished adds an error, so that CI does not show incomplete work as green.
+func (u *junitSuite) addUnfinished(why string) {
+	u.Cases = append(u.Cases, junitCase{Class: u.Name, Name: "incomplete", Time: "0", Error: &junitFault{Message: why}})
+}
+
+// addSkipped adds a skipped case for each scenario that did not apply.
+func (u *junitSuite) addSkipped(skipped map[string][]string) {
+	for _, reason := range slices.Sorted(maps.Keys(skipped)) {
+		for _, name := range skipped[reason] {
+			u.Cases = append(u.Cases, junitCase{Class: u.Name, Name: name, Time: "0", Skipped: &junitFault{Message: reason}})
+		}
+	}
+}
+
+// limitsOf lists the skipped checks and the exemptions.
+func limitsOf(checks *triage.SkippedChecks) []string {
+	if exemptions := checks.Exemptions(); exemptions != "" {
+		return append(checks.Skipped(), exemptions)
+	}
+	return checks.Skipped()
+}
+
+// WriteJUnit writes the result of a fuzz campaign: one case for the runs that passed, and one per group of failures.
+// Known failures are skipped cases.
+func WriteJUnit(
+	path string, s console.Streams, name string, r *fuzz.Report, unfinished bool, warnings, notes []string,
+) error {
+	name = s.Called() + " " + name
+	u := junitSuite{Name: name, Time: seconds(r.RunS), Warnings: strings.Join(warnings, "\n")}
+	passed := r.Runs - r.Violations - r.Inconclusive - r.Errors
+	output := strings.Join(append([]string{phrase.Count(passed, "run") + " passed"}, notes...), "\n")
+	// CI systems follow a test by its name, so the name has no count.
+	u.Cases = append(u.Cases, junitCase{Class: name, Name: "runs that passed", Time: seconds(r.RunS), Output: output})
+	for _, g := range r.Groups {
+		fault := &junitFault{Message: phrase.Count(g.Count, "run") + ": " + g.Failures[0].Line, Type: g.Property}
+		for _, f := range g.Failures {
+			fault.Text += f.Line + "\n  replay: " + f.Replay + "\n"
+			if f.Shrink != "" {
+				fault.Text += "  shrink: " + f.Shrink + "\n"
+			}
+		}
+		verdict := scenarios.Verdict(g.Verdict)
+		if g.Known != 0 {
+			verdict = assess.KnownFailure
+			fault.Message = "known failure, " + fault.Message
+		}
+		c := junitCase{Class: name, Name: g.Title() + ": " + g.Message, Time: "0"}
+		c.fault(verdict, fault)
+		u.Cases = append(u.Cases, c)
+	}
+	if unfinished || r.Runs == 0 {
+		u.addUnfinished("the campaign is incomplete after " + phrase.Count(r.Runs, "run"))
+	}
+	return u.write(path)
+}
+
+// junit is what a sweep came to: a case for each scenario.
+func (t *Table) junit(s console.Streams, m *mutant.Flag, unreached []scenarios.Unreached) *junitSuite {
+	u := &junitSuite{Name: s.Called() + " run", Warnings: strings.Join(t.unchecked.Warnings(), "\n")}
+	u.Output = strings.Join(limitsOf(&t.unchecked), "\n")
+	var total float64
+	for _, r := range t.Rows {
+		if r.Runs == 0 {
+			if r.Skipped != "" { // or else the sweep was interrupted
+				skipped := &junitFault{Message: assess.NotRun + ": " + r.Skipped.String()}
+				u.Cases = append(u.Cases, junitCase{Class: u.Name, Name: r.Name, Time: "0", Skipped: skipped})
+			}
+			continue
+		}
+		total += r.Wall.Seconds()
+		c := junitCase{Class: u.Name, Name: r.Name, Time: seconds(r.Wall.Seconds())}
+		c.Output = strings.Join(t.notesOf(r).unexercised.lines(), "\n")
+		text, worst := strings.Join(t.notesOf(r).failures, ""), r.Worst()
+		for _, missed := range unreached {
+			if t.Row(missed.File.Path) == r {
+				worst = scenarios.Violation
+				text += triage.Unreached(missed) + "\n"
+			}
+		}
+		if text != "" {
+			first, _, _ := strings.Cut(text, "\n")
+			failed := r.Runs - r.Verdicts[scenarios.Pass] - r.Verdicts[assess.KnownFailure]
+			message := fmt.Sprintf("%d of %s failed: %s", failed, phrase.Count(r.Runs, "run"), first)
+			if failed == 0 {
+				message = first
+			}
+			c.fault(worst, &junitFault{Message: message, Text: text})
+		} else if known := r.Verdicts[assess.KnownFailure]; known > 0 {
+			c.fault(assess.KnownFailure,
+				&junitFault{Message: phrase.Count(known, "known failure") + " in " + phrase.Count(r.Runs, "run")})
+		} else if reason := r.Untested(); reason != "" {
+			c.Skipped = &junitFault{Message: "not tested: " + reason}
+		}
+		if r.IsRule() {
+			c.describeRule(r.Line(), t.breachText(s, m, r.Case.Name))
+		}
+		u.Cases = append(u.Cases, c)
+	}
+	for _, l := range t.OtherLines() {
+		fault := &junitFault{Message: l.Text, Text: t.breachText(s, m, l.Name)}
+		u.Cases = append(u.Cases, junitCase{Class: u.Name, Name: l.Name, Time: "0", Failure: fault})
+	}
+	u.Time = seconds(total)
+	return u
+}
+
+// breachText lists an example of each new failure that is reported under a name, with the command that replays it.
+func (t *Table) breachText(s console.Streams, m *mutant.Flag, name string) string {
+	var text strings.Builder
+	for _, f := range t.FindingsOf(name) {
+		if !f.Known {
+			text.WriteString(failureText(s, m, f.Example))
+		}
+	}
+	return text.String()
+}
+
+// describeRule gives a rule's JUnit case the outcome of its line. failures describes the failures that belong to it.
+func (c *junitCase) describeRule(l assess.Line, failures string) {
+	outcome, text := l.Outcome, l.Text
+	c.Failure = nil // the failures of its own runs may belong to another line
+	switch {
+	case outcome == assess.Failed:
+		c.Skipped, c.Error, c.Failure = nil, nil, &junitFault{Message: text, Text: failures}
+	case c.Error != nil || c.Skipped != nil && outcome == assess.Accepted:
+	case outcome == rule.Held:
+		c.Skipped = nil
+	case l.Remedy != "":
+		c.Skipped = &junitFault{Message: outcome + ": " + text + "; " + l.Remedy}
+	default:
+		c.Skipped = &junitFault{Message: outcome + ": " + text}
+	}
+	c.Output = outcome + ": " + text
+}

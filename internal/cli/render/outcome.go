@@ -1,0 +1,110 @@
+package render
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"raftsim/internal/campaign/assess"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/util/phrase"
+	"raftsim/scenarios"
+)
+
+// unreachedState counts, beside the verdicts of runs, the `sometimes` states that fail a command.
+const unreachedState scenarios.Verdict = "unreached"
+
+// printOutcome prints the line that sums up a command. Runs describes how much was run, such as "20 runs".
+func printOutcome(
+	s console.Streams, runs string, virtual time.Duration, n map[scenarios.Verdict]uint64, unfinished bool,
+) {
+	var parts []string
+	for _, part := range []struct {
+		verdict      scenarios.Verdict
+		color, label string
+	}{
+		{scenarios.Pass, console.Green, "passed"},
+		{assess.UntestedCase, console.Yellow, "passed without testing their case"},
+		{scenarios.Violation, console.Red, "failed"},
+		{assess.KnownFailure, console.Yellow, "failed with a known cause"},
+		{scenarios.Inconclusive, console.Yellow, "inconclusive"},
+		{scenarios.Error, console.Red, "could not be run"},
+	} {
+		if n[part.verdict] > 0 {
+			parts = append(parts, s.Paint(part.color, phrase.Grouped(n[part.verdict])+" "+part.label))
+		}
+	}
+	if n[unreachedState] > 0 {
+		parts = append(parts,
+			s.Paint(console.Red, "but "+phrase.Count(n[unreachedState], "expected state")+" never occurred"))
+	}
+	allPassed := len(parts) == 1 && n[scenarios.Pass] > 0
+	switch {
+	case len(parts) == 0:
+		s.Printf("%s\n", runs)
+		return
+	case allPassed && unfinished:
+		parts[0] = s.Paint(console.Yellow, "incomplete, no failure so far")
+	case allPassed:
+		parts[0] = s.Paint(console.Green, "all passed")
+	}
+	s.Printf("%s, %s of cluster time: %s\n", runs, phrase.Roughly(virtual), strings.Join(parts, ", "))
+}
+
+// wentWrong are the kinds of faults in the words of a summary, the worst first. Others are changes rather than faults.
+var wentWrong = []struct{ kind, one, several string }{
+	{"crash", "crash", "crashes"},
+	{"wipe", "wiped disk", "wiped disks"},
+	{"disk", "disk fault", "disk faults"},
+	{"rot", "damaged file", "damaged files"},
+	{"upgrade", "upgrade", "upgrades"},
+	{"stop", "graceful stop", "graceful stops"},
+	{"partition", "partition", "partitions"},
+	{"cut", "cut link", "cut links"},
+	{"pause", "pause", "pauses"},
+	{"run", "operator action", "operator actions"},
+	{"clock", "clock fault", "clock faults"},
+	{"message lost", "lost message", "lost messages"},
+	{"message repeated", "duplicated message", "duplicated messages"},
+	{"message overtaken", "reordered message", "reordered messages"},
+	{"timeout", "forced timeout", "forced timeouts"},
+	{"timers", "timer fault", "timer faults"},
+	{"hold", "message hold", "message holds"},
+	{"thread-stall", "thread stall", "thread stalls"},
+	{"network", "link change", "link changes"},
+	{"apply", "slow state machine", "slow state machines"},
+}
+
+// whatWentWrong says in one line what the runs of a sweep had to cope with.
+func whatWentWrong(faults []scenarios.Fault) string {
+	text := FaultWords(faults, 4)
+	switch {
+	case text == "":
+		return "no faults were injected"
+	case text != FaultWords(faults, len(wentWrong)):
+		return "injected " + text + ", among other faults"
+	}
+	return "injected " + text
+}
+
+// FaultWords lists so many kinds of faults at most in plain words: "12 crashes, 3 partitions and 815 lost messages".
+func FaultWords(faults []scenarios.Fault, most int) string {
+	fired := map[string]uint64{}
+	for _, f := range faults {
+		if strings.HasPrefix(f.Kind, "run ") { // followed by the action's name
+			f.Kind = "run"
+		}
+		fired[f.Kind] += f.Fired
+	}
+	var words []string
+	for _, w := range wentWrong {
+		switch n := fired[w.kind]; n {
+		case 0:
+		case 1:
+			words = append(words, "1 "+w.one)
+		default:
+			words = append(words, fmt.Sprintf("%s %s", phrase.Grouped(n), w.several))
+		}
+	}
+	return phrase.And(words[:min(len(words), most)])
+}

@@ -1,0 +1,139 @@
+package render
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/model/script"
+	"raftsim/internal/util/phrase"
+	"raftsim/scenarios"
+)
+
+// Runner prints the runs of one `raftsim run` as they end. It implements [assess.Observer].
+type Runner struct {
+	ctx context.Context
+	s   console.Streams
+	f   Outputs
+	// options repeat a run, without recording its functions.
+	options scenarios.Options
+
+	campaign *assess.Runner
+	table    *Table
+	failed   *Failures
+	progress *console.Progress
+	// latest is the record that --json has not printed yet, because the last one carries the results of the
+	// command as a whole.
+	latest *Record
+	// functions is nil unless the calls of the user's functions are recorded. assessment is set after the last run.
+	functions  func() *assess.Functions
+	assessment *assess.Record
+	// unwritten holds the errors of writing reports.
+	unwritten error
+}
+
+// ObserveRun becomes the observer of a campaign.
+func ObserveRun(ctx context.Context, s console.Streams, campaign *assess.Runner, failed *Failures, f Outputs) *Runner {
+	r := &Runner{ctx: ctx, s: s, f: f, campaign: campaign, table: tableOf(campaign.Assessment), failed: failed}
+	r.options, campaign.Observer = campaign.Sweep.Run, r
+	return r
+}
+
+// Start starts the progress line. functions is nil unless the calls of the user's functions are recorded.
+func (r *Runner) Start(functions func() *assess.Functions) {
+	r.functions, r.progress = functions, console.NewProgress(r.s, 0)
+	if r.campaign.Default && r.campaign.Effort != assess.Quick {
+		r.progress.SetScope(" in this stage")
+	}
+}
+
+// files returns the scenarios by path.
+func (r *Runner) files() map[string]scenarios.File {
+	byPath := map[string]scenarios.File{}
+	for _, row := range r.table.Rows {
+		byPath[row.File.Path] = row.File
+	}
+	return byPath
+}
+
+func (r *Runner) Planned(runs uint64) { r.progress.SetTotal(runs) }
+
+func (r *Runner) Reduced(seeds, usual uint64) {
+	r.s.Sayf("the nodes make %s system calls per second, so each scenario gets %s; for more, add --seeds 1..%d\n",
+		phrase.Grouped(uint64(r.s.Subject.Capabilities().Cluster.CallsPerSecond)), phrase.Count(seeds, "seed"), usual)
+}
+
+// Ran prints what should not wait for the report.
+func (r *Runner) Ran(run, counted *scenarios.Result) {
+	s, f, t := r.s, r.f, r.table
+	var first []fuzz.Failure
+	if triage.Failed(run) {
+		_, first = r.failed.add(newFailure(s, &fuzz.Played{Result: *run}, f.Mutant))
+	}
+	if f.JSON {
+		r.printLatest()
+		r.latest = new(RecordOf(s, run, f.Mutant, t.Known))
+		mayMissState := counted.Verdict != scenarios.Violation && slices.ContainsFunc(t.Rows, expectsStates)
+		if !mayMissState && !slices.ContainsFunc(t.Rows, (*assess.Row).IsRule) {
+			r.printLatest()
+		}
+	}
+	r.progress.Step(counted.Scenario, triage.Failed(counted))
+	t.addNotes(counted)
+	t.keep(s, counted, f.Mutant)
+	if !triage.Failed(counted) {
+		return
+	}
+	r.progress.Aside(func() {
+		if !f.JSON && !r.campaign.Stopped() && !s.Still && r.progress.Slow() {
+			announce(s, first)
+		}
+		err := f.writePages(r.ctx, s, t.Row(counted.File).File, counted, r.options, t.Known)
+		r.unwritten = errors.Join(r.unwritten, err)
+	})
+}
+
+func expectsStates(row *assess.Row) bool {
+	return slices.ContainsFunc(row.File.Scenario.Expect, func(e script.Expectation) bool {
+		_, ok := e.Want.(script.Sometimes)
+		return ok
+	})
+}
+
+func (r *Runner) printLatest() {
+	if r.latest == nil {
+		return
+	}
+	r.progress.Aside(func() {
+		if r.s.PrintJSON(r.latest) != nil {
+			r.campaign.Stop() // Execute reports the error
+		}
+	})
+	r.latest = nil
+}
+
+// Finish prints the last record, and ends the progress line.
+func (r *Runner) Finish() {
+	r.table.settleStates(&r.campaign.Summary)
+	r.assessment = r.table.Record()
+	if r.campaign.Default {
+		r.assessment.NotTested = r.campaign.Omissions()
+	}
+	if r.functions != nil {
+		r.assessment.Functions = r.functions()
+	}
+	if r.latest != nil {
+		if slices.ContainsFunc(r.table.Rows, (*assess.Row).IsRule) {
+			r.latest.Assessment = r.assessment
+		}
+		for _, u := range r.campaign.Summary.Unreached {
+			r.latest.Unreached = append(r.latest.Unreached, unreachedRecord{u.File.Path, u.State})
+		}
+	}
+	r.printLatest()
+	r.progress.Stop()
+}
