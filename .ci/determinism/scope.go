@@ -90,6 +90,8 @@ var product = scope{
 		{path: "internal/util/cmdline", sealed: true},
 		{path: "internal/util/etcdwatch", sealed: true},
 		{path: "internal/util/yamlfile", sealed: true},
+		{path: "internal/util/lists", sealed: true},
+		{path: "internal/util/phrase", sealed: true},
 		{path: "internal/util/deepcopy"},
 		{path: "internal/util/pages"},
 		{path: "internal/util/abandon"},
@@ -122,6 +124,7 @@ var product = scope{
 		{"internal/cli/console/", "the terminal: progress lines, colors and the program's name"},
 		{"internal/cli/load/", "reads scenario files before any run"},
 		{"internal/cli/mutant/", "starts other builds, before and between runs"},
+		{"internal/cli/option/", "declares flags"},
 		{"internal/cli/render/", "prints the results of finished runs"},
 		{"internal/cli/replay/", "prints a run and writes its files, without changing it"},
 		{"internal/cli/container/", "runs the command line in a container"},
@@ -170,8 +173,9 @@ var product = scope{
 		{"internal/campaign/live/", "runs real nodes in real time"},
 		{"internal/campaign/mutation/", "builds and scores mutants, which run in processes of their own"},
 		{"internal/cli/commands/", "starts runs and sums up their results"},
-		{"internal/cli/console/", "updates the progress line while runs go on"},
-		{"internal/cli/replay/", "makes the independent reruns of --odds on all CPUs"},
+		{"internal/cli/console/", "sums up verdicts for the exit code"},
+		{"internal/cli/replay/", "copies the libraries of a core file, after its run"},
+		{"internal/cli/render/", "sums up the results of finished runs"},
 	},
 	third: []third{
 		// The tracer controls real processes and hides real time from its caller. Repeated runs check that.

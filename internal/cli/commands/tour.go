@@ -15,7 +15,6 @@ import (
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
-	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -85,7 +84,7 @@ func tour(ctx context.Context, s console.Streams, f *runFlags) error {
 		}
 		all.Faults = append(all.Faults, sum.Faults...)
 	}
-	lived := phrase.Roughly(virtual)
+	lived := console.Roughly(virtual)
 	if faults := render.FaultWords(all.Faults, 4); faults != "" {
 		lived += ", " + faults
 	}

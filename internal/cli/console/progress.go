@@ -63,7 +63,7 @@ func (p *Progress) text() string {
 	if took := time.Since(p.begun); p.done > 0 {
 		left := time.Duration(float64(took) / float64(p.done) * float64(p.total-min(p.done, p.total)))
 		if left >= 2*time.Second {
-			text += ", about " + phrase.Roughly(left) + " left" + p.scope
+			text += ", about " + Roughly(left) + " left" + p.scope
 		}
 	}
 	if what := cmp.Or(running, p.what); what != "" {
@@ -82,4 +82,17 @@ func (p *Progress) Took(interrupted bool) string {
 		done = "interrupted after " + done
 	}
 	return fmt.Sprintf("%s in %.1fs", done, time.Since(p.begun).Seconds())
+}
+
+// Roughly writes a time in words, with one unit: "40 seconds", "3 minutes", "43 hours".
+func Roughly(d time.Duration) string {
+	switch {
+	case d < 2*time.Minute:
+		return phrase.Count(uint64(d.Seconds()+0.5), "second")
+	case d < 2*time.Hour:
+		return phrase.Count(uint64(d.Minutes()+0.5), "minute")
+	case d < 72*time.Hour:
+		return phrase.Count(uint64(d.Hours()+0.5), "hour")
+	}
+	return phrase.Count(uint64(d.Hours()/24+0.5), "day")
 }

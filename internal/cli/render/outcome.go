@@ -48,7 +48,7 @@ func printOutcome(
 	case allPassed:
 		parts[0] = s.Paint(console.Green, "all passed")
 	}
-	s.Printf("%s, %s of cluster time: %s\n", runs, phrase.Roughly(virtual), strings.Join(parts, ", "))
+	s.Printf("%s, %s of cluster time: %s\n", runs, console.Roughly(virtual), strings.Join(parts, ", "))
 }
 
 // wentWrong are the kinds of faults in the words of a summary, the worst first. Others are changes rather than faults.

@@ -1,10 +1,9 @@
-// Package phrase formats numbers, times and lists for messages.
+// Package phrase formats numbers and lists for messages.
 package phrase
 
 import (
 	"fmt"
 	"strings"
-	"time"
 )
 
 // Count formats a number with a regular noun: "1 vote", "2 votes".
@@ -29,19 +28,6 @@ func First(items []string, n int) string {
 		return strings.Join(items, ", ")
 	}
 	return fmt.Sprintf("%s and %d more", strings.Join(items[:n], ", "), len(items)-n)
-}
-
-// Roughly writes a time in words, with one unit: "40 seconds", "3 minutes", "43 hours".
-func Roughly(d time.Duration) string {
-	switch {
-	case d < 2*time.Minute:
-		return Count(uint64(d.Seconds()+0.5), "second")
-	case d < 2*time.Hour:
-		return Count(uint64(d.Minutes()+0.5), "minute")
-	case d < 72*time.Hour:
-		return Count(uint64(d.Hours()+0.5), "hour")
-	}
-	return Count(uint64(d.Hours()/24+0.5), "day")
 }
 
 // Grouped writes a number with commas: "22,960".
