@@ -53,7 +53,7 @@ func Convert(m *raft.Message, showsMembers bool) (Message, bool) {
 		position(Snapshot, s.Index, s.Term)
 		w.Partial = s.Offset+uint64(len(s.Data)) < s.Size
 		if showsMembers && s.Configuration != nil {
-			w.Members = members(s.Configuration)
+			w.Members = MembersOf(s.Configuration)
 		}
 	case raft.MsgInstallReply:
 		reply(SnapshotReply, m.InstallReply.Done)
@@ -74,14 +74,15 @@ func entries(from []raft.Entry, showsMembers bool) []Entry {
 		}
 		if list[i].Configuration && showsMembers {
 			if c, err := raft.DecodeConfiguration(e.Data); err == nil {
-				list[i].Members = members(&c)
+				list[i].Members = MembersOf(&c)
 			}
 		}
 	}
 	return list
 }
 
-func members(c *raft.Configuration) *Members {
+// MembersOf returns the voters of a configuration of the built-in Raft.
+func MembersOf(c *raft.Configuration) *Members {
 	var m Members
 	for _, v := range c.Voters {
 		m.Voters = append(m.Voters, v.ID)

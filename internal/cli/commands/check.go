@@ -61,12 +61,7 @@ exhausted, 4 no completed operation.`,
   raftsim check history.jsonl --picture history.html
   raftsim check store/latest                                 check a Jepsen or Maelstrom run
   raftsim replay my.yaml --seed 7 --history history.jsonl    record a history`,
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return errors.New("check needs at least one history")
-			}
-			return nil
-		},
+		Args: option.NeedsArgument("check needs at least one history"),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return nil, cobra.ShellCompDirectiveDefault
 		},

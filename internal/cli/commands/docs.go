@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/option"
 	"raftsim/internal/cli/reference"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
@@ -34,12 +35,7 @@ check, exemption or failure code. Without an argument, print the scenario langua
   raftsim docs progress                     a check and its codes
   raftsim docs leader-only                  the entries that mention both words
   raftsim docs | less                       the scenario language`,
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) > 1 {
-				return fmt.Errorf("docs looks up one word, not %d", len(args))
-			}
-			return nil
-		},
+		Args: option.OneArgument(false, "docs looks up one word"),
 		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 			if len(args) > 0 {
 				return nil, cobra.ShellCompDirectiveNoFileComp

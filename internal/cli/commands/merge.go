@@ -48,12 +48,7 @@ the exit code is the same as for raftsim fuzz.`,
 		Example: `  raftsim merge part-*.jsonl
   raftsim merge results/ --out findings.jsonl --junit report.xml
   raftsim merge part-*.jsonl part-*.info --cover lines.info`,
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return errors.New("merge requires at least one results file")
-			}
-			return nil
-		},
+		Args: option.NeedsArgument("merge requires at least one results file"),
 		RunE: func(cmd *cobra.Command, args []string) error { return merge(cmd.Context(), s, args, &f) },
 	}
 	option.AddFile(cmd, &f.out, "out", "write one JSON object per group of failures to this file")

@@ -3,7 +3,6 @@ package commands
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -69,12 +68,7 @@ A scenario must also pass with its own seeds. A directory selects all such files
 		Example: `  raftsim retest night.jsonl                 every failure of a campaign
   raftsim retest trace.txt minimal.yaml
   raftsim retest my.yaml --failed 3/200      the old build failed 3 of 200 runs`,
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return errors.New("retest requires a results file, a trace or a scenario")
-			}
-			return nil
-		},
+		Args:              option.NeedsArgument("retest requires a results file, a trace or a scenario"),
 		ValidArgsFunction: load.CompleteFiles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.mutant.Become(cmd.Context(), s); err != nil {

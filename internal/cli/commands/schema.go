@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/option"
 	"raftsim/internal/model/script"
 )
 
@@ -25,12 +26,7 @@ With the name of a command, print the schema of the objects that its --json prin
 those of run.`,
 		Example: `  raftsim schema > schema.json
   raftsim schema replay > replay.schema.json`,
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) > 1 {
-				return fmt.Errorf("schema takes at most one command, not %d", len(args))
-			}
-			return nil
-		},
+		Args:                  option.OneArgument(false, "schema takes at most one command"),
 		ValidArgs:             []string{"run", "replay", "retest"},
 		DisableFlagsInUseLine: true,
 		RunE: func(_ *cobra.Command, args []string) error {

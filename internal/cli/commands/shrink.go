@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"math"
 	"os"
 	"os/signal"
@@ -16,7 +15,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/shrink"
-	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/load"
 	"raftsim/internal/cli/mutant"
@@ -65,12 +63,7 @@ replay.`,
 		Example: `  raftsim shrink my.yaml --seed 173                   print the scenario
   raftsim shrink my.yaml --seed 173 -o minimal.yaml   write it to a file
   raftsim shrink trace.txt -o minimal.yaml`,
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) != 1 {
-				return fmt.Errorf("shrink takes one scenario file, not %d", len(args))
-			}
-			return nil
-		},
+		Args:              option.OneArgument(true, "shrink takes one scenario file"),
 		ValidArgsFunction: load.CompleteOneFile,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.spare(); err != nil {
@@ -208,10 +201,7 @@ func shrinkRun(ctx context.Context, s console.Streams, path string, f shrinkFlag
 	}
 	if !f.out.Given {
 		s.Printf("%s", m.Format())
-	} else if err := userfile.Write(f.out.Value, func(w io.Writer) error {
-		_, err := w.Write(m.Format())
-		return err
-	}); err != nil {
+	} else if err := os.WriteFile(f.out.Value, m.Format(), 0o666); err != nil {
 		s.Printf("%s", m.Format()) // it took long
 		return err
 	}

@@ -192,7 +192,7 @@ func (f *sweepFlags) print(s console.Streams, c *sweep.Combination, program swee
 	if len(c.Distributions) == 0 {
 		s.Printf("  nothing was measured: the nodes do not report their roles, and no client sent a request\n")
 	} else {
-		printRows(s, c.Table())
+		render.PrintRows(s, c.Table())
 		s.Printf("  worst: %s\n", s.ForUser(f.mutant.Replay(c.Worst())))
 	}
 	if c.Failure != nil {
@@ -203,14 +203,6 @@ func (f *sweepFlags) print(s console.Streams, c *sweep.Combination, program swee
 	return nil
 }
 
-func printRows(s console.Streams, rows [][]string) {
-	cells := make([][]render.Cell, len(rows))
-	for i, row := range rows {
-		cells[i] = render.PlainCells(row...)
-	}
-	render.PrintCells(s, cells)
-}
-
 // export writes the outputs that cover all combinations.
 func (f *sweepFlags) export(s console.Streams, plan *sweep.Sweep, program sweep.Program) error {
 	if f.csv {
@@ -218,7 +210,7 @@ func (f *sweepFlags) export(s console.Streams, plan *sweep.Sweep, program sweep.
 			return err
 		}
 	} else if !f.json && len(plan.Started()) > 1 {
-		printRows(s, plan.Overview())
+		render.PrintRows(s, plan.Overview())
 	}
 	if f.report.Given {
 		err := userfile.Write(f.report.Value, func(w io.Writer) error { return plan.WriteReport(w, program) })

@@ -20,9 +20,6 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// shippedName is what the program is called that has the shipped Raft under test.
-const shippedName = cmdline.DefaultProgram
-
 // Program is how this program is called in what it prints. The zero value is raftsim, found in PATH.
 type Program struct {
 	// Subject is the Raft that it tests, nil for the one that ships.
@@ -48,7 +45,7 @@ type Program struct {
 // Called returns the name, which begins messages.
 func (p Program) Called() string {
 	if p.Name == "" {
-		return shippedName
+		return cmdline.DefaultProgram
 	}
 	return p.Name
 }
@@ -166,7 +163,7 @@ func (p Program) SourceDirs() []string {
 func programFor(under []*subject.Subject) (Program, error) {
 	switch len(under) {
 	case 0:
-		return thisProgram(shippedName), nil
+		return thisProgram(cmdline.DefaultProgram), nil
 	case 1:
 		if under[0] == nil {
 			return programFor(nil)

@@ -92,7 +92,7 @@ func TestMainTakesOneSubject(t *testing.T) {
 	for _, shipped := range [][]*subject.Subject{nil, {nil}} {
 		p, err := programFor(shipped)
 		require.NoError(t, err)
-		require.Equal(t, shippedName, p.Called())
+		require.Equal(t, cmdline.DefaultProgram, p.Called())
 	}
 	_, err := programFor([]*subject.Subject{{Name: "a"}, {Name: "b"}})
 	require.ErrorContains(t, err, "command.Main takes one subject")

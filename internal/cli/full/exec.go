@@ -49,12 +49,7 @@ A failed assertion of an Antithesis SDK fails the run, whatever the program's ex
 A seed depends on the environment. To replay it on another machine, set RAFTSIM_ENV to the names
 of the variables to pass on, such as RAFTSIM_ENV=PATH,DEBUG, or to nothing to pass none.`,
 		Example: `  raftsim exec --seed 7 program.wasm`,
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return errors.New("exec takes a program: raftsim exec PROGRAM")
-			}
-			return nil
-		},
+		Args:    option.NeedsArgument("exec takes a program: raftsim exec PROGRAM"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			chosen, err := seeds.Pick(script.Seeds{{First: 1, Last: 1}})
 			if err != nil {

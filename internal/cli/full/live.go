@@ -60,12 +60,7 @@ names that directory and keeps passing runs too. --compose needs Docker Compose 
 		Example: `  raftsim live leader-failure
   raftsim live my.yaml --seeds 1..5 --keep out
   raftsim live late-joiner --compose`,
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) != 1 {
-				return fmt.Errorf("live takes one scenario file, not %d", len(args))
-			}
-			return nil
-		},
+		Args:              option.OneArgument(true, "live takes one scenario file"),
 		ValidArgsFunction: load.CompleteOneFile,
 		RunE:              func(cmd *cobra.Command, args []string) error { return playLive(cmd.Context(), s, args[0], f) },
 	}

@@ -259,24 +259,21 @@ func (h *changes) conclude(all []auto.Result, picked map[string]*auto.Change) er
 func printScores(s console.Streams, all []auto.Result, markdown bool) {
 	files, sum := auto.Sum(all)
 	sum.File = "all"
-	rows := [][]render.Cell{render.PlainCells("file", "changes", "equivalent", "killed", "by tests alone", "survived",
-		"never reached", "score")}
+	rows := [][]string{{"file", "changes", "equivalent", "killed", "by tests alone", "survived",
+		"never reached", "score"}}
 	for _, f := range append(files, sum) {
 		permille := f.Permille()
 		rows = append(rows,
-			render.PlainCells(f.File, fmt.Sprint(f.Counted()+f.Equivalent), fmt.Sprint(f.Equivalent), fmt.Sprint(f.Killed),
+			[]string{f.File, fmt.Sprint(f.Counted() + f.Equivalent), fmt.Sprint(f.Equivalent), fmt.Sprint(f.Killed),
 				fmt.Sprint(f.Tested), fmt.Sprint(f.Survived), fmt.Sprint(f.Unreached), fmt.Sprintf("%d.%d%%",
-					permille/10, permille%10)))
+					permille/10, permille%10)})
 	}
 	if !markdown {
-		render.PrintCells(s, rows)
+		render.PrintRows(s, rows)
 		return
 	}
 	for i, row := range rows {
-		for _, c := range row {
-			s.Printf("| %s ", c.Text)
-		}
-		s.Printf("|\n")
+		s.Printf("| %s |\n", strings.Join(row, " | "))
 		if i == 0 {
 			s.Printf("%s|\n", strings.Repeat("| --- ", len(row)))
 		}

@@ -60,7 +60,7 @@ func shrunk(r *mutation.Score) []string {
 	if r.Shrunk == nil {
 		return []string{"-", "-"}
 	}
-	return []string{phrase.Entries(r.Shrunk.Entries) + ", " + phrase.Count(uint64(r.Shrunk.Nodes), "node"),
+	return []string{phrase.Entries(r.Shrunk.Entries) + ", " + phrase.Count(r.Shrunk.Nodes, "node"),
 		fmt.Sprintf("%.1fs", r.Shrunk.CPU)}
 }
 

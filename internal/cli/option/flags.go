@@ -84,3 +84,23 @@ func ReadCount(most int) func(string) (int, error) {
 		return n, nil
 	}
 }
+
+// NeedsArgument refuses a command line without an argument, with a message.
+func NeedsArgument(message string) cobra.PositionalArgs {
+	return func(_ *cobra.Command, args []string) error {
+		if len(args) == 0 {
+			return errors.New(message)
+		}
+		return nil
+	}
+}
+
+// OneArgument refuses several arguments, and none if one is required. The error adds their number to the message.
+func OneArgument(required bool, message string) cobra.PositionalArgs {
+	return func(_ *cobra.Command, args []string) error {
+		if len(args) > 1 || required && len(args) == 0 {
+			return fmt.Errorf("%s, not %d", message, len(args))
+		}
+		return nil
+	}
+}

@@ -183,11 +183,16 @@ func (all *Failures) printGroup(s console.Streams, g *fuzz.Group) {
 	if all.listSeeds && g.Count > 1 {
 		s.Printf("  other seeds: %s\n", otherSeeds(g))
 	}
-	if why := all.Accepted.NearMiss(fuzz.SymptomOf(example)); why != "" {
-		s.Printf("  not known: %s\n", why)
+	all.printNotes(s, g, "  ")
+}
+
+// printNotes prints why a group is not known, and the notes on its example.
+func (all *Failures) printNotes(s console.Streams, g *fuzz.Group, indent string) {
+	if why := all.Accepted.NearMiss(fuzz.SymptomOf(&g.Failures[0])); why != "" {
+		s.Printf("%snot known: %s\n", indent, why)
 	}
 	for _, note := range all.notes[g] {
-		s.Printf("  %s\n", note)
+		s.Printf("%s%s\n", indent, note)
 	}
 }
 
@@ -252,7 +257,7 @@ type Outputs struct {
 // Failures that skip lists get no report.
 func (f *Outputs) writePages(ctx context.Context, s console.Streams, file scenarios.File, r *scenarios.Result,
 	o scenarios.Options, skip *triage.Known) error {
-	if !f.Reports.folder.Given || r.Property == verdict.Determinism {
+	if !f.Reports.Wanted() || r.Property == verdict.Determinism {
 		return nil
 	}
 	for _, one := range triage.Failures(r) {

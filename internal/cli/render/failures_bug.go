@@ -38,12 +38,7 @@ func (all *Failures) printBug(s console.Streams, bug *fuzz.Bug) {
 		s.Printf("  also as %s: %s\n", g.Title(), phrase.Count(g.Count, "run"))
 		s.Printf("    %s\n", strings.TrimPrefix(example.Line, g.Property+": "))
 		s.Printf("    replay: %s\n", s.Stored(example.Replay))
-		if why := all.Accepted.NearMiss(fuzz.SymptomOf(example)); why != "" {
-			s.Printf("    not known: %s\n", why)
-		}
-		for _, note := range all.notes[g] {
-			s.Printf("    %s\n", note)
-		}
+		all.printNotes(s, g, "    ")
 	}
 	s.Printf("\n")
 }

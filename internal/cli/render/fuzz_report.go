@@ -160,7 +160,7 @@ func (c *Fuzzer) Report(o *fuzz.Outcome) error {
 		c.printSnapshots(out, o.WithSnapshots)
 	}
 	if c.f.Coverage || c.campaign.Options.Strategy == fuzz.Swarm && c.progress.Runs-c.before >= runsToMiss {
-		meetings(o.Meetings).print(out, c.f.Coverage)
+		printMeetings(out, o.Meetings, c.f.Coverage)
 	}
 	if unwritten != nil {
 		return fmt.Errorf("cannot write results: %w", unwritten)

@@ -8,11 +8,8 @@ import (
 	"raftsim/scenarios"
 )
 
-// meetings collects which faults of a hunt met what was under way: a pair is one fault, a triple two at the same time.
-type meetings map[scenarios.Meeting]bool
-
-// print says how many of the pairs and triples that worlds are drawn for have met, and on demand which never did.
-func (m meetings) print(s console.Streams, every bool) {
+// printMeetings counts the single faults and the pairs that overlapped each situation. every also lists the others.
+func printMeetings(s console.Streams, m map[scenarios.Meeting]bool, every bool) {
 	pairs, triples, metPairs, metTriples := 0, 0, 0, 0
 	var never []string
 	faults := generate.MeetingFaults()

@@ -94,7 +94,7 @@ func (f *ReportsFlag) Wanted() bool { return f.folder.Given }
 // write writes the page of a run that failed, unless there are enough of its kind, and says where.
 func (f *ReportsFlag) write(ctx context.Context, s console.Streams, file scenarios.File, r *scenarios.Result,
 	kind string, o scenarios.Options, m *mutant.Flag) error {
-	if !f.folder.Given || r.Verdict == scenarios.Error || r.Fatal || f.written[kind] == tellMost {
+	if r.Verdict == scenarios.Error || r.Fatal || f.written[kind] == tellMost {
 		return nil
 	}
 	if f.written == nil {

@@ -96,11 +96,11 @@ func (t *Table) Print(s console.Streams) {
 	if t.Verdicts[assess.KnownFailure] > 0 {
 		columns = append(columns, assess.KnownFailure)
 	}
-	header := PlainCells("scenario", "seeds")
+	header := plainCells("scenario", "seeds")
 	for _, v := range columns {
-		header = append(header, Cell{Text: string(v)})
+		header = append(header, cell{Text: string(v)})
 	}
-	rows := [][]Cell{append(header, PlainCells("virtual time", "events", "commits")...)}
+	rows := [][]cell{append(header, plainCells("virtual time", "events", "commits")...)}
 	unplayed := 0
 	for _, r := range t.Rows {
 		if r.IsRule() {
@@ -110,9 +110,9 @@ func (t *Table) Print(s console.Streams) {
 			unplayed++ // the sweep was interrupted
 			continue
 		}
-		cells := PlainCells(r.Name, fmt.Sprint(r.Runs))
+		cells := plainCells(r.Name, fmt.Sprint(r.Runs))
 		for _, v := range columns {
-			c := Cell{Text: fmt.Sprint(r.Verdicts[v])}
+			c := cell{Text: fmt.Sprint(r.Verdicts[v])}
 			if r.Verdicts[v] > 0 {
 				c.color = console.VerdictColor(v)
 			}
@@ -122,29 +122,29 @@ func (t *Table) Print(s console.Streams) {
 		if r.CommitsUnknown && r.Commits == 0 {
 			commits = "-"
 		}
-		totals := PlainCells(r.Virtual.Round(time.Second).String(), fmt.Sprint(r.Events), commits)
+		totals := plainCells(r.Virtual.Round(time.Second).String(), fmt.Sprint(r.Events), commits)
 		rows = append(rows, append(cells, totals...))
 	}
-	PrintCells(s, rows)
+	printCells(s, rows)
 	if unplayed > 0 {
 		s.Sayf("%s of %d did not start\n", phrase.Count(unplayed, "scenario"), len(t.Rows))
 	}
 }
 
-// Cell is what stands in a column of a row, with the colour it has on a terminal, "" for none.
-type Cell struct{ Text, color string }
+// cell is what stands in a column of a row, with the colour it has on a terminal, "" for none.
+type cell struct{ Text, color string }
 
-// PlainCells returns cells without colour.
-func PlainCells(texts ...string) []Cell {
-	cells := make([]Cell, len(texts))
+// plainCells returns cells without colour.
+func plainCells(texts ...string) []cell {
+	cells := make([]cell, len(texts))
 	for i, text := range texts {
 		cells[i].Text = text
 	}
 	return cells
 }
 
-// PrintCells prints rows, the first column to the left and the others, which are figures, to the right.
-func PrintCells(s console.Streams, rows [][]Cell) {
+// printCells prints rows, the first column to the left and the others, which are figures, to the right.
+func printCells(s console.Streams, rows [][]cell) {
 	var widest []int
 	for _, row := range rows {
 		for i, c := range row {
@@ -228,4 +228,13 @@ func printCaveats(s console.Streams, checks *triage.SkippedChecks) {
 	} else if line := checks.Exemptions(); line != "" {
 		s.Printf("%s\n", line)
 	}
+}
+
+// PrintRows prints a table without color; see [printCells].
+func PrintRows(s console.Streams, rows [][]string) {
+	cells := make([][]cell, len(rows))
+	for i, row := range rows {
+		cells[i] = plainCells(row...)
+	}
+	printCells(s, cells)
 }

@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"time"
 
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/console"
@@ -37,7 +38,8 @@ func (f *replayFlags) untilStop() scenarios.Options {
 	o := f.options
 	o.StopAtEvent = f.event.Value
 	if f.at.Given {
-		o.StopAt = max(f.at.Value, 1)
+		// At 0 the nodes boot, so that is the first moment at which there is something to see.
+		o.StopAt = max(f.at.Value, time.Nanosecond)
 	}
 	return o
 }

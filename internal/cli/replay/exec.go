@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"time"
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/model/operator"
@@ -44,8 +43,8 @@ func (f *replayFlags) execRequests(s console.Streams) ([]execRequest, error) {
 // execAt runs a seed up to --at, and then runs the commands one after the other. The simulation continues meanwhile,
 // without checks, because the commands may change the data.
 func (f *replayFlags) execAt(s console.Streams, file scenarios.File, seed uint64, requests []execRequest) error {
-	o, log := f.options, logger{s: s, all: f.log.all}
-	if o.StopAt = max(f.at.Value, time.Nanosecond); f.log.wanted() {
+	o, log := f.untilStop(), logger{s: s, all: f.log.all}
+	if f.log.wanted() {
 		o.Log = log.line
 	}
 	var err error

@@ -87,12 +87,7 @@ each branch N times with different random choices, and counts the reruns that fa
   raftsim replay my.yaml --seed 173 --trace > trace.txt  save the run
   raftsim replay trace.txt                               replay a saved run
   raftsim replay trace.txt --search 1000                 find its failure again after an upgrade`,
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) != 1 {
-				return fmt.Errorf("replay takes one scenario file, not %d", len(args))
-			}
-			return nil
-		},
+		Args:              option.OneArgument(true, "replay takes one scenario file"),
 		ValidArgsFunction: load.CompleteOneFile,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.mutant.Become(cmd.Context(), s); err != nil {
@@ -153,7 +148,7 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 		}
 		f.options.Elsewhere = nil
 	}
-	o := f.options
+	o := f.untilStop()
 	if f.data.Given {
 		if err := f.saveData(s, file, seed); err != nil {
 			return err
@@ -187,11 +182,6 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 		played = s.Busy(fmt.Sprintf("running %s with seed %d", file.Scenario.Name, seed))
 	}
 	if f.stops() {
-		// At 0 the nodes boot, so that is the first moment at which there is something to see.
-		o.StopAt, o.StopAtEvent = f.at.Value, f.event.Value
-		if f.at.Given {
-			o.StopAt = max(o.StopAt, time.Nanosecond)
-		}
 		o.AtEnd = func(r *scenarios.Run) {
 			played()
 			s.Printf("at %v, after event %d\n", r.Now(), r.Event())

@@ -131,14 +131,7 @@ func raftdMembers(encoded record.Value) *wire.Members {
 	if err != nil || !c.Known() {
 		return nil
 	}
-	var members wire.Members
-	for _, voter := range c.Voters {
-		members.Voters = append(members.Voters, voter.ID)
-	}
-	for _, voter := range c.Outgoing {
-		members.Outgoing = append(members.Outgoing, voter.ID)
-	}
-	return &members
+	return wire.MembersOf(&c)
 }
 
 func (m *Mapper) hashicorpMessage(link Link, r *record.Record) *wire.Message {
