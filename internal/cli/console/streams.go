@@ -81,6 +81,7 @@ func isTerminal(f *os.File) bool {
 	return err != nil || !os.SameFile(st, null)
 }
 
+// The colors for [Streams.Paint].
 const (
 	Red     = "\x1b[31m"
 	Green   = "\x1b[32m"
@@ -199,6 +200,7 @@ func (s Streams) CheckSubject(path, of string) error {
 	return nil
 }
 
+// VerdictColor returns the color in which a verdict is printed.
 func VerdictColor(v scenarios.Verdict) string {
 	switch v {
 	case scenarios.Pass, scenarios.Stopped:

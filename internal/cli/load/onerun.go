@@ -34,6 +34,7 @@ type Selection struct {
 	failure string
 }
 
+// Add declares --seed, --search and --failure.
 func (f *Selection) Add(cmd *cobra.Command) {
 	option.AddOptional(cmd, &f.seed, "seed", "seed", option.ReadSeed, "seed of the run (default: the file's only seed)")
 	option.AddOptional(cmd, &f.search, "search", "n", option.ReadCount(maxSearch),

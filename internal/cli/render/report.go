@@ -27,6 +27,7 @@ type ReportFlag struct {
 	open bool
 }
 
+// Add declares the flags.
 func (f *ReportFlag) Add(cmd *cobra.Command) {
 	option.AddFile(cmd, &f.file, "report", "write an HTML report of the run to this file")
 	cmd.Flags().BoolVar(&f.open, "open", false, "open the report in a browser")
@@ -82,6 +83,7 @@ type ReportsFlag struct {
 	cmd *cobra.Command
 }
 
+// Add declares the flag.
 func (f *ReportsFlag) Add(cmd *cobra.Command) {
 	option.AddFile(cmd, &f.folder, "reports",
 		fmt.Sprintf("write HTML reports to this directory, up to %d per kind of failure", tellMost))
