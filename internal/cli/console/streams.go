@@ -126,8 +126,8 @@ func (s Streams) Printf(format string, a ...any) {
 	fmt.Fprint(s.Out, text)
 }
 
-// shown is text as a terminal is to show it: names of files, and what they say, may hold control characters, which are written out. Only
-// what [paint] made is coloured.
+// shown is text as a terminal is to show it: names of files, and what they say, may hold control characters, which are
+// written out. Only what [paint] made is coloured.
 func shown(text string) string {
 	parts := strings.Split(text, genuine)
 	for k, part := range parts {

@@ -19,7 +19,8 @@ import (
 	"raftsim/scenarios"
 )
 
-// junitReport is a summary in the format that CI systems take from JUnit: a test case for each scenario, or for each kind of failure.
+// junitReport is a summary in the format that CI systems take from JUnit: a test case for each scenario, or for each
+// kind of failure.
 type junitReport struct {
 	XMLName xml.Name     `xml:"testsuites"`
 	Suites  []junitSuite `xml:"testsuite"`
