@@ -100,7 +100,7 @@ func (t *timeline) act(e *entry) {
 		t.p.Watch.Note("line %d: heal", e.Position.Line)
 		t.p.Watch.LinksChanged()
 	case script.SetTimeouts:
-		t.beginSetting(e)
+		t.beginTimeouts(e)
 		t.setTimeouts(e)
 		t.p.Watch.Note("line %d: timeouts on %v", e.Position.Line, e.nodes)
 	case script.SetNetwork:

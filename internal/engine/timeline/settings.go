@@ -69,6 +69,21 @@ func (t *timeline) beginSetting(e *entry) {
 	t.faults.Await(&e.fault, fault.Boot)
 }
 
+// beginTimeouts opens a `timeouts` entry. A process that cannot change its timeouts gets them when it boots.
+func (t *timeline) beginTimeouts(e *entry) {
+	fixed := func(id raft.NodeID) bool {
+		_, tunable := t.p.World.Process(id).(sim.Tunable)
+		return !tunable
+	}
+	if !slices.ContainsFunc(e.nodes, t.p.World.Up) || len(slices.DeleteFunc(slices.Clone(e.nodes), fixed)) > 0 {
+		t.beginSetting(e)
+		return
+	}
+	t.faults.AddSetting(&e.fault)
+	e.fault.Futile = "its nodes cannot change their timeouts while they run, and did not restart"
+	t.faults.Await(&e.fault, fault.Boot)
+}
+
 // Timeouts returns a node's current timeouts, including timeline overrides.
 func (p *Play) Timeouts(id raft.NodeID) replica.Timeouts {
 	c := &p.Scenario.Cluster

@@ -327,7 +327,9 @@ func unled(f *finder, v *Violation) Diagnosis {
 // jumps adds the last jump of a node's clock, and reports whether there was one.
 func jumps(f *finder, id raft.NodeID, at int) bool {
 	for _, a := range slices.Backward(f.actionsUpTo(at)) {
-		if c, ok := a.Entry.Action.(script.SetClock); ok && c.Jump != 0 && slices.Contains(a.Nodes, id) {
+		c, _ := a.Scripted().(script.SetClock)
+		jumped := c.Jump != 0 || a.Fault != nil && a.Fault.Kind == "clock" && !a.Fault.Lasts()
+		if jumped && slices.Contains(a.Nodes, id) {
 			f.add(a.From, cause)
 			return true
 		}

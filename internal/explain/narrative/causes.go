@@ -72,7 +72,7 @@ func handedOver(q query, i int) int {
 		return -1
 	}
 	for _, a := range slices.Backward(q.actionsUpTo(i - 1)) {
-		if _, ok := a.Entry.Action.(script.Transfer); ok {
+		if _, ok := a.Scripted().(script.Transfer); ok || a.Fault != nil && a.Fault.Kind == "transfer" {
 			return a.From
 		}
 	}

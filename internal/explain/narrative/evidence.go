@@ -340,7 +340,7 @@ func clockBeyondBound(f *finder, v *Violation) Diagnosis {
 		return Diagnosis{}
 	}
 	for _, a := range slices.Backward(f.actionsUpTo(v.at)) {
-		if drift := faultmodel.ExcessDrift(&f.Scenario.Cluster, a.Entry.Action); drift != "" && len(a.Nodes) > 0 {
+		if drift := faultmodel.ExcessDrift(&f.Scenario.Cluster, a.Scripted()); drift != "" && len(a.Nodes) > 0 {
 			f.add(a.From, itself)
 			f.claim(fromVerdict{})
 			d := because("outside the fault model, the clock of %s had %s", words.List(a.Nodes), drift)

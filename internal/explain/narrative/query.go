@@ -7,7 +7,6 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
-	"raftsim/internal/model/script"
 	"raftsim/raft"
 )
 
@@ -116,16 +115,18 @@ func (q query) reachable(id raft.NodeID, at int) []raft.NodeID {
 func (q query) held(id raft.NodeID, at int) []raft.NodeID {
 	var peers []raft.NodeID
 	for _, a := range q.actionsUpTo(at) {
-		if h, ok := a.Entry.Action.(script.Hold); !ok || len(h.Messages) > 0 || a.To >= 0 && a.To <= at {
+		if a.To >= 0 && a.To <= at {
 			continue
 		}
-		for end, group := range a.Groups {
-			if slices.Contains(group, id) {
-				peers = append(peers, a.Groups[1-end]...)
+		for _, l := range a.Held {
+			if l.From == id {
+				peers = append(peers, l.To)
+			} else if l.To == id {
+				peers = append(peers, l.From)
 			}
 		}
 	}
-	return slices.DeleteFunc(peers, func(peer raft.NodeID) bool { return peer == id })
+	return peers
 }
 
 // majority reports whether nodes include a majority of each voter set in force at an event.

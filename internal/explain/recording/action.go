@@ -23,6 +23,15 @@ type Action struct {
 	Nodes []raft.NodeID
 	// Groups are the sides of a partition, or the senders and receivers of an action on links.
 	Groups [][]raft.NodeID
+	// Held lists the links on which it holds back all messages.
+	Held []fault.Link
+}
+
+func heldBy(f *fault.Fault) []fault.Link {
+	if f.Kind != "hold" || f.Selective {
+		return nil
+	}
+	return f.Links
 }
 
 // Scripted returns the action of a timeline entry, or nil for another fault.
@@ -51,18 +60,18 @@ func (r *Recorder) resolveActions() {
 		}
 		rewritten[i] = true
 	}
-	ends := map[int]fault.Moment{}
+	faults := map[int]*fault.Fault{}
 	for _, f := range r.run.World().Faults().All() {
 		if f.Origin == fault.Timeline {
-			ends[f.Entry] = f.End
+			faults[f.Entry] = f
 		}
 	}
 	for _, s := range started {
 		a := Action{Entry: &r.Scenario.Timeline[s.Entry], From: r.recordOf(s.Event), To: -1, Nodes: s.Nodes, Groups: s.Groups}
-		a.Text = words.Action(a.Entry, &s)
+		a.Text, a.Held = words.Action(a.Entry, &s), heldBy(faults[s.Entry])
 		describe(a.From, a.Entry, &s, a.Text)
 		if s.EndEvent != 0 {
-			a.To = r.placeOf(ends[s.Entry])
+			a.To = r.placeOf(faults[s.Entry].End)
 			describe(a.To, a.Entry, &s, words.ActionEnd(a.Entry, &s))
 		}
 		r.Actions = append(r.Actions, a)

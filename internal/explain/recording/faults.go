@@ -35,7 +35,7 @@ func (r *Recorder) resolveFaults() {
 		} else if f.Origin == fault.Code && e.Kind == Script && !e.effects {
 			e.Text, e.effects = r.Texts.Phrase(f.Text), true
 		}
-		a := Action{Fault: new(*f), From: from, To: to, Text: words.Fault(f), Nodes: f.Nodes}
+		a := Action{Fault: new(*f), From: from, To: to, Text: words.Fault(f), Nodes: f.Nodes, Held: heldBy(f)}
 		r.Actions = append(r.Actions, a)
 		if r.Events[from].Kind == Script && !f.Steers() {
 			r.Spells = append(r.Spells, Spell{Kind: ByScenario, From: from, To: to, Text: a.Text})
