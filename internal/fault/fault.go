@@ -118,8 +118,11 @@ func (f *Fault) Open() bool { return f.state == open }
 func (f *Fault) Lasts() bool { return f.Open() || f.End != f.Start }
 
 // Noteworthy reports whether an account of the run has to mention the fault: it has had an effect, or it is what an
-// interruption was about.
+// interruption was about. A hold that is replaced at once has delayed nothing.
 func (f *Fault) Noteworthy() bool {
+	if len(f.Links) > 0 && !f.Lasts() {
+		return false
+	}
 	return f.Effects > 0 || f.Refused || f.Step != "" || f.Kind == Activity
 }
 

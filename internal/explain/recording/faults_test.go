@@ -68,3 +68,13 @@ func TestEachFaultOfARuleHasARecordThatDescribesIt(t *testing.T) {
 	require.True(t, kinds["hold"] && kinds["join"], kinds)
 	require.NotEmpty(t, holdsOf(r, 1))
 }
+
+func TestNoHoldOutlastsItsRule(t *testing.T) {
+	for _, name := range []string{"rules/up-to-date-logs", "rules/one-vote-per-term", "rules/previous-entry"} {
+		f, err := scenarios.LoadFor(nil, name)
+		require.NoError(t, err)
+		for _, s := range holdsOf(recordRun(t, f, scenarios.Options{}), 1) {
+			require.Greater(t, s.To, s.From, "%s: %s", name, s.Text)
+		}
+	}
+}
