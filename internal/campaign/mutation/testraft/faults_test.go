@@ -14,17 +14,24 @@ import (
 	"raftsim/scenarios"
 )
 
+// membersFile builds the server, and returns a copy of members.yaml with further keys.
+func membersFile(t *testing.T, keys string) string {
+	t.Helper()
+	file := filepath.Join(filepath.Dir(buildServer(t)), "members.yaml")
+	text, err := os.ReadFile("members.yaml")
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(file, append(text, keys...), 0o600))
+	return file
+}
+
 // The other pairs run with the built-in Raft.
 func TestPairsOfOperatorActionsCompose(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
-	file := buildServer(t)
-	text, err := os.ReadFile(file)
-	require.NoError(t, err)
-	text = append(text, `upgrade: [./testraft, -id, "{name}", -listen, "{ip}:7000", -peers, "{others}", -dir, "{dir}"]
+	file := membersFile(t, `
+upgrade: [./testraft, -members, -id, "{name}", -listen, "{ip}:7000", -peers, "{others}", -dir, "{dir}"]
 actions: {defrag: [{command: [./testraft, -bugs]}]}
-`...)
-	require.NoError(t, os.WriteFile(file, text, 0o600))
+`)
 	forServers := []string{"stop", "upgrade", "run"}
 	// The server cannot change these while it runs.
 	unsupported := []string{"timeouts", "apply"}
@@ -77,10 +84,7 @@ func reportOf(t *testing.T, name string, o scenarios.Options, wanted func(steps 
 
 func TestReportOfARuleShowsItsFaults(t *testing.T) {
 	t.Parallel()
-	file := filepath.Join(filepath.Dir(buildServer(t)), "members.yaml")
-	text, err := os.ReadFile("members.yaml")
-	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(file, text, 0o600))
+	file := membersFile(t, "")
 	// With some seeds, the learner answers first even without a hold.
 	held := func(steps string) bool { return strings.Contains(steps, "are held") }
 	steps, page := reportOf(t, "rules/only-voters", withFlags(t, file, "-bug=learner-commits"), held)
