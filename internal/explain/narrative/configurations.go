@@ -90,7 +90,9 @@ func unaddressed(f *finder, v *Violation) (ids []raft.NodeID) {
 	id := v.Fields.Node
 	requests := messages{kinds: slices.Concat(voteRequests, leading), from: id, term: f.Nodes[id-1].At(v.at).Term}
 	sent := requests.find(f.query, v, true)
-	if len(sent) == 0 || len(f.Voters(v.at)) != 1 || len(f.actionsUpTo(v.at)) > 0 {
+	// The holds of a test delay requests, but let them be sent.
+	mayCut := func(a recording.Action) bool { return a.Fault == nil || !a.Fault.Origin.Test() }
+	if len(sent) == 0 || len(f.Voters(v.at)) != 1 || slices.ContainsFunc(f.actionsUpTo(v.at), mayCut) {
 		return nil
 	}
 	for _, peer := range f.Voters(v.at)[0] {
