@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"golang.org/x/exp/rand"
 
 	"raftsim/internal/fault"
 	"raftsim/raft"
@@ -130,9 +129,9 @@ func CheckPairs(t *testing.T, under *subject.Subject, rounds int, selected func(
 			if a.applies == nil || !selected(a, b) {
 				continue // an action without a window has nothing to check, but is the partner of all others
 			}
-			random := rand.New(rand.NewSource(uint64(i*len(actions) + k)))
+			random := sim.NewStream(uint64(i*len(actions)+k), "pair")
 			for range rounds {
-				checkPair(t, under, random.Uint64(), [2]pairEntry{newPairEntry(a, random), newPairEntry(b, random)})
+				checkPair(t, under, random.Below(1<<32), [2]pairEntry{newPairEntry(a, random), newPairEntry(b, random)})
 			}
 		}
 	}
@@ -153,10 +152,11 @@ const (
 	pairTarget         = raft.NodeID(2)
 )
 
-func newPairEntry(a PairAction, random *rand.Rand) pairEntry {
-	e := pairEntry{PairAction: a, level: 2 + random.Intn(8), from: pairStart + time.Duration(random.Intn(4))*pairGrid}
-	if e.to = e.from; a.applies != nil {
-		e.to += time.Duration(1+random.Intn(5)) * pairGrid
+func newPairEntry(a PairAction, random *sim.Stream) pairEntry {
+	from := pairStart + time.Duration(random.Below(4))*pairGrid
+	e := pairEntry{PairAction: a, level: 2 + int(random.Below(8)), from: from, to: from}
+	if a.applies != nil {
+		e.to += time.Duration(1+random.Below(5)) * pairGrid
 	}
 	return e
 }

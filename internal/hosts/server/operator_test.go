@@ -147,7 +147,10 @@ func TestOperator(t *testing.T) {
 		require.Empty(t, r.Fields.Outside)
 
 		r, _ = operate(t, correct, "{at: 2s, disk: {rot: snapshot}, on: n2}", "{at: 2s, disk: {rot: log}, on: n3}")
-		require.Equal(t, []string{"line 4: disk: no such file had any data"}, r.NotExercised)
+		require.Equal(t, []string{
+			"line 4: disk: no such file had any data",
+			"line 4: disk: no node booted from the corrupt file; restart it before the file is replaced",
+		}, r.NotExercised)
 	})
 	t.Run("a damaged node may lead", func(t *testing.T) {
 		requireVerdict(t, scenarios.Pass, scenariotest.Play(t, `
