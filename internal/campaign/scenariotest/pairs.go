@@ -40,6 +40,7 @@ const (
 
 func pairActions() []PairAction {
 	down := func(s *pairRun, id raft.NodeID, _ int) bool { return !s.world.Up(id) }
+	idle := func(s *pairRun, id raft.NodeID, _ int) bool { return !s.world.Up(id) || s.world.Paused(id) }
 	cut := func(s *pairRun, id raft.NodeID, _ int) bool { return !s.world.Connected(id, bystander) }
 	link := func(holds func(l sim.Link, level int) bool) func(*pairRun, raft.NodeID, int) bool {
 		return func(s *pairRun, id raft.NodeID, level int) bool { return holds(s.world.Link(id, bystander), level) }
@@ -48,11 +49,9 @@ func pairActions() []PairAction {
 	return []PairAction{
 		{Text: "crash: NODE", applies: down},
 		{Text: "wipe: NODE", applies: down},
-		{Text: "stop: NODE", applies: down},
-		{Text: "upgrade: NODE", applies: down},
-		{Text: "pause: NODE", applies: func(s *pairRun, id raft.NodeID, _ int) bool {
-			return !s.world.Up(id) || s.world.Paused(id)
-		}},
+		{Text: "stop: NODE", applies: idle}, // a paused server handles the signal when it resumes
+		{Text: "upgrade: NODE", applies: idle},
+		{Text: "pause: NODE", applies: idle},
 		{Text: "partition: [[NODE], rest]", applies: cut},
 		{Text: "cut: {from: NODE}", applies: cut},
 		{Text: "hold: {from: NODE}", applies: func(s *pairRun, id raft.NodeID, _ int) bool {
