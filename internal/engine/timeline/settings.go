@@ -13,9 +13,9 @@ import (
 )
 
 // The settings of a node or a link follow from the scenario's own and from all open entries, in the order in which they
-// started. An entry without an end is a new setting, and so is one that asks for nothing harsher than the scenario's own
-// value. Otherwise the harsher value applies, so that one window does not weaken another. Timeouts, clock offsets and
-// the fate of unsynced writes have no such order, and the latest entry decides them.
+// started. An entry without an end is a new setting, and so is one that asks for nothing harsher than the scenario's
+// own value. Otherwise the harsher value applies, so that one window does not weaken another. Timeouts, clock offsets
+// and the fate of unsynced writes have no such order, and the latest entry decides them.
 
 // overlay returns a setting after an entry has asked for the value next, and reports whether that replaces the current
 // value. base is the scenario's own.

@@ -70,7 +70,8 @@ func (r *Run) noteStorm(f failure.Fields) {
 	r.play.World.Stop()
 }
 
-// stormStall returns what the cluster lacks, the state that has to change, and for how many series it may stay the same.
+// stormStall returns what the cluster lacks, the state that has to change, and for how many series it may stay the
+// same.
 func (p *progress) stormStall(link fault.Link) (s stall, state stormState, series int) {
 	if len(p.nodes) == 0 {
 		return stall{}, stormState{}, blindStorms

@@ -37,7 +37,8 @@ actions: {defrag: [{command: [./testraft, -bugs]}]}
 	unsupported := []string{"timeouts", "apply"}
 	scenariotest.CheckPairs(t, withFlags(t, file).Subject, 1, func(a, b scenariotest.PairAction) bool {
 		among := func(verbs []string) bool { return slices.Contains(verbs, a.Verb()) || slices.Contains(verbs, b.Verb()) }
-		return among(forServers) && !among(unsupported)
+		twice := a.Verb() == "upgrade" && b.Verb() == "upgrade" // a node is upgraded once, and a note says so
+		return among(forServers) && !among(unsupported) && !twice
 	})
 }
 
