@@ -5,12 +5,9 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
-	"raftsim/internal/wire"
+	"raftsim/internal/model/script"
 	"raftsim/raft"
 )
-
-// repetitions is how often a node must ignore something before that is reported.
-const repetitions = 3
 
 // fail reports a violation. One that rests on silence needs a wait that has lasted its whole time; see [snapshotLoop].
 func (d *driver) fail(kind *failure.Kind, f failure.Fields) {
@@ -25,8 +22,8 @@ func (d *driver) fail(kind *failure.Kind, f failure.Fields) {
 
 // requireWrite reports whether a connected majority serves a write. If it does not, although it has followed f.Node in
 // one term throughout, that is a failure of a kind, with the term and the duration added to f.
-func requireWrite(d *driver, group []raft.NodeID, kind *failure.Kind, f failure.Fields) bool {
-	began, term := d.world.Now(), d.trace.nodes[f.Node].term
+func (d *driver) requireWrite(group []raft.NodeID, kind *failure.Kind, f failure.Fields) bool {
+	began, term := d.world.Now(), d.trace.Node(f.Node).term
 	for d.world.Now()-began < d.timeouts(silenceTimeouts) {
 		if d.over || d.unsettled || len(group) == 0 {
 			return false
@@ -35,19 +32,11 @@ func requireWrite(d *driver, group []raft.NodeID, kind *failure.Kind, f failure.
 			return true
 		}
 	}
-	if d.leader() == f.Node && d.trace.nodes[f.Node].term == term && d.followed(f.Node, group) {
+	if d.leader() == f.Node && d.trace.Node(f.Node).term == term && d.followed(f.Node, group) {
 		f.Term, f.Duration = raft.Term(term), (d.world.Now() - began).Round(time.Second)
-		failAfterWait(d, kind, f)
+		d.failAfterWait(kind, f)
 	}
 	return false
-}
-
-// showsCommit reports whether a wrong commit at a leader would have shown since an event: in its state, or in a later
-// message with a commit index.
-func (t *trace) showsCommit(leader raft.NodeID, after *event) bool {
-	return t.habits.reportsCommit || t.first(after.place+1, func(e *event) bool {
-		return e.leads(leader) && e.Term == after.node.term && e.Has.All(wire.HasCommit)
-	}) != nil
 }
 
 // checksWrites reports whether the loss of an acknowledged write would be seen, by a later read or in the entries.
@@ -63,3 +52,46 @@ func (d *driver) checksReads() bool {
 	caps := d.watch.Capabilities()
 	return caps.Has(capability.FreshReads) || caps.Has(capability.Reads|capability.LeaderReads) && !d.watch.Hidden()
 }
+
+var leaderSilent = failure.Define(failure.Kind{
+	Check: script.Progress, Code: "no-heartbeats", About: failure.Votes, Rule: failure.RuleSendHeartbeats,
+	Detail: "{node} won the election of term {term}, but had sent no heartbeat for {duration} when {peer} started " +
+		"another; {count} leaderships ended so without any fault",
+	Summary: "{node} wins term {term} and sends no heartbeat for {duration}, so {peer} starts an election (paper §5.2)",
+})
+
+// checkHeartbeats reports leaders that stay silent. Their leaderships must have been free of faults. The progress check
+// cannot see that, because its writes make a leader replicate, and another node takes over from a silent one.
+func (d *driver) checkHeartbeats(wins []*event) {
+	d.updateHabits()
+	if f := d.trace.silentLeaders(wins); f != nil && !d.over {
+		d.fail(leaderSilent, *f)
+	}
+}
+
+// suppresses returns the reason why the run would not report a failure, or "".
+func (d *driver) suppresses(kind *failure.Kind, origin failure.Origin) string {
+	if !d.watch.Enabled(kind.Check) {
+		return "the check " + kind.Check + " is off"
+	}
+	if earlier := d.DisabledBy(kind, origin); earlier != "" {
+		return earlier + " failed first and disabled the check " + kind.Check
+	}
+	return ""
+}
+
+// failAfterWait reports that something has not happened in time, unless a snapshot loop has cut a wait short.
+func (d *driver) failAfterWait(kind *failure.Kind, f failure.Fields) {
+	if !d.over && !d.loop.endedWait {
+		d.fail(kind, f)
+	}
+}
+
+// answersShowCommits reports whether an acknowledged write is a committed one.
+func (d *driver) answersShowCommits() bool {
+	return d.clients != nil && !d.AnsweredEarly() && !d.watch.Capabilities().WritesOnlyAccepted
+}
+
+// silenceTimeouts is how long a node may fail to act, in election timeouts. It is the bound of the progress check, and
+// covers the backoff after failed connections.
+const silenceTimeouts = 40

@@ -23,38 +23,27 @@ const (
 	crawlingClock = -980_000
 )
 
-// localClock follows a node's clock, which read base at the virtual time since.
-type localClock struct {
-	base, since time.Duration
-	drift       int64
-}
-
-func (c localClock) read(now time.Duration) time.Duration {
-	return c.base + (now-c.since)/1000*time.Duration(1_000_000+c.drift)/1000
-}
-
 // paces reports whether the test may change clocks.
-func paces(d *driver) bool { return d.allows(subject.FaultClock) && d.cluster.Lease == 0 }
+func (d *driver) paces() bool { return d.allows(subject.FaultClock) && d.cluster.Lease == 0 }
 
 // clockRemedy returns the advice for a server whose timers no test may steer, or "".
-func clockRemedy(d *driver) string {
+func (d *driver) clockRemedy() string {
 	if d.Subject.Survives(subject.FaultClock) || !d.Subject.Capabilities().Has(capability.ServerFile) {
 		return ""
 	}
 	return "take clock out of skip_faults, because rules steer elections with it; for leases, set clock_drift"
 }
 
-func setClock(d *driver, id raft.NodeID, to sim.Clock) {
-	c, now := &d.trace.clocks[id], d.world.Now()
-	*c = localClock{c.read(now) + to.Jump, now, to.Drift}
+func (d *driver) setClock(id raft.NodeID, to sim.Clock) {
+	d.trace.SetClock(id, to)
 	d.world.SetClock(id, to)
 }
 
 // pace sets the drift of some clocks, if that is allowed, and returns the nodes whose drift has changed.
-func pace(d *driver, drift int64, ids ...raft.NodeID) (changed []raft.NodeID) {
+func (d *driver) pace(drift int64, ids ...raft.NodeID) (changed []raft.NodeID) {
 	for _, id := range ids {
-		if !d.over && paces(d) && d.trace.clocks[id].drift != drift {
-			setClock(d, id, sim.Clock{Drift: drift})
+		if !d.over && d.paces() && d.trace.Drift(id) != drift {
+			d.setClock(id, sim.Clock{Drift: drift})
 			changed = append(changed, id)
 		}
 	}
@@ -62,40 +51,40 @@ func pace(d *driver, drift int64, ids ...raft.NodeID) (changed []raft.NodeID) {
 }
 
 // crawl all but stops some clocks.
-func crawl(d *driver, ids ...raft.NodeID) {
-	if changed := pace(d, crawlingClock, ids...); len(changed) > 0 {
+func (d *driver) crawl(ids ...raft.NodeID) {
+	if changed := d.pace(crawlingClock, ids...); len(changed) > 0 {
 		d.note("the clock of %s almost stops", failure.List(changed))
 	}
 }
 
 // runFor lets some clocks run at their normal pace for a time, and then crawl.
-func runFor(d *driver, limit time.Duration, ids ...raft.NodeID) {
-	pace(d, evenClock, ids...)
+func (d *driver) runFor(limit time.Duration, ids ...raft.NodeID) {
+	d.pace(evenClock, ids...)
 	d.wait(limit)
-	crawl(d, ids...)
+	d.crawl(ids...)
 }
 
 // expire steps a node's clock forward, beyond any usual deadline of its requests and clients.
-func expire(d *driver, id raft.NodeID) { jumpClock(d, id, max(30*time.Second, d.timeouts(patience))) }
+func (d *driver) expire(id raft.NodeID) { d.jumpClock(id, max(30*time.Second, d.timeouts(patience))) }
 
-func jumpClock(d *driver, id raft.NodeID, jump time.Duration) {
-	if d.over || !paces(d) {
+func (d *driver) jumpClock(id raft.NodeID, jump time.Duration) {
+	if d.over || !d.paces() {
 		return
 	}
 	f := d.open("clock", fmt.Sprintf("the clock of %v jumps by %v, so that its deadlines expire", id, jump), id)
 	f.Effects++
-	d.inject(f, func() { setClock(d, id, sim.Clock{Drift: d.trace.clocks[id].drift, Jump: jump}) })
+	d.inject(f, func() { d.setClock(id, sim.Clock{Drift: d.trace.Drift(id), Jump: jump}) })
 }
 
 // favor makes a node's election timer fire first. raft.None returns all clocks to their pace.
 func (d *driver) favor(id raft.NodeID) {
 	if id == raft.None {
-		if len(pace(d, evenClock, d.voters()...)) > 0 {
+		if len(d.pace(evenClock, d.voters()...)) > 0 {
 			d.note("all clocks run at their normal pace")
 		}
 		return
 	}
-	if len(pace(d, fastClock, id))+len(pace(d, slowClock, without(d.voters(), id)...)) > 0 {
+	if len(d.pace(fastClock, id))+len(d.pace(slowClock, without(d.voters(), id)...)) > 0 {
 		d.note("the clock of %v runs fast and the others slowly, so that it campaigns first", id)
 	}
 }

@@ -62,7 +62,7 @@ func (l *bulkLoad) renewLimit() {
 // work returns the cost of the run so far, or 0 if the subject is cheap.
 func work(d *driver) int64 {
 	for _, id := range d.running() {
-		if meter, ok := d.world.Process(id).(operator.Metered); ok {
+		if meter, ok := d.World().Process(id).(operator.Metered); ok {
 			return meter.Work()
 		}
 	}
@@ -72,7 +72,7 @@ func work(d *driver) int64 {
 // logEnd returns the highest index that a leader has sent.
 func logEnd(d *driver) (index int64) {
 	for _, id := range d.voters() {
-		index = max(index, d.trace.nodes[id].led.index)
+		index = max(index, d.Trace().Node(id).led.index)
 	}
 	return index
 }
@@ -105,7 +105,7 @@ func (l *bulkLoad) run(group []raft.NodeID) {
 	for _, id := range group {
 		defer d.slowDisk(id)()
 	}
-	l.syncs.stallFor(d.cluster.ElectionTimeout.Min / 2)
+	l.syncs.stallFor(d.Cluster().ElectionTimeout.Min / 2)
 	defer l.syncs.stallFor(0)
 	edits, began := len(l.edits), work(d)
 	for l.written < l.Writes || len(l.edits) > 0 {
@@ -139,10 +139,10 @@ func (l *bulkLoad) idle() {
 // linger writes now and then for a few timeouts, and without a break while a snapshot is being written.
 func (l *bulkLoad) linger() {
 	d := l.r.d
-	end := d.world.Now() + d.timeouts(2)
+	end := d.World().Now() + d.timeouts(2)
 	// A subject may take a snapshot every few entries, so the waves could go on causing them.
 	const maxWaves = 32
-	for waves := 0; l.problem == "" && waves < maxWaves && (d.world.Now() < end || l.syncs.stalling()); waves++ {
+	for waves := 0; l.problem == "" && waves < maxWaves && (d.World().Now() < end || l.syncs.stalling()); waves++ {
 		if !l.wave(1, 0) {
 			return
 		}
@@ -153,7 +153,7 @@ func (l *bulkLoad) linger() {
 // wave sends some writes and some of the edits at once, and waits for them. It reports whether the load can go on.
 func (l *bulkLoad) wave(writes, edits int) bool {
 	r, d := l.r, l.r.d
-	for end := d.world.Now() + d.timeouts(2*patience); d.world.Now() < end && !d.over && !l.exhausted(); {
+	for end := d.World().Now() + d.timeouts(2*patience); d.World().Now() < end && !d.Over() && !l.exhausted(); {
 		if l.writer == raft.None {
 			l.writer, _ = r.mark(l.group)
 			continue
@@ -166,7 +166,7 @@ func (l *bulkLoad) wave(writes, edits int) bool {
 		for _, c := range batch {
 			calls = append(calls, r.start(l.writer, c))
 		}
-		began, before := d.world.Now(), logEnd(d)
+		began, before := d.World().Now(), logEnd(d)
 		if d.finish(d.timeouts(2), calls...) < len(calls) {
 			l.writer, l.width = raft.None, max(l.width/2, 1)
 			writes = min(writes, l.width)
@@ -176,7 +176,7 @@ func (l *bulkLoad) wave(writes, edits int) bool {
 			l.deletions = append(l.deletions, span{before, logEnd(d)})
 		}
 		l.edits, l.written = l.edits[edits:], l.written+writes
-		l.adapt(d.world.Now() - began)
+		l.adapt(d.World().Now() - began)
 		l.syncs.wrote(began)
 		return true
 	}
@@ -189,7 +189,7 @@ func (l *bulkLoad) wave(writes, edits int) bool {
 // adapt sizes the waves so that they do not delay heartbeats, and so that even a small load has several.
 func (l *bulkLoad) adapt(took time.Duration) {
 	const minWaves = 12
-	switch timeout := l.r.d.cluster.ElectionTimeout.Min; {
+	switch timeout := l.r.d.Cluster().ElectionTimeout.Min; {
 	case took > timeout:
 		l.width = max(l.width/2, 1)
 	case took < timeout/2:

@@ -30,7 +30,7 @@ type fileState struct {
 }
 
 func watchCompaction(d *driver, id raft.NodeID) *compactionWatch {
-	return &compactionWatch{d: d, id: id, base: d.watch.Node(id).Seen.Base, files: listFiles(d.world.Drive(id), nil)}
+	return &compactionWatch{d: d, id: id, base: d.Watch().Node(id).Seen.Base, files: listFiles(d.World().Drive(id), nil)}
 }
 
 // listFiles describes the files with contents on a drive, which may be nil.
@@ -50,11 +50,17 @@ func listFiles(disk *drive.Drive, before map[string]fileState) map[string]fileSt
 
 // poll reports whether the node has compacted its log since the watch began. It must be called every few writes.
 func (w *compactionWatch) poll() bool {
-	now := listFiles(w.d.world.Drive(w.id), w.files)
-	w.seen = w.seen || w.d.watch.Node(w.id).Seen.Base > w.base || showsCompaction(w.files, now)
+	now := listFiles(w.d.World().Drive(w.id), w.files)
+	w.seen = w.seen || w.d.Watch().Node(w.id).Seen.Base > w.base || showsCompaction(w.files, now)
 	w.files = now
 	return w.seen
 }
+
+// Node returns the watched node.
+func (w *compactionWatch) Node() raft.NodeID { return w.id }
+
+// Seen returns the result of the latest poll.
+func (w *compactionWatch) Seen() bool { return w.seen }
 
 // showsCompaction reports whether a file has shrunk, or a snapshot has been saved. A file that changes with every
 // write is a log, whatever its name.

@@ -83,7 +83,7 @@ type stall struct {
 func watchSyncs(d *driver) *snapshotSyncs {
 	s := &snapshotSyncs{d: d, familiar: map[string]bool{}}
 	for _, id := range d.running() {
-		if server, ok := d.world.Process(id).(operator.Server); ok {
+		if server, ok := d.World().Process(id).(operator.Server); ok {
 			server.StallSyncs(func(file string) bool { return s.stalls(id, file) })
 		}
 	}
@@ -100,7 +100,7 @@ func (s *snapshotSyncs) stalls(id raft.NodeID, file string) bool {
 	d, n := s.d, &s.nodes[id]
 	isNew := !s.familiar[file]
 	named := namedLikeSnapshot(path.Base(file)) || isNew && namedLikeSnapshot(file)
-	if o := n.overlapOf(named); (named || isNew) && d.world.Now() > n.openUntil {
+	if o := n.overlapOf(named); (named || isNew) && d.World().Now() > n.openUntil {
 		o.superseded = o.superseded || logEnd(d) > o.ended || !d.showsLogs()
 	}
 	if s.limit == 0 {
@@ -109,7 +109,7 @@ func (s *snapshotSyncs) stalls(id raft.NodeID, file string) bool {
 	}
 	n.tookSnapshot = n.tookSnapshot || isNew && named
 	switch {
-	case !named && !isNew, d.world.Now() <= n.openUntil, !d.allows(subject.FaultSlowDisk):
+	case !named && !isNew, d.World().Now() <= n.openUntil, !d.allows(subject.FaultSlowDisk):
 		return false
 	case n.stall != nil:
 		return true
@@ -119,7 +119,7 @@ func (s *snapshotSyncs) stalls(id raft.NodeID, file string) bool {
 	if !named {
 		n.newFiles++
 	}
-	begun := &stall{since: d.world.Now(), logEnd: logEnd(d), named: named}
+	begun := &stall{since: d.World().Now(), logEnd: logEnd(d), named: named}
 	begun.fault = d.open(fault.SyncStall, fmt.Sprintf("%v's sync of %s waits", id, printable.Text(file)), id)
 	begun.fault.Effects++
 	n.stall = begun
@@ -130,7 +130,7 @@ func (s *snapshotSyncs) stalls(id raft.NodeID, file string) bool {
 // releaseIfBlocking ends a stall once it has stopped the writes. The evidence is that no wave ends for twice as long as
 // a wave takes otherwise. A subject that is merely slow does not block, and its snapshot must still meet the writes.
 func (s *snapshotSyncs) releaseIfBlocking(id raft.NodeID, current *stall) {
-	world := s.d.world
+	world := s.d.World()
 	deadline := max(current.since, s.lastWave) + max(s.limit, 2*s.waveTime)
 	switch {
 	case s.nodes[id].stall != current:
@@ -156,10 +156,10 @@ func (s *snapshotSyncs) stallFor(limit time.Duration) {
 func (s *snapshotSyncs) release(id raft.NodeID) {
 	d, n := s.d, &s.nodes[id]
 	if n.stall != nil {
-		d.world.Faults().Close(n.stall.fault)
+		d.World().Faults().Close(n.stall.fault)
 	}
-	n.stall, n.openUntil = nil, d.world.Now()+d.moment()/2
-	if server, ok := d.world.Process(id).(operator.Server); ok && !d.over {
+	n.stall, n.openUntil = nil, d.World().Now()+d.moment()/2
+	if server, ok := d.World().Process(id).(operator.Server); ok && !d.Over() {
 		server.ResumeSyncs()
 	}
 }
@@ -176,7 +176,7 @@ func (s *snapshotSyncs) stalling() bool {
 
 // wrote records a wave of writes that began at the given time, and has been acknowledged.
 func (s *snapshotSyncs) wrote(began time.Duration) {
-	s.lastWave = s.d.world.Now()
+	s.lastWave = s.d.World().Now()
 	if s.lastBlocked < began {
 		s.waveTime = s.lastWave - began
 	}

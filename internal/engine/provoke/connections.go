@@ -15,7 +15,7 @@ import (
 const tcpTimeout = 16 * time.Minute
 
 // holdDuring holds the packets that reach a node from another while wait runs, except those that open a connection.
-func holdDuring(d *driver, what string, from, to raft.NodeID, wait func()) *hold {
+func holdDuring(d *tester, what string, from, to raft.NodeID, wait func()) *hold {
 	held, collecting := map[packetKey]bool{}, true
 	h := d.holdPackets(what, from, to, func(packet sim.Message) bool {
 		key, identifiable := keyOf(to, packet)
@@ -32,10 +32,10 @@ func holdDuring(d *driver, what string, from, to raft.NodeID, wait func()) *hold
 // breakConnection holds the packets in flight from one node to another, and steps the sender's clock beyond TCP's
 // timeout. It returns a function that delivers those packets. The ones that the jump causes cancel the calls, and the
 // sender would answer an acknowledgement with a reset, so both kinds stay held.
-func breakConnection(d *driver, from, to raft.NodeID) (deliver func()) {
+func breakConnection(d *tester, from, to raft.NodeID) (deliver func()) {
 	inFlight := holdDuring(d, "the packets in flight", from, to, func() { d.wait(d.moment()) })
 	holdDuring(d, "the packets that end their connection", from, to, func() {
-		jumpClock(d, from, tcpTimeout)
+		d.jumpClock(from, tcpTimeout)
 		d.wait(d.Play.Scenario.Network.Latency.Max)
 	})
 	return func() {

@@ -1,13 +1,16 @@
 package provoke
 
 import (
+	"cmp"
 	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
+	"raftsim/raft"
 	"raftsim/raft/kv"
 )
 
@@ -17,16 +20,16 @@ import (
 
 // control returns the reason why a wrong answer in a situation would go unnoticed, or "" if a check fires. e is the
 // event that completes the situation, or nil if no single message does.
-type control func(d *driver, e *event) (blind string)
+type control func(d *tester, e *event) (blind string)
 
 // armed is the control for a wrong answer that is a silence, or the length of one. The test has a deadline for it.
 func armed(kind *failure.Kind) control {
-	return func(d *driver, _ *event) string { return d.suppresses(kind, failure.FromOutcome) }
+	return func(d *tester, _ *event) string { return d.suppresses(kind, failure.FromOutcome) }
 }
 
 // byTest is the control for a check that the rule's test makes. notices gives that check a wrong answer.
-func byTest(kind *failure.Kind, notices func(*driver, *event) bool) control {
-	return func(d *driver, e *event) string {
+func byTest(kind *failure.Kind, notices func(*tester, *event) bool) control {
+	return func(d *tester, e *event) string {
 		blind := d.suppresses(kind, failure.FromOutcome)
 		if blind == "" && !notices(d, e) {
 			return overlooks(kind.Check)
@@ -35,33 +38,22 @@ func byTest(kind *failure.Kind, notices func(*driver, *event) bool) control {
 	}
 }
 
-// tested is like [byTest], for a wrong answer that only the test can build. The situation counts through [sawTested].
+// tested is like [byTest], for a wrong answer that only the test can build. The situation counts through [tester.sawTested].
 func tested(kind *failure.Kind) control {
-	return byTest(kind, func(d *driver, _ *event) bool { return d.noticed })
+	return byTest(kind, func(d *tester, _ *event) bool { return d.noticed })
 }
 
 func overlooks(name string) string { return "the check " + name + " would not notice a wrong answer" }
 
 // either is the control for a wrong answer that two checks can detect.
 func either(first, second control) control {
-	return func(d *driver, e *event) string {
+	return func(d *tester, e *event) string {
 		blind := first(d, e)
 		if blind == "" || second(d, e) == "" {
 			return ""
 		}
 		return blind
 	}
-}
-
-// suppresses returns the reason why the run would not report a failure, or "".
-func (d *driver) suppresses(kind *failure.Kind, origin failure.Origin) string {
-	if !d.watch.Enabled(kind.Check) {
-		return "the check " + kind.Check + " is off"
-	}
-	if earlier := d.DisabledBy(kind, origin); earlier != "" {
-		return earlier + " failed first and disabled the check " + kind.Check
-	}
-	return ""
 }
 
 // onWire is the control for a wrong message that violates an invariant. Nodes that report their state take the usual
@@ -73,11 +65,11 @@ func onWire(invariant string, wrong func(*forgery, *event)) control {
 // onWireOrState is the control for a wrong answer that shows as a message, or as a step in a node's reported state.
 // Roles alone, as a server logs them, do not replace the wire.
 func onWireOrState(invariant string, wrong func(*forgery, *event), step misstep) control {
-	return func(d *driver, e *event) string {
-		caps := d.watch.Capabilities()
-		decoded := d.trace.recording != nil && caps.HasAny(capability.Wire)
+	return func(d *tester, e *event) string {
+		caps := d.Watch().Capabilities()
+		decoded := d.Trace().recording != nil && caps.HasAny(capability.Wire)
 		blind := "the check " + invariant + " is off"
-		if d.watch.ChecksState(invariant) && (!decoded || caps.Has(capability.Logs)) {
+		if d.Watch().ChecksState(invariant) && (!decoded || caps.Has(capability.Logs)) {
 			blind = tryMisstep(d, invariant, step)
 		}
 		if blind != "" && decoded {
@@ -87,12 +79,12 @@ func onWireOrState(invariant string, wrong func(*forgery, *event), step misstep)
 	}
 }
 
-func tryMessage(d *driver, invariant string, wrong func(*forgery, *event), e *event) (blind string) {
-	f := &forgery{trace: d.trace}
+func tryMessage(d *tester, invariant string, wrong func(*forgery, *event), e *event) (blind string) {
+	f := &forgery{trace: d.Trace()}
 	wrong(f, e)
 	blind = overlooks(invariant)
 	// The present state decides, because the wrong message itself may have hidden the voters.
-	counts := d.trace.recording.QuorumsChecked()
+	counts := d.Trace().recording.QuorumsChecked()
 	if !counts {
 		blind += " (the messages do not show the voters)"
 	}
@@ -115,7 +107,7 @@ var (
 )
 
 // earlyAnswer is the control for an acknowledged write whose entry is not committed.
-func earlyAnswer(d *driver, e *event) string {
+func earlyAnswer(d *tester, e *event) string {
 	if !d.findsWrites() || d.AnsweredEarly() {
 		return "writes are not followed in the entries"
 	}
@@ -123,11 +115,11 @@ func earlyAnswer(d *driver, e *event) string {
 }
 
 // wrongRead is the control for a read at the leader that misses the latest acknowledged write.
-func wrongRead(d *driver, _ *event) string {
-	if d.clients == nil || !d.checksReads() {
+func wrongRead(d *tester, _ *event) string {
+	if d.Clients() == nil || !d.checksReads() {
 		return "the client cannot read the leader's state"
 	}
-	if !rejectsLostWrite(d.clients.History().Operations(), d.world.Now()) {
+	if !rejectsLostWrite(d.Clients().History().Operations(), d.World().Now()) {
 		return "the history would be linearizable even if a read missed the latest write"
 	}
 	return d.suppresses(&failure.Kind{Check: script.Linearizability}, failure.FromOutcome)
@@ -154,4 +146,37 @@ func rejectsLostWrite(operations []checker.Operation, now time.Duration) bool {
 	}
 	h.Return(h.Call(0, read, now+1), kv.Result{}, now+1)
 	return checker.Linearizable(&h, 0).Verdict == checker.VerdictNotLinearizable
+}
+
+// staleRead is the control for the latest [driver.readContested].
+func staleRead(d *tester, e *event) string {
+	if d.ReadUnchecked() {
+		return "only a leader's reads are declared to be fresh, and that node was not seen to lead"
+	}
+	return wrongRead(d, e)
+}
+
+// lostOwnCopy is the control for a successor that lacks an entry whose commit the leader has announced in an event.
+var lostOwnCopy = onWire("leader-completeness", func(f *forgery, announced *event) {
+	if announced == nil {
+		return
+	}
+	f.after(announced)
+	f.pass(wire.Message{
+		Kind: wire.Vote, From: announced.From, To: announced.To, Has: f.checker.Dialect.Fields[wire.Vote],
+		Term: announced.Term + 1, Index: announced.Commit - 1,
+	})
+	f.announce(announced.From, announced.Term+1, 0)
+})
+
+// checkMembers runs [checkFollowers], and keeps the evidence for its control.
+func checkMembers(d *tester, leader raft.NodeID) (complete bool) {
+	complete, d.minorityWrite = checkFollowers(d.driver, leader)
+	return complete
+}
+
+// wrongMembers is the control for [checkMembers]. An ignored member and an ignored majority are silences.
+func wrongMembers(d *tester, e *event) string {
+	minority := byTest(wrongQuorum, func(d *tester, _ *event) bool { return d.minorityWrite.noticesCommit() })
+	return cmp.Or(armed(memberIgnored)(d, e), armed(majorityIgnored)(d, e), minority(d, e))
 }

@@ -2,6 +2,7 @@ package provoke
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -10,65 +11,68 @@ import (
 )
 
 func TestSituationCountsOnceItsControlHasFired(t *testing.T) {
-	d := newStory().driver(t)
+	d := newTester(newStory().driver(t))
 	d.controls = map[string]control{"a": tested(leaderSilent), "b": tested(leaderSilent)}
 	d.saw("a", 0)
 	d.saw("optional", 1)
 	require.Empty(t, d.evidence.Required)
 
-	sawTested(d, "a", false)
+	d.sawTested("a", false)
 	require.Equal(t, overlooks("progress"), d.blind["a"])
-	sawTested(d, "a", true)
+	d.sawTested("a", true)
 	d.saw("b", 1)
-	sawTested(d, "a", false)
+	d.sawTested("a", false)
 	require.Equal(t, "1 optional, 2 a", d.evidence.Counts())
 
-	d.watch.Without = "progress"
-	sawTested(d, "b", false)
+	d.Watch().Without = "progress"
+	d.sawTested("b", false)
 	require.Equal(t, "the check progress is off", d.blind["b"])
 }
 
 func TestEitherControlSuffices(t *testing.T) {
-	answer := func(blind string) control { return func(*driver, *event) string { return blind } }
+	answer := func(blind string) control { return func(*tester, *event) string { return blind } }
 	for _, c := range [][3]string{{"", "b", ""}, {"a", "", ""}, {"a", "b", "a"}} {
 		require.Equal(t, c[2], either(answer(c[0]), answer(c[1]))(nil, nil))
 	}
 }
 
+func endRun(d *tester) {
+	d.RunUntil = func(time.Duration) bool { return false }
+	d.wait(0)
+}
+
 func TestEndedRunShowsNothing(t *testing.T) {
-	for _, d := range []*driver{{over: true}, {loop: snapshotLoop{endedWait: true}, unsettled: true}} {
-		d.saw("a", 1)
-		moot(d, "evidence", "a")
-		cannotUntil(d, "reason", "remedy", "a")
-		require.Zero(t, d.evidence)
-	}
+	d := newTester(newStory().driver(t))
+	endRun(d)
+	d.saw("a", 1)
+	d.moot("evidence", "a")
+	d.cannotUntil("reason", "remedy", "a")
+	require.Zero(t, d.evidence)
 }
 
 func TestSuspectsIncludeASituationOfALaterTrial(t *testing.T) {
-	d := newStory().driver(t)
+	d := newTester(newStory().driver(t))
 	d.controls = map[string]control{"early": armed(leaderSilent)}
-	try(d, func(d *driver) { d.saw("passed", 1) }, "", "passed")
+	d.try(func(d *tester) { d.saw("passed", 1) }, "", "passed")
 	require.False(t, d.evidence.EndedInTrial)
-	try(d, func(d *driver) { d.over = true; d.saw("early", 1) }, "", "failed")
-	try(d, nil, "", "failed", "early", "later")
+	d.try(func(d *tester) { endRun(d); d.saw("early", 1) }, "", "failed")
+	d.try(nil, "", "failed", "early", "later")
 	require.ElementsMatch(t, []string{"passed", "failed", "early"}, d.evidence.Suspects())
 
-	d = &driver{over: true}
-	try(d, nil, "", "a")
+	d = newTester(newStory().driver(t))
+	endRun(d)
+	d.try(nil, "", "a")
 	require.Equal(t, []string{"a"}, d.evidence.Suspects(), "the run ended outside a trial")
 }
 
 func TestMissingSituationKeepsItsFirstReason(t *testing.T) {
-	d, trials := newStory().driver(t), 0
+	d, trials := newTester(newStory().driver(t)), 0
 	d.saw("seen", 1)
-	moot(d, "evidence", "moot")
-	cannotUntil(d, "habit", "remedy", "seen", "moot", "futile")
-	require.Equal(t, "habit", d.evidence.Reason)
-
-	d.evidence.Reason = ""
-	try(d, func(*driver) { trials++ }, "race", "seen", "moot", "futile", "rare")
+	d.moot("evidence", "moot")
+	d.cannotUntil("habit", "remedy", "seen", "moot", "futile")
+	d.try(func(*tester) { trials++ }, "race", "seen", "moot", "futile", "rare")
 	require.Equal(t, attempts, trials)
-	require.Equal(t, "race", d.evidence.Reason)
+	require.Equal(t, "habit", d.Shortfall().Reason)
 	require.Equal(t, []rule.Requirement{
 		{What: "moot", Reason: "evidence", Moot: true, Tried: true},
 		{What: "seen", Tried: true},
@@ -78,9 +82,10 @@ func TestMissingSituationKeepsItsFirstReason(t *testing.T) {
 }
 
 func TestOnlyADeclarationExcusesRestarts(t *testing.T) {
-	d := &driver{Env: Env{Subject: &subject.Subject{Excludes: []subject.Fault{subject.FaultCrash}}}}
-	require.False(t, mayRestart(d, "restart"))
-	needsWrites(d, "lag")
+	d := newTester(newStory().driver(t))
+	d.Subject = &subject.Subject{Excludes: []subject.Fault{subject.FaultCrash}}
+	require.False(t, d.mayRestart("restart"))
+	d.needsWrites("lag")
 	require.True(t, d.evidence.Require("restart").Moot)
 	require.True(t, d.evidence.Require("lag").Futile)
 }

@@ -25,7 +25,7 @@ const (
 
 // crashTest holds the state of the test of crash recovery.
 type crashTest struct {
-	d        *driver
+	d        *tester
 	explorer *crashpoints.Explorer
 	attempt
 	// missedUpTo is the end of the log that a follower has missed. lacksSnapshot is set if that follower has lost its
@@ -77,10 +77,10 @@ func (x *crashTest) conclude(situation string, complete bool) {
 // exhaust repeats an activity, and reports whether it has no state left to try. The activity reports whether it took
 // place.
 func (x *crashTest) exhaust(name string, activity func() bool) bool {
-	d, explorer, workLimit := x.d, x.explorer, work(x.d)+activityWork
+	d, explorer, workLimit := x.d, x.explorer, work(x.d.driver)+activityWork
 	explorer.Activity, x.obstacle = name, ""
 	states, sites, complete := explorer.States(), explorer.Sites(), false
-	for failures := 0; !complete && x.obstacle == "" && !d.over && !x.broken; {
+	for failures := 0; !complete && x.obstacle == "" && !d.Over() && !x.broken; {
 		x.hit = nil
 		tookPlace := activity()
 		if x.armed {
@@ -101,12 +101,12 @@ func (x *crashTest) exhaust(name string, activity func() bool) bool {
 		}
 		if tried := explorer.States() - states; !complete && tried >= maxDiskStates {
 			x.obstacle = fmt.Sprintf("only the first %d disk states were tried", tried)
-		} else if !complete && work(d) > workLimit {
+		} else if !complete && work(d.driver) > workLimit {
 			x.obstacle = "the test reached its limit of system calls"
 		}
 	}
 	x.lacksSnapshot = false
-	if d.over {
+	if d.Over() {
 		x.obstacle = "the run ended first"
 	} else if x.broken {
 		x.obstacle = "after a restart, the nodes never all acknowledged the end of one leader's log"
@@ -120,7 +120,7 @@ func (x *crashTest) exhaust(name string, activity func() bool) bool {
 // offers the last moment of each sync to the explorer.
 func (x *crashTest) arm(victim raft.NodeID) {
 	d := x.d
-	disk, undo, active := d.world.Drive(victim), d.slowDisk(victim), true
+	disk, undo, active := d.World().Drive(victim), d.slowDisk(victim), true
 	x.attempt = attempt{victim: victim, armed: true, guaranteed: func() bool { return false }}
 	x.disarm = func() {
 		x.armed, active = false, false
@@ -129,7 +129,7 @@ func (x *crashTest) arm(victim raft.NodeID) {
 	}
 	x.explorer.Begin()
 	disk.WatchSyncs(func(f *drive.File) {
-		d.world.At(d.world.Now()+d.world.Disk(victim).SyncLatency.Min-1, func() {
+		d.World().At(d.World().Now()+d.World().Disk(victim).SyncLatency.Min-1, func() {
 			if active {
 				x.offer(cmp.Or(disk.Path(f), "its files"))
 			}
@@ -140,12 +140,12 @@ func (x *crashTest) arm(victim raft.NodeID) {
 // offer cuts the victim's power if its drive can be left in a state that has not been tried.
 func (x *crashTest) offer(syncing string) {
 	d := x.d
-	if d.over || !d.world.Up(x.victim) {
+	if d.Over() || !d.World().Up(x.victim) {
 		return
 	}
-	disk := d.world.Drive(x.victim)
+	disk := d.World().Drive(x.victim)
 	now := crashpoints.Moment{Pending: disk.Pending(), Syncing: syncing, Guaranteed: x.guaranteed(), POSIX: disk.POSIX}
-	point, found := x.explorer.Next(now, func(n uint64) uint64 { return d.world.Draw("crash point", n) })
+	point, found := x.explorer.Next(now, func(n uint64) uint64 { return d.World().Draw("crash point", n) })
 	if !found {
 		return
 	}
@@ -157,7 +157,7 @@ func (x *crashTest) offer(syncing string) {
 	cut := d.open("crash", fmt.Sprintf("the power of %v fails %v", x.victim, point), x.victim)
 	d.Preceded(fmt.Sprintf("the power of %v had failed %v", x.victim, point))
 	disk.Plan(point.State)
-	d.inject(cut, func() { d.world.Crash(x.victim) })
+	d.inject(cut, func() { d.World().Crash(x.victim) })
 }
 
 // until is like [driver.until], but reports false once the victim's power has failed.
@@ -168,10 +168,10 @@ func (x *crashTest) until(limit time.Duration, holds func() bool) bool {
 // await is like [driver.await], but returns nil once the victim's power has failed.
 func (x *crashTest) await(from mark, limit time.Duration, match func(*event) bool) (found *event) {
 	x.until(limit, func() bool {
-		if events := x.d.trace.since(from, match); len(events) > 0 {
+		if events := x.d.Trace().since(from, match); len(events) > 0 {
 			found = events[0]
 		}
-		from = x.d.trace.mark()
+		from = x.d.Trace().mark()
 		return found != nil
 	})
 	return found
@@ -187,7 +187,7 @@ func (x *crashTest) idle(after time.Duration) {
 
 // verify restarts the victim, and makes it show its term and log, rejoin, and serve the written keys.
 func (x *crashTest) verify() {
-	d, victim, from := x.d, x.victim, x.d.trace.mark()
+	d, victim, from := x.d, x.victim, x.d.Trace().mark()
 	if x.expose != nil {
 		x.expose()
 	}
@@ -214,8 +214,8 @@ func (x *crashTest) verify() {
 	if served := x.readAt(victim, leader); !served && shown == nil {
 		x.obstacle = "a restarted node showed neither its log nor its data"
 	}
-	d.over = d.over || !d.CheckHistory()
-	if !d.over {
+	d.CheckHistory()
+	if !d.Over() {
 		d.Preceded("")
 	}
 }
@@ -251,9 +251,9 @@ func (x *crashTest) readAt(id, leader raft.NodeID) bool {
 		}
 	}
 	var calls []*workload.Call
-	for age := 1; age < d.nextKey; age *= 4 {
-		calls = append(calls, d.clients.Get(id, d.nextKey-age, d.timeouts(2)))
+	for age := 1; age < d.LastKey(); age *= 4 {
+		calls = append(calls, d.Clients().Get(id, d.LastKey()-age, d.timeouts(2)))
 	}
-	calls = append(calls, d.clients.Get(id, 1, d.timeouts(2)))
+	calls = append(calls, d.Clients().Get(id, 1, d.timeouts(2)))
 	return d.finish(d.timeouts(2), calls...) > 0
 }

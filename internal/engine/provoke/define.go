@@ -5,18 +5,15 @@ import (
 	"maps"
 	"slices"
 
-	"raftsim/internal/engine/observe"
 	"raftsim/internal/model/rule"
 )
-
-//go:generate go test -run TestRuleTableIsCurrent -update .
 
 // test is a rule and the function that provokes its situations. Each file rule_NAME.go defines one.
 type test struct {
 	rule.Rule
 	// position orders the rules in tables.
 	position int
-	provoke  func(*driver)
+	provoke  func(*tester)
 	// controls has the control of each required situation.
 	controls map[string]control
 	// always lists the situations that every subject must show.
@@ -44,7 +41,7 @@ var tests []test
 
 // define registers a rule. Its Situations come from the requirements, so none lacks a control. Run go generate
 // after changing a definition, to update [rule.All]. Add new situations last, because retest numbers them.
-func define(position int, provoke func(*driver), r rule.Rule, first requirement, more ...requirement) struct{} {
+func define(position int, provoke func(*tester), r rule.Rule, first requirement, more ...requirement) struct{} {
 	controls := map[string]control{}
 	var always []string
 	r.Situations = nil
@@ -62,14 +59,10 @@ func define(position int, provoke func(*driver), r rule.Rule, first requirement,
 }
 
 // run provokes the rule's situations, and records the wire checks meanwhile for the controls.
-func (t test) run(d *driver) {
-	var group *observe.Group
-	if d.group != nil {
-		group = &d.group.Group
-	}
-	d.controls, d.blind, d.trace.recording = maps.Clone(t.controls), map[string]string{}, d.watch.RecordWire(group)
-	if d.trace.recording != nil {
-		defer d.trace.recording.Stop()
+func (t test) run(d *tester) {
+	d.controls, d.Trace().recording = maps.Clone(t.controls), d.Watch().RecordWire(d.Group())
+	if d.Trace().recording != nil {
+		defer d.Trace().recording.Stop()
 	}
 	t.provoke(d)
 }

@@ -1,6 +1,7 @@
 package provoke
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -9,7 +10,6 @@ import (
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/capability"
-	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
@@ -40,35 +40,91 @@ type driver struct {
 	partition *hold
 	// ownWrites is nil unless the subject's own entries stand in for writes.
 	ownWrites *ownWrites
-	// grantsEarly is set once a follower has been seen to grant a pre-vote while it had a leader.
-	grantsEarly bool
 	// unsettled is set once the cluster has failed to settle, after which no trial is repeated.
 	unsettled bool
 	loop      snapshotLoop
 	// nextKey is the key of the next write. Writes take the keys in turn, so that a read shows a loss.
 	nextKey int
 
-	// controls has the controls of the rule under test, and blind the latest reason why each has not fired.
-	controls map[string]control
-	blind    map[string]string
-	// noticed is the outcome of a control during [sawTested].
-	noticed bool
 	// readUnchecked is set if the latest read of the contested key was allowed to be stale.
 	readUnchecked bool
-
-	evidence rule.Evidence
+	// shortfall is the first reason why a step has not reached its goal, and the latest advice.
+	shortfall capability.Gap
 }
 
+// newDriver returns a driver that traces the run's messages until it is closed. without lists the faults that it must
+// not inject.
 func newDriver(env Env, without []string) *driver {
+	return driverWith(attach(env.Play.World, env.Play.Watch), env, without)
+}
+
+// driverWith is like [newDriver], but uses an existing trace.
+func driverWith(t *trace, env Env, without []string) *driver {
 	p := env.Play
-	d := &driver{Env: env, world: p.World, watch: p.Watch, cluster: &p.Scenario.Cluster, without: without}
+	d := &driver{Env: env, world: p.World, watch: p.Watch, cluster: &p.Scenario.Cluster, without: without, trace: t}
 	d.clients, _ = p.Workload().(*workload.KeyValue)
-	d.trace = attach(p.World, p.Watch)
 	return d
 }
 
-func allowed(under *subject.Subject, without []string, f subject.Fault) bool {
-	return under.Survives(f) && !slices.Contains(without, string(f))
+// Close stops the trace.
+func (d *driver) Close() { d.trace.Detach() }
+
+// AwaitBoots boots the nodes of a cluster that has yet to form, and starts a new trace. A server's messages can be
+// decoded only from then on.
+func (d *driver) AwaitBoots() {
+	d.Close()
+	d.wait(0)
+	d.trace = attach(d.world, d.watch)
+}
+
+// World returns the simulation.
+func (d *driver) World() *sim.World { return d.world }
+
+// Watch returns the observer of the nodes.
+func (d *driver) Watch() *observe.Watch { return d.watch }
+
+// Cluster returns the scenario's settings.
+func (d *driver) Cluster() *script.Cluster { return d.cluster }
+
+// Trace returns the messages since the driver was created.
+func (d *driver) Trace() *trace { return d.trace }
+
+// Clients returns the clients, or nil if the subject has none.
+func (d *driver) Clients() *workload.KeyValue { return d.clients }
+
+// Over reports whether the run has ended.
+func (d *driver) Over() bool { return d.over }
+
+// Unsettled reports whether the cluster has failed to settle, after which no trial is repeated.
+func (d *driver) Unsettled() bool { return d.unsettled }
+
+// SetUnsettled records that the cluster cannot settle, or that it has after all.
+func (d *driver) SetUnsettled(unsettled bool) { d.unsettled = unsettled }
+
+// CutShort reports whether a snapshot loop has ended a wait early. Silence proves nothing after that.
+func (d *driver) CutShort() bool { return d.loop.endedWait }
+
+// CheckProgress runs that check of the [Env], and reports whether the run continues. So do the next two methods.
+func (d *driver) CheckProgress() bool { return d.check(d.Env.CheckProgress) }
+
+// CheckIdleProgress checks for progress without a client.
+func (d *driver) CheckIdleProgress() bool { return d.check(d.Env.CheckIdleProgress) }
+
+// CheckHistory checks the answers that the clients have got so far.
+func (d *driver) CheckHistory() bool { return d.check(d.Env.CheckHistory) }
+
+func (d *driver) check(passes func() bool) bool {
+	d.over = d.over || !passes()
+	return !d.over
+}
+
+// updateHabits gives the trace the facts about the cluster on which situations depend.
+func (d *driver) updateHabits() {
+	d.trace.habits = habits{
+		voters: len(d.voters()), timeout: d.cluster.ElectionTimeout, heartbeat: d.cluster.Heartbeat,
+		preVotes: d.preVotes(), checkQuorum: d.cluster.CheckQuorum || d.trace.ignoredCandidate(d.moment()),
+		reportsCommit: d.watch.Capabilities().Has(capability.Indexes),
+	}
 }
 
 func (d *driver) allows(f subject.Fault) bool { return allowed(d.Subject, d.without, f) }
@@ -86,11 +142,13 @@ func (d *driver) note(format string, args ...any) {
 }
 
 // missed records the first reason why a situation did not arise.
-func (d *driver) missed(reason string) {
-	if d.evidence.Reason == "" {
-		d.evidence.Reason = reason
-	}
-}
+func (d *driver) missed(reason string) { d.shortfall.Reason = cmp.Or(d.shortfall.Reason, reason) }
+
+// Advise records a change by which the user can avoid that.
+func (d *driver) Advise(remedy string) { d.shortfall.Remedy = remedy }
+
+// Shortfall returns what [driver.missed] and [driver.Advise] have recorded.
+func (d *driver) Shortfall() capability.Gap { return d.shortfall }
 
 func (d *driver) timeouts(n int) time.Duration {
 	return time.Duration(n) * d.cluster.ElectionTimeout.Max
@@ -138,7 +196,7 @@ func (d *driver) until(limit time.Duration, holds func() bool) bool {
 func (d *driver) await(from mark, limit time.Duration, match func(*event) bool) (found *event) {
 	d.until(limit, func() bool {
 		for ; found == nil && from < d.trace.mark(); from++ {
-			if e := d.trace.events[from]; match(e) {
+			if e := d.trace.Events(from)[0]; match(e) {
 				found = e
 			}
 		}
@@ -173,11 +231,3 @@ func (d *driver) others(except ...raft.NodeID) []raft.NodeID {
 	first := d.world.Draw("provoked node", uint64(len(ids)))
 	return slices.Concat(ids[first:], ids[:first])
 }
-
-func without(ids []raft.NodeID, except ...raft.NodeID) []raft.NodeID {
-	return slices.DeleteFunc(slices.Clone(ids), func(id raft.NodeID) bool { return slices.Contains(except, id) })
-}
-
-func with(ids []raft.NodeID, more ...raft.NodeID) []raft.NodeID { return slices.Concat(ids, more) }
-
-func just(id raft.NodeID) []raft.NodeID { return []raft.NodeID{id} }

@@ -20,23 +20,23 @@ type election struct {
 }
 
 // timeOut isolates all nodes until the election timers of count of some have fired, and returns those, or nil.
-func timeOut(d *driver, ids []raft.NodeID, count int) (first []raft.NodeID) {
-	from := d.trace.mark()
+func timeOut(d *tester, ids []raft.NodeID, count int) (first []raft.NodeID) {
+	from := d.Trace().mark()
 	d.isolateAll()
-	crawl(d, without(d.voters(), ids...)...)
-	pace(d, evenClock, ids...)
+	d.crawl(without(d.voters(), ids...)...)
+	d.pace(evenClock, ids...)
 	for len(first) < count {
 		request := d.await(from, d.timeouts(3)+d.bootTime(), func(e *event) bool {
 			return e.campaigns(e.From) && slices.Contains(ids, e.From) && !slices.Contains(first, e.From)
 		})
 		if request == nil {
-			explainMissing(d)
+			d.explainMissing()
 			return nil
 		}
 		first = append(first, request.From)
-		crawl(d, request.From)
+		d.crawl(request.From)
 	}
-	crawl(d, d.voters()...)
+	d.crawl(d.voters()...)
 	d.wait(d.moment())
 	return first
 }
@@ -44,7 +44,7 @@ func timeOut(d *driver, ids []raft.NodeID, count int) (first []raft.NodeID) {
 // readyVoters prepares the followers from which count of some nodes will need pre-votes, and returns the nodes that are
 // left to campaign, or nil. A follower may refuse pre-votes until its own timer has fired. So those timers fire first,
 // one at a time, while the other nodes still refuse.
-func readyVoters(d *driver, leader raft.NodeID, ids []raft.NodeID, count int) []raft.NodeID {
+func readyVoters(d *tester, leader raft.NodeID, ids []raft.NodeID, count int) []raft.NodeID {
 	if !d.preVotes() || d.grantsEarly {
 		return ids
 	}
@@ -53,13 +53,13 @@ func readyVoters(d *driver, leader raft.NodeID, ids []raft.NodeID, count int) []
 		needed++
 	}
 	for _, id := range spare[:max(0, min(needed, len(spare)))] {
-		from := d.trace.mark()
+		from := d.Trace().mark()
 		if timeOut(d, just(id), 1) == nil {
 			return nil
 		}
-		only(d, preVotesOf(id))
+		d.only(preVotesOf(id))
 		d.wait(d.moment())
-		if d.trace.first(from, func(e *event) bool { return e.sentBy(id, wire.Vote) }) != nil {
+		if d.Trace().first(from, func(e *event) bool { return e.sentBy(id, wire.Vote) }) != nil {
 			d.grantsEarly = true
 			return nil
 		}
@@ -92,8 +92,8 @@ func requestsOf(candidate raft.NodeID, voters ...raft.NodeID) selector {
 }
 
 // openElection makes count of some nodes campaign in one term, or returns nil. leader may be raft.None.
-func openElection(d *driver, leader raft.NodeID, ids []raft.NodeID, count int) *election {
-	from := d.trace.mark()
+func openElection(d *tester, leader raft.NodeID, ids []raft.NodeID, count int) *election {
+	from := d.Trace().mark()
 	ids = readyVoters(d, leader, ids, count)
 	if ids == nil {
 		return nil
@@ -103,30 +103,30 @@ func openElection(d *driver, leader raft.NodeID, ids []raft.NodeID, count int) *
 
 // campaign takes nodes whose timers have fired since a mark through their pre-votes. These are released together,
 // because a candidate refuses pre-votes for its own term. It returns nil unless they all campaign in one term.
-func campaign(d *driver, from mark, candidates []raft.NodeID) *election {
+func campaign(d *tester, from mark, candidates []raft.NodeID) *election {
 	if len(candidates) == 0 {
 		return nil
 	}
 	requests := func(id raft.NodeID) []*event {
-		return d.trace.since(from, func(e *event) bool { return e.sentBy(id, wire.Vote) })
+		return d.Trace().since(from, func(e *event) bool { return e.sentBy(id, wire.Vote) })
 	}
 	if d.preVotes() {
-		only(d, preVotesOf(candidates...), kinds(wire.AppendReply, wire.HeartbeatReply))
-		pace(d, evenClock, d.voters()...)
+		d.only(preVotesOf(candidates...), kinds(wire.AppendReply, wire.HeartbeatReply))
+		d.pace(evenClock, d.voters()...)
 		d.until(d.heartbeats(1), func() bool {
 			return !slices.ContainsFunc(candidates, func(id raft.NodeID) bool { return len(requests(id)) == 0 })
 		})
-		crawl(d, d.voters()...)
+		d.crawl(d.voters()...)
 		d.isolateAll()
 		d.wait(d.moment())
 	}
-	term := d.trace.nodes[candidates[0]].term
+	term := d.Trace().Node(candidates[0]).term
 	for _, id := range candidates {
-		if len(requests(id)) == 0 || d.trace.nodes[id].term != term {
+		if len(requests(id)) == 0 || d.Trace().Node(id).term != term {
 			return nil
 		}
 	}
-	earlier := d.trace.sentSoFar(from, kinds(wire.PreVote))
+	earlier := d.Trace().sentSoFar(from, kinds(wire.PreVote))
 	return &election{term, candidates, func(m *wire.Message) bool {
 		switch {
 		case m.Kind == wire.PreVote:
@@ -139,44 +139,44 @@ func campaign(d *driver, from mark, candidates []raft.NodeID) *election {
 }
 
 // deliver lets some messages pass for a moment, in which their receivers' clocks run, in case a handler needs a timer.
-func (v *election) deliver(d *driver, selected selector, receivers ...raft.NodeID) {
-	only(d, v.background, selected)
-	runFor(d, d.moment(), receivers...)
+func (v *election) deliver(d *tester, selected selector, receivers ...raft.NodeID) {
+	d.only(v.background, selected)
+	d.runFor(d.moment(), receivers...)
 }
 
 // depose lets the old leader learn the election's term from a reply, because it may ignore candidates until then. If
 // the reply is queued behind a vote request, the leader has to step down by itself.
-func (v *election) depose(d *driver, old raft.NodeID) {
-	from := d.trace.mark()
-	only(d, v.background)
-	runFor(d, d.heartbeats(1), old)
-	told := d.trace.first(from, func(e *event) bool {
+func (v *election) depose(d *tester, old raft.NodeID) {
+	from := d.Trace().mark()
+	d.only(v.background)
+	d.runFor(d.heartbeats(1), old)
+	told := d.Trace().first(from, func(e *event) bool {
 		return e.delivered && e.To == old && e.Term >= v.term && e.Kind.IsReply()
 	})
 	if told == nil && d.sticky() {
-		only(d)
+		d.only()
 		outlast(d, old)
-		crawl(d, old)
+		d.crawl(old)
 	}
 }
 
 // outlast waits until an isolated leader with CheckQuorum has stepped down.
-func outlast(d *driver, leader raft.NodeID) {
-	pace(d, evenClock, leader)
-	for end := d.world.Now() + d.timeouts(3); d.world.Now() < end; {
-		if d.await(d.trace.mark(), d.heartbeats(2), func(e *event) bool { return e.leads(leader) }) == nil {
+func outlast(d *tester, leader raft.NodeID) {
+	d.pace(evenClock, leader)
+	for end := d.World().Now() + d.timeouts(3); d.World().Now() < end; {
+		if d.await(d.Trace().mark(), d.heartbeats(2), func(e *event) bool { return e.leads(leader) }) == nil {
 			break
 		}
 	}
 }
 
 // win delivers a candidate's requests to some voters, and returns its first message as a leader, which is held, or nil.
-func (v *election) win(d *driver, winner raft.NodeID, voters []raft.NodeID) *event {
-	from := d.trace.mark()
-	only(d, v.background, votesOf(winner, voters...))
-	pace(d, evenClock, with(voters, winner)...)
+func (v *election) win(d *tester, winner raft.NodeID, voters []raft.NodeID) *event {
+	from := d.Trace().mark()
+	d.only(v.background, votesOf(winner, voters...))
+	d.pace(evenClock, with(voters, winner)...)
 	led := d.await(from, d.heartbeats(2), v.wonBy(winner))
-	crawl(d, d.voters()...)
+	d.crawl(d.voters()...)
 	return led
 }
 
@@ -188,8 +188,8 @@ func (v *election) wonBy(id raft.NodeID) func(*event) bool {
 const winnerHasNewerLog = "a new leader appends an entry at once, so it refuses its rivals for their logs"
 
 // beginsWithEntry reports whether the leader of a term has sent an entry of that term although no client wrote one.
-func beginsWithEntry(d *driver, from mark, term int64) bool {
-	return d.trace.first(from, func(e *event) bool {
+func beginsWithEntry(d *tester, from mark, term int64) bool {
+	return d.Trace().first(from, func(e *event) bool {
 		return e.Kind == wire.Append && slices.ContainsFunc(e.Entries, func(x wire.Entry) bool { return x.Term == term })
 	}) != nil
 }
@@ -209,7 +209,7 @@ const (
 func secondRequest(t *trace, e *event) string {
 	n := &e.node
 	voted := e.Term == n.term && n.vote != raft.None && n.vote != e.From
-	if e.Kind != wire.Vote || !voted || !t.handled(e) || !t.upToDate(e) {
+	if e.Kind != wire.Vote || !voted || !t.handled(e) || !upToDate(t, e) {
 		return ""
 	}
 	mayIgnore := (t.habits.preVotes || t.habits.checkQuorum) && !t.lapsed(e)
@@ -235,7 +235,7 @@ func secondRequest(t *trace, e *event) string {
 }
 
 // upToDate reports whether a candidate's log is no reason to refuse it. The logs must not have diverged.
-func (t *trace) upToDate(request *event) bool {
+func upToDate(t *trace, request *event) bool {
 	end := request.node.end()
 	if request.Has.All(wire.HasIndex) {
 		return request.Index >= end.index
@@ -245,15 +245,15 @@ func (t *trace) upToDate(request *event) bool {
 }
 
 // lapseTime is the silence after which [trace.lapsed] holds.
-func lapseTime(d *driver) time.Duration {
+func lapseTime(d *tester) time.Duration {
 	if d.preVotes() {
 		return d.timeouts(1)
 	}
-	return d.cluster.ElectionTimeout.Min
+	return d.Cluster().ElectionTimeout.Min
 }
 
 // adopted reports whether the reply to a vote request shows that its receiver has entered the request's term.
-func (t *trace) adopted(request *event) bool {
+func adopted(t *trace, request *event) bool {
 	reply := t.reply(request)
 	return request.Kind == wire.Vote && reply != nil && (reply.OK || reply.Term == request.Term)
 }

@@ -17,22 +17,6 @@ import (
 // outage is how long a node stays down.
 const outage = 10 * time.Millisecond
 
-// selector selects messages. It must depend on the message alone.
-type selector func(*wire.Message) bool
-
-func everything(*wire.Message) bool { return true }
-
-func fromLeader(m *wire.Message) bool { return m.Kind.FromLeader() }
-
-func kinds(wanted ...wire.Kind) selector {
-	return func(m *wire.Message) bool { return slices.Contains(wanted, m.Kind) }
-}
-
-// exceptPreVotes lets an isolated node with PreVote start real elections.
-func exceptPreVotes(m *wire.Message) bool {
-	return m.Kind != wire.PreVote && m.Kind != wire.PreVoteReply
-}
-
 // hold delays some messages until it is released. Tests hold messages instead of cutting links, because handshakes then
 // still pass, so that every request is sent and seen, and no TCP backoff follows the fault.
 type hold struct {
@@ -123,6 +107,14 @@ func (d *driver) release(holds ...*hold) {
 	d.undo(holds...)
 }
 
+// ReleaseExceptSplit ends all holds but that of the latest split.
+func (d *driver) ReleaseExceptSplit() {
+	d.release(slices.DeleteFunc(slices.Clone(d.holds), func(h *hold) bool { return h == d.partition })...)
+}
+
+// IsSplit reports whether a split has been made since the faults last ended.
+func (d *driver) IsSplit() bool { return d.partition != nil }
+
 // undo is [driver.release] for a caller whose own log line implies the end of the holds.
 func (d *driver) undo(holds ...*hold) {
 	for _, h := range holds {
@@ -142,18 +134,13 @@ func (d *driver) split(groups ...[]raft.NodeID) { d.splitFor(nil, groups...) }
 func (d *driver) isolateAll() { d.split() }
 
 // only holds all messages but the selected ones, in place of the previous split.
-func only(d *driver, passes ...selector) {
+func (d *driver) only(passes ...selector) {
 	const text = "all messages are held, except those of the next step"
 	previous := d.partition
 	d.partition = d.holdLinks(text, func(_, _ raft.NodeID) bool { return true }, func(m *wire.Message) bool {
 		return !slices.ContainsFunc(passes, func(pass selector) bool { return pass(m) })
 	})
 	d.undo(previous)
-}
-
-// within selects the messages between the nodes of a group.
-func within(group ...raft.NodeID) selector {
-	return func(m *wire.Message) bool { return slices.Contains(group, m.From) && slices.Contains(group, m.To) }
 }
 
 // splitFor is like split, but holds only the selected messages.
@@ -235,8 +222,8 @@ func (d *driver) restart(ids ...raft.NodeID) {
 	d.wait(outage)
 	for _, id := range ids {
 		if !d.over {
-			if d.trace.clocks[id].drift == crawlingClock {
-				pace(d, evenClock, id)
+			if d.trace.Drift(id) == crawlingClock {
+				d.pace(evenClock, id)
 			}
 			d.world.Restart(id)
 			d.trace.refresh(id)
@@ -282,6 +269,6 @@ func (d *driver) endFaults() {
 	d.undo(d.holds...)
 	d.holds, d.partition = nil, nil
 	d.favor(raft.None)
-	d.resume(participants(d)...)
+	d.resume(d.participants()...)
 	quietNonMembers(d)
 }

@@ -1,13 +1,12 @@
 package provoke
 
 import (
-	"time"
-
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
 	"raftsim/internal/wire/record"
 	"raftsim/raft"
+	"raftsim/sim"
 )
 
 // forgery gives wrong messages to a copy of the wire checker. They have only the fields of the subject's own messages.
@@ -16,21 +15,6 @@ type forgery struct {
 	// checker is nil until the forgery has chosen its moment.
 	checker *check.Checker
 	fired   []*failure.Kind
-}
-
-// movedTo returns a copy of an event at another time.
-func (e *event) movedTo(at time.Duration) *event {
-	moved := *e
-	moved.at = at
-	return &moved
-}
-
-// altered returns a copy of an event with a changed message.
-func (e *event) altered(alter func(*wire.Message)) *event {
-	copied := *e
-	copied.Message = new(*e.Message)
-	alter(copied.Message)
-	return &copied
 }
 
 func (f *forgery) rewind(inputs int) {
@@ -174,9 +158,9 @@ func (f *forgery) loseTerm(e *event) {
 func (f *forgery) answerEarly(*event) {
 	const value = "c0-0" // no client has the number 0
 	leader, end := raft.None, position{}
-	for id := range f.trace.nodes {
-		if led := f.trace.nodes[id].led; later(end, led) != end {
-			leader, end = raft.NodeID(id), led
+	for id := range raft.NodeID(sim.MaxNodes + 1) {
+		if led := f.trace.Node(id).led; later(end, led) != end {
+			leader, end = id, led
 		}
 	}
 	f.now()

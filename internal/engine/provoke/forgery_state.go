@@ -39,10 +39,10 @@ func usualMisstep(invariant string) misstep {
 }
 
 // tryMisstep returns the reason why the run would fail for the wrong step of no running node, or "".
-func tryMisstep(d *driver, invariant string, step misstep) (blind string) {
+func tryMisstep(d *tester, invariant string, step misstep) (blind string) {
 	for _, id := range d.running() {
-		f := &stateForgery{unusedTerm: d.watch.Term + 1, showsVotes: d.watch.Capabilities().Has(capability.RPCs)}
-		f.checker, f.Observation, f.at = d.watch.CopyState(id)
+		f := &stateForgery{unusedTerm: d.Watch().Term + 1, showsVotes: d.Watch().Capabilities().Has(capability.RPCs)}
+		f.checker, f.Observation, f.at = d.Watch().CopyState(id)
 		if kind := f.take(step); kind != nil && d.suppresses(kind, failure.FromState) == "" {
 			return ""
 		}

@@ -7,18 +7,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/checker"
-	"raftsim/internal/engine/observe"
-	"raftsim/internal/engine/timeline"
-	"raftsim/internal/engine/workload"
 	"raftsim/internal/failure"
-	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
 	"raftsim/raft"
-	"raftsim/raft/kv"
 )
-
-func (s *story) latest() *event { return s.events[len(s.events)-1] }
 
 // checkedStory returns a story with wire checks, in which n1 leads term 1, and has committed two entries with n2.
 func checkedStory(t *testing.T, paired bool) *story {
@@ -37,23 +30,6 @@ func checkedStory(t *testing.T, paired bool) *story {
 	s.deliver(s.answer(s.entries(1, 2, 1, 0, 1, 1), true))
 	s.send(&wire.Message{Kind: wire.Heartbeat, From: 1, To: 2, Has: wire.HasTerm | wire.HasCommit, Term: 1, Commit: 2})
 	return s
-}
-
-func (s *story) preVote(from, to raft.NodeID, term int64, last position) *wire.Message {
-	return s.send(&wire.Message{
-		Kind: wire.PreVote, From: from, To: to, Term: term, Index: last.index, LogTerm: last.term,
-		Has: wire.HasTerm | wire.HasIndex | wire.HasLogTerm,
-	})
-}
-
-// driver returns a driver without a simulation, whose checks are all on.
-func (s *story) driver(t *testing.T) *driver {
-	sc := &script.Scenario{Cluster: script.Cluster{Nodes: 3, Names: 3, Heartbeat: 100 * time.Millisecond}}
-	watch, err := observe.New(observe.Config{Scenario: sc})
-	require.NoError(t, err)
-	env := Env{Play: &timeline.Play{}, DisabledBy: func(*failure.Kind, failure.Origin) string { return "" }}
-	env.Play.Scenario = sc
-	return &driver{Env: env, watch: watch, cluster: &sc.Cluster, trace: s.trace, blind: map[string]string{}}
 }
 
 // Each forgery acts on the last event of its story. In a near miss, the same answer is legal.
@@ -143,26 +119,24 @@ func TestForgedReplyHasOnlyTheSubjectsFields(t *testing.T) {
 	s := checkedStory(t, true)
 	s.vote(2, 3, 2, position{1, 2})
 	s.deliver(s.entries(1, 2, 1, 2, 1))
-	require.Empty(t, tryMessage(s.driver(t), "monotonic", (*forgery).accept, s.latest()))
+	require.Empty(t, tryMessage(newTester(s.driver(t)), "monotonic", (*forgery).accept, s.latest()))
 	s.paired = false
-	require.NotEmpty(t, tryMessage(s.driver(t), "monotonic", (*forgery).accept, s.latest()))
+	require.NotEmpty(t, tryMessage(newTester(s.driver(t)), "monotonic", (*forgery).accept, s.latest()))
 }
 
 func TestWritesNeedAClientOrTheirEntries(t *testing.T) {
-	d := newStory().driver(t)
+	d := newTester(newStory().driver(t))
 	d.AnsweredEarly = func() bool { return false }
 	require.Contains(t, wrongRead(d, nil), "cannot read")
 	require.Contains(t, earlyAnswer(d, nil), "not followed")
-	d.clients, d.AnsweredEarly = &workload.KeyValue{}, func() bool { return true }
-	require.Contains(t, wrongRead(d, nil), "cannot read")
 }
 
 func TestWrongMessageMustFailTheRun(t *testing.T) {
 	const safety, promises = "election-safety", "durable-promises"
 	s := checkedStory(t, true)
 	s.deliver(s.vote(2, 1, 2, position{1, 2}))
-	d, asked := s.driver(t), s.latest()
-	campaign := s.events[asked.place-1]
+	d, asked := newTester(s.driver(t)), s.latest()
+	campaign := s.Events(0)[asked.place-1]
 	require.Empty(t, tryMessage(d, safety, (*forgery).lead, asked))
 	require.Equal(t, overlooks(promises), tryMessage(d, promises, (*forgery).lead, asked))
 	require.Equal(t, overlooks(promises), tryMessage(d, promises, (*forgery).loseEntry, nil))
@@ -226,58 +200,4 @@ func TestMisstepsViolateTheirInvariants(t *testing.T) {
 	f := follower(t, "monotonic")
 	f.Commit = 0
 	require.Nil(t, f.take(leaveTerm), "the report was wrong before the step")
-}
-
-func TestSlowRepliesHideAnIgnoredTerm(t *testing.T) {
-	for delay, want := range map[time.Duration]bool{time.Millisecond: true, time.Second: false} {
-		s := newStory()
-		request := s.deliver(s.entries(1, 2, 1, 0))
-		s.now += delay
-		s.deliver(s.send(&wire.Message{Kind: wire.AppendReply, From: 2, To: 1, Term: 2, Request: request}))
-		require.Equal(t, want, noticesIgnoredReply(s.driver(t), s.latest()))
-	}
-}
-
-func TestUnpairedSuccessMayAnswerALaterRequest(t *testing.T) {
-	s := newStory()
-	s.vote(3, 2, 3, position{})
-	s.answer(s.vote(1, 3, 2, position{}), false)
-	asked, refusal := s.events[2], s.latest()
-	s.send(&wire.Message{Kind: wire.AppendReply, From: 2, To: 1, Has: wire.HasOK | wire.HasIndex, OK: true, Index: 1})
-	s.deliver(s.entries(1, 3, 2, 1, 2))
-	d, appended := s.driver(t), s.latest()
-	s.paired = false
-	s.deliver(s.entries(1, 2, 2, 1, 2))
-	s.vote(2, 3, 3, position{})
-	s.deliver(s.entries(1, 2, 2, 1, 2))
-	require.False(t, noticesOutdatedAck(d, s.latest()), "n2 had received the entry in time")
-	require.True(t, noticesOutdatedGrant(d, asked) && noticesOutdatedAck(d, appended))
-	require.False(t, s.grantsOutdated(asked, refusal), "the control leaves the trace alone")
-	s.vote(1, 3, 3, position{})
-	require.False(t, noticesOutdatedGrant(d, asked) || noticesOutdatedAck(d, appended))
-}
-
-func TestEarlyCampaignMustStartAnElection(t *testing.T) {
-	s := newStory()
-	s.answer(s.entries(1, 2, 4, 0), true)
-	s.now += time.Second
-	noticed := func(*wire.Message) bool { return noticesEarlyCampaign(s.driver(t), s.latest()) }
-	require.True(t, noticed(s.preVote(2, 3, 4, position{})), "a pre-vote may carry the current term")
-	require.False(t, noticed(s.vote(2, 3, 4, position{})))
-	require.True(t, noticed(s.preVote(2, 3, 5, position{})) && noticed(s.vote(2, 3, 5, position{})))
-	require.False(t, noticed(s.preVote(2, 3, 4, position{})), "this subject's pre-votes carry the next term")
-}
-
-func TestRepetitionMustShowInTheSubjectsValues(t *testing.T) {
-	for _, c := range []struct {
-		op            kv.Op
-		before, after string
-		want          bool
-	}{
-		{kv.Put, "a", "b", true}, {kv.Put, "a", `"b"`, false},
-		{kv.Append, "a", "ab", true}, {kv.Append, "a", "a,b", false},
-		{kv.Increment, "", "1", true}, {kv.Increment, "", "0", false},
-	} {
-		require.Equal(t, c.want, showsRepetition(c.op, "b", applyAgain(c.op, c.before, c.after)), c)
-	}
 }

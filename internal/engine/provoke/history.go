@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
 	"raftsim/raft"
+	"raftsim/sim"
 )
 
 // This file derives each node's history from the trace. Situations are conditions on these histories.
@@ -49,10 +50,10 @@ type tracedNode struct {
 }
 
 // end returns the end of the node's log, unless it has entries that no message shows.
-func (n *tracedNode) end() position { return later(n.acked, n.led) }
+func (n tracedNode) end() position { return later(n.acked, n.led) }
 
 // leading reports whether the node has not shown that its leadership has ended.
-func (n *tracedNode) leading() bool { return n.won && !n.restarted && !n.timedOut }
+func (n tracedNode) leading() bool { return n.won && !n.restarted && !n.timedOut }
 
 // refresh brings a node's clock and boot up to date.
 func (t *trace) refresh(id raft.NodeID) *tracedNode {
@@ -141,4 +142,59 @@ func (t *trace) completesMajority(reply *event, match func(*event) bool) bool {
 		}
 	}
 	return !senders[reply.From] && len(senders)+2 == t.habits.majority()
+}
+
+// localClock follows a node's clock, which read base at the virtual time since.
+type localClock struct {
+	base, since time.Duration
+	drift       int64
+}
+
+func (c localClock) read(now time.Duration) time.Duration {
+	return c.base + (now-c.since)/1000*time.Duration(1_000_000+c.drift)/1000
+}
+
+// ignoredCandidate reports whether a node has gone on leading for longer than grace after it had handled a vote request
+// of a later term.
+func (t *trace) ignoredCandidate(grace time.Duration) bool {
+	var asked [sim.MaxNodes + 1]*event
+	for _, e := range t.events {
+		request := asked[e.actor()]
+		open := request != nil && request.node.term == e.node.term
+		switch {
+		case !open && e.Kind == wire.Vote && e.Term > e.node.term && e.node.leading() && t.handled(e):
+			asked[e.To] = e
+		case open && e.leads(e.From) && e.Term == e.node.term && e.at-request.at > grace:
+			return true
+		}
+	}
+	return false
+}
+
+// showsCommit reports whether a wrong commit at a leader would have shown since an event: in its state, or in a later
+// message with a commit index.
+func (t *trace) showsCommit(leader raft.NodeID, after *event) bool {
+	return t.habits.reportsCommit || t.first(after.place+1, func(e *event) bool {
+		return e.leads(leader) && e.Term == after.node.term && e.Has.All(wire.HasCommit)
+	}) != nil
+}
+
+// Node returns a node's history as of its latest message or [trace.refresh].
+func (t *trace) Node(id raft.NodeID) tracedNode { return t.nodes[id] }
+
+// Forget erases the history of a node whose disk has been wiped.
+func (t *trace) Forget(id raft.NodeID) { t.nodes[id] = tracedNode{} }
+
+// SetClock records a change of a node's clock.
+func (t *trace) SetClock(id raft.NodeID, to sim.Clock) {
+	c, now := &t.clocks[id], t.world.Now()
+	*c = localClock{c.read(now) + to.Jump, now, to.Drift}
+}
+
+// Drift returns the drift of a node's clock, in parts per million.
+func (t *trace) Drift(id raft.NodeID) int64 { return t.clocks[id].drift }
+
+// Acknowledged reports whether a node has acknowledged a leader's log up to a position.
+func (t *trace) Acknowledged(id raft.NodeID, end position) bool {
+	return later(t.nodes[id].acked, end) == t.nodes[id].acked
 }

@@ -55,10 +55,11 @@ type sweepTrial struct {
 
 // InterruptGap returns the reason why a subject cannot run a trial, or the zero Gap.
 func InterruptGap(under *subject.Subject, caps capability.Set, want script.Interrupt) capability.Gap {
-	if !allowed(under, want.Without, subject.FaultDelay) {
+	allows := func(f subject.Fault) bool { return allowed(under, want.Without, f) }
+	if !allows(subject.FaultDelay) {
 		return excluded(subject.FaultDelay)
 	}
-	if f := faultNamed(want.Fault); f != nil && !f.usable(under, caps, want.Without) {
+	if f := faultNamed(want.Fault); f != nil && !f.usable(caps, allows) {
 		return capability.Gap{Reason: "the fault " + f.name + " is excluded, or cannot be injected into these nodes"}
 	}
 	for _, a := range sweepActivities() {
@@ -70,10 +71,6 @@ func InterruptGap(under *subject.Subject, caps capability.Set, want script.Inter
 		}
 	}
 	return capability.Gap{}
-}
-
-func excluded(f subject.Fault) capability.Gap {
-	return capability.Gap{Reason: fmt.Sprintf("it needs the fault %s, which is excluded", f)}
 }
 
 // Unsupported returns the report of a trial that cannot run.
@@ -94,13 +91,13 @@ func Interrupt(env Env, want script.Interrupt) *interruption.Report {
 	if activityNamed(want.Activity).movesLeader && env.Play.Watch.Hidden() {
 		return Unsupported(want, capability.Gap{Reason: "nothing shows which node leads", Remedy: caps.Leader().Remedy})
 	}
-	env.load = want.Load
+	env.Load = want.Load
 	d := newDriver(env, want.Without)
-	d.trace.thins = true
-	defer func() { d.trace.detach() }()
+	d.Trace().thins = true
+	defer d.Close()
 	x := &sweepTrial{d: d, Report: interruption.Report{Trial: want.Trial}, fault: faultNamed(want.Fault)}
 	x.run(activityNamed(want.Activity))
-	if d.over {
+	if d.Over() {
 		x.Reason = "the run ended first"
 	}
 	x.Tested = x.Reason == ""
@@ -114,13 +111,13 @@ func (x *sweepTrial) run(a sweepActivity) {
 	d := x.d
 	d.Interrupting("while preparing the activity " + a.name)
 	if !x.prepare(a) {
-		x.missed(cmp.Or(d.evidence.Reason, "the cluster did not reach the start of the activity"))
+		x.missed(cmp.Or(d.Shortfall().Reason, "the cluster did not reach the start of the activity"))
 		d.recover()
 		return
 	}
 	completed := x.perform(a)
 	// If roles are hidden, the request may have gone to a follower.
-	x.Unfinished = x.fault == nil && !completed && !d.over && !d.watch.Hidden()
+	x.Unfinished = x.fault == nil && !completed && !d.Over() && !d.Watch().Hidden()
 	switch {
 	case x.fault != nil && x.hit == nil:
 		x.missed("the step " + x.Step + " did not occur")
@@ -136,7 +133,7 @@ func (x *sweepTrial) run(a sweepActivity) {
 		}
 	}
 	for _, p := range sweepProbes() {
-		if !d.over && !x.abandoned && p.applies(x) {
+		if !d.Over() && !x.abandoned && p.applies(x) {
 			p.run(x)
 		}
 	}
@@ -157,7 +154,7 @@ func (x *sweepTrial) prepare(a sweepActivity) bool {
 		d.missed(d.Unhealed())
 		return false
 	}
-	overwrite(d, d.running())
+	d.overwrite(d.running())
 	x.leader = d.settle()
 	if x.leader == raft.None {
 		return false
@@ -167,13 +164,13 @@ func (x *sweepTrial) prepare(a sweepActivity) bool {
 		return false
 	}
 	d.wait(d.heartbeats(1)) // for the latest commit to be announced, which is no step of the activity
-	return !d.over
+	return !d.Over()
 }
 
 // perform runs the activity until it is completed, or the fault has taken its course. It reports the former.
 func (x *sweepTrial) perform(a sweepActivity) (completed bool) {
 	d := x.d
-	d.world.Faults().Close(d.open(fault.Activity, fmt.Sprintf("the activity %s begins: %s", a.name, x.participants())))
+	d.World().Faults().Close(d.open(fault.Activity, fmt.Sprintf("the activity %s begins: %s", a.name, x.participants())))
 	d.Interrupting(fmt.Sprintf("in the activity %s, without a fault at any step", a.name))
 	x.steps.begin(x, a.heartbeats)
 	defer x.steps.end()
@@ -210,14 +207,14 @@ func (x *sweepTrial) inject(s *step) {
 		x.missed(fmt.Sprintf("the fault %s does not apply to the step %s", x.Fault, s.name))
 		return
 	}
-	x.hit, x.hitAt = s, d.trace.mark()
+	x.hit, x.hitAt = s, d.Trace().mark()
 	d.Interrupting(fmt.Sprintf("in the activity %s (%s), after the fault %s at the step %s",
 		x.Activity, x.participants(), x.Fault, s.name))
-	earlier := len(d.world.Faults().All())
-	d.world.At(d.world.Now(), func() {
+	earlier := len(d.World().Faults().All())
+	d.World().At(d.World().Now(), func() {
 		d.note("the fault %s interrupts the step %s", x.Fault, s.name)
 		x.fault.inject(x, s)
-		for _, f := range d.world.Faults().All()[earlier:] {
+		for _, f := range d.World().Faults().All()[earlier:] {
 			f.Step = s.name
 		}
 	})
@@ -253,7 +250,7 @@ func (x *sweepTrial) until(limit time.Duration, holds func() bool) bool {
 func (x *sweepTrial) fill(writes int) bool {
 	d := x.d
 	x.write(x.leader, writes)
-	if !x.until(d.timeouts(patience), x.written) || !d.watch.Hidden() && d.leader() != x.leader {
+	if !x.until(d.timeouts(patience), x.written) || !d.Watch().Hidden() && d.leader() != x.leader {
 		d.missed("the leader did not serve the writes")
 		return false
 	}
@@ -262,7 +259,7 @@ func (x *sweepTrial) fill(writes int) bool {
 
 // nodes returns all nodes of the run, whether or not they are members.
 func (x *sweepTrial) nodes() (ids []raft.NodeID) {
-	for _, n := range x.d.watch.Nodes() {
+	for _, n := range x.d.Watch().Nodes() {
 		ids = append(ids, n.ID)
 	}
 	return ids
@@ -270,12 +267,12 @@ func (x *sweepTrial) nodes() (ids []raft.NodeID) {
 
 // up returns those of some nodes that are running.
 func (x *sweepTrial) up(ids []raft.NodeID) []raft.NodeID {
-	return slices.DeleteFunc(slices.Clone(ids), func(id raft.NodeID) bool { return !x.d.world.Up(id) })
+	return slices.DeleteFunc(slices.Clone(ids), func(id raft.NodeID) bool { return !x.d.World().Up(id) })
 }
 
 // restartAll starts the nodes that are down, as a supervisor would.
 func (x *sweepTrial) restartAll() {
-	down := slices.DeleteFunc(x.nodes(), func(id raft.NodeID) bool { return x.d.world.Up(id) || x.d.world.Boots(id) == 0 })
+	down := slices.DeleteFunc(x.nodes(), func(id raft.NodeID) bool { return x.d.World().Up(id) || x.d.World().Boots(id) == 0 })
 	if len(down) > 0 {
 		x.d.restart(down...)
 		x.d.wait(0)

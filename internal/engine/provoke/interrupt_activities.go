@@ -89,34 +89,31 @@ func (a *sweepActivity) gap(under *subject.Subject, caps capability.Set, want sc
 // followedSince returns a condition that holds once a node has accepted the whole log of the current leader. If no
 // message shows that, the time for it stands in.
 func (x *sweepTrial) followedSince(id raft.NodeID) func() bool {
-	d, from, enough := x.d, x.d.trace.mark(), x.d.world.Now()+x.d.timeouts(1)+x.d.bootTime()
+	d, from, enough := x.d, x.d.Trace().mark(), x.d.World().Now()+x.d.timeouts(1)+x.d.bootTime()
 	caughtUp := false
 	return func() bool {
 		if !d.readsMessages() {
-			return d.world.Now() >= enough
+			return d.World().Now() >= enough
 		}
 		leader := d.leader()
 		if leader == raft.None || leader == id {
 			return leader == id
 		}
-		end := d.trace.nodes[leader].led
-		accepted := d.trace.first(from, func(e *event) bool {
+		end := d.Trace().Node(leader).led
+		accepted := d.Trace().first(from, func(e *event) bool {
 			// After a snapshot, only the previous index of a heartbeat may show how far the log reaches.
-			reaches := end.index == 0 || acknowledged(d, id, end) || e.Request != nil && e.Request.End() >= end.index
+			reaches := end.index == 0 || d.Trace().Acknowledged(id, end) || e.Request != nil && e.Request.End() >= end.index
 			return e.follows(id) && e.To == leader && reaches
 		})
-		from, caughtUp = d.trace.mark(), caughtUp || accepted != nil
+		from, caughtUp = d.Trace().mark(), caughtUp || accepted != nil
 		return caughtUp
 	}
 }
 
 func startFormation(x *sweepTrial) func() bool {
 	d := x.d
-	// A server's messages can be decoded only once a node has booted.
-	d.trace.detach()
-	d.wait(0)
-	d.trace = attach(d.world, d.watch)
-	d.trace.observer = x.steps.onMessage
+	d.AwaitBoots()
+	d.Trace().observer = x.steps.onMessage
 	return x.followedSince(x.target)
 }
 
@@ -141,7 +138,7 @@ func startElection(x *sweepTrial) func() bool {
 			return false
 		}
 		return !d.readsMessages() || slices.ContainsFunc(rest, func(id raft.NodeID) bool {
-			return d.trace.nodes[id].heard && d.trace.nodes[id].term == d.trace.nodes[leader].term
+			return d.Trace().Node(id).heard && d.Trace().Node(id).term == d.Trace().Node(leader).term
 		})
 	}
 }
@@ -156,9 +153,9 @@ func startWrite(x *sweepTrial) func() bool {
 }
 
 func startRead(x *sweepTrial) func() bool {
-	calls := []*workload.Call{readContested(x.d, x.leader)}
-	if x.d.watch.Capabilities().Has(capability.FollowerReads) {
-		x.relayed = readContested(x.d, x.target)
+	calls := []*workload.Call{x.d.readContested(x.leader)}
+	if x.d.Watch().Capabilities().Has(capability.FollowerReads) {
+		x.relayed = x.d.readContested(x.target)
 		calls = append(calls, x.relayed)
 	}
 	x.write(x.leader, x.Backlog)
@@ -174,7 +171,7 @@ func prepareRestart(x *sweepTrial) bool {
 }
 
 func prepareCatchUp(x *sweepTrial) bool {
-	stop(x.d, x.target)
+	x.d.stop(x.target)
 	return x.fill(max(x.Backlog, 1))
 }
 
@@ -187,7 +184,7 @@ func prepareRepair(x *sweepTrial) bool {
 	}
 	d.split(rest)
 	d.startWrites(old, min(max(x.Backlog, 1), maxWaitingWrites))
-	x.leader, x.target = overwrite(d, rest), old
+	x.leader, x.target = d.overwrite(rest), old
 	if x.Backlog > 0 && x.leader != raft.None && d.allows(subject.FaultCrash) {
 		// The successor knows where the conflict begins. The leader after it has to search.
 		d.crash(x.leader, old)
@@ -205,8 +202,8 @@ func startReturn(x *sweepTrial) func() bool {
 		d.endFaults()
 	}
 	d.resume(x.target)
-	if !d.over && d.world.Restart(x.target) {
-		d.trace.refresh(x.target)
+	if !d.Over() && d.World().Restart(x.target) {
+		d.Trace().refresh(x.target)
 	}
 	return x.followedSince(x.target)
 }
@@ -215,14 +212,14 @@ func startCompaction(x *sweepTrial) func() bool {
 	d := x.d
 	watches := []*compactionWatch{watchCompaction(d, x.leader), watchCompaction(d, x.target)}
 	x.write(x.leader, d.snapshotWrites())
-	if d.load.Idle > 0 && x.until(d.timeouts(patience), x.written) && x.hit == nil {
-		d.pauseAll(d.load.Idle)
+	if d.Load.Idle > 0 && x.until(d.timeouts(patience), x.written) && x.hit == nil {
+		d.pauseAll(d.Load.Idle)
 		d.resume(d.voters()...)
 	}
-	polled, compacted := d.world.Now(), 0
+	polled, compacted := d.World().Now(), 0
 	return func() bool {
-		if d.world.Now()-polled >= d.moment()/4 {
-			polled, compacted = d.world.Now(), 0
+		if d.World().Now()-polled >= d.moment()/4 {
+			polled, compacted = d.World().Now(), 0
 			for _, w := range watches {
 				if w.poll() {
 					compacted++
@@ -246,14 +243,14 @@ func prepareSnapshot(x *sweepTrial) bool {
 }
 
 func startSnapshot(x *sweepTrial) func() bool {
-	d, from := x.d, x.d.trace.mark()
+	d, from := x.d, x.d.Trace().mark()
 	caughtUp, installed := startReturn(x), false
 	return func() bool {
-		if !installed && d.trace.first(from, func(e *event) bool { return e.deliveredTo(x.target, wire.Snapshot) }) != nil {
+		if !installed && d.Trace().first(from, func(e *event) bool { return e.deliveredTo(x.target, wire.Snapshot) }) != nil {
 			installed = true
 			x.write(x.leader, x.Backlog) // the log moves on during the installation
 		}
-		from = d.trace.mark()
+		from = d.Trace().mark()
 		return installed && x.written() && caughtUp()
 	}
 }
@@ -273,9 +270,9 @@ func requested(name string, prepare func(*sweepTrial) bool, op operation, more .
 			if name == interruption.LeaderRemoval {
 				about = x.leader
 			}
-			term := x.d.watch.Node(x.leader).Seen.Term
+			term := x.d.Watch().Node(x.leader).Seen.Term
 			asked := x.d.ask(op, x.leader, about)
-			x.asked = &operatorRequest{request: asked, op: op, about: about, at: x.d.world.Now(), term: term}
+			x.asked = &operatorRequest{request: asked, op: op, about: about, at: x.d.World().Now(), term: term}
 			x.write(x.leader, x.Backlog) // the change commits in a batch, and snapshots are taken around it
 			return func() bool {
 				// A leader that has removed itself need not answer, and one that hands over may choose its successor.
@@ -311,6 +308,6 @@ func prepareTransfer(x *sweepTrial) bool {
 	}
 	d.pause(x.target) // so that it handles the entries before its election timer
 	filled := x.fill(x.Backlog)
-	d.world.At(d.world.Now()+d.heartbeats(1)+d.moment(), func() { d.resume(x.target) })
+	d.World().At(d.World().Now()+d.heartbeats(1)+d.moment(), func() { d.resume(x.target) })
 	return filled
 }

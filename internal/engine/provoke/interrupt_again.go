@@ -38,7 +38,7 @@ type operatorRequest struct {
 
 // keptLeader reports whether the node that got the activity's request still leads the same term.
 func (x *sweepTrial) keptLeader() bool {
-	return !x.d.over && x.d.leader() == x.leader && x.d.watch.Node(x.leader).Seen.Term == x.asked.term
+	return !x.d.Over() && x.d.leader() == x.leader && x.d.Watch().Node(x.leader).Seen.Term == x.asked.term
 }
 
 // pursueChange finds out why a membership change has not been completed without a fault. A refusal may be temporary,
@@ -47,7 +47,7 @@ func pursueChange(x *sweepTrial) {
 	d, asked := x.d, x.asked
 	latest := asked.request
 	confirmed := func() bool { return asked.confirmed() || latest.confirmed() }
-	d.until(max(asked.at+operatorPatience-d.world.Now(), 0), confirmed)
+	d.until(max(asked.at+operatorPatience-d.World().Now(), 0), confirmed)
 	if !confirmed() && !latest.change.InFlight() {
 		if x.Activity == interruption.LeaderRemoval { // a server may insist on a transfer first
 			x.Unfinished = false
@@ -60,23 +60,23 @@ func pursueChange(x *sweepTrial) {
 		x.Unfinished, x.Reason = false, "the request was completed only late, or when it was repeated"
 		return
 	}
-	if d.clients == nil || !x.keptLeader() || !d.fill(x.leader, 1) || !d.fill(x.leader, 1) {
+	if d.Clients() == nil || !x.keptLeader() || !d.fill(x.leader, 1) || !d.fill(x.leader, 1) {
 		return
 	}
 	if d.until(d.heartbeats(3), confirmed) && x.keptLeader() {
-		failAfterWait(d, needsTraffic, failure.Fields{Node: x.leader, Term: asked.term, Text: x.Activity})
+		d.failAfterWait(needsTraffic, failure.Fields{Node: x.leader, Term: asked.term, Text: x.Activity})
 	}
 }
 
 // requestOpen reports whether a fault has kept the operator's request from its goal. The members must be certain.
 func (x *sweepTrial) requestOpen() bool {
 	switch asked := x.asked; {
-	case asked == nil || asked.closed || x.hit == nil || x.Then != "" || x.d.watch.Hidden():
+	case asked == nil || asked.closed || x.hit == nil || x.Then != "" || x.d.Watch().Hidden():
 		return false
 	case asked.op == opTransfer: // a transfer ends with its term
 		return x.keptLeader() || x.Step == interruption.Start
 	default:
-		return x.d.watch.Members.Voter(asked.about) == (asked.op == opRemove)
+		return x.d.Watch().Members.Voter(asked.about) == (asked.op == opRemove)
 	}
 }
 
@@ -86,11 +86,11 @@ func finishRequest(x *sweepTrial) {
 	d, asked := x.d, x.asked
 	asked.closed = true
 	if asked.op != opTransfer && x.Backlog == 0 && d.leader() != x.leader {
-		makeLeader(d, x.leader) // it may remember the first request
+		d.makeLeader(x.leader) // it may remember the first request
 	}
-	end := d.world.Now() + max(d.timeouts(silenceTimeouts), operatorPatience)
-	for try := 0; !d.over && (try < repetitions || d.world.Now() < end); try++ {
-		leader, about := d.commit(participants(d), 1), asked.about
+	end := d.World().Now() + max(d.timeouts(silenceTimeouts), operatorPatience)
+	for try := 0; !d.Over() && (try < repetitions || d.World().Now() < end); try++ {
+		leader, about := d.commit(d.participants(), 1), asked.about
 		if leader == raft.None {
 			d.recover()
 			x.missed("no leader could be asked again")
@@ -99,7 +99,7 @@ func finishRequest(x *sweepTrial) {
 		}
 		if about == leader && asked.op == opTransfer {
 			about = x.leader
-		} else if about == leader && x.Activity != interruption.LeaderRemoval && makeLeader(d, x.leader) {
+		} else if about == leader && x.Activity != interruption.LeaderRemoval && d.makeLeader(x.leader) {
 			leader = x.leader // a leader need not remove itself
 		}
 		if x.repeatAt(leader, about) || x.abandoned {
@@ -114,7 +114,7 @@ func finishRequest(x *sweepTrial) {
 func (x *sweepTrial) repeatAt(leader, about raft.NodeID) bool {
 	d, op := x.d, x.asked.op
 	d.ask(op, leader, about)
-	reached := func() bool { return op != opTransfer && d.watch.Members.Voter(about) != (op == opRemove) }
+	reached := func() bool { return op != opTransfer && d.Watch().Members.Voter(about) != (op == opRemove) }
 	moved := func() bool { return cmp.Or(d.leader(), leader) != leader }
 	// Resolving the members may replace the leader, and so hide that this one is stuck.
 	if !d.until(d.timeouts(patience/2)+d.bootTime(), func() bool { return reached() || moved() }) {
@@ -130,7 +130,7 @@ func (x *sweepTrial) repeatAt(leader, about raft.NodeID) bool {
 }
 
 func (x *sweepTrial) giveUpRequest() {
-	x.Unfinished, x.abandoned = !x.d.over && !x.d.loop.endedWait, true
+	x.Unfinished, x.abandoned = !x.d.Over() && !x.d.CutShort(), true
 	x.missed("the request was not completed after the fault, although it was repeated")
 }
 
@@ -144,7 +144,7 @@ func (x *sweepTrial) resolveMembers() bool {
 	// The requests have been repeated. A server may refuse one that has taken effect, but a leader's quorum would have
 	// shown that, except for a learner.
 	hidden := slices.ContainsFunc(d.Play.Doubts(), func(r *timeline.Request) bool { return r.Step == operator.Learner })
-	if x.hit != nil && x.Then == "" && len(d.Play.Doubts()) > 0 && d.readsMessages() && answersShowCommits(d) && !hidden {
+	if x.hit != nil && x.Then == "" && len(d.Play.Doubts()) > 0 && d.readsMessages() && d.answersShowCommits() && !hidden {
 		x.giveUpRequest()
 	}
 	x.missed("the cluster did not show whether its members had changed")
@@ -160,15 +160,15 @@ func ignores(d *driver, call *workload.Call) bool {
 		return false
 	}
 	d.finish(d.timeouts(patience), call)
-	return !d.over && !call.Refused && (!call.Done || call.Unknown)
+	return !d.Over() && !call.Refused && (!call.Done || call.Unknown)
 }
 
 // keepsIgnoring reports whether requests are ignored for as long as a connection may back off, while a node keeps
 // leading all others in one term.
 func keepsIgnoring(d *driver, leader raft.NodeID, request func() *workload.Call) bool {
-	term, end := d.watch.Node(leader).Seen.Term, d.world.Now()+d.timeouts(silenceTimeouts)
-	for !d.over && ignores(d, request()) && d.leader() == leader && d.watch.Node(leader).Seen.Term == term {
-		if d.world.Now() >= end {
+	term, end := d.Watch().Node(leader).Seen.Term, d.World().Now()+d.timeouts(silenceTimeouts)
+	for !d.Over() && ignores(d, request()) && d.leader() == leader && d.Watch().Node(leader).Seen.Term == term {
+		if d.World().Now() >= end {
 			return true
 		}
 	}
@@ -186,14 +186,14 @@ var followerIgnoresReads = failure.Define(failure.Kind{
 func readAtIdleFollower(x *sweepTrial) {
 	d, leader := x.d, x.d.leader()
 	followers := without(d.running(), leader)
-	if leader == raft.None || len(followers) == 0 || !d.watch.Capabilities().Has(capability.FreshReads) {
+	if leader == raft.None || len(followers) == 0 || !d.Watch().Capabilities().Has(capability.FreshReads) {
 		return
 	}
 	id := followers[max(slices.Index(followers, x.target), 0)]
-	read := func() *workload.Call { return d.clients.Get(id, contestedKey, d.timeouts(patience)) }
-	if keepsIgnoring(d, leader, read) && d.finish(d.timeouts(2), readContested(d, leader)) > 0 &&
+	read := func() *workload.Call { return d.Clients().Get(id, contestedKey, d.timeouts(patience)) }
+	if keepsIgnoring(d, leader, read) && d.finish(d.timeouts(2), d.readContested(leader)) > 0 &&
 		!ignores(d, d.put(id)) && d.followed(leader, just(id)) {
-		failAfterWait(d, followerIgnoresReads, failure.Fields{Node: id, Peer: leader, Duration: d.timeouts(silenceTimeouts)})
+		d.failAfterWait(followerIgnoresReads, failure.Fields{Node: id, Peer: leader, Duration: d.timeouts(silenceTimeouts)})
 	}
 }
 
@@ -214,16 +214,16 @@ func canWorkAgain(x *sweepTrial, s *step) bool {
 // workAgain requires a node that carries on after a disk error to repeat the activity without a restart.
 func workAgain(x *sweepTrial, done func() bool) {
 	d, id := x.d, x.victim
-	x.until(d.timeouts(2), func() bool { return !d.world.Up(id) || done() })
+	x.until(d.timeouts(2), func() bool { return !d.World().Up(id) || done() })
 	x.unsent = 0
 	switch {
-	case !d.world.Up(id):
+	case !d.World().Up(id):
 	case x.Activity == interruption.Compaction:
 		compactAgain(d, id)
 	case keepsIgnoring(d, id, func() *workload.Call { return d.put(id) }):
-		if d.await(d.trace.mark(), d.heartbeats(2), func(e *event) bool { return e.leads(id) }) != nil {
+		if d.await(d.Trace().mark(), d.heartbeats(2), func(e *event) bool { return e.leads(id) }) != nil {
 			text := fmt.Sprintf("led for %v without serving or refusing a write", d.timeouts(silenceTimeouts))
-			failAfterWait(d, stuckAfterDiskError, failure.Fields{Node: id, Text: text})
+			d.failAfterWait(stuckAfterDiskError, failure.Fields{Node: id, Text: text})
 		}
 	}
 }
@@ -248,20 +248,20 @@ func compactAgain(d *driver, id raft.NodeID) {
 	}
 	text := fmt.Sprintf("acknowledged new entries but never compacted its log again, while every other voter did so "+
 		"at least %d times", repetitions+1)
-	failAfterWait(d, stuckAfterDiskError, failure.Fields{Node: id, Text: text})
+	d.failAfterWait(stuckAfterDiskError, failure.Fields{Node: id, Text: text})
 }
 
 // othersCompactAlone is one round of [compactAgain], and reports whether it counts.
 func othersCompactAlone(d *driver, own *compactionWatch) bool {
 	inService := func() bool {
 		leader := d.commit(d.running(), 1)
-		return leader != raft.None && d.world.Up(own.id) && d.showsLogs() && d.followed(leader, d.voters())
+		return leader != raft.None && d.World().Up(own.Node()) && d.showsLogs() && d.followed(leader, d.voters())
 	}
 	if !inService() {
 		return false
 	}
 	var waiting []*compactionWatch
-	for _, id := range without(d.voters(), own.id) {
+	for _, id := range without(d.voters(), own.Node()) {
 		waiting = append(waiting, watchCompaction(d, id))
 	}
 	compacted := func() bool {

@@ -35,13 +35,13 @@ type interception struct {
 
 // canLose leaves out a link on which the activity holds messages itself.
 func canLose(x *sweepTrial, s *step) bool {
-	return s.message != nil && !x.d.world.Impeded(s.actor, s.message.To)
+	return s.message != nil && !x.d.World().Impeded(s.actor, s.message.To)
 }
 
 func interceptMessage(x *sweepTrial, s *step) {
 	from, to := s.actor, s.message.To
 	caught := &interception{carries: func(packet sim.Message) bool {
-		return slices.Contains(x.d.trace.messagesIn(from, to, packet), s.message)
+		return slices.Contains(x.d.Trace().messagesIn(from, to, packet), s.message)
 	}}
 	caught.hold = x.d.holdPackets("the packets of that message", from, to, func(packet sim.Message) bool {
 		if !caught.carries(packet) {
@@ -65,16 +65,16 @@ func loseMessage(x *sweepTrial, done func() bool) {
 		return
 	}
 	if caught.toSender != nil {
-		d.world.At(d.world.Now(), func() {
+		d.World().At(d.World().Now(), func() {
 			reset := d.open("reset", fmt.Sprintf("a connection between %v and %v is reset", from, to), from, to)
 			reset.Effects++
-			d.world.Faults().Close(reset)
-			d.world.SendAs(from, to, caught.toReceiver)
-			d.world.SendAs(to, from, caught.toSender)
+			d.World().Faults().Close(reset)
+			d.World().SendAs(from, to, caught.toReceiver)
+			d.World().SendAs(to, from, caught.toSender)
 		})
 		d.wait(d.moment()) // the message may have further packets
 	}
-	d.world.At(d.world.Now(), func() { d.world.LoseHeld(from, to, caught.carries) })
+	d.World().At(d.World().Now(), func() { d.World().LoseHeld(from, to, caught.carries) })
 	d.wait(0)
 	d.release(caught.hold)
 	x.until(d.timeouts(1), done)

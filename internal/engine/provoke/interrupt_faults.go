@@ -86,16 +86,16 @@ func faultNamed(name string) *sweepFault {
 	return nil
 }
 
-func (f *sweepFault) usable(under *subject.Subject, caps capability.Set, without []string) bool {
+func (f *sweepFault) usable(caps capability.Set, allows func(subject.Fault) bool) bool {
 	// A node may refuse to work after a disk error, until it is restarted.
-	restartable := f.kind != subject.FaultDiskError || allowed(under, without, subject.FaultCrash)
-	return allowed(under, without, f.kind) && caps.Has(f.needs) && restartable
+	restartable := f.kind != subject.FaultDiskError || allows(subject.FaultCrash)
+	return allows(f.kind) && caps.Has(f.needs) && restartable
 }
 
 // faultsAt returns the names of the faults for a step.
 func (x *sweepTrial) faultsAt(s *step) (names []string) {
 	for _, f := range sweepFaults() {
-		if f.usable(x.d.Subject, x.d.Subject.Capabilities(), x.d.without) && f.fits(x, s) {
+		if f.usable(x.d.Subject.Capabilities(), x.d.allows) && f.fits(x, s) {
 			names = append(names, f.name)
 		}
 	}
@@ -174,7 +174,7 @@ func relyOnActor(x *sweepTrial, s *step) {
 	d := x.d
 	noteDiskError(x, s)
 	spare := without(d.voters(), x.leader, x.target)
-	if d.partition == nil && x.leader != raft.None && d.readsMessages() && len(spare) > 0 {
+	if !d.IsSplit() && x.leader != raft.None && d.readsMessages() && len(spare) > 0 {
 		spare = spare[:min(len(spare), len(d.voters())-d.majority())]
 		d.hold("entries", just(x.leader), spare, func(m *wire.Message) bool { return len(m.Entries) > 0 })
 	}
@@ -183,15 +183,15 @@ func relyOnActor(x *sweepTrial, s *step) {
 // carryOn gives a node the time to retry, or to acknowledge what it has not saved. Without a backlog, it ends at that
 // acknowledgement, before the node saves anything else.
 func carryOn(x *sweepTrial, done func() bool) {
-	d, began := x.d, x.d.world.Now()
+	d, began := x.d, x.d.World().Now()
 	guarantees := func(e *event) bool {
 		return !e.delivered && e.From == x.victim &&
 			(e.grants() || acknowledgesMore(e) || e.Kind == wire.SnapshotReply && e.OK)
 	}
 	x.until(d.timeouts(1)+d.bootTime(), func() bool {
-		guaranteed := d.trace.first(x.hitAt, guarantees) != nil
+		guaranteed := d.Trace().first(x.hitAt, guarantees) != nil
 		// The activity may be completed without a follower, whose answer is still to come.
-		settled := guaranteed || x.victim == d.leader() || d.world.Now() >= began+d.heartbeats(1)
-		return !d.world.Up(x.victim) || settled && done() || x.Backlog == 0 && guaranteed
+		settled := guaranteed || x.victim == d.leader() || d.World().Now() >= began+d.heartbeats(1)
+		return !d.World().Up(x.victim) || settled && done() || x.Backlog == 0 && guaranteed
 	})
 }

@@ -2,9 +2,7 @@ package provoke
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"time"
 
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/failure"
@@ -56,7 +54,7 @@ func useBothSides(x *sweepTrial) {
 	if !slices.Contains(near, old) {
 		near, far = far, near
 	}
-	if d.clients == nil {
+	if d.Clients() == nil {
 		d.leaderAmong(far, d.timeouts(3))
 		return
 	}
@@ -66,8 +64,8 @@ func useBothSides(x *sweepTrial) {
 		}
 		var reads []*workload.Call
 		for _, id := range x.up(readers) {
-			if d.watch.Capabilities().Has(capability.Reads) && !d.over {
-				reads = append(reads, readContested(d, id))
+			if d.Watch().Capabilities().Has(capability.Reads) && !d.Over() {
+				reads = append(reads, d.readContested(id))
 			}
 		}
 		d.finish(d.heartbeats(1), reads...)
@@ -81,12 +79,12 @@ func useBothSides(x *sweepTrial) {
 	}
 	// A minority gets the time for one election, which it must lose.
 	limit := d.timeouts(1) + d.heartbeats(1)
-	if len(d.watch.Members.Voters(x.up(far))) >= d.majority() {
+	if len(d.Watch().Members.Voters(x.up(far))) >= d.majority() {
 		limit = d.timeouts(patience / 3)
 	}
 	d.until(limit, farLeads)
 	for _, id := range x.up(far) {
-		if (d.watch.Hidden() || d.leader() == id) && contest(id, near) {
+		if (d.Watch().Hidden() || d.leader() == id) && contest(id, near) {
 			d.finish(d.moment(), d.put(old))
 			return
 		}
@@ -111,9 +109,9 @@ var waitsForMinority = failure.Define(failure.Kind{
 func serveWithoutTarget(x *sweepTrial) {
 	d := x.d
 	// The activity's own holds may keep the majority from the leader.
-	d.release(slices.DeleteFunc(slices.Clone(d.holds), func(h *hold) bool { return h == d.partition })...)
+	d.ReleaseExceptSplit()
 	if d.leader() == x.leader {
-		requireWrite(d, without(d.running(), x.target), waitsForMinority, failure.Fields{Node: x.leader, Peer: x.target})
+		d.requireWrite(without(d.running(), x.target), waitsForMinority, failure.Fields{Node: x.leader, Peer: x.target})
 	}
 }
 
@@ -137,7 +135,7 @@ func startSecondActivity(x *sweepTrial) {
 	begins := func(e *event) bool {
 		return e.From == leader && (carriesConfiguration(e.Message) || e.Kind == wire.TimeoutNow)
 	}
-	if !d.until(d.timeouts(2)+d.bootTime(), asked.confirmed) && d.trace.first(asked.from, begins) == nil {
+	if !d.until(d.timeouts(2)+d.bootTime(), asked.confirmed) && d.Trace().first(asked.from, begins) == nil {
 		x.missed("the next leader did not begin the second activity")
 	}
 	useBothSides(x)
@@ -146,7 +144,7 @@ func startSecondActivity(x *sweepTrial) {
 // writeOn puts further records behind the one that a node has failed to save.
 func writeOn(x *sweepTrial) {
 	d := x.d
-	for i := 0; i < 2 && d.leader() != raft.None && d.world.Up(x.victim); i++ {
+	for i := 0; i < 2 && d.leader() != raft.None && d.World().Up(x.victim); i++ {
 		d.finish(d.heartbeats(2), d.put(d.leader()))
 	}
 }
@@ -171,7 +169,7 @@ func healInSilence(x *sweepTrial) {
 	d.endFaults()
 	x.restartAll()
 	if x.resolveMembers() {
-		d.over = d.over || !d.CheckIdleProgress()
+		d.CheckIdleProgress()
 	}
 }
 
@@ -186,15 +184,15 @@ var needsTraffic = failure.Define(failure.Kind{
 // further traffic is seen to release it, under the same leader.
 func sendLoneRequests(x *sweepTrial) {
 	d, leader := x.d, x.d.leader()
-	if d.clients == nil || leader == raft.None || d.watch.Hidden() {
+	if d.Clients() == nil || leader == raft.None || d.Watch().Hidden() {
 		return
 	}
-	term := d.watch.Node(leader).Seen.Term
-	stable := func() bool { return !d.over && d.leader() == leader && d.watch.Node(leader).Seen.Term == term }
+	term := d.Watch().Node(leader).Seen.Term
+	stable := func() bool { return !d.Over() && d.leader() == leader && d.Watch().Node(leader).Seen.Term == term }
 	fail := func(request string) { d.fail(needsTraffic, failure.Fields{Node: leader, Term: term, Text: request}) }
-	read := func() bool { return d.finish(d.timeouts(2), readContested(d, leader)) > 0 }
+	read := func() bool { return d.finish(d.timeouts(2), d.readContested(leader)) > 0 }
 	served := !d.checksReads()
-	for end := d.world.Now() + d.timeouts(patience/2); !served && stable() && d.world.Now() < end; {
+	for end := d.World().Now() + d.timeouts(patience/2); !served && stable() && d.World().Now() < end; {
 		served = read()
 		if !served {
 			d.wait(d.heartbeats(2))
@@ -203,7 +201,7 @@ func sendLoneRequests(x *sweepTrial) {
 	write := d.put(leader)
 	d.finish(d.timeouts(patience/2), write)
 	switch {
-	case !stable() || d.loop.endedWait:
+	case !stable() || d.CutShort():
 	case write.OK && !served && read():
 		fail("read")
 	case !write.Done && d.finish(d.heartbeats(2), d.put(leader), write) > 0 && write.OK && stable():
@@ -218,9 +216,9 @@ func letAllLead(x *sweepTrial) {
 	order := slices.Concat(just(d.leader()), just(x.victim), just(x.target), d.running())
 	x.inspectLeaders(order)
 	switch {
-	case d.watch.Hidden():
+	case d.Watch().Hidden():
 		x.Skipped = "nothing shows which node leads, so the nodes did not lead in turn"
-	case len(d.members.changes) > 0 && !x.showedMembers:
+	case len(d.Changes()) > 0 && !x.showedMembers:
 		x.Skipped = "no leader showed which voters it counts"
 	}
 }
@@ -229,121 +227,20 @@ func letAllLead(x *sweepTrial) {
 // others show a loss in their replies.
 func restartUnderVictim(x *sweepTrial) {
 	d := x.d
-	voters := d.watch.Members.Voters([]raft.NodeID{x.victim, x.target, x.leader})
+	voters := d.Watch().Members.Voters([]raft.NodeID{x.victim, x.target, x.leader})
 	first := slices.Concat(voters, d.voters())[0]
 	d.crash(x.up(x.nodes())...)
 	x.restartAll()
-	if !d.watch.Hidden() {
-		electFirst(d, first, d.voters())
+	if !d.Watch().Hidden() {
+		d.electFirst(first, d.voters())
 	}
 	x.inspectLeaders(just(first))
 }
 
-// inspectLeaders makes some nodes lead in turn, reads every key at each, and sees whom it replicates to.
+// inspectLeaders adds the outcome of [inspectLeaders] to the trial.
 func (x *sweepTrial) inspectLeaders(order []raft.NodeID) {
-	d := x.d
-	if d.clients == nil {
-		x.electInTurn(order)
-		return
-	}
-	r := &replicas{d: d, calls: map[item][]*workload.Call{}}
-	for _, number := range d.clients.UsedKeys() {
-		if number <= d.nextKey {
-			r.inherited = append(r.inherited, item{number: number})
-		}
-	}
-	r.marker, r.compared = r.newKeys(1)[0], r.inherited
-	var reference *view
-	for i, id := range order {
-		if d.over || x.abandoned || slices.Contains(order[:i], id) || !slices.Contains(d.running(), id) {
-			continue
-		}
-		v := x.inspect(r, id)
-		switch {
-		case v.readings == nil, v.own && d.checksReads(): // the history shows a wrong value
-		case reference == nil:
-			reference = v
-		default:
-			r.checkAgainst(reference, v)
-		}
-		if v.own && d.leader() == id {
-			x.showedMembers = checkFollowers(d, id) || x.showedMembers
-		}
-	}
-	d.over = d.over || !d.CheckHistory()
-}
-
-// inspect makes a node the leader if anything shows who leads, and reads the keys there. If that fails, the progress
-// check looks for the cause.
-func (x *sweepTrial) inspect(r *replicas, id raft.NodeID) *view {
-	d, v, from := x.d, &view{node: id}, x.d.trace.mark()
-	reads := d.watch.Capabilities().Has(capability.Reads) && len(r.compared) > 0
-	for range 2 {
-		v.own = !d.watch.Hidden() && (handOver(r, id) || len(d.voters()) < 3 && makeLeader(d, id) || r.lead(id))
-		if reads && (d.checksReads() && v.own || r.awaitMarker(id)) {
-			v.readings = r.read(id, r.compared)
-		}
-		if d.watch.Hidden() && r.converge() != raft.None || v.own && (!reads || v.readings != nil) {
-			return v
-		}
-		d.recover()
-		if !v.own {
-			break
-		}
-	}
-	if !v.own && d.readsMessages() {
-		checkVoterCampaigns(d, from, id)
-	}
-	x.missed(fmt.Sprintf("%v did not lead and serve the reads", id))
-	x.abandoned = r.converge() == raft.None
-	return v
-}
-
-// handOver is one cheap attempt to make a node the leader of a healed cluster. It reports whether it succeeded.
-func handOver(r *replicas, id raft.NodeID) bool {
-	d, old := r.d, r.d.leader()
-	if old != id && old != raft.None && len(d.voters()) > 2 && d.readsMessages() {
-		d.until(d.heartbeats(2), func() bool { return acknowledged(d, id, d.trace.nodes[old].led) })
-		rest := without(d.voters(), old)
-		d.split(rest)
-		crawl(d, old)
-		electFirst(d, id, rest)
-	}
-	return r.converge() == id
-}
-
-// electFirst gives a node the first election in a group without a leader. A voter may ignore candidates for the
-// shortest election timeout, and campaigns soon after it, so its clock almost stops just then.
-func electFirst(d *driver, id raft.NodeID, group []raft.NodeID) {
-	pace(d, fastClock, id)
-	silence := func(id raft.NodeID) time.Duration { return d.trace.refresh(id).clock - d.trace.nodes[id].contact }
-	voters := slices.SortedStableFunc(slices.Values(without(group, id)), func(a, b raft.NodeID) int {
-		return cmp.Compare(silence(b), silence(a))
-	})
-	for _, voter := range voters {
-		if d.leaderAmong(group, max(d.cluster.ElectionTimeout.Min+time.Millisecond-silence(voter), 0)) != raft.None {
-			return
-		}
-		crawl(d, voter)
-	}
-	if d.leaderAmong(group, d.timeouts(1)) == raft.None { // the shortest timeout was an underestimate
-		d.favor(id)
-		d.leaderAmong(group, d.timeouts(3)+d.bootTime())
-	}
-}
-
-// electInTurn stands in for [sweepTrial.inspectLeaders] if there is no client.
-func (x *sweepTrial) electInTurn(order []raft.NodeID) {
-	d := x.d
-	for i, id := range order {
-		if slices.Contains(order[:i], id) || !slices.Contains(d.running(), id) {
-			continue
-		}
-		if makeLeader(d, id) {
-			x.showedMembers = checkFollowers(d, id) || x.showedMembers
-		} else {
-			x.Skipped = fmt.Sprintf("%v did not become the leader", id)
-		}
-	}
-	d.recover()
+	found := inspectLeaders(x.d, order)
+	x.missed(found.Missed)
+	x.Skipped = cmp.Or(found.Skipped, x.Skipped)
+	x.abandoned, x.showedMembers = found.Abandoned, x.showedMembers || found.ShowedMembers
 }

@@ -1,13 +1,9 @@
 package provoke
 
 import (
-	"net/netip"
-
 	"raftsim/internal/engine/workload"
-	"raftsim/internal/linux/kernel/netstack"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
-	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/sim"
 )
@@ -15,28 +11,10 @@ import (
 // This file delays the messages with which a follower serves a client: a ReadIndex or a forwarded request, and its
 // reply. They are not decoded, so a fault delays all packets of their link for a moment.
 
-// segment is a packet of a native program.
-type segment interface {
-	HasData() bool
-	Ends() [2]netip.AddrPort
-	Resets(ends [2]netip.AddrPort) bool
-	ConnectionResets() (toReceiver, toSender *netstack.Packet)
-}
-
-// relays reports whether a packet has data, but none of Raft's own messages.
-func (t *trace) relays(from, to raft.NodeID, packet sim.Message) bool {
-	if p, ok := packet.(segment); ok && !p.HasData() {
-		return false
-	}
-	_, grouped := packet.(wire.GroupCarrier)
-	_, identified := keyOf(to, packet)
-	return identified && !grouped && len(t.messagesIn(from, to, packet)) == 0
-}
-
 // onPacket makes steps of the first such packet in each direction, while a client waits at the target.
 func (r *stepRecorder) onPacket(from, to raft.NodeID, packet sim.Message) {
 	x := r.x
-	if x.relayed == nil || x.relayed.Done || !x.d.readsMessages() || !x.d.trace.relays(from, to, packet) {
+	if x.relayed == nil || x.relayed.Done || !x.d.readsMessages() || !x.d.Trace().relays(from, to, packet) {
 		return
 	}
 	asked, answered := r.counts[interruption.RelayedRequest] > 0, r.counts[interruption.RelayedReply] > 0
@@ -114,13 +92,13 @@ func overtakeReply(x *sweepTrial, _ func() bool) {
 	x.delayed.closed, replies.closed = true, true
 	collect(d, x.leader, x.target, x.delayed, replies)
 	collect(d, x.target, x.leader)
-	if overwrite(d, without(d.voters(), x.target)) == raft.None || d.over {
+	if d.overwrite(without(d.voters(), x.target)) == raft.None || d.Over() {
 		x.missed("no write overtook the reply")
 		return
 	}
 	var later *workload.Call
 	if x.Activity == interruption.Read {
-		later = readContested(d, x.target)
+		later = d.readContested(x.target)
 	} else {
 		later = d.putKey(x.target, contestedKey)
 	}
@@ -129,7 +107,7 @@ func overtakeReply(x *sweepTrial, _ func() bool) {
 	d.release(replies.hold) // together, to keep their order
 	x.delayed.deliver(d)
 	replies.deliver(d)
-	if d.finish(d.heartbeats(1), later) > 0 && !d.over && d.watch.Capabilities().Has(capability.Reads) {
-		d.finish(d.heartbeats(2), readContested(d, x.leader))
+	if d.finish(d.heartbeats(1), later) > 0 && !d.Over() && d.Watch().Capabilities().Has(capability.Reads) {
+		d.finish(d.heartbeats(2), d.readContested(x.leader))
 	}
 }

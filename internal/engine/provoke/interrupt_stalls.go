@@ -49,7 +49,7 @@ type lockRecorder struct {
 func (r *stepRecorder) beginLocks() {
 	d, stall := r.x.d, faultNamed(interruption.Stall)
 	wanted := r.x.fault == nil || r.x.Fault == stall.name
-	r.locks.active = wanted && stall.usable(d.Subject, d.Subject.Capabilities(), d.without)
+	r.locks.active = wanted && stall.usable(d.Subject.Capabilities(), d.allows)
 	r.locks.sites = map[string]bool{}
 	for _, id := range r.x.nodes() {
 		r.watchLocks(id)
@@ -59,14 +59,14 @@ func (r *stepRecorder) beginLocks() {
 func (r *stepRecorder) endLocks() {
 	r.locks.active = false
 	for _, id := range r.x.nodes() {
-		if node, ok := r.x.d.world.Process(id).(operator.Staller); ok {
+		if node, ok := r.x.d.World().Process(id).(operator.Staller); ok {
 			node.WatchLocks(nil)
 		}
 	}
 }
 
 func (r *stepRecorder) watchLocks(id raft.NodeID) {
-	if node, ok := r.x.d.world.Process(id).(operator.Staller); ok && r.locks.active {
+	if node, ok := r.x.d.World().Process(id).(operator.Staller); ok && r.locks.active {
 		node.WatchLocks(func(lock operator.Lock) time.Duration { return r.onLock(id, lock) })
 	}
 }
@@ -81,7 +81,7 @@ func (r *stepRecorder) noteDelivery(m *wire.Message) {
 }
 
 func (r *stepRecorder) onLock(id raft.NodeID, lock operator.Lock) time.Duration {
-	x, node, now := r.x, &r.locks.nodes[id], r.x.d.world.Now()
+	x, node, now := r.x, &r.locks.nodes[id], r.x.d.World().Now()
 	s := &step{name: r.part(id) + interruption.LockVerb, actor: id, lock: &lockStep{}}
 	if lock.Function != "" {
 		s.name += "-in-" + fileNoun(lock.Function)
@@ -106,11 +106,11 @@ func (r *stepRecorder) onLock(id raft.NodeID, lock operator.Lock) time.Duration 
 // beginStall records a stall that starts in the current event, and returns its length.
 func (x *sweepTrial) beginStall(id raft.NodeID, kind string, s fault.Stall) time.Duration {
 	d, length := x.d, x.d.timeouts(stallTimeouts)
-	s.QuietUntil = d.world.Now() + length + d.heartbeats(2)
+	s.QuietUntil = d.World().Now() + length + d.heartbeats(2)
 	f := &fault.Fault{Origin: fault.Interruption, Kind: kind, Nodes: just(id), Stall: &s}
 	f.Text = fmt.Sprintf("a thread of %v stalls for %v %v", id, length, s)
-	d.world.Faults().AddStall(f, length)
-	d.watch.Stall = observe.StallOf(f)
+	d.World().Faults().AddStall(f, length)
+	d.Watch().Stall = observe.StallOf(f)
 	return length
 }
 
@@ -131,16 +131,16 @@ func deposeDuringStall(x *sweepTrial, s *step) {
 
 // outlastStall has another leader commit a write and reach all nodes, before the thread continues.
 func outlastStall(x *sweepTrial, _ func() bool) {
-	d, stall := x.d, x.d.world.Faults().LastStall()
+	d, stall := x.d, x.d.World().Faults().LastStall()
 	var term raft.Term
-	for _, node := range d.watch.Nodes() {
+	for _, node := range d.Watch().Nodes() {
 		term = max(term, node.Seen.Term)
 	}
-	succeeded := func() bool { return d.leader() != raft.None && d.watch.Node(d.leader()).Seen.Term > term }
-	if d.until(max(0, stall.End.At-d.world.Now()-d.heartbeats(3)), succeeded) && d.clients != nil {
+	succeeded := func() bool { return d.leader() != raft.None && d.Watch().Node(d.leader()).Seen.Term > term }
+	if d.until(max(0, stall.End.At-d.World().Now()-d.heartbeats(3)), succeeded) && d.Clients() != nil {
 		d.finish(d.heartbeats(2), d.putKey(d.leader(), contestedKey), d.put(d.leader()))
 	}
 	d.endFaults()
 	x.isolated = nil
-	d.wait(max(d.heartbeats(2), stall.Stall.QuietUntil-d.world.Now()))
+	d.wait(max(d.heartbeats(2), stall.Stall.QuietUntil-d.World().Now()))
 }

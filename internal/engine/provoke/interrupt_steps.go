@@ -64,18 +64,18 @@ type news struct {
 
 func (r *stepRecorder) begin(x *sweepTrial, heartbeats bool) {
 	*r = stepRecorder{x: x, counts: map[string]int{}, told: map[news]bool{}, heartbeats: heartbeats}
-	x.d.trace.observer, x.d.trace.packetObserver = r.onMessage, r.onPacket
+	x.d.Trace().observer, x.d.Trace().packetObserver = r.onMessage, r.onPacket
 	r.beginLocks()
 	for _, id := range x.nodes() {
-		x.d.world.WatchFiles(id, func(op fileop.Op) fileop.Outcome { return r.onFile(id, op) })
+		x.d.World().WatchFiles(id, func(op fileop.Op) fileop.Outcome { return r.onFile(id, op) })
 	}
 }
 
 func (r *stepRecorder) end() {
-	r.x.d.trace.observer, r.x.d.trace.packetObserver = nil, nil
+	r.x.d.Trace().observer, r.x.d.Trace().packetObserver = nil, nil
 	r.endLocks()
 	for _, id := range r.x.nodes() {
-		r.x.d.world.WatchFiles(id, nil)
+		r.x.d.World().WatchFiles(id, nil)
 	}
 }
 
@@ -125,7 +125,7 @@ func (r *stepRecorder) onMessage(e *event) {
 			x.Batch = r.largest
 		}
 	}
-	noun, index := describeNews(e, &x.d.trace.nodes[e.To], r.heartbeats)
+	noun, index := describeNews(e, new(x.d.Trace().Node(e.To)), r.heartbeats)
 	n := news{fmt.Sprintf("%s-sends-%s-to-%s", r.part(e.From), noun, r.part(e.To)), position{e.Term, index}}
 	if noun == "" || r.told[n] && e.Kind != wire.Snapshot { // the chunks of a snapshot have one index
 		return
@@ -189,7 +189,7 @@ func acknowledgesMore(e *event) bool {
 
 func (r *stepRecorder) onFile(id raft.NodeID, op fileop.Op) fileop.Outcome {
 	x := r.x
-	if slices.Contains(r.candidates, id) && x.d.trace.refresh(id).clock-x.d.trace.nodes[id].contact > x.d.heartbeats(1) {
+	if slices.Contains(r.candidates, id) && x.d.Trace().refresh(id).clock-x.d.Trace().Node(id).contact > x.d.heartbeats(1) {
 		x.target, r.candidates = id, nil // it saves its vote before it sends a request
 	}
 	if id != x.leader && id != x.target && x.Activity != interruption.Election { // they run the target's code
@@ -202,7 +202,7 @@ func (r *stepRecorder) onFile(id raft.NodeID, op fileop.Op) fileop.Outcome {
 	case op.Kind != fileop.Sync:
 	case op.Path == path.Dir(r.named[id].Path):
 		s.site += fmt.Sprint(" after ", r.named[id].Kind, " ", fileNoun(r.named[id].Path))
-	case x.d.trace.nodes[id].leading() && r.handling[id] == 0:
+	case x.d.Trace().Node(id).leading() && r.handling[id] == 0:
 		s.site += " as the leader"
 	case r.handling[id] != 0:
 		s.site += " for " + r.handling[id].String()
@@ -215,7 +215,7 @@ func (r *stepRecorder) onFile(id raft.NodeID, op fileop.Op) fileop.Outcome {
 		return fileop.Succeed
 	}
 	if x.fault.outcome == fileop.Stall {
-		x.d.world.Drive(id).StallTime = x.beginStall(id, fault.SyncStall, fault.Stall{Path: op.Path})
+		x.d.World().Drive(id).StallTime = x.beginStall(id, fault.SyncStall, fault.Stall{Path: op.Path})
 	}
 	return x.fault.outcome
 }

@@ -4,20 +4,11 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
-	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 )
 
-// This file checks that the winner of an election sends heartbeats. The progress check cannot, because its writes make
-// a leader replicate, and another node takes over from a silent one.
-
-var leaderSilent = failure.Define(failure.Kind{
-	Check: script.Progress, Code: "no-heartbeats", About: failure.Votes, Rule: failure.RuleSendHeartbeats,
-	Detail: "{node} won the election of term {term}, but had sent no heartbeat for {duration} when {peer} started " +
-		"another; {count} leaderships ended so without any fault",
-	Summary: "{node} wins term {term} and sends no heartbeat for {duration}, so {peer} starts an election (paper §5.2)",
-})
+// This file finds the leaderships that have ended because their leaders sent nothing.
 
 // wins reports whether an event is the vote that gives a candidate its majority.
 func (t *trace) wins(e *event) bool {
@@ -64,10 +55,5 @@ func (t *trace) silentLeaders(wins []*event) (last *failure.Fields) {
 	return last
 }
 
-// checkHeartbeats reports leaders that stay silent. Their leaderships must have been free of faults.
-func checkHeartbeats(d *driver, wins []*event) {
-	d.trace.habits = habitsOf(d)
-	if f := d.trace.silentLeaders(wins); f != nil && !d.over {
-		d.fail(leaderSilent, *f)
-	}
-}
+// repetitions is how often a node must ignore something before that is reported.
+const repetitions = 3

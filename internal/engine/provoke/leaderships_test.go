@@ -60,7 +60,7 @@ func TestOnlyAHeartbeatWithoutAPositionIsBare(t *testing.T) {
 	s := newStory()
 	bare := func(ok bool, prev int64, terms ...int64) bool {
 		s.answer(s.entries(1, 2, 1, prev, terms...), ok)
-		return s.acceptsBareHeartbeat(s.latest())
+		return acceptsBareHeartbeat(s.trace, s.latest())
 	}
 	require.True(t, bare(true, 0))
 	require.False(t, bare(true, 5), "the follower may have skipped the check of its log")

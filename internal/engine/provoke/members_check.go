@@ -40,49 +40,34 @@ var (
 	})
 )
 
-// silenceTimeouts is how long a leader may send nothing to a member, in election timeouts. Like the bound of the
-// progress check, it covers the backoff after failed connections.
-const silenceTimeouts = 40
-
 // checkFollowers checks a leader of a healed cluster against the certain members. It may cost the node its leadership.
-// It reports whether all parts of the check have taken place.
-func checkFollowers(d *driver, leader raft.NodeID) bool {
-	d.members.minorityWrite = groupWrite{}
-	if len(d.Play.Doubts()) > 0 || !d.readsMessages() || d.watch.Capabilities().MaxVoters > 0 {
-		return false
+// It reports whether all parts of the check have taken place, and returns the write that it has confined to a minority,
+// or the zero value.
+func checkFollowers(d *driver, leader raft.NodeID) (complete bool, minority groupWrite) {
+	if len(d.Play.Doubts()) > 0 || !d.readsMessages() || d.Watch().Capabilities().MaxVoters > 0 ||
+		!checkReplication(d, leader) {
+		return false, minority
 	}
-	if !checkReplication(d, leader) {
-		return false
+	if len(d.Changes()) == 0 {
+		return true, minority
 	}
-	if len(d.members.changes) == 0 {
-		return true
+	if d.answersShowCommits() && checkMajoritySuffices(d, leader) {
+		minority = checkMinorityFails(d, leader)
 	}
-	return answersShowCommits(d) && checkMajoritySuffices(d, leader) && checkMinorityFails(d, leader)
-}
-
-// failAfterWait reports that something has not happened in time, unless a snapshot loop has cut a wait short.
-func failAfterWait(d *driver, kind *failure.Kind, f failure.Fields) {
-	if !d.over && !d.loop.endedWait {
-		d.fail(kind, f)
-	}
-}
-
-// answersShowCommits reports whether an acknowledged write is a committed one.
-func answersShowCommits(d *driver) bool {
-	return d.clients != nil && !d.AnsweredEarly() && !d.watch.Capabilities().WritesOnlyAccepted
+	return minority.outcome() == writeStored, minority
 }
 
 func leaderFields(d *driver, leader raft.NodeID, group []raft.NodeID) failure.Fields {
 	return failure.Fields{
-		Node: leader, Term: raft.Term(d.trace.nodes[leader].led.term), Voters: d.voters(),
+		Node: leader, Term: raft.Term(d.Trace().Node(leader).led.term), Voters: d.voters(),
 		Group: slices.Sorted(slices.Values(group)),
 	}
 }
 
 // runningMembers is [driver.running] with the learners.
 func runningMembers(d *driver) (ids []raft.NodeID) {
-	for _, n := range d.watch.Running() {
-		if !d.world.Damaged(n.ID) {
+	for _, n := range d.Watch().Running() {
+		if !d.World().Damaged(n.ID) {
 			ids = append(ids, n.ID)
 		}
 	}
@@ -93,13 +78,13 @@ func runningMembers(d *driver) (ids []raft.NodeID) {
 // may be configured never to lead, so it must have campaigned before.
 func checkVoterCampaigns(d *driver, from mark, id raft.NodeID) {
 	campaigns := func(e *event) bool { return e.campaigns(id) || e.leads(id) }
-	able := d.trace.nodes[id].ran || int(id) > d.cluster.Nodes
-	if !able || d.trace.first(from, campaigns) != nil || d.settle() == raft.None || !slices.Contains(d.running(), id) {
+	able := d.Trace().Node(id).ran || int(id) > d.Cluster().Nodes
+	if !able || d.Trace().first(from, campaigns) != nil || d.settle() == raft.None || !slices.Contains(d.running(), id) {
 		return
 	}
 	d.split(without(d.voters(), id))
-	if d.await(from, d.timeouts(silenceTimeouts), campaigns) == nil && !d.over {
-		failAfterWait(d, voterPassive, failure.Fields{Node: id, Voters: d.voters(), Duration: d.timeouts(silenceTimeouts)})
+	if d.await(from, d.timeouts(silenceTimeouts), campaigns) == nil && !d.Over() {
+		d.failAfterWait(voterPassive, failure.Fields{Node: id, Voters: d.voters(), Duration: d.timeouts(silenceTimeouts)})
 	}
 }
 
@@ -107,13 +92,13 @@ func checkVoterCampaigns(d *driver, from mark, id raft.NodeID) {
 // member campaigns, so a leader that is deposed meanwhile is elected again. It owes nothing to a node that has left.
 func checkReplication(d *driver, leader raft.NodeID) bool {
 	members := without(runningMembers(d), leader)
-	silent, from, began := slices.Clone(members), d.trace.mark(), d.world.Now()
-	left := func(id raft.NodeID) bool { return d.watch.Members.Find(id) == nil }
+	silent, from, began := slices.Clone(members), d.Trace().mark(), d.World().Now()
+	left := func(id raft.NodeID) bool { return d.Watch().Members.Find(id) == nil }
 	reached := func() bool {
-		for _, e := range d.trace.since(from, func(e *event) bool { return e.leads(leader) }) {
+		for _, e := range d.Trace().since(from, func(e *event) bool { return e.leads(leader) }) {
 			silent = without(silent, e.To)
 		}
-		silent, from = slices.DeleteFunc(silent, left), d.trace.mark()
+		silent, from = slices.DeleteFunc(silent, left), d.Trace().mark()
 		return len(silent) == 0
 	}
 	for rounds := 0; ; rounds++ {
@@ -121,14 +106,14 @@ func checkReplication(d *driver, leader raft.NodeID) bool {
 		if len(silent) == 0 {
 			break
 		}
-		if waited := d.world.Now() - began; rounds >= repetitions && waited > d.timeouts(silenceTimeouts)+d.bootTime() {
+		if waited := d.World().Now() - began; rounds >= repetitions && waited > d.timeouts(silenceTimeouts)+d.bootTime() {
 			f := leaderFields(d, leader, nil)
 			f.Peer, f.Duration = silent[0], waited.Round(time.Second)
-			failAfterWait(d, memberIgnored, f)
+			d.failAfterWait(memberIgnored, f)
 			return false
 		}
-		down := func(id raft.NodeID) bool { return !left(id) && !d.world.Up(id) }
-		if !makeLeader(d, leader) || slices.ContainsFunc(silent, down) {
+		down := func(id raft.NodeID) bool { return !left(id) && !d.World().Up(id) }
+		if !d.makeLeader(leader) || slices.ContainsFunc(silent, down) {
 			return false
 		}
 		d.until(d.heartbeats(1), reached)
@@ -136,15 +121,14 @@ func checkReplication(d *driver, leader raft.NodeID) bool {
 	if d.followed(leader, slices.DeleteFunc(members, left)) {
 		return true
 	}
-	d.over = d.over || !d.CheckProgress()
-	return !d.over
+	return d.CheckProgress()
 }
 
 // byChange returns the other running voters. Those that requests were about come first, because a wrong configuration
 // is likely to lack them.
 func byChange(d *driver, leader raft.NodeID) []raft.NodeID {
 	latest := func(id raft.NodeID) (place int) {
-		for i, r := range d.members.changes {
+		for i, r := range d.Changes() {
 			if r.change.Target == id {
 				place = i + 1
 			}
@@ -164,96 +148,39 @@ func checkMajoritySuffices(d *driver, leader raft.NodeID) bool {
 	}
 	group := with(others[:d.majority()-1], leader)
 	for range repetitions {
-		if !makeLeader(d, leader) || !d.followed(leader, group) {
+		if !d.makeLeader(leader) || !d.followed(leader, group) {
 			return false
 		}
-		outcome := writeWithin(d, leader, group, d.timeouts(patience/3)).outcome()
+		outcome := d.writeWithin(leader, group, d.timeouts(patience/3)).outcome()
 		if outcome != writeStored {
 			return outcome == writeCommitted
 		}
 	}
-	if !d.loop.endedWait { // the writes have had their whole time
+	if !d.CutShort() { // the writes have had their whole time
 		f := leaderFields(d, leader, group)
 		f.Count = repetitions
-		failAfterWait(d, majorityIgnored, f)
+		d.failAfterWait(majorityIgnored, f)
 	}
 	return false
 }
 
 // checkMinorityFails requires that a leader does not commit with one voter less than a majority, whatever the learners
 // and removed nodes acknowledge. The wait is short, so that the leader usually survives it.
-func checkMinorityFails(d *driver, leader raft.NodeID) bool {
+func checkMinorityFails(d *driver, leader raft.NodeID) groupWrite {
 	others := byChange(d, leader)
-	began := d.world.Now()
+	began := d.World().Now()
 	if d.majority() < 2 || len(others)+2 < d.majority() || d.finish(d.timeouts(2), d.put(leader)) == 0 {
-		return false
-	}
-	limit := 2*(d.world.Now()-began) + d.heartbeats(1)
-	if !d.followed(leader, runningMembers(d)) {
-		return false
-	}
-	slices.Reverse(others)
-	group := slices.Concat(just(leader), others[:d.majority()-2], without(participants(d), d.voters()...))
-	d.members.minorityWrite = writeWithin(d, leader, group, limit)
-	outcome := d.members.minorityWrite.outcome()
-	if outcome == writeCommitted {
-		d.fail(wrongQuorum, leaderFields(d, leader, group))
-	}
-	return outcome == writeStored
-}
-
-// writeOutcome is what a write within a group has shown.
-type writeOutcome int
-
-const (
-	writeUnclear writeOutcome = iota
-	// writeStored: the group's members have acknowledged the entry, but the client got no success.
-	writeStored
-	writeCommitted
-)
-
-// groupWrite is the evidence about a write at a leader whose messages reach only a group.
-type groupWrite struct {
-	// handled is set if the leader had the time to handle the write, and stored if its group has acknowledged the entry.
-	handled, stored bool
-	// replaced is set if a later leader has appeared, to which the write may have been forwarded.
-	replaced  bool
-	succeeded bool
-}
-
-func (w groupWrite) outcome() writeOutcome {
-	switch {
-	case w.handled && w.succeeded && !w.replaced:
-		return writeCommitted
-	case w.handled && !w.succeeded && w.stored:
-		return writeStored
-	}
-	return writeUnclear
-}
-
-// writeWithin writes at a leader whose messages reach only a group, and then ends all faults.
-func writeWithin(d *driver, leader raft.NodeID, group []raft.NodeID, limit time.Duration) groupWrite {
-	from, base := d.trace.mark(), d.trace.nodes[leader].led
-	if d.leader() != leader {
 		return groupWrite{}
 	}
-	defer d.endFaults()
-	d.split(group)
-	crawl(d, without(d.voters(), group...)...)
-	succeeded := d.finish(limit, d.put(leader)) > 0
-	lacks := func(id raft.NodeID) bool {
-		acked := d.trace.nodes[id].acked
-		// A leader may keep uncommitted entries from its learners, and then cannot count them.
-		offered := d.trace.first(from, func(e *event) bool { return e.leads(leader) && e.To == id && e.End() > base.index })
-		needed := d.watch.Members.Voter(id) || d.Play.InDoubt(id) || d.watch.Members.Find(id) != nil && offered != nil
-		return id != leader && needed && (acked.term != base.term || acked.index <= base.index)
+	limit := 2*(d.World().Now()-began) + d.heartbeats(1)
+	if !d.followed(leader, runningMembers(d)) {
+		return groupWrite{}
 	}
-	deposed := d.trace.first(from, func(e *event) bool { // by a candidate within the group
-		return e.Term > base.term && e.delivered && e.To == leader && e.node.leading() &&
-			e.at < d.trace.events[from].at+d.heartbeats(1)
-	})
-	return groupWrite{
-		handled: !d.over && deposed == nil, stored: !slices.ContainsFunc(group, lacks), succeeded: succeeded,
-		replaced: d.trace.first(from, func(e *event) bool { return e.Term > base.term && e.leads(e.From) }) != nil,
+	slices.Reverse(others)
+	group := slices.Concat(just(leader), others[:d.majority()-2], without(d.participants(), d.voters()...))
+	write := d.writeWithin(leader, group, limit)
+	if write.outcome() == writeCommitted {
+		d.fail(wrongQuorum, leaderFields(d, leader, group))
 	}
+	return write
 }

@@ -1,7 +1,6 @@
 package provoke
 
 import (
-	"cmp"
 	"slices"
 
 	"raftsim/internal/wire"
@@ -11,22 +10,10 @@ import (
 // This file builds the wrong answers for the checks that the rules of membership make themselves. Each is derived from
 // the run's own evidence, so it is missing where a node with the bug could not have given it.
 
-// wrongMembers is the control for [checkFollowers]. An ignored member and an ignored majority are silences.
-func wrongMembers(d *driver, e *event) string {
-	minority := byTest(wrongQuorum, func(d *driver, _ *event) bool { return d.members.minorityWrite.noticesCommit() })
-	return cmp.Or(armed(memberIgnored)(d, e), armed(majorityIgnored)(d, e), minority(d, e))
-}
-
-// noticesCommit reports whether the write would have revealed a leader that takes its group for a quorum.
-func (w groupWrite) noticesCommit() bool {
-	w.succeeded = w.stored
-	return w.outcome() == writeCommitted
-}
-
 // noticesRequest reports whether a check matches the latest message of a node, turned into a request of its term then.
-func (t *trace) noticesRequest(id raft.NodeID, kind wire.Kind, check func(*event) bool) bool {
+func noticesRequest(t *trace, id raft.NodeID, kind wire.Kind, check func(*event) bool) bool {
 	sent := t.last(t.mark(), func(e *event) bool { return !e.delivered && e.From == id })
-	return sent != nil && check(sent.altered(func(m *wire.Message) { m.Kind, m.Term = kind, t.nodes[id].term }))
+	return sent != nil && check(sent.altered(func(m *wire.Message) { m.Kind, m.Term = kind, t.Node(id).term }))
 }
 
 // withRefusals returns a copy of an election in which some voters refuse their votes, and no node leads.

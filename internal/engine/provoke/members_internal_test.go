@@ -27,26 +27,26 @@ func TestSuccessorLosesOnlyByGroundlessRefusals(t *testing.T) {
 		s.answer(ask(s, 1), true)
 		s.answer(ask(s, 3), false)
 		c.last(s)
-		require.Equal(t, c.want, s.blockingVoters(s.events, 2, voters), name)
-		require.Nil(t, s.blockingVoters(s.events, 2, voters[:3]), name)
+		require.Equal(t, c.want, blockingVoters(s.trace, s.Events(0), 2, voters), name)
+		require.Nil(t, blockingVoters(s.trace, s.Events(0), 2, voters[:3]), name)
 	}
 }
 
 func TestForgedRefusalLeavesTheTraceAlone(t *testing.T) {
 	s := newStory()
 	s.answer(s.vote(2, 3, 2, position{}), true)
-	require.Equal(t, 1, requestsInVain(withRefusals(s.events, 3), 3))
-	require.Zero(t, requestsInVain(withRefusals(s.events, 1), 3))
-	require.Zero(t, requestsInVain(s.events, 3))
+	require.Equal(t, 1, requestsInVain(withRefusals(s.Events(0), 3), 3))
+	require.Zero(t, requestsInVain(withRefusals(s.Events(0), 1), 3))
+	require.Zero(t, requestsInVain(s.Events(0), 3))
 }
 
 func TestWrongWinNeedsACandidateOfThatTerm(t *testing.T) {
 	s, won := newStory(), (&election{term: 2}).wonBy(1)
-	require.False(t, s.noticesRequest(1, wire.Append, won))
+	require.False(t, noticesRequest(s.trace, 1, wire.Append, won))
 	s.vote(1, 2, 2, position{})
-	require.True(t, s.noticesRequest(1, wire.Append, won))
+	require.True(t, noticesRequest(s.trace, 1, wire.Append, won))
 	s.vote(1, 2, 3, position{})
-	require.False(t, s.noticesRequest(1, wire.Append, won))
+	require.False(t, noticesRequest(s.trace, 1, wire.Append, won))
 }
 
 func TestWrongCommitNeedsAStoredWriteAndOneLeader(t *testing.T) {

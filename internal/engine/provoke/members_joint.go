@@ -60,14 +60,14 @@ func marksJoint(f record.Field) bool {
 
 // confineJointChange has the leader of four voters remove one while it reaches one other. The two are a majority of
 // the new voters, but not of the old ones, so they must neither commit nor elect.
-func confineJointChange(d *driver) {
+func confineJointChange(d *tester) {
 	leader := resize(d, 4, duringJointChange)
 	if leader == raft.None {
 		return
 	}
-	others, from, base := d.others(leader), d.trace.mark(), d.trace.nodes[leader].led
+	others, from, base := d.others(leader), d.Trace().mark(), d.Trace().Node(leader).led
 	follower := others[0]
-	f := leaderFields(d, leader, []raft.NodeID{leader, follower})
+	f := leaderFields(d.driver, leader, []raft.NodeID{leader, follower})
 	confine(d, leader, follower)
 	write := removeConfined(d, leader, follower, others[1])
 	change := configurationSince(d, from, leader, base.index)
@@ -75,7 +75,7 @@ func confineJointChange(d *driver) {
 		return
 	}
 	if !isJoint(*change) {
-		moot(d, "the entry that removes one node is not joint", duringJointChange)
+		d.moot("the entry that removes one node is not joint", duringJointChange)
 		return
 	}
 	f.Index = raft.Index(change.Index)
@@ -85,9 +85,9 @@ func confineJointChange(d *driver) {
 	case write.outcome() == writeCommitted && next != nil && !isJoint(*next):
 		d.fail(commitsWithoutOld, f)
 	case write.outcome() == writeCommitted:
-		cannot(d, "the removal committed like a single-server change", duringJointChange)
+		d.cannot("the removal committed like a single-server change", duringJointChange)
 	case write.outcome() == writeStored && next == nil:
-		sawTested(d, duringJointChange, write.noticesCommit())
+		d.sawTested(duringJointChange, write.noticesCommit())
 		if won := electInPair(d, leader, follower); won != nil {
 			f.Node, f.Term = won.From, raft.Term(won.Term)
 			d.fail(electedWithoutOld, f)
@@ -96,14 +96,14 @@ func confineJointChange(d *driver) {
 }
 
 // electInPair restarts a confined leader, and returns the first message of a later leader among the two, or nil.
-func electInPair(d *driver, leader, follower raft.NodeID) *event {
+func electInPair(d *tester, leader, follower raft.NodeID) *event {
 	if !d.allows(subject.FaultCrash) {
 		return nil
 	}
-	from, term := d.trace.mark(), d.trace.nodes[leader].led.term
+	from, term := d.Trace().mark(), d.Trace().Node(leader).led.term
 	d.crash(leader)
 	d.restart(leader)
-	pace(d, evenClock, leader, follower)
+	d.pace(evenClock, leader, follower)
 	return d.await(from, d.timeouts(patience/2)+d.bootTime(), func(e *event) bool {
 		return e.Term > term && (e.leads(leader) || e.leads(follower))
 	})

@@ -42,7 +42,7 @@ func (d *driver) resolveMembers() bool {
 
 // awaitReportedMembers waits until a leader reports a committed configuration from which it takes no further step.
 func awaitReportedMembers(d *driver, _ int) bool {
-	leader := d.commit(participants(d), 1)
+	leader := d.commit(d.participants(), 1)
 	return leader != raft.None && d.until(d.timeouts(patience/3), func() bool {
 		n, c := d.watch.Node(leader), d.watch.Members.Configuration
 		promoted := func(m raft.Member) bool { return m.Promote && d.world.Up(m.ID) }
@@ -64,10 +64,10 @@ func resolveDoubts(d *driver, try int) bool {
 	if try == 1 { // a removed node may have disrupted the first attempt
 		mute(d, slices.DeleteFunc(d.voters(), func(id raft.NodeID) bool { return !d.Play.InDoubt(id) }))
 	}
-	leader := d.commit(participants(d), 2) // a joint configuration ends with a second entry
+	leader := d.commit(d.participants(), 2) // a joint configuration ends with a second entry
 	for _, r := range d.members.changes {
 		doubts := d.Play.Doubts()
-		if leader == raft.None || !slices.Contains(doubts, r.change) || !d.readsMessages() || !writes(d) {
+		if leader == raft.None || !slices.Contains(doubts, r.change) || !d.readsMessages() || !d.canWrite() {
 			continue
 		}
 		// A server may never answer a request whose entry was replaced.
@@ -102,7 +102,7 @@ func resolveAs(d *driver, leader raft.NodeID, r *timeline.Request, took bool) {
 }
 
 func repeatRequest(d *driver, r *timeline.Request) {
-	leader := d.commit(participants(d), 1)
+	leader := d.commit(d.participants(), 1)
 	if leader == raft.None || d.over {
 		return
 	}
@@ -123,15 +123,11 @@ func mayStillGainVote(d *driver, leader raft.NodeID, r *timeline.Request) bool {
 	}) != nil
 }
 
-func carriesConfiguration(m *wire.Message) bool {
-	return slices.ContainsFunc(m.Entries, func(e wire.Entry) bool { return e.Configuration })
-}
-
 // effectInLog looks at the configuration entries that have been sent since a request. If a leader's log has none of
 // them, the request has had no effect. Otherwise the last one decides, if it names its voters.
 func effectInLog(d *driver, leader raft.NodeID, r *request) (took, known bool) {
 	var kept *wire.Entry
-	replaced, end := false, d.trace.nodes[leader].led
+	replaced, end := false, d.trace.Node(leader).led
 	for _, e := range d.trace.since(r.from, func(e *event) bool { return !e.delivered }) {
 		for i := range e.Entries {
 			entry := &e.Entries[i]
@@ -164,7 +160,7 @@ func changesVote(r *timeline.Request) bool {
 
 // effectOnQuorum has a leader write within a group that is a quorum only with, or only without, the target's vote.
 func effectOnQuorum(d *driver, leader raft.NodeID, r *timeline.Request) (took, known bool) {
-	if !changesVote(r) || !answersShowCommits(d) {
+	if !changesVote(r) || !d.answersShowCommits() {
 		return false, false
 	}
 	if leader == r.Target { // it has been elected since, unless it is the node that was asked
@@ -178,7 +174,7 @@ func effectOnQuorum(d *driver, leader raft.NodeID, r *timeline.Request) (took, k
 		}
 		group = with(group, r.Target)
 	}
-	outcome := writeWithin(d, leader, group, d.timeouts(2)).outcome()
+	outcome := d.writeWithin(leader, group, d.timeouts(2)).outcome()
 	votes := (outcome == writeCommitted) == needsTarget
 	return votes == (r.Step == operator.Voter), outcome != writeUnclear
 }

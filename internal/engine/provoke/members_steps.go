@@ -37,18 +37,18 @@ func HasOperations(under *subject.Subject, r *rule.Rule) bool {
 }
 
 // supports reports whether the subject has an operation, and otherwise records that for the situations that need it.
-func supports(d *driver, op operation, whats ...string) bool {
-	caps, fault := d.watch.Capabilities(), subject.FaultMembership
+func supports(d *tester, op operation, whats ...string) bool {
+	caps, fault := d.Watch().Capabilities(), subject.FaultMembership
 	if op == opTransfer {
 		fault = subject.FaultTransfer
 	}
 	switch gap := operationGap(d.Subject, caps, op); {
 	case op == opLearn && !d.Subject.Has(subject.Learners) && !operationGap(d.Subject, caps, opJoin).Open():
-		moot(d, "nodes are declared to join as voters", whats...)
+		d.moot("nodes are declared to join as voters", whats...)
 	case gap.Open():
-		cannotUntil(d, gap.Reason, gap.Remedy, whats...)
+		d.cannotUntil(gap.Reason, gap.Remedy, whats...)
 	case !d.allows(fault):
-		cannot(d, excluded(fault).Reason, whats...)
+		d.cannot(excluded(fault).Reason, whats...)
 	default:
 		return true
 	}
@@ -56,11 +56,11 @@ func supports(d *driver, op operation, whats ...string) bool {
 }
 
 // settleMembers is [driver.settle] after changes whose outcomes may be unknown. It restarts the voters.
-func settleMembers(d *driver) raft.NodeID {
+func settleMembers(d *tester) raft.NodeID {
 	d.restart(d.voters()...)
 	d.wait(0)
 	if !d.resolveMembers() {
-		d.unsettled = true
+		d.SetUnsettled(true)
 		return raft.None
 	}
 	return d.settle()
@@ -68,7 +68,7 @@ func settleMembers(d *driver) raft.NodeID {
 
 // perform asks a leader for an operation, and reports whether it has completed. A leader may refuse for a moment, so
 // the request is repeated.
-func perform(d *driver, op operation, leader, target raft.NodeID) bool {
+func perform(d *tester, op operation, leader, target raft.NodeID) bool {
 	for i := 0; i < attempts && target != raft.None && d.leader() == leader; i++ {
 		if d.until(d.timeouts(patience/2)+d.bootTime(), d.ask(op, leader, target).confirmed) {
 			return true
@@ -78,7 +78,7 @@ func perform(d *driver, op operation, leader, target raft.NodeID) bool {
 }
 
 // resize adds or removes voters until there are a number of them, and returns the settled leader, or raft.None.
-func resize(d *driver, voters int, whats ...string) raft.NodeID {
+func resize(d *tester, voters int, whats ...string) raft.NodeID {
 	leader := settleMembers(d)
 	for leader != raft.None && len(d.voters()) != voters {
 		op, target := opJoin, d.spare()
@@ -94,9 +94,9 @@ func resize(d *driver, voters int, whats ...string) raft.NodeID {
 }
 
 // learnerOf returns a learner that has caught up with a leader, or raft.None. It adds one if there is none.
-func learnerOf(d *driver, leader raft.NodeID) raft.NodeID {
+func learnerOf(d *tester, leader raft.NodeID) raft.NodeID {
 	id := d.spare()
-	learners := d.watch.Members.Configuration.Learners
+	learners := d.Watch().Members.Configuration.Learners
 	if i := slices.IndexFunc(learners, func(m raft.Member) bool { return d.Play.AskedAbout(m.ID) }); i >= 0 {
 		id = learners[i].ID
 	} else if leader == raft.None || !perform(d, opLearn, leader, id) {
@@ -110,18 +110,18 @@ func learnerOf(d *driver, leader raft.NodeID) raft.NodeID {
 
 // limitedToThree reports whether the cluster cannot have more than three voters, and if so records that for the
 // situations that need more.
-func limitedToThree(d *driver, whats ...string) bool {
-	gap := operationGap(d.Subject, d.watch.Capabilities(), opJoin)
+func limitedToThree(d *tester, whats ...string) bool {
+	gap := operationGap(d.Subject, d.Watch().Capabilities(), opJoin)
 	if len(d.voters()) > 3 || !gap.Open() {
 		return false
 	}
-	cannotUntil(d, "it needs more than three voters, and "+gap.Reason, gap.Remedy, whats...)
+	d.cannotUntil("it needs more than three voters, and "+gap.Reason, gap.Remedy, whats...)
 	return true
 }
 
 // changeVoters adds a voter if it can, and otherwise removes one that is not spared. It reports whether it did.
-func changeVoters(d *driver, leader raft.NodeID, spared ...raft.NodeID) bool {
-	caps := d.watch.Capabilities()
+func changeVoters(d *tester, leader raft.NodeID, spared ...raft.NodeID) bool {
+	caps := d.Watch().Capabilities()
 	if !operationGap(d.Subject, caps, opJoin).Open() && d.spare() != raft.None {
 		return perform(d, opJoin, leader, d.spare())
 	}
@@ -131,11 +131,11 @@ func changeVoters(d *driver, leader raft.NodeID, spared ...raft.NodeID) bool {
 }
 
 // awaitHandling gives a node the time to act on a request that may not complete.
-func awaitHandling(d *driver, r *request) { d.until(d.heartbeats(1), r.confirmed) }
+func awaitHandling(d *tester, r *request) { d.until(d.heartbeats(1), r.confirmed) }
 
 // configurationSince returns the first configuration entry beyond an index that a node has sent since a mark, or nil.
-func configurationSince(d *driver, from mark, id raft.NodeID, index int64) *wire.Entry {
-	for _, e := range d.trace.since(from, func(e *event) bool { return e.leads(id) }) {
+func configurationSince(d *tester, from mark, id raft.NodeID, index int64) *wire.Entry {
+	for _, e := range d.Trace().since(from, func(e *event) bool { return e.leads(id) }) {
 		if i := slices.IndexFunc(e.Entries, func(x wire.Entry) bool { return x.Configuration && x.Index > index }); i >= 0 {
 			return &e.Entries[i]
 		}
@@ -144,26 +144,26 @@ func configurationSince(d *driver, from mark, id raft.NodeID, index int64) *wire
 }
 
 // installedSince reports whether a snapshot has reached a node since a mark.
-func installedSince(d *driver, from mark, id raft.NodeID) bool {
-	return d.trace.first(from, func(e *event) bool { return e.deliveredTo(id, wire.Snapshot) }) != nil
+func installedSince(d *tester, from mark, id raft.NodeID) bool {
+	return d.Trace().first(from, func(e *event) bool { return e.deliveredTo(id, wire.Snapshot) }) != nil
 }
 
 // showMembers has a node lead, checks its configuration, and counts a situation. history describes how the node has got
 // that configuration. A snapshot that reaches the node first replaces that history.
-func showMembers(d *driver, id raft.NodeID, history, what string) {
-	from := d.trace.mark()
+func showMembers(d *tester, id raft.NodeID, history, what string) {
+	from := d.Trace().mark()
 	defer mentionHistory(d, id, history)()
-	if !makeLeader(d, id) {
-		checkVoterCampaigns(d, from, id)
-	} else if checkFollowers(d, id) && !installedSince(d, from, id) {
+	if !d.makeLeader(id) {
+		checkVoterCampaigns(d.driver, from, id)
+	} else if checkMembers(d, id) && !installedSince(d, from, id) {
 		d.saw(what, 1)
 	}
 }
 
 // mentionHistory adds a node's history to the failures until end is called.
-func mentionHistory(d *driver, id raft.NodeID, history string) (end func()) {
+func mentionHistory(d *tester, id raft.NodeID, history string) (end func()) {
 	set := func(clause string) {
-		if !d.over {
+		if !d.Over() {
 			d.Preceded(clause)
 		}
 	}

@@ -76,8 +76,6 @@ type membership struct {
 	// muted holds the vote requests of the nodes in silenced, or is nil.
 	muted    *hold
 	silenced []raft.NodeID
-	// minorityWrite is the write that the latest [checkFollowers] has confined to a minority, or the zero value.
-	minorityWrite groupWrite
 }
 
 // ask asks a node once for an operation, and does not wait. A server that joins again gets an empty disk, unless it is
@@ -107,9 +105,9 @@ func (d *driver) ask(op operation, at, target raft.NodeID) *request {
 	}
 	if op != opRemove && slices.Contains(nonMembers(d), target) {
 		if d.watch.Capabilities().Has(capability.Operated) && !d.Subject.Survives(subject.FaultReusedID) {
-			wipe(d, target)
+			d.wipe(target)
 		}
-		pace(d, evenClock, target)
+		d.pace(evenClock, target)
 		mute(d, without(nonMembers(d), target))
 	}
 	f := d.open(verb, fmt.Sprintf("%v is asked once to %s", at, fmt.Sprintf(wish, target)), at)
@@ -119,11 +117,14 @@ func (d *driver) ask(op operation, at, target raft.NodeID) *request {
 	return r
 }
 
+// Changes returns the requests for membership changes so far.
+func (d *driver) Changes() []*request { return d.members.changes }
+
 // wipe erases the disk of a non-member.
-func wipe(d *driver, id raft.NodeID) {
+func (d *driver) wipe(id raft.NodeID) {
 	if !d.over && !d.watch.Node(id).Blank {
 		d.inject(d.open("wipe", fmt.Sprintf("the disk of %v is erased", id), id), func() { d.Play.Wipe(id) })
-		d.trace.nodes[id] = tracedNode{}
+		d.trace.Forget(id)
 	}
 }
 
@@ -138,7 +139,7 @@ func (d *driver) spare() raft.NodeID {
 }
 
 // participants returns the voters, and all other nodes that a request has started or removed.
-func participants(d *driver) []raft.NodeID {
+func (d *driver) participants() []raft.NodeID {
 	ids := d.voters()
 	for _, n := range d.watch.Nodes() {
 		if n.Boot > 0 && d.Play.AskedAbout(n.ID) && !slices.Contains(ids, n.ID) {
@@ -150,7 +151,7 @@ func participants(d *driver) []raft.NodeID {
 
 // nonMembers returns the participants that are certainly no members: removed nodes, and nodes that were not added.
 func nonMembers(d *driver) []raft.NodeID {
-	return slices.DeleteFunc(participants(d), func(id raft.NodeID) bool {
+	return slices.DeleteFunc(d.participants(), func(id raft.NodeID) bool {
 		return d.watch.Members.Find(id) != nil || d.Play.InDoubt(id) ||
 			slices.ContainsFunc(d.watch.Nodes(), func(n *observe.Node) bool {
 				c := n.Configuration()
@@ -180,17 +181,17 @@ func mute(d *driver, ids []raft.NodeID) {
 func quietNonMembers(d *driver) {
 	ids := nonMembers(d)
 	mute(d, ids)
-	for _, id := range without(participants(d), d.voters()...) {
-		if slices.Contains(ids, id) && !d.trace.nodes[id].leading() {
-			crawl(d, id)
+	for _, id := range without(d.participants(), d.voters()...) {
+		if slices.Contains(ids, id) && !d.trace.Node(id).leading() {
+			d.crawl(id)
 		} else {
-			pace(d, evenClock, id)
+			d.pace(evenClock, id)
 		}
 	}
 }
 
 // makeLeader makes a voter the leader of a healed cluster, and reports whether it succeeded.
-func makeLeader(d *driver, id raft.NodeID) bool {
+func (d *driver) makeLeader(id raft.NodeID) bool {
 	d.wait(0) // for the boots of nodes that have just been restarted
 	for range attempts {
 		d.endFaults()

@@ -31,8 +31,8 @@ type ownWrite struct {
 	unread mark
 }
 
-// writes reports whether the test can make the log grow.
-func writes(d *driver) bool { return d.clients != nil || d.ownWrites != nil }
+// canWrite reports whether the test can make the log grow.
+func (d *driver) canWrite() bool { return d.clients != nil || d.ownWrites != nil }
 
 // mayUseOwnWrites reports whether a rule that needs writes could be tested with the subject's own entries.
 func mayUseOwnWrites(caps capability.Set, r *rule.Rule) bool {
@@ -42,9 +42,8 @@ func mayUseOwnWrites(caps capability.Set, r *rule.Rule) bool {
 
 // findWrites reports whether a rule has the writes that it needs. Without a client, one leader's log must grow twice,
 // because a single entry may be a no-op.
-func findWrites(d *driver, r *rule.Rule) bool {
-	caps := d.watch.Capabilities()
-	if !mayUseOwnWrites(caps, r) {
+func (d *driver) findWrites(r *rule.Rule) bool {
+	if !mayUseOwnWrites(d.watch.Capabilities(), r) {
 		return true
 	}
 	var grown []time.Duration
@@ -60,8 +59,6 @@ func findWrites(d *driver, r *rule.Rule) bool {
 		}
 	}
 	if len(grown) < 2 {
-		gap := caps.Rule(r)
-		d.evidence = rule.Evidence{Rule: r.Name, Reason: gap.Reason, Remedy: gap.Remedy}
 		return false
 	}
 	d.ownWrites = &ownWrites{period: grown[1] - grown[0]}
@@ -79,7 +76,7 @@ func (w *ownWrites) delay(entries int) time.Duration {
 
 // expect returns the call for a node's next entry that no other call stands for.
 func (w *ownWrites) expect(t *trace, id raft.NodeID) *workload.Call {
-	entry := t.nodes[id].led
+	entry := t.Node(id).led
 	for _, c := range w.calls {
 		if c.node == id && c.entry.term == entry.term {
 			entry = later(entry, c.entry)
@@ -100,10 +97,16 @@ func (w *ownWrites) update(t *trace) {
 		c.OK = t.first(c.unread, func(e *event) bool {
 			return e.leads(c.node) && e.Term == c.entry.term && e.Commit >= c.entry.index
 		}) != nil
-		c.Done, c.unread = c.OK || t.nodes[c.node].term != c.entry.term, t.mark()
+		c.Done, c.unread = c.OK || t.Node(c.node).term != c.entry.term, t.mark()
 		if !c.Done {
 			open = append(open, c)
 		}
 	}
 	w.calls = open
 }
+
+// UsesOwnWrites reports whether the subject's own entries stand in for writes.
+func (d *driver) UsesOwnWrites() bool { return d.ownWrites != nil }
+
+// WriteDelay returns the additional time that some such writes take, or 0 with a client.
+func (d *driver) WriteDelay(writes int) time.Duration { return d.ownWrites.delay(writes) }

@@ -1,10 +1,12 @@
 package provoke
 
 import (
+	"net/netip"
 	"reflect"
 	"slices"
 
 	"raftsim/internal/engine/observe"
+	"raftsim/internal/linux/kernel/netstack"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
@@ -117,4 +119,22 @@ func (c converter) ChangeCommitted(id raft.NodeID, votes bool, by raft.NodeID) {
 	if next, ok := c.next.(observe.ChangeObserver); ok {
 		next.ChangeCommitted(id, votes, by)
 	}
+}
+
+// segment is a packet of a native program.
+type segment interface {
+	HasData() bool
+	Ends() [2]netip.AddrPort
+	Resets(ends [2]netip.AddrPort) bool
+	ConnectionResets() (toReceiver, toSender *netstack.Packet)
+}
+
+// relays reports whether a packet has data, but none of Raft's own messages.
+func (t *trace) relays(from, to raft.NodeID, packet sim.Message) bool {
+	if p, ok := packet.(segment); ok && !p.HasData() {
+		return false
+	}
+	_, grouped := packet.(wire.GroupCarrier)
+	_, identified := keyOf(to, packet)
+	return identified && !grouped && len(t.messagesIn(from, to, packet)) == 0
 }

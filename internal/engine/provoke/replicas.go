@@ -34,6 +34,8 @@ type replicas struct {
 	// steady keys are written once. While a node is away, the changed ones are overwritten, the deleted ones removed,
 	// and the created ones written for the first time. The recent ones are written just before a restart.
 	steady, changed, deleted, created, recent []item
+	// fillers has a key for each writer of a bulk load, from the first load on.
+	fillers []item
 	// repeatable holds operations whose second application shows. It is empty if the client has none.
 	repeatable []change
 	// compared lists the items that are read at each node.
@@ -55,34 +57,23 @@ type replicas struct {
 	digestsCount bool
 }
 
-// newReplicas returns nil, and records the reason, if the nodes' data cannot be seen.
-func newReplicas(d *driver) *replicas {
-	if caps := d.watch.Capabilities(); d.clients == nil || !caps.HasAny(capability.Reads|capability.Digests) {
-		d.evidence.Required = nil
-		d.evidence.Checkable, d.evidence.Remedy = false, "add a read to the client, or set digest in the server file"
-		d.missed("the client cannot read, and there is no digest")
-		return nil
-	}
-	return newData(d)
-}
-
 // newData chooses the keys. The driver must have clients.
 func newData(d *driver) *replicas {
 	r := &replicas{d: d, calls: map[item][]*workload.Call{}}
-	for _, number := range d.clients.UsedKeys() {
+	for _, number := range d.Clients().UsedKeys() {
 		r.inherited = append(r.inherited, item{number: number})
 	}
-	for _, number := range d.clients.UsedCounters() {
+	for _, number := range d.Clients().UsedCounters() {
 		r.inherited = append(r.inherited, item{number, true})
 	}
 	r.marker = r.newKeys(1)[0]
 	r.steady, r.changed, r.deleted = r.newKeys(4), r.newKeys(4), r.newKeys(8)
 	r.created, r.recent = r.newKeys(2), r.newKeys(4)
 	r.compared = slices.Concat(r.steady, r.changed, r.deleted, r.created, r.recent, r.inherited)
-	if d.clients.Supports(kv.Increment) {
+	if d.Clients().Supports(kv.Increment) {
 		r.repeatable = append(r.repeatable, change{item: item{counter: true}, op: kv.Increment})
 	}
-	if d.clients.Supports(kv.Append) {
+	if d.Clients().Supports(kv.Append) {
 		r.repeatable = append(r.repeatable, change{item: r.newKeys(1)[0], op: kv.Append})
 	}
 	for _, c := range r.repeatable {
@@ -94,7 +85,7 @@ func newData(d *driver) *replicas {
 }
 
 func (r *replicas) newKeys(count int) (items []item) {
-	first := r.d.clients.AddKeys(count)
+	first := r.d.Clients().AddKeys(count)
 	for i := range count {
 		items = append(items, item{number: first + i})
 	}
@@ -111,9 +102,9 @@ func changes(op kv.Op, items ...[]item) (all []change) {
 
 // start sends a write to a node.
 func (r *replicas) start(id raft.NodeID, c change) (call *workload.Call) {
-	clients, timeout := r.d.clients, r.d.timeouts(patience)
+	clients, timeout := r.d.Clients(), r.d.timeouts(patience)
 	switch {
-	case r.d.over:
+	case r.d.Over():
 		return &workload.Call{Done: true}
 	case c.op == kv.Delete:
 		call = clients.Delete(id, c.number, timeout)
@@ -182,7 +173,7 @@ func (r *replicas) write(pending ...change) bool {
 
 // populate writes the initial data, and reports whether that succeeded.
 func (r *replicas) populate() bool {
-	if r.d.watch.Capabilities().Has(capability.Digests) && r.converge() != raft.None {
+	if r.d.Watch().Capabilities().Has(capability.Digests) && r.converge() != raft.None {
 		r.earlyDigest, _ = r.d.CompareDigests()
 	}
 	if !r.write(slices.Concat(changes(kv.Put, r.steady, r.changed, r.deleted, r.recent), r.repeatable)...) {
@@ -196,7 +187,7 @@ func (r *replicas) populate() bool {
 func (r *replicas) edits() (all []change) {
 	puts := changes(kv.Put, r.changed, r.created)
 	for i, it := range r.deleted {
-		if r.d.clients.Supports(kv.Delete) {
+		if r.d.Clients().Supports(kv.Delete) {
 			all = append(all, change{item: it, op: kv.Delete})
 		}
 		if i < len(puts) {
@@ -205,6 +196,15 @@ func (r *replicas) edits() (all []change) {
 	}
 	return all
 }
+
+// edit makes all [replicas.edits] and the repeatable operations, and reports whether that succeeded.
+func (r *replicas) edit() bool { return r.write(slices.Concat(r.edits(), r.repeatable)...) }
+
+// undelete writes the deleted keys again, and reports whether that succeeded.
+func (r *replicas) undelete() bool { return r.write(changes(kv.Put, r.deleted)...) }
+
+// showsRepetition reports whether the client has an operation whose result changes if it is applied twice.
+func (r *replicas) showsRepetition() bool { return len(r.repeatable) > 0 }
 
 // recovered records how a node has rebuilt its state.
 func (r *replicas) recovered(id raft.NodeID, how string) {
@@ -248,7 +248,7 @@ func (r *replicas) converge() raft.NodeID {
 		if leader == raft.None {
 			break
 		}
-		if d.followed(leader, d.running()) && (d.watch.Hidden() || d.leader() == leader) {
+		if d.followed(leader, d.running()) && (d.Watch().Hidden() || d.leader() == leader) {
 			return leader
 		}
 	}
@@ -260,7 +260,7 @@ func (r *replicas) converge() raft.NodeID {
 func (r *replicas) checkProgress() {
 	d := r.d
 	d.endFaults()
-	if !d.over && d.Heal() {
-		d.over = !d.CheckProgress()
+	if !d.Over() && d.Heal() {
+		d.CheckProgress()
 	}
 }

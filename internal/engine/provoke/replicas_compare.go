@@ -51,7 +51,7 @@ func (r *replicas) compare(last raft.NodeID) (compared []raft.NodeID) {
 		return nil
 	}
 	d.note("the replicas are compared")
-	if d.watch.Capabilities().Has(capability.Reads) {
+	if d.Watch().Capabilities().Has(capability.Reads) {
 		compared = r.compareReads(r.order(leader, last))
 	}
 	r.compareDigests()
@@ -68,7 +68,7 @@ func (r *replicas) compare(last raft.NodeID) (compared []raft.NodeID) {
 // compareDigests compares the digests. Their agreement counts only if a replica without the writes would differ.
 func (r *replicas) compareDigests() {
 	r.digestsCount = false
-	if r.d.over {
+	if r.d.Over() {
 		return
 	}
 	hash, agreed := r.d.CompareDigests()
@@ -78,7 +78,32 @@ func (r *replicas) compareDigests() {
 	}
 }
 
-// notices reports whether the latest comparison would have failed if a replica had wrong values for some items.
+// damage is a way in which a replica can be wrong.
+type damage int
+
+// A replica may lose the keys that were written once, overwritten, or written just before a restart. It may also keep
+// deleted keys, or apply an operation twice.
+const (
+	lostOldKeys damage = iota
+	lostChangedKeys
+	lostRecentKeys
+	keptDeletedKeys
+	appliedTwice
+)
+
+// Notices reports whether the latest comparison would have failed if a replica had some damage.
+func (r *replicas) Notices(wrong damage) bool {
+	switch wrong {
+	case keptDeletedKeys:
+		return r.notices(r.deleted, keptValue)
+	case appliedTwice:
+		return r.notices([]item{r.repeatable[0].item}, doubledValue)
+	default:
+		return r.notices([...][]item{r.steady, r.changed, r.recent}[wrong], lostValue)
+	}
+}
+
+// notices is [replicas.Notices] for wrong values of some items.
 func (r *replicas) notices(items []item, wrong func(value string) string) bool {
 	return r.digestsCount || r.reference != nil && slices.ContainsFunc(items, func(it item) bool {
 		right := r.reference.readings[slices.Index(r.compared, it)]
@@ -137,7 +162,7 @@ func (r *replicas) checkAgainst(reference, v *view) {
 	d := r.d
 	for i, it := range r.compared {
 		want := reference.readings[i]
-		if _, _, differs := r.difference(v.readings[i], want); !differs || d.over {
+		if _, _, differs := r.difference(v.readings[i], want); !differs || d.Over() {
 			continue
 		}
 		// A read that is merely stale is left to the check of the history. So is a write that takes effect late.
@@ -208,9 +233,9 @@ func (r *replicas) origin(id raft.NodeID) (how string, recovered bool) {
 	switch d := r.d; {
 	case len(r.recoveries[id]) > 0:
 		return strings.Join(r.recoveries[id], " and later "), true
-	case d.watch.Node(id).SnapshotsDelivered > 0:
+	case d.Watch().Node(id).SnapshotsDelivered > 0:
 		return "was sent a snapshot", true
-	case d.world.Boots(id) > 1:
+	case d.World().Boots(id) > 1:
 		return "has restarted", true
 	case !d.readsMessages():
 		return "has run without interruption", false
@@ -221,20 +246,20 @@ func (r *replicas) origin(id raft.NodeID) (how string, recovered bool) {
 // visit makes a node the leader if it can, and reads some items there. It returns nil if the node does not serve them.
 func (r *replicas) visit(id raft.NodeID, items []item) *view {
 	d := r.d
-	for try := 0; try < 2 && !d.over; try++ {
+	for try := 0; try < 2 && !d.Over(); try++ {
 		v := &view{node: id, own: r.lead(id)}
-		term := d.watch.Node(id).Seen.Term
-		if how, recovered := r.origin(id); recovered && !d.over { // the checks of clients may see a wrong read first
+		term := d.Watch().Node(id).Seen.Term
+		if how, recovered := r.origin(id); recovered && !d.Over() { // the checks of clients may see a wrong read first
 			d.Preceded(fmt.Sprintf("before that, %v %s", id, how))
 		}
 		if r.awaitMarker(id) {
 			v.readings = r.read(id, items)
 		}
-		if d.over {
+		if d.Over() {
 			return nil
 		}
 		d.Preceded("")
-		if v.readings != nil && (!v.own || d.leader() == id && d.watch.Node(id).Seen.Term == term) {
+		if v.readings != nil && (!v.own || d.leader() == id && d.Watch().Node(id).Seen.Term == term) {
 			return v
 		}
 	}
@@ -245,8 +270,8 @@ func (r *replicas) visit(id raft.NodeID, items []item) *view {
 // lead makes a node the leader of the whole cluster, and reports whether it succeeded.
 func (r *replicas) lead(id raft.NodeID) bool {
 	d := r.d
-	if d.watch.Hidden() {
-		d.evidence.Remedy = d.watch.Capabilities().Leader().Remedy
+	if d.Watch().Hidden() {
+		d.Advise(d.Watch().Capabilities().Leader().Remedy)
 		d.missed("nothing shows which node leads, and a follower may pass its reads on")
 		return false
 	}
@@ -273,7 +298,7 @@ func (r *replicas) lead(id raft.NodeID) bool {
 func (r *replicas) awaitMarker(id raft.NodeID) bool {
 	d := r.d
 	leader, value := r.mark(d.running())
-	for try := 0; try < patience && leader != raft.None && !d.over; try++ {
+	for try := 0; try < patience && leader != raft.None && !d.Over(); try++ {
 		got := r.read(id, []item{r.marker})
 		if got == nil {
 			return false
@@ -290,7 +315,7 @@ func (r *replicas) awaitMarker(id raft.NodeID) bool {
 func (r *replicas) read(id raft.NodeID, items []item) (readings []reading) {
 	for batch := range slices.Chunk(items, 2*readers) {
 		var got []reading
-		for try := 0; try < attempts && got == nil && !r.d.over; try++ {
+		for try := 0; try < attempts && got == nil && !r.d.Over(); try++ {
 			r.d.wait(time.Duration(try) * r.d.heartbeats(1))
 			got = r.readOnce(id, batch)
 		}
@@ -306,16 +331,16 @@ func (r *replicas) readOnce(id raft.NodeID, items []item) (readings []reading) {
 	d := r.d
 	var calls []*workload.Call
 	for _, it := range items {
-		get := d.clients.Get
+		get := d.Clients().Get
 		if it.counter {
-			get = d.clients.GetCounter
+			get = d.Clients().GetCounter
 		}
 		calls = append(calls, get(id, it.number, d.timeouts(2)))
 	}
 	if d.finish(d.timeouts(2), calls...) < len(calls) {
 		return nil
 	}
-	inspector, _ := d.world.Process(id).(operator.ReadInspector)
+	inspector, _ := d.World().Process(id).(operator.ReadInspector)
 	for _, call := range calls {
 		g := reading{key: call.Key, value: call.Value}
 		if inspector != nil {
@@ -332,7 +357,7 @@ func (r *replicas) readOnce(id raft.NodeID, items []item) (readings []reading) {
 func findVersions(r *replicas) (names []string) {
 	const writes, clockStep = 3, 1100 * time.Millisecond // a timestamp may count seconds
 	d, items := r.d, []item{r.changed[0], r.steady[0]}
-	if !d.watch.Capabilities().Has(capability.Reads) {
+	if !d.Watch().Capabilities().Has(capability.Reads) {
 		return nil
 	}
 	// Each round has the readings of both items just after a write of the first, and again later.

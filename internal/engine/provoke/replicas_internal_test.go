@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
 	"raftsim/raft"
+	"raftsim/sim"
 )
 
 func TestOnlyStateOfTheKeyIsAVersion(t *testing.T) {
@@ -90,11 +91,11 @@ func TestDelayedLogSegmentIsNoDelayedSnapshot(t *testing.T) {
 }
 
 func TestOnlyTheRestoredSnapshotMustOverlap(t *testing.T) {
-	s, syncs := newStory(), &snapshotSyncs{}
+	s, syncs := newTrace(sim.New(sim.Config{})), &snapshotSyncs{}
 	syncs.nodes[1].named = overlap{stalled: true, began: 20, ended: 26}
 	installs := func(from raft.NodeID, index int64) bool {
-		s.deliver(&wire.Message{Kind: wire.Snapshot, From: from, To: 3, Has: wire.HasIndex, Index: index})
-		return (&catchUp{node: 3, sent: s.events[0], sender: from}).restoredOverlap(s.trace, syncs)
+		s.add(&wire.Message{Kind: wire.Snapshot, From: from, To: 3, Has: wire.HasIndex, Index: index}, true)
+		return (&catchUp{node: 3, sent: s.Events(0)[0], sender: from}).restoredOverlap(s, syncs)
 	}
 	require.True(t, installs(1, 20))
 	require.False(t, installs(2, 20), "another node's snapshot")
@@ -115,5 +116,25 @@ func TestComparisonMustTellAWrongReplica(t *testing.T) {
 		r.d.CompareDigests = func() (string, bool) { return hash, hash != "" }
 		r.compareDigests()
 		require.Equal(t, want, r.notices(absent, lostValue), hash)
+	}
+}
+
+func TestFilesThatShowACompaction(t *testing.T) {
+	type files = map[string]fileState
+	idle, busy := fileState{size: 500, steady: true}, fileState{size: 500}
+	for name, c := range map[string]struct {
+		before, after files
+		want          bool
+	}{
+		"shorter log":               {files{"log": busy}, files{"log": {size: 500 - minShrink}}, true},
+		"cleared vote":              {files{"term": busy}, files{"term": {size: 490}}, false},
+		"new snapshot":              {nil, files{"snapshots/2-40/state": busy}, true},
+		"new segment":               {nil, files{"wal/2": busy}, false},
+		"replaced snapshot":         {files{"snapshot": idle}, files{"snapshot": busy}, true},
+		"untouched snapshot":        {files{"snapshot": idle}, files{"snapshot": idle}, false},
+		"saved at every write":      {files{"snapshot": busy}, files{"snapshot": busy}, false},
+		"database beside snapshots": {files{"snap/db": idle}, files{"snap/db": busy}, false},
+	} {
+		require.Equal(t, c.want, showsCompaction(c.before, c.after), name)
 	}
 }

@@ -21,28 +21,28 @@ const (
 
 // replacedWrites lets writes wait at an isolated leader, which must take neither the end of their time nor the commit
 // of other entries at their indexes for success.
-func replacedWrites(d *driver) {
-	if d.watch.Capabilities().WritesOnlyAccepted {
+func replacedWrites(d *tester) {
+	if d.Watch().Capabilities().WritesOnlyAccepted {
 		d.evidence.Checkable, d.evidence.Remedy = false, "answer a write with status 200 once it is committed"
 		d.missed("writes are answered with 202 Accepted, which promises no commit")
 		return
 	}
 	if d.settle() != raft.None && !d.checksWrites() {
 		d.evidence.Checkable, d.evidence.Remedy = false, "add a linearizable read to the client"
-		d.missed(d.watch.WritesGap() + ", and the client cannot read the written values")
+		d.missed(d.Watch().WritesGap() + ", and the client cannot read the written values")
 		return
 	}
 	const failedEarly = "the isolated leader failed the write before its successor had committed"
-	try(d, replaceWaitingWrites, failedEarly, writeReplaced)
-	try(d, expireWaitingWrites, "no write waited at an isolated leader", writeExpired)
+	d.try(replaceWaitingWrites, failedEarly, writeReplaced)
+	d.try(expireWaitingWrites, "no write waited at an isolated leader", writeExpired)
 }
 
 // appended reports whether the old leader has taken a write into its log, or whether that cannot be seen.
-func (v *divergence) appended(d *driver) bool {
-	return !d.readsMessages() || !d.showsLogs() || d.trace.nodes[v.old].led.index > v.base.index
+func (v *divergence) appended(d *tester) bool {
+	return !d.readsMessages() || !d.showsLogs() || d.Trace().Node(v.old).led.index > v.base.index
 }
 
-func replaceWaitingWrites(d *driver) {
+func replaceWaitingWrites(d *tester) {
 	v := diverge(d, d.settle(), staleWrites)
 	if v == nil {
 		return
@@ -58,13 +58,13 @@ func replaceWaitingWrites(d *driver) {
 	}
 }
 
-func expireWaitingWrites(d *driver) {
+func expireWaitingWrites(d *tester) {
 	waited := false
-	v := diverge(d, d.settle(), staleWrites, func(d *driver, v *divergence) {
+	v := diverge(d, d.settle(), staleWrites, func(d *tester, v *divergence) {
 		waited = pending(v.calls) > 0
 		d.wait(d.heartbeats(1))
-		expire(d, v.old)
-		if !paces(d) {
+		d.expire(v.old)
+		if !d.paces() {
 			d.finish(d.timeouts(patience), v.calls...)
 		}
 		d.finish(d.heartbeats(2), v.calls...)
@@ -75,8 +75,8 @@ func expireWaitingWrites(d *driver) {
 }
 
 // countCheckedWrites reads the keys, and counts situations if the reads or the entries show the fate of the writes.
-func countCheckedWrites(d *driver, what string, count int) {
-	read := readKeys(d)
+func countCheckedWrites(d *tester, what string, count int) {
+	read := d.readKeys()
 	if read || d.findsWrites() {
 		d.saw(what, count)
 	}

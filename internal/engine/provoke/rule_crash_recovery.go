@@ -39,22 +39,22 @@ var _ = define(300, exploreCrashPoints, rule.Rule{
 // appendWrites is the number of writes in a row that must show no new state. They cross sector and page boundaries.
 const appendWrites = 64
 
-func exploreCrashPoints(d *driver) {
-	if d.group != nil { // the groups share their files
+func exploreCrashPoints(d *tester) {
+	if d.Group() != nil { // the groups share their files
 		return
 	}
 	leader := d.settle()
 	if leader == raft.None {
 		return
 	}
-	if slices.ContainsFunc(d.voters(), func(id raft.NodeID) bool { return d.world.Drive(id) == nil }) {
+	if slices.ContainsFunc(d.voters(), func(id raft.NodeID) bool { return d.World().Drive(id) == nil }) {
 		d.evidence.Checkable = false
 		d.missed("the nodes are not programs with files")
 		return
 	}
 	x := &crashTest{d: d, explorer: crashpoints.New()}
 	// Each seed meets the sites at other offsets, and in another phase of the snapshot cycle.
-	d.fill(leader, int(d.world.Draw("writes before crash points", appendWrites)))
+	d.fill(leader, int(d.World().Draw("writes before crash points", appendWrites)))
 	x.explore(crashesInAppend, x.appendEntries)
 	x.explore(crashesInProposal, x.propose)
 	x.explore(crashesInVote, func() bool { return x.election(false) })
@@ -97,25 +97,25 @@ func (x *crashTest) compact(atLeader bool) (finished, compacted bool) {
 		victim = d.others(leader)[0]
 	}
 	x.arm(victim)
-	from, compaction := d.trace.mark(), watchCompaction(d, victim)
+	from, compaction := d.Trace().mark(), watchCompaction(d.driver, victim)
 	for writes := d.snapshotWrites(); writes > 0; writes -= fillBatch {
 		if !x.write(leader, fillBatch) {
 			return false, false
 		}
 		compaction.poll()
 	}
-	if !compaction.seen {
+	if !compaction.Seen() {
 		d.awaitSnapshotTimer()
 	}
 	x.idle(d.heartbeats(2))
-	installed := d.trace.first(from, func(e *event) bool { return e.deliveredTo(victim, wire.Snapshot) }) != nil
+	installed := d.Trace().first(from, func(e *event) bool { return e.deliveredTo(victim, wire.Snapshot) }) != nil
 	return x.armed, x.armed && compaction.poll() && !installed
 }
 
 // sendsSnapshot reports whether a follower that misses the load is sent a snapshot.
 func (x *crashTest) sendsSnapshot() bool {
 	d := x.d
-	if d.over || x.broken {
+	if d.Over() || x.broken {
 		return false
 	}
 	follower := x.fallBehind()
@@ -123,19 +123,13 @@ func (x *crashTest) sendsSnapshot() bool {
 		d.missed("the leader did not serve the writes")
 		return false
 	}
-	from := d.trace.mark()
+	from := d.Trace().mark()
 	d.restart(follower)
 	if x.awaitSnapshot(from, follower) == nil {
-		lacksSnapshot(d, crashesInInstall, crashesInCompaction)
+		d.lacksSnapshot(crashesInInstall, crashesInCompaction)
 		return false
 	}
 	return true
-}
-
-// acknowledged reports whether a node has acknowledged a leader's log up to a position.
-func acknowledged(d *driver, id raft.NodeID, end position) bool {
-	acked := d.trace.nodes[id].acked
-	return later(acked, end) == acked
 }
 
 // appendEntries has a follower append writes, one at a time.
@@ -147,8 +141,8 @@ func (x *crashTest) appendEntries() bool {
 	}
 	x.arm(d.others(leader)[0])
 	for range appendWrites {
-		before := d.trace.nodes[x.victim].acked
-		x.guaranteed = func() bool { return d.trace.nodes[x.victim].acked != before }
+		before := d.Trace().Node(x.victim).acked
+		x.guaranteed = func() bool { return d.Trace().Node(x.victim).acked != before }
 		if !x.write(leader, 1) {
 			return false
 		}
@@ -162,8 +156,8 @@ func (x *crashTest) write(leader raft.NodeID, writes int) bool {
 	if !d.fill(leader, writes) {
 		return false
 	}
-	end := d.trace.nodes[leader].led
-	if !x.until(d.timeouts(2), func() bool { return x.victim == leader || acknowledged(d, x.victim, end) }) {
+	end := d.Trace().Node(leader).led
+	if !x.until(d.timeouts(2), func() bool { return x.victim == leader || d.Trace().Acknowledged(x.victim, end) }) {
 		return false
 	}
 	x.idle(d.moment())
@@ -177,7 +171,7 @@ func (x *crashTest) propose() bool {
 	if leader == raft.None {
 		return false
 	}
-	term, lacking := d.trace.nodes[leader].term, d.others(leader)[d.majority()-1:]
+	term, lacking := d.Trace().Node(leader).term, d.others(leader)[d.majority()-1:]
 	d.hold("this term's appends", just(leader), lacking, func(m *wire.Message) bool {
 		return m.Kind == wire.Append && m.Term == term && len(m.Entries) > 0
 	})
@@ -205,7 +199,7 @@ func (x *crashTest) election(winnerFails bool) bool {
 	if old == raft.None {
 		return false
 	}
-	from, rest := d.trace.mark(), d.others(old)
+	from, rest := d.Trace().mark(), d.others(old)
 	winner, victim := rest[0], rest[1]
 	if winnerFails {
 		victim = winner
@@ -215,7 +209,7 @@ func (x *crashTest) election(winnerFails bool) bool {
 	d.favor(winner)
 	x.arm(victim)
 	commits := func(e *event) bool { return e.leads(victim) || e.sentBy(victim, wire.VoteReply) && e.OK }
-	x.guaranteed = func() bool { return d.trace.count(from, commits) > 0 }
+	x.guaranteed = func() bool { return d.Trace().count(from, commits) > 0 }
 	x.expose = func() { askAgain(d, victim, old) }
 	if !x.until(d.timeouts(patience), x.guaranteed) {
 		return false
@@ -225,10 +219,10 @@ func (x *crashTest) election(winnerFails bool) bool {
 }
 
 // askAgain restarts a voter together with a rival that has missed the election, and so campaigns in the same term.
-func askAgain(d *driver, voter, rival raft.NodeID) {
+func askAgain(d *tester, voter, rival raft.NodeID) {
 	d.crash(rival) // it still believes that it is the leader
 	d.split([]raft.NodeID{voter, rival})
-	from := d.trace.mark()
+	from := d.Trace().mark()
 	d.favor(rival)
 	d.restart(voter, rival)
 	d.await(from, d.timeouts(patience/2)+d.bootTime(), func(e *event) bool {
@@ -240,12 +234,12 @@ func askAgain(d *driver, voter, rival raft.NodeID) {
 func (x *crashTest) truncate() bool {
 	d := x.d
 	v := diverge(d, d.settle(), 1)
-	if v == nil || d.trace.nodes[v.old].led.index <= v.base.index {
+	if v == nil || d.Trace().Node(v.old).led.index <= v.base.index {
 		return false
 	}
-	end := d.trace.nodes[v.leader].led
+	end := d.Trace().Node(v.leader).led
 	x.arm(v.old)
-	x.guaranteed = func() bool { return acknowledged(d, v.old, end) }
+	x.guaranteed = func() bool { return d.Trace().Acknowledged(v.old, end) }
 	d.endFaults()
 	if !x.until(d.timeouts(patience), x.guaranteed) {
 		return false
@@ -263,7 +257,7 @@ func (x *crashTest) start() bool {
 	}
 	victim := d.others(leader)[0]
 	d.crash(victim)
-	from := d.trace.mark()
+	from := d.Trace().mark()
 	x.arm(victim)
 	d.restart(victim)
 	if x.await(from, d.timeouts(patience)+d.bootTime(), func(e *event) bool { return e.follows(victim) }) == nil {
@@ -281,7 +275,7 @@ func (x *crashTest) fallBehind() raft.NodeID {
 	if leader == raft.None {
 		return raft.None
 	}
-	follower, base := d.others(leader)[0], d.trace.nodes[leader].led
+	follower, base := d.others(leader)[0], d.Trace().Node(leader).led
 	d.crash(follower)
 	d.awaitAbsence()
 	if !d.fill(leader, writes) {
@@ -289,9 +283,9 @@ func (x *crashTest) fallBehind() raft.NodeID {
 		return raft.None
 	}
 	// A leader that answers early may not have sent the entries yet, and a snapshot may be taken in the background.
-	d.until(d.heartbeats(2), func() bool { return d.trace.nodes[leader].led.index-base.index >= int64(writes) })
+	d.until(d.heartbeats(2), func() bool { return d.Trace().Node(leader).led.index-base.index >= int64(writes) })
 	d.wait(d.heartbeats(2))
-	x.missedUpTo = d.trace.nodes[leader].led.index
+	x.missedUpTo = d.Trace().Node(leader).led.index
 	d.awaitSnapshotTimer()
 	return follower
 }
@@ -317,7 +311,7 @@ func (x *crashTest) install() bool {
 		return false
 	}
 	x.lacksSnapshot = false
-	from := d.trace.mark()
+	from := d.Trace().mark()
 	d.endFaults()
 	d.restart(follower)
 	snapshot := x.awaitSnapshot(from, follower)
@@ -328,7 +322,7 @@ func (x *crashTest) install() bool {
 	installed := func(e *event) bool {
 		return !e.delivered && e.From == follower && e.acknowledges() >= max(snapshot.Index, 1)
 	}
-	x.guaranteed = func() bool { return d.trace.count(snapshot.place, installed) > 0 }
+	x.guaranteed = func() bool { return d.Trace().count(snapshot.place, installed) > 0 }
 	x.snapshotIndex = snapshot.Index
 	if x.await(snapshot.place, d.timeouts(patience), installed) == nil {
 		return false

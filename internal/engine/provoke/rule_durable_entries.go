@@ -27,18 +27,18 @@ const (
 )
 
 // crashAfterAppend cuts the power in the instant of a reply, because any later write may sync an earlier one.
-func crashAfterAppend(d *driver) {
+func crashAfterAppend(d *tester) {
 	const silent = "no node's messages revealed its log after a restart"
-	try(d, crashAppender, silent, appendedShown)
-	if d.allows(subject.FaultSlowDisk) && !d.unsettled {
+	d.try(crashAppender, silent, appendedShown)
+	if d.allows(subject.FaultSlowDisk) && !d.Unsettled() {
 		crashDuringSync(d)
 	}
-	try(d, crashAfterTruncation, silent, replacedShown)
-	try(d, crashLeader, "the restarted leader's write could not be checked", leaderCopy)
+	d.try(crashAfterTruncation, silent, replacedShown)
+	d.try(crashLeader, "the restarted leader's write could not be checked", leaderCopy)
 }
 
 // crashAppender cuts the power of a follower as it acknowledges an entry.
-func crashAppender(d *driver) {
+func crashAppender(d *tester) {
 	leader := d.settle()
 	if leader != raft.None {
 		crashAtAcknowledgement(d, leader, d.others(leader)[0], 1)
@@ -47,7 +47,7 @@ func crashAppender(d *driver) {
 
 // crashDuringSync gives a follower with a slow disk several appends, of which later ones may repeat an entry that it is
 // still syncing.
-func crashDuringSync(d *driver) {
+func crashDuringSync(d *tester) {
 	leader := d.settle()
 	if leader != raft.None {
 		follower := d.others(leader)[0]
@@ -56,12 +56,12 @@ func crashDuringSync(d *driver) {
 	}
 }
 
-func crashAtAcknowledgement(d *driver, leader, follower raft.NodeID, writes int) {
-	from, base := d.trace.mark(), d.trace.nodes[leader].led
+func crashAtAcknowledgement(d *tester, leader, follower raft.NodeID, writes int) {
+	from, base := d.Trace().mark(), d.Trace().Node(leader).led
 	for range writes {
 		d.put(leader)
 	}
-	acked := d.await(from, d.timeouts(2)+d.ownWrites.delay(1), func(e *event) bool {
+	acked := d.await(from, d.timeouts(2)+d.WriteDelay(1), func(e *event) bool {
 		return !e.delivered && e.From == follower && e.acknowledges() > base.index
 	})
 	if acked != nil {
@@ -70,49 +70,49 @@ func crashAtAcknowledgement(d *driver, leader, follower raft.NodeID, writes int)
 }
 
 // countKeptLog cuts the power of a node, and counts a situation if it then shows that it has kept its last entry.
-func countKeptLog(d *driver, what string, id raft.NodeID) {
-	from := d.trace.mark()
+func countKeptLog(d *tester, what string, id raft.NodeID) {
+	from := d.Trace().mark()
 	switch {
 	case d.crashAndListen(id) == 0:
 	case hidesLoss(d, from, id):
-		cannot(d, "a vote request's last index may be too high by one", what)
+		d.cannot("a vote request's last index may be too high by one", what)
 	default:
-		d.sawAt(d.trace.logShown(from, id), what, 1)
+		d.sawAt(d.Trace().logShown(from, id), what, 1)
 	}
 }
 
 // hidesLoss reports whether the log end that a node has shown since a mark also fits the loss of its last entry.
-func hidesLoss(d *driver, from mark, id raft.NodeID) bool {
-	request := d.trace.logShown(from, id)
-	return d.watch.LastIndexInexact() && request != nil && request.Index <= request.node.acked.index
+func hidesLoss(d *tester, from mark, id raft.NodeID) bool {
+	request := d.Trace().logShown(from, id)
+	return d.Watch().LastIndexInexact() && request != nil && request.Index <= request.node.acked.index
 }
 
 // crashAfterTruncation cuts the power of a node as it acknowledges entries that have replaced its own.
-func crashAfterTruncation(d *driver) {
+func crashAfterTruncation(d *tester) {
 	v := diverge(d, d.settle(), 1, lengthen)
-	if v != nil && d.trace.nodes[v.old].led.index > v.base.index && repair(d, v) {
+	if v != nil && d.Trace().Node(v.old).led.index > v.base.index && repair(d, v) {
 		countKeptLog(d, replacedShown, v.old)
 	}
 }
 
 // crashLeader cuts the power of a leader as it answers a client, when the write is on a bare majority. The nodes
 // without it then elect a leader with its vote.
-func crashLeader(d *driver) {
+func crashLeader(d *tester) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
 	}
-	term, lacking := d.trace.nodes[leader].term, d.others(leader)[d.majority()-1:]
+	term, lacking := d.Trace().Node(leader).term, d.others(leader)[d.majority()-1:]
 	d.hold("this term's appends", just(leader), lacking, func(m *wire.Message) bool {
 		return m.Kind.FromLeader() && m.Term == term
 	})
-	crawl(d, lacking...)
+	d.crawl(lacking...)
 	if d.finish(d.timeouts(2), d.put(leader)) == 0 {
 		return
 	}
 	// The wire checks know that the leader has counted its own copy only once it has announced the commit.
-	announced := d.trace.first(0, func(e *event) bool {
-		return e.leads(leader) && e.Term == term && e.Commit >= d.trace.nodes[leader].led.index
+	announced := d.Trace().first(0, func(e *event) bool {
+		return e.leads(leader) && e.Term == term && e.Commit >= d.Trace().Node(leader).led.index
 	})
 	d.crash(leader)
 	group := with(lacking, leader)
@@ -120,21 +120,8 @@ func crashLeader(d *driver) {
 	d.restart(leader)
 	d.favor(raft.None)
 	if len(group) < d.majority() {
-		moot(d, "in an even cluster, every majority includes a follower with the entry", leaderCopy)
+		d.moot("in an even cluster, every majority includes a follower with the entry", leaderCopy)
 	} else if d.commit(group, 1) != raft.None {
 		d.sawAt(announced, leaderCopy, 1)
 	}
 }
-
-// lostOwnCopy is the control for a successor that lacks an entry whose commit the leader has announced in an event.
-var lostOwnCopy = onWire("leader-completeness", func(f *forgery, announced *event) {
-	if announced == nil {
-		return
-	}
-	f.after(announced)
-	f.pass(wire.Message{
-		Kind: wire.Vote, From: announced.From, To: announced.To, Has: f.checker.Dialect.Fields[wire.Vote],
-		Term: announced.Term + 1, Index: announced.Commit - 1,
-	})
-	f.announce(announced.From, announced.Term+1, 0)
-})

@@ -31,23 +31,23 @@ const (
 
 // crashAfterVote cuts the power in the instant of a message, because any later write may sync an earlier one. The vote
 // is tested several times, with different winners, and with a term that is new to the voter or already saved.
-func crashAfterVote(d *driver) {
+func crashAfterVote(d *tester) {
 	const unasked = "no rival campaigned in the same term after the restart"
-	for i := 0; i < 2 && !d.unsettled; i++ {
+	for i := 0; i < 2 && !d.Unsettled(); i++ {
 		restartAndAsk(d, atRestartedVoter, i == 1)
 	}
-	try(d, func(d *driver) { restartAndAsk(d, atRestartedVoter, true) }, unasked, atRestartedVoter)
-	try(d, func(d *driver) { restartAndAsk(d, afterRewrite, false) }, unasked, afterRewrite)
+	d.try(func(d *tester) { restartAndAsk(d, atRestartedVoter, true) }, unasked, atRestartedVoter)
+	d.try(func(d *tester) { restartAndAsk(d, afterRewrite, false) }, unasked, afterRewrite)
 	restartAndAsk(d, atRestartedWinner, false)
-	try(d, func(d *driver) { restartAndAsk(d, atRestartedWinner, true) }, unasked, atRestartedWinner)
-	try(d, crashAfterNewTerm, "no restarted node campaigned", termShown)
-	if d.allows(subject.FaultSlowDisk) && !d.unsettled {
+	d.try(func(d *tester) { restartAndAsk(d, atRestartedWinner, true) }, unasked, atRestartedWinner)
+	d.try(crashAfterNewTerm, "no restarted node campaigned", termShown)
+	if d.allows(subject.FaultSlowDisk) && !d.Unsettled() {
 		crashAfterWinning(d)
 	}
 }
 
 // restartAndSettle starts the nodes that an earlier trial has left down.
-func restartAndSettle(d *driver) raft.NodeID {
+func restartAndSettle(d *tester) raft.NodeID {
 	d.restart(d.voters()...)
 	return d.settle()
 }
@@ -55,12 +55,12 @@ func restartAndSettle(d *driver) raft.NodeID {
 // restartAndAsk cuts the power of a voter as it grants a vote, or of the winner as it leads. A rival, which has not
 // heard of the election, asks it in the same term after the restart. If deposed is set, the voter learns the term
 // first.
-func restartAndAsk(d *driver, what string, deposed bool) {
+func restartAndAsk(d *tester, what string, deposed bool) {
 	old := restartAndSettle(d)
 	if old == raft.None {
 		return
 	}
-	from := d.trace.mark()
+	from := d.Trace().mark()
 	v, rival := electWithoutRival(d, old)
 	if v == nil {
 		return
@@ -78,12 +78,12 @@ func restartAndAsk(d *driver, what string, deposed bool) {
 		if v.win(d, winner, without(d.voters(), winner, rival)) == nil {
 			return
 		}
-		if beginsWithEntry(d, from, v.term) && d.ownWrites == nil {
-			moot(d, winnerHasNewerLog, what)
+		if beginsWithEntry(d, from, v.term) && !d.UsesOwnWrites() {
+			d.moot(winnerHasNewerLog, what)
 		}
 	} else {
-		only(d, v.background, requestsOf(winner, old))
-		pace(d, evenClock, old)
+		d.only(v.background, requestsOf(winner, old))
+		d.pace(evenClock, old)
 		if d.await(from, d.heartbeats(1), func(e *event) bool { return e.From == old && e.grants() }) == nil {
 			return
 		}
@@ -92,35 +92,35 @@ func restartAndAsk(d *driver, what string, deposed bool) {
 		rewriteFiles(d, target)
 	}
 	d.crash(target)
-	earlier := d.trace.sentSoFar(from, func(m *wire.Message) bool { return m.From == rival && m.To == target })
+	earlier := d.Trace().sentSoFar(from, func(m *wire.Message) bool { return m.From == rival && m.To == target })
 	d.isolateAll()
 	d.restart(target)
 	if deposed {
-		pace(d, slowClock, target)
+		d.pace(slowClock, target)
 	}
 	protects := d.sticky() && !d.preVotes() // a lease that it may have granted before its boot
 	if protects {
 		awaitProgram(d, target)
 	}
 	d.wait(d.bootTime())
-	pace(d, slowClock, target)
+	d.pace(slowClock, target)
 	if d.preVotes() {
 		// The rival's old requests find their connections dead, so that it dials again.
-		only(d, earlier)
-		runFor(d, lapseTime(d), target)
-		pace(d, slowClock, target)
+		d.only(earlier)
+		d.runFor(lapseTime(d), target)
+		d.pace(slowClock, target)
 	} else if protects {
-		n := d.trace.refresh(target)
-		runFor(d, max(lapseTime(d)+2*d.moment()-(n.clock-n.contact), 0), target)
+		n := d.Trace().refresh(target)
+		d.runFor(max(lapseTime(d)+2*d.moment()-(n.clock-n.contact), 0), target)
 	}
-	asked := d.trace.mark()
+	asked := d.Trace().mark()
 	d.restart(rival)
-	pace(d, fastClock, rival)
-	only(d, earlier, preVotesOf(rival), requestsOf(rival, target))
+	d.pace(fastClock, rival)
+	d.only(earlier, preVotesOf(rival), requestsOf(rival, target))
 	d.await(asked, d.timeouts(2)+d.bootTime(), func(e *event) bool { return e.deliveredTo(target, wire.Vote) })
-	pace(d, slowClock, target)
+	d.pace(slowClock, target)
 	d.wait(d.moment())
-	tally(d, asked, func(t *trace, e *event) string {
+	d.tally(asked, func(t *trace, e *event) string {
 		situation := secondRequest(t, e)
 		if situation == "" || protects && t.reply(e) == nil {
 			return ""
@@ -133,11 +133,11 @@ func restartAndAsk(d *driver, what string, deposed bool) {
 }
 
 // rewriteFiles has a node compact its log, if it can be asked to, and boot. Either may replace the file with its vote.
-func rewriteFiles(d *driver, id raft.NodeID) {
+func rewriteFiles(d *tester, id raft.NodeID) {
 	d.isolateAll()
-	pace(d, slowClock, id)
-	actions := d.watch.Capabilities().Operator
-	if server, ok := d.world.Process(id).(operator.Server); ok && actions != nil && actions.Snapshot != "" && !d.over {
+	d.pace(slowClock, id)
+	actions := d.Watch().Capabilities().Operator
+	if server, ok := d.World().Process(id).(operator.Server); ok && actions != nil && actions.Snapshot != "" && !d.Over() {
 		d.note("%v runs the action %s", id, actions.Snapshot)
 		ended := false
 		server.Run(actions.Snapshot, func(error) { ended = true }) // a node without a leader may refuse
@@ -151,25 +151,25 @@ func rewriteFiles(d *driver, id raft.NodeID) {
 
 // awaitProgram waits for the first file operation of a node that has just been restarted. Its program starts some time
 // after the boot, and its timers count from then.
-func awaitProgram(d *driver, id raft.NodeID) {
-	if d.world.Drive(id) == nil {
+func awaitProgram(d *tester, id raft.NodeID) {
+	if d.World().Drive(id) == nil {
 		return
 	}
 	started := false
-	d.world.WatchFiles(id, func(fileop.Op) fileop.Outcome {
+	d.World().WatchFiles(id, func(fileop.Op) fileop.Outcome {
 		started = true
 		return fileop.Succeed
 	})
-	defer d.world.WatchFiles(id, nil)
-	d.until(d.cluster.ElectionTimeout.Min, func() bool { return started })
-	n := d.trace.refresh(id)
+	defer d.World().WatchFiles(id, nil)
+	d.until(d.Cluster().ElectionTimeout.Min, func() bool { return started })
+	n := d.Trace().refresh(id)
 	n.contact = n.clock
 }
 
 // electWithoutRival opens an election with one candidate, and returns a second node that will campaign in the same term
 // when the test lets it. That node is down, or has pre-votes whose delivery is held.
-func electWithoutRival(d *driver, old raft.NodeID) (v *election, rival raft.NodeID) {
-	from, followers := d.trace.mark(), d.others(old)
+func electWithoutRival(d *tester, old raft.NodeID) (v *election, rival raft.NodeID) {
+	from, followers := d.Trace().mark(), d.others(old)
 	if !d.preVotes() {
 		d.crash(followers[0])
 		return openElection(d, old, followers[1:], 1), followers[0]
@@ -182,43 +182,43 @@ func electWithoutRival(d *driver, old raft.NodeID) (v *election, rival raft.Node
 	if first == nil {
 		return nil, raft.None
 	}
-	only(d, func(m *wire.Message) bool { return m.Kind == wire.PreVote && m.From == first[1] && m.To != old })
-	runFor(d, d.moment(), followers...)
+	d.only(func(m *wire.Message) bool { return m.Kind == wire.PreVote && m.From == first[1] && m.To != old })
+	d.runFor(d.moment(), followers...)
 	return campaign(d, from, first[:1]), first[1]
 }
 
 // crashAfterNewTerm lets a node learn a term from an append alone, and cuts its power as it accepts. The term is at
 // least two ahead, so that a node which forgets it campaigns in an earlier one.
-func crashAfterNewTerm(d *driver) {
+func crashAfterNewTerm(d *tester) {
 	old := restartAndSettle(d)
 	if old == raft.None {
 		return
 	}
-	term, rest := d.trace.nodes[old].term, d.others(old)
+	term, rest := d.Trace().Node(old).term, d.others(old)
 	d.crash(old)
 	votes := d.hold("votes", rest, rest, kinds(wire.VoteReply))
-	d.await(d.trace.mark(), d.timeouts(patience/2), func(e *event) bool { return e.Kind == wire.Vote && e.Term > term+1 })
+	d.await(d.Trace().mark(), d.timeouts(patience/2), func(e *event) bool { return e.Kind == wire.Vote && e.Term > term+1 })
 	d.release(votes)
 	if d.leaderAmong(rest, d.timeouts(patience)) == raft.None {
 		return
 	}
-	from := d.trace.mark()
+	from := d.Trace().mark()
 	d.restart(old)
 	if d.await(from, d.timeouts(patience)+d.bootTime(), func(e *event) bool { return e.follows(old) }) == nil {
 		return
 	}
 	// The reply to a separate heartbeat does not bind the node to its term.
 	d.await(from, d.timeouts(1), func(e *event) bool { return e.follows(old) && e.Kind == wire.AppendReply })
-	if d.trace.nodes[old].term >= term+2 {
-		crashed := d.trace.mark()
+	if d.Trace().Node(old).term >= term+2 {
+		crashed := d.Trace().mark()
 		shown := d.crashAndListen(old)
-		d.sawAt(d.trace.logShown(crashed, old), termShown, shown)
+		d.sawAt(d.Trace().logShown(crashed, old), termShown, shown)
 	}
 }
 
 // crashAfterWinning lets a node with a slow disk campaign, and cuts its power as it begins to lead. If it has counted
 // its own vote before saving it, it then campaigns in the same term again.
-func crashAfterWinning(d *driver) {
+func crashAfterWinning(d *tester) {
 	old := restartAndSettle(d)
 	if old == raft.None {
 		return

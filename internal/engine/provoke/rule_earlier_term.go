@@ -36,59 +36,59 @@ var acceptedEarlierTerm = failure.Define(failure.Kind{
 	Detail: "{node} acknowledged {peer}'s append of term {term}, although it was in term {other_term}",
 })
 
-func earlierTerms(d *driver) {
+func earlierTerms(d *tester) {
 	const unanswered = "the node did not answer that request"
-	try(d, appendAfterVote, unanswered, outdatedAtVoter)
-	try(d, appendAfterSuccessor, unanswered, outdatedAtFollower)
-	try(d, outdatedVoteRequest, unanswered, outdatedVote)
-	if d.trace.recording != nil && !d.trace.paired { // such nodes drop the request, or get a later one before it
-		cannot(d, unanswered, outdatedVote)
+	d.try(appendAfterVote, unanswered, outdatedAtVoter)
+	d.try(appendAfterSuccessor, unanswered, outdatedAtFollower)
+	d.try(outdatedVoteRequest, unanswered, outdatedVote)
+	if d.Trace().recording != nil && !d.Trace().paired { // such nodes drop the request, or get a later one before it
+		d.cannot(unanswered, outdatedVote)
 	}
 }
 
 // appendAfterVote delivers the leader's entry to a node that has just voted in the next term. Its log still matches.
-func appendAfterVote(d *driver) {
+func appendAfterVote(d *tester) {
 	old := d.settle()
 	if old == raft.None {
 		return
 	}
-	from, v := d.trace.mark(), openElection(d, old, d.others(old), 1)
+	from, v := d.Trace().mark(), openElection(d, old, d.others(old), 1)
 	if v == nil {
 		return
 	}
 	voters := without(d.voters(), old, v.candidates[0])
-	pace(d, evenClock, old)
+	d.pace(evenClock, old)
 	d.startWrites(old, 1)
-	crawl(d, old)
-	only(d, requestsOf(v.candidates[0], voters...), preVotesOf(v.candidates[0]))
-	runFor(d, d.moment(), voters...)
-	only(d, func(m *wire.Message) bool { return m.From == old })
-	runFor(d, d.moment(), voters...)
+	d.crawl(old)
+	d.only(requestsOf(v.candidates[0], voters...), preVotesOf(v.candidates[0]))
+	d.runFor(d.moment(), voters...)
+	d.only(func(m *wire.Message) bool { return m.From == old })
+	d.runFor(d.moment(), voters...)
 	checkOutdatedAppends(d, from)
-	tally(d, from, outdatedMessage)
+	d.tally(from, outdatedMessage)
 }
 
 // appendAfterSuccessor delivers a deposed leader's entries to its successor and to their followers.
-func appendAfterSuccessor(d *driver) {
+func appendAfterSuccessor(d *tester) {
 	v := diverge(d, d.settle(), 1)
 	if v == nil {
 		return
 	}
-	from := d.trace.mark()
-	only(d, within(v.rest...), func(m *wire.Message) bool { return m.From == v.old })
-	runFor(d, d.heartbeats(2), v.old)
+	from := d.Trace().mark()
+	d.only(within(v.rest...), func(m *wire.Message) bool { return m.From == v.old })
+	d.runFor(d.heartbeats(2), v.old)
 	checkOutdatedAppends(d, from)
-	tally(d, from, outdatedMessage)
+	d.tally(from, outdatedMessage)
 }
 
 // outdatedVoteRequest lets the old leader learn from a reply of a term that is two ahead, in which it has no vote. A
 // request of the term in between then reaches it.
-func outdatedVoteRequest(d *driver) {
+func outdatedVoteRequest(d *tester) {
 	old := d.settle()
 	if old == raft.None {
 		return
 	}
-	from, v := d.trace.mark(), openElection(d, old, d.others(old), 2)
+	from, v := d.Trace().mark(), openElection(d, old, d.others(old), 2)
 	if v == nil {
 		return
 	}
@@ -96,37 +96,37 @@ func outdatedVoteRequest(d *driver) {
 	// The old leader must not hear of the requests yet. A pre-vote may be queued behind the one between the rivals.
 	rest := without(d.voters(), old)
 	rivals := func(m *wire.Message) bool { return within(late, ahead)(m) && m.Term <= v.term }
-	only(d, func(m *wire.Message) bool {
+	d.only(func(m *wire.Message) bool {
 		return within(rest...)(m) && (preVotesOf(ahead)(m) || rivals(m))
 	})
-	pace(d, evenClock, ahead)
-	if !d.until(d.timeouts(4), func() bool { return d.trace.nodes[ahead].term > v.term }) {
+	d.pace(evenClock, ahead)
+	if !d.until(d.timeouts(4), func() bool { return d.Trace().Node(ahead).term > v.term }) {
 		return
 	}
-	crawl(d, ahead)
-	only(d, func(m *wire.Message) bool { return within(old, ahead)(m) && m.Kind != wire.Vote })
-	runFor(d, d.heartbeats(1), old)
-	asked := d.trace.mark()
-	only(d, requestsOf(late, old), preVotesOf(late))
-	runFor(d, d.moment(), old)
+	d.crawl(ahead)
+	d.only(func(m *wire.Message) bool { return within(old, ahead)(m) && m.Kind != wire.Vote })
+	d.runFor(d.heartbeats(1), old)
+	asked := d.Trace().mark()
+	d.only(requestsOf(late, old), preVotesOf(late))
+	d.runFor(d.moment(), old)
 	// Nothing else has reached the voter meanwhile, so the term in its reply is the one that it had before.
-	for _, e := range d.trace.since(asked, func(e *event) bool { return e.deliveredTo(old, wire.Vote) }) {
-		if reply := d.trace.reply(e); reply != nil && d.trace.grantsOutdated(e, reply) && !d.over {
+	for _, e := range d.Trace().since(asked, func(e *event) bool { return e.deliveredTo(old, wire.Vote) }) {
+		if reply := d.Trace().reply(e); reply != nil && grantsOutdated(d.Trace(), e, reply) && !d.Over() {
 			d.fail(grantedEarlierTerm, failure.Fields{
 				Node: old, Peer: late, Term: raft.Term(e.Term), OtherTerm: raft.Term(reply.Term),
 			})
 		}
 	}
-	tally(d, from, outdatedMessage)
+	d.tally(from, outdatedMessage)
 }
 
 // checkOutdatedAppends covers replies that do not name their requests. The wire checks cannot tell which append such
 // a reply accepts, and a node's state shows that only to the refinement check, which some subjects waive.
-func checkOutdatedAppends(d *driver, from mark) {
+func checkOutdatedAppends(d *tester, from mark) {
 	outdated := func(e *event) bool { return e.deliveredTo(e.To, wire.Append) && e.Term < e.node.term }
-	for _, e := range d.trace.since(from, outdated) {
-		accepts := func(reply *event) bool { return answers(reply, e) && d.trace.acceptsOutdated(e, reply) }
-		if !d.over && d.trace.first(e.place, accepts) != nil {
+	for _, e := range d.Trace().since(from, outdated) {
+		accepts := func(reply *event) bool { return answers(reply, e) && acceptsOutdated(d.Trace(), e, reply) }
+		if !d.Over() && d.Trace().first(e.place, accepts) != nil {
 			d.fail(acceptedEarlierTerm, failure.Fields{
 				Node: e.To, Peer: e.From, Term: raft.Term(e.Term), OtherTerm: raft.Term(e.node.term),
 			})
@@ -136,9 +136,9 @@ func checkOutdatedAppends(d *driver, from mark) {
 
 // acceptsOutdated reports whether a reply acknowledges an entry that its leader has delivered only too late. It needs
 // an index in the reply, because etcd's raft announces its term with a success that has none.
-func (t *trace) acceptsOutdated(request, reply *event) bool {
+func acceptsOutdated(t *trace, request, reply *event) bool {
 	index := reply.acknowledges()
-	if t.paired || index <= request.Index || index > request.End() || t.nodes[request.From].term != request.Term {
+	if t.paired || index <= request.Index || index > request.End() || t.Node(request.From).term != request.Term {
 		return false
 	}
 	return t.first(0, func(e *event) bool {
@@ -148,24 +148,24 @@ func (t *trace) acceptsOutdated(request, reply *event) bool {
 }
 
 // noticesOutdatedAck answers an outdated append like the latest one that a node has acknowledged.
-func noticesOutdatedAck(d *driver, request *event) bool {
-	model := d.trace.last(request.place, func(e *event) bool {
+func noticesOutdatedAck(d *tester, request *event) bool {
+	model := d.Trace().last(request.place, func(e *event) bool {
 		return e.Kind == wire.AppendReply && e.acknowledges() > 0
 	})
 	acknowledge := func(m *wire.Message) { m.Index = request.End() }
-	return model != nil && d.trace.acceptsOutdated(request, model.altered(acknowledge))
+	return model != nil && acceptsOutdated(d.Trace(), request, model.altered(acknowledge))
 }
 
 // grantsOutdated reports whether a reply grants a request of an earlier term. If replies do not name their requests,
 // the sender of the request must not have reached the reply's term.
-func (t *trace) grantsOutdated(request, reply *event) bool {
-	return reply.OK && reply.Term > request.Term && (t.paired || t.nodes[request.From].term < reply.Term)
+func grantsOutdated(t *trace, request, reply *event) bool {
+	return reply.OK && reply.Term > request.Term && (t.paired || t.Node(request.From).term < reply.Term)
 }
 
 // noticesOutdatedGrant turns the refusal of a request into a vote.
-func noticesOutdatedGrant(d *driver, request *event) bool {
-	granted := d.trace.reply(request).altered(func(m *wire.Message) { m.OK = m.Has.All(wire.HasOK) })
-	return d.trace.grantsOutdated(request, granted)
+func noticesOutdatedGrant(d *tester, request *event) bool {
+	granted := d.Trace().reply(request).altered(func(m *wire.Message) { m.OK = m.Has.All(wire.HasOK) })
+	return grantsOutdated(d.Trace(), request, granted)
 }
 
 // outdatedMessage classifies a request that its receiver can refuse only because of its term.
@@ -175,7 +175,7 @@ func outdatedMessage(t *trace, e *event) string {
 	case !e.delivered || e.Kind != wire.Vote && !e.Kind.FromLeader() || !t.handled(e):
 	case e.Kind == wire.Vote:
 		// A node that has shown no message in its term has not voted in it.
-		if reply := t.reply(e); reply != nil && reply.Term > max(e.Term, n.term) && t.upToDate(e) {
+		if reply := t.reply(e); reply != nil && reply.Term > max(e.Term, n.term) && upToDate(t, e) {
 			return outdatedVote
 		}
 	case e.Term >= n.term || n.vote == e.To:

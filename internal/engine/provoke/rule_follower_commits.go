@@ -27,26 +27,26 @@ var commitNotLearned = failure.Define(failure.Kind{
 	Summary: "{node} does not advance its commit index as a follower, so it applies no entries (paper Figure 2)",
 })
 
-func followerCommits(d *driver) {
-	if !d.watch.Capabilities().HasAny(capability.WireCommits | capability.RPCs) {
-		cannot(d, "the messages have no commit index", commitShown)
+func followerCommits(d *tester) {
+	if !d.Watch().Capabilities().HasAny(capability.WireCommits | capability.RPCs) {
+		d.cannot("the messages have no commit index", commitShown)
 	}
-	try(d, electFollower, "no new leader announced a commit index before its first commit", commitShown)
+	d.try(electFollower, "no new leader announced a commit index before its first commit", commitShown)
 }
 
 // electFollower replaces the leader by a follower whose own entries reach one node less than a majority.
-func electFollower(d *driver) {
+func electFollower(d *tester) {
 	old := d.settle()
 	if old == raft.None {
 		return
 	}
 	// A second write follows, because a leader may announce a commit only with its next entry.
-	committed := d.trace.nodes[old].led
+	committed := d.Trace().Node(old).led
 	if d.commit(d.running(), 1) != old || !d.followed(old, d.running()) {
 		return
 	}
 	d.wait(d.heartbeats(2))
-	from, rest := d.trace.mark(), d.others(old)
+	from, rest := d.Trace().mark(), d.others(old)
 	successor := rest[0]
 	d.split(rest)
 	d.hold("new entries", just(successor), rest[d.majority()-1:], func(m *wire.Message) bool {
@@ -57,11 +57,11 @@ func electFollower(d *driver) {
 	}
 	d.wait(d.heartbeats(3))
 	d.startWrites(successor, 1) // an idle leader may send no append to a follower that has matched its log
-	d.trace.habits = habitsOf(d)
-	learned, forgotten := d.trace.inheritedCommit(from, successor, committed.index)
+	d.updateHabits()
+	learned, forgotten := inheritedCommit(d.Trace(), from, successor, committed.index)
 	switch {
 	case learned:
-		sawTested(d, commitShown, d.trace.noticesForgottenCommit(from, successor, committed.index))
+		d.sawTested(commitShown, noticesForgottenCommit(d.Trace(), from, successor, committed.index))
 	case forgotten != nil:
 		d.fail(commitNotLearned, failure.Fields{
 			Node: successor, Term: raft.Term(forgotten.Term), Index: raft.Index(committed.index),
@@ -72,12 +72,9 @@ func electFollower(d *driver) {
 
 // noticesForgottenCommit lowers the commit index in a new leader's messages. In a cluster of three, the first
 // acknowledgement of a no-op commits it, so the test allows none. The wrong index then only prevents a count.
-func (t *trace) noticesForgottenCommit(from mark, leader raft.NodeID, index int64) bool {
-	forged := &trace{habits: t.habits}
-	for _, e := range t.events[from:] {
-		forged.events = append(forged.events, e.altered(func(m *wire.Message) { m.Commit = min(m.Commit, index-1) }))
-	}
-	_, proof := forged.inheritedCommit(0, leader, index)
+func noticesForgottenCommit(t *trace, from mark, leader raft.NodeID, index int64) bool {
+	forged := t.Altered(from, func(m *wire.Message) { m.Commit = min(m.Commit, index-1) })
+	_, proof := inheritedCommit(forged, 0, leader, index)
 	acknowledges := func(e *event) bool { return e.deliveredTo(leader, wire.AppendReply) && e.OK }
 	return proof != nil || t.first(from, acknowledges) == nil
 }
@@ -85,9 +82,9 @@ func (t *trace) noticesForgottenCommit(from mark, leader raft.NodeID, index int6
 // inheritedCommit reports whether a new leader announces a committed index that it was told as a follower. Otherwise
 // it returns an append that proves it has not learned the index, or nil. A leader may limit the commit index to the
 // receiver's match index, so only an append that follows the receiver's acknowledgement is a proof.
-func (t *trace) inheritedCommit(from mark, leader raft.NodeID, index int64) (learned bool, proof *event) {
+func inheritedCommit(t *trace, from mark, leader raft.NodeID, index int64) (learned bool, proof *event) {
 	matched := map[raft.NodeID]*event{}
-	for _, e := range t.events[from:] {
+	for _, e := range t.Events(from) {
 		switch reply := matched[e.To]; {
 		case e.deliveredTo(leader, wire.AppendReply) && e.OK && e.node.leading() && matched[e.From] == nil:
 			if e.acknowledges() >= index || e.Request != nil && e.Request.Index >= index {

@@ -20,7 +20,7 @@ func TestLowCommitIndexIsProofOnlyAfterAnAcknowledgement(t *testing.T) {
 	}
 	check := func(wantLearned, wantProof bool) {
 		t.Helper()
-		learned, proof := s.inheritedCommit(0, 2, 1)
+		learned, proof := inheritedCommit(s.trace, 0, 2, 1)
 		require.Equal(t, wantLearned, learned)
 		require.Equal(t, wantProof, proof != nil)
 	}
@@ -33,11 +33,11 @@ func TestLowCommitIndexIsProofOnlyAfterAnAcknowledgement(t *testing.T) {
 	check(false, false)
 
 	s.deliver(s.answer(first, true))
-	require.False(t, s.noticesForgottenCommit(0, 2, 1), "no append has followed the acknowledgement")
+	require.False(t, noticesForgottenCommit(s.trace, 0, 2, 1), "no append has followed the acknowledgement")
 	announce(0)
 	check(false, true)
 
 	announce(1)
 	check(true, false)
-	require.True(t, s.noticesForgottenCommit(0, 2, 1))
+	require.True(t, noticesForgottenCommit(s.trace, 0, 2, 1))
 }

@@ -3,7 +3,6 @@ package provoke
 import (
 	"slices"
 
-	"raftsim/internal/engine/workload"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
@@ -32,29 +31,29 @@ const (
 
 // staleReads reads a key wherever its old value may linger: at a deposed leader, at an isolated follower, and at a new
 // leader that has not learned of the latest commit. Clocks keep their pace, so leases stay valid.
-func staleReads(d *driver) {
+func staleReads(d *tester) {
 	if !d.checksReads() {
-		d.evidence.Checkable, d.evidence.Remedy = false, d.watch.Capabilities().Leader().Remedy
+		d.evidence.Checkable, d.evidence.Remedy = false, d.Watch().Capabilities().Leader().Remedy
 		d.missed("only the leader's reads are fresh, and nothing shows which node leads")
 		return
 	}
 	const steppedDown = "the old leader stepped down before its successor had committed"
-	try(d, func(d *driver) { readAtDeposed(d, false) }, steppedDown, atDeposedLeader)
-	if d.allows(subject.FaultPause) && !d.unsettled {
+	d.try(func(d *tester) { readAtDeposed(d, false) }, steppedDown, atDeposedLeader)
+	if d.allows(subject.FaultPause) && !d.Unsettled() {
 		readAtDeposed(d, true)
 	}
-	if !d.watch.Capabilities().Has(capability.FollowerReads) {
-		moot(d, "reads at followers are declared to be stale", atIsolatedFollower)
+	if !d.Watch().Capabilities().Has(capability.FollowerReads) {
+		d.moot("reads at followers are declared to be stale", atIsolatedFollower)
 	}
-	try(d, readAtFollower, "the other nodes committed nothing", atIsolatedFollower)
+	d.try(readAtFollower, "the other nodes committed nothing", atIsolatedFollower)
 	if !d.readsMessages() {
-		cannot(d, "no message shows when a node begins to lead", atNewLeader)
+		d.cannot("no message shows when a node begins to lead", atNewLeader)
 		return
 	}
-	try(d, readAtNewLeader, "each new leader knew of the latest commit", atNewLeader)
+	d.try(readAtNewLeader, "each new leader knew of the latest commit", atNewLeader)
 	readDuringFirstRepair(d)
 	readWithLateReplies(d, true)
-	for i := 0; i < attempts && !d.unsettled; i++ {
+	for i := 0; i < attempts && !d.Unsettled(); i++ {
 		readWithLateReplies(d, false)
 	}
 }
@@ -62,9 +61,9 @@ func staleReads(d *driver) {
 // readAtDeposed reads at an isolated leader after its successor has overwritten the key. If it is paused meanwhile, the
 // read races with the timer that makes it step down. The read counts if the node still acts as a leader: a node that
 // has stepped down refuses at once and sends no append, whether or not it confirms its reads.
-func readAtDeposed(d *driver, paused bool) {
+func readAtDeposed(d *tester, paused bool) {
 	d.settle()
-	old := overwrite(d, d.running())
+	old := d.overwrite(d.running())
 	if old == raft.None {
 		d.missed("no write was acknowledged")
 		return
@@ -74,11 +73,11 @@ func readAtDeposed(d *driver, paused bool) {
 	if paused {
 		d.pause(old)
 	}
-	if overwrite(d, rest) == raft.None || d.over {
+	if d.overwrite(rest) == raft.None || d.Over() {
 		d.missed("no leader took over from the isolated one")
 		return
 	}
-	from, call := d.trace.mark(), readContested(d, old)
+	from, call := d.Trace().mark(), d.readContested(old)
 	if paused {
 		d.wait(d.moment())
 		d.resume(old)
@@ -86,12 +85,12 @@ func readAtDeposed(d *driver, paused bool) {
 	d.finish(d.moment(), call)
 	refused := call.Done && !call.OK
 	d.wait(d.heartbeats(4))
-	if !refused || d.trace.first(from, func(e *event) bool { return e.leads(old) }) != nil {
+	if !refused || d.Trace().first(from, func(e *event) bool { return e.leads(old) }) != nil {
 		d.saw(atDeposedLeader, 1)
 	}
 }
 
-func readAtFollower(d *driver) {
+func readAtFollower(d *tester) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
@@ -99,20 +98,20 @@ func readAtFollower(d *driver) {
 	follower := d.others(leader)[0]
 	rest := without(d.voters(), follower)
 	d.split(rest)
-	if overwrite(d, rest) != raft.None && !d.over {
-		d.finish(d.heartbeats(4), readContested(d, follower))
+	if d.overwrite(rest) != raft.None && !d.Over() {
+		d.finish(d.heartbeats(4), d.readContested(follower))
 		d.saw(atIsolatedFollower, 1)
 	}
 }
 
 // readAtNewLeader keeps the latest commit from the followers, and the new leader from committing an entry of its own.
 // Its heartbeats pass, so that it can confirm its leadership.
-func readAtNewLeader(d *driver) {
+func readAtNewLeader(d *tester) {
 	old := d.settle()
 	if old == raft.None {
 		return
 	}
-	rest, base := d.others(old), d.trace.nodes[old].led
+	rest, base := d.others(old), d.Trace().Node(old).led
 	d.hold("later commits", just(old), rest, func(m *wire.Message) bool { return m.Commit > base.index })
 	if d.finish(d.timeouts(2), d.putKey(old, contestedKey)) == 0 {
 		return
@@ -121,11 +120,11 @@ func readAtNewLeader(d *driver) {
 	entries := d.hold("new entries", rest, rest, func(m *wire.Message) bool {
 		return slices.ContainsFunc(m.Entries, func(e wire.Entry) bool { return e.Term > base.term })
 	})
-	led := d.await(d.trace.mark(), d.timeouts(patience), func(e *event) bool { return e.leads(e.From) && e.From != old })
+	led := d.await(d.Trace().mark(), d.timeouts(patience), func(e *event) bool { return e.leads(e.From) && e.From != old })
 	if led == nil {
 		return
 	}
-	call := readContested(d, led.From)
+	call := d.readContested(led.From)
 	d.finish(d.heartbeats(1), call)
 	d.release(entries)
 	d.finish(d.heartbeats(4), call)
@@ -136,80 +135,59 @@ func readAtNewLeader(d *driver) {
 
 // readDuringFirstRepair reads at a new leader whose followers lack the latest write. Their rejections confirm its
 // leadership before its first commit, even if every heartbeat carries its own entry.
-func readDuringFirstRepair(d *driver) {
-	if d.unsettled {
+func readDuringFirstRepair(d *tester) {
+	if d.Unsettled() {
 		return
 	}
 	old := d.settle()
 	if old == raft.None {
 		return
 	}
-	rest, base := d.others(old), d.trace.nodes[old].led
+	rest, base := d.others(old), d.Trace().Node(old).led
 	d.hold("later commits", just(old), rest, func(m *wire.Message) bool { return m.Commit > base.index })
 	d.split(with(rest[:d.majority()-1], old))
 	if d.finish(d.timeouts(2), d.putKey(old, contestedKey)) == 0 {
 		return
 	}
-	end := d.trace.nodes[old].led
+	end := d.Trace().Node(old).led
 	d.split(rest)
 	d.hold("acknowledgements", rest, rest, func(m *wire.Message) bool { return check.Acknowledged(m) > end.index })
-	led := d.await(d.trace.mark(), d.timeouts(patience), func(e *event) bool { return e.leads(e.From) && e.From != old })
+	led := d.await(d.Trace().mark(), d.timeouts(patience), func(e *event) bool { return e.leads(e.From) && e.From != old })
 	d.wait(d.moment())
-	if led != nil && !d.over {
-		d.finish(d.heartbeats(1), readContested(d, led.From))
+	if led != nil && !d.Over() {
+		d.finish(d.heartbeats(1), d.readContested(led.From))
 	}
 }
 
 // readWithLateReplies reads at a deposed leader whose followers' last replies were delayed. They arrive during the
 // read, which they must not confirm, or else just before the next election, when they must not extend a lease.
-func readWithLateReplies(d *driver, duringRead bool) {
+func readWithLateReplies(d *tester, duringRead bool) {
 	d.settle()
-	old := overwrite(d, d.running())
+	old := d.overwrite(d.running())
 	if old == raft.None {
 		return
 	}
-	term, rest := d.trace.nodes[old].term, d.others(old)
+	term, rest := d.Trace().Node(old).term, d.others(old)
 	confirms := func(m *wire.Message) bool {
 		return m.To == old && (m.Kind == wire.AppendReply || m.Kind == wire.HeartbeatReply) && m.Term <= term
 	}
-	from := d.trace.mark()
+	from := d.Trace().mark()
 	replies := d.hold("replies", rest, just(old), confirms)
 	d.await(from, d.heartbeats(1), func(e *event) bool { return e.delivered && e.From == old })
 	d.wait(d.Play.Scenario.Network.Latency.Max) // for the other followers to receive theirs
 	d.splitFor(func(m *wire.Message) bool { return !confirms(m) }, rest)
 	if !duringRead {
-		d.wait(max(d.cluster.ElectionTimeout.Min-d.heartbeats(1), 0))
+		d.wait(max(d.Cluster().ElectionTimeout.Min-d.heartbeats(1), 0))
 		d.release(replies)
 	}
-	if overwrite(d, rest) == raft.None || d.over {
+	if d.overwrite(rest) == raft.None || d.Over() {
 		return
 	}
-	call := readContested(d, old)
+	call := d.readContested(old)
 	d.finish(d.moment(), call)
 	d.release(replies)
 	d.finish(d.heartbeats(2), call)
-	d.saw(afterLateReplies, min(1, d.trace.count(from, func(e *event) bool {
+	d.saw(afterLateReplies, min(1, d.Trace().count(from, func(e *event) bool {
 		return e.delivered && confirms(e.Message)
 	})))
-}
-
-// contestedKey is the key that is overwritten and read.
-const contestedKey = 0
-
-// overwrite has a connected group write the contested key, and returns the node that acknowledged it, or raft.None.
-func overwrite(d *driver, group []raft.NodeID) raft.NodeID {
-	return d.commitWith(group, 1, func(id raft.NodeID) *workload.Call { return d.putKey(id, contestedKey) })
-}
-
-func readContested(d *driver, id raft.NodeID) *workload.Call {
-	d.readUnchecked = !d.clients.RequiresFreshRead(id) && !d.world.Paused(id) // a paused leader leads when it resumes
-	return d.clients.Get(id, contestedKey, d.timeouts(2))
-}
-
-// staleRead is the control for the latest [readContested].
-func staleRead(d *driver, e *event) string {
-	if d.readUnchecked {
-		return "only a leader's reads are declared to be fresh, and that node was not seen to lead"
-	}
-	return wrongRead(d, e)
 }

@@ -59,16 +59,16 @@ var (
 	})
 )
 
-func electionTimers(d *driver) {
+func electionTimers(d *tester) {
 	idleLeader(d)
 	if d.preVotes() {
-		moot(d, "the nodes use PreVote, so an early timeout deposes no leader", timerAfterVote, timerAfterRejection)
+		d.moot("the nodes use PreVote, so an early timeout deposes no leader", timerAfterVote, timerAfterRejection)
 	}
-	if !writes(d) {
-		needsWrites(d, timerAfterRejection)
+	if !d.canWrite() {
+		d.needsWrites(timerAfterRejection)
 	}
-	if !paces(d) {
-		cannot(d, "the clocks may not be changed", timerAfterVote, timerAfterRejection)
+	if !d.paces() {
+		d.cannot("the clocks may not be changed", timerAfterVote, timerAfterRejection)
 	}
 	if shortest := shortestTimeout(d); shortest > 0 {
 		checkTimerRestarts(d, timerAfterVote, voteKeepsTimer, shortest, voteWithAgedTimer)
@@ -79,9 +79,9 @@ func electionTimers(d *driver) {
 
 // reelectLeader has a deposed leader win again, and leaves it idle. Its first leadership may have stopped a timer or a
 // thread that only its start-up creates.
-func reelectLeader(d *driver) {
+func reelectLeader(d *tester) {
 	var id raft.NodeID
-	trial := func(d *driver) {
+	trial := func(d *tester) {
 		var silent []*event
 		for len(silent) < repetitions {
 			leader := d.settle()
@@ -92,20 +92,20 @@ func reelectLeader(d *driver) {
 			}
 			d.wait(d.timeouts(1) + d.heartbeats(2))
 			lasts := func(e *event) bool { return e.leads(id) && e.Term == won.node.term && e.at-won.at > d.timeouts(1) }
-			if d.trace.silentEnd(won) == nil {
-				d.saw(idleReelection, min(1, d.trace.count(won.place, lasts)))
+			if d.Trace().silentEnd(won) == nil {
+				d.saw(idleReelection, min(1, d.Trace().count(won.place, lasts)))
 				return
 			}
 			silent = append(silent, won)
-			checkHeartbeats(d, silent)
+			d.checkHeartbeats(silent)
 		}
 	}
-	try(d, trial, "no former leader won another election and stayed the leader", idleReelection)
+	d.try(trial, "no former leader won another election and stayed the leader", idleReelection)
 }
 
 // winAgain has a former leader win an election, after another node has led. It ends all faults, and returns the winning
 // vote or nil.
-func winAgain(d *driver, id, leader raft.NodeID) *event {
+func winAgain(d *tester, id, leader raft.NodeID) *event {
 	if leader == id && id != raft.None {
 		rest := d.others(id)
 		d.split(rest)
@@ -118,15 +118,15 @@ func winAgain(d *driver, id, leader raft.NodeID) *event {
 	group := without(d.voters(), leader)
 	d.split(group)
 	defer d.endFaults()
-	d.trace.habits = habitsOf(d)
-	if won := campaignUntil(d, id, group, d.trace.wins); won != nil && won.To == id {
+	d.updateHabits()
+	if won := d.campaignUntil(id, group, d.Trace().wins); won != nil && won.To == id {
 		return won
 	}
 	return nil
 }
 
 // voteWithAgedTimer has the first follower that times out ask another, whose timer has run just as long.
-func voteWithAgedTimer(d *driver) (reply *event, age time.Duration) {
+func voteWithAgedTimer(d *tester) (reply *event, age time.Duration) {
 	leader := d.settle()
 	if leader == raft.None {
 		return nil, 0
@@ -135,9 +135,9 @@ func voteWithAgedTimer(d *driver) (reply *event, age time.Duration) {
 	if v == nil {
 		return nil, 0
 	}
-	from, voter := d.trace.mark(), d.others(leader, v.candidates[0])[0]
-	only(d, requestsOf(v.candidates[0], voter))
-	pace(d, evenClock, voter)
+	from, voter := d.Trace().mark(), d.others(leader, v.candidates[0])[0]
+	d.only(requestsOf(v.candidates[0], voter))
+	d.pace(evenClock, voter)
 	reply = d.await(from, d.heartbeats(1), func(e *event) bool { return e.From == voter && e.grants() })
 	if reply == nil {
 		return nil, 0
@@ -146,7 +146,7 @@ func voteWithAgedTimer(d *driver) (reply *event, age time.Duration) {
 }
 
 // rejectWithAgedTimer delays a new leader's appends to a follower that lacks their previous entry.
-func rejectWithAgedTimer(d *driver) (reply *event, age time.Duration) {
+func rejectWithAgedTimer(d *tester) (reply *event, age time.Duration) {
 	old, short := leaveBehind(d)
 	if old == raft.None {
 		return nil, 0
@@ -157,28 +157,28 @@ func rejectWithAgedTimer(d *driver) (reply *event, age time.Duration) {
 	if !d.elect(leader, group) {
 		return nil, 0
 	}
-	from := d.trace.mark()
-	age = d.cluster.ElectionTimeout.Min * 9 / 10
-	crawl(d, d.voters()...)
-	runFor(d, age, short)
-	only(d, func(m *wire.Message) bool { return m.From == leader && m.To == short })
+	from := d.Trace().mark()
+	age = d.Cluster().ElectionTimeout.Min * 9 / 10
+	d.crawl(d.voters()...)
+	d.runFor(age, short)
+	d.only(func(m *wire.Message) bool { return m.From == leader && m.To == short })
 	d.release(appends)
-	runFor(d, d.moment(), short)
+	d.runFor(d.moment(), short)
 	switch {
-	case d.trace.first(from, func(e *event) bool { return e.campaigns(short) }) != nil:
+	case d.Trace().first(from, func(e *event) bool { return e.campaigns(short) }) != nil:
 		return nil, 0
-	case d.trace.first(from, func(e *event) bool { return e.From == short && d.trace.acceptsBareHeartbeat(e) }) != nil:
-		moot(d, "heartbeats name no previous entry, so a follower that lags accepts them", timerAfterRejection)
+	case d.Trace().first(from, func(e *event) bool { return e.From == short && acceptsBareHeartbeat(d.Trace(), e) }) != nil:
+		d.moot("heartbeats name no previous entry, so a follower that lags accepts them", timerAfterRejection)
 		return nil, 0
-	case d.trace.first(from, func(e *event) bool { return e.follows(short) }) != nil:
+	case d.Trace().first(from, func(e *event) bool { return e.follows(short) }) != nil:
 		return nil, 0 // the accepted append has restarted the timer
 	}
-	return d.trace.first(from, func(e *event) bool { return e.sentBy(short, wire.AppendReply) && e.To == leader }), age
+	return d.Trace().first(from, func(e *event) bool { return e.sentBy(short, wire.AppendReply) && e.To == leader }), age
 }
 
 // acceptsBareHeartbeat reports whether a node accepts a heartbeat that no log can fail to match. That it accepts any
 // other append may be chance, or a missing check of the previous entry.
-func (t *trace) acceptsBareHeartbeat(reply *event) bool {
+func acceptsBareHeartbeat(t *trace, reply *event) bool {
 	if !reply.follows(reply.From) {
 		return false
 	}
@@ -188,9 +188,9 @@ func (t *trace) acceptsBareHeartbeat(reply *event) bool {
 
 // idleLeader watches a fault-free cluster, in which no follower has a reason to campaign. It then isolates the nodes,
 // which shows that their timers work, and watches again.
-func idleLeader(d *driver) {
+func idleLeader(d *tester) {
 	for range 2 {
-		from := d.trace.mark()
+		from := d.Trace().mark()
 		leader := d.leaderAmong(d.voters(), d.timeouts(patience))
 		if leader == raft.None {
 			d.missed("no leader was elected")
@@ -205,7 +205,7 @@ func idleLeader(d *driver) {
 		}
 		d.isolateAll()
 		d.listen(without(d.voters(), leader))
-		tally(d, from, quietTimeout)
+		d.tally(from, quietTimeout)
 		d.endFaults()
 		d.wait(d.timeouts(2))
 	}
@@ -218,7 +218,7 @@ func quietTimeout(t *trace, e *event) string {
 		return ""
 	}
 	var first *event
-	for _, earlier := range slices.Backward(t.events[:e.place]) {
+	for _, earlier := range slices.Backward(t.Events(0)[:e.place]) {
 		if earlier.campaigns(e.From) || earlier.leads(e.From) {
 			break
 		}
@@ -255,25 +255,25 @@ func leaderContact(e *event) (id, peer raft.NodeID) {
 }
 
 // checkCampaigns counts the needless campaigns since a mark, and reports them if they repeat.
-func checkCampaigns(d *driver, from mark, kind *failure.Kind, contactIn contact) int {
-	d.trace.habits = habitsOf(d)
-	found := d.trace.needlessCampaigns(d.trace.events[from:], contactIn)
-	if len(found) >= repetitions && !d.over {
+func checkCampaigns(d *tester, from mark, kind *failure.Kind, contactIn contact) int {
+	d.updateHabits()
+	found := needlessCampaigns(d.Trace(), d.Trace().Events(from), contactIn)
+	if len(found) >= repetitions && !d.Over() {
 		d.fail(kind, found[repetitions-1])
 	}
 	return len(found)
 }
 
 // noticesEarlyCampaign moves a follower's campaign to the moment of its last heartbeat.
-func noticesEarlyCampaign(d *driver, campaign *event) bool {
-	heard := d.trace.last(campaign.place, func(e *event) bool { return e.follows(campaign.From) })
+func noticesEarlyCampaign(d *tester, campaign *event) bool {
+	heard := d.Trace().last(campaign.place, func(e *event) bool { return e.follows(campaign.From) })
 	return heard != nil &&
-		len(d.trace.needlessCampaigns([]*event{heard, campaign.movedTo(heard.at)}, followerContact)) > 0
+		len(needlessCampaigns(d.Trace(), []*event{heard, campaign.movedTo(heard.at)}, followerContact)) > 0
 }
 
 // needlessCampaigns describes the elections that began less than a heartbeat after the candidate's latest contact. An
 // election that the leader has asked for is a transfer.
-func (t *trace) needlessCampaigns(events []*event, contactIn contact) (found []failure.Fields) {
+func needlessCampaigns(t *trace, events []*event, contactIn contact) (found []failure.Fields) {
 	latest, asked := map[raft.NodeID]*event{}, map[raft.NodeID]bool{}
 	for _, e := range events {
 		id, _ := contactIn(e)
@@ -289,7 +289,7 @@ func (t *trace) needlessCampaigns(events []*event, contactIn contact) (found []f
 		case e.campaigns(e.From) && last != nil:
 			delete(latest, e.From)
 			silence, term := e.at-last.at, requestTerm(last.Message)
-			fresh := e.Term > term || e.Kind == wire.PreVote && e.Term == term && !t.preVotesForNextTerm()
+			fresh := e.Term > term || e.Kind == wire.PreVote && e.Term == term && !preVotesForNextTerm(t)
 			if _, peer := contactIn(last); fresh && silence <= t.habits.heartbeat {
 				found = append(found, failure.Fields{
 					Node: e.From, Peer: peer, Term: raft.Term(term), Count: repetitions,

@@ -50,26 +50,26 @@ var (
 )
 
 // higherTerms gives a leader and a candidate one kind of message at a time from which to learn a higher term.
-func higherTerms(d *driver) {
+func higherTerms(d *tester) {
 	const unreached = "the message was not delivered"
-	try(d, deposeByReply, unreached, leaderToldByReply)
-	try(d, deposeByAppend, unreached, leaderToldByAppend)
-	try(d, func(d *driver) { deposeByRequest(d, false) }, unreached, leaderToldByRequest)
-	if writes(d) && !d.unsettled {
+	d.try(deposeByReply, unreached, leaderToldByReply)
+	d.try(deposeByAppend, unreached, leaderToldByAppend)
+	d.try(func(d *tester) { deposeByRequest(d, false) }, unreached, leaderToldByRequest)
+	if d.canWrite() && !d.Unsettled() {
 		deposeByRequest(d, true)
 	}
-	if d.allows(subject.FaultPause) && !d.unsettled {
+	if d.allows(subject.FaultPause) && !d.Unsettled() {
 		deposeWhilePaused(d)
 		for range attempts {
 			pauseWhileDeposed(d)
 		}
 	}
 	if d.preVotes() {
-		moot(d, "the nodes use PreVote, so none campaigns in a term that its voters have left", candidateToldByReply)
+		d.moot("the nodes use PreVote, so none campaigns in a term that its voters have left", candidateToldByReply)
 	}
-	try(d, outpaceCandidate, unreached, candidateToldByReply)
+	d.try(outpaceCandidate, unreached, candidateToldByReply)
 	// Every trial ends by releasing vote requests to an old leader, so its failure may be due to one of them.
-	if d.over && d.trace.first(0, func(e *event) bool {
+	if d.Over() && d.Trace().first(0, func(e *event) bool {
 		return e.deliveredTo(e.To, wire.Vote) && e.node.leading() && e.Term > e.node.term
 	}) != nil {
 		d.evidence.Require(leaderToldByRequest).Arose = true
@@ -80,7 +80,7 @@ func higherTerms(d *driver) {
 func higherTerm(t *trace, e *event) string {
 	tells := func(x *event) bool {
 		return x.delivered && x.To == e.To && x.node.leading() && x.node.term == e.node.term && x.Term > x.node.term &&
-			x.Kind != wire.PreVote && x.Kind != wire.PreVoteReply && (x.Kind != wire.Vote || t.adopted(x))
+			x.Kind != wire.PreVote && x.Kind != wire.PreVoteReply && (x.Kind != wire.Vote || adopted(t, x))
 	}
 	if !tells(e) || t.first(0, tells) != e {
 		return ""
@@ -98,7 +98,7 @@ func higherTerm(t *trace, e *event) string {
 
 // replaceLeader isolates a leader, which keeps leading, until another one has committed a write. It returns both, or
 // raft.None.
-func replaceLeader(d *driver) (old, leader raft.NodeID) {
+func replaceLeader(d *tester) (old, leader raft.NodeID) {
 	old = d.settle()
 	if old == raft.None {
 		return raft.None, raft.None
@@ -106,35 +106,35 @@ func replaceLeader(d *driver) (old, leader raft.NodeID) {
 	d.wait(d.timeouts(1)) // its election timer may fire while it leads, and must then be started again
 	rest := d.others(old)
 	d.split(rest)
-	crawl(d, old)
+	d.crawl(old)
 	leader = d.commit(rest, 1)
 	if leader == raft.None || !d.followed(leader, rest) {
 		d.missed("no leader took over from the isolated one")
 		return raft.None, raft.None
 	}
-	pace(d, evenClock, old)
+	d.pace(evenClock, old)
 	return old, leader
 }
 
-func deposeByReply(d *driver) {
+func deposeByReply(d *tester) {
 	old, leader := replaceLeader(d)
 	if old == raft.None {
 		return
 	}
-	from, term, peer := d.trace.mark(), d.trace.nodes[old].term, d.others(old, leader)[0]
+	from, term, peer := d.Trace().mark(), d.Trace().Node(old).term, d.others(old, leader)[0]
 	d.split(without(d.voters(), old), []raft.NodeID{old, peer})
-	d.wait(max(d.heartbeats(2*repetitions), d.cluster.ElectionTimeout.Min/2))
+	d.wait(max(d.heartbeats(2*repetitions), d.Cluster().ElectionTimeout.Min/2))
 	checkAdopts(d, leaderIgnoresTerm, from, func(e *event) bool {
 		return e.leads(old) && e.To == peer && e.Term == term
 	})
 	if showsAdoptedTerm(d, from, old) {
-		tally(d, from, higherTerm)
+		d.tally(from, higherTerm)
 	}
 }
 
 // deposeByRequest lets one vote request reach a leader whose followers still answer. If the candidate is behind, the
 // leader must step down although it refuses. A leader that adopts the term and leads on has no votes in it.
-func deposeByRequest(d *driver, behind bool) {
+func deposeByRequest(d *tester, behind bool) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
@@ -143,98 +143,98 @@ func deposeByRequest(d *driver, behind bool) {
 	if v == nil || behind && !outgrow(d, leader, v.candidates[0]) {
 		return
 	}
-	from, candidate := d.trace.mark(), v.candidates[0]
-	only(d, within(without(d.voters(), candidate)...), requestsOf(candidate, leader), preVotesOf(candidate))
-	runFor(d, d.heartbeats(3), leader)
-	request := d.trace.first(from, func(e *event) bool { return e.deliveredTo(leader, wire.Vote) })
-	if request != nil && d.trace.adopted(request) && !showsAdoptedTerm(d, from, leader) {
+	from, candidate := d.Trace().mark(), v.candidates[0]
+	d.only(within(without(d.voters(), candidate)...), requestsOf(candidate, leader), preVotesOf(candidate))
+	d.runFor(d.heartbeats(3), leader)
+	request := d.Trace().first(from, func(e *event) bool { return e.deliveredTo(leader, wire.Vote) })
+	if request != nil && adopted(d.Trace(), request) && !showsAdoptedTerm(d, from, leader) {
 		return
 	}
-	if tally(d, from, higherTerm) > 0 || request == nil || !d.trace.handled(request) {
+	if d.tally(from, higherTerm) > 0 || request == nil || !d.Trace().handled(request) {
 		return
 	}
 	leadsOn := func(e *event) bool { return e.leads(leader) && e.Term < request.Term && e.at-request.at > d.moment() }
 	switch {
-	case behind || d.trace.first(request.place, leadsOn) == nil:
+	case behind || d.Trace().first(request.place, leadsOn) == nil:
 	case followerIgnores(d, leader, candidate):
-		moot(d, "the leader and its followers ignore candidates (dissertation §4.2.3)", leaderToldByRequest)
+		d.moot("the leader and its followers ignore candidates (dissertation §4.2.3)", leaderToldByRequest)
 	default:
-		cannot(d, "the leader ignores the term of a vote request, and no follower was seen to do the same",
+		d.cannot("the leader ignores the term of a vote request, and no follower was seen to do the same",
 			leaderToldByRequest)
 	}
 }
 
 // followerIgnores delivers a candidate's held request to a follower that hears from its leader, and reports whether
 // the follower stays in its term. That shows a design; a leader that alone ignores candidates may lack a term check.
-func followerIgnores(d *driver, leader, candidate raft.NodeID) bool {
-	from, follower := d.trace.mark(), without(d.voters(), leader, candidate)[0]
-	only(d, within(without(d.voters(), candidate)...), requestsOf(candidate, follower), preVotesOf(candidate))
-	runFor(d, d.heartbeats(3), leader, follower)
-	request := d.trace.first(from, func(e *event) bool {
-		return e.deliveredTo(follower, wire.Vote) && d.trace.handled(e)
+func followerIgnores(d *tester, leader, candidate raft.NodeID) bool {
+	from, follower := d.Trace().mark(), without(d.voters(), leader, candidate)[0]
+	d.only(within(without(d.voters(), candidate)...), requestsOf(candidate, follower), preVotesOf(candidate))
+	d.runFor(d.heartbeats(3), leader, follower)
+	request := d.Trace().first(from, func(e *event) bool {
+		return e.deliveredTo(follower, wire.Vote) && d.Trace().handled(e)
 	})
-	return request != nil && !d.trace.adopted(request) && d.trace.first(request.place, func(e *event) bool {
+	return request != nil && !adopted(d.Trace(), request) && d.Trace().first(request.place, func(e *event) bool {
 		return e.follows(follower) && e.Term < request.Term && e.at-request.at > d.moment()
 	}) != nil
 }
 
 // deposeByAppend lets a new leader's appends reach the old one, which hears from no other node. A leader that does not
 // step down then acts in its successor's term, or answers in its own.
-func deposeByAppend(d *driver) {
+func deposeByAppend(d *tester) {
 	old, leader := replaceLeader(d)
 	if old == raft.None {
 		return
 	}
-	from, rest := d.trace.mark(), without(d.voters(), old)
+	from, rest := d.Trace().mark(), without(d.voters(), old)
 	d.hold("appends", just(old), rest, fromLeader)
 	requests := d.hold("vote requests", rest, just(old), kinds(wire.Vote, wire.PreVote))
 	d.split(rest, []raft.NodeID{old, leader})
 	if d.await(from, d.heartbeats(2), func(e *event) bool { return e.deposes(old, 0) }) == nil {
 		d.release(requests) // the appends are queued behind them
 		d.wait(d.heartbeats(1))
-		tally(d, from, higherTerm)
-		cannot(d, "its successor's vote request arrives first, on the same connection", leaderToldByAppend)
+		d.tally(from, higherTerm)
+		d.cannot("its successor's vote request arrives first, on the same connection", leaderToldByAppend)
 		return
 	}
 	d.wait(d.heartbeats(3))
 	if showsAdoptedTerm(d, from, old) {
-		tally(d, from, higherTerm)
+		d.tally(from, higherTerm)
 	}
 }
 
 // showsAdoptedTerm isolates a leader that has been deposed since a mark, and reports whether it campaigns. A write
 // comes first, which it replicates if it has kept its role. If it has accepted appends, its replies may carry any term,
 // but its next election must be beyond theirs.
-func showsAdoptedTerm(d *driver, from mark, id raft.NodeID) bool {
-	followed := d.trace.first(from, func(e *event) bool { return e.follows(id) && e.Request != nil })
-	isolated := d.trace.mark()
+func showsAdoptedTerm(d *tester, from mark, id raft.NodeID) bool {
+	followed := d.Trace().first(from, func(e *event) bool { return e.follows(id) && e.Request != nil })
+	isolated := d.Trace().mark()
 	d.split(without(d.voters(), id))
-	pace(d, evenClock, id)
+	d.pace(evenClock, id)
 	d.put(id)
 	if d.listen(just(id)) == 0 {
-		cannot(d, "the deposed leader did not campaign in isolation", leaderToldByReply, leaderToldByAppend,
+		d.cannot("the deposed leader did not campaign in isolation", leaderToldByReply, leaderToldByAppend,
 			leaderToldByRequest)
 		return false
 	}
-	request := d.trace.logShown(isolated, id)
+	request := d.Trace().logShown(isolated, id)
 	if followed == nil || request == nil || request.Term > followed.Request.Term {
 		return true
 	}
 	if request.Kind == wire.PreVote {
-		if request.Term == followed.Request.Term && !d.trace.preVotesForNextTerm() {
+		if request.Term == followed.Request.Term && !preVotesForNextTerm(d.Trace()) {
 			return true
 		}
 		// The pre-vote may have waited for a connection, so the next round decides.
 		request = d.await(request.place, d.timeouts(3), func(e *event) bool {
-			return e.sentBy(id, wire.PreVote) && e.To == request.To && e.at-request.at > d.cluster.Heartbeat
+			return e.sentBy(id, wire.PreVote) && e.To == request.To && e.at-request.at > d.Cluster().Heartbeat
 		})
 		if request == nil || request.Term > followed.Request.Term {
 			return true
 		}
 	}
 	// A request that repeats an earlier one starts no election.
-	first := d.trace.first(0, func(e *event) bool { return e.sentBy(id, request.Kind) && e.Term == request.Term })
-	if first.place >= isolated && request.node.clock-request.node.contact >= d.cluster.Heartbeat {
+	first := d.Trace().first(0, func(e *event) bool { return e.sentBy(id, request.Kind) && e.Term == request.Term })
+	if first.place >= isolated && request.node.clock-request.node.contact >= d.Cluster().Heartbeat {
 		d.fail(followerIgnoresTerm, failure.Fields{
 			Node: id, Peer: followed.To, Term: raft.Term(request.Term), OtherTerm: raft.Term(followed.Request.Term),
 		})
@@ -244,12 +244,12 @@ func showsAdoptedTerm(d *driver, from mark, id raft.NodeID) bool {
 
 // deposeWhilePaused replaces a paused leader. When it resumes, its heartbeat is due and its successor's entries have
 // arrived. A leader that checks its role before it builds an append, and not while it does, then mixes the two terms.
-func deposeWhilePaused(d *driver) {
+func deposeWhilePaused(d *tester) {
 	old := d.settle()
 	if old == raft.None {
 		return
 	}
-	from, term := d.trace.mark(), d.trace.nodes[old].term
+	from, term := d.Trace().mark(), d.Trace().Node(old).term
 	d.pause(old)
 	if d.commit(d.others(old), 1) != raft.None {
 		resumeDeposed(d, from, old, term)
@@ -258,63 +258,63 @@ func deposeWhilePaused(d *driver) {
 
 // pauseWhileDeposed is like deposeWhilePaused, but pauses the leader when its handlers have already begun, and may be
 // waiting for a lock or a disk.
-func pauseWhileDeposed(d *driver) {
+func pauseWhileDeposed(d *tester) {
 	old := d.settle()
 	if old == raft.None {
 		return
 	}
-	term, rest := d.trace.nodes[old].term, d.others(old)
+	term, rest := d.Trace().Node(old).term, d.others(old)
 	d.split(rest)
 	leader := d.commit(rest, 1)
 	if leader == raft.None {
 		return
 	}
-	from := d.trace.mark()
+	from := d.Trace().mark()
 	d.hold("appends", just(old), rest, fromLeader)
 	d.split(rest, []raft.NodeID{old, leader})
 	if d.await(from, d.heartbeats(1), func(e *event) bool { return e.deposes(old, term) }) == nil {
 		return
 	}
-	d.wait(time.Duration(d.world.Draw("provoked pause", uint64(timeline.SyncMax))))
+	d.wait(time.Duration(d.World().Draw("provoked pause", uint64(timeline.SyncMax))))
 	d.pause(old)
 	resumeDeposed(d, from, old, term)
 }
 
 // resumeDeposed resumes the paused leader of a term once its heartbeat is due.
-func resumeDeposed(d *driver, from mark, old raft.NodeID, term int64) {
+func resumeDeposed(d *tester, from mark, old raft.NodeID, term int64) {
 	d.wait(d.heartbeats(1))
 	d.resume(old)
 	d.wait(d.heartbeats(1))
-	d.saw(leaderToldWhenDue, min(1, d.trace.count(from, func(e *event) bool {
-		return e.deposes(old, term) && d.trace.handled(e)
+	d.saw(leaderToldWhenDue, min(1, d.Trace().count(from, func(e *event) bool {
+		return e.deposes(old, term) && d.Trace().handled(e)
 	})))
 }
 
 // outpaceCandidate lets one node campaign alone until it is several terms ahead, and then lets another one ask it.
-func outpaceCandidate(d *driver) {
+func outpaceCandidate(d *tester) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
 	}
 	followers := d.others(leader)
 	ahead, candidate := followers[0], followers[1]
-	high := d.trace.nodes[leader].term + 2*repetitions + 2
+	high := d.Trace().Node(leader).term + 2*repetitions + 2
 	d.split(without(d.voters(), ahead))
 	d.hold("vote requests", just(ahead), d.voters(), kinds(wire.Vote))
 	d.hold("appends", just(leader), just(ahead), everything)
 	d.favor(ahead)
-	if !d.until(d.timeouts(4*repetitions), func() bool { return d.trace.nodes[ahead].term >= high }) {
+	if !d.until(d.timeouts(4*repetitions), func() bool { return d.Trace().Node(ahead).term >= high }) {
 		return
 	}
-	from := d.trace.mark()
+	from := d.Trace().mark()
 	d.split([]raft.NodeID{ahead, candidate})
 	d.favor(candidate)
 	asks := func(e *event) bool { return e.sentBy(candidate, wire.Vote) && e.To == ahead }
 	d.await(from, d.timeouts(2*repetitions+2), func(e *event) bool {
-		return asks(e) && (e.Term >= high || d.trace.count(from, asks) > repetitions)
+		return asks(e) && (e.Term >= high || d.Trace().count(from, asks) > repetitions)
 	})
 	checkAdopts(d, candidateIgnoresTerm, from, asks)
-	told := d.trace.first(from, func(e *event) bool {
+	told := d.Trace().first(from, func(e *event) bool {
 		return e.deliveredTo(candidate, wire.VoteReply) && e.Term >= high && e.node.term+repetitions < e.Term
 	})
 	if told != nil {
@@ -323,19 +323,19 @@ func outpaceCandidate(d *driver) {
 }
 
 // checkAdopts reports a node that has kept sending requests since a mark in a term below that of the replies.
-func checkAdopts(d *driver, kind *failure.Kind, from mark, request func(*event) bool) {
-	if f := ignoredReplies(d, d.trace.events[from:], request); f != nil && !d.over {
+func checkAdopts(d *tester, kind *failure.Kind, from mark, request func(*event) bool) {
+	if f := ignoredReplies(d, d.Trace().Events(from), request); f != nil && !d.Over() {
 		d.fail(kind, *f)
 	}
 }
 
 // noticesIgnoredReply repeats the exchange that ends in a delivered reply, with the time that the peer took to answer.
-func noticesIgnoredReply(d *driver, reply *event) bool {
-	sent := d.trace.last(reply.place, func(e *event) bool { return e.Message == reply.Message })
+func noticesIgnoredReply(d *tester, reply *event) bool {
+	sent := d.Trace().last(reply.place, func(e *event) bool { return e.Message == reply.Message })
 	if sent == nil {
 		return false
 	}
-	arrival := d.trace.last(sent.place, func(e *event) bool { return e.delivered && answers(reply, e) })
+	arrival := d.Trace().last(sent.place, func(e *event) bool { return e.delivered && answers(reply, e) })
 	if arrival == nil {
 		return false
 	}
@@ -361,14 +361,14 @@ func answers(reply, request *event) bool {
 
 // ignoredReplies describes a node that repeats its requests despite replies with a higher term, or returns nil. Each
 // request must follow a prompt reply, which answered a request that was sent after the previous such reply.
-func ignoredReplies(d *driver, events []*event, request func(*event) bool) *failure.Fields {
+func ignoredReplies(d *tester, events []*event, request func(*event) bool) *failure.Fields {
 	var pending, reply *event
 	ignored := 0
 	for _, e := range events {
 		switch {
 		case request(e) && reply != nil && e.Term >= reply.Term:
 			return nil
-		case request(e) && pending == nil && (reply == nil || e.at-reply.at > d.cluster.Heartbeat/2):
+		case request(e) && pending == nil && (reply == nil || e.at-reply.at > d.Cluster().Heartbeat/2):
 			pending = e
 			if ignored >= repetitions {
 				return &failure.Fields{
@@ -389,7 +389,7 @@ func ignoredReplies(d *driver, events []*event, request func(*event) bool) *fail
 
 // preVotesForNextTerm reports whether a pre-vote has carried the term of the election that followed it. In other
 // implementations it carries the sender's current term.
-func (t *trace) preVotesForNextTerm() bool {
+func preVotesForNextTerm(t *trace) bool {
 	return t.first(0, func(e *event) bool {
 		return e.sentBy(e.From, wire.Vote) && e.Term > e.node.term && t.first(0, func(p *event) bool {
 			return p.place < e.place && p.sentBy(e.From, wire.PreVote) && p.Term == e.Term

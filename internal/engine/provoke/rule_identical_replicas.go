@@ -1,9 +1,8 @@
 package provoke
 
 import (
-	"slices"
-
 	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/raft"
 )
@@ -28,18 +27,29 @@ func stateMachineSymptoms() []string {
 	return []string{"replicas-identical", "linearizability", "no-panic", "progress"}
 }
 
-func compareReplicas(d *driver) {
+func compareReplicas(d *tester) {
 	r := newReplicas(d)
-	if r == nil || !r.populate() || !r.write(slices.Concat(r.edits(), r.repeatable)...) {
+	if r == nil || !r.populate() || !r.edit() {
 		return
 	}
 	if len(r.compare(raft.None)) == len(d.voters()) {
-		sawTested(d, replicasCompared, r.notices(r.changed, lostValue))
+		d.sawTested(replicasCompared, r.Notices(lostChangedKeys))
 	}
-	if mayRestart(d, restartsCompared) && len(r.restartAll(d.others()[0], restartedFromFiles)) == len(d.voters()) {
-		sawTested(d, restartsCompared, r.notices(r.recent, lostValue))
+	if d.mayRestart(restartsCompared) && len(r.restartAll(d.others()[0], restartedFromFiles)) == len(d.voters()) {
+		d.sawTested(restartsCompared, r.Notices(lostRecentKeys))
 	}
 	r.checkProgress()
 }
 
 func restartedFromFiles(raft.NodeID) string { return "restarted from its files" }
+
+// newReplicas returns nil, and records the reason, if the nodes' data cannot be seen.
+func newReplicas(d *tester) *replicas {
+	if caps := d.Watch().Capabilities(); d.Clients() == nil || !caps.HasAny(capability.Reads|capability.Digests) {
+		d.evidence.Required = nil
+		d.evidence.Checkable, d.evidence.Remedy = false, "add a read to the client, or set digest in the server file"
+		d.missed("the client cannot read, and there is no digest")
+		return nil
+	}
+	return newData(d.driver)
+}

@@ -36,43 +36,43 @@ const (
 )
 
 // tryLateness delays an append in each way, until its situation has counted.
-func tryLateness(d *driver, what string) {
+func tryLateness(d *tester, what string) {
 	for _, way := range []lateness{overtaken, overtaken, redialed} {
-		if wanted(d, what) && (way != redialed || paces(d)) {
+		if d.wanted(what) && (way != redialed || d.paces()) {
 			delayAppend(d, what, way)
 		}
 	}
 }
 
-func lateAppends(d *driver) {
+func lateAppends(d *tester) {
 	for _, what := range []string{lateEntries, lateHeartbeat} {
-		if what == lateHeartbeat && d.trace.first(0, func(e *event) bool { return e.Kind == wire.Heartbeat }) != nil {
-			moot(d, "heartbeats are messages of their own, without a position at which to cut the log", what)
+		if what == lateHeartbeat && d.Trace().first(0, func(e *event) bool { return e.Kind == wire.Heartbeat }) != nil {
+			d.moot("heartbeats are messages of their own, without a position at which to cut the log", what)
 		}
 		tryLateness(d, what)
-		for i := 0; i < bursts && wanted(d, what); i++ {
+		for i := 0; i < bursts && d.wanted(what); i++ {
 			delayAppend(d, what, together)
 		}
 	}
-	if !d.unsettled {
+	if !d.Unsettled() {
 		repeatAppends(d)
 	}
-	if d.trace.first(0, func(e *event) bool { return e.campaigns(e.From) }) == nil {
+	if d.Trace().first(0, func(e *event) bool { return e.campaigns(e.From) }) == nil {
 		d.missed("no follower's messages revealed its log")
 		return
 	}
-	cannot(d, "appends share a connection, and the follower handled them in order", lateEntries, lateHeartbeat)
+	d.cannot("appends share a connection, and the follower handled them in order", lateEntries, lateHeartbeat)
 }
 
 // delayAppend holds one append to a follower while the others commit more entries.
-func delayAppend(d *driver, what string, way lateness) {
+func delayAppend(d *tester, what string, way lateness) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
 	}
-	from, follower := d.trace.mark(), d.others(leader)[0]
+	from, follower := d.Trace().mark(), d.others(leader)[0]
 	all := d.hold("appends", just(leader), just(follower), fromLeader)
-	crawl(d, follower)
+	d.crawl(follower)
 	withEntries := what != lateHeartbeat
 	if withEntries {
 		d.finish(d.heartbeats(2), d.put(leader))
@@ -93,7 +93,7 @@ func delayAppend(d *driver, what string, way lateness) {
 	if way != together {
 		d.release(all)
 	}
-	compaction, writes := watchCompaction(d, follower), int64(d.snapshotWrites())
+	compaction, writes := watchCompaction(d.driver, follower), int64(d.snapshotWrites())
 	if what == compactedAppend {
 		compaction.fill(leader, d.snapshotWrites())
 	}
@@ -101,11 +101,11 @@ func delayAppend(d *driver, what string, way lateness) {
 	d.finish(d.heartbeats(2), d.put(leader))
 	d.finish(d.heartbeats(2), d.put(leader))
 	passed := func() bool {
-		n := &d.trace.nodes[follower]
+		n := d.Trace().Node(follower)
 		return n.acked.index > first.End()+1 && (what != compactedAppend || n.told >= first.End()+writes)
 	}
 	if way != together && !d.until(d.timeouts(4), passed) {
-		expire(d, leader)
+		d.expire(leader)
 		if !d.until(d.heartbeats(3), passed) {
 			return
 		}
@@ -116,24 +116,24 @@ func delayAppend(d *driver, what string, way lateness) {
 		classify = appendBelowSnapshot(compaction.poll(), writes)
 	}
 	// No later append may repair the log before the follower has shown it.
-	sent := d.trace.sentSoFar(from, fromLeader)
-	only(d, func(m *wire.Message) bool { return m.To != follower && m.From != follower || sent(m) })
+	sent := d.Trace().sentSoFar(from, fromLeader)
+	d.only(func(m *wire.Message) bool { return m.To != follower && m.From != follower || sent(m) })
 	deliverOld()
 	d.release(all, late)
-	pace(d, evenClock, follower)
+	d.pace(evenClock, follower)
 	d.wait(d.moment())
 	if d.listen(just(follower)) > 0 {
-		tally(d, from, classify)
+		d.tally(from, classify)
 	}
 }
 
 // repeatAppends holds the replies, so that the leader sends its entries again.
-func repeatAppends(d *driver) {
+func repeatAppends(d *tester) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
 	}
-	from, followers := d.trace.mark(), d.others(leader)
+	from, followers := d.Trace().mark(), d.others(leader)
 	replies := d.hold("replies", followers, just(leader), kinds(wire.AppendReply))
 	undo := d.duplicate(leader, followers[0])
 	d.startWrites(leader, 2)
@@ -142,7 +142,7 @@ func repeatAppends(d *driver) {
 	d.isolateAll()
 	d.release(replies)
 	if d.listen(followers[:1]) > 0 {
-		tally(d, from, lateAppend(followers[0]))
+		d.tally(from, lateAppend(followers[0]))
 	}
 }
 

@@ -26,53 +26,53 @@ const (
 
 // lateReplies delivers acknowledgements after the leader has appended more entries. In a cluster of five, it also has
 // a leader return in a later term to a follower that acknowledged entries which have since been replaced.
-func lateReplies(d *driver) {
+func lateReplies(d *tester) {
 	const unseen = "no reply arrived while the leader had a later entry in flight"
 	blank := func(e *event) bool { return e.Kind == wire.AppendReply && e.OK && e.acknowledges() == 0 }
 	// A leader that takes a heartbeat's reply for an acknowledgement may never repair the log of a lagging follower, and
 	// then the cluster does not settle for another trial. So this trial precedes the one that leaves a follower behind.
 	d.settle()
 	d.wait(d.heartbeats(2))
-	if d.trace.first(0, blank) != nil {
+	if d.Trace().first(0, blank) != nil {
 		delayReplies(d, lateHeartbeatReply)
 	}
 	repeatRejections(d)
-	try(d, func(d *driver) { delayReplies(d, lateAck) }, unseen, lateAck)
-	try(d, func(d *driver) { delayReplies(d, repeatedAck) }, unseen, repeatedAck)
-	cannot(d, "the leader gives up a call before its repetition is answered", repeatedAck)
+	d.try(func(d *tester) { delayReplies(d, lateAck) }, unseen, lateAck)
+	d.try(func(d *tester) { delayReplies(d, repeatedAck) }, unseen, repeatedAck)
+	d.cannot("the leader gives up a call before its repetition is answered", repeatedAck)
 	d.settle()
-	idle := d.trace.mark()
+	idle := d.Trace().mark()
 	d.wait(d.heartbeats(2))
-	answered := d.trace.first(idle, func(e *event) bool { return e.follows(e.From) }) != nil
-	if answered && d.trace.first(0, blank) == nil && d.evidence.Count(lateAck) > 0 {
-		moot(d, "the replies to heartbeats are messages of their own, or name an index", lateHeartbeatReply)
+	answered := d.Trace().first(idle, func(e *event) bool { return e.follows(e.From) }) != nil
+	if answered && d.Trace().first(0, blank) == nil && d.evidence.Count(lateAck) > 0 {
+		d.moot("the replies to heartbeats are messages of their own, or name an index", lateHeartbeatReply)
 	}
-	try(d, func(d *driver) { delayReplies(d, lateHeartbeatReply) }, unseen, lateHeartbeatReply)
+	d.try(func(d *tester) { delayReplies(d, lateHeartbeatReply) }, unseen, lateHeartbeatReply)
 	if len(d.voters()) < 5 {
-		cannot(d, "replies from an earlier term need five nodes", earlierMatch, earlierReply)
+		d.cannot("replies from an earlier term need five nodes", earlierMatch, earlierReply)
 	}
-	try(d, returnToStaleFollower, "the old leader was not elected again with a shorter log", earlierMatch, earlierReply)
+	d.try(returnToStaleFollower, "the old leader was not elected again with a shorter log", earlierMatch, earlierReply)
 }
 
 // repeatRejections gives a new leader more rejections of one index than there are entries before it. A leader that
 // steps back for each then leaves its log. This comes early, while the log is short.
-func repeatRejections(d *driver) {
+func repeatRejections(d *tester) {
 	const longestLog = 16
 	old, short := leaveBehind(d)
-	if old == raft.None || d.clients == nil {
+	if old == raft.None || d.Clients() == nil {
 		return
 	}
-	from, group, leader := d.trace.mark(), without(d.voters(), old), d.others(old, short)[0]
+	from, group, leader := d.Trace().mark(), without(d.voters(), old), d.others(old, short)[0]
 	replies := d.hold("replies", just(short), just(leader), kinds(wire.AppendReply))
 	d.split(group)
 	if !d.elect(leader, group) {
 		return
 	}
 	d.split(d.voters())
-	crawl(d, short)
+	d.crawl(short)
 	rejects := func(e *event) bool { return e.From == short && e.To == leader && e.Kind == wire.AppendReply && !e.OK }
-	for range min(d.trace.nodes[old].led.index, longestLog) + 1 {
-		sent := d.trace.mark()
+	for range min(d.Trace().Node(old).led.index, longestLog) + 1 {
+		sent := d.Trace().mark()
 		d.put(leader)
 		if d.await(sent, d.heartbeats(1), rejects) == nil {
 			break
@@ -80,17 +80,17 @@ func repeatRejections(d *driver) {
 	}
 	d.release(replies)
 	d.wait(d.heartbeats(2))
-	d.saw(repeatedRejection, d.trace.count(from, func(e *event) bool { return e.delivered && rejects(e) })-1)
+	d.saw(repeatedRejection, d.Trace().count(from, func(e *event) bool { return e.delivered && rejects(e) })-1)
 }
 
 // delayReplies holds the replies of just enough followers for a majority. The others still answer, so a leader that
 // serves one client at a time can finish its write and append the next one, which reaches no node.
-func delayReplies(d *driver, what string) {
+func delayReplies(d *tester, what string) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
 	}
-	from, followers, base := d.trace.mark(), d.others(leader), d.trace.nodes[leader].led
+	from, followers, base := d.Trace().mark(), d.others(leader), d.Trace().Node(leader).led
 	late := followers[:d.majority()-1]
 	withEntry := what != lateHeartbeatReply
 	if withEntry {
@@ -104,7 +104,7 @@ func delayReplies(d *driver, what string) {
 		answers := func(e *event) bool {
 			return e.sentBy(id, wire.AppendReply) && (!withEntry || e.acknowledges() >= base.index)
 		}
-		first := d.await(from, d.heartbeats(2)+d.ownWrites.delay(1), answers)
+		first := d.await(from, d.heartbeats(2)+d.WriteDelay(1), answers)
 		if first == nil {
 			return
 		}
@@ -113,30 +113,30 @@ func delayReplies(d *driver, what string) {
 		}
 	}
 	d.wait(d.moment())
-	end := d.trace.nodes[leader].led
+	end := d.Trace().Node(leader).led
 	d.hold("later entries", just(leader), followers, func(m *wire.Message) bool {
 		return m.Kind == wire.Snapshot || m.Kind == wire.Append && m.End() > end.index
 	})
-	crawl(d, followers...)
+	d.crawl(followers...)
 	d.put(leader)
-	d.until(d.heartbeats(3)+d.ownWrites.delay(1), func() bool { return d.trace.nodes[leader].led != end })
+	d.until(d.heartbeats(3)+d.WriteDelay(1), func() bool { return d.Trace().Node(leader).led != end })
 	d.release(replies)
 	d.wait(d.heartbeats(2))
-	tally(d, from, lateReply)
+	d.tally(from, lateReply)
 }
 
 // awaitRepetition reports whether a follower whose reply is held answers again. A leader that lets a whole election
 // timeout pass instead has only one append in flight, because a slower repetition would not keep its follower.
-func awaitRepetition(d *driver, first *event, answers func(*event) bool) bool {
+func awaitRepetition(d *tester, first *event, answers func(*event) bool) bool {
 	if d.await(first.place+1, d.heartbeats(2), answers) != nil {
 		return true
 	}
-	crawl(d, without(d.voters(), first.To)...)
+	d.crawl(without(d.voters(), first.To)...)
 	if d.await(first.place+1, d.timeouts(1), answers) != nil {
 		return true
 	}
 	if d.leader() == first.To {
-		moot(d, "the leader waited for a whole election timeout for the reply to one append", repeatedAck)
+		d.moot("the leader waited for a whole election timeout for the reply to one append", repeatedAck)
 	}
 	return false
 }
@@ -172,7 +172,7 @@ func lateReply(t *trace, e *event) string {
 	return ""
 }
 
-func returnToStaleFollower(d *driver) {
+func returnToStaleFollower(d *tester) {
 	old := d.settle()
 	if old == raft.None {
 		return
@@ -181,19 +181,19 @@ func returnToStaleFollower(d *driver) {
 	stale, rest := followers[0], followers[1:]
 	// The follower acknowledges entries that cannot commit. Its replies to the later ones stay in flight.
 	d.split([]raft.NodeID{old, stale})
-	crawl(d, rest...)
+	d.crawl(rest...)
 	v := &divergence{old: old}
 	v.calls, v.base = d.startWrites(old, 2*staleWrites)
 	lengthen(d, v)
 	d.wait(d.heartbeats(1))
 	replies := d.hold("replies", just(stale), just(old), kinds(wire.AppendReply))
 	d.startWrites(old, 1)
-	if d.trace.nodes[old].led == d.trace.nodes[stale].acked {
-		expire(d, old)
+	if d.Trace().Node(old).led == d.Trace().Node(stale).acked {
+		d.expire(old)
 	}
 	d.wait(d.heartbeats(1))
-	crawl(d, old, stale)
-	pace(d, evenClock, rest...)
+	d.crawl(old, stale)
+	d.pace(evenClock, rest...)
 	d.split(rest)
 	leader := d.commit(rest, 1)
 	group := with(rest, old)
@@ -201,7 +201,7 @@ func returnToStaleFollower(d *driver) {
 	if leader == raft.None {
 		return
 	}
-	runFor(d, d.heartbeats(1), old)
+	d.runFor(d.heartbeats(1), old)
 	if !d.followed(leader, group) {
 		return
 	}
@@ -211,17 +211,17 @@ func returnToStaleFollower(d *driver) {
 	if !d.elect(old, group) {
 		return
 	}
-	from := d.trace.mark()
+	from := d.Trace().mark()
 	d.split(with(without(group, old)[:d.majority()-2], old), []raft.NodeID{old, stale})
 	d.hold("appends", just(old), just(stale), fromLeader)
-	crawl(d, followers...)
+	d.crawl(followers...)
 	d.startWrites(old, 1)
 	d.wait(d.heartbeats(1))
 	d.release(replies)
 	d.wait(d.heartbeats(3))
-	tally(d, from, staleAcknowledgement)
+	d.tally(from, staleAcknowledgement)
 	if d.evidence.Count(earlierMatch) > 0 {
-		cannot(d, "the leader's calls time out before it is elected again", earlierReply)
+		d.cannot("the leader's calls time out before it is elected again", earlierReply)
 	}
 }
 
@@ -239,7 +239,7 @@ func staleAcknowledgement(t *trace, e *event) string {
 			copies[r.From] = true
 		}
 	}
-	for _, r := range t.events[:e.place] {
+	for _, r := range t.Events(0)[:e.place] {
 		kept = kept || r.delivered && r.To == e.To && !copies[r.From] && r.acknowledges() >= led.index &&
 			requestTerm(r.Message) == r.node.term
 	}

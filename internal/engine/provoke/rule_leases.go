@@ -30,7 +30,7 @@ const (
 )
 
 // outliveLeases never slows the leader's clock, nor hastens that of a follower with a leader, so leases stay valid.
-func outliveLeases(d *driver) {
+func outliveLeases(d *tester) {
 	const slow = "no other leader committed a write within the time of a lease"
 	if !d.checksReads() {
 		d.missed("the client cannot read the leader's state")
@@ -38,27 +38,27 @@ func outliveLeases(d *driver) {
 	}
 	if confirmsEachRead(d) {
 		const noLease = "the leader served no read without fresh replies"
-		moot(d, noLease, afterLateTransfer, afterSlowReplies, afterVoterRestart)
+		d.moot(noLease, afterLateTransfer, afterSlowReplies, afterVoterRestart)
 		if !supports(d, opTransfer) {
-			moot(d, noLease, afterTransfer)
+			d.moot(noLease, afterTransfer)
 		}
 	}
-	try(d, readAfterElection, "no other leader committed a write", afterElection)
+	d.try(readAfterElection, "no other leader committed a write", afterElection)
 	if supports(d, opTransfer, afterTransfer, afterLateTransfer) {
-		try(d, func(d *driver) { readAfterTransfer(d, 0, afterTransfer) }, slow, afterTransfer)
-		try(d, func(d *driver) { readAfterTransfer(d, d.timeouts(3), afterLateTransfer) }, slow, afterLateTransfer)
+		d.try(func(d *tester) { readAfterTransfer(d, 0, afterTransfer) }, slow, afterTransfer)
+		d.try(func(d *tester) { readAfterTransfer(d, d.timeouts(3), afterLateTransfer) }, slow, afterLateTransfer)
 	}
-	try(d, readAmidSlowReplies, slow, afterSlowReplies)
-	if mayRestart(d, afterVoterRestart) {
-		try(d, readAfterVoterRestart, "the follower's restart took longer than a lease", afterVoterRestart)
+	d.try(readAmidSlowReplies, slow, afterSlowReplies)
+	if d.mayRestart(afterVoterRestart) {
+		d.try(readAfterVoterRestart, "the follower's restart took longer than a lease", afterVoterRestart)
 	}
 }
 
 // leaseHolder returns a settled leader that has just written and read the contested key, or raft.None.
-func leaseHolder(d *driver) raft.NodeID {
+func leaseHolder(d *tester) raft.NodeID {
 	leader := d.settle()
-	if leader == raft.None || overwrite(d, d.running()) != leader || d.over ||
-		d.finish(d.timeouts(1), readContested(d, leader)) == 0 || !d.followed(leader, d.running()) {
+	if leader == raft.None || d.overwrite(d.running()) != leader || d.Over() ||
+		d.finish(d.timeouts(1), d.readContested(leader)) == 0 || !d.followed(leader, d.running()) {
 		return raft.None
 	}
 	return leader
@@ -66,14 +66,14 @@ func leaseHolder(d *driver) raft.NodeID {
 
 // confirmsEachRead reports whether a leader that has just heard from its followers keeps a read waiting until it hears
 // from them again.
-func confirmsEachRead(d *driver) bool {
+func confirmsEachRead(d *tester) bool {
 	leader := leaseHolder(d)
 	if leader == raft.None {
 		return false
 	}
 	d.wait(d.moment())
 	d.isolateAll()
-	call := readContested(d, leader)
+	call := d.readContested(leader)
 	early := d.finish(d.heartbeats(1), call) > 0
 	d.endFaults()
 	return !early && d.finish(d.timeouts(1), call) > 0
@@ -81,18 +81,18 @@ func confirmsEachRead(d *driver) bool {
 
 // readAtReplaced has the other nodes overwrite the key, and reads it at the isolated leader. It returns the time of the
 // read, or 0.
-func readAtReplaced(d *driver, old raft.NodeID) time.Duration {
-	if overwrite(d, without(d.voters(), old)) == raft.None || d.over {
+func readAtReplaced(d *tester, old raft.NodeID) time.Duration {
+	if d.overwrite(without(d.voters(), old)) == raft.None || d.Over() {
 		return 0
 	}
-	at := d.world.Now()
-	d.finish(d.heartbeats(1), readContested(d, old))
-	d.over = d.over || !d.CheckHistory()
+	at := d.World().Now()
+	d.finish(d.heartbeats(1), d.readContested(old))
+	d.CheckHistory()
 	return at
 }
 
 // readAfterElection isolates a leader just after a read. Its lease must end before the followers' timers fire.
-func readAfterElection(d *driver) {
+func readAfterElection(d *tester) {
 	old := leaseHolder(d)
 	if old == raft.None {
 		return
@@ -104,53 +104,53 @@ func readAfterElection(d *driver) {
 }
 
 // readAfterTransfer lets a successor win after a delay, without the leader's knowledge.
-func readAfterTransfer(d *driver, delay time.Duration, what string) {
+func readAfterTransfer(d *tester, delay time.Duration, what string) {
 	old := leaseHolder(d)
 	if old == raft.None {
 		return
 	}
-	rest, from, term := d.others(old), d.trace.mark(), d.trace.nodes[old].term
+	rest, from, term := d.others(old), d.Trace().mark(), d.Trace().Node(old).term
 	if !stallSuccessor(d, old, rest[0], true) {
 		return
 	}
 	if delay > 0 {
 		slowSuccessor(d, rest[0], crawlingClock)
 		d.wait(delay)
-		d.await(d.trace.mark(), d.heartbeats(1), func(e *event) bool { return e.delivered && e.To == old })
+		d.await(d.Trace().mark(), d.heartbeats(1), func(e *event) bool { return e.delivered && e.To == old })
 	}
-	isolated := d.world.Now()
+	isolated := d.World().Now()
 	d.split(rest)
 	slowSuccessor(d, rest[0], evenClock)
 	at := readAtReplaced(d, old)
-	told := d.trace.first(from, func(e *event) bool { return e.delivered && e.To == old && e.Term > term }) != nil
-	if at > 0 && at-isolated < d.cluster.ElectionTimeout.Min/2 && !told {
+	told := d.Trace().first(from, func(e *event) bool { return e.delivered && e.To == old && e.Term > term }) != nil
+	if at > 0 && at-isolated < d.Cluster().ElectionTimeout.Min/2 && !told {
 		d.saw(what, 1)
 	}
 }
 
-// slowSuccessor is like [pace], but also applies where leases are declared, because a candidate holds none.
-func slowSuccessor(d *driver, id raft.NodeID, drift int64) {
-	if !d.over && d.allows(subject.FaultClock) && d.trace.clocks[id].drift != drift {
-		setClock(d, id, sim.Clock{Drift: drift})
+// slowSuccessor is like [driver.pace], but also applies where leases are declared, because a candidate holds none.
+func slowSuccessor(d *tester, id raft.NodeID, drift int64) {
+	if !d.Over() && d.allows(subject.FaultClock) && d.Trace().Drift(id) != drift {
+		d.setClock(id, sim.Clock{Drift: drift})
 	}
 }
 
 // readAmidSlowReplies collects the followers' replies, and delivers them one at a time during the next election. A
 // lease that counts from their arrival then lasts until the read.
-func readAmidSlowReplies(d *driver) {
+func readAmidSlowReplies(d *tester) {
 	old := leaseHolder(d)
 	if old == raft.None {
 		return
 	}
-	rest, from, gap := d.others(old), d.trace.mark(), d.cluster.ElectionTimeout.Min/2
+	rest, from, gap := d.others(old), d.Trace().mark(), d.Cluster().ElectionTimeout.Min/2
 	// A reply cannot overtake one that is in flight on its connection, and a retransmission may carry both.
-	earlier, released := d.trace.sentSoFar(0, everything), map[*wire.Message]bool{}
+	earlier, released := d.Trace().sentSoFar(0, everything), map[*wire.Message]bool{}
 	all := d.hold("replies", rest, just(old), everything)
 	for range staleWrites {
 		d.put(old)
 		d.wait(gap / staleWrites)
 	}
-	replies := d.trace.since(from, func(e *event) bool { return e.follows(e.From) && e.To == old })
+	replies := d.Trace().since(from, func(e *event) bool { return e.follows(e.From) && e.To == old })
 	needed := d.majority() - 1
 	// deliverNext passes the oldest reply of as many followers as the leader needs, and returns a delivery or nil.
 	deliverNext := func() (delivery *event) {
@@ -162,15 +162,15 @@ func readAmidSlowReplies(d *driver) {
 				}
 				return released[e.Message]
 			})
-			passing, before := maps.Clone(released), d.trace.mark()
-			only(d, within(rest...), earlier, func(m *wire.Message) bool { return passing[m] })
+			passing, before := maps.Clone(released), d.Trace().mark()
+			d.only(within(rest...), earlier, func(m *wire.Message) bool { return passing[m] })
 			d.release(all)
 			delivery = d.await(before, d.moment(), func(e *event) bool { return e.delivered && passing[e.Message] })
 		}
 		return delivery
 	}
 	d.split(rest)
-	for len(replies) > needed && !slices.Contains(rest, d.leader()) && !d.over {
+	for len(replies) > needed && !slices.Contains(rest, d.leader()) && !d.Over() {
 		deliverNext()
 		d.leaderAmong(rest, gap)
 	}
@@ -179,13 +179,13 @@ func readAmidSlowReplies(d *driver) {
 	d.leaderAmong(rest, d.timeouts(2))
 	last, at := deliverNext(), readAtReplaced(d, old)
 	stillLeads := func(e *event) bool { return e.leads(old) && e.at >= at }
-	if at > 0 && last != nil && at-last.at < gap && (!starved || d.trace.first(last.place, stillLeads) != nil) {
+	if at > 0 && last != nil && at-last.at < gap && (!starved || d.Trace().first(last.place, stillLeads) != nil) {
 		d.saw(afterSlowReplies, 1)
 	}
 }
 
 // readAfterVoterRestart has a candidate ask the followers on which a lease rests, just after their restart.
-func readAfterVoterRestart(d *driver) {
+func readAfterVoterRestart(d *tester) {
 	old := leaseHolder(d)
 	if old == raft.None {
 		return
@@ -194,19 +194,19 @@ func readAfterVoterRestart(d *driver) {
 	candidate, voters := rest[0], rest[1:]
 	d.split(with(voters, old))
 	d.wait(d.timeouts(1)) // the candidate's own part in the lease ends
-	d.await(d.trace.mark(), d.heartbeats(1), func(e *event) bool { return e.delivered && e.To == old })
-	from, expiry := d.trace.mark(), d.world.Now()+d.cluster.ElectionTimeout.Min/2
+	d.await(d.Trace().mark(), d.heartbeats(1), func(e *event) bool { return e.delivered && e.To == old })
+	from, expiry := d.Trace().mark(), d.World().Now()+d.Cluster().ElectionTimeout.Min/2
 	d.crash(voters...)
 	d.split(rest)
 	d.restart(voters...)
 	var asked *event
-	for asked == nil && d.world.Now() < expiry && !d.over {
-		jumpClock(d, candidate, d.timeouts(1))
+	for asked == nil && d.World().Now() < expiry && !d.Over() {
+		d.jumpClock(candidate, d.timeouts(1))
 		asked = d.await(from, d.moment(), func(e *event) bool {
 			return e.deliveredTo(voters[0], wire.Vote) || e.deliveredTo(voters[0], wire.PreVote)
 		})
 	}
-	if readAtReplaced(d, old) > 0 && asked != nil && d.trace.handled(asked) {
+	if readAtReplaced(d, old) > 0 && asked != nil && d.Trace().handled(asked) {
 		d.saw(afterVoterRestart, 1)
 	}
 }

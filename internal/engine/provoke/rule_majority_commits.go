@@ -16,23 +16,23 @@ var _ = define(100, minorityEntry, rule.Rule{
 
 const oneCopyShort = "write(s) stayed one copy short of a majority"
 
-func minorityEntry(d *driver) {
-	try(d, replicateToMinority, "the leader did not show its commit index while an entry lacked a majority", oneCopyShort)
+func minorityEntry(d *tester) {
+	d.try(replicateToMinority, "the leader did not show its commit index while an entry lacked a majority", oneCopyShort)
 }
 
 // replicateToMinority lets a leader's entry reach one node less than a majority. The other nodes first answer
 // heartbeats, and then nothing.
-func replicateToMinority(d *driver) {
+func replicateToMinority(d *tester) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
 	}
-	from, followers, base := d.trace.mark(), d.others(leader), d.trace.nodes[leader].led
+	from, followers, base := d.Trace().mark(), d.others(leader), d.Trace().Node(leader).led
 	reached, lacking := followers[:d.majority()-2], followers[d.majority()-2:]
 	d.hold("new entries", just(leader), lacking, func(m *wire.Message) bool {
 		return m.Kind == wire.Snapshot || m.Kind == wire.Append && m.End() > base.index
 	})
-	crawl(d, lacking...)
+	d.crawl(lacking...)
 	replies := d.hold("replies", reached, just(leader), kinds(wire.AppendReply))
 	undo := func() {}
 	if len(reached) > 0 {
@@ -43,10 +43,10 @@ func replicateToMinority(d *driver) {
 	d.release(replies)
 	d.wait(d.heartbeats(4))
 	undo()
-	if tally(d, from, minorityCopy) == 0 { // the leader sends nothing while its appends are unanswered
-		expire(d, leader)
+	if d.tally(from, minorityCopy) == 0 { // the leader sends nothing while its appends are unanswered
+		d.expire(leader)
 		d.wait(d.heartbeats(2))
-		tally(d, from, minorityCopy)
+		d.tally(from, minorityCopy)
 	}
 }
 
@@ -56,7 +56,7 @@ func minorityCopy(t *trace, e *event) string {
 		return ""
 	}
 	last, copies := e, map[raft.NodeID]bool{e.From: true}
-	for _, r := range t.events[e.place:] {
+	for _, r := range t.Events(e.place) {
 		if r.delivered && r.To == e.From && requestTerm(r.Message) == e.Term && r.acknowledges() >= e.End() &&
 			!copies[r.From] {
 			last, copies[r.From] = r, true

@@ -1,6 +1,8 @@
 package provoke
 
 import (
+	"slices"
+
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
@@ -22,43 +24,45 @@ const (
 	repeatedVote = "repeated vote(s)"
 )
 
-func minorityElection(d *driver) {
-	try(d, campaignInMinority, "no candidate campaigned with only a minority", oneVoteShort)
-	if d.majority() >= 3 && d.trace.paired && wanted(d, repeatedVote) {
+func minorityElection(d *tester) {
+	d.try(campaignInMinority, "no candidate campaigned with only a minority", oneVoteShort)
+	if d.majority() >= 3 && d.Trace().paired && d.wanted(repeatedVote) {
 		answerLate(d)
 	}
 	switch {
 	case d.majority() < 3:
-		moot(d, "with three nodes, the first vote wins", repeatedVote)
-	case d.evidence.Count(oneVoteShort) > 0 && d.trace.first(0, d.trace.repeatsRequest) == nil:
-		moot(d, "a candidate waited out a whole election with a single request to each node", repeatedVote)
+		d.moot("with three nodes, the first vote wins", repeatedVote)
+	case d.evidence.Count(oneVoteShort) > 0 && !repeatsRequest(d.Trace()):
+		d.moot("a candidate waited out a whole election with a single request to each node", repeatedVote)
 	}
-	try(d, campaignInMinority, "no voter answered one candidate twice in a term", repeatedVote)
-	try(d, campaignAgainstRival, "no two nodes campaigned in one term with their requests still open", refusedVote)
+	d.try(campaignInMinority, "no voter answered one candidate twice in a term", repeatedVote)
+	d.try(campaignAgainstRival, "no two nodes campaigned in one term with their requests still open", refusedVote)
 }
 
-// repeatsRequest reports whether a candidate asks a node for the second time in a term.
-func (t *trace) repeatsRequest(e *event) bool {
-	same := func(q *event) bool { return q.sentBy(e.From, wire.Vote) && q.To == e.To && q.Term == e.Term }
-	return same(e) && t.first(0, same) != e
+// repeatsRequest reports whether a candidate has sent a second vote request of one term to a node.
+func repeatsRequest(t *trace) bool {
+	return slices.ContainsFunc(t.Events(0), func(e *event) bool {
+		same := func(q *event) bool { return q.sentBy(e.From, wire.Vote) && q.To == e.To && q.Term == e.Term }
+		return same(e) && t.first(0, same) != e
+	})
 }
 
 // campaignInMinority lets a candidate reach half of the nodes at most. They answer twice where they can, and then give
 // way to other voters, whose votes of later terms must not be added to theirs.
-func campaignInMinority(d *driver) {
+func campaignInMinority(d *tester) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
 	}
-	from, followers, half := d.trace.mark(), d.others(leader), len(d.voters())/2
+	from, followers, half := d.Trace().mark(), d.others(leader), len(d.voters())/2
 	candidate, voters := followers[0], followers[1:half]
 	d.splitFor(exceptPreVotes, followers[:half])
-	crawl(d, candidate)
-	d.wait(d.cluster.ElectionTimeout.Min) // until then, a voter may ignore candidates
+	d.crawl(candidate)
+	d.wait(d.Cluster().ElectionTimeout.Min) // until then, a voter may ignore candidates
 	d.favor(candidate)
 	campaigns := func(terms int64) {
-		last := d.trace.nodes[candidate].term + terms
-		d.until(d.timeouts(int(terms)+3), func() bool { return d.trace.nodes[candidate].term >= last })
+		last := d.Trace().Node(candidate).term + terms
+		d.until(d.timeouts(int(terms)+3), func() bool { return d.Trace().Node(candidate).term >= last })
 		d.wait(d.moment())
 	}
 	if len(voters) > 0 {
@@ -77,34 +81,34 @@ func campaignInMinority(d *driver) {
 		d.splitFor(exceptPreVotes, with(followers[len(followers)-len(voters):], candidate))
 	}
 	campaigns(2)
-	tally(d, from, minorityVote)
+	d.tally(from, minorityVote)
 }
 
 // answerLate delivers too few votes shortly before their election ends. A repeated request may be waiting for them.
-func answerLate(d *driver) {
+func answerLate(d *tester) {
 	old := d.settle()
 	if old == raft.None {
 		return
 	}
-	from, v := d.trace.mark(), openElection(d, old, d.others(old), 1)
+	from, v := d.Trace().mark(), openElection(d, old, d.others(old), 1)
 	if v == nil {
 		return
 	}
 	candidate := v.candidates[0]
 	voters := without(d.voters(), candidate, old)[:d.majority()-2]
 	v.deliver(d, requestsOf(candidate, voters...), voters...)
-	runFor(d, d.cluster.ElectionTimeout.Min*3/4, candidate)
+	d.runFor(d.Cluster().ElectionTimeout.Min*3/4, candidate)
 	v.win(d, candidate, voters)
-	tally(d, from, minorityVote)
+	d.tally(from, minorityVote)
 }
 
 // campaignAgainstRival gives a candidate one vote less than it needs, and a refusal.
-func campaignAgainstRival(d *driver) {
+func campaignAgainstRival(d *tester) {
 	old := d.settle()
 	if old == raft.None {
 		return
 	}
-	from, v := d.trace.mark(), openElection(d, old, d.others(old), 2)
+	from, v := d.Trace().mark(), openElection(d, old, d.others(old), 2)
 	if v == nil {
 		return
 	}
@@ -112,7 +116,7 @@ func campaignAgainstRival(d *driver) {
 	voters := without(d.voters(), candidate, rival, old)[:d.majority()-2]
 	v.deliver(d, votesOf(candidate, voters...), with(voters, candidate)...)
 	v.win(d, candidate, just(rival))
-	tally(d, from, minorityVote)
+	d.tally(from, minorityVote)
 }
 
 // minorityVote classifies the events of a candidate that lacks one vote.
@@ -123,7 +127,7 @@ func minorityVote(t *trace, e *event) string {
 	}
 	answers := func(r *event) bool { return r.deliveredTo(id, wire.VoteReply) && r.Term == n.term }
 	voters := map[raft.NodeID]bool{}
-	for _, r := range t.events[:e.place] {
+	for _, r := range t.Events(0)[:e.place] {
 		if answers(r) && r.OK {
 			voters[r.From] = true
 		}

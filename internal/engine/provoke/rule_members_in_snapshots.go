@@ -29,31 +29,31 @@ const (
 	maxApproach = 256
 )
 
-func membersFromSnapshots(d *driver) {
+func membersFromSnapshots(d *tester) {
 	small := limitedToThree(d, changeInstalled, installedAtBoot)
-	learners := !small && !operationGap(d.Subject, d.watch.Capabilities(), opLearn).Open()
+	learners := !small && !operationGap(d.Subject, d.Watch().Capabilities(), opLearn).Open()
 	if learners {
 		d.evidence.Require(learnerInSnapshot)
 	}
 	if !small {
 		overtaken := false
-		try(d, func(d *driver) { overtaken = installChange(d, overtaken) || overtaken },
+		d.try(func(d *tester) { overtaken = installChange(d, overtaken) || overtaken },
 			"the change did not complete or arrived in an append, or the node did not lead",
 			changeInstalled, installedAtBoot, compactedAtBoot)
 	}
 	if learners && d.evidence.NoSnapshot != "" {
-		lacksSnapshot(d, learnerInSnapshot)
+		d.lacksSnapshot(learnerInSnapshot)
 	} else if learners {
-		missedBecause(d, "no learner was added, or the snapshot's receiver did not lead", learnerInSnapshot)
+		d.missedBecause("no learner was added, or the snapshot's receiver did not lead", learnerInSnapshot)
 	}
-	if d.evidence.NoSnapshot != "" || d.snapshotWrites() > maxApproach || d.load.Idle > 0 {
-		cannotUntil(d, "no snapshot follows at once on the writes that can wait at a leader", snapshotRemedy(),
+	if d.evidence.NoSnapshot != "" || d.snapshotWrites() > maxApproach || d.Load.Idle > 0 {
+		d.cannotUntil("no snapshot follows at once on the writes that can wait at a leader", snapshotRemedy(),
 			compactedDuringChange)
 	}
 	if supports(d, opRemove, compactedDuringChange) {
 		const missed = "the leader did not compact its log while its change was uncommitted"
 		costly, tries := d.snapshotWrites() > maxUncommitted, 0
-		try(d, func(d *driver) {
+		d.try(func(d *tester) {
 			tries++
 			if !costly || tries == 1 {
 				compactDuringChange(d, costly || tries == 2)
@@ -61,17 +61,17 @@ func membersFromSnapshots(d *driver) {
 		}, missed, compactedDuringChange)
 	}
 	if small { // last, because the removed node cannot return
-		try(d, compactRemoval, "no node compacted a removal and then led", compactedAtBoot)
+		d.try(compactRemoval, "no node compacted a removal and then led", compactedAtBoot)
 	}
 }
 
 // compactRemoval leaves two voters, and restarts the leader once it has compacted its log.
-func compactRemoval(d *driver) {
+func compactRemoval(d *tester) {
 	leader := resize(d, 2, compactedAtBoot)
 	if leader == raft.None {
 		return
 	}
-	compaction := watchCompaction(d, leader)
+	compaction := watchCompaction(d.driver, leader)
 	compaction.fill(leader, d.snapshotWrites())
 	d.awaitSnapshotTimer()
 	if compaction.poll() {
@@ -83,16 +83,16 @@ func compactRemoval(d *driver) {
 
 // addLearner gives the next snapshot a learner, which must stay one. remove makes room for later joins. Only the first
 // attempt gets one, because the others need the spare nodes.
-func addLearner(d *driver, leader raft.NodeID) (remove func()) {
+func addLearner(d *tester, leader raft.NodeID) (remove func()) {
 	id := d.spare()
-	added := int(id) <= d.cluster.Nodes+2 && supports(d, opLearn) && perform(d, opLearn, leader, id)
+	added := int(id) <= d.Cluster().Nodes+2 && supports(d, opLearn) && perform(d, opLearn, leader, id)
 	receivers := func() int { return d.evidence.Count(changeInstalled) + d.evidence.Count(installedAtBoot) }
 	before := receivers()
 	return func() {
 		if added && receivers() > before {
 			d.saw(learnerInSnapshot, 1)
 		}
-		if added && !d.unsettled && supports(d, opRemove) {
+		if added && !d.Unsettled() && supports(d, opRemove) {
 			perform(d, opRemove, settleMembers(d), id)
 		}
 	}
@@ -101,7 +101,7 @@ func addLearner(d *driver, leader raft.NodeID) (remove func()) {
 // installChange changes the voters and compacts the log while a follower is down. It reports whether an append that
 // was still waiting for a connection brought the change before the snapshot did. If drain is set, such calls get time
 // to expire.
-func installChange(d *driver, drain bool) (overtaken bool) {
+func installChange(d *tester, drain bool) (overtaken bool) {
 	leader := settleMembers(d)
 	if leader == raft.None {
 		return false
@@ -111,9 +111,9 @@ func installChange(d *driver, drain bool) (overtaken bool) {
 	if !changeVoters(d, leader, late) {
 		return false
 	}
-	voters := d.trace.nodes[leader].led
+	voters := d.Trace().Node(leader).led
 	defer addLearner(d, leader)()
-	change := d.trace.nodes[leader].led
+	change := d.Trace().Node(leader).led
 	d.awaitAbsence()
 	if !d.fill(leader, d.snapshotWrites()) {
 		return false
@@ -122,25 +122,25 @@ func installChange(d *driver, drain bool) (overtaken bool) {
 	if drain {
 		d.wait(d.timeouts(patience))
 	}
-	from := d.trace.mark()
+	from := d.Trace().mark()
 	if settleMembers(d) == raft.None {
 		return false
 	}
-	installed := d.trace.first(from, func(e *event) bool {
+	installed := d.Trace().first(from, func(e *event) bool {
 		return e.deliveredTo(late, wire.Snapshot) && e.Index >= change.index
 	})
 	if installed == nil {
-		lacksSnapshot(d, changeInstalled, installedAtBoot, compactedAtBoot)
+		d.lacksSnapshot(changeInstalled, installedAtBoot, compactedAtBoot)
 		return false
 	}
-	if d.trace.first(from, func(e *event) bool {
+	if d.Trace().first(from, func(e *event) bool {
 		return e.place < installed.place && e.deliveredTo(late, wire.Append) && e.Index < voters.index &&
 			voters.index <= e.End()
 	}) != nil {
 		return true
 	}
-	compaction := watchCompaction(d, late)
-	if wanted(d, changeInstalled) { // its writes may lead to the next snapshot
+	compaction := watchCompaction(d.driver, late)
+	if d.wanted(changeInstalled) { // its writes may lead to the next snapshot
 		showMembers(d, late, "received a membership change in a snapshot from "+installed.From.String(), changeInstalled)
 	}
 	kept := !compaction.poll()
@@ -149,7 +149,7 @@ func installChange(d *driver, drain bool) (overtaken bool) {
 	if kept {
 		showMembers(d, late, "restarted from a snapshot that it had received", installedAtBoot)
 	}
-	if wanted(d, compactedAtBoot) && !installedSince(d, from, installed.From) {
+	if d.wanted(compactedAtBoot) && !installedSince(d, from, installed.From) {
 		showMembers(d, installed.From, "restarted from its own snapshot of a membership change", compactedAtBoot)
 	}
 	return false
@@ -157,10 +157,10 @@ func installChange(d *driver, drain bool) (overtaken bool) {
 
 // approachCompaction counts the writes between two compactions of a leader, and then makes one less. It reports whether
 // it got that far.
-func approachCompaction(d *driver, leader raft.NodeID) bool {
+func approachCompaction(d *tester, leader raft.NodeID) bool {
 	period := 0
 	for range 2 {
-		compaction := watchCompaction(d, leader)
+		compaction := watchCompaction(d.driver, leader)
 		for period = 0; !compaction.poll(); period++ {
 			if period > d.snapshotWrites() || !d.fill(leader, 1) {
 				return false
@@ -175,7 +175,7 @@ func approachCompaction(d *driver, leader raft.NodeID) bool {
 // compactDuringChange has a leader commit enough writes for a snapshot after it has appended a removal, which reaches
 // no follower. The snapshot must have the members as of its last entry. If approach is set, the first of the writes is
 // enough, as it must be for a leader that has one append in flight.
-func compactDuringChange(d *driver, approach bool) {
+func compactDuringChange(d *tester, approach bool) {
 	old := settleMembers(d)
 	if old == raft.None || len(d.voters()) < 3 {
 		return
@@ -184,7 +184,7 @@ func compactDuringChange(d *driver, approach bool) {
 	if approach {
 		writes = fillBatch
 	}
-	if d.watch.Capabilities().Has(capability.Sessions) { // a client's first write waits for its session
+	if d.Watch().Capabilities().Has(capability.Sessions) { // a client's first write waits for its session
 		calls, _ := d.startWrites(old, writes)
 		d.finish(d.timeouts(2), calls...)
 		d.followed(old, d.voters())
@@ -193,9 +193,9 @@ func compactDuringChange(d *driver, approach bool) {
 		return
 	}
 	d.wait(d.moment()) // for the replies, without which a leader may send nothing more
-	rest, end := d.others(old), d.trace.nodes[old].led.index+int64(writes)
-	crawl(d, rest...)
-	pace(d, slowClock, old)
+	rest, end := d.others(old), d.Trace().Node(old).led.index+int64(writes)
+	d.crawl(rest...)
+	d.pace(slowClock, old)
 	replies := d.hold("replies", rest, just(old), kinds(wire.AppendReply))
 	calls, _ := d.startWrites(old, writes)
 	d.wait(d.heartbeats(1))
@@ -203,13 +203,13 @@ func compactDuringChange(d *driver, approach bool) {
 	d.hold("later entries", just(old), rest, beyond)
 	removal := d.ask(opRemove, old, rest[0])
 	awaitHandling(d, removal)
-	compaction := watchCompaction(d, old)
+	compaction := watchCompaction(d.driver, old)
 	d.release(replies)
 	d.finish(d.heartbeats(4), calls...)
 	d.wait(d.heartbeats(1))
-	appended := d.trace.first(removal.from, func(e *event) bool { return e.leads(old) && beyond(e.Message) }) != nil
+	appended := d.Trace().first(removal.from, func(e *event) bool { return e.leads(old) && beyond(e.Message) }) != nil
 	compacted := compaction.poll()
-	pace(d, evenClock, d.voters()...)
+	d.pace(evenClock, d.voters()...)
 	if !appended || !compacted {
 		discardChange(d, removal)
 		return

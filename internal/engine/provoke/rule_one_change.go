@@ -43,26 +43,26 @@ var (
 	})
 )
 
-func overlappingChanges(d *driver) {
+func overlappingChanges(d *tester) {
 	const lost = "no leader lasted until it had handled the request"
 	if supports(d, opRemove, duringOwnChange, duringInheritedChange, beforeFirstCommit) {
-		try(d, removeTwo, lost, duringOwnChange, duringInheritedChange)
-		try(d, removeAtNewLeader, lost, beforeFirstCommit)
-		if d.trace.first(0, func(e *event) bool { return slices.ContainsFunc(e.Entries, isJoint) }) != nil {
-			try(d, confineJointChange, lost, duringJointChange)
+		d.try(removeTwo, lost, duringOwnChange, duringInheritedChange)
+		d.try(removeAtNewLeader, lost, beforeFirstCommit)
+		if d.Trace().first(0, func(e *event) bool { return slices.ContainsFunc(e.Entries, isJoint) }) != nil {
+			d.try(confineJointChange, lost, duringJointChange)
 		}
 	}
 }
 
 // confine lets a leader reach only one follower. Its clock slows down, so that it outlasts a few requests.
-func confine(d *driver, leader, follower raft.NodeID) {
+func confine(d *tester, leader, follower raft.NodeID) {
 	d.split(slices.Compact([]raft.NodeID{leader, follower}))
-	crawl(d, without(d.voters(), leader, follower)...)
-	pace(d, slowClock, leader, follower)
+	d.crawl(without(d.voters(), leader, follower)...)
+	d.pace(slowClock, leader, follower)
 }
 
 // electConfined elects a node whose entries reach only one follower, and reports whether that has accepted them.
-func electConfined(d *driver, id, follower, old raft.NodeID) bool {
+func electConfined(d *tester, id, follower, old raft.NodeID) bool {
 	rest := without(d.voters(), old)
 	d.hold("appends", just(id), without(d.voters(), id, follower), fromLeader)
 	d.split(rest)
@@ -74,25 +74,25 @@ func electConfined(d *driver, id, follower, old raft.NodeID) bool {
 }
 
 // removeConfined asks a confined leader for a removal, and then for a write. A leader alone is its own follower.
-func removeConfined(d *driver, leader, follower, target raft.NodeID) groupWrite {
-	term := d.trace.nodes[leader].led.term
+func removeConfined(d *tester, leader, follower, target raft.NodeID) groupWrite {
+	term := d.Trace().Node(leader).led.term
 	awaitHandling(d, d.ask(opRemove, leader, target))
-	from, call := d.trace.mark(), d.put(leader)
+	from, call := d.Trace().mark(), d.put(leader)
 	d.finish(d.heartbeats(2), call)
 	led := d.await(from, d.heartbeats(4), func(e *event) bool { return e.leads(leader) && e.Term == term }) != nil
-	sent := d.trace.nodes[leader].led
+	sent := d.Trace().Node(leader).led
 	d.finish(d.moment(), call) // that message may have been the first with the entry
-	has := d.trace.nodes[follower].end()
+	has := d.Trace().Node(follower).end()
 	return groupWrite{
 		// A later leader could have got the write by forwarding.
-		handled: (led || call.OK) && answersShowCommits(d) && d.leader() == leader,
+		handled: (led || call.OK) && d.answersShowCommits() && d.leader() == leader,
 		stored:  later(has, sent) == has, succeeded: call.OK,
 	}
 }
 
 // removeTwo confines the leader of five voters to one follower, or isolates the leader of three. Its group is a
 // majority only after two removals, so a commit shows a second change even if no entry does.
-func removeTwo(d *driver) {
+func removeTwo(d *tester) {
 	size := 5
 	if limitedToThree(d, duringInheritedChange, beforeFirstCommit) {
 		size = 3
@@ -101,28 +101,28 @@ func removeTwo(d *driver) {
 	if leader == raft.None {
 		return
 	}
-	others, voters, from, base := d.others(leader), d.voters(), d.trace.mark(), d.trace.nodes[leader].led
+	others, voters, from, base := d.others(leader), d.voters(), d.Trace().mark(), d.Trace().Node(leader).led
 	heir, first, second := others[0], others[size-3], others[size-2]
 	if size == 3 {
 		heir = leader
 	}
 	confine(d, leader, heir)
 	d.ask(opRemove, leader, first)
-	if !d.until(d.heartbeats(4), func() bool { return d.trace.nodes[heir].end().index > base.index }) {
+	if !d.until(d.heartbeats(4), func() bool { return d.Trace().Node(heir).end().index > base.index }) {
 		return
 	}
 	marked := configurationSince(d, from, leader, base.index) != nil
 	sentTo := func(id raft.NodeID) bool {
 		entry := func(e *event) bool { return e.leads(leader) && e.To == id && e.End() > base.index }
-		return d.trace.first(from, entry) != nil
+		return d.Trace().first(from, entry) != nil
 	}
 	// A leader that has already dropped the first node uses a change as soon as it has appended it.
 	d.wait(d.moment())
 	atOnce := sentTo(second) && !sentTo(first)
 	askSecond := func(at, follower raft.NodeID, what string) {
-		from, end := d.trace.mark(), d.trace.nodes[at].led
+		from, end := d.Trace().mark(), d.Trace().Node(at).led
 		write := removeConfined(d, at, follower, second)
-		entries := entriesAfter(d.trace, from, at, end.index)
+		entries := entriesAfter(d.Trace(), from, at, end.index)
 		switch {
 		case write.outcome() == writeCommitted || marked && addsChange(entries):
 			d.fail(changesOverlap, failure.Fields{
@@ -130,9 +130,9 @@ func removeTwo(d *driver) {
 				Group: slices.Compact(slices.Sorted(slices.Values([]raft.NodeID{at, follower}))),
 			})
 		case write.handled && (marked || atOnce):
-			sawTested(d, what, atOnce && write.noticesCommit() || marked && addsChange(withChange(entries, end.index)))
+			d.sawTested(what, atOnce && write.noticesCommit() || marked && addsChange(withChange(entries, end.index)))
 		case write.handled:
-			cannot(d, "neither the entries nor the leader's quorum would show a second change", what)
+			d.cannot("neither the entries nor the leader's quorum would show a second change", what)
 		}
 	}
 	askSecond(leader, heir, duringOwnChange)
@@ -160,7 +160,7 @@ func addsChange(entries []wire.Entry) bool {
 // removeAtNewLeader confines a new leader of four voters to one follower. The two are a majority only if a removal
 // takes effect at once, when it may compete with a change of the previous leader. A joint change, or one that takes
 // effect when it is applied, is safe at this point, and commits nothing.
-func removeAtNewLeader(d *driver) {
+func removeAtNewLeader(d *tester) {
 	old := resize(d, 4, beforeFirstCommit)
 	if old == raft.None {
 		return
@@ -169,13 +169,13 @@ func removeAtNewLeader(d *driver) {
 	if !electConfined(d, others[0], others[1], old) {
 		return
 	}
-	f := leaderFields(d, others[0], others[:2])
+	f := leaderFields(d.driver, others[0], others[:2])
 	f.Peer = others[2]
 	write := removeConfined(d, f.Node, others[1], f.Peer)
 	switch {
 	case write.outcome() == writeCommitted:
 		d.fail(changeTooEarly, f)
 	case write.handled:
-		sawTested(d, beforeFirstCommit, write.noticesCommit())
+		d.sawTested(beforeFirstCommit, write.noticesCommit())
 	}
 }

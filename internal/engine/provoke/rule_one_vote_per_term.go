@@ -28,37 +28,37 @@ type contest struct {
 
 // secondVoteRequest asks nodes for a second vote after each history that can follow the first one. The plain contests
 // are repeated, so that different nodes win: a vote for one ID may look like no vote.
-func secondVoteRequest(d *driver) {
+func secondVoteRequest(d *tester) {
 	for range attempts {
 		contest{}.run(d)
 		contest{announced: true, lapse: d.sticky()}.run(d)
 	}
 	contest{announced: true, lapse: true}.run(d)
 	const noContest = "no two nodes campaigned in one term with their requests still open"
-	try(d, contest{}.run, noContest, atVoter, atCandidate, atWinner)
-	if wanted(d, atFollower, atLoser) && d.clients != nil && d.allows(subject.FaultCrash) {
+	d.try(contest{}.run, noContest, atVoter, atCandidate, atWinner)
+	if d.wanted(atFollower, atLoser) && d.Clients() != nil && d.allows(subject.FaultCrash) {
 		// A follower that accepts the winner's no-op refuses its rival for the shorter log anyway.
-		try(d, contest{announced: true, lapse: d.sticky(), ahead: true}.run, noContest, atFollower, atLoser)
+		d.try(contest{announced: true, lapse: d.sticky(), ahead: true}.run, noContest, atFollower, atLoser)
 	}
-	try(d, contest{announced: true, lapse: d.sticky()}.run, noContest, atFollower, atLoser)
+	d.try(contest{announced: true, lapse: d.sticky()}.run, noContest, atFollower, atLoser)
 }
 
-func (c contest) run(d *driver) {
-	if d.unsettled {
+func (c contest) run(d *tester) {
+	if d.Unsettled() {
 		return
 	}
 	old := d.settle()
-	from, v := d.trace.mark(), c.open(d, old)
+	from, v := d.Trace().mark(), c.open(d, old)
 	if v == nil {
 		return
 	}
-	defer tally(d, from, secondRequest)
+	defer d.tally(from, secondRequest)
 	winner, rival := v.candidates[0], v.candidates[1]
 	if rival == old {
 		winner, rival = rival, winner
 	}
 	voters := without(d.voters(), winner, rival)
-	if !c.ahead && (d.sticky() || d.world.Draw("provoked history", 2) == 1) {
+	if !c.ahead && (d.sticky() || d.World().Draw("provoked history", 2) == 1) {
 		v.depose(d, old)
 	}
 	if !c.announced {
@@ -69,14 +69,14 @@ func (c contest) run(d *driver) {
 		return
 	}
 	d.wait(d.moment())
-	appends := d.trace.sentSoFar(led.place, fromLeader)
-	if beginsWithEntry(d, led.place, v.term) && d.ownWrites == nil {
-		moot(d, winnerHasNewerLog, atWinner)
+	appends := d.Trace().sentSoFar(led.place, fromLeader)
+	if beginsWithEntry(d, led.place, v.term) && !d.UsesOwnWrites() {
+		d.moot(winnerHasNewerLog, atWinner)
 	}
 	announce := func(ids ...raft.NodeID) {
 		v.deliver(d, func(m *wire.Message) bool { return appends(m) && slices.Contains(ids, m.To) }, ids...)
 		if c.lapse {
-			runFor(d, lapseTime(d), ids...)
+			d.runFor(lapseTime(d), ids...)
 		}
 	}
 	if c.announced {
@@ -91,17 +91,17 @@ func (c contest) run(d *driver) {
 		return
 	}
 	announce(rival)
-	sent := d.trace.count(led.place, func(e *event) bool { return appends(e.Message) && e.To == rival })
-	if sent > 0 && d.trace.first(led.place, func(e *event) bool { return e.deposes(rival, v.term-1) }) == nil {
+	sent := d.Trace().count(led.place, func(e *event) bool { return appends(e.Message) && e.To == rival })
+	if sent > 0 && d.Trace().first(led.place, func(e *event) bool { return e.deposes(rival, v.term-1) }) == nil {
 		// The append is queued behind the winner's request, on one connection. Only a third candidate could ask, so
 		// the bug remains possible in a larger cluster.
-		cannot(d, "the winner's append cannot overtake its vote request", atLoser)
+		d.cannot("the winner's append cannot overtake its vote request", atLoser)
 	}
 	v.deliver(d, requestsOf(winner, rival), rival)
 }
 
 // open starts the election. To be ahead, the old leader takes a write in isolation and restarts as a follower.
-func (c contest) open(d *driver, old raft.NodeID) *election {
+func (c contest) open(d *tester, old raft.NodeID) *election {
 	if old == raft.None {
 		return nil
 	}
@@ -110,11 +110,11 @@ func (c contest) open(d *driver, old raft.NodeID) *election {
 		return openElection(d, old, followers, 2)
 	}
 	d.isolateAll()
-	crawl(d, followers...)
+	d.crawl(followers...)
 	d.startWrites(old, 1)
 	d.wait(d.moment())
-	term := d.trace.nodes[old].term
-	d.hold("the appends so far", just(old), followers, d.trace.sentSoFar(0, func(m *wire.Message) bool {
+	term := d.Trace().Node(old).term
+	d.hold("the appends so far", just(old), followers, d.Trace().sentSoFar(0, func(m *wire.Message) bool {
 		return m.Kind.FromLeader() && m.Term == term
 	}))
 	d.crash(old)

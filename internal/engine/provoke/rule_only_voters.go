@@ -66,63 +66,63 @@ var (
 // stepsDown is the guarantee that a subject waives if its removed leaders go on leading.
 const stepsDown = "promises/removed-leader"
 
-func countNonVoters(d *driver) {
+func countNonVoters(d *tester) {
 	const unchanged = "the change did not complete, or the leader did not last"
 	if supports(d, opLearn, besideLearner, readWithLearner, candidateWithLearner, learnerTimedOut, unawareVoter) {
-		try(d, writeBesideLearner, unchanged, besideLearner)
-		try(d, readBesideLearner, unchanged, readWithLearner)
-		try(d, electBesideLearner, unchanged, candidateWithLearner)
-		try(d, timeOutLearner, "the learner campaigned, but was not elected", learnerTimedOut)
-		if !operationGap(d.Subject, d.watch.Capabilities(), opTransfer).Open() {
-			try(d, transferToLearner, unchanged, learnerAsSuccessor)
+		d.try(writeBesideLearner, unchanged, besideLearner)
+		d.try(readBesideLearner, unchanged, readWithLearner)
+		d.try(electBesideLearner, unchanged, candidateWithLearner)
+		d.try(timeOutLearner, "the learner campaigned, but was not elected", learnerTimedOut)
+		if !operationGap(d.Subject, d.Watch().Capabilities(), opTransfer).Open() {
+			d.try(transferToLearner, unchanged, learnerAsSuccessor)
 		}
-		try(d, electWithUnawareVoter, "the promotion did not commit without its node", unawareVoter)
+		d.try(electWithUnawareVoter, "the promotion did not commit without its node", unawareVoter)
 	}
 	if supports(d, opJoin, afterJoin) {
-		try(d, checkGrownCluster, unchanged, afterJoin)
+		d.try(checkGrownCluster, unchanged, afterJoin)
 	}
 	if supports(d, opRemove, duringOwnRemoval, leaderRemoved, afterRemoval) {
-		if d.watch.Capabilities().Waives(stepsDown) {
-			cannot(d, "the subject waives "+stepsDown, leaderRemoved)
+		if d.Watch().Capabilities().Waives(stepsDown) {
+			d.cannot("the subject waives "+stepsDown, leaderRemoved)
 		}
 		trial := removeLeader
 		if limitedToThree(d, duringOwnRemoval) {
 			trial = removeLeaderOfThree
 		}
-		try(d, trial, unchanged, duringOwnRemoval, leaderRemoved, afterRemoval)
+		d.try(trial, unchanged, duringOwnRemoval, leaderRemoved, afterRemoval)
 	}
 }
 
-func writeBesideLearner(d *driver) {
+func writeBesideLearner(d *tester) {
 	leader := settleMembers(d)
-	if learnerOf(d, leader) != raft.None && checkFollowers(d, leader) {
+	if learnerOf(d, leader) != raft.None && checkMembers(d, leader) {
 		d.saw(besideLearner, 1)
 	}
 }
 
 // readBesideLearner reads at a deposed leader that would keep its majority if the learner's replies counted.
-func readBesideLearner(d *driver) {
+func readBesideLearner(d *tester) {
 	if !d.checksReads() {
-		cannot(d, "the client cannot read the leader's state", readWithLearner)
+		d.cannot("the client cannot read the leader's state", readWithLearner)
 		return
 	}
 	old := resize(d, len(d.voters())|1, readWithLearner)
 	learner := learnerOf(d, old)
-	if learner == raft.None || overwrite(d, d.voters()) != old {
+	if learner == raft.None || d.overwrite(d.voters()) != old {
 		return
 	}
 	others := d.others(old)
 	rest := others[d.majority()-2:]
 	d.split(with(others[:d.majority()-2], old, learner), rest)
-	if overwrite(d, rest) != raft.None && !d.over {
-		d.finish(d.heartbeats(2), readContested(d, old))
-		d.over = d.over || !d.CheckHistory()
+	if d.overwrite(rest) != raft.None && !d.Over() {
+		d.finish(d.heartbeats(2), d.readContested(old))
+		d.CheckHistory()
 		d.saw(readWithLearner, 1)
 	}
 }
 
 // electBesideLearner lets a candidate's requests reach a learner, and one voter less than it needs.
-func electBesideLearner(d *driver) {
+func electBesideLearner(d *tester) {
 	leader := settleMembers(d)
 	learner := learnerOf(d, leader)
 	if learner == raft.None {
@@ -132,50 +132,50 @@ func electBesideLearner(d *driver) {
 	if v == nil {
 		return
 	}
-	candidate, from := v.candidates[0], d.trace.mark()
+	candidate, from := v.candidates[0], d.Trace().mark()
 	asked := with(d.others(leader, candidate)[:d.majority()-2], learner)
-	runFor(d, d.timeouts(1), learner) // after that, it does not protect the leader
+	d.runFor(d.timeouts(1), learner) // after that, it does not protect the leader
 	if v.win(d, candidate, asked) != nil {
-		f := leaderFields(d, candidate, with(asked, candidate))
+		f := leaderFields(d.driver, candidate, with(asked, candidate))
 		f.Term, f.Peer = raft.Term(v.term), learner
 		d.fail(wrongElectorate, f)
 		return
 	}
 	// Each request to the learner must have been handled, if there was one.
 	request := func(e *event) bool { return e.Kind == wire.Vote && e.To == learner && e.Term == v.term }
-	handled := d.trace.first(from, func(e *event) bool { return request(e) && d.trace.handled(e) }) != nil
-	granted := d.trace.count(from, func(e *event) bool { return e.delivered && e.grants() && e.From != learner })
-	if granted >= d.majority()-2 && (handled || d.trace.first(0, request) == nil) {
-		sawTested(d, candidateWithLearner, d.trace.noticesRequest(candidate, wire.Append, v.wonBy(candidate)))
+	handled := d.Trace().first(from, func(e *event) bool { return request(e) && d.Trace().handled(e) }) != nil
+	granted := d.Trace().count(from, func(e *event) bool { return e.delivered && e.grants() && e.From != learner })
+	if granted >= d.majority()-2 && (handled || d.Trace().first(0, request) == nil) {
+		d.sawTested(candidateWithLearner, noticesRequest(d.Trace(), candidate, wire.Append, v.wonBy(candidate)))
 	}
 }
 
 // timeOutLearner isolates a learner. If it campaigns, the voters get the chance to elect it.
-func timeOutLearner(d *driver) {
+func timeOutLearner(d *tester) {
 	leader := settleMembers(d)
 	learner := learnerOf(d, leader)
 	if learner == raft.None {
 		return
 	}
 	d.split(d.voters())
-	pace(d, fastClock, learner)
+	d.pace(fastClock, learner)
 	campaigns := func(e *event) bool { return e.campaigns(learner) }
-	if d.await(d.trace.mark(), d.timeouts(2), campaigns) == nil {
-		n := d.trace.refresh(learner)
-		due := d.world.Up(learner) && n.clock-n.contact >= d.timeouts(1)
-		sawTested(d, learnerTimedOut, due && d.trace.noticesRequest(learner, wire.Vote, campaigns))
+	if d.await(d.Trace().mark(), d.timeouts(2), campaigns) == nil {
+		n := d.Trace().refresh(learner)
+		due := d.World().Up(learner) && n.clock-n.contact >= d.timeouts(1)
+		d.sawTested(learnerTimedOut, due && noticesRequest(d.Trace(), learner, wire.Vote, campaigns))
 		return
 	}
 	group := with(without(d.voters(), leader), learner)
 	d.split(group)
 	if d.elect(learner, group) {
-		d.fail(learnerLeads, leaderFields(d, learner, nil))
+		d.fail(learnerLeads, leaderFields(d.driver, learner, nil))
 	}
 }
 
 // transferToLearner asks for a transfer that the leader, the learner or the voters must refuse. A leader may also
 // promote its successor first, so nothing follows if it appends an entry.
-func transferToLearner(d *driver) {
+func transferToLearner(d *tester) {
 	if !supports(d, opTransfer, learnerAsSuccessor) {
 		return
 	}
@@ -184,23 +184,23 @@ func transferToLearner(d *driver) {
 	if learner == raft.None {
 		return
 	}
-	end, transfer := d.trace.nodes[leader].led, d.ask(opTransfer, leader, learner)
+	end, transfer := d.Trace().Node(leader).led, d.ask(opTransfer, leader, learner)
 	leads := func(e *event) bool { return e.leads(learner) }
 	switch led := d.await(transfer.from, d.timeouts(1), leads); {
 	case led == nil:
-		sawTested(d, learnerAsSuccessor, d.trace.noticesRequest(learner, wire.Append, leads))
-	case d.trace.nodes[leader].led != end:
-		cannot(d, "the leader may have promoted the learner first", learnerAsSuccessor)
+		d.sawTested(learnerAsSuccessor, noticesRequest(d.Trace(), learner, wire.Append, leads))
+	case d.Trace().Node(leader).led != end:
+		d.cannot("the leader may have promoted the learner first", learnerAsSuccessor)
 	default:
 		defer mentionHistory(d, learner, "was named as the successor in a transfer")()
-		f := leaderFields(d, learner, nil)
+		f := leaderFields(d.driver, learner, nil)
 		f.Term = raft.Term(led.Term)
 		d.fail(learnerLeads, f)
 	}
 }
 
 // electWithUnawareVoter keeps a promotion from its node, and then needs that node's vote.
-func electWithUnawareVoter(d *driver) {
+func electWithUnawareVoter(d *tester) {
 	leader := resize(d, 3, unawareVoter)
 	learner := learnerOf(d, leader)
 	if learner == raft.None {
@@ -211,29 +211,29 @@ func electWithUnawareVoter(d *driver) {
 			return m.Kind == wire.Snapshot || m.End() > after
 		})
 	}
-	held, promotion := withhold(d.trace.nodes[leader].led.index), d.ask(opPromote, leader, learner)
+	held, promotion := withhold(d.Trace().Node(leader).led.index), d.ask(opPromote, leader, learner)
 	if !d.until(d.heartbeats(1), promotion.confirmed) { // a first entry may only record the intention
-		withhold(d.trace.nodes[leader].led.index)
+		withhold(d.Trace().Node(leader).led.index)
 		d.release(held)
 	}
 	if !d.until(d.timeouts(2), promotion.confirmed) {
 		return
 	}
-	unaware := d.trace.nodes[learner].acked.index < d.trace.nodes[leader].led.index
+	unaware := d.Trace().Node(learner).acked.index < d.Trace().Node(leader).led.index
 	if !unaware || d.commit(just(leader), 1) != leader || !d.followed(leader, without(d.voters(), learner)) {
 		return
 	}
-	from, group := d.trace.mark(), without(d.voters(), leader)
+	from, group := d.Trace().mark(), without(d.voters(), leader)
 	d.split(group)
 	if d.leaderAmong(group, d.timeouts(silenceTimeouts)) != raft.None {
 		// A refusal matters only if the winner had this vote. The election would then have been repeated.
-		events := d.trace.events[from:]
+		events := d.Trace().Events(from)
 		wrong := slices.Repeat(withRefusals(events, learner), repetitions)
-		sawTested(d, unawareVoter, requestsInVain(events, learner) == 0 && requestsInVain(wrong, learner) >= repetitions)
+		d.sawTested(unawareVoter, requestsInVain(events, learner) == 0 && requestsInVain(wrong, learner) >= repetitions)
 		return
 	}
-	if asked := requestsInVain(d.trace.events[from:], learner); asked >= repetitions {
-		failAfterWait(d, voteWithheld, failure.Fields{
+	if asked := requestsInVain(d.Trace().Events(from), learner); asked >= repetitions {
+		d.failAfterWait(voteWithheld, failure.Fields{
 			Node: learner, Group: group, Voters: d.voters(), Count: uint64(asked), Duration: d.timeouts(silenceTimeouts),
 		})
 	}
@@ -253,32 +253,32 @@ func requestsInVain(events []*event, id raft.NodeID) (asked int) {
 }
 
 // checkGrownCluster checks the leader of a cluster whose majority a join has raised.
-func checkGrownCluster(d *driver) {
-	leader := resize(d, d.cluster.Nodes/2*2+2, afterJoin)
-	if leader != raft.None && checkFollowers(d, leader) {
+func checkGrownCluster(d *tester) {
+	leader := resize(d, d.Cluster().Nodes/2*2+2, afterJoin)
+	if leader != raft.None && checkMembers(d, leader) {
 		d.saw(afterJoin, 1)
 	}
 }
 
 // removeLeader has the leader of four voters remove itself while it reaches one follower. The two are a majority of
 // neither configuration, unless the leader counts itself toward the new one.
-func removeLeader(d *driver) {
+func removeLeader(d *tester) {
 	old := resize(d, 4, duringOwnRemoval, leaderRemoved, afterRemoval)
 	if old == raft.None {
 		return
 	}
-	follower, from, base := d.others(old)[0], d.trace.mark(), d.trace.nodes[old].led
-	f := leaderFields(d, old, []raft.NodeID{old, follower})
+	follower, from, base := d.others(old)[0], d.Trace().mark(), d.Trace().Node(old).led
+	f := leaderFields(d.driver, old, []raft.NodeID{old, follower})
 	confine(d, old, follower)
 	removal := d.ask(opRemove, old, old)
-	stored := d.until(d.heartbeats(4), func() bool { return d.trace.nodes[follower].acked.index > base.index })
+	stored := d.until(d.heartbeats(4), func() bool { return d.Trace().Node(follower).acked.index > base.index })
 	awaitHandling(d, removal)
 	switch {
-	case removal.confirmed() && d.trace.first(from, func(e *event) bool { return e.Term > base.term }) == nil:
+	case removal.confirmed() && d.Trace().first(from, func(e *event) bool { return e.Term > base.term }) == nil:
 		d.fail(removalWithoutQuorum, f)
 	case !stored:
-		cannot(d, "the leader did not append its own removal", duringOwnRemoval)
-	case d.await(d.trace.mark(), d.heartbeats(4), func(e *event) bool { return e.leads(old) }) != nil:
+		d.cannot("the leader did not append its own removal", duringOwnRemoval)
+	case d.await(d.Trace().mark(), d.heartbeats(4), func(e *event) bool { return e.leads(old) }) != nil:
 		d.saw(duringOwnRemoval, 1) // after a commit, it would have stepped down
 	}
 	d.endFaults()
@@ -286,7 +286,7 @@ func removeLeader(d *driver) {
 }
 
 // removeLeaderOfThree injects no fault, because the leader and one follower would be a majority of the old voters.
-func removeLeaderOfThree(d *driver) {
+func removeLeaderOfThree(d *tester) {
 	old := settleMembers(d)
 	if old != raft.None && len(d.voters()) == 3 {
 		awaitReplacement(d, old, d.ask(opRemove, old, old))
@@ -294,26 +294,26 @@ func removeLeaderOfThree(d *driver) {
 }
 
 // awaitReplacement requires a leader to step down after its removal, and checks the next one.
-func awaitReplacement(d *driver, old raft.NodeID, removal *request) {
-	stays := func(e *event) bool { return e.leads(old) && !d.watch.Capabilities().Waives(stepsDown) }
+func awaitReplacement(d *tester, old raft.NodeID, removal *request) {
+	stays := func(e *event) bool { return e.leads(old) && !d.Watch().Capabilities().Waives(stepsDown) }
 	d.until(d.timeouts(1), removal.confirmed)
-	if !d.resolveMembers() || d.watch.Members.Voter(old) {
+	if !d.resolveMembers() || d.Watch().Members.Voter(old) {
 		return
 	}
 	leader := d.leaderAmong(d.voters(), d.timeouts(silenceTimeouts))
 	if leader == raft.None {
-		if d.await(d.trace.mark(), d.timeouts(1), stays) != nil {
-			f := leaderFields(d, old, nil)
+		if d.await(d.Trace().mark(), d.timeouts(1), stays) != nil {
+			f := leaderFields(d.driver, old, nil)
 			f.Duration = d.timeouts(silenceTimeouts)
-			failAfterWait(d, removedLeaderLeads, f)
+			d.failAfterWait(removedLeaderLeads, f)
 		}
-		stop(d, old) // as its operator would
+		d.stop(old) // as its operator would
 		return
 	}
-	if wanted(d, leaderRemoved) {
-		sawTested(d, leaderRemoved, d.trace.noticesRequest(old, wire.Append, stays))
+	if d.wanted(leaderRemoved) {
+		d.sawTested(leaderRemoved, noticesRequest(d.Trace(), old, wire.Append, stays))
 	}
-	if makeLeader(d, leader) && checkFollowers(d, leader) {
+	if d.makeLeader(leader) && checkMembers(d, leader) {
 		d.saw(afterRemoval, 1)
 	}
 }

@@ -28,15 +28,15 @@ const (
 
 // figure8 has a leader return in a later term, and copy entries of its earlier term to a bare majority. A leader that
 // begins with a no-op has them acknowledged alone only if they do not fit in one append.
-func figure8(d *driver) {
+func figure8(d *tester) {
 	copyInherited(d, 1)
-	if d.clients != nil && wanted(d, inheritedOnMajority) && d.trace.first(0, mixesTerms) != nil {
+	if d.Clients() != nil && d.wanted(inheritedOnMajority) && d.Trace().first(0, mixesTerms) != nil {
 		elected := copyInherited(d, backlog)
 		if elected {
-			cannot(d, "a new leader sends the earlier entries together with one of its own term", inheritedOnMajority)
+			d.cannot("a new leader sends the earlier entries together with one of its own term", inheritedOnMajority)
 		}
 	}
-	try(d, func(d *driver) { copyInherited(d, 1) }, "no entry of an earlier term reached a majority", inheritedOnMajority)
+	d.try(func(d *tester) { copyInherited(d, 1) }, "no entry of an earlier term reached a majority", inheritedOnMajority)
 }
 
 // mixesTerms reports whether an append has entries of its own term and of an earlier one.
@@ -46,7 +46,7 @@ func mixesTerms(e *event) bool {
 }
 
 // copyInherited reports whether the leader was elected again with its uncommitted writes.
-func copyInherited(d *driver, writes int) bool {
+func copyInherited(d *tester, writes int) bool {
 	leader := d.settle()
 	if leader == raft.None {
 		return false
@@ -59,12 +59,12 @@ func copyInherited(d *driver, writes int) bool {
 	// so the leader restarts, and the old appends stay in their dead connections.
 	left := func() bool {
 		return !slices.ContainsFunc(without(group, leader), func(id raft.NodeID) bool {
-			return d.trace.nodes[id].term <= base.term
+			return d.Trace().Node(id).term <= base.term
 		})
 	}
 	if d.preVotes() || !d.until(d.timeouts(3), left) {
 		if !d.allows(subject.FaultCrash) {
-			cannot(d, "the followers stay in their term, and crashes are excluded", inheritedOnMajority)
+			d.cannot("the followers stay in their term, and crashes are excluded", inheritedOnMajority)
 			return false
 		}
 		d.hold("the appends so far", just(leader), d.voters(), func(m *wire.Message) bool {
@@ -74,14 +74,14 @@ func copyInherited(d *driver, writes int) bool {
 		d.restart(leader)
 		d.wait(d.bootTime())
 	}
-	from := d.trace.mark()
+	from := d.Trace().mark()
 	d.split(group)
 	if !d.elect(leader, group) {
 		return false
 	}
 	d.followed(leader, group)
 	d.wait(d.heartbeats(2))
-	tally(d, from, inheritedCopy)
+	d.tally(from, inheritedCopy)
 	return true
 }
 

@@ -21,18 +21,18 @@ const (
 	secondOutage = "outage(s) after writes to a recovered log"
 )
 
-func outageAfterWrite(d *driver) {
+func outageAfterWrite(d *tester) {
 	for _, what := range []string{firstOutage, secondOutage} {
 		cutPower(d, what)
 	}
-	cannot(d, "neither the logs nor the writes are visible after the outage", firstOutage, secondOutage)
+	d.cannot("neither the logs nor the writes are visible after the outage", firstOutage, secondOutage)
 }
 
 // cutPower cuts the power of all nodes as a write is acknowledged, and counts a situation if a loss would have shown.
-func cutPower(d *driver, what string) {
+func cutPower(d *tester, what string) {
 	leader := d.settle()
 	if leader == raft.None || d.commit(d.running(), 2) == raft.None {
-		d.unsettled = true
+		d.SetUnsettled(true)
 		d.missed("no write was acknowledged")
 		return
 	}
@@ -40,18 +40,18 @@ func cutPower(d *driver, what string) {
 	var shown *event
 	checked := false
 	if running := d.running(); d.readsMessages() {
-		from := d.trace.mark()
+		from := d.Trace().mark()
 		checked = d.crashAndListen(running...) == len(running) && d.showsLogs() &&
 			!slices.ContainsFunc(running, func(id raft.NodeID) bool { return hidesLoss(d, from, id) })
 		if checked {
-			shown = d.trace.logShown(from, without(running, leader)[0])
+			shown = d.Trace().logShown(from, without(running, leader)[0])
 		}
 	} else {
 		d.crash(running...)
 		d.restart(d.voters()...)
 	}
 	d.recover() // it reads the keys before any write can replace a lost one
-	if checked || d.watch.Leader() != raft.None && d.checksWrites() {
+	if checked || d.Watch().Leader() != raft.None && d.checksWrites() {
 		d.sawAt(shown, what, 1)
 	}
 }

@@ -30,52 +30,52 @@ const (
 
 // mismatchedAppends has new leaders append to a follower whose log is too short, and to one whose log conflicts. A new
 // leader assumes that every follower has its whole log.
-func mismatchedAppends(d *driver) {
+func mismatchedAppends(d *tester) {
 	const unanswered = "the follower did not answer that append"
-	if d.clients == nil || d.group != nil || !d.checksReads() {
-		cannot(d, "the client cannot read the leader's state", repairedState)
+	if d.Clients() == nil || d.Group() != nil || !d.checksReads() {
+		d.cannot("the client cannot read the leader's state", repairedState)
 	}
-	try(d, appendBeyondLog, unanswered, beyondLog)
-	try(d, appendAfterConflict, unanswered, afterConflict)
-	try(d, replaceSuffix, "no isolated leader's log outgrew that of its successor", suffixReplaced)
-	try(d, appendAfterConflict, "the repaired node was not elected", repairedState)
+	d.try(appendBeyondLog, unanswered, beyondLog)
+	d.try(appendAfterConflict, unanswered, afterConflict)
+	d.try(replaceSuffix, "no isolated leader's log outgrew that of its successor", suffixReplaced)
+	d.try(appendAfterConflict, "the repaired node was not elected", repairedState)
 }
 
-func appendBeyondLog(d *driver) {
+func appendBeyondLog(d *tester) {
 	leader, short := leaveBehind(d)
 	if leader == raft.None || d.commit(without(d.voters(), short), 1) != leader {
 		return
 	}
-	if from := d.trace.mark(); appendTo(d, short, leader) {
-		tally(d, from, mismatch(short, position{}))
+	if from := d.Trace().mark(); appendTo(d, short, leader) {
+		d.tally(from, mismatch(short, position{}))
 	}
 }
 
-func appendAfterConflict(d *driver) {
-	defer beginTrial(d, suffixReplaced, repairedState)() // the repair that follows replaces a suffix too
+func appendAfterConflict(d *tester) {
+	defer d.beginTrial(suffixReplaced, repairedState)() // the repair that follows replaces a suffix too
 	v := diverge(d, d.settle(), 1, lengthen, dismissClients)
 	if v == nil {
 		return
 	}
-	from := d.trace.mark()
-	if appendTo(d, v.old, v.leader) && tally(d, from, mismatch(v.old, v.base)) > 0 {
+	from := d.Trace().mark()
+	if appendTo(d, v.old, v.leader) && d.tally(from, mismatch(v.old, v.base)) > 0 {
 		readAsLeader(d, v.old)
 	}
 }
 
 // dismissClients ends the wait of the old leader's clients. A node that keeps its conflicting entries would otherwise
 // answer them, and fail for that symptom first.
-func dismissClients(d *driver, v *divergence) {
-	if d.clients != nil && pending(v.calls) > 0 {
-		d.until(d.heartbeats(1), func() bool { return d.trace.nodes[v.old].led.index > v.base.index })
-		expire(d, v.old)
+func dismissClients(d *tester, v *divergence) {
+	if d.Clients() != nil && pending(v.calls) > 0 {
+		d.until(d.heartbeats(1), func() bool { return d.Trace().Node(v.old).led.index > v.base.index })
+		d.expire(v.old)
 		d.finish(d.moment(), v.calls...)
 	}
 }
 
 // appendTo replaces the leader by one that writes to a lagging node, and reports whether it did. That node then shows
 // its log.
-func appendTo(d *driver, lagging, leader raft.NodeID) bool {
+func appendTo(d *tester, lagging, leader raft.NodeID) bool {
 	group := without(d.voters(), leader)
 	d.split(group)
 	d.elect(without(group, lagging)[0], group)
@@ -107,8 +107,8 @@ func mismatch(id raft.NodeID, base position) classifier {
 
 // repair lets the old leader of a divergence follow its successor, up to the instant of its first acknowledgement of
 // the new entries. It reports whether that came.
-func repair(d *driver, v *divergence) bool {
-	from := d.trace.mark()
+func repair(d *tester, v *divergence) bool {
+	from := d.Trace().mark()
 	d.endFaults()
 	return d.await(from, d.timeouts(patience), func(e *event) bool {
 		return !e.delivered && e.From == v.old && e.acknowledges() > v.base.index
@@ -116,27 +116,27 @@ func repair(d *driver, v *divergence) bool {
 }
 
 // replaceSuffix replaces a node's last entries by fewer ones. It must also drop those that nothing overwrites.
-func replaceSuffix(d *driver) {
+func replaceSuffix(d *tester) {
 	v := diverge(d, d.settle(), 1, lengthen, dismissClients)
 	if v == nil {
 		return
 	}
-	stale := d.trace.nodes[v.old].led
+	stale := d.Trace().Node(v.old).led
 	if !repair(d, v) {
 		return
 	}
 	d.split(v.rest)
-	from := d.trace.mark()
-	if d.listen(just(v.old)) > 0 && stale.index > d.trace.nodes[v.old].acked.index {
-		d.sawAt(d.trace.logShown(from, v.old), suffixReplaced, 1)
+	from := d.Trace().mark()
+	if d.listen(just(v.old)) > 0 && stale.index > d.Trace().Node(v.old).acked.index {
+		d.sawAt(d.Trace().logShown(from, v.old), suffixReplaced, 1)
 	}
 	readAsLeader(d, v.old)
 }
 
 // readAsLeader elects a node, and reads every key there. A follower that has applied entries which were then replaced
 // shows that only in its answers.
-func readAsLeader(d *driver, id raft.NodeID) {
-	if d.clients == nil || d.group != nil || !d.checksReads() {
+func readAsLeader(d *tester, id raft.NodeID) {
+	if d.Clients() == nil || d.Group() != nil || !d.checksReads() {
 		return
 	}
 	leader := d.settle()
@@ -148,8 +148,8 @@ func readAsLeader(d *driver, id raft.NodeID) {
 		d.split(group)
 		d.elect(id, group)
 	}
-	if d.settle() == id && readKeys(d) && d.leader() == id {
-		d.over = d.over || !d.CheckHistory()
+	if d.settle() == id && d.readKeys() && d.leader() == id {
+		d.CheckHistory()
 		d.saw(repairedState, 1)
 	}
 }

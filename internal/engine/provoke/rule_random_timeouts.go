@@ -47,21 +47,21 @@ var (
 	})
 )
 
-func randomTimeouts(d *driver) {
-	if d.group != nil {
+func randomTimeouts(d *tester) {
+	if d.Group() != nil {
 		return
 	}
-	if t := d.cluster.ElectionTimeout; t.Max-t.Min <= 2*timerTolerance(d) && d.Subject.Has(subject.SetTimeouts) {
-		cannot(d, "the scenario sets an almost fixed timeout", followerTimeouts, candidateTimeouts)
+	if t := d.Cluster().ElectionTimeout; t.Max-t.Min <= 2*timerTolerance(d) && d.Subject.Has(subject.SetTimeouts) {
+		d.cannot("the scenario sets an almost fixed timeout", followerTimeouts, candidateTimeouts)
 		return
 	}
 	compareFollowers(d)
-	try(d, compareElections, "no isolated candidate campaigned often enough", candidateTimeouts)
+	d.try(compareElections, "no isolated candidate campaigned often enough", candidateTimeouts)
 }
 
 // timerTolerance bounds the difference that syncs and handshakes make between two equal timeouts.
-func timerTolerance(d *driver) time.Duration {
-	return min(d.moment()/2, d.cluster.ElectionTimeout.Min/20)
+func timerTolerance(d *tester) time.Duration {
+	return min(d.moment()/2, d.Cluster().ElectionTimeout.Min/20)
 }
 
 func spread(durations []time.Duration) time.Duration {
@@ -69,25 +69,26 @@ func spread(durations []time.Duration) time.Duration {
 }
 
 // compareFollowers isolates all nodes, until the followers' timeouts differ.
-func compareFollowers(d *driver) {
+func compareFollowers(d *tester) {
 	var silences []time.Duration
 	for range timeoutSamples {
 		leader := d.settle()
-		if d.unsettled && !d.over { // equal timeouts make elections slow, so they get the progress check's time
-			d.over, d.unsettled = !d.CheckProgress(), false
+		if d.Unsettled() && !d.Over() { // equal timeouts make elections slow, so they get the progress check's time
+			d.CheckProgress()
+			d.SetUnsettled(false)
 			leader = d.settle()
 		}
 		if leader == raft.None {
 			return
 		}
-		from, followers := d.trace.mark(), d.others(leader)
+		from, followers := d.Trace().mark(), d.others(leader)
 		if timeOut(d, followers, len(followers)) == nil {
 			d.missed("an isolated follower did not campaign")
 			return
 		}
 		silences = nil
 		for _, id := range followers {
-			e := d.trace.first(from, func(e *event) bool { return e.campaigns(id) })
+			e := d.Trace().first(from, func(e *event) bool { return e.campaigns(id) })
 			silences = append(silences, e.node.clock-e.node.contact)
 		}
 		if spread(silences) > timerTolerance(d) {
@@ -102,7 +103,7 @@ func compareFollowers(d *driver) {
 
 // compareElections isolates a follower until the intervals between its elections differ. Timeouts that are drawn once
 // still differ between nodes, and usually elect a leader, so they are a warning.
-func compareElections(d *driver) {
+func compareElections(d *tester) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
@@ -112,34 +113,34 @@ func compareElections(d *driver) {
 		return
 	}
 	id := v.candidates[0]
-	only(d, v.background, preVotesOf(id))
-	from := d.trace.mark()
-	pace(d, evenClock, id)
+	d.only(v.background, preVotesOf(id))
+	from := d.Trace().mark()
+	d.pace(evenClock, id)
 	var gaps []time.Duration
-	hasty := func() bool { return slices.Max(gaps) < d.cluster.Heartbeat/2 }
+	hasty := func() bool { return slices.Max(gaps) < d.Cluster().Heartbeat/2 }
 	unread := from
 	decided := d.until(d.timeouts(2*timeoutSamples), func() bool {
-		if d.trace.first(unread, func(e *event) bool { return e.campaigns(id) }) != nil {
-			gaps = d.trace.electionGaps(from, id, leader, v.term)
+		if d.Trace().first(unread, func(e *event) bool { return e.campaigns(id) }) != nil {
+			gaps = electionGaps(d.Trace(), from, id, leader, v.term)
 		}
-		unread = d.trace.mark()
+		unread = d.Trace().mark()
 		return len(gaps) >= timeoutSamples || len(gaps) >= 2 && spread(gaps) > timerTolerance(d) && !hasty()
 	})
-	if d.trace.hidesElections(from, id, leader) || len(gaps) > 1 && spread(gaps) <= timerTolerance(d) &&
+	if hidesElections(d.Trace(), from, id, leader) || len(gaps) > 1 && spread(gaps) <= timerTolerance(d) &&
 		gaps[0] > d.timeouts(5)/4 {
-		cannot(d, "the candidate's requests wait for earlier calls, so they do not show its timeouts", candidateTimeouts)
+		d.cannot("the candidate's requests wait for earlier calls, so they do not show its timeouts", candidateTimeouts)
 		return
 	}
 	if !decided {
 		return
 	}
 	switch {
-	case d.preVotes() && d.trace.nodes[id].term == v.term && spread(gaps) <= timerTolerance(d):
+	case d.preVotes() && d.Trace().Node(id).term == v.term && spread(gaps) <= timerTolerance(d):
 		// Its pre-votes were queued behind its vote requests, and a round of them alone need not draw a new timeout.
-		cannot(d, "the candidate got no pre-votes for a second election", candidateTimeouts)
+		d.cannot("the candidate got no pre-votes for a second election", candidateTimeouts)
 		return
 	case hasty() && d.preVotes():
-		cannot(d, "the candidate repeats its pre-votes at once, so they do not show its timeouts", candidateTimeouts)
+		d.cannot("the candidate repeats its pre-votes at once, so they do not show its timeouts", candidateTimeouts)
 		return
 	case hasty():
 		d.fail(noTimeout, failure.Fields{Node: id, Count: timeoutSamples, Duration: slices.Max(gaps)})
@@ -151,7 +152,7 @@ func compareElections(d *driver) {
 }
 
 // hidesElections reports whether a candidate's requests to a peer have skipped a term since a mark.
-func (t *trace) hidesElections(from mark, id, peer raft.NodeID) bool {
+func hidesElections(t *trace, from mark, id, peer raft.NodeID) bool {
 	requests := t.since(from, func(e *event) bool { return e.sentBy(id, wire.Vote) && e.To == peer })
 	for i := 1; i < len(requests); i++ {
 		if requests[i].Term > requests[i-1].Term+1 {
@@ -162,7 +163,7 @@ func (t *trace) hidesElections(from mark, id, peer raft.NodeID) bool {
 }
 
 // electionGaps returns the intervals between a node's elections after a term, by its requests to one peer.
-func (t *trace) electionGaps(from mark, id, peer raft.NodeID, term int64) (gaps []time.Duration) {
+func electionGaps(t *trace, from mark, id, peer raft.NodeID, term int64) (gaps []time.Duration) {
 	var last *event
 	for _, e := range t.since(from, func(e *event) bool { return e.campaigns(id) && e.To == peer }) {
 		if e.Kind == wire.Vote && (e.Term == term || last != nil && (e.Term == last.Term || last.Kind == wire.PreVote)) {
@@ -177,15 +178,15 @@ func (t *trace) electionGaps(from mark, id, peer raft.NodeID, term int64) (gaps 
 }
 
 // measureFailover stops the leader, and returns a clause that says how long the others took to commit, or "".
-func measureFailover(d *driver) string {
+func measureFailover(d *tester) string {
 	leader := d.settle()
 	if leader == raft.None {
 		return ""
 	}
-	began := d.world.Now()
-	defer stop(d, leader)()
+	began := d.World().Now()
+	defer d.stop(leader)()
 	if !serves(d, without(d.voters(), leader)) {
 		return ""
 	}
-	return fmt.Sprintf("; failover took %v", (d.world.Now() - began).Round(time.Millisecond))
+	return fmt.Sprintf("; failover took %v", (d.World().Now() - began).Round(time.Millisecond))
 }

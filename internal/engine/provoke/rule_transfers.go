@@ -54,24 +54,24 @@ var (
 	})
 )
 
-func disturbTransfers(d *driver) {
+func disturbTransfers(d *tester) {
 	const failed = "the transfer did not start an election"
-	try(d, transferAndReturn, failed, toLaggard, ledAgain)
+	d.try(transferAndReturn, failed, toLaggard, ledAgain)
 	if d.evidence.Total() > 0 { // otherwise the requests may have had no effect at all
-		try(d, transferToAbsent, failed, abortedInCatchUp)
+		d.try(transferToAbsent, failed, abortedInCatchUp)
 	}
-	try(d, delaySuccessor, failed, abortedAfterHandover, outdatedSuccessor)
-	if d.trace.first(0, func(e *event) bool { return e.Kind == wire.TimeoutNow && e.Has.All(wire.HasTerm) }) == nil {
-		cannot(d, "no TimeoutNow with a term was decoded", lateTimeoutNow)
+	d.try(delaySuccessor, failed, abortedAfterHandover, outdatedSuccessor)
+	if d.Trace().first(0, func(e *event) bool { return e.Kind == wire.TimeoutNow && e.Has.All(wire.HasTerm) }) == nil {
+		d.cannot("no TimeoutNow with a term was decoded", lateTimeoutNow)
 	}
-	try(d, delayTimeoutNow, "the successor did not enter a later term before the request arrived", lateTimeoutNow)
+	d.try(delayTimeoutNow, "the successor did not enter a later term before the request arrived", lateTimeoutNow)
 	transferToEach(d)
 }
 
 // lagBehind commits a write without a follower, which gets all other messages. It returns the hold, or nil.
-func lagBehind(d *driver, leader, id raft.NodeID) *hold {
-	base := d.trace.nodes[leader].led
-	crawl(d, id)
+func lagBehind(d *tester, leader, id raft.NodeID) *hold {
+	base := d.Trace().Node(leader).led
+	d.crawl(id)
 	entries := d.hold("new entries", just(leader), just(id), func(m *wire.Message) bool {
 		return m.Kind == wire.Snapshot || m.Kind == wire.Append && m.End() > base.index
 	})
@@ -82,12 +82,12 @@ func lagBehind(d *driver, leader, id raft.NodeID) *hold {
 }
 
 // prompted reports whether an event is a node's campaign, and too early for its election timer.
-func prompted(d *driver, e *event, id raft.NodeID) bool {
-	return e.campaigns(id) && e.node.contacted && e.node.clock-e.node.contact < d.cluster.ElectionTimeout.Min/2
+func prompted(d *tester, e *event, id raft.NodeID) bool {
+	return e.campaigns(id) && e.node.contacted && e.node.clock-e.node.contact < d.Cluster().ElectionTimeout.Min/2
 }
 
 // transferAndReturn transfers the leadership to a follower that lags for a moment, and then back.
-func transferAndReturn(d *driver) {
+func transferAndReturn(d *tester) {
 	old := d.settle()
 	if old == raft.None {
 		return
@@ -97,8 +97,8 @@ func transferAndReturn(d *driver) {
 	if entries == nil {
 		return
 	}
-	end, transfer := d.trace.nodes[old].led, d.ask(opTransfer, old, heir)
-	early := d.await(transfer.from, d.cluster.ElectionTimeout.Min/3, func(e *event) bool {
+	end, transfer := d.Trace().Node(old).led, d.ask(opTransfer, old, heir)
+	early := d.await(transfer.from, d.Cluster().ElectionTimeout.Min/3, func(e *event) bool {
 		return e.sentBy(old, wire.TimeoutNow) && e.To == heir || prompted(d, e, heir)
 	})
 	if early != nil {
@@ -111,8 +111,8 @@ func transferAndReturn(d *driver) {
 		return
 	}
 	// The handover has now been seen. One that does not decode must be able to overtake the entries.
-	sawTested(d, toLaggard, d.trace.first(transfer.from, func(e *event) bool {
-		return e.sentBy(old, wire.TimeoutNow) || prompted(d, e, heir) && d.trace.paired
+	d.sawTested(toLaggard, d.Trace().first(transfer.from, func(e *event) bool {
+		return e.sentBy(old, wire.TimeoutNow) || prompted(d, e, heir) && d.Trace().paired
 	}) != nil)
 	if d.settle() == heir && perform(d, opTransfer, heir, old) && resumesWrites(d, old, heir, end.term, d.voters()) {
 		d.saw(ledAgain, 1)
@@ -120,11 +120,11 @@ func transferAndReturn(d *driver) {
 }
 
 // resumesWrites requires a connected majority to serve a write, after its leader was asked for a transfer in a term.
-func resumesWrites(d *driver, leader, heir raft.NodeID, asked int64, group []raft.NodeID) bool {
-	return requireWrite(d, group, transferBlocks, failure.Fields{Node: leader, Peer: heir, OtherTerm: raft.Term(asked)})
+func resumesWrites(d *tester, leader, heir raft.NodeID, asked int64, group []raft.NodeID) bool {
+	return d.requireWrite(group, transferBlocks, failure.Fields{Node: leader, Peer: heir, OtherTerm: raft.Term(asked)})
 }
 
-func transferToAbsent(d *driver) {
+func transferToAbsent(d *tester) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
@@ -133,7 +133,7 @@ func transferToAbsent(d *driver) {
 	if lagBehind(d, leader, heir) == nil {
 		return
 	}
-	rest, term := without(d.voters(), heir), d.trace.nodes[leader].term
+	rest, term := without(d.voters(), heir), d.Trace().Node(leader).term
 	d.split(rest)
 	awaitHandling(d, d.ask(opTransfer, leader, heir))
 	if resumesWrites(d, leader, heir, term, rest) {
@@ -144,7 +144,7 @@ func transferToAbsent(d *driver) {
 // stallSuccessor transfers the leadership, and isolates the successor with its vote requests. Its clock crawls, so that
 // the election stays open. If mute is set, the leader does not get the reply to its TimeoutNow either, which is not
 // decoded but may carry the new term. It reports whether the successor has campaigned.
-func stallSuccessor(d *driver, leader, heir raft.NodeID, mute bool) bool {
+func stallSuccessor(d *tester, leader, heir raft.NodeID, mute bool) bool {
 	rest := without(d.voters(), heir)
 	defer d.release(d.hold("vote requests", just(heir), rest, kinds(wire.Vote)))
 	transfer := d.ask(opTransfer, leader, heir)
@@ -157,31 +157,31 @@ func stallSuccessor(d *driver, leader, heir raft.NodeID, mute bool) bool {
 		return false
 	}
 	d.split(rest)
-	crawl(d, heir)
+	d.crawl(heir)
 	return true
 }
 
 // delaySuccessor holds a successor's vote requests until the leader has given up and committed another entry.
-func delaySuccessor(d *driver) {
+func delaySuccessor(d *tester) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
 	}
-	heir, term := d.others(leader)[0], d.trace.nodes[leader].term
+	heir, term := d.others(leader)[0], d.Trace().Node(leader).term
 	rest := without(d.voters(), heir)
 	if !stallSuccessor(d, leader, heir, false) || !resumesWrites(d, leader, heir, term, rest) {
 		return
 	}
 	d.saw(abortedAfterHandover, 1)
-	if d.trace.nodes[leader].term > term {
-		cannot(d, "the leader's term ended with its transfer", outdatedSuccessor)
+	if d.Trace().Node(leader).term > term {
+		d.cannot("the leader's term ended with its transfer", outdatedSuccessor)
 		return
 	}
-	from := d.trace.mark()
+	from := d.Trace().mark()
 	d.split(without(d.voters(), leader))
 	d.wait(d.heartbeats(1))
-	tally(d, from, func(t *trace, e *event) string {
-		if e.Kind == wire.Vote && e.From == heir && e.Term == term+1 && t.handled(e) && !t.upToDate(e) {
+	d.tally(from, func(t *trace, e *event) string {
+		if e.Kind == wire.Vote && e.From == heir && e.Term == term+1 && t.handled(e) && !upToDate(t, e) {
 			return outdatedSuccessor
 		}
 		return ""
@@ -189,7 +189,7 @@ func delaySuccessor(d *driver) {
 }
 
 // delayTimeoutNow delivers a TimeoutNow to a node that follows a later leader.
-func delayTimeoutNow(d *driver) {
+func delayTimeoutNow(d *tester) {
 	old := d.settle()
 	if old == raft.None {
 		return
@@ -204,9 +204,9 @@ func delayTimeoutNow(d *driver) {
 	if sent == nil || !d.elect(next, rest) || !d.followed(next, rest) {
 		return
 	}
-	from := d.trace.mark()
+	from := d.Trace().mark()
 	d.release(held)
-	only(d, within(rest...), func(m *wire.Message) bool { return m.From == old && m.Term <= sent.Term })
+	d.only(within(rest...), func(m *wire.Message) bool { return m.From == old && m.Term <= sent.Term })
 	late := d.await(from, d.heartbeats(1), func(e *event) bool { return e.deliveredTo(heir, wire.TimeoutNow) })
 	if late == nil || late.Term >= late.node.term {
 		return
@@ -217,5 +217,5 @@ func delayTimeoutNow(d *driver) {
 		})
 		return
 	}
-	sawTested(d, lateTimeoutNow, d.trace.first(0, func(e *event) bool { return prompted(d, e, e.From) }) != nil)
+	d.sawTested(lateTimeoutNow, d.Trace().first(0, func(e *event) bool { return prompted(d, e, e.From) }) != nil)
 }

@@ -29,54 +29,54 @@ const (
 )
 
 // outdatedCandidates lets nodes campaign that must not win.
-func outdatedCandidates(d *driver) {
+func outdatedCandidates(d *tester) {
 	const unanswered = "no node that was free to vote answered that request"
 	askOutgrown(d)
-	try(d, askWithShorterLog, unanswered, shorterLog)
-	if mayRestart(d, shorterAfterRestart) {
-		try(d, askRestarted, unanswered, shorterAfterRestart)
+	d.try(askWithShorterLog, unanswered, shorterLog)
+	if d.mayRestart(shorterAfterRestart) {
+		d.try(askRestarted, unanswered, shorterAfterRestart)
 	}
-	try(d, askCompacted, unanswered, shorterAfterCompaction)
-	try(d, askWithLongerLog, "no isolated leader's log outgrew that of its successor", longerLog)
+	d.try(askCompacted, unanswered, shorterAfterCompaction)
+	d.try(askWithLongerLog, "no isolated leader's log outgrew that of its successor", longerLog)
 }
 
 // askOutgrown lets the log grow while a candidate's requests are held. They are real requests even with PreVote.
-func askOutgrown(d *driver) {
-	defer beginTrial(d, shorterLog)()
+func askOutgrown(d *tester) {
+	defer d.beginTrial(shorterLog)()
 	leader := d.settle()
 	if leader == raft.None {
 		return
 	}
-	from, v := d.trace.mark(), openElection(d, leader, d.others(leader), 1)
+	from, v := d.Trace().mark(), openElection(d, leader, d.others(leader), 1)
 	if v == nil || !outgrow(d, leader, v.candidates[0]) {
 		return
 	}
 	followers := without(d.voters(), leader, v.candidates[0])
 	d.isolateAll()
-	crawl(d, leader)
-	if d.preVotes() || d.cluster.CheckQuorum {
-		runFor(d, lapseTime(d), followers...)
+	d.crawl(leader)
+	if d.preVotes() || d.Cluster().CheckQuorum {
+		d.runFor(lapseTime(d), followers...)
 	}
 	v.background = kinds(wire.PreVote)
 	v.deliver(d, requestsOf(v.candidates[0], followers...), followers...)
-	tally(d, from, outdatedRequest(shorterLog, shorter))
+	d.tally(from, outdatedRequest(shorterLog, shorter))
 }
 
 // leaveBehind isolates a follower, and commits a write without it. It returns the leader and that node, or raft.None.
-func leaveBehind(d *driver) (leader, short raft.NodeID) {
+func leaveBehind(d *tester) (leader, short raft.NodeID) {
 	leader = d.settle()
 	if leader == raft.None {
 		return raft.None, raft.None
 	}
 	short = d.others(leader)[0]
-	crawl(d, short)
+	d.crawl(short)
 	if !outgrow(d, leader, short) {
 		return raft.None, raft.None
 	}
 	return leader, short
 }
 
-func askWithShorterLog(d *driver) {
+func askWithShorterLog(d *tester) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
@@ -96,7 +96,7 @@ func askWithShorterLog(d *driver) {
 }
 
 // askRestarted asks a voter that knows the end of its log only from its disk.
-func askRestarted(d *driver) {
+func askRestarted(d *tester) {
 	leader, short := leaveBehind(d)
 	if leader == raft.None {
 		return
@@ -105,11 +105,11 @@ func askRestarted(d *driver) {
 	d.isolateAll()
 	d.crash(voters...)
 	d.restart(voters...)
-	if d.trace.paired { // a lost entry then shows as such, and not as a wrong vote
+	if d.Trace().paired { // a lost entry then shows as such, and not as a wrong vote
 		d.hold("votes", d.voters(), voters, kinds(wire.VoteReply))
 		d.listenAfterBoot(voters)
 	} else {
-		pace(d, slowClock, voters...)
+		d.pace(slowClock, voters...)
 		d.wait(d.bootTime())
 	}
 	askInVain(d, short, with(voters, short), outdatedRequest(shorterAfterRestart, func(t *trace, e *event) bool {
@@ -119,9 +119,9 @@ func askRestarted(d *driver) {
 
 // askCompacted asks voters that have appended nothing since their compaction. Such a voter may know the end of its log
 // only from the snapshot.
-func askCompacted(d *driver) {
-	if !d.Subject.Has(subject.Snapshots) && !d.watch.Capabilities().HasAny(capability.Costly|capability.OwnFeatures) {
-		moot(d, "the Raft is declared to have no snapshots", shorterAfterCompaction)
+func askCompacted(d *tester) {
+	if !d.Subject.Has(subject.Snapshots) && !d.Watch().Capabilities().HasAny(capability.Costly|capability.OwnFeatures) {
+		d.moot("the Raft is declared to have no snapshots", shorterAfterCompaction)
 		return
 	}
 	leader, short := leaveBehind(d)
@@ -129,14 +129,14 @@ func askCompacted(d *driver) {
 		return
 	}
 	group := d.voters()
-	if !d.trace.paired || d.preVotes() { // the leader would not answer
+	if !d.Trace().paired || d.preVotes() { // the leader would not answer
 		group = without(group, leader)
 	}
 	compacted := writeUntilCompacted(d, leader, without(group, short))
 	if len(compacted) == 0 {
 		return
 	}
-	end := d.trace.nodes[leader].led
+	end := d.Trace().Node(leader).led
 	d.hold("appends", just(leader), d.voters(), fromLeader)
 	askInVain(d, short, group, outdatedRequest(shorterAfterCompaction, func(t *trace, e *event) bool {
 		return shorter(t, e) && slices.Contains(compacted, e.To) && e.node.end() == end
@@ -144,24 +144,24 @@ func askCompacted(d *driver) {
 }
 
 // writeUntilCompacted makes one write at a time, and returns the first of some nodes to compact after one.
-func writeUntilCompacted(d *driver, leader raft.NodeID, ids []raft.NodeID) (compacted []raft.NodeID) {
+func writeUntilCompacted(d *tester, leader raft.NodeID, ids []raft.NodeID) (compacted []raft.NodeID) {
 	var watches []*compactionWatch
 	for _, id := range ids {
-		watches = append(watches, watchCompaction(d, id))
+		watches = append(watches, watchCompaction(d.driver, id))
 	}
 	poll := func(from mark) {
-		sent := d.trace.first(from, func(e *event) bool {
-			return e.sentBy(leader, wire.Snapshot) && e.Index >= d.trace.nodes[leader].led.index
+		sent := d.Trace().first(from, func(e *event) bool {
+			return e.sentBy(leader, wire.Snapshot) && e.Index >= d.Trace().Node(leader).led.index
 		})
 		for _, w := range watches {
-			if w.poll() || w.id == leader && sent != nil {
-				compacted = append(compacted, w.id)
+			if w.poll() || w.Node() == leader && sent != nil {
+				compacted = append(compacted, w.Node())
 			}
 		}
 	}
-	workLimit := work(d) + activityWork
-	for i := 0; i < d.snapshotWrites() && len(compacted) == 0 && work(d) < workLimit; i++ {
-		from := d.trace.mark()
+	workLimit := work(d.driver) + activityWork
+	for i := 0; i < d.snapshotWrites() && len(compacted) == 0 && work(d.driver) < workLimit; i++ {
+		from := d.Trace().mark()
 		if d.finish(d.timeouts(2), d.put(leader)) == 0 {
 			return nil
 		}
@@ -175,52 +175,52 @@ func writeUntilCompacted(d *driver, leader raft.NodeID, ids []raft.NodeID) (comp
 	}
 	switch {
 	case len(compacted) > 0:
-	case d.load.Writes > 0:
-		cannot(d, "neither the files nor the messages of a voter showed a compaction", shorterAfterCompaction)
+	case d.Load.Writes > 0:
+		d.cannot("neither the files nor the messages of a voter showed a compaction", shorterAfterCompaction)
 	default:
-		lacksSnapshot(d, shorterAfterCompaction)
+		d.lacksSnapshot(shorterAfterCompaction)
 	}
 	return compacted
 }
 
 // askWithLongerLog lets a deposed leader campaign. It must then vote for a node with a shorter log.
-func askWithLongerLog(d *driver) {
+func askWithLongerLog(d *tester) {
 	v := diverge(d, d.settle(), 1, lengthen)
 	if v == nil {
 		return
 	}
 	group := without(d.voters(), v.leader)
 	if d.preVotes() { // it campaigns only once it has stepped down, and a voter would be elected first
-		pace(d, evenClock, v.old)
-		d.await(d.trace.mark(), d.timeouts(4), func(e *event) bool { return e.campaigns(v.old) })
+		d.pace(evenClock, v.old)
+		d.await(d.Trace().mark(), d.timeouts(4), func(e *event) bool { return e.campaigns(v.old) })
 	}
 	askInVain(d, v.old, group, outdatedRequest(longerLog, longer))
-	if d.allows(subject.FaultCrash) && !d.over && d.group == nil { // progress refers to the primary group
+	if d.allows(subject.FaultCrash) && !d.Over() && d.Group() == nil { // progress refers to the primary group
 		down := with(without(group, v.old)[d.majority()-1:], v.leader)
 		d.crash(down...)
 		d.endFaults()
-		d.over = d.over || !d.CheckProgress()
+		d.CheckProgress()
 		d.restart(down...)
 	}
 }
 
 // askInVain connects a candidate with a group, and counts its requests.
-func askInVain(d *driver, candidate raft.NodeID, group []raft.NodeID, classify classifier) {
-	from := d.trace.mark()
+func askInVain(d *tester, candidate raft.NodeID, group []raft.NodeID, classify classifier) {
+	from := d.Trace().mark()
 	d.favor(candidate)
 	d.split(group)
-	if d.preVotes() && d.trace.paired { // a voter may ignore candidates until its own timer fires, and must not win then
+	if d.preVotes() && d.Trace().paired { // a voter may ignore candidates until its own timer fires, and must not win then
 		defer d.release(d.hold("pre-votes", d.voters(), without(group, candidate), kinds(wire.PreVoteReply)))
 	}
 	// Followers may ignore candidates until their leader has been silent for a timeout, by their slowed clocks.
 	d.wait(d.timeouts(5))
-	tally(d, from, classify)
+	d.tally(from, classify)
 	d.favor(raft.None)
 }
 
 // shorter reports whether a candidate's log is a proper prefix of the receiver's.
 func shorter(t *trace, e *event) bool {
-	return !t.upToDate(e) && (!e.Has.All(wire.HasLogTerm) || e.LogTerm == 0 || e.LogTerm == e.node.end().term)
+	return !upToDate(t, e) && (!e.Has.All(wire.HasLogTerm) || e.LogTerm == 0 || e.LogTerm == e.node.end().term)
 }
 
 // longer reports whether a candidate's log is longer than the receiver's, but ends in an earlier term.
@@ -236,7 +236,7 @@ func outdatedRequest(what string, outdated func(*trace, *event) bool) classifier
 		}
 		// Some pre-votes carry the candidate's current term instead of the next one.
 		free := e.Term > e.node.term || e.Term == e.node.term && (e.Kind == wire.PreVote || e.node.vote == raft.None)
-		if free && (t.adopted(e) || t.lapsed(e)) {
+		if free && (adopted(t, e) || t.lapsed(e)) {
 			return what
 		}
 		return ""

@@ -36,9 +36,9 @@ var _ = define(175, unacknowledgedWrites, rule.Rule{
 
 // unacknowledgedWrites leaves a leader in doubt about each kind of write. A server that takes the loss of its
 // leadership for a failure, and sends the request to the next leader, has it applied twice.
-func unacknowledgedWrites(d *driver) {
+func unacknowledgedWrites(d *tester) {
 	if !d.checksReads() {
-		d.evidence.Checkable, d.evidence.Remedy = false, d.watch.Capabilities().Leader().Remedy
+		d.evidence.Checkable, d.evidence.Remedy = false, d.Watch().Capabilities().Leader().Remedy
 		d.missed("only the leader's reads are fresh, and nothing shows which node leads")
 		return
 	}
@@ -47,11 +47,10 @@ func unacknowledgedWrites(d *driver) {
 		op   kv.Op
 		what string
 	}{{kv.Put, deposedWrite}, {kv.Append, deposedAppend}, {kv.Increment, deposedIncrement}} {
-		if !d.clients.Supports(s.op) {
+		if !d.Clients().Supports(s.op) {
 			continue
 		}
-		d.evidence.Require(s.what)
-		d.controls[s.what] = d.controls[deposedWrite]
+		d.requireLike(s.what, deposedWrite)
 		last = s.op
 		for range attempts {
 			if deposeDuring(d, s.op, s.what) {
@@ -67,26 +66,26 @@ func unacknowledgedWrites(d *driver) {
 
 // deposeDuring isolates the leader between the delivery of a write and the acknowledgements. It counts a situation
 // and reports true if the next leader has committed that write, and its key was read after the old leader's return.
-func deposeDuring(d *driver, op kv.Op, what string) bool {
+func deposeDuring(d *tester, op kv.Op, what string) bool {
 	old := d.settle()
-	if old == raft.None || d.over {
+	if old == raft.None || d.Over() {
 		return false
 	}
 	// The other writes have just left this key. A new counter has no earlier increment of unknown outcome.
-	key, rest, at := d.nextKey, d.others(old), old
-	get, start := d.clients.Get, d.clients.Put
+	key, rest, at := d.LastKey(), d.others(old), old
+	get, start := d.Clients().Get, d.Clients().Put
 	switch op {
 	case kv.Append:
-		start = d.clients.Append
+		start = d.Clients().Append
 	case kv.Increment:
 		const firstCounter = 100
-		key, get, start = firstCounter+key, d.clients.GetCounter, d.clients.Increment
+		key, get, start = firstCounter+key, d.Clients().GetCounter, d.Clients().Increment
 	}
 	if what == deposedForwarded {
 		at = rest[0]
 	}
 	read := func(leader raft.NodeID) *workload.Call {
-		if leader == raft.None || d.over {
+		if leader == raft.None || d.Over() {
 			return &workload.Call{}
 		}
 		call := get(leader, key, d.timeouts(2))
@@ -99,7 +98,7 @@ func deposeDuring(d *driver, op kv.Op, what string) bool {
 		return false
 	}
 
-	from, write := d.trace.mark(), start(at, key, d.timeouts(patience))
+	from, write := d.Trace().mark(), start(at, key, d.timeouts(patience))
 	if d.readsMessages() && d.showsLogs() {
 		d.await(from, d.heartbeats(2), func(e *event) bool { return e.delivered && e.From == old && len(e.Entries) > 0 })
 		d.hold("replies", rest, just(old), everything)
@@ -136,7 +135,7 @@ func deposeDuring(d *driver, op kv.Op, what string) bool {
 		})
 	}
 	if final.OK {
-		sawTested(d, what, showsRepetition(op, write.Value, applyAgain(op, before.Value, after.Value)))
+		d.sawTested(what, showsRepetition(op, write.Value, applyAgain(op, before.Value, after.Value)))
 	}
 	return final.OK
 }

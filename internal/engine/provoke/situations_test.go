@@ -7,76 +7,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/internal/wire/check"
-	"raftsim/raft"
 )
 
-// story writes a trace of up to four nodes whose replies name their requests.
-type story struct {
-	*trace
-	now     time.Duration
-	reboots [5]uint32
-	// checker, if set, gets the messages too.
-	checker *check.Checker
-}
-
-func (s *story) Now() time.Duration          { return s.now }
-func (s *story) Boots(id raft.NodeID) uint32 { return s.reboots[id] + 1 }
-
-func newStory() *story {
-	s := &story{}
-	timeout := script.DurationRange{Min: time.Second, Max: 2 * time.Second}
-	s.trace = &trace{world: s, paired: true, habits: habits{voters: 3, timeout: timeout}}
-	return s
-}
-
-func (s *story) send(m *wire.Message) *wire.Message {
-	s.add(m, false)
-	if s.checker != nil {
-		s.checker.Sent(0, m)
-	}
-	return m
-}
-
-func (s *story) deliver(m *wire.Message) *wire.Message {
-	s.add(m, true)
-	if s.checker != nil {
-		s.checker.Delivered(0, m)
-	}
-	return m
-}
-
-func (s *story) vote(from, to raft.NodeID, term int64, last position) *wire.Message {
-	return s.send(&wire.Message{
-		Kind: wire.Vote, From: from, To: to, Term: term, Index: last.index, LogTerm: last.term,
-		Has: wire.HasTerm | wire.HasIndex | wire.HasLogTerm,
-	})
-}
-
-// entries sends an append with one entry for each of the terms.
-func (s *story) entries(from, to raft.NodeID, term, prev int64, terms ...int64) *wire.Message {
-	m := &wire.Message{
-		Kind: wire.Append, From: from, To: to, Term: term, Index: prev, Has: wire.HasTerm | wire.HasIndex | wire.HasCommit,
-	}
-	for i, t := range terms {
-		m.Entries = append(m.Entries, wire.Entry{Index: prev + 1 + int64(i), Term: t})
-	}
-	return s.send(m)
-}
-
-// answer delivers a request, and sends the reply.
-func (s *story) answer(q *wire.Message, ok bool) *wire.Message {
-	s.deliver(q)
-	return s.send(&wire.Message{
-		Kind: q.Kind + 1, From: q.To, To: q.From, Term: max(q.Term, s.nodes[q.To].term), OK: ok, Request: q,
-		Has: wire.HasTerm | wire.HasOK,
-	})
-}
-
-func (s *story) situations(classify classifier) (whats []string) {
-	for _, e := range s.events {
+func situationsOf(s *story, classify classifier) (whats []string) {
+	for _, e := range s.Events(0) {
 		whats = append(whats, classify(s.trace, e))
 	}
 	return slices.DeleteFunc(whats, func(what string) bool { return what == "" })
@@ -210,7 +145,7 @@ func TestSituationsAndNearMisses(t *testing.T) {
 			s := newStory()
 			tc.tell(s)
 			require.Equal(t, slices.DeleteFunc([]string{tc.want}, func(w string) bool { return w == "" }),
-				append([]string{}, s.situations(tc.classify)...))
+				append([]string{}, situationsOf(s, tc.classify)...))
 		})
 	}
 }
@@ -230,7 +165,7 @@ func TestLaterPreVoteOverridesOneThatWaitedForItsConnection(t *testing.T) {
 	s := newStory()
 	fits := func(m *wire.Message) bool { return m.Index >= 99 }
 	s.send(&wire.Message{Kind: wire.PreVote, From: 2, To: 1, Term: 5, Index: 82})
-	settles := settlesLog(s.events[0], fits)
+	settles := settlesLog(s.Events(0)[0], fits)
 	s.send(&wire.Message{Kind: wire.PreVote, From: 2, To: 3, Term: 5, Index: 82})
 	s.send(&wire.Message{Kind: wire.PreVote, From: 3, To: 1, Term: 6, Index: 99})
 	require.Nil(t, s.first(0, settles), "the loss stands")

@@ -6,7 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
 	"raftsim/sim"
 )
 
@@ -21,11 +23,15 @@ func TestOnlyALastingSnapshotLoopEndsAWait(t *testing.T) {
 }
 
 func TestViolationIsReportedAfterASnapshotLoop(t *testing.T) {
-	d := newStory().driver(t)
-	d.world, d.RunUntil = sim.New(sim.Config{}), func(time.Duration) bool { return false }
+	watch, err := observe.New(observe.Config{Scenario: &script.Scenario{Cluster: script.Cluster{Nodes: 3, Names: 3}}})
+	require.NoError(t, err)
+	d := &driver{watch: watch, world: sim.New(sim.Config{})}
+	d.RunUntil = func(time.Duration) bool { return false }
 	d.watch.Attach(d.world)
 	d.loop.endedWait = true
-	d.fail(grantedEarlierTerm, failure.Fields{Node: 1, Peer: 2})
+	d.failAfterWait(leaderSilent, failure.Fields{Node: 1, Peer: 2})
+	require.Nil(t, d.watch.Finding(), "silence proves nothing")
+	d.fail(leaderSilent, failure.Fields{Node: 1, Peer: 2})
 	require.NotNil(t, d.watch.Finding())
-	require.Equal(t, grantedEarlierTerm.Code, d.watch.Finding().Code)
+	require.Equal(t, leaderSilent.Code, d.watch.Finding().Code)
 }

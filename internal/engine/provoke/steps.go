@@ -1,6 +1,7 @@
 package provoke
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -16,9 +17,8 @@ import (
 const (
 	// maxKeys bounds the keys that are read at the end, and readers the reads in flight.
 	maxKeys, readers = 64, 4
-	// staleWrites is the number of writes that an isolated leader receives. Its log must stay longer than that of its
-	// successor, which may append an entry of its own before the write that it gets.
-	staleWrites = 4
+	// maxWaitingWrites bounds the writes that wait at a leader together.
+	maxWaitingWrites = 256
 	// fillBatch is the number of writes that [driver.fill] has in flight.
 	fillBatch = 4
 )
@@ -47,8 +47,8 @@ func (d *driver) settle() raft.NodeID {
 		}
 	}
 	d.unsettled = true
-	d.trace.habits = habitsOf(d)
-	checkHeartbeats(d, d.trace.since(from, d.trace.wins))
+	d.updateHabits()
+	d.checkHeartbeats(d.trace.since(from, d.trace.wins))
 	d.missed("no leader lasted long enough")
 	return raft.None
 }
@@ -59,11 +59,11 @@ func (d *driver) followed(leader raft.NodeID, group []raft.NodeID) bool {
 		d.wait(d.heartbeats(2))
 		return !d.over
 	}
-	from, behind, end := d.trace.mark(), without(group, leader), d.trace.nodes[leader].led
-	deposed := func(e *event) bool { return e.Kind.FromLeader() && e.Term > d.trace.nodes[leader].term }
+	from, behind, end := d.trace.mark(), without(group, leader), d.trace.Node(leader).led
+	deposed := func(e *event) bool { return e.Kind.FromLeader() && e.Term > d.trace.Node(leader).term }
 	d.await(from, d.timeouts(patience/2)+d.bootTime(), func(e *event) bool {
-		acked, led := d.trace.nodes[e.From].acked, d.trace.nodes[leader].led
-		caughtUp := !writes(d) || !d.showsLogs() || acked == led || d.ownWrites != nil && later(acked, end) == acked
+		acked, led := d.trace.Node(e.From).acked, d.trace.Node(leader).led
+		caughtUp := !d.canWrite() || !d.showsLogs() || acked == led || d.ownWrites != nil && later(acked, end) == acked
 		if e.follows(e.From) && e.To == leader && caughtUp {
 			behind = without(behind, e.From)
 		}
@@ -87,18 +87,18 @@ func (d *driver) leaderAmong(group []raft.NodeID, limit time.Duration) raft.Node
 
 // elect makes a node the leader of a connected majority in a new term, and reports whether it succeeded.
 func (d *driver) elect(id raft.NodeID, group []raft.NodeID) bool {
-	term := d.trace.nodes[id].term
-	led := campaignUntil(d, id, group, func(e *event) bool {
+	term := d.trace.Node(id).term
+	led := d.campaignUntil(id, group, func(e *event) bool {
 		return e.leads(e.From) && e.Term > term && slices.Contains(group, e.From)
 	})
 	return led != nil && led.From == id
 }
 
 // campaignUntil favors one candidate in a connected majority up to an event, and returns that event or nil.
-func campaignUntil(d *driver, id raft.NodeID, group []raft.NodeID, ends func(*event) bool) *event {
+func (d *driver) campaignUntil(id raft.NodeID, group []raft.NodeID, ends func(*event) bool) *event {
 	from := d.trace.mark()
 	d.favor(id)
-	if !paces(d) {
+	if !d.paces() {
 		defer d.release(d.hold("vote requests", without(group, id), group, kinds(wire.Vote)))
 	}
 	if d.preVotes() && d.trace.paired { // a follower may refuse pre-votes until its own timer fires, and would win then
@@ -185,69 +185,16 @@ func (d *driver) commitWith(group []raft.NodeID, writes int, put func(raft.NodeI
 // startWrites starts writes at a leader, and waits until it has sent the first of them or a heartbeat was due. It
 // returns the calls, and the end of the leader's log before them.
 func (d *driver) startWrites(leader raft.NodeID, writes int) (calls []*workload.Call, base position) {
-	base = d.trace.nodes[leader].led
+	base = d.trace.Node(leader).led
 	for range writes {
 		calls = append(calls, d.put(leader))
 	}
-	d.until(d.heartbeats(1)+d.ownWrites.delay(1), func() bool { return d.trace.nodes[leader].led.index > base.index })
+	d.until(d.heartbeats(1)+d.ownWrites.delay(1), func() bool { return d.trace.Node(leader).led.index > base.index })
 	return calls, base
 }
 
-// divergence is a cluster whose former leader is isolated with entries that the others have replaced.
-type divergence struct {
-	old, leader raft.NodeID
-	// rest lists all nodes but old.
-	rest []raft.NodeID
-	// base is the end of the common log, and calls are the writes that wait at old.
-	base  position
-	calls []*workload.Call
-}
-
-// diverge isolates the leader with some writes, and has the other nodes commit others. It returns nil if that fails.
-// The old leader's clock crawls, so that it still leads, and its clients and requests are still waiting.
-func diverge(d *driver, old raft.NodeID, committed int, steps ...func(*driver, *divergence)) *divergence {
-	if old == raft.None {
-		return nil
-	}
-	v := &divergence{old: old, rest: d.others(old)}
-	d.split(v.rest)
-	v.calls, v.base = d.startWrites(old, staleWrites)
-	d.wait(d.moment())
-	for _, step := range steps {
-		step(d, v)
-	}
-	crawl(d, old)
-	v.leader = d.commit(v.rest, committed)
-	if v.leader == raft.None || !d.followed(v.leader, v.rest) {
-		d.missed("no leader took over from the isolated one")
-		return nil
-	}
-	return v
-}
-
-// lengthen gets all the writes into the old leader's log. A leader that serves one client at a time takes the next
-// write only when it gives up on the previous one.
-func lengthen(d *driver, v *divergence) {
-	long := func() bool { return d.trace.nodes[v.old].led.index >= v.base.index+staleWrites }
-	if d.until(d.heartbeats(1)+d.ownWrites.delay(staleWrites), long) {
-		return
-	}
-	for i := 0; i < staleWrites && pending(v.calls) > 0 && d.clients != nil && !long(); i++ {
-		expire(d, v.old)
-		d.until(d.heartbeats(1), long)
-	}
-}
-
-// outgrow has a leader commit a write without one node, and reports whether it did. That node's clock is left alone.
-func outgrow(d *driver, leader, behind raft.NodeID) bool {
-	group := without(d.voters(), behind)
-	d.split(group)
-	pace(d, evenClock, group...)
-	return d.finish(d.timeouts(2), d.put(leader)) > 0 && d.followed(leader, group) && d.leader() == leader
-}
-
 // stop takes a node out by the strongest fault that is allowed, and returns a function that brings it back.
-func stop(d *driver, id raft.NodeID) (undo func()) {
+func (d *driver) stop(id raft.NodeID) (undo func()) {
 	switch {
 	case d.allows(subject.FaultCrash):
 		d.crash(id)
@@ -317,12 +264,12 @@ func (d *driver) recover() {
 	if len(d.members.changes) > 0 {
 		d.resolveMembers()
 	}
-	d.over = d.over || !d.CheckProgress()
-	readKeys(d)
+	d.CheckProgress()
+	d.readKeys()
 }
 
 // readKeys reads every key and counter at the leader, and reports whether the leader answered.
-func readKeys(d *driver) bool {
+func (d *driver) readKeys() bool {
 	if d.over || d.clients == nil || !d.checksReads() {
 		return false
 	}
@@ -367,3 +314,55 @@ func (d *driver) crashAndListen(ids ...raft.NodeID) int {
 	d.restart(ids...)
 	return d.listenAfterBoot(ids)
 }
+
+// attempts is how often a trial is run if its situation depends on a race between timers.
+const attempts = 3
+
+// contestedKey is the key that is overwritten and read.
+const contestedKey = 0
+
+// overwrite has a connected group write the contested key, and returns the node that acknowledged it, or raft.None.
+func (d *driver) overwrite(group []raft.NodeID) raft.NodeID {
+	return d.commitWith(group, 1, func(id raft.NodeID) *workload.Call { return d.putKey(id, contestedKey) })
+}
+
+func (d *driver) readContested(id raft.NodeID) *workload.Call {
+	d.readUnchecked = !d.clients.RequiresFreshRead(id) && !d.world.Paused(id) // a paused leader leads when it resumes
+	return d.clients.Get(id, contestedKey, d.timeouts(2))
+}
+
+// sticky reports whether a node may ignore candidates while it has a leader (Raft dissertation §4.2.3). Every server
+// with leases does, and few server files declare it.
+func (d *driver) sticky() bool {
+	return d.preVotes() || d.cluster.CheckQuorum || d.trace.ignoredCandidate(d.moment())
+}
+
+// LastKey returns the key of the latest [driver.put].
+func (d *driver) LastKey() int { return d.nextKey }
+
+// ReadUnchecked reports whether the latest [driver.readContested] was allowed to be stale.
+func (d *driver) ReadUnchecked() bool { return d.readUnchecked }
+
+// electFirst gives a node the first election in a group without a leader. A voter may ignore candidates for the
+// shortest election timeout, and campaigns soon after it, so its clock almost stops just then.
+func (d *driver) electFirst(id raft.NodeID, group []raft.NodeID) {
+	d.pace(fastClock, id)
+	silence := func(id raft.NodeID) time.Duration { return d.trace.refresh(id).clock - d.trace.Node(id).contact }
+	voters := slices.SortedStableFunc(slices.Values(without(group, id)), func(a, b raft.NodeID) int {
+		return cmp.Compare(silence(b), silence(a))
+	})
+	for _, voter := range voters {
+		if d.leaderAmong(group, max(d.cluster.ElectionTimeout.Min+time.Millisecond-silence(voter), 0)) != raft.None {
+			return
+		}
+		d.crawl(voter)
+	}
+	if d.leaderAmong(group, d.timeouts(1)) == raft.None { // the shortest timeout was an underestimate
+		d.favor(id)
+		d.leaderAmong(group, d.timeouts(3)+d.bootTime())
+	}
+}
+
+// staleWrites is the number of writes that an isolated leader receives. Its log must stay longer than that of its
+// successor, which may append an entry of its own before the write that it gets.
+const staleWrites = 4

@@ -21,24 +21,24 @@ var successorRefused = failure.Define(failure.Kind{
 
 // transferToEach transfers the leadership until every voter has received it. A leader may decline a transfer, so that
 // is no failure. Once it has prompted a successor with the whole log, the voters have no reason to refuse.
-func transferToEach(d *driver) {
-	defer beginTrial(d, followersVoted, everyVoterLed)()
+func transferToEach(d *tester) {
+	defer d.beginTrial(followersVoted, everyVoterLed)()
 	voters := d.voters()
 	if len(voters) < 4 {
-		cannot(d, "the old leader's vote is enough among fewer than four voters", followersVoted)
+		d.cannot("the old leader's vote is enough among fewer than four voters", followersVoted)
 	}
 	waiting, losses := voters, 0
-	for i := 0; i < len(voters)+2*repetitions && len(waiting) > 0 && wanted(d, everyVoterLed); i++ {
+	for i := 0; i < len(voters)+2*repetitions && len(waiting) > 0 && d.wanted(everyVoterLed); i++ {
 		old := d.settle()
 		if old == raft.None {
 			break
 		}
-		heir, term := without(with(waiting, voters...), old)[0], d.trace.nodes[old].term
+		heir, term := without(with(waiting, voters...), old)[0], d.Trace().Node(old).term
 		events := promptSuccessor(d, old, heir)
 		if slices.ContainsFunc(events, func(e *event) bool { return e.leads(heir) }) {
-			if wanted(d, followersVoted) {
+			if d.wanted(followersVoted) {
 				wrong := withRefusals(events, without(voters, old)...)
-				sawTested(d, followersVoted, d.trace.blockingVoters(wrong, heir, voters) != nil)
+				d.sawTested(followersVoted, blockingVoters(d.Trace(), wrong, heir, voters) != nil)
 			}
 			waiting, losses = without(waiting, heir), 0
 			continue
@@ -46,12 +46,12 @@ func transferToEach(d *driver) {
 		if slices.Contains(waiting, heir) { // the other voters go first
 			waiting = with(without(waiting, heir), heir)
 		}
-		blocking := d.trace.blockingVoters(events, heir, voters)
+		blocking := blockingVoters(d.Trace(), events, heir, voters)
 		if blocking != nil {
 			losses++
 		}
 		if losses == repetitions {
-			failAfterWait(d, successorRefused, failure.Fields{
+			d.failAfterWait(successorRefused, failure.Fields{
 				Node: heir, Peer: old, OtherTerm: raft.Term(term), Count: repetitions, Group: blocking, Voters: voters,
 			})
 			return
@@ -62,28 +62,28 @@ func transferToEach(d *driver) {
 		d.saw(everyVoterLed, 1)
 		return
 	}
-	missedBecause(d, "no transfer made "+failure.List(slices.Sorted(slices.Values(waiting)))+" the leader",
+	d.missedBecause("no transfer made "+failure.List(slices.Sorted(slices.Values(waiting)))+" the leader",
 		followersVoted, everyVoterLed)
 }
 
 // promptSuccessor asks for a transfer, and returns the events of the successor's election, or nil if it did not
 // campaign at once. They end before the followers' leases do, if the network allows.
-func promptSuccessor(d *driver, old, heir raft.NodeID) []*event {
+func promptSuccessor(d *tester, old, heir raft.NodeID) []*event {
 	transfer := d.ask(opTransfer, old, heir)
 	began := d.await(transfer.from, d.timeouts(2), func(e *event) bool { return prompted(d, e, heir) })
 	if began == nil {
 		return nil
 	}
-	limit := max(d.cluster.ElectionTimeout.Min/2, d.moment())
+	limit := max(d.Cluster().ElectionTimeout.Min/2, d.moment())
 	if d.await(began.place, limit, func(e *event) bool { return e.leads(heir) }) != nil {
 		d.wait(d.moment()) // for the remaining votes
 	}
-	return d.trace.events[began.place:]
+	return d.Trace().Events(began.place)
 }
 
 // blockingVoters returns the voters that have handled a candidate's latest request, had no newer log, and did not grant
 // it. It returns nil if the other voters are a majority, or if a rival has campaigned.
-func (t *trace) blockingVoters(events []*event, candidate raft.NodeID, voters []raft.NodeID) (ids []raft.NodeID) {
+func blockingVoters(t *trace, events []*event, candidate raft.NodeID, voters []raft.NodeID) (ids []raft.NodeID) {
 	kind := wire.PreVote
 	if slices.ContainsFunc(events, func(e *event) bool { return e.sentBy(candidate, wire.Vote) }) {
 		kind = wire.Vote
@@ -93,7 +93,7 @@ func (t *trace) blockingVoters(events []*event, candidate raft.NodeID, voters []
 		switch {
 		case e.From != candidate && e.campaigns(e.From):
 			return nil
-		case e.From == candidate && e.Kind == kind && slices.Contains(voters, e.To) && t.handled(e) && t.upToDate(e):
+		case e.From == candidate && e.Kind == kind && slices.Contains(voters, e.To) && t.handled(e) && upToDate(t, e):
 			ids = append(ids, e.To)
 		case e.To == candidate && e.Kind == kind+1 && e.OK:
 			granted = append(granted, e.From)

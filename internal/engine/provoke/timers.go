@@ -17,18 +17,18 @@ const (
 )
 
 // timerTrial ages a node's timer by at least age, and has it answer one message. It returns that reply, or nil.
-type timerTrial func(d *driver) (reply *event, age time.Duration)
+type timerTrial func(d *tester) (reply *event, age time.Duration)
 
 // shortestTimeout returns a time that no election timeout is shorter than, or 0 if no follower has timed out. The
 // cluster's setting may be an estimate, so it leaves a margin below both that and all timeouts in the trace.
-func shortestTimeout(d *driver) time.Duration {
-	timeouts := d.trace.since(0, func(e *event) bool {
+func shortestTimeout(d *tester) time.Duration {
+	timeouts := d.Trace().since(0, func(e *event) bool {
 		return e.campaigns(e.From) && e.node.contacted && !e.node.timedOut && !e.node.won
 	})
 	if len(timeouts) == 0 {
 		return 0
 	}
-	shortest := d.cluster.ElectionTimeout.Min
+	shortest := d.Cluster().ElectionTimeout.Min
 	for _, e := range timeouts {
 		shortest = min(shortest, e.node.clock-e.node.contact)
 	}
@@ -37,17 +37,17 @@ func shortestTimeout(d *driver) time.Duration {
 
 // checkTimerRestarts repeats a trial until the timer has outlived the longest timeout, or has repeatedly fired too
 // soon.
-func checkTimerRestarts(d *driver, what string, kind *failure.Kind, shortest time.Duration, trial timerTrial) {
+func checkTimerRestarts(d *tester, what string, kind *failure.Kind, shortest time.Duration, trial timerTrial) {
 	early, clean, measured := 0, 0, 0
-	for i := 0; i < timerTrials && wanted(d, what) && i < measured+attempts; i++ {
+	for i := 0; i < timerTrials && d.wanted(what) && i < measured+attempts; i++ {
 		reply, age := trial(d)
 		if reply == nil {
 			continue
 		}
 		id := reply.From
 		d.isolateAll()
-		crawl(d, without(d.voters(), id)...)
-		pace(d, evenClock, id)
+		d.crawl(without(d.voters(), id)...)
+		d.pace(evenClock, id)
 		request := d.await(reply.place, d.timeouts(3), func(e *event) bool { return e.campaigns(id) })
 		if request == nil {
 			continue
@@ -60,7 +60,7 @@ func checkTimerRestarts(d *driver, what string, kind *failure.Kind, shortest tim
 			}
 			if early == 0 && (clean == cleanTrials || age+silence > d.timeouts(1)+timerTolerance(d)) {
 				// The wrong answer is the shortest timeout, counted from before the message.
-				sawTested(d, what, min(silence, d.cluster.ElectionTimeout.Min)-age < shortest)
+				d.sawTested(what, min(silence, d.Cluster().ElectionTimeout.Min)-age < shortest)
 			}
 			continue
 		}
@@ -73,7 +73,7 @@ func checkTimerRestarts(d *driver, what string, kind *failure.Kind, shortest tim
 			return
 		}
 	}
-	if wanted(d, what) {
+	if d.wanted(what) {
 		d.evidence.Require(what).Reason = "the node's timeout could not be measured"
 	}
 }

@@ -71,8 +71,14 @@ type trace struct {
 	thinned mark
 }
 
+// newTrace returns an empty trace, which gets its messages through [trace.add].
+func newTrace(world simulation) *trace {
+	return &trace{world: world, converted: map[packetKey][]*wire.Message{}}
+}
+
+// attach returns a trace of the primary group's messages from now on.
 func attach(world *sim.World, watch *observe.Watch) *trace {
-	t := &trace{world: world, converted: map[packetKey][]*wire.Message{}}
+	t := newTrace(world)
 	onWire, mirror := watch.OnWire, watch.Mirror
 	t.detach = func() { watch.OnWire, watch.Mirror = onWire, mirror }
 	_, decoded := watch.Wire(1)
@@ -89,6 +95,34 @@ func attach(world *sim.World, watch *observe.Watch) *trace {
 	return t
 }
 
+// attachGroup returns a trace of a secondary group's messages from now on.
+func attachGroup(world *sim.World, watch *observe.Watch, group string) *trace {
+	t := &trace{world: world, groups: func(name string) bool { return name == group }}
+	t.detach = func() { watch.OnGroupWire = nil }
+	watch.OnGroupWire = func(m *wire.Message, delivered bool) {
+		if m.Group == group {
+			t.add(m, delivered)
+		}
+	}
+	return t
+}
+
+// Detach stops the recording.
+func (t *trace) Detach() { t.detach() }
+
+// Altered returns a detached copy of the events from a mark on, with changed messages.
+func (t *trace) Altered(from mark, alter func(*wire.Message)) *trace {
+	forged := &trace{habits: t.habits}
+	for _, e := range t.events[from:] {
+		forged.events = append(forged.events, e.altered(alter))
+	}
+	return forged
+}
+
+// Events returns the events from a mark on. The caller must not modify them.
+func (t *trace) Events(from mark) []*event { return t.events[from:] }
+
+// mark returns the position of the next event.
 func (t *trace) mark() mark { return mark(len(t.events)) }
 
 func (t *trace) add(m *wire.Message, delivered bool) {
@@ -221,3 +255,18 @@ func (e *event) grants() bool { return e.Kind == wire.VoteReply && e.OK }
 
 // acknowledges returns the index that the event acknowledges, or 0.
 func (e *event) acknowledges() int64 { return check.Acknowledged(e.Message) }
+
+// movedTo returns a copy of an event at another time.
+func (e *event) movedTo(at time.Duration) *event {
+	moved := *e
+	moved.at = at
+	return &moved
+}
+
+// altered returns a copy of an event with a changed message.
+func (e *event) altered(alter func(*wire.Message)) *event {
+	copied := *e
+	copied.Message = new(*e.Message)
+	alter(copied.Message)
+	return &copied
+}

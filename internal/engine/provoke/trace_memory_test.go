@@ -7,12 +7,31 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
+	"raftsim/sim"
 )
 
+// handTrace writes a trace by hand.
+type handTrace struct{ *trace }
+
+func newHandTrace() handTrace { return handTrace{newTrace(sim.New(sim.Config{}))} }
+
+func (s handTrace) send(m *wire.Message) *wire.Message {
+	s.add(m, false)
+	return m
+}
+
+func (s handTrace) deliver(m *wire.Message) *wire.Message {
+	s.add(m, true)
+	return m
+}
+
 // replicate has n1 replicate the entries after one index up to another to n2, one at a time.
-func (s *story) replicate(term, after, last int64) {
+func (s handTrace) replicate(term, after, last int64) {
 	for index := after; index < last; index++ {
-		request := s.deliver(s.entries(1, 2, term, index, term))
+		request := s.deliver(s.send(&wire.Message{
+			Kind: wire.Append, From: 1, To: 2, Term: term, Index: index, Has: wire.HasTerm | wire.HasIndex,
+			Entries: []wire.Entry{{Index: index + 1, Term: term}},
+		}))
 		s.deliver(s.send(&wire.Message{
 			Kind: wire.AppendReply, From: 2, To: 1, Term: term, Index: index + 1, OK: true, Request: request,
 			Has: wire.HasTerm | wire.HasIndex | wire.HasOK,
@@ -22,11 +41,11 @@ func (s *story) replicate(term, after, last int64) {
 
 func TestTraceThinsOldReplication(t *testing.T) {
 	const half = 2 * recentEvents
-	s := newStory()
+	s := newHandTrace()
 	s.thins = true
 	s.replicate(1, 0, half)
 	between := s.mark()
-	vote := s.vote(3, 2, 2, position{})
+	vote := s.send(&wire.Message{Kind: wire.Vote, From: 3, To: 2, Term: 2, Has: wire.HasTerm})
 	s.replicate(1, half, 2*half)
 
 	require.Less(t, s.count(0, func(e *event) bool { return e.Kind != 0 }), 2*recentEvents+200)
@@ -40,13 +59,13 @@ func TestTraceThinsOldReplication(t *testing.T) {
 }
 
 func TestTraceOfRuleKeepsEveryEvent(t *testing.T) {
-	s := newStory()
+	s := newHandTrace()
 	s.replicate(1, 0, recentEvents)
 	require.Equal(t, recentEvents, s.count(0, func(e *event) bool { return e.follows(2) }))
 }
 
 func TestTraceReleasesCommands(t *testing.T) {
-	s := newStory()
+	s := newHandTrace()
 	send := func() *wire.Message {
 		return s.send(&wire.Message{Kind: wire.Append, From: 1, To: 2, Term: 1, Entries: []wire.Entry{
 			{Command: new(record.String("value"))},

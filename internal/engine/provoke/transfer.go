@@ -31,10 +31,10 @@ func SnapshotTransfer(env Env, want script.Audit) (limitedTo int) {
 		return 0
 	}
 	d := newDriver(env, want.Without)
-	defer d.trace.detach()
-	_, decoded := d.watch.Wire(1)
+	defer d.Close()
+	_, decoded := d.Watch().Wire(1)
 	separable := d.allows(subject.FaultCrash) || d.allows(subject.FaultDelay)
-	if !decoded || d.clients == nil || !separable || !env.Heal() || len(d.voters()) < 3 {
+	if !decoded || d.Clients() == nil || !separable || !env.Heal() || len(d.voters()) < 3 {
 		return 0
 	}
 	total := want.SnapshotWrites
@@ -75,7 +75,7 @@ func missWrites(load *transferLoad, writes int) *event {
 	if leader == raft.None {
 		return nil
 	}
-	from, follower := d.trace.mark(), d.others(leader)[0]
+	from, follower := d.Trace().mark(), d.others(leader)[0]
 	if d.allows(subject.FaultCrash) {
 		d.crash(follower)
 	} else {
@@ -83,7 +83,7 @@ func missWrites(load *transferLoad, writes int) *event {
 	}
 	d.awaitAbsence()
 	load.fill(leader, writes)
-	end := d.trace.nodes[leader].led
+	end := d.Trace().Node(leader).led
 	d.endFaults()
 	d.restart(follower)
 	first := d.await(from, d.timeouts(patience)+d.bootTime(), func(e *event) bool {
@@ -100,9 +100,9 @@ func interrupt(d *driver, snapshot *event) {
 	if !d.allows(subject.FaultCrash) {
 		return
 	}
-	switch receiver := snapshot.To; d.world.Draw("snapshot fault", 4) {
+	switch receiver := snapshot.To; d.World().Draw("snapshot fault", 4) {
 	case 1:
-		d.wait(time.Duration(d.world.Draw("snapshot fault delay", uint64(d.moment()))))
+		d.wait(time.Duration(d.World().Draw("snapshot fault delay", uint64(d.moment()))))
 		d.crash(receiver)
 	case 2:
 		d.await(snapshot.place, d.timeouts(1), func(e *event) bool { return e.From == receiver && e.acknowledges() > 0 })
