@@ -1,7 +1,8 @@
 package assess
 
 import (
-	"raftsim/internal/engine/provoke"
+	"raftsim/internal/engine/rules"
+	"raftsim/internal/engine/rules/membership"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
@@ -25,9 +26,9 @@ func (r *Runner) appliesMemberRule(x *rule.Rule) bool {
 	under := r.subject()
 	switch {
 	case x.Needs&rule.Transfers != 0:
-		return provoke.HasOperations(under, x) && r.Faults.Allows(under, subject.FaultTransfer)
+		return membership.HasOperations(under, x) && r.Faults.Allows(under, subject.FaultTransfer)
 	case x.Needs&rule.Members != 0:
-		return provoke.HasOperations(under, x) && r.Faults.Allows(under, subject.FaultMembership)
+		return membership.HasOperations(under, x) && r.Faults.Allows(under, subject.FaultMembership)
 	}
-	return !provoke.Gap(under, under.Capabilities(), script.Rule{Name: x.Name}).Open()
+	return !rules.Gap(under, under.Capabilities(), script.Rule{Name: x.Name}).Open()
 }

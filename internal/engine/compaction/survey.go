@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/engine/provoke"
+	"raftsim/internal/engine/probe"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
@@ -33,7 +33,7 @@ type Survey struct {
 
 // outcome is the result of one load.
 type outcome struct {
-	provoke.Sighting
+	probe.Sighting
 	Failed bool
 }
 

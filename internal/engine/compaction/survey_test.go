@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/engine/provoke"
+	"raftsim/internal/engine/probe"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
@@ -21,7 +21,7 @@ import (
 )
 
 func TestEscalation(t *testing.T) {
-	type sighting = provoke.Sighting
+	type sighting = probe.Sighting
 	for name, c := range map[string]struct {
 		// from is the index of the first load with the outcome then. The loads before it lead to no snapshot.
 		from int

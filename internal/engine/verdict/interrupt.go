@@ -1,7 +1,7 @@
 package verdict
 
 import (
-	"raftsim/internal/engine/provoke"
+	"raftsim/internal/engine/interrupt"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 )
@@ -19,5 +19,5 @@ func (r *Run) interrupt(want script.Interrupt) {
 	if p.interruption != nil {
 		return
 	}
-	p.interruption = provoke.Interrupt(r.provokeEnv(), want)
+	p.interruption = interrupt.Run(r.provokeEnv(), want)
 }

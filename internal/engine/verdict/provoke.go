@@ -3,8 +3,11 @@ package verdict
 import (
 	"time"
 
+	"raftsim/internal/engine/driver"
+	"raftsim/internal/engine/interrupt"
 	"raftsim/internal/engine/observe"
-	"raftsim/internal/engine/provoke"
+	"raftsim/internal/engine/probe"
+	"raftsim/internal/engine/rules"
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
@@ -21,7 +24,7 @@ type provocation struct {
 	evidence []rule.Evidence
 	// auditAt is when the audit began, or 0.
 	auditAt time.Duration
-	// writesLimitedTo is the result of the audit's [provoke.SnapshotTransfer].
+	// writesLimitedTo is the result of the audit's [probe.SnapshotTransfer].
 	writesLimitedTo int
 	// skipped is set if the run did not take place, because its rule cannot be tested.
 	skipped bool
@@ -50,13 +53,13 @@ func (r *Run) untestable() bool {
 	}
 	p := &r.provocation
 	if want, ok := r.scenario.Interrupt(); ok {
-		if gap := provoke.InterruptGap(r.opts.Subject, r.opts.Subject.Capabilities(), want); gap.Open() {
-			p.skipped, p.interruption = true, provoke.Unsupported(want, gap)
+		if gap := interrupt.Gap(r.opts.Subject, r.opts.Subject.Capabilities(), want); gap.Open() {
+			p.skipped, p.interruption = true, interrupt.Unsupported(want, gap)
 		}
 		return p.skipped
 	}
 	want := p.wants[0].(script.Rule)
-	gap := provoke.Gap(r.opts.Subject, r.opts.Subject.Capabilities(), want)
+	gap := rules.Gap(r.opts.Subject, r.opts.Subject.Capabilities(), want)
 	if gap.Open() {
 		p.skipped = true
 		p.evidence = []rule.Evidence{{Rule: want.Name, Reason: gap.Reason, Remedy: gap.Remedy}}
@@ -99,17 +102,17 @@ func (r *Run) audit(want script.Audit) {
 	r.provocation.auditAt = r.Now()
 	r.transferSnapshot(want)
 	if !r.over() {
-		provoke.Audit(r.provokeEnv(), want)
+		probe.Audit(r.provokeEnv(), want)
 	}
 }
 
 func (r *Run) testRule(want script.Rule) {
 	if r.opts.sighting != nil {
-		*r.opts.sighting, r.brokenOff = provoke.TryLoad(r.provokeEnv(), want), true
+		*r.opts.sighting, r.brokenOff = probe.TryLoad(r.provokeEnv(), want), true
 		return
 	}
 	r.continuation.tested = rule.Named(want.Name)
-	evidence := provoke.Rule(r.provokeEnv(), want)
+	evidence := rules.Run(r.provokeEnv(), want)
 	r.continuation.tested = nil
 	if failed := r.continuation.endedTest(rule.Named(want.Name)); failed != "" {
 		evidence.Situations, evidence.Remedy = nil, ""
@@ -123,7 +126,7 @@ func (r *Run) testRule(want script.Rule) {
 
 // TryLoad runs the scenario of a rule only to see whether its load leads to a snapshot. The run continues after
 // violations, and failed reports whether it had any failure. canceled is [Options].Canceled.
-func TryLoad(sc *script.Scenario, under *subject.Subject, canceled func() error) (s provoke.Sighting, failed bool) {
+func TryLoad(sc *script.Scenario, under *subject.Subject, canceled func() error) (s probe.Sighting, failed bool) {
 	o := Options{Subject: under, Canceled: canceled, sighting: &s, ignore: func(*observe.Finding) bool {
 		failed = true
 		return true
@@ -135,13 +138,13 @@ func TryLoad(sc *script.Scenario, under *subject.Subject, canceled func() error)
 // transferSnapshot compares the replicas before the audit's restarts can repair a wrongly installed snapshot.
 func (r *Run) transferSnapshot(want script.Audit) {
 	before := r.watch.SnapshotsSent()
-	r.provocation.writesLimitedTo = provoke.SnapshotTransfer(r.provokeEnv(), want)
+	r.provocation.writesLimitedTo = probe.SnapshotTransfer(r.provokeEnv(), want)
 	if r.watch.SnapshotsSent() > before {
 		r.compareDigests()
 	}
 }
 
-// compareDigestsNow implements [provoke.Env].CompareDigests. The test that calls it takes over the comparison at the
+// compareDigestsNow implements [driver.Env].CompareDigests. The test that calls it takes over the comparison at the
 // end of the run, because it may leave a node far behind.
 func (r *Run) compareDigestsNow() (hash string, agreed bool) {
 	if !r.watch.Capabilities().Has(capability.Digests) || !r.watch.Judges(script.ReplicasAgree) {
@@ -152,10 +155,10 @@ func (r *Run) compareDigestsNow() (hash string, agreed bool) {
 	return r.compareDigests()
 }
 
-func (r *Run) provokeEnv() provoke.Env {
+func (r *Run) provokeEnv() driver.Env {
 	// The scenario's own progress check has ended, and its outcome must stay as it is.
 	p := &progress{r: r}
-	return provoke.Env{
+	return driver.Env{
 		Play: r.play, Subject: r.opts.Subject, RunUntil: r.playUntil, Heal: p.healVoters,
 		CompareDigests: r.compareDigestsNow,
 		AnsweredEarly:  func() bool { return r.continuation.answers != "" },

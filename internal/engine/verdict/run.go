@@ -10,7 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/engine/observe"
-	"raftsim/internal/engine/provoke"
+	"raftsim/internal/engine/probe"
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/generate/faultmodel"
@@ -87,7 +87,7 @@ type Options struct {
 	// ignore, if set, selects findings that are dropped as if they had not occurred.
 	ignore func(*observe.Finding) bool
 	// sighting, if set, receives the outcome of [TryLoad], which replaces the test of the rule.
-	sighting *provoke.Sighting
+	sighting *probe.Sighting
 }
 
 // Heard reports whether any option observes or controls the run while it executes.

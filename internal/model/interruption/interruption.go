@@ -1,7 +1,7 @@
 // Package interruption describes the sweep in which every activity of a cluster meets every fault at each of its steps.
 //
 // A [Trial] without a fault records the steps of its activity. [Plan] crosses those steps with the faults. Package
-// provoke runs the trials, and has the code for each activity and fault that is named here.
+// interrupt runs the trials, and has the code for each activity and fault that is named here.
 package interruption
 
 import (

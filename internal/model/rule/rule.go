@@ -1,5 +1,5 @@
 // Package rule lists the rules of Raft that raftsim tests one by one, and describes what a run has shown of one.
-// Package provoke defines the rules, and generates the table in rules.go for the layers below it.
+// Package rules defines the rules, and generates the table in rules.go for the layers below it.
 package rule
 
 import (

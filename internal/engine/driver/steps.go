@@ -1,0 +1,371 @@
+package driver
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/engine/trace"
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// This file has the steps that several tests share.
+
+const (
+	// maxKeys bounds the keys that are read at the end, and Readers the reads in flight.
+	maxKeys, Readers = 64, 4
+	// MaxWaitingWrites bounds the writes that wait at a leader together.
+	MaxWaitingWrites = 256
+	// FillBatch is the number of writes that [Driver.Fill] has in flight.
+	FillBatch = 4
+)
+
+// Settle ends all faults, waits for a leader that all running nodes follow, and has it commit a write if there are
+// clients. It returns the leader, or raft.None.
+func (d *Driver) Settle() raft.NodeID {
+	d.EndFaults()
+	from := d.trace.Mark()
+	d.Wait(0) // for restarted nodes to boot, because one of them may win the next election
+	for range 3 {
+		leader := d.Commit(d.Running(), 1)
+		if leader == raft.None {
+			break
+		}
+		followed := d.Followed(leader, d.Running())
+		d.Wait(d.Play.Scenario.Network.Latency.Max) // for the replies, without which a leader may send nothing more
+		// a removal that the timeline requested has committed
+		if len(d.Voters()) < 3 && len(d.members.changes) == 0 {
+			d.Missed(TooSmall)
+			return raft.None
+		}
+		if followed && d.Leader() == leader {
+			d.Play.NoteReplicated(d.Running())
+			return leader
+		}
+	}
+	d.unsettled = true
+	d.UpdateHabits()
+	d.CheckHeartbeats(d.trace.Since(from, d.trace.Wins))
+	d.Missed("no leader lasted long enough")
+	return raft.None
+}
+
+// Followed waits until a group's nodes have accepted a leader's messages, and have its log.
+func (d *Driver) Followed(leader raft.NodeID, group []raft.NodeID) bool {
+	if !d.ReadsMessages() {
+		d.Wait(d.Heartbeats(2))
+		return !d.over
+	}
+	from, behind, end := d.trace.Mark(), nodeset.Without(group, leader), d.trace.Node(leader).Led
+	deposed := func(e *trace.Event) bool { return e.Kind.FromLeader() && e.Term > d.trace.Node(leader).Term }
+	d.Await(from, d.Timeouts(Patience/2)+d.BootTime(), func(e *trace.Event) bool {
+		acked, led := d.trace.Node(e.From).Acked, d.trace.Node(leader).Led
+		caughtUp := !d.CanWrite() || !d.ShowsLogs() || acked == led || d.ownWrites != nil && trace.Later(acked, end) == acked
+		if e.Follows(e.From) && e.To == leader && caughtUp {
+			behind = nodeset.Without(behind, e.From)
+		}
+		return len(behind) == 0 || deposed(e)
+	})
+	return len(behind) == 0
+}
+
+// ShowsLogs reports whether messages show how far the logs reach.
+func (d *Driver) ShowsLogs() bool {
+	return d.watch.Capabilities().HasAny(capability.WireLogs | capability.RPCs)
+}
+
+// LeaderAmong waits until the cluster's latest leader is in a group, and returns it or raft.None.
+func (d *Driver) LeaderAmong(group []raft.NodeID, limit time.Duration) raft.NodeID {
+	if d.Until(limit, func() bool { return slices.Contains(group, d.Leader()) }) {
+		return d.Leader()
+	}
+	return raft.None
+}
+
+// Elect makes a node the leader of a connected majority in a new term, and reports whether it succeeded.
+func (d *Driver) Elect(id raft.NodeID, group []raft.NodeID) bool {
+	term := d.trace.Node(id).Term
+	led := d.CampaignUntil(id, group, func(e *trace.Event) bool {
+		return e.Leads(e.From) && e.Term > term && slices.Contains(group, e.From)
+	})
+	return led != nil && led.From == id
+}
+
+// CampaignUntil favors one candidate in a connected majority up to an event, and returns that event or nil.
+func (d *Driver) CampaignUntil(id raft.NodeID, group []raft.NodeID, ends func(*trace.Event) bool) *trace.Event {
+	from := d.trace.Mark()
+	d.Favor(id)
+	if !d.Paces() {
+		defer d.Release(d.Hold("vote requests", nodeset.Without(group, id), group, trace.Kinds(wire.Vote)))
+	}
+	if d.PreVotes() && d.trace.Paired { // a follower may refuse pre-votes until its own timer fires, and would win then
+		defer d.Release(d.Hold("pre-votes", nodeset.Without(group, id), group, trace.Kinds(wire.PreVote)))
+	}
+	defer d.Favor(raft.None)
+	return d.Await(from, d.Timeouts(Patience), ends)
+}
+
+// Put starts a write of a new key at a node.
+func (d *Driver) Put(id raft.NodeID) *workload.Call {
+	d.nextKey++
+	if g := d.group; g != nil && len(g.keys) > 0 {
+		return d.PutKey(id, g.keys[d.nextKey%len(g.keys)])
+	}
+	return d.PutKey(id, d.nextKey)
+}
+
+func (d *Driver) PutKey(id raft.NodeID, key int) *workload.Call {
+	if !d.over && d.ownWrites != nil {
+		return d.ownWrites.expect(d.trace, id)
+	}
+	if d.over || d.clients == nil {
+		return &workload.Call{Done: true}
+	}
+	return d.clients.Put(id, key, d.Timeouts(Patience))
+}
+
+// Finish waits for calls, and returns how many have succeeded.
+func (d *Driver) Finish(limit time.Duration, calls ...*workload.Call) (succeeded int) {
+	d.Until(limit+d.ownWrites.delay(len(calls)), func() bool {
+		d.ownWrites.update(d.trace)
+		return Pending(calls) == 0
+	})
+	for _, c := range calls {
+		if c.OK {
+			succeeded++
+		}
+	}
+	return succeeded
+}
+
+func Pending(calls []*workload.Call) (count int) {
+	for _, c := range calls {
+		if !c.Done {
+			count++
+		}
+	}
+	return count
+}
+
+// Commit has a connected group commit some writes, and returns the node that acknowledged the last one, or raft.None.
+// Without clients, it only waits for a leader.
+func (d *Driver) Commit(group []raft.NodeID, writes int) raft.NodeID {
+	return d.CommitWith(group, writes, d.Put)
+}
+
+func (d *Driver) CommitWith(group []raft.NodeID, writes int, put func(raft.NodeID) *workload.Call) raft.NodeID {
+	end := d.world.Now() + d.Timeouts(Patience) + d.BootTime() + d.ownWrites.delay(writes)
+	if d.clients == nil && d.ownWrites == nil {
+		return d.LeaderAmong(group, end-d.world.Now())
+	}
+	for try := 0; d.world.Now() < end && !d.over && !d.loop.endedWait && len(group) > 0; try++ {
+		target := group[try%len(group)] // if roles are hidden, only a write shows who leads
+		if !d.watch.Hidden() {
+			target = d.LeaderAmong(group, end-d.world.Now())
+		}
+		if target == raft.None {
+			break
+		}
+		if d.Finish(d.Timeouts(2), put(target)) == 0 {
+			d.Wait(d.Heartbeats(1))
+			continue
+		}
+		writes--
+		if writes == 0 {
+			return target
+		}
+		try--
+	}
+	return raft.None
+}
+
+// StartWrites starts writes at a leader, and waits until it has sent the first of them or a heartbeat was due. It
+// returns the calls, and the end of the leader's log before them.
+func (d *Driver) StartWrites(leader raft.NodeID, writes int) (calls []*workload.Call, base trace.Position) {
+	base = d.trace.Node(leader).Led
+	for range writes {
+		calls = append(calls, d.Put(leader))
+	}
+	d.Until(d.Heartbeats(1)+d.ownWrites.delay(1), func() bool { return d.trace.Node(leader).Led.Index > base.Index })
+	return calls, base
+}
+
+// Stop takes a node out by the strongest fault that is allowed, and returns a function that brings it back.
+func (d *Driver) Stop(id raft.NodeID) (undo func()) {
+	switch {
+	case d.Allows(subject.FaultCrash):
+		d.Crash(id)
+		return func() { d.Restart(id) }
+	case d.Allows(subject.FaultPause):
+		d.Pause(id)
+		return func() { d.Resume(id) }
+	}
+	d.Split(nodeset.Without(d.Voters(), id))
+	return d.EndFaults
+}
+
+// Listen waits until isolated nodes have campaigned, which shows their terms and logs. It returns how many did. A node
+// whose log is visible anyway counts at once, and one that never campaigns costs a few timeouts.
+func (d *Driver) Listen(ids []raft.NodeID) int { return len(d.ShowLogs(ids, d.Timeouts(3))) }
+
+func (d *Driver) ListenAfterBoot(ids []raft.NodeID) int {
+	return len(d.ShowLogs(ids, d.Timeouts(3)+d.BootTime()))
+}
+
+// ShowLogs waits for the nodes to campaign, and returns those whose logs have become visible.
+func (d *Driver) ShowLogs(ids []raft.NodeID, limit time.Duration) (shown []raft.NodeID) {
+	from, silent := d.trace.Mark(), slices.Clone(ids)
+	if len(silent) > 0 {
+		d.Await(from, limit, func(e *trace.Event) bool {
+			if e.Campaigns(e.From) {
+				silent = nodeset.Without(silent, e.From)
+			}
+			return len(silent) == 0
+		})
+	}
+	for _, id := range ids {
+		request := d.trace.LogShown(from, id)
+		if request != nil && request.Kind == wire.PreVote && !d.over && d.group == nil {
+			request = checkPreVote(d, request)
+		}
+		if request != nil || d.watch.Node(id).Up && d.watch.Node(id).Shows() == subject.ShowsAll {
+			shown = append(shown, id)
+		}
+	}
+	return shown
+}
+
+// checkPreVote checks the log end in the pre-votes of an isolated node, from one on. A request may have waited for its
+// connection since before the node's latest acknowledgement, so a loss counts only if the later rounds show it too. It
+// returns the pre-vote that shows the log, or nil.
+func checkPreVote(d *Driver, first *trace.Event) *trace.Event {
+	const laterRounds = 3
+	shown := first
+	if next := d.Await(first.Place, d.Timeouts(laterRounds),
+		trace.SettlesLog(first, d.watch.PreVoteFitsLog)); next != nil {
+		shown = next
+	}
+	if shown.Kind != wire.PreVote || d.over {
+		return nil
+	}
+	d.watch.CheckFreshPreVote(shown.Message)
+	d.Wait(0)
+	return shown
+}
+
+// Recover ends all faults, requires the cluster to work again, and reads every key at the leader.
+func (d *Driver) Recover() {
+	d.EndFaults()
+	if d.over || !d.Heal() {
+		return
+	}
+	if len(d.members.changes) > 0 {
+		d.ResolveMembers()
+	}
+	d.CheckProgress()
+	d.ReadKeys()
+}
+
+// ReadKeys reads every key and counter at the leader, and reports whether the leader answered.
+func (d *Driver) ReadKeys() bool {
+	if d.over || d.clients == nil || !d.ChecksReads() {
+		return false
+	}
+	return readEach(d, d.clients.UsedKeys(), d.clients.Get) && readEach(d, d.clients.UsedCounters(), d.clients.GetCounter)
+}
+
+func readEach(d *Driver, keys []int, get func(raft.NodeID, int, time.Duration) *workload.Call) bool {
+	for batch := range slices.Chunk(keys[:min(len(keys), maxKeys)], Readers) {
+		leader := d.watch.Leader()
+		if leader == raft.None || d.over {
+			return false
+		}
+		var calls []*workload.Call
+		for _, key := range batch {
+			calls = append(calls, get(leader, key, d.Timeouts(2)))
+		}
+		if d.Finish(d.Timeouts(2), calls...) == 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// Fill makes some writes, and reports whether the leader kept serving them.
+func (d *Driver) Fill(leader raft.NodeID, writes int) bool {
+	for ; writes > 0; writes -= FillBatch {
+		var calls []*workload.Call
+		for range min(FillBatch, writes) {
+			calls = append(calls, d.Put(leader))
+		}
+		if d.Finish(d.Timeouts(2), calls...) == 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// CrashAndListen cuts the power of nodes, restarts them in isolation, and returns how many show their state.
+func (d *Driver) CrashAndListen(ids ...raft.NodeID) int {
+	d.Crash(ids...)
+	d.Split(nodeset.Without(d.Voters(), ids...))
+	d.Restart(ids...)
+	return d.ListenAfterBoot(ids)
+}
+
+// Attempts is how often a trial is run if its situation depends on a race between timers.
+const Attempts = 3
+
+// ContestedKey is the key that is overwritten and read.
+const ContestedKey = 0
+
+// Overwrite has a connected group write the contested key, and returns the node that acknowledged it, or raft.None.
+func (d *Driver) Overwrite(group []raft.NodeID) raft.NodeID {
+	return d.CommitWith(group, 1, func(id raft.NodeID) *workload.Call { return d.PutKey(id, ContestedKey) })
+}
+
+func (d *Driver) ReadContested(id raft.NodeID) *workload.Call {
+	d.readUnchecked = !d.clients.RequiresFreshRead(id) && !d.world.Paused(id) // a paused leader leads when it resumes
+	return d.clients.Get(id, ContestedKey, d.Timeouts(2))
+}
+
+// Sticky reports whether a node may ignore candidates while it has a leader (Raft dissertation §4.2.3). Every server
+// with leases does, and few server files declare it.
+func (d *Driver) Sticky() bool {
+	return d.PreVotes() || d.cluster.CheckQuorum || d.trace.IgnoredCandidate(d.Moment())
+}
+
+// LastKey returns the key of the latest [Driver.Put].
+func (d *Driver) LastKey() int { return d.nextKey }
+
+// ReadUnchecked reports whether the latest [Driver.ReadContested] was allowed to be stale.
+func (d *Driver) ReadUnchecked() bool { return d.readUnchecked }
+
+// ElectFirst gives a node the first election in a group without a leader. A voter may ignore candidates for the
+// shortest election timeout, and campaigns soon after it, so its clock almost stops just then.
+func (d *Driver) ElectFirst(id raft.NodeID, group []raft.NodeID) {
+	d.Pace(FastClock, id)
+	silence := func(id raft.NodeID) time.Duration { return d.trace.Refresh(id).Clock - d.trace.Node(id).Contact }
+	voters := slices.SortedStableFunc(slices.Values(nodeset.Without(group, id)), func(a, b raft.NodeID) int {
+		return cmp.Compare(silence(b), silence(a))
+	})
+	for _, voter := range voters {
+		if d.LeaderAmong(group, max(d.cluster.ElectionTimeout.Min+time.Millisecond-silence(voter), 0)) != raft.None {
+			return
+		}
+		d.Crawl(voter)
+	}
+	if d.LeaderAmong(group, d.Timeouts(1)) == raft.None { // the shortest timeout was an underestimate
+		d.Favor(id)
+		d.LeaderAmong(group, d.Timeouts(3)+d.BootTime())
+	}
+}
+
+// StaleWrites is the number of writes that an isolated leader receives. Its log must stay longer than that of its
+// successor, which may append an entry of its own before the write that it gets.
+const StaleWrites = 4

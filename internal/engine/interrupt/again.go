@@ -1,0 +1,285 @@
+package interrupt
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/driver"
+	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/engine/probe"
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/engine/trace"
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/failure"
+	"raftsim/internal/linux/fileop"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/operator"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// This file has the probes that require an activity to be possible: in an idle cluster, and again after a fault.
+
+// operatorPatience is the least time that an operator's request gets. A server may wait some seconds for its members to
+// be stable. The value is below the usual deadline of a client, and no multiple of a likely timer.
+const operatorPatience = 23 * time.Second
+
+// operatorRequest is the request of a trial's activity.
+type operatorRequest struct {
+	*driver.Request
+	op    driver.Operation
+	about raft.NodeID
+	// at is the time of the request, and term that of the leader then.
+	at   time.Duration
+	term raft.Term
+	// closed is set once the request need not be repeated.
+	closed bool
+}
+
+// keptLeader reports whether the node that got the activity's request still leads the same term.
+func (x *sweepTrial) keptLeader() bool {
+	return !x.d.Over() && x.d.Leader() == x.leader && x.d.Watch().Node(x.leader).Seen.Term == x.asked.term
+}
+
+// pursueChange finds out why a membership change has not been completed without a fault. A refusal may be temporary,
+// and a request that never works may be misspelled, so only a change that writes are seen to release is a failure.
+func pursueChange(x *sweepTrial) {
+	d, asked := x.d, x.asked
+	latest := asked.Request
+	confirmed := func() bool { return asked.Confirmed() || latest.Confirmed() }
+	d.Until(max(asked.at+operatorPatience-d.World().Now(), 0), confirmed)
+	if !confirmed() && !latest.Change.InFlight() {
+		if x.Activity == interruption.LeaderRemoval { // a server may insist on a transfer first
+			x.Unfinished = false
+			return
+		}
+		latest = d.Ask(asked.op, d.Leader(), asked.about)
+		d.Until(max(d.Timeouts(driver.Patience), operatorPatience), confirmed)
+	}
+	if confirmed() {
+		x.Unfinished, x.Reason = false, "the request was completed only late, or when it was repeated"
+		return
+	}
+	if d.Clients() == nil || !x.keptLeader() || !d.Fill(x.leader, 1) || !d.Fill(x.leader, 1) {
+		return
+	}
+	if d.Until(d.Heartbeats(3), confirmed) && x.keptLeader() {
+		d.FailAfterWait(needsTraffic, failure.Fields{Node: x.leader, Term: asked.term, Text: x.Activity})
+	}
+}
+
+// requestOpen reports whether a fault has kept the operator's request from its goal. The members must be certain.
+func (x *sweepTrial) requestOpen() bool {
+	switch asked := x.asked; {
+	case asked == nil || asked.closed || x.hit == nil || x.Then != "" || x.d.Watch().Hidden():
+		return false
+	case asked.op == driver.OpTransfer: // a transfer ends with its term
+		return x.keptLeader() || x.Step == interruption.Start
+	default:
+		return x.d.Watch().Members.Voter(asked.about) == (asked.op == driver.OpRemove)
+	}
+}
+
+// finishRequest repeats an interrupted request in the healed cluster. It is also the control of a trial whose fault
+// came before any effect of the request.
+func finishRequest(x *sweepTrial) {
+	d, asked := x.d, x.asked
+	asked.closed = true
+	if asked.op != driver.OpTransfer && x.Backlog == 0 && d.Leader() != x.leader {
+		d.MakeLeader(x.leader) // it may remember the first request
+	}
+	end := d.World().Now() + max(d.Timeouts(driver.SilenceTimeouts), operatorPatience)
+	for try := 0; !d.Over() && (try < trace.Repetitions || d.World().Now() < end); try++ {
+		leader, about := d.Commit(d.Participants(), 1), asked.about
+		if leader == raft.None {
+			d.Recover()
+			x.missed("no leader could be asked again")
+			x.abandoned = true
+			return
+		}
+		if about == leader && asked.op == driver.OpTransfer {
+			about = x.leader
+		} else if about == leader && x.Activity != interruption.LeaderRemoval && d.MakeLeader(x.leader) {
+			leader = x.leader // a leader need not remove itself
+		}
+		if x.repeatAt(leader, about) || x.abandoned {
+			return
+		}
+	}
+	d.Recover()
+	x.giveUpRequest()
+}
+
+// repeatAt makes the activity's request at a leader, and reports whether it was completed.
+func (x *sweepTrial) repeatAt(leader, about raft.NodeID) bool {
+	d, op := x.d, x.asked.op
+	d.Ask(op, leader, about)
+	reached := func() bool {
+		return op != driver.OpTransfer && d.Watch().Members.Voter(about) != (op == driver.OpRemove)
+	}
+	moved := func() bool { return cmp.Or(d.Leader(), leader) != leader }
+	// Resolving the members may replace the leader, and so hide that this one is stuck.
+	if !d.Until(d.Timeouts(driver.Patience/2)+d.BootTime(), func() bool { return reached() || moved() }) {
+		return false
+	}
+	if op != driver.OpTransfer && (!x.resolveMembers() || !reached()) {
+		return false
+	}
+	if d.Commit(d.Running(), 1) == raft.None {
+		d.Recover()
+	}
+	return true
+}
+
+func (x *sweepTrial) giveUpRequest() {
+	x.Unfinished, x.abandoned = !x.d.Over() && !x.d.CutShort(), true
+	x.missed("the request was not completed after the fault, although it was repeated")
+}
+
+// resolveMembers is [driver.Driver.ResolveMembers], and abandons the trial if that fails.
+func (x *sweepTrial) resolveMembers() bool {
+	d := x.d
+	if d.ResolveMembers() {
+		return true
+	}
+	d.Recover()
+	// The requests have been repeated. A server may refuse one that has taken effect, but a leader's quorum would have
+	// shown that, except for a learner.
+	hidden := slices.ContainsFunc(d.Play.Doubts(), func(r *timeline.Request) bool { return r.Step == operator.Learner })
+	if x.hit != nil && x.Then == "" && len(d.Play.Doubts()) > 0 && d.ReadsMessages() && d.AnswersShowCommits() && !hidden {
+		x.giveUpRequest()
+	}
+	x.missed("the cluster did not show whether its members had changed")
+	x.abandoned = true
+	return false
+}
+
+// ignores reports whether a request gets neither a result nor a refusal. An error that leaves the outcome open counts
+// as a refusal if it comes too early to be a timeout.
+func ignores(d *driver.Driver, call *workload.Call) bool {
+	d.Finish(d.Timeouts(2), call)
+	if call.Done {
+		return false
+	}
+	d.Finish(d.Timeouts(driver.Patience), call)
+	return !d.Over() && !call.Refused && (!call.Done || call.Unknown)
+}
+
+// keepsIgnoring reports whether requests are ignored for as long as a connection may back off, while a node keeps
+// leading all others in one term.
+func keepsIgnoring(d *driver.Driver, leader raft.NodeID, request func() *workload.Call) bool {
+	term, end := d.Watch().Node(leader).Seen.Term, d.World().Now()+d.Timeouts(driver.SilenceTimeouts)
+	for !d.Over() && ignores(d, request()) && d.Leader() == leader && d.Watch().Node(leader).Seen.Term == term {
+		if d.World().Now() >= end {
+			return true
+		}
+	}
+	return false
+}
+
+var followerIgnoresReads = failure.Define(failure.Kind{
+	Check: script.Progress, Code: "follower-ignores-reads", About: failure.Votes,
+	Detail: "{node} followed {peer} in an idle cluster, and neither served nor refused a read for {duration}, " +
+		"although it answered a write and {peer} served a read",
+	Summary: "{node} leaves reads unanswered while it follows {peer}",
+})
+
+// readAtIdleFollower requires a follower to serve or refuse a read, unless it ignores all clients.
+func readAtIdleFollower(x *sweepTrial) {
+	d, leader := x.d, x.d.Leader()
+	followers := nodeset.Without(d.Running(), leader)
+	if leader == raft.None || len(followers) == 0 || !d.Watch().Capabilities().Has(capability.FreshReads) {
+		return
+	}
+	id := followers[max(slices.Index(followers, x.target), 0)]
+	read := func() *workload.Call { return d.Clients().Get(id, driver.ContestedKey, d.Timeouts(driver.Patience)) }
+	if keepsIgnoring(d, leader, read) && d.Finish(d.Timeouts(2), d.ReadContested(leader)) > 0 &&
+		!ignores(d, d.Put(id)) && d.Followed(leader, nodeset.Just(id)) {
+		d.FailAfterWait(followerIgnoresReads, failure.Fields{Node: id, Peer: leader,
+			Duration: d.Timeouts(driver.SilenceTimeouts)})
+	}
+}
+
+var stuckAfterDiskError = failure.Define(failure.Kind{
+	Check: script.Progress, Code: "stuck-after-disk-error", About: failure.Votes,
+	Detail:  "{node} kept running after one failed sync, and {text}",
+	Summary: "{node} neither recovers from a disk error, nor exits or refuses to work",
+})
+
+// canWorkAgain reports whether a step is a sync after whose failure a stuck node can be told from one that refuses. A
+// follower that stores no more entries may be either.
+func canWorkAgain(x *sweepTrial, s *step) bool {
+	shows := x.Activity == interruption.Compaction && s.actor == x.target ||
+		x.Activity == interruption.Write && s.actor == x.leader
+	return shows && x.Backlog == 0 && s.file != nil && s.file.Kind == fileop.Sync && x.d.ReadsMessages()
+}
+
+// workAgain requires a node that carries on after a disk error to repeat the activity without a restart.
+func workAgain(x *sweepTrial, done func() bool) {
+	d, id := x.d, x.victim
+	x.until(d.Timeouts(2), func() bool { return !d.World().Up(id) || done() })
+	x.unsent = 0
+	switch {
+	case !d.World().Up(id):
+	case x.Activity == interruption.Compaction:
+		compactAgain(d, id)
+	case keepsIgnoring(d, id, func() *workload.Call { return d.Put(id) }):
+		if d.Await(d.Trace().Mark(), d.Heartbeats(2), func(e *trace.Event) bool { return e.Leads(id) }) != nil {
+			text := fmt.Sprintf("led for %v without serving or refusing a write", d.Timeouts(driver.SilenceTimeouts))
+			d.FailAfterWait(stuckAfterDiskError, failure.Fields{Node: id, Text: text})
+		}
+	}
+}
+
+// compactAgain repeats the load until a node compacts its log. A round counts against the node only if it has stored
+// all entries, and the same signs have shown a compaction at every other voter.
+func compactAgain(d *driver.Driver, id raft.NodeID) {
+	const longestBackoff = time.Hour
+	d.Wait(d.Timeouts(2))
+	own := probe.WatchCompaction(d, id)
+	for round := range trace.Repetitions + 1 {
+		if round == 1 {
+			if !d.Allows(subject.FaultPause) {
+				return
+			}
+			d.PauseAll(longestBackoff)
+			d.Resume(d.Voters()...)
+		}
+		if !othersCompactAlone(d, own) {
+			return
+		}
+	}
+	text := fmt.Sprintf("acknowledged new entries but never compacted its log again, while every other voter did so "+
+		"at least %d times", trace.Repetitions+1)
+	d.FailAfterWait(stuckAfterDiskError, failure.Fields{Node: id, Text: text})
+}
+
+// othersCompactAlone is one round of [compactAgain], and reports whether it counts.
+func othersCompactAlone(d *driver.Driver, own *probe.CompactionWatch) bool {
+	inService := func() bool {
+		leader := d.Commit(d.Running(), 1)
+		return leader != raft.None && d.World().Up(own.Node()) && d.ShowsLogs() && d.Followed(leader, d.Voters())
+	}
+	if !inService() {
+		return false
+	}
+	var waiting []*probe.CompactionWatch
+	for _, id := range nodeset.Without(d.Voters(), own.Node()) {
+		waiting = append(waiting, probe.WatchCompaction(d, id))
+	}
+	compacted := func() bool {
+		waiting = slices.DeleteFunc(waiting, (*probe.CompactionWatch).Poll)
+		return own.Poll()
+	}
+	for leader, writes := d.Leader(), 0; writes < d.SnapshotWrites(); writes += driver.FillBatch {
+		if leader == raft.None || !d.Fill(leader, driver.FillBatch) || compacted() {
+			return false
+		}
+	}
+	d.AwaitSnapshotTimer()
+	return inService() && !compacted() && len(waiting) == 0
+}

@@ -1,0 +1,251 @@
+package interrupt
+
+import (
+	"cmp"
+	"slices"
+
+	"raftsim/internal/engine/driver"
+	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/engine/probe"
+	"raftsim/internal/engine/trace"
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// sweepProbe is a row of the table of probes. A probe makes the nodes show their state, and the usual checks verify it.
+type sweepProbe struct {
+	applies func(*sweepTrial) bool
+	run     func(*sweepTrial)
+}
+
+// sweepProbes returns the probes in their order. Each may repair what another would show: a later write repairs a file,
+// and a restart repairs a node's memory. So the power fails first after a disk error, and otherwise last.
+// A repeated request would replace a configuration that a node has failed to roll back. Unless the leader has stayed,
+// it waits until all nodes have led, and with a backlog until they have booted from their snapshots.
+func sweepProbes() []sweepProbe {
+	always := func(*sweepTrial) bool { return true }
+	diskError := func(x *sweepTrial) bool { return x.hit != nil && x.fault.kind == subject.FaultDiskError }
+	powerLast := func(x *sweepTrial) bool { return !diskError(x) && x.d.Allows(subject.FaultCrash) }
+	return []sweepProbe{
+		{func(x *sweepTrial) bool { return x.Unfinished && x.asked != nil && x.asked.Change != nil }, pursueChange},
+		{func(x *sweepTrial) bool { return x.isolated != nil && !diskError(x) }, useBothSides},
+		{(*sweepTrial).leaderKeepsMajority, serveWithoutTarget},
+		{func(x *sweepTrial) bool { return x.Then != "" }, startSecondActivity},
+		{func(x *sweepTrial) bool { return diskError(x) && x.Backlog > 0 }, writeOn},
+		{diskError, cutAllPower},
+		{always, healInSilence},
+		{func(x *sweepTrial) bool { return x.Backlog == 0 }, sendLoneRequests},
+		{func(x *sweepTrial) bool { return x.Activity == interruption.Read }, readAtIdleFollower},
+		{func(x *sweepTrial) bool { return x.requestOpen() && x.keptLeader() }, finishRequest},
+		{always, letAllLead},
+		{func(x *sweepTrial) bool { return x.requestOpen() && x.Backlog == 0 }, finishRequest},
+		{powerLast, restartUnderVictim},
+		{(*sweepTrial).requestOpen, finishRequest},
+	}
+}
+
+// useBothSides has the contested key overwritten on whichever side of the partition accepts it, and reads the key on
+// the other side at once, while a lease or a stale configuration may still be in use.
+func useBothSides(x *sweepTrial) {
+	d, old := x.d, cmp.Or(x.leader, x.target)
+	near, far := x.isolated, nodeset.Without(x.nodes(), x.isolated...)
+	if !slices.Contains(near, old) {
+		near, far = far, near
+	}
+	if d.Clients() == nil {
+		d.LeaderAmong(far, d.Timeouts(3))
+		return
+	}
+	contest := func(writer raft.NodeID, readers []raft.NodeID) bool {
+		if d.Finish(d.Heartbeats(2), d.PutKey(writer, driver.ContestedKey)) == 0 {
+			return false
+		}
+		var reads []*workload.Call
+		for _, id := range x.up(readers) {
+			if d.Watch().Capabilities().Has(capability.Reads) && !d.Over() {
+				reads = append(reads, d.ReadContested(id))
+			}
+		}
+		d.Finish(d.Heartbeats(1), reads...)
+		return true
+	}
+	farLeads := func() bool { return slices.Contains(far, d.Leader()) }
+	fresh := d.Put(old)
+	d.Until(d.Heartbeats(1), func() bool { return fresh.Done || farLeads() })
+	if fresh.OK && !farLeads() {
+		contest(old, far)
+	}
+	// A minority gets the time for one election, which it must lose.
+	limit := d.Timeouts(1) + d.Heartbeats(1)
+	if len(d.Watch().Members.Voters(x.up(far))) >= d.Majority() {
+		limit = d.Timeouts(driver.Patience / 3)
+	}
+	d.Until(limit, farLeads)
+	for _, id := range x.up(far) {
+		if (d.Watch().Hidden() || d.Leader() == id) && contest(id, near) {
+			d.Finish(d.Moment(), d.Put(old))
+			return
+		}
+	}
+}
+
+// leaderKeepsMajority reports whether the fault leaves the leader with a majority of every configuration.
+func (x *sweepTrial) leaderKeepsMajority() bool {
+	needsTarget := x.Activity == interruption.LeaderRemoval || x.Activity == interruption.Formation
+	lostTarget := x.Fault == interruption.IsolateTarget || x.Fault == interruption.OutageTarget
+	return x.hit != nil && lostTarget && !needsTarget && x.d.ReadsMessages()
+}
+
+var waitsForMinority = failure.Define(failure.Kind{
+	Check: script.Progress, Code: "waits-for-minority", About: failure.Votes,
+	Detail:  "{node} led term {term} with a majority, and served no write for {duration} while {peer} was unreachable",
+	Summary: "{node} serves no writes while {peer} is unreachable, although it has a majority",
+})
+
+// serveWithoutTarget requires that an activity which cannot finish does not block the cluster. The progress check would
+// come too late, because healing lets the activity finish.
+func serveWithoutTarget(x *sweepTrial) {
+	d := x.d
+	// The activity's own holds may keep the majority from the leader.
+	d.ReleaseExceptSplit()
+	if d.Leader() == x.leader {
+		d.RequireWrite(nodeset.Without(d.Running(), x.target), waitsForMinority,
+			failure.Fields{Node: x.leader, Peer: x.target})
+	}
+}
+
+// startSecondActivity asks the next leader for another activity while the first may be half finished.
+func startSecondActivity(x *sweepTrial) {
+	d, leader := x.d, x.d.Leader()
+	others := nodeset.Without(d.Voters(), nodeset.With(x.isolated, leader)...)
+	if leader == raft.None || leader == x.leader || len(others) == 0 {
+		x.missed("no other leader was elected during the fault")
+		return
+	}
+	about := others[0]
+	switch x.Then {
+	case interruption.Join:
+		about = d.Spare()
+	case interruption.LeaderRemoval:
+		about = leader
+	}
+	d.Wait(d.Heartbeats(1)) // a leader refuses changes until its first commit
+	asked := d.Ask(activityNamed(x.Then).operations[0], leader, about)
+	begins := func(e *trace.Event) bool {
+		return e.From == leader && (trace.CarriesConfiguration(e.Message) || e.Kind == wire.TimeoutNow)
+	}
+	if !d.Until(d.Timeouts(2)+d.BootTime(), asked.Confirmed) && d.Trace().First(asked.From, begins) == nil {
+		x.missed("the next leader did not begin the second activity")
+	}
+	useBothSides(x)
+}
+
+// writeOn puts further records behind the one that a node has failed to save.
+func writeOn(x *sweepTrial) {
+	d := x.d
+	for i := 0; i < 2 && d.Leader() != raft.None && d.World().Up(x.victim); i++ {
+		d.Finish(d.Heartbeats(2), d.Put(d.Leader()))
+	}
+}
+
+// cutAllPower restarts all nodes in isolation, so that their vote requests show their terms and logs.
+func cutAllPower(x *sweepTrial) {
+	d := x.d
+	d.Crash(x.up(x.nodes())...)
+	d.EndFaults()
+	if d.ReadsMessages() {
+		d.IsolateAll()
+	}
+	x.restartAll()
+	if d.ReadsMessages() {
+		d.ShowLogs(d.Running(), d.Timeouts(1)+d.Heartbeats(1)+d.BootTime())
+	}
+}
+
+// healInSilence requires the nodes to catch up without a request, whose entry would make a leader send again.
+func healInSilence(x *sweepTrial) {
+	d := x.d
+	d.EndFaults()
+	x.restartAll()
+	if x.resolveMembers() {
+		d.CheckIdleProgress()
+	}
+}
+
+var needsTraffic = failure.Define(failure.Kind{
+	Check: script.Progress, Code: "needs-traffic", About: failure.Votes,
+	Detail: "{node}, the leader of term {term}, did not serve a lone {text} while the cluster was idle, and served " +
+		"one as soon as a write had followed",
+	Summary: "{node} serves a {text} only when further writes arrive",
+})
+
+// sendLoneRequests sends one read and one write to an idle leader. A request that stays unserved is a failure only if
+// further traffic is seen to release it, under the same leader.
+func sendLoneRequests(x *sweepTrial) {
+	d, leader := x.d, x.d.Leader()
+	if d.Clients() == nil || leader == raft.None || d.Watch().Hidden() {
+		return
+	}
+	term := d.Watch().Node(leader).Seen.Term
+	stable := func() bool { return !d.Over() && d.Leader() == leader && d.Watch().Node(leader).Seen.Term == term }
+	fail := func(request string) { d.Fail(needsTraffic, failure.Fields{Node: leader, Term: term, Text: request}) }
+	read := func() bool { return d.Finish(d.Timeouts(2), d.ReadContested(leader)) > 0 }
+	served := !d.ChecksReads()
+	for end := d.World().Now() + d.Timeouts(driver.Patience/2); !served && stable() && d.World().Now() < end; {
+		served = read()
+		if !served {
+			d.Wait(d.Heartbeats(2))
+		}
+	}
+	write := d.Put(leader)
+	d.Finish(d.Timeouts(driver.Patience/2), write)
+	switch {
+	case !stable() || d.CutShort():
+	case write.OK && !served && read():
+		fail("read")
+	case !write.Done && d.Finish(d.Heartbeats(2), d.Put(leader), write) > 0 && write.OK && stable():
+		fail("write")
+	}
+}
+
+// letAllLead has each voter lead once, because a node's wrong state often shows only then. The victim of the fault
+// comes early, before other leaders can repair it.
+func letAllLead(x *sweepTrial) {
+	d := x.d
+	order := slices.Concat(nodeset.Just(d.Leader()), nodeset.Just(x.victim), nodeset.Just(x.target), d.Running())
+	x.inspectLeaders(order)
+	switch {
+	case d.Watch().Hidden():
+		x.Skipped = "nothing shows which node leads, so the nodes did not lead in turn"
+	case len(d.Changes()) > 0 && !x.showedMembers:
+		x.Skipped = "no leader showed which voters it counts"
+	}
+}
+
+// restartUnderVictim cuts the power of all nodes, and then has the one that the activity has affected most lead. The
+// others show a loss in their replies.
+func restartUnderVictim(x *sweepTrial) {
+	d := x.d
+	voters := d.Watch().Members.Voters([]raft.NodeID{x.victim, x.target, x.leader})
+	first := slices.Concat(voters, d.Voters())[0]
+	d.Crash(x.up(x.nodes())...)
+	x.restartAll()
+	if !d.Watch().Hidden() {
+		d.ElectFirst(first, d.Voters())
+	}
+	x.inspectLeaders(nodeset.Just(first))
+}
+
+// inspectLeaders adds the outcome of [probe.InspectLeaders] to the trial.
+func (x *sweepTrial) inspectLeaders(order []raft.NodeID) {
+	found := probe.InspectLeaders(x.d, order)
+	x.missed(found.Missed)
+	x.Skipped = cmp.Or(found.Skipped, x.Skipped)
+	x.abandoned, x.showedMembers = found.Abandoned, x.showedMembers || found.ShowedMembers
+}

@@ -1,0 +1,64 @@
+// Package probe makes nodes show state that their messages do not: their data, their members, their terms and logs
+// after a power failure, and their snapshots. Rules and interruptions share these probes.
+package probe
+
+import (
+	"time"
+
+	"raftsim/internal/engine/driver"
+	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// Audit makes the nodes show their state. An isolated node campaigns, and its request gives its term and the end of
+// its log. The audit listens to those requests, cuts the power of all nodes and listens again. Then it lets the cluster
+// recover, and reads every key.
+func Audit(env driver.Env, want script.Audit) {
+	d := driver.New(env, want.Without)
+	defer d.Close()
+	d.Trace().Groups = func(string) bool { return true }
+	d.Note("the audit begins")
+	listens := d.ReadsMessages() && d.Allows(subject.FaultDelay)
+	if listens {
+		leader := d.Watch().Leader() // it would not campaign
+		d.IsolateAll()
+		listenToGroups(d, d.Timeouts(3), func() { d.Listen(nodeset.Without(d.Running(), leader)) })
+	}
+	if d.Allows(subject.FaultCrash) && !d.Over() {
+		d.Crash(d.Running()...)
+		d.Wait(driver.Outage)
+		healed := !d.Over() && env.Heal()
+		if healed && listens {
+			listenToGroups(d, d.Timeouts(3)+d.BootTime(), func() { d.ListenAfterBoot(d.Voters()) })
+		}
+	}
+	d.Recover()
+}
+
+// listenToGroups runs listen, and then waits for the rest of the limit until each running voter of each secondary
+// group has campaigned or shown that it leads.
+func listenToGroups(d *driver.Driver, limit time.Duration, listen func()) {
+	type voter struct {
+		group string
+		id    raft.NodeID
+	}
+	silent, end := map[voter]bool{}, d.World().Now()+limit
+	for _, g := range d.Watch().Groups() {
+		for _, id := range g.Voters {
+			if d.World().Up(id) {
+				silent[voter{g.Name, id}] = true
+			}
+		}
+	}
+	d.Watch().OnGroupWire = func(m *wire.Message, delivered bool) {
+		if !delivered && (m.Kind == wire.Vote || m.Kind == wire.PreVote || m.Kind.FromLeader()) {
+			delete(silent, voter{m.Group, m.From})
+		}
+	}
+	listen()
+	d.Until(max(end-d.World().Now(), 0), func() bool { return len(silent) == 0 })
+	d.Watch().OnGroupWire = nil
+}

@@ -1,0 +1,62 @@
+package probe
+
+import (
+	"fmt"
+
+	"raftsim/internal/engine/driver"
+	"raftsim/internal/engine/trace"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// This file finds out whether a load leads to a snapshot.
+
+// Sighting is what one load has shown of a subject's snapshots. It is zero if the cluster did not work.
+type Sighting struct {
+	// Sent is set if a follower that had missed the load got a snapshot, and Taken if a node's files show one.
+	Sent, Taken bool
+	// Opaque is set if the messages would not show a transfer.
+	Opaque bool
+	// Overloaded is set if the load was too much for the subject, or too expensive to simulate.
+	Overloaded bool
+	// Entries is the length of the log at the first transfer, or else after the load.
+	Entries int
+	// Reason says why no snapshot was sent.
+	Reason string
+}
+
+// TryLoad keeps a node away during the load of a rule, and looks for snapshots.
+func TryLoad(env driver.Env, want script.Rule) Sighting {
+	driver.StartGroup(env)
+	d := driver.New(env, want.Without)
+	defer d.Close()
+	if d.Clients() == nil || !env.Heal() || len(d.Voters()) < 3 {
+		return Sighting{}
+	}
+	r := NewReplicas(d)
+	a := r.PlanAbsence(want.Load)
+	leader := r.Converge()
+	if leader == raft.None {
+		return Sighting{}
+	}
+	a.Run(leader)
+	if a.load.written == 0 {
+		return Sighting{}
+	}
+	entries := a.load.indexes.last
+	if first := d.Trace().First(0, func(e *trace.Event) bool { return e.SentBy(e.From, wire.Snapshot) }); first != nil {
+		entries = min(entries, max(first.Index, first.Node.Led.Index)+driver.FillBatch)
+	}
+	return Sighting{
+		Sent: a.back.installed || a.back.sent != nil, Taken: a.TookSnapshot(), Opaque: a.Opaque(), Overloaded: !a.caughtUp,
+		Entries: int(entries), Reason: a.WhyNoSnapshot(),
+	}
+}
+
+// SnapshotRemedy is the same for every rule that needs a snapshot, so that a result gives it once.
+func SnapshotRemedy() string {
+	return fmt.Sprintf("if the server takes snapshots, set its threshold and retained log below %d entries",
+		rule.FewWrites)
+}

@@ -1,0 +1,116 @@
+package probe
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"raftsim/internal/engine/driver"
+	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/model/capability"
+	"raftsim/raft"
+)
+
+// This file makes the nodes lead in turn, because a node's wrong state often shows only then.
+
+// inspection is the outcome of [InspectLeaders].
+type inspection struct {
+	// Missed says why a node's state was not seen, and Skipped the same for a subject without a client.
+	Missed, Skipped string
+	// Abandoned is set if the cluster has stopped working, and ShowedMembers if a leader has passed [CheckFollowers].
+	Abandoned, ShowedMembers bool
+}
+
+func (x *inspection) checkFollowers(d *driver.Driver, leader raft.NodeID) {
+	complete, _ := CheckFollowers(d, leader)
+	x.ShowedMembers = x.ShowedMembers || complete
+}
+
+// InspectLeaders makes some nodes lead in turn, reads every key at each, and sees whom it replicates to.
+func InspectLeaders(d *driver.Driver, order []raft.NodeID) (x inspection) {
+	if d.Clients() == nil {
+		x.electInTurn(d, order)
+		return x
+	}
+	r := &Replicas{d: d, calls: map[item][]*workload.Call{}}
+	for _, number := range d.Clients().UsedKeys() {
+		if number <= d.LastKey() {
+			r.inherited = append(r.inherited, item{number: number})
+		}
+	}
+	r.marker, r.compared = r.newKeys(1)[0], r.inherited
+	var reference *view
+	for i, id := range order {
+		if d.Over() || x.Abandoned || slices.Contains(order[:i], id) || !slices.Contains(d.Running(), id) {
+			continue
+		}
+		v := x.inspect(r, id)
+		switch {
+		case v.readings == nil, v.own && d.ChecksReads(): // the history shows a wrong value
+		case reference == nil:
+			reference = v
+		default:
+			r.checkAgainst(reference, v)
+		}
+		if v.own && d.Leader() == id {
+			x.checkFollowers(d, id)
+		}
+	}
+	d.CheckHistory()
+	return x
+}
+
+// inspect makes a node the leader if anything shows who leads, and reads the keys there. If that fails, the progress
+// check looks for the cause.
+func (x *inspection) inspect(r *Replicas, id raft.NodeID) *view {
+	d, v, from := r.d, &view{node: id}, r.d.Trace().Mark()
+	reads := d.Watch().Capabilities().Has(capability.Reads) && len(r.compared) > 0
+	for range 2 {
+		v.own = !d.Watch().Hidden() && (handOver(r, id) || len(d.Voters()) < 3 && d.MakeLeader(id) || r.lead(id))
+		if reads && (d.ChecksReads() && v.own || r.awaitMarker(id)) {
+			v.readings = r.read(id, r.compared)
+		}
+		if d.Watch().Hidden() && r.Converge() != raft.None || v.own && (!reads || v.readings != nil) {
+			return v
+		}
+		d.Recover()
+		if !v.own {
+			break
+		}
+	}
+	if !v.own && d.ReadsMessages() {
+		CheckVoterCampaigns(d, from, id)
+	}
+	x.Missed = cmp.Or(x.Missed, fmt.Sprintf("%v did not lead and serve the reads", id))
+	x.Abandoned = r.Converge() == raft.None
+	return v
+}
+
+// handOver is one cheap attempt to make a node the leader of a healed cluster. It reports whether it succeeded.
+func handOver(r *Replicas, id raft.NodeID) bool {
+	d, old := r.d, r.d.Leader()
+	if old != id && old != raft.None && len(d.Voters()) > 2 && d.ReadsMessages() {
+		d.Until(d.Heartbeats(2), func() bool { return d.Trace().Acknowledged(id, d.Trace().Node(old).Led) })
+		rest := nodeset.Without(d.Voters(), old)
+		d.Split(rest)
+		d.Crawl(old)
+		d.ElectFirst(id, rest)
+	}
+	return r.Converge() == id
+}
+
+// electInTurn stands in for [InspectLeaders] if there is no client.
+func (x *inspection) electInTurn(d *driver.Driver, order []raft.NodeID) {
+	for i, id := range order {
+		if slices.Contains(order[:i], id) || !slices.Contains(d.Running(), id) {
+			continue
+		}
+		if d.MakeLeader(id) {
+			x.checkFollowers(d, id)
+		} else {
+			x.Skipped = fmt.Sprintf("%v did not become the leader", id)
+		}
+	}
+	d.Recover()
+}

@@ -1,0 +1,194 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/driver"
+	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/engine/situation"
+	"raftsim/internal/engine/trace"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+var _ = situation.Define(72, failOver, rule.Rule{
+	Name: "failover", Title: "any majority makes progress", Area: rule.Elections, Section: "§5.2", Nodes: 3,
+	Needs: rule.Messages,
+	About: "Each node stops in turn. Votes split. A node with a stale log campaigns more often than the one that can win.",
+	Check: "election-safety", Code: "two-leaders",
+	Failures: []string{"progress/no-campaign", "progress/no-failover"},
+	Symptoms: []string{script.Progress},
+}, situation.Requires(situation.Armed(noFailover), withoutFollower, withoutLeader, afterSplitVote, againstStale))
+
+const (
+	withoutFollower = "write(s) committed with each follower down in turn"
+	withoutLeader   = "leader(s) replaced"
+	afterSplitVote  = "leader(s) elected after a split vote"
+	againstStale    = "up-to-date node(s) campaigned against a stale candidate"
+)
+
+var noFailover = failure.Define(failure.Kind{
+	Check: script.Progress, Code: "no-failover",
+	Rule:    "in Raft, a follower that does not hear from a leader for an election timeout starts an election",
+	Detail:  "no follower campaigned within {bound} after {peer}, the leader, had stopped",
+	Summary: "No follower campaigns without a leader: {peer} stopped, and no election began within {bound} (paper §5.2)",
+})
+
+func failOver(d *situation.Tester) {
+	if d.Group() != nil { // progress refers to the primary group
+		return
+	}
+	const stalled = "the other nodes were too slow"
+	d.Try(stopFollowers, stalled, withoutFollower)
+	for i := 0; i < driver.Attempts && !d.Unsettled(); i++ { // the second successor may be a former leader
+		stopLeader(d)
+	}
+	d.Try(splitVotes, "no majority campaigned in one term", afterSplitVote)
+	if !d.CanWrite() {
+		d.NeedsWrites(againstStale)
+		return
+	}
+	d.Try(func(d *situation.Tester) { raceStaleCandidate(d, false) }, "the stale node's requests did not arrive",
+		againstStale)
+	if !d.PreVotes() && !d.Unsettled() { // a pre-vote deposes no leader
+		raceStaleCandidate(d, true)
+	}
+}
+
+// serves reports whether a connected majority commits in good time. If not, the progress check gives the verdict.
+func serves(d *situation.Tester, group []raft.NodeID) bool {
+	if d.Commit(group, 1) != raft.None {
+		return true
+	}
+	d.EndFaults()
+	d.CheckProgress()
+	return false
+}
+
+func stopFollowers(d *situation.Tester) {
+	leader := d.Settle()
+	if leader == raft.None {
+		return
+	}
+	for _, id := range d.Others(leader) {
+		undo := d.Stop(id)
+		served := serves(d, nodeset.Without(d.Voters(), id))
+		undo()
+		if !served || d.Settle() == raft.None {
+			return
+		}
+	}
+	d.Saw(withoutFollower, 1)
+}
+
+func stopLeader(d *situation.Tester) {
+	leader := d.Settle()
+	if leader == raft.None {
+		return
+	}
+	from, bound := d.Trace().Mark(), d.Timeouts(driver.SilenceTimeouts)
+	defer d.Stop(leader)()
+	acts := func(e *trace.Event) bool { return e.From != leader && (e.Campaigns(e.From) || e.Leads(e.From)) }
+	deadline := d.World().Now() + bound
+	if d.Await(from, bound, acts) == nil && d.World().Now() >= deadline && !d.Over() && d.ReadsMessages() {
+		// The progress check comes first, so that the bug has the same code as in other scenarios. It does not know that
+		// a leader which is only paused or isolated has stopped.
+		if !d.Allows(subject.FaultCrash) || d.CheckProgress() {
+			d.Fail(noFailover, failure.Fields{
+				Node: d.Others(leader)[0], Peer: leader, Bound: bound, Stall: failure.StallNoCampaign,
+			})
+		}
+	}
+	if serves(d, nodeset.Without(d.Voters(), leader)) {
+		d.Saw(withoutLeader, 1)
+	}
+}
+
+// splitVotes leaves a bare majority whose nodes are all candidates of one term, so that one has to campaign again.
+func splitVotes(d *situation.Tester) {
+	leader := d.Settle()
+	if leader == raft.None {
+		return
+	}
+	v := situation.OpenElection(d, leader, d.Others(leader), d.Majority())
+	if v == nil {
+		return
+	}
+	// The other nodes answer before they stop, so that no unanswered call can be taken for the cause of a stall. Their
+	// votes stay held.
+	rest := nodeset.Without(d.Voters(), v.Candidates...)
+	v.Deliver(d, func(m *wire.Message) bool { return slices.Contains(rest, m.To) }, rest...)
+	for _, id := range rest {
+		defer d.Stop(id)()
+	}
+	d.Split(v.Candidates)
+	d.Favor(raft.None)
+	if d.Commit(v.Candidates, 1) != raft.None {
+		d.Saw(afterSplitVote, 1)
+	} else if d.Allows(subject.FaultCrash) {
+		d.CheckProgress()
+	}
+}
+
+// raceStaleCandidate leaves a bare majority in which a node with a stale log campaigns five times as often as the
+// others would. These include the leader if it is to be deposed. A node that restarts its timer for each request never
+// campaigns. etcd's does so for each higher term, so that is a warning, unless no leader emerges with even clocks.
+func raceStaleCandidate(d *situation.Tester, deposed bool) {
+	leader, stale := leaveBehind(d)
+	if leader == raft.None {
+		return
+	}
+	eligible := d.Others(leader, stale)
+	if deposed {
+		eligible = nodeset.With(nodeset.Just(leader), eligible...)
+		d.Wait(d.Timeouts(1)) // its election timer may fire while it leads, and must then be started again
+	}
+	eligible = eligible[:d.Majority()-1]
+	group, term := nodeset.With(eligible, stale), d.Trace().Node(leader).Term
+	d.Hold("this term's appends", nodeset.Just(leader), d.Voters(), func(m *wire.Message) bool {
+		return m.Kind.FromLeader() && m.Term == term
+	})
+	for _, id := range nodeset.Without(d.Voters(), group...) {
+		defer d.Stop(id)()
+	}
+	from := d.Trace().Mark()
+	d.Split(group)
+	d.Favor(stale)
+	campaigned := d.Await(from, d.Timeouts(driver.Patience), func(e *trace.Event) bool {
+		return e.Campaigns(e.From) && slices.Contains(eligible, e.From)
+	})
+	asked := d.Trace().Count(from, func(e *trace.Event) bool {
+		return (e.DeliveredTo(eligible[0], wire.Vote) || e.DeliveredTo(eligible[0], wire.PreVote)) && e.From == stale
+	})
+	starved := campaigned == nil && asked >= trace.Repetitions && d.Paces() &&
+		(!deposed || steppedDown(d.Trace(), from, leader))
+	d.Favor(raft.None)
+	if deposed && campaigned == nil && !starved {
+		return // the leader ignores candidates, or has not heard of this one
+	}
+	began := d.World().Now()
+	if !serves(d, group) || asked == 0 {
+		return
+	}
+	d.Saw(againstStale, 1)
+	if starved && !d.Over() && d.Evidence.Warning == "" {
+		d.Evidence.Warning = fmt.Sprintf("%v restarts its election timer when it refuses a vote, so a stale candidate "+
+			"can keep it from campaigning; with even clocks, failover took %v",
+			eligible[0], (d.World().Now() - began).Round(time.Millisecond))
+	}
+}
+
+// steppedDown reports whether a leader has entered a candidate's term since a mark, and has fallen silent. The refusal
+// alone does not show that, because it may repeat the request's term.
+func steppedDown(t *trace.Trace, from trace.Mark, leader raft.NodeID) bool {
+	asked := t.Since(from, func(e *trace.Event) bool {
+		return e.DeliveredTo(leader, wire.Vote) && situation.Adopted(t, e)
+	})
+	return len(asked) > 1 && t.First(asked[1].Place, func(e *trace.Event) bool { return e.Leads(leader) }) == nil
+}

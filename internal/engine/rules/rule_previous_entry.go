@@ -1,0 +1,159 @@
+package rules
+
+import (
+	"raftsim/internal/engine/driver"
+	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/engine/situation"
+	"raftsim/internal/engine/trace"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+var _ = situation.Define(80, mismatchedAppends, rule.Rule{
+	Name: rule.PreviousEntry, Title: "the previous entry matches", Area: rule.Replication, Section: "§5.3", Nodes: 3,
+	Needs: rule.Messages | rule.Writes,
+	About: "Leaders append to a follower whose log is too short, and to one whose log conflicts. It then shows its " +
+		"log, and serves reads as the leader.",
+	Check: "log-matching", Code: "accepted-without-previous",
+	Statements: []string{failure.RuleConsistency, failure.RuleAckMatching, failure.RuleLogMatching},
+	Symptoms:   []string{"log-matching", situation.ClaimedUnreceived},
+},
+	situation.Requires(situation.OnWire("log-matching", (*situation.Forgery).AcceptEntries), beyondLog, afterConflict),
+	situation.Requires(situation.OnWire("durable-promises", (*situation.Forgery).KeepSuffix), suffixReplaced),
+	situation.Requires(situation.WrongRead, repairedState),
+)
+
+const (
+	beyondLog      = "append(s) began beyond the follower's log"
+	afterConflict  = "append(s) had a previous entry of another term"
+	suffixReplaced = "follower log(s) checked after a longer log was replaced"
+	repairedState  = "node(s) served reads after a repair of the log"
+)
+
+// mismatchedAppends has new leaders append to a follower whose log is too short, and to one whose log conflicts. A new
+// leader assumes that every follower has its whole log.
+func mismatchedAppends(d *situation.Tester) {
+	const unanswered = "the follower did not answer that append"
+	if d.Clients() == nil || d.Group() != nil || !d.ChecksReads() {
+		d.Cannot("the client cannot read the leader's state", repairedState)
+	}
+	d.Try(appendBeyondLog, unanswered, beyondLog)
+	d.Try(appendAfterConflict, unanswered, afterConflict)
+	d.Try(replaceSuffix, "no isolated leader's log outgrew that of its successor", suffixReplaced)
+	d.Try(appendAfterConflict, "the repaired node was not elected", repairedState)
+}
+
+func appendBeyondLog(d *situation.Tester) {
+	leader, short := leaveBehind(d)
+	if leader == raft.None || d.Commit(nodeset.Without(d.Voters(), short), 1) != leader {
+		return
+	}
+	if from := d.Trace().Mark(); appendTo(d, short, leader) {
+		d.Tally(from, mismatch(short, trace.Position{}))
+	}
+}
+
+func appendAfterConflict(d *situation.Tester) {
+	defer d.BeginTrial(suffixReplaced, repairedState)() // the repair that follows replaces a suffix too
+	v := diverge(d, d.Settle(), 1, lengthen, dismissClients)
+	if v == nil {
+		return
+	}
+	from := d.Trace().Mark()
+	if appendTo(d, v.old, v.leader) && d.Tally(from, mismatch(v.old, v.base)) > 0 {
+		readAsLeader(d, v.old)
+	}
+}
+
+// dismissClients ends the wait of the old leader's clients. A node that keeps its conflicting entries would otherwise
+// answer them, and fail for that symptom first.
+func dismissClients(d *situation.Tester, v *divergence) {
+	if d.Clients() != nil && driver.Pending(v.calls) > 0 {
+		d.Until(d.Heartbeats(1), func() bool { return d.Trace().Node(v.old).Led.Index > v.base.Index })
+		d.Expire(v.old)
+		d.Finish(d.Moment(), v.calls...)
+	}
+}
+
+// appendTo replaces the leader by one that writes to a lagging node, and reports whether it did. That node then shows
+// its log.
+func appendTo(d *situation.Tester, lagging, leader raft.NodeID) bool {
+	group := nodeset.Without(d.Voters(), leader)
+	d.Split(group)
+	d.Elect(nodeset.Without(group, lagging)[0], group)
+	successor := d.Commit(nodeset.Without(group, lagging), 1)
+	if successor == raft.None {
+		return false
+	}
+	d.Followed(successor, group)
+	d.Split(nodeset.Without(d.Voters(), lagging))
+	d.Listen(nodeset.Just(lagging))
+	return true
+}
+
+// mismatch classifies the appends that a node can refuse only because of the previous entry. If base is not zero, the
+// node has led that term, and its entries after base have been replaced.
+func mismatch(id raft.NodeID, base trace.Position) situation.Classifier {
+	return func(t *trace.Trace, e *trace.Event) string {
+		end := e.Node.End()
+		switch {
+		case !e.DeliveredTo(id, wire.Append) || !t.Handled(e) || e.Term < e.Node.Term || e.Term <= end.Term:
+		case base.Term == 0 && e.Index > end.Index:
+			return beyondLog
+		case base.Term == end.Term && e.Index > base.Index && e.Index <= end.Index:
+			return afterConflict
+		}
+		return ""
+	}
+}
+
+// repair lets the old leader of a divergence follow its successor, up to the instant of its first acknowledgement of
+// the new entries. It reports whether that came.
+func repair(d *situation.Tester, v *divergence) bool {
+	from := d.Trace().Mark()
+	d.EndFaults()
+	return d.Await(from, d.Timeouts(driver.Patience), func(e *trace.Event) bool {
+		return !e.Delivered && e.From == v.old && e.Acknowledges() > v.base.Index
+	}) != nil
+}
+
+// replaceSuffix replaces a node's last entries by fewer ones. It must also drop those that nothing overwrites.
+func replaceSuffix(d *situation.Tester) {
+	v := diverge(d, d.Settle(), 1, lengthen, dismissClients)
+	if v == nil {
+		return
+	}
+	stale := d.Trace().Node(v.old).Led
+	if !repair(d, v) {
+		return
+	}
+	d.Split(v.rest)
+	from := d.Trace().Mark()
+	if d.Listen(nodeset.Just(v.old)) > 0 && stale.Index > d.Trace().Node(v.old).Acked.Index {
+		d.SawAt(d.Trace().LogShown(from, v.old), suffixReplaced, 1)
+	}
+	readAsLeader(d, v.old)
+}
+
+// readAsLeader elects a node, and reads every key there. A follower that has applied entries which were then replaced
+// shows that only in its answers.
+func readAsLeader(d *situation.Tester, id raft.NodeID) {
+	if d.Clients() == nil || d.Group() != nil || !d.ChecksReads() {
+		return
+	}
+	leader := d.Settle()
+	if leader == raft.None {
+		return
+	}
+	if leader != id {
+		group := nodeset.Without(d.Voters(), leader)
+		d.Split(group)
+		d.Elect(id, group)
+	}
+	if d.Settle() == id && d.ReadKeys() && d.Leader() == id {
+		d.CheckHistory()
+		d.Saw(repairedState, 1)
+	}
+}

@@ -1,0 +1,196 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/driver"
+	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/engine/situation"
+	"raftsim/internal/engine/trace"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+var _ = situation.Define(74, randomTimeouts, rule.Rule{
+	Name: "random-timeouts", Title: "timeouts are random", Area: rule.Elections, Section: "§5.2", Nodes: 3,
+	Needs: rule.Messages,
+	About: "Followers lose their leader together, and isolated candidates campaign again. Their timeouts are compared.",
+	Check: "election-safety", Code: "two-leaders", Statements: []string{ruleRandomTimeouts},
+},
+	situation.Requires(situation.Armed(equalTimeouts), followerTimeouts),
+	situation.Requires(situation.Armed(noTimeout), candidateTimeouts),
+)
+
+const (
+	followerTimeouts  = "comparison(s) of the followers' timeouts"
+	candidateTimeouts = "comparison(s) of a candidate's timeouts"
+	// timeoutSamples is the number of equal timeouts that count as proof. A timer with only two values, the least that
+	// randomizes anything, gives that many by chance once in 30,000 runs.
+	timeoutSamples = 16
+
+	ruleRandomTimeouts = "in Raft, a node draws a random timeout for each election, so that one candidate usually " +
+		"asks first"
+)
+
+var (
+	equalTimeouts = failure.Define(failure.Kind{
+		Check: script.Progress, Code: "timeouts-not-random", About: failure.Votes, Rule: ruleRandomTimeouts,
+		Detail:  "{count} times in a row, all followers campaigned after the same silence, last {duration}",
+		Summary: "The followers time out together after {duration}, so their votes split (paper §5.2)",
+	})
+	noTimeout = failure.Define(failure.Kind{
+		Check: script.Progress, Code: "campaigns-without-waiting", About: failure.Votes, Rule: ruleRandomTimeouts,
+		Detail:  "{node} started {count} elections in a row without waiting for votes, at most {duration} apart",
+		Summary: "{node} does not restart its timer when it campaigns: its elections are {duration} apart (paper §5.2)",
+	})
+)
+
+func randomTimeouts(d *situation.Tester) {
+	if d.Group() != nil {
+		return
+	}
+	if t := d.Cluster().ElectionTimeout; t.Max-t.Min <= 2*timerTolerance(d) && d.Subject.Has(subject.SetTimeouts) {
+		d.Cannot("the scenario sets an almost fixed timeout", followerTimeouts, candidateTimeouts)
+		return
+	}
+	compareFollowers(d)
+	d.Try(compareElections, "no isolated candidate campaigned often enough", candidateTimeouts)
+}
+
+// timerTolerance bounds the difference that syncs and handshakes make between two equal timeouts.
+func timerTolerance(d *situation.Tester) time.Duration {
+	return min(d.Moment()/2, d.Cluster().ElectionTimeout.Min/20)
+}
+
+func spread(durations []time.Duration) time.Duration {
+	return slices.Max(durations) - slices.Min(durations)
+}
+
+// compareFollowers isolates all nodes, until the followers' timeouts differ.
+func compareFollowers(d *situation.Tester) {
+	var silences []time.Duration
+	for range timeoutSamples {
+		leader := d.Settle()
+		if d.Unsettled() && !d.Over() { // equal timeouts make elections slow, so they get the progress check's time
+			d.CheckProgress()
+			d.SetUnsettled(false)
+			leader = d.Settle()
+		}
+		if leader == raft.None {
+			return
+		}
+		from, followers := d.Trace().Mark(), d.Others(leader)
+		if situation.TimeOut(d, followers, len(followers)) == nil {
+			d.Missed("an isolated follower did not campaign")
+			return
+		}
+		silences = nil
+		for _, id := range followers {
+			e := d.Trace().First(from, func(e *trace.Event) bool { return e.Campaigns(id) })
+			silences = append(silences, e.Node.Clock-e.Node.Contact)
+		}
+		if spread(silences) > timerTolerance(d) {
+			d.Saw(followerTimeouts, 1)
+			return
+		}
+	}
+	d.Fail(equalTimeouts, failure.Fields{
+		Node: d.Voters()[0], Count: timeoutSamples, Duration: silences[0].Round(time.Millisecond),
+	})
+}
+
+// compareElections isolates a follower until the intervals between its elections differ. Timeouts that are drawn once
+// still differ between nodes, and usually elect a leader, so they are a warning.
+func compareElections(d *situation.Tester) {
+	leader := d.Settle()
+	if leader == raft.None {
+		return
+	}
+	v := situation.OpenElection(d, leader, d.Others(leader), 1)
+	if v == nil {
+		return
+	}
+	id := v.Candidates[0]
+	d.Only(v.Background, situation.PreVotesOf(id))
+	from := d.Trace().Mark()
+	d.Pace(driver.EvenClock, id)
+	var gaps []time.Duration
+	hasty := func() bool { return slices.Max(gaps) < d.Cluster().Heartbeat/2 }
+	unread := from
+	decided := d.Until(d.Timeouts(2*timeoutSamples), func() bool {
+		if d.Trace().First(unread, func(e *trace.Event) bool { return e.Campaigns(id) }) != nil {
+			gaps = electionGaps(d.Trace(), from, id, leader, v.Term)
+		}
+		unread = d.Trace().Mark()
+		return len(gaps) >= timeoutSamples || len(gaps) >= 2 && spread(gaps) > timerTolerance(d) && !hasty()
+	})
+	if hidesElections(d.Trace(), from, id, leader) || len(gaps) > 1 && spread(gaps) <= timerTolerance(d) &&
+		gaps[0] > d.Timeouts(5)/4 {
+		d.Cannot("the candidate's requests wait for earlier calls, so they do not show its timeouts", candidateTimeouts)
+		return
+	}
+	if !decided {
+		return
+	}
+	switch {
+	case d.PreVotes() && d.Trace().Node(id).Term == v.Term && spread(gaps) <= timerTolerance(d):
+		// Its pre-votes were queued behind its vote requests, and a round of them alone need not draw a new timeout.
+		d.Cannot("the candidate got no pre-votes for a second election", candidateTimeouts)
+		return
+	case hasty() && d.PreVotes():
+		d.Cannot("the candidate repeats its pre-votes at once, so they do not show its timeouts", candidateTimeouts)
+		return
+	case hasty():
+		d.Fail(noTimeout, failure.Fields{Node: id, Count: timeoutSamples, Duration: slices.Max(gaps)})
+	case spread(gaps) <= timerTolerance(d):
+		d.Evidence.Warning = fmt.Sprintf("%v campaigns exactly every %v, so a split vote can repeat%s", id,
+			gaps[0].Round(time.Millisecond), measureFailover(d))
+	}
+	d.Saw(candidateTimeouts, 1)
+}
+
+// hidesElections reports whether a candidate's requests to a peer have skipped a term since a mark.
+func hidesElections(t *trace.Trace, from trace.Mark, id, peer raft.NodeID) bool {
+	requests := t.Since(from, func(e *trace.Event) bool { return e.SentBy(id, wire.Vote) && e.To == peer })
+	for i := 1; i < len(requests); i++ {
+		if requests[i].Term > requests[i-1].Term+1 {
+			return true
+		}
+	}
+	return false
+}
+
+// electionGaps returns the intervals between a node's elections after a term, by its requests to one peer.
+func electionGaps(t *trace.Trace, from trace.Mark, id, peer raft.NodeID, term int64) (gaps []time.Duration) {
+	var last *trace.Event
+	for _, e := range t.Since(from, func(e *trace.Event) bool { return e.Campaigns(id) && e.To == peer }) {
+		if e.Kind == wire.Vote && (e.Term == term || last != nil && (e.Term == last.Term || last.Kind == wire.PreVote)) {
+			continue // the request is repeated, or follows the pre-votes
+		}
+		if last != nil {
+			gaps = append(gaps, e.At-last.At)
+		}
+		last = e
+	}
+	return gaps
+}
+
+// measureFailover stops the leader, and returns a clause that says how long the others took to commit, or "".
+func measureFailover(d *situation.Tester) string {
+	leader := d.Settle()
+	if leader == raft.None {
+		return ""
+	}
+	began := d.World().Now()
+	defer d.Stop(leader)()
+	if !serves(d, nodeset.Without(d.Voters(), leader)) {
+		return ""
+	}
+	return fmt.Sprintf("; failover took %v", (d.World().Now() - began).Round(time.Millisecond))
+}

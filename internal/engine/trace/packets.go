@@ -1,0 +1,140 @@
+package trace
+
+import (
+	"net/netip"
+	"reflect"
+	"slices"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/linux/kernel/netstack"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+// MessagesIn returns Raft's messages in a packet. They are the values that the trace has recorded for it.
+func (t *Trace) MessagesIn(from, to raft.NodeID, packet sim.Message) []*wire.Message {
+	if carrier, ok := packet.(wire.GroupCarrier); ok && t.Groups != nil {
+		return slices.DeleteFunc(slices.Clone(carrier.GroupMessages()), func(m *wire.Message) bool {
+			return !t.Groups(m.Group)
+		})
+	}
+	if decoded, ok := packet.(interface{ WireMessages() []*wire.Message }); ok && len(decoded.WireMessages()) > 0 {
+		return decoded.WireMessages()
+	}
+	if key, ok := KeyOf(to, packet); ok && t.converted[key] != nil {
+		return t.converted[key]
+	}
+	return convert(from, to, packet)
+}
+
+func convert(from, to raft.NodeID, packet sim.Message) []*wire.Message {
+	m, ok := wire.Convert(subject.MeaningOf(packet), false)
+	if !ok {
+		return nil
+	}
+	m.From, m.To = from, to
+	return []*wire.Message{&m}
+}
+
+// PacketKey identifies a packet in flight.
+type PacketKey struct {
+	to     raft.NodeID
+	packet sim.Message
+}
+
+// KeyOf reports false for a packet that has no identity.
+func KeyOf(to raft.NodeID, packet sim.Message) (PacketKey, bool) {
+	return PacketKey{to, packet}, reflect.TypeOf(packet).Kind() == reflect.Pointer
+}
+
+// converter feeds a trace with the messages of nodes that identify their RPCs. It implements [observe.Mirror], and
+// passes everything on to next, which may be nil.
+type converter struct {
+	trace *Trace
+	next  observe.Mirror
+	// decoded is set if the trace gets its messages from the wire instead.
+	decoded bool
+}
+
+func (c converter) add(from, to raft.NodeID, packet sim.Message, delivered bool) {
+	if c.decoded {
+		return
+	}
+	for _, m := range c.trace.MessagesIn(from, to, packet) {
+		if max(from, to) <= sim.MaxNodes {
+			c.trace.Add(m, delivered)
+		}
+	}
+}
+
+func (c converter) Sent(from, to raft.NodeID, m sim.Message) {
+	if key, ok := KeyOf(to, m); ok && !c.decoded {
+		c.trace.converted[key] = convert(from, to, m) // packets are reused
+	}
+	c.add(from, to, m, false)
+	if c.trace.PacketObserver != nil {
+		c.trace.PacketObserver(from, to, m)
+	}
+	if c.next != nil {
+		c.next.Sent(from, to, m)
+	}
+}
+
+func (c converter) Received(to, from raft.NodeID, m sim.Message) {
+	c.add(from, to, m, true)
+	if c.next != nil {
+		c.next.Received(to, from, m)
+	}
+}
+
+func (c converter) Stopped(id raft.NodeID) {
+	if c.next != nil {
+		c.next.Stopped(id)
+	}
+}
+
+func (c converter) Erased(id raft.NodeID) {
+	if c.next != nil {
+		c.next.Erased(id)
+	}
+}
+
+func (c converter) MembersChanging() {
+	if c.next != nil {
+		c.next.MembersChanging()
+	}
+}
+
+func (c converter) ChangeRequested(id raft.NodeID, votes bool) {
+	if next, ok := c.next.(observe.ChangeObserver); ok {
+		next.ChangeRequested(id, votes)
+	} else {
+		c.MembersChanging()
+	}
+}
+
+func (c converter) ChangeCommitted(id raft.NodeID, votes bool, by raft.NodeID) {
+	if next, ok := c.next.(observe.ChangeObserver); ok {
+		next.ChangeCommitted(id, votes, by)
+	}
+}
+
+// Segment is a packet of a native program.
+type Segment interface {
+	HasData() bool
+	Ends() [2]netip.AddrPort
+	Resets(ends [2]netip.AddrPort) bool
+	ConnectionResets() (toReceiver, toSender *netstack.Packet)
+}
+
+// Relays reports whether a packet has data, but none of Raft's own messages.
+func (t *Trace) Relays(from, to raft.NodeID, packet sim.Message) bool {
+	if p, ok := packet.(Segment); ok && !p.HasData() {
+		return false
+	}
+	_, grouped := packet.(wire.GroupCarrier)
+	_, identified := KeyOf(to, packet)
+	return identified && !grouped && len(t.MessagesIn(from, to, packet)) == 0
+}
