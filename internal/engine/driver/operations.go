@@ -191,27 +191,3 @@ func quietNonMembers(d *Driver) {
 		}
 	}
 }
-
-// MakeLeader makes a voter the leader of a healed cluster, and reports whether it succeeded.
-func (d *Driver) MakeLeader(id raft.NodeID) bool {
-	d.Wait(0) // for the boots of nodes that have just been restarted
-	for range Attempts {
-		d.EndFaults()
-		old := d.Commit(d.Running(), 1)
-		if old == id || old == raft.None || !d.ReadsMessages() {
-			return old == id
-		}
-		d.Followed(old, nodeset.Just(id))
-		switch rest := nodeset.Without(d.Running(), old); {
-		case len(rest) >= d.Majority():
-			d.Split(rest)
-			d.Elect(id, rest)
-		case d.Allows(subject.FaultCrash): // the old leader's vote is needed
-			d.Crash(old)
-			d.Restart(old)
-			d.Elect(id, d.Voters())
-		}
-	}
-	d.EndFaults()
-	return d.Commit(d.Running(), 1) == id
-}

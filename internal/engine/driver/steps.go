@@ -1,7 +1,6 @@
 package driver
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -85,29 +84,6 @@ func (d *Driver) LeaderAmong(group []raft.NodeID, limit time.Duration) raft.Node
 		return d.Leader()
 	}
 	return raft.None
-}
-
-// Elect makes a node the leader of a connected majority in a new term, and reports whether it succeeded.
-func (d *Driver) Elect(id raft.NodeID, group []raft.NodeID) bool {
-	term := d.trace.Node(id).Term
-	led := d.CampaignUntil(id, group, func(e *trace.Event) bool {
-		return e.Leads(e.From) && e.Term > term && slices.Contains(group, e.From)
-	})
-	return led != nil && led.From == id
-}
-
-// CampaignUntil favors one candidate in a connected majority up to an event, and returns that event or nil.
-func (d *Driver) CampaignUntil(id raft.NodeID, group []raft.NodeID, ends func(*trace.Event) bool) *trace.Event {
-	from := d.trace.Mark()
-	d.Favor(id)
-	if !d.Paces() {
-		defer d.Release(d.Hold("vote requests", nodeset.Without(group, id), group, trace.Kinds(wire.Vote)))
-	}
-	if d.PreVotes() && d.trace.Paired { // a follower may refuse pre-votes until its own timer fires, and would win then
-		defer d.Release(d.Hold("pre-votes", nodeset.Without(group, id), group, trace.Kinds(wire.PreVote)))
-	}
-	defer d.Favor(raft.None)
-	return d.Await(from, d.Timeouts(Patience), ends)
 }
 
 // Put starts a write of a new key at a node.
@@ -345,26 +321,6 @@ func (d *Driver) LastKey() int { return d.nextKey }
 
 // ReadUnchecked reports whether the latest [Driver.ReadContested] was allowed to be stale.
 func (d *Driver) ReadUnchecked() bool { return d.readUnchecked }
-
-// ElectFirst gives a node the first election in a group without a leader. A voter may ignore candidates for the
-// shortest election timeout, and campaigns soon after it, so its clock almost stops just then.
-func (d *Driver) ElectFirst(id raft.NodeID, group []raft.NodeID) {
-	d.Pace(FastClock, id)
-	silence := func(id raft.NodeID) time.Duration { return d.trace.Refresh(id).Clock - d.trace.Node(id).Contact }
-	voters := slices.SortedStableFunc(slices.Values(nodeset.Without(group, id)), func(a, b raft.NodeID) int {
-		return cmp.Compare(silence(b), silence(a))
-	})
-	for _, voter := range voters {
-		if d.LeaderAmong(group, max(d.cluster.ElectionTimeout.Min+time.Millisecond-silence(voter), 0)) != raft.None {
-			return
-		}
-		d.Crawl(voter)
-	}
-	if d.LeaderAmong(group, d.Timeouts(1)) == raft.None { // the shortest timeout was an underestimate
-		d.Favor(id)
-		d.LeaderAmong(group, d.Timeouts(3)+d.BootTime())
-	}
-}
 
 // StaleWrites is the number of writes that an isolated leader receives. Its log must stay longer than that of its
 // successor, which may append an entry of its own before the write that it gets.

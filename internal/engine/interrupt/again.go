@@ -90,7 +90,7 @@ func finishRequest(x *sweepTrial) {
 	d, asked := x.d, x.asked
 	asked.closed = true
 	if asked.op != driver.OpTransfer && x.Backlog == 0 && d.Leader() != x.leader {
-		d.MakeLeader(x.leader) // it may remember the first request
+		d.Lead(x.leader) // it may remember the first request
 	}
 	end := d.World().Now() + max(d.Timeouts(driver.SilenceTimeouts), operatorPatience)
 	for try := 0; !d.Over() && (try < trace.Repetitions || d.World().Now() < end); try++ {
@@ -103,7 +103,7 @@ func finishRequest(x *sweepTrial) {
 		}
 		if about == leader && asked.op == driver.OpTransfer {
 			about = x.leader
-		} else if about == leader && x.Activity != interruption.LeaderRemoval && d.MakeLeader(x.leader) {
+		} else if about == leader && x.Activity != interruption.LeaderRemoval && d.Lead(x.leader) {
 			leader = x.leader // a leader need not remove itself
 		}
 		if x.repeatAt(leader, about) || x.abandoned {

@@ -237,7 +237,7 @@ func restartUnderVictim(x *sweepTrial) {
 	d.Crash(x.up(x.nodes())...)
 	x.restartAll()
 	if !d.Watch().Hidden() {
-		d.ElectFirst(first, d.Voters())
+		d.Elect(first, d.Voters())
 	}
 	x.inspectLeaders(nodeset.Just(first))
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"raftsim/internal/engine/driver"
-	"raftsim/internal/engine/nodeset"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/capability"
 	"raftsim/raft"
@@ -67,7 +66,7 @@ func (x *inspection) inspect(r *Replicas, id raft.NodeID) *view {
 	d, v, from := r.d, &view{node: id}, r.d.Trace().Mark()
 	reads := d.Watch().Capabilities().Has(capability.Reads) && len(r.compared) > 0
 	for range 2 {
-		v.own = !d.Watch().Hidden() && (handOver(r, id) || len(d.Voters()) < 3 && d.MakeLeader(id) || r.lead(id))
+		v.own = !d.Watch().Hidden() && r.lead(id)
 		if reads && (d.ChecksReads() && v.own || r.awaitMarker(id)) {
 			v.readings = r.read(id, r.compared)
 		}
@@ -87,26 +86,13 @@ func (x *inspection) inspect(r *Replicas, id raft.NodeID) *view {
 	return v
 }
 
-// handOver is one cheap attempt to make a node the leader of a healed cluster. It reports whether it succeeded.
-func handOver(r *Replicas, id raft.NodeID) bool {
-	d, old := r.d, r.d.Leader()
-	if old != id && old != raft.None && len(d.Voters()) > 2 && d.ReadsMessages() {
-		d.Until(d.Heartbeats(2), func() bool { return d.Trace().Acknowledged(id, d.Trace().Node(old).Led) })
-		rest := nodeset.Without(d.Voters(), old)
-		d.Split(rest)
-		d.Crawl(old)
-		d.ElectFirst(id, rest)
-	}
-	return r.Converge() == id
-}
-
 // electInTurn stands in for [InspectLeaders] if there is no client.
 func (x *inspection) electInTurn(d *driver.Driver, order []raft.NodeID) {
 	for i, id := range order {
 		if slices.Contains(order[:i], id) || !slices.Contains(d.Running(), id) {
 			continue
 		}
-		if d.MakeLeader(id) {
+		if d.Lead(id) {
 			x.checkFollowers(d, id)
 		} else {
 			x.Skipped = fmt.Sprintf("%v did not become the leader", id)

@@ -118,7 +118,7 @@ func checkReplication(d *driver.Driver, leader raft.NodeID) bool {
 			return false
 		}
 		down := func(id raft.NodeID) bool { return !left(id) && !d.World().Up(id) }
-		if !d.MakeLeader(leader) || slices.ContainsFunc(silent, down) {
+		if !d.Lead(leader) || slices.ContainsFunc(silent, down) {
 			return false
 		}
 		d.Until(d.Heartbeats(1), reached)
@@ -153,7 +153,7 @@ func checkMajoritySuffices(d *driver.Driver, leader raft.NodeID) bool {
 	}
 	group := nodeset.With(others[:d.Majority()-1], leader)
 	for range trace.Repetitions {
-		if !d.MakeLeader(leader) || !d.Followed(leader, group) {
+		if !d.Lead(leader) || !d.Followed(leader, group) {
 			return false
 		}
 		outcome := d.WriteWithin(leader, group, d.Timeouts(driver.Patience/3)).Outcome()

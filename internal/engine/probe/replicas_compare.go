@@ -9,13 +9,10 @@ import (
 	"time"
 
 	"raftsim/internal/engine/driver"
-	"raftsim/internal/engine/nodeset"
-	"raftsim/internal/engine/trace"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
-	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/raft/kv"
 )
@@ -278,23 +275,11 @@ func (r *Replicas) lead(id raft.NodeID) bool {
 		d.Missed("nothing shows which node leads, and a follower may pass its reads on")
 		return false
 	}
-	leader := r.Converge()
-	for try := 0; try < 2*driver.Attempts && leader != id && leader != raft.None; try++ {
-		group := nodeset.Without(d.Voters(), leader)
-		d.Split(group)
-		// Some voters refuse a candidate until their own timers have fired, so their requests must be held. On a single
-		// stream, that also holds their replies, so every other attempt relies on the clocks alone.
-		if d.ReadsMessages() && try%2 == 0 {
-			d.Hold("vote requests", nodeset.Without(group, id), group, trace.Kinds(wire.Vote, wire.PreVote))
-		}
-		d.Favor(id)
-		d.LeaderAmong(group, d.Timeouts(driver.Patience/2))
-		leader = r.Converge()
-	}
-	if leader != id {
+	leads := d.LeadWith(id, r.Converge)
+	if !leads {
 		d.Missed(fmt.Sprintf("%v did not become the leader", id))
 	}
-	return leader == id
+	return leads
 }
 
 // awaitMarker waits until a node returns a new write, and so has applied all earlier ones. It reports whether it did.

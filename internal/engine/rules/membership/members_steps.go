@@ -160,7 +160,7 @@ func installedSince(d *situation.Tester, from trace.Mark, id raft.NodeID) bool {
 func showMembers(d *situation.Tester, id raft.NodeID, history, what string) {
 	from := d.Trace().Mark()
 	defer mentionHistory(d, id, history)()
-	if !d.MakeLeader(id) {
+	if !d.Lead(id) {
 		probe.CheckVoterCampaigns(d.Driver, from, id)
 	} else if situation.CheckMembers(d, id) && !installedSince(d, from, id) {
 		d.Saw(what, 1)

@@ -146,7 +146,7 @@ func discardChange(d *situation.Tester, removal *driver.Request) bool {
 // joinAgain removes a node and adds it with an empty disk. The leader must forget how far it had come.
 func joinAgain(d *situation.Tester) {
 	leader, id := settleMembers(d), latestJoiner(d)
-	if leader == id && id != raft.None && d.MakeLeader(d.Voters()[0]) {
+	if leader == id && id != raft.None && d.Lead(d.Voters()[0]) {
 		leader = d.Leader()
 	}
 	term := d.Trace().Node(leader).Led.Term

@@ -320,7 +320,7 @@ func awaitReplacement(d *situation.Tester, old raft.NodeID, removal *driver.Requ
 	if d.Wanted(leaderRemoved) {
 		d.SawTested(leaderRemoved, noticesRequest(d.Trace(), old, wire.Append, stays))
 	}
-	if d.MakeLeader(leader) && situation.CheckMembers(d, leader) {
+	if d.Lead(leader) && situation.CheckMembers(d, leader) {
 		d.Saw(afterRemoval, 1)
 	}
 }
