@@ -17,10 +17,10 @@ const MaxDefaultRunCalls = 5 * DefaultRunCalls
 // StageCalls ends a later stage of the default run.
 const StageCalls = DefaultRunCalls
 
-// estimatedCalls returns the system calls of runs that last for a virtual time in total.
-func estimatedCalls(under *subject.Subject, runs uint64, total time.Duration) int64 {
+// estimatedCalls predicts the system calls of a run that has yet to be made.
+func estimatedCalls(under *subject.Subject, length time.Duration) int64 {
 	cost := under.Capabilities().Cluster
-	return int64(runs)*cost.BootCalls + int64((total+time.Second-1)/time.Second)*cost.CallsPerSecond
+	return cost.BootCalls + int64((length+time.Second-1)/time.Second)*cost.CallsPerSecond
 }
 
 // fitToBudget drops the later seeds of jobs whose seeds raftsim has chosen, if the subject is expensive to simulate.
@@ -29,7 +29,7 @@ func fitToBudget(under *subject.Subject, jobs []scenarios.Job) (seeds, usual uin
 	calls := func(seeds uint64) (total int64) {
 		for _, job := range jobs {
 			if job.Seeds != nil {
-				total += int64(min(job.Seeds.Len(), seeds)) * estimatedCalls(under, 1, job.File.Scenario.Duration)
+				total += int64(min(job.Seeds.Len(), seeds)) * estimatedCalls(under, job.File.Scenario.Duration)
 			}
 		}
 		return total

@@ -164,7 +164,7 @@ func (r *Row) unfinishedRequest() string {
 	case len(a.recordings) == 0 || slices.ContainsFunc(a.recordings, excused):
 	case name == interruption.Transfer:
 		return "the leader was asked to hand over without any fault, and never did" + advice
-	case interruption.Named(name).Requested || name == interruption.Promotion:
+	case interruption.Named(name).ChangesMembers:
 		return "the leader was asked for a " + name + " without any fault, and never completed it" + advice
 	}
 	return ""

@@ -50,8 +50,10 @@ type Runner struct {
 	sampler *triage.Sampler
 	// total counts the runs that are planned, and done those that have ended.
 	total, done uint64
+	// calls is the sum of their Work.
+	calls int64
 	// stages lists the later stages of a default run. stage is the one in progress, or nil during the first, and
-	// callsBefore is the value of [Runner.calls] at its start.
+	// callsBefore is the value of calls at its start.
 	stages      []*stage
 	stage       *stage
 	callsBefore int64
@@ -87,9 +89,6 @@ func (r *Runner) Stop() { r.stopped = true }
 
 // Stopped reports whether no further run will start.
 func (r *Runner) Stopped() bool { return r.stopped }
-
-// calls estimates the system calls of the runs so far.
-func (r *Runner) calls() int64 { return estimatedCalls(r.subject(), r.done, r.Virtual()) }
 
 // FirstJobs returns the jobs of the first sweep, and the number of their runs.
 func (r *Runner) FirstJobs() (jobs []scenarios.Job, runs uint64) {
@@ -159,6 +158,7 @@ func (r *Runner) record(ctx context.Context, run scenarios.Result) {
 	r.sampler.CompareLosses(ctx, r.index[run.File].File, &run)
 	counted := r.Add(&run)
 	r.done++
+	r.calls += run.Work
 	r.blocked = r.blocked || r.blocks(counted) && !r.KeepGoing
 	r.checkStop(counted)
 	r.Observer.Ran(&run, counted)
@@ -183,7 +183,7 @@ func (r *Runner) checkStop(result *scenarios.Result) {
 		r.stop(firstRunFailed) // the other seeds would spend minutes on the same error
 	case r.Default && r.faultFreeFailure(result):
 		r.stop(FaultFreeFailed)
-	case r.Default && r.Seeds == nil && r.stage == nil && r.calls() >= MaxDefaultRunCalls*r.Effort.budgetScale():
+	case r.Default && r.Seeds == nil && r.stage == nil && r.calls >= MaxDefaultRunCalls*r.Effort.budgetScale():
 		r.stop(OverLimit)
 	}
 }

@@ -151,7 +151,7 @@ func (r *Runner) repeatRules(ctx context.Context) {
 				jobs = append(jobs, scenarios.Job{File: row.File, Seeds: seedSet(row.Runs+1, 1)})
 			}
 		}
-		if len(jobs) == 0 || r.calls() >= 2*DefaultRunCalls*r.Effort.budgetScale() {
+		if len(jobs) == 0 || r.calls >= 2*DefaultRunCalls*r.Effort.budgetScale() {
 			return
 		}
 		r.sweep(ctx, jobs)
@@ -175,7 +175,7 @@ func (r *Runner) runStages(ctx context.Context) error {
 		for _, row := range rows {
 			jobs = append(jobs, scenarios.Job{File: row.File, Seeds: r.stageSeeds(st.seeds.at(r.Effort))})
 		}
-		r.stage, r.callsBefore = st, r.calls()
+		r.stage, r.callsBefore = st, r.calls
 		if st.run == nil {
 			r.sweep(ctx, jobs)
 		} else if err := st.run(ctx, r, jobs); err != nil {
@@ -211,7 +211,7 @@ func (r *Runner) endsStage() bool {
 		r.endEarly(FailedEarlier)
 		return true
 	}
-	if r.calls()-r.callsBefore < StageCalls*r.Effort.budgetScale() || slices.ContainsFunc(r.Rows, waiting) {
+	if r.calls-r.callsBefore < StageCalls*r.Effort.budgetScale() || slices.ContainsFunc(r.Rows, waiting) {
 		return false
 	}
 	for _, row := range r.Rows {

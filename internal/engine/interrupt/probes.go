@@ -232,8 +232,7 @@ func letAllLead(x *sweepTrial) {
 // others show a loss in their replies.
 func restartUnderVictim(x *sweepTrial) {
 	d := x.d
-	voters := d.Watch().Members.Voters([]raft.NodeID{x.victim, x.target, x.leader})
-	first := slices.Concat(voters, d.Voters())[0]
+	first := x.suspect()
 	d.Crash(x.up(x.nodes())...)
 	x.restartAll()
 	if !d.Watch().Hidden() {
@@ -244,8 +243,14 @@ func restartUnderVictim(x *sweepTrial) {
 
 // inspectLeaders adds the outcome of [probe.InspectLeaders] to the trial.
 func (x *sweepTrial) inspectLeaders(order []raft.NodeID) {
-	found := probe.InspectLeaders(x.d, order)
+	found := probe.InspectLeaders(x.d, order, x.suspect())
 	x.missed(found.Missed)
 	x.Skipped = cmp.Or(found.Skipped, x.Skipped)
 	x.abandoned, x.showedMembers = found.Abandoned, x.showedMembers || found.ShowedMembers
+}
+
+// suspect returns the voter that the activity and the fault have affected most.
+func (x *sweepTrial) suspect() raft.NodeID {
+	affected := x.d.Watch().Members.Voters([]raft.NodeID{x.victim, x.target, x.leader})
+	return slices.Concat(affected, x.d.Voters())[0]
 }

@@ -7,7 +7,6 @@ import (
 
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/workload"
-	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/raft/kv"
@@ -56,18 +55,8 @@ func newBulkLoad(r *Replicas, load script.SnapshotLoad, fillers []item, syncs *s
 }
 
 func (l *bulkLoad) renewLimit() {
-	l.workLimit = Work(l.r.d) + baseWork + int64(l.Writes)*(workPerWrite+int64(l.ValueSize)/bytesPerWork)
+	l.workLimit = l.r.d.Play.Work() + baseWork + int64(l.Writes)*(workPerWrite+int64(l.ValueSize)/bytesPerWork)
 	l.workLimit += int64(min(l.Writes, unbatchedWrites)) * workPerMissedWrite
-}
-
-// Work returns the cost of the run so far, or 0 if the subject is cheap.
-func Work(d *driver.Driver) int64 {
-	for _, id := range d.Running() {
-		if meter, ok := d.World().Process(id).(operator.Metered); ok {
-			return meter.Work()
-		}
-	}
-	return 0
 }
 
 // logEnd returns the highest index that a leader has sent.
@@ -80,7 +69,7 @@ func logEnd(d *driver.Driver) (index int64) {
 
 // exhausted reports whether the load has reached its limit of work, and records that.
 func (l *bulkLoad) exhausted() bool {
-	over := Work(l.r.d) > l.workLimit
+	over := l.r.d.Play.Work() > l.workLimit
 	if over && l.problem == "" {
 		l.problem = fmt.Sprintf("the test reached its limit of system calls after %d writes", l.written)
 	}
@@ -91,7 +80,7 @@ func (l *bulkLoad) exhausted() bool {
 // began is the work before the first.
 func (l *bulkLoad) outOfReach(began int64) bool {
 	const sample = 400 // the first waves are small, and so cost more per write
-	if l.written < sample || (Work(l.r.d)-began)*int64(l.Writes)/int64(l.written) <= l.workLimit-began {
+	if l.written < sample || (l.r.d.Play.Work()-began)*int64(l.Writes)/int64(l.written) <= l.workLimit-began {
 		return false
 	}
 	l.problem = describeWrites(l.SnapshotLoad) + " would exceed the test's limit of system calls"
@@ -108,7 +97,7 @@ func (l *bulkLoad) run(group []raft.NodeID) {
 	}
 	l.syncs.stallFor(d.Cluster().ElectionTimeout.Min / 2)
 	defer l.syncs.stallFor(0)
-	edits, began := len(l.edits), Work(d)
+	edits, began := len(l.edits), d.Play.Work()
 	for l.written < l.Writes || len(l.edits) > 0 {
 		// The edits end early, so that a snapshot near the end of the load covers them.
 		due := edits * min(l.written*5/4, l.Writes) / l.Writes

@@ -26,8 +26,23 @@ func (x *inspection) checkFollowers(d *driver.Driver, leader raft.NodeID) {
 	x.ShowedMembers = x.ShowedMembers || complete
 }
 
-// InspectLeaders makes some nodes lead in turn, reads every key at each, and sees whom it replicates to.
-func InspectLeaders(d *driver.Driver, order []raft.NodeID) (x inspection) {
+// sampledKeys bounds the keys that are read at a leader against which there is no suspicion.
+const sampledKeys = 8
+
+// sample returns the oldest and the newest of some items, and others at even distances between them.
+func sample(items []item) (chosen []item) {
+	if len(items) <= sampledKeys {
+		return items
+	}
+	for i := range sampledKeys {
+		chosen = append(chosen, items[i*(len(items)-1)/(sampledKeys-1)])
+	}
+	return chosen
+}
+
+// InspectLeaders makes some nodes lead in turn, reads keys at each, and sees whom it replicates to. It reads every key
+// at the suspect, and a sample at the others. If only a comparison can show a wrong value, all nodes serve every key.
+func InspectLeaders(d *driver.Driver, order []raft.NodeID, suspect raft.NodeID) (x inspection) {
 	if d.Clients() == nil {
 		x.electInTurn(d, order)
 		return x
@@ -38,15 +53,20 @@ func InspectLeaders(d *driver.Driver, order []raft.NodeID) (x inspection) {
 			r.inherited = append(r.inherited, item{number: number})
 		}
 	}
-	r.marker, r.compared = r.newKeys(1)[0], r.inherited
+	r.marker = r.newKeys(1)[0]
 	var reference *view
 	for i, id := range order {
 		if d.Over() || x.Abandoned || slices.Contains(order[:i], id) || !slices.Contains(d.Running(), id) {
 			continue
 		}
+		r.compared = r.inherited
+		if id != suspect && d.ChecksReads() && !d.Watch().Hidden() {
+			r.compared = sample(r.inherited)
+		}
 		v := x.inspect(r, id)
 		switch {
-		case v.readings == nil, v.own && d.ChecksReads(): // the history shows a wrong value
+		case v.own && d.ChecksReads(): // the history shows a wrong value
+		case v.readings == nil || len(v.readings) < len(r.inherited):
 		case reference == nil:
 			reference = v
 		default:

@@ -42,7 +42,7 @@ func SnapshotTransfer(env driver.Env, want script.Audit) (limitedTo int) {
 	}
 	total := want.SnapshotWrites
 	d.Note("a follower misses %d writes, so that it needs a snapshot", total)
-	load := &transferLoad{d: d, workLimit: Work(d) + baseWork + int64(total)*workPerMissedWrite}
+	load := &transferLoad{d: d, workLimit: d.Play.Work() + baseWork + int64(total)*workPerMissedWrite}
 	if snapshot := missWrites(load, total); snapshot != nil {
 		interrupt(d, snapshot)
 	}
@@ -58,12 +58,12 @@ func SnapshotTransfer(env driver.Env, want script.Audit) (limitedTo int) {
 func (l *transferLoad) fill(leader raft.NodeID, writes int) {
 	const sample, usualThreshold = 48, 250
 	for l.written < writes && !l.limited {
-		began, count := Work(l.d), min(writes-l.written, sample)
+		began, count := l.d.Play.Work(), min(writes-l.written, sample)
 		if !l.d.Fill(leader, count) {
 			return
 		}
 		l.written += count
-		expected := Work(l.d)
+		expected := l.d.Play.Work()
 		if l.written >= usualThreshold {
 			expected += (expected - began) * int64(writes-l.written) / sample
 		}

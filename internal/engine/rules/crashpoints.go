@@ -9,7 +9,6 @@ import (
 	"raftsim/internal/engine/crashpoints"
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/nodeset"
-	"raftsim/internal/engine/probe"
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/engine/workload"
@@ -82,7 +81,7 @@ func (x *crashTest) conclude(situation string, complete bool) {
 // exhaust repeats an activity, and reports whether it has no state left to try. The activity reports whether it took
 // place.
 func (x *crashTest) exhaust(name string, activity func() bool) bool {
-	d, explorer, workLimit := x.d, x.explorer, probe.Work(x.d.Driver)+activityWork
+	d, explorer, workLimit := x.d, x.explorer, x.d.Play.Work()+activityWork
 	explorer.Activity, x.obstacle = name, ""
 	states, sites, complete := explorer.States(), explorer.Sites(), false
 	for failures := 0; !complete && x.obstacle == "" && !d.Over() && !x.broken; {
@@ -106,7 +105,7 @@ func (x *crashTest) exhaust(name string, activity func() bool) bool {
 		}
 		if tried := explorer.States() - states; !complete && tried >= maxDiskStates {
 			x.obstacle = fmt.Sprintf("only the first %d disk states were tried", tried)
-		} else if !complete && probe.Work(d.Driver) > workLimit {
+		} else if !complete && d.Play.Work() > workLimit {
 			x.obstacle = "the test reached its limit of system calls"
 		}
 	}

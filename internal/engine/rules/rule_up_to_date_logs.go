@@ -165,8 +165,8 @@ func writeUntilCompacted(d *situation.Tester, leader raft.NodeID, ids []raft.Nod
 			}
 		}
 	}
-	workLimit := probe.Work(d.Driver) + activityWork
-	for i := 0; i < d.SnapshotWrites() && len(compacted) == 0 && probe.Work(d.Driver) < workLimit; i++ {
+	workLimit := d.Play.Work() + activityWork
+	for i := 0; i < d.SnapshotWrites() && len(compacted) == 0 && d.Play.Work() < workLimit; i++ {
 		from := d.Trace().Mark()
 		if d.Finish(d.Timeouts(2), d.Put(leader)) == 0 {
 			return nil

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/fault"
+	"raftsim/internal/model/operator"
 )
 
 // Fault counts how often one kind of fault was requested and how often it took effect. For per-message network faults,
@@ -52,4 +53,15 @@ func (p *Play) Faults() []Fault {
 		}
 	}
 	return counts
+}
+
+// Work returns the cost of the run so far, or 0 if the subject is cheap; see [operator.Metered].
+func (p *Play) Work() int64 {
+	for _, n := range p.Watch.Nodes() {
+		if meter, ok := p.World.Process(n.ID).(operator.Metered); ok {
+			p.work = meter.Work()
+			break
+		}
+	}
+	return p.work
 }

@@ -64,6 +64,8 @@ type Play struct {
 	contacts      contacts
 	guessedLeader bool
 	formation     operator.Formation
+	// work is the result of the latest [Play.Work] while a node was up.
+	work int64
 }
 
 // New sets up a scenario's simulation at time 0.

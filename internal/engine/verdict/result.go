@@ -114,6 +114,8 @@ type Result struct {
 	Interruption *interruption.Report
 	// WritesAccounted reports that every acknowledged put was found in an entry that was committed and not replaced.
 	WritesAccounted bool
+	// Work is the cost of simulating the programs, in system calls or their equivalent. It is 0 for other subjects.
+	Work int64 `json:",omitempty"`
 	// SnapshotsSent counts the decoded messages that carried a snapshot, or a part of one.
 	SnapshotsSent uint64
 	// AuditAt is when the audit began, or 0 if the run did not get to one.
@@ -228,6 +230,7 @@ func (r *Run) sumUp(res *Result) {
 	res.History, res.Linearizability = r.play.History(), r.history
 	ops, unknown := res.History.Len()
 	res.Ops, res.OpsUnknown = uint64(ops), uint64(unknown)
+	res.Work = r.play.Work()
 	res.SnapshotsSent, res.Shown = w.SnapshotsSent(), w.Capabilities().Have
 	res.States, res.Faults, res.Meetings = w.States(), r.play.Faults(), r.play.Meetings()
 	if p := &r.provocation; len(p.wants) > 0 {

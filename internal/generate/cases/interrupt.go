@@ -42,7 +42,8 @@ func (w *writer) trial(t interruption.Trial) {
 			w.nodes = min(w.nodes, most)
 		}
 	}
-	w.clients, w.keys, w.end = 0, trialKeys+2*t.Backlog, w.start
+	changesMembers := interruption.Named(t.Activity).ChangesMembers || interruption.Named(t.Then).ChangesMembers
+	w.clients, w.keys, w.end = 0, trialKeys+2*t.Backlog, w.testStart(changesMembers)
 	want := "interrupt: " + t.Activity + w.excluding(script.SweepFaults())
 	if t.Backlog > 0 {
 		want += fmt.Sprint(", backlog: ", t.Backlog)

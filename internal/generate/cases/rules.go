@@ -57,7 +57,7 @@ func (w *writer) rule(r *rule.Rule) {
 	if r.Name == rule.Leases && w.caps.Has(capability.Internals) {
 		w.options = leaseReads
 	}
-	w.clients, w.keys, w.end = 0, ruleKeys, w.start
+	w.clients, w.keys, w.end = 0, ruleKeys, w.testStart(r.Area == rule.Membership)
 	if r.Name == rule.CrashRecovery {
 		w.keys = crashKeys
 	}

@@ -84,8 +84,22 @@ func newWriter(under *subject.Subject, seed uint64, faults faultmodel.Selection)
 	if w.caps.Has(capability.Streams) {
 		w.unit, w.start = max(w.unit, minStreamUnit), max(w.start, minStreamStart)
 	}
-	w.start += min(max(w.caps.Startup, w.caps.Cluster.FormedBy(w.nodes)), time.Hour)
+	w.start += w.formed()
 	return w
+}
+
+// formed returns when all nodes have started and joined.
+func (w *writer) formed() time.Duration {
+	return min(max(w.caps.Startup, w.caps.Cluster.FormedBy(w.nodes)), time.Hour)
+}
+
+// testStart returns the duration of the scenario before a rule or a trial. Such a test waits for a leader itself. Only
+// a change of the members needs an idle period, because a server may refuse one until its members have been stable.
+func (w *writer) testStart(changesMembers bool) time.Duration {
+	if changesMembers || w.caps.Commands != nil {
+		return w.start
+	}
+	return w.formed() + time.Millisecond
 }
 
 // at returns the time of a step.

@@ -42,6 +42,8 @@ type Activity struct {
 	Snapshots bool
 	// Requested is set if an operator asks for it. Only such an activity can be [Trial].Then.
 	Requested bool
+	// ChangesMembers is set if it adds, promotes or removes a node.
+	ChangesMembers bool
 	// weight is its share of a limited number of runs. It is low where the tests of the rules interrupt it too.
 	weight int
 }
@@ -58,10 +60,22 @@ func Activities() []Activity {
 		{Name: Repair, Nodes: 3, weight: 1, About: "The target, a former leader, replaces its uncommitted entries."},
 		{Name: Compaction, Nodes: 3, Snapshots: true, weight: 1, About: "The nodes compact their logs."},
 		{Name: Snapshot, Nodes: 3, Snapshots: true, weight: 2, About: "The target installs the leader's snapshot."},
-		{Name: Join, Nodes: 3, Joiners: 1, Requested: true, weight: 3, About: "The target becomes a voter."},
-		{Name: Promotion, Nodes: 3, Joiners: 1, weight: 2, About: "The target, a learner, becomes a voter."},
-		{Name: Removal, Nodes: 4, Requested: true, weight: 3, About: "The leader removes the target."},
-		{Name: LeaderRemoval, Nodes: 4, Requested: true, weight: 2, About: "The leader removes itself."},
+		{
+			Name: Join, Nodes: 3, Joiners: 1, Requested: true, weight: 3, ChangesMembers: true,
+			About: "The target becomes a voter.",
+		},
+		{
+			Name: Promotion, Nodes: 3, Joiners: 1, weight: 2, ChangesMembers: true,
+			About: "The target, a learner, becomes a voter.",
+		},
+		{
+			Name: Removal, Nodes: 4, Requested: true, weight: 3, ChangesMembers: true,
+			About: "The leader removes the target.",
+		},
+		{
+			Name: LeaderRemoval, Nodes: 4, Requested: true, weight: 2, ChangesMembers: true,
+			About: "The leader removes itself.",
+		},
 		{Name: Transfer, Nodes: 3, Requested: true, weight: 3, About: "The leader hands over to the target."},
 	}
 }
