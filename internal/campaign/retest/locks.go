@@ -40,7 +40,7 @@ func (t *trial) stallAtEveryLock(
 	}
 	var locks []string
 	for _, step := range results[0].Interruption.Steps {
-		if strings.Contains(step.Name, interruption.LockVerb) && slices.Contains(step.Faults, interruption.Stall) {
+		if step.Lock && slices.Contains(step.Faults, interruption.Stall) {
 			locks = append(locks, step.Name)
 		}
 	}

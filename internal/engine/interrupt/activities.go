@@ -34,28 +34,42 @@ type sweepActivity struct {
 	startsByItself bool
 	// movesLeader is set if only a new leader shows it completed.
 	movesLeader bool
+	// bootstraps is set if it begins with the first boots, before there is a leader.
+	bootstraps bool
+	// removesLeader is set if its request is about the leader, instead of the target.
+	removesLeader bool
+	// needsTarget is set if the leader may have no majority without the target.
+	needsTarget bool
+	// involvesAll is set if the other followers do work of their own. Otherwise they only repeat the target's.
+	involvesAll bool
+	// reads is set if its requests are reads.
+	reads bool
+	// again, if set, requires a node to repeat the activity after a failed sync. It applies to the leader if
+	// againAtLeader is set, and otherwise to the target.
+	again         func(*driver.Driver, raft.NodeID)
+	againAtLeader bool
 }
 
 func sweepActivities() []sweepActivity {
 	const writes = capability.Writes
 	crash := []subject.Fault{subject.FaultCrash}
 	return []sweepActivity{
-		{name: interruption.Formation, start: startFormation, startsByItself: true},
+		{name: interruption.Formation, start: startFormation, startsByItself: true, bootstraps: true, needsTarget: true},
 		{
 			name: interruption.Election, prepare: prepareElection, start: startElection,
-			startsByItself: true, movesLeader: true,
+			startsByItself: true, movesLeader: true, involvesAll: true,
 		},
-		{name: interruption.Write, needs: writes, start: startWrite},
-		{name: interruption.Read, needs: writes | capability.Reads, start: startRead, heartbeats: true},
+		{name: interruption.Write, needs: writes, start: startWrite, again: writeAgain, againAtLeader: true},
+		{name: interruption.Read, needs: writes | capability.Reads, start: startRead, heartbeats: true, reads: true},
 		{name: interruption.Restart, faults: crash, prepare: prepareRestart, start: startReturn},
 		{name: interruption.CatchUp, needs: writes, prepare: prepareCatchUp, start: startReturn},
 		{name: interruption.Repair, needs: writes, prepare: prepareRepair, start: startReturn},
-		{name: interruption.Compaction, needs: writes, start: startCompaction},
+		{name: interruption.Compaction, needs: writes, start: startCompaction, again: compactAgain},
 		{name: interruption.Snapshot, needs: writes, faults: crash, prepare: prepareSnapshot, start: startSnapshot},
 		requested(interruption.Join, prepareJoin, driver.OpJoin),
 		requested(interruption.Promotion, preparePromotion, driver.OpPromote, driver.OpLearn),
 		requested(interruption.Removal, nil, driver.OpRemove),
-		requested(interruption.LeaderRemoval, nil, driver.OpRemove),
+		ofLeader(requested(interruption.LeaderRemoval, nil, driver.OpRemove)),
 		requested(interruption.Transfer, prepareTransfer, driver.OpTransfer),
 	}
 }
@@ -84,7 +98,7 @@ func (a *sweepActivity) gap(under *subject.Subject, caps capability.Set, want sc
 		return caps.Need(capability.Writes)
 	case interruption.Named(a.name).Snapshots && !compacts:
 		return capability.Gap{Reason: "no load has led to a snapshot", Remedy: probe.SnapshotRemedy()}
-	case a.name == interruption.Formation && (caps.Cluster.Founder != 0 || caps.Commands != nil):
+	case a.bootstraps && (caps.Cluster.Founder != 0 || caps.Commands != nil):
 		return capability.Gap{Reason: "the cluster is set up by requests that no node would repeat after a fault"}
 	}
 	return capability.Gap{}
@@ -269,13 +283,12 @@ func requested(
 	if op == driver.OpTransfer {
 		fault = subject.FaultTransfer
 	}
-	movesLeader := op == driver.OpTransfer || name == interruption.LeaderRemoval
 	return sweepActivity{
 		name: name, prepare: prepare, operations: append([]driver.Operation{op}, more...), faults: []subject.Fault{fault},
-		movesLeader: movesLeader,
+		movesLeader: op == driver.OpTransfer,
 		start: func(x *sweepTrial) func() bool {
 			about := x.target
-			if name == interruption.LeaderRemoval {
+			if x.activity.removesLeader {
 				about = x.leader
 			}
 			term := x.d.Watch().Node(x.leader).Seen.Term
@@ -284,10 +297,16 @@ func requested(
 			x.write(x.leader, x.Backlog) // the change commits in a batch, and snapshots are taken around it
 			return func() bool {
 				// A leader that has removed itself need not answer, and one that hands over may choose its successor.
-				return asked.Confirmed() || movesLeader && cmp.Or(x.d.Leader(), x.leader) != x.leader
+				return asked.Confirmed() || x.activity.movesLeader && cmp.Or(x.d.Leader(), x.leader) != x.leader
 			}
 		},
 	}
+}
+
+// ofLeader turns the removal of the target into the removal of the leader.
+func ofLeader(a sweepActivity) sweepActivity {
+	a.removesLeader, a.movesLeader, a.needsTarget = true, true, true
+	return a
 }
 
 func prepareJoin(x *sweepTrial) bool {

@@ -53,7 +53,7 @@ func pursueChange(x *sweepTrial) {
 	confirmed := func() bool { return asked.Confirmed() || latest.Confirmed() }
 	d.Until(max(asked.at+operatorPatience-d.World().Now(), 0), confirmed)
 	if !confirmed() && !latest.Change.InFlight() {
-		if x.Activity == interruption.LeaderRemoval { // a server may insist on a transfer first
+		if x.activity.removesLeader { // a server may insist on a transfer first
 			x.Unfinished = false
 			return
 		}
@@ -103,7 +103,7 @@ func finishRequest(x *sweepTrial) {
 		}
 		if about == leader && asked.op == driver.OpTransfer {
 			about = x.leader
-		} else if about == leader && x.Activity != interruption.LeaderRemoval && d.Lead(x.leader) {
+		} else if about == leader && !x.activity.removesLeader && d.Lead(x.leader) {
 			leader = x.leader // a leader need not remove itself
 		}
 		if x.repeatAt(leader, about) || x.abandoned {
@@ -213,8 +213,11 @@ var stuckAfterDiskError = failure.Define(failure.Kind{
 // canWorkAgain reports whether a step is a sync after whose failure a stuck node can be told from one that refuses. A
 // follower that stores no more entries may be either.
 func canWorkAgain(x *sweepTrial, s *step) bool {
-	shows := x.Activity == interruption.Compaction && s.actor == x.target ||
-		x.Activity == interruption.Write && s.actor == x.leader
+	tested := x.target
+	if x.activity.againAtLeader {
+		tested = x.leader
+	}
+	shows := x.activity.again != nil && s.actor == tested
 	return shows && x.Backlog == 0 && s.file != nil && s.file.Kind == fileop.Sync && x.d.ReadsMessages()
 }
 
@@ -223,15 +226,18 @@ func workAgain(x *sweepTrial, done func() bool) {
 	d, id := x.d, x.victim
 	x.until(d.Timeouts(2), func() bool { return !d.World().Up(id) || done() })
 	x.unsent = 0
-	switch {
-	case !d.World().Up(id):
-	case x.Activity == interruption.Compaction:
-		compactAgain(d, id)
-	case keepsIgnoring(d, id, func() *workload.Call { return d.Put(id) }):
-		if d.Await(d.Trace().Mark(), d.Heartbeats(2), func(e *trace.Event) bool { return e.Leads(id) }) != nil {
-			text := fmt.Sprintf("led for %v without serving or refusing a write", d.Timeouts(driver.SilenceTimeouts))
-			d.FailAfterWait(stuckAfterDiskError, failure.Fields{Node: id, Text: text})
-		}
+	if d.World().Up(id) {
+		x.activity.again(d, id)
+	}
+}
+
+// writeAgain requires a node that keeps leading to serve or refuse a write.
+func writeAgain(d *driver.Driver, id raft.NodeID) {
+	leads := func(e *trace.Event) bool { return e.Leads(id) }
+	if keepsIgnoring(d, id, func() *workload.Call { return d.Put(id) }) &&
+		d.Await(d.Trace().Mark(), d.Heartbeats(2), leads) != nil {
+		text := fmt.Sprintf("led for %v without serving or refusing a write", d.Timeouts(driver.SilenceTimeouts))
+		d.FailAfterWait(stuckAfterDiskError, failure.Fields{Node: id, Text: text})
 	}
 }
 

@@ -23,6 +23,8 @@ type sweepFault struct {
 	fits func(*sweepTrial, *step) bool
 	// outcome is the result of a step that is a file operation.
 	outcome fileop.Outcome
+	// isolatesOnlyTarget is set if all other nodes stay connected.
+	isolatesOnlyTarget bool
 	// inject runs at the instant of the step, and must not wait.
 	inject func(*sweepTrial, *step)
 	// follow, if set, lets the fault take its course before the probes. done reports whether the activity is completed.
@@ -33,9 +35,14 @@ func sweepFaults() []sweepFault {
 	leader := func(x *sweepTrial) []raft.NodeID { return nodeset.Just(x.leader) }
 	target := func(x *sweepTrial) []raft.NodeID { return nodeset.Just(x.target) }
 	both := func(x *sweepTrial) []raft.NodeID { return []raft.NodeID{x.leader, x.target} }
+	targetIsolation := func(name string) sweepFault {
+		f := isolation(name, target)
+		f.isolatesOnlyTarget = true
+		return f
+	}
 	return []sweepFault{
 		isolation(interruption.IsolateLeader, leader),
-		isolation(interruption.IsolateTarget, target),
+		targetIsolation(interruption.IsolateTarget),
 		isolation(interruption.IsolateBoth, both),
 		powerCut(interruption.CrashLeader, leader),
 		powerCut(interruption.CrashTarget, target),
@@ -74,7 +81,7 @@ func sweepFaults() []sweepFault {
 		},
 		{name: interruption.Lose, kind: subject.FaultLoss, fits: canLose, inject: interceptMessage, follow: loseMessage},
 		prolonged(isolation(interruption.OutageLeader, leader)),
-		prolonged(isolation(interruption.OutageTarget, target)),
+		prolonged(targetIsolation(interruption.OutageTarget)),
 	}
 }
 

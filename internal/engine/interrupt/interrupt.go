@@ -25,6 +25,7 @@ import (
 type sweepTrial struct {
 	d *driver.Driver
 	interruption.Report
+	activity sweepActivity
 	// leader and target are the participants of the activity.
 	leader, target raft.NodeID
 	steps          stepRecorder
@@ -83,22 +84,23 @@ func Unsupported(want script.Interrupt, gap capability.Gap) *interruption.Report
 // Run runs a trial, and returns what it has shown.
 func Run(env driver.Env, want script.Interrupt) *interruption.Report {
 	caps := env.Subject.Capabilities()
-	if want.Activity != interruption.Formation {
+	a := activityNamed(want.Activity)
+	if !a.bootstraps {
 		driver.StartGroup(env)
 		caps = env.Play.Watch.Capabilities()
 	}
 	if gap := Gap(env.Subject, caps, want); gap.Open() {
 		return Unsupported(want, gap)
 	}
-	if activityNamed(want.Activity).movesLeader && env.Play.Watch.Hidden() {
+	if a.movesLeader && env.Play.Watch.Hidden() {
 		return Unsupported(want, capability.Gap{Reason: "nothing shows which node leads", Remedy: caps.Leader().Remedy})
 	}
 	env.Load = want.Load
 	d := driver.New(env, want.Without)
 	d.Trace().Thins = true
 	defer d.Close()
-	x := &sweepTrial{d: d, Report: interruption.Report{Trial: want.Trial}, fault: faultNamed(want.Fault)}
-	x.run(activityNamed(want.Activity))
+	x := &sweepTrial{d: d, Report: interruption.Report{Trial: want.Trial}, activity: a, fault: faultNamed(want.Fault)}
+	x.run(a)
 	if d.Over() {
 		x.Reason = "the run ended first"
 	}
@@ -148,7 +150,7 @@ func (x *sweepTrial) prepare(a sweepActivity) bool {
 		d.Missed(driver.TooSmall)
 		return false
 	}
-	if a.name == interruption.Formation {
+	if a.bootstraps {
 		x.target = d.Voters()[0]
 		return true
 	}

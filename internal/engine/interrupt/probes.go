@@ -11,7 +11,6 @@ import (
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
-	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft"
@@ -41,7 +40,7 @@ func sweepProbes() []sweepProbe {
 		{diskError, cutAllPower},
 		{always, healInSilence},
 		{func(x *sweepTrial) bool { return x.Backlog == 0 }, sendLoneRequests},
-		{func(x *sweepTrial) bool { return x.Activity == interruption.Read }, readAtIdleFollower},
+		{func(x *sweepTrial) bool { return x.activity.reads }, readAtIdleFollower},
 		{func(x *sweepTrial) bool { return x.requestOpen() && x.keptLeader() }, finishRequest},
 		{always, letAllLead},
 		{func(x *sweepTrial) bool { return x.requestOpen() && x.Backlog == 0 }, finishRequest},
@@ -97,9 +96,7 @@ func useBothSides(x *sweepTrial) {
 
 // leaderKeepsMajority reports whether the fault leaves the leader with a majority of every configuration.
 func (x *sweepTrial) leaderKeepsMajority() bool {
-	needsTarget := x.Activity == interruption.LeaderRemoval || x.Activity == interruption.Formation
-	lostTarget := x.Fault == interruption.IsolateTarget || x.Fault == interruption.OutageTarget
-	return x.hit != nil && lostTarget && !needsTarget && x.d.ReadsMessages()
+	return x.hit != nil && x.fault.isolatesOnlyTarget && !x.activity.needsTarget && x.d.ReadsMessages()
 }
 
 var waitsForMinority = failure.Define(failure.Kind{
@@ -129,14 +126,15 @@ func startSecondActivity(x *sweepTrial) {
 		return
 	}
 	about := others[0]
-	switch x.Then {
-	case interruption.Join:
-		about = d.Spare()
-	case interruption.LeaderRemoval:
+	second := activityNamed(x.Then)
+	switch {
+	case second.removesLeader:
 		about = leader
+	case second.operations[0] == driver.OpJoin:
+		about = d.Spare()
 	}
 	d.Wait(d.Heartbeats(1)) // a leader refuses changes until its first commit
-	asked := d.Ask(activityNamed(x.Then).operations[0], leader, about)
+	asked := d.Ask(second.operations[0], leader, about)
 	begins := func(e *trace.Event) bool {
 		return e.From == leader && (trace.CarriesConfiguration(e.Message) || e.Kind == wire.TimeoutNow)
 	}

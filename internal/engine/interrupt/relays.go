@@ -100,7 +100,7 @@ func overtakeReply(x *sweepTrial, _ func() bool) {
 		return
 	}
 	var later *workload.Call
-	if x.Activity == interruption.Read {
+	if x.activity.reads {
 		later = d.ReadContested(x.target)
 	} else {
 		later = d.PutKey(x.target, driver.ContestedKey)

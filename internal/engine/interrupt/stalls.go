@@ -50,7 +50,7 @@ type lockRecorder struct {
 
 func (r *stepRecorder) beginLocks() {
 	d, stall := r.x.d, faultNamed(interruption.Stall)
-	wanted := r.x.fault == nil || r.x.Fault == stall.name
+	wanted := r.x.fault == nil || r.x.fault.needs == stall.needs
 	r.locks.active = wanted && stall.usable(d.Subject.Capabilities(), d.Allows)
 	r.locks.sites = map[string]bool{}
 	for _, id := range r.x.nodes() {

@@ -29,6 +29,8 @@ type step struct {
 	file    *fileop.Op
 	lock    *lockStep
 	site    string
+	// noun is the result of [describeNews] for the message.
+	noun string
 	// relayTo is the receiver of a message that is not Raft's own.
 	relayTo raft.NodeID
 	// faults lists those that apply. Only a run without a fault fills it in.
@@ -133,10 +135,15 @@ func (r *stepRecorder) onMessage(e *trace.Event) {
 		return
 	}
 	r.told[n] = true
-	r.reach(&step{name: n.kind, actor: e.From, message: e.Message})
+	r.reach(&step{name: n.kind, actor: e.From, message: e.Message, noun: noun})
 }
 
 const configurationNoun = "configuration"
+
+// repeatedNouns lists the messages that carry no state of their own, so that a timer repeats them anyway.
+var repeatedNouns = []string{
+	"heartbeat", "heartbeat-reply", "commit", "pre-vote-request", "pre-vote", "denial", "rejection",
+}
 
 // describeNews returns a noun for a message that is being sent, and the index that it is about. The noun is "" for the
 // traffic of an idle cluster, unless heartbeats is set.
@@ -194,7 +201,7 @@ func (r *stepRecorder) onFile(id raft.NodeID, op fileop.Op) fileop.Outcome {
 	if slices.Contains(r.candidates, id) && x.d.Trace().Silence(id) > x.d.Heartbeats(1) {
 		x.target, r.candidates = id, nil // it saves its vote before it sends a request
 	}
-	if id != x.leader && id != x.target && x.Activity != interruption.Election { // they run the target's code
+	if id != x.leader && id != x.target && !x.activity.involvesAll {
 		return fileop.Succeed
 	}
 	operation := fmt.Sprintf("%ss-%s", op.Kind, fileNoun(op.Path))
@@ -258,8 +265,11 @@ func (r *stepRecorder) distinct() (steps []interruption.Step) {
 		newSite := !sites[site]
 		sites[site] = true
 		if len(s.faults) > 0 {
-			typical := r.typical(s, newSite)
-			steps = append(steps, interruption.Step{Name: s.name, Site: s.site, Typical: typical, Faults: s.faults})
+			steps = append(steps, interruption.Step{
+				Name: s.name, Site: s.site, Typical: r.typical(s, newSite), Faults: s.faults, Message: s.noun,
+				Repeated: slices.Contains(repeatedNouns, s.noun), Lock: s.lock != nil, Relayed: s.relayTo == r.x.leader &&
+					s.relayTo != raft.None,
+			})
 		}
 	}
 	return steps
@@ -271,7 +281,7 @@ func (r *stepRecorder) typical(s *step, first bool) bool {
 		return s.lock.continues
 	}
 	m := s.message
-	if m != nil && strings.Contains(s.kind, configurationNoun) {
+	if s.noun == configurationNoun {
 		return true
 	}
 	if s.file != nil { // a program can hardly go on without a file, and loses nothing by keeping one

@@ -133,11 +133,11 @@ const (
 )
 
 // Faults returns the names of the faults.
-func Faults() []string {
-	return []string{
-		IsolateLeader, IsolateTarget, IsolateBoth, CrashLeader, CrashTarget, CrashAll, Delay, Overtake, OvertakeRestart,
-		FileError, ShortWrite, TransientError, Stall, Lose, OutageLeader, OutageTarget,
+func Faults() (names []string) {
+	for _, f := range faults() {
+		names = append(names, f.name)
 	}
+	return names
 }
 
 // The steps that every activity has.
@@ -234,6 +234,12 @@ type Step struct {
 	Site string `json:"site,omitempty"`
 	// Typical is set unless the step repeats an earlier one, or only carries the writes of the backlog.
 	Typical bool `json:"typical,omitempty"`
+	// Message names the kind of a message that is sent. Repeated is set if a timer would send it again anyway.
+	Message  string `json:"message,omitempty"`
+	Repeated bool   `json:"repeated,omitempty"`
+	// Lock is set if a thread acquires a mutex, and Relayed if the target consults the leader for a client.
+	Lock    bool `json:"lock,omitempty"`
+	Relayed bool `json:"relayed,omitempty"`
 	// Faults lists the faults that apply to the step and to the subject.
 	Faults []string `json:"faults"`
 }

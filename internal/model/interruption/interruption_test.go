@@ -3,6 +3,7 @@ package interruption
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -84,13 +85,16 @@ func TestFailedCallsHaveTheirOwnShare(t *testing.T) {
 	all := recordings()
 	steps := []string{"entries-to-follower", "entries-to-follower.2", "commit-to-target", "snapshot-to-target"}
 	for _, name := range steps {
-		all[1].Steps = append(all[1].Steps, Step{Name: "leader-sends-" + name, Faults: []string{Lose}})
+		message, _, _ := strings.Cut(name, "-")
+		all[1].Steps = append(all[1].Steps, Step{
+			Name: "leader-sends-" + name, Message: message, Repeated: message == "commit", Faults: []string{Lose},
+		})
 	}
 	for seed := range uint64(20) {
 		plan := Plan(all, nil, seed, 14)
-		require.Equal(t, Plan(recordings(), nil, seed, 12), slices.Concat(plan[:6], plan[7:13]))
-		require.ElementsMatch(t, []string{"entries", "snapshot"},
-			[]string{callAspect(plan[6]).site, callAspect(plan[13]).site})
+		fails := func(t Trial) bool { return t.Fault == Lose }
+		require.False(t, slices.ContainsFunc(slices.Concat(plan[:6], plan[7:13]), fails))
+		require.Regexp(t, "entries.*snapshot|snapshot.*entries", plan[6].Step+plan[13].Step)
 	}
 	require.Len(t, Plan(all, nil, 1, 70), 70)
 }
