@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
 )
 
@@ -74,7 +75,7 @@ func (a *ActivityRecord) add(run *scenarios.Result) {
 		a.unfinished = cmp.Or(a.unfinished, &recording{report, run.Seed})
 		a.noteIncomplete(report.Reason)
 	case report.Tested:
-		a.Tried, a.trials = appendNew(a.Tried, report.Step), appendNew(a.trials, report.Trial)
+		a.Tried, a.trials = lists.AppendNew(a.Tried, report.Step), lists.AppendNew(a.trials, report.Trial)
 		a.Tested, a.Backlog = len(a.trials), max(a.Backlog, report.Backlog)
 		a.noteIncomplete(report.Skipped)
 	case report.Then == "": // a second activity is planned without knowing that there will be a second leader
@@ -95,7 +96,7 @@ func (a *ActivityRecord) offer(trials ...interruption.Trial) {
 		a.possible = map[interruption.Trial]bool{}
 	}
 	for _, t := range trials {
-		a.Steps, a.possible[t] = appendNew(a.Steps, t.Step), true
+		a.Steps, a.possible[t] = lists.AppendNew(a.Steps, t.Step), true
 	}
 	a.Possible = len(a.possible)
 }
@@ -108,13 +109,6 @@ func (a *ActivityRecord) recorded(seed uint64, backlog int) *interruption.Report
 		}
 	}
 	return nil
-}
-
-func appendNew[T comparable](list []T, item T) []T {
-	if slices.Contains(list, item) {
-		return list
-	}
-	return append(list, item)
 }
 
 // activityOutcome returns the outcome of an activity in which nothing has failed.
@@ -208,7 +202,7 @@ func (r *Runner) interruptActivities(ctx context.Context) error {
 		if row.IsActivity() && row.stage == r.stage {
 			s.rows = append(s.rows, row)
 			for _, recorded := range row.activity.recordings {
-				seeds = appendNew(seeds, recorded.seed)
+				seeds = lists.AppendNew(seeds, recorded.seed)
 			}
 		}
 	}

@@ -38,7 +38,7 @@ func TestBuiltInRaftSurvivesEveryFaultAtEveryStep(t *testing.T) {
 		require.ElementsMatch(t, l.Activity.Steps, l.Activity.Tried, l.Name)
 		require.Equal(t, l.Activity.Possible, l.Activity.Tested, "%s: %v", l.Name, row.Missed)
 		for _, trial := range l.Activity.trials {
-			injected = appendNew(injected, trial.Fault)
+			injected = lists.AppendNew(injected, trial.Fault)
 		}
 	}
 	require.ElementsMatch(t, append(injected, interruption.Stall), interruption.Faults(), "a core has no threads")
