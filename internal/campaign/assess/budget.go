@@ -17,7 +17,7 @@ const MaxDefaultRunCalls = 5 * DefaultRunCalls
 // StageCalls ends a later stage of the default run.
 const StageCalls = DefaultRunCalls
 
-// estimatedCalls predicts the system calls of a run that has yet to be made.
+// estimatedCalls predicts the system calls of a run.
 func estimatedCalls(under *subject.Subject, length time.Duration) int64 {
 	cost := under.Capabilities().Cluster
 	return cost.BootCalls + int64((length+time.Second-1)/time.Second)*cost.CallsPerSecond

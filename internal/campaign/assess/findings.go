@@ -172,14 +172,13 @@ func BrokenRule(r *scenarios.Result) *rule.Rule {
 		return nil // the rules assume one cluster, and this node has led another
 	}
 	tested := testedRule(r)
-	aboutReads := tested != nil &&
-		(tested.Name == rule.FreshReads || tested.Name == rule.Leases || tested.Area == rule.StateMachine)
+	aboutReads := tested != nil && tested.WrongReads
 	listed := tested != nil && slices.Contains(tested.Symptoms, r.Property+"/"+r.Code)
 	if r.Property == script.Linearizability && r.WritesAccounted && !aboutReads && !listed {
 		tested = nil // no write was lost, so the wrong read is not a symptom of that rule
 	}
 	hadSnapshot := r.SnapshotsSent > 0 || r.States.Has(script.StateSnapshotInstalled)
-	if tested != nil && tested.Name == rule.Snapshots && !hadSnapshot {
+	if tested != nil && tested.AfterSnapshot && !hadSnapshot {
 		tested = nil // the test did not get as far as a snapshot
 	}
 	return rule.BrokenBy(r.Property, r.Code, &r.Fields, tested)

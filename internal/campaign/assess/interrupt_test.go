@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/lists"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )

@@ -1,6 +1,7 @@
 package assess
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -158,7 +159,7 @@ func (r *Runner) record(ctx context.Context, run scenarios.Result) {
 	r.sampler.CompareLosses(ctx, r.index[run.File].File, &run)
 	counted := r.Add(&run)
 	r.done++
-	r.calls += run.Work
+	r.calls += cmp.Or(run.Work, estimatedCalls(r.subject(), run.Virtual)) // a run that has crashed reports no work
 	r.blocked = r.blocked || r.blocks(counted) && !r.KeepGoing
 	r.checkStop(counted)
 	r.Observer.Ran(&run, counted)

@@ -18,7 +18,7 @@ import (
 
 var _ = situation.Define(180, staleReads, rule.Rule{
 	Name: rule.FreshReads, Title: "no stale reads", Area: rule.Clients, Section: "§8", Nodes: 3,
-	Needs: rule.Writes | rule.Reads,
+	Needs: rule.Writes | rule.Reads, WrongReads: true,
 	About: "Clients read at a deposed leader, also after late replies, at an isolated follower, and at a new leader.",
 	Statements: []string{
 		failure.RuleConfirmRead, failure.RuleCommitBeforeRead, failure.RuleApplyBeforeRead, failure.RuleReadIndex,

@@ -16,7 +16,7 @@ const (
 
 var _ = situation.Define(190, compareReplicas, rule.Rule{
 	Name: rule.IdenticalReplicas, Title: "replicas hold the same data", Area: rule.StateMachine, Section: "§2",
-	Nodes: 3, Needs: rule.Writes, Later: true,
+	Nodes: 3, Needs: rule.Writes, Later: true, WrongReads: true,
 	About:      "Each node leads in turn, and every key is read from it, before and after all nodes restart.",
 	Statements: []string{failure.RuleDeterministic, failure.RuleRecoverState},
 	Symptoms:   stateMachineSymptoms(),

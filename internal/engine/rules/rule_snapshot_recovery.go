@@ -21,7 +21,7 @@ const (
 
 var _ = situation.Define(200, recoverFromSnapshots, rule.Rule{
 	Name: rule.SnapshotRecovery, Title: "snapshots restore the state", Area: rule.StateMachine, Section: "§7",
-	Nodes: 3, Needs: rule.Writes | rule.Compaction, Later: true,
+	Nodes: 3, Needs: rule.Writes | rule.Compaction, Later: true, WrongReads: true,
 	About: "A follower misses writes on slow disks, and gets a snapshot. Then all nodes restart. The replicas are " +
 		"compared after each step.",
 	Statements: []string{failure.RuleRecoverState},

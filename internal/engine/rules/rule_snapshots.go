@@ -16,7 +16,7 @@ import (
 
 var _ = situation.Define(160, outdatedSnapshots, rule.Rule{
 	Name: rule.Snapshots, Title: "snapshots keep later entries", Area: rule.Durability, Section: "§7", Nodes: 3,
-	Needs: rule.Messages | rule.Writes | rule.Crashes | rule.Compaction,
+	Needs: rule.Messages | rule.Writes | rule.Crashes | rule.Compaction, AfterSnapshot: true,
 	About: "A follower receives a snapshot that ends before its log does, and entries that it has compacted.",
 	Check: "durable-promises", Code: "entry-forgotten", Statements: []string{failure.RuleKeepMatching},
 	Symptoms: []string{situation.ClaimedUnreceived, "no-panic"},

@@ -107,6 +107,9 @@ type Rule struct {
 	Failures []string
 	// Symptoms lists further checks or failures that count as a breach if they occur in the rule's own test.
 	Symptoms []string
+	// WrongReads is set if a breach can make a read wrong without losing a write. AfterSnapshot is set if a failure of
+	// the rule's test counts as a breach only once a snapshot has been sent.
+	WrongReads, AfterSnapshot bool
 }
 
 // TestsReplication reports whether a test of the rule shows that entries are replicated. A write that survives the

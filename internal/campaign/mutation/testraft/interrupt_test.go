@@ -118,3 +118,11 @@ func TestRetestOfAnInterruptionNeedsItsStep(t *testing.T) {
 		require.EqualValues(t, want, r.Provoked, trial)
 	}
 }
+
+func TestWorkOfATrialGrowsWithItsBacklog(t *testing.T) {
+	t.Parallel()
+	under := openMembers(t, "plain", "")
+	idle, loaded := runTrial(t, under, "catch-up", 1), runTrial(t, under, "catch-up/backlog-130", 1)
+	require.Positive(t, idle.Work)
+	require.Greater(t, loaded.Work, 2*idle.Work)
+}
