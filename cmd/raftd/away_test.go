@@ -13,11 +13,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/util/tier"
 )
 
 // What a leader keeps for a follower that is away does not grow with what is written in the meantime, neither when the follower
 // is stopped, its connections open and nobody reading from them, nor when its process is gone. When it is back it catches up.
 func TestMemoryWhileAFollowerIsAway(t *testing.T) {
+	tier.Require(t, tier.CI)
 	if testing.Short() {
 		t.Skip("takes its time; and with the race detector a node has twice the memory")
 	}

@@ -9,11 +9,13 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc/metadata"
 
+	"raftsim/internal/util/tier"
 	"raftsim/raft/raftpb"
 	"raftsim/raft/server/client"
 )
 
 func TestOldMajorityReturnsAfterRecovery(t *testing.T) {
+	tier.Require(t, tier.CI)
 	c, _ := written(t)
 	for _, n := range c.nodes {
 		n.kill()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/util/tier"
 	"raftsim/raft/raftpb"
 	"raftsim/raft/wal"
 )
@@ -89,6 +90,7 @@ func TestALogThatHasLessThanWasAcknowledged(t *testing.T) {
 
 // An older copy of a whole folder says nothing of what is missing. The leader knows, and has the node end, for good.
 func TestAnOlderCopyOfAFolder(t *testing.T) {
+	tier.Require(t, tier.CI)
 	c, k := written(t, "--election-timeout", "3s..4s") // so that a busy machine deposes nobody: only a leader knows
 	c.stop(t, k)
 	older := filepath.Join(c.dir, "older")

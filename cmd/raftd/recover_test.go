@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/util/tier"
 	"raftsim/raft/server/client"
 )
 
@@ -70,6 +71,7 @@ func TestASurvivorGoesOn(t *testing.T) {
 
 // A recovery that was interrupted at any point is gone on with, and the node does not start before it has ended.
 func TestARecoveryThatWasInterrupted(t *testing.T) {
+	tier.Require(t, tier.CI)
 	at := freeAddress(t)
 	serve := func(data, cluster string) *node {
 		return startNode(t, "--id", "n1", "--data", data, "--listen", at, "--peers", "n1="+at, "--cluster", cluster)

@@ -10,10 +10,13 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/util/tier"
 )
 
 // Nodes take up certificates that are renewed while they run. Until then one that has expired is refused, and everybody says why.
 func TestCertificatesAreRenewed(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel() // it mostly waits
 	dir := filepath.Join(t.TempDir(), "certs")
 	var out bytes.Buffer

@@ -123,6 +123,7 @@ var two = make(chan struct{}, 2)
 // The scenarios that the product began with, and the one of a node that joins late, pass with real nodes as they do in the
 // simulator.
 func TestScenariosPassWithRealNodes(t *testing.T) {
+	tier.Require(t, tier.CI)
 	names := []string{"late-joiner", "log-inconsistency", "leader-failure", "simultaneous-timeouts", "heavy-load", "rapid-timeouts", "basic-election"}
 	if testing.Short() {
 		names = []string{"leader-failure", "basic-election"}

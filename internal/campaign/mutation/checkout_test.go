@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/mutation"
+	"raftsim/internal/util/tier"
 )
 
 // A mutant whose lines the core no longer has tells nobody anything.
@@ -29,6 +30,7 @@ func TestShippedMutantsApply(t *testing.T) {
 }
 
 func TestShippedMutantsCompile(t *testing.T) {
+	tier.Require(t, tier.CI)
 	c := open(t)
 	all, err := c.Shipped()
 	require.NoError(t, err)
@@ -40,6 +42,7 @@ func TestShippedMutantsCompile(t *testing.T) {
 }
 
 func TestAMutantThatDoesNotCompile(t *testing.T) {
+	tier.Require(t, tier.CI)
 	c := open(t)
 	m, err := mutation.Parse("nonsense.mutant", []byte(head+"--- raft/quorum/majority.go\n-func Majority(n int) int { return n/2 + 1 }\n+func Majority(n int) int { return none }\n"))
 	require.NoError(t, err)

@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/tier"
 	"raftsim/raft"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
@@ -58,6 +59,7 @@ func TestBrokenLinkIsKept(t *testing.T) {
 
 // For every expectation, scenarios are generated with one fault that breaks it, among actions that do not.
 func TestShrinkingKeepsTheCause(t *testing.T) {
+	tier.Require(t, tier.CI)
 	faults := []struct{ verb, action string }{
 		{"crash", "crash: %s"}, {"pause", "pause: %s"}, {"partition", "partition: [%s, rest]"},
 		{"cut", "cut: {from: %s, to: all}"}, {"hold", "hold: {from: %s, to: all}"},

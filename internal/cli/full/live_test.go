@@ -14,6 +14,7 @@ import (
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/util/testcache"
+	"raftsim/internal/util/tier"
 )
 
 // raftd is the program of a node, built once.
@@ -73,6 +74,7 @@ func TestLive(t *testing.T) {
 
 // A run that does not pass says where its logs are; one that does leaves nothing.
 func TestLiveFails(t *testing.T) {
+	tier.Require(t, tier.CI)
 	raftd := raftd()
 	inFolder(t, map[string]string{"bad.yaml": gentle + "  - commits: \"== 0\"\n", "gentle.yaml": gentle})
 	t.Setenv("TMPDIR", t.TempDir())

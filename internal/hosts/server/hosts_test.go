@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/server/project"
+	"raftsim/internal/util/tier"
 	"raftsim/raft"
 	"raftsim/scenarios"
 )
@@ -86,6 +87,7 @@ func runLogged(t *testing.T, o scenarios.Options, duration, timeline string) (sc
 }
 
 func TestHosts(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	file := buildAgent(t)
 	for name, test := range map[string]func(*testing.T, func(string) string){

@@ -7,9 +7,11 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/campaign/shrink"
+	"raftsim/internal/util/tier"
 )
 
 func TestShrinkKeepsTheAwaitThatAFailureNeeds(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	o := open(t, build(t, "journal")(journalFile), "-bug=remove-first")
 	f := scenariotest.Parse(t, `

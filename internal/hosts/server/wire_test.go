@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/hosts/server/project"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -37,6 +38,7 @@ func requireVerdict(t *testing.T, want scenarios.Verdict, r scenarios.Result) {
 }
 
 func TestWire(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	file := build(t, "elector")
 	under, summary, err := project.OpenContext(t.Context(), file(electorFile))

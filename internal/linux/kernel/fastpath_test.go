@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/linux/kernel"
+	"raftsim/internal/util/tier"
 )
 
 func TestCallsAnsweredInProcessMatchTheRealKernel(t *testing.T) {
@@ -70,6 +71,7 @@ func TestTraceShowsArguments(t *testing.T) {
 }
 
 func TestEventsAndMemoryMatchTheRealKernel(t *testing.T) {
+	tier.Require(t, tier.CI)
 	program := compile(t, "events")
 	// spared holds, for some calls of a group, a bound on the number that the kernel model completes.
 	for group, spared := range map[string]map[string]int{

@@ -14,9 +14,11 @@ import (
 	"golang.org/x/sys/unix"
 
 	"raftsim/internal/linux/kernel"
+	"raftsim/internal/util/tier"
 )
 
 func TestThreadsThatSpinOnEachOtherProgress(t *testing.T) {
+	tier.Require(t, tier.CI)
 	out := t.TempDir()
 	config := kernel.Config{Mounts: map[string]string{"/src": "testdata", "/out": out}}
 	for name, c := range map[string]struct{ build, run []string }{

@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject/server"
 )
@@ -127,7 +128,12 @@ func TestEveryBugIsExplainedByItsRule(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, explanations, strings.Count(string(list), "\n"), "every bug needs a row")
 
-	for _, want := range explanations {
+	const defaultShare = 6
+	all := tier.Includes(t, tier.CI)
+	for i, want := range explanations {
+		if !all && i%defaultShare != 0 {
+			continue
+		}
 		t.Run(want.bug, func(t *testing.T) {
 			t.Parallel()
 			x := explain(t, file, want)

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/model/rule"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject/server"
 )
@@ -27,6 +28,7 @@ func TestCrashPointsPassACorrectJournal(t *testing.T) {
 }
 
 func TestCrashPointsNameTheWindowOfABug(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	file := buildServer(t)
 	for bug, want := range map[string]string{

@@ -17,6 +17,7 @@ import (
 
 	"raftsim/internal/explain/where"
 	"raftsim/internal/linux/source"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject/server"
 )
@@ -104,6 +105,7 @@ func whereOf(t *testing.T, file string, want explained) *where.Report {
 }
 
 func TestWhereShowsTheFaultyLine(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	file, faulty := buildServer(t), faultyLines(t)
 	var tried int

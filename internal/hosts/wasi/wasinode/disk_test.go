@@ -12,11 +12,13 @@ import (
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/wasi/guest"
 	"raftsim/internal/hosts/wasi/wasinode"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
 
 func TestMissingDirectorySyncHasOneVerdictAsWASIAndNatively(t *testing.T) {
+	tier.Require(t, tier.CI)
 	nativetest.Require(t)
 	dir := t.TempDir()
 	binary := filepath.Join(dir, "node")
