@@ -19,7 +19,7 @@ func TestSlowRepliesHideAnIgnoredTerm(t *testing.T) {
 		request := s.Deliver(s.Entries(1, 2, 1, 0))
 		s.Time += delay
 		s.Deliver(s.Send(&wire.Message{Kind: wire.AppendReply, From: 2, To: 1, Term: 2, Request: request}))
-		require.Equal(t, want, noticesIgnoredReply(situation.New(s.Driver(t)), s.Latest()))
+		require.Equal(t, want, noticesIgnoredReply(situation.New(s.Driver()), s.Latest()))
 	}
 }
 
@@ -30,7 +30,7 @@ func TestUnpairedSuccessMayAnswerALaterRequest(t *testing.T) {
 	asked, refusal := s.Events(2)[0], s.Latest()
 	s.Send(&wire.Message{Kind: wire.AppendReply, From: 2, To: 1, Has: wire.HasOK | wire.HasIndex, OK: true, Index: 1})
 	s.Deliver(s.Entries(1, 3, 2, 1, 2))
-	d, appended := situation.New(s.Driver(t)), s.Latest()
+	d, appended := situation.New(s.Driver()), s.Latest()
 	s.Paired = false
 	s.Deliver(s.Entries(1, 2, 2, 1, 2))
 	s.Vote(2, 3, 3, trace.Position{})
@@ -46,7 +46,7 @@ func TestEarlyCampaignMustStartAnElection(t *testing.T) {
 	s := drivertest.NewStory()
 	s.Answer(s.Entries(1, 2, 4, 0), true)
 	s.Time += time.Second
-	noticed := func(*wire.Message) bool { return noticesEarlyCampaign(situation.New(s.Driver(t)), s.Latest()) }
+	noticed := func(*wire.Message) bool { return noticesEarlyCampaign(situation.New(s.Driver()), s.Latest()) }
 	require.True(t, noticed(s.PreVote(2, 3, 4, trace.Position{})), "a pre-vote may carry the current term")
 	require.False(t, noticed(s.Vote(2, 3, 4, trace.Position{})))
 	require.True(t, noticed(s.PreVote(2, 3, 5, trace.Position{})) && noticed(s.Vote(2, 3, 5, trace.Position{})))

@@ -14,7 +14,7 @@ import (
 )
 
 func TestSituationCountsOnceItsControlHasFired(t *testing.T) {
-	d := New(drivertest.NewStory().Driver(t))
+	d := New(drivertest.NewStory().Driver())
 	d.controls = map[string]control{"a": Tested(driver.LeaderSilent), "b": Tested(driver.LeaderSilent)}
 	d.Saw("a", 0)
 	d.Saw("optional", 1)
@@ -45,7 +45,7 @@ func endRun(d *Tester) {
 }
 
 func TestEndedRunShowsNothing(t *testing.T) {
-	d := New(drivertest.NewStory().Driver(t))
+	d := New(drivertest.NewStory().Driver())
 	endRun(d)
 	d.Saw("a", 1)
 	d.Moot("evidence", "a")
@@ -54,7 +54,7 @@ func TestEndedRunShowsNothing(t *testing.T) {
 }
 
 func TestSuspectsIncludeASituationOfALaterTrial(t *testing.T) {
-	d := New(drivertest.NewStory().Driver(t))
+	d := New(drivertest.NewStory().Driver())
 	d.controls = map[string]control{"early": Armed(driver.LeaderSilent)}
 	d.Try(func(d *Tester) { d.Saw("passed", 1) }, "", "passed")
 	require.False(t, d.Evidence.EndedInTrial)
@@ -62,14 +62,14 @@ func TestSuspectsIncludeASituationOfALaterTrial(t *testing.T) {
 	d.Try(nil, "", "failed", "early", "later")
 	require.ElementsMatch(t, []string{"passed", "failed", "early"}, d.Evidence.Suspects())
 
-	d = New(drivertest.NewStory().Driver(t))
+	d = New(drivertest.NewStory().Driver())
 	endRun(d)
 	d.Try(nil, "", "a")
 	require.Equal(t, []string{"a"}, d.Evidence.Suspects(), "the run ended outside a trial")
 }
 
 func TestMissingSituationKeepsItsFirstReason(t *testing.T) {
-	d, trials := New(drivertest.NewStory().Driver(t)), 0
+	d, trials := New(drivertest.NewStory().Driver()), 0
 	d.Saw("seen", 1)
 	d.Moot("evidence", "moot")
 	d.CannotUntil("habit", "remedy", "seen", "moot", "futile")
@@ -85,7 +85,7 @@ func TestMissingSituationKeepsItsFirstReason(t *testing.T) {
 }
 
 func TestOnlyADeclarationExcusesRestarts(t *testing.T) {
-	d := New(drivertest.NewStory().Driver(t))
+	d := New(drivertest.NewStory().Driver())
 	d.Subject = &subject.Subject{Excludes: []subject.Fault{subject.FaultCrash}}
 	require.False(t, d.MayRestart("restart"))
 	d.NeedsWrites("lag")

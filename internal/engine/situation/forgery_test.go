@@ -123,13 +123,13 @@ func TestForgedReplyHasOnlyTheSubjectsFields(t *testing.T) {
 	s := checkedStory(t, true)
 	s.Vote(2, 3, 2, trace.Position{Term: 1, Index: 2})
 	s.Deliver(s.Entries(1, 2, 1, 2, 1))
-	require.Empty(t, tryMessage(New(s.Driver(t)), "monotonic", (*Forgery).Accept, s.Latest()))
+	require.Empty(t, tryMessage(New(s.Driver()), "monotonic", (*Forgery).Accept, s.Latest()))
 	s.Paired = false
-	require.NotEmpty(t, tryMessage(New(s.Driver(t)), "monotonic", (*Forgery).Accept, s.Latest()))
+	require.NotEmpty(t, tryMessage(New(s.Driver()), "monotonic", (*Forgery).Accept, s.Latest()))
 }
 
 func TestWritesNeedAClientOrTheirEntries(t *testing.T) {
-	d := New(drivertest.NewStory().Driver(t))
+	d := New(drivertest.NewStory().Driver())
 	d.AnsweredEarly = func() bool { return false }
 	require.Contains(t, WrongRead(d, nil), "cannot read")
 	require.Contains(t, earlyAnswer(d, nil), "not followed")
@@ -139,7 +139,7 @@ func TestWrongMessageMustFailTheRun(t *testing.T) {
 	const safety, promises = "election-safety", "durable-promises"
 	s := checkedStory(t, true)
 	s.Deliver(s.Vote(2, 1, 2, trace.Position{Term: 1, Index: 2}))
-	d, asked := New(s.Driver(t)), s.Latest()
+	d, asked := New(s.Driver()), s.Latest()
 	campaign := s.Events(0)[asked.Place-1]
 	require.Empty(t, tryMessage(d, safety, (*Forgery).lead, asked))
 	require.Equal(t, overlooks(promises), tryMessage(d, promises, (*Forgery).lead, asked))

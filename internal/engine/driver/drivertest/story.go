@@ -2,10 +2,7 @@
 package drivertest
 
 import (
-	"testing"
 	"time"
-
-	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/observe"
@@ -93,10 +90,12 @@ func (s *Story) PreVote(from, to raft.NodeID, term int64, last trace.Position) *
 }
 
 // Driver returns a driver without a simulation, whose checks are all on.
-func (s *Story) Driver(t *testing.T) *driver.Driver {
+func (s *Story) Driver() *driver.Driver {
 	sc := &script.Scenario{Cluster: script.Cluster{Nodes: 3, Names: 3, Heartbeat: 100 * time.Millisecond}}
 	watch, err := observe.New(observe.Config{Scenario: sc})
-	require.NoError(t, err)
+	if err != nil {
+		panic(err) // the scenario is a constant
+	}
 	env := driver.Env{Play: &timeline.Play{}, DisabledBy: func(*failure.Kind, failure.Origin) string { return "" }}
 	env.Play.Scenario, env.Play.Watch, env.Play.World = sc, watch, sim.New(sim.Config{})
 	return driver.With(s.Trace, env, nil)
