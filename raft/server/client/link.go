@@ -196,7 +196,7 @@ func Plain(text string) string {
 	switch {
 	case text == "error reading from server: EOF":
 		return "the connection was lost"
-	case text == "error reading server preface: EOF":
+	case closedDuringPreface(text):
 		return "the node closed the connection immediately; it may require TLS"
 	case strings.Contains(text, "received prior goaway: code: NO_ERROR"):
 		return "the node shut down"
@@ -215,4 +215,14 @@ func unreachable(err error) bool {
 		return true
 	}
 	return false
+}
+
+// closedDuringPreface reports whether a gRPC error says that the node closed a new connection before the HTTP/2
+// handshake ended. Timing decides whether the client sees the end of the stream, a reset, or a failed write.
+func closedDuringPreface(text string) bool {
+	inPreface := slices.ContainsFunc([]string{"error reading server preface: ", "failed to write ", "write tcp "},
+		func(prefix string) bool { return strings.HasPrefix(text, prefix) })
+	closed := slices.ContainsFunc([]string{"EOF", "connection reset by peer", "broken pipe"},
+		func(suffix string) bool { return strings.HasSuffix(text, suffix) })
+	return inPreface && closed
 }
