@@ -35,10 +35,10 @@ type Summary struct {
 	Runs     uint64
 	Verdicts map[Verdict]uint64
 	// Unreached lists the `sometimes` states that no run reached. Each fails the sweep as a whole. They are checked
-	// only if the sweep completed with the file's own seeds.
+	// only if the sweep completed and included all the file's own seeds.
 	Unreached []Unreached
-	// Unconfirmed lists the `sometimes` states of a user's file that no run reached, if the sweep used other seeds than
-	// the file's. They do not fail the sweep.
+	// Unconfirmed lists the `sometimes` states of a user's file that no run reached, if the sweep left out some of the
+	// file's seeds. They do not fail the sweep.
 	Unconfirmed []Unreached
 	// Reached counts, by file path and state, the runs that reached it.
 	Reached map[string]map[string]uint64
@@ -249,7 +249,7 @@ func (s *sweep) judgeStates(jobs []Job, under *subject.Subject) {
 			continue
 		}
 		missed := &s.summary.Unreached
-		if j.Seeds != nil && j.Seeds.String() != j.File.Scenario.Seeds.String() {
+		if j.Seeds != nil && !includesSeeds(j.Seeds, j.File.Scenario.Seeds) {
 			if !j.File.own {
 				continue
 			}
@@ -271,6 +271,23 @@ func (s *sweep) judgeStates(jobs []Job, under *subject.Subject) {
 			}
 		}
 	}
+}
+
+// includesSeeds reports whether every wanted seed is among some seeds, however the ranges are written.
+func includesSeeds(seeds, wanted script.Seeds) bool {
+	for _, want := range wanted {
+		for next := want.First; ; {
+			i := slices.IndexFunc(seeds, func(g script.SeedRange) bool { return g.First <= next && next <= g.Last })
+			if i < 0 {
+				return false
+			}
+			if seeds[i].Last >= want.Last {
+				break
+			}
+			next = seeds[i].Last + 1
+		}
+	}
+	return true
 }
 
 // queue yields the seeds of all jobs, however many there are.

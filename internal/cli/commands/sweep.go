@@ -177,6 +177,10 @@ func (f *sweepFlags) run(ctx context.Context, s console.Streams, plan *sweep.Swe
 	if interrupted && code == console.ExitPass {
 		code = console.ExitInconclusive
 	}
+	// The states of a built-in scenario describe its own settings, which the user has not chosen.
+	if plan.MissedState() && userfile.KindOf(plan.Base.Path) == userfile.Scenario {
+		code = console.ExitViolation
+	}
 	return console.End(code)
 }
 
