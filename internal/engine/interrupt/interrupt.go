@@ -141,6 +141,7 @@ func (x *sweepTrial) run(a sweepActivity) {
 			p.run(x)
 		}
 	}
+	x.missed(probe.MissingQuorum(d))
 }
 
 // prepare chooses the participants, and brings the cluster to the start of the activity.

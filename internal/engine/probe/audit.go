@@ -3,6 +3,7 @@
 package probe
 
 import (
+	"fmt"
 	"time"
 
 	"raftsim/internal/engine/driver"
@@ -15,8 +16,8 @@ import (
 
 // Audit makes the nodes show their state. An isolated node campaigns, and its request gives its term and the end of
 // its log. The audit listens to those requests, cuts the power of all nodes and listens again. Then it lets the cluster
-// recover, and reads every key.
-func Audit(env driver.Env, want script.Audit) {
+// recover, and reads every key. It returns the reason why the cluster could not be read, or "".
+func Audit(env driver.Env, want script.Audit) (missed string) {
 	d := driver.New(env, want.Without)
 	defer d.Close()
 	d.Trace().Groups = func(string) bool { return true }
@@ -36,6 +37,17 @@ func Audit(env driver.Env, want script.Audit) {
 		}
 	}
 	d.Recover()
+	return MissingQuorum(d)
+}
+
+// MissingQuorum describes a cluster in which too few voters have come back after all faults ended, or returns "". The
+// progress check requires nothing of such a cluster, so its probes have shown nothing.
+func MissingQuorum(d *driver.Driver) string {
+	if d.Over() || len(d.Running()) >= d.Majority() {
+		return ""
+	}
+	return fmt.Sprintf("only %d of %d voters came back with their data, so no leader could show the cluster's state",
+		len(d.Running()), len(d.Voters()))
 }
 
 // listenToGroups runs listen, and then waits for the rest of the limit until each running voter of each secondary

@@ -101,8 +101,13 @@ func (r *Run) provoke() {
 func (r *Run) audit(want script.Audit) {
 	r.provocation.auditAt = r.Now()
 	r.transferSnapshot(want)
-	if !r.over() {
-		probe.Audit(r.provokeEnv(), want)
+	if r.over() {
+		return
+	}
+	if missed := probe.Audit(r.provokeEnv(), want); missed != "" {
+		r.untold = append(r.untold, Unchecked{
+			Check: "audit", Reason: missed, Remedy: "leave the disks of a majority intact", Expected: true,
+		})
 	}
 }
 
