@@ -71,6 +71,9 @@ func (a *ActivityRecord) add(run *scenarios.Result) {
 	case report == nil:
 	case report.Fault == "":
 		a.recordings = append(a.recordings, recording{report, run.Seed})
+		if report.Backlog > 0 && report.Reason != "" { // the trials with this backlog cannot even be planned
+			a.noteIncomplete(fmt.Sprintf("with a backlog of %d, %s", report.Backlog, report.Reason))
+		}
 	case report.Unfinished:
 		a.unfinished = cmp.Or(a.unfinished, &recording{report, run.Seed})
 		a.noteIncomplete(report.Reason)

@@ -116,3 +116,22 @@ func TestUnfinishedRequestIsInconclusive(t *testing.T) {
 	}
 	require.Empty(t, why(interruption.Trial{Activity: interruption.Compaction}))
 }
+
+func TestActivityThatFailsOnlyUnderLoadIsPartlyTested(t *testing.T) {
+	f, err := scenarios.Load("interrupt/transfer")
+	require.NoError(t, err)
+	idle := interruption.Trial{Activity: interruption.Transfer}
+	loaded, faulted := idle, idle
+	loaded.Backlog, faulted.Step, faulted.Fault = 20, interruption.End, interruption.CrashAll
+	line := func(underLoad interruption.Report) Line {
+		a := New([]scenarios.File{f}, nil)
+		for _, report := range []interruption.Report{{Trial: idle, Tested: true}, underLoad, {Trial: faulted, Tested: true}} {
+			a.Add(&scenarios.Result{File: f.Path, Verdict: scenarios.Pass, Interruption: &report})
+		}
+		return a.Rows[0].Line()
+	}
+	require.Equal(t, Passed, line(interruption.Report{Trial: loaded, Tested: true}).Outcome)
+	l := line(interruption.Report{Trial: loaded, Unfinished: true, Reason: "it was not completed"})
+	require.Equal(t, rule.Partly, l.Outcome)
+	require.Contains(t, l.Text, "with a backlog of 20, it was not completed")
+}

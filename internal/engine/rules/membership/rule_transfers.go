@@ -60,7 +60,7 @@ var (
 
 func disturbTransfers(d *situation.Tester) {
 	const failed = "the transfer did not start an election"
-	d.Try(transferAndReturn, failed, toLaggard, ledAgain)
+	d.Try(transferAndReturn, "the first request for a transfer did not start an election", toLaggard, ledAgain)
 	if d.Evidence.Total() > 0 { // otherwise the requests may have had no effect at all
 		d.Try(transferToAbsent, failed, abortedInCatchUp)
 	}
@@ -112,14 +112,15 @@ func transferAndReturn(d *situation.Tester) {
 		return
 	}
 	d.EndFaults()
-	// A leader may also refuse a successor that lags.
-	if !d.Until(d.Timeouts(2), transfer.Confirmed) && !perform(d, driver.OpTransfer, old, heir) {
+	if d.Until(d.Timeouts(2), transfer.Confirmed) {
+		// The handover has now been seen. One that does not decode must be able to overtake the entries.
+		d.SawTested(toLaggard, d.Trace().First(transfer.From, func(e *trace.Event) bool {
+			return e.SentBy(old, wire.TimeoutNow) || prompted(d, e, heir) && d.Trace().Paired
+		}) != nil)
+	} else if !perform(d, driver.OpTransfer, old, heir) {
+		// A leader may refuse a successor that lags. The second request finds it caught up, so it does not count.
 		return
 	}
-	// The handover has now been seen. One that does not decode must be able to overtake the entries.
-	d.SawTested(toLaggard, d.Trace().First(transfer.From, func(e *trace.Event) bool {
-		return e.SentBy(old, wire.TimeoutNow) || prompted(d, e, heir) && d.Trace().Paired
-	}) != nil)
 	if d.Settle() == heir && perform(d, driver.OpTransfer, heir, old) &&
 		resumesWrites(d, old, heir, end.Term, d.Voters()) {
 		d.Saw(ledAgain, 1)
