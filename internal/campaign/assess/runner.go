@@ -51,7 +51,9 @@ type Runner struct {
 	sampler *triage.Sampler
 	// total counts the runs that are planned, and done those that have ended.
 	total, done uint64
-	// calls is the sum of their Work.
+	// swept lists the jobs of all sweeps so far.
+	swept []scenarios.Job
+	// calls is the sum of the Work of all runs.
 	calls int64
 	// stages lists the later stages of a default run. stage is the one in progress, or nil during the first, and
 	// callsBefore is the value of calls at its start.
@@ -115,6 +117,29 @@ func (r *Runner) FirstJobs() (jobs []scenarios.Job, runs uint64) {
 	return jobs, runs
 }
 
+// JobsWithTrials is like [Runner.FirstJobs], but adds the trials for which the name of an activity stands. Those follow
+// from the steps that the activity shows, so it runs them to find them.
+func (r *Runner) JobsWithTrials(ctx context.Context) (jobs []scenarios.Job, runs uint64, err error) {
+	jobs, runs = r.FirstJobs()
+	var activities []scenarios.File
+	for _, row := range r.Rows {
+		if row.IsActivity() {
+			activities = append(activities, row.File)
+		}
+	}
+	if len(activities) == 0 {
+		return jobs, runs, nil
+	}
+	search := &Runner{Plan: r.Plan, Assessment: New(activities, r.Known), Observer: unobserved{}}
+	if err := search.Run(ctx); err != nil {
+		return nil, 0, err
+	}
+	for _, trial := range search.swept[len(activities):] {
+		jobs, runs = append(jobs, trial), runs+runsOf(trial)
+	}
+	return jobs, runs, nil
+}
+
 // runsOf returns the number of runs in a job.
 func runsOf(job scenarios.Job) uint64 {
 	if job.Seeds == nil {
@@ -125,6 +150,7 @@ func runsOf(job scenarios.Job) uint64 {
 
 // sweep runs jobs, each of which has a row.
 func (r *Runner) sweep(ctx context.Context, jobs []scenarios.Job) {
+	r.swept = append(r.swept, jobs...)
 	for _, job := range jobs {
 		r.index[job.File.Path].planned += runsOf(job)
 		r.total += runsOf(job)

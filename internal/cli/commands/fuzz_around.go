@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/load"
 	"raftsim/internal/cli/mutant"
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
@@ -31,6 +32,10 @@ func (f *fuzzFlags) takeScenario(ctx context.Context, s console.Streams, args []
 	file, err := load.One(s, args[0])
 	if err != nil {
 		return err
+	}
+	if c := cases.At(file.Path); c != nil && !c.Basic() {
+		return fmt.Errorf("cannot fuzz %s, because variations would leave out its test; run it with more --seeds instead",
+			file.Path)
 	}
 	if reason := skipReason(file, s.Subject, f.faults.selection()); reason != "" {
 		return fmt.Errorf("cannot fuzz %s: %s", file.Path, reason)

@@ -185,7 +185,10 @@ func run(ctx context.Context, s console.Streams, paths []string, f runFlags) err
 		Mutant: &f.mutant,
 	})
 	if f.determinism {
-		jobs, total := campaign.FirstJobs()
+		jobs, total, err := campaign.JobsWithTrials(ctx)
+		if err != nil {
+			return err
+		}
 		return checkDeterminism(ctx, s, jobs, total, &f)
 	}
 	var functions func() *assess.Functions
