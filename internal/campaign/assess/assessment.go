@@ -7,6 +7,7 @@ package assess
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -35,6 +36,8 @@ type Assessment struct {
 	index    map[string]*Row
 	runsOf   map[string]uint64
 	findings []*Finding
+	// undecoded describes the first run whose messages have stopped decoding, or is "".
+	undecoded string
 }
 
 // Row sums up the runs of one scenario.
@@ -119,6 +122,11 @@ func (a *Assessment) Add(run *scenarios.Result) *scenarios.Result {
 	a.runsOf[r.File]++
 	a.index[r.File].add(&r)
 	a.addFindings(&r)
+	for _, u := range r.Unchecked {
+		if u.Check == verdict.MessagesCheck && a.undecoded == "" {
+			a.undecoded = fmt.Sprintf("the wire checks ended early in %s --seed %d: %s", r.File, r.Seed, u.Reason)
+		}
+	}
 	return &r
 }
 

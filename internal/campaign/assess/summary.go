@@ -91,6 +91,8 @@ func (a *Assessment) WhyInconclusive() string {
 	tested := func(r *Row) bool { return isCase(r) && r.Untested() == "" }
 	unfinished := slices.IndexFunc(a.Rows, func(r *Row) bool { return r.unfinishedRequest() != "" })
 	switch {
+	case a.undecoded != "":
+		return a.undecoded
 	case a.Skips(OverLimit):
 		return OverLimit.String()
 	case unfinished >= 0:

@@ -178,6 +178,14 @@ func (w *Watch) MembersChanging() {
 // wireShows reports whether decoded messages are a source of node state in this run.
 func (w *Watch) wireShows() bool { return w.wire != nil && w.wire.traffic && w.wire.off == "" }
 
+// DecodingLost returns the reason why the messages of a subject that has a decoder have stopped decoding, or "".
+func (w *Watch) DecodingLost() string {
+	if w.wire == nil || !w.Subject.Capabilities().HasAny(capability.Wire) {
+		return ""
+	}
+	return w.wire.off
+}
+
 // narrowToWire removes from a subject's capabilities the evidence that the wire has not given in this run.
 func (w *Watch) narrowToWire(c capability.Set) capability.Set {
 	if !c.HasAny(capability.Wire) || w.wireShows() {

@@ -23,6 +23,9 @@ type Unchecked struct {
 // SometimesCheck is the prefix of [Unchecked].Check for a `sometimes` state.
 const SometimesCheck = "sometimes/"
 
+// MessagesCheck is the [Unchecked].Check of a run in which the subject's messages have stopped decoding.
+const MessagesCheck = "messages"
+
 // cannotTell records that an expectation could not be checked.
 func (r *Run) cannotTell(property, why string) { r.cannotCheck(property, capability.Gap{Reason: why}) }
 
@@ -109,6 +112,9 @@ func (r *Run) coverage() (checked []string, unchecked []Unchecked) {
 		}
 	}
 	unchecked = append(unchecked, r.untold...)
+	if lost := r.watch.DecodingLost(); lost != "" {
+		unchecked = append(unchecked, Unchecked{Check: MessagesCheck, Reason: lost, Expected: true})
+	}
 	for _, name := range slices.Concat(expected, []string{script.Progress, script.NoPanic}) {
 		if !slices.Contains(wanted, name) {
 			wanted = append(wanted, name)
