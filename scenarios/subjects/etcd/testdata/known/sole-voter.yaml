@@ -40,12 +40,12 @@ timeline:
     crash: n1
   - at: 274ms
     join: n2
-  - at: 318ms
+  - during: 318ms..572ms
     crash: n1
   - during: 376ms..407ms
     disk: {unsynced: torn}
     on: all
-  - during: 388ms..731ms
+  - during: 388ms..572ms
     crash: n1
   - at: 490ms
     join: {nodes: n3, as: learner}
