@@ -10,7 +10,7 @@ import (
 	"raftsim/raft"
 )
 
-// This file copies the run's record of faults into the recording, whoever has injected them.
+// This file copies the run's record of faults into the recording, whatever their origin.
 
 // resolveFaults adds the actions that are no timeline entries, and the spells of the faults that no node's state
 // shows. It runs once, at the end, when the effects are known.
