@@ -104,7 +104,7 @@ lint: ## run gofmt, vet, staticcheck, the determinism rules, and golangci-lint o
 bench: ## benchmark the simulator on one CPU
 	$(GO) run ./cmd/raftsim bench
 
-bench-compare: ## print the table in docs/evidence.md: raftsim beside go.etcd.io/raft, median of five runs
+bench-compare: ## print the table in docs/reference/evidence.md: raftsim beside go.etcd.io/raft, median of five runs
 	$(GO) build -o bin/ ./cmd/raftsim
 	$(GO) -C scenarios/bench/peer run . -raftsim "$(CURDIR)/bin/raftsim"
 

@@ -110,11 +110,8 @@ func prepare() (*release, error) {
 
 // shipped matches the files that every archive and package holds besides the programs.
 var shipped = []string{
-	"*.md", "LICENSE", "docs/*", "docs/*/*.svg", "scenarios/*.yaml", "scenarios/*/*.yaml",
+	"*.md", "LICENSE", "docs/*", "docs/*/*", "scenarios/*.yaml", "scenarios/*/*.yaml",
 	"scenarios/schema.json", "examples/*/*.*", "examples/*/Dockerfile",
-	// The manual links to these pages for details.
-	"cmd/raftd/README.md", "checker/formats/README.md", "internal/*/README.md", "internal/*/*/README.md",
-	"internal/wire/scripted/shipped/README.md",
 }
 
 // modeOf keeps a script executable.

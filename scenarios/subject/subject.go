@@ -35,7 +35,7 @@ type Subject struct {
 	// failed, and use only get, put, and cas on existing keys.
 	Plain bool
 	// Unjudged lists the invariants in [checker.Properties] that do not apply to this subject. It also accepts
-	// "promises", or a part of that check such as "promises/pre-vote"; see docs/checks.md.
+	// "promises", or a part of that check such as "promises/pre-vote"; see docs/reference/checks.md.
 	Unjudged []string
 	// Lacks names the [Features] that this Raft does not have. Generated scenarios do not use them, and scenarios that
 	// need them are skipped. If any other scenario uses one, its unmet expectations about leaders, counts and progress

@@ -38,7 +38,7 @@ func TestLibraryBugsComeLastAndCanBeAccepted(t *testing.T) {
 	require.True(t, found, got.out)
 	require.Contains(t, own, common)
 	require.NotContains(t, own, rare)
-	require.Contains(t, inLibrary, "found/README.md#a-follower-goes-back-to-an-older-snapshot")
+	require.Contains(t, inLibrary, "docs/bugs/hashicorp-raft.md#a-follower-goes-back-to-an-older-snapshot")
 	require.Equal(t, console.ExitViolation, mysim(t, twoBugs(), "merge", "r.jsonl", "--known", "library").code)
 
 	attribute(common)

@@ -116,7 +116,7 @@ func checkoutFiles(t *testing.T) (root string, names []string) {
 	return root, names
 }
 
-var pageMention = regexp.MustCompile(`(?:^|[^\w/])(docs/[\w-]+\.md)(?:#([\w-]+))?`)
+var pageMention = regexp.MustCompile(`(?:^|[^\w/])(docs/[\w/-]+\.md)(?:#([\w-]+))?`)
 
 // TestMentionsOfPagesResolve covers help texts, messages, comments and scripts.
 func TestMentionsOfPagesResolve(t *testing.T) {

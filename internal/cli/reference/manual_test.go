@@ -31,7 +31,10 @@ func TestManualIsCurrent(t *testing.T) {
 			tables = append(tables, topic.Tables...)
 		}
 	}
-	pages := []string{"docs/checks.md", "docs/fuzzing.md", "docs/limits.md", "docs/results.md", "docs/server-file.md"}
+	pages := []string{
+		"docs/fuzzing.md", "docs/reference/checks.md", "docs/reference/limits.md", "docs/reference/results.md",
+		"docs/reference/server-file.md",
+	}
 	for _, page := range pages {
 		had, err := os.ReadFile(path.Join(root, page))
 		require.NoError(t, err)

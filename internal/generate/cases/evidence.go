@@ -133,7 +133,7 @@ func (e *Evidence) logInconsistency() capability.Gap {
 	if e.Capabilities.State("conflict-truncated").Open() {
 		return capability.Gap{
 			Reason: "leaders were isolated, but the messages do not show the logs",
-			Remedy: "make the entries and their terms visible; see docs/server-file.md",
+			Remedy: "make the entries and their terms visible; see docs/reference/server-file.md",
 		}
 	}
 	return e.noEntries("leaders were isolated, but no message showed a replaced entry")

@@ -2,7 +2,7 @@
 // alike; package vfs is the view that a running program has of them.
 //
 // A [Drive] holds a durable tree and the changes that are not durable yet. A sync or a writeback moves changes into the
-// tree, and [Drive.Crash] decides the fate of the rest. docs/limits.md states the rules.
+// tree, and [Drive.Crash] decides the fate of the rest. docs/reference/limits.md states the rules.
 package drive
 
 import (

@@ -56,7 +56,7 @@ var hashicorp = Library{
 func hashicorpBug(id, title string, issue int, shows matcher) Bug {
 	b := Bug{
 		ID: "hashicorp/" + id, Title: title, Release: "hashicorp/raft v1.7.3", shows: shows,
-		page: "scenarios/subjects/hashicorp/found/README.md",
+		page: "docs/bugs/hashicorp-raft.md",
 	}
 	if issue != 0 {
 		b.Upstream = fmt.Sprint("https://github.com/hashicorp/raft/issues/", issue)

@@ -10,7 +10,7 @@ import (
 // Event is something that happens at one node and that a timeline can wait for.
 type Event string
 
-// The events. docs/scenarios.md defines them.
+// The events. docs/reference/scenarios.md defines them.
 const (
 	EventCampaign         Event = "campaign"
 	EventVote             Event = "vote"

@@ -14,9 +14,9 @@ import (
 )
 
 // reference is the page that users look things up in.
-const reference = "../../../docs/scenarios.md"
+const reference = "../../../docs/reference/scenarios.md"
 
-// TestReferenceIsCurrent compares the generated tables of docs/scenarios.md with the schema. `go generate` writes them.
+// TestReferenceIsCurrent compares the generated tables of the page with the schema. `go generate` writes them.
 func TestReferenceIsCurrent(t *testing.T) {
 	had, err := os.ReadFile(reference)
 	require.NoError(t, err)
@@ -119,7 +119,7 @@ var sections = map[string]string{
 	"interrupt": "an [activity](interruptions.md#activities)",
 	"fault":     "a [fault](interruptions.md#steps-and-faults)",
 	"sometimes": "[states](#states)",
-	"needs":     "[features](go-core.md#what-your-raft-implements)",
+	"needs":     "[features](../go-core.md#what-your-raft-implements)",
 	"of":        "an [action](#actions)",
 	"messages":  "[messages](#messages)",
 	"event":     "an [event](#reacting-to-events)",

@@ -1,4 +1,4 @@
-// Peer prints the table in docs/evidence.md. It alternates between `raftsim bench` and the same workloads on
+// Peer prints the table in docs/reference/evidence.md. It alternates between `raftsim bench` and the same workloads on
 // go.etcd.io/raft in a bare event loop, and reports medians. Run it with `make bench-compare`.
 package main
 

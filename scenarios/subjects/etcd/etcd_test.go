@@ -162,7 +162,7 @@ func TestShipped(t *testing.T) {
 
 const reorderedAppends = "regressions/messages-that-overtake-each-other"
 
-// TestReorderedAppendsAreAmplified checks the message storm in found/README.md and its workaround.
+// TestReorderedAppendsAreAmplified checks the message storm in docs/bugs/etcd-raft.md and its workaround.
 func TestReorderedAppendsAreAmplified(t *testing.T) {
 	run := func(under *subject.Subject, window int) scenarios.Result {
 		s := *load(t, reorderedAppends).Scenario
@@ -214,7 +214,7 @@ func TestFuzz(t *testing.T) {
 	}
 }
 
-// TestFound checks that the scenarios in found/README.md still show the violations that they expect.
+// TestFound checks that the scenarios in docs/bugs/etcd-raft.md still show the violations that they expect.
 func TestFound(t *testing.T) {
 	for _, f := range loadAll(t, "found/*.yaml") {
 		under := Sync

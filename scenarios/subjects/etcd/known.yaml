@@ -1,4 +1,4 @@
-# Documented bugs of go.etcd.io/raft, for --known. Each note names a section of found/README.md.
+# Documented bugs of go.etcd.io/raft, for --known. Each note names a section of docs/bugs/etcd-raft.md.
 # The rare stale read at a sole voter has no entry, because that would also hide stale reads in larger clusters.
 
 # Concurrent writes can explain a stale read, in which case a later operation is blamed.

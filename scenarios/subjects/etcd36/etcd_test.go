@@ -9,7 +9,7 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// TestScenarios runs a sample of the built-in scenarios, and checks that the bugs in ../etcd/found/README.md reproduce.
+// TestScenarios runs a sample of the built-in scenarios, and checks that the bugs in docs/bugs/etcd-raft.md reproduce.
 func TestScenarios(t *testing.T) {
 	found, err := filepath.Glob("../etcd/found/*.yaml")
 	if err != nil || len(found) == 0 {

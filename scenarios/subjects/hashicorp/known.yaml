@@ -1,4 +1,4 @@
-# Failures caused by bugs in github.com/hashicorp/raft v1.7.3. Each note names a section of found/README.md.
+# Failures caused by bugs in github.com/hashicorp/raft v1.7.3. Each note names a section of docs/bugs/hashicorp-raft.md.
 - check: no-panic
   code: halt
   reason: "the program exited with code 2: panic: log not found (at raft.go:1329)"

@@ -9,7 +9,7 @@
 //		suite.Run(t, etcd)
 //	}
 //
-// docs/server-file.md describes server files, and docs/limits.md the limits of the simulation.
+// docs/reference/server-file.md describes server files, and docs/reference/limits.md the limits of the simulation.
 package project
 
 import (

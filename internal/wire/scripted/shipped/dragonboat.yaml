@@ -1,4 +1,5 @@
-# A template for a store on dragonboat. The flags and URLs stand for those of your store; see README.md.
+# A template for a store on dragonboat. The flags and URLs stand for those of your store.
+# See docs/reference/decoders.md.
 name: dragonboat
 command: [./store, "-replica={id}", "-raft={ip}:63001", "-members={peers}", "-dir={dir}", "-http={ip}:8000"]
 peer: "{id}={ip}:63001"

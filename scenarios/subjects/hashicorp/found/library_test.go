@@ -1,4 +1,5 @@
-// Package found reproduces the bugs in README.md with the library alone. Each test passes while its bug exists.
+// Package found reproduces the bugs in docs/bugs/hashicorp-raft.md with the library alone.
+// Each test passes while its bug exists.
 package found
 
 import (
