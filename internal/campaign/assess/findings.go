@@ -67,8 +67,7 @@ func (a *Assessment) owner(f *Finding) string {
 		if same && other.ownTest && (f.rule == "" || rule.SharesStatement(f.rule, other.rule)) {
 			claims = append(claims, other.rule)
 		}
-		// Nodes that never campaign also leave a stale candidate without a winner.
-		if other.ownTest && other.Example.ID == "progress/no-campaign" && f.Example.ID == "progress/no-winner" {
+		if other.ownTest && rule.Named(other.rule).Explains(other.Example.ID, f.Example.ID) {
 			claims = append(claims, other.rule)
 		}
 		needsLoss = needsLoss || same && other.needsLoss

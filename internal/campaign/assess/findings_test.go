@@ -101,6 +101,10 @@ func TestOneBugFailsOneLine(t *testing.T) {
 			[]scenarios.Result{violation("rules/failover", "progress/no-campaign"), violation("cases/election", noWinner)},
 			map[string]string{"failover": "1 run: progress/no-campaign; 1 run: " + noWinner},
 		},
+		"a mere symptom in that test does not account for it": {
+			[]scenarios.Result{violation("rules/failover", "progress/not-committed"), violation("cases/election", noWinner)},
+			map[string]string{"failover": "1 run: progress/not-committed", "progress": "1 run: " + noWinner},
+		},
 		"a Raft without snapshots does not break their rule": {
 			[]scenarios.Result{violation("rules/snapshots", deleted)},
 			map[string]string{rule.LateAppends: "1 run: " + deleted},

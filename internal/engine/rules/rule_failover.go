@@ -24,6 +24,8 @@ var _ = situation.Define(72, failOver, rule.Rule{
 	Check: "election-safety", Code: "two-leaders",
 	Failures: []string{"progress/no-campaign", "progress/no-failover"},
 	Symptoms: []string{script.Progress},
+	// Nodes that never campaign also leave a stale candidate without a winner.
+	Consequences: []string{"progress/no-winner"},
 }, situation.Requires(situation.Armed(noFailover), withoutFollower, withoutLeader, afterSplitVote, againstStale))
 
 const (

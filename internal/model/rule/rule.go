@@ -107,6 +107,9 @@ type Rule struct {
 	Failures []string
 	// Symptoms lists further checks or failures that count as a breach if they occur in the rule's own test.
 	Symptoms []string
+	// Consequences lists the failures of other scenarios that count as a breach once the rule's own test has had one of
+	// its Failures.
+	Consequences []string
 	// WrongReads is set if a breach can make a read wrong without losing a write. AfterSnapshot is set if a failure of
 	// the rule's test counts as a breach only once a snapshot has been sent.
 	WrongReads, AfterSnapshot bool
@@ -115,6 +118,11 @@ type Rule struct {
 // TestsReplication reports whether a test of the rule shows that entries are replicated. A write that survives the
 // replacement of its leader does, even if no message shows how.
 func (r *Rule) TestsReplication() bool { return r.Area == Replication || r.Name == AnswerAfterCommit }
+
+// Explains reports whether a failure of the rule's own test accounts for a failure elsewhere. Both are "check/code".
+func (r *Rule) Explains(own, elsewhere string) bool {
+	return slices.Contains(r.Failures, own) && slices.Contains(r.Consequences, elsewhere)
+}
 
 // Names returns the names of all rules.
 func Names() (names []string) {
