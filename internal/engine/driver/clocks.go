@@ -6,7 +6,6 @@ import (
 
 	"raftsim/internal/engine/nodeset"
 	"raftsim/internal/failure"
-	"raftsim/internal/model/capability"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
@@ -26,14 +25,6 @@ const (
 
 // Paces reports whether the test may change clocks.
 func (d *Driver) Paces() bool { return d.Allows(subject.FaultClock) && d.cluster.Lease == 0 }
-
-// ClockRemedy returns the advice for a server whose timers no test may steer, or "".
-func (d *Driver) ClockRemedy() string {
-	if d.Subject.Survives(subject.FaultClock) || !d.Subject.Capabilities().Has(capability.ServerFile) {
-		return ""
-	}
-	return "take clock out of skip_faults, because rules steer elections with it; for leases, set clock_drift"
-}
 
 func (d *Driver) SetClock(id raft.NodeID, to sim.Clock) {
 	d.trace.SetClock(id, to)

@@ -8,7 +8,9 @@ import (
 	"cmp"
 
 	"raftsim/internal/engine/driver"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
+	"raftsim/scenarios/subject"
 )
 
 // Tester is a driver that counts the situations of one rule.
@@ -48,7 +50,7 @@ func (d *Tester) Conclude() *rule.Evidence {
 		}
 		r.Reason = cmp.Or(r.Reason, d.Evidence.Reason)
 		if !d.Over() && !r.Futile {
-			r.Remedy = cmp.Or(r.Remedy, d.ClockRemedy())
+			r.Remedy = cmp.Or(r.Remedy, d.clockRemedy())
 		}
 	}
 	switch {
@@ -58,4 +60,12 @@ func (d *Tester) Conclude() *rule.Evidence {
 		d.Evidence.Checkable, d.Evidence.Reason, d.Evidence.Remedy = true, "the run ended first", ""
 	}
 	return new(d.Evidence)
+}
+
+// clockRemedy returns the advice for a server whose timers no test may steer, or "".
+func (d *Tester) clockRemedy() string {
+	if d.Subject.Survives(subject.FaultClock) || !d.Subject.Capabilities().Has(capability.ServerFile) {
+		return ""
+	}
+	return "take clock out of skip_faults, because rules steer elections with it; for leases, set clock_drift"
 }
