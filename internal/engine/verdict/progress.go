@@ -18,7 +18,8 @@ import (
 // progress checks one rule, after the clients have stopped:
 //
 //	If a quorum of the voters has its data and is healthy, then within the bound it has a leader that has committed
-//	its log, every member in it has caught up with that leader, and it serves a new client.
+//	its log, every member in it has caught up with that leader, and it serves a new client. That client also repeats
+//	the requests of the scenario's clients that have failed without a fault.
 //
 // Healthy means running and connected, with clocks, disks and links that let an election finish. With `liveness`, the
 // check heals a random quorum and leaves the other nodes broken. Otherwise it applies to the nodes that the scenario
@@ -41,6 +42,8 @@ type progress struct {
 	// probe is the new client, or nil. symptom is the outage that it was started to confirm, if any.
 	probe   workload.Probe
 	symptom string
+	// unexplained is set if `liveness` has found an outage for which no fault accounts.
+	unexplained bool
 	// livelock describes the packets that have made the check fail before its bound, or is "".
 	livelock string
 	// term and elections are the run's totals when the second half of the wait began.
@@ -131,6 +134,10 @@ func (p *progress) shortfall() string {
 func (p *progress) checkLiveness(want *script.Liveness) bool {
 	r := p.r
 	serving := p.onlyOverdue()
+	if symptom, _ := p.outage(); symptom != "" {
+		p.selectRunning()
+		p.unexplained = p.clientObstacle() == ""
+	}
 	if !p.checkHealed(false, want.Within) {
 		return false
 	}
@@ -220,7 +227,7 @@ func (p *progress) checkService(limit time.Duration) bool {
 	delay := max(r.play.World.HeldUp(p.nodes)-p.begun, 0) + r.startup()
 	p.within = delay + factor*bound
 	if !p.idle {
-		p.probe = r.play.Workload().Probe(p.nodes)
+		p.probe = r.play.Workload().Probe(p.nodes, p.symptom != "" || p.unexplained)
 	}
 	if p.probe == nil {
 		p.exempt(exemptNoClient)

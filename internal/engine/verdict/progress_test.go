@@ -42,6 +42,38 @@ func TestClusterThatStopsServingFailsWithoutLiveness(t *testing.T) {
 	requireStall(t, scenariotest.Play(t, text+"timeline: [{at: 500ms, crash: n1}]", stopsServing(kv.Put, true)), "write-rejected")
 }
 
+// A small write to a key of its own succeeds in each of these clusters.
+func TestProgressRepeatsTheWorkloadsRequests(t *testing.T) {
+	const text = "duration: 3s\n" +
+		"clients: {count: 2, rate: 20/s, timeout: 200ms, keys: 4, value_size: 64B, mix: {put: 50%, append: 50%}}\n"
+	rejecting := func(until time.Duration, rejects func(*kv.Request) bool) scenarios.Options {
+		onRequest := func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
+			broken := b.Env.Now() > time.Second && b.Env.Now() < until && rejects(q)
+			if broken {
+				b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.Busy})
+			}
+			return broken
+		}
+		return scenariotest.Breaking(scenariotest.Broken{OnRequest: onRequest})
+	}
+	large := func(q *kv.Request) bool { return len(q.Value) > 16 }
+	for name, rejects := range map[string]func(*kv.Request) bool{
+		"size": large,
+		"kind": func(q *kv.Request) bool { return q.Op == kv.Append },
+		"key":  func(q *kv.Request) bool { return q.Key == "k2" },
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, expect := range []string{"", "expect: [{liveness: core}, {history: linearizable}]"} {
+				requireStall(t, scenariotest.Play(t, text+expect, rejecting(time.Hour, rejects)), "write-rejected")
+				r := scenariotest.Play(t, text+expect, rejecting(4*time.Second, rejects))
+				require.Equal(t, scenarios.Pass, r.Verdict, "it recovers within the bound: %s", r.Line())
+			}
+		})
+	}
+	const faulty = "timeline: [{at: 500ms, partition: [[n1], [n2], [n3]]}]\nexpect: {liveness: core}"
+	requireStall(t, scenariotest.Play(t, text+faulty, rejecting(time.Hour, large)), "write-rejected")
+}
+
 func TestLostLastRequestIsNoOutage(t *testing.T) {
 	f, err := scenarios.Load("one-datacenter@network.loss=5%")
 	require.NoError(t, err)

@@ -316,7 +316,7 @@ func (c *client) refused() {
 	} else {
 		c.w.history.Discard(c.handle)
 		service.asked--
-		service.failed(c.request.Op, c.asked)
+		service.failed(c)
 	}
 	c.w.checkRefused(&c.request)
 	c.answered()
@@ -351,7 +351,7 @@ func (c *client) giveUp() {
 	}
 	c.measureEnd(false)
 	if !c.task.active() {
-		c.w.services[c.request.Op].failed(c.request.Op, c.asked)
+		c.w.services[c.request.Op].failed(c)
 	}
 	c.session, c.seq = c.w.NewSession(), 0
 	c.over()

@@ -1,7 +1,9 @@
 package workload
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/internal/failure"
@@ -24,10 +26,12 @@ var probeMissedWrite = failure.Define(failure.Kind{
 	Rule:   "a read returns the latest acknowledged write",
 })
 
-// probe writes a value and reads it back. It asks its nodes in turn, and follows their hints.
+// probe writes a value outside the history and reads it back. It asks its nodes in turn, and follows their hints. A
+// cluster may serve that and still refuse the workload, so the probe then repeats the workload's failed requests.
 type probe struct {
-	w    *KeyValue
-	host sim.ClientID
+	w     *KeyValue
+	host  sim.ClientID
+	value string
 	// target is an index into nodes.
 	nodes   []raft.NodeID
 	target  int
@@ -36,14 +40,26 @@ type probe struct {
 	began    time.Duration
 	openings uint64
 	// waiting is set while an attempt is unanswered, and rejected if the last one that ended was answered with an error.
-	waiting, rejected, done bool
+	waiting, rejected bool
+	// served is set once the probe's own requests have succeeded.
+	served bool
+	// repeats lists the workload's requests that have yet to succeed. attempt is nil, or a call for the first of them
+	// that began at the time began.
+	repeats []probeTask
+	attempt *Call
 }
 
 // Probe implements [Workload].
-func (w *KeyValue) Probe(nodes []raft.NodeID) Probe {
-	p := &probe{w: w, nodes: nodes}
+func (w *KeyValue) Probe(nodes []raft.NodeID, confirm bool) Probe {
+	p := &probe{w: w, nodes: nodes, value: probeValue}
 	if p.host = w.World.AddHost(p); p.host == 0 {
 		return nil
+	}
+	for _, s := range w.failing() {
+		p.value = probeValue + strings.Repeat(".", max(w.spec.ValueSize-len(probeValue), 0))
+		if confirm || s.answeredAt == 0 { // otherwise a fault accounts for the outage
+			p.repeats = append(p.repeats, s.lastFailed)
+		}
 	}
 	p.target = int(w.World.HostDraw(p.host, "first node", uint64(len(nodes))))
 	p.begin(w.NewSession())
@@ -58,12 +74,13 @@ func (p *probe) begin(session kv.SessionID) {
 		p.request = kv.Request{Op: kv.Open, Seq: p.openings}
 		return
 	}
-	p.request = kv.Request{Op: kv.Put, Session: session, Seq: 1, Key: probeKey, Value: probeValue}
+	p.request = kv.Request{Op: kv.Put, Session: session, Seq: 1, Key: probeKey, Value: p.value}
 }
 
 // Wake implements [sim.Host]. Every step is idempotent, so it can be retried without a session.
 func (p *probe) Wake() {
-	if p.done {
+	if p.served {
+		p.repeat()
 		return
 	}
 	world := p.w.World
@@ -76,14 +93,17 @@ func (p *probe) Wake() {
 
 // Answered implements [sim.Host].
 func (p *probe) Answered(from raft.NodeID, a *sim.Response) {
-	if p.done || a.Session != p.request.Session || a.Seq != p.request.Seq {
+	if p.served || a.Session != p.request.Session || a.Seq != p.request.Seq {
 		return // a late answer to an earlier step
 	}
 	again := p.w.World.Now()
 	p.waiting, p.rejected = false, false
 	switch {
 	case a.Status == kv.OK && (p.request.Op != kv.CAS || a.Result.Swapped):
-		if p.advance(from, a); p.done {
+		p.advance(from, a)
+		if p.served {
+			p.target = max(slices.Index(p.nodes, from), 0)
+			p.repeat()
 			return
 		}
 	case a.Status == kv.Expired:
@@ -108,26 +128,56 @@ func (p *probe) advance(from raft.NodeID, a *sim.Response) {
 	case op == kv.Open:
 		p.begin(a.Opened)
 	case op == kv.Get:
-		p.done = true
-		if a.Result.Value != probeValue && !w.mayBeStale(from, p.began) {
+		p.served = true
+		if a.Result.Value != p.value && !w.mayBeStale(from, p.began) {
 			w.Watch.Fail(probeMissedWrite,
-				failure.Fields{Node: from, Key: probeKey, Text: probeValue, OtherText: a.Result.Value})
+				failure.Fields{Node: from, Key: probeKey, Text: p.value, OtherText: a.Result.Value})
 		}
 	case op == kv.Put && w.neverServed(kv.CAS):
-		p.request.Op, p.request.Expect = kv.CAS, probeValue
+		p.request.Op, p.request.Expect = kv.CAS, p.value
 		p.request.Seq++
 	case w.Capabilities.Has(capability.Reads):
 		p.request = kv.Request{Op: kv.Get, Session: a.Session, Seq: a.Seq + 1, Key: probeKey}
 	default:
-		p.done = true
+		p.served = true
 	}
 	p.began = w.World.Now()
 }
 
+// repeat takes the next step with the workload's failed requests. They use the workload's keys, so they are calls,
+// which are part of the history. Each attempt has the longest election timeout, or the clients' own if that is longer.
+func (p *probe) repeat() {
+	w, call := p.w, p.attempt
+	now, timeout := w.World.Now(), max(w.spec.Timeout, w.Scenario.Cluster.ElectionTimeout.Max)
+	switch {
+	case call == nil:
+	case w.services[p.repeats[0].op].answeredAt > p.began: // a cas or a delete may rightly have had no effect
+		p.repeats, p.attempt, p.rejected = p.repeats[1:], nil, false
+	case !call.Done || now-p.began < timeout:
+		p.rejected = p.rejected || call.Refused || call.Done && now-p.began < timeout
+	default:
+		p.target, p.attempt = (p.target+1)%len(p.nodes), nil
+	}
+	if len(p.repeats) == 0 {
+		return
+	}
+	if p.attempt == nil {
+		task := p.repeats[0]
+		task.node = p.nodes[p.target]
+		p.attempt, p.began = w.call(task, timeout), now
+	}
+	w.World.WakeAt(p.host, now+max(w.Scenario.Cluster.Heartbeat, time.Millisecond))
+}
+
 // Done implements [Probe].
-func (p *probe) Done() bool { return p.done }
+func (p *probe) Done() bool { return p.served && len(p.repeats) == 0 }
 
 // Waiting implements [Probe].
 func (p *probe) Waiting() (step string, rejected bool) {
-	return map[kv.Op]string{kv.Open: "session", kv.Put: "write", kv.CAS: "cas", kv.Get: "read"}[p.request.Op], p.rejected
+	op := p.request.Op
+	if p.served && len(p.repeats) > 0 {
+		op = p.repeats[0].op
+	}
+	steps := map[kv.Op]string{kv.Open: "session", kv.CAS: "cas", kv.Get: "read"}
+	return cmp.Or(steps[op], "write"), p.rejected
 }

@@ -17,20 +17,24 @@ type service struct {
 	answeredAt time.Duration
 	// outage covers the operations that started after answeredAt and failed. Its Op is "" if there are none.
 	outage Outage
+	// lastFailed describes the operation that was added to the outage last, so that the probe can repeat it.
+	lastFailed probeTask
 }
 
 // trackedOps is the order in which outages are reported.
 var trackedOps = [...]kv.Op{kv.Put, kv.Get, kv.CAS, kv.Append, kv.Delete, kv.Increment}
 
-// failed records an operation that was abandoned, refused or is overdue.
-func (s *service) failed(op kv.Op, started time.Duration) {
-	switch {
-	case started < s.answeredAt:
-	case s.outage.Op == "":
-		s.outage = Outage{Op: op.String(), First: started, Latest: started}
-	default:
-		s.outage.First, s.outage.Latest = min(s.outage.First, started), max(s.outage.Latest, started)
+// failed records a client's operation that was abandoned, refused or is overdue.
+func (s *service) failed(c *client) {
+	op, started := c.request.Op, c.asked
+	if started < s.answeredAt {
+		return
 	}
+	if s.outage.Op == "" {
+		s.outage = Outage{Op: op.String(), First: started, Latest: started}
+	}
+	s.outage.First, s.outage.Latest = min(s.outage.First, started), max(s.outage.Latest, started)
+	s.lastFailed = probeTask{op: op, key: c.key, counter: c.counter != nil, size: c.task.size}
 }
 
 // neverServed reports whether a subject without sessions, which may show nothing but its replies, was asked for an
@@ -47,17 +51,25 @@ func (w *KeyValue) Unserved() (Outage, bool) {
 			return Outage{Op: op.String(), Never: true}, true
 		}
 	}
-	// A client retries a rejected request indefinitely, so one in flight counts once it is overdue.
+	if failing := w.failing(); len(failing) > 0 {
+		return failing[0].outage, true
+	}
+	return Outage{}, false
+}
+
+// failing returns the kinds of operation that are in an outage. A client retries a rejected request indefinitely, so a
+// request in flight counts once it is overdue.
+func (w *KeyValue) failing() (failing []service) {
 	services := w.services
 	for _, c := range w.clients {
 		if c.busy && !c.opening && !c.task.active() && min(w.World.Now(), w.Scenario.Duration)-c.asked > w.spec.Timeout {
-			services[c.request.Op].failed(c.request.Op, c.asked)
+			services[c.request.Op].failed(c)
 		}
 	}
 	for _, op := range trackedOps {
-		if outage := services[op].outage; outage.Op != "" {
-			return outage, true
+		if services[op].outage.Op != "" {
+			failing = append(failing, services[op])
 		}
 	}
-	return Outage{}, false
+	return failing
 }
