@@ -14,6 +14,7 @@
 //	}
 //
 // Record client operations in a [History], and check it with [Linearizable] after the run.
+// [LinearizableModel] checks the history of any other service against a porcupine model.
 //
 // # Design
 //
