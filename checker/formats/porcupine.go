@@ -43,7 +43,7 @@ var porcupineOps = map[string]kv.Op{
 
 func otherModel(problem string) error {
 	return fmt.Errorf("this is a porcupine.Operation, but not of the usual key-value model (%s); "+
-		"convert the history to raftsim's format, which docs/histories.md describes", problem)
+		"convert the history to raftsim's format, which docs/reference/history-formats.md describes", problem)
 }
 
 // readPorcupine reads a sequence or an array of operations.

@@ -1,7 +1,7 @@
-# An Indexed Job that fuzzes on 16 Pods. See docs/fuzzing.md.
+# An Indexed Job that fuzzes on 16 Pods. See README.md.
 #
 # Set the image, whose entry point must be raftsim, and the volume that all Pods write their results to.
-# `make raftsim-image` builds raftsim/raftsim. To fuzz your own compose project, see docs/fuzzing.md.
+# `make raftsim-image` builds raftsim/raftsim. To fuzz your own compose project, see README.md.
 # Keep JOB_COMPLETIONS equal to completions. When the Job has finished, run:
 #
 #   raftsim merge /results

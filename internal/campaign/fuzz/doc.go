@@ -4,7 +4,7 @@
 //
 // Swarm, the default, mixes the scenarios of [generate.Aimed] and [generate.World]. Priority runs those of [generate.Priority],
 // which force only a few delays and timeouts. Guided mutates scenarios that reached new abstract states.
-// docs/fuzzing.md describes all strategies.
+// docs/reference/fuzzing.md describes all strategies.
 //
 // # Guarantees
 //

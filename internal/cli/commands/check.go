@@ -53,7 +53,7 @@ raftsim's format has one operation per line:
   {"client":3,"key":"x","operation":"put","argument":"v17","result":"","call":1200,"return":1900}
 
 The operation is get, put, append, cas or delete. Times are in nanoseconds; omit "return" if the
-outcome is unknown. docs/histories.md describes every format.
+outcome is unknown. docs/reference/history-formats.md describes every format.
 
 Exit codes: 0 linearizable, 1 violation, 2 unreadable or unsupported history, 3 search budget
 exhausted, 4 no completed operation.`,

@@ -114,7 +114,7 @@ func lookUp(d *dictionary, all []reference.Topic, word string) (string, error) {
 	if interruption.ValidStep(word) && !short(word) {
 		known = slices.DeleteFunc(known, short)
 		if script.Nearest(word, known) == "" {
-			return reference.Glossary().Find("step").Text(), nil
+			return reference.FurtherTerms().Find("step").Text(), nil
 		}
 	}
 	if near := script.Nearest(word, known); near != "" {
@@ -124,10 +124,10 @@ func lookUp(d *dictionary, all []reference.Topic, word string) (string, error) {
 }
 
 // definingTables omits the tables whose rows are explained elsewhere: checks and codes by [reference.ExplainFailure],
-// and states by the dictionary.
+// states by the dictionary, and rules by their steps.
 func definingTables(all []reference.Topic) (tables []reference.Table) {
 	for _, topic := range all {
-		if topic.Name != "checks" && topic.Name != "codes" && topic.Name != "states" {
+		if !slices.Contains([]string{"checks", "codes", "states", "rules"}, topic.Name) {
 			tables = append(tables, topic.Tables...)
 		}
 	}

@@ -15,6 +15,7 @@ func Topics() []reference.Topic {
 	}
 	return []reference.Topic{
 		topic("the rules of Raft, and the scenario that tests each", reference.Rules()),
+		topic("the test of each rule, in steps", reference.RuleSteps()),
 		topic("the situations that each rule requires", reference.Situations()),
 		topic("what is checked, and the evidence that each check needs", reference.Checks()),
 		topic("the failure codes of each check", reference.Codes()),
@@ -25,6 +26,7 @@ func Topics() []reference.Topic {
 		topic("the exit codes and verdicts", exitCodes()),
 		topic("the words of a result, such as held and partly", outcomes()),
 		topic("terms such as situation, stage and audit", reference.Glossary()),
+		topic("the further terms of the reference", reference.FurtherTerms()),
 		topic("the five cases of a default run", reference.Cases()),
 		topic("the activities that a default run interrupts", reference.Interruptions()),
 		topic("the headings and phrases of results and reports", reference.Labels()),

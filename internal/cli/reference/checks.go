@@ -1,9 +1,11 @@
 package reference
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
+	"raftsim/internal/engine/rules"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
@@ -157,15 +159,36 @@ func Rules() Table {
 	return t
 }
 
-// Situations lists the situations that each rule requires.
+// RuleSteps explains the test of each rule in numbered steps.
+func RuleSteps() Table {
+	t := Table{
+		Name: "rule-steps", Header: []string{"name", "test"}, Sections: true,
+		Title: "Rules of Raft, and how raftsim run rules/NAME tests them. The node names are examples.",
+	}
+	for _, r := range rule.All() {
+		t.Rows = append(t.Rows, []string{r.Name, "Rule: " + r.Title + " (" + r.Section + ").\n" +
+			numbered(rules.Steps(r.Name))})
+	}
+	return t
+}
+
+func numbered(items []string) string {
+	var lines []string
+	for i, item := range items {
+		lines = append(lines, fmt.Sprintf("%d. %s", i+1, item))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// Situations lists the situations that each rule requires, with the numbers that retest --situations takes.
 func Situations() Table {
 	t := Table{
 		Name: "rule-situations", Header: []string{"rule", "situations"},
-		Title: "The situations that must arise before a rule is held.",
+		Title: "The situations that must arise before a rule is held. A result prints how often each arose.",
 	}
 	for _, r := range rule.All() {
 		if len(r.Situations) > 0 {
-			t.Rows = append(t.Rows, []string{r.Name, strings.Join(r.Situations, "; ")})
+			t.Rows = append(t.Rows, []string{r.Name, numbered(r.Situations)})
 		}
 	}
 	return t
@@ -184,7 +207,7 @@ func Caveats() []Table {
 		table("premises", "premise", "Premises. A result names those that limited a check.", failure.Premises()),
 		table("missing-evidence", "missing evidence", "Missing evidence. A result names what the run did not show.",
 			failure.MissingEvidence()),
-		table("exemptions", "exemption", "Exemptions. A result names the untested guesses that weakened a check.",
+		table("exemptions", "guess", "Guesses. A result names the untested guesses that weakened a check.",
 			failure.Exemptions()),
 	}
 }

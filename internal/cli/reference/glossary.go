@@ -1,41 +1,65 @@
 package reference
 
-// Glossary defines the terms that results and the manual use.
+// Glossary defines the terms that the guides and a default result need. A test keeps it short.
 func Glossary() Table {
 	return Table{
-		Name: "glossary", Title: "Terms of results and of the manual.", Header: []string{"term", "meaning"},
+		Name: "glossary", Title: "Terms of results and of the guides.", Header: []string{"term", "meaning"},
 		Rows: [][]string{
 			{"subject", "The Raft under test."},
-			{"node", "One member of the cluster, called n1, n2 and so on. " +
-				"A server's node is one or more hosts that fail together."},
-			{"host", "A simulated computer, like a container: an address, files and processes."},
-			{"service", "A host's name, as in a compose file. " +
-				"In a server file, services lists the hosts that belong to no node."},
-			{"scenario", "A file that describes a cluster, its faults and expectations."},
-			{"tour", "A run of six built-in scenarios."},
-			{"case", "A scenario that is generated to fit a subject, such as cases/leader-failure."},
-			{"rule", "One of Raft's rules that has a scenario of its own, such as rules/late-appends."},
+			{"node", "One member of the cluster, called n1, n2 and so on."},
+			{"server file", "A YAML file that says how to start a program as a node, and how to write and read a key."},
+			{"Go core", "A Raft in Go without threads, timers or I/O, which raftsim calls through an adapter."},
+			{"mutant", "The built-in Raft with one deliberate bug."},
+			{"scenario", "A YAML file that describes a cluster, its faults and what to expect."},
+			{"run", "One execution of a scenario."},
+			{"seed", "The number that determines every random choice of a run."},
+			{"fault", "An event that raftsim injects, such as a crash, a partition or a slow disk."},
+			{"workload", "The source of a run's requests: key-value clients, etcd's API clients or your commands."},
+			{"check", "One property that raftsim verifies, such as log-matching."},
+			{"failure", "A run in which a check failed. Its cause is a bug, or an expectation that is too strict."},
+			{"code", "One way in which a check fails, such as entries-differ."},
+			{"known failure", "A failure that you have accepted with --known. It does not affect the exit code."},
+			{"exemption", "A named reason for which a check was limited in a run, such as no-quorum."},
+			{"default run", "The tests that raftsim run makes if it gets no scenario. For a server, these are the " +
+				"cases, the rules, crash points, interruptions and generated runs."},
+			{"stage", "One part of the default run. A failure skips the later stages."},
+			{"start-up check", "A first simulation without faults, in which raftsim learns a server's protocol, " +
+				"client and timeouts."},
+			{"case", "One of five basic scenarios that are fitted to the subject, such as cases/leader-failure."},
+			{"rule", "One of Raft's rules that has a test of its own, such as rules/late-appends."},
 			{"situation", "A moment at which a node that breaks a rule would reveal it, " +
 				"such as a second vote request in one term."},
-			{"control", "The test that a situation could have failed: a copy of the checker gets the wrong answer."},
-			{"habit", "A choice that Raft leaves to an implementation, such as a no-op entry after an election."},
-			{"run, seed", "A run is one execution of a scenario. Its seed determines every random choice."},
-			{"start-up check", "The trial in which raftsim learns a server's protocol, client and timeouts."},
-			{"stage", "One part of a server's default run: cases and rules, the state machine, members and leases, " +
-				"crash points, interruptions or generated runs."},
-			{"activity, step", "An activity, such as a join, is interrupted at its messages and file operations. " +
+			{"audit", "The end of a run, at which all nodes lose power and must show that they have kept their data."},
+			{"crash point", "A moment between two file operations at which raftsim cuts a node's power."},
+			{"interruption", "A run with one fault in the middle of an activity such as a join or a write."},
+			{"generated run", "A run of a scenario that raftsim has generated from the seed, as raftsim fuzz does."},
+		},
+	}
+}
+
+// FurtherTerms defines the terms that only the reference and detailed output use.
+func FurtherTerms() Table {
+	return Table{
+		Name: "terms", Title: "Terms of the reference.", Header: []string{"term", "meaning"},
+		Rows: [][]string{
+			{"activity", "An operation of the cluster that raftsim interrupts, such as a join."},
+			{"step", "An activity is interrupted at its steps: its messages, file operations and locks. " +
 				"The step leader-syncs-wal.2 is the leader's second sync of that file."},
-			{"backlog", "The writes that an interrupted activity has to deal with."},
+			{"target", "The node that an activity involves besides the leader, such as the one that joins."},
+			{"backlog", "The writes that are pending during an interrupted activity."},
+			{"control", "The test that a situation could have failed: a copy of the checker gets the wrong answer."},
+			{"digest", "A hash of a node's data, which a server reports so that raftsim can compare replicas."},
 			{"effort", "The size of the default run: --effort quick, normal or thorough."},
-			{"audit", "The last step of a run, which cuts the power of all nodes and checks what they have kept."},
-			{"workload", "The source of a run's requests: key-value clients, etcd's API clients or your commands."},
-			{"fault, bug, failure", "A fault is injected, a bug is in the code, " +
-				"and a failure is a run that did not pass."},
-			{"check", "One property that raftsim verifies, such as log-matching."},
-			{"code", "One way in which a check fails, such as entries-differ."},
-			{"exemption", "An untested guess about a subject that weakened a check."},
+			{"evidence", "What a subject shows to the checks: its state, messages, log lines or answers to clients."},
+			{"habit", "A choice that Raft leaves to an implementation, such as a no-op entry after an election."},
+			{"host", "A simulated computer, like a container. A server's node is one or more hosts that fail together."},
+			{"service", "A host's name, as in a compose file. " +
+				"In a server file, services lists the hosts that belong to no node."},
+			{"primary group", "In a server with several Raft groups, the group that takes the client's writes."},
+			{"stepped core", "A Go core. The name comes from its adapter, subject.Stepped."},
+			{"tour", "A run of six built-in scenarios."},
+			{"wire check", "A check that uses only the messages between nodes."},
 			{"not exercised", "A fault or setting had no effect in the run."},
-			{"mutant", "The built-in Raft with one deliberate bug."},
 		},
 	}
 }

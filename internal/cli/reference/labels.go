@@ -54,7 +54,6 @@ func Labels() Table {
 			{"the state machine and snapshots", "The stage that compares the replicas after restarts and snapshots."},
 			{"crash points, disk state, site", "The stage that cuts the power between file operations. A site is such " +
 				"an operation, and a disk state is one content of the files that the power failure can leave."},
-			{"generated runs", "The stage that runs scenarios with random faults, as raftsim fuzz does."},
 			{"limit of system calls", "The bound on a stage's work. It is a count, so that all machines agree."},
 			{"injected", "The faults that took effect, in all runs together. --coverage also counts joins and transfers."},
 			{"removals, graceful stop, operator action", "The effects of the actions remove, stop and run."},

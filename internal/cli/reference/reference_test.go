@@ -140,3 +140,23 @@ func TestMarkdownMergesSiblingKeys(t *testing.T) {
 	require.Equal(t, "| key | meaning |\n|---|---|\n| `a.x.read`, `a.y.read` | Reads. |\n| `a.x.cas` | Swaps. |\n"+
 		"| `a.y.cas` | Fails. |\n", table.Markdown())
 }
+
+func TestNumberedLinesAreKept(t *testing.T) {
+	table := reference.Table{Title: "Rules.", Sections: true, Rows: [][]string{
+		{"a", "Rule.\n1. " + strings.Repeat("word ", 20) + "\n2. End."},
+	}}
+	require.Equal(t, "Rules.\n  a  Rule.\n     1."+strings.Repeat(" word", 18)+"\n        word word\n     2. End.\n",
+		table.Text())
+	require.Equal(t, "### a\n\nRule.\n\n1."+strings.Repeat(" word", 19)+"\n   word\n2. End.\n", table.Markdown())
+}
+
+func TestGlossaryIsShort(t *testing.T) {
+	var terms []string
+	for _, row := range reference.Glossary().Rows {
+		terms = append(terms, reference.Terms(row)...)
+	}
+	require.LessOrEqual(t, len(terms), 25, "a term that the guides do not need belongs in FurtherTerms")
+	for _, term := range terms {
+		require.Empty(t, reference.FurtherTerms().Find(term).Rows, "%s has two definitions", term)
+	}
+}

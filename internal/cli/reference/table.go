@@ -3,6 +3,7 @@
 package reference
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -22,7 +23,10 @@ type Table struct {
 	// Title introduces the table in a terminal.
 	Title  string
 	Header []string
-	Rows   [][]string
+	// Rows may have several lines in their second cell.
+	Rows [][]string
+	// Sections gives each row a heading in Markdown, followed by the first line of its cell and a list of the others.
+	Sections bool
 }
 
 // Terms returns the terms that a row defines. Its first cell separates several by commas.
@@ -30,6 +34,9 @@ func Terms(row []string) []string { return strings.Split(row[0], ", ") }
 
 // Markdown returns the table without its title.
 func (t Table) Markdown() string {
+	if t.Sections {
+		return t.sections()
+	}
 	var b strings.Builder
 	b.WriteString("| " + strings.Join(t.Header, " | ") + " |\n|" + strings.Repeat("---|", len(t.Header)) + "\n")
 	for _, rows := range siblings(t.Rows) {
@@ -44,6 +51,15 @@ func (t Table) Markdown() string {
 		b.WriteString("\n")
 	}
 	return b.String()
+}
+
+func (t Table) sections() string {
+	var sections []string
+	for _, row := range t.Rows {
+		first, list, _ := strings.Cut(markdownEscapes.Replace(row[1]), "\n")
+		sections = append(sections, "### "+row[0]+"\n\n"+first+"\n\n"+wrapLines("", "", list))
+	}
+	return strings.Join(sections, "\n")
 }
 
 // siblings groups the rows that differ only in the second part of a longer key, as client.http.read and
@@ -89,7 +105,7 @@ func (t Table) Text() string {
 			b.WriteString(first + "\n")
 			first = ""
 		}
-		b.WriteString(wrap(first+indent[len(first):], indent, row[1]))
+		b.WriteString(wrapLines(first+indent[len(first):], indent, row[1]))
 		for i := 2; i < len(row); i++ {
 			if row[i] != "" {
 				b.WriteString(wrap(indent, indent, t.Header[i]+": "+row[i]))
@@ -125,6 +141,18 @@ func (t Table) Search(words []string) Table {
 // Words splits a text into its runs of letters, in lower case.
 func Words(text string) []string {
 	return strings.FieldsFunc(strings.ToLower(text), func(c rune) bool { return !unicode.IsLetter(c) })
+}
+
+var listNumber = regexp.MustCompile(`^\d+\. `)
+
+// wrapLines is like [wrap], but keeps the line breaks of text, and aligns a numbered item after its number.
+func wrapLines(first, indent, text string) string {
+	var b strings.Builder
+	for line := range strings.SplitSeq(text, "\n") {
+		b.WriteString(wrap(first, indent+strings.Repeat(" ", len(listNumber.FindString(line))), line))
+		first = indent
+	}
+	return b.String()
 }
 
 // wrap breaks text into lines. The first line starts with first, and the others with indent.

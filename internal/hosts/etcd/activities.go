@@ -1,7 +1,7 @@
 // Package etcd is the built-in workload for etcd's v3 API. Each member's host runs a client inside the simulation's
 // event loop. The clients share what they have learned, and record one history for package check.
 //
-// docs/servers.md lists the activities, and `raftsim docs api` the guarantees.
+// docs/reference/etcd-api.md lists the activities, and `raftsim docs api` the guarantees.
 package etcd
 
 import "raftsim/internal/model/capability"

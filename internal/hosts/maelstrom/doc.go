@@ -4,5 +4,5 @@
 // replies, and can be used alone. A [Profile] describes the timing of a program and the optional messages it accepts.
 //
 // The reference is github.com/jepsen-io/maelstrom: doc/protocol.md, resources/errors.edn, and client.clj, net.clj and
-// workload/lin_kv.clj under src/maelstrom. The extensions are documented in docs/maelstrom.md.
+// workload/lin_kv.clj under src/maelstrom. The extensions are documented in docs/reference/maelstrom.md.
 package maelstrom

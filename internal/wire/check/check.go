@@ -8,7 +8,7 @@
 //   - A delivered request may have been accepted, whether or not a reply was seen.
 //
 // Every doubt favors the node. A reply that might be a success counts toward a quorum, but only a certain success
-// binds its sender. `raftsim docs CODE` states each rule, and docs/reference/limits.md the limits.
+// binds its sender. `raftsim docs CODE` states each rule, and docs/reference/wire.md the limits.
 package check
 
 import (

@@ -29,7 +29,7 @@ import (
 )
 
 // Compose selects a Docker Compose project, whose images run in the simulator. For a single file with no options, it is
-// enough to pass its path to [Open]. docs/servers.md describes how a project is translated.
+// enough to pass its path to [Open]. docs/reference/compose.md describes how a project is translated.
 type Compose struct {
 	// Files are merged in order. A directory stands for its compose file and its override file.
 	Files []string

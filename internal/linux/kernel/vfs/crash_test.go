@@ -124,7 +124,7 @@ func (m *machine) describe(dir string) (list []string) {
 
 func (m *machine) state() string { return strings.Join(m.describe("."), " ") }
 
-// The cases follow the table in docs/reference/limits.md. Each gives the least that survives.
+// The cases follow the table in docs/reference/linux.md. Each gives the least that survives.
 func TestWhatAPowerFailureKeeps(t *testing.T) {
 	const old = "create f; write f old; syncall; "
 	for _, c := range []struct{ script, linux, posix string }{
