@@ -362,7 +362,7 @@ func (d *document) command(t *testing.T, where, line, codes string) {
 	cmd := exec.Command("sh", "-c", line)
 	cmd.Dir = d.dir
 	switch word, _, _ := strings.Cut(line, " "); word {
-	case "raftsim", "raftd", "cat", "cp", "grep", "gofmt", "mv", "sed", "echo", "export", "patch",
+	case "raftsim", "raftsim-etcd", "raftd", "cat", "cp", "grep", "gofmt", "mv", "sed", "echo", "export", "patch",
 		"GOOS=wasip1", "GOOS=linux", "RAFTSIM_ENV=LOG_LEVEL":
 	case "go":
 		if _, err := os.Stat(filepath.Join(d.dir, "go.mod")); err == nil || strings.HasPrefix(line, "go mod init") {
