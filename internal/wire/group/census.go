@@ -39,7 +39,8 @@ func (c *Census) Add(m *wire.Message, listener raft.NodeID, port uint16, request
 		ambiguous: m.GroupAmbiguous && m.Request == nil,
 	}
 	if m.Request != nil {
-		o.term = m.Request.Term
+		// A reply from a later term is a refusal, even if its kind has no field that says so.
+		o.term, o.accepted = m.Request.Term, o.accepted && m.Term <= m.Request.Term
 	}
 	if len(m.Entries) > 0 {
 		o.end = m.End()
