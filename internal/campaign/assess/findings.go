@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/library"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
@@ -45,7 +46,7 @@ func (a *Assessment) addFindings(r *scenarios.Result) {
 		}
 		i := slices.IndexFunc(a.findings, func(other *Finding) bool {
 			return other.Example.File == one.File && other.label() == f.label() && other.rule == f.rule &&
-				other.Known == f.Known
+				other.Known == f.Known && other.hasLibraryMechanism() == f.hasLibraryMechanism()
 		})
 		if i < 0 {
 			i, a.findings = len(a.findings), append(a.findings, f)
@@ -114,6 +115,18 @@ func (f *Finding) label() string {
 }
 
 func (f *Finding) inLibrary() bool { return f.Example.Fields.LibraryBug != "" }
+
+func (f *Finding) hasLibraryMechanism() bool { return library.HasMechanism(&f.Example.Fields) }
+
+// libraryFailures counts a scenario's failures that are or resemble a known bug of the subject's library.
+func (a *Assessment) libraryFailures(path string) (count uint64) {
+	for _, f := range a.findings {
+		if f.Example.File == path && f.hasLibraryMechanism() {
+			count += f.Runs
+		}
+	}
+	return count
+}
 
 // OtherLines returns a line for each new failure that no rule with a row accounts for, such as a panic. Without
 // rules, only the failures of audits need one, because the line of their case does not show them.

@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/library"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -192,10 +193,10 @@ func (r *Runner) record(ctx context.Context, run scenarios.Result) {
 }
 
 // blocks reports whether a run has a failure that keeps later stages from starting. A known failure does not, and
-// neither does a known bug of the subject's library.
+// neither does one that is or resembles a known bug of the subject's library: those stages test the application.
 func (r *Runner) blocks(result *scenarios.Result) bool {
 	return slices.ContainsFunc(triage.Failures(result), func(one scenarios.Result) bool {
-		accepted := one.Fields.LibraryBug != "" || r.Known.Match(triage.SymptomOf(&one)) != nil
+		accepted := library.HasMechanism(&one.Fields) || r.Known.Match(triage.SymptomOf(&one)) != nil
 		return !accepted && (one.Verdict == scenarios.Violation || one.Verdict == scenarios.Error)
 	})
 }

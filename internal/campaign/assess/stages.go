@@ -181,8 +181,23 @@ func (r *Runner) runStages(ctx context.Context) error {
 		} else if err := st.run(ctx, r, jobs); err != nil {
 			return fmt.Errorf("%s: %w", st.title, err)
 		}
+		r.repeatAfterLibraryBugs(ctx, rows)
 	}
 	return nil
+}
+
+// repeatAfterLibraryBugs gives further seeds to the rules of a stage whose tests a library's bug has cut short.
+func (r *Runner) repeatAfterLibraryBugs(ctx context.Context, rows []*Row) {
+	for _, row := range rows {
+		for range maxRuleSeeds.at(r.Effort) {
+			cutShort := row.Runs > 0 && r.libraryFailures(row.File.Path) >= row.Runs && row.NeedsMoreSeeds()
+			if !cutShort || r.stopped || r.blocked || ctx.Err() != nil {
+				break
+			}
+			next := r.stageSeeds(1)[0].First + row.Runs
+			r.sweep(ctx, []scenarios.Job{{File: row.File, Seeds: seedSet(next, 1)}})
+		}
+	}
 }
 
 func (r *Runner) skipReason(st *stage) Skip {

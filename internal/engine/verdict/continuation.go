@@ -98,7 +98,9 @@ func (c *continuation) tolerates(f *observe.Finding) bool {
 	if f.Property == c.r.scenario.Violates() {
 		return false
 	}
-	if bug, _ := c.r.watch.LibraryBug(f); bug != "" && slices.Contains(listed, library.All) {
+	// A failure that only resembles a library's bug is still reported, but does not end the test of the application.
+	_, evidence := c.r.watch.LibraryBug(f)
+	if evidence != "" && slices.Contains(listed, library.All) {
 		return true
 	}
 	return slices.Contains(listed, f.Property) || slices.Contains(listed, f.Property+"/"+f.Code)

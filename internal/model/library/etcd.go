@@ -37,6 +37,10 @@ var etcd = Library{
 				"arrives in Ready.CommittedEntries",
 		},
 		{
+			[]string{failure.RuleRemovedLeader},
+			"a leader steps down after its own removal only with Config.StepDownOnRemoval",
+		},
+		{
 			[]string{failure.RuleRetryOnce},
 			"a proposal that has timed out may still arrive in Ready.CommittedEntries, so a second Propose can apply " +
 				"it twice",

@@ -46,10 +46,13 @@ var hashicorp = Library{
 		hashicorpBug("deposed-leader", "A deposed leader keeps replicating", 0, deposedLeader),
 		hashicorpBug("heartbeat-race", "A heartbeat races with the main loop", 695, heartbeatRace),
 		hashicorpBug("older-snapshot", "A follower goes back to an older snapshot", 86, olderSnapshot),
+		hashicorpBug("own-snapshot", "A node's own snapshot undoes an installed one", 248, ownSnapshot),
 		hashicorpBug("entry-after-snapshot", "A follower rejects the entry after its snapshot", 205, entryAfterSnapshot),
 		hashicorpBug("conflicting-entries", "A snapshot leaves conflicting entries in the log", 697, conflictingEntries),
 		hashicorpBug("stale-leader", "A candidate never forgets its leader", 0, staleLeader),
 		hashicorpBug("torn-vote", "A crash during a vote skips the log check", 661, tornVote),
+		hashicorpBug("rejection-timer", "A rejected append does not reset the election timer", 0, rejectionTimer).
+			inAnyRelease(),
 	},
 }
 
@@ -138,6 +141,34 @@ func olderSnapshot(w *Witness, id string, f *failure.Fields) (string, bool) {
 	}
 	return fmt.Sprintf("%v %s a snapshot of index %d after it had acknowledged entry %d",
 		victim, s.verb, s.index, s.acknowledged), false
+}
+
+// ownSnapshot argues from the last index in memory, which no store can lower. Within one boot it falls below an
+// installed snapshot only if the library records an older one. That is the node's own, unless it has been sent one.
+func ownSnapshot(w *Witness, id string, f *failure.Fields) (string, bool) {
+	n := w.node(f.Node)
+	s := n.snapshot
+	if s.index == 0 || int64(f.Index) > s.index || n.older.index > 0 {
+		return "", false
+	}
+	switch {
+	case id == "durable-promises/entry-deleted" && s.fellTo > 0:
+		return fmt.Sprintf("%v installed a snapshot of index %d, and then named %d as its last index, without a "+
+			"restart or an older snapshot from a leader", f.Node, s.index, s.fellTo), true
+	case id == "leader-completeness/vote-for-stale-log" && n.reach < s.index:
+		return fmt.Sprintf("%v installed a snapshot of index %d beyond the end of its log, and then voted as if it "+
+			"had not, without a restart or an older snapshot from a leader", f.Node, s.index), true
+	}
+	return "", false
+}
+
+// rejectionTimer needs no more than the rejection: the timer is the library's, and only a success resets it.
+func rejectionTimer(w *Witness, id string, f *failure.Fields) (string, bool) {
+	if id != "progress/campaigns-after-rejection" || !w.node(f.Node).term(int64(f.Term)).rejected {
+		return "", false
+	}
+	return fmt.Sprintf("%v rejected an append of term %d, and the library resets its timer only when it accepts one",
+		f.Node, f.Term), true
 }
 
 // stuckFollowers returns the nodes whose failure to catch up could explain a failure.

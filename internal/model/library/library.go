@@ -38,6 +38,14 @@ type Bug struct {
 	// Upstream is the earliest report, or "".
 	Upstream string
 	shows    matcher
+	// anyRelease is set if a failure that shows the bug can have no other cause in any version or copy of the library.
+	anyRelease bool
+}
+
+func (b Bug) inAnyRelease() Bug {
+	b.Release, _, _ = strings.Cut(b.Release, " ")
+	b.anyRelease = true
+	return b
 }
 
 // matcher returns a sentence with the signs that a failure is a bug, or "". proven reports whether the messages also
@@ -141,6 +149,9 @@ func Describe(f *failure.Fields) []string {
 	}
 	return []string{"known bug of " + b.Release + ": " + b.Title, "evidence: " + f.LibraryEvidence, link}
 }
+
+// HasMechanism reports whether a failure is a known bug of a library, or resembles one.
+func HasMechanism(f *failure.Fields) bool { return f.LibraryBug != "" || f.LibraryEvidence != "" }
 
 // Resemblance returns the line about a known bug that a failure only resembles, or nil.
 func Resemblance(f *failure.Fields) []string {

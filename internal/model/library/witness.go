@@ -77,8 +77,9 @@ type term struct {
 	// entering lasts from the first sign of the term until the node's first message in it, and heartbeats from the
 	// arrival of the first heartbeat until it has accepted the last.
 	entering, heartbeats interval
-	led                  bool
-	commit               int64
+	// rejected is set once it has rejected an append of the term while it was in that term.
+	led, rejected bool
+	commit        int64
 }
 
 // interval is empty if from is 0, and has not ended if to is 0.
@@ -98,6 +99,8 @@ type snapshot struct {
 	// mismatch is [wire.Message].Mismatch of that rejection, and newer the newest snapshot that the node had before.
 	mismatch bool
 	newer    int64
+	// fellTo is the latest end of its log before index that the node has named since, or 0.
+	fellTo int64
 	// verb says how far the node is known to have got with an older snapshot.
 	verb string
 }
@@ -115,9 +118,9 @@ func (l *Library) NewWitness(nodes int) *Witness {
 	return &Witness{library: l, nodes: make([]node, nodes+1)}
 }
 
-// Match returns the ID of the known bug that a failure is, with the evidence. That takes the version in which the bug
-// was examined, and messages that rule out the application. With less, the ID is "", and the text names the bug that
-// the failure resembles, if there is one.
+// Match returns the ID of the known bug that a failure is, with the evidence. That takes messages that rule out the
+// application and, for most bugs, the version that was examined. With less, the ID is "", and the text names the bug
+// that the failure resembles, if there is one.
 func (w *Witness) Match(check, code string, f *failure.Fields) (id, text string) {
 	if w == nil || f.RaftGroup != "" {
 		return "", ""
@@ -130,6 +133,8 @@ func (w *Witness) Match(check, code string, f *failure.Fields) (id, text string)
 			continue
 		case !proven:
 			doubt = "a bug in the application's stores would look the same"
+		case b.anyRelease:
+			return b.ID, evidence
 		case w.library.Version == "":
 			doubt = "the program's version is unknown"
 		case w.library.String() != b.Release:
@@ -221,6 +226,7 @@ func (w *Witness) Sent(m *wire.Message) {
 		n.candidate, n.end = true, [2]int64{m.LogTerm, m.Index}
 	}
 	n.shown = max(n.shown, n.end[1], m.LastIndex)
+	n.noteLogEnd(m)
 	if m.Kind == wire.Snapshot {
 		n.newest = max(n.newest, m.Index)
 	}
@@ -249,6 +255,17 @@ func (w *Witness) Sent(m *wire.Message) {
 	case t.led && m.Commit > t.commit:
 		w.lateCommits = append(w.lateCommits, lateCommit{m.From, m.Term, n.latest, t.commit, m.Commit})
 		t.commit = m.Commit
+	}
+}
+
+// noteLogEnd records a message by which the node names a last index before the snapshot that it has installed.
+func (n *node) noteLogEnd(m *wire.Message) {
+	last := m.LastIndex
+	if m.Kind == wire.Vote || m.Kind == wire.PreVote {
+		last = m.Index
+	}
+	if 0 < last && last < n.snapshot.index {
+		n.snapshot.fellTo = last
 	}
 }
 
@@ -285,6 +302,9 @@ func (n *node) replied(m *wire.Message, now uint64) {
 		}
 	case wire.Append:
 		n.appended(m, current)
+		if current && !m.OK {
+			n.term(q.Term).rejected = true
+		}
 	}
 }
 
