@@ -249,9 +249,11 @@ expect: [{members: [n1, n2]}, {leader: n2}]`, o)
 	require.Empty(t, r.NotExercised)
 
 	_, notes = dir.open(t, oneBootstrap+"size: 3\nargs: [-hasty]"+addVoter)
-	require.NotContains(t, notes, "removes a member")
+	require.Contains(t, notes, "DELETE /voters/<id> removes a member, but a leader without its peers also answers it")
+	require.Equal(t, 1, strings.Count(notes, "removes a member"), "it is not among the requests that are used")
 	_, _, err := dir.try(t, oneBootstrap+"args: [-learners]")
 	require.ErrorContains(t, err, "have not formed one cluster")
+	require.ErrorContains(t, err, "POST /voters adds a member, but that node never campaigns")
 }
 
 func TestMemberCommandsInOtherProtocols(t *testing.T) {

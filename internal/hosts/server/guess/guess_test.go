@@ -68,7 +68,12 @@ func TestGuessedClients(t *testing.T) {
 			"line, local-get", "", capability.Writes | capability.Reads | capability.Deletes, "reads may be stale",
 		},
 		"wrong effects": {
-			"http, delete-clears-all, append-adds-comma", notesClient, readWrite | capability.Increments, "as the increment",
+			"http, delete-clears-all, append-adds-comma", notesClient, readWrite | capability.Increments,
+			"not using DELETE /kv/{key} as the delete: it is sent for",
+		},
+		"an append that changes its value": {
+			"http, append-adds-comma", notesClient, readWrite | capability.Deletes | capability.Increments,
+			"not using POST /kv/{key}/append as the append: it succeeds at n1, but",
 		},
 		"weaker than the described requests": {
 			"http, local-count, local-delete", notesClient, readWrite | capability.Appends,
@@ -87,6 +92,9 @@ func TestGuessedClients(t *testing.T) {
 			under, summary, err := project.OpenContext(t.Context(), file(c.args, c.rest))
 			require.NoError(t, err)
 			require.Contains(t, strings.Join(summary, "\n"), c.summary)
+			if c.have&allOptional == allOptional {
+				require.NotContains(t, strings.Join(summary, "\n"), "not using", "a wrong guess is not worth a line")
+			}
 			require.Equal(t, c.have, under.Capabilities().Have&(readWrite|allOptional), summary)
 			if c.have != 0 {
 				r := scenariotest.Play(t, everyOperation, scenarios.Options{Subject: under})

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"time"
@@ -32,22 +33,25 @@ type memberSearch struct {
 	// trial is nil if the next guess needs a new cluster. target is the member that requests name.
 	trial  *trial.Trial
 	target raft.NodeID
+	// doubt describes the first request that has taken effect and then failed its test.
+	doubt string
 }
 
-// Member returns a request whose effect the messages have confirmed, or nil. nodes is that of [trial.Options].
+// Member returns a request whose effect the messages have confirmed. Without one, it returns a line for the user if a
+// request has taken effect but is not used. nodes is that of [trial.Options].
 func Member(
 	ctx context.Context, d *server.Description, assumed server.Profile, op serverclient.MemberOperation, nodes int,
-) *server.MemberRequest {
+) (_ *server.MemberRequest, note string) {
 	client, undecoded := &d.File().Client, d.File().Wire.None || assumed.WireOff != ""
 	if undecoded || client.Guess != nil && !*client.Guess || op != serverclient.AddMember && d.File().StartupNodes() < 3 {
-		return nil
+		return nil, ""
 	}
 	families := serverclient.GuessMembers(op, d.Schema(), Routes(d))
 	assumed.Operations = 0
 	m := &memberSearch{ctx: ctx, desc: d, assumed: assumed, op: op, nodes: nodes}
 	defer m.discard()
 	if families == nil || !m.prepare() {
-		return nil
+		return nil, ""
 	}
 	var searches [][]memberGuess
 	for _, family := range families {
@@ -57,10 +61,19 @@ func Member(
 	}
 	for _, guesses := range searches {
 		if found := m.search(guesses); found != nil {
-			return found
+			return found, ""
 		}
 	}
-	return nil
+	if m.doubt == "" {
+		return nil, ""
+	}
+	return nil, fmt.Sprintf("members: %s; it is not used, and to have that checked, add it under members", m.doubt)
+}
+
+// reject records that a request has taken effect and then failed its test. It returns false.
+func (m *memberSearch) reject(r *server.MemberRequest, problem string) bool {
+	m.doubt = cmp.Or(m.doubt, r.Description+", but "+problem)
+	return false
 }
 
 // memberGuess is a request, and the place of its route in its family.
@@ -94,6 +107,7 @@ func (m *memberSearch) search(guesses []memberGuess) (found *server.MemberReques
 		if !m.prepare() {
 			return hopeless
 		}
+		asked := m.leader().ID
 		e := m.call(&g.MemberRequest, m.target)
 		answers = answers || e.Raw != nil
 		switch {
@@ -107,7 +121,7 @@ func (m *memberSearch) search(guesses []memberGuess) (found *server.MemberReques
 			return refused
 		case (e.Raw.Status == http.StatusBadRequest || e.Raw.WrongArguments()) && !e.waited:
 			return refused
-		case e.Accepted() && m.works(&g.MemberRequest):
+		case e.Accepted() && m.works(&g.MemberRequest, asked):
 			found = &g.MemberRequest
 			return confirmed
 		}
@@ -187,20 +201,20 @@ func (m *memberSearch) call(r *server.MemberRequest, id raft.NodeID) *memberExch
 	return e
 }
 
-// works tests the effect of a request that has just succeeded for the target.
-func (m *memberSearch) works(r *server.MemberRequest) bool {
+// works tests the effect of a request that the node asked has just accepted for the target.
+func (m *memberSearch) works(r *server.MemberRequest, asked raft.NodeID) bool {
 	switch m.op {
 	case serverclient.AddMember:
-		return m.added()
+		return m.added(r)
 	case serverclient.RemoveMember:
 		return m.removed(r)
 	}
-	return m.transferred(r)
+	return m.transferred(r, asked)
 }
 
 // added reports whether the target has become a voter. A leader also replicates to a learner, and to a node that it
 // knows under a wrong ID, but neither campaigns.
-func (m *memberSearch) added() bool {
+func (m *memberSearch) added(r *server.MemberRequest) bool {
 	t := m.trial
 	patience := t.Cluster().Election()
 	if !t.Within(patience, func() bool { return t.Cluster().Joined(m.target) }) || !t.RunFor(server.JoinCatchUp) {
@@ -211,7 +225,10 @@ func (m *memberSearch) added() bool {
 	for _, kind := range []wire.Kind{wire.Append, wire.Snapshot} {
 		t.World().HoldSome(m.leader().ID, m.target, kind.String())
 	}
-	return t.Within(SlowElection+patience, func() bool { return t.LastCampaign(m.target) > begun })
+	if !t.Within(SlowElection+patience, func() bool { return t.LastCampaign(m.target) > begun }) {
+		return m.reject(r, "that node never campaigns, so it may be a learner")
+	}
+	return true
 }
 
 // removed reports whether the leader has stopped sending to the target alone, and whether a success needs a quorum.
@@ -220,23 +237,35 @@ func (m *memberSearch) removed(r *server.MemberRequest) bool {
 	t.RunFor(t.ReplicationTime())
 	begun := t.World().Now()
 	t.RunFor(t.Cluster().Election())
-	if m.leader() != leader || t.LastBeat(m.target) > begun || t.LastBeat(other) <= begun {
+	switch {
+	case t.LastBeat(m.target) > begun:
 		return false
+	case m.leader() != leader:
+		return m.reject(r, "the leader then changes")
+	case t.LastBeat(other) <= begun:
+		return m.reject(r, "the leader then stops sending to another follower too")
 	}
 	m.discard()
 	if !m.prepare() {
 		return false
 	}
 	m.trial.World().Partition([][]raft.NodeID{{m.leader().ID}})
-	return !m.call(r, m.target).Accepted()
+	if m.call(r, m.target).Accepted() {
+		return m.reject(r, "a leader without its peers also answers it with success, before any commit")
+	}
+	return true
 }
 
-// transferred reports whether the leadership goes to each node that is named.
-func (m *memberSearch) transferred(r *server.MemberRequest) bool {
+// transferred reports whether the leadership goes to each node that is named. asked had it at first.
+func (m *memberSearch) transferred(r *server.MemberRequest, asked raft.NodeID) bool {
 	t, target := m.trial, m.target
-	for range transferRepeats {
-		if !t.Within(t.Cluster().Election(), func() bool { return t.Leader() == target }) {
+	for i := range transferRepeats {
+		switch {
+		case t.Within(t.Cluster().Election(), func() bool { return t.Leader() == target }):
+		case i == 0 && t.Leader() == asked:
 			return false
+		default:
+			return m.reject(r, "not always to the node that it names")
 		}
 		t.RunFor(t.ReplicationTime())
 		target = m.follower(raft.None)

@@ -2,6 +2,7 @@ package guess
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -38,6 +39,20 @@ func outcomeOf(e *trial.Exchange) outcome {
 	return disproved(e.Reply)
 }
 
+// reject records that a guess has taken effect and then failed its test. That may be a bug of the server.
+func (o *operationTrial) reject(name serverfile.OperationName, guess *serverclient.Guess, problem error) {
+	if o.doubts[name] == "" && !errors.Is(problem, errUnavailable) {
+		o.doubts[name] = rejection(fmt.Sprintf("%s as the %s", guess.Describe(name), name), problem.Error())
+	}
+}
+
+func rejection(request, problem string) string {
+	return fmt.Sprintf("client: not using %s: %s; to have that checked, add it under client", request, problem)
+}
+
+// errStopped is the problem of the guesses whose last test has ended the cluster.
+var errStopped = errors.New("the cluster stopped working while it was tested")
+
 // extend returns a client that also has the guesses, or nil if they are not valid for it.
 func extend(s *server.Client, guesses ...*serverclient.Guess) *server.Client {
 	var objects []string
@@ -71,7 +86,8 @@ func (o *operationTrial) guessRead(routes *serverclient.Routes) *serverclient.Gu
 		o.trial.RunFor(o.trial.ReplicationTime())
 		for _, id := range o.followers() {
 			if e := o.call(s, id, kv.Get, key); e.Accepted() && e.Result.Value != value {
-				return declined{e} // a refusal that looks like a value, or like a missing key
+				// This may be a refusal that looks like a value, or like a missing key.
+				return fmt.Errorf("the follower %v returns %.100q instead of %q", id, e.Result.Value, value)
 			}
 		}
 		return nil
@@ -110,10 +126,18 @@ func (o *operationTrial) findRead(
 				located = located.WithMissing(name, e.Raw)
 				s = extend(base, located)
 			}
-			if s != nil && o.expect(s, o.newKey(like), unset) == nil && test(s) == nil {
+			if s == nil {
+				continue
+			}
+			err := o.expect(s, o.newKey(like), unset)
+			if err == nil {
+				err = test(s)
+			}
+			if err == nil {
 				found = located
 				return confirmed
 			}
+			o.reject(name, located, err)
 		}
 		if e.Accepted() { // the request may have been a write
 			value = ""
@@ -156,7 +180,11 @@ func (o *operationTrial) complete(
 	guess *serverclient.Guess, op kv.Op, key string, routes *serverclient.Routes,
 ) []*serverclient.Guess {
 	s := extend(o.client, guess)
-	if o.verify(s, op) == nil {
+	err := o.verify(s, op)
+	if _, tookEffect := errors.AsType[afterEffect](err); tookEffect {
+		o.reject(serverclient.OperationOf(op), guess, err)
+	}
+	if err == nil {
 		if op == kv.Delete && s.Spec().Lines == nil { // a line client has one pattern for all operations
 			if e := o.call(s, o.writer, op, key); !e.Accepted() && e.Raw != nil {
 				guess = cmp.Or(guess.WithMissing(serverfile.OpDelete, e.Raw), guess)
@@ -255,8 +283,18 @@ func (o *operationTrial) addRead(found *server.Profile, routes *serverclient.Rou
 		o.client = extend(o.client, guess)
 		answers = o.isolate()
 	}
-	if answers == nil || slices.ContainsFunc(answers, func(a isolatedAnswers) bool { return a.wrongRead }) {
-		found.Notef("no request was found that reads a key; to check reads too, describe one under client")
+	wrong := slices.ContainsFunc(answers, func(a isolatedAnswers) bool { return a.wrongRead })
+	if guess != nil && (answers == nil || wrong) {
+		problem := errStopped
+		if wrong {
+			problem = errors.New("a node without its peers returns a wrong value")
+		}
+		delete(o.doubts, serverfile.OpRead)
+		o.reject(serverfile.OpRead, guess, problem)
+	}
+	if answers == nil || wrong {
+		const none = "no request was found that reads a key; to check reads too, describe one under client"
+		found.Notef("%s", cmp.Or(o.doubts[serverfile.OpRead], none))
 		return false
 	}
 	if write != nil {
@@ -300,28 +338,41 @@ func (o *operationTrial) addOptionals(found *server.Profile, routes *serverclien
 		if found.Operations&optional.have == 0 && o.revive(found) {
 			guesses[optional.op] = o.guessOptional(optional.op, routes)
 			o.client = extend(o.client, guesses[optional.op]...)
+			doubt := o.doubts[serverclient.OperationOf(optional.op)]
+			if optional.op == kv.Increment {
+				doubt = cmp.Or(doubt, o.doubts[serverfile.OpCounter])
+			}
+			if guesses[optional.op] == nil && doubt != "" {
+				found.Notef("%s", doubt)
+			}
 		}
 	}
-	if optionalOperations(o.client.Spec())&^found.Operations == 0 || !o.revive(found) {
+	if optionalOperations(o.client.Spec())&^found.Operations == 0 {
 		return
 	}
-	answers := o.isolate()
+	var answers []isolatedAnswers
+	if o.revive(found) {
+		answers = o.isolate()
+	}
 	exceeds := func(guessed, own serverfile.OperationName) bool {
 		return slices.ContainsFunc(answers, func(a isolatedAnswers) bool { return a.accepted[guessed] && !a.accepted[own] })
 	}
 	var used []string
 	for _, optional := range optionals() {
 		own, name := guesses[optional.op], serverclient.OperationOf(optional.op)
-		if own == nil || answers == nil {
+		if own == nil {
 			continue
 		}
 		text := fmt.Sprintf("%s as the %s", own[0].Describe(name), name)
 		if len(own) > 1 {
 			text += ", read by " + own[1].Describe(serverfile.OpCounter)
 		}
+		if answers == nil {
+			found.Notef("%s", rejection(text, errStopped.Error()))
+			continue
+		}
 		if exceeds(name, serverfile.OpWrite) || len(own) > 1 && exceeds(serverfile.OpCounter, serverfile.OpRead) {
-			found.Notef("client: not using %s: a node answers without its peers; to have that checked, add it under client",
-				text)
+			found.Notef("%s", rejection(text, "a node answers without its peers"))
 			continue
 		}
 		for _, guess := range own {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"strings"
 
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/hosts/server/trial"
@@ -47,6 +48,8 @@ type operationTrial struct {
 	client *server.Client
 	// writer is the node that last took a write.
 	writer raft.NodeID
+	// doubts describes, for each operation, the first guess that has taken effect and then failed its test.
+	doubts map[serverfile.OperationName]string
 }
 
 const operationsPhase = "trying the client's operations"
@@ -63,6 +66,7 @@ func Operations(ctx context.Context, desc *server.Description, found server.Prof
 		return found, err
 	}
 	o := &operationTrial{ctx: ctx, desc: desc, trial: t, client: t.Cluster().Client()}
+	o.doubts = map[serverfile.OperationName]string{}
 	defer func() { o.trial.Close() }()
 	client := o.client.Spec()
 	// A workload of commands has data of its own, and etcd's API has a workload.
@@ -99,6 +103,18 @@ var errUnavailable = errors.New("the cluster does not serve reads and writes")
 type declined struct{ *trial.Exchange }
 
 func (d declined) Error() string { return fmt.Sprintf("a %v fails: %v", d.Request.Op, d.Err) }
+
+// wrongValue is a read that has returned another value than expected.
+type wrongValue struct{ key, got, want string }
+
+func (w wrongValue) Error() string {
+	return fmt.Sprintf("%s then holds %.100q instead of %q", w.key, w.got, w.want)
+}
+
+// afterEffect is the error of a request that has shown the effect of its operation, so it is no mere wrong guess.
+type afterEffect struct{ error }
+
+func (a afterEffect) Unwrap() error { return a.error }
 
 func (o *operationTrial) start(s *server.Client, id raft.NodeID, op kv.Op, key string) *trial.Exchange {
 	id = cmp.Or(id, o.trial.Leader(), 1) // there is no writer before the first write
@@ -155,7 +171,7 @@ func (o *operationTrial) expect(s *server.Client, key, want string) error {
 	case !e.Accepted():
 		return fmt.Errorf("the read of %s then fails: %w", key, e.Err)
 	case !holds(e):
-		return fmt.Errorf("%s then holds %.100q instead of %q", key, e.Result.Value, want)
+		return wrongValue{key, e.Result.Value, want}
 	}
 	return nil
 }
@@ -177,10 +193,17 @@ func (o *operationTrial) change(s *server.Client, id raft.NodeID, op kv.Op, key,
 		}
 		value = strconv.Itoa(count + 1)
 	}
-	if err := o.expect(s, key, value); err != nil {
-		return value, fmt.Errorf("it succeeds at %v, but %w", id, err)
+	err := o.expect(s, key, value)
+	if err == nil {
+		return value, nil
 	}
-	return value, nil
+	err = fmt.Errorf("it succeeds at %v, but %w", id, err)
+	// A write would have left the value alone in the key.
+	if w, ok := errors.AsType[wrongValue](err); ok && op == kv.Append && w.got != e.Request.Value &&
+		strings.Contains(w.got, e.Request.Value) {
+		return value, afterEffect{err}
+	}
+	return value, err
 }
 
 // verify returns an error unless an optional operation does what the history assumes, to its own key alone, at every
@@ -205,12 +228,14 @@ func (o *operationTrial) verify(s *server.Client, op kv.Op) error {
 			if !refusal.Answered() { // it may still take effect
 				key, value = o.newKey(op), ""
 			}
+		} else if err != nil && (i > 1 || i == 1 && op != kv.Append) { // to a new key, a write looks like an append
+			return afterEffect{err}
 		} else if err != nil {
 			return err
 		}
 	}
 	if err := o.expect(s, bystander, untouched); err != nil {
-		return fmt.Errorf("it is sent for %s, but %w", key, err)
+		return afterEffect{fmt.Errorf("it is sent for %s, but %w", key, err)}
 	}
 	return nil
 }

@@ -201,6 +201,9 @@ func (w *WriteSearch) try(e *Endpoint, guess *serverclient.Guess) outcome {
 			return hopeless
 		case reply.Err != nil && successes > 0 && guess.WithNewKeys() != nil:
 			return w.try(e, guess.WithNewKeys()) // the route may create a key, but not overwrite it
+		case reply.Err != nil && successes > 0:
+			e.suspects(guess, "appends an entry, but fails when it is repeated")
+			return disproved(reply)
 		default:
 			return disproved(reply)
 		}
@@ -222,6 +225,7 @@ func (w *WriteSearch) adopt(e *Endpoint, guess *serverclient.Guess, success *ser
 	var refusal serverclient.Reply
 	forwarded := w.appends(func() { refusal = w.send(e, e.follower(), guess, "k1") })
 	if !forwarded && refusal.Err == nil && !guess.Exclude(success, refusal.Raw) {
+		e.suspects(guess, "appends an entry at the leader, but a follower gives the same response without an effect")
 		return noRoute
 	}
 	guess.ExcludeOtherOutcomes(success)

@@ -3,6 +3,7 @@ package survey
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -87,13 +88,27 @@ func (s *survey) remedies(apart *server.Separation) (all []remedy) {
 // shared, for which nodes that never connect give no other sign than their listeners.
 func (s *survey) guessAdd(assumed *server.Profile, apart *server.Separation) bool {
 	assumed.Joins = server.JoinPlan{Founder: apart.Founder}
-	add := guess.Member(s.ctx, s.desc, *assumed, serverclient.AddMember, 0)
+	add, note := guess.Member(s.ctx, s.desc, *assumed, serverclient.AddMember, 0)
 	if add == nil && apart.Local && s.mayShareLocalhost(assumed) {
 		assumed.SharedLocalhost = true
-		add = guess.Member(s.ctx, s.desc, *assumed, serverclient.AddMember, 0)
+		add = s.guessMember(assumed, *assumed, serverclient.AddMember, 0)
+	}
+	if add == nil && note != "" && !slices.Contains(assumed.Summary, note) {
+		assumed.Notef("%s", note)
 	}
 	assumed.Joins = server.JoinPlan{Founder: apart.Founder, AddFrom: 1, Add: add}
 	return add != nil
+}
+
+// guessMember looks for a member command under some assumptions, and notes in found one that it had to reject.
+func (s *survey) guessMember(
+	found *server.Profile, assumed server.Profile, op serverclient.MemberOperation, nodes int,
+) *server.MemberRequest {
+	request, note := guess.Member(s.ctx, s.desc, assumed, op, nodes)
+	if note != "" {
+		found.Notef("%s", note)
+	}
+	return request
 }
 
 // untilFormed runs a trial. If its nodes stay separate, it repeats the trial with each remedy.
@@ -113,6 +128,10 @@ func (s *survey) untilFormed(initial server.Profile) (server.Profile, error) {
 		assumed := initial
 		applies := r.apply(&assumed)
 		if !applies {
+			for _, note := range assumed.Summary[len(initial.Summary):] {
+				tried += "\n" + note
+			}
+			initial.Summary = assumed.Summary
 			continue
 		}
 		found, again := try(assumed)
@@ -166,10 +185,10 @@ func (s *survey) completeJoins(found server.Profile) (server.Profile, error) {
 		s.planGrowth(&found)
 	}
 	if file.Members.Remove == nil {
-		plan.Remove = guess.Member(s.ctx, s.desc, found, serverclient.RemoveMember, 0)
+		plan.Remove = s.guessMember(&found, found, serverclient.RemoveMember, 0)
 	}
 	if file.Members.Transfer == nil {
-		plan.Transfer = guess.Member(s.ctx, s.desc, found, serverclient.TransferLeadership, 0)
+		plan.Transfer = s.guessMember(&found, found, serverclient.TransferLeadership, 0)
 	}
 	var used []string
 	for _, r := range []*server.MemberRequest{plan.Add, plan.Remove, plan.Transfer} {
@@ -218,7 +237,7 @@ func (s *survey) planGrowth(found *server.Profile) {
 	if err != nil && base.AddFrom == raft.None {
 		if assumed := *found; file.Members.Add == nil {
 			assumed.Joins = base
-			base.Add = guess.Member(s.ctx, s.desc, assumed, serverclient.AddMember, int(next))
+			base.Add = s.guessMember(found, assumed, serverclient.AddMember, int(next))
 		}
 		if file.Members.Add != nil || base.Add != nil {
 			base.AddFrom = next
