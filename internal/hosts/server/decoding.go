@@ -2,6 +2,7 @@ package server
 
 import (
 	"cmp"
+	"maps"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -34,7 +35,7 @@ func (s *server) newDecoder(c *cluster, nodes int) (*tap.Decoder, *wire.Tap) {
 func (s *server) decoderConfig(cluster func() *cluster) tap.Config {
 	options := mapping.Options{Fields: s.file.Wire.FieldNames(), Values: s.file.Wire.FieldValues()}
 	options.Node = func(name string) raft.NodeID { return cmp.Or(s.nodeNamed(name), s.nodeAtLocalhost(cluster(), name)) }
-	options.Route = s.groupRouter()
+	options.Route, options.Routes = s.groupRouter(), maps.Clone(s.found.ProtoRoutes)
 	if first := s.file.Wire.FirstIndex.Text; first != "" {
 		options.FirstIndex = new(int64(first[0] - '0'))
 	}

@@ -33,6 +33,8 @@ type Profile struct {
 	Groups   GroupPlans
 	// OutdatedProtos lists the .proto files that do not match the traffic, although a copy does.
 	OutdatedProtos []string
+	// ProtoRoutes is [mapping.Options].Routes.
+	ProtoRoutes map[string]string
 	// Digests is set if replicas can be compared.
 	Digests   bool
 	Landmarks []capability.Landmark
@@ -70,7 +72,15 @@ func (f *Profile) clone() *Profile {
 	c := *f
 	c.Summary, c.Details = slices.Clone(f.Summary), slices.Clone(f.Details)
 	c.UnknownSettings, c.Bytecode = slices.Clone(f.UnknownSettings), maps.Clone(f.Bytecode)
+	c.ProtoRoutes = maps.Clone(f.ProtoRoutes)
 	return &c
+}
+
+func (f *Profile) addProtoRoute(url, message string) {
+	if f.ProtoRoutes == nil {
+		f.ProtoRoutes = map[string]string{}
+	}
+	f.ProtoRoutes[url] = message
 }
 
 // Notef adds a line to the summary.

@@ -61,7 +61,7 @@ func (s *Description) NewTrialCluster(assumed Profile, o TrialOptions) (*TrialCl
 	d.linksLibrary = sync.OnceValue(func() bool { return c.recognizeLibrary() != nil })
 	if !c.file.Wire.None {
 		config := c.decoderConfig(func() *cluster { return d.cluster })
-		config.Interrupted = o.Interrupted
+		config.Interrupted, config.Mapping.OnRoute = o.Interrupted, c.found.addProtoRoute
 		if o.MixGroups {
 			config.Mapping.Route = nil
 		}

@@ -2,6 +2,7 @@ package framing
 
 import (
 	"bytes"
+	"cmp"
 	"compress/flate"
 	"compress/gzip"
 	"compress/zlib"
@@ -57,6 +58,8 @@ type jsonBody struct {
 	scanner  jsonScanner
 	// emitted is set once the body has produced a record, and opaque once it has turned out not to be JSON.
 	emitted, opaque bool
+	// unmatched says why the schema does not decode a binary body. It is nil if no message has a term.
+	unmatched error
 }
 
 // mayBeProtobuf reports whether a body is a request that starts with an integer field 1, as etcd's raftpb.Message does.
@@ -100,7 +103,10 @@ func (j *jsonBody) finish(rest []byte, end int64) error {
 	case j.emitted || j.template.Reply:
 	case j.mayBeProtobuf(rest):
 		j.template.Protocol, j.template.Undescribed = record.HTTPProto, true
-		j.emit(record.String(string(rest)), fmt.Errorf("the body is not JSON, and %w", errUndescribed), end)
+		j.emit(record.String(string(rest)), fmt.Errorf("the body is not JSON, and %w", cmp.Or(j.unmatched, errUndescribed)),
+			end)
+	case j.unmatched != nil:
+		j.emit(record.Value{}, fmt.Errorf("the body is not JSON, and %w", j.unmatched), end)
 	case j.opaque || len(rest) > 0 && !j.form:
 		j.emit(record.Value{}, errors.New("the body is not JSON"), end)
 	case len(rest) > 0 || j.query != "":

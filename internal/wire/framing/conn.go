@@ -42,6 +42,7 @@ type protocol interface {
 // Conn decodes one connection.
 type Conn struct {
 	schema   *Schema
+	choose   Chooser
 	offered  []Custom
 	secrets  Secrets
 	patient  bool
@@ -52,7 +53,7 @@ type Conn struct {
 	failed   bool
 }
 
-// NewConn returns a decoder for a new connection. Only gRPC needs the schema, which may be nil.
+// NewConn returns a decoder for a new connection. Only protobuf needs the schema, which may be nil.
 func NewConn(schema *Schema) *Conn { return &Conn{schema: schema} }
 
 // Feed decodes the next bytes that one side wrote, and returns the records that they complete. It does not retain

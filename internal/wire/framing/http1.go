@@ -160,10 +160,8 @@ func (h *http1) request(end int64) error {
 		return errTooManyInFlight
 	}
 	h.requests++
-	request := httpRequest{
-		h.requests, r.Method, r.URL.Path, r.Header.Get("X-Etcd-Cluster-ID") != "",
-		h.conn.schema.newProtoCall(r.URL.Path, r.Header.Get("Content-Type")),
-	}
+	etcd := r.Header.Get("X-Etcd-Cluster-ID") != ""
+	request := httpRequest{h.requests, r.Method, r.URL.Path, etcd, h.conn.newProtoCall()}
 	h.unanswered = append(h.unanswered, request)
 	s := &h.sides[FromClient]
 	if request.etcd {

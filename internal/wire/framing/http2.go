@@ -148,7 +148,7 @@ func (h *h2) headerFragment(dir Direction, id uint32, fragment []byte, last bool
 		} else {
 			decoder := &jsonBody{conn: h.conn, template: template, encoding: s.headers.encoding, query: query}
 			if dir == FromClient {
-				stream.proto = h.conn.schema.newProtoCall(path, s.headers.contentType)
+				stream.proto = h.conn.newProtoCall()
 			}
 			b.decoder = stream.proto.body(decoder, s.headers.status)
 		}

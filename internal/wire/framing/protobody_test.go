@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -29,9 +30,14 @@ func routeSchema(t testing.TB) *Schema {
 
 func postTo(t testing.TB, schema *Schema, path, request string, status int, reply string) []record.Record {
 	t.Helper()
-	c := NewConn(schema)
+	return postOn(t, NewConn(schema), path, "", request, status, reply)
+}
+
+func postOn(t testing.TB, c *Conn, path, contentType, request string, status int, reply string) []record.Record {
+	t.Helper()
 	sent, err := c.Feed(FromClient,
-		fmt.Appendf(nil, "POST %s HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n%s", path, len(request), request))
+		fmt.Appendf(nil, "POST %s HTTP/1.1\r\nHost: a\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n%s",
+			path, contentType, len(request), request))
 	require.NoError(t, err)
 	records := append([]record.Record(nil), sent...)
 	answered, err := c.Feed(FromServer,
@@ -56,6 +62,32 @@ func TestProtobufOverHTTP(t *testing.T) {
 	require.Equal(t, record.HTTP, records[0].Protocol)
 	for _, path := range []string{"/vote", "/put"} { // ambiguous, and not Raft's
 		require.Contains(t, postTo(t, schema, path, "\x08\x03", 200, "")[0].Problem, "not JSON")
+	}
+}
+
+func TestChooserGetsTheMessagesThatFit(t *testing.T) {
+	const form = "application/x-www-form-urlencoded"
+	var offered []string
+	c := NewConn(routeSchema(t))
+	c.ChooseWith(func(_ string, readings []record.Reading) int {
+		offered = nil
+		for _, r := range readings {
+			offered = append(offered, r.Message)
+		}
+		return slices.Index(offered, "AppendEntries")
+	})
+	records := postOn(t, c, "/sync", form, "\x08\x03", 200, "\x08\x01")
+	require.Equal(t, []string{"PreVoteArgs", "AppendEntries"}, offered)
+	require.Equal(t, record.Boolean(true), records[1].Body.Get("success"))
+
+	records = postOn(t, c, "/sync", form, "\n\x02k1", 200, "")
+	require.Equal(t, []string{"RequestVoteArgs", "PutRequest"}, offered)
+	require.Contains(t, records[0].Problem, "matches no message")
+
+	for _, text := range []string{"term=3", `{"term": 3}`, "\n" + `{"term": 3}`} {
+		records = postOn(t, c, "/append", form, text, 200, "")
+		require.Equal(t, record.Integer(3), records[0].Body.Get("term"), text)
+		require.Equal(t, record.HTTP, records[0].Protocol)
 	}
 }
 

@@ -26,6 +26,10 @@ type Options struct {
 	Node func(name string) raft.NodeID
 	// Route, if set, assigns each message to its group. Habits are learned from the primary group alone.
 	Route func(Link, *wire.Message) error
+	// Routes gives the protobuf message of each URL that names none, as far as earlier runs have shown it. OnRoute, if
+	// set, receives those that this run shows.
+	Routes  map[string]string
+	OnRoute func(url, message string)
 }
 
 // Link says where a record was seen.
@@ -56,6 +60,11 @@ type Mapper struct {
 	writesZeros bool
 	// failure is set by a record that contradicts wire.fields or the rules for decoders.
 	failure error
+	// routes holds the evidence about URLs that name no message, and firstURL is the one that is assumed to take votes.
+	routes   map[string]*route
+	firstURL string
+	// missed is set once a fault-free run has had a request whose message is uncertain.
+	missed error
 	// folded and kinds cache the results of fold and kindOfName.
 	folded  map[string]string
 	kinds   map[string]wire.Kind
@@ -68,7 +77,7 @@ func New(options Options) *Mapper {
 	names := synonyms(options.Fields)
 	return &Mapper{
 		options: options, names: names, selections: selections(options, names), sample: &sample{},
-		folded: map[string]string{}, kinds: map[string]wire.Kind{},
+		folded: map[string]string{}, kinds: map[string]wire.Kind{}, routes: map[string]*route{},
 	}
 }
 
@@ -124,6 +133,7 @@ func (m *Mapper) Map(link Link, r *record.Record) ([]*wire.Message, error) {
 			}
 		}
 		m.seen.message(r.Protocol, message)
+		m.checkFirstURL(r, message)
 		if m.habits.apply(message); m.sample != nil && !message.Secondary {
 			m.sample.add(message)
 		}
@@ -148,6 +158,10 @@ func (m *Mapper) Forget(conn uint64) {
 
 // undecoded handles a record without a body. It returns an error if that may have been a Raft message.
 func (m *Mapper) undecoded(link Link, r *record.Record) error {
+	if err := m.failure; err != nil {
+		m.failure = nil
+		return err
+	}
 	err := fmt.Errorf("cannot decode a message of %s: %s", r.Method, r.Problem)
 	answered := r.Reply && m.calls.answer(link, r) != nil
 	if answered || m.kindOfName(r.Method) != 0 || r.Protocol == record.Raftd || m.seen.hasMethod(r.Method) {

@@ -71,7 +71,8 @@ var roleNames = [roles]roleName{
 var kindKeys = [wire.Kinds]string{
 	wire.Vote: "request_vote", wire.VoteReply: "request_vote_reply",
 	wire.Append: "append_entries", wire.AppendReply: "append_entries_reply",
-	wire.Snapshot: "install_snapshot",
+	wire.Snapshot: "install_snapshot", wire.PreVote: "pre_vote", wire.Heartbeat: "heartbeat",
+	wire.TimeoutNow: "timeout_now",
 }
 
 // none, as a value in wire.fields, says that the messages lack the field.

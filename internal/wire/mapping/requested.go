@@ -146,7 +146,7 @@ func (m *Mapper) refuteField(r role, name string) error {
 // refuteLabel returns an error if a method or type should have been seen.
 func (m *Mapper) refuteLabel(kind wire.Kind, name string) error {
 	labels := slices.Clone(m.seen.unknownLabels)
-	if kind == wire.Snapshot || !m.seen.kinds[kind].seen && len(labels) == 0 {
+	if optional(kind) || !m.seen.kinds[kind].seen && len(labels) == 0 {
 		return nil
 	}
 	for i := range m.seen.kinds {

@@ -62,6 +62,11 @@ var expected = [wire.Kinds][]role{
 	wire.Snapshot:    {term, lastIncludedIndex, lastIncludedTerm},
 }
 
+// optional reports whether a fault-free run need not have a kind of request.
+func optional(kind wire.Kind) bool {
+	return kind == wire.Snapshot || kind == wire.Heartbeat || kind == wire.PreVote || kind == wire.TimeoutNow
+}
+
 func (o *observed) builtIn() bool {
 	return o.raftpb || o.protocol == record.Etcd || o.protocol == record.Raftd || o.protocol == record.Hashicorp
 }
@@ -194,6 +199,9 @@ type Vocabulary struct {
 
 // Vocabulary returns what the mapper has understood so far. The error says why the messages cannot be checked.
 func (m *Mapper) Vocabulary() (*Vocabulary, error) {
+	if m.missed != nil {
+		return nil, m.missed
+	}
 	v := &Vocabulary{options: m.options, seen: m.seen, habits: m.habits}
 	if m.sample != nil {
 		v.habits = learn(m.sample, &m.seen, m.options.FirstIndex)
@@ -239,7 +247,7 @@ func (v *Vocabulary) Describe() []string {
 		switch k := &v.seen.kinds[kind]; {
 		case k.seen && len(roles) > 0:
 			lines = append(lines, v.describeKind(wire.Kind(kind))...)
-		case wire.Kind(kind) != wire.Snapshot && kindKeys[kind] != "":
+		case len(roles) > 0 && !optional(wire.Kind(kind)):
 			complete = false
 			lines = append(lines, fmt.Sprintf("%v: not seen", wire.Kind(kind)))
 		}

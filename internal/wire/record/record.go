@@ -58,6 +58,13 @@ type Record struct {
 	Scripted, OneWay, Exact bool
 }
 
+// Reading is a body as one message of a schema decodes it. A body that does not name its message may have several.
+type Reading struct {
+	// Message is the name of the message, with its package.
+	Message string
+	Body    Value
+}
+
 // Kind is the type of a [Value].
 type Kind uint8
 

@@ -46,6 +46,8 @@ func main() {
 	flag.IntVar(&c.snapshotEvery, "snapshot-every", 20, "applied entries between snapshots; 0 for no snapshots")
 	flag.IntVar(&c.refusalStatus, "refusal-status", notLeader.status, "HTTP status of the reply \"not the leader\"")
 	flag.IntVar(&c.commitOffset, "commit-offset", 0, "number that is added to the commit index on the wire")
+	flag.StringVar(&protobufType, "protobuf", "", "send testdata/peers.proto instead of JSON, with this content type")
+	flag.Func("paths", "paths of the requests between nodes, such as append=/replicate,heartbeat=/beat", setPaths)
 	listen := flag.String("listen", "127.0.0.1:7000", "address for clients and other nodes")
 	peers := flag.String("peers", "", "addresses of the other nodes, separated by commas")
 	bugNames := flag.String("bug", os.Getenv("BUG"), "bugs to switch on, separated by commas (default $BUG)")

@@ -2,28 +2,54 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"log"
 	"net/http"
+	"reflect"
+	"strings"
 	"sync"
 	"sync/atomic"
 )
 
-const (
+// The paths of the requests between nodes. The flag -paths replaces them.
+var (
 	preVotePath    = "/pre_vote"
 	votePath       = "/request_vote"
 	appendPath     = "/append_entries"
 	snapshotPath   = "/install_snapshot"
 	timeoutNowPath = "/timeout_now"
+	// heartbeatPath, if set, takes the appends without entries.
+	heartbeatPath = ""
 )
+
+// setPaths applies a list such as "append=/replicate,vote=/ask".
+func setPaths(list string) error {
+	paths := map[string]*string{
+		"pre-vote": &preVotePath, "vote": &votePath, "append": &appendPath, "heartbeat": &heartbeatPath,
+		"snapshot": &snapshotPath, "timeout-now": &timeoutNowPath,
+	}
+	for _, item := range split(list) {
+		name, path, _ := strings.Cut(item, "=")
+		if paths[name] == nil || !strings.HasPrefix(path, "/") {
+			return fmt.Errorf("%q does not give the path of a request", item)
+		}
+		*paths[name] = path
+	}
+	return nil
+}
 
 func (n *node) routes() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("POST "+preVotePath, serve(n, n.onPreVote))
 	mux.Handle("POST "+votePath, serve(n, n.onVote))
 	mux.Handle("POST "+appendPath, serve(n, n.onAppend))
+	if heartbeatPath != "" {
+		mux.Handle("POST "+heartbeatPath, serve(n, n.onAppend))
+	}
 	mux.Handle("POST "+snapshotPath, serve(n, n.onSnapshot))
 	mux.HandleFunc("PUT /kv/{key}", n.put)
 	mux.HandleFunc("GET /kv/{key}", n.get)
@@ -39,7 +65,7 @@ func (n *node) routes() http.Handler {
 func serve[Request, Reply any](n *node, handle func(Request) Reply) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		var request Request
-		if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
+		if err := decodeBody(r.Body, &request); err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
@@ -50,7 +76,7 @@ func serve[Request, Reply any](n *node, handle func(Request) Reply) http.Handler
 			http.Error(w, failed.rpcError().Error(), http.StatusInternalServerError)
 			return
 		}
-		if err := json.NewEncoder(w).Encode(reply); err != nil {
+		if err := encodeBody(w, reply); err != nil {
 			log.Printf("cannot reply to %s: %v", r.URL.Path, err)
 		}
 	}
@@ -87,6 +113,9 @@ func (n *node) call(peer, path string, request, reply any) error {
 			return errors.New("a later request is waiting")
 		}
 	}
+	if q, ok := request.(appendRequest); ok && len(q.Entries) == 0 && heartbeatPath != "" {
+		path = heartbeatPath
+	}
 	return post(n.client, "http://"+peer+path, request, reply)
 }
 
@@ -95,7 +124,10 @@ func post(client *http.Client, url string, request, reply any) error {
 	if err != nil {
 		return err
 	}
-	response, err := client.Post(url, "application/json", bytes.NewReader(body))
+	if protobufType != "" {
+		body = appendMessage(nil, reflect.ValueOf(request))
+	}
+	response, err := client.Post(url, cmp.Or(protobufType, "application/json"), bytes.NewReader(body))
 	if err != nil {
 		return err
 	}
@@ -106,5 +138,24 @@ func post(client *http.Client, url string, request, reply any) error {
 	if response.StatusCode != http.StatusOK {
 		return errors.New(response.Status)
 	}
+	if protobufType != "" {
+		return parseMessage(body, reflect.ValueOf(reply).Elem())
+	}
 	return json.Unmarshal(body, reply)
+}
+
+func decodeBody(r io.Reader, message any) error {
+	if protobufType == "" {
+		return json.NewDecoder(r).Decode(message)
+	}
+	body, err := io.ReadAll(r)
+	return errors.Join(err, parseMessage(body, reflect.ValueOf(message).Elem()))
+}
+
+func encodeBody(w io.Writer, message any) error {
+	if protobufType == "" {
+		return json.NewEncoder(w).Encode(message)
+	}
+	_, err := w.Write(appendMessage(nil, reflect.ValueOf(message)))
+	return err
 }

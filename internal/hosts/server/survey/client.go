@@ -32,7 +32,7 @@ func (s *survey) addWrite(without server.Profile) (server.Profile, error) {
 	}
 	found := declared(s.desc.File())
 	found.SharedLocalhost, found.OutdatedProtos = without.SharedLocalhost, without.OutdatedProtos
-	found.Joins, found.Soloists = without.Joins, without.Soloists
+	found.Joins, found.Soloists, found.ProtoRoutes = without.Joins, without.Soloists, without.ProtoRoutes
 	found.ClientKeys = []string{write.Incomplete().JSON()}
 	guessed, err := s.desc.Client(found)
 	if err == nil {

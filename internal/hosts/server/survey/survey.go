@@ -91,14 +91,18 @@ func Fit(ctx context.Context, d *server.Description, try Attempt) (server.Profil
 }
 
 // untilSchemaFits runs a trial, and repeats it whenever its traffic shows that another copy of a .proto file is the
-// right one.
+// right one. It also repeats it once if the message of a URL has become clear only after some were missed.
 func untilSchemaFits(assumed server.Profile, try Attempt) (server.Profile, error) {
 	for {
 		found, err := try(assumed)
-		if found.OutdatedProto == "" || slices.Contains(assumed.OutdatedProtos, found.OutdatedProto) {
+		switch {
+		case found.OutdatedProto != "" && !slices.Contains(assumed.OutdatedProtos, found.OutdatedProto):
+			assumed.OutdatedProtos = append(assumed.OutdatedProtos, found.OutdatedProto)
+		case found.Protocol == nil && found.ProtoRoutes != nil && assumed.ProtoRoutes == nil:
+			assumed.ProtoRoutes = found.ProtoRoutes
+		default:
 			return found, err
 		}
-		assumed.OutdatedProtos = append(assumed.OutdatedProtos, found.OutdatedProto)
 	}
 }
 

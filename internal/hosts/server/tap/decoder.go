@@ -211,6 +211,7 @@ func (d *Decoder) Opened(out kernel.Stream) {
 		d.lastID++
 		c := &connection{id: d.lastID, dialed: out, framer: framing.NewConn(d.config.Schema)}
 		d.connections[out] = c
+		c.framer.ChooseWith(d.mapper.Choose)
 		c.framer.Offer(d.scripts.Protocols(from, to, out.To.Port()))
 		d.keyLog.configure(c.framer, out)
 		if d.OnOpen != nil {
