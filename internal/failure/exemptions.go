@@ -51,7 +51,10 @@ func Premises() []Caveat {
 		{"stale-reads", "did not check reads that may be stale",
 			"Linearizability covers only the reads that the server file declares fresh."},
 		{"writes-only-accepted", "had writes that were only accepted, and need not be committed",
-			"A write must be committed only if its response says so, which 202 Accepted does not."},
+			"A write must be committed only if its response says so. It does not with client.writes: early, or with " +
+				"202 Accepted. Such a write counts from when a read returns it."},
+		{"waived", "did not make the checks that the server file waives",
+			"The key waive of the server file turns checks off. The result names each of them."},
 	}
 }
 

@@ -114,9 +114,11 @@ var guides = map[string]guide{
 	failure.RuleVoteForAnyone: {"dissertation §4.1",
 		"A node that believes it is a learner ignores vote requests, although it has been promoted."},
 	failure.RuleRemovedLeader: {"dissertation §4.2.2",
-		"Nothing compares a committed configuration with the leader's own ID."},
+		"Nothing compares a committed configuration with the leader's own ID. If that is the design, as in etcd's " +
+			"raft without StepDownOnRemoval, waive promises/removed-leader."},
 	failure.RuleTransfer: {"dissertation §3.10",
-		"TimeoutNow does not wait for matchIndex, or the successor is not cleared after a timeout or in a new term."},
+		"Neither TimeoutNow nor the successor waits for the last entry, or the successor is not cleared after a " +
+			"timeout or in a new term."},
 	failure.RuleSuccessorVotes: {"dissertation §4.2.3",
 		"The successor's request lacks the transfer flag, or followers check their lease without consulting that flag."},
 	failure.RuleNewIdentity: {"dissertation §3.8",

@@ -88,9 +88,10 @@ func (d *Driver) FailAfterWait(kind *failure.Kind, f failure.Fields) {
 	}
 }
 
-// AnswersShowCommits reports whether an acknowledged write is a committed one.
+// AnswersShowCommits reports whether a write that has succeeded is committed. After an early answer, a write succeeds
+// only once a read has returned it.
 func (d *Driver) AnswersShowCommits() bool {
-	return d.clients != nil && !d.AnsweredEarly() && !d.watch.Capabilities().WritesOnlyAccepted
+	return d.clients != nil && !d.AnsweredEarly() && (!d.watch.Capabilities().WritesOnlyAccepted || d.ChecksReads())
 }
 
 // SilenceTimeouts is how long a node may fail to act, in election timeouts. It is the bound of the progress check, and

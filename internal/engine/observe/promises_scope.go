@@ -25,14 +25,14 @@ const (
 )
 
 var partNames = [partCount]string{
-	partApplyOrder:    "promises/apply-order",
-	partRejection:     "promises/rejection",
-	partMembership:    "promises/membership",
-	partRemovedLeader: "promises/removed-leader",
-	partCheckQuorum:   "promises/check-quorum",
-	partPreVote:       "promises/pre-vote",
-	partStickiness:    "promises/stickiness",
-	partTransfer:      "promises/transfer",
+	partApplyOrder:    capability.PromiseApplyOrder,
+	partRejection:     capability.PromiseRejection,
+	partMembership:    capability.PromiseMembership,
+	partRemovedLeader: capability.PromiseRemovedLeader,
+	partCheckQuorum:   capability.PromiseCheckQuorum,
+	partPreVote:       capability.PromisePreVote,
+	partStickiness:    capability.PromiseStickiness,
+	partTransfer:      capability.PromiseTransfer,
 }
 
 const builtInOnly = "promises/built-in: size limits, session expiry, snapshot handling, learner catch-up, " +

@@ -25,8 +25,10 @@ const (
 // of other entries at their indexes for success.
 func replacedWrites(d *situation.Tester) {
 	if d.Watch().Capabilities().WritesOnlyAccepted {
-		d.Evidence.Checkable, d.Evidence.Remedy = false, "answer a write with status 200 once it is committed"
-		d.Missed("writes are answered with 202 Accepted, which promises no commit")
+		d.Evidence.Checkable, d.Evidence.Remedy = false, "answer a write once it is committed, with status 200"
+		const reason = "the answer to a write promises no commit (writes: early, or 202 Accepted)"
+		d.Moot(reason, writeReplaced, writeExpired)
+		d.Missed(reason)
 		return
 	}
 	if d.Settle() != raft.None && !d.ChecksWrites() {

@@ -139,6 +139,16 @@ func (d *Tester) Moot(evidence string, whats ...string) {
 	}
 }
 
+// Waive records that some situations are not required, if the subject waives the guarantee that they test. It reports
+// whether the subject does.
+func (d *Tester) Waive(guarantee string, whats ...string) bool {
+	waived := d.Watch().Capabilities().Waives(guarantee)
+	if waived {
+		d.Moot("the subject waives "+guarantee, whats...)
+	}
+	return waived
+}
+
 // MayRestart reports whether nodes may be restarted, and otherwise records that for a situation that needs it.
 func (d *Tester) MayRestart(what string) bool {
 	switch {

@@ -92,6 +92,7 @@ func (r *Run) newFailure(f *observe.Finding, earlier []Failure) Failure {
 		}
 		r.noteFormation(&one)
 		r.adviseDiskless(&one)
+		r.adviseDeclaration(&one)
 		r.notePOSIX(&one)
 		r.noteReplacement(&one)
 		r.labelOutsideModel(&one)

@@ -76,6 +76,7 @@ func (r *Run) reportCoverage(res *Result) {
 	if r.watch.Capabilities().WritesOnlyAccepted {
 		res.Exemptions = append(slices.Clip(res.Exemptions), "writes-only-accepted")
 	}
+	r.reportWaivers(res)
 	if r.play.GuessedLeader() {
 		res.Exemptions = append(slices.Clip(res.Exemptions), "leader-guessed")
 	}

@@ -55,6 +55,8 @@ type client struct {
 	silent raft.NodeID
 	// resting says that the client waits before it asks again, and not for an answer.
 	resting bool
+	// readBack is set while the client looks for the effect of a write that was answered early.
+	readBack *readBack
 
 	// opening says that what is under way is no operation yet: the client opens a session for it first. Openings
 	// are counted, so that the answer to one is not taken for that to another.
@@ -69,6 +71,8 @@ const mostTries = 5
 func (c *client) Wake() {
 	switch {
 	case c.stopped():
+	case c.readBack != nil:
+		c.wakeReadBack()
 	case !c.busy && !c.oneShot && !c.w.ready():
 		c.due = c.w.World.Now() + max(c.w.spec.Every, time.Millisecond)
 		c.w.World.WakeAt(c.host, c.due)
@@ -207,15 +211,22 @@ func (c *client) Answered(from raft.NodeID, a *sim.Response) {
 	if !c.busy || a.Session != c.session || a.Seq != c.seq {
 		return // an answer to what is over
 	}
+	if c.readBack != nil {
+		c.answeredReadBack(from, a)
+		return
+	}
 	if call := c.task.call; call != nil && (a.Status == kv.Busy || a.Status == kv.NotLeader) {
 		call.Refused = true
 	}
 	switch a.Status {
 	case kv.OK:
 		c.target, c.hops, c.silent = from, 0, raft.None
-		if c.opening {
+		switch {
+		case c.opening:
 			c.opened(a.Opened)
-		} else {
+		case c.answeredEarly(a.Result):
+			c.beginReadBack(a.Result)
+		default:
 			c.finish(a.Result)
 		}
 	case kv.Refused:

@@ -140,7 +140,9 @@ func (c *client) beginCounter() {
 func (c *client) finishCounter(seen string) {
 	w, now := c.w, c.w.World.Now()
 	if c.request.Op == kv.Increment {
-		c.counter.incremented(c.asked, now)
+		if !w.Capabilities.WritesOnlyAccepted {
+			c.counter.incremented(c.asked, now)
+		}
 		return
 	}
 	value, err := strconv.ParseUint(cmp.Or(seen, "0"), 10, 64)

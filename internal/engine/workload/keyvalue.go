@@ -36,6 +36,8 @@ type KeyValue struct {
 	// prober is nil unless the scenario probes for stale reads, and stale is nil if every read must be fresh.
 	prober *prober
 	stale  *staleReads
+	// endedAt holds the end of each write that was answered early, by the name of its value.
+	endedAt map[string]time.Duration
 
 	counts Counts
 	// services is indexed by operation.

@@ -47,6 +47,8 @@ type probe struct {
 	// that began at the time began.
 	repeats []probeTask
 	attempt *Call
+	// missed is set once a read has missed a write that was answered early.
+	missed bool
 }
 
 // Probe implements [Workload].
@@ -106,6 +108,9 @@ func (p *probe) Answered(from raft.NodeID, a *sim.Response) {
 			p.repeat()
 			return
 		}
+		if p.missed {
+			again += max(p.w.Scenario.Cluster.Heartbeat, time.Millisecond)
+		}
 	case a.Status == kv.Expired:
 		p.begin(0)
 	case a.Status == kv.Invalid:
@@ -127,6 +132,10 @@ func (p *probe) advance(from raft.NodeID, a *sim.Response) {
 	switch op := p.request.Op; {
 	case op == kv.Open:
 		p.begin(a.Opened)
+	case op == kv.Get && a.Result.Value != p.value && w.Capabilities.WritesOnlyAccepted:
+		// The write may have been dropped, so it is repeated until a read shows its effect.
+		p.request = kv.Request{Op: kv.Put, Session: a.Session, Seq: a.Seq + 1, Key: probeKey, Value: p.value}
+		p.missed = true
 	case op == kv.Get:
 		p.served = true
 		if a.Result.Value != p.value && !w.mayBeStale(from, p.began) {

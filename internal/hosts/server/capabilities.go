@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/abi"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 )
@@ -53,6 +54,21 @@ func (s *server) capabilities() *capability.Set {
 	c.Hints = append(c.Hints, capability.Hint{For: capability.RPCs, Gap: gap})
 	c.Hints = append(c.Hints, capability.Hint{For: capability.Wire, Gap: gap})
 	return new(c.WithWire(&wire.Dialect{}))
+}
+
+// waiverNotes names the waivers of the server file, and tells those apart that turn no check off.
+func waiverNotes(c capability.Set) (notes []string) {
+	waived := c.Waived
+	c.Waived = nil
+	for _, name := range waived {
+		ofRule := name == script.Promises || name == capability.PromiseRemovedLeader || name == capability.PromiseTransfer
+		if ofRule || c.ByState(name) || c.ByWire(name) {
+			notes = append(notes, "waived: "+name)
+		} else {
+			notes = append(notes, "waived: "+name+", which has no effect, because this server is not checked for it")
+		}
+	}
+	return notes
 }
 
 // usualStart is how many election timeouts a cluster may need to start without counting as slow.

@@ -73,6 +73,14 @@ func (s *server) withOnlyClient(client string) (*server, error) {
 	return guessed, guessed.findMethods()
 }
 
+// acceptEarlyAnswer drops the elements of client.unknown that stand for client.writes: early.
+func (s *server) acceptEarlyAnswer() {
+	if answer := s.found.EarlyAnswer; answer != nil {
+		matches := func(m serverfile.Match) bool { return m.Matches(answer.Status, answer.Body) }
+		s.file.Client.Unknown = slices.DeleteFunc(slices.Clone(s.file.Client.Unknown), matches)
+	}
+}
+
 // addRefusals makes the client treat the learned refusals as unknown outcomes.
 func (s *server) addRefusals() error {
 	for _, refusal := range s.found.Refusals {

@@ -24,6 +24,8 @@ type Profile struct {
 	Missing string
 	// Refusals are added to client.unknown.
 	Refusals []serverclient.Refusal
+	// EarlyAnswer is set if client.unknown matches the answer to a write that commits.
+	EarlyAnswer *EarlyAnswer
 	// WritesOnlyAccepted is that of [capability.Set].
 	WritesOnlyAccepted bool
 	Timing             subject.Timing
@@ -65,6 +67,12 @@ type Profile struct {
 	// Date, if set, replaces that of the server file. OutdatedProto is a .proto file that the trial has disproved.
 	Date          time.Time `json:"-"`
 	OutdatedProto string    `json:"-"`
+}
+
+// EarlyAnswer is a response that accepts a write without promising its commit.
+type EarlyAnswer struct {
+	Status int
+	Body   []byte
 }
 
 // clone returns a copy to which a trial can add without changing the original.

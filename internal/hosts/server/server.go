@@ -96,6 +96,7 @@ func (s *Description) with(found Profile) (*server, error) {
 	for _, keys := range found.ClientKeys {
 		err = errors.Join(err, c.addClientKeys(keys))
 	}
+	c.acceptEarlyAnswer()
 	return c, errors.Join(err, c.addRefusals())
 }
 
@@ -109,7 +110,8 @@ func (s *Description) Subject(found Profile, memo capability.Memo) (*subject.Sub
 	c.addBytecode()
 	under := c.subject()
 	under.Declared.Library, under.Declared.Memo = c.recognizeLibrary(), memo
-	notes := slices.Concat(s.notes, c.protoNotes(), found.Summary, libraryNotes(under.Declared.Library))
+	notes := slices.Concat(s.notes, c.protoNotes(), found.Summary, libraryNotes(under.Declared.Library),
+		waiverNotes(under.Capabilities()))
 	return under, append(notes, s.workloadNotes...), under.Check()
 }
 
@@ -118,6 +120,7 @@ func (s *server) subject() *subject.Subject {
 		Name: s.file.Name.Text, Version: s.desc.programs.Version(), Boot: s.boot, Plain: s.file.Client.Raftd == nil,
 		Lacks: []string{subject.LeaseReads}, Tolerates: s.operatorFaults(),
 		Timing: s.found.Timing, Server: true, NoCAS: s.found.Operations&capability.CAS == 0, Declared: s.capabilities(),
+		Unjudged: s.file.Waived(),
 	}
 	s.offerActivities(under.Declared)
 	for _, fault := range s.file.SkipFaults {

@@ -117,6 +117,12 @@ func (d *TrialCluster) SetMissing(reason string) {
 	}
 }
 
+// SetEarlyAnswer makes the client take a response that client.unknown matches for an answer that promises no commit.
+func (d *TrialCluster) SetEarlyAnswer(r *serverclient.Response) {
+	d.found.EarlyAnswer, d.found.WritesOnlyAccepted = &EarlyAnswer{r.Status, r.Body}, true
+	d.server.acceptEarlyAnswer()
+}
+
 // SetRefusals makes the client treat refusals as unknown outcomes.
 func (d *TrialCluster) SetRefusals(refusals []serverclient.Refusal) error {
 	d.found.Refusals = refusals

@@ -17,6 +17,12 @@ const (
 	ReadsStale        = "stale"
 )
 
+// Values of client.writes.
+const (
+	WritesCommitted = "committed"
+	WritesEarly     = "early"
+)
+
 // Client selects exactly one way of sending requests. The zero value means that the file has no client.
 type Client struct {
 	script.Position
@@ -38,6 +44,7 @@ type Client struct {
 	Definite []Match `key:"definite" doc:"List of errors that guarantee that the operation had no effect."`
 	Unknown  []Match `key:"unknown" doc:"Responses that look successful but leave the outcome unknown."`
 	Reads    Text    `key:"reads" doc:"linearizable (default), leader (fresh only at the leader) or stale."`
+	Writes   Text    `key:"writes" doc:"committed (default), or early if the answer to a write promises no commit."`
 	Guess    *bool   `key:"guess" doc:"false keeps raftsim from looking for a delete, an append and an increment."`
 
 	// None is set by client: none, which keeps raftsim from looking for a client.
@@ -230,6 +237,12 @@ func (v validator) requests(c *Client) {
 	v.words("request", c.Also, []string{string(OpDelete), string(OpIncrement)})
 	if c.Also != nil && c.Command == nil {
 		v.errorf(c.Also[0].Position, "also needs a command; other clients describe each operation under their own key")
+	}
+	if c.Writes.Line > 0 {
+		v.words("kind of writes", []Text{c.Writes}, []string{WritesCommitted, WritesEarly})
+	}
+	if c.Writes.Text == WritesEarly && (c.Raftd != nil || c.Etcd != nil) {
+		v.errorf(c.Writes.Position, "writes: early does not apply to raftd and etcd, whose APIs promise a commit")
 	}
 	if c.Reads.Line == 0 {
 		return

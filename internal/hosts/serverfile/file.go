@@ -51,6 +51,7 @@ type File struct {
 	Features        []Text        `key:"features" doc:"Raft extensions that the server has: pre_vote, check_quorum."`
 	ClockDrift      *script.PPM   `key:"clock_drift" doc:"The most drift that the server's leases allow for, such as 5%."`
 	SkipFaults      []Text        `key:"skip_faults" doc:"Faults that the server does not claim to survive."`
+	Waive           []Text        `key:"waive" doc:"Checks that do not apply by design, such as promises/removed-leader."`
 }
 
 // Date is a day, or a time in the format of RFC 3339.
@@ -67,6 +68,14 @@ func (f *File) StartDate() time.Time {
 // Has reports whether the file lists a feature.
 func (f *File) Has(feature string) bool {
 	return slices.ContainsFunc(f.Features, func(t Text) bool { return t.Text == feature })
+}
+
+// Waived returns the names under waive.
+func (f *File) Waived() (names []string) {
+	for _, name := range f.Waive {
+		names = append(names, name.Text)
+	}
+	return names
 }
 
 // TakesTimeouts reports whether the server is told the scenario's election timeout.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"raftsim/internal/linux/kernel"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/wire/mapping"
 	"raftsim/scenarios/subject"
 )
@@ -60,6 +61,7 @@ func (d *decoder) validate(f *File) {
 	}
 	v.words("fault", f.SkipFaults, faults)
 	v.words("feature", f.Features, []string{subject.PreVote, subject.CheckQuorum})
+	v.words("check", f.Waive, capability.Waivable())
 }
 
 func (v validator) words(kind string, words []Text, known []string) {

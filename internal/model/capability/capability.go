@@ -6,7 +6,6 @@
 package capability
 
 import (
-	"slices"
 	"time"
 
 	"raftsim/internal/model/library"
@@ -198,6 +197,3 @@ func (s Set) Without(c Capability) Set {
 	s.Have &^= c
 	return s
 }
-
-// Waives reports whether the subject does not guarantee a check.
-func (s Set) Waives(check string) bool { return slices.Contains(s.Waived, check) }

@@ -6,9 +6,6 @@ import (
 	"raftsim/internal/model/script"
 )
 
-// waived is the gap of a check that the subject does not guarantee.
-var waived = Gap{"the subject does not guarantee it", "remove it from the subject's Unjudged"}
-
 // stateNeeds lists what the invariants need from node state. Any other invariant needs the logs.
 var stateNeeds = map[string]Capability{
 	"election-safety":  Roles | Terms,
@@ -39,7 +36,7 @@ var runNeeds = map[string][]Capability{
 // verifies it.
 func (s Set) Check(name string) Gap {
 	if s.Waives(name) {
-		return waived
+		return s.waiver()
 	}
 	if name == script.API {
 		return s.api()

@@ -36,7 +36,7 @@ func (s Set) breach(r *rule.Rule) Gap {
 	case r.Check == "":
 		return s.Need(Reads | LeaderReads)
 	case s.Waives(r.Check):
-		return waived
+		return s.waiver()
 	case s.ByState(r.Check):
 		return Gap{}
 	case !s.HasAny(Wire):

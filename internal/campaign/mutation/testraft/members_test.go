@@ -61,6 +61,7 @@ const noLearners, noCommands, threeNodes = "no-learners", "no-commands", "three-
 var memberDesigns = []string{
 	"plain", "joint,prevote", "members-on-apply,one-connection", "no-learners,unmarked-changes,queued-changes",
 	"members-on-apply,unmarked-changes,no-leases", "one-in-flight,replicate-on-heartbeat,ask-once",
+	"successor-waits",
 }
 
 func openMembers(t *testing.T, design, bug string) *subject.Subject {

@@ -50,6 +50,8 @@ var (
 	staleTimeoutNow   = memberBugs.add("stale-timeout-now", "a TimeoutNow of an earlier term starts an election")
 )
 
+var handOverOnlyAtOnce = memberBugs.add("hand-over-only-at-once", "a successor that catches up gets no TimeoutNow")
+
 // Leases.
 var (
 	transferKeepsLease = memberBugs.add("transfer-keeps-lease", "the lease is used during a transfer")
@@ -98,5 +100,6 @@ var (
 	queuedChanges   = memberQuirks.add("queued-changes", "a change waits for its turn instead of being refused")
 	noLeases        = memberQuirks.add("no-leases", "reads go through the log")
 	forwardsReads   = memberQuirks.add("forwards-reads", "a follower passes reads on to the leader")
+	successorWaits  = memberQuirks.add("successor-waits", "TimeoutNow is sent at once, and names the entry to wait for")
 	savesAgain      = memberQuirks.add("saves-again", "a file is written again after an error")
 )

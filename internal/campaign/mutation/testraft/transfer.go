@@ -3,11 +3,14 @@ package main
 import (
 	"net/http"
 	"slices"
+	"time"
 )
 
 type timeoutNowRequest struct {
 	Term     int    `json:"term"`
 	LeaderID string `json:"leaderId"`
+	// AwaitIndex, if set, is the leader's last entry, which the successor must have before it campaigns.
+	AwaitIndex int `json:"awaitIndex,omitempty"`
 }
 
 type timeoutNowReply struct {
@@ -28,6 +31,7 @@ func (n *node) transfer(r *http.Request) result {
 	n.successor, n.handedOver = address, false
 	n.replicate(address)
 	n.handOver(address)
+	n.handedOver = n.handedOver || handOverOnlyAtOnce.on
 	n.spawn(func() {
 		n.sleep(n.electionMax)
 		if n.term == term && !transferNeverEnds.on {
@@ -38,18 +42,22 @@ func (n *node) transfer(r *http.Request) result {
 	return stored
 }
 
-// handOver sends TimeoutNow to a peer if it is the successor and has the whole log.
+// handOver sends TimeoutNow to a peer if it is the successor and has the whole log, or will wait for it.
 func (n *node) handOver(peer string) {
 	p := n.progress[peer]
 	if n.role != leader || peer != n.successor || n.handedOver || p == nil {
 		return
 	}
-	if p.match < n.log.lastIndex() && !transferTooSoon.on {
+	if p.match < n.log.lastIndex() && !transferTooSoon.on && !successorWaits.on {
 		return
 	}
 	// The message may arrive at any time, so the lease is void for the rest of the term.
 	n.handedOver, n.leaseVoid = true, !transferKeepsLease.on
-	send(n, peer, timeoutNowPath, timeoutNowRequest{Term: n.term, LeaderID: n.id}, func(reply timeoutNowReply) {
+	request := timeoutNowRequest{Term: n.term, LeaderID: n.id}
+	if successorWaits.on && !transferTooSoon.on {
+		request.AwaitIndex = n.log.lastIndex()
+	}
+	send(n, peer, timeoutNowPath, request, func(reply timeoutNowReply) {
 		if successorReplies.on {
 			n.observeTerm(reply.Term)
 		}
@@ -58,6 +66,9 @@ func (n *node) handOver(peer string) {
 
 func (n *node) onTimeoutNow(request timeoutNowRequest) timeoutNowReply {
 	n.observeTerm(request.Term)
+	if request.AwaitIndex > 0 && !n.awaitEntry(request.AwaitIndex, request.Term) {
+		return timeoutNowReply{}
+	}
 	if (request.Term == n.term || staleTimeoutNow.on) && n.role != leader && (n.mayCampaign() || learnerSucceeds.on) {
 		n.invitedTo = n.term + 1
 		n.resetTimer()
@@ -67,4 +78,14 @@ func (n *node) onTimeoutNow(request timeoutNowRequest) timeoutNowReply {
 		return timeoutNowReply{Term: n.term}
 	}
 	return timeoutNowReply{}
+}
+
+// awaitEntry waits for an entry of a term, and reports whether it has arrived within an election timeout.
+func (n *node) awaitEntry(index, term int) bool {
+	for began := time.Now(); !n.matches(index, term); n.sleep(n.heartbeat / 10) {
+		if time.Since(began) > n.electionMax {
+			return false
+		}
+	}
+	return true
 }

@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
@@ -69,9 +70,6 @@ var (
 	})
 )
 
-// stepsDown is the guarantee that a subject waives if its removed leaders go on leading.
-const stepsDown = "promises/removed-leader"
-
 func countNonVoters(d *situation.Tester) {
 	const unchanged = "the change did not complete, or the leader did not last"
 	if supports(d, driver.OpLearn, besideLearner, readWithLearner, candidateWithLearner, learnerTimedOut, unawareVoter) {
@@ -88,9 +86,7 @@ func countNonVoters(d *situation.Tester) {
 		d.Try(checkGrownCluster, unchanged, afterJoin)
 	}
 	if supports(d, driver.OpRemove, duringOwnRemoval, leaderRemoved, afterRemoval) {
-		if d.Watch().Capabilities().Waives(stepsDown) {
-			d.Cannot("the subject waives "+stepsDown, leaderRemoved)
-		}
+		d.Waive(capability.PromiseRemovedLeader, leaderRemoved)
 		trial := removeLeader
 		if limitedToThree(d, duringOwnRemoval) {
 			trial = removeLeaderOfThree
@@ -300,16 +296,21 @@ func removeLeaderOfThree(d *situation.Tester) {
 	}
 }
 
-// awaitReplacement requires a leader to step down after its removal, and checks the next one.
+// awaitReplacement requires a leader to step down after its removal, and checks the next one. If the subject waives
+// the first, the leader is stopped as its operator would stop it.
 func awaitReplacement(d *situation.Tester, old raft.NodeID, removal *driver.Request) {
-	stays := func(e *trace.Event) bool { return e.Leads(old) && !d.Watch().Capabilities().Waives(stepsDown) }
+	stays := func(e *trace.Event) bool { return e.Leads(old) }
 	d.Until(d.Timeouts(1), removal.Confirmed)
 	if !d.ResolveMembers() || d.Watch().Members.Voter(old) {
 		return
 	}
+	waived := d.Watch().Capabilities().Waives(capability.PromiseRemovedLeader)
+	if waived && d.LeaderAmong(d.Voters(), d.Timeouts(2)) == raft.None {
+		d.Stop(old)
+	}
 	leader := d.LeaderAmong(d.Voters(), d.Timeouts(driver.SilenceTimeouts))
 	if leader == raft.None {
-		if d.Await(d.Trace().Mark(), d.Timeouts(1), stays) != nil {
+		if !waived && d.Await(d.Trace().Mark(), d.Timeouts(1), stays) != nil {
 			f := probe.LeaderFields(d.Driver, old, nil)
 			f.Duration = d.Timeouts(driver.SilenceTimeouts)
 			d.FailAfterWait(removedLeaderLeads, f)

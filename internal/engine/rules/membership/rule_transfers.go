@@ -6,6 +6,7 @@ import (
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
@@ -41,8 +42,10 @@ const (
 var (
 	successorLags = failure.Define(failure.Kind{
 		Check: script.Progress, Code: "successor-lags", Rule: failure.RuleTransfer,
-		Detail: "{node}, leader of term {term}, told {peer} to campaign, although {peer} had not received the committed " +
+		Detail: "{node}, leader of term {term}, told {peer} to campaign, and {peer} did so without the committed " +
 			"entry {index}",
+		Was: []string{"{node}, leader of term {term}, told {peer} to campaign, although {peer} had not received the " +
+			"committed entry {index}"},
 		Summary: "{node} hands over to {peer}, whose log is too short to win (dissertation §3.10)",
 	})
 	transferBlocks = failure.Define(failure.Kind{
@@ -60,6 +63,7 @@ var (
 
 func disturbTransfers(d *situation.Tester) {
 	const failed = "the transfer did not start an election"
+	d.Waive(capability.PromiseTransfer, toLaggard)
 	d.Try(transferAndReturn, "the first request for a transfer did not start an election", toLaggard, ledAgain)
 	if d.Evidence.Total() > 0 { // otherwise the requests may have had no effect at all
 		d.Try(transferToAbsent, failed, abortedInCatchUp)
@@ -92,31 +96,40 @@ func prompted(d *situation.Tester, e *trace.Event, id raft.NodeID) bool {
 	return e.Campaigns(id) && e.Node.Contacted && e.Node.Clock-e.Node.Contact < d.Cluster().ElectionTimeout.Min/2
 }
 
-// transferAndReturn transfers the leadership to a follower that lags for a moment, and then back.
+// transferAndReturn transfers the leadership to a follower that lags for a moment, and then back. Only a campaign with
+// the short log fails: a leader may send TimeoutNow at once, if its successor then waits for the last entry.
 func transferAndReturn(d *situation.Tester) {
 	old := d.Settle()
 	if old == raft.None {
 		return
 	}
 	heir := d.Others(old)[0]
-	entries := lagBehind(d, old, heir)
-	if entries == nil {
+	if d.Wanted(toLaggard) && lagBehind(d, old, heir) == nil {
 		return
 	}
 	end, transfer := d.Trace().Node(old).Led, d.Ask(driver.OpTransfer, old, heir)
-	early := d.Await(transfer.From, d.Cluster().ElectionTimeout.Min/3, func(e *trace.Event) bool {
-		return e.SentBy(old, wire.TimeoutNow) && e.To == heir || prompted(d, e, heir)
-	})
-	if early != nil {
-		d.Fail(successorLags, failure.Fields{Node: old, Peer: heir, Term: raft.Term(end.Term), Index: raft.Index(end.Index)})
-		return
+	invites := func(e *trace.Event) bool { return e.SentBy(old, wire.TimeoutNow) && e.To == heir }
+	campaigns := func(e *trace.Event) bool { return prompted(d, e, heir) }
+	if d.Wanted(toLaggard) {
+		if d.Await(transfer.From, d.Cluster().ElectionTimeout.Min/3, campaigns) != nil {
+			f := failure.Fields{Node: old, Peer: heir, Term: raft.Term(end.Term), Index: raft.Index(end.Index)}
+			d.Fail(successorLags, f)
+			return
+		}
+		arrived := d.Trace().First(transfer.From, func(e *trace.Event) bool { return e.DeliveredTo(heir, wire.TimeoutNow) })
+		if arrived == nil && d.Trace().First(transfer.From, invites) != nil {
+			d.Cannot("the leader sends TimeoutNow at once, but it cannot overtake the entries", toLaggard)
+		}
 	}
 	d.EndFaults()
 	if d.Until(d.Timeouts(2), transfer.Confirmed) {
 		// The handover has now been seen. One that does not decode must be able to overtake the entries.
-		d.SawTested(toLaggard, d.Trace().First(transfer.From, func(e *trace.Event) bool {
-			return e.SentBy(old, wire.TimeoutNow) || prompted(d, e, heir) && d.Trace().Paired
-		}) != nil)
+		seen := d.Trace().First(transfer.From, func(e *trace.Event) bool {
+			return invites(e) || campaigns(e) && d.Trace().Paired
+		})
+		if d.Wanted(toLaggard) {
+			d.SawTested(toLaggard, seen != nil)
+		}
 	} else if !perform(d, driver.OpTransfer, old, heir) {
 		// A leader may refuse a successor that lags. The second request finds it caught up, so it does not count.
 		return

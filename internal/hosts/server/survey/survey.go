@@ -36,7 +36,12 @@ type Attempt func(assumed server.Profile) (server.Profile, error)
 
 // declared returns the findings that follow from the server file alone.
 func declared(f *serverfile.File) server.Profile {
-	return server.Profile{Timing: f.Timing(), Operations: guess.DeclaredOperations(&f.Client), Joins: declaredPlan(f)}
+	found := server.Profile{Timing: f.Timing(), Operations: guess.DeclaredOperations(&f.Client), Joins: declaredPlan(f)}
+	if f.Client.Writes.Text == serverfile.WritesEarly {
+		found.WritesOnlyAccepted = true
+		found.Notef("waived: the answer to a write promises no commit (writes: early)")
+	}
+	return found
 }
 
 // check runs the start-up check under each assumption that its failures suggest.

@@ -15,6 +15,7 @@ import (
 func (d *Trial) Sent(m *wire.Message) {
 	d.stopwatch.sent(m, d.world.Now())
 	d.consensus.sent(m)
+	d.commit = max(d.commit, m.Commit)
 	for i, e := range m.Entries {
 		e.Index, e.Members = m.Index+int64(i), nil
 		d.entries[entryID{e.Index, e.Term, e.Digest}] = true

@@ -48,6 +48,7 @@ func (u *Trial) start() error {
 			return err
 		}
 		u.learnMissing()
+		u.learnEarlyAnswer()
 		n := u.suspect()
 		problem := u.diagnose(n)
 		waiting, wait := u.cluster.Waiting()
@@ -139,6 +140,9 @@ func (u *Trial) trialProblem(ports []uint16) error {
 			unfinished)
 	case errors.Is(err, serverclient.ErrNotSent):
 		return fmt.Errorf("%w; the server listens on ports %v", err, ports)
+	case p.Step == "write" && u.unknownAnswer(p.Err) != nil:
+		return fmt.Errorf("%w; client.unknown matches that response; if it accepts the write without promising a "+
+			"commit, set client: {writes: early} instead", err)
 	case isValue && p.Step == workload.ReadOfWrittenKey && value.Got == "":
 		return fmt.Errorf("%w\n%v had acknowledged the write of that value: either the server has a bug that loses "+
 			"writes, or the client's write and read do not match", err, p.Node)

@@ -45,6 +45,10 @@ type Trial struct {
 	consensus consensus
 	// entries holds the log entries that leaders have sent.
 	entries map[entryID]bool
+	// commit is the highest commit index that they have announced.
+	commit int64
+	// firstUnknown is set once the leader has given a write a successful response that client.unknown matches.
+	firstUnknown *logProgress
 
 	// phase names the current step for the progress line and for errors.
 	phase string

@@ -179,7 +179,8 @@ func (c *writeCheck) tryLeader() bool {
 func (c *writeCheck) noteOnlyAccepted() {
 	responses := c.successes[kv.Put]
 	completed := func(r *serverclient.Response) bool { return r.Status != http.StatusAccepted }
-	if c.trial.file.Client.WriteOnly() && len(responses) > 0 && !slices.ContainsFunc(responses, completed) {
+	undeclared := c.trial.file.Client.WriteOnly() && c.trial.file.Client.Writes.Line == 0
+	if undeclared && len(responses) > 0 && !slices.ContainsFunc(responses, completed) {
 		c.trial.found.WritesOnlyAccepted = true
 		c.trial.found.Notef("the leader answers writes with 202 Accepted, so they are not assumed to be committed")
 	}
