@@ -98,18 +98,23 @@ func groups(selected []bug) (all [][]bug) {
 }
 
 func build(ctx context.Context, dir string, selected []bug) error {
-	adapters := slices.ContainsFunc(selected, func(b bug) bool { return !slices.Equal(b.subject, etcdServer) })
 	out := dir + string(filepath.Separator)
+	wasi := []string{"GOOS=wasip1", "GOARCH=wasm"}
 	for _, step := range []struct {
 		module    string
 		args, env []string
+		subjects  []subject
 	}{
-		{".", []string{out, "./cmd/raftsim"}, nil},
-		{"scenarios/subjects/etcd", []string{out, "./cmd/..."}, nil},
-		{"scenarios/subjects/etcd36", []string{out, "./cmd/raftsim-etcd36"}, nil},
-		{"scenarios/subjects/hashicorp", []string{out + "hashicorp.wasm", "./node"}, []string{"GOOS=wasip1", "GOARCH=wasm"}},
+		{".", []string{out, "./cmd/raftsim"}, nil, []subject{hashicorp, etcdServer}},
+		// A failure of v3.6.0 is confirmed with v3.7.0.
+		{"scenarios/subjects/etcd", []string{out, "./cmd/..."}, nil, []subject{etcd, etcdEarly, etcd36}},
+		{"scenarios/subjects/etcd36", []string{out, "./cmd/raftsim-etcd36"}, nil, []subject{etcd36}},
+		{"scenarios/subjects/hashicorp", []string{out + "hashicorp.wasm", "./node"}, wasi, []subject{hashicorp}},
 	} {
-		if step.module != "." && !adapters {
+		needsStep := func(b bug) bool {
+			return slices.ContainsFunc(step.subjects, func(s subject) bool { return slices.Equal(s, b.subject) })
+		}
+		if !slices.ContainsFunc(selected, needsStep) {
 			continue
 		}
 		cmd := exec.CommandContext(ctx, "go", append([]string{"build", "-trimpath", "-o"}, step.args...)...)
