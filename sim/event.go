@@ -264,6 +264,9 @@ func timerName(t TimerID) string {
 }
 
 func requestText(r *kv.Request) string {
+	if r.Op == kv.Execute {
+		return fmt.Sprintf("%v %#.80q (session %d, seq %d)", r.Op, r.Value, r.Session, r.Seq)
+	}
 	return fmt.Sprintf("%v %q (session %d, seq %d)", r.Op, r.Key, r.Session, r.Seq)
 }
 

@@ -28,9 +28,9 @@ const MaxAppended = 8<<20 - 64<<10
 //	uvarint   session: twice the one a client chose; twice what one that was given out
 //	          is above FirstOpened, and 1                                    (not open)
 //	uvarint   seq
-//	uvarint   length of the key, then the key                                (not open)
+//	uvarint   length of the key, then the key                                (not open or execute)
 //	uvarint   length of expect, then expect                                  (cas only)
-//	the rest  value                                                          (put, append and cas only)
+//	the rest  value                                                          (put, append, cas and execute only)
 //
 // and an expiry with
 //
@@ -49,7 +49,7 @@ const (
 // exceeds [MaxKey], a value that exceeds [MaxValue], or a field that its operation does not use.
 func (r *Request) Validate() error {
 	switch {
-	case r.Op < Get || r.Op > Open:
+	case r.Op < Get || r.Op > Open && r.Op != Execute:
 		return fmt.Errorf("kv: operation %d is unknown, want %d (get) to %d (open)", r.Op, Get, Open)
 	case r.Seq == 0:
 		return errors.New("kv: seq is 0, operations of a session are numbered from 1")
@@ -59,7 +59,9 @@ func (r *Request) Validate() error {
 		}
 	case r.Session == 0:
 		return errors.New("kv: session is 0, sessions are numbered from 1")
-	case r.Key == "":
+	case r.Op == Execute && r.Key != "":
+		return errors.New("kv: execute takes no key")
+	case r.Key == "" && r.Op != Execute:
 		return errors.New("kv: key is empty")
 	case len(r.Key) > MaxKey:
 		return fmt.Errorf("kv: key has %d bytes, at most %d are allowed", len(r.Key), MaxKey)
@@ -75,7 +77,7 @@ func (r *Request) Validate() error {
 	return nil
 }
 
-func (o Op) hasValue() bool { return o == Put || o == Append || o == CAS }
+func (o Op) hasValue() bool { return o == Put || o == Append || o == CAS || o == Execute }
 
 // MaxOverhead is the maximum size of an encoded command, excluding the request's strings.
 const MaxOverhead = 1 + 5*binary.MaxVarintLen64
@@ -91,6 +93,9 @@ func Encode(dst []byte, r *Request, now Time) []byte {
 	// What is above FirstOpened has its high bit moved to where it costs nothing.
 	dst = binary.AppendUvarint(dst, bits.RotateLeft64(uint64(r.Session), 1))
 	dst = binary.AppendUvarint(dst, r.Seq)
+	if r.Op == Execute {
+		return append(dst, r.Value...)
+	}
 	dst = binary.AppendUvarint(dst, uint64(len(r.Key)))
 	dst = append(dst, r.Key...)
 	if r.Op == CAS {
@@ -153,7 +158,7 @@ func (c *command) parse(data []byte) error {
 		return fmt.Errorf("kv: command has version %d, want %d", v, version)
 	}
 	c.op = Op(data[0] & opMask)
-	if c.op < Get || c.op > Expire {
+	if c.op < Get || c.op > Expire && c.op != Execute {
 		return fmt.Errorf("kv: command has unknown operation %d", c.op)
 	}
 	now, at, ok := uvarint(data, 1)
@@ -174,7 +179,7 @@ func (c *command) parse(data []byte) error {
 	if c.seq, at, ok = uvarint(data, at); !ok || c.seq == 0 {
 		return malformed("seq", at)
 	}
-	if c.op != Open {
+	if c.op != Open && c.op != Execute {
 		if c.key, at, ok = bytesAt(data, at, MaxKey); !ok || len(c.key) == 0 {
 			return malformed("key", at)
 		}

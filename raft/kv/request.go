@@ -25,6 +25,8 @@ const (
 	Expire
 	// Increment adds 1 to a counter. Only the clients of other servers send it; this store rejects it as invalid.
 	Increment
+	// Execute passes Value to the store's [Application], and returns its result in [Result].Value. It has no key.
+	Execute
 )
 
 // String returns the operation in lower case, as scenario files and histories write it.
@@ -46,6 +48,8 @@ func (o Op) String() string {
 		return "expire"
 	case Increment:
 		return "increment"
+	case Execute:
+		return "execute"
 	}
 	return "unknown"
 }

@@ -39,6 +39,9 @@ const snapshotVersion = 1
 func (s *Store) Snapshot() []byte {
 	out := make([]byte, 0, 1+binary.MaxVarintLen64+s.size())
 	out = binary.AppendUvarint(append(out, snapshotVersion), uint64(s.applied))
+	if s.application != nil {
+		return s.prependApplication(s.appendTo(out))
+	}
 	return s.appendTo(out)
 }
 
@@ -188,6 +191,13 @@ func appendText[T string | []byte](dst []byte, s T) []byte {
 // Restore replaces the store's contents with a snapshot. For malformed input it returns an error with the position and
 // changes nothing. It does not retain data.
 func (s *Store) Restore(data []byte) error {
+	if s.application != nil {
+		return s.restoreWithApplication(data)
+	}
+	return s.restore(data)
+}
+
+func (s *Store) restore(data []byte) error {
 	// All of it is checked before anything is made of it, numbers of things that are not there among it.
 	r := reader{data: data}
 	if err := r.check(); err != nil {

@@ -41,6 +41,8 @@ type Store struct {
 	sum    uint64
 	summed raft.Index
 	fresh  []*value
+	// application is nil unless one was attached.
+	application Application
 }
 
 const recent = 16
@@ -118,6 +120,10 @@ func (s *Store) ApplyTo(took *Effect, index raft.Index, data []byte) error {
 	case Expire:
 		took.Expired = s.expire(c.expiry)
 		return nil
+	case Execute:
+		if s.application == nil {
+			return fmt.Errorf("index %d: %w", index, errNoApplication)
+		}
 	}
 	client := s.known(c.session)
 	if client == nil {
@@ -142,6 +148,9 @@ func (s *Store) ApplyTo(took *Effect, index raft.Index, data []byte) error {
 
 // execute does what the command asks. It returns what the operation saw, and the hash of its value, 0 when nobody has asked for that yet.
 func (s *Store) execute(c *command) (res Result, seen uint64) {
+	if c.op == Execute {
+		return Result{Value: string(s.application.Apply(s.applied, c.value))}, 0
+	}
 	v := s.find(c.key)
 	seen = emptyHash
 	switch c.op {

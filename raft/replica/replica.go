@@ -49,6 +49,9 @@ type Options struct {
 	MaxSessions int
 	// MaxAppended overrides [kv.MaxAppended] in tests. It must be equal on all nodes.
 	MaxAppended int
+	// Application, if not nil, is called at each boot for the state machine that executes [kv.Execute] requests. It must
+	// be set on all nodes or on none.
+	Application func() kv.Application
 	// SegmentBytes is the approximate size of a log segment; 0 selects the default.
 	SegmentBytes int64
 	// Memory lets simulations reuse allocations. It may be nil.
@@ -126,6 +129,9 @@ func boot(id raft.NodeID, env Env, o Options) (Process, error) {
 	}
 	r := &Replica{id: id, env: env, opts: o, store: kv.NewStore(), election: raft.Never, heartbeat: raft.Never}
 	r.store.LimitAppended(o.MaxAppended)
+	if o.Application != nil {
+		r.store.Attach(o.Application())
+	}
 	latest, err := r.openSnapshots()
 	if err != nil {
 		return nil, err

@@ -86,7 +86,7 @@ func (s *slab) make(need int) int {
 // responds with Busy when overloaded or transferring leadership. Other nodes redirect to the leader. With
 // [Options].ReadIndex, any node serves reads without a log entry.
 func (r *Replica) Request(client ClientID, q *kv.Request) {
-	if q.Validate() != nil {
+	if q.Validate() != nil || q.Op == kv.Execute && r.opts.Application == nil {
 		r.reply(client, q.Session, q.Seq, kv.Invalid, kv.Result{})
 		return
 	}

@@ -158,8 +158,12 @@ func fromAppend(w *raftpb.AppendEntries, a *raft.AppendEntries) error {
 		}
 		// Once in the log it would end every node that comes to apply it.
 		if raft.EntryKind(e.GetKind()) == raft.EntryCommand {
-			if _, err := kv.Decode(e.GetData()); err != nil {
+			c, err := kv.Decode(e.GetData())
+			if err != nil {
 				return fmt.Errorf("entry %d: %w", a.Entries[k].Index, err)
+			}
+			if c.Request.Op == kv.Execute {
+				return fmt.Errorf("entry %d is for an application, and raftd has none", a.Entries[k].Index)
 			}
 		}
 	}
