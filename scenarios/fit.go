@@ -36,7 +36,8 @@ func (f File) fitted(under *subject.Subject, seed uint64, canceled func() error)
 	} else if f.Draw != nil {
 		s = f.Draw(seed)
 	}
-	if (!caps.Has(capability.Sessions) || caps.Has(capability.Streams)) && !f.generated && f.builtIn() {
+	otherTraffic := !caps.Has(capability.Sessions) || caps.Has(capability.Streams) || caps.Application != nil
+	if otherTraffic && !f.generated && f.builtIn() {
 		s = faultmodel.PortableCounts(s)
 	}
 	switch {

@@ -245,7 +245,8 @@ func (s *sweep) close() bool {
 // no run could have shown is not checked.
 func (s *sweep) judgeStates(jobs []Job, under *subject.Subject) {
 	for _, j := range jobs {
-		if !under.Capabilities().Has(capability.Internals) && j.File.builtIn() {
+		caps := under.Capabilities()
+		if (!caps.Has(capability.Internals) || caps.Application != nil) && j.File.builtIn() {
 			continue
 		}
 		missed := &s.summary.Unreached

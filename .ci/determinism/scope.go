@@ -205,6 +205,9 @@ var product = scope{
 		{"golang.org/x/exp/rand", "sim"},
 		// Its goroutines search for the same answer, and the budget that ends the search counts steps of the model.
 		{"github.com/anishathalye/porcupine", "checker"},
+		// Only the type of a model is used.
+		{"github.com/anishathalye/porcupine", "internal/model/statemachine"},
+		{"github.com/anishathalye/porcupine", "scenarios/subject"},
 		// A program's own loops and memory are all that it adds: what it calls is in that folder.
 		{"github.com/tetratelabs/wazero", "internal/hosts/wasi"},
 		{"github.com/tetratelabs/wazero/api", "internal/hosts/wasi"},

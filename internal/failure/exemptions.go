@@ -76,6 +76,8 @@ func MissingEvidence() []Caveat {
 			"No roles are visible, so the leader is the node that last acknowledged a write."},
 		{"replica-not-compared", "left a lagging replica out of the comparison",
 			"A server that did not have to catch up never reported the others' digest."},
+		{"unstable-snapshots", "compared only the results of the state machine, and not its state",
+			"Your state machine's snapshots of one state differ from call to call. Sort them, or add a Digest method."},
 		{"unseen-revisions", "skipped responses that depend on a compacted revision",
 			"etcd compacted a revision that no client saw. Responses that depend on it are skipped."},
 		{"api-after-broken-revision", "checked etcd's API only up to a broken revision",

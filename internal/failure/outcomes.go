@@ -83,6 +83,10 @@ var (
 		"expected a violation of {name}, but the run passed", "The violation that the scenario expects did not occur")
 )
 
+// TestFailed is an assertion of a Go test. Reason is the format of its message. It is not registered, because the code
+// of an assertion may be any text.
+var TestFailed = &Kind{Check: "assertion", Code: "test-failed", Detail: "{text}"}
+
 const notLinearizable = "The client history is not linearizable"
 
 // Results of the linearizability check. Text is the checker's description of the conflict.

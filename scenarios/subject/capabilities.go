@@ -12,6 +12,8 @@ func (s *Subject) Capabilities() capability.Set {
 	case s == nil:
 		const shipped = builtIn | capability.Reference | capability.Mutants | capability.DetectsCorruption
 		return capability.Set{Have: shipped, Features: s}
+	case s.application != nil:
+		c.Have, c.Application = builtIn|capability.DetectsCorruption, s.application
 	case s.Declared != nil:
 		c = *s.Declared
 	case s.Server:

@@ -26,7 +26,9 @@ func (s *Subject) Check() error {
 	case strings.ContainsFunc(s.Version, func(r rune) bool { return r < ' ' }) || strings.TrimSpace(s.Version) != s.Version:
 		return fmt.Errorf("the Version of the subject %s is %q; want one line without surrounding spaces, such as "+
 			"v3.7.0", s.Name, s.Version)
-	case s.Boot == nil && s.Name != Shipped:
+	case s.application != nil && s.application.Err != nil:
+		return fmt.Errorf("subject %s: %w", s.Name, s.application.Err)
+	case s.Boot == nil && s.Name != Shipped && s.application == nil:
 		return fmt.Errorf("the subject %s has no Boot, which starts a node", s.Name)
 	}
 	for _, feature := range s.Lacks {

@@ -1,7 +1,9 @@
 // Package subject defines the system under test, called the subject, and how raftsim observes its nodes.
 //
-// Most users wrap a single-threaded Raft core in [Stepped]; see docs/go-core.md. In general, a [Subject] boots nodes
-// that implement [replica.Process]. Optional interfaces enable more checks:
+// To test your own state machine on the built-in Raft, describe it as an [Application].
+//
+// To test your own Raft, wrap a single-threaded core in [Stepped]; see docs/go-core.md. In general, a [Subject] boots
+// nodes that implement [replica.Process]. Optional interfaces enable more checks:
 //
 //   - [Observer] exposes role, term, vote, log and durable state, which the invariants and coverage need. [Partial]
 //     exposes less.
@@ -17,6 +19,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/statemachine"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 )
@@ -61,6 +64,8 @@ type Subject struct {
 	stepped bool
 	// unimplemented, if not nil, returns the features whose interfaces a [Stepped] core does not implement.
 	unimplemented func() []string
+	// application is set by [Application.Subject].
+	application *statemachine.Spec
 }
 
 // Ticks reports whether nodes are driven by a single tick timer, [replica.TimerHeartbeat].

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"raftsim/internal/campaign/testrun"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -19,15 +20,26 @@ import (
 func again(t *testing.T, r *scenarios.Result, under *subject.Subject) string {
 	program := programFor(under)
 	if program == "" {
-		return "  again: " + testrun.TestCommand(t.Name(), "-raftsim.seeds", r.Seed)
+		return testCommands(t, r)
 	}
 	return testrun.Commands(program, absolute(r.File), r)
+}
+
+// testCommands returns the go test commands that repeat and shrink a run.
+func testCommands(t *testing.T, r *scenarios.Result) string {
+	command := testrun.TestCommand(t.Name(), "-raftsim.seeds", r.Seed)
+	if verdict.ShrinkCommand(r).Verb == "" || *shrinkFlag {
+		return "  again: " + command
+	}
+	return "  again: " + command + "\n  shrink: " + command + " -raftsim.shrink"
 }
 
 // programFor returns the import path of the main package that runs a subject without further flags, or "".
 func programFor(under *subject.Subject) string {
 	switch caps := under.Capabilities(); {
 	case caps.Has(capability.ServerFile):
+		return ""
+	case caps.Application != nil: // a module may have several, and nothing shows which one its program runs
 		return ""
 	case !caps.Has(capability.Reference):
 		return programHere()

@@ -1,4 +1,4 @@
-// Package suite runs raftsim's scenarios against your Raft in `go test`:
+// Package suite runs raftsim's scenarios in `go test`, against your Raft or your state machine; see package subject:
 //
 //	func TestRaft(t *testing.T) { suite.Run(t, undertest.Subject()) }
 //	func FuzzRaft(f *testing.F) { suite.Fuzz(f, undertest.Subject()) }
@@ -11,4 +11,9 @@
 // [Fuzz] searches for failing fault schedules, guided by the cluster states they reach:
 //
 //	go test -fuzz FuzzRaft
+//
+// [Scenario] runs one scenario, to which a Go function can add faults and assertions. [Retest] checks that saved
+// failures are fixed.
+//
+// The flag -raftsim.shrink prints the smallest scenario that has each failure, and -artifacts keeps its trace.
 package suite

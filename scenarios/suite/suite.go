@@ -26,6 +26,7 @@ var (
 		`run the scenarios with these seeds, such as 173 or 1..500; "all" uses every seed listed in each file`)
 	knownFlag = flag.String("raftsim.known", "",
 		"count the failures listed in this `file` without failing (default "+triage.TestKnownFile+", if it exists)")
+	shrinkFlag = flag.Bool("raftsim.shrink", false, "print the smallest scenario that has each failure")
 )
 
 // Folder is the directory in which [Run] finds your scenarios, relative to the test.
@@ -50,6 +51,9 @@ const (
 // its situations did not arise, or if it cannot be checked. A core that raftsim steps also gets a sample of the
 // interruptions of each activity, in subtests such as "interrupt/join".
 //
+// A [subject.Application] runs the built-in scenarios with 3 seeds. It gets no rules or interruptions, which would test
+// only the built-in Raft.
+//
 // A real server runs only the five cases, with 3 seeds each, and the rules, with 2. A case that took place in no run
 // is skipped, and the test fails if all cases and rules are, or all rules about replication. The later stages of
 // raftsim run are left out, as the skipped subtest "later-stages" says.
@@ -68,8 +72,17 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	}
 	runner := testrun.New(t, *configFor(under, loadKnown(t)))
 	onlyCases := under.Capabilities().Has(capability.Costly)
+	ownRaft, usual := under.Capabilities().Application == nil, uint64(usualSeeds)
+	var digest *testrun.Digest
+	if !ownRaft { // a bug in a state machine fails most scenarios, and in the same way
+		usual, digest = shortSeeds, new(testrun.Digest)
+	}
 	started, skipped := 0, 0 // -run may leave subtests out
 	for _, f := range files {
+		if digest != nil && digest.Enough() {
+			t.Log("the remaining built-in scenarios were not run; -v runs them all")
+			break
+		}
 		name := f.Short()
 		if onlyCases {
 			c := cases.Replacing(name)
@@ -80,7 +93,7 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 				t.Fatal(err)
 			}
 		}
-		count := cmp.Or(f.SeedsFor(under).Len(), usualSeeds)
+		count := countOr(f, under, usual)
 		t.Run(name, func(t *testing.T) {
 			started++
 			defer func() {
@@ -88,10 +101,13 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 					skipped++
 				}
 			}()
-			runner.Run(t, testrun.Job{File: f, Seeds: seedsOf(f, asked, count)})
+			runner.Run(t, testrun.Job{File: f, Seeds: seedsOf(f, asked, count), Digest: digest})
 		})
 	}
-	tested, unreplicated := runRules(t, under, runner, asked)
+	var tested, unreplicated bool
+	if ownRaft {
+		tested, unreplicated = runRules(t, under, runner, asked)
+	}
 	if onlyCases && !tested && started > 0 && skipped == started {
 		t.Error("inconclusive: no case was tested; go test -v shows the reason for each")
 	} else if onlyCases && unreplicated {
@@ -101,7 +117,7 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 		t.Run("later-stages", func(t *testing.T) {
 			t.Skip("not tested: snapshots, crash points, interruptions and generated runs; raftsim run includes them")
 		})
-	} else if under.Capabilities().HasAny(capability.StateMachine | capability.Internals) {
+	} else if ownRaft && under.Capabilities().HasAny(capability.StateMachine|capability.Internals) {
 		seed := uint64(1)
 		if len(asked) > 0 {
 			seed = asked[0].First
@@ -158,7 +174,7 @@ func runRules(
 // configFor returns how the failures of a subject are reported.
 func configFor(under *subject.Subject, known *triage.Known) *testrun.Config {
 	commands := func(t *testing.T, r *scenarios.Result) string { return again(t, r, under) }
-	return &testrun.Config{Subject: under, Known: known, Commands: commands, Explain: true}
+	return &testrun.Config{Subject: under, Known: known, Commands: commands, Explain: true, Shrink: *shrinkFlag}
 }
 
 func loadKnown(tb testing.TB) *triage.Known {
@@ -183,6 +199,11 @@ func seedsAsked(text string) (script.Seeds, error) {
 		err = fmt.Errorf("-raftsim.seeds %s: %w", text, err)
 	}
 	return seeds, err
+}
+
+// countOr returns the number of seeds that suits a subject, or else the usual one.
+func countOr(f scenarios.File, under *subject.Subject, usual uint64) uint64 {
+	return cmp.Or(f.SeedsFor(under).Len(), usual)
 }
 
 // seedsOf are those that a file is played with, nil for its own. Usual is how many of them are enough, 0 for all.

@@ -38,7 +38,8 @@ const (
 
 // Options configures shrinking. The zero value uses the built-in Raft and the default budget.
 type Options struct {
-	// Run is passed to every run. Callbacks other than Boot are not called. Its Failure selects the failure to shrink.
+	// Run is passed to every run. Of its callbacks, only Boot and Script are called. Its Failure selects the failure to
+	// shrink.
 	Run scenarios.Options
 	// Runs and Events limit the total work; 0 means [DefaultRuns] and [DefaultEvents]. When either runs out, the
 	// smallest scenario so far is returned. If Runs is 0, a real server gets a brief search of a few dozen runs.
@@ -110,7 +111,8 @@ func shrinkWith(f scenarios.File, seed uint64, o Options, known *memo) (*Minimum
 		o.Events = DefaultEvents
 	}
 	o.Run = scenarios.Options{Subject: o.Run.Subject, Boot: o.Run.Boot, HistoryBudget: o.Run.HistoryBudget, Mutant: o.Run.Mutant,
-		Unwatched: o.Run.Unwatched, Without: o.Run.Without, Failure: o.Run.Failure, Continue: o.Run.Continue}
+		Unwatched: o.Run.Unwatched, Without: o.Run.Without, Failure: o.Run.Failure, Continue: o.Run.Continue,
+		Script: o.Run.Script}
 	s := &shrinker{o: o, seed: seed, tried: map[string]bool{}, others: fewOthers, brief: brief}
 	s.origin = Minimum{from: f.Path, seed: seed, mutant: o.Mutant}
 	if known != nil {

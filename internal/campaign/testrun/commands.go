@@ -36,9 +36,14 @@ func Commands(program, file string, r *scenarios.Result) string {
 
 // TestCommand returns the go test command that repeats a subtest with one seed, which seedFlag selects.
 func TestCommand(subtest, seedFlag string, seed uint64) string {
+	return fmt.Sprintf("%s %s %d", SubtestCommand(subtest), seedFlag, seed)
+}
+
+// SubtestCommand returns the go test command that repeats a subtest.
+func SubtestCommand(subtest string) string {
 	subtest, _, _ = strings.Cut(subtest, "/seed=")
 	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(subtest), "/", "$/^") + "$"
-	return fmt.Sprintf("%s -run %s %s %d", goCommand("test", testedPackage()), cmdline.Quote(pattern), seedFlag, seed)
+	return fmt.Sprintf("%s -run %s", goCommand("test", testedPackage()), cmdline.Quote(pattern))
 }
 
 // InRaftsim reports whether the running test belongs to raftsim's own module.

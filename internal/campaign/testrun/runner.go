@@ -25,14 +25,24 @@ import (
 type Config struct {
 	// Subject is nil for the built-in Raft.
 	Subject *subject.Subject
+	// Options are given to every run, with Subject.
+	Options scenarios.Options
 	// Known may be nil.
 	Known *triage.Known
 	// Commands returns the lines that tell how to repeat a failed run of a test.
 	Commands func(t *testing.T, r *scenarios.Result) string
 	// Explain adds the events that led to a failure.
 	Explain bool
+	// Shrink adds the smallest scenario that fails in the same way.
+	Shrink bool
 	// Root is the directory to which the files' paths are relative, or "" for the current one.
 	Root string
+}
+
+func (c *Config) options() scenarios.Options {
+	o := c.Options
+	o.Subject = c.Subject
+	return o
 }
 
 // Runner runs scenarios in the subtests of one test, one after another.
@@ -67,7 +77,7 @@ func (r *Runner) Run(t *testing.T, job Job) {
 		r.runMutant(t, job)
 		return
 	}
-	batch := triage.NewBatch(scenarios.Options{Subject: r.Subject}, r.Known)
+	batch := triage.NewBatch(r.options(), r.Known)
 	assessment := assess.New([]scenarios.File{f}, r.Known)
 	batch.Each = func(run *scenarios.Result) { assessment.Add(run) }
 	batch.Found = func(failed *scenarios.Result) {
@@ -205,7 +215,7 @@ func (r *Runner) report(t *testing.T, f scenarios.File, failed *scenarios.Result
 		t.Error(strings.TrimSpace(describe(failed) + "\n" + r.Commands(t, failed) + "\n" + failed.Stack))
 		return
 	}
-	r.Report(t, f, failed, scenarios.Options{Subject: r.Subject})
+	r.Report(t, f, failed, r.options())
 }
 
 // Report fails a test with a run's failure, its commands and its artifacts. o holds the options of that run.
@@ -231,6 +241,9 @@ func (c *Config) Report(t *testing.T, f scenarios.File, failed *scenarios.Result
 		t.Error(err)
 	}
 	t.Logf("artifacts (kept with -artifacts): %v", paths)
+	if c.Shrink {
+		shrinkFailure(t, f, failed, o)
+	}
 }
 
 // runMutant passes a scenario that names a mutant to raftsim run, which builds the mutated Raft.

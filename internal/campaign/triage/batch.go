@@ -52,6 +52,9 @@ func NewBatch(o scenarios.Options, known *Known) *Batch {
 // Sweep runs a job and adds its results. If known failures ended runs early, it reports no unreached states.
 func (b *Batch) Sweep(ctx context.Context, job scenarios.Job) scenarios.Summary {
 	o := scenarios.SweepOptions{Run: b.Options, Verify: b.Verify}
+	if b.Options.Heard() { // a test's callbacks need not be safe for concurrent use
+		o.Workers = 1
+	}
 	sum := scenarios.Sweep(ctx, []scenarios.Job{job}, o, func(r scenarios.Result) {
 		b.CompareLosses(ctx, job.File, &r)
 		b.Add(r)

@@ -55,6 +55,9 @@ func (s *Sampler) Repeat(ctx context.Context, f scenarios.File, r *scenarios.Res
 	if r.Fatal || r.Verdict == scenarios.Error || ctx.Err() != nil {
 		return
 	}
+	if r.Code == failure.NondeterministicApply.Code { // it already says why two runs would differ
+		return
+	}
 	began := time.Now().Add(-r.Wall)
 	options := s.Options
 	options.Canceled = ctx.Err

@@ -83,7 +83,14 @@ var conditions = map[string]string{
 	"replicas-identical/different-value": "Two nodes, each as the leader of an idle cluster, return different " +
 		"values or versions of a key.",
 	"replicas-identical/different-value-after-recovery": "The same, after a restart or a snapshot.",
-	"replicas-identical/behind":                         "A node's applied index stays below another's.",
+	"replicas-identical/nondeterministic-apply": "New copies of your state machine disagree after the same " +
+		"commands.",
+	"replicas-identical/different-after-restore": "A restored copy of your state machine has another result or state " +
+		"than new copies that apply the same commands.",
+	"replicas-identical/different-machine": "A copy of your state machine differs, although it was never restored and " +
+		"new copies agree.",
+	"linearizability/wrong-result": "The model rejects a result of your state machine, with the commands in log order.",
+	"replicas-identical/behind":    "A node's applied index stays below another's.",
 	"replicas-identical/lasting-difference": "The hashes of two servers stay different, and the digest has no " +
 		"index.",
 	"replicas-identical/no-digest": "The digest's steps keep failing on one node, but succeed on another.",

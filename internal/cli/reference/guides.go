@@ -143,6 +143,11 @@ var guides = map[string]guide{
 
 // causes is keyed by failure ID, and takes precedence over the causes of the rule and the check.
 var causes = map[string]string{
+	"linearizability/wrong-result": "Apply or the model is wrong, or the model's Step modifies its state.",
+	"replicas-identical/different-after-restore": "Snapshot omits a field, such as an unexported one in JSON, or " +
+		"Restore merges into the old state. If equal states have different snapshots, add a Digest method.",
+	"replicas-identical/different-machine": "Snapshot changes the state, or the machines share memory.",
+
 	"leader-completeness/claimed-unreceived-entry": "Entries are appended at the end of the log instead of after the " +
 		"previous index, or the last index is computed wrongly after a snapshot.",
 	"monotonic/sent-entry-from-later-term": "A replication loop outlives its term, and reads the current log.",

@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"raftsim/checker"
+	"raftsim/internal/engine/application"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/capability"
 	"raftsim/raft"
@@ -23,7 +24,7 @@ func (p *Play) startWorkload(start func(workload.Env) workload.Workload) {
 func (p *Play) workloadEnv() workload.Env {
 	return workload.Env{
 		Scenario: p.Scenario, Capabilities: p.caps, World: p.World, Watch: p.Watch, Meter: &p.meter,
-		Delivers: p.delivers, Served: p.noteContacts, Ready: p.Ready,
+		Delivers: p.delivers, Served: p.noteContacts, Ready: p.Ready, Application: p.application,
 		AppliesSlowly: func(id raft.NodeID) bool { return p.applyTime(id).Max > 0 },
 	}
 }
@@ -38,6 +39,9 @@ func (p *Play) clientLink(l sim.Link) sim.Link {
 
 // Workload returns the run's clients.
 func (p *Play) Workload() workload.Workload { return p.clients }
+
+// Application returns the user's state machine, or nil.
+func (p *Play) Application() *application.Run { return p.application }
 
 // History returns the client history.
 func (p *Play) History() *checker.History { return p.clients.History() }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/engine/application"
 	"raftsim/internal/engine/measure"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/workload"
@@ -13,6 +14,7 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/template"
 	"raftsim/raft"
+	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
@@ -58,6 +60,7 @@ type Play struct {
 	membership membership
 	meter      measure.Recorder
 
+	application *application.Run
 	leaderships leaderships
 	// afterEvent is called after every event of a node, unless it is nil.
 	afterEvent    func()
@@ -111,6 +114,12 @@ func New(c Config) (*Play, error) {
 		Memory: c.Memory, POSIXDisks: c.Scenario.Cluster.POSIXDisks,
 	})
 	p.Watch.Attach(p.World)
+	if spec := p.caps.Application; spec != nil {
+		if spec.Err != nil {
+			return nil, spec.Err
+		}
+		p.application = application.New(spec, p.World, p.Watch)
+	}
 	p.timeline.init(p)
 	for _, n := range p.Watch.Nodes() {
 		if int(n.ID) <= c.Scenario.Cluster.Nodes-c.Scenario.Cluster.Late {
@@ -145,6 +154,9 @@ func (p *Play) start(id raft.NodeID, env replica.Env) (replica.Process, error) {
 	o.Timeouts = p.Timeouts(id)
 	if p.Watch.Node(id).Wiped || int(id) > p.Scenario.Cluster.Nodes {
 		o.Voters, o.Incarnation = nil, p.membership.assigned(id)
+	}
+	if p.application != nil {
+		o.Application = func() kv.Application { return p.application.Boot(id) }
 	}
 	process, err := p.boot(id, env, o)
 	if err == nil && p.caps.Has(capability.Operated) {

@@ -171,6 +171,7 @@ func (r *Run) judgeEnd() {
 // checkOutcomes checks what the clients were told: that their writes are in the log, and that their history is
 // linearizable.
 func (r *Run) checkOutcomes() {
+	r.checkApplication()
 	if r.watch.Finding() == nil {
 		r.watch.CheckWrites()
 	}

@@ -29,6 +29,9 @@ type Options struct {
 	Log func(at time.Duration, id raft.NodeID, line string)
 	// Trace receives each event before it is handled. The Event value is reused.
 	Trace func(*sim.Event)
+	// Script is called once at time 0. It schedules faults with [Run.At], and assertions with [Run.OnEvent] and
+	// [Run.OnEnd]. Unlike Observe and AtEnd, it also runs in the repetitions that explain and shrink a failure.
+	Script func(*Run)
 	// Start is called once at time 0, for example to add custom clients. It must not advance the simulation.
 	Start func(*sim.World)
 	// Observe is called after every event. It makes a run several times slower.
@@ -93,7 +96,8 @@ type Options struct {
 // Heard reports whether any option observes or controls the run while it executes.
 func (o *Options) Heard() bool {
 	return o.Log != nil || o.Trace != nil || o.Start != nil || o.Observe != nil || o.AtEnd != nil || o.StopAtEvent != 0 || o.StopAt != 0 ||
-		o.Boot != nil || o.Advance != nil || o.Each != nil || o.Thorough || o.Blind || o.Continued != nil
+		o.Boot != nil || o.Advance != nil || o.Each != nil || o.Thorough || o.Blind || o.Continued != nil ||
+		o.Script != nil
 }
 
 // Run is a run in progress.
@@ -117,6 +121,7 @@ type Run struct {
 
 	continuation continuation
 	provocation  provocation
+	callbacks    callbacks
 
 	// fault is what kept the testbed from judging, nil for nothing.
 	fault *observe.Finding
@@ -155,9 +160,7 @@ func Scenario(path string, sc *script.Scenario, seed uint64, o Options, memory *
 	defer r.play.World.Close()
 	defer r.guard.release()
 	r.toEnd()
-	if o.AtEnd != nil {
-		o.AtEnd(r)
-	}
+	r.afterEnd()
 	return r.result()
 }
 
@@ -173,7 +176,7 @@ func (r *Run) Nodes() []observe.NodeView { return r.watch.Views() }
 // Started returns a copy of the timeline entries that have started, in timeline order.
 func (r *Run) Started() []timeline.Started { return r.play.Started() }
 
-// World returns the simulation, for inspection only.
+// World returns the simulation. Change it only in a function passed to [Run.At].
 func (r *Run) World() *sim.World { return r.play.World }
 
 // Watch returns the observed cluster state, for inspection only.
@@ -195,7 +198,7 @@ func (r *Run) build() error {
 		return err
 	}
 	var trace func(*sim.Event)
-	if o.Trace != nil || o.Each != nil || o.Observe != nil || o.StopAtEvent != 0 {
+	if o.Trace != nil || o.Each != nil || o.Observe != nil || o.Script != nil || o.StopAtEvent != 0 {
 		trace = r.trace
 	}
 	r.continuation.init(r)
@@ -205,7 +208,7 @@ func (r *Run) build() error {
 		Memory: r.memory, Subject: o.Subject,
 		Watch: observe.Config{
 			Invariants: r.invariants(), Without: o.Without, Blind: o.Blind, Log: o.Log, Abstract: o.Abstract, Thorough: o.Thorough, Followed: r.expect.led,
-			Promises:  o.Subject.Capabilities().Has(capability.Reference) && o.Boot == nil && o.Advance == nil,
+			Promises:  r.builtInPromises(),
 			Subject:   r.otherRaft(),
 			Continues: r.continuation.continues, Exited: r.continuation.exited, Canceled: r.pollCanceled,
 			Storm: r.noteStorm,
@@ -221,10 +224,14 @@ func (r *Run) build() error {
 		r.expect.init(r)
 	}
 	r.play.World.OnProgress(r.poll)
-	if o.Start != nil {
-		o.Start(r.play.World)
-	}
+	r.start()
 	return nil
+}
+
+// builtInPromises reports whether the nodes must keep the guarantees that only the built-in Raft gives.
+func (r *Run) builtInPromises() bool {
+	caps := r.opts.Subject.Capabilities()
+	return (caps.Has(capability.Reference) || caps.Application != nil) && r.opts.Boot == nil && r.opts.Advance == nil
 }
 
 // otherRaft returns the subject if the run boots its nodes, or else nil.
@@ -254,8 +261,8 @@ func (r *Run) trace(e *sim.Event) {
 		return // the simulation is still being configured
 	}
 	o := &r.opts
-	if o.Observe != nil && e.ID > 1 {
-		o.Observe(r)
+	if e.ID > 1 {
+		r.afterEvent()
 	}
 	if o.Trace != nil {
 		o.Trace(e)
@@ -292,8 +299,8 @@ func (r *Run) toEnd() {
 			ok = r.progress.settle()
 		}
 	}
-	if r.opts.Observe != nil && r.play.World.Event() > 0 {
-		r.opts.Observe(r)
+	if r.play.World.Event() > 0 {
+		r.afterEvent()
 	}
 	if r.checkAPI(ok) && r.quiesce() {
 		r.watch.Ended()

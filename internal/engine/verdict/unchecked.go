@@ -47,6 +47,7 @@ func (r *Run) reportCoverage(res *Result) {
 	res.Checked, res.Unchecked = r.coverage()
 	r.coverCommands(res)
 	r.coverAPI(res)
+	r.coverApplication(res)
 	for _, u := range res.Unchecked {
 		res.NotJudged = append(res.NotJudged, u.Check+": "+u.Reason)
 	}

@@ -102,11 +102,15 @@ func (c *client) begin() {
 	}
 	c.seq++
 	c.choose()
+	c.useCommand()
 	c.measureBegin(c.request.Op != kv.Get)
 	c.asked = c.w.World.Now()
 	c.handle = c.w.history.Call(uint64(c.host), &c.request, c.asked)
 	c.w.began(&c.request, c.handle)
 	c.beginCounter()
+	if c.request.Op == kv.Execute { // commands have a history of their own
+		c.w.history.Discard(c.handle)
+	}
 	if call := c.task.call; call != nil {
 		call.Key, call.Value = c.request.Key, c.request.Value
 	}
@@ -289,6 +293,8 @@ func (c *client) finish(seen kv.Result) {
 	case kv.Put:
 		w.seen[c.key] = c.request.Value
 		w.Watch.Written(c.target, c.request.Value)
+	case kv.Execute:
+		w.Application.Return(c.host, seen.Value)
 	case kv.Delete:
 		w.seen[c.key] = ""
 	case kv.CAS:

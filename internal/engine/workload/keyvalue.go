@@ -41,7 +41,7 @@ type KeyValue struct {
 
 	counts Counts
 	// services is indexed by operation.
-	services [kv.Increment + 1]service
+	services [kv.Execute + 1]service
 	// counters is keyed by number, and usedCounters lists its keys.
 	counters     map[uint64]*counter
 	usedCounters []int
@@ -131,6 +131,9 @@ func (w *KeyValue) began(q *kv.Request, handle int) {
 func (w *KeyValue) Applied(a replica.Applied) {
 	if a.Session == 0 {
 		return
+	}
+	if w.Application != nil {
+		w.Application.Placed(a.Entry.Index, a.Session, a.Seq)
 	}
 	at := w.opened[a.Session]
 	if a.Session < kv.SessionID(len(w.chosen)) {

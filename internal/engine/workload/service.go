@@ -22,7 +22,7 @@ type service struct {
 }
 
 // trackedOps is the order in which outages are reported.
-var trackedOps = [...]kv.Op{kv.Put, kv.Get, kv.CAS, kv.Append, kv.Delete, kv.Increment}
+var trackedOps = [...]kv.Op{kv.Put, kv.Get, kv.CAS, kv.Append, kv.Delete, kv.Increment, kv.Execute}
 
 // failed records a client's operation that was abandoned, refused or is overdue.
 func (s *service) failed(c *client) {

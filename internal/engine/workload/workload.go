@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/engine/application"
 	"raftsim/internal/engine/measure"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/model/capability"
@@ -57,6 +58,8 @@ type Env struct {
 	Capabilities capability.Set
 	World        *sim.World
 	Watch        *observe.Watch
+	// Application is nil unless the nodes run the user's state machine.
+	Application *application.Run
 	// Meter records latencies and outages.
 	Meter *measure.Recorder
 	// Delivers reports whether messages from one node currently reach another.

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"raftsim/internal/explain/recording"
+	"raftsim/internal/failure"
 	"raftsim/raft"
 )
 
@@ -27,7 +28,11 @@ func assertion(f *finder, v *Violation, x *Explanation) Diagnosis {
 	if v.Fields.OtherText != "" {
 		x.output = strings.Split(v.Fields.OtherText, "\n")
 	}
-	x.Advice = append(x.Advice, "replay with --log to see the output of all programs in order")
+	if v.Code == failure.TestFailed.Code {
+		f.cluster(v.at)
+	} else {
+		x.Advice = append(x.Advice, "replay with --log to see the output of all programs in order")
+	}
 	if f.Place(v.Event) < 0 {
 		return Diagnosis{}
 	}

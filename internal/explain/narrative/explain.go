@@ -107,6 +107,8 @@ type Context struct {
 
 	// output holds the last lines that a workload command printed before its assertion failed.
 	output []string
+	// commands lists the latest commands of a user's state machine, with their results.
+	commands []string
 }
 
 // Section is a titled list of sentences.
@@ -119,6 +121,7 @@ type Section struct {
 func (c *Context) Sections() []Section {
 	return slices.DeleteFunc([]Section{
 		{"last output of the command", c.output},
+		{"latest commands, with the results of a machine that was never restored", c.commands},
 		{"state at " + words.Duration(c.WaitingAt), c.Waiting},
 		{"what repeats", c.Repeats},
 		{"lost in power failures", c.Lost},
@@ -196,6 +199,8 @@ func Explain(r *recording.Run, v *Violation) (x Explanation) {
 	case v.miscounts():
 		d = wrongCount(f, v)
 		x.StaleRead = staleRead(f, v, &d)
+	case failure.OfApplication(v.Property, v.Code):
+		v.at = applicationFailure(f, v, &x)
 	case v.Property == script.API:
 		v.at = apiViolation(f, v)
 	case v.Property == script.Assertion:

@@ -288,6 +288,8 @@ func Operation(op kv.Op, key, value, expect string) string {
 		return "delete " + key
 	case kv.Open:
 		return "open a session"
+	case kv.Execute:
+		return fmt.Sprintf("execute %#.80q", value)
 	}
 	return strings.TrimSpace(op.String() + " " + key)
 }

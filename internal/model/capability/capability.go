@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/library"
+	"raftsim/internal/model/statemachine"
 	"raftsim/internal/model/template"
 	// determinism: only the progress line reads the meter
 	"raftsim/internal/util/activity"
@@ -156,6 +157,8 @@ type Set struct {
 	MaxVoters int
 	// Commands is the workload of executables that runs beside the clients, or nil.
 	Commands *template.Plan
+	// Application is the user's state machine on the built-in Raft, or nil.
+	Application *statemachine.Spec
 	// Operator is set if the subject has the capability Operated.
 	Operator *Operator
 	// Activities are the parts of the workload that the subject brings for its own API, if it has one.

@@ -1,0 +1,42 @@
+package testrun
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"raftsim/internal/campaign/shrink"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/capability"
+	"raftsim/scenarios"
+)
+
+// minimalFile is the artifact that holds a shrunk scenario.
+const minimalFile = "minimal.yaml"
+
+// shrinkFailure logs the smallest scenario that fails like a run, and writes it to the test's artifacts. It stops at
+// half of the time that -timeout has left.
+func shrinkFailure(t *testing.T, f scenarios.File, failed *scenarios.Result, run scenarios.Options) {
+	t.Helper()
+	if verdict.ShrinkCommand(failed).Verb == "" {
+		return
+	}
+	o := shrink.Options{Run: run}
+	if end, limited := t.Deadline(); limited {
+		stop := time.Now().Add(time.Until(end) / 2)
+		o.Stop = func() bool { return time.Now().After(stop) }
+	}
+	if !run.Subject.Capabilities().Has(capability.Reference) && run.Script == nil {
+		o.Sound = shrink.Sound
+	}
+	m, err := shrink.Shrink(f, failed.Seed, o)
+	if err != nil {
+		t.Errorf("cannot shrink the run: %v", err)
+		return
+	}
+	t.Logf("%s, which suite.Retest turns into a regression test:\n%s", minimalFile, m.Format())
+	if err := os.WriteFile(filepath.Join(t.ArtifactDir(), minimalFile), m.Format(), 0o666); err != nil {
+		t.Error(err)
+	}
+}

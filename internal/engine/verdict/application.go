@@ -1,0 +1,35 @@
+package verdict
+
+import (
+	"slices"
+
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+)
+
+// checkApplication checks the user's state machine, if there is one, whatever the scenario expects.
+func (r *Run) checkApplication() {
+	app := r.play.Application()
+	if app == nil || r.watch.Finding() != nil {
+		return
+	}
+	app.Check(r.opts.HistoryBudget)
+	if calls, _ := app.Calls(); calls == 0 && len(r.provocation.wants) == 0 { // the test of a rule has its own requests
+		r.cannotCheck(script.Linearizability, capability.Gap{
+			Reason: "the state machine got no command", Remedy: "add clients that write, such as clients: {count: 3}",
+		})
+	}
+}
+
+// coverApplication adds the commands of the user's state machine to a result, and its exemption.
+func (r *Run) coverApplication(res *Result) {
+	app := r.play.Application()
+	if app == nil {
+		return
+	}
+	calls, unknown := app.Calls()
+	res.Ops, res.OpsUnknown = res.Ops+calls, res.OpsUnknown+unknown
+	if app.Unstable() {
+		res.Exemptions = append(slices.Clip(res.Exemptions), "unstable-snapshots")
+	}
+}

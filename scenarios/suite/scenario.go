@@ -1,0 +1,93 @@
+package suite
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"raftsim/internal/campaign/testrun"
+	"raftsim/scenarios"
+)
+
+// generatedSeeds is the number of scenarios that [Scenario] takes from a generator.
+const generatedSeeds = 200
+
+// Scenario runs one scenario with options, and fails the test with an explanation and a command that repeats the run.
+// The options choose the Subject, and their Script injects faults and makes assertions:
+//
+//	suite.Scenario(t, "duration: 3s", scenarios.Options{Script: func(r *scenarios.Run) {
+//		r.At(time.Second, func() { r.World().Crash(r.Leader()) })
+//		r.OnEnd(func() {
+//			if r.Leader() == raft.None {
+//				r.Failf("no leader at %v", r.Now())
+//			}
+//		})
+//	}})
+//
+// The scenario is one of:
+//
+//   - YAML text, which is recognized by a line break or ": ", or the path of a file. It runs with all its seeds.
+//     Text needs no name, and may be indented with tabs.
+//   - A built-in scenario, such as "leader-failure". It runs with 20 seeds.
+//   - A generator, such as "fuzz" for all faults or "fuzz-timeouts". It runs with 200 seeds.
+//
+// -short reduces all but your own scenarios to 3 seeds, and -raftsim.seeds replaces the seeds.
+//
+// If the options have callbacks, the seeds run one after another. A run may be repeated, so keep its state in variables
+// declared inside Script. Callbacks do not run on the test's goroutine: use the Run's Failf instead of t.Fatal.
+func Scenario(t *testing.T, scenario string, o scenarios.Options) {
+	t.Helper()
+	if err := o.Subject.Check(); err != nil {
+		t.Fatal(err)
+	}
+	asked, err := seedsAsked(*seedsFlag)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if strings.Contains(scenario, "\n") || strings.Contains(scenario, ": ") {
+		scenario = writeScenario(t, scenario)
+	}
+	f, err := scenarios.LoadFor(o.Subject, scenario)
+	if err != nil {
+		t.Fatal(err)
+	}
+	job := testrun.Job{File: f, Seeds: asked}
+	switch _, err := os.Stat(scenario); {
+	case f.Draw != nil:
+		job.Seeds = seedsOf(f, asked, countOr(f, o.Subject, generatedSeeds))
+	case err != nil:
+		job.Seeds = seedsOf(f, asked, countOr(f, o.Subject, usualSeeds))
+	case len(asked) == 0:
+		job.Seeds = nil
+	}
+	config := configFor(o.Subject, loadKnown(t))
+	config.Options, config.Commands = o, testCommands // no other program has these options
+	testrun.New(t, *config).Run(t, job)
+}
+
+// hasName matches a scenario that names itself, or is written in braces and so cannot be extended.
+var hasName = regexp.MustCompile(`(?m:^ *name:)|^\s*\{`)
+
+// writeScenario stores a scenario's text, so that it gets the checks and verdicts of any other file of the user.
+func writeScenario(t *testing.T, text string) string {
+	t.Helper()
+	path, text := filepath.Join(t.TempDir(), "inline.yaml"), unindent(text)
+	if !hasName.MatchString(text) {
+		text += "\nname: inline\n"
+	}
+	if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// unindent removes the tabs that start the lines of a Go string literal, because YAML forbids them.
+func unindent(text string) string {
+	var b strings.Builder
+	for line := range strings.Lines(text) {
+		b.WriteString(strings.TrimLeft(line, "\t"))
+	}
+	return b.String()
+}

@@ -1,0 +1,151 @@
+package suite
+
+import (
+	"os"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+	"github.com/stretchr/testify/require"
+
+	"raftsim/raft"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+)
+
+// counter adds its commands. If it is forgetful, its snapshots are empty.
+type counter struct {
+	sum       int
+	forgetful bool
+}
+
+func (c *counter) Apply(n int) int {
+	c.sum += n
+	return c.sum
+}
+
+func (c *counter) Snapshot() ([]byte, error) {
+	if c.forgetful {
+		return []byte("0"), nil
+	}
+	return []byte(strconv.Itoa(c.sum)), nil
+}
+
+func (c *counter) Restore(data []byte) (err error) {
+	c.sum, err = strconv.Atoi(string(data))
+	return err
+}
+
+func counterSubject() *subject.Subject {
+	forgetful := os.Getenv(example) == "broken"
+	return subject.Application[int, int]{
+		Name: "counter", New: func() subject.StateMachine[int, int] { return &counter{forgetful: forgetful} },
+		Generate: func(t subject.Turn[int]) int { return 1 + t.Draw(9) },
+		Model: porcupine.Model{Init: func() any { return 0 }, Step: func(sum, n, result any) (bool, any) {
+			return result == sum.(int)+n.(int), result
+		}},
+	}.Subject()
+}
+
+// TestOutsider holds the tests of a user, which the other tests of this file run in a subprocess.
+func TestOutsider(t *testing.T) {
+	if os.Getenv(example) == "" {
+		t.Skip("it is run by other tests")
+	}
+	t.Run("suite", func(t *testing.T) { Run(t, counterSubject()) })
+	t.Run("restart", func(t *testing.T) {
+		Scenario(t, `
+			duration: 1s
+			seeds: 1..5
+			cluster: {nodes: 3, snapshot_every: 5}
+			clients: {count: 2, rate: 50/s}
+			timeline:
+			  - {during: 500ms..600ms, crash: all}
+		`, scenarios.Options{Subject: counterSubject()})
+	})
+	t.Run("idle", func(t *testing.T) { Scenario(t, "duration: 1s", scenarios.Options{Subject: counterSubject()}) })
+	t.Run("fixed", func(t *testing.T) { Retest(t, counterSubject(), "failures") })
+	t.Run("script", func(t *testing.T) {
+		Scenario(t, "duration: 3s\nseeds: 1..3", scenarios.Options{Script: func(r *scenarios.Run) {
+			var isolated raft.NodeID
+			r.At(time.Second, func() {
+				isolated = r.Leader()
+				r.World().Partition([][]raft.NodeID{{isolated}})
+			})
+			r.OnEnd(func() {
+				if keeps := os.Getenv(example) == "broken"; keeps != (r.Leader() == isolated) {
+					r.Failf("%v leads after %v", r.Leader(), isolated)
+				}
+			})
+		}})
+	})
+}
+
+// printedArgs returns the arguments of the test binary for a go test command that a failure has printed.
+func printedArgs(t *testing.T, out, label string) []string {
+	t.Helper()
+	m := regexp.MustCompile(label + `: go test raftsim/scenarios/suite -run '(.*)' (.*)`).FindStringSubmatch(out)
+	require.NotNil(t, m, out)
+	return append([]string{"-test.run=" + m[1]}, strings.Fields(m[2])...)
+}
+
+func TestScriptedFailurePrintsACommandThatRepeatsIt(t *testing.T) {
+	out, err := inTest(t, "sound", nil, "-test.run=TestOutsider/script")
+	require.NoError(t, err, out)
+
+	out, err = inTest(t, "broken", nil, "-test.run=TestOutsider/script")
+	require.Error(t, err)
+	line := regexp.MustCompile(`assertion: n\d leads after n\d \(t=.*`).FindString(out)
+	require.NotEmpty(t, line, out)
+	require.Regexp(t, `what led to it:\n(.*\n)*.*partition`, out)
+
+	again, err := inTest(t, "broken", nil, printedArgs(t, out, "again")...)
+	require.Error(t, err)
+	require.Contains(t, again, line)
+	require.Contains(t, again, "1 of 1 runs failed")
+}
+
+func TestShrunkFailureBecomesARegressionTest(t *testing.T) {
+	out, err := inTest(t, "broken", nil, "-test.run=TestOutsider/restart")
+	require.Error(t, err)
+	out, err = inTest(t, "broken", nil, printedArgs(t, out, "shrink")...)
+	require.Error(t, err)
+	_, minimal, found := strings.Cut(out, "into a regression test:\n")
+	require.True(t, found, out)
+	indent := minimal[:len(minimal)-len(strings.TrimLeft(minimal, " "))]
+	var text strings.Builder
+	for line := range strings.Lines(minimal) {
+		if !strings.HasPrefix(line, indent) {
+			break
+		}
+		text.WriteString(line[len(indent):])
+	}
+	files := map[string]string{"failures/minimal.yaml": text.String()}
+
+	out, err = inTest(t, "broken", files, "-test.run=TestOutsider/fixed")
+	require.Error(t, err)
+	require.Contains(t, out, "still fails: replicas-identical")
+	require.Contains(t, out, "after Restore")
+	out, err = inTest(t, "sound", files, "-test.run=TestOutsider/fixed", "-test.v")
+	require.NoError(t, err, out)
+	require.Contains(t, out, "gone: ")
+	out, err = inTest(t, "sound", map[string]string{"failures/notes.txt": ""}, "-test.run=TestOutsider/fixed")
+	require.Error(t, err)
+	require.Contains(t, out, "nothing to retest")
+}
+
+func TestScenarioWithoutCommandsIsNoPass(t *testing.T) {
+	out, err := inTest(t, "sound", nil, "-test.run=TestOutsider/idle")
+	require.Error(t, err)
+	require.Contains(t, out, "the state machine got no command")
+}
+
+func TestBrokenApplicationIsExplainedOnce(t *testing.T) {
+	out, err := inTest(t, "broken", nil, "-test.run=TestOutsider/suite/mit/3d", "-raftsim.seeds=1")
+	require.Error(t, err)
+	require.Equal(t, 1, strings.Count(out, "what led to it:"), out)
+	require.Contains(t, out, "different-after-restore, as in TestOutsider/suite/")
+}
