@@ -1,15 +1,13 @@
 package scenarios
 
 import (
-	"cmp"
-	"slices"
-
 	"raftsim/internal/engine/compaction"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
@@ -49,7 +47,13 @@ func (f File) loadAudit(s *script.Scenario, under *subject.Subject, canceled fun
 // explainNoSnapshot gives a run that has lacked a snapshot the reason of the survey, which has tried larger loads.
 func (f File) explainNoSnapshot(r *Result, o *Options) {
 	if c := f.basic; c != nil && c.NeedsLoad() && len(r.Rules) > 0 {
+		old := r.Rules[0].NoSnapshot
 		r.Rules[0].ExplainNoSnapshot(compaction.Until(o.Canceled, c.Name, o.Subject, f.faults).Reason)
+		for i := range r.Obligations {
+			if gap := &r.Obligations[i]; gap.IsGap() && gap.Reason == old {
+				gap.Reason = r.Rules[0].NoSnapshot
+			}
+		}
 	}
 }
 
@@ -71,13 +75,17 @@ func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 		return
 	}
 	// A case aims its bursts at an isolated leader, which cannot answer. The evidence shows whether they had an effect.
-	r.Omissions = slices.DeleteFunc(r.Omissions, func(n noeffect.Note) bool { return n.Reason == noeffect.Unanswered })
-	r.NotExercised = noeffect.Lines(r.Omissions)
-	failedInAudit := r.Verdict == Violation && r.AuditAt > 0 && r.At > r.AuditAt
-	if (r.Verdict != Pass || r.Property != "") && !failedInAudit {
-		return
+	for i := range r.Obligations {
+		if o := &r.Obligations[i]; o.Kind == obligation.Effect && o.Reason == noeffect.Unanswered {
+			o.State = obligation.NotApplicable
+		}
 	}
 	if !c.Basic() {
+		return
+	}
+	happened := r.Obligations.Of(obligation.Case, c.Title)
+	failedInAudit := r.Verdict == Violation && r.AuditAt > 0 && r.At > r.AuditAt
+	if (r.Verdict != Pass || r.Property != "") && !failedInAudit {
 		return
 	}
 	e := &cases.Evidence{
@@ -90,41 +98,13 @@ func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 			e.Fired = append(e.Fired, fault.Kind)
 		}
 	}
-	if gap := c.Missing(e); !gap.Open() {
+	switch gap := c.Missing(e); {
+	case !gap.Open():
 		r.Instance = c.Instance(e)
-	} else {
-		r.Missed = &verdict.Unchecked{Check: c.Title, Reason: gap.Reason, Remedy: gap.Remedy}
-		r.Omissions = append(slices.Clip(r.Omissions), noeffect.Note{Topic: c.Title, Reason: gap.Reason})
-		r.NotExercised = noeffect.Lines(r.Omissions)
-	}
-}
-
-// checkProvoked records the rules that a run was to test and did not, and likewise its interruption. In a file of the
-// user's, each is an expectation that could not be checked.
-func checkProvoked(r *Result, own bool) {
-	var all []verdict.Unchecked
-	for _, e := range r.Rules {
-		if e.Total() == 0 {
-			all = append(all, verdict.Unchecked{Check: "rule " + e.Rule, Reason: e.Reason, Remedy: e.Remedy})
-		}
-	}
-	if in := r.Interruption; in != nil && !in.Tested {
-		all = append(all, verdict.Unchecked{Check: "interrupt " + in.Activity, Reason: in.Reason, Remedy: in.Remedy})
-	}
-	if in := r.Interruption; in != nil && in.Tested && in.Skipped != "" {
-		r.Instance = "no check failed, but " + in.Skipped
-		r.Omissions = append(slices.Clip(r.Omissions), noeffect.Note{Topic: "probes", Reason: in.Skipped})
-		r.NotExercised = noeffect.Lines(r.Omissions)
-	}
-	for _, missed := range all {
-		missed.Expected = own
-		if own {
-			r.Unchecked = append(slices.Clip(r.Unchecked), missed)
-		}
-		if r.Verdict == Pass {
-			r.Missed = cmp.Or(r.Missed, &missed)
-			r.Omissions = append(slices.Clip(r.Omissions), noeffect.Note{Topic: missed.Check, Reason: missed.Reason})
-			r.NotExercised = noeffect.Lines(r.Omissions)
-		}
+		happened.Show()
+	case verdict.LostDecoder(r):
+		happened.Miss(verdict.DecoderLost, "")
+	default:
+		happened.Miss(gap.Reason, gap.Remedy)
 	}
 }

@@ -14,10 +14,19 @@ import (
 // see [generate.Around].
 const FuzzAround = "fuzz-around:"
 
-// loadDerived loads a name that refers to another scenario: FuzzAround+NAME, or NAME@KEY=VALUE. It reports false for
-// any other name, and for the name of an existing file.
+// FuzzDeadlines is a prefix like [FuzzAround]. Its variations keep the scenario's timeline and expectations, and vary
+// only the timers and the delays of messages.
+const FuzzDeadlines = "fuzz-deadlines:"
+
+// loadDerived loads a name that refers to another scenario: FuzzAround+NAME, FuzzDeadlines+NAME, or NAME@KEY=VALUE. It
+// reports false for any other name, and for the name of an existing file.
 func loadDerived(under *subject.Subject, name string) (f File, ok bool, err error) {
 	inner, around := strings.CutPrefix(name, FuzzAround)
+	prefix := FuzzAround
+	if !around {
+		inner, around = strings.CutPrefix(name, FuzzDeadlines)
+		prefix = FuzzDeadlines
+	}
 	var settings []script.Setting
 	if !around {
 		inner, settings = cutSettings(name)
@@ -32,23 +41,29 @@ func loadDerived(under *subject.Subject, name string) (f File, ok bool, err erro
 	switch {
 	case err != nil:
 	case around:
-		f, err = base.orCase(under).variations()
+		f, err = base.orCase(under).variations(prefix)
 	default:
 		f, err = base.Set(settings...)
 	}
 	return f, true, err
 }
 
-func (f File) variations() (File, error) {
+func (f File) variations(prefix string) (File, error) {
 	if f.Draw != nil && f.basic == nil {
 		return File{}, fmt.Errorf("%s is a generator and not a scenario; select a generator with --strategy", f.Path)
 	}
-	all := generate.All(strings.TrimSuffix(FuzzAround, ":"))
+	all := generate.All(strings.TrimSuffix(prefix, ":"))
 	all.Duration, all.Mutant, all.Subject = f.Scenario.Duration, f.Scenario.Mutant, f.Scenario.Subject
-	return File{
-		Path: FuzzAround + f.Path, Scenario: all, around: &f,
-		Draw: func(seed uint64) *script.Scenario {
-			return generate.Around(f.With(seed), seed, nil, generate.Selection{})
-		},
-	}, nil
+	varied := File{Path: prefix + f.Path, Scenario: all, around: &f, deadlines: prefix == FuzzDeadlines}
+	vary := varied.vary()
+	varied.Draw = func(seed uint64) *script.Scenario { return vary(f.With(seed), seed, nil, generate.Selection{}) }
+	return varied, nil
+}
+
+// vary returns the generator of the file's variations.
+func (f File) vary() func(*script.Scenario, uint64, *subject.Subject, generate.Selection) *script.Scenario {
+	if f.deadlines {
+		return generate.AroundDeadlines
+	}
+	return generate.Around
 }

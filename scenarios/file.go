@@ -52,8 +52,8 @@ type File struct {
 	// generated is true if the scenario is fitted to each subject, using the selection in faults.
 	generated bool
 	faults    generate.Selection
-	// own is set for a file of the user. A run that cannot check one of its expectations is inconclusive.
-	own bool
+	// shared is set for a built-in scenario or a variant of one; see [File.own].
+	shared bool
 	// written holds the keys that the user has written, in a file or as settings.
 	written []script.Key
 	// sized, if not nil, is Draw for a given cluster size.
@@ -62,6 +62,8 @@ type File struct {
 	basic *cases.Case
 	// around is the scenario that a [FuzzAround] generator varies.
 	around *File
+	// deadlines is set if the variations keep that scenario's expectations.
+	deadlines bool
 	// original is set by [File.Set].
 	original *original
 }
@@ -101,7 +103,7 @@ func Shipped() ([]File, error) {
 // read but is no sound scenario.
 //
 // The name of a generator may end in a selection of faults: "fuzz:only=partition,pause" or "fuzz:skip=crash".
-// The name of a scenario may start with [FuzzAround], and may end in settings; see [File.Set].
+// The name of a scenario may start with [FuzzAround] or [FuzzDeadlines], and may end in settings; see [File.Set].
 //
 // "cases/election", "cases/leader-failure", "cases/rapid-timeouts", "cases/late-joiner" and "cases/log-inconsistency"
 // generate a scenario for each subject. So does "rules/" followed by the name of one of Raft's rules, such as
@@ -151,8 +153,7 @@ func load(under *subject.Subject, name string) (File, error) {
 		if err != nil {
 			err = cmp.Or(otherFormat(name, source), err)
 		}
-		f.own = err == nil && f.writtenByUser()
-		if f.own {
+		if err == nil && f.own() {
 			f.written = script.Written(script.UTF8(source), nil)
 		}
 		return f, err
@@ -240,14 +241,16 @@ func instead(short string, names []string) string {
 }
 
 // Parse parses a scenario from UTF-8 or UTF-16 text, and retains source. name appears in error messages. The error is a
-// [script.Errors].
+// [script.Errors]. As with [Load], a run that cannot check one of the scenario's expectations is inconclusive.
 func Parse(name string, source []byte) (File, error) {
 	source = script.UTF8(source)
 	sc, err := script.Read(name, source)
 	if err != nil {
 		return File{}, err
 	}
-	return File{Path: name, Scenario: sc, Source: source}, nil
+	f := File{Path: name, Scenario: sc, Source: source}
+	f.shared = f.builtIn()
+	return f, nil
 }
 
 // parseFor is like [Parse], for a subject. If the text depends on the subject's roster, Source is an equivalent text
@@ -269,7 +272,7 @@ func parseFor(under *subject.Subject, name string, source []byte) (File, error) 
 	case plainErr == nil && plain.Scenario.Cluster.Nodes == sc.Cluster.Nodes:
 		return plain, nil
 	}
-	return File{Path: name, Scenario: sc, Source: script.Format(sc)}, nil
+	return File{Path: name, Scenario: sc, Source: script.Format(sc), shared: plain.shared}, nil
 }
 
 // readFile reads a file, but not one without end: a byte more than a scenario may have is

@@ -25,7 +25,7 @@ func (f File) For(under *subject.Subject, seed uint64) *script.Scenario {
 // fitted is [File.For] for a run. canceled is that run's [Options].Canceled, and also ends the survey of snapshots.
 func (f File) fitted(under *subject.Subject, seed uint64, canceled func() error) *script.Scenario {
 	if f.around != nil {
-		return generate.Around(f.around.fitted(under, seed, canceled), seed, under, f.faults)
+		return f.vary()(f.around.fitted(under, seed, canceled), seed, under, f.faults)
 	}
 	if f.basic != nil {
 		return f.loadedCase(under, canceled).Scenario(under, seed, f.faults)

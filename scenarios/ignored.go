@@ -13,7 +13,7 @@ import (
 // Result has these among its Warnings.
 func (f File) Ignored(under *subject.Subject) []string {
 	if base := f.around; base != nil {
-		return append(base.Ignored(under), effect.Dropped(under, base.sourcePath(), base.written)...)
+		return append(base.Ignored(under), effect.Dropped(under, base.sourcePath(), base.written, f.deadlines)...)
 	}
 	return effect.Ignored(under, f.sourcePath(), f.written)
 }

@@ -96,13 +96,10 @@ func (f File) Run(seed uint64, o Options) Result {
 	}
 	f.warnIgnored(&res, o.Subject)
 	f.explainNoSnapshot(&res, &o)
-	checkProvoked(&res, f.own)
-	if f.own {
-		requireChecks(&res, o)
-	}
 	if f.basic != nil {
 		checkHappened(&res, f.fitted(o.Subject, seed, o.Canceled), o.Subject)
 	}
+	f.require(&res, o)
 	res.Wall = elapsed()
 	return res
 }

@@ -67,7 +67,7 @@ func OpenTrace(path string) (*Trace, error) {
 		t.Close()
 		return nil, fmt.Errorf("cannot read the scenario in this trace from raftsim %s:\n%w", t.By, err)
 	}
-	f.own = f.tracedFromUser(t.Source)
+	f.shared = f.tracedFromBuiltIn(t.Source)
 	f.Path = path
 	return &Trace{
 		File: f, Seed: t.Seed, Mutant: t.Mutant, Subject: t.Subject, By: t.By, Source: t.Source, Failure: t.Failure,

@@ -8,27 +8,59 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/library"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/lists"
 )
 
-// writtenByUser reports whether a file that was read from disk is neither built in nor a saved generated scenario.
-// Those serve every subject, so they expect more than some can show.
-func (f File) writtenByUser() bool {
-	return !f.builtIn() && f.Scenario.Generator() == ""
+// own reports whether the scenario is the user's, so that a pass requires all that it asks for. That is the default.
+// Built-in and generated scenarios serve every subject, so they expect more than some can show.
+func (f File) own() bool {
+	return !f.shared && !f.generated && f.Draw == nil && f.Scenario.Generator() == ""
 }
 
-// tracedFromUser is writtenByUser for the scenario of a trace, whose original path is source. The text includes the
-// path's settings, so with settings only the path identifies a built-in scenario.
-func (f File) tracedFromUser(source string) bool {
+// tracedFromBuiltIn reports whether the scenario of a trace, whose original path is source, is built in. The text
+// includes the path's settings, so with settings only the path identifies a built-in scenario.
+func (f File) tracedFromBuiltIn(source string) bool {
 	var settings []script.Setting
 	f.Path, settings = cutSettings(source)
 	if original, err := f.shippedSource(); err == nil && len(settings) > 0 {
 		f.Source = original
 	}
-	return f.writtenByUser()
+	return f.builtIn()
 }
 
-// requireChecks makes a pass inconclusive if the run could not check something that the scenario names. If the run has
+// require sets what a pass of this file needs, and gives the run the verdict that follows.
+func (f File) require(r *Result, o Options) {
+	plan := r.Obligations
+	switch {
+	case plan == nil: // the run was not made, or an [Options].Elsewhere has filled in the result
+		return
+	case f.own():
+		plan.RequireAsked()
+		safety := plan.Find(obligation.Expectation, verdict.SafetyCheck)
+		if safety != nil && safety.IsGap() && r.Property == "" && f.writesAlways() {
+			safety.Need, safety.Check = obligation.Always, verdict.SafetyCheck
+		}
+	case f.deadlines && f.around.own(): // one variation may leave nothing to measure, but not all of them
+		for i := range plan {
+			plan[i].Need = max(plan[i].Need, min(plan[i].Asked, obligation.Once))
+		}
+	}
+	verdict.Derive(r)
+	requireChecks(r, o)
+}
+
+// writesAlways reports whether the user has written `always`, which the parser otherwise supplies.
+func (f File) writesAlways() bool {
+	source := f.Source
+	if f.original != nil {
+		source = f.original.source
+	}
+	return slices.ContainsFunc(script.Written(source, nil), func(k script.Key) bool { return k.Path == "expect.always" })
+}
+
+// requireChecks makes a pass inconclusive if the run has not shown an obligation that every run must. If it has
 // only failures that may be accepted as known, it gets a further, inconclusive one.
 func requireChecks(r *Result, o Options) {
 	f, missing := missingChecks(r)
@@ -68,19 +100,20 @@ func addMissingChecks(r *Result, f verdict.Failure, o Options) {
 	}
 }
 
-// missingChecks describes the checks that the scenario names and the run could not make, and reports whether there are
-// any.
+// missingChecks describes the obligations that every run must show and this one has not, and reports whether there
+// are any.
 func missingChecks(r *Result) (verdict.Failure, bool) {
 	var names, lines []string
-	for _, u := range r.Unchecked {
-		if !u.Expected {
+	for _, u := range r.Obligations.Unmet(obligation.Always) {
+		if !u.IsGap() { // a failure came first
 			continue
 		}
-		line := "cannot check " + u.Check + ": " + u.Reason
+		name := verdict.CheckName(&u)
+		line := "cannot check " + name + ": " + u.Reason
 		if u.Remedy != "" {
 			line += " (" + u.Remedy + ")"
 		}
-		names, lines = append(names, u.Check), append(lines, line)
+		names, lines = append(names, name), lists.AppendNew(lines, line)
 	}
 	if len(lines) == 0 {
 		return verdict.Failure{}, false

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/capability"
-	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
 )
@@ -18,38 +18,86 @@ func Around(base *script.Scenario, seed uint64, under *subject.Subject, faults S
 	return s
 }
 
-// NotesOnBase translates the omissions in a run of [Around]'s variation to the lines of base. It drops those about
-// added disturbances.
-func NotesOnBase(
-	notes []noeffect.Note, base *script.Scenario, seed uint64, under *subject.Subject, faults Selection,
-) (translated []noeffect.Note) {
-	if !slices.ContainsFunc(notes, func(n noeffect.Note) bool { return n.Line > 0 }) {
-		return notes
-	}
-	s, origins := around(base, seed, under, faults)
-	for _, n := range notes {
-		if n.Line > 0 {
-			i := slices.IndexFunc(s.Timeline, func(e script.Entry) bool { return e.Position.Line == n.Line })
-			if i < 0 || origins[i].Position.Line == 0 {
-				continue
-			}
-			n.Line, n.Round = origins[i].Position.Line, origins[i].Round
-		}
-		translated = append(translated, n)
-	}
-	return translated
+// AroundDeadlines returns a variation that keeps the scenario's timeline and expectations, whose times belong together.
+// It adds only disturbances that a healthy cluster has too: timers and messages that are off by a part of a timeout.
+func AroundDeadlines(base *script.Scenario, seed uint64, under *subject.Subject, faults Selection) *script.Scenario {
+	s, _ := aroundDeadlines(base, seed, under, faults)
+	return s
 }
 
-// around also returns the variation's entries with the positions and rounds that they have in base.
-func around(
+func aroundDeadlines(
 	base *script.Scenario, seed uint64, under *subject.Subject, faults Selection,
 ) (*script.Scenario, []script.Entry) {
-	w := begin(seed, "fuzz-around")
+	w := variationOf(base, seed, "fuzz-deadlines")
+	w.s.Expect = slices.DeleteFunc(w.s.Expect, func(e script.Expectation) bool {
+		_, states := e.Want.(script.Sometimes)
+		_, violates := e.Want.(script.Violates)
+		return states || violates
+	})
+	w.disturb(under, faults, true)
+	return w.finishVariation()
+}
+
+// variationOf begins a scenario as a copy of base.
+func variationOf(base *script.Scenario, seed uint64, kind string) *world {
+	w := begin(seed, kind)
 	name, seeds := w.s.Name, w.s.Seeds
 	w.s = clone(base)
 	s := w.s
-	s.Name, s.Seeds, s.About, s.Notices = name, seeds, "A variation of "+base.Name+".", nil
-	s.Origin, s.Expect = w.kind, timeless(base.Expect)
+	s.Name, s.Seeds, s.About, s.Notices, s.Origin = name, seeds, "A variation of "+base.Name+".", nil, w.kind
+	s.Expect = slices.Clone(base.Expect)
+	return w
+}
+
+// disturb adds some disturbances that the subject and the selection allow.
+func (w *world) disturb(under *subject.Subject, faults Selection, mild bool) {
+	f := fitter{world: *w, under: under, faults: faults}
+	moments := w.moments()
+	d := w.roll("disturbances")
+	for range min(d.between(1, 8), maxTimeline-len(w.s.Timeline)) {
+		if e := w.disturbance(d, moments, mild); f.supports(e.Action) {
+			w.s.Timeline = append(w.s.Timeline, e)
+		}
+	}
+}
+
+// finishVariation also returns the variation's entries with the positions and rounds that they have in its base.
+func (w *world) finishVariation() (*script.Scenario, []script.Entry) {
+	s := w.s
+	slices.SortStableFunc(s.Timeline, byTime)
+	origins := slices.Clone(s.Timeline)
+	for i := range s.Timeline {
+		s.Timeline[i].Round = 0 // repeats are expanded
+	}
+	return finish(s), origins
+}
+
+// PlanOnBase translates the obligations of a variation's run to the lines of base, and leaves out the added
+// disturbances. deadlines selects [AroundDeadlines] instead of [Around].
+func PlanOnBase(
+	plan obligation.Plan, base *script.Scenario, seed uint64, under *subject.Subject, faults Selection, deadlines bool,
+) (translated obligation.Plan) {
+	vary := around
+	if deadlines {
+		vary = aroundDeadlines
+	}
+	s, origins := vary(base, seed, under, faults)
+	entries := min(len(s.Timeline), len(plan)) // a plan begins with the timeline
+	for i := range entries {
+		if o := plan[i]; origins[i].Position.Line > 0 {
+			o.Line, o.Round = origins[i].Position.Line, origins[i].Round
+			translated.Add(o)
+		}
+	}
+	return append(translated, obligation.WithoutLines(plan[entries:])...)
+}
+
+func around(
+	base *script.Scenario, seed uint64, under *subject.Subject, faults Selection,
+) (*script.Scenario, []script.Entry) {
+	w := variationOf(base, seed, "fuzz-around")
+	s := w.s
+	s.Expect = timeless(base.Expect)
 	if s.Clients.Count == 0 && !s.Clients.ProbeStale { // an empty history is always linearizable
 		s.Clients = script.Clients{
 			Count: 2, Every: 100 * time.Millisecond, Keys: 2, Mix: script.Mix{Get: percent(50), Put: percent(50)},
@@ -57,24 +105,12 @@ func around(
 		}
 	}
 	w.retime(w.roll("times"))
-
-	f := fitter{world: *w, under: under, faults: faults}
-	moments := w.moments()
-	d := w.roll("disturbances")
-	for range min(d.between(1, 8), maxTimeline-len(s.Timeline)) {
-		if e := w.disturbance(d, moments); f.supports(e.Action) {
-			s.Timeline = append(s.Timeline, e)
-		}
-	}
+	w.disturb(under, faults, false)
 	if under.Capabilities().Has(capability.OpaqueDisk) {
+		f := fitter{world: *w, under: under, faults: faults}
 		f.addAudit(false, 0)
 	}
-	slices.SortStableFunc(s.Timeline, byTime)
-	origins := slices.Clone(s.Timeline)
-	for i := range s.Timeline {
-		s.Timeline[i].Round = 0 // repeats are expanded
-	}
-	return finish(s), origins
+	return w.finishVariation()
 }
 
 // maxTimeline is the longest timeline that [script.Read] accepts.
@@ -158,8 +194,9 @@ func (w *world) retime(d dice) {
 }
 
 // disturbance generates a temporary change of timers or message delays, scaled to the cluster's election timeout. Most
-// start near one of the moments, where the cluster is already busy with a fault.
-func (w *world) disturbance(d dice, moments []time.Duration) script.Entry {
+// start near one of the moments, where the cluster is already busy with a fault. A mild one neither holds messages
+// nor forces a timeout, and is at most a quarter of a timeout.
+func (w *world) disturbance(d dice, moments []time.Duration, mild bool) script.Entry {
 	end := w.s.Duration
 	timeout := min(w.s.Cluster.ElectionTimeout.Max, end/2)
 	from := d.within(0, end)
@@ -170,7 +207,11 @@ func (w *world) disturbance(d dice, moments []time.Duration) script.Entry {
 	to := min(from+d.within(time.Microsecond, 4*timeout), end)
 	e := script.Entry{Trigger: script.Trigger{Kind: script.During, From: from, To: to}, On: w.some(d)}
 	delay := span(0, timeout/one[time.Duration](d, 20, 4, 1))
-	switch d.below(6) {
+	kinds := 6
+	if mild {
+		kinds, delay = 4, span(0, min(delay.Max, timeout/4))
+	}
+	switch d.below(kinds) {
 	case 0:
 		e.Action = script.SetTimers{Late: &delay}
 	case 1:

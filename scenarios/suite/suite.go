@@ -77,7 +77,6 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	if !ownRaft { // a bug in a state machine fails most scenarios, and in the same way
 		usual, digest = shortSeeds, new(testrun.Digest)
 	}
-	started, skipped := 0, 0 // -run may leave subtests out
 	for _, f := range files {
 		if digest != nil && digest.Enough() {
 			t.Log("the remaining built-in scenarios were not run; -v runs them all")
@@ -95,27 +94,16 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 		}
 		count := countOr(f, under, usual)
 		t.Run(name, func(t *testing.T) {
-			started++
-			defer func() {
-				if t.Skipped() {
-					skipped++
-				}
-			}()
 			runner.Run(t, testrun.Job{File: f, Seeds: seedsOf(f, asked, count), Digest: digest})
 		})
 	}
-	var tested, unreplicated bool
 	if ownRaft {
-		tested, unreplicated = runRules(t, under, runner, asked)
-	}
-	if onlyCases && !tested && started > 0 && skipped == started {
-		t.Error("inconclusive: no case was tested; go test -v shows the reason for each")
-	} else if onlyCases && unreplicated {
-		t.Error("inconclusive: replication was not tested; go test -v shows the reason for each rule")
+		runRules(t, under, runner, asked)
 	}
 	if onlyCases {
+		runner.Conclude(t)
 		t.Run("later-stages", func(t *testing.T) {
-			t.Skip("not tested: snapshots, crash points, interruptions and generated runs; raftsim run includes them")
+			t.Skip("not shown: snapshots, crash points, interruptions and generated runs; raftsim run includes them")
 		})
 	} else if ownRaft && under.Capabilities().HasAny(capability.StateMachine|capability.Internals) {
 		seed := uint64(1)
@@ -146,29 +134,17 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	}
 }
 
-// runRules tests Raft's rules one by one. It reports whether any of them was tested, and whether all those about
-// replication started and were skipped.
-func runRules(
-	t *testing.T, under *subject.Subject, runner *testrun.Runner, asked script.Seeds,
-) (tested, unreplicated bool) {
-	unreplicated = true
+// runRules tests Raft's rules one by one.
+func runRules(t *testing.T, under *subject.Subject, runner *testrun.Runner, asked script.Seeds) {
 	for _, c := range cases.Rules() {
-		skipped, partly := false, false
 		t.Run(c.Path(), func(t *testing.T) {
-			defer func() {
-				skipped = t.Skipped() && !partly
-				tested = tested || !skipped
-			}()
 			f, err := scenarios.LoadFor(under, c.Path())
 			if err != nil {
 				t.Fatal(err)
 			}
-			seeds := seedsOf(f, asked, f.SeedsFor(under).Len())
-			runner.Run(t, testrun.Job{File: f, Seeds: seeds, Partly: func() { partly = true }})
+			runner.Run(t, testrun.Job{File: f, Seeds: seedsOf(f, asked, f.SeedsFor(under).Len())})
 		})
-		unreplicated = unreplicated && (skipped || !c.Rule.TestsReplication())
 	}
-	return tested, unreplicated
 }
 
 // configFor returns how the failures of a subject are reported.

@@ -7,7 +7,6 @@ package assess
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -36,8 +35,6 @@ type Assessment struct {
 	index    map[string]*Row
 	runsOf   map[string]uint64
 	findings []*Finding
-	// undecoded describes the first run whose messages have stopped decoding, or is "".
-	undecoded string
 }
 
 // Row sums up the runs of one scenario.
@@ -57,6 +54,10 @@ type Row struct {
 	Example *scenarios.Result
 	// Missed is the reason of the first passing run in which the case did not take place, or nil.
 	Missed *verdict.Unchecked
+	// Account is what the row's runs have shown.
+	Account triage.Account
+	// Named is set if the user has asked for this case, rule or activity by its own name.
+	Named bool
 	// Evidence is the sum of the runs of a rule's test.
 	Evidence rule.Evidence
 
@@ -101,7 +102,7 @@ func New(files []scenarios.File, known *triage.Known) *Assessment {
 func (a *Assessment) addRow(f scenarios.File, name string) *Row {
 	r := &Row{Name: name, File: f, Verdicts: map[scenarios.Verdict]uint64{}}
 	if f.Draw != nil {
-		r.Case = cases.At(f.Path)
+		r.Case, r.Account.Generated = cases.At(f.Path), true
 	}
 	a.Rows = append(a.Rows, r)
 	a.index[f.Path] = r
@@ -122,17 +123,13 @@ func (a *Assessment) Add(run *scenarios.Result) *scenarios.Result {
 	a.runsOf[r.File]++
 	a.index[r.File].add(&r)
 	a.addFindings(&r)
-	for _, u := range r.Unchecked {
-		if u.Check == verdict.MessagesCheck && a.undecoded == "" {
-			a.undecoded = fmt.Sprintf("the wire checks ended early in %s --seed %d: %s", r.File, r.Seed, u.Reason)
-		}
-	}
 	return &r
 }
 
 func (r *Row) add(run *scenarios.Result) {
 	r.Verdicts[run.Verdict]++
 	r.Runs++
+	r.Account.Add(run)
 	r.Events += run.Events
 	r.Commits += run.Commits
 	r.CommitsUnknown = r.CommitsUnknown || run.CommitsUnknown

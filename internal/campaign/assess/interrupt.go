@@ -123,7 +123,7 @@ func (r *Row) activityOutcome() (outcome, text string) {
 	case a.Tested == 0 && r.Missed != nil:
 		return NotTested, r.Missed.Reason
 	case a.Tested == 0:
-		return NotRun, cmp.Or(r.Skipped, "no run left at this effort").String()
+		return NotRun, cmp.Or(r.Skipped, "no run was left at this effort; add --effort thorough").String()
 	}
 	text = fmt.Sprintf("%d of %s tried, with %d of %d possible faults",
 		len(a.Tried), count(uint64(len(a.Steps)), "step"), a.Tested, a.Possible)
@@ -153,16 +153,25 @@ func (r *Row) unfinishedRequest() string {
 	}
 	const advice = "; check the request and its handler"
 	a, name := &r.activity, r.Case.Trial.Activity
-	excused := func(one recording) bool { return !one.Unfinished }
+	// A request that completes in an idle cluster must complete under load too, with some seed.
+	stuck := slices.IndexFunc(a.recordings, func(one recording) bool {
+		return !slices.ContainsFunc(a.recordings, func(other recording) bool {
+			return other.Backlog == one.Backlog && !other.Unfinished
+		})
+	})
+	circumstances := "without any fault"
+	if stuck >= 0 && a.recordings[stuck].Backlog > 0 {
+		circumstances += fmt.Sprintf(" and with a backlog of %d writes", a.recordings[stuck].Backlog)
+	}
 	switch {
 	case a.unfinished != nil:
 		return fmt.Sprintf("the %s could not be completed after the fault of %s --seed %d, even when asked again%s",
 			name, a.unfinished.Path(), a.unfinished.seed, advice)
-	case len(a.recordings) == 0 || slices.ContainsFunc(a.recordings, excused):
+	case stuck < 0:
 	case name == interruption.Transfer:
-		return "the leader was asked to hand over without any fault, and never did" + advice
+		return "the leader was asked to hand over " + circumstances + ", and never did" + advice
 	case interruption.Named(name).ChangesMembers:
-		return "the leader was asked for a " + name + " without any fault, and never completed it" + advice
+		return "the leader was asked for a " + name + " " + circumstances + ", and never completed it" + advice
 	}
 	return ""
 }

@@ -72,7 +72,7 @@ func TestFaultThatWasNotInjectedIsNoPass(t *testing.T) {
 		r := sweepOf(t, Plan{}, path)
 		require.Equal(t, NotTested, r.Rows[0].Line().Outcome)
 		require.Equal(t, want, r.Rows[0].Line().Text)
-		require.NotEmpty(t, r.WhyInconclusive())
+		require.NotEmpty(t, r.Decide().Unmet)
 	}
 }
 
@@ -96,8 +96,10 @@ func TestActivityLineShowsWhatWasLeftOut(t *testing.T) {
 		require.Equal(t, rule.Partly, l.Outcome)
 		require.Contains(t, l.Text, "in 1 run, n2 never led")
 	}
-	require.Contains(t, assessed(interruption.Report{Unfinished: true}).WhyInconclusive(), "never did")
-	require.Empty(t, assessed(interruption.Report{Unfinished: true}, interruption.Report{}).WhyInconclusive())
+	require.Contains(t, whyInconclusive(assessed(interruption.Report{Unfinished: true})), "never did")
+	require.Empty(t, whyInconclusive(assessed(interruption.Report{Unfinished: true}, interruption.Report{})))
+	loaded := interruption.Report{Trial: interruption.Trial{Backlog: 20}, Unfinished: true}
+	require.Contains(t, whyInconclusive(assessed(interruption.Report{}, loaded)), "with a backlog of 20 writes, and never")
 }
 
 func TestUnfinishedRequestIsInconclusive(t *testing.T) {
@@ -107,7 +109,7 @@ func TestUnfinishedRequestIsInconclusive(t *testing.T) {
 		a := New([]scenarios.File{f}, nil)
 		report := &interruption.Report{Trial: trial, Unfinished: true}
 		a.Add(&scenarios.Result{File: f.Path, Seed: 7, Verdict: scenarios.Pass, Interruption: report})
-		return a.WhyInconclusive()
+		return whyInconclusive(a)
 	}
 	for _, name := range []string{interruption.Join, interruption.Promotion, interruption.Removal} {
 		require.Contains(t, why(interruption.Trial{Activity: name}), name+" without any fault")
@@ -134,4 +136,12 @@ func TestActivityThatFailsOnlyUnderLoadIsPartlyTested(t *testing.T) {
 	l := line(interruption.Report{Trial: loaded, Unfinished: true, Reason: "it was not completed"})
 	require.Equal(t, rule.Partly, l.Outcome)
 	require.Contains(t, l.Text, "with a backlog of 20, it was not completed")
+}
+
+// whyInconclusive returns the reason of the first required obligation that is not shown, or "".
+func whyInconclusive(a *Assessment) string {
+	if unmet := a.Decide().Unmet; len(unmet) > 0 {
+		return unmet[0].Reason
+	}
+	return ""
 }

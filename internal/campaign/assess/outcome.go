@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"slices"
 
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
 )
 
-// The outcomes of a line, beside those of [rule.Evidence.Outcome] and the verdicts of runs.
+// The outcomes of a line in JSON, beside those of [rule.Evidence.Outcome] and the verdicts of runs. Printed results
+// have [Line.Label] instead.
 const (
 	Passed = "pass"
 	Failed = "FAIL"
@@ -31,6 +33,16 @@ type Line struct {
 	Remedy string `json:"remedy,omitempty"`
 	// Activity is set for an activity that has shown its steps.
 	Activity *ActivityRecord `json:"activity,omitempty"`
+	// State is that of the test's obligation.
+	State obligation.State `json:"-"`
+}
+
+// Label returns the word for the line in printed results. Every kind of gap has one of two.
+func (l Line) Label() string {
+	if l.Incomplete() || l.Outcome == NotRun {
+		return l.State.String()
+	}
+	return l.Outcome
 }
 
 // Incomplete reports whether the line's runs have neither failed nor completed its test.
@@ -54,7 +66,24 @@ func (r *Row) Line() Line {
 	} else if l.Incomplete() {
 		l.Remedy = remedyOf(&r.Evidence)
 	}
+	switch {
+	case l.Outcome == Passed || l.Outcome == rule.Held:
+		l.State = obligation.Shown
+	case l.Outcome == Failed || l.Outcome == Accepted:
+		l.State = obligation.Failed
+	case l.Incomplete() && r.IsRule() && r.ruleIsMoot():
+		l.State = obligation.NotApplicable
+	}
 	return l
+}
+
+// ruleIsMoot reports whether the user has waived the row's rule, or runs have shown that none of its situations matter.
+func (r *Row) ruleIsMoot() bool {
+	e := &r.Evidence
+	waived := slices.ContainsFunc(r.Account.Counts, func(c obligation.Count) bool {
+		return c.Kind == obligation.Rule && c.Waived
+	})
+	return e.Total() == 0 && (waived || len(e.Required) > 0 && len(e.Missing()) == 0)
 }
 
 // Untested returns the reason why a row is a case that took place in none of its passing runs, or "".
@@ -99,7 +128,7 @@ func (r *Row) caseOutcome() (outcome, text string) {
 // because it is part of the plan.
 func (r *Row) cutShort() bool { return r.Runs < r.planned && !r.limited }
 
-func (r *Row) whyCutShort() string { return "the rest did not run: " + r.Skipped.String() }
+func (r *Row) whyCutShort() string { return "the rest was left out: " + r.Skipped.String() }
 
 // ruleOutcome returns the outcome of a rule's row, and a clause that backs it.
 func (r *Row) ruleOutcome() (outcome, text string) {

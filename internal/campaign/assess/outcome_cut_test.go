@@ -25,8 +25,8 @@ func (s stopAfter) Ran(_, _ *scenarios.Result) {
 
 func TestRowThatWasCutShortIsNoPass(t *testing.T) {
 	for path, want := range map[string]string{
-		"interrupt/write": `^\d+ of \d+ steps tried, with \d+ of \d+ possible faults.*; the rest did not run: skipped`,
-		"cases/election":  `^8 of 9 runs passed; the rest did not run: skipped`,
+		"interrupt/write": `^\d+ of \d+ steps tried, with \d+ of \d+ possible faults.*; the rest was left out: skipped`,
+		"cases/election":  `^8 of 9 runs passed; the rest was left out: skipped`,
 	} {
 		file, err := scenarios.Load(path)
 		require.NoError(t, err)

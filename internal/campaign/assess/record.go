@@ -3,6 +3,7 @@ package assess
 import (
 	"slices"
 
+	"raftsim/internal/model/obligation"
 	"raftsim/scenarios"
 )
 
@@ -13,6 +14,31 @@ type Record struct {
 	// NotTested and Functions say what a default run has left out.
 	NotTested []Omission `json:"not_tested,omitempty"`
 	Functions *Functions `json:"functions,omitempty"`
+}
+
+// ObligationRecord is an obligation as --json prints it.
+type ObligationRecord struct {
+	Kind string `json:"kind"`
+	Name string `json:"name"`
+	Line int    `json:"line,omitempty"`
+	// State is "not shown" or "not applicable".
+	State    string `json:"state"`
+	Required bool   `json:"required,omitempty"`
+	Reason   string `json:"reason"`
+	Remedy   string `json:"remedy,omitempty"`
+}
+
+// GapRecords returns the obligations that are not shown or waived.
+func GapRecords(plan obligation.Plan) (records []ObligationRecord) {
+	for i := range plan {
+		if o := &plan[i]; (o.IsGap() || o.Waived) && o.Kind != obligation.Sometimes || o.IsGap() && o.Need > 0 {
+			records = append(records, ObligationRecord{
+				Kind: string(o.Kind), Name: o.Name + o.Detail, Line: o.Line, State: o.State.String(),
+				Required: o.Need != obligation.Optional, Reason: o.Reason, Remedy: o.Remedy,
+			})
+		}
+	}
+	return records
 }
 
 // Record returns the outcomes of all runs so far.

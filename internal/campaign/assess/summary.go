@@ -9,8 +9,8 @@ import (
 
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
-	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -45,24 +45,14 @@ func (a *Assessment) UntestedAreas() (areas []string) {
 func (a *Assessment) RulesSummary() string {
 	counts := map[string]uint64{}
 	for _, r := range a.Rules() {
-		outcome, _ := r.ruleOutcome()
-		counts[outcome]++
+		counts[r.Line().Label()]++
 	}
 	text := fmt.Sprintf("%d of %s held", counts[rule.Held], count(uint64(len(a.Rules())), "rule"))
-	for _, outcome := range []string{Failed, Accepted, rule.Partly, rule.NotProvoked, rule.NotCheckable, NotRun} {
+	for _, outcome := range []string{Failed, Accepted, obligation.NotShown.String(), obligation.NotApplicable.String()} {
 		label := map[string]string{Failed: "failed", Accepted: "failed with a known cause"}[outcome]
 		if counts[outcome] > 0 {
 			text += fmt.Sprintf(", %d %s", counts[outcome], cmp.Or(label, outcome))
 		}
-	}
-	switch areas := a.UntestedAreas(); len(areas) {
-	case 1:
-		text += "; " + areas[0] + " was not tested"
-	case 2, 3:
-		text += "; " + phrase.And(areas) + " were not tested"
-	}
-	if skipped := a.SkippedStages(); len(skipped) > 0 {
-		text += "; not run: " + strings.Join(skipped, ", ")
 	}
 	return text
 }
@@ -78,30 +68,6 @@ func (a *Assessment) OtherFailures() string {
 	}
 	if !slices.ContainsFunc(a.Rules(), func(r *Row) bool { return len(r.breaches) > 0 }) {
 		return "a scenario failed; "
-	}
-	return ""
-}
-
-// WhyInconclusive says why runs without a failure are no pass, or returns "". If there are scenario files
-// too, those decide.
-func (a *Assessment) WhyInconclusive() string {
-	isCase := func(r *Row) bool {
-		return r.Case != nil && r.stage == nil && (r.Case.Rule == nil || a.OnlyCases())
-	}
-	tested := func(r *Row) bool { return isCase(r) && r.Untested() == "" }
-	unfinished := slices.IndexFunc(a.Rows, func(r *Row) bool { return r.unfinishedRequest() != "" })
-	switch {
-	case a.undecoded != "":
-		return a.undecoded
-	case a.Skips(OverLimit):
-		return OverLimit.String()
-	case unfinished >= 0:
-		return a.Rows[unfinished].unfinishedRequest()
-	case slices.ContainsFunc(a.Rows, isCase) && !slices.ContainsFunc(a.Rows, tested):
-		return "no case was tested"
-	case a.OnlyCases() && slices.Contains(a.UntestedAreas(), string(rule.Replication)) &&
-		!slices.Contains(a.Unimplemented, capability.PartReplication):
-		return "replication was not tested"
 	}
 	return ""
 }

@@ -42,9 +42,6 @@ type Campaign struct {
 	// unsaved counts, by verdict, the failures that finished behind a canceled run: the results file has no place for
 	// these.
 	unsaved map[scenarios.Verdict]uint64
-	// omitted is used for the variations of a file, and vacuous for generated scenarios, which share no entries.
-	omitted triage.Unexercised
-	vacuous triage.VacuousChecks
 }
 
 // Observer follows a [Campaign]. Its methods are called one at a time.
@@ -76,8 +73,6 @@ type Outcome struct {
 	WithSnapshots uint64
 	Meetings      map[scenarios.Meeting]bool
 	Faults        []scenarios.Fault
-	Unchecked     triage.SkippedChecks
-	NotExercised  []string
 }
 
 // Run runs the campaign and closes its results file. No run starts once starting is done, and runs stop once running is
@@ -110,8 +105,7 @@ func (c *Campaign) each(p *Played) bool {
 	}
 	c.outcome.WithSnapshots += min(p.Result.SnapshotsSent, 1)
 	c.outcome.Faults = scenarios.AddFaults(c.outcome.Faults, p.Result.AllFaults)
-	c.outcome.Unchecked.Add(&p.Result)
-	c.addOmissions(&p.Result)
+	c.account(&p.Result)
 	failed := triage.Failed(&p.Result)
 	if failed {
 		c.err = c.recordFailure(p)
@@ -127,13 +121,16 @@ func (c *Campaign) each(p *Played) bool {
 	return c.err == nil && !c.found
 }
 
-func (c *Campaign) addOmissions(r *scenarios.Result) {
-	switch base, under := c.Base, c.Options.Run.Subject; {
-	case base == nil || base.Draw != nil:
-		c.vacuous.Add(r)
-	case r.Verdict == scenarios.Pass:
-		c.omitted.Add(generate.NotesOnBase(r.Omissions, base.For(under, r.Seed), r.Seed, under, c.Options.Faults))
+// account adds a run's obligations to those of the results file.
+func (c *Campaign) account(r *scenarios.Result) {
+	a, base, o := c.Log.account, c.Base, &c.Options
+	a.Generated = base == nil || base.Draw != nil
+	if a.Generated {
+		a.Add(r)
+		return
 	}
+	scenario, under := base.For(o.Run.Subject, r.Seed), o.Run.Subject
+	a.AddPlan(r, generate.PlanOnBase(r.Obligations, scenario, r.Seed, under, o.Faults, o.Strategy == Deadlines))
 }
 
 // unordered records a canceled run, or a run that finished behind one.
@@ -209,5 +206,5 @@ func (c *Campaign) end(ctx context.Context, seedsRemain bool) {
 		ended = Interrupted
 	}
 	c.outcome.Interrupted, c.outcome.Unsaved, c.outcome.Err = interrupted, unsaved, cmp.Or(c.err, c.Log.End(ended))
-	c.outcome.NotExercised = append(c.omitted.Lines(), c.vacuous.Lines()...)
+	c.Report.addAccount(&c.Log.header, c.Log.account)
 }

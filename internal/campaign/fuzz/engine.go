@@ -36,6 +36,8 @@ const (
 	Timeouts = "timeouts"
 	// Around varies the timing of [Options].Scenario. It is not listed in [Strategies], because it needs a scenario.
 	Around = "around"
+	// Deadlines is like Around, but keeps the scenario's timeline and expectations.
+	Deadlines = "deadlines"
 )
 
 // Options configures a fuzz campaign.
@@ -307,8 +309,8 @@ func newStrategy(o *Options) (strategy, error) {
 		o.States = true
 		return newGuided(o)
 	}
-	if name == Around {
-		f, err := scenarios.LoadFor(o.Run.Subject, scenarios.FuzzAround+o.Scenario+o.Faults.Suffix())
+	if prefix := VariationPrefix(name); prefix != "" {
+		f, err := scenarios.LoadFor(o.Run.Subject, prefix+o.Scenario+o.Faults.Suffix())
 		return &consecutive{file: f, from: o.From, shard: o.Shard}, err
 	}
 	f, err := fileOf(name)
@@ -357,6 +359,11 @@ func World(strategy string, seed uint64, nodes int) (*script.Scenario, error) {
 		return sized(strategy)(seed, nodes), nil
 	}
 	return f.With(seed), nil
+}
+
+// VariationPrefix returns the prefix of the generator's name for a strategy that varies a scenario, or else "".
+func VariationPrefix(strategy string) string {
+	return map[string]string{Around: scenarios.FuzzAround, Deadlines: scenarios.FuzzDeadlines}[strategy]
 }
 
 // fileOf returns the file whose scenarios, drawn from the seed, a strategy plays.

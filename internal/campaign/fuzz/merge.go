@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/model/assertion"
 	"raftsim/scenarios/subject"
 )
@@ -27,6 +28,8 @@ type Report struct {
 	// Known, if not nil, returns the number of the known-failure entry that matches a failure, or 0 if none does.
 	Known func(*Failure) int
 
+	// accounts has the obligations of the campaigns, one for each scenario that was varied and one for the rest.
+	accounts []*ScenarioAccount
 	// corrections is the difference between Outcomes and Totals, which counts runs by their main failure.
 	corrections map[string]int64
 }
@@ -79,6 +82,7 @@ func (r *Report) Read(paths []string) error {
 		r.Files++
 		r.Sources = append(r.Sources, h.Source, cmp.Or(one.totals.Source, h.Source))
 		r.sum(&one.totals)
+		r.addAccount(h, &one.account)
 		r.Assertions.Add(one.assertions)
 	}
 	slices.Sort(r.Sources)
@@ -86,6 +90,24 @@ func (r *Report) Read(paths []string) error {
 	r.Missing, r.Unfinished = missing(parts), unfinished(parts)
 	return nil
 }
+
+// ScenarioAccount is what the variations of one scenario have shown, or else all generated scenarios.
+type ScenarioAccount struct {
+	triage.Account
+	// Scenario is [Header].Scenario.
+	Scenario string
+}
+
+func (r *Report) addAccount(h *Header, more *triage.Account) {
+	i := slices.IndexFunc(r.accounts, func(a *ScenarioAccount) bool { return a.Scenario == h.Scenario })
+	if i < 0 {
+		i, r.accounts = len(r.accounts), append(r.accounts, &ScenarioAccount{Scenario: h.Scenario})
+	}
+	r.accounts[i].Merge(more)
+}
+
+// Accounts returns what the report's campaigns have shown.
+func Accounts(r *Report) []*ScenarioAccount { return r.accounts }
 
 func (r *Report) sum(t *Totals) {
 	r.Runs += t.Runs

@@ -147,6 +147,8 @@ const (
 type line struct {
 	Failure *Failure `json:"failure,omitempty"`
 	Totals  *Totals  `json:"totals,omitempty"`
+	// Plan accompanies some totals, and the last. It has the obligations of all runs so far. Older files have none.
+	Plan *triage.Account `json:"plan,omitempty"`
 	// Assertions are the outcomes of one run.
 	Assertions assertion.Summary `json:"assertions,omitzero"`
 }
@@ -159,7 +161,10 @@ type Log struct {
 	totals Totals
 	// assertions covers the same runs as totals. It is a pointer so that Log stays comparable.
 	assertions *assertion.Summary
-	err        error
+	// account is what the runs have shown, and accounted the number of runs that it had when it was last written.
+	account   *triage.Account
+	accounted uint64
+	err       error
 }
 
 // Create creates a results file. It fails if the file exists.
@@ -198,7 +203,7 @@ func Resume(path string, h Header) (*Log, error) {
 		return nil, err
 	}
 	l := newLog(f, h)
-	l.totals, l.assertions = r.totals, &r.assertions
+	l.totals, l.assertions, l.account = r.totals, &r.assertions, &r.account
 	l.totals.Ended, l.totals.Source = "", ""
 	if r.header.Source != h.Source {
 		l.totals.Source = h.Source
@@ -245,7 +250,7 @@ func IsSaved(l *Log) bool { return l.file != nowhere{} }
 
 func newLog(f io.WriteCloser, h Header) *Log {
 	h.Ends = true
-	return &Log{assertions: &assertion.Summary{}, file: f, w: bufio.NewWriter(f), header: h}
+	return &Log{assertions: &assertion.Summary{}, account: &triage.Account{}, file: f, w: bufio.NewWriter(f), header: h}
 }
 
 // same refuses to go on with a file that was begun otherwise.
@@ -349,7 +354,12 @@ const FlushEvery = time.Second
 
 // Flush writes the totals and flushes buffered output.
 func (l *Log) Flush() error {
-	l.put(line{Totals: &l.totals})
+	next := line{Totals: &l.totals}
+	// The plan is long, so it is written only when the runs have doubled, and at the end.
+	if runs := l.account.Runs; runs > l.accounted && (runs >= 2*l.accounted || l.totals.Ended != "") {
+		next.Plan, l.accounted = l.account, runs
+	}
+	l.put(next)
 	if l.err == nil {
 		l.err = l.w.Flush()
 	}
@@ -405,6 +415,7 @@ type recorded struct {
 	header     Header
 	totals     Totals
 	assertions assertion.Summary
+	account    triage.Account
 	// sound is where the last line of totals ends.
 	sound int64
 	// unterminated is set if that line lacks its line end.
@@ -478,6 +489,9 @@ func read(path string, from io.Reader, each func(*Failure)) (*recorded, error) {
 			}
 			r.totals, r.sound, since = *l.Totals, at, since[:0]
 			r.unterminated = unterminated
+			if l.Plan != nil {
+				r.account = *l.Plan
+			}
 		default:
 			return nil, fmt.Errorf("%s:%d: corrupt line: neither a failure nor totals", path, n)
 		}

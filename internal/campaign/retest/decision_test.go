@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
@@ -170,7 +171,11 @@ func TestListedSeedsAreCheckedAsRunDoes(t *testing.T) {
 	require.NotNil(t, retest(savedID, failover, scripted(t, failed, passed(), "")).Failed)
 
 	noted := passed()
-	noted.Omissions, noted.Warnings = []noeffect.Note{{Topic: "topic", Reason: "reason"}}, []string{"warning"}
+	noted.Warnings = []string{"warning"}
+	noted.Obligations = obligation.Plan{
+		{Key: obligation.Key{Kind: obligation.Effect, Name: "topic"}, Reason: "reason"},
+		{Key: obligation.Key{Kind: obligation.Check}, Check: "election-safety", State: obligation.Shown},
+	}
 	r := retest(savedID, failover, scripted(t, noted, passed(), ""))
 	require.Len(t, r.NotExercised, 1)
 	require.Len(t, r.Warnings, 1)

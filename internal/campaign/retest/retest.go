@@ -16,6 +16,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/lists"
@@ -211,8 +212,8 @@ type trial struct {
 	arose   map[string]uint64
 	// missing says why the first unprovoked run did not count.
 	missing string
-	omitted triage.Unexercised
-	skipped triage.SkippedChecks
+	// account covers the runs of the scenario's own seeds.
+	account triage.Account
 	// ended is set once further runs cannot change the outcome.
 	ended bool
 	// stalls counts the further runs of [trial.stallAtEveryLock].
@@ -342,8 +343,7 @@ func (t *trial) add(r *scenarios.Result) {
 	t.result.Runs++
 	isListed := t.example.Listed != nil && t.result.Runs <= uint64(len(t.example.Seeds))+t.example.Listed.Len()
 	if isListed && t.example.File.Draw == nil {
-		t.omitted.AddRun(r)
-		t.skipped.Add(r)
+		t.account.Add(r)
 	}
 	failures, counts := violationsOf(r), true
 	var withKnown, withOther uint64
@@ -403,16 +403,18 @@ func (t *trial) conclude() Result {
 	if r.Outcome == StillFails {
 		return r
 	}
-	r.Outcome, r.NotExercised = Inconclusive, append(t.omitted.Lines(), r.NotExercised...)
-	r.Warnings = t.skipped.Warnings()
+	r.Outcome, r.NotExercised = Inconclusive, append(t.account.Effects(nil), r.NotExercised...)
+	r.Warnings = t.account.Warnings()
 	if t.stalls > 0 {
 		r.Warnings = append(r.Warnings, fmt.Sprintf(
 			"an edit can move a lock, so each run was repeated with a stall at every lock (%d stalls)", t.stalls))
 	}
-	switch {
+	switch unmet := t.account.Plan().Unmet(obligation.Once); {
 	case r.Failed != nil:
 		r.Reason = "the new build fails in another way, which may hide the saved failure or be the same bug"
 	case r.Reason != "":
+	case len(unmet) > 0:
+		r.Reason = triage.DescribeUnmet(&unmet[0])
 	case t.enough():
 		r.Outcome, r.Caveats = Gone, append(t.partlyTested(), r.Caveats...)
 	case r.Runs < t.limit:

@@ -19,6 +19,9 @@ import (
 // missing says why a run without the failure could not have shown it, or returns "" if it could. continued reports
 // whether the run went on after other failures.
 func (f *Failure) missing(e *Example, r *scenarios.Result, continued bool) string {
+	if premise := r.Excused(); premise != "" && f.Check == script.Progress {
+		return "progress was not required (" + premise + ")"
+	}
 	if reason := f.unchecked(r, continued); reason != "" {
 		return reason
 	}
@@ -33,9 +36,6 @@ func (f *Failure) missing(e *Example, r *scenarios.Result, continued bool) strin
 		if e := &r.Rules[i]; e.Total() == 0 {
 			return cmp.Or(e.Reason, "the rule "+e.Rule+" was not provoked")
 		}
-	}
-	if premise := r.Excused(); premise != "" && f.Check == script.Progress {
-		return "progress was not required (" + premise + ")"
 	}
 	for _, note := range r.Omissions {
 		if note.Topic == noeffect.History && f.Check == script.Linearizability ||
@@ -59,7 +59,7 @@ func (f *Failure) unchecked(r *scenarios.Result, continued bool) string {
 		name, _, _ := strings.Cut(line, ": ")
 		// A check that was made is also listed if an earlier failure ended it.
 		if name == f.Check && (!made || continued) || f.Code != "" && name == f.ID() {
-			return "not checked: " + line
+			return "not shown: " + line
 		}
 	}
 	// Assertions, workloads and etcd's API are checked whether or not a scenario asks for them.

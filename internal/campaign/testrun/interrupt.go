@@ -28,7 +28,7 @@ func (r *Runner) Interrupt(t *testing.T, seed uint64) {
 			case r.deadline.passed():
 				t.Error("incomplete: stopped just before -timeout; raise it")
 			default:
-				skipIfIncomplete(t, Job{}, row.Line())
+				r.concludeRow(t, a)
 				t.Log(row.Line().Text)
 			}
 		})

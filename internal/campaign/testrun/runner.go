@@ -14,7 +14,7 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
-	"raftsim/internal/model/rule"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/testcache"
 	"raftsim/scenarios"
@@ -49,10 +49,43 @@ func (c *Config) options() scenarios.Options {
 type Runner struct {
 	Config
 	deadline *deadline
+	// all holds the runs of every subtest so far.
+	all *assess.Assessment
 }
 
 // New returns a runner for the subtests of t. It fails t if -timeout leaves no time for some of them.
-func New(t *testing.T, c Config) *Runner { return &Runner{Config: c, deadline: newDeadline(t)} }
+func New(t *testing.T, c Config) *Runner {
+	return &Runner{Config: c, deadline: newDeadline(t), all: assess.New(nil, c.Known)}
+}
+
+// Conclude fails a test whose subtests have together shown too little for a pass, as raftsim run would.
+func (r *Runner) Conclude(t *testing.T) {
+	r.all.Unimplemented = r.Subject.Capabilities().Unimplemented
+	if !t.Failed() {
+		failIfUnmet(t, r.all.Decide())
+	}
+}
+
+func failIfUnmet(t *testing.T, d obligation.Decision) {
+	for i := range d.Unmet {
+		t.Errorf("inconclusive: %s; go test -v shows more", triage.DescribeUnmet(&d.Unmet[i]))
+	}
+}
+
+// concludeRow applies the obligations that the runs of one subtest have together.
+func (r *Runner) concludeRow(t *testing.T, a *assess.Assessment) {
+	r.all.Include(a)
+	row := a.Rows[0]
+	if !t.Failed() {
+		failIfUnmet(t, obligation.Decide(triage.Runs(a.Verdicts), row.Obligations()))
+	}
+	if row.Case == nil || t.Failed() {
+		return
+	}
+	if l := row.Line(); l.Incomplete() { // it must not count as a pass
+		t.Skip(l.Label() + ": " + l.Text)
+	}
+}
 
 // Job is a scenario to run.
 type Job struct {
@@ -62,8 +95,6 @@ type Job struct {
 	// UntilReached continues with the file's later seeds until every `sometimes` state is reached. Seeds must then be
 	// the file's first seeds.
 	UntilReached bool
-	// Partly, if set, is called before the subtest of a rule is skipped because some of its situations did not arise.
-	Partly func()
 	// Digest, if set, records the failures. One of a kind that it already has is then reported briefly.
 	Digest *Digest
 }
@@ -116,9 +147,7 @@ func (r *Runner) Run(t *testing.T, job Job) {
 		t.Errorf("incomplete: stopped after %d of %d seeds, just before -timeout; raise it, or run fewer seeds",
 			summary.Runs, seeds.Len())
 	}
-	if row := assessment.Rows[0]; row.Case != nil && !t.Failed() {
-		skipIfIncomplete(t, job, row.Line())
-	}
+	r.concludeRow(t, assessment)
 }
 
 // reportRepeat adds a failure to the job's digest, if it has one. If an earlier test had the same kind of failure, it
@@ -140,19 +169,6 @@ func (r *Runner) reportRepeat(t *testing.T, job Job, failed *scenarios.Result) b
 	replay, _, _ := strings.Cut(commands, "\n")
 	t.Errorf("%s, as in %s\n%s", failed.ID, earlier, replay)
 	return true
-}
-
-// skipIfIncomplete keeps a case or a rule that was not fully tested from counting as a pass.
-func skipIfIncomplete(t *testing.T, job Job, l assess.Line) {
-	if l.Outcome == rule.Partly {
-		if job.Partly != nil {
-			job.Partly()
-		}
-		t.Skip("not tested: it held only partly: " + l.Text)
-	}
-	if l.Incomplete() {
-		t.Skip("not tested: " + l.Text)
-	}
 }
 
 // checkApplies ends the test unless the subject can run the file.

@@ -34,8 +34,7 @@ type Batch struct {
 	// Each, if not nil, is called with every run.
 	Each func(*scenarios.Result)
 
-	omitted    Unexercised
-	unchecked  SkippedChecks
+	account    Account
 	assertions assertion.Summary
 	groups     []*Group
 	// excused describes the `sometimes` states that known failures may have prevented.
@@ -51,6 +50,7 @@ func NewBatch(o scenarios.Options, known *Known) *Batch {
 
 // Sweep runs a job and adds its results. If known failures ended runs early, it reports no unreached states.
 func (b *Batch) Sweep(ctx context.Context, job scenarios.Job) scenarios.Summary {
+	b.account.Generated = job.File.Draw != nil
 	o := scenarios.SweepOptions{Run: b.Options, Verify: b.Verify}
 	if b.Options.Heard() { // a test's callbacks need not be safe for concurrent use
 		o.Workers = 1
@@ -75,8 +75,7 @@ func (b *Batch) Sweep(ctx context.Context, job scenarios.Job) scenarios.Summary 
 
 // Add records a run.
 func (b *Batch) Add(r scenarios.Result) {
-	b.unchecked.Add(&r)
-	b.omitted.AddRun(&r)
+	b.account.Add(&r)
 	b.assertions.Add(r.Assertions)
 	if b.Each != nil {
 		b.Each(&r)
@@ -107,9 +106,9 @@ func (b *Batch) addFailure(r scenarios.Result) {
 // Report logs the skipped checks and known failures. It calls fail for each other group, rarest first, with the
 // group's example and a text that gives its size and its known-failure entry.
 func (b *Batch) Report(logf func(format string, args ...any), fail func(example *scenarios.Result, text string)) {
-	summary := []string{b.unchecked.Summary(), b.unchecked.Exemptions()}
+	summary := []string{b.account.Summary(), b.account.Exemptions()}
 	details := slices.Concat(
-		b.unchecked.Skipped(), b.unchecked.Warnings(), b.omitted.Lines(), b.excused, b.assertions.Lines())
+		b.account.Skipped(), b.account.Warnings(), b.account.Effects(nil), b.excused, b.assertions.Lines())
 	for _, line := range slices.Concat(summary, details) {
 		if line != "" {
 			logf("%s", line)
@@ -119,7 +118,7 @@ func (b *Batch) Report(logf func(format string, args ...any), fail func(example 
 		return cmp.Or(ownFirst(&x.Example, &y.Example), x.Count-y.Count)
 	})
 	for _, g := range b.groups {
-		text := fmt.Sprintf("%d of %d runs failed with this cause", g.Count, b.unchecked.runs)
+		text := fmt.Sprintf("%d of %d runs failed with this cause", g.Count, b.account.Runs)
 		if bug := library.Describe(&g.Example.Fields); g.Known != nil && bug != nil {
 			logf("%s; %s, such as seed %d", bug[0], text, g.Example.Seed)
 			continue

@@ -13,9 +13,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/testrun"
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
@@ -107,7 +110,8 @@ func checkAgreement(t *testing.T, first, last uint64) {
 	require.NotZero(t, noted)
 }
 
-var neverExercised = regexp.MustCompile(`not exercised(?: in any of the \d+ runs that passed)?: (.*)`)
+var neverExercised = regexp.MustCompile(`not shown(?: in any of the \d+ runs that passed)?: ` +
+	`((?:line |clients|history|network|liveness|failover).*) \(.*\)`)
 
 func notesIn(text string) (notes []string) {
 	for _, match := range neverExercised.FindAllStringSubmatch(text, -1) {
@@ -138,23 +142,36 @@ func requireJUnitAgrees(t *testing.T, c xmlCase, run said) {
 	require.Equal(t, notesIn(run.out), notesIn(c.Output))
 }
 
+// codeOf returns the exit code that follows from the JSON of some runs.
+func codeOf(verdicts map[scenarios.Verdict]uint64, gaps []assess.ObligationRecord) int {
+	var plan obligation.Plan
+	for _, gap := range gaps {
+		if gap.Required {
+			plan.Add(obligation.Obligation{Need: obligation.Once})
+		}
+	}
+	return obligation.Decide(triage.Runs(verdicts), plan).Outcome.ExitCode()
+}
+
 func requireJSONAndReplayAgree(t *testing.T, path string, run said) {
 	got := raftsim(t, "run", path, "--json")
 	require.Equal(t, run.code, got.code)
 	verdicts, notes := map[scenarios.Verdict]uint64{}, []string{}
+	var unmet []assess.ObligationRecord
 	for _, r := range records(t, got.out) {
 		verdict := scenarios.Verdict(r.Verdict)
 		verdicts[verdict]++
+		unmet = r.Unmet
 		verdicts[scenarios.Violation] += uint64(len(r.Unreached))
 		replay := fmt.Sprint("replay ", path, " --seed ", r.Seed)
-		text := exits(t, int(console.CodeFor(map[scenarios.Verdict]uint64{verdict: 1})), replay)
+		text := exits(t, codeOf(map[scenarios.Verdict]uint64{verdict: 1}, r.Gaps), replay)
 		require.Contains(t, text, r.Fingerprint)
 		if verdict == scenarios.Pass {
 			require.Equal(t, r.NotExercised, notesIn(text))
 			notes = append(notes, r.NotExercised...)
 		}
 	}
-	require.EqualValues(t, run.code, console.CodeFor(verdicts))
+	require.Equal(t, run.code, codeOf(verdicts, unmet))
 	require.Subset(t, notes, notesIn(run.out))
 	if run.code == console.ExitViolation {
 		saveAs(t, "records.jsonl", got.out)

@@ -12,9 +12,11 @@ import (
 
 	"raftsim/checker"
 	"raftsim/checker/formats"
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/option"
 	"raftsim/internal/cli/render"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/memory"
 	"raftsim/internal/util/phrase"
@@ -167,7 +169,7 @@ func check(ctx context.Context, s console.Streams, paths []string, f checkFlags)
 			verdicts[scenarios.Pass], verdicts[scenarios.Violation], verdicts[scenarios.Inconclusive],
 			verdicts[scenarios.Error]+empty)
 	}
-	if err := console.End(console.CodeFor(verdicts)); err != nil || empty == 0 {
+	if err := endCheck(verdicts); err != nil || empty == 0 {
 		return err
 	}
 	return console.Exit(console.ExitNothingRan)
@@ -206,7 +208,12 @@ func checkOne(s console.Streams, found foundHistory, f checkFlags, limit uint64,
 	if only && verdict == scenarios.Inconclusive {
 		s.Sayf("  --budget N searches longer\n")
 	}
-	return verdict, console.End(console.CodeFor(map[scenarios.Verdict]uint64{verdict: 1}))
+	return verdict, endCheck(map[scenarios.Verdict]uint64{verdict: 1})
+}
+
+// endCheck returns the outcome of some histories. Each has only one obligation, which its verdict settles.
+func endCheck(verdicts map[scenarios.Verdict]uint64) error {
+	return console.End(console.ExitOf(obligation.Decide(triage.Runs(verdicts), nil)))
 }
 
 func newChecked(path string, h *formats.History, out checker.Outcome) checked {

@@ -73,13 +73,16 @@ var runFields = fieldTable("json-run", "The JSON of a run, from run, fuzz and re
 	{"situations, faults", "What a failure may depend on, for retest."},
 	{"replay", "The command that replays the run."},
 	{"assessment", "In the last record of a command that tests rules: lines, the outcome of each case, rule and " +
-		"stage. A default run adds not_tested and functions, which say what it left out."},
+		"stage. A gap is partly, not provoked, not checkable, not tested or not run. " +
+		"A default run adds not_tested and functions, which say what it left out."},
 	{"rules", "The rules that this run tested or broke: name, outcome, situations, missing, detail and remedy. " +
 		"An outcome is never known or not run."},
 	{"interruption", "The activity, backlog, step and fault of an interrupted run, and whether it was tested. " +
 		"A run without a fault lists the steps."},
 	{"checked, not_checked", "The checks that were made and skipped, if any was skipped."},
 	{"not_exercised, exemptions, warnings", "Faults and settings without effect, weakened checks, and suspicious events."},
+	{"gaps", "The obligations that the run has not shown: kind, name, line, state, required, reason and remedy."},
+	{"unmet", "In the last record: the gaps that some run had to close, which make the command inconclusive."},
 	{"unreached", "In the last record: each sometimes state that no seed reached, which fails the command."},
 	{"assertions", "The tallies of assertions and workload commands."},
 	{"virtual_s, wall_s, events, commits, elections, term, ops, ops_unknown", "The size of the run."},

@@ -13,7 +13,7 @@ import (
 // The reference is in the program, and a word of it is found with what it means and how it is written.
 func TestDocsExplainsTheWordsOfAResult(t *testing.T) {
 	for word, want := range map[string]string{
-		"held": "Every situation", "partly": "did not arise", "not provoked": "None of", "json": "fingerprint",
+		"held": "Every situation", "partly": "only in part", "not shown": "only in part", "json": "fingerprint",
 		"ops_unknown": "The size of the run", "states": "crash-with-unsynced",
 	} {
 		got := raftsim(t, "docs", word)

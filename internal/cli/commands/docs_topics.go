@@ -24,7 +24,7 @@ func Topics() []reference.Topic {
 		{Name: "fault-model", About: "the faults that --faults and --skip-faults take", Tables: reference.Faults()},
 		topic("the strategies of fuzz", reference.Strategies()),
 		topic("the exit codes and verdicts", exitCodes()),
-		topic("the words of a result, such as held and partly", outcomes()),
+		topic("the words of a result, such as held and not shown", outcomes()),
 		topic("terms such as situation, stage and audit", reference.Glossary()),
 		topic("the further terms of the reference", reference.FurtherTerms()),
 		topic("the five cases of a default run", reference.Cases()),
@@ -50,18 +50,14 @@ func outcomes() reference.Table {
 		Rows: [][]string{
 			{"held", "Every situation that the rule requires arose, in a way that would have revealed a node " +
 				"that breaks it, and nothing failed. Other situations were not tested."},
-			{"partly", "Nothing failed, but a required situation did not arise or some runs were left out, " +
-				"so a bug may remain. " +
-				"The line names it and says why. The exit code is unaffected."},
-			{"not provoked", "None of the rule's situations arose."},
-			{"not checkable", "The subject lacks the evidence that the rule needs, such as a client."},
-			{"not tested", "The case took place in no run."},
-			{"not run", "The command ended first, skipped the stage after a failure, or had no run left at this effort."},
+			{"not shown", "Nothing failed, but the test did not take place, or only in part, so a bug may remain. The " +
+				"line says why, and a step follows. JSON has partly, not provoked, not checkable, not tested or not run."},
+			{"not applicable", "A run has shown that the test cannot apply to the subject, or you have waived it."},
 			{"FAIL", "A check failed. A failure counts for the rule that it breaks, whichever scenario found it."},
 			{"known", "Every failure on this line is accepted by --known."},
 			{"pass", "Nothing failed. On the last line, see how many rules held."},
-			{"incomplete", "Nothing failed, but replication, durability or a lab part was not tested. The exit code is 0."},
-			{"inconclusive", "Nothing failed, but a requested check could not be made, or too little was tested."},
+			{"incomplete", "Nothing failed, but replication, durability or a lab part was not shown. The exit code is 0."},
+			{"inconclusive", "Nothing failed, but a required obligation was not shown."},
 			{"error", "A run could not be executed, which says nothing about the subject."},
 		},
 	}
@@ -85,7 +81,7 @@ func exitCodes() reference.Table {
 			row(console.ExitPass, "Every expectation held, or every failure is known.", "pass"),
 			row(console.ExitViolation, "A check failed.", "violation"),
 			row(console.ExitUsage, "Invalid usage or input, a scenario that cannot run, or a bug in raftsim.", "error"),
-			row(console.ExitInconclusive, "An expectation could not be checked, a check exhausted its budget, or the "+
+			row(console.ExitInconclusive, "A required obligation was not shown, a check exhausted its budget, or the "+
 				"command was interrupted before anything failed.", "inconclusive"),
 			row(console.ExitNothingRan, "Nothing ran, or a history has no successful operation.", "empty, in check"),
 			row(console.ExitUnfinished, "fuzz was interrupted before it found a failure, or merge lacks a shard.", ""),

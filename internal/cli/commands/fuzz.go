@@ -30,22 +30,24 @@ type fuzzFlags struct {
 	time     option.Optional[time.Duration]
 	count    option.Optional[int]
 	first    bool
-	print    bool
-	shard    option.Optional[fuzz.Shard]
-	total    option.Optional[int]
-	out      option.Optional[string]
-	resume   option.Optional[string]
-	workers  option.Optional[int]
-	nodes    option.Optional[int]
-	corpus   option.Optional[string]
-	states   bool
-	coverage bool
-	json     bool
-	known    option.Optional[string]
-	junit    option.Optional[string]
-	faults   faultFlags
-	mutant   mutant.Flag
-	reports  render.ReportsFlag
+	// deadlines keeps the expectations of the scenario.
+	deadlines bool
+	print     bool
+	shard     option.Optional[fuzz.Shard]
+	total     option.Optional[int]
+	out       option.Optional[string]
+	resume    option.Optional[string]
+	workers   option.Optional[int]
+	nodes     option.Optional[int]
+	corpus    option.Optional[string]
+	states    bool
+	coverage  bool
+	json      bool
+	known     option.Optional[string]
+	junit     option.Optional[string]
+	faults    faultFlags
+	mutant    mutant.Flag
+	reports   render.ReportsFlag
 	// scenario is the scenario to fuzz around, or nil.
 	scenario *scenarios.File
 	// options are given to every run.
@@ -80,7 +82,8 @@ early, late and together, and delays messages between them.
 
 With SCENARIO, each run keeps that scenario's cluster and faults, and varies their timing, the
 timers and message delays. Safety, linearizability and liveness are checked; the scenario's own
-deadlines and counts are not.
+deadlines and counts are not. With --deadlines, they are: the faults then keep their times, and
+timers and messages are off by at most a quarter of an election timeout.
 
 By default, only faults that the Raft under test should survive are injected: loss, duplicate,
 reorder, delay, partition, crash, pause, clock, timeout, slow-disk, slow-apply, disk-error, wipe,
@@ -128,6 +131,7 @@ raftsim merge combines the results of all shards.
 	option.AddOptional(cmd, &f.time, "time", "time", option.ReadTime, "stop after this time, such as 20s or 8h")
 	option.AddOptional(cmd, &f.count, "count", "n", option.ReadCount(mostFuzzed), "stop after this many runs (per shard)")
 	cmd.Flags().BoolVar(&f.first, "first", false, "stop at the first violation that is not known")
+	cmd.Flags().BoolVar(&f.deadlines, "deadlines", false, "search for timing that breaks the scenario's own expectations")
 	addKnownFlag(cmd, &f.known)
 	cmd.Flags().BoolVar(&f.print, "print", false, "print the scenario for --seed instead of running it")
 	option.AddOptional(cmd, &f.shard, "shard", "k/n", fuzz.ParseShard, "run only this shard, such as 2/8")

@@ -19,6 +19,8 @@ import (
 // takeScenario handles the argument of `raftsim fuzz SCENARIO`.
 func (f *fuzzFlags) takeScenario(ctx context.Context, s console.Streams, args []string, strategyGiven bool) error {
 	switch {
+	case len(args) == 0 && f.deadlines:
+		return errors.New("--deadlines checks the expectations of a scenario; name one, as in raftsim fuzz my.yaml")
 	case len(args) == 0:
 		return nil
 	case len(args) > 1:
@@ -40,10 +42,13 @@ func (f *fuzzFlags) takeScenario(ctx context.Context, s console.Streams, args []
 	if reason := skipReason(file, s.Subject, f.faults.selection()); reason != "" {
 		return fmt.Errorf("cannot fuzz %s: %s", file.Path, reason)
 	}
-	if _, err := scenarios.LoadFor(s.Subject, scenarios.FuzzAround+file.Path); err != nil {
+	f.strategy, f.scenario = fuzz.Around, &file
+	if f.deadlines {
+		f.strategy = fuzz.Deadlines
+	}
+	if _, err := scenarios.LoadFor(s.Subject, fuzz.VariationPrefix(f.strategy)+file.Path); err != nil {
 		return err
 	}
-	f.strategy, f.scenario = fuzz.Around, &file
 	f.options.Mutant = mutant.Built
 	return f.mutant.AsFilesSay(ctx, s, []scenarios.File{file})
 }
@@ -59,7 +64,8 @@ func (f *fuzzFlags) scenarioID() string {
 
 // printVariation prints the variation of the scenario that --seed selects.
 func (f *fuzzFlags) printVariation(s console.Streams) error {
-	file, err := scenarios.LoadFor(s.Subject, scenarios.FuzzAround+f.scenario.Path+f.faults.selection().Suffix())
+	name := fuzz.VariationPrefix(f.strategy) + f.scenario.Path + f.faults.selection().Suffix()
+	file, err := scenarios.LoadFor(s.Subject, name)
 	if err != nil {
 		return err
 	}

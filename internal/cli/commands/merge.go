@@ -108,7 +108,7 @@ func merge(ctx context.Context, s console.Streams, args []string, f *mergeFlags)
 		err = userfile.Write(f.out.Value, func(w io.Writer) error { return writeFindings(w, &all.Report) })
 	}
 	if f.junit.Given && err == nil {
-		err = render.WriteJUnit(f.junit.Value, s, "fuzz", &all.Report, unfinished, nil, nil)
+		err = render.WriteJUnit(f.junit.Value, s, "fuzz", &all.Report, unfinished)
 	}
 	if profile != nil && err == nil {
 		err = writeCoverage(out, profile, f.cover.Value)

@@ -23,14 +23,14 @@ func TestRunPrintsOneLinePerRule(t *testing.T) {
 	got := raftsim(t, "run", "rules", "--seed", "1")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `^  one vote per term +held +4 of 4 situations; 1 more cannot apply: a new leader `, got.out)
-	require.Regexp(t, `\n  snapshots keep later entries +partly +2 of 3 situations; no snapshot reached a `, got.out)
+	require.Regexp(t, `\n  snapshots keep later entries +not shown +2 of 3 situations; no snapshot reached a `, got.out)
 	all := len(cases.Rules())
-	require.Regexp(t, fmt.Sprintf(`\npass: \d+ of %d rules held, \d partly \(%d runs in .*\)\n$`, all, all), got.out)
+	require.Regexp(t, fmt.Sprintf(`\npass: \d+ of %d rules held, \d not shown \(%d runs in .*\)\n$`, all, all), got.out)
 
 	got = raftsim(t, "run", "rules", "--seed", "1", "--skip-faults", "crash", "--junit", "r.xml")
 	require.Zero(t, got.code, got.out+got.err)
-	require.Regexp(t, `\d rules +not checkable +it needs the fault crash, which is excluded \(durable-votes, `, got.out)
-	require.Regexp(t, `\nincomplete: \d+ of \d+ rules held, .*4 not checkable; durability was not tested `, got.out)
+	require.Regexp(t, `\d rules +not applicable +it needs the fault crash, which is excluded \(durable-votes, `, got.out)
+	require.Regexp(t, `\nincomplete: \d+ of \d+ rules held, .*4 not applicable; also not shown: durability `, got.out)
 	require.Equal(t, 6, readJUnit(t, "r.xml").Skipped, "two more are partly tested without a restart")
 
 	got = raftsim(t, "run", "rules/late-votes", "--seed", "1", "--json")
@@ -56,7 +56,7 @@ func TestFailureThatBreaksNoRuleFailsTheRun(t *testing.T) {
 	got := mysim(t, &subject.Subject{Name: "fragile", Boot: boot}, "run", "rules", "--seed", "1")
 	require.Equal(t, console.ExitViolation, got.code)
 	require.Regexp(t, `only a majority elects +held`, got.out)
-	require.Regexp(t, `not provoked +the run failed first with no-panic/panic \(.*durable-entries`, got.out)
+	require.Regexp(t, `not shown +the run failed first with no-panic/panic \(.*durable-entries`, got.out)
 	require.Regexp(t, `\nFAIL: no-panic failed; \d+ of \d+ rules held, .* \(.*, \d+ failed\)\n$`,
 		got.out)
 	require.Contains(t, got.out, "- check: no-panic")

@@ -74,7 +74,7 @@ at those of one.
 
 Failures are grouped by cause, rarest first. Each group has one example, with the commands that
 replay and shrink it, and the entry that accepts it in a --known file. Faults that never took
-effect are listed as not exercised. Ctrl-C prints the results so far.
+effect are listed as not shown. Ctrl-C prints the results so far.
 
 A scenario is skipped if it needs a feature that the Raft under test lacks, or injects a fault that
 --faults or --skip-faults rules out.
@@ -180,6 +180,9 @@ func run(ctx context.Context, s console.Streams, paths []string, f runFlags) err
 		Seeds: seeds, Effort: f.chosenEffort(), Faults: f.faults.selection(), Default: f.byDefault, First: f.first,
 		KeepGoing: f.keepGoing,
 	}}
+	for _, row := range campaign.Rows {
+		row.Named = !f.byDefault && row.Case != nil && slices.Contains(paths, row.Case.Path())
+	}
 	r := render.ObserveRun(ctx, s, campaign, failed, render.Outputs{
 		JSON: f.json, Coverage: f.coverage, Details: f.details, JUnit: f.junit.Value, Reports: &f.reports,
 		Mutant: &f.mutant,

@@ -37,10 +37,10 @@ func TestRulesShareTheLoadThatCompactsTheLog(t *testing.T) {
 		return mysim(t, under, "run", "rules/snapshot-recovery", "rules/snapshots", "--seed", "1").out
 	}
 	under := compactingSubject(1000)
-	require.Regexp(t, `restore the state +held.*\n.*keep later entries +partly`, run(under))
+	require.Regexp(t, `restore the state +held.*\n.*keep later entries +not shown`, run(under))
 
 	never := compactingSubject(0)
-	require.Regexp(t, `restore the state +not provoked +no snapshot was sent .* missed 11000 writes.*, or 600 writes`,
+	require.Regexp(t, `restore the state +not shown +no snapshot was sent .* missed 11000 writes.*, or 600 writes`,
 		run(never))
 
 	remembered := compactingSubject(1000)

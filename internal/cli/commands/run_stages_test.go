@@ -53,8 +53,8 @@ func TestPassEndsWithGeneratedRuns(t *testing.T) {
 	got = mysim(t, correctSubject(), "run", "--effort", "quick", "--details", "--junit", "r.xml")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `election +pass +1 of 1 run`, got.out)
-	require.Regexp(t, `not run +`+assess.TooLittleEffort.String(), got.out)
-	require.Regexp(t, `\npass: .*; not run: .*generated runs \(`, got.out)
+	require.Regexp(t, `not shown +`+assess.TooLittleEffort.String(), got.out)
+	require.Regexp(t, `\npass: .*; also not shown: .*generated runs \(`, got.out)
 	require.NotZero(t, readJUnit(t, "r.xml").Skipped)
 }
 
@@ -71,7 +71,7 @@ func TestOnlyNewFailuresSkipLaterStages(t *testing.T) {
 	inFolder(t, nil)
 	got := mysim(t, unrestartableSubject(), "run")
 	require.Equal(t, console.ExitViolation, got.code, got.out+got.err)
-	require.Regexp(t, `not run +`+assess.FailedEarlier.String(), got.out)
+	require.Regexp(t, `not shown +`+assess.FailedEarlier.String(), got.out)
 
 	got = mysim(t, unrestartableSubject(), "run", "--keep-going", "--details")
 	require.Equal(t, console.ExitViolation, got.code, got.out+got.err)
@@ -93,7 +93,7 @@ func TestFailedFaultFreeRunEndsTheDefaultRun(t *testing.T) {
 		}
 	}), "run")
 	require.Equal(t, console.ExitViolation, got.code, got.out+got.err)
-	require.Regexp(t, `4 cases +not run +the fault-free run failed\n`, got.out)
+	require.Regexp(t, `4 cases +not shown +the fault-free run failed\n`, got.out)
 	require.Regexp(t, `\nFAIL: the fault-free run failed, so nothing else was tested \(1 of \d+ runs`, got.out)
 }
 

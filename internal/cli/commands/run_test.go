@@ -200,10 +200,10 @@ expect:
 	got := raftsim(t, "run", "vain.yaml")
 	require.Zero(t, got.code)
 	require.Contains(t, got.out,
-		"vain: not exercised in any of the 30 runs that passed: line 7: crash: no node matched the selector\n")
+		"vain: not shown in any of the 30 runs that passed: line 7: crash: no node matched the selector (")
 
 	got = raftsim(t, "run", "vain.yaml", "--seed", "1", "--json")
-	require.Contains(t, got.err, "vain: not exercised: line 7: crash: no node matched the selector\n")
+	require.Contains(t, got.err, "vain: not shown: line 7: crash: no node matched the selector (")
 	require.Len(t, records(t, got.out), 1)
 	require.Len(t, records(t, got.out)[0].NotExercised, 1)
 }

@@ -35,5 +35,5 @@ func TestPassFitsHalfAScreen(t *testing.T) {
 	inFolder(t, nil)
 	got := mysim(t, correctSubject(), "run", "--effort", "quick", "--skip-faults", "crash,pause")
 	require.LessOrEqual(t, console.RowsOf(got.out), console.PassLines+1, got.out)
-	require.Contains(t, got.out, "\nnot tested: ")
+	require.Contains(t, got.out, "\nnot shown, because no run had them: ")
 }

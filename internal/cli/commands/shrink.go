@@ -224,7 +224,7 @@ func whyInconclusive(r *scenarios.Result) string {
 	case r.Verdict == scenarios.Inconclusive:
 		return r.Line()
 	case r.Verdict == scenarios.Pass && r.Missed != nil:
-		return r.Missed.Check + " was not tested: " + r.Missed.Reason
+		return r.Missed.Check + " was not shown: " + r.Missed.Reason
 	}
 	return ""
 }

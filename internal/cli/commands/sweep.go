@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/load"
@@ -17,6 +18,7 @@ import (
 	"raftsim/internal/cli/option"
 	"raftsim/internal/cli/render"
 	"raftsim/internal/cli/sweep"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/clihelp"
 	"raftsim/scenarios"
 )
@@ -145,14 +147,12 @@ func (f *sweepFlags) run(ctx context.Context, s console.Streams, plan *sweep.Swe
 	}
 	// The combinations share a row, so that skipped checks and unexercised faults are listed once.
 	gaps := render.NewTable([]scenarios.File{plan.Base})
-	counts := map[scenarios.Verdict]uint64{}
 	p := console.NewProgress(s, plan.Total())
 	var err error
 	for _, c := range plan.Combinations {
 		label := plan.Label(c)
 		c.Run(ctx, options, func(r scenarios.Result) {
 			p.Step(label, r.Verdict != scenarios.Pass)
-			counts[r.Verdict]++
 			r.File = plan.Base.Path
 			gaps.Add(&r)
 		})
@@ -173,15 +173,16 @@ func (f *sweepFlags) run(ctx context.Context, s console.Streams, plan *sweep.Swe
 	}
 	interrupted := p.Incomplete()
 	s.Sayf("%s\n", p.Took(interrupted))
-	code := console.CodeFor(counts)
-	if interrupted && code == console.ExitPass {
-		code = console.ExitInconclusive
-	}
+	more := obligation.Plan{obligation.Completed(obligation.Command, !interrupted)}
 	// The states of a built-in scenario describe its own settings, which the user has not chosen.
-	if plan.MissedState() && userfile.KindOf(plan.Base.Path) == userfile.Scenario {
-		code = console.ExitViolation
+	if userfile.KindOf(plan.Base.Path) == userfile.Scenario {
+		for _, u := range plan.MissedStates() {
+			more.Add(assess.StateObligation(u))
+		}
 	}
-	return console.End(code)
+	decision := gaps.Decide(more...)
+	render.PrintUnmet(s.ForReport(f.json || f.csv), decision)
+	return console.End(console.ExitOf(decision))
 }
 
 // print prints the results of one combination.

@@ -8,11 +8,13 @@ import (
 	"unicode/utf8"
 
 	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/render"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
@@ -93,11 +95,12 @@ func tour(ctx context.Context, s console.Streams, f *runFlags) error {
 	if shown != nil {
 		tellFound(s, shown)
 	}
-	if !s.Subject.Capabilities().Has(capability.Reference) && console.CodeFor(all.Verdicts) == console.ExitPass {
+	decision := obligation.Decide(triage.Runs(all.Verdicts), nil) // built-in scenarios require nothing more
+	if !s.Subject.Capabilities().Has(capability.Reference) && decision.Outcome == obligation.Pass {
 		s.Printf("Testing Raft's rules one by one, and interrupting each activity:\n\n")
 		return run(ctx, s, append(cases.RulePaths(), cases.InterruptPaths()...), *f)
 	}
-	if console.CodeFor(all.Verdicts) == console.ExitPass {
+	if decision.Outcome == obligation.Pass {
 		if err := tourInterruptions(ctx, s, f.options); err != nil {
 			return err
 		}
@@ -112,7 +115,7 @@ func tour(ctx context.Context, s console.Streams, f *runFlags) error {
 	if s.Subject.Capabilities().Has(capability.Reference) && s.Extension.TakeSubject != nil {
 		s.Printf("\nTo test your own Raft:\n\n%s\n", s.InProse(waysIn))
 	}
-	return console.End(console.CodeFor(all.Verdicts))
+	return console.End(console.ExitOf(decision))
 }
 
 // tourInterruptions runs a sample of the sweep, and prints a line or its first failure.
@@ -128,8 +131,12 @@ func tourInterruptions(ctx context.Context, s console.Streams, o scenarios.Optio
 	for _, row := range a.Rows {
 		if row.Example != nil {
 			tellFound(s, &found{Result: *row.Example})
-			return console.End(console.CodeFor(a.Verdicts))
+			break
 		}
+	}
+	if d := a.Decide(); d.Outcome != obligation.Pass {
+		render.PrintUnmet(s, d)
+		return console.ExitOf(d)
 	}
 	s.Printf("Another %d runs went through %d activities, such as a join, and interrupted some steps. All passed.\n\n",
 		a.Verdicts[scenarios.Pass], len(a.Rows))

@@ -60,17 +60,22 @@ func TestTraceReplaysWithTheVerdictOfItsScenario(t *testing.T) {
 
 func TestSkippedChecksThatNoUserNamedPass(t *testing.T) {
 	inFolder(t, map[string]string{
-		"x.yaml":     "name: x\n" + busyCluster + "expect: [{always: safety}, {sometimes: [split-vote]}]",
-		"saved.yaml": "name: renamed\norigin: fuzz\n" + busyCluster + "expect: [{by: end, replicas: identical}]",
+		"x.yaml":      "name: x\n" + busyCluster,
+		"safety.yaml": "name: x\n" + busyCluster + "expect: [{always: safety}]",
+		"state.yaml":  "name: x\n" + busyCluster + "expect: [{sometimes: [split-vote]}]",
+		"saved.yaml":  "name: renamed\norigin: fuzz\n" + busyCluster + "expect: [{by: end, replicas: identical}]",
 		"released.yaml": "name: fuzz-7\nabout: Generated from the seed in its name.\n" + busyCluster +
 			"expect: [{by: end, replicas: identical}]",
 	})
 	for _, name := range []string{"x.yaml", "saved.yaml", "released.yaml"} {
 		got := mysim(t, opaque(), "run", name)
 		require.Zero(t, got.code, got.out+got.err)
-		require.Regexp(t, `checked: progress, no-panic; not checked: \d+ more \(--unchecked lists them\)`, got.out)
+		require.Regexp(t, `checked: progress, no-panic; not shown: \d+ more \(--unchecked lists them\)`, got.out)
 	}
-	require.Contains(t, mysim(t, opaque(), "run", "x.yaml", "--unchecked").out, "not checked: sometimes/split-vote: ")
+	require.Contains(t, mysim(t, opaque(), "run", "x.yaml", "--unchecked").out, "not shown: log-matching: ")
+	for _, name := range []string{"safety.yaml", "state.yaml"} {
+		require.Equal(t, console.ExitInconclusive, mysim(t, opaque(), "run", name).code, "the user has asked for it")
+	}
 	require.Zero(t, mysim(t, opaque(), "run", "leader-failure", "--seed", "1").code)
 }
 

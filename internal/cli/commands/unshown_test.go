@@ -1,7 +1,9 @@
 package commands
 
 import (
+	"fmt"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -55,4 +57,66 @@ func TestCheckDeterminismRepeatsEveryTrial(t *testing.T) {
 	got := raftsim(t, "run", "interrupt/restart", "--check-determinism")
 	require.Zero(t, got.code)
 	require.Contains(t, got.out, plain[1]+" runs repeated")
+}
+
+func TestExpectationThatNoRunMeasuresIsInconclusive(t *testing.T) {
+	const head = "name: x\nduration: 3s\nseeds: 1..3\ncluster: {nodes: 3}\n"
+	for name, c := range map[string]struct{ expect, without, with string }{
+		"failover": {`{failover: "< 2s"}`, "{at: 1s, crash: follower}", "{at: 1s, crash: leader}"},
+		"liveness": {"{liveness: core}", "{at: 1s, wipe: [n1, n2]}", "{at: 1s, crash: [n1, n2]}"},
+	} {
+		file := func(entry string) string { return head + "timeline: [" + entry + "]\nexpect: [" + c.expect + "]" }
+		inFolder(t, map[string]string{"without.yaml": file(c.without), "with.yaml": file(c.with)})
+		for _, command := range []string{"run %s", "replay %s --seed 1", "sweep %s --vary cluster.nodes=3"} {
+			out := exits(t, console.ExitInconclusive, fmt.Sprintf(command, "without.yaml"))
+			require.Contains(t, out, "inconclusive: no run has shown "+name)
+			exits(t, console.ExitPass, fmt.Sprintf(command, "with.yaml"))
+		}
+		all := records(t, raftsim(t, "run", "without.yaml", "--json").out)
+		require.Equal(t, name+" in x", all[len(all)-1].Unmet[0].Name)
+		exits(t, console.ExitInconclusive, "retest without.yaml --failed 9/9")
+	}
+}
+
+func TestNamedRuleMustTakePlace(t *testing.T) {
+	exits(t, console.ExitPass, "run rules --seed 1 --skip-faults crash")
+	exits(t, console.ExitPass, "run rules/majority-commits rules/durable-votes --seed 1 --skip-faults crash")
+	out := exits(t, console.ExitInconclusive, "run rules/majority-commits rules/crash-recovery --seed 1")
+	require.Contains(t, out, "inconclusive: no run has shown crash-recovery")
+}
+
+func TestFuzzChecksDeadlinesOnRequest(t *testing.T) {
+	const head = "name: x\nduration: 3s\nseeds: 1..5\nclients: {count: 2}\ntimeline: [{at: 1s, crash: %s}]\nexpect: [%s]"
+	inFolder(t, map[string]string{
+		"tight.yaml":   fmt.Sprintf(head, "leader", `{downtime: "< 10ms"}`),
+		"loose.yaml":   fmt.Sprintf(head, "leader", `{downtime: "< 1900ms"}`),
+		"vacuous.yaml": fmt.Sprintf(head, "leader", `{during: 2500ms..3s, failover: "< 1s"}`),
+	})
+	require.Contains(t, exits(t, console.ExitPass, "fuzz tight.yaml --count 3"), "(--deadlines checks it)")
+	out := exits(t, console.ExitViolation, "fuzz tight.yaml --count 3 --deadlines")
+	require.Contains(t, out, "replay fuzz-deadlines:tight.yaml --seed")
+	exits(t, console.ExitViolation, "replay fuzz-deadlines:tight.yaml --seed 1")
+	require.NotContains(t, exits(t, console.ExitPass, "fuzz loose.yaml --count 3 --deadlines"), "warning")
+	exits(t, console.ExitInconclusive, "fuzz vacuous.yaml --count 1 --deadlines --faults crash --out v.jsonl")
+	exits(t, console.ExitInconclusive, "merge v.jsonl")
+	require.Contains(t, exits(t, console.ExitUsage, "fuzz --deadlines"), "name one")
+}
+
+func TestMergeSaysWhatFuzzSaid(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": "name: x\nduration: 2s\nclients: {count: 2}\n" +
+		"timeline:\n  - {at: 1s, crash: leader}\n  - {at: 1s, stop: n1}\nexpect: [{downtime: \"< 10ms\"}]"})
+	notes := func(out string) string {
+		before, _, found := strings.Cut(regexp.MustCompile(`(?m)^(resuming|running).*\n`).ReplaceAllString(out, ""), "6 runs, ")
+		if !found {
+			before, _, _ = strings.Cut(before, "6 runs in ")
+		}
+		return before[:strings.LastIndex(before, "\n")+1]
+	}
+	whole := notes(exits(t, console.ExitPass, "fuzz x.yaml --count 6"))
+	require.Contains(t, whole, "warning in 6 of 6 runs")
+	require.Contains(t, whole, "not shown in any of the 6 runs that passed: line 6: stop")
+	exits(t, console.ExitPass, "fuzz x.yaml --count 3 --shard 1/2 --out a.jsonl")
+	exits(t, console.ExitPass, "fuzz x.yaml --count 2 --shard 2/2 --resume b.jsonl")
+	exits(t, console.ExitPass, "fuzz x.yaml --count 3 --shard 2/2 --resume b.jsonl")
+	require.Equal(t, whole, notes(exits(t, console.ExitPass, "merge a.jsonl b.jsonl")))
 }

@@ -6,7 +6,7 @@ import (
 	"os/signal"
 	"syscall"
 
-	"raftsim/scenarios"
+	"raftsim/internal/model/obligation"
 )
 
 // Exit codes.
@@ -44,24 +44,8 @@ func CodeOf(err error) int {
 	return ExitUsage
 }
 
-// CodeFor says which exit code a sweep of runs ends with: the worst of what was found.
-func CodeFor(n map[scenarios.Verdict]uint64) Exit {
-	total := uint64(0)
-	for _, k := range n {
-		total += k
-	}
-	switch {
-	case n[scenarios.Violation] > 0:
-		return ExitViolation
-	case n[scenarios.Error] > 0:
-		return ExitUsage
-	case n[scenarios.Inconclusive] > 0:
-		return ExitInconclusive
-	case total == 0:
-		return ExitNothingRan
-	}
-	return ExitPass
-}
+// ExitOf returns the exit code of a decision. Every command that runs or checks something ends with it.
+func ExitOf(d obligation.Decision) Exit { return Exit(d.Outcome.ExitCode()) }
 
 // LeaveSignals gives Ctrl-C back its usual meaning, for a command that has nothing to show halfway.
 func LeaveSignals() { signal.Reset(os.Interrupt, syscall.SIGTERM) }

@@ -19,6 +19,7 @@ import (
 	"raftsim/internal/cli/option"
 	"raftsim/internal/cli/render"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/clihelp"
 	"raftsim/internal/util/cmdline"
@@ -127,7 +128,6 @@ func playLive(ctx context.Context, s console.Streams, path string, f liveFlags) 
 	}
 	t := render.NewTable([]scenarios.File{file})
 	done := 0
-	verdicts := make(map[scenarios.Verdict]uint64)
 	interrupted := false
 	for seed := range seeds.All() {
 		o.Dir = filepath.Join(dir, fmt.Sprintf("seed-%d", seed))
@@ -141,7 +141,6 @@ func playLive(ctx context.Context, s console.Streams, path string, f liveFlags) 
 			kept = true
 			return fmt.Errorf("%w\n  logs and events: %s", err, o.Dir)
 		}
-		verdicts[r.Verdict]++
 		t.Add(&r.Result)
 		done++
 		if f.json && s.PrintJSON(newLiveRecord(s, &r, f.again(&r.Result))) != nil {
@@ -164,15 +163,13 @@ func playLive(ctx context.Context, s console.Streams, path string, f liveFlags) 
 		t.Print(s)
 	}
 	t.PrintUntold(s)
-	s.Sayf("not checked with real nodes: %s\n", strings.Join(live.Unwatched(), ", "))
-	code := console.CodeFor(verdicts)
+	s.Sayf("%v with real nodes (raftsim run checks them): %s\n", obligation.NotShown, strings.Join(live.Unwatched(), ", "))
 	if interrupted {
 		s.Sayf("interrupted after %d of %s\n", done, phrase.Count(seeds.Len(), "run"))
-		if code == console.ExitPass || code == console.ExitNothingRan {
-			code = console.ExitInconclusive
-		}
 	}
-	return console.End(code)
+	decision := t.Decide(obligation.Completed(obligation.Command, !interrupted))
+	render.PrintUnmet(s, decision)
+	return console.End(console.ExitOf(decision))
 }
 
 // folder is where the runs keep what they have.

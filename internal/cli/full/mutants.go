@@ -346,7 +346,7 @@ func (p *hunt) conclude(wanted int) error {
 		p.s.Sayf("survived: %s\n", strings.Join(survivors, ", "))
 	}
 	if len(p.broken) > 0 {
-		p.s.Sayf("not tested: %s\n", strings.Join(p.broken, ", "))
+		p.s.Sayf("not shown, because of the errors above: %s\n", strings.Join(p.broken, ", "))
 	}
 	switch {
 	case len(survivors) > 0:

@@ -59,7 +59,7 @@ func FurtherTerms() Table {
 			{"stepped core", "A Go core. The name comes from its adapter, subject.Stepped."},
 			{"tour", "A run of six built-in scenarios."},
 			{"wire check", "A check that uses only the messages between nodes."},
-			{"not exercised", "A fault or setting had no effect in the run."},
+			{"obligation", "One thing that a test is to show, such as an expectation, a fault's effect or a situation."},
 		},
 	}
 }

@@ -45,8 +45,7 @@ func Labels() Table {
 			{"gone", "retest made enough runs in the failure's situation, and none had the failure."},
 			{"still fails", "A run of retest failed with the same check and code."},
 			{"also as", "Another code with which the same broken rule has shown."},
-			{"checked, not checked", "The checks that were made, and those for which the subject shows too little. " +
-				"--unchecked gives the reasons."},
+			{"checked", "The checks that were made. --unchecked lists the others, each with its reason and a step."},
 			{"cannot apply", "The run has shown that this situation cannot arise in your Raft, so the rule omits it."},
 			{"warning", "A setting had no effect, or an event was suspicious. The exit code is unaffected."},
 			{"outside the fault model", "The run had a fault that Raft does not promise to survive, such as a lying sync."},

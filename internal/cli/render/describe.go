@@ -2,7 +2,6 @@ package render
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"raftsim/internal/campaign/triage"
@@ -39,31 +38,15 @@ func Describe(s console.Streams, file scenarios.File, r *scenarios.Result, isGen
 	s.Printf("  %s, %d with unknown outcome, fingerprint %016x\n", phrase.Count(r.Ops, "operation"), r.OpsUnknown,
 		r.Fingerprint)
 	printLegend(s, "  ", len(r.Services))
-	early := 0
-	var generated []string
-	for i, line := range r.NotExercised {
-		switch {
-		case r.Verdict != scenarios.Pass && strings.HasSuffix(line, scenarios.NotComeTo):
-			early++
-		case isGenerated && i < len(r.Omissions) && r.Omissions[i].Line > 0:
-			generated = append(generated, r.Omissions[i].Topic)
-		default:
-			s.Printf("  not exercised: %s\n", line)
-		}
-	}
-	if n := uint64(len(generated)); n > 0 {
-		slices.Sort(generated)
-		actions := strings.Join(slices.Compact(generated), ", ")
-		s.Printf("  not exercised: %s (%s)\n", phrase.Count(n, "generated action"), actions)
-	}
-	printUnconfirmed(s, file, r)
-	var skipped triage.SkippedChecks
-	skipped.Add(r)
-	printUnchecked(s, &skipped)
+	early := printRunGaps(s, file, r, isGenerated)
+	var account triage.Account
+	account.Add(r)
+	printChecks(s, &account)
 	printAssertions(s, &r.Assertions)
 	if early > 0 {
 		s.Printf("  the run ended with %s of the timeline still to come\n", phrase.Entries(early))
 	}
+	PrintUnmet(s, DecideRun(r))
 }
 
 // describeOthers lists the failures that a replay does not explain.

@@ -7,8 +7,11 @@ import (
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/cli/console"
-	"raftsim/scenarios"
 )
+
+func campaignCode(totals fuzz.Totals, unfinished bool) console.Exit {
+	return console.ExitOf(decideCampaign(&fuzz.Report{Totals: totals}, unfinished))
+}
 
 // A hunt ends with the code of the worst that it met: 0 says that every world passed.
 func TestTheExitCodeOfAHunt(t *testing.T) {
@@ -22,13 +25,13 @@ func TestTheExitCodeOfAHunt(t *testing.T) {
 		{fuzz.Totals{Runs: 9, Inconclusive: 1, Errors: 1}, console.ExitUsage},
 		{fuzz.Totals{Runs: 9, Inconclusive: 1, Errors: 1, Violations: 1}, console.ExitViolation},
 	} {
-		require.Equal(t, c.code, console.CodeFor((&Failures{Report: fuzz.Report{Totals: c.met}}).verdicts()), "%+v", c.met)
+		require.Equal(t, c.code, campaignCode(c.met, false), "%+v", c.met)
 	}
 }
 
 func TestUnfinishedCampaignIsResumedUnlessItFailed(t *testing.T) {
-	broken := map[scenarios.Verdict]uint64{scenarios.Pass: 2, scenarios.Violation: 1}
-	unsettled := map[scenarios.Verdict]uint64{scenarios.Pass: 2, scenarios.Inconclusive: 1}
+	broken := fuzz.Totals{Runs: 3, Violations: 1}
+	unsettled := fuzz.Totals{Runs: 3, Inconclusive: 1}
 	require.EqualValues(t, console.ExitViolation, campaignCode(broken, true),
 		"what was found is not to be looked for again")
 	require.EqualValues(t, console.ExitUnfinished, campaignCode(unsettled, true))

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"raftsim/internal/cli/mutant"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/library"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/signature"
 	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/phrase"
@@ -79,10 +81,10 @@ func announce(s console.Streams, failures []fuzz.Failure) {
 	}
 }
 
-// verdicts counts the runs of the report's totals by verdict.
-func (all *Failures) verdicts() map[scenarios.Verdict]uint64 {
+// verdictsOf counts the runs of a report's totals by verdict.
+func verdictsOf(r *fuzz.Report) map[scenarios.Verdict]uint64 {
 	n := map[scenarios.Verdict]uint64{}
-	for outcome, runs := range all.Outcomes() {
+	for outcome, runs := range r.Outcomes() {
 		n[scenarios.Verdict(outcome)] = runs
 	}
 	return n
@@ -270,19 +272,29 @@ func (f *Outputs) writePages(ctx context.Context, s console.Streams, file scenar
 	return nil
 }
 
-// Conclude prints the totals of a campaign and returns its exit code.
+// Conclude prints the gaps and the totals of a campaign, and returns its exit code.
 func (all *Failures) Conclude(s console.Streams, runs string, unfinished bool) console.Exit {
+	accounts := fuzz.Accounts(&all.Report)
+	for _, a := range accounts {
+		if len(accounts) > 1 {
+			s.Printf("%s:\n", cmp.Or(a.Scenario, "generated scenarios"))
+		}
+		printChecks(s, &a.Account)
+		for _, line := range a.Effects(nil) {
+			s.Printf("%s\n", line)
+		}
+	}
 	printAssertions(s, &all.Assertions)
-	verdicts := all.verdicts()
-	printOutcome(s, runs, time.Duration(all.VirtualS*float64(time.Second)), verdicts, unfinished)
-	return campaignCode(verdicts, unfinished)
+	d := decideCampaign(&all.Report, unfinished)
+	printOutcome(s, runs, time.Duration(all.VirtualS*float64(time.Second)), verdictsOf(&all.Report), len(d.Unmet) > 0)
+	PrintUnmet(s, d)
+	return console.ExitOf(d)
 }
 
-// campaignCode tells a scheduler to resume an unfinished campaign, unless it has already failed.
-func campaignCode(verdicts map[scenarios.Verdict]uint64, unfinished bool) console.Exit {
-	code := console.CodeFor(verdicts)
-	if unfinished && code != console.ExitViolation && code != console.ExitUsage {
-		return console.ExitUnfinished
+func decideCampaign(r *fuzz.Report, unfinished bool) obligation.Decision {
+	plan := obligation.Plan{obligation.Completed(obligation.Campaign, !unfinished)}
+	for _, a := range fuzz.Accounts(r) {
+		plan = append(plan, a.Plan()...)
 	}
-	return code
+	return obligation.Decide(triage.Runs(verdictsOf(r)), plan)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"raftsim/internal/campaign/fuzz"
@@ -129,17 +128,12 @@ func (c *Fuzzer) Report(o *fuzz.Outcome) error {
 	}
 	c.failed.Revisit(c.running, c.s, c.campaign.Options.Run)
 	if c.f.JUnit != "" {
-		name, notes := "fuzz "+c.campaign.Options.Strategy, slices.Concat(o.NotExercised, limitsOf(&o.Unchecked))
-		err := WriteJUnit(c.f.JUnit, c.s, name, &c.failed.Report, interrupted, o.Unchecked.Warnings(), notes)
+		err := WriteJUnit(c.f.JUnit, c.s, "fuzz "+c.campaign.Options.Strategy, &c.failed.Report, interrupted)
 		unwritten = errors.Join(unwritten, err)
 	}
 	out := c.s.ForReport(c.f.JSON)
 	if !c.f.JSON {
 		c.failed.Print(out)
-	}
-	printUnchecked(out, &o.Unchecked)
-	for _, line := range o.NotExercised {
-		out.Printf("%s\n", line)
 	}
 	if !interrupted && len(o.Abandoned) > 0 {
 		first := &o.Abandoned[0]

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/mutant"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
@@ -114,7 +115,7 @@ func (u *junitSuite) addSkipped(skipped map[string][]string) {
 }
 
 // limitsOf lists the skipped checks and the exemptions.
-func limitsOf(checks *triage.SkippedChecks) []string {
+func limitsOf(checks *triage.Account) []string {
 	if exemptions := checks.Exemptions(); exemptions != "" {
 		return append(checks.Skipped(), exemptions)
 	}
@@ -123,9 +124,11 @@ func limitsOf(checks *triage.SkippedChecks) []string {
 
 // WriteJUnit writes the result of a fuzz campaign: one case for the runs that passed, and one per group of failures.
 // Known failures are skipped cases.
-func WriteJUnit(
-	path string, s console.Streams, name string, r *fuzz.Report, unfinished bool, warnings, notes []string,
-) error {
+func WriteJUnit(path string, s console.Streams, name string, r *fuzz.Report, unfinished bool) error {
+	var warnings, notes []string
+	for _, a := range fuzz.Accounts(r) {
+		warnings, notes = append(warnings, a.Warnings()...), slices.Concat(notes, a.Effects(nil), limitsOf(&a.Account))
+	}
 	name = s.Called() + " " + name
 	u := junitSuite{Name: name, Time: seconds(r.RunS), Warnings: strings.Join(warnings, "\n")}
 	passed := r.Runs - r.Violations - r.Inconclusive - r.Errors
@@ -151,26 +154,29 @@ func WriteJUnit(
 	}
 	if unfinished || r.Runs == 0 {
 		u.addUnfinished("the campaign is incomplete after " + phrase.Count(r.Runs, "run"))
+	} else if unmet := describeUnmet(decideCampaign(r, false)); len(unmet) > 0 {
+		u.addUnfinished(strings.Join(unmet, "; "))
 	}
 	return u.write(path)
 }
 
 // junit is what a sweep came to: a case for each scenario.
 func (t *Table) junit(s console.Streams, m *mutant.Flag, unreached []scenarios.Unreached) *junitSuite {
-	u := &junitSuite{Name: s.Called() + " run", Warnings: strings.Join(t.unchecked.Warnings(), "\n")}
-	u.Output = strings.Join(limitsOf(&t.unchecked), "\n")
+	account := t.Account()
+	u := &junitSuite{Name: s.Called() + " run", Warnings: strings.Join(account.Warnings(), "\n")}
+	u.Output = strings.Join(limitsOf(account), "\n")
 	var total float64
 	for _, r := range t.Rows {
 		if r.Runs == 0 {
 			if r.Skipped != "" { // or else the sweep was interrupted
-				skipped := &junitFault{Message: assess.NotRun + ": " + r.Skipped.String()}
+				skipped := &junitFault{Message: obligation.NotShown.String() + ": " + r.Skipped.String()}
 				u.Cases = append(u.Cases, junitCase{Class: u.Name, Name: r.Name, Time: "0", Skipped: skipped})
 			}
 			continue
 		}
 		total += r.Wall.Seconds()
 		c := junitCase{Class: u.Name, Name: r.Name, Time: seconds(r.Wall.Seconds())}
-		c.Output = strings.Join(t.notesOf(r).unexercised.lines(), "\n")
+		c.Output = strings.Join(append(r.Account.Effects(nil), t.notesOf(r).states...), "\n")
 		text, worst := strings.Join(t.notesOf(r).failures, ""), r.Worst()
 		for _, missed := range unreached {
 			if t.Row(missed.File.Path) == r {
@@ -189,8 +195,10 @@ func (t *Table) junit(s console.Streams, m *mutant.Flag, unreached []scenarios.U
 		} else if known := r.Verdicts[assess.KnownFailure]; known > 0 {
 			c.fault(assess.KnownFailure,
 				&junitFault{Message: phrase.Count(known, "known failure") + " in " + phrase.Count(r.Runs, "run")})
+		} else if unmet := r.Obligations().Unmet(obligation.Once); len(unmet) > 0 && r.Case == nil {
+			c.fault(scenarios.Inconclusive, &junitFault{Message: triage.DescribeUnmet(&unmet[0])})
 		} else if reason := r.Untested(); reason != "" {
-			c.Skipped = &junitFault{Message: "not tested: " + reason}
+			c.Skipped = &junitFault{Message: obligation.NotShown.String() + ": " + reason}
 		}
 		if r.IsRule() {
 			c.describeRule(r.Line(), t.breachText(s, m, r.Case.Name))
@@ -218,7 +226,7 @@ func (t *Table) breachText(s console.Streams, m *mutant.Flag, name string) strin
 
 // describeRule gives a rule's JUnit case the outcome of its line. failures describes the failures that belong to it.
 func (c *junitCase) describeRule(l assess.Line, failures string) {
-	outcome, text := l.Outcome, l.Text
+	outcome, text := l.Label(), l.Text
 	c.Failure = nil // the failures of its own runs may belong to another line
 	switch {
 	case outcome == assess.Failed:

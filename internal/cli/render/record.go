@@ -42,6 +42,8 @@ type Record struct {
 	// NotExercised lists the faults and actions that had no effect. NotChecked lists skipped checks, with reasons.
 	NotExercised []string `json:"not_exercised,omitempty"`
 	NotChecked   []string `json:"not_checked,omitempty"`
+	// Gaps lists the obligations that the run has not shown, each with its reason and remedy.
+	Gaps []assess.ObligationRecord `json:"gaps,omitempty"`
 	// Code identifies the kind of failure within its property, and Fields holds its data.
 	Code   string         `json:"code,omitempty"`
 	Fields failure.Fields `json:"fields,omitzero"`
@@ -72,6 +74,8 @@ type Record struct {
 	Assessment *assess.Record `json:"assessment,omitempty"`
 	// Unreached is set in the last record. Each item fails the command, although no single run has failed.
 	Unreached []unreachedRecord `json:"unreached,omitempty"`
+	// Unmet is set in the last record too. Each item was required of some run, and makes the command inconclusive.
+	Unmet []assess.ObligationRecord `json:"unmet,omitempty"`
 	sweep.RunJSON
 }
 
@@ -106,7 +110,7 @@ func NewRecord(s console.Streams, r *scenarios.Result, replay cmdline.Command) R
 		NotExercised: r.NotExercised, NotChecked: r.NotJudged, Site: signature.Site(r.Stack, r.Fatal),
 		Code: r.Code, Fields: r.Fields, Exemptions: r.Exemptions, Checked: checked, Warnings: r.Warnings,
 		Services: r.Services, Rules: assess.RuleRecords(r), Interruption: r.Interruption,
-		RunJSON: sweep.NewRunJSON(&r.Measurements), Assertions: r.Assertions,
+		RunJSON: sweep.NewRunJSON(&r.Measurements), Assertions: r.Assertions, Gaps: assess.GapRecords(r.Obligations),
 	}
 }
 

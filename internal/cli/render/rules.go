@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/mutant"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/phrase"
@@ -32,16 +34,22 @@ func (t *Table) printRulesSummary(s console.Streams, took string, code console.E
 		took += fmt.Sprintf(", %d failed", failed)
 	}
 	summary := t.RulesSummary()
-	if t.Skips(assess.FaultFreeFailed) {
-		summary = assess.FaultFreeFailed.String() + ", so nothing else was tested"
-	} else if code == console.ExitViolation {
+	if code == console.ExitViolation {
 		summary = t.OtherFailures() + summary
 	}
-	if skipped := t.SkippedStages(); s.Brevity > 0 && len(skipped) > 1 { // the table names them
-		summary = strings.Replace(summary, strings.Join(skipped, ", "), phrase.Count(len(skipped), "stage"), 1)
+	skipped := t.SkippedStages()
+	if s.Brevity > 0 && len(skipped) > 1 { // the table names them
+		skipped = []string{phrase.Count(len(skipped), "stage")}
 	}
-	if s.Brevity > 0 && code == console.ExitViolation && console.ColumnsOf(word+": "+summary) > console.ScreenColumns {
-		summary, _, _ = strings.Cut(summary, "; not run: ") // the table says so, and a failure claims no coverage
+	if rest := append(t.UntestedAreas(), skipped...); len(rest) > 0 {
+		whole := fmt.Sprintf("%s; also %v: %s", summary, obligation.NotShown, strings.Join(rest, ", "))
+		// The table says so too, and a failure claims no coverage.
+		if s.Brevity == 0 || code != console.ExitViolation || console.ColumnsOf(word+": "+whole) <= console.ScreenColumns {
+			summary = whole
+		}
+	}
+	if t.Skips(assess.FaultFreeFailed) {
+		summary = assess.FaultFreeFailed.String() + ", so nothing else was tested"
 	}
 	format := "\n%s: %s (%s)\n"
 	if s.Brevity > 0 && console.ColumnsOf(word+": "+summary+" ("+took+")") > console.ScreenColumns {
@@ -51,22 +59,38 @@ func (t *Table) printRulesSummary(s console.Streams, took string, code console.E
 	s.Printf(format, s.Paint(color, word), summary, took)
 }
 
-// ruleSteps says how to test the rules that were not tested, once for each remedy that is not among the steps yet.
+// ruleSteps gives a step for each rule and activity that is not shown, unless it is among the steps already.
 func (t *Table) ruleSteps(s console.Streams, m *mutant.Flag, steps [][2]string) (more [][2]string) {
-	for _, r := range t.Rules() {
+	var unexplained *assess.Row
+	for _, r := range t.Rows {
 		l := r.Line()
-		step := s.InProse(l.Remedy)
-		if l.Outcome == rule.NotProvoked && step == "" && r.NeedsMoreSeeds() && t.Verdicts[scenarios.Violation] == 0 {
-			step = s.ForUser(m.With(cmdline.Command{Verb: "run", Scenario: cases.RuleGroup, Seeds: cmdline.FirstSeeds(10)}))
+		if !r.IsRule() && !r.IsActivity() || !l.Incomplete() || l.State != obligation.NotShown {
+			continue
 		}
-		failed := r.Example
-		if l.Outcome == rule.NotProvoked && failed != nil && failed.Verdict == scenarios.Violation {
-			step = "fix the failure that ended these runs, or accept it with --known so that they continue"
-		}
+		step := t.stepFor(s, m, r, l)
 		listed := slices.ContainsFunc(slices.Concat(steps, more), func(other [2]string) bool { return other[1] == step })
-		if l.Incomplete() && step != "" && !listed {
-			more = append(more, [2]string{"test more rules", step})
+		if step == "" {
+			unexplained = cmp.Or(unexplained, r)
+		} else if !listed {
+			more = append(more, [2]string{"test more", step})
 		}
 	}
+	if r := unexplained; r != nil && t.Verdicts[scenarios.Violation] == 0 {
+		replay := m.With(cmdline.Command{Verb: "replay", Scenario: r.File.Path, Seeds: cmdline.Seed(1)}.With("--log"))
+		more = append(more, [2]string{"look into a gap", s.ForUser(replay)})
+	}
 	return more
+}
+
+// stepFor returns a change or a command that could complete a row's test, or "".
+func (t *Table) stepFor(s console.Streams, m *mutant.Flag, r *assess.Row, l assess.Line) string {
+	switch failed := r.Example; {
+	case l.Outcome == rule.NotProvoked && failed != nil && failed.Verdict == scenarios.Violation:
+		return "fix the failure that ended these runs, or accept it with --known so that they continue"
+	case l.Remedy != "":
+		return s.InProse(l.Remedy)
+	case r.IsRule() && r.NeedsMoreSeeds() && t.Verdicts[scenarios.Violation] == 0:
+		return s.ForUser(m.With(cmdline.Command{Verb: "run", Scenario: cases.RuleGroup, Seeds: cmdline.FirstSeeds(10)}))
+	}
+	return ""
 }

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/phrase"
 )
 
@@ -20,7 +21,7 @@ func printOmissions(s console.Streams, a *assess.Record) {
 		parts = append(parts, strings.Join(o.What, ", ")+" ("+o.Remedy+")")
 	}
 	if parts != nil {
-		s.Printf("not tested: %s\n", strings.Join(parts, "; "))
+		s.Printf("%v, because no run had them: %s\n", obligation.NotShown, strings.Join(parts, "; "))
 	}
 	if a.Functions == nil || len(a.Functions.NeverRan) == 0 {
 		return

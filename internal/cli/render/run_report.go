@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
-	"raftsim/scenarios"
+	"raftsim/internal/model/obligation"
 )
 
 // Report prints the results, and returns the command's outcome. skipped lists the scenarios that did not apply, by
@@ -25,31 +25,40 @@ func (r *Runner) Report(skipped map[string][]string) error {
 		r.failed.listSeeds = !r.failed.brief
 		r.failed.findReplaced(ctx, r.s, r.options, r.files())
 	}
-	untested := ""
-	if console.CodeFor(t.Verdicts) == console.ExitPass {
-		untested = t.WhyInconclusive()
-	}
+	decision := r.decide(interrupted)
 	out := r.s.ForReport(f.JSON)
 	lists := f.Details || f.Coverage || r.s.ListsUnchecked()
 	if r.campaign.Default && !f.JSON && !lists {
-		out.Brevity = r.fitToScreen(out, interrupted, untested)
+		out.Brevity = r.fitToScreen(out, interrupted, decision)
 	}
-	outcome := r.print(out, interrupted, untested)
+	r.print(out, interrupted, decision)
 	if f.JUnit != "" {
 		suite := t.junit(r.s, f.Mutant, r.campaign.Summary.Unreached)
 		suite.addSkipped(skipped)
 		if interrupted {
 			suite.addUnfinished(r.progress.Took(true))
-		} else if untested != "" {
-			suite.addUnfinished(untested)
+		} else if unmet := describeUnmet(decision); len(unmet) > 0 {
+			suite.addUnfinished(strings.Join(unmet, "; "))
 		}
 		r.unwritten = errors.Join(r.unwritten, suite.write(f.JUnit))
 	}
-	return cmp.Or(r.unwritten, console.End(outcome))
+	return cmp.Or(r.unwritten, console.End(console.ExitOf(decision)))
+}
+
+// decide returns the outcome of the command.
+func (r *Runner) decide(interrupted bool) obligation.Decision {
+	var more obligation.Plan
+	if r.campaign.Summary.Runs > 0 { // otherwise the outcome is that nothing ran
+		more.Add(obligation.Completed(obligation.Command, !interrupted))
+	}
+	for _, u := range r.campaign.Summary.Unreached {
+		more.Add(assess.StateObligation(u))
+	}
+	return r.table.Decide(more...)
 }
 
 // fitToScreen returns the least brevity with which the report fits, or else the greatest.
-func (r *Runner) fitToScreen(out console.Streams, interrupted bool, untested string) console.Brevity {
+func (r *Runner) fitToScreen(out console.Streams, interrupted bool, d obligation.Decision) console.Brevity {
 	limit := console.ScreenLines
 	if len(r.failed.Groups) == 0 {
 		limit = min(limit, console.PassLines+len(r.table.stageLines(0)))
@@ -60,7 +69,7 @@ func (r *Runner) fitToScreen(out console.Streams, interrupted bool, untested str
 		}
 		var draft bytes.Buffer
 		out.Out, out.Err = &draft, &draft
-		_ = r.print(out, interrupted, untested) // only the length of the draft matters
+		r.print(out, interrupted, d)
 		if console.RowsOf(draft.String()) <= limit {
 			break
 		}
@@ -68,27 +77,23 @@ func (r *Runner) fitToScreen(out console.Streams, interrupted bool, untested str
 	return out.Brevity
 }
 
-// print prints the report. It returns the exit code. untested is the reason why runs without a failure are no pass,
-// or "".
-func (r *Runner) print(out console.Streams, interrupted bool, untested string) console.Exit {
+func (r *Runner) print(out console.Streams, interrupted bool, d obligation.Decision) {
 	f, t, sum, took := r.f, r.table, r.campaign.Summary, r.progress.Took(interrupted)
 	if !f.JSON {
 		r.failed.Print(out)
 		t.printResults(out)
 	}
 	t.PrintUntold(out)
-	if console.CodeFor(t.Verdicts) == console.ExitPass && !interrupted {
+	if !t.AnyFailed() && !interrupted {
 		printOmissions(out, r.assessment)
 	}
 	hasRules := len(t.Rules()) > 0
 	if !hasRules {
 		totals := maps.Clone(t.Totals())
 		totals[unreachedState] = uint64(len(sum.Unreached))
-		printOutcome(out, took, t.Virtual(), totals, sum.Interrupted)
+		printOutcome(out, took, t.Virtual(), totals, sum.Interrupted || len(d.Unmet) > 0)
 	}
-	if untested != "" && (!hasRules || !strings.Contains(t.RulesSummary(), untested)) {
-		out.Printf("inconclusive: %s\n", untested)
-	}
+	PrintUnmet(out, d)
 	if f.Coverage {
 		printCoverage(out, &sum, &t.visible)
 	} else if sum.Runs > 0 && !hasRules {
@@ -97,23 +102,10 @@ func (r *Runner) print(out console.Streams, interrupted bool, untested string) c
 	if t.OnlyCases() && !f.JSON && !interrupted {
 		t.printNextSteps(out, f.Mutant)
 	}
-	code := console.Exit(console.CodeOf(conclude(out, sum, interrupted || untested != "")))
-	if hasRules {
-		t.printRulesSummary(out, took, code)
-	}
-	return code
-}
-
-// conclude reports unreached states and picks the exit code. An incomplete sweep, which was interrupted or tested none
-// of its cases, cannot pass: without a failure, it is inconclusive.
-func conclude(s console.Streams, sum scenarios.Summary, incomplete bool) error {
-	code := console.CodeFor(sum.Verdicts)
-	if incomplete && code == console.ExitPass {
-		code = console.ExitInconclusive
-	}
 	for _, u := range sum.Unreached {
-		s.Sayf("%s: %s\n", u.File.Path, triage.Unreached(u))
-		code = console.ExitViolation
+		out.Sayf("%s: %s\n", u.File.Path, triage.Unreached(u))
 	}
-	return console.End(code)
+	if hasRules {
+		t.printRulesSummary(out, took, console.ExitOf(d))
+	}
 }

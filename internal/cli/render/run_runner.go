@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
@@ -29,6 +30,8 @@ type Runner struct {
 	// latest is the record that --json has not printed yet, because the last one carries the results of the
 	// command as a whole.
 	latest *Record
+	// mayBeUnmet is set once a run has lacked something that the runs together may be required to show.
+	mayBeUnmet bool
 	// functions is nil unless the calls of the user's functions are recorded. assessment is set after the last run.
 	functions  func() *assess.Functions
 	assessment *assess.Record
@@ -78,7 +81,9 @@ func (r *Runner) Ran(run, counted *scenarios.Result) {
 		r.printLatest()
 		r.latest = new(RecordOf(s, run, f.Mutant, t.Known))
 		mayMissState := counted.Verdict != scenarios.Violation && slices.ContainsFunc(t.Rows, expectsStates)
-		if !mayMissState && !slices.ContainsFunc(t.Rows, (*assess.Row).IsRule) {
+		r.mayBeUnmet = r.mayBeUnmet || len(run.Obligations.Unmet(obligation.Once)) > 0 || run.Missed != nil
+		isTest := func(row *assess.Row) bool { return row.IsRule() || row.IsActivity() }
+		if !mayMissState && !r.mayBeUnmet && !slices.ContainsFunc(t.Rows, isTest) {
 			r.printLatest()
 		}
 	}
@@ -130,6 +135,7 @@ func (r *Runner) Finish() {
 		if slices.ContainsFunc(r.table.Rows, (*assess.Row).IsRule) {
 			r.latest.Assessment = r.assessment
 		}
+		r.latest.Unmet = assess.GapRecords(r.table.Decide().Unmet)
 		for _, u := range r.campaign.Summary.Unreached {
 			r.latest.Unreached = append(r.latest.Unreached, unreachedRecord{u.File.Path, u.State})
 		}

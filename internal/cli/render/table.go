@@ -22,16 +22,16 @@ import (
 type Table struct {
 	*assess.Assessment
 	notes      map[*assess.Row]*rowNotes
-	unchecked  triage.SkippedChecks
 	assertions assertion.Summary
 	visible    visibleStates
 }
 
 type rowNotes struct {
 	// failures holds the texts for the JUnit report, and causes the cause of each.
-	failures    []string
-	causes      []triage.Cause
-	unexercised unexercised
+	failures []string
+	causes   []triage.Cause
+	// states describes the `sometimes` states that no run reached, and that fail nothing.
+	states []string
 }
 
 // tellMost is how many failures of one file are printed; more of them say little.
@@ -55,8 +55,6 @@ func (t *Table) notesOf(r *assess.Row) *rowNotes {
 func (t *Table) Add(r *scenarios.Result) { t.addNotes(t.Assessment.Add(r)) }
 
 func (t *Table) addNotes(r *scenarios.Result) {
-	t.notesOf(t.Row(r.File)).unexercised.add(r)
-	t.unchecked.Add(r)
 	t.visible.add(r)
 	t.assertions.Add(r.Assertions)
 }
@@ -177,18 +175,18 @@ func ToTheLeft(names []string) func(string) string {
 	return func(n string) string { return n + strings.Repeat(" ", widest-utf8.RuneCountInString(n)) }
 }
 
-// PrintUntold prints what the runs did not exercise or check.
+// PrintUntold prints the obligations that the runs have not shown, the exemptions and the assertions.
 func (t *Table) PrintUntold(s console.Streams) {
 	for _, r := range t.Rows {
 		if !t.OnlyCases() && !r.IsRule() { // their lines say what matters
-			t.notesOf(r).unexercised.print(s, r.Name)
+			t.printEffects(s, r)
 		}
 	}
 	t.printLacks(s)
 	if len(t.Rules()) == 0 || s.ListsUnchecked() {
-		printUnchecked(s, &t.unchecked)
+		printChecks(s, t.Account())
 	} else {
-		printCaveats(s, &t.unchecked) // the lines of the rules say what was checked
+		printCaveats(s, t.Account()) // the lines of the rules say what was checked
 	}
 	printAssertions(s, &t.assertions)
 }
@@ -196,36 +194,6 @@ func (t *Table) PrintUntold(s console.Streams) {
 // printAssertions lists the outcome of every assertion and workload command.
 func printAssertions(s console.Streams, all *assertion.Summary) {
 	for _, line := range all.Lines() {
-		s.Printf("%s\n", line)
-	}
-}
-
-// printUnchecked names the checks that were made if others were skipped, and counts the exemptions.
-func printUnchecked(s console.Streams, checks *triage.SkippedChecks) {
-	switch summary := checks.Summary(); {
-	case summary == "":
-	case s.ListsUnchecked():
-		s.Printf("%s\n%s\n", console.WrapLines(summary), phrase.Indented(strings.Join(checks.Skipped(), "\n")))
-	case s.Unchecked != nil:
-		s.Printf("%s\n", console.WrapLines(summary+" (--unchecked lists them)"))
-	default:
-		s.Printf("%s\n", console.WrapLines(summary))
-	}
-	printCaveats(s, checks)
-}
-
-// printCaveats prints the warnings, and counts the exemptions.
-func printCaveats(s console.Streams, checks *triage.SkippedChecks) {
-	warnings := checks.Warnings()
-	if s.Brevity >= console.MergeBugs && len(warnings) > 1 {
-		warnings = []string{warnings[0] + "; and " + phrase.Count(len(warnings)-1, "other warning")}
-	}
-	for _, line := range warnings {
-		s.Printf("%s\n", line)
-	}
-	if names := checks.ExemptionNames(); s.Brevity >= console.MergeSymptoms && len(names) > 1 {
-		s.Printf("exemptions: %s\n", strings.Join(names, ", "))
-	} else if line := checks.Exemptions(); line != "" {
 		s.Printf("%s\n", line)
 	}
 }

@@ -2,6 +2,7 @@ package render
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -80,20 +81,23 @@ func mergePassed(lines []assess.Line, outcome, noun string) []assess.Line {
 
 // mergeLines replaces the lines that share an outcome by one that names them, as far as the brevity calls for it.
 func mergeLines(lines []assess.Line, noun string, b console.Brevity) (merged []assess.Line) {
+	// A test that did not run keeps its own line, which says why.
+	key := func(l assess.Line) string { return fmt.Sprint(l.Label(), l.Outcome == assess.NotRun) }
 	names := map[string][]string{}
 	for _, l := range lines {
 		passed := l.Outcome == assess.Passed || l.Outcome == rule.Held
 		if b >= console.MergeIncomplete && l.Incomplete() || b >= console.MergeBugs && passed || b >= console.MergeFailures {
-			names[l.Outcome] = append(names[l.Outcome], cmp.Or(l.Name, l.Title))
+			names[key(l)] = append(names[key(l)], cmp.Or(l.Name, l.Title))
 		}
 	}
 	for _, l := range lines {
-		switch all := names[l.Outcome]; {
+		switch all := names[key(l)]; {
 		case len(all) < 2:
 			merged = append(merged, l)
-		case !slices.ContainsFunc(merged, func(m assess.Line) bool { return m.Outcome == l.Outcome }):
+		case !slices.ContainsFunc(merged, func(m assess.Line) bool { return key(m) == key(l) }):
 			title := phrase.Count(len(all), noun)
-			merged = append(merged, assess.Line{Title: title, Outcome: l.Outcome, Text: strings.Join(all, ", ")})
+			text := strings.Join(all, ", ")
+			merged = append(merged, assess.Line{Title: title, Outcome: l.Outcome, State: l.State, Text: text})
 		}
 	}
 	return merged
@@ -132,7 +136,7 @@ func shareLines(lines []assess.Line, noun string) (shared []assess.Line) {
 func PrintLines(s console.Streams, lines []assess.Line) {
 	var titles, outcomes []string
 	for _, l := range lines {
-		titles, outcomes = append(titles, l.Title), append(outcomes, l.Outcome)
+		titles, outcomes = append(titles, l.Title), append(outcomes, l.Label())
 	}
 	title, outcome := ToTheLeft(titles), ToTheLeft(outcomes)
 	for _, l := range lines {
@@ -144,7 +148,7 @@ func PrintLines(s console.Streams, lines []assess.Line) {
 		case s.Brevity > 0:
 			text = strings.Join(console.BreakLine(text, console.ScreenColumns-indent), "\n"+strings.Repeat(" ", indent))
 		}
-		s.Printf("  %s  %s  %s\n", title(l.Title), s.Paint(outcomeColor(l.Outcome), outcome(l.Outcome)), text)
+		s.Printf("  %s  %s  %s\n", title(l.Title), s.Paint(outcomeColor(l.Outcome), outcome(l.Label())), text)
 	}
 }
 

@@ -19,6 +19,7 @@ import (
 	"raftsim/internal/cli/option"
 	"raftsim/internal/cli/outline"
 	"raftsim/internal/cli/render"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/phrase"
 	"raftsim/raft"
@@ -229,10 +230,11 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 	if err := again.Err(); err != nil {
 		return err
 	}
+	same := obligation.Demand(obligation.Command, "the recorded run", "", "")
 	if (run.LacksFailure(s, &res) || run.LostFailure(s, &res, &f.mutant)) && res.Verdict == scenarios.Pass {
-		return console.Exit(console.ExitInconclusive) // a different run that passes says nothing about the recorded failure
+		same.Miss("a different run that passes says nothing about the recorded failure", "")
 	}
-	return console.End(console.CodeFor(map[scenarios.Verdict]uint64{res.Verdict: 1}))
+	return console.End(console.ExitOf(render.DecideRun(&res, same)))
 }
 
 // summarizes reports whether no flag asks for a detailed view in place of the explanation or timeline.

@@ -46,8 +46,8 @@ type Combination struct {
 	// fingerprints is the sum of the runs' fingerprints.
 	fingerprints uint64
 	unreached    []scenarios.Unreached
-	// missedState is set if all the file's seeds ran, and none reached one of its `sometimes` states.
-	missedState bool
+	// missedStates is set if all the file's seeds ran, and none reached one of its `sometimes` states.
+	missedStates []scenarios.Unreached
 	// ignored holds the warnings about keys that have had no effect.
 	ignored []string
 }
@@ -166,12 +166,15 @@ func (c *Combination) Run(ctx context.Context, o scenarios.SweepOptions, each fu
 	})
 	c.Runs, c.Verdicts, c.Distributions = summary.Runs, summary.Verdicts, distributions(runs)
 	c.unreached = slices.Concat(summary.Unreached, summary.Unconfirmed)
-	c.missedState = len(summary.Unreached) > 0
+	c.missedStates = summary.Unreached
 }
 
-// MissedState reports whether a combination has run all the file's seeds without reaching a `sometimes` state.
-func (s *Sweep) MissedState() bool {
-	return slices.ContainsFunc(s.Combinations, func(c *Combination) bool { return c.missedState })
+// MissedStates returns the `sometimes` states that a combination has not reached with all the file's seeds.
+func (s *Sweep) MissedStates() (all []scenarios.Unreached) {
+	for _, c := range s.Combinations {
+		all = append(all, c.missedStates...)
+	}
+	return all
 }
 
 func (c *Combination) noteFailure(r scenarios.Result) {

@@ -49,6 +49,7 @@ func (x *sweepTrial) keptLeader() bool {
 // and a request that never works may be misspelled, so only a change that writes are seen to release is a failure.
 func pursueChange(x *sweepTrial) {
 	d, asked := x.d, x.asked
+	x.probed = true // either outcome is evidence
 	latest := asked.Request
 	confirmed := func() bool { return asked.Confirmed() || latest.Confirmed() }
 	d.Until(max(asked.at+operatorPatience-d.World().Now(), 0), confirmed)
@@ -106,7 +107,8 @@ func finishRequest(x *sweepTrial) {
 		} else if about == leader && !x.activity.removesLeader && d.Lead(x.leader) {
 			leader = x.leader // a leader need not remove itself
 		}
-		if x.repeatAt(leader, about) || x.abandoned {
+		x.probed = x.repeatAt(leader, about)
+		if x.probed || x.abandoned {
 			return
 		}
 	}
@@ -197,6 +199,7 @@ func readAtIdleFollower(x *sweepTrial) {
 	}
 	id := followers[max(slices.Index(followers, x.target), 0)]
 	read := func() *workload.Call { return d.Clients().Get(id, driver.ContestedKey, d.Timeouts(driver.Patience)) }
+	x.probed = true
 	if keepsIgnoring(d, leader, read) && d.Finish(d.Timeouts(2), d.ReadContested(leader)) > 0 &&
 		!ignores(d, d.Put(id)) && d.Followed(leader, nodeset.Just(id)) {
 		d.FailAfterWait(followerIgnoresReads, failure.Fields{Node: id, Peer: leader,

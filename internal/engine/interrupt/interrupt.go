@@ -50,6 +50,8 @@ type sweepTrial struct {
 	// victim is the node that the fault was aimed at, and isolated lists those that it has cut off.
 	victim   raft.NodeID
 	isolated []raft.NodeID
+	// probed is set by the current probe once it has reached its check.
+	probed bool
 	// abandoned is set once the remaining probes would show nothing.
 	abandoned bool
 	// showedMembers is set once a leader has passed all of [probe.CheckFollowers].
@@ -136,12 +138,10 @@ func (x *sweepTrial) run(a sweepActivity) {
 			d.Note("the step %s takes the faults %s", s.Name, strings.Join(s.Faults, ", "))
 		}
 	}
-	for _, p := range sweepProbes() {
-		if !d.Over() && !x.abandoned && p.applies(x) {
-			p.run(x)
-		}
+	x.runProbes()
+	if lost := probe.MissingQuorum(d); lost != "" {
+		x.Reason, x.LostNodes = lost, true
 	}
-	x.missed(probe.MissingQuorum(d))
 }
 
 // prepare chooses the participants, and brings the cluster to the start of the activity.

@@ -11,7 +11,9 @@ import (
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/lists"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
@@ -19,8 +21,60 @@ import (
 
 // sweepProbe is a row of the table of probes. A probe makes the nodes show their state, and the usual checks verify it.
 type sweepProbe struct {
+	name    string
 	applies func(*sweepTrial) bool
-	run     func(*sweepTrial)
+	// run sets [sweepTrial].probed when the probe has got what it was to check.
+	run func(*sweepTrial)
+}
+
+// The probes without which a trial does not count.
+const (
+	probeIdleRecovery = "recovery without requests"
+	probeLeaders      = "each node as the leader"
+	probeRestart      = "a restart of all nodes"
+)
+
+// probeTable is [sweepProbes], unless a test breaks a row.
+var probeTable = sweepProbes
+
+// ProbeNames lists the probes that a trial may need.
+func ProbeNames() (names []string) {
+	for _, p := range sweepProbes() {
+		names = lists.AppendNew(names, p.name)
+	}
+	return names
+}
+
+// runProbes runs the probes that apply, and records what became of each.
+func (x *sweepTrial) runProbes() {
+	var unneeded []string
+	for _, p := range probeTable() {
+		switch {
+		case x.d.Over() || x.abandoned:
+			x.Probes.Of(obligation.Probe, p.name) // it stays not shown
+		case p.applies(x):
+			x.runProbe(p)
+		default:
+			unneeded = append(unneeded, p.name)
+		}
+	}
+	for _, name := range unneeded {
+		x.Probes.Of(obligation.Probe, name).Exempt("this activity and fault do not call for it")
+	}
+}
+
+func (x *sweepTrial) runProbe(p sweepProbe) {
+	x.probed = false
+	p.run(x)
+	if o := x.Probes.Of(obligation.Probe, p.name); x.probed {
+		o.Show()
+	} else if !x.d.Over() {
+		o.Miss(cmp.Or(x.Reason, x.Skipped, "the cluster did not get to its check"), "")
+	}
+	essential := p.name == probeIdleRecovery || p.name == probeLeaders || p.name == probeRestart
+	if essential && !x.probed && x.Skipped == "" {
+		x.missed("the probe of " + p.name + " showed nothing")
+	}
 }
 
 // sweepProbes returns the probes in their order. Each may repair what another would show: a later write repairs a file,
@@ -31,21 +85,23 @@ func sweepProbes() []sweepProbe {
 	always := func(*sweepTrial) bool { return true }
 	diskError := func(x *sweepTrial) bool { return x.hit != nil && x.fault.kind == subject.FaultDiskError }
 	powerLast := func(x *sweepTrial) bool { return !diskError(x) && x.d.Allows(subject.FaultCrash) }
+	changeOpen := func(x *sweepTrial) bool { return x.Unfinished && x.asked != nil && x.asked.Change != nil }
+	const again = "the repeated request"
 	return []sweepProbe{
-		{func(x *sweepTrial) bool { return x.Unfinished && x.asked != nil && x.asked.Change != nil }, pursueChange},
-		{func(x *sweepTrial) bool { return x.isolated != nil && !diskError(x) }, useBothSides},
-		{(*sweepTrial).leaderKeepsMajority, serveWithoutTarget},
-		{func(x *sweepTrial) bool { return x.Then != "" }, startSecondActivity},
-		{func(x *sweepTrial) bool { return diskError(x) && x.Backlog > 0 }, writeOn},
-		{diskError, cutAllPower},
-		{always, healInSilence},
-		{func(x *sweepTrial) bool { return x.Backlog == 0 }, sendLoneRequests},
-		{func(x *sweepTrial) bool { return x.activity.reads }, readAtIdleFollower},
-		{func(x *sweepTrial) bool { return x.requestOpen() && x.keptLeader() }, finishRequest},
-		{always, letAllLead},
-		{func(x *sweepTrial) bool { return x.requestOpen() && x.Backlog == 0 }, finishRequest},
-		{powerLast, restartUnderVictim},
-		{(*sweepTrial).requestOpen, finishRequest},
+		{"the unfinished change", changeOpen, pursueChange},
+		{"both sides of the partition", func(x *sweepTrial) bool { return x.isolated != nil && !diskError(x) }, useBothSides},
+		{"a write without the target", (*sweepTrial).leaderKeepsMajority, serveWithoutTarget},
+		{"a second activity", func(x *sweepTrial) bool { return x.Then != "" }, startSecondActivity},
+		{"writes after the disk error", func(x *sweepTrial) bool { return diskError(x) && x.Backlog > 0 }, writeOn},
+		{"a power failure after the disk error", diskError, cutAllPower},
+		{probeIdleRecovery, always, healInSilence},
+		{"lone requests", func(x *sweepTrial) bool { return x.Backlog == 0 }, sendLoneRequests},
+		{"a read at an idle follower", func(x *sweepTrial) bool { return x.activity.reads }, readAtIdleFollower},
+		{again, func(x *sweepTrial) bool { return x.requestOpen() && x.keptLeader() }, finishRequest},
+		{probeLeaders, always, letAllLead},
+		{again, func(x *sweepTrial) bool { return x.requestOpen() && x.Backlog == 0 }, finishRequest},
+		{probeRestart, powerLast, restartUnderVictim},
+		{again, (*sweepTrial).requestOpen, finishRequest},
 	}
 }
 
@@ -59,6 +115,7 @@ func useBothSides(x *sweepTrial) {
 	}
 	if d.Clients() == nil {
 		d.LeaderAmong(far, d.Timeouts(3))
+		x.probed = true
 		return
 	}
 	contest := func(writer raft.NodeID, readers []raft.NodeID) bool {
@@ -86,6 +143,7 @@ func useBothSides(x *sweepTrial) {
 		limit = d.Timeouts(driver.Patience / 3)
 	}
 	d.Until(limit, farLeads)
+	x.probed = true
 	for _, id := range x.up(far) {
 		if (d.Watch().Hidden() || d.Leader() == id) && contest(id, near) {
 			d.Finish(d.Moment(), d.Put(old))
@@ -114,6 +172,7 @@ func serveWithoutTarget(x *sweepTrial) {
 	if d.Leader() == x.leader {
 		d.RequireWrite(nodeset.Without(d.Running(), x.target), waitsForMinority,
 			failure.Fields{Node: x.leader, Peer: x.target})
+		x.probed = true
 	}
 }
 
@@ -149,6 +208,7 @@ func writeOn(x *sweepTrial) {
 	d := x.d
 	for i := 0; i < 2 && d.Leader() != raft.None && d.World().Up(x.victim); i++ {
 		d.Finish(d.Heartbeats(2), d.Put(d.Leader()))
+		x.probed = true
 	}
 }
 
@@ -164,6 +224,7 @@ func cutAllPower(x *sweepTrial) {
 	if d.ReadsMessages() {
 		d.ShowLogs(d.Running(), d.Timeouts(1)+d.Heartbeats(1)+d.BootTime())
 	}
+	x.probed = true
 }
 
 // healInSilence requires the nodes to catch up without a request, whose entry would make a leader send again.
@@ -172,7 +233,7 @@ func healInSilence(x *sweepTrial) {
 	d.EndFaults()
 	x.restartAll()
 	if x.resolveMembers() {
-		d.CheckIdleProgress()
+		x.probed = d.CheckIdleProgress()
 	}
 }
 
@@ -203,6 +264,7 @@ func sendLoneRequests(x *sweepTrial) {
 	}
 	write := d.Put(leader)
 	d.Finish(d.Timeouts(driver.Patience/2), write)
+	x.probed = stable()
 	switch {
 	case !stable() || d.CutShort():
 	case write.OK && !served && read():
@@ -243,6 +305,7 @@ func restartUnderVictim(x *sweepTrial) {
 func (x *sweepTrial) inspectLeaders(order []raft.NodeID) {
 	found := probe.InspectLeaders(x.d, order, x.suspect())
 	x.missed(found.Missed)
+	x.probed = found.Inspected > 0
 	x.Skipped = cmp.Or(found.Skipped, x.Skipped)
 	x.abandoned, x.showedMembers = found.Abandoned, x.showedMembers || found.ShowedMembers
 }

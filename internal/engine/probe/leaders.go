@@ -19,6 +19,8 @@ type inspection struct {
 	Missed, Skipped string
 	// Abandoned is set if the cluster has stopped working, and ShowedMembers if a leader has passed [CheckFollowers].
 	Abandoned, ShowedMembers bool
+	// Inspected counts the nodes that have shown their state.
+	Inspected int
 }
 
 func (x *inspection) checkFollowers(d *driver.Driver, leader raft.NodeID) {
@@ -91,6 +93,7 @@ func (x *inspection) inspect(r *Replicas, id raft.NodeID) *view {
 			v.readings = r.read(id, r.compared)
 		}
 		if d.Watch().Hidden() && r.Converge() != raft.None || v.own && (!reads || v.readings != nil) {
+			x.Inspected++
 			return v
 		}
 		d.Recover()
@@ -113,6 +116,7 @@ func (x *inspection) electInTurn(d *driver.Driver, order []raft.NodeID) {
 			continue
 		}
 		if d.Lead(id) {
+			x.Inspected++
 			x.checkFollowers(d, id)
 		} else {
 			x.Skipped = fmt.Sprintf("%v did not become the leader", id)

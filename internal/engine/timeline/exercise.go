@@ -29,22 +29,46 @@ func (p *Play) Untried(quiet func(*script.Entry) bool) []string {
 // Omissions is [Play.Untried] as data.
 func (p *Play) Omissions(quiet func(*script.Entry) bool) []noeffect.Note {
 	var notes []noeffect.Note
+	p.Account(quiet, func(_ int, _ bool, note noeffect.Note) {
+		if note.Reason != "" {
+			notes = append(notes, note)
+		}
+	})
+	return append(notes, noeffect.About(noeffect.Clients, p.clients.Untried()...)...)
+}
+
+// Account reports for each timeline entry whether the record of faults credits it with an effect. The note has a reason
+// if the entry has not done all that it was to do.
+func (p *Play) Account(quiet func(*script.Entry) bool, each func(entry int, tookEffect bool, note noeffect.Note)) {
 	idle := p.Scenario.Clients.Count == 0 || !p.caps.Has(capability.Writes)
 	for i := range p.timeline.entries {
 		e := &p.timeline.entries[i]
-		if why := p.lack(e, idle || quiet(e.Entry)); why != "" {
-			note := noeffect.Note{Line: e.Position.Line, Round: e.Round, Topic: e.Action.Verb(), Reason: why}
-			notes = append(notes, note)
-		} else if p.keptSyncOrder(e) {
-			note := noeffect.Note{Line: e.Position.Line, Round: e.Round, Topic: "disk", Detail: ": order", Reason: inOrder}
-			notes = append(notes, note)
+		note := noeffect.Note{Line: e.Position.Line, Round: e.Round, Topic: e.Action.Verb()}
+		if note.Reason = p.lack(e, idle || quiet(e.Entry)); note.Reason == "" && p.keptSyncOrder(e) {
+			note.Detail, note.Reason = ": order", inOrder
 		}
+		each(i, e.fault.Effects > 0, note)
 	}
-	return append(notes, noeffect.About(noeffect.Clients, p.clients.Untried()...)...)
+}
+
+// RemedyFor returns the usual remedy for a reason of [Play.Account], or "".
+func RemedyFor(reason string) string {
+	switch reason {
+	case NotComeTo:
+		return "move it earlier, or raise duration"
+	case Unchanged, Unpromoted:
+		return "give it more time with a healthy quorum"
+	case noMatch:
+		return "move it to a time with such a node, or await one"
+	case inOrder, noneDropped:
+		return "lengthen its window, or raise the load"
+	}
+	return ""
 }
 
 const (
 	inOrder     = "no sync overtook another"
+	noMatch     = "no node matched the selector"
 	noneDropped = "no message was dropped"
 )
 
@@ -103,7 +127,7 @@ func (e *entry) lack(quiet bool) string {
 	case e.phase == pending:
 		return NotComeTo
 	case e.phase == waiting:
-		return "no node matched the selector"
+		return noMatch
 	case e.beyond != "" || e.ignored != "":
 		return cmp.Or(e.beyond, e.ignored)
 	case len(e.unbooted) > 0:

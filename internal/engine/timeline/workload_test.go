@@ -171,7 +171,7 @@ timeline:
   - {at: 1s, burst: 5}
 expect: {history: linearizable}
 `, scenarios.Options{})
-	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())
 	require.Len(t, r.NotExercised, 3)
 	require.Equal(t, "line 6: burst: none of its requests was answered", r.NotExercised[0])
 	require.Contains(t, r.NotExercised[1], "clients: none of ")

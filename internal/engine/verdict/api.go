@@ -1,13 +1,11 @@
 package verdict
 
 import (
-	"slices"
 	"time"
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
-	"raftsim/internal/model/capability"
-	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 )
 
@@ -47,27 +45,26 @@ func (r *Run) checkAPI(going bool) bool {
 	return going && r.watch.Finding() == nil
 }
 
-// coverAPI adds the coverage of the subject's own workload to a result.
-func (r *Run) coverAPI(res *Result) {
-	gap := r.watch.Capabilities().Check(script.API)
+// settleAPI records whether the subject's own workload was checked.
+func (r *Run) settleAPI() {
+	gap, listed := r.watch.Capabilities().Check(script.API), len(r.scenario.Clients.Activities()) > 0
 	switch {
 	case gap.Open():
-		if len(r.scenario.Clients.Activities()) > 0 {
-			res.omit(noeffect.Note{Topic: noeffect.Clients, Reason: "api is ignored, because " + gap.Reason})
+		if listed {
+			r.missClients("api is ignored, because " + gap.Reason)
 		}
 		return
+	case r.api == nil && !listed && r.scenario.Violates() != script.API:
+		return
 	case r.api == nil:
-		gap = capability.Gap{Reason: "its workload did not run", Remedy: "list activities under clients.api"}
+		r.check(script.API).Miss("its workload did not run", "list activities under clients.api")
 	case r.api.Verified == 0 && len(r.api.Violations) == 0:
-		gap = capability.Gap{Reason: "no request was answered", Remedy: "check client.etcd, or lengthen the scenario"}
+		r.check(script.API).Miss("no request was answered", "check client.etcd, or lengthen the scenario")
+	default:
+		r.show(script.API)
+		r.missClients(r.api.Untried...)
 	}
-	expected := r.scenario.Violates() == script.API || len(r.scenario.Clients.Activities()) > 0
-	res.Checked = slices.DeleteFunc(res.Checked, func(name string) bool { return name == script.API })
-	if !gap.Open() {
-		res.Checked = append(res.Checked, script.API)
-		res.Exemptions = slices.Concat(res.Exemptions, r.api.Exemptions)
-		res.omit(noeffect.About(noeffect.Clients, r.api.Untried...)...)
-	} else if expected || r.api != nil {
-		res.Unchecked = append(res.Unchecked, Unchecked{script.API, gap.Reason, gap.Remedy, expected})
+	if listed {
+		r.check(script.API).Asked = obligation.Always
 	}
 }

@@ -1,8 +1,6 @@
 package verdict
 
 import (
-	"slices"
-
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 )
@@ -21,15 +19,12 @@ func (r *Run) checkApplication() {
 	}
 }
 
-// coverApplication adds the commands of the user's state machine to a result, and its exemption.
-func (r *Run) coverApplication(res *Result) {
+// countApplication adds the commands of the user's state machine to a result.
+func (r *Run) countApplication(res *Result) {
 	app := r.play.Application()
 	if app == nil {
 		return
 	}
 	calls, unknown := app.Calls()
 	res.Ops, res.OpsUnknown = res.Ops+calls, res.OpsUnknown+unknown
-	if app.Unstable() {
-		res.Exemptions = append(slices.Clip(res.Exemptions), "unstable-snapshots")
-	}
 }

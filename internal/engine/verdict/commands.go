@@ -165,22 +165,18 @@ func (r *Run) finishCommands() bool {
 	return true
 }
 
-// coverCommands adds the checks that programs make to the coverage of a run.
-func (r *Run) coverCommands(res *Result) {
-	cover := func(check string, made bool) {
-		res.Checked = slices.DeleteFunc(res.Checked, func(name string) bool { return name == check })
-		if made && r.watch.Judges(check) {
-			res.Checked = append(res.Checked, check)
-		}
-	}
-	if res.Assertions.IsZero() {
+// settleAssertions records the checks that programs make. They belong to the plan once a program has shown any.
+func (r *Run) settleAssertions() {
+	summary, commands := r.play.AssertionSummary(), r.play.Commands()
+	if summary.IsZero() {
 		return
 	}
-	commands := r.play.Commands()
-	cover(script.Assertion, res.Assertions.Evaluated())
-	cover(script.Workload, commands != nil && commands.Finished())
-	if !res.Assertions.Evaluated() {
-		unchecked := Unchecked{Check: script.Assertion, Reason: "no program evaluated an assertion"}
-		res.Unchecked = append(res.Unchecked, unchecked)
+	if summary.Evaluated() {
+		r.show(script.Assertion)
+	} else {
+		r.check(script.Assertion).Miss("no program evaluated an assertion", "")
+	}
+	if commands != nil && commands.Finished() {
+		r.show(script.Workload)
 	}
 }

@@ -100,7 +100,15 @@ func (r *Run) compareDigests() (hash string, agreed bool) {
 		r.cannotTell(script.ReplicasAgree, "fewer than two replicas were running")
 		return "", false
 	}
+	r.showReplicas()
 	return c.replicas[0].latest().Hash, true
+}
+
+// showReplicas records a comparison of digests, if the scenario expects one.
+func (r *Run) showReplicas() {
+	if r.expect.replicas {
+		r.show(script.ReplicasAgree)
+	}
 }
 
 func (c *digestCheck) required() []*digested {
@@ -171,6 +179,7 @@ func (c *digestCheck) conclude() {
 			r.cannotTell(script.ReplicasAgree, "no two replicas reached the same index, because of a fault")
 		}
 		r.progress.exempt(exemptNotCompared)
+		r.showReplicas()
 		return
 	}
 	if a, b := findPair(required, func(a, b *digested) bool {

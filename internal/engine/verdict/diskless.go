@@ -60,6 +60,6 @@ func (r *Run) adviseDiskless(f *Failure) {
 // warnDiskless adds the advice to a result whose violation, if any, does not have it.
 func (r *Run) warnDiskless(res *Result) {
 	if r.restartedDiskless() && (res.Verdict != Violation || r.unrelatedToCrashes(res.Finding)) {
-		res.omit(noeffect.Note{Topic: noeffect.Recovery, Reason: disklessAdvice(r.opts.Subject)})
+		r.effect(noeffect.Recovery, "").Miss(disklessAdvice(r.opts.Subject), "")
 	}
 }

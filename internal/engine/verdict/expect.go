@@ -2,7 +2,6 @@ package verdict
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -10,6 +9,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 )
@@ -18,12 +18,12 @@ import (
 // checker watches. Those with a time are judged when it has come, the others when the run has settled.
 type expectations struct {
 	r *Run
-	// others are what the file expects of another Raft alone, for [Result].NotJudged.
-	others []string
+	// obligations has the obligation of each item of `expect`, or noObligation. current is that of the item which is
+	// being set up or checked.
+	obligations []obligation.ID
+	current     obligation.ID
 	// warnings describe periods that an expectation has left out.
 	warnings []string
-	// noFailover is set if a limit on the failover has had no period without a leader to apply to.
-	noFailover bool
 	// timed are those with a time, in its order; end those without, in the order of the file.
 	timed []judgement
 	end   []func()
@@ -54,16 +54,12 @@ type judgement struct {
 func (x *expectations) init(r *Run) {
 	x.r = r
 	for i := range r.scenario.Expect {
-		e := &r.scenario.Expect[i]
-		if e.Subject != "" {
-			if _, err := r.opts.Subject.Plays(e.Subject); err != nil {
-				x.others = append(x.others,
-					fmt.Sprintf("line %d of %s: expected only of %s", e.Position.Line, r.scenario.Name, e.Subject))
-				continue
-			}
+		if e := &r.scenario.Expect[i]; r.applies(e) {
+			x.current = x.obligations[i]
+			x.add(e.Want)
 		}
-		x.add(e.Want)
 	}
+	x.current = noObligation
 	slices.SortStableFunc(x.timed, func(a, b judgement) int { return cmp.Compare(a.at, b.at) })
 }
 
@@ -75,7 +71,10 @@ func (x *expectations) add(want script.Want) {
 		x.by(want.By, func() { x.leaderElected(want.By) })
 	case script.NoLeader:
 		x.none = append(x.none, want)
-		x.timed = append(x.timed, judgement{want.From, x.leaderless})
+		x.at(want.From, func() {
+			x.met() // unless a leader appears, which [expectations.led] hears of
+			x.leaderless()
+		})
 		x.requireActivity(script.LeaderPresent, want.From, want.To)
 	case script.Lag:
 		x.lag(want)
@@ -86,7 +85,7 @@ func (x *expectations) add(want script.Want) {
 	case script.LeaderWithin:
 		l := &leaderWithin{LeaderWithin: want}
 		x.within = append(x.within, l)
-		x.end = append(x.end, func() { x.leaderWithin(l) })
+		x.atEnd(func() { x.leaderWithin(l) })
 	case script.Audit, script.Rule, script.Interrupt:
 		x.history = true // their reads would otherwise go unchecked
 		x.r.provocation.wants = append(x.r.provocation.wants, want)
@@ -97,7 +96,7 @@ func (x *expectations) add(want script.Want) {
 		x.by(want.By, func() { x.members(want) })
 	case script.ReplicasIdentical:
 		x.replicas = true
-		x.end = append(x.end, x.replicasIdentical)
+		x.atEnd(x.replicasIdentical)
 	case script.Counts:
 		x.counts(&want)
 		x.requireActivity(script.CountsHold, want.From, want.To)
@@ -106,16 +105,40 @@ func (x *expectations) add(want script.Want) {
 		x.history = x.history || want.Property == script.Linearizability
 		x.early = slices.Contains([]string{script.NoPanic, script.Promises, script.Contradiction}, want.Property) || slices.Contains(checker.Properties(), want.Property)
 		if want.Property == script.ReplicasAgree {
-			x.end = append(x.end, x.replicasIdentical)
+			x.atEnd(x.replicasIdentical)
 		}
 	}
 }
 
 func (x *expectations) by(d script.Deadline, judge func()) {
 	if d.End {
-		x.end = append(x.end, judge)
+		x.atEnd(judge)
 	} else {
-		x.timed = append(x.timed, judgement{d.At, judge})
+		x.at(d.At, judge)
+	}
+}
+
+// at and atEnd schedule a check of the current expectation.
+func (x *expectations) at(t time.Duration, check func()) {
+	x.timed = append(x.timed, judgement{t, x.bind(check)})
+}
+
+func (x *expectations) atEnd(check func()) { x.end = append(x.end, x.bind(check)) }
+
+// bind returns a check whose outcome goes to the obligation that is current now.
+func (x *expectations) bind(check func()) func() {
+	id := x.current
+	return func() {
+		x.current = id
+		check()
+		x.current = noObligation
+	}
+}
+
+// met records that the current expectation was checked against evidence, and held.
+func (x *expectations) met() {
+	if x.current != noObligation {
+		x.r.plan[x.current].Show()
 	}
 }
 
@@ -209,6 +232,7 @@ func (x *expectations) lag(want script.Lag) {
 	x.by(script.Deadline{At: max(want.By.At, want.To), End: want.By.End}, func() {
 		switch gap := w.Capabilities().Need(capability.Indexes | capability.Logs); {
 		case measured:
+			x.met()
 		case gap.Open():
 			x.r.cannotCheck(script.CountsHold, gap)
 		case w.Commit == 0:
@@ -257,19 +281,20 @@ func (x *expectations) counts(want *script.Counts) {
 				return
 			}
 		}
+		x.met()
 	}
 	if want.To == 0 {
-		x.end = append(x.end, judge)
+		x.atEnd(judge)
 		return
 	}
 	if want.From > 0 {
-		x.timed = append(x.timed, judgement{want.From, func() {
+		x.at(want.From, func() {
 			for i, c := range want.Comparisons {
 				before[i] = x.r.watch.Metric(c.Metric)
 			}
-		}})
+		})
 	}
-	x.timed = append(x.timed, judgement{want.To, judge})
+	x.at(want.To, judge)
 }
 
 func (x *expectations) miscounted(window *script.Counts, c script.Comparison, count uint64) {
@@ -290,6 +315,7 @@ func (x *expectations) replicasIdentical() {
 	nodes := x.r.watch.Running()
 	if !x.digests { // compareDigests counts its own replicas
 		x.requireReplicas(nodes)
+		defer x.met()
 	}
 	if !x.r.progress.hopeless || x.r.progress.led() {
 		x.r.sameReplicas(nodes)

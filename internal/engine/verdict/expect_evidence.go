@@ -35,7 +35,7 @@ func (r *Run) idle() bool {
 func (x *expectations) requireActivity(property string, from, to time.Duration) {
 	r := x.r
 	if to == 0 {
-		x.end = append(x.end, func() {
+		x.atEnd(func() {
 			if r.idle() {
 				r.lacksEvidence(property, noNodeRan)
 			}
@@ -43,13 +43,12 @@ func (x *expectations) requireActivity(property string, from, to time.Duration) 
 		return
 	}
 	ran, sent := false, uint64(0)
-	x.timed = append(x.timed,
-		judgement{from, func() { ran, sent = r.anyNodeRuns(), r.play.World.Counters().Messages }},
-		judgement{max(from, to-1), func() { // before the end of a fault with the same window
-			if !ran && !r.anyNodeRuns() && r.play.World.Counters().Messages == sent {
-				r.lacksEvidence(property, fmt.Sprintf("%s from %v to %v", noNodeRan, from, to))
-			}
-		}})
+	x.at(from, func() { ran, sent = r.anyNodeRuns(), r.play.World.Counters().Messages })
+	x.at(max(from, to-1), func() { // before the end of a fault with the same window
+		if !ran && !r.anyNodeRuns() && r.play.World.Counters().Messages == sent {
+			r.lacksEvidence(property, fmt.Sprintf("%s from %v to %v", noNodeRan, from, to))
+		}
+	})
 }
 
 // requireReplicas leaves `replicas` unchecked if the running members offer nothing to compare. The only member of a

@@ -2,8 +2,6 @@ package verdict_test
 
 import (
 	"encoding/json"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -35,7 +33,7 @@ var emptyRuns = []string{
 // result says that the check was not made, and a dot for a pass with evidence.
 func emptyRunOutcomes() map[string]string {
 	table := map[string]string{
-		`always: safety`:                                 "n....",
+		`always: safety`:                                 "?....",
 		`always: election-safety`:                        "?....",
 		`history: linearizable`:                          "?.??.",
 		`leader: elected`:                                "FFF..",
@@ -75,14 +73,9 @@ func emptyRunOutcomes() map[string]string {
 	return table
 }
 
-// runUserFile runs a scenario from a file, because only a user's file must have all its expectations checked.
 func runUserFile(t *testing.T, text string) scenarios.Result {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), "test.yaml")
-	require.NoError(t, os.WriteFile(path, []byte("name: test\n"+text), 0o600))
-	f, err := scenarios.Load(path)
-	require.NoError(t, err)
-	return f.Run(1, scenarios.Options{})
+	return scenariotest.Play(t, text, scenarios.Options{})
 }
 
 func TestNoExpectationPassesOnNothing(t *testing.T) {

@@ -23,10 +23,12 @@ func (x *expectations) leaderElected(by script.Deadline) {
 	until, ever := r.watch.LastLed()
 	cutOff := x.leaderCutOff(by, lately)
 	if ever && until == r.Now() && !cutOff { // a fault that starts at the deadline does not precede it
+		x.met()
 		return
 	}
 	if by.End && ever && !cutOff && r.Now()-until <= lately {
 		r.progress.exempt(exemptRecentLeader)
+		x.met()
 		return
 	}
 	switch leader := r.watch.Leader(); {
@@ -62,6 +64,9 @@ func (x *expectations) leaderServes(lately time.Duration) {
 		r.cannotTell(script.LeaderPresent, "its nodes do not report their roles, and no write identified a leader")
 	case waiting && since < r.Now()-r.scenario.Clients.Timeout:
 		r.progress.exempt(exemptRecentLeader)
+		x.met()
+	default:
+		x.met()
 	}
 }
 
@@ -130,6 +135,7 @@ func (x *expectations) leaderWithin(l *leaderWithin) {
 		if !r.play.TookEffect(l.Of) {
 			r.lacksEvidence(script.LeaderPresent, "no "+l.Of+" took effect, so there is nothing to count terms from")
 		}
+		x.met()
 		return
 	}
 	r.miss(failure.TooManyTerms,

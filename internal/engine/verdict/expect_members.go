@@ -31,6 +31,8 @@ func (x *expectations) members(want script.Members) {
 		r.miss(failure.WrongLearners, f)
 	case !r.anyNodeRuns():
 		r.lacksEvidence(script.MembersAgree, noNodeRan)
+	default:
+		x.met()
 	}
 }
 

@@ -19,7 +19,8 @@ func (x *expectations) byOrDuring(by script.Deadline, from, to time.Duration, ch
 		x.by(by, check)
 		return
 	}
-	x.timed = append(x.timed, judgement{from, check})
+	x.at(from, check)
+	check = x.bind(check)
 	x.r.play.AfterEvent(func() {
 		if now := x.r.Now(); from < now && now < to {
 			check()
@@ -40,6 +41,8 @@ func (x *expectations) leaderIs(named *script.LeaderIs) {
 	case leader != want:
 		term := r.watch.Node(leader).Seen.Term
 		r.miss(failure.OtherLeader, failure.Fields{Node: leader, Term: term, Peer: want})
+	default:
+		x.met()
 	}
 }
 
@@ -81,6 +84,8 @@ func (x *expectations) checkFirstLeader(limit script.TimeLimit) {
 	case m.NeverLed:
 		r.lacksEvidence(script.TimingHolds,
 			"there was no leader, but the limit on first_leader exceeds the time measured")
+	default:
+		x.met()
 	}
 }
 
@@ -106,8 +111,10 @@ func (x *expectations) checkTiming(want *script.Timing, w *measure.Window) {
 		r.lacksEvidence(script.TimingHolds,
 			fmt.Sprintf("there was no leader, but the limit on %s exceeds the time measured", want.Measure))
 	default:
-		permitsOne := want.Measure == script.Failover && want.Limits[0].Longest() > 0
-		x.noFailover = x.noFailover || permitsOne && w.Failover.Length == 0
+		x.met()
+		if want.Measure == script.Failover && want.Limits[0].Longest() > 0 {
+			r.noteFailover(w.Failover.Length > 0)
+		}
 		x.warnOfUnmeasuredStart(want, w.From)
 	}
 }

@@ -33,9 +33,11 @@ func (r *Run) latencyWarnings() []string {
 }
 
 // Excused returns the exemption under which the cluster did not have to make progress at the end, or "".
-func (r *Result) Excused() string {
+func (r *Result) Excused() string { return excusedBy(r.Exemptions) }
+
+func excusedBy(exemptions []string) string {
 	for _, e := range []exemption{exemptNoQuorum, exemptDataLost, exemptFault, exemptTimeouts} {
-		if slices.Contains(r.Exemptions, string(e)) {
+		if slices.Contains(exemptions, string(e)) {
 			return string(e)
 		}
 	}

@@ -70,6 +70,9 @@ func (r *Run) miss(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
 		r.cannotTell(k.Check, why)
 		return
 	}
+	if id := r.expect.current; id != noObligation {
+		r.plan[id].Fail()
+	}
 	r.watch.Fail(k, f, nodes...)
 }
 

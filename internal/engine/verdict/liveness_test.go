@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/engine/verdict"
 	"raftsim/raft"
 	"raftsim/raft/kv"
@@ -280,7 +281,8 @@ func TestWhatNoCoreCanDoIsProven(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := scenariotest.Play(t, "duration: 2s\n"+c.text+"\nexpect: {liveness: core}"+scenariotest.Writers, scenarios.Options{})
-			require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+			require.Contains(t, []scenarios.Verdict{scenarios.Pass, scenarios.Inconclusive}, r.Verdict, r.Line())
+			require.NotEmpty(t, r.Obligations.Unmet(obligation.Once), "a command needs a run that shows liveness")
 			require.Contains(t, strings.Join(r.NotExercised, "\n"), "liveness: ")
 			require.Contains(t, strings.Join(r.NotExercised, "\n"), c.proof)
 		})

@@ -61,6 +61,8 @@ type progress struct {
 	// lack says why no quorum could be checked, or is "". hopeless is set if that is for lack of data or voters.
 	lack     string
 	hopeless bool
+	// held is set once the nodes have been seen to make progress.
+	held bool
 	// serving is set if the clients' last requests were overdue, although the cluster was healthy and still served.
 	serving bool
 }
@@ -172,6 +174,7 @@ func (p *progress) checkState() bool {
 		return false
 	}
 	if p.selectRunning(); len(p.nodes) > 0 && p.stall().kind == nil {
+		p.held = true
 		return true
 	}
 	if e := p.obstacle(); e != "" {
@@ -256,6 +259,7 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 			return false
 		}
 		if (p.probe == nil || p.probe.Done()) && p.stall().kind == nil {
+			p.held = true
 			return true
 		}
 		if now := p.shortestLog(); now > shortest {

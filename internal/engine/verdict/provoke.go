@@ -104,11 +104,7 @@ func (r *Run) audit(want script.Audit) {
 	if r.over() {
 		return
 	}
-	if missed := probe.Audit(r.provokeEnv(), want); missed != "" {
-		r.untold = append(r.untold, Unchecked{
-			Check: "audit", Reason: missed, Remedy: "leave the disks of a majority intact", Expected: true,
-		})
-	}
+	r.settleAudit(probe.Audit(r.provokeEnv(), want))
 }
 
 func (r *Run) testRule(want script.Rule) {
@@ -121,7 +117,7 @@ func (r *Run) testRule(want script.Rule) {
 	r.continuation.tested = nil
 	if failed := r.continuation.endedTest(rule.Named(want.Name)); failed != "" {
 		evidence.Situations, evidence.Remedy = nil, ""
-		evidence.Reason = "not tested: " + failed + " failed first and disabled this check"
+		evidence.Reason = failed + " failed first and disabled this check"
 	}
 	if f := r.watch.Finding(); f != nil && f.Kind == observe.Violated && evidence.Total() == 0 {
 		evidence.Reason = "the run failed first with " + failureID(f, r.continuation.passed)

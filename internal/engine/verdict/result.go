@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
@@ -100,6 +101,9 @@ type Result struct {
 	Ops, OpsUnknown uint64
 	Fingerprint     uint64
 
+	// Obligations lists what the run was to show, each as shown, failed, not applicable or not shown. NotExercised,
+	// Omissions, Missed, NotJudged, Checked, Unchecked and Exemptions are derived from it.
+	Obligations obligation.Plan
 	// NotExercised lists the faults and workloads that had no effect in this run, one per line. Omissions has the same
 	// as data.
 	NotExercised []string
@@ -203,10 +207,13 @@ func (r *Run) result() Result {
 		r.sumUp(&res)
 		if len(found) == 0 && !r.ended {
 			res.Verdict = Stopped
-		} else if !r.provocation.skipped && (len(found) == 0 || found[0].Verdict != Error) {
-			res.omit(r.omissions()...)
-			r.reportCoverage(&res)
+		} else if len(found) == 0 || found[0].Verdict != Error {
+			r.settlePlan(found)
+			if !r.provocation.skipped {
+				res.Warnings = r.warnings()
+			}
 		}
+		r.addExemptions(r.progress.exemptions)
 	}
 	if len(found) > 0 {
 		res.describe(&found[0])
@@ -214,6 +221,11 @@ func (r *Run) result() Result {
 	}
 	r.warnDiskless(&res)
 	r.turn(&res)
+	res.Obligations = slices.Clip(r.plan)
+	if res.Verdict == Pass {
+		closePlan(&res)
+	}
+	Derive(&res)
 	return res
 }
 
@@ -223,19 +235,23 @@ func (r *Run) sumUp(res *Result) {
 	res.Commits, res.Elections, res.Term = uint64(w.Commit), w.Elections, uint64(w.Term)
 	res.CommitsUnknown, res.ElectionsUnknown = !w.Tells(script.Commits), !w.Tells(script.Elections)
 	res.Virtual, res.Events, res.Fingerprint = r.Now(), uint64(r.Event()), r.play.World.Fingerprint()
-	res.Measurements, res.Exemptions = r.measure(), r.progress.exemptions
+	res.Measurements = r.measure()
 	res.Assertions = r.play.AssertionSummary()
 	res.Observed, res.WritesAccounted = r.play.Observed(), w.AccountsForWrites()
 	res.RPCs, res.Bytes = counters.Messages, counters.Bytes
 	res.History, res.Linearizability = r.play.History(), r.history
 	ops, unknown := res.History.Len()
 	res.Ops, res.OpsUnknown = uint64(ops), uint64(unknown)
+	r.countApplication(res)
 	res.Work = r.play.Work()
 	res.SnapshotsSent, res.Shown = w.SnapshotsSent(), w.Capabilities().Have
 	res.States, res.Faults, res.Meetings = w.States(), r.play.Faults(), r.play.Meetings()
 	if p := &r.provocation; len(p.wants) > 0 {
 		res.Rules, res.AuditAt = p.evidence, p.auditAt
 		res.Interruption = p.interruption
+		if in := p.interruption; in != nil && in.Tested && in.Skipped != "" {
+			res.Instance = "no check failed, but " + in.Skipped
+		}
 	}
 	res.AllFaults = res.Faults
 	for _, e := range r.scenario.Expect {
@@ -273,7 +289,7 @@ func (r *Run) turn(res *Result) {
 		// The file describes the built-in Raft. Another subject may do better.
 		if res.Verdict == Pass {
 			reason := fmt.Sprintf("expected of the built-in Raft, but not seen with %v", r.opts.Subject)
-			res.omit(noeffect.Note{Topic: "violates", Detail: " " + want, Reason: reason})
+			r.effect("violates", " "+want).Miss(reason, "remove it, or name this subject in the file")
 		}
 	case res.Verdict == Violation:
 		res.Detail = fmt.Sprintf("expected a violation of %s, but got %s: %s", expected, res.Property, res.Detail)

@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/template"
 	"raftsim/raft"
@@ -125,8 +126,8 @@ type Run struct {
 
 	// fault is what kept the testbed from judging, nil for nothing.
 	fault *observe.Finding
-	// untold names expectations that could not be judged: see cannotTell.
-	untold []Unchecked
+	// plan lists what the run is to show.
+	plan obligation.Plan
 	// history is what the check of the clients' history came to.
 	history *checker.Outcome
 	// api is the outcome of the subject's own workload, or nil if that was not checked.
@@ -201,6 +202,7 @@ func (r *Run) build() error {
 	if o.Trace != nil || o.Each != nil || o.Observe != nil || o.Script != nil || o.StopAtEvent != 0 {
 		trace = r.trace
 	}
+	r.makePlan()
 	r.continuation.init(r)
 	var err error
 	r.play, err = timeline.New(timeline.Config{

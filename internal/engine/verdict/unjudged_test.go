@@ -40,13 +40,13 @@ func TestWhatIsNotShownIsNotJudged(t *testing.T) {
 	o := scenarios.Options{Subject: &subject.Subject{Name: "closed", Boot: closedBoot}}
 	const crash = "duration: 6s\ntimeline: [{during: 2s..4s, crash: leader}]\nexpect: [{always: safety}, {history: linearizable}, {by: 2s, leader: elected}, {by: 4s, leader: elected}, {replicas: identical}]"
 	r := scenariotest.Play(t, crash+scenariotest.Writers, o)
-	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())
 	require.Contains(t, r.NotJudged, "election-safety: nodes do not report their roles")
 	require.Contains(t, r.NotJudged, "replicas-identical: nodes do not report their stored data")
 	require.Empty(t, r.NotExercised, "the leader is known by the clients that it answers")
 
 	r = scenariotest.Play(t, "duration: 2s\nexpect: {by: 1s, leader: elected}", o)
-	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())
 	require.Contains(t, r.NotJudged,
 		"leader-elected: its nodes do not report their roles, and no write identified a leader")
 

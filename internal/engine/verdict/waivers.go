@@ -1,11 +1,11 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
-	"strings"
 
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/obligation"
 )
 
 // This file covers deliberate designs: it tells users how to declare one, and names the declarations in results.
@@ -35,16 +35,15 @@ func (r *Run) adviseDeclaration(f *Failure) {
 	}
 }
 
-// reportWaivers names each waiver of a server file. Those of whole checks may be listed as unchecked already.
-func (r *Run) reportWaivers(res *Result) {
+// addWaivers names each waiver in the plan. A server file's are listed even if the run had no use for the check.
+func (r *Run) addWaivers() {
 	caps := r.opts.Subject.Capabilities()
-	if !caps.Has(capability.ServerFile) || len(caps.Waived) == 0 {
-		return
-	}
-	res.Exemptions = append(slices.Clip(res.Exemptions), "waived")
 	for _, name := range caps.Waived {
-		if !slices.ContainsFunc(res.NotJudged, func(line string) bool { return strings.HasPrefix(line, name+": ") }) {
-			res.NotJudged = append(res.NotJudged, name+": "+caps.Check(name).Reason)
+		listed := r.plan.Find(obligation.Part, name) != nil
+		if r.plan.Find(obligation.Check, name) != nil || !listed && !caps.Has(capability.ServerFile) {
+			continue
 		}
+		o, gap := r.plan.Of(obligation.Part, name), caps.Check(name)
+		o.State, o.Reason, o.Remedy, o.Waived = obligation.NotApplicable, cmp.Or(o.Reason, gap.Reason), gap.Remedy, true
 	}
 }

@@ -15,13 +15,17 @@ func Ignored(under *subject.Subject, file string, keys []script.Key) []string {
 	return warnings(file, keys, "has no effect", func(key script.Key) capability.Gap { return keyGap(under, key) })
 }
 
-// Dropped returns a warning for each expectation of a file that its fuzzed variations do not check.
-func Dropped(under *subject.Subject, file string, keys []script.Key) []string {
+// Dropped returns a warning for each expectation of a file that its fuzzed variations do not check. deadlines says
+// whether they keep those of a single run.
+func Dropped(under *subject.Subject, file string, keys []script.Key, deadlines bool) []string {
 	return warnings(file, keys, "is not checked", func(key script.Key) capability.Gap {
-		if !droppedByFuzz(under, key) {
+		switch {
+		case key.Path == "expect.sometimes" || key.Path == "expect.violates":
+			return capability.Gap{Reason: "it describes the file's own seeds", Remedy: "raftsim run checks it"}
+		case deadlines || !droppedByFuzz(under, key):
 			return capability.Gap{}
 		}
-		return capability.Gap{Reason: "fuzz varies the faults and the timing", Remedy: "raftsim run checks it"}
+		return capability.Gap{Reason: "fuzz moves the faults in time", Remedy: "--deadlines checks it"}
 	})
 }
 

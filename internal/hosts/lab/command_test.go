@@ -116,8 +116,8 @@ func TestUnfinishedSolutionIsIncomplete(t *testing.T) {
 	polling := []string{"return &Raft{n}", "go func() { for { n.mu.Lock(); n.mu.Unlock() } }(); return &Raft{n}"}
 	onlyElections := slices.Concat(withoutReplication, withoutPersistence, polling)
 	for want, edits := range map[string][]string{
-		"; log compaction was not tested":                              nil,
-		"; replication, durability and log compaction were not tested": onlyElections,
+		"; also not shown: log compaction":                          nil,
+		"; also not shown: replication, durability, log compaction": onlyElections,
 	} {
 		output := raftsim(t, 0, layouts["relative"].write(t, edits...), "run --effort quick")
 		require.Regexp(t, "\nincomplete: .*"+want, output)

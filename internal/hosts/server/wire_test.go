@@ -8,11 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/hosts/server/project"
-	"raftsim/internal/model/script"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -112,11 +110,9 @@ expect: [{always: safety}, {by: end, leader: elected}]
 	t.Run("bytes that do not decode end the checks without a violation", func(t *testing.T) {
 		outage := strings.Replace(leaderCrash, "2s..4s, crash: leader", "2s..2100ms, crash: all", 1)
 		r := scenariotest.Play(t, outage, open(t, file(electorFile), "-bug=garble"))
-		require.NotEqual(t, scenarios.Violation, r.Verdict, r.Line())
+		require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())
 		require.Contains(t, strings.Join(r.NotJudged, "\n"), "do not decode")
-		all := assess.New([]scenarios.File{{Path: r.File, Scenario: &script.Scenario{}}}, nil)
-		all.Add(&r)
-		require.Contains(t, all.WhyInconclusive(), "do not decode", "a run without its decoder is no pass")
+		require.Contains(t, r.Detail, "cannot check messages: ", "a run without its decoder is no pass")
 	})
 	t.Run("a leader without a majority", func(t *testing.T) {
 		r := scenariotest.Play(t, strings.Replace(leaderCrash, "during: 2s..4s, crash: leader", "at: 0s, crash: [n3, n4, n5]", 1),

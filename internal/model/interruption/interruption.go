@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"raftsim/internal/model/obligation"
 )
 
 // Group is the name of the whole sweep in commands, and the first part of a trial's path.
@@ -263,4 +265,7 @@ type Report struct {
 	// Reason says why the trial was not tested. Remedy, which may be empty, says what to change.
 	Reason string `json:"reason,omitempty"`
 	Remedy string `json:"remedy,omitempty"`
+	// LostNodes is set if too few nodes came back for the probes. Probes says what became of each probe.
+	LostNodes bool            `json:"-"`
+	Probes    obligation.Plan `json:"-"`
 }

@@ -67,6 +67,22 @@ func (e *Evidence) ExplainNoSnapshot(reason string) {
 	e.NoSnapshot = reason
 }
 
+// Disregard replaces the reasons for all missing situations, when a run has lost the means to see them.
+func (e *Evidence) Disregard(reason string) {
+	e.NoSnapshot, e.Warning = "", ""
+	if e.Reason != "" || e.Total() == 0 {
+		e.Reason, e.Remedy = reason, ""
+	}
+	for i := range e.Required {
+		if r := &e.Required[i]; e.Count(r.What) == 0 {
+			r.Reason, r.Remedy, r.Futile, r.Moot = reason, "", true, false
+		}
+	}
+}
+
+// SituationName names a rule's situation in a plan.
+func SituationName(rule, what string) string { return "rule " + rule + ": " + inflect(what, 1) }
+
 // Saw adds to the count of a situation.
 func (e *Evidence) Saw(what string, count int) {
 	switch i := slices.IndexFunc(e.Situations, func(s Situation) bool { return s.What == what }); {

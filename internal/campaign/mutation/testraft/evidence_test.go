@@ -73,7 +73,7 @@ func TestRuleDoesNotHoldOnceItsChecksHaveEnded(t *testing.T) {
 	f, err := scenarios.Load("rules/" + rule.PreviousEntry)
 	require.NoError(t, err)
 	r := f.Run(1, scenarios.Options{Subject: under, Continue: script.Properties()})
-	require.Equal(t, "not tested: log-matching/accepted-without-previous failed first and disabled this check",
+	require.Equal(t, "log-matching/accepted-without-previous failed first and disabled this check",
 		r.Rules[0].String())
 }
 

@@ -1,0 +1,116 @@
+package assess
+
+import (
+	"cmp"
+	"slices"
+
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/rule"
+	"raftsim/scenarios"
+)
+
+// This file lists the obligations of a whole command.
+
+// Decide returns the outcome of the runs so far. more holds the caller's own obligations, such as completing them.
+func (a *Assessment) Decide(more ...obligation.Obligation) obligation.Decision {
+	return obligation.Decide(triage.Runs(a.Verdicts), append(a.Obligations(), more...))
+}
+
+// AnyFailed reports whether some run has neither passed nor failed with a known cause.
+func (a *Assessment) AnyFailed() bool {
+	runs := triage.Runs(a.Verdicts)
+	return runs.Violations+runs.Errors+runs.Inconclusive > 0
+}
+
+// Obligations returns the obligations of every row, followed by those of the rows together.
+func (a *Assessment) Obligations() (plan obligation.Plan) {
+	for _, r := range a.Rows {
+		plan = append(plan, r.Obligations()...)
+	}
+	return append(plan, a.demands()...)
+}
+
+// Obligations returns the row's own test if it has one, and whatever one of its runs has to show.
+func (r *Row) Obligations() (plan obligation.Plan) {
+	if r.Case != nil {
+		plan.Add(r.Line().obligation(r))
+	}
+	for _, o := range r.Account.Plan() {
+		if o.Need == obligation.Once {
+			o.Detail += " in " + r.Name
+			o.Check = ""
+			plan.Add(o)
+		}
+	}
+	if r.IsActivity() {
+		plan.Add(obligation.Demand(obligation.Command, "the requests of "+r.Case.Name, r.unfinishedRequest(), ""))
+	}
+	return plan
+}
+
+// obligation returns the obligation of a row's test. One that the user has named must take place, at least in part.
+func (l Line) obligation(r *Row) obligation.Obligation {
+	o := obligation.Obligation{Key: obligation.Key{Kind: obligation.Case, Name: cmp.Or(l.Name, l.Title)}, State: l.State}
+	if r.IsRule() {
+		o.Kind = obligation.Rule
+	} else if r.IsActivity() {
+		o.Kind = obligation.Activity
+	}
+	if l.State == obligation.NotShown || l.State == obligation.NotApplicable {
+		o.Reason, o.Remedy = l.Text, l.Remedy
+	}
+	if r.Named && l.Incomplete() && l.Outcome != rule.Partly && r.Verdicts[KnownFailure] == 0 {
+		o.Need = obligation.Once
+	}
+	return o
+}
+
+// demands returns what a pass requires of the generated tests together. If there are scenario files too, those decide.
+func (a *Assessment) demands() (plan obligation.Plan) {
+	demand := func(name string, met bool, whyNot, remedy string) {
+		if met {
+			whyNot = ""
+		}
+		plan.Add(obligation.Demand(obligation.Command, name, whyNot, remedy))
+	}
+	onlyCases := a.OnlyCases()
+	isCase := func(r *Row) bool { return r.Case != nil && r.stage == nil && (r.Case.Rule == nil || onlyCases) }
+	if !slices.ContainsFunc(a.Rows, isCase) {
+		return nil
+	}
+	demand("the first stage", !a.Skips(OverLimit), OverLimit.String(), "add --seed 1 to run without it")
+	tested := func(r *Row) bool { return isCase(r) && r.Untested() == "" }
+	demand("a case", slices.ContainsFunc(a.Rows, tested), "no case was tested", "")
+	if onlyCases && !slices.Contains(a.Unimplemented, capability.PartReplication) {
+		demand(string(rule.Replication), !slices.Contains(a.UntestedAreas(), string(rule.Replication)),
+			"no rule has tested replication", "")
+	}
+	return plan
+}
+
+// StateObligation returns the failure of a `sometimes` state that none of its file's seeds has reached.
+func StateObligation(u scenarios.Unreached) obligation.Obligation {
+	key := obligation.Key{Kind: obligation.Sometimes, Name: u.State, Detail: " in " + u.File.Path}
+	return obligation.Obligation{Key: key, State: obligation.Failed, Need: obligation.Once}
+}
+
+// Include adds the rows and runs of another assessment, for a test that runs its scenarios one by one.
+func (a *Assessment) Include(other *Assessment) {
+	a.Rows = append(a.Rows, other.Rows...)
+	for _, verdict := range []scenarios.Verdict{
+		scenarios.Pass, scenarios.Violation, scenarios.Inconclusive, scenarios.Error, KnownFailure,
+	} {
+		a.Verdicts[verdict] += other.Verdicts[verdict]
+	}
+}
+
+// Account returns what all rows have shown together.
+func (a *Assessment) Account() *triage.Account {
+	all := &triage.Account{}
+	for _, r := range a.Rows {
+		all.Merge(&r.Account)
+	}
+	return all
+}

@@ -1,0 +1,83 @@
+package triage
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/model/obligation"
+	"raftsim/scenarios"
+)
+
+func passedWith(plan ...obligation.Obligation) *scenarios.Result {
+	return &scenarios.Result{Verdict: scenarios.Pass, Seed: 7, Obligations: plan}
+}
+
+func TestSummaryNamesTheChecksAndCountsTheRest(t *testing.T) {
+	check := func(name string, state obligation.State, reason string) obligation.Obligation {
+		key := obligation.Key{Kind: obligation.Check, Name: name}
+		return obligation.Obligation{Key: key, Check: name, State: state, Reason: reason}
+	}
+	var a Account
+	a.Add(passedWith(check("progress", obligation.Shown, "")))
+	require.Empty(t, a.Summary())
+	require.Empty(t, a.Exemptions())
+	noLog, waived := check("refinement", obligation.NotShown, "no log"), check("monotonic", obligation.NotApplicable, "waived")
+	waived.Waived, noLog.Remedy = true, "report it"
+	healed := obligation.Obligation{Key: obligation.Key{Kind: obligation.Exemption, Name: "all-healed"}}
+	a.Add(passedWith(check("election-safety", obligation.Shown, ""), noLog, check("counts", "", "no terms"), healed))
+	a.Add(passedWith(noLog, waived))
+	require.Equal(t, "checked: progress, election-safety; not shown: 2 more; not applicable: 1 more", a.Summary())
+	require.Equal(t, []string{
+		"not shown in 1 of 3 runs: counts: no terms (raftsim docs counts says what it needs)",
+		"not applicable in 1 of 3 runs: monotonic: waived",
+		"not shown in 2 of 3 runs: refinement: no log (report it)",
+	}, a.Skipped())
+	require.Equal(t, "1 of 3 runs had all nodes healed instead of a bare quorum (all-healed)", a.Exemptions())
+}
+
+func TestEffectsThatRunsHaveNotShown(t *testing.T) {
+	missed := func(name string, line, round int, reason string) obligation.Obligation {
+		key := obligation.Key{Kind: obligation.Effect, Name: name, Line: line, Round: round}
+		return obligation.Obligation{Key: key, Reason: reason, Remedy: "step"}
+	}
+	runs := func(n int, plan ...obligation.Obligation) []*scenarios.Result {
+		return slices.Repeat([]*scenarios.Result{passedWith(plan...)}, n)
+	}
+	lines := func(generated bool, results ...[]*scenarios.Result) string {
+		a := Account{Generated: generated}
+		for _, r := range slices.Concat(results...) {
+			a.Add(r)
+		}
+		return strings.Join(a.Effects(nil), "\n")
+	}
+	crash, join := missed("crash", 5, 0, "no match"), missed("join", 7, 0, timeline.Unchanged)
+	require.Empty(t, lines(false, runs(10)))
+	require.Equal(t, "not shown in any of the 4 runs that passed: line 5: crash: no match (step)",
+		lines(false, runs(3, crash), runs(1, missed("crash", 5, 0, "another reason"))))
+	require.Equal(t, "not shown in 19 of the 20 runs that passed: line 5: crash: no match (step)",
+		lines(false, runs(19, crash), runs(1)))
+	require.Empty(t, lines(false, runs(18, crash), runs(2)), "one run in ten is enough")
+	require.Contains(t, lines(false, runs(3, join), runs(7)), "3 of the 10 runs", "a pass may rest on a missing member")
+	require.Empty(t, lines(false, []*scenarios.Result{{Verdict: scenarios.Violation, Obligations: obligation.Plan{crash}}}),
+		"a failure ends a run early")
+	require.Empty(t, lines(false, runs(1, crash, crash), runs(1)), "a run counts once")
+	require.Equal(t, "not shown: line 5, rounds 2 and 4: crash: x (step)\nnot shown: line 6, round 2: crash: x (step)",
+		lines(false, runs(1, missed("crash", 5, 1, "x"), missed("crash", 6, 1, "x"), missed("crash", 5, 3, "x"))))
+	var seven obligation.Plan
+	for line := range 7 {
+		seven.Add(missed("crash", line+1, 0, "x"))
+	}
+	require.Contains(t, lines(false, runs(1, seven...)), "\nnot shown: 2 more")
+
+	crash.Remedy = ""
+	require.Contains(t, lines(false, runs(1, crash)), "(replay seed 7 with --log to see why)")
+	shown := missed("crash", 9, 0, "")
+	shown.Show()
+	require.Contains(t, lines(true, runs(10, crash)), ": crash: no match")
+	require.Empty(t, lines(true, runs(9, crash)), "a generated action often has no effect")
+	require.Empty(t, lines(true, runs(99, crash), runs(1, crash, shown)))
+}

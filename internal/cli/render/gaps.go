@@ -1,0 +1,158 @@
+package render
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/util/lists"
+	"raftsim/internal/util/phrase"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+)
+
+// This file prints the obligations that runs have not shown.
+
+// lacksMethod reports whether an action needed a method that the subject's core does not have.
+func lacksMethod(c *obligation.Count) bool {
+	return c.Kind == obligation.Effect && c.Missed > 0 && strings.HasPrefix(c.Reason, subject.NoMethod)
+}
+
+// printLacks prints, for each method that the subject lacks, the actions that needed it.
+func (t *Table) printLacks(s console.Streams) {
+	actions, files := map[string][]string{}, map[string][]*assess.Row{}
+	for _, r := range t.Rows {
+		for i := range r.Account.Counts {
+			if c := &r.Account.Counts[i]; lacksMethod(c) {
+				actions[c.Reason], files[c.Reason] = lists.AppendNew(actions[c.Reason], c.Name), lists.AppendNew(files[c.Reason], r)
+			}
+		}
+	}
+	for _, why := range slices.Sorted(maps.Keys(actions)) {
+		slices.Sort(actions[why])
+		s.Sayf("%v with %v: %s, in %s that passed: %s (add that method)\n", obligation.NotShown,
+			s.Subject, strings.Join(actions[why], ", "), phrase.Count(len(files[why]), "scenario"), why)
+	}
+}
+
+// printEffects lists the events of a row's scenario that no run, or hardly any, has shown.
+func (t *Table) printEffects(s console.Streams, r *assess.Row) {
+	for _, line := range r.Account.Effects(lacksMethod) {
+		s.Sayf("%s: %s\n", r.Name, line)
+	}
+	for _, line := range t.notesOf(r).states {
+		s.Sayf("%s\n", line)
+	}
+}
+
+// settleStates moves the unreached `sometimes` states that fail nothing from a summary to the notes of their files.
+// Known failures excuse a state, because they may have ended runs early.
+func (t *Table) settleStates(sum *scenarios.Summary) {
+	note := func(u scenarios.Unreached, text string) {
+		notes := t.notesOf(t.Row(u.File.Path))
+		notes.states = append(notes.states, text)
+	}
+	for _, u := range sum.Unconfirmed {
+		note(u, triage.Unconfirmed(u))
+	}
+	var failing []scenarios.Unreached
+	for _, u := range sum.Unreached {
+		if t.Row(u.File.Path).Verdicts[assess.KnownFailure] == 0 {
+			failing = append(failing, u)
+		} else {
+			note(u, u.File.Path+": "+triage.UnreachedAfterKnown(u))
+		}
+	}
+	sum.Unreached, sum.Unconfirmed = failing, nil
+}
+
+// printRunGaps lists the events that one run has not shown. The actions of a generated scenario share a line.
+func printRunGaps(s console.Streams, file scenarios.File, r *scenarios.Result, isGenerated bool) (notDue int) {
+	var generated []string
+	passed := r.Verdict == scenarios.Pass
+	for i := range r.Obligations {
+		switch o := &r.Obligations[i]; {
+		case !o.IsGap() || o.Check != "":
+		case o.Kind == obligation.Sometimes:
+			if passed && userfile.KindOf(file.Path) == userfile.Scenario {
+				s.Printf("  %s\n", triage.Unconfirmed(scenarios.Unreached{File: file, State: o.Name}))
+			}
+		case !passed && o.Reason == scenarios.NotComeTo:
+			notDue++
+		case o.Kind == obligation.Effect && isGenerated && o.Line > 0:
+			generated = append(generated, o.Name)
+		case o.Kind == obligation.Effect || o.Kind == obligation.Case || passed && isTest(o.Kind):
+			s.Printf("  %v: %s (%s)\n", o.State, o.Describe(), cmp.Or(o.Remedy, "--log shows why"))
+		}
+	}
+	if n := len(generated); n > 0 {
+		slices.Sort(generated)
+		actions := strings.Join(slices.Compact(generated), ", ")
+		s.Printf("  %v: %s without an effect (%s; --log shows why)\n", obligation.NotShown,
+			phrase.Count(n, "generated action"), actions)
+	}
+	return notDue
+}
+
+func isTest(k obligation.Kind) bool {
+	return k == obligation.Rule || k == obligation.Situation || k == obligation.Activity
+}
+
+// PrintUnmet says why runs without a failure are no pass. A command that has ended early says so itself.
+func PrintUnmet(s console.Streams, d obligation.Decision) {
+	for _, line := range describeUnmet(d) {
+		s.Printf("inconclusive: %s\n", line)
+	}
+}
+
+func describeUnmet(d obligation.Decision) (lines []string) {
+	for i := range d.Unmet {
+		if o := &d.Unmet[i]; d.Outcome == obligation.Inconclusive && o.Name != obligation.PlannedRuns {
+			lines = append(lines, triage.DescribeUnmet(o))
+		}
+	}
+	return lines
+}
+
+// DecideRun returns the outcome of a command that consists of one run.
+func DecideRun(r *scenarios.Result, more ...obligation.Obligation) obligation.Decision {
+	var account triage.Account
+	account.Add(r)
+	return obligation.Decide(triage.Runs(map[scenarios.Verdict]uint64{r.Verdict: 1}), append(account.Plan(), more...))
+}
+
+// printChecks names the checks that were made if others were left out, and counts the exemptions.
+func printChecks(s console.Streams, a *triage.Account) {
+	switch summary := a.Summary(); {
+	case summary == "":
+	case s.ListsUnchecked():
+		s.Printf("%s\n%s\n", console.WrapLines(summary), phrase.Indented(strings.Join(a.Skipped(), "\n")))
+	case s.Unchecked != nil:
+		s.Printf("%s\n", console.WrapLines(summary+" (--unchecked lists them)"))
+	default:
+		s.Printf("%s\n", console.WrapLines(summary))
+	}
+	printCaveats(s, a)
+}
+
+// printCaveats prints the warnings, and counts the exemptions.
+func printCaveats(s console.Streams, a *triage.Account) {
+	warnings := a.Warnings()
+	if s.Brevity >= console.MergeBugs && len(warnings) > 1 {
+		warnings = []string{warnings[0] + "; and " + phrase.Count(len(warnings)-1, "other warning")}
+	}
+	for _, line := range warnings {
+		s.Printf("%s\n", line)
+	}
+	if names := a.ExemptionNames(); s.Brevity >= console.MergeSymptoms && len(names) > 1 {
+		s.Printf("exemptions: %s\n", strings.Join(names, ", "))
+	} else if line := a.Exemptions(); line != "" {
+		s.Printf("%s\n", line)
+	}
+}

@@ -1,0 +1,89 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/script"
+)
+
+// This file adds the limits of the checks that a run has made to its plan.
+
+// addParts adds the parts of checks that were left out. The watch gives each as "name: reason".
+func (r *Run) addParts(lines []string) {
+	for _, line := range lines {
+		name, reason, _ := strings.Cut(line, ": ")
+		r.plan.Add(obligation.Obligation{Key: obligation.Key{Kind: obligation.Part, Name: name}, Reason: reason})
+	}
+}
+
+func (r *Run) describeLine(e *script.Expectation) string {
+	return fmt.Sprintf("line %d of %s", e.Position.Line, r.scenario.Name)
+}
+
+// addExemptions adds an obligation for each exemption. Missing evidence and untested guesses leave something not
+// shown, whereas a premise says what a check does not demand.
+func (r *Run) addExemptions(names []string) {
+	if len(names) == 0 {
+		return
+	}
+	gaps := slices.Concat(failure.MissingEvidence(), failure.Exemptions())
+	for _, name := range names {
+		o := r.plan.Of(obligation.Exemption, name)
+		if i := slices.IndexFunc(gaps, func(c failure.Caveat) bool { return c.Name == name }); i >= 0 {
+			o.Miss("the run "+gaps[i].Effect, "")
+		} else {
+			o.Exempt("it is a premise of the check, or a declared design")
+		}
+	}
+}
+
+// exemptions returns the names of the premises, missing evidence and guesses that limited a check.
+func (r *Run) exemptions() []string {
+	exemptions := slices.Clip(r.progress.exemptions)
+	if r.api != nil {
+		exemptions = append(exemptions, r.api.Exemptions...)
+	}
+	if r.play.Workload().Counts().StaleReads > 0 {
+		exemptions = append(exemptions, "stale-reads")
+	}
+	if slices.ContainsFunc(r.watch.Nodes(), func(n *observe.Node) bool { return r.play.World.Damaged(n.ID) }) {
+		exemptions = append(exemptions, "damaged-files")
+	}
+	if r.play.World.Counters().Halts > 0 && r.watch.Capabilities().Has(capability.Operated) {
+		exemptions = append(exemptions, "exit-after-disk-fault")
+	}
+	exemptions = append(exemptions, r.watch.UntestedHabits()...)
+	if r.watch.HasGroups() {
+		exemptions = append(exemptions, "several-groups")
+	}
+	if r.watch.EntriesByOtherRPC() {
+		exemptions = append(exemptions, "entries-by-other-rpc")
+	}
+	if r.watch.Capabilities().WritesOnlyAccepted {
+		exemptions = append(exemptions, "writes-only-accepted")
+	}
+	if caps := r.opts.Subject.Capabilities(); caps.Has(capability.ServerFile) && len(caps.Waived) > 0 {
+		exemptions = append(exemptions, "waived")
+	}
+	if app := r.play.Application(); app != nil && app.Unstable() {
+		exemptions = append(exemptions, "unstable-snapshots")
+	}
+	if r.play.GuessedLeader() {
+		exemptions = append(exemptions, "leader-guessed")
+	}
+	return exemptions
+}
+
+// warnings describes suspicious events that violate no check.
+func (r *Run) warnings() (all []string) {
+	if host, ok := r.play.World.Resource().(interface{ Warnings() []string }); ok {
+		all = host.Warnings()
+	}
+	return slices.Concat(all, r.latencyWarnings(), r.formationWarnings(), r.expect.warnings)
+}

@@ -1,0 +1,130 @@
+package verdict
+
+import (
+	"slices"
+
+	"raftsim/internal/engine/interrupt"
+	"raftsim/internal/engine/rules"
+	"raftsim/internal/engine/situation"
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+)
+
+// This file has the obligations of the tests that follow the timeline: the audit, the rules and the interruption.
+
+const auditCheck = "audit"
+
+// planTest adds a test, with its situations or probes.
+func (r *Run) planTest(want script.Want) {
+	switch want := want.(type) {
+	case script.Audit:
+		o := r.plan.Of(obligation.Probe, auditCheck)
+		o.Check, o.Asked = auditCheck, obligation.Always
+	case script.Rule:
+		r.plan.Of(obligation.Rule, want.Name).Asked = obligation.Always
+		for _, what := range situation.Named(want.Name).Always {
+			r.plan.Of(obligation.Situation, rule.SituationName(want.Name, what))
+		}
+	case script.Interrupt:
+		r.plan.Of(obligation.Activity, want.Activity).Asked = obligation.Always
+		for _, name := range interrupt.ProbeNames() {
+			r.plan.Of(obligation.Probe, name)
+		}
+	}
+}
+
+// settleAudit records the outcome of an audit. missed is the reason why it could not read the cluster, or "".
+func (r *Run) settleAudit(missed string) {
+	switch o := r.plan.Of(obligation.Probe, auditCheck); {
+	case missed != "":
+		// A generated scenario may destroy a majority now and then, but not in every run.
+		o.Need = obligation.Once
+		o.Miss(missed, "leave the disks of a majority intact")
+	case !r.over():
+		o.Show()
+	}
+}
+
+func (r *Run) settleTests() {
+	p := &r.provocation
+	if r.external() {
+		for i := range r.plan {
+			if o := &r.plan[i]; o.Kind == obligation.Rule || o.Kind == obligation.Activity || o.Check == auditCheck {
+				o.Miss("real nodes cannot be held at a step or lose power", "use raftsim run")
+			}
+		}
+	}
+	lost := r.watch.DecodingLost() != ""
+	for i := range p.evidence {
+		if lost {
+			p.evidence[i].Disregard(DecoderLost)
+		}
+		r.settleRule(&p.evidence[i])
+	}
+	if report := p.interruption; report != nil {
+		if lost && !report.Tested {
+			report.Reason, report.Remedy, report.Unfinished = DecoderLost, "", false
+		}
+		r.settleInterruption(report)
+	}
+}
+
+// DecoderLost replaces the reasons that a run without its decoder has found in the subject's behavior.
+const DecoderLost = "the messages stopped decoding"
+
+// LostDecoder reports whether a run's messages have stopped decoding.
+func LostDecoder(r *Result) bool {
+	o := r.Obligations.Find(obligation.Probe, MessagesCheck)
+	return o != nil && o.IsGap()
+}
+
+func (r *Run) settleRule(e *rule.Evidence) {
+	for _, req := range e.Required {
+		switch o := r.plan.Of(obligation.Situation, rule.SituationName(e.Rule, req.What)); {
+		case e.Count(req.What) > 0:
+			o.Show()
+		case req.Moot:
+			o.Exempt(req.Reason)
+		case req.Reason != "":
+			o.Miss(req.Reason, req.Remedy)
+		}
+	}
+	o := r.plan.Of(obligation.Rule, e.Rule)
+	if e.Total() > 0 {
+		o.Show()
+	} else if e.Reason != "" {
+		o.Waived = !e.Checkable && r.waivesRule(e.Rule)
+		o.Miss(e.Reason, e.Remedy)
+	}
+}
+
+// waivesRule reports whether only the user's choice of faults or checks keeps a rule from being tested.
+func (r *Run) waivesRule(name string) bool {
+	caps := r.opts.Subject.Capabilities()
+	excludes := slices.ContainsFunc(r.provocation.wants, func(want script.Want) bool {
+		test, ok := want.(script.Rule)
+		return ok && test.Name == name && rules.Gap(r.opts.Subject, caps, test).Open()
+	})
+	waived := caps.Waives(rule.Named(name).Check)
+	return waived || excludes && !rules.Gap(r.opts.Subject, caps, script.Rule{Name: name}).Open()
+}
+
+func (r *Run) settleInterruption(report *interruption.Report) {
+	for _, probe := range report.Probes {
+		*r.plan.Of(obligation.Probe, probe.Name) = probe
+	}
+	o := r.plan.Of(obligation.Activity, report.Activity)
+	if report.LostNodes {
+		o.Need = obligation.Always
+	}
+	if !report.Tested {
+		o.Miss(report.Reason, report.Remedy)
+		return
+	}
+	o.Show()
+	if report.Skipped != "" {
+		r.effect("probes", "").Miss(report.Skipped, "")
+	}
+}

@@ -1,0 +1,150 @@
+package verdict_test
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"golang.org/x/exp/rand"
+
+	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+	"raftsim/raft/replica"
+	"raftsim/scenarios"
+	"raftsim/sim"
+)
+
+// The tests of this file break one part of raftsim or of the subject at a time, and require that the result says so.
+// Package interrupt does the same for the probes, and package server for the decoder.
+
+const sabotageSeeds = 8
+
+// thorough has one of each kind of obligation, and shows them all.
+const thorough = `duration: 3s
+cluster: {nodes: 3}
+clients: {count: 2, rate: 20/s, timeout: 200ms}
+timeline:
+  - {during: 1s..1500ms, crash: leader}
+  - {during: 2s..2200ms, pause: follower}
+expect:
+  - always: safety
+  - history: linearizable
+  - {by: 900ms, leader: elected}
+  - {during: 0s..3s, commits: "> 5"}
+  - {by: end, leader: elected}
+  - {by: end, replicas: identical}
+  - {by: end, members: [n1, n2, n3]}
+  - failover: "< 2s"
+  - liveness: core
+  - audit
+  - rule: majority-commits
+  - {interrupt: write, step: end, fault: crash-all}
+`
+
+// assessed returns the outcome of one run as a command would, and the gaps that it would print.
+func assessed(f scenarios.File, seed uint64, o scenarios.Options) (obligation.Outcome, []string) {
+	a, r := assess.New([]scenarios.File{f}, nil), f.Run(seed, o)
+	a.Add(&r)
+	gaps := slices.Concat(a.Account().Skipped(), a.Account().Effects(nil))
+	if r.Property != "" {
+		gaps = append(gaps, r.Line())
+	}
+	return a.Decide().Outcome, gaps
+}
+
+func TestUnsabotagedRunIsAPlainPass(t *testing.T) {
+	for seed := range uint64(sabotageSeeds) {
+		outcome, gaps := assessed(scenariotest.Parse(t, thorough), seed, scenarios.Options{})
+		require.Equal(t, obligation.Pass, outcome, "seed %d: %v", seed, gaps)
+		require.Empty(t, gaps, "seed %d", seed)
+	}
+}
+
+func TestSabotagedCheckIsNoPass(t *testing.T) {
+	f := scenariotest.Parse(t, thorough)
+	for seed := range uint64(sabotageSeeds) {
+		sabotages := verdict.Sabotages(rand.New(rand.NewSource(seed)).Intn)
+		for _, name := range slices.Sorted(maps.Keys(sabotages)) {
+			done := false
+			o := scenarios.Options{Each: func(r *scenarios.Run, _ *sim.Event) {
+				if !done {
+					done = true
+					sabotages[name](r)
+				}
+			}}
+			outcome, gaps := assessed(f, seed, o)
+			require.Equal(t, obligation.Inconclusive, outcome, "%s, seed %d: %v", name, seed, gaps)
+		}
+	}
+}
+
+func TestFaultThatDoesNothingIsAGap(t *testing.T) {
+	for seed := range uint64(sabotageSeeds) {
+		f := scenariotest.Parse(t, thorough)
+		entry := &f.Scenario.Timeline[seed%2]
+		entry.Action = script.Restart{Nodes: entry.On} // they are running
+		entry.Trigger = script.Trigger{Kind: script.At, From: entry.Trigger.From}
+		_, gaps := assessed(f, seed, scenarios.Options{})
+		require.Contains(t, fmt.Sprint(gaps), fmt.Sprintf("not shown: line %d: restart", entry.Position.Line))
+	}
+}
+
+func TestSabotagedSubjectIsNoPass(t *testing.T) {
+	dropsRequests := scenariotest.Breaking(scenariotest.Broken{
+		OnRequest: func(*scenariotest.Broken, replica.ClientID, *kv.Request) bool { return true },
+	})
+	hidesState := scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		p, err := replica.New(o)(id, env)
+		return struct{ replica.Process }{p}, err
+	}}
+	neverBoots := scenarios.Options{Start: func(w *sim.World) {
+		for id := range raft.NodeID(3) {
+			w.Crash(id + 1)
+		}
+	}}
+	cutsClients := scenarios.Options{Start: func(w *sim.World) {
+		for id := range raft.NodeID(3) {
+			w.At(time.Nanosecond, func() { w.Pause(id + 1) })
+		}
+	}}
+	const short = "duration: 2s\ncluster: {nodes: 3}\nclients: {count: 2, rate: 20/s, timeout: 200ms}\nexpect: "
+	for name, o := range map[string]scenarios.Options{
+		"clients get no answers": dropsRequests, "nodes never boot": neverBoots, "nodes never run": cutsClients,
+	} {
+		for _, expect := range []string{"[{history: linearizable}]", "[{downtime: < 1h}]", "[{latency: < 1h}]"} {
+			for seed := range uint64(2) {
+				outcome, gaps := assessed(scenariotest.Parse(t, short+expect), seed, o)
+				require.NotEqual(t, obligation.Pass, outcome, "%s, %s: %v", name, expect, gaps)
+			}
+		}
+	}
+	for _, o := range []scenarios.Options{hidesState, neverBoots} {
+		outcome, gaps := assessed(scenariotest.Parse(t, short+"[{always: safety}]"), 1, o)
+		require.Equal(t, obligation.Inconclusive, outcome, gaps)
+	}
+	outcome, gaps := assessed(scenariotest.Parse(t, short+"[{always: safety}, {history: linearizable}]"), 1, hidesState)
+	require.Equal(t, obligation.Pass, outcome, "the history is a check of safety")
+	require.NotEmpty(t, gaps)
+}
+
+func TestPlanNeverShrinks(t *testing.T) {
+	keys := func(r scenarios.Result) (all []obligation.Key) {
+		for _, o := range r.Obligations {
+			all = append(all, o.Key)
+		}
+		return all
+	}
+	f := scenariotest.Parse(t, thorough)
+	planned := f.Run(1, scenarios.Options{StopAtEvent: 1})
+	require.Greater(t, len(planned.Obligations), 30)
+	require.False(t, planned.Obligations.Has(func(o obligation.Obligation) bool { return o.State != obligation.NotShown }))
+	require.Equal(t, keys(planned), keys(f.Run(1, scenarios.Options{}))[:len(planned.Obligations)])
+}
