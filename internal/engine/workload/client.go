@@ -322,12 +322,13 @@ func (c *client) finish(seen kv.Result) {
 
 // refused ends an operation that wrote nothing. A failed compare-and-set stays in the history, because it claims that
 // the key did not hold the expected value. A delete that found no key was served, but claims nothing: servers often
-// answer it from their local state.
+// answer it from their local state. A store with sessions refuses an append only after committing it, at its size
+// limit, so that was served too.
 func (c *client) refused() {
 	if service := &c.w.services[c.request.Op]; c.request.Op == kv.CAS {
 		c.w.history.Refused(c.handle, c.w.World.Now())
 		service.answeredAt, service.outage = c.w.World.Now(), Outage{}
-	} else if c.request.Op == kv.Delete {
+	} else if c.request.Op == kv.Delete || c.request.Op == kv.Append && c.w.sessions() {
 		c.w.history.Discard(c.handle)
 		service.answeredAt, service.outage = c.w.World.Now(), Outage{}
 	} else {
