@@ -101,6 +101,7 @@ func TestCorrectMachinePasses(t *testing.T) {
 	for seed := uint64(1); seed <= 10; seed++ {
 		r := play(t, app, seed)
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.Contains(t, r.Checked, "linearizability")
 		require.NotZero(t, r.OpsUnknown)
 		require.Greater(t, r.Ops, uint64(len(r.History.Operations())+30), "commands count as operations")
 		require.Subset(t, r.States.Names(), []string{"snapshot-installed", "retry-deduplicated"})
@@ -295,8 +296,9 @@ func TestMistakesInTheDescriptionAreErrors(t *testing.T) {
 }
 
 func TestRunWithoutCommandsSaysSo(t *testing.T) {
-	f := scenariotest.Parse(t, "duration: 1s\nclients: {count: 1, mix: {get: 100%}}\nexpect: [history: linearizable]")
+	f := scenariotest.Parse(t, "duration: 1s\nclients: {count: 1, mix: {get: 100%}}")
 	r := f.Run(1, scenarios.Options{Subject: poolApp(correct).Subject()})
+	require.Equal(t, scenarios.Inconclusive, r.Verdict)
 	require.NotContains(t, r.Checked, "linearizability")
 	require.Contains(t, r.NotJudged, "linearizability: the state machine got no command")
 }

@@ -12,7 +12,10 @@ func (r *Run) checkApplication() {
 		return
 	}
 	app.Check(r.opts.HistoryBudget)
-	if calls, _ := app.Calls(); calls == 0 && len(r.provocation.wants) == 0 { // the test of a rule has its own requests
+	switch calls, _ := app.Calls(); {
+	case calls > 0 && r.watch.Finding() == nil:
+		r.show(script.Linearizability)
+	case calls == 0 && len(r.provocation.wants) == 0: // the test of a rule has its own requests
 		r.cannotCheck(script.Linearizability, capability.Gap{
 			Reason: "the state machine got no command", Remedy: "add clients that write, such as clients: {count: 3}",
 		})

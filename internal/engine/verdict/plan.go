@@ -44,6 +44,9 @@ func (r *Run) makePlan() {
 	}
 	r.check(script.Progress)
 	r.check(script.NoPanic)
+	if r.opts.Subject.Capabilities().Application != nil { // supplying a model asks for its check
+		r.check(script.Linearizability).Asked = obligation.Always
+	}
 	if r.opts.Subject.Capabilities().HasAny(capability.Wire) {
 		// Without its decoder, a run that was planned to check the messages shows nothing of them.
 		o := r.plan.Of(obligation.Probe, MessagesCheck)
