@@ -73,7 +73,7 @@ func (f File) Skip(under *subject.Subject) string {
 	}
 	for _, feature := range subject.Features() {
 		if slices.Contains(needs, feature) && !under.Has(feature) {
-			return fmt.Sprintf("%s lacks the feature %s", under.Name, feature)
+			return under.Name + " " + under.WhyLacks(feature)
 		}
 	}
 	for _, fault := range faults {

@@ -2,6 +2,10 @@ package subject
 
 import "raftsim/internal/model/capability"
 
+var steppedHints = []capability.Hint{{For: capability.RPCs, Gap: capability.Gap{
+	Reason: "the core has no method Explain that identifies the RPCs of its messages",
+}}}
+
 // Capabilities returns what raftsim can observe of the subject and ask of it. A nil Subject is the built-in Raft.
 func (s *Subject) Capabilities() capability.Set {
 	// A process may implement any of the optional interfaces. A run finds out which it does.
@@ -22,7 +26,7 @@ func (s *Subject) Capabilities() capability.Set {
 	case s.Boot == nil:
 		c.Have = builtIn
 	case s.stepped:
-		c.Have |= capability.StateMachine
+		c.Have, c.Hints = c.Have|capability.StateMachine, steppedHints
 	}
 	if s.Boot != nil { // whatever was declared, the nodes are not the built-in Raft's
 		c.Have &^= capability.Internals | capability.Reference

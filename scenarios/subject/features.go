@@ -44,6 +44,25 @@ func Features() []string {
 	}
 }
 
+// methodsOf names the methods with which a [Stepped] core provides a feature.
+var methodsOf = map[string]string{
+	Membership: "the methods ChangeMembers and Match", Learners: "the methods ChangeMembers and Match",
+	Transfer: "the method TransferLeader", Snapshots: "the method Compact", NamedRPCs: "the method Explain",
+	LeaseReads: "the method ReadIndex",
+}
+
+// WhyLacks returns a clause such as "lacks the feature transfer". For a [Stepped] core, it names the missing methods.
+func (s *Subject) WhyLacks(feature string) string {
+	clause, detected := "lacks the feature "+feature, feature
+	if feature == Learners {
+		detected = Membership
+	}
+	if methods := methodsOf[feature]; methods != "" && s.Ticks() && slices.Contains(s.unimplemented(), detected) {
+		clause += ", which needs " + methods
+	}
+	return clause
+}
+
 // Has reports whether the subject has one of the [Features].
 func (s *Subject) Has(feature string) bool {
 	switch {

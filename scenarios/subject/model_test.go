@@ -93,7 +93,7 @@ func TestSkip(t *testing.T) {
 	under := subject.Stepped[*small.Message]{Name: "small", New: small.New, Lacks: []string{subject.PreVote}}.Subject()
 	for name, want := range map[string]string{
 		"leader-failure":     "",
-		"membership-churn":   "small lacks the feature membership",
+		"membership-churn":   "small lacks the feature membership, which needs the methods ChangeMembers and Match",
 		"undisturbed-leader": "small lacks the feature pre_vote",
 		"older-disk":         "rollback is outside the fault model of small",
 	} {
@@ -138,4 +138,20 @@ func TestBuiltInStatesAreNotRequiredOfOtherSubjects(t *testing.T) {
 	}
 	require.Empty(t, unreached(load(t, "3a-initial-election")))
 	require.Len(t, unreached(scenariotest.Parse(t, "duration: 1s")), 1)
+}
+
+// unexplained has only the methods that a core requires.
+type unexplained struct{ subject.Core[*small.Message] }
+
+func TestRuleNamesTheMissingMethod(t *testing.T) {
+	newCore := func(h *subject.Host) (subject.Core[*small.Message], error) {
+		core, err := small.New(h)
+		return unexplained{core}, err
+	}
+	under := subject.Stepped[*small.Message]{Name: "small", New: newCore}.Subject()
+	r := load(t, "rules/one-vote-per-term").Run(1, scenarios.Options{Subject: under})
+	require.Contains(t, r.Rules[0].String(), "the core has no method Explain")
+	require.Equal(t, "lacks the feature named_rpcs, which needs the method Explain", under.WhyLacks(subject.NamedRPCs))
+	under.Lacks = []string{subject.PreVote}
+	require.Equal(t, "lacks the feature pre_vote", under.WhyLacks(subject.PreVote))
 }

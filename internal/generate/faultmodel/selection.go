@@ -52,7 +52,7 @@ func (s Selection) Check(under *subject.Subject) error {
 		case slices.Contains(s.Skip, f):
 			return fmt.Errorf("fault %s is both selected and skipped", f)
 		case needed && !under.Has(feature):
-			return fmt.Errorf("cannot inject %s: %v lacks the feature %s", f, under, feature)
+			return fmt.Errorf("cannot inject %s: %v %s", f, under, under.WhyLacks(feature))
 		case operatorGap(under, f).Open():
 			gap := operatorGap(under, f)
 			return fmt.Errorf("cannot inject %s: %s", f, gap.Reason)

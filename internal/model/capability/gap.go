@@ -90,7 +90,11 @@ func (s Set) Feature(name string) Gap {
 	if name == "" || s.Features.Has(name) {
 		return Gap{}
 	}
-	return Gap{"the subject lacks the feature " + name, "remove it from the scenario, or list the feature under needs"}
+	clause := "lacks the feature " + name
+	if subject, ok := s.Features.(interface{ WhyLacks(string) string }); ok {
+		clause = subject.WhyLacks(name)
+	}
+	return Gap{"the subject " + clause, "remove it from the scenario, or list the feature under needs"}
 }
 
 // AddClient is the remedy for a server without a client.
