@@ -47,7 +47,11 @@ func (f File) WriteArtifacts(folder string, seed uint64, o Options) (paths []str
 	if res.Verdict != Error {
 		path = filepath.Join(folder, ReportFile)
 		err = verdict.FillFile(path, func(w *bufio.Writer) error {
-			return f.Again(&res, o).WriteReport(w, ReportCommand{Does: "replay this run", Line: res.Replay()})
+			var commands []ReportCommand
+			if line := res.Replay(); line != "" {
+				commands = append(commands, ReportCommand{Does: "replay this run", Line: line})
+			}
+			return f.Again(&res, o).WriteReport(w, commands...)
 		})
 		if err != nil {
 			return paths, err

@@ -16,11 +16,10 @@
 // The zero [Options] runs the built-in Raft. The common fields are:
 //
 //	Subject              the Raft under test (see package subject)
+//	Script               a Go function that injects faults and makes assertions (see Run)
 //	Log, Trace           callbacks for log lines and events
 //	Observe, AtEnd       callbacks that inspect the nodes
 //	StopAt, StopAtEvent  end the run early
-//
-// For all fields, run `go doc raftsim/internal/engine/verdict.Options`.
 //
 // # Results
 //
@@ -36,8 +35,6 @@
 //	NotExercised, NotJudged  faults that had no effect, and skipped checks
 //	History                  the client operations
 //
-// For all fields and methods, run `go doc raftsim/internal/engine/verdict.Result`.
-//
 // # Determinism
 //
 // The same file, seed and source produce the same events, fingerprint and verdict on any machine, regardless of
@@ -45,9 +42,10 @@
 //
 // # Related packages
 //
-// To test your own Raft, describe it with [raftsim/scenarios/subject], then run it with [raftsim/scenarios/suite] in go
-// test or with [raftsim/scenarios/cli] as a command. [raftsim/sim] and [raftsim/checker] also work on their own. The
-// other packages below this one are aliases that keep released import paths working.
+// To test your own Raft or state machine, describe it with [raftsim/scenarios/subject], then run it with
+// [raftsim/scenarios/suite] in go test or with [raftsim/scenarios/cli] as a command. [raftsim/sim] and
+// [raftsim/checker] also work on their own. The other packages below this one are aliases that keep released import
+// paths working.
 package scenarios
 
 //go:generate go -C .. run ./.ci/aliases

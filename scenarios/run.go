@@ -16,18 +16,10 @@ import (
 
 // Aliases for the types of the implementing packages.
 type (
-	// Options configures a run. For its fields, run `go doc raftsim/internal/engine/verdict.Options`.
-	Options = verdict.Options
-	// Run is a run in progress.
-	Run = verdict.Run
-	// Result is the outcome of a run. For its fields, run `go doc raftsim/internal/engine/verdict.Result`.
-	Result = verdict.Result
 	// Measurements are the outages and latencies of a run.
 	Measurements = verdict.Measurements
 	// Verdict classifies a run's outcome.
 	Verdict = verdict.Verdict
-	// NodeView is a printable snapshot of one node's state.
-	NodeView = observe.NodeView
 	// Started records the start of a timeline entry.
 	Started = timeline.Started
 	// Fault counts the faults of one kind in a run.

@@ -157,17 +157,32 @@ type Result struct {
 	Meetings []timeline.Meeting
 	// Measurements are the run's timing figures, such as the time without a leader.
 	Measurements Measurements
-	// History holds the client operations.
+	// History holds the client operations on the key-value store. Sweep keeps it only for runs that did not pass, but
+	// its Verify sees every history.
 	History *checker.History
 	// Linearizability is the outcome of the history check, or nil if it did not run.
 	Linearizability *checker.Outcome
+
+	// scripted is set if the run had an [Options].Script, which no command line can repeat.
+	scripted bool
 }
 
-// Replay returns the command that replays the run.
-func (r *Result) Replay() string { return ReplayCommand(r).String() }
+// Replay returns the raftsim command that replays the run from File, so text that was given to Parse must be saved
+// there. It returns "" for a run with a Script, for which package suite prints a go test command instead.
+func (r *Result) Replay() string {
+	if r.scripted {
+		return ""
+	}
+	return ReplayCommand(r).String()
+}
 
-// Shrink returns the command that shrinks the violation, or "" if there is nothing to shrink.
-func (r *Result) Shrink() string { return ShrinkCommand(r).String() }
+// Shrink returns the command that shrinks the violation, or "" if there is none, or if the run had a Script.
+func (r *Result) Shrink() string {
+	if r.scripted {
+		return ""
+	}
+	return ShrinkCommand(r).String()
+}
 
 // Line describes the failure in one line, or returns the verdict if there is none.
 func (r *Result) Line() string {
@@ -198,7 +213,7 @@ func seconds(t time.Duration) string {
 func (r *Run) result() Result {
 	res := Result{Scenario: r.scenario.Name, File: r.path, Seed: r.seed, Verdict: Pass, History: &checker.History{}}
 	res.Generator, res.Reads = r.scenario.Generator(), r.scenario.Cluster.Reads.String()
-	res.Services = r.services()
+	res.Services, res.scripted = r.services(), r.opts.Script != nil
 	found := r.failures()
 	if r.canceled && r.fault == nil && r.watch.Finding() == nil {
 		found = nil // the rest of the run could have other failures, so it must be repeated

@@ -43,6 +43,7 @@ func TestFailfEndsTheRun(t *testing.T) {
 	require.Equal(t, "assertion/test-failed", r.ID)
 	require.Regexp(t, `^term \d has a \{leader\}$`, r.Detail)
 	require.Less(t, r.Virtual, time.Second)
+	require.Empty(t, r.Replay()+r.Shrink(), "raftsim cannot run the script")
 
 	r = scenariotest.Play(t, "duration: 1s", scenarios.Options{AtEnd: func(r *scenarios.Run) { r.Failf("late") }})
 	require.Equal(t, "late", r.Detail)
