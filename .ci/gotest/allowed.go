@@ -9,7 +9,7 @@ func allowed(root bool, selected tier.Tier) []allowance {
 		{`/mutation TestWireChecksAlone$`, `set -wire-runs`, "a measurement for the docs, made on request"},
 		{`/mutation Test\w+/`, `-every`, "CI builds a sample of the mutants, and make mutation all of them"},
 		{`/scenarios TestRules/`, `not shown: \d+ of \d+ situations`, "the built-in Raft avoids a situation of the rule; the others ran"},
-		{`/scenarios/suite TestExample$`, `run by other tests`, "other tests run it in a subprocess"},
+		{`/scenarios/suite Test(Example|Outsider)$`, `run by other tests`, "other tests run it in a subprocess"},
 		{
 			`/subjects/etcd TestShipped/`, `lacks the feature|is outside the fault model`,
 			"the scenario needs a feature or a fault that etcd's Raft does not support",

@@ -27,7 +27,11 @@ func again(t *testing.T, r *scenarios.Result, under *subject.Subject) string {
 
 // testCommands returns the go test commands that repeat and shrink a run.
 func testCommands(t *testing.T, r *scenarios.Result) string {
-	command := testrun.TestCommand(t.Name(), "-raftsim.seeds", r.Seed)
+	return withShrink(testrun.TestCommand(t.Name(), "-raftsim.seeds", r.Seed), r)
+}
+
+// withShrink labels a command that repeats a run, and adds the one that shrinks it.
+func withShrink(command string, r *scenarios.Result) string {
 	if verdict.ShrinkCommand(r).Verb == "" || *shrinkFlag {
 		return "  again: " + command
 	}

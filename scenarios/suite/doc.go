@@ -13,7 +13,7 @@
 //	go test -fuzz FuzzRaft
 //
 // [Scenario] runs one scenario, to which a Go function can add faults and assertions. [Retest] checks that saved
-// failures are fixed.
+// failures are fixed. [Default] gives a server or a lab the whole default run; see package subject/server.
 //
 // The flag -raftsim.shrink prints the smallest scenario that has each failure, and -artifacts keeps its trace.
 package suite

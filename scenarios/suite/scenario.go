@@ -42,6 +42,11 @@ func Scenario(t *testing.T, scenario string, o scenarios.Options) {
 	if err := o.Subject.Check(); err != nil {
 		t.Fatal(err)
 	}
+	runScenario(t, scenario, o, testCommands) // no other program has these options
+}
+
+func runScenario(t *testing.T, scenario string, o scenarios.Options, again func(*testing.T, *scenarios.Result) string) {
+	t.Helper()
 	asked, err := seedsAsked(*seedsFlag)
 	if err != nil {
 		t.Fatal(err)
@@ -63,7 +68,7 @@ func Scenario(t *testing.T, scenario string, o scenarios.Options) {
 		job.Seeds = nil
 	}
 	config := configFor(o.Subject, loadKnown(t))
-	config.Options, config.Commands = o, testCommands // no other program has these options
+	config.Options, config.Commands = o, again
 	testrun.New(t, *config).Run(t, job)
 }
 

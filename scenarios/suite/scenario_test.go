@@ -11,6 +11,8 @@ import (
 	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/model/capability"
+	"raftsim/internal/util/tier"
 	"raftsim/raft"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -67,6 +69,13 @@ func TestOutsider(t *testing.T) {
 		`, scenarios.Options{Subject: counterSubject()})
 	})
 	t.Run("idle", func(t *testing.T) { Scenario(t, "duration: 1s", scenarios.Options{Subject: counterSubject()}) })
+	t.Run("default", func(t *testing.T) {
+		under := examples()
+		if under.Declared == nil {
+			under.Declared = &capability.Set{Have: under.Capabilities().Have | capability.Costly}
+		}
+		Default(t, under)
+	})
 	t.Run("fixed", func(t *testing.T) { Retest(t, counterSubject(), "failures") })
 	t.Run("script", func(t *testing.T) {
 		Scenario(t, "duration: 3s\nseeds: 1..3", scenarios.Options{Script: func(r *scenarios.Run) {
@@ -89,7 +98,7 @@ func printedArgs(t *testing.T, out, label string) []string {
 	t.Helper()
 	m := regexp.MustCompile(label + `: go test raftsim/scenarios/suite -run '(.*)' (.*)`).FindStringSubmatch(out)
 	require.NotNil(t, m, out)
-	return append([]string{"-test.run=" + m[1]}, strings.Fields(m[2])...)
+	return append([]string{"-test.run=" + m[1]}, strings.Fields(strings.ReplaceAll(m[2], "'", ""))...)
 }
 
 func TestScriptedFailurePrintsACommandThatRepeatsIt(t *testing.T) {
@@ -148,4 +157,26 @@ func TestBrokenApplicationIsExplainedOnce(t *testing.T) {
 	require.Error(t, err)
 	require.Equal(t, 1, strings.Count(out, "what led to it:"), out)
 	require.Contains(t, out, "different-after-restore, as in TestOutsider/suite/")
+}
+
+func TestDefaultRunIncludesTheLaterStages(t *testing.T) {
+	tier.Require(t, tier.CI)
+	out, err := inTest(t, "sound", nil, "-test.run=TestOutsider/default", "-test.v")
+	require.NoError(t, err, out)
+	for _, name := range []string{"cases/election", "rules/one-vote-per-term", "interrupt/join", "fuzz"} {
+		require.Contains(t, out, "--- PASS: TestOutsider/default/"+name+" ")
+	}
+}
+
+func TestDefaultRunFails(t *testing.T) {
+	out, err := inTest(t, "broken", nil, "-test.run=TestOutsider/default/fuzz")
+	require.Error(t, err, "-run must not hide the failure of another line")
+	require.Contains(t, out, "out of patience")
+	out, err = inTest(t, "broken", nil, printedArgs(t, out, "again")...)
+	require.Error(t, err)
+	require.Contains(t, out, "1 of 1 runs failed")
+
+	out, err = inTest(t, "opaque", nil, "-test.run=TestOutsider/default", "-test.short")
+	require.Error(t, err)
+	require.Contains(t, out, "inconclusive: ")
 }

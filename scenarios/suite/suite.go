@@ -56,7 +56,7 @@ const (
 //
 // A real server runs only the five cases, with 3 seeds each, and the rules, with 2. A case that took place in no run
 // is skipped, and the test fails if all cases and rules are, or all rules about replication. The later stages of
-// raftsim run are left out, as the skipped subtest "later-stages" says.
+// raftsim run are left out, as the skipped subtest "later-stages" says; [Default] includes them.
 func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	t.Helper()
 	if err := under.Check(); err != nil {
@@ -103,7 +103,7 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	if onlyCases {
 		runner.Conclude(t)
 		t.Run("later-stages", func(t *testing.T) {
-			t.Skip("not shown: snapshots, crash points, interruptions and generated runs; raftsim run includes them")
+			t.Skip("not shown: snapshots, crash points, interruptions and generated runs; suite.Default includes them")
 		})
 	} else if ownRaft && under.Capabilities().HasAny(capability.StateMachine|capability.Internals) {
 		seed := uint64(1)

@@ -2,14 +2,12 @@ package full
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/url"
 	"os"
 	"os/exec"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -66,15 +64,15 @@ func wrapGo(s console.Streams, cmd *cobra.Command) *cobra.Command {
 }
 
 func runGo(ctx context.Context, s console.Streams, verb string, line *goLine) error {
-	if err := checkGo(ctx, line.chdir, nil); err != nil {
+	if err := preempt.CheckGo(ctx, line.chdir, nil); err != nil {
 		return err
 	}
-	self, err := quotedSelf()
+	self, err := preempt.QuotedSelf()
 	if err != nil {
 		return err
 	}
 	args := slices.Concat([]string{verb}, line.chdir)
-	args = append(args, toolexecFlag(self, line.maxStall))
+	args = append(args, preempt.ToolexecFlag(self, line.maxStall))
 	if verb == "test" {
 		replay := line.replay()
 		args = append(args, fmt.Sprintf("-exec=%s go testexec '%v' '%s' '%s'",
@@ -88,44 +86,6 @@ func runGo(ctx context.Context, s console.Streams, verb string, line *goLine) er
 		return console.Exit(console.ExitInconclusive)
 	}
 	return forwardExit(err)
-}
-
-// quotedSelf returns the path of this program for a flag of the go command, which knows quotes but no escapes.
-func quotedSelf() (string, error) {
-	self, err := os.Executable()
-	quote := "'"
-	if strings.Contains(self, quote) {
-		quote = `"`
-	}
-	return quote + self + quote, err
-}
-
-// toolexecFlag returns the flag with which the go command adds preemption points.
-func toolexecFlag(self string, maxStall time.Duration) string {
-	return fmt.Sprintf("-toolexec=%s go toolexec %v", self, maxStall)
-}
-
-// checkGo fails unless the go command's version, target and GOFLAGS allow preemption. A nil environ is inherited.
-func checkGo(ctx context.Context, chdir, environ []string) error {
-	args := slices.Concat([]string{"env"}, chdir, []string{"-json", "GOVERSION", "GOOS", "GOARCH", "GOFLAGS"})
-	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Env = environ
-	out, err := cmd.Output()
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
-		return fmt.Errorf("go env failed: %s", strings.TrimSpace(string(exit.Stderr)))
-	} else if err != nil {
-		return fmt.Errorf("this command needs Go on PATH: %w", err)
-	}
-	var env struct{ GOVERSION, GOOS, GOARCH, GOFLAGS string }
-	if err := json.Unmarshal(out, &env); err != nil {
-		return fmt.Errorf("go env: %w", err)
-	}
-	for flag := range strings.FieldsSeq(env.GOFLAGS) {
-		if err := checkGoFlag(flag); err != nil {
-			return fmt.Errorf("GOFLAGS: %w", err)
-		}
-	}
-	return preempt.CheckToolchain(env.GOVERSION, env.GOOS, env.GOARCH)
 }
 
 // forwardExit passes on the exit code of a child process, which has already printed its error.

@@ -11,12 +11,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"raftsim/internal/cli/option"
+	"raftsim/internal/linux/preempt"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
 )
-
-// defaultMaxStall is well below common timeouts, so that stalls alone do not fail correct programs.
-const defaultMaxStall = 20 * time.Millisecond
 
 // goLine is the command line of raftsim go test or raftsim go build.
 type goLine struct {
@@ -33,23 +31,23 @@ func (l *goLine) declare(cmd *cobra.Command) {
 		l.seedFlags.Add(cmd)
 		cmd.Flags().Lookup("seeds").Usage = "several seeds: 1..500, or 3,9 (default: seed 1)"
 	}
-	cmd.Flags().DurationVar(&l.maxStall, "max-stall", defaultMaxStall, "total stall `time` per second; 0 only reorders")
+	cmd.Flags().DurationVar(&l.maxStall, "max-stall", preempt.DefaultMaxStall, "total stall `time` per second; 0 only reorders")
 }
 
 // parse takes raftsim's flags from anywhere before -args. They need two dashes, because tests often define -seed.
 func (l *goLine) parse(own *pflag.FlagSet, args []string) (err error) {
-	if i := slices.IndexFunc(args, func(arg string) bool { return goFlagName(arg) == "args" || arg == "--" }); i >= 0 {
+	if i := slices.IndexFunc(args, func(arg string) bool { return preempt.GoFlagName(arg) == "args" || arg == "--" }); i >= 0 {
 		args, l.testArgs = args[:i], args[i:]
 	}
 	for i := 0; i < len(args); i++ {
-		name := goFlagName(args[i])
+		name := preempt.GoFlagName(args[i])
 		flag, value, hasValue := strings.Cut(args[i], "=")
 		switch {
 		case name == "h" || name == "help":
 			l.help = true
 			return nil
 		case name != "C" && (own.Lookup(name) == nil || flag != "--"+name):
-			if err := checkGoFlag(args[i]); err != nil {
+			if err := preempt.CheckGoFlag(args[i]); err != nil {
 				return err
 			}
 			l.goArgs = append(l.goArgs, args[i])
@@ -73,24 +71,6 @@ func (l *goLine) parse(own *pflag.FlagSet, args []string) (err error) {
 	return err
 }
 
-// goFlagName returns the name of a flag with one or two dashes, or "" for another argument.
-func goFlagName(arg string) string {
-	if !strings.HasPrefix(arg, "-") {
-		return ""
-	}
-	name, _, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
-	return name
-}
-
-func checkGoFlag(arg string) error {
-	name := goFlagName(arg)
-	unsupported := []string{"toolexec", "exec", "race", "msan", "asan", "fuzz"}
-	if slices.Contains(unsupported, name) && !strings.HasSuffix(arg, "=false") {
-		return fmt.Errorf("-%s cannot be combined with preemption; use it with the go command itself", name)
-	}
-	return nil
-}
-
 // goReplay is a shell command with a gap for the seed and the test.
 type goReplay struct{ head, tail string }
 
@@ -99,7 +79,7 @@ func (l *goLine) replay() (r goReplay) {
 	for _, arg := range slices.Concat(l.chdir, l.goArgs) {
 		r.head += " " + goWord(arg)
 	}
-	if l.maxStall != defaultMaxStall {
+	if l.maxStall != preempt.DefaultMaxStall {
 		r.head += " --max-stall " + l.maxStall.String()
 	}
 	for _, arg := range l.testArgs {

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"raftsim/internal/linux/preempt"
 )
 
 // framedOutput makes a test binary print everything, with a marker before each status line.
@@ -42,7 +44,7 @@ func parseTestFlags(args []string) testFlags {
 }
 
 func spansTests(arg string) bool {
-	switch goFlagName(arg) {
+	switch preempt.GoFlagName(arg) {
 	case "test.bench", "test.list", "test.shuffle":
 		return true
 	case "test.run": // after -args, the value may be a separate argument

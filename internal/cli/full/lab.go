@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/container"
 	"raftsim/internal/hosts/lab"
+	"raftsim/internal/linux/preempt"
 	"raftsim/internal/util/activity"
 	"raftsim/scenarios/subject"
 )
@@ -40,10 +41,10 @@ func buildLab(ctx context.Context, s console.Streams, dir string) (_ *lab.Soluti
 	if s.Remote != nil {
 		return solution, os.Getenv(labProgramVariable), nil
 	}
-	if err := checkGo(ctx, []string{"-C", solution.Root}, lab.BuildEnv()); err != nil {
+	if err := preempt.CheckGo(ctx, []string{"-C", solution.Root}, lab.BuildEnv()); err != nil {
 		return nil, "", fmt.Errorf("--lab: %w", err)
 	}
-	self, err := quotedSelf()
+	self, err := preempt.QuotedSelf()
 	if err != nil {
 		return nil, "", err
 	}
@@ -52,7 +53,7 @@ func buildLab(ctx context.Context, s console.Streams, dir string) (_ *lab.Soluti
 		return nil, "", fmt.Errorf("--lab needs a cache directory for its build: %w", err)
 	}
 	done := s.Busy("compiling " + dir + ", which takes a minute the first time")
-	program, err = solution.Build(ctx, filepath.Join(cache, "raftsim", "lab"), toolexecFlag(self, defaultMaxStall))
+	program, err = solution.Build(ctx, filepath.Join(cache, "raftsim", "lab"), preempt.ToolexecFlag(self, preempt.DefaultMaxStall))
 	done()
 	return solution, program, startupError(ctx, s, err, false)
 }

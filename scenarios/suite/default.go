@@ -1,0 +1,61 @@
+package suite
+
+import (
+	"flag"
+	"testing"
+
+	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/testrun"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/util/cmdline"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+)
+
+var (
+	effortFlag = flag.String("raftsim.effort", "",
+		"the `amount` of the default run: quick, normal or thorough (default normal, or quick with -short)")
+	onlyFlag = flag.String("raftsim.only", "", "run this `scenario` instead of the whole default run")
+)
+
+// Default tests a server or a lab as raftsim run does without arguments: the five cases and the rules, and then, unless
+// one has failed, snapshots, membership, crash points, interruptions and generated runs. It can take several minutes.
+// For any other subject it is [Run].
+//
+// Each line of the result is a subtest, which is skipped unless it has passed or failed. -run cannot shorten the run;
+// a failure's command selects its scenario with -raftsim.only instead. -raftsim.effort is raftsim's --effort.
+func Default(t *testing.T, under *subject.Subject) {
+	t.Helper()
+	if err := under.Check(); err != nil {
+		t.Fatal(err)
+	}
+	if !under.Capabilities().Has(capability.Costly) {
+		Run(t, under)
+		return
+	}
+	if *onlyFlag != "" {
+		runScenario(t, *onlyFlag, scenarios.Options{Subject: under}, defaultCommands)
+		return
+	}
+	if *seedsFlag != "" {
+		t.Fatal("the default run chooses its own seeds; add -raftsim.only SCENARIO, or use -raftsim.effort")
+	}
+	effort := assess.Normal
+	if testing.Short() {
+		effort = assess.Quick
+	}
+	if *effortFlag != "" {
+		var err error
+		if effort, err = assess.ParseEffort(*effortFlag); err != nil {
+			t.Fatalf("-raftsim.effort: %v", err)
+		}
+	}
+	config := configFor(under, loadKnown(t))
+	config.Commands = defaultCommands
+	testrun.New(t, *config).Default(t, effort)
+}
+
+// defaultCommands returns the commands that repeat and shrink one run of the default run.
+func defaultCommands(t *testing.T, r *scenarios.Result) string {
+	return withShrink(testrun.TestCommand(t.Name(), "-raftsim.seeds", r.Seed)+" -raftsim.only "+cmdline.Quote(r.File), r)
+}
