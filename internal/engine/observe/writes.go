@@ -24,6 +24,14 @@ func (w *Watch) Written(node raft.NodeID, value string) {
 	}
 }
 
+// WriteCommitted reports whether the wire shows that a put can be committed. known is false if it cannot show that.
+func (w *Watch) WriteCommitted(value string) (committed, known bool) {
+	if !w.wireShows() || w.wire.hasGroups || w.wire.sideFed {
+		return false, false
+	}
+	return w.wire.check.Committed(value)
+}
+
 // FindsWrites reports whether acknowledged writes are being checked against the entries on the wire.
 func (w *Watch) FindsWrites() bool { return w.wireShows() && w.wire.check.FindsWrites() }
 

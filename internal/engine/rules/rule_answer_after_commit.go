@@ -25,7 +25,7 @@ const (
 // of other entries at their indexes for success.
 func replacedWrites(d *situation.Tester) {
 	if d.Watch().Capabilities().WritesOnlyAccepted {
-		d.Evidence.Checkable, d.Evidence.Remedy = false, "answer a write once it is committed, with status 200"
+		d.Evidence.Checkable = false
 		const reason = "the answer to a write promises no commit (writes: early, or 202 Accepted)"
 		d.Moot(reason, writeReplaced, writeExpired)
 		d.Missed(reason)

@@ -13,7 +13,7 @@ import (
 // This file handles subjects whose answer to a write promises no commit. Such a write may take effect later or never,
 // and a history of such writes alone would accept almost any read. So the client reads its write back. A linearizable
 // read that returns the value shows that the write has taken effect, and the write ends then. Any other write keeps an
-// unknown outcome.
+// unknown outcome. A client without reads has no history to check, and waits for the entry's commit instead.
 
 const (
 	// firstReadPause separates the first two reads. It doubles with each further one, up to half an election timeout.
@@ -45,14 +45,45 @@ func (c *client) beginReadBack(result kv.Result) {
 	if call := c.task.call; call != nil {
 		c.readBack.deadline = c.asked + call.timeout
 	}
-	if !c.w.Capabilities.Has(capability.Reads) || c.request.Value == "" || c.stopped() {
+	if c.request.Value == "" || c.stopped() {
 		c.endReadBack(false)
 		return
 	}
 	c.sendReadBack()
 }
 
+// awaitCommit stands in for a read. The tests of the rules rely on a write being committed when it succeeds.
+func (c *client) awaitCommit() {
+	c.readBack.reads++
+	switch committed, known := c.w.Watch.WriteCommitted(c.request.Value); {
+	case committed || !known:
+		c.endReadBack(false)
+	case c.outOfPatience():
+		c.abandonReadBack()
+	default:
+		c.pauseReadBack()
+	}
+}
+
+// outOfPatience reports whether the client has looked long enough for the effect of its write.
+func (c *client) outOfPatience() bool {
+	if c.task.call == nil {
+		return c.readBack.reads >= maxReadsBack
+	}
+	return c.w.World.Now() > c.asked+c.w.Scenario.Cluster.ElectionTimeout.Max
+}
+
+func (c *client) pauseReadBack() {
+	b, w := c.readBack, c.w
+	pause := min(firstReadPause<<min(b.reads-1, 16), w.Scenario.Cluster.ElectionTimeout.Min/2)
+	w.World.WakeAt(c.host, min(w.World.Now()+pause, b.deadline))
+}
+
 func (c *client) sendReadBack() {
+	if !c.w.Capabilities.Has(capability.Reads) {
+		c.awaitCommit()
+		return
+	}
 	b := c.readBack
 	c.seq++
 	b.read = kv.Request{Session: c.session, Seq: c.seq, Op: kv.Get, Key: c.request.Key}
@@ -62,21 +93,27 @@ func (c *client) sendReadBack() {
 	c.w.World.WakeAt(c.host, b.deadline)
 }
 
-// wakeReadBack follows a pause, or the deadline. A [Call] has then failed, as if the write had got no answer.
+// wakeReadBack follows a pause, or the deadline.
 func (c *client) wakeReadBack() {
-	switch {
-	case c.w.World.Now() < c.readBack.deadline:
+	if c.w.World.Now() < c.readBack.deadline {
 		c.sendReadBack()
-	case c.task.call != nil:
+	} else {
 		c.abandonReadBack()
-	default:
-		c.endReadBack(false)
 	}
 }
 
+// abandonReadBack ends a write that has shown no effect. A [Call] has then failed, as if it had got no answer. Any
+// other client has been served, but turns to another node, because a deposed leader would answer it forever.
 func (c *client) abandonReadBack() {
-	c.noteEnd()
-	c.giveUp()
+	if c.task.call != nil {
+		c.noteEnd()
+		c.giveUp()
+		return
+	}
+	c.endReadBack(false)
+	if !c.busy {
+		c.next()
+	}
 }
 
 // answeredReadBack handles the response to the latest read.
@@ -86,17 +123,16 @@ func (c *client) answeredReadBack(from raft.NodeID, a *sim.Response) {
 		return
 	}
 	b.waiting = false
-	served, patience := a.Status == kv.OK, w.Scenario.Cluster.ElectionTimeout.Max
+	served := a.Status == kv.OK
 	switch {
 	case served && containsValue(a.Result.Value, c.request.Value):
 		c.endReadBack(!w.mayBeStale(from, b.sent))
-	case served && c.overlaps(a.Result.Value), c.task.call == nil && b.reads == maxReadsBack, c.stopped():
+	case served && c.overlaps(a.Result.Value), c.stopped():
 		c.endReadBack(false)
-	case c.task.call != nil && (!served && b.reads >= maxReadsBack || w.World.Now() > c.asked+patience):
-		c.abandonReadBack() // the node has refused the reads, or has dropped the write
+	case c.outOfPatience() || !served && b.reads >= maxReadsBack:
+		c.abandonReadBack()
 	default:
-		pause := min(firstReadPause<<min(b.reads-1, 16), w.Scenario.Cluster.ElectionTimeout.Min/2)
-		w.World.WakeAt(c.host, min(w.World.Now()+pause, b.deadline))
+		c.pauseReadBack()
 	}
 }
 

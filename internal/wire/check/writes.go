@@ -65,6 +65,8 @@ type writes struct {
 	acknowledged []*write
 	// visible counts the acknowledged writes that were found in entries.
 	visible uint64
+	// found is set once any write has been found in an entry.
+	found bool
 	// skipped is set once an acknowledged write has not been checked.
 	skipped bool
 }
@@ -95,6 +97,16 @@ func (c *Checker) Written(event uint64, node raft.NodeID, value string) {
 	if len(w.copies) > 0 {
 		c.checkAnswer(w)
 	}
+}
+
+// Committed reports whether the acknowledgements so far let an entry with a written value be committed. known is false
+// if the messages have not shown that they can tell.
+func (c *Checker) Committed(value string) (committed, known bool) {
+	w := c.writes.byValue[strings.TrimRight(value, ".")]
+	if w == nil || w.early || !c.writes.found || !c.countsCopies() || c.membersVary() {
+		return false, false
+	}
+	return c.committedByNow(w), true
 }
 
 // FindsWrites reports whether acknowledged writes have been found in entries, so that they are being checked.
@@ -234,7 +246,7 @@ func (c *Checker) addCopy(w *write, at entryCopy) {
 		w.copies[0].position = position{}
 		return
 	}
-	w.copies = append(w.copies, at)
+	w.copies, c.writes.found = append(w.copies, at), true
 	if len(w.copies) == 1 && w.node != raft.None && c.countsCopies() {
 		c.checkAnswer(w)
 	}

@@ -2,12 +2,14 @@ package main_test
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -80,6 +82,30 @@ func TestEarlyAnswersHideNoOtherBug(t *testing.T) {
 			under := openWith(t, "server.yaml", writesEarly, "-bug=answer-before-commit,"+bug)
 			require.Contains(t, requireCaught(t, under, name).ID, id)
 		})
+	}
+}
+
+// An isolated leader answers every write, so clients must notice by themselves that they should leave it.
+func TestEarlyAnswersDoNotKeepClientsAtADeposedLeader(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	file := buildServer(t)
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	for name, client := range map[string]string{
+		"stale reads": string(text) + "  reads: stale\n",
+		"no reads":    regexp.MustCompile(` +read: .*\n`).ReplaceAllString(string(text), ""),
+	} {
+		require.NoError(t, os.WriteFile(file, []byte(client+writesEarly), 0o600))
+		o := withFlags(t, file, "-bug=answer-before-commit,local-read")
+		f, err := scenarios.LoadFor(o.Subject, "cases/log-inconsistency")
+		require.NoError(t, err)
+		var r scenarios.Result
+		for seed := uint64(1); seed <= 3 && !r.States.Has(script.StateConflictTruncated); seed++ {
+			r = f.Run(seed, o)
+			require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		}
+		require.True(t, r.States.Has(script.StateConflictTruncated), name)
 	}
 }
 
