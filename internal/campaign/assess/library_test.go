@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/triage"
 )
 
 func TestLibraryMechanismDoesNotBlockLaterStages(t *testing.T) {
@@ -18,4 +20,17 @@ func TestLibraryMechanismDoesNotBlockLaterStages(t *testing.T) {
 	require.False(t, r.blocks(&resembling))
 	require.False(t, r.blocks(&proven))
 	require.EqualValues(t, 2, r.libraryFailures(path))
+}
+
+func TestRuleCutShortByLibraryGetsAnotherSeed(t *testing.T) {
+	const path = "rules/higher-term"
+	for evidence, runs := range map[string]uint64{"this resembles a known bug": 2, "": 1} {
+		failed := violation(path, "monotonic/sent-entry-from-later-term")
+		failed.Fields.LibraryEvidence = evidence
+		r := &Runner{Assessment: assessmentOf(t, failed), Observer: unobserved{}, sampler: &triage.Sampler{}}
+		r.Effort = Normal
+		row := r.index[path]
+		r.repeatAfterLibraryBugs(t.Context(), []*Row{row})
+		require.Equal(t, runs, row.Runs)
+	}
 }

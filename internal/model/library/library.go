@@ -54,7 +54,7 @@ type matcher func(w *Witness, id string, f *failure.Fields) (evidence string, pr
 
 // Link returns the write-up's path in raftsim's source, with the anchor of its section.
 func (b *Bug) Link() string {
-	return b.page + "#" + strings.ReplaceAll(strings.ToLower(b.Title), " ", "-")
+	return b.page + "#" + strings.NewReplacer(" ", "-", "'", "").Replace(strings.ToLower(b.Title))
 }
 
 // All is the name for every known bug, in --known and in the list of failures that do not end a run.

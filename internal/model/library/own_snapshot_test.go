@@ -25,6 +25,7 @@ func TestOwnSnapshotNeedsALastIndexThatFellWithinOneBoot(t *testing.T) {
 
 	bug, _ := matchIn("v1.7.3", all(installs, refuses(12)), deleted, at20)
 	require.Equal(t, "hashicorp/own-snapshot", bug)
+	require.Contains(t, Find(bug).Link(), "#a-nodes-own-snapshot")
 }
 
 func TestRejectionTimerIsLabelledInEveryVersion(t *testing.T) {

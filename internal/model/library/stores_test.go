@@ -68,6 +68,29 @@ func TestOlderSnapshotIsTheLibrarysBug(t *testing.T) {
 	t.Fatal("the bug did not show")
 }
 
+// The writes end early, so that the leader has no later snapshot that would repair the follower.
+func TestOwnSnapshotIsTheLibrarysBug(t *testing.T) {
+	const lagsWhileSnapshotting = `
+duration: 40s
+cluster: {nodes: 3}
+clients: {count: 1, rate: 0.01/s, mix: {put: 100%}}
+timeline:
+  - {at: 4s, burst: {requests: 8, within: 1s}}
+  - {during: 7s..25s, partition: [[n3], [n1, n2]]}
+  - {at: 11s, burst: {requests: 30, within: 2s}}
+`
+	under, err := server.Open(buildApplication(t), "-eager", "-slow=127.0.1.3")
+	require.NoError(t, err)
+	for seed := range uint64(10) {
+		r := scenariotest.Parse(t, lagsWhileSnapshotting).Run(seed+1, scenarios.Options{Subject: under})
+		if r.Code == "entry-deleted" {
+			require.Equal(t, "hashicorp/own-snapshot", r.Fields.LibraryBug, r.Line())
+			return
+		}
+	}
+	t.Fatal("the bug did not show")
+}
+
 // Every matcher sees each of these failures, and none may claim it.
 func TestBrokenStoreIsNoLibraryBug(t *testing.T) {
 	file := buildApplication(t)

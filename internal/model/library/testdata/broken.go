@@ -4,6 +4,9 @@ package main
 import (
 	"errors"
 	"flag"
+	"io"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -12,6 +15,7 @@ import (
 var (
 	bug   = flag.String("bug", "", "bug to switch on")
 	eager = flag.Bool("eager", false, "take a snapshot every few entries")
+	slow  = flag.String("slow", "", "address of a node whose first Persist lasts until a Restore, which is no bug")
 )
 
 func newBrokenRaft(
@@ -20,6 +24,9 @@ func newBrokenRaft(
 	c.SnapshotThreshold, c.TrailingLogs, c.SnapshotInterval = 20, 10, time.Second
 	if *eager {
 		c.SnapshotThreshold, c.TrailingLogs, c.SnapshotInterval = 4, 2, 300*time.Millisecond
+	}
+	if *slow != "" && strings.HasPrefix(string(c.LocalID), *slow) {
+		fsm = &slowFSM{FSM: fsm, restored: make(chan struct{})}
 	}
 	store := brokenStore{logs}
 	return raft.NewRaft(c, fsm, store, store, brokenSnapshots{snapshots}, transport)
@@ -69,4 +76,33 @@ func (s brokenSnapshots) List() ([]*raft.SnapshotMeta, error) {
 		list = list[1:]
 	}
 	return list, err
+}
+
+type slowFSM struct {
+	raft.FSM
+	once     sync.Once
+	restored chan struct{}
+}
+
+func (f *slowFSM) Restore(r io.ReadCloser) error {
+	defer f.once.Do(func() { close(f.restored) })
+	return f.FSM.Restore(r)
+}
+
+func (f *slowFSM) Snapshot() (raft.FSMSnapshot, error) {
+	snapshot, err := f.FSM.Snapshot()
+	return slowSnapshot{snapshot, f.restored}, err
+}
+
+type slowSnapshot struct {
+	raft.FSMSnapshot
+	restored chan struct{}
+}
+
+// Persist returns just after the library has recorded the installed snapshot, and before the next append can arrive.
+func (s slowSnapshot) Persist(sink raft.SnapshotSink) error {
+	err := errors.Join(s.FSMSnapshot.Persist(sink), sink.Close())
+	<-s.restored
+	time.Sleep(100 * time.Microsecond)
+	return err
 }
