@@ -190,7 +190,7 @@ func (r *Runner) runStages(ctx context.Context) error {
 func (r *Runner) repeatAfterLibraryBugs(ctx context.Context, rows []*Row) {
 	for _, row := range rows {
 		for range maxRuleSeeds.at(r.Effort) {
-			cutShort := row.Runs > 0 && r.libraryFailures(row.File.Path) >= row.Runs && row.NeedsMoreSeeds()
+			cutShort := row.Runs > 0 && r.libraryFailures(row.File.Path) >= row.Runs && row.Evidence.NeedsMoreSeeds()
 			if !cutShort || r.stopped || r.blocked || ctx.Err() != nil {
 				break
 			}
