@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"runtime/debug"
 
 	"github.com/spf13/cobra"
 
@@ -12,7 +11,7 @@ import (
 
 // execute runs one command line and returns the exit code.
 func execute(ctx context.Context, args []string, s streams) int {
-	out := &results{to: s.out}
+	out := &clihelp.Output{To: s.out}
 	s.out = out
 	root := newRoot(s)
 	root.SetArgs(args)
@@ -21,8 +20,8 @@ func execute(ctx context.Context, args []string, s streams) int {
 	if err != nil && !errors.As(err, &quiet) {
 		s.sayf("raftd: %v\n", err)
 	}
-	if out.err != nil {
-		s.sayf("raftd: cannot write results: %v\n", out.err)
+	if out.Err != nil {
+		s.sayf("raftd: cannot write results: %v\n", out.Err)
 		return exitFailed
 	}
 	return codeOf(err)
@@ -45,7 +44,7 @@ unhealthy node), 4 unknown outcome.`,
   raftd put color blue --endpoints 127.0.0.1:7101
   raftd get color --endpoints 127.0.0.1:7101
   raftd status --endpoints 127.0.0.1:7101`,
-		Version:       version(),
+		Version:       clihelp.Version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
 	}
@@ -55,24 +54,4 @@ unhealthy node), 4 unknown outcome.`,
 	root.SetErr(s.err)
 	clihelp.Install(root, exit(exitUsage))
 	return root
-}
-
-// version is the module's version or source revision, as far as the build knows it.
-func version() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "unknown"
-	}
-	rev, dirty := "", ""
-	for _, kv := range info.Settings {
-		switch kv.Key {
-		case "vcs.revision":
-			rev = " " + kv.Value[:min(12, len(kv.Value))]
-		case "vcs.modified":
-			if kv.Value == "true" {
-				dirty = "+"
-			}
-		}
-	}
-	return info.Main.Version + rev + dirty
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/util/clihelp"
 	"raftsim/internal/util/printable"
 	"raftsim/raft"
 	"raftsim/raft/server"
@@ -169,7 +170,7 @@ clients present certificates: see raftd certs.`,
 // serve runs a node.
 func serve(ctx context.Context, s streams, f *serveFlags) error {
 	cfg := f.cfg
-	cfg.ID, cfg.Peers, cfg.Version = raft.NodeID(f.id), f.peers, version()
+	cfg.ID, cfg.Peers, cfg.Version = raft.NodeID(f.id), f.peers, clihelp.Version()
 	cfg.Timeouts.ElectionMin, cfg.Timeouts.ElectionMax = f.election.min, f.election.max
 	cfg.TLS = f.tls.files()
 	cfg.Test, cfg.SegmentBytes = f.test.TestOptions, f.test.segmentBytes

@@ -46,18 +46,3 @@ func (s streams) printJSON(v any) error {
 	_, err := s.out.Write(printable.JSON(b.Bytes()))
 	return err
 }
-
-// results is an out that remembers its first error, so that no command ends well whose results went nowhere.
-type results struct {
-	to  io.Writer
-	err error
-}
-
-func (r *results) Write(p []byte) (int, error) {
-	if r.err != nil {
-		return 0, r.err
-	}
-	n, err := r.to.Write(p)
-	r.err = err
-	return n, err
-}

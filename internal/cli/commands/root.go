@@ -3,7 +3,6 @@ package commands
 import (
 	"context"
 	"errors"
-	"io"
 
 	"github.com/spf13/cobra"
 
@@ -12,12 +11,13 @@ import (
 	"raftsim/internal/cli/option"
 	"raftsim/internal/cli/replay"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/util/clihelp"
 	"raftsim/scenarios/subject"
 )
 
 // Execute runs one command line and returns the exit code.
 func Execute(ctx context.Context, args []string, s console.Streams) int {
-	out := &results{to: s.Out}
+	out := &clihelp.Output{To: s.Out}
 	s.Out = out
 	var err error
 	if take := s.Extension.TakeSubject; take != nil {
@@ -35,8 +35,8 @@ func Execute(ctx context.Context, args []string, s console.Streams) int {
 	if err != nil && !errors.As(err, &quiet) {
 		s.Sayf("raftsim: %v\n", err)
 	}
-	if out.err != nil {
-		s.Sayf("raftsim: cannot write results: %v\n", out.err)
+	if out.Err != nil {
+		s.Sayf("raftsim: cannot write results: %v\n", out.Err)
 		return console.ExitUsage
 	}
 	return console.CodeOf(err)
@@ -62,7 +62,7 @@ Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scena
   raftsim fuzz --strategy timeouts         search timer and message schedules
   raftsim docs two-votes                   explain a failure code, or look up a key
   raftsim check history.jsonl              check any database's client history`,
-		Version:       console.Version(),
+		Version:       clihelp.Version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
@@ -141,20 +141,4 @@ func prepare(s console.Streams, cmd *cobra.Command, args []string) error {
 		inv.Outputs = append(inv.Outputs, f.Path)
 	}
 	return s.Delegate(s, inv)
-}
-
-// results is an out that remembers its first error, so that a full disk is told once, at the end,
-// and no command ends well whose results went nowhere.
-type results struct {
-	to  io.Writer
-	err error
-}
-
-func (r *results) Write(p []byte) (int, error) {
-	if r.err != nil {
-		return 0, r.err
-	}
-	n, err := r.to.Write(p)
-	r.err = err
-	return n, err
 }

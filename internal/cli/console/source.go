@@ -8,6 +8,8 @@ import (
 	"runtime/debug"
 	"strings"
 	"sync"
+
+	"raftsim/internal/util/clihelp"
 )
 
 // Source names the program so that another one has another name: by its version where that is of a release or of a
@@ -15,7 +17,7 @@ import (
 // it was committed. Otherwise, as in a worktree, with `go run` or with changes, it is the version and a sum of the executable, which
 // is the same for whoever has the same file.
 var Source = sync.OnceValue(func() string {
-	name := Version()
+	name := clihelp.Version()
 	if info, ok := debug.ReadBuildInfo(); ok && tells(info) {
 		return name
 	}
@@ -69,24 +71,4 @@ func executableSum() string {
 		return ""
 	}
 	return hex.EncodeToString(h.Sum(nil)[:6])
-}
-
-// Version is the module's version or source revision, as far as the build knows it.
-func Version() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "unknown"
-	}
-	rev, dirty := "", ""
-	for _, kv := range info.Settings {
-		switch kv.Key {
-		case "vcs.revision":
-			rev = " " + kv.Value[:min(12, len(kv.Value))]
-		case "vcs.modified":
-			if kv.Value == "true" {
-				dirty = "+"
-			}
-		}
-	}
-	return builtFrom(info).Version + rev + dirty
 }

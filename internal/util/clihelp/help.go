@@ -1,4 +1,4 @@
-// Package clihelp renders the help and the usage errors of raftsim and raftd.
+// Package clihelp has the parts that the commands raftsim and raftd share: help, usage errors, version and output.
 package clihelp
 
 import (
