@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/tier"
 	"raftsim/raft"
 	"raftsim/scenarios"
 )
@@ -49,6 +50,7 @@ var mentions = map[string]string{
 // The explanation names the cause and every fault that shrinking keeps. The shrunk scenario has the same cause, and
 // passes without its timeline.
 func TestExplanationAndShrinkingAgreeOnTheCause(t *testing.T) {
+	tier.Require(t, tier.CI)
 	scenario := func(timeline, expect, more string) scenarios.File {
 		return scenariotest.Parse(t, "duration: 3s"+scenariotest.Clients+"timeline: ["+timeline+"]\nexpect: ["+expect+"]\n"+more)
 	}

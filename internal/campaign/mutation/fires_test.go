@@ -15,7 +15,7 @@ import (
 	"raftsim/scenarios"
 )
 
-// canary is caught in every test run, also a short one.
+// canary is part of every sample. Even one mutant compiles most of raftsim again, so the default tier builds none.
 const canary = "quorum-third"
 
 // Every invariant has a core that breaks it, and sees so by itself: nothing else is checked.
@@ -46,9 +46,7 @@ func TestEveryInvariantFires(t *testing.T) {
 			t.Parallel()
 			name := fires[property]
 			require.NotEmpty(t, name, "a property that has never fired does not count: ship a mutant that it sees")
-			if name != canary {
-				requireTier(t, tier.CI)
-			}
+			requireTier(t, tier.CI)
 			c := open(t)
 			world, err := scenarios.Load(cmp.Or(worlds[property], scenarios.Chaos))
 			require.NoError(t, err)
@@ -62,6 +60,7 @@ func TestEveryInvariantFires(t *testing.T) {
 // A third of the votes and one more is what fuzzers of TLA+ specifications are compared by: a published one takes 259 to
 // 1,130 runs to see it. Held to the specification, a core shows it in the first few.
 func TestAThirdOfTheVotesIsSeenByRefinementWithinTenRuns(t *testing.T) {
+	requireTier(t, tier.CI)
 	t.Parallel()
 	chaos, err := scenarios.Load(scenarios.Chaos)
 	require.NoError(t, err)

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/mutation"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -17,6 +18,7 @@ import (
 // only what the file expects beside safety can fail.
 func hunted(t *testing.T, hunts int, expect string) (mutation.Score, []mutation.Catch) {
 	t.Helper()
+	requireTier(t, tier.CI)
 	c := open(t)
 	m, err := c.Find(canary)
 	require.NoError(t, err)
@@ -50,6 +52,7 @@ func TestWhatTheShippedCoreFailsIsNoCatch(t *testing.T) {
 }
 
 func TestACatchIsPlayedAgainByItsReplayLine(t *testing.T) {
+	requireTier(t, tier.CI)
 	c := open(t)
 	m, err := c.Find(canary)
 	require.NoError(t, err)

@@ -71,7 +71,7 @@ func code(t *testing.T, program string) []byte {
 
 func TestARelinkedMutantIsThatOfAWholeBuild(t *testing.T) {
 	t.Parallel()
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	w := atWork(t, shipped(t, "commit-goes-back"))
 	relinked, whole := filepath.Join(w.dir, "relinked"), filepath.Join(w.dir, "whole")
 	require.NoError(t, w.relink(t.Context(), relinked))

@@ -8,12 +8,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/mutation"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
 // weighed hunts the canary in one world, then without the check that saw it, and shrinks what was caught.
 func weighed(t *testing.T, expect string) mutation.Score {
 	t.Helper()
+	requireTier(t, tier.CI)
 	c := open(t)
 	m, err := c.Find(canary)
 	require.NoError(t, err)

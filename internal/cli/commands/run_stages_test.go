@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/util/tier"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
@@ -68,6 +69,7 @@ func TestSeedSelectsTheGeneratedRuns(t *testing.T) {
 }
 
 func TestOnlyNewFailuresSkipLaterStages(t *testing.T) {
+	tier.Require(t, tier.CI)
 	inFolder(t, nil)
 	got := mysim(t, unrestartableSubject(), "run")
 	require.Equal(t, console.ExitViolation, got.code, got.out+got.err)

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/hosts/native/nativetest"
+	"raftsim/internal/util/tier"
 )
 
 func writeScript(t *testing.T, text string) string {
@@ -18,6 +19,7 @@ func writeScript(t *testing.T, text string) string {
 }
 
 func TestExecAssertionRoutes(t *testing.T) {
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "/usr/bin/python3", "-c", "import ctypes")
 	t.Setenv("ANTITHESIS_SDK_LOCAL_OUTPUT", "/tmp/elsewhere")
 	script := writeScript(t, `#!/usr/bin/python3

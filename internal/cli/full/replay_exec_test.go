@@ -8,9 +8,11 @@ import (
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/native/nativetest"
+	"raftsim/internal/util/tier"
 )
 
 func TestReplayExec(t *testing.T) {
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "awk", "BEGIN {}")
 	binary := filepath.Join(t.TempDir(), "journal")
 	nativetest.Go(t, "build", "-o", binary, "../../hosts/server/testdata/journal")

@@ -107,6 +107,7 @@ func inExample(t *testing.T) {
 }
 
 func TestFromTheExamplesFailureToItsLine(t *testing.T) {
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "gdb", "--version")
 	inExample(t)
 	const check = "if prev > n.lastIndex() {"

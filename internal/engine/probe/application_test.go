@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/model/rule"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject/server"
 )
@@ -49,6 +50,9 @@ func TestBugsOfAStateMachine(t *testing.T) {
 		{"restart-ignores-snapshot", snapshots, "different-value-after-recovery", `absent .* restarted from its snapshot`},
 	} {
 		t.Run(test.bug+"/"+filepath.Base(test.path), func(t *testing.T) {
+			if test.path == snapshots { // each run needs a survey of the snapshot load
+				tier.Require(t, tier.CI)
+			}
 			t.Parallel()
 			under, err := server.Open(file, "-bug="+test.bug)
 			require.NoError(t, err)
@@ -67,6 +71,7 @@ func TestBugsOfAStateMachine(t *testing.T) {
 }
 
 func TestAdviceForNodesThatStartDifferently(t *testing.T) {
+	tier.Require(t, tier.CI)
 	file := buildApplication(t)
 	describe := func(peers string) {
 		const head = "name: settings\npeer: \"{ip}\"\ncommand: [./settings, \"-ip={ip}\", \"-dir={dir}\", -peers]\n"

@@ -67,6 +67,7 @@ func TestServerInAnImage(t *testing.T) {
 
 // The script stands in for Python, whose header for a source of 3 bytes from 1970 it writes.
 func TestBytecodeOfTheStartupCheckIsKept(t *testing.T) {
+	tier.Require(t, tier.CI)
 	file := build(t, "agent")
 	const script = `cd /lib; [ -d __pycache__ ] && echo found __pycache__/*
 if [ -z "$PYTHONDONTWRITEBYTECODE" ]; then

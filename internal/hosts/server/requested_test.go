@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/hosts/server/survey"
 	"raftsim/internal/hosts/server/tap"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -29,6 +30,7 @@ def decode(stream):
 `
 
 func TestRequestedDecoding(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	file := build(t, "elector")
 	const timed = electorFile + "election_timeout: 300ms..600ms\n"
@@ -91,6 +93,7 @@ func TestRequestedDecoding(t *testing.T) {
 }
 
 func TestKeyLogs(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	nativetest.Require(t, "/usr/bin/python3", "-c", "import ssl")
 	dir := t.TempDir()

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/util/activity"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -26,6 +27,7 @@ func commandFile(t *testing.T, command string) string {
 }
 
 func TestStartupThatOnlyRepeatsItselfEnds(t *testing.T) {
+	tier.Require(t, tier.CI)
 	nativetest.Require(t)
 	const retrying = `[/bin/sh, -c, 'while :; do i=$((i+1)); echo attempt $i failed; done']`
 	t.Run("a repeated log line", func(t *testing.T) {
@@ -60,6 +62,7 @@ func TestStartupThatOnlyRepeatsItselfEnds(t *testing.T) {
 }
 
 func TestOnlyADeliberateExitIsExcusedByADiskFault(t *testing.T) {
+	tier.Require(t, tier.CI)
 	const failedSync = `
 duration: 3s
 cluster: {nodes: 1}

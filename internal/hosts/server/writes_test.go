@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/server/project"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -31,6 +32,7 @@ expect: [{always: safety}]
 )
 
 func TestStartupTestsWhatItLearns(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	file := buildFrom(t, "../../campaign/mutation/testraft")
 	const polite, line = "-refusal-status=200", `unknown: ['^\s*not the']`

@@ -11,9 +11,11 @@ import (
 
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/linux/source"
+	"raftsim/internal/util/tier"
 )
 
 func TestStallBetweenCriticalSections(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for name, c := range map[string]struct {
 		build, file string
 		args        []string

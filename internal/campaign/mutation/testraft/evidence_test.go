@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject/server"
 )
@@ -88,6 +89,7 @@ func TestLeaderReadsCannotBeCheckedWithoutRoles(t *testing.T) {
 }
 
 func TestEarlyAnswersAndCommitsMaskNoRule(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	const answered, committed = "committed-entries/answered-before-commit", "committed-entries/not-acknowledged"
 	file := buildServer(t)

@@ -3,6 +3,7 @@ package main_test
 import (
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -128,10 +129,15 @@ func TestEveryBugIsExplainedByItsRule(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, explanations, strings.Count(string(list), "\n"), "every bug needs a row")
 
-	const defaultShare = 6
-	all := tier.Includes(t, tier.CI)
-	for i, want := range explanations {
-		if !all && i%defaultShare != 0 {
+	var bugs []string
+	for _, want := range explanations {
+		bugs = append(bugs, want.bug)
+	}
+	if !tier.Includes(t, tier.All) {
+		bugs = sampled(t, bugs)
+	}
+	for _, want := range explanations {
+		if !slices.Contains(bugs, want.bug) {
 			continue
 		}
 		t.Run(want.bug, func(t *testing.T) {

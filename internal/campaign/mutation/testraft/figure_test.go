@@ -12,6 +12,7 @@ import (
 
 	"raftsim/internal/explain/figure"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/util/tier"
 	"raftsim/raft"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject/server"
@@ -26,6 +27,7 @@ var unsaving = []string{
 
 // The logs in a report's figure must be those in the nodes' files. -matrix tests every bug.
 func TestDrawnLogsMatchTheFiles(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	file, bugs := buildServer(t), []string{"prev-term-unchecked", "no-log-comparison", "entries-not-saved"}
 	if *matrix {

@@ -21,6 +21,7 @@ func crashPoints(t *testing.T, file string, flags ...string) scenarios.Result {
 }
 
 func TestCrashPointsPassACorrectJournal(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	r := crashPoints(t, buildServer(t), "-storage=term-pointer")
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())

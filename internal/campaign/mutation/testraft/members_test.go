@@ -91,7 +91,7 @@ func runPairs(t *testing.T, pairs []string, test func(t *testing.T, a, b string)
 	case tier.Includes(t, tier.CI):
 		pairs = tier.Sample(t, pairs, 5)
 	default:
-		pairs = tier.Sample(t, pairs, 2)
+		pairs = tier.Sample(t, pairs, 1)
 	}
 	for _, pair := range pairs {
 		a, b, _ := strings.Cut(pair, "/")

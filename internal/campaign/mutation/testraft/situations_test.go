@@ -129,7 +129,7 @@ func sampled(t *testing.T, all []string) []string {
 	case tier.Includes(t, tier.CI):
 		return tier.Sample(t, all, 32)
 	}
-	return tier.Sample(t, all, 8)
+	return tier.Sample(t, all, 3)
 }
 
 // A run in which a bug survives must not count the situation that reveals it, nor read held or gone.
@@ -174,7 +174,7 @@ func TestRevealingSituationsAreRequired(t *testing.T) {
 	}
 }
 
-// Without -matrix, each rule runs with one of the mixtures, and a sample of the other pairs follows.
+// In CI, each rule runs with one of the mixtures, beside a sample of the other pairs. The default tier samples both.
 func TestHabitsRaiseNoAlarm(t *testing.T) {
 	t.Parallel()
 	file := buildServer(t)
@@ -188,6 +188,9 @@ func TestHabitsRaiseNoAlarm(t *testing.T) {
 				others = append(others, habit+"/"+c.Name)
 			}
 		}
+	}
+	if !*matrix && !tier.Includes(t, tier.CI) {
+		fixed = sampled(t, fixed)
 	}
 	rulesOf := map[string][]string{}
 	for _, pair := range slices.Concat(fixed, sampled(t, others)) {
@@ -214,6 +217,7 @@ func TestHabitsRaiseNoAlarm(t *testing.T) {
 }
 
 func TestTimersThatLibrariesShareAreWarnings(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	file := buildServer(t)
 	for option, want := range map[string][2]string{
@@ -230,6 +234,7 @@ func TestTimersThatLibrariesShareAreWarnings(t *testing.T) {
 }
 
 func TestRulesNameAClusterThatCannotFailOver(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	under, err := server.Open(buildServer(t), "-bug=no-failover")
 	require.NoError(t, err)
@@ -241,6 +246,7 @@ func TestRulesNameAClusterThatCannotFailOver(t *testing.T) {
 }
 
 func TestFailureFieldsSelectTheBrokenRule(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	file := buildServer(t)
 	for bug, want := range map[string]string{

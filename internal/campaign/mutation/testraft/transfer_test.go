@@ -15,6 +15,7 @@ import (
 )
 
 func TestGeneratedAuditWritesWhatTheSurveyFound(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	under, err := server.Open(buildServer(t), "-snapshot-every=128")
 	require.NoError(t, err)

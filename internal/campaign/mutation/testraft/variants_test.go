@@ -106,6 +106,7 @@ func requireOutcomes(t *testing.T, rows ...outcomeRow) {
 }
 
 func TestControlsShowWhetherQuorumsAreChecked(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	requireOutcomes(t,
 		outcomeRow{"-option=initial-configuration", rule.MajorityCommits, "^held"},

@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/hosts/wasi"
 	"raftsim/internal/hosts/wasi/guest"
 	"raftsim/internal/hosts/wasi/wasinode"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -117,6 +118,9 @@ func misbehaves(t *testing.T, s stage) {
 		"wrong-type":  "want write_ok",
 	} {
 		t.Run(what, func(t *testing.T) {
+			if what == "spin" { // it takes seconds to use up its budget
+				tier.Require(t, tier.CI)
+			}
 			r := s.play(t, what, "", 1)
 			require.Equal(t, scenarios.Violation, r.Verdict, r.Line())
 			require.Equal(t, "no-panic", r.Property)
@@ -129,6 +133,7 @@ func misbehaves(t *testing.T, s stage) {
 
 // Time passes for a program that writes, or looks at its clock, without end.
 func endless(t *testing.T, s stage) {
+	tier.Require(t, tier.CI)
 	for _, what := range []string{"logs", "litters", "stares"} {
 		r := s.play(t, what, "", 1)
 		require.Contains(t, r.Detail, "n1 halted: the program did not reply to init within 10s")
