@@ -70,6 +70,9 @@ func MissingEvidence() []Caveat {
 		{"several-groups", "had several Raft groups, not all of which were tested",
 			"The nodes ran several Raft groups. A rule is provoked in the primary group and in those that its line " +
 				"names. A write in no log of the primary group may be in another."},
+		{"loyal-to-leader", "had a leader that ignored a candidate, which may be its design",
+			"A node that hears from a leader may ignore a vote request and its term. That cannot be told from a missing " +
+				"check of the term, so it counts as no test of higher-term."},
 		{"no-client", "had no new client to check progress with",
 			"The subject has no client, or the run has no free client slot."},
 		{"leader-guessed", "used the node that acknowledged writes as a stand-in for the leader",

@@ -64,7 +64,8 @@ const (
 	RuleSnapshots = "in Raft, a snapshot covers only committed entries, which are the same on all nodes"
 	RuleRestore   = "in Raft, a snapshot holds the whole state as of its last entry, and restoring it replaces the " +
 		"node's state"
-	RuleMonotonic = "in Raft, the term, the commit index and the applied index never decrease"
+	RuleDiscardLog = "in Raft, a snapshot replaces the whole log, unless the log has the snapshot's last entry"
+	RuleMonotonic  = "in Raft, the term, the commit index and the applied index never decrease"
 
 	// Members
 
@@ -85,8 +86,9 @@ const (
 		"and removed nodes do not"
 	RuleVoteForAnyone = "in Raft, a node answers vote requests without consulting its own configuration, which may be " +
 		"out of date"
-	RuleRemovedLeader = "in Raft, a leader steps down once its own removal is committed"
-	RuleTransfer      = "in Raft, a leader brings its successor up to date before it sends TimeoutNow, and serves " +
+	RuleLeavingCampaigns = "in Raft, a node campaigns until its removal is committed, because the others may need its log"
+	RuleRemovedLeader    = "in Raft, a leader steps down once its own removal is committed"
+	RuleTransfer         = "in Raft, a leader brings its successor up to date before it sends TimeoutNow, and serves " +
 		"writes again if the transfer takes longer than an election timeout"
 	RuleSuccessorVotes = "in Raft, a node considers the vote request of a leader's chosen successor even while it " +
 		"hears from that leader"

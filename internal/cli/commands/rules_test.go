@@ -23,9 +23,9 @@ func TestRunPrintsOneLinePerRule(t *testing.T) {
 	got := raftsim(t, "run", "rules", "--seed", "1")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `^  one vote per term +held +4 of 4 situations; 1 more cannot apply: a new leader `, got.out)
-	require.Regexp(t, `\n  snapshots keep later entries +not shown +2 of 3 situations; no snapshot reached a `, got.out)
+	require.Regexp(t, `\n  snapshots keep later entries +held +5 of 5 situations\n`, got.out)
 	all := len(cases.Rules())
-	require.Regexp(t, fmt.Sprintf(`\npass: \d+ of %d rules held, \d not shown \(%d runs in .*\)\n$`, all, all), got.out)
+	require.Regexp(t, fmt.Sprintf(`\npass: %d of %[1]d rules held \(%[1]d runs in .*\)\n$`, all), got.out)
 
 	got = raftsim(t, "run", "rules", "--seed", "1", "--skip-faults", "crash", "--junit", "r.xml")
 	require.Zero(t, got.code, got.out+got.err)

@@ -36,13 +36,7 @@ func TestEveryRuleIsProvoked(t *testing.T) {
 				require.Nil(t, r.Missed)
 				require.Equal(t, r.Fingerprint, run(t, path, seed+1, scenarios.Options{}).Fingerprint)
 			}
-			if cases.At(path).Name == rule.Snapshots {
-				// The built-in leader does not go back for a follower that has rejected nothing.
-				require.Equal(t, rule.Partly, sum.Outcome())
-				require.Len(t, sum.Missing(), 1)
-			} else {
-				require.Equal(t, rule.Held, sum.Outcome(), sum.String())
-			}
+			require.Equal(t, rule.Held, sum.Outcome(), sum.String())
 		})
 	}
 }
@@ -119,5 +113,14 @@ expect: {rule: durable-votes}
 	for seed := range uint64(10) {
 		r := f.Run(seed+1, scenarios.Options{})
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	}
+}
+
+func TestLoyalLeaderIsAnExemption(t *testing.T) {
+	for loyal, want := range map[string]bool{"false": false, "true": true} {
+		r := scenariotest.Play(t, "duration: 1s\ncluster: {check_quorum: "+loyal+"}\nclients: {count: 0}\n"+
+			"expect: {rule: higher-term}", scenarios.Options{})
+		require.Equal(t, rule.Held, r.Rules[0].Outcome(), r.Rules[0].String())
+		require.Equal(t, want, slices.Contains(r.Exemptions, "loyal-to-leader"))
 	}
 }

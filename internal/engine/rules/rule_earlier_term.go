@@ -14,20 +14,24 @@ import (
 var _ = situation.Define(60, earlierTerms, rule.Rule{
 	Name: rule.EarlierTerm, Title: "earlier terms are refused", Area: rule.Elections, Section: "§5.1", Nodes: 3,
 	Needs: rule.Messages,
-	About: "A deposed leader's appends reach a voter, and a follower of its successor. An outdated " +
+	About: "A deposed leader's appends reach a voter, its successor, and a follower of that. An outdated " +
 		"vote request reaches a node without a vote.",
 	Check: "election-safety", Code: "two-leaders", Statements: []string{failure.RuleStaleTerm},
+	Symptoms: []string{"leader-append-only", "refinement/leader-loses-entry", "refinement/leader-appends-other-term"},
 },
-	situation.Requires(situation.Either(situation.OnWire("monotonic", (*situation.Forgery).Accept),
-		situation.ByTest(acceptedEarlierTerm, noticesOutdatedAck)),
-		outdatedAtVoter, outdatedAtFollower),
+	situation.Requires(acceptedOutdated, outdatedAtVoter, outdatedAtFollower),
 	situation.Requires(situation.ByTest(grantedEarlierTerm, noticesOutdatedGrant), outdatedVote),
+	situation.Requires(acceptedOutdated, outdatedAtWinner),
 )
+
+var acceptedOutdated = situation.Either(situation.OnWire("monotonic", (*situation.Forgery).Accept),
+	situation.ByTest(acceptedEarlierTerm, noticesOutdatedAck))
 
 const (
 	outdatedAtVoter    = "outdated append(s) reached a voter"
 	outdatedAtFollower = "outdated append(s) reached a follower of the new leader"
 	outdatedVote       = "outdated vote request(s) reached a node that had not voted"
+	outdatedAtWinner   = "outdated append(s) reached a leader before its first commit"
 )
 
 var grantedEarlierTerm = failure.Define(failure.Kind{
@@ -49,6 +53,36 @@ func earlierTerms(d *situation.Tester) {
 	if d.Trace().Recording != nil && !d.Trace().Paired { // such nodes drop the request, or get a later one before it
 		d.Cannot(unanswered, outdatedVote)
 	}
+	d.Try(appendAtWinner, unanswered, outdatedAtWinner)
+}
+
+// appendAtWinner delivers the leader's entry to its successor, before that has committed an entry that would conflict.
+func appendAtWinner(d *situation.Tester) {
+	old := d.Settle()
+	if old == raft.None {
+		return
+	}
+	v := situation.OpenElection(d, old, d.Others(old), 1)
+	if v == nil {
+		return
+	}
+	winner := v.Candidates[0]
+	v.Background = situation.PreVotesOf(winner)
+	d.Pace(driver.EvenClock, old)
+	d.StartWrites(old, 1)
+	d.Crawl(old)
+	if v.Win(d, winner, nodeset.Without(d.Voters(), old, winner)) == nil {
+		return
+	}
+	from := d.Trace().Mark()
+	v.Deliver(d, func(m *wire.Message) bool { return m.From == old && m.To == winner }, winner)
+	checkOutdatedAppends(d, from)
+	d.Tally(from, func(t *trace.Trace, e *trace.Event) string {
+		if e.Kind.FromLeader() && e.Term < e.Node.Term && e.Node.Leading() && t.Handled(e) {
+			return outdatedAtWinner
+		}
+		return ""
+	})
 }
 
 // appendAfterVote delivers the leader's entry to a node that has just voted in the next term. Its log still matches.

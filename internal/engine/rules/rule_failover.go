@@ -23,7 +23,7 @@ var _ = situation.Define(72, failOver, rule.Rule{
 	About: "Each node stops in turn. Votes split. A node with a stale log campaigns more often than the one that can win.",
 	Check: "election-safety", Code: "two-leaders",
 	Failures: []string{"progress/no-campaign", "progress/no-failover"},
-	Symptoms: []string{script.Progress},
+	Symptoms: []string{script.Progress, "refinement/campaign-in-same-term"},
 	// Nodes that never campaign also leave a stale candidate without a winner.
 	Consequences: []string{"progress/no-winner"},
 }, situation.Requires(situation.Armed(noFailover), withoutFollower, withoutLeader, afterSplitVote, againstStale))
@@ -48,8 +48,14 @@ func failOver(d *situation.Tester) {
 	}
 	const stalled = "the other nodes were too slow"
 	d.Try(stopFollowers, stalled, withoutFollower)
+	pending := d.Voters()
 	for i := 0; i < driver.Attempts && !d.Unsettled(); i++ { // the second successor may be a former leader
-		stopLeader(d)
+		pending = nodeset.Without(pending, stopLeader(d))
+	}
+	for _, id := range pending { // an election may depend on one particular node
+		if !d.Unsettled() && d.Lead(id) {
+			stopLeader(d)
+		}
 	}
 	d.Try(splitVotes, "no majority campaigned in one term", afterSplitVote)
 	if !d.CanWrite() {
@@ -89,10 +95,11 @@ func stopFollowers(d *situation.Tester) {
 	d.Saw(withoutFollower, 1)
 }
 
-func stopLeader(d *situation.Tester) {
+// stopLeader requires the other nodes to replace the leader. It returns the node that it has stopped, or raft.None.
+func stopLeader(d *situation.Tester) raft.NodeID {
 	leader := d.Settle()
 	if leader == raft.None {
-		return
+		return raft.None
 	}
 	from, bound := d.Trace().Mark(), d.Timeouts(driver.SilenceTimeouts)
 	defer d.Stop(leader)()
@@ -110,6 +117,7 @@ func stopLeader(d *situation.Tester) {
 	if serves(d, nodeset.Without(d.Voters(), leader)) {
 		d.Saw(withoutLeader, 1)
 	}
+	return leader
 }
 
 // splitVotes leaves a bare majority whose nodes are all candidates of one term, so that one has to campaign again.

@@ -15,13 +15,23 @@ import (
 )
 
 var _ = situation.Define(125, followerCommits, rule.Rule{
-	Name: "follower-commits", Title: "followers learn commits", Area: rule.Replication, Section: "Figure 2", Nodes: 4,
-	Needs: rule.Messages | rule.Writes,
-	About: "A follower is elected, and shows its commit index before it can commit an entry.",
+	Name: rule.FollowerCommits, Title: "followers learn commits", Area: rule.Replication, Section: "Figure 2",
+	Nodes: 4, Needs: rule.Messages | rule.Writes,
+	About: "A follower is elected, and shows its commit index before it can commit an entry. One with a conflicting " +
+		"tail restarts, gets a higher commit index in an append that ends before that tail, and serves reads.",
 	Check: "committed-entries", Code: "not-acknowledged", Failures: []string{"progress/commit-not-learned"},
-}, situation.Requires(situation.Tested(commitNotLearned), commitShown))
+	Statements: []string{failure.RuleCommitMatching},
+	Symptoms:   []string{"linearizability", "state-machine-safety", "no-panic"}, WrongReads: true,
+},
+	situation.Requires(situation.Tested(commitNotLearned), commitShown),
+	situation.Requires(situation.WrongRead, commitBeforeTail, restartWithTail),
+)
 
-const commitShown = "former follower(s) announced a commit index"
+const (
+	commitShown      = "former follower(s) announced a commit index"
+	commitBeforeTail = "append(s) ended before a conflicting tail, with a commit index beyond it"
+	restartWithTail  = "node(s) restarted with entries that were then replaced"
+)
 
 var commitNotLearned = failure.Define(failure.Kind{
 	Check: script.Progress, Code: "commit-not-learned", About: failure.Votes, Rule: failure.RuleCommitFromLeader,
@@ -32,9 +42,10 @@ var commitNotLearned = failure.Define(failure.Kind{
 
 func followerCommits(d *situation.Tester) {
 	if !d.Watch().Capabilities().HasAny(capability.WireCommits | capability.RPCs) {
-		d.Cannot("the messages have no commit index", commitShown)
+		d.Cannot("the messages have no commit index", commitShown, commitBeforeTail)
 	}
 	d.Try(electFollower, "no new leader announced a commit index before its first commit", commitShown)
+	commitBesideConflict(d)
 }
 
 // electFollower replaces the leader by a follower whose own entries reach one node less than a majority.

@@ -19,8 +19,8 @@ import (
 var _ = situation.Define(70, electionTimers, rule.Rule{
 	Name: rule.Heartbeats, Title: "heartbeats reset the timer", Area: rule.Elections, Section: "§5.2", Nodes: 3,
 	Needs: rule.Messages,
-	About: "An idle leader sends heartbeats, also to former candidates and after a re-election. A follower's timer " +
-		"is measured after a vote and after a rejection.",
+	About: "An idle leader sends heartbeats, also to former and defeated candidates, and after a re-election. A " +
+		"follower's timer is measured after a vote and after a rejection.",
 	Check: "election-safety", Code: "two-leaders",
 	Statements: []string{
 		failure.RuleResetTimer, failure.RuleVoteResetsTimer, failure.RuleLeaderHasNoTimer, failure.RuleSendHeartbeats,
@@ -30,6 +30,7 @@ var _ = situation.Define(70, electionTimers, rule.Rule{
 	situation.Requires(situation.Tested(voteKeepsTimer), timerAfterVote),
 	situation.Requires(situation.Tested(rejectionKeepsTimer), timerAfterRejection),
 	situation.Requires(situation.Armed(driver.LeaderSilent), idleReelection),
+	situation.Requires(situation.Tested(candidateIgnoresWinner), defeatedCandidate),
 )
 
 const (
@@ -38,6 +39,7 @@ const (
 	timerAfterVote      = "timeout(s) measured after a vote"
 	timerAfterRejection = "timeout(s) measured after a rejected append"
 	idleReelection      = "re-elected leader(s) sent heartbeats while idle"
+	defeatedCandidate   = "defeated candidate(s) received the winner's heartbeats"
 )
 
 var (
@@ -65,8 +67,10 @@ var (
 
 func electionTimers(d *situation.Tester) {
 	idleLeader(d)
+	d.Try(defeatCandidate, "no two nodes campaigned in one term, or the winner did not last", defeatedCandidate)
+	const harmless = "the nodes use PreVote, so an early timeout deposes no leader"
 	if d.PreVotes() {
-		d.Moot("the nodes use PreVote, so an early timeout deposes no leader", timerAfterVote, timerAfterRejection)
+		d.Moot(harmless, timerAfterRejection)
 	}
 	if !d.CanWrite() {
 		d.NeedsWrites(timerAfterRejection)
@@ -74,9 +78,14 @@ func electionTimers(d *situation.Tester) {
 	if !d.Paces() {
 		d.Cannot("the clocks may not be changed", timerAfterVote, timerAfterRejection)
 	}
+	votes := 0
 	if shortest := shortestTimeout(d); shortest > 0 {
-		checkTimerRestarts(d, timerAfterVote, voteKeepsTimer, shortest, voteWithAgedTimer)
+		votes = checkTimerRestarts(d, timerAfterVote, voteKeepsTimer, shortest, voteWithAgedTimer)
 		checkTimerRestarts(d, timerAfterRejection, rejectionKeepsTimer, shortest, rejectWithAgedTimer)
+	}
+	// The timer is measured where a follower can vote. Some grant no pre-vote until they are candidates themselves.
+	if d.PreVotes() && votes == 0 {
+		d.Moot(harmless, timerAfterVote)
 	}
 	reelectLeader(d)
 }
@@ -137,7 +146,7 @@ func voteWithAgedTimer(d *situation.Tester) (reply *trace.Event, age time.Durati
 	if leader == raft.None {
 		return nil, 0
 	}
-	v := situation.OpenElection(d, leader, d.Others(leader), 1)
+	v := situation.Campaign(d, d.Trace().Mark(), situation.TimeOut(d, d.Others(leader), 1))
 	if v == nil {
 		return nil, 0
 	}
@@ -145,7 +154,7 @@ func voteWithAgedTimer(d *situation.Tester) (reply *trace.Event, age time.Durati
 	d.Only(situation.RequestsOf(v.Candidates[0], voter))
 	d.Pace(driver.EvenClock, voter)
 	reply = d.Await(from, d.Heartbeats(1), func(e *trace.Event) bool { return e.From == voter && e.Grants() })
-	if reply == nil {
+	if reply == nil || reply.Node.TimedOut && d.PreVotes() {
 		return nil, 0
 	}
 	return reply, reply.Node.Clock - reply.Node.Contact

@@ -19,13 +19,16 @@ var _ = situation.Define(50, higherTerms, rule.Rule{
 	Name: rule.HigherTerm, Title: "higher terms force step-down", Area: rule.Elections, Section: "§5.1", Nodes: 3,
 	Needs: rule.Messages,
 	About: "A leader learns of a higher term from a reply, an append, also as its heartbeat is due, or a vote " +
-		"request. A candidate learns of it from a reply.",
+		"request; its calls return afterwards. Other nodes learn of it from a reply, and from a stale candidate.",
 	Check: "election-safety", Code: "two-leaders", Statements: []string{failure.RuleAdoptTerm},
 	Failures: []string{"monotonic/sent-entry-from-later-term"},
 },
 	situation.Requires(situation.ByTest(leaderIgnoresTerm, noticesIgnoredReply), leaderToldByReply),
 	situation.Requires(situation.UnelectedLeader, leaderToldByAppend, leaderToldByRequest),
 	situation.Requires(situation.ByTest(candidateIgnoresTerm, noticesIgnoredReply), candidateToldByReply),
+	situation.Requires(situation.Tested(voterIgnoresTerm), leaderlessToldByStale),
+	situation.Requires(situation.UnelectedLeader, replyAfterDeposal),
+	situation.RequiresOfDesign(situation.UnelectedLeader, leaderToldByStale),
 )
 
 const (
@@ -34,7 +37,15 @@ const (
 	leaderToldByRequest  = "old leader(s) received a vote request with a higher term"
 	leaderToldWhenDue    = "paused leader(s) resumed after being replaced"
 	candidateToldByReply = "candidate(s) received a reply with a higher term"
+
+	leaderlessToldByStale = "node(s) without a leader received a stale candidate's higher term"
+	replyAfterDeposal     = "deposed leader(s) received the reply to an earlier call"
+	// leaderToldByStale is required of a leader that treats stale candidates differently from others.
+	leaderToldByStale = "old leader(s) received a stale candidate's higher term"
 )
+
+// exemptLoyalty names the runs in which a leader has ignored a candidate.
+const exemptLoyalty = "loyal-to-leader"
 
 // No single message proves that a node has ignored a reply: it may have been built earlier, or the caller may have
 // given up. These checks require repetition, on links that the test knows to be prompt.
@@ -72,6 +83,11 @@ func higherTerms(d *situation.Tester) {
 		d.Moot("the nodes use PreVote, so none campaigns in a term that its voters have left", candidateToldByReply)
 	}
 	d.Try(outpaceCandidate, unreached, candidateToldByReply)
+	if !d.CanWrite() {
+		d.NeedsWrites(leaderlessToldByStale)
+	}
+	d.Try(askLeaderless, unreached, leaderlessToldByStale)
+	deposeDuringCalls(d)
 	// Every trial ends by releasing vote requests to an old leader, so its failure may be due to one of them.
 	if d.Over() && d.Trace().First(0, func(e *trace.Event) bool {
 		return e.DeliveredTo(e.To, wire.Vote) && e.Node.Leading() && e.Term > e.Node.Term
@@ -161,8 +177,15 @@ func deposeByRequest(d *situation.Tester, behind bool) {
 	leadsOn := func(e *trace.Event) bool {
 		return e.Leads(leader) && e.Term < request.Term && e.At-request.At > d.Moment()
 	}
+	if d.Trace().First(request.Place, leadsOn) == nil {
+		return
+	}
+	d.Evidence.Exemptions = append(d.Evidence.Exemptions, exemptLoyalty)
 	switch {
-	case behind || d.Trace().First(request.Place, leadsOn) == nil:
+	case behind && d.Evidence.Count(leaderToldByRequest) > 0:
+		d.Cannot("the leader ignores the term of a stale candidate, which cannot be told from loyalty to a live leader",
+			leaderToldByStale)
+	case behind:
 	case followerIgnores(d, leader, candidate):
 		d.Moot("the leader and its followers ignore candidates (dissertation §4.2.3)", leaderToldByRequest)
 	default:

@@ -19,7 +19,7 @@ var _ = situation.Define(190, compareReplicas, rule.Rule{
 	Nodes: 3, Needs: rule.Writes, Later: true, WrongReads: true,
 	About:      "Each node leads in turn, and every key is read from it, before and after all nodes restart.",
 	Statements: []string{failure.RuleDeterministic, failure.RuleRecoverState},
-	Symptoms:   stateMachineSymptoms(),
+	Symptoms:   append(stateMachineSymptoms(), "promises/entry-skipped", "promises/applied-index-ahead"),
 },
 	situation.Requires(situation.Tested(failure.AppliedStateDiffers), replicasCompared),
 	situation.Requires(situation.Tested(failure.RecoveredStateDiffers), restartsCompared),

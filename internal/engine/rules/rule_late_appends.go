@@ -17,7 +17,7 @@ var _ = situation.Define(90, lateAppends, rule.Rule{
 	Needs: rule.Messages | rule.Writes,
 	About: "An append with entries, and one without, arrive after later ones. The follower then shows its log.",
 	Check: "log-matching", Code: "accepted-without-previous", Statements: []string{failure.RuleKeepMatching},
-	Symptoms: []string{"log-matching", situation.ClaimedUnreceived},
+	Symptoms: []string{"log-matching", situation.ClaimedUnreceived, "refinement/wrong-range-written"},
 }, situation.Requires(situation.LostEntry, lateEntries, lateHeartbeat))
 
 const (
@@ -116,6 +116,12 @@ func delayAppend(d *situation.Tester, what string, way lateness) {
 		}
 	}
 	d.Wait(d.Moment())
+	// A follower may protect its committed entries alone, so it gets one whose commit it does not learn of.
+	if way != together && d.Clients() != nil {
+		acked := d.Trace().Node(follower).Acked
+		d.Put(leader)
+		d.Until(d.Heartbeats(2), func() bool { return d.Trace().Node(follower).Acked != acked })
+	}
 	classify := lateAppend(follower)
 	if what == compactedAppend {
 		classify = appendBelowSnapshot(compaction.Poll(), writes)

@@ -221,9 +221,18 @@ func returnToStaleFollower(d *situation.Tester) {
 	d.Split(nodeset.With(nodeset.Without(group, old)[:d.Majority()-2], old), []raft.NodeID{old, stale})
 	d.Hold("appends", nodeset.Just(old), nodeset.Just(stale), trace.FromLeader)
 	d.Crawl(followers...)
+	d.Pace(driver.SlowClock, old) // with CheckQuorum, it must not step down yet
 	d.StartWrites(old, 1)
 	d.Wait(d.Heartbeats(1))
+	// A leader may discard an acknowledgement that exceeds its log, so the log grows to the index in the held replies.
+	acked := d.Trace().Node(stale).Acked.Index
+	if missing := acked - d.Trace().Node(old).Led.Index; missing > 0 && d.Clients() != nil {
+		d.StartWrites(old, int(missing))
+		d.Until(d.Heartbeats(4), func() bool { return d.Trace().Node(old).Led.Index >= acked })
+		d.Wait(d.Heartbeats(1))
+	}
 	d.Release(replies)
+	d.Pace(driver.EvenClock, old)
 	d.Wait(d.Heartbeats(3))
 	d.Tally(from, staleAcknowledgement)
 	if d.Evidence.Count(earlierMatch) > 0 {
@@ -251,6 +260,7 @@ func staleAcknowledgement(t *trace.Trace, e *trace.Event) string {
 	}
 	switch {
 	case len(copies)+1 != t.Habits.Majority():
+	case e.Has.All(wire.HasIndex) && e.Index > led.Index:
 	case trace.RequestTerm(e.Message) < led.Term && !copies[e.From]:
 		return earlierReply
 	case trace.RequestTerm(e.Message) == led.Term && kept:

@@ -15,6 +15,7 @@ var _ = situation.Define(100, minorityEntry, rule.Rule{
 	Needs: rule.Messages | rule.Writes,
 	About: "A leader's entry reaches at most half of the nodes, which acknowledge it repeatedly.",
 	Check: "committed-entries", Code: "not-acknowledged", Statements: []string{failure.RuleMajorityCopies},
+	Failures: []string{"refinement/uncommitted-announced"},
 }, situation.Requires(situation.EarlyCommit, oneCopyShort))
 
 const oneCopyShort = "write(s) stayed one copy short of a majority"

@@ -18,7 +18,11 @@ var _ = situation.Define(80, mismatchedAppends, rule.Rule{
 		"log, and serves reads as the leader.",
 	Check: "log-matching", Code: "accepted-without-previous",
 	Statements: []string{failure.RuleConsistency, failure.RuleAckMatching, failure.RuleLogMatching},
-	Symptoms:   []string{"log-matching", situation.ClaimedUnreceived},
+	Symptoms: []string{
+		"log-matching", situation.ClaimedUnreceived, "progress/follower-behind", "progress/follower-conflicts",
+		"progress/follower-rejects", "progress/not-following", "progress/message-storm",
+		"state-machine-safety/applied-different",
+	},
 },
 	situation.Requires(situation.OnWire("log-matching", (*situation.Forgery).AcceptEntries), beyondLog, afterConflict),
 	situation.Requires(situation.OnWire("durable-promises", (*situation.Forgery).KeepSuffix), suffixReplaced),
@@ -137,23 +141,31 @@ func replaceSuffix(d *situation.Tester) {
 	readAsLeader(d, v.old)
 }
 
-// readAsLeader elects a node, and reads every key there. A follower that has applied entries which were then replaced
-// shows that only in its answers.
+// readAsLeader counts a situation if a repaired node serves reads.
 func readAsLeader(d *situation.Tester, id raft.NodeID) {
+	if servesReads(d, id) {
+		d.Saw(repairedState, 1)
+	}
+}
+
+// servesReads elects a node, reads every key there, and reports whether it answered. A follower that has applied
+// entries which were then replaced shows that only in its answers.
+func servesReads(d *situation.Tester, id raft.NodeID) bool {
 	if d.Clients() == nil || d.Group() != nil || !d.ChecksReads() {
-		return
+		return false
 	}
 	leader := d.Settle()
 	if leader == raft.None {
-		return
+		return false
 	}
 	if leader != id {
 		group := nodeset.Without(d.Voters(), leader)
 		d.Split(group)
 		d.Elect(id, group)
 	}
-	if d.Settle() == id && d.ReadKeys() && d.Leader() == id {
-		d.CheckHistory()
-		d.Saw(repairedState, 1)
+	if d.Settle() != id || !d.ReadKeys() || d.Leader() != id {
+		return false
 	}
+	d.CheckHistory()
+	return true
 }

@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/nodeset"
 	"raftsim/internal/engine/situation"
+	"raftsim/internal/engine/timeline"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
@@ -121,7 +122,11 @@ func compareElections(d *situation.Tester) {
 	from := d.Trace().Mark()
 	d.Pace(driver.EvenClock, id)
 	var gaps []time.Duration
-	hasty := func() bool { return slices.Max(gaps) < d.Cluster().Heartbeat/2 }
+	prompt := d.Cluster().Heartbeat / 2
+	if d.PreVotes() { // each election then waits for a round of pre-votes
+		prompt += 2*d.Play.Scenario.Network.Latency.Max + timeline.SyncMax
+	}
+	hasty := func() bool { return slices.Max(gaps) < prompt }
 	unread := from
 	decided := d.Until(d.Timeouts(2*timeoutSamples), func() bool {
 		if d.Trace().First(unread, func(e *trace.Event) bool { return e.Campaigns(id) }) != nil {
@@ -143,7 +148,7 @@ func compareElections(d *situation.Tester) {
 		// Its pre-votes were queued behind its vote requests, and a round of them alone need not draw a new timeout.
 		d.Cannot("the candidate got no pre-votes for a second election", candidateTimeouts)
 		return
-	case hasty() && d.PreVotes():
+	case hasty() && d.PreVotes() && d.Trace().Node(id).Term < v.Term+timeoutSamples/2:
 		d.Cannot("the candidate repeats its pre-votes at once, so they do not show its timeouts", candidateTimeouts)
 		return
 	case hasty():

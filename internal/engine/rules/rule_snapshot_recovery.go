@@ -17,17 +17,23 @@ import (
 const (
 	restoredOverDeleted = "snapshot(s) without a key that the follower had"
 	concurrentSnapshot  = "snapshot(s) taken during writes"
+	chunkRepeated       = "snapshot chunk(s) arrived again"
+	transferReplaced    = "snapshot(s) arrived after a part of another"
 )
 
 var _ = situation.Define(200, recoverFromSnapshots, rule.Rule{
 	Name: rule.SnapshotRecovery, Title: "snapshots restore the state", Area: rule.StateMachine, Section: "§7",
 	Nodes: 3, Needs: rule.Writes | rule.Compaction, Later: true, WrongReads: true,
-	About: "A follower misses writes on slow disks, and gets a snapshot. Then all nodes restart. The replicas are " +
-		"compared after each step.",
+	About: "A follower misses writes on slow disks, and gets a snapshot. Then all nodes restart. A transfer in " +
+		"chunks is repeated and abandoned. The replicas are compared after each step.",
 	Statements: []string{failure.RuleRecoverState},
-	Symptoms:   stateMachineSymptoms(),
-}, situation.Requires(situation.Tested(failure.RecoveredStateDiffers),
-	rule.RestartFromSnapshot, rule.SnapshotOverState, restoredOverDeleted, concurrentSnapshot))
+	Symptoms:   append(stateMachineSymptoms(), "refinement/wrong-snapshot-sent"),
+},
+	situation.Requires(situation.Tested(failure.RecoveredStateDiffers),
+		rule.RestartFromSnapshot, rule.SnapshotOverState, restoredOverDeleted, concurrentSnapshot),
+	situation.RequiresOfDesign(situation.Tested(failure.RecoveredStateDiffers), chunkRepeated),
+	situation.RequiresOfDesign(situation.Tested(failure.RecoveredStateDiffers), transferReplaced),
+)
 
 // repeatedWrites is the largest load that is repeated, so that restored nodes take snapshots in their turn.
 const repeatedWrites = 2000
@@ -50,6 +56,7 @@ func recoverFromSnapshots(d *situation.Tester) {
 	nodes := d.Others()
 	if t.cycle(nodes[0]) && t.load.Writes <= repeatedWrites && t.load.ValueSize == 0 && r.Undelete() {
 		t.cycle(nodes[1])
+		t.disturbChunks()
 	}
 }
 

@@ -17,10 +17,17 @@ import (
 var _ = situation.Define(160, outdatedSnapshots, rule.Rule{
 	Name: rule.Snapshots, Title: "snapshots keep later entries", Area: rule.Durability, Section: "§7", Nodes: 3,
 	Needs: rule.Messages | rule.Writes | rule.Crashes | rule.Compaction, AfterSnapshot: true,
-	About: "A follower receives a snapshot that ends before its log does, and entries that it has compacted.",
-	Check: "durable-promises", Code: "entry-forgotten", Statements: []string{failure.RuleKeepMatching},
-	Symptoms: []string{situation.ClaimedUnreceived, "no-panic"},
-}, situation.Requires(situation.LostEntry, snapshotBelowCommit, snapshotBelowEnd, compactedAppend))
+	About: "A follower receives a snapshot that ends before its log does, one that conflicts with it, one of an " +
+		"earlier term, and entries that it has compacted.",
+	Check: "durable-promises", Code: "entry-forgotten",
+	Statements: []string{failure.RuleKeepMatching, failure.RuleDiscardLog},
+	Failures:   []string{"monotonic/snapshot-from-earlier-term"},
+	Symptoms:   []string{situation.ClaimedUnreceived, "no-panic", "state-machine-safety/applied-different"},
+},
+	situation.Requires(situation.LostEntry, snapshotBelowCommit, snapshotBelowEnd, compactedAppend),
+	situation.Requires(situation.Tested(installedEarlierTerm), outdatedTermSnapshot),
+	situation.Requires(situation.Tested(keptConflict), snapshotOverTail),
+)
 
 // outdatedSnapshots delivers snapshots to a follower that has later entries: one that it knows to be committed, and
 // one that it does not. The follower then shows its log.
@@ -29,18 +36,24 @@ func outdatedSnapshots(d *situation.Tester) {
 		return
 	}
 	for i := 0; i < driver.Attempts && d.Wanted(snapshotBelowEnd); i++ {
-		snapshotBelowUncommitted(d)
+		snapshotBelowUncommitted(d, i == 1)
 	}
 	tryLateness(d, compactedAppend)
 	d.Cannot("the leader sends no later entries while a snapshot is unanswered", snapshotBelowCommit)
 	d.Cannot("the leader sends no snapshot to a follower whose acknowledgements are late", snapshotBelowEnd)
 	d.Cannot("no append was handled late by a follower that had compacted its log", compactedAppend)
+	d.Try(snapshotOfEarlierTerm, "no whole snapshot was handled after its receiver had left the term",
+		outdatedTermSnapshot)
+	d.Try(snapshotOverConflict, "the deposed leader accepted no snapshot", snapshotOverTail)
 }
 
 const (
 	snapshotBelowCommit = "late snapshot(s)"
 	snapshotBelowEnd    = "snapshot(s) reached a follower with later, uncommitted entries"
 	compactedAppend     = "late append(s) of compacted entries"
+
+	outdatedTermSnapshot = "snapshot(s) of an earlier term reached a follower"
+	snapshotOverTail     = "snapshot(s) reached a follower with later, conflicting entries"
 )
 
 // lateSnapshot holds the first snapshot for a follower until it has caught up by another one, and has compacted its
@@ -70,7 +83,7 @@ func lateSnapshot(d *situation.Tester) bool {
 		return false
 	case first.Kind != wire.Snapshot:
 		d.Evidence.Checkable = false
-		d.LacksSnapshot(snapshotBelowCommit, snapshotBelowEnd, compactedAppend)
+		d.LacksSnapshot(snapshotBelowCommit, snapshotBelowEnd, compactedAppend, outdatedTermSnapshot, snapshotOverTail)
 		d.Evidence.Remedy = probe.SnapshotRemedy()
 		return false
 	}
@@ -102,18 +115,37 @@ func lateSnapshot(d *situation.Tester) bool {
 }
 
 // snapshotBelowUncommitted gives a follower entries whose acknowledgements do not reach the leader. The other nodes
-// commit all but the last of them, and the leader, which takes the follower to be behind, sends a snapshot.
-func snapshotBelowUncommitted(d *situation.Tester) {
+// commit all but the last of them, and the leader, which takes the follower to be behind, sends a snapshot. Some
+// leaders go back only after a rejection, so if reorder is set, a heartbeat overtakes the entries.
+func snapshotBelowUncommitted(d *situation.Tester, reorder bool) {
 	leader := d.Settle()
 	if leader == raft.None {
 		return
 	}
 	followers := d.Others(leader)
 	follower := followers[0]
-	d.Hold("replies", nodeset.Just(follower), nodeset.Just(leader), trace.Kinds(wire.AppendReply))
+	replies := func(ok bool) trace.Selector {
+		return func(m *wire.Message) bool { return m.Kind == wire.AppendReply && m.OK == ok }
+	}
+	d.Hold("acknowledgements", nodeset.Just(follower), nodeset.Just(leader), replies(true))
+	rejections := d.Hold("rejections", nodeset.Just(follower), nodeset.Just(leader), replies(false))
 	all := d.Hold("replies", followers[1:], nodeset.Just(leader), trace.Kinds(wire.AppendReply))
+	var overtaken *driver.Hold
+	if reorder {
+		overtaken = d.Hold("entries", nodeset.Just(leader), nodeset.Just(follower), func(m *wire.Message) bool {
+			return len(m.Entries) > 0
+		})
+		d.Crawl(follower)
+		d.Pace(driver.SlowClock, leader) // with CheckQuorum, it must not step down yet
+	}
+	began := d.Trace().Mark()
 	_, base := d.StartWrites(leader, min(d.SnapshotWrites(), driver.MaxWaitingWrites))
 	d.Wait(d.Heartbeats(1))
+	if reorder {
+		d.Await(began, d.Heartbeats(4), func(e *trace.Event) bool { return e.SentBy(follower, wire.AppendReply) && !e.OK })
+		d.Release(overtaken)
+		d.Wait(d.Moment())
+	}
 	end := d.Trace().Node(leader).Led
 	d.Hold("later entries", nodeset.Just(leader), followers[1:], func(m *wire.Message) bool {
 		return m.Kind == wire.Append && m.End() > end.Index
@@ -125,8 +157,13 @@ func snapshotBelowUncommitted(d *situation.Tester) {
 	})
 	from := d.Trace().Mark()
 	d.Release(all)
+	if reorder {
+		d.Wait(d.Heartbeats(1)) // for the leader to compact its log
+		d.Release(rejections)
+	}
 	if d.Await(from, d.Heartbeats(3), func(e *trace.Event) bool { return e.DeliveredTo(follower, wire.Snapshot) }) != nil {
 		d.Wait(d.Moment())
+		d.Pace(driver.EvenClock, leader, follower)
 		countOutdatedSnapshots(d, from, follower, false)
 	}
 }

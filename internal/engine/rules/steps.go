@@ -38,22 +38,26 @@ var steps = map[string][]string{
 		"n1 is paused while it is replaced, and resumes when its heartbeat is due. " +
 			"It must not act as the leader of the new term.",
 		"n3 campaigns alone until it is several terms ahead. A candidate that asks n3 must adopt the term of its reply.",
+		"n3 has timed out, and refuses a candidate whose log is behind. Its next campaign must show that it took the term.",
+		"The calls of n1 wait for replies or connections while it is replaced. When they return, it must not lead on.",
 	},
 	"earlier-term": {
 		"n1 leads term 2, and its appends are delayed.",
 		"n2 campaigns in term 3, and n3 votes for it.",
 		"An append of term 2 reaches n3, which must refuse it, both before and after it has heard from the new leader.",
 		"A vote request of term 3 reaches a node that is in term 4 and has not voted there. It must be refused too.",
+		"An append of term 2 reaches the leader of term 3 before its first commit, and must be refused.",
 	},
 	"heartbeats": {
 		"n1 leads an idle cluster. n2 and n3 must not campaign while its heartbeats arrive.",
 		"The nodes are isolated until they campaign, and are reconnected. Heartbeats must quiet a former candidate too.",
 		"n2 grants a vote, or rejects an append of its leader, late in its timeout. Either must restart its timer.",
 		"n1 is deposed and elected again. It must send heartbeats as before.",
+		"n2 and n3 campaign in one term, and n2 wins. Its heartbeats must make n3 a follower.",
 	},
 	"failover": {
 		"n1 leads. n2 and n3 stop in turn, and a write must commit each time.",
-		"n1 stops. The others must elect a leader and commit a write.",
+		"Each node stops while it leads. The others must elect a leader and commit a write.",
 		"Only n2 and n3 run, and both are candidates of one term. A later election must resolve the split vote.",
 		"n3 has a stale log, and campaigns five times as often as n2. n2 must still become the leader.",
 	},
@@ -95,6 +99,9 @@ var steps = map[string][]string{
 		"n1 commits a write, and announces the commit index to its followers.",
 		"n1 is isolated, and n2 is elected. The new entries of n2 reach too few nodes to commit.",
 		"The appends of n2 must carry the commit index that it learned from n1.",
+		"n1 appends entries while it is isolated, and restarts. The others commit different entries at those indexes.",
+		"A later leader sends n1 a higher commit index, in an append that ends before its conflicting entries.",
+		"n1 must not commit those. It is elected, and every key is read from it.",
 	},
 	"durable-votes": {
 		"n3 votes for n1, and loses power as it sends the reply.",
@@ -119,6 +126,8 @@ var steps = map[string][]string{
 		"The old snapshot arrives, and so does an append of compacted entries. n3 must keep its later entries.",
 		"n3 has entries whose acknowledgements n1 never received. " +
 			"n1 sends it a snapshot that ends before them, and n3 must keep those too.",
+		"A snapshot reaches n3 after it has entered a later term, and must not be installed.",
+		"A deposed leader gets a snapshot that conflicts with its longer log. It must discard that log.",
 	},
 	"answer-after-commit": {
 		"The leader n1 is isolated, and clients send it writes.",
@@ -148,6 +157,7 @@ var steps = map[string][]string{
 		"The disks are slow, so that writes are applied while a snapshot is being taken.",
 		"n3 returns, and installs the snapshot over its older state. All nodes must then have the same data.",
 		"Each node restarts, and they are compared again.",
+		"If snapshots are sent in chunks, n3 gets a chunk twice. It also gets a part of one snapshot, and then another.",
 	},
 	"only-voters": {
 		"n4 joins as a learner, and the leader n1 reaches only n4. It must not commit a write or confirm a read.",
@@ -155,6 +165,8 @@ var steps = map[string][]string{
 		"n4 becomes a voter. A majority now takes three nodes, and n4 must vote even if it has missed its promotion.",
 		"n1 removes itself while it reaches one follower. It must not count itself toward the new majority.",
 		"Once that removal has committed, another node must take over.",
+		"A leader restarts with its own removal in its log alone. The others need that log, so it must campaign.",
+		"A follower is removed without learning of it, and times out. If it deposes the leader, that is a warning.",
 	},
 	"members-in-logs": {
 		"The voters change while n3 is down. n3 catches up, is elected, and must use the new voters.",

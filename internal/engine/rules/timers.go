@@ -27,7 +27,9 @@ type timerTrial func(d *situation.Tester) (reply *trace.Event, age time.Duration
 // cluster's setting may be an estimate, so it leaves a margin below both that and all timeouts in the trace.
 func shortestTimeout(d *situation.Tester) time.Duration {
 	timeouts := d.Trace().Since(0, func(e *trace.Event) bool {
-		return e.Campaigns(e.From) && e.Node.Contacted && !e.Node.TimedOut && !e.Node.Won
+		// A request within a heartbeat of the leader's message was built before the node had handled that.
+		waited := e.Node.Clock-e.Node.Contact > d.Cluster().Heartbeat
+		return e.Campaigns(e.From) && e.Node.Contacted && !e.Node.TimedOut && !e.Node.Won && waited
 	})
 	if len(timeouts) == 0 {
 		return 0
@@ -40,11 +42,11 @@ func shortestTimeout(d *situation.Tester) time.Duration {
 }
 
 // checkTimerRestarts repeats a trial until the timer has outlived the longest timeout, or has repeatedly fired too
-// soon.
+// soon. It returns the number of measurements.
 func checkTimerRestarts(
 	d *situation.Tester, what string, kind *failure.Kind, shortest time.Duration, trial timerTrial,
-) {
-	early, clean, measured := 0, 0, 0
+) (measured int) {
+	early, clean := 0, 0
 	for i := 0; i < timerTrials && d.Wanted(what) && i < measured+driver.Attempts; i++ {
 		reply, age := trial(d)
 		if reply == nil {
@@ -76,10 +78,11 @@ func checkTimerRestarts(
 				Node: id, Peer: reply.To, Term: raft.Term(trace.RequestTerm(reply.Message)), Count: trace.Repetitions,
 				Duration: silence.Round(time.Millisecond),
 			})
-			return
+			return measured
 		}
 	}
 	if d.Wanted(what) {
 		d.Evidence.Require(what).Reason = "the node's timeout could not be measured"
 	}
+	return measured
 }

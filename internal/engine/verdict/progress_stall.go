@@ -68,7 +68,7 @@ var (
 	stuckNoWinner   = stuck("no-winner", "", "")
 	stuckUnstable   = stuck("leaders-step-down", "leaders are elected but do not last", "")
 	stuckRemoved    = stuck("best-log-removed", "{node} has the most recent log, and considers itself removed",
-		"in Raft, a node campaigns until its removal is committed, because the others may need its log")
+		failure.RuleLeavingCampaigns)
 	stuckLearner = stuck("best-log-learner", "{node} has the most recent log, and considers itself a learner", "")
 	stuckUnknown = stuck("candidate-unknown", "{peer} has the most recent log, and is no voter in {node}'s configuration",
 		"in Raft, a node votes for a candidate with a more recent log even if it does not know it as a voter")

@@ -115,6 +115,9 @@ func (r *Run) testRule(want script.Rule) {
 	r.continuation.tested = rule.Named(want.Name)
 	evidence := rules.Run(r.provokeEnv(), want)
 	r.continuation.tested = nil
+	for _, name := range evidence.Exemptions {
+		r.progress.exempt(exemption(name))
+	}
 	if failed := r.continuation.endedTest(rule.Named(want.Name)); failed != "" {
 		evidence.Situations, evidence.Remedy = nil, ""
 		evidence.Reason = failed + " failed first and disabled this check"

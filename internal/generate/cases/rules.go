@@ -54,6 +54,9 @@ func (w *writer) rule(r *rule.Rule) {
 	if r.Name == rule.OwnTermCommits && w.caps.Has(capability.Internals) {
 		w.options = ", max_entries: 1" // so that the earlier entry is acknowledged without the leader's no-op
 	}
+	if r.Name == rule.FollowerCommits && w.caps.Has(capability.Internals) {
+		w.options = ", reads: index" // so that the leader sends empty appends while it repairs a log
+	}
 	if r.Name == rule.Leases && w.caps.Has(capability.Internals) {
 		w.options = leaseReads
 	}

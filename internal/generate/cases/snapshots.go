@@ -101,6 +101,9 @@ func (w *writer) snapshots(r *rule.Rule) {
 	if settable || w.caps.Has(capability.ServerFile) {
 		w.options = fmt.Sprint(", snapshot_every: ", max(load.Writes/snapshotsPerLoad, lowest))
 	}
+	if settable && r.Name == rule.SnapshotRecovery && load.ValueSize == 0 && w.caps.Has(capability.Internals) {
+		w.options += ", snapshot_chunk: 128B" // so that a small state takes several chunks
+	}
 	want := &w.expect[len(w.expect)-1]
 	if load.Writes > 0 {
 		*want += fmt.Sprint(", snapshot_writes: ", load.Writes)

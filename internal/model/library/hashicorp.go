@@ -50,6 +50,7 @@ var hashicorp = Library{
 		hashicorpBug("entry-after-snapshot", "A follower rejects the entry after its snapshot", 205, entryAfterSnapshot),
 		hashicorpBug("conflicting-entries", "A snapshot leaves conflicting entries in the log", 697, conflictingEntries),
 		hashicorpBug("stale-leader", "A candidate never forgets its leader", 0, staleLeader),
+		hashicorpBug("leaving-node", "Membership changes can block elections", 0, leavingNode),
 		hashicorpBug("torn-vote", "A crash during a vote skips the log check", 661, tornVote),
 		hashicorpBug("rejection-timer", "A rejected append does not reset the election timer", 0, rejectionTimer).
 			inAnyRelease(),
@@ -237,6 +238,14 @@ func staleLeader(w *Witness, id string, _ *failure.Fields) (string, bool) {
 		}
 	}
 	return "", false
+}
+
+// leavingNode is proven by the failure itself: the library alone decides whether a node campaigns.
+func leavingNode(_ *Witness, id string, f *failure.Fields) (string, bool) {
+	if id != "progress/leaving-node-abstains" {
+		return "", false
+	}
+	return fmt.Sprintf("%v has its own uncommitted removal in its log, and does not campaign", f.Node), true
 }
 
 // tornVote is proven if the node has shown since its restart that its log store has kept the entry.

@@ -47,6 +47,8 @@ type Evidence struct {
 	Reason, Remedy string
 	// Warning describes a departure from the paper that mature libraries share. The rule then does not count as held.
 	Warning string
+	// Exemptions names the caveats that have kept situations of a single run from counting.
+	Exemptions []string
 	// NoSnapshot is the reason that the run has given for the situations that lack a snapshot, or "".
 	NoSnapshot string
 }

@@ -57,6 +57,7 @@ const (
 	LateReplies       = "late-replies"
 	MajorityCommits   = "majority-commits"
 	OwnTermCommits    = "own-term-commits"
+	FollowerCommits   = "follower-commits"
 	DurableVotes      = "durable-votes"
 	DurableEntries    = "durable-entries"
 	PowerFailure      = "power-failure"

@@ -19,9 +19,10 @@ import (
 var _ = situation.Define(210, countNonVoters, rule.Rule{
 	Name: "only-voters", Title: "the current voters decide", Area: rule.Membership, Section: "dissertation §4.2",
 	Nodes: 3, Needs: rule.Messages | rule.Writes | rule.Members, Later: true,
-	About: "A majority depends in turn on a learner, a new voter, and a leader that is removing itself.",
+	About: "A majority depends in turn on a learner, a new voter, and a leader that is removing itself. A removed " +
+		"node times out.",
 	Statements: append(aboutVoters(), failure.RuleVoteForAnyone,
-		failure.RuleRemovedLeader), Symptoms: situation.LostWrites(),
+		failure.RuleRemovedLeader, failure.RuleLeavingCampaigns), Symptoms: situation.LostWrites(),
 	Failures: []string{"election-safety/learner-leads"},
 },
 	situation.Requires(situation.WrongMembers, besideLearner, afterJoin, duringOwnRemoval, afterRemoval),
@@ -30,7 +31,9 @@ var _ = situation.Define(210, countNonVoters, rule.Rule{
 	situation.Requires(situation.StaleRead, readWithLearner),
 	situation.Requires(situation.Tested(voteWithheld), unawareVoter),
 	situation.Requires(situation.Tested(removedLeaderLeads), leaderRemoved),
-	situation.RequiresOfDesign(situation.Tested(learnerLeads), learnerAsSuccessor))
+	situation.RequiresOfDesign(situation.Tested(learnerLeads), learnerAsSuccessor),
+	situation.Requires(situation.Tested(leavingNodeAbstains), leavingCandidate),
+	situation.Requires(situation.Armed(removedLeaderLeads), removedCandidate))
 
 const (
 	besideLearner        = "write(s) reached a minority and a learner"
@@ -43,6 +46,8 @@ const (
 	duringOwnRemoval     = "leader(s) reached a minority while removing themselves"
 	leaderRemoved        = "removed leader(s) replaced"
 	afterRemoval         = "leader(s) checked after a removal"
+	leavingCandidate     = "election(s) needed a node whose removal was uncommitted"
+	removedCandidate     = "removed node(s) went without a leader"
 )
 
 var (
@@ -85,13 +90,17 @@ func countNonVoters(d *situation.Tester) {
 	if supports(d, driver.OpJoin, afterJoin) {
 		d.Try(checkGrownCluster, unchanged, afterJoin)
 	}
-	if supports(d, driver.OpRemove, duringOwnRemoval, leaderRemoved, afterRemoval) {
+	if supports(d, driver.OpRemove, duringOwnRemoval, leaderRemoved, afterRemoval, leavingCandidate, removedCandidate) {
 		d.Waive(capability.PromiseRemovedLeader, leaderRemoved)
 		trial := removeLeader
-		if limitedToThree(d, duringOwnRemoval) {
+		if limitedToThree(d, duringOwnRemoval, leavingCandidate, removedCandidate) {
 			trial = removeLeaderOfThree
 		}
 		d.Try(trial, unchanged, duringOwnRemoval, leaderRemoved, afterRemoval)
+		if d.MayRestart(leavingCandidate) {
+			d.Try(electLeavingNode, "the leader lost its removal in the restart", leavingCandidate)
+		}
+		d.Try(timeOutRemovedNode, unchanged, removedCandidate)
 	}
 }
 

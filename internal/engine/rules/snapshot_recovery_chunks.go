@@ -1,0 +1,94 @@
+package rules
+
+import (
+	"slices"
+
+	"raftsim/internal/engine/driver"
+	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/engine/probe"
+	"raftsim/internal/engine/situation"
+	"raftsim/internal/engine/trace"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// This file tests steps 2 to 4 of InstallSnapshot (Raft paper Figure 13), for subjects that send snapshots in chunks.
+// A follower that puts the chunks together wrongly cannot restore them, or differs from the other replicas.
+
+func isPartial(e *trace.Event) bool { return e.Kind == wire.Snapshot && e.Partial }
+
+func (t *snapshotTest) disturbChunks() {
+	d := t.d
+	if d.Trace().First(0, isPartial) == nil || !d.Allows(subject.FaultCrash) {
+		return
+	}
+	const undisturbed = "the transfer could not be interrupted between its chunks"
+	d.Try(func(*situation.Tester) { t.interruptTransfer(chunkRepeated, t.repeatChunk) }, undisturbed, chunkRepeated)
+	d.Try(func(*situation.Tester) { t.interruptTransfer(transferReplaced, t.replaceTransfer) }, undisturbed,
+		transferReplaced)
+}
+
+// interruptTransfer lets a follower receive two chunks of a snapshot, and holds its replies. disturb gets the second
+// chunk, and reports whether it has brought the situation about.
+func (t *snapshotTest) interruptTransfer(what string, disturb func(chunk *trace.Event) bool) {
+	d := t.d
+	leader := t.Converge()
+	if leader == raft.None {
+		return
+	}
+	follower := d.Others(leader)[0]
+	d.Crash(follower)
+	d.AwaitAbsence()
+	d.Fill(leader, t.load.Writes)
+	d.AwaitSnapshotTimer()
+	from, chunks := d.Trace().Mark(), 0
+	d.Hold("the last chunks", nodeset.Just(leader), nodeset.Just(follower), func(m *wire.Message) bool {
+		return m.Kind == wire.Snapshot && !m.Partial
+	})
+	d.Restart(follower)
+	second := d.Await(from, d.Timeouts(driver.Patience/2)+d.BootTime(), func(e *trace.Event) bool {
+		if isPartial(e) && e.Delivered && e.To == follower {
+			chunks++
+		}
+		return chunks == 2
+	})
+	if second == nil {
+		return
+	}
+	d.Hold("replies", nodeset.Just(follower), nodeset.Just(leader), trace.Kinds(wire.SnapshotReply))
+	d.Crawl(follower)
+	if disturb(second) && t.Converge() != raft.None && slices.Contains(t.Compare(follower), follower) {
+		d.SawTested(what, t.Notices(probe.LostOldKeys))
+	}
+}
+
+// repeatChunk waits for the leader to send an unanswered chunk again.
+func (t *snapshotTest) repeatChunk(chunk *trace.Event) bool {
+	d := t.d
+	d.Wait(d.Moment()) // for the chunks that are already in flight
+	again := func(e *trace.Event) bool { return isPartial(e) && e.Delivered && e.To == chunk.To }
+	if d.Await(d.Trace().Mark(), d.Timeouts(driver.Patience/2), again) == nil {
+		d.Cannot("the leader does not repeat an unanswered chunk", chunkRepeated)
+		return false
+	}
+	d.Wait(d.Moment())
+	return true
+}
+
+// replaceTransfer has another leader send a later snapshot, while the follower has a part of the first.
+func (t *snapshotTest) replaceTransfer(chunk *trace.Event) bool {
+	d, old, follower := t.d, chunk.From, chunk.To
+	if !d.Fill(old, t.load.Writes) {
+		return false
+	}
+	d.AwaitSnapshotTimer()
+	from, group := d.Trace().Mark(), nodeset.Without(d.Voters(), old)
+	d.Split(group)
+	if !d.Elect(nodeset.Without(group, follower)[0], group) {
+		return false
+	}
+	return d.Await(from, d.Timeouts(driver.Patience/2), func(e *trace.Event) bool {
+		return e.DeliveredTo(follower, wire.Snapshot) && !e.Partial && e.From != old && e.Index > chunk.Index
+	}) != nil
+}

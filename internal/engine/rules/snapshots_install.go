@@ -1,0 +1,159 @@
+package rules
+
+import (
+	"time"
+
+	"raftsim/internal/engine/driver"
+	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/engine/situation"
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/engine/trace"
+	"raftsim/internal/failure"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// This file tests steps 1 and 7 of InstallSnapshot (Raft paper Figure 13). The follower's next campaign shows the
+// outcome, because the paper's reply has only a term.
+
+var (
+	installedEarlierTerm = failure.Define(failure.Kind{
+		Check: "monotonic", Code: "snapshot-from-earlier-term", Rule: failure.RuleStaleTerm,
+		Detail: "{node} installed a snapshot of index {index} that {peer} sent in term {term}, although it was in term " +
+			"{other_term}",
+	})
+	keptConflict = failure.Define(failure.Kind{
+		Check: "log-matching", Code: "conflict-kept-after-snapshot", Rule: failure.RuleDiscardLog,
+		Detail: "{node} accepted a snapshot of index {index} from {peer}, and then campaigned with entry {other_index} " +
+			"of the earlier term {other_entry_term}",
+		Summary: "{node} keeps entries that conflict with the snapshot that it has installed (paper Figure 13)",
+	})
+)
+
+// compactWithout has a leader compact its log while a follower is down. It restarts the follower with its snapshots
+// held, and returns the last chunk of the first of them, or nil. If the leader waits for each chunk, that is nil too.
+func compactWithout(d *situation.Tester, leader, follower raft.NodeID) (*trace.Event, *driver.Hold) {
+	d.AwaitAbsence()
+	d.Fill(leader, d.SnapshotWrites())
+	d.Wait(d.Heartbeats(2))
+	d.AwaitSnapshotTimer()
+	from := d.Trace().Mark()
+	held := d.Hold("snapshots", d.Voters(), nodeset.Just(follower), func(m *wire.Message) bool {
+		return m.Kind == wire.Snapshot && !m.Partial
+	})
+	d.Restart(follower)
+	return d.Await(from, d.Timeouts(driver.Patience/2)+d.BootTime(), func(e *trace.Event) bool {
+		return e.Kind == wire.Snapshot && e.To == follower && !e.Partial && e.Has.All(wire.HasIndex)
+	}), held
+}
+
+// showLog isolates a node, and returns the request in which it shows the end of its log, or nil.
+func showLog(d *situation.Tester, id raft.NodeID) *trace.Event {
+	from := d.Trace().Mark()
+	d.Split(nodeset.Without(d.Voters(), id))
+	d.Pace(driver.EvenClock, id)
+	d.Listen(nodeset.Just(id))
+	return d.Trace().LogShown(from, id)
+}
+
+// snapshotOfEarlierTerm holds a snapshot until its receiver has entered the next term.
+func snapshotOfEarlierTerm(d *situation.Tester) {
+	leader := restartAndSettle(d)
+	if leader == raft.None {
+		return
+	}
+	follower := d.Others(leader)[0]
+	d.Crash(follower)
+	snapshot, held := compactWithout(d, leader, follower)
+	if snapshot == nil {
+		return
+	}
+	leader = snapshot.From
+	v := situation.OpenElection(d, leader, d.Others(leader, follower), 1)
+	if v == nil {
+		return
+	}
+	if d.Sticky() {
+		d.RunFor(situation.LapseTime(d), follower)
+	}
+	v.Background = situation.PreVotesOf(v.Candidates[0])
+	v.Deliver(d, situation.RequestsOf(v.Candidates[0], follower), follower)
+	from := d.Trace().Mark()
+	d.Only(func(m *wire.Message) bool { return m.From == leader && m.To == follower })
+	d.Release(held)
+	d.RunFor(d.Moment(), follower)
+	late := d.Trace().First(from, func(e *trace.Event) bool { return e.Delivered && e.Message == snapshot.Message })
+	if late == nil || late.Term >= late.Node.Term || !d.Trace().Handled(late) {
+		return
+	}
+	reaches := func(e *trace.Event) bool { return e.Index >= snapshot.Index }
+	switch shown := showLog(d, follower); {
+	case shown == nil || late.Node.End().Index+1 >= snapshot.Index: // a last index may be too high by one
+	case reaches(shown):
+		d.Fail(installedEarlierTerm, failure.Fields{
+			Node: follower, Peer: leader, Index: raft.Index(snapshot.Index), Term: raft.Term(late.Term),
+			OtherTerm: raft.Term(late.Node.Term),
+		})
+	default:
+		d.SawTested(outdatedTermSnapshot, shown.Has.All(wire.HasIndex))
+	}
+}
+
+// snapshotOverConflict gives a deposed leader more entries than its successor's snapshot covers.
+func snapshotOverConflict(d *situation.Tester) {
+	writes := d.SnapshotWrites() + 2*driver.StaleWrites
+	if d.Clients() == nil || writes > driver.MaxWaitingWrites {
+		d.Cannot("too few writes can wait at a leader to outgrow a snapshot", snapshotOverTail)
+		return
+	}
+	v := diverge(d, restartAndSettle(d), 1, func(d *situation.Tester, v *divergence) {
+		d.Crawl(v.old)
+		d.StartWrites(v.old, writes-driver.StaleWrites)
+		d.Until(d.Heartbeats(2)+time.Duration(writes)*4*timeline.SyncMax, func() bool {
+			return d.Trace().Node(v.old).Led.Index >= v.base.Index+int64(writes)
+		})
+		d.RunFor(d.Heartbeats(1), v.old) // it may send its entries only with a heartbeat
+	})
+	if v == nil {
+		return
+	}
+	tail := d.Trace().Node(v.old).Led
+	d.Crash(v.old)
+	d.EndFaults() // the appends that would repair its log are lost
+	snapshot, held := compactWithout(d, v.leader, v.old)
+	if snapshot == nil {
+		return
+	}
+	if tail.Index <= snapshot.Index {
+		d.Cannot("an isolated leader sends too few entries to outgrow a snapshot", snapshotOverTail)
+		return
+	}
+	from := d.Trace().Mark()
+	d.Hold("later entries", v.rest, nodeset.Just(v.old), func(m *wire.Message) bool {
+		return m.Kind == wire.Append && m.Index >= snapshot.Index && len(m.Entries) > 0
+	})
+	d.Release(held)
+	if d.Await(from, d.Timeouts(1), func(e *trace.Event) bool { return acceptsSnapshot(e, snapshot) }) == nil {
+		return
+	}
+	keeps := func(e *trace.Event) bool { return e.Has.All(wire.HasLogTerm) && e.LogTerm == tail.Term }
+	switch shown := showLog(d, v.old); {
+	case shown == nil:
+	case keeps(shown):
+		d.Fail(keptConflict, failure.Fields{
+			Node: v.old, Peer: snapshot.From, Index: raft.Index(snapshot.Index), OtherIndex: raft.Index(shown.Index),
+			OtherEntryTerm: raft.Term(shown.LogTerm),
+		})
+	default:
+		d.SawTested(snapshotOverTail, keeps(shown.Altered(func(m *wire.Message) { m.LogTerm = tail.Term })))
+	}
+}
+
+// acceptsSnapshot reports whether an event is a reply to the last chunk of a snapshot that does not refuse it.
+func acceptsSnapshot(e, snapshot *trace.Event) bool {
+	if e.Delivered || e.From != snapshot.To {
+		return false
+	}
+	return e.Acknowledges() >= snapshot.Index ||
+		e.Request == snapshot.Message && !e.Has.All(wire.HasOK) && e.Term <= snapshot.Term
+}
