@@ -14,7 +14,7 @@ ALL = ./... $(sort $(dir $(wildcard ./.ci/*/*.go)))
 # Without PGO and vet (lint runs vet), no package is compiled twice. Tests that build programs inherit these flags.
 # The flags are set once, because they are part of the key under which mutants are cached.
 TEST_GOFLAGS := $(strip $(filter-out -pgo=off -vet=off,$(GOFLAGS)) -pgo=off -vet=off)
-HEAVY = sweep long servers native mutation mutation-sample situations explanations where catches crash-live others
+HEAVY = sweep long servers native mutation mutation-sample situations clauses explanations where catches crash-live others
 test $(HEAVY): export GOFLAGS = $(TEST_GOFLAGS)
 # These targets select their tests by topic, whatever their tier.
 $(HEAVY): export RAFTSIM_TESTS = all
@@ -36,7 +36,7 @@ OUT ?= bin/module
 
 .PHONY: help build test sweep others race race-tests lint bench bench-live crash-live profile generate image up down module dist ci
 .PHONY: situations explanations where servers mutation bench-compare real-bugs raftsim-image long native catches compose-command
-.PHONY: mutation-sample
+.PHONY: mutation-sample clauses
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1\t/p' $(MAKEFILE_LIST) | expand -t 20
@@ -64,7 +64,7 @@ native:
 	$(TEST) $$($(GO) run ./.ci/long -native ./...)
 
 mutation: ## test that every mutant is caught and explained, and that scenarios catch the bugs that they describe
-	$(TEST) $(MUTATION) -every
+	$(TEST) $(MUTATION) -every -skip TestClause
 
 # The part of mutation that CI runs: a mutant for each check, and a sample of the rest.
 mutation-sample:
@@ -74,6 +74,10 @@ situations: ## test every bug of the test Raft with every habit and variant; MAT
 	$(TEST) $(MUTATION)/testraft \
 		-run 'TestCountedSituation|TestHabits|TestSurvivingBug|TestFailureIsSaved|TestMember|TestEachProbe' \
 		-timeout 0 -matrix -matrix-seeds $(or $(MATRIX_SEEDS),1)
+
+clauses: ## test that each clause of the paper's Figures 2 and 13 has bugs that its own rule catches
+	$(TEST) $(MUTATION) -every -run TestClause
+	$(TEST) $(MUTATION)/testraft -run TestClause -timeout 0 -matrix -matrix-seeds $(or $(MATRIX_SEEDS),1)
 
 explanations: ## test that every mutant is caught, and that its explanation shows the first wrong step
 	$(TEST) $(MUTATION) -every -run TestExplanationsHaveWhatWentWrong

@@ -63,6 +63,7 @@ jobs:
         include:
           - {name: mutation, go: "1.26", command: make mutation}
           - {name: situations, go: "1.26", command: make situations}
+          - {name: clauses, go: "1.26", command: make clauses}
           - {name: next-go, go: "1.27", command: .ci/run readme}
     steps:
       - uses: actions/checkout@v6

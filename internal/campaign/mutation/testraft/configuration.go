@@ -179,7 +179,7 @@ func (n *node) quorum(bug *toggle, agrees func(peer string) bool) bool {
 func (n *node) mayCampaign() bool {
 	last := n.log.lastChange(n.log.lastIndex())
 	return n.members.standing(n.address) == asVoter || n.counts(n.address, learnerCampaigns) ||
-		last > n.commit && n.configurationAt(last-1).standing(n.address) == asVoter
+		!leaverAbstains.on && last > n.commit && n.configurationAt(last-1).standing(n.address) == asVoter
 }
 
 // electorate returns the peers that a candidate asks.

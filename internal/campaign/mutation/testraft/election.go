@@ -57,6 +57,9 @@ func (n *node) voteRequest(term int) voteRequest {
 	if n.dynamic {
 		request.Transfer = term == n.invitedTo
 	}
+	if claimsOwnTerm.on {
+		request.LastLogTerm = term
+	}
 	if sameCandidateID.on {
 		request.CandidateID = "0"
 	}
@@ -96,6 +99,13 @@ func (n *node) onPreVote(request voteRequest) voteReply {
 }
 
 func (n *node) campaign() {
+	if termReused.on && n.role == candidate {
+		n.term--
+	}
+	if campaignHurries.on {
+		n.deadline = time.Now()
+		n.timer.Reset(n.heartbeat / 3)
+	}
 	n.role, n.term, n.votedFor = candidate, n.term+1, n.id
 	if ownVoteForgotten.on || ownVoteNotSaved.on {
 		n.votedFor = ""
@@ -113,12 +123,16 @@ func (n *node) campaign() {
 	request := n.voteRequest(n.term)
 	n.spawn(func() {
 		for n.role == candidate && n.term == request.Term {
-			for _, peer := range n.electorate() {
+			voters := n.electorate()
+			if lastVoterUnasked.on {
+				voters = voters[:len(voters)-1]
+			}
+			for _, peer := range voters {
 				if !n.answered[peer] {
 					send(n, peer, votePath, request, func(reply voteReply) { n.onVoteReply(peer, request, reply) })
 				}
 			}
-			if askOnce.on {
+			if askOnce.on || termReused.on {
 				return
 			}
 			n.sleep(2 * n.heartbeat)
@@ -128,13 +142,16 @@ func (n *node) campaign() {
 
 func (n *node) onVote(request voteRequest) voteReply {
 	invited := request.Transfer && (n.role == leader || !successorRefused.on)
-	if n.dynamic && !invited && n.protectsLeader() {
+	if n.dynamic && !invited && !disloyal.on && n.protectsLeader() {
 		return voteReply{Term: n.term}
 	}
 	if stickyLeader.on && !n.dynamic && n.role == follower && time.Since(n.leaderSeen) < n.electionMin {
 		return voteReply{Term: n.term}
 	}
 	if leaderIgnoresVotes.on && n.role == leader {
+		return voteReply{Term: n.term}
+	}
+	if staleLogKeeps.on && !n.upToDate(request) {
 		return voteReply{Term: n.term}
 	}
 	if refusalResets.on {

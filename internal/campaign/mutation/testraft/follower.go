@@ -36,6 +36,9 @@ func (n *node) onAppend(request appendRequest) appendReply {
 	if request.Term < n.term && !staleAppendAccepted.on {
 		return appendReply{Term: n.term}
 	}
+	if winnerIgnored.on && n.role == candidate && request.Term == n.term {
+		return appendReply{Term: n.term}
+	}
 	n.follow(request.Term)
 	if appendRace.on {
 		n.relock()

@@ -18,10 +18,11 @@ type progress struct {
 	probing     bool // after a rejection, appends carry no entries until the follower accepts one
 	busy        bool // a request is unanswered
 	heard       time.Time
-	granted     time.Time // the start of the latest lease
-	sent        int       // the highest index that has been sent
-	abandoned   bool      // a bug has ended the replication after a failed call
-	removed     bool      // later replies are from an earlier membership
+	granted     time.Time         // the start of the latest lease
+	sent        int               // the highest index that has been sent
+	abandoned   bool              // a bug has ended the replication after a failed call
+	removed     bool              // later replies are from an earlier membership
+	snapshot    *outgoingSnapshot // nil unless a snapshot is being sent in chunks
 }
 
 func (n *node) newProgress() *progress {
@@ -118,11 +119,14 @@ func (n *node) replicate(peer string) { n.replicateIn(n.term, peer) }
 
 func (n *node) replicateIn(term int, peer string) {
 	p := n.progress[peer]
-	if p == nil || p.busy && oneInFlight.on {
+	if p == nil || p.busy && oneInFlight.on || idleSilent.on && p.match == n.log.lastIndex() && p.match > 0 {
 		return
 	}
 	p.busy = true
 	prev := min(p.next-1, n.log.lastIndex())
+	if newestEntryOnly.on {
+		prev = max(prev, n.log.lastIndex()-1)
+	}
 	if prev < n.log.Snapshot.Index && n.log.Snapshot.Index > 0 {
 		n.sendSnapshot(peer)
 		return
@@ -130,6 +134,9 @@ func (n *node) replicateIn(term int, peer string) {
 	request := appendRequest{
 		Term: term, LeaderID: n.id, PrevLogIndex: prev, PrevLogTerm: n.log.term(prev),
 		Entries: []entry{}, LeaderCommit: n.commit + n.commitOffset,
+	}
+	if announcesLast.on {
+		request.LeaderCommit = n.log.lastIndex()
 	}
 	if !p.probing && !p.abandoned {
 		request.Entries = append(request.Entries, n.log.after(prev)...)
@@ -156,6 +163,9 @@ func (n *node) replicateIn(term int, peer string) {
 func (n *node) onAppendReply(peer string, request appendRequest, reply appendReply) {
 	if !reply.Success && !appendReplyTermIgnored.on {
 		n.observeTerm(reply.Term)
+	}
+	if sendsAfterCall.on && reply.Success && n.role != leader && n.progress[peer].next <= n.log.lastIndex() {
+		n.replicate(peer) // the entries that have arrived during the call
 	}
 	if n.role != leader || request.Term != n.term && !oldReplyCounted.on {
 		return

@@ -14,6 +14,7 @@ import (
 	"log"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"time"
 )
@@ -58,6 +59,7 @@ func main() {
 	flag.BoolVar(&c.dynamic, "members", false, "support membership changes, leadership transfers and lease reads")
 	flag.BoolVar(&c.joins, "join", false, "start without members, and wait for a leader")
 	listMembers := flag.Bool("member-switches", false, "list the bugs and variations that need -members, and exit")
+	listClauses := flag.Bool("clause-bugs", false, "list further bugs, which complete Figures 2 and 13, and exit")
 	flag.Parse()
 	if c.dynamic {
 		bugs, quirks = append(bugs, memberBugs...), append(quirks, memberQuirks...)
@@ -71,13 +73,16 @@ func main() {
 	case *listMembers:
 		fmt.Print(memberBugs, "\n", memberQuirks)
 		return
+	case *listClauses:
+		fmt.Print(clauseBugs)
+		return
 	case *listQuirks:
 		fmt.Print(quirks)
 		return
 	case c.heartbeat <= 0 || c.electionMin <= 0 || c.electionMax < c.electionMin:
 		log.Fatal("-heartbeat and -election-min must be positive, and -election-max at least -election-min")
 	}
-	if err := bugs.enable(split(*bugNames)); err != nil {
+	if err := slices.Concat(bugs, clauseBugs).enable(split(*bugNames)); err != nil {
 		log.Fatalf("%v; -bugs lists the names", err)
 	}
 	if err := quirks.enable(split(*quirkNames)); err != nil {

@@ -35,6 +35,7 @@ var memberRules = map[string][]string{
 	"change-before-own-commit":      {"one-change", "members-on-apply", "joint"},
 	"removed-leader-stays":          {"only-voters"},
 	"removed-leader-counts":         {"only-voters", "members-on-apply"},
+	"leaving-node-abstains":         {"only-voters", "members-on-apply", "joint"},
 	"quorum-size-fixed":             {"only-voters"},
 	"learner-refuses-votes":         {"only-voters", noLearners},
 	"learner-commits":               {"only-voters", noLearners},
@@ -215,4 +216,16 @@ func TestMemberRulesRequireWhatTheDesignAllows(t *testing.T) {
 		required := func(r rule.Requirement) bool { return strings.Contains(r.What, situations[name]) }
 		require.Equal(t, design == "joint", slices.ContainsFunc(e.Required, required), e.String())
 	})
+}
+
+func TestDisruptionByARemovedNodeIsAWarning(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	file := buildServer(t)
+	text, err := os.ReadFile("members.yaml")
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(file, text, 0o600))
+	r := runRule(t, withFlags(t, file, "-option=disloyal").Subject, "only-voters", 1)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Contains(t, r.Rules[0].Warning, "after its own removal")
 }

@@ -60,6 +60,9 @@ type node struct {
 	leaseVoid  bool
 	invitedTo  int // the term of the election that a TimeoutNow has started
 
+	incoming      []byte // the chunks so far of the snapshot of incomingIndex
+	incomingIndex int
+
 	keptUntil int // the commit index to which the option keeps-log has put off the next compaction
 }
 
@@ -85,12 +88,18 @@ func start(c config) (*node, error) {
 		return nil, err
 	}
 	n.restoreSnapshot()
+	if bootSkipsEntry.on {
+		clear(n.data)
+	}
 	n.loadMembers()
 	log.Printf("starting in term %d with last index %d", n.term, n.log.lastIndex())
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if bootstrapEntry.on && n.log.lastIndex() == 0 {
 		n.appendConfiguration()
+	}
+	if bootCommitsLog.on {
+		n.commitTo(n.log.lastIndex())
 	}
 	if timerCompacts.on {
 		n.spawn(n.compactPeriodically)

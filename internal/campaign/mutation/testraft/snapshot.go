@@ -16,10 +16,14 @@ type snapshotRequest struct {
 	LastIncludedTerm  int               `json:"lastIncludedTerm"`
 	Data              map[string]string `json:"data"`
 	Members           string            `json:"members,omitempty"`
+	// Chunk replaces Data with the option chunks.
+	*Chunk
 }
 
 type snapshotReply struct {
 	Term int `json:"term"`
+	// Restart asks for the first chunk again.
+	Restart bool `json:"restart,omitempty"`
 }
 
 // compact replaces the applied entries with a snapshot, once there are enough of them.
@@ -71,22 +75,48 @@ func (n *node) compactPeriodically() {
 }
 
 func (n *node) sendSnapshot(peer string) {
-	s := n.log.Snapshot
+	p, s := n.progress[peer], n.log.Snapshot
+	if sendsChunks() && p.snapshot == nil {
+		var err error
+		p.snapshot, err = newOutgoingSnapshot(s)
+		if err != nil {
+			log.Fatal(err)
+		}
+	}
+	if dataUnsent.on {
+		s.Data = nil
+	}
+	var part *Chunk
+	transfer := p.snapshot
+	if transfer != nil {
+		s, part = transfer.snapshot, transfer.nextChunk()
+	}
 	request := snapshotRequest{
 		Term: n.term, LeaderID: n.id, LastIncludedIndex: s.Index, LastIncludedTerm: s.Term, Data: s.Data,
-		Members: s.Members,
+		Members: s.Members, Chunk: part,
 	}
-	sendTo(n, n.progress[peer], peer, snapshotPath, request, func(reply snapshotReply) {
+	sendTo(n, p, peer, snapshotPath, request, func(reply snapshotReply) {
 		n.observeTerm(reply.Term)
-		if n.role == leader && n.term == request.Term {
-			n.progress[peer].heard = time.Now()
+		if n.role != leader || n.term != request.Term {
+			return
+		}
+		p.heard = time.Now()
+		switch {
+		case transfer != p.snapshot || part != nil && part.Offset != transfer.offset: // it answers a repeated chunk
+		case reply.Restart:
+			transfer.offset = 0
+		case part != nil && !part.Done:
+			transfer.offset += len(part.Bytes)
+			n.sendSnapshot(peer)
+		default:
+			p.snapshot = nil
 			n.acknowledge(peer, s.Index)
 		}
 	})
 }
 
 func (n *node) onSnapshot(request snapshotRequest) snapshotReply {
-	if request.Term < n.term {
+	if request.Term < n.term && !staleSnapshot.on {
 		return snapshotReply{Term: n.term}
 	}
 	n.follow(request.Term)
@@ -96,13 +126,28 @@ func (n *node) onSnapshot(request snapshotRequest) snapshotReply {
 	if s.Index <= n.commit && !oldSnapshotInstalled.on {
 		return snapshotReply{Term: n.term}
 	}
-	installed := raftLog{Snapshot: s}
-	if n.log.term(s.Index) == s.Term && !snapshotDropsSuffix.on {
+	if part := request.Chunk; part != nil {
+		fits := n.receiveChunk(s.Index, part)
+		if !fits || !part.Done && !firstChunkInstalls.on {
+			return snapshotReply{Term: n.term, Restart: !fits}
+		}
+		var err error
+		s.Data, err = n.takeIncoming(part)
+		if err != nil {
+			log.Fatal(err)
+		}
+	}
+	installed, data := raftLog{Snapshot: s}, n.data
+	matches := n.log.term(s.Index) == s.Term || conflictSurvives.on && s.Index <= n.log.lastIndex()
+	if matches && !snapshotDropsSuffix.on {
 		installed.Entries = n.log.after(s.Index)
 	}
 	n.log = installed
 	n.saveLog()
 	n.restoreSnapshot()
+	if stateNotRestored.on {
+		n.data = data
+	}
 	if !installIgnores.on {
 		n.refreshMembers()
 	}

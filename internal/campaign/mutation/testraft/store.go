@@ -164,7 +164,8 @@ func (n *node) commitTo(index int) {
 		if e.Command.Op == changeOp && membersOnApply.on {
 			n.refreshMembers()
 		}
-		if e.Command.Op == "put" && (!applySkips.on || n.commit-first != maxBatch) {
+		skipped := followerSkips.on && n.role != leader && n.commit%7 == 0
+		if e.Command.Op == "put" && !skipped && (!applySkips.on || n.commit-first != maxBatch) {
 			n.data[e.Command.Key] = e.Command.Value
 		}
 		if applyPanics.on {

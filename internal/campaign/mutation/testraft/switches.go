@@ -151,6 +151,7 @@ var (
 	commitStopsAtOld     = options.add("commit-stops-at-old", "a bug: an uncommitted entry of an old term blocks commits")
 	heartbeatsStartOnce  = options.add("heartbeats-start-once", "a bug: only a first leadership starts the heartbeats")
 	leaderIgnoresVotes   = options.add("leader-ignores-votes", "a leader ignores vote requests")
+	disloyal             = options.add("disloyal", "with -members, no node protects its leader from candidates")
 	leaderCompacts       = options.add("leader-compacts", "only a leader compacts its log")
 	timerCompacts        = options.add("timer-compacts", "a node looks at its snapshot threshold only every five minutes")
 	compactionRemovesLog = options.add("compaction-removes-log", "a bug: compaction removes the log before it saves it")

@@ -23,6 +23,7 @@ var (
 	earlyChange        = memberBugs.add("change-before-own-commit", "a change begins before the leader's first commit")
 	staleProgress      = memberBugs.add("stale-progress", "a node that is added again keeps its matchIndex")
 	removedLeaderStays = memberBugs.add("removed-leader-stays", "a leader does not step down after its removal")
+	leaverAbstains     = memberBugs.add("leaving-node-abstains", "a node with its removal in its log never campaigns")
 	learnerRefuses     = memberBugs.add("learner-refuses-votes", "a node that believes it is a learner grants no vote")
 )
 
