@@ -134,8 +134,9 @@ type Compacter interface {
 	Compact(to raft.Index) error
 }
 
-// Explainer is a [Core] that maps its messages to Raft RPCs. This enables the durable-promises and refinement checks,
-// and standard RPC names in logs and scenarios.
+// Explainer is a [Core] that maps its messages to Raft RPCs. This enables the tests of most rules, the
+// durable-promises and refinement checks, and standard RPC names in logs and scenarios. Refinement expects a message's
+// effects in the Ready that follows it. A core that defers them during a write lists that check in Unjudged.
 type Explainer[M any] interface {
 	// Explain describes a message as an RPC. It leaves the RPC zero for other messages.
 	Explain(m M, as *RPC)
