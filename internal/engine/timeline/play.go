@@ -91,6 +91,7 @@ func New(c Config) (*Play, error) {
 		p.measureLeader()
 	}
 	o.MembersChanged = func() {
+		p.endRemovedLeaders()
 		p.membership.settle()
 		p.measureLeader()
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/tier"
@@ -129,6 +130,19 @@ func TestWaiversHideNoOtherBug(t *testing.T) {
 			r = requireCaught(t, openWith(t, "members.yaml", waive, "-bug="+c.design+","+c.other), c.rule)
 			require.NotEqual(t, c.code, r.Code)
 		})
+	}
+}
+
+func TestRemovedLeaderWaiverCoversEveryRemoval(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	under := openWith(t, "members.yaml", "waive: [promises/removed-leader]\n", "-bug=removed-leader-stays")
+	for _, text := range []string{
+		"duration: 8s\ncluster: {nodes: 4}\ntimeline: [{at: 3s, remove: leader}]\nexpect: [{liveness: {within: 20s}}]",
+		"duration: 2s\ncluster: {nodes: 4}\nexpect: [{interrupt: leader-removal}]",
+	} {
+		r := scenariotest.Play(t, text, scenarios.Options{Subject: under})
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	}
 }
 
