@@ -1,63 +1,80 @@
 package serverclient
 
 import (
-	"bytes"
+	"errors"
 	"fmt"
 	"io"
-	"strconv"
-	"strings"
+	"regexp"
 
 	"raftsim/internal/hosts/serverfile"
 )
 
-// This file speaks RESP2, the Redis serialization protocol that a connection has until the client asks for another.
+// redisRedirect matches the errors by which a node names another, without having executed the command (Redis cluster
+// specification, "MOVED Redirection" and "ASK redirection").
+var redisRedirect = regexp.MustCompile(`^-(MOVED|ASK) `)
 
-// newRedisCall encodes a command as an array of bulk strings. It is split first, so a value may hold spaces.
-func newRedisCall(op operation) *tcpCall {
-	words := strings.Fields(op.Line.Text)
-	request := fmt.Appendf(nil, "*%d\r\n", len(words))
-	for _, word := range words {
-		word = (&serverfile.Template{Text: word}).Expand(op.vars)
-		request = fmt.Appendf(request, "$%d\r\n%s\r\n", len(word), word)
+// newRedisCall returns the call of a command, which follows a successful AUTH if the client has one.
+func newRedisCall(spec *serverfile.Redis, op operation) (*tcpCall, error) {
+	request, err := encodeRedis(op.Line.Text, op.vars)
+	if err != nil {
+		return nil, err
 	}
-	return &tcpCall{request: request, parse: func(input []byte, atEOF bool) (Response, error) {
-		r, err := parseRedis(input, atEOF)
-		if op.Read == nil && string(r.Body) == "$-1" { // Redis answers so to a SET that it has not performed
-			r.Status = 1
-		}
-		return r, err
+	call := &tcpCall{request: request, parse: func(input []byte, _ bool) (Response, error) {
+		return parseRedis(input, op.Read != nil)
 	}}
+	if spec.Auth != nil {
+		call.connect, err = encodeRedis("AUTH "+spec.Auth.Text, op.vars)
+		call.connected = authenticated
+	}
+	return call, err
 }
 
-// parseRedis returns the first reply. Its status is 1 for an error, and otherwise 0. A null is an empty value.
-func parseRedis(input []byte, _ bool) (Response, error) {
-	invalid := func() (Response, error) {
-		return Response{}, fmt.Errorf("%.100q is no string, number, null or error of the Redis protocol", input)
+// encodeRedis encodes a command as an array of bulk strings. It is split first, so a value may hold spaces and quotes.
+func encodeRedis(command string, vars serverfile.Vars) ([]byte, error) {
+	words, err := serverfile.RedisWords(command)
+	request := fmt.Appendf(nil, "*%d\r\n", len(words))
+	for _, word := range words {
+		word = (&serverfile.Template{Text: word}).Expand(vars)
+		request = fmt.Appendf(request, "$%d\r\n%s\r\n", len(word), word)
 	}
-	if len(input) > 0 && !bytes.ContainsAny(input[:1], "+-:$*_") {
-		return invalid()
+	return request, err
+}
+
+func authenticated(input []byte) error {
+	r, err := parseRedis(input, false)
+	if err == nil && !r.OK() {
+		return fmt.Errorf("%w: AUTH was answered with %v; check client.redis.auth", ErrNotSent, r)
 	}
-	line, rest, complete := bytes.Cut(input, []byte("\r\n"))
-	if !complete {
-		return Response{}, io.ErrUnexpectedEOF
+	return err
+}
+
+// parseRedis returns the first reply. Its status is 1 if it is or contains an error, and otherwise 0. Its body is the
+// content of a bulk string, and the encoding of any other value.
+func parseRedis(input []byte, isRead bool) (Response, error) {
+	v, _, err := decodeRESP(input, 0)
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		return Response{}, err
 	}
-	r := Response{Body: line, protocol: "redis", value: new(string(line[1:]))}
-	switch text := string(line); {
-	case text == "$-1" || text == "*-1" || text == "_": // some servers send the null of RESP3 unasked
-		r.value = new("")
-	case line[0] == '-':
-		r.Status, r.value = 1, nil
-	case line[0] == '$':
-		size, err := strconv.ParseUint(text[1:], 10, 30)
-		if err == nil && len(rest) < int(size)+2 {
-			return Response{}, io.ErrUnexpectedEOF
-		}
-		if err != nil || !bytes.HasPrefix(rest[size:], []byte("\r\n")) {
-			return invalid()
-		}
-		r.Body, r.value = rest[:size], new(string(rest[:size]))
-	case line[0] != '+' && line[0] != ':':
-		return invalid()
+	if err != nil {
+		return Response{}, fmt.Errorf("%.100q %w", input, err)
+	}
+	if failed := v.firstError(); failed != nil {
+		r := Response{Status: 1, Body: []byte("-" + failed.text), protocol: "redis"}
+		r.notExecuted = v.isError() && redisRedirect.Match(r.Body)
+		return r, nil
+	}
+	for isRead && len(v.elements) == 1 { // as from MGET with one key
+		v = v.elements[0]
+	}
+	if isRead && len(v.elements) > 0 {
+		return Response{}, fmt.Errorf("the reply %.100q has %d elements, but a read needs one value", v.raw, len(v.elements))
+	}
+	r := Response{Body: v.raw, protocol: "redis", value: &v.text}
+	switch {
+	case v.isNull && !isRead: // Redis answers so to a SET that it has not performed
+		r.Status = 1
+	case !v.isNull && (v.kind == '$' || v.kind == '='):
+		r.Body = []byte(v.text)
 	}
 	return r, nil
 }

@@ -33,6 +33,8 @@ type Response struct {
 	protocol string
 	// value is set if the protocol has located the value that a read returns.
 	value *string
+	// notExecuted is set if the protocol defines the error as having had no effect.
+	notExecuted bool
 }
 
 // OK reports whether the status means success.
@@ -143,7 +145,7 @@ func (in *Interpreter) interpret(op operation, r Response) Reply {
 			return Reply{Response: replica.Response{Status: kv.Refused}}
 		}
 		return extract(&op.CAS.Extract, op.vars, r.Body)
-	case in.Spec.IsDefinite(r.Status, r.Body):
+	case in.Spec.IsDefinite(r.Status, r.Body), r.notExecuted:
 		return rejected(&ResponseError{Response: r})
 	case !r.OK(), op.Read == nil && in.Spec.Guess != nil && *in.Spec.Guess && saysError.Match(r.Body):
 		return failed(&ResponseError{Response: r})

@@ -39,6 +39,8 @@ func (c *TCP) Unfinished() []byte {
 type tcpCall struct {
 	// connect, if set, is sent first, and request only after the response to it.
 	connect, request []byte
+	// connected checks the response to connect. It returns io.ErrUnexpectedEOF until that is whole.
+	connected func(input []byte) error
 	// parse returns io.ErrUnexpectedEOF until the input holds a whole response.
 	parse func(input []byte, atEOF bool) (Response, error)
 	input []byte
@@ -80,7 +82,7 @@ func CheckMessages(spec *serverfile.Client) error {
 
 func newTCPCall(spec *serverfile.Client, op operation) (*tcpCall, error) {
 	if spec.Redis != nil {
-		return newRedisCall(op), nil
+		return newRedisCall(spec.Redis, op)
 	}
 	if op.Line != nil {
 		end := "\n"
@@ -106,7 +108,7 @@ func newTCPCall(spec *serverfile.Client, op operation) (*tcpCall, error) {
 		case serverfile.TransportJSON:
 			return newJSONCall(method, args)
 		case serverfile.TransportHTTP:
-			call.connect = []byte("CONNECT " + rpc.DefaultRPCPath + " HTTP/1.0\n\n")
+			call.connect, call.connected = []byte("CONNECT "+rpc.DefaultRPCPath+" HTTP/1.0\n\n"), connectedToRPC
 			fallthrough
 		default:
 			call.parse = parseRPC
@@ -198,15 +200,23 @@ func (c *tcpCall) advance(conn Conn) (Response, error) {
 	if c.connect == nil {
 		return c.parse(c.input, false)
 	}
-	status, _, complete := bytes.Cut(c.input, []byte("\n"))
-	if complete && !bytes.HasSuffix(status, []byte("200 Connected to Go RPC")) {
-		return Response{}, fmt.Errorf("CONNECT %s was answered with %.100q", rpc.DefaultRPCPath, status)
+	if err := c.connected(c.input); err != nil {
+		return Response{}, err
 	}
-	if bytes.HasSuffix(c.input, []byte("\n\n")) {
-		c.connect, c.input = nil, nil
-		conn.Send(c.request)
-	}
+	c.connect, c.input = nil, nil
+	conn.Send(c.request)
 	return Response{}, io.ErrUnexpectedEOF
+}
+
+func connectedToRPC(input []byte) error {
+	status, _, complete := bytes.Cut(input, []byte("\n"))
+	if complete && !bytes.HasSuffix(status, []byte("200 Connected to Go RPC")) {
+		return fmt.Errorf("CONNECT %s was answered with %.100q", rpc.DefaultRPCPath, status)
+	}
+	if !bytes.HasSuffix(input, []byte("\n\n")) {
+		return io.ErrUnexpectedEOF
+	}
+	return nil
 }
 
 // parseLine returns the first line that is a reply. Its status is 0 for a success, and otherwise 1.

@@ -99,6 +99,9 @@ func (c *Client) Operations() map[OperationName]*Operation {
 				o.Read.Missing = c.Lines.Missing
 			}
 		}
+		if c.Redis != nil && name == OpCAS {
+			o.CAS = &CASResponse{Mismatch: c.Redis.mismatch()}
+		}
 		all[name] = &o
 	}
 	if o, read := all[OpDelete], all[OpRead]; o != nil && read != nil {

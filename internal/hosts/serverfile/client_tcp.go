@@ -1,7 +1,6 @@
 package serverfile
 
 import (
-	"cmp"
 	"strings"
 
 	"raftsim/internal/model/script"
@@ -23,18 +22,6 @@ type Lines struct {
 	Missing *Match   `key:"missing" doc:"The response for a key that does not exist."`
 	Ignore  *Pattern `key:"ignore" doc:"Lines that are no reply, such as a greeting."`
 	CRLF    bool     `key:"crlf" doc:"Whether requests end with CR and LF. Default: LF."`
-}
-
-// Redis maps the operations of a key-value store to commands, whose arguments spaces separate.
-type Redis struct {
-	script.Position
-	Address   Template  `key:"address,required" doc:"Address of the service, such as {ip}:7000."`
-	Write     *Template `key:"write" doc:"Replaces SET {key} {value}. There is then no default read."`
-	Read      *Template `key:"read" doc:"Returns the value of {key}."`
-	Delete    *Template `key:"delete" doc:"Removes {key}."`
-	Append    *Template `key:"append" doc:"Appends {value} to {key}, which may be missing."`
-	Increment *Template `key:"increment" doc:"Adds 1 to the counter {key}, which starts at 0."`
-	Counter   *Template `key:"counter" doc:"Returns the counter {key}. Default: read."`
 }
 
 // Messages maps the operations of a key-value store to gob values. Each has a TCP connection of its own.
@@ -110,14 +97,6 @@ func (v validator) lines(l *Lines) {
 	}
 	if l.Missing != nil && l.Missing.Pattern == nil {
 		v.errorf(l.Position, "a line has no status, so missing must be a pattern, such as '^-1$'")
-	}
-}
-
-// redis checks the client, and fills in its defaults.
-func (v validator) redis(r *Redis) {
-	v.address(&r.Address)
-	if r.Write == nil {
-		r.Write, r.Read = &Template{r.Position, "SET {key} {value}"}, cmp.Or(r.Read, &Template{r.Position, "GET {key}"})
 	}
 }
 
