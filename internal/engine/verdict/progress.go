@@ -262,6 +262,7 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 			p.held = true
 			return true
 		}
+		p.testRejectedHeartbeats()
 		if now := p.shortestLog(); now > shortest {
 			p.within = min(p.within+time.Duration(now-shortest)*perEntry, limit)
 			shortest = now

@@ -93,7 +93,7 @@ func (p *progress) wireStall() stall {
 			return stall{stuckDeposed, notFollowing, f}
 		case s.Term != led.Term || max(s.AckedAt, s.RejectedAt) <= p.begun:
 			return stall{stuckNotFollowing, notFollowing, f}
-		case s.RejectedAt > p.begun && (behind || s.AckedAt <= p.begun):
+		case s.RejectedAt > p.begun && (behind || s.AckedAt <= p.begun && !(p.idle && led.IndexesKnown)):
 			return stall{stuckRejecting, "{node} rejects the appends of {peer}, which leads term {term}", f}
 		case behind:
 			return stall{stuckBehind, "{node} has acknowledged {last} of the {other_last} entries of leader {peer}", f}
@@ -109,6 +109,17 @@ func (p *progress) wireStall() stall {
 		return stall{stuckUncommitted, uncommitted, f}
 	}
 	return stall{}
+}
+
+// testRejectedHeartbeats adds a client if a follower that has the leader's whole log rejects its heartbeats. Some Rafts
+// never set success in the reply to an empty append, so only a write shows whether that follower is stuck.
+func (p *progress) testRejectedHeartbeats() {
+	if p.probe != nil || p.idle || !p.onWire() {
+		return
+	}
+	if s := p.wireStall(); s.kind == stuckRejecting && s.fields.Last >= s.fields.OtherLast && p.clientObstacle() == "" {
+		p.probe = p.r.play.Workload().Probe(p.nodes, false)
+	}
 }
 
 // slowBacklogRounds is how long a cluster may take for each step through a backlog, in rounds.

@@ -134,6 +134,22 @@ timeline: [{during: 500ms..1s, crash: leader}, {during: 1500ms..2500ms, partitio
 }
 
 // A transport may pair some replies and not others, which then do not show how far a follower has come.
+func TestRejectedHeartbeatsAloneAreNoStall(t *testing.T) {
+	play := func(rejects func(*raft.AppendEntries) bool) scenarios.Result {
+		options := onTheWire(func(m *raft.Message) bool {
+			if m.To == 2 && m.Kind == raft.MsgAppendEntries && rejects(&m.Append) {
+				m.Append.PrevIndex, m.Append.Entries = 1000, nil
+			}
+			return false
+		})
+		options.Subject.Declared.Have |= capability.KeyValue
+		return scenariotest.Play(t, "duration: 2s\ntimeline: [{at: 0s, timeout: n1}]", options)
+	}
+	r := play(func(a *raft.AppendEntries) bool { return len(a.Entries) == 0 && a.PrevIndex > 0 })
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	requireStall(t, play(func(a *raft.AppendEntries) bool { return a.PrevIndex > 0 }), "follower-rejects")
+}
+
 func TestUnpairedRepliesShowNoFollowerBehind(t *testing.T) {
 	o := onTheWire(func(*raft.Message) bool { return false })
 	boot := o.Subject.Boot
