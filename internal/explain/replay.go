@@ -182,7 +182,8 @@ func (p *Replay) Explain() Explanation {
 	if compared != nil && (len(told.Lost) > 0 || v.LossesIrrelevant) {
 		told.Lost = append(told.Lost, killedOnly+describeComparison(*compared, told.LossesFit && len(r.LostFiles) > 0))
 	}
-	if told.StaleRead && p.o.Subject.Capabilities().Has(capability.ServerFile) && p.onlyReadsFail() {
+	caps := p.o.Subject.Capabilities()
+	if told.StaleRead && caps.Has(capability.ServerFile) && !caps.Has(capability.Harnessed) && p.onlyReadsFail() {
 		told.Advice = append(told.Advice, p.readAdvice(told.Diagnosis.Rule))
 	}
 	p.addLibrary(&told, &v)

@@ -55,8 +55,13 @@ func (r *Runner) Omissions() (all []Omission) {
 		all[i].What = append(all[i].What, a.name)
 	}
 	stalled := func(f scenarios.Fault) bool { return f.Kind == interruption.ThreadStalls && f.Fired > 0 }
-	if r.subject().Capabilities().Has(capability.OpaqueEvents) && !slices.ContainsFunc(r.Summary.Faults, stalled) {
+	caps := r.subject().Capabilities()
+	if caps.Has(capability.OpaqueEvents) && !caps.Has(capability.Harnessed) &&
+		!slices.ContainsFunc(r.Summary.Faults, stalled) {
 		all = append(all, Omission{What: []string{"thread races"}, Remedy: "raftsim go build"})
+	}
+	for _, b := range caps.Beyond {
+		all = append(all, Omission{What: []string{b.What}, Remedy: b.Remedy})
 	}
 	return all
 }

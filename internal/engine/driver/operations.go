@@ -35,7 +35,7 @@ const (
 func OperationGap(under *subject.Subject, caps capability.Set, op Operation) capability.Gap {
 	lacks := func(what, key string) capability.Gap {
 		gap := capability.Gap{Reason: "the subject has no " + what}
-		if caps.Has(capability.ServerFile) {
+		if caps.Has(capability.ServerFile) && !caps.Has(capability.Harnessed) {
 			gap = capability.Gap{Reason: "the server file has no " + key, Remedy: "set " + key + " in the server file"}
 		}
 		return gap

@@ -97,7 +97,7 @@ func (a *sweepActivity) gap(under *subject.Subject, caps capability.Set, want sc
 	case want.Backlog > 0 && !caps.Has(capability.Writes):
 		return caps.Need(capability.Writes)
 	case interruption.Named(a.name).Snapshots && !compacts:
-		return capability.Gap{Reason: "no load has led to a snapshot", Remedy: probe.SnapshotRemedy()}
+		return capability.Gap{Reason: "no load has led to a snapshot", Remedy: probe.SnapshotRemedy(caps)}
 	case a.bootstraps && (caps.Cluster.Founder != 0 || caps.Commands != nil):
 		return capability.Gap{Reason: "the cluster is set up by requests that no node would repeat after a fault"}
 	}

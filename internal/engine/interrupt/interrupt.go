@@ -129,7 +129,7 @@ func (x *sweepTrial) run(a sweepActivity) {
 		x.missed("the step " + x.Step + " did not occur")
 	case x.fault == nil && !completed && interruption.Named(a.name).Snapshots:
 		x.missed(fmt.Sprintf("no %s was completed within %d writes", a.name, d.SnapshotWrites()))
-		x.Remedy = probe.SnapshotRemedy()
+		x.Remedy = probe.SnapshotRemedy(d.Subject.Capabilities())
 	case x.fault == nil && !completed:
 		x.missed("the activity was not completed, even without a fault")
 	case x.fault == nil:

@@ -5,6 +5,7 @@ import (
 
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/trace"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
@@ -56,7 +57,10 @@ func TryLoad(env driver.Env, want script.Rule) Sighting {
 }
 
 // SnapshotRemedy is the same for every rule that needs a snapshot, so that a result gives it once.
-func SnapshotRemedy() string {
+func SnapshotRemedy(caps capability.Set) string {
+	if caps.Has(capability.Harnessed) {
+		return ""
+	}
 	return fmt.Sprintf("if the server takes snapshots, set its threshold and retained log below %d entries",
 		rule.FewWrites)
 }

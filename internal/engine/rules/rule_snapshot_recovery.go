@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/engine/probe"
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
@@ -77,6 +78,9 @@ func (t *snapshotTest) requireWhatIsPossible() {
 }
 
 func (t *snapshotTest) futile(what, reason, remedy string) {
+	if t.d.Subject.Capabilities().Has(capability.Harnessed) { // its client is fixed
+		remedy = ""
+	}
 	*t.d.Evidence.Require(what) = rule.Requirement{What: what, Reason: reason, Remedy: remedy, Futile: true}
 }
 
@@ -115,7 +119,7 @@ func (t *snapshotTest) cycle(absent raft.NodeID) bool {
 
 func (t *snapshotTest) missedSnapshot(reason string) {
 	t.d.Missed(reason)
-	t.d.Evidence.NoSnapshot, t.d.Evidence.Remedy = reason, probe.SnapshotRemedy()
+	t.d.Evidence.NoSnapshot, t.d.Evidence.Remedy = reason, probe.SnapshotRemedy(t.d.Subject.Capabilities())
 }
 
 // checkRecoveries compares the replicas after a node has caught up, and after each node has restarted.

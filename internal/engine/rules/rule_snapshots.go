@@ -84,7 +84,7 @@ func lateSnapshot(d *situation.Tester) bool {
 	case first.Kind != wire.Snapshot:
 		d.Evidence.Checkable = false
 		d.LacksSnapshot(snapshotBelowCommit, snapshotBelowEnd, compactedAppend, outdatedTermSnapshot, snapshotOverTail)
-		d.Evidence.Remedy = probe.SnapshotRemedy()
+		d.Evidence.Remedy = probe.SnapshotRemedy(d.Subject.Capabilities())
 		return false
 	}
 	leader = first.From

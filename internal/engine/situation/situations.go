@@ -192,5 +192,5 @@ func (d *Tester) ExplainMissing() {
 func (d *Tester) LacksSnapshot(whats ...string) {
 	d.Evidence.NoSnapshot = fmt.Sprintf("no snapshot was sent to a follower that was %d entries behind",
 		d.SnapshotWrites())
-	d.CannotUntil(d.Evidence.NoSnapshot, probe.SnapshotRemedy(), whats...)
+	d.CannotUntil(d.Evidence.NoSnapshot, probe.SnapshotRemedy(d.Subject.Capabilities()), whats...)
 }

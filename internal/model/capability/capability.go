@@ -113,6 +113,9 @@ const (
 
 	// ThreadStalls: raftsim can stall a thread of a node before it acquires a mutex.
 	ThreadStalls
+	// Harnessed: raftsim builds the program around the user's Raft, with preemption points, and configures it. Advice
+	// therefore names no build flag, no key of a server file and no snapshot threshold.
+	Harnessed
 )
 
 // Groups of capabilities.
@@ -149,6 +152,10 @@ type Set struct {
 	Inapplicable []string
 	// Unimplemented lists the parts of Raft that the subject is known to lack. Its result is then incomplete.
 	Unimplemented []Part
+	// Uncallable lists those of these parts that exist, but with an interface that the subject's host cannot use.
+	Uncallable []Part
+	// Beyond lists the user's code that builds on the subject, and that its tests leave out.
+	Beyond []Beyond
 	// Waived lists the checks, or parts such as "promises/pre-vote", that the subject does not guarantee.
 	Waived []string
 	// WritesOnlyAccepted is set if the response to a write does not claim that it is committed.
@@ -182,6 +189,9 @@ type Set struct {
 	// Features reports the optional features of the Raft. The subject fills it in.
 	Features interface{ Has(feature string) bool }
 }
+
+// Beyond is code that is not part of a subject. Remedy says how to test it, or that raftsim cannot.
+type Beyond struct{ What, Remedy string }
 
 // Hint explains why a subject lacks the capabilities in For. An empty Reason or Remedy keeps the general wording.
 type Hint struct {

@@ -24,6 +24,9 @@ func (s Set) Unfinished(r *rule.Rule) Gap {
 		PartSnapshots:   r.Name == rule.Snapshots || r.Name == rule.SnapshotRecovery,
 	}
 	if i := slices.IndexFunc(s.Unimplemented, func(p Part) bool { return needed[p] }); i >= 0 {
+		if slices.Contains(s.Uncallable, s.Unimplemented[i]) {
+			return Gap{Reason: "raftsim cannot call the subject's " + string(s.Unimplemented[i])}
+		}
 		return Gap{Reason: "the subject has no " + string(s.Unimplemented[i]) + " yet"}
 	}
 	return Gap{}

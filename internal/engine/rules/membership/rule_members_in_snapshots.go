@@ -52,8 +52,8 @@ func membersFromSnapshots(d *situation.Tester) {
 		d.MissedBecause("no learner was added, or the snapshot's receiver did not lead", learnerInSnapshot)
 	}
 	if d.Evidence.NoSnapshot != "" || d.SnapshotWrites() > maxApproach || d.Load.Idle > 0 {
-		d.CannotUntil("no snapshot follows at once on the writes that can wait at a leader", probe.SnapshotRemedy(),
-			compactedDuringChange)
+		d.CannotUntil("no snapshot follows at once on the writes that can wait at a leader",
+			probe.SnapshotRemedy(d.Subject.Capabilities()), compactedDuringChange)
 	}
 	if supports(d, driver.OpRemove, compactedDuringChange) {
 		const missed = "the leader did not compact its log while its change was uncommitted"
