@@ -13,6 +13,11 @@ var conditions = map[string]string{
 
 	"state-machine-safety/snapshot-outdated": "With --lab, a snapshot on the apply channel moves the service " +
 		"backwards. Usually two goroutines send on the channel, or a late InstallSnapshot is accepted.",
+	"linearizability/late-retry-repeated": "With --lab, a server applies a request again after it has restored a " +
+		"snapshot. Usually the snapshot lacks the table of each clerk's latest request.",
+	"linearizability/current-put-rejected": "With --lab, a Put returns ErrVersion or ErrNoKey, although only that " +
+		"Put can have replaced its version. Usually an earlier attempt has succeeded, and the clerk does not count " +
+		"a lost reply or ErrWrongLeader as an attempt.",
 	"no-panic/call-blocked": "With --lab, a call into the solution does not return. Usually a goroutine holds the " +
 		"lock while it sends on the apply channel, waits for a reply or locks again.",
 

@@ -15,6 +15,9 @@ import (
 	"raftsim/internal/util/tier"
 )
 
+// anyFailure stands for the exit codes of a violation and of a failed start-up check.
+const anyFailure = -1
+
 // command runs raftsim on the solution in dir, and requires an exit code.
 type command func(t *testing.T, code int, dir, line string) string
 
@@ -31,6 +34,10 @@ func buildCommand(t *testing.T) command {
 		cmd.Dir = work
 		cmd.Env = append(os.Environ(), "XDG_CACHE_HOME="+work, "GOCACHE="+strings.TrimSpace(string(goCache)))
 		output, err := cmd.CombinedOutput()
+		if code == anyFailure {
+			require.Contains(t, []int{1, 2}, cmd.ProcessState.ExitCode(), "%v\n%s", err, output)
+			return string(output)
+		}
 		require.Equal(t, code, cmd.ProcessState.ExitCode(), "%v\n%s", err, output)
 		return string(output)
 	}
@@ -125,12 +132,19 @@ func TestUnfinishedSolutionIsIncomplete(t *testing.T) {
 	}
 }
 
+// unusableAdvice matches what a student cannot follow.
+const unusableAdvice = "server file|do not skip|disk.rot|raftsim go build|set its threshold|showed a compaction|" +
+	"no compaction was completed|to the client"
+
 func TestCorrectSolutionPassesTheDefaultRun(t *testing.T) {
 	tier.Require(t, tier.All)
 	profile := filepath.Join(t.TempDir(), "cover.info")
-	output := buildCommand(t)(t, 0, layouts["raft1"].write(t), "run --cover "+profile)
+	service := layouts["raft1"].writeService(t)
+	require.NoError(t, os.Mkdir(service+"/../shardkv1", 0o755))
+	output := buildCommand(t)(t, 0, filepath.Dir(service), "run --details --cover "+profile)
+	require.Regexp(t, `(?s)because no run had them:.*raftsim\s+run\s+--lab\s+\S+kvraft1.*sharding`, output)
 	require.Contains(t, output, "\npass: ")
-	require.NotRegexp(t, "in the server file|do not skip|disk.rot", output, "a student cannot follow this advice")
+	require.NotRegexp(t, unusableAdvice, output)
 	covered, err := os.ReadFile(profile)
 	require.NoError(t, err)
 	require.Contains(t, string(covered), "raft1/follower.go")

@@ -41,6 +41,17 @@ import ("testing"; "%slabrpc")
 type testCluster struct { t *testing.T; net *labrpc.Network; rafts []*Raft }
 func (c *testCluster) restart(int) { run(c.t) }
 `
+	groupStandIn = `package tester
+type number = int
+type Tgid number
+var MaxRaftState int
+type Clnt undefined
+type TesterClnt undefined
+`
+	clerkStandIn = `package kvtest
+type IKVClerk interface { Get(string) (string, uint64, string); Put(string, string, uint64) string }
+var _ = undefined
+`
 	apiStandIn = `package raftapi
 type Raft interface { Start(any) (int, int, bool); GetState() (int, bool) }
 type ApplyMsg struct {
@@ -51,13 +62,19 @@ type ApplyMsg struct {
 
 var replaced = regexp.MustCompile(`(?m)^(func (\(n \*node\) )?(post|commitTo|restoreSnapshot|save|load))\(`)
 
+func (l layout) raftDir() string {
+	if l.Split {
+		return "raft1"
+	}
+	return "raft"
+}
+
 // write returns a repository with testraft in the layout. edits are pairs of old and new text for the adapter.
 func (l layout) write(t *testing.T, edits ...string) string {
 	t.Helper()
 	files := map[string]string{"labrpc/labrpc.go": "package labrpc\nvar _ = undefined\n"}
-	dir := "raft/"
+	dir := l.raftDir() + "/"
 	if l.Split {
-		dir = "raft1/"
 		files["raftapi/raftapi.go"], files["tester1/persister.go"] = apiStandIn, "package tester"+persisterStandIn
 		files["tester1/annotation.go"] = "package tester\nfunc Annotate(string) { undefined() }\n"
 		files[dir+"server.go"] = "package raft\ntype rfsrv undefined\n"
@@ -70,7 +87,6 @@ func (l layout) write(t *testing.T, edits ...string) string {
 	if strings.HasPrefix(l.Prefix, "6.") {
 		files["go.mod"] = "module " + strings.TrimSuffix(l.Prefix, "/") + "\n\ngo 1.21\n"
 	}
-	const language = "//go:build go1.26\n\n"
 	sources, err := parseDir("../../campaign/mutation/testraft")
 	require.NoError(t, err)
 	for _, f := range sources {
@@ -80,20 +96,51 @@ func (l layout) write(t *testing.T, edits ...string) string {
 		}
 		files[dir+filepath.Base(f.path)] = language + replaced.ReplaceAllString(text, "${1}Replaced(")
 	}
-	var adapter strings.Builder
-	require.NoError(t, template.Must(template.ParseFiles("testdata/adapter.go.tmpl")).Execute(&adapter, l))
-	for edit := range slices.Chunk(edits, 2) {
-		require.Contains(t, adapter.String(), edit[0])
-	}
-	files[dir+"adapter.go"] = language + strings.NewReplacer(edits...).Replace(adapter.String())
-
+	files[dir+"adapter.go"] = language + l.expand(t, "adapter", edits)
 	root := t.TempDir()
+	writeFiles(t, root, files)
+	return root
+}
+
+const language = "//go:build go1.26\n\n"
+
+// writeService returns the directory of a key-value service in a new repository. edits apply to that service.
+func (l layout) writeService(t *testing.T, edits ...string) string {
+	t.Helper()
+	return l.addService(t, l.write(t), edits...)
+}
+
+func (l layout) addService(t *testing.T, root string, edits ...string) string {
+	t.Helper()
+	dir, files := "kvraft", map[string]string{}
+	if l.Split {
+		dir = "kvraft1"
+		files["tester1/group.go"], files["kvtest1/kvtest.go"] = groupStandIn, clerkStandIn
+	}
+	files[dir+"/config.go"] = strings.Replace(testerStandIn, "package raft", "package kvraft", 1)
+	files[dir+"/service.go"] = language + l.expand(t, "service", edits)
+	writeFiles(t, root, files)
+	return filepath.Join(root, "src", dir)
+}
+
+// expand returns a template in testdata for the layout, with pairs of old and new text replaced.
+func (l layout) expand(t *testing.T, name string, edits []string) string {
+	t.Helper()
+	var text strings.Builder
+	require.NoError(t, template.Must(template.ParseFiles("testdata/"+name+".go.tmpl")).Execute(&text, l))
+	for edit := range slices.Chunk(edits, 2) {
+		require.Contains(t, text.String(), edit[0])
+	}
+	return strings.NewReplacer(edits...).Replace(text.String())
+}
+
+func writeFiles(t *testing.T, root string, files map[string]string) {
+	t.Helper()
 	for name, text := range files {
 		path := filepath.Join(root, "src", name)
 		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
 		require.NoError(t, os.WriteFile(path, []byte(text), 0o644))
 	}
-	return root
 }
 
 // Edits that leave a part of the lab undone.

@@ -2,7 +2,8 @@
 //
 // [Find] reads the solution's layout from its source. [Solution.Build] compiles it with an overlay, in which the
 // files in _guest replace the course's network, persister and tester. [Solution.Open] writes the server file, and adds
-// a monitor for the apply channel. The user's directory is only read.
+// a monitor for the apply channel and the clerks. The Raft runs under a store of the harness, or under the solution's
+// own key-value service. The user's directory is only read.
 package lab
 
 import (
@@ -10,8 +11,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"raftsim/internal/failure"
@@ -36,17 +39,35 @@ skip_faults: [%s]
 %s`
 
 const clientKeys = `client:
-  line:
-    address: "{ip}:8000"
-    write: "put {key} {value}"
-    read: "get {key}"
-    append: "append {key} {value}"
-    delete: "delete {key}"
-    ok: "^ok"
   definite: ["^not the leader"]
   guess: false
+  line:
+    address: "{ip}:8000"
+    ok: "^ok"
+    write: "put {key} {value}"
+    read: "get {key}"
+`
+
+const appendKey = `    append: "append {key} {value}"
+`
+
+// storeKeys describe what only the harness's own store has.
+const storeKeys = appendKey + `    delete: "delete {key}"
 digest: [{url: "http://{ip}:8000/digest", capture: '(?P<index>\d+) (?P<hash>\w+)'}]
 `
+
+// client returns the keys of the server file that describe the service.
+func (s *Solution) client() string {
+	switch {
+	case s.lacks(capability.PartReplication):
+		return "client: none\n"
+	case s.service == nil:
+		return clientKeys + storeKeys
+	case s.service.versioned:
+		return clientKeys
+	}
+	return clientKeys + appendKey
+}
 
 // lacksFields reports whether a check of the messages is off.
 func lacksFields(c *capability.Set) bool {
@@ -61,7 +82,7 @@ func lacksFields(c *capability.Set) bool {
 
 // Open runs the start-up check on the result of [Solution.Build], and returns the subject and lines for the user.
 func (s *Solution) Open(ctx context.Context, program string) (*subject.Subject, []string, error) {
-	skipped, client := "disk-error, stop", clientKeys // in the lab, Save cannot fail, and peers only crash
+	skipped := "disk-error, stop" // in the lab, Save cannot fail, and peers only crash
 	inapplicable := []string{"join", "remove", "transfer", "upgrade", "stop", "disk", "rot"}
 	if s.lacks(capability.PartPersistence) {
 		skipped += ", crash"
@@ -70,9 +91,6 @@ func (s *Solution) Open(ctx context.Context, program string) (*subject.Subject, 
 	if s.lacks(capability.PartSnapshots) {
 		skipped += ", snapshot"
 	}
-	if s.lacks(capability.PartReplication) {
-		client = "client: none\n"
-	}
 	name := filepath.Join(s.Dir, settingsName)
 	settings, err := os.ReadFile(name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -80,26 +98,82 @@ func (s *Solution) Open(ctx context.Context, program string) (*subject.Subject, 
 	}
 	// The settings come first, so that errors have their line numbers.
 	under, notes, err := project.Generated{
-		Name: name, Text: fmt.Appendf(settings, serverFile, skipped, client),
+		Name: name, Text: fmt.Appendf(settings, serverFile, skipped, s.client()),
 		Dir: filepath.Dir(program), NewMonitor: newMonitor,
 	}.Open(ctx)
+	unsent := s.unsentFields()
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, withNotes(err, unsent)
 	}
-	under.Declared.Inapplicable = inapplicable
+	under.Declared.Have |= capability.Harnessed
+	under.Declared.Inapplicable, under.Declared.Beyond = inapplicable, s.beyond()
+	notes = append(notes, unsent...)
 	if !s.lacks(capability.PartReplication) {
-		under.Declared.Monitored = []string{failure.CommandsDiffer.Check}
-		if lacksFields(under.Declared) {
+		if s.service == nil || s.watchesService() {
+			under.Declared.Monitored = []string{failure.CommandsDiffer.Check}
+		}
+		if lacksFields(under.Declared) && unsent == nil {
 			notes = append(notes, "to name fields that differ from Figure 2, write `wire: {fields: {...}}` in "+name)
 		}
 	}
-	if s.missing == nil {
-		return under, notes, nil
-	}
-	var parts []string
 	for _, m := range s.missing {
 		under.Declared.Unimplemented = append(under.Declared.Unimplemented, m.part)
-		parts = append(parts, fmt.Sprintf("no %s (%s)", m.part, m.evidence))
+		if m.evidence == "" {
+			under.Declared.Uncallable = append(under.Declared.Uncallable, m.part)
+		}
 	}
-	return under, append(notes, "the solution has "+strings.Join(parts, ", ")+"; testing the rest"), nil
+	return under, append(notes, s.notes()...), nil
+}
+
+// beyond lists the labs that build on the tested one.
+func (s *Solution) beyond() (all []capability.Beyond) {
+	for _, dir := range s.otherServices {
+		all = append(all, capability.Beyond{What: "the key-value service", Remedy: s.command(dir)})
+	}
+	if s.hasSharding {
+		all = append(all, capability.Beyond{What: "sharding", Remedy: "use the course's tests"})
+	}
+	return all
+}
+
+// command returns the command that tests the lab in a directory.
+func (s *Solution) command(dir string) string { return "raftsim run --lab " + s.nearGiven(dir) }
+
+// withNotes adds lines to an error.
+func withNotes(err error, notes []string) error {
+	if len(notes) == 0 {
+		return err
+	}
+	return fmt.Errorf("%w\n%s", err, strings.Join(notes, "\n"))
+}
+
+// notes says which parts of the solution are tested.
+func (s *Solution) notes() (notes []string) {
+	var parts []string
+	for _, m := range s.missing {
+		if m.evidence != "" {
+			parts = append(parts, fmt.Sprintf("no %s (%s)", m.part, m.evidence))
+		}
+	}
+	if parts != nil {
+		notes = append(notes, "the solution has "+strings.Join(parts, ", ")+"; testing the rest")
+	}
+	if s.service == nil {
+		if s.ownSnapshots {
+			notes = append(notes, "raftsim cannot call this solution's snapshots, which have an interface of their "+
+				"own; a run of its key-value service tests them")
+		}
+		for _, dir := range s.otherServices {
+			notes = append(notes, "testing the Raft alone; to test the key-value service too: "+s.command(dir))
+		}
+		return notes
+	}
+	notes = append(notes, fmt.Sprintf("testing the servers and clerks in %s, and the Raft in %s",
+		s.nearGiven(s.service.dir), s.nearGiven(s.Dir)))
+	for _, dir := range slices.Sorted(maps.Keys(s.packages)) {
+		for _, name := range s.service.counters(dir) {
+			notes = append(notes, fmt.Sprintf("the global counter %s gets a range of its own in each process", name))
+		}
+	}
+	return notes
 }

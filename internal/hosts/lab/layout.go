@@ -10,56 +10,91 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"raftsim/internal/util/cmdline"
 )
 
-// Solution is a Raft package with the lab's interface.
+// Solution is a Raft package with the lab's interface, and optionally the key-value service on top of it.
 type Solution struct {
-	// Dir is the package's directory, and Root that of its module, or the src of its GOPATH. Both are absolute.
+	// Dir is the Raft package's directory, and Root that of its module, or the src of its GOPATH. Both are absolute.
 	Dir, Root string
 
+	// given is the directory as the user has named it, and real its absolute path without links.
+	given, real string
 	// module is the import path of Root, and goMod the text of its go.mod. Without that file, the path is made up.
 	module, goMod string
 	// rpcDir and persisterDir hold the packages that the harness replaces. The latter may be Dir.
 	rpcDir, persisterDir string
-	// own holds the student's files, including those of imported packages. course holds the tester's files in Dir and
-	// persisterDir, and codec those of labgob.
+	// own holds the student's files, including those of imported packages. course holds the tester's files in those
+	// packages, and codec those of labgob.
 	own, course, codec []*file
-	raftType           string
-	missing            []missingPart
+	// packages holds the name of the package in each directory of those files.
+	packages map[string]string
+	raftType string
+	tester   tester
+	missing  []missingPart
+	// ownSnapshots is set if the Raft has snapshots, but not through Snapshot and SnapshotValid.
+	ownSnapshots bool
+
+	// service is nil if the Raft is tested alone. otherServices then lists the directories of its services.
+	service       *service
+	otherServices []string
+	hasSharding   bool
 }
 
 const (
-	makeSignature = "func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan ApplyMsg)"
+	makeSignature  = "func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan ApplyMsg)"
+	makeParameters = 4
 	// maxDepth bounds the search below the given directory.
 	maxDepth = 6
 )
 
-// Find reads the one solution in or below a directory.
+// Find reads the key-value service in a directory, or else the one Raft in or below it.
 func Find(dir string) (*Solution, error) {
-	s := &Solution{}
+	s := &Solution{given: dir, packages: map[string]string{}}
 	var err error
-	if s.Dir, err = findPackage(dir); err != nil {
+	if s.real, err = realDir(dir); err != nil {
+		return nil, fmt.Errorf("want the directory of a solution: %w", err)
+	}
+	v, err := findService(s.real)
+	switch {
+	case err != nil:
+	case v != nil:
+		s.Dir, err = v.findRaft()
+	default:
+		s.Dir, err = findPackage(dir, s.real)
+	}
+	if err != nil {
 		return nil, err
 	}
+	loaded, err := s.loadRaft()
+	if err != nil {
+		return nil, err
+	}
+	s.findTester()
+	if v != nil {
+		if err := s.addService(v, loaded); err != nil {
+			return nil, err
+		}
+	}
+	s.findMissingParts()
+	return s, s.findOtherLabs()
+}
+
+// loadRaft reads the package in Dir and its imports, and returns their directories.
+func (s *Solution) loadRaft() (loaded map[string]bool, err error) {
 	files, err := parseDir(s.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("the solution does not compile:\n%w", err)
 	}
-	at := slices.IndexFunc(files, hasMake)
-	if at < 0 {
+	if !slices.ContainsFunc(files, hasMake) {
 		return nil, fmt.Errorf("%s has no %s", s.Dir, makeSignature)
 	}
-	imports := files[at].Imports
-	rpc := slices.IndexFunc(imports, func(i *ast.ImportSpec) bool { return path.Base(importPath(i)) == "labrpc" })
-	if rpc < 0 {
-		return nil, fmt.Errorf("%s does not import labrpc; test any other Raft with --server", files[at].path)
+	if s.rpcDir, err = s.findModule(slices.DeleteFunc(files, isTester)); err != nil {
+		return nil, err
 	}
-	s.findModule(importPath(imports[rpc]))
-	if s.rpcDir = s.resolve(s.Dir, importPath(imports[rpc])); s.rpcDir == "" {
-		return nil, fmt.Errorf("%s imports %s, which is not in %s; use the whole tree of the course",
-			files[at].path, imports[rpc].Path.Value, s.Root)
-	}
-	if err := s.load(s.Dir, map[string]bool{s.rpcDir: true}); err != nil {
+	loaded = map[string]bool{s.rpcDir: true}
+	if err := s.load(s.Dir, loaded); err != nil {
 		return nil, fmt.Errorf("the solution does not compile:\n%w", err)
 	}
 	if s.persisterDir == "" {
@@ -71,8 +106,20 @@ func Find(dir string) (*Solution, error) {
 	if s.isSkeleton() {
 		return nil, fmt.Errorf("%s has an empty RequestVote; implement elections first", s.Dir)
 	}
-	s.findMissingParts()
-	return s, nil
+	return loaded, nil
+}
+
+// nearGiven returns the path of a directory in the form in which the user has named the solution.
+func (s *Solution) nearGiven(dir string) string {
+	relative, err := filepath.Rel(s.real, dir)
+	if err != nil {
+		return cmdline.Quote(dir)
+	}
+	near := filepath.Join(s.given, relative)
+	if resolved, err := realDir(near); err != nil || resolved != dir { // ".." has followed a link
+		return cmdline.Quote(dir)
+	}
+	return cmdline.Quote(near)
 }
 
 // Files returns the student's source files and settings, starting with those in Dir.
@@ -83,11 +130,17 @@ func (s *Solution) Files() (paths []string) {
 	return append(paths, filepath.Join(s.Dir, settingsName))
 }
 
-func hasMake(f *file) bool {
-	return nil != find(f.File, func(d *ast.FuncDecl) bool {
-		return d.Name.Name == "Make" && d.Recv == nil && d.Type.Params.NumFields() == 4 &&
-			find(d.Type, func(*ast.ChanType) bool { return true }) != nil
-	})
+func hasMake(f *file) bool { return find(f.File, isMake) != nil }
+
+// isMake reports whether the tester can call a function as Make. It may have a further, variadic parameter, and the
+// type of its channel may have a name.
+func isMake(d *ast.FuncDecl) bool {
+	count := d.Type.Params.NumFields()
+	if d.Name.Name != "Make" || d.Recv != nil || d.Body == nil || count < makeParameters {
+		return false
+	}
+	_, variadic := d.Type.Params.List[len(d.Type.Params.List)-1].Type.(*ast.Ellipsis)
+	return count == makeParameters || count == makeParameters+1 && variadic
 }
 
 func findRaftType(files []*file) (name string) {
@@ -102,21 +155,23 @@ func findRaftType(files []*file) (name string) {
 	return name
 }
 
-// findPackage returns the real path of the package with Make.
-func findPackage(dir string) (string, error) {
-	root, err := filepath.Abs(dir)
+// realDir returns the absolute path of a directory, without links.
+func realDir(dir string) (string, error) {
+	real, err := filepath.Abs(dir)
 	if err == nil {
-		root, err = filepath.EvalSymlinks(root)
+		real, err = filepath.EvalSymlinks(real)
 	}
 	if err == nil {
-		_, err = os.ReadDir(root)
+		_, err = os.ReadDir(real)
 	}
-	if err != nil {
-		return "", fmt.Errorf("want the directory of a solution: %w", err)
-	}
+	return real, err
+}
+
+// findPackage returns the package with Make in or below root, the real path of dir.
+func findPackage(dir, root string) (string, error) {
 	// A stray copy of raft.go has neither the persister nor a tester beside it. It counts only if there is no other.
 	var found, stray []string
-	err = fs.WalkDir(os.DirFS(root), ".", func(name string, entry fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS(root), ".", func(name string, entry fs.DirEntry, err error) error {
 		if err == nil && !entry.IsDir() {
 			return nil
 		}
@@ -143,6 +198,9 @@ func findPackage(dir string) (string, error) {
 	switch {
 	case err != nil:
 		return "", err
+	case len(found) == 0 && isSharded(root):
+		return "", fmt.Errorf("%s is a sharding lab, which raftsim does not test; name the directory of the key-value "+
+			"service or of the Raft", dir)
 	case len(found) == 0:
 		return "", fmt.Errorf("no Go package in or below %s has the lab's %s", dir, makeSignature)
 	case len(found) > 1:
@@ -157,9 +215,27 @@ var (
 	goLine     = regexp.MustCompile(`(?m)^go \S+`)
 )
 
-// findModule takes the go.mod that accounts for the import path of labrpc. Without one, the package's parent directory
+// findModule finds the module of the package in Dir by its import of labrpc, and returns the directory of labrpc.
+func (s *Solution) findModule(files []*file) (rpcDir string, err error) {
+	for _, f := range files {
+		for _, spec := range f.Imports {
+			if path.Base(importPath(spec)) != "labrpc" {
+				continue
+			}
+			s.findRoot(importPath(spec))
+			if rpcDir = s.resolve(s.Dir, importPath(spec)); rpcDir == "" {
+				return "", fmt.Errorf("%s imports %s, which is not in %s; use the whole tree of the course",
+					f.path, spec.Path.Value, s.Root)
+			}
+			return rpcDir, nil
+		}
+	}
+	return "", fmt.Errorf("%s does not import labrpc; test any other Raft with --server", s.Dir)
+}
+
+// findRoot takes the go.mod that accounts for the import path of labrpc. Without one, the package's parent directory
 // becomes a module.
-func (s *Solution) findModule(rpcPath string) {
+func (s *Solution) findRoot(rpcPath string) {
 	for dir := s.Dir; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		text, err := os.ReadFile(filepath.Join(dir, "go.mod"))
 		if m := moduleLine.FindSubmatch(text); err == nil && m != nil && strings.HasPrefix(rpcPath, string(m[1])+"/") {
@@ -214,10 +290,11 @@ func (s *Solution) load(dir string, seen map[string]bool) error {
 	}
 	var imported []string
 	for _, f := range files {
+		s.packages[dir] = f.Name.Name
 		switch {
 		case filepath.Base(dir) == "labgob":
 			s.codec = append(s.codec, f)
-		case dir == s.Dir && isTester(f), dir != s.Dir && dir == s.persisterDir:
+		case dir != s.Dir && dir == s.persisterDir, filepath.Base(dir) == "kvtest1", isTester(f):
 			s.course = append(s.course, f)
 		default:
 			s.own = append(s.own, f)
@@ -240,5 +317,7 @@ func isPersister(f *file) bool { return f.declares("MakePersister") }
 // call files config.go or server.go.
 func isTester(f *file) bool {
 	usesTesting := slices.ContainsFunc(f.Imports, func(i *ast.ImportSpec) bool { return importPath(i) == "testing" })
-	return !f.declares("Raft") && (usesTesting || isPersister(f) || f.declares("rfsrv") || f.declares("Rfproxy"))
+	declaresAny := func(names ...string) bool { return slices.ContainsFunc(names, f.declares) }
+	return !declaresAny("Raft", "KVServer", "Clerk", "RSM") && !hasMake(f) &&
+		(usesTesting || isPersister(f) || declaresAny("rfsrv", "Rfproxy", "rsmSrv", "RSMproxy"))
 }

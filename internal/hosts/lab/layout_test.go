@@ -72,23 +72,6 @@ func TestMissingParts(t *testing.T) {
 	}
 }
 
-func TestTheTesterDecidesHowSnapshotsAreDelivered(t *testing.T) {
-	find := func(tester string, edits ...string) *Solution {
-		root := layouts["6.824"].write(t, edits...)
-		text := testerStandIn + "func applier() { " + tester + " }"
-		require.NoError(t, os.WriteFile(filepath.Join(root, "src/raft/config.go"), []byte(text), 0o644))
-		s, err := Find(root)
-		require.NoError(t, err)
-		return s
-	}
-	require.True(t, find("", "SnapshotValid: true,", "").lacks(capability.PartSnapshots))
-	require.False(t, find("_ = m.SnapshotValid", "SnapshotValid: true,", "").lacks(capability.PartSnapshots))
-	require.True(t, find("").installsConditionally())
-	require.True(t, find("_ = m.SnapshotValid && r.CondInstallSnapshot()").installsConditionally())
-	require.False(t, find("_ = m.SnapshotValid").installsConditionally())
-	require.False(t, find("", "r.broadcast()", "r.CondInstallSnapshot()").installsConditionally())
-}
-
 func FuzzAdaptKeepsSyntaxAndLines(f *testing.F) {
 	for _, body := range []string{
 		"for {}", "outer: for a &&\nb {\nfor ; c; {continue outer}}", "for /*\n*/ a {}", "for i := 0; ; {}",

@@ -2,6 +2,7 @@ package lab
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -12,15 +13,16 @@ import (
 	"raftsim/raft"
 )
 
-// monitor checks the apply channels of one run, from the lines that report in _guest/main.go prints. The harness
-// prints a message before it acts on it, so a wrong message is reported before its effects on clients.
+// monitor checks the apply channels and clerks of one run, from the lines that report in _guest/main.go prints. The
+// harness prints a message before it acts on it, so a wrong message is reported before its effects on clients.
 type monitor struct {
 	// first holds the first command that any node has applied at each index.
 	first map[int64]application
 	// waiting holds the goroutines that a node has listed before it reports a blocked call.
 	waiting map[raft.NodeID][]string
 	// erased holds the nodes that have saved an empty snapshot over another.
-	erased map[raft.NodeID]bool
+	erased   map[raft.NodeID]bool
+	versions *versions
 }
 
 // callLimit is the time within which a call into the solution must return. The harness reports none before that.
@@ -32,26 +34,59 @@ type application struct {
 }
 
 func newMonitor() server.Monitor {
-	m := &monitor{first: map[int64]application{}, waiting: map[raft.NodeID][]string{}, erased: map[raft.NodeID]bool{}}
+	m := &monitor{
+		first: map[int64]application{}, waiting: map[raft.NodeID][]string{}, erased: map[raft.NodeID]bool{},
+		versions: newVersions(),
+	}
 	return m.check
 }
 
-func (m *monitor) check(node raft.NodeID, line string, faults *fault.Record) *failure.Error {
+// report is a line of the harness, without its prefix.
+type report string
+
+// matches reports whether the line has a format, and scans its values.
+func (r report) matches(format string, values ...any) bool {
+	verb, _, _ := strings.Cut(format, " ")
+	if !strings.HasPrefix(string(r), verb) {
+		return false
+	}
+	_, err := fmt.Sscanf(string(r), format, values...)
+	return err == nil
+}
+
+func (m *monitor) check(node raft.NodeID, line string, faults *fault.Record) error {
 	line, ok := strings.CutPrefix(line, "[lab] ")
 	if !ok {
 		return nil
 	}
-	matches := func(format string, values ...any) bool {
-		_, err := fmt.Sscanf(line, format, values...)
-		return err == nil
+	if text, ok := strings.CutPrefix(line, "warning: "); ok {
+		return server.Warning(text)
 	}
+	if text, ok := strings.CutPrefix(line, "limit: "); ok {
+		return errors.New(text)
+	}
+	if found := cmp.Or(m.checkRaft(node, report(line), faults), m.checkService(node, report(line), faults)); found != nil {
+		return found
+	}
+	return nil
+}
+
+// unstalled returns the part of the latest milliseconds for which no thread of a node was stalled. The harness cannot
+// see a stall. It repeats its reports, so a failure is found once the rest is long enough.
+func unstalled(node raft.NodeID, milliseconds int64, faults *fault.Record) time.Duration {
+	period := time.Duration(milliseconds) * time.Millisecond
+	return period - faults.Stalled(node, faults.Now().At-period)
+}
+
+// checkRaft checks a line about the apply channel or about a call into the Raft.
+func (m *monitor) checkRaft(node raft.NodeID, line report, faults *fault.Record) *failure.Error {
 	var (
 		index, claimed, previous, amount int64
 		text                             string
 	)
 	e := &failure.Error{Fields: failure.Fields{Node: node}}
 	switch f := &e.Fields; {
-	case matches("applied %d after %d: %q", &index, &previous, &text):
+	case line.matches("applied %d after %d: %q", &index, &previous, &text):
 		own := application{node, cmp.Or(text, "no command")}
 		first := cmp.Or(m.first[index], own)
 		if previous == 0 && index > 1 && m.erased[node] { // it has restarted without a snapshot
@@ -63,24 +98,22 @@ func (m *monitor) check(node raft.NodeID, line string, faults *fault.Record) *fa
 		} else {
 			m.first[index] = first
 		}
-	case matches("restored snapshot %d with index %d after %d", &index, &claimed, &previous):
+	case line.matches("restored snapshot %d with index %d after %d", &index, &claimed, &previous):
 		if index != claimed {
 			e.Kind = failure.SnapshotMislabeled
 		} else if index < previous {
 			e.Kind = failure.SnapshotOutdated
 		}
-	case matches("unreadable snapshot of %d bytes", &f.Bytes):
+	case line.matches("unreadable snapshot of %d bytes", &f.Bytes):
 		e.Kind = failure.SnapshotUnreadable
-	case matches("Start returned index %d for entry %d", &claimed, &index):
+	case line.matches("Start returned index %d for entry %d", &claimed, &index):
 		e.Kind = failure.WrongStartIndex
 	case line == "erasing the saved snapshot":
 		m.erased[node] = true
-	case strings.HasPrefix(line, "waiting: "):
-		m.waiting[node] = append(m.waiting[node], line)
-	case matches("blocked in %s for %d ms", &f.Name, &amount):
-		// The harness cannot see a stall. It repeats its report, so a deadlock is found once the rest is long enough.
-		blocked := time.Duration(amount) * time.Millisecond
-		if blocked-faults.Stalled(node, faults.Now().At-blocked) >= callLimit {
+	case strings.HasPrefix(string(line), "waiting: "):
+		m.waiting[node] = append(m.waiting[node], string(line))
+	case line.matches("blocked in %s for %d ms", &f.Name, &amount):
+		if unstalled(node, amount, faults) >= callLimit {
 			e.Kind, f.Duration = failure.CallBlocked, callLimit
 			e.Goroutines = strings.Join(m.waiting[node], "\n")
 		}

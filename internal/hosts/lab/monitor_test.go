@@ -13,6 +13,17 @@ import (
 	"raftsim/sim"
 )
 
+// kindOf returns the kind of a monitor's failure, or nil if there is none.
+func kindOf(t *testing.T, err error) *failure.Kind {
+	t.Helper()
+	if err == nil {
+		return nil
+	}
+	var found *failure.Error
+	require.ErrorAs(t, err, &found)
+	return found.Kind
+}
+
 func TestMonitor(t *testing.T) {
 	for line, want := range map[string]*failure.Kind{
 		`[lab] applied 5 after 4: "#1 get a"`:            nil,
@@ -32,12 +43,8 @@ func TestMonitor(t *testing.T) {
 		"[lab] blocked in Start for 4000 ms":             failure.CallBlocked,
 	} {
 		check, faults := newMonitor(), sim.New(sim.Config{}).Faults()
-		require.Nil(t, check(1, `[lab] applied 5 after 4: "#1 get a"`, faults))
-		var got *failure.Kind
-		if err := check(2, line, faults); err != nil {
-			got = err.Kind
-		}
-		require.Same(t, want, got, line)
+		require.NoError(t, check(1, `[lab] applied 5 after 4: "#1 get a"`, faults))
+		require.Same(t, want, kindOf(t, check(2, line, faults)), line)
 	}
 }
 

@@ -7,14 +7,12 @@ import (
 	"go/ast"
 	"go/token"
 	"io/fs"
+	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
-
-	"raftsim/internal/model/capability"
 )
 
 //go:embed _guest/*.go
@@ -60,35 +58,81 @@ func (s *Solution) overlay() (overlay, error) {
 }
 
 func (s *Solution) addHarness(o overlay) error {
-	mainDir := filepath.Join(s.Root, mainPackage)
-	o.addGenerated(mainDir, "solution.go", fmt.Sprintf(
-		"package main\n\nconst module, takesSnapshots, installsConditionally = %q, %v, %v\n",
-		s.module, !s.lacks(capability.PartSnapshots), s.installsConditionally()))
+	mainDir, t := filepath.Join(s.Root, mainPackage), &s.tester
+	o.addGenerated(mainDir, "solution.go", fmt.Sprintf(constants, s.module, s.takesSnapshots(),
+		t.readsBeforeMake, t.intCommands, t.offersSnapshots, t.ignoresCovered, t.convertsArguments))
 	type placement struct{ name, dir, pkg string }
 	places := []placement{
-		{"rpc", s.rpcDir, "labrpc"},
-		{"persister", s.persisterDir, s.course[slices.IndexFunc(s.course, isPersister)].Name.Name},
+		{"rpc", s.rpcDir, "labrpc"}, {"dispatch", s.rpcDir, "labrpc"},
+		{"persister", s.persisterDir, s.packages[s.persisterDir]},
 	}
-	for _, name := range []string{"main", "store", "disk", "watchdog"} {
+	if s.persisterDir != s.Dir {
+		places = append(places, placement{"clnt", s.persisterDir, s.packages[s.persisterDir]})
+	}
+	for _, name := range s.mainFiles() {
 		places = append(places, placement{name, mainDir, "main"})
 	}
 	for _, f := range slices.Concat(s.own, s.codec) {
 		places = append(places, placement{"pace", filepath.Dir(f.path), f.Name.Name})
+	}
+	paths := []string{
+		"LAB/raft", s.importPathOf(s.Dir), "LAB/labrpc", s.importPathOf(s.rpcDir),
+		"LAB/persister", s.importPathOf(s.persisterDir),
+	}
+	if s.service != nil {
+		paths = append(paths, "LAB/service", s.importPathOf(s.service.dir))
+		s.addServiceHooks(o)
 	}
 	for _, p := range places {
 		text, err := guest.ReadFile("_guest/" + p.name + ".go")
 		if err != nil {
 			return err
 		}
-		names := strings.NewReplacer("\npackage "+p.name, "\npackage "+p.pkg, "LAB/raft", s.importPathOf(s.Dir),
-			"LAB/labrpc", s.importPathOf(s.rpcDir), "LAB/persister", s.importPathOf(s.persisterDir))
+		names := strings.NewReplacer(append(paths, "\npackage "+p.name, "\npackage "+p.pkg)...)
 		// The constraint raises the language version of this file alone.
 		o.addGenerated(p.dir, "raftsim_"+p.name, "//go:build go1.23\n\n"+names.Replace(string(text)))
 	}
 	return nil
 }
 
-// adapt returns a file's text with a module's import paths, and with its loops paced. Line numbers stay the same.
+// constants describes the solution and its [tester] to the harness.
+const constants = `package main
+
+const (
+	module, takesSnapshots = %q, %v
+	readsBeforeMake, intCommands, offersSnapshots, ignoresCovered, convertsArguments = %v, %v, %v, %v, %v
+)
+`
+
+// mainFiles names the files in _guest that make up the program's main package.
+func (s *Solution) mainFiles() []string {
+	common := []string{"main", "disk", "watchdog"}
+	switch {
+	case s.service == nil:
+		return append(common, "store", "commands")
+	case s.service.versioned:
+		return append(common, "service", "clerk", "applies", "versions")
+	}
+	return append(common, "service", "clerk", "applies", "appends")
+}
+
+// addServiceHooks gives the harness access to Make's channel and to the service's global counters.
+func (s *Solution) addServiceHooks(o overlay) {
+	add := func(dir, name, text string) {
+		o.addGenerated(dir, name, fmt.Sprintf("package %s\n\nimport raftsimRPC %q\n\n%s\n",
+			s.packages[dir], s.importPathOf(s.rpcDir), text))
+	}
+	add(s.Dir, "raftsim_watch", "func raftsimWatch(applyCh interface{}) { raftsimRPC.Watch(applyCh) }")
+	for _, dir := range slices.Sorted(maps.Keys(s.packages)) {
+		if names := s.service.counters(dir); len(names) > 0 {
+			add(dir, "raftsim_counters",
+				"func init() { raftsimRPC.Counters = append(raftsimRPC.Counters, &"+strings.Join(names, ", &")+") }")
+		}
+	}
+}
+
+// adapt returns a file's text with a module's import paths, with its loops paced, and with a hook in Make if the
+// harness watches the channel of a service. Line numbers stay the same.
 func (s *Solution) adapt(f *file) string {
 	var text strings.Builder
 	done := f.FileStart
@@ -103,6 +147,9 @@ func (s *Solution) adapt(f *file) string {
 		replace(spec.Path.Pos(), spec.Path.End(), s.moduleImport(f, spec))
 	}
 	for node := range ast.Preorder(f.File) {
+		if d, ok := node.(*ast.FuncDecl); ok && s.watchesService() && filepath.Dir(f.path) == s.Dir && isMake(d) {
+			replace(d.Body.Lbrace, d.Body.Lbrace+1, "{ "+watchCall(d))
+		}
 		if loop, ok := node.(*ast.ForStmt); ok && loop.Init == nil && loop.Post == nil {
 			condition := ""
 			if loop.Cond != nil {
@@ -114,86 +161,21 @@ func (s *Solution) adapt(f *file) string {
 	return text.String() + f.between(done, f.FileEnd)
 }
 
+// watchCall returns the statement that passes the channel of Make to the harness, or "" if Make ignores it.
+func watchCall(create *ast.FuncDecl) string {
+	var names []*ast.Ident
+	for _, parameter := range create.Type.Params.List {
+		names = append(names, parameter.Names...)
+	}
+	if len(names) < makeParameters || names[makeParameters-1].Name == "_" {
+		return ""
+	}
+	return "raftsimWatch(&" + names[makeParameters-1].Name + "); "
+}
+
 func (s *Solution) moduleImport(f *file, spec *ast.ImportSpec) string {
 	if dir := s.resolve(filepath.Dir(f.path), importPath(spec)); dir != "" {
 		return strconv.Quote(s.importPathOf(dir))
 	}
 	return spec.Path.Value
-}
-
-// reduceTester hides the course's tester, except for the helpers and constants that the solution borrows from it.
-func (s *Solution) reduceTester(o overlay) {
-	used := map[string]bool{}
-	for _, f := range s.own {
-		noteUses(used, f.File)
-	}
-	kept := map[*file][]ast.Decl{}
-	for grown := true; grown; {
-		grown = false
-		for _, f := range s.course {
-			qualifier := ""
-			if filepath.Dir(f.path) != s.Dir {
-				qualifier = f.Name.Name + "."
-			}
-			needed := func(name string) bool { return name != "Persister" && used[qualifier+name] }
-			for _, decl := range f.Decls {
-				if !slices.Contains(kept[f], decl) && slices.ContainsFunc(declared(decl), needed) {
-					kept[f], grown = append(kept[f], decl), true
-					if method := s.clusterMethod(decl); method != nil {
-						noteUses(used, method.Type)
-					} else {
-						noteUses(used, decl)
-					}
-				}
-			}
-		}
-	}
-	for _, f := range s.course {
-		o[f.path] = ""
-		if kept[f] != nil {
-			o.addGenerated(filepath.Dir(f.path), filepath.Base(f.path), s.excerpt(f, kept[f]))
-		}
-	}
-}
-
-// clusterMethod returns a declaration if it is a method of the tester's cluster, the type that holds the network.
-// Students write debugging helpers for that type. Only a test can call them, so the methods need no bodies.
-func (s *Solution) clusterMethod(decl ast.Decl) *ast.FuncDecl {
-	d, ok := decl.(*ast.FuncDecl)
-	isCluster := func(t *ast.TypeSpec) bool { return t.Name.Name == receiver(d) && mentions(t, "Network") }
-	if !ok || !contains(s.course, isCluster) {
-		return nil
-	}
-	return d
-}
-
-// excerpt returns a file with only some declarations. The functions that annotate the tester's timeline do nothing.
-func (s *Solution) excerpt(f *file, decls []ast.Decl) string {
-	var imports, body string
-	used := map[string]bool{}
-	for _, decl := range decls {
-		d, ok := decl.(*ast.FuncDecl)
-		switch {
-		case s.clusterMethod(decl) != nil:
-			body += f.source(d.Type) + ` { panic("raftsim replaces the tester") }` + "\n"
-			noteUses(used, d.Type)
-		case !ok || !strings.Contains(d.Name.Name, "Annotat"):
-			body += f.source(decl) + "\n"
-			noteUses(used, decl)
-		case d.Type.Results.NumFields() == 1:
-			body += fmt.Sprintf("%s { return *new(%s) }\n", f.source(d.Type), f.source(d.Type.Results.List[0].Type))
-		default:
-			body += f.source(d.Type) + " {}\n"
-		}
-	}
-	for _, spec := range f.Imports {
-		name := path.Base(importPath(spec))
-		if spec.Name != nil {
-			name = spec.Name.Name
-		}
-		if used[name] {
-			imports += fmt.Sprintf("import %s %s\n", name, s.moduleImport(f, spec))
-		}
-	}
-	return "package " + f.Name.Name + "\n" + imports + body
 }

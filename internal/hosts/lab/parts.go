@@ -11,7 +11,8 @@ import (
 // missingPart is a part of the lab that has not been begun. Only the source is evidence for that: in a run, a part
 // that is missing looks like one that has a bug.
 type missingPart struct {
-	part     capability.Part
+	part capability.Part
+	// evidence is empty for snapshots that exist, but that the harness cannot call.
 	evidence string
 }
 
@@ -36,24 +37,35 @@ func (s *Solution) findMissingParts() {
 	if !contains(s.own, func(e *ast.SelectorExpr) bool { return strings.HasPrefix(e.Sel.Name, "Save") }) {
 		add(capability.PartPersistence, "nothing is saved to the persister")
 	}
+	// Without a tester for snapshots, as before 2021, each solution has its own way to hand one to the service.
+	standard := s.implements("Snapshot", 2) && uses(slices.Concat(s.own, s.course), "SnapshotValid")
 	switch {
-	case !s.implements("Snapshot", 2):
+	case s.service != nil && !s.service.takesSnapshots():
+		add(capability.PartSnapshots, "the service ignores maxraftstate")
+	case s.service != nil:
+		s.ownSnapshots = !standard
+	case standard:
+	case s.implements("Snapshot", 2) || contains(s.own, savesSnapshot):
+		s.ownSnapshots = true
+		add(capability.PartSnapshots, "")
+	default:
 		add(capability.PartSnapshots, "Snapshot is missing or ignores its arguments")
-	case !uses(slices.Concat(s.own, s.course), "SnapshotValid"):
-		// Without a tester for snapshots, as before 2021, each solution has its own way to hand one to the service.
-		add(capability.PartSnapshots, "nothing sets SnapshotValid")
 	}
 }
 
-// installsConditionally reports whether the service must offer each snapshot to CondInstallSnapshot. That is up to the
-// tester, if there is one, because solutions of other years keep the method for their own use.
-func (s *Solution) installsConditionally() bool {
-	const method = "CondInstallSnapshot"
-	return s.implements(method, 3) &&
-		(uses(s.course, method) || !uses(s.course, "SnapshotValid") && !uses(s.own, method))
+// savesSnapshot reports whether a call saves a snapshot in the way of the labs before 2023.
+func savesSnapshot(call *ast.CallExpr) bool {
+	return mentions(call.Fun, "SaveStateAndSnapshot") || mentions(call.Fun, "SaveSnapshot")
 }
 
-// uses reports whether the body of any function has a name.
+// takesSnapshots reports whether the harness or the solution's service compacts the log.
+func (s *Solution) takesSnapshots() bool { return !s.lacks(capability.PartSnapshots) }
+
+// watchesService reports whether the harness can follow the apply channel of the solution's own service. It cannot tell
+// a snapshot from a gap if the two have an interface of their own for snapshots.
+func (s *Solution) watchesService() bool { return s.service != nil && !s.ownSnapshots }
+
+// uses reports whether any function body mentions an identifier.
 func uses(files []*file, name string) bool {
 	return contains(files, func(f *ast.FuncDecl) bool { return f.Body != nil && mentions(f.Body, name) })
 }

@@ -2,15 +2,21 @@ package server
 
 import (
 	"cmp"
+	"errors"
 
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
 	"raftsim/raft"
 )
 
-// Monitor checks the output of all nodes in one run, line by line. A failure halts the node. faults is the run's
-// record.
-type Monitor func(node raft.NodeID, line string, faults *fault.Record) *failure.Error
+// Monitor checks the output of all nodes in one run, line by line. A [*failure.Error] halts the node, a [Warning]
+// is added to the result, and any other error aborts the run. faults is the run's record.
+type Monitor func(node raft.NodeID, line string, faults *fault.Record) error
+
+// Warning is a finding of a [Monitor] that does not fail the run.
+type Warning string
+
+func (w Warning) Error() string { return string(w) }
 
 // generated is the state of a server file that another host has written for a program of its own.
 type generated struct {
@@ -37,9 +43,16 @@ func (n *node) monitorLine(line string) {
 	type key struct{}
 	monitor := n.env.Shared(key{}, func() any { return g.newMonitor() }).(Monitor)
 	err := monitor(n.id, line, n.env.World().Faults())
-	if !n.server.checked {
-		g.early = cmp.Or(g.early, err)
-	} else if err != nil {
-		n.env.Halt(err)
+	found, isFailure := errors.AsType[*failure.Error](err)
+	switch {
+	case err == nil:
+	case errors.As(err, new(Warning)):
+		n.machine.Warn(err.Error())
+	case !isFailure:
+		n.machine.Abort(err)
+	case n.server.checked:
+		n.env.Halt(found)
+	default:
+		g.early = cmp.Or(g.early, found)
 	}
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/failure"
 	"raftsim/internal/fault"
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/hosts/server/project"
@@ -31,7 +30,7 @@ func TestStartupCheckDistinguishesLagFromDivergence(t *testing.T) {
 
 	generated := project.Generated{
 		Name: "generated", Text: []byte(lagging), Dir: filepath.Dir(file(lagging)),
-		NewMonitor: func() server.Monitor { return func(raft.NodeID, string, *fault.Record) *failure.Error { return nil } },
+		NewMonitor: func() server.Monitor { return func(raft.NodeID, string, *fault.Record) error { return nil } },
 	}
 	under, notes, err := generated.Open(t.Context())
 	require.NoError(t, err)

@@ -13,19 +13,24 @@ import (
 // its version and the lengths of the state and the snapshot, as 32-bit words, and then these two.
 type disk struct {
 	files   [2]*os.File
+	sizes   [2]int
 	version uint32
 	saving  atomic.Bool
-	// hasSnapshot describes the newest copy.
+	// shrinks counts the saves that have made the state smaller.
+	shrinks atomic.Int64
+	// hasSnapshot and stateSize describe the newest copy.
 	hasSnapshot bool
+	stateSize   int
 }
 
 const headerSize = 16
 
 // open returns the newest intact copy.
-func (d *disk) open(path string) (state, snapshot []byte) {
+func (d *disk) open(path, name string) (state, snapshot []byte) {
 	for i := range d.files {
-		d.files[i] = must(os.OpenFile(fmt.Sprint(path, "/persister.", i), os.O_RDWR|os.O_CREATE|os.O_SYNC, 0o644))
+		d.files[i] = must(os.OpenFile(fmt.Sprint(path, "/", name, ".", i), os.O_RDWR|os.O_CREATE|os.O_SYNC, 0o644))
 		data := must(io.ReadAll(d.files[i]))
+		d.sizes[i] = len(data)
 		if len(data) < headerSize {
 			continue
 		}
@@ -44,7 +49,7 @@ func (d *disk) open(path string) (state, snapshot []byte) {
 		check(dir.Sync())
 		check(dir.Close())
 	}
-	d.hasSnapshot = len(snapshot) > 0
+	d.hasSnapshot, d.stateSize = len(snapshot) > 0, len(state)
 	return state, snapshot
 }
 
@@ -55,7 +60,10 @@ func (d *disk) save(state, snapshot []byte) {
 	if d.hasSnapshot && len(snapshot) == 0 {
 		report("erasing the saved snapshot")
 	}
-	d.hasSnapshot = len(snapshot) > 0
+	if len(state) < d.stateSize {
+		d.shrinks.Add(1)
+	}
+	d.hasSnapshot, d.stateSize = len(snapshot) > 0, len(state)
 	d.version++
 	data := make([]byte, 4, headerSize+len(state)+len(snapshot))
 	for _, word := range []uint32{d.version, uint32(len(state)), uint32(len(snapshot))} {
@@ -63,5 +71,10 @@ func (d *disk) save(state, snapshot []byte) {
 	}
 	data = append(append(data, state...), snapshot...)
 	binary.BigEndian.PutUint32(data, crc32.ChecksumIEEE(data[4:]))
-	must(d.files[d.version%2].WriteAt(data, 0))
+	older := d.version % 2
+	if len(data) < d.sizes[older] { // a file that shrinks shows raftsim that the log was compacted
+		check(d.files[older].Truncate(int64(len(data))))
+	}
+	d.sizes[older] = len(data)
+	must(d.files[older].WriteAt(data, 0))
 }

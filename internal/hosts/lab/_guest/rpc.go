@@ -10,15 +10,14 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"reflect"
 	"strings"
 	"sync"
 	"time"
 )
 
 const (
-	// callTimeout is the time after which a lost call returns false. The course allows up to 7 s.
-	callTimeout = 3 * time.Second
+	// CallTimeout is the time after which a lost call returns false. The course allows up to 7 s.
+	CallTimeout = 3 * time.Second
 	// failureDelay keeps a caller that retries at once from spinning while its peer refuses connections.
 	failureDelay = 50 * time.Millisecond
 )
@@ -77,13 +76,24 @@ type Network struct{}
 // ClientEnd sends calls to one peer.
 type ClientEnd struct {
 	Address string
-	mu      sync.Mutex
-	idle    []*stream
+	// Route, if set, replaces the connections. The ends of a clerk have one.
+	Route func(request string) (reply string, ok bool)
+
+	mu   sync.Mutex
+	idle []*stream
 }
 
 // Call reports whether the reply has arrived. It never sends a request twice. It encodes args before it first waits,
 // because they may share memory with the caller's log.
 func (e *ClientEnd) Call(method string, args, reply any) bool {
+	checkCall(method, args)
+	if e.Route != nil {
+		answer, ok := e.Route(pack(method, args))
+		return ok && decodeReply(method, reply, func(value any) bool {
+			unpack(answer, new(string), value)
+			return true
+		})
+	}
 	s := &stream{}
 	e.mu.Lock()
 	if last := len(e.idle) - 1; last >= 0 {
@@ -94,11 +104,12 @@ func (e *ClientEnd) Call(method string, args, reply any) bool {
 	s.encode(header{method, s.calls}, args)
 
 	var err error
-	deadline := time.Now().Add(callTimeout)
+	deadline := time.Now().Add(CallTimeout)
 	if s.conn == nil {
 		s.conn, err = (&net.Dialer{Deadline: deadline, KeepAlive: -1}).Dial("tcp", e.Address)
 	}
-	ok := err == nil && s.conn.SetDeadline(deadline) == nil && s.flush() && s.decode(new(header)) && s.decode(reply)
+	ok := err == nil && s.conn.SetDeadline(deadline) == nil && s.flush() && s.decode(new(header)) &&
+		decodeReply(method, reply, s.decode)
 
 	e.mu.Lock()
 	if ok {
@@ -118,25 +129,51 @@ func (e *ClientEnd) Call(method string, args, reply any) bool {
 	return false
 }
 
-// Serve answers the calls on a connection with the methods of receiver. It passes each handler to run.
-func Serve(conn net.Conn, receiver any, run func(name string, handler func())) {
+// Serve answers the calls on a connection. It passes each handler to run.
+func Serve(conn net.Conn, run func(receiver any, name string, handler func())) {
 	s := &stream{conn: conn}
 	defer s.close()
 	for h := (header{}); s.decode(&h); {
-		name := h.ServiceMethod[strings.LastIndex(h.ServiceMethod, ".")+1:]
-		method := reflect.ValueOf(receiver).MethodByName(name)
-		if !method.IsValid() || method.Type().NumIn() != 2 || method.Type().In(1).Kind() != reflect.Pointer {
-			panic(fmt.Sprintf("a peer calls %q, but %T has no exported method %s(args, *reply)",
-				h.ServiceMethod, receiver, name))
-		}
-		args, reply := reflect.New(method.Type().In(0)), reflect.New(method.Type().In(1).Elem())
-		if !s.decode(args.Interface()) {
+		call := prepare(h.ServiceMethod)
+		if !s.decode(call.args.Interface()) {
 			return
 		}
-		run(name, func() { method.Call([]reflect.Value{args.Elem(), reply}) })
-		s.encode(h, reply.Interface())
+		run(call.receiver, call.name, call.run)
+		s.encode(h, call.reply.Interface())
 		if !s.flush() {
 			return
+		}
+	}
+}
+
+// Handle answers a request that [ClientEnd.Route] has received.
+func Handle(request string) (reply string) {
+	var method string
+	unpack(request, &method)
+	call := prepare(method)
+	unpack(request, &method, call.args.Interface())
+	call.run()
+	return pack(method, call.reply.Interface())
+}
+
+// pack encodes a clerk's request or its reply. The prefix keeps raftsim from decoding it as one of Raft's messages.
+func pack(method string, body any) string {
+	var packed strings.Builder
+	packed.WriteString(packPrefix)
+	encoder := gob.NewEncoder(&packed)
+	if err := errors.Join(encoder.Encode(method), encoder.Encode(body)); err != nil {
+		panic(fmt.Sprintf("cannot encode the %T of %s: %v", body, method, err))
+	}
+	return packed.String()
+}
+
+const packPrefix = "clerk:"
+
+func unpack(packed string, values ...any) {
+	decoder := gob.NewDecoder(strings.NewReader(packed[len(packPrefix):]))
+	for _, value := range values {
+		if err := decoder.Decode(value); err != nil {
+			panic(fmt.Sprintf("cannot decode a message into %T: %v", value, err))
 		}
 	}
 }

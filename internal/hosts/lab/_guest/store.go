@@ -6,37 +6,38 @@ import (
 	"fmt"
 	"hash/crc32"
 	"maps"
-	"math/rand/v2"
 	"reflect"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	labrpc "LAB/labrpc"
+	solution "LAB/raft"
 )
 
-const (
-	clientTimeout = 10 * time.Second
-	// anyIndex is the index of a snapshot that the persister holds, for which no message gives one.
-	anyIndex = -1
-)
+// anyIndex is the index of a snapshot that the persister holds, for which no message gives one.
+const anyIndex = -1
 
-// store is the state machine. A command is the string "#ID OPERATION KEY VALUE", and reads also go through the log.
-// The store never calls the solution while it holds mu.
+// The calls of Make and Start go through reflection or an interface, so this gives a compiler error for other types.
+var _ = func(n *node) { solution.Make(n.peers, n.me, n.persister, nil) }
+
+// store is the state machine on top of a Raft that is tested alone. Reads also go through the log. The store never
+// calls the solution while it holds mu.
 type store struct {
-	// raft is set once made is closed.
-	raft  raft
-	made  chan struct{}
-	calls watchdog
+	*node
+	// made is closed once Make has returned.
+	made chan struct{}
 	// flushedTerm is the latest term in which digest has added an entry.
 	flushedTerm atomic.Int64
-	// Only the reader of the apply channel uses these. restored is the index of the latest installed snapshot.
-	snapshotEvery, restored int
+	// restored is the index of the latest installed snapshot. Only the reader of the apply channel uses it.
+	restored int
 
 	mu      sync.Mutex
 	data    map[string]string
 	applied int
-	waiting map[string]*request // by command
+	waiting map[string]*request // by the text of the command
 }
 
 // request is a client's operation. index is 0 until Start has returned, which may be after the entry is applied.
@@ -45,11 +46,34 @@ type request struct {
 	reply            chan string
 }
 
-func newStore(snapshotEvery int) *store {
-	return &store{
-		made: make(chan struct{}), snapshotEvery: snapshotEvery,
-		data: map[string]string{}, waiting: map[string]*request{},
+// start calls Make, and returns the function that serves clients. As in the course's tests, the apply channel has no
+// buffer.
+func start(n *node) func(operation) string {
+	s := &store{node: n, made: make(chan struct{}), data: map[string]string{}, waiting: map[string]*request{}}
+	if snapshot := n.persister.ReadSnapshot(); len(snapshot) > 0 && takesSnapshots {
+		s.restore(snapshot, anyIndex)
 	}
+	create := reflect.ValueOf(solution.Make)
+	channel := create.Type().In(3)
+	if channel.Kind() == reflect.Slice { // the channel itself is the variadic parameter
+		channel = channel.Elem()
+	}
+	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, channel.Elem()), 0)
+	go func() {
+		if !readsBeforeMake {
+			<-s.made
+		}
+		for m := range applyCh.Seq() {
+			s.receive(reflect.Indirect(m))
+		}
+	}()
+	n.calls.run("Make", func() {
+		args := []reflect.Value{reflect.ValueOf(n.peers), reflect.ValueOf(n.me), reflect.ValueOf(n.persister), applyCh}
+		n.raft = create.Call(args)[0].Interface().(raft)
+	})
+	labrpc.Register(n.raft)
+	close(s.made)
+	return s.execute
 }
 
 func (s *store) locked(f func()) {
@@ -58,15 +82,19 @@ func (s *store) locked(f func()) {
 	f()
 }
 
-func (s *store) execute(operation string) string {
-	command, r := fmt.Sprintf("#%012x %s", rand.Uint64()>>16, operation), &request{reply: make(chan string, 1)}
+func (s *store) execute(op operation) string {
+	if op.verb == "digest" {
+		return s.digest()
+	}
+	entry, r := encodeCommand(op), &request{reply: make(chan string, 1)}
+	command := commandText(entry)
 	s.locked(func() { s.waiting[command] = r })
 	defer s.locked(func() { delete(s.waiting, command) })
 	var index int
 	var leads bool
-	s.calls.run("Start", func() { index, _, leads = s.raft.Start(command) })
+	s.calls.run("Start", func() { index, _, leads = s.raft.Start(entry) })
 	if !leads {
-		return "not the leader"
+		return notLeader
 	}
 	s.locked(func() { r.index = index })
 	select {
@@ -85,33 +113,22 @@ func (s *store) execute(operation string) string {
 func (s *store) digest() (text string) {
 	if term, leads := s.raft.GetState(); leads && s.flushedTerm.Load() != int64(term) {
 		s.flushedTerm.Store(int64(term))
-		s.execute("get none")
+		s.execute(operation{verb: "get", key: "none"})
 	}
 	s.locked(func() { text = fmt.Sprintf("%d %08x", s.applied, crc32.ChecksumIEEE(fmt.Append(nil, s.data))) })
 	return text
 }
 
-// field returns a field of an ApplyMsg, or a default if the layout lacks it.
-func field[T any](m reflect.Value, name string, otherwise T) T {
-	if f := m.FieldByName(name); f.IsValid() && f.CanConvert(reflect.TypeFor[T]()) {
-		reflect.ValueOf(&otherwise).Elem().Set(f.Convert(reflect.TypeFor[T]()))
-	}
-	return otherwise
-}
-
 // receive handles a message of the apply channel. Like the course's tests, it reads no other until it returns.
 func (s *store) receive(m reflect.Value) {
-	index := field(m, "CommandIndex", field(m, "Index", 0))
-	command, _ := field[any](m, "Command", nil).(string)
-	if !strings.HasPrefix(command, "#") {
-		command = "" // an entry of the solution's own, such as a no-op
-	}
+	index, entry, isEntry := entryOf(m)
+	command := commandText(entry)
 	switch {
 	case field(m, "SnapshotValid", false):
 		s.install(field(m, "SnapshotTerm", 0), field(m, "SnapshotIndex", 0), field[[]byte](m, "Snapshot", nil))
-	case !field(m, "CommandValid", !field(m, "UseSnapshot", false)):
+	case !isEntry:
 	case index == 0 && command == "": // the placeholder at the start of the log
-	case installsConditionally && 0 < index && index <= s.restored: // in flight when CondInstallSnapshot ran
+	case ignoresCovered && 0 < index && index <= s.restored: // in flight when the snapshot was installed
 	default:
 		report("applied %d after %d: %.80q", index, s.applied, command)
 		s.locked(func() { s.apply(index, command) })
@@ -129,9 +146,9 @@ func takeSnapshot(r raft, index int, data []byte) {
 
 func (s *store) apply(index int, command string) {
 	s.applied = index
-	words := append(strings.SplitN(command, " ", 4), "", "", "")
-	reply := "ok"
-	switch key, value := words[2], words[3]; words[1] {
+	_, line, _ := strings.Cut(command, " ")
+	op, reply := parseOperation(line), "ok"
+	switch key, value := op.key, op.value; op.verb {
 	case "get":
 		reply += " " + s.data[key]
 	case "put":
@@ -168,7 +185,7 @@ func (s *store) encode() []byte {
 
 func (s *store) install(term, index int, snapshot []byte) {
 	accepted := index > 0 || len(snapshot) > 0 // some solutions announce at their start that they have none
-	if accepted && installsConditionally {
+	if accepted && offersSnapshots {
 		<-s.made
 		r := s.raft.(interface{ CondInstallSnapshot(int, int, []byte) bool })
 		s.calls.run("CondInstallSnapshot", func() { accepted = r.CondInstallSnapshot(term, index, snapshot) })

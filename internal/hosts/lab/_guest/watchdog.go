@@ -115,3 +115,10 @@ func reportGoroutines() {
 		report("waiting: %s", stack)
 	}
 }
+
+// elapsed returns the time that the watchdog has counted.
+func (w *watchdog) elapsed() time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return time.Duration(w.ticks) * tick
+}

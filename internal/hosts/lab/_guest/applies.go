@@ -1,0 +1,132 @@
+package main
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	// unknownIndex stands for the index of a snapshot that only the service can decode.
+	unknownIndex = -1
+	// As in the course's tests, the saved state may reach a multiple of maxraftstate. It is reported once it has stayed
+	// above that for this many applied entries.
+	stateSlack, maxOversized = 8, 20
+)
+
+// applyWatch stands between a Raft and the solution's own service, and reports the messages of the apply channel.
+type applyWatch struct {
+	node         *node
+	maxraftstate int
+	// applied is the index of the latest message, and offered that of each snapshot that the service may have refused.
+	applied int
+	offered []int
+	// oversized counts the entries since the saved state has exceeded its limit without shrinking. shrinks and since are
+	// the disk's count and the watchdog's time at the first of those entries.
+	oversized int
+	shrinks   int64
+	since     time.Duration
+}
+
+func newApplyWatch(n *node, maxraftstate int) *applyWatch {
+	w := &applyWatch{node: n, maxraftstate: maxraftstate}
+	if n.persister.SnapshotSize() > 0 {
+		w.applied = unknownIndex
+	}
+	return w
+}
+
+// attach replaces the channel at an address with one whose messages are reported, and then passed on.
+func (w *applyWatch) attach(address any) {
+	variable := reflect.ValueOf(address).Elem()
+	if variable.Kind() == reflect.Slice { // the channel itself is the variadic parameter
+		variable = variable.Index(0)
+	}
+	service := reflect.ValueOf(variable.Interface())
+	tapped := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, service.Type().Elem()), 0)
+	variable.Set(tapped)
+	go func() {
+		for m := range tapped.Seq() {
+			w.observe(reflect.Indirect(m))
+			service.Send(m)
+		}
+		service.Close()
+	}()
+}
+
+func (w *applyWatch) observe(m reflect.Value) {
+	switch index, command, isEntry := entryOf(m); {
+	case field(m, "SnapshotValid", false):
+		w.observeSnapshot(field(m, "SnapshotIndex", unknownIndex), field[[]byte](m, "Snapshot", nil))
+	case !isEntry, index == 0: // index 0 is the placeholder at the start of the log
+	case ignoresCovered && index != w.applied+1 && index <= slices.Max(append(w.offered, 0)):
+	default:
+		if w.applied == unknownIndex || slices.Contains(w.offered, index-1) {
+			w.applied = index - 1
+		}
+		report("applied %d after %d: %.200q", index, w.applied, describe(reflect.ValueOf(command)))
+		w.applied = index
+		w.checkSize()
+	}
+}
+
+func (w *applyWatch) observeSnapshot(index int, data []byte) {
+	switch {
+	case index == 0 && len(data) == 0: // some solutions announce at their start that they have none
+	case index <= 0:
+		w.applied = unknownIndex
+	case offersSnapshots:
+		w.offered = append(w.offered, index)
+	default:
+		report("restored snapshot %d with index %d after %d", index, index, max(w.applied, 0))
+		w.applied = index
+		if ignoresCovered {
+			w.offered = []int{index}
+		}
+	}
+}
+
+func (w *applyWatch) checkSize() {
+	size, shrinks, now := w.node.persister.RaftStateSize(), w.node.disk.shrinks.Load(), w.node.calls.elapsed()
+	if w.maxraftstate < 0 || size <= stateSlack*w.maxraftstate || shrinks != w.shrinks || w.oversized == 0 {
+		w.oversized, w.shrinks, w.since = 0, shrinks, now
+	}
+	w.oversized++
+	if w.oversized > maxOversized {
+		report("state of %d bytes with maxraftstate %d for %d ms", size, w.maxraftstate, (now - w.since).Milliseconds())
+	}
+}
+
+// describe returns the parts of a command that gob preserves, so the text is equal on all nodes.
+func describe(v reflect.Value) string {
+	var parts []string
+	switch v.Kind() {
+	case reflect.Invalid, reflect.Chan, reflect.Func:
+	case reflect.Pointer, reflect.Interface:
+		return describe(v.Elem())
+	case reflect.Struct:
+		for i := range v.NumField() {
+			if v.Type().Field(i).IsExported() {
+				parts = append(parts, describe(v.Field(i)))
+			}
+		}
+	case reflect.Slice, reflect.Array:
+		for i := range v.Len() {
+			parts = append(parts, describe(v.Index(i)))
+		}
+	case reflect.Map:
+		for key, value := range v.Seq2() {
+			parts = append(parts, describe(key)+":"+describe(value))
+		}
+		slices.Sort(parts)
+	case reflect.String:
+		return fmt.Sprintf("%.40s", v.String())
+	default:
+		if !v.IsZero() {
+			return fmt.Sprint(v)
+		}
+	}
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), " ")
+}
