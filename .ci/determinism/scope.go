@@ -138,6 +138,7 @@ var product = scope{
 		{"internal/hosts/serverfile/", "reads server files before any run"},
 		{"internal/hosts/server/", "runs real servers; their determinism is checked by repeating runs"},
 		{"scenarios/suite/", "plays scenarios in go test, around worlds"},
+		{"scenarios/subject/server/", "builds a lab before any run"},
 		{"internal/campaign/bench/", "measures worlds from outside, in CPU time"},
 		{"internal/campaign/mutation/", "builds broken cores and runs them as programs of their own"},
 		{"internal/campaign/shrink/memo.go", "makes runs early on other CPUs, which changes no result"},
