@@ -106,6 +106,9 @@ func (c *client) begin() {
 	c.measureBegin(c.request.Op != kv.Get)
 	c.asked = c.w.World.Now()
 	c.handle = c.w.history.Call(uint64(c.host), &c.request, c.asked)
+	if !c.task.repeat {
+		c.w.counts.Started++
+	}
 	c.w.began(&c.request, c.handle)
 	c.beginCounter()
 	if c.request.Op == kv.Execute { // commands have a history of their own
@@ -343,7 +346,9 @@ func (c *client) refused() {
 // answered goes on after an answer.
 func (c *client) answered() {
 	c.measureEnd(true)
-	c.w.counts.Answered++
+	if !c.task.repeat {
+		c.w.counts.Answered++
+	}
 	c.w.Served(c.target, c.request.Op != kv.Get)
 	if c.burst != nil {
 		c.burst.Answered++

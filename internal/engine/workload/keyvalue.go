@@ -110,7 +110,6 @@ func (w *KeyValue) NewSession() kv.SessionID {
 
 // began records the start of an operation, whose handle in the history is given.
 func (w *KeyValue) began(q *kv.Request, handle int) {
-	w.counts.Started++
 	w.services[q.Op].asked++
 	w.stale.sent(q)
 	if q.Value != "" { // an unknown value could be taken for a known one that it starts with

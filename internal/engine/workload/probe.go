@@ -172,7 +172,7 @@ func (p *probe) repeat() {
 	}
 	if p.attempt == nil {
 		task := p.repeats[0]
-		task.node = p.nodes[p.target]
+		task.node, task.repeat = p.nodes[p.target], true
 		p.attempt, p.began = w.call(task, timeout), now
 	}
 	w.World.WakeAt(p.host, now+max(w.Scenario.Cluster.Heartbeat, time.Millisecond))

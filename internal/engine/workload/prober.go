@@ -55,6 +55,8 @@ type probeTask struct {
 	// counter is set if key is the number of a counter. size, unless it is 0, replaces the scenario's value_size.
 	counter bool
 	size    int
+	// repeat is set for the progress probe's repetitions, which do not count as operations of the scenario.
+	repeat bool
 }
 
 func (t probeTask) active() bool { return t.node != raft.None }
