@@ -22,8 +22,6 @@ timeline: [{at: 0s, pause: all}, {at: 1s, burst: 5}]
 		f, err := Parse("x.yaml", []byte("name: "+name+text))
 		require.NoError(t, err)
 		r := f.Run(1, Options{})
-		checkHappened(&r, f.Scenario, nil)
-		f.require(&r, Options{})
 		require.Equal(t, reported, strings.Contains(strings.Join(r.NotExercised, "\n"), noeffect.Unanswered), name)
 		require.Equal(t, !reported, r.Missed != nil, "a case without an effect is still reported")
 	}

@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain"
 	"raftsim/internal/explain/report"
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
@@ -88,7 +89,7 @@ func (f File) Run(seed uint64, o Options) Result {
 	}
 	f.warnIgnored(&res, o.Subject)
 	f.explainNoSnapshot(&res, &o)
-	if f.basic != nil {
+	if f.basic != nil || cases.Of(f.Scenario) != nil { // the latter is a saved case
 		checkHappened(&res, f.fitted(o.Subject, seed, o.Canceled), o.Subject)
 	}
 	f.require(&res, o)

@@ -27,7 +27,12 @@ func (f File) tracedFromBuiltIn(source string) bool {
 	if original, err := f.shippedSource(); err == nil && len(settings) > 0 {
 		f.Source = original
 	}
-	return f.builtIn()
+	return f.builtIn() && !changesExpectations(settings)
+}
+
+// changesExpectations reports whether settings make a built-in scenario the user's own.
+func changesExpectations(settings []script.Setting) bool {
+	return slices.ContainsFunc(settings, func(s script.Setting) bool { return strings.HasPrefix(s.Key, "expect") })
 }
 
 // require sets what a pass of this file needs, and gives the run the verdict that follows.
@@ -42,13 +47,50 @@ func (f File) require(r *Result, o Options) {
 		if safety != nil && safety.IsGap() && r.Property == "" && f.writesAlways() {
 			safety.Need, safety.Check = obligation.Always, verdict.SafetyCheck
 		}
-	case f.deadlines && f.around.own(): // one variation may leave nothing to measure, but not all of them
+		noteIdleExpectations(r, f.Scenario, o)
+	case f.around != nil && f.around.own(): // one variation may leave nothing to check, but not all of them
 		for i := range plan {
-			plan[i].Need = max(plan[i].Need, min(plan[i].Asked, obligation.Once))
+			if f.keeps(&plan[i]) {
+				plan[i].Need = max(plan[i].Need, min(plan[i].Asked, obligation.Once))
+			}
 		}
 	}
 	verdict.Derive(r)
 	requireChecks(r, o)
+}
+
+// keeps reports whether a variation has an obligation from the user's scenario. Without its deadlines, it also has
+// checks that the user has not asked for.
+func (f File) keeps(o *obligation.Obligation) bool {
+	return f.deadlines || o.Kind == obligation.Check && slices.ContainsFunc(f.around.Scenario.Expect,
+		func(e script.Expectation) bool {
+			always, _ := e.Want.(script.Always)
+			return slices.Contains(always.Properties, o.Check) || verdict.PropertyOf(e.Want) == o.Check
+		})
+}
+
+// noteIdleExpectations reports the items of a user's `expect` that test less than they seem to. A file whose items are
+// all for another subject is no pass.
+func noteIdleExpectations(r *Result, sc *script.Scenario, o Options) {
+	asksMore, others := r.Obligations.Has(func(one obligation.Obligation) bool { return one.Asked > 0 }), ""
+	for _, e := range sc.Expect {
+		if _, err := o.Subject.Plays(e.Subject); e.Subject != "" && err != nil {
+			others = e.Subject
+			r.Warnings = append(slices.Clip(r.Warnings),
+				fmt.Sprintf("%s: line %d is expected only of %s", sc.Name, e.Position.Line, e.Subject))
+		} else if trial, ok := e.Want.(script.Interrupt); ok && trial.Fault == "" {
+			r.Obligations.Add(obligation.Obligation{
+				Key:    obligation.Key{Kind: obligation.Effect, Name: trial.Key(), Line: e.Position.Line},
+				Reason: "the activity ran without a fault", Remedy: "add step and fault, or run " + trial.Path(),
+			})
+		}
+	}
+	if others != "" && !asksMore {
+		r.Obligations.Add(obligation.Obligation{
+			Key: obligation.Key{Kind: obligation.Expectation, Name: "expect"}, Need: obligation.Once,
+			Reason: "every item is for another subject, such as " + others, Remedy: "correct or remove the key subject",
+		})
+	}
 }
 
 // writesAlways reports whether the user has written `always`, which the parser otherwise supplies.

@@ -32,7 +32,7 @@ func (f File) Set(settings ...script.Setting) (File, error) {
 	}
 	// Traces and subprocesses take the source, so it has to include the settings.
 	changed, err := Parse(path, script.Format(sc))
-	changed.original, changed.shared = &next, !f.own()
+	changed.original, changed.shared = &next, !f.own() && !changesExpectations(settings)
 	changed.written = withSettings(f.written, &next)
 	return changed, err
 }

@@ -73,6 +73,9 @@ func MissingEvidence() []Caveat {
 		{"loyal-to-leader", "had a leader that ignored a candidate, which may be its design",
 			"A node that hears from a leader may ignore a vote request and its term. That cannot be told from a missing " +
 				"check of the term, so it counts as no test of higher-term."},
+		{"members-as-answered", "took the members from the answers to its own requests",
+			"The nodes do not report their configuration, so members only shows that the changes were confirmed. The " +
+				"rule only-voters tests whom a leader counts."},
 		{"no-client", "had no new client to check progress with",
 			"The subject has no client, or the run has no free client slot."},
 		{"leader-guessed", "used the node that acknowledged writes as a stand-in for the leader",

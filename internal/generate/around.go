@@ -34,6 +34,7 @@ func aroundDeadlines(
 		_, violates := e.Want.(script.Violates)
 		return states || violates
 	})
+	w.s.Name = base.Name // a known failure of an expectation names its scenario
 	w.disturb(under, faults, true)
 	return w.finishVariation()
 }

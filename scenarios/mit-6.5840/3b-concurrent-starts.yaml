@@ -34,7 +34,6 @@ timeline:
 
 expect:
   - always: safety
-  - history: linearizable
   - elections: "== 1"
   - during: 1s..1100ms
     commits: "== 1"

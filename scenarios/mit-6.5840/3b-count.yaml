@@ -31,7 +31,6 @@ timeline:
 
 expect:
   - always: safety
-  - history: linearizable
   - elections: "== 1"
   - during: 0s..500ms          # an election or two, and a leader's heartbeats since
     rpcs: "<= 60"

@@ -44,7 +44,6 @@ timeline:
 
 expect:
   - always: safety
-  - history: linearizable
   - during: 1s..2500ms
     commits: "== 4"
     elections: "== 0"

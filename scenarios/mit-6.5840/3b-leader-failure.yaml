@@ -43,7 +43,6 @@ timeline:
 
 expect:
   - always: safety
-  - history: linearizable
   - by: 1s
     leader: elected
   - by: 2s

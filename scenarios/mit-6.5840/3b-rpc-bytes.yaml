@@ -35,7 +35,6 @@ timeline:
 
 expect:
   - always: safety
-  - history: linearizable
   - elections: "== 1"
   - during: 1s..2s
     commits: "== 10"

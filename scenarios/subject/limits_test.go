@@ -29,14 +29,14 @@ func TestWhatACoreCannotDoIsNotJudged(t *testing.T) {
 		{mute, "duration: 3s\nexpect: {bytes: '>= 1000000'}" + scenariotest.Writers, "counts: its nodes do not report bytes"},
 	} {
 		r := scenariotest.Play(t, c.file, scenarios.Options{Subject: c.under})
-		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())
 		require.Contains(t, r.NotJudged, c.why)
 	}
 	// A node that was cut off comes back with a higher term, and the leader steps down.
 	const rejoins = "duration: 4s\ncluster: {pre_vote: true}\ntimeline: [{during: 1s..3s, partition: [[follower], rest]}]\nexpect: {during: 2s..4s, terms: == 0}"
 	loud.Lacks = []string{subject.PreVote}
 	r := scenariotest.Play(t, rejoins, scenarios.Options{Subject: loud})
-	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())
 	require.Contains(t, r.NotJudged, "counts: it has no pre_vote")
 	loud.Lacks = nil
 	require.Equal(t, scenarios.Violation, scenariotest.Play(t, rejoins, scenarios.Options{Subject: loud}).Verdict)

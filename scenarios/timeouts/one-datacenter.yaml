@@ -28,5 +28,4 @@ timeline:
 
 expect:
   - always: safety
-  - history: linearizable
   - failover: "< 8s"

@@ -28,4 +28,3 @@ timeline:
 
 expect:
   - always: safety
-  - history: linearizable

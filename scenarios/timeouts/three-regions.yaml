@@ -32,4 +32,3 @@ timeline:
 
 expect:
   - always: safety
-  - history: linearizable

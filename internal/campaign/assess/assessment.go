@@ -19,7 +19,7 @@ import (
 )
 
 // KnownFailure replaces the verdict of a run whose failures are all known. It does not affect the exit code.
-const KnownFailure scenarios.Verdict = "known"
+const KnownFailure = triage.KnownFailure
 
 // Assessment collects the results of runs, in a row for each scenario.
 type Assessment struct {

@@ -62,7 +62,7 @@ func (l Line) obligation(r *Row) obligation.Obligation {
 		o.Reason, o.Remedy = l.Text, l.Remedy
 	}
 	if r.Named && l.Incomplete() && l.Outcome != rule.Partly && r.Verdicts[KnownFailure] == 0 {
-		o.Need = obligation.Once
+		o.State, o.Need = obligation.NotShown, obligation.Once
 	}
 	return o
 }
@@ -82,7 +82,11 @@ func (a *Assessment) demands() (plan obligation.Plan) {
 	}
 	demand("the first stage", !a.Skips(OverLimit), OverLimit.String(), "add --seed 1 to run without it")
 	tested := func(r *Row) bool { return isCase(r) && r.Untested() == "" }
-	demand("a case", slices.ContainsFunc(a.Rows, tested), "no case was tested", "")
+	none := "none of the tests took place"
+	if slices.ContainsFunc(a.Rows, func(r *Row) bool { return r.Case != nil && r.Case.Basic() }) {
+		none = "no case was tested"
+	}
+	demand("a case", slices.ContainsFunc(a.Rows, tested), none, "")
 	if onlyCases && !slices.Contains(a.Unimplemented, capability.PartReplication) {
 		demand(string(rule.Replication), !slices.Contains(a.UntestedAreas(), string(rule.Replication)),
 			"no rule has tested replication", "")

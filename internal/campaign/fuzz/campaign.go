@@ -6,11 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/generate"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/abandon"
 	"raftsim/scenarios"
@@ -125,12 +127,28 @@ func (c *Campaign) each(p *Played) bool {
 func (c *Campaign) account(r *scenarios.Result) {
 	a, base, o := c.Log.account, c.Base, &c.Options
 	a.Generated = base == nil || base.Draw != nil
-	if a.Generated {
-		a.Add(r)
-		return
+	plan := obligation.WithoutLines(r.Obligations)
+	if !a.Generated {
+		scenario, under := base.For(o.Run.Subject, r.Seed), o.Run.Subject
+		plan = generate.PlanOnBase(r.Obligations, scenario, r.Seed, under, o.Faults, o.Strategy == Deadlines)
 	}
-	scenario, under := base.For(o.Run.Subject, r.Seed), o.Run.Subject
-	a.AddPlan(r, generate.PlanOnBase(r.Obligations, scenario, r.Seed, under, o.Faults, o.Strategy == Deadlines))
+	faults := obligation.Demand(obligation.Command, "a fault", "", "")
+	if !slices.ContainsFunc(r.AllFaults, isInjected) {
+		faults.Miss("no fault took effect in any run", "allow more faults or nodes, or make more runs")
+	}
+	plan.Add(faults)
+	counted := r
+	if triage.Failed(r) && c.Known != nil {
+		if _, accepted := c.Known.Decisive(r); accepted {
+			counted = &scenarios.Result{Seed: r.Seed, Verdict: triage.KnownFailure, Warnings: r.Warnings}
+		}
+	}
+	a.AddPlan(counted, plan)
+}
+
+// isInjected reports whether an action has disturbed the cluster. Waiting for an event and sending requests do not.
+func isInjected(f scenarios.Fault) bool {
+	return f.Fired > 0 && f.Kind != "burst" && !strings.HasPrefix(f.Kind, "await")
 }
 
 // unordered records a canceled run, or a run that finished behind one.

@@ -122,7 +122,7 @@ func missing(parts []part) []string {
 func unfinished(parts []part) []string {
 	var open []string
 	for _, p := range parts {
-		if p.open {
+		if p.open || p.worlds == 0 && len(parts) > 1 {
 			open = append(open, fmt.Sprintf("shard %v after %d runs (%s)", p.shard, p.worlds, p.path))
 		}
 	}

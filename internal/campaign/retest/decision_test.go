@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
@@ -203,7 +204,7 @@ func TestRunThatCouldNotShowTheFailure(t *testing.T) {
 		hides []string
 	}{
 		{func(*run) {}, true, nil},
-		{func(r *run) { r.Checked = nil }, false, checks[1:5]},
+		{func(r *run) { r.Checked = nil }, false, append(slices.Clone(checks[1:5]), script.API)},
 		{func(r *run) { r.Missed = &verdict.Unchecked{Reason: "reason"} }, false, checks},
 		{func(r *run) { r.Exemptions = []string{"no-quorum"} }, false, []string{script.Progress}},
 		{func(r *run) { r.Elections = 0 }, false, slices.Concat(checks[:4], checks[6:])},
@@ -213,11 +214,12 @@ func TestRunThatCouldNotShowTheFailure(t *testing.T) {
 		{skips("progress: in part"), false, nil},
 		{skips("progress: after a failure"), true, []string{script.Progress}},
 		{skips(savedID + ": reason"), false, []string{savedID}},
-		{skips(script.API + ": reason"), false, []string{script.API}},
+		{func(r *run) { r.Shown = 0 }, false, []string{script.Assertion, script.Workload}},
 	} {
 		var hidden []string
 		for _, id := range checks {
 			f, r := savedFailure(t, id, failover), passed()
+			r.Shown, r.Checked = capability.Sandboxed, append(r.Checked, script.API)
 			c.change(&r)
 			if f.missing(&f.Examples[0], &r, c.continued) != "" {
 				hidden = append(hidden, id)

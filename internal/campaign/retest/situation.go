@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
@@ -62,8 +63,8 @@ func (f *Failure) unchecked(r *scenarios.Result, continued bool) string {
 			return "not shown: " + line
 		}
 	}
-	// Assertions, workloads and etcd's API are checked whether or not a scenario asks for them.
-	implicit := f.Check == script.Assertion || f.Check == script.Workload || f.Check == script.API
+	// A program's assertions and commands are checked whether or not a scenario asks for them.
+	implicit := (f.Check == script.Assertion || f.Check == script.Workload) && r.Shown&capability.Sandboxed != 0
 	if !made && !implicit {
 		return f.Check + " was not checked"
 	}
@@ -96,6 +97,10 @@ func (t *trial) addEvidence(r *scenarios.Result) {
 			k, t.rules = len(t.rules), append(t.rules, rule.Evidence{Rule: r.Rules[i].Rule})
 		}
 		t.rules[k].Add(&r.Rules[i])
+	}
+	if in := r.Interruption; in != nil && in.Fault == "" {
+		t.result.Caveats = lists.AppendNew(t.result.Caveats,
+			"the activity ran without a fault; raftsim run "+in.Path()+" interrupts it")
 	}
 	for _, c := range failure.Caveats() {
 		hides := slices.Contains(failure.Exemptions(), c) ||

@@ -13,6 +13,9 @@ import (
 	"raftsim/scenarios"
 )
 
+// KnownFailure replaces the verdict of a run whose failures are all known. It does not affect the exit code.
+const KnownFailure scenarios.Verdict = "known"
+
 // Account is what the runs of one scenario or campaign have shown. Every command and go test describes its gaps with
 // one, and a results file stores it.
 type Account struct {
@@ -34,7 +37,12 @@ func (a *Account) Add(r *scenarios.Result) {
 
 // AddPlan records a run whose plan the caller has translated.
 func (a *Account) AddPlan(r *scenarios.Result, plan obligation.Plan) {
-	a.Tally.Add(plan, r.Seed, r.Verdict == scenarios.Pass)
+	if r.Verdict == KnownFailure { // the run counts as a pass, but the failure may have ended it
+		plan = slices.DeleteFunc(slices.Clone(plan), func(o obligation.Obligation) bool {
+			return o.State == obligation.NotShown && (o.Reason == "" || o.Reason == scenarios.NotComeTo)
+		})
+	}
+	a.Tally.Add(plan, r.Seed, r.Verdict == scenarios.Pass || r.Verdict == KnownFailure)
 	for i, line := range r.Warnings {
 		if !slices.Contains(r.Warnings[:i], line) {
 			a.warn(line, 1)

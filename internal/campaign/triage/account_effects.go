@@ -55,6 +55,11 @@ func (a *Account) Effects(skip func(*obligation.Count) bool) (lines []string) {
 		step := cmp.Or(t.remedy, ReplayStep(seeds[t]))
 		lines = append(lines, a.label(t.missed)+": "+t.key.Title(listRounds(rounds[t]))+": "+withStep(t.reason, step))
 	}
+	for i := range a.Counts { // the scenario's own choices, such as its size, may have ruled a situation out
+		if c := &a.Counts[i]; c.Kind == obligation.Situation && !a.Generated && c.NotApplicable == c.Runs() {
+			lines = append(lines, obligation.NotApplicable.String()+": "+c.Describe())
+		}
+	}
 	if more := len(topics) - mostTopics; more > 0 {
 		lines = append(lines, fmt.Sprintf("%v: %d more (--json lists them)", obligation.NotShown, more))
 	}

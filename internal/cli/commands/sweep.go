@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/load"
@@ -180,7 +181,10 @@ func (f *sweepFlags) run(ctx context.Context, s console.Streams, plan *sweep.Swe
 			more.Add(assess.StateObligation(u))
 		}
 	}
-	decision := gaps.Decide(more...)
+	for _, c := range plan.Combinations {
+		more = append(more, c.Unmet...)
+	}
+	decision := obligation.Decide(triage.Runs(gaps.Verdicts), more)
 	render.PrintUnmet(s.ForReport(f.json || f.csv), decision)
 	return console.End(console.ExitOf(decision))
 }

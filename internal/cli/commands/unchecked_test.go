@@ -47,7 +47,7 @@ func TestTraceReplaysWithTheVerdictOfItsScenario(t *testing.T) {
 	for name, code := range map[string]int{
 		"x.yaml": console.ExitInconclusive, "x.yaml@cluster.nodes=5": console.ExitInconclusive,
 		"leader-failure": console.ExitPass, "leader-failure@cluster.heartbeat=40ms": console.ExitPass,
-		"cases/election": console.ExitPass,
+		"cases/election": console.ExitInconclusive,
 	} {
 		recorded := mysim(t, opaque(), "replay", name, "--seed", "1", "--trace")
 		require.Equal(t, code, recorded.code, name+recorded.err)

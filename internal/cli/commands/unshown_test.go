@@ -80,7 +80,8 @@ func TestExpectationThatNoRunMeasuresIsInconclusive(t *testing.T) {
 
 func TestNamedRuleMustTakePlace(t *testing.T) {
 	exits(t, console.ExitPass, "run rules --seed 1 --skip-faults crash")
-	exits(t, console.ExitPass, "run rules/majority-commits rules/durable-votes --seed 1 --skip-faults crash")
+	exits(t, console.ExitInconclusive, "replay rules/crash-recovery --seed 1")
+	exits(t, console.ExitInconclusive, "run rules/majority-commits rules/durable-votes --seed 1 --skip-faults crash")
 	out := exits(t, console.ExitInconclusive, "run rules/majority-commits rules/crash-recovery --seed 1")
 	require.Contains(t, out, "inconclusive: no run has shown crash-recovery")
 }
@@ -119,4 +120,54 @@ func TestMergeSaysWhatFuzzSaid(t *testing.T) {
 	exits(t, console.ExitPass, "fuzz x.yaml --count 2 --shard 2/2 --resume b.jsonl")
 	exits(t, console.ExitPass, "fuzz x.yaml --count 3 --shard 2/2 --resume b.jsonl")
 	require.Equal(t, whole, notes(exits(t, console.ExitPass, "merge a.jsonl b.jsonl")))
+}
+
+// Each row asks for a test that cannot take place, or has a failure behind a known one.
+func TestIdleExpectationIsNoPlainPass(t *testing.T) {
+	const busy, failover = "clients: {count: 2}\n", `failover: "< 1s"`
+	const crash = "timeline: [{at: 1s, crash: leader}]\n"
+	for _, c := range []struct {
+		text, command string
+		code          int
+		want          string
+	}{
+		{"expect: [{audit: all, without: [crash, delay]}]", "run x.yaml", 3, "the nodes showed no term, log or key"},
+		{busy + "expect: [{audit: all, without: [crash]}]", "run x.yaml --unchecked", 0, "applicable: audit/power-failure"},
+		{"expect: [{subject: other, commits: 0}]", "run x.yaml", 3, "every item is for another subject"},
+		{"expect: [{subject: other, commits: 0}, {leader: elected}]", "run x.yaml", 0, "is expected only of other"},
+		{busy + "expect: [{violates: counts}, {commits: 0}, {rule: snapshots}]", "run x.yaml", 0, "ended the run first"},
+		{busy + `expect: [{commits: 0, elections: "> 5"}]`, "run x.yaml --known known.yaml", 1, "elections > 5"},
+		{busy + "expect: [{commits: 0}, {" + failover + "}]", "run x.yaml --known known.yaml", 3, "no leader was lost"},
+		{"expect: [{during: 0s..3s, " + failover + "}]", "run x.yaml", 3, "no leader was lost"},
+		{crash + "expect: [{" + failover + "}]", "sweep x.yaml --vary timeline.0.crash=leader,follower", 3, "=follower"},
+		{"", "run basic-election@expect.0.rule=crash-recovery --seed 1", 3, "cannot check rule crash-recovery"},
+		{"clients: {mix: {put: 100%}}\nexpect: [{history: linearizable}]", "run x.yaml", 3, "no client has read"},
+		{"clients: {mix: {append: 100%}}\nexpect: [{history: linearizable}]", "run x.yaml", 3, "no client has read"},
+		{"clients: {mix: {cas: 100%}}\nexpect: [{history: linearizable}]", "run x.yaml", 0, "all passed"},
+		{"timeline: [{at: 0s, partition: [n1, n2, n3]}]\nexpect: [{always: [log-matching]}]", "run x.yaml", 3, "entries"},
+		{"timeline: [{at: 2990ms, crash: all}]\nexpect: [{liveness: {within: 1ms}}, {liveness: core}]", "run x.yaml", 1, ""},
+		{"expect: [{subject: other, always: monotonic}, {leader: elected}]", "run x.yaml", 0, "checked: election-safety"},
+		{"expect: [{interrupt: write}]", "run x.yaml", 0, "not shown: line 4: interrupt: the activity ran without a fault"},
+		{"", "fuzz --count 3 --faults transfer --nodes 1", 3, "no fault took effect"},
+		{busy + crash, "retest x.yaml --failure api --failed 9/9", 3, "api was not checked"},
+	} {
+		inFolder(t, map[string]string{
+			"x.yaml":     "name: x\nduration: 3s\nseeds: 1\n" + c.text,
+			"known.yaml": "- {check: counts, code: too-many, reason: commits}",
+		})
+		require.Contains(t, exits(t, c.code, c.command), c.want, c.text)
+	}
+}
+
+func TestMergeNamesWhatItsFilesLeaveOut(t *testing.T) {
+	inFolder(t, map[string]string{
+		"x.yaml":     "name: x\nduration: 2s\nclients: {count: 2}\nexpect: [{commits: 0}, {elections: 0}]",
+		"known.yaml": "- {check: counts, code: too-many, reason: commits, scenario: x}",
+	})
+	exits(t, console.ExitViolation, "fuzz x.yaml --deadlines --count 3 --out a.jsonl")
+	require.Contains(t, exits(t, console.ExitPass, "merge a.jsonl --known known.yaml"), "not shown in 3 runs: the checks")
+
+	exits(t, console.ExitPass, "fuzz --count 2 --shard 1/2 --out b.jsonl")
+	exits(t, console.ExitNothingRan, "fuzz --time 1ns --shard 2/2 --out c.jsonl")
+	require.Contains(t, exits(t, console.ExitUnfinished, "merge b.jsonl c.jsonl"), "shard 2/2 after 0 runs")
 }

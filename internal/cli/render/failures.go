@@ -284,11 +284,25 @@ func (all *Failures) Conclude(s console.Streams, runs string, unfinished bool) c
 			s.Printf("%s\n", line)
 		}
 	}
+	if ended := all.endedAtKnown(); ended > 0 {
+		s.Printf("%v in %s: the checks after a known failure, which ended the run (pass --known to fuzz too)\n",
+			obligation.NotShown, phrase.Count(ended, "run"))
+	}
 	printAssertions(s, &all.Assertions)
 	d := decideCampaign(&all.Report, unfinished)
 	printOutcome(s, runs, time.Duration(all.VirtualS*float64(time.Second)), verdictsOf(&all.Report), len(d.Unmet) > 0)
 	PrintUnmet(s, d)
 	return console.ExitOf(d)
+}
+
+// endedAtKnown counts the saved runs that have ended at a failure which only this command accepts.
+func (all *Failures) endedAtKnown() (runs uint64) {
+	for i := range all.Groups {
+		if g := &all.Groups[i]; g.Known != 0 && g.Failures[0].Path != "" && len(g.Failures[0].Continue) == 0 {
+			runs += g.Count
+		}
+	}
+	return runs
 }
 
 func decideCampaign(r *fuzz.Report, unfinished bool) obligation.Decision {

@@ -76,8 +76,11 @@ func (t *Table) settleStates(sum *scenarios.Summary) {
 func printRunGaps(s console.Streams, file scenarios.File, r *scenarios.Result, isGenerated bool) (notDue int) {
 	var generated []string
 	passed := r.Verdict == scenarios.Pass
+	ownPass := passed && r.Property == "" && file.Draw == nil
 	for i := range r.Obligations {
 		switch o := &r.Obligations[i]; {
+		case o.Kind == obligation.Situation && o.State == obligation.NotApplicable && ownPass:
+			s.Printf("  %v: %s\n", o.State, o.Describe())
 		case !o.IsGap() || o.Check != "":
 		case o.Kind == obligation.Sometimes:
 			if passed && userfile.KindOf(file.Path) == userfile.Scenario {
@@ -124,6 +127,9 @@ func describeUnmet(d obligation.Decision) (lines []string) {
 func DecideRun(r *scenarios.Result, more ...obligation.Obligation) obligation.Decision {
 	var account triage.Account
 	account.Add(r)
+	if m := r.Missed; m != nil && r.Verdict == scenarios.Pass {
+		more = append(more, obligation.Demand(obligation.Case, m.Check, m.Reason, m.Remedy))
+	}
 	return obligation.Decide(triage.Runs(map[scenarios.Verdict]uint64{r.Verdict: 1}), append(account.Plan(), more...))
 }
 

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/scenarios"
 )
 
@@ -73,6 +74,9 @@ func (c *Combination) JSON(p Program) map[string]any {
 	}
 	if len(c.ignored) > 0 {
 		object["warnings"] = c.ignored
+	}
+	if len(c.Unmet) > 0 {
+		object["unmet"] = assess.GapRecords(c.Unmet)
 	}
 	if f := c.Failure; f != nil {
 		object["failure"] = map[string]any{

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
@@ -42,6 +44,9 @@ type Combination struct {
 	Failure *scenarios.Result
 	// Distributions has an element for each metric that the runs measured.
 	Distributions []Distribution
+
+	// Unmet lists what some run with these settings had to show, and none has.
+	Unmet obligation.Plan
 
 	// fingerprints is the sum of the runs' fingerprints.
 	fingerprints uint64
@@ -144,6 +149,7 @@ func (c *Combination) Worst() *scenarios.Result {
 // Run runs the combination's seeds until ctx ends, and passes each result to each.
 func (c *Combination) Run(ctx context.Context, o scenarios.SweepOptions, each func(scenarios.Result)) {
 	var runs []run
+	var account triage.Account
 	c.ignored = c.File.Ignored(o.Run.Subject)
 	relaxed := scenarios.File{Path: c.File.Path, Scenario: withoutDeadlines(*c.File.For(o.Run.Subject, 0))}
 	jobs := []scenarios.Job{{File: c.File, Seeds: c.Seeds}}
@@ -153,6 +159,7 @@ func (c *Combination) Run(ctx context.Context, o scenarios.SweepOptions, each fu
 			return slices.Contains(c.ignored, warning) // [Sweep.Ignored] has them
 		})
 		each(r)
+		account.Add(&r)
 		c.noteFailure(r)
 		if missedDeadline(&r) && r.Virtual <= relaxed.Scenario.Duration {
 			// The expectation ended the run, which would cut off exactly the longest outages.
@@ -166,6 +173,10 @@ func (c *Combination) Run(ctx context.Context, o scenarios.SweepOptions, each fu
 	})
 	c.Runs, c.Verdicts, c.Distributions = summary.Runs, summary.Verdicts, distributions(runs)
 	c.unreached = slices.Concat(summary.Unreached, summary.Unconfirmed)
+	c.Unmet = account.Plan().Unmet(obligation.Once)
+	for i := range c.Unmet {
+		c.Unmet[i].Check, c.Unmet[i].Detail = "", c.Unmet[i].Detail+" in "+c.File.Path
+	}
 	c.missedStates = summary.Unreached
 }
 

@@ -8,16 +8,25 @@ import (
 
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 )
 
+// AuditReport says what an audit was able to do.
+type AuditReport struct {
+	// CutPower is set if all nodes have lost power. SawState is set if they have then shown their terms, logs or keys.
+	CutPower, SawState bool
+	// MissingQuorum is the result of [MissingQuorum].
+	MissingQuorum string
+}
+
 // Audit makes the nodes show their state. An isolated node campaigns, and its request gives its term and the end of
 // its log. The audit listens to those requests, cuts the power of all nodes and listens again. Then it lets the cluster
-// recover, and reads every key. It returns the reason why the cluster could not be read, or "".
-func Audit(env driver.Env, want script.Audit) (missed string) {
+// recover, and reads every key.
+func Audit(env driver.Env, want script.Audit) (report AuditReport) {
 	d := driver.New(env, want.Without)
 	defer d.Close()
 	d.Trace().Groups = func(string) bool { return true }
@@ -30,6 +39,7 @@ func Audit(env driver.Env, want script.Audit) (missed string) {
 	}
 	if d.Allows(subject.FaultCrash) && !d.Over() {
 		d.Crash(d.Running()...)
+		report.CutPower = true
 		d.Wait(driver.Outage)
 		healed := !d.Over() && env.Heal()
 		if healed && listens {
@@ -37,7 +47,10 @@ func Audit(env driver.Env, want script.Audit) (missed string) {
 		}
 	}
 	d.Recover()
-	return MissingQuorum(d)
+	readsKeys := d.Clients() != nil && d.ChecksReads() && len(d.Clients().UsedKeys())+len(d.Clients().UsedCounters()) > 0
+	report.SawState = listens || readsKeys || report.CutPower && d.Watch().Capabilities().Has(capability.Terms)
+	report.MissingQuorum = MissingQuorum(d)
+	return report
 }
 
 // MissingQuorum describes a cluster in which too few voters have come back after all faults ended, or returns "". The

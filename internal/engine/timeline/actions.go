@@ -126,7 +126,7 @@ func (t *timeline) act(e *entry) {
 		t.p.Watch.Note("line %d: timeout of %v", e.Position.Line, e.nodes)
 	case script.Transfer:
 		leader, to := t.p.Watch.Leader(), e.nodes[0]
-		e.fault.Request = true
+		e.fault.Request, e.termBefore = true, t.p.Watch.Term
 		if leader != to {
 			w.Transfer(leader, to)
 		}

@@ -52,8 +52,12 @@ func (p *Play) Account(quiet func(*script.Entry) bool, each func(entry int, took
 }
 
 // RemedyFor returns the usual remedy for a reason of [Play.Account], or "".
-func RemedyFor(reason string) string {
-	switch reason {
+func (p *Play) RemedyFor(entry int, reason string) string {
+	switch e := &p.timeline.entries[entry]; reason {
+	case e.beyond, e.ignored:
+		return "remove it, or give the subject that ability"
+	case noElection:
+		return "check members.transfer and its handler"
 	case NotComeTo:
 		return "move it earlier, or raise duration"
 	case Unchanged, Unpromoted:
@@ -68,6 +72,7 @@ func RemedyFor(reason string) string {
 
 const (
 	inOrder     = "no sync overtook another"
+	noElection  = "no election followed"
 	noMatch     = "no node matched the selector"
 	noneDropped = "no message was dropped"
 )
@@ -103,6 +108,11 @@ func (p *Play) lack(e *entry, quiet bool) string {
 		return p.caps.Event(a.Event).Reason
 	}
 	what := e.lack(quiet)
+	// A server's answer does not show that its Raft has begun a transfer.
+	if _, transfer := e.Action.(script.Transfer); transfer && what == "" && p.caps.Has(capability.Operated) &&
+		!p.Watch.Hidden() && p.Watch.Term == e.termBefore {
+		return noElection
+	}
 	if what == Unchanged && p.membership.unpromoted(e) {
 		return Unpromoted
 	}

@@ -64,6 +64,8 @@ type entry struct {
 	asked  raft.NodeID // with once_at
 	groups [][]raft.NodeID
 	cuts   []sim.CutID
+	// termBefore is the highest term when a transfer was requested.
+	termBefore raft.Term
 	// kept lists the nodes that another fault still kept down or paused when the entry ended.
 	kept []raft.NodeID
 	// beyond says why the Raft under test cannot do it, "" when it can.

@@ -100,6 +100,11 @@ func (r *Run) compareDigests() (hash string, agreed bool) {
 		r.cannotTell(script.ReplicasAgree, "fewer than two replicas were running")
 		return "", false
 	}
+	if digest := c.replicas[0].latest(); digest.Indexed && digest.Index == 0 {
+		r.cannotCheck(script.ReplicasAgree, capability.Gap{
+			Reason: "the digests have the index 0", Remedy: "add clients, and check that the digest reports the applied index",
+		})
+	}
 	r.showReplicas()
 	return c.replicas[0].latest().Hash, true
 }

@@ -90,7 +90,10 @@ func (x *expectations) add(want script.Want) {
 		x.history = true // their reads would otherwise go unchecked
 		x.r.provocation.wants = append(x.r.provocation.wants, want)
 	case script.Liveness:
-		x.liveness = &want
+		// One check serves all items, with the shortest limit that any of them sets.
+		if x.liveness == nil || want.Within != 0 && (x.liveness.Within == 0 || want.Within < x.liveness.Within) {
+			x.liveness = &want
+		}
 	case script.Members:
 		x.membership = true
 		x.by(want.By, func() { x.members(want) })
@@ -153,11 +156,15 @@ func (x *expectations) next(t time.Duration) (judgement, bool) {
 // take removes the next judgement.
 func (x *expectations) take() { x.timed = x.timed[1:] }
 
-// namedInvariants are those that a scenario names; nil is all of them.
-func namedInvariants(sc *script.Scenario) []string {
+// namedInvariants returns the invariants that the scenario names for this subject. nil stands for all of them.
+func (r *Run) namedInvariants() []string {
 	var names []string
 	always := false
-	for _, e := range sc.Expect {
+	for i := range r.scenario.Expect {
+		e := &r.scenario.Expect[i]
+		if !r.applies(e) {
+			continue
+		}
 		switch want := e.Want.(type) {
 		case script.Always:
 			if len(want.Properties) == 0 {
@@ -277,8 +284,7 @@ func (x *expectations) counts(want *script.Counts) {
 				continue
 			}
 			if !c.Holds(count) {
-				x.miscounted(want, c, count)
-				return
+				x.miscounted(want, c, count) // the next one may fail too, and this one may be known
 			}
 		}
 		x.met()

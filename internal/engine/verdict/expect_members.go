@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 )
@@ -33,8 +34,17 @@ func (x *expectations) members(want script.Members) {
 		r.lacksEvidence(script.MembersAgree, noNodeRan)
 	default:
 		x.met()
+		if !r.watch.Capabilities().Has(capability.Logs) && r.changedMembers() {
+			r.progress.exempt(exemptMembersAnswered)
+		}
 	}
 }
+
+// exemptMembersAnswered marks a check of `members` for which no node has shown its configuration.
+const exemptMembersAnswered exemption = "members-as-answered"
+
+// changedMembers reports whether the timeline has asked for a join or a removal.
+func (r *Run) changedMembers() bool { return r.play.TookEffect("join") || r.play.TookEffect("remove") }
 
 func idsOf(members []raft.Member) (ids []raft.NodeID) {
 	for _, m := range members {

@@ -113,7 +113,7 @@ func (x *expectations) checkTiming(want *script.Timing, w *measure.Window) {
 	default:
 		x.met()
 		if want.Measure == script.Failover && want.Limits[0].Longest() > 0 {
-			r.noteFailover(w.Failover.Length > 0)
+			r.noteFailover(w.Failover.Length > 0 && m.Failover > 0) // the first election is none
 		}
 		x.warnOfUnmeasuredStart(want, w.From)
 	}

@@ -30,7 +30,7 @@ func (r *Run) makePlan() {
 	const usualChecks = 32
 	r.plan = make(obligation.Plan, 0, len(r.scenario.Timeline)+len(r.scenario.Expect)+usualChecks)
 	r.planEffects()
-	invariants := namedInvariants(r.scenario)
+	invariants := r.namedInvariants()
 	if invariants == nil {
 		invariants = checker.Properties()
 	}
@@ -131,7 +131,12 @@ func (r *Run) cannotTell(property, why string) { r.cannotCheck(property, capabil
 // cannotCheck is cannotTell with a remedy.
 func (r *Run) cannotCheck(property string, gap capability.Gap) {
 	remedy := cmp.Or(gap.Remedy, r.watch.Capabilities().Check(property).Remedy)
-	r.each(property, func(o *obligation.Obligation) { o.Miss(gap.Reason, remedy) })
+	r.each(property, func(o *obligation.Obligation) {
+		o.Miss(gap.Reason, remedy)
+		if property != script.Progress { // only that is checked without the user asking
+			o.Asked = obligation.Always
+		}
+	})
 }
 
 // settlePlan adds the evidence that only the end of a run has. found lists the run's failures.

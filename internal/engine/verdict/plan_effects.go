@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"slices"
 
+	"raftsim/checker"
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
+	"raftsim/raft/kv"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -66,11 +68,12 @@ func (r *Run) effect(name, detail string) *obligation.Obligation {
 
 // missClients records some reasons why the clients have not done all that the scenario describes.
 func (r *Run) missClients(reasons ...string) {
+	const remedy = "fit clients to the operations and the speed of the subject"
 	for _, reason := range reasons {
 		if o := r.effect(noeffect.Clients, ""); o.Reason == "" {
-			o.Miss(reason, "")
+			o.Miss(reason, remedy)
 		} else {
-			r.plan.Add(obligation.Obligation{Key: o.Key, Reason: reason})
+			r.plan.Add(obligation.Obligation{Key: o.Key, Reason: reason, Remedy: remedy})
 		}
 	}
 }
@@ -79,7 +82,7 @@ func (r *Run) settleEffects() {
 	r.play.Account(r.wantsNoCommits, func(entry int, tookEffect bool, note noeffect.Note) {
 		if note.Reason != "" {
 			r.plan[entry].Detail = note.Detail
-			r.plan[entry].Miss(note.Reason, timeline.RemedyFor(note.Reason))
+			r.plan[entry].Miss(note.Reason, r.play.RemedyFor(entry, note.Reason))
 		} else if tookEffect {
 			r.plan[entry].Show()
 		}
@@ -115,8 +118,8 @@ func (r *Run) settleMeasuredEvents() {
 	}
 	if r.expect.liveness != nil {
 		o := r.effect(noeffect.Liveness, "")
-		o.Asked = obligation.Once
 		if r.progress.lack != "" {
+			o.Asked = obligation.Once
 			o.Miss(r.progress.lack, "leave a quorum with its data, and with time for an election")
 		} else if r.progress.held {
 			o.Show()
@@ -126,12 +129,43 @@ func (r *Run) settleMeasuredEvents() {
 		}
 	}
 	if r.expect.history && r.watch.Capabilities().Has(capability.Writes) {
-		if o := r.effect(noeffect.History, ""); r.play.Answered() > 0 {
-			o.Show()
-		} else {
+		switch o := r.effect(noeffect.History, ""); {
+		case r.play.Answered() == 0:
 			o.Miss("no operation completed, so it is trivially linearizable", "add clients, or raise their timeout")
+		case !r.names(script.Linearizability) || r.historyCanFail():
+			o.Show()
+		default:
+			o.Asked = obligation.Once
+			o.Miss("no client has read a key, so any order of the writes fits", "add get to clients.mix, or expect audit")
 		}
 	}
+	aboutLogs := []string{"log-matching", "leader-completeness", "committed-entries", "state-machine-safety"}
+	if slices.ContainsFunc(aboutLogs, r.names) && r.watch.Tells(script.Commits) {
+		if o := r.effect("entries", ""); r.watch.Commit > 0 {
+			o.Show()
+		} else {
+			o.Asked = obligation.Once
+			o.Miss("none was committed, so the invariants of logs had nothing to examine", "add clients that write")
+		}
+	}
+}
+
+// historyCanFail reports whether the result of some operation depends on the store. A put or an append that succeeds
+// fits any order.
+func (r *Run) historyCanFail() bool {
+	counts := r.play.Workload().Counts()
+	if counts.Answered > counts.Written+counts.StaleReads || r.play.Application() != nil {
+		return true
+	}
+	return slices.ContainsFunc(r.play.History().Operations(), func(o checker.Operation) bool {
+		return !o.Unknown && (o.Op != kv.Put && o.Op != kv.Append || o.Result.Refused)
+	})
+}
+
+// names reports whether the scenario asks for a check by name, and not for its violation.
+func (r *Run) names(property string) bool {
+	o := r.plan.Find(obligation.Check, property)
+	return o != nil && o.Asked != obligation.Optional && r.scenario.Violates() != property
 }
 
 // noteFailover records whether a limit on the failover has had a period without a leader to apply to.
@@ -141,7 +175,7 @@ func (r *Run) noteFailover(occurred bool) {
 	if occurred {
 		o.Show()
 	} else {
-		o.Miss("no leader was lost, so there was no failover to measure", "crash or isolate the leader")
+		o.Miss("no leader was lost, so there was no failover to measure", "crash or isolate the leader within its window")
 	}
 }
 

@@ -33,6 +33,9 @@ func closePlan(r *Result) {
 		if o.State == obligation.Failed && o.Check == r.Property {
 			o.State = obligation.Shown
 		}
+		if o.State == obligation.NotShown && o.Asked != obligation.Optional && o.Kind != obligation.Check {
+			o.Miss("the expected violation ended the run first", "move it to a scenario without violates")
+		}
 		o.Asked, o.Need = obligation.Optional, obligation.Optional
 		o.Exempt("the expected violation ended the run")
 	}
@@ -91,7 +94,7 @@ func (r *Result) deriveTest(o *obligation.Obligation) {
 	if missed.Expected {
 		r.Unchecked = append(r.Unchecked, missed)
 	}
-	if r.Verdict == Pass || o.Kind == obligation.Case {
+	if r.Verdict == Pass && r.Property == "" || o.Kind == obligation.Case {
 		if r.Missed == nil {
 			r.Missed = &missed
 		}

@@ -1,9 +1,12 @@
 package verdict
 
 import (
+	"cmp"
 	"slices"
 
+	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/interrupt"
+	"raftsim/internal/engine/probe"
 	"raftsim/internal/engine/rules"
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/model/interruption"
@@ -35,15 +38,23 @@ func (r *Run) planTest(want script.Want) {
 	}
 }
 
-// settleAudit records the outcome of an audit. missed is the reason why it could not read the cluster, or "".
-func (r *Run) settleAudit(missed string) {
+func (r *Run) settleAudit(report probe.AuditReport) {
 	switch o := r.plan.Of(obligation.Probe, auditCheck); {
-	case missed != "":
+	case r.over():
+		return
+	case report.MissingQuorum != "":
 		// A generated scenario may destroy a majority now and then, but not in every run.
 		o.Need = obligation.Once
-		o.Miss(missed, "leave the disks of a majority intact")
-	case !r.over():
+		o.Miss(report.MissingQuorum, "leave the disks of a majority intact")
+	case !report.SawState:
+		o.Miss("the nodes showed no term, log or key", "allow the faults crash and delay, and add clients that can read")
+	default:
 		o.Show()
+	}
+	if !report.CutPower {
+		o := r.plan.Of(obligation.Part, auditCheck+"/power-failure")
+		o.Waived = true
+		o.Exempt("the fault crash is excluded")
 	}
 }
 
@@ -96,8 +107,15 @@ func (r *Run) settleRule(e *rule.Evidence) {
 		o.Show()
 	} else if e.Reason != "" {
 		o.Waived = !e.Checkable && r.waivesRule(e.Rule)
-		o.Miss(e.Reason, e.Remedy)
+		o.Miss(e.Reason, cmp.Or(e.Remedy, remedyForSize(e.Reason)))
 	}
+}
+
+func remedyForSize(reason string) string {
+	if reason == driver.TooSmall {
+		return "run at least three nodes"
+	}
+	return ""
 }
 
 // waivesRule reports whether only the user's choice of faults or checks keeps a rule from being tested.
@@ -112,15 +130,20 @@ func (r *Run) waivesRule(name string) bool {
 }
 
 func (r *Run) settleInterruption(report *interruption.Report) {
-	for _, probe := range report.Probes {
-		*r.plan.Of(obligation.Probe, probe.Name) = probe
+	for _, one := range report.Probes {
+		*r.plan.Of(obligation.Probe, one.Name) = one
 	}
 	o := r.plan.Of(obligation.Activity, report.Activity)
 	if report.LostNodes {
 		o.Need = obligation.Always
 	}
 	if !report.Tested {
-		o.Miss(report.Reason, report.Remedy)
+		remedy := cmp.Or(report.Remedy, remedyForSize(report.Reason))
+		if remedy == "" && report.Fault != "" && !report.Unsupported {
+			remedy = "a replay of " + interruption.Trial{Activity: report.Activity}.Path() +
+				" with --log lists the steps and their faults"
+		}
+		o.Miss(report.Reason, remedy)
 		return
 	}
 	o.Show()

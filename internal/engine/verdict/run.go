@@ -391,7 +391,7 @@ func (r *Run) over() bool {
 
 // invariants returns the invariants to watch; nil is all of them.
 func (r *Run) invariants() []string {
-	names := namedInvariants(r.scenario)
+	names := r.namedInvariants()
 	unwatched := slices.Concat(r.opts.Unwatched, r.opts.Subject.Capabilities().Waived)
 	if r.opts.Without != "" {
 		unwatched = append(slices.Clone(unwatched), r.opts.Without)
