@@ -147,12 +147,14 @@ func TestIdleExpectationIsNoPlainPass(t *testing.T) {
 		{"timeline: [{at: 0s, partition: [n1, n2, n3]}]\nexpect: [{always: [log-matching]}]", "run x.yaml", 3, "entries"},
 		{"timeline: [{at: 2990ms, crash: all}]\nexpect: [{liveness: {within: 1ms}}, {liveness: core}]", "run x.yaml", 1, ""},
 		{"expect: [{subject: other, always: monotonic}, {leader: elected}]", "run x.yaml", 0, "checked: election-safety"},
+		{crash + "expect: [{liveness: {within: 1us}}, {elections: 0}]", "run x.yaml --known stall.yaml", 3, "did not hold"},
 		{"expect: [{interrupt: write}]", "run x.yaml", 0, "not shown: line 4: interrupt: the activity ran without a fault"},
 		{"", "fuzz --count 3 --faults transfer --nodes 1", 3, "no fault took effect"},
 		{busy + crash, "retest x.yaml --failure api --failed 9/9", 3, "api was not checked"},
 	} {
 		inFolder(t, map[string]string{
 			"x.yaml":     "name: x\nduration: 3s\nseeds: 1\n" + c.text,
+			"stall.yaml": "- {check: progress, code: no-campaign}",
 			"known.yaml": "- {check: counts, code: too-many, reason: commits}",
 		})
 		require.Contains(t, exits(t, c.code, c.command), c.want, c.text)

@@ -244,7 +244,26 @@ func (d *Driver) Recover() {
 		d.ResolveMembers()
 	}
 	d.CheckProgress()
-	d.ReadKeys()
+	d.readBack()
+}
+
+// readBack reads every key, and reports the outcome if a leader of a majority was there to ask. The progress check has
+// a key of its own, so it passes a cluster that can no longer read its older ones.
+func (d *Driver) readBack() {
+	for range Attempts {
+		if d.ReadKeys() {
+			d.ReadBack(true)
+			return
+		}
+		if d.over || d.clients == nil || !d.ChecksReads() || d.watch.Hidden() || d.Leader() == raft.None ||
+			len(d.Running()) < d.Majority() {
+			return
+		}
+		d.Wait(d.Timeouts(1))
+	}
+	if !d.over && !d.CutShort() {
+		d.ReadBack(false)
+	}
 }
 
 // ReadKeys reads every key and counter at the leader, and reports whether the leader answered.

@@ -136,7 +136,8 @@ func TestKnownStallInvalidatesOnlyAvailability(t *testing.T) {
 	stall := scenariotest.Play(t, text, o)
 	require.Equal(t, script.Progress, stall.Property)
 	o.Continue = []string{script.Progress}
-	require.Equal(t, []string{stall.ID}, failureIDs(scenariotest.Play(t, text, o)), "the missing commits follow from the stall")
+	require.Equal(t, []string{stall.ID}, failureIDs(scenariotest.Play(t, text, o)),
+		"the missing commits may follow from the stall, so they are not shown")
 }
 
 func TestKnownPanicStillChecksTheHistorySoFar(t *testing.T) {

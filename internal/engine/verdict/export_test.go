@@ -7,13 +7,13 @@ func Hopeless(r *Run) { r.progress.hopeless = true }
 func Sabotages(pick func(n int) int) map[string]func(*Run) {
 	return map[string]func(*Run){
 		"an expectation of the end is never checked": func(r *Run) { r.expect.end[pick(len(r.expect.end))] = func() {} },
-		"no timed expectation is checked":            func(r *Run) {
+		"no timed expectation is checked": func(r *Run) {
 			for i := range r.expect.timed {
 				r.expect.timed[i].judge = func() {}
 			}
 		},
-		"the history is not checked":                 func(r *Run) { r.expect.history = false },
-		"the invariants are not checked":             func(r *Run) { r.watch.Blind = true },
+		"the history is not checked":     func(r *Run) { r.expect.history = false },
+		"the invariants are not checked": func(r *Run) { r.watch.Blind = true },
 		"a test after the timeline is dropped": func(r *Run) {
 			i := pick(len(r.provocation.wants))
 			r.provocation.wants = append(r.provocation.wants[:i], r.provocation.wants[i+1:]...)

@@ -70,7 +70,10 @@ func (r *Run) miss(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
 		r.cannotTell(k.Check, why)
 		return
 	}
-	if id := r.expect.current; id != noObligation {
+	earlier := r.continuation.invalidatedBy(&observe.Finding{Property: k.Check, Code: k.Code, Origin: failure.FromOutcome})
+	if id := r.expect.current; id != noObligation && earlier != "" {
+		r.plan[id].Miss("it did not hold, which may follow from the failure "+earlier, "fix that first")
+	} else if id != noObligation {
 		r.plan[id].Fail()
 	}
 	r.watch.Fail(k, f, nodes...)

@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/internal/model/obligation"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/obligation"
 	"raftsim/raft"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"

@@ -17,7 +17,10 @@ import (
 
 // This file has the obligations of the tests that follow the timeline: the audit, the rules and the interruption.
 
-const auditCheck = "audit"
+const (
+	auditCheck    = "audit"
+	readBackCheck = "audit/reads"
+)
 
 // planTest adds a test, with its situations or probes.
 func (r *Run) planTest(want script.Want) {
@@ -55,6 +58,17 @@ func (r *Run) settleAudit(report probe.AuditReport) {
 		o := r.plan.Of(obligation.Part, auditCheck+"/power-failure")
 		o.Waived = true
 		o.Exempt("the fault crash is excluded")
+	}
+}
+
+// settleReadBack records the reads with which a test ends. Without them, no lost write would show.
+func (r *Run) settleReadBack(answered bool) {
+	o := r.plan.Of(obligation.Probe, readBackCheck)
+	o.Check, o.Need, o.Asked = readBackCheck, obligation.Once, obligation.Always
+	if answered {
+		o.Show()
+	} else {
+		o.Miss("the leader served a new client, but answered no read of some earlier keys", "--log shows its responses")
 	}
 }
 

@@ -165,6 +165,7 @@ func (r *Run) provokeEnv() driver.Env {
 	return driver.Env{
 		Play: r.play, Subject: r.opts.Subject, RunUntil: r.playUntil, Heal: p.healVoters,
 		CompareDigests: r.compareDigestsNow,
+		ReadBack:       r.settleReadBack,
 		AnsweredEarly:  func() bool { return r.continuation.answers != "" },
 		Unhealed:       func() string { return p.lack },
 		Preceded:       func(clause string) { r.provocation.preceded = clause },

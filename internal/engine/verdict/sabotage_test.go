@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -147,4 +148,16 @@ func TestPlanNeverShrinks(t *testing.T) {
 	require.Greater(t, len(planned.Obligations), 30)
 	require.False(t, planned.Obligations.Has(func(o obligation.Obligation) bool { return o.State != obligation.NotShown }))
 	require.Equal(t, keys(planned), keys(f.Run(1, scenarios.Options{}))[:len(planned.Obligations)])
+}
+
+func TestAuditWhoseReadsFailIsNoPass(t *testing.T) {
+	forgetful := scenariotest.Breaking(scenariotest.Broken{
+		OnRequest: func(b *scenariotest.Broken, _ replica.ClientID, q *kv.Request) bool {
+			return b.Env.Now() > 2100*time.Millisecond && q.Op == kv.Get && strings.HasPrefix(q.Key, "k")
+		},
+	})
+	f := scenariotest.Parse(t, "duration: 2s\ncluster: {nodes: 3}\nclients: {count: 2}\nexpect: [audit]")
+	outcome, gaps := assessed(f, 1, forgetful)
+	require.Equal(t, obligation.Inconclusive, outcome, gaps)
+	require.Contains(t, fmt.Sprint(gaps), "answered no read")
 }

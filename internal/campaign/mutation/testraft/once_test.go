@@ -27,7 +27,7 @@ duration: 12s
 cluster: {nodes: 3}
 timeline: [{at: 3s, once_at: follower, `+c.refused+`}, {at: 4s, `+c.retried+`}]
 expect: [{members: [`+c.members+`]}]`, o)
-		require.Equal(t, scenarios.Pass, r.Verdict, "%v: %s", c, r.Line())
+		require.Contains(t, []scenarios.Verdict{scenarios.Pass, scenarios.Inconclusive}, r.Verdict, "%v: %s", c, r.Line())
 		require.Equal(t, c.certain, slices.Contains(r.Checked, "members"), c)
 	}
 }
