@@ -39,15 +39,19 @@ func (p Program) Stored(line string) cmdline.Command {
 	return c
 }
 
-// mention matches a command in prose: what precedes the program's name, and the word that follows it.
+// mention matches a command in prose: what precedes the program's name, the word that follows it, and a flag by which
+// the command names a subject of its own.
 var mention = regexp.MustCompile("(^|[\\s\"'(`])" + cmdline.DefaultProgram + ` ((?:bench|check|completion|docs|exec|` +
-	`fuzz|go|help|list|live|merge|mutants|replay|retest|run|schema|server|shrink|spec|sweep|wire)\b|COMMAND|--)`)
+	`fuzz|go|help|list|live|merge|mutants|replay|retest|run|schema|server|shrink|spec|sweep|wire)\b|COMMAND|--)( --lab )?`)
 
 // InProse completes the commands that a help text or a message mentions. Prose is written for raftsim, also in packages
 // that do not know the program.
 func (p Program) InProse(text string) string {
 	return mention.ReplaceAllStringFunc(text, func(match string) string {
 		parts := mention.FindStringSubmatch(match)
+		if parts[3] != "" {
+			return parts[1] + cmdline.Command{Program: p.Typed, Verb: parts[2]}.String() + parts[3]
+		}
 		return parts[1] + p.ForUser(cmdline.Command{Verb: parts[2]})
 	})
 }
