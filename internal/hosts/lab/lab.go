@@ -101,7 +101,7 @@ func (s *Solution) Open(ctx context.Context, program string) (*subject.Subject, 
 		Name: name, Text: fmt.Appendf(settings, serverFile, skipped, s.client()),
 		Dir: filepath.Dir(program), NewMonitor: newMonitor,
 	}.Open(ctx)
-	unsent := s.unsentFields()
+	unsent := s.unsentFields(s.own)
 	if err != nil {
 		return nil, nil, withNotes(err, unsent)
 	}
@@ -112,7 +112,9 @@ func (s *Solution) Open(ctx context.Context, program string) (*subject.Subject, 
 		if s.service == nil || s.watchesService() {
 			under.Declared.Monitored = []string{failure.CommandsDiffer.Check}
 		}
-		if lacksFields(under.Declared) && unsent == nil {
+		if s.hasUnsentMessageFields() {
+			adviseExporting(under.Declared)
+		} else if lacksFields(under.Declared) {
 			notes = append(notes, "to name fields that differ from Figure 2, write `wire: {fields: {...}}` in "+name)
 		}
 	}

@@ -124,7 +124,8 @@ func (r *Raft) Probe(q *probe, p *voteReply) { gob.Register(op{}); ends[0].Call(
 func (r *Raft) Helper(q *unused, p *unused) {}
 type Raft struct`))
 	require.NoError(t, err)
-	notes := s.unsentFields()
+	notes := s.unsentFields(s.own)
+	require.True(t, s.hasUnsentMessageFields())
 	require.Len(t, notes, 3)
 	for i, name := range []string{"entry.index", "probe.granted", "op.id"} {
 		require.Regexp(t, `^adapter.go:\d+: `+name+" is never sent", notes[i])

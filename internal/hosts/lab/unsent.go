@@ -3,14 +3,17 @@ package lab
 import (
 	"fmt"
 	"go/ast"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"raftsim/internal/model/capability"
 )
 
-// unsentFields describes the fields of messages and commands that gob leaves out because they are not exported. The
+// unsentFields describes the fields that gob leaves out of some files' messages and commands, as not exported. The
 // course's labgob reports them at run time. They are no failure, because a solution may use one only locally.
-func (s *Solution) unsentFields() (notes []string) {
+func (s *Solution) unsentFields(files []*file) (notes []string) {
 	seen := map[*ast.TypeSpec]bool{}
 	var visit func(from *file, e ast.Node)
 	visit = func(from *file, e ast.Node) {
@@ -37,12 +40,30 @@ func (s *Solution) unsentFields() (notes []string) {
 			}
 		}
 	}
-	for _, f := range s.own {
+	for _, f := range files {
 		for _, e := range s.encodedTypes(f) {
 			visit(f, e)
 		}
 	}
 	return notes
+}
+
+// hasUnsentMessageFields reports whether a message of the Raft itself has such a field.
+func (s *Solution) hasUnsentMessageFields() bool {
+	inOtherPackage := func(f *file) bool { return filepath.Dir(f.path) != s.Dir }
+	return s.unsentFields(slices.DeleteFunc(slices.Clone(s.own), inOtherPackage)) != nil
+}
+
+// adviseExporting replaces the advice for missing fields, because naming a field that is never sent cannot help.
+func adviseExporting(c *capability.Set) {
+	for _, gaps := range []map[string]capability.Gap{c.WireRules, c.WireChecks} {
+		for _, name := range slices.Sorted(maps.Keys(gaps)) {
+			if gap := gaps[name]; gap.Remedy != "" {
+				gap.Remedy = "begin each field of a message with a capital letter, so that it is sent"
+				gaps[name] = gap
+			}
+		}
+	}
 }
 
 // encodedTypes returns the parameter types of a file's RPC handlers, and the types that it registers with gob.
