@@ -27,6 +27,7 @@ var _ = situation.Define(80, mismatchedAppends, rule.Rule{
 	situation.Requires(situation.OnWire("log-matching", (*situation.Forgery).AcceptEntries), beyondLog, afterConflict),
 	situation.Requires(situation.OnWire("durable-promises", (*situation.Forgery).KeepSuffix), suffixReplaced),
 	situation.Requires(situation.WrongRead, repairedState),
+	situation.Requires(situation.OnWire("log-matching", (*situation.Forgery).AcceptEntries), afterLaterTerm),
 )
 
 const (
@@ -34,6 +35,7 @@ const (
 	afterConflict  = "append(s) had a previous entry of another term"
 	suffixReplaced = "follower log(s) checked after a longer log was replaced"
 	repairedState  = "node(s) served reads after a repair of the log"
+	afterLaterTerm = "append(s) had a previous entry of an earlier term than the follower's"
 )
 
 // mismatchedAppends has new leaders append to a follower whose log is too short, and to one whose log conflicts. A new
@@ -47,6 +49,58 @@ func mismatchedAppends(d *situation.Tester) {
 	d.Try(appendAfterConflict, unanswered, afterConflict)
 	d.Try(replaceSuffix, "no isolated leader's log outgrew that of its successor", suffixReplaced)
 	d.Try(appendAfterConflict, "the repaired node was not elected", repairedState)
+	if d.MayRestart(afterLaterTerm) {
+		d.Try(appendAfterLaterTerm, "the first of two isolated leaders was not elected again", afterLaterTerm)
+	}
+}
+
+// appendAfterLaterTerm gives two leaders in turn entries that reach no other node, and elects the first again. The
+// second then has a later term at the previous index, so a follower that compares the terms by order accepts.
+func appendAfterLaterTerm(d *situation.Tester) {
+	first := d.Settle()
+	if first == raft.None {
+		return
+	}
+	rest := d.Others(first)
+	second := rest[0]
+	d.Split(rest)
+	_, base := d.StartWrites(first, 1)
+	d.Wait(d.Moment())
+	tail := d.Trace().Node(first).Led.Index
+	d.Hold("this term's appends", nodeset.Just(first), rest, func(m *wire.Message) bool {
+		return m.Kind.FromLeader() && m.Term == base.Term
+	})
+	appends := d.Hold("appends", nodeset.Just(second), d.Voters(), trace.FromLeader)
+	if !d.Elect(second, rest) {
+		return
+	}
+	calls, _ := d.StartWrites(second, driver.StaleWrites)
+	d.Wait(d.Heartbeats(1))
+	d.Expire(second) // as in dismissClients
+	d.Finish(d.Moment(), calls...)
+	group := nodeset.Without(d.Voters(), second)
+	d.Split(group)
+	d.Crash(first) // which ends its leadership, and leaves its appends in dead connections
+	d.Restart(first)
+	d.Wait(d.BootTime())
+	// A write follows the election, because accepting an empty append acknowledges nothing.
+	if !d.Elect(first, group) || d.Commit(group, 1) != first {
+		return
+	}
+	from := d.Trace().Mark()
+	d.Split(d.Voters())
+	d.Release(appends)
+	if !d.Followed(first, d.Voters()) {
+		return
+	}
+	d.Tally(from, func(t *trace.Trace, e *trace.Event) string {
+		// The second leader has appended its writes, even if it has sent none while its first append was unanswered.
+		conflicts := e.Index > base.Index && e.Index <= tail && e.Node.Led.Term > base.Term
+		if e.DeliveredTo(second, wire.Append) && e.From == first && e.Term > e.Node.Led.Term && conflicts && t.Handled(e) {
+			return afterLaterTerm
+		}
+		return ""
+	})
 }
 
 func appendBeyondLog(d *situation.Tester) {

@@ -71,6 +71,7 @@ var steps = map[string][]string{
 		"n1 appends entries while it is isolated, and the others commit different entries at those indexes.",
 		"n1 returns, and receives an append whose previous entry has another term than its own. It must reject that.",
 		"After the repair, n1 must have dropped all its conflicting entries. It is elected, and every key is read from it.",
+		"n2 must also reject an append if its own entry at the previous index has the later term.",
 	},
 	"late-appends": {
 		"n1 leads, and one of its appends to n2 is delayed.",

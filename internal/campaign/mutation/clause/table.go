@@ -62,6 +62,7 @@ func All() []Clause {
 		}},
 		{Box: "AppendEntries", Name: "2", Breaches: []Breach{
 			{Rule: rule.PreviousEntry, Mutant: "prev-term-unchecked", Bug: "prev-term-unchecked"},
+			{Rule: rule.PreviousEntry, Bug: "later-term-matches"},
 		}},
 		{Box: "AppendEntries", Name: "3", Breaches: []Breach{
 			{Rule: rule.PreviousEntry, Mutant: "clauses/conflict-kept", Bug: "conflict-kept"},

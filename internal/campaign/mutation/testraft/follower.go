@@ -93,7 +93,7 @@ func (n *node) matches(index, term int) bool {
 	case index > n.log.lastIndex():
 		return prevIndexUnchecked.on
 	}
-	return n.log.term(index) == term || prevTermUnchecked.on
+	return n.log.term(index) == term || prevTermUnchecked.on || laterTermMatches.on && n.log.term(index) > term
 }
 
 // conflictIndex returns the index at which the leader should retry after a mismatch at index, or 0 for no hint.
