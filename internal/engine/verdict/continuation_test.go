@@ -136,7 +136,7 @@ func TestKnownStallInvalidatesOnlyAvailability(t *testing.T) {
 	stall := scenariotest.Play(t, text, o)
 	require.Equal(t, script.Progress, stall.Property)
 	o.Continue = []string{script.Progress}
-	require.Equal(t, []string{stall.ID}, failureIDs(scenariotest.Play(t, text, o)),
+	require.Equal(t, []string{stall.ID, "unchecked/cannot-check"}, failureIDs(scenariotest.Play(t, text, o)),
 		"the missing commits may follow from the stall, so they are not shown")
 }
 

@@ -206,7 +206,7 @@ func (r *Run) settleChecks() {
 
 func checksSafety(property string) bool {
 	return isInvariant(property) || property == script.Linearizability || property == script.ReplicasAgree ||
-		property == script.API || property == script.Assertion
+		property == script.API || property == script.Assertion || property == script.Workload
 }
 
 func isInvariant(property string) bool { return slices.Contains(checker.Properties(), property) }

@@ -230,7 +230,10 @@ func (p *progress) checkService(limit time.Duration) bool {
 	delay := max(r.play.World.HeldUp(p.nodes)-p.begun, 0) + r.startup()
 	p.within = delay + factor*bound
 	if !p.idle {
-		p.probe = r.play.Workload().Probe(p.nodes, p.symptom != "" || p.unexplained)
+		p.probe = r.play.Workload().Probe(p.nodes)
+		if p.symptom != "" || p.unexplained {
+			workload.ConfirmOutage(p.probe)
+		}
 	}
 	if p.probe == nil {
 		p.exempt(exemptNoClient)

@@ -118,7 +118,7 @@ func (p *progress) testRejectedHeartbeats() {
 		return
 	}
 	if s := p.wireStall(); s.kind == stuckRejecting && s.fields.Last >= s.fields.OtherLast && p.clientObstacle() == "" {
-		p.probe = p.r.play.Workload().Probe(p.nodes, false)
+		p.probe = p.r.play.Workload().Probe(p.nodes)
 	}
 }
 

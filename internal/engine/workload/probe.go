@@ -52,14 +52,14 @@ type probe struct {
 }
 
 // Probe implements [Workload].
-func (w *KeyValue) Probe(nodes []raft.NodeID, confirm bool) Probe {
+func (w *KeyValue) Probe(nodes []raft.NodeID) Probe {
 	p := &probe{w: w, nodes: nodes, value: probeValue}
 	if p.host = w.World.AddHost(p); p.host == 0 {
 		return nil
 	}
 	for _, s := range w.failing() {
 		p.value = probeValue + strings.Repeat(".", max(w.spec.ValueSize-len(probeValue), 0))
-		if confirm || s.answeredAt == 0 { // otherwise a fault accounts for the outage
+		if s.answeredAt == 0 { // otherwise a fault may account for the outage
 			p.repeats = append(p.repeats, s.lastFailed)
 		}
 	}
@@ -67,6 +67,16 @@ func (w *KeyValue) Probe(nodes []raft.NodeID, confirm bool) Probe {
 	p.begin(w.NewSession())
 	w.World.WakeAt(p.host, w.World.Now())
 	return p
+}
+
+// ConfirmOutage makes a new probe, which may be nil, repeat every request that [Workload.Unserved] reports.
+func ConfirmOutage(started Probe) {
+	if p, ok := started.(*probe); ok {
+		p.repeats = nil
+		for _, s := range p.w.failing() {
+			p.repeats = append(p.repeats, s.lastFailed)
+		}
+	}
 }
 
 // begin prepares the write, or opens a session first if session is 0.

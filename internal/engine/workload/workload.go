@@ -23,8 +23,7 @@ type Workload interface {
 	// Stop ends the load. Requests in flight may still be answered.
 	Stop()
 	// Probe adds a client that asks the nodes until it has been served. It returns nil if there can be no such client.
-	// If confirm is set, the client also repeats the requests that [Workload.Unserved] reports.
-	Probe(nodes []raft.NodeID, confirm bool) Probe
+	Probe(nodes []raft.NodeID) Probe
 
 	// RolesChanged is called after a node changed its role or term, went down or came back.
 	RolesChanged()
@@ -109,7 +108,7 @@ type None struct{}
 
 func (None) Burst(int, time.Duration) *Burst { return &Burst{} }
 func (None) Stop()                           {}
-func (None) Probe([]raft.NodeID, bool) Probe { return nil }
+func (None) Probe([]raft.NodeID) Probe       { return nil }
 func (None) RolesChanged()                   {}
 func (None) FaultsChanged()                  {}
 func (None) Applied(replica.Applied)         {}

@@ -79,7 +79,7 @@ func runLogged(t *testing.T, o scenarios.Options, duration, timeline string) (sc
 	o.Log = func(at time.Duration, _ raft.NodeID, line string) {
 		log.lines, log.times = append(log.lines, line), append(log.times, at)
 	}
-	text := "duration: " + duration + "\ncluster: {nodes: 3}\nexpect: [{always: safety}]\n"
+	text := "duration: " + duration + "\ncluster: {nodes: 3}\n"
 	if timeline != "" {
 		text += "timeline: [" + timeline + "]\n"
 	}
