@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/library"
+	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/lists"
@@ -47,7 +48,7 @@ func (f File) require(r *Result, o Options) {
 		if safety != nil && safety.IsGap() && r.Property == "" && f.writesAlways() {
 			safety.Need, safety.Check = obligation.Always, verdict.SafetyCheck
 		}
-		noteIdleExpectations(r, f.Scenario, o)
+		f.noteIdleExpectations(r, o)
 	case f.around != nil && f.around.own(): // one variation may leave nothing to check, but not all of them
 		for i := range plan {
 			if f.keeps(&plan[i]) {
@@ -62,30 +63,41 @@ func (f File) require(r *Result, o Options) {
 // keeps reports whether a variation has an obligation from the user's scenario. Without its deadlines, it also has
 // checks that the user has not asked for.
 func (f File) keeps(o *obligation.Obligation) bool {
-	return f.deadlines || o.Kind == obligation.Check && slices.ContainsFunc(f.around.Scenario.Expect,
-		func(e script.Expectation) bool {
-			always, _ := e.Want.(script.Always)
-			return slices.Contains(always.Properties, o.Check) || verdict.PropertyOf(e.Want) == o.Check
-		})
+	return f.deadlines || slices.ContainsFunc(f.around.Scenario.Expect, func(e script.Expectation) bool {
+		switch want := e.Want.(type) {
+		case script.Always:
+			return slices.Contains(want.Properties, o.Check) || o.Kind == obligation.Effect && o.Name == noeffect.Entries
+		case script.Linearizable:
+			return o.Check == script.Linearizability || o.Kind == obligation.Effect && o.Name == noeffect.History
+		}
+		return false
+	})
 }
 
 // noteIdleExpectations reports the items of a user's `expect` that test less than they seem to. A file whose items are
 // all for another subject is no pass.
-func noteIdleExpectations(r *Result, sc *script.Scenario, o Options) {
-	asksMore, others := r.Obligations.Has(func(one obligation.Obligation) bool { return one.Asked > 0 }), ""
+func (f File) noteIdleExpectations(r *Result, o Options) {
+	sc, others := f.Scenario, ""
+	var applicable []script.Want
 	for _, e := range sc.Expect {
 		if _, err := o.Subject.Plays(e.Subject); e.Subject != "" && err != nil {
 			others = e.Subject
 			r.Warnings = append(slices.Clip(r.Warnings),
 				fmt.Sprintf("%s: line %d is expected only of %s", sc.Name, e.Position.Line, e.Subject))
-		} else if trial, ok := e.Want.(script.Interrupt); ok && trial.Fault == "" {
+			continue
+		}
+		applicable = append(applicable, e.Want)
+		if trial, ok := e.Want.(script.Interrupt); ok && trial.Fault == "" {
 			r.Obligations.Add(obligation.Obligation{
 				Key:    obligation.Key{Kind: obligation.Effect, Name: trial.Key(), Line: e.Position.Line},
 				Reason: "the activity ran without a fault", Remedy: "add step and fault, or run " + trial.Path(),
 			})
 		}
 	}
-	if others != "" && !asksMore {
+	if others != "" && !slices.ContainsFunc(applicable, func(w script.Want) bool {
+		_, always := w.(script.Always)
+		return !always || f.writesAlways()
+	}) {
 		r.Obligations.Add(obligation.Obligation{
 			Key: obligation.Key{Kind: obligation.Expectation, Name: "expect"}, Need: obligation.Once,
 			Reason: "every item is for another subject, such as " + others, Remedy: "correct or remove the key subject",

@@ -127,8 +127,10 @@ func (c *Campaign) each(p *Played) bool {
 func (c *Campaign) account(r *scenarios.Result) {
 	a, base, o := c.Log.account, c.Base, &c.Options
 	a.Generated = base == nil || base.Draw != nil
-	plan := obligation.WithoutLines(r.Obligations)
-	if !a.Generated {
+	var plan obligation.Plan
+	if a.Generated {
+		plan = obligation.WithoutLines(r.Obligations)
+	} else {
 		scenario, under := base.For(o.Run.Subject, r.Seed), o.Run.Subject
 		plan = generate.PlanOnBase(r.Obligations, scenario, r.Seed, under, o.Faults, o.Strategy == Deadlines)
 	}

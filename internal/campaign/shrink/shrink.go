@@ -184,9 +184,9 @@ func (s *shrinker) begin(f scenarios.File) error {
 		return fmt.Errorf("the scenario cannot be written as a file: %w", err)
 	}
 	res := s.run(s.now, s.seed)
-	if res.Verdict == scenarios.Pass {
-		// The rewritten scenario skips an expectation that cannot be checked, but the user's file does not.
-		if original := s.run(f, s.seed); original.Verdict == scenarios.Inconclusive {
+	if res.Verdict == scenarios.Pass || res.Verdict == scenarios.Inconclusive {
+		// The rewritten scenario need not require the same expectations as the original.
+		if original := s.run(f, s.seed); original.Verdict == scenarios.Inconclusive || original.Verdict == scenarios.Pass {
 			res = original
 		}
 	}

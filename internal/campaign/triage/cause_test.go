@@ -21,3 +21,13 @@ func TestNumberedCommandsHaveDifferentCauses(t *testing.T) {
 	require.NotNil(t, known.Match(first))
 	require.Nil(t, known.Match(second))
 }
+
+func TestKnownChecksMatchInAnyOrder(t *testing.T) {
+	known := parse(t, `- {check: unchecked, code: cannot-check, reason: "counts, members", verdict: inconclusive}`)
+	symptom := func(checks string) Symptom {
+		fields := failure.Fields{Reason: checks}
+		return Symptom{Verdict: scenarios.Inconclusive, Check: "unchecked", Code: "cannot-check", Fields: fields}
+	}
+	require.NotNil(t, known.Match(symptom("members, counts")))
+	require.Nil(t, known.Match(symptom("members, counts, timing")))
+}

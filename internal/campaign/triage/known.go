@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/failure"
 	"raftsim/internal/model/library"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/signature"
@@ -86,11 +87,20 @@ func (e *Entry) key() string {
 // Title names the entry in a report.
 func (e *Entry) Title() string { return strings.TrimSpace(cmp.Or(e.Note, e.Message, e.Code)) }
 
+// sameChecks reports whether a failure lists the same checks that could not be made as a reason does. Releases differ
+// in their order.
+func sameChecks(s Symptom, reason string) bool {
+	names := func(list string) []string {
+		return slices.Compact(slices.Sorted(strings.SplitSeq(list, ", ")))
+	}
+	return s.Check == failure.CannotCheck.Check && slices.Equal(names(s.Fields.Reason), names(reason))
+}
+
 // mismatch returns the condition of the entry, other than its code and message, that a failure does not meet.
 func (e *Entry) mismatch(s Symptom) string {
 	if e.Message == "" { // a message includes both
 		reason := signature.Reason(s.Check, s.Fields.Reason)
-		if e.Reason != reason && signature.Reason(s.Check, e.Reason) != reason {
+		if e.Reason != reason && signature.Reason(s.Check, e.Reason) != reason && !sameChecks(s, e.Reason) {
 			return differentReason
 		}
 		if e.Outside != s.Fields.Outside {

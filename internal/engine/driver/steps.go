@@ -247,16 +247,21 @@ func (d *Driver) Recover() {
 	d.readBack()
 }
 
-// readBack reads every key, and reports the outcome if a leader of a majority was there to ask. The progress check has
-// a key of its own, so it passes a cluster that can no longer read its older ones.
+// readBack reads the keys and counters, and reports the outcome if a leader of a majority was there to ask. The
+// progress check has a key of its own, so it passes a cluster that can no longer read its older ones.
 func (d *Driver) readBack() {
+	if d.over || d.clients == nil || !d.ChecksReads() {
+		return
+	}
+	keys, counters := firstKeys(d.clients.UsedKeys()), firstKeys(d.clients.UsedCounters())
 	for range Attempts {
-		if d.ReadKeys() {
+		keys, _ = readEach(d, keys, d.clients.Get)
+		counters, _ = readEach(d, counters, d.clients.GetCounter)
+		if len(keys)+len(counters) == 0 {
 			d.ReadBack(true)
 			return
 		}
-		if d.over || d.clients == nil || !d.ChecksReads() || d.watch.Hidden() || d.Leader() == raft.None ||
-			len(d.Running()) < d.Majority() {
+		if d.over || d.watch.Hidden() || d.Leader() == raft.None || len(d.Running()) < d.Majority() {
 			return
 		}
 		d.Wait(d.Timeouts(1))
@@ -266,29 +271,45 @@ func (d *Driver) readBack() {
 	}
 }
 
-// ReadKeys reads every key and counter at the leader, and reports whether the leader answered.
+func firstKeys(keys []int) []int { return keys[:min(len(keys), maxKeys)] }
+
+// ReadKeys reads the keys and counters at the leader, and reports whether the leader answered.
 func (d *Driver) ReadKeys() bool {
 	if d.over || d.clients == nil || !d.ChecksReads() {
 		return false
 	}
-	return readEach(d, d.clients.UsedKeys(), d.clients.Get) && readEach(d, d.clients.UsedCounters(), d.clients.GetCounter)
+	if _, answered := readEach(d, firstKeys(d.clients.UsedKeys()), d.clients.Get); !answered {
+		return false
+	}
+	_, answered := readEach(d, firstKeys(d.clients.UsedCounters()), d.clients.GetCounter)
+	return answered
 }
 
-func readEach(d *Driver, keys []int, get func(raft.NodeID, int, time.Duration) *workload.Call) bool {
-	for batch := range slices.Chunk(keys[:min(len(keys), maxKeys)], Readers) {
-		leader := d.watch.Leader()
+// readEach reads keys in batches, and returns those that it could not read. It gives up, and reports that, once a
+// whole batch has gone unanswered.
+func readEach(
+	d *Driver, keys []int, get func(raft.NodeID, int, time.Duration) *workload.Call,
+) (unread []int, answered bool) {
+	for len(keys) > 0 {
+		leader, batch := d.watch.Leader(), keys[:min(len(keys), Readers)]
 		if leader == raft.None || d.over {
-			return false
+			return append(unread, keys...), false
 		}
 		var calls []*workload.Call
 		for _, key := range batch {
 			calls = append(calls, get(leader, key, d.Timeouts(2)))
 		}
 		if d.Finish(d.Timeouts(2), calls...) == 0 {
-			return false
+			return append(unread, keys...), false
 		}
+		for i, call := range calls {
+			if !call.OK {
+				unread = append(unread, batch[i])
+			}
+		}
+		keys = keys[len(batch):]
 	}
-	return true
+	return unread, true
 }
 
 // Fill makes some writes, and reports whether the leader kept serving them.

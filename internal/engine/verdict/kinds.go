@@ -8,6 +8,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/raft/kv"
@@ -71,9 +72,11 @@ func (r *Run) miss(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
 		return
 	}
 	earlier := r.continuation.invalidatedBy(&observe.Finding{Property: k.Check, Code: k.Code, Origin: failure.FromOutcome})
-	if id := r.expect.current; id != noObligation && earlier != "" {
-		r.plan[id].Miss("it did not hold, which may follow from the failure "+earlier, "fix that first")
-	} else if id != noObligation {
+	if earlier != "" && k.Check != script.Progress {
+		r.each(k.Check, func(o *obligation.Obligation) {
+			o.Miss("it did not hold, which may follow from the failure "+earlier, "fix that first")
+		})
+	} else if id := r.expect.current; id != noObligation {
 		r.plan[id].Fail()
 	}
 	r.watch.Fail(k, f, nodes...)

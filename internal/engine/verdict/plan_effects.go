@@ -141,7 +141,7 @@ func (r *Run) settleMeasuredEvents() {
 	}
 	aboutLogs := []string{"log-matching", "leader-completeness", "committed-entries", "state-machine-safety"}
 	if slices.ContainsFunc(aboutLogs, r.names) && r.watch.Tells(script.Commits) {
-		if o := r.effect("entries", ""); r.watch.Commit > 0 {
+		if o := r.effect(noeffect.Entries, ""); r.watch.Commit > 0 {
 			o.Show()
 		} else {
 			o.Asked = obligation.Once

@@ -63,12 +63,15 @@ func (r *Run) settleAudit(report probe.AuditReport) {
 
 // settleReadBack records the reads with which a test ends. Without them, no lost write would show.
 func (r *Run) settleReadBack(answered bool) {
+	if !answered && r.continuation.availability != "" {
+		return // the known failure accounts for it
+	}
 	o := r.plan.Of(obligation.Probe, readBackCheck)
 	o.Check, o.Need, o.Asked = readBackCheck, obligation.Once, obligation.Always
 	if answered {
 		o.Show()
 	} else {
-		o.Miss("the leader served a new client, but answered no read of some earlier keys", "--log shows its responses")
+		o.Miss("the leader answered no read of some keys, although they were repeated", "--log shows its responses")
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -153,7 +152,7 @@ func TestPlanNeverShrinks(t *testing.T) {
 func TestAuditWhoseReadsFailIsNoPass(t *testing.T) {
 	forgetful := scenariotest.Breaking(scenariotest.Broken{
 		OnRequest: func(b *scenariotest.Broken, _ replica.ClientID, q *kv.Request) bool {
-			return b.Env.Now() > 2100*time.Millisecond && q.Op == kv.Get && strings.HasPrefix(q.Key, "k")
+			return b.Env.Now() > 2100*time.Millisecond && q.Op == kv.Get && q.Key == "k2"
 		},
 	})
 	f := scenariotest.Parse(t, "duration: 2s\ncluster: {nodes: 3}\nclients: {count: 2}\nexpect: [audit]")

@@ -6,6 +6,7 @@ import "fmt"
 // Topics that do not come from a timeline entry.
 const (
 	Clients     = "clients"
+	Entries     = "entries"
 	History     = "history"
 	Liveness    = "liveness"
 	Recovery    = "recovery"
