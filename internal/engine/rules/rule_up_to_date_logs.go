@@ -22,7 +22,10 @@ var _ = situation.Define(40, outdatedCandidates, rule.Rule{
 	About: "Nodes with a shorter log, or a longer one of an earlier term, ask voters, also after a restart or a " +
 		"compaction.",
 	Check: "leader-completeness", Code: "elected-without-entry", Statements: []string{failure.RuleUpToDate},
-	Symptoms: []string{"leader-completeness/elected-with-short-log", "committed-entries/replaced", "progress/no-winner"},
+	Symptoms: []string{
+		"leader-completeness/elected-with-short-log", "committed-entries/replaced", "leader-append-only/sent-two-logs",
+		"progress/no-winner",
+	},
 }, situation.Requires(situation.OnWire("leader-completeness", (*situation.Forgery).Elect),
 	shorterLog, longerLog, shorterAfterRestart, shorterAfterCompaction))
 

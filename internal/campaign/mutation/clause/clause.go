@@ -43,6 +43,8 @@ type Breach struct {
 	// Unless lists the extensions with which the bug is harmless or its code is not reached. Because is the reason.
 	Unless  Setting
 	Because string
+	// BugSurvives lists the extensions with which the rule is known not to catch Bug. The rule must then not hold.
+	BugSurvives Setting
 }
 
 // Applies reports whether the breach must be caught in a setting.

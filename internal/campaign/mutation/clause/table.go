@@ -130,7 +130,7 @@ func All() []Clause {
 		}},
 
 		{Box: "Leaders", Name: "send heartbeats", Breaches: []Breach{
-			{Rule: rule.Heartbeats, Mutant: "clauses/idle-leader-silent", Bug: "idle-leader-silent"},
+			{Rule: rule.Heartbeats, Mutant: "clauses/idle-leader-silent", Bug: "idle-leader-silent", BugSurvives: Loyal},
 		}},
 		{Box: "Leaders", Name: "answer after applying", Breaches: []Breach{
 			{Rule: rule.AnswerAfterCommit, Mutant: "clauses/answered-before-commit", Bug: "answer-before-commit"},

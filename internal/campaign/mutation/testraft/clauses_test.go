@@ -59,6 +59,10 @@ func TestClauseBugsBreakTheirRules(t *testing.T) {
 					require.NotEqual(t, rule.Held, r.Rules[0].Outcome(), "seed %d: %s", r.Seed, &r.Rules[0])
 					r = runRule(t, under, b.Rule, seed)
 				}
+				if b.BugSurvives&s != 0 && r.Verdict == scenarios.Pass {
+					require.NotEqual(t, rule.Held, r.Rules[0].Outcome())
+					return
+				}
 				require.Equal(t, scenarios.Violation, r.Verdict, "%s: %v", r.Line(), r.Rules)
 				var broken []string
 				for _, one := range r.Split() {

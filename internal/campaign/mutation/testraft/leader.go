@@ -57,7 +57,7 @@ func (n *node) becomeLeader() {
 		n.advanceCommit()
 	}
 	term := n.term
-	if !n.hasLed || !heartbeatsStartOnce.on {
+	if !n.hasLed || !heartbeatsStartOnce.on && !idleSilent.on {
 		n.spawn(func() { n.sendHeartbeats(term) })
 	}
 	n.hasLed = true
@@ -119,7 +119,7 @@ func (n *node) replicate(peer string) { n.replicateIn(n.term, peer) }
 
 func (n *node) replicateIn(term int, peer string) {
 	p := n.progress[peer]
-	if p == nil || p.busy && oneInFlight.on || idleSilent.on && p.match == n.log.lastIndex() && p.match > 0 {
+	if p == nil || p.busy && oneInFlight.on {
 		return
 	}
 	p.busy = true

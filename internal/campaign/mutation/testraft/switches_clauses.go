@@ -25,7 +25,7 @@ var (
 var (
 	announcesLast    = clauseBugs.add("leader-commit-is-last-index", "an append has the last index as its commit index")
 	laterTermMatches = clauseBugs.add("later-term-matches", "a previous entry of a later term counts as a match")
-	idleSilent       = clauseBugs.add("idle-leader-silent", "a follower that has the whole log gets no heartbeats")
+	idleSilent       = clauseBugs.add("idle-leader-silent", "a leader that has led before sends no heartbeats")
 	newestEntryOnly  = clauseBugs.add("newest-entry-only", "an append begins at the last entry instead of nextIndex")
 )
 
