@@ -10,10 +10,11 @@
 //
 // [Fuzz] searches for failing fault schedules, guided by the cluster states they reach:
 //
-//	go test -fuzz FuzzRaft
+//	go test -fuzz FuzzRaft -fuzztime 1000x
 //
 // [Scenario] runs one scenario, to which a Go function can add faults and assertions. [Retest] checks that saved
 // failures are fixed. [Default] gives a server or a lab the whole default run; see package subject/server.
 //
 // The flag -raftsim.shrink prints the smallest scenario that has each failure, and -artifacts keeps its trace.
+// Failures that testdata/known.yaml lists are counted without failing a test; each failure prints its entry.
 package suite

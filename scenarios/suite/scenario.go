@@ -17,7 +17,7 @@ const generatedSeeds = 200
 // Scenario runs one scenario with options, and fails the test with an explanation and a command that repeats the run.
 // The options choose the Subject, and their Script injects faults and makes assertions:
 //
-//	suite.Scenario(t, "duration: 3s", scenarios.Options{Script: func(r *scenarios.Run) {
+//	suite.Scenario(t, "duration: 3s\nclients: {count: 3}", scenarios.Options{Script: func(r *scenarios.Run) {
 //		r.At(time.Second, func() { r.World().Crash(r.Leader()) })
 //		r.OnEnd(func() {
 //			if r.Leader() == raft.None {

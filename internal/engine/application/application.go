@@ -103,7 +103,11 @@ func (r *Run) recent(positions []int) string {
 	var lines []string
 	for _, i := range positions[max(0, len(positions)-shown):] {
 		e := &r.log[i]
-		lines = append(lines, fmt.Sprintf("entry %d, client %d: %s", e.index, e.client, r.describe(e.command, e.result)))
+		from := ""
+		if e.client != 0 { // it is known only once the client has its answer
+			from = fmt.Sprintf(", client %d", e.client)
+		}
+		lines = append(lines, fmt.Sprintf("entry %d%s: %s", e.index, from, r.describe(e.command, e.result)))
 	}
 	return strings.Join(lines, "\n")
 }
