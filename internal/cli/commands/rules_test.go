@@ -31,7 +31,7 @@ func TestRunPrintsOneLinePerRule(t *testing.T) {
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `\d rules +not applicable +it needs the fault crash, which is excluded \(durable-votes, `, got.out)
 	require.Regexp(t, `\nincomplete: \d+ of \d+ rules held, .*4 not applicable; also not shown: durability `, got.out)
-	require.Equal(t, 6, readJUnit(t, "r.xml").Skipped, "two more are partly tested without a restart")
+	require.Equal(t, 8, readJUnit(t, "r.xml").Skipped, "four more are partly tested without a restart")
 
 	got = raftsim(t, "run", "rules/late-votes", "--seed", "1", "--json")
 	var record render.Record
