@@ -118,6 +118,11 @@ func snapshotOverConflict(d *situation.Tester) {
 		return
 	}
 	tail := d.Trace().Node(v.old).Led
+	if tail.Index < v.base.Index+int64(writes) { // a leader that sends one batch at a time has more than it has sent
+		if shown := showLog(d, v.old); shown != nil && shown.Has.All(wire.HasIndex) {
+			tail.Index = max(tail.Index, shown.Index-1) // a last index may be too high by one
+		}
+	}
 	d.Crash(v.old)
 	d.EndFaults() // the appends that would repair its log are lost
 	snapshot, held := compactWithout(d, v.leader, v.old)
