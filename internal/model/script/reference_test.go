@@ -115,7 +115,7 @@ var sections = map[string]string{
 	"always":    "`safety`, [checks](checks.md)",
 	"violates":  "a [check](checks.md)",
 	"expect":    "list of [expectations](#expectations)",
-	"rule":      "a [rule](checks.md#rules)",
+	"rule":      "a [rule](rules.md)",
 	"interrupt": "an [activity](interruptions.md#activities)",
 	"fault":     "a [fault](interruptions.md#steps-and-faults)",
 	"sometimes": "[states](#states)",
