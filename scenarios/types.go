@@ -101,8 +101,8 @@ type Options = verdict.Options
 
 // Run is a run in progress, as the callbacks in [Options] see it. It is valid until the run ends.
 //
-// A Script injects faults with the methods of [raftsim/sim.World], such as Crash, Restart, Pause, Resume, Partition, Cut
-// and Heal. They are recorded and explained like those of a scenario's timeline.
+// A Script injects faults with the methods of [raftsim/sim.World], such as Crash, Restart, Pause, Resume, Partition,
+// Cut and Heal. They are recorded and explained like those of a scenario's timeline.
 //
 // # Methods
 //

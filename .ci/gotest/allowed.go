@@ -8,7 +8,10 @@ func allowed(root bool, selected tier.Tier) []allowance {
 		{`/checker/spec Test\w+(/|$)`, `asked for by -large`, "a measurement of larger state spaces, made on request"},
 		{`/mutation TestWireChecksAlone$`, `set -wire-runs`, "a measurement for the docs, made on request"},
 		{`/mutation Test\w+/`, `-every`, "CI builds a sample of the mutants, and make mutation all of them"},
-		{`/scenarios TestRules/`, `not shown: \d+ of \d+ situations`, "the built-in Raft avoids a situation of the rule; the others ran"},
+		{
+			`/scenarios TestRules/`, `not shown: \d+ of \d+ situations`,
+			"the built-in Raft avoids a situation of the rule; the others ran",
+		},
 		{`/scenarios/suite Test(Example|Outsider)$`, `run by other tests`, "other tests run it in a subprocess"},
 		{
 			`/subjects/etcd TestShipped/`, `lacks the feature|is outside the fault model`,
@@ -19,7 +22,8 @@ func allowed(root bool, selected tier.Tier) []allowance {
 			"TestReorderedAppendsAreAmplified runs the scenario instead",
 		},
 		{
-			`/hosts/server TestSuiteRunsAComposeProject/`, `not shown: |not applicable: |lacks the feature|is outside the fault model`,
+			`/hosts/server TestSuiteRunsAComposeProject/`,
+			`not shown: |not applicable: |lacks the feature|is outside the fault model`,
 			"its client cannot read; the suite fails if it cannot test replication",
 		},
 		{

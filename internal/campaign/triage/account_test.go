@@ -25,7 +25,8 @@ func TestSummaryNamesTheChecksAndCountsTheRest(t *testing.T) {
 	a.Add(passedWith(check("progress", obligation.Shown, "")))
 	require.Empty(t, a.Summary())
 	require.Empty(t, a.Exemptions())
-	noLog, waived := check("refinement", obligation.NotShown, "no log"), check("monotonic", obligation.NotApplicable, "waived")
+	noLog := check("refinement", obligation.NotShown, "no log")
+	waived := check("monotonic", obligation.NotApplicable, "waived")
 	waived.Waived, noLog.Remedy = true, "report it"
 	healed := obligation.Obligation{Key: obligation.Key{Kind: obligation.Exemption, Name: "all-healed"}}
 	a.Add(passedWith(check("election-safety", obligation.Shown, ""), noLog, check("counts", "", "no terms"), healed))
@@ -62,8 +63,8 @@ func TestEffectsThatRunsHaveNotShown(t *testing.T) {
 		lines(false, runs(19, crash), runs(1)))
 	require.Empty(t, lines(false, runs(18, crash), runs(2)), "one run in ten is enough")
 	require.Contains(t, lines(false, runs(3, join), runs(7)), "3 of the 10 runs", "a pass may rest on a missing member")
-	require.Empty(t, lines(false, []*scenarios.Result{{Verdict: scenarios.Violation, Obligations: obligation.Plan{crash}}}),
-		"a failure ends a run early")
+	failed := &scenarios.Result{Verdict: scenarios.Violation, Obligations: obligation.Plan{crash}}
+	require.Empty(t, lines(false, []*scenarios.Result{failed}), "a failure ends a run early")
 	require.Empty(t, lines(false, runs(1, crash, crash), runs(1)), "a run counts once")
 	require.Equal(t, "not shown: line 5, rounds 2 and 4: crash: x (step)\nnot shown: line 6, round 2: crash: x (step)",
 		lines(false, runs(1, missed("crash", 5, 1, "x"), missed("crash", 6, 1, "x"), missed("crash", 5, 3, "x"))))

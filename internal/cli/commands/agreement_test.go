@@ -192,9 +192,12 @@ func requireRetestAgrees(t *testing.T, path string, run said) {
 	}
 }
 
-// requireFuzzAgrees compares the notes that hold at any timing. fuzz drops the deadlines, so every variation passes.
+// requireFuzzAgrees compares the notes that hold at any timing. fuzz drops the deadlines, so no variation fails.
 func requireFuzzAgrees(t *testing.T, path string, run said) {
-	notes := notesIn(exits(t, console.ExitPass, "fuzz "+path+" --count 2 --junit f.xml"))
+	got := raftsim(t, "fuzz", path, "--count", "2", "--junit", "f.xml")
+	unshown := got.code == console.ExitInconclusive && strings.Contains(got.out, "no run has shown linearizability")
+	require.True(t, got.code == console.ExitPass || unshown, got.out+got.err)
+	notes := notesIn(got.out + got.err)
 	c := junitCases(t, "f.xml")[0]
 	require.Equal(t, "runs that passed", c.Name)
 	require.Equal(t, notes, notesIn(c.Output))

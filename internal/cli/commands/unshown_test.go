@@ -107,7 +107,7 @@ func TestMergeSaysWhatFuzzSaid(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": "name: x\nduration: 2s\nclients: {count: 2}\n" +
 		"timeline:\n  - {at: 1s, crash: leader}\n  - {at: 1s, stop: n1}\nexpect: [{downtime: \"< 10ms\"}]"})
 	notes := func(out string) string {
-		before, _, found := strings.Cut(regexp.MustCompile(`(?m)^(resuming|running).*\n`).ReplaceAllString(out, ""), "6 runs, ")
+		before, _, found := strings.Cut(out, "6 runs, ")
 		if !found {
 			before, _, _ = strings.Cut(before, "6 runs in ")
 		}

@@ -31,12 +31,14 @@ func (l *goLine) declare(cmd *cobra.Command) {
 		l.seedFlags.Add(cmd)
 		cmd.Flags().Lookup("seeds").Usage = "several seeds: 1..500, or 3,9 (default: seed 1)"
 	}
-	cmd.Flags().DurationVar(&l.maxStall, "max-stall", preempt.DefaultMaxStall, "total stall `time` per second; 0 only reorders")
+	cmd.Flags().DurationVar(&l.maxStall, "max-stall", preempt.DefaultMaxStall,
+		"total stall `time` per second; 0 only reorders")
 }
 
 // parse takes raftsim's flags from anywhere before -args. They need two dashes, because tests often define -seed.
 func (l *goLine) parse(own *pflag.FlagSet, args []string) (err error) {
-	if i := slices.IndexFunc(args, func(arg string) bool { return preempt.GoFlagName(arg) == "args" || arg == "--" }); i >= 0 {
+	endsFlags := func(arg string) bool { return preempt.GoFlagName(arg) == "args" || arg == "--" }
+	if i := slices.IndexFunc(args, endsFlags); i >= 0 {
 		args, l.testArgs = args[:i], args[i:]
 	}
 	for i := 0; i < len(args); i++ {

@@ -53,7 +53,8 @@ func buildLab(ctx context.Context, s console.Streams, dir string) (_ *lab.Soluti
 		return nil, "", fmt.Errorf("--lab needs a cache directory for its build: %w", err)
 	}
 	done := s.Busy("compiling " + dir + ", which takes a minute the first time")
-	program, err = solution.Build(ctx, filepath.Join(cache, "raftsim", "lab"), preempt.ToolexecFlag(self, preempt.DefaultMaxStall))
+	toolexec := preempt.ToolexecFlag(self, preempt.DefaultMaxStall)
+	program, err = solution.Build(ctx, filepath.Join(cache, "raftsim", "lab"), toolexec)
 	done()
 	return solution, program, startupError(ctx, s, err, false)
 }

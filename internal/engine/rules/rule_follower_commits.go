@@ -21,7 +21,7 @@ var _ = situation.Define(125, followerCommits, rule.Rule{
 		"tail restarts, gets a higher commit index in an append that ends before that tail, and serves reads.",
 	Check: "committed-entries", Code: "not-acknowledged", Failures: []string{"progress/commit-not-learned"},
 	Statements: []string{failure.RuleCommitMatching},
-	Symptoms:   []string{"linearizability", "state-machine-safety", "no-panic"}, WrongReads: true,
+	Symptoms:   []string{"linearizability", "state-machine-safety"}, WrongReads: true,
 },
 	situation.Requires(situation.Tested(commitNotLearned), commitShown),
 	situation.Requires(situation.WrongRead, commitBeforeTail, restartWithTail),

@@ -18,6 +18,8 @@ func Sabotages(pick func(n int) int) map[string]func(*Run) {
 			i := pick(len(r.provocation.wants))
 			r.provocation.wants = append(r.provocation.wants[:i], r.provocation.wants[i+1:]...)
 		},
-		"the run ends after its duration": func(r *Run) { r.expect.early, r.expect.replicas, r.expect.liveness = true, false, nil },
+		"the run ends after its duration": func(r *Run) {
+			r.expect.early, r.expect.replicas, r.expect.liveness = true, false, nil
+		},
 	}
 }

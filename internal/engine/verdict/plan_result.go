@@ -19,8 +19,8 @@ type Unchecked struct {
 	Expected bool
 }
 
-// closePlan gives a reason to each obligation that a passing run has left without any outcome. A scenario that expects a
-// violation asks for nothing else once it has occurred.
+// closePlan gives a reason to each obligation that a passing run has left without any outcome. A scenario that expects
+// a violation asks for nothing else once it has occurred.
 func closePlan(r *Result) {
 	for i := range r.Obligations {
 		o := &r.Obligations[i]

@@ -101,23 +101,24 @@ func TestSabotagedSubjectIsNoPass(t *testing.T) {
 	dropsRequests := scenariotest.Breaking(scenariotest.Broken{
 		OnRequest: func(*scenariotest.Broken, replica.ClientID, *kv.Request) bool { return true },
 	})
-	hidesState := scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	opaque := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
 		p, err := replica.New(o)(id, env)
 		return struct{ replica.Process }{p}, err
-	}}
+	}
+	hidesState := scenarios.Options{Boot: opaque}
 	neverBoots := scenarios.Options{Start: func(w *sim.World) {
 		for id := range raft.NodeID(3) {
 			w.Crash(id + 1)
 		}
 	}}
-	cutsClients := scenarios.Options{Start: func(w *sim.World) {
+	neverRuns := scenarios.Options{Start: func(w *sim.World) {
 		for id := range raft.NodeID(3) {
 			w.At(time.Nanosecond, func() { w.Pause(id + 1) })
 		}
 	}}
 	const short = "duration: 2s\ncluster: {nodes: 3}\nclients: {count: 2, rate: 20/s, timeout: 200ms}\nexpect: "
 	for name, o := range map[string]scenarios.Options{
-		"clients get no answers": dropsRequests, "nodes never boot": neverBoots, "nodes never run": cutsClients,
+		"clients get no answers": dropsRequests, "nodes never boot": neverBoots, "nodes never run": neverRuns,
 	} {
 		for _, expect := range []string{"[{history: linearizable}]", "[{downtime: < 1h}]", "[{latency: < 1h}]"} {
 			for seed := range uint64(2) {

@@ -44,7 +44,7 @@ func TestWhatIsNotShownIsNotJudged(t *testing.T) {
 	require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())
 	require.Contains(t, r.NotJudged, "election-safety: nodes do not report their roles")
 	require.Contains(t, r.NotJudged, "replicas-identical: nodes do not report their stored data")
-	require.NotContains(t, strings.Join(r.NotExercised, "\n"), "crash", "the leader is known by the clients that it answers")
+	require.NotContains(t, strings.Join(r.NotExercised, "\n"), "crash", "its answers identify the leader")
 
 	r = scenariotest.Play(t, "duration: 2s\nexpect: {by: 1s, leader: elected}", o)
 	require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())

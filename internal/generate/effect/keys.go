@@ -25,7 +25,9 @@ func Dropped(under *subject.Subject, file string, keys []script.Key, deadlines b
 		case deadlines || !droppedByFuzz(under, key):
 			return capability.Gap{}
 		}
-		return capability.Gap{Reason: "fuzz changes the timeline, and checks only safety and liveness", Remedy: "--deadlines checks it"}
+		return capability.Gap{
+			Reason: "fuzz changes the timeline, and checks only safety and liveness", Remedy: "--deadlines checks it",
+		}
 	})
 }
 
