@@ -125,6 +125,7 @@ var product = scope{
 		{"internal/cli/load/", "reads scenario files before any run"},
 		{"internal/cli/mutant/", "starts other builds, before and between runs"},
 		{"internal/cli/option/", "declares flags"},
+		{"internal/cli/reference/clauses.go", "prints the table of clauses, which no run reads"},
 		{"internal/cli/render/", "prints the results of finished runs"},
 		{"internal/cli/replay/", "prints a run and writes its files, without changing it"},
 		{"internal/cli/container/", "runs the command line in a container"},

@@ -23,6 +23,9 @@ func (f *Failure) missing(e *Example, r *scenarios.Result, continued bool) strin
 	if premise := r.Excused(); premise != "" && f.Check == script.Progress {
 		return "progress was not required (" + premise + ")"
 	}
+	if slices.Contains(r.Exemptions, "writes-only-accepted") && f.Code == "answered-before-commit" {
+		return "answers promise no commit (writes-only-accepted)"
+	}
 	if reason := f.unchecked(r, continued); reason != "" {
 		return reason
 	}

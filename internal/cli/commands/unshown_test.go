@@ -151,6 +151,7 @@ func TestIdleExpectationIsNoPlainPass(t *testing.T) {
 		{"expect: [{always: safety}, {subject: other, commits: 0}]", "run x.yaml", 0, "is expected only of other"},
 		{"clients: {mix: {put: 100%}}\nexpect: [{history: linearizable}]", "fuzz x.yaml --count 2", 3, "no client has read"},
 		{"clients: {mix: {put: 100%}}", "fuzz x.yaml --count 2", 0, "no client has read"},
+		{"cluster: {max_sessions: 2}\nclients: {count: 3, keys: 100}\nexpect: [audit]", "run x.yaml", 0, "all passed"},
 		{"expect: [{interrupt: write}]", "run x.yaml", 0, "not shown: line 4: interrupt: the activity ran without a fault"},
 		{"", "fuzz --count 3 --faults transfer --nodes 1", 3, "no fault took effect"},
 		{busy + crash, "retest x.yaml --failure api --failed 9/9", 3, "api was not checked"},

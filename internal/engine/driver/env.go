@@ -40,8 +40,8 @@ type Env struct {
 	Preceded func(clause string)
 	// Interrupting sets a further clause, about the trial in progress.
 	Interrupting func(clause string)
-	// ReadBack reports whether the leader has answered the final read of each key, up to a limit on their number.
-	ReadBack func(answered bool)
+	// ReadBack receives the outcome of the final read of each key, up to a limit on their number.
+	ReadBack func(Reading)
 
 	// Load is the load under which the subject takes snapshots.
 	Load script.SnapshotLoad

@@ -247,27 +247,51 @@ func (d *Driver) Recover() {
 	d.readBack()
 }
 
-// readBack reads the keys and counters, and reports the outcome if a leader of a majority was there to ask. The
-// progress check has a key of its own, so it passes a cluster that can no longer read its older ones.
+// Reading is the outcome of the reads with which a test ends.
+type Reading int
+
+const (
+	// NoLeaderToRead means that no leader of a majority was there to ask.
+	NoLeaderToRead Reading = iota
+	KeysUnread
+	KeysRead
+)
+
+// readRounds bounds the consecutive rounds in which no further key is read. A lossy network fails a few.
+const readRounds = 8
+
+// readBack reads the keys and counters, and reports the outcome. The progress check has a key of its own, so it passes
+// a cluster that can no longer read its older ones. It may also have been excused, and not waited for a leader.
 func (d *Driver) readBack() {
 	if d.over || d.clients == nil || !d.ChecksReads() {
 		return
 	}
 	keys, counters := firstKeys(d.clients.UsedKeys()), firstKeys(d.clients.UsedCounters())
-	for range Attempts {
-		keys, _ = readEach(d, keys, d.clients.Get)
-		counters, _ = readEach(d, counters, d.clients.GetCounter)
-		if len(keys)+len(counters) == 0 {
-			d.ReadBack(true)
-			return
+	led := func() bool { return d.watch.Leader() != raft.None }
+	outcome, width := KeysUnread, Readers
+	for idle := 0; idle < readRounds && len(keys)+len(counters) > 0; idle++ {
+		if len(d.Running()) < d.Majority() || !led() && (d.watch.Hidden() || !d.Until(d.Timeouts(Patience), led)) {
+			outcome = NoLeaderToRead
+			break
 		}
-		if d.over || d.watch.Hidden() || d.Leader() == raft.None || len(d.Running()) < d.Majority() {
-			return
+		before := len(keys) + len(counters)
+		keys, _ = readEach(d, keys, width, d.clients.Get)
+		counters, _ = readEach(d, counters, width, d.clients.GetCounter)
+		if len(keys)+len(counters) < before {
+			idle = -1
+		} else {
+			d.Wait(d.Timeouts(1))
 		}
-		d.Wait(d.Timeouts(1))
+		width = 1 // concurrent readers may evict each other's sessions
 	}
-	if !d.over && !d.CutShort() {
-		d.ReadBack(false)
+	switch {
+	case len(keys)+len(counters) == 0:
+		d.ReadBack(KeysRead)
+	case d.over || d.CutShort():
+	case d.watch.Hidden():
+		d.ReadBack(NoLeaderToRead)
+	default:
+		d.ReadBack(outcome)
 	}
 }
 
@@ -278,20 +302,20 @@ func (d *Driver) ReadKeys() bool {
 	if d.over || d.clients == nil || !d.ChecksReads() {
 		return false
 	}
-	if _, answered := readEach(d, firstKeys(d.clients.UsedKeys()), d.clients.Get); !answered {
+	if _, answered := readEach(d, firstKeys(d.clients.UsedKeys()), Readers, d.clients.Get); !answered {
 		return false
 	}
-	_, answered := readEach(d, firstKeys(d.clients.UsedCounters()), d.clients.GetCounter)
+	_, answered := readEach(d, firstKeys(d.clients.UsedCounters()), Readers, d.clients.GetCounter)
 	return answered
 }
 
 // readEach reads keys in batches, and returns those that it could not read. It gives up, and reports that, once a
 // whole batch has gone unanswered.
 func readEach(
-	d *Driver, keys []int, get func(raft.NodeID, int, time.Duration) *workload.Call,
+	d *Driver, keys []int, width int, get func(raft.NodeID, int, time.Duration) *workload.Call,
 ) (unread []int, answered bool) {
 	for len(keys) > 0 {
-		leader, batch := d.watch.Leader(), keys[:min(len(keys), Readers)]
+		leader, batch := d.watch.Leader(), keys[:min(len(keys), width)]
 		if leader == raft.None || d.over {
 			return append(unread, keys...), false
 		}

@@ -62,16 +62,21 @@ func (r *Run) settleAudit(report probe.AuditReport) {
 }
 
 // settleReadBack records the reads with which a test ends. Without them, no lost write would show.
-func (r *Run) settleReadBack(answered bool) {
-	if !answered && r.continuation.availability != "" {
+func (r *Run) settleReadBack(reading driver.Reading) {
+	if reading != driver.KeysRead && r.continuation.availability != "" {
 		return // the known failure accounts for it
 	}
 	o := r.plan.Of(obligation.Probe, readBackCheck)
-	o.Check, o.Need, o.Asked = readBackCheck, obligation.Once, obligation.Always
-	if answered {
+	o.Check = readBackCheck
+	switch reading {
+	case driver.KeysRead:
 		o.Show()
-	} else {
-		o.Miss("the leader answered no read of some keys, although they were repeated", "--log shows its responses")
+	case driver.KeysUnread:
+		o.Need, o.Asked = obligation.Once, obligation.Always
+		o.Miss("the leader answered no read of some keys, although they were repeated", "--trace shows the requests")
+	case driver.NoLeaderToRead:
+		o.Asked = max(o.Asked, obligation.Once)
+		o.Miss("no leader was known that could be asked for the keys", "end the scenario's faults before its duration")
 	}
 }
 

@@ -156,8 +156,13 @@ func TestAuditWhoseReadsFailIsNoPass(t *testing.T) {
 			return b.Env.Now() > 2100*time.Millisecond && q.Op == kv.Get && q.Key == "k2"
 		},
 	})
-	f := scenariotest.Parse(t, "duration: 2s\ncluster: {nodes: 3}\nclients: {count: 2}\nexpect: [audit]")
-	outcome, gaps := assessed(f, 1, forgetful)
-	require.Equal(t, obligation.Inconclusive, outcome, gaps)
-	require.Contains(t, fmt.Sprint(gaps), "answered no read")
+	// The progress check does not wait for a leader in the last two.
+	for _, text := range []string{"", "network: {loss: 25%}", "timeline: [{at: 1s, join: {nodes: n4, as: learner}}]"} {
+		f := scenariotest.Parse(t, "duration: 2s\ncluster: {nodes: 3}\nclients: {count: 8, keys: 2}\nexpect: [audit]\n"+text)
+		outcome, gaps := assessed(f, 1, forgetful)
+		require.Equal(t, obligation.Inconclusive, outcome, "%s: %v", text, gaps)
+		require.Contains(t, fmt.Sprint(gaps), "answered no read", text)
+		outcome, gaps = assessed(f, 1, scenarios.Options{})
+		require.Equal(t, obligation.Pass, outcome, "%s: %v", text, gaps)
+	}
 }
