@@ -3,12 +3,12 @@ package verdict_test
 import (
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"golang.org/x/exp/rand"
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/scenariotest"
@@ -71,7 +71,7 @@ func TestUnsabotagedRunIsAPlainPass(t *testing.T) {
 func TestSabotagedCheckIsNoPass(t *testing.T) {
 	f := scenariotest.Parse(t, thorough)
 	for seed := range uint64(sabotageSeeds) {
-		sabotages := verdict.Sabotages(rand.New(rand.NewSource(seed)).Intn)
+		sabotages := verdict.Sabotages(rand.New(rand.NewPCG(seed, 0)).IntN)
 		for _, name := range slices.Sorted(maps.Keys(sabotages)) {
 			done := false
 			o := scenarios.Options{Each: func(r *scenarios.Run, _ *sim.Event) {

@@ -2,10 +2,10 @@ package obligation
 
 import (
 	"encoding/json"
+	"math/rand/v2"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"golang.org/x/exp/rand"
 )
 
 func TestOnlyEvidenceChangesAState(t *testing.T) {
@@ -81,19 +81,19 @@ func TestShardsMergeToTheSameTally(t *testing.T) {
 		return all
 	}
 	for seed := range uint64(200) {
-		random := rand.New(rand.NewSource(seed))
+		random := rand.New(rand.NewPCG(seed, 0))
 		var whole, merged Tally
 		var shards [3]Tally
 		for run := range uint64(20) {
 			var plan Plan
-			for range random.Intn(6) {
+			for range random.IntN(6) {
 				plan.Add(Obligation{
-					Key: Key{Kind: Effect, Line: random.Intn(4)}, State: states[random.Intn(4)], Need: Need(random.Intn(3)),
+					Key: Key{Kind: Effect, Line: random.IntN(4)}, State: states[random.IntN(4)], Need: Need(random.IntN(3)),
 				})
 			}
-			passed := random.Intn(4) > 0
+			passed := random.IntN(4) > 0
 			whole.Add(plan, run, passed)
-			shards[random.Intn(3)].Add(plan, run, passed)
+			shards[random.IntN(3)].Add(plan, run, passed)
 		}
 		for i := range shards {
 			text, err := json.Marshal(&shards[i])
