@@ -98,7 +98,11 @@ func TestGuessedClients(t *testing.T) {
 			require.Equal(t, c.have, under.Capabilities().Have&(readWrite|allOptional), summary)
 			if c.have != 0 {
 				r := scenariotest.Play(t, everyOperation, scenarios.Options{Subject: under})
-				require.Equal(t, scenarios.Pass, r.Verdict, "%s\n%s", r.Line(), r.Stack)
+				want := scenarios.Pass
+				if c.have&capability.Reads == 0 { // the history cannot be checked
+					want = scenarios.Inconclusive
+				}
+				require.Equal(t, want, r.Verdict, "%s\n%s", r.Line(), r.Stack)
 				require.Greater(t, r.Ops, 2*r.OpsUnknown, "most requests are answered")
 			}
 		})
