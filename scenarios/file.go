@@ -66,6 +66,8 @@ type File struct {
 	deadlines bool
 	// original is set by [File.Set].
 	original *original
+	// pinned, if not nil, is the seed that generates the scenario of every run.
+	pinned *uint64
 }
 
 // With returns the scenario that the built-in Raft runs with a seed; see [File.For]. The caller must not modify it.
@@ -103,6 +105,7 @@ func Shipped() ([]File, error) {
 // read but is no sound scenario.
 //
 // The name of a generator may end in a selection of faults: "fuzz:only=partition,pause" or "fuzz:skip=crash".
+// With a prefix, as in "seed-7:fuzz", every seed runs the scenario that seed 7 generates.
 // The name of a scenario may start with [FuzzAround] or [FuzzDeadlines], and may end in settings; see [File.Set].
 //
 // "cases/election", "cases/leader-failure", "cases/rapid-timeouts", "cases/late-joiner" and "cases/log-inconsistency"
@@ -113,6 +116,9 @@ func Load(name string) (File, error) { return LoadFor(nil, name) }
 // LoadFor is like [Load], for a subject that may fix its cluster. A file may then name nodes by their services, and
 // has the subject's size unless it gives one. A basic built-in scenario that does not fit is replaced by its case.
 func LoadFor(under *subject.Subject, name string) (File, error) {
+	if f, ok, err := loadPinned(under, name); ok {
+		return f, err
+	}
 	f, err := loadSelecting(under, name)
 	return f.orCase(under), err
 }

@@ -24,6 +24,9 @@ func (f File) For(under *subject.Subject, seed uint64) *script.Scenario {
 
 // fitted is [File.For] for a run. canceled is that run's [Options].Canceled, and also ends the survey of snapshots.
 func (f File) fitted(under *subject.Subject, seed uint64, canceled func() error) *script.Scenario {
+	if f.pinned != nil {
+		seed = *f.pinned
+	}
 	if f.around != nil {
 		return f.vary()(f.around.fitted(under, seed, canceled), seed, under, f.faults)
 	}
