@@ -272,11 +272,23 @@ func (s *activitySweep) run(ctx context.Context) {
 	for _, t := range trials {
 		s.rowOf(t.Activity).activity.offer(t)
 	}
-	s.try(ctx, trials...)
+	s.tryNewFirst(ctx, trials)
+	s.tryLongCatchUp(ctx)
 }
 
-// findBacklog lengthens a catch-up until the leader splits it into batches, and returns a backlog just beyond one
-// batch. A larger batch than every activity can afford is exceeded only by that catch-up.
+// tryLongCatchUp exceeds a batch that the first backlog has not. It comes last, because it can cost as much as all
+// other trials together.
+func (s *activitySweep) tryLongCatchUp(ctx context.Context) {
+	row := s.rowOf(interruption.CatchUp)
+	if row == nil {
+		return
+	}
+	if recorded := row.activity.recorded(s.seed, firstBacklog); recorded != nil && recorded.Batch == 0 {
+		s.try(ctx, interruption.Trial{Activity: interruption.CatchUp, Backlog: longBacklog})
+	}
+}
+
+// findBacklog returns a backlog just beyond one batch of a catch-up, if every activity can afford that.
 func (s *activitySweep) findBacklog(ctx context.Context) int {
 	row := s.rowOf(interruption.CatchUp)
 	if row == nil { // its result was not asked for
@@ -291,13 +303,8 @@ func (s *activitySweep) findBacklog(ctx context.Context) int {
 	if row.activity.recorded(s.seed, 0) == nil {
 		return minBacklog
 	}
-	for _, writes := range []int{firstBacklog, longBacklog} {
-		s.try(ctx, interruption.Trial{Activity: interruption.CatchUp, Backlog: writes})
-		if recorded := row.activity.recorded(s.seed, writes); recorded == nil || recorded.Batch > 0 {
-			return beyondBatch(recorded)
-		}
-	}
-	return minBacklog
+	s.try(ctx, interruption.Trial{Activity: interruption.CatchUp, Backlog: firstBacklog})
+	return beyondBatch(row.activity.recorded(s.seed, firstBacklog))
 }
 
 // beyondBatch returns the backlog for all activities. The report of the catch-up may be nil.

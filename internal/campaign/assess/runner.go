@@ -29,6 +29,9 @@ type Plan struct {
 	First bool
 	// KeepGoing runs the later stages after a failure too.
 	KeepGoing bool
+	// Suspects lists runs that an earlier build has failed. With SuspectsFirst, a default run starts with them.
+	Suspects      []RunID
+	SuspectsFirst bool
 }
 
 // Observer follows a [Runner]. Its methods are called one at a time.
@@ -48,8 +51,13 @@ type Runner struct {
 	Observer Observer
 	// Summary is the sum of the sweeps.
 	Summary scenarios.Summary
+	// History orders the stages of a default run, which updates it. Cleared lists the suspects that have passed.
+	History History
+	Cleared []RunID
 
-	sampler *triage.Sampler
+	// failedStages lists the stages with a new failure, in order.
+	failedStages []*stage
+	sampler      *triage.Sampler
 	// total counts the runs that are planned, and done those that have ended.
 	total, done uint64
 	// swept lists the jobs of all sweeps so far.
@@ -78,14 +86,23 @@ func (r *Runner) Run(ctx context.Context) error {
 	}
 	r.sampler = &triage.Sampler{Options: r.Sweep.Run, Known: r.Known}
 	r.Summary.Verdicts = r.Verdicts
+	if r.Default && r.SuspectsFirst {
+		r.repeatSuspects(ctx)
+	}
+	return r.runStages(ctx, jobs)
+}
+
+func (r *Runner) runFirstStage(ctx context.Context, jobs []scenarios.Job) error {
 	r.sweep(ctx, jobs)
 	if r.Seeds == nil && r.subject().Capabilities().Has(capability.Costly) {
 		r.repeatRules(ctx)
 	}
-	if err := r.interruptActivities(ctx); err != nil {
-		return err
-	}
-	return r.runStages(ctx)
+	return r.interruptActivities(ctx)
+}
+
+// FileOf returns the scenario of a run. That of its row differs if the run is a trial or a variant.
+func (r *Runner) FileOf(run *scenarios.Result) scenarios.File {
+	return r.swept[slices.IndexFunc(r.swept, func(job scenarios.Job) bool { return job.File.Path == run.File })].File
 }
 
 // Stop keeps further runs from starting.
@@ -149,14 +166,19 @@ func runsOf(job scenarios.Job) uint64 {
 	return job.Seeds.Len()
 }
 
-// sweep runs jobs, each of which has a row.
-func (r *Runner) sweep(ctx context.Context, jobs []scenarios.Job) {
+// plan adds jobs to the planned runs.
+func (r *Runner) plan(jobs []scenarios.Job) {
 	r.swept = append(r.swept, jobs...)
 	for _, job := range jobs {
 		r.index[job.File.Path].planned += runsOf(job)
 		r.total += runsOf(job)
 	}
 	r.Observer.Planned(r.total)
+}
+
+// sweep runs jobs, each of which has a row.
+func (r *Runner) sweep(ctx context.Context, jobs []scenarios.Job) {
+	r.plan(jobs)
 	sweeping, cancel := context.WithCancel(ctx)
 	defer cancel()
 	before, ended := r.done, false
@@ -183,8 +205,11 @@ func (r *Runner) sweep(ctx context.Context, jobs []scenarios.Job) {
 }
 
 func (r *Runner) record(ctx context.Context, run scenarios.Result) {
-	r.sampler.CompareLosses(ctx, r.index[run.File].File, &run)
+	if triage.Failed(&run) {
+		r.sampler.CompareLosses(ctx, r.FileOf(&run), &run)
+	}
 	counted := r.Add(&run)
+	r.noteRun(counted)
 	r.done++
 	r.calls += cmp.Or(run.Work, estimatedCalls(r.subject(), run.Virtual)) // a run that has crashed reports no work
 	r.blocked = r.blocked || r.blocks(counted) && !r.KeepGoing
@@ -211,7 +236,8 @@ func (r *Runner) checkStop(result *scenarios.Result) {
 		r.stop(firstRunFailed) // the other seeds would spend minutes on the same error
 	case r.Default && r.faultFreeFailure(result):
 		r.stop(FaultFreeFailed)
-	case r.Default && r.Seeds == nil && r.stage == nil && r.calls >= MaxDefaultRunCalls*r.Effort.budgetScale():
+	case r.Default && r.Seeds == nil && r.stage == nil &&
+		r.calls-r.callsBefore >= MaxDefaultRunCalls*r.Effort.budgetScale():
 		r.stop(OverLimit)
 	}
 }

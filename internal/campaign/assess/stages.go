@@ -31,7 +31,7 @@ type stage struct {
 	run func(ctx context.Context, r *Runner, jobs []scenarios.Job) error
 }
 
-// laterStages returns the stages in the order in which they run.
+// laterStages returns the stages in their usual order.
 func (r *Runner) laterStages() []*stage {
 	all := []*stage{
 		{
@@ -110,6 +110,7 @@ func (s Skip) String() string { return cmp.Or(string(s), "interrupted") }
 const (
 	FaultFreeFailed Skip = "the fault-free run failed"
 	FailedEarlier   Skip = "skipped after a failure"
+	FailedAgain     Skip = "skipped, because a run of the last result fails again"
 	TooLittleEffort Skip = "this effort leaves it out; add --effort normal"
 	OverLimit       Skip = "the default run reached its limit of system calls"
 	firstRunFailed  Skip = "the first run ended with an error"
@@ -147,42 +148,58 @@ func (r *Runner) repeatRules(ctx context.Context) {
 	for !r.stopped && !r.blocked && ctx.Err() == nil {
 		var jobs []scenarios.Job
 		for _, row := range r.Rules() {
-			if row.NeedsMoreSeeds() && row.Runs < maxRuleSeeds.at(r.Effort) {
+			if row.stage == nil && row.NeedsMoreSeeds() && row.Runs < maxRuleSeeds.at(r.Effort) {
 				jobs = append(jobs, scenarios.Job{File: row.File, Seeds: seedSet(row.Runs+1, 1)})
 			}
 		}
-		if len(jobs) == 0 || r.calls >= 2*DefaultRunCalls*r.Effort.budgetScale() {
+		if len(jobs) == 0 || r.calls-r.callsBefore >= 2*DefaultRunCalls*r.Effort.budgetScale() {
 			return
 		}
 		r.sweep(ctx, jobs)
 	}
 }
 
-// runStages runs the later stages, or records why they do not run.
-func (r *Runner) runStages(ctx context.Context) error {
-	for _, st := range r.stages {
-		rows := slices.DeleteFunc(slices.Clone(r.Rows), func(row *Row) bool { return row.stage != st })
-		if r.stopped || ctx.Err() != nil {
+// runStages runs all stages, or records why they do not run. first holds the jobs of the first stage.
+func (r *Runner) runStages(ctx context.Context, first []scenarios.Job) error {
+	for i, st := range r.orderedStages() {
+		if r.stopped || i > 0 && ctx.Err() != nil {
 			return nil // the rows have the reason
 		}
 		if reason := r.skipReason(st); reason != "" {
-			for _, row := range rows {
+			for _, row := range r.rowsOf(st) {
 				row.Skipped = reason
 			}
 			continue
 		}
-		var jobs []scenarios.Job
-		for _, row := range rows {
-			jobs = append(jobs, scenarios.Job{File: row.File, Seeds: r.stageSeeds(st.seeds.at(r.Effort))})
-		}
 		r.stage, r.callsBefore = st, r.calls
-		if st.run == nil {
-			r.sweep(ctx, jobs)
-		} else if err := st.run(ctx, r, jobs); err != nil {
-			return fmt.Errorf("%s: %w", st.title, err)
+		if err := r.runStage(ctx, st, first); err != nil {
+			return err
 		}
-		r.repeatAfterLibraryBugs(ctx, rows)
+		if !r.stopped && ctx.Err() == nil && !slices.Contains(r.failedStages, st) {
+			r.notePassed(st)
+		}
 	}
+	return nil
+}
+
+func (r *Runner) rowsOf(st *stage) []*Row {
+	return slices.DeleteFunc(slices.Clone(r.Rows), func(row *Row) bool { return row.stage != st })
+}
+
+func (r *Runner) runStage(ctx context.Context, st *stage, first []scenarios.Job) error {
+	if st == nil {
+		return r.runFirstStage(ctx, first)
+	}
+	var jobs []scenarios.Job
+	for _, row := range r.rowsOf(st) {
+		jobs = append(jobs, scenarios.Job{File: row.File, Seeds: r.stageSeeds(st.seeds.at(r.Effort))})
+	}
+	if st.run == nil {
+		r.sweep(ctx, jobs)
+	} else if err := st.run(ctx, r, jobs); err != nil {
+		return fmt.Errorf("%s: %w", st.title, err)
+	}
+	r.repeatAfterLibraryBugs(ctx, r.rowsOf(st))
 	return nil
 }
 
@@ -204,7 +221,7 @@ func (r *Runner) skipReason(st *stage) Skip {
 	switch {
 	case r.blocked:
 		return FailedEarlier
-	case st.seeds.at(r.Effort) == 0:
+	case st != nil && st.seeds.at(r.Effort) == 0:
 		return TooLittleEffort
 	}
 	return ""

@@ -97,7 +97,7 @@ func (r *Runner) Ran(run, counted *scenarios.Result) {
 		if !f.JSON && !r.campaign.Stopped() && !s.Still && r.progress.Slow() {
 			announce(s, first)
 		}
-		err := f.writePages(r.ctx, s, t.Row(counted.File).File, counted, r.options, t.Known)
+		err := f.writePages(r.ctx, s, r.campaign.FileOf(counted), counted, r.options, t.Known)
 		r.unwritten = errors.Join(r.unwritten, err)
 	})
 }

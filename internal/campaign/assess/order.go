@@ -1,0 +1,174 @@
+package assess
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/script"
+	"raftsim/internal/util/lists"
+	"raftsim/scenarios"
+)
+
+// This file orders a default run by the subject's earlier results. No run is left out for having passed before.
+
+// firstStage is the title of the cases and rules in a [History].
+const firstStage = "cases and rules"
+
+// History says how far earlier default runs have come. The zero value gives the usual order.
+type History struct {
+	// Failed is the title of the stage at which the last run failed. Passed lists the stages that some build has passed.
+	Failed string
+	Passed []string
+	// Trials lists the interruptions that have passed since their stage was last completed.
+	Trials []string
+}
+
+// RunID names a run.
+type RunID struct {
+	Path string
+	Seed uint64
+}
+
+// Job returns the job that consists of the run.
+func (id RunID) Job(file scenarios.File) scenarios.Job {
+	return scenarios.Job{File: file, Seeds: script.Seeds{{First: id.Seed, Last: id.Seed}}}
+}
+
+func titleOf(st *stage) string {
+	if st == nil {
+		return firstStage
+	}
+	return st.title
+}
+
+// orderedStages returns the stage that failed, those that have never passed, cheapest first, and then the rest. The
+// first stage is nil.
+func (r *Runner) orderedStages() []*stage {
+	all := append([]*stage{nil}, r.stages...)
+	if r.History.Failed == "" && len(r.History.Passed) == 0 {
+		return all
+	}
+	rank := func(st *stage) []uint64 {
+		switch title := titleOf(st); {
+		case title == r.History.Failed:
+			return []uint64{0}
+		case slices.Contains(r.History.Passed, title):
+			return []uint64{2}
+		}
+		return []uint64{1, r.estimatedRuns(st)}
+	}
+	slices.SortStableFunc(all, func(a, b *stage) int { return slices.Compare(rank(a), rank(b)) })
+	return all
+}
+
+// estimatedRuns stands for the cost of a stage that has never run. The first stage counts as free, because the others
+// explain a basic bug poorly.
+func (r *Runner) estimatedRuns(st *stage) uint64 {
+	switch {
+	case st == nil:
+		return 0
+	case slices.ContainsFunc(r.rowsOf(st), (*Row).IsActivity):
+		return programTrials.at(r.Effort)
+	}
+	return uint64(len(st.paths)) * st.seeds.at(r.Effort)
+}
+
+// noteRun adds a run to the history.
+func (r *Runner) noteRun(run *scenarios.Result) {
+	h, row := &r.History, r.index[run.File]
+	if r.blocks(run) && !slices.Contains(r.failedStages, row.stage) {
+		r.failedStages = append(r.failedStages, row.stage)
+		h.Failed = titleOf(r.failedStages[0])
+	}
+	if run.Verdict != scenarios.Pass {
+		return
+	}
+	if id := (RunID{run.File, run.Seed}); slices.Contains(r.Suspects, id) {
+		r.Cleared = append(r.Cleared, id)
+	}
+	if in := run.Interruption; in != nil && in.Fault != "" && r.Default {
+		h.Trials = lists.AppendNew(h.Trials, in.Path())
+	}
+}
+
+// notePassed adds a completed stage to the history.
+func (r *Runner) notePassed(st *stage) {
+	h := &r.History
+	h.Passed = lists.AppendNew(h.Passed, titleOf(st))
+	if h.Failed == titleOf(st) {
+		h.Failed = ""
+	}
+	if slices.ContainsFunc(r.rowsOf(st), (*Row).IsActivity) {
+		h.Trials = nil
+	}
+}
+
+// repeatSuspects repeats the runs that failed last time, and ends the command at the first that fails again. The
+// others are not counted, so a pass consists of the planned runs alone.
+func (r *Runner) repeatSuspects(ctx context.Context) {
+	o := r.Sweep
+	o.Verify = r.sampler.Verify
+	for _, id := range r.Suspects {
+		file, err := scenarios.LoadFor(r.subject(), id.Path)
+		if err != nil || r.stopped {
+			continue // an error means that the name is of another release, or of a deleted file
+		}
+		row := r.rowFor(file)
+		if row == nil {
+			continue
+		}
+		sum := scenarios.Sweep(ctx, []scenarios.Job{id.Job(file)}, o, func(run scenarios.Result) {
+			if run.Verdict == scenarios.Pass {
+				r.Cleared = append(r.Cleared, id)
+			}
+			if run.Verdict != scenarios.Violation || !r.blocks(&run) {
+				return
+			}
+			r.index[file.Path] = row
+			r.plan([]scenarios.Job{id.Job(file)})
+			r.stopped = true
+			r.record(ctx, run)
+			r.stop(FailedAgain)
+		})
+		if r.stopped {
+			addSummary(&r.Summary, &sum)
+		}
+	}
+}
+
+// rowFor returns the row in which this default run would count a scenario, or nil if it would not run it.
+func (r *Runner) rowFor(file scenarios.File) *Row {
+	c := cmp.Or(cases.At(file.Path), &cases.Case{})
+	i := slices.IndexFunc(r.Rows, func(row *Row) bool {
+		return row.File.Scenario.Name == file.Scenario.Name ||
+			row.IsRule() && c.Rule != nil && c.Rule.Name == row.Case.Rule.Name
+	})
+	if i < 0 || file.Draw == nil || !strings.HasSuffix(file.Path, r.Faults.Suffix()) ||
+		r.skipReason(r.Rows[i].stage) != "" {
+		return nil
+	}
+	return r.Rows[i]
+}
+
+// tryNewFirst runs the trials that no earlier build has passed, and then the others. Each part may use up the stage's
+// limit, so together they include every trial that the usual order reaches.
+func (s *activitySweep) tryNewFirst(ctx context.Context, trials []interruption.Trial) {
+	var untried, passed []interruption.Trial
+	for _, t := range trials {
+		if slices.Contains(s.History.Trials, t.Path()) {
+			passed = append(passed, t)
+		} else {
+			untried = append(untried, t)
+		}
+	}
+	spent := s.calls - s.callsBefore
+	s.try(ctx, untried...)
+	if len(passed) > 0 {
+		s.callsBefore = s.calls - spent
+		s.try(ctx, passed...)
+	}
+}
