@@ -1,6 +1,8 @@
 package scenarios
 
 import (
+	"fmt"
+
 	"raftsim/internal/engine/compaction"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate"
@@ -10,15 +12,36 @@ import (
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
 	"raftsim/scenarios/subject"
 )
 
 // caseFile returns the generator of a case or a rule.
 func caseFile(c *cases.Case) File {
 	return File{
-		Path: c.Path(), Scenario: generate.All(c.ScenarioName()), basic: c,
+		Path: c.Path() + c.Shape.Suffix(), Scenario: generate.All(c.ScenarioName()), basic: c,
 		Draw: func(seed uint64) *script.Scenario { return c.Scenario(nil, seed, generate.Selection{}) },
 	}
+}
+
+// loadShaped loads a case whose name ends in a shape, and reports whether the name does.
+func loadShaped(under *subject.Subject, name string) (File, bool, error) {
+	test, form, err := shape.CutSuffix(name)
+	if test == name {
+		return File{}, false, nil
+	}
+	c := cases.At(test)
+	switch {
+	case err != nil:
+	case c == nil:
+		err = fmt.Errorf("%s is no case, rule or activity; in a scenario file, use the key shape", test)
+	default:
+		c, err = c.WithShape(under, form)
+	}
+	if err != nil {
+		return File{}, true, fmt.Errorf("%s: %w", name, err)
+	}
+	return caseFile(c), true, nil
 }
 
 // loadedCase returns the file's case, with the load that makes the subject take a snapshot if the case needs one.

@@ -37,6 +37,9 @@ func Premises() []Caveat {
 			"The bound grows by a round trip and a heartbeat per replicated entry, up to tenfold. On the wire it also " +
 				"grows while, every four rounds, an entry is replicated or committed, or a leader's search for a match " +
 				"moves back."},
+		{"slow-node", "gave its slow node full speed after a missed deadline",
+			"A deadline that is missed while the odd node of a shape is slow shows no bug. The node gets its full " +
+				"speed, and progress is required again."},
 		{"recent-leader", "counted a leader that had just been lost",
 			"For leader: elected, a leader counts that was lost within an election timeout of the end. If no roles " +
 				"are visible, this holds for any deadline, and clients get two more timeouts to find the leader."},

@@ -34,6 +34,8 @@ const (
 	Liveness
 	// Baseline sets up or restores the fault-free state. Its changes are not recorded.
 	Baseline
+	// Shape is a trait of the scenario's odd node.
+	Shape
 )
 
 // Test reports whether the origin is one of raftsim's own tests, which follow the timeline.

@@ -37,6 +37,7 @@ func Fit(s *script.Scenario, seed uint64, under *subject.Subject, faults Selecti
 	f.s.Timeline = slices.DeleteFunc(f.s.Timeline, func(e script.Entry) bool {
 		return faultmodel.BeyondLease(cluster.ClockDrift, &e) != ""
 	})
+	f.fitShape()
 	return finish(f.s)
 }
 

@@ -13,9 +13,9 @@ const aimedShare = 50
 // nodes is the initial cluster size, or 0 to pick one.
 func Swarm(seed uint64, nodes int) *script.Scenario {
 	if !roll(seed, "generator").chance(aimedShare) {
-		return withMixedOptions(WorldOf(seed, nodes), seed)
+		return withShape(withMixedOptions(WorldOf(seed, nodes), seed), seed)
 	}
 	s := Aimed(seed, nodes)
 	s.Name, s.Origin = "fuzz-"+strconv.FormatUint(seed, 10), "fuzz"
-	return s
+	return withShape(s, seed)
 }

@@ -36,9 +36,13 @@ const (
 func keyExamples() map[string]string {
 	examples := map[string]string{
 		"name": descriptive, "about": descriptive, "seeds": descriptive, "origin": descriptive, "needs": descriptive,
-		"duration": "duration: <<5s|4s>>",
-		"mutant":   "<<|mutant: quorum-third>>",
-		"subject":  "<<|subject: another>>",
+		"duration":     "duration: <<5s|4s>>",
+		"mutant":       "<<|mutant: quorum-third>>",
+		"shape":        "<<|shape: {traits: replies-late}>>",
+		"shape.node":   "shape: {traits: replies-late, node: <<n1|n2>>}",
+		"shape.traits": "shape: {traits: <<replies-late|times-out-early>>}",
+		"shape.as":     "shape: {traits: replies-late, as: <<leader|target>>}\nexpect: [{interrupt: election}]",
+		"subject":      "<<|subject: another>>",
 	}
 	addOptions(examples)
 	addLinks(examples)

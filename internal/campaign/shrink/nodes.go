@@ -72,6 +72,7 @@ func withoutNode(sc *script.Scenario, id raft.NodeID) *script.Scenario {
 			c.Timeline = append(c.Timeline, e)
 		}
 	}
+	c.Shape = shapeWithout(c.Shape, id)
 	c.Network.Topology = topologyWithout(c.Network.Topology, id)
 	for i := range c.Expect {
 		if l, ok := c.Expect[i].Want.(script.LeaderIs); ok {

@@ -12,6 +12,7 @@ import (
 func (s *shrinker) simplify() {
 	before := s.spare
 	s.spare = 1
+	s.plainShape()
 	s.dropExpectations()
 	s.plainClients()
 	s.plainCluster()

@@ -12,6 +12,10 @@ import (
 
 // Fail reports a violation. One that rests on silence needs a wait that has lasted its whole time; see [snapshotLoop].
 func (d *Driver) Fail(kind *failure.Kind, f failure.Fields) {
+	if kind.Check == script.Progress && d.Play.Slowness() > 0 && d.HurryOddNode() {
+		d.Missed("a deadline was missed while the odd node was slow")
+		return
+	}
 	if !d.watch.Capabilities().Waives(kind.Check) {
 		if d.group != nil {
 			f.RaftGroup = d.group.Name

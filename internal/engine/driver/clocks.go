@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -32,8 +33,10 @@ func (d *Driver) SetClock(id raft.NodeID, to sim.Clock) {
 }
 
 // Pace sets the drift of some clocks, if that is allowed, and returns the nodes whose drift has changed.
+// [EvenClock] is a node's usual pace, which its shape may change.
 func (d *Driver) Pace(drift int64, ids ...raft.NodeID) (changed []raft.NodeID) {
 	for _, id := range ids {
+		drift := cmp.Or(drift, d.Play.OddDrift(id))
 		if !d.over && d.Paces() && d.trace.Drift(id) != drift {
 			d.SetClock(id, sim.Clock{Drift: drift})
 			changed = append(changed, id)

@@ -164,7 +164,7 @@ func (d *Driver) Timeouts(n int) time.Duration {
 
 // Moment is long enough for a node to handle a request and for its reply to arrive.
 func (d *Driver) Moment() time.Duration {
-	return 4*d.Play.Scenario.Network.Latency.Max + 10*timeline.SyncMax
+	return 4*d.Play.Scenario.Network.Latency.Max + 10*timeline.SyncMax + d.Play.Slowness()
 }
 
 // Heartbeats is long enough for n heartbeats and the last one's reply.
@@ -237,5 +237,5 @@ func (d *Driver) Others(except ...raft.NodeID) []raft.NodeID {
 		return nil
 	}
 	first := d.world.Draw("provoked node", uint64(len(ids)))
-	return slices.Concat(ids[first:], ids[:first])
+	return d.byRole(slices.Concat(ids[first:], ids[:first]))
 }

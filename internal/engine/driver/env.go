@@ -40,6 +40,8 @@ type Env struct {
 	Preceded func(clause string)
 	// Interrupting sets a further clause, about the trial in progress.
 	Interrupting func(clause string)
+	// HurryOddNode gives a slow odd node its full speed, and reports whether there was one.
+	HurryOddNode func() bool
 	// ReadBack receives the outcome of the final read of each key, up to a limit on their number.
 	ReadBack func(Reading)
 

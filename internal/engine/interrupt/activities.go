@@ -202,12 +202,14 @@ func prepareRepair(x *sweepTrial) bool {
 	}
 	d.Split(rest)
 	d.StartWrites(old, min(max(x.Backlog, 1), driver.MaxWaitingWrites))
+	x.steerSuccessor(rest)
 	x.leader, x.target = d.Overwrite(rest), old
 	if x.Backlog > 0 && x.leader != raft.None && d.Allows(subject.FaultCrash) {
 		// The successor knows where the conflict begins. The leader after it has to search.
 		d.Crash(x.leader, old)
 		d.Restart(x.leader)
 		d.Wait(0)
+		x.steerSuccessor(rest)
 		x.leader = d.Commit(rest, 1)
 	}
 	return x.leader != raft.None && x.fill(x.Backlog/2)

@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 )
@@ -121,7 +122,10 @@ func (x *sweepTrial) run(a sweepActivity) {
 		d.Recover()
 		return
 	}
-	completed := x.perform(a)
+	x.checkRole()
+	began := d.World().Now()
+	completed := x.perform(a) || x.disrupted()
+	x.endDisruption(began)
 	// If roles are hidden, the request may have gone to a follower.
 	x.Unfinished = x.fault == nil && !completed && !d.Over() && !d.Watch().Hidden()
 	switch {
@@ -153,6 +157,9 @@ func (x *sweepTrial) prepare(a sweepActivity) bool {
 	}
 	if a.bootstraps {
 		x.target = d.Voters()[0]
+		if odd := d.Play.Odd(); odd.Role == shape.Target {
+			x.target = odd.Node
+		}
 		return true
 	}
 	if len(d.Play.Scenario.Timeline) > 0 && !d.Heal() {
@@ -160,11 +167,15 @@ func (x *sweepTrial) prepare(a sweepActivity) bool {
 		return false
 	}
 	d.Overwrite(d.Running())
+	if !x.cast() {
+		return false
+	}
 	x.leader = d.Settle()
 	if x.leader == raft.None {
 		return false
 	}
 	x.target = d.Others(x.leader)[0]
+	d.BeginTraits(shape.Slow)
 	if a.prepare != nil && !a.prepare(x) {
 		return false
 	}
@@ -177,6 +188,7 @@ func (x *sweepTrial) perform(a sweepActivity) (completed bool) {
 	d := x.d
 	d.World().Faults().Close(d.Open(fault.Activity, fmt.Sprintf("the activity %s begins: %s", a.name, x.participants())))
 	d.Interrupting(fmt.Sprintf("in the activity %s, without a fault at any step", a.name))
+	d.BeginTraits(shape.All)
 	x.steps.begin(x, a.heartbeats)
 	defer x.steps.end()
 	if !a.startsByItself {

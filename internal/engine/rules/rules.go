@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
 	"raftsim/scenarios/subject"
 )
 
@@ -62,7 +63,10 @@ func Run(env driver.Env, want script.Rule) *rule.Evidence {
 	case !d.FindWrites(rule.Named(want.Name)):
 		gap := d.Watch().Capabilities().Rule(rule.Named(want.Name))
 		d.Evidence = rule.Evidence{Rule: want.Name, Reason: gap.Reason, Remedy: gap.Remedy}
+	case !d.Cast(env.Play.Odd().Role):
+		d.Recover()
 	default:
+		d.BeginTraits(shape.Slow) // a rule steers the clocks and the messages itself
 		situation.Named(want.Name).Run(d)
 		// A test of the state machine may leave a node too far behind, so it checks the recovery itself.
 		if rule.Named(want.Name).Area != rule.StateMachine {

@@ -5,17 +5,20 @@ import (
 
 	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/sim"
 )
 
-// slowApply returns the time that a node currently takes to apply one entry, and the faults behind it. Slow state
-// machines end with the scenario's duration, because the final checks would otherwise have to wait for a backlog of any
-// length.
+// slowApply returns the time that a node currently takes to apply one entry, and the faults behind it. The timeline's
+// entries end with its duration, because the final checks would otherwise have to wait for a backlog of any length.
 func (t *timeline) slowApply(id raft.NodeID) (cost sim.Range, faults []*fault.Fault) {
+	if odd := &t.p.odd; odd.has(id, shape.AppliesSlowly) {
+		cost, faults = sim.Range{Max: odd.Apply}, []*fault.Fault{odd.entry(shape.AppliesSlowly)}
+	}
 	if t.closed {
-		return cost, nil
+		return cost, faults
 	}
 	for e, a := range settingsOf[script.SetApply](t, id) {
 		stack(e, &cost, &faults, sim.Range(a.Time), sim.Range{}, longer)
@@ -47,6 +50,9 @@ func (p *Play) paceApply(id raft.NodeID, process replica.Process) {
 		return cost.Min + time.Duration(p.World.Draw(site, uint64(cost.Max-cost.Min)+1))
 	})
 }
+
+// RestoreApply undoes a test's own change to the speed of a node's state machine.
+func (p *Play) RestoreApply(id raft.NodeID) { p.paceApply(id, p.World.Process(id)) }
 
 // setApply updates the nodes of an `apply` entry that starts or ends.
 func (t *timeline) setApply(e *entry) {

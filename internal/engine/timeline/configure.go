@@ -30,7 +30,7 @@ func (t *timeline) hasConfigured(e *entry) bool { return slices.Contains(t.confi
 
 // bootOptions returns the options with which a node boots now, and credits the entries that have changed them.
 func (t *timeline) bootOptions(id raft.NodeID) *script.Cluster {
-	options := &t.p.Scenario.Cluster
+	options := t.p.odd.options(id, &t.p.Scenario.Cluster)
 	for _, i := range t.configured {
 		e := &t.entries[i]
 		if !slices.Contains(e.nodes, id) {

@@ -6,6 +6,7 @@ import (
 	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
 	"raftsim/raft"
 	"raftsim/sim"
 )
@@ -33,6 +34,11 @@ func (p *Play) layeredLink(from, to raft.NodeID) (sim.Link, *fault.Layers) {
 		if a, ok := e.Action.(script.SetNetwork); ok && p.timeline.changesLink(e, from, to) {
 			b.addEntry(e, &a.Change, &base)
 		}
+	}
+	if p.odd.has(from, shape.RepliesLate) {
+		b.addShares(nil, &script.NetworkChange{})
+		b.link.Latency = p.OddLatency(from, b.link.Latency)
+		b.latency = append(b.latency, p.odd.entry(shape.RepliesLate))
 	}
 	return b.finish()
 }
@@ -211,6 +217,7 @@ func (t *timeline) setLinks(e *entry) {
 	var layers *fault.Layers
 	// Mostly, nothing tells the links apart, and they can share their settings.
 	alike, known := len(p.linkRules()) == 0 && !slices.ContainsFunc(t.faults.Settings(), t.changesSomeLinks), false
+	alike = alike && !p.odd.active.Has(shape.RepliesLate)
 	for from, to := range p.links {
 		if !t.changesLink(e, from, to) {
 			continue

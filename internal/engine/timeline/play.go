@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
 	"raftsim/internal/model/template"
 	"raftsim/raft"
 	"raftsim/raft/kv"
@@ -53,6 +54,7 @@ type Play struct {
 	caps       capability.Set
 	happened   func(verb string)
 	timeline   timeline
+	odd        oddNode
 	clients    workload.Workload
 	own        ownClients
 	commands   *template.Runner
@@ -96,7 +98,7 @@ func New(c Config) (*Play, error) {
 		p.measureLeader()
 	}
 	o.Joining = p.membership.joining
-	o.Calm = func() bool { return len(p.timeline.faults.Settings()) == 0 }
+	o.Calm = func() bool { return len(p.timeline.faults.Settings()) == 0 && p.odd.active == 0 }
 	var err error
 	if p.Watch, err = observe.New(o); err != nil {
 		return nil, err
@@ -122,6 +124,7 @@ func New(c Config) (*Play, error) {
 		p.application = application.New(spec, p.World, p.Watch)
 	}
 	p.timeline.init(p)
+	p.initShape()
 	for _, n := range p.Watch.Nodes() {
 		if int(n.ID) <= c.Scenario.Cluster.Nodes-c.Scenario.Cluster.Late {
 			p.World.AddNode(p.start)
@@ -143,6 +146,7 @@ func (p *Play) Close() {
 	p.clients.Stop()
 	p.own.stop()
 	p.timeline.close()
+	p.EndTraits(shape.All)
 	p.endSlowApply()
 	p.meter.Close(p.World.Now())
 }

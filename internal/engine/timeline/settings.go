@@ -134,8 +134,9 @@ func (t *timeline) setTimers(e *entry) {
 
 // Drift returns a node's current clock drift in parts per million.
 func (p *Play) Drift(id raft.NodeID) (drift int64) {
+	drift = p.OddDrift(id)
 	if p.timeline.healed[id] {
-		return 0
+		return drift
 	}
 	for e, a := range settingsOf[script.SetClock](&p.timeline, id) {
 		if a.Drift != nil {
@@ -170,7 +171,7 @@ func (t *timeline) setClocks(e *entry, jump time.Duration, toOffset bool) {
 
 // Disk returns a node's current disk settings, including timeline overrides.
 func (p *Play) Disk(id raft.NodeID) sim.Disk {
-	now := BaseDisk()
+	now := p.odd.disk(id)
 	if p.timeline.healed[id] {
 		return now
 	}

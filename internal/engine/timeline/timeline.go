@@ -115,6 +115,7 @@ func (t *timeline) schedule() {
 		at  time.Duration
 		run func()
 	}
+	t.p.scheduleShape()
 	var turns []turn
 	for i := range t.entries {
 		trigger := &t.entries[i].Trigger

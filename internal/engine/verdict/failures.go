@@ -90,6 +90,7 @@ func (r *Run) newFailure(f *observe.Finding, earlier []Failure) Failure {
 				one.Detail += "; " + clause
 			}
 		}
+		r.noteShape(&one)
 		r.noteFormation(&one)
 		r.adviseDiskless(&one)
 		r.adviseDeclaration(&one)

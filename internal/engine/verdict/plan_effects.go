@@ -45,6 +45,7 @@ func (r *Run) planEffects() {
 			Key: obligation.Key{Kind: obligation.Effect, Name: e.Action.Verb(), Line: e.Position.Line, Round: e.Round},
 		})
 	}
+	r.planShape()
 	if c := &r.scenario.Clients; c.Count > 0 && c.Every > 0 {
 		r.effect(noeffect.Clients, "")
 	}
@@ -103,6 +104,7 @@ func (r *Run) settleEffects() {
 			r.effect("network", f.key).Miss(f.effect, "raise its rate, or lengthen the scenario")
 		}
 	}
+	r.settleShape()
 	r.settleMeasuredEvents()
 	r.noteUnseenState()
 }

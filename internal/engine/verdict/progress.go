@@ -279,7 +279,7 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 		p.giveUp(e, why)
 		return true
 	}
-	if p.restartAborted() {
+	if p.restartAborted() || r.hurryOddNode() {
 		p.begun = r.Now()
 		return p.await(perEntry, limit-p.within)
 	}
@@ -372,6 +372,9 @@ func (p *progress) outage() (symptom string, never bool) {
 // calmSince returns when a fault of the scenario or of its Go code last started or ended.
 func (p *progress) calmSince() (last time.Duration) {
 	for _, f := range p.r.play.World.Faults().All() {
+		if f.Origin == fault.Shape {
+			return p.r.scenario.Duration
+		}
 		// Only the progress check ends a fault after the duration, unless the scenario has planned that end.
 		if (f.Origin == fault.Timeline || f.Origin == fault.Code) && f.Start.At <= p.r.scenario.Duration {
 			last = max(last, f.Start.At)

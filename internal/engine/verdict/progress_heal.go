@@ -146,8 +146,8 @@ func (p *progress) restore() {
 		drift, timeouts := r.play.Drift(id), r.play.Timeouts(id)
 		disk, timers := r.play.Disk(id), r.play.Timers(id)
 		r.play.Healed(id)
-		if disk != timeline.BaseDisk() {
-			w.SetDisk(id, timeline.BaseDisk())
+		if now := r.play.Disk(id); now != disk {
+			w.SetDisk(id, now)
 		}
 		if timers != (sim.Timers{}) {
 			w.SetTimers(id, sim.Timers{})
@@ -161,9 +161,11 @@ func (p *progress) restore() {
 		if now := r.play.Timeouts(id); now != timeouts {
 			w.SetTimeouts(id, now)
 		}
+		outbound := link
+		outbound.Latency = r.play.OddLatency(id, link.Latency)
 		for _, other := range p.nodes {
-			if other != id && w.Link(id, other) != link {
-				w.SetLink(id, other, link)
+			if other != id && w.Link(id, other) != outbound {
+				w.SetLink(id, other, outbound)
 			}
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
 	"raftsim/scenarios/subject"
 )
 
@@ -92,6 +93,9 @@ func (r *Run) provoke() {
 		case script.Rule:
 			faults.As(fault.Rule, func() { r.testRule(want) })
 		}
+		if !r.over() {
+			r.play.EndTraits(shape.All)
+		}
 	}
 	if !r.over() {
 		r.checkOutcomes()
@@ -165,6 +169,7 @@ func (r *Run) provokeEnv() driver.Env {
 	return driver.Env{
 		Play: r.play, Subject: r.opts.Subject, RunUntil: r.playUntil, Heal: p.healVoters,
 		CompareDigests: r.compareDigestsNow,
+		HurryOddNode:   r.hurryOddNode,
 		ReadBack:       r.settleReadBack,
 		AnsweredEarly:  func() bool { return r.continuation.answers != "" },
 		Unhealed:       func() string { return p.lack },

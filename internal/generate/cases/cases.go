@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
 )
 
 // Group is the name of all five cases. Group, a slash and [Case].Name is the name of one.
@@ -33,6 +34,8 @@ type Case struct {
 	Rule *rule.Rule
 	// Trial is set if the case interrupts an activity.
 	Trial *interruption.Trial
+	// Shape is set by [Case.WithShape]. It is no part of the case's path.
+	Shape shape.Shape
 
 	// variant distinguishes the scenarios of a rule that has several.
 	variant string
@@ -81,6 +84,9 @@ func All() []Case {
 
 // Path returns the name by which the case is loaded.
 func (c *Case) Path() string {
+	if c.AllShapes() {
+		return shape.Group
+	}
 	if c.Trial != nil {
 		return c.Trial.Path()
 	}
@@ -129,9 +135,12 @@ func paths(all []Case) (list []string) {
 	return list
 }
 
-// At returns the case with a path, which may end in a selection of faults, or nil.
+// At returns the case with a path, which may end in a shape or a selection of faults, or nil. It ignores those.
 func At(path string) *Case {
 	path, _, _ = strings.Cut(path, ":")
+	if path == shape.Group {
+		return shapesCase()
+	}
 	match := func(c Case) bool { return c.Path() == path }
 	if strings.HasPrefix(path, RuleGroup+"/") {
 		return find(slices.Concat(ruleCases(), variants()), match)

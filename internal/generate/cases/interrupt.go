@@ -36,7 +36,7 @@ func compacts(t interruption.Trial) bool {
 }
 
 func (w *writer) trial(t interruption.Trial) {
-	if w.caps.Cluster.Size == 0 {
+	if w.caps.Cluster.Size == 0 && !w.sized {
 		w.nodes = interruption.Named(t.Activity).Nodes
 		if most := w.caps.MaxVoters; most > 0 {
 			w.nodes = min(w.nodes, most)

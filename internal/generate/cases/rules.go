@@ -40,7 +40,7 @@ func ruleCases() (all []Case) {
 func RulePaths() []string { return paths(Rules()) }
 
 func (w *writer) rule(r *rule.Rule) {
-	if w.caps.Cluster.Size == 0 {
+	if w.caps.Cluster.Size == 0 && !w.sized {
 		w.nodes = r.Nodes
 		// Where nodes join by themselves, the checks allow for a change that no message has shown yet. Half of the voters
 		// may then be a quorum, so only an odd size reveals a minority.

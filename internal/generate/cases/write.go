@@ -47,18 +47,24 @@ type writer struct {
 	// options holds further keys of the cluster, each after a comma.
 	options string
 	load    script.SnapshotLoad
+	// sized is set if a shape has fixed the number of nodes.
+	sized bool
 }
 
 // Scenario returns the case for a subject. It leaves out the faults that the selection does not allow.
 func (c *Case) Scenario(under *subject.Subject, seed uint64, faults faultmodel.Selection) *script.Scenario {
 	w := newWriter(under, seed, faults)
 	w.load = c.load
+	if size := c.size(); size > 0 && w.caps.Cluster.Size == 0 {
+		w.nodes, w.sized = size, true
+	}
 	c.write(w)
 	if c.Basic() {
 		w.expect = append(w.expect, "audit: all"+w.without())
 	}
 	s, err := script.Read(c.Path(), []byte(w.text(c)))
 	if err == nil { // positions must refer to the formatted text, which is what reports show
+		w.addOddNode(c, s)
 		s, err = script.Read(c.Path(), script.Format(s))
 	}
 	if err != nil {

@@ -46,6 +46,7 @@ func Format(s *Scenario) []byte {
 			w.key(4, "subject", words(e.Subject))
 		}
 	}
+	w.shape(s.Shape)
 	if s.Origin != "" { // last, so that the lines that reports cite are the same in files of earlier releases
 		w.key(0, "origin", word(s.Origin))
 	}

@@ -20,7 +20,7 @@ const needs = "a scenario needs at least name and duration"
 // keys of the whole file, in the order in which they are documented.
 var fileKeys = []string{
 	"name", "about", "duration", "seeds", "mutant", "subject", "needs", "cluster", "network", "clients", "timeline",
-	"expect", "origin",
+	"expect", "shape", "origin",
 }
 
 // Read parses and validates a scenario file. name appears in error messages. The error is an [Errors] with every
@@ -133,6 +133,7 @@ func (r *reader) file(root *node) {
 	r.timeline(f.get("timeline"))
 	r.values(f.get("clients"))
 	r.expect(f.get("expect"), root)
+	r.shape(f.get("shape"))
 }
 
 // has says whether a key is in the file at all, even without a sound value.

@@ -79,6 +79,7 @@ func fileSchema() *jsonschema.Schema {
 				ref("expectation"), oneWord("audit"),
 			},
 		}},
+		property{"shape", "One node that differs from the others for the whole run.", shapeSchema()},
 		property{"origin",
 			"The generator that wrote the file. With it, expectations that the subject cannot show are skipped.",
 			matching(originPattern)},

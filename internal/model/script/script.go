@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/linux/fileop"
+	"raftsim/internal/model/shape"
 	"raftsim/raft"
 )
 
@@ -30,6 +31,8 @@ type Scenario struct {
 	Needs []string
 	// Origin names the generator that wrote the scenario, or is "". To read it, use [Scenario.Generator].
 	Origin string
+	// Shape is the node that differs from the others, or the zero value.
+	Shape shape.Odd
 }
 
 // Violates returns the property that a scenario expects to be violated, "" where it expects none.

@@ -1,0 +1,55 @@
+package verdict
+
+import (
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/shape"
+)
+
+// ShapeEffect is the name of the obligation that a trait of the odd node has an effect.
+const ShapeEffect = "shape"
+
+// exemptSlowNode marks a run that has missed a deadline while its odd node was slow. Deadlines allow for one request at
+// that node, but not for a queue of them, so this shows no bug.
+const exemptSlowNode exemption = "slow-node"
+
+func (r *Run) traitEffect(row shape.Row) *obligation.Obligation {
+	return r.effect(ShapeEffect, ": "+row.Name)
+}
+
+func (r *Run) planShape() {
+	for _, row := range r.scenario.Shape.Traits.Rows() {
+		r.traitEffect(row)
+	}
+}
+
+func (r *Run) settleShape() {
+	for _, row := range r.scenario.Shape.Traits.Rows() {
+		if gap := r.play.TraitGap(row.Trait); gap.Open() {
+			r.traitEffect(row).Miss(gap.Reason, gap.Remedy)
+		} else {
+			r.traitEffect(row).Show()
+		}
+	}
+}
+
+// noteShape names the traits that have had an effect before a failure. It does not claim that they have caused it.
+func (r *Run) noteShape(f *Failure) {
+	odd := r.play.Odd()
+	for _, row := range odd.Traits.Rows() {
+		if r.play.TraitGap(row.Trait).Open() {
+			odd = odd.Without(row.Trait)
+		}
+	}
+	if odd.Traits != 0 {
+		f.Detail += "; in this run, " + odd.String()
+	}
+}
+
+// hurryOddNode gives a slow node its full speed after a missed deadline, and reports whether there was such a node.
+func (r *Run) hurryOddNode() bool {
+	ended := r.play.EndTraits(shape.Slow)
+	if ended {
+		r.progress.exempt(exemptSlowNode)
+	}
+	return ended
+}
