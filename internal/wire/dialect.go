@@ -66,7 +66,7 @@ func (d *Dialect) Normalize(m *Message) {
 	if m.normalized {
 		return
 	}
-	m.normalized = true
+	m.normalized, m.Flaw = true, d.flawOf(m)
 	if m.Request != nil {
 		d.Normalize(m.Request)
 	}

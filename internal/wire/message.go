@@ -125,6 +125,8 @@ type Message struct {
 	Partial bool
 	// Entries are the entries of an Append. HasEntries is set if the message has such a list, even an empty one.
 	Entries []Entry
+	// Flaw is set by [Dialect.Normalize].
+	Flaw Flaw
 	// Members is the configuration in a Snapshot, or nil.
 	Members *Members
 

@@ -82,6 +82,8 @@ func printRunGaps(s console.Streams, file scenarios.File, r *scenarios.Result, i
 		case o.Kind == obligation.Situation && o.State == obligation.NotApplicable && ownPass:
 			s.Printf("  %v: %s\n", o.State, o.Describe())
 		case !o.IsGap() || o.Check != "":
+		case r.Verdict == scenarios.Violation && file.Draw != nil && o.Kind == obligation.Effect && o.Line == 0:
+			// The user has not chosen this workload, and its gaps do not weaken a failure.
 		case o.Kind == obligation.Sometimes:
 			if passed && userfile.KindOf(file.Path) == userfile.Scenario {
 				s.Printf("  %s\n", triage.Unconfirmed(scenarios.Unreached{File: file, State: o.Name}))

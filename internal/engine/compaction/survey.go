@@ -20,7 +20,8 @@ import (
 
 // Survey is what the loads have shown of a subject.
 type Survey struct {
-	// Load is the first load that has led to a transfer, or else to a snapshot in a node's files, or is zero.
+	// Load is the first load that has led to a transfer, or else to a snapshot in a node's files or to a follower
+	// that never caught up, or is zero.
 	Load script.SnapshotLoad
 	// Entries is the length of the log by that snapshot. A follower that misses as many crosses the threshold wherever
 	// it starts.
@@ -68,7 +69,7 @@ func escalate(loads []cases.SnapshotLoad, try func(cases.SnapshotLoad) outcome) 
 		if o.Failed {
 			s.Suspect = cmp.Or(s.Suspect, load.SnapshotLoad)
 		}
-		if o.Sent || o.Taken && !o.Overloaded && s.Load.Writes == 0 {
+		if o.Sent || (o.LeftBehind || o.Taken && !o.Overloaded) && s.Load.Writes == 0 {
 			s.Load, s.Entries = load.SnapshotLoad, o.Entries
 		}
 		if o.Sent || o.Taken && o.Opaque {

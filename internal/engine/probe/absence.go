@@ -62,6 +62,9 @@ func (a *Absence) Installed() bool { return a.caughtUp && a.back.installed }
 // Stuck reports whether the node was sent a snapshot after the whole load, and has not caught up.
 func (a *Absence) Stuck() bool { return a.back.sent != nil && !a.caughtUp && a.load.problem == "" }
 
+// LeftBehind reports whether the node has stopped advancing after the whole load, with or without a snapshot.
+func (a *Absence) LeftBehind() bool { return !a.caughtUp && a.load.problem == "" }
+
 // Opaque reports whether the node may have caught up by messages that are not understood.
 func (a *Absence) Opaque() bool { return a.back.opaque }
 

@@ -22,6 +22,8 @@ type Sighting struct {
 	Opaque bool
 	// Overloaded is set if the load was too much for the subject, or too expensive to simulate.
 	Overloaded bool
+	// LeftBehind is set if the follower never caught up, as when a leader compacts its log and sends no snapshot.
+	LeftBehind bool
 	// Entries is the length of the log at the first transfer, or else after the load.
 	Entries int
 	// Reason says why no snapshot was sent.
@@ -52,7 +54,7 @@ func TryLoad(env driver.Env, want script.Rule) Sighting {
 	}
 	return Sighting{
 		Sent: a.back.installed || a.back.sent != nil, Taken: a.TookSnapshot(), Opaque: a.Opaque(), Overloaded: !a.caughtUp,
-		Entries: int(entries), Reason: a.WhyNoSnapshot(),
+		Entries: int(entries), Reason: a.WhyNoSnapshot(), LeftBehind: a.LeftBehind() && !d.Over(),
 	}
 }
 

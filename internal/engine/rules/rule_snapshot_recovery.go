@@ -93,6 +93,10 @@ func (t *snapshotTest) cycle(absent raft.NodeID) bool {
 		return false
 	}
 	switch caughtUp := a.Run(absent); {
+	case a.LeftBehind() && !a.Stuck():
+		d.Missed(a.WhyNoSnapshot())
+		t.CheckProgress()
+		return false
 	case a.Stuck():
 		d.Missed("a follower that was sent a snapshot did not catch up")
 		t.CheckProgress()

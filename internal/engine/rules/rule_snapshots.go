@@ -80,6 +80,9 @@ func lateSnapshot(d *situation.Tester) bool {
 	switch {
 	case first == nil || end.Index-base.Index < writes && first.Kind != wire.Snapshot:
 		d.Missed("a restarted follower neither caught up nor got a snapshot")
+		if first == nil {
+			probe.NewReplicas(d.Driver).CheckProgress()
+		}
 		return false
 	case first.Kind != wire.Snapshot:
 		d.Evidence.Checkable = false

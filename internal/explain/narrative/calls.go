@@ -277,6 +277,10 @@ func unreplicated(f *finder, v *Violation) Diagnosis {
 				why := fmt.Sprintf("%v has backed up to the start of its log, and %v rejects those appends too", leader, behind)
 				return stalled(SlowLeader, why, words.AcceptsStart)
 			}
+			if c.sameIndex.last.Append.Term == 0 && c.sameIndex.last.Append.Prev == 0 { // they show no position
+				return stalled(SlowLeader, fmt.Sprintf("%v has rejected %d appends in a row", behind, c.rejected.count),
+					words.BacksUp)
+			}
 			why := fmt.Sprintf("%v has sent %v %d appends in a row that follow index %d, although %[2]v rejects them",
 				leader, behind, c.sameIndex.count, c.sameIndex.last.Append.Prev)
 			sendsSnapshot := func(t recording.Transmission) bool { return t.Kind == wire.Snapshot && t.To == behind }

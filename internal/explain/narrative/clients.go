@@ -267,12 +267,13 @@ func overwrittenRequest(f *finder, v *Violation) Diagnosis {
 	return Diagnosis{Text: text, Rule: words.Replaced}
 }
 
-// staleRead reports whether a read is out of date, and no restart, snapshot or overwritten entry accounts for it.
+// staleRead reports whether a read is out of date at a node that may only have been behind, and no restart, snapshot or
+// overwritten entry accounts for it.
 func staleRead(f *finder, v *Violation, d *Diagnosis) bool {
 	read, written, answer := missedWrite(f.query, v)
 	restarts := func(e recording.Event) bool { return e.Kind == recording.Boot }
 	return read != nil && read.Op == kv.Get && d.Rule != words.Replaced && d.Rule != failure.RuleRestore &&
-		d.Rule != failure.RuleCommitBeforeRead &&
+		d.Rule != failure.RuleCommitBeforeRead && !caughtUp(f.query, v, written, answer) &&
 		!slices.ContainsFunc(f.Events[written:answer], restarts)
 }
 

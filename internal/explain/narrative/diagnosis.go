@@ -57,6 +57,7 @@ type proposer struct {
 // eventCauses explain a violation in one event. In every table, the earlier row wins.
 var eventCauses = []proposer{
 	{"clock-drift", nil, clockBeyondBound},
+	{"previous-term-missing", hasCode("sent-no-previous-term"), compactedPrevious},
 	{"lost-state", nil, forgottenState},
 	{"earlier-leader-obeyed", nil, obeys},
 	{"lease-forgotten", is(failure.CampaignDuringLease, failure.VoteDuringLease), promise},
@@ -91,12 +92,14 @@ var (
 		{"writes-lost", nil, lostWrite},
 		{"new-leader-read", nil, earlyReader},
 		{"snapshot-restored", nil, restoredReader},
+		{"restarted-reader", nil, restartedReader},
 		{"majority-restarted", nil, restartedMajority},
 		{"stale-read", nil, readerRole},
 	}
 	periodCauses = []proposer{
 		{"counted-events", is(failure.TooLittleProgress, failure.TooFew, failure.TooMany), occurrences},
 		{"snapshot-restored", differs, replicaOrigins},
+		{"timer-not-reset", func(v *Violation) bool { return v.kind.Rule == failure.RuleResetTimer }, lastContact},
 	}
 )
 

@@ -215,8 +215,12 @@ func noteBallot(f *finder, i int) {
 	voter := f.Nodes[e.Node-1].At(i)
 	voted := e.RPC == raft.MsgRequestVote && voter.Term == e.Term && voter.Vote != raft.None
 	switch ignored, withheld := whyIgnored(f.query, i), whyWithheld(f.query, i); {
+	case withheld != "" && voter.Shows != subject.ShowsAll: // messages show no motive
+		f.note(i, fmt.Sprintf("%v gives no pre-vote; %s", e.Node, withheld))
 	case withheld != "":
 		f.note(i, fmt.Sprintf("%v gives no pre-vote, because %s", e.Node, withheld))
+	case ignored != "" && checkQuorumLabel(f.query) == "":
+		f.note(i, fmt.Sprintf("%v grants no vote, and is not seen to leave term %d", e.Node, voter.Term))
 	case ignored != "":
 		f.note(i, fmt.Sprintf("%v ignores it, because %s%s", e.Node, ignored, checkQuorumLabel(f.query)))
 	case voted && voter.Vote == e.From:

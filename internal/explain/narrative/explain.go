@@ -3,6 +3,7 @@ package narrative
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -105,6 +106,8 @@ type Context struct {
 	// Repeats lists the events that recurred while the cluster was stuck.
 	Repeats []string
 
+	// numbering relates the indexes in the steps to the subject's own, if they differ.
+	numbering []string
 	// output holds the last lines that a workload command printed before its assertion failed.
 	output []string
 	// commands lists the latest commands of a user's state machine, with their results.
@@ -120,6 +123,7 @@ type Section struct {
 // Sections returns the lists that are not empty, in reading order.
 func (c *Context) Sections() []Section {
 	return slices.DeleteFunc([]Section{
+		{"numbering", c.numbering},
 		{"last output of the command", c.output},
 		{"latest commands, with the results of a machine that was never restored", c.commands},
 		{"state at " + words.Duration(c.WaitingAt), c.Waiting},
@@ -236,6 +240,10 @@ func Explain(r *recording.Run, v *Violation) (x Explanation) {
 		x.Steps = append(x.Steps, f.step(i))
 	}
 	x.Faults = otherFaults(f.query, v.at, chosen)
+	if r.IndexShift != 0 {
+		x.numbering = []string{fmt.Sprintf("entries are counted from 1 here; in the messages, the first has index %d",
+			1-r.IndexShift)}
+	}
 	return x
 }
 

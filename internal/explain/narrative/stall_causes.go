@@ -25,6 +25,7 @@ var (
 	// leaderCauses explain too little progress under a leader.
 	leaderCauses = []proposer{
 		{"not-committed", led, uncommitted},
+		{"unusable-appends", led, unusableAppends},
 		{"not-replicated", led, unreplicated},
 		{"standstill", led, standstill},
 		{"late-election", led, lateElection},

@@ -301,7 +301,7 @@ func (r *Recorder) settle() {
 		return
 	}
 	r.parts = append(r.parts, words.Cuts(r.cuts)...)
-	r.parts = append(r.parts, words.NormalClocks(r.reset)...)
+	r.parts = append(r.parts, words.NormalClocks(slices.Compact(slices.Sorted(slices.Values(r.reset))))...)
 	clear(r.cuts)
 	r.reset = r.reset[:0]
 	if r.open && (len(r.parts) > 0 || len(r.notes) > 0) {

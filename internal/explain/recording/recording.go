@@ -43,6 +43,8 @@ type Run struct {
 	Stall *observe.Stall
 	// Traffic lists all decoded messages and RPC errors in order, also those of events that were omitted.
 	Traffic []Transmission
+	// IndexShift has been added to the indexes in those messages, so that the first entry has index 1.
+	IndexShift int64
 	// Commands lists the entries in that traffic, each once.
 	Commands []Command
 	// Responses holds a real server's status and body for the index of an [Answer].

@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -20,6 +21,8 @@ type Transmission struct {
 	Term     raft.Term
 	// Append describes an append, or the append that a reply is paired with.
 	Append Append
+	// Flaw is that of the same append.
+	Flaw wire.Flaw
 	// Change is the last configuration entry in an append, or zero.
 	Change Change
 	// Match is the index in a reply to an append, or 0.
@@ -83,6 +86,7 @@ func (r *Recorder) transmitted(m *wire.Message, delivered bool) {
 		Event: r.main, At: r.now, Kind: m.Kind, From: m.From, To: m.To, Term: raft.Term(m.Term),
 		Change: changeOf(m), Append: appendOf(m), Delivered: delivered, Rejected: m.Has.All(wire.HasOK) && !m.OK,
 		CandidateID: m.CandidateID, Match: matchOf(m), HasCommit: m.Has.All(wire.HasCommit),
+		Flaw: cmp.Or(m.Request, m).Flaw,
 	})
 }
 

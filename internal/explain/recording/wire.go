@@ -127,6 +127,9 @@ func (r *Recorder) wire(w *wire.Message, delivered bool) {
 	}
 	r.add(e)
 	last := len(r.Events) - 1
+	if text := irregularDelivery(w); text != "" {
+		r.Events[last].Text = r.Texts.Phrase(text)
+	}
 	r.Events[last].spelled = r.Events[last].Kind == Message
 	if r.Events[last].spelled && w.Kind == wire.AppendReply && w.Has.All(wire.HasOK) && !w.OK {
 		r.Events[last].Kind = Refusal
@@ -189,7 +192,7 @@ func (r *Recorder) written(w *wire.Message) {
 	}
 	// A packet that completes no message explains nothing, and neither does the timer after which a reply leaves.
 	r.incidental = r.incidental || w.Kind.IsReply() || r.Events[r.main].packet()
-	text := fmt.Sprintf("%v sends %s", w.From, words.Message(decode(w)))
+	text := fmt.Sprintf("%v sends %s", w.From, cmp.Or(irregularAppend(w), words.Message(decode(w))))
 	if w.Kind.IsReply() {
 		text += " to " + w.To.String()
 	}

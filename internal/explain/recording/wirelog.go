@@ -156,6 +156,9 @@ func (r *Recorder) followLog(m *wire.Message, delivered bool) {
 	source, ok := r.run.World().Process(m.From).(wire.Source)
 	exact := ok && source.WireTap() != nil && !source.WireTap().Dialect().LastIndexInexact
 	r.Nodes[m.From-1].wire.sent(m, exact)
+	if ok && source.WireTap() != nil {
+		r.IndexShift = source.WireTap().Dialect().Shift.Prev
+	}
 }
 
 // keepWireLog records the node's log after an event, if it has changed.

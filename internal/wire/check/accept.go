@@ -30,6 +30,9 @@ func (c *Checker) accepts(n *node, m *wire.Message) {
 	}
 	number, ok := answeredTerm(m)
 	t, index := c.terms.find(number), Acknowledged(m)
+	if t != nil && !c.fieldUse.placeholder {
+		_, c.fieldUse.placeholder = t.answersWithoutTerm(m)
+	}
 	if !ok || t == nil || t.disputed || index == 0 {
 		return
 	}

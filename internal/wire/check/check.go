@@ -45,6 +45,7 @@ type Checker struct {
 	members   members
 	requests  requests
 	writes    writes
+	fieldUse  fieldUse
 	// preVotesShowLogs is set once a request for a pre-vote has named the end of a log.
 	preVotesShowLogs bool
 	// recording is nil unless the inputs are being recorded.
@@ -153,6 +154,7 @@ func (c *Checker) leads(n *node, m *wire.Message) {
 		t.peer(m.To).misled = true
 		return
 	}
+	c.checkPosition(m)
 	c.learnLog(t, m)
 	if len(m.Entries) > 0 && m.Has.All(wire.HasIndex) {
 		n.hold(holding{mark: c.mark(n, t.number), index: m.End(), volatile: true})

@@ -70,10 +70,13 @@ func (c *Checker) checkReplyKeepsLog(n *node, m *wire.Message) {
 		if !ordered || h.index < lacks || h.term > number || lacks <= c.Dialect.Bootstrap {
 			continue
 		}
-		if c.retained(n, h, unbounded).index >= lacks {
-			c.reportLost(n, h, lacks, m.Kind)
-			return
+		if c.retained(n, h, unbounded).index < lacks {
+			continue
 		}
+		if !c.blamesSender(t, m, prev) {
+			c.reportLost(n, h, lacks, m.Kind)
+		}
+		return
 	}
 }
 

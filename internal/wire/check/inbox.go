@@ -106,5 +106,8 @@ func (c *Checker) receives(n *node, m *wire.Message) {
 	if t := c.terms.get(m.Term); t != nil {
 		p := t.peer(n.id)
 		p.reached, p.offered = true, max(p.offered, c.verifiable(m))
+		if m.Flaw.Kind == wire.NoTerm {
+			p.termless, p.termlessIndex = m.Flaw, m.Index
+		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"raftsim/internal/wire"
 	"raftsim/raft"
 )
 
@@ -53,6 +54,9 @@ type peer struct {
 	verified int64
 	// misled is set once the leader has sent the node an entry of a later term.
 	misled bool
+	// termless is the flaw of the latest delivered append whose previous entry, at termlessIndex, had no term.
+	termless      wire.Flaw
+	termlessIndex int64
 }
 
 func (t *term) peer(id raft.NodeID) *peer {

@@ -252,6 +252,7 @@ func (h *habits) learnPositions(s *sample, appends []*wire.Message, empty int64)
 	appends = slices.DeleteFunc(appends, func(m *wire.Message) bool {
 		return !m.Has.All(wire.HasIndex) || m.Index < empty
 	})
+	appends = withoutGaps(appends)
 	if !consistent(appends, func(m *wire.Message) int64 { return m.Index }) {
 		// Whatever its numbering, a follower with fewer entries than writes has overwritten some.
 		if vote := s.settledVote(); vote != nil && vote.Index > empty && vote.Index-empty+1 < int64(s.writes) {
@@ -274,6 +275,29 @@ func (h *habits) learnPositions(s *sample, appends []*wire.Message, empty int64)
 	if slices.ContainsFunc(offsets, func(n int64) bool { return n != 0 }) {
 		h.droppedFromEntries |= wire.HasIndex
 	}
+}
+
+// withoutGaps drops the appends whose entries begin beyond their position, if most begin at it. A numbering would apply
+// to all appends, so these are a bug, from which no habit may be learned.
+func withoutGaps(appends []*wire.Message) []*wire.Message {
+	var kept []*wire.Message
+	exact := 0
+	for _, m := range appends {
+		first := &m.Entries[0]
+		if !first.Has.All(wire.HasIndex) {
+			return appends
+		}
+		if first.Index == m.Index+1 {
+			exact++
+		}
+		if first.Index <= m.Index+1 {
+			kept = append(kept, m)
+		}
+	}
+	if 2*exact <= len(appends) {
+		return appends
+	}
+	return kept
 }
 
 // learnWholeLog handles appends that all begin with the first entry. vote is a follower's later request, or nil.
