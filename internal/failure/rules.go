@@ -123,5 +123,7 @@ const (
 		"time to announce itself"
 	RuleSendHeartbeats = "in Raft, a node sends heartbeats from each election that it wins until it steps down, also " +
 		"while no client writes"
+	RuleStaleKeepsTimer = "in Raft, a message of an earlier term does not restart the election timer, because its " +
+		"sender can no longer lead"
 	RuleLeaderHasNoTimer = "in Raft, only followers and candidates time out and start an election"
 )

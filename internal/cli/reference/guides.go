@@ -40,6 +40,8 @@ var guides = map[string]guide{
 		"The timer is reset only by appends that have entries or that succeed, or an expired timer is not drained."},
 	failure.RuleVoteResetsTimer: {"paper Figure 2",
 		"The handler of vote requests does not reset the timer, or an expired timer is not drained."},
+	failure.RuleStaleKeepsTimer: {"paper Figure 2",
+		"The handler resets the timer, or records the time of the message, before it compares the terms."},
 	failure.RuleLeaderHasNoTimer: {"paper Figure 4",
 		"The timer's handler does not check the role, and the timer is not stopped when the election is won."},
 	failure.RuleDurable: {"paper Figure 2",

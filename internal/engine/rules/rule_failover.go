@@ -173,24 +173,25 @@ func raceStaleCandidate(d *situation.Tester, deposed bool) {
 	campaigned := d.Await(from, d.Timeouts(driver.Patience), func(e *trace.Event) bool {
 		return e.Campaigns(e.From) && slices.Contains(eligible, e.From)
 	})
-	asked := d.Trace().Count(from, func(e *trace.Event) bool {
-		return (e.DeliveredTo(eligible[0], wire.Vote) || e.DeliveredTo(eligible[0], wire.PreVote)) && e.From == stale
+	asked := d.Trace().Since(from, func(e *trace.Event) bool {
+		return e.Delivered && e.From == stale && e.To == eligible[0] && timerRowFor(shouldNotPostpone, e.Kind).duty != ""
 	})
-	starved := campaigned == nil && asked >= trace.Repetitions && d.Paces() &&
+	starved := campaigned == nil && len(asked) >= trace.Repetitions && d.Paces() &&
 		(!deposed || steppedDown(d.Trace(), from, leader))
 	d.Favor(raft.None)
 	if deposed && campaigned == nil && !starved {
 		return // the leader ignores candidates, or has not heard of this one
 	}
 	began := d.World().Now()
-	if !serves(d, group) || asked == 0 {
+	if !serves(d, group) || len(asked) == 0 {
 		return
 	}
 	d.Saw(againstStale, 1)
 	if starved && !d.Over() && d.Evidence.Warning == "" {
-		d.Evidence.Warning = fmt.Sprintf("%v restarts its election timer when it refuses a vote, so a stale candidate "+
+		d.Evidence.Warning = fmt.Sprintf("%v restarts its election timer for %s, so a stale candidate "+
 			"can keep it from campaigning; with even clocks, failover took %v",
-			eligible[0], (d.World().Now() - began).Round(time.Millisecond))
+			eligible[0], timerRowFor(shouldNotPostpone, asked[0].Kind).message,
+			(d.World().Now() - began).Round(time.Millisecond))
 	}
 }
 

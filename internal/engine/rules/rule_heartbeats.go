@@ -20,10 +20,11 @@ var _ = situation.Define(70, electionTimers, rule.Rule{
 	Name: rule.Heartbeats, Title: "heartbeats reset the timer", Area: rule.Elections, Section: "§5.2", Nodes: 3,
 	Needs: rule.Messages,
 	About: "An idle leader sends heartbeats, also to former and defeated candidates, and after a re-election. A " +
-		"follower's timer is measured after a vote and after a rejection.",
+		"follower's timer is measured after a vote, after a rejection, and while a deposed leader sends appends.",
 	Check: "election-safety", Code: "two-leaders",
 	Statements: []string{
 		failure.RuleResetTimer, failure.RuleVoteResetsTimer, failure.RuleLeaderHasNoTimer, failure.RuleSendHeartbeats,
+		failure.RuleStaleKeepsTimer,
 	},
 },
 	situation.Requires(situation.ByTest(timerNotReset, noticesEarlyCampaign), quietFollower, quietCandidate),
@@ -31,6 +32,7 @@ var _ = situation.Define(70, electionTimers, rule.Rule{
 	situation.Requires(situation.Tested(rejectionKeepsTimer), timerAfterRejection),
 	situation.Requires(situation.Armed(driver.LeaderSilent), idleReelection),
 	situation.Requires(situation.Tested(candidateIgnoresWinner), defeatedCandidate),
+	situation.Requires(situation.Armed(electionPostponed), timeoutAmidAppends),
 )
 
 const (
@@ -76,18 +78,20 @@ func electionTimers(d *situation.Tester) {
 		d.NeedsWrites(timerAfterRejection)
 	}
 	if !d.Paces() {
-		d.Cannot("the clocks may not be changed", timerAfterVote, timerAfterRejection)
+		d.Cannot("the clocks may not be changed", timerAfterVote, timerAfterRejection, timeoutAmidAppends)
 	}
-	votes := 0
-	if shortest := shortestTimeout(d); shortest > 0 {
-		votes = checkTimerRestarts(d, timerAfterVote, voteKeepsTimer, shortest, voteWithAgedTimer)
-		checkTimerRestarts(d, timerAfterRejection, rejectionKeepsTimer, shortest, rejectWithAgedTimer)
+	measured, shortest := map[string]int{}, shortestTimeout(d)
+	for _, row := range timerDuties() {
+		if row.aged != nil && shortest > 0 {
+			measured[row.situation] = checkTimerRestarts(d, row, shortest)
+		}
 	}
 	// The timer is measured where a follower can vote. Some grant no pre-vote until they are candidates themselves.
-	if d.PreVotes() && votes == 0 {
+	if d.PreVotes() && measured[timerAfterVote] == 0 {
 		d.Moot(harmless, timerAfterVote)
 	}
 	reelectLeader(d)
+	d.Try(appendToLeaderless, "no voter campaigned while it heard only from its former leader", timeoutAmidAppends)
 }
 
 // reelectLeader has a deposed leader win again, and leaves it idle. Its first leadership may have stopped a timer or a

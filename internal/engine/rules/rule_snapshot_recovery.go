@@ -34,6 +34,7 @@ var _ = situation.Define(200, recoverFromSnapshots, rule.Rule{
 		rule.RestartFromSnapshot, rule.SnapshotOverState, restoredOverDeleted, concurrentSnapshot),
 	situation.RequiresOfDesign(situation.Tested(failure.RecoveredStateDiffers), chunkRepeated),
 	situation.RequiresOfDesign(situation.Tested(failure.RecoveredStateDiffers), transferReplaced),
+	situation.RequiresOfDesign(situation.Armed(chunkKeepsTimer), slowChunks),
 )
 
 // repeatedWrites is the largest load that is repeated, so that restored nodes take snapshots in their turn.

@@ -27,6 +27,7 @@ var _ = situation.Define(160, outdatedSnapshots, rule.Rule{
 	situation.Requires(situation.LostEntry, snapshotBelowCommit, snapshotBelowEnd, compactedAppend),
 	situation.Requires(situation.Tested(installedEarlierTerm), outdatedTermSnapshot),
 	situation.Requires(situation.Tested(keptConflict), snapshotOverTail),
+	situation.RequiresOfDesign(situation.Armed(electionPostponed), timeoutAmidSnapshots),
 )
 
 // outdatedSnapshots delivers snapshots to a follower that has later entries: one that it knows to be committed, and

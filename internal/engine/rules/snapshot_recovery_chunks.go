@@ -27,21 +27,35 @@ func (t *snapshotTest) disturbChunks() {
 	d.Try(func(*situation.Tester) { t.interruptTransfer(chunkRepeated, t.repeatChunk) }, undisturbed, chunkRepeated)
 	d.Try(func(*situation.Tester) { t.interruptTransfer(transferReplaced, t.replaceTransfer) }, undisturbed,
 		transferReplaced)
+	if !d.PreVotes() { // an early pre-vote deposes no leader
+		d.Try(t.outlastTimeout, "no slow transfer lasted for an election timeout", slowChunks)
+		t.Converge()
+	}
+}
+
+// outrunFollower crashes a follower, and writes until it needs a snapshot. leader is raft.None if there is none.
+func (t *snapshotTest) outrunFollower() (leader, follower raft.NodeID) {
+	d := t.d
+	leader = t.Converge()
+	if leader == raft.None {
+		return raft.None, raft.None
+	}
+	follower = d.Others(leader)[0]
+	d.Crash(follower)
+	d.AwaitAbsence()
+	d.Fill(leader, t.load.Writes)
+	d.AwaitSnapshotTimer()
+	return leader, follower
 }
 
 // interruptTransfer lets a follower receive two chunks of a snapshot, and holds its replies. disturb gets the second
 // chunk, and reports whether it has brought the situation about.
 func (t *snapshotTest) interruptTransfer(what string, disturb func(chunk *trace.Event) bool) {
 	d := t.d
-	leader := t.Converge()
+	leader, follower := t.outrunFollower()
 	if leader == raft.None {
 		return
 	}
-	follower := d.Others(leader)[0]
-	d.Crash(follower)
-	d.AwaitAbsence()
-	d.Fill(leader, t.load.Writes)
-	d.AwaitSnapshotTimer()
 	from, chunks := d.Trace().Mark(), 0
 	d.Hold("the last chunks", nodeset.Just(leader), nodeset.Just(follower), func(m *wire.Message) bool {
 		return m.Kind == wire.Snapshot && !m.Partial

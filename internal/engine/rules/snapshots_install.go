@@ -87,7 +87,14 @@ func snapshotOfEarlierTerm(d *situation.Tester) {
 		return
 	}
 	reaches := func(e *trace.Event) bool { return e.Index >= snapshot.Index }
-	switch shown := showLog(d, follower); {
+	streamed := d.Trace().Mark()
+	stream := streamOutdated(d, wire.Snapshot, leader, follower)
+	defer stream.check() // a follower that installs the snapshot also restarts its timer, which is the lesser bug
+	shown := d.Trace().LogShown(streamed, follower)
+	if shown == nil {
+		shown = showLog(d, follower)
+	}
+	switch {
 	case shown == nil || late.Node.End().Index+1 >= snapshot.Index: // a last index may be too high by one
 	case reaches(shown):
 		d.Fail(installedEarlierTerm, failure.Fields{

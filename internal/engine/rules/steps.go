@@ -54,6 +54,7 @@ var steps = map[string][]string{
 		"n2 grants a vote, or rejects an append of its leader, late in its timeout. Either must restart its timer.",
 		"n1 is deposed and elected again. It must send heartbeats as before.",
 		"n2 and n3 campaign in one term, and n2 wins. Its heartbeats must make n3 a follower.",
+		"n3 votes in a new term, and then hears only the appends of the deposed n1. It must campaign all the same.",
 	},
 	"failover": {
 		"n1 leads. n2 and n3 stop in turn, and a write must commit each time.",
@@ -127,7 +128,8 @@ var steps = map[string][]string{
 		"The old snapshot arrives, and so does an append of compacted entries. n3 must keep its later entries.",
 		"n3 has entries whose acknowledgements n1 never received. " +
 			"n1 sends it a snapshot that ends before them, and n3 must keep those too.",
-		"A snapshot reaches n3 after it has entered a later term, and must not be installed.",
+		"A snapshot reaches n3 after it has entered a later term, and must not be installed. " +
+			"Its repetitions must not keep n3 from campaigning.",
 		"A deposed leader gets a snapshot that conflicts with its longer log. It must discard that log.",
 	},
 	"answer-after-commit": {
@@ -159,6 +161,7 @@ var steps = map[string][]string{
 		"n3 returns, and installs the snapshot over its older state. All nodes must then have the same data.",
 		"Each node restarts, and they are compared again.",
 		"If snapshots are sent in chunks, n3 gets a chunk twice. It also gets a part of one snapshot, and then another.",
+		"The chunks arrive slowly, for longer than an election timeout. n3 must not campaign between them.",
 	},
 	"only-voters": {
 		"n4 joins as a learner, and the leader n1 reaches only n4. It must not commit a write or confirm a read.",

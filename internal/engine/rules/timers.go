@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"time"
 
 	"raftsim/internal/engine/driver"
@@ -41,14 +42,17 @@ func shortestTimeout(d *situation.Tester) time.Duration {
 	return shortest * 3 / 4
 }
 
+// timeoutFloor is like [shortestTimeout], but relies on the cluster's setting until a follower has timed out.
+func timeoutFloor(d *situation.Tester) time.Duration {
+	return cmp.Or(shortestTimeout(d), d.Cluster().ElectionTimeout.Min*3/4)
+}
+
 // checkTimerRestarts repeats a trial until the timer has outlived the longest timeout, or has repeatedly fired too
 // soon. It returns the number of measurements.
-func checkTimerRestarts(
-	d *situation.Tester, what string, kind *failure.Kind, shortest time.Duration, trial timerTrial,
-) (measured int) {
-	early, clean := 0, 0
+func checkTimerRestarts(d *situation.Tester, row timerRow, shortest time.Duration) (measured int) {
+	what, early, clean := row.situation, 0, 0
 	for i := 0; i < timerTrials && d.Wanted(what) && i < measured+driver.Attempts; i++ {
-		reply, age := trial(d)
+		reply, age := row.aged(d)
 		if reply == nil {
 			continue
 		}
@@ -74,7 +78,7 @@ func checkTimerRestarts(
 		}
 		early++
 		if early == trace.Repetitions {
-			d.Fail(kind, failure.Fields{
+			d.Fail(row.broken, failure.Fields{
 				Node: id, Peer: reply.To, Term: raft.Term(trace.RequestTerm(reply.Message)), Count: trace.Repetitions,
 				Duration: silence.Round(time.Millisecond),
 			})

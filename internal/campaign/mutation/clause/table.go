@@ -102,6 +102,10 @@ func All() []Clause {
 			{Rule: failover, Mutant: "clauses/no-failover", Bug: "no-failover"},
 			{Rule: rule.Heartbeats, Mutant: "heartbeat-ignored", Bug: "heartbeat-no-reset"},
 			{Rule: rule.Heartbeats, Mutant: "clauses/vote-keeps-timer", Bug: "vote-keeps-timer"},
+			{
+				Rule: rule.Heartbeats, Mutant: "clauses/stale-append-resets-timer", Bug: "stale-append-resets-timer",
+				Unless: Loyal, Because: "a leader with CheckQuorum steps down when it gets no replies",
+			},
 		}},
 
 		{Box: "Candidates", Name: "increment currentTerm", Breaches: []Breach{

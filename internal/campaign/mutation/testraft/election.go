@@ -94,6 +94,9 @@ func (n *node) requestPreVotes() {
 }
 
 func (n *node) onPreVote(request voteRequest) voteReply {
+	if preVoteResets.on {
+		n.resetTimer()
+	}
 	hasLeader := n.role == leader || time.Since(n.leaderSeen) < n.electionMin
 	return voteReply{Term: n.term, VoteGranted: request.Term > n.term && !hasLeader && n.upToDate(request)}
 }

@@ -30,6 +30,9 @@ func (r appendReply) rpcError() error {
 }
 
 func (n *node) onAppend(request appendRequest) appendReply {
+	if staleAppendResets.on {
+		n.resetTimer()
+	}
 	if request.Term < n.term && refusalWithoutTerm.on {
 		return appendReply{}
 	}

@@ -221,7 +221,7 @@ func TestTimersThatLibrariesShareAreWarnings(t *testing.T) {
 	t.Parallel()
 	file := buildServer(t)
 	for option, want := range map[string][2]string{
-		"refusal-resets-timer": {"failover", `restarts its election timer when it refuses a vote.*failover took \d`},
+		"refusal-resets-timer": {"failover", `restarts its election timer for a refused vote.*failover took \d`},
 		"timeout-drawn-once":   {"random-timeouts", `campaigns exactly every \d+ms.*failover took \d`},
 	} {
 		under, err := server.Open(file, "-option="+option)

@@ -116,11 +116,16 @@ func (n *node) sendSnapshot(peer string) {
 }
 
 func (n *node) onSnapshot(request snapshotRequest) snapshotReply {
+	if staleSnapshotResets.on {
+		n.resetTimer()
+	}
 	if request.Term < n.term && !staleSnapshot.on {
 		return snapshotReply{Term: n.term}
 	}
 	n.follow(request.Term)
-	n.resetTimer()
+	if !chunkKeepsTimer.on || request.Chunk == nil || request.Done {
+		n.resetTimer()
+	}
 	s := snapshot{Index: request.LastIncludedIndex, Term: request.LastIncludedTerm, Data: request.Data}
 	s.Members = request.Members
 	if s.Index <= n.commit && !oldSnapshotInstalled.on {
