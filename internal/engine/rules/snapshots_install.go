@@ -78,6 +78,10 @@ func snapshotOfEarlierTerm(d *situation.Tester) {
 	}
 	v.Background = situation.PreVotesOf(v.Candidates[0])
 	v.Deliver(d, situation.RequestsOf(v.Candidates[0], follower), follower)
+	// The first request may be lost with a connection from before the follower's restart.
+	d.Pace(driver.EvenClock, v.Candidates[0])
+	d.Until(d.Timeouts(1)+d.Heartbeats(1), func() bool { return d.Trace().Node(follower).Term >= v.Term })
+	d.Crawl(v.Candidates[0])
 	from := d.Trace().Mark()
 	d.Only(func(m *wire.Message) bool { return m.From == leader && m.To == follower })
 	d.Release(held)
