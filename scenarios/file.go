@@ -64,6 +64,8 @@ type File struct {
 	around *File
 	// deadlines is set if the variations keep that scenario's expectations.
 	deadlines bool
+	// knobs, if not nil, replaces the knobs that a generator chooses.
+	knobs *script.Knobs
 	// original is set by [File.Set].
 	original *original
 	// pinned, if not nil, is the seed that generates the scenario of every run.

@@ -27,6 +27,9 @@ func (f File) fitted(under *subject.Subject, seed uint64, canceled func() error)
 	if f.pinned != nil {
 		seed = *f.pinned
 	}
+	if f.knobs != nil {
+		return f.withFixedKnobs(under, seed, canceled)
+	}
 	if f.around != nil {
 		return f.vary()(f.around.fitted(under, seed, canceled), seed, under, f.faults)
 	}
@@ -119,6 +122,9 @@ func (f File) shippedSource() ([]byte, error) {
 
 // loadSelecting loads a name that may end in a selection of faults, such as "fuzz:skip=crash".
 func loadSelecting(under *subject.Subject, name string) (File, error) {
+	if strings.Contains(name, script.KnobsSuffix) {
+		return loadWithKnobs(under, name)
+	}
 	base, faults, err := faultmodel.CutSuffix(name)
 	if err != nil {
 		return File{}, fmt.Errorf("%s: %w", name, err)

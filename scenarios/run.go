@@ -87,6 +87,7 @@ func (f File) Run(seed uint64, o Options) Result {
 		res = verdict.Scenario(f.Path, f.fitted(o.Subject, seed, o.Canceled), seed, o, memory)
 		reuse(memory, &res)
 	}
+	res.Knobs = f.chosenKnobs(seed, &o)
 	f.warnIgnored(&res, o.Subject)
 	f.explainNoSnapshot(&res, &o)
 	if f.basic != nil || cases.Of(f.Scenario) != nil { // the latter is a saved case

@@ -161,6 +161,9 @@ type Run = verdict.Run
 //	// Generator names the generator that wrote the scenario, or is "".
 //	Generator string
 //
+//	// Knobs holds the knobs that the generator has chosen, such as "batch=1,n2.segment=4096", or is "".
+//	Knobs string
+//
 //	// Services names the services of n1, n2 and so on. It is nil unless the subject has such names.
 //	Services []string
 //

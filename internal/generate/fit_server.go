@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/generate/knobs"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
@@ -43,7 +44,8 @@ func (f *fitter) fitTraits() {
 	}
 	f.addOperations()
 	f.chooseActivities()
-	if caps.Has(capability.Founders) { // faults wait until the cluster has formed
+	f.s.Knobs = knobs.ForFuzz(caps.Knobs(), min(f.s.Cluster.Nodes, minServers), f.seed) // every seed has these nodes
+	if caps.Has(capability.Founders) {                                                  // faults wait until the cluster has formed
 		f.delayTimeline(outagePhase + f.s.Cluster.ElectionTimeout.Max)
 	}
 	if !caps.Has(capability.OpaqueDisk) {

@@ -1,6 +1,7 @@
 package assess
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -29,6 +30,7 @@ type activity struct {
 var activities = []activity{
 	{"join", "joins", subject.FaultMembership}, {"remove", "removals", subject.FaultMembership},
 	{"transfer", "transfers", subject.FaultTransfer}, {"upgrade", "upgrades", subject.FaultUpgrade},
+	{"move", "new addresses", subject.FaultMembership},
 	{"crash", "crashes", subject.FaultCrash}, {"partition", "partitions", subject.FaultPartition},
 	{"pause", "pauses", subject.FaultPause}, {"clock", "clock faults", subject.FaultClock},
 	{"stop", "graceful stops", subject.FaultStop}, {"disk", "disk faults", subject.FaultDiskError},
@@ -47,6 +49,9 @@ func (r *Runner) Omissions() (all []Omission) {
 		change := map[string]script.Action{"join": script.Join{}, "remove": script.Remove{}}[a.kind]
 		if gap := r.subject().Capabilities().Cluster.Members.AmidFaults(change); gap.Open() {
 			remedy = gap.Remedy
+		}
+		if a.kind == "move" && r.subject().Has(subject.Membership) && r.Faults.Allows(r.subject(), a.fault) {
+			remedy = cmp.Or(r.subject().Capabilities().Moves().Any().Remedy, "use move in a scenario")
 		}
 		i := slices.IndexFunc(all, func(o Omission) bool { return o.Remedy == remedy })
 		if i < 0 {

@@ -79,7 +79,7 @@ func impossible(a script.Action) string {
 		if a.Event.Inside() {
 			return "await: raftsim cannot look inside a real node; use run --server raftd"
 		}
-	case script.Run, script.Stop, script.Upgrade:
+	case script.Run, script.Stop, script.Upgrade, script.Move:
 		return a.Verb() + ": this action needs a simulated server; use run --server raftd"
 	case script.Configure:
 		return "configure: real nodes keep their options for the whole run; use raftsim run"

@@ -42,6 +42,7 @@ func keyExamples() map[string]string {
 		"shape.node":   "shape: {traits: replies-late, node: <<n1|n2>>}",
 		"shape.traits": "shape: {traits: <<replies-late|times-out-early>>}",
 		"shape.as":     "shape: {traits: replies-late, as: <<leader|target>>}\nexpect: [{interrupt: election}]",
+		"knobs":        "<<|knobs: {batch_limit: 1}>>",
 		"subject":      "<<|subject: another>>",
 	}
 	addOptions(examples)
@@ -172,7 +173,7 @@ func addActions(examples map[string]string) {
 	for _, a := range [][2]string{
 		{"crash", "n1"}, {"pause", "n1"}, {"wipe", "n1"}, {"partition", "[[n1], rest]"}, {"timeout", "follower"},
 		{"remove", "follower"}, {"snapshot", "all"}, {"transfer", "follower"}, {"apply", "20ms"}, {"run", "defrag"},
-		{"stop", "n1"}, {"upgrade", "n1"}, {"join", "n4"}, {"burst", "5"}, {"disk", "full"},
+		{"stop", "n1"}, {"upgrade", "n1"}, {"move", "n1"}, {"join", "n4"}, {"burst", "5"}, {"disk", "full"},
 	} {
 		examples["timeline."+a[0]] = fmt.Sprintf("timeline: [{at: 2s, <<%s|%s: %s>>}]", idle, a[0], a[1])
 	}

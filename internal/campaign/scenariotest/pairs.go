@@ -99,6 +99,7 @@ func pairActions() []PairAction {
 		{Text: "timeout: NODE"},
 		{Text: "join: NODE"},
 		{Text: "remove: NODE"},
+		{Text: "move: NODE"},
 		{Text: "snapshot: NODE"},
 		{Text: "transfer: NODE"},
 		{Text: "burst: 3"},

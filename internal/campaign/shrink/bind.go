@@ -215,6 +215,9 @@ func withNodes(a script.Action, ids []raft.NodeID) script.Action {
 	case script.Stop:
 		a.Nodes = nodes(ids)
 		return a
+	case script.Move:
+		a.Nodes = nodes(ids)
+		return a
 	case script.Upgrade:
 		a.Nodes = nodes(ids)
 		return a
@@ -250,6 +253,8 @@ func selectorOf(a script.Action) (sel script.Selector) {
 	case script.Snapshot:
 		sel = a.Nodes
 	case script.Stop:
+		sel = a.Nodes
+	case script.Move:
 		sel = a.Nodes
 	case script.Upgrade:
 		sel = a.Nodes

@@ -12,6 +12,7 @@ import (
 func (s *shrinker) reduceBriefly() {
 	s.cutOff()
 	s.dropActivities()
+	s.dropKnobs()
 	s.bind()
 	s.dropEntries()
 	s.findCauses()

@@ -73,6 +73,7 @@ func withoutNode(sc *script.Scenario, id raft.NodeID) *script.Scenario {
 		}
 	}
 	c.Shape = shapeWithout(c.Shape, id)
+	c.Knobs = knobsWithout(c.Knobs, id)
 	c.Network.Topology = topologyWithout(c.Network.Topology, id)
 	for i := range c.Expect {
 		if l, ok := c.Expect[i].Want.(script.LeaderIs); ok {

@@ -15,6 +15,7 @@ func (s *shrinker) simplify() {
 	s.plainShape()
 	s.dropExpectations()
 	s.plainClients()
+	s.dropKnobs()
 	s.plainCluster()
 	s.plainNetwork()
 	for i := 0; i < len(s.now.Scenario.Timeline); i++ {

@@ -32,6 +32,7 @@ func Topics() []reference.Topic {
 			section("wire", "wire.", "Server file: decoding messages.", serverfile.Wire{}),
 			section("log", "log.", "Server file: log patterns.", serverfile.Log{}),
 			section("members", "members.", "Server file: member commands.", serverfile.Members{}),
+			section("knob", "knobs.NAME.", "Server file: a knob.", serverfile.Knob{}),
 			section("operator", "", "Server file: operator actions.", serverfile.Operator{}),
 			section("step", "", "Server file: a step of a member command, action or digest. It may be an HTTP request.",
 				serverfile.Step{}),

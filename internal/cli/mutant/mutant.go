@@ -157,7 +157,8 @@ func (f *Flag) Retest(r *scenarios.Result, rate retest.Rate) cmdline.Command {
 		return cmdline.Command{}
 	}
 	id := (&retest.Failure{Check: r.Property, Code: r.Code}).ID()
-	c := cmdline.Command{Verb: "retest", Scenario: r.File, Seeds: cmdline.Seed(r.Seed), Failure: id}
+	name := verdict.ReplayCommand(r).Scenario
+	c := cmdline.Command{Verb: "retest", Scenario: name, Seeds: cmdline.Seed(r.Seed), Failure: id}
 	c = c.With("--failed", rate.String())
 	if situations := retest.FormatSituations(r); situations != "" {
 		c = c.With("--situations", situations)

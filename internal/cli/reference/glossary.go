@@ -8,6 +8,7 @@ func Glossary() Table {
 			{"subject", "The Raft under test."},
 			{"node", "One member of the cluster, called n1, n2 and so on."},
 			{"server file", "A YAML file that says how to start a program as a node, and how to write and read a key."},
+			{"knob", "A setting of a server that runs vary, such as a segment size. Its server file lists the values."},
 			{"Go core", "A Raft in Go without threads, timers or I/O, which raftsim calls through an adapter."},
 			{"mutant", "The built-in Raft with one deliberate bug."},
 			{"scenario", "A YAML file that describes a cluster, its faults and what to expect."},

@@ -177,6 +177,7 @@ var steps = map[string][]string{
 		"A node restarts with a change in its log, such as its own join. As the leader, it must use the new voters too.",
 		"An isolated leader appends a removal, which its successor replaces. It must return to the old voters.",
 		"A removed node joins again with an empty disk. The leader must send it the log from the start.",
+		"A server comes back at a new address, if it can: by joining again, and with its data. The leader must reach it.",
 	},
 	"members-in-snapshots": {
 		"While n3 is down, the voters change, a learner joins, and the other nodes compact their logs.",

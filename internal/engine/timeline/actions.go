@@ -46,6 +46,8 @@ func (t *timeline) act(e *entry) {
 		t.run(e, a.Name)
 	case script.Stop:
 		t.stop(e, a)
+	case script.Move:
+		t.move(e)
 	case script.Upgrade:
 		t.upgrade(e, a)
 	case script.Snapshot:

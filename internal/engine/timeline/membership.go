@@ -16,6 +16,8 @@ type membership struct {
 	wanted []*wanted
 	// requests lists the changes that were asked for once.
 	requests []*Request
+	// moves lists the changes of address that have not ended.
+	moves []*move
 	// asking says that the leader will be asked again.
 	asking bool
 	// admitted holds every incarnation that has been a member; see noteMembers.

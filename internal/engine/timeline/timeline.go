@@ -276,6 +276,8 @@ func (t *timeline) bind(e *entry) bool {
 		e.nodes, ok = t.p.bind(e.site(), keptNode).group(&a.Nodes)
 	case script.Stop:
 		e.nodes, ok = t.p.bind(e.site(), keptNode).group(&a.Nodes)
+	case script.Move:
+		e.nodes, ok = t.p.bind(e.site(), bornNode).group(&a.Nodes)
 	case script.Upgrade:
 		e.nodes, ok = t.p.bind(e.site(), bornNode).group(&a.Nodes)
 	case script.Run:

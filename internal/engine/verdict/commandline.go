@@ -1,10 +1,16 @@
 package verdict
 
-import "raftsim/internal/util/cmdline"
+import (
+	"raftsim/internal/model/script"
+	"raftsim/internal/util/cmdline"
+)
 
 // ReplayCommand returns the command that replays a run.
 func ReplayCommand(r *Result) cmdline.Command {
 	c := cmdline.Command{Verb: "replay", Scenario: r.File, Seeds: cmdline.Seed(r.Seed), Failure: r.Selector}
+	if r.Knobs != "" {
+		c.Scenario += script.KnobsSuffix + r.Knobs
+	}
 	if r.Property == Determinism {
 		c.Verb, c.Failure = "run", ""
 		return c.With("--check-determinism")

@@ -99,6 +99,7 @@ func (r *Run) newFailure(f *observe.Finding, earlier []Failure) Failure {
 		r.labelOutsideModel(&one)
 		one.Fields.LibraryBug, one.Fields.LibraryEvidence = r.watch.LibraryBug(f)
 	}
+	r.noteKnobs(&one)
 	return one
 }
 

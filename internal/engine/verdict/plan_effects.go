@@ -107,6 +107,7 @@ func (r *Run) settleEffects() {
 	r.settleShape()
 	r.settleMeasuredEvents()
 	r.noteUnseenState()
+	r.settleKnobs()
 }
 
 // settleMeasuredEvents records whether the expectations had anything to measure. One that never has is no pass.

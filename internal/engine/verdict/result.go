@@ -53,6 +53,8 @@ type Result struct {
 	Seed     uint64
 	// Generator names the generator that wrote the scenario, or is "".
 	Generator string
+	// Knobs holds the knobs that the generator has chosen, such as "batch=1,n2.segment=4096", or is "".
+	Knobs string `json:",omitempty"`
 	// Services names the services of n1, n2 and so on. It is nil unless the subject has such names.
 	Services []string
 	// Reads is the scenario's read mode: "log", "index" or "lease".

@@ -201,6 +201,9 @@ func (r *Run) build() error {
 	if err := r.checkSize(); err != nil {
 		return err
 	}
+	if err := o.Subject.Capabilities().CheckKnobs(sc.Knobs); err != nil {
+		return err
+	}
 	var trace func(*sim.Event)
 	if o.Trace != nil || o.Each != nil || o.Observe != nil || o.Script != nil || o.StopAtEvent != 0 {
 		trace = r.trace
@@ -209,7 +212,7 @@ func (r *Run) build() error {
 	r.continuation.init(r)
 	var err error
 	r.play, err = timeline.New(timeline.Config{
-		Scenario: sc, Seed: r.seed, Boot: r.boot(), Trace: trace, Happened: r.expect.happened,
+		Scenario: sc, Seed: r.seed, Boot: r.bootWithKnobs(), Trace: trace, Happened: r.expect.happened,
 		Memory: r.memory, Subject: o.Subject,
 		Watch: observe.Config{
 			Invariants: r.invariants(), Without: o.Without, Blind: o.Blind, Log: o.Log, Abstract: o.Abstract, Thorough: o.Thorough, Followed: r.expect.led,

@@ -45,6 +45,8 @@ func action(e *script.Entry, s *timeline.Started) string {
 		return "the scenario runs " + a.Name + " on " + nodes
 	case script.Stop:
 		return "the scenario asks " + nodes + " to shut down"
+	case script.Move:
+		return "the scenario asks for a new address for " + nodes
 	case script.Upgrade:
 		return "the scenario stops " + nodes + " for an upgrade"
 	case script.RotDisk:

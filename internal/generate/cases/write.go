@@ -70,6 +70,7 @@ func (c *Case) Scenario(under *subject.Subject, seed uint64, faults faultmodel.S
 	if err != nil {
 		panic(fmt.Sprintf("the case %s is not a valid scenario: %v", c.Name, err))
 	}
+	s.Knobs = c.knobs(w.caps.Knobs(), s.Cluster.Nodes, seed)
 	return s
 }
 

@@ -68,6 +68,8 @@ func keyGap(under *subject.Subject, key script.Key) capability.Gap {
 		return optionValue(under, "heartbeat", key.Value)
 	case "network.above", "network.links.above", "timeline.network.above":
 		return under.Capabilities().Need(capability.Sizes)
+	case "knobs":
+		return under.Capabilities().KnobsGap()
 	case "clients":
 		if caps := under.Capabilities(); len(caps.Activities) == 0 {
 			return caps.Need(capability.Writes)

@@ -26,6 +26,7 @@ var faultOfVerb = map[string]subject.Fault{
 	"wipe":      subject.FaultWipe,
 	"join":      subject.FaultMembership,
 	"remove":    subject.FaultMembership,
+	"move":      subject.FaultMembership,
 	"transfer":  subject.FaultTransfer,
 	"snapshot":  subject.FaultSnapshot,
 	"run":       subject.FaultAction,

@@ -38,7 +38,7 @@ func (p *Project) SurveyFile(settings map[string]any) ([]byte, []string, error) 
 	extension := maps.Clone(p.extension)
 	// determinism: the predicate has no state
 	maps.DeleteFunc(extension, func(key string, value any) bool {
-		return !slices.Contains([]string{"name", "wire", "env", "localhost", "subnet", "startup"}, key) ||
+		return !slices.Contains([]string{"name", "wire", "env", "localhost", "subnet", "startup", "knobs"}, key) ||
 			key == "wire" && !isMapping(value)
 	})
 	if !strings.Contains(fmt.Sprint(extension), "{port}") { // only a server file's rules demand a port then

@@ -83,7 +83,7 @@ func lacksFields(c *capability.Set) bool {
 // Open runs the start-up check on the result of [Solution.Build], and returns the subject and lines for the user.
 func (s *Solution) Open(ctx context.Context, program string) (*subject.Subject, []string, error) {
 	skipped := "disk-error, stop" // in the lab, Save cannot fail, and peers only crash
-	inapplicable := []string{"join", "remove", "transfer", "upgrade", "stop", "disk", "rot"}
+	inapplicable := []string{"join", "remove", "transfer", "move", "upgrade", "stop", "disk", "rot"}
 	if s.lacks(capability.PartPersistence) {
 		skipped += ", crash"
 		inapplicable = append(inapplicable, "crash")

@@ -2,6 +2,7 @@ package server
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -141,7 +142,7 @@ func (n *node) runSteps(steps []serverfile.Step, m *member, done func(error)) {
 	step, vars := &steps[0], n.main.vars()
 	maps.Copy(vars, m.captured)
 	vars["member"], vars["member_id"] = m.id.String(), strconv.Itoa(int(m.id))
-	vars["member_ip"] = n.file.Layout.Main(m.id).Addr.String()
+	vars["member_ip"] = cmp.Or(m.announced, n.cluster.placement(n.file.Layout, m.id).Addr).String()
 	finished := func(ok bool, code int, output []byte) {
 		if !ok && !step.Accept.Matches(code, output) {
 			done(fmt.Errorf("failed with code %d: %.200q", code, bytes.TrimSpace(output)))

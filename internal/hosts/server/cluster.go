@@ -7,6 +7,8 @@ import (
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/model/operator"
+	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/raft/replica"
@@ -59,6 +61,9 @@ type member struct {
 	startedAs  raft.Incarnation
 	firstFiles int
 	gaveUp     bool
+	// moved is set while the node has its second address. announced, if valid, replaces {member_ip}.
+	moved     bool
+	announced netip.Addr
 }
 
 // cluster is the state that the nodes of one run share. At most one repeated change is pending at a time.
@@ -95,6 +100,7 @@ type cluster struct {
 	firstOptions replica.Options
 	formation    formation
 	admission    admission
+	knobs        script.Knobs
 }
 
 func (c *cluster) elected(id raft.NodeID, term raft.Term) {
@@ -127,7 +133,7 @@ func clusterOf(s *server, env native.Env, o replica.Options, source decoderSourc
 	type key struct{}
 	return env.Shared(key{}, func() any {
 		c := newCluster()
-		c.firstOptions = o
+		c.firstOptions, c.knobs = o, operator.KnobsOf(env)
 		c.decoder, c.tap = source(c, len(o.Voters))
 		c.formation = formation{world: env.World(), server: s, cluster: c}
 		c.admission = admission{formation: &c.formation, plan: &s.found.Joins}

@@ -57,7 +57,9 @@ func (s *server) nodeNamed(name string) raft.NodeID {
 		return p.Node
 	}
 	for id := raft.NodeID(1); s.file.Peer != nil && int(id) <= s.file.Layout.MaxNodes(); id++ {
-		if s.file.Peer.Expand(s.identity(id)) == name {
+		p := s.file.Layout.Main(id)
+		moved := p.SecondAddr.IsValid() && s.file.Peer.Expand(p.Moved().Identity()) == name
+		if moved || s.file.Peer.Expand(s.identity(id)) == name {
 			return id
 		}
 	}

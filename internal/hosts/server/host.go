@@ -169,7 +169,7 @@ func (h *host) vars() serverfile.Vars {
 			if int(id) > h.file.Layout.MaxNodes() {
 				continue // its boot ends the run
 			}
-			peer := template.Expand(h.server.identity(id))
+			peer := template.Expand(h.peer(id).Identity())
 			peers = append(peers, peer)
 			if id != h.machine.ID {
 				others = append(others, peer)
@@ -184,6 +184,7 @@ func (h *host) vars() serverfile.Vars {
 	}
 	vars.SetList("peers", peers)
 	vars.SetList("others", others)
+	maps.Copy(vars, h.file.KnobVars(h.cluster.knobs, h.spec.Node))
 	maps.Copy(vars, h.spec.Identity())
 	return vars
 }

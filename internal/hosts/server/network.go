@@ -25,6 +25,7 @@ func (h *host) configureNetwork(c *kernel.Config) {
 	for _, p := range h.placements() {
 		if p.IsMain() {
 			c.Hosts[p.Node.String()] = layout.Named(p.Node.String()).Addr
+			p = h.cluster.placement(layout, p.Node)
 		}
 		for _, name := range p.Names() {
 			c.Hosts[name] = p.Addr

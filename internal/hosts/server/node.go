@@ -89,7 +89,9 @@ func (s *server) bootNode(id raft.NodeID, env replica.Env, o replica.Options, so
 	}
 	c.booted(id, raft.FirstIncarnation+raft.Incarnation(machine.Env.Wipes()), o.Voters)
 	for _, spec := range s.file.Layout.Hosts(id) {
-		if !spec.IsMain() {
+		if spec.IsMain() {
+			spec = c.placement(s.file.Layout, id)
+		} else {
 			machine = n.machine.AddHost(spec.Name)
 		}
 		h, err := c.powerOn(s, machine, spec, n)

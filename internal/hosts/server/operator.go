@@ -33,6 +33,7 @@ var _ operator.Server = (*node)(nil)
 // operatorCapabilities returns what the server file lets an operator do.
 func (s *server) operatorCapabilities() *capability.Operator {
 	o := &capability.Operator{Actions: s.file.ActionNames(), Upgrade: s.file.Upgrade != nil, Landmarks: s.found.Landmarks}
+	o.Knobs, o.Moves = s.knobs(), s.moves()
 	for _, pattern := range s.file.Rot {
 		o.Rot = append(o.Rot, pattern.Text)
 	}

@@ -39,6 +39,9 @@ type hostRecord struct {
 }
 
 func (c *cluster) record(p *serverfile.Placement) *hostRecord {
+	if p != nil && p.Original != nil {
+		p = p.Original
+	}
 	if c.records[p] == nil {
 		c.records[p] = &hostRecord{}
 	}

@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 )
@@ -40,6 +41,10 @@ type Profile struct {
 	// Digests is set if replicas can be compared.
 	Digests   bool
 	Landmarks []capability.Landmark
+	// FavoredKnobs lists the values that have reached new code.
+	FavoredKnobs script.Knobs
+	// AddMoves is set if members.add has changed the address of a member.
+	AddMoves bool
 	// UnknownSettings lists the environment variables that etcd has said it does not know.
 	UnknownSettings []string
 	// Ready is when the cluster first worked, and MaxLatency is [capability.Cluster].MaxLatency.

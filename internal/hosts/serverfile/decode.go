@@ -129,6 +129,9 @@ func (d *decoder) decode(n *yaml.Node, v reflect.Value, name string) {
 		v.Set(reflect.ValueOf(Client{None: true}))
 	case v.Type() == reflect.TypeFor[Field]() && n.Kind == yaml.ScalarNode:
 		v.Set(reflect.ValueOf(Field{Position: position(n), Name: Text{position(n), n.Value}}))
+	case v.Type() == reflect.TypeFor[Knob]() && n.Kind != yaml.MappingNode:
+		v.Set(reflect.ValueOf(Knob{Position: position(n)}))
+		d.decodeList(n, v.FieldByName("Values"), name)
 	case v.Type() == reflect.TypeFor[Paths]() && n.Kind == yaml.ScalarNode:
 		v.Set(reflect.ValueOf(Paths{{position(n), n.Value}}))
 	case v.Type() == reflect.TypeFor[Addresses]() && n.Kind == yaml.ScalarNode:

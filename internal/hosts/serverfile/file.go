@@ -26,6 +26,8 @@ type File struct {
 	Log     Log       `key:"log" doc:"Regular expressions for lines of standard output and standard error."`
 	Members Members   `key:"members" doc:"Administrative operations. They run on the leader's host."`
 	Operator
+	Knobs map[string]*Knob `key:"knobs" doc:"Settings that runs vary: the legal values of each, the default first."`
+
 	Workload *Workload `key:"workload" doc:"Executables that drive and check the cluster from a host of their own."`
 
 	Size      int              `key:"size" doc:"The number of nodes, if it is fixed."`
@@ -179,9 +181,14 @@ type Members struct {
 	Promote  []Step     `key:"promote" doc:"Makes {member} a voter, if add only made it a learner."`
 	Remove   []Step     `key:"remove" doc:"Removes {member}."`
 	Transfer []Step     `key:"transfer" doc:"Transfers leadership to {member}."`
+	Move     []Step     `key:"move" doc:"Changes the address of {member} from {member_old_ip} to {member_ip}."`
+
+	MovesItself bool `key:"moves_itself" doc:"true if a member announces its new address itself, in place of move."`
 }
 
-func (m *Members) operations() [][]Step { return [][]Step{m.Add, m.Promote, m.Remove, m.Transfer} }
+func (m *Members) operations() [][]Step {
+	return [][]Step{m.Add, m.Promote, m.Remove, m.Transfer, m.Move}
+}
 
 // Step is a command or an HTTP request within an administrative operation.
 type Step struct {

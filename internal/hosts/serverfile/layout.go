@@ -28,6 +28,9 @@ type Placement struct {
 	// Addr is the source address of the host's packets. It also receives those for ExtraAddrs.
 	Addr       netip.Addr
 	ExtraAddrs []netip.Addr
+	// SecondAddr is the address after a move, if the host can have one. Original is set by [Placement.Moved].
+	SecondAddr netip.Addr
+	Original   *Placement
 }
 
 // IsMain reports whether the host is the main host of a node.

@@ -48,12 +48,14 @@ func (d *decoder) validate(f *File) {
 	if f.Client.Present() {
 		v.client(&f.Client)
 	}
+	v.knobs(f)
 	v.workload(f)
 	v.hosts(f)
 	f.LikelyFounder = f.likelyFounder()
 	v.wire(&f.Wire)
 	v.log(&f.Log)
 	v.members(&f.Members)
+	v.moves(f)
 	v.operator(&f.Operator)
 	var faults []string
 	for _, fault := range append(subject.DefaultFaults(), subject.FaultAction, subject.FaultStop, subject.FaultUpgrade) {
@@ -75,6 +77,9 @@ func (v validator) words(kind string, words []Text, known []string) {
 // templates checks that the templates use only the available placeholders, which spaces separate.
 func (v validator) templates(available string, templates ...Template) {
 	known := strings.Fields(available)
+	if strings.Contains(available, numberVars) { // knobs go wherever the scenario's other settings do
+		known = append(known, v.file.KnobNames()...)
+	}
 	for _, t := range templates {
 		for _, match := range placeholder.FindAllStringSubmatch(t.Text, -1) {
 			switch name, filter := nameAndFilter(match); {
@@ -110,7 +115,7 @@ func SampleVars() Vars {
 	for name := range strings.FieldsSeq(memberVars + " " + casVars) {
 		vars[name] = "1"
 	}
-	vars["ip"], vars["member_ip"] = "127.0.1.1", "127.0.1.2"
+	vars["ip"], vars["member_ip"], vars["member_old_ip"] = "127.0.1.1", "127.0.1.2", "127.0.1.3"
 	vars["dir"], vars["here"] = kernel.DataDir, HereDir
 	return vars
 }
@@ -173,11 +178,15 @@ func (v validator) members(m *Members) {
 	if m.Form.Text == FormAdd && m.Add == nil {
 		v.errorf(m.Form.Position, "form: add needs add; without form, raftsim looks for such a request")
 	}
-	for _, steps := range m.operations() {
-		available := memberVars
-		for i := range steps {
-			available += " " + strings.Join(v.step(&steps[i], available), " ")
-		}
+	for _, steps := range [][]Step{m.Add, m.Promote, m.Remove, m.Transfer} {
+		v.steps(steps, memberVars)
+	}
+	v.steps(m.Move, moveVars)
+}
+
+func (v validator) steps(steps []Step, available string) {
+	for i := range steps {
+		available += " " + strings.Join(v.step(&steps[i], available), " ")
 	}
 }
 

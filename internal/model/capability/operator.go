@@ -20,6 +20,9 @@ type Operator struct {
 	Rot []string
 	// Landmarks lists the events that the start-up check has seen inside the server.
 	Landmarks []Landmark
+	// Knobs and Moves are the results of [Set.Knobs] and [Set.Moves].
+	Knobs []Knob
+	Moves Moves
 }
 
 // Phase is what a server was doing at a [Landmark].
@@ -67,6 +70,8 @@ func (s Set) Action(action script.Action) Gap {
 		if a.Stall != "" {
 			return s.Operable()
 		}
+	case script.Move:
+		return s.Moves().Any()
 	case script.Upgrade:
 		if s.Has(Operated) && !s.Operator.Upgrade {
 			return Gap{"the server file has no upgrade command", "set upgrade in the server file"}

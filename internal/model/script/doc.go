@@ -160,6 +160,8 @@
 //	    stop: n2                   # or {nodes: n2, grace: 1s}
 //	  - at: 15.9s
 //	    upgrade: n2                # stop, and start with the server file's upgrade command
+//	  - at: 15.9s
+//	    move: n3                   # restart at a new address
 //	  - at: 15.9s                  # or log, assertion, file, file-create, file-write, file-sync, file-remove
 //	    await: {name: renamed, event: file-rename, match: "*.snap", count: 2}
 //	  - repeat: 10                 # 16s, 16.2s, 16.4s, ...

@@ -47,7 +47,8 @@ func Format(s *Scenario) []byte {
 		}
 	}
 	w.shape(s.Shape)
-	if s.Origin != "" { // last, so that the lines that reports cite are the same in files of earlier releases
+	w.section("knobs", s.Knobs.lines()) // after the entries, so that their lines do not depend on it
+	if s.Origin != "" {                 // last, so that the lines that reports cite are the same in files of earlier releases
 		w.key(0, "origin", word(s.Origin))
 	}
 	return []byte(w.text.String())
@@ -349,6 +350,8 @@ func action(a Action) (verb, what string) {
 		what = word(a.Name)
 	case Stop:
 		what = a.format()
+	case Move:
+		what = a.Nodes.String()
 	case Upgrade:
 		what = Stop(a).format()
 	case Heal:

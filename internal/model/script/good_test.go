@@ -301,7 +301,7 @@ func TestDocumentedLanguageReads(t *testing.T) {
 	for _, e := range sc.Timeline {
 		verbs[e.Action.Verb()] = true
 	}
-	require.Len(t, verbs, 25, "every action is shown")
+	require.Len(t, verbs, 26, "every action is shown")
 }
 
 // A partition of single nodes says what it does, since most people mean another one.

@@ -21,7 +21,12 @@ type (
 		Nodes Selector
 		Grace time.Duration
 	}
+	// Move restarts servers at new addresses. A member moves once the leader has accepted its address.
+	Move struct{ Nodes Selector }
 )
+
+// Verb returns "move".
+func (Move) Verb() string { return "move" }
 
 // Verb returns "run".
 func (Run) Verb() string { return "run" }

@@ -20,7 +20,7 @@ const needs = "a scenario needs at least name and duration"
 // keys of the whole file, in the order in which they are documented.
 var fileKeys = []string{
 	"name", "about", "duration", "seeds", "mutant", "subject", "needs", "cluster", "network", "clients", "timeline",
-	"expect", "shape", "origin",
+	"expect", "shape", "knobs", "origin",
 }
 
 // Read parses and validates a scenario file. name appears in error messages. The error is an [Errors] with every
@@ -132,6 +132,7 @@ func (r *reader) file(root *node) {
 	r.clients(f.get("clients"))
 	r.timeline(f.get("timeline"))
 	r.values(f.get("clients"))
+	r.knobs(f.get("knobs"))
 	r.expect(f.get("expect"), root)
 	r.shape(f.get("shape"))
 }

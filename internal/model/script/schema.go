@@ -80,6 +80,7 @@ func fileSchema() *jsonschema.Schema {
 			},
 		}},
 		property{"shape", "One node that differs from the others for the whole run.", shapeSchema()},
+		knobsProperty(),
 		property{"origin",
 			"The generator that wrote the file. With it, expectations that the subject cannot show are skipped.",
 			matching(originPattern)},

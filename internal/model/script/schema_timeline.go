@@ -148,6 +148,7 @@ func actionSchema() *jsonschema.Schema {
 		property{"run", "Runs one of the server file's actions on nodes.", matching(actionNamePattern)},
 		property{"stop", "Shuts servers down gracefully. With during they restart at its end.", stopSchema()},
 		property{"upgrade", "Stops servers and starts them with the server file's upgrade command.", stopSchema()},
+		property{"move", "Restarts servers at new IP addresses, once the leader has accepted them.", ref("selector")},
 		property{"configure", "Changes options of cluster for some nodes, from their next boot. At 0s, it sets the " +
 			"options with which they start.", configureSchema()},
 		property{"on", "The nodes that network, timeouts, timers, clock, disk, apply, run and configure affect.",

@@ -31,6 +31,8 @@ type Scenario struct {
 	Needs []string
 	// Origin names the generator that wrote the scenario, or is "". To read it, use [Scenario.Generator].
 	Origin string
+	// Knobs holds the values for the knobs of a server file. The others keep their defaults.
+	Knobs Knobs
 	// Shape is the node that differs from the others, or the zero value.
 	Shape shape.Odd
 }

@@ -10,7 +10,7 @@ var (
 	triggerKeys = []string{"at", "during", "when", "after"}
 	verbKeys    = []string{
 		"crash", "restart", "pause", "wipe", "partition", "cut", "hold", "heal", "network", "timeouts", "timeout", "timers", "clock", "disk",
-		"join", "remove", "transfer", "snapshot", "burst", "apply", "await", "run", "stop", "upgrade", "configure",
+		"join", "remove", "transfer", "snapshot", "burst", "apply", "await", "run", "stop", "upgrade", "move", "configure",
 	}
 	entryKeys = slices.Concat(triggerKeys, verbKeys, []string{"for", "delay", "until", "on", "once_at", "repeat"})
 )
@@ -273,6 +273,9 @@ func (r *reader) action(verb pair) (Action, bool) {
 		return r.run(n)
 	case "stop":
 		return r.stop(n, verb.key)
+	case "move":
+		s, ok := r.selector(n)
+		return Move{s}, ok
 	case "upgrade":
 		s, ok := r.stop(n, verb.key)
 		return Upgrade(s), ok

@@ -14,16 +14,22 @@ const (
 )
 
 // configuration lists nodes by address. outgoing is empty unless it is joint. A node that joins starts with no members.
-type configuration struct{ voters, outgoing, learners []string }
+// addresses holds NAME=ADDRESS if the other lists have names instead.
+type configuration struct{ voters, outgoing, learners, addresses []string }
 
 func (c configuration) encode() string {
-	return strings.Join(c.voters, ",") + ";" + strings.Join(c.outgoing, ",") + ";" + strings.Join(c.learners, ",")
+	text := strings.Join(c.voters, ",") + ";" + strings.Join(c.outgoing, ",") + ";" + strings.Join(c.learners, ",")
+	if len(c.addresses) > 0 {
+		text += ";" + strings.Join(c.addresses, ",")
+	}
+	return text
 }
 
 func decodeConfiguration(text string) configuration {
 	voters, rest, _ := strings.Cut(text, ";")
-	outgoing, learners, _ := strings.Cut(rest, ";")
-	return configuration{split(voters), split(outgoing), split(learners)}
+	outgoing, rest, _ := strings.Cut(rest, ";")
+	learners, addresses, _ := strings.Cut(rest, ";")
+	return configuration{split(voters), split(outgoing), split(learners), split(addresses)}
 }
 
 func (c configuration) standing(address string) string {
@@ -41,7 +47,7 @@ func (c configuration) with(address, standing string) configuration {
 	except := func(list []string) []string {
 		return slices.DeleteFunc(slices.Clone(list), func(other string) bool { return other == address })
 	}
-	next := configuration{voters: except(c.voters), learners: except(c.learners)}
+	next := configuration{voters: except(c.voters), learners: except(c.learners), addresses: c.addresses}
 	switch standing {
 	case asVoter:
 		next.voters = append(next.voters, address)
@@ -130,6 +136,7 @@ func (n *node) snapshotMembers() string {
 
 func (n *node) adopt(c configuration) {
 	n.members, n.peers = c, nil
+	n.learnAddresses()
 	for _, address := range slices.Concat(c.voters, c.outgoing, c.learners) {
 		if address != n.address && !slices.Contains(n.peers, address) {
 			n.peers = append(n.peers, address)

@@ -39,7 +39,7 @@ func (n *node) forwardRead(r *http.Request, key string) result {
 }
 
 func (n *node) readAt(peer, key string) result {
-	response, err := n.client.Get("http://" + peer + "/kv/" + key + "?forwarded")
+	response, err := n.client.Get("http://" + resolve(peer) + "/kv/" + key + "?forwarded")
 	if err != nil {
 		return notLeader
 	}

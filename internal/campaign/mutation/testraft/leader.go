@@ -34,6 +34,7 @@ func (n *node) becomeLeader() {
 		n.relock()
 	}
 	log.Printf("leader of term %d", n.term)
+	n.learnAddresses()
 	n.role, n.leaseVoid = leader, false
 	if !transferOutlives.on {
 		n.successor = ""
@@ -139,7 +140,7 @@ func (n *node) replicateIn(term int, peer string) {
 		request.LeaderCommit = n.log.lastIndex()
 	}
 	if !p.probing && !p.abandoned {
-		request.Entries = append(request.Entries, n.log.after(prev)...)
+		request.Entries = append(request.Entries, limited(n.log.after(prev))...)
 	}
 	if oneEntry.on {
 		request.Entries = request.Entries[:min(1, len(request.Entries))]
@@ -214,7 +215,7 @@ func (n *node) onAppendReply(peer string, request appendRequest, reply appendRep
 // acknowledge records that peer has the leader's log up to index.
 func (n *node) acknowledge(peer string, index int) {
 	p := n.progress[peer]
-	fullBatch := n.dynamic && index-p.match >= maxBatch
+	fullBatch := n.dynamic && index-p.match >= maxBatch || *appendLimit > 0 && index-p.match >= int(*appendLimit)
 	p.match, p.next = max(p.match, index), max(p.next, index+1)
 	n.advanceCommit()
 	n.handOver(peer)

@@ -92,6 +92,7 @@ func main() {
 		log.Fatalf("%v; -help lists the names", err)
 	}
 	c.address, c.peers = *listen, split(*peers)
+	c.useNames()
 	n, err := start(c)
 	if err != nil {
 		log.Fatal(err)

@@ -4,6 +4,7 @@ import (
 	"log"
 	"net/http"
 	"slices"
+	"strings"
 )
 
 var (
@@ -24,6 +25,7 @@ func (n *node) administer(handle func(*http.Request) result) http.HandlerFunc {
 // changeMember gives a node a standing, and answers once that is committed. A voter is never demoted.
 func (n *node) changeMember(r *http.Request) result {
 	address, standing, term := r.PathValue("address"), r.PathValue("standing"), n.term
+	address, location, _ := strings.Cut(address, "=")
 	leading := func() bool { return n.role == leader && n.term == term }
 	for queuedChanges.on && leading() && !n.mayChange() {
 		n.advanced.Wait()
@@ -36,6 +38,13 @@ func (n *node) changeMember(r *http.Request) result {
 		latest = n.members
 	}
 	was, next := latest.standing(address), latest.with(address, standing)
+	unchanged := was == standing || was == asVoter && standing == asLearner
+	if unchanged {
+		next = latest
+	}
+	if location != "" {
+		next.addresses = withAddress(latest.addresses, address, location)
+	}
 	switch {
 	case !slices.Contains([]string{asVoter, asLearner, asNonMember}, standing):
 		return badRequest
@@ -45,7 +54,7 @@ func (n *node) changeMember(r *http.Request) result {
 		return changeRefused
 	case changeStaysPending.on && n.changeLost, removalRefused.on && standing == asNonMember:
 		return changeRefused
-	case was == standing || was == asVoter && standing == asLearner:
+	case unchanged && slices.Equal(next.addresses, latest.addresses):
 		n.appendCommand(command{Op: "noop"}) // it confirms the leadership
 	default:
 		n.appendChange(next)
@@ -94,7 +103,7 @@ func (n *node) finishChange() {
 	}
 	switch c := n.members; {
 	case len(c.outgoing) > 0:
-		n.appendChange(configuration{voters: c.voters, learners: c.learners})
+		n.appendChange(configuration{voters: c.voters, learners: c.learners, addresses: c.addresses})
 		n.broadcast()
 		n.advanceCommit()
 	case c.standing(n.address) == asNonMember && !removedLeaderStays.on:

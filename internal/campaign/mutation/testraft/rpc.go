@@ -116,7 +116,7 @@ func (n *node) call(peer, path string, request, reply any) error {
 	if q, ok := request.(appendRequest); ok && len(q.Entries) == 0 && heartbeatPath != "" {
 		path = heartbeatPath
 	}
-	return post(n.client, "http://"+peer+path, request, reply)
+	return post(n.client, "http://"+resolve(peer)+path, request, reply)
 }
 
 func post(client *http.Client, url string, request, reply any) error {

@@ -20,7 +20,9 @@ var _ = situation.Define(220, membersFromLogs, rule.Rule{
 		"a removed node joins again.",
 	Statements: append(aboutVoters(), failure.RuleLatestConfig), Symptoms: append(situation.LostWrites(), "progress"),
 }, situation.Requires(situation.WrongMembers,
-	changeInBacklog, changeAtBoot, ownJoinAtBoot, changeTruncated, joinedAgain))
+	changeInBacklog, changeAtBoot, ownJoinAtBoot, changeTruncated, joinedAgain),
+	situation.RequiresOfDesign(situation.Armed(newAddressIgnored), movedByJoining),
+	situation.RequiresOfDesign(situation.Armed(newAddressIgnored), movedInPlace))
 
 const (
 	changeInBacklog = "leader(s) had caught up on a change"
@@ -46,6 +48,7 @@ func membersFromLogs(d *situation.Tester) {
 		d.Try(truncateChange, missed, changeTruncated)
 		d.Try(joinAgain, missed, joinedAgain)
 	}
+	tryNewAddresses(d)
 	if small { // last, because the removed node cannot return
 		compaction := probe.WatchCompaction(d.Driver, d.Voters()[0])
 		d.Try(func(d *situation.Tester) { restartAfterRemoval(d, compaction.Poll) }, missed, changeAtBoot)
@@ -143,16 +146,25 @@ func discardChange(d *situation.Tester, removal *driver.Request) bool {
 		d.Watch().Members.Voter(target) && !installedSince(d, removal.From, old)
 }
 
-// joinAgain removes a node and adds it with an empty disk. The leader must forget how far it had come.
-func joinAgain(d *situation.Tester) {
-	leader, id := settleMembers(d), latestJoiner(d)
+// removeJoiner has another node remove the latest joiner. The leader is raft.None if that has failed.
+func removeJoiner(d *situation.Tester) (leader, id raft.NodeID) {
+	leader, id = settleMembers(d), latestJoiner(d)
 	if leader == id && id != raft.None && d.Lead(d.Voters()[0]) {
 		leader = d.Leader()
 	}
-	term := d.Trace().Node(leader).Led.Term
 	if leader == raft.None || leader == id || !perform(d, driver.OpRemove, leader, id) {
+		return raft.None, id
+	}
+	return leader, id
+}
+
+// joinAgain removes a node and adds it with an empty disk. The leader must forget how far it had come.
+func joinAgain(d *situation.Tester) {
+	leader, id := removeJoiner(d)
+	if leader == raft.None {
 		return
 	}
+	term := d.Trace().Node(leader).Led.Term
 	from, had := d.Trace().Mark(), d.Trace().Node(id).Acked.Index
 	d.Wipe(id)
 	defer mentionHistory(d, id, "was removed, and added again with an empty disk")()

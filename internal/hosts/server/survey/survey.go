@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/hosts/runcache"
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/hosts/server/guess"
+	"raftsim/internal/hosts/server/trial"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/model/capability"
 	"raftsim/scenarios/subject"
@@ -74,6 +75,12 @@ func (s *survey) checkOnce() (server.Profile, capability.Memo, error) {
 	}
 	if err == nil {
 		found, err = s.completeJoins(found)
+	}
+	if err == nil {
+		found, err = trial.GuessMove(s.ctx, s.desc, found)
+	}
+	if err == nil {
+		found, err = trial.CheckKnobs(s.ctx, s.desc, found)
 	}
 	s.desc.Programs().Consulted = nil
 	if found.SharedLocalhost {

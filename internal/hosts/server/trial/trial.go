@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/linux/source"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/group"
@@ -65,8 +66,9 @@ type Trial struct {
 	// exchanges holds the requests that have been answered.
 	exchanges []*Exchange
 	log       startupLog
-	// options are those of the next boot. booted, if set, is called for each boot.
+	// options are those of the next boot. booting and booted, if set, are called before and after each boot.
 	options replica.Options
+	booting func(source.Store)
 	booted  func(*server.Node)
 }
 
@@ -172,6 +174,9 @@ func (d *Trial) SetPhase(name string) {
 }
 
 func (d *Trial) bootTrialNode(id raft.NodeID, env sim.Env) (sim.Process, error) {
+	if d.booting != nil {
+		d.booting(env.(source.Store))
+	}
 	process, err := d.cluster.Boot(id, env, d.options)
 	if err == nil && d.booted != nil {
 		d.booted(d.cluster.Node(id))

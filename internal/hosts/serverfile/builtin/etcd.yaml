@@ -21,6 +21,13 @@ env:
   # A short history is compacted in several steps too, between which a member can crash.
   ETCD_COMPACTION_BATCH_LIMIT: "4"
   ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL: 1s
+  ETCD_BACKEND_BATCH_LIMIT: "{batch_limit}"
+  ETCD_BACKEND_BATCH_INTERVAL: "{batch_interval}"
+  ETCD_INITIAL_ELECTION_TICK_ADVANCE: "{tick_advance}"
+knobs:
+  batch_limit: [10000, 1]                  # the database commits after every operation
+  batch_interval: [100ms, 10s]             # or stays far behind the log
+  tick_advance: [true, false]
 peer: "{name}=http://{ip}:2380"
 features: [pre_vote, check_quorum]
 
@@ -67,6 +74,12 @@ members:
   transfer:
     - {method: POST, url: "http://{ip}:2379/v3/cluster/member/list", capture: '"ID":"(?P<uid>\d+)"[^}]*/{member_ip}:'}
     - {url: "http://{ip}:2379/v3/maintenance/transfer-leadership", body: '{"targetID": "{uid}"}'}
+  move:
+    - method: POST
+      url: http://{ip}:2379/v3/cluster/member/list
+      capture: '"ID":"(?P<uid>\d+)"[^}]*/{member_old_ip}:'
+    - url: http://{ip}:2379/v3/cluster/member/update
+      body: '{"ID": "{uid}", "peerURLs": ["http://{member_ip}:2380"]}'
 
 actions:
   compact:

@@ -13,7 +13,11 @@ command:
   - --snapshot-keep={snapshot_every/10}
   - --log-format=json
   - --test-control                         # only a test may turn pre-vote off
-  - --test-options=pre-vote={pre_vote|onoff}
+  - --test-options=pre-vote={pre_vote|onoff},segment-bytes={segment},max-entries={entries},max-inflight={inflight}
+knobs:                                     # 0 selects raftd's default
+  segment: [0, 1024]
+  entries: [0, 2]
+  inflight: [0, 2]
 env:
   RAFTD_ENDPOINTS: "{ip}:7100"
 peer: "{name}={ip}:7100"
@@ -38,6 +42,7 @@ members:
     - {command: [raftd, member, remove, "{member}"], accept: 3}
   transfer:
     - command: [raftd, transfer, "{member}"]
+  moves_itself: true
 
 actions:
   snapshot: [{command: [raftd, snapshot]}]

@@ -1,0 +1,54 @@
+package verdict
+
+import (
+	"slices"
+
+	"raftsim/internal/linux/source"
+	"raftsim/internal/model/operator"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+)
+
+// This file passes a scenario's knobs to the servers, and accounts for them in the result.
+
+func (r *Run) hasKnobs() bool {
+	return len(r.scenario.Knobs) > 0 && len(r.opts.Subject.Capabilities().Knobs()) > 0
+}
+
+// bootWithKnobs is like [Run.boot], and gives the nodes the scenario's knobs.
+func (r *Run) bootWithKnobs() func(raft.NodeID, replica.Env, replica.Options) (replica.Process, error) {
+	boot := r.boot()
+	if !r.hasKnobs() {
+		return boot
+	}
+	return func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		operator.SetKnobs(env.(source.Store), r.scenario.Knobs)
+		return boot(id, env, o)
+	}
+}
+
+// settleKnobs records the settings with which no node has started.
+func (r *Run) settleKnobs() {
+	if !r.hasKnobs() {
+		return
+	}
+	for _, k := range r.scenario.Knobs {
+		received := func(id raft.NodeID) bool {
+			value, _ := r.scenario.Knobs.Value(k.Name, id)
+			return (k.Node == raft.None || k.Node == id) && value == k.Value && r.play.World.Boots(id) > 0
+		}
+		o := r.effect("knobs", ": "+k.String())
+		if slices.ContainsFunc(r.opts.Subject.Capabilities().Knob(k.Name).Nodes, received) {
+			o.Show()
+		} else {
+			o.Miss("no node was started with this value", "set it for a node that runs, and that receives {"+k.Name+"}")
+		}
+	}
+}
+
+// noteKnobs names the run's knobs in a failure. It does not claim that they are the cause; shrinking shows that.
+func (r *Run) noteKnobs(f *Failure) {
+	if r.hasKnobs() {
+		f.Detail += "; knobs: " + r.scenario.Knobs.String()
+	}
+}
