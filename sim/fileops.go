@@ -55,9 +55,9 @@ func (d *disk) connectDrive() {
 	if d.drive == nil {
 		return
 	}
-	d.drive.Decide = nil
+	d.drive.SetDecider(nil)
 	if d.intercepts() {
-		d.drive.Decide = d.decideForDrive
+		d.drive.SetDecider(d.decideForDrive)
 	}
 }
 

@@ -52,7 +52,7 @@ var (
 			"{other_entry_term} (paper §5.4.3, State Machine Safety)")
 	AppliedOutOfOrder = define("state-machine-safety", "applied-out-of-order", 0, RuleSameCommands,
 		"{node} applied index {index} after index {applied}",
-		"{node} applies entry {index} out of order, after entry {applied} (paper §5.3)")
+		"{node} applies entry {index} out of order, after entry {applied} (paper §5.3)").summarizedBy(afterSnapshot)
 	AppliedDifferent = define("state-machine-safety", "applied-different", 0, RuleSameCommands,
 		"{node} and {peer} applied different entries at index {index}, of terms {entry_term} and {other_entry_term}",
 		"{node} and {peer} apply different entries at index {index}, from terms {entry_term} and {other_entry_term} "+
@@ -240,6 +240,18 @@ var (
 // define is a short form of [Define].
 func define(check, code string, about Topic, rule, detail, summary string) *Kind {
 	return Define(Kind{Check: check, Code: code, Detail: detail, Summary: summary, Rule: rule, About: about})
+}
+
+// afterSnapshot words an entry that directly follows the snapshot of index Last.
+func afterSnapshot(f *Fields) string {
+	switch {
+	case f.Last == 0 || f.Last != f.Applied:
+		return ""
+	case f.Index <= f.Last:
+		return "a snapshot overtook entries: {node} applies entry {index} after the snapshot of index {last}, which " +
+			"contains it (paper §5.3, §7)"
+	}
+	return "{node} skips entries: it applies entry {index} directly after the snapshot of index {last} (paper §5.3, §7)"
 }
 
 func (k *Kind) summarizedBy(summarize func(*Fields) string) *Kind {

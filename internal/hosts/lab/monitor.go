@@ -21,7 +21,9 @@ type monitor struct {
 	// waiting holds the goroutines that a node has listed before it reports a blocked call.
 	waiting map[raft.NodeID][]string
 	// erased holds the nodes that have saved an empty snapshot over another.
-	erased   map[raft.NodeID]bool
+	erased map[raft.NodeID]bool
+	// restored holds the index of the snapshot that a node has applied since its last entry, or 0.
+	restored map[raft.NodeID]raft.Index
 	versions *versions
 }
 
@@ -36,7 +38,7 @@ type application struct {
 func newMonitor() server.Monitor {
 	m := &monitor{
 		first: map[int64]application{}, waiting: map[raft.NodeID][]string{}, erased: map[raft.NodeID]bool{},
-		versions: newVersions(),
+		restored: map[raft.NodeID]raft.Index{}, versions: newVersions(),
 	}
 	return m.check
 }
@@ -92,13 +94,15 @@ func (m *monitor) checkRaft(node raft.NodeID, line report, faults *fault.Record)
 		if previous == 0 && index > 1 && m.erased[node] { // it has restarted without a snapshot
 			e.Kind = failure.SnapshotErased
 		} else if index != previous+1 {
-			e.Kind = failure.AppliedOutOfOrder
+			e.Kind, f.Last = failure.AppliedOutOfOrder, m.restored[node]
 		} else if first.command != own.command {
 			e.Kind, f.Peer, f.Text, f.OtherText = failure.CommandsDiffer, first.node, own.command, first.command
 		} else {
 			m.first[index] = first
 		}
+		delete(m.restored, node)
 	case line.matches("restored snapshot %d with index %d after %d", &index, &claimed, &previous):
+		m.restored[node] = raft.Index(max(index, 0))
 		if index != claimed {
 			e.Kind = failure.SnapshotMislabeled
 		} else if index < previous {

@@ -48,6 +48,24 @@ func TestMonitor(t *testing.T) {
 	}
 }
 
+func TestEntryAfterASnapshotNamesIt(t *testing.T) {
+	for want, lines := range map[string][]string{
+		"a snapshot overtook entries: n1 applies entry 7 after the snapshot of index 9": {`applied 7 after 9: ""`},
+		"entry 11 directly after the snapshot of index 9":                               {`applied 11 after 9: ""`},
+		"out of order, after entry 10":                                                  {`applied 10 after 9: ""`, `applied 7 after 10: ""`},
+	} {
+		check, faults := newMonitor(), sim.New(sim.Config{}).Faults()
+		err := check(1, "[lab] restored snapshot 9 with index 9 after 6", faults)
+		for _, line := range lines {
+			require.NoError(t, err)
+			err = check(1, "[lab] "+line, faults)
+		}
+		var found *failure.Error
+		require.ErrorAs(t, err, &found)
+		require.Contains(t, found.Kind.Headline(found.Fields), want)
+	}
+}
+
 func TestStalledTimeIsNotBlockedTime(t *testing.T) {
 	const s = time.Second
 	for name, c := range map[string]struct {

@@ -44,6 +44,10 @@ type Drive struct {
 	// StallTime is the duration of the outcome [fileop.Stall].
 	StallTime time.Duration
 
+	// decider and observer are the two parts of Decide.
+	decider  func(fileop.Op) fileop.Outcome
+	observer func(fileop.Op, fileop.Outcome)
+
 	env   Env
 	roots map[string]*File
 	// journal holds the name changes that are not durable, and dirty the files that may have such writes.

@@ -21,7 +21,10 @@ import (
 const magicGo118, magicGo120 = 0xfffffff0, 0xfffffff1
 
 // Fields of a function's record, in 32-bit words. fieldStartLine exists since Go 1.20.
-const fieldFiles, fieldLines, fieldTableCount, fieldUnit, fieldStartLine = 5, 6, 7, 8, 9
+const (
+	fieldName, fieldFrameSizes, fieldFiles, fieldLines = 1, 4, 5, 6
+	fieldTableCount, fieldUnit, fieldStartLine         = 7, 8, 9
+)
 
 // inlineTable is the number of the per-function table that is not negative in inlined code.
 const inlineTable = 2
@@ -32,8 +35,10 @@ var errDamaged = errors.New("has a damaged line table")
 type pclntab struct {
 	hasStartLine bool
 	// quantum is the size of the smallest instruction.
-	quantum                         uint64
-	units, files, values, functions []byte
+	quantum                                uint64
+	names, units, files, values, functions []byte
+	// count is the number of functions.
+	count int
 }
 
 // GoSection returns the section with a Go program's line table, or nil.
@@ -51,12 +56,33 @@ func parsePclntab(data []byte) (*pclntab, error) {
 	p := &pclntab{
 		hasStartLine: magic == magicGo120, quantum: uint64(data[6]), units: from(data, field(4)),
 		files: from(data, field(5)), values: from(data, field(6)), functions: from(data, field(7)),
+		names: from(data, field(3)), count: int(field(0)),
 	}
 	// Package gosym allocates by the numbers of functions and files.
 	if field(0) > uint64(len(p.functions)/8) || field(1) > uint64(len(p.files)) {
 		return nil, errDamaged
 	}
 	return p, nil
+}
+
+func (p *pclntab) record(function int) []byte {
+	return from(p.functions, uint64(word(p.functions, 2*uint64(function)+1)))
+}
+
+// firstTable returns the word of a record at which its tables start. One word of flags follows the last field.
+func (p *pclntab) firstTable() uint64 {
+	if p.hasStartLine {
+		return fieldStartLine + 2
+	}
+	return fieldStartLine + 1
+}
+
+// inlineIndexes returns the offset of a function's inlineTable, or 0 if it has none.
+func (p *pclntab) inlineIndexes(record []byte) uint32 {
+	if word(record, fieldTableCount) <= inlineTable {
+		return 0
+	}
+	return word(record, p.firstTable()+inlineTable)
 }
 
 // from returns the bytes from an offset on, of which there may be none.
@@ -125,7 +151,7 @@ func (t *Table) readGo(file io.ReaderAt, image *elf.File, m Machine) error {
 		return fmt.Errorf("%w: %w", errDamaged, err)
 	}
 	var buffer bytes.Buffer
-	return t.addGo(data, info, m, func(address, size uint64) []byte {
+	err = t.addGo(data, info, m, func(address, size uint64) []byte {
 		buffer.Reset()
 		function := io.NewSectionReader(file, int64(address-text.Addr+text.Offset), int64(size))
 		if _, err := buffer.ReadFrom(function); err != nil {
@@ -133,6 +159,10 @@ func (t *Table) readGo(file io.ReaderAt, image *elf.File, m Machine) error {
 		}
 		return buffer.Bytes()
 	})
+	if module := cmp.Or(image.Section(".go.module"), image.Section(".noptrdata")); err == nil && module != nil {
+		t.stacks.address, t.stacks.module = section.Addr, module.SectionHeader
+	}
+	return err
 }
 
 func (t *Table) addGo(data []byte, info *buildinfo.BuildInfo, m Machine, code func(address, size uint64) []byte) error {
@@ -154,10 +184,10 @@ func (t *Table) addGo(data []byte, info *buildinfo.BuildInfo, m Machine, code fu
 		goroot = ""
 	}
 	r := goReader{parts, t, newGoOwner(info, goroot), map[uint32]int32{}, code, m.Decode}
+	t.stacks = &goStacks{pclntab: parts, base: m.Anchor - anchored.Entry, known: r.known}
 	for i := range symbols.Funcs {
 		f := &symbols.Funcs[i]
-		record := from(r.functions, uint64(word(r.functions, 2*uint64(i)+1)))
-		r.add(f.Name, record, m.Anchor-anchored.Entry+f.Entry, f.End-f.Entry)
+		r.add(f.Name, r.record(i), t.stacks.base+f.Entry, f.End-f.Entry)
 	}
 	return nil
 }
@@ -181,14 +211,8 @@ func (r *goReader) fileAt(unit uint32, number int32) int32 {
 
 // add adds the sites of one function.
 func (r *goReader) add(name string, record []byte, address, size uint64) {
-	files, lines, inlined := r.cursor(word(record, fieldFiles)), r.cursor(word(record, fieldLines)), r.cursor(0)
-	firstTable := uint64(fieldStartLine + 1) // one word of flags follows the last field
-	if r.hasStartLine {
-		firstTable++
-	}
-	if word(record, fieldTableCount) > inlineTable {
-		inlined = r.cursor(word(record, firstTable+inlineTable))
-	}
+	files, lines := r.cursor(word(record, fieldFiles)), r.cursor(word(record, fieldLines))
+	inlined := r.cursor(r.inlineIndexes(record))
 	t, runs := r.table, []lineRun(nil)
 	function := Function{Name: name, File: -1}
 	// A function that starts outside the user's files is a library's, or a wrapper that the compiler has generated. The

@@ -23,6 +23,16 @@ type Listener interface {
 	Hit(site int, task uint64) (again bool)
 }
 
+// StackListener is a [Listener] that reads call stacks, and may want a site that it did not want before.
+type StackListener interface {
+	Listener
+	// MayWant reports whether a site can ever need a trap. Its no is final, instead of that of Wants.
+	MayWant(site int) bool
+	// UseStacks is called when a compiled program starts. During a hit or a system call of that process, stack returns
+	// the result of [Unwinder.Stack] for the current thread. While another process is running, it returns nil.
+	UseStacks(stack func() []Frame)
+}
+
 // Observer returns the listener for a program of a simulated computer, or nil. The caller numbers the computers.
 type Observer func(computer int, p Program) Listener
 

@@ -38,6 +38,8 @@ type Table struct {
 	// ID is equal for the tables of equal programs.
 	ID uint64
 
+	// stacks is nil unless the language is Go.
+	stacks        *goStacks
 	fileIndex     map[string]int32
 	functionIndex map[Function]int32
 }

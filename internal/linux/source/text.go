@@ -47,7 +47,19 @@ type Finder struct {
 
 	found map[foundKey]*Text
 	// index lists the files below Dirs by their base names.
-	index map[string][]string
+	index      map[string][]string
+	shortNames map[string]string
+}
+
+// ShortName caches the results of [ShortName].
+func (f *Finder) ShortName(function string) string {
+	if f.shortNames == nil {
+		f.shortNames = map[string]string{}
+	}
+	if f.shortNames[function] == "" {
+		f.shortNames[function] = ShortName(function)
+	}
+	return f.shortNames[function]
 }
 
 type foundKey struct {

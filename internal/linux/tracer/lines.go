@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"raftsim/internal/linux/source"
+	"raftsim/internal/linux/tracer/inproc"
 )
 
 // A line trap replaces the first instruction of a source line by one that faults. The tracer reports the hit, restores
@@ -47,7 +48,26 @@ func (p *Process) watchLines(file *os.File, sites *fileSites, bias uint64) {
 	p.hasLines, p.isGo = sites.lineTable(file) != nil, sites.isGo
 	if listener := p.observer(lines.table, lines.err); listener != nil && lines.table != nil {
 		p.lines = &lineWatch{listener, lines.table, bias}
+		if l, ok := listener.(source.StackListener); ok {
+			unwinder := &source.Unwinder{Table: lines.table, Bias: bias, Read: p.Read}
+			l.UseStacks(func() []source.Frame { return p.stack(unwinder) })
+		}
 	}
+}
+
+// stack returns the user's frames of the thread that ran last, if that belongs to this process.
+func (p *Process) stack(unwinder *source.Unwinder) []source.Frame {
+	regs := &p.regs
+	if !p.atLine {
+		index, threads := (p.tracer.Shared.Live-p.contexts)/inproc.ContextSize, p.tracer.threads
+		if index >= uint64(len(threads)) || threads[index] == nil || threads[index].Process != p {
+			return nil
+		}
+		regs = threads[index].saved
+	}
+	return unwinder.Stack(source.Registers{
+		IP: regs.IP, FramePointer: goFramePointer(regs), Return: func() uint64 { return p.framelessReturn(regs) },
+	})
 }
 
 // setLineTraps brings the traps up to date before the process runs.
@@ -84,8 +104,12 @@ func (t *Thread) setLineTraps() {
 func (t *Thread) addLineTraps() {
 	pt := t.patches
 	var added []patch
+	wants := t.lines.listener.Wants
+	if l, ok := t.lines.listener.(source.StackListener); ok {
+		wants = l.MayWant
+	}
 	for i := range t.lines.table.Sites {
-		if !t.lines.listener.Wants(i) {
+		if !wants(i) {
 			continue
 		}
 		address := t.lines.table.Sites[i].Address + t.lines.bias

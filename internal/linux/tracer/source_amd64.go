@@ -14,6 +14,14 @@ import (
 
 func goroutine(r *inproc.Registers) uint64 { return r.R14 }
 
+// framelessReturn returns the return address of a function that has not moved the stack pointer, or 0.
+func (p *Process) framelessReturn(r *inproc.Registers) (address uint64) {
+	if !p.Read(r.SP, Bytes(&address)) {
+		return 0
+	}
+	return address
+}
+
 // describeInstruction leaves out the vector encodings, of which the decoder knows only some.
 func describeInstruction(code []byte) source.Instruction {
 	inst, ok := decode(code)

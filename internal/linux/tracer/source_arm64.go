@@ -13,6 +13,9 @@ import (
 
 func goroutine(r *inproc.Registers) uint64 { return r.X[28] }
 
+// framelessReturn returns the return address of a function that has not moved the stack pointer.
+func (*Process) framelessReturn(r *inproc.Registers) uint64 { return r.X[30] }
+
 func describeInstruction(code []byte) source.Instruction {
 	if len(code) < instructionSize {
 		return source.Instruction{}
