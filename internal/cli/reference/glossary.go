@@ -8,7 +8,6 @@ func Glossary() Table {
 			{"subject", "The Raft under test."},
 			{"node", "One member of the cluster, called n1, n2 and so on."},
 			{"server file", "A YAML file that says how to start a program as a node, and how to write and read a key."},
-			{"knob", "A setting of a server that runs vary, such as a segment size. Its server file lists the values."},
 			{"Go core", "A Raft in Go without threads, timers or I/O, which raftsim calls through an adapter."},
 			{"mutant", "The built-in Raft with one deliberate bug."},
 			{"scenario", "A YAML file that describes a cluster, its faults and what to expect."},
@@ -43,6 +42,7 @@ func FurtherTerms() Table {
 	return Table{
 		Name: "terms", Title: "Terms of the reference.", Header: []string{"term", "meaning"},
 		Rows: [][]string{
+			{"knob", "A setting of a server that runs vary, such as a segment size. Its server file lists the values."},
 			{"activity", "An operation of the cluster that raftsim interrupts, such as a join."},
 			{"step", "An activity is interrupted at its steps: its messages, file operations and locks. " +
 				"The step leader-syncs-wal.2 is the leader's second sync of that file."},
