@@ -445,6 +445,15 @@ func (g *Guess) ExcludeOtherOutcomes(success *Response) {
 	}
 }
 
+// TemplateWithTLS is [Template] for a port that needs TLS.
+func TemplateWithTLS(protocol, port string) string {
+	plain := Template(protocol, port)
+	if !strings.Contains(plain, "address: ") { // the key tls applies to addresses
+		return strings.ReplaceAll(plain, "http://", "https://")
+	}
+	return strings.Replace(plain, "{", "{tls: {}, ", 1)
+}
+
 // Template returns a client for the user to complete, in a protocol that may be unknown.
 func Template(protocol, port string) string {
 	at := `address: "{ip}:` + port + `"`

@@ -39,6 +39,8 @@ type WriteSearch struct {
 	// protocol is that of Raft's messages, and raftPorts holds the addresses that receive them.
 	protocol  record.Protocol
 	raftPorts map[nodePort]bool
+	// tls is set if those messages are encrypted.
+	tls bool
 	// patience is the time within which the leader sends an entry that it has appended.
 	patience time.Duration
 	// newest is the position of the latest new entry outside any named group. Its term is 0 if there is none.
@@ -89,6 +91,7 @@ func NewWriteSearch(t *trial.Trial, routes *serverclient.Routes) (_ *WriteSearch
 		return nil, ""
 	}
 	w := &WriteSearch{trial: t, routes: routes, protocol: vocabulary.Protocol(), raftPorts: map[nodePort]bool{}}
+	w.tls = t.Cluster().Decoder().Learned(vocabulary).TLS
 	t.Cluster().Decoder().OnMessage = w.observe
 	w.patience = 2*t.MeasureHeartbeat() + trial.StartupPoll
 	grew := w.appends(func() {}) // once may be a new leader's no-op
@@ -339,7 +342,11 @@ func (w *WriteSearch) Template(e *Endpoint, port string) string {
 	if e.suspect != nil {
 		return e.suspect.AtPort(port).JSON()
 	}
-	return serverclient.Template(cmp.Or(e.answered, w.routes.LikelyProtocol()), port)
+	template := serverclient.Template
+	if w.tls && e.ofPeers {
+		template = serverclient.TemplateWithTLS
+	}
+	return template(cmp.Or(e.answered, w.routes.LikelyProtocol()), port)
 }
 
 // NoWriteNote starts the advice for a subject without a client. problem is that of an [Endpoint].
