@@ -205,7 +205,12 @@ func (s *shrinker) begin(f scenarios.File) error {
 	if early || !s.sound(s.now, s.seed) {
 		s.o.Sound = nil // there is nothing to hold on to
 	}
-	for _, c := range s.restatements(sc, &res) {
+	candidates, lean := s.restatements(sc, &res), clone(sc)
+	lean.Expect = checkable(sc.Expect, s.o.Run.Subject, res.Property)
+	if len(lean.Expect) < len(sc.Expect) {
+		candidates = append(s.restatements(lean, &res), candidates...)
+	}
+	for _, c := range candidates {
 		if s.try(c) {
 			s.guard = s.newGuard()
 			return nil
@@ -242,8 +247,9 @@ func (s *shrinker) restatements(sc *script.Scenario, res *scenarios.Result) []*s
 		restate(sc.Duration, sc.Expect)
 		return all
 	}
-	// A scenario that expects a broken invariant ends at its duration, unless it also expects liveness or identical
-	// replicas. A longer duration is simpler, but changes the run: clients continue and nothing is healed.
+	// A scenario that expects a broken invariant ends at its duration, unless it also has a later test, or expects
+	// liveness or identical replicas. A longer duration is simpler, but changes the run: clients continue and nothing
+	// is healed.
 	if !s.atEnd {
 		restate(roundUp(res.At, 10*time.Millisecond), sc.Expect)
 	}

@@ -107,10 +107,20 @@ func (x *expectations) add(want script.Want) {
 		// What is to be violated is judged even where the file does not list it.
 		x.history = x.history || want.Property == script.Linearizability
 		x.early = slices.Contains([]string{script.NoPanic, script.Promises, script.Contradiction}, want.Property) || slices.Contains(checker.Properties(), want.Property)
+		x.early = x.early && !slices.ContainsFunc(x.r.scenario.Expect, followsTimeline)
 		if want.Property == script.ReplicasAgree {
 			x.atEnd(x.replicasIdentical)
 		}
 	}
+}
+
+// followsTimeline reports whether an expectation is a test that starts after the scenario's duration.
+func followsTimeline(e script.Expectation) bool {
+	switch e.Want.(type) {
+	case script.Audit, script.Rule, script.Interrupt:
+		return true
+	}
+	return false
 }
 
 func (x *expectations) by(d script.Deadline, judge func()) {
