@@ -6,6 +6,7 @@ import (
 	"os"
 	"testing"
 
+	"raftsim/internal/campaign/recall"
 	"raftsim/internal/util/collector"
 	"raftsim/scenarios"
 	"raftsim/scenarios/suite"
@@ -17,6 +18,9 @@ var tally = flag.String("tally", "",
 
 func TestMain(m *testing.M) {
 	collector.Seldom()
+	if err := os.Setenv(recall.Variable, "off"); err != nil { // for the commands that the tests start
+		panic(err)
+	}
 	code := m.Run()
 	if !raftFailures.Empty() {
 		fmt.Print("\n", raftFailures.Summary())

@@ -116,6 +116,7 @@ var product = scope{
 		{"checker/formats/", "reads histories from files, around worlds"},
 		{"internal/campaign/triage/", "groups and repeats runs after they have ended"},
 		{"internal/campaign/assess/", "plans runs and sums up their results, outside any run"},
+		{"internal/campaign/recall/", "stores the results of finished runs"},
 		{"internal/campaign/retest/", "plans runs and counts their results, outside any run"},
 		{"internal/campaign/userfile/", "finds and recognizes files before any run"},
 		{"internal/campaign/worker/", "talks to subprocesses, between runs"},

@@ -128,7 +128,7 @@ func (r *Row) activityOutcome() (outcome, text string) {
 	text = fmt.Sprintf("%d of %s tried, with %d of %d possible faults",
 		len(a.Tried), count(uint64(len(a.Steps)), "step"), a.Tested, a.Possible)
 	if a.Backlog > 0 {
-		text += fmt.Sprintf("; backlog of %d", a.Backlog)
+		text += fmt.Sprintf("; up to %d writes pending", a.Backlog)
 	}
 	if r.limited {
 		text += "; reached the limit of system calls"

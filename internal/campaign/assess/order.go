@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
@@ -32,6 +33,9 @@ type RunID struct {
 	Path string
 	Seed uint64
 }
+
+// IDOf names a run as its replay command does.
+func IDOf(run *scenarios.Result) RunID { return RunID{verdict.ReplayCommand(run).Scenario, run.Seed} }
 
 // Job returns the job that consists of the run.
 func (id RunID) Job(file scenarios.File) scenarios.Job {
@@ -82,15 +86,17 @@ func (r *Runner) noteRun(run *scenarios.Result) {
 	h, row := &r.History, r.index[run.File]
 	if r.blocks(run) && !slices.Contains(r.failedStages, row.stage) {
 		r.failedStages = append(r.failedStages, row.stage)
-		h.Failed = titleOf(r.failedStages[0])
+		if !r.stopped || h.Failed == "" { // a repeated run may be counted in another stage than it came from
+			h.Failed = titleOf(r.failedStages[0])
+		}
 	}
 	if run.Verdict != scenarios.Pass {
 		return
 	}
-	if id := (RunID{run.File, run.Seed}); slices.Contains(r.Suspects, id) {
+	if id := IDOf(run); slices.Contains(r.Suspects, id) {
 		r.Cleared = append(r.Cleared, id)
 	}
-	if in := run.Interruption; in != nil && in.Fault != "" && r.Default {
+	if in := run.Interruption; in != nil && in.Fault != "" && r.Default && row.IsActivity() {
 		h.Trials = lists.AppendNew(h.Trials, in.Path())
 	}
 }
@@ -147,7 +153,7 @@ func (r *Runner) rowFor(file scenarios.File) *Row {
 		return row.File.Scenario.Name == file.Scenario.Name ||
 			row.IsRule() && c.Rule != nil && c.Rule.Name == row.Case.Rule.Name
 	})
-	if i < 0 || file.Draw == nil || !strings.HasSuffix(file.Path, r.Faults.Suffix()) ||
+	if i < 0 || file.Draw == nil || !strings.Contains(file.Path, r.Faults.Suffix()) ||
 		r.skipReason(r.Rows[i].stage) != "" {
 		return nil
 	}

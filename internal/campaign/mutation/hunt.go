@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/campaign/recall"
 	"raftsim/scenarios"
 )
 
@@ -187,7 +188,7 @@ func (h *Hunter) once(ctx context.Context, raftsim string, m *Mutant, q quarry) 
 	watched, end := context.WithCancelCause(ctx)
 	defer end(nil)
 	cmd := exec.CommandContext(watched, raftsim, args...)
-	cmd.Env = append(os.Environ(), q.env...)
+	cmd.Env = append(append(os.Environ(), recall.Variable+"=off"), q.env...)
 	var said bytes.Buffer
 	cmd.Stderr = &said
 	out, err := cmd.StdoutPipe()

@@ -269,6 +269,7 @@ func TestSituationsDecideWhetherAFailureIsGone(t *testing.T) {
 	require.Regexp(t, "^gone: .*only partly", answer(savedID, futile, "b"))
 	require.Regexp(t, "^inconclusive: .*: no a, because habit$", answer(savedID, futile, "a"))
 	require.Regexp(t, "^inconclusive: .*: no unknown$", answer(savedID, moot, "unknown"))
-	require.Regexp(t, "^inconclusive: .*only partly.*no a$", answer(savedID, rare, "b"))
+	require.Regexp(t, "^gone: .*only partly.*no a$", answer(savedID, rare, "b"))
+	require.Regexp(t, "^inconclusive: .*: no a$", answer(savedID, rare, "a", "b"))
 	require.Regexp(t, "^inconclusive: .*run --json$", answer(savedID, futile))
 }

@@ -28,8 +28,16 @@ func ParseRate(text string) (Rate, error) {
 // String formats the rate as in "3/10".
 func (r Rate) String() string { return fmt.Sprintf("%d/%d", r.Failed, r.Runs) }
 
-// Known reports whether the rate was measured.
+// Known reports whether there is a rate.
 func (r Rate) Known() bool { return r.Failed > 0 }
+
+// Measured returns the rate, or the unknown rate if it rests on a single run, which was selected for failing.
+func (r Rate) Measured() Rate {
+	if r.Runs < 2 {
+		return Rate{}
+	}
+	return r
+}
 
 const (
 	// luck is the accepted probability that a bug that is still there passes every run.

@@ -16,6 +16,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
@@ -27,6 +28,8 @@ import (
 type Failure struct {
 	// Check and Code identify it. An empty Code matches every code, and an empty Check every violation.
 	Check, Code string
+	// Causes, if not nil, holds the [LastingCause] of each of its symptoms, and decides instead.
+	Causes []triage.Cause
 	// Rate is how often the old build failed in this way.
 	Rate Rate
 	// Examples are the scenarios in which it did. There is at least one.
@@ -47,6 +50,10 @@ type Example struct {
 	Situations []string
 	// Rate is how often the old build failed this scenario. If it is unknown, the examples share the failure's rate.
 	Rate Rate
+	// Steps names the steps that the old build had in the interrupted activity, or is nil.
+	Steps []string
+	// Once limits the example to its seeds. It can then refute a fix, but another example has to show one.
+	Once bool
 }
 
 // AddRun accounts for a further failed run. Two bugs can have one code, so the situations of both runs must arise. A
@@ -66,11 +73,6 @@ func (f *Failure) ID() string {
 		return f.Check
 	}
 	return f.Check + "/" + f.Code
-}
-
-func (f *Failure) matches(r *scenarios.Result) bool {
-	return r.Verdict == scenarios.Violation && cmp.Or(f.Check, r.Property) == r.Property &&
-		cmp.Or(f.Code, r.Code) == r.Code
 }
 
 // Outcome is the answer for one failure.
@@ -95,6 +97,10 @@ type Options struct {
 	Known *triage.Known
 	// Others are the saved failures that are retested beside this one. A run continues after them.
 	Others []Failure
+	// Other, if set, is called with each failure that is one of the Others.
+	Other func(r *scenarios.Result)
+	// First ends the retest of all examples once one still fails, and that of an example at any new failure.
+	First bool
 	// Each, if set, is called after every run.
 	Each func(r *Result)
 }
@@ -114,10 +120,14 @@ type Result struct {
 	NotExercised []string
 	// Warnings are those that raftsim run gives for a scenario file.
 	Warnings []string
-	// Reason says why the result is inconclusive, or why it still fails although no single run has failed.
+	// Reason says why the result is inconclusive, or why it still fails although none of its own runs has failed.
 	Reason string
 	// OverLimit reports that the limit of runs is the reason.
 	OverLimit bool
+	// Broader names a test that covers more than the scenario of an inconclusive result, or is "".
+	Broader string
+	// Moved lists the steps that have replaced that of a saved interruption.
+	Moved []string
 	// Failed is the run that still fails or, in an inconclusive result, a run with another failure. It may be nil.
 	Failed *scenarios.Result
 	// Caveats lists what the passing runs did not test, although it may have hidden the failure.
@@ -152,29 +162,95 @@ func budget(caps capability.Set) (limit, oneIn uint64) {
 	return 100_000, 200
 }
 
-// Run retests a failure. Two bugs can have one code, so every example has to pass by itself.
-func Run(ctx context.Context, f *Failure, o Options) Result {
-	var trials []*trial
-	var progress Result
+// Run retests a failure.
+func Run(ctx context.Context, f *Failure, o Options) Result { return New(f, o).Finish(ctx) }
+
+// Test is the retest of one failure. Two bugs can have one code, so every example has to pass by itself.
+type Test struct {
+	trials   []*trial
+	progress Result
+	o        Options
+	// elsewhere is the run of [Test.Refute], or nil.
+	elsewhere *scenarios.Result
+}
+
+// New plans a retest.
+func New(f *Failure, o Options) *Test {
+	x := &Test{o: o}
 	for i := range f.Examples {
 		t := newTrial(f, &f.Examples[i], o)
-		trials, progress.Needed = append(trials, t), progress.Needed+t.result.Needed
+		x.trials, x.progress.Needed = append(x.trials, t), x.progress.Needed+t.result.Needed
 	}
+	return x
+}
+
+// Planned returns the number of runs if all further ones pass. A scenario that has needed more than planned counts
+// with its limit, so the number grows at most once for each.
+func (x *Test) Planned() (runs uint64) {
+	for _, t := range x.trials {
+		switch {
+		case t.done() || x.settled():
+			runs += t.result.Runs
+		case t.result.Runs < t.result.Needed:
+			runs += min(t.result.Needed, t.limit)
+		default:
+			runs += t.limit
+		}
+	}
+	return runs
+}
+
+func (x *Test) count() {
+	x.progress.Runs++
+	if x.o.Each != nil {
+		x.o.Each(&x.progress)
+	}
+}
+
+func (x *Test) stillFails() bool {
+	return slices.ContainsFunc(x.trials, func(t *trial) bool { return t.result.Outcome == StillFails })
+}
+
+func (x *Test) settled() bool { return x.elsewhere != nil || x.o.First && x.stillFails() }
+
+// Probe runs only the saved seeds, which are the most likely to fail, and reports whether one has.
+func (x *Test) Probe(ctx context.Context) bool {
+	for _, t := range x.trials {
+		if !x.stillFails() {
+			t.runSaved(ctx, x.count)
+		}
+	}
+	return x.stillFails()
+}
+
+// Refute takes a failed run from the retest of another failure. If it has this one, the answer is that it still fails.
+func (x *Test) Refute(r *scenarios.Result) {
+	if f := x.trials[0].failure; f.Check != "" && f.matches(r) {
+		x.elsewhere = cmp.Or(x.elsewhere, r)
+	}
+}
+
+// Finish makes the remaining runs, and returns the result. It may be called again.
+func (x *Test) Finish(ctx context.Context) Result {
 	var results []Result
-	for _, t := range trials {
-		settled := slices.ContainsFunc(results, func(r Result) bool { return r.Outcome == StillFails })
-		if settled && !t.example.Rate.Known() { // a share of a campaign's rate may take hundreds of runs
+	for _, t := range x.trials {
+		if x.stillFails() && !t.example.Rate.Known() { // a share of a campaign's rate may take hundreds of runs
 			t.limit = min(t.limit, minRuns)
 		}
-		t.run(ctx, func() {
-			progress.Runs++
-			if o.Each != nil {
-				o.Each(&progress)
-			}
-		})
+		if !x.settled() {
+			t.run(ctx, x.count)
+		}
 		results = append(results, t.conclude())
 	}
-	return combine(results)
+	all := combine(results)
+	if x.settled() {
+		all.Examples = nil
+	}
+	if x.elsewhere != nil && all.Outcome != StillFails {
+		const reason = "it occurred in the retest of another failure"
+		return Result{Outcome: StillFails, Needed: all.Needed, Runs: all.Runs, Reason: reason, Failed: x.elsewhere}
+	}
+	return all
 }
 
 // combine returns the first of the worst results, with the counts of all.
@@ -205,6 +281,8 @@ type trial struct {
 	limit, provokeAtLeast uint64
 
 	result Result
+	// seeds lists those of the runs so far.
+	seeds []uint64
 	// rules is the evidence of the runs that count, for each rule that the scenario tests.
 	rules []rule.Evidence
 	// counted is the number of runs that count, and arose that of each of the example's situations.
@@ -216,16 +294,25 @@ type trial struct {
 	account triage.Account
 	// ended is set once further runs cannot change the outcome.
 	ended bool
-	// stalls counts the further runs of [trial.stallAtEveryLock].
-	stalls int
+	// interrupted is the example's interruption, if it has one. extraRuns counts the runs of [trial.tryOtherSteps],
+	// and tried lists their steps. lostRuns counts the seeds for which it found no equivalent of the saved step.
+	interrupted         interruption.Trial
+	extraRuns, lostRuns int
+	tried               []string
 }
 
 func newTrial(f *Failure, e *Example, o Options) *trial {
 	limit, oneIn := budget(o.Run.Subject.Capabilities())
 	t := &trial{failure: f, example: e, o: o, arose: map[string]uint64{}}
+	if e.Once {
+		t.limit = uint64(len(e.Seeds))
+		t.result.Needed = t.limit
+		return t
+	}
 	rate, shares := e.Rate, uint64(1)
 	if !rate.Known() {
-		rate, shares = f.Rate, uint64(len(f.Examples))
+		full := slices.DeleteFunc(slices.Clone(f.Examples), func(e Example) bool { return e.Once })
+		rate, shares = f.Rate, uint64(len(full))
 	}
 	share := func(runs uint64) uint64 { return max((runs+shares-1)/shares, minRuns, uint64(len(e.Seeds))) }
 	if rate.Known() {
@@ -247,21 +334,34 @@ func newTrial(f *Failure, e *Example, o Options) *trial {
 	return t
 }
 
-// run runs the saved seeds, which are the most likely to fail, the file's seeds, and then fresh ones. It calls each
-// after every run.
+// runSaved runs the saved seeds, unless it has already. It calls each after every run.
+func (t *trial) runSaved(ctx context.Context, each func()) {
+	if reason := t.example.File.Skip(t.o.Run.Subject); reason != "" {
+		t.result.Reason, t.ended = "the scenario does not apply: "+reason, true
+	}
+	if t.result.Runs == 0 {
+		t.sweep(ctx, seedList(t.example.Seeds...), each)
+	}
+}
+
+// run runs the saved seeds, the file's seeds, and then fresh ones.
 func (t *trial) run(ctx context.Context, each func()) {
 	e := t.example
-	if reason := e.File.Skip(t.o.Run.Subject); reason != "" {
-		t.result.Reason = "the scenario does not apply: " + reason
-		return
-	}
-	var saved script.Seeds
-	for _, seed := range e.Seeds {
-		saved = append(saved, script.SeedRange{First: seed, Last: seed})
-	}
-	t.sweep(ctx, saved, each)
+	t.runSaved(ctx, each)
 	t.checkStates(t.sweep(ctx, e.Listed, each).Unreached)
-	t.sweep(ctx, freshSeeds(slices.Concat(saved, e.Listed), t.limit), each)
+	t.sweep(ctx, freshSeeds(slices.Concat(seedList(e.Seeds...), e.Listed), t.limit), each)
+}
+
+// seedList joins consecutive seeds into ranges.
+func seedList(seeds ...uint64) (list script.Seeds) {
+	for _, seed := range seeds {
+		if last := len(list) - 1; last >= 0 && seed > 0 && list[last].Last == seed-1 {
+			list[last].Last = seed
+		} else {
+			list = append(list, script.SeedRange{First: seed, Last: seed})
+		}
+	}
+	return list
 }
 
 // freshSeeds returns a range of seeds that has none of the used ones.
@@ -321,16 +421,34 @@ func (t *trial) sweep(ctx context.Context, seeds script.Seeds, each func()) scen
 		if t.done() {
 			return // the run was in flight when the trial ended
 		}
-		r, complete := t.stallAtEveryLock(running, r, sweep)
-		if !complete {
-			return
+		if r.Interruption != nil && !t.example.Once {
+			t.interrupted = r.Interruption.Trial
+			r = t.tryOtherSteps(running, r, sweep)
+			if running.Err() != nil {
+				return
+			}
 		}
 		t.add(&r)
+		t.endIfFutile()
 		each()
 		if t.done() {
 			stop()
 		}
 	})
+}
+
+// endIfFutile ends the retest of an interruption that cannot show a fix.
+func (t *trial) endIfFutile() {
+	in, e := t.interrupted, t.example
+	// The name of an activity stands for all its trials, unless a failure of its fault-free run was saved.
+	wholeActivity := in.Activity != "" && in.Fault == "" && e.File.Draw != nil && (t.failure.Check == "" || e.Seeds == nil)
+	switch {
+	case t.ended:
+	case wholeActivity:
+		t.result.Reason, t.ended = in.Path()+" names no step and fault, so no fault was injected", true
+	case t.lostRuns >= maxLostRuns && t.counted == 0:
+		t.result.Reason, t.ended = "the step "+in.Step+" did not occur, and no other is known to replace it", true
+	}
 }
 
 func (t *trial) enough() bool {
@@ -341,6 +459,7 @@ func (t *trial) done() bool { return t.ended || t.enough() || t.result.Runs >= t
 
 func (t *trial) add(r *scenarios.Result) {
 	t.result.Runs++
+	t.seeds = append(t.seeds, r.Seed)
 	isListed := t.example.Listed != nil && t.result.Runs <= uint64(len(t.example.Seeds))+t.example.Listed.Len()
 	if isListed && t.example.File.Draw == nil {
 		t.account.Add(r)
@@ -360,6 +479,9 @@ func (t *trial) add(r *scenarios.Result) {
 			withKnown = 1
 		case t.savedSeparately(one):
 			withOther = 1
+			if t.o.Other != nil {
+				t.o.Other(one)
+			}
 		case one.Verdict == scenarios.Inconclusive && isListed:
 			t.result.Reason = cmp.Or(t.result.Reason, fmt.Sprintf("seed %d is inconclusive: %s", r.Seed, one.Line()))
 			counts = false
@@ -367,11 +489,11 @@ func (t *trial) add(r *scenarios.Result) {
 			t.missing, counts = cmp.Or(t.missing, one.Line()), false
 		default:
 			t.result.Failed, counts = cmp.Or(t.result.Failed, one), false
-			t.ended = t.ended || one.Verdict == scenarios.Error
+			t.ended = t.ended || one.Verdict == scenarios.Error || t.o.First
 		}
 	}
 	t.result.Known, t.result.Other = t.result.Known+withKnown, t.result.Other+withOther
-	if !counts {
+	if !counts || t.example.Once {
 		return
 	}
 	if missing := t.failure.missing(t.example, r, len(failures) > 0); missing != "" {
@@ -401,32 +523,29 @@ func violationsOf(r *scenarios.Result) []scenarios.Result {
 func (t *trial) conclude() Result {
 	r := t.result
 	if r.Outcome == StillFails {
+		r.Warnings = t.describeOtherSteps()
 		return r
 	}
 	r.Outcome, r.NotExercised = Inconclusive, append(t.account.Effects(nil), r.NotExercised...)
-	r.Warnings = t.account.Warnings()
-	if t.stalls > 0 {
-		r.Warnings = append(r.Warnings, fmt.Sprintf(
-			"an edit can move a lock, so each run was repeated with a stall at every lock (%d stalls)", t.stalls))
-	}
+	r.Warnings = append(t.account.Warnings(), t.describeOtherSteps()...)
 	switch unmet := t.account.Plan().Unmet(obligation.Once); {
+	case r.Failed != nil && t.failure.hasCodeOf(r.Failed):
+		r.Reason = "the new build fails with the same code but another cause, which may be a second bug"
 	case r.Failed != nil:
 		r.Reason = "the new build fails in another way, which may hide the saved failure or be the same bug"
 	case r.Reason != "":
 	case len(unmet) > 0:
 		r.Reason = triage.DescribeUnmet(&unmet[0])
 	case t.enough():
-		r.Outcome, r.Caveats = Gone, append(t.partlyTested(), r.Caveats...)
+		r.Outcome, r.Caveats = Gone, slices.Concat(t.partlyTested(), t.missedSnapshots(), r.Caveats)
 	case r.Runs < t.limit:
 		r.Reason = fmt.Sprintf("interrupted after %d of %d runs", r.Runs, r.Needed)
-	case r.Runs < r.Needed:
+	case r.Runs < r.Needed && t.counted > 0:
 		r.OverLimit = true
 		r.Reason = fmt.Sprintf("%s, but only %d would show a fix", r.Tally(), r.Needed)
 	case r.Provoked >= t.provokeAtLeast:
-		r.Reason = fmt.Sprintf("%s, but %s", r.Tally(), describePartly(t.incompleteRule()))
-		if t.example.Situations == nil {
-			r.Reason += "; to require only the failure's own situation, retest the old build's run --json"
-		}
+		r.Reason = fmt.Sprintf("%s, but %s", r.Tally(), describePartly(t.incompleteRule())) +
+			"; to require only the failure's own situation, retest the old build's run --json"
 	case t.counted >= t.provokeAtLeast:
 		r.Reason = fmt.Sprintf("the failure's situation arose in %d of %d runs, and %d are needed: %s",
 			r.Provoked, r.Runs, t.provokeAtLeast, t.describeRarest())
@@ -435,6 +554,9 @@ func (t *trial) conclude() Result {
 	default:
 		r.Reason = fmt.Sprintf("the situation arose in %d of %d runs, and %d are needed: %s",
 			r.Provoked, r.Runs, t.provokeAtLeast, t.missing)
+	}
+	if r.Outcome == Inconclusive && t.interrupted.Activity != "" {
+		r.Broader = interruption.Trial{Activity: t.interrupted.Activity}.Path()
 	}
 	return r
 }

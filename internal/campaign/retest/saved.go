@@ -236,7 +236,7 @@ func (l *Loader) failuresOfRecords(path string) ([]Failure, error) {
 				e.Rate = Rate{}
 				continue
 			}
-			e.Rate.Runs = runs[e.File.Path]
+			e.Rate = Rate{e.Rate.Failed, runs[e.File.Path]}.Measured()
 			one.Rate = Rate{Failed: one.Rate.Failed + e.Rate.Failed, Runs: one.Rate.Runs + e.Rate.Runs}
 		}
 		if slices.ContainsFunc(one.Examples, func(e Example) bool { return !e.Rate.Known() }) {

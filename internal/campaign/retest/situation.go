@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
@@ -127,8 +128,31 @@ func (t *trial) countSituations(r *scenarios.Result) {
 			t.arose[what]++
 			t.result.Caveats = lists.AppendNew(t.result.Caveats, "a situation cannot apply to this build: "+singular(what))
 		}
-		t.result.Provoked = min(t.result.Provoked, t.arose[what])
+		if what != triage.SnapshotSent || needsSnapshot(t.interrupted) {
+			t.result.Provoked = min(t.result.Provoked, t.arose[what])
+		}
 	}
+}
+
+// needsSnapshot reports whether a snapshot that a failed run has sent belongs to its situation. That of an interruption
+// is its fault at its step. Unless the activity itself brings a node up to date, a snapshot is only a consequence of
+// the fault. So it is after a failed file operation, where a correct fix may be to exit.
+func needsSnapshot(in interruption.Trial) bool {
+	fileFaults := []string{interruption.FileError, interruption.ShortWrite, interruption.TransientError}
+	updates := []string{
+		interruption.Restart, interruption.CatchUp, interruption.Repair, interruption.Snapshot, interruption.Join,
+		interruption.Promotion,
+	}
+	return in.Fault == "" || slices.Contains(updates, in.Activity) && !slices.Contains(fileFaults, in.Fault)
+}
+
+// missedSnapshots returns a caveat if the failed run sent a snapshot, and few of the passes did.
+func (t *trial) missedSnapshots() []string {
+	sent := t.arose[triage.SnapshotSent]
+	if !slices.Contains(t.example.Situations, triage.SnapshotSent) || sent >= t.provokeAtLeast {
+		return nil
+	}
+	return []string{fmt.Sprintf("the failed run sent a snapshot, and only %d of these did", sent)}
 }
 
 // requirement returns the requirement for a situation, or the zero value.
@@ -152,18 +176,18 @@ func (t *trial) describeRarest() string {
 	return "no " + singular(what)
 }
 
-// incompleteRule returns a rule with a situation that no run has had, or nil. One that no seed can bring about is
-// excused only if the failure's own situations are known.
+// incompleteRule returns a rule with a situation that no run has had, or nil. If the failure's own situations
+// are known, the others are not required.
 func (t *trial) incompleteRule() *rule.Evidence {
 	for i := range t.rules {
-		if t.rules[i].NeedsMoreSeeds() || t.example.Situations == nil && len(t.rules[i].Missing()) > 0 {
+		if t.example.Situations == nil && (t.rules[i].NeedsMoreSeeds() || len(t.rules[i].Missing()) > 0) {
 			return &t.rules[i]
 		}
 	}
 	return nil
 }
 
-// partlyTested describes the rules with a situation that no seed brings about.
+// partlyTested describes the rules with a situation that no run has had.
 func (t *trial) partlyTested() (caveats []string) {
 	for i := range t.rules {
 		if e := &t.rules[i]; e.Outcome() == rule.Partly {

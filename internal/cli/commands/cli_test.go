@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/recall"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/option"
 	"raftsim/internal/cli/render"
@@ -26,6 +27,9 @@ const asCommand = "RAFTSIM_TEST_IS_RAFTSIM"
 func TestMain(m *testing.M) {
 	if os.Getenv(asCommand) != "" {
 		Main(console.Extension{})
+	}
+	if err := os.Setenv(recall.Variable, "off"); err != nil { // for the commands that the tests start
+		panic(err)
 	}
 	os.Exit(m.Run())
 }

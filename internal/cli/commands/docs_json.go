@@ -107,5 +107,6 @@ var retestFields = fieldTable("json-retest", "The JSON of retest, for each failu
 	{"known, not_exercised", "The number of runs with a known failure; the parts of a scenario without effect."},
 	{"warnings", "The warnings for a scenario's own seeds."},
 	{"detail, replay", "The run that failed, if any."},
+	{"next, kept", "The command to run after an inconclusive answer; the files that --keep has written."},
 	{"caveats, scenarios", "What the passes did not test; each scenario's outcome, if there are several."},
 })

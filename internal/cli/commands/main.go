@@ -10,6 +10,7 @@ import (
 	"os/signal"
 	"syscall"
 
+	"raftsim/internal/campaign/recall"
 	"raftsim/internal/campaign/worker/subprocess"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/mutant"
@@ -34,7 +35,7 @@ func Main(ext console.Extension, under ...*subject.Subject) {
 		s.Sayf("raftsim: %v\n", err)
 		os.Exit(console.ExitUsage)
 	}
-	s.Extension = ext
+	s.Extension, s.ResultDir = ext, recall.Dir()
 	if ext.Serve != nil {
 		if code, served := ext.Serve(ctx, s); served {
 			os.Exit(code)

@@ -38,6 +38,7 @@ var outputFormats = map[string]outputFormat{
 	"fuzz resume":    {guarded: true},
 	"shrink out":     {guarded: true},
 	"corpus":         {directory: true},
+	"retest keep":    {directory: true},
 	"plots":          {directory: true},
 	"reports":        {directory: true},
 	"save-data":      {directory: true},

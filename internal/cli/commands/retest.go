@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/retest"
@@ -35,10 +36,13 @@ type retestFlags struct {
 	runs    option.Optional[int]
 	workers option.Optional[int]
 	known   option.Optional[string]
+	keep    option.Optional[string]
 	json    bool
 	mutant  mutant.Flag
 	// situations is in the form of [retest.FormatSituations].
 	situations string
+	// again repeats the command, without --runs.
+	again cmdline.Command
 	// options are given to every run.
 	options scenarios.Options
 }
@@ -49,7 +53,7 @@ const maxRetestRuns = 1_000_000_000
 func retestCommand(s console.Streams) *cobra.Command {
 	f := retestFlags{options: s.RunOptions()}
 	cmd := &cobra.Command{
-		Use:   "retest FILE…",
+		Use:   "retest [FILE…]",
 		Short: "Check whether a new build has fixed saved failures",
 		Long: `Run saved failures on a new build, with enough seeds to tell a fix from luck.
 
@@ -61,19 +65,23 @@ often the old build failed. For each failure it answers:
   gone           no run failed, although the situation arose (exit code 0)
   inconclusive   the situation no longer arose, or the build fails in another way (exit code 3)
 
+Without FILE, retest takes the failures of the subject's last result, and also compares their causes.
+--keep saves each failure that is gone as a scenario, which fails raftsim run if the bug returns.
+
 FILE is a results file of raftsim fuzz, the output of raftsim run --json, a trace, a minimal file
 from raftsim shrink, or any scenario. A trace or scenario does not say how often the old build
 failed; give --failed, or retest assumes 1 run in 20 for a server and 1 in 200 otherwise.
 A scenario must also pass with its own seeds. A directory selects all such files under it.`,
-		Example: `  raftsim retest night.jsonl                 every failure of a campaign
+		Example: `  raftsim retest --keep tests                the last result; save regression tests
+  raftsim retest night.jsonl                 every failure of a campaign
   raftsim retest trace.txt minimal.yaml
   raftsim retest my.yaml --failed 3/200      the old build failed 3 of 200 runs`,
-		Args:              option.NeedsArgument("retest requires a results file, a trace or a scenario"),
 		ValidArgsFunction: load.CompleteFiles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.mutant.Become(cmd.Context(), s); err != nil {
 				return err
 			}
+			f.again = withoutRuns(cmd, args)
 			return retestAll(cmd.Context(), s, args, &f)
 		},
 	}
@@ -87,6 +95,7 @@ A scenario must also pass with its own seeds. A directory selects all such files
 		"limit of runs per scenario (default: 1000 for a server, else 100000)")
 	option.AddOptional(cmd, &f.workers, "workers", "n", option.ReadCount(mostWorkers),
 		"number of parallel runs (default: one per CPU)")
+	option.AddFile(cmd, &f.keep, "keep", "save each fixed failure as a regression test in this `directory`")
 	addKnownFlag(cmd, &f.known)
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per failure")
 	f.mutant.Add(cmd, s)
@@ -110,6 +119,8 @@ type retestRecord struct {
 	Known        uint64         `json:"known,omitempty"`
 	NotExercised []string       `json:"not_exercised,omitempty"`
 	Warnings     []string       `json:"warnings,omitempty"`
+	Next         string         `json:"next,omitempty"`
+	Kept         []string       `json:"kept,omitempty"`
 
 	Scenarios []retestScenarioRecord `json:"scenarios,omitempty"`
 }
@@ -121,48 +132,6 @@ type retestScenarioRecord struct {
 	Runs     uint64         `json:"runs"`
 	Reason   string         `json:"reason,omitempty"`
 	Replay   string         `json:"replay,omitempty"`
-}
-
-func retestAll(ctx context.Context, s console.Streams, paths []string, f *retestFlags) error {
-	known, err := triage.LoadKnown(f.known.Value)
-	if err != nil {
-		return err
-	}
-	saved, all, err := f.load(ctx, s, paths, known)
-	if err != nil {
-		return err
-	}
-	if len(saved) == 0 {
-		s.Sayf("there is nothing to retest: no saved violation%s\n", f.selection())
-		return console.Exit(console.ExitNothingRan)
-	}
-	o := retest.Options{
-		Run: f.options, Workers: f.workers.Value, Limit: uint64(f.runs.Value), Known: known, Others: all,
-	}
-	o.Run.Mutant = mutant.Built
-	counts := map[retest.Outcome]uint64{}
-	code := console.Exit(console.ExitPass)
-	for i := range saved {
-		result := retestOne(ctx, s, &saved[i], o)
-		counts[result.Outcome]++
-		if err := f.print(s, &saved[i], &result); err != nil {
-			return err
-		}
-		if result.Failed != nil && result.Failed.Verdict == scenarios.Error {
-			code = console.ExitUsage
-		}
-	}
-	if len(saved) > 1 {
-		s.ForReport(f.json).Printf("\n%s: %d gone, %d still failing, %d inconclusive\n",
-			phrase.Count(len(saved), "failure"), counts[retest.Gone], counts[retest.StillFails], counts[retest.Inconclusive])
-	}
-	switch {
-	case counts[retest.StillFails] > 0:
-		code = console.ExitViolation
-	case counts[retest.Inconclusive] > 0:
-		code = cmp.Or(code, console.ExitInconclusive)
-	}
-	return console.End(code)
 }
 
 // selection describes the flags that leave saved failures out.
@@ -179,23 +148,13 @@ func (f *retestFlags) selection() string {
 // retestName names a failure, or its scenario if any violation matches.
 func retestName(saved *retest.Failure) string { return cmp.Or(saved.ID(), saved.Examples[0].File.Path) }
 
-// retestOne retests a failure with a progress line.
-func retestOne(ctx context.Context, s console.Streams, saved *retest.Failure, o retest.Options) retest.Result {
-	p := console.NewProgress(s, 1)
-	defer p.Stop()
-	o.Each = func(r *retest.Result) {
-		p.SetTotal(max(r.Needed, r.Runs))
-		p.Step(retestName(saved), false)
-	}
-	return retest.Run(ctx, saved, o)
-}
-
-func (f *retestFlags) print(s console.Streams, saved *retest.Failure, r *retest.Result) error {
+func (f *retestFlags) print(s console.Streams, saved *retest.Failure, r *retest.Result, kept []string) error {
+	next := f.nextCommand(saved, r)
 	if f.json {
 		record := retestRecord{
 			Failure: retestName(saved), Outcome: r.Outcome, Before: saved.Rate, AssumedOneIn: r.AssumedOneIn,
 			Needed: r.Needed, Runs: r.Runs, Provoked: r.Provoked, Reason: r.Reason, Caveats: r.Caveats,
-			Known: r.Known, NotExercised: r.NotExercised, Warnings: r.Warnings,
+			Known: r.Known, NotExercised: r.NotExercised, Warnings: r.Warnings, Next: s.ForOthers(next), Kept: kept,
 		}
 		for i, e := range r.Examples {
 			one := retestScenarioRecord{
@@ -216,7 +175,7 @@ func (f *retestFlags) print(s console.Streams, saved *retest.Failure, r *retest.
 		when := fmt.Sprintf(", in run %d", r.Runs)
 		if r.Examples != nil {
 			when = ""
-		} else if r.Failed == nil {
+		} else if r.Reason != "" {
 			when = "\n  " + r.Reason
 		}
 		s.Printf("%s: %s%s\n", s.Paint(console.Red, string(r.Outcome)), retestName(saved), when)
@@ -245,15 +204,58 @@ func (f *retestFlags) print(s console.Streams, saved *retest.Failure, r *retest.
 		s.Printf("  %s\n  replay: %s\n", r.Failed.Line(), s.ForUser(f.mutant.Replay(r.Failed)))
 	}
 	if r.OverLimit {
-		s.Printf("  pass --runs %d, or retest a minimal file, which fails more often\n", 2*r.Needed)
+		s.Printf("  a minimal file from shrink fails more often, and needs fewer runs\n")
+	}
+	if next.Verb != "" {
+		s.Printf("  next: %s\n", s.ForUser(next))
+	}
+	for _, path := range kept {
+		s.Printf("  kept: %s\n", path)
 	}
 	return nil
+}
+
+// nextCommand returns the step after an inconclusive answer that has no run to replay.
+func (f *retestFlags) nextCommand(saved *retest.Failure, r *retest.Result) cmdline.Command {
+	switch {
+	case r.Outcome != retest.Inconclusive || r.Failed != nil:
+		return cmdline.Command{}
+	case r.OverLimit:
+		return f.again.With("--runs", fmt.Sprint(2*r.Needed))
+	case r.Broader != "":
+		return f.mutant.With(cmdline.Command{Verb: "run", Scenario: r.Broader})
+	}
+	i := slices.IndexFunc(r.Examples, func(e retest.Result) bool { return e.Outcome == retest.Inconclusive })
+	e := saved.Examples[max(i, 0)]
+	seed := e.File.Scenario.Seeds[0].First
+	if len(e.Seeds) > 0 {
+		seed = e.Seeds[0]
+	}
+	return f.mutant.With(cmdline.Command{Verb: "replay", Scenario: e.File.Path, Seeds: cmdline.Seed(seed)})
+}
+
+// withoutRuns returns a command line of retest without its --runs.
+func withoutRuns(cmd *cobra.Command, args []string) cmdline.Command {
+	c := cmdline.Command{Verb: "retest", Rest: cmdline.Join(args)}
+	cmd.Flags().Visit(func(flag *pflag.Flag) {
+		value := flag.Value.String()
+		if optional, ok := flag.Value.(interface{ Text() string }); ok {
+			value = optional.Text()
+		}
+		if flag.Name != "runs" && flag.NoOptDefVal == "" {
+			c = c.With("--"+flag.Name, value)
+		}
+	})
+	return c
 }
 
 // printRetestScenarios prints the outcome in each scenario of a failure, which tells a partial fix from none.
 func printRetestScenarios(s console.Streams, saved *retest.Failure, results []retest.Result) {
 	var lines []assess.Line
 	for i, r := range results {
+		if saved.Examples[i].Once {
+			return // the finding has a single answer
+		}
 		l := assess.Line{Title: saved.Examples[i].File.Path, Outcome: string(r.Outcome), Text: r.Reason}
 		switch r.Outcome {
 		case retest.StillFails:

@@ -33,6 +33,7 @@ type runFlags struct {
 	first       bool
 	keepGoing   bool
 	turns       bool
+	fresh, last bool
 	// byDefault is set if raftsim has chosen the scenarios of a costly subject.
 	byDefault bool
 	// covered is set if --cover observes the programs.
@@ -72,6 +73,9 @@ with one seed; thorough runs about ten times as much as normal. With --seed or -
 is quick. The group "interrupt" injects a fault at each step of each activity, and "interrupt/join"
 at those of one.
 
+raftsim remembers the last result of each subject for replay, shrink and retest. The next default
+run starts with what failed, and then with what was never reached. A pass still makes every run.
+
 Failures are grouped by cause, rarest first. Each group has one example, with the commands that
 replay and shrink it, and the entry that accepts it in a --known file. Faults that never took
 effect are listed as not shown. Ctrl-C prints the results so far.
@@ -88,6 +92,9 @@ run, compares the two event by event, and checks nothing else.`,
   raftsim run --compose compose.yaml       test your compose project; see also --server and --node`,
 		ValidArgsFunction: load.CompleteFiles,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if f.last {
+				return printLast(s, cmd, args, f.json)
+			}
 			if len(args) == 0 && !f.all && s.Subject.Capabilities().Has(capability.Costly) {
 				args, f.turns, f.byDefault = slices.Concat(cases.Paths(), cases.RulePaths()), true, true
 			}
@@ -121,6 +128,8 @@ run, compares the two event by event, and checks nothing else.`,
 	cmd.Flags().BoolVar(&f.first, "first", false, "stop at the first violation that is not known")
 	cmd.Flags().BoolVar(&f.keepGoing, "keep-going", false, "run the later stages of a default run after a failure too")
 	cmd.Flags().BoolVar(&f.details, "details", false, "print a default run's whole result, instead of one screen")
+	cmd.Flags().BoolVar(&f.last, "last", false, "print the whole result of the last run, and run nothing")
+	cmd.Flags().BoolVar(&f.fresh, "fresh", false, "do not start a default run with what failed last time")
 	addKnownFlag(cmd, &f.known)
 	cmd.Flags().BoolVar(&f.coverage, "coverage", false, "count the faults injected and the cluster states reached")
 	option.AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
@@ -198,6 +207,7 @@ func run(ctx context.Context, s console.Streams, paths []string, f runFlags) err
 	if f.byDefault && !f.covered && where.Unavailable(&f.options) == nil {
 		functions = campaign.WatchFunctions()
 	}
+	f.recall(s, campaign)
 	r.Start(functions)
 	err = campaign.Run(ctx)
 	r.Finish()

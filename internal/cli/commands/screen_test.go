@@ -2,6 +2,7 @@ package commands
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -25,6 +26,10 @@ func TestResultWithManyBugsFitsAScreen(t *testing.T) {
 	require.Regexp(t, `\n\d+ other failures: `, got.out)
 	require.Contains(t, got.out, "check a fix:")
 	require.Contains(t, got.out, "--details")
+	next := regexp.MustCompile(`see what happened: +go run \S+ (.*) --open`).FindStringSubmatch(got.out)[1]
+	bug := regexp.MustCompile(`bug[a-z] with`)
+	require.Equal(t, bug.FindString(got.out), bug.FindString(mysim(t, under, strings.Fields(next)...).out),
+		"the next steps are about the failure that is shown")
 
 	whole := mysim(t, under, "run", "--details").out
 	require.Greater(t, console.RowsOf(whole), console.ScreenLines)

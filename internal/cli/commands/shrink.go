@@ -44,7 +44,7 @@ const mostShrinkRuns = 10_000_000
 func shrinkCommand(s console.Streams) *cobra.Command {
 	f := shrinkFlags{options: s.RunOptions()}
 	cmd := &cobra.Command{
-		Use:   "shrink FILE [--seed N]",
+		Use:   "shrink [FILE] [--seed N]",
 		Short: "Reduce a failing run to a minimal scenario",
 		Long: `Reduce a failing run to a small scenario that fails for the same reason.
 
@@ -59,11 +59,11 @@ where it came from and often names a small change that makes it pass.
 
 FILE is a scenario, a trace from raftsim replay --trace, a name printed by a fuzzer (such as
 fuzz-timeouts:0101640f) or a file under testdata/fuzz. --seed, --search and --failure work as in
-replay.`,
+replay. Without FILE, shrink takes the first failure of the last result.`,
 		Example: `  raftsim shrink my.yaml --seed 173                   print the scenario
   raftsim shrink my.yaml --seed 173 -o minimal.yaml   write it to a file
   raftsim shrink trace.txt -o minimal.yaml`,
-		Args:              option.OneArgument(true, "shrink takes one scenario file"),
+		Args:              option.OneArgument(false, "shrink takes one scenario file"),
 		ValidArgsFunction: load.CompleteOneFile,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.spare(); err != nil {
@@ -72,7 +72,11 @@ replay.`,
 			if err := f.mutant.Become(cmd.Context(), s); err != nil {
 				return err
 			}
-			return shrinkRun(cmd.Context(), s, args[0], f)
+			path, err := f.Path(s, args)
+			if err != nil {
+				return err
+			}
+			return shrinkRun(cmd.Context(), s, path, f)
 		},
 	}
 	f.Selection.Add(cmd)

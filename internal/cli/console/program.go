@@ -30,6 +30,8 @@ type Program struct {
 	BuildFlag string
 	// SubjectFiles are the files that those flags select. No output may overwrite them.
 	SubjectFiles []string
+	// ResultDir is the directory in which the last result of each subject is remembered, or "".
+	ResultDir string
 	// Startup is how long it took to check a server before the command began. It counts towards --time.
 	Startup time.Duration
 	// elsewhere plays runs in other processes, nil to play them here.

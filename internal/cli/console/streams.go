@@ -163,6 +163,12 @@ func (s Streams) ForReport(json bool) Streams {
 	return s
 }
 
+// Into returns streams that write everything to w, without color.
+func (s Streams) Into(w io.Writer) Streams {
+	s.Out, s.Err, s.color, s.colorErr, s.Live = w, w, false, false, false
+	return s
+}
+
 // PrintJSON prints one object on a line of its own.
 func (s Streams) PrintJSON(v any) error {
 	var b bytes.Buffer

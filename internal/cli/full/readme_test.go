@@ -17,6 +17,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/recall"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/util/testcache"
 	"raftsim/internal/util/tier"
@@ -77,6 +78,7 @@ func checkDocuments(t *testing.T, programs string, selected func(*testing.T, blo
 			dir, err := os.MkdirTemp(root, ".reader-")
 			require.NoError(t, err)
 			t.Cleanup(func() { require.NoError(t, os.RemoveAll(dir)) })
+			t.Setenv(recall.Variable, t.TempDir())
 			d := &document{name: name, root: root, bin: bin, dir: dir, ports: map[string]string{}}
 			for _, b := range blocks {
 				if selected(t, b) {

@@ -45,7 +45,7 @@ func TestWrongCommandLines(t *testing.T) {
 		"run calm.yaml --seed 18446744073709551616": "is over 18446744073709551615",
 		"run calm.yaml --json --check-determinism":  "--check-determinism cannot be combined with --json",
 
-		"replay":                                      "replay takes one scenario file, not 0",
+		"replay":                                      "no failure of this subject is remembered",
 		"replay calm.yaml":                            "--seed is required",
 		"replay calm.yaml bad.yaml --seed 1":          "replay takes one scenario file, not 2",
 		"replay calm.yaml --seed 1..2":                "got 2 seeds; --seed takes one",
@@ -69,7 +69,7 @@ func TestWrongCommandLines(t *testing.T) {
 		"live calm.yaml --raftd ./nope":      "--raftd ./nope: no such program",
 
 		"shrink calm.yaml":                   "--seed is required",
-		"shrink":                             "shrink takes one scenario file, not 0",
+		"shrink":                             "no failure of this subject is remembered",
 		"shrink calm.yaml --seed 1 --runs 0": "--runs 0: want a whole number from 1 to 10000000",
 		"shrink calm.yaml --seed 1 --out=":   `--out "": want a file name`,
 

@@ -32,6 +32,8 @@ type Selection struct {
 	search option.Optional[int]
 	// failure is the ID or the check of one of the run's failures.
 	failure string
+	// remembered is set if the last result has selected the run.
+	remembered bool
 }
 
 // Add declares --seed, --search and --failure.
@@ -53,6 +55,8 @@ type Run struct {
 	// failure and tolerated are the run's [scenarios.Options].Failure and Continue.
 	failure   string
 	tolerated []string
+	// remembered is set if the run failed in the last result.
+	remembered bool
 }
 
 // Generated reports whether the scenario comes from a generator, so that the user has never seen its lines.
@@ -121,7 +125,7 @@ func (f *Selection) Resolve(ctx context.Context, s console.Streams, path string,
 		return Run{}, err
 	}
 	console.LeaveSignals()
-	run := Run{File: file, Seed: seeds[0].First, failure: f.failure}
+	run := Run{File: file, Seed: seeds[0].First, failure: f.failure, remembered: f.remembered}
 	switch {
 	case f.seed.Given:
 		run.Seed = f.seed.Value
@@ -206,6 +210,10 @@ func (f *Selection) fromTrace(
 // LostFailure reports whether a run no longer shows the failure that its file records. If so, it says how to find the
 // failure again.
 func (r *Run) LostFailure(s console.Streams, res *scenarios.Result, m *mutant.Flag) bool {
+	if r.remembered && res.Verdict == scenarios.Pass {
+		s.Sayf("this run no longer fails, but any edit gives a seed another run; check the fix with raftsim retest\n")
+		return true
+	}
 	property := r.File.Scenario.Violates()
 	recorded := res.Property == scenarios.ExpectedViolation
 	if r.stale != nil && !r.stale.Passed {

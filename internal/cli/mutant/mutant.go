@@ -159,7 +159,9 @@ func (f *Flag) Retest(r *scenarios.Result, rate retest.Rate) cmdline.Command {
 	id := (&retest.Failure{Check: r.Property, Code: r.Code}).ID()
 	name := verdict.ReplayCommand(r).Scenario
 	c := cmdline.Command{Verb: "retest", Scenario: name, Seeds: cmdline.Seed(r.Seed), Failure: id}
-	c = c.With("--failed", rate.String())
+	if rate.Measured().Known() {
+		c = c.With("--failed", rate.String())
+	}
 	if situations := retest.FormatSituations(r); situations != "" {
 		c = c.With("--situations", situations)
 	}

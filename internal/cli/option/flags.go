@@ -24,6 +24,9 @@ type Optional[T any] struct {
 // String is empty, so that help shows no default.
 func (o *Optional[T]) String() string { return "" }
 
+// Text returns the value as it was given.
+func (o *Optional[T]) Text() string { return o.text }
+
 // Type is what help and completion call the value.
 func (o *Optional[T]) Type() string { return o.Kind }
 

@@ -61,8 +61,12 @@ func (t *Table) printNextSteps(s console.Streams, m *mutant.Flag) {
 		}
 		if leading != nil {
 			rate := retest.Rate{Failed: leading.Runs, Runs: t.RunsOf(leading)}
-			if check := s.ForUser(m.Retest(r, rate)); check != "" {
-				steps = append(steps, [2]string{"check a fix", check})
+			check := m.Retest(r, rate)
+			if t.remembered {
+				check = cmdline.Command{Verb: check.Verb}
+			}
+			if check.Verb != "" {
+				steps = append(steps, [2]string{"check a fix", s.ForUser(check)})
 			}
 		}
 	}
@@ -95,7 +99,12 @@ func (t *Table) printNextSteps(s console.Streams, m *mutant.Flag) {
 		fuzz := m.With(cmdline.Command{Verb: "fuzz"}.With("--time", "5m"))
 		steps = append(steps, [2]string{"try random faults", s.ForUser(fuzz)})
 	}
-	if s.Brevity > 0 {
+	if t.Skips(assess.FailedAgain) {
+		steps = append(steps, [2]string{"test the rest anyway", "add --fresh"})
+	}
+	if s.Brevity > 0 && t.remembered {
+		steps = append(steps, [2]string{"see every line", s.ForUser(cmdline.Command{Verb: "run"}.With("--last"))})
+	} else if s.Brevity > 0 {
 		steps = append(steps, [2]string{"see every line", "add --details"})
 	}
 	var labels []string

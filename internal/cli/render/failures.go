@@ -30,6 +30,8 @@ type Failures struct {
 	listSeeds bool
 	// brief leaves out what the table of rules and the next steps repeat, and the entries for a file of known failures.
 	brief bool
+	// remembered is set if run --last prints those.
+	remembered bool
 	// notes are printed below a group's example.
 	notes map[*fuzz.Group][]string
 	// replaced holds the known failure that a group's example hides, if there is one.
@@ -116,7 +118,11 @@ func (all *Failures) Print(s console.Streams) {
 		}
 	}
 	if len(entries) > 0 && all.brief && (!all.hasFile() || s.Brevity >= console.MergeBugs) {
-		s.Printf("To accept a failure with --known, run its scenario by name, which prints the entry.\n\n")
+		how := "run its scenario by name"
+		if all.remembered {
+			how = "use run --last"
+		}
+		s.Printf("To accept a failure with --known, %s, which prints the entry.\n\n", how)
 	} else if len(entries) > 0 {
 		file := "a file and pass that to --known"
 		if all.hasFile() {

@@ -127,6 +127,7 @@ func (c *Fuzzer) Report(o *fuzz.Outcome) error {
 		runs = "interrupted after " + runs
 	}
 	c.failed.Revisit(c.running, c.s, c.campaign.Options.Run)
+	c.remember()
 	if c.f.JUnit != "" {
 		err := WriteJUnit(c.f.JUnit, c.s, "fuzz "+c.campaign.Options.Strategy, &c.failed.Report, interrupted)
 		unwritten = errors.Join(unwritten, err)

@@ -51,6 +51,9 @@ func (t *Table) printRulesSummary(s console.Streams, took string, code console.E
 	if t.Skips(assess.FaultFreeFailed) {
 		summary = assess.FaultFreeFailed.String() + ", so nothing else was tested"
 	}
+	if t.Skips(assess.FailedAgain) {
+		summary = "a run of the last result fails again, so nothing else was tested"
+	}
 	format := "\n%s: %s (%s)\n"
 	if s.Brevity > 0 && console.ColumnsOf(word+": "+summary+" ("+took+")") > console.ScreenColumns {
 		format = "\n%[3]s\n%[1]s: %[2]s\n"

@@ -20,12 +20,16 @@ func (r *Runner) Report(skipped map[string][]string) error {
 	ctx, t, f := r.ctx, r.table, r.f
 	unstarted := slices.ContainsFunc(t.Rows, func(row *assess.Row) bool { return row.Runs == 0 && row.Skipped == "" })
 	interrupted := ctx.Err() != nil && (r.campaign.Summary.Interrupted || unstarted)
+	if leading := t.Leading(); leading != nil && t.OnlyCases() {
+		r.leadWith(leading.Example)
+	}
 	if !f.JSON {
-		r.failed.brief = r.campaign.Default && !f.Details && len(t.Rules()) > 0
-		r.failed.listSeeds = !r.failed.brief
 		r.failed.findReplaced(ctx, r.s, r.options, r.files())
 	}
 	decision := r.decide(interrupted)
+	r.remember(interrupted, decision)
+	r.failed.brief = r.campaign.Default && !f.Details && len(t.Rules()) > 0
+	r.failed.listSeeds, r.failed.remembered = !r.failed.brief, t.remembered
 	out := r.s.ForReport(f.JSON)
 	lists := f.Details || f.Coverage || r.s.ListsUnchecked()
 	if r.campaign.Default && !f.JSON && !lists {

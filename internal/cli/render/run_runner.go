@@ -7,8 +7,10 @@ import (
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/recall"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/load"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/phrase"
@@ -37,12 +39,21 @@ type Runner struct {
 	assessment *assess.Record
 	// unwritten holds the errors of writing reports.
 	unwritten error
+
+	// memory gets the result, with the records of the runs unless too many are planned.
+	memory  recall.Store
+	records []*Record
+	planned uint64
+	// runs and failures give the rate of each finding.
+	runs     map[string]uint64
+	failures map[failedIn]uint64
 }
 
 // ObserveRun becomes the observer of a campaign.
 func ObserveRun(ctx context.Context, s console.Streams, campaign *assess.Runner, failed *Failures, f Outputs) *Runner {
 	r := &Runner{ctx: ctx, s: s, f: f, campaign: campaign, table: tableOf(campaign.Assessment), failed: failed}
 	r.options, campaign.Observer = campaign.Sweep.Run, r
+	r.memory, r.runs, r.failures = load.Memory(s), map[string]uint64{}, map[failedIn]uint64{}
 	return r
 }
 
@@ -63,7 +74,10 @@ func (r *Runner) files() map[string]scenarios.File {
 	return byPath
 }
 
-func (r *Runner) Planned(runs uint64) { r.progress.SetTotal(runs) }
+func (r *Runner) Planned(runs uint64) {
+	r.planned = max(r.planned, runs)
+	r.progress.SetTotal(runs)
+}
 
 func (r *Runner) Reduced(seeds, usual uint64) {
 	r.s.Sayf("the nodes make %s system calls per second, so each scenario gets %s; for more, add --seeds 1..%d\n",
@@ -77,9 +91,13 @@ func (r *Runner) Ran(run, counted *scenarios.Result) {
 	if triage.Failed(run) {
 		_, first = r.failed.add(newFailure(s, &fuzz.Played{Result: *run}, f.Mutant))
 	}
-	if f.JSON {
+	r.countRun(run)
+	if f.JSON || r.keepsRecords() {
 		r.printLatest()
 		r.latest = new(RecordOf(s, run, f.Mutant, t.Known))
+		if r.keepsRecords() {
+			r.records = append(r.records, r.latest)
+		}
 		mayMissState := counted.Verdict != scenarios.Violation && slices.ContainsFunc(t.Rows, expectsStates)
 		r.mayBeUnmet = r.mayBeUnmet || len(run.Obligations.Unmet(obligation.Once)) > 0 || run.Missed != nil
 		isTest := func(row *assess.Row) bool { return row.IsRule() || row.IsActivity() }
@@ -110,7 +128,8 @@ func expectsStates(row *assess.Row) bool {
 }
 
 func (r *Runner) printLatest() {
-	if r.latest == nil {
+	if r.latest == nil || !r.f.JSON {
+		r.latest = nil
 		return
 	}
 	r.progress.Aside(func() {

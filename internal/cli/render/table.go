@@ -24,6 +24,8 @@ type Table struct {
 	notes      map[*assess.Row]*rowNotes
 	assertions assertion.Summary
 	visible    visibleStates
+	// remembered is set if later commands can refer to this result.
+	remembered bool
 }
 
 type rowNotes struct {

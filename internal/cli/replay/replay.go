@@ -55,7 +55,7 @@ type replayFlags struct {
 func Command(s console.Streams, options scenarios.Options) *cobra.Command {
 	f := replayFlags{options: options}
 	cmd := &cobra.Command{
-		Use:   "replay FILE [--seed N]",
+		Use:   "replay [FILE] [--seed N]",
 		Short: "Replay one run and explain it",
 		Long: `Replay one run of a scenario. If it fails, print the cause and the events that led to it. If it
 passes, print a short timeline of faults, elections and membership changes.
@@ -63,6 +63,8 @@ passes, print a short timeline of faults, elections and membership changes.
 The same file, seed, subject and raftsim version give the same run. Native programs also depend on
 their libraries and the CPU model. --seed is optional if the file has only one seed. If the file
 expects a violation, the default is the first seed that shows it.
+
+Without FILE, replay takes the first failure of the last result, or the one that --failure names.
 
 FILE may be a trace from --trace, which contains the scenario and the seed. If the run now differs
 from the trace, replay names the first different event and continues. If a trace or minimal file no
@@ -88,13 +90,17 @@ each branch N times with different random choices, and counts the reruns that fa
   raftsim replay my.yaml --seed 173 --trace > trace.txt  save the run
   raftsim replay trace.txt                               replay a saved run
   raftsim replay trace.txt --search 1000                 find its failure again after an upgrade`,
-		Args:              option.OneArgument(true, "replay takes one scenario file"),
+		Args:              option.OneArgument(false, "replay takes one scenario file"),
 		ValidArgsFunction: load.CompleteOneFile,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.mutant.Become(cmd.Context(), s); err != nil {
 				return err
 			}
-			return replay(cmd.Context(), s, args[0], f)
+			path, err := f.Path(s, args)
+			if err != nil {
+				return err
+			}
+			return replay(cmd.Context(), s, path, f)
 		},
 	}
 	f.Selection.Add(cmd)

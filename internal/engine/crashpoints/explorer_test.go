@@ -32,7 +32,7 @@ func replacement(serial uint64, temporary string) []drive.Change {
 func TestEachStateIsTriedOnce(t *testing.T) {
 	e, changes := New(), replacement(1, "/tmp1")
 	require.Equal(t, []string{
-		"between its last durable change and creating /tmp1",
+		"between its last synced file operation and creating /tmp1",
 		"between creating /tmp1 and writing /tmp1",
 		"between creating /tmp1 and writing /tmp1, which tore that write of 9 B: the file grew, but no data arrived",
 	}, exhaust(e, Moment{Pending: changes[:2], Syncing: "/tmp1"}))

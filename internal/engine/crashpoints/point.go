@@ -29,7 +29,7 @@ func (p Point) String() string {
 	} else if p.syncing != "" {
 		next = "the end of the sync of " + p.syncing
 	}
-	kept := "its last durable change"
+	kept := "its last synced file operation"
 	if p.kept.Serial != 0 {
 		kept = describe(p.kept)
 	}

@@ -12,13 +12,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
-	"slices"
-	"time"
+
+	"raftsim/internal/util/cachefile"
 )
 
 // maxEntries bounds the entries of one kind. Every build of raftsim starts afresh, so old ones would pile up.
@@ -106,44 +105,6 @@ func (e *Entry[T]) Store(value T) error {
 		return err
 	}
 	sum := sha256.Sum256(data.Bytes())
-	file, ok := createBeside(e.path)
-	if !ok {
-		return nil
-	}
-	_, err = file.Write(append(data.Bytes(), sum[:]...))
-	if err = errors.Join(err, file.Close()); err != nil {
-		return errors.Join(err, os.Remove(file.Name()))
-	}
-	return errors.Join(os.Rename(file.Name(), e.path), prune(filepath.Dir(e.path)))
-}
-
-// createBeside creates a temporary file in the directory of a path.
-func createBeside(path string) (file *os.File, ok bool) {
-	dir := filepath.Dir(path)
-	if os.MkdirAll(dir, 0o700) != nil {
-		return nil, false
-	}
-	file, err := os.CreateTemp(dir, "new-")
-	return file, err == nil
-}
-
-// prune removes the oldest files of a directory. Other processes may be doing the same.
-func prune(dir string) error {
-	files, err := os.ReadDir(dir)
-	if err != nil || len(files) <= maxEntries {
-		return err
-	}
-	written := map[string]time.Time{}
-	for _, file := range files {
-		if info, err := file.Info(); err == nil {
-			written[file.Name()] = info.ModTime()
-		}
-	}
-	slices.SortFunc(files, func(a, b fs.DirEntry) int { return written[b.Name()].Compare(written[a.Name()]) })
-	for _, file := range files[maxEntries:] {
-		if err := os.Remove(filepath.Join(dir, file.Name())); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-	}
-	return nil
+	_, err = cachefile.Write(e.path, append(data.Bytes(), sum[:]...), maxEntries)
+	return err
 }

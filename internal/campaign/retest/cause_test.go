@@ -1,0 +1,44 @@
+package retest
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/triage"
+	"raftsim/scenarios"
+)
+
+func TestCausesAreComparedWithoutLineNumbers(t *testing.T) {
+	f, run := savedFailure(t, "no-panic/panic", failover), ended(scenarios.Violation, "no-panic/panic")
+	run.Fields.Reason = "log.go:10: no entry 5"
+	f.Causes = []triage.Cause{LastingCause(triage.SymptomOf(&run))}
+	run.Fields.Reason = "log.go:12: no entry 6"
+	require.Equal(t, StillFails, Run(t.Context(), f, scripted(t, run, passed(), "")).Outcome)
+	run.Fields.Reason = "log.go:10: closed file"
+	r := Run(t.Context(), f, scripted(t, run, passed(), ""))
+	require.Equal(t, Inconclusive, r.Outcome)
+	require.Contains(t, r.Reason, "another cause")
+}
+
+func TestFailureInAnotherRetestIsNotGone(t *testing.T) {
+	f := savedFailure(t, savedID, failover)
+	x := New(f, scripted(t, passed(), passed(), ""))
+	require.Equal(t, Gone, x.Finish(t.Context()).Outcome)
+	o := scripted(t, ended(scenarios.Violation, savedID), passed(), "")
+	o.Others, o.Other = []Failure{*f}, x.Refute
+	require.Equal(t, Gone, Run(t.Context(), savedFailure(t, "no-panic/panic", failover), o).Outcome)
+	require.Equal(t, StillFails, x.Finish(t.Context()).Outcome)
+}
+
+func TestRepeatedRunCanOnlyRefuteAFix(t *testing.T) {
+	f := savedFailure(t, savedID, failover)
+	f.Examples = append(f.Examples, f.Examples[0])
+	f.Examples[0].Seeds, f.Examples[1].Once = []uint64{2}, true
+	require.EqualValues(t, minRuns+1, Run(t.Context(), f, scripted(t, passed(), passed(), "")).Runs)
+	o := scripted(t, ended(scenarios.Violation, savedID), passed(), "")
+	o.First = true
+	x := New(f, o)
+	require.True(t, x.Probe(t.Context()))
+	require.EqualValues(t, 2, x.Finish(t.Context()).Runs)
+}

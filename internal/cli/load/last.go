@@ -1,0 +1,61 @@
+package load
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"raftsim/internal/campaign/recall"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/mutant"
+	"raftsim/internal/util/cmdline"
+	"raftsim/scenarios"
+)
+
+// Memory returns the store of the subject's last result. A mutant has none, because its bug is not to be fixed.
+func Memory(s console.Streams) recall.Store {
+	if mutant.Built != "" {
+		return recall.Store{}
+	}
+	return recall.Open(s.ResultDir, append(strings.Fields(s.SubjectFlags), s.Called())...)
+}
+
+// Remembered returns a loader for the scenarios of the last result. It prints nothing.
+func Remembered(s console.Streams) recall.Loader {
+	return func(path string) (scenarios.File, error) {
+		if file, saved, err := loadSaved(s, path); saved {
+			return file, err
+		}
+		return scenarios.LoadFor(s.Subject, path)
+	}
+}
+
+// ErrNoFailure is the error of a command that needs a failure of the last result.
+var ErrNoFailure = errors.New("no failure of this subject is remembered in this directory; " +
+	"name a scenario or a saved run, or start with raftsim run")
+
+// Path returns a command's argument. Without one, it selects the first finding of the last result that --failure
+// allows, and returns the name of its scenario.
+func (f *Selection) Path(s console.Streams, args []string) (string, error) {
+	if len(args) > 0 {
+		return args[0], nil
+	}
+	var ids []string
+	for _, finding := range Memory(s).Load().Open() {
+		run := finding.Select(f.failure)
+		if run == nil {
+			ids = append(ids, finding.Runs[0].ID())
+			continue
+		}
+		f.failure = run.Selector
+		if !f.seed.Given && !f.search.Given {
+			f.seed.Value, f.seed.Given, f.remembered = run.Seed, true, true
+		}
+		s.SayVerbatimf("the last result has %s in %s --seed %d\n", run.ID(), cmdline.Quote(run.Path), run.Seed)
+		return run.Path, nil
+	}
+	if ids != nil {
+		return "", fmt.Errorf("--failure %s: the last result has only %s", cmdline.Quote(f.failure), strings.Join(ids, ", "))
+	}
+	return "", ErrNoFailure
+}
