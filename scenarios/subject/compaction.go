@@ -16,9 +16,10 @@ type compacting struct {
 	received raft.Index
 }
 
-// snapshot returns one of what is applied.
+// snapshot returns a snapshot of the applied state.
 func (n *node) snapshot() *Snapshot {
-	return &Snapshot{Index: n.now.Applied, Term: n.log.term(n.now.Applied), Members: n.members, Data: n.machine.Snapshot()}
+	applied := n.now.Applied
+	return &Snapshot{Index: applied, Term: n.log.term(applied), Members: n.appliedMembers(), Data: n.machine.Snapshot()}
 }
 
 var (

@@ -73,7 +73,8 @@ func (s *Subject) Has(feature string) bool {
 	case feature == Learners:
 		return s.Has(Membership)
 	case feature == SlowApply:
-		return s.Capabilities().Has(capability.StateMachine)
+		caps := s.Capabilities() // a harness can delay the entries that it monitors
+		return caps.Has(capability.StateMachine) || caps.Has(capability.Harnessed) && len(caps.Monitored) > 0
 	}
 	return s.unimplemented == nil || !slices.Contains(s.unimplemented(), feature)
 }

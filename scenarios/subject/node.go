@@ -90,6 +90,7 @@ type abilities struct {
 	Transferer
 	Changer
 	Compacter
+	Applier
 }
 
 // batch is what a Ready asked for and waits for the disk.
@@ -184,6 +185,7 @@ func (n *node) start(s stepper, core any) {
 	n.can.Transferer, _ = core.(Transferer)
 	n.can.Changer, _ = core.(Changer)
 	n.can.Compacter, _ = core.(Compacter)
+	n.can.Applier, _ = core.(Applier)
 	o := s.output()
 	o.Term, o.Vote, o.Commit = n.host.Found.Term, n.hard.Vote, n.now.Commit
 	n.show(o)
@@ -203,7 +205,9 @@ func (n *node) Timer(t replica.TimerID) {
 		n.expireSessions()
 		n.retryReads()
 	case replica.TimerApply:
-		n.finishApply()
+		if err := n.finishApply(); err != nil {
+			n.halt(err)
+		}
 	case timerCampaign:
 		if n.now.Role != raft.Leader && n.members.votes(n.host.ID) { // no other node has an election timer
 			n.refused(n.id, "Campaign", n.core.Campaign())
@@ -312,6 +316,7 @@ func (n *node) halt(err error) {
 
 // take does what one Ready asks for.
 func (n *node) take(o *Output) error {
+	o.late = n.pace.late()
 	hardChanged := o.Term != n.hard.Term || o.Vote != n.hard.Vote
 	if hardChanged || len(o.Entries) > 0 || o.Snapshot != nil || o.Commit != n.now.Commit {
 		if err := n.honours(o); err != nil {
@@ -542,7 +547,7 @@ func (n *node) fastForward(s *Snapshot) error {
 	if err := n.machine.Restore(s.Data); err != nil {
 		return fmt.Errorf("restoring the leader's snapshot at index %d: %w", s.Index, err)
 	}
-	n.pace.backlog, n.pace.busy = nil, false // the snapshot includes these entries
+	n.pace = pace{cost: n.pace.cost} // the snapshot includes the backlog
 	n.configured(&s.Members, s.Index)
 	n.now.Applied = s.Index
 	n.compacts.last = s.Index

@@ -64,8 +64,8 @@ type Stepped[M any] struct {
 //   - Every node ID refers to an existing node.
 //   - A received snapshot is ahead of the commit index.
 //
-// A core may also implement [Persister], [Reader], [Transferer], [Changer], [Compacter], [Explainer] and [Cloner].
-// Built-in scenarios that need a missing interface are skipped.
+// A core may also implement [Persister], [Reader], [Transferer], [Changer], [Compacter], [Applier], [Explainer] and
+// [Cloner]. Built-in scenarios that need a missing interface are skipped.
 type Core[M any] interface {
 	// Tick advances the core's clock by one tick.
 	Tick()
@@ -232,6 +232,8 @@ type Output struct {
 	Reads []Read
 
 	now, later []sent
+	// late is the answer of [Host.AppliesLate] during this Ready. The pace may change while a blocking host writes it.
+	late bool
 }
 
 // Entries converts a core's entries for use in an [Output].

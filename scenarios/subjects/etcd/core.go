@@ -2,7 +2,6 @@ package etcd
 
 import (
 	"cmp"
-	"fmt"
 
 	etcd "go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
@@ -11,7 +10,7 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// core is one node. RawNode provides Tick, Campaign, Step, Propose, ReadIndex and TransferLeader.
+// core is one node. RawNode provides Tick, Campaign, Propose, ReadIndex and TransferLeader.
 type core struct {
 	*etcd.RawNode
 	host    *subject.Host
@@ -20,9 +19,10 @@ type core struct {
 	// timeout points at the library's election timeout. The library takes it from crypto/rand, so Ready overwrites it
 	// with a value that depends on the seed.
 	timeout *int
-	// pending is the latest Ready. writing reports whether the next one has to wait until that is durable.
-	pending etcd.Ready
-	writing bool
+	// pending is the latest Ready. writing reports whether the next one has to wait for it.
+	pending          etcd.Ready
+	writing, durable bool
+	unapplied        unapplied
 }
 
 // A wrong signature would silently turn a feature off, so assert the optional interfaces.
@@ -32,6 +32,7 @@ var _ interface {
 	subject.Transferer
 	subject.Changer
 	subject.Compacter
+	subject.Applier
 	subject.Explainer[message]
 	subject.Cloner[message]
 } = (*core)(nil)
@@ -79,14 +80,14 @@ func (c *core) Ready(out *subject.Ready[message]) bool {
 		return false
 	}
 	c.pending = c.RawNode.Ready()
-	c.writing = !c.mode.async()
+	c.writing, c.durable = !c.mode.async(), false
 	rd := &c.pending
 	c.reportState(rd, &out.Output)
 	if err := c.storage.save(rd, &out.Output); err != nil {
 		c.host.Fail(err)
 		return false
 	}
-	if err := c.apply(rd, &out.Output); err != nil {
+	if err := c.apply(rd, out); err != nil {
 		c.host.Fail(err)
 		return false
 	}
@@ -110,27 +111,10 @@ func (c *core) reportState(rd *etcd.Ready, out *subject.Output) {
 	}
 }
 
-// apply hands committed entries and confirmed reads to the host, and applies membership changes to the core.
-func (c *core) apply(rd *etcd.Ready, out *subject.Output) error {
-	for _, e := range rd.CommittedEntries {
-		out.Committed = append(out.Committed, fromEntry(e))
-		if get(e.Type) != pb.EntryConfChangeV2 {
-			continue
-		}
-		change, err := decodeConfChange(e.Data)
-		if err != nil {
-			return fmt.Errorf("decoding the membership change at index %d: %w", get(e.Index), err)
-		}
-		out.Members = fromConfState(c.ApplyConfChange(change), get(e.Index))
-	}
-	for _, read := range rd.ReadStates {
-		out.Reads = append(out.Reads, subject.Read{Index: fromIndex(read.Index), Context: read.RequestCtx})
-	}
-	return nil
-}
-
 func (c *core) send(m message, out *subject.Ready[message]) {
 	switch to := get(m.To); {
+	case to == etcd.LocalApplyThread && c.host.AppliesLate():
+		c.unapplied.responses = append(c.unapplied.responses, m.Responses...)
 	case etcd.IsLocalMsgTarget(to):
 		// The host does the work of the storage threads, and their responses wait for it.
 		for _, response := range m.Responses {
@@ -158,14 +142,6 @@ func (c *core) waitsForDisk(m message, role raft.Role) bool {
 	}
 }
 
-// Persisted implements [subject.Persister].
-func (c *core) Persisted(raft.Index) {
-	if c.writing {
-		c.writing = false
-		c.Advance(c.pending)
-	}
-}
-
 // ChangeMembers implements [subject.Changer].
 func (c *core) ChangeMembers(changes []subject.MemberChange) error {
 	return c.ProposeConfChange(toConfChange(changes))
@@ -173,6 +149,3 @@ func (c *core) ChangeMembers(changes []subject.MemberChange) error {
 
 // Match implements [subject.Changer].
 func (c *core) Match(id uint64) raft.Index { return fromIndex(c.Status().Progress[id].Match) }
-
-// Compact implements [subject.Compacter].
-func (c *core) Compact(to raft.Index) error { return c.storage.compact(toIndex(to)) }
