@@ -27,6 +27,7 @@ var _ = situation.Define(160, outdatedSnapshots, rule.Rule{
 	situation.Requires(situation.LostEntry, snapshotBelowCommit, snapshotBelowEnd, compactedAppend),
 	situation.Requires(situation.Tested(installedEarlierTerm), outdatedTermSnapshot),
 	situation.Requires(situation.Tested(keptConflict), snapshotOverTail),
+	situation.RequiresOfDesign(situation.Tested(failure.AppliedOutOfOrder), snapshotDuringStall),
 	situation.RequiresOfDesign(situation.Armed(electionPostponed), timeoutAmidSnapshots),
 )
 
@@ -46,6 +47,7 @@ func outdatedSnapshots(d *situation.Tester) {
 	d.Try(snapshotOfEarlierTerm, "no whole snapshot was handled after its receiver had left the term",
 		outdatedTermSnapshot)
 	d.Try(snapshotOverConflict, "the deposed leader accepted no snapshot", snapshotOverTail)
+	stallAroundSnapshots(d)
 }
 
 const (

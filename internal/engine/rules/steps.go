@@ -131,6 +131,7 @@ var steps = map[string][]string{
 		"A snapshot reaches n3 after it has entered a later term, and must not be installed. " +
 			"Its repetitions must not keep n3 from campaigning.",
 		"A deposed leader gets a snapshot that conflicts with its longer log. It must discard that log.",
+		"In a lab, the reader of n3's apply channel stalls within a batch, and snapshots arrive. All must come in order.",
 	},
 	"answer-after-commit": {
 		"The leader n1 is isolated, and clients send it writes.",

@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"raftsim/internal/hosts/server"
 )
 
 //go:embed _guest/*.go
@@ -60,11 +62,12 @@ func (s *Solution) overlay() (overlay, error) {
 func (s *Solution) addHarness(o overlay) error {
 	mainDir, t := filepath.Join(s.Root, mainPackage), &s.tester
 	o.addGenerated(mainDir, "solution.go", fmt.Sprintf(constants, s.module, s.takesSnapshots(),
-		t.readsBeforeMake, t.intCommands, t.offersSnapshots, t.ignoresCovered, t.convertsArguments))
+		t.readsBeforeMake, t.intCommands, t.offersSnapshots, t.ignoresCovered, t.convertsArguments,
+		server.ApplyPaceFile, server.ApplyPaceSize, server.ApplyPaceRequest))
 	type placement struct{ name, dir, pkg string }
 	places := []placement{
 		{"rpc", s.rpcDir, "labrpc"}, {"dispatch", s.rpcDir, "labrpc"},
-		{"persister", s.persisterDir, s.packages[s.persisterDir]},
+		{"persister", s.persisterDir, s.packages[s.persisterDir]}, {"sends", s.Dir, s.packages[s.Dir]},
 	}
 	if s.persisterDir != s.Dir {
 		places = append(places, placement{"clnt", s.persisterDir, s.packages[s.persisterDir]})
@@ -101,12 +104,13 @@ const constants = `package main
 const (
 	module, takesSnapshots = %q, %v
 	readsBeforeMake, intCommands, offersSnapshots, ignoresCovered, convertsArguments = %v, %v, %v, %v, %v
+	applyPaceFile, applyPaceSize, applyPaceRequest = %q, %d, %q
 )
 `
 
 // mainFiles names the files in _guest that make up the program's main package.
 func (s *Solution) mainFiles() []string {
-	common := []string{"main", "disk", "watchdog"}
+	common := []string{"main", "disk", "watchdog", "lag"}
 	switch {
 	case s.service == nil:
 		return append(common, "store", "commands")
@@ -131,8 +135,8 @@ func (s *Solution) addServiceHooks(o overlay) {
 	}
 }
 
-// adapt returns a file's text with a module's import paths, with its loops paced, and with a hook in Make if the
-// harness watches the channel of a service. Line numbers stay the same.
+// adapt returns a file's text with a module's import paths, with its loops and sends paced, and with a hook in Make if
+// the harness watches the channel of a service. Line numbers stay the same.
 func (s *Solution) adapt(f *file) string {
 	var text strings.Builder
 	done := f.FileStart
@@ -146,7 +150,11 @@ func (s *Solution) adapt(f *file) string {
 	for _, spec := range f.Imports {
 		replace(spec.Path.Pos(), spec.Path.End(), s.moduleImport(f, spec))
 	}
+	hooks := sendHooks(f)
 	for node := range ast.Preorder(f.File) {
+		if hook := hooks[node]; hook != "" && filepath.Dir(f.path) == s.Dir {
+			replace(node.Pos(), node.Pos(), hook)
+		}
 		if d, ok := node.(*ast.FuncDecl); ok && s.watchesService() && filepath.Dir(f.path) == s.Dir && isMake(d) {
 			replace(d.Body.Lbrace, d.Body.Lbrace+1, "{ "+watchCall(d))
 		}

@@ -132,6 +132,9 @@ func (d *daemon) commandLine() []string {
 func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) {
 	h, output := d.host, &native.Tail{}
 	line := func(line string) {
+		if h.node != nil && h.node.answerPace(line) {
+			return
+		}
 		output.Add(line)
 		if d.name != "" {
 			h.machine.Log(d.name + ": " + line)

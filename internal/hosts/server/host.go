@@ -88,6 +88,9 @@ func (h *host) generateFiles() map[string][]byte {
 	for _, g := range h.spec.Files {
 		files[h.absolute(&g.Path)] = []byte(g.Text.Expand(vars))
 	}
+	if h.server.desc.generated != nil {
+		files[ApplyPaceFile] = new(applyPace).text(0)
+	}
 	return files
 }
 

@@ -25,6 +25,7 @@ const (
 
 // node is one boot of a node's hosts, with its client.
 type node struct {
+	pace    applyPace
 	id      raft.NodeID
 	env     native.Env
 	server  *server

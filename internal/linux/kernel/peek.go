@@ -3,6 +3,7 @@
 package kernel
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -12,16 +13,8 @@ import (
 // Peek returns the bytes from an offset on of a file that a guest has opened, or nil if there is no such file. The
 // absolute path must not lead through a symbolic link. Peek changes nothing, so a [Tap] may call it.
 func (h *Host) Peek(path string, offset int64) []byte {
-	n := h.fs.Root
-	for name := range strings.SplitSeq(strings.TrimPrefix(path, "/"), "/") {
-		if !slices.Contains(n.Known(), name) { // a first lookup would give the file an inode number
-			return nil
-		}
-		if n = n.Child(name); n == nil {
-			return nil
-		}
-	}
-	if !n.Is(vfs.TypeRegular) || n.Real() {
+	n := h.knownFile(path)
+	if n == nil {
 		return nil
 	}
 	if n.Size() <= offset {
@@ -33,4 +26,31 @@ func (h *Host) Peek(path string, offset int64) []byte {
 		return nil
 	}
 	return data[:size]
+}
+
+// Overwrite replaces the start of one of [Config].Files, also for the guests that have it open.
+func (h *Host) Overwrite(path string, data []byte) error {
+	n := h.knownFile(path)
+	if n == nil {
+		return fmt.Errorf("%s is not a generated file", path)
+	}
+	return n.Write(data, 0)
+}
+
+// knownFile returns a simulated regular file that has been looked up or generated, or nil.
+func (h *Host) knownFile(path string) *vfs.Inode {
+	n := h.fs.Root
+	for name := range strings.SplitSeq(strings.TrimPrefix(path, "/"), "/") {
+		if !slices.Contains(n.Known(), name) { // a first lookup would give the file an inode number
+			return nil
+		}
+		n = n.Child(name)
+		if n == nil {
+			return nil
+		}
+	}
+	if !n.Is(vfs.TypeRegular) || n.Real() {
+		return nil
+	}
+	return n
 }

@@ -111,6 +111,9 @@ func (*Host) Export(string) error { return ErrUnavailable }
 // Exists reports whether guests would find a file at an absolute path.
 func (*Host) Exists(string) bool { return false }
 
+// Overwrite replaces the start of a generated file.
+func (*Host) Overwrite(string, []byte) error { return nil }
+
 // Peek returns the bytes from an offset on of a file that a guest has opened.
 func (*Host) Peek(string, int64) []byte { return nil }
 

@@ -50,6 +50,7 @@ func (w *applyWatch) attach(address any) {
 	go func() {
 		for m := range tapped.Seq() {
 			w.observe(reflect.Indirect(m))
+			w.node.lag.delayReader()
 			service.Send(m)
 		}
 		service.Close()

@@ -21,6 +21,7 @@ import (
 
 	labrpc "LAB/labrpc"
 	persister "LAB/persister"
+	solution "LAB/raft"
 )
 
 const (
@@ -43,6 +44,7 @@ type node struct {
 	disk              disk
 	persister         *persister.Persister
 	calls             watchdog
+	lag               lag
 	// raft is set by start.
 	raft raft
 }
@@ -57,7 +59,9 @@ func main() {
 	labrpc.ConvertsArguments, labrpc.Report = convertsArguments, report
 	state, snapshot := n.disk.open(n.dir, "persister")
 	n.persister = persister.RaftsimPersister(state, snapshot, n.disk.save)
-	go n.calls.watch(&n.disk)
+	n.lag.file = must(os.Open(applyPaceFile))
+	solution.RaftsimDelaySender = n.lag.delaySender
+	go n.calls.watch(&n.disk, &n.lag)
 	execute := start(n)
 	go n.calls.probe(n.raft)
 	go accept(":8000", func(conn net.Conn) { serveClient(conn, execute) })

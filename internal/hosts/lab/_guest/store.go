@@ -64,6 +64,7 @@ func start(n *node) func(operation) string {
 			<-s.made
 		}
 		for m := range applyCh.Seq() {
+			n.lag.delayReader()
 			s.receive(reflect.Indirect(m))
 		}
 	}()

@@ -63,10 +63,10 @@ func (w *watchdog) probe(r raft) {
 }
 
 // watch reports a blocked call at every tick, because the monitor does not count the time for which raftsim has stalled
-// a thread. Time on a slow disk does not count either, because the course's persister never waits.
-func (w *watchdog) watch(d *disk) {
+// a thread. Time on a slow disk or apply channel does not count either, because the course's tests have neither.
+func (w *watchdog) watch(d *disk, l *lag) {
 	for range time.Tick(tick) {
-		if d.saving.Load() {
+		if d.saving.Load() || l.waiting.Load() > 0 {
 			continue
 		}
 		if name, ticks := w.advance(); name != "" {

@@ -1,0 +1,54 @@
+package lab
+
+import "go/ast"
+
+// sendHooks returns the call of raftsimSend that is to precede each statement that sends on a channel. It leaves out
+// the channels that cannot be evaluated twice, and the statements before which no other can stand.
+func sendHooks(f *file) map[ast.Node]string {
+	hooks := map[ast.Node]string{}
+	for node := range ast.Preorder(f.File) {
+		var statements []ast.Stmt
+		switch parent := node.(type) {
+		case *ast.BlockStmt:
+			statements = parent.List
+		case *ast.CaseClause:
+			statements = parent.Body
+		case *ast.CommClause:
+			statements = parent.Body
+		}
+		for _, statement := range statements {
+			if channel := sentOn(statement); channel != "" {
+				hooks[statement] = "raftsimSend(" + channel + "); "
+			}
+		}
+	}
+	return hooks
+}
+
+// sentOn returns the name of the channel of a send, or of the first send in a select, or "".
+func sentOn(statement ast.Stmt) string {
+	switch s := statement.(type) {
+	case *ast.SendStmt:
+		return dottedName(s.Chan)
+	case *ast.SelectStmt:
+		for _, clause := range s.Body.List {
+			if c, ok := clause.(*ast.CommClause); ok && sentOn(c.Comm) != "" {
+				return sentOn(c.Comm)
+			}
+		}
+	}
+	return ""
+}
+
+// dottedName returns the text of an expression such as rf.applyCh, or "" for any other.
+func dottedName(e ast.Expr) string {
+	switch e := e.(type) {
+	case *ast.Ident:
+		return e.Name
+	case *ast.SelectorExpr:
+		if owner := dottedName(e.X); owner != "" {
+			return owner + "." + e.Sel.Name
+		}
+	}
+	return ""
+}
