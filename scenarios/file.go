@@ -113,6 +113,7 @@ func Shipped() ([]File, error) {
 // "cases/election", "cases/leader-failure", "cases/rapid-timeouts", "cases/late-joiner" and "cases/log-inconsistency"
 // generate a scenario for each subject. So does "rules/" followed by the name of one of Raft's rules, such as
 // "rules/one-vote-per-term", and "interrupt/" followed by an activity, such as "interrupt/join/start/isolate-leader".
+// Each may have a shape before any selection of faults: "interrupt/write:shape=leader,syncs-slowly".
 func Load(name string) (File, error) { return LoadFor(nil, name) }
 
 // LoadFor is like [Load], for a subject that may fix its cluster. A file may then name nodes by their services, and
@@ -126,6 +127,9 @@ func LoadFor(under *subject.Subject, name string) (File, error) {
 }
 
 func load(under *subject.Subject, name string) (File, error) {
+	if f, ok, err := loadShaped(under, name); ok {
+		return f, err
+	}
 	if c := cases.At(name); c != nil {
 		return caseFile(c), nil
 	}

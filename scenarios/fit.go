@@ -94,7 +94,7 @@ func (f File) Skip(under *subject.Subject) string {
 // seconds, so they get only a few seeds of a built-in scenario.
 func (f File) SeedsFor(under *subject.Subject) script.Seeds {
 	const serverSeeds, serverRuleSeeds, ruleSeeds = 3, 2, 20
-	if f.basic != nil && f.basic.Trial != nil {
+	if f.basic != nil && (f.basic.Trial != nil || f.basic.AllShapes()) {
 		return f.Scenario.Seeds.First(1)
 	}
 	if f.basic != nil && f.basic.Rule != nil {

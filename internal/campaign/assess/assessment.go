@@ -63,6 +63,8 @@ type Row struct {
 
 	// activity sums up the trials of a row that stands for an activity.
 	activity ActivityRecord
+	// shapes sums up the runs of the row that stands for all pairs of test and shape.
+	shapes shapeRecord
 	// instance is [scenarios.Result].Instance of the latest run in which the case took place.
 	instance string
 	// happened counts the passing runs in which the case took place. failures and known count the runs with new and
@@ -138,10 +140,14 @@ func (r *Row) add(run *scenarios.Result) {
 	if r.Case == nil {
 		return
 	}
-	for i := range run.Rules {
-		r.Evidence.Add(&run.Rules[i])
+	if r.IsShapes() {
+		r.shapes.add(run)
+	} else {
+		for i := range run.Rules {
+			r.Evidence.Add(&run.Rules[i])
+		}
+		r.activity.add(run)
 	}
-	r.activity.add(run)
 	beforeAudit := func(one scenarios.Result) bool { return !InAudit(&one) }
 	passed := run.Verdict == scenarios.Pass || !slices.ContainsFunc(run.Split(), beforeAudit)
 	if passed && triage.Failed(run) {

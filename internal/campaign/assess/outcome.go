@@ -111,6 +111,8 @@ func (r *Row) caseOutcome() (outcome, text string) {
 		return Accepted, of(r.known) + " failed with a known cause"
 	case r.IsActivity():
 		return r.activityOutcome()
+	case r.IsShapes() && len(r.auditFailures) == 0:
+		return r.shapesOutcome()
 	case r.Untested() != "":
 		return NotTested, r.Untested()
 	case len(r.auditFailures) > 0:

@@ -97,7 +97,10 @@ func (r *Runner) runFirstStage(ctx context.Context, jobs []scenarios.Job) error 
 	if r.Seeds == nil && r.subject().Capabilities().Has(capability.Costly) {
 		r.repeatRules(ctx)
 	}
-	return r.interruptActivities(ctx)
+	if err := r.interruptActivities(ctx); err != nil {
+		return err
+	}
+	return r.crossShapes(ctx, jobs)
 }
 
 // FileOf returns the scenario of a run. That of its row differs if the run is a trial or a variant.
@@ -141,7 +144,7 @@ func (r *Runner) JobsWithTrials(ctx context.Context) (jobs []scenarios.Job, runs
 	jobs, runs = r.FirstJobs()
 	var activities []scenarios.File
 	for _, row := range r.Rows {
-		if row.IsActivity() {
+		if row.IsActivity() || row.IsShapes() {
 			activities = append(activities, row.File)
 		}
 	}

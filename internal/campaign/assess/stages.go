@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -39,6 +40,7 @@ func (r *Runner) laterStages() []*stage {
 			paths: []string{cases.RuleGroup + "/" + rule.IdenticalReplicas, cases.RuleGroup + "/" + rule.SnapshotRecovery},
 		},
 		{title: "members and leases", paths: r.memberRulePaths(), seeds: amount{normal: 1, thorough: 4}},
+		{title: "unequal nodes", paths: []string{shape.Group}, seeds: amount{normal: 1, thorough: 5}, run: runShapeStage},
 		{
 			title: "crash points", paths: []string{cases.RuleGroup + "/" + rule.CrashRecovery},
 			seeds: amount{normal: 1, thorough: 8},

@@ -30,6 +30,9 @@ func Check(f scenarios.File, seed uint64) error {
 		say(script.Position{},
 			fmt.Sprintf("mutant: %s exists only in the simulator; real nodes run the unmutated core", sc.Mutant))
 	}
+	if sc.Shape.Traits != 0 {
+		say(script.Position{}, "shape: real nodes all run alike; use raftsim run --server raftd")
+	}
 	for i := range sc.Timeline {
 		if why := impossible(sc.Timeline[i].Action); why != "" {
 			say(sc.Timeline[i].Position, why)

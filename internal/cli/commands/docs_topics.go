@@ -18,6 +18,7 @@ func Topics() []reference.Topic {
 		topic("the test of each rule, in steps", reference.RuleSteps()),
 		topic("the situations that each rule requires", reference.Situations()),
 		topic("the clauses of Figures 2 and 13, and the rules that test each", reference.Clauses()),
+		topic("the tests that run with unequal nodes", reference.Shapes()),
 		topic("what is checked, and the evidence that each check needs", reference.Checks()),
 		topic("the failure codes of each check", reference.Codes()),
 		{Name: "exemptions", About: "premises, missing evidence and guesses that limit a check", Tables: reference.Caveats()},

@@ -20,6 +20,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
 	"raftsim/internal/util/clihelp"
 	"raftsim/scenarios"
 )
@@ -163,7 +164,7 @@ func run(ctx context.Context, s console.Streams, paths []string, f runFlags) err
 	if len(paths) == 0 && !f.all && !s.Subject.Capabilities().Has(capability.Reference) {
 		generated := cases.RulePaths()
 		if seeds == nil { // each seed would repeat the whole sweep
-			generated = append(generated, cases.InterruptPaths()...)
+			generated = append(append(generated, cases.InterruptPaths()...), shape.Group)
 		}
 		rules, err := load.Scenarios(s, generated)
 		if err != nil {

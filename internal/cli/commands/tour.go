@@ -16,6 +16,7 @@ import (
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
@@ -98,7 +99,7 @@ func tour(ctx context.Context, s console.Streams, f *runFlags) error {
 	decision := obligation.Decide(triage.Runs(all.Verdicts), nil) // built-in scenarios require nothing more
 	if !s.Subject.Capabilities().Has(capability.Reference) && decision.Outcome == obligation.Pass {
 		s.Printf("Testing Raft's rules one by one, and interrupting each activity:\n\n")
-		return run(ctx, s, append(cases.RulePaths(), cases.InterruptPaths()...), *f)
+		return run(ctx, s, append(append(cases.RulePaths(), cases.InterruptPaths()...), shape.Group), *f)
 	}
 	if decision.Outcome == obligation.Pass {
 		if err := tourInterruptions(ctx, s, f.options); err != nil {

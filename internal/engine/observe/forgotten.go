@@ -1,8 +1,6 @@
 package observe
 
 import (
-	"slices"
-
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
@@ -35,7 +33,7 @@ func putsBack(s *script.Scenario) bool {
 			}
 		}
 	}
-	return back && !slices.ContainsFunc(s.Timeline, func(e script.Entry) bool { return e.AltersClocks() })
+	return back && !script.AltersClocks(s) && s.Shape.Traits == 0
 }
 
 // acknowledges is told of a message that a node is about to handle: its leader may count on what it says.

@@ -29,7 +29,7 @@ type limits struct {
 func (l *limits) init(s *script.Scenario) {
 	c := &s.Cluster
 	if c.SessionTTL > 0 || c.MaxSessions > 0 {
-		altered := slices.ContainsFunc(s.Timeline, func(e script.Entry) bool { return e.AltersClocks() })
+		altered := script.AltersClocks(s)
 		l.sessions = &sessionTimes{used: map[kv.SessionID]kv.Time{}, honest: !altered}
 	}
 	l.inflight = s.Anywhere(func(c *script.Cluster) bool { return c.MaxInflight > 0 || c.MaxInflightBytes > 0 })

@@ -140,7 +140,7 @@ func uses[A script.Action](s *script.Scenario) bool {
 func steady(s *script.Scenario) bool {
 	return !uses[script.SetTimers](s) && !uses[script.SetTimeouts](s) && !uses[script.Pause](s) &&
 		!slices.ContainsFunc(s.Expect, provokesRule) &&
-		!slices.ContainsFunc(s.Timeline, func(e script.Entry) bool { return e.AltersClocks() })
+		!script.AltersClocks(s)
 }
 
 // provokesRule reports whether an expectation may pause nodes and change the pace of their clocks.

@@ -5,15 +5,21 @@ import (
 	"raftsim/internal/model/shape"
 )
 
-// ShapeEffect is the name of the obligation that a trait of the odd node has an effect.
-const ShapeEffect = "shape"
+// TraitKey identifies the obligation that a trait of the odd node has an effect.
+func TraitKey(name string) obligation.Key {
+	return obligation.Key{Kind: obligation.Effect, Name: "shape", Detail: ": " + name}
+}
 
 // exemptSlowNode marks a run that has missed a deadline while its odd node was slow. Deadlines allow for one request at
 // that node, but not for a queue of them, so this shows no bug.
 const exemptSlowNode exemption = "slow-node"
 
+// SlowNode is the name of that exemption in results.
+const SlowNode = string(exemptSlowNode)
+
 func (r *Run) traitEffect(row shape.Row) *obligation.Obligation {
-	return r.effect(ShapeEffect, ": "+row.Name)
+	key := TraitKey(row.Name)
+	return r.effect(key.Name, key.Detail)
 }
 
 func (r *Run) planShape() {

@@ -65,6 +65,7 @@ func NewLoad(env workload.Env, activities []string) *Load {
 	l.unit = max(l.unit, 500*time.Millisecond)
 	l.interval = l.unit * time.Duration(sc.Cluster.Nodes) / rate
 	l.history.ElectionTimeout = sc.Cluster.ElectionTimeout.Max
+	l.history.SkewedClocks = script.AltersClocks(sc)
 	for i := range sc.Timeline {
 		switch a := sc.Timeline[i].Action.(type) {
 		case script.Crash:

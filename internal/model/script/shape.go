@@ -23,6 +23,12 @@ func EndsInTest(s *Scenario) bool {
 	})
 }
 
+// AltersClocks reports whether the timeline or the shape makes a clock drift or jump.
+func AltersClocks(s *Scenario) bool {
+	return s.Shape.Traits.Has(shape.Timing) ||
+		slices.ContainsFunc(s.Timeline, func(e Entry) bool { return e.AltersClocks() })
+}
+
 // shape must follow the expectations, because the odd node may be one that a test adds.
 func (r *reader) shape(n *node) {
 	if n == nil {

@@ -26,7 +26,7 @@ func Table() []Row {
 		},
 		{
 			Trait: CompactsLate, Name: "compacts-late", // it refers to entries that the others no longer have
-			leader: "restart removal", target: "compaction snapshot promotion",
+			leader: "restart removal", target: "compaction snapshot promotion rules/snapshots",
 		},
 		{
 			Trait: SyncsSlowly, Name: "syncs-slowly", // messages overtake its writes
@@ -42,8 +42,8 @@ func Table() []Row {
 		},
 		{
 			Trait: RepliesLate, Name: "replies-late", // its peers have moved on when they hear from it
-			target:   "formation read catch-up repair compaction snapshot removal transfer",
-			follower: "election",
+			target:   "formation read catch-up repair compaction snapshot transfer",
+			follower: "election removal",
 		},
 		{
 			Trait: TimesOutEarly, Name: "times-out-early", // it campaigns with the least state
@@ -56,7 +56,7 @@ func Table() []Row {
 		},
 		{
 			Trait: LosesReplies, Name: "loses-replies", // it is further ahead than its leader knows
-			target: "write repair compaction snapshot join removal transfer",
+			target: "write repair compaction snapshot join transfer",
 		},
 		{
 			Trait: HearsNothing, Name: "hears-nothing", // it is further behind than its messages suggest

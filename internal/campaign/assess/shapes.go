@@ -1,0 +1,263 @@
+package assess
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
+	"raftsim/internal/util/lists"
+	"raftsim/scenarios"
+)
+
+// This file runs the pairs of test and shape, and sums them up in one line.
+
+// The numbers of interruptions with an odd node, for all pairs together.
+var (
+	shapedProgramTrials = amount{normal: 8, thorough: 60}
+	shapedCoreTrials    = amount{normal: 1000, thorough: 5000}
+)
+
+// shapeRecord is what the runs have shown of the pairs.
+type shapeRecord struct {
+	pairs []*pairRecord
+	// unsupported lists the shapes that the subject cannot have, by their gap.
+	unsupported []shapeGap
+	// faults counts the interruptions whose probes have all run.
+	faults int
+}
+
+type shapeGap struct {
+	capability.Gap
+	names []string
+}
+
+// pairRecord is one run of [shape.Pairs], which covers a pair for each name of its shape.
+type pairRecord struct {
+	shape.Pair
+	file scenarios.File
+	// shown lists the names that have had an effect in a run whose test took place. reason explains any other.
+	shown  []string
+	reason string
+	// moot is set if the subject cannot run the test in any shape. The test's own line says why.
+	moot bool
+	// steps is the report of the latest run of an activity, or nil.
+	steps *interruption.Report
+}
+
+// IsShapes reports whether the row stands for all pairs of test and shape.
+func (r *Row) IsShapes() bool { return r.Case != nil && r.Case.AllShapes() }
+
+func (s *shapeRecord) exclude(name string, gap capability.Gap) {
+	i := slices.IndexFunc(s.unsupported, func(g shapeGap) bool { return g.Gap == gap })
+	if i < 0 {
+		i, s.unsupported = len(s.unsupported), append(s.unsupported, shapeGap{Gap: gap})
+	}
+	s.unsupported[i].names = lists.AppendNew(s.unsupported[i].names, name)
+}
+
+func (s *shapeRecord) add(run *scenarios.Result) {
+	trial := run.Interruption
+	if i := slices.IndexFunc(s.pairs, func(p *pairRecord) bool { return p.file.Path == run.File }); i >= 0 {
+		s.pairs[i].add(run)
+	} else if trial != nil && trial.Fault != "" && trial.Tested {
+		s.faults++
+	}
+}
+
+func (p *pairRecord) add(run *scenarios.Result) {
+	p.steps = run.Interruption
+	switch {
+	case run.Verdict != scenarios.Pass:
+		p.steps = nil
+	case p.steps != nil && p.steps.Unsupported, len(run.Rules) > 0 && !run.Rules[0].Checkable:
+		p.moot = true
+	case run.Missed != nil:
+		p.reason = run.Missed.Reason
+	case slices.Contains(run.Exemptions, verdict.SlowNode):
+		p.reason = "a deadline was missed until the odd node got its full speed"
+	default:
+		for _, name := range p.Names() {
+			i := slices.IndexFunc(run.Obligations, func(o obligation.Obligation) bool { return o.Key == verdict.TraitKey(name) })
+			if i >= 0 && run.Obligations[i].State != obligation.Shown {
+				p.reason = run.Obligations[i].Reason
+			} else {
+				p.shown = lists.AppendNew(p.shown, name)
+			}
+		}
+	}
+}
+
+// open reports whether a pair of the run has yet to be shown.
+func (p *pairRecord) open() bool { return !p.moot && len(p.shown) < len(p.Names()) }
+
+// shapesOutcome returns the outcome of the pairs if nothing has failed.
+func (r *Row) shapesOutcome() (outcome, text string) {
+	s, shown, total := &r.shapes, 0, 0
+	for _, p := range s.pairs {
+		if !p.moot {
+			shown, total = shown+len(p.shown), total+len(p.Names())
+		}
+	}
+	outcome, text = Passed, fmt.Sprintf("%d of %d pairs of test and shape", shown, total)
+	if s.faults > 0 {
+		text += ", and " + count(uint64(s.faults), "interruption")
+	}
+	if i := slices.IndexFunc(s.pairs, (*pairRecord).open); i >= 0 {
+		text += fmt.Sprintf("; %s: %s", s.pairs[i].file.Path, cmp.Or(s.pairs[i].reason, "it did not run"))
+	}
+	if shown < total || total == 0 || r.cutShort() {
+		outcome = rule.Partly
+	}
+	for _, g := range s.unsupported {
+		text += fmt.Sprintf("; without %s, because %s", strings.Join(g.names, " and "), g.Reason)
+		if g.Remedy != "" {
+			text += " (" + g.Remedy + ")"
+		}
+	}
+	return outcome, text
+}
+
+// runShapeStage runs the scenario of the stage's row, and then the pairs for which it stands.
+func runShapeStage(ctx context.Context, r *Runner, jobs []scenarios.Job) error {
+	r.sweep(ctx, jobs)
+	return r.crossShapes(ctx, jobs)
+}
+
+// crossShapes runs the pairs with each seed of the job that stands for them, if there is one.
+func (r *Runner) crossShapes(ctx context.Context, jobs []scenarios.Job) error {
+	i := slices.IndexFunc(jobs, func(job scenarios.Job) bool { return r.index[job.File.Path].IsShapes() })
+	if i < 0 {
+		return nil
+	}
+	s := shapeSweep{Runner: r, row: r.index[jobs[i].File.Path]}
+	s.planPairs(ctx)
+	for seed := range jobs[i].Seeds.All() {
+		if !s.continues(ctx) {
+			break
+		}
+		s.runPairs(ctx, seed, func(p *pairRecord) bool { return !p.moot })
+		s.interruptPairs(ctx, seed)
+		s.runPairs(ctx, seed+retryOffset, func(p *pairRecord) bool { return p.open() && p.reason != "" })
+	}
+	return s.err
+}
+
+// retryOffset gives a pair that has not taken place a seed that no other run of the command has.
+const retryOffset = 1000
+
+type shapeSweep struct {
+	*Runner
+	row *Row
+	err error
+}
+
+func (s *shapeSweep) continues(ctx context.Context) bool {
+	return s.err == nil && !s.stopped && !s.row.limited && (s.stage == nil || !s.blocked) && ctx.Err() == nil
+}
+
+// load returns a test in a shape, with the row's selection of faults. It records any error.
+func (s *shapeSweep) load(test string, form shape.Shape) scenarios.File {
+	file, err := scenarios.LoadFor(s.subject(), test+form.Suffix()+s.row.File.Path[len(shape.Group):])
+	s.err = cmp.Or(s.err, err)
+	return file
+}
+
+func (s *shapeSweep) planPairs(ctx context.Context) {
+	record, supported := &s.row.shapes, shape.All
+	for _, row := range shape.Table() {
+		if gap := cases.TraitGap(s.subject(), s.Faults, row.Trait); gap.Open() {
+			supported &^= row.Trait
+			record.exclude(row.Name, gap)
+		}
+	}
+	sizes := map[int]capability.Gap{2: s.twoNodesGap(ctx), 4: cases.SizeGap(s.subject(), 4)}
+	writes := s.subject().Capabilities().Has(capability.Writes)
+	for _, p := range shape.Pairs(supported) {
+		if gap := sizes[p.Nodes]; gap.Open() {
+			record.exclude(p.Names()[0], gap)
+			continue
+		}
+		if t := cases.At(p.Test).Trial; t != nil && t.Activity != interruption.Formation && writes {
+			p.Test = interruption.Trial{Activity: t.Activity, Backlog: minBacklog}.Path()
+		}
+		record.pairs = append(record.pairs, &pairRecord{Pair: p, file: s.load(p.Test, p.Shape)})
+	}
+}
+
+// twoNodesGap tests whether a program accepts a cluster of two. One that refuses it looks like one that fails.
+func (s *shapeSweep) twoNodesGap(ctx context.Context) capability.Gap {
+	gap := cases.SizeGap(s.subject(), 2)
+	if gap.Open() || !s.subject().Capabilities().Has(capability.Costly) {
+		return gap
+	}
+	file, o := s.load(cases.Group+"/"+cases.FaultFree, shape.Shape{Nodes: 2}), s.Sweep.Run
+	if !s.continues(ctx) {
+		return gap
+	}
+	o.Canceled = ctx.Err
+	if run := file.Run(1, o); run.Verdict != scenarios.Pass && run.Ops == run.OpsUnknown {
+		return capability.Gap{Reason: "two nodes served no request", Remedy: "if they should, replay " + file.Path}
+	}
+	return gap
+}
+
+func (s *shapeSweep) runPairs(ctx context.Context, seed uint64, selected func(*pairRecord) bool) {
+	var files []scenarios.File
+	for _, p := range s.row.shapes.pairs {
+		if selected(p) {
+			files = append(files, p.file)
+		}
+	}
+	s.try(ctx, seed, files)
+}
+
+// interruptPairs repeats the activities with a fault at one of their steps. The pairs take turns, from one that the
+// seed selects.
+func (s *shapeSweep) interruptPairs(ctx context.Context, seed uint64) {
+	limit := shapedProgramTrials.at(s.Effort)
+	if s.subject().Capabilities().HasAny(capability.StateMachine | capability.Internals) {
+		limit = shapedCoreTrials.at(s.Effort)
+	}
+	recorded := slices.DeleteFunc(slices.Clone(s.row.shapes.pairs), func(p *pairRecord) bool {
+		return p.steps == nil || len(p.steps.Steps) == 0 || p.Traits == 0 || p.Traits.Has(shape.OneWay)
+	})
+	shares := make([]int, len(recorded))
+	for turn := uint64(0); turn < limit && len(recorded) > 0; turn++ {
+		shares[((seed-1)*limit+turn)%uint64(len(recorded))]++
+	}
+	var files []scenarios.File
+	for i, p := range recorded {
+		for _, t := range interruption.Plan([]*interruption.Report{messageSteps(p.steps)}, nil, seed, shares[i]) {
+			files = append(files, s.load(t.Path(), p.Shape))
+		}
+	}
+	s.try(ctx, seed, files)
+}
+
+// messageSteps leaves out the file operations and locks of a recording, whose handling no shape changes.
+func messageSteps(recorded *interruption.Report) *interruption.Report {
+	steps := slices.DeleteFunc(slices.Clone(recorded.Steps), func(s interruption.Step) bool { return s.Site != "" })
+	return &interruption.Report{Trial: recorded.Trial, Steps: steps}
+}
+
+func (s *shapeSweep) try(ctx context.Context, seed uint64, files []scenarios.File) {
+	if !s.continues(ctx) || len(files) == 0 {
+		return
+	}
+	var jobs []scenarios.Job
+	for _, file := range files {
+		s.index[file.Path] = s.row
+		jobs = append(jobs, scenarios.Job{File: file, Seeds: script.Seeds{{First: seed, Last: seed}}})
+	}
+	s.sweep(ctx, jobs)
+}
