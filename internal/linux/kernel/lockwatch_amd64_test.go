@@ -3,6 +3,10 @@
 package kernel_test
 
 import (
+	"bytes"
+	"cmp"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -19,17 +23,34 @@ func TestStallBetweenCriticalSections(t *testing.T) {
 	for name, c := range map[string]struct {
 		build, file string
 		args        []string
+		// function ends the name of the sites, if that is not "propose".
+		function string
 	}{
-		"c":           {build: "gcc -O2 -pthread", file: "race.c"},
-		"static c":    {build: "gcc -O2 -pthread -static", file: "race.c"},
-		"rust":        {build: "rustc -O", file: "race.rs"},
-		"stripped go": {build: "go build -ldflags=-s", file: "race.go"},
-		"go rwmutex":  {build: "go build", file: "race.go", args: []string{"rw"}},
+		"c":              {build: "gcc -O2 -pthread", file: "race.c"},
+		"static c":       {build: "gcc -O2 -pthread -static", file: "race.c"},
+		"rust":           {build: "rustc -O", file: "race.rs"},
+		"stripped go":    {build: "go build -ldflags=-s", file: "race.go"},
+		"go rwmutex":     {build: "go build", file: "race.go", args: []string{"rw"}},
+		"go locker":      {build: "go build", file: "locker.go", args: []string{"plain"}},
+		"go read locker": {build: "go build", file: "locker.go", args: []string{"read"}},
+		"go embedded":    {build: "go build", file: "locker.go", args: []string{"embedded"}, function: "node.Lock"},
+		"c rwlock":       {build: "gcc -O2 -pthread -DRWLOCK", file: "race.c"},
+		"c library":      {build: "gcc -O2 -pthread -shared -fPIC", file: "race.c", function: "librace.so"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			program := t.TempDir() + "/race"
 			command := append(strings.Fields(c.build), "-o", program, "testdata/"+c.file)
 			build(t, command[0], command[1:]...)
+			if strings.Contains(c.build, "-shared") { // the library also has main
+				library := filepath.Join(filepath.Dir(program), c.function)
+				require.NoError(t, os.Rename(program, library))
+				build(t, "gcc", "-o", program, library)
+			}
+			if c.file == "locker.go" {
+				code, err := os.ReadFile(program)
+				require.NoError(t, err)
+				require.False(t, bytes.Contains(code, []byte("\x00time.Sleep\x00")), "it must not link time.Sleep")
+			}
 			run := func(decide func(source.Lock) time.Duration) (string, uint64) {
 				n := newWorld(t, 1, kernel.Options{}).add(kernel.Config{})
 				n.observed = true
@@ -40,7 +61,7 @@ func TestStallBetweenCriticalSections(t *testing.T) {
 			for nth, want := range []string{"checked 1, used 1\n", "checked 2, used 2\n", "checked 1, used 2\n"} {
 				locks := 0
 				output, digest := run(func(lock source.Lock) time.Duration {
-					if !strings.HasSuffix(lock.Function, "propose") {
+					if !strings.HasSuffix(lock.Function, cmp.Or(c.function, "propose")) {
 						return 0
 					}
 					locks++

@@ -3,6 +3,7 @@
 package tracer
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"os"
@@ -23,6 +24,9 @@ import (
 //     nothing, so the caller's frame is valid for the GC and for a move of the stack.
 //  3. Where time.Sleep would return, the goroutine enters the method. The mutex is not on the stack, so it has not
 //     moved, and the caller keeps it alive to unlock it.
+//
+// If the program does not link time.Sleep, the goroutine enters entersyscall and then exitsyscall, which take nothing.
+// Its thread stalls between the two, and the runtime hands the P on as it does during a slow system call.
 
 // maxLockHits is the number of hits after which a trap is removed. A spin loop is recognized only without traps.
 const maxLockHits = 4096
@@ -41,7 +45,12 @@ type lockTrap struct {
 }
 
 // lockCall is a call that a sleeping goroutine has yet to make.
-type lockCall struct{ method, mutex uint64 }
+type lockCall struct {
+	method, mutex uint64
+	stall         time.Duration
+	// detour starts with the function that the goroutine is in.
+	detour []detourCall
+}
 
 // clone returns the state of a fork, which only passes the traps that it has inherited.
 func (l lockTraps) clone() lockTraps { return lockTraps{traps: maps.Clone(l.traps)} }
@@ -53,13 +62,13 @@ func (t *Thread) WatchLocks(file *os.File, decide func(source.Lock) time.Duratio
 	found.find.Do(func() { found.read(file, t.sites) })
 	t.locks.decide = decide
 	for _, site := range found.sites {
-		if site.kind != sleepReturn {
-			t.setLockTrap(site.Address+t.bias, site)
-		}
+		t.setLockTrap(site.Address+t.bias, site)
 	}
 	for _, m := range t.redirects.mappings {
-		if offset := m.sites.pthreadLock; offset != 0 && offset-m.offset < m.size && !t.sites.isGo {
-			t.setLockTrap(m.address+offset-m.offset, lockSite{kind: lockEntry})
+		for _, offset := range m.sites.pthreadLocks {
+			if offset-m.offset < m.size && !t.sites.isGo {
+				t.setLockTrap(m.address+offset-m.offset, lockSite{kind: lockEntry})
+			}
 		}
 	}
 }
@@ -68,7 +77,7 @@ func (t *Thread) WatchLocks(file *os.File, decide func(source.Lock) time.Duratio
 func (t *Thread) UnwatchLocks() {
 	t.locks.decide = nil
 	for _, address := range slices.Sorted(maps.Keys(t.locks.traps)) {
-		if t.locks.traps[address].kind != sleepReturn {
+		if t.locks.traps[address].kind != detourReturn {
 			t.removeLockTrap(address)
 		}
 	}
@@ -94,9 +103,8 @@ func (t *Thread) passLock() (trapped bool, stall time.Duration) {
 	switch {
 	case !trapped:
 		return false, 0
-	case trap.kind == sleepReturn:
-		t.passSleepReturn()
-		return true, 0
+	case trap.kind == detourReturn:
+		return true, t.passDetourReturn()
 	case trap.hits == maxLockHits:
 		t.removeLockTrap(address)
 		return true, 0
@@ -109,7 +117,7 @@ func (t *Thread) passLock() (trapped bool, stall time.Duration) {
 	switch {
 	case stall <= 0:
 		t.stepOverTrap()
-	case trap.kind == lockGo:
+	case trap.kind == lockGo, trap.kind == lockGoEntry:
 		t.sleepBeforeLock(trap.lockSite, stall)
 	default:
 		return true, stall
@@ -119,13 +127,27 @@ func (t *Thread) passLock() (trapped bool, stall time.Duration) {
 
 // lockOf reports whether the program's own code acquires a mutex at the site that the thread has reached.
 func (t *Thread) lockOf(site lockSite) (source.Lock, bool) {
-	if site.kind != lockEntry {
+	if site.kind == lockGo || site.kind == lockInline {
 		return site.Lock, site.kind == lockGo || uint8(t.regs.AX) == 0
 	}
 	var returnAddress uint64
-	ok := t.Read(t.regs.SP, Bytes(&returnAddress))
+	if !t.Read(t.regs.SP, Bytes(&returnAddress)) {
+		return source.Lock{}, false
+	}
 	found, call := &t.sites.locks, returnAddress-t.bias-1
-	return found.lockAt(call), ok && found.start <= call && call < found.end
+	if site.kind == lockGoEntry {
+		lock, own := found.indirect[returnAddress-t.bias]
+		return lock, own
+	}
+	if found.start <= call && call < found.end {
+		return found.lockAt(call), true
+	}
+	m := t.redirects.mappingAt(returnAddress)
+	if m == nil {
+		return source.Lock{}, false
+	}
+	lock := source.Lock{Function: cmp.Or(m.sites.soname, m.sites.name), Address: returnAddress - m.address + m.offset}
+	return lock, !runtimeLibrary.MatchString(lock.Function)
 }
 
 // stepOverTrap executes the instruction under a lock trap. If that faults, the trap is removed, so that the program
@@ -149,7 +171,7 @@ func (t *Thread) sleepBeforeLock(site lockSite, d time.Duration) {
 	if site.fastPath != 0 {
 		r.IP, r.Flags = r.IP+site.fastPath, r.Flags&^zeroFlag
 		t.setRegs(r)
-	} else if !t.stepOverTrap() {
+	} else if site.kind == lockGo && !t.stepOverTrap() {
 		return
 	}
 	for steps := 0; r.IP != method; steps++ {
@@ -166,19 +188,28 @@ func (t *Thread) sleepBeforeLock(site lockSite, d time.Duration) {
 	if t.locks.sleepers == nil {
 		t.locks.sleepers = map[uint64]lockCall{}
 	}
-	t.locks.sleepers[goroutine(r)] = lockCall{method, r.AX}
-	for _, exit := range t.sites.locks.sites {
-		if exit.kind == sleepReturn {
-			t.setLockTrap(exit.Address+t.bias, exit)
-		}
+	t.enterDetour(lockCall{method, r.AX, d, t.sites.locks.detour})
+}
+
+// enterDetour makes the goroutine, whose stack is as at the start of a call, enter the next function of its detour.
+func (t *Thread) enterDetour(call lockCall) {
+	r := &t.regs
+	t.locks.sleepers[goroutine(r)] = call
+	for _, exit := range call.detour[0].returns {
+		t.setLockTrap(exit+t.bias, lockSite{kind: detourReturn})
 	}
-	r.IP, r.AX = t.sites.locks.sleep+t.bias, uint64(d)
+	r.IP, r.AX = call.detour[0].entry+t.bias, uint64(call.stall)
 	t.setRegs(r)
 }
 
-func (t *Thread) passSleepReturn() {
+// passDetourReturn returns the time for which the thread is to stall.
+func (t *Thread) passDetourReturn() time.Duration {
 	r := &t.regs
 	switch call, stalled := t.locks.sleepers[goroutine(r)]; {
+	case stalled && len(call.detour) > 1:
+		call.detour = call.detour[1:]
+		t.enterDetour(call)
+		return call.stall
 	case stalled:
 		delete(t.locks.sleepers, goroutine(r))
 		r.IP, r.AX = call.method, call.mutex
@@ -188,4 +219,5 @@ func (t *Thread) passSleepReturn() {
 	default:
 		t.stepOverTrap()
 	}
+	return 0
 }

@@ -9,6 +9,7 @@ import (
 	"debug/gosym"
 	"iter"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -20,19 +21,35 @@ import (
 
 // This file finds the instructions at which a program acquires a mutex.
 
-const pthreadLock = "pthread_mutex_lock"
+func isPthreadLock(s elf.Symbol) bool {
+	return s.Size > 0 &&
+		(s.Name == "pthread_mutex_lock" || s.Name == "pthread_rwlock_rdlock" || s.Name == "pthread_rwlock_wrlock")
+}
+
+// isGoLock reports whether a function is a method that takes only a mutex, and acquires it.
+func isGoLock(name string) bool {
+	return slices.Contains([]string{
+		"sync.(*Mutex).Lock", "sync.(*RWMutex).Lock", "sync.(*RWMutex).RLock", "sync.(*rlocker).Lock",
+	}, name)
+}
+
+// runtimeLibrary matches the shared libraries whose locks guard none of the program's state.
+var runtimeLibrary = regexp.MustCompile(`^(ld|lib(c|pthread|dl|rt|gcc_s|stdc\+\+|c\+\+(abi)?|std|crypto|ssl|` +
+	`(je|tc|mi)malloc\w*|python\d*|ruby|node|jvm|java|jli))[-.]`)
 
 type lockKind uint8
 
 const (
-	// lockEntry is the start of pthread_mutex_lock. Its return address identifies the caller.
+	// lockEntry is the start of a lock function of the C library. Its return address identifies the caller.
 	lockEntry lockKind = iota
 	// lockInline is a compare-and-swap, as in Rust's mutexes. It acquires a lock if it expects 0.
 	lockInline
 	// lockGo is a call of a method of package sync, or the inlined compare-and-swap before such a call.
 	lockGo
-	// sleepReturn is a return instruction of Go's time.Sleep.
-	sleepReturn
+	// lockGoEntry is the start of such a method. It counts if the program's own code has called it indirectly.
+	lockGoEntry
+	// detourReturn is a return instruction of a function of [fileLocks].detour.
+	detourReturn
 )
 
 type lockSite struct {
@@ -49,8 +66,15 @@ type fileLocks struct {
 	// functions is sorted by address. The program's code lies between start and end.
 	functions  []elf.Symbol
 	start, end uint64
-	// sleep is the start of Go's time.Sleep.
-	sleep uint64
+	// indirect holds the calls through an interface or a function value in a Go program, by their return addresses.
+	indirect map[uint64]source.Lock
+	// detour lists the functions that a goroutine calls in order to stall.
+	detour []detourCall
+}
+
+type detourCall struct {
+	entry   uint64
+	returns []uint64
 }
 
 func (l *fileLocks) read(file *os.File, sites *fileSites) {
@@ -78,16 +102,52 @@ func (l *fileLocks) read(file *os.File, sites *fileSites) {
 }
 
 // instructions iterates over a function's instructions and their addresses, up to the first that cannot be decoded.
+// It skips those with a VEX or EVEX prefix.
 func instructions(address uint64, code []byte) iter.Seq2[uint64, x86asm.Inst] {
 	return func(yield func(uint64, x86asm.Inst) bool) {
 		for at := 0; at < len(code); {
+			if isAVX(code[at]) {
+				at += avxSize(code[at:])
+				continue
+			}
 			inst, ok := decode(code[at:])
-			if !ok || isAVX(code[at]) || !yield(address+uint64(at), inst) {
+			if !ok || !yield(address+uint64(at), inst) {
 				return
 			}
 			at += inst.Len
 		}
 	}
+}
+
+// avxSize returns the length of an instruction with a VEX or EVEX prefix, which the decoder gets wrong for some.
+func avxSize(code []byte) int {
+	if size := vzeroSize(code); size > 0 {
+		return size
+	}
+	var b [8]byte
+	copy(b[:], code)
+	prefix, opcodeMap := 2, byte(1)
+	switch b[0] {
+	case 0xc4:
+		prefix, opcodeMap = 3, b[1]&0x1f
+	case 0x62:
+		prefix, opcodeMap = 4, b[1]&7
+	}
+	opcode, mode, base, size := b[prefix], b[prefix+1]>>6, b[prefix+1]&7, prefix+2
+	if mode != 3 && base == 4 { // a SIB byte follows
+		base, size = b[size]&7, size+1
+	}
+	switch {
+	case mode == 1:
+		size++
+	case mode == 2, mode == 0 && base == 5:
+		size += 4
+	}
+	const withImmediate = "\x70\x71\x72\x73\xc2\xc4\xc5\xc6"
+	if opcodeMap == 3 || opcodeMap == 1 && strings.IndexByte(withImmediate, opcode) >= 0 {
+		size++
+	}
+	return size
 }
 
 func swapsLockWord(inst x86asm.Inst) bool {
@@ -102,8 +162,10 @@ func (l *fileLocks) addNative(image *elf.File, code func(address, size uint64) [
 		})
 	}
 	slices.SortStableFunc(l.functions, func(a, b elf.Symbol) int { return cmp.Compare(a.Value, b.Value) })
-	if i := slices.IndexFunc(l.functions, func(s elf.Symbol) bool { return s.Name == pthreadLock }); i >= 0 {
-		l.sites = append(l.sites, lockSite{Lock: source.Lock{Address: l.functions[i].Value}, kind: lockEntry})
+	for _, f := range l.functions {
+		if isPthreadLock(f) {
+			l.sites = append(l.sites, lockSite{Lock: source.Lock{Address: f.Value}, kind: lockEntry})
+		}
 	}
 	table := readUnwindTable(image)
 	if table == nil {
@@ -143,23 +205,31 @@ func (l *fileLocks) lockAt(address uint64) source.Lock {
 // addGo adds the sites in the program's own functions.
 func (l *fileLocks) addGo(image *elf.File, own *source.Table, anchor uint64, code func(address, size uint64) []byte) {
 	table := goTable(image)
-	if table == nil || table.LookupFunc("time.Sleep") == nil || table.LookupFunc(goAnchorFunction) == nil {
+	if table == nil || table.LookupFunc(goAnchorFunction) == nil {
 		return
 	}
 	g := goCode{table, anchor - table.LookupFunc(goAnchorFunction).Entry, code}
-	sleep := table.LookupFunc("time.Sleep")
-	l.sleep = sleep.Entry + g.shift
-	for address, inst := range g.instructions(sleep) {
-		if inst.Op == x86asm.RET {
-			l.sites = append(l.sites, lockSite{Lock: source.Lock{Address: address}, kind: sleepReturn})
-		}
+	l.detour, l.indirect = g.detour("time.Sleep"), map[uint64]source.Lock{}
+	if l.detour == nil {
+		l.detour = g.detour("runtime.entersyscall", "runtime.exitsyscall")
 	}
-	if len(l.sites) == 0 {
+	if l.detour == nil {
 		return
 	}
+	ownPackages := map[string]bool{}
 	for _, site := range own.Sites {
 		if f := table.PCToFunc(site.Address - g.shift); site.Entry && f != nil {
-			l.sites = append(l.sites, g.locksOf(f)...)
+			l.sites, ownPackages[f.PackageName()] = append(l.sites, g.locksOf(f, l.indirect)...), true
+		}
+	}
+	for i := range table.Funcs {
+		switch f := &table.Funcs[i]; {
+		case isGoLock(f.Name):
+			entry := f.Entry + g.shift
+			l.sites = append(l.sites, lockSite{Lock: source.Lock{Address: entry}, kind: lockGoEntry, callee: entry})
+		case strings.HasSuffix(f.Name, ".Lock") && ownPackages[f.PackageName()]:
+			// The wrapper for an embedded mutex has no lines of its own.
+			l.sites = append(l.sites, g.locksOf(f, l.indirect)...)
 		}
 	}
 }
@@ -175,7 +245,29 @@ func (g goCode) instructions(f *gosym.Func) iter.Seq2[uint64, x86asm.Inst] {
 	return instructions(f.Entry+g.shift, g.read(f.Entry+g.shift, f.End-f.Entry))
 }
 
-func (g goCode) locksOf(f *gosym.Func) (sites []lockSite) {
+// detour returns the named functions, or nil if the program lacks one.
+func (g goCode) detour(names ...string) (calls []detourCall) {
+	for _, name := range names {
+		f := g.table.LookupFunc(name)
+		if f == nil {
+			return nil
+		}
+		call := detourCall{entry: f.Entry + g.shift}
+		for address, inst := range g.instructions(f) {
+			if inst.Op == x86asm.RET {
+				call.returns = append(call.returns, address)
+			}
+		}
+		if call.returns == nil {
+			return nil
+		}
+		calls = append(calls, call)
+	}
+	return calls
+}
+
+// locksOf returns the sites of a function, and adds its indirect calls to a map.
+func (g goCode) locksOf(f *gosym.Func, indirect map[uint64]source.Lock) (sites []lockSite) {
 	var swaps []lockSite
 	var slowCall, lockSlow uint64
 	for address, inst := range g.instructions(f) {
@@ -185,14 +277,17 @@ func (g goCode) locksOf(f *gosym.Func) (sites []lockSite) {
 			swaps = append(swaps, site)
 		}
 		distance, direct := inst.Args[0].(x86asm.Rel)
+		if inst.Op == x86asm.CALL && !direct {
+			indirect[address+uint64(inst.Len)] = site.Lock
+		}
 		if inst.Op != x86asm.CALL || !direct {
 			continue
 		}
 		site.callee = address + uint64(inst.Len) + uint64(distance)
-		switch cmp.Or(g.table.PCToFunc(site.callee-g.shift), f).Name {
-		case "sync.(*Mutex).Lock", "sync.(*RWMutex).Lock", "sync.(*RWMutex).RLock":
+		switch name := cmp.Or(g.table.PCToFunc(site.callee-g.shift), f).Name; {
+		case isGoLock(name):
 			sites = append(sites, site)
-		case "sync.(*Mutex).lockSlow", "internal/sync.(*Mutex).lockSlow":
+		case name == "sync.(*Mutex).lockSlow", name == "internal/sync.(*Mutex).lockSlow":
 			slowCall, lockSlow = address, site.callee
 		}
 	}
@@ -213,20 +308,20 @@ func (g goCode) precedesInSource(swap, call uint64) bool {
 	return file == callFile && line < callLine && callLine-line <= lockLines
 }
 
-// findPthreadLock returns the file offset of pthread_mutex_lock in a C library, or 0.
-func findPthreadLock(image *elf.File) uint64 {
-	names, err := image.DynString(elf.DT_SONAME)
-	isLibc := func(name string) bool {
-		return strings.HasPrefix(name, "libc.") || strings.HasPrefix(name, "libpthread.")
-	}
-	if err != nil || !slices.ContainsFunc(names, isLibc) {
-		return 0
+// findPthreadLocks returns the file offsets of the lock functions of a C library.
+func findPthreadLocks(image *elf.File, soname string) (offsets []uint64) {
+	if !strings.HasPrefix(soname, "libc.") && !strings.HasPrefix(soname, "libpthread.") {
+		return nil
 	}
 	symbols, err := image.DynamicSymbols()
-	i := slices.IndexFunc(symbols, func(s elf.Symbol) bool { return s.Name == pthreadLock && s.Size > 0 })
 	text := image.Section(".text")
-	if err != nil || i < 0 || text == nil {
-		return 0
+	if err != nil || text == nil {
+		return nil
 	}
-	return symbols[i].Value - text.Addr + text.Offset
+	for _, s := range symbols {
+		if isPthreadLock(s) {
+			offsets = append(offsets, s.Value-text.Addr+text.Offset)
+		}
+	}
+	return offsets
 }

@@ -141,9 +141,11 @@ type archSites struct {
 	calls map[uint64]callSite
 	// cputicks is the link address of the end of that function of Go's runtime, or 0.
 	cputicks uint64
-	// pthreadLock is the offset of pthread_mutex_lock in a C library, or 0. locks is read when locks are first watched.
-	pthreadLock uint64
-	locks       fileLocks
+	// pthreadLocks has the offsets of a C library's lock functions. locks is read when locks are first watched.
+	pthreadLocks []uint64
+	locks        fileLocks
+	// soname is the name that a shared library gives itself, or "".
+	soname string
 }
 
 // findSites searches a file. The same bytes also occur inside other instructions and in tables, so a match counts only
@@ -155,7 +157,10 @@ func findSites(file io.ReaderAt) *fileSites {
 		return sites
 	}
 	sites.addGo(image)
-	sites.pthreadLock = findPthreadLock(image)
+	if names, err := image.DynString(elf.DT_SONAME); err == nil && len(names) > 0 {
+		sites.soname = names[0]
+	}
+	sites.pthreadLocks = findPthreadLocks(image, sites.soname)
 	table := readUnwindTable(image)
 	for _, segment := range image.Progs {
 		if table == nil || segment.Type != elf.PT_LOAD || segment.Flags&elf.PF_X == 0 {
