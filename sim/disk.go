@@ -63,6 +63,9 @@ type disk struct {
 	watcher       func(fileop.Op) fileop.Outcome
 	watcherOrigin fault.Origin
 	nextSyncFails bool
+	// readOnly is set once the watcher has remounted the disk. That lasts while the node's life is readOnlyLife.
+	readOnly     bool
+	readOnlyLife uint32
 }
 
 var (

@@ -18,7 +18,8 @@ var errDiskRead = errors.New("the disk failed to read")
 // node's event, so it must change the simulation only through [World.At]. WatchFiles does nothing if the node does not
 // exist.
 //
-// After an error, the node may halt or refuse to boot; see [World.GaveUp].
+// After an error, the node may halt or refuse to boot; see [World.GaveUp]. A read-only disk stays so until the
+// node stops.
 func (w *World) WatchFiles(id raft.NodeID, decide func(fileop.Op) fileop.Outcome) {
 	if n := w.node(id); n != nil {
 		n.disk.watcher = decide
@@ -49,27 +50,37 @@ func (w *World) FileErrors() (all []FileError) {
 func (c Disk) Failing() bool { return c.Full || c.FailSyncs || c.Errors != 0 }
 
 // intercepts reports whether operations have to pass through decide.
-func (d *disk) intercepts() bool { return d.watcher != nil || d.spec.Errors != 0 }
+func (d *disk) intercepts() bool { return d.watcher != nil || d.spec.Errors != 0 || d.remounted() }
+
+func (d *disk) remounted() bool { return d.readOnly && d.readOnlyLife == d.node.life }
 
 func (d *disk) connectDrive() {
 	if d.drive == nil {
 		return
 	}
 	d.drive.SetDecider(nil)
+	d.drive.Errors.AsksAtClose = d.spec.Errors.Outcome(fileop.Close).Fails()
+	clear(d.drive.Errors.LacksSpace[:])
 	if d.intercepts() {
 		d.drive.SetDecider(d.decideForDrive)
 	}
 }
 
 func (d *disk) decide(op fileop.Op) fileop.Outcome {
-	outcome := d.spec.Errors.Outcome(op.Kind)
+	outcome := d.spec.Errors.OutcomeOf(op)
 	if outcome.Fails() {
 		d.occur(fault.FileError(op.Kind))
+	}
+	if d.remounted() && op.Can(fileop.ReadOnly) {
+		outcome = fileop.ReadOnly
 	}
 	if d.watcher != nil {
 		chosen := d.watcher(op)
 		if chosen.Fails() {
 			d.recordFileError(op)
+		}
+		if chosen == fileop.ReadOnly {
+			d.readOnly, d.readOnlyLife = true, d.node.life
 		}
 		outcome = cmp.Or(outcome, chosen)
 	}

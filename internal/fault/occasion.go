@@ -9,7 +9,7 @@ import (
 
 // Occasion is a set of events at a node. A setting has no effect until one of the events that it governs occurs: a slow
 // disk needs a sync, and a flipped bit a boot.
-type Occasion uint16
+type Occasion uint32
 
 const (
 	// Boot is an attempt to start the node's process, and Stop the end of that process.

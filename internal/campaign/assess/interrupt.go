@@ -50,6 +50,8 @@ type ActivityRecord struct {
 	// recordings holds the runs without a fault, and trials the other ones that count.
 	recordings []recording
 	trials     []interruption.Trial
+	// stalled lists the lock sites of those trials.
+	stalled []string
 	// unfinished is the first run whose request could not be completed after its fault, or nil.
 	unfinished *recording
 	// possible holds the trials that the recordings allow.
@@ -80,6 +82,7 @@ func (a *ActivityRecord) add(run *scenarios.Result) {
 	case report.Tested:
 		a.Tried, a.trials = lists.AppendNew(a.Tried, report.Step), lists.AppendNew(a.trials, report.Trial)
 		a.Tested, a.Backlog = len(a.trials), max(a.Backlog, report.Backlog)
+		a.stalled = lists.AppendNew(a.stalled, report.StalledAt)
 		a.noteIncomplete(report.Skipped)
 	case report.Then == "": // a second activity is planned without knowing that there will be a second leader
 		a.noteIncomplete(report.Reason)

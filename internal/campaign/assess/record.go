@@ -14,6 +14,8 @@ type Record struct {
 	// NotTested and Functions say what a default run has left out.
 	NotTested []Omission `json:"not_tested,omitempty"`
 	Functions *Functions `json:"functions,omitempty"`
+	// Locks is nil unless an interrupted activity has reached a lock.
+	Locks *LockSites `json:"lock_sites,omitempty"`
 }
 
 // ObligationRecord is an obligation as --json prints it.
@@ -43,7 +45,7 @@ func GapRecords(plan obligation.Plan) (records []ObligationRecord) {
 
 // Record returns the outcomes of all runs so far.
 func (a *Assessment) Record() *Record {
-	record := &Record{}
+	record := &Record{Locks: a.lockSites()}
 	for _, r := range a.Rows {
 		if r.Case != nil {
 			record.Lines = append(record.Lines, r.Line())

@@ -23,6 +23,9 @@ func printOmissions(s console.Streams, a *assess.Record) {
 	if parts != nil {
 		s.Printf("%v, because no run had them: %s\n", obligation.NotShown, strings.Join(parts, "; "))
 	}
+	if a.Locks != nil {
+		s.Printf("thread races: %v\n", a.Locks)
+	}
 	if a.Functions == nil || len(a.Functions.NeverRan) == 0 {
 		return
 	}

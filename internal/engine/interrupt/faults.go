@@ -59,18 +59,11 @@ func sweepFaults() []sweepFault {
 			name: interruption.OvertakeRestart, kind: subject.FaultCrash, inject: delayRelay, follow: restartBeforeReply,
 			fits: func(_ *sweepTrial, s *step) bool { return s.relayTo != raft.None },
 		},
-		{
-			name: interruption.FileError, kind: subject.FaultDiskError, outcome: fileop.Fail,
-			fits:   func(_ *sweepTrial, s *step) bool { return s.file != nil },
-			inject: relyOnActor, follow: carryOn,
-		},
-		{
-			name: interruption.ShortWrite, kind: subject.FaultDiskError, outcome: fileop.Short,
-			fits: func(_ *sweepTrial, s *step) bool {
-				return s.file != nil && s.file.Kind == fileop.Write && s.file.Size > 1
-			},
-			inject: relyOnActor, follow: carryOn,
-		},
+		fileError(interruption.FileError, fileop.Fail, 0),
+		fileError(interruption.ShortWrite, fileop.Short, 0),
+		// Only a server sees which error it has got.
+		fileError(interruption.NoSpace, fileop.NoSpace, capability.Operated),
+		fileError(interruption.ReadOnly, fileop.ReadOnly, capability.Operated),
 		{
 			name: interruption.TransientError, kind: subject.FaultDiskError, outcome: fileop.Fail,
 			fits: canWorkAgain, inject: noteDiskError, follow: workAgain,
@@ -173,6 +166,32 @@ func deliverAfterElection(x *sweepTrial, done func() bool) {
 		x.isolate(leader)
 		x.victim = receiver
 	}
+}
+
+// fileError gives a file operation an outcome, wherever [fileop.Failures] allows it. Any operation can just fail.
+func fileError(name string, outcome fileop.Outcome, needs capability.Capability) sweepFault {
+	return sweepFault{
+		name: name, kind: subject.FaultDiskError, outcome: outcome, needs: needs, inject: relyOnActor,
+		fits: func(_ *sweepTrial, s *step) bool {
+			return s.file != nil && (outcome == fileop.Fail || s.file.Can(outcome)) &&
+				(outcome != fileop.Short || s.file.Size > 1)
+		},
+		follow: func(x *sweepTrial, done func() bool) {
+			showLoadedState(x)
+			carryOn(x, done)
+		},
+	}
+}
+
+// showLoadedState keeps the leader from a node that could not load a file at its restart, until that node exits or
+// campaigns. The leader's first message would give it back a term that it has lost.
+func showLoadedState(x *sweepTrial) {
+	d, id := x.d, x.victim
+	if !x.hit.file.Kind.Loads() || !x.hit.booting || !d.ReadsMessages() {
+		return
+	}
+	defer d.Release(d.Hold("messages", nodeset.Without(x.nodes(), id), nodeset.Just(id), nil))
+	d.Until(d.Timeouts(1)+d.BootTime(), func() bool { return !d.World().Up(id) || d.Trace().Node(id).TimedOut })
 }
 
 func noteDiskError(x *sweepTrial, s *step) { x.victim = s.actor }

@@ -89,6 +89,7 @@ func (r *stepRecorder) onLock(id raft.NodeID, lock operator.Lock) time.Duration 
 		s.name += "-in-" + fileNoun(lock.Function)
 	}
 	s.site = fmt.Sprintf("lock at %#x", lock.Address)
+	s.lockSite = fmt.Sprintf("%s@%#x", lock.Function, lock.Address)
 	if node.request != nil && len(node.request.Entries) > 0 {
 		s.site += " for entries"
 	}
@@ -102,6 +103,7 @@ func (r *stepRecorder) onLock(id raft.NodeID, lock operator.Lock) time.Duration 
 	if x.hit != s {
 		return 0
 	}
+	x.StalledAt = s.lockSite
 	return x.beginStall(id, fault.ThreadStall, fault.Stall{Function: lock.Function})
 }
 

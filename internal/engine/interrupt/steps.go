@@ -29,8 +29,12 @@ type step struct {
 	file    *fileop.Op
 	lock    *lockStep
 	site    string
+	// lockSite is the site of a lock without its context.
+	lockSite string
 	// noun is the result of [describeNews] for the message.
 	noun string
+	// booting is set if the actor of a file operation has neither led nor followed since its restart.
+	booting bool
 	// relayTo is the receiver of a message that is not Raft's own.
 	relayTo raft.NodeID
 	// faults lists those that apply. Only a run without a fault fills it in.
@@ -206,8 +210,12 @@ func (r *stepRecorder) onFile(id raft.NodeID, op fileop.Op) fileop.Outcome {
 	}
 	operation := fmt.Sprintf("%ss-%s", op.Kind, fileNoun(op.Path))
 	s := &step{name: r.part(id) + "-" + operation, actor: id, file: &op, site: operation}
+	node := x.d.Trace().Refresh(id)
+	s.booting = node.Restarted && !node.Contacted
 	// Each caller of a function that saves a file handles its errors itself. Failing the sync tests them all.
 	switch {
+	case op.Kind == fileop.Open && s.booting:
+		s.site += " at a boot"
 	case op.Kind != fileop.Sync:
 	case op.Path == path.Dir(r.named[id].Path):
 		s.site += fmt.Sprint(" after ", r.named[id].Kind, " ", fileNoun(r.named[id].Path))
@@ -269,6 +277,7 @@ func (r *stepRecorder) distinct() (steps []interruption.Step) {
 				Name: s.name, Site: s.site, Typical: r.typical(s, newSite), Faults: s.faults, Message: s.noun,
 				Repeated: slices.Contains(repeatedNouns, s.noun), Lock: s.lock != nil, Relayed: s.relayTo == r.x.leader &&
 					s.relayTo != raft.None,
+				LockSite: s.lockSite, Opens: s.file != nil && (s.file.Kind == fileop.Open || s.file.Kind == fileop.List),
 			})
 		}
 	}
@@ -283,6 +292,9 @@ func (r *stepRecorder) typical(s *step, first bool) bool {
 	m := s.message
 	if s.noun == configurationNoun {
 		return true
+	}
+	if s.file != nil && s.file.Kind == fileop.Open { // only at a boot can the error pass for an empty state
+		return first && s.booting && s.file.Size > 0
 	}
 	if s.file != nil { // a program can hardly go on without a file, and loses nothing by keeping one
 		return first && s.file.Kind != fileop.Create && s.file.Kind != fileop.Remove

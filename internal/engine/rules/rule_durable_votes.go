@@ -162,8 +162,8 @@ func awaitProgram(d *situation.Tester, id raft.NodeID) {
 		return
 	}
 	started := false
-	d.World().WatchFiles(id, func(fileop.Op) fileop.Outcome {
-		started = true
+	d.World().WatchFiles(id, func(op fileop.Op) fileop.Outcome {
+		started = started || op.Kind != fileop.Open && op.Kind != fileop.List
 		return fileop.Succeed
 	})
 	defer d.World().WatchFiles(id, nil)

@@ -24,7 +24,7 @@ var fates = [...]sim.Fate{
 
 // diskErrors returns the occasions on which a `disk` entry makes an operation fail.
 func diskErrors(a script.SetDisk) (o fault.Occasion) {
-	for kind := fileop.Create; kind <= fileop.Read; kind++ {
+	for kind := range fileop.Kinds {
 		if a.Errors.Outcome(kind).Fails() || kind == fileop.Sync && a.FailSyncs {
 			o |= fault.FileError(kind)
 		}

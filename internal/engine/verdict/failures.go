@@ -96,6 +96,7 @@ func (r *Run) newFailure(f *observe.Finding, earlier []Failure) Failure {
 		r.adviseDeclaration(&one)
 		r.notePOSIX(&one)
 		r.noteReplacement(&one)
+		r.noteUnusualError(&one)
 		r.labelOutsideModel(&one)
 		one.Fields.LibraryBug, one.Fields.LibraryEvidence = r.watch.LibraryBug(f)
 	}

@@ -36,3 +36,15 @@ func (r *Run) noteReplacement(f *Failure) {
 		seen[crash.Node] = true
 	}
 }
+
+// noteUnusualError says so if a node has had an injected error that ext4 would not have returned.
+func (r *Run) noteUnusualError(f *Failure) {
+	for _, node := range r.watch.Nodes() {
+		if d := r.play.World.Drive(node.ID); d != nil && d.Errors.Unusual.Caveat != "" {
+			e := d.Errors.Unusual
+			f.Detail += fmt.Sprintf("; %v's %v of %s met %s, %s",
+				node.ID, e.Kind, printable.Text(d.Errors.UnusualPath), e.Errno, e.Caveat)
+			return
+		}
+	}
+}

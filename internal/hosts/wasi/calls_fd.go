@@ -1,6 +1,7 @@
 package wasi
 
 import (
+	"cmp"
 	"encoding/binary"
 	"io"
 	"math"
@@ -13,7 +14,11 @@ func (i *instance) fdClose(a []uint64) Errno {
 		return BadFile
 	}
 	i.open[uint32(a[0])] = nil
-	return d.close()
+	var err error
+	if d.kind == ofTree && d.writes {
+		err = d.file.inode.AdmitClose()
+	}
+	return cmp.Or(d.close(), errnoOf(err))
 }
 
 func (i *instance) fdRenumber(a []uint64) Errno {
@@ -329,14 +334,14 @@ func (i *instance) fdAllocate(a []uint64) Errno {
 	if a[1] > mostBytes || a[2] > mostBytes {
 		return TooBig
 	}
-	if err := d.file.inode.Reserve(int64(a[1]), int64(a[1]+a[2])); err != nil {
-		return errnoOf(err)
+	if _, e := i.start.Files.Size(d.file); e != Success {
+		return e
 	}
-	size, e := i.start.Files.Size(d.file)
-	if end := int64(a[1] + a[2]); e == Success && end > size {
-		e = i.touch(i.start.Files.Resize(d.file, end), d.file)
-	}
-	return e
+	err := d.file.inode.Reserve(int64(a[1]), int64(a[1]+a[2]), func(size int64) error {
+		e = i.touch(i.start.Files.Resize(d.file, size), d.file)
+		return nil
+	})
+	return cmp.Or(errnoOf(err), e)
 }
 
 func (i *instance) fdFilestatGet(a []uint64) Errno {
@@ -430,6 +435,9 @@ func (i *instance) fdReaddir(a []uint64) Errno {
 		return Fault
 	}
 	if from == 0 || d.listing == nil {
+		if err := d.file.inode.AdmitListing(); err != nil {
+			return errnoOf(err)
+		}
 		names, err := d.file.inode.Listing()
 		if err != nil {
 			return errnoOf(err)

@@ -149,8 +149,11 @@ func (i *instance) pathOpen(a []uint64) Errno {
 		e = Loop
 	case f.IsDir() && (rights&rightWrite != 0 || how&openCut != 0) && how&openFolder == 0:
 		e = IsDirectory
-	case how&openCut != 0:
-		e = i.touch(t.Resize(f, 0), f)
+	default:
+		e = errnoOf(f.inode.AdmitOpen(rights&rightWrite != 0 && !f.IsDir()))
+		if e == Success && how&openCut != 0 {
+			e = i.touch(t.Resize(f, 0), f)
+		}
 	}
 	if e != Success {
 		return e

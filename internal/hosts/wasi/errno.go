@@ -29,6 +29,10 @@ const (
 	Pipe         Errno = 64
 	IllegalSeek  Errno = 70
 	NotCapable   Errno = 76
+
+	tooManyFiles Errno = 33
+	noMemory     Errno = 48
+	readOnly     Errno = 69
 )
 
 func (e Errno) Error() string { return fmt.Sprintf("WASI error %d", uint32(e)) }

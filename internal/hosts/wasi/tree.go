@@ -184,6 +184,9 @@ func (f *File) load() error {
 	return nil
 }
 
+// SyncError returns the error of a sync that the disk has reported as failed.
+func SyncError(f *File, ticket uint64) Errno { return errnoOf(f.inode.SyncError(ticket)) }
+
 // errnoOf converts an error of package vfs, of a real file, or of a Load function.
 func errnoOf(err error) Errno {
 	if e, ok := errors.AsType[Errno](err); ok || err == nil {
@@ -195,7 +198,8 @@ func errnoOf(err error) Errno {
 	}{
 		{syscall.ENOTDIR, NotDirectory}, {syscall.ENOTEMPTY, NotEmpty}, {syscall.EPERM, NotPermitted},
 		{syscall.EISDIR, IsDirectory}, {syscall.EINVAL, Invalid}, {syscall.ELOOP, Loop}, {syscall.EFBIG, TooBig},
-		{syscall.ENAMETOOLONG, NameTooLong}, {syscall.ENOSPC, NoSpace},
+		{syscall.ENAMETOOLONG, NameTooLong}, {syscall.ENOSPC, NoSpace}, {syscall.EROFS, readOnly},
+		{syscall.EMFILE, tooManyFiles}, {syscall.ENOMEM, noMemory},
 		{fs.ErrExist, Exists}, {fs.ErrNotExist, NoEntry}, {fs.ErrPermission, Access},
 	} {
 		if errors.Is(err, known.error) {

@@ -43,6 +43,8 @@ type Drive struct {
 	Decide func(fileop.Op) fileop.Outcome
 	// StallTime is the duration of the outcome [fileop.Stall].
 	StallTime time.Duration
+	// Errors records the outcomes that have failed.
+	Errors Errors
 
 	// decider and observer are the two parts of Decide.
 	decider  func(fileop.Op) fileop.Outcome

@@ -6,16 +6,30 @@ import (
 )
 
 // Errors is a set of operations that always fail. It has one bit per name of [ErrorNames].
-type Errors uint8
+type Errors uint16
 
-const shortWrites Errors = 1 << (Read + 1)
+// setting is a value of a scenario's disk.fail. Without kinds, it covers each operation that can have the outcome.
+type setting struct {
+	name    string
+	outcome Outcome
+	kinds   []Kind
+}
 
-// ErrorNames returns the name of each kind, and then the name for short writes.
+// settings is in the order of the bits, which stored traces contain.
+var settings = []setting{
+	failing(Create), failing(Write), failing(Sync), failing(Rename), failing(Remove), failing(Truncate), failing(Read),
+	{"short-write", Short, []Kind{Write}}, failing(Open), failing(List), failing(Close),
+	{"sync-no-space", NoSpace, nil}, {"read-only", ReadOnly, nil},
+}
+
+func failing(k Kind) setting { return setting{k.String(), Fail, []Kind{k}} }
+
+// ErrorNames returns the name of each bit.
 func ErrorNames() (names []string) {
-	for k := range Read + 1 {
-		names = append(names, k.String())
+	for _, s := range settings {
+		names = append(names, s.name)
 	}
-	return append(names, "short-write")
+	return names
 }
 
 // ErrorNamed returns the set with one error, or the empty set for an unknown name.
@@ -26,15 +40,19 @@ func ErrorNamed(name string) Errors {
 	return 0
 }
 
-// Outcome returns the outcome for operations of a kind.
-func (e Errors) Outcome(k Kind) Outcome {
-	switch {
-	case e&(1<<k) != 0:
-		return Fail
-	case k == Write && e&shortWrites != 0:
-		return Short
+// OutcomeOf returns the outcome for an operation.
+func (e Errors) OutcomeOf(op Op) Outcome {
+	for i, s := range settings {
+		if e&(1<<i) != 0 && (slices.Contains(s.kinds, op.Kind) || s.kinds == nil && op.Can(s.outcome)) {
+			return s.outcome
+		}
 	}
 	return Succeed
+}
+
+// Outcome returns the outcome for those operations of a kind that can fail in the most ways.
+func (e Errors) Outcome(k Kind) Outcome {
+	return e.OutcomeOf(Op{Kind: k, Space: NeedsBlocks, Writable: true})
 }
 
 func (e Errors) String() string {

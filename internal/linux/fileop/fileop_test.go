@@ -20,3 +20,29 @@ func TestShortCount(t *testing.T) {
 		require.Equal(t, c.want, ShortCount(c.offset, c.size, c.fileSize), name)
 	}
 }
+
+func TestSettingsSelectOperations(t *testing.T) {
+	for _, c := range []struct {
+		setting string
+		op      Op
+		want    Outcome
+	}{
+		{"read-only", Op{Kind: Open, Writable: true}, ReadOnly},
+		{"read-only", Op{Kind: Open}, Succeed},
+		{"read-only", Op{Kind: Read}, Succeed},
+		{"read-only", Op{Kind: Remove}, ReadOnly},
+		{"sync-no-space", Op{Kind: Sync, Space: FitsInPlace}, NoSpace},
+		{"sync-no-space", Op{Kind: Sync}, Succeed},
+		{"open", Op{Kind: Open}, Fail},
+		{"short-write", Op{Kind: Open}, Succeed},
+	} {
+		require.Equal(t, c.want, ErrorNamed(c.setting).OutcomeOf(c.op), "%+v", c)
+	}
+	require.EqualValues(t, 128, ErrorNamed("short-write"), "stored traces have this number")
+}
+
+func TestEveryKindHasAUsualError(t *testing.T) {
+	for kind := range Kinds {
+		require.True(t, Op{Kind: kind, Space: NeedsBlocks}.Can(Fail), kind)
+	}
+}

@@ -160,9 +160,12 @@ func (p *process) closeFD(fd int) {
 }
 
 func sysClose(t *thread) int64 {
-	t.fd(0)
+	var err error
+	if d := t.fd(0); d.writable() && d.inode.Is(vfs.TypeRegular) {
+		err = d.inode.AdmitClose()
+	}
 	t.closeFD(t.arg(0))
-	return 0
+	return status(err)
 }
 
 func sysCloseRange(t *thread) int64 {

@@ -92,6 +92,7 @@ func sysOpenat(t *thread) int64 {
 	if flags&unix.O_WRONLY == 0 {
 		checkAccess(n, unix.R_OK)
 	}
+	check(n.AdmitOpen(flags&(unix.O_ACCMODE|unix.O_TRUNC) != 0))
 	if flags&unix.O_TRUNC != 0 {
 		check(t.resize(n, 0))
 	}
@@ -288,11 +289,12 @@ func sysFallocate(t *thread) int64 {
 	ensure(t.fd(0).writable(), unix.EBADF)
 	ensure(end > t.offset(2), unix.EINVAL)
 	ensure(t.arg(1)&^unix.FALLOC_FL_KEEP_SIZE == 0, unix.EOPNOTSUPP)
-	check(n.Reserve(t.offset(2), end))
-	if t.arg(1) == 0 && end > n.Size() {
-		check(t.resize(n, end))
-	}
-	return 0
+	return status(n.Reserve(t.offset(2), end, func(size int64) error {
+		if t.arg(1) == unix.FALLOC_FL_KEEP_SIZE {
+			return nil
+		}
+		return t.resize(n, size)
+	}))
 }
 
 // sysFadvise only checks its arguments, because advice may be ignored.
@@ -315,6 +317,7 @@ func sysGetdents(t *thread) int64 {
 	ensure(f.inode.Links > 0, unix.ENOENT)
 	t.host.reportUse(f.inode, unix.IN_ACCESS)
 	if f.position == 0 || f.listing == nil {
+		check(f.inode.AdmitListing())
 		names, err := f.inode.Listing()
 		check(t.host.noteShortage(err))
 		f.listing = append([]string{".", ".."}, names...)

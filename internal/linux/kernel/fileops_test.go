@@ -112,6 +112,21 @@ func TestStateAfterAFileError(t *testing.T) {
 		// The data of a failed synchronous write stays in the file, and a retry overwrites it.
 		{"dsync dsync", fileop.Sync, 2, fileop.Fail, "6000 EIO at 6000 of 12000"},
 		{"write syncfs", fileop.Sync, 1, fileop.Fail, "6000 EIO at 6000 of 6000"},
+		{"write fsync", fileop.Sync, 1, fileop.NoSpace, "6000 ENOSPC at 6000 of 6000, unlike ext4"},
+		{"write fsync", fileop.Sync, 1, fileop.ReadOnly, "6000 EROFS at 6000 of 6000"},
+		{"write open", fileop.Open, 1, fileop.Fail, "6000 EMFILE at 6000 of 6000"},
+		{"list", fileop.List, 1, fileop.Fail, "ENOMEM at 0 of 0"},
+		{"open close close", fileop.Close, 1, fileop.Fail, "4 EIO EBADF at 0 of 0, unlike ext4"},
+		// An allocation keeps the blocks that it has got.
+		{"allocate", fileop.Truncate, 1, fileop.Fail, "ENOSPC at 0 of 8192"},
+		{"reserve", fileop.Truncate, 1, fileop.Fail, "ENOSPC at 0 of 0"},
+		{"allocate", fileop.Truncate, 1, fileop.ReadOnly, "EROFS at 0 of 0"},
+		{"space write space write space", fileop.Write, 1, fileop.Fail, "1 ENOSPC 0 6000 1 at 6000 of 6000"},
+		{"small", fileop.Write, 1, fileop.Fail, "ENOSPC at 0 of 0"},
+		{"small small", fileop.Write, 2, fileop.Fail, "60 ENOSPC at 60 of 60, unlike ext4"},
+		{"small small", fileop.Write, 2, fileop.Short, "60 30 at 90 of 90, unlike ext4"},
+		{"rename", fileop.Rename, 1, fileop.Fail, "ENOSPC at 0 of 0"},
+		{"rename rename", fileop.Rename, 2, fileop.Fail, "0 ENOSPC at 0 of 0, unlike ext4"},
 	} {
 		t.Run(c.calls, func(t *testing.T) {
 			n := newWorld(t, 1, kernel.Options{}).add(kernel.Config{})
@@ -119,7 +134,12 @@ func TestStateAfterAFileError(t *testing.T) {
 				n.syncErr = syscall.EIO
 				return c.outcome
 			})
-			require.Equal(t, c.want, n.run(append([]string{program}, strings.Fields(c.calls)...)...))
+			n.drive.Errors.AsksAtClose = c.kind == fileop.Close
+			got := n.run(append([]string{program}, strings.Fields(c.calls)...)...)
+			if n.drive.Errors.Unusual.Caveat != "" {
+				got += ", unlike ext4"
+			}
+			require.Equal(t, c.want, got)
 		})
 	}
 }

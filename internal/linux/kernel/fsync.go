@@ -3,6 +3,7 @@
 package kernel
 
 import (
+	"cmp"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -57,7 +58,7 @@ func (h *Host) finishSync(ticket uint64, err error) {
 	}
 	delete(h.syncs, ticket)
 	if err != nil {
-		g.err = unix.EIO
+		g.err = h.fs.SyncError(ticket)
 	}
 	if g.pending--; g.pending == 0 {
 		if h.watchSyncs(g); g.done != nil {
@@ -89,7 +90,7 @@ func (t *thread) syncFile(f *openFile, from, to int64, finish func(status int64)
 func (f *openFile) syncStatus(g *syncGroup) int64 {
 	if count := f.inode.SyncErrors(); count != f.syncErrors {
 		f.syncErrors = count
-		return errno(unix.EIO)
+		return status(cmp.Or(g.err, error(unix.EIO)))
 	}
 	return status(g.err)
 }

@@ -230,7 +230,7 @@ func (p *process) offerFile(offer *inproc.Descriptor, f *openFile, d *descriptio
 		} else if fd, ok := p.real.Descriptor(backing, false); ok {
 			offer.Mirror = uint16(fd)
 		}
-	case p.host.watched() || n.Exhausted():
+	case p.host.watched() || n.Exhausted() || n.CloseMayFail():
 	case d.writable() && !n.Full() && f.position < vfs.Capacity && n.Size() < vfs.Capacity &&
 		p.limits[unix.RLIMIT_FSIZE].Cur == unix.RLIM_INFINITY: // a write is certain to succeed
 		if backing != nil { // a mapping must show the write at once

@@ -1,6 +1,9 @@
 package interruption
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // faultRow has all that the plan knows about one fault.
 type faultRow struct {
@@ -35,6 +38,8 @@ func faults() []faultRow {
 		{name: OvertakeRestart, aspects: weighing.forgottenRequest},
 		{name: FileError, quota: fileErrors, aspects: weighing.fileError},
 		{name: ShortWrite, quota: fileErrors, aspects: weighing.shortWrite},
+		{name: NoSpace, quota: fileErrors, aspects: weighing.noSpace},
+		{name: ReadOnly, quota: fileErrors, aspects: weighing.readOnly},
 		{name: TransientError, aspects: weighing.rareSite},
 		{name: Stall, quota: stalls, aspects: weighing.stall},
 		{name: Lose, quota: calls, aspects: weighing.failedCall},
@@ -140,10 +145,31 @@ func (w weighing) forgottenRequest() []*aspect {
 }
 
 // fileError repeats a site in silence, where no later write repairs the damage.
-func (w weighing) fileError() []*aspect { return w.failedFile(w.Backlog == 0) }
+func (w weighing) fileError() []*aspect { return w.failedFile(w.Backlog == 0 && !w.step.Opens) }
 
 // shortWrite also repeats a site under load, where later records follow the damaged one.
 func (w weighing) shortWrite() []*aspect { return w.failedFile(true) }
+
+// noSpace values each file once, because the code that retries a sync is usually shared by its callers.
+func (w weighing) noSpace() []*aspect {
+	operation, _, _ := strings.Cut(w.step.Site, " ")
+	return w.rareError(operation)
+}
+
+// readOnly fails all later changes too, so its first step matters little.
+func (w weighing) readOnly() []*aspect { return w.rareError("") }
+
+// rareError prefers a lone write, after which no compaction repairs the damage.
+func (w weighing) rareError(site string) []*aspect {
+	first := &aspect{aspectKey: aspectKey{Trial{Fault: w.Fault}, site}, weight: unit}
+	if w.step.Typical {
+		first.weight = newSite / 2 / w.load()
+	}
+	if w.step.Typical && w.Activity == Write {
+		first.weight = newSite / w.load()
+	}
+	return []*aspect{first, w.site(unit)}
+}
 
 func (w weighing) failedFile(repeats bool) []*aspect {
 	first, again := newSite/16, unit

@@ -116,6 +116,8 @@ const (
 	Delay         = "delay"
 	FileError     = "file-error"
 	ShortWrite    = "short-write"
+	NoSpace       = "no-space"
+	ReadOnly      = "read-only"
 	Stall         = "stall"
 
 	Overtake        = "overtake"
@@ -242,6 +244,10 @@ type Step struct {
 	// Lock is set if a thread acquires a mutex, and Relayed if the target consults the leader for a client.
 	Lock    bool `json:"lock,omitempty"`
 	Relayed bool `json:"relayed,omitempty"`
+	// LockSite identifies the place in the program at which that mutex is acquired.
+	LockSite string `json:"lock_site,omitempty"`
+	// Opens is set if the step opens a file or lists a directory.
+	Opens bool `json:"opens,omitempty"`
 	// Faults lists the faults that apply to the step and to the subject.
 	Faults []string `json:"faults"`
 }
@@ -255,6 +261,8 @@ type Report struct {
 	Batch int `json:"batch,omitempty"`
 	// Tested is set if the activity was completed, or the fault was injected at its step, and the probes have all run.
 	Tested bool `json:"tested"`
+	// StalledAt is the [Step].LockSite at which a thread was stalled, or "".
+	StalledAt string `json:"stalled_at,omitempty"`
 	// Skipped, if set, says which part of a probe could not run.
 	Skipped string `json:"skipped,omitempty"`
 	// Unfinished is set if the activity was not completed in a healthy cluster: without a fault, or when its request

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
+	"syscall"
 )
 
 // These bugs of -storage show only if a file operation fails, or if a later change survives an earlier one.
@@ -16,22 +18,35 @@ var (
 	syncRetried        = storages.add("sync-retried", "a failed sync of the journal is repeated without the write")
 	renameErrorIgnored = storages.add("rename-error-ignored", "a failed rename counts as a success")
 	readErrorIgnored   = storages.add("read-error-ignored", "a journal that cannot be read counts as empty")
+	openErrorIgnored   = storages.add("open-error-ignored", "a term's file that cannot be opened means a first start")
+	noSpaceRetried     = storages.add("no-space-retried", "a sync of the journal is repeated if it lacks space")
+	readOnlyTolerated  = storages.add("read-only-tolerated", "a node goes on in memory if its journal is read-only")
 
 	termPointer    = storages.add("term-pointer", "no bug: terms are appended to a file that points to the latest")
 	pointerOneSync = storages.add("pointer-one-sync", "with term-pointer, one sync covers a record and its pointer")
 	renamesOneSync = storages.add("renames-one-sync", "a bug under POSIX only: one sync covers a compaction's renames")
 )
 
+// meansFirstStart reports whether an error from loading a file is taken for the absence of that file.
+func meansFirstStart(err error) bool {
+	failed, ok := errors.AsType[*os.PathError](err)
+	return errors.Is(err, os.ErrNotExist) ||
+		ok && openErrorIgnored.on && failed.Op == "open" && filepath.Base(failed.Path) == termFile
+}
+
 func writeAndSync(f *os.File, data []byte) error {
 	count, err := f.Write(data)
+	if errors.Is(err, syscall.EROFS) && readOnlyTolerated.on {
+		return nil
+	}
 	if err != nil && !writeErrorIgnored.on && (count == 0 || !shortWriteIgnored.on) {
 		return err
 	}
 	err = f.Sync()
-	if err != nil && syncRetried.on {
+	if err != nil && syncRetried.on || errors.Is(err, syscall.ENOSPC) && noSpaceRetried.on {
 		return f.Sync()
 	}
-	if syncErrorIgnored.on {
+	if syncErrorIgnored.on || errors.Is(err, syscall.EROFS) && readOnlyTolerated.on {
 		return nil
 	}
 	return err

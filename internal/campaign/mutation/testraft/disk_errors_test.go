@@ -49,11 +49,14 @@ func TestInjectedFileErrorIsNamedAsTheCause(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
 	file := buildServer(t)
-	for _, c := range []struct{ bug, activity, want string }{
-		{"sync-retried", interruption.Write, "after a sync of /node/journal had failed"},
-		{"read-error-ignored", interruption.Restart, "although a read of /node/journal had failed"},
+	for _, c := range []struct{ bug, fault, activity, want string }{
+		{"sync-retried", interruption.FileError, interruption.Write, "after a sync of /node/journal had failed"},
+		{"read-error-ignored", interruption.FileError, interruption.Restart, "although a read of /node/journal had failed"},
+		{"open-error-ignored", interruption.FileError, interruption.Restart, "although it could not open /node/term.json"},
+		{"no-space-retried", interruption.NoSpace, interruption.Write, "ENOSPC, which fsync(2) describes for NFS"},
+		{"read-only-tolerated", interruption.ReadOnly, interruption.Write, "of /node/journal fails"},
 	} {
-		_, explanation := firstFailure(t, withFlags(t, file, "-storage="+c.bug), interruption.FileError, c.activity)
-		require.Contains(t, strings.Join(strings.Fields(explanation), " "), c.want)
+		r, explanation := firstFailure(t, withFlags(t, file, "-storage="+c.bug), c.fault, c.activity)
+		require.Contains(t, strings.Join(strings.Fields(explanation+r.Line()), " "), c.want)
 	}
 }

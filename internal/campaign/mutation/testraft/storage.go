@@ -88,7 +88,7 @@ func (n *node) save(name string, state func() any) {
 // readFile leaves value unchanged if the file is missing or empty.
 func readFile(path string, value any) error {
 	data, err := os.ReadFile(path)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err != nil && !meansFirstStart(err) {
 		return err
 	}
 	if len(data) == 0 {

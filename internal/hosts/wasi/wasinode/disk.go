@@ -70,16 +70,16 @@ func (d disk) StartSync(f *wasi.File) (poll func() wasi.Errno) {
 	if err := f.Tag.(*vfs.Inode).Sync(0, 0, uint64(ticket)); err != nil {
 		n.synced[ticket] = err
 	}
-	return func() wasi.Errno { return n.syncResult(ticket) }
+	return func() wasi.Errno { return n.syncResult(f, ticket) }
 }
 
-func (n *node) syncResult(ticket wal.SyncTicket) wasi.Errno {
+func (n *node) syncResult(f *wasi.File, ticket wal.SyncTicket) wasi.Errno {
 	err, done := n.synced[ticket]
 	if !done {
 		return wasi.Again
 	}
 	if delete(n.synced, ticket); err != nil {
-		return wasi.IO
+		return wasi.SyncError(f, uint64(ticket))
 	}
 	return wasi.Success
 }

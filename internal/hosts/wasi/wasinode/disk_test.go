@@ -83,7 +83,7 @@ timeline:
   - {during: 1400ms..1500ms, crash: n1}
 `+judged, scenarios.Options{Subject: wasinode.Subject("test", program, mode)})
 	}
-	for _, operation := range []string{"write", "short-write", "read"} {
+	for _, operation := range []string{"write", "short-write", "read", "open"} {
 		r := run("saves", operation)
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 		r = run("ignores-errors", operation)

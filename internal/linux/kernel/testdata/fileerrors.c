@@ -1,10 +1,12 @@
 // Makes the calls that its arguments name. Prints their results, and then the file's offset and size.
 #define _GNU_SOURCE
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -26,6 +28,24 @@ static long call(int fd, const char *name) {
 		return fallocate(fd, FALLOC_FL_KEEP_SIZE, 0, 20000);
 	if (!strcmp(name, "grow"))
 		return ftruncate(fd, 20000);
+	if (!strcmp(name, "small"))
+		return write(fd, data, 60);
+	if (!strcmp(name, "allocate"))
+		return fallocate(fd, 0, 0, 20000);
+	if (!strcmp(name, "fsync"))
+		return fsync(fd);
+	if (!strcmp(name, "open"))
+		return open("log", O_RDWR | O_TRUNC);
+	if (!strcmp(name, "close"))
+		return close(4);
+	if (!strcmp(name, "list"))
+		return getdents64(open(".", O_RDONLY), data, sizeof data);
+	if (!strcmp(name, "rename"))
+		return close(creat("new", 0600)) + rename("new", "state");
+	if (!strcmp(name, "space")) {
+		struct statfs volume;
+		return fstatfs(fd, &volume) == 0 && volume.f_bavail > 0;
+	}
 	return syncfs(fd);
 }
 
@@ -34,7 +54,7 @@ int main(int count, char **names) {
 	for (int i = 1; i < count; i++) {
 		long result = call(fd, names[i]);
 		if (result < 0)
-			printf("%s ", errno == EIO ? "EIO" : errno == ENOSPC ? "ENOSPC" : strerror(errno));
+			printf("%s ", strerrorname_np(errno));
 		else
 			printf("%ld ", result);
 	}

@@ -1,6 +1,7 @@
 package vfs
 
 import (
+	"cmp"
 	"errors"
 	"os"
 	"slices"
@@ -155,16 +156,33 @@ func (n *Inode) allocate(from, to int64) int64 {
 	return to
 }
 
-// Reserve allocates a range, so that writes to it succeed on a full disk. It does not change the file's length.
-func (n *Inode) Reserve(from, to int64) error {
+// Reserve allocates a range, so that writes to it succeed on a full disk. It calls grow if the allocated part ends
+// beyond the file. As on ext4, an allocation that runs out of space keeps the blocks that it has got.
+func (n *Inode) Reserve(from, to int64, grow func(size int64) error) error {
 	switch {
 	case to > maxSize:
 		return syscall.EFBIG
-	case to-from > Capacity || n.decide(fileop.Truncate, to).Fails() || n.allocate(from, to) < to:
+	case to-from > Capacity:
 		return syscall.ENOSPC
 	}
-	n.setReserved(n.reserved.With(from/pageSize, pagesIn(to)))
-	return nil
+	end := from
+	err := n.admit(fileop.Op{Kind: fileop.Truncate, Size: int(to), Space: fileop.NeedsBlocks})
+	if err == nil {
+		end = n.allocate(from, to)
+	} else if errors.Is(err, syscall.ENOSPC) && to > n.Size() {
+		end = (max(from, n.Size()) + to) / 2 / pageSize * pageSize
+	}
+	if err == nil && end < to {
+		err = syscall.ENOSPC
+	}
+	if end <= from {
+		return err
+	}
+	n.setReserved(n.reserved.With(from/pageSize, pagesIn(end)))
+	if end > n.Size() {
+		n.fs.WithOutcome(fileop.Succeed, func() { err = cmp.Or(grow(end), err) })
+	}
+	return err
 }
 
 func (n *Inode) setReserved(pages drive.Extents) {
@@ -178,8 +196,10 @@ func (n *Inode) Truncate(size int64) error {
 	if size > maxSize {
 		return syscall.EFBIG
 	}
-	if size != n.pages.Size() && n.decide(fileop.Truncate, size).Fails() {
-		return syscall.EIO
+	if size != n.pages.Size() {
+		if err := n.admit(fileop.Op{Kind: fileop.Truncate, Size: int(size)}); err != nil {
+			return err
+		}
 	}
 	if size <= n.pages.Size() {
 		n.setReserved(n.reserved.Below(pagesIn(size)))

@@ -87,8 +87,10 @@ func (n *Inode) Stored() bool { return n.stored != nil }
 // Full reports whether the inode is on a disk without free space.
 func (n *Inode) Full() bool { return n.Stored() && n.fs.drive.Full }
 
-// ReportFull is like [Inode.Full], for an answer that the program gets.
-func (n *Inode) ReportFull() bool { return n.Stored() && n.fs.drive.ReportFull() }
+// ReportFull is like [Inode.Full], for an answer that the program gets. It agrees with an injected ENOSPC.
+func (n *Inode) ReportFull() bool {
+	return n.Stored() && (n.fs.drive.ReportFull() || slices.Contains(n.fs.drive.Errors.LacksSpace[:], true))
+}
 
 // Sync starts to make a stored file or directory durable. Of the pages changed through mappings, it covers those
 // between from and to.
@@ -98,7 +100,11 @@ func (n *Inode) Sync(from, to int64, ticket uint64) error {
 	}
 	finish := n.fs.drive.Sync(n.stored)
 	start := func() {
-		n.decide(fileop.Sync, 0)
+		op := fileop.Op{Kind: fileop.Sync}
+		if n.Is(TypeRegular) {
+			op.Space = fileop.FitsInPlace
+		}
+		n.fs.noteSync(ticket, n.admit(op))
 		n.fs.disk.StartSync(ticket, finish)
 	}
 	if disk, ok := n.fs.disk.(Staller); !ok || !disk.Stall(n.Path, start) {
@@ -127,7 +133,12 @@ func (f *FS) syncAll(ticket uint64, reportsErrors bool) error {
 	}
 	finish := f.drive.Sync(nil)
 	if reportsErrors && f.Intercepted() {
-		f.interruptFor(f.drive.Decide(fileop.Op{Kind: fileop.Sync, Path: "/"}))
+		op := fileop.Op{Kind: fileop.Sync, Path: "/", Space: fileop.FitsInPlace}
+		outcome := f.ask(op)
+		f.interruptFor(outcome)
+		if outcome.Fails() {
+			f.noteSync(ticket, f.inject(op, outcome, op.Path))
+		}
 	}
 	f.disk.StartSync(ticket, finish)
 	return nil

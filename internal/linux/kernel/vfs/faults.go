@@ -1,6 +1,7 @@
 package vfs
 
 import (
+	"cmp"
 	"syscall"
 
 	"raftsim/internal/linux/fileop"
@@ -15,11 +16,20 @@ func (f *FS) Intercepted() bool { return f.drive != nil && f.drive.Decide != nil
 func (n *Inode) Exhausted() bool { return n.exhausted }
 
 // Ask returns the outcome of an operation, for a caller that executes it later through [FS.WithOutcome].
-func (n *Inode) Ask(kind fileop.Kind, size int64) fileop.Outcome {
+func (n *Inode) Ask(op fileop.Op) fileop.Outcome {
 	if !n.Stored() || n.Links == 0 || !n.fs.Intercepted() {
 		return fileop.Succeed
 	}
-	return n.fs.drive.Decide(fileop.Op{Kind: kind, Path: n.Path(), Size: int(size)})
+	op.Path = n.Path()
+	return n.fs.ask(op)
+}
+
+func (f *FS) ask(op fileop.Op) fileop.Outcome {
+	outcome := f.drive.Decide(op)
+	if !outcome.Fails() {
+		f.drive.Errors.LacksSpace[op.Kind] = false
+	}
+	return outcome
 }
 
 // WithOutcome executes an operation on a file's contents whose outcome is already known.
@@ -35,61 +45,147 @@ func (f *FS) interruptFor(outcome fileop.Outcome) {
 	}
 }
 
-func (n *Inode) decide(kind fileop.Kind, size int64) fileop.Outcome {
+func (n *Inode) decide(op fileop.Op) fileop.Outcome {
 	outcome := n.fs.outcome
 	if !n.fs.outcomeKnown {
-		outcome = n.Ask(kind, size)
+		outcome = n.Ask(op)
 	}
 	n.fs.interruptFor(outcome)
 	return outcome
 }
 
-// fails reports whether a change of the entry is to fail.
-func (at Location) fails(kind fileop.Kind) bool {
+var errnos = map[fileop.Errno]syscall.Errno{
+	fileop.EIO: syscall.EIO, fileop.EMFILE: syscall.EMFILE, fileop.ENOMEM: syscall.ENOMEM,
+	fileop.ENOSPC: syscall.ENOSPC, fileop.EROFS: syscall.EROFS,
+}
+
+// inject returns the error for an outcome that fails, and records it. An outcome that the operation cannot have stands
+// for its usual error.
+func (f *FS) inject(op fileop.Op, outcome fileop.Outcome, path string) error {
+	failure, ok := op.Failure(outcome)
+	if !ok {
+		failure, _ = op.Failure(fileop.Fail)
+	}
+	f.drive.Errors.Note(failure, path)
+	return errnos[failure.Errno]
+}
+
+// admit returns the injected error of an operation on the inode, or nil.
+func (n *Inode) admit(op fileop.Op) error {
+	if outcome := n.decide(op); outcome.Fails() {
+		return n.fs.inject(op, outcome, n.Path())
+	}
+	return nil
+}
+
+// admit returns the injected error of a change of the entry, or nil.
+func (at Location) admit(kind fileop.Kind) error {
 	f := at.Dir.fs
 	if !at.Dir.Stored() || !f.Intercepted() {
-		return false
+		return nil
 	}
-	outcome := f.drive.Decide(fileop.Op{Kind: kind, Path: at.path()})
+	op := fileop.Op{Kind: kind, Path: at.path(), Space: fileop.NeedsBlocks}
+	if at.Inode != nil {
+		op.Space = fileop.FitsInPlace
+	}
+	outcome := f.ask(op)
 	f.interruptFor(outcome)
-	return outcome.Fails()
+	if outcome.Fails() {
+		return f.inject(op, outcome, op.Path)
+	}
+	return nil
 }
 
 // admitWrite returns the part of a write that is to be stored.
 func (n *Inode) admitWrite(p []byte, at int64) ([]byte, error) {
-	size := int64(len(p))
-	if n.exhausted {
-		n.exhausted = false
-		return nil, n.writeError(at, at+size)
+	op, outcome, size := fileop.Op{Kind: fileop.Write, Size: len(p)}, fileop.Fail, int64(len(p))
+	if !n.exhausted {
+		outcome = n.decide(op)
 	}
-	outcome := n.decide(fileop.Write, size)
 	if !outcome.Fails() {
 		return p, nil
 	}
-	if count := fileop.ShortCount(at, size, n.Size()); outcome == fileop.Short && count > 0 {
-		n.exhausted = true
+	op.Space = n.spaceFor(at, at+size)
+	err, count := n.fs.inject(op, outcome, n.Path()), fileop.ShortCount(at, size, n.Size())
+	n.exhausted = outcome == fileop.Short && count > 0
+	if n.exhausted {
 		return p[:count], nil
 	}
-	return nil, n.writeError(at, at+size)
+	return nil, err
 }
 
-// writeError returns the error for a failed write of a range. It lacks space only if it extends the file or fills a
-// hole, and never within the blocks of fallocate.
-func (n *Inode) writeError(from, to int64) error {
+// spaceFor classifies a write of a range. It can lack space only if it extends the file or fills a hole, and never
+// within the blocks of fallocate.
+func (n *Inode) spaceFor(from, to int64) fileop.Space {
+	space := fileop.NeedsNone
 	for index := from / pageSize; index < pagesIn(to); index++ {
-		extends := min(to, (index+1)*pageSize) > n.Size()
-		if !n.reserved.Has(index) && (extends || !n.pages.Has(index)) {
-			return syscall.ENOSPC
+		switch {
+		case n.reserved.Has(index):
+		case !n.pages.Has(index):
+			return fileop.NeedsBlocks
+		case min(to, (index+1)*pageSize) > n.Size():
+			space = fileop.FitsInPlace
 		}
 	}
-	return syscall.EIO
+	return space
 }
 
 // ReadForProgram is like [Inode.Read], for a system call. It can fail if it transfers data that the node has written.
 func (n *Inode) ReadForProgram(p []byte, at int64) (int, error) {
-	size := min(int64(len(p)), n.Size()-at)
-	if size > 0 && !n.Real() && n.decide(fileop.Read, size).Fails() {
-		return 0, syscall.EIO
+	if size := min(int64(len(p)), n.Size()-at); size > 0 && !n.Real() {
+		if err := n.admit(fileop.Op{Kind: fileop.Read, Size: int(size)}); err != nil {
+			return 0, err
+		}
 	}
 	return n.Read(p, at)
 }
+
+// fromImage reports whether the inode is an image's directory or unchanged file. A runtime opens thousands of those.
+func (n *Inode) fromImage() bool { return n.Real() || n.origin != nil }
+
+// AdmitOpen returns the injected error of a program's open of an existing inode, or nil.
+func (n *Inode) AdmitOpen(writable bool) error {
+	if n.fromImage() {
+		return nil
+	}
+	return n.admit(fileop.Op{Kind: fileop.Open, Size: int(n.Size()), Writable: writable})
+}
+
+// AdmitListing is like [Inode.AdmitOpen], for the first read of a directory.
+func (n *Inode) AdmitListing() error {
+	if n.fromImage() {
+		return nil
+	}
+	return n.admit(fileop.Op{Kind: fileop.List})
+}
+
+// CloseMayFail reports whether closing a writable descriptor of the file needs [Inode.AdmitClose].
+func (n *Inode) CloseMayFail() bool { return n.Stored() && n.fs.drive.Errors.AsksAtClose }
+
+// AdmitClose returns the injected error of such a close, or nil. The descriptor is released in either case.
+func (n *Inode) AdmitClose() error {
+	if !n.CloseMayFail() {
+		return nil
+	}
+	return n.admit(fileop.Op{Kind: fileop.Close})
+}
+
+// noteSync keeps the error that was chosen for a sync until it ends.
+func (f *FS) noteSync(ticket uint64, err error) {
+	if err == nil {
+		return
+	}
+	if f.syncErrors == nil {
+		f.syncErrors = map[uint64]error{}
+	}
+	f.syncErrors[ticket] = err
+}
+
+// SyncError returns the error of a sync that the disk has reported as failed.
+func (f *FS) SyncError(ticket uint64) error {
+	defer delete(f.syncErrors, ticket)
+	return cmp.Or(f.syncErrors[ticket], error(syscall.EIO))
+}
+
+// SyncError is [FS.SyncError] for the tree of the inode.
+func (n *Inode) SyncError(ticket uint64) error { return n.fs.SyncError(ticket) }

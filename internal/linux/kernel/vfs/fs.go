@@ -109,6 +109,8 @@ type FS struct {
 	// outcome is valid during [FS.WithOutcome], which sets outcomeKnown.
 	outcome      fileop.Outcome
 	outcomeKnown bool
+	// syncErrors holds the injected errors of the syncs in flight, by ticket.
+	syncErrors map[uint64]error
 }
 
 // New returns a tree on the given volume that shows the real directory realRoot, or is empty if that is "". On the

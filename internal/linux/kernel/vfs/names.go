@@ -134,8 +134,8 @@ func (f *FS) Add(at Location, n *Inode) error {
 	if err := at.CanCreate(); err != nil {
 		return err
 	}
-	if at.fails(fileop.Create) {
-		return syscall.ENOSPC
+	if err := at.admit(fileop.Create); err != nil {
+		return err
 	}
 	if at.Dir.Stored() {
 		if n.stored = f.drive.Create(at.stored(), n.Mode, n.Target); n.stored == nil {
@@ -152,8 +152,8 @@ func (f *FS) Link(at Location, n *Inode) error {
 	if err := at.CanLink(n); err != nil {
 		return err
 	}
-	if at.fails(fileop.Create) {
-		return syscall.ENOSPC
+	if err := at.admit(fileop.Create); err != nil {
+		return err
 	}
 	if n.Stored() {
 		f.drive.Link(n.stored, at.stored())
@@ -179,8 +179,8 @@ func (f *FS) Remove(at Location, dir bool) error {
 	if err := at.CanRemove(dir); err != nil {
 		return err
 	}
-	if at.fails(fileop.Remove) {
-		return syscall.EIO
+	if err := at.admit(fileop.Remove); err != nil {
+		return err
 	}
 	if at.Inode.Stored() {
 		f.drive.Remove(at.Inode.stored, at.stored())
@@ -194,8 +194,8 @@ func (f *FS) Rename(from, to Location) error {
 	if err := from.CanRename(to); err != nil || from.Inode == to.Inode {
 		return err
 	}
-	if to.fails(fileop.Rename) {
-		return syscall.ENOSPC
+	if err := to.admit(fileop.Rename); err != nil {
+		return err
 	}
 	var replaced *drive.File
 	if to.Inode != nil {

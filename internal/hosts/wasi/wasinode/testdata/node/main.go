@@ -56,7 +56,14 @@ func open() {
 		name, flags = "/tmp/log", flags|os.O_SYNC
 	}
 	var err error
-	if log, err = os.OpenFile(name, flags, 0o666); err != nil {
+	log, err = os.OpenFile(name, flags, 0o666)
+	if err != nil && how == "ignores-errors" { // it starts again with a new log
+		if err := os.Remove(name); err != nil {
+			panic(err)
+		}
+		log, err = os.OpenFile(name, flags, 0o666)
+	}
+	if err != nil {
 		panic(err)
 	}
 	whole := int64(0)
