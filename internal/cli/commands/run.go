@@ -103,8 +103,9 @@ run, compares the two event by event, and checks nothing else.`,
 				return errors.New("--first stops at a failure, and --keep-going continues after it; remove one of them")
 			}
 			f.covered = cmd.Flags().Changed("cover")
-			if f.effort.Given && !f.byDefault && !slices.ContainsFunc(args, namesSweep) {
-				return errors.New("--effort applies to the default run of a server and to interrupt; " +
+			if f.effort.Given && !f.byDefault && !slices.ContainsFunc(args, namesSweep) &&
+				!slices.Contains(args, shape.Group) {
+				return errors.New("--effort applies to the default run of a server, to interrupt and to shapes; " +
 					"select seeds with --seeds instead")
 			}
 			if len(args) == 0 && cmd.Flags().NFlag() == 0 {

@@ -21,7 +21,7 @@ func Glossary() Table {
 			{"known failure", "A failure that you have accepted with --known. It does not affect the exit code."},
 			{"exemption", "A named reason for which a check was limited in a run, such as no-quorum."},
 			{"default run", "The tests that raftsim run makes if it gets no scenario. For a server, these are the " +
-				"cases, the rules, crash points, interruptions and generated runs."},
+				"cases, the rules, unequal nodes, crash points, interruptions and generated runs."},
 			{"stage", "One part of the default run. A failure skips the later stages."},
 			{"start-up check", "A first simulation without faults, in which raftsim learns a server's protocol, " +
 				"client and timeouts."},
@@ -48,6 +48,8 @@ func FurtherTerms() Table {
 				"The step leader-syncs-wal.2 is the leader's second sync of that file."},
 			{"target", "The node that an activity involves besides the leader, such as the one that joins."},
 			{"backlog", "The writes that are pending during an interrupted activity."},
+			{"shape", "An even cluster size, or one odd node that differs from the others for a whole run."},
+			{"trait", "One way in which the odd node differs, such as compacts-early or syncs-slowly."},
 			{"control", "The test that a situation could have failed: a copy of the checker gets the wrong answer."},
 			{"digest", "A hash of a node's data, which a server reports so that raftsim can compare replicas."},
 			{"effort", "The size of the default run: --effort quick, normal or thorough."},

@@ -34,6 +34,7 @@ var _ = situation.Define(160, outdatedSnapshots, rule.Rule{
 // outdatedSnapshots delivers snapshots to a follower that has later entries: one that it knows to be committed, and
 // one that it does not. The follower then shows its log.
 func outdatedSnapshots(d *situation.Tester) {
+	overtakeSnapshot(d)
 	if !lateSnapshot(d) {
 		return
 	}

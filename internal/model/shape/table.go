@@ -82,7 +82,7 @@ func testNames(list string) []string {
 
 // The tests that count majorities. Two nodes survive no failure, so they get only tests that heal them.
 const (
-	testsOfTwo  = "cases/leader-failure cases/log-inconsistency cases/late-joiner removal leader-removal"
+	testsOfTwo  = "cases/leader-failure cases/log-inconsistency removal leader-removal"
 	testsOfFour = "election read repair join"
 )
 

@@ -46,6 +46,10 @@ func (n *node) onAppend(request appendRequest) appendReply {
 	if appendRace.on {
 		n.relock()
 	}
+	if compactedRefused.on && request.PrevLogIndex < n.log.Snapshot.Index {
+		n.resetTimer()
+		return appendReply{Term: n.term}
+	}
 	matches := n.matches(request.PrevLogIndex, request.PrevLogTerm)
 	if (len(request.Entries) > 0 || !heartbeatNoReset.on) && (matches || !rejectionKeepsTimer.on) {
 		n.resetTimer()

@@ -124,7 +124,12 @@ func (n *node) size() int {
 	return len(n.members.voters)
 }
 
-func (n *node) majority() int { return n.size()/2 + 1 }
+func (n *node) majority() int {
+	if pairNeedsNoVote.on && n.size() == 2 {
+		return 1
+	}
+	return n.size()/2 + 1
+}
 
 // observeTerm makes the node a follower in term, if that is higher than its own.
 func (n *node) observeTerm(term int) {

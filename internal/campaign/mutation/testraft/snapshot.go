@@ -128,6 +128,9 @@ func (n *node) onSnapshot(request snapshotRequest) snapshotReply {
 	}
 	s := snapshot{Index: request.LastIncludedIndex, Term: request.LastIncludedTerm, Data: request.Data}
 	s.Members = request.Members
+	if snapshotRewinds.on && s.Index > n.log.Snapshot.Index && s.Index < n.commit {
+		n.log, n.commit = raftLog{}, 0
+	}
 	if s.Index <= n.commit && !oldSnapshotInstalled.on {
 		return snapshotReply{Term: n.term}
 	}

@@ -1,0 +1,65 @@
+package main_test
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/shrink"
+	"raftsim/internal/model/shape"
+	"raftsim/internal/util/tier"
+	"raftsim/scenarios"
+)
+
+// unequalOptions opens the test Raft with the scenario's snapshot threshold, and with calls that time out.
+func unequalOptions(t *testing.T, flags ...string) scenarios.Options {
+	file := buildServer(t)
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	edited := strings.Replace(string(text), "-dir,", `-snapshot-every, "{snapshot_every}", -dir,`, 1)
+	require.NoError(t, os.WriteFile(file, []byte(edited), 0o600))
+	return withFlags(t, file, append(flags, "-quirk=short-deadlines")...)
+}
+
+func TestShapesRevealBugs(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	correct := unequalOptions(t)
+	for bug, name := range map[string]string{
+		"compacted-append-refused": "interrupt/write/backlog-20:shape=target,compacts-early,loses-replies",
+		"snapshot-rewinds":         "rules/snapshots:shape=target,compacts-late",
+		"pair-needs-no-vote":       "cases/log-inconsistency:shape=two-nodes",
+	} {
+		t.Run(bug, func(t *testing.T) {
+			plain, form, err := shape.CutSuffix(name)
+			require.NoError(t, err)
+			pair := shape.Pair{Test: strings.TrimSuffix(plain, "/backlog-20"), Shape: form}
+			require.True(t, slices.Contains(shape.Pairs(shape.All), pair), "the default run lacks it")
+			broken := unequalOptions(t, "-option="+bug)
+			f, err := scenarios.LoadFor(broken.Subject, name)
+			require.NoError(t, err)
+			for seed := uint64(1); seed <= 2; seed++ {
+				r := f.Run(seed, broken)
+				require.Equal(t, scenarios.Violation, r.Verdict, r.Line())
+				require.Equal(t, form.Traits != 0, strings.Contains(r.Detail, "; in this run, n3 compacts"), r.Detail)
+				require.Contains(t, r.Replay(), name)
+			}
+			r := f.Run(1, correct)
+			require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		})
+	}
+}
+
+func TestShrinkKeepsOnlyTheTraitsThatMatter(t *testing.T) {
+	tier.Require(t, tier.All)
+	t.Parallel()
+	o := unequalOptions(t, "-option=compacted-append-refused")
+	f, err := scenarios.LoadFor(o.Subject, "interrupt/write:shape=target,compacts-early,syncs-slowly,loses-replies")
+	require.NoError(t, err)
+	minimum, err := shrink.Shrink(f, 1, shrink.Options{Run: o})
+	require.NoError(t, err)
+	require.Equal(t, shape.CompactsEarly, minimum.Scenario.Shape.Traits&^shape.LosesReplies)
+}
