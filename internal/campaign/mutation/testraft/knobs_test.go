@@ -76,6 +76,7 @@ func TestKnobsRevealTheirBug(t *testing.T) {
 }
 
 func TestUnusableKnobsAreErrors(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	for more, want := range map[string]string{
 		"knobs: {limit: [0, 1]}":                                   `the knob limit \(line \d+\) has no effect`,

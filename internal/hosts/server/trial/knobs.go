@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/bits"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,7 +18,6 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/sim"
 )
 
 // This file boots a cluster with each value of each knob. A value that the server rejects would otherwise look like a
@@ -39,6 +40,8 @@ type knobSurvey struct {
 	coverage source.Coverage
 	// events holds the kinds of log line and file operation. They stand in for the lines of other programs.
 	events map[capability.Landmark]bool
+	// allAccept is set if, with the defaults, every follower was seen to accept an append.
+	allAccept bool
 }
 
 // knobOutcome is the result of a trial in which the cluster has started.
@@ -118,6 +121,9 @@ func (s *knobSurvey) try(knobs script.Knobs, advice string) (knobOutcome, error)
 		source.Attach(store, s.observe)
 	}
 	started := u.AwaitService("trying the knobs " + knobs.String())
+	if started && s.allAccept { // a majority also serves clients without a node that refuses its peers
+		started = u.Within(MeasureLimit, u.allAccept)
+	}
 	if started {
 		for _, n := range u.Nodes() {
 			n.Observe(func(o operator.Occurrence) { seen.add(n.ID, o) })
@@ -131,8 +137,15 @@ func (s *knobSurvey) try(knobs script.Knobs, advice string) (knobOutcome, error)
 		return knobOutcome{}, u.errorf("%s does not start with the knobs %v; %s: %w", u.file.Name.Text, knobs, advice,
 			u.whyNoService())
 	}
+	if knobs == nil {
+		s.allAccept = u.allAccept()
+	}
 	for _, mark := range seen.marks {
-		mark.Count = 0
+		// A file operation also counts as new if it has become much more or much less frequent.
+		mark.Count = bits.Len(uint(mark.Count)) / 2
+		if mark.Event == script.EventLog {
+			mark.Count = 0
+		}
 		s.events[mark] = true
 	}
 	return knobOutcome{u.world.Fingerprint(), s.reached() > before || u.world.Stopped()}, nil
@@ -155,10 +168,15 @@ func (s *knobSurvey) reached() int {
 	return lines + len(s.events)
 }
 
+func (u *Trial) allAccept() bool {
+	w := &u.stopwatch
+	return !slices.ContainsFunc(u.Nodes(), func(n *server.Node) bool { return n.ID != w.leader && !w.accepted[n.ID] })
+}
+
 // crashedInService reports whether a server has panicked in a cluster that had formed.
 func (u *Trial) crashedInService() bool {
 	f := u.world.Failure()
-	return f != nil && f.Kind != sim.FailureTestbed && u.blameCrash(f) != ""
+	return f != nil && u.blameCrash(f) != ""
 }
 
 // whyNoService returns the reason why [Trial.AwaitService] has failed.
@@ -173,7 +191,7 @@ func (u *Trial) whyNoService() error {
 	if !u.client.Done() {
 		return fmt.Errorf("%w%s", u.trialProblem(u.suspect().Listening()), outputOf(u.suspect()))
 	}
-	return errors.New("no leader has reached all other nodes")
+	return errors.New("no leader is followed by all other nodes")
 }
 
 // writeBursts sends concurrent writes to the node that has served the client, while another node falls behind.

@@ -30,6 +30,8 @@ type stopwatch struct {
 	term   int64
 	// heard is when each node last received a leader's message, and campaigned when it last asked for a vote.
 	heard, campaigned [sim.MaxNodes + 1]time.Duration
+	// accepted is set for the nodes that have accepted an append.
+	accepted [sim.MaxNodes + 1]bool
 	// lastCampaign is when any node last asked for a vote.
 	lastCampaign time.Duration
 	// beat is when the leader last sent each node a message, and gaps holds the intervals.
@@ -46,6 +48,8 @@ func (w *stopwatch) sent(m *wire.Message, now time.Duration) {
 			w.silence[m.From] = now - w.heard[m.From]
 		}
 		w.campaigned[m.From], w.lastCampaign = now, now
+	case m.Kind == wire.AppendReply && m.OK:
+		w.accepted[m.From] = true
 	case m.Kind.FromLeader() && m.Term >= w.term:
 		if w.leader == m.From && w.beat[m.To] > 0 && now > w.beat[m.To] {
 			w.gaps = append(w.gaps, now-w.beat[m.To])
