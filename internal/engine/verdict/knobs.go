@@ -27,10 +27,15 @@ func (r *Run) bootWithKnobs() func(raft.NodeID, replica.Env, replica.Options) (r
 	}
 }
 
-// settleKnobs records the settings with which no node has started.
+// settleKnobs marks the evidence of rules, and records the settings with which no node has started.
 func (r *Run) settleKnobs() {
 	if !r.hasKnobs() {
 		return
+	}
+	for _, e := range r.provocation.evidence {
+		for i := range e.Required {
+			e.Required[i].Varied = true
+		}
 	}
 	for _, k := range r.scenario.Knobs {
 		received := func(id raft.NodeID) bool {

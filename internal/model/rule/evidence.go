@@ -25,6 +25,8 @@ type Requirement struct {
 	// Moot is set if the subject cannot have that bug, so that the situation is not required of it. Reason is then the
 	// evidence for that.
 	Moot bool
+	// Varied is set if Reason comes from a run with other knobs than the defaults.
+	Varied bool `json:",omitempty"`
 	// Tried is set once a trial for the situation has begun, and Skipped if the run was over when one was due.
 	Tried, Skipped bool
 	// Arose is set if the situation occurred in any trial, even if a failure kept it from counting.
@@ -145,8 +147,12 @@ func (e *Evidence) Add(other *Evidence) {
 	for _, r := range other.Required {
 		own := e.Require(r.What)
 		// Evidence that a situation does not apply outweighs the runs in which it merely did not arise.
-		if !own.Moot && (own.Reason == "" || r.Moot || r.Futile && !own.Futile) {
-			own.Reason, own.Remedy, own.Futile, own.Moot = r.Reason, r.Remedy, r.Futile, r.Moot
+		outweighs := !own.Moot && (own.Reason == "" || r.Moot || r.Futile && !own.Futile)
+		if own.Reason != "" && r.Reason != "" && own.Varied != r.Varied { // other knobs show nothing about the defaults
+			outweighs = own.Varied
+		}
+		if outweighs {
+			own.Reason, own.Remedy, own.Futile, own.Moot, own.Varied = r.Reason, r.Remedy, r.Futile, r.Moot, r.Varied
 		}
 	}
 	e.Warning = cmp.Or(e.Warning, other.Warning)
