@@ -31,7 +31,7 @@ func TestOutcomeOfARule(t *testing.T) {
 	}{
 		{run(scenarios.Pass, "", "a", "b"), rule.Held, "2 of 2 situations", false},
 		{run(scenarios.Pass, "", "a", "b", rule.DiskStates, rule.CrashSites), rule.Held,
-			"1 disk state at 1 site, in 2 of 2 situations", false},
+			"1 disk state at 1 file operation, in 2 of 2 situations", false},
 		{run(scenarios.Pass, "", "a"), rule.Partly, "1 of 2 situations; no b", true},
 		{run(scenarios.Pass, "futile", "a"), rule.Partly, "1 of 2 situations; no b", false},
 		{run(scenarios.Error, "", "a"), rule.Partly, "1 of 2 situations; no b", true},

@@ -65,7 +65,7 @@ func (r *Result) Suspects(known *triage.Known) (ids []assess.RunID) {
 	return ids
 }
 
-// Clear prepares for a new report, whose command has passed some runs. It forgets the findings that have regression tests.
+// Clear prepares for a new report, whose command has passed some runs. It forgets the findings that were kept.
 func (r *Result) Clear(passed []assess.RunID) {
 	r.Findings = slices.DeleteFunc(r.Findings, func(f *Finding) bool { return f.Kept })
 	for _, f := range r.Findings {

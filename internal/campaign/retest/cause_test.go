@@ -21,6 +21,13 @@ func TestCausesAreComparedWithoutLineNumbers(t *testing.T) {
 	require.Contains(t, r.Reason, "another cause")
 }
 
+func TestLateRecurrenceIsNoted(t *testing.T) {
+	f, o := savedFailure(t, savedID, failover), scripted(t, ended(scenarios.Violation, savedID), passed(), "")
+	require.Empty(t, Run(t.Context(), f, o).Warnings)
+	f.Examples[0].Seeds = []uint64{5, 4, 3, 2, 1}
+	require.Regexp(t, "partial fix", Run(t.Context(), f, o).Warnings)
+}
+
 func TestFailureInAnotherRetestIsNotGone(t *testing.T) {
 	f := savedFailure(t, savedID, failover)
 	x := New(f, scripted(t, passed(), passed(), ""))

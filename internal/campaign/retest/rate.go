@@ -39,6 +39,9 @@ func (r Rate) Measured() Rate {
 	return r
 }
 
+// Rarer reports whether a first failure in the given run suggests a lower rate.
+func (r Rate) Rarer(run uint64) bool { return r.Failed*run > 3*r.Runs }
+
 const (
 	// luck is the accepted probability that a bug that is still there passes every run.
 	luck = 0.01

@@ -277,6 +277,8 @@ type trial struct {
 	failure *Failure
 	example *Example
 	o       Options
+	// file is the example's scenario, with the new name of its step once that is known.
+	file scenarios.File
 	// limit bounds the runs. provokeAtLeast is the number of passes in which the situation must arise.
 	limit, provokeAtLeast uint64
 
@@ -303,7 +305,7 @@ type trial struct {
 
 func newTrial(f *Failure, e *Example, o Options) *trial {
 	limit, oneIn := budget(o.Run.Subject.Capabilities())
-	t := &trial{failure: f, example: e, o: o, arose: map[string]uint64{}}
+	t := &trial{failure: f, example: e, file: e.File, o: o, arose: map[string]uint64{}}
 	if e.Once {
 		t.limit = uint64(len(e.Seeds))
 		t.result.Needed = t.limit
@@ -416,13 +418,13 @@ func (t *trial) sweep(ctx context.Context, seeds script.Seeds, each func()) scen
 	}
 	running, stop := context.WithCancel(ctx)
 	defer stop()
-	jobs := []scenarios.Job{{File: t.example.File, Seeds: seeds}}
+	jobs := []scenarios.Job{{File: t.file, Seeds: seeds}}
 	return scenarios.Sweep(running, jobs, sweep, func(r scenarios.Result) {
 		if t.done() {
 			return // the run was in flight when the trial ended
 		}
 		if r.Interruption != nil && !t.example.Once {
-			t.interrupted = r.Interruption.Trial
+			t.interrupted = cmp.Or(t.interrupted, r.Interruption.Trial)
 			r = t.tryOtherSteps(running, r, sweep)
 			if running.Err() != nil {
 				return
@@ -524,6 +526,10 @@ func (t *trial) conclude() Result {
 	r := t.result
 	if r.Outcome == StillFails {
 		r.Warnings = t.describeOtherSteps()
+		if old := cmp.Or(t.example.Rate, t.failure.Rate); r.Failed != nil && t.example.Listed == nil && old.Rarer(r.Runs) {
+			r.Warnings = append(r.Warnings, fmt.Sprintf("the old build failed %d of %d runs, so this may be a partial fix, "+
+				"or another bug with the same symptom; the replay shows which", old.Failed, old.Runs))
+		}
 		return r
 	}
 	r.Outcome, r.NotExercised = Inconclusive, append(t.account.Effects(nil), r.NotExercised...)

@@ -49,6 +49,9 @@ func (t *trial) tryOtherSteps(ctx context.Context, saved scenarios.Result, o sce
 	t.tried = lists.AppendNew(t.tried, others...)
 	if !recurs && equivalent {
 		t.result.Moved = lists.AppendNew(t.result.Moved, others...)
+		if len(jobs) == 1 && !stallsAtLock(in.Trial) && kindOf(others[0]) != kindOf(in.Step) {
+			t.file = jobs[0].File // later sweeps need not search again
+		}
 	}
 	if !equivalent || len(results) == 0 {
 		results = slices.Insert(results, 0, saved) // a pass elsewhere says nothing about the saved step

@@ -67,6 +67,7 @@ func TestRenamedStepIsFoundAgain(t *testing.T) {
 		r = x.Finish(t.Context())
 		require.Equal(t, Gone, r.Outcome, r.Reason)
 		require.Equal(t, []string{renamed}, r.Moved)
+		require.Equal(t, 1, x.trials[0].extraRuns, "the other seeds run the new step at once")
 		paths, err := x.Keep(t.Context(), t.TempDir())
 		require.NoError(t, err)
 		kept, err := scenarios.Load(paths[len(paths)-1])

@@ -30,5 +30,7 @@ func (r *Runner) Retest(t *testing.T, saved *retest.Failure, all []retest.Failur
 	same := func(e retest.Example) bool { return e.File.Path == result.Failed.File }
 	if i := slices.IndexFunc(saved.Examples, same); i >= 0 {
 		r.report(t, saved.Examples[i].File, result.Failed)
+	} else { // the fault was injected at another step
+		t.Logf("%s --seed %d: %s", result.Failed.File, result.Failed.Seed, result.Failed.Line())
 	}
 }

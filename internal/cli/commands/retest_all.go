@@ -195,8 +195,8 @@ func (r *retester) note(ctx context.Context, f *recall.Finding, result *retest.R
 	case result.Outcome == retest.StillFails:
 		f.Latest, f.Passed = new(recall.RunOf(failed)), false
 		// A partial fix makes the bug rarer, so the next retest needs more runs.
-		if now := (retest.Rate{Failed: 1, Runs: result.Runs}); f.Rate.Failed*now.Runs > 2*f.Rate.Runs {
-			f.Rate = now
+		if f.Rate.Rarer(result.Runs) && result.Reason == "" {
+			f.Rate = retest.Rate{Failed: 1, Runs: result.Runs}
 		}
 	default:
 		found := &recall.Finding{Runs: []recall.Run{recall.RunOf(failed)}}

@@ -14,8 +14,8 @@ import (
 	"raftsim/internal/cli/load"
 )
 
-// recall gives a campaign the subject's last result. A command that chooses its seeds, or asks for a whole report, keeps
-// the usual order.
+// recall gives a campaign the subject's last result. A command that chooses its seeds, or asks for a whole report,
+// keeps the usual order.
 func (f *runFlags) recall(s console.Streams, campaign *assess.Runner) {
 	last := load.Memory(s).Load()
 	campaign.Suspects = last.Suspects(campaign.Known)

@@ -48,7 +48,7 @@ func TestPassEndsWithGeneratedRuns(t *testing.T) {
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `election +pass +3 of 3 runs`, got.out)
 	require.Regexp(t, `generated runs +pass +20 of 20 runs`, got.out)
-	require.Regexp(t, `leases end in time +held`, got.out, "the rule needs no transfers")
+	require.Regexp(t, `old leaders serve no reads +held`, got.out, "the rule needs no transfers")
 	require.NotContains(t, got.out, assess.NotRun)
 
 	got = mysim(t, correctSubject(), "run", "--effort", "quick", "--details", "--junit", "r.xml")

@@ -18,7 +18,8 @@ import (
 )
 
 var _ = situation.Define(250, outliveLeases, rule.Rule{
-	Name: rule.Leases, Title: "leases end in time", Area: rule.Membership, Section: "dissertation §6.4.1", Nodes: 3,
+	Name: rule.Leases, Title: "old leaders serve no reads", Area: rule.Membership, Section: "dissertation §6.4.1",
+	Nodes: 3,
 	Needs: rule.Messages | rule.Writes | rule.Reads, Later: true, WrongReads: true,
 	About: "Clients read at a leader that was replaced: " +
 		"by an election, by a transfer, after late replies, or by a restarted voter.",
