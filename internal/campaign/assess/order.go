@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
 	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
 )
@@ -77,6 +78,8 @@ func (r *Runner) estimatedRuns(st *stage) uint64 {
 		return 0
 	case slices.ContainsFunc(r.rowsOf(st), (*Row).IsActivity):
 		return programTrials.at(r.Effort)
+	case slices.ContainsFunc(r.rowsOf(st), (*Row).IsShapes):
+		return uint64(len(shape.Pairs(shape.All))) * st.seeds.at(r.Effort)
 	}
 	return uint64(len(st.paths)) * st.seeds.at(r.Effort)
 }
@@ -86,9 +89,7 @@ func (r *Runner) noteRun(run *scenarios.Result) {
 	h, row := &r.History, r.index[run.File]
 	if r.blocks(run) && !slices.Contains(r.failedStages, row.stage) {
 		r.failedStages = append(r.failedStages, row.stage)
-		if !r.stopped || h.Failed == "" { // a repeated run may be counted in another stage than it came from
-			h.Failed = titleOf(r.failedStages[0])
-		}
+		h.Failed = titleOf(r.failedStages[0])
 	}
 	if run.Verdict != scenarios.Pass {
 		return
@@ -149,7 +150,12 @@ func (r *Runner) repeatSuspects(ctx context.Context) {
 // rowFor returns the row in which this default run would count a scenario, or nil if it would not run it.
 func (r *Runner) rowFor(file scenarios.File) *Row {
 	c := cmp.Or(cases.At(file.Path), &cases.Case{})
+	_, form, err := shape.CutSuffix(file.Path)
+	shaped := form != shape.Shape{} || err != nil // the name has loaded, so an error means that more follows its shape
 	i := slices.IndexFunc(r.Rows, func(row *Row) bool {
+		if shaped {
+			return row.IsShapes()
+		}
 		return row.File.Scenario.Name == file.Scenario.Name ||
 			row.IsRule() && c.Rule != nil && c.Rule.Name == row.Case.Rule.Name
 	})

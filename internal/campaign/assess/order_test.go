@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/shape"
 	"raftsim/scenarios"
 )
 
@@ -63,5 +64,17 @@ func TestHistoryChangesOnlyTheOrder(t *testing.T) {
 
 		_, runs = scriptedRun(t, fixed.History, RunID{}, work)
 		require.Equal(t, usual, runs)
+	}
+}
+
+func TestSuspectFailsInItsOwnStage(t *testing.T) {
+	for path, want := range map[string]string{
+		"cases/election": firstStage, "cases/election" + shape.Shape{Nodes: 4}.Suffix(): "unequal nodes",
+		"seed-7:fuzz": "generated runs",
+	} {
+		bug := RunID{path, 1001}
+		r, runs := scriptedRun(t, History{}, bug, 1, bug)
+		require.Equal(t, []RunID{bug}, runs)
+		require.Equal(t, want, r.History.Failed)
 	}
 }

@@ -164,7 +164,7 @@ func describeEvidence(e *rule.Evidence) string {
 	if states == 0 {
 		return e.String()
 	}
-	return fmt.Sprintf("%s at %s, in %s", count(states, "disk state"), count(sites, "site"), e)
+	return fmt.Sprintf("%s at %s, in %s", count(states, "disk state"), count(sites, "file operation"), e)
 }
 
 // remedyOf returns the first change that would complete the test of a rule, or "".
