@@ -22,13 +22,13 @@ const unaccountedAdvice = "only reads are wrong, but not every acknowledged writ
 const leaseAdvice = ". This scenario also changes clocks. If the reads rely on a lease, set `clock_drift` in the " +
 	"server file to the drift that the lease allows for"
 
-// readAdvice suggests weaker reads only if no lost write can hide behind them. rule is the one that the read broke.
-func (p *Replay) readAdvice(rule string) string {
+// readAdvice suggests weaker reads only if no lost write can hide behind them. rules are those that the read broke.
+func (p *Replay) readAdvice(rules ...string) string {
 	advice := staleReadAdvice
 	switch {
 	case !p.result.WritesAccounted:
 		advice = unaccountedAdvice
-	case rule == failure.RuleConfirmRead: // a node that believed it led has answered, so reads: leader fails too
+	case slices.Contains(rules, failure.RuleConfirmRead): // it believed that it led, so reads: leader fails too
 		advice = deposedReadAdvice
 	}
 	endangersLease := func(e script.Entry) bool { return faultmodel.BeyondLease(new(script.PPM), &e) != "" }

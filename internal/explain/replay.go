@@ -162,7 +162,12 @@ func (x *Explanation) Text() string {
 type ExplanationLine = narrative.Step
 
 // Explain tells what led to the violation. It returns the zero Explanation when nothing was violated.
-func (p *Replay) Explain() Explanation {
+func (p *Replay) Explain() Explanation { return p.explain(p.withoutLosses) }
+
+// Draft is like [Replay.Explain], but leaves out all that needs a comparison with other runs.
+func (p *Replay) Draft() Explanation { return p.explain(func() *verdict.Comparison { return nil }) }
+
+func (p *Replay) explain(compare func() *verdict.Comparison) Explanation {
 	r := p.result
 	if !p.Violated() {
 		return Explanation{}
@@ -172,19 +177,26 @@ func (p *Replay) Explain() Explanation {
 	if p.err != nil {
 		return Explanation{Summary: v.Detail}
 	}
-	compared := p.withoutLosses()
-	v.LossesIrrelevant = compared != nil && compared.Same != nil
+	compared := compare()
+	v.LossesUntested = compared == nil
+	if compared != nil {
+		v.LossesIrrelevant, v.LostFile = compared.Same != nil, compared.File
+	}
 	told := narrative.Explain(recorded, &v)
 	events := map[uint64]bool{} // a check may fail at one that has a line of its own
 	for i := range told.Steps {
 		events[told.Steps[i].Event] = true
 	}
-	if compared != nil && (len(told.Lost) > 0 || v.LossesIrrelevant) {
-		told.Lost = append(told.Lost, killedOnly+describeComparison(*compared, told.LossesFit && len(r.LostFiles) > 0))
+	if compared != nil {
+		fit := told.LossesFit && len(r.LostFiles) > 0
+		told.Lost = concludeLosses(told.Lost, *compared, fit)
+		if fit && compared.Vanished() && compared.File == "" { // it takes the loss of several files
+			told.Advice = append(told.Advice, "the usual remedy: "+r.Fields.Storage.Class.Remedy())
+		}
 	}
 	caps := p.o.Subject.Capabilities()
 	if told.StaleRead && caps.Has(capability.ServerFile) && !caps.Has(capability.Harnessed) && p.onlyReadsFail() {
-		told.Advice = append(told.Advice, p.readAdvice(told.Diagnosis.Rule))
+		told.Advice = append(told.Advice, p.readAdvice(told.Diagnosis.Statements...))
 	}
 	p.addLibrary(&told, &v)
 	if p.same {

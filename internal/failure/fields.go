@@ -80,6 +80,9 @@ type Fields struct {
 	Outside string `json:"outside,omitzero"`
 	// ReasonWas is the Reason that earlier releases gave, if it differs. Known-failure entries may still quote it.
 	ReasonWas string `json:"reason_was,omitzero"`
+	// Storage is set if a program has forgotten a message in a restart, or fails to start after a power failure.
+	Storage Storage `json:"storage,omitzero"`
+
 	// Joiner is a node that was meant to join, and whose own cluster explains the failure. JoinerSign says how that
 	// cluster has shown, in the event JoinerEvent.
 	Joiner      raft.NodeID `json:"joiner,omitzero"`

@@ -80,6 +80,19 @@ func (g *Group) ownRule() string {
 	}
 }
 
+// storageBug returns the class that separates a group from others with the same rule. It is "" for a missing sync,
+// which shows in files and in names, and whose consequences have no class.
+func (g *Group) storageBug() failure.StorageClass {
+	switch class := g.cause.Storage; {
+	case g.losses.refuted && (class.Unsynced() || class == failure.AfterTornWrite):
+		return failure.NotRecovered
+	case class.Unsynced():
+		return ""
+	default:
+		return class
+	}
+}
+
 // Bugs combines the groups that are not known, in the order of each bug's first group. Failures that need different
 // faults outside the subject's model stay apart, and so do the known bugs of its library, which come last.
 func (r *Report) Bugs() []Bug {
@@ -92,7 +105,7 @@ func (r *Report) Bugs() []Bug {
 		rule, files := r.Explain(g)
 		k := slices.IndexFunc(bugs, func(b Bug) bool {
 			first := &b.Groups[0].cause
-			same := g.cause.Library != "" || b.Rule != "" && b.Rule == rule
+			same := g.cause.Library != "" || b.Rule != "" && b.Rule == rule && b.fitsStorage(g)
 			return same && first.Library == g.cause.Library && first.Outside == g.cause.Outside
 		})
 		if k < 0 {
@@ -108,6 +121,16 @@ func (r *Report) Bugs() []Bug {
 	}
 	return bugs
 }
+
+// fitsStorage reports whether a group's files have had the same fate as those of the bug's groups. A group without a
+// class fits any, unless it needs lost changes and they do not.
+func (b *Bug) fitsStorage(g *Group) bool {
+	return !slices.ContainsFunc(b.Groups, func(other *Group) bool {
+		return g.knowsStorage() && other.knowsStorage() && g.storageBug() != other.storageBug()
+	})
+}
+
+func (g *Group) knowsStorage() bool { return g.cause.Storage != "" || g.losses.explains() }
 
 // distance is 0 for a group that shows the bug's rule being broken, and 1 for a consequence.
 func (b *Bug) distance(g *Group) int {

@@ -8,8 +8,8 @@ import (
 	"raftsim/internal/campaign/triage"
 )
 
-// Group is a set of failures with the same cause: the same verdict, property, code, reason and panic site.
-// Failures without a code are grouped by their normalized message.
+// Group is a set of failures with the same cause: the same verdict, property, code, reason, panic site and
+// class of storage. Failures without a code are grouped by their normalized message.
 type Group struct {
 	Verdict, Property string
 	// Code names the way in which the property failed.
@@ -131,7 +131,8 @@ func compareKeys(a, b *Group) int {
 	return cmp.Or(cmp.Compare(a.Known, b.Known), cmp.Compare(a.Verdict, b.Verdict), cmp.Compare(a.Property, b.Property),
 		cmp.Compare(a.Code, b.Code), cmp.Compare(a.Site, b.Site), cmp.Compare(a.Scenario, b.Scenario),
 		cmp.Compare(a.cause.Reason, b.cause.Reason), cmp.Compare(a.cause.Outside, b.cause.Outside),
-		cmp.Compare(a.cause.Message, b.cause.Message), cmp.Compare(a.cause.Library, b.cause.Library))
+		cmp.Compare(a.cause.Message, b.cause.Message), cmp.Compare(a.cause.Library, b.cause.Library),
+		cmp.Compare(a.cause.Storage, b.cause.Storage))
 }
 
 // rank orders verdicts by severity.

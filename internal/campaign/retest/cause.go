@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/failure"
 	"raftsim/scenarios"
 )
 
@@ -15,6 +16,9 @@ var lineNumber = regexp.MustCompile(`(\.\w+)(:\d+)+`)
 func LastingCause(s triage.Symptom) triage.Cause {
 	c := s.Cause()
 	c.Site, c.Message, c.Reason = "", "", lineNumber.ReplaceAllString(c.Reason, "$1")
+	if c.Storage.Unsynced() { // a missing sync shows as either class
+		c.Storage = failure.UnsyncedData
+	}
 	return c
 }
 

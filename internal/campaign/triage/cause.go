@@ -23,6 +23,8 @@ type Cause struct {
 	Code, Reason, Outside string
 	// Library is the ID of the library's known bug that the failure is, or "".
 	Library string
+	// Storage tells apart the ways in which a node has come to forget its state.
+	Storage failure.StorageClass
 	// Site locates a crash; see [signature.Site].
 	Site string
 	// Message is the normalized message of a failure without a code.
@@ -73,6 +75,9 @@ func (s Symptom) Cause() Cause {
 	c := Cause{
 		Verdict: s.Verdict, Check: s.Check, Code: s.Code, Reason: signature.Reason(s.Check, s.Fields.Reason),
 		Outside: s.Fields.Outside, Site: s.Site, Library: s.Fields.LibraryBug,
+	}
+	if c.Library == "" {
+		c.Storage = s.Fields.Storage.Class
 	}
 	if s.Code == "" {
 		c.Message = s.Message()

@@ -23,11 +23,14 @@ func (s *Sampler) CompareLosses(ctx context.Context, f scenarios.File, r *scenar
 		if !suspect || ctx.Err() != nil || !s.claimComparison(SymptomOf(&one).Cause()) {
 			continue
 		}
-		outcome := verdict.WithoutLosses(&one, f.For(options.Subject, r.Seed), options).Outcome()
+		c := verdict.WithoutLosses(&one, f.For(options.Subject, r.Seed), options)
+		if c.File != "" {
+			one.LostFiles = []string{c.File}
+		}
 		if i == 0 {
-			r.Losses = outcome
+			r.Losses, r.LostFiles = c.Outcome(), one.LostFiles
 		} else {
-			r.Others[i-1].Losses = outcome
+			r.Others[i-1].Losses, r.Others[i-1].LostFiles = c.Outcome(), one.LostFiles
 		}
 	}
 }

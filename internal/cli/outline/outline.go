@@ -74,7 +74,11 @@ func (t *Outline) observe(r *verdict.Run) {
 	for _, n := range r.Watch().Nodes() {
 		if n.Seen.Role == raft.Leader && n.Seen.Term != t.terms[n.ID] {
 			t.terms[n.ID] = n.Seen.Term
-			t.addf("%v becomes leader of term %d", n.ID, n.Seen.Term)
+			if r.Watch().TermsUnknown() {
+				t.addf("%v is taken for the leader, by its log", n.ID)
+			} else {
+				t.addf("%v becomes leader of term %d", n.ID, n.Seen.Term)
+			}
 		}
 	}
 	was, now := t.members, r.Watch().Members.Configuration

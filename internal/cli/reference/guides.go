@@ -65,7 +65,8 @@ var guides = map[string]guide{
 	failure.RuleSyncFirst: {"paper Figure 2",
 		"The reply leaves before the sync, or there is no sync. A new or renamed file needs a sync of its directory too."},
 	failure.RulePersistent: {"paper Figure 2",
-		"The state is not saved on every path that changes it, is not synced, or is not loaded at start-up."},
+		"The state is not saved on every path that changes it, is not synced, or is not loaded at start-up. A new " +
+			"or renamed file needs a sync of its directory too."},
 	failure.RuleLogMatching: {"paper §5.3",
 		"The previous entry's term is not checked, conflicting entries are not removed, or one term had two leaders."},
 	failure.RuleOwnTerm: {"paper §5.4.2, Figure 8",

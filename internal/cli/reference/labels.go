@@ -96,6 +96,8 @@ func Labels() Table {
 			{"what led to it", "Up to 36 events before a failure, each with its time, its ID and the state that it changed."},
 			{"state at, what repeats", "If the cluster was stuck, what each node waited for just before that time, " +
 				"and the events that recurred."},
+			{"after comparing runs", "The finding again, refined by repeating the run without some lost writes."},
+			{"numbering", "How the indexes in an explanation differ from those in the server's messages."},
 			{"lost in power failures", "The unsynced changes that crashes undid, and whether the run fails without that."},
 			{"other faults and actions before the failure", "Everything else that was injected, necessary or not."},
 			{"advice", "A setting or a call of your Raft library that may account for the failure."},

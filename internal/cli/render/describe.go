@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
@@ -32,7 +33,11 @@ func Describe(s console.Streams, file scenarios.File, r *scenarios.Result, isGen
 		counts += ", " + phrase.Count(r.Commits, "commit")
 	}
 	if !r.ElectionsUnknown {
-		counts += fmt.Sprintf(", %s, term %d", phrase.Count(r.Elections, "election"), r.Term)
+		counts += ", " + phrase.Count(r.Elections, "election")
+		c := s.Subject.Capabilities()
+		if c.HasAny(capability.Terms|capability.WireElections) || !c.Has(capability.Roles) {
+			counts += fmt.Sprintf(", term %d", r.Term)
+		}
 	}
 	s.Printf("  %v of virtual time, %s\n", r.Virtual, counts)
 	s.Printf("  %s, %d with unknown outcome, fingerprint %016x\n", phrase.Count(r.Ops, "operation"), r.OpsUnknown,

@@ -177,6 +177,7 @@ func (all *Failures) printGroup(s console.Streams, g *fuzz.Group) {
 	if rule, _ := all.Explain(g); notes == nil && s.Brevity < console.MergeFailures {
 		notes = append(library.Resemblance(&example.Fields), s.Subject.Capabilities().Library.AdviceFor(rule)...)
 	}
+	notes = append(notes, all.storageNotes(g)...)
 	for _, note := range notes {
 		s.Printf("  %s\n", note)
 	}

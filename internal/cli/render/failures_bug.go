@@ -43,6 +43,19 @@ func (all *Failures) printBug(s console.Streams, bug *fuzz.Bug) {
 	s.Printf("\n")
 }
 
+// storageNotes says what sets a group apart from others with its code, and how that is usually fixed.
+func (all *Failures) storageNotes(g *fuzz.Group) []string {
+	f := &g.Failures[0].Fields
+	switch _, lost := all.Explain(g); {
+	case f.LibraryBug != "" || f.Storage.Class == "":
+	case f.Storage.Evidence != "":
+		return []string{printable.Line(f.Storage.Evidence) + "; the usual remedy: " + f.Storage.Class.Remedy()}
+	case len(lost) > 0:
+		return []string{"the usual remedy: " + f.Storage.Class.Remedy()}
+	}
+	return nil
+}
+
 // printOtherBugs names the failures for whose examples the screen has no room.
 func printOtherBugs(s console.Streams, bugs []fuzz.Bug) {
 	var groups []*fuzz.Group
@@ -72,6 +85,8 @@ func nameGroups(groups []*fuzz.Group) string {
 		name := strings.TrimSuffix(g.Property+"/"+g.Failures[0].Code, "/")
 		if g.Failures[0].Fields.LibraryBug != "" {
 			name += " (in the Raft library)"
+		} else if class := g.Failures[0].Fields.Storage.Class; class != "" {
+			name += " (" + string(class) + ")"
 		}
 		names = lists.AppendNew(names, name)
 	}

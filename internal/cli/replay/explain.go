@@ -5,16 +5,18 @@ import (
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/outline"
+	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/report"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
-// explain prints the finding of a run and the events that led to it, and returns them.
+// explain prints the finding of a run and the events that led to it, and returns them. The finding comes first,
+// because the comparisons that refine it repeat the run.
 func explain(s console.Streams, again *scenarios.Replay, r *scenarios.Result) *scenarios.Explanation {
-	done := s.Busy("explaining the failure") // this repeats the run, and may compare it with others
-	x := again.Explain()
+	done := s.Busy("explaining the failure") // this repeats the run
+	x := again.Draft()
 	done()
 	if len(x.Lines) == 0 {
 		return &x
@@ -28,11 +30,37 @@ func explain(s console.Streams, again *scenarios.Replay, r *scenarios.Result) *s
 		s.Printf("\nas expected, %s fails: the scenario requires this violation, so the run passes", r.Property)
 	}
 	brief := x
+	brief.Context = narrative.Context{}
 	brief.Lines = report.MergeRepeats(x.Lines, r.Event)
 	s.Printf("%s\n", strings.TrimPrefix(brief.Text(), x.Summary))
+	if again.ComparesRuns() {
+		x = refine(s, again, &x)
+	}
+	for _, section := range x.Sections() {
+		s.Printf("%s:\n  %s\n", section.Title, strings.Join(section.Lines, "\n  "))
+	}
 	s.Printf("%s omitted; --trace prints all, --step steps through them, --open shows the run in a browser\n",
 		phrase.Count(x.LeftOut, "other event"))
 	return &x
+}
+
+// refine makes the comparisons, and prints the cause and the rule if they differ from those of the draft.
+func refine(s console.Streams, again *scenarios.Replay, draft *scenarios.Explanation) scenarios.Explanation {
+	done := s.Busy("repeating the run without lost writes")
+	x := again.Explain()
+	done()
+	var lines []string
+	if x.Summary != draft.Summary {
+		lines = append(lines, x.Summary)
+	}
+	if x.Rule != draft.Rule && x.Rule != "" {
+		lines = append(lines, x.Rule)
+	}
+	if len(lines) > 0 {
+		s.Printf("after comparing runs:\n  %s\n", strings.Join(lines, "\n  "))
+	}
+	x.LeftOut = draft.LeftOut // the draft's steps were printed
+	return x
 }
 
 // printTimeline prints the outline of a run that violated nothing.

@@ -57,7 +57,7 @@ func (w *Watch) tapWire(id raft.NodeID) {
 	if w.wire == nil {
 		w.wire = &wireWatch{w: w, nodes: make([]wireNode, len(w.nodes))}
 		w.wire.check = check.New(check.Config{
-			Voters: w.Scenario.Cluster.Nodes, Dialect: tap.Dialect(), Report: w.wire.report,
+			Voters: w.Scenario.Cluster.Nodes, Dialect: tap.Dialect(), Report: w.wire.report, Now: w.world.Now,
 			FaultyDisks: slices.Contains(faultmodel.Injected(w.Scenario), subject.FaultDiskError),
 		})
 		w.wire.witness = w.Subject.Capabilities().Library.NewWitness(len(w.nodes) - 1)

@@ -159,7 +159,7 @@ func (x *crashTest) offer(syncing string) {
 	}
 	x.disarm()
 	cut := d.Open("crash", fmt.Sprintf("the power of %v fails %v", x.victim, point), x.victim)
-	d.Preceded(fmt.Sprintf("the power of %v had failed %v", x.victim, point))
+	d.PrecededByCrash(x.victim, fmt.Sprintf("the power of %v had failed %v", x.victim, point))
 	disk.Plan(point.State)
 	d.Inject(cut, func() { d.World().Crash(x.victim) })
 }

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/operator"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
@@ -25,8 +27,10 @@ const (
 
 var writeRepeated = failure.Define(failure.Kind{
 	Check: script.Linearizability, Code: "write-repeated", About: failure.Read,
-	Detail: "{text:q} took effect twice on {key}: it was sent once, to {peer}, and committed after the leader was " +
-		"deposed; {node} returned {other_text:q} after the old leader was back",
+	Detail: "{text:q} took effect twice on {key}: a client issued it once, at {peer}, and it committed after the " +
+		"leader was deposed; {node} returned {other_text:q} after the old leader was back",
+	Was: []string{"{text:q} took effect twice on {key}: it was sent once, to {peer}, and committed after the leader was " +
+		"deposed; {node} returned {other_text:q} after the old leader was back"},
 	Rule: failure.RuleRetryOnce,
 })
 
@@ -136,6 +140,9 @@ func deposeDuring(d *situation.Tester, op kv.Op, what string) bool {
 	final := read(leader)
 	// The workload checks counters itself.
 	if final.OK && op != kv.Increment && showsRepetition(op, write.Value, final.Value) {
+		if server, ok := d.World().Process(at).(operator.Redirecting); ok && server.RedirectedWrite(write.Value) != 0 {
+			d.Preceded(fmt.Sprintf("the client had followed a redirect to %v", server.RedirectedWrite(write.Value)))
+		}
 		d.Fail(writeRepeated, failure.Fields{
 			Node: leader, Peer: at, Key: write.Key, Text: write.Value, OtherText: final.Value,
 		})

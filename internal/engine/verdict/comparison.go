@@ -23,23 +23,64 @@ type Comparison struct {
 	// Confounded is set if the failure vanished, but returns when only the crashes after the forgotten message lose no
 	// writes. The earlier crashes may then matter only through the timing.
 	Confounded bool
+	// File is set if the failure vanishes when only the changes to this file survive.
+	File string
 }
 
 // Vanished reports whether the run came to its end without the original failure, for lack of the losses.
 func (c Comparison) Vanished() bool { return c.Same == nil && c.Ended == nil && !c.Confounded }
 
 // WithoutLosses repeats the run of a violation, with crashes that keep the unsynced changes to programs' files.
+// It starts with the likeliest file alone, which takes one short run and usually settles the question.
 func WithoutLosses(original *Result, sc *script.Scenario, o Options) Comparison {
+	const maxSuspects = 3
+	if original.Fields.Storage.Crash == 0 || len(original.LostFiles) == 0 {
+		return withoutAnyLoss(original, sc, o)
+	}
+	suspects := original.LostFiles[:min(len(original.LostFiles), maxSuspects)]
+	if needsLossOf(suspects[0], original, sc, o) {
+		return Comparison{File: suspects[0]}
+	}
+	c := withoutAnyLoss(original, sc, o)
+	for _, path := range suspects[1:] {
+		if c.Vanished() && needsLossOf(path, original, sc, o) {
+			return Comparison{File: path}
+		}
+	}
+	return c
+}
+
+// graceTimeouts is how many election timeouts later a failure may recur in a comparison.
+const graceTimeouts = 5
+
+// needsLossOf reports whether a failure vanishes if its node keeps one file. That run equals the original up to the
+// crash, so it need not last much longer. A node that exits instead has not shown its state.
+func needsLossOf(path string, original *Result, sc *script.Scenario, o Options) bool {
+	o.StopAt = original.At + graceTimeouts*sc.Cluster.ElectionTimeout.Max
+	c := compare(original, sc, o, func(w *sim.World, e *sim.Event) {
+		if d := w.Drive(Culprit(original.Finding)); d != nil && uint64(e.ID) >= original.Fields.Storage.Crash {
+			d.Spare(path)
+		}
+	})
+	return c.Vanished() && (c.Other == nil || c.Other.Property != script.NoPanic)
+}
+
+func withoutAnyLoss(original *Result, sc *script.Scenario, o Options) Comparison {
 	f, message := original.Finding, uint64(0)
 	if kind := failure.Lookup(f.Property, f.Code); kind != nil && kind.Forgets() && len(f.Fields.Events) > 0 {
 		message = slices.Min(f.Fields.Events)
+	}
+	if original.Fields.Storage.Message != 0 { // the rest of a long test would cost far more than the failed run did
+		o.StopAt = 2*original.At + graceTimeouts*sc.Cluster.ElectionTimeout.Max
 	}
 	crashedBefore := false
 	c := compare(original, sc, o, func(w *sim.World, e *sim.Event) {
 		w.KeepDrives()
 		crashedBefore = crashedBefore || e.Kind == sim.EventCrash && uint64(e.ID) < message
 	})
-	if c.Vanished() && crashedBefore { // that run has parted from the original before the message
+	if s := &original.Fields.Storage; s.Class != "" && s.Crash == 0 { // its node has lost nothing since the message
+		c.Confounded = c.Vanished()
+	} else if c.Vanished() && crashedBefore { // that run has parted from the original before the message
 		c.Confounded = compare(original, sc, o, func(w *sim.World, e *sim.Event) {
 			if uint64(e.ID) >= message {
 				w.KeepDrives()
@@ -77,7 +118,7 @@ func compare(original *Result, sc *script.Scenario, o Options, alter func(*sim.W
 			c.Ended = one.Finding
 		}
 	}
-	if again.Verdict == Stopped {
+	if again.Verdict == Stopped && (o.StopAt == 0 || again.Virtual < o.StopAt) {
 		c.Ended = &observe.Finding{Kind: observe.Faulty, Detail: "the run was stopped"}
 	}
 	return c

@@ -85,7 +85,8 @@ func (r *Run) newFailure(f *observe.Finding, earlier []Failure) Failure {
 	}
 	if one.Verdict == Violation {
 		one.LostFiles = r.lostFiles(f)
-		for _, clause := range []string{r.provocation.preceded, r.provocation.interrupting} {
+		r.noteStorage(&one)
+		for _, clause := range []string{r.precedingFault(f), r.provocation.interrupting} {
 			if clause != "" {
 				one.Detail += "; " + clause
 			}

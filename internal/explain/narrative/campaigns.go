@@ -63,7 +63,9 @@ func unstableLeaders(f *finder, v *Violation) Diagnosis {
 	default:
 		d.Text = fmt.Sprintf("%d leaders were replaced", len(lost))
 	}
-	d.Text += fmt.Sprintf(" (the last leader was %v, in term %d)", last.ID, last.Term)
+	if !f.TermsUnknown {
+		d.Text += fmt.Sprintf(" (the last leader was %v, in term %d)", last.ID, last.Term)
+	}
 	if text := rejecter(f, lost[0].Event, v.at); text != "" {
 		d.Text += ", while " + text
 	}

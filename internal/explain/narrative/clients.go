@@ -291,6 +291,8 @@ func readerRole(f *finder, v *Violation) (d Diagnosis) {
 	switch leader := f.leader(at); {
 	case s.Shows == subject.ShowsNothing && !s.Decoded:
 		text = fmt.Sprintf("%v answered, and its role is unknown", id)
+	case f.TermsUnknown:
+		text = fmt.Sprintf("%v answered, and is taken for a %v by the logs", id, s.Role)
 	case leader != raft.None && leader != id:
 		f.claim(hasRole{f.Nodes[leader-1].At(at), at})
 		text += fmt.Sprintf(" while %v led term %d", leader, f.Nodes[leader-1].At(at).Term)

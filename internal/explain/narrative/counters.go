@@ -139,6 +139,10 @@ func retried(f *finder, request int, first, second recording.Command) Diagnosis 
 	f.add(first.Event, itself)
 	f.leadership(second.From, second.Event)
 	f.add(second.Event, itself)
+	if d := redirectedProposal(f.query, request, first, second); d.Text != "" {
+		d.Rule = failure.RuleRetryOnce
+		return d
+	}
 	f.note(second.Event, fmt.Sprintf("no request of a client is left for entry %d", second.Index))
 	return Diagnosis{
 		Text: fmt.Sprintf("the log has more entries for it than there were requests: %v sent entry %d in term %d, "+

@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 )
@@ -64,6 +65,8 @@ func lateAppendSince(f *finder, v *Violation) Diagnosis {
 		switch {
 		case t.Kind == wire.AppendReply && t.From == id && !t.Delivered && !t.Rejected && covers(t.Append, index):
 			acknowledged, late = true, nil
+		case t.Kind == wire.AppendReply && t.From == id && t.Rejected && t.Append.Prev == index && late != nil:
+			acknowledged = false // the entry is already gone, so no later append has deleted it
 		case acknowledged && t.Kind == wire.Append && t.To == id && t.Delivered && t.Append.Term != 0 &&
 			t.Append.End < index:
 			late = &f.Traffic[i]
@@ -112,4 +115,23 @@ func snapshotAnsweredSince(f *finder, v *Violation, held int) Diagnosis {
 		}
 	}
 	return Diagnosis{}
+}
+
+// truncatingSnapshot adds the snapshot that a node has installed in the step in which its log got shorter.
+func truncatingSnapshot(f *finder, v *Violation) Diagnosis {
+	id := v.Fields.Node
+	was, now := f.Nodes[id-1].At(v.at-1), f.Nodes[id-1].At(v.at)
+	compacted := f.lastChange(id, v.at-1, func(was, is state) bool { return is.Base != was.Base })
+	arrival := f.lastEvent(compacted, v.at, func(e *event) bool {
+		return e.RPC == raft.MsgInstallSnapshot && e.Kind.Sent() && e.Node == id
+	})
+	if arrival < 0 || now.Base == was.Base || now.LastIndex != now.Base {
+		return Diagnosis{}
+	}
+	f.claim(reported{id})
+	f.add(arrival, itself)
+	d := because("after a snapshot from %v had reached it, it kept no entry after index %d", f.Events[arrival].From,
+		now.Base)
+	d.Rule, d.addsRule, d.Damage = failure.RuleDiscardLog, true, f.moment(arrival)
+	return d
 }

@@ -35,6 +35,9 @@ type Diagnosis struct {
 	Damage  Moment      `json:"damage,omitzero"`
 
 	lossesFit bool
+	// remedy is the usual fix of a cause in the node's files, and lost describes the changes that matter to it.
+	remedy string
+	lost   []string
 	// addsRule is set if Rule follows the failure's own rule instead of replacing it.
 	addsRule bool
 }
@@ -58,6 +61,8 @@ type proposer struct {
 var eventCauses = []proposer{
 	{"clock-drift", nil, clockBeyondBound},
 	{"previous-term-missing", hasCode("sent-no-previous-term"), compactedPrevious},
+	{"previous-term-missing", func(v *Violation) bool { return v.Property == script.NoPanic }, termlessTrigger},
+	{"entry-misread", hasCode("claimed-unreceived-entry"), misreadLogEnd},
 	{"lost-state", nil, forgottenState},
 	{"earlier-leader-obeyed", nil, obeys},
 	{"lease-forgotten", is(failure.CampaignDuringLease, failure.VoteDuringLease), promise},
@@ -77,6 +82,7 @@ var eventCauses = []proposer{
 	{"replies-miscounted", hasCode("not-acknowledged"), miscountedReplies},
 	{"commit-assumed", hasCode("answered-before-commit"), prematureAnswer},
 	{"snapshot-after-entry", hasCode("entry-deleted"), snapshotSince},
+	{"snapshot-after-entry", is(failure.CommittedDropped), truncatingSnapshot},
 	{"conflicting-entry", hasCode("entry-deleted"), earlierConflict},
 	{"late-append", hasCode("entry-deleted"), lateAppendSince},
 	{"between-votes", is(failure.TwoVotes), betweenVotes},
@@ -162,6 +168,9 @@ func (d Diagnosis) or(p Diagnosis) Diagnosis {
 		d.Name, d.Evidence = cmp.Or(d.Name, p.Name), slices.Concat(d.Evidence, p.Evidence)
 	}
 	d.lossesFit = d.lossesFit || p.lossesFit
+	if d.remedy == "" {
+		d.remedy, d.lost = p.remedy, p.lost
+	}
 	return d
 }
 

@@ -45,6 +45,10 @@ type Violation struct {
 
 	// LossesIrrelevant reports that the failure also occurs in a run whose crashes lose no writes.
 	LossesIrrelevant bool
+	// LossesUntested is set if no such run has been made, so that no loss may be named. LostFile is the one file whose
+	// loss a comparison has shown to be necessary, or "".
+	LossesUntested bool
+	LostFile       string
 
 	kind *failure.Kind
 	// at is the place of the last event that can have mattered. A stall began after since.
@@ -231,9 +235,13 @@ func Explain(r *recording.Run, v *Violation) (x Explanation) {
 	d = blameJoiner(f, v, d)
 	x.Diagnosis = locate(f.query, v, d)
 	x.Summary, x.Rule, x.Cause, x.LossesFit = d.sentence(v), x.Diagnosis.Rule, d.Class, d.lossesFit
-	if !v.LossesIrrelevant {
+	switch {
+	case d.remedy != "":
+		x.Lost, x.Advice = d.lost, append(x.Advice, "the usual remedy: "+d.remedy)
+	case !v.LossesIrrelevant && !v.LossesUntested:
 		x.Lost = lostChanges(f, v.at, v.Nodes)
 	}
+	addRedirects(f, v.at)
 	addActions(f, v.at)
 	chosen := f.choose()
 	for _, i := range chosen {

@@ -182,7 +182,7 @@ func (f *finder) losses(t *recording.Track, at int, about []raft.Index) {
 // deposed adds the election of the latest term's leader, if a node still believes that it leads an earlier term.
 func (f *finder) deposed(id raft.NodeID, at int) {
 	now := f.Nodes[id-1].At(at)
-	if now.Role != raft.Leader || !now.Up {
+	if now.Role != raft.Leader || !now.Up || f.TermsUnknown {
 		return
 	}
 	leader, term := raft.None, now.Term

@@ -1,13 +1,16 @@
 package narrative
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
 	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/printable"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
@@ -26,7 +29,7 @@ func lostBefore(q query, v *Violation, id raft.NodeID, made time.Duration, after
 			return l.At <= made && (v.Property == script.NoPanic || promised(q, &p, l.At))
 		}
 		if between && (id == raft.None || id == p.Node) && slices.ContainsFunc(p.Lost, early) {
-			return !v.LossesIrrelevant
+			return !v.LossesIrrelevant && !v.LossesUntested
 		}
 	}
 	return false
@@ -92,7 +95,8 @@ func forgottenState(f *finder, v *Violation) Diagnosis {
 		if t := &f.Nodes[v.Nodes[0]-1]; len(t.States) > 0 && t.At(at).Shows != subject.ShowsAll {
 			f.restarted(t.ID, t.States[0].Event, at)
 		}
-		return Diagnosis{lossesFit: lostBefore(f.query, v, v.Nodes[0], f.Events[at].At, 0, at)}
+		d := Diagnosis{lossesFit: lostBefore(f.query, v, v.Nodes[0], f.Events[at].At, 0, at)}
+		return blameFile(f, v, v.Nodes[0], d)
 	}
 	const neverSaved = ", so that state was never saved, was cleared before the crash, or is not read back"
 	d := Diagnosis{Rule: failure.RuleDurable, Damage: f.moment(shown)}
@@ -112,6 +116,13 @@ func forgottenState(f *finder, v *Violation) Diagnosis {
 	case failingDisk(f.query, id, shown) != nil:
 		f.add(failingDisk(f.query, id, shown).From, cause)
 		d.Text, d.Rule = "it had sent that while its disk was returning errors", ruleDiskErrors
+	case v.LostFile != "":
+		d = blameFile(f, v, id, d)
+	case v.Fields.Storage.Class == failure.AfterFileError:
+		d.Text = v.Fields.Storage.Evidence
+	case v.Fields.Storage.Class == failure.AfterTornWrite && !v.LossesIrrelevant:
+		d.Text, d.remedy = v.Fields.Storage.Evidence, failure.AfterTornWrite.Remedy()
+		addTear(f, id, shown)
 	case lostBefore(f.query, v, id, f.Events[shown].At, shown, at):
 		d.lossesFit, d.Rule = true, failure.RuleSyncFirst
 	case !slices.ContainsFunc(f.PowerFailures, func(p sim.PowerFailure) bool {
@@ -129,6 +140,47 @@ func forgottenState(f *finder, v *Violation) Diagnosis {
 	f.follow(shown, itself)
 	f.restarted(id, shown, at)
 	return d
+}
+
+// blameFile names the lost changes of v.LostFile, if that is set, and their remedy.
+func blameFile(f *finder, v *Violation, id raft.NodeID, d Diagnosis) Diagnosis {
+	s := &v.Fields.Storage
+	for _, p := range f.PowerFailures {
+		lost := slices.DeleteFunc(slices.Clone(p.Lost), func(l drive.Loss) bool { return l.Path != v.LostFile })
+		if p.Node != id || uint64(p.Event) < s.Crash || v.LostFile == "" || len(lost) == 0 {
+			continue
+		}
+		f.add(f.PlaceOfCrash(&p), fault)
+		for _, text := range describeLosses(lost) {
+			d.lost = append(d.lost, fmt.Sprintf("at %s, %v lost %s", words.Duration(p.At), id, text))
+		}
+		change, class := lost[len(lost)-1], failure.NotRecovered // lost data comes after lost names
+		early := slices.DeleteFunc(lost, func(l drive.Loss) bool { return l.At > s.MessageAt })
+		if len(early) > 0 {
+			change, class = early[len(early)-1], failure.UnsyncedName
+			d.lossesFit, d.Rule = true, failure.RuleSyncFirst
+		}
+		if len(early) > 0 && change.OnData() || change.Replacing {
+			class = failure.UnsyncedData
+		} else if v.Property == script.NoPanic && change.Torn > 0 && change.Offset > 0 {
+			class = failure.AfterTornWrite
+		}
+		f.claim(rebooted{id, f.PlaceOfCrash(&p), v.at})
+		d.Text, d.remedy = "a power failure had undone "+printable.Text(change.String()), class.Remedy()
+		break
+	}
+	return d
+}
+
+// addTear adds a node's last power failure before an event that has lost a write, and the start after it.
+func addTear(f *finder, id raft.NodeID, before int) {
+	for _, p := range slices.Backward(f.PowerFailures) {
+		if crash := f.PlaceOfCrash(&p); p.Node == id && crash < before && slices.ContainsFunc(p.Lost, drive.Loss.OnData) {
+			f.add(crash, itself)
+			f.restarted(id, crash, before)
+			return
+		}
+	}
 }
 
 // snapshotHadNoEffect reports whether a node, between two events and before its restart, installed a snapshot without a

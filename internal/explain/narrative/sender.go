@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/wire"
 	"raftsim/raft"
+	"raftsim/scenarios/subject"
 )
 
 // A follower that does not catch up may never have been sent anything that it could accept. This file examines the
@@ -125,6 +126,60 @@ func compactedPrevious(f *finder, v *Violation) Diagnosis {
 		built = f.CausedBy(built)
 	}
 	return Diagnosis{Rule: ruleCompactedTerm, addsRule: true, Damage: f.moment(built)}
+}
+
+// termlessTrigger accuses the sender of the append at which a node has panicked, if the sender reports a term for the
+// previous entry and the append has none.
+func termlessTrigger(f *finder, v *Violation) Diagnosis {
+	e, sent := &f.Events[v.at], f.CausedBy(v.at)
+	if !isAppend(e) || e.PrevIndex == 0 || e.PrevTerm != 0 || sent < 0 || e.From == raft.None {
+		return Diagnosis{}
+	}
+	sender := &f.Nodes[e.From-1]
+	if sender.At(sent).Shows != subject.ShowsAll || sender.Term(e.PrevIndex, sent) == 0 {
+		return Diagnosis{}
+	}
+	f.claim(reported{e.From})
+	f.add(sent, itself)
+	d := because("%v had sent it an append with previous index %d and previous term 0", e.From, e.PrevIndex)
+	d.Node, d.Rule = e.From, ruleCompactedTerm
+	return d
+}
+
+// misreadLogEnd diagnoses a candidate that has named a wrong last entry without having received any since a restart.
+func misreadLogEnd(f *finder, v *Violation) Diagnosis {
+	id := v.Fields.Node
+	boot := f.lastBoot(id, -1, v.at)
+	if boot < 0 || f.lastBoot(id, -1, boot-1) < 0 {
+		return Diagnosis{}
+	}
+	was := f.Nodes[id-1].KnownLog(boot).At(v.Fields.Last).Term
+	if was == 0 || was == v.Fields.EntryTerm {
+		return Diagnosis{}
+	}
+	f.claim(rebooted{id, boot - 1, v.at}, none{kinds: leading, to: id, delivered: true, since: boot})
+	f.restart(boot)
+	d := because("before its restart at %s, its entry %d was of term %d", f.timeOf(boot), v.Fields.Last, was)
+	d.Damage = f.moment(boot)
+	return d
+}
+
+// formerLeader adds the earlier leadership of a process that sends as a leader without having received any vote. The
+// messages do not show whether it has miscounted.
+func formerLeader(f *finder, v *Violation) Diagnosis {
+	id, term := v.Fields.Node, v.Fields.Term
+	t := &f.Nodes[id-1]
+	won := f.lastChange(id, v.at, func(was, is state) bool { return wins(was, is) && is.Term < term })
+	stood := f.stood(id, term, v.at)
+	if !t.At(v.at).Decoded || won < 0 || stood < 0 || f.lastBoot(id, won, v.at) >= 0 {
+		return Diagnosis{}
+	}
+	f.claim(hasLed{id, t.At(won).Term}, none{kinds: voteReplies, to: id, says: saysYes, delivered: true, since: stood})
+	f.add(won, cause)
+	d := because("it had received no vote, and had led term %d", t.At(won).Term)
+	d.Rule = "a replication loop of that earlier term would look the same, if it reads the current term for its requests"
+	d.addsRule = true
+	return d
 }
 
 // lastContact adds the leader's last message to a node that has campaigned too soon after it, and the node's reply.

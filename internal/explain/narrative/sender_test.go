@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/raft"
+	"raftsim/scenarios/subject"
 )
 
 func TestLeaderIsAccusedOfUnusableAppends(t *testing.T) {
@@ -70,5 +71,44 @@ func TestEntryReplacedAfterARestart(t *testing.T) {
 		}}}}}
 		index, _, _ := replacedSince(q, 1, 3, 9)
 		require.Equal(t, want, index)
+	}
+}
+
+// withStates returns a run of four events, in which n1 changes its state at the first and at the last.
+func withStates(first, last raft.Status, events ...event) *finder {
+	for i := range events {
+		events[i].ID = uint64(i + 1)
+	}
+	states := []recording.State{
+		{Up: true, Shows: subject.ShowsAll, Status: first}, {Event: 3, Up: true, Shows: subject.ShowsAll, Status: last},
+	}
+	return newFinder(&recording.Run{Events: events, Nodes: []recording.Track{{ID: 1, States: states}, {ID: 2}}})
+}
+
+func TestPanicAtAnAppendWithoutATermAccusesItsSender(t *testing.T) {
+	for term, want := range map[raft.Term]raft.NodeID{0: 1, 2: raft.None} {
+		arrival := event{Kind: recording.Heartbeat, Cause: 2, Node: 2, From: 1, PrevIndex: 3, PrevTerm: term}
+		f := withStates(raft.Status{}, raft.Status{}, event{}, event{}, event{}, arrival)
+		f.Nodes[0].Logs = []recording.LogChange{{From: 1, Runs: []recording.Terms{{First: 1, Term: 2}}}}
+		require.Equal(t, want, termlessTrigger(f, &Violation{at: 3}).Node)
+	}
+}
+
+func TestSnapshotIsNamedOnlyIfTheLogEndsAtIt(t *testing.T) {
+	arrival := event{Kind: recording.Snapshot, RPC: raft.MsgInstallSnapshot, Node: 1, From: 2}
+	for base, want := range map[raft.Index]uint64{0: 0, 7: 0, 8: 2} {
+		f := withStates(raft.Status{LastIndex: 9}, raft.Status{LastIndex: 8, Base: base}, event{}, arrival, event{}, event{})
+		require.Equal(t, want, truncatingSnapshot(f, &Violation{at: 3, Fields: failure.Fields{Node: 1}}).Damage.Event)
+	}
+}
+
+func TestLastTermThatChangesInARestart(t *testing.T) {
+	boot := event{Kind: recording.Boot, Node: 1}
+	for last, want := range map[raft.Index]uint64{40: 3, 41: 0} {
+		f := withStates(raft.Status{}, raft.Status{}, boot, event{}, boot, event{})
+		f.Nodes[0].States[0].Decoded = true
+		f.Nodes[0].WireLogs = []recording.KnownLog{{Spans: []recording.Span{{First: 1, Last: 40, Term: 1}}}}
+		v := &Violation{at: 3, Fields: failure.Fields{Node: 1, Last: last, EntryTerm: 40}}
+		require.Equal(t, want, misreadLogEnd(f, v).Damage.Event)
 	}
 }

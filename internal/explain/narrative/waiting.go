@@ -55,6 +55,8 @@ func activityOf(q query, s *recording.State, at int) string {
 		return "is paused"
 	case s.Shows == subject.ShowsNothing && !s.Decoded:
 		return "is running and does not report its Raft state"
+	case q.TermsUnknown:
+		return fmt.Sprintf("is taken for a %v, by the logs", s.Role)
 	case s.Decoded && s.Term == 0:
 		return "has sent no Raft message since " + q.timeOf(s.Event)
 	}

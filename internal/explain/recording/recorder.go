@@ -93,6 +93,8 @@ func (r *Recorder) Listen(o verdict.Options) verdict.Options {
 		r.resolveActions()
 		r.resolveFaults()
 		r.powerFailures()
+		r.keepRedirects()
+		r.TermsUnknown = run.Watch().TermsUnknown()
 		r.FileErrors, r.Stall = r.run.World().FileErrors(), observe.StallOf(r.run.World().Faults().LastStall())
 		for i := range r.Spells {
 			r.noteErrors(&r.Spells[i])

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/explain/words"
+	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/raft/kv"
@@ -47,6 +48,10 @@ type Run struct {
 	IndexShift int64
 	// Commands lists the entries in that traffic, each once.
 	Commands []Command
+	// Redirects lists the redirects that clients have followed.
+	Redirects []operator.Redirect
+	// TermsUnknown is set if the nodes' terms only number the leaders in their logs.
+	TermsUnknown bool
 	// Responses holds a real server's status and body for the index of an [Answer].
 	Responses map[int]string
 
@@ -85,6 +90,8 @@ type Event struct {
 
 	// effects reports that Text lists the effects of the event, such as the nodes that crashed.
 	effects bool
+	// rejects reports that a node sends a decoded rejection of an append.
+	rejects bool
 	// between reports that the record is of changes that were made after the event with its ID.
 	between bool
 	// spelled reports that the event delivers a decoded message for which the built-in Raft has no equivalent.
@@ -237,8 +244,15 @@ func (r *Run) Sentence(i int) string {
 		if !found {
 			continue
 		}
-		if was := t.Before(k); t.States[k].Up && was.Up {
-			changes = append(changes, describeChanges(was, &t.States[k], about)...)
+		switch was, is := t.Before(k), &t.States[k]; {
+		case !is.Up || !was.Up:
+		case r.TermsUnknown && is.Role != raft.Follower && (is.Role != was.Role || is.Term != was.Term):
+			changes = append(changes, fmt.Sprintf("%v is taken for a %v, by its log", is.ID, is.Role))
+		case !r.TermsUnknown:
+			if e.rejects && is.Decoded { // it was only told of that commit index
+				was.Commit = is.Commit
+			}
+			changes = append(changes, describeChanges(was, is, about)...)
 		}
 	}
 	if len(changes) > 0 {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftsim/internal/explain/words"
+	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/sim"
@@ -128,5 +129,14 @@ func (r *Recorder) followRedirect(e *sim.Event, answer *Event) {
 		final.From = answer.Redirected
 		answer.Text = r.Texts.Phrase(fmt.Sprintf("after a redirect from %v, %s", e.From,
 			words.Answer(&final, r.asked[e.Client].op)))
+	}
+}
+
+// keepRedirects takes the redirects of the run from any running node.
+func (r *Recorder) keepRedirects() {
+	for i := range r.Nodes {
+		if server, ok := r.run.World().Process(r.Nodes[i].ID).(operator.Redirecting); ok {
+			r.Redirects = server.Redirects()
+		}
 	}
 }

@@ -198,6 +198,7 @@ func (r *Recorder) written(w *wire.Message) {
 	}
 	if w.Kind == wire.AppendReply && !w.OK {
 		text = fmt.Sprintf("%v rejects entries from %v", w.From, w.To)
+		r.Events[r.main].rejects = true
 	}
 	if !slices.Contains(r.parts, text) {
 		r.parts = append(r.parts, text)

@@ -3,6 +3,7 @@ package server
 import (
 	"net/netip"
 	"slices"
+	"time"
 
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/server/tap"
@@ -78,12 +79,18 @@ type cluster struct {
 	// latestTerm is the highest term for which a node has logged that it leads, and latestLeader is that node.
 	latestTerm   raft.Term
 	latestLeader raft.NodeID
+	// claimants holds the boots that have logged that they lead, and no other role since, in the order of those lines.
+	claimants []*node
+	// unledSince is the first acknowledged write since latestLeader has stopped, or 0.
+	unledSince time.Duration
 	// matched records the role patterns that have matched a line.
 	matched map[raft.Role]bool
 	// loggedGroups holds the leaders of the secondary groups in the log.
 	loggedGroups loggedGroups
 	// requests counts the client requests that have reached a node.
 	requests int64
+	// redirects is kept only in runs that are logged.
+	redirects []operator.Redirect
 	// lastSender numbers the requests to command clients.
 	lastSender sim.ClientID
 	// lastNumber is the latest value of {number}.
@@ -105,7 +112,7 @@ type cluster struct {
 
 func (c *cluster) elected(id raft.NodeID, term raft.Term) {
 	if term >= c.latestTerm {
-		c.latestTerm, c.latestLeader = term, id
+		c.latestTerm, c.latestLeader, c.unledSince = term, id, 0
 	}
 }
 

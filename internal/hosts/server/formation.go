@@ -169,6 +169,11 @@ func (f *formation) served(id raft.NodeID, q *kv.Request, begun time.Duration) {
 	if a.own == nil && q.Op == kv.Put {
 		f.ledAlone(a, "it acknowledged a write alone")
 	}
+	silent := f.initial(func(other raft.NodeID) bool { return other != id && f.nodes[other].bursts == 0 })
+	if q.Op == kv.Put && silent != nil && f.server.checked && !f.server.found.Joins.Grows() && !f.onWire() {
+		f.cluster.nodes[id].machine.Warn("it acknowledged a write alone, before the cluster had formed; if the nodes " +
+			"join each other, set members.form, so that the clients wait")
+	}
 	if a.own != nil {
 		a.own.Keys[q.Key] = true
 	}

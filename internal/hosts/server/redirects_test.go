@@ -48,4 +48,9 @@ timeline: [{during: 1s..1350ms, pause: n1}] # the clients move on to the other n
 		}
 	}
 	require.NotZero(t, redirected)
+	require.GreaterOrEqual(t, len(recorder.Redirects), redirected)
+	for _, redirect := range recorder.Redirects {
+		require.Equal(t, raft.NodeID(1), redirect.To)
+		require.Equal(t, redirect.From, recorder.Events[recorder.Place(redirect.Event)].Node)
+	}
 }

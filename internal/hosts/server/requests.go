@@ -24,7 +24,7 @@ type gateway struct {
 	replied func(kv.Request, serverclient.Reply)
 	// lastError is the reason for the latest failed request.
 	lastError error
-	// redirected holds, for each written value whose request followed a redirect, the node that answered.
+	// redirected holds, for each written value whose request followed a redirect, the last target.
 	redirected map[string]raft.NodeID
 	// responses is kept only in runs that are logged.
 	responses map[replica.ClientID]response
@@ -48,9 +48,10 @@ func (n *node) Request(from replica.ClientID, q *kv.Request) {
 }
 
 func (g *gateway) send(from replica.ClientID, q kv.Request) {
+	g.transport.OnRedirect = g.followRedirects(from, &q)
+	defer func() { g.transport.OnRedirect = nil }()
 	g.do(q, func(reply serverclient.Reply) {
 		g.keepResponse(from, q.Seq, reply.Raw)
-		g.keepRedirect(&q, reply.Raw)
 		g.keepRead(&q, &reply)
 		reply.Session, reply.Seq = q.Session, q.Seq
 		g.node.env.Answer(from, &reply.Response)
@@ -69,6 +70,7 @@ func (g *gateway) do(q kv.Request, done func(serverclient.Reply)) {
 		if reply.Err == nil {
 			g.node.served, g.node.servedSinceStart = true, true
 			g.node.cluster.formation.served(g.node.id, &q, begun)
+			g.node.cluster.reviseLeader(&q, begun)
 		}
 		if g.replied != nil {
 			g.replied(q, reply)

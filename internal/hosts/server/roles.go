@@ -1,12 +1,16 @@
 package server
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
+	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/raft"
+	"raftsim/raft/kv"
 	"raftsim/scenarios/subject"
 )
 
@@ -52,11 +56,38 @@ func (n *node) matchRole(d *daemon, line string) {
 			return
 		}
 		n.logged = state{p.role, term}
+		n.cluster.claimants = slices.DeleteFunc(n.cluster.claimants, func(other *node) bool { return other.id == n.id })
 		if p.role == raft.Leader {
+			n.cluster.claimants = append(n.cluster.claimants, n)
 			n.cluster.elected(n.id, term)
 		}
 		return
 	}
+}
+
+// reviseLeader tests the guess that the latest node to log a leadership has deposed the one before. Without terms in the
+// log, nothing else orders their claims. It is called for each successful request, which began at a time. A write
+// that began after the latest claimant had stopped refutes the guess, if an earlier claimant is still running.
+func (c *cluster) reviseLeader(q *kv.Request, begun time.Duration) {
+	if q.Op != kv.Put || len(c.claimants) < 2 {
+		return
+	}
+	earlier, latest := c.claimants[len(c.claimants)-2], c.claimants[len(c.claimants)-1]
+	w := earlier.env.World()
+	runs := func(n *node) bool { return c.nodes[n.id] == n && w.Up(n.id) }
+	guessed := earlier.Shows() == subject.ShowsRoles && !earlier.file.Log.HasTerms() && latest.id == c.latestLeader
+	if !guessed || runs(latest) || !runs(earlier) {
+		return
+	}
+	c.unledSince = cmp.Or(c.unledSince, w.Now())
+	if begun < c.unledSince {
+		return
+	}
+	earlier.machine.Warn(fmt.Sprintf("it and %v both claimed to lead, and writes went on without %[1]v, so the roles "+
+		`are a guess; capture (?P<term>\d+) in log.leader, or set log.follower`, latest.id))
+	c.claimants = c.claimants[:len(c.claimants)-1]
+	earlier.logged = state{raft.Leader, c.latestTerm + 1}
+	c.elected(earlier.id, earlier.logged.term)
 }
 
 // News implements [subject.View].

@@ -52,7 +52,7 @@ func (t *Transport) Send(spec *serverfile.Request, vars serverfile.Vars, done fu
 		method, body = http.MethodPost, expandBody(spec.Body, header.Get("Content-Type"), vars)
 	}
 	req := &http.Request{Method: cmp.Or(spec.Method.Text, method), URL: target, Header: header, Host: header.Get("Host")}
-	t.roundTrip(req, []byte(body), 0, done)
+	t.roundTrip(req, []byte(body), 0, t.OnRedirect, done)
 }
 
 func expandBody(body *serverfile.Template, contentType string, vars serverfile.Vars) string {

@@ -26,8 +26,13 @@ type Transport struct {
 	Host, Secure Host
 	// Names resolves the host names in URLs.
 	Names map[string]netip.Addr
-	idle  []*httpConn
+	// OnRedirect, if set when a request is sent, is called for each redirect that this request follows.
+	OnRedirect RedirectFunc
+	idle       []*httpConn
 }
+
+// RedirectFunc receives the status and the target of a redirect.
+type RedirectFunc func(status int, to netip.Addr)
 
 // redirects reports whether the request should be repeated elsewhere. After 302 and 303 a write may have happened.
 func (r Response) redirects() bool {
@@ -48,7 +53,9 @@ func (t *Transport) Resolve(hostPort string) (netip.AddrPort, error) {
 	return address, nil
 }
 
-func (t *Transport) roundTrip(req *http.Request, body []byte, hops int, done func(Response, error)) {
+func (t *Transport) roundTrip(
+	req *http.Request, body []byte, hops int, redirected RedirectFunc, done func(Response, error),
+) {
 	address, err := t.Resolve(req.URL.Host)
 	if err != nil {
 		done(Response{}, err)
@@ -77,7 +84,10 @@ func (t *Transport) roundTrip(req *http.Request, body []byte, hops int, done fun
 			return
 		}
 		req.Host = req.URL.Host
-		t.roundTrip(req, body, hops+1, done)
+		if to, err := t.Resolve(req.Host); err == nil && redirected != nil { // the next round trip reports the error
+			redirected(r.Status, to.Addr())
+		}
+		t.roundTrip(req, body, hops+1, redirected, done)
 	}
 	c.conn.Send(wire.Bytes())
 }

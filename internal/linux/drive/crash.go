@@ -51,7 +51,7 @@ func (d *Drive) Crash(fate Fate) []Loss {
 	for _, f := range d.dirty {
 		if path := paths[f]; path != "" && len(f.changes) > 0 {
 			c := fileCrash{drive: d, file: f, path: path, behind: map[int64]bool{}}
-			losses = append(losses, c.run(fate, plan)...)
+			losses = append(losses, c.runOrSpare(fate, plan)...)
 		}
 		d.setChanges(f, nil)
 		f.listed = false
@@ -59,6 +59,10 @@ func (d *Drive) Crash(fate Fate) []Loss {
 	d.dirty = nil
 	return losses
 }
+
+// Spare makes later power failures keep the data and the name of the file at a path. The other changes fare as they
+// would otherwise, so a comparison shows whether that file's loss matters.
+func (d *Drive) Spare(path string) { d.spared = path }
 
 // crashNames keeps a prefix of the journal. The POSIX rules may keep later changes too.
 func (d *Drive) crashNames(fate Fate, plan *State) (losses []Loss) {
@@ -75,11 +79,12 @@ func (d *Drive) crashNames(fate Fate, plan *State) (losses []Loss) {
 	}
 	prefix := d.journal[:uint64(len(d.journal))-undone]
 	kept := d.closure(func(c *nameChange) bool {
+		spared := d.spared != "" && cmp.Or(c.to.Path, c.from.Path) == d.spared
 		if plan != nil && c.serial == plan.Skipped {
-			return false
+			return spared
 		}
 		return len(prefix) > 0 && c.serial <= prefix[len(prefix)-1].serial ||
-			reorder && d.env.Draw("crash keeps name", 2) == 1
+			reorder && d.env.Draw("crash keeps name", 2) == 1 || spared
 	}, false)
 	overtaken := false
 	for i, c := range slices.Backward(d.journal) {
@@ -115,10 +120,23 @@ type fileCrash struct {
 	behind map[int64]bool
 
 	writes, resizes Loss
-	lastWrite       uint64
+	// firstWrite and lastWrite are the serials of the writes that were lost first and last.
+	firstWrite, lastWrite uint64
 }
 
 func (c *fileCrash) draw(purpose string, n int) int { return int(c.drive.env.Draw(purpose, uint64(n))) }
+
+func (c *fileCrash) runOrSpare(fate Fate, plan *State) []Loss {
+	if c.path == c.drive.spared {
+		whole := c.file.Contents()
+		c.run(fate, plan) // the later files must get the same draws
+		c.file.pages = whole
+		return nil
+	}
+	losses := c.run(fate, plan)
+	c.noteTear()
+	return losses
+}
 
 func (c *fileCrash) run(fate Fate, plan *State) []Loss {
 	if plan != nil {
@@ -238,7 +256,7 @@ func (c *fileCrash) lose(change *dataChange, from, to int64) {
 	loss.POSIXOnly = loss.POSIXOnly || !change.failed && c.drive.safeOnLinux(change.stamp)
 	loss.Replacing = loss.Replacing || !change.failed && !c.drive.Lies && change.serial < c.file.replacement
 	if kind == Write && change.serial != c.lastWrite {
-		c.lastWrite = change.serial
+		c.firstWrite, c.lastWrite = cmp.Or(c.firstWrite, change.serial), change.serial
 		loss.Writes++
 	}
 }

@@ -63,6 +63,7 @@ func (d *Drive) Write(f *File, p []byte, at int64) {
 func (d *Drive) Resize(f *File, size int64) { d.addData(f, dataChange{stamp: d.stamp(), offset: size}) }
 
 func (d *Drive) addData(f *File, c dataChange) {
+	d.followTears(f, &c)
 	f.changes = append(f.changes, c)
 	d.unsyncedBytes += int64(len(c.data))
 	if !f.listed {

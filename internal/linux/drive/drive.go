@@ -63,6 +63,9 @@ type Drive struct {
 	// syncStarted is set by [Drive.WatchSyncs], and plan by [Drive.Plan].
 	syncStarted func(*File)
 	plan        *State
+	// spared is set by [Drive.Spare].
+	spared string
+	tears  []tornRange
 }
 
 // File is a stored inode of any type.

@@ -38,6 +38,9 @@ type Loss struct {
 	Replacing bool `json:"-"`
 }
 
+// OnData reports whether the change is a write or a new length.
+func (l Loss) OnData() bool { return l.Kind == Write || l.Kind == Resize }
+
 // String returns a noun phrase for the lost change.
 func (l Loss) String() string {
 	switch {

@@ -107,7 +107,9 @@ func heartbeatRace(w *Witness, id string, f *failure.Fields) (string, bool) {
 	case "election-safety/" + failure.TwoLeaders.Code, "election-safety/" + failure.MinorityLeader.Code:
 		for _, leader := range []raft.NodeID{f.Node, f.Peer} {
 			n := w.node(leader)
-			if t := n.term(int64(f.Term)); t.heartbeats.from > 0 && 0 < n.campaign && n.campaign < int64(f.Term) {
+			// The race is with the end of an election. A leader that is already replicating has fixed its term.
+			t := n.term(int64(f.Term))
+			if t.heartbeats.from > 0 && !t.afterLeading && 0 < n.campaign && n.campaign < int64(f.Term) {
 				return fmt.Sprintf("%v campaigned in term %d, and leads term %d after a heartbeat of that term",
 					leader, n.campaign, f.Term), true
 			}

@@ -75,7 +75,8 @@ func TestHeartbeatMustOverlapTheChangeOfTerm(t *testing.T) {
 		heard, all(votes, heard, votes), all(heard, sends(poll), sends(asked)), all(polled(true), heard, votes),
 		all(handles(3, poll, true, 0), heard, votes), all(handles(2, beat, false, 0), votes),
 		all(heard, votes, outdated(beat, 0)))
-	requireBug(t, "heartbeat-race", "election-safety/two-leaders", failure.Fields{Term: 2}, nil, heard)
+	requireBug(t, "heartbeat-race", "election-safety/two-leaders", failure.Fields{Term: 2}, nil, heard,
+		all(sends(message(wire.Vote, 1, 0, 0)), sends(appendOf(1, 0, 0)), heard))
 }
 
 func TestOlderSnapshotMustUndoAnAcknowledgement(t *testing.T) {

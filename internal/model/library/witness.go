@@ -79,7 +79,9 @@ type term struct {
 	entering, heartbeats interval
 	// rejected is set once it has rejected an append of the term while it was in that term.
 	led, rejected bool
-	commit        int64
+	// afterLeading is set if the node had already led the term of its campaign when the first heartbeat arrived.
+	afterLeading bool
+	commit       int64
 }
 
 // interval is empty if from is 0, and has not ended if to is 0.
@@ -199,7 +201,9 @@ func (w *Witness) Delivered(m *wire.Message) {
 	case wire.Vote:
 		n.unanswered = append(n.unanswered, vote{m.Term, m.From})
 	case wire.Heartbeat:
-		t.heartbeats.from = cmp.Or(t.heartbeats.from, w.now)
+		if t.heartbeats.from == 0 {
+			t.heartbeats.from, t.afterLeading = w.now, n.term(n.campaign).led
+		}
 	case wire.Append:
 		n.latest = max(n.latest, m.Term)
 	case wire.Snapshot:

@@ -13,6 +13,7 @@ package check
 
 import (
 	"cmp"
+	"time"
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
@@ -26,6 +27,8 @@ type Config struct {
 	Dialect *wire.Dialect
 	// FaultyDisks means that writes may fail, which is a reason to reject entries.
 	FaultyDisks bool
+	// Now, if set, returns the virtual time. It only dates the evidence.
+	Now func() time.Duration
 	// Report receives each violation and the nodes involved. Checking continues afterwards.
 	Report func(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID)
 }
@@ -168,7 +171,11 @@ func (c *Checker) leads(n *node, m *wire.Message) {
 }
 
 func (c *Checker) mark(n *node, term int64) mark {
-	return mark{term: term, boot: n.boot, clock: c.clock, event: c.event}
+	m := mark{term: term, boot: n.boot, clock: c.clock, event: c.event, restarted: n.restarted}
+	if c.Now != nil {
+		m.at = c.Now()
+	}
+	return m
 }
 
 // report adds the current event to the evidence.

@@ -106,13 +106,13 @@ func (c *Checker) committableBy(n *node) int64 {
 }
 
 func (c *Checker) reportLost(n *node, h holding, index int64, in wire.Kind) {
-	kind, events := entryDeleted, []uint64{h.event}
+	kind, events, storage := entryDeleted, []uint64{h.event}, failure.Storage{}
 	if h.boot < n.boot {
-		kind, events = entryForgotten, append(events, n.restarted)
+		kind, events, storage = entryForgotten, append(events, n.restarted), h.forgotten()
 	}
 	c.report(kind, failure.Fields{
 		Node: n.id, Term: raft.Term(h.term), Index: raft.Index(index), Name: in.String(), Events: events,
-		OtherEntryTerm: raft.Term(c.conflictAt(n, h, index)),
+		OtherEntryTerm: raft.Term(c.conflictAt(n, h, index)), Storage: storage,
 	})
 }
 

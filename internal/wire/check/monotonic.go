@@ -98,8 +98,9 @@ func (c *Checker) checkTerm(n *node, m *wire.Message) {
 	mayEcho := m.Kind.IsReply() && m.Request == nil && !succeeded(m)
 	repeatsElection := m.Kind == wire.Vote && term == n.led && term == n.promised.term
 	if p := n.promised; (term < p.term || repeatsElection) && p.boot < n.boot && !mayEcho {
-		f.OtherTerm, f.Events = raft.Term(p.term), []uint64{p.event, n.restarted}
-		c.report(termForgotten, f)
+		lost := f
+		lost.OtherTerm, lost.Events, lost.Storage = raft.Term(p.term), []uint64{p.event, n.restarted}, p.forgotten()
+		c.report(termForgotten, lost)
 	}
 	if i := slices.IndexFunc(n.shown, func(s mark) bool { return s.term > term && n.precedes(s, m) }); i >= 0 {
 		f.OtherTerm, f.Events = raft.Term(n.shown[i].term), []uint64{n.shown[i].event}

@@ -2,7 +2,9 @@ package check
 
 import (
 	"slices"
+	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 )
@@ -15,6 +17,14 @@ type mark struct {
 	term         int64
 	boot         int
 	clock, event uint64
+	// restarted is the event in which the sender's previous process ended, or 0.
+	restarted uint64
+	at        time.Duration
+}
+
+// forgotten describes the marked message for a failure in which its sender has forgotten it.
+func (m mark) forgotten() failure.Storage {
+	return failure.Storage{Message: m.event, MessageAt: m.at, Boot: m.restarted}
 }
 
 // holding states that a node had the log of the leader of a term up to index. An acknowledgement must be durable. A

@@ -69,3 +69,13 @@ func TestRejectionIsBlamedOnTheFirstWrongAct(t *testing.T) {
 		}
 	}
 }
+
+func TestCandidateCannotHaveAnEntryOfAFutureTerm(t *testing.T) {
+	for lastTerm, want := range map[int64][]string{1: nil, 3: nil, 4: {claimedUnreceived.Code}} {
+		c := newCluster()
+		c.replicated()
+		c.send(ask(3, 1, 3, 0, 0))
+		c.send(ask(2, 1, 2, 2, lastTerm))
+		require.Equal(t, want, c.codes, lastTerm)
+	}
+}

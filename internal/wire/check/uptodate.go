@@ -91,10 +91,16 @@ func (c *Checker) mayHaveEntriesSince(n *node, first, current int64) bool {
 
 // checkClaim checks that a candidate can have the last entry that it names.
 func (c *Checker) checkClaim(n *node, t *term, last position) {
-	if c.Dialect.LastIndexInexact || last.term == 0 || last.index <= c.Dialect.Bootstrap || c.mayHaveLed(n, last.term) {
+	if last.term == 0 || last.index <= c.Dialect.Bootstrap {
 		return
 	}
-	if n.inbox.missing(span{term: last.term, lo: last.index, hi: last.index}) != 0 {
+	// A request may be built late, from a log with entries of later terms. But no entry has a term that is beyond those of
+	// all messages.
+	impossible := len(c.terms.after(last.term-1)) == 0 && !n.inbox.termless
+	if !impossible && (c.Dialect.LastIndexInexact || c.mayHaveLed(n, last.term)) {
+		return
+	}
+	if impossible || n.inbox.missing(span{term: last.term, lo: last.index, hi: last.index}) != 0 {
 		c.report(claimedUnreceived, failure.Fields{
 			Node: n.id, Term: raft.Term(t.number), Last: raft.Index(last.index), EntryTerm: raft.Term(last.term),
 			Events: []uint64{n.inbox.event},

@@ -24,6 +24,8 @@ type vote struct {
 	boot, disk int
 	// durable is false for a candidate's own vote until it leads: a request may leave before that vote is written.
 	durable bool
+	// sent is the message that has made the vote binding.
+	sent mark
 	// events has the first event for each candidate that the node voted for.
 	events []uint64
 }
@@ -52,20 +54,24 @@ func (c *Checker) checkVote(n *node, t *term, candidate raft.NodeID, durable boo
 	v := &t.peer(n.id).vote
 	binding := v.candidate != raft.None && v.disk == n.disk && (v.durable || v.boot == n.boot)
 	if binding && v.candidate == candidate {
-		v.durable = v.durable || durable
+		if durable && !v.durable {
+			v.durable, v.sent = true, c.mark(n, t.number)
+		}
 		return
 	}
 	if binding {
 		kind, events := failure.TwoVotes, slices.Concat(v.events, c.election(t, v.candidate), c.election(t, candidate))
+		var storage failure.Storage
 		if v.boot < n.boot {
-			kind, events = voteForgotten, append(events, n.restarted)
+			kind, events, storage = voteForgotten, append(events, n.restarted), v.sent.forgotten()
 		}
 		c.report(kind, failure.Fields{
-			Node: n.id, Peer: v.candidate, Other: candidate, Term: raft.Term(t.number), Events: events,
+			Node: n.id, Peer: v.candidate, Other: candidate, Term: raft.Term(t.number), Events: events, Storage: storage,
 		}, n.id, v.candidate, candidate)
 	}
 	if len(v.events) < maxHistory {
 		v.events = append(v.events, c.event)
 	}
 	v.candidate, v.boot, v.disk, v.durable = candidate, n.boot, n.disk, durable
+	v.sent = c.mark(n, t.number)
 }

@@ -12,6 +12,8 @@ import (
 // maxBatch limits the entries of an append, with -members.
 const maxBatch = 8
 
+var snapshotNeverSent = options.add("snapshot-never-sent", "a bug: a leader compacts its log, and sends no snapshot")
+
 // progress is the leader's knowledge of one follower.
 type progress struct {
 	next, match int
@@ -127,6 +129,9 @@ func (n *node) replicateIn(term int, peer string) {
 	prev := min(p.next-1, n.log.lastIndex())
 	if newestEntryOnly.on {
 		prev = max(prev, n.log.lastIndex()-1)
+	}
+	if snapshotNeverSent.on {
+		prev = max(prev, n.log.Snapshot.Index)
 	}
 	if prev < n.log.Snapshot.Index && n.log.Snapshot.Index > 0 {
 		n.sendSnapshot(peer)

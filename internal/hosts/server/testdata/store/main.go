@@ -40,6 +40,9 @@ func main() {
 	if *name == "n1" || *bug == "two-leaders" {
 		log.Printf("leader of term %d", time.Now().Unix()) // a new term after each crash
 	}
+	if *name == "n3" && *bug == "late-claim" {
+		time.AfterFunc(time.Second, func() { log.Print("leader of term 0") })
+	}
 	s := open()
 	misbehave(s)
 	check(http.ListenAndServe(":7000", s))
