@@ -64,6 +64,9 @@ func Labels() Table {
 				"node of the activity, or both are cut off."},
 			{"crash-leader, crash-target, crash-all", "At a step of an interrupted activity, these nodes lose their power."},
 			{"file-error, short-write", "At a step of an interrupted activity, a file operation fails or stores only a part."},
+			{"no-space, read-only", "At a step of an interrupted activity, a sync fails with ENOSPC, or all changes of " +
+				"files fail with EROFS until the node restarts."},
+			{"lock site", "A place in your program that acquires a mutex. A race shows only if a thread stalls there."},
 			{"lose", "At a step of an interrupted activity, the message is lost, and its TCP connection is reset."},
 			{"outage-leader, outage-target", "That node is cut off at a step for 12 s or more, so that calls time out."},
 			{"transient-error", "At a step of an interrupted activity, one sync fails, and later ones succeed."},
