@@ -1,95 +1,105 @@
 package where
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
+	"strings"
 
-	"raftsim/internal/linux/source"
+	"raftsim/raft"
 )
 
-// A node may act on a field that it assigned long before, in a step that no message points to, such as a timer. This
-// file finds the latest of those assignments.
+// This file chooses the state that a failure is about, and finds its last assignments in the history.
 
-// maxAssignments is the number of them that are reported, and watchedSteps that of the node's steps that are searched.
-const maxAssignments, watchedSteps = 2, 500
+const maxAssignments = 4
 
-// assignmentWatch is a [collector] of the last execution of each line that assigns certain fields.
-type assignmentWatch struct {
-	fields []string
-	finder *source.Finder
-	// windows cover the node's time before its action without a gap. Each sets the traps again.
-	windows []*window
-	// fieldOf holds the field that a line assigns, or "" for a line that is not watched.
-	fieldOf map[source.Line]string
-	// latest has one hit per line, in the order of the run.
-	latest []hit
-}
-
-// watchAssignments returns a watch for the lines that are in none of the paths.
-func (s *steps) watchAssignments(
-	action *step, proof []uint64, about *topic, paths []Step, finder *source.Finder,
-) *assignmentWatch {
-	fields, since := about.watched, 0
-	if right := lastEvidence(s, action, proof); about.undone && right != nil {
-		since = right.last + 1
+// findAssignments adds those of the topic's variables, and then those of the fields that the act has read.
+func (q *inquiry) findAssignments() {
+	action := q.passages[0]
+	if q.about.recovers {
+		q.findLostState(action)
+		return
 	}
-	if about.crash {
-		f := flowOf(paths[0].Lines)
-		f.slice(about, action)
-		fields = slices.DeleteFunc(slices.Clone(fields), func(name string) bool { return !f.dependsOn(name) })
+	for _, v := range slices.Compact(slices.Clone(q.about.watched)) {
+		count := len(slices.DeleteFunc(slices.Clone(q.about.watched), func(other variable) bool { return other != v }))
+		at := action
+		if v == nextState || v == matchState { // only a leader has these
+			at = cmp.Or(q.passageWith(func(p *passage) bool { return p.of.message.IsReply() }), at)
+		}
+		q.addAssignments(at.Node, at.LastEvent, count, v.has)
 	}
-	w := &assignmentWatch{fields: fields, finder: finder, fieldOf: map[source.Line]string{}}
-	for _, path := range paths {
-		for _, line := range path.Lines {
-			w.fieldOf[line.position()] = ""
+	if q.about.inputs {
+		for _, field := range q.inputs() {
+			q.addAssignments(action.Node, action.LastEvent, 1, func(other string) bool { return other == field })
 		}
 	}
-	next := action.first
-	for _, o := range slices.Backward(s.all) {
-		if o.node != action.node || o.first >= next {
+}
+
+// findLostState adds the last assignments of forgotten state: after the restart, and before it was acknowledged.
+func (q *inquiry) findLostState(action *passage) {
+	lost := termState
+	if q.Result.Fields.Index != 0 {
+		lost = logState
+	} else if strings.Contains(q.Result.Code, "vote") {
+		lost = voteState
+	}
+	if shown := q.passageWith(func(p *passage) bool { return p.of.decisive }); shown != nil {
+		q.addAssignments(shown.Node, shown.LastEvent, 1, lost.has)
+	}
+	q.addAssignments(action.Node, action.FirstEvent-1, 1, lost.has)
+	if boot := q.passageWith(func(p *passage) bool { return p.of.activity == booting }); boot != nil {
+		q.addAssignments(boot.Node, boot.FirstEvent-1, 1, lost.has)
+	}
+}
+
+// inputs returns the first few fields on which the act depends, the nearest first.
+func (q *inquiry) inputs() (fields []string) {
+	const maxInputs = 3
+	action := q.passages[0]
+	f, node := flowOf(action.Lines), q.history.nodes[action.Node]
+	for _, act := range q.acts {
+		f.raiseLine(&act.line, 2*effectRelevance)
+	}
+	slices.SortStableFunc(f.statements, func(a, b *statement) int { return cmp.Compare(b.relevance, a.relevance) })
+	for _, s := range f.statements {
+		for _, name := range s.reads {
+			field, ok := strings.CutPrefix(name, ".")
+			if !ok || s.relevance <= effectRelevance || slices.Contains(fields, field) ||
+				slices.Contains(node.incomplete, field) || termState.has(field) || memberState.has(field) ||
+				q.about.crash && !isIndexed(field) || q.all.stalled && logState.has(field) {
+				continue
+			}
+			// A field that is only set at the start is a setting, unless it has the name of a variable.
+			if slices.ContainsFunc(node.records, func(r record) bool {
+				return slices.Contains(r.stored, field) && (isVariable(field) || !q.all.boots(action.Node, r.event))
+			}) {
+				fields = append(fields, field)
+			}
+		}
+	}
+	// Nearly every act reads the log, so its indexes say more.
+	if i := slices.IndexFunc(fields, logState.has); i >= 0 {
+		log := fields[i]
+		fields = append(slices.DeleteFunc(fields, logState.has), log)
+	}
+	return fields[:min(len(fields), maxInputs)]
+}
+
+// isIndexed reports whether a field is the log or a position in it, which most panics are about.
+func isIndexed(field string) bool {
+	return slices.ContainsFunc([]variable{logState, nextState, matchState, commitState, appliedState, snapshotState},
+		func(v variable) bool { return v.has(field) }) || mentions(field, []string{"index", "idx"}) > 0
+}
+
+func (q *inquiry) addAssignments(node raft.NodeID, until uint64, count int, wanted func(field string) bool) {
+	assigns := func(r *record) bool { return slices.ContainsFunc(r.stored, wanted) }
+	for _, h := range q.history.latest(node, until, count, assigns) {
+		line := h.line(q.finder)
+		same := func(f fact) bool { return slices.Equal(f.line.positions(), line.positions()) }
+		if len(q.assignments) == maxAssignments || slices.ContainsFunc(q.assignments, same) {
 			continue
 		}
-		if len(fields) == 0 || len(w.windows) == watchedSteps || next <= since || o.activity == booting {
-			break
-		}
-		span := &step{kind: kind{activity: assigning}, node: o.node, first: max(o.first, since), last: next - 1}
-		w.windows, next = append(w.windows, s.windowOf(span)), o.first
+		stored := readAt(line.file, line.Number).stored
+		in := q.passageAt(node, h.event, "assigned "+stored[slices.IndexFunc(stored, wanted)])
+		q.assignments = append(q.assignments, fact{in: in, line: line, role: Assigns})
 	}
-	return w
-}
-
-func (w *assignmentWatch) wants(table *source.Table, site int) bool {
-	line := table.LineOf(site)
-	field, known := w.fieldOf[line]
-	if !known && len(w.windows) > 0 {
-		if text := w.finder.Find(table, line.File).Line(line.Number); mentions(text, w.fields) > 0 {
-			field = new(readLine(text)).assigned(w.fields)
-		}
-		w.fieldOf[line] = field
-	}
-	return field != ""
-}
-
-func (w *assignmentWatch) finished(event uint64) bool {
-	return len(w.windows) == 0 || event > w.windows[0].lastID
-}
-
-func (w *assignmentWatch) collect(open []*window, h hit, _ int) bool {
-	if w.wants(h.table, h.site) && slices.ContainsFunc(open, func(o *window) bool { return o.activity == assigning }) {
-		sameLine := func(o hit) bool { return o.table.LineOf(o.site) == h.table.LineOf(h.site) }
-		w.latest = append(slices.DeleteFunc(w.latest, sameLine), h)
-	}
-	return false
-}
-
-// steps returns a step of one line for each of the latest assignments, the last one first.
-func (w *assignmentWatch) steps() (found []Step) {
-	for _, h := range slices.Backward(w.latest[max(0, len(w.latest)-maxAssignments):]) {
-		node := w.windows[0].node
-		found = append(found, Step{
-			Node: node, Text: fmt.Sprintf("%v assigned %s", node, w.fieldOf[h.table.LineOf(h.site)]),
-			FirstEvent: h.event, LastEvent: h.event, Lines: pathOf([]hit{h}, nil, w.finder),
-		})
-	}
-	return found
 }

@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
+	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 )
@@ -18,7 +19,7 @@ import (
 func (s *steps) ofFailure(d *narrative.Diagnosis, r *verdict.Result, about *topic) []*step {
 	event := s.Place(d.Action.Event)
 	if event < 0 || d.Action.Node == raft.None {
-		return s.ofStall(d, about)
+		return s.ofStall(d, &r.Fields, about)
 	}
 	node, trigger := d.Action.Node, s.Place(d.Trigger.Event)
 	action := cmp.Or(
@@ -126,10 +127,17 @@ func ignoredTerm(s *steps, node raft.NodeID, end int) []*step {
 }
 
 // ofStall returns the steps of a failure without a wrong action: the last turn of the exchange that keeps failing.
-func (s *steps) ofStall(d *narrative.Diagnosis, about *topic) []*step {
+func (s *steps) ofStall(d *narrative.Diagnosis, f *failure.Fields, about *topic) []*step {
 	end := len(s.Events) - 1
+	node := d.Node
+	if f.Stall == failure.StallBehind { // the diagnosis may accuse the leader
+		node = cmp.Or(f.Node, node)
+	}
+	if damage := s.Place(d.Damage.Event); damage >= 0 && d.Damage.Node != raft.None {
+		return []*step{s.around(d.Damage.Node, damage)}
+	}
 	if about.stalled != nil {
-		if found := about.stalled(s, d.Node, end); found != nil {
+		if found := about.stalled(s, node, end); found != nil {
 			return found
 		}
 	}
@@ -140,7 +148,23 @@ func (s *steps) ofStall(d *narrative.Diagnosis, about *topic) []*step {
 			return s.exchange(delivery)
 		}
 	}
+	end = s.lastUntil(s.Events[end].At - longestSilentStep)
+	if last := s.latest(d.Node, end, func(o *step) bool { return o.activity == handling }); last != nil {
+		return s.exchange(last)
+	}
 	return nil
+}
+
+// lastProgress returns the step in which a leader last learned that a follower has new entries.
+func lastProgress(s *steps, _ raft.NodeID, end int) []*step {
+	last := s.latest(raft.None, end, func(o *step) bool {
+		t := o.transmission
+		return o.kind == kind{handling, wire.AppendReply} && !t.Rejected && t.Append.End > t.Append.Prev
+	})
+	if last == nil {
+		return nil
+	}
+	return []*step{last}
 }
 
 // lastCommit returns the latest step in which an append raised a node's commit index, so that it applied entries.
@@ -193,6 +217,21 @@ func lastRefusal(message wire.Kind) func(*steps, raft.NodeID, int) []*step {
 		}
 		return s.exchange(refusal)
 	}
+}
+
+// lastOutdated returns the node's last handling of a request from a term before the highest that it had seen.
+func lastOutdated(s *steps, node raft.NodeID, end int) (found []*step) {
+	var highest raft.Term
+	for _, o := range s.all {
+		if o.node != node || o.first > end || o.transmission == nil || o.message == wire.PreVote {
+			continue
+		}
+		highest = max(highest, o.transmission.Term)
+		if o.activity == handling && !o.message.IsReply() && o.transmission.Term < highest {
+			found = []*step{o}
+		}
+	}
+	return found
 }
 
 // lastAcceptedAppend returns the step in which a node last accepted an append, and so learned a commit index.

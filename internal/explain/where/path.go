@@ -10,17 +10,31 @@ import (
 // maxRepeats bounds the hits of one site in a step, and maxHits those of all sites.
 const maxRepeats, maxHits = 64, 50_000
 
-// pathCollector adds every hit to its windows.
-type pathCollector struct{}
+// pathCollector adds every hit to the windows that have a path.
+type pathCollector struct {
+	// only, unless it is nil, holds all lines that can run. lastID ends the last window.
+	only   map[source.Line]bool
+	lastID uint64
+}
 
-func (pathCollector) wants(*source.Table, int) bool { return true }
+func (c *pathCollector) mayWant(table *source.Table, site int) bool {
+	return c.lastID > 0 && (c.only == nil || c.only[table.LineOf(site)])
+}
 
-func (pathCollector) finished(uint64) bool { return false }
+func (*pathCollector) wants(n *nodeTrace, _ *source.Table, _ int) bool {
+	return slices.ContainsFunc(n.open, func(w *window) bool { return w.repeats != nil })
+}
 
-func (pathCollector) collect(open []*window, h hit, repeats int) (again bool) {
-	for _, w := range open {
-		if repeats <= maxRepeats && len(w.hits) < maxHits {
-			w.hits, again = append(w.hits, h), true
+func (c *pathCollector) finished(event uint64) bool { return event > c.lastID }
+
+func (*pathCollector) collect(n *nodeTrace, h *hit) (again bool) {
+	for _, w := range n.open {
+		if w.repeats == nil {
+			continue
+		}
+		w.repeats[h.siteKey]++
+		if w.repeats[h.siteKey] <= maxRepeats && len(w.hits) < maxHits {
+			w.hits, again = append(w.hits, h.withStack()), true
 		} else {
 			w.truncated = true
 		}
@@ -35,6 +49,8 @@ type frame struct {
 	// current is the function's latest line, and inlined holds the lines of other functions that it has run there.
 	current source.Line
 	inlined []source.Line
+	// line describes current.
+	line *Line
 }
 
 // task is a goroutine or thread. Its stack is inferred from the hits, and starts with the first function that was seen.
@@ -85,17 +101,35 @@ func pathOf(hits []hit, otherInputs []uint64, finder *source.Finder) []Line {
 		default:
 			f.current, f.inlined = position, nil
 		}
-		line := Line{
-			File: position.File, Number: position.Number, Task: t.number, Depth: depth, Concurrent: t.concurrent,
-			Function: source.ShortName(h.table.Functions[site.Function].Name),
+		line := h.line(finder)
+		line.Task, line.Depth, line.Concurrent, line.entry = t.number, depth, t.concurrent, site.Entry
+		if h.frames == nil && depth > 0 {
+			line.caller = t.stack[depth-1].line
 		}
-		if text := finder.Find(h.table, position.File); text != nil {
-			line.Path, line.Text, line.file = text.Path, text.Line(position.Number), text
-			if site.Inlined {
-				line.Function = cmp.Or(text.Enclosing(position.Number), line.Function)
-			}
+		if !site.Inlined {
+			f.line = &line
 		}
 		lines = append(lines, line)
 	}
 	return lines
+}
+
+// line describes a hit, with the callers that its frames give.
+func (h *hit) line(finder *source.Finder) Line {
+	site, frames := &h.table.Sites[h.site], h.frames
+	function := h.table.Functions[site.Function].Name
+	if frames == nil {
+		frames = []source.Frame{{Line: h.table.LineOf(h.site)}}
+	}
+	var line *Line
+	for _, f := range slices.Backward(frames) {
+		line = &Line{File: f.File, Number: f.Number, Function: finder.ShortName(cmp.Or(f.Function, function)), caller: line}
+		if text := finder.Find(h.table, f.File); text != nil {
+			line.Path, line.Text, line.file = text.Path, text.Line(f.Number), text
+			if site.Inlined && f.Function == "" {
+				line.Function = cmp.Or(text.Enclosing(f.Number), line.Function)
+			}
+		}
+	}
+	return *line
 }

@@ -1,124 +1,115 @@
 package where
 
 import (
-	"cmp"
 	"slices"
+	"strings"
 
 	"raftsim/internal/linux/source"
 )
 
-// A step runs far more lines than fit on a screen. This file prefers the lines that produced the state which the
-// failure is about. If the step left that state alone, it prefers the handler, where the missing statement belongs. The
-// choice claims nothing about a line.
+// A step runs far more lines than fit on a screen. This file shows the facts, and context.go uses the remaining space.
 
 // maxSelected is the number of lines that are shown by default.
 const maxSelected = 12
 
-// The relevance with which a slice starts at a statement.
-const (
-	// effectRelevance is for a change of the topic's state, and for the end of a path that has crashed.
-	effectRelevance = 10
-	// namedRelevance is for a statement that uses the topic's names, and handlerRelevance for any in the handler.
-	namedRelevance, handlerRelevance = 7, 5
-)
-
-// candidate is a line that may be shown.
-type candidate struct {
-	line        *Line
-	step, score int
+// selection holds the lines that are shown so far.
+type selection struct {
+	*findings
+	flows  map[*passage]*flow
+	chosen []source.Line
 }
 
-// selectLines marks the lines that are shown by default: the best of each step, a few for the failure's own rule if its
-// cause has another, and then the best of all.
-func selectLines(steps []Step, about *topic, focus []*step) {
-	var chosen []source.Line
-	counts := make([]int, len(steps))
-	choose := func(ranked []candidate, perStep, total int) {
-		for _, c := range ranked {
-			fits := counts[c.step] < perStep && len(chosen) < total && (c.score >= 0 || counts[c.step] == 0)
-			if fits && !slices.Contains(chosen, c.line.position()) {
-				c.line.Selected, chosen = true, append(chosen, c.line.position())
-				counts[c.step]++
+// selectLines fills in the lines that each passage shows by default, and moves the passage of the first act to the top.
+func (f *findings) selectLines() {
+	s := &selection{findings: f, flows: map[*passage]*flow{}}
+	for _, p := range f.passages {
+		s.flows[p] = flowOf(p.Lines)
+	}
+	for _, act := range f.acts {
+		s.showFact(act)
+		if act.in.Stack == nil {
+			for _, frame := range act.line.stack() {
+				act.in.Stack = append(act.in.Stack, *frame)
 			}
 		}
 	}
-	ranked := rank(steps, about, focus)
-	choose(ranked, 1, maxSelected)
-	if about.symptom != nil && len(steps) > 0 {
-		choose(rank(steps[:1], about.symptom, focus), maxSelected, maxSelected/2)
-	}
-	choose(ranked, maxSelected, maxSelected)
-}
-
-// rank returns the statements of some steps, the best first.
-func rank(steps []Step, about *topic, focus []*step) (all []candidate) {
-	for i := range steps {
-		f := flowOf(steps[i].Lines)
-		f.slice(about, focus[i])
-		for _, s := range f.statements {
-			all = append(all, candidate{s.line, i, s.score(about, focus[i])})
+	for i, assignment := range f.assignments {
+		if i == 0 && mentions(assignment.line.Function, handlerNames(assignment.in.of)) == 0 {
+			assignment.callers = 1
 		}
+		s.showFact(assignment)
 	}
-	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(b.score, a.score) })
-	return all
+	s.showLock()
+	s.addContext()
+	if len(f.acts) > 0 {
+		first := f.acts[0].in
+		f.passages = slices.Insert(slices.DeleteFunc(f.passages, func(p *passage) bool { return p == first }), 0, first)
+	}
 }
 
-// slice sets the relevance of a step's statements.
-func (f *flow) slice(about *topic, of *step) {
-	if len(f.statements) == 0 {
+// show adds a line if there is space and it is not shown yet, and reports whether it did.
+func (s *selection) show(p *passage, line Line, role Role) bool {
+	if len(s.chosen) == maxSelected || slices.Contains(s.chosen, line.position()) {
+		return false
+	}
+	line.Selected, line.Role = true, role
+	s.chosen, p.shown = append(s.chosen, line.position()), append(p.shown, line)
+	if ran := s.flows[p].known[line.position()]; ran != nil {
+		ran.line.Selected, ran.line.Role = true, role
+	}
+	return true
+}
+
+// showLock shows where the critical section of the first fact began, since any check before that line may be outdated.
+func (s *selection) showLock() {
+	facts := slices.DeleteFunc(slices.Concat(s.acts, s.assignments), func(f fact) bool { return f.message })
+	if len(facts) == 0 {
 		return
 	}
-	last := slices.MaxFunc(f.statements, func(a, b *statement) int { return cmp.Compare(a.last, b.last) })
-	if about.crash {
-		f.raise(last, 2*effectRelevance, true)
-	}
-	inHandler := namedRelevance
-	for _, s := range f.statements {
-		if about.isEffect(s) && !s.line.Concurrent {
-			f.raise(s, effectRelevance, true)
-			inHandler = handlerRelevance
-		} else if about.skipsEffect(s) && !s.line.Concurrent {
-			f.raise(s, effectRelevance, false)
-		}
-	}
-	for _, s := range f.statements {
-		if count := mentions(s.code, about.names); count > 0 && !s.in.isAccessor(about.names) {
-			f.raise(s, namedRelevance+min(count, 2)-1, false)
-		}
-	}
-	handler := f.handler(handlerNames(of))
-	if of.activity == running { // such a step ends with the node's action
-		handler = last.in
-	}
-	if handler != nil {
-		for _, s := range handler.body {
-			s.relevance = max(s.relevance, inHandler)
+	f, stack := facts[0], facts[0].line.stack()
+	for _, frame := range stack[:min(2, len(stack))] {
+		for at := frame.position(); at.Number > 0 && indentOf(frame.file.Line(at.Number)+" ") > 0; at.Number-- {
+			ran := s.flows[f.in].known[at]
+			if ran == nil || ran.line.Function != frame.Function || strings.HasPrefix(ran.code, "defer ") {
+				continue
+			}
+			m, acquires := mutexOf(at.File, ran.code)
+			if acquires {
+				s.show(f.in, *ran.line, Locks)
+			}
+			if m.field != "" {
+				return
+			}
 		}
 	}
 }
 
-// score adds to a statement's relevance what it did in the run.
-func (s *statement) score(about *topic, of *step) int {
-	score := s.relevance
-	for _, term := range []struct {
-		applies bool
-		weight  int
-	}{
-		{of.decisive, 3},
-		{s.line.Unusual || s.diverges, 2},
-		{(s.leavesEarly() || s.guardsExit()) && s.relevance >= namedRelevance, 2},
-		{s.taken() || s.changesState() || relation.MatchString(s.code) && !loop.MatchString(s.code), 1},
-		{s.code == "" && s.line.Depth < 2, 1},
-		{emptyExit.MatchString(s.code) && (!s.leavesEarly() || s.relevance < handlerRelevance), -5},
-		{s.guard() != nil && len(s.writes) > 0, 1},
-		{s.relays, -2},
-		{s.in.isAccessor(about.names) && !about.isEffect(s), -4},
-		{(transport.MatchString(s.code) || errorCheck.MatchString(s.code)) && !about.isEffect(s), -3},
-		{s.line.Concurrent, -4},
-	} {
-		if term.applies {
-			score += term.weight
-		}
+// reveals reports whether a fact is a message that only shows an earlier decision.
+func (s *selection) reveals(f fact) bool {
+	assigned := slices.ContainsFunc(s.assignments, func(o fact) bool { return o.in.of.activity != leading })
+	elsewhere := slices.ContainsFunc(s.passages, func(p *passage) bool { return p != f.in && p.of.decisive })
+	return f.message && !s.about.contents && (assigned && s.about.revealsLater || elsewhere)
+}
+
+// showFact shows a fact's line, its callers and its deciding branch.
+func (s *selection) showFact(f fact) {
+	added := s.show(f.in, f.line, f.role)
+	if !added && f.role != Assigns || s.reveals(f) {
+		return
 	}
-	return score
+	stack := f.line.stack()
+	depth := min(f.callers, len(stack)-1)
+	callers := stack[1 : depth+1]
+	if f.role == Assigns || f.role == Sends { // a chain of setters or wrappers says no more than its caller
+		for depth+1 < len(stack) && stack[depth].inSetter() {
+			depth++
+		}
+		callers = stack[depth : depth+1]
+	}
+	for _, caller := range callers {
+		s.show(f.in, *caller, Calls)
+	}
+	if branch := s.flows[f.in].decision(stack[:min(max(depth, 1)+1, len(stack))]); branch != nil {
+		s.show(f.in, *branch.line, Decides)
+	}
 }

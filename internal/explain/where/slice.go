@@ -18,10 +18,12 @@ type statement struct {
 	line *Line
 	last int
 	in   *function
-	// diverges marks the line after which the path leaves those of all compared steps.
-	diverges bool
+	// unrun caches the result of skipped.
+	unrun *[]syntax
 	// relays marks a call that only leads to a statement of the slice.
 	relays bool
+	// follows marks the statement after a file operation that failed or was lost.
+	follows bool
 	// relevance is highest where the slice starts, and falls with each dependency.
 	relevance int
 }
@@ -36,6 +38,8 @@ type function struct {
 type flow struct {
 	statements []*statement
 	functions  []*function
+	// known also holds the routine statements.
+	known map[source.Line]*statement
 	// writers and callees are indexed by the name of a field, and by the unqualified name of a function.
 	writers map[string][]*statement
 	callees map[string][]*function
@@ -43,20 +47,21 @@ type flow struct {
 
 func flowOf(path []Line) *flow {
 	f := &flow{writers: map[string][]*statement{}, callees: map[string][]*function{}}
-	known, previous := map[source.Line]*statement{}, map[int]*statement{}
+	known := map[source.Line]*statement{}
+	f.known = known
 	for i := range path {
 		line := &path[i]
 		s := known[line.position()]
+		if s == nil && line.caller.inLogging() {
+			continue
+		}
 		if s == nil {
 			s = f.add(line)
 			known[line.position()] = s
 		} else if s.line.Concurrent && !line.Concurrent {
 			s.line = line
 		}
-		if before := previous[line.Task]; before != nil && line.Unusual && !before.line.Unusual {
-			before.diverges = true
-		}
-		s.last, previous[line.Task] = i, s
+		s.last = i
 	}
 	for _, in := range f.functions {
 		slices.SortStableFunc(in.body, func(a, b *statement) int { return cmp.Compare(a.line.Number, b.line.Number) })
@@ -71,6 +76,9 @@ func flowOf(path []Line) *flow {
 
 func (f *flow) add(line *Line) *statement {
 	s := &statement{syntax: readLine(line.Text), line: line}
+	if line.file != nil {
+		s.syntax = readAt(line.file, line.Number)
+	}
 	name := line.Function[strings.LastIndexAny(line.Function, ".:")+1:]
 	if i := slices.IndexFunc(f.callees[name], func(in *function) bool { return in.name == line.Function }); i >= 0 {
 		s.in = f.callees[name][i]
@@ -78,7 +86,7 @@ func (f *flow) add(line *Line) *statement {
 		s.in = &function{name: line.Function}
 		f.functions, f.callees[name] = append(f.functions, s.in), append(f.callees[name], s.in)
 	}
-	if s.code != "" && routine.MatchString(s.code) {
+	if s.logs || s.code != "" && routine.MatchString(s.code) {
 		return s
 	}
 	f.statements, s.in.body = append(f.statements, s), append(s.in.body, s)
@@ -104,9 +112,11 @@ func (f *flow) calledBy(s *statement) (found []*function) {
 
 // The relevance that is lost along a dependency.
 const (
-	// direct is a local variable, a result, an enclosing branch or a call.
+	// direct is a local variable, a result, a call, or a branch that encloses the statement or ran last.
 	direct = 1
-	// indirect is a field, whose name other objects may share, or an earlier branch that may have ended the function.
+	// guarded is an earlier branch that could have ended the function.
+	guarded = 2
+	// indirect is a field, whose name other objects may share, or any other earlier branch.
 	indirect = 3
 )
 
@@ -117,17 +127,33 @@ func (f *flow) raise(s *statement, relevance int, toCallers bool) {
 		return
 	}
 	s.relevance = relevance
+	for _, part := range s.in.body[slices.Index(s.in.body, s)+1:] {
+		if !part.continues {
+			break
+		}
+		f.raise(part, relevance, toCallers)
+	}
+	branches := 0
 	indent, undefined := s.indent, slices.DeleteFunc(slices.Clone(s.reads), isField)
 	for _, earlier := range slices.Backward(s.in.body[:slices.Index(s.in.body, s)]) {
 		count := len(undefined)
 		undefined = slices.DeleteFunc(undefined, func(name string) bool { return slices.Contains(earlier.writes, name) })
 		encloses := earlier.indent < indent && (earlier.isBranch() || loop.MatchString(earlier.code))
-		if encloses || len(undefined) < count {
+		last := earlier.isBranch() && branches == 0
+		if earlier.isBranch() {
+			branches++
+		}
+		if encloses || last || earlier.fills(s) || len(undefined) < count {
 			f.raise(earlier, relevance-direct, toCallers)
+		} else if earlier.mayExit() {
+			f.raise(earlier, relevance-guarded, toCallers)
 		} else if earlier.isBranch() {
 			f.raise(earlier, relevance-indirect, toCallers)
 		}
 		indent = min(indent, earlier.indent)
+	}
+	if i := slices.Index(s.in.body, s); s.continues && i > 0 {
+		f.raise(s.in.body[i-1], relevance-direct, toCallers)
 	}
 	for _, name := range s.reads {
 		for _, writer := range f.writers[name] {
@@ -143,17 +169,89 @@ func (f *flow) raise(s *statement, relevance int, toCallers bool) {
 	}
 	for _, caller := range s.in.callers {
 		if toCallers {
-			caller.relays = len(caller.writes) == 0 && !caller.isBranch()
+			caller.relays = !caller.changesState() && !caller.isBranch()
 			f.raise(caller, relevance-direct, true)
 		}
 	}
 }
 
-// dependsOn reports whether a statement of the slice uses a name.
-func (f *flow) dependsOn(name string) bool {
-	return slices.ContainsFunc(f.statements, func(s *statement) bool {
-		return s.relevance > 0 && mentions(s.code, []string{name}) > 0
-	})
+// raiseLine starts a slice at a line, and continues it only through the callers on that line's stack.
+func (f *flow) raiseLine(line *Line, relevance int) {
+	for _, frame := range line.stack() {
+		if s := f.known[frame.position()]; s != nil && slices.Contains(s.in.body, s) {
+			f.raise(s, relevance, false)
+			s.relays = frame != line && !s.changesState() && !s.isBranch()
+		}
+		if !frame.inSetter() {
+			relevance -= direct
+		}
+	}
+}
+
+// raiseNext raises the statement that ran after a file operation, where a sync or the handling of an error belongs.
+func (f *flow) raiseNext(line *Line, relevance int) {
+	for _, frame := range line.stack() {
+		s := f.known[frame.position()]
+		if s == nil {
+			return
+		}
+		if i := slices.IndexFunc(s.in.body, func(o *statement) bool { return o.line.Number > frame.Number }); i >= 0 {
+			s.in.body[i].relevance, s.in.body[i].follows = relevance, true
+			return
+		}
+	}
+}
+
+// decision returns the last branch on which the top of a stack depends, or nil. That is the nearest one that encloses
+// the line or could have ended its function, or else that of its caller.
+func (f *flow) decision(stack []*Line) *statement {
+	for _, frame := range stack {
+		s := f.known[frame.position()]
+		if s == nil {
+			continue
+		}
+		indent := s.indent
+		for _, earlier := range slices.Backward(s.in.body) {
+			if earlier.line.Number >= frame.Number || earlier.continues || strings.Contains(earlier.code, "<-") {
+				continue
+			}
+			encloses := earlier.indent < indent && earlier.spans(frame.Number)
+			if earlier.isBranch() && (encloses || earlier.mayExit()) ||
+				encloses && loop.MatchString(earlier.code) && relation.MatchString(earlier.code) {
+				return earlier
+			}
+			indent = min(indent, earlier.indent)
+		}
+	}
+	return nil
+}
+
+// fills reports whether a statement sets a field of a value that a later one uses as a whole, such as a message.
+func (s *statement) fills(later *statement) bool {
+	owner, _, _ := strings.Cut(s.code, ".")
+	return s.changesState() && slices.Contains(later.reads, owner) && !strings.Contains(later.code, owner+".")
+}
+
+// opensBlock reports whether a statement is the first of a block.
+func (s *statement) opensBlock() bool {
+	before := s.line.file.Line(s.line.Number - 1)
+	return !s.continues && strings.HasSuffix(before, "{") && indentOf(before) > 0
+}
+
+// mayExit reports whether a statement is a branch that can end its function or its turn of a loop.
+func (s *statement) mayExit() bool {
+	return s.guardsExit() ||
+		slices.ContainsFunc(s.skipped(), func(line syntax) bool { return exit.MatchString(line.code) })
+}
+
+// spans reports whether the blocks of a statement extend to a later line.
+func (s *statement) spans(number int) bool {
+	for at := s.line.Number + 1; at < number; at++ {
+		if text := s.line.file.Line(at); indentOf(text) <= s.indent && codeOf(text) == "}" {
+			return false
+		}
+	}
+	return true
 }
 
 // guard returns the branch whose body starts with the statement, or nil.
@@ -182,7 +280,14 @@ func (s *statement) taken() bool {
 }
 
 // skipped returns the first lines that a branch has kept from running: its body, or those after its early exit.
-func (s *statement) skipped() (lines []syntax) {
+func (s *statement) skipped() []syntax {
+	if s.unrun == nil {
+		s.unrun = new(s.readSkipped())
+	}
+	return *s.unrun
+}
+
+func (s *statement) readSkipped() (lines []syntax) {
 	const mostLines = 8
 	indent := s.indent + 1
 	if s.guardsExit() {
@@ -205,15 +310,20 @@ func (in *function) isAccessor(names []string) bool {
 	acts := func(s *statement) bool {
 		return !s.isBranch() && !exit.MatchString(s.code) && !strings.HasPrefix(s.code, "func ")
 	}
-	return len(in.callers) > 0 && !slices.ContainsFunc(in.body, acts) && mentions(in.name, names) == 0
+	named := mentions(strings.ReplaceAll(plain(in.name), "term", ""), names) > 0 // every step looks up terms
+	return len(in.callers) > 0 && !slices.ContainsFunc(in.body, acts) && !named
 }
 
 // handler returns the outermost function that has one of some names and does more than delegate, or nil.
 func (f *flow) handler(names []string) *function {
 	const fewestStatements = 3
 	for _, in := range f.functions {
+		takesOver := func(callee *function) bool {
+			return len(callee.body) > len(in.body) && mentions(callee.name, names) > 0
+		}
 		if len(in.body) >= fewestStatements && !in.body[0].line.Concurrent && mentions(in.name, names) > 0 &&
-			!slices.ContainsFunc(in.body, func(s *statement) bool { return transport.MatchString(s.code) }) {
+			!slices.ContainsFunc(in.body, func(s *statement) bool { return transport.MatchString(s.code) }) &&
+			(len(in.body) > 2*fewestStatements || !slices.ContainsFunc(f.calledBy(in.body[len(in.body)-1]), takesOver)) {
 			return in
 		}
 	}

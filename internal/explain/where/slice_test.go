@@ -1,7 +1,6 @@
 package where
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
 	"raftsim/internal/linux/source"
 	"raftsim/internal/wire"
@@ -42,6 +40,13 @@ func TestGlobalsCountAsState(t *testing.T) {
 	}
 }
 
+// selectIn selects among the lines of one step that has no facts.
+func selectIn(steps []Step, about *topic, of *step) {
+	f := findings{about: about, passages: []*passage{{Step: steps[0], of: of}}}
+	f.selectLines()
+	steps[0] = f.passages[0].Step
+}
+
 // shownOf returns the selected texts of a path whose lines have the form "function|text".
 func shownOf(about *topic, message wire.Kind, path ...string) (shown []string) {
 	steps := []Step{{}}
@@ -49,7 +54,7 @@ func shownOf(about *topic, message wire.Kind, path ...string) (shown []string) {
 		function, text, _ := strings.Cut(line, "|")
 		steps[0].Lines = append(steps[0].Lines, Line{Number: i + 1, Function: function, Text: text})
 	}
-	selectLines(steps, about, []*step{{kind: kind{handling, message}}})
+	selectIn(steps, about, &step{kind: kind{handling, message}})
 	for _, line := range steps[0].Shown(false) {
 		shown = append(shown, strings.TrimSpace(line.Text))
 	}
@@ -81,7 +86,7 @@ func TestBranchThatSkipsTheSaveIsAnEffect(t *testing.T) {
 	table := &source.Table{
 		Files: []string{file}, Functions: []source.Function{{File: -1}}, Sites: []source.Site{{Line: 1}, {Line: 4}},
 	}
-	f := flowOf(pathOf([]hit{{table: table}, {table: table, site: 1}}, nil, &source.Finder{}))
+	f := flowOf(pathOf([]hit{{siteKey: siteKey{table, 0}}, {siteKey: siteKey{table, 1}}}, nil, &source.Finder{}))
 	require.False(t, ruleTopic(failure.RuleDurable).skipsEffect(f.statements[0]))
 	require.True(t, ruleTopic(failure.RuleDurable).skipsEffect(f.statements[1]))
 }
@@ -97,27 +102,6 @@ func TestTopicIsChosenByRuleOrCode(t *testing.T) {
 			require.Equal(t, about.rules, topicOf("", code, nil).rules)
 		}
 	}
-}
-
-func TestLatestAssignmentsAreReported(t *testing.T) {
-	input := recording.Transmission{Kind: wire.VoteReply, From: 2, To: 1, Delivered: true}
-	s := findSteps(traffic(input, input, input, input))
-	w := s.watchAssignments(s.all[3], []uint64{2}, ruleTopic(failure.RuleOneVote), nil, &source.Finder{})
-	require.Len(t, w.windows, 1, "between the two votes")
-	require.False(t, w.finished(3))
-	require.True(t, w.finished(4))
-	for site := range 3 {
-		w.fieldOf[exampleTable.LineOf(site)] = "votedFor"
-	}
-	for event, site := range []int{0, 1, 2, 2, 4} {
-		w.collect(w.windows, hit{table: exampleTable, site: site, event: uint64(event)}, 1)
-	}
-	w.collect([]*window{{step: s.all[3]}}, hit{table: exampleTable, event: 9}, 1)
-	var got []string
-	for _, found := range w.steps() {
-		got = append(got, fmt.Sprint(found.Text, " in ", found.events(), " at ", found.Lines[0].Number))
-	}
-	require.Equal(t, []string{"n1 assigned votedFor in #3 at 20", "n1 assigned votedFor in #1 at 11"}, got)
 }
 
 func FuzzSelection(f *testing.F) {

@@ -29,8 +29,9 @@ const (
 	booting
 	// waiting is a span in which the node should have campaigned.
 	waiting
-	// assigning is a span in which only the assignments to some fields are of interest.
-	assigning
+	// watching is the span of a [history], and leading one that leads up to a fact.
+	watching
+	leading
 )
 
 // kind is equal for steps that are worth comparing.
@@ -48,6 +49,9 @@ type step struct {
 	transmission, reply *recording.Transmission
 	// decisive marks the step of a failure that gets more lines than the others.
 	decisive bool
+	// title, if set, says what the node did. file is set if that is a file operation.
+	title string
+	file  *fileTarget
 }
 
 func (s *step) text() string {
@@ -63,7 +67,7 @@ func (s *step) text() string {
 	case waiting:
 		return fmt.Sprintf("%v started no election", s.node)
 	}
-	return fmt.Sprintf("%v ran", s.node)
+	return cmp.Or(s.title, fmt.Sprintf("%v ran", s.node))
 }
 
 func (s *step) isCampaign() bool {
@@ -90,6 +94,8 @@ const (
 type steps struct {
 	*recording.Run
 	all []*step
+	// stalled is set if the failure is that something did not happen.
+	stalled bool
 }
 
 func findSteps(r *recording.Run) *steps {
@@ -205,6 +211,25 @@ func (s *steps) lastUntil(at time.Duration) int {
 	return i - 1
 }
 
+// lastUpTo returns the last event whose ID is at most id, or else the first.
+func (s *steps) lastUpTo(id uint64) int {
+	i, _ := slices.BinarySearchFunc(s.Events, id+1, func(e recording.Event, id uint64) int {
+		return cmp.Compare(e.ID, id)
+	})
+	return max(i-1, 0)
+}
+
+// boots reports whether a node is starting in the event with an ID.
+func (s *steps) boots(node raft.NodeID, id uint64) bool {
+	event := s.lastUpTo(id)
+	return s.latest(node, event, func(o *step) bool { return o.activity == booting && o.contains(event) }) != nil
+}
+
+// leadingTo returns the part of a node's step that ends with an event.
+func (s *steps) leadingTo(node raft.NodeID, event int) *step {
+	return &step{kind: kind{activity: leading}, node: node, first: s.around(node, event).first, last: event}
+}
+
 // firstAt and lastAt narrow a span to the events of a node.
 func (s *steps) firstAt(node raft.NodeID, first, last int) int {
 	for first < last && s.Events[first].Node != node {
@@ -235,7 +260,8 @@ func (s *steps) latest(node raft.NodeID, event int, wanted func(*step) bool) *st
 func (s *steps) otherInputs(one *step) (ids []uint64) {
 	for _, o := range s.all {
 		isInput := o.activity == handling || o.activity == serving
-		if isInput && o.node == one.node && one.first < o.first && o.first <= one.last && one.activity != running {
+		if isInput && o.node == one.node && one.first < o.first && o.first <= one.last && one.activity != running &&
+			one.activity != leading {
 			ids = append(ids, s.Events[o.first].ID)
 		}
 	}

@@ -13,6 +13,8 @@ import (
 // maxText is the number of characters of a source line that is shown.
 const maxText = 100
 
+const noFacts = "no line is known to have caused the failure; the following only ran near it"
+
 // Block is a titled part of a report's text.
 type Block struct {
 	Title string
@@ -22,8 +24,9 @@ type Block struct {
 
 // Text formats the report for a terminal, without a final newline. Unless whole is set, it has only the selected lines.
 func (r *Report) Text(whole bool) string {
-	if r.Waiting != nil {
-		return "where: the goroutines of the blocked node\n    " + strings.Join(r.Waiting, "\n    ")
+	waiting := "the goroutines of the blocked node\n    " + strings.Join(r.Waiting, "\n    ")
+	if len(r.Steps) == 0 && r.Waiting != nil {
+		return "where: " + waiting
 	}
 	if len(r.Steps) == 0 {
 		return "where: no source lines, because " + r.Missing
@@ -32,6 +35,9 @@ func (r *Report) Text(whole bool) string {
 	for _, b := range r.Blocks(whole) {
 		lines = append(append(lines, b.Title), b.Lines...)
 	}
+	if r.Waiting != nil {
+		lines = append(lines, waiting)
+	}
 	lines[0] = "where: " + lines[0]
 	if legend := r.Legend(whole); legend != "" {
 		lines = append(lines, legend)
@@ -39,36 +45,49 @@ func (r *Report) Text(whole bool) string {
 	return strings.Join(lines, "\n")
 }
 
-// Blocks returns one block for each step.
+// Blocks returns one block for each step that has lines to show.
 func (r *Report) Blocks(whole bool) (blocks []Block) {
-	names, width := r.fileNames(), 0
+	names, width, roleWidth := r.fileNames(), 0, 1
 	place := func(l *Line) string { return fmt.Sprintf("%s:%d", names[l.File], l.Number) }
 	for _, s := range r.Steps {
 		for _, l := range s.Shown(whole) {
-			width = max(width, utf8.RuneCountInString(place(&l)))
+			width, roleWidth = max(width, utf8.RuneCountInString(place(&l))), max(roleWidth, len(l.Role))
 		}
 	}
+	first := max(0, slices.IndexFunc(r.Steps, func(s Step) bool { return whole || len(s.shown) > 0 }))
 	for i := range r.Steps {
 		s := &r.Steps[i]
-		b, lines := Block{Title: s.title(&r.Steps[0], whole)}, s.Shown(whole)
+		b, lines := Block{Title: s.title(&r.Steps[first], whole)}, s.Shown(whole)
+		if len(lines) == 0 && !whole && i != first {
+			continue
+		}
 		severalTasks := slices.ContainsFunc(lines, func(l Line) bool { return l.Task > 1 })
 		for k, l := range lines {
 			if whole && severalTasks && (k == 0 || l.Task != lines[k-1].Task) {
 				b.Lines = append(b.Lines, l.taskHeading())
 			}
-			mark, indent := " ", ""
-			if l.Unusual {
-				mark = "*"
-			}
+			mark, indent := fmt.Sprintf("%-*s", roleWidth, l.Role), ""
 			if whole {
-				indent = strings.Repeat("  ", l.Depth)
+				mark, indent = " ", strings.Repeat("  ", l.Depth)
+			}
+			if whole && l.Unusual {
+				mark = "*"
 			}
 			b.Lines = append(b.Lines, fmt.Sprintf("  %s %-*s  %s%s", mark, width, place(&l), indent, l.brief()))
 		}
 		if whole && s.Truncated {
 			b.Lines = append(b.Lines, fmt.Sprintf("  (at most %d runs of a line, and %d in all)", maxRepeats, maxHits))
 		}
+		if whole && len(s.Stack) > 0 {
+			b.Lines = append(b.Lines, "  the call stack of the act:")
+			for _, l := range s.Stack {
+				b.Lines = append(b.Lines, fmt.Sprintf("    %-*s  %s", width, place(&l), l.brief()))
+			}
+		}
 		blocks = append(blocks, b)
+	}
+	if !whole && roleWidth == 1 {
+		blocks = slices.Insert(blocks, 0, Block{Title: noFacts})
 	}
 	return blocks
 }
@@ -77,7 +96,7 @@ func (r *Report) Blocks(whole bool) (blocks []Block) {
 func (r *Report) Legend(whole bool) string {
 	var counts []string
 	for _, s := range r.Steps {
-		if slices.ContainsFunc(s.Shown(whole), func(l Line) bool { return l.Unusual }) {
+		if whole && slices.ContainsFunc(s.Lines, func(l Line) bool { return l.Unusual }) {
 			counts = append(counts, fmt.Sprint(s.Compared))
 		}
 	}
@@ -90,7 +109,10 @@ func (r *Report) Legend(whole bool) string {
 
 // Shown returns the whole path, or else the selected lines.
 func (s *Step) Shown(whole bool) []Line {
-	return slices.DeleteFunc(slices.Clone(s.Lines), func(l Line) bool { return !whole && !l.Selected })
+	if whole {
+		return slices.Clone(s.Lines)
+	}
+	return append([]Line{}, s.shown...)
 }
 
 func (s *Step) title(first *Step, whole bool) string {
@@ -101,7 +123,7 @@ func (s *Step) title(first *Step, whole bool) string {
 		title = "then " + title
 	}
 	switch shown := len(s.Shown(whole)); {
-	case len(s.Lines) == 0:
+	case len(s.Lines) == 0 && shown == 0:
 		return title + ", and ran no code outside libraries and generated files"
 	case shown < len(s.Lines):
 		return fmt.Sprintf("%s (%d of %s)", title, shown, words.Count(len(s.Lines), "line"))
@@ -139,7 +161,7 @@ func (l *Line) brief() string {
 func (r *Report) fileNames() map[string]string {
 	var files []string
 	for _, s := range r.Steps {
-		for _, l := range s.Lines {
+		for _, l := range slices.Concat(s.Lines, s.shown, s.Stack) {
 			if !slices.Contains(files, l.File) {
 				files = append(files, l.File)
 			}
@@ -151,6 +173,9 @@ func (r *Report) fileNames() map[string]string {
 	}
 	for _, file := range files {
 		names[file] = file[len(shared):]
+		if at := strings.Index(file, "@v"); at >= len(shared) { // in the module cache
+			names[file] = file[strings.LastIndex(file[:at], "/")+1:]
+		}
 	}
 	return names
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
@@ -19,12 +21,20 @@ type topic struct {
 	// The following are parts of the identifiers that such code tends to use. state names the fields that the node has
 	// set wrongly or failed to set, functions those whose every line matters, and names the inputs of the decision.
 	state, functions, names []string
-	// watched names the fields whose last assignments matter, in whichever step they ran.
-	watched []string
-	// undone means that those fields were still right in the proof's last event, so only later assignments matter.
-	undone bool
+	// watched lists the variables whose last assignments matter, in whichever step they ran. Each repetition of a
+	// variable adds the assignment before. inputs adds the fields that the act has read.
+	watched []variable
+	inputs  bool
+	// contents means that the message itself is wrong, rather than the sender's state.
+	contents bool
+	// applies means that the act is a send on the apply channel.
+	applies bool
 	// files means that the operations on files matter most, and crash that the end of the path does.
 	files, crash bool
+	// application means that the rules bind the code on top of a Raft library.
+	application bool
+	// general marks the topic of the rules that have none of their own.
+	general bool
 	// symptom is the topic of the failure's own rule, if this is the topic of its cause.
 	symptom *topic
 
@@ -48,26 +58,32 @@ var (
 var topics = []topic{
 	{
 		rules: []string{failure.RuleOneVote},
-		state: voteFields, watched: voteFields, undone: true, names: []string{"voted", "candidate"},
+		state: voteFields, watched: []variable{voteState, voteState}, names: []string{"voted", "candidate"},
 		decided: lastEvidence,
 	},
 	{
 		rules: []string{words.Grants, words.NewVote},
 		state: []string{"voted", "term"}, names: []string{"voted"}, stalled: lastRefusal(wire.Vote),
+		watched: []variable{voteState, termState},
 	},
 	{
 		rules: []string{failure.RuleMajorityVotes, failure.RuleOneLeader, words.Wins},
 		state: slices.Concat(roleFields, []string{"votes"}), names: []string{"vote", "majority", "quorum", "count"},
-		decided: lastHandled(wire.VoteReply), revealsLater: true,
+		decided: lastHandled(wire.VoteReply), revealsLater: true, watched: []variable{roleState, termState},
 	},
 	{
 		rules:     []string{failure.RuleUpToDate, failure.RuleCompleteness},
 		functions: []string{"uptodate", "lastterm", "lastlog"}, names: []string{"uptodate", "last", "log"},
+		inputs: true,
 	},
 	{
 		rules: []string{failure.RuleResetTimer, words.Patience},
 		state: timerFields, names: timerFields, stalled: campaignAfter(wire.Append, wire.Heartbeat),
-		decided: lastHandled(wire.Append, wire.Heartbeat), revealsLater: true,
+		decided: lastHandled(wire.Append, wire.Heartbeat), revealsLater: true, watched: []variable{timerState},
+	},
+	{
+		rules: []string{failure.RuleStaleKeepsTimer},
+		state: timerFields, names: []string{"term"}, watched: []variable{timerState}, stalled: lastOutdated,
 	},
 	{
 		rules: []string{failure.RuleVoteResetsTimer},
@@ -77,15 +93,17 @@ var topics = []topic{
 		rules: []string{failure.RuleLeaderHasNoTimer, words.Random},
 		codes: []string{"timeouts-not-random", "campaigns-without-waiting"},
 		state: timerFields, names: slices.Concat(timerFields, []string{"rand"}), stalled: campaignAfter(),
+		watched: []variable{termState},
 	},
 	{
 		rules: []string{words.Retries, words.Stands}, codes: []string{"no-failover"},
 		names: slices.Concat(timerFields, []string{"election", "candidate", "campaign"}), stalled: missedCampaign,
+		watched: []variable{timerState, roleState},
 	},
 	{
 		rules: []string{failure.RuleAdoptTerm, failure.RuleTermsGrow}, codes: []string{"sent-entry-from-later-term"},
 		state: slices.Concat(roleFields, []string{"term"}), names: []string{"term", "follower", "stepdown", "lead"},
-		decided: highestTerm, stalled: ignoredTerm,
+		decided: highestTerm, stalled: ignoredTerm, watched: []variable{termState, roleState},
 	},
 	{rules: []string{failure.RuleStaleTerm}, state: []string{"term"}, names: []string{".term", "currentterm", "stale"}},
 	{
@@ -95,22 +113,25 @@ var topics = []topic{
 	{
 		rules: []string{failure.RuleKeepMatching, failure.RuleCommittedStays, failure.RuleAppendOnly, words.Conflicts},
 		codes: []string{"claimed-unreceived-entry"},
-		state: logFields, watched: logFields, undone: true, names: []string{"truncat", "entries", "conflict", "compact"},
+		state: logFields, watched: []variable{logState, logState},
+		names:   []string{"truncat", "entries", "conflict", "compact"},
 		decided: lastEvidence, stalled: lastRefusal(wire.Append), revealsLater: true,
 	},
 	{
-		rules: []string{words.BacksUp, words.Hint, words.BacksUpOrCompacted, words.AcceptsStart},
-		state: []string{"next"}, names: []string{"next", "conflict", "reject", "success", "match", "error"},
-		stalled: lastRefusal(wire.Append),
+		rules:   []string{words.BacksUp, words.Hint, words.BacksUpOrCompacted, words.AcceptsStart},
+		state:   []string{"next", "conflict", "hint", "xterm", "xindex", "xlen"},
+		names:   []string{"next", "conflict", "reject", "success", "match", "error"},
+		stalled: lastRefusal(wire.Append), watched: []variable{nextState}, inputs: true,
 	},
 	{
 		rules: []string{failure.RuleMajorityCopies, failure.RuleOwnTerm, words.Commits},
-		state: []string{"commit", "match"}, watched: []string{"match"}, names: []string{"majority", "quorum", "term"},
-		decided: lastAcknowledgement, revealsLater: true,
+		state: []string{"commit", "match"}, watched: []variable{commitState, matchState, matchState},
+		names:   []string{"majority", "quorum", "term"},
+		decided: lastAcknowledgement, revealsLater: true, stalled: lastProgress,
 	},
 	{
 		rules: []string{failure.RuleCommitMatching, failure.RuleCommitFromLeader},
-		state: []string{"commit"}, names: []string{"leadercommit"},
+		state: []string{"commit"}, names: []string{"leadercommit"}, watched: []variable{commitState},
 		decided: lastHandled(wire.Append, wire.Heartbeat), stalled: lastAcceptedAppend,
 	},
 	{
@@ -124,31 +145,44 @@ var topics = []topic{
 	},
 	{
 		rules: []string{failure.RuleAnswerCommitted, failure.RuleApplyCommitted, words.Replaced},
-		names: []string{"commit", "appl", "wait", "pending", "propos", "<-"},
+		names: []string{"commit", "appl", "wait", "pending", "propos", "<-"}, application: true,
 	},
 	{
 		rules: []string{
 			failure.RuleConfirmRead, failure.RuleReadIndex, failure.RuleApplyBeforeRead, failure.RuleCommitBeforeRead,
 			failure.RuleLease,
 		},
-		names: []string{"read", "get", "lease", "leader", "majority", "quorum"},
+		names: []string{"read", "get", "lease", "leader", "majority", "quorum"}, application: true,
 	},
 	{
 		rules:     []string{failure.RuleRestore, failure.RuleRecoverState},
 		functions: []string{"restore", "snapshot", "recover"}, names: []string{"snapshot", "restore", "applied"},
-		decided: lastEvidence,
+		decided: lastEvidence, applies: true, watched: []variable{snapshotState}, application: true,
+	},
+	{
+		rules: []string{failure.RuleSameCommands, failure.RuleMonotonic},
+		state: []string{"applied", "commit"}, names: []string{"applied", "commit", "included"}, application: true,
+		applies: true, watched: []variable{appliedState, appliedState, commitState}, stalled: lastCommit,
+	},
+	{
+		rules: []string{failure.RuleSendOwnLog}, contents: true,
+		codes: []string{"sent-entries-with-gap", "sent-no-previous-term"},
+		state: []string{"prev", "entries"}, names: []string{"prev", "entries", "next"}, inputs: true,
 	},
 	{
 		rules:     []string{failure.RuleDeterministic},
-		functions: []string{"apply"}, names: []string{"now", "rand", "range"}, stalled: lastCommit,
+		functions: []string{"apply"}, names: []string{"now", "rand", "range"}, stalled: lastCommit, application: true,
 	},
 	{
 		rules: []string{
 			failure.RuleKnowMembers, failure.RuleOnlyVotersCount, failure.RuleLatestConfig, failure.RuleOneChange,
 		},
-		state: memberFields, watched: memberFields, names: memberFields, decided: lastEvidence,
+		state: memberFields, watched: []variable{memberState}, names: memberFields, decided: lastEvidence,
 	},
-	{rules: []string{failure.RuleRetryOnce}, names: []string{"retry", "again", "forward", "leader", "request"}},
+	{
+		rules: []string{failure.RuleRetryOnce},
+		names: []string{"retry", "again", "forward", "leader", "request"}, application: true,
+	},
 }
 
 // isEffect reports whether a statement is one of those from which the topic's slice starts.
@@ -161,7 +195,9 @@ func (t *topic) isEffect(s *statement) bool {
 func (t *topic) skipsEffect(s *statement) bool {
 	return slices.ContainsFunc(s.skipped(), func(line syntax) bool {
 		callee, _, _ := strings.Cut(line.code, "(")
-		callsSetter := len(line.calls) > 0 && !strings.Contains(callee, " ") && mentions(line.calls[0], t.state) > 0
+		callsSetter := len(line.calls) > 0 && !strings.Contains(callee, " ") &&
+			(mentions(line.calls[0], t.state) > 0 ||
+				setterName.MatchString(line.calls[0]) && mentions(line.calls[0], t.names) > 0)
 		return callsSetter || line.assigned(t.state) != "" || t.files && fileOperation.MatchString(line.code) ||
 			mentions(strings.Join(line.calls, " "), t.functions) > 0
 	})
@@ -169,23 +205,36 @@ func (t *topic) skipsEffect(s *statement) bool {
 
 // handlerNames returns parts of the names that the function behind a step tends to have, whatever the rule.
 func handlerNames(s *step) []string {
-	switch {
-	case s.activity == waiting, s.isCampaign():
+	if s.activity == waiting || s.isCampaign() {
 		return []string{"timeout", "tick", "elect", "campaign"}
-	case s.message == 0:
-		return nil
-	case s.message <= wire.PreVoteReply:
-		return []string{"vote", "elect", "campaign"}
-	case s.message <= wire.HeartbeatReply:
-		return []string{"append", "heartbeat", "replicat"}
 	}
-	return []string{"snapshot"}
+	return messageNames(s.message)
+}
+
+// stallRules gives each class of stall the rule whose topic applies if the diagnosis names none.
+var stallRules = map[failure.StallClass]string{
+	failure.StallNoCampaign: words.Stands, failure.StallNoWinner: words.Grants, failure.StallUnstable: words.Patience,
+	failure.StallTermIgnored: failure.RuleAdoptTerm, failure.StallBehind: words.BacksUp,
+	failure.StallUncommitted: words.Commits, failure.StallUnderLeader: words.Commits,
+	failure.StallUnserved: words.Commits,
+}
+
+// topicOfFailure falls back on the failure's own rule, and then on its stall, if its cause has no topic.
+func topicOfFailure(r *verdict.Result, d *narrative.Diagnosis) *topic {
+	about := topicOf(r.Property, r.Code, d.Statements)
+	if k := failure.Lookup(r.Property, r.Code); k != nil && about.general {
+		about = topicOf(r.Property, r.Code, []string{k.Rule})
+	}
+	if about.general {
+		about = topicOf(r.Property, r.Code, []string{stallRules[r.Fields.Stall]})
+	}
+	return about
 }
 
 // topicOf returns the topic of a failure, or a general one. Of several rules, the last is the most specific.
 func topicOf(property, code string, rules []string) *topic {
 	if property == script.NoPanic {
-		return &topic{crash: true, watched: []string{"next", "commit", "applied"}}
+		return &topic{crash: code != failure.CallBlocked.Code, inputs: true}
 	}
 	var found *topic
 	for _, rule := range rules {
@@ -201,5 +250,8 @@ func topicOf(property, code string, rules []string) *topic {
 	if i := slices.IndexFunc(topics, func(t topic) bool { return slices.Contains(t.codes, code) }); i >= 0 {
 		return new(topics[i])
 	}
-	return &topic{names: []string{"term", "entries", "append", "leader"}, decided: lastEvidence, revealsLater: true}
+	return &topic{
+		names: []string{"term", "entries", "append", "leader"}, decided: lastEvidence, revealsLater: true, inputs: true,
+		general: true, application: property != script.Progress,
+	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/recording"
+	"raftsim/internal/linux/fileop"
 	"raftsim/internal/linux/source"
 	"raftsim/raft"
 	"raftsim/raft/replica"
@@ -31,7 +32,8 @@ func Observed(under *subject.Subject, o source.Observer) *subject.Subject {
 type window struct {
 	*step
 	firstID, lastID uint64
-	// hits and truncated are set by a [pathCollector].
+	// A [pathCollector] fills in the following, unless repeats is nil. That counts the hits of each site.
+	repeats   map[siteKey]int
 	hits      []hit
 	truncated bool
 }
@@ -40,20 +42,38 @@ func (s *steps) windowOf(one *step) *window {
 	return &window{step: one, firstID: s.Events[one.first].ID, lastID: s.Events[one.last].ID}
 }
 
+type siteKey struct {
+	table *source.Table
+	site  int
+}
+
 // hit is one execution of a site.
 type hit struct {
-	table       *source.Table
-	site        int
+	siteKey
 	task, event uint64
+	// frames is the call stack of a Go program. unwind, if set, reads it, but only while the hit is being collected.
+	frames []source.Frame
+	unwind func() []source.Frame
+}
+
+// withStack returns a copy that has its frames.
+func (h *hit) withStack() hit {
+	if h.unwind != nil {
+		h.frames, h.unwind = h.unwind(), nil
+	}
+	if len(h.frames) > 0 && h.frames[0].Line != h.table.LineOf(h.site) {
+		h.frames = nil
+	}
+	return *h
 }
 
 // collector receives the hits within the windows of a run.
 type collector interface {
-	// wants reports whether a site still needs a trap.
-	wants(table *source.Table, site int) bool
-	// collect reports whether the site should be reported again before the next window opens. repeats counts its hits
-	// since the latest one did.
-	collect(open []*window, h hit, repeats int) (again bool)
+	// mayWant reports whether a site can ever need a trap, and wants whether it needs one now.
+	mayWant(table *source.Table, site int) bool
+	wants(n *nodeTrace, table *source.Table, site int) bool
+	// collect reports whether the site should be reported again before the next round.
+	collect(n *nodeTrace, h *hit) (again bool)
 	// finished reports whether the run is of no interest from an event on.
 	finished(event uint64) bool
 }
@@ -61,12 +81,16 @@ type collector interface {
 // both lets two collectors share a run.
 type both [2]collector
 
-func (b both) wants(table *source.Table, site int) bool {
-	return b[0].wants(table, site) || b[1].wants(table, site)
+func (b both) mayWant(table *source.Table, site int) bool {
+	return b[0].mayWant(table, site) || b[1].mayWant(table, site)
 }
 
-func (b both) collect(open []*window, h hit, repeats int) bool {
-	first, second := b[0].collect(open, h, repeats), b[1].collect(open, h, repeats)
+func (b both) wants(n *nodeTrace, table *source.Table, site int) bool {
+	return b[0].wants(n, table, site) || b[1].wants(n, table, site)
+}
+
+func (b both) collect(n *nodeTrace, h *hit) bool {
+	first, second := b[0].collect(n, h), b[1].collect(n, h)
 	return first || second
 }
 
@@ -74,10 +98,13 @@ func (b both) finished(event uint64) bool { return b[0].finished(event) && b[1].
 
 // nodeTrace is the state of one node.
 type nodeTrace struct {
+	id   raft.NodeID
 	open []*window
-	// round counts the windows that have been opened, and repeats the hits of each site in the latest.
-	round   uint64
-	repeats map[hit]int
+	// round rises when a window opens, and in the event after rearm has been set. The traps are then set again.
+	round uint64
+	rearm bool
+	// listeners has one element for each program that the node has started.
+	listeners []*listener
 	// hasLines is set once a program has had a table. reason says why the latest other program has none.
 	hasLines bool
 	reason   string
@@ -92,12 +119,21 @@ type tracing struct {
 	nodes  [sim.MaxNodes + 1]nodeTrace
 	event  uint64
 	python bool
+	world  *sim.World
+	// hasLibrary is set once a program has used a Raft library, and withLibrary if its lines are traced.
+	hasLibrary, withLibrary bool
+	// operations holds the file operations within windows. It is nil if none can matter.
+	operations map[raft.NodeID][]operation
 }
 
 // repeat runs again with some windows. mismatch is the reason why the hits cannot be used, or "".
-func (r *Run) repeat(windows []*window, c collector) (t *tracing, mismatch string) {
-	t = &tracing{collector: c, ahead: slices.Clone(windows)}
+func (r *Run) repeat(windows []*window, c collector, withLibrary bool) (t *tracing, mismatch string) {
+	t = &tracing{collector: c, ahead: slices.Clone(windows), withLibrary: withLibrary}
 	slices.SortStableFunc(t.ahead, func(a, b *window) int { return cmp.Compare(a.firstID, b.firstID) })
+	if slices.ContainsFunc(windows, func(w *window) bool { return w.file != nil }) ||
+		slices.ContainsFunc(r.Recording.Spells, func(s recording.Spell) bool { return s.Errors }) {
+		t.operations = map[raft.NodeID][]operation{}
+	}
 	recorder := recording.NewRecorder(recording.Keep{From: 1, To: 1})
 	recorder.Group = r.Result.Fields.RaftGroup
 	o := recorder.Listen(r.Options)
@@ -105,6 +141,7 @@ func (r *Run) repeat(windows []*window, c collector) (t *tracing, mismatch strin
 	o.Subject = Observed(o.Subject, t.observe)
 	o.Each = func(run *verdict.Run, e *sim.Event) {
 		record(run, e)
+		t.world = run.World()
 		t.before(uint64(e.ID))
 		if c.finished(t.event) {
 			run.World().Stop()
@@ -137,10 +174,13 @@ func (t *tracing) before(event uint64) {
 	for i := range t.nodes {
 		n := &t.nodes[i]
 		n.open = slices.DeleteFunc(n.open, func(w *window) bool { return w.lastID < event })
+		if n.rearm {
+			n.round, n.rearm = n.round+1, false
+		}
 	}
 	for ; len(t.ahead) > 0 && t.ahead[0].firstID <= event; t.ahead = t.ahead[1:] {
 		n := &t.nodes[t.ahead[0].node]
-		n.open, n.repeats = append(n.open, t.ahead[0]), map[hit]int{}
+		n.open = append(n.open, t.ahead[0])
 		n.round++
 	}
 }
@@ -152,17 +192,62 @@ func (t *tracing) observe(node int, p source.Program) source.Listener {
 		return nil
 	}
 	n.hasLines, t.python = true, t.python || p.Table.Language == source.Python
-	return &listener{t, n, p.Table}
+	l := &listener{tracing: t, node: n, table: p.Table}
+	n.id, n.listeners = raft.NodeID(node), append(n.listeners, l)
+	if t.operations != nil && t.world != nil && t.world.Drive(n.id) != nil {
+		t.world.Drive(n.id).Observe(func(op fileop.Op, outcome fileop.Outcome) {
+			if at, ok := n.current(); ok {
+				at.event = t.event
+				t.operations[n.id] = append(t.operations[n.id], operation{op, outcome.Fails(), at})
+			}
+		})
+	}
+	return l
 }
 
-// listener is the [source.Listener] of one process.
+// current returns the user's line that is making a system call, and reports whether it is known. Only Go's stacks can
+// be read. For other languages it is the end of a complete path.
+func (n *nodeTrace) current() (hit, bool) {
+	for _, l := range slices.Backward(n.listeners) {
+		if l.unwind == nil || len(n.open) == 0 {
+			continue
+		}
+		if frames := l.unwind(); len(frames) > 0 {
+			return hit{siteKey: siteKey{table: l.table}, frames: frames}, true
+		}
+	}
+	for _, w := range n.open {
+		if len(w.hits) > 0 && !w.truncated && w.hits[0].table.Language != source.Go {
+			return w.hits[len(w.hits)-1], true
+		}
+	}
+	return hit{}, false
+}
+
+// listener is the [source.StackListener] of one process.
 type listener struct {
 	tracing *tracing
 	node    *nodeTrace
 	table   *source.Table
+	unwind  func() []source.Frame
 }
 
-func (l *listener) Wants(site int) bool { return l.tracing.wants(l.table, site) }
+func (l *listener) Modules() []string {
+	modules := raftLibraries(l.table)
+	l.tracing.hasLibrary = l.tracing.hasLibrary || len(modules) > 0
+	if !l.tracing.withLibrary {
+		return nil
+	}
+	return modules
+}
+
+func (l *listener) Start(table *source.Table, stack func() []source.Frame) {
+	l.table, l.unwind = table, stack
+}
+
+func (l *listener) MayWant(site int) bool { return l.tracing.mayWant(l.table, site) }
+
+func (l *listener) Wants(site int) bool { return l.tracing.wants(l.node, l.table, site) }
 
 func (l *listener) Round() uint64 {
 	if len(l.node.open) == 0 {
@@ -172,12 +257,8 @@ func (l *listener) Round() uint64 {
 }
 
 func (l *listener) Hit(site int, task uint64) (again bool) {
-	n, key := l.node, hit{table: l.table, site: site}
-	if len(n.open) == 0 {
-		return false
-	}
-	n.repeats[key]++
-	return l.tracing.collect(n.open, hit{l.table, site, task, l.tracing.event}, n.repeats[key])
+	h := hit{siteKey: siteKey{l.table, site}, task: task, event: l.tracing.event, unwind: l.unwind}
+	return len(l.node.open) > 0 && l.tracing.collect(l.node, &h)
 }
 
 // whyEmpty says why a step has no lines.

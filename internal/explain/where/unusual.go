@@ -11,21 +11,27 @@ import (
 type comparison struct {
 	// unseen lists, for each line, the kinds of step in which it is still looked for.
 	unseen map[source.Line][]kind
+	// numbers holds the numbers of those lines, which are faster to look up.
+	numbers map[int32]bool
 	// windows are the other steps, and counts has their number for each kind.
 	windows []*window
 	counts  map[kind]int
 }
 
-func (c *comparison) wants(table *source.Table, site int) bool {
+func (c *comparison) wants(_ *nodeTrace, table *source.Table, site int) bool {
+	return c.numbers[table.Sites[site].Line] && c.mayWant(table, site)
+}
+
+func (c *comparison) mayWant(table *source.Table, site int) bool {
 	return c.unseen[table.LineOf(site)] != nil
 }
 
 func (c *comparison) finished(uint64) bool { return len(c.unseen) == 0 }
 
-func (c *comparison) collect(open []*window, h hit, _ int) bool {
+func (c *comparison) collect(n *nodeTrace, h *hit) bool {
 	line := h.table.LineOf(h.site)
 	c.unseen[line] = slices.DeleteFunc(c.unseen[line], func(k kind) bool {
-		return slices.ContainsFunc(open, func(w *window) bool { return w.kind == k })
+		return slices.ContainsFunc(n.open, func(w *window) bool { return w.kind == k })
 	})
 	if len(c.unseen[line]) == 0 {
 		delete(c.unseen, line)
@@ -33,9 +39,13 @@ func (c *comparison) collect(open []*window, h hit, _ int) bool {
 	return false
 }
 
-// compare returns the comparison for the steps in focus, whose paths are in described.
-func (s *steps) compare(described []Step, focus []*step) *comparison {
-	c := &comparison{unseen: map[source.Line][]kind{}, counts: map[kind]int{}}
+// compare returns the comparison for the steps in focus.
+func (s *steps) compare(described []*passage) *comparison {
+	c := &comparison{unseen: map[source.Line][]kind{}, counts: map[kind]int{}, numbers: map[int32]bool{}}
+	var focus []*step
+	for _, p := range described {
+		focus = append(focus, p.of)
+	}
 	for _, o := range s.all {
 		sameKind := slices.ContainsFunc(focus, func(f *step) bool { return f.kind == o.kind })
 		if sameKind && !slices.ContainsFunc(focus, o.overlaps) {
@@ -47,7 +57,7 @@ func (s *steps) compare(described []Step, focus []*step) *comparison {
 		for _, line := range described[i].Lines {
 			at := line.position()
 			if c.counts[f.kind] > 0 && !line.Concurrent && !slices.Contains(c.unseen[at], f.kind) {
-				c.unseen[at] = append(c.unseen[at], f.kind)
+				c.unseen[at], c.numbers[int32(at.Number)] = append(c.unseen[at], f.kind), true
 			}
 		}
 	}
@@ -55,12 +65,12 @@ func (s *steps) compare(described []Step, focus []*step) *comparison {
 }
 
 // markUnusual marks the lines of the steps in focus that ran in no other step of the same kind.
-func (c *comparison) markUnusual(described []Step, focus []*step) {
-	for i, f := range focus {
-		described[i].Compared = c.counts[f.kind]
-		for k := range described[i].Lines {
-			line := &described[i].Lines[k]
-			line.Unusual = !line.Concurrent && slices.Contains(c.unseen[line.position()], f.kind)
+func (c *comparison) markUnusual(described []*passage) {
+	for _, p := range described {
+		p.Compared = c.counts[p.of.kind]
+		for k := range p.Lines {
+			line := &p.Lines[k]
+			line.Unusual = !line.Concurrent && slices.Contains(c.unseen[line.position()], p.of.kind)
 		}
 	}
 }

@@ -1,10 +1,11 @@
 // Package where finds the lines of the user's code that a node ran in the steps of a failure. It repeats the run with
-// line traps, which change nothing. It reports what ran, and never which line is wrong.
+// line traps, which change nothing. It reports the act, the branch that decided it and the last assignments of the
+// state in question, and never which line is wrong.
 package where
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"raftsim/internal/engine/verdict"
@@ -17,9 +18,9 @@ import (
 
 // Report holds the source lines of a failure or an event.
 type Report struct {
-	// Steps starts with the step of the wrong action. The others are earlier, or the sender's reaction to it.
+	// Steps starts with the step of the act.
 	Steps []Step `json:"steps,omitempty"`
-	// Waiting replaces the steps of a node that is blocked. It has a line for each distinct stack of its goroutines.
+	// Waiting is set for a node that is blocked. It has a line for each distinct stack of its goroutines.
 	Waiting []string `json:"waiting,omitempty"`
 	// Missing is a clause that says why there are no steps.
 	Missing string `json:"missing,omitempty"`
@@ -40,7 +41,31 @@ type Step struct {
 	// Lines is the path, in order. Truncated reports that it omits turns of loops, or its end.
 	Lines     []Line `json:"lines"`
 	Truncated bool   `json:"truncated,omitempty"`
+	// Stack is the call stack of the step's act, the innermost line first. It omits libraries.
+	Stack []Line `json:"stack,omitempty"`
+
+	// shown holds the selected lines. A caller's line need not have run within the step.
+	shown []Line
 }
+
+// Role says what a line is known to have done.
+type Role string
+
+// The roles. Decides is the last branch on which a line depends, Calls a line of its call stack, and Holds the last
+// line that a function reached with a mutex that was not released again.
+const (
+	Panics  Role = "panic"
+	RanLast Role = "last"
+	Fails   Role = "failed"
+	IsLost  Role = "lost"
+	Sends   Role = "send"
+	Replies Role = "reply"
+	Locks   Role = "lock"
+	Holds   Role = "holding"
+	Assigns Role = "set"
+	Calls   Role = "caller"
+	Decides Role = "branch"
+)
 
 // Line is one execution of a source line.
 type Line struct {
@@ -60,12 +85,32 @@ type Line struct {
 	Unusual bool `json:"unusual,omitempty"`
 	// Selected marks the few lines that are shown by default.
 	Selected bool `json:"selected,omitempty"`
+	// Role is "" for a line that is only known to have run.
+	Role Role `json:"role,omitempty"`
 
 	// file is the text of the whole file, or nil.
 	file *source.Text
+	// caller is the next line of the call stack, or nil. entry marks the first line of a call.
+	caller *Line
+	entry  bool
 }
 
 func (l *Line) position() source.Line { return source.Line{File: l.File, Number: l.Number} }
+
+// stack returns the line and its callers.
+func (l *Line) stack() (lines []*Line) {
+	for ; l != nil; l = l.caller {
+		lines = append(lines, l)
+	}
+	return lines
+}
+
+func (l *Line) positions() (all []source.Line) {
+	for _, frame := range l.stack() {
+		all = append(all, frame.position())
+	}
+	return all
+}
 
 // Run is a finished run that can be repeated.
 type Run struct {
@@ -91,10 +136,9 @@ func (r *Run) OfFailure(d *narrative.Diagnosis) *Report {
 	if r.Result.Fields.LibraryBug != "" {
 		return &Report{Missing: "the bug is in the Raft library; --source --event ID shows any event"}
 	}
-	if failure.Lookup(r.Result.Property, r.Result.Code) == failure.CallBlocked {
-		return &Report{Waiting: strings.Split(r.Result.Stack, "\n"), Missing: "the node is blocked"}
-	}
-	all, about := findSteps(r.Recording), topicOf(r.Result.Property, r.Result.Code, d.Statements)
+	all, about := findSteps(r.Recording), topicOfFailure(r.Result, d)
+	blocked := failure.Lookup(r.Result.Property, r.Result.Code) == failure.CallBlocked
+	all.stalled = blocked || d.Action.Node == raft.None
 	focus := all.ofFailure(d, r.Result, about)
 	if about.symptom != nil && all.decidedBeforeRequest(d, focus) {
 		about = about.symptom
@@ -103,11 +147,22 @@ func (r *Run) OfFailure(d *narrative.Diagnosis) *Report {
 	if len(focus) == 0 {
 		return &Report{Missing: "the failure points to no step of one node; --source --event ID shows any event"}
 	}
-	report := r.trace(all, focus, about)
-	for len(focus) < len(report.Steps) {
-		focus = append(focus, &step{kind: kind{activity: assigning}})
+	lost := about.files || about.crash && focus[0].activity == booting
+	q := &inquiry{Run: r, all: all, finder: &source.Finder{Dirs: r.Dirs}}
+	q.actionEvent = all.Place(cmp.Or(d.Action.Event, d.Damage.Event))
+	files := all.fileSteps(focus, lost)
+	q.about, q.withLibrary = about, len(files) > 0 || about.crash && strings.Contains(r.Result.Stack, traceStart)
+	report := &Report{Missing: q.trace(append(focus, files...))}
+	if blocked && len(q.acts) == 0 {
+		report.Missing = "the node is blocked"
 	}
-	selectLines(report.Steps, about, focus)
+	if report.Missing == "" {
+		q.selectLines()
+		report = q.report()
+	}
+	if blocked {
+		report.Waiting = strings.Split(r.Result.Stack, "\n")
+	}
 	return report
 }
 
@@ -124,44 +179,9 @@ func (r *Run) OfEvent(id uint64) *Report {
 	if node == raft.None || int(node) > len(r.Recording.Nodes) {
 		return &Report{Missing: fmt.Sprintf("no node runs in event %d: %s", id, r.Recording.Sentence(event))}
 	}
-	all := findSteps(r.Recording)
-	return r.trace(all, []*step{all.around(node, event)}, &topic{})
-}
-
-// trace repeats the run, and describes some steps, followed by the last other assignments to the watched fields. If no
-// step has lines, the report says why.
-func (r *Run) trace(all *steps, focus []*step, about *topic) *Report {
-	var windows []*window
-	for _, one := range focus {
-		windows = append(windows, all.windowOf(one))
+	q := &inquiry{Run: r, all: findSteps(r.Recording), finder: &source.Finder{Dirs: r.Dirs}}
+	if missing := q.trace([]*step{q.all.around(node, event)}); missing != "" {
+		return &Report{Missing: missing}
 	}
-	t, mismatch := r.repeat(windows, pathCollector{})
-	if mismatch != "" {
-		return &Report{Missing: mismatch}
-	}
-	report, finder := &Report{}, &source.Finder{Dirs: r.Dirs}
-	for _, w := range windows {
-		if len(w.hits) > 0 {
-			report.programFiles = append(report.programFiles, w.hits[0].table.Files...)
-		}
-		report.Steps = append(report.Steps, Step{
-			Node: w.node, Text: w.text(), FirstEvent: w.firstID, LastEvent: w.lastID, Truncated: w.truncated,
-			Lines: pathOf(w.hits, all.otherInputs(w.step), finder),
-		})
-	}
-	if !slices.ContainsFunc(report.Steps, func(s Step) bool { return len(s.Lines) > 0 }) {
-		return &Report{Missing: t.whyEmpty(&report.Steps[0])}
-	}
-	others := all.compare(report.Steps, focus)
-	watch := all.watchAssignments(focus[0], r.Result.Fields.Events, about, report.Steps, finder)
-	second := both{others, watch}
-	if second.finished(0) {
-		return report
-	}
-	_, mismatch = r.repeat(slices.Concat(others.windows, watch.windows), second)
-	if mismatch == "" {
-		others.markUnusual(report.Steps, focus)
-		report.Steps = append(report.Steps, watch.steps()...)
-	}
-	return report
+	return q.report()
 }

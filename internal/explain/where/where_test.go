@@ -81,9 +81,9 @@ var exampleTable = &source.Table{
 func TestPathShowsEachCallOnce(t *testing.T) {
 	var hits []hit
 	for site := range exampleTable.Sites {
-		hits = append(hits, hit{exampleTable, site, 77, 1})
+		hits = append(hits, hit{siteKey: siteKey{exampleTable, site}, task: 77, event: 1})
 		if site == 2 {
-			hits = append(hits, hit{exampleTable, 0, 88, 5})
+			hits = append(hits, hit{siteKey: siteKey{exampleTable, 0}, task: 88, event: 5})
 		}
 	}
 	var got []string
@@ -99,10 +99,10 @@ func TestComparisonKeepsKindsApart(t *testing.T) {
 	votes, appends := kind{handling, wire.Vote}, kind{handling, wire.Append}
 	line := exampleTable.LineOf(0)
 	c := &comparison{unseen: map[source.Line][]kind{line: {votes, appends}}}
-	c.collect([]*window{{step: &step{kind: votes}}}, hit{table: exampleTable}, 1)
+	c.collect(&nodeTrace{open: []*window{{step: &step{kind: votes}}}}, &hit{siteKey: siteKey{exampleTable, 0}})
 	require.Equal(t, []kind{appends}, c.unseen[line])
-	require.True(t, c.wants(exampleTable, 0))
-	c.collect([]*window{{step: &step{kind: appends}}}, hit{table: exampleTable}, 1)
+	require.True(t, c.mayWant(exampleTable, 0))
+	c.collect(&nodeTrace{open: []*window{{step: &step{kind: appends}}}}, &hit{siteKey: siteKey{exampleTable, 0}})
 	require.True(t, c.finished(0))
 }
 
@@ -122,14 +122,16 @@ func TestSelectionPrefersDecisions(t *testing.T) {
 	}
 	add("if request.Term < n.term {", false)
 	add("n.votedFor = none", true)
-	selectLines(steps, topicOf("", "", nil), []*step{{}})
+	selectIn(steps, topicOf("", "", nil), &step{})
 
 	text := (&Report{Steps: steps}).Text(false)
 	require.Len(t, steps[0].Shown(false), maxSelected)
 	require.NotRegexp(t, `Lock|Unlock|Printf`, text)
-	require.True(t, strings.HasPrefix(text, "where: n1 ran in #3 to #4 (12 of 30 lines)\n"), text)
+	require.True(t, strings.HasPrefix(text, "where: "+noFacts+"\nn1 ran in #3 to #4 (12 of 30 lines)\n"), text)
 	require.True(t, strings.HasSuffix(text, "    raft.go:29  if request.Term < n.term {\n"+
-		"  * raft.go:30  n.votedFor = none\n"+
+		"    raft.go:30  n.votedFor = none"), text)
+	text = (&Report{Steps: steps}).Text(true)
+	require.True(t, strings.HasSuffix(text, "  * raft.go:30  n.votedFor = none\n"+
 		"* ran here, and in no other step of this kind in the run (9 compared)"), text)
 }
 
@@ -157,7 +159,7 @@ func TestMissingSyncShowsTheFileOperations(t *testing.T) {
 		steps[0].Lines = append(steps[0].Lines, Line{File: "kv/raft/disk.go", Path: "/disk.go", Number: i + 1, Text: text})
 	}
 	about := ruleTopic(failure.RuleSyncFirst)
-	selectLines(steps, about, []*step{{kind: kind{handling, wire.Vote}, decisive: true}})
+	selectIn(steps, about, &step{kind: kind{handling, wire.Vote}, decisive: true})
 	text := (&Report{Steps: steps, programFiles: []string{"kv/main.go"}}).Text(false)
 	require.Contains(t, text, " raft/disk.go:13  if err := os.WriteFile(")
 	require.Contains(t, text, " raft/disk.go:14  return os.Rename(")
@@ -171,7 +173,7 @@ func TestRestoreOutranksTheEntriesAppliedBesideIt(t *testing.T) {
 	steps[0].Lines = append(steps[0].Lines, Line{
 		Number: 50, Text: "return json.NewDecoder(r).Decode(&f.items)", Function: "(*fsm).Restore",
 	})
-	selectLines(steps, ruleTopic(failure.RuleRestore), []*step{{kind: kind{handling, wire.Snapshot}}})
+	selectIn(steps, ruleTopic(failure.RuleRestore), &step{kind: kind{handling, wire.Snapshot}})
 	require.True(t, steps[0].Lines[maxSelected].Selected)
 }
 

@@ -81,9 +81,15 @@ func TestBugsAtTheInterface(t *testing.T) {
 		"different": {send, "if me == 0 && m.CommandIndex == 30 { m.Command = nil }; " + send, "at index 30, where"},
 		"no data":   {"Snapshot: []byte(s.Data[\"\"])", "Snapshot: nil", "snapshot of 0 bytes"},
 		"index":     {"return r.log.lastIndex(),", "return r.log.lastIndex() + 1,", "Start had returned index 2"},
+		"overtaken": {
+			send, "if m.SnapshotIndex > 0 {\napplyCh <- m // first\n" +
+				"m = ApplyMsg{CommandValid: true, CommandIndex: m.SnapshotIndex - 1}\n}\napplyCh <- m // second",
+			`(?s)a snapshot overtook entries.*where: .*send [^\n]*// second.*send [^\n]*// first`,
+		},
 		"deadlock": {
-			send, "n.mu.Lock(); applyCh <- m; applyCh <- ApplyMsg{}; n.mu.Unlock()",
-			`(?s)where: the goroutines.*chan send in \S+ \(adapter.go:\d+\).*Lock in lock .* from Snapshot`,
+			send, "n.mu.Lock()\napplyCh <- m\napplyCh <- ApplyMsg{}\nn.mu.Unlock()",
+			`(?s)where: .*holding +adapter.go:\d+ [^\n]*applyCh <-.*the goroutines of the blocked node` +
+				`.*chan send in \S+ \(adapter.go:\d+\).*Lock in lock .* from Snapshot`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -21,7 +21,9 @@ type stackListener struct {
 	seen  []string
 }
 
-func (l *stackListener) UseStacks(stack func() []source.Frame) { l.stack = stack }
+func (l *stackListener) Start(_ *source.Table, stack func() []source.Frame) { l.stack = stack }
+
+func (*stackListener) Modules() []string { return nil }
 
 func (*stackListener) MayWant(int) bool { return true }
 

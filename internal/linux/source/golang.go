@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strings"
 )
 
@@ -184,6 +185,12 @@ func (t *Table) addGo(data []byte, info *buildinfo.BuildInfo, m Machine, code fu
 		goroot = ""
 	}
 	r := goReader{parts, t, newGoOwner(info, goroot), map[uint32]int32{}, code, m.Decode}
+	r.owner.also = t.also
+	for _, module := range info.Deps {
+		if !slices.Contains(r.owner.roots, module.Path) && !slices.Contains(t.also, module.Path) {
+			t.Dependencies = append(t.Dependencies, module.Path)
+		}
+	}
 	t.stacks = &goStacks{pclntab: parts, base: m.Anchor - anchored.Entry, known: r.known}
 	for i := range symbols.Funcs {
 		f := &symbols.Funcs[i]

@@ -28,9 +28,12 @@ type StackListener interface {
 	Listener
 	// MayWant reports whether a site can ever need a trap. Its no is final, instead of that of Wants.
 	MayWant(site int) bool
-	// UseStacks is called when a compiled program starts. During a hit or a system call of that process, stack returns
-	// the result of [Unwinder.Stack] for the current thread. While another process is running, it returns nil.
-	UseStacks(stack func() []Frame)
+	// Modules returns those of the table's Dependencies whose lines are wanted too.
+	Modules() []string
+	// Start is called when a compiled program starts, with the table that numbers its sites. During a hit or a system
+	// call of that process, stack returns the result of [Unwinder.Stack] for the current thread. While another process
+	// is running, it returns nil.
+	Start(table *Table, stack func() []Frame)
 }
 
 // Observer returns the listener for a program of a simulated computer, or nil. The caller numbers the computers.

@@ -61,6 +61,16 @@ func TestGoOwnerSeparatesLibraries(t *testing.T) {
 	}
 }
 
+func TestNamedModulesCountAsOwn(t *testing.T) {
+	owner := goOwner{also: []string{"a.org/raft"}}
+	for file, want := range map[string]bool{
+		"/kv/vendor/a.org/raft/log.go": true, "/mod/a.org/raft@v1.0.0/log.go": true, "a.org/raft@v1.0.0/log.go": true,
+		"/kv/vendor/a.org/raft-db/log.go": false, "a.org/raft@v1.0.0/log.pb.go": false,
+	} {
+		assert.Equal(t, want, owner.owns(file), file)
+	}
+}
+
 func TestOtherLanguagesSeparateLibraries(t *testing.T) {
 	for file, want := range map[string]bool{
 		"/src/raft.cc": true, "/app/src/main.rs": true, "/work/build/raft.c": true, "/usr/src/app/node.py": true,

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 
 	"raftsim/internal/linux/source"
@@ -31,15 +32,33 @@ type fileLines struct {
 	err                        error
 	interpreter                source.Interpreter
 	isInterpreter              bool
+	// extended maps lists of modules to the tables that include them.
+	extended sync.Map
 }
 
 // lineTable returns the lines of a program's own code, or nil.
 func (s *fileSites) lineTable(file *os.File) *source.Table {
-	s.lines.readTable.Do(func() {
-		machine := source.Machine{AnchorName: goAnchorFunction, Anchor: s.goAnchor, Decode: describeInstruction}
-		s.lines.table, s.lines.err = source.Read(file, machine)
-	})
+	s.lines.readTable.Do(func() { s.lines.table, s.lines.err = source.Read(file, s.machine()) })
 	return s.lines.table
+}
+
+func (s *fileSites) machine() source.Machine {
+	return source.Machine{AnchorName: goAnchorFunction, Anchor: s.goAnchor, Decode: describeInstruction}
+}
+
+// lineTableWith is like lineTable, and adds the lines of some Go modules if it can read them.
+func (s *fileSites) lineTableWith(file *os.File, modules []string) *source.Table {
+	key := strings.Join(modules, " ")
+	if table, ok := s.lines.extended.Load(key); ok {
+		return table.(*source.Table)
+	}
+	if key != "" {
+		if table, err := source.Read(file, s.machine(), modules...); err == nil {
+			s.lines.extended.Store(key, table)
+			return table
+		}
+	}
+	return s.lineTable(file)
 }
 
 // watchLines reports a program to the process's observer. file is its original.
@@ -49,8 +68,9 @@ func (p *Process) watchLines(file *os.File, sites *fileSites, bias uint64) {
 	if listener := p.observer(lines.table, lines.err); listener != nil && lines.table != nil {
 		p.lines = &lineWatch{listener, lines.table, bias}
 		if l, ok := listener.(source.StackListener); ok {
-			unwinder := &source.Unwinder{Table: lines.table, Bias: bias, Read: p.Read}
-			l.UseStacks(func() []source.Frame { return p.stack(unwinder) })
+			p.lines.table = sites.lineTableWith(file, l.Modules())
+			unwinder := &source.Unwinder{Table: p.lines.table, Bias: bias, Read: p.Read}
+			l.Start(p.lines.table, func() []source.Frame { return p.stack(unwinder) })
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/explain/where"
+	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/linux/source"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
@@ -29,6 +30,13 @@ var whereSample = []string{
 	"vote-cleared", "own-vote-unrecorded", "half-wins", "no-log-comparison", "heartbeat-no-reset",
 	"append-reply-term-ignored", "late-append-truncates", "no-backtracking", "no-dir-sync", "local-read",
 	"commit-not-learned", "step-down-clears-vote",
+}
+
+// whereFacts holds patterns for the lines with roles.
+var whereFacts = map[string]string{
+	"no-dir-sync":  `^where: a power failure undid the rename .*\n +lost .*os.Rename.*\n +caller .*replaceBytes`,
+	"vote-cleared": `^where: .*\n +reply .*VoteGranted: true(?s:.*)set .*n.votedFor = ""\n +branch .*n.votedFor != ""`,
+	"half-wins":    `^where: .*\n +send .*appendPath.*\n +set .*n.role.*\n +caller .*becomeLeader.*\n +branch .*needed`,
 }
 
 // faultyLines returns the lines of each bug: those that test its switch, and the branches that the switch turns on.
@@ -123,6 +131,7 @@ func TestWhereShowsTheFaultyLine(t *testing.T) {
 			require.NotEmpty(t, faulty[want.bug])
 			report := whereOf(t, file, want)
 			t.Log("\n" + report.Text(false))
+			require.Regexp(t, whereFacts[want.bug], report.Text(false))
 			shows := func(whole bool) (found bool, count int) {
 				for _, step := range report.Steps {
 					for _, l := range step.Shown(whole) {
@@ -149,6 +158,30 @@ func TestWhereShowsTheFaultyLine(t *testing.T) {
 		require.GreaterOrEqual(t, 100*(tried-len(missed)), 78*tried, "fewer than docs/reference/evidence.md reports")
 	} else {
 		require.Empty(t, missed)
+	}
+}
+
+func TestWhereBeginsWithTheFailedWrite(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	under, err := server.Open(buildServer(t), "-option=save-error-ignored")
+	require.NoError(t, err)
+	f, err := scenarios.Parse("failed-write.yaml", []byte(`
+name: failed-write
+duration: 8s
+cluster: {nodes: 3}
+clients: {count: 1, rate: 10/s, mix: {put: 100%}}
+timeline:
+  - {during: 3s..4500ms, disk: {fail: write}, on: all}
+  - {during: 4s..4500ms, crash: followers}
+  - {at: 4s, crash: leader}
+`))
+	require.NoError(t, err)
+	o := scenarios.Options{Subject: under}
+	for seed := range nativetest.Seeds(t) {
+		replay := f.Again(new(f.Run(seed, o)), o)
+		require.Regexp(t, `^where: .*\n +failed .*f.Write.*\n +caller .*replaceBytes.*\n +caller .*replaceFile`,
+			replay.Where(new(replay.Explain())).Text(false))
 	}
 }
 

@@ -1,0 +1,222 @@
+package where
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/failure"
+	"raftsim/internal/linux/drive"
+	"raftsim/internal/linux/fileop"
+	"raftsim/internal/linux/source"
+	"raftsim/internal/model/script"
+	"raftsim/sim"
+)
+
+// exampleSource has a comment at each line that a test runs.
+const exampleSource = `package raft
+
+func (rf *Raft) setVote(v int) {
+	rf.votedFor = v // setter
+}
+
+func Make() {
+	rf := &Raft{
+		lastApplied: 0, // literal
+	}
+	args := Args{
+		Term: 1, // message
+	}
+	rf.setVote(-1) // clear
+}
+
+func (rf *Raft) RequestVote(term int) {
+	term = 0 // parameter
+	commit = 0 // global
+	reply.Term = term // reply
+	if rf.free() { // free
+		rf.setVote(id) // grant
+	}
+	rf.log.Printf("%d",
+		rf.send(x)) // print
+}
+
+func (rf *Raft) Snapshot(i int) {
+	rf.mu.Lock() // lock
+	if i < rf.base { // old
+		return // leave
+	}
+	if verbose { // unrelated
+		count()
+	}
+	use(rf.log[i]) // index
+	rf.mu.Unlock() // unlock
+}
+
+func (rf *Raft) apply() {
+	rf.applyCh <- entry // entry
+	rf.applyCh <- snapshot // snapshot
+	rf.wake <- true // wake
+	rf.Snapshot(i) // call
+}
+`
+
+// example is an inquiry into a step of n1, which the test feeds with hits.
+type example struct {
+	inquiry
+	table *source.Table
+	text  *source.Text
+	node  *nodeTrace
+}
+
+func newExample(t *testing.T, about *topic) *example {
+	file := filepath.Join(t.TempDir(), "raft.go")
+	require.NoError(t, os.WriteFile(file, []byte(exampleSource), 0o600))
+	e := &example{table: &source.Table{Files: []string{file}, Functions: []source.Function{{File: -1}}}}
+	for line := range strings.Count(exampleSource, "\n") {
+		e.table.Sites = append(e.table.Sites, source.Site{Line: int32(line)})
+	}
+	e.Run, e.finder, e.about, e.actionEvent = &Run{Result: &verdict.Result{}}, &source.Finder{}, about, -1
+	e.all, e.text = &steps{Run: traffic(recording.Transmission{From: 1}), stalled: true}, e.finder.Find(e.table, file)
+	p := e.add(&step{node: 1})
+	e.node = &nodeTrace{id: 1}
+	e.history, e.node.open = e.all.watch([]*step{p.of}, e.finder)
+	e.node.open = append(e.node.open, p.window)
+	return e
+}
+
+func lineNamed(name string) int {
+	return strings.Count(exampleSource[:strings.Index(exampleSource, "// "+name+"\n")], "\n") + 1
+}
+
+// run executes lines in a task. "a<b" is the line a, called from b.
+func (e *example) run(task uint64, path string) {
+	for stack := range strings.FieldsSeq(path) {
+		h := hit{task: task, event: 1}
+		for name := range strings.SplitSeq(stack, "<") {
+			at := lineNamed(name)
+			h.frames = append(h.frames, source.Frame{Line: e.table.LineOf(at), Function: e.text.Enclosing(at)})
+		}
+		h.siteKey = siteKey{e.table, h.frames[0].Number}
+		both{&pathCollector{}, e.history}.collect(e.node, &h)
+	}
+	e.passages[0].Lines = pathOf(e.passages[0].window.hits, nil, e.finder)
+}
+
+// facts returns the roles and names of the lines that have a role.
+func (e *example) facts() (all []string) {
+	e.findActs()
+	e.findAssignments()
+	e.selectLines()
+	for _, l := range e.passages[0].shown {
+		if _, name, _ := strings.Cut(l.Text, "// "); l.Role != "" {
+			all = append(all, fmt.Sprint(l.Role, " ", name))
+		}
+	}
+	return all
+}
+
+func TestOnlyANodesStateIsWatched(t *testing.T) {
+	text := newExample(t, nil).text
+	for name, want := range map[string]string{
+		"setter": "votedFor", "literal": "lastApplied", "global": "commit", "message": "", "parameter": "", "reply": "",
+	} {
+		require.Equal(t, want, strings.Join(readAt(text, lineNamed(name)).stored, " "), name)
+	}
+	require.Equal(t, []string{"term"}, readLine("atomic.StoreUint64(&r.term, t)").stored)
+	require.False(t, new(readAt(text, lineNamed("print"))).sends())
+}
+
+func TestAssignmentsThroughASetterShowEachCaller(t *testing.T) {
+	e := newExample(t, ruleTopic(failure.RuleOneVote))
+	e.run(1, "clear setter<clear free grant setter<grant free grant setter<grant")
+	require.Equal(t, []string{"set setter", "caller grant", "branch free", "caller clear"}, e.facts())
+	require.NotContains(t, e.report().Text(false), noFacts)
+}
+
+func TestPanicIsTakenFromItsTrace(t *testing.T) {
+	for trace, want := range map[string][]string{
+		"goroutine 7 [running]:": {"panic index", "caller call", "branch old", "lock lock"},
+		"a log line":             {"last unlock", "caller call", "branch old"},
+	} {
+		e := newExample(t, topicOf(script.NoPanic, "", nil))
+		e.Result.Stack = fmt.Sprintf("%s\nf()\n\t%s:%d +0x1\ng()\n\t%[2]s:%[4]d +0x2",
+			trace, e.table.Files[0], lineNamed("index"), lineNamed("call"))
+		e.run(1, "call lock<call old<call unrelated<call index<call unlock<call")
+		require.Equal(t, want, e.facts())
+	}
+}
+
+func TestBothSendsOnTheApplyChannelAreShown(t *testing.T) {
+	e := newExample(t, ruleTopic(failure.RuleSameCommands))
+	e.run(1, "entry snapshot entry wake")
+	require.Equal(t, []string{"send entry", "send snapshot"}, e.facts())
+}
+
+func TestHolderOfAStuckMutexMayHaveReturned(t *testing.T) {
+	e := newExample(t, nil)
+	stuck := func() mutex {
+		m, _, _ := stuckMutex(e.history.nodes[1].records)
+		return m
+	}
+	e.run(1, "lock old index")
+	e.run(2, "lock<call")
+	e.run(1, "unlock")
+	e.run(2, "old<call leave<call wake")
+	for task := range uint64(minWaiters) {
+		require.Zero(t, stuck())
+		e.run(3+task, "lock")
+	}
+	acquired, last := holderOf(e.passages[0].Lines, stuck())
+	require.Equal(t, []int{2, lineNamed("lock"), lineNamed("leave")}, []int{acquired.Task, acquired.Number, last.Number})
+	e.run(2, "unlock")
+	require.Zero(t, stuck())
+}
+
+func TestFileStepsAreTheAccusedNodesBeforeItsAcknowledgement(t *testing.T) {
+	s := &steps{Run: traffic(slices.Repeat([]recording.Transmission{{From: 1}}, 5)...)}
+	s.PowerFailures = []sim.PowerFailure{
+		{Node: 1, Event: 4, Lost: []drive.Loss{
+			{Kind: drive.Rename, Path: "/early"}, {Kind: drive.Rename, Path: "/late", At: 2 * time.Millisecond},
+		}},
+		{Node: 2, Event: 4, Lost: []drive.Loss{{Kind: drive.Rename, Path: "/other"}}},
+	}
+	focus := []*step{{node: 1, first: 4, last: 4}, {node: 1, last: 1, decisive: true}}
+	found := s.fileSteps(focus, true)
+	require.Len(t, found, 1)
+	require.Equal(t, "/early", found[0].file.path)
+	require.Empty(t, s.fileSteps(focus, false))
+}
+
+func TestLostWriteIsFoundUnderItsLaterName(t *testing.T) {
+	ops := func(written, renamed string) []operation {
+		return []operation{
+			{Op: fileop.Op{Kind: fileop.Write, Path: written}}, {Op: fileop.Op{Kind: fileop.Rename, Path: renamed}},
+		}
+	}
+	require.True(t, hasName(ops("/a.tmp", "/a"), "/a"))
+	require.True(t, hasName(ops("/d.tmp/a", "/d"), "/d/a"))
+	require.False(t, hasName(ops("/b.tmp", "/b"), "/a"))
+}
+
+func TestLibraryIsTracedOnlyWhereTheApplicationHasNoPart(t *testing.T) {
+	table := &source.Table{Dependencies: []string{"a.org/raft/v3", "a.org/raft-boltdb", "a.org/draft"}}
+	require.Equal(t, []string{"a.org/raft/v3"}, raftLibraries(table))
+	for rule, want := range map[string]bool{
+		failure.RuleMajorityCopies: true, failure.RuleRestore: false, failure.RuleDurable: false,
+	} {
+		e := newExample(t, ruleTopic(rule))
+		e.run(1, "wake")
+		require.False(t, e.needsLibrary())
+		e.hasLibrary = true
+		require.Equal(t, want, e.needsLibrary(), rule)
+	}
+}

@@ -1,0 +1,156 @@
+package where
+
+import (
+	"slices"
+
+	"raftsim/internal/linux/source"
+	"raftsim/raft"
+)
+
+// passage is a step with its lines.
+type passage struct {
+	Step
+	of     *step
+	window *window
+}
+
+// fact is a line that is known to have played a role.
+type fact struct {
+	in   *passage
+	line Line
+	role Role
+	// callers is the number of them that are shown by default.
+	callers int
+	// message marks the sending of a message to another node.
+	message bool
+}
+
+// findings is the input of the selection.
+type findings struct {
+	about             *topic
+	passages          []*passage
+	acts, assignments []fact
+}
+
+// inquiry repeats a run twice. The first repetition gives the paths of the steps in focus, and their nodes' history.
+// The second gives the paths that led to the facts in that history, and compares the steps with others.
+type inquiry struct {
+	*Run
+	findings
+	all    *steps
+	finder *source.Finder
+	// actionEvent is the index of the wrong action's event, or -1.
+	actionEvent int
+	history     *history
+	operations  map[raft.NodeID][]operation
+	// holding is the passage in which the mutex stuck was last acquired, or nil.
+	holding      *passage
+	stuck        mutex
+	programFiles []string
+	// hasLibrary and withLibrary are as in [tracing].
+	hasLibrary, withLibrary bool
+}
+
+func (q *inquiry) add(one *step) *passage {
+	w := q.all.windowOf(one)
+	w.repeats = map[siteKey]int{}
+	p := &passage{Step{Node: one.node, Text: one.text(), FirstEvent: w.firstID, LastEvent: w.lastID}, one, w}
+	q.passages = append(q.passages, p)
+	return p
+}
+
+// passageWith returns the first passage that satisfies a condition, or nil.
+func (q *inquiry) passageWith(wanted func(*passage) bool) *passage {
+	if i := slices.IndexFunc(q.passages, wanted); i >= 0 {
+		return q.passages[i]
+	}
+	return nil
+}
+
+// passageAt returns the passage that contains an event. If there is none, it adds one with a predicate as its title.
+func (q *inquiry) passageAt(node raft.NodeID, id uint64, predicate string) *passage {
+	contains := func(p *passage) bool { return p.Node == node && p.FirstEvent <= id && id <= p.LastEvent }
+	if p := q.passageWith(contains); p != nil {
+		return p
+	}
+	one := q.all.leadingTo(node, q.all.lastUpTo(id))
+	one.title = node.String() + " " + predicate
+	p := q.add(one)
+	p.LastEvent, p.window.lastID = id, id // the recording may omit the event
+	return p
+}
+
+// readPaths repeats the run for some passages, together with another collector and its windows.
+func (q *inquiry) readPaths(of []*passage, ran map[source.Line]bool, c collector, more []*window) (*tracing, string) {
+	paths, windows := &pathCollector{only: ran}, slices.Clone(more)
+	for _, p := range of {
+		windows, paths.lastID = append(windows, p.window), max(paths.lastID, p.LastEvent)
+	}
+	t, mismatch := q.repeat(windows, both{paths, c}, q.withLibrary)
+	for _, p := range of {
+		if hits := p.window.hits; mismatch == "" && len(hits) > 0 {
+			q.programFiles = append(q.programFiles, hits[0].table.Files...)
+			p.Lines, p.Truncated = pathOf(hits, q.all.otherInputs(p.of), q.finder), p.window.truncated
+		}
+	}
+	return t, mismatch
+}
+
+// trace describes some steps, and finds the facts if there is a topic. It returns why there are no lines, or "".
+func (q *inquiry) trace(focus []*step) (missing string) {
+	t, mismatch := q.traceFocus(focus, q.about != nil)
+	if mismatch != "" && t.python && q.about != nil { // a shorter trace disturbs the interpreter less
+		t, mismatch = q.traceFocus(focus, false)
+	}
+	if mismatch != "" {
+		return mismatch
+	}
+	if q.about != nil {
+		q.operations, q.hasLibrary = t.operations, t.hasLibrary
+		q.findActs()
+		if !q.withLibrary && q.needsLibrary() {
+			q.withLibrary, q.acts = true, nil
+			return q.trace(focus)
+		}
+		if q.holding == nil {
+			q.findAssignments()
+		}
+	}
+	described, added := q.passages[:len(focus)], q.passages[len(focus):]
+	if len(added) == 0 && !slices.ContainsFunc(described, func(p *passage) bool { return len(p.Lines) > 0 }) {
+		return t.whyEmpty(&described[0].Step)
+	}
+	others := q.all.compare(described)
+	if len(added) == 0 && others.finished(0) {
+		return ""
+	}
+	if _, mismatch := q.readPaths(added, q.history.ran, others, others.windows); mismatch == "" {
+		others.markUnusual(described)
+	}
+	if q.holding != nil {
+		q.addLockHolder()
+	}
+	return ""
+}
+
+func (q *inquiry) traceFocus(focus []*step, withHistory bool) (t *tracing, mismatch string) {
+	q.passages = nil
+	for _, one := range focus {
+		q.add(one)
+	}
+	var windows []*window
+	q.history, windows = q.all.watch(focus, q.finder)
+	if !withHistory {
+		windows = nil
+	}
+	return q.readPaths(q.passages, nil, q.history, windows)
+}
+
+func (q *inquiry) report() *Report {
+	r := &Report{programFiles: q.programFiles}
+	for _, p := range q.passages {
+		p.Lines = append([]Line{}, p.Lines...) // JSON has a list even if it is empty
+		r.Steps = append(r.Steps, p.Step)
+	}
+	return r
+}

@@ -1,0 +1,117 @@
+package where
+
+import (
+	"path"
+	"slices"
+	"time"
+
+	"raftsim/raft"
+)
+
+// This file finds the goroutine that holds the mutex of a blocked node. A dump of all stacks cannot: the holder may
+// have returned.
+
+// A mutex counts as stuck if minWaiters tasks have asked for it since its last release, the first minWait ago.
+const minWaiters, minWait = 3, time.Second
+
+// mutex is identified by its package and its field.
+type mutex struct{ directory, field string }
+
+// mutexOf returns the mutex that a line uses, or the zero value, and reports whether the line acquires it.
+func mutexOf(file, code string) (m mutex, acquires bool) {
+	parts := mutexCall.FindStringSubmatch(code)
+	if parts == nil {
+		return mutex{}, false
+	}
+	return mutex{path.Dir(file), parts[1]}, parts[2] == "Lock"
+}
+
+// stuckMutex returns the mutex that has been stuck longest, and a span of events in which it was last acquired.
+func stuckMutex(records []record) (stuck mutex, first, last uint64) {
+	const margin = 8 // the holder may have asked for the mutex before other tasks had it
+	uses, released := map[mutex][]record{}, map[mutex]int{}
+	var all []mutex
+	for _, r := range records {
+		m, acquires := mutexOf(r.table.LineOf(r.site).File, r.code)
+		if uses[m] == nil && m.field != "" {
+			all = append(all, m)
+		}
+		uses[m] = append(uses[m], r)
+		if !acquires {
+			released[m] = len(uses[m])
+		}
+	}
+	for _, m := range all {
+		waiters, tasks := uses[m][released[m]:], map[uint64]bool{}
+		for _, r := range waiters {
+			tasks[r.task] = true
+		}
+		if len(tasks) >= minWaiters && released[m] > 0 && (last == 0 || waiters[0].event < last) {
+			stuck, first, last = m, uses[m][max(0, released[m]-margin)].event, waiters[0].event
+		}
+	}
+	return stuck, first, last
+}
+
+// findLockHolder adds a passage for the last acquisition of a stuck mutex, and reports whether there is one.
+func (q *inquiry) findLockHolder() bool {
+	var nodes []raft.NodeID
+	for _, p := range q.passages {
+		nodes = append(nodes, p.Node)
+	}
+	for _, node := range slices.Compact(nodes) {
+		m, firstID, lastID := stuckMutex(q.history.nodes[node].records)
+		first, last, events := q.all.Place(firstID), q.all.Place(lastID), q.all.Events
+		if lastID == 0 || first < 0 || last < 0 || events[len(events)-1].At-events[last].At < minWait {
+			continue
+		}
+		last = q.all.lastUntil(events[last].At + longestSilentStep)
+		title := node.String() + " last acquired " + m.field
+		q.holding = q.add(&step{kind: kind{activity: leading}, node: node, first: first, last: last, title: title})
+		q.stuck = m
+		return true
+	}
+	return false
+}
+
+// holderOf returns the line at which a mutex was last acquired in a path, and the last statement that its function then
+// reached. Either may be nil. A task has the mutex once it gets past the line that asks for it.
+func holderOf(lines []Line, m mutex) (acquired, last *Line) {
+	asking, holder := map[int]*Line{}, 0
+	for i := range lines {
+		line := &lines[i]
+		if ask := asking[line.Task]; ask != nil && line.position() != ask.position() {
+			acquired, last, holder = ask, nil, line.Task
+			if ask.caller != nil && ask.inSetter() && mentions(ask.Function, []string{"lock"}) > 0 {
+				acquired = ask.caller
+			}
+			delete(asking, line.Task)
+		}
+		s := readLine(line.Text)
+		if used, acquires := mutexOf(line.File, s.code); used == m && acquires {
+			asking[line.Task] = line
+		}
+		if line.Task != holder {
+			continue
+		}
+		within := slices.ContainsFunc(line.stack(), func(f *Line) bool { return f.Function == acquired.Function })
+		again := line.Function == acquired.Function && (line.entry || line.Number == acquired.Number && last != nil)
+		if !within || again {
+			holder = 0
+		} else if !line.inLogging() && (!routine.MatchString(s.code) || asking[holder] == line) {
+			last = line
+		}
+	}
+	return acquired, last
+}
+
+// addLockHolder adds the facts of the passage of findLockHolder, once that has its path.
+func (q *inquiry) addLockHolder() {
+	acquired, last := holderOf(q.holding.Lines, q.stuck)
+	if last != nil {
+		q.acts = append(q.acts, fact{in: q.holding, line: *last, role: Holds, callers: 3})
+	}
+	if acquired != nil {
+		q.acts = append(q.acts, fact{in: q.holding, line: *acquired, role: Locks})
+	}
+}
