@@ -44,8 +44,9 @@ func (f *fitter) fitTraits() {
 	}
 	f.addOperations()
 	f.chooseActivities()
-	f.s.Knobs = knobs.ForFuzz(caps.Knobs(), min(f.s.Cluster.Nodes, minServers), f.seed) // every seed has these nodes
-	if caps.Has(capability.Founders) {                                                  // faults wait until the cluster has formed
+	// The odd node is one of those that every seed has, because a retest keeps the knobs.
+	f.s.Knobs = knobs.ForFuzz(caps.Knobs(), min(f.s.Cluster.Nodes, minServers), f.seed)
+	if caps.Has(capability.Founders) { // faults wait until the cluster has formed
 		f.delayTimeline(outagePhase + f.s.Cluster.ElectionTimeout.Max)
 	}
 	if !caps.Has(capability.OpaqueDisk) {

@@ -3,7 +3,6 @@ package verdict
 import (
 	"slices"
 
-	"raftsim/internal/linux/source"
 	"raftsim/internal/model/operator"
 	"raftsim/raft"
 	"raftsim/raft/replica"
@@ -22,7 +21,7 @@ func (r *Run) bootWithKnobs() func(raft.NodeID, replica.Env, replica.Options) (r
 		return boot
 	}
 	return func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
-		operator.SetKnobs(env.(source.Store), r.scenario.Knobs)
+		operator.SetKnobs(env.(operator.Store), r.scenario.Knobs)
 		return boot(id, env, o)
 	}
 }

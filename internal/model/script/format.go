@@ -47,8 +47,9 @@ func Format(s *Scenario) []byte {
 		}
 	}
 	w.shape(s.Shape)
-	w.section("knobs", s.Knobs.lines()) // after the entries, so that their lines do not depend on it
-	if s.Origin != "" {                 // last, so that the lines that reports cite are the same in files of earlier releases
+	// The knobs follow the entries, so that the lines of those do not depend on them.
+	w.section("knobs", s.Knobs.lines())
+	if s.Origin != "" { // last, so that the lines that reports cite are the same in files of earlier releases
 		w.key(0, "origin", word(s.Origin))
 	}
 	return []byte(w.text.String())

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/google/jsonschema-go/jsonschema"
-
 	"raftsim/raft"
 )
 
@@ -156,17 +154,4 @@ func (all Knobs) lines() (lines []string) {
 		lines = append(lines, word(k.Name)+": "+value)
 	}
 	return lines
-}
-
-func knobsProperty() property {
-	scalars := []string{"string", "number", "boolean"}
-	byNode := &jsonschema.Schema{
-		Types: append(scalars, "object"), MinProperties: new(1), AdditionalProperties: &jsonschema.Schema{Types: scalars},
-	}
-	return property{
-		"knobs", "Values for the knobs of a server file, for all nodes or by node: {batch: 1, segment: {n2: 4096}}.",
-		&jsonschema.Schema{
-			Type: "object", MinProperties: new(1), PropertyNames: matching(knobNamePattern), AdditionalProperties: byNode,
-		},
-	}
 }

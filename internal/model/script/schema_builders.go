@@ -93,3 +93,16 @@ func having(keys ...string) []*jsonschema.Schema {
 
 // needing says that a key goes only along with one of others.
 func needing(keys ...string) *jsonschema.Schema { return &jsonschema.Schema{AnyOf: having(keys...)} }
+
+func knobsProperty() property {
+	scalars := []string{"string", "number", "boolean"}
+	byNode := &jsonschema.Schema{
+		Types: append(scalars, "object"), MinProperties: new(1), AdditionalProperties: &jsonschema.Schema{Types: scalars},
+	}
+	return property{
+		"knobs", "Values for the knobs of a server file, for all nodes or by node: {batch: 1, segment: {n2: 4096}}.",
+		&jsonschema.Schema{
+			Type: "object", MinProperties: new(1), PropertyNames: matching(knobNamePattern), AdditionalProperties: byNode,
+		},
+	}
+}

@@ -2,12 +2,14 @@ package main_test
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/util/tier"
 	"raftsim/raft"
@@ -37,6 +39,8 @@ func TestLeaderMustUseTheNewAddress(t *testing.T) {
 		r := runRule(t, withFlags(t, file).Subject, "members-in-logs", 1)
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 		require.Positive(t, r.Rules[0].Count(situation), r.Rules[0].String())
+		moved := func(f scenarios.Fault) bool { return f.Kind == "move" && f.Fired > 0 }
+		require.True(t, slices.ContainsFunc(r.Faults, moved))
 
 		r = runRule(t, withFlags(t, file, "-bug=keeps-old-address").Subject, "members-in-logs", 1)
 		require.Equal(t, "progress/new-address-ignored", r.ID, r.Line())
@@ -56,6 +60,17 @@ expect: [{during: 8s..12s, commits: ">= 1"}]`, o)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Empty(t, r.NotExercised)
 	require.Contains(t, log.String(), "n2 moves from 127.0.1.2 to 127.0.2.2")
+}
+
+func TestUntestedMovesAreListed(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	var r assess.Runner
+	r.Sweep.Run = withFlags(t, extendedServer(t, "members.yaml", "ip: '10.5.0.{id+10}'\n"))
+	want := assess.Omission{What: []string{"new addresses"}, Remedy: "leave out ip and subnet"}
+	require.Contains(t, r.Omissions(), want)
+	r.Summary.Faults = []scenarios.Fault{{Kind: "move", Fired: 1}}
+	require.NotContains(t, r.Omissions(), want)
 }
 
 func TestAddThatCreatesAnotherMemberIsNoMove(t *testing.T) {
