@@ -88,6 +88,8 @@ func lateSnapshot(d *situation.Tester) bool {
 			probe.NewReplicas(d.Driver).CheckProgress()
 		}
 		return false
+	case first.Kind != wire.Snapshot && staysBehind(d):
+		return false
 	case first.Kind != wire.Snapshot:
 		d.Evidence.Checkable = false
 		d.LacksSnapshot(snapshotBelowCommit, snapshotBelowEnd, compactedAppend, outdatedTermSnapshot, snapshotOverTail)
@@ -118,6 +120,27 @@ func lateSnapshot(d *situation.Tester) bool {
 	if caughtUp && !compacted {
 		d.Cannot("the follower was not seen to compact its log beyond the late snapshot", snapshotBelowCommit)
 	}
+	return true
+}
+
+// staysBehind repeats the survey's load, if that has shown a compaction and is small. A restarted follower may have
+// caught up only by appends that were still in flight. It reports whether a follower then stays behind.
+func staysBehind(d *situation.Tester) bool {
+	if d.Load.Writes == 0 || d.Load.Writes > 2*rule.FewWrites {
+		return false
+	}
+	d.EndFaults()
+	r := probe.NewReplicas(d.Driver)
+	a, leader := r.PlanAbsence(d.Load), r.Converge()
+	if leader == raft.None {
+		return false
+	}
+	a.Run(leader) // its successor has no entries in flight to it
+	if !a.LeftBehind() {
+		return false
+	}
+	d.Missed(a.WhyNoSnapshot())
+	r.CheckProgress()
 	return true
 }
 

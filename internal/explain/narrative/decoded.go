@@ -45,9 +45,6 @@ func unearnedLeadership(f *finder, v *Violation) (d Diagnosis) {
 			d = because("it had also received %v's vote from term %d", e.From, e.Term)
 		}
 	}
-	if d.Text == "" {
-		return formerLeader(f, v)
-	}
 	return d
 }
 

@@ -164,24 +164,6 @@ func misreadLogEnd(f *finder, v *Violation) Diagnosis {
 	return d
 }
 
-// formerLeader adds the earlier leadership of a process that sends as a leader without having received any vote. The
-// messages do not show whether it has miscounted.
-func formerLeader(f *finder, v *Violation) Diagnosis {
-	id, term := v.Fields.Node, v.Fields.Term
-	t := &f.Nodes[id-1]
-	won := f.lastChange(id, v.at, func(was, is state) bool { return wins(was, is) && is.Term < term })
-	stood := f.stood(id, term, v.at)
-	if !t.At(v.at).Decoded || won < 0 || stood < 0 || f.lastBoot(id, won, v.at) >= 0 {
-		return Diagnosis{}
-	}
-	f.claim(hasLed{id, t.At(won).Term}, none{kinds: voteReplies, to: id, says: saysYes, delivered: true, since: stood})
-	f.add(won, cause)
-	d := because("it had received no vote, and had led term %d", t.At(won).Term)
-	d.Rule = "a replication loop of that earlier term would look the same, if it reads the current term for its requests"
-	d.addsRule = true
-	return d
-}
-
 // lastContact adds the leader's last message to a node that has campaigned too soon after it, and the node's reply.
 func lastContact(f *finder, v *Violation) Diagnosis {
 	for _, m := range []messages{
