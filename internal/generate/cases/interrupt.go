@@ -3,7 +3,6 @@ package cases
 import (
 	"fmt"
 
-	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
@@ -58,8 +57,8 @@ func (w *writer) trial(t interruption.Trial) {
 	if compacts(t) {
 		w.snapshots(rule.Named(rule.CrashRecovery))
 	}
-	// The built-in Raft has several ways to read. Those that bypass the log depend on the activities.
-	if w.caps.Has(capability.Internals) {
+	// Reads that bypass the log depend on the activities.
+	if w.choosesReads() {
 		w.options += ", reads: index"
 	}
 }

@@ -57,6 +57,9 @@ func (w *writer) rule(r *rule.Rule) {
 	if r.Name == rule.FollowerCommits && w.caps.Has(capability.Internals) {
 		w.options = ", reads: index" // so that the leader sends empty appends while it repairs a log
 	}
+	if r.Name == rule.FreshReads && w.choosesReads() && w.seed%2 == 1 {
+		w.options = ", reads: index"
+	}
 	if r.Name == rule.Leases && w.caps.Has(capability.Internals) {
 		w.options = leaseReads
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/generate/effect"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
@@ -37,6 +38,7 @@ type writer struct {
 	caps   capability.Set
 	faults faultmodel.Selection
 	random *sim.Stream
+	seed uint64
 
 	nodes, late      int
 	election         script.DurationRange
@@ -76,6 +78,7 @@ func (c *Case) Scenario(under *subject.Subject, seed uint64, faults faultmodel.S
 
 func newWriter(under *subject.Subject, seed uint64, faults faultmodel.Selection) *writer {
 	w := &writer{under: under, caps: under.Capabilities(), faults: faults, random: sim.NewStream(seed, "case")}
+	w.seed = seed
 	w.nodes, w.clients, w.keys = cmp.Or(w.caps.Cluster.Size, 3), 2, 4
 	if w.caps.Cluster.Size == 0 && !w.caps.Has(capability.Costly) && seed%2 == 0 {
 		w.nodes = 5
@@ -170,6 +173,11 @@ func (w *writer) text(c *Case) string {
 	}
 	fmt.Fprintf(&b, "expect: [{%s}]\n", strings.Join(expect, "}, {"))
 	return b.String()
+}
+
+// choosesReads reports whether a scenario can select ReadIndex. Otherwise that code of the subject would never run.
+func (w *writer) choosesReads() bool {
+	return w.caps.Has(capability.StateMachine) && !effect.Option(w.under, "reads").Open()
 }
 
 // declares reports whether a server says that it has a feature. Other subjects run Raft as in the paper.
