@@ -3,6 +3,7 @@ package observe
 import (
 	"slices"
 
+	"raftsim/internal/model/shape"
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
@@ -61,6 +62,10 @@ func (w *Watch) tapWire(id raft.NodeID) {
 			FaultyDisks: slices.Contains(faultmodel.Injected(w.Scenario), subject.FaultDiskError),
 		})
 		w.wire.witness = w.Subject.Capabilities().Library.NewWitness(len(w.nodes) - 1)
+		settable := !w.Subject.Capabilities().Options.Gap("snapshot_every").Open()
+		if odd := w.Scenario.Shape; odd.Traits.Has(shape.CompactsEarly) && settable {
+			w.wire.witness.CompactsEarly(odd.Node)
+		}
 		w.wire.groups = check.NewGroups(w.wire.check.Config)
 	}
 	tap.Attach(w.wire)

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"slices"
 	"time"
 
 	"raftsim/internal/failure"
@@ -60,6 +61,9 @@ type loopState struct {
 func (l *loopWatch) endless(p *progress) bool {
 	if !p.onWire() {
 		return false
+	}
+	if slices.ContainsFunc(p.nodes, p.r.watch.Stranded) {
+		return true
 	}
 	var s stall
 	for _, id := range p.nodes {

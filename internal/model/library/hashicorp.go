@@ -185,13 +185,18 @@ func stuckFollowers(w *Witness, id string, f *failure.Fields) []raft.NodeID {
 	return nil
 }
 
-// entryAfterSnapshot is never proven: no message shows whether the library or the store has dropped the entry.
+// entryAfterSnapshot is proven only for a node that raftsim has made compact early. Otherwise nothing shows whether
+// the library or the store has dropped the entry.
 func entryAfterSnapshot(w *Witness, id string, f *failure.Fields) (string, bool) {
 	for _, follower := range stuckFollowers(w, id, f) {
 		n := w.node(follower)
 		if s := n.snapshot; s.rejections >= repeated && s.matches && s.last > s.index {
 			return fmt.Sprintf("%v holds entries up to %d, and rejected %d appends that follow its snapshot of index %d",
 				follower, s.last, s.rejections, s.index), false
+		}
+		if w.Stranded(follower) {
+			return fmt.Sprintf("%v is configured to compact its log before the leader, and rejected %d appends that "+
+				"begin at index 1", follower, n.rejectedFirst), true
 		}
 		if n.rejectedFirst >= repeated {
 			return fmt.Sprintf("%v has had entries up to %d, and rejected %d appends that begin at index 1",
@@ -225,6 +230,10 @@ func conflictingEntries(w *Witness, id string, f *failure.Fields) (string, bool)
 // the snapshot. The library sends that request whether or not the snapshot has survived a restart.
 func campaignsWithOldLog(n *node, f *failure.Fields) (string, bool) {
 	s, term, last := n.refused, n.end[0], n.end[1]
+	if s.index == 0 { // no append has followed the snapshot, so only the request shows the old log
+		s = n.snapshot
+		s.last, s.mismatch = last, true
+	}
 	if !s.keptOldLog() || !n.candidate || last != s.last || term >= s.term || int64(f.Index) > s.index {
 		return "", false
 	}

@@ -19,6 +19,21 @@ type Witness struct {
 	nodes       []node
 	now         uint64
 	lateCommits []lateCommit
+	// compactor is the node that raftsim has configured to compact its log before the others, or raft.None.
+	compactor raft.NodeID
+}
+
+// CompactsEarly records that a node is configured to compact its log before the others. w may be nil.
+func (w *Witness) CompactsEarly(id raft.NodeID) {
+	if w != nil {
+		w.compactor = id
+	}
+}
+
+// Stranded reports whether a node is the one that compacts early, and keeps rejecting the leader's whole log. The
+// leader can back up no further, so waiting cannot help. w may be nil.
+func (w *Witness) Stranded(id raft.NodeID) bool {
+	return w != nil && id != raft.None && id == w.compactor && w.node(id).rejectedFirst >= repeated
 }
 
 // lateCommit is a commit index that a node announced in a term after it had entries of a later one. before is the
