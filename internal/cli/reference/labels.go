@@ -42,6 +42,7 @@ func Labels() Table {
 			{"violation", "A check failed. The exit code is 1."},
 			{"as expected, expected violation", "The scenario asks for this failure with violates, so the run passes."},
 			{"stopped", "--at or --event ended the run before it had a verdict."},
+			{"unequal nodes", "The stage in which one node differs from the others, or their number is even; see shapes."},
 			{"gone", "retest made enough runs in the failure's situation, and none had the failure."},
 			{"still fails", "A run of retest failed with the same check and code."},
 			{"also as", "Another code with which the same broken rule has shown."},

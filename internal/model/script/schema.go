@@ -6,6 +6,8 @@ import (
 	"fmt"
 
 	"github.com/google/jsonschema-go/jsonschema"
+
+	"raftsim/internal/model/shape"
 )
 
 //go:generate go test -run "TestSchemaFile|TestReferenceIsCurrent" -update .
@@ -94,6 +96,16 @@ func fileSchema() *jsonschema.Schema {
 		"selector":    selectorSchema(),
 		"one":         oneSelectorSchema(),
 	}
+	return s
+}
+
+func shapeSchema() *jsonschema.Schema {
+	s := object("",
+		property{"node", "The node that differs. The default is the last initial node.", &jsonschema.Schema{Type: "string"}},
+		property{"traits", "How it differs from the others.", oneOrMore(shape.All.Names())},
+		property{"as", "Its role when the test of a rule or an interruption begins.", oneWord(shape.Roles()...)},
+	)
+	s.Required = []string{"traits"}
 	return s
 }
 

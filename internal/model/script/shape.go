@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/google/jsonschema-go/jsonschema"
-
 	"raftsim/internal/model/shape"
 	"raftsim/raft"
 )
@@ -87,14 +85,4 @@ func (w *writer) shape(odd shape.Odd) {
 		role = ", as: " + string(odd.Role)
 	}
 	w.key(0, "shape", fmt.Sprintf("{node: %v, traits: [%s]%s}", odd.Node, join(odd.Traits.Names()), role))
-}
-
-func shapeSchema() *jsonschema.Schema {
-	s := object("",
-		property{"node", "The node that differs. The default is the last initial node.", &jsonschema.Schema{Type: "string"}},
-		property{"traits", "How it differs from the others.", oneOrMore(shape.All.Names())},
-		property{"as", "Its role when the test of a rule or an interruption begins.", oneWord(shape.Roles()...)},
-	)
-	s.Required = []string{"traits"}
-	return s
 }
