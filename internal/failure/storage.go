@@ -17,7 +17,7 @@ type Storage struct {
 	Evidence string       `json:"evidence,omitzero"`
 }
 
-// StorageClass says what happened to a node's files around a message that it has forgotten. It is "" if that is unknown.
+// StorageClass says what happened to a node's files around a message that it has forgotten. It is "" if unknown.
 type StorageClass string
 
 const (

@@ -10,8 +10,8 @@ import (
 // This file separates a node that answers a read before it has a write from one whose state will never have it. A
 // weaker contract for reads describes the first, and would hide the second.
 
-// caughtUp reports whether the node that gave an answer had to have applied an earlier write. Either it leads the latest
-// term and has committed an entry of its own since, or it learned of the write's commit an election timeout ago.
+// caughtUp reports whether the node that gave an answer had to have applied an earlier write. Either it leads the
+// latest term and has committed an entry of its own since, or it learned of the commit an election timeout ago.
 func caughtUp(q query, v *Violation, written, answer int) bool {
 	id := q.Events[answer].Answerer()
 	if id == raft.None || q.Events[answer].Client == 0 {

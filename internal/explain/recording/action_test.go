@@ -28,6 +28,9 @@ func TestEveryActionIsRecordedWithItsEnd(t *testing.T) {
 		}})
 		r := recording.NewRecorder(recording.Keep{From: 1, To: 1})
 		require.Equal(t, scenarios.Pass, f.Run(seed, r.Listen(scenarios.Options{})).Verdict)
+		r.Actions = slices.DeleteFunc(r.Actions, func(a recording.Action) bool {
+			return a.Fault != nil && a.Fault.Origin == fault.Shape // no entry of the timeline has started it
+		})
 		require.Len(t, r.Actions, len(started), "seed %d", seed)
 		for _, a := range r.Actions {
 			k := slices.IndexFunc(started, func(s scenarios.Started) bool { return &r.Scenario.Timeline[s.Entry] == a.Entry })

@@ -18,7 +18,9 @@ func TestWireMessagesReadLikeRaftMessages(t *testing.T) {
 		r.current, r.main, r.open = r.current+1, len(r.Events), true
 		r.Events = append(r.Events, Event{ID: r.current, Kind: Message, Node: node})
 	}
-	request := &wire.Message{Kind: wire.Append, Has: wire.HasIndex, From: 1, To: 2, Term: 3, Entries: []wire.Entry{{Term: 2}, {Term: 3}}}
+	request := &wire.Message{
+		Kind: wire.Append, Has: wire.HasIndex, From: 1, To: 2, Term: 3, Entries: []wire.Entry{{Term: 2}, {Term: 3}},
+	}
 	reply := &wire.Message{Kind: wire.AppendReply, From: 2, To: 1, OK: true, Request: request}
 	event(1)
 	r.wire(request, false)

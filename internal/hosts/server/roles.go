@@ -65,8 +65,8 @@ func (n *node) matchRole(d *daemon, line string) {
 	}
 }
 
-// reviseLeader tests the guess that the latest node to log a leadership has deposed the one before. Without terms in the
-// log, nothing else orders their claims. It is called for each successful request, which began at a time. A write
+// reviseLeader tests the guess that the latest node to log a leadership has deposed the one before. Without terms in
+// the log, nothing else orders their claims. It is called for each successful request, which began at a time. A write
 // that began after the latest claimant had stopped refutes the guess, if an earlier claimant is still running.
 func (c *cluster) reviseLeader(q *kv.Request, begun time.Duration) {
 	if q.Op != kv.Put || len(c.claimants) < 2 {

@@ -9,8 +9,8 @@ import (
 // This file checks the position in an append against its own entries and against its sender's earlier messages. A
 // follower that acts correctly on a wrong position would otherwise seem to have a wrong log (Raft paper Figure 2).
 
-const rulePosition = "in Raft, an append carries consecutive entries of the leader's log, with the index and the term " +
-	"of the entry before them"
+const rulePosition = "in Raft, an append carries consecutive entries of the leader's log, with the index and the " +
+	"term of the entry before them"
 
 var (
 	entriesSkipped = failure.Define(failure.Kind{

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"raftsim/internal/wire"
-	"raftsim/internal/wire/check"
 )
 
 const (
@@ -28,9 +27,6 @@ type consensus struct {
 	leaderTerm int64
 	// withEntries counts the appends that carry entries, and accepted and rejected the replies to any append.
 	withEntries, accepted, rejected int
-	// acknowledged and commit are the highest indexes in acknowledgements and in leaders' messages, as they were sent.
-	acknowledged, commit int64
-	showsCommit          bool
 }
 
 func (c *consensus) sent(m *wire.Message) {
@@ -55,15 +51,11 @@ func (c *consensus) sent(m *wire.Message) {
 			c.leaders++
 			c.leaderTerm = m.Term
 		}
-		if m.Has.All(wire.HasCommit) {
-			c.commit, c.showsCommit = max(c.commit, m.Commit), true
-		}
 		if len(m.Entries) > 0 {
 			c.withEntries++
 		}
 	case m.Kind == wire.AppendReply && m.OK:
 		c.accepted++
-		c.acknowledged = max(c.acknowledged, check.Acknowledged(m))
 	case m.Kind == wire.AppendReply:
 		c.rejected++
 	}
@@ -86,9 +78,6 @@ func (c *consensus) missingStep() string {
 		return fmt.Sprintf("a leader was elected, but the followers have rejected all its appends (%d)", c.rejected)
 	case c.leaders > 0 && c.withEntries == 0:
 		return "a leader was elected, but it has sent no entry"
-	case c.showsCommit && c.commit < c.acknowledged:
-		return fmt.Sprintf("a leader was elected, and a follower has acknowledged index %d, but the commit index in the "+
-			"leader's messages has not passed %d", c.acknowledged, c.commit)
 	case c.leaders > 0:
 		return fmt.Sprintf("a leader was elected, and has sent %d appends with entries; followers have accepted %d "+
 			"appends and rejected %d", c.withEntries, c.accepted, c.rejected)
