@@ -29,6 +29,11 @@ func (r *Run) planShape() {
 }
 
 func (r *Run) settleShape() {
+	p := &r.provocation
+	tested := p.interruption != nil && p.interruption.Tested || len(p.evidence) > 0 && p.evidence[0].Total() > 0
+	if role := r.scenario.Shape.Role; role != "" && !tested {
+		r.effect("shape", ": as "+string(role)).Miss("the test in which the node has this role did not take place", "")
+	}
 	for _, row := range r.scenario.Shape.Traits.Rows() {
 		if gap := r.play.TraitGap(row.Trait); gap.Open() {
 			r.traitEffect(row).Miss(gap.Reason, gap.Remedy)
