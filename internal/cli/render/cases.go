@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/mutant"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/util/cmdline"
 	"raftsim/raft"
 	"raftsim/scenarios"
@@ -70,8 +71,9 @@ func (t *Table) printNextSteps(s console.Streams, m *mutant.Flag) {
 			}
 		}
 	}
+	replicates := !slices.Contains(t.Unimplemented, capability.PartReplication) // otherwise no setting or seed helps
 	for _, r := range t.Rows {
-		if r.Untested() != "" && r.Example == nil && r.Case.Basic() {
+		if replicates && r.Untested() != "" && r.Example == nil && r.Case.Basic() {
 			more := m.With(cmdline.Command{Verb: "run", Scenario: r.Case.Path(), Seeds: cmdline.FirstSeeds(20)})
 			step := s.InProse(r.Missed.Remedy)
 			if step == "" && t.Verdicts[scenarios.Violation] == 0 { // otherwise the failure may be why
