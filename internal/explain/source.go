@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/explain/where"
 )
 
-// Where returns the source lines of the failure that x explains. The first call repeats the run up to twice.
+// Where returns the source lines of the failure that x explains. The first call repeats the run up to three times.
 func (p *Replay) Where(x *Explanation) *where.Report {
 	if p.where == nil {
 		p.where = where.Unavailable(&p.o)
@@ -31,5 +31,5 @@ func (p *Replay) WhereAt(event uint64) *where.Report {
 
 func (p *Replay) repeatable(r *recording.Run) *where.Run {
 	dirs := append(slices.Clone(p.SourceDirs), ".")
-	return &where.Run{Recording: r, Result: p.result, Options: p.o, Repeat: p.run, Dirs: dirs}
+	return &where.Run{Recording: r, Result: p.result, Options: p.o, Repeat: p.run, Dirs: dirs, Losses: p.compared}
 }

@@ -190,10 +190,16 @@ func TestFileStepsAreTheAccusedNodesBeforeItsAcknowledgement(t *testing.T) {
 		{Node: 2, Event: 4, Lost: []drive.Loss{{Kind: drive.Rename, Path: "/other"}}},
 	}
 	focus := []*step{{node: 1, first: 4, last: 4}, {node: 1, last: 1, decisive: true}}
-	found := s.fileSteps(focus, true)
+	stepsFor := func(rule string, c *verdict.Comparison) []*step {
+		r := &Run{Result: &verdict.Result{}, Losses: c}
+		return s.fileSteps(focus, r.suspectedLosses(ruleTopic(rule), focus[0]))
+	}
+	found := stepsFor(failure.RuleSyncFirst, nil)
 	require.Len(t, found, 1)
 	require.Equal(t, "/early", found[0].file.path)
-	require.Empty(t, s.fileSteps(focus, false))
+	require.Empty(t, stepsFor(failure.RuleDurable, nil))
+	require.Empty(t, stepsFor(failure.RuleSyncFirst, &verdict.Comparison{File: "/another"}))
+	require.Equal(t, found, stepsFor(failure.RuleDurable, &verdict.Comparison{File: "/early"}))
 }
 
 func TestLostWriteIsFoundUnderItsLaterName(t *testing.T) {

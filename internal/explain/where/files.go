@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 
+	"raftsim/internal/failure"
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/linux/fileop"
 	"raftsim/internal/util/printable"
@@ -43,9 +44,20 @@ var lostKinds = map[drive.Kind]fileop.Kind{
 	drive.Remove: fileop.Remove,
 }
 
-// fileSteps returns the step of the accused node's last injected file error. If there is none, and lost is set, it
-// returns those of the last changes that a power failure undid, among those made by the end of the decisive step.
-func (s *steps) fileSteps(focus []*step, lost bool) (found []*step) {
+// suspectedLosses returns a function that reports whether a lost change may have caused the failure.
+func (r *Run) suspectedLosses(about *topic, action *step) func(drive.Loss) bool {
+	return func(l drive.Loss) bool {
+		if c := r.Losses; c != nil && (c.Same != nil || c.File != "") {
+			return c.Same == nil && l.Path == c.File
+		}
+		torn := r.Result.Fields.Storage.Class == failure.AfterTornWrite && l.OnData()
+		return torn || about.files || about.crash && action.activity == booting
+	}
+}
+
+// fileSteps returns the step of the accused node's last injected file error. If there is none, it returns those of the
+// last suspected changes that a power failure undid, among those made by the end of the decisive step.
+func (s *steps) fileSteps(focus []*step, suspected func(drive.Loss) bool) (found []*step) {
 	const maxLosses = 2
 	node, end := focus[0].node, s.Events[focus[0].last]
 	for _, e := range slices.Backward(s.FileErrors) {
@@ -58,14 +70,15 @@ func (s *steps) fileSteps(focus []*step, lost bool) (found []*step) {
 		madeBy = s.Events[focus[i].last].At
 	}
 	for _, p := range slices.Backward(s.PowerFailures) {
-		if !lost || p.Node != node || uint64(p.Event) > end.ID || len(found) > 0 {
+		if p.Node != node || uint64(p.Event) > end.ID || len(found) > 0 {
 			continue
 		}
 		for _, l := range likeliestFirst(p.Lost) {
 			kind, known := lostKinds[l.Kind]
 			same := func(o *step) bool { return o.file.kind == kind && o.file.path == l.Path }
 			event := s.lastUntil(l.At)
-			if known && l.At <= madeBy && event >= 0 && len(found) < maxLosses && !slices.ContainsFunc(found, same) {
+			if known && suspected(l) && l.At <= madeBy && event >= 0 &&
+				len(found) < maxLosses && !slices.ContainsFunc(found, same) {
 				found = append(found, s.fileStep(node, event, &fileTarget{kind: kind, path: l.Path}))
 			}
 		}

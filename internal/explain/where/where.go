@@ -119,6 +119,8 @@ type Run struct {
 	// Options are those of the run, without callbacks. Repeat runs it again.
 	Options verdict.Options
 	Repeat  func(verdict.Options) verdict.Result
+	// Losses is the comparison with runs in which crashes lose no writes, or nil.
+	Losses *verdict.Comparison
 	// Dirs are searched for source files.
 	Dirs []string
 }
@@ -147,10 +149,9 @@ func (r *Run) OfFailure(d *narrative.Diagnosis) *Report {
 	if len(focus) == 0 {
 		return &Report{Missing: "the failure points to no step of one node; --source --event ID shows any event"}
 	}
-	lost := about.files || about.crash && focus[0].activity == booting
 	q := &inquiry{Run: r, all: all, finder: &source.Finder{Dirs: r.Dirs}}
 	q.actionEvent = all.Place(cmp.Or(d.Action.Event, d.Damage.Event))
-	files := all.fileSteps(focus, lost)
+	files := all.fileSteps(focus, r.suspectedLosses(about, focus[0]))
 	q.about, q.withLibrary = about, len(files) > 0 || about.crash && strings.Contains(r.Result.Stack, traceStart)
 	report := &Report{Missing: q.trace(append(focus, files...))}
 	if blocked && len(q.acts) == 0 {
