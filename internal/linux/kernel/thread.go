@@ -178,6 +178,8 @@ func (t *thread) dispatch() int64 {
 	if t.call >= uint64(len(calls)) || calls[t.call].handle == nil {
 		return t.unsupported(unix.ENOSYS, "%s", callName(t.call))
 	}
+	t.tracee.BeginCall()
+	defer t.tracee.EndCall()
 	return calls[t.call].handle(t)
 }
 

@@ -31,8 +31,8 @@ type StackListener interface {
 	// Modules returns those of the table's Dependencies whose lines are wanted too.
 	Modules() []string
 	// Start is called when a compiled program starts, with the table that numbers its sites. During a hit or a system
-	// call of that process, stack returns the result of [Unwinder.Stack] for the current thread. While another process
-	// is running, it returns nil.
+	// call of that process, stack returns the result of [Unwinder.Stack] for the current thread. At other times,
+	// it returns nil.
 	Start(table *Table, stack func() []Frame)
 }
 

@@ -75,15 +75,31 @@ func (p *Process) watchLines(file *os.File, sites *fileSites, bias uint64) {
 	}
 }
 
-// stack returns the user's frames of the thread that ran last, if that belongs to this process.
+// BeginCall marks the thread as the one whose stack a listener sees, until [Thread.EndCall]. Other threads may have run
+// since it stopped at its system call.
+func (t *Thread) BeginCall() { t.caller = t }
+
+// EndCall undoes [Thread.BeginCall].
+func (t *Thread) EndCall() { t.caller = nil }
+
+// grantLiveWrite calls grantWrite on behalf of the thread that has parked the process.
+func (t *Thread) grantLiveWrite() bool {
+	index, threads := (t.tracer.Shared.Live-t.contexts)/inproc.ContextSize, t.tracer.threads
+	if index < uint64(len(threads)) {
+		t.caller = threads[index]
+	}
+	defer t.EndCall()
+	return t.tracer.grantWrite()
+}
+
+// stack returns the user's frames of the thread that is at a line trap or in a system call, or nil.
 func (p *Process) stack(unwinder *source.Unwinder) []source.Frame {
 	regs := &p.regs
 	if !p.atLine {
-		index, threads := (p.tracer.Shared.Live-p.contexts)/inproc.ContextSize, p.tracer.threads
-		if index >= uint64(len(threads)) || threads[index] == nil || threads[index].Process != p {
+		if p.caller == nil {
 			return nil
 		}
-		regs = threads[index].saved
+		regs = p.caller.saved
 	}
 	return unwinder.Stack(source.Registers{
 		IP: regs.IP, FramePointer: goFramePointer(regs), Return: func() uint64 { return p.framelessReturn(regs) },

@@ -94,6 +94,8 @@ type Process struct {
 	observation
 	// atLine is set while the listener of a line trap is being called.
 	atLine bool
+	// caller is the thread whose system call is being executed or permitted, or nil.
+	caller *Thread
 }
 
 // observation is the state of a process that has a [Program.Observer]. Forks inherit it.

@@ -109,7 +109,7 @@ func (t *Thread) Run() (Stop, error) {
 	for ticks, budget := 0, t.tracer.Shared.Budget; t.err == nil; {
 		s := t.resume(unix.PTRACE_CONT, 0)
 		if s == stopCall && t.tracer.Shared.Parked {
-			if t.tracer.grantWrite() {
+			if t.grantLiveWrite() {
 				continue
 			}
 			t.noteLive()

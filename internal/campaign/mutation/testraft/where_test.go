@@ -185,6 +185,20 @@ timeline:
 	}
 }
 
+// Other threads run between the stop at a sync and its execution.
+func TestWhereBeginsWithTheFailedSync(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	o := withFlags(t, buildServer(t), "-storage=sync-retried")
+	f, err := scenarios.LoadFor(o.Subject, "interrupt/write/target-syncs-journal/file-error")
+	require.NoError(t, err)
+	for seed := range nativetest.Seeds(t) {
+		replay := f.Again(new(f.Run(seed, o)), o)
+		require.Regexp(t, `^where: n.'s sync of /node/journal failed .*\n +failed .*err = f.Sync.*\n +caller `,
+			replay.Where(new(replay.Explain())).Text(false))
+	}
+}
+
 // BenchmarkWhere measures the CPU time of a replay with its source lines, as a multiple of one without. An iteration
 // replays one failure.
 func BenchmarkWhere(b *testing.B) {
