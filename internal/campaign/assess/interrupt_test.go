@@ -42,7 +42,8 @@ func TestBuiltInRaftSurvivesEveryFaultAtEveryStep(t *testing.T) {
 			injected = lists.AppendNew(injected, trial.Fault)
 		}
 	}
-	require.ElementsMatch(t, append(injected, interruption.Stall), interruption.Faults(), "a core has no threads")
+	injected = append(injected, interruption.Stall, "no-space", "read-only")
+	require.ElementsMatch(t, injected, interruption.Faults(), "a core has no threads, and no file system of Linux")
 }
 
 func TestOnlyThoroughStartsASecondActivity(t *testing.T) {

@@ -206,7 +206,9 @@ func (s *shapeSweep) twoNodesGap(ctx context.Context) capability.Gap {
 		return gap
 	}
 	o.Canceled = ctx.Err
-	if run := file.Run(1, o); run.Verdict != scenarios.Pass && run.Ops == run.OpsUnknown {
+	run := file.Run(1, o)
+	refused := run.Verdict == scenarios.Error || run.Property == "no-panic" || run.Property == script.Progress
+	if refused && run.Ops == run.OpsUnknown {
 		return capability.Gap{Reason: "two nodes served no request", Remedy: "if they should, replay " + file.Path}
 	}
 	return gap

@@ -91,7 +91,7 @@ func TestEveryActionIsBenchmarked(t *testing.T) {
 	for _, action := range schema.Defs.Entry.AnyOf[0].AllOf[1].OneOf {
 		actions = append(actions, action.Required...)
 	}
-	covered := []string{"run", "stop", "upgrade"} // these need a server, whose own work dominates
+	covered := []string{"run", "stop", "upgrade", "move"} // these need a server, whose own work dominates
 	for _, load := range actionLoads {
 		actionScenario(t, load[1], 5)
 		if !strings.Contains(load[0], "-") {

@@ -23,7 +23,7 @@ func TestRunPrintsOneLinePerRule(t *testing.T) {
 	got := raftsim(t, "run", "rules", "--seed", "1")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `^  one vote per term +held +4 of 4 situations; 1 more cannot apply: a new leader `, got.out)
-	require.Regexp(t, `\n  snapshots keep later entries +held +5 of 5 situations\n`, got.out)
+	require.Regexp(t, `\n  snapshots keep later entries +held +6 of 6 situations\n`, got.out)
 	all := len(cases.Rules())
 	require.Regexp(t, fmt.Sprintf(`\npass: %d of %[1]d rules held \(%[1]d runs in .*\)\n$`, all), got.out)
 

@@ -43,6 +43,7 @@ func Labels() Table {
 			{"as expected, expected violation", "The scenario asks for this failure with violates, so the run passes."},
 			{"stopped", "--at or --event ended the run before it had a verdict."},
 			{"unequal nodes", "The stage in which one node differs from the others, or their number is even; see shapes."},
+			{"new addresses", "A member comes back at another address; see members.move."},
 			{"gone", "retest made enough runs in the failure's situation, and none had the failure."},
 			{"still fails", "A run of retest failed with the same check and code."},
 			{"also as", "Another code with which the same broken rule has shown."},

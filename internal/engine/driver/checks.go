@@ -12,10 +12,6 @@ import (
 
 // Fail reports a violation. One that rests on silence needs a wait that has lasted its whole time; see [snapshotLoop].
 func (d *Driver) Fail(kind *failure.Kind, f failure.Fields) {
-	if kind.Check == script.Progress && d.Play.Slowness() > 0 && d.HurryOddNode() {
-		d.Missed("a deadline was missed while the odd node was slow")
-		return
-	}
 	if !d.watch.Capabilities().Waives(kind.Check) {
 		if d.group != nil {
 			f.RaftGroup = d.group.Name
@@ -87,9 +83,14 @@ func (d *Driver) Suppresses(kind *failure.Kind, origin failure.Origin) string {
 
 // FailAfterWait reports that something has not happened in time, unless a snapshot loop has cut a wait short.
 func (d *Driver) FailAfterWait(kind *failure.Kind, f failure.Fields) {
-	if !d.over && !d.loop.endedWait {
-		d.Fail(kind, f)
+	if d.over || d.loop.endedWait {
+		return
 	}
+	if kind.Check == script.Progress && d.HurryOddNode != nil && d.HurryOddNode() {
+		d.Missed("a deadline was missed while the odd node was slow")
+		return
+	}
+	d.Fail(kind, f)
 }
 
 // AnswersShowCommits reports whether a write that has succeeded is committed. After an early answer, a write succeeds

@@ -3,12 +3,12 @@ package observe
 import (
 	"slices"
 
-	"raftsim/internal/model/shape"
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/library"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
 	"raftsim/raft"

@@ -26,6 +26,7 @@ var _ = situation.Define(70, electionTimers, rule.Rule{
 		failure.RuleResetTimer, failure.RuleVoteResetsTimer, failure.RuleLeaderHasNoTimer, failure.RuleSendHeartbeats,
 		failure.RuleStaleKeepsTimer,
 	},
+	Failures: []string{"promises/timer-restarted-without-leader"},
 },
 	situation.Requires(situation.ByTest(timerNotReset, noticesEarlyCampaign), quietFollower, quietCandidate),
 	situation.Requires(situation.Tested(voteKeepsTimer), timerAfterVote),

@@ -38,7 +38,7 @@ type writer struct {
 	caps   capability.Set
 	faults faultmodel.Selection
 	random *sim.Stream
-	seed uint64
+	seed   uint64
 
 	nodes, late      int
 	election         script.DurationRange

@@ -73,7 +73,7 @@ func Trait(under *subject.Subject, s *script.Scenario, faults faultmodel.Selecti
 	case trait.Has(shape.Compaction):
 		return compactionGap(under, c.SnapshotEvery, degrees, trait)
 	case trait == shape.AppliesSlowly && !under.Has(subject.SlowApply):
-		return capability.Gap{Reason: "raftsim does not run the state machine"}
+		return capability.Gap{Reason: "raftsim cannot slow down its state machine"}
 	case !faults.Allows(under, f):
 		return capability.Gap{Reason: fmt.Sprintf("it needs the fault %s, which is excluded", f)}
 	case trait.Has(shape.Timing) && (c.Lease > 0 || under.Capabilities().Cluster.ClockDrift != nil):
