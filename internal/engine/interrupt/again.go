@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 )
@@ -258,8 +259,14 @@ func compactAgain(d *driver.Driver, id raft.NodeID) {
 			d.PauseAll(longestBackoff)
 			d.Resume(d.Voters()...)
 		}
-		if !othersCompactAlone(d, own) {
-			return
+		for try, from := 1, d.Trace().Mark(); !othersCompactAlone(d, own); try, from = try+1, d.Trace().Mark() {
+			// In the files, the leader's snapshot looks like a compaction, so such a round is repeated.
+			installs := func(e *trace.Event) bool { return e.DeliveredTo(id, wire.Snapshot) }
+			if try == driver.Attempts || d.Trace().First(from, installs) == nil {
+				return
+			}
+			d.Wait(d.Timeouts(1))
+			own = probe.WatchCompaction(d, id)
 		}
 	}
 	text := fmt.Sprintf("acknowledged new entries but never compacted its log again, while every other voter did so "+

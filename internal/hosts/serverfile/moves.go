@@ -37,7 +37,8 @@ func (v validator) moves(f *File) {
 			hosts[0].SecondAddr, l.byAddr[addr], l.spare = addr, hosts[0], addr
 		}
 	}
-	if gap := f.AddressGap(); f.Members.CanMove() && gap.Open() {
+	// A workload may be added to any file, such as a shipped one. Results then list the moves as not tested.
+	if gap := f.AddressGap(); f.Members.CanMove() && gap.Open() && f.Workload == nil {
 		v.errorf(f.Members.Position, "a move cannot work, because %s; %s, or remove that key", gap.Reason, gap.Remedy)
 	}
 }
