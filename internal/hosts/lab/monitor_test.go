@@ -52,7 +52,8 @@ func TestEntryAfterASnapshotNamesIt(t *testing.T) {
 	for want, lines := range map[string][]string{
 		"a snapshot overtook entries: n1 applies entry 7 after the snapshot of index 9": {`applied 7 after 9: ""`},
 		"entry 11 directly after the snapshot of index 9":                               {`applied 11 after 9: ""`},
-		"out of order, after entry 10":                                                  {`applied 10 after 9: ""`, `applied 7 after 10: ""`},
+
+		"out of order, after entry 10": {`applied 10 after 9: ""`, `applied 7 after 10: ""`},
 	} {
 		check, faults := newMonitor(), sim.New(sim.Config{}).Faults()
 		err := check(1, "[lab] restored snapshot 9 with index 9 after 6", faults)

@@ -4,6 +4,6 @@ package main
 var (
 	compactedRefused = options.add("compacted-append-refused",
 		"a bug: an append that starts inside the follower's snapshot is refused")
-	snapshotRewinds = options.add("snapshot-rewinds", "a bug: any snapshot that is newer than a node's own replaces its log")
+	snapshotRewinds = options.add("snapshot-rewinds", "a bug: a snapshot newer than a node's own replaces its log")
 	pairNeedsNoVote = options.add("pair-needs-no-vote", "a bug: in a cluster of two, one node is a majority")
 )
