@@ -337,7 +337,7 @@ func (i *instance) fdAllocate(a []uint64) Errno {
 	if _, e := i.start.Files.Size(d.file); e != Success {
 		return e
 	}
-	err := d.file.inode.Reserve(int64(a[1]), int64(a[1]+a[2]), func(size int64) error {
+	err := d.file.inode.Fallocate(int64(a[1]), int64(a[1]+a[2]), func(size int64) error {
 		e = i.touch(i.start.Files.Resize(d.file, size), d.file)
 		return nil
 	})

@@ -6,7 +6,7 @@ import (
 )
 
 // Errors is a set of operations that always fail. It has one bit per name of [ErrorNames].
-type Errors uint16
+type Errors uint64
 
 // setting is a value of a scenario's disk.fail. Without kinds, it covers each operation that can have the outcome.
 type setting struct {

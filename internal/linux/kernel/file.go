@@ -289,7 +289,7 @@ func sysFallocate(t *thread) int64 {
 	ensure(t.fd(0).writable(), unix.EBADF)
 	ensure(end > t.offset(2), unix.EINVAL)
 	ensure(t.arg(1)&^unix.FALLOC_FL_KEEP_SIZE == 0, unix.EOPNOTSUPP)
-	return status(n.Reserve(t.offset(2), end, func(size int64) error {
+	return status(n.Fallocate(t.offset(2), end, func(size int64) error {
 		if t.arg(1) == unix.FALLOC_FL_KEEP_SIZE {
 			return nil
 		}

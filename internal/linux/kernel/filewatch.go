@@ -30,7 +30,7 @@ func (h *Host) Yield() {
 // permitWrite reports whether the running process may answer a write itself.
 func (p *process) permitWrite(r inproc.WriteRequest) bool {
 	if d := p.descriptor(int(r.FD)); d != nil {
-		p.host.loan.outcome = d.inode.Ask(fileop.Op{Kind: fileop.Write, Size: int(r.Size)})
+		p.host.loan.outcome = d.inode.Ask(fileop.Write, int64(r.Size))
 	}
 	return p.host.loan.outcome == fileop.Succeed
 }

@@ -16,7 +16,11 @@ func (f *FS) Intercepted() bool { return f.drive != nil && f.drive.Decide != nil
 func (n *Inode) Exhausted() bool { return n.exhausted }
 
 // Ask returns the outcome of an operation, for a caller that executes it later through [FS.WithOutcome].
-func (n *Inode) Ask(op fileop.Op) fileop.Outcome {
+func (n *Inode) Ask(kind fileop.Kind, size int64) fileop.Outcome {
+	return n.ask(fileop.Op{Kind: kind, Size: int(size)})
+}
+
+func (n *Inode) ask(op fileop.Op) fileop.Outcome {
 	if !n.Stored() || n.Links == 0 || !n.fs.Intercepted() {
 		return fileop.Succeed
 	}
@@ -48,7 +52,7 @@ func (f *FS) interruptFor(outcome fileop.Outcome) {
 func (n *Inode) decide(op fileop.Op) fileop.Outcome {
 	outcome := n.fs.outcome
 	if !n.fs.outcomeKnown {
-		outcome = n.Ask(op)
+		outcome = n.ask(op)
 	}
 	n.fs.interruptFor(outcome)
 	return outcome
