@@ -130,8 +130,8 @@ func load(under *subject.Subject, name string) (File, error) {
 	if f, ok, err := loadShaped(under, name); ok {
 		return f, err
 	}
-	if c := cases.At(name); c != nil {
-		return caseFile(c), nil
+	if f, ok, err := loadCase(name); ok {
+		return f, err
 	}
 	switch name {
 	case Fuzz:

@@ -140,5 +140,5 @@ func loadSelecting(under *subject.Subject, name string) (File, error) {
 	case base != name:
 		return File{}, fmt.Errorf("%s: faults can only be selected for a generator, such as %s", name, Fuzz)
 	}
-	return f, nil
+	return f, f.checkTraits(under)
 }

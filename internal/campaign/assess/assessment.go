@@ -179,6 +179,9 @@ func (r *Row) Worst() scenarios.Verdict {
 	return scenarios.Pass
 }
 
+// options returns those of the row's name, which the runs that it stands for inherit.
+func (r *Row) options() cases.Options { return cases.OptionsOf(r.File.Path) }
+
 // IsRule reports whether the row is the test of a rule.
 func (r *Row) IsRule() bool { return r.Case != nil && r.Case.Rule != nil }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/rule"
@@ -209,12 +210,28 @@ func runInterruptStage(ctx context.Context, r *Runner, jobs []scenarios.Job) err
 	return r.interruptActivities(ctx)
 }
 
-// interruptActivities runs the trials of the activities that have been recorded.
+// interruptActivities runs the trials of the activities that have been recorded. Names with different options, such as
+// two shapes of one activity, record different steps, so each set of options has its own sweep.
 func (r *Runner) interruptActivities(ctx context.Context) error {
+	var all []cases.Options
+	for _, row := range r.Rows {
+		if row.IsActivity() {
+			all = lists.AppendNew(all, row.options())
+		}
+	}
+	for _, options := range all {
+		if err := r.interruptWith(ctx, options); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *Runner) interruptWith(ctx context.Context, options cases.Options) error {
 	s := activitySweep{Runner: r}
 	var seeds []uint64
 	for _, row := range r.Rows {
-		if row.IsActivity() && row.stage == r.stage {
+		if row.IsActivity() && row.stage == r.stage && row.options() == options {
 			s.rows = append(s.rows, row)
 			for _, recorded := range row.activity.recordings {
 				seeds = lists.AppendNew(seeds, recorded.seed)
@@ -318,9 +335,9 @@ func beyondBatch(catchUp *interruption.Report) int {
 	return max(catchUp.Batch+2, minBacklog)
 }
 
-// load returns the scenario of a trial, with the selection of faults that a row has. It records any error.
+// load returns the scenario of a trial, with the options of a row's name. It records any error.
 func (s *activitySweep) load(row *Row, t interruption.Trial) scenarios.File {
-	file, err := scenarios.LoadFor(s.subject(), t.Path()+row.File.Path[len(row.Case.Path()):])
+	file, err := scenarios.LoadFor(s.subject(), row.options().Apply(t.Path()))
 	s.err = cmp.Or(s.err, err)
 	return file
 }

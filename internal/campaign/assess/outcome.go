@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
 
@@ -66,6 +69,9 @@ func (r *Row) Line() Line {
 	} else if l.Incomplete() {
 		l.Remedy = remedyOf(&r.Evidence)
 	}
+	if gap := r.idleOption(); gap != nil && (l.Outcome == Passed || l.Outcome == rule.Held) {
+		l.Outcome, l.Text, l.Remedy = rule.Partly, gap.Describe(), gap.Remedy
+	}
 	switch {
 	case l.Outcome == Passed || l.Outcome == rule.Held:
 		l.State = obligation.Shown
@@ -75,6 +81,21 @@ func (r *Row) Line() Line {
 		l.State = obligation.NotApplicable
 	}
 	return l
+}
+
+// idleOption returns a trait or a knob that the row's name asks for and that has had no effect in any run, or nil.
+func (r *Row) idleOption() *obligation.Count {
+	if r.IsShapes() {
+		return nil // its line counts the traits of each pair
+	}
+	fixesKnobs := strings.Contains(r.File.Path, script.KnobsSuffix)
+	for i := range r.Account.Counts {
+		c := &r.Account.Counts[i]
+		if c.Shown == 0 && c.Missed > 0 && (verdict.IsShape(c.Key) || fixesKnobs && verdict.IsKnob(c.Key)) {
+			return c
+		}
+	}
+	return nil
 }
 
 // ruleIsMoot reports whether the user has waived the row's rule, or runs have shown that none of its situations matter.

@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/obligation"
@@ -103,9 +104,11 @@ func (p *pairRecord) open() bool { return !p.moot && len(p.shown) < len(p.Names(
 
 // shapesOutcome returns the outcome of the pairs if nothing has failed.
 func (r *Row) shapesOutcome() (outcome, text string) {
-	s, shown, total := &r.shapes, 0, 0
+	s, shown, total, moot := &r.shapes, 0, 0, 0
 	for _, p := range s.pairs {
-		if !p.moot {
+		if p.moot {
+			moot += len(p.Names())
+		} else {
 			shown, total = shown+len(p.shown), total+len(p.Names())
 		}
 	}
@@ -115,6 +118,9 @@ func (r *Row) shapesOutcome() (outcome, text string) {
 	}
 	if i := slices.IndexFunc(s.pairs, (*pairRecord).open); i >= 0 {
 		text += fmt.Sprintf("; %s: %s", s.pairs[i].file.Path, cmp.Or(s.pairs[i].reason, "it did not run"))
+	}
+	if moot > 0 {
+		text += fmt.Sprintf("; without %s whose test the subject cannot run", count(uint64(moot), "pair"))
 	}
 	if shown < total || total == 0 || r.cutShort() {
 		outcome = rule.Partly
@@ -134,15 +140,22 @@ func runShapeStage(ctx context.Context, r *Runner, jobs []scenarios.Job) error {
 	return r.crossShapes(ctx, jobs)
 }
 
-// crossShapes runs the pairs with each seed of the job that stands for them, if there is one.
+// crossShapes runs the pairs for each job that stands for them.
 func (r *Runner) crossShapes(ctx context.Context, jobs []scenarios.Job) error {
-	i := slices.IndexFunc(jobs, func(job scenarios.Job) bool { return r.index[job.File.Path].IsShapes() })
-	if i < 0 {
-		return nil
+	for _, job := range jobs {
+		if row := r.index[job.File.Path]; row.IsShapes() {
+			s := shapeSweep{Runner: r, row: row}
+			if err := s.run(ctx, job.Seeds); err != nil {
+				return err
+			}
+		}
 	}
-	s := shapeSweep{Runner: r, row: r.index[jobs[i].File.Path]}
+	return nil
+}
+
+func (s *shapeSweep) run(ctx context.Context, seeds script.Seeds) error {
 	s.planPairs(ctx)
-	for seed := range jobs[i].Seeds.All() {
+	for seed := range seeds.All() {
 		if !s.continues(ctx) {
 			break
 		}
@@ -166,17 +179,25 @@ func (s *shapeSweep) continues(ctx context.Context) bool {
 	return s.err == nil && !s.stopped && !s.row.limited && (s.stage == nil || !s.blocked) && ctx.Err() == nil
 }
 
-// load returns a test in a shape, with the row's selection of faults. It records any error.
+// load returns a test in a shape, with the options of the row's name. It records any error.
 func (s *shapeSweep) load(test string, form shape.Shape) scenarios.File {
-	file, err := scenarios.LoadFor(s.subject(), test+form.Suffix()+s.row.File.Path[len(shape.Group):])
+	file, err := scenarios.LoadFor(s.subject(), s.row.options().Apply(test+form.Suffix()))
 	s.err = cmp.Or(s.err, err)
 	return file
+}
+
+// selectedFaults returns the selection in the row's name, which a flag or the user has put there.
+func (s *shapeSweep) selectedFaults() faultmodel.Selection {
+	suffix, _, _ := strings.Cut(s.row.options().Suffix, script.KnobsSuffix)
+	_, faults, err := faultmodel.CutSuffix(suffix)
+	s.err = cmp.Or(s.err, err)
+	return faults
 }
 
 func (s *shapeSweep) planPairs(ctx context.Context) {
 	record, supported := &s.row.shapes, shape.All
 	for _, row := range shape.Table() {
-		if gap := cases.TraitGap(s.subject(), s.Faults, row.Trait); gap.Open() {
+		if gap := cases.TraitGap(s.subject(), s.selectedFaults(), row.Trait); gap.Open() {
 			supported &^= row.Trait
 			record.exclude(row.Name, gap)
 		}

@@ -15,13 +15,52 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-func runShapes(t *testing.T, faults faultmodel.Selection) *Row {
-	file, err := scenarios.Load(shape.Group + faults.Suffix())
-	require.NoError(t, err)
-	r := &Runner{Assessment: New([]scenarios.File{file}, nil), Observer: unobserved{}}
-	r.Effort, r.Faults = Quick, faults
+func runByName(t *testing.T, names ...string) []*Row {
+	var files []scenarios.File
+	for _, name := range names {
+		file, err := scenarios.Load(name)
+		require.NoError(t, err)
+		files = append(files, file)
+	}
+	r := &Runner{Assessment: New(files, nil), Observer: unobserved{}}
+	r.Effort, r.Seeds = Quick, seedSet(1, 1)
 	require.NoError(t, r.Run(t.Context()))
-	return r.Rows[0]
+	return r.Rows
+}
+
+func runShapes(t *testing.T, faults faultmodel.Selection) *Row {
+	return runByName(t, shape.Group+faults.Suffix())[0]
+}
+
+func TestEachShapeOfAnActivityIsInterrupted(t *testing.T) {
+	for _, row := range runByName(t, "interrupt/write:shape=leader,syncs-slowly",
+		"interrupt/write:shape=target,compacts-early", "seed-3:interrupt/write") {
+		require.Positive(t, row.activity.Tested, row.File.Path)
+	}
+}
+
+func TestRuleWithAFixedSeedKeepsItsLine(t *testing.T) {
+	row := runByName(t, "seed-3:rules/durable-votes:skip=crash")[0]
+	require.True(t, row.IsRule())
+	require.True(t, row.Line().Incomplete(), row.Line().Outcome)
+}
+
+func TestTraitWithoutAnEffectIsAGap(t *testing.T) {
+	rows := runByName(t, "rules/durable-entries:shape=times-out-early", "rules/durable-entries:shape=syncs-slowly")
+	require.Equal(t, rule.Partly, rows[0].Line().Outcome)
+	require.Contains(t, rows[0].Line().Text, "times-out-early")
+	require.Equal(t, rule.Held, rows[1].Line().Outcome)
+}
+
+func TestOptionsThatCannotApplyAreRefused(t *testing.T) {
+	for name, want := range map[string]string{
+		"cases/election:shape=syncs-slowly:skip=slow-disk": "no node can have the trait syncs-slowly",
+		"cases/election:shap=syncs-slowly":                 `unknown suffix ":shap=syncs-slowly"`,
+		"cases/election:skips=crash:shape=syncs-slowly":    "must follow the name of the test",
+	} {
+		_, err := scenarios.Load(name)
+		require.ErrorContains(t, err, want)
+	}
 }
 
 func TestBuiltInRaftShowsEveryPair(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/obligation"
@@ -439,14 +440,18 @@ func (t *trial) sweep(ctx context.Context, seeds script.Seeds, each func()) scen
 	})
 }
 
-// endIfFutile ends the retest of an interruption that cannot show a fix.
+// endIfFutile ends a retest that cannot show a fix.
 func (t *trial) endIfFutile() {
 	in, e := t.interrupted, t.example
-	// The name of an activity stands for all its trials, unless a failure of its fault-free run was saved.
-	wholeActivity := in.Activity != "" && in.Fault == "" && e.File.Draw != nil && (t.failure.Check == "" || e.Seeds == nil)
+	// The name of an activity, or that of the shapes, stands for many tests unless a failure of its own run was saved.
+	bareName := e.File.Draw != nil && (t.failure.Check == "" || e.Seeds == nil)
+	c := cases.At(e.File.Path)
 	switch {
 	case t.ended:
-	case wholeActivity:
+	case bareName && c != nil && c.AllShapes():
+		t.result.Reason, t.ended = c.Path()+" names no pair of test and shape, so none was run", true
+		t.result.Broader = e.File.Path
+	case bareName && in.Activity != "" && in.Fault == "":
 		t.result.Reason, t.ended = in.Path()+" names no step and fault, so no fault was injected", true
 	case t.lostRuns >= maxLostRuns && t.counted == 0:
 		t.result.Reason, t.ended = "the step "+in.Step+" did not occur, and no other is known to replace it", true
@@ -563,6 +568,9 @@ func (t *trial) conclude() Result {
 	}
 	if r.Outcome == Inconclusive && t.interrupted.Activity != "" {
 		r.Broader = interruption.Trial{Activity: t.interrupted.Activity}.Path()
+		if cases.At(t.example.File.Path) != nil {
+			r.Broader += cases.OptionsOf(t.example.File.Path).Suffix
+		}
 	}
 	return r
 }

@@ -100,3 +100,19 @@ func TestIncidentalSnapshotIsNotRequired(t *testing.T) {
 		require.Contains(t, r.Reason+strings.Join(r.Caveats, ""), "snapshot")
 	}
 }
+
+func TestShapesByNameShowNoFix(t *testing.T) {
+	f, o := interruptedFailure(t, "shapes"), Options{}
+	f.Check, f.Code, f.Examples[0].Seeds = "", "", nil
+	r := Run(t.Context(), f, o)
+	require.Equal(t, Inconclusive, r.Outcome)
+	require.Contains(t, r.Reason, "names no pair")
+	require.Equal(t, "shapes", r.Broader)
+}
+
+func TestBroaderTestKeepsTheShape(t *testing.T) {
+	const name = "interrupt/write:shape=leader,syncs-slowly:skip=pause"
+	f := interruptedFailure(t, name)
+	f.Examples[0].Seeds = nil
+	require.Equal(t, name, Run(t.Context(), f, withSteps(t, "none")).Broader)
+}

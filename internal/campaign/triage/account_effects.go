@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"raftsim/internal/engine/timeline"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/lists"
@@ -84,6 +85,8 @@ func (a *Account) lists(c *obligation.Count) bool {
 		return true
 	case slices.Contains([]string{noeffect.Liveness, noeffect.History, noeffect.Replication}, c.Name):
 		return 2*c.Missed > a.Passed // the whole check had nothing to examine
+	case (verdict.IsShape(c.Key) || verdict.IsKnob(c.Key)) && c.Missed == a.Passed:
+		return true // every run had it, so the name of a generator may have asked for it
 	case a.Generated:
 		return c.Shown == 0 && c.Missed >= generatedTries
 	case c.Reason == timeline.Unchanged || c.Reason == timeline.Unpromoted:

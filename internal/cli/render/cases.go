@@ -74,7 +74,7 @@ func (t *Table) printNextSteps(s console.Streams, m *mutant.Flag) {
 	replicates := !slices.Contains(t.Unimplemented, capability.PartReplication) // otherwise no setting or seed helps
 	for _, r := range t.Rows {
 		if replicates && r.Untested() != "" && r.Example == nil && r.Case.Basic() {
-			more := m.With(cmdline.Command{Verb: "run", Scenario: r.Case.Path(), Seeds: cmdline.FirstSeeds(20)})
+			more := m.With(cmdline.Command{Verb: "run", Scenario: r.File.Path, Seeds: cmdline.FirstSeeds(20)})
 			step := s.InProse(r.Missed.Remedy)
 			if step == "" && t.Verdicts[scenarios.Violation] == 0 { // otherwise the failure may be why
 				step = s.ForUser(more)

@@ -3,12 +3,18 @@ package verdict
 import (
 	"slices"
 
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/operator"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 )
 
 // This file passes a scenario's knobs to the servers, and accounts for them in the result.
+
+const knobEffect = "knobs"
+
+// IsKnob reports whether an obligation is that of a knob's value.
+func IsKnob(k obligation.Key) bool { return k.Kind == obligation.Effect && k.Name == knobEffect }
 
 func (r *Run) hasKnobs() bool {
 	return len(r.scenario.Knobs) > 0 && len(r.opts.Subject.Capabilities().Knobs()) > 0
@@ -41,7 +47,7 @@ func (r *Run) settleKnobs() {
 			value, _ := r.scenario.Knobs.Value(k.Name, id)
 			return (k.Node == raft.None || k.Node == id) && value == k.Value && r.play.World.Boots(id) > 0
 		}
-		o := r.effect("knobs", ": "+k.String())
+		o := r.effect(knobEffect, ": "+k.String())
 		if slices.ContainsFunc(r.opts.Subject.Capabilities().Knob(k.Name).Nodes, received) {
 			o.Show()
 		} else {

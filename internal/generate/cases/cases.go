@@ -135,9 +135,9 @@ func paths(all []Case) (list []string) {
 	return list
 }
 
-// At returns the case with a path, which may end in a shape or a selection of faults, or nil. It ignores those.
-func At(path string) *Case {
-	path, _, _ = strings.Cut(path, ":")
+// At returns the case with a name, or nil. It ignores the name's [Options].
+func At(name string) *Case {
+	path, _ := CutOptions(name)
 	if path == shape.Group {
 		return shapesCase()
 	}
