@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"raftsim/internal/engine/compaction"
 	"raftsim/internal/engine/verdict"
@@ -108,6 +109,24 @@ func (f File) explainNoSnapshot(r *Result, o *Options) {
 			if gap := &r.Obligations[i]; gap.IsGap() && gap.Reason == old {
 				gap.Reason = r.Rules[0].NoSnapshot
 			}
+		}
+	}
+}
+
+// checkThresholds withdraws the evidence that a server has compacted early or late, unless it is known to compact at
+// the threshold that it is given. A run shows only that the logs were long enough.
+func (f File) checkThresholds(r *Result, o *Options) {
+	if r.Verdict != Pass || r.SnapshotsSent > 0 || !o.Subject.Capabilities().Has(capability.Costly) {
+		return
+	}
+	for _, name := range shape.Compaction.Names() {
+		i := slices.IndexFunc(r.Obligations, func(o obligation.Obligation) bool { return o.Key == verdict.TraitKey(name) })
+		if i < 0 || r.Obligations[i].State != obligation.Shown {
+			continue
+		}
+		if load := compaction.Until(o.Canceled, rule.Snapshots, o.Subject, f.faults).Load; load.Writes == 0 {
+			r.Obligations[i].Miss("no node was seen to take a snapshot at its threshold",
+				"check that {snapshot_every} sets a number of entries")
 		}
 	}
 }

@@ -90,6 +90,7 @@ func (f File) Run(seed uint64, o Options) Result {
 	res.Knobs = f.chosenKnobs(seed, &o)
 	f.warnIgnored(&res, o.Subject)
 	f.explainNoSnapshot(&res, &o)
+	f.checkThresholds(&res, &o)
 	if f.basic != nil || cases.Of(f.Scenario) != nil { // the latter is a saved case
 		checkHappened(&res, f.fitted(o.Subject, seed, o.Canceled), o.Subject)
 	}

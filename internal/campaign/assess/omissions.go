@@ -42,7 +42,11 @@ func (r *Runner) Omissions() (all []Omission) {
 	inapplicable := r.subject().Capabilities().Inapplicable
 	for _, a := range activities {
 		fired := func(f scenarios.Fault) bool { return f.Kind == a.kind && f.Fired > 0 }
-		if slices.ContainsFunc(r.Summary.Faults, fired) || slices.Contains(inapplicable, a.kind) {
+		tested := slices.ContainsFunc(r.Summary.Faults, fired)
+		if gap := r.subject().Capabilities().Moves().InPlace; tested && a.kind == "move" && gap.Open() {
+			all = append(all, Omission{What: []string{"members that keep their data at a new address"}, Remedy: gap.Remedy})
+		}
+		if tested || slices.Contains(inapplicable, a.kind) {
 			continue
 		}
 		remedy := r.remedyFor(a.fault)

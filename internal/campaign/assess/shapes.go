@@ -51,6 +51,8 @@ type pairRecord struct {
 	reason string
 	// moot is set if the subject cannot run the test in any shape. The test's own line says why.
 	moot bool
+	// runsPlain is set if the test has taken place with equal nodes, so that it cannot be moot.
+	runsPlain bool
 	// steps is the report of the latest run of an activity, or nil.
 	steps *interruption.Report
 }
@@ -70,9 +72,24 @@ func (s *shapeRecord) add(run *scenarios.Result) {
 	trial := run.Interruption
 	if i := slices.IndexFunc(s.pairs, func(p *pairRecord) bool { return p.file.Path == run.File }); i >= 0 {
 		s.pairs[i].add(run)
-	} else if trial != nil && trial.Fault != "" && trial.Tested {
+	} else if trial != nil && trial.Fault != "" && trial.Tested && !wasHurried(run) {
 		s.faults++
 	}
+}
+
+// wasHurried reports whether the odd node of a run has stopped being slow before the end of its test.
+func wasHurried(run *scenarios.Result) bool { return slices.Contains(run.Exemptions, verdict.SlowNode) }
+
+// missingWithShape returns the reason why a situation that only the run's shape allows has not arisen, or "".
+func missingWithShape(run *scenarios.Result) string {
+	for i := range run.Rules {
+		for _, missing := range run.Rules[i].Missing() {
+			if missing.NeedsShape {
+				return cmp.Or(missing.Reason, "the situation of this shape did not arise")
+			}
+		}
+	}
+	return ""
 }
 
 func (p *pairRecord) add(run *scenarios.Result) {
@@ -80,13 +97,15 @@ func (p *pairRecord) add(run *scenarios.Result) {
 	switch {
 	case run.Verdict != scenarios.Pass:
 		p.steps = nil
-	case p.steps != nil && p.steps.Unsupported, len(run.Rules) > 0 && !run.Rules[0].Checkable:
+	case p.steps != nil && p.steps.Unsupported, len(run.Rules) > 0 && !run.Rules[0].Checkable && !p.runsPlain:
 		p.moot = true
 	// Two nodes elect no successor, as their cases expect. They show that neither goes on alone, and that they recover.
 	case run.Missed != nil && (p.Nodes != 2 || p.steps != nil || run.Excused() != ""):
 		p.reason = run.Missed.Reason
-	case slices.Contains(run.Exemptions, verdict.SlowNode):
+	case wasHurried(run):
 		p.reason = "a deadline was missed until the odd node got its full speed"
+	case missingWithShape(run) != "":
+		p.reason = missingWithShape(run)
 	default:
 		for _, name := range p.Names() {
 			i := slices.IndexFunc(run.Obligations, func(o obligation.Obligation) bool { return o.Key == verdict.TraitKey(name) })
@@ -212,7 +231,9 @@ func (s *shapeSweep) planPairs(ctx context.Context) {
 		if t := cases.At(p.Test).Trial; t != nil && t.Activity != interruption.Formation && writes {
 			p.Test = interruption.Trial{Activity: t.Activity, Backlog: minBacklog}.Path()
 		}
-		record.pairs = append(record.pairs, &pairRecord{Pair: p, file: s.load(p.Test, p.Shape)})
+		plain := s.index[s.row.options().Apply(p.Test)]
+		runsPlain := plain != nil && plain.Evidence.Total() > 0
+		record.pairs = append(record.pairs, &pairRecord{Pair: p, file: s.load(p.Test, p.Shape), runsPlain: runsPlain})
 	}
 }
 

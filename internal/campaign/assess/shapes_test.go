@@ -84,7 +84,10 @@ func TestPairCountsOnlyIfItTookPlace(t *testing.T) {
 	for reason, run := range map[string]scenarios.Result{
 		"no leader":  {Missed: &verdict.Unchecked{Reason: "no leader"}},
 		"full speed": {Exemptions: []string{verdict.SlowNode}},
-		"no sync":    {Obligations: obligation.Plan{{Key: verdict.TraitKey("syncs-slowly"), Reason: "no sync"}}},
+		"not overtaken": {Rules: []rule.Evidence{{
+			Checkable: true, Required: []rule.Requirement{{What: "late", Reason: "not overtaken", NeedsShape: true}},
+		}}},
+		"no sync": {Obligations: obligation.Plan{{Key: verdict.TraitKey("syncs-slowly"), Reason: "no sync"}}},
 	} {
 		var row Row
 		row.shapes.pairs = []*pairRecord{{Pair: shape.Pair{Shape: shape.Shape{Traits: shape.SyncsSlowly}}}}
@@ -94,4 +97,18 @@ func TestPairCountsOnlyIfItTookPlace(t *testing.T) {
 		require.Equal(t, rule.Partly, outcome)
 		require.Regexp(t, "^0 of 1 pairs.*"+reason, text)
 	}
+}
+
+func TestThresholdOfANodeThatIsDownIsNotShown(t *testing.T) {
+	file, err := scenarios.Parse("down.yaml", []byte(`
+name: down
+duration: 2s
+cluster: {snapshot_every: 1000}
+clients: {count: 2, rate: 20/s}
+shape: {node: n3, traits: [compacts-early]}
+timeline: [{at: 1ms, crash: n3}]
+expect: [{always: safety}]`))
+	require.NoError(t, err)
+	require.Contains(t, file.Run(1, scenarios.Options{}).NotExercised,
+		"shape: compacts-early: the log of n3 was too short for a snapshot")
 }

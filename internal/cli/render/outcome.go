@@ -58,6 +58,7 @@ var wentWrong = []struct{ kind, one, several string }{
 	{"disk", "disk fault", "disk faults"},
 	{"rot", "damaged file", "damaged files"},
 	{"upgrade", "upgrade", "upgrades"},
+	{"move", "new address", "new addresses"},
 	{"stop", "graceful stop", "graceful stops"},
 	{"partition", "partition", "partitions"},
 	{"cut", "cut link", "cut links"},

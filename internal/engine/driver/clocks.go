@@ -47,8 +47,10 @@ func (d *Driver) Pace(drift int64, ids ...raft.NodeID) (changed []raft.NodeID) {
 
 // Crawl all but stops some clocks.
 func (d *Driver) Crawl(ids ...raft.NodeID) {
-	if changed := d.Pace(CrawlingClock, ids...); len(changed) > 0 {
-		d.Note("the clock of %s almost stops", failure.List(changed))
+	if changed := d.Pace(CrawlingClock, ids...); len(changed) == 1 {
+		d.Note("the clock of %v almost stops", changed[0])
+	} else if len(changed) > 1 {
+		d.Note("the clocks of %s almost stop", failure.List(changed))
 	}
 }
 

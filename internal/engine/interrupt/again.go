@@ -77,7 +77,7 @@ func pursueChange(x *sweepTrial) {
 // requestOpen reports whether a fault has kept the operator's request from its goal. The members must be certain.
 func (x *sweepTrial) requestOpen() bool {
 	switch asked := x.asked; {
-	case asked == nil || asked.closed || x.hit == nil || x.Then != "" || x.d.Watch().Hidden():
+	case asked == nil || asked.closed || x.hit == nil && !x.overOneWayLink() || x.Then != "" || x.d.Watch().Hidden():
 		return false
 	case asked.op == driver.OpTransfer: // a transfer ends with its term
 		return x.keptLeader() || x.Step == interruption.Start

@@ -124,10 +124,10 @@ func (x *sweepTrial) run(a sweepActivity) {
 	}
 	x.checkRole()
 	began := d.World().Now()
-	completed := x.perform(a) || x.disrupted()
+	completed := x.perform(a) || x.overOneWayLink()
 	x.endDisruption(began)
 	// If roles are hidden, the request may have gone to a follower.
-	x.Unfinished = x.fault == nil && !completed && !d.Over() && !d.Watch().Hidden()
+	x.Unfinished = x.fault == nil && !completed && !d.Over() && !d.Watch().Hidden() && !x.deposedByOddClock()
 	switch {
 	case x.fault != nil && x.hit == nil:
 		x.missed("the step " + x.Step + " did not occur")

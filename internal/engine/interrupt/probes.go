@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
 	"raftsim/internal/util/lists"
 	"raftsim/internal/wire"
 	"raftsim/raft"
@@ -65,7 +66,13 @@ func (x *sweepTrial) runProbes() {
 
 func (x *sweepTrial) runProbe(p sweepProbe) {
 	x.probed = false
+	wasSlow := x.d.Play.ActiveTraits().Has(shape.Slow)
 	p.run(x)
+	// A missed deadline gives a slow node its full speed, and fails nothing. The probe has yet to pass at that speed.
+	if wasSlow && !x.d.Play.ActiveTraits().Has(shape.Slow) && !x.d.Over() && !x.abandoned {
+		x.probed = false
+		p.run(x)
+	}
 	if o := x.Probes.Of(obligation.Probe, p.name); x.probed {
 		o.Show()
 	} else if !x.d.Over() {

@@ -50,11 +50,17 @@ func (x *sweepTrial) checkRole() {
 	}
 }
 
-// disrupted reports whether the odd node has a trait under which the activity need not complete.
-func (x *sweepTrial) disrupted() bool { return x.d.Play.Odd().Traits.Has(shape.Disruptive) }
+// overOneWayLink reports whether the odd node has a link that keeps the activity from completing. That link is then the
+// trial's fault, so the trial counts without the activity's end.
+func (x *sweepTrial) overOneWayLink() bool { return x.d.Play.Odd().Traits.Has(shape.OneWay) }
 
-// endDisruption ends those traits before the probes require progress. A one-way link first lasts until the calls over
-// it have timed out, while single writes move the logs and the snapshots apart.
+// deposedByOddClock reports whether the odd node's timeouts may have ended the activity by an election.
+func (x *sweepTrial) deposedByOddClock() bool {
+	return x.d.Play.Odd().Traits.Has(shape.Timing) && (x.asked == nil || !x.keptLeader())
+}
+
+// endDisruption ends the disruptive traits before the probes require progress. A one-way link first lasts until the
+// calls over it have timed out, while single writes move the logs and the snapshots apart.
 func (x *sweepTrial) endDisruption(began time.Duration) {
 	const writes = 6
 	d := x.d

@@ -29,12 +29,13 @@ var _ = situation.Define(160, outdatedSnapshots, rule.Rule{
 	situation.Requires(situation.Tested(keptConflict), snapshotOverTail),
 	situation.RequiresOfDesign(situation.Tested(failure.AppliedOutOfOrder), snapshotDuringStall),
 	situation.RequiresOfDesign(situation.Armed(electionPostponed), timeoutAmidSnapshots),
+	situation.RequiresOfDesign(situation.LostEntry, snapshotBelowApplied),
 )
 
 // outdatedSnapshots delivers snapshots to a follower that has later entries: one that it knows to be committed, and
 // one that it does not. The follower then shows its log.
 func outdatedSnapshots(d *situation.Tester) {
-	overtakeSnapshot(d)
+	tryOvertakenSnapshot(d)
 	if !lateSnapshot(d) {
 		return
 	}

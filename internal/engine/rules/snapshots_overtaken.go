@@ -12,14 +12,24 @@ import (
 
 const snapshotBelowApplied = "snapshot(s) reached a follower that had applied later entries without compacting them"
 
-// overtakeSnapshot delivers a snapshot that is newer than its receiver's own, but older than its state. The leader
-// sends it while acknowledgements are late, and goes on with entries when they arrive. Only a follower that compacts
-// later than its leader gets into this situation.
-func overtakeSnapshot(d *situation.Tester) {
-	odd := d.Play.Odd()
-	if !odd.Traits.Has(shape.CompactsLate) {
-		return
+// tryOvertakenSnapshot requires the situation that only a follower which compacts later than its leader gets into.
+func tryOvertakenSnapshot(d *situation.Tester) {
+	if odd := d.Play.Odd(); odd.Traits.Has(shape.CompactsLate) && odd.Role != shape.Leader {
+		d.Evidence.Require(snapshotBelowApplied).NeedsShape = true
+		reorder := false
+		d.Try(func(d *situation.Tester) {
+			overtakeSnapshot(d, reorder)
+			d.Cast(shape.Target) // showing its log has made it the leader, which would send no snapshot
+			reorder = !reorder
+		}, "no entries overtook a snapshot for the node that compacts late", snapshotBelowApplied)
 	}
+}
+
+// overtakeSnapshot delivers a snapshot that is newer than its receiver's own, but older than its state. The leader
+// sends it while acknowledgements are late, and goes on with entries when they arrive. Some leaders go back only after
+// a rejection, so if reorder is set, the entries are late instead, and a heartbeat overtakes them.
+func overtakeSnapshot(d *situation.Tester, reorder bool) {
+	odd := d.Play.Odd()
 	leader, follower := d.Settle(), nodeset.Just(odd.Node)
 	if leader == raft.None || leader == odd.Node {
 		return
@@ -27,7 +37,12 @@ func overtakeSnapshot(d *situation.Tester) {
 	replies, from := trace.Kinds(wire.AppendReply), d.Trace().Mark()
 	d.Crawl(odd.Node)
 	late := d.Hold("snapshots", d.Voters(), follower, trace.Kinds(wire.Snapshot))
-	own := d.Hold("replies", follower, nodeset.Just(leader), replies)
+	var own *driver.Hold
+	if reorder {
+		own = d.Hold("entries", nodeset.Just(leader), follower, func(m *wire.Message) bool { return len(m.Entries) > 0 })
+	} else {
+		own = d.Hold("replies", follower, nodeset.Just(leader), replies)
+	}
 	others := d.Hold("replies", d.Others(leader, odd.Node), nodeset.Just(leader), replies)
 	d.StartWrites(leader, min(d.SnapshotWrites(), driver.MaxWaitingWrites))
 	d.Wait(d.Heartbeats(1))
@@ -36,6 +51,7 @@ func overtakeSnapshot(d *situation.Tester) {
 	d.Release(own)
 	d.Pace(driver.EvenClock, odd.Node)
 	if snapshot == nil {
+		d.Release(late)
 		return
 	}
 	d.Commit(d.Running(), 2)
@@ -43,11 +59,11 @@ func overtakeSnapshot(d *situation.Tester) {
 	from = d.Trace().Mark()
 	d.Release(late)
 	d.Wait(d.Heartbeats(1))
+	showLog(d, odd.Node)
 	d.Tally(from, func(t *trace.Trace, e *trace.Event) string {
 		if e.To == odd.Node && outdatedSnapshot(t, e) == snapshotBelowCommit {
 			return snapshotBelowApplied
 		}
 		return ""
 	})
-	showLog(d, odd.Node)
 }

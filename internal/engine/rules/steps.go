@@ -132,6 +132,7 @@ var steps = map[string][]string{
 			"Its repetitions must not keep n3 from campaigning.",
 		"A deposed leader gets a snapshot that conflicts with its longer log. It must discard that log.",
 		"In a lab, the reader of n3's apply channel stalls within a batch, and snapshots arrive. All must come in order.",
+		"If n3 compacts late, later entries overtake a snapshot that is newer than its own. n3 must keep their effects.",
 	},
 	"answer-after-commit": {
 		"The leader n1 is isolated, and clients send it writes.",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"raftsim/internal/failure"
 	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
@@ -106,6 +107,9 @@ func (p *Play) lack(e *entry, quiet bool) string {
 	}
 	if a, ok := e.Action.(script.Await); ok && a.Event.Inside() && p.caps.Event(a.Event).Open() {
 		return p.caps.Event(a.Event).Reason
+	}
+	if waiting := p.unmoved(e); e.fault.Effects > 0 && len(waiting) > 0 {
+		return fmt.Sprintf("the run ended before the move of %s", failure.List(waiting))
 	}
 	what := e.lack(quiet)
 	// A server's answer does not show that its Raft has begun a transfer.

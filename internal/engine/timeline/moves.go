@@ -28,6 +28,16 @@ func (t *timeline) move(e *entry) {
 	}
 }
 
+// unmoved returns the nodes that are still waiting for an entry to move them.
+func (p *Play) unmoved(e *entry) (ids []raft.NodeID) {
+	for _, m := range p.membership.moves {
+		if m.e == e && !m.accepted {
+			ids = append(ids, m.id)
+		}
+	}
+	return ids
+}
+
 // poll takes the next step. Moves take turns, so that only one voter is unreachable at a time.
 func (m *move) poll() {
 	p := m.t.p

@@ -268,7 +268,7 @@ func (p *Play) TraitGap(trait shape.Traits) capability.Gap {
 	return capability.Gap{}
 }
 
-// thresholdGap returns the gap unless the log has reached the lower of the two snapshot thresholds.
+// thresholdGap returns the gap unless the odd node's log has reached the lower of the two snapshot thresholds.
 func (p *Play) thresholdGap(trait shape.Traits) capability.Gap {
 	lower := p.Scenario.Cluster.SnapshotEvery
 	if trait == shape.CompactsEarly {
@@ -276,6 +276,13 @@ func (p *Play) thresholdGap(trait shape.Traits) capability.Gap {
 	}
 	if max(int(p.Watch.Commit), int(p.clients.Counts().Written)) < lower {
 		return capability.Gap{Reason: "too few entries were committed for a snapshot", Remedy: "add clients that write"}
+	}
+	sent, decoded := p.Watch.Wire(p.odd.Node)
+	showsLog := p.caps.Has(capability.Logs) || decoded && sent.IndexesKnown && !sent.AckUnknown
+	if showsLog && int(p.Watch.Status(p.Watch.Node(p.odd.Node)).LastIndex) < lower {
+		return capability.Gap{
+			Reason: "the log of " + p.odd.Node.String() + " was too short for a snapshot", Remedy: "let it take part",
+		}
 	}
 	return capability.Gap{}
 }

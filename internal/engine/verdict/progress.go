@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
 	"raftsim/raft"
 	"raftsim/sim"
 )
@@ -369,10 +370,11 @@ func (p *progress) outage() (symptom string, never bool) {
 	return "", false
 }
 
-// calmSince returns when a fault of the scenario or of its Go code last started or ended.
+// calmSince returns when a fault of the scenario or of its Go code last started or ended. A disruptive trait of the odd
+// node lasts until the end. A slow one is no fault here, because Raft guarantees progress despite it.
 func (p *progress) calmSince() (last time.Duration) {
 	for _, f := range p.r.play.World.Faults().All() {
-		if f.Origin == fault.Shape {
+		if f.Origin == fault.Shape && shape.Named(f.Kind).Has(shape.Disruptive) {
 			return p.r.scenario.Duration
 		}
 		// Only the progress check ends a fault after the duration, unless the scenario has planned that end.

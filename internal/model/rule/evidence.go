@@ -27,6 +27,8 @@ type Requirement struct {
 	Moot bool
 	// Varied is set if Reason comes from a run with other knobs than the defaults.
 	Varied bool `json:",omitempty"`
+	// NeedsShape is set if only the run's odd node makes the situation possible.
+	NeedsShape bool `json:",omitempty"`
 	// Tried is set once a trial for the situation has begun, and Skipped if the run was over when one was due.
 	Tried, Skipped bool
 	// Arose is set if the situation occurred in any trial, even if a failure kept it from counting.

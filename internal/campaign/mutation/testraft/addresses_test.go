@@ -62,6 +62,15 @@ expect: [{during: 8s..12s, commits: ">= 1"}]`, o)
 	require.Contains(t, log.String(), "n2 moves from 127.0.1.2 to 127.0.2.2")
 }
 
+func TestUnfinishedMovesAreReported(t *testing.T) {
+	t.Parallel()
+	r := scenariotest.Play(t, `
+duration: 4s
+timeline: [{at: 3s, move: [n1, n2, n3]}, {at: 3200ms, crash: all}]`, withFlags(t, extendedServer(t, namedServer, "")))
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Regexp(t, "the run ended before the move of .*n3", strings.Join(r.NotExercised, "\n"))
+}
+
 func TestUntestedMovesAreListed(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
@@ -71,6 +80,8 @@ func TestUntestedMovesAreListed(t *testing.T) {
 	require.Contains(t, r.Omissions(), want)
 	r.Summary.Faults = []scenarios.Fault{{Kind: "move", Fired: 1}}
 	require.NotContains(t, r.Omissions(), want)
+	want.What = []string{"members that keep their data at a new address"}
+	require.Contains(t, r.Omissions(), want)
 }
 
 func TestAddThatCreatesAnotherMemberIsNoMove(t *testing.T) {

@@ -9,6 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/shrink"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/shape"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
@@ -62,4 +64,46 @@ func TestShrinkKeepsOnlyTheTraitsThatMatter(t *testing.T) {
 	minimum, err := shrink.Shrink(f, 1, shrink.Options{Run: o})
 	require.NoError(t, err)
 	require.Equal(t, shape.CompactsEarly, minimum.Scenario.Shape.Traits&^shape.LosesReplies)
+}
+
+// A trait may delay an activity, but must not turn a failure or an incomplete test into a pass.
+func TestTraitsHideNoBugs(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	for _, c := range []struct{ bug, name, failure string }{
+		{"removal-refused", "interrupt/removal:shape=target,times-out-early", ""},
+		{"promotion-needs-write", "interrupt/promotion:shape=target,times-out-early", "progress/needs-traffic"},
+		{
+			"forwarded-read-hangs", "interrupt/read/end/crash-leader:shape=target,replies-late",
+			"progress/follower-ignores-reads",
+		},
+	} {
+		t.Run(c.bug, func(t *testing.T) {
+			file := extendedServer(t, "members.yaml", "")
+			text, err := os.ReadFile(file)
+			require.NoError(t, err)
+			require.NoError(t, os.WriteFile(file, []byte(strings.Replace(string(text), "clock_drift: 10%", "", 1)), 0o600))
+			o := withFlags(t, file, "-quirk=no-leases", "-quirk=forwards-reads", "-bug="+c.bug)
+			f, err := scenarios.LoadFor(o.Subject, c.name)
+			require.NoError(t, err)
+			r := f.Run(1, o)
+			require.Equal(t, c.failure, r.ID, r.Line())
+			require.False(t, r.Interruption.Tested)
+		})
+	}
+}
+
+func TestThresholdCountsOnlyIfTheServerCompacts(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	state := func(o scenarios.Options) obligation.State {
+		f, err := scenarios.LoadFor(o.Subject, "interrupt/write/backlog-20:shape=target,compacts-early")
+		require.NoError(t, err)
+		r := f.Run(1, o)
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		i := slices.IndexFunc(r.Obligations, func(o obligation.Obligation) bool { return verdict.IsShape(o.Key) })
+		return r.Obligations[i].State
+	}
+	require.Equal(t, obligation.Shown, state(unequalOptions(t)))
+	require.Equal(t, obligation.NotShown, state(unequalOptions(t, "-snapshot-every=1000000")))
 }
