@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -18,6 +19,13 @@ import (
 // Built-in and generated scenarios serve every subject, so they expect more than some can show.
 func (f File) own() bool {
 	return !f.shared && !f.generated && f.Draw == nil && f.Scenario.Generator() == ""
+}
+
+// savedTest reports whether a generated scenario was saved as a file, such as a regression test. It still expects more
+// than some subjects can show, but its rule or interruption is the reason to keep it, and must take place in some run.
+func (f File) savedTest() bool {
+	extension := path.Ext(f.Path)
+	return !f.shared && f.Draw == nil && f.Scenario.Generator() != "" && (extension == ".yaml" || extension == ".yml")
 }
 
 // tracedFromBuiltIn reports whether the scenario of a trace, whose original path is source, is built in. The text
@@ -49,6 +57,12 @@ func (f File) require(r *Result, o Options) {
 			safety.Need, safety.Check = obligation.Always, verdict.SafetyCheck
 		}
 		f.noteIdleExpectations(r, o)
+	case f.savedTest():
+		for i := range plan {
+			if o := &plan[i]; o.Kind == obligation.Rule || o.Kind == obligation.Activity {
+				o.Need = max(o.Need, obligation.Once)
+			}
+		}
 	case f.around != nil && f.around.own(): // one variation may leave nothing to check, but not all of them
 		for i := range plan {
 			if f.keeps(&plan[i]) {

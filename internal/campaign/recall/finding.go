@@ -26,6 +26,8 @@ type Finding struct {
 	// Rate is how often the first run's scenario failed. Steps lists the steps of its activity, if they are known.
 	Rate  retest.Rate
 	Steps []string
+	// Measured is set once Rate is known to be that of one scenario, although other seeds of its name generate others.
+	Measured bool
 	// Latest is the run with which a retest has last shown it, or nil.
 	Latest *Run
 	// Passed is set once a later `raftsim run` has passed its first run, Gone once a retest has shown a fix, and Kept
@@ -127,9 +129,13 @@ type Loader func(path string) (scenarios.File, error)
 // only repeated.
 func (f *Finding) Failure(under *subject.Subject, load Loader) (retest.Failure, error) {
 	first := f.Runs[0]
+	rate := f.Rate.Measured()
 	file, err := load(first.Path)
 	if err == nil && retest.Varies(file, under, first.Seed) {
 		file, err = load(fmt.Sprintf("seed-%d:%s", first.Seed, first.Path))
+		if !f.Measured {
+			rate = retest.Rate{}
+		}
 	}
 	if err != nil {
 		return retest.Failure{}, err
@@ -149,8 +155,7 @@ func (f *Finding) Failure(under *subject.Subject, load Loader) (retest.Failure, 
 		}
 	}
 	return retest.Failure{
-		Check: first.Symptom.Check, Code: first.Symptom.Code, Causes: f.causes(), Rate: f.Rate.Measured(),
-		Examples: examples,
+		Check: first.Symptom.Check, Code: first.Symptom.Code, Causes: f.causes(), Rate: rate, Examples: examples,
 	}, nil
 }
 
@@ -177,6 +182,6 @@ func Measure(ctx context.Context, findings []*Finding, o scenarios.Options) {
 			e.Rate = retest.Rate{Failed: 1, Runs: 1}
 		}
 		calls -= saved.Measure(ctx, e, o, calls)
-		f.Rate, f.Steps = e.Rate, retest.StepNames(ctx, e.File, e.Seeds[0], o)
+		f.Rate, f.Measured, f.Steps = e.Rate, true, retest.StepNames(ctx, e.File, e.Seeds[0], o)
 	}
 }

@@ -90,7 +90,8 @@ func TestKeyIsTheSubjectInItsDirectory(t *testing.T) {
 }
 
 func TestUnreachedFindingsStayOpen(t *testing.T) {
-	slow, fast, again := finding("slow", "panic", 9), finding("fast", "halt", 1), finding("again", "halt", 2)
+	slow, fast, again := finding("slow", "panic", 9), finding("fast", "halt", 1), finding("fast", "halt", 2)
+	again.Runs[0].Seed++
 	var r Result
 	r.Add(slow, fast)
 	require.Equal(t, []assess.RunID{{Path: "fast", Seed: 7}, {Path: "slow", Seed: 7}}, r.Suspects(nil))
@@ -103,6 +104,24 @@ func TestUnreachedFindingsStayOpen(t *testing.T) {
 	r.Clear([]assess.RunID{slow.Runs[0].RunID})
 	require.Empty(t, r.Open())
 	require.Equal(t, []*Finding{slow}, r.Findings, "it can still become a regression test")
+}
+
+func TestOneCauseInTwoScenariosIsTwoFindings(t *testing.T) {
+	var r Result
+	r.Add(finding("a", "panic", 1))
+	r.Add(finding("b", "panic", 1))
+	require.Len(t, r.Findings, 2)
+	r.Clear(r.FirstRuns())
+	require.Len(t, r.Unverified(), 2, "one passing seed shows no fix")
+}
+
+func TestMergeKeepsTheFindingsOfAConcurrentCommand(t *testing.T) {
+	old, forgotten, added := finding("old", "panic", 1), finding("forgotten", "panic", 1), finding("added", "halt", 1)
+	r := Result{Findings: []*Finding{old, forgotten}}
+	loaded := r.FirstRuns()
+	r.Findings = r.Findings[:1]
+	r.Merge(&Result{Findings: []*Finding{added, old, forgotten}}, loaded)
+	require.Equal(t, []*Finding{added, old}, r.Findings)
 }
 
 func TestRateIsMeasuredInTheScenarioThatFailed(t *testing.T) {

@@ -47,6 +47,31 @@ func (r *Result) Open() []*Finding {
 	return append(failing, gone...)
 }
 
+// Unverified returns the findings that no retest has found gone. One passing run of a saved seed shows no fix, so it
+// includes those that are not open.
+func (r *Result) Unverified() []*Finding {
+	return slices.DeleteFunc(slices.Clone(r.Findings), func(f *Finding) bool { return f.Gone })
+}
+
+// Merge adds what another command has saved since this result was loaded. loaded lists the first runs of the findings
+// that it had then.
+func (r *Result) Merge(current *Result, loaded []assess.RunID) {
+	r.History, r.Report = current.History, current.Report
+	for _, f := range current.Findings {
+		if !slices.Contains(loaded, f.Runs[0].RunID) {
+			r.Add(f)
+		}
+	}
+}
+
+// FirstRuns returns the first run of each finding.
+func (r *Result) FirstRuns() (ids []assess.RunID) {
+	for _, f := range r.Findings {
+		ids = append(ids, f.Runs[0].RunID)
+	}
+	return ids
+}
+
 // Suspects returns the runs that are likely to end a default run: the best of each finding, and then their others. Each
 // part has the cheapest first. known may be nil.
 func (r *Result) Suspects(known *triage.Known) (ids []assess.RunID) {
@@ -75,13 +100,13 @@ func (r *Result) Clear(passed []assess.RunID) {
 }
 
 // Add puts new findings first. An earlier one stays, because the command may not have reached it, unless a new one is
-// the same. One that has passed may be another bug with that cause, and is replaced only by a failure of its scenario.
+// the same. Two bugs can have one cause, so a finding is replaced only by a failure of its own scenario.
 func (r *Result) Add(found ...*Finding) {
 	all := slices.Clone(found)
 	for _, old := range r.Findings {
 		i := slices.IndexFunc(found, func(f *Finding) bool {
 			sameCause := slices.Contains(f.causes(), old.causes()[0]) || slices.Contains(old.causes(), f.causes()[0])
-			return sameCause && (!old.Passed || old.Runs[0].Path == f.Runs[0].Path)
+			return sameCause && old.Runs[0].Path == f.Runs[0].Path
 		})
 		if i < 0 {
 			all = append(all, old)

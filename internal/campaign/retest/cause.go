@@ -7,15 +7,16 @@ import (
 
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/signature"
 	"raftsim/scenarios"
 )
 
 var lineNumber = regexp.MustCompile(`(\.\w+)(:\d+)+`)
 
-// LastingCause returns the cause of a symptom without the positions in the source, which any edit changes.
+// LastingCause returns the cause of a symptom without the line numbers, which any edit changes.
 func LastingCause(s triage.Symptom) triage.Cause {
 	c := s.Cause()
-	c.Site, c.Message, c.Reason = "", "", lineNumber.ReplaceAllString(c.Reason, "$1")
+	c.Site, c.Message, c.Reason = signature.WithoutLines(c.Site), "", lineNumber.ReplaceAllString(c.Reason, "$1")
 	if c.Storage.Unsynced() { // a missing sync shows as either class
 		c.Storage = failure.UnsyncedData
 	}

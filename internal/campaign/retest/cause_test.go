@@ -49,3 +49,19 @@ func TestRepeatedRunCanOnlyRefuteAFix(t *testing.T) {
 	require.True(t, x.Probe(t.Context()))
 	require.EqualValues(t, 2, x.Finish(t.Context()).Runs)
 }
+
+func TestPanicsInOtherFunctionsHaveOtherCauses(t *testing.T) {
+	at := func(site string) triage.Cause { return LastingCause(triage.Symptom{Check: "no-panic", Site: site}) }
+	require.Equal(t, at("main.apply (raft.go:10)"), at("main.apply (raft.go:12)"))
+	require.NotEqual(t, at("main.apply (raft.go:10)"), at("main.vote (raft.go:10)"))
+}
+
+func TestRunWithAStoppedNodeShowsNoFix(t *testing.T) {
+	const halt = "no-panic/halt"
+	run := ended(scenarios.Violation, halt)
+	o := scripted(t, run, run, "")
+	o.Others = []Failure{*savedFailure(t, halt, failover)}
+	r := Run(t.Context(), savedFailure(t, savedID, failover), o)
+	require.Equal(t, Inconclusive, r.Outcome)
+	require.Contains(t, r.Reason, "a node stopped with another failure")
+}

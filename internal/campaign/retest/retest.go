@@ -547,6 +547,9 @@ func (t *trial) conclude() Result {
 	case r.Reason != "":
 	case len(unmet) > 0:
 		r.Reason = triage.DescribeUnmet(&unmet[0])
+	case t.enough() && t.example.Once:
+		r.Outcome = Gone
+		r.Caveats = []string{t.example.File.Path + " had this failure too, and only its saved seeds were repeated"}
 	case t.enough():
 		r.Outcome, r.Caveats = Gone, slices.Concat(t.partlyTested(), t.missedSnapshots(), r.Caveats)
 	case r.Runs < t.limit:

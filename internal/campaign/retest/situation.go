@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/lists"
@@ -28,6 +29,9 @@ func (f *Failure) missing(e *Example, r *scenarios.Result, continued bool) strin
 		return "answers promise no commit (writes-only-accepted)"
 	}
 	if reason := f.unchecked(r, continued); reason != "" {
+		return reason
+	}
+	if reason := hiddenByOthers(r); continued && reason != "" {
 		return reason
 	}
 	if r.Missed != nil {
@@ -52,6 +56,20 @@ func (f *Failure) missing(e *Example, r *scenarios.Result, continued bool) strin
 		return "no leader was elected"
 	}
 	return e.missingFault(r)
+}
+
+// hiddenByOthers says why the other failures of a run may have kept the saved one from showing, or returns "".
+func hiddenByOthers(r *scenarios.Result) string {
+	for _, one := range triage.Failures(r) {
+		if one.Property == script.NoPanic {
+			return "a node stopped with another failure, " + one.ID
+		}
+	}
+	audit := r.Obligations.Find(obligation.Probe, verdict.AuditCheck)
+	if audit != nil && audit.State == obligation.NotShown {
+		return "another failure ended the run before its audit"
+	}
+	return ""
 }
 
 // unchecked says why a run did not make the failure's check, or returns "".

@@ -9,7 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/cli/console"
+	"raftsim/internal/model/script"
 	"raftsim/raft"
+	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -77,4 +79,24 @@ func TestMinimalFileAndCampaignBecomeRegressionTests(t *testing.T) {
 
 func TestRetestOfAWholeActivityIsInconclusive(t *testing.T) {
 	require.Contains(t, exits(t, 3, "retest interrupt/write"), "next: raftsim run interrupt/write\n")
+}
+
+func TestTypoInAScenarioKeepsItsFinding(t *testing.T) {
+	inFolder(t, map[string]string{"calm.yaml": calm})
+	remembering(t, broken(), 1, "run calm.yaml")
+	require.NoError(t, os.WriteFile("calm.yaml", []byte(calm+"typo: 1\n"), 0o600))
+	require.NotContains(t, remembering(t, broken(), console.ExitNothingRan, "retest"), "forgetting")
+	require.NoError(t, os.WriteFile("calm.yaml", []byte(calm), 0o600))
+	remembering(t, broken(), 1, "retest")
+}
+
+func TestSavedInterruptionNeedsItsStep(t *testing.T) {
+	saved := func(step string) string {
+		f, err := scenarios.Load("interrupt/write/" + step + "/isolate-leader")
+		require.NoError(t, err)
+		return string(script.Format(f.With(1)))
+	}
+	inFolder(t, map[string]string{"kept.yaml": saved("start"), "lost.yaml": saved("leader-writes-nothing")})
+	exits(t, 0, "run kept.yaml --seed 1")
+	exits(t, 3, "run lost.yaml --seed 1")
 }

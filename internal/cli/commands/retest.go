@@ -148,7 +148,9 @@ func (f *retestFlags) selection() string {
 // retestName names a failure, or its scenario if any violation matches.
 func retestName(saved *retest.Failure) string { return cmp.Or(saved.ID(), saved.Examples[0].File.Path) }
 
-func (f *retestFlags) print(s console.Streams, saved *retest.Failure, r *retest.Result, kept []string) error {
+func (f *retestFlags) print(
+	s console.Streams, title string, saved *retest.Failure, r *retest.Result, kept []string,
+) error {
 	next := f.nextCommand(saved, r)
 	if f.json {
 		record := retestRecord{
@@ -178,10 +180,10 @@ func (f *retestFlags) print(s console.Streams, saved *retest.Failure, r *retest.
 		} else if r.Reason != "" {
 			when = "\n  " + r.Reason
 		}
-		s.Printf("%s: %s%s\n", s.Paint(console.Red, string(r.Outcome)), retestName(saved), when)
+		s.Printf("%s: %s%s\n", s.Paint(console.Red, string(r.Outcome)), title, when)
 	case retest.Gone:
 		s.Printf("%s: %s\n  %s; the situation arose in %d\n", s.Paint(console.Green, string(r.Outcome)),
-			retestName(saved), r.Tally(), r.Provoked)
+			title, r.Tally(), r.Provoked)
 		if saved.Rate.Known() {
 			s.Printf("  the old build failed %d of %s\n", saved.Rate.Failed, phrase.Count(saved.Rate.Runs, "run"))
 		} else {
@@ -192,7 +194,7 @@ func (f *retestFlags) print(s console.Streams, saved *retest.Failure, r *retest.
 			s.Printf("  but %s\n", caveat)
 		}
 	case retest.Inconclusive:
-		s.Printf("%s: %s\n  %s\n", s.Paint(console.Yellow, string(r.Outcome)), retestName(saved), r.Reason)
+		s.Printf("%s: %s\n  %s\n", s.Paint(console.Yellow, string(r.Outcome)), title, r.Reason)
 	}
 	for _, line := range slices.Concat(r.Warnings, r.NotExercised) {
 		s.Printf("  %s\n", line)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 
 	"raftsim/internal/campaign/recall"
@@ -65,8 +66,8 @@ func retestAll(ctx context.Context, s console.Streams, paths []string, f *retest
 	return r.run(ctx)
 }
 
-// retestLast retests the open findings of the last result, and remembers the answers. The findings that a later run has
-// passed are included if they are to be kept or selected, or if there are no others.
+// retestLast retests the findings of the last result, and remembers the answers. Those that an earlier retest has found
+// gone are included only if they are to be kept or selected, or if there are no others.
 func (r *retester) retestLast(ctx context.Context) error {
 	s, f := r.s, r.f
 	if f.seed.Given || f.situations != "" {
@@ -74,7 +75,7 @@ func (r *retester) retestLast(ctx context.Context) error {
 	}
 	memory := load.Memory(s)
 	last := memory.Load()
-	findings := last.Open()
+	findings, loaded := last.Unverified(), last.FirstRuns()
 	if f.keep.Given || f.failure != "" || len(findings) == 0 {
 		findings = last.Findings
 	}
@@ -84,9 +85,7 @@ func (r *retester) retestLast(ctx context.Context) error {
 	for _, finding := range slices.Clone(findings) {
 		saved, err := finding.Failure(s.Subject, load.Remembered(s))
 		if err != nil {
-			s.Sayf("cannot retest %s, and forgetting it: %v\n", finding.Runs[0].ID(), err)
-			last.Findings = slices.DeleteFunc(last.Findings, func(other *recall.Finding) bool { return other == finding })
-			r.code = console.ExitInconclusive
+			r.cannotLoad(last, finding, err)
 			continue
 		}
 		saved.Rate = cmp.Or(f.failed.Value, saved.Rate)
@@ -100,8 +99,25 @@ func (r *retester) retestLast(ctx context.Context) error {
 	for _, finding := range r.found {
 		last.Add(finding)
 	}
-	memory.Save(*last)
+	last.Merge(memory.Load(), loaded)
+	if !memory.Save(*last) {
+		s.Sayf("the last result cannot be updated, so it may lack later failures; make the cache writable, or set %s\n",
+			recall.Variable)
+		return cmp.Or(outcome, error(console.Exit(console.ExitInconclusive)))
+	}
 	return outcome
+}
+
+// cannotLoad reports a finding without a scenario. It keeps the finding if the file exists, and so can be corrected.
+func (r *retester) cannotLoad(last *recall.Result, finding *recall.Finding, reason error) {
+	r.code = console.ExitInconclusive
+	run := &finding.Runs[0]
+	if _, err := os.Stat(run.Path); err == nil {
+		r.s.Sayf("cannot retest %s: %v\n", run.ID(), reason)
+		return
+	}
+	r.s.Sayf("cannot retest %s, and forgetting it: %v\n", run.ID(), reason)
+	last.Findings = slices.DeleteFunc(last.Findings, func(other *recall.Finding) bool { return other == finding })
 }
 
 // run tries the saved seeds of all failures before any other, so that a bug that is still there is reported at once.
@@ -174,20 +190,31 @@ func (r *retester) finish(ctx context.Context, job *retestJob) (err error) {
 		r.kept += len(kept)
 	}
 	r.progress.Aside(func() {
-		err = r.f.print(r.s, job.saved, &result, kept)
+		err = r.f.print(r.s, r.title(job), job.saved, &result, kept)
 		if notKept != nil {
 			r.s.Sayf("raftsim: cannot keep %s: %v\n", retestName(job.saved), notKept)
 			r.code = console.ExitUsage
 		}
 	})
 	if job.finding != nil {
-		r.note(ctx, job.finding, &result, len(kept) > 0 && notKept == nil)
+		r.note(ctx, job, &result, len(kept) > 0 && notKept == nil)
 	}
 	return err
 }
 
+// title names a failure in its answer, with its scenario if another failure has the same name.
+func (r *retester) title(job *retestJob) string {
+	name := retestName(job.saved)
+	namesake := func(other *retestJob) bool { return other != job && retestName(other.saved) == name }
+	if slices.ContainsFunc(r.jobs, namesake) {
+		return name + " of " + job.saved.Examples[0].File.Path
+	}
+	return name
+}
+
 // note records an answer in its finding, so that replay shows a run that fails on this build.
-func (r *retester) note(ctx context.Context, f *recall.Finding, result *retest.Result, kept bool) {
+func (r *retester) note(ctx context.Context, job *retestJob, result *retest.Result, kept bool) {
+	f := job.finding
 	f.Gone = result.Outcome == retest.Gone
 	f.Kept = f.Gone && (f.Kept || kept)
 	switch failed := result.Failed; {
@@ -198,11 +225,20 @@ func (r *retester) note(ctx context.Context, f *recall.Finding, result *retest.R
 		if f.Rate.Rarer(result.Runs) && result.Reason == "" {
 			f.Rate = retest.Rate{Failed: 1, Runs: result.Runs}
 		}
+		// A scenario that was only repeated may have a second bug, which needs its own proof of a fix.
+		repeated := func(e retest.Example) bool { return e.Once && e.File.Path == failed.File }
+		if slices.ContainsFunc(job.saved.Examples, repeated) {
+			r.addFinding(ctx, failed)
+		}
 	default:
-		found := &recall.Finding{Runs: []recall.Run{recall.RunOf(failed)}}
-		recall.Measure(ctx, []*recall.Finding{found}, r.o.Run)
-		r.found = append(r.found, found)
+		r.addFinding(ctx, failed)
 	}
+}
+
+func (r *retester) addFinding(ctx context.Context, failed *scenarios.Result) {
+	found := &recall.Finding{Runs: []recall.Run{recall.RunOf(failed)}}
+	recall.Measure(ctx, []*recall.Finding{found}, r.o.Run)
+	r.found = append(r.found, found)
 }
 
 // conclude prints the totals and the next steps, and returns the command's outcome.

@@ -102,7 +102,12 @@ func (r *Runner) remember(interrupted bool, d obligation.Decision) {
 		Failed: console.ExitOf(d) == console.ExitViolation,
 	}
 	r.table.remembered = r.memory.Save(*last)
+	if len(found) > 0 && !r.table.remembered {
+		r.s.Sayf(notSaved)
+	}
 }
+
+const notSaved = "this result cannot be saved in the cache, so replay and retest need the name of a run\n"
 
 // remember adds the findings of a campaign to the last result.
 func (c *Fuzzer) remember() {
@@ -110,6 +115,8 @@ func (c *Fuzzer) remember() {
 	if len(found) > 0 {
 		last := memory.Load()
 		last.Add(found...)
-		memory.Save(*last)
+		if !memory.Save(*last) && memory.Enabled() {
+			c.s.Sayf(notSaved)
+		}
 	}
 }

@@ -17,17 +17,17 @@ import (
 
 // This file has the obligations of the tests that follow the timeline: the audit, the rules and the interruption.
 
-const (
-	auditCheck    = "audit"
-	readBackCheck = "audit/reads"
-)
+// AuditCheck names the obligation of the audit.
+const AuditCheck = "audit"
+
+const readBackCheck = "audit/reads"
 
 // planTest adds a test, with its situations or probes.
 func (r *Run) planTest(want script.Want) {
 	switch want := want.(type) {
 	case script.Audit:
-		o := r.plan.Of(obligation.Probe, auditCheck)
-		o.Check, o.Asked = auditCheck, obligation.Always
+		o := r.plan.Of(obligation.Probe, AuditCheck)
+		o.Check, o.Asked = AuditCheck, obligation.Always
 	case script.Rule:
 		r.plan.Of(obligation.Rule, want.Name).Asked = obligation.Always
 		for _, what := range situation.Named(want.Name).Always {
@@ -42,7 +42,7 @@ func (r *Run) planTest(want script.Want) {
 }
 
 func (r *Run) settleAudit(report probe.AuditReport) {
-	switch o := r.plan.Of(obligation.Probe, auditCheck); {
+	switch o := r.plan.Of(obligation.Probe, AuditCheck); {
 	case r.over():
 		return
 	case report.MissingQuorum != "":
@@ -55,7 +55,7 @@ func (r *Run) settleAudit(report probe.AuditReport) {
 		o.Show()
 	}
 	if !report.CutPower {
-		o := r.plan.Of(obligation.Part, auditCheck+"/power-failure")
+		o := r.plan.Of(obligation.Part, AuditCheck+"/power-failure")
 		o.Waived = true
 		o.Exempt("the fault crash is excluded")
 	}
@@ -84,7 +84,7 @@ func (r *Run) settleTests() {
 	p := &r.provocation
 	if r.external() {
 		for i := range r.plan {
-			if o := &r.plan[i]; o.Kind == obligation.Rule || o.Kind == obligation.Activity || o.Check == auditCheck {
+			if o := &r.plan[i]; o.Kind == obligation.Rule || o.Kind == obligation.Activity || o.Check == AuditCheck {
 				o.Miss("real nodes cannot be held at a step or lose power", "use raftsim run")
 			}
 		}
