@@ -245,6 +245,7 @@ func (d *Driver) Recover() {
 	}
 	d.CheckProgress()
 	d.readBack()
+	d.checkVisibility()
 }
 
 // Reading is the outcome of the reads with which a test ends.

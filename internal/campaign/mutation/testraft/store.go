@@ -19,6 +19,11 @@ var (
 	stored    = result{http.StatusOK, "ok"}
 )
 
+// appliesUntil is the last index that the bug apply-stops applies.
+const appliesUntil = 25
+
+var applyStops = options.add("apply-stops", "a bug: the state machine ignores all but the first commands")
+
 const pollInterval = 50 * time.Millisecond
 
 // waiter is a client request whose entry was appended in term.
@@ -164,7 +169,7 @@ func (n *node) commitTo(index int) {
 		if e.Command.Op == changeOp && membersOnApply.on {
 			n.refreshMembers()
 		}
-		skipped := followerSkips.on && n.role != leader && n.commit%7 == 0
+		skipped := followerSkips.on && n.role != leader && n.commit%7 == 0 || applyStops.on && n.commit > appliesUntil
 		if e.Command.Op == "put" && !skipped && (!applySkips.on || n.commit-first != maxBatch) {
 			n.data[e.Command.Key] = e.Command.Value
 		}

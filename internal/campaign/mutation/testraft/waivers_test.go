@@ -69,6 +69,29 @@ func TestEarlyAnswersCanBeDeclared(t *testing.T) {
 	}
 }
 
+func TestLateAnswersGetNoAdviceToDeclareThemEarly(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	r := requireCaught(t, openWith(t, "server.yaml", "", "-bug=answer-by-index"), rule.AnswerAfterCommit)
+	require.Equal(t, "answered-before-commit", r.Code, r.Line())
+	require.NotContains(t, r.Detail, "writes: early")
+}
+
+func TestStaleReadsMustCatchUp(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	run := func(flags ...string) scenarios.Result {
+		o := withFlags(t, extendedServer(t, "server.yaml", "  reads: stale\n"), append(flags, "-bug=local-read")...)
+		f, err := scenarios.LoadFor(o.Subject, "cases/leader-failure")
+		require.NoError(t, err)
+		return f.Run(1, o)
+	}
+	r := run()
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	r = run("-option=apply-stops")
+	require.Equal(t, "progress/write-never-visible", r.ID, r.Line())
+}
+
 func TestEarlyAnswersHideNoOtherBug(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
