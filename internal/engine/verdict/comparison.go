@@ -25,6 +25,9 @@ type Comparison struct {
 	Confounded bool
 	// File is set if the failure vanishes when only the changes to this file survive.
 	File string
+
+	// exited is set if the failure's node has had a failure of the check no-panic.
+	exited bool
 }
 
 // Vanished reports whether the run came to its end without the original failure, for lack of the losses.
@@ -54,15 +57,30 @@ func WithoutLosses(original *Result, sc *script.Scenario, o Options) Comparison 
 const graceTimeouts = 5
 
 // needsLossOf reports whether a failure vanishes if its node keeps one file. That run equals the original up to the
-// crash, so it need not last much longer. A node that exits instead has not shown its state.
+// crash, so it need not last much longer. A node that exits or stays silent after that crash has not shown its state,
+// and the file that it has kept may be the reason.
 func needsLossOf(path string, original *Result, sc *script.Scenario, o Options) bool {
 	o.StopAt = original.At + graceTimeouts*sc.Cluster.ElectionTimeout.Max
+	id, crash := Culprit(original.Finding), original.Fields.Storage.Crash
+	var crashedAt time.Duration
+	shown, each := original.Finding.Origin != failure.FromWire, o.Each
+	o.Each = func(r *Run, e *sim.Event) {
+		if uint64(e.ID) <= crash {
+			crashedAt = r.Now()
+		} else if !shown {
+			s, _ := r.watch.Wire(id)
+			shown = max(s.CampaignedAt, s.LedAt, s.AckedAt, s.RejectedAt) > crashedAt
+		}
+		if each != nil {
+			each(r, e)
+		}
+	}
 	c := compare(original, sc, o, func(w *sim.World, e *sim.Event) {
-		if d := w.Drive(Culprit(original.Finding)); d != nil && uint64(e.ID) >= original.Fields.Storage.Crash {
+		if d := w.Drive(id); d != nil && uint64(e.ID) >= crash {
 			d.Spare(path)
 		}
 	})
-	return c.Vanished() && (c.Other == nil || c.Other.Property != script.NoPanic)
+	return c.Vanished() && shown && !c.exited
 }
 
 func withoutAnyLoss(original *Result, sc *script.Scenario, o Options) Comparison {
@@ -104,6 +122,7 @@ func compare(original *Result, sc *script.Scenario, o Options, alter func(*sim.W
 		if sameFailure(original.Finding, f) || f.Origin == failure.FromAbort {
 			return false
 		}
+		c.exited = c.exited || f.Property == script.NoPanic && Culprit(f) == Culprit(original.Finding)
 		if c.Other == nil {
 			other := *f
 			c.Other = &other

@@ -22,11 +22,11 @@ func (p *progress) snapshotStall(f failure.Fields) stall {
 	switch {
 	case s.Cycles >= resentSnapshots:
 		f.Count = s.Cycles + 1
-		return stall{stuckAtSnapshot, "{node} has installed the snapshot of index {index} from {peer} {count} times, " +
+		return stall{stuckAtSnapshot, "{node} has accepted the snapshot of index {index} from {peer} {count} times, " +
 			"and rejected the next append each time", f}
 	case s.Repeats >= resentSnapshots:
 		f.Count = s.Repeats + 1
-		return stall{stuckAtSnapshot, "{node} has installed the snapshot of index {index} from {peer} {count} times, " +
+		return stall{stuckAtSnapshot, "{node} has accepted the snapshot of index {index} from {peer} {count} times, " +
 			"and {peer} sends it again instead of the next entry", f}
 	case s.Copies > resentSnapshots && p.wire(f.Node).Acked < s.Index:
 		f.Count = s.Copies

@@ -147,7 +147,7 @@ func TestSnapshotLoopIsNamedAndEndsTheRun(t *testing.T) {
 	}
 	endless := runExchanges(t, func(now time.Duration) []exchange { return loop(now, 20, true) })
 	require.Equal(t, "follower-stuck-at-snapshot", endless.Code, endless.Line())
-	require.Regexp(t, `n2 has installed the snapshot of index 20 from n1 \d+ times`, endless.Detail)
+	require.Regexp(t, `n2 has accepted the snapshot of index 20 from n1 \d+ times`, endless.Detail)
 	require.Empty(t, endless.Fields.LibraryBug, "no message has brought n2 the entries up to 25")
 	require.Contains(t, endless.Fields.LibraryEvidence, library.Find("hashicorp/conflicting-entries").Link())
 

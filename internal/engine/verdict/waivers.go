@@ -10,6 +10,9 @@ import (
 
 // This file covers deliberate designs: it tells users how to declare one, and names the declarations in results.
 
+// waitingAnswers is the number of writes, each answered after its commit, that rule out early answers as a design.
+const waitingAnswers = 3
+
 // adviseDeclaration adds the setting that declares a failure to be the subject's design, if there is one.
 func (r *Run) adviseDeclaration(f *Failure) {
 	caps := r.watch.Capabilities()
@@ -18,7 +21,7 @@ func (r *Run) adviseDeclaration(f *Failure) {
 	var design, waiver string
 	switch f.Code {
 	case "answered-before-commit":
-		if serverFile {
+		if serverFile && f.Fields.Count < waitingAnswers {
 			f.Detail += "; if an answer promises no commit by design, set client: {writes: early}"
 		}
 	case "removed-leader-leads":

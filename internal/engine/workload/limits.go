@@ -58,7 +58,7 @@ func (w *KeyValue) Untried() []string {
 			missing = append(missing, s.op.String())
 		}
 	}
-	if len(missing) > 0 {
+	if len(missing) > 0 && w.Scenario.Generator() == "" { // a generator's mix serves every client
 		untried = append(untried, fmt.Sprintf("the client does not support %s, so it used put instead",
 			strings.Join(missing, " or ")))
 	}

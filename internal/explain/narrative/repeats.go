@@ -135,8 +135,8 @@ func snapshotLoop(f *finder, v *Violation) Diagnosis {
 		f.add(first, cause)
 		f.add(last, cause)
 		f.restarted(e.Node, len(f.Nodes), first)
-		why := fmt.Sprintf("%v is stuck in a snapshot loop: it has received a snapshot from %v %d times since %s",
-			e.Node, e.From, len(g), f.timeOf(first))
+		why := fmt.Sprintf("%v is stuck in a snapshot loop: %v has kept sending it a snapshot since %s",
+			e.Node, e.From, f.timeOf(first))
 		return stalled(SnapshotLoop, why, "")
 	}
 	return Diagnosis{}

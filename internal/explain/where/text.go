@@ -55,12 +55,14 @@ func (r *Report) Blocks(whole bool) (blocks []Block) {
 		}
 	}
 	first := max(0, slices.IndexFunc(r.Steps, func(s Step) bool { return whole || len(s.shown) > 0 }))
+	var previous *Step
 	for i := range r.Steps {
 		s := &r.Steps[i]
-		b, lines := Block{Title: s.title(&r.Steps[first], whole)}, s.Shown(whole)
+		b, lines := Block{Title: s.title(previous, whole)}, s.Shown(whole)
 		if len(lines) == 0 && !whole && i != first {
 			continue
 		}
+		previous = s
 		severalTasks := slices.ContainsFunc(lines, func(l Line) bool { return l.Task > 1 })
 		for k, l := range lines {
 			if whole && severalTasks && (k == 0 || l.Task != lines[k-1].Task) {
@@ -115,11 +117,12 @@ func (s *Step) Shown(whole bool) []Line {
 	return append([]Line{}, s.shown...)
 }
 
-func (s *Step) title(first *Step, whole bool) string {
+// title relates a step to the one that is printed before it, which may be nil.
+func (s *Step) title(previous *Step, whole bool) string {
 	title := s.Text + " in " + s.events()
-	if s.FirstEvent < first.FirstEvent {
+	if previous != nil && s.FirstEvent < previous.FirstEvent {
 		title = "earlier, " + title
-	} else if s != first {
+	} else if previous != nil {
 		title = "then " + title
 	}
 	switch shown := len(s.Shown(whole)); {

@@ -191,6 +191,13 @@ func (c *Checker) reportWrite(kind *failure.Kind, w *write) {
 	} else {
 		f.Index, f.Events = raft.Index(w.copies[0].index), append(f.Events, w.copies[0].event)
 	}
+	if kind == answeredEarly { // the count tells a bug from a design that never waits
+		for _, earlier := range c.writes.acknowledged {
+			if c.committedWhenAnswered(earlier) {
+				f.Count++
+			}
+		}
+	}
 	c.report(kind, f)
 }
 
