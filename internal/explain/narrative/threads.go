@@ -9,7 +9,8 @@ import (
 	injection "raftsim/internal/fault"
 )
 
-const ruleCheckUnderLock = "in Raft, a node checks its term, role and log in the same critical section in which it " +
+// RuleCheckUnderLock is the rule of a thread that acts on what it had read before a stall.
+const RuleCheckUnderLock = "in Raft, a node checks its term, role and log in the same critical section in which it " +
 	"acts on them, because they can change while a thread waits"
 
 // addThreadStall shows a thread stall among the steps. If the failure directly follows the stall, it also replaces the
@@ -56,7 +57,7 @@ func resumedThread(f *finder, v *Violation) Diagnosis {
 	f.note(ended, "the stall ends")
 	d := because("a thread of %v had just continued after a stall %s, during which %[1]v had moved on to term %[3]d",
 		s.Node, stallSite(s), is)
-	d.Rule, d.Node, d.Damage = ruleCheckUnderLock, s.Node, f.moment(ended)
+	d.Rule, d.Node, d.Damage = RuleCheckUnderLock, s.Node, f.moment(ended)
 	return d
 }
 

@@ -36,7 +36,7 @@ func TestStallIsBlamedOnlyForAFailureRightAfterIt(t *testing.T) {
 		v := &Violation{Nodes: []raft.NodeID{1}, at: 6}
 		c.change(f, v)
 		d := addThreadStall(f, v, Diagnosis{Rule: "another rule"})
-		require.Equal(t, c.blamed, d.Rule == ruleCheckUnderLock, name)
+		require.Equal(t, c.blamed, d.Rule == RuleCheckUnderLock, name)
 		require.Equal(t, []string{"a thread of n1 stalls for 4s before a lock"}, f.notes[1], name)
 	}
 }

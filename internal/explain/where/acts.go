@@ -16,11 +16,14 @@ import (
 // findActs adds the acts, the one that is nearest to the cause first.
 func (q *inquiry) findActs() {
 	q.findFileOperations()
+	q.findStalledLock()
 	switch action := q.passages[0]; {
 	case q.findLockHolder():
 	case q.about.crash:
 		q.findCrash(action)
 	case q.about.applies && q.findApplies(action):
+	case q.about.retries && q.findRetry(action):
+	case q.about.application && q.findAnswer(action):
 	case !q.about.application || q.about.general: // otherwise a message in that step is a coincidence
 		q.findMessage(action)
 	}
@@ -59,6 +62,43 @@ func (q *inquiry) findApplies(p *passage) bool {
 		q.acts = append(q.acts, fact{in: in, line: h.line(q.finder), role: Sends, callers: 1})
 	}
 	return len(sends) > 0
+}
+
+// findRetry adds the last calls of a clerk, and reports whether there are any. The last is the read that has shown the
+// failure, and the one before it the write.
+func (q *inquiry) findRetry(p *passage) bool {
+	const maxCalls = 2
+	ofClerk := func(r *record) bool { return r.sends() && mentions(r.line(q.finder).Function, []string{"clerk"}) > 0 }
+	calls := q.history.latest(p.Node, p.LastEvent, maxCalls, ofClerk)
+	for _, h := range slices.Backward(calls) {
+		in := q.passageAt(p.Node, h.event, "sent a clerk's request")
+		q.acts = append(q.acts, fact{in: in, line: h.line(q.finder), role: Sends})
+	}
+	return len(calls) > 0
+}
+
+// findAnswer adds the line that last wrote an answer to a client, if the wrong action is such an answer. It reports
+// whether there is one. Raft's messages may share the code that writes it, so their handlers are left out.
+func (q *inquiry) findAnswer(p *passage) bool {
+	if q.actionEvent < 0 || q.all.Events[q.actionEvent].Kind != recording.Answer {
+		return false
+	}
+	answer := &q.all.Events[q.actionEvent]
+	since := q.all.Events[q.all.lastUntil(answer.At-longestSilentStep)+1].ID
+	ofPeer := func(l *Line) bool { return mentions(l.Function, []string{"vote", "entries", "snapshot", "rpc"}) > 0 }
+	answers := func(r *record) bool {
+		return r.event >= since && r.answers() && !slices.ContainsFunc(new(r.line(q.finder)).stack(), ofPeer)
+	}
+	found := q.history.latest(p.Node, answer.ID, 1, answers)
+	for _, h := range found {
+		line := h.line(q.finder)
+		for line.caller != nil && line.inSetter() {
+			line = *line.caller
+		}
+		in := q.passageAt(p.Node, h.event, "answered a client")
+		q.acts = append(q.acts, fact{in: in, line: line, role: Replies, callers: 1})
+	}
+	return len(found) > 0
 }
 
 // findMessage adds the line that sent the message of a step. Libraries write to the socket from other goroutines, so

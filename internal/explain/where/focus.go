@@ -155,6 +155,14 @@ func (s *steps) ofStall(d *narrative.Diagnosis, f *failure.Fields, about *topic)
 	return nil
 }
 
+// lastWin returns the step in which a node last received a vote.
+func lastWin(s *steps, node raft.NodeID, end int) []*step {
+	if won := lastHandled(wire.VoteReply)(s, &step{node: node, last: end}, nil); won != nil {
+		return []*step{won}
+	}
+	return nil
+}
+
 // lastProgress returns the step in which a leader last learned that a follower has new entries.
 func lastProgress(s *steps, _ raft.NodeID, end int) []*step {
 	last := s.latest(raft.None, end, func(o *step) bool {

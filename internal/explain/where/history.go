@@ -121,7 +121,7 @@ func (h *history) siteOf(node *nodeHistory, at *hit) *watchedSite {
 	if sites[at.site] == nil {
 		line := at.table.LineOf(at.site)
 		s := &watchedSite{syntax: readAt(h.finder.Find(at.table, line.File), line.Number)}
-		s.always = slices.ContainsFunc(s.stored, isVariable) || s.sends() || s.applies() ||
+		s.always = slices.ContainsFunc(s.stored, isVariable) || s.sends() || s.applies() || s.answers() ||
 			h.locks && mutexCall.MatchString(s.code)
 		sites[at.site], h.ran[line] = s, true
 	}

@@ -42,7 +42,9 @@ type inquiry struct {
 	// actionEvent is the index of the wrong action's event, or -1.
 	actionEvent int
 	history     *history
-	operations  map[raft.NodeID][]operation
+	// afterStall is set if the diagnosis blames a thread that acted on what it had read before a stall.
+	afterStall bool
+	operations map[raft.NodeID][]operation
 	// holding is the passage in which the mutex stuck was last acquired, or nil.
 	holding      *passage
 	stuck        mutex
@@ -140,6 +142,7 @@ func (q *inquiry) traceFocus(focus []*step, withHistory bool) (t *tracing, misma
 	}
 	var windows []*window
 	q.history, windows = q.all.watch(focus, q.finder)
+	q.history.locks = q.history.locks || q.afterStall
 	if !withHistory {
 		windows = nil
 	}

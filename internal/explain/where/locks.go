@@ -3,6 +3,7 @@ package where
 import (
 	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/raft"
@@ -14,8 +15,12 @@ import (
 // A mutex counts as stuck if minWaiters tasks have asked for it since its last release, the first minWait ago.
 const minWaiters, minWait = 3, time.Second
 
-// mutex is identified by its package and its field.
-type mutex struct{ directory, field string }
+// mutex is identified by its package and its field. owner is the variable that has the field, or "" for any.
+type mutex struct{ directory, owner, field string }
+
+func (m mutex) covers(other mutex) bool {
+	return m == other || m == mutex{directory: other.directory, field: other.field}
+}
 
 // mutexOf returns the mutex that a line uses, or the zero value, and reports whether the line acquires it.
 func mutexOf(file, code string) (m mutex, acquires bool) {
@@ -23,16 +28,27 @@ func mutexOf(file, code string) (m mutex, acquires bool) {
 	if parts == nil {
 		return mutex{}, false
 	}
-	return mutex{path.Dir(file), parts[1]}, parts[2] == "Lock"
+	return mutex{path.Dir(file), parts[1], parts[2]}, parts[3] == "Lock"
 }
 
-// stuckMutex returns the mutex that has been stuck longest, and a span of events in which it was last acquired.
+// stuckMutex returns the mutex that has been stuck longest, and a span of events in which it was last acquired. Methods
+// may name their receiver differently, so owners count only if that finds none: two types may share a field's name.
 func stuckMutex(records []record) (stuck mutex, first, last uint64) {
+	if stuck, first, last = stuckMutexBy(records, false); last != 0 {
+		return stuck, first, last
+	}
+	return stuckMutexBy(records, true)
+}
+
+func stuckMutexBy(records []record, owners bool) (stuck mutex, first, last uint64) {
 	const margin = 8 // the holder may have asked for the mutex before other tasks had it
 	uses, released := map[mutex][]record{}, map[mutex]int{}
 	var all []mutex
 	for _, r := range records {
 		m, acquires := mutexOf(r.table.LineOf(r.site).File, r.code)
+		if !owners {
+			m.owner = ""
+		}
 		if uses[m] == nil && m.field != "" {
 			all = append(all, m)
 		}
@@ -61,8 +77,8 @@ func (q *inquiry) findLockHolder() bool {
 	}
 	for _, node := range slices.Compact(nodes) {
 		m, firstID, lastID := stuckMutex(q.history.nodes[node].records)
-		first, last, events := q.all.Place(firstID), q.all.Place(lastID), q.all.Events
-		if lastID == 0 || first < 0 || last < 0 || events[len(events)-1].At-events[last].At < minWait {
+		first, last, events := q.all.lastUpTo(firstID), q.all.lastUpTo(lastID), q.all.Events
+		if lastID == 0 || events[len(events)-1].At-events[last].At < minWait {
 			continue
 		}
 		last = q.all.lastUntil(events[last].At + longestSilentStep)
@@ -88,10 +104,15 @@ func holderOf(lines []Line, m mutex) (acquired, last *Line) {
 			delete(asking, line.Task)
 		}
 		s := readLine(line.Text)
-		if used, acquires := mutexOf(line.File, s.code); used == m && acquires {
+		used, acquires := mutexOf(line.File, s.code)
+		if m.covers(used) && acquires {
 			asking[line.Task] = line
 		}
 		if line.Task != holder {
+			continue
+		}
+		if m.covers(used) && !acquires && !strings.HasPrefix(s.code, "defer ") {
+			acquired, last, holder = nil, nil, 0
 			continue
 		}
 		within := slices.ContainsFunc(line.stack(), func(f *Line) bool { return f.Function == acquired.Function })
@@ -113,5 +134,23 @@ func (q *inquiry) addLockHolder() {
 	}
 	if acquired != nil {
 		q.acts = append(q.acts, fact{in: q.holding, line: *acquired, role: Locks})
+	}
+}
+
+// findStalledLock adds the lock before which a thread of the accused node was stalled, if the diagnosis blames that.
+// The missing check belongs right after it.
+func (q *inquiry) findStalledLock() {
+	stall := q.Recording.Stall
+	if !q.afterStall || stall == nil || stall.Function == "" || q.history.nodes[stall.Node] == nil {
+		return
+	}
+	stalls := func(r *record) bool {
+		_, acquires := mutexOf("", r.code)
+		inFunction := func(l *Line) bool { return l.Function == stall.Function }
+		return acquires && slices.ContainsFunc(new(r.line(q.finder)).stack(), inFunction)
+	}
+	for _, h := range q.history.latest(stall.Node, uint64(stall.Event), 1, stalls) {
+		in := q.passageAt(stall.Node, h.event, "was stalled")
+		q.acts = append(q.acts, fact{in: in, line: h.line(q.finder), role: Stalls, callers: 1})
 	}
 }

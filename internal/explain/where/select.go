@@ -27,6 +27,9 @@ func (f *findings) selectLines() {
 	}
 	for _, act := range f.acts {
 		s.showFact(act)
+		if act.role == Panics {
+			s.showOperands(act)
+		}
 		if act.in.Stack == nil {
 			for _, frame := range act.line.stack() {
 				act.in.Stack = append(act.in.Stack, *frame)
@@ -84,6 +87,22 @@ func (s *selection) showLock() {
 	}
 }
 
+// showOperands shows the last assignments of the local variables that a fact's line has read.
+func (s *selection) showOperands(f fact) {
+	own := s.flows[f.in].known[f.line.position()]
+	if own == nil || !slices.Contains(own.in.body, own) {
+		return
+	}
+	unknown := slices.DeleteFunc(slices.Clone(own.reads), isField)
+	for _, earlier := range slices.Backward(own.in.body[:slices.Index(own.in.body, own)]) {
+		count := len(unknown)
+		unknown = slices.DeleteFunc(unknown, func(name string) bool { return slices.Contains(earlier.writes, name) })
+		if len(unknown) < count {
+			s.show(f.in, *earlier.line, Assigns)
+		}
+	}
+}
+
 // reveals reports whether a fact is a message that only shows an earlier decision.
 func (s *selection) reveals(f fact) bool {
 	assigned := slices.ContainsFunc(s.assignments, func(o fact) bool { return o.in.of.activity != leading })
@@ -94,7 +113,8 @@ func (s *selection) reveals(f fact) bool {
 // showFact shows a fact's line, its callers and its deciding branch.
 func (s *selection) showFact(f fact) {
 	added := s.show(f.in, f.line, f.role)
-	if !added && f.role != Assigns || s.reveals(f) {
+	// The values that a panic's line has read say more than the reasons for them.
+	if !added && f.role != Assigns || s.reveals(f) || s.about.crash && f.role == Assigns {
 		return
 	}
 	stack := f.line.stack()

@@ -230,6 +230,17 @@ func (s *steps) leadingTo(node raft.NodeID, event int) *step {
 	return &step{kind: kind{activity: leading}, node: node, first: s.around(node, event).first, last: event}
 }
 
+// includingPanic extends the step of a Go program's exit to its panic. The runtime sleeps in between, and the node may
+// receive further messages meanwhile.
+func (s *steps) includingPanic(exit *step) *step {
+	const longestSleep = 5 * time.Millisecond
+	first := s.firstAt(exit.node, s.lastUntil(s.Events[exit.last].At-longestSleep)+1, exit.last)
+	if first >= exit.first {
+		return exit
+	}
+	return &step{node: exit.node, first: first, last: exit.last}
+}
+
 // firstAt and lastAt narrow a span to the events of a node.
 func (s *steps) firstAt(node raft.NodeID, first, last int) int {
 	for first < last && s.Events[first].Node != node {

@@ -13,17 +13,18 @@ import (
 // are shown by default.
 
 var (
-	// routine matches braces, declarations, locking and the passing on of errors.
+	// routine matches braces, declarations, locking, empty fields, shutdown checks and the passing on of errors.
 	routine = regexp.MustCompile(`^[\]()},;\s]*(else)?\s*[{:]?$|^(go |defer )?func\b.*[{(,]$|` +
 		`^(pub |async |static )*(fn|def) |^(var \w+ [\w.*\[\]]+|try:|select \{|switch \{|for \{|return err)$|^defer |` +
-		`(?i:\b\w*(un)?lock(_guard)?\b[(<]|^with .*lock)|^if err [!=]= nil \{$`)
+		`(?i:\b\w*(un)?lock(_guard)?\b[(<]|^with .*lock)|^if err [!=]= nil \{$|` +
+		`^(for|if) !?\w+\.killed\(\)( == false)? \{$|^\w+: +(nil|false|),$|^if \w+\.log(ger)? != nil \{$`)
 	logging = regexp.MustCompile(`^(defer )?(metrics\.|(\w+(\(\))?\.)*` +
 		`(?i:\w*(print|debug|trace)\w*!?|(info|warn|warning|error|d?log|logger)[fw]?!?)\()`)
 	// sendCall matches a call that hands a message to a transport, and channelSend a send on a Go channel.
 	sendCall = regexp.MustCompile(`(?i)\b(send\w*|call|post|invoke)\(|\.(append_?entries|request_?(pre_?)?vote|` +
 		`install_?snapshot)\(`)
 	channelSend = regexp.MustCompile(`^(case |go func\(.*\) \{ )?[\w.*()]+ <- `)
-	mutexCall   = regexp.MustCompile(`(\w+)\.R?(Lock|Unlock)\b`)
+	mutexCall   = regexp.MustCompile(`(?:(\w+)\.)?(\w+)\.R?(Lock|Unlock)\b`)
 	// header matches the start of a function, and unfinished a line whose statement goes on.
 	header     = regexp.MustCompile(`^(pub |async |static )*(func|fn|def) `)
 	unfinished = regexp.MustCompile(`(,|\(|&&|\|\||[\w\]]\{)$`)
@@ -88,8 +89,9 @@ func readAt(file *source.Text, number int) syntax {
 	s.continues, s.logs = true, head.logs
 	if parts := element.FindStringSubmatch(s.code); parts != nil {
 		s.writes = []string{"." + parts[1]}
-		// The fields of a message are exported, and so are those of an entry that is appended.
-		if !token.IsExported(parts[1]) || len(head.stored) > 0 && len(head.calls) == 0 {
+		// The fields of a message are exported, and so are those of an entry that is appended. Only an append's previous
+		// index is followed, because the append may be sent in a later step.
+		if !token.IsExported(parts[1]) || previousIndex.has(parts[1]) || len(head.stored) > 0 && len(head.calls) == 0 {
 			s.stored = parts[1:]
 		}
 	}
@@ -139,14 +141,22 @@ func (l *Line) inSetter() bool {
 
 var setterName = regexp.MustCompile(`(?i)(^|[.:])((re)?set(_|[^u])|become|convert|turn|change|step_?down|trunc)\w*$`)
 
-// inLogging reports whether a line only runs to print something.
+// inLogging reports whether a line only runs to print something, or to check for a shutdown.
 func (l *Line) inLogging() bool {
-	return slices.ContainsFunc(l.stack(), func(f *Line) bool { return logging.MatchString(strings.TrimSpace(f.Text)) })
+	return slices.ContainsFunc(l.stack(), func(f *Line) bool {
+		return logging.MatchString(strings.TrimSpace(f.Text)) || strings.Contains(f.Text, ".killed()")
+	})
 }
 
 func (s *syntax) sends() bool {
 	return sendCall.MatchString(s.code) && !header.MatchString(s.code) && !s.logs
 }
+
+// answerCall matches a call that writes an HTTP response.
+var answerCall = regexp.MustCompile(`\b(w|rw|writer|c)\.(Write|WriteHeader|JSON)\(|` +
+	`(?i:\b(write|send|respond)_?(json|string|response)\w*|NewEncoder|Fprint\w*)\((w|rw|writer)\b`)
+
+func (s *syntax) answers() bool { return answerCall.MatchString(s.code) && !header.MatchString(s.code) }
 
 func (s *syntax) applies() bool {
 	return channelSend.MatchString(s.code) && applyName.MatchString(s.code)

@@ -27,6 +27,8 @@ type topic struct {
 	inputs  bool
 	// contents means that the message itself is wrong, rather than the sender's state.
 	contents bool
+	// retries means that the act is the request of a client that runs inside the node.
+	retries bool
 	// applies means that the act is a send on the apply channel.
 	applies bool
 	// files means that the operations on files matter most, and crash that the end of the path does.
@@ -118,6 +120,16 @@ var topics = []topic{
 		decided: lastEvidence, stalled: lastRefusal(wire.Append), revealsLater: true,
 	},
 	{
+		rules: []string{failure.RuleDiscardLog}, codes: []string{"conflict-kept-after-snapshot"},
+		state: logFields, watched: []variable{logState, snapshotState}, names: []string{"included", "snapshot", "term"},
+		decided: lastHandled(wire.Snapshot), revealsLater: true,
+	},
+	{
+		rules: []string{failure.RuleSendHeartbeats},
+		state: timerFields, names: []string{"heartbeat", "leader"}, watched: []variable{roleState},
+		decided: lastHandled(wire.VoteReply), stalled: lastWin, revealsLater: true,
+	},
+	{
 		rules:   []string{words.BacksUp, words.Hint, words.BacksUpOrCompacted, words.AcceptsStart},
 		state:   []string{"next", "conflict", "hint", "xterm", "xindex", "xlen"},
 		names:   []string{"next", "conflict", "reject", "success", "match", "error"},
@@ -162,12 +174,13 @@ var topics = []topic{
 	{
 		rules: []string{failure.RuleSameCommands, failure.RuleMonotonic},
 		state: []string{"applied", "commit"}, names: []string{"applied", "commit", "included"}, application: true,
-		applies: true, watched: []variable{appliedState, appliedState, commitState}, stalled: lastCommit,
+		applies: true, watched: []variable{appliedState, appliedState, logState, commitState}, stalled: lastCommit,
 	},
 	{
 		rules: []string{failure.RuleSendOwnLog}, contents: true,
 		codes: []string{"sent-entries-with-gap", "sent-no-previous-term"},
 		state: []string{"prev", "entries"}, names: []string{"prev", "entries", "next"}, inputs: true,
+		watched: []variable{previousIndex},
 	},
 	{
 		rules:     []string{failure.RuleDeterministic},
@@ -176,12 +189,17 @@ var topics = []topic{
 	{
 		rules: []string{
 			failure.RuleKnowMembers, failure.RuleOnlyVotersCount, failure.RuleLatestConfig, failure.RuleOneChange,
+			failure.RuleVoteForAnyone, failure.RuleLeavingCampaigns, failure.RuleRemovedLeader,
 		},
 		state: memberFields, watched: []variable{memberState}, names: memberFields, decided: lastEvidence,
 	},
 	{
 		rules: []string{failure.RuleRetryOnce},
 		names: []string{"retry", "again", "forward", "leader", "request"}, application: true,
+	},
+	{
+		rules: []string{failure.RuleOnce}, watched: []variable{sessionState, sessionState}, retries: true,
+		names: []string{"seq", "dup", "client", "request"}, application: true,
 	},
 }
 

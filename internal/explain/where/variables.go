@@ -6,10 +6,10 @@ import (
 )
 
 // variable is a part of Raft's state. Its pattern matches the usual names of its fields, in lower case and without
-// underscores.
+// underscores, also with the prefix of a member or an atomic value.
 type variable struct{ pattern *regexp.Regexp }
 
-func named(pattern string) variable { return variable{regexp.MustCompile("^m?(" + pattern + ")$")} }
+func named(pattern string) variable { return variable{regexp.MustCompile("^[mv]?(" + pattern + ")$")} }
 
 var (
 	voteState     = named(`(last)?vote|voted|voted?(for|to)\w*`)
@@ -24,10 +24,13 @@ var (
 	timerState    = named(`timer|deadline|\w*elect\w*(time\w*|deadline|elapsed|alarm)|` +
 		`last\w*(heard|heartbeat|contact|rec(ei)?v|active|reset)\w*`)
 	memberState = named(`members|voters|learners|peers|config(uration)?|latest`)
+	// sessionState is the table of each client's latest request. previousIndex is a field of an append.
+	sessionState  = named(`(last|latest|max|client)\w*(seq|req|op|command|cmd)\w*|dup\w*|sessions?|history\w*`)
+	previousIndex = named(`prev(ious)?(log)?(index|idx)`)
 
 	variables = []variable{
 		voteState, termState, roleState, logState, commitState, appliedState, nextState, matchState, snapshotState,
-		timerState, memberState,
+		timerState, memberState, sessionState, previousIndex,
 	}
 )
 

@@ -6,6 +6,7 @@ package where
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"raftsim/internal/engine/verdict"
@@ -61,6 +62,7 @@ const (
 	Sends   Role = "send"
 	Replies Role = "reply"
 	Locks   Role = "lock"
+	Stalls  Role = "stall"
 	Holds   Role = "holding"
 	Assigns Role = "set"
 	Calls   Role = "caller"
@@ -149,7 +151,11 @@ func (r *Run) OfFailure(d *narrative.Diagnosis) *Report {
 	if len(focus) == 0 {
 		return &Report{Missing: "the failure points to no step of one node; --source --event ID shows any event"}
 	}
+	if about.crash && strings.Contains(r.Result.Stack, traceStart) {
+		focus[0] = all.includingPanic(focus[0])
+	}
 	q := &inquiry{Run: r, all: all, finder: &source.Finder{Dirs: r.Dirs}}
+	q.afterStall = slices.Contains(d.Statements, narrative.RuleCheckUnderLock)
 	q.actionEvent = all.Place(cmp.Or(d.Action.Event, d.Damage.Event))
 	files := all.fileSteps(focus, r.suspectedLosses(about, focus[0]))
 	q.about, q.withLibrary = about, len(files) > 0 || about.crash && strings.Contains(r.Result.Stack, traceStart)
