@@ -102,3 +102,21 @@ func TestPySyncObj(t *testing.T) {
 		"Heartbeat term 4")
 	require.True(t, l.expect(t, 2, reply(10, true), "AppendEntriesReply term 4 accepted match 8")[0].SideFed)
 }
+
+// Later versions answer entries with the index after them, as they answer a heartbeat.
+func TestPySyncObjThatNamesTheNextEntry(t *testing.T) {
+	l := newLink(t)
+	appends := func(previous, index int) string {
+		entry := pickled("]c_codecs\nencode\n" + pickle("x") + pickle("latin1") + "\x86R" + pickle(index) + "K\x02\x87a")
+		return syncObjFrame(t, "type", "append_entries", "term", 2, "commit_index", 1, "entries", entry,
+			"prevLogIdx", previous, "prevLogTerm", 2)
+	}
+	reply := func(next int) string {
+		return syncObjFrame(t, "type", "next_node_idx", "next_node_idx", next, "reset", false, "success", true)
+	}
+	l.expect(t, 1, syncObjFrame(t, "n1:7001"))
+	l.expect(t, 1, appends(4, 5)+appends(5, 6),
+		"AppendEntries term 2 prev 3:t2 1 entry commit 0", "AppendEntries term 2 prev 4:t2 1 entry commit 0")
+	l.expect(t, 2, reply(6), "AppendEntriesReply term 2 accepted match 4")
+	l.expect(t, 2, reply(7), "AppendEntriesReply term 2 accepted match 5")
+}

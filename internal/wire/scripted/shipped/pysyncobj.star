@@ -1,6 +1,6 @@
 # The TCP transport of PySyncObj, without a password: a length, then a compressed pickle of protocol 2. The formats are
-# those of tcp_connection.py and syncobj.py in 0.3.11. Every log begins with a placeholder at index 1, so the indexes
-# here are one lower than PySyncObj's.
+# those of tcp_connection.py and syncobj.py in 0.3.11 and 0.3.14. Every log begins with a placeholder at index 1, so the
+# indexes here are one lower than PySyncObj's.
 
 protocol = "PySyncObj's TCP transport"
 exact = True
@@ -21,7 +21,7 @@ def detect(stream):
     return size > 2 and inflate(b"\x78\x5e" + stream.read(size - 2)).startswith(PROTOCOL_2)
 
 def decode(stream):
-    m = parse(stream.read(stream.u32le()), stream.cluster)
+    m = parse(stream.read(stream.u32le()), stream.cluster.setdefault("parsed", {}))
     if m == "readonly":
         fail("%s is a read-only node, which raftsim would count as a voter" % stream.sender)
     kind = m.get("type") if type(m) == "dict" else None
@@ -37,7 +37,7 @@ def decode(stream):
     if kind == "append_entries":
         return append(m, stream.connection.setdefault(stream.receiver, []))
     if kind == "next_node_idx":
-        return append_reply(m, stream.connection.setdefault(stream.sender, []))
+        return append_reply(m, stream.connection.setdefault(stream.sender, []), stream.cluster)
     return None
 
 # Heartbeats and their replies repeat, so the latest short messages are parsed only once.
@@ -51,7 +51,8 @@ def parse(data, cache):
             cache[data] = m
     return m
 
-# unanswered holds, for each request that expects a reply, its term, the next_node_idx of a success, and its last index.
+# unanswered holds, for each request that expects a reply, its term, the next_node_idx of a success in 0.3.11, and its
+# last index.
 def append(m, unanswered):
     term, previous = m["term"], m.get("prevLogIdx")
     if "entries" not in m:  # a part of a snapshot, or of a large entry
@@ -62,7 +63,7 @@ def append(m, unanswered):
         unanswered.append((term, NONE, None))
         return {"type": "Heartbeat", "term": term}
 
-    # After entries, the follower names the last of them instead of the next.
+    # After entries, a follower of 0.3.11 names the last of them instead of the next.
     last = previous + len(m["entries"])
     unanswered.append((term, last if m["entries"] else last + 1, last))
     return {
@@ -74,16 +75,23 @@ def append(m, unanswered):
         "entries": [{"term": e[2], "membership": e[0].startswith(MEMBERSHIP), "command": e[0]} for e in m["entries"]],
     }
 
+# fits reports whether an answer can be the success of a request. In later versions, a follower names the next entry
+# after entries too. The cluster's first answer to entries shows which it does.
+def fits(q, answer, cluster):
+    if q[1] != q[2] or answer not in (q[2], q[2] + 1):
+        return q[1] in (answer, ANY)
+    return answer - q[2] == cluster.setdefault("beyond last", answer - q[2])
+
 # A reply has no term. Replies keep the order of the requests, but a request of an earlier term gets none, so a reply
 # is given a term only if all requests that fit have the same.
-def append_reply(m, unanswered):
+def append_reply(m, unanswered, cluster):
     success, answer = m["success"], m["next_node_idx"]
     if not success and not m["reset"]:  # it confirms a part of a large entry
         return None
     one_term = unanswered and unanswered[0][0] == unanswered[-1][0]
     fitting = []
     for q in unanswered:
-        if not success or q[1] == answer or q[1] == ANY:
+        if not success or fits(q, answer, cluster):
             fitting.append(q)
             if one_term:
                 break
