@@ -103,6 +103,7 @@ func sweepProbes() []sweepProbe {
 		{"a power failure after the disk error", diskError, cutAllPower},
 		{probeIdleRecovery, always, healInSilence},
 		{"lone requests", func(x *sweepTrial) bool { return x.Backlog == 0 }, sendLoneRequests},
+		{"overlapping writes", (*sweepTrial).delaysThreads, overlapWrites},
 		{"a read at an idle follower", func(x *sweepTrial) bool { return x.activity.reads }, readAtIdleFollower},
 		{again, func(x *sweepTrial) bool { return x.requestOpen() && x.keptLeader() }, finishRequest},
 		{probeLeaders, always, letAllLead},

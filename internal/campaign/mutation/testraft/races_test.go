@@ -104,3 +104,18 @@ func TestRetestOfARaceStallsEveryLock(t *testing.T) {
 	require.EqualValues(t, 1, run().Provoked)
 	require.NotNil(t, run("-option=proposal-race").Failed)
 }
+
+func TestLostWakeupIsFound(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	file := buildServer(t)
+	for flag, want := range map[string]string{"-option=wakeup-lost": "progress/needs-traffic", "-quirk=clients-poll": ""} {
+		o := withFlags(t, file, flag)
+		f, err := scenarios.LoadFor(o.Subject, "interrupt/write")
+		require.NoError(t, err)
+		for seed := uint64(1); seed <= 2; seed++ {
+			r := f.Run(seed, o)
+			require.Equal(t, want, r.ID, r.Line())
+		}
+	}
+}

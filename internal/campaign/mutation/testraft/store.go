@@ -118,6 +118,10 @@ func (n *node) propose(c command, done chan result) {
 		done <- stored
 	} else {
 		index := n.log.lastIndex()
+		if wakeupLost.on {
+			n.broadcast()
+			n.relock()
+		}
 		n.waiters[index] = append(n.waiters[index], waiter{term: n.term, command: c, done: done})
 	}
 	n.advanceCommit()
@@ -163,6 +167,7 @@ func (n *node) commitTo(index int) {
 	if index <= n.commit {
 		return
 	}
+	n.wakeLateWaiters()
 	for first := n.commit; n.commit < index; {
 		n.commit++
 		e := n.log.at(n.commit)
