@@ -165,11 +165,12 @@ func snapshotOverConflict(d *situation.Tester) {
 	}
 }
 
-// acceptsSnapshot reports whether an event is a reply to the last chunk of a snapshot that does not refuse it.
+// acceptsSnapshot reports whether an event is a reply to the last chunk of a snapshot that does not refuse it. A
+// node that replies with an earlier term may only have adopted the snapshot's. One that replies with 0 sets no term.
 func acceptsSnapshot(e, snapshot *trace.Event) bool {
 	if e.Delivered || e.From != snapshot.To {
 		return false
 	}
 	return e.Acknowledges() >= snapshot.Index ||
-		e.Request == snapshot.Message && !e.Has.All(wire.HasOK) && e.Term <= snapshot.Term
+		e.Request == snapshot.Message && !e.Has.All(wire.HasOK) && (e.Term == snapshot.Term || e.Term == 0)
 }

@@ -31,15 +31,16 @@ func stallAroundSnapshots(d *situation.Tester) {
 		return
 	}
 	defer d.BeginTrial(snapshotDuringStall)()
-	for i := 0; i < driver.Attempts && !d.Unsettled(); i++ {
-		snapshotOverStalledEntries(d)
+	for i := 0; i <= driver.Attempts && !d.Unsettled(); i++ {
+		snapshotOverStalledEntries(d, i%2)
 	}
 	d.MissedBecause("no snapshot reached the follower during the stall", snapshotDuringStall)
 }
 
 // snapshotOverStalledEntries stalls a follower's state machine within a batch of entries, just before a snapshot of its
-// own. The leader's snapshots and later entries then arrive, and all of them compete for the state machine.
-func snapshotOverStalledEntries(d *situation.Tester) {
+// own. The leader's snapshots and later entries then arrive, and all of them compete for the state machine. The Raft is
+// already offering the next entry by then, so with a lead of 1, that entry is the one which causes the snapshot.
+func snapshotOverStalledEntries(d *situation.Tester, lead int) {
 	const stall, beforeBatch = time.Hour, 3
 	leader := restartAndSettle(d)
 	if leader == raft.None {
@@ -56,7 +57,7 @@ func snapshotOverStalledEntries(d *situation.Tester) {
 	every := min(max(d.Cluster().SnapshotEvery, beforeBatch), d.SnapshotWrites())
 	cost := func() time.Duration {
 		f.Effects++
-		stalled = f.Effects == 1 || f.Effects > beforeBatch && (base+f.Effects)%every == 0
+		stalled = f.Effects == 1 || f.Effects > beforeBatch && (base+f.Effects+lead)%every == 0
 		if stalled {
 			return stall
 		}
