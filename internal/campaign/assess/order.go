@@ -150,8 +150,7 @@ func (r *Runner) repeatSuspects(ctx context.Context) {
 // rowFor returns the row in which this default run would count a scenario, or nil if it would not run it.
 func (r *Runner) rowFor(file scenarios.File) *Row {
 	c := cmp.Or(cases.At(file.Path), &cases.Case{})
-	_, form, err := shape.CutSuffix(file.Path)
-	shaped := form != shape.Shape{} || err != nil // the name has loaded, so an error means that more follows its shape
+	shaped := strings.Contains(file.Path, shape.Marker)
 	i := slices.IndexFunc(r.Rows, func(row *Row) bool {
 		if shaped {
 			return row.IsShapes()

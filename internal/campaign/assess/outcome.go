@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
 	"raftsim/scenarios"
 )
 
@@ -85,13 +86,11 @@ func (r *Row) Line() Line {
 
 // idleOption returns a trait or a knob that the row's name asks for and that has had no effect in any run, or nil.
 func (r *Row) idleOption() *obligation.Count {
-	if r.IsShapes() {
-		return nil // its line counts the traits of each pair
-	}
-	fixesKnobs := strings.Contains(r.File.Path, script.KnobsSuffix)
+	suffix := r.options().Suffix
+	fixesShape, fixesKnobs := strings.Contains(suffix, shape.Marker), strings.Contains(suffix, script.KnobsSuffix)
 	for i := range r.Account.Counts {
 		c := &r.Account.Counts[i]
-		if c.Shown == 0 && c.Missed > 0 && (verdict.IsShape(c.Key) || fixesKnobs && verdict.IsKnob(c.Key)) {
+		if c.Shown == 0 && c.Missed > 0 && (fixesShape && verdict.IsShape(c.Key) || fixesKnobs && verdict.IsKnob(c.Key)) {
 			return c
 		}
 	}

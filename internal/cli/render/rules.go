@@ -72,9 +72,9 @@ func (t *Table) ruleSteps(s console.Streams, m *mutant.Flag, steps [][2]string) 
 		}
 		step := t.stepFor(s, m, r, l)
 		listed := slices.ContainsFunc(slices.Concat(steps, more), func(other [2]string) bool { return other[1] == step })
-		if step == "" {
+		if step == "" && l.Outcome != rule.NotCheckable { // the log of a test that cannot run shows nothing
 			unexplained = cmp.Or(unexplained, r)
-		} else if !listed {
+		} else if step != "" && !listed {
 			more = append(more, [2]string{"test more", step})
 		}
 	}

@@ -9,8 +9,8 @@ import (
 // Group is the name under which commands run all [Pairs].
 const Group = "shapes"
 
-// marker separates the name of a test from its shape.
-const marker = ":shape="
+// Marker separates the name of a test from its shape.
+const Marker = ":shape="
 
 // Shape is the shape of a generated test, which chooses the odd node itself. The zero value changes nothing.
 type Shape struct {
@@ -37,14 +37,14 @@ func (s Shape) Suffix() string {
 	case s == Shape{}:
 		return ""
 	case s.Role == "":
-		return marker + strings.Join(s.Names(), ",")
+		return Marker + strings.Join(s.Names(), ",")
 	}
-	return marker + string(s.Role) + "," + strings.Join(s.Names(), ",")
+	return Marker + string(s.Role) + "," + strings.Join(s.Names(), ",")
 }
 
 // CutSuffix splits a name into that of a test and the shape that [Shape.Suffix] has appended, if any.
 func CutSuffix(name string) (test string, s Shape, err error) {
-	test, list, found := strings.Cut(name, marker)
+	test, list, found := strings.Cut(name, Marker)
 	if !found {
 		return name, Shape{}, nil
 	}
