@@ -23,7 +23,7 @@ func (q *inquiry) findActs() {
 		q.findCrash(action)
 	case q.about.applies && q.findApplies(action):
 	case q.about.retries && q.findRetry(action):
-	case q.about.application && q.findAnswer(action):
+	case q.about.answers && q.findAnswer(action):
 	case !q.about.application || q.about.general: // otherwise a message in that step is a coincidence
 		q.findMessage(action)
 	}
@@ -77,10 +77,10 @@ func (q *inquiry) findRetry(p *passage) bool {
 	return len(calls) > 0
 }
 
-// findAnswer adds the line that last wrote an answer to a client, if the wrong action is such an answer. It reports
-// whether there is one. Raft's messages may share the code that writes it, so their handlers are left out.
+// findAnswer adds the line that wrote the answer of the wrong action, and reports whether there is one. Raft's messages
+// may share the code that writes it, so their handlers are left out.
 func (q *inquiry) findAnswer(p *passage) bool {
-	if q.actionEvent < 0 || q.all.Events[q.actionEvent].Kind != recording.Answer {
+	if q.actionEvent < 0 {
 		return false
 	}
 	answer := &q.all.Events[q.actionEvent]
@@ -92,7 +92,7 @@ func (q *inquiry) findAnswer(p *passage) bool {
 	found := q.history.latest(p.Node, answer.ID, 1, answers)
 	for _, h := range found {
 		line := h.line(q.finder)
-		for line.caller != nil && line.inSetter() {
+		for line.caller != nil && (line.inSetter() || new(readLine(line.caller.Text)).answers()) {
 			line = *line.caller
 		}
 		in := q.passageAt(p.Node, h.event, "answered a client")

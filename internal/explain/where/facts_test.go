@@ -67,6 +67,15 @@ func (rf *Raft) apply() {
 	rf.wake <- true // wake
 	rf.Snapshot(i) // call
 }
+
+func (s *Server) serve() {
+	s.mu.Lock() // lock-of-server
+	s.mu.Unlock() // unlock-of-server
+	rf.mu.Lock() // ask
+	defer rf.mu.Unlock() // defer
+	i := rf.next - 1 // operand
+	rf.wake <- rf.log[i] // block
+}
 `
 
 // example is an inquiry into a step of n1, which the test feeds with hits.
@@ -224,5 +233,41 @@ func TestLibraryIsTracedOnlyWhereTheApplicationHasNoPart(t *testing.T) {
 		require.False(t, e.needsLibrary())
 		e.hasLibrary = true
 		require.Equal(t, want, e.needsLibrary(), rule)
+	}
+}
+
+func TestStuckMutexMayShareItsNameWithAnother(t *testing.T) {
+	e := newExample(t, nil)
+	e.run(1, "defer operand block")
+	for task := range uint64(minWaiters) {
+		e.run(2+task, "ask")
+	}
+	e.run(9, "lock-of-server unlock-of-server")
+	stuck, _, _ := stuckMutex(e.history.nodes[1].records)
+	require.Equal(t, "rf", stuck.owner)
+	_, last := holderOf(e.passages[0].Lines, stuck)
+	require.Equal(t, lineNamed("block"), last.Number)
+}
+
+func TestTaskThatHasUnlockedIsNoHolder(t *testing.T) {
+	e := newExample(t, nil)
+	e.run(1, "lock old unlock")
+	acquired, _ := holderOf(e.passages[0].Lines, mutex{directory: filepath.Dir(e.table.Files[0]), field: "mu"})
+	require.Nil(t, acquired)
+}
+
+func TestPanicShowsItsOperands(t *testing.T) {
+	e := newExample(t, topicOf(script.NoPanic, "", nil))
+	e.Result.Stack = fmt.Sprintf("goroutine 7 [running]:\nf()\n\t%s:%d +0x1", e.table.Files[0], lineNamed("block"))
+	e.run(1, "operand block")
+	require.Equal(t, []string{"panic block", "set operand"}, e.facts())
+}
+
+func TestAnswersToClientsAreRecognized(t *testing.T) {
+	for text, want := range map[string]bool{
+		"w.WriteHeader(status)": true, "writeJSON(w, 200, v)": true, "json.NewEncoder(w).Encode(v)": true,
+		"func writeJSON(w http.ResponseWriter) {": false, "f.Write(record)": false, "json.NewEncoder(file)": false,
+	} {
+		require.Equal(t, want, new(readLine(text)).answers(), text)
 	}
 }

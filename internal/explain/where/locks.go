@@ -93,7 +93,7 @@ func (q *inquiry) findLockHolder() bool {
 // holderOf returns the line at which a mutex was last acquired in a path, and the last statement that its function then
 // reached. Either may be nil. A task has the mutex once it gets past the line that asks for it.
 func holderOf(lines []Line, m mutex) (acquired, last *Line) {
-	asking, holder := map[int]*Line{}, 0
+	asking, seen, holder := map[int]*Line{}, map[int]bool{}, 0
 	for i := range lines {
 		line := &lines[i]
 		if ask := asking[line.Task]; ask != nil && line.position() != ask.position() {
@@ -108,10 +108,15 @@ func holderOf(lines []Line, m mutex) (acquired, last *Line) {
 		if m.covers(used) && acquires {
 			asking[line.Task] = line
 		}
+		defers := strings.HasPrefix(s.code, "defer ")
+		if m.covers(used) && defers && !seen[line.Task] { // the task had asked before the path began
+			acquired, last, holder = line, nil, line.Task
+		}
+		seen[line.Task] = true
 		if line.Task != holder {
 			continue
 		}
-		if m.covers(used) && !acquires && !strings.HasPrefix(s.code, "defer ") {
+		if m.covers(used) && !acquires && !defers {
 			acquired, last, holder = nil, nil, 0
 			continue
 		}
@@ -140,8 +145,11 @@ func (q *inquiry) addLockHolder() {
 // findStalledLock adds the lock before which a thread of the accused node was stalled, if the diagnosis blames that.
 // The missing check belongs right after it.
 func (q *inquiry) findStalledLock() {
+	if !q.afterStall {
+		return
+	}
 	stall := q.Recording.Stall
-	if !q.afterStall || stall == nil || stall.Function == "" || q.history.nodes[stall.Node] == nil {
+	if stall.Function == "" || q.history.nodes[stall.Node] == nil {
 		return
 	}
 	stalls := func(r *record) bool {

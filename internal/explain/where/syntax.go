@@ -153,7 +153,7 @@ func (s *syntax) sends() bool {
 }
 
 // answerCall matches a call that writes an HTTP response.
-var answerCall = regexp.MustCompile(`\b(w|rw|writer|c)\.(Write|WriteHeader|JSON)\(|` +
+var answerCall = regexp.MustCompile(`\b(w|rw|writer|c)\.(Write|WriteHeader|JSON)\(|\bhttp\.Error\(|` +
 	`(?i:\b(write|send|respond)_?(json|string|response)\w*|NewEncoder|Fprint\w*)\((w|rw|writer)\b`)
 
 func (s *syntax) answers() bool { return answerCall.MatchString(s.code) && !header.MatchString(s.code) }

@@ -27,8 +27,8 @@ type topic struct {
 	inputs  bool
 	// contents means that the message itself is wrong, rather than the sender's state.
 	contents bool
-	// retries means that the act is the request of a client that runs inside the node.
-	retries bool
+	// answers means that the act is an answer to a client, and retries that it is the request of a client in the node.
+	answers, retries bool
 	// applies means that the act is a send on the apply channel.
 	applies bool
 	// files means that the operations on files matter most, and crash that the end of the path does.
@@ -157,14 +157,14 @@ var topics = []topic{
 	},
 	{
 		rules: []string{failure.RuleAnswerCommitted, failure.RuleApplyCommitted, words.Replaced},
-		names: []string{"commit", "appl", "wait", "pending", "propos", "<-"}, application: true,
+		names: []string{"commit", "appl", "wait", "pending", "propos", "<-"}, application: true, answers: true,
 	},
 	{
 		rules: []string{
 			failure.RuleConfirmRead, failure.RuleReadIndex, failure.RuleApplyBeforeRead, failure.RuleCommitBeforeRead,
 			failure.RuleLease,
 		},
-		names: []string{"read", "get", "lease", "leader", "majority", "quorum"}, application: true,
+		names: []string{"read", "get", "lease", "leader", "majority", "quorum"}, application: true, answers: true,
 	},
 	{
 		rules:     []string{failure.RuleRestore, failure.RuleRecoverState},
@@ -195,7 +195,7 @@ var topics = []topic{
 	},
 	{
 		rules: []string{failure.RuleRetryOnce},
-		names: []string{"retry", "again", "forward", "leader", "request"}, application: true,
+		names: []string{"retry", "again", "forward", "leader", "request"}, application: true, answers: true,
 	},
 	{
 		rules: []string{failure.RuleOnce}, watched: []variable{sessionState, sessionState}, retries: true,
@@ -270,6 +270,6 @@ func topicOf(property, code string, rules []string) *topic {
 	}
 	return &topic{
 		names: []string{"term", "entries", "append", "leader"}, decided: lastEvidence, revealsLater: true, inputs: true,
-		general: true, application: property != script.Progress,
+		general: true, application: property != script.Progress, answers: property == script.Linearizability,
 	}
 }
