@@ -65,6 +65,7 @@ func (q *inquiry) inputs() (fields []string) {
 			field, ok := strings.CutPrefix(name, ".")
 			if !ok || s.relevance <= effectRelevance || slices.Contains(fields, field) ||
 				slices.Contains(node.incomplete, field) || termState.has(field) || memberState.has(field) ||
+				previousIndex.has(field) ||
 				(q.about.crash || q.about.contents) && !isIndexed(field) || q.all.stalled && logState.has(field) {
 				continue
 			}

@@ -230,15 +230,13 @@ func (s *steps) leadingTo(node raft.NodeID, event int) *step {
 	return &step{kind: kind{activity: leading}, node: node, first: s.around(node, event).first, last: event}
 }
 
-// includingPanic extends the step of a Go program's exit to its panic. The runtime sleeps in between, and the node may
-// receive further messages meanwhile.
-func (s *steps) includingPanic(exit *step) *step {
-	const longestSleep = 5 * time.Millisecond
-	first := s.firstAt(exit.node, s.lastUntil(s.Events[exit.last].At-longestSleep)+1, exit.last)
-	if first >= exit.first {
-		return exit
+// extendBack returns a step that covers at least some time before the end of another.
+func (s *steps) extendBack(one *step, length time.Duration) *step {
+	first := s.firstAt(one.node, s.lastUntil(s.Events[one.last].At-length)+1, one.last)
+	if first >= one.first {
+		return one
 	}
-	return &step{node: exit.node, first: first, last: exit.last}
+	return &step{node: one.node, first: first, last: one.last}
 }
 
 // firstAt and lastAt narrow a span to the events of a node.

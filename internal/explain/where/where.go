@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/narrative"
@@ -151,15 +152,20 @@ func (r *Run) OfFailure(d *narrative.Diagnosis) *Report {
 	if len(focus) == 0 {
 		return &Report{Missing: "the failure points to no step of one node; --source --event ID shows any event"}
 	}
-	if about.crash && strings.Contains(r.Result.Stack, traceStart) {
-		focus[0] = all.includingPanic(focus[0])
-	}
 	q := &inquiry{Run: r, all: all, finder: &source.Finder{Dirs: r.Dirs}}
 	q.afterStall = slices.Contains(d.Statements, narrative.RuleCheckUnderLock)
 	q.actionEvent = all.Place(cmp.Or(d.Action.Event, d.Damage.Event))
 	files := all.fileSteps(focus, r.suspectedLosses(about, focus[0]))
-	q.about, q.withLibrary = about, len(files) > 0 || about.crash && strings.Contains(r.Result.Stack, traceStart)
+	panicked := about.crash && strings.Contains(r.Result.Stack, traceStart)
+	q.about, q.withLibrary = about, len(files) > 0 || panicked
 	report := &Report{Missing: q.trace(append(focus, files...))}
+	// The runtime sleeps between a panic and the exit, by the node's own clock, and other steps may begin meanwhile.
+	for _, sleep := range []time.Duration{5 * time.Millisecond, 500 * time.Millisecond} {
+		if panicked && !slices.ContainsFunc(q.acts, func(f fact) bool { return f.role == Panics }) {
+			focus[0], q.acts, q.assignments = all.extendBack(focus[0], sleep), nil, nil
+			report.Missing = q.trace(append(focus, files...))
+		}
+	}
 	if blocked && len(q.acts) == 0 {
 		report.Missing = "the node is blocked"
 	}
