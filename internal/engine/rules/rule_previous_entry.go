@@ -46,11 +46,33 @@ func mismatchedAppends(d *situation.Tester) {
 		d.Cannot("the client cannot read the leader's state", repairedState)
 	}
 	d.Try(appendBeyondLog, unanswered, beyondLog)
+	raiseTerms(d)
 	d.Try(appendAfterConflict, unanswered, afterConflict)
 	d.Try(replaceSuffix, "no isolated leader's log outgrew that of its successor", suffixReplaced)
 	d.Try(appendAfterConflict, "the repaired node was not elected", repairedState)
 	if d.MayRestart(afterLaterTerm) {
 		d.Try(appendAfterLaterTerm, "the first of two isolated leaders was not elected again", afterLaterTerm)
+	}
+}
+
+// raiseTerms lets an isolated follower campaign until its term exceeds the length of the log. Terms are otherwise far
+// lower than indexes, which hides a repair that takes one for the other. With PreVote, the term does not rise.
+func raiseTerms(d *situation.Tester) {
+	const laterEntries, highestTerm = 4 * driver.StaleWrites, 40
+	leader := d.Settle()
+	if leader == raft.None || d.PreVotes() {
+		return
+	}
+	follower, goal := d.Others(leader)[0], d.Trace().Node(leader).Led.Index+laterEntries
+	if goal > highestTerm {
+		return
+	}
+	d.Split(nodeset.Without(d.Voters(), follower))
+	d.Pace(driver.FastClock, follower)
+	for term := d.Trace().Node(follower).Term; int64(term) < goal; term = d.Trace().Node(follower).Term {
+		if !d.Until(d.Timeouts(2), func() bool { return d.Trace().Node(follower).Term > term }) {
+			return
+		}
 	}
 }
 

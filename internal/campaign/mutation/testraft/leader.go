@@ -210,6 +210,9 @@ func (n *node) onAppendReply(peer string, request appendRequest, reply appendRep
 	if late || request.PrevLogIndex == 0 || noBacktracking.on {
 		return
 	}
+	if termAsIndex.on && n.log.at(max(n.term, n.log.Snapshot.Index+1)).Term > n.term {
+		return
+	}
 	p.next, p.probing = request.PrevLogIndex, true
 	if reply.ConflictIndex > 0 {
 		p.next = min(p.next, reply.ConflictIndex)

@@ -107,3 +107,13 @@ func TestThresholdCountsOnlyIfTheServerCompacts(t *testing.T) {
 	require.Equal(t, obligation.Shown, state(unequalOptions(t)))
 	require.Equal(t, obligation.NotShown, state(unequalOptions(t, "-snapshot-every=1000000")))
 }
+
+func TestTermsOutgrowTheLog(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	o := withFlags(t, buildServer(t), "-option=term-as-index")
+	for seed := uint64(1); seed <= 2; seed++ {
+		r := runRule(t, o.Subject, "previous-entry", seed)
+		require.Equal(t, "no-panic/halt", r.ID, r.Line())
+	}
+}

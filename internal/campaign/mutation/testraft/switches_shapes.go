@@ -1,5 +1,8 @@
 package main
 
+// termAsIndex shows only if the term exceeds the length of the log.
+var termAsIndex = options.add("term-as-index", "a bug: after a rejection, a leader reads the entry at its term")
+
 // These bugs show only if one node differs from the others.
 var (
 	compactedRefused = options.add("compacted-append-refused",
