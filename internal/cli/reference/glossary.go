@@ -50,6 +50,8 @@ func FurtherTerms() Table {
 			{"backlog", "The writes that are pending during an interrupted activity."},
 			{"shape", "An even cluster size, or one odd node that differs from the others for a whole run."},
 			{"trait", "One way in which the odd node differs, such as compacts-early or syncs-slowly."},
+			{"last result", "The failures that raftsim remembers of a subject. Without a scenario, replay, shrink and retest " +
+				"use them, and run --last prints the result again."},
 			{"control", "The test that a situation could have failed: a copy of the checker gets the wrong answer."},
 			{"digest", "A hash of a node's data, which a server reports so that raftsim can compare replicas."},
 			{"effort", "The size of the default run: --effort quick, normal or thorough."},
