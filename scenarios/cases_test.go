@@ -122,3 +122,12 @@ func TestScenarioOfAnotherSizeIsRefused(t *testing.T) {
 	require.Equal(t, scenarios.Error, r.Verdict)
 	require.Contains(t, r.Detail, "fixed has 5 nodes, but the scenario has 3")
 }
+
+func TestRunThatIsStoppedInItsTestIsNoPass(t *testing.T) {
+	for _, name := range []string{"rules/durable-votes", "interrupt/write", "cases/election"} {
+		f, err := scenarios.Load(name)
+		require.NoError(t, err)
+		whole := f.Run(1, scenarios.Options{})
+		require.Equal(t, scenarios.Stopped, f.Run(1, scenarios.Options{StopAt: whole.Virtual * 9 / 10}).Verdict, name)
+	}
+}

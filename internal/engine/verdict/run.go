@@ -349,6 +349,7 @@ func (r *Run) playUntil(t time.Duration) bool {
 		if stop := r.opts.StopAt; stop != 0 && stop < at {
 			r.advance(stop)
 			r.over()
+			r.brokenOff = true // a test that follows the timeline has no other way to end without a verdict
 			return false
 		}
 		r.advance(at)
