@@ -191,7 +191,7 @@ func (f *retestFlags) print(
 				r.AssumedOneIn)
 		}
 		for _, caveat := range r.Caveats {
-			s.Printf("  but %s\n", caveat)
+			s.Printf("  but %s\n", s.InProse(caveat))
 		}
 	case retest.Inconclusive:
 		s.Printf("%s: %s\n  %s\n", s.Paint(console.Yellow, string(r.Outcome)), title, r.Reason)

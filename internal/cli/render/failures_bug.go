@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"strings"
 
 	"raftsim/internal/campaign/fuzz"
@@ -82,7 +83,7 @@ func (all *Failures) nameKnown(s console.Streams) {
 func nameGroups(groups []*fuzz.Group) string {
 	var names []string
 	for _, g := range groups {
-		name := strings.TrimSuffix(g.Property+"/"+g.Failures[0].Code, "/")
+		name := cmp.Or(strings.TrimSuffix(g.Property+"/"+g.Failures[0].Code, "/"), g.Verdict) // an error has no check
 		if g.Failures[0].Fields.LibraryBug != "" {
 			name += " (in the Raft library)"
 		} else if class := g.Failures[0].Fields.Storage.Class; class != "" {

@@ -18,8 +18,10 @@ var (
 	})
 	entryDeleted = failure.Define(failure.Kind{
 		Check: durablePromises, Code: "entry-deleted", Rule: failure.RuleKeepMatching,
-		Detail:  "{node} held index {index} in term {term}, and later sent {name} without that entry",
-		Summary: "{node} deletes entry {index}, although no leader has replaced it (paper §5.3)",
+		Detail: "{node} acknowledged or sent index {index} in term {term}, and later sent {name} without that entry",
+		Was:    []string{"{node} held index {index} in term {term}, and later sent {name} without that entry"},
+		Summary: "{node} deletes entry {index}, or has acknowledged it without storing it; no leader has replaced it " +
+			"(paper §5.3)",
 	})
 )
 
