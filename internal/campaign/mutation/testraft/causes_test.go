@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/util/tier"
@@ -41,6 +42,23 @@ func TestOneLostChangeIsNamedWithItsRemedy(t *testing.T) {
 		require.Contains(t, line, file)
 	}
 	require.Contains(t, x.Text(), "sync the directory")
+}
+
+func TestFileThatSilencesItsNodeIsNoCause(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	o := withFlags(t, buildServer(t), "-bug=no-dir-sync", "-option=pin-silences")
+	f := scenariotest.Parse(t, `
+duration: 6s
+timeline:
+  - {at: 1ms, disk: {unsynced: lost}}
+  - {during: 2900ms..5s, partition: [[leader], rest]}
+  - {during: 3s..3100ms, crash: leader}
+expect: [{always: safety}]`)
+	r := f.Run(1, o)
+	require.Equal(t, "durable-promises", r.Property, r.Line())
+	require.Equal(t, "/node/pin.json", r.LostFiles[0], "the latest change is the first suspect")
+	require.NotContains(t, new(f.Again(&r, o).Explain()).Text(), "if only the changes to /node/pin.json")
 }
 
 func TestRecordsAfterATornOneAreNamed(t *testing.T) {

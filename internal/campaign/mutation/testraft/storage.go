@@ -8,12 +8,17 @@ import (
 	"log"
 	"os"
 	"path/filepath"
+	"time"
 )
 
 const (
 	termFile = "term.json"
 	logFile  = "log.json"
+	pinFile  = "pin.json"
 )
+
+var pinSilences = options.add("pin-silences",
+	"a bug: an unsynced file follows the term, and a node that finds its data at the start stays silent")
 
 type termState struct {
 	Term     int    `json:"term"`
@@ -27,6 +32,11 @@ func (n *node) load() error {
 	// A process that was killed between a rename and its sync leaves a file that is visible but not yet durable.
 	if err := syncDir(n.dir); err != nil {
 		return err
+	}
+	if pinSilences.on {
+		if info, err := os.Stat(filepath.Join(n.dir, pinFile)); err == nil && info.Size() > 0 {
+			time.Sleep(time.Hour)
+		}
 	}
 	var state termState
 	if err := readFile(filepath.Join(n.dir, termFile), &state); err != nil {
@@ -53,6 +63,12 @@ func (n *node) saveTerm() {
 		}
 		return state
 	})
+	if pinSilences.on {
+		time.Sleep(time.Millisecond) // so that this change is the later one
+		if err := os.WriteFile(filepath.Join(n.dir, pinFile), []byte("pin"), 0o600); err != nil {
+			log.Fatalf("cannot save %s: %v", pinFile, err)
+		}
+	}
 }
 
 func (n *node) saveLog() {
