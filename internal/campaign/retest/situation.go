@@ -66,7 +66,7 @@ func hiddenByOthers(r *scenarios.Result) string {
 		}
 	}
 	audit := r.Obligations.Find(obligation.Probe, verdict.AuditCheck)
-	if audit != nil && audit.State == obligation.NotShown {
+	if audit != nil && audit.State == obligation.NotShown && !audit.IsGap() {
 		return "another failure ended the run before its audit"
 	}
 	return ""

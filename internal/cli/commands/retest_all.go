@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 
 	"raftsim/internal/campaign/recall"
 	"raftsim/internal/campaign/retest"
@@ -112,7 +113,11 @@ func (r *retester) retestLast(ctx context.Context) error {
 func (r *retester) cannotLoad(last *recall.Result, finding *recall.Finding, reason error) {
 	r.code = console.ExitInconclusive
 	run := &finding.Runs[0]
-	if _, err := os.Stat(run.Path); err == nil {
+	exists := func(path string) bool {
+		_, err := os.Stat(path)
+		return err == nil
+	}
+	if withoutSettings, _, _ := strings.Cut(run.Path, "@"); exists(run.Path) || exists(withoutSettings) {
 		r.s.Sayf("cannot retest %s: %v\n", run.ID(), reason)
 		return
 	}

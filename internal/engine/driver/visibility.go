@@ -9,8 +9,8 @@ import (
 
 var writeNeverVisible = failure.Define(failure.Kind{
 	Check: script.Progress, Code: "write-never-visible",
-	Detail: "{node}, the leader of term {term}, acknowledged the write of {text:q} to {key}, and its reads still " +
-		"lacked it after {duration} without a fault",
+	Detail: "{node} acknowledged the write of {text:q} to {key}, and its reads still lacked it after {duration} " +
+		"without a fault",
 	Summary: "{node} acknowledges a write, and does not apply it in {duration}",
 	Rule:    "a read may be stale only until its node has applied the committed entries",
 })
@@ -38,7 +38,7 @@ func (d *Driver) checkVisibility() {
 		d.Finish(d.Timeouts(2), read)
 		if read.OK && read.Value != write.Value && overdue {
 			d.FailAfterWait(writeNeverVisible,
-				failure.Fields{Node: leader, Term: term, Key: write.Key, Text: write.Value, Duration: limit})
+				failure.Fields{Node: leader, Key: write.Key, Text: write.Value, Duration: limit})
 		}
 		if overdue || read.OK && read.Value == write.Value {
 			return

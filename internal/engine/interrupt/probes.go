@@ -69,7 +69,7 @@ func (x *sweepTrial) runProbe(p sweepProbe) {
 	wasSlow := x.d.Play.ActiveTraits().Has(shape.Slow)
 	p.run(x)
 	// A missed deadline gives a slow node its full speed, and fails nothing. The probe has yet to pass at that speed.
-	if wasSlow && !x.d.Play.ActiveTraits().Has(shape.Slow) && !x.d.Over() && !x.abandoned {
+	if wasSlow && !x.d.Play.ActiveTraits().Has(shape.Slow) && !x.d.Over() && !x.abandoned && p.applies(x) {
 		x.probed = false
 		p.run(x)
 	}

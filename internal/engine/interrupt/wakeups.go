@@ -17,8 +17,8 @@ import (
 const (
 	// overlapRounds is the number of pairs of writes. One lock in delayOneIn is delayed.
 	overlapRounds, delayOneIn = 40, 4
-	// overlapTimeouts is how long a pair may take, in election timeouts.
-	overlapTimeouts = 3
+	// overlapTimeouts is how long a pair may take before the delays end, in election timeouts.
+	overlapTimeouts = 2
 )
 
 // delaysThreads reports whether the trial is the fault-free write of a subject whose threads can be delayed. The probe
@@ -48,11 +48,12 @@ func overlapWrites(x *sweepTrial) {
 		x.probed = d.Finish(d.Timeouts(overlapTimeouts), pair...) == len(pair) || x.probed
 	}
 	end()
+	d.Finish(d.Timeouts(driver.Patience/2), pair...) // a server that is only slow serves them in this silence
 	if driver.Pending(pair) == 0 || !stable() || d.CutShort() {
 		return
 	}
 	if d.Finish(d.Heartbeats(2), append(pair, d.Put(leader))...) == len(pair)+1 && stable() {
-		d.Fail(needsTraffic, failure.Fields{Node: leader, Term: term, Text: "write"})
+		d.FailAfterWait(needsTraffic, failure.Fields{Node: leader, Term: term, Text: "write"})
 	}
 }
 

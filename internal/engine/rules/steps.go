@@ -69,7 +69,7 @@ var steps = map[string][]string{
 	},
 	"previous-entry": {
 		"n3 misses some entries. A new leader sends it an append that begins beyond its log, which it must reject.",
-		"n2 campaigns alone until the term exceeds the length of the log, unless it has PreVote.",
+		"n2 campaigns alone until the term exceeds the length of the log, unless it has PreVote or the log is long.",
 		"n1 appends entries while it is isolated, and the others commit different entries at those indexes.",
 		"n1 returns, and receives an append whose previous entry has another term than its own. It must reject that.",
 		"After the repair, n1 must have dropped all its conflicting entries. It is elected, and every key is read from it.",

@@ -1,6 +1,8 @@
 package main_test
 
 import (
+	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -118,4 +120,19 @@ func TestLostWakeupIsFound(t *testing.T) {
 			require.Equal(t, want, r.ID, r.Line())
 		}
 	}
+}
+
+func TestSlowPairOfWritesIsNoLostWakeup(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	file := buildServer(t)
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(file, []byte(strings.Replace(string(text), "500ms..1s", "28ms..32ms", 1)), 0o600))
+	o := withFlags(t, file, "-quirk=clients-poll,serial-clients", "-election-min=28ms", "-election-max=32ms",
+		"-heartbeat=20ms")
+	f, err := scenarios.LoadFor(o.Subject, "interrupt/write")
+	require.NoError(t, err)
+	r := f.Run(1, o)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 }
