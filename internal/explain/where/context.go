@@ -56,7 +56,7 @@ func (s *selection) sliceFacts() {
 		remote := f.role == Assigns && f.in.of.activity == leading && f.in != s.assignments[first].in
 		switch flow := s.flows[f.in]; {
 		case s.reveals(f):
-		case f.message && !s.about.contents || remote:
+		case f.message && !s.about.contents || remote || f.role == Replies && s.about.answers:
 			flow.raiseLine(&f.line, namedRelevance)
 		case f.role == Fails || f.role == IsLost:
 			flow.raiseLine(&f.line, effectRelevance)
@@ -90,7 +90,7 @@ func (s *selection) candidates(p *passage) (found []*statement) {
 		if one.relevance == 0 && len(s.acts)+len(s.assignments) > 0 {
 			continue
 		}
-		if decisive {
+		if decisive || s.answeredBy(p, one.line.Task) {
 			one.relevance += indirect
 		}
 		if one.informs(s.about) && !slices.Contains(s.chosen, one.line.position()) {
@@ -99,6 +99,14 @@ func (s *selection) candidates(p *passage) (found []*statement) {
 		}
 	}
 	return found
+}
+
+// answeredBy reports whether a task of a passage has written the wrong answer to a client.
+func (s *selection) answeredBy(p *passage, task int) bool {
+	return s.about.answers && slices.ContainsFunc(s.acts, func(f fact) bool {
+		ran := s.flows[p].known[f.line.position()]
+		return f.role == Replies && f.in == p && ran != nil && ran.line.Task == task
+	})
 }
 
 // best returns the most relevant statement. The neighbor of a line that is shown adds little, unless it is a branch
