@@ -17,7 +17,9 @@ var _ = situation.Define(90, lateAppends, rule.Rule{
 	Needs: rule.Messages | rule.Writes,
 	About: "An append with entries, and one without, arrive after later ones. The follower then shows its log.",
 	Check: "log-matching", Code: "accepted-without-previous", Statements: []string{failure.RuleKeepMatching},
-	Symptoms: []string{"log-matching", situation.ClaimedUnreceived, "refinement/wrong-range-written"},
+	Symptoms: []string{
+		"log-matching", situation.ClaimedUnreceived, "refinement/wrong-range-written", "committed-entries/dropped",
+	},
 }, situation.Requires(situation.LostEntry, lateEntries, lateHeartbeat))
 
 const (
