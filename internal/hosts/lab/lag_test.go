@@ -24,6 +24,6 @@ func TestStalledApplyChannel(t *testing.T) {
 		})
 	}
 	output := raftsim(t, 0, layouts["6.5840"].write(t), "run rules/snapshots --seed 1 --json")
-	require.Contains(t, output, "state machine had stalled")
+	require.Contains(t, output, "7 of 7 situations", "the stall is one more than a server has")
 	require.Contains(t, output, "1 of 1 rule held")
 }
