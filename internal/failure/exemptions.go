@@ -37,6 +37,8 @@ func Premises() []Caveat {
 			"The bound grows by a round trip and a heartbeat per replicated entry, up to tenfold. On the wire it also " +
 				"grows while, every four rounds, an entry is replicated or committed, or a leader's search for a match " +
 				"moves back."},
+		{"lossy-client", "got extra time for a client on a lossy link",
+			"If the clients' link loses messages, the new client gets 40 more timeouts to repeat their failed requests."},
 		{"slow-node", "gave its slow node full speed after a missed deadline",
 			"A deadline that is missed while the odd node of a shape is slow shows no bug. The node gets its full " +
 				"speed, and progress is required again."},

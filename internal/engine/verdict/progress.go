@@ -90,8 +90,9 @@ const (
 
 	// The parts of the bound beyond its fixed rounds.
 
-	exemptNoPreVote exemption = "no-pre-vote" // nodes that cannot win disrupt elections
-	exemptBacklog   exemption = "backlog"     // entries were still being replicated
+	exemptNoPreVote exemption = "no-pre-vote"  // nodes that cannot win disrupt elections
+	exemptBacklog   exemption = "backlog"      // entries were still being replicated
+	exemptLossy     exemption = "lossy-client" // the new client's repeated requests may have been lost
 
 	// Missing evidence: a part of the outcome cannot be seen.
 
@@ -243,6 +244,9 @@ func (p *progress) checkService(limit time.Duration) bool {
 		p.exempt(exemptHidden)
 	}
 	ok := p.await(perEntry, maxExtensions*factor*bound)
+	if slices.Contains(p.exemptions, string(exemptLossy)) {
+		return ok // the time beyond the bound is accounted for
+	}
 	if took := r.Now() - p.begun - delay; ok && p.lack == "" && took > factor*bound {
 		p.exempt(exemptBacklog)
 	} else if ok && p.lack == "" && took > bound {
@@ -257,6 +261,7 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 	r := p.r
 	limit += p.within
 	shortest, slow, loop, commits := p.shortestLog(), p.newSlowBacklog(), loopWatch{}, commitWatch{}
+	mayExtend := perEntry > 0 // a scenario's own bound is final
 	for t := r.Now(); t < p.begun+p.within; {
 		p.noteHalfway(p.begun + p.within)
 		if t = min(t+p.interval(), p.begun+p.within); !r.playUntil(t) {
@@ -272,6 +277,10 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 			shortest = now
 		}
 		slow.extend()
+		if extra := p.lostRepeatsTime(); extra > 0 && mayExtend && t == p.begun+p.within {
+			p.within, limit, mayExtend = p.within+extra, limit+extra, false
+			p.exempt(exemptLossy)
+		}
 		if loop.endless(p) || commits.expired(p) {
 			p.within = t - p.begun
 		}
@@ -286,6 +295,19 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 	}
 	p.fail(p.stall())
 	return r.watch.Finding() == nil
+}
+
+// lostRepeatsTime returns the time that the new client needs to repeat the workload's requests over a lossy link, or 0.
+// Each lost message costs it a whole attempt, which can be far longer than a round.
+func (p *progress) lostRepeatsTime() time.Duration {
+	link := p.r.play.Link(raft.None, raft.None)
+	if p.healed {
+		link = p.link()
+	}
+	if p.probe == nil || link.Loss == 0 {
+		return 0
+	}
+	return progressRounds * p.probe.RepeatTimeout()
 }
 
 // interval is the time between two looks at the cluster.

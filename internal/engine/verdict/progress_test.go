@@ -1,6 +1,7 @@
 package verdict_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -163,4 +164,26 @@ func TestHiddenClusterIsHealedToConfirmAnOutage(t *testing.T) {
 	require.Contains(t, r.Detail, "of healing all faults: its write did not complete")
 
 	require.Equal(t, []string{"no-quorum"}, scenariotest.Play(t, text, scenarios.Options{}).Exemptions)
+}
+
+// A lost request costs the new client a whole timeout of the workload, which can be many rounds.
+func TestLostRepeatsAreNoStall(t *testing.T) {
+	const text = "name: lossy\nduration: 5s\nnetwork: {loss: 20%}\nexpect: {liveness: core}\n" +
+		"clients: {count: 4, rate: 40/s, timeout: 3s, keys: 4, mix: {get: 30%, put: 40%, cas: 30%}}\ntimeline: [{at: 0s, crash: [n1, n2]}]\n"
+	f, err := scenarios.Parse("lossy.yaml", []byte(text))
+	require.NoError(t, err)
+	extended := 0
+	for seed := uint64(1); seed <= 100; seed++ {
+		r := f.Run(seed, scenarios.Options{})
+		require.Equal(t, scenarios.Pass, r.Verdict, "seed %d: %s", seed, r.Line())
+		if slices.Contains(r.Exemptions, "lossy-client") {
+			extended++
+		}
+	}
+	require.NotZero(t, extended)
+
+	ignoresKey := scenariotest.Broken{OnRequest: func(_ *scenariotest.Broken, _ replica.ClientID, q *kv.Request) bool {
+		return q.Op == kv.Put && q.Key != "probe"
+	}}
+	requireStall(t, f.Run(1, scenariotest.Breaking(ignoresKey)), "write-unanswered")
 }

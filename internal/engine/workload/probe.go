@@ -164,10 +164,10 @@ func (p *probe) advance(from raft.NodeID, a *sim.Response) {
 }
 
 // repeat takes the next step with the workload's failed requests. They use the workload's keys, so they are calls,
-// which are part of the history. Each attempt has the longest election timeout, or the clients' own if that is longer.
+// which are part of the history.
 func (p *probe) repeat() {
 	w, call := p.w, p.attempt
-	now, timeout := w.World.Now(), max(w.spec.Timeout, w.Scenario.Cluster.ElectionTimeout.Max)
+	now, timeout := w.World.Now(), p.RepeatTimeout()
 	switch {
 	case call == nil:
 	case w.services[p.repeats[0].op].answeredAt > p.began: // a cas or a delete may rightly have had no effect
@@ -186,6 +186,14 @@ func (p *probe) repeat() {
 		p.attempt, p.began = w.call(task, timeout), now
 	}
 	w.World.WakeAt(p.host, now+max(w.Scenario.Cluster.Heartbeat, time.Millisecond))
+}
+
+// RepeatTimeout implements [Probe]. An attempt has the longest election timeout, or the clients' own if that is longer.
+func (p *probe) RepeatTimeout() time.Duration {
+	if !p.served || len(p.repeats) == 0 {
+		return 0
+	}
+	return max(p.w.spec.Timeout, p.w.Scenario.Cluster.ElectionTimeout.Max)
 }
 
 // Done implements [Probe].

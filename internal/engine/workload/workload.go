@@ -49,6 +49,8 @@ type Probe interface {
 	// Waiting names the step that has not succeeded, such as "write". rejected reports whether the last attempt got a
 	// refusal or an error, rather than no answer.
 	Waiting() (step string, rejected bool)
+	// RepeatTimeout returns how long an attempt lasts while the probe repeats the workload's requests, and otherwise 0.
+	RepeatTimeout() time.Duration
 }
 
 // Env is the run as a workload sees it.
