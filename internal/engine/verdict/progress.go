@@ -304,10 +304,11 @@ func (p *progress) lostRepeatsTime() time.Duration {
 	if p.healed {
 		link = p.link()
 	}
-	if p.probe == nil || link.Loss == 0 {
+	repeater, repeats := p.probe.(workload.Repeater)
+	if !repeats || link.Loss == 0 {
 		return 0
 	}
-	return progressRounds * p.probe.RepeatTimeout()
+	return progressRounds * repeater.RepeatTimeout()
 }
 
 // interval is the time between two looks at the cluster.

@@ -188,7 +188,9 @@ func (p *probe) repeat() {
 	w.World.WakeAt(p.host, now+max(w.Scenario.Cluster.Heartbeat, time.Millisecond))
 }
 
-// RepeatTimeout implements [Probe]. An attempt has the longest election timeout, or the clients' own if that is longer.
+var _ Repeater = (*probe)(nil)
+
+// RepeatTimeout implements [Repeater]. It is the longest election timeout, or the clients' timeout if that is longer.
 func (p *probe) RepeatTimeout() time.Duration {
 	if !p.served || len(p.repeats) == 0 {
 		return 0

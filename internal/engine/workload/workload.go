@@ -49,6 +49,12 @@ type Probe interface {
 	// Waiting names the step that has not succeeded, such as "write". rejected reports whether the last attempt got a
 	// refusal or an error, rather than no answer.
 	Waiting() (step string, rejected bool)
+}
+
+// Repeater is a probe that also repeats the workload's failed requests. It is apart from [Probe], whose method set is
+// released.
+type Repeater interface {
+	Probe
 	// RepeatTimeout returns how long an attempt lasts while the probe repeats the workload's requests, and otherwise 0.
 	RepeatTimeout() time.Duration
 }
