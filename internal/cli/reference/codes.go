@@ -85,12 +85,15 @@ func definitions(title string, pairs ...string) string {
 
 var (
 	placeholder = regexp.MustCompile(`\{([a-z_]+)[^}]*\}`)
-	freeText    = regexp.MustCompile(`^(\{(other_)?text\}(; )?)+`)
+	leadingText = regexp.MustCompile(`^(\{(other_)?text\}(; )?)+`)
+	freeText    = regexp.MustCompile(`(\{(other_)?text(:[^}]*)?\})+`)
 )
 
-// message returns the kind's message with the names of its fields in capitals, or "" if it is all free text.
+// message returns the kind's message with the names of its fields in capitals and an ellipsis for free text, or "" if
+// it is all free text.
 func message(k *failure.Kind) string {
-	template := freeText.ReplaceAllString(k.Detail, "")
+	template := freeText.ReplaceAllString(leadingText.ReplaceAllString(k.Detail, ""), "…")
+	template = strings.ReplaceAll(template, "}…", "} …")
 	return placeholder.ReplaceAllStringFunc(template, func(field string) string {
 		return strings.ToUpper(placeholder.FindStringSubmatch(field)[1])
 	})

@@ -77,7 +77,17 @@ func TestEveryCodeIsExplained(t *testing.T) {
 		parts := reference.ExplainFailure(k.Check + "/" + k.Code)
 		require.Len(t, parts, 1)
 		require.Contains(t, parts[0], "Rule:")
-		require.NotRegexp(t, `\{[a-z_]+`, parts[0], "a placeholder is left")
+		require.NotRegexp(t, `\{[a-z_]+|TEXT`, parts[0], "a placeholder is left")
+	}
+}
+
+func TestFreeTextIsAnEllipsis(t *testing.T) {
+	for detail, want := range map[string]string{
+		"the members are {text}{other_text}":                 "the members are …\n",
+		"{text}; {node} expected {voters}{other_text}":       "NODE expected VOTERS …\n",
+		"{node} applied {text}, but {peer} {other_text} too": "NODE applied …, but PEER … too\n",
+	} {
+		require.Contains(t, reference.ExplainKind(&failure.Kind{Check: "c", Code: "k", Detail: detail}), "  "+want)
 	}
 }
 
