@@ -28,3 +28,9 @@
     (snap: snapshot file doesn't exist)
   site: "etcdserver.NewServer from embed.StartEtcd"
   faults: [crash]
+# An error in the snapshot directory at boot goes to a nil logger.
+- check: no-panic
+  code: halt
+  reason: "etcd exited with code 2: panic: runtime error: invalid memory address or nil pointer dereference"
+  site: "etcdserver.NewServer from embed.StartEtcd"
+  faults: [disk]
