@@ -12,6 +12,7 @@
 - {check: api, code: progress-before-start}              # issue 20221
 - {check: api, code: lease-wrong-ttl}                    # pull request 17705
 - {check: api, code: applied-index-behind}               # also in 3.7.4
+- {check: api, code: watch-wrong-previous}               # a new watch's first events lack prev_kv
 # Issues 17780 and 18667 also leave the members with different data.
 - {check: replicas-identical, code: different-digest}
 # Issue 18810. A failed defragmentation leaves the backend without its transaction.
