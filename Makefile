@@ -66,7 +66,7 @@ native:
 mutation: ## test that every mutant is caught and explained, and that scenarios catch the bugs that they describe
 	$(TEST) $(MUTATION) -every -skip TestClause
 
-# The part of mutation that CI runs: a mutant for each check, and a sample of the rest.
+# A part of mutation: a mutant for each check, and a sample of the rest.
 mutation-sample:
 	$(TEST) $(MUTATION)
 

@@ -69,7 +69,7 @@ func TestSeedSelectsTheGeneratedRuns(t *testing.T) {
 }
 
 func TestOnlyNewFailuresSkipLaterStages(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	inFolder(t, nil)
 	got := mysim(t, unrestartableSubject(), "run")
 	require.Equal(t, console.ExitViolation, got.code, got.out+got.err)

@@ -71,6 +71,8 @@ func TestPreemption(t *testing.T) {
 		t.Run(target.os, func(t *testing.T) {
 			if target.os == "linux" {
 				nativetest.Require(t)
+			} else {
+				tier.Require(t, tier.OneIn(t, 4)) // it compiles another standard library
 			}
 			t.Setenv("GOOS", target.os)
 			t.Setenv("GOARCH", target.arch)

@@ -51,7 +51,7 @@ func TestBugsOfAStateMachine(t *testing.T) {
 	} {
 		t.Run(test.bug+"/"+filepath.Base(test.path), func(t *testing.T) {
 			if test.path == snapshots { // each run needs a survey of the snapshot load
-				tier.Require(t, tier.CI)
+				tier.Require(t, tier.OneIn(t, 4))
 			}
 			t.Parallel()
 			under, err := server.Open(file, "-bug="+test.bug)

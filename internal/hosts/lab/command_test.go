@@ -59,6 +59,7 @@ func TestEveryLayoutPasses(t *testing.T) {
 	raftsim := buildCommand(t)
 	for name, l := range layouts {
 		t.Run(name, func(t *testing.T) {
+			tier.Require(t, tier.OneIn(t, 2))
 			dir, rule := l.write(t), "power-failure"
 			if l.Snapshots {
 				rule = "snapshot-recovery"

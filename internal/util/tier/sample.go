@@ -3,6 +3,7 @@ package tier
 import (
 	"bytes"
 	"crypto/sha256"
+	"encoding/binary"
 	"os"
 	"slices"
 	"testing"
@@ -16,12 +17,22 @@ const SampleVariable = "RAFTSIM_SAMPLE"
 func Sample(tb testing.TB, names []string, n int) []string {
 	tb.Helper()
 	key := os.Getenv(SampleVariable)
-	rank := func(name string) []byte {
-		sum := sha256.Sum256([]byte(key + "\x00" + name))
-		return sum[:]
-	}
 	ranked := slices.SortedFunc(slices.Values(names), func(a, b string) int { return bytes.Compare(rank(a), rank(b)) })
 	n = min(n, len(ranked))
 	tb.Logf("a sample of %d of %d cases; %s=%q repeats the choice", n, len(names), SampleVariable, key)
 	return ranked[:n]
+}
+
+// OneIn returns the tier of a case of a matrix: [CI] for about one case in n, and [All] for the others. The choice
+// depends only on the test's name and on [SampleVariable], so every case gets its turn in CI.
+func OneIn(tb testing.TB, n uint64) Tier {
+	if binary.BigEndian.Uint64(rank(tb.Name()))%n == 0 {
+		return CI
+	}
+	return All
+}
+
+func rank(name string) []byte {
+	sum := sha256.Sum256([]byte(os.Getenv(SampleVariable) + "\x00" + name))
+	return sum[:]
 }
