@@ -62,6 +62,8 @@ type ActivityRecord struct {
 type recording struct {
 	*interruption.Report
 	seed uint64
+	// halted is set if a node has halted in the run. That explains an unfinished request, also as a known failure.
+	halted bool
 }
 
 // IsActivity reports whether the row stands for all trials of an activity.
@@ -70,15 +72,18 @@ func (r *Row) IsActivity() bool {
 }
 
 func (a *ActivityRecord) add(run *scenarios.Result) {
-	switch report := run.Interruption; {
+	one := recording{Report: run.Interruption, seed: run.Seed, halted: run.Property == script.NoPanic}
+	switch report := one.Report; {
 	case report == nil:
 	case report.Fault == "":
-		a.recordings = append(a.recordings, recording{report, run.Seed})
+		a.recordings = append(a.recordings, one)
 		if report.Backlog > 0 && report.Reason != "" { // the trials with this backlog cannot even be planned
 			a.noteIncomplete(fmt.Sprintf("with a backlog of %d, %s", report.Backlog, report.Reason))
 		}
 	case report.Unfinished:
-		a.unfinished = cmp.Or(a.unfinished, &recording{report, run.Seed})
+		if !one.halted {
+			a.unfinished = cmp.Or(a.unfinished, &one)
+		}
 		a.noteIncomplete(report.Reason)
 	case report.Tested:
 		a.Tried, a.trials = lists.AppendNew(a.Tried, report.Step), lists.AppendNew(a.trials, report.Trial)
@@ -159,7 +164,7 @@ func (r *Row) unfinishedRequest() string {
 	a, name := &r.activity, r.Case.Trial.Activity
 	// A request that completes in an idle cluster must complete under load too, with some seed.
 	stuck := slices.IndexFunc(a.recordings, func(one recording) bool {
-		return !slices.ContainsFunc(a.recordings, func(other recording) bool {
+		return !one.halted && !slices.ContainsFunc(a.recordings, func(other recording) bool {
 			return other.Backlog == one.Backlog && !other.Unfinished
 		})
 	})

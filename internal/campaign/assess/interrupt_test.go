@@ -120,6 +120,27 @@ func TestUnfinishedRequestIsInconclusive(t *testing.T) {
 	require.Empty(t, why(interruption.Trial{Activity: interruption.Compaction}))
 }
 
+func TestHaltedNodeExplainsAnUnfinishedRequest(t *testing.T) {
+	f, err := scenarios.Load("interrupt/join")
+	require.NoError(t, err)
+	for _, trial := range []interruption.Trial{
+		{Activity: interruption.Join},
+		{Activity: interruption.Join, Step: interruption.Start, Fault: interruption.IsolateBoth},
+	} {
+		blamed := func(properties ...string) bool {
+			row := Row{Case: New([]scenarios.File{f}, nil).Rows[0].Case}
+			for _, property := range properties {
+				report := &interruption.Report{Trial: trial, Unfinished: true}
+				row.activity.add(&scenarios.Result{Property: property, Interruption: report})
+			}
+			return row.unfinishedRequest() != ""
+		}
+		require.False(t, blamed(script.NoPanic), trial.Path())
+		require.True(t, blamed(script.Linearizability), "another failure leaves the cluster able to complete it")
+		require.True(t, blamed(script.NoPanic, ""), "a run without a halt still shows it")
+	}
+}
+
 func TestActivityThatFailsOnlyUnderLoadIsPartlyTested(t *testing.T) {
 	f, err := scenarios.Load("interrupt/transfer")
 	require.NoError(t, err)
