@@ -21,6 +21,11 @@
   reason: "etcd exited with code 2: panic: runtime error: invalid memory address or nil pointer dereference"
   site: "bbolt.(*Tx).Bucket from backend.(*batchTx).unsafePut"
   faults: [disk]
+- check: no-panic
+  code: halt
+  reason: "etcd exited with code 2: panic: runtime error: invalid memory address or nil pointer dereference"
+  site: "bbolt.(*Tx).Bucket from backend.(*readTx).UnsafeRange"
+  faults: [disk]
 # Issue 22340. A power failure undoes the rename of a received snapshot.
 - check: no-panic
   code: halt

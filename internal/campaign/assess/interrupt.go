@@ -62,7 +62,8 @@ type ActivityRecord struct {
 type recording struct {
 	*interruption.Report
 	seed uint64
-	// halted is set if a node has halted in the run. That explains an unfinished request, also as a known failure.
+	// halted is set if a node has halted in the run. The cluster is then not healthy, so an unfinished request
+	// does not implicate its handler.
 	halted bool
 }
 

@@ -51,8 +51,8 @@ type Probe interface {
 	Waiting() (step string, rejected bool)
 }
 
-// Repeater is a probe that also repeats the workload's failed requests. It is apart from [Probe], whose method set is
-// released.
+// Repeater is a probe that also repeats the workload's failed requests. It is separate from [Probe], because
+// adding a method to that released interface would break its other implementations.
 type Repeater interface {
 	Probe
 	// RepeatTimeout returns how long an attempt lasts while the probe repeats the workload's requests, and otherwise 0.
