@@ -11,9 +11,11 @@ TRIM ?= -trimpath
 # ./... skips the tools in .ci.
 ALL = ./... $(sort $(dir $(wildcard ./.ci/*/*.go)))
 
-# Without PGO and vet (lint runs vet), no package is compiled twice. Tests that build programs inherit these flags.
-# The flags are set once, because they are part of the key under which mutants are cached.
-TEST_GOFLAGS := $(strip $(filter-out -pgo=off -vet=off,$(GOFLAGS)) -pgo=off -vet=off)
+# The profile of release builds. Under the name default.pgo, it would make go test ./... compile every package twice.
+PGO ?= cmd/raftsim/release.pgo
+
+# lint runs vet. The flag is set once, because GOFLAGS is part of the key under which mutants are cached.
+TEST_GOFLAGS := $(strip $(filter-out -vet=off,$(GOFLAGS)) -vet=off)
 HEAVY = sweep long servers native mutation mutation-sample situations clauses explanations where catches crash-live others
 test $(HEAVY): export GOFLAGS = $(TEST_GOFLAGS)
 # These targets select their tests by topic, whatever their tier.
@@ -105,11 +107,11 @@ lint: ## run gofmt, vet, staticcheck, the determinism rules, and golangci-lint o
 	$(GO) run ./.ci/determinism
 	.ci/lint-new
 
-bench: ## benchmark the simulator on one CPU
-	$(GO) run ./cmd/raftsim bench
+bench: ## benchmark a release build of the simulator on one CPU
+	$(GO) run -pgo=$(PGO) ./cmd/raftsim bench
 
 bench-compare: ## print the table in docs/reference/evidence.md: raftsim beside go.etcd.io/raft, median of five runs
-	$(GO) build -o bin/ ./cmd/raftsim
+	$(GO) build -pgo=$(PGO) -o bin/ ./cmd/raftsim
 	$(GO) -C scenarios/bench/peer run . -raftsim "$(CURDIR)/bin/raftsim"
 
 real-bugs: ## print the CPU time until fuzz reports each bug (Linux; ARGS=-h lists options)
@@ -122,8 +124,8 @@ crash-live: ## 2,000 SIGKILLs and 500 power failures of real nodes under load, a
 	$(GO) test -timeout 3h ./cmd/raftd -run 'TestKilledUnderLoad|TestPowerFailures' -v -count 50 -kills 40 -cuts 10
 	$(GO) run ./cmd/raftsim run cmd/raftd/testdata/power-cuts.yaml
 
-profile: ## profile the benchmarks and update default.pgo
-	$(GO) test -trimpath ./internal/campaign/bench -run '^$$' -bench 'Workloads/(idle|load|lockstep|chaos|swarm)' -benchtime 2x -cpuprofile cmd/raftsim/default.pgo -o /dev/null
+profile: ## profile the benchmarks and update release.pgo
+	$(GO) test -trimpath ./internal/campaign/bench -run '^$$' -bench 'Workloads/(idle|load|lockstep|chaos|swarm)' -benchtime 2x -cpuprofile cmd/raftsim/release.pgo -o /dev/null
 
 generate: ## regenerate generated files
 	$(GO) generate ./...
@@ -135,7 +137,7 @@ image: ## build the raftd container image
 
 raftsim-image: ## build the raftsim container image, for fuzzing on many machines
 	mkdir -p bin/image/tmp
-	CGO_ENABLED=0 GOOS=linux $(GO) build $(TRIM) -ldflags '-s -w' -o bin/image/raftsim ./cmd/raftsim
+	CGO_ENABLED=0 GOOS=linux $(GO) build $(TRIM) -pgo=$(PGO) -ldflags '-s -w' -o bin/image/raftsim ./cmd/raftsim
 	docker build -q -t raftsim/raftsim -f examples/kubernetes/Dockerfile .
 
 up: image ## start five nodes in containers

@@ -9,6 +9,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
@@ -177,6 +178,9 @@ func (r *release) build(command, goos, goarch string) (string, error) {
 		cmd.Args = append(cmd.Args, "-trimpath")
 	} else if trim != "" {
 		cmd.Args = append(cmd.Args, trim)
+	}
+	if command == "raftsim" {
+		cmd.Args = append(cmd.Args, "-pgo="+cmp.Or(os.Getenv("PGO"), "cmd/raftsim/release.pgo"))
 	}
 	cmd.Args = append(cmd.Args, "./cmd/"+command)
 	cmd.Env = append(os.Environ(), "GOOS="+goos, "GOARCH="+goarch, "CGO_ENABLED=0")
