@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/explain"
 	"raftsim/internal/generate"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/catalog"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
@@ -176,7 +177,7 @@ func load(under *subject.Subject, name string) (File, error) {
 	if _, err := interruption.Parse(name); err != nil && strings.HasPrefix(name, interruption.Group+"/") {
 		return File{}, fmt.Errorf("%s: %w", name, err)
 	}
-	base, err := meant(name, shippedNames())
+	base, err := embeddedPath(name)
 	if err != nil {
 		if f, ok := called(name); ok {
 			return f, nil
@@ -209,47 +210,20 @@ func ShippedIn(name string) []File {
 	return slices.DeleteFunc(files, func(f File) bool { return path.Dir(f.Short()) != name })
 }
 
-// meant is the file, as it is embedded, that a name means among the short names of those shipped.
-func meant(name string, names []string) (string, error) {
+// embeddedPath returns the embedded file of the built-in scenario with a name.
+func embeddedPath(name string) (string, error) {
 	short := strings.TrimSuffix(strings.TrimPrefix(path.Clean(name), folder), extension)
 	if short == Chaos {
 		short = chaosFolder + Chaos
 	}
-	if slices.Contains(names, short) || slices.Contains(yamlsIn(path.Clean(chaosFolder)), short) {
+	if slices.Contains(yamlsIn(path.Clean(chaosFolder)), short) {
 		return short + extension, nil
 	}
-	var found []string
-	for _, n := range names {
-		if path.Base(n) == short {
-			found = append(found, n)
-		}
+	found, err := catalog.Complete(short, shippedNames())
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", name, err)
 	}
-	switch len(found) {
-	case 1:
-		return found[0] + extension, nil
-	case 0:
-		return "", fmt.Errorf("%s: no such file or built-in scenario%s", name, instead(short, names))
-	}
-	return "", fmt.Errorf("%s: several built-in scenarios have this name: %s", name, strings.Join(found, ", "))
-}
-
-// instead says what may have been meant by a short name that no shipped scenario has, or what there is.
-func instead(short string, names []string) string {
-	var top, known []string
-	for _, n := range names {
-		if dir := path.Dir(n); dir == "." {
-			top = append(top, n)
-		} else if !slices.Contains(known, dir) {
-			known = append(known, dir) // first: the folder is meant rather than its first file
-		}
-	}
-	for _, n := range names {
-		known = append(known, n, path.Base(n))
-	}
-	if near := script.Nearest(short, known); near != "" {
-		return ": did you mean " + near + "?"
-	}
-	return "; the built-in scenarios are\n" + script.Lines(top) + "and those in mit-6.5840/, regressions/ and reports/"
+	return found + extension, nil
 }
 
 // Parse parses a scenario from UTF-8 or UTF-16 text, and retains source. name appears in error messages. The error is a

@@ -1,4 +1,4 @@
-package scenarios
+package scenarios_test
 
 import (
 	"os"
@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/script"
+	"raftsim/scenarios"
 )
 
 func TestBurstsOfACaseNeedNoAnswer(t *testing.T) {
@@ -19,9 +20,9 @@ clients: {count: 1, rate: 20/s}
 timeline: [{at: 0s, pause: all}, {at: 1s, burst: 5}]
 `
 	for name, reported := range map[string]bool{"x\norigin: cases/log-inconsistency": false, "other": true} {
-		f, err := Parse("x.yaml", []byte("name: "+name+text))
+		f, err := scenarios.Parse("x.yaml", []byte("name: "+name+text))
 		require.NoError(t, err)
-		r := f.Run(1, Options{})
+		r := f.Run(1, scenarios.Options{})
 		require.Equal(t, reported, strings.Contains(strings.Join(r.NotExercised, "\n"), noeffect.Unanswered), name)
 		require.Equal(t, !reported, r.Missed != nil, "a case without an effect is still reported")
 	}
@@ -37,7 +38,7 @@ func TestLoadNamesTheFlagForAnotherKindOfFile(t *testing.T) {
 	} {
 		path := filepath.Join(t.TempDir(), "x.yaml")
 		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
-		_, err := Load(path)
+		_, err := scenarios.Load(path)
 		var all script.Errors
 		require.ErrorAs(t, err, &all, text)
 		require.Len(t, all, 1, text)

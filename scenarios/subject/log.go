@@ -1,8 +1,7 @@
 package subject
 
 import (
-	"bytes"
-
+	"raftsim/internal/model/logdiff"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 )
@@ -42,28 +41,8 @@ func (l *log) entries(lo, hi raft.Index) []raft.Entry {
 	return l.tail[lo-l.base-1 : hi-l.base : hi-l.base]
 }
 
-// has says whether an entry is in the log as it is.
-func (l *log) has(e *raft.Entry) bool {
-	if e.Index <= l.base || e.Index > l.last() {
-		return false
-	}
-	own := &l.tail[e.Index-l.base-1]
-	return own.Term == e.Term && own.Kind == e.Kind && bytes.Equal(own.Data, e.Data)
-}
-
-// lacks returns what of entries has to be written for them to end the log: those from the first on that differs from the log's. Where none does
-// and the log goes on after them, the last is written again, which cuts off the rest.
-func (l *log) lacks(entries []raft.Entry) []raft.Entry {
-	for k := range entries {
-		if !l.has(&entries[k]) {
-			return entries[k:]
-		}
-	}
-	if k := len(entries) - 1; k >= 0 && entries[k].Index < l.last() {
-		return entries[k:]
-	}
-	return nil
-}
+// stored returns the entries for a comparison with others.
+func (l *log) stored() logdiff.Log { return logdiff.Log{Base: l.base, Entries: l.tail} }
 
 // minLogGrowth saves short logs the first few reallocations.
 const minLogGrowth = 16

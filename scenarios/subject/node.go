@@ -341,7 +341,7 @@ func (n *node) take(o *Output) error {
 	}
 	b.installs = n.installs
 	b.applied = n.now.Applied + raft.Index(len(n.pace.backlog)+len(o.Committed))
-	entries := n.log.lacks(o.Entries)
+	entries := n.log.stored().Lacks(o.Entries)
 	if len(entries) > 0 {
 		n.append(entries)
 	}
@@ -405,7 +405,7 @@ func (n *node) deliver(o *Output) error {
 // append takes in what the core has appended.
 func (n *node) append(entries []raft.Entry) {
 	same := entries[0].Index - 1 // up to where the log stays as it is
-	if n.log.has(&entries[0]) {
+	if n.log.stored().Has(&entries[0]) {
 		same++
 	}
 	n.synced = min(n.synced, same)

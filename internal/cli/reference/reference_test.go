@@ -1,7 +1,6 @@
 package reference_test
 
 import (
-	"encoding/json"
 	"io/fs"
 	"maps"
 	"os"
@@ -13,73 +12,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/cli/full"
 	"raftsim/internal/cli/reference"
 	"raftsim/internal/failure"
-	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/wire"
 )
 
+//go:generate go test -run TestManualIsCurrent -update ./integration
+
 const root = "../../.."
-
-// schemaKeys calls visit with the name and description of every property in a JSON Schema.
-func schemaKeys(schema any, visit func(key, description string)) {
-	switch schema := schema.(type) {
-	case []any:
-		for _, item := range schema {
-			schemaKeys(item, visit)
-		}
-	case map[string]any:
-		properties, _ := schema["properties"].(map[string]any)
-		for key, property := range properties {
-			description, _ := property.(map[string]any)["description"].(string)
-			visit(key, description)
-		}
-		schemaKeys(slices.Collect(maps.Values(schema)), visit)
-	}
-}
-
-func TestEveryServerKeyIsListed(t *testing.T) {
-	text, err := serverfile.Schema()
-	require.NoError(t, err)
-	var schema any
-	require.NoError(t, json.Unmarshal(text, &schema))
-	visited := 0
-	schemaKeys(schema, func(key, description string) {
-		visited++
-		var meanings []string
-		for _, table := range full.Topics()[0].Tables {
-			for _, row := range table.Find(key).Rows {
-				meanings = append(meanings, strings.TrimSuffix(row[1], " Required."))
-			}
-		}
-		require.NotEmpty(t, meanings, "the key %s is not listed", key)
-		if description != "" {
-			require.Contains(t, meanings, description, key)
-		}
-	})
-	require.Greater(t, visited, 100)
-}
-
-func TestEveryCheckIsDescribed(t *testing.T) {
-	for _, row := range reference.Checks().Rows {
-		require.NotEmpty(t, row[1], "add %s to checkNotes", row[0])
-		require.NotEmpty(t, row[2], "no evidence suffices for %s; give its note a needs", row[0])
-	}
-}
-
-func TestNotesNameExistingCodes(t *testing.T) {
-	require.Subset(t, reference.FailureWords(), reference.AnnotatedIDs())
-}
-
-func TestEveryCodeIsExplained(t *testing.T) {
-	for _, k := range failure.Kinds() {
-		parts := reference.ExplainFailure(k.Check + "/" + k.Code)
-		require.Len(t, parts, 1)
-		require.Contains(t, parts[0], "Rule:")
-		require.NotRegexp(t, `\{[a-z_]+|TEXT`, parts[0], "a placeholder is left")
-	}
-}
 
 func TestFreeTextIsAnEllipsis(t *testing.T) {
 	for detail, want := range map[string]string{

@@ -1,0 +1,61 @@
+package integration_test
+
+import (
+	"flag"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/full"
+	"raftsim/internal/cli/reference"
+)
+
+const root = "../../../.."
+
+var update = flag.Bool("update", false, "rewrite the generated tables of the manual")
+
+// onlyInTerminal lists the topics for which the manual refers to raftsim docs.
+var onlyInTerminal = []string{
+	"codes", "states", "rules", "rule-situations", "exemptions", "json", "cases", "interruptions", "labels",
+}
+
+func TestManualIsCurrent(t *testing.T) {
+	var tables []reference.Table
+	for _, topic := range append(commands.Topics(), full.Topics()...) {
+		if !slices.Contains(onlyInTerminal, topic.Name) {
+			tables = append(tables, topic.Tables...)
+		}
+	}
+	pages := []string{
+		"docs/glossary.md", "docs/reference/checks.md", "docs/reference/fuzzing.md", "docs/reference/results.md",
+		"docs/reference/rules.md", "docs/reference/server-file.md", "docs/reference/terms.md",
+		"docs/reference/shapes.md",
+	}
+	for _, page := range pages {
+		had, err := os.ReadFile(path.Join(root, page))
+		require.NoError(t, err)
+		want := string(had)
+		tables = slices.DeleteFunc(tables, func(table reference.Table) bool {
+			begin, end := "<!-- generated: "+table.Name+" -->\n", "<!-- end -->\n"
+			before, rest, _ := strings.Cut(want, begin)
+			_, after, found := strings.Cut(rest, end)
+			if found {
+				want = before + begin + "\n" + table.Markdown() + "\n" + end + after
+			}
+			return found
+		})
+		if *update {
+			require.NoError(t, os.WriteFile(path.Join(root, page), []byte(want), 0o666))
+			continue
+		}
+		require.Equal(t, want, string(had), "%s is out of date: run go generate ./internal/cli/reference", page)
+	}
+	for _, table := range tables {
+		t.Errorf("no page has <!-- generated: %s --> followed by <!-- end -->", table.Name)
+	}
+}

@@ -1,0 +1,48 @@
+package integration_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+	"raftsim/scenarios/subjects/small"
+)
+
+const isolatedLeader = `
+duration: 7s
+cluster: {check_quorum: true, pre_vote: true}
+timeline:
+  - {during: 1s..6s, partition: [leader, rest]}
+`
+
+func TestSkippedPromisesAreNamed(t *testing.T) {
+	run := func(text string, unjudged ...string) scenarios.Result {
+		core := subject.Stepped[*small.Message]{Name: "small", New: small.New, Unjudged: unjudged}
+		return scenariotest.Play(t, text, scenarios.Options{Subject: core.Subject()})
+	}
+	scenariotest.RequireViolation(t, run(isolatedLeader), script.Promises, "still leads")
+	require.Equal(t, []string{"promises: the subject does not guarantee it"}, run(isolatedLeader, "promises").NotJudged)
+	require.Subset(t, run(isolatedLeader, "promises/check-quorum").NotJudged, []string{
+		"promises/check-quorum: the subject does not guarantee it",
+		"promises/pre-vote: no node sent a PreVote request",
+	})
+	require.Contains(t, run(isolatedLeader+"  - {during: 2s..5s, pause: all}").NotJudged,
+		"promises/check-quorum: the scenario pauses nodes or changes the pace of their clocks, timers or disks")
+}
+
+func TestCheckQuorumAppliesToProcesses(t *testing.T) {
+	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		o.CheckQuorum = false
+		return replica.New(o)(id, env)
+	}
+	o := scenarios.Options{Subject: &subject.Subject{Name: "process", Boot: boot}}
+	scenariotest.RequireViolation(t, scenariotest.Play(t, isolatedLeader, o), script.Promises, "still leads")
+	o.Subject.Lacks = []string{subject.CheckQuorum}
+	require.Equal(t, scenarios.Pass, scenariotest.Play(t, isolatedLeader, o).Verdict)
+}

@@ -1,0 +1,91 @@
+package integration_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/hosts/native/nativetest"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/util/tier"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject/server"
+)
+
+// buildApplication builds the example on hashicorp/raft with the state machine in testdata. It returns the server
+// file.
+func buildApplication(t *testing.T) string {
+	t.Helper()
+	nativetest.Require(t)
+	dir := t.TempDir()
+	const example, own = "../../../../examples/library/", "testdata/application/"
+	for _, file := range []string{
+		example + "go.mod", example + "go.sum", example + "main.go", example + "journal.go",
+		own + "store.go", own + "server.yaml",
+	} {
+		data, err := os.ReadFile(file)
+		require.NoError(t, err)
+		if file == example+"main.go" {
+			data = []byte(strings.Replace(string(data), "raft.DefaultConfig()", "testConfig()", 1))
+		}
+		require.NoError(t, os.WriteFile(filepath.Join(dir, filepath.Base(file)), data, 0o600))
+	}
+	nativetest.Go(t, "-C", dir, "build", "-trimpath", "-buildvcs=false", "-o", "settings", ".")
+	return filepath.Join(dir, "server.yaml")
+}
+
+func TestBugsOfAStateMachine(t *testing.T) {
+	file := buildApplication(t)
+	const replicas, snapshots = "rules/identical-replicas", "rules/snapshot-recovery"
+	for _, test := range []struct{ bug, path, code, detail string }{
+		{"none", replicas, "", ""},
+		{"none", snapshots, "", ""},
+		{"clock-in-apply", replicas, "different-value", `^k\d+ is "c.*" with field revision \d+ at n\d, which has only`},
+		{"restore-merges", snapshots, "different-value-after-recovery", `which installed n\d's snapshot .* but absent at`},
+		{"snapshot-shares-map", snapshots, "different-value-after-recovery", `which installed n\d's snapshot`},
+		{"restart-ignores-snapshot", snapshots, "different-value-after-recovery", `absent .* restarted from its snapshot`},
+	} {
+		t.Run(test.bug+"/"+filepath.Base(test.path), func(t *testing.T) {
+			if test.path == snapshots { // each run needs a survey of the snapshot load
+				tier.Require(t, tier.OneIn(t, 4))
+			}
+			t.Parallel()
+			under, err := server.Open(file, "-bug="+test.bug)
+			require.NoError(t, err)
+			f, err := scenarios.LoadFor(under, test.path)
+			require.NoError(t, err)
+			for seed := range nativetest.Seeds(t) {
+				r := f.Run(seed, scenarios.Options{Subject: under})
+				require.Equal(t, test.code, r.Code, r.Line())
+				require.Regexp(t, test.detail, r.Detail)
+				if test.code == "" {
+					require.Equal(t, rule.Held, r.Rules[0].Outcome(), r.Rules[0].String())
+				}
+			}
+		})
+	}
+}
+
+func TestAdviceForNodesThatStartDifferently(t *testing.T) {
+	tier.Require(t, tier.CI)
+	file := buildApplication(t)
+	describe := func(peers string) {
+		const head = "name: settings\npeer: \"{ip}\"\ncommand: [./settings, \"-ip={ip}\", \"-dir={dir}\", -peers]\n"
+		args := `{args: ["` + peers + `"]}`
+		text := head + "nodes: {n1: " + args + ", n2: " + args + ", n3: " + args + "}\n"
+		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+	}
+	describe("{ip}")
+	_, err := server.Open(file)
+	require.ErrorContains(t, err, "n1 leads only itself; n2 leads only itself; n3 leads only itself")
+
+	describe("{peers}")
+	under, err := server.Open(file)
+	require.NoError(t, err)
+	r := scenariotest.Play(t, "duration: 1s\ncluster: {nodes: 4}", scenarios.Options{Subject: under})
+	require.Contains(t, r.Detail, "no entry for n4 under nodes: add one, or set size: 3")
+}
