@@ -48,6 +48,9 @@ func compare(old, now *module, closed bool) *comparison {
 	for i := 0; i < len(c.pending); i++ {
 		c.members(c.pending[i], c.current[c.pending[i]], i < nameable)
 	}
+	if closed {
+		c.exposures(now)
+	}
 	return c
 }
 

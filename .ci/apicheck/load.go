@@ -39,7 +39,7 @@ func load(dir string) (*module, error) {
 	for _, p := range all {
 		m.path = p.Module.Path
 		switch {
-		case len(p.GoFiles) == 0, slices.Contains(strings.Split(p.ImportPath, "/"), "internal"):
+		case len(p.GoFiles) == 0, isInternal(p.ImportPath):
 		case p.Name == "main":
 			m.commands = append(m.commands, p.ImportPath)
 		default:
@@ -58,6 +58,8 @@ func load(dir string) (*module, error) {
 	}
 	return m, nil
 }
+
+func isInternal(path string) bool { return slices.Contains(strings.Split(path, "/"), "internal") }
 
 // list returns the packages of the module in dir.
 func list(dir string) ([]listed, error) {

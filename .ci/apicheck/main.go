@@ -3,7 +3,7 @@
 //	apicheck [-closed] RELEASE_DIR CURRENT_DIR
 //
 // It prints every change that could break a program written against the release, and then exits with code 1. With
-// -closed, a new public package is an error too.
+// -closed, a new public package is an error too, and so is an internal type that only the current API exposes.
 //
 // It matches types by their use and not by their package, so a type may move behind an alias. apidiff reports such a
 // move in every signature that mentions the type, and does not look inside the internal types that a program can reach.
@@ -16,7 +16,7 @@ import (
 )
 
 func main() {
-	closed := flag.Bool("closed", false, "reject new public packages")
+	closed := flag.Bool("closed", false, "reject new public packages and newly exposed internal types")
 	flag.Parse()
 	if flag.NArg() != 2 {
 		fmt.Fprintln(os.Stderr, "usage: apicheck [-closed] RELEASE_DIR CURRENT_DIR")
