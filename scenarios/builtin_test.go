@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
@@ -42,11 +43,12 @@ var raftFailures testrun.Digest
 // first that runs Raft, so that the output after an edit of raft/ starts with the broken rule.
 func TestRules(t *testing.T) {
 	runner := newRunner(t)
-	for _, c := range cases.Rules() {
-		t.Run(c.Rule.Name, func(t *testing.T) {
-			f, err := scenarios.LoadFor(nil, c.Path())
+	runner.Digest = &raftFailures
+	for _, path := range cases.AllRulePaths() {
+		t.Run(cases.At(path).Name, func(t *testing.T) {
+			f, err := scenarios.LoadFor(nil, path)
 			require.NoError(t, err)
-			job := testrun.Job{File: f, Seeds: askedSeeds(t), Digest: &raftFailures}
+			job := assess.Test{File: f, Seeds: askedSeeds(t)}
 			switch {
 			case job.Seeds != nil:
 			case testing.Short():
@@ -57,6 +59,16 @@ func TestRules(t *testing.T) {
 			runner.Run(t, job)
 		})
 	}
+}
+
+// TestStages runs the other stages of raftsim run, with a sample of the interruptions.
+func TestStages(t *testing.T) {
+	if !raftFailures.Empty() {
+		t.Skip("a rule has failed")
+	}
+	runner := newRunner(t)
+	runner.Digest, runner.Effort = &raftFailures, assess.Quick
+	runner.Stages(t, askedSeeds(t))
 }
 
 func newRunner(t *testing.T) *testrun.Runner {
@@ -77,8 +89,7 @@ func stopIfRaftFailed(t *testing.T) {
 // TestScenarios runs the built-in scenarios, and every other .yaml or .yml file under this directory. Those are the
 // user's, and run first. -short and -most do not reduce their seeds, so they get the verdict of raftsim run.
 func TestScenarios(t *testing.T) {
-	files, err := scenarios.Shipped()
-	require.NoError(t, err)
+	files := testrun.BuiltIn(t)
 	require.NotEmpty(t, files)
 	defer stopIfRaftFailed(t)
 	runner := newRunner(t)
@@ -89,16 +100,17 @@ func TestScenarios(t *testing.T) {
 				t.Fatalf("%v\nevery YAML file under scenarios/ runs as a scenario, unless scenarios/%s lists it", err, notRun)
 			}
 			f.Path = "scenarios/" + name // as it is typed in the repository's root
-			runner.Run(t, testrun.Job{File: f, Seeds: askedSeeds(t)})
+			runner.Run(t, assess.Test{File: f, Seeds: askedSeeds(t)})
 		})
 	}
+	runner.Digest = &raftFailures
 	for _, f := range files {
 		t.Run(f.Short(), func(t *testing.T) {
 			if raftFailures.Enough() {
 				t.Skip("Raft has failed many tests already")
 			}
 			untilReached := *most > 0 && *oneSeed+*someSeeds == ""
-			runner.Run(t, testrun.Job{File: f, Seeds: seeds(t, f), UntilReached: untilReached, Digest: &raftFailures})
+			runner.Run(t, assess.Test{File: f, Seeds: seeds(t, f), UntilReached: untilReached})
 		})
 	}
 }

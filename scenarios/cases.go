@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -27,19 +26,6 @@ func caseFile(c *cases.Case) File {
 	}
 }
 
-// loadCase loads a case whose name has no options left, and reports whether the name is that of a case.
-func loadCase(name string) (File, bool, error) {
-	c, options := cases.At(name), cases.OptionsOf(name)
-	switch {
-	case c == nil || options.Prefix != "": // [loadPinned] has left this name to a file
-		return File{}, false, nil
-	case options.Suffix != "":
-		return File{}, true, fmt.Errorf("%s: unknown suffix %q; want :shape=, :only=, :skip= or %s, in this order",
-			name, options.Suffix, script.KnobsSuffix)
-	}
-	return caseFile(c), true, nil
-}
-
 // checkTraits returns an error if the name of a case asks for a trait that the subject cannot have with the file's
 // selection of faults. The case would otherwise pass with equal nodes.
 func (f File) checkTraits(under *subject.Subject) error {
@@ -53,28 +39,6 @@ func (f File) checkTraits(under *subject.Subject) error {
 		}
 	}
 	return nil
-}
-
-// loadShaped loads a case whose name ends in a shape, and reports whether the name does.
-func loadShaped(under *subject.Subject, name string) (File, bool, error) {
-	test, form, err := shape.CutSuffix(name)
-	if test == name {
-		return File{}, false, nil
-	}
-	c := cases.At(test)
-	switch {
-	case err != nil:
-	case c != nil && cases.OptionsOf(test) != cases.Options{}:
-		err = errors.New("the shape must follow the name of the test directly")
-	case c == nil:
-		err = fmt.Errorf("%s is no case, rule or activity; in a scenario file, use the key shape", test)
-	default:
-		c, err = c.WithShape(under, form)
-	}
-	if err != nil {
-		return File{}, true, fmt.Errorf("%s: %w", name, err)
-	}
-	return caseFile(c), true, nil
 }
 
 // loadedCase returns the file's case, with the load that makes the subject take a snapshot if the case needs one.

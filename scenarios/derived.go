@@ -2,51 +2,21 @@ package scenarios
 
 import (
 	"fmt"
-	"os"
 	"strings"
 
 	"raftsim/internal/generate"
+	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
 )
 
 // FuzzAround is a prefix for the name of a scenario. [Load] then returns a generator of variations of that scenario;
 // see [generate.Around].
-const FuzzAround = "fuzz-around:"
+const FuzzAround = testname.Around
 
 // FuzzDeadlines is a prefix like [FuzzAround]. Its variations keep the scenario's timeline and expectations, and vary
 // only the timers and the delays of messages.
-const FuzzDeadlines = "fuzz-deadlines:"
-
-// loadDerived loads a name that refers to another scenario: FuzzAround+NAME, FuzzDeadlines+NAME, or NAME@KEY=VALUE. It
-// reports false for any other name, and for the name of an existing file.
-func loadDerived(under *subject.Subject, name string) (f File, ok bool, err error) {
-	inner, around := strings.CutPrefix(name, FuzzAround)
-	prefix := FuzzAround
-	if !around {
-		inner, around = strings.CutPrefix(name, FuzzDeadlines)
-		prefix = FuzzDeadlines
-	}
-	var settings []script.Setting
-	if !around {
-		inner, settings = cutSettings(name)
-	}
-	if inner == name {
-		return File{}, false, nil
-	}
-	if _, err := os.Stat(name); err == nil {
-		return File{}, false, nil
-	}
-	base, err := load(under, inner)
-	switch {
-	case err != nil:
-	case around:
-		f, err = base.orCase(under).variations(prefix)
-	default:
-		f, err = base.Set(settings...)
-	}
-	return f, true, err
-}
+const FuzzDeadlines = testname.Deadlines
 
 func (f File) variations(prefix string) (File, error) {
 	if f.Draw != nil && f.basic == nil {

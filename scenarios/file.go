@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/explain"
 	"raftsim/internal/generate"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/catalog"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
@@ -100,12 +101,11 @@ func Shipped() ([]File, error) {
 	return files, nil
 }
 
-// Load reads the scenario file at a path. When there is no such file, a shipped one of that path or name is
-// taken, or [Chaos]: "scenarios/x.yaml", "x.yaml" and "x" all mean the same, and so do "scenarios/lab/x.yaml" and
-// "lab/x". A file of a folder is found without its folder where only one has that name, and by what its scenario is called. [Fuzz] and
-// [FuzzPriority] are no files, whatever lies there of that name: their scenarios are drawn from the seed. [FuzzTimeouts] and [FuzzFaults] with
-// their bytes are none either, and a file that a Go fuzz test of theirs has written is one. The error is a [script.Errors] when the file was
-// read but is no sound scenario.
+// Load reads the scenario file at a path. If there is no such file, it returns the built-in scenario with that path or
+// name, or [Chaos]: "scenarios/x.yaml", "x.yaml" and "x" are the same, and so are "scenarios/lab/x.yaml" and "lab/x". A
+// built-in scenario is also found by its name key, and without its directory if that is unambiguous. The name of a
+// generator, such as [Fuzz], takes precedence over a file. A corpus file of [FuzzTimeouts] or [FuzzFaults] is a
+// scenario too. The error is a [script.Errors] if the file is not a valid scenario.
 //
 // The name of a generator may end in a selection of faults: "fuzz:only=partition,pause" or "fuzz:skip=crash".
 // With a prefix, as in "seed-7:fuzz", every seed runs the scenario that seed 7 generates.
@@ -120,20 +120,15 @@ func Load(name string) (File, error) { return LoadFor(nil, name) }
 // LoadFor is like [Load], for a subject that may fix its cluster. A file may then name nodes by their services, and
 // has the subject's size unless it gives one. A basic built-in scenario that does not fit is replaced by its case.
 func LoadFor(under *subject.Subject, name string) (File, error) {
-	if f, ok, err := loadPinned(under, name); ok {
-		return f, err
+	n, err := testname.Parse(name)
+	if err != nil {
+		return File{}, err
 	}
-	f, err := loadSelecting(under, name)
-	return f.orCase(under), err
+	return loadName(under, n)
 }
 
-func load(under *subject.Subject, name string) (File, error) {
-	if f, ok, err := loadShaped(under, name); ok {
-		return f, err
-	}
-	if f, ok, err := loadCase(name); ok {
-		return f, err
-	}
+// loadSource loads a generator, a schedule, a file or a built-in scenario.
+func loadSource(under *subject.Subject, name string) (File, error) {
 	switch name {
 	case Fuzz:
 		swarm := func(seed uint64) *script.Scenario { return generate.Swarm(seed, 0) }
@@ -147,9 +142,6 @@ func load(under *subject.Subject, name string) (File, error) {
 		return File{Path: name, Scenario: generate.All(name), Draw: aimed, sized: generate.Aimed}, nil
 	case FuzzTimeouts:
 		return File{Path: name, Scenario: generate.All(name), Draw: generate.SeededTimeouts}, nil
-	}
-	if f, ok, err := loadDerived(under, name); ok {
-		return f, err
 	}
 	if f, ok, err := loadSchedule(name); ok {
 		return f, err

@@ -13,8 +13,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/assess"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
 )
 
 const namedAfterFile = "%s: a built-in scenario is named after its file, with mit- in front for a lab; change its name"
@@ -139,4 +143,29 @@ func TestReplayCommand(t *testing.T) {
 		r := scenarios.Result{File: path, Seed: 7}
 		require.Equal(t, want, r.Replay())
 	}
+}
+
+// An edited file in this directory is compiled in, so it cannot be told from the one that was released.
+func TestBuiltInRaftMustShowWhatABuiltInFileAsks(t *testing.T) {
+	f, err := scenarios.Load("basic-election")
+	require.NoError(t, err)
+	edited, err := scenarios.Parse("x", []byte("name: x\nduration: 1s\nexpect: [{history: linearizable}]"))
+	require.NoError(t, err)
+	f.Scenario = edited.Scenario
+	require.Equal(t, obligation.Inconclusive, assess.DecideRun(new(f.Run(1, scenarios.Options{}))).Outcome)
+	other := scenarios.Options{Subject: &subject.Subject{Name: "other"}}
+	require.Equal(t, obligation.Pass, assess.DecideRun(new(f.Run(1, other))).Outcome)
+}
+
+func TestMessageBudgetsBindOnlyTheBuiltInRaft(t *testing.T) {
+	f, err := scenarios.Load("3b-count")
+	require.NoError(t, err)
+	core := &subject.Subject{Name: "core", Declared: &capability.Set{Have: capability.KeyValue}}
+	binds := func(e script.Expectation) bool {
+		counts, _ := e.Want.(script.Counts)
+		return e.Subject == "" &&
+			slices.ContainsFunc(counts.Comparisons, func(c script.Comparison) bool { return c.Metric == script.RPCs })
+	}
+	require.True(t, slices.ContainsFunc(f.For(nil, 1).Expect, binds))
+	require.False(t, slices.ContainsFunc(f.For(core, 1).Expect, binds))
 }

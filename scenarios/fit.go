@@ -45,6 +45,8 @@ func (f File) fitted(under *subject.Subject, seed uint64, canceled func() error)
 	otherTraffic := !caps.Has(capability.Sessions) || caps.Has(capability.Streams) || caps.Application != nil
 	if otherTraffic && !f.generated && f.builtIn() {
 		s = faultmodel.PortableCounts(s)
+	} else if !caps.Has(capability.Internals) && !f.generated && f.builtIn() {
+		s = faultmodel.WithoutBudgets(s)
 	}
 	switch {
 	case f.generated:
@@ -118,27 +120,4 @@ func (f File) builtIn() bool {
 // shippedSource returns the text of the built-in scenario that has f's path.
 func (f File) shippedSource() ([]byte, error) {
 	return shipped.ReadFile(strings.TrimPrefix(path.Clean(filepath.ToSlash(f.Path)), folder))
-}
-
-// loadSelecting loads a name that may end in a selection of faults, such as "fuzz:skip=crash".
-func loadSelecting(under *subject.Subject, name string) (File, error) {
-	if strings.Contains(name, script.KnobsSuffix) {
-		return loadWithKnobs(under, name)
-	}
-	base, faults, err := faultmodel.CutSuffix(name)
-	if err != nil {
-		return File{}, fmt.Errorf("%s: %w", name, err)
-	}
-	f, err := load(under, base)
-	switch {
-	case err != nil:
-		return File{}, err
-	case f.Draw != nil:
-		f.Path += faults.Suffix()
-		f.generated = true
-		f.faults = faults
-	case base != name:
-		return File{}, fmt.Errorf("%s: faults can only be selected for a generator, such as %s", name, Fuzz)
-	}
-	return f, f.checkTraits(under)
 }

@@ -60,6 +60,9 @@ type SweepOptions struct {
 	Run Options
 	// Verify, if not nil, is called concurrently after each run, with the run's index. It may change the result.
 	Verify func(ctx context.Context, index uint64, f File, r *Result)
+	// Execute, if not nil, is called concurrently in place of [File.Run], with the run's index. Several sweeps can share
+	// their CPUs through it.
+	Execute func(index uint64, f File, seed uint64, o Options) Result
 }
 
 // Sweep runs every seed of every job in parallel. It calls each with one result at a time, in job and seed order.
@@ -72,6 +75,9 @@ func Sweep(ctx context.Context, jobs []Job, o SweepOptions, each func(Result)) S
 	}
 	s := &sweep{each: each, summary: Summary{Verdicts: map[Verdict]uint64{}, States: map[string]uint64{}, Reached: map[string]map[string]uint64{}}}
 	o.Run.Canceled = ctx.Err
+	if o.Execute == nil {
+		o.Execute = func(_ uint64, f File, seed uint64, o Options) Result { return f.Run(seed, o) }
+	}
 	s.runs, s.unchecked = map[string]uint64{}, map[string]map[string]uint64{}
 	s.todo = newQueue(jobs, o.Turns)
 	s.room = sync.NewCond(&s.mu)
@@ -86,7 +92,7 @@ func Sweep(ctx context.Context, jobs []Job, o SweepOptions, each func(Result)) S
 				if !ok {
 					return
 				}
-				r := t.file.Run(t.seed, o.Run)
+				r := o.Execute(t.place, t.file, t.seed, o.Run)
 				if r.Verdict == Stopped && ctx.Err() != nil {
 					break
 				}
@@ -217,8 +223,10 @@ func (s *sweep) count(r *Result) {
 		s.summary.Reached[r.File], s.unchecked[r.File] = reached, map[string]uint64{}
 	}
 	s.runs[r.File]++
-	for _, u := range r.Unchecked {
-		s.unchecked[r.File][u.Check]++
+	for i := range r.Obligations {
+		if o := &r.Obligations[i]; o.Check != "" && (o.IsGap() || o.Waived) {
+			s.unchecked[r.File][o.Check]++
+		}
 	}
 	for _, name := range r.Reached {
 		reached[name]++

@@ -8,6 +8,8 @@ import (
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
+	"raftsim/internal/generate/testname"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/library"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
@@ -21,6 +23,14 @@ func (f File) own() bool {
 	return !f.shared && !f.generated && f.Draw == nil && f.Scenario.Generator() == ""
 }
 
+// describes reports whether f is a built-in scenario, run as written and with the Raft that it was written for. That
+// Raft must show all that the file asks for: an edited file in the source tree is built in too, once it is compiled.
+func (f File) describes(o *Options) bool {
+	caps := o.Subject.Capabilities()
+	plain := caps.Has(capability.Reference) && caps.Application == nil && o.Mutant == "" && o.Boot == nil
+	return plain && f.shared && f.Scenario.Generator() == "" && f.builtIn()
+}
+
 // savedTest reports whether a generated scenario was saved as a file, such as a regression test. It still expects more
 // than some subjects can show, but its rule or interruption is the reason to keep it, and must take place in some run.
 func (f File) savedTest() bool {
@@ -31,17 +41,12 @@ func (f File) savedTest() bool {
 // tracedFromBuiltIn reports whether the scenario of a trace, whose original path is source, is built in. The text
 // includes the path's settings, so with settings only the path identifies a built-in scenario.
 func (f File) tracedFromBuiltIn(source string) bool {
-	var settings []script.Setting
-	f.Path, settings = cutSettings(source)
-	if original, err := f.shippedSource(); err == nil && len(settings) > 0 {
+	name := testname.Of(source)
+	f.Path = name.Vary + name.Source
+	if original, err := f.shippedSource(); err == nil && len(name.Settings) > 0 {
 		f.Source = original
 	}
-	return f.builtIn() && !changesExpectations(settings)
-}
-
-// changesExpectations reports whether settings make a built-in scenario the user's own.
-func changesExpectations(settings []script.Setting) bool {
-	return slices.ContainsFunc(settings, func(s script.Setting) bool { return strings.HasPrefix(s.Key, "expect") })
+	return f.builtIn() && !name.SetsExpectations()
 }
 
 // require sets what a pass of this file needs, and gives the run the verdict that follows.
@@ -50,7 +55,7 @@ func (f File) require(r *Result, o Options) {
 	switch {
 	case plan == nil: // the run was not made, or an [Options].Elsewhere has filled in the result
 		return
-	case f.own():
+	case f.own() || f.describes(&o):
 		plan.RequireAsked()
 		safety := plan.Find(obligation.Expectation, verdict.SafetyCheck)
 		if safety != nil && safety.IsGap() && r.Property == "" && f.writesAlways() {

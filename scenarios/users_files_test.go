@@ -97,6 +97,6 @@ func TestFailuresBeforeTheTimeoutAreReported(t *testing.T) {
 	out, passed := goTest(t, files, "-seeds=1..1000000000", "-test.timeout=4s")
 	require.False(t, passed)
 	require.Regexp(t, replayOf("mine-a.yaml"), out)
-	require.Regexp(t, `stopped after [1-9]\d* of 1000000000 seeds`, out)
+	require.Regexp(t, `stopped after [1-9]\d* of 1000000000 runs`, out)
 	require.Contains(t, out, "-timeout left no time for TestScenarios/mine-b")
 }

@@ -2,9 +2,9 @@ package scenarios
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 
+	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/script"
 )
 
@@ -26,13 +26,10 @@ func (f File) Set(settings ...script.Setting) (File, error) {
 	if err != nil {
 		return File{}, err
 	}
-	path := f.Path
-	for _, s := range settings {
-		path += "@" + s.String()
-	}
+	name := testname.Name{Source: f.Path, Settings: settings}
 	// Traces and subprocesses take the source, so it has to include the settings.
-	changed, err := Parse(path, script.Format(sc))
-	changed.original, changed.shared = &next, !f.own() && !changesExpectations(settings)
+	changed, err := Parse(name.String(), script.Format(sc))
+	changed.original, changed.shared = &next, !f.own() && !name.SetsExpectations()
 	changed.written = withSettings(f.written, &next)
 	return changed, err
 }
@@ -43,15 +40,4 @@ type original struct {
 	path     string
 	source   []byte
 	settings []script.Setting
-}
-
-var settingStart = regexp.MustCompile(`@([\w.\[\]-]+)=`)
-
-// cutSettings splits FILE@KEY=VALUE@KEY=VALUE.
-func cutSettings(name string) (file string, settings []script.Setting) {
-	parts := settingStart.Split(name, -1)
-	for i, match := range settingStart.FindAllStringSubmatch(name, -1) {
-		settings = append(settings, script.Setting{Key: match[1], Value: parts[i+1]})
-	}
-	return parts[0], settings
 }

@@ -27,7 +27,11 @@ func again(t *testing.T, r *scenarios.Result, under *subject.Subject) string {
 
 // testCommands returns the go test commands that repeat and shrink a run.
 func testCommands(t *testing.T, r *scenarios.Result) string {
-	return withShrink(testrun.TestCommand(t.Name(), "-raftsim.seeds", r.Seed), r)
+	command := testrun.TestCommand(t.Name(), "-raftsim.seeds", r.Seed)
+	if *effortFlag != "" { // it selects the trials of an activity
+		command += " -raftsim.effort " + *effortFlag
+	}
+	return withShrink(command, r)
 }
 
 // withShrink labels a command that repeats a run, and adds the one that shrinks it.

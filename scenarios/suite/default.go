@@ -1,6 +1,7 @@
 package suite
 
 import (
+	"cmp"
 	"flag"
 	"testing"
 
@@ -20,7 +21,7 @@ var (
 
 // Default tests a server or a lab as raftsim run does without arguments: the five cases and the rules, and then, unless
 // one has failed, snapshots, membership, crash points, interruptions and generated runs. It can take several minutes.
-// For any other subject it is [Run].
+// For any other subject it is [Run] with every interruption.
 //
 // Each line of the result is a subtest, which is skipped unless it has passed or failed. -run cannot shorten the run;
 // a failure's command selects its scenario with -raftsim.only instead. -raftsim.effort is raftsim's --effort.
@@ -29,8 +30,13 @@ func Default(t *testing.T, under *subject.Subject) {
 	if err := under.Check(); err != nil {
 		t.Fatal(err)
 	}
+	effort := assess.Normal
+	if testing.Short() {
+		effort = assess.Quick
+	}
+	effort = effortOr(t, effort)
 	if !under.Capabilities().Has(capability.Costly) {
-		Run(t, under)
+		runSuite(t, under, effort, nil)
 		return
 	}
 	if *onlyFlag != "" {
@@ -40,19 +46,19 @@ func Default(t *testing.T, under *subject.Subject) {
 	if *seedsFlag != "" {
 		t.Fatal("the default run chooses its own seeds; add -raftsim.only SCENARIO, or use -raftsim.effort")
 	}
-	effort := assess.Normal
-	if testing.Short() {
-		effort = assess.Quick
-	}
-	if *effortFlag != "" {
-		var err error
-		if effort, err = assess.ParseEffort(*effortFlag); err != nil {
-			t.Fatalf("-raftsim.effort: %v", err)
-		}
-	}
 	config := configFor(under, loadKnown(t))
-	config.Commands = defaultCommands
-	testrun.New(t, *config).Default(t, effort)
+	config.Commands, config.Effort = defaultCommands, effort
+	testrun.New(t, *config).Default(t)
+}
+
+// effortOr returns the value of -raftsim.effort, or else the usual effort.
+func effortOr(t *testing.T, usual assess.Effort) assess.Effort {
+	t.Helper()
+	effort, err := assess.ParseEffort(cmp.Or(*effortFlag, string(usual)))
+	if err != nil {
+		t.Fatalf("-raftsim.effort: %v", err)
+	}
+	return effort
 }
 
 // defaultCommands returns the commands that repeat and shrink one run of the default run.

@@ -5,9 +5,10 @@ import (
 	"flag"
 	"testing"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz/coverage"
-	"raftsim/internal/campaign/triage"
 	"raftsim/internal/generate"
+	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -66,15 +67,17 @@ func FuzzSchedules(f *testing.F, kind string, o scenarios.Options) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		batch := triage.NewBatch(o, known)
-		r := file.Run(1, batch.Options)
-		if !*unguided { // only corpus entries and suspected failures get here, so repeat them all
-			batch.Repeat(t.Context(), file, &r)
+		campaign := assess.NewRunner(assess.Request{
+			Tests: assess.TestsOf(file), Seeds: script.Seeds{{First: 1, Last: 1}}, Known: known,
+			Sweep:     scenarios.SweepOptions{Workers: 1, Run: o},
+			RepeatAll: !*unguided, // only corpus entries and suspected failures get here
+		})
+		if err := campaign.Run(t.Context()); err != nil {
+			t.Fatal(err)
 		}
-		if failed(known, &r) {
-			batch.Add(r)
-			batch.Report(t.Logf, func(r *scenarios.Result, text string) {
-				configFor(o.Subject, known).Report(t, file, r, o)
+		if config := configFor(o.Subject, known); len(campaign.Findings()) > 0 {
+			config.Render(t.Context(), t, campaign, func(found *assess.Finding, text string) {
+				config.Report(t, file, found.Shortest, o)
 				t.Log(text)
 			})
 		}
@@ -103,12 +106,6 @@ var schedulesToBeginWith = map[string][]string{
 		"090100331900fa02191ac816",         // a node joins in the place of n1, another in that of the leader
 		"1a00fa14",                         // timeouts shorter than a round trip
 	},
-}
-
-// failed reports whether a fuzz test reports a run. It ignores a run whose decisive failure is inconclusive.
-func failed(known *triage.Known, r *scenarios.Result) bool {
-	decisive, _ := known.Decisive(r)
-	return decisive.Verdict != scenarios.Pass && decisive.Verdict != scenarios.Inconclusive
 }
 
 // doNotMinimize has go test keep inputs as they are, unless it was told for how long to minimize them. It spends up to a minute on making

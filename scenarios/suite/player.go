@@ -50,7 +50,7 @@ func servePlayer(ctx context.Context, kind string, o scenarios.Options, known *t
 		sampler.Verify(ctx, runs, file, &r)
 		runs++
 		_, accepted := known.Decisive(&r)
-		a := answer{Failed: failed(known, &r) && !accepted}
+		a := answer{Failed: r.Verdict != scenarios.Pass && !accepted}
 		a.State, a.Shown = novelty.End(r.Events)
 		return a, nil
 	})

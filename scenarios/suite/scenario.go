@@ -7,7 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/testrun"
+	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/generate/testname"
 	"raftsim/scenarios"
 )
 
@@ -32,6 +35,9 @@ const generatedSeeds = 200
 //     Text needs no name, and may be indented with tabs.
 //   - A built-in scenario, such as "leader-failure". It runs with 20 seeds.
 //   - A generator, such as "fuzz" for all faults or "fuzz-timeouts". It runs with 200 seeds.
+//   - A rule, an activity such as "interrupt/write", or "shapes". It makes the runs of raftsim run, and fails if it
+//     does not take place.
+//   - A group, such as "rules". Each member is a subtest, which is skipped if it cannot apply.
 //
 // -short reduces all but your own scenarios to 3 seeds, and -raftsim.seeds replaces the seeds.
 //
@@ -54,22 +60,32 @@ func runScenario(t *testing.T, scenario string, o scenarios.Options, again func(
 	if strings.Contains(scenario, "\n") || strings.Contains(scenario, ": ") {
 		scenario = writeScenario(t, scenario)
 	}
-	f, err := scenarios.LoadFor(o.Subject, scenario)
+	tests, note, err := assess.Load(o.Subject, scenario)
 	if err != nil {
 		t.Fatal(err)
 	}
-	job := testrun.Job{File: f, Seeds: asked}
-	switch _, err := os.Stat(scenario); {
-	case f.Draw != nil:
-		job.Seeds = seedsOf(f, asked, countOr(f, o.Subject, generatedSeeds))
-	case err != nil:
-		job.Seeds = seedsOf(f, asked, countOr(f, o.Subject, usualSeeds))
-	case len(asked) == 0:
-		job.Seeds = nil
+	if note != "" {
+		t.Log(note)
 	}
 	config := configFor(o.Subject, loadKnown(t))
-	config.Options, config.Commands = o, again
-	testrun.New(t, *config).Run(t, job)
+	config.Options, config.Commands, config.Effort = o, again, effortOr(t, assess.Normal)
+	runner := testrun.New(t, *config)
+	for _, test := range tests {
+		switch f := test.File; {
+		case f.Draw != nil:
+			test.Seeds = builtInSeeds(f, o.Subject, asked, generatedSeeds)
+		case !userfile.Exists(testname.Of(scenario).Source):
+			test.Seeds = builtInSeeds(f, o.Subject, asked, usualSeeds)
+		case len(asked) > 0:
+			test.Seeds = asked
+		}
+		if len(tests) == 1 {
+			runner.Run(t, test)
+		} else {
+			t.Run(test.File.Short(), func(t *testing.T) { runner.Run(t, test) })
+		}
+	}
+	runner.Conclude(t)
 }
 
 // hasName matches a scenario that names itself, or is written in braces and so cannot be extended.

@@ -1,7 +1,6 @@
 package suite
 
 import (
-	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -11,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
@@ -47,9 +47,10 @@ const (
 //
 // Run stops shortly before go test's -timeout. It then reports the failures so far, and fails.
 //
-// Each of Raft's rules is a subtest too, such as "rules/one-vote-per-term". It is skipped, with the reason, if one of
-// its situations did not arise, or if it cannot be checked. A core that raftsim steps also gets a sample of the
-// interruptions of each activity, in subtests such as "interrupt/join".
+// Raft's rules come first, in subtests such as "rules/one-vote-per-term". One is skipped, with the reason, if one of
+// its situations did not arise, or if it cannot be checked. A core that raftsim steps also gets the other stages of
+// raftsim run, in the subtests "cases", "shapes", "interrupt" and "fuzz". Its interruptions are a sample, unless
+// -raftsim.effort asks for more.
 //
 // A [subject.Application] runs the built-in scenarios with 3 seeds. It gets no rules or interruptions, which would test
 // only the built-in Raft.
@@ -62,55 +63,42 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	if err := under.Check(); err != nil {
 		t.Fatal(err)
 	}
-	files, err := scenarios.Shipped()
-	if err != nil {
-		t.Fatal(err)
-	}
+	runSuite(t, under, effortOr(t, assess.Quick), folders)
+}
+
+func runSuite(t *testing.T, under *subject.Subject, effort assess.Effort, folders []string) {
+	t.Helper()
 	asked, err := seedsAsked(*seedsFlag)
 	if err != nil {
 		t.Fatal(err)
 	}
 	runner := testrun.New(t, *configFor(under, loadKnown(t)))
-	onlyCases := under.Capabilities().Has(capability.Costly)
-	ownRaft, usual := under.Capabilities().Application == nil, uint64(usualSeeds)
-	var digest *testrun.Digest
-	if !ownRaft { // a bug in a state machine fails most scenarios, and in the same way
-		usual, digest = shortSeeds, new(testrun.Digest)
-	}
-	for _, f := range files {
-		if digest != nil && digest.Enough() {
-			t.Log("the remaining built-in scenarios were not run; -v runs them all")
-			break
+	runner.Effort = effort
+	caps := under.Capabilities()
+	switch {
+	case caps.Application != nil: // a bug in a state machine fails most scenarios, and in the same way
+		runner.Digest = new(testrun.Digest)
+		runBuiltIn(t, runner, asked, shortSeeds)
+		runner.Digest = nil
+	case caps.Has(capability.Costly):
+		for _, c := range cases.All() {
+			runGenerated(t, runner, c.Classic, c.Path(), asked)
 		}
-		name := f.Short()
-		if onlyCases {
-			c := cases.Replacing(name)
-			if c == nil {
-				continue
-			}
-			if f, err = scenarios.Load(c.Path()); err != nil {
-				t.Fatal(err)
-			}
+		for _, path := range cases.RulePaths() {
+			runGenerated(t, runner, path, path, asked)
 		}
-		count := countOr(f, under, usual)
-		t.Run(name, func(t *testing.T) {
-			runner.Run(t, testrun.Job{File: f, Seeds: seedsOf(f, asked, count), Digest: digest})
-		})
-	}
-	if ownRaft {
-		runRules(t, under, runner, asked)
-	}
-	if onlyCases {
 		runner.Conclude(t)
 		t.Run("later-stages", func(t *testing.T) {
 			t.Skip("not shown: snapshots, crash points, interruptions and generated runs; suite.Default includes them")
 		})
-	} else if ownRaft && under.Capabilities().HasAny(capability.StateMachine|capability.Internals) {
-		seed := uint64(1)
-		if len(asked) > 0 {
-			seed = asked[0].First
+	default:
+		for _, path := range cases.AllRulePaths() {
+			runGenerated(t, runner, path, path, asked)
 		}
-		runner.Interrupt(t, seed)
+		if caps.HasAny(capability.StateMachine|capability.Internals) || effort != assess.Quick {
+			runner.Stages(t, asked)
+		}
+		runBuiltIn(t, runner, asked, usualSeeds)
 	}
 	own, err := owned(folders)
 	if err != nil {
@@ -125,25 +113,33 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			job := testrun.Job{File: f}
-			if len(asked) > 0 || onlyCases {
-				job.Seeds = seedsOf(f, asked, 0)
+			test := assess.Test{File: f}
+			if len(asked) > 0 || caps.Has(capability.Costly) {
+				test.Seeds = seedsOf(f, asked, 0)
 			}
-			runner.Run(t, job)
+			runner.Run(t, test)
 		})
 	}
 }
 
-// runRules tests Raft's rules one by one.
-func runRules(t *testing.T, under *subject.Subject, runner *testrun.Runner, asked script.Seeds) {
-	for _, c := range cases.Rules() {
-		t.Run(c.Path(), func(t *testing.T) {
-			f, err := scenarios.LoadFor(under, c.Path())
-			if err != nil {
-				t.Fatal(err)
-			}
-			runner.Run(t, testrun.Job{File: f, Seeds: seedsOf(f, asked, f.SeedsFor(under).Len())})
-		})
+// runGenerated runs a case or a rule in a subtest.
+func runGenerated(t *testing.T, runner *testrun.Runner, name, path string, asked script.Seeds) {
+	t.Run(name, func(t *testing.T) {
+		f, err := scenarios.LoadFor(runner.Subject, path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		runner.Run(t, assess.Test{File: f, Seeds: builtInSeeds(f, runner.Subject, asked, usualSeeds)})
+	})
+}
+
+func runBuiltIn(t *testing.T, runner *testrun.Runner, asked script.Seeds, usual uint64) {
+	for _, f := range testrun.BuiltIn(t) {
+		if runner.Digest != nil && runner.Digest.Enough() {
+			t.Log("the remaining built-in scenarios were not run; -v runs them all")
+			return
+		}
+		t.Run(f.Short(), func(t *testing.T) { runner.Run(t, assess.Test{File: f, Seeds: seedsOf(f, asked, usual)}) })
 	}
 }
 
@@ -177,24 +173,26 @@ func seedsAsked(text string) (script.Seeds, error) {
 	return seeds, err
 }
 
-// countOr returns the number of seeds that suits a subject, or else the usual one.
-func countOr(f scenarios.File, under *subject.Subject, usual uint64) uint64 {
-	return cmp.Or(f.SeedsFor(under).Len(), usual)
+// builtInSeeds is like [seedsOf], but returns nil if the runner has a choice of seeds that suits the subject.
+func builtInSeeds(f scenarios.File, under *subject.Subject, asked script.Seeds, usual uint64) script.Seeds {
+	if n := f.SeedsFor(under).Len(); n == 1 && len(asked) == 0 || n > 0 && asked == nil && !testing.Short() {
+		return nil
+	}
+	return seedsOf(f, asked, usual)
 }
 
-// seedsOf are those that a file is played with, nil for its own. Usual is how many of them are enough, 0 for all.
+// seedsOf returns the seeds for a file. usual is the number of its own that are enough, or 0 for all.
 func seedsOf(f scenarios.File, asked script.Seeds, usual uint64) script.Seeds {
 	switch {
 	case len(asked) > 0:
 		return asked
 	case asked != nil:
-		return nil
 	case testing.Short():
 		return f.Scenario.Seeds.First(shortSeeds)
 	case usual > 0:
 		return f.Scenario.Seeds.First(usual)
 	}
-	return nil
+	return f.Scenario.Seeds
 }
 
 // owned returns the paths of the scenarios under [Folder], which need not exist, and under other directories, which

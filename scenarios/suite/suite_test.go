@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/worker"
-	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
@@ -77,8 +76,6 @@ func TestExample(t *testing.T) {
 	}
 	Run(t, examples())
 }
-
-func FuzzExample(f *testing.F) { Fuzz(f, examples()) }
 
 // inTest runs a test of this binary as an example, in a folder of its own with these files.
 func inTest(t *testing.T, kind string, files map[string]string, args ...string) (string, error) {
@@ -234,11 +231,25 @@ func TestEveryFailureOfARunIsReported(t *testing.T) {
 	}
 }
 
-func TestFuzzReportsAViolationAfterAnInconclusiveCheck(t *testing.T) {
-	r := scenarios.Result{Verdict: scenarios.Inconclusive, Property: script.Linearizability}
-	require.False(t, failed(nil, &r))
-	r.Others = []verdict.Failure{{Verdict: scenarios.Violation, Property: script.ReplicasAgree}}
-	require.True(t, failed(nil, &r))
+func FuzzExample(f *testing.F) {
+	if os.Getenv(example) == "stopped" {
+		FuzzSchedules(f, scenarios.FuzzTimeouts, scenarios.Options{StopAt: time.Millisecond})
+	} else {
+		Fuzz(f, examples())
+	}
+}
+
+func TestInconclusiveRunFailsAFuzzTest(t *testing.T) {
+	out, err := inTest(t, "stopped", nil, "-test.run=FuzzExample/seed#0")
+	require.Error(t, err, out)
+	require.Contains(t, out, "verdict: inconclusive")
+}
+
+func TestEveryRuleIsASubtest(t *testing.T) {
+	out, err := inTest(t, "sound", nil, "-test.run=TestExample/rules/(leases|crash-recovery)", "-test.v", "-test.short")
+	require.NoError(t, err, out)
+	require.Contains(t, out, "--- PASS: TestExample/rules/leases ")
+	require.Contains(t, out, "--- SKIP: TestExample/rules/crash-recovery ")
 }
 
 func TestCommandsRunTheFailedSubject(t *testing.T) {

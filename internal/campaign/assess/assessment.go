@@ -1,8 +1,7 @@
 // Package assess plans the runs of a test, and decides what they show.
 //
-// A [Runner] executes scenarios, and the later stages of a default run. An [Assessment] takes their results, and
-// decides the outcome of each scenario, case and rule, and the rule that each failure counts for. The text report,
-// JSON, JUnit and go test only render it.
+// A [Runner] executes a [Request]. An [Assessment] takes the results, and decides the outcome of each scenario, case
+// and rule, and the rule that each [Finding] counts for. The text report, JSON, JUnit and go test only render it.
 package assess
 
 import (
@@ -11,10 +10,13 @@ import (
 	"time"
 
 	"raftsim/internal/campaign/triage"
-	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/generate/testname"
+	"raftsim/internal/model/assertion"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
+	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
 )
 
@@ -26,12 +28,14 @@ type Assessment struct {
 	Rows []*Row
 	// Verdicts counts the runs of all rows.
 	Verdicts map[scenarios.Verdict]uint64
-	// Known, which may be nil, separates the known failures from the new ones.
-	Known *triage.Known
+	// Assertions sums up those of all runs.
+	Assertions assertion.Summary
 	// Unimplemented lists the parts of Raft that the subject is known to lack.
 	Unimplemented []capability.Part
 
-	// index and runsOf hold the rows and the counts of runs by path. A row may have several variants of its scenario.
+	known *triage.Known
+	// These maps are by path. A row may have several variants of its scenario.
+	files    map[string]scenarios.File
 	index    map[string]*Row
 	runsOf   map[string]uint64
 	findings []*Finding
@@ -39,8 +43,8 @@ type Assessment struct {
 
 // Row sums up the runs of one scenario.
 type Row struct {
+	Test
 	Name string
-	File scenarios.File
 	// Case is set if the row is a case, a rule or a later stage.
 	Case *cases.Case
 
@@ -53,14 +57,20 @@ type Row struct {
 	// Example is the first run with the most severe new failure, or nil.
 	Example *scenarios.Result
 	// Missed is the reason of the first passing run in which the case did not take place, or nil.
-	Missed *verdict.Unchecked
+	Missed *obligation.Obligation
 	// Account is what the row's runs have shown.
 	Account triage.Account
-	// Named is set if the user has asked for this case, rule or activity by its own name.
-	Named bool
+	// States lists the `sometimes` states that no run has reached.
+	States []UnreachedState
 	// Evidence is the sum of the runs of a rule's test.
 	Evidence rule.Evidence
 
+	// name has the modifiers that the runs for which the row stands inherit.
+	name testname.Name
+	// chosen is set if raftsim has chosen the seeds, and may add more.
+	chosen bool
+	// reached lists the `sometimes` states that some run has reached.
+	reached []string
 	// activity sums up the trials of a row that stands for an activity.
 	activity ActivityRecord
 	// shapes sums up the runs of the row that stands for all pairs of test and shape.
@@ -82,34 +92,42 @@ type Row struct {
 	limited bool
 }
 
-// New returns an assessment of some scenarios, without runs. known may be nil.
-func New(files []scenarios.File, known *triage.Known) *Assessment {
+// New returns an assessment of some tests, without runs. known may be nil.
+func New(tests []Test, known *triage.Known) *Assessment {
 	a := &Assessment{
-		Known: known, Verdicts: map[scenarios.Verdict]uint64{}, index: map[string]*Row{}, runsOf: map[string]uint64{},
+		known: known, Verdicts: map[scenarios.Verdict]uint64{},
+		files: map[string]scenarios.File{}, index: map[string]*Row{}, runsOf: map[string]uint64{},
 	}
 	named := map[string]int{}
-	for _, f := range files {
-		named[f.Scenario.Name]++
+	for _, t := range tests {
+		named[t.File.Scenario.Name]++
 	}
-	for _, f := range files {
-		name := f.Scenario.Name
+	for _, t := range tests {
+		name := t.File.Scenario.Name
 		if named[name] > 1 {
-			name += " (" + f.Path + ")"
+			name += " (" + t.File.Path + ")"
 		}
-		a.addRow(f, name)
+		a.addRow(t, name)
 	}
 	return a
 }
 
-func (a *Assessment) addRow(f scenarios.File, name string) *Row {
-	r := &Row{Name: name, File: f, Verdicts: map[scenarios.Verdict]uint64{}}
+func (a *Assessment) addRow(t Test, name string) *Row {
+	f := t.File
+	r := &Row{Test: t, Name: name, name: testname.Of(f.Path), Verdicts: map[scenarios.Verdict]uint64{}}
 	if f.Draw != nil {
 		r.Case, r.Account.Generated = cases.At(f.Path), true
 	}
 	a.Rows = append(a.Rows, r)
-	a.index[f.Path] = r
+	a.index[f.Path], a.files[f.Path] = r, f
 	return r
 }
+
+// FileOf returns the scenario of a run. That of its row differs if the run is a trial or a variant.
+func (a *Assessment) FileOf(run *scenarios.Result) scenarios.File { return a.files[run.File] }
+
+// Files returns the scenarios of all runs by path. The caller must not modify the map.
+func (a *Assessment) Files() map[string]scenarios.File { return a.files }
 
 // Row returns the row of a scenario's path, or nil.
 func (a *Assessment) Row(path string) *Row { return a.index[path] }
@@ -117,14 +135,16 @@ func (a *Assessment) Row(path string) *Row { return a.index[path] }
 // Add counts a run of one of the scenarios. It returns the run as it was counted: with the failure that decides its
 // outcome first, and with the verdict [KnownFailure] if all its failures are known.
 func (a *Assessment) Add(run *scenarios.Result) *scenarios.Result {
-	r, accepted := a.Known.Decisive(run)
+	r, accepted := a.known.Decisive(run)
+	a.addFindings(&r)
 	if accepted {
 		r.Verdict = KnownFailure
 	}
 	a.Verdicts[r.Verdict]++
 	a.runsOf[r.File]++
 	a.index[r.File].add(&r)
-	a.addFindings(&r)
+	a.Assertions.Add(r.Assertions)
+	a.countBreaches(&r)
 	return &r
 }
 
@@ -137,6 +157,7 @@ func (r *Row) add(run *scenarios.Result) {
 	r.CommitsUnknown = r.CommitsUnknown || run.CommitsUnknown
 	r.Virtual += run.Virtual
 	r.Wall += run.Wall
+	r.reached = lists.AppendNew(r.reached, run.Reached...)
 	if r.Case == nil {
 		return
 	}
@@ -153,12 +174,12 @@ func (r *Row) add(run *scenarios.Result) {
 	if passed && triage.Failed(run) {
 		r.auditFailures.add(run.ID, 1)
 	}
-	switch {
-	case passed && run.Missed == nil:
+	switch missed := MissedTest(run); {
+	case passed && missed == nil:
 		r.happened++
 		r.instance = run.Instance
 	case passed:
-		r.Missed = cmp.Or(r.Missed, run.Missed)
+		r.Missed = cmp.Or(r.Missed, missed)
 	case run.Verdict == KnownFailure:
 		r.known++
 	case triage.Failed(run) && run.Verdict != scenarios.Error:
@@ -179,8 +200,7 @@ func (r *Row) Worst() scenarios.Verdict {
 	return scenarios.Pass
 }
 
-// options returns those of the row's name, which the runs that it stands for inherit.
-func (r *Row) options() cases.Options { return cases.OptionsOf(r.File.Path) }
+func (r *Row) job() scenarios.Job { return scenarios.Job{File: r.File, Seeds: r.Seeds} }
 
 // IsRule reports whether the row is the test of a rule.
 func (r *Row) IsRule() bool { return r.Case != nil && r.Case.Rule != nil }

@@ -16,56 +16,110 @@ import (
 // This file decides under which line a failure is reported. One bug shows in many scenarios, and some failures fit
 // several rules, so the tests of the rules decide: a failure belongs to the rule whose own test has produced it.
 
-// Finding stands for the violations of one kind that one scenario has had.
+// Finding stands for the failures with one cause that one scenario has had.
 type Finding struct {
-	// Example is the scenario's first such violation. Runs counts them.
-	Example *scenarios.Result
-	Runs    uint64
+	File  scenarios.File
+	Cause triage.Cause
+	// Known is the entry that accepts the failure, or nil.
+	Known *triage.Entry
+	// Example is the first run with the failure, and Shortest the run with the fewest events. Runs counts them all.
+	Example, Shortest *scenarios.Result
+	Runs              uint64
 	// rule is the rule that the run alone points to, or "". ownTest is set if the scenario tests that rule.
 	rule    string
 	ownTest bool
-	// Known is set if the failure is accepted.
-	Known bool
+	// basic is set if the failure points to no rule, and has occurred in the test of a basic one without snapshots.
+	basic bool
 	// needsLoss is set once the failure has vanished in a run that lost no unsynced changes.
 	needsLoss bool
 }
 
-// addFindings records the violations of a run, and counts all so far for their rules.
-func (a *Assessment) addFindings(r *scenarios.Result) {
-	if !triage.Failed(r) && r.Verdict != KnownFailure {
-		return
+func (f *Finding) absorb(other *Finding) {
+	f.Runs += other.Runs
+	f.needsLoss = f.needsLoss || other.needsLoss
+	if other.Shortest.Events < f.Shortest.Events {
+		f.File, f.Shortest = other.File, other.Shortest
 	}
-	for _, one := range r.Split() {
-		if one.Property == "" || one.Verdict != scenarios.Violation && one.Verdict != KnownFailure {
-			continue
+}
+
+// Findings returns all findings in the order of their first runs.
+func (a *Assessment) Findings() []*Finding { return a.findings }
+
+// Causes merges the findings of different scenarios that have one cause. The File of each is that of its Shortest run.
+// The subject's own failures come before a library's, safety before a scenario's expectations, and then the rarest.
+func (a *Assessment) Causes() (merged []*Finding) {
+	for _, f := range a.findings {
+		if i := slices.IndexFunc(merged, func(m *Finding) bool { return m.Cause == f.Cause && m.Known == f.Known }); i >= 0 {
+			merged[i].absorb(f)
+		} else {
+			merged = append(merged, new(*f))
 		}
-		f := &Finding{Example: &one}
-		f.Known = r.Verdict == KnownFailure || a.Known.Match(triage.SymptomOf(&one)) != nil
+	}
+	slices.SortStableFunc(merged, func(x, y *Finding) int { return cmp.Or(x.compare(y), cmp.Compare(x.Runs, y.Runs)) })
+	return merged
+}
+
+func (f *Finding) compare(other *Finding) int { return triage.CompareCauses(&f.Cause, &other.Cause) }
+
+// violations returns the findings that count for a rule or a check.
+func (a *Assessment) violations() []*Finding {
+	return slices.DeleteFunc(slices.Clone(a.findings), func(f *Finding) bool {
+		return f.Cause.Check == "" || f.Cause.Verdict != scenarios.Violation
+	})
+}
+
+// addFindings records the failures of a run.
+func (a *Assessment) addFindings(r *scenarios.Result) {
+	for _, one := range triage.Failures(r) {
+		symptom := triage.SymptomOf(&one)
+		f := &Finding{
+			File: a.FileOf(r), Cause: symptom.Cause(), Known: a.known.Match(symptom), Example: &one, Shortest: &one,
+			Runs: 1, needsLoss: one.Losses == verdict.LossesNeeded,
+		}
 		if broken, tested := BrokenRule(&one), testedRule(&one); broken != nil {
 			f.rule, f.ownTest = broken.Name, tested != nil && tested.Name == broken.Name
+		} else if tested != nil {
+			f.basic = !tested.Later && tested.Needs&rule.Compaction == 0
 		}
 		i := slices.IndexFunc(a.findings, func(other *Finding) bool {
-			return other.Example.File == one.File && other.label() == f.label() && other.rule == f.rule &&
+			return other.Example.File == one.File && other.Cause == f.Cause && other.rule == f.rule &&
 				other.Known == f.Known && other.hasLibraryMechanism() == f.hasLibraryMechanism()
 		})
 		if i < 0 {
-			i, a.findings = len(a.findings), append(a.findings, f)
+			a.findings = append(a.findings, f)
+		} else {
+			a.findings[i].absorb(f)
 		}
-		a.findings[i].Runs++
-		a.findings[i].needsLoss = a.findings[i].needsLoss || one.Losses == verdict.LossesNeeded
+	}
+}
+
+// countBreaches counts all violations for their rules again, because a run's failure can move earlier ones.
+func (a *Assessment) countBreaches(r *scenarios.Result) {
+	if r.Verdict == scenarios.Pass || !slices.ContainsFunc(a.Rows, (*Row).IsRule) {
+		return
+	}
+	owned := map[string][]*Finding{}
+	for _, f := range a.violations() {
+		name := a.owner(f)
+		owned[name] = append(owned[name], f)
 	}
 	for _, row := range a.Rules() {
-		row.breaches, row.knownBreaches = a.countFindings(row.Case.Name)
+		row.breaches, row.knownBreaches = countFindings(owned[row.Case.Name])
 	}
 }
 
 // owner returns the name of the rule under which a finding is reported, or else the name of its check.
 func (a *Assessment) owner(f *Finding) string {
 	var claims []string
+	// A failure that needs no snapshot or membership change says nothing about the later rules, which test those.
+	basic := slices.ContainsFunc(a.findings, func(other *Finding) bool { return other.basic && other.Cause == f.Cause })
+	ownTest := func(f *Finding) bool {
+		return f.ownTest && (!basic || !rule.Named(f.rule).Later || aboutDurability(f.rule))
+	}
 	needsLoss, durability := false, ""
 	for _, other := range a.findings {
-		same := other.label() == f.label() && other.Known == f.Known
-		if same && other.ownTest && (f.rule == "" || rule.SharesStatement(f.rule, other.rule)) {
+		same := other.label() == f.label() && (other.Known == nil) == (f.Known == nil)
+		if same && ownTest(other) && (f.rule == "" || rule.SharesStatement(f.rule, other.rule)) {
 			claims = append(claims, other.rule)
 		}
 		if other.ownTest && rule.Named(other.rule).Explains(other.Example.ID, f.Example.ID) {
@@ -79,10 +133,12 @@ func (a *Assessment) owner(f *Finding) string {
 	switch {
 	case needsLoss && durability != "" && (f.rule == "" && len(claims) == 0 || f.rule != "" && !aboutDurability(f.rule)):
 		return durability // a node that has lost its state breaks other rules too
-	case f.ownTest:
+	case ownTest(f):
 		return f.rule
 	case len(claims) > 0 && !slices.Contains(claims, f.rule):
 		return claims[0]
+	case f.ownTest:
+		return f.Example.Property
 	}
 	return cmp.Or(f.rule, f.Example.Property)
 }
@@ -91,13 +147,13 @@ func aboutDurability(name string) bool { return rule.Named(name).Area == rule.Du
 
 // FindingsOf returns the findings that are reported under a name.
 func (a *Assessment) FindingsOf(name string) []*Finding {
-	return slices.DeleteFunc(slices.Clone(a.findings), func(f *Finding) bool { return a.owner(f) != name })
+	return slices.DeleteFunc(a.violations(), func(f *Finding) bool { return a.owner(f) != name })
 }
 
-// countFindings counts the new and the known failures that are reported under a name.
-func (a *Assessment) countFindings(name string) (fresh, known codeCounts) {
-	for _, f := range a.FindingsOf(name) {
-		if f.Known {
+// countFindings counts the new and the known failures.
+func countFindings(findings []*Finding) (fresh, known codeCounts) {
+	for _, f := range findings {
+		if f.Known != nil {
 			known.add(f.label(), f.Runs)
 		} else {
 			fresh.add(f.label(), f.Runs)
@@ -132,14 +188,14 @@ func (a *Assessment) libraryFailures(path string) (count uint64) {
 // rules, only the failures of audits need one, because the line of their case does not show them.
 func (a *Assessment) OtherLines() (lines []Line) {
 	rules := a.Rules()
-	for _, f := range a.findings {
+	for _, f := range a.violations() {
 		name := a.owner(f)
 		listed := slices.ContainsFunc(rules, func(r *Row) bool { return r.Case.Name == name }) ||
 			slices.ContainsFunc(lines, func(l Line) bool { return l.Name == name })
-		if f.Known || listed || len(rules) == 0 && !(a.OnlyCases() && InAudit(f.Example)) {
+		if f.Known != nil || listed || len(rules) == 0 && !(a.OnlyCases() && InAudit(f.Example)) {
 			continue
 		}
-		fresh, _ := a.countFindings(name)
+		fresh, _ := countFindings(a.FindingsOf(name))
 		l := Line{Name: name, Title: name, Outcome: Failed, Text: fresh.describe(countRuns)}
 		if r := rule.Named(name); r != nil {
 			l.Title = r.Title
@@ -155,15 +211,14 @@ func InAudit(r *scenarios.Result) bool {
 }
 
 // Leading returns the new failure to look into first, or nil. It prefers the subject's own to a library's,
-// and then one from the test of its own rule.
+// safety to a scenario's expectations, and then one from the test of its own rule.
 func (a *Assessment) Leading() *Finding {
-	fresh := slices.DeleteFunc(slices.Clone(a.findings), func(f *Finding) bool { return f.Known })
+	fresh := slices.DeleteFunc(a.violations(), func(f *Finding) bool { return f.Known != nil })
 	if len(fresh) == 0 {
 		return nil
 	}
-	if own := slices.DeleteFunc(slices.Clone(fresh), (*Finding).inLibrary); len(own) > 0 {
-		fresh = own
-	}
+	best := slices.MinFunc(fresh, (*Finding).compare)
+	fresh = slices.DeleteFunc(fresh, func(f *Finding) bool { return f.compare(best) > 0 })
 	return fresh[max(slices.IndexFunc(fresh, func(f *Finding) bool { return f.ownTest && a.owner(f) == f.rule }), 0)]
 }
 

@@ -24,7 +24,7 @@ func assessmentOf(t *testing.T, results ...scenarios.Result) *Assessment {
 		require.NoError(t, err)
 		files = append(files, f)
 	}
-	a := New(files, nil)
+	a := New(TestsOf(files...), nil)
 	for i := range results {
 		a.Add(&results[i])
 	}
@@ -162,14 +162,14 @@ func TestEveryFailureOfARunCountsForItsRule(t *testing.T) {
 		{Name: rule.OneVote, Outcome: Failed, Detail: votes},
 	}, RuleRecords(&r))
 
-	a := New(files, nil)
-	a.Known = &triage.Known{Entries: []*triage.Entry{{Cause: triage.SymptomOf(&r).Cause()}}}
+	a := New(TestsOf(files...), nil)
+	a.known = &triage.Known{Entries: []*triage.Entry{{Cause: triage.SymptomOf(&r).Cause()}}}
 	a.Add(&r)
 	require.Equal(t, "0 of 2 rules held, 1 failed, 1 failed with a known cause", a.RulesSummary())
 }
 
 func TestRetestHintCountsOneScenarioOfARow(t *testing.T) {
-	a := New([]scenarios.File{{Path: "small", Scenario: &script.Scenario{}}}, nil)
+	a := New(TestsOf(scenarios.File{Path: "small", Scenario: &script.Scenario{}}), nil)
 	a.index["large"] = a.index["small"]
 	a.Add(&scenarios.Result{File: "small", Verdict: scenarios.Pass})
 	a.Add(&scenarios.Result{File: "large", Verdict: scenarios.Violation, Property: "no-panic", ID: "no-panic/exit"})

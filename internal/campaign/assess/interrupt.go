@@ -6,11 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"raftsim/internal/campaign/triage"
-	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
-	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
@@ -125,15 +122,15 @@ func (a *ActivityRecord) recorded(seed uint64, backlog int) *interruption.Report
 }
 
 // activityOutcome returns the outcome of an activity in which nothing has failed.
-func (r *Row) activityOutcome() (outcome, text string) {
+func (r *Row) activityOutcome() (outcome standing, text string) {
 	a := &r.activity
 	switch {
 	case len(a.recordings) > 0 && a.recordings[0].Unsupported:
-		return rule.NotCheckable, a.recordings[0].Reason
+		return isNotCheckable, a.recordings[0].Reason
 	case a.Tested == 0 && r.Missed != nil:
-		return NotTested, r.Missed.Reason
+		return isNotTested, r.Missed.Reason
 	case a.Tested == 0:
-		return NotRun, cmp.Or(r.Skipped, "no run was left at this effort; add --effort thorough").String()
+		return isNotRun, cmp.Or(r.Skipped, "no run was left at this effort; add --effort thorough").String()
 	}
 	text = fmt.Sprintf("%d of %s tried, with %d of %d possible faults",
 		len(a.Tried), count(uint64(len(a.Steps)), "step"), a.Tested, a.Possible)
@@ -150,9 +147,9 @@ func (r *Row) activityOutcome() (outcome, text string) {
 		text += fmt.Sprintf("; in %s, %s", countRuns(uint64(a.Incomplete)), a.Reason)
 	}
 	if a.Incomplete > 0 || r.cutShort() {
-		return rule.Partly, text
+		return isPartly, text
 	}
-	return Passed, text
+	return isPassed, text
 }
 
 // unfinishedRequest describes an operator's request that the subject offers, and that a healthy cluster has not
@@ -186,69 +183,31 @@ func (r *Row) unfinishedRequest() string {
 	return ""
 }
 
-// Interrupt runs a quick sweep of some activities, up to its first new failure. known may be nil.
-func Interrupt(
-	ctx context.Context, o scenarios.Options, known *triage.Known, seed uint64, activities ...string,
-) (*Assessment, error) {
-	var files []scenarios.File
-	for _, name := range activities {
-		file, err := scenarios.LoadFor(o.Subject, interruption.Trial{Activity: name}.Path())
-		if err != nil {
-			return nil, err
-		}
-		files = append(files, file)
-	}
-	r := &Runner{Assessment: New(files, known), Observer: unobserved{}, Plan: Plan{
-		Sweep: scenarios.SweepOptions{Run: o}, Seeds: script.Seeds{{First: seed, Last: seed}}, Effort: Quick, First: true,
-	}}
-	return r.Assessment, r.Run(ctx)
-}
-
-type unobserved struct{}
-
-func (unobserved) Planned(uint64)             {}
-func (unobserved) Reduced(_, _ uint64)        {}
-func (unobserved) Ran(_, _ *scenarios.Result) {}
-
-// runInterruptStage records the steps of each activity, and then interrupts them.
-func runInterruptStage(ctx context.Context, r *Runner, jobs []scenarios.Job) error {
-	r.sweep(ctx, jobs)
-	return r.interruptActivities(ctx)
-}
-
-// interruptActivities runs the trials of the activities that have been recorded. Names with different options, such as
-// two shapes of one activity, record different steps, so each set of options has its own sweep.
-func (r *Runner) interruptActivities(ctx context.Context) error {
-	var all []cases.Options
-	for _, row := range r.Rows {
-		if row.IsActivity() {
-			all = lists.AppendNew(all, row.options())
-		}
-	}
-	for _, options := range all {
-		if err := r.interruptWith(ctx, options); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (r *Runner) interruptWith(ctx context.Context, options cases.Options) error {
-	s := activitySweep{Runner: r}
-	var seeds []uint64
-	for _, row := range r.Rows {
-		if row.IsActivity() && row.stage == r.stage && row.options() == options {
-			s.rows = append(s.rows, row)
-			for _, recorded := range row.activity.recordings {
-				seeds = lists.AppendNew(seeds, recorded.seed)
+// interruptActivities runs the trials of the activities that have been recorded. Names with different modifiers, such
+// as two shapes of one activity, record different steps, so each set of modifiers has its own sweep.
+func (r *Runner) interruptActivities(ctx context.Context) {
+	rest := slices.DeleteFunc(r.rowsOf(r.stage), func(row *Row) bool { return !row.IsActivity() })
+	for len(rest) > 0 {
+		s := activitySweep{Runner: r}
+		var seeds []uint64
+		for _, row := range rest {
+			if row.name.SameModifiers(rest[0].name) {
+				s.rows = append(s.rows, row)
+				for _, recorded := range row.activity.recordings {
+					seeds = lists.AppendNew(seeds, recorded.seed)
+				}
 			}
 		}
+		for _, s.seed = range seeds {
+			s.run(ctx)
+		}
+		rest = slices.DeleteFunc(rest, func(row *Row) bool { return slices.Contains(s.rows, row) })
 	}
-	for _, seed := range seeds {
-		s.seed = seed
-		s.run(ctx)
-	}
-	return s.err
+}
+
+// stepped reports whether the subject is a core that raftsim steps.
+func (r *Runner) stepped() bool {
+	return r.subject().Capabilities().HasAny(capability.StateMachine | capability.Internals)
 }
 
 // activitySweep is the sweep with one seed. A trial repeats its recording up to the fault, so its step recurs.
@@ -256,7 +215,6 @@ type activitySweep struct {
 	*Runner
 	rows []*Row
 	seed uint64
-	err  error
 }
 
 func (s *activitySweep) run(ctx context.Context) {
@@ -289,9 +247,9 @@ func (s *activitySweep) run(ctx context.Context) {
 		}
 	}
 	limit := programTrials
-	if s.subject().Capabilities().HasAny(capability.StateMachine | capability.Internals) {
+	if s.stepped() {
 		limit = coreTrials
-	} else if s.stage != nil && !operated {
+	} else if s.stage != nil && s.costly() && !operated {
 		limit = fixedClusterTrials
 	}
 	trials := interruption.Plan(recordings, second, s.seed, int(limit.at(s.Effort)))
@@ -318,13 +276,12 @@ func (s *activitySweep) tryLongCatchUp(ctx context.Context) {
 func (s *activitySweep) findBacklog(ctx context.Context) int {
 	row := s.rowOf(interruption.CatchUp)
 	if row == nil { // its result was not asked for
-		file := s.load(s.rows[0], interruption.Trial{Activity: interruption.CatchUp, Backlog: firstBacklog})
-		if s.err != nil {
+		catchUp := interruption.Trial{Activity: interruption.CatchUp, Backlog: firstBacklog}
+		file := s.load(s.rows[0].name.WithSource(catchUp.Path()))
+		if !s.proceeds(ctx) {
 			return minBacklog
 		}
-		o := s.Sweep.Run
-		o.Canceled = ctx.Err
-		return beyondBatch(file.Run(s.seed, o).Interruption)
+		return beyondBatch(s.execute(ctx, place{rank: s.rank}, file, s.seed).Interruption)
 	}
 	if row.activity.recorded(s.seed, 0) == nil {
 		return minBacklog
@@ -341,13 +298,6 @@ func beyondBatch(catchUp *interruption.Report) int {
 	return max(catchUp.Batch+2, minBacklog)
 }
 
-// load returns the scenario of a trial, with the options of a row's name. It records any error.
-func (s *activitySweep) load(row *Row, t interruption.Trial) scenarios.File {
-	file, err := scenarios.LoadFor(s.subject(), row.options().Apply(t.Path()))
-	s.err = cmp.Or(s.err, err)
-	return file
-}
-
 func (s *activitySweep) rowOf(activity string) *Row {
 	if i := slices.IndexFunc(s.rows, func(row *Row) bool { return row.Case.Trial.Activity == activity }); i >= 0 {
 		return s.rows[i]
@@ -357,21 +307,10 @@ func (s *activitySweep) rowOf(activity string) *Row {
 
 // try runs some trials, each in the row of its activity.
 func (s *activitySweep) try(ctx context.Context, trials ...interruption.Trial) {
-	if s.err != nil || s.stopped || s.stage != nil && s.blocked || ctx.Err() != nil || len(trials) == 0 {
-		for _, t := range trials {
-			s.rowOf(t.Activity).planned++ // so that the row shows that they are missing
-		}
-		return
-	}
-	var jobs []scenarios.Job
+	var all []work
 	for _, t := range trials {
 		row := s.rowOf(t.Activity)
-		file := s.load(row, t)
-		if s.err != nil {
-			return
-		}
-		s.index[file.Path] = row
-		jobs = append(jobs, scenarios.Job{File: file, Seeds: script.Seeds{{First: s.seed, Last: s.seed}}})
+		all = append(all, row.with(s.load(row.name.WithSource(t.Path())), s.seed))
 	}
-	s.sweep(ctx, jobs)
+	s.sweep(ctx, all...)
 }

@@ -15,20 +15,20 @@ import (
 	"raftsim/scenarios"
 )
 
-func sweepOf(t *testing.T, plan Plan, paths ...string) *Runner {
+func sweepOf(t *testing.T, plan Request, paths ...string) *Runner {
 	var files []scenarios.File
 	for _, path := range paths {
 		f, err := scenarios.Load(path)
 		require.NoError(t, err)
 		files = append(files, f)
 	}
-	r := &Runner{Assessment: New(files, nil), Observer: unobserved{}, Plan: plan}
+	r := &Runner{Assessment: New(TestsOf(files...), nil), Observer: Each(nil), Request: plan}
 	require.NoError(t, r.Run(t.Context()))
 	return r
 }
 
 func TestBuiltInRaftSurvivesEveryFaultAtEveryStep(t *testing.T) {
-	plan := Plan{Effort: Normal}
+	plan := Request{Effort: Normal}
 	if tier.Includes(t, tier.All) {
 		plan.Seeds = script.Seeds{{First: 1, Last: 5}}
 	}
@@ -48,7 +48,7 @@ func TestBuiltInRaftSurvivesEveryFaultAtEveryStep(t *testing.T) {
 
 func TestOnlyThoroughStartsASecondActivity(t *testing.T) {
 	for effort, want := range map[Effort]bool{Normal: false, Thorough: true} {
-		row := sweepOf(t, Plan{Effort: effort}, "interrupt/removal").Rows[0]
+		row := sweepOf(t, Request{Effort: effort}, "interrupt/removal").Rows[0]
 		require.Equal(t, Passed, row.Line().Outcome)
 		require.Equal(t, want, slices.ContainsFunc(row.activity.trials, func(t interruption.Trial) bool {
 			return t.Then != ""
@@ -57,7 +57,7 @@ func TestOnlyThoroughStartsASecondActivity(t *testing.T) {
 }
 
 func TestExcludedFaultsAreNotInjected(t *testing.T) {
-	r := sweepOf(t, Plan{Effort: Normal}, "interrupt/write:skip=crash", "interrupt/join:skip=membership")
+	r := sweepOf(t, Request{Effort: Normal}, "interrupt/write:skip=crash", "interrupt/join:skip=membership")
 	require.Equal(t, Passed, r.Rows[0].Line().Outcome)
 	require.Equal(t, rule.NotCheckable, r.Rows[1].Line().Outcome)
 	for _, f := range r.Summary.Faults {
@@ -70,7 +70,7 @@ func TestFaultThatWasNotInjectedIsNoPass(t *testing.T) {
 		"interrupt/write/leader-sends-snapshot-to-target/delay": "the step leader-sends-snapshot-to-target did not occur",
 		"interrupt/write/start/file-error":                      "the fault file-error does not apply to the step start",
 	} {
-		r := sweepOf(t, Plan{}, path)
+		r := sweepOf(t, Request{}, path)
 		require.Equal(t, NotTested, r.Rows[0].Line().Outcome)
 		require.Equal(t, want, r.Rows[0].Line().Text)
 		require.NotEmpty(t, r.Decide().Unmet)
@@ -82,7 +82,7 @@ func TestActivityLineShowsWhatWasLeftOut(t *testing.T) {
 	require.NoError(t, err)
 	faulted := interruption.Trial{Activity: interruption.Transfer, Step: interruption.End, Fault: interruption.CrashAll}
 	assessed := func(reports ...interruption.Report) *Assessment {
-		a := New([]scenarios.File{f}, nil)
+		a := New(TestsOf(f), nil)
 		for _, report := range reports {
 			a.Add(&scenarios.Result{File: f.Path, Verdict: scenarios.Pass, Interruption: &report})
 		}
@@ -107,7 +107,7 @@ func TestUnfinishedRequestIsInconclusive(t *testing.T) {
 	why := func(trial interruption.Trial) string {
 		f, err := scenarios.Load("interrupt/" + trial.Activity)
 		require.NoError(t, err)
-		a := New([]scenarios.File{f}, nil)
+		a := New(TestsOf(f), nil)
 		report := &interruption.Report{Trial: trial, Unfinished: true}
 		a.Add(&scenarios.Result{File: f.Path, Seed: 7, Verdict: scenarios.Pass, Interruption: report})
 		return whyInconclusive(a)
@@ -128,7 +128,7 @@ func TestHaltedNodeExplainsAnUnfinishedRequest(t *testing.T) {
 		{Activity: interruption.Join, Step: interruption.Start, Fault: interruption.IsolateBoth},
 	} {
 		blamed := func(properties ...string) bool {
-			row := Row{Case: New([]scenarios.File{f}, nil).Rows[0].Case}
+			row := Row{Case: New(TestsOf(f), nil).Rows[0].Case}
 			for _, property := range properties {
 				report := &interruption.Report{Trial: trial, Unfinished: true}
 				row.activity.add(&scenarios.Result{Property: property, Interruption: report})
@@ -148,7 +148,7 @@ func TestActivityThatFailsOnlyUnderLoadIsPartlyTested(t *testing.T) {
 	loaded, faulted := idle, idle
 	loaded.Backlog, faulted.Step, faulted.Fault = 20, interruption.End, interruption.CrashAll
 	line := func(underLoad interruption.Report) Line {
-		a := New([]scenarios.File{f}, nil)
+		a := New(TestsOf(f), nil)
 		for _, report := range []interruption.Report{{Trial: idle, Tested: true}, underLoad, {Trial: faulted, Tested: true}} {
 			a.Add(&scenarios.Result{File: f.Path, Verdict: scenarios.Pass, Interruption: &report})
 		}

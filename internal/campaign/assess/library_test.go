@@ -27,10 +27,10 @@ func TestRuleCutShortByLibraryGetsAnotherSeed(t *testing.T) {
 	for evidence, runs := range map[string]uint64{"this resembles a known bug": 2, "": 1} {
 		failed := violation(path, "monotonic/sent-entry-from-later-term")
 		failed.Fields.LibraryEvidence = evidence
-		r := &Runner{Assessment: assessmentOf(t, failed), Observer: unobserved{}, sampler: &triage.Sampler{}}
+		r := &Runner{Assessment: assessmentOf(t, failed), Observer: Each(nil), sampler: &triage.Sampler{}}
 		r.Effort = Normal
 		row := r.index[path]
-		r.repeatAfterLibraryBugs(t.Context(), []*Row{row})
+		r.repeatAfterLibraryBugs(t.Context(), row)
 		require.Equal(t, runs, row.Runs)
 	}
 }

@@ -6,9 +6,11 @@ import (
 	"slices"
 
 	"raftsim/internal/explain/where"
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/linux/source"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -39,6 +41,9 @@ var activities = []activity{
 
 // Omissions lists what has taken effect in none of the runs so far, by remedy.
 func (r *Runner) Omissions() (all []Omission) {
+	if !r.costly() {
+		return r.omittedRules()
+	}
 	inapplicable := r.subject().Capabilities().Inapplicable
 	for _, a := range activities {
 		fired := func(f scenarios.Fault) bool { return f.Kind == a.kind && f.Fired > 0 }
@@ -57,11 +62,7 @@ func (r *Runner) Omissions() (all []Omission) {
 		if a.kind == "move" && r.subject().Has(subject.Membership) && r.Faults.Allows(r.subject(), a.fault) {
 			remedy = cmp.Or(r.subject().Capabilities().Moves().Any().Remedy, "use move in a scenario")
 		}
-		i := slices.IndexFunc(all, func(o Omission) bool { return o.Remedy == remedy })
-		if i < 0 {
-			i, all = len(all), append(all, Omission{Remedy: remedy})
-		}
-		all[i].What = append(all[i].What, a.name)
+		all = addOmission(all, a.name, remedy)
 	}
 	stalled := func(f scenarios.Fault) bool { return f.Kind == interruption.ThreadStalls && f.Fired > 0 }
 	caps := r.subject().Capabilities()
@@ -72,6 +73,25 @@ func (r *Runner) Omissions() (all []Omission) {
 	for _, b := range caps.Beyond {
 		all = append(all, Omission{What: []string{b.What}, Remedy: b.Remedy})
 	}
+	return all
+}
+
+// omittedRules lists the rules that do not apply to a subject that is not costly, by remedy.
+func (r *Runner) omittedRules() (all []Omission) {
+	for _, x := range rule.All() {
+		if gap := laterRuleGap(r.subject(), &x); x.Later && gap.Open() {
+			all = addOmission(all, cases.RuleGroup+"/"+x.Name, cmp.Or(gap.Remedy, gap.Reason))
+		}
+	}
+	return all
+}
+
+func addOmission(all []Omission, what, remedy string) []Omission {
+	i := slices.IndexFunc(all, func(o Omission) bool { return o.Remedy == remedy })
+	if i < 0 {
+		i, all = len(all), append(all, Omission{Remedy: remedy})
+	}
+	all[i].What = append(all[i].What, what)
 	return all
 }
 

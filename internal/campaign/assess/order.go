@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/shape"
@@ -50,12 +50,11 @@ func titleOf(st *stage) string {
 	return st.title
 }
 
-// orderedStages returns the stage that failed, those that have never passed, cheapest first, and then the rest. The
-// first stage is nil.
-func (r *Runner) orderedStages() []*stage {
-	all := append([]*stage{nil}, r.stages...)
+// orderStages puts the stage that failed first, then those that have never passed, cheapest first, and then the rest.
+func (r *Runner) orderStages(later []*stage) {
+	r.order = append([]*stage{nil}, later...)
 	if r.History.Failed == "" && len(r.History.Passed) == 0 {
-		return all
+		return
 	}
 	rank := func(st *stage) []uint64 {
 		switch title := titleOf(st); {
@@ -63,25 +62,30 @@ func (r *Runner) orderedStages() []*stage {
 			return []uint64{0}
 		case slices.Contains(r.History.Passed, title):
 			return []uint64{2}
+		case st == nil: // the others explain a basic bug poorly
+			return []uint64{1}
 		}
 		return []uint64{1, r.estimatedRuns(st)}
 	}
-	slices.SortStableFunc(all, func(a, b *stage) int { return slices.Compare(rank(a), rank(b)) })
-	return all
+	slices.SortStableFunc(r.order, func(a, b *stage) int { return slices.Compare(rank(a), rank(b)) })
 }
 
-// estimatedRuns stands for the cost of a stage that has never run. The first stage counts as free, because the others
-// explain a basic bug poorly.
-func (r *Runner) estimatedRuns(st *stage) uint64 {
-	switch {
-	case st == nil:
-		return 0
-	case slices.ContainsFunc(r.rowsOf(st), (*Row).IsActivity):
-		return programTrials.at(r.Effort)
-	case slices.ContainsFunc(r.rowsOf(st), (*Row).IsShapes):
-		return uint64(len(shape.Pairs(shape.All))) * st.seeds.at(r.Effort)
+// estimatedRuns predicts the number of a stage's runs.
+func (r *Runner) estimatedRuns(st *stage) (runs uint64) {
+	trials, shaped := programTrials, shapedProgramTrials
+	if r.stepped() {
+		trials, shaped = coreTrials, shapedCoreTrials
 	}
-	return uint64(len(st.paths)) * st.seeds.at(r.Effort)
+	for _, row := range r.rowsOf(st) {
+		switch {
+		case row.IsActivity():
+			return trials.at(r.Effort)
+		case row.IsShapes():
+			return (uint64(len(shape.Pairs(shape.All))) + shaped.at(r.Effort)) * row.Seeds.Len()
+		}
+		runs += row.Seeds.Len()
+	}
+	return runs
 }
 
 // noteRun adds a run to the history.
@@ -97,7 +101,7 @@ func (r *Runner) noteRun(run *scenarios.Result) {
 	if id := IDOf(run); slices.Contains(r.Suspects, id) {
 		r.Cleared = append(r.Cleared, id)
 	}
-	if in := run.Interruption; in != nil && in.Fault != "" && r.Default && row.IsActivity() {
+	if in := run.Interruption; in != nil && in.Fault != "" && r.Default && row.IsActivity() && r.costly() {
 		h.Trials = lists.AppendNew(h.Trials, in.Path())
 	}
 }
@@ -117,8 +121,6 @@ func (r *Runner) notePassed(st *stage) {
 // repeatSuspects repeats the runs that failed last time, and ends the command at the first that fails again. The
 // others are not counted, so a pass consists of the planned runs alone.
 func (r *Runner) repeatSuspects(ctx context.Context) {
-	o := r.Sweep
-	o.Verify = r.sampler.Verify
 	for _, id := range r.Suspects {
 		file, err := scenarios.LoadFor(r.subject(), id.Path)
 		if err != nil || r.stopped {
@@ -128,38 +130,36 @@ func (r *Runner) repeatSuspects(ctx context.Context) {
 		if row == nil {
 			continue
 		}
-		sum := scenarios.Sweep(ctx, []scenarios.Job{id.Job(file)}, o, func(run scenarios.Result) {
+		alone := NewRunner(Request{
+			Tests: []Test{{File: file, Seeds: id.Job(file).Seeds}}, Sweep: r.Sweep, Known: r.Known, Exact: true,
+		})
+		alone.Observer = Each(func(run, _ *scenarios.Result) {
 			if run.Verdict == scenarios.Pass {
 				r.Cleared = append(r.Cleared, id)
 			}
-			if run.Verdict != scenarios.Violation || !r.blocks(&run) {
-				return
+			if run.Verdict == scenarios.Violation && r.blocks(run) {
+				r.plan(row.with(file, id.Seed))
+				r.stopped = true
+				r.record(*run)
+				r.stop(FailedAgain)
 			}
-			r.index[file.Path] = row
-			r.plan([]scenarios.Job{id.Job(file)})
-			r.stopped = true
-			r.record(ctx, run)
-			r.stop(FailedAgain)
 		})
-		if r.stopped {
-			addSummary(&r.Summary, &sum)
-		}
+		r.err = cmp.Or(r.err, alone.Run(ctx))
 	}
 }
 
 // rowFor returns the row in which this default run would count a scenario, or nil if it would not run it.
 func (r *Runner) rowFor(file scenarios.File) *Row {
 	c := cmp.Or(cases.At(file.Path), &cases.Case{})
-	shaped := strings.Contains(file.Path, shape.Marker)
+	name := testname.Of(file.Path)
 	i := slices.IndexFunc(r.Rows, func(row *Row) bool {
-		if shaped {
+		if name.Shape != (shape.Shape{}) {
 			return row.IsShapes()
 		}
 		return row.File.Scenario.Name == file.Scenario.Name ||
 			row.IsRule() && c.Rule != nil && c.Rule.Name == row.Case.Rule.Name
 	})
-	if i < 0 || file.Draw == nil || !strings.Contains(file.Path, r.Faults.Suffix()) ||
-		r.skipReason(r.Rows[i].stage) != "" {
+	if i < 0 || file.Draw == nil || !name.HasModifiers(testname.Name{Faults: r.Faults}) || r.Rows[i].Skipped != "" {
 		return nil
 	}
 	return r.Rows[i]
@@ -176,10 +176,10 @@ func (s *activitySweep) tryNewFirst(ctx context.Context, trials []interruption.T
 			untried = append(untried, t)
 		}
 	}
-	spent := s.calls - s.callsBefore
+	spent := s.calls
 	s.try(ctx, untried...)
 	if len(passed) > 0 {
-		s.callsBefore = s.calls - spent
+		s.calls = spent
 		s.try(ctx, passed...)
 	}
 }

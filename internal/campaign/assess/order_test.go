@@ -13,7 +13,7 @@ import (
 )
 
 type runLog struct {
-	unobserved
+	Each
 	ids []RunID
 }
 
@@ -24,8 +24,9 @@ func scriptedRun(t *testing.T, h History, failing RunID, work int64, suspects ..
 	file, err := scenarios.Load("cases/election")
 	require.NoError(t, err)
 	log := &runLog{}
-	r := &Runner{Assessment: New([]scenarios.File{file}, nil), Observer: log, History: h}
-	r.Plan = Plan{Default: true, Effort: Normal, Seeds: seedSet(1, 2), Suspects: suspects, SuspectsFirst: true}
+	r := &Runner{Assessment: New(TestsOf(file), nil), Observer: log, History: h}
+	r.Request = Request{Default: true, Effort: Normal, Seeds: seedSet(1, 2), Suspects: suspects, SuspectsFirst: true}
+	r.Sweep.Run.Subject = costlyRaft()
 	r.Sweep.Run.Elsewhere = func(path string, _ []byte, seed uint64, _ scenarios.Options) scenarios.Result {
 		run := scenarios.Result{File: path, Seed: seed, Verdict: scenarios.Pass, Work: work}
 		if trial, err := interruption.Parse(path); err == nil {

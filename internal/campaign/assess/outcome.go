@@ -4,12 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
-	"raftsim/internal/model/script"
 	"raftsim/internal/model/shape"
 	"raftsim/scenarios"
 )
@@ -39,6 +38,8 @@ type Line struct {
 	Activity *ActivityRecord `json:"activity,omitempty"`
 	// State is that of the test's obligation.
 	State obligation.State `json:"-"`
+	// absent is that of the [standing].
+	absent bool
 }
 
 // Label returns the word for the line in printed results. Every kind of gap has one of two.
@@ -54,40 +55,56 @@ func (l Line) Incomplete() bool {
 	return slices.Contains([]string{NotTested, rule.Partly, rule.NotProvoked, rule.NotCheckable}, l.Outcome)
 }
 
+// standing is what a row's runs have established of its test. Its label is only printed.
+type standing struct {
+	label string
+	state obligation.State
+	// absent is set if the test had runs, and took place in none of them.
+	absent bool
+}
+
+var (
+	isPassed       = standing{label: Passed, state: obligation.Shown}
+	isHeld         = standing{label: rule.Held, state: obligation.Shown}
+	isFailed       = standing{label: Failed, state: obligation.Failed}
+	isAccepted     = standing{label: Accepted, state: obligation.Failed}
+	isPartly       = standing{label: rule.Partly}
+	isNotRun       = standing{label: NotRun}
+	isNotTested    = standing{label: NotTested, absent: true}
+	isNotProvoked  = standing{label: rule.NotProvoked, absent: true}
+	isNotCheckable = standing{label: rule.NotCheckable, absent: true}
+)
+
 // Line returns the outcome of a row that has a Case.
 func (r *Row) Line() Line {
 	l := Line{Name: r.Case.Name, Title: r.Case.Title}
+	var outcome standing
 	if r.IsRule() {
-		l.Outcome, l.Text = r.ruleOutcome()
+		outcome, l.Text = r.ruleOutcome()
 	} else {
-		l.Outcome, l.Text = r.caseOutcome()
+		outcome, l.Text = r.caseOutcome()
 	}
 	if r.IsActivity() && r.activity.Possible > 0 {
 		l.Activity = &r.activity
 	}
-	if l.Outcome == NotTested || l.Outcome == rule.NotCheckable && r.IsActivity() {
+	switch gap := r.idleOption(); {
+	case outcome.absent && !r.IsRule() && r.Missed != nil:
 		l.Remedy = r.Missed.Remedy
-	} else if l.Incomplete() {
+	case outcome.absent || outcome == isPartly:
 		l.Remedy = remedyOf(&r.Evidence)
+		if r.IsRule() && r.ruleIsMoot() {
+			outcome.state = obligation.NotApplicable
+		}
+	case outcome.state == obligation.Shown && gap != nil:
+		outcome, l.Text, l.Remedy = isPartly, gap.Describe(), gap.Remedy
 	}
-	if gap := r.idleOption(); gap != nil && (l.Outcome == Passed || l.Outcome == rule.Held) {
-		l.Outcome, l.Text, l.Remedy = rule.Partly, gap.Describe(), gap.Remedy
-	}
-	switch {
-	case l.Outcome == Passed || l.Outcome == rule.Held:
-		l.State = obligation.Shown
-	case l.Outcome == Failed || l.Outcome == Accepted:
-		l.State = obligation.Failed
-	case l.Incomplete() && r.IsRule() && r.ruleIsMoot():
-		l.State = obligation.NotApplicable
-	}
+	l.Outcome, l.State, l.absent = outcome.label, outcome.state, outcome.absent
 	return l
 }
 
 // idleOption returns a trait or a knob that the row's name asks for and that has had no effect in any run, or nil.
 func (r *Row) idleOption() *obligation.Count {
-	suffix := r.options().Suffix
-	fixesShape, fixesKnobs := strings.Contains(suffix, shape.Marker), strings.Contains(suffix, script.KnobsSuffix)
+	fixesShape, fixesKnobs := r.name.Shape != shape.Shape{}, r.name.Knobs != nil
 	for i := range r.Account.Counts {
 		c := &r.Account.Counts[i]
 		if c.Shown == 0 && c.Missed > 0 && (fixesShape && verdict.IsShape(c.Key) || fixesKnobs && verdict.IsKnob(c.Key)) {
@@ -114,36 +131,38 @@ func (r *Row) Untested() string {
 	return ""
 }
 
-func (r *Row) caseOutcome() (outcome, text string) {
+func (r *Row) caseOutcome() (outcome standing, text string) {
 	of := func(n uint64) string { return fmt.Sprintf("%d of %s", n, countRuns(r.Runs)) }
 	switch errors := r.Verdicts[scenarios.Error]; {
 	case r.Runs == 0:
-		return NotRun, r.Skipped.String()
+		return isNotRun, r.Skipped.String()
 	case errors > 0 && r.Example.Verdict == scenarios.Error:
-		return string(scenarios.Error), of(errors) + ": " + r.Example.Detail
+		return standing{label: string(scenarios.Error)}, of(errors) + ": " + r.Example.Detail
 	case len(r.failures) > 0 && r.Example.Verdict == scenarios.Violation:
-		return Failed, r.failures.describe(of)
+		return isFailed, r.failures.describe(of)
 	case len(r.failures) > 0:
-		return string(r.Example.Verdict), r.failures.describe(of)
+		return standing{label: string(r.Example.Verdict)}, r.failures.describe(of)
 	case errors > 0: // the only violations were in audits
-		return string(scenarios.Error), of(errors) + " could not be run"
+		return standing{label: string(scenarios.Error)}, of(errors) + " could not be run"
+	case len(r.Unreached()) > 0:
+		return isFailed, triage.Unreached(r.Unreached()[0])
 	case r.known > 0:
-		return Accepted, of(r.known) + " failed with a known cause"
+		return isAccepted, of(r.known) + " failed with a known cause"
 	case r.IsActivity():
 		return r.activityOutcome()
 	case r.IsShapes() && len(r.auditFailures) == 0:
 		return r.shapesOutcome()
 	case r.Untested() != "":
-		return NotTested, r.Untested()
+		return isNotTested, r.Untested()
 	case len(r.auditFailures) > 0:
-		return rule.Partly, "the case took place, but the audit after it failed in " + r.auditFailures.describe(of)
+		return isPartly, "the case took place, but the audit after it failed in " + r.auditFailures.describe(of)
 	case r.cutShort():
-		return rule.Partly, fmt.Sprintf("%d of %s passed; %s", r.Runs, countRuns(r.planned), r.whyCutShort())
+		return isPartly, fmt.Sprintf("%d of %s passed; %s", r.Runs, countRuns(r.planned), r.whyCutShort())
 	case r.limited:
-		return Passed, fmt.Sprintf("%d of %s, up to the limit of system calls: %s",
+		return isPassed, fmt.Sprintf("%d of %s, up to the limit of system calls: %s",
 			r.happened, countRuns(r.planned), cmp.Or(r.instance, r.Case.Happened))
 	}
-	return Passed, of(r.happened) + ": " + cmp.Or(r.instance, r.Case.Happened)
+	return isPassed, of(r.happened) + ": " + cmp.Or(r.instance, r.Case.Happened)
 }
 
 // cutShort reports whether the command ended before some planned runs of the row. The limit of a stage does not count,
@@ -153,29 +172,31 @@ func (r *Row) cutShort() bool { return r.Runs < r.planned && !r.limited }
 func (r *Row) whyCutShort() string { return "the rest was left out: " + r.Skipped.String() }
 
 // ruleOutcome returns the outcome of a rule's row, and a clause that backs it.
-func (r *Row) ruleOutcome() (outcome, text string) {
+func (r *Row) ruleOutcome() (outcome standing, text string) {
 	switch {
 	case len(r.breaches) > 0:
-		return Failed, r.breaches.describe(countRuns)
+		return isFailed, r.breaches.describe(countRuns)
 	case len(r.knownBreaches) > 0:
-		return Accepted, r.knownBreaches.describe(countRuns)
+		return isAccepted, r.knownBreaches.describe(countRuns)
 	case r.Runs == 0:
-		return NotRun, r.Skipped.String()
+		return isNotRun, r.Skipped.String()
 	case r.Evidence.Outcome() == rule.Held:
-		return rule.Held, describeEvidence(&r.Evidence)
+		return isHeld, describeEvidence(&r.Evidence)
 	case r.Evidence.Outcome() == rule.Partly && r.Example != nil && r.Example.Verdict == scenarios.Violation:
 		met, required := r.Evidence.Progress()
-		return rule.Partly, fmt.Sprintf("%d of %d situations; a run failed with %s", met, required, r.Example.ID)
+		return isPartly, fmt.Sprintf("%d of %d situations; a run failed with %s", met, required, r.Example.ID)
 	case r.Evidence.Outcome() == rule.Partly:
-		return rule.Partly, describeEvidence(&r.Evidence)
+		return isPartly, describeEvidence(&r.Evidence)
 	case r.Example != nil && r.Example.Verdict == scenarios.Error:
-		return rule.NotProvoked, "the run ended with an error"
+		return isNotProvoked, "the run ended with an error"
 	case r.Example != nil && r.Evidence.Reason == "":
-		return rule.NotProvoked, "the run failed first with " + cmp.Or(r.Example.ID, r.Example.Property)
+		return isNotProvoked, "the run failed first with " + cmp.Or(r.Example.ID, r.Example.Property)
 	case r.Verdicts[KnownFailure] > 0 && r.Evidence.Reason == "":
-		return rule.NotProvoked, "a known failure came first"
+		return isNotProvoked, "a known failure came first"
+	case r.Evidence.Outcome() == rule.NotCheckable:
+		return isNotCheckable, r.Evidence.String()
 	}
-	return r.Evidence.Outcome(), r.Evidence.String()
+	return isNotProvoked, r.Evidence.String()
 }
 
 // describeEvidence returns the text of a rule that no run has broken.
@@ -199,5 +220,5 @@ func remedyOf(e *rule.Evidence) string {
 // NeedsMoreSeeds reports whether another seed could complete the test of a rule.
 func (r *Row) NeedsMoreSeeds() bool {
 	outcome, _ := r.ruleOutcome()
-	return r.Runs > 0 && r.Evidence.NeedsMoreSeeds() && (outcome == rule.Partly || outcome == rule.NotProvoked)
+	return r.Runs > 0 && r.Evidence.NeedsMoreSeeds() && (outcome == isPartly || outcome == isNotProvoked)
 }

@@ -12,13 +12,13 @@ import (
 
 // stopAfter ends a runner after some runs, as a failure in another row does.
 type stopAfter struct {
-	unobserved
+	Each
 	runner *Runner
 	runs   uint64
 }
 
 func (s stopAfter) Ran(_, _ *scenarios.Result) {
-	if s.runner.done == s.runs {
+	if s.runner.Summary.Runs == s.runs {
 		s.runner.stop(FailedEarlier)
 	}
 }
@@ -30,7 +30,7 @@ func TestRowThatWasCutShortIsNoPass(t *testing.T) {
 	} {
 		file, err := scenarios.Load(path)
 		require.NoError(t, err)
-		r := &Runner{Assessment: New([]scenarios.File{file}, nil), Plan: Plan{Effort: Normal}}
+		r := &Runner{Assessment: New(TestsOf(file), nil), Request: Request{Effort: Normal}}
 		if !r.Rows[0].IsActivity() {
 			r.Seeds = script.Seeds{{First: 1, Last: 9}}
 		}

@@ -5,7 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/engine/verdict"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
 )
@@ -22,8 +23,6 @@ func TestOutcomeOfARule(t *testing.T) {
 		return scenarios.Result{File: path, Verdict: v, ID: "x/y", Rules: []rule.Evidence{e}}
 	}
 	broken := violation(path, "durable-promises/two-votes")
-	accepted := broken
-	accepted.Verdict = KnownFailure
 	for _, c := range []struct {
 		run           scenarios.Result
 		outcome, text string
@@ -43,9 +42,14 @@ func TestOutcomeOfARule(t *testing.T) {
 		{run(KnownFailure, "reason"), rule.NotProvoked, "reason", true},
 		{run(scenarios.Pass, ""), rule.NotProvoked, "", true},
 		{broken, Failed, "1 run: " + broken.ID, false},
-		{accepted, Accepted, "1 run: " + broken.ID, false},
+		{broken, Accepted, "1 run: " + broken.ID, false},
 	} {
-		row := assessmentOf(t, c.run).Row(path)
+		a := assessmentOf(t)
+		if c.outcome == Accepted {
+			a.known = &triage.Known{Entries: []*triage.Entry{{Cause: triage.SymptomOf(&broken).Cause()}}}
+		}
+		a.Add(&c.run)
+		row := a.Row(path)
 		l := row.Line()
 		require.Equal(t, c.outcome+": "+c.text, l.Outcome+": "+l.Text)
 		require.Equal(t, c.moreSeeds, row.NeedsMoreSeeds(), c.text)
@@ -59,7 +63,7 @@ func TestOutcomeOfACase(t *testing.T) {
 		return scenarios.Result{File: path, Verdict: v, ID: "x/y", Detail: "detail", Instance: "instance"}
 	}
 	missed, inAudit := run(scenarios.Pass), run(scenarios.Violation)
-	missed.Missed = &verdict.Unchecked{Reason: "reason", Remedy: "remedy"}
+	missed.Obligations.Of(obligation.Case, "election").Miss("reason", "remedy")
 	inAudit.AuditAt, inAudit.At = 1, 2
 	for want, runs := range map[string][]scenarios.Result{
 		"not run: interrupted; ":                        nil,

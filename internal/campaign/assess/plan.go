@@ -2,13 +2,13 @@ package assess
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
-	"raftsim/scenarios"
 )
 
 // This file lists the obligations of a whole command.
@@ -16,6 +16,11 @@ import (
 // Decide returns the outcome of the runs so far. more holds the caller's own obligations, such as completing them.
 func (a *Assessment) Decide(more ...obligation.Obligation) obligation.Decision {
 	return obligation.Decide(triage.Runs(a.Verdicts), append(a.Obligations(), more...))
+}
+
+// Decide returns the outcome of the row's own runs.
+func (r *Row) Decide() obligation.Decision {
+	return obligation.Decide(triage.Runs(r.Verdicts), r.Obligations())
 }
 
 // AnyFailed reports whether some run has neither passed nor failed with a known cause.
@@ -44,6 +49,10 @@ func (r *Row) Obligations() (plan obligation.Plan) {
 			plan.Add(o)
 		}
 	}
+	for _, u := range r.Unreached() {
+		key := obligation.Key{Kind: obligation.Sometimes, Name: u.State, Detail: " in " + u.File.Path}
+		plan.Add(obligation.Obligation{Key: key, State: obligation.Failed, Need: obligation.Once})
+	}
 	if r.IsActivity() {
 		plan.Add(obligation.Demand(obligation.Command, "the requests of "+r.Case.Name, r.unfinishedRequest(), ""))
 	}
@@ -61,7 +70,7 @@ func (l Line) obligation(r *Row) obligation.Obligation {
 	if l.State == obligation.NotShown || l.State == obligation.NotApplicable {
 		o.Reason, o.Remedy = l.Text, l.Remedy
 	}
-	if r.Named && l.Incomplete() && l.Outcome != rule.Partly && r.Verdicts[KnownFailure] == 0 {
+	if r.Named && l.absent && r.Verdicts[KnownFailure] == 0 {
 		o.State, o.Need = obligation.NotShown, obligation.Once
 	}
 	return o
@@ -74,6 +83,9 @@ func (a *Assessment) demands() (plan obligation.Plan) {
 			whyNot = ""
 		}
 		plan.Add(obligation.Demand(obligation.Command, name, whyNot, remedy))
+	}
+	if slices.ContainsFunc(a.Rows, func(r *Row) bool { return r.Stage() == ScenarioStage }) {
+		return nil
 	}
 	onlyCases := a.OnlyCases()
 	isCase := func(r *Row) bool { return r.Case != nil && r.stage == nil && (r.Case.Rule == nil || onlyCases) }
@@ -94,18 +106,10 @@ func (a *Assessment) demands() (plan obligation.Plan) {
 	return plan
 }
 
-// StateObligation returns the failure of a `sometimes` state that none of its file's seeds has reached.
-func StateObligation(u scenarios.Unreached) obligation.Obligation {
-	key := obligation.Key{Kind: obligation.Sometimes, Name: u.State, Detail: " in " + u.File.Path}
-	return obligation.Obligation{Key: key, State: obligation.Failed, Need: obligation.Once}
-}
-
 // Include adds the rows and runs of another assessment, for a test that runs its scenarios one by one.
 func (a *Assessment) Include(other *Assessment) {
 	a.Rows = append(a.Rows, other.Rows...)
-	for _, verdict := range []scenarios.Verdict{
-		scenarios.Pass, scenarios.Violation, scenarios.Inconclusive, scenarios.Error, KnownFailure,
-	} {
+	for _, verdict := range slices.Sorted(maps.Keys(other.Verdicts)) {
 		a.Verdicts[verdict] += other.Verdicts[verdict]
 	}
 }

@@ -3,53 +3,24 @@ package assess
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 
 	"raftsim/internal/campaign/triage"
-	"raftsim/internal/generate/faultmodel"
+	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/library"
-	"raftsim/internal/model/script"
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
 
-// Plan says what a [Runner] runs.
-type Plan struct {
-	// Sweep has the options of each sweep and run. The runner sets its Verify.
-	Sweep scenarios.SweepOptions
-	// Seeds are those that the user has given, or nil.
-	Seeds  script.Seeds
-	Effort Effort
-	Faults faultmodel.Selection
-	// Default selects the default run of a costly subject, with its later stages and its limits.
-	Default bool
-	// First stops at the first violation that is not known.
-	First bool
-	// KeepGoing runs the later stages after a failure too.
-	KeepGoing bool
-	// Suspects lists runs that an earlier build has failed. With SuspectsFirst, a default run starts with them.
-	Suspects      []RunID
-	SuspectsFirst bool
-}
-
-// Observer follows a [Runner]. Its methods are called one at a time.
-type Observer interface {
-	// Planned reports a change of the total number of runs.
-	Planned(runs uint64)
-	// Reduced reports that the subject is so expensive that each scenario gets fewer seeds than usual.
-	Reduced(seeds, usual uint64)
-	// Ran reports a run, as it ended and as [Assessment.Add] has counted it.
-	Ran(run, counted *scenarios.Result)
-}
-
-// Runner executes the sweeps of one command, and adds their results to an assessment.
+// Runner executes a request, and adds the results to an assessment.
 type Runner struct {
-	Plan
+	Request
 	*Assessment
 	Observer Observer
-	// Summary is the sum of the sweeps.
+	// Summary has the Runs, Verdicts, States and Faults of the runs that were counted.
 	Summary scenarios.Summary
 	// History orders the stages of a default run, which updates it. Cleared lists the suspects that have passed.
 	History History
@@ -58,166 +29,265 @@ type Runner struct {
 	// failedStages lists the stages with a new failure, in order.
 	failedStages []*stage
 	sampler      *triage.Sampler
-	// total counts the runs that are planned, and done those that have ended.
-	total, done uint64
+	// total counts the runs that are planned.
+	total uint64
 	// swept lists the jobs of all sweeps so far.
 	swept []scenarios.Job
-	// calls is the sum of the Work of all runs.
+	// calls is the sum of the Work of the stage's runs.
 	calls int64
-	// stages lists the later stages of a default run. stage is the one in progress, or nil during the first, and
-	// callsBefore is the value of calls at its start.
-	stages      []*stage
-	stage       *stage
-	callsBefore int64
+	// order lists the stages that are to run, where nil is that of the request's tests. stage is order[rank].
+	order []*stage
+	stage *stage
+	rank  int
 	// blocked is set after a failure that keeps later stages from starting, and stopped once no run may start.
 	blocked, stopped bool
+	interrupted      bool
+	// err is the first error of loading a scenario.
+	err error
+
+	// The queue and its functions are nil if each stage waits for the one before. Tests force that with unshared.
+	queue                   *queue
+	startScouts, stopScouts func()
+	unshared                bool
+}
+
+// NewRunner returns a runner without an observer. Its runs continue after known failures.
+func NewRunner(q Request) *Runner {
+	q.Sweep.Run.Continue = lists.AppendNew(slices.Clone(q.Sweep.Run.Continue), q.Known.Continue()...)
+	r := &Runner{Request: q, Assessment: New(q.Tests, q.Known), Observer: Each(nil)}
+	r.Unimplemented, r.Summary.Verdicts = r.subject().Capabilities().Unimplemented, r.Verdicts
+	return r
 }
 
 func (r *Runner) subject() *subject.Subject { return r.Sweep.Run.Subject }
 
-// Run runs the scenarios of the assessment, and then the later stages of a default run. A failed run is no error.
+func (r *Runner) costly() bool { return r.subject().Capabilities().Has(capability.Costly) }
+
+// Run runs the request's tests, and then the later stages of a default run. A failed run is no error.
 func (r *Runner) Run(ctx context.Context) error {
-	r.Unimplemented = r.subject().Capabilities().Unimplemented
-	jobs, _ := r.FirstJobs()
-	if r.Default {
-		if err := r.addStages(); err != nil {
-			return err
-		}
-	}
 	r.sampler = &triage.Sampler{Options: r.Sweep.Run, Known: r.Known}
-	r.Summary.Verdicts = r.Verdicts
+	r.chooseSeeds()
+	r.orderStages(r.addStages())
 	if r.Default && r.SuspectsFirst {
 		r.repeatSuspects(ctx)
 	}
-	return r.runStages(ctx, jobs)
-}
-
-func (r *Runner) runFirstStage(ctx context.Context, jobs []scenarios.Job) error {
-	r.sweep(ctx, jobs)
-	if r.Seeds == nil && r.subject().Capabilities().Has(capability.Costly) {
-		r.repeatRules(ctx)
+	defer r.shareWorkers(ctx)()
+	for r.rank, r.stage = range r.order {
+		if r.blocked || r.stopped || r.interrupted {
+			break
+		}
+		r.runStage(ctx)
+		if !r.stopped && !r.interrupted && !slices.Contains(r.failedStages, r.stage) {
+			r.notePassed(r.stage)
+		}
 	}
-	if err := r.interruptActivities(ctx); err != nil {
-		return err
+	if r.Default && r.blocked && !r.stopped && !r.interrupted {
+		r.endEarly(FailedEarlier)
 	}
-	return r.crossShapes(ctx, jobs)
+	return r.err
 }
 
-// FileOf returns the scenario of a run. That of its row differs if the run is a trial or a variant.
-func (r *Runner) FileOf(run *scenarios.Result) scenarios.File {
-	return r.swept[slices.IndexFunc(r.swept, func(job scenarios.Job) bool { return job.File.Path == run.File })].File
+// proceeds reports whether the stage may start further runs. It is called only if there are any.
+func (r *Runner) proceeds(ctx context.Context) bool {
+	if r.stopped || r.stage != nil && r.blocked {
+		return false
+	}
+	r.interrupted = r.interrupted || ctx.Err() != nil
+	return !r.interrupted
 }
 
-// Stop keeps further runs from starting.
+// Decide returns the outcome of the request. more holds the caller's own obligations.
+func (r *Runner) Decide(more ...obligation.Obligation) obligation.Decision {
+	if r.Summary.Runs > 0 { // otherwise the outcome is that nothing ran
+		more = append(slices.Clip(more), obligation.Completed(obligation.Command, !r.interrupted))
+	}
+	return r.Assessment.Decide(more...)
+}
+
+// Stop keeps further runs from starting. Only the observer may call it.
 func (r *Runner) Stop() { r.stopped = true }
 
 // Stopped reports whether no further run will start.
 func (r *Runner) Stopped() bool { return r.stopped }
 
-// FirstJobs returns the jobs of the first sweep, and the number of their runs.
-func (r *Runner) FirstJobs() (jobs []scenarios.Job, runs uint64) {
-	for _, row := range r.Rows {
-		job := scenarios.Job{File: row.File, Seeds: r.Seeds}
-		if r.Seeds == nil {
-			job.Seeds = row.File.SeedsFor(r.subject())
+// Interrupted reports whether the context has ended before the plan.
+func (r *Runner) Interrupted() bool { return r.interrupted }
+
+// Planned returns the number of runs that are planned so far.
+func (r *Runner) Planned() uint64 { return r.total }
+
+// chooseSeeds gives seeds to the tests that have none.
+func (r *Runner) chooseSeeds() {
+	jobs := make([]scenarios.Job, len(r.Rows))
+	for i, row := range r.Rows {
+		if row.Seeds == nil {
+			row.Seeds = r.Seeds
 		}
-		if r.Seeds == nil && r.Default {
-			job.Seeds = firstStageSeeds(job.Seeds, r.Effort)
+		if row.Seeds == nil {
+			jobs[i] = scenarios.Job{File: row.File, Seeds: row.File.SeedsFor(r.subject())}
+			if r.Default {
+				jobs[i].Seeds = firstStageSeeds(jobs[i].Seeds, r.Effort)
+			}
 		}
-		jobs = append(jobs, job)
 	}
-	if r.Seeds == nil && r.Effort != Thorough {
+	if r.Effort != Thorough {
 		seeds, usual := fitToBudget(r.subject(), jobs)
 		if seeds < usual {
 			r.Observer.Reduced(seeds, usual)
 		}
 	}
-	for _, job := range jobs {
-		runs += runsOf(job)
-	}
-	return jobs, runs
-}
-
-// JobsWithTrials is like [Runner.FirstJobs], but adds the trials for which the name of an activity stands. Those follow
-// from the steps that the activity shows, so it runs them to find them.
-func (r *Runner) JobsWithTrials(ctx context.Context) (jobs []scenarios.Job, runs uint64, err error) {
-	jobs, runs = r.FirstJobs()
-	var activities []scenarios.File
-	for _, row := range r.Rows {
-		if row.IsActivity() || row.IsShapes() {
-			activities = append(activities, row.File)
+	for i, row := range r.Rows {
+		if jobs[i].Seeds != nil {
+			row.Seeds, row.chosen = jobs[i].Seeds, true
+		} else if row.Seeds == nil {
+			row.Seeds = row.File.Scenario.Seeds
 		}
 	}
-	if len(activities) == 0 {
-		return jobs, runs, nil
-	}
-	search := &Runner{Plan: r.Plan, Assessment: New(activities, r.Known), Observer: unobserved{}}
-	if err := search.Run(ctx); err != nil {
-		return nil, 0, err
-	}
-	for _, trial := range search.swept[len(activities):] {
-		jobs, runs = append(jobs, trial), runs+runsOf(trial)
-	}
-	return jobs, runs, nil
 }
 
-// runsOf returns the number of runs in a job.
-func runsOf(job scenarios.Job) uint64 {
-	if job.Seeds == nil {
-		return job.File.Scenario.Seeds.Len()
+// JobsWithTrials returns the jobs of the request's tests and scenarios, with the trials for which the name of an
+// activity stands. Those follow from the steps that the activity shows, so it runs them to find them.
+func (r *Runner) JobsWithTrials(ctx context.Context) (jobs []scenarios.Job, runs uint64, err error) {
+	r.chooseSeeds()
+	q := r.Request
+	q.Tests, q.Default = nil, false
+	for _, row := range r.Rows {
+		jobs = append(jobs, row.job())
+		if row.IsActivity() || row.IsShapes() {
+			q.Tests = append(q.Tests, row.Test)
+		}
 	}
-	return job.Seeds.Len()
-}
-
-// plan adds jobs to the planned runs.
-func (r *Runner) plan(jobs []scenarios.Job) {
-	r.swept = append(r.swept, jobs...)
+	for _, file := range r.Scenarios {
+		jobs = append(jobs, scenarios.Job{File: file, Seeds: r.scenarioSeeds(file)})
+	}
+	search := NewRunner(q)
+	err = search.Run(ctx)
+	jobs = append(jobs, search.swept[min(len(q.Tests), len(search.swept)):]...)
 	for _, job := range jobs {
-		r.index[job.File.Path].planned += runsOf(job)
-		r.total += runsOf(job)
+		runs += job.Seeds.Len()
 	}
-	r.Observer.Planned(r.total)
+	return jobs, runs, err
 }
 
-// sweep runs jobs, each of which has a row.
-func (r *Runner) sweep(ctx context.Context, jobs []scenarios.Job) {
-	r.plan(jobs)
+// load returns the scenario of a name. An error stops the runner.
+func (r *Runner) load(name testname.Name) scenarios.File {
+	file, err := scenarios.LoadFor(r.subject(), name.String())
+	if err != nil {
+		r.err, r.stopped = cmp.Or(r.err, err), true
+	}
+	return file
+}
+
+// work is a job, with the row that counts its runs.
+type work struct {
+	scenarios.Job
+	row *Row
+}
+
+// with returns the work of running a scenario for which the row stands with one seed.
+func (r *Row) with(file scenarios.File, seed uint64) work {
+	return work{RunID{Seed: seed}.Job(file), r}
+}
+
+// sweepRows runs the rows' own scenarios and seeds.
+func (r *Runner) sweepRows(ctx context.Context, rows ...*Row) {
+	var all []work
+	for _, row := range rows {
+		all = append(all, work{row.job(), row})
+	}
+	r.sweep(ctx, all...)
+}
+
+// plan adds work to the planned runs.
+func (r *Runner) plan(all ...work) (jobs []scenarios.Job) {
+	for _, w := range all {
+		r.index[w.File.Path], r.files[w.File.Path] = w.row, w.File
+		w.row.planned += w.Seeds.Len()
+		r.total += w.Seeds.Len()
+		jobs = append(jobs, w.Job)
+	}
+	r.swept = append(r.swept, jobs...)
+	r.Observer.Planned(r.outlook())
+	return jobs
+}
+
+// sweep is the only loop that counts runs. A run that was in progress when the sweep ended leaves no trace, because
+// the number of such runs depends on the workers.
+func (r *Runner) sweep(ctx context.Context, all ...work) {
+	if len(all) == 0 || !r.proceeds(ctx) && r.total > 0 { // the first sweep is planned even after an interruption
+		for _, w := range all {
+			w.row.planned += w.Seeds.Len() // so that the row shows that they are missing
+		}
+		return
+	}
+	jobs := r.plan(all...)
 	sweeping, cancel := context.WithCancel(ctx)
 	defer cancel()
-	before, ended := r.done, false
+	before, rank, ended := r.Summary.Runs, r.rank, false
 	o := r.Sweep
+	o.Execute = func(index uint64, file scenarios.File, seed uint64, _ scenarios.Options) scenarios.Result {
+		return r.execute(sweeping, place{rank, index}, file, seed)
+	}
 	o.Verify = func(ctx context.Context, index uint64, file scenarios.File, result *scenarios.Result) {
-		r.sampler.Verify(ctx, before+index, file, result)
+		if r.sampler != nil && (r.RepeatAll || r.sampler.Selects(before+index, result)) {
+			r.queue.do(ctx, place{rank, index}, func() { r.sampler.Repeat(ctx, file, result) })
+		}
 	}
 	sum := scenarios.Sweep(sweeping, jobs, o, func(result scenarios.Result) {
 		if ended {
-			return // this run was already in progress when the sweep was ended
+			return
 		}
-		r.record(sweeping, result)
-		if r.stopped || r.stage != nil && r.endsStage() {
-			ended = true
+		if result.Verdict == scenarios.Stopped {
+			failStopped(&result)
+		}
+		if r.sampler != nil {
+			r.sampler.CompareLosses(sweeping, r.FileOf(&result), &result)
+		}
+		r.record(result)
+		ended = (r.stopped || r.stage != nil && r.endsStage()) && r.Summary.Runs < r.total
+		if ended {
 			cancel()
 		}
 	})
-	if ended && !r.stopped { // the stage is complete
-		sum.Interrupted = false
-		r.total = r.done
-		r.Observer.Planned(r.total)
+	switch {
+	case !ended:
+		r.interrupted = r.interrupted || sum.Interrupted
+		r.settleStates(&sum)
+	case !r.stopped: // the stage is complete
+		r.total = r.Summary.Runs
+		r.Observer.Planned(r.outlook())
 	}
-	addSummary(&r.Summary, &sum)
 }
 
-func (r *Runner) record(ctx context.Context, run scenarios.Result) {
-	if triage.Failed(&run) {
-		r.sampler.CompareLosses(ctx, r.FileOf(&run), &run)
-	}
+func (r *Runner) record(run scenarios.Result) {
 	counted := r.Add(&run)
 	r.noteRun(counted)
-	r.done++
-	r.calls += cmp.Or(run.Work, estimatedCalls(r.subject(), run.Virtual)) // a run that has crashed reports no work
+	r.addToSummary(&run)
+	if r.costly() { // only its stages have limits
+		r.calls += cmp.Or(run.Work, estimatedCalls(r.subject(), run.Virtual)) // a run that has crashed reports no work
+	}
 	r.blocked = r.blocked || r.blocks(counted) && !r.KeepGoing
 	r.checkStop(counted)
+	switch {
+	case r.startScouts == nil:
+	case r.blocked || r.stopped:
+		r.stopScouts()
+	default: // a subject that fails its first run needs no scouts
+		r.startScouts()
+	}
 	r.Observer.Ran(&run, counted)
+}
+
+func (r *Runner) addToSummary(run *scenarios.Result) {
+	sum := &r.Summary
+	if sum.States == nil {
+		sum.States = map[string]uint64{}
+	}
+	sum.Runs++
+	sum.Faults = scenarios.AddFaults(sum.Faults, run.AllFaults)
+	for _, state := range run.States.Names() {
+		sum.States[state]++
+	}
 }
 
 // blocks reports whether a run has a failure that keeps later stages from starting. A known failure does not, and
@@ -231,16 +301,14 @@ func (r *Runner) blocks(result *scenarios.Result) bool {
 
 // checkStop decides whether a result ends the whole command.
 func (r *Runner) checkStop(result *scenarios.Result) {
-	costly := r.subject().Capabilities().Has(capability.Costly)
 	switch {
 	case r.First && result.Verdict == scenarios.Violation:
 		r.stop(FailedEarlier)
-	case costly && result.Verdict == scenarios.Error && r.done == 1:
+	case r.costly() && result.Verdict == scenarios.Error && r.Summary.Runs == 1:
 		r.stop(firstRunFailed) // the other seeds would spend minutes on the same error
 	case r.Default && r.faultFreeFailure(result):
 		r.stop(FaultFreeFailed)
-	case r.Default && r.Seeds == nil && r.stage == nil &&
-		r.calls-r.callsBefore >= MaxDefaultRunCalls*r.Effort.budgetScale():
+	case r.Default && r.Seeds == nil && r.stage == nil && r.calls >= MaxDefaultRunCalls*r.Effort.budgetScale():
 		r.stop(OverLimit)
 	}
 }
@@ -248,20 +316,4 @@ func (r *Runner) checkStop(result *scenarios.Result) {
 func (r *Runner) stop(reason Skip) {
 	r.stopped = true
 	r.endEarly(reason)
-}
-
-// addSummary adds the summary of a further sweep to a total. The assessment counts the verdicts.
-func addSummary(total, more *scenarios.Summary) {
-	if total.States == nil {
-		total.States, total.Reached = map[string]uint64{}, map[string]map[string]uint64{}
-	}
-	total.Runs += more.Runs
-	total.Unreached = append(total.Unreached, more.Unreached...)
-	total.Unconfirmed = append(total.Unconfirmed, more.Unconfirmed...)
-	total.Faults = scenarios.AddFaults(total.Faults, more.Faults)
-	total.Interrupted = total.Interrupted || more.Interrupted
-	maps.Copy(total.Reached, more.Reached)
-	for _, state := range slices.Sorted(maps.Keys(more.States)) {
-		total.States[state] += more.States[state]
-	}
 }

@@ -9,11 +9,9 @@ import (
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate/cases"
-	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/obligation"
-	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/shape"
 	"raftsim/internal/util/lists"
@@ -78,7 +76,9 @@ func (s *shapeRecord) add(run *scenarios.Result) {
 }
 
 // wasHurried reports whether the odd node of a run has stopped being slow before the end of its test.
-func wasHurried(run *scenarios.Result) bool { return slices.Contains(run.Exemptions, verdict.SlowNode) }
+func wasHurried(run *scenarios.Result) bool {
+	return run.Obligations.Find(obligation.Exemption, verdict.SlowNode) != nil
+}
 
 // missingWithShape returns the reason why a situation that only the run's shape allows has not arisen, or "".
 func missingWithShape(run *scenarios.Result) string {
@@ -94,14 +94,14 @@ func missingWithShape(run *scenarios.Result) string {
 
 func (p *pairRecord) add(run *scenarios.Result) {
 	p.steps = run.Interruption
-	switch {
+	switch missed := MissedTest(run); {
 	case run.Verdict != scenarios.Pass:
 		p.steps = nil
 	case p.steps != nil && p.steps.Unsupported, len(run.Rules) > 0 && !run.Rules[0].Checkable && !p.runsPlain:
 		p.moot = true
 	// Two nodes elect no successor, as their cases expect. They show that neither goes on alone, and that they recover.
-	case run.Missed != nil && (p.Nodes != 2 || p.steps != nil || run.Excused() != ""):
-		p.reason = run.Missed.Reason
+	case missed != nil && (p.Nodes != 2 || p.steps != nil || run.Excused() != ""):
+		p.reason = missed.Reason
 	case wasHurried(run):
 		p.reason = "a deadline was missed until the odd node got its full speed"
 	case missingWithShape(run) != "":
@@ -122,7 +122,7 @@ func (p *pairRecord) add(run *scenarios.Result) {
 func (p *pairRecord) open() bool { return !p.moot && len(p.shown) < len(p.Names()) }
 
 // shapesOutcome returns the outcome of the pairs if nothing has failed.
-func (r *Row) shapesOutcome() (outcome, text string) {
+func (r *Row) shapesOutcome() (outcome standing, text string) {
 	s, shown, total, moot := &r.shapes, 0, 0, 0
 	for _, p := range s.pairs {
 		if p.moot {
@@ -131,7 +131,7 @@ func (r *Row) shapesOutcome() (outcome, text string) {
 			shown, total = shown+len(p.shown), total+len(p.Names())
 		}
 	}
-	outcome, text = Passed, fmt.Sprintf("%d of %d pairs of test and shape", shown, total)
+	outcome, text = isPassed, fmt.Sprintf("%d of %d pairs of test and shape", shown, total)
 	if s.faults > 0 {
 		text += ", and " + count(uint64(s.faults), "interruption")
 	}
@@ -142,7 +142,7 @@ func (r *Row) shapesOutcome() (outcome, text string) {
 		text += fmt.Sprintf("; without %s whose test the subject cannot run", count(uint64(moot), "pair"))
 	}
 	if shown < total || total == 0 || r.cutShort() {
-		outcome = rule.Partly
+		outcome = isPartly
 	}
 	for _, g := range s.unsupported {
 		text += fmt.Sprintf("; without %s, because %s", strings.Join(g.names, " and "), g.Reason)
@@ -153,28 +153,11 @@ func (r *Row) shapesOutcome() (outcome, text string) {
 	return outcome, text
 }
 
-// runShapeStage runs the scenario of the stage's row, and then the pairs for which it stands.
-func runShapeStage(ctx context.Context, r *Runner, jobs []scenarios.Job) error {
-	r.sweep(ctx, jobs)
-	return r.crossShapes(ctx, jobs)
-}
-
-// crossShapes runs the pairs for each job that stands for them.
-func (r *Runner) crossShapes(ctx context.Context, jobs []scenarios.Job) error {
-	for _, job := range jobs {
-		if row := r.index[job.File.Path]; row.IsShapes() {
-			s := shapeSweep{Runner: r, row: row}
-			if err := s.run(ctx, job.Seeds); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-func (s *shapeSweep) run(ctx context.Context, seeds script.Seeds) error {
+// crossShapes runs the pairs for which a row stands.
+func (r *Runner) crossShapes(ctx context.Context, row *Row) {
+	s := shapeSweep{Runner: r, row: row}
 	s.planPairs(ctx)
-	for seed := range seeds.All() {
+	for seed := range row.Seeds.All() {
 		if !s.continues(ctx) {
 			break
 		}
@@ -182,7 +165,6 @@ func (s *shapeSweep) run(ctx context.Context, seeds script.Seeds) error {
 		s.interruptPairs(ctx, seed)
 		s.runPairs(ctx, seed+retryOffset, func(p *pairRecord) bool { return p.open() && p.reason != "" })
 	}
-	return s.err
 }
 
 // retryOffset gives a pair that has not taken place a seed that no other run of the command has.
@@ -191,32 +173,21 @@ const retryOffset = 1000
 type shapeSweep struct {
 	*Runner
 	row *Row
-	err error
 }
 
-func (s *shapeSweep) continues(ctx context.Context) bool {
-	return s.err == nil && !s.stopped && !s.row.limited && (s.stage == nil || !s.blocked) && ctx.Err() == nil
-}
+func (s *shapeSweep) continues(ctx context.Context) bool { return !s.row.limited && s.proceeds(ctx) }
 
-// load returns a test in a shape, with the options of the row's name. It records any error.
-func (s *shapeSweep) load(test string, form shape.Shape) scenarios.File {
-	file, err := scenarios.LoadFor(s.subject(), s.row.options().Apply(test+form.Suffix()))
-	s.err = cmp.Or(s.err, err)
-	return file
-}
-
-// selectedFaults returns the selection in the row's name, which a flag or the user has put there.
-func (s *shapeSweep) selectedFaults() faultmodel.Selection {
-	suffix, _, _ := strings.Cut(s.row.options().Suffix, script.KnobsSuffix)
-	_, faults, err := faultmodel.CutSuffix(suffix)
-	s.err = cmp.Or(s.err, err)
-	return faults
+// shaped returns a test in a shape, with the modifiers of the row's name.
+func (s *shapeSweep) shaped(test string, form shape.Shape) scenarios.File {
+	name := s.row.name.WithSource(test)
+	name.Shape = form
+	return s.load(name)
 }
 
 func (s *shapeSweep) planPairs(ctx context.Context) {
 	record, supported := &s.row.shapes, shape.All
 	for _, row := range shape.Table() {
-		if gap := cases.TraitGap(s.subject(), s.selectedFaults(), row.Trait); gap.Open() {
+		if gap := cases.TraitGap(s.subject(), s.row.name.Faults, row.Trait); gap.Open() {
 			supported &^= row.Trait
 			record.exclude(row.Name, gap)
 		}
@@ -231,24 +202,23 @@ func (s *shapeSweep) planPairs(ctx context.Context) {
 		if t := cases.At(p.Test).Trial; t != nil && t.Activity != interruption.Formation && writes {
 			p.Test = interruption.Trial{Activity: t.Activity, Backlog: minBacklog}.Path()
 		}
-		plain := s.index[s.row.options().Apply(p.Test)]
+		plain := s.index[s.row.name.WithSource(p.Test).String()]
 		runsPlain := plain != nil && plain.Evidence.Total() > 0
-		record.pairs = append(record.pairs, &pairRecord{Pair: p, file: s.load(p.Test, p.Shape), runsPlain: runsPlain})
+		record.pairs = append(record.pairs, &pairRecord{Pair: p, file: s.shaped(p.Test, p.Shape), runsPlain: runsPlain})
 	}
 }
 
 // twoNodesGap tests whether a program accepts a cluster of two. One that refuses it looks like one that fails.
 func (s *shapeSweep) twoNodesGap(ctx context.Context) capability.Gap {
 	gap := cases.SizeGap(s.subject(), 2)
-	if gap.Open() || !s.subject().Capabilities().Has(capability.Costly) {
+	if gap.Open() || !s.costly() {
 		return gap
 	}
-	file, o := s.load(cases.Group+"/"+cases.FaultFree, shape.Shape{Nodes: 2}), s.Sweep.Run
+	file := s.shaped(cases.Group+"/"+cases.FaultFree, shape.Shape{Nodes: 2})
 	if !s.continues(ctx) {
 		return gap
 	}
-	o.Canceled = ctx.Err
-	run := file.Run(1, o)
+	run := s.execute(ctx, place{rank: s.rank}, file, 1)
 	refused := run.Verdict == scenarios.Error || run.Property == "no-panic" || run.Property == script.Progress
 	if refused && run.Ops == run.OpsUnknown {
 		return capability.Gap{Reason: "two nodes served no request", Remedy: "if they should, replay " + file.Path}
@@ -270,7 +240,7 @@ func (s *shapeSweep) runPairs(ctx context.Context, seed uint64, selected func(*p
 // seed selects.
 func (s *shapeSweep) interruptPairs(ctx context.Context, seed uint64) {
 	limit := shapedProgramTrials.at(s.Effort)
-	if s.subject().Capabilities().HasAny(capability.StateMachine | capability.Internals) {
+	if s.stepped() {
 		limit = shapedCoreTrials.at(s.Effort)
 	}
 	recorded := slices.DeleteFunc(slices.Clone(s.row.shapes.pairs), func(p *pairRecord) bool {
@@ -283,7 +253,7 @@ func (s *shapeSweep) interruptPairs(ctx context.Context, seed uint64) {
 	var files []scenarios.File
 	for i, p := range recorded {
 		for _, t := range interruption.Plan([]*interruption.Report{messageSteps(p.steps)}, nil, seed, shares[i]) {
-			files = append(files, s.load(t.Path(), p.Shape))
+			files = append(files, s.shaped(t.Path(), p.Shape))
 		}
 	}
 	s.try(ctx, seed, files)
@@ -296,13 +266,12 @@ func messageSteps(recorded *interruption.Report) *interruption.Report {
 }
 
 func (s *shapeSweep) try(ctx context.Context, seed uint64, files []scenarios.File) {
-	if !s.continues(ctx) || len(files) == 0 {
+	if len(files) == 0 || !s.continues(ctx) {
 		return
 	}
-	var jobs []scenarios.Job
+	var all []work
 	for _, file := range files {
-		s.index[file.Path] = s.row
-		jobs = append(jobs, scenarios.Job{File: file, Seeds: script.Seeds{{First: seed, Last: seed}}})
+		all = append(all, s.row.with(file, seed))
 	}
-	s.sweep(ctx, jobs)
+	s.sweep(ctx, all...)
 }

@@ -22,7 +22,7 @@ func runByName(t *testing.T, names ...string) []*Row {
 		require.NoError(t, err)
 		files = append(files, file)
 	}
-	r := &Runner{Assessment: New(files, nil), Observer: unobserved{}}
+	r := &Runner{Assessment: New(TestsOf(files...), nil), Observer: Each(nil)}
 	r.Effort, r.Seeds = Quick, seedSet(1, 1)
 	require.NoError(t, r.Run(t.Context()))
 	return r.Rows
@@ -56,7 +56,7 @@ func TestOptionsThatCannotApplyAreRefused(t *testing.T) {
 	for name, want := range map[string]string{
 		"cases/election:shape=syncs-slowly:skip=slow-disk": "no node can have the trait syncs-slowly",
 		"cases/election:shap=syncs-slowly":                 `unknown suffix ":shap=syncs-slowly"`,
-		"cases/election:skips=crash:shape=syncs-slowly":    "must follow the name of the test",
+		"cases/election:skips=crash:shape=syncs-slowly":    `unknown suffix ":skips=crash"`,
 	} {
 		_, err := scenarios.Load(name)
 		require.ErrorContains(t, err, want)
@@ -82,8 +82,10 @@ func TestExcludedShapesAreNamed(t *testing.T) {
 
 func TestPairCountsOnlyIfItTookPlace(t *testing.T) {
 	for reason, run := range map[string]scenarios.Result{
-		"no leader":  {Missed: &verdict.Unchecked{Reason: "no leader"}},
-		"full speed": {Exemptions: []string{verdict.SlowNode}},
+		"no leader": {Obligations: obligation.Plan{{Key: obligation.Key{Kind: obligation.Rule}, Reason: "no leader"}}},
+		"full speed": {Obligations: obligation.Plan{
+			{Key: obligation.Key{Kind: obligation.Exemption, Name: verdict.SlowNode}},
+		}},
 		"not overtaken": {Rules: []rule.Evidence{{
 			Checkable: true, Required: []rule.Requirement{{What: "late", Reason: "not overtaken", NeedsShape: true}},
 		}}},
@@ -94,7 +96,7 @@ func TestPairCountsOnlyIfItTookPlace(t *testing.T) {
 		run.Verdict = scenarios.Pass
 		row.shapes.add(&run)
 		outcome, text := row.shapesOutcome()
-		require.Equal(t, rule.Partly, outcome)
+		require.Equal(t, isPartly, outcome)
 		require.Regexp(t, "^0 of 1 pairs.*"+reason, text)
 	}
 }

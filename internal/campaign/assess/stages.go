@@ -9,10 +9,12 @@ import (
 	"raftsim/internal/engine/compaction"
 	"raftsim/internal/generate"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/shape"
+	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -28,79 +30,90 @@ type stage struct {
 	passed string
 	// seeds is the number of seeds for each scenario. At 0, the stage does not run.
 	seeds amount
-	// run, if set, replaces a single sweep of the jobs. It calls [Runner.sweep] as often as it needs.
-	run func(ctx context.Context, r *Runner, jobs []scenarios.Job) error
+	// run, if set, replaces the sweep of the rows' own scenarios.
+	run func(r *Runner, ctx context.Context, rows ...*Row)
 }
 
-// laterStages returns the stages in their usual order.
+// ScenarioStage is the title of the stage that runs [Request].Scenarios.
+const ScenarioStage = "built-in scenarios"
+
+// ScenarioSeeds is the number of seeds for each of them at the normal effort.
+const ScenarioSeeds = 5
+
+// laterStages returns the generated stages in their usual order. Only a costly subject has rules left for them.
 func (r *Runner) laterStages() []*stage {
 	all := []*stage{
 		{
-			title: "the state machine and snapshots", seeds: amount{normal: 1, thorough: 4}, run: runStateMachineStage,
+			title: "the state machine and snapshots", seeds: amount{normal: 1, thorough: 4}, run: (*Runner).runSnapshots,
 			paths: []string{cases.RuleGroup + "/" + rule.IdenticalReplicas, cases.RuleGroup + "/" + rule.SnapshotRecovery},
 		},
 		{title: "members and leases", paths: r.memberRulePaths(), seeds: amount{normal: 1, thorough: 4}},
-		{title: "unequal nodes", paths: []string{shape.Group}, seeds: amount{normal: 1, thorough: 5}, run: runShapeStage},
+		{title: "unequal nodes", paths: []string{shape.Group}, seeds: amount{normal: 1, thorough: 5}},
 		{
 			title: "crash points", paths: []string{cases.RuleGroup + "/" + rule.CrashRecovery},
 			seeds: amount{normal: 1, thorough: 8},
 		},
-		{
-			title: "interruptions", paths: cases.InterruptPaths(), seeds: amount{normal: 1, thorough: 1},
-			run: runInterruptStage,
-		},
+		{title: "interruptions", paths: cases.InterruptPaths(), seeds: amount{normal: 1, thorough: 1}},
 		{
 			title: "generated runs", paths: []string{scenarios.Fuzz}, seeds: amount{normal: 20, thorough: 500},
-			passed: "no check failed under random and aimed faults", run: runSearch,
+			passed: "no check failed under random and aimed faults", run: (*Runner).runSearch,
 		},
 	}
-	return slices.DeleteFunc(all, func(st *stage) bool { return len(st.paths) == 0 })
+	return slices.DeleteFunc(all, func(st *stage) bool {
+		return len(st.paths) == 0 || !r.costly() && slices.Contains(cases.AllRulePaths(), st.paths[0])
+	})
 }
 
-// runStateMachineStage compares the replicas, and then tests snapshots. A small load may miss a situation by being
-// short, so a longer one follows if it has.
-func runStateMachineStage(ctx context.Context, r *Runner, jobs []scenarios.Job) error {
-	goesOn := func() bool { return !r.stopped && !r.blocked && ctx.Err() == nil }
-	r.sweep(ctx, jobs[:1])
-	if goesOn() {
-		r.sweep(ctx, jobs[1:])
+// LaterTests returns the tests of the generated stages that follow the first, with the seeds of the normal effort.
+func LaterTests(under *subject.Subject) (tests []Test, err error) {
+	q := Request{Default: true}
+	q.Sweep.Run.Subject = under
+	r := NewRunner(q)
+	r.addStages()
+	for _, row := range r.Rows {
+		tests = append(tests, row.Test)
 	}
-	row := r.index[jobs[1].File.Path]
-	if e := &row.Evidence; goesOn() && e.Count(rule.SnapshotOverState) > 0 && e.NeedsMoreSeeds() &&
-		r.snapshotLoad().Writes < cases.RepeatableWrites {
-		longer := fmt.Sprintf("%s-%d-writes", row.Case.Path(), cases.RepeatableWrites)
-		return r.sweepInstead(ctx, jobs[1], longer+r.Faults.Suffix())
+	return tests, r.err
+}
+
+// runSnapshots compares the replicas, and then tests snapshots. A small load may miss a situation by being short, so a
+// longer one follows if it has.
+func (r *Runner) runSnapshots(ctx context.Context, rows ...*Row) {
+	row := rows[1]
+	r.sweepRows(ctx, rows[0])
+	r.sweepRows(ctx, row)
+	if e := &row.Evidence; e.Count(rule.SnapshotOverState) > 0 && e.NeedsMoreSeeds() && r.proceeds(ctx) &&
+		r.snapshotLoad(ctx).Writes < cases.RepeatableWrites {
+		r.sweepInstead(ctx, row, row.name.WithSource(fmt.Sprintf("%s-%d-writes", row.Case.Path(), cases.RepeatableWrites)))
 	}
-	return nil
 }
 
 // snapshotLoad returns the load under which the subject takes snapshots, or the zero load.
-func (r *Runner) snapshotLoad() script.SnapshotLoad {
-	return compaction.For(rule.SnapshotRecovery, r.subject(), r.Faults).Load
+func (r *Runner) snapshotLoad(ctx context.Context) (load script.SnapshotLoad) {
+	r.queue.do(ctx, place{rank: r.rank}, func() {
+		load = compaction.Until(ctx.Err, rule.SnapshotRecovery, r.subject(), r.Faults).Load
+	})
+	return load
 }
 
 // runSearch runs the generated scenarios. Their most expensive part are the writes that lead to a snapshot, so those
 // are left out if the survey has shown that they would not reach one.
-func runSearch(ctx context.Context, r *Runner, jobs []scenarios.Job) error {
-	faults, load := r.Faults, r.snapshotLoad()
+func (r *Runner) runSearch(ctx context.Context, rows ...*Row) {
+	name, load := rows[0].name, r.snapshotLoad(ctx)
 	reachable := load.Writes > 0 && load.Writes <= generate.MaxSnapshotWrites && load.ValueSize == 0
 	caps := r.subject().Capabilities()
 	if !reachable && caps.Has(capability.WireLogs|capability.Writes) && !r.subject().Has(subject.Snapshots) {
-		faults.Skip = slices.Compact(slices.Sorted(slices.Values(append(slices.Clip(faults.Skip), subject.FaultSnapshot))))
+		name = name.Skipping(subject.FaultSnapshot)
 	}
-	return r.sweepInstead(ctx, jobs[0], scenarios.Fuzz+faults.Suffix())
+	r.sweepInstead(ctx, rows[0], name)
 }
 
-// sweepInstead runs a variant of a job's scenario, with the job's seeds and in its row.
-func (r *Runner) sweepInstead(ctx context.Context, job scenarios.Job, path string) error {
-	row := r.index[job.File.Path]
-	file, err := scenarios.LoadFor(r.subject(), path)
-	if err != nil {
-		return err
+// sweepInstead replaces a row's scenario by a variant, and runs that.
+func (r *Runner) sweepInstead(ctx context.Context, row *Row, name testname.Name) {
+	if file := r.load(name); r.err == nil {
+		row.File = file
+		r.sweepRows(ctx, row)
 	}
-	row.File, r.index[file.Path] = file, row
-	r.sweep(ctx, []scenarios.Job{{File: file, Seeds: job.Seeds}})
-	return nil
 }
 
 // Skip is the reason why a scenario did not start. The zero value stands for an interruption.
@@ -120,113 +133,110 @@ const (
 
 // firstStageSeeds returns the seeds with which a case or a rule starts.
 func firstStageSeeds(usual script.Seeds, e Effort) script.Seeds {
-	return seedSet(1, amount{1, usual.Len(), 4 * usual.Len()}.at(e))
+	const caseSeeds = 20 // of a subject that is not costly
+	count := cmp.Or(usual.Len(), caseSeeds)
+	return seedSet(1, amount{1, count, 4 * count}.at(e))
 }
 
 // maxRuleSeeds bounds the seeds of a rule whose situations have not all occurred.
 var maxRuleSeeds = amount{quick: 1, normal: 4, thorough: 20}
 
-// addStages loads the scenarios of the later stages and gives them their rows.
-func (r *Runner) addStages() error {
-	r.stages = r.laterStages()
-	for _, st := range r.stages {
+// addStages gives rows to the later stages of a default run, and returns the stages that the effort includes.
+func (r *Runner) addStages() (included []*stage) {
+	if !r.Default {
+		return nil
+	}
+	for _, st := range r.laterStages() {
+		seeds := st.seeds.at(r.Effort)
 		for _, path := range st.paths {
-			file, err := scenarios.LoadFor(r.subject(), path+r.Faults.Suffix())
-			if err != nil {
-				return fmt.Errorf("%s: %w", st.title, err)
+			file := r.load(testname.Name{Source: path, Faults: r.Faults})
+			if r.err != nil {
+				return nil
 			}
-			row := r.addRow(file, file.Scenario.Name)
-			row.stage = st
-			if row.Case == nil {
-				row.Case = &cases.Case{Title: st.title, Happened: st.passed}
+			row := r.addRow(Test{File: file}, file.Scenario.Name)
+			row.stage, row.Case = st, cmp.Or(row.Case, &cases.Case{Title: st.title, Happened: st.passed})
+			if seeds == 0 {
+				row.Skipped = TooLittleEffort
+			} else {
+				row.Seeds = r.stageSeeds(seeds)
 			}
 		}
+		if seeds > 0 {
+			included = append(included, st)
+		}
 	}
-	return nil
+	st := &stage{title: ScenarioStage}
+	for _, file := range r.Scenarios {
+		row := r.addRow(Test{File: file, Seeds: r.scenarioSeeds(file)}, file.Scenario.Name)
+		row.stage, row.Case = st, &cases.Case{Name: file.Short(), Title: file.Scenario.Name, Happened: "no check failed"}
+		included = lists.AppendNew(included, st)
+	}
+	return included
 }
 
-// repeatRules gives further seeds to the rules that lack a situation, one seed per round.
-func (r *Runner) repeatRules(ctx context.Context) {
-	for !r.stopped && !r.blocked && ctx.Err() == nil {
-		var jobs []scenarios.Job
-		for _, row := range r.Rules() {
-			if row.stage == nil && row.NeedsMoreSeeds() && row.Runs < maxRuleSeeds.at(r.Effort) {
-				jobs = append(jobs, scenarios.Job{File: row.File, Seeds: seedSet(row.Runs+1, 1)})
-			}
-		}
-		if len(jobs) == 0 || r.calls-r.callsBefore >= 2*DefaultRunCalls*r.Effort.budgetScale() {
-			return
-		}
-		r.sweep(ctx, jobs)
+func (r *Runner) scenarioSeeds(file scenarios.File) script.Seeds {
+	if r.Seeds != nil {
+		return r.Seeds
 	}
-}
-
-// runStages runs all stages, or records why they do not run. first holds the jobs of the first stage.
-func (r *Runner) runStages(ctx context.Context, first []scenarios.Job) error {
-	for i, st := range r.orderedStages() {
-		if r.stopped || i > 0 && ctx.Err() != nil {
-			return nil // the rows have the reason
-		}
-		if reason := r.skipReason(st); reason != "" {
-			for _, row := range r.rowsOf(st) {
-				row.Skipped = reason
-			}
-			continue
-		}
-		r.stage, r.callsBefore = st, r.calls
-		if err := r.runStage(ctx, st, first); err != nil {
-			return err
-		}
-		if !r.stopped && ctx.Err() == nil && !slices.Contains(r.failedStages, st) {
-			r.notePassed(st)
-		}
-	}
-	return nil
+	return file.Scenario.Seeds.First(amount{1, ScenarioSeeds, file.Scenario.Seeds.Len()}.at(r.Effort))
 }
 
 func (r *Runner) rowsOf(st *stage) []*Row {
 	return slices.DeleteFunc(slices.Clone(r.Rows), func(row *Row) bool { return row.stage != st })
 }
 
-func (r *Runner) runStage(ctx context.Context, st *stage, first []scenarios.Job) error {
-	if st == nil {
-		return r.runFirstStage(ctx, first)
+// runStage runs the scenarios of the stage's rows, and then the runs that follow from their results.
+func (r *Runner) runStage(ctx context.Context) {
+	rows := r.rowsOf(r.stage)
+	r.calls = 0
+	if r.stage != nil && r.stage.run != nil {
+		r.stage.run(r, ctx, rows...)
+	} else {
+		r.sweepRows(ctx, rows...)
 	}
-	var jobs []scenarios.Job
-	for _, row := range r.rowsOf(st) {
-		jobs = append(jobs, scenarios.Job{File: row.File, Seeds: r.stageSeeds(st.seeds.at(r.Effort))})
+	if r.Exact {
+		return
 	}
-	if st.run == nil {
-		r.sweep(ctx, jobs)
-	} else if err := st.run(ctx, r, jobs); err != nil {
-		return fmt.Errorf("%s: %w", st.title, err)
-	}
-	r.repeatAfterLibraryBugs(ctx, r.rowsOf(st))
-	return nil
-}
-
-// repeatAfterLibraryBugs gives further seeds to the rules of a stage whose tests a library's bug has cut short.
-func (r *Runner) repeatAfterLibraryBugs(ctx context.Context, rows []*Row) {
+	r.repeatRules(ctx, rows)
+	r.interruptActivities(ctx)
 	for _, row := range rows {
-		for range maxRuleSeeds.at(r.Effort) {
-			cutShort := row.Runs > 0 && r.libraryFailures(row.File.Path) >= row.Runs && row.Evidence.NeedsMoreSeeds()
-			if !cutShort || r.stopped || r.blocked || ctx.Err() != nil {
-				break
-			}
-			next := r.stageSeeds(1)[0].First + row.Runs
-			r.sweep(ctx, []scenarios.Job{{File: row.File, Seeds: seedSet(next, 1)}})
+		if row.IsShapes() {
+			r.crossShapes(ctx, row)
+		}
+		if row.UntilReached {
+			r.reachStates(ctx, row)
+		}
+		if r.stage != nil {
+			r.repeatAfterLibraryBugs(ctx, row)
 		}
 	}
 }
 
-func (r *Runner) skipReason(st *stage) Skip {
-	switch {
-	case r.blocked:
-		return FailedEarlier
-	case st != nil && st.seeds.at(r.Effort) == 0:
-		return TooLittleEffort
+// repeatRules gives further seeds to the rules of a costly subject that lack a situation, one seed per round.
+func (r *Runner) repeatRules(ctx context.Context, rows []*Row) {
+	for r.costly() && !r.blocked && r.calls < 2*DefaultRunCalls*r.Effort.budgetScale() {
+		var more []work
+		for _, row := range rows {
+			if row.chosen && row.IsRule() && row.NeedsMoreSeeds() && row.Runs < maxRuleSeeds.at(r.Effort) {
+				more = append(more, row.with(row.File, row.Runs+1))
+			}
+		}
+		if len(more) == 0 || !r.proceeds(ctx) {
+			return
+		}
+		r.sweep(ctx, more...)
 	}
-	return ""
+}
+
+// repeatAfterLibraryBugs gives further seeds to a rule whose test a library's bug has cut short.
+func (r *Runner) repeatAfterLibraryBugs(ctx context.Context, row *Row) {
+	for range maxRuleSeeds.at(r.Effort) {
+		cutShort := row.Runs > 0 && r.libraryFailures(row.File.Path) >= row.Runs && row.Evidence.NeedsMoreSeeds()
+		if !cutShort || !r.proceeds(ctx) {
+			return
+		}
+		r.sweep(ctx, row.with(row.File, r.stageSeeds(1)[0].First+row.Runs))
+	}
 }
 
 // stageSeeds returns count seeds for a later stage. The first seed that the user has given selects the set.
@@ -243,9 +253,9 @@ func (r *Runner) endsStage() bool {
 	waiting := func(row *Row) bool { return row.stage == r.stage && row.Runs == 0 }
 	if r.blocked {
 		r.endEarly(FailedEarlier)
-		return true
+		return r.stage.title != ScenarioStage // a missed count must not hide another scenario's violation
 	}
-	if r.calls-r.callsBefore < StageCalls*r.Effort.budgetScale() || slices.ContainsFunc(r.Rows, waiting) {
+	if r.calls < StageCalls*r.Effort.budgetScale() || slices.ContainsFunc(r.Rows, waiting) {
 		return false
 	}
 	for _, row := range r.Rows {
@@ -258,6 +268,6 @@ func (r *Runner) endsStage() bool {
 // fault was injected. Every other run would only repeat that failure.
 func (r *Runner) faultFreeFailure(result *scenarios.Result) bool {
 	row := r.index[result.File]
-	return r.done == 1 && r.blocks(result) && row.Case != nil && row.Case.Name == cases.FaultFree &&
+	return r.Summary.Runs == 1 && r.blocks(result) && row.Case != nil && row.Case.Name == cases.FaultFree &&
 		result.Verdict == scenarios.Violation && result.AuditAt == 0
 }

@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
@@ -20,7 +21,7 @@ import (
 func (a *Assessment) tested(match func(*rule.Rule) bool) bool {
 	return slices.ContainsFunc(a.Rules(), func(r *Row) bool {
 		outcome, _ := r.ruleOutcome()
-		return match(r.Case.Rule) && slices.Contains([]string{rule.Held, rule.Partly, Failed, Accepted}, outcome)
+		return match(r.Case.Rule) && (outcome.state != obligation.NotShown || outcome == isPartly)
 	})
 }
 
@@ -101,4 +102,24 @@ func (a *Assessment) SkippedStages() (titles []string) {
 // Skips reports whether a reason has kept a scenario of the first stage from running.
 func (a *Assessment) Skips(reason Skip) bool {
 	return slices.ContainsFunc(a.Rows, func(r *Row) bool { return r.Runs == 0 && r.Skipped == reason && r.stage == nil })
+}
+
+// NoReads describes the gap of [Assessment.UncheckedReads].
+const NoReads = "no read was checked"
+
+// UncheckedReads returns the gap of runs that had a history to check, if none of them has checked a read. Otherwise it
+// returns nil.
+func (a *Assessment) UncheckedReads() (gap *obligation.Obligation) {
+	for _, r := range a.Rows {
+		for i := range r.Account.Counts {
+			switch c := &r.Account.Counts[i]; {
+			case c.Kind != obligation.Effect || c.Name != noeffect.History:
+			case c.Shown+c.Failed > 0:
+				return nil
+			case c.Missed > 0 && (gap == nil || len(c.Remedy) > len(gap.Remedy)): // prefer a block to paste to a hint
+				gap = &c.Obligation
+			}
+		}
+	}
+	return gap
 }

@@ -91,6 +91,7 @@ func (r *Report) addOne(f *Failure) {
 	slices.SortStableFunc(r.Groups, func(a, b Group) int {
 		return cmp.Or(cmp.Compare(a.Known, b.Known), cmp.Compare(a.cause.Library, b.cause.Library),
 			cmp.Compare(rank(a.Verdict), rank(b.Verdict)),
+			cmp.Compare(triage.Remoteness(a.Property), triage.Remoteness(b.Property)),
 			cmp.Compare(a.Count, b.Count), cmp.Compare(a.Failures[0].Events, b.Failures[0].Events), compareKeys(&a, &b))
 	})
 }

@@ -102,6 +102,9 @@ type Failure struct {
 	Path   string `json:"-"`
 	Mutant string `json:"-"`
 	Arch   string `json:"-"`
+
+	// origin is the scenario of Replay before [SetScenario] has replaced it.
+	origin string
 }
 
 // Split returns every failure of the run, starting with f. Each is complete and has no Others.

@@ -1,6 +1,7 @@
 package fuzz
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,11 +18,13 @@ func SymptomOf(f *Failure) triage.Symptom {
 	return triage.Symptom{
 		Verdict: scenarios.Verdict(f.Verdict), Check: f.Property, Site: f.Site, Line: f.Line,
 		Scenario: f.Name, Faults: f.Faults, Reads: f.Reads, Code: f.Code, Fields: f.Fields,
+		Path: cmp.Or(f.origin, cmdline.Parse(f.Replay).Scenario), Seed: f.Seed,
 	}
 }
 
 // SetScenario replaces the scenario argument in a failure's commands.
 func SetScenario(f *Failure, scenario string) {
+	f.origin = SymptomOf(f).Path
 	for _, line := range []*string{&f.Replay, &f.Shrink} {
 		if c := cmdline.Parse(*line); c.Scenario != "" {
 			c.Scenario = scenario

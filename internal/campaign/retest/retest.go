@@ -16,6 +16,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/obligation"
@@ -572,7 +573,9 @@ func (t *trial) conclude() Result {
 	if r.Outcome == Inconclusive && t.interrupted.Activity != "" {
 		r.Broader = interruption.Trial{Activity: t.interrupted.Activity}.Path()
 		if cases.At(t.example.File.Path) != nil {
-			r.Broader += cases.OptionsOf(t.example.File.Path).Suffix
+			name := testname.Of(t.example.File.Path).WithSource(r.Broader)
+			name.Pin = nil
+			r.Broader = name.String()
 		}
 	}
 	return r

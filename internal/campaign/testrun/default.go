@@ -1,57 +1,75 @@
 package testrun
 
 import (
+	"cmp"
+	"errors"
 	"slices"
 	"testing"
 
 	"raftsim/internal/campaign/assess"
-	"raftsim/internal/campaign/triage"
 	"raftsim/internal/generate/cases"
-	"raftsim/internal/model/rule"
+	"raftsim/internal/generate/testname"
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
 
 // Default makes the default run of a costly subject, with all its stages. They depend on each other, so the subtests
 // only report its lines afterwards. The failures are reported in t itself.
-func (r *Runner) Default(t *testing.T, effort assess.Effort) {
-	var files []scenarios.File
-	for _, path := range slices.Concat(cases.Paths(), cases.RulePaths()) {
-		f, err := scenarios.LoadFor(r.Subject, path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		files = append(files, f)
+func (r *Runner) Default(t *testing.T) {
+	tests, err := assess.FirstStage(r.Subject)
+	if err != nil {
+		t.Fatal(err)
 	}
-	batch := triage.NewBatch(r.options(), r.Known)
-	batch.Found = func(failed *scenarios.Result) {
-		r.deadline.remember(t.Name() + ": " + failed.Line() + "\n" + r.Commands(t, failed))
-	}
-	campaign := &assess.Runner{
-		Assessment: assess.New(files, r.Known), Observer: batchObserver{t, batch},
-		Plan: assess.Plan{Sweep: scenarios.SweepOptions{Turns: true, Run: batch.Options}, Effort: effort, Default: true},
-	}
-	if err := campaign.Run(r.deadline.ctx); err != nil {
-		t.Error(err)
-	}
+	campaign := r.execute(t, assess.Request{Tests: tests, Sweep: scenarios.SweepOptions{Turns: true}, Default: true})
 	for _, row := range campaign.Rows {
 		t.Run(row.File.Path, func(t *testing.T) { reportLine(t, row.Line()) })
 	}
 	t.Log(campaign.RulesSummary())
-	batch.Report(t.Logf, func(failed *scenarios.Result, text string) {
-		f, err := scenarios.LoadFor(r.Subject, failed.File)
-		if err != nil {
-			t.Errorf("%s\n%v", failed.Line(), err)
-			return
-		}
-		r.report(t, f, failed)
+	r.Render(r.deadline.ctx, t, campaign, func(f *assess.Finding, text string) {
+		r.report(t, f.File, f.Shortest)
 		t.Log(text)
 	})
-	if r.deadline.passed() {
-		t.Error("incomplete: stopped just before -timeout; raise it, or lower -raftsim.effort")
+	conclude(t, campaign.Decide())
+	if gap := campaign.UncheckedReads(); gap != nil && !t.Failed() {
+		t.Run("reads", func(t *testing.T) { t.Skipf("%s: %s\n%s", assess.NoReads, gap.Reason, gap.Remedy) })
 	}
-	if !t.Failed() {
-		failIfUnmet(t, campaign.Decide())
+}
+
+// Stages runs the cases and the later generated stages for a subject that is not costly. Each test is a subtest of its
+// own, so that -run can select it. seeds may be nil.
+func (r *Runner) Stages(t *testing.T, seeds script.Seeds) {
+	const caseSeeds = 3
+	first, err := assess.LoadEach(r.Subject, testname.Name{}, cases.Paths())
+	later, laterErr := assess.LaterTests(r.Subject)
+	if err := errors.Join(err, laterErr); err != nil {
+		t.Fatal(err)
 	}
+	for _, test := range append(first, later...) {
+		switch {
+		case len(seeds) > 0 && test.Seeds.Len() == 1: // each seed would repeat a whole sweep
+			test.Seeds = seeds.First(1)
+		case len(seeds) > 0:
+			test.Seeds = seeds
+		case test.Seeds == nil:
+			test.Seeds = test.File.Scenario.Seeds.First(caseSeeds)
+		case testing.Short():
+			test.Seeds = test.Seeds.First(caseSeeds)
+		}
+		t.Run(test.File.Path, func(t *testing.T) { r.Run(t, test) })
+	}
+}
+
+// BuiltIn returns the built-in scenarios. Those that expect a violation come last: after an edit of the Raft, their
+// failures say the least about it.
+func BuiltIn(t *testing.T) []scenarios.File {
+	files, err := scenarios.Shipped()
+	if err != nil {
+		t.Fatal(err)
+	}
+	rank := func(f scenarios.File) int { return min(len(f.Scenario.Violates()), 1) }
+	slices.SortStableFunc(files, func(a, b scenarios.File) int { return cmp.Compare(rank(a), rank(b)) })
+	return files
 }
 
 // reportLine gives a subtest the outcome of a line. Only a line that has held counts as a pass.
@@ -60,23 +78,9 @@ func reportLine(t *testing.T, l assess.Line) {
 	switch {
 	case l.Outcome == assess.Failed:
 		t.Error(text)
-	case l.Outcome == assess.Passed, l.Outcome == rule.Held:
+	case l.State == obligation.Shown:
 		t.Log(text)
 	default:
 		t.Skip(text)
 	}
 }
-
-// batchObserver adds the runs of a campaign to a batch.
-type batchObserver struct {
-	t     *testing.T
-	batch *triage.Batch
-}
-
-func (batchObserver) Planned(uint64) {}
-
-func (o batchObserver) Reduced(seeds, usual uint64) {
-	o.t.Logf("the subject is expensive, so each scenario gets %d seeds instead of %d", seeds, usual)
-}
-
-func (o batchObserver) Ran(run, _ *scenarios.Result) { o.batch.Add(*run) }

@@ -1,11 +1,13 @@
 package testrun
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"testing"
 
 	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
@@ -68,7 +70,13 @@ func (d *Digest) Summary() string {
 	if d.Empty() {
 		return ""
 	}
-	first := d.kinds[max(slices.IndexFunc(d.kinds, func(k *failureKind) bool { return k.namesBug }), 0)]
+	rank := func(k *failureKind) int {
+		if k.namesBug && k.check != scenarios.ExpectedViolation {
+			return -1
+		}
+		return triage.Remoteness(k.check)
+	}
+	first := slices.MinFunc(d.kinds, func(a, b *failureKind) int { return cmp.Compare(rank(a), rank(b)) })
 	tests := "1 test"
 	if len(d.tests) > 1 {
 		tests = fmt.Sprintf("%d tests", len(d.tests))

@@ -1,4 +1,4 @@
-// Package testrun runs scenario files as subtests of go test, with the verdicts that raftsim run gives them.
+// Package testrun renders the assessments of an [assess.Runner] as the subtests of go test.
 package testrun
 
 import (
@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -15,7 +14,6 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
-	"raftsim/internal/model/script"
 	"raftsim/internal/util/testcache"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -37,6 +35,10 @@ type Config struct {
 	Shrink bool
 	// Root is the directory to which the files' paths are relative, or "" for the current one.
 	Root string
+	// Effort sets the number of trials for which an activity stands, and the size of a default run.
+	Effort assess.Effort
+	// Digest, if set, records the failures. One of a kind that it already has is then reported briefly.
+	Digest *Digest
 }
 
 func (c *Config) options() scenarios.Options {
@@ -61,107 +63,99 @@ func New(t *testing.T, c Config) *Runner {
 // Conclude fails a test whose subtests have together shown too little for a pass, as raftsim run would.
 func (r *Runner) Conclude(t *testing.T) {
 	r.all.Unimplemented = r.Subject.Capabilities().Unimplemented
-	if !t.Failed() {
-		failIfUnmet(t, r.all.Decide())
+	if d := r.all.Decide(); d.Outcome != obligation.Empty { // -run may have selected none
+		conclude(t, d)
 	}
 }
 
-func failIfUnmet(t *testing.T, d obligation.Decision) {
+// conclude fails a test unless its outcome is a pass. It gives the reason if no failure has been reported yet.
+func conclude(t *testing.T, d obligation.Decision) {
+	if d.Outcome == obligation.Pass || t.Failed() {
+		return
+	}
+	reasons := []string{}
 	for i := range d.Unmet {
-		t.Errorf("inconclusive: %s; go test -v shows more", triage.DescribeUnmet(&d.Unmet[i]))
+		reasons = append(reasons, triage.DescribeUnmet(&d.Unmet[i]))
 	}
+	t.Errorf("%s: %s", d.Outcome, strings.Join(append(reasons, "go test -v shows more"), "; "))
 }
 
-// concludeRow applies the obligations that the runs of one subtest have together.
-func (r *Runner) concludeRow(t *testing.T, a *assess.Assessment) {
-	r.all.Include(a)
-	row := a.Rows[0]
-	if !t.Failed() {
-		failIfUnmet(t, obligation.Decide(triage.Runs(a.Verdicts), row.Obligations()))
+// Run runs a test, and reports its failures. A case, rule or activity that is not wholly shown is skipped, unless the
+// user has named it and it has not taken place at all.
+func (r *Runner) Run(t *testing.T, test assess.Test) {
+	r.deadline.skipIfPassed(t)
+	r.checkApplies(t, test.File)
+	if test.File.Scenario.Mutant != "" {
+		r.runMutant(t, test)
+		return
 	}
+	campaign := r.execute(t, assess.Request{Tests: []assess.Test{test}})
+	r.all.Include(campaign.Assessment)
+	r.Render(r.deadline.ctx, t, campaign, func(f *assess.Finding, text string) {
+		t.Fail() // even if -run filters out the subtest
+		if !r.reportRepeat(t, f.File, f.Shortest) {
+			t.Run(fmt.Sprintf("seed=%d", f.Shortest.Seed), func(t *testing.T) {
+				r.report(t, f.File, f.Shortest)
+				t.Log(text)
+			})
+		}
+	})
+	row := campaign.Rows[0]
+	conclude(t, row.Decide())
 	if row.Case == nil || t.Failed() {
 		return
 	}
-	if l := row.Line(); l.Incomplete() { // it must not count as a pass
+	l := row.Line()
+	if l.Incomplete() {
 		t.Skip(l.Label() + ": " + l.Text)
 	}
+	t.Log(l.Text)
 }
 
-// Job is a scenario to run.
-type Job struct {
-	File scenarios.File
-	// Seeds is nil for the file's own.
-	Seeds script.Seeds
-	// UntilReached continues with the file's later seeds until every `sometimes` state is reached. Seeds must then be
-	// the file's first seeds.
-	UntilReached bool
-	// Digest, if set, records the failures. One of a kind that it already has is then reported briefly.
-	Digest *Digest
-}
-
-// Run runs a scenario in a subtest, and reports its failures there.
-func (r *Runner) Run(t *testing.T, job Job) {
-	f := job.File
-	r.deadline.skipIfPassed(t)
-	r.checkApplies(t, f)
-	if f.Scenario.Mutant != "" {
-		r.runMutant(t, job)
-		return
+// execute completes a request from the configuration, and runs it until the deadline.
+func (r *Runner) execute(t *testing.T, q assess.Request) *assess.Runner {
+	q.Sweep.Run, q.Known, q.Effort = r.options(), r.Known, r.Effort
+	if q.Sweep.Run.Heard() { // a test's callbacks need not be safe for concurrent use
+		q.Sweep.Workers = 1
 	}
-	batch := triage.NewBatch(r.options(), r.Known)
-	assessment := assess.New([]scenarios.File{f}, r.Known)
-	batch.Each = func(run *scenarios.Result) { assessment.Add(run) }
-	batch.Found = func(failed *scenarios.Result) {
-		r.deadline.remember(t.Name() + ": " + failed.Line() + "\n" + r.Commands(t, failed))
-	}
-	summary := batch.Sweep(r.deadline.ctx, scenarios.Job{File: f, Seeds: job.Seeds})
-	if job.UntilReached && !summary.Interrupted {
-		r.reachStates(batch, f, &summary)
-	}
-	logf := t.Logf
-	if job.Digest != nil && !testing.Verbose() {
-		// go test would show the notes only beside a failure, which has caused most of them.
-		logf = func(string, ...any) {}
-	}
-	batch.Report(logf, func(failed *scenarios.Result, text string) {
-		t.Fail() // even if -run filters out the subtest
-		if r.reportRepeat(t, job, failed) {
+	campaign := assess.NewRunner(q)
+	seen := map[triage.Cause]bool{}
+	campaign.Observer = observer{t: t, Each: func(_, counted *scenarios.Result) {
+		if !triage.Failed(counted) {
 			return
 		}
-		t.Run(fmt.Sprintf("seed=%d", failed.Seed), func(t *testing.T) {
-			r.report(t, f, failed)
-			t.Log(text)
-		})
-	})
-	for _, u := range summary.Unreached {
-		t.Errorf("%s: %s", u.File.Path, triage.Unreached(u))
-	}
-	for _, u := range summary.Unconfirmed {
-		t.Log(triage.Unconfirmed(u))
-	}
-	if summary.Interrupted {
-		seeds := job.Seeds
-		if seeds == nil || job.UntilReached {
-			seeds = f.Scenario.Seeds
+		if cause := triage.SymptomOf(counted).Cause(); !seen[cause] {
+			seen[cause] = true
+			r.deadline.remember(t.Name() + ": " + counted.Line() + "\n" + r.Commands(t, counted))
 		}
-		t.Errorf("incomplete: stopped after %d of %d seeds, just before -timeout; raise it, or run fewer seeds",
-			summary.Runs, seeds.Len())
+	}}
+	if err := campaign.Run(r.deadline.ctx); err != nil {
+		t.Error(err)
 	}
-	r.concludeRow(t, assessment)
+	return campaign
 }
 
-// reportRepeat adds a failure to the job's digest, if it has one. If an earlier test had the same kind of failure, it
+type observer struct {
+	assess.Each
+	t *testing.T
+}
+
+func (o observer) Reduced(seeds, usual uint64) {
+	o.t.Logf("the subject is expensive, so each scenario gets %d seeds instead of %d", seeds, usual)
+}
+
+// reportRepeat adds a failure to the digest, if there is one. If an earlier test had the same kind of failure, it
 // prints two lines and returns true. With -artifacts, every failure gets its full report.
-func (r *Runner) reportRepeat(t *testing.T, job Job, failed *scenarios.Result) bool {
-	if job.Digest == nil {
+func (r *Runner) reportRepeat(t *testing.T, f scenarios.File, failed *scenarios.Result) bool {
+	if r.Digest == nil {
 		return false
 	}
 	commands := r.Commands(t, failed)
-	earlier := job.Digest.add(t.Name(), failed, commands, func() scenarios.Explanation {
+	earlier := r.Digest.add(t.Name(), failed, commands, func() scenarios.Explanation {
 		if r.deadline.passed() {
 			return scenarios.Explanation{}
 		}
-		return job.File.Explain(failed.Seed, scenarios.Options{Subject: r.Subject, Failure: failed.Selector})
+		return f.Explain(failed.Seed, scenarios.Options{Subject: r.Subject, Failure: failed.Selector})
 	})
 	if keep := flag.Lookup("test.artifacts"); earlier == "" || keep != nil && keep.Value.String() == "true" {
 		return false
@@ -188,40 +182,6 @@ func (r *Runner) checkApplies(t *testing.T, f scenarios.File) {
 	if reason := f.Skip(r.Subject); reason != "" {
 		t.Skip(reason)
 	}
-}
-
-// reachStates runs the seeds that follow those of a summary, until every `sometimes` state is reached.
-func (r *Runner) reachStates(batch *triage.Batch, f scenarios.File, summary *scenarios.Summary) {
-	var missing []scenarios.Unreached
-	for _, e := range f.Scenario.Expect {
-		some, _ := e.Want.(script.Sometimes)
-		for _, state := range some.States {
-			if summary.Reached[f.Path][state] == 0 {
-				missing = append(missing, scenarios.Unreached{File: f, State: state})
-			}
-		}
-	}
-	place := uint64(0)
-	for seed := range f.Scenario.Seeds.All() {
-		place++
-		if place <= summary.Runs {
-			continue
-		}
-		if len(missing) == 0 {
-			break
-		}
-		if r.deadline.passed() {
-			summary.Interrupted = true
-			return
-		}
-		result := f.Run(seed, batch.Options)
-		batch.Add(result)
-		summary.Runs++
-		missing = slices.DeleteFunc(missing, func(u scenarios.Unreached) bool {
-			return slices.Contains(result.Reached, u.State)
-		})
-	}
-	summary.Unreached = missing
 }
 
 // report fails a test with a failed run. It repeats the run only if time remains.
@@ -263,8 +223,8 @@ func (c *Config) Report(t *testing.T, f scenarios.File, failed *scenarios.Result
 }
 
 // runMutant passes a scenario that names a mutant to raftsim run, which builds the mutated Raft.
-func (r *Runner) runMutant(t *testing.T, job Job) {
-	f := job.File
+func (r *Runner) runMutant(t *testing.T, test assess.Test) {
+	f := test.File
 	if !r.Subject.Capabilities().Has(capability.Mutants) {
 		t.Fatalf("cannot run %s: it needs the mutant %s of the built-in Raft, but this test is of %v; remove its mutant key",
 			f.Path, f.Scenario.Mutant, r.Subject)
@@ -273,8 +233,8 @@ func (r *Runner) runMutant(t *testing.T, job Job) {
 		t.Fatal(err)
 	}
 	args := []string{"run", BuiltInProgram, "run"}
-	if job.Seeds != nil {
-		args = append(args, "--seeds", job.Seeds.String())
+	if test.Seeds != nil {
+		args = append(args, "--seeds", test.Seeds.String())
 	}
 	if r.Known != nil {
 		known, err := filepath.Abs(r.Known.Path)

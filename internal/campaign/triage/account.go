@@ -192,7 +192,7 @@ func DescribeUnmet(o *obligation.Obligation) string {
 	return "no run has shown " + cmp.Or(o.Check, o.Title("")) + ": " + withStep(o.Reason, o.Remedy)
 }
 
-// Runs counts runs by their verdicts. Any verdict but a failure's counts as a pass, such as that of a known failure.
+// Runs counts runs by their verdicts. A known failure counts as a pass, and a stopped run as inconclusive.
 func Runs(verdicts map[scenarios.Verdict]uint64) (runs obligation.Runs) {
 	for _, verdict := range slices.Sorted(maps.Keys(verdicts)) {
 		switch n := verdicts[verdict]; verdict {
@@ -200,10 +200,10 @@ func Runs(verdicts map[scenarios.Verdict]uint64) (runs obligation.Runs) {
 			runs.Violations = n
 		case scenarios.Error:
 			runs.Errors = n
-		case scenarios.Inconclusive:
-			runs.Inconclusive = n
-		default:
+		case scenarios.Pass, KnownFailure:
 			runs.Passed += n
+		default:
+			runs.Inconclusive += n
 		}
 	}
 	return runs

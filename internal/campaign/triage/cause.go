@@ -3,6 +3,7 @@
 package triage
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -41,6 +42,9 @@ type Symptom struct {
 	Fields                  failure.Fields
 	// Scenario is the scenario's name, without the seed if the scenario is generated.
 	Scenario string
+	// Path is the scenario's name in the run's replay command, or "" if it is unknown. Seed is the run's seed.
+	Path string
+	Seed uint64
 	// Faults are the kinds of fault that took effect or were requested.
 	Faults []string
 	// Reads is the scenario's read mode, or "" if it is unknown.
@@ -59,7 +63,7 @@ func scenarioOf(r *scenarios.Result) string {
 func SymptomOf(r *scenarios.Result) Symptom {
 	s := Symptom{
 		Verdict: r.Verdict, Check: r.Property, Code: r.Code, Fields: r.Fields, Site: signature.Site(r.Stack, r.Fatal),
-		Line: r.Line(), Scenario: scenarioOf(r), Reads: r.Reads,
+		Line: r.Line(), Scenario: scenarioOf(r), Reads: r.Reads, Path: verdict.ReplayCommand(r).Scenario, Seed: r.Seed,
 	}
 	for _, f := range r.Faults {
 		if f.Fired > 0 {
@@ -91,4 +95,22 @@ func (s Symptom) Cause() Cause {
 // scenarioChecks mean something different in every scenario.
 var scenarioChecks = []string{
 	script.LeaderPresent, script.MembersAgree, script.CountsHold, script.TimingHolds, verdict.ExpectedViolation,
+}
+
+// CompareCauses orders causes for a report: the subject's own before a library's, and then the most severe and direct.
+func CompareCauses(a, b *Cause) int {
+	return cmp.Or(cmp.Compare(min(len(a.Library), 1), min(len(b.Library), 1)),
+		cmp.Compare(Severity(b.Verdict), Severity(a.Verdict)), cmp.Compare(Remoteness(a.Check), Remoteness(b.Check)))
+}
+
+// Remoteness orders checks by how little their failure says about a bug. A scenario's own count or deadline is usually
+// a consequence of another failure, and an expected violation that has not occurred is no bug at all.
+func Remoteness(check string) int {
+	switch {
+	case check == verdict.ExpectedViolation:
+		return 2
+	case slices.Contains(scenarioChecks, check):
+		return 1
+	}
+	return 0
 }

@@ -21,8 +21,8 @@ type Known struct {
 
 // Entry is one known failure. There are no wildcards, so that an entry cannot hide a failure with another cause.
 type Entry struct {
-	// Cause must equal the failure's, except that an empty Scenario matches any, and Site may omit line numbers. An
-	// entry has a Code, a Message or both, or else only a Library, which may be [library.All].
+	// Cause must equal the failure's, except that Scenario may be empty or any name of the run, and Site may omit
+	// line numbers. An entry has a Code, a Message or both, or else only a Library, which may be [library.All].
 	Cause
 	// Faults must all have taken effect or been requested in the run.
 	Faults []string
@@ -113,7 +113,7 @@ func (e *Entry) mismatch(s Symptom) string {
 		}
 		return "a different site"
 	}
-	if e.Scenario != "" && e.Scenario != s.Scenario {
+	if e.Scenario != "" && !s.inScenario(e.Scenario) {
 		return "is limited to scenario " + e.Scenario
 	}
 	if e.Reads != "" && e.Reads != s.Reads {

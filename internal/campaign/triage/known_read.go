@@ -1,8 +1,10 @@
 package triage
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"slices"
@@ -142,4 +144,16 @@ func codesOf(check string) (codes []string) {
 		}
 	}
 	return codes
+}
+
+// TestKnownFile is where tests look for known failures by default, relative to their package.
+const TestKnownFile = "testdata/known.yaml"
+
+// LoadTestKnown loads the file that a test's flag names, or else [TestKnownFile] if it exists.
+func LoadTestKnown(path string) (*Known, error) {
+	known, err := LoadKnown(cmp.Or(path, TestKnownFile))
+	if path == "" && errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return known, err
 }

@@ -40,9 +40,14 @@ type Sampler struct {
 
 // Verify calls [Sampler.Repeat] if the run with the given index belongs to the sample. It is safe for concurrent use.
 func (s *Sampler) Verify(ctx context.Context, index uint64, f scenarios.File, r *scenarios.Result) {
-	if s.firstOfCause(r) || index%sampleInterval == 1 || s.sandboxed() && Failed(r) {
+	if s.Selects(index, r) {
 		s.Repeat(ctx, f, r)
 	}
+}
+
+// Selects reports whether a run belongs to the sample. It remembers the run's causes, so call it once for each run.
+func (s *Sampler) Selects(index uint64, r *scenarios.Result) bool {
+	return s.firstOfCause(r) || index%sampleInterval == 1 || s.sandboxed() && Failed(r)
 }
 
 // sandboxed reports whether raftsim itself makes the subject deterministic. Every failure is then repeated, and a

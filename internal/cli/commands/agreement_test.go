@@ -63,7 +63,7 @@ func TestCommandsAgree(t *testing.T) {
 	for _, path := range found.Paths {
 		file, err := scenarios.Load(path)
 		require.NoError(t, err)
-		t.Run(file.Scenario.Name, func(t *testing.T) { runner.Run(t, testrun.Job{File: file}) })
+		t.Run(file.Scenario.Name, func(t *testing.T) { runner.Run(t, assess.Test{File: file}) })
 	}
 }
 
@@ -138,7 +138,7 @@ func requireGoTestAgrees(t *testing.T, out string, seed uint64, run said) {
 func requireJUnitAgrees(t *testing.T, c xmlCase, run said) {
 	require.Equal(t, run.code == console.ExitPass, strings.Contains(run.out, "all passed"), run.out)
 	require.Equal(t, run.code == console.ExitViolation, c.Failure != nil)
-	require.Equal(t, run.code == console.ExitInconclusive, c.Skipped != nil)
+	require.Equal(t, run.code == console.ExitInconclusive, c.Error != nil)
 	require.Equal(t, notesIn(run.out), notesIn(c.Output))
 }
 

@@ -58,7 +58,7 @@ func outcomes() reference.Table {
 			{"FAIL", "A check failed. A failure counts for the rule that it breaks, whichever scenario found it."},
 			{"known", "Every failure on this line is accepted by --known."},
 			{"pass", "Nothing failed. On the last line, see how many rules held."},
-			{"incomplete", "Nothing failed, but replication, durability or a lab part was not shown. The exit code is 0."},
+			{"incomplete", "Nothing failed, but reads, replication, durability or a lab part were not shown. It exits with 0."},
 			{"inconclusive", "Nothing failed, but a required obligation was not shown."},
 			{"error", "A run could not be executed, which says nothing about the subject."},
 		},

@@ -8,9 +8,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/option"
 	"raftsim/internal/generate/faultmodel"
+	"raftsim/internal/generate/testname"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -34,35 +36,50 @@ func (f *faultFlags) selection() faultmodel.Selection {
 // skippedScenarios lists scenario names by the reason for skipping them.
 type skippedScenarios map[string][]string
 
-// applicable returns the files that apply to the subject and the selected faults, and prints why the others are
-// skipped. It is an error if none is left, because a run that checks nothing must not pass.
-func (f *faultFlags) applicable(s console.Streams, files []scenarios.File) ([]scenarios.File, skippedScenarios, error) {
-	selection := f.selection()
-	if err := selection.Check(s.Subject); err != nil {
-		return nil, nil, err
+// restrict leaves in a request what applies to the subject and the selected faults, and prints why the rest is skipped.
+// It is an error if nothing is left, because a run that checks nothing must not pass.
+func (f *faultFlags) restrict(s console.Streams, q *assess.Request) (skippedScenarios, error) {
+	q.Faults = f.selection()
+	if err := q.Faults.Check(s.Subject); err != nil {
+		return nil, err
 	}
-	var kept []scenarios.File
 	skipped := skippedScenarios{}
-	for _, file := range files {
-		if reason := skipReason(file, s.Subject, selection); reason != "" {
+	skip := func(file scenarios.File) bool {
+		reason := skipReason(file, s.Subject, q.Faults)
+		if reason != "" {
 			skipped[reason] = append(skipped[reason], file.Short())
-			continue
 		}
-		if suffix := selection.Suffix(); file.Draw != nil && suffix != "" {
-			var err error
-			if file, err = scenarios.LoadFor(s.Subject, file.Path+suffix); err != nil {
-				return nil, nil, err
-			}
+		return reason != ""
+	}
+	q.Tests = slices.DeleteFunc(q.Tests, func(t assess.Test) bool { return skip(t.File) })
+	q.Scenarios = slices.DeleteFunc(q.Scenarios, skip)
+	for i := range q.Tests {
+		if err := f.apply(s.Subject, &q.Tests[i].File); err != nil {
+			return nil, err
 		}
-		kept = append(kept, file)
 	}
 	for _, reason := range slices.Sorted(maps.Keys(skipped)) {
 		s.Sayf("skipped %s: %s\n", phrase.First(skipped[reason], 2), reason)
 	}
-	if len(kept) == 0 {
-		return nil, nil, errors.New("nothing to run: every scenario was skipped")
+	if len(q.Tests) == 0 {
+		return nil, errors.New("nothing to run: every scenario was skipped")
 	}
-	return kept, skipped, nil
+	return skipped, nil
+}
+
+// apply adds the selection to the name of a generator.
+func (f *faultFlags) apply(under *subject.Subject, file *scenarios.File) (err error) {
+	if file.Draw == nil || len(f.only.Value)+len(f.skip.Value) == 0 {
+		return nil
+	}
+	name := testname.Of(file.Path).Skipping(f.skip.Value...)
+	if name.Faults.Only == nil {
+		name.Faults.Only = f.only.Value
+	} else if f.only.Given {
+		return fmt.Errorf("%s selects its faults already; remove --faults", file.Path)
+	}
+	*file, err = scenarios.LoadFor(under, name.String())
+	return err
 }
 
 func skipReason(file scenarios.File, under *subject.Subject, selection faultmodel.Selection) string {

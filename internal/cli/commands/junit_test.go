@@ -31,6 +31,7 @@ type xmlSuite struct {
 type xmlCase struct {
 	Name    string    `xml:"name,attr"`
 	Failure *xmlFault `xml:"failure"`
+	Error   *xmlFault `xml:"error"`
 	Skipped *xmlFault `xml:"skipped"`
 	Output  string    `xml:"system-out"`
 }

@@ -19,6 +19,7 @@ import (
 func Execute(ctx context.Context, args []string, s console.Streams) int {
 	out := &clihelp.Output{To: s.Out}
 	s.Out = out
+	endJUnit := watchJUnit(s, args)
 	var err error
 	if take := s.Extension.TakeSubject; take != nil {
 		s, args, err = take(ctx, s, args)
@@ -35,6 +36,7 @@ func Execute(ctx context.Context, args []string, s console.Streams) int {
 	if err != nil && !errors.As(err, &quiet) {
 		s.Sayf("raftsim: %v\n", err)
 	}
+	endJUnit(err)
 	if out.Err != nil {
 		s.Sayf("raftsim: cannot write results: %v\n", out.Err)
 		return console.ExitUsage
@@ -54,7 +56,7 @@ run, so every failure can be replayed.
 
 Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scenario,
 3 inconclusive or interrupted, 4 nothing ran, 5 an unfinished campaign with no failure so far.`,
-		Example: `  raftsim run                              take a short tour
+		Example: `  raftsim run                              test the Raft, stage by stage
   raftsim run my.yaml --seeds 1..1000      run your scenario with a thousand seeds
   raftsim replay my.yaml --seed 173        explain one failing run
   raftsim shrink my.yaml --seed 173        reduce it to a minimal scenario

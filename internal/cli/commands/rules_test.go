@@ -24,14 +24,15 @@ func TestRunPrintsOneLinePerRule(t *testing.T) {
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `^  one vote per term +held +4 of 4 situations; 1 more cannot apply: a new leader `, got.out)
 	require.Regexp(t, `\n  snapshots keep later entries +held +6 of 6 situations\n`, got.out)
-	all := len(cases.Rules())
-	require.Regexp(t, fmt.Sprintf(`\npass: %d of %[1]d rules held \(%[1]d runs in .*\)\n$`, all), got.out)
+	all := len(cases.AllRulePaths()) - 1 // all but crash-recovery
+	got = raftsim(t, "run", "rules", "--seeds", "1..10")
+	require.Regexp(t, fmt.Sprintf(`\npass: %d of %[1]d rules held \(\d+ runs in .*\)\n$`, all), got.out)
 
 	got = raftsim(t, "run", "rules", "--seed", "1", "--skip-faults", "crash", "--junit", "r.xml")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `\d rules +not applicable +it needs the fault crash, which is excluded \(durable-votes, `, got.out)
-	require.Regexp(t, `\nincomplete: \d+ of \d+ rules held, .*4 not applicable; also not shown: durability `, got.out)
-	require.Equal(t, 8, readJUnit(t, "r.xml").Skipped, "four more are partly tested without a restart")
+	require.Regexp(t, `\nincomplete: \d+ of \d+ rules held, .*6 not applicable; also not shown: durability `, got.out)
+	require.Equal(t, 14, readJUnit(t, "r.xml").Skipped, "eight more are partly tested without a restart")
 
 	got = raftsim(t, "run", "rules/late-votes", "--seed", "1", "--json")
 	var record render.Record

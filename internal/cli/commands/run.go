@@ -18,9 +18,7 @@ import (
 	"raftsim/internal/explain/where"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
-	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
-	"raftsim/internal/model/shape"
 	"raftsim/internal/util/clihelp"
 	"raftsim/scenarios"
 )
@@ -35,7 +33,7 @@ type runFlags struct {
 	keepGoing   bool
 	turns       bool
 	fresh, last bool
-	// byDefault is set if raftsim has chosen the scenarios of a costly subject.
+	// byDefault is set if raftsim has chosen the scenarios.
 	byDefault bool
 	// covered is set if --cover observes the programs.
 	covered  bool
@@ -62,22 +60,22 @@ func runCommand(s console.Streams) *cobra.Command {
 		Short: "Run scenarios with many seeds and report the failures",
 		Long: `Run scenarios with many seeds, on all CPUs, and print a table of the results.
 
-Without arguments or flags, run takes a short tour of the built-in scenarios. A directory selects
-all YAML files under it. Select a built-in scenario by name, such as "leader-failure", or a whole
-group, such as "mit-6.5840". The group "cases" has five scenarios that adapt to any Raft: election,
-leader failure, rapid timeouts, late joiner and log inconsistency. The group "rules" tests each rule
-of Raft by itself; "raftsim docs rules" lists them.
+A directory selects all YAML files under it. Select a built-in scenario by name, such as
+"leader-failure", or a whole group, such as "mit-6.5840". The group "cases" has five scenarios that
+adapt to any Raft: election, leader failure, rapid timeouts, late joiner and log inconsistency. The
+group "rules" tests each rule of Raft by itself; "raftsim docs rules" lists them. The group
+"interrupt" injects a fault at each step of each activity, and "interrupt/join" at those of one.
 
-The default run of a server starts with these two groups. If nothing has failed, it goes on to
-snapshots, crash points, interruptions and generated runs. --effort quick runs only the two groups,
-with one seed; thorough runs about ten times as much as normal. With --seed or --seeds, the default
-is quick. The group "interrupt" injects a fault at each step of each activity, and "interrupt/join"
-at those of one.
+Without arguments, the default run starts with the cases and rules. If nothing has failed, it goes
+on to unequal nodes, interruptions and generated runs. A server also gets snapshots and crash
+points, and any other Raft the built-in scenarios. --effort quick runs only the cases, rules and
+scenarios, with one seed; thorough runs about ten times as much as normal. With --seed or --seeds,
+the default is quick.
 
 raftsim remembers the last result of each subject for replay, shrink and retest. The next default
 run starts with what failed, and then with what was never reached. A pass still makes every run.
 
-Failures are grouped by cause, rarest first. Each group has one example, with the commands that
+Failures are grouped by cause, safety first. Each group has one example, with the commands that
 replay and shrink it, and the entry that accepts it in a --known file. Faults that never took
 effect are listed as not shown. Ctrl-C prints the results so far.
 
@@ -96,20 +94,14 @@ run, compares the two event by event, and checks nothing else.`,
 			if f.last {
 				return printLast(s, cmd, args, f.json)
 			}
-			if len(args) == 0 && !f.all && s.Subject.Capabilities().Has(capability.Costly) {
-				args, f.turns, f.byDefault = slices.Concat(cases.Paths(), cases.RulePaths()), true, true
-			}
 			if f.first && f.keepGoing {
 				return errors.New("--first stops at a failure, and --keep-going continues after it; remove one of them")
 			}
 			f.covered = cmd.Flags().Changed("cover")
-			if f.effort.Given && !f.byDefault && !slices.ContainsFunc(args, namesSweep) &&
-				!slices.Contains(args, shape.Group) {
-				return errors.New("--effort applies to the default run of a server, to interrupt and to shapes; " +
-					"select seeds with --seeds instead")
-			}
-			if len(args) == 0 && cmd.Flags().NFlag() == 0 {
-				return tour(cmd.Context(), s, &f)
+			if len(args) == 0 && cmd.Flags().NFlag() == 0 && s.Subject.Capabilities().Has(capability.Reference) {
+				if err := tour(cmd.Context(), s, f.options); err != nil {
+					return err
+				}
 			}
 			if f.all && len(args) > 0 {
 				return fmt.Errorf("--all runs every built-in scenario; remove either %s or --all", args[0])
@@ -123,7 +115,7 @@ run, compares the two event by event, and checks nothing else.`,
 	cmd.Flags().BoolVar(&f.all, "all", false, "run every built-in scenario")
 	f.seeds.Add(cmd)
 	option.AddOptional(cmd, &f.effort, "effort", "level", assess.ParseEffort,
-		"size of a server's default run, or of interrupt: quick, normal or thorough")
+		"size of the default run, or of interrupt: quick, normal or thorough")
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per run instead of the report")
 	option.AddOptional(cmd, &f.workers, "workers", "n", option.ReadCount(mostWorkers),
 		"number of parallel runs (default: one per CPU)")
@@ -154,46 +146,29 @@ func run(ctx context.Context, s console.Streams, paths []string, f runFlags) err
 		return fmt.Errorf("--without %s: unknown property; want one of %s",
 			clihelp.Quoted(f.options.Without), strings.Join(known, ", "))
 	}
-	seeds, err := f.seeds.Pick(nil)
+	f.byDefault = len(paths) == 0 && !f.all
+	q, err := f.request(s, paths)
 	if err != nil {
 		return err
 	}
-	files, err := load.Scenarios(s, paths, f.known.Value)
+	skipped, err := f.faults.restrict(s.ForReport(f.json), &q)
 	if err != nil {
 		return err
 	}
-	if len(paths) == 0 && !f.all && !s.Subject.Capabilities().Has(capability.Reference) {
-		generated := cases.RulePaths()
-		if seeds == nil { // each seed would repeat the whole sweep
-			generated = append(append(generated, cases.InterruptPaths()...), shape.Group)
-		}
-		rules, err := load.Scenarios(s, generated)
-		if err != nil {
-			return err
-		}
-		files = append(files, rules...)
-	}
-	files, skipped, err := f.faults.applicable(s.ForReport(f.json), files)
-	if err != nil {
-		return err
+	var files []scenarios.File
+	for _, test := range q.Tests {
+		files = append(files, test.File)
 	}
 	if err := f.mutant.AsFilesSay(ctx, s, files); err != nil {
 		return err
 	}
-	f.options.Mutant = mutant.Built
 	failed, err := render.NewFailures(f.known.Value)
 	if err != nil {
 		return err
 	}
-	f.options.Continue = failed.Accepted.Continue()
-	campaign := &assess.Runner{Assessment: assess.New(files, failed.Accepted), Plan: assess.Plan{
-		Sweep: scenarios.SweepOptions{Workers: f.workers.Value, Turns: f.turns, Run: f.options},
-		Seeds: seeds, Effort: f.chosenEffort(), Faults: f.faults.selection(), Default: f.byDefault, First: f.first,
-		KeepGoing: f.keepGoing,
-	}}
-	for _, row := range campaign.Rows {
-		row.Named = !f.byDefault && row.Case != nil && slices.Contains(paths, row.Case.Path())
-	}
+	q.Known, q.Sweep.Run.Mutant = failed.Accepted, mutant.Built
+	campaign := assess.NewRunner(q)
+	f.options = campaign.Sweep.Run
 	r := render.ObserveRun(ctx, s, campaign, failed, render.Outputs{
 		JSON: f.json, Coverage: f.coverage, Details: f.details, JUnit: f.junit.Value, Reports: &f.reports,
 		Mutant: &f.mutant,
@@ -219,6 +194,34 @@ func run(ctx context.Context, s console.Streams, paths []string, f runFlags) err
 	return r.Report(skipped)
 }
 
+// request returns what the command line asks for.
+func (f *runFlags) request(s console.Streams, paths []string) (q assess.Request, err error) {
+	q = assess.Request{
+		Sweep:  scenarios.SweepOptions{Workers: f.workers.Value, Turns: f.turns || f.byDefault, Run: f.options},
+		Effort: f.chosenEffort(), Default: f.byDefault, First: f.first, KeepGoing: f.keepGoing,
+	}
+	q.Seeds, err = f.seeds.Pick(nil)
+	if err != nil {
+		return q, err
+	}
+	caps := s.Subject.Capabilities()
+	if f.byDefault {
+		q.Tests, err = assess.FirstStage(s.Subject)
+		if err == nil && !caps.Has(capability.Costly) {
+			q.Scenarios, err = scenarios.Shipped()
+		}
+		return q, err
+	}
+	if f.all && !caps.Has(capability.Reference) {
+		s.Sayf("--all runs the scenario files only; raftsim run also tests the rules of Raft\n")
+	}
+	q.Tests, err = load.Tests(s, paths, f.known.Value)
+	if err == nil && f.effort.Given && !slices.ContainsFunc(q.Tests, isSweep) {
+		err = errors.New("--effort applies to the default run, to interrupt and to shapes; select seeds with --seeds instead")
+	}
+	return q, err
+}
+
 // chosenEffort returns the effort of a run. Seeds without --effort select only the cases and rules.
 func (f *runFlags) chosenEffort() assess.Effort {
 	switch {
@@ -235,8 +238,8 @@ func addKnownFlag(cmd *cobra.Command, path *option.Optional[string]) {
 		"accept the failures in this YAML file; \"library\" accepts a Raft library's known bugs")
 }
 
-// namesSweep reports whether an argument selects the sweep, or one of its activities.
-func namesSweep(path string) bool {
-	group, _, _ := strings.Cut(path, "/")
-	return group == interruption.Group
+// isSweep reports whether a test is an interruption, or stands for the pairs of test and shape.
+func isSweep(test assess.Test) bool {
+	c := cases.At(test.File.Path)
+	return c != nil && (c.Trial != nil || c.AllShapes())
 }

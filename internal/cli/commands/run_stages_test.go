@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"context"
 	"regexp"
 	"strings"
 	"testing"
@@ -10,10 +11,14 @@ import (
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/tier"
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -114,4 +119,62 @@ func TestEffortIsRejectedWhereItHasNoEffect(t *testing.T) {
 	require.Equal(t, console.ExitUsage, got.code)
 	require.Contains(t, got.err, "--effort applies to the default run")
 	require.Contains(t, mysim(t, correctSubject(), "run", "--effort", "fast").err, "want quick, normal or thorough")
+}
+
+func TestBuiltInRaftGetsEveryRuleThatApplies(t *testing.T) {
+	got := raftsim(t, "run", "--effort", "quick", "--json")
+	require.Zero(t, got.code, got.err)
+	for _, path := range cases.AllRulePaths() {
+		require.Equal(t, path != "rules/crash-recovery", strings.Contains(got.out, "replay "+path+" "), path)
+	}
+	require.Contains(t, got.err, "rules/crash-recovery (the nodes are not programs with files)")
+	require.Less(t, strings.LastIndex(got.out, "replay rules/"), strings.Index(got.out, "replay scenarios/"))
+	require.Equal(t, said{2, "", "raftsim: --all runs every built-in scenario; remove either x.yaml or --all\n"},
+		raftsim(t, "run", "--all", "x.yaml"))
+}
+
+func TestWorkersSelectNoOtherTests(t *testing.T) {
+	tier.Require(t, tier.All)
+	took := regexp.MustCompile(` in [\d.]+s`)
+	want := took.ReplaceAllString(exits(t, console.ExitPass, "run --workers 1"), "")
+	require.Contains(t, took.ReplaceAllString(exits(t, console.ExitPass, "run"), ""), want)
+}
+
+func TestRealFailureIsPrintedBeforeAMissingViolation(t *testing.T) {
+	inFolder(t, map[string]string{
+		"a.yaml": "name: a\nduration: 1s\nseeds: 1\nexpect: [{violates: election-safety}]\n",
+		"b.yaml": "name: b\nduration: 1s\nseeds: 1..3\nexpect: [{by: 1ms, leader: elected}]\n",
+	})
+	require.Regexp(t, `(?s)^leader-elected .*\nexpected-violation`, exits(t, console.ExitViolation, "run a.yaml b.yaml"))
+}
+
+func TestDefaultRunWithoutAReadIsIncomplete(t *testing.T) {
+	const remedy = "add this to the server file:\nclient:\n  get: {path: /k}"
+	for _, readIn := range []string{"", "cases/late-joiner"} {
+		under := correctSubject()
+		f := runFlags{seeds: seedsOf(t, 1), options: scenarios.Options{Subject: under}}
+		f.options.Elsewhere = func(path string, _ []byte, seed uint64, _ scenarios.Options) scenarios.Result {
+			file, err := scenarios.LoadFor(under, path)
+			if err != nil {
+				return scenarios.Result{File: path, Verdict: scenarios.Error}
+			}
+			r := file.Run(seed, scenarios.Options{Subject: under})
+			if path != readIn {
+				history := r.Obligations.Of(obligation.Effect, noeffect.History)
+				history.State, history.Reason, history.Remedy = obligation.NotShown, "the client cannot read", remedy
+			}
+			return r
+		}
+		got := running(t.Context(), func(ctx context.Context, s console.Streams) error {
+			s.Subject = under
+			return run(ctx, s, nil, f)
+		})
+		require.Zero(t, got.code, got.out+got.err)
+		if readIn != "" {
+			require.Regexp(t, `\npass: .*\n$`, got.out)
+			continue
+		}
+		require.Regexp(t, `\nincomplete: no read was checked; .*\n$`, got.out)
+		require.Regexp(t, `\nnext:\n  test more: +`+regexp.QuoteMeta(remedy)+`\n`, got.out)
+	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/load"
@@ -227,8 +228,9 @@ func whyInconclusive(r *scenarios.Result) string {
 	switch {
 	case r.Verdict == scenarios.Inconclusive:
 		return r.Line()
-	case r.Verdict == scenarios.Pass && r.Missed != nil:
-		return r.Missed.Check + " was not shown: " + r.Missed.Reason
+	case r.Verdict == scenarios.Pass && assess.MissedTest(r) != nil:
+		missed := assess.MissedTest(r)
+		return verdict.CheckName(missed) + " was not shown: " + missed.Reason
 	}
 	return ""
 }

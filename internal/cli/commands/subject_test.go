@@ -116,12 +116,11 @@ func TestWhatIsOfTheRaftThatShips(t *testing.T) {
 		mysim(t, mine("v1"), "run", "fault.yaml").err)
 }
 
-// The first command of a program with a subject plays that, and shows what fails with it.
-func TestTourOfASubject(t *testing.T) {
+func TestDefaultRunOfACore(t *testing.T) {
 	got := mysim(t, broken(), "run")
 	require.Equal(t, console.ExitViolation, got.code)
-	require.Contains(t, got.out, "\n  go run ./cmd/mysim replay ")
-	require.Contains(t, got.out, "\n  go run ./cmd/mysim run --all ")
+	require.Contains(t, got.out, "replay: go run ./cmd/mysim replay cases/election ")
+	require.Contains(t, got.out, "\nFAIL: the fault-free run failed")
 }
 
 // What another Raft misses is not shrunk to a scenario that asks too much of any.

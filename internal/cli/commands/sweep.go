@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/assess"
-	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/load"
@@ -149,15 +148,17 @@ func (f *sweepFlags) run(ctx context.Context, s console.Streams, plan *sweep.Swe
 	// The combinations share a row, so that skipped checks and unexercised faults are listed once.
 	gaps := render.NewTable([]scenarios.File{plan.Base})
 	p := console.NewProgress(s, plan.Total())
+	all := assess.New(nil, nil)
 	var err error
 	for _, c := range plan.Combinations {
 		label := plan.Label(c)
-		c.Run(ctx, options, func(r scenarios.Result) {
+		err = c.Run(ctx, options, func(r scenarios.Result) {
 			p.Step(label, r.Verdict != scenarios.Pass)
 			r.File = plan.Base.Path
 			gaps.Add(&r)
 		})
-		if c.Runs > 0 {
+		all.Include(c.Assessment)
+		if err == nil && c.Runs > 0 {
 			p.Aside(func() { err = f.print(s, c, program) })
 		}
 		if err != nil || !c.Complete() {
@@ -169,22 +170,15 @@ func (f *sweepFlags) run(ctx context.Context, s console.Streams, plan *sweep.Swe
 		return err
 	}
 	gaps.PrintUntold(s.ForReport(f.json || f.csv))
+	for _, c := range plan.Started() {
+		gaps.PrintGapsOfPart(s.ForReport(f.json || f.csv), c.Title(), c.Assessment.Account())
+	}
 	for _, warning := range plan.Caveats() {
 		s.Sayf("warning: %s\n", warning)
 	}
 	interrupted := p.Incomplete()
 	s.Sayf("%s\n", p.Took(interrupted))
-	more := obligation.Plan{obligation.Completed(obligation.Command, !interrupted)}
-	// The states of a built-in scenario describe its own settings, which the user has not chosen.
-	if userfile.KindOf(plan.Base.Path) == userfile.Scenario {
-		for _, u := range plan.MissedStates() {
-			more.Add(assess.StateObligation(u))
-		}
-	}
-	for _, c := range plan.Combinations {
-		more = append(more, c.Unmet...)
-	}
-	decision := obligation.Decide(triage.Runs(gaps.Verdicts), more)
+	decision := all.Decide(obligation.Completed(obligation.Command, !interrupted))
 	render.PrintUnmet(s.ForReport(f.json || f.csv), decision)
 	return console.End(console.ExitOf(decision))
 }

@@ -97,3 +97,11 @@ func TestInterruptedSweepIsNoPass(t *testing.T) {
 	require.Equal(t, console.ExitInconclusive, Execute(ctx, []string{"sweep", "a.yaml", "--vary", "cluster.nodes=3,5"}, s))
 	require.Contains(t, stderr.String(), "interrupted after 10 of 20 runs")
 }
+
+func TestSweepNamesTheGapOfOneCombination(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": calm +
+		"timeline: [{during: 0s..300ms, cut: {from: n1, to: all, messages: [RequestPreVote]}}]\n"})
+	out := exits(t, console.ExitPass, "sweep x.yaml --seeds 1..20 --vary cluster.pre_vote=false,true")
+	require.Regexp(t, `cluster.pre_vote=false: not shown in any .*: cut: `, out)
+	require.NotContains(t, out, "cluster.pre_vote=true: not shown")
+}

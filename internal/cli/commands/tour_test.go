@@ -8,11 +8,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/cli/console"
+	"raftsim/scenarios"
 )
 
 // The first command shows something within seconds, and ends with what to type to see it.
 func TestTour(t *testing.T) {
-	got := raftsim(t, "run")
+	got := running(t.Context(), func(ctx context.Context, s console.Streams) error {
+		return tour(ctx, s, scenarios.Options{})
+	})
 	require.Zero(t, got.code, got.err)
 	for _, at := range tourStops() {
 		require.Contains(t, got.out, "  "+at.what+" ")
@@ -32,23 +35,11 @@ func TestTour(t *testing.T) {
 		"what the replay says as well")
 }
 
-// A failure of the Raft under test is what the tour shows, and not the one that is meant to be.
-func TestTourOfABrokenRaft(t *testing.T) {
-	got := running(t.Context(),
-		func(ctx context.Context, s console.Streams) error {
-			return tour(ctx, s, &runFlags{options: panicking()})
-		})
-	require.Equal(t, 1, got.code)
-	require.Contains(t, got.out, "  20 of 20 failed\n")
-	require.Regexp(t, `(?m)^no-panic: n\d panicked: out of patience .*\nSee what led to it:\n\n  raftsim replay [a-z-]+ --seed \d+\n$`, got.out)
-}
-
-// Whoever asks for anything gets that, as ever: the tour is for `raftsim run` alone.
-func TestTourIsForNobodyElse(t *testing.T) {
-	all := raftsim(t, "run", "--all", "--seeds", "1..1")
-	require.Greater(t, strings.Count(all.out, "\n"), 80)
-	table, _, _ := strings.Cut(all.out, " runs in ")
-	require.Contains(t, raftsim(t, "run", "--seeds", "1..1").out, table)
-	require.Equal(t, said{2, "", "raftsim: --all runs every built-in scenario; remove either x.yaml or --all\n"},
-		raftsim(t, "run", "--all", "x.yaml"))
+func TestTourLeavesFailuresToTheDefaultRun(t *testing.T) {
+	require.Zero(t, running(t.Context(), func(ctx context.Context, s console.Streams) error {
+		return tour(ctx, s, panicking())
+	}))
+	got := running(t.Context(), runs(runFlags{options: panicking()}))
+	require.Equal(t, console.ExitViolation, got.code)
+	require.Contains(t, got.out, "panicked: out of patience")
 }

@@ -17,8 +17,9 @@ type Progress struct {
 	total, done, bad uint64
 	// what is being played.
 	what string
-	// scope follows the estimate, if more runs may be planned later.
-	scope string
+	// stage is set if the runs are planned in stages. expected then estimates their final number.
+	stage    string
+	expected uint64
 }
 
 // NewProgress starts a progress line for a number of runs.
@@ -42,8 +43,10 @@ func (p *Progress) Step(what string, bad bool) {
 // SetTotal changes the number of runs that are planned.
 func (p *Progress) SetTotal(runs uint64) { p.Update(func() { p.total = runs }) }
 
-// SetScope sets the words that follow the estimate.
-func (p *Progress) SetScope(scope string) { p.Update(func() { p.scope = scope }) }
+// SetStage shows a stage in place of the planned runs, whose number keeps growing. expected covers all stages.
+func (p *Progress) SetStage(stage, stages int, expected uint64) {
+	p.Update(func() { p.stage, p.expected = fmt.Sprintf("stage %d of %d", stage, stages), expected })
+}
 
 // Incomplete reports whether a planned run has not been counted.
 func (p *Progress) Incomplete() bool { return p.done < p.total }
@@ -53,6 +56,11 @@ func (p *Progress) Slow() bool { return time.Since(p.begun) >= PlainEvery }
 
 func (p *Progress) text() string {
 	text := fmt.Sprintf("%d of %s", p.done, phrase.Count(p.total, "run"))
+	if p.stage != "" {
+		text = p.stage + ", " + phrase.Count(p.done, "run")
+	} else if p.total == 0 {
+		text = "starting"
+	}
 	if p.bad > 0 {
 		text += fmt.Sprintf(", %d failed", p.bad)
 	}
@@ -61,9 +69,9 @@ func (p *Progress) text() string {
 		return fmt.Sprintf("%s: %s for %v", text, running, age.Round(time.Second))
 	}
 	if took := time.Since(p.begun); p.done > 0 {
-		left := time.Duration(float64(took) / float64(p.done) * float64(p.total-min(p.done, p.total)))
+		left := time.Duration(float64(took) / float64(p.done) * float64(max(p.total, p.expected, p.done)-p.done))
 		if left >= 2*time.Second {
-			text += ", about " + Roughly(left) + " left" + p.scope
+			text += ", about " + Roughly(left) + " left"
 		}
 	}
 	if what := cmp.Or(running, p.what); what != "" {

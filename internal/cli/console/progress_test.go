@@ -109,3 +109,14 @@ func TestTerminal(t *testing.T) {
 	require.False(t, s.color)
 	require.False(t, s.Live)
 }
+
+func TestEstimateCoversAllStages(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := NewProgress(Streams{Still: true}, 1)
+		defer p.Stop()
+		p.SetStage(3, 7, 11)
+		time.Sleep(4 * time.Second)
+		p.Step("x", false)
+		require.Equal(t, "stage 3 of 7, 1 run, about 40 seconds left: x", p.text())
+	})
+}

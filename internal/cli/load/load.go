@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -15,42 +14,54 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/console"
-	"raftsim/internal/generate/cases"
-	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
 
-// Scenarios reads the named files and directories, or all built-in scenarios, and prints the errors of all of them. A
-// file that is named twice counts once. otherInputs are no scenarios, even if one of the directories holds them.
-func Scenarios(s console.Streams, paths []string, otherInputs ...string) ([]scenarios.File, error) {
+// Scenarios returns the files of [Tests].
+func Scenarios(s console.Streams, paths []string, otherInputs ...string) (files []scenarios.File, err error) {
+	tests, err := Tests(s, paths, otherInputs...)
+	for _, test := range tests {
+		files = append(files, test.File)
+	}
+	return files, err
+}
+
+// Tests reads the named files and directories, or all built-in scenarios, and prints the errors of all of them. A file
+// that is named twice counts once. otherInputs are no scenarios, even if one of the directories holds them.
+func Tests(s console.Streams, paths []string, otherInputs ...string) ([]assess.Test, error) {
 	if len(paths) == 0 {
-		return scenarios.Shipped()
+		files, err := scenarios.Shipped()
+		return assess.TestsOf(files...), err
 	}
 	if slices.Contains(paths, "") {
 		return nil, errors.New("empty scenario name")
 	}
-	var files []scenarios.File
-	seen := map[string]bool{}
+	var tests []assess.Test
+	seen := map[string]int{}
 	bad := false
-	for _, path := range expandCases(paths) {
+	for _, path := range paths {
 		several, ok := loadNamed(s, path, otherInputs)
 		bad = bad || !ok
-		for _, file := range several {
-			if name := filepath.Clean(file.Path); !seen[name] {
-				seen[name] = true
-				files = append(files, file)
+		for _, test := range several {
+			name := filepath.Clean(test.File.Path)
+			if i, found := seen[name]; found {
+				tests[i].Named = tests[i].Named || test.Named
+			} else {
+				seen[name], tests = len(tests), append(tests, test)
 			}
 		}
 	}
 	if bad {
 		return nil, console.Exit(console.ExitUsage)
 	}
-	for _, file := range files {
+	for _, test := range tests {
+		file := test.File
 		for _, notice := range file.Scenario.Notices {
 			s.Sayf("%s\n", notice)
 		}
@@ -65,29 +76,25 @@ func Scenarios(s console.Streams, paths []string, otherInputs ...string) ([]scen
 			}
 		}
 	}
-	return files, nil
+	return tests, nil
 }
 
-// loadNamed reads one file or a directory. It prints any errors, and reports whether there were none.
-func loadNamed(s console.Streams, path string, otherInputs []string) ([]scenarios.File, bool) {
+// loadNamed reads one file, group or directory. It prints any errors, and reports whether there were none.
+func loadNamed(s console.Streams, path string, otherInputs []string) ([]assess.Test, bool) {
 	file, saved, err := loadSaved(s, path)
+	tests, note := assess.TestsOf(file), ""
 	if !saved {
-		file, err = scenarios.LoadFor(s.Subject, path)
+		tests, note, err = assess.Load(s.Subject, path)
 	}
-	if err == nil {
-		return []scenarios.File{file}, true
+	if note != "" {
+		s.Sayf("%s\n", note)
 	}
-	info, missing := os.Stat(path)
 	switch {
-	case missing == nil && info.IsDir():
-		return loadFolder(s, path, otherInputs)
-	case errors.Is(missing, fs.ErrNotExist):
-		if _, dangling := os.Lstat(path); dangling == nil {
-			break
-		}
-		if folder := scenarios.ShippedIn(path); len(folder) > 0 {
-			return folder, true
-		}
+	case err == nil:
+		return tests, true
+	case userfile.IsDirectory(path):
+		files, ok := loadFolder(s, path, otherInputs)
+		return assess.TestsOf(files...), ok
 	}
 	sayBadScenario(s, cmp.Or(WrongKind(path), err))
 	return nil, false
@@ -172,23 +179,6 @@ func sayBadScenario(s console.Streams, err error) {
 		return
 	}
 	s.Sayf("raftsim: %v\n", err)
-}
-
-// expandCases replaces the names of the groups of generated scenarios by their members, unless a file has that name.
-func expandCases(paths []string) (expanded []string) {
-	for _, path := range paths {
-		switch name := strings.TrimSuffix(path, "/"); {
-		case name == cases.Group && !userfile.Exists(path):
-			expanded = append(expanded, cases.Paths()...)
-		case name == cases.RuleGroup && !userfile.Exists(path):
-			expanded = append(expanded, cases.RulePaths()...)
-		case name == interruption.Group && !userfile.Exists(path):
-			expanded = append(expanded, cases.InterruptPaths()...)
-		default:
-			expanded = append(expanded, path)
-		}
-	}
-	return expanded
 }
 
 // savedName matches the name of a scenario saved in a results file: the file and the run's index, "night.jsonl:172".

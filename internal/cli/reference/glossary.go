@@ -62,7 +62,7 @@ func FurtherTerms() Table {
 				"In a server file, services lists the hosts that belong to no node."},
 			{"primary group", "In a server with several Raft groups, the group that takes the client's writes."},
 			{"stepped core", "A Go core. The name comes from its adapter, subject.Stepped."},
-			{"tour", "A run of six built-in scenarios."},
+			{"tour", "Six scenarios that introduce the built-in Raft's default run."},
 			{"wire check", "A check that uses only the messages between nodes."},
 			{"obligation", "One thing that a test is to show, such as an expectation, a fault's effect or a situation."},
 		},

@@ -2,6 +2,7 @@ package render
 
 import (
 	"slices"
+	"strings"
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/retest"
@@ -71,6 +72,9 @@ func (t *Table) printNextSteps(s console.Streams, m *mutant.Flag) {
 			}
 		}
 	}
+	if t.unread != nil && t.unread.Remedy != "" {
+		steps = append(steps, [2]string{"test more", s.InProse(t.unread.Remedy)})
+	}
 	replicates := !slices.Contains(t.Unimplemented, capability.PartReplication) // otherwise no setting or seed helps
 	for _, r := range t.Rows {
 		if replicates && r.Untested() != "" && r.Example == nil && r.Case.Basic() {
@@ -115,7 +119,11 @@ func (t *Table) printNextSteps(s console.Streams, m *mutant.Flag) {
 	}
 	s.Printf("\nnext:\n")
 	for i, step := range steps {
-		s.SayVerbatimf("  %s %s\n", ToTheLeft(labels)(labels[i]), step[1])
+		first, block, _ := strings.Cut(step[1], "\n")
+		s.SayVerbatimf("  %s %s\n", ToTheLeft(labels)(labels[i]), first)
+		for line := range strings.Lines(block) { // it is to be pasted, so it keeps its own indentation
+			s.SayVerbatimf("%s\n", strings.TrimSuffix(line, "\n"))
+		}
 	}
 }
 

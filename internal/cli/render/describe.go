@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/model/capability"
@@ -14,7 +15,11 @@ import (
 
 // Describe prints the verdict and size of a run. It does not repeat an expected violation that has been explained.
 func Describe(s console.Streams, file scenarios.File, r *scenarios.Result, isGenerated, explained bool) {
-	s.Printf("%s  seed %d  %s\n", r.Scenario, r.Seed, s.Paint(console.VerdictColor(r.Verdict), string(r.Verdict)))
+	decision, word := assess.DecideRun(r), r.Verdict
+	if word == scenarios.Pass {
+		word = scenarios.Verdict(decision.Outcome)
+	}
+	s.Printf("%s  seed %d  %s\n", r.Scenario, r.Seed, s.Paint(console.VerdictColor(word), string(word)))
 	if r.Verdict != scenarios.Pass && r.Verdict != scenarios.Stopped {
 		line := r.Line()
 		if rest, ok := strings.CutPrefix(line, r.Property+": "); ok && r.Property != "" {
@@ -51,7 +56,7 @@ func Describe(s console.Streams, file scenarios.File, r *scenarios.Result, isGen
 	if early > 0 {
 		s.Printf("  the run ended with %s of the timeline still to come\n", phrase.Entries(early))
 	}
-	PrintUnmet(s, DecideRun(r))
+	PrintUnmet(s, decision)
 }
 
 // describeOthers lists the failures that a replay does not explain.

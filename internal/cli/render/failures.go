@@ -297,7 +297,7 @@ func (all *Failures) Conclude(s console.Streams, runs string, unfinished bool) c
 	}
 	printAssertions(s, &all.Assertions)
 	d := decideCampaign(&all.Report, unfinished)
-	printOutcome(s, runs, time.Duration(all.VirtualS*float64(time.Second)), verdictsOf(&all.Report), len(d.Unmet) > 0)
+	printOutcome(s, runs, time.Duration(all.VirtualS*float64(time.Second)), verdictsOf(&all.Report), d.Outcome)
 	PrintUnmet(s, d)
 	return console.ExitOf(d)
 }

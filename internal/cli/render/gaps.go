@@ -46,30 +46,23 @@ func (t *Table) printEffects(s console.Streams, r *assess.Row) {
 	for _, line := range r.Account.Effects(lacksMethod) {
 		s.Sayf("%s: %s\n", r.Name, line)
 	}
-	for _, line := range t.notesOf(r).states {
+	for _, line := range r.StateNotes() {
 		s.Sayf("%s\n", line)
 	}
 }
 
-// settleStates moves the unreached `sometimes` states that fail nothing from a summary to the notes of their files.
-// Known failures excuse a state, because they may have ended runs early.
-func (t *Table) settleStates(sum *scenarios.Summary) {
-	note := func(u scenarios.Unreached, text string) {
-		notes := t.notesOf(t.Row(u.File.Path))
-		notes.states = append(notes.states, text)
-	}
-	for _, u := range sum.Unconfirmed {
-		note(u, triage.Unconfirmed(u))
-	}
-	var failing []scenarios.Unreached
-	for _, u := range sum.Unreached {
-		if t.Row(u.File.Path).Verdicts[assess.KnownFailure] == 0 {
-			failing = append(failing, u)
-		} else {
-			note(u, u.File.Path+": "+triage.UnreachedAfterKnown(u))
+// PrintGapsOfPart lists the events that a part of the table's runs has not shown, unless [Table.PrintUntold] has them.
+func (t *Table) PrintGapsOfPart(s console.Streams, title string, part *triage.Account) {
+	listed := map[obligation.Key]bool{}
+	all := t.Account().Effects(func(c *obligation.Count) bool {
+		listed[c.Key] = true
+		return false
+	})
+	for _, line := range part.Effects(func(c *obligation.Count) bool { return listed[c.Key] }) {
+		if !slices.Contains(all, line) {
+			s.Sayf("%s: %s\n", title, line)
 		}
 	}
-	sum.Unreached, sum.Unconfirmed = failing, nil
 }
 
 // printRunGaps lists the events that one run has not shown. The actions of a generated scenario share a line.
@@ -123,16 +116,6 @@ func describeUnmet(d obligation.Decision) (lines []string) {
 		}
 	}
 	return lines
-}
-
-// DecideRun returns the outcome of a command that consists of one run.
-func DecideRun(r *scenarios.Result, more ...obligation.Obligation) obligation.Decision {
-	var account triage.Account
-	account.Add(r)
-	if m := r.Missed; m != nil && r.Verdict == scenarios.Pass {
-		more = append(more, obligation.Demand(obligation.Case, m.Check, m.Reason, m.Remedy))
-	}
-	return obligation.Decide(triage.Runs(map[scenarios.Verdict]uint64{r.Verdict: 1}), append(account.Plan(), more...))
 }
 
 // printChecks names the checks that were made if others were left out, and counts the exemptions.

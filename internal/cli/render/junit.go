@@ -1,10 +1,12 @@
 package render
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"io"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 
@@ -59,12 +61,12 @@ type junitFault struct {
 	Text    string `xml:",chardata"`
 }
 
-// fault puts what was wrong where its verdict belongs.
+// fault records a failure. CI systems show a skipped case as green, so an inconclusive one is an error.
 func (c *junitCase) fault(verdict scenarios.Verdict, f *junitFault) {
 	switch verdict {
 	case scenarios.Violation:
 		c.Failure = f
-	case scenarios.Inconclusive, assess.KnownFailure:
+	case assess.KnownFailure:
 		f.Type, c.Skipped = "", f
 	default:
 		c.Error = f
@@ -103,6 +105,32 @@ func (u *junitSuite) write(path string) error {
 // addUnfinished adds an error, so that CI does not show incomplete work as green.
 func (u *junitSuite) addUnfinished(why string) {
 	u.Cases = append(u.Cases, junitCase{Class: u.Name, Name: "incomplete", Time: "0", Error: &junitFault{Message: why}})
+}
+
+// WriteJUnitError writes the report of a command that has failed before it had any result.
+func WriteJUnitError(path string, s console.Streams, why string) error {
+	u := junitSuite{Name: s.Called(), Time: "0"}
+	u.addUnfinished(why)
+	return u.write(path)
+}
+
+// JUnitFails reports whether a file is a report with a failure or an error.
+func JUnitFails(path string) bool {
+	if !userfile.IsRegular(path) {
+		return false
+	}
+	var report junitReport
+	data, err := os.ReadFile(path)
+	return err == nil && xml.Unmarshal(data, &report) == nil &&
+		slices.ContainsFunc(report.Suites, func(u junitSuite) bool { return u.Failures+u.Errors > 0 })
+}
+
+// conclude makes the suite fail if the command does, also for a reason that belongs to none of its cases.
+func (u *junitSuite) conclude(d obligation.Decision) {
+	bad := func(c junitCase) bool { return c.Failure != nil || c.Error != nil }
+	if d.Outcome != obligation.Pass && !slices.ContainsFunc(u.Cases, bad) {
+		u.addUnfinished(cmp.Or(strings.Join(describeUnmet(d), "; "), string(d.Outcome)))
+	}
 }
 
 // addSkipped adds a skipped case for each scenario that did not apply.
@@ -154,14 +182,13 @@ func WriteJUnit(path string, s console.Streams, name string, r *fuzz.Report, unf
 	}
 	if unfinished || r.Runs == 0 {
 		u.addUnfinished("the campaign is incomplete after " + phrase.Count(r.Runs, "run"))
-	} else if unmet := describeUnmet(decideCampaign(r, false)); len(unmet) > 0 {
-		u.addUnfinished(strings.Join(unmet, "; "))
 	}
+	u.conclude(decideCampaign(r, unfinished))
 	return u.write(path)
 }
 
 // junit is what a sweep came to: a case for each scenario.
-func (t *Table) junit(s console.Streams, m *mutant.Flag, unreached []scenarios.Unreached) *junitSuite {
+func (t *Table) junit(s console.Streams, m *mutant.Flag) *junitSuite {
 	account := t.Account()
 	u := &junitSuite{Name: s.Called() + " run", Warnings: strings.Join(account.Warnings(), "\n")}
 	u.Output = strings.Join(limitsOf(account), "\n")
@@ -176,13 +203,11 @@ func (t *Table) junit(s console.Streams, m *mutant.Flag, unreached []scenarios.U
 		}
 		total += r.Wall.Seconds()
 		c := junitCase{Class: u.Name, Name: r.Name, Time: seconds(r.Wall.Seconds())}
-		c.Output = strings.Join(append(r.Account.Effects(nil), t.notesOf(r).states...), "\n")
+		c.Output = strings.Join(append(r.Account.Effects(nil), r.StateNotes()...), "\n")
 		text, worst := strings.Join(t.notesOf(r).failures, ""), r.Worst()
-		for _, missed := range unreached {
-			if t.Row(missed.File.Path) == r {
-				worst = scenarios.Violation
-				text += triage.Unreached(missed) + "\n"
-			}
+		for _, missed := range r.Unreached() {
+			worst = scenarios.Violation
+			text += triage.Unreached(missed) + "\n"
 		}
 		if text != "" {
 			first, _, _ := strings.Cut(text, "\n")
@@ -192,13 +217,15 @@ func (t *Table) junit(s console.Streams, m *mutant.Flag, unreached []scenarios.U
 				message = first
 			}
 			c.fault(worst, &junitFault{Message: message, Text: text})
+		} else if unmet := r.Decide().Unmet; len(unmet) > 0 {
+			c.fault(scenarios.Inconclusive, &junitFault{Message: triage.DescribeUnmet(&unmet[0])})
 		} else if known := r.Verdicts[assess.KnownFailure]; known > 0 {
 			c.fault(assess.KnownFailure,
 				&junitFault{Message: phrase.Count(known, "known failure") + " in " + phrase.Count(r.Runs, "run")})
-		} else if unmet := r.Obligations().Unmet(obligation.Once); len(unmet) > 0 && r.Case == nil {
-			c.fault(scenarios.Inconclusive, &junitFault{Message: triage.DescribeUnmet(&unmet[0])})
 		} else if reason := r.Untested(); reason != "" {
 			c.Skipped = &junitFault{Message: obligation.NotShown.String() + ": " + reason}
+		} else if r.Case != nil && r.Line().Incomplete() {
+			c.Skipped = &junitFault{Message: r.Line().Label() + ": " + r.Line().Text}
 		}
 		if r.IsRule() {
 			c.describeRule(r.Line(), t.breachText(s, m, r.Case.Name))
@@ -217,7 +244,7 @@ func (t *Table) junit(s console.Streams, m *mutant.Flag, unreached []scenarios.U
 func (t *Table) breachText(s console.Streams, m *mutant.Flag, name string) string {
 	var text strings.Builder
 	for _, f := range t.FindingsOf(name) {
-		if !f.Known {
+		if f.Known == nil {
 			text.WriteString(failureText(s, m, f.Example))
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
@@ -16,7 +17,7 @@ const unreachedState scenarios.Verdict = "unreached"
 
 // printOutcome prints the line that sums up a command. Runs describes how much was run, such as "20 runs".
 func printOutcome(
-	s console.Streams, runs string, virtual time.Duration, n map[scenarios.Verdict]uint64, unfinished bool,
+	s console.Streams, runs string, virtual time.Duration, n map[scenarios.Verdict]uint64, outcome obligation.Outcome,
 ) {
 	var parts []string
 	for _, part := range []struct {
@@ -43,7 +44,9 @@ func printOutcome(
 	case len(parts) == 0:
 		s.Printf("%s\n", runs)
 		return
-	case allPassed && unfinished:
+	case allPassed && outcome == obligation.Inconclusive:
+		parts[0] = s.Paint(console.Yellow, "inconclusive, no failure so far")
+	case allPassed && outcome != obligation.Pass:
 		parts[0] = s.Paint(console.Yellow, "incomplete, no failure so far")
 	case allPassed:
 		parts[0] = s.Paint(console.Green, "all passed")

@@ -18,24 +18,27 @@ import (
 )
 
 // printRulesSummary prints the last line of a run with rules.
-func (t *Table) printRulesSummary(s console.Streams, took string, code console.Exit) {
+func (t *Table) printRulesSummary(s console.Streams, took string, outcome obligation.Outcome) {
 	word, color := "pass", console.Green
 	switch {
-	case code == console.ExitViolation:
+	case outcome == obligation.Violation:
 		word, color = assess.Failed, console.Red
-	case t.Verdicts[scenarios.Error] > 0:
+	case outcome == obligation.Error:
 		word, color = "error", console.Red
-	case code != console.ExitPass:
+	case outcome != obligation.Pass:
 		word, color = "inconclusive", console.Yellow
-	case len(t.UntestedAreas()) > 0:
+	case len(t.UntestedAreas()) > 0 || t.unread != nil:
 		word, color = "incomplete", console.Yellow
 	}
 	if failed := t.Verdicts[scenarios.Violation]; failed > 0 {
 		took += fmt.Sprintf(", %d failed", failed)
 	}
 	summary := t.RulesSummary()
-	if code == console.ExitViolation {
+	if outcome == obligation.Violation {
 		summary = t.OtherFailures() + summary
+	}
+	if t.unread != nil {
+		summary = assess.NoReads + "; " + summary
 	}
 	skipped := t.SkippedStages()
 	if s.Brevity > 0 && len(skipped) > 1 { // the table names them
@@ -44,7 +47,7 @@ func (t *Table) printRulesSummary(s console.Streams, took string, code console.E
 	if rest := append(t.UntestedAreas(), skipped...); len(rest) > 0 {
 		whole := fmt.Sprintf("%s; also %v: %s", summary, obligation.NotShown, strings.Join(rest, ", "))
 		// The table says so too, and a failure claims no coverage.
-		if s.Brevity == 0 || code != console.ExitViolation || console.ColumnsOf(word+": "+whole) <= console.ScreenColumns {
+		if s.Brevity == 0 || outcome != obligation.Violation || console.ColumnsOf(word+": "+whole) <= console.ScreenColumns {
 			summary = whole
 		}
 	}

@@ -5,10 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"maps"
-	"slices"
-	"strings"
 
-	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/model/obligation"
@@ -18,15 +15,17 @@ import (
 // reason.
 func (r *Runner) Report(skipped map[string][]string) error {
 	ctx, t, f := r.ctx, r.table, r.f
-	unstarted := slices.ContainsFunc(t.Rows, func(row *assess.Row) bool { return row.Runs == 0 && row.Skipped == "" })
-	interrupted := ctx.Err() != nil && (r.campaign.Summary.Interrupted || unstarted)
+	interrupted := r.campaign.Interrupted()
 	if leading := t.Leading(); leading != nil && t.OnlyCases() {
 		r.leadWith(leading.Example)
 	}
 	if !f.JSON {
-		r.failed.findReplaced(ctx, r.s, r.options, r.files())
+		r.failed.findReplaced(ctx, r.s, r.options, t.Files())
 	}
-	decision := r.decide(interrupted)
+	if r.campaign.Default && !t.AnyFailed() {
+		t.unread = t.UncheckedReads()
+	}
+	decision := r.campaign.Decide()
 	r.remember(interrupted, decision)
 	r.failed.brief = r.campaign.Default && !f.Details && len(t.Rules()) > 0
 	r.failed.listSeeds, r.failed.remembered = !r.failed.brief, t.remembered
@@ -37,28 +36,15 @@ func (r *Runner) Report(skipped map[string][]string) error {
 	}
 	r.print(out, interrupted, decision)
 	if f.JUnit != "" {
-		suite := t.junit(r.s, f.Mutant, r.campaign.Summary.Unreached)
+		suite := t.junit(r.s, f.Mutant)
 		suite.addSkipped(skipped)
 		if interrupted {
 			suite.addUnfinished(r.progress.Took(true))
-		} else if unmet := describeUnmet(decision); len(unmet) > 0 {
-			suite.addUnfinished(strings.Join(unmet, "; "))
 		}
+		suite.conclude(decision)
 		r.unwritten = errors.Join(r.unwritten, suite.write(f.JUnit))
 	}
 	return cmp.Or(r.unwritten, console.End(console.ExitOf(decision)))
-}
-
-// decide returns the outcome of the command.
-func (r *Runner) decide(interrupted bool) obligation.Decision {
-	var more obligation.Plan
-	if r.campaign.Summary.Runs > 0 { // otherwise the outcome is that nothing ran
-		more.Add(obligation.Completed(obligation.Command, !interrupted))
-	}
-	for _, u := range r.campaign.Summary.Unreached {
-		more.Add(assess.StateObligation(u))
-	}
-	return r.table.Decide(more...)
 }
 
 // fitToScreen returns the least brevity with which the report fits, or else the greatest.
@@ -94,8 +80,8 @@ func (r *Runner) print(out console.Streams, interrupted bool, d obligation.Decis
 	hasRules := len(t.Rules()) > 0
 	if !hasRules {
 		totals := maps.Clone(t.Totals())
-		totals[unreachedState] = uint64(len(sum.Unreached))
-		printOutcome(out, took, t.Virtual(), totals, sum.Interrupted || len(d.Unmet) > 0)
+		totals[unreachedState] = uint64(len(t.Unreached()))
+		printOutcome(out, took, t.Virtual(), totals, d.Outcome)
 	}
 	PrintUnmet(out, d)
 	if f.Coverage {
@@ -106,10 +92,10 @@ func (r *Runner) print(out console.Streams, interrupted bool, d obligation.Decis
 	if t.OnlyCases() && !f.JSON && !interrupted {
 		t.printNextSteps(out, f.Mutant)
 	}
-	for _, u := range sum.Unreached {
+	for _, u := range t.Unreached() {
 		out.Sayf("%s: %s\n", u.File.Path, triage.Unreached(u))
 	}
 	if hasRules {
-		t.printRulesSummary(out, took, console.ExitOf(d))
+		t.printRulesSummary(out, took, d.Outcome)
 	}
 }

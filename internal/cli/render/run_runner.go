@@ -11,8 +11,6 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/load"
-	"raftsim/internal/model/obligation"
-	"raftsim/internal/model/script"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
@@ -32,8 +30,6 @@ type Runner struct {
 	// latest is the record that --json has not printed yet, because the last one carries the results of the
 	// command as a whole.
 	latest *Record
-	// mayBeUnmet is set once a run has lacked something that the runs together may be required to show.
-	mayBeUnmet bool
 	// functions is nil unless the calls of the user's functions are recorded. assessment is set after the last run.
 	functions  func() *assess.Functions
 	assessment *assess.Record
@@ -60,23 +56,14 @@ func ObserveRun(ctx context.Context, s console.Streams, campaign *assess.Runner,
 // Start starts the progress line. functions is nil unless the calls of the user's functions are recorded.
 func (r *Runner) Start(functions func() *assess.Functions) {
 	r.functions, r.progress = functions, console.NewProgress(r.s, 0)
-	if r.campaign.Default && r.campaign.Effort != assess.Quick {
-		r.progress.SetScope(" in this stage")
-	}
 }
 
-// files returns the scenarios by path.
-func (r *Runner) files() map[string]scenarios.File {
-	byPath := map[string]scenarios.File{}
-	for _, row := range r.table.Rows {
-		byPath[row.File.Path] = row.File
+func (r *Runner) Planned(o assess.Outlook) {
+	r.planned = max(r.planned, o.Runs)
+	r.progress.SetTotal(o.Runs)
+	if o.Stages > 1 {
+		r.progress.SetStage(o.Stage, o.Stages, o.Expected)
 	}
-	return byPath
-}
-
-func (r *Runner) Planned(runs uint64) {
-	r.planned = max(r.planned, runs)
-	r.progress.SetTotal(runs)
 }
 
 func (r *Runner) Reduced(seeds, usual uint64) {
@@ -94,20 +81,18 @@ func (r *Runner) Ran(run, counted *scenarios.Result) {
 	r.countRun(run)
 	if f.JSON || r.keepsRecords() {
 		r.printLatest()
-		r.latest = new(RecordOf(s, run, f.Mutant, t.Known))
+		r.latest = new(RecordOf(s, run, f.Mutant, r.campaign.Known))
 		if r.keepsRecords() {
 			r.records = append(r.records, r.latest)
 		}
-		mayMissState := counted.Verdict != scenarios.Violation && slices.ContainsFunc(t.Rows, expectsStates)
-		r.mayBeUnmet = r.mayBeUnmet || len(run.Obligations.Unmet(obligation.Once)) > 0 || run.Missed != nil
-		isTest := func(row *assess.Row) bool { return row.IsRule() || row.IsActivity() }
-		if !mayMissState && !r.mayBeUnmet && !slices.ContainsFunc(t.Rows, isTest) {
+		mayBeLast := r.campaign.Stopped() || r.campaign.Summary.Runs == r.campaign.Planned()
+		if !mayBeLast && !slices.ContainsFunc(t.Rows, (*assess.Row).IsRule) {
 			r.printLatest()
 		}
 	}
 	r.progress.Step(counted.Scenario, triage.Failed(counted))
-	t.addNotes(counted)
-	t.keep(s, counted, f.Mutant)
+	t.visible.add(counted)
+	t.keep(s, counted, f.Mutant, r.campaign.Known)
 	if !triage.Failed(counted) {
 		return
 	}
@@ -115,15 +100,8 @@ func (r *Runner) Ran(run, counted *scenarios.Result) {
 		if !f.JSON && !r.campaign.Stopped() && !s.Still && r.progress.Slow() {
 			announce(s, first)
 		}
-		err := f.writePages(r.ctx, s, r.campaign.FileOf(counted), counted, r.options, t.Known)
+		err := f.writePages(r.ctx, s, r.campaign.FileOf(counted), counted, r.options, r.campaign.Known)
 		r.unwritten = errors.Join(r.unwritten, err)
-	})
-}
-
-func expectsStates(row *assess.Row) bool {
-	return slices.ContainsFunc(row.File.Scenario.Expect, func(e script.Expectation) bool {
-		_, ok := e.Want.(script.Sometimes)
-		return ok
 	})
 }
 
@@ -142,7 +120,6 @@ func (r *Runner) printLatest() {
 
 // Finish prints the last record, and ends the progress line.
 func (r *Runner) Finish() {
-	r.table.settleStates(&r.campaign.Summary)
 	r.assessment = r.table.Record()
 	if r.campaign.Default {
 		r.assessment.NotTested = r.campaign.Omissions()
@@ -154,8 +131,8 @@ func (r *Runner) Finish() {
 		if slices.ContainsFunc(r.table.Rows, (*assess.Row).IsRule) {
 			r.latest.Assessment = r.assessment
 		}
-		r.latest.Unmet = assess.GapRecords(r.table.Decide().Unmet)
-		for _, u := range r.campaign.Summary.Unreached {
+		r.latest.Unmet = assess.GapRecords(r.campaign.Decide().Unmet)
+		for _, u := range r.campaign.Unreached() {
 			r.latest.Unreached = append(r.latest.Unreached, unreachedRecord{u.File.Path, u.State})
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/mutant"
 	"raftsim/internal/model/assertion"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
@@ -21,26 +22,27 @@ import (
 // Table renders an assessment, with notes on what its runs did not exercise or check.
 type Table struct {
 	*assess.Assessment
-	notes      map[*assess.Row]*rowNotes
-	assertions assertion.Summary
-	visible    visibleStates
+	notes   map[*assess.Row]*rowNotes
+	visible visibleStates
 	// remembered is set if later commands can refer to this result.
 	remembered bool
+	// unread is the gap of a default run that has checked no read, or nil.
+	unread *obligation.Obligation
 }
 
 type rowNotes struct {
 	// failures holds the texts for the JUnit report, and causes the cause of each.
 	failures []string
 	causes   []triage.Cause
-	// states describes the `sometimes` states that no run reached, and that fail nothing.
-	states []string
 }
 
 // tellMost is how many failures of one file are printed; more of them say little.
 const tellMost = 5
 
 // NewTable returns an empty table for the files.
-func NewTable(files []scenarios.File) *Table { return tableOf(assess.New(files, nil)) }
+func NewTable(files []scenarios.File) *Table {
+	return tableOf(assess.New(assess.TestsOf(files...), nil))
+}
 
 func tableOf(a *assess.Assessment) *Table {
 	return &Table{Assessment: a, notes: map[*assess.Row]*rowNotes{}}
@@ -54,15 +56,10 @@ func (t *Table) notesOf(r *assess.Row) *rowNotes {
 }
 
 // Add counts a run.
-func (t *Table) Add(r *scenarios.Result) { t.addNotes(t.Assessment.Add(r)) }
-
-func (t *Table) addNotes(r *scenarios.Result) {
-	t.visible.add(r)
-	t.assertions.Add(r.Assertions)
-}
+func (t *Table) Add(r *scenarios.Result) { t.visible.add(t.Assessment.Add(r)) }
 
 // keep stores a scenario's first new failures for the JUnit report. A cause that is not stored yet always is.
-func (t *Table) keep(s console.Streams, r *scenarios.Result, m *mutant.Flag) {
+func (t *Table) keep(s console.Streams, r *scenarios.Result, m *mutant.Flag, known *triage.Known) {
 	row := t.Row(r.File)
 	w := t.notesOf(row)
 	for _, one := range triage.Failures(r) {
@@ -71,7 +68,7 @@ func (t *Table) keep(s console.Streams, r *scenarios.Result, m *mutant.Flag) {
 		}
 		symptom := triage.SymptomOf(&one)
 		repeated := slices.Contains(w.causes, symptom.Cause())
-		if t.Known.Match(symptom) != nil || len(w.failures) >= tellMost && repeated || len(w.failures) == maxKept {
+		if known.Match(symptom) != nil || len(w.failures) >= tellMost && repeated || len(w.failures) == maxKept {
 			continue
 		}
 		w.failures, w.causes = append(w.failures, failureText(s, m, &one)), append(w.causes, symptom.Cause())
@@ -190,7 +187,7 @@ func (t *Table) PrintUntold(s console.Streams) {
 	} else {
 		printCaveats(s, t.Account()) // the lines of the rules say what was checked
 	}
-	printAssertions(s, &t.assertions)
+	printAssertions(s, &t.Assertions)
 }
 
 // printAssertions lists the outcome of every assertion and workload command.

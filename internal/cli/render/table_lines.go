@@ -35,17 +35,22 @@ func (t *Table) ruleLines(b console.Brevity) []assess.Line {
 // stageLines returns the lines of the later stages. The stages that did not start share one.
 func (t *Table) stageLines(b console.Brevity) (lines []assess.Line) {
 	skipped, reason := t.SkippedStages(), ""
+	var files []assess.Line
 	for _, r := range t.Rows {
 		switch {
 		case r.Stage() == "":
 		case slices.Contains(skipped, r.Stage()):
 			reason = r.Skipped.String()
+		case r.Stage() == assess.ScenarioStage:
+			files = append(files, r.Line())
 		default:
 			lines = append(lines, r.Line())
 		}
 	}
 	// Lines are merged first, because a line that stands for several tests must not be counted as one.
 	lines = shareLines(mergeLines(lines, "later-stage test", b), "test")
+	files = mergeLines(mergePassed(files, assess.Passed, "scenario"), "scenario", b)
+	lines = append(lines, shareLines(files, "scenario")...)
 	switch len(skipped) {
 	case 0:
 		return lines

@@ -56,7 +56,7 @@ func TestMergedLinesCountEveryLaterTest(t *testing.T) {
 	file, err := scenarios.Load("cases/election")
 	require.NoError(t, err)
 	table := NewTable([]scenarios.File{file})
-	runner := assess.Runner{Assessment: table.Assessment, Observer: unobserved{}}
+	runner := assess.Runner{Assessment: table.Assessment, Observer: assess.Each(nil)}
 	runner.Default, runner.Effort = true, assess.Quick
 	require.NoError(t, runner.Run(t.Context()))
 	tests := 0
@@ -81,12 +81,6 @@ func TestMergedLinesCountEveryLaterTest(t *testing.T) {
 		require.Equal(t, tests, counted, "brevity %d:\n%s", b, &out)
 	}
 }
-
-type unobserved struct{}
-
-func (unobserved) Planned(uint64)             {}
-func (unobserved) Reduced(_, _ uint64)        {}
-func (unobserved) Ran(_, _ *scenarios.Result) {}
 
 // What a core has no method for is one line for each method, however many scenarios ask for it.
 func TestMissingMethodsAreToldOnce(t *testing.T) {

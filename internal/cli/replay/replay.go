@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/checker"
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/load"
@@ -240,7 +241,7 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 	if (run.LacksFailure(s, &res) || run.LostFailure(s, &res, &f.mutant)) && res.Verdict == scenarios.Pass {
 		same.Miss("a different run that passes says nothing about the recorded failure", "")
 	}
-	return console.End(console.ExitOf(render.DecideRun(&res, same)))
+	return console.End(console.ExitOf(assess.DecideRun(&res, same)))
 }
 
 // summarizes reports whether no flag asks for a detailed view in place of the explanation or timeline.

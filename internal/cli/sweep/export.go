@@ -75,8 +75,15 @@ func (c *Combination) JSON(p Program) map[string]any {
 	if len(c.ignored) > 0 {
 		object["warnings"] = c.ignored
 	}
-	if len(c.Unmet) > 0 {
-		object["unmet"] = assess.GapRecords(c.Unmet)
+	if unmet := c.Assessment.Decide().Unmet; len(unmet) > 0 {
+		object["unmet"] = assess.GapRecords(unmet)
+	}
+	var unreached []map[string]string
+	for _, u := range c.Assessment.Unreached() {
+		unreached = append(unreached, map[string]string{"file": u.File.Path, "state": u.State})
+	}
+	if unreached != nil {
+		object["unreached"] = unreached
 	}
 	if f := c.Failure; f != nil {
 		object["failure"] = map[string]any{

@@ -40,8 +40,8 @@ func (s *Sweep) Caveats() (warnings []string) {
 			}
 		}
 	}
-	for _, c := range s.Combinations {
-		for _, u := range c.unreached {
+	for _, c := range s.Started() {
+		for _, u := range c.Assessment.Rows[0].States {
 			warnings = append(warnings, fmt.Sprintf("%s: no seed reached %q, which the scenario lists under sometimes",
 				c.Title(), u.State))
 		}

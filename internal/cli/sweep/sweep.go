@@ -8,8 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/campaign/triage"
-	"raftsim/internal/model/obligation"
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
@@ -45,14 +44,11 @@ type Combination struct {
 	// Distributions has an element for each metric that the runs measured.
 	Distributions []Distribution
 
-	// Unmet lists what some run with these settings had to show, and none has.
-	Unmet obligation.Plan
+	// Assessment is nil until the combination has run.
+	Assessment *assess.Assessment
 
 	// fingerprints is the sum of the runs' fingerprints.
 	fingerprints uint64
-	unreached    []scenarios.Unreached
-	// missedStates is set if all the file's seeds ran, and none reached one of its `sometimes` states.
-	missedStates []scenarios.Unreached
 	// ignored holds the warnings about keys that have had no effect.
 	ignored []string
 }
@@ -147,19 +143,19 @@ func (c *Combination) Worst() *scenarios.Result {
 }
 
 // Run runs the combination's seeds until ctx ends, and passes each result to each.
-func (c *Combination) Run(ctx context.Context, o scenarios.SweepOptions, each func(scenarios.Result)) {
+func (c *Combination) Run(ctx context.Context, o scenarios.SweepOptions, each func(scenarios.Result)) error {
 	var runs []run
-	var account triage.Account
 	c.ignored = c.File.Ignored(o.Run.Subject)
 	relaxed := scenarios.File{Path: c.File.Path, Scenario: withoutDeadlines(*c.File.For(o.Run.Subject, 0))}
-	jobs := []scenarios.Job{{File: c.File, Seeds: c.Seeds}}
-	summary := scenarios.Sweep(ctx, jobs, o, func(r scenarios.Result) {
+	runner := assess.NewRunner(assess.Request{Tests: []assess.Test{{File: c.File, Seeds: c.Seeds}}, Sweep: o})
+	runner.Rows[0].Name = c.File.Path // all combinations have one name
+	runner.Observer = assess.Each(func(_, counted *scenarios.Result) {
+		r := *counted
 		c.fingerprints += r.Fingerprint
 		r.Warnings = slices.DeleteFunc(slices.Clone(r.Warnings), func(warning string) bool {
 			return slices.Contains(c.ignored, warning) // [Sweep.Ignored] has them
 		})
 		each(r)
-		account.Add(&r)
 		c.noteFailure(r)
 		if missedDeadline(&r) && r.Virtual <= relaxed.Scenario.Duration {
 			// The expectation ended the run, which would cut off exactly the longest outages.
@@ -171,21 +167,10 @@ func (c *Combination) Run(ctx context.Context, o scenarios.SweepOptions, each fu
 		}
 		runs = append(runs, one)
 	})
-	c.Runs, c.Verdicts, c.Distributions = summary.Runs, summary.Verdicts, distributions(runs)
-	c.unreached = slices.Concat(summary.Unreached, summary.Unconfirmed)
-	c.Unmet = account.Plan().Unmet(obligation.Once)
-	for i := range c.Unmet {
-		c.Unmet[i].Check, c.Unmet[i].Detail = "", c.Unmet[i].Detail+" in "+c.File.Path
-	}
-	c.missedStates = summary.Unreached
-}
-
-// MissedStates returns the `sometimes` states that a combination has not reached with all the file's seeds.
-func (s *Sweep) MissedStates() (all []scenarios.Unreached) {
-	for _, c := range s.Combinations {
-		all = append(all, c.missedStates...)
-	}
-	return all
+	err := runner.Run(ctx)
+	c.Assessment, c.Distributions = runner.Assessment, distributions(runs)
+	c.Runs, c.Verdicts = runner.Summary.Runs, runner.Verdicts
+	return err
 }
 
 func (c *Combination) noteFailure(r scenarios.Result) {

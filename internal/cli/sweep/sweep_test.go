@@ -27,7 +27,7 @@ func runSweep(t *testing.T, name string, seeds uint64, vary ...string) *Sweep {
 	s, err := New(base, axes, script.Seeds{{First: 1, Last: seeds}})
 	require.NoError(t, err)
 	for _, c := range s.Combinations {
-		c.Run(t.Context(), scenarios.SweepOptions{}, func(scenarios.Result) {})
+		require.NoError(t, c.Run(t.Context(), scenarios.SweepOptions{}, func(scenarios.Result) {}))
 	}
 	return s
 }

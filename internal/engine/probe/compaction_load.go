@@ -63,6 +63,9 @@ func SnapshotRemedy(caps capability.Set) string {
 	if caps.Has(capability.Harnessed) {
 		return ""
 	}
+	if caps.Has(capability.StateMachine) && !caps.Has(capability.Internals) {
+		return "if the core takes snapshots, give its adapter the method Compact"
+	}
 	return fmt.Sprintf("if the server takes snapshots, set its threshold and retained log below %d entries",
 		rule.FewWrites)
 }

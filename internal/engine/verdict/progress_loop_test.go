@@ -46,7 +46,7 @@ func runExchanges(t *testing.T, next func(now time.Duration) []exchange) scenari
 func runEditedExchanges(
 	t *testing.T, next func(now time.Duration) []exchange, edit func(time.Duration, *wire.Message),
 ) scenarios.Result {
-	const text = "duration: 100ms\ncluster: {nodes: 2}\norigin: test\nexpect: {always: [monotonic]}"
+	const text = "duration: 100ms\ncluster: {nodes: 2}\norigin: fuzz\nexpect: {always: [monotonic]}"
 	return scenariotest.Play(t, text, exchanging(next, edit))
 }
 

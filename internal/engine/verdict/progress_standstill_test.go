@@ -40,7 +40,7 @@ func runCommits(t *testing.T, commit func(now time.Duration) int64) scenarios.Re
 		}
 		w.At(w.Now()+10*time.Millisecond, func() { tick(w, index+1) })
 	}
-	const text = "duration: 500ms\ncluster: {nodes: 2}\norigin: test\nexpect: {always: [monotonic]}"
+	const text = "duration: 500ms\ncluster: {nodes: 2}\norigin: fuzz\nexpect: {always: [monotonic]}"
 	return scenariotest.Play(t, text, scenarios.Options{
 		Subject: &subject.Subject{Name: "dubbed", Boot: boot, Declared: &capability.Set{Have: capability.Wire}},
 		Start:   func(w *sim.World) { w.At(time.Millisecond, func() { tick(w, 1) }) },

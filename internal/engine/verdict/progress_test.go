@@ -129,7 +129,7 @@ func TestExemptionsAreNamed(t *testing.T) {
 		{"links-improved", "network: {loss: 30%}" + liveness},
 		{"outsiders-muted", liveness},
 	} {
-		r := scenariotest.Play(t, "origin: test\nduration: 2s\n"+test.text+scenariotest.Writers, scenarios.Options{})
+		r := scenariotest.Play(t, "origin: fuzz\nduration: 2s\n"+test.text+scenariotest.Writers, scenarios.Options{})
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 		require.Contains(t, r.Exemptions, test.name, test.text)
 	}

@@ -51,7 +51,7 @@ expect:
 
 // assessed returns the outcome of one run as a command would, and the gaps that it would print.
 func assessed(f scenarios.File, seed uint64, o scenarios.Options) (obligation.Outcome, []string) {
-	a, r := assess.New([]scenarios.File{f}, nil), f.Run(seed, o)
+	a, r := assess.New(assess.TestsOf(f), nil), f.Run(seed, o)
 	a.Add(&r)
 	gaps := slices.Concat(a.Account().Skipped(), a.Account().Effects(nil))
 	if r.Property != "" {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/rule"
@@ -135,9 +136,13 @@ func paths(all []Case) (list []string) {
 	return list
 }
 
-// At returns the case with a name, or nil. It ignores the name's [Options].
+// At returns the case with a name, or nil. It ignores the name's modifiers, but variations are no case.
 func At(name string) *Case {
-	path, _ := CutOptions(name)
+	n := testname.Of(name)
+	if n.Vary != "" {
+		return nil
+	}
+	path := n.Source
 	if path == shape.Group {
 		return shapesCase()
 	}

@@ -36,8 +36,11 @@ func ruleCases() (all []Case) {
 	return all
 }
 
-// RulePaths returns the paths of all rules.
+// RulePaths returns the paths of [Rules].
 func RulePaths() []string { return paths(Rules()) }
+
+// AllRulePaths includes the rules of later stages.
+func AllRulePaths() []string { return paths(ruleCases()) }
 
 func (w *writer) rule(r *rule.Rule) {
 	if w.caps.Cluster.Size == 0 && !w.sized {

@@ -6,7 +6,12 @@ import "raftsim/internal/model/script"
 // and bytes assume that clients retry writes, that each leader adds exactly one entry, and that heartbeats follow the
 // scenario. They are restricted to the built-in Raft, so that the run reports them as not checked. The expectations
 // that nothing commits, or that something does, still apply.
-func PortableCounts(s *script.Scenario) *script.Scenario {
+func PortableCounts(s *script.Scenario) *script.Scenario { return restrictCounts(s, true) }
+
+// WithoutBudgets restricts only the numbers of RPCs and bytes. A correct core may send more than the built-in Raft.
+func WithoutBudgets(s *script.Scenario) *script.Scenario { return restrictCounts(s, false) }
+
+func restrictCounts(s *script.Scenario, commits bool) *script.Scenario {
 	fitted := *s
 	fitted.Expect = nil
 	for _, e := range s.Expect {
@@ -21,20 +26,20 @@ func PortableCounts(s *script.Scenario) *script.Scenario {
 				fitted.Expect = append(fitted.Expect, script.Expectation{Position: e.Position, Want: counts, Subject: subject})
 			}
 		}
-		portable, specific := splitCounts(counts.Comparisons, s.Clients.Count > 0 && s.Clients.Every > 0)
+		portable, specific := splitCounts(counts.Comparisons, commits, s.Clients.Count > 0 && s.Clients.Every > 0)
 		add(portable, "")
 		add(specific, "raftsim")
 	}
 	return &fitted
 }
 
-func splitCounts(all script.Comparisons, steadyLoad bool) (portable, specific script.Comparisons) {
+func splitCounts(all script.Comparisons, commits, steadyLoad bool) (portable, specific script.Comparisons) {
 	someCommits := script.Comparison{Metric: script.Commits, Op: script.GreaterEqual, Value: 1}
 	for _, c := range all {
 		switch {
 		case c.Metric == script.RPCs, c.Metric == script.Bytes:
 			specific = append(specific, c)
-		case c.Metric != script.Commits, c.Value == 0, c == someCommits:
+		case !commits, c.Metric != script.Commits, c.Value == 0, c == someCommits:
 			portable = append(portable, c)
 		default:
 			specific = append(specific, c)

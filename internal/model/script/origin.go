@@ -1,6 +1,13 @@
 package script
 
-import "regexp"
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/rule"
+)
 
 // originPattern matches the name of a generator, such as fuzz or cases/election.
 const originPattern = `^[a-z][a-z0-9-]{0,63}(/[a-z][a-z0-9-]{0,63})?$`
@@ -21,7 +28,7 @@ func (r *reader) origin(n *node) {
 // Generator returns the name of the generator that wrote the scenario, or "" if a user wrote it. A file from a release
 // without the origin key is recognized by the name and description that the release gave it.
 func (s *Scenario) Generator() string {
-	if s.Origin != "" {
+	if isGenerator(s.Origin) {
 		return s.Origin
 	}
 	if c, ok := savedCases[s.Name]; ok && c.about == s.About {
@@ -31,6 +38,22 @@ func (s *Scenario) Generator() string {
 		return name[1]
 	}
 	return ""
+}
+
+var plainGenerator = regexp.MustCompile(
+	`^(fuzz(-aimed|-around|-deadlines|-priority|-random|-timeouts|-faults)?|guided|shapes)$`)
+
+// isGenerator reports whether an origin names one of raftsim's generators. Any other value must relax no requirement.
+func isGenerator(origin string) bool {
+	switch group, name, _ := strings.Cut(origin, "/"); group {
+	case "cases":
+		return savedCases["case-"+name].origin == origin
+	case "rules": // a variant extends the name of its rule
+		return slices.ContainsFunc(rule.All(), func(r rule.Rule) bool { return strings.HasPrefix(name+"-", r.Name+"-") })
+	case interruption.Group:
+		return slices.Contains(interruption.Names(), name)
+	}
+	return plainGenerator.MatchString(origin)
 }
 
 // The headers that generators wrote up to release 763629d4. They never change.

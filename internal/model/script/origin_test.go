@@ -16,6 +16,11 @@ func TestGenerator(t *testing.T) {
 		"name: mine" + election:             "",
 		"name: mine\nabout: Generated from the seed in its name.": "",
 
+		"name: mine\norigin: issue-123":        "",
+		"name: mine\norigin: fuzz-night":       "",
+		"name: mine\norigin: rules/mine":       "",
+		"name: mine\norigin: cases/mine":       "",
+		"name: mine\norigin: interrupt/join":   "interrupt/join",
 		"name: mine\norigin: fuzz":             "fuzz",
 		"name: fuzz-1\norigin: cases/election": "cases/election",
 

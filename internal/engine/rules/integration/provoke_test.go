@@ -48,7 +48,7 @@ func TestCorrectClustersPassEveryRule(t *testing.T) {
 		"nodes: 5, pre_vote: true, check_quorum: true, reads: lease",
 	} {
 		for _, name := range rule.Names() {
-			r := scenariotest.Play(t, "origin: test\nduration: 1s\ncluster: {"+settings+"}\nclients: {count: 0}\n"+
+			r := scenariotest.Play(t, "origin: fuzz\nduration: 1s\ncluster: {"+settings+"}\nclients: {count: 0}\n"+
 				"expect: [{history: linearizable}, {rule: "+name+"}]", scenarios.Options{})
 			require.Equal(t, scenarios.Pass, r.Verdict, "%s with %s: %s\n%s", name, settings, r.Line(), r.Stack)
 		}
@@ -108,7 +108,7 @@ timeline:
   - {at: 910ms, remove: follower}
   - {at: 990ms, crash: all}
 expect: {rule: durable-votes}
-origin: test
+origin: fuzz
 `))
 	require.NoError(t, err)
 	for seed := range uint64(10) {

@@ -1,0 +1,76 @@
+package testrun
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/model/library"
+	"raftsim/scenarios"
+)
+
+// Render logs the gaps and the known failures of a finished runner, and fails the test for unreached states or missing
+// runs. It calls fail for each new cause, with a text that gives its number of runs and its known-failure entry.
+func (c *Config) Render(
+	ctx context.Context, t *testing.T, campaign *assess.Runner, fail func(*assess.Finding, string),
+) {
+	logf := t.Logf
+	if c.Digest != nil && !testing.Verbose() {
+		// go test would show the notes only beside a failure, which has caused most of them.
+		logf = func(string, ...any) {}
+	}
+	a := campaign.Account()
+	notes := slices.Concat([]string{a.Summary(), a.Exemptions()}, a.Skipped(), a.Warnings(), a.Effects(nil))
+	for _, row := range campaign.Rows {
+		notes = append(notes, row.StateNotes()...)
+	}
+	for _, line := range append(notes, campaign.Assertions.Lines()...) {
+		if line != "" {
+			logf("%s", line)
+		}
+	}
+	for _, f := range campaign.Causes() {
+		text := fmt.Sprintf("%d of %d runs failed with this cause", f.Runs, a.Runs)
+		switch e, bug := f.Known, library.Describe(&f.Shortest.Fields); {
+		case e == nil:
+			fail(f, text+c.howToAccept(ctx, f, campaign.Sweep.Run))
+		case bug != nil:
+			logf("%s; %s, such as seed %d", bug[0], text, f.Shortest.Seed)
+		default:
+			logf("known (%s:%d): %s: %s; %s, such as seed %d", c.Known.Path, e.Line, e.Check, e.Title(), text, f.Shortest.Seed)
+		}
+	}
+	for _, u := range campaign.Unreached() {
+		t.Errorf("%s: %s", u.File.Path, triage.Unreached(u))
+	}
+	if campaign.Interrupted() {
+		t.Errorf("inconclusive: stopped after %d of %d runs, just before -timeout; raise it, or ask for fewer runs",
+			campaign.Summary.Runs, campaign.Planned())
+	}
+}
+
+// howToAccept relates a new failure to the known ones, and gives its entry.
+func (c *Config) howToAccept(ctx context.Context, f *assess.Finding, o scenarios.Options) (text string) {
+	run, symptom, entry := f.Shortest, triage.SymptomOf(f.Shortest), f.Cause.Entry()
+	if why := c.Known.NearMiss(symptom); why != "" {
+		text += "; " + why
+	}
+	if !run.Fatal {
+		if replaced := c.Known.Replaced(ctx, f.File, run.Seed, o, symptom, run.Events); replaced != nil {
+			text, entry = text+"; "+replaced.Note, strings.Join(replaced.Entries, "")
+		}
+	}
+	for _, line := range append(library.Describe(&run.Fields), library.Resemblance(&run.Fields)...) {
+		text += "\n" + line
+	}
+	if entry != "" {
+		file := cmp.Or(c.Known, &triage.Known{Path: triage.TestKnownFile}).Path
+		text += "\nto accept it as known, add this entry to " + file + ":\n" + entry
+	}
+	return text
+}
