@@ -14,6 +14,7 @@ import (
 	"sync"
 
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/cachedir"
 )
 
 // Folder is the directory of the built-in mutants within a checkout.
@@ -55,11 +56,10 @@ func Open(dir string) (*Checkout, error) {
 		return nil, err
 	}
 	goTool, noGo := exec.LookPath("go")
-	cache, err := os.UserCacheDir()
+	cache, err := cachedir.Path("mutants")
 	if err != nil {
 		return nil, fmt.Errorf("cannot use the user's cache directory for mutants: %w", err)
 	}
-	cache = filepath.Join(cache, "raftsim", "mutants")
 	for !isRoot(root) {
 		up := filepath.Dir(root)
 		if up == root {
@@ -193,6 +193,7 @@ func (c *Checkout) query(ctx context.Context, args ...string) ([]byte, error) {
 // goOutput runs the Go tool in the checkout and returns what it prints.
 func (c *Checkout) goOutput(ctx context.Context, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, c.goTool, args...)
+	cmd.Env = cachedir.Environ()
 	cmd.Dir = c.Root
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs

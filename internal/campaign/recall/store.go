@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"raftsim/internal/util/cachedir"
 	"raftsim/internal/util/cachefile"
 )
 
@@ -39,11 +40,11 @@ func Dir() string {
 	case dir != "":
 		return filepath.Join(dir, name)
 	}
-	dir, err := os.UserCacheDir()
+	dir, err := cachedir.Path(name)
 	if err != nil {
 		return ""
 	}
-	return filepath.Join(dir, "raftsim", name)
+	return dir
 }
 
 // Store is the place of one subject's result. The zero value remembers nothing.

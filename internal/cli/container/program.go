@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"raftsim/internal/linux/abi"
+	"raftsim/internal/util/cachedir"
 )
 
 // linuxProgram returns a static Linux build of a command of this module. It prefers the running program's own build,
@@ -53,11 +54,10 @@ func isStatic(file string, machine elf.Machine) bool {
 
 // compile builds a command into the user's cache. The go command leaves an up-to-date file alone.
 func compile(ctx context.Context, source, name, arch string) (string, error) {
-	cache, err := os.UserCacheDir()
+	dir, err := cachedir.Path("linux-" + arch)
 	if err != nil {
 		return "", err
 	}
-	dir := filepath.Join(cache, "raftsim", "linux-"+arch)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", err
 	}
@@ -65,7 +65,7 @@ func compile(ctx context.Context, source, name, arch string) (string, error) {
 	cmd := exec.CommandContext(ctx, "go", "build", "-o", file, "./cmd/"+name)
 	cmd.Dir = source
 	// With GOTMPDIR on the same file system, a rename replaces the file, so no concurrent run reads half of it.
-	cmd.Env = append(os.Environ(), "GOOS=linux", "GOARCH="+arch, "CGO_ENABLED=0", "GOWORK=off", "GOTMPDIR="+dir)
+	cmd.Env = append(cachedir.Environ(), "GOOS=linux", "GOARCH="+arch, "CGO_ENABLED=0", "GOWORK=off", "GOTMPDIR="+dir)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("cannot compile %s for linux/%s in %s: %w\n%s", name, arch, source, err, out)
 	}

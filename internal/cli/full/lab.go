@@ -6,13 +6,13 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"path/filepath"
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/container"
 	"raftsim/internal/hosts/lab"
 	"raftsim/internal/linux/preempt"
 	"raftsim/internal/util/activity"
+	"raftsim/internal/util/cachedir"
 	"raftsim/scenarios/subject"
 )
 
@@ -48,13 +48,13 @@ func buildLab(ctx context.Context, s console.Streams, dir string) (_ *lab.Soluti
 	if err != nil {
 		return nil, "", err
 	}
-	cache, err := os.UserCacheDir()
+	cache, err := cachedir.Path("lab")
 	if err != nil {
 		return nil, "", fmt.Errorf("--lab needs a cache directory for its build: %w", err)
 	}
 	done := s.Busy("compiling " + dir + ", which takes a minute the first time")
 	toolexec := preempt.ToolexecFlag(self, preempt.DefaultMaxStall)
-	program, err = solution.Build(ctx, filepath.Join(cache, "raftsim", "lab"), toolexec)
+	program, err = solution.Build(ctx, cache, toolexec)
 	done()
 	return solution, program, startupError(ctx, s, err, false)
 }

@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"raftsim/internal/util/cachedir"
 )
 
 const (
@@ -24,7 +26,7 @@ const (
 
 // BuildEnv returns the environment of the go command. It ignores the user's settings that would change the program.
 func BuildEnv() []string {
-	return append(os.Environ(), "GOOS=linux", "GOARCH="+runtime.GOARCH, "CGO_ENABLED=0", "GO111MODULE=on",
+	return append(cachedir.Environ(), "GOOS=linux", "GOARCH="+runtime.GOARCH, "CGO_ENABLED=0", "GO111MODULE=on",
 		"GOWORK=off", "GOFLAGS=-trimpath -buildvcs=false -mod=readonly")
 }
 

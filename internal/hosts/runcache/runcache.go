@@ -17,6 +17,7 @@ import (
 	"path/filepath"
 	"reflect"
 
+	"raftsim/internal/util/cachedir"
 	"raftsim/internal/util/cachefile"
 )
 
@@ -39,13 +40,13 @@ type contents struct {
 // Open returns the entry for a key. kind names a subdirectory of the cache.
 func Open[T any](kind string, key ...string) *Entry[T] {
 	e := &Entry[T]{inputs: map[input]state{}}
-	dir, err := os.UserCacheDir()
+	dir, err := cachedir.Path(kind)
 	if err != nil || os.Getenv("RAFTSIM_CACHE") == "off" {
 		return e
 	}
 	if machine, err := describeMachine(); err == nil {
 		name := fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q", machine, key)))
-		e.path = filepath.Join(dir, "raftsim", kind, name)
+		e.path = filepath.Join(dir, name)
 	}
 	return e
 }

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"github.com/tetratelabs/wazero/experimental"
 
 	"raftsim/internal/hosts/wasi/meter"
+	"raftsim/internal/util/cachedir"
 	"raftsim/internal/util/pages"
 )
 
@@ -119,11 +119,11 @@ func room(size int64) []byte {
 
 // cache is where compiled code is kept; nil when there is no place for it, which costs only time.
 func cache() wazero.CompilationCache {
-	dir, err := os.UserCacheDir()
+	dir, err := cachedir.Path("wasm")
 	if err != nil {
 		return nil
 	}
-	c, err := wazero.NewCompilationCacheWithDir(filepath.Join(dir, "raftsim", "wasm"))
+	c, err := wazero.NewCompilationCacheWithDir(dir)
 	if err != nil {
 		return nil
 	}

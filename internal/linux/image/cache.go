@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"raftsim/internal/linux/rootfs"
+	"raftsim/internal/util/cachedir"
 )
 
 // The cache's directory holds:
@@ -57,10 +58,8 @@ func cacheError(err error) error {
 
 // defaultCacheDir falls back to the temporary directory, because a container's user often has no home.
 func defaultCacheDir() (string, error) {
-	if base, err := os.UserCacheDir(); err == nil {
-		if dir := filepath.Join(base, "raftsim", "images"); os.MkdirAll(dir, 0o700) == nil {
-			return dir, nil
-		}
+	if dir, err := cachedir.Path("images"); err == nil && os.MkdirAll(dir, 0o700) == nil {
+		return dir, nil
 	}
 	dir := filepath.Join(os.TempDir(), fmt.Sprint("raftsim-images-", os.Getuid()))
 	if err := os.MkdirAll(dir, 0o700); err != nil {

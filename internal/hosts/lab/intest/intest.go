@@ -10,11 +10,11 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"time"
 
 	"raftsim/internal/hosts/lab"
 	"raftsim/internal/linux/preempt"
+	"raftsim/internal/util/cachedir"
 	"raftsim/scenarios/subject"
 )
 
@@ -51,12 +51,12 @@ func Open(ctx context.Context, dir string) (*subject.Subject, error) {
 	if err != nil {
 		return nil, err
 	}
-	cache, err := os.UserCacheDir()
+	cache, err := cachedir.Path("lab")
 	if err != nil {
 		return nil, fmt.Errorf("a lab needs a cache directory for its build: %w", err)
 	}
 	toolexec := preempt.ToolexecFlag(self, preempt.DefaultMaxStall)
-	program, err := solution.Build(ctx, filepath.Join(cache, "raftsim", "lab"), toolexec)
+	program, err := solution.Build(ctx, cache, toolexec)
 	if err != nil {
 		return nil, err
 	}
