@@ -68,6 +68,13 @@ func TestOutsider(t *testing.T) {
 			  - {during: 500ms..600ms, crash: all}
 		`, scenarios.Options{Subject: counterSubject()})
 	})
+	t.Run("reboot", func(t *testing.T) {
+		const text = "duration: 3s\nseeds: 1..1\ncluster: {nodes: 1, snapshot_every: 5}\nclients: {count: 2, rate: 50/s}"
+		Scenario(t, text, scenarios.Options{Subject: counterSubject(), Script: func(r *scenarios.Run) {
+			r.At(700*time.Millisecond, func() { r.World().Crash(1) })
+			r.At(750*time.Millisecond, func() { r.World().Restart(1) })
+		}})
+	})
 	t.Run("idle", func(t *testing.T) { Scenario(t, "duration: 1s", scenarios.Options{Subject: counterSubject()}) })
 	t.Run("default", func(t *testing.T) {
 		under := examples()
@@ -144,6 +151,13 @@ func TestShrunkFailureBecomesARegressionTest(t *testing.T) {
 	out, err = inTest(t, "sound", map[string]string{"failures/notes.txt": ""}, "-test.run=TestOutsider/fixed")
 	require.Error(t, err)
 	require.Contains(t, out, "nothing to retest")
+}
+
+func TestShrunkFileThatNeedsItsScriptIsNotOffered(t *testing.T) {
+	out, err := inTest(t, "broken", nil, "-test.run=TestOutsider/reboot", "-raftsim.shrink")
+	require.Error(t, err)
+	require.Contains(t, out, "fails only with the test's script")
+	require.NotContains(t, out, "minimal.yaml")
 }
 
 func TestScenarioWithoutCommandsIsNoPass(t *testing.T) {

@@ -9,14 +9,22 @@ import (
 	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
 
 // minimalFile is the artifact that holds a shrunk scenario.
 const minimalFile = "minimal.yaml"
 
-// shrinkFailure logs the smallest scenario that fails like a run, and writes it to the test's artifacts. It stops at
-// half of the time that -timeout has left.
+// failsAlone reports whether a minimal file has its failure with nothing but the subject, as suite.Retest runs it.
+func failsAlone(m *shrink.Minimum, run scenarios.Options) bool {
+	alone := scenarios.Options{Subject: run.Subject, Mutant: run.Mutant, Elsewhere: run.Elsewhere, Continue: run.Continue}
+	r := scenarios.File{Path: minimalFile, Scenario: m.Scenario}.Run(m.Result.Seed, alone)
+	return r.Property == m.Result.Property && r.Code == m.Result.Code
+}
+
+// shrinkFailure logs the smallest scenario that fails like a run. If that fails by itself, it becomes one of the test's
+// artifacts. The search stops at half of the time that -timeout has left.
 func shrinkFailure(t *testing.T, f scenarios.File, failed *scenarios.Result, run scenarios.Options) {
 	t.Helper()
 	if verdict.ShrinkCommand(failed).Verb == "" {
@@ -33,6 +41,11 @@ func shrinkFailure(t *testing.T, f scenarios.File, failed *scenarios.Result, run
 	m, err := shrink.Shrink(f, failed.Seed, o)
 	if err != nil {
 		t.Errorf("cannot shrink the run: %v", err)
+		return
+	}
+	if !failsAlone(m, run) {
+		t.Logf("this smaller scenario fails only with the test's script or options, so keep the test itself:\n%s",
+			script.Format(shrink.Passing(m.Scenario, run.Subject)))
 		return
 	}
 	t.Logf("%s, which suite.Retest turns into a regression test:\n%s", minimalFile, m.Format())
