@@ -1,9 +1,9 @@
 package suite
 
 import (
-	"path/filepath"
 	"testing"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/retest"
 	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/campaign/userfile"
@@ -28,9 +28,16 @@ func Retest(t *testing.T, under *subject.Subject, paths ...string) {
 	known := loadKnown(t)
 	loader := retest.Loader{
 		Subject: under, Known: known, Notef: t.Logf,
-		Scenarios: func(path string) ([]scenarios.File, error) {
-			f, err := scenarios.LoadFor(under, path)
-			return []scenarios.File{f}, err
+		Scenario: func(path string) (scenarios.File, error) { return retest.LoadScenario(under, path) },
+		Scenarios: func(path string) (files []scenarios.File, err error) {
+			tests, note, err := assess.Load(under, path)
+			if note != "" {
+				t.Log(note)
+			}
+			for _, test := range tests {
+				files = append(files, test.File)
+			}
+			return files, err
 		},
 	}
 	saved, err := loader.Load(savedFiles(t, paths))
@@ -42,10 +49,7 @@ func Retest(t *testing.T, under *subject.Subject, paths ...string) {
 	}
 	config := configFor(under, known)
 	config.Commands = retestCommand
-	runner := testrun.New(t, *config)
-	for i := range saved {
-		t.Run(savedName(&saved[i]), func(t *testing.T) { runner.Retest(t, &saved[i], saved) })
-	}
+	testrun.New(t, *config).Retest(t, saved)
 }
 
 // savedFiles replaces each directory by the saved runs under it.
@@ -66,14 +70,6 @@ func savedFiles(t *testing.T, paths []string) (files []string) {
 		files = append(files, found.Paths...)
 	}
 	return files
-}
-
-// savedName names a failure by its check and code, or else by its file.
-func savedName(f *retest.Failure) string {
-	if id := f.ID(); id != "" {
-		return id
-	}
-	return filepath.Base(f.Examples[0].File.Path)
 }
 
 // retestCommand repeats a retest, which chooses the same seeds every time.

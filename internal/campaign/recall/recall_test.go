@@ -14,6 +14,7 @@ import (
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/retest"
+	"raftsim/internal/campaign/triage"
 	"raftsim/scenarios"
 )
 
@@ -21,16 +22,19 @@ func violation(path, code string, seed uint64) scenarios.Result {
 	return scenarios.Result{File: path, Seed: seed, Verdict: scenarios.Violation, Property: "no-panic", Code: code}
 }
 
-func finding(path, code string, events uint64) *Finding {
+func finding(path, code string, events uint64) *retest.Finding {
 	r := violation(path, code, 7)
-	r.Events = events
-	return &Finding{Runs: []Run{RunOf(&r)}}
+	return &retest.Finding{Runs: []retest.FailedRun{
+		{RunID: assess.IDOf(&r), Symptom: triage.SymptomOf(&r), Events: events},
+	}}
 }
 
+func replace(s Store, with Result) error { return s.Update(func(r *Result) { *r = with }) }
+
 func TestDamagedFileIsNoResult(t *testing.T) {
-	store, saved := Open(t.TempDir(), "kv.yaml"), Result{Findings: []*Finding{finding("a", "panic", 1)}}
+	store, saved := Open(t.TempDir(), "kv.yaml"), Result{Findings: []*retest.Finding{finding("a", "panic", 1)}}
 	require.Empty(t, store.Load())
-	require.True(t, store.Save(saved))
+	require.NoError(t, replace(store, saved))
 	require.Equal(t, saved, *store.Load())
 	data, err := os.ReadFile(store.path)
 	require.NoError(t, err)
@@ -38,25 +42,37 @@ func TestDamagedFileIsNoResult(t *testing.T) {
 		require.NoError(t, os.WriteFile(store.path, data[:i], 0o600))
 		require.Empty(t, store.Load(), i)
 	}
-	for _, f := range []*Finding{nil, {}} {
-		require.True(t, store.Save(Result{Findings: []*Finding{f}}))
+	for _, f := range []*retest.Finding{nil, {}} {
+		require.NoError(t, replace(store, Result{Findings: []*retest.Finding{f}}))
 		require.Empty(t, store.Load())
 	}
-	require.False(t, Open(filepath.Join(store.path, "below a file")).Save(saved))
+	require.Error(t, replace(Open(filepath.Join(store.path, "below a file")), saved))
 }
 
-func TestConcurrentCommandsSeeWholeResults(t *testing.T) {
+func TestConcurrentCommandsKeepAllFindings(t *testing.T) {
 	store := Open(t.TempDir())
 	var done sync.WaitGroup
 	for range 8 {
 		done.Go(func() {
 			for range 10 {
-				assert.True(t, store.Save(Result{Report: Report{Text: rand.Text()}}))
-				assert.NotEmpty(t, store.Load().Report.Text)
+				assert.NoError(t, store.Update(func(r *Result) { r.Add(finding(rand.Text(), "panic", 1)) }))
+				assert.NotEmpty(t, store.Load().Findings)
 			}
 		})
 	}
 	done.Wait()
+	require.Len(t, store.Load().Findings, 80)
+}
+
+func TestSymbolicLinkLeadsToTheSameResult(t *testing.T) {
+	cache, dir, link := t.TempDir(), t.TempDir(), filepath.Join(t.TempDir(), "link")
+	require.NoError(t, os.Symlink(dir, link))
+	t.Chdir(dir)
+	require.NoError(t, Open(cache, "kv.yaml").Update(func(r *Result) { r.Add(finding("a", "panic", 1)) }))
+	t.Chdir(link)
+	for _, prefix := range []string{"", dir, link} {
+		require.Len(t, Open(cache, filepath.Join(prefix, "kv.yaml")).Load().Findings, 1, prefix)
+	}
 }
 
 func TestCacheIsBounded(t *testing.T) {
@@ -64,18 +80,22 @@ func TestCacheIsBounded(t *testing.T) {
 	var r Result
 	for i := range maxSubjects + 3 {
 		r.Add(finding("a", fmt.Sprint(i), 1))
-		require.True(t, Open(dir, fmt.Sprint(i)).Save(r))
+		require.NoError(t, replace(Open(dir, fmt.Sprint(i)), r))
 	}
 	files, err := os.ReadDir(dir)
 	require.NoError(t, err)
 	require.Len(t, files, maxSubjects)
-	require.Len(t, r.Findings, maxFindings)
+	for _, f := range r.Findings[:maxSubjects] {
+		f.Gone = true
+	}
+	r.Clear(nil)
+	require.Len(t, r.Findings, maxClosed+3, "only fixed failures are dropped")
 
 	var noise strings.Builder
-	for noise.Len() < 2*maxFileBytes {
+	for noise.Len() < 2*usualFileBytes {
 		noise.WriteString(rand.Text())
 	}
-	require.True(t, Open(dir).Save(Result{Report: Report{Text: "text", JSON: noise.String()}}))
+	require.NoError(t, replace(Open(dir), Result{Report: Report{Text: "text", JSON: noise.String()}}))
 	require.Equal(t, Report{Text: "text"}, Open(dir).Load().Report)
 }
 
@@ -96,14 +116,14 @@ func TestUnreachedFindingsStayOpen(t *testing.T) {
 	r.Add(slow, fast)
 	require.Equal(t, []assess.RunID{{Path: "fast", Seed: 7}, {Path: "slow", Seed: 7}}, r.Suspects(nil))
 	r.Add(again)
-	require.Equal(t, []*Finding{again, slow}, r.Open())
+	require.Equal(t, []*retest.Finding{again, slow}, r.Open())
 	require.Len(t, again.Runs, 2)
 	again.Gone = true
-	require.Equal(t, []*Finding{slow, again}, r.Open())
+	require.Equal(t, []*retest.Finding{slow, again}, r.Open())
 	again.Kept = true
 	r.Clear([]assess.RunID{slow.Runs[0].RunID})
 	require.Empty(t, r.Open())
-	require.Equal(t, []*Finding{slow}, r.Findings, "it can still become a regression test")
+	require.Equal(t, []*retest.Finding{slow}, r.Findings, "it can still become a regression test")
 }
 
 func TestOneCauseInTwoScenariosIsTwoFindings(t *testing.T) {
@@ -111,25 +131,27 @@ func TestOneCauseInTwoScenariosIsTwoFindings(t *testing.T) {
 	r.Add(finding("a", "panic", 1))
 	r.Add(finding("b", "panic", 1))
 	require.Len(t, r.Findings, 2)
-	r.Clear(r.FirstRuns())
-	require.Len(t, r.Unverified(), 2, "one passing seed shows no fix")
+	r.Clear(r.Suspects(nil))
+	require.Len(t, r.Findings, 2, "one passing seed shows no fix")
 }
 
-func TestMergeKeepsTheFindingsOfAConcurrentCommand(t *testing.T) {
-	old, forgotten, added := finding("old", "panic", 1), finding("forgotten", "panic", 1), finding("added", "halt", 1)
-	r := Result{Findings: []*Finding{old, forgotten}}
-	loaded := r.FirstRuns()
-	r.Findings = r.Findings[:1]
-	r.Merge(&Result{Findings: []*Finding{added, old, forgotten}}, loaded)
-	require.Equal(t, []*Finding{added, old}, r.Findings)
+func TestRepeatingTheFailedSeedsKeepsTheRateOfTheBuild(t *testing.T) {
+	rare, selected := retest.Rate{Failed: 3, Runs: 400}, retest.Rate{Failed: 3, Runs: 3}
+	for build, want := range map[string]retest.Rate{"v1": rare, "v2": selected} {
+		old, again := finding("a", "panic", 1), finding("a", "panic", 1)
+		old.Build, old.Rate, again.Build, again.Rate = "v1", rare, build, selected
+		r := Result{Findings: []*retest.Finding{old}}
+		r.Add(again)
+		require.Equal(t, want, r.Findings[0].Rate)
+		require.Equal(t, build == "v1", r.Find(old) != nil, "an answer does not close the finding of another build")
+	}
 }
 
 func TestRateIsMeasuredInTheScenarioThatFailed(t *testing.T) {
-	for work, want := range map[int64]retest.Rate{1: {Failed: 3, Runs: 5}, measureCalls: {Failed: 2, Runs: 2}} {
+	for work, want := range map[int64]retest.Rate{1: {Failed: 3, Runs: 5}, 1 << 40: {Failed: 3, Runs: 4}} {
 		f := finding(scenarios.Fuzz, "panic", 1)
 		f.Rate = retest.Rate{Failed: 1, Runs: 1}
-		saved, err := f.Failure(nil, scenarios.Load)
-		require.NoError(t, err)
+		saved := (&retest.Loader{Scenario: scenarios.Load}).Remembered(f)
 		require.Zero(t, saved.Rate)
 		require.Equal(t, "fuzz-7", saved.Examples[0].File.With(8).Name)
 
@@ -140,7 +162,7 @@ func TestRateIsMeasuredInTheScenarioThatFailed(t *testing.T) {
 			r.Work = work
 			return r
 		}
-		Measure(t.Context(), []*Finding{f}, o)
+		retest.Measure(t.Context(), []*retest.Finding{f}, o)
 		require.Equal(t, want, f.Rate)
 	}
 }

@@ -1,10 +1,11 @@
 // Package recall remembers the last result of each subject in the user's cache directory.
 //
-// The memory names runs and orders them. No verdict rests on it, so a missing, damaged or outdated one costs only time.
+// The memory says which failures to retest, and orders runs. It holds no evidence: only runs of the present build pass.
 package recall
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"crypto/sha256"
 	"encoding/json"
@@ -15,6 +16,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"raftsim/internal/campaign/retest"
 	"raftsim/internal/util/cachedir"
 	"raftsim/internal/util/cachefile"
 )
@@ -23,12 +25,15 @@ import (
 const Variable = "RAFTSIM_RESULT_CACHE"
 
 const (
-	// format is part of every key, so releases with different formats do not read each other's files.
+	// format is part of every key, so releases with different formats do not read each other's files. A format can
+	// gain fields, whose zero values then mean "unknown".
 	format = 1
-	// maxSubjects and maxFileBytes bound the directory, and maxTextBytes a file without its compression.
-	maxSubjects  = 64
-	maxFileBytes = 1 << 20
-	maxTextBytes = 32 << 20
+	// maxSubjects and maxFileBytes bound the directory, and maxTextBytes a file without its compression. A file of more
+	// than usualFileBytes leaves out the JSON of its runs.
+	maxSubjects    = 64
+	usualFileBytes = 1 << 20
+	maxFileBytes   = 16 << 20
+	maxTextBytes   = 256 << 20
 )
 
 // Dir returns the directory of the results, or "" if there is none.
@@ -48,7 +53,11 @@ func Dir() string {
 }
 
 // Store is the place of one subject's result. The zero value remembers nothing.
-type Store struct{ path string }
+type Store struct {
+	path string
+	// legacy is the file of a release that did not resolve symbolic links, or "" if that is path.
+	legacy string
+}
 
 // Open returns the store in a directory, which may be "", for the words that select a subject in the working directory.
 func Open(dir string, subject ...string) Store {
@@ -56,14 +65,34 @@ func Open(dir string, subject ...string) Store {
 	if dir == "" || err != nil {
 		return Store{}
 	}
-	key := []string{working}
-	for _, word := range subject {
-		if relative, err := filepath.Rel(working, word); err == nil {
-			word = relative
+	file := func(locate func(string) string) string {
+		key := []string{locate(working)}
+		for _, word := range subject {
+			if filepath.IsAbs(word) { // the file itself may be a link to the newest build
+				word = filepath.Join(locate(filepath.Dir(word)), filepath.Base(word))
+			}
+			if relative, err := filepath.Rel(key[0], word); err == nil {
+				word = relative
+			}
+			key = append(key, filepath.Clean(word))
 		}
-		key = append(key, filepath.Clean(word))
+		return filepath.Join(dir, fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%d %q", format, key))))
 	}
-	return Store{filepath.Join(dir, fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%d %q", format, key))))}
+	s := Store{path: file(resolve)}
+	if legacy := file(func(path string) string { return path }); legacy != s.path {
+		s.legacy = legacy
+	}
+	return s
+}
+
+// resolve returns an absolute path without symbolic links, or the path itself if there is no such file.
+func resolve(path string) string {
+	if absolute, err := filepath.Abs(path); err == nil {
+		if resolved, err := filepath.EvalSymlinks(absolute); err == nil {
+			return resolved
+		}
+	}
+	return path
 }
 
 // Enabled reports whether the store has a place.
@@ -71,23 +100,39 @@ func (s Store) Enabled() bool { return s.path != "" }
 
 // Load returns the result. It is empty if there is none, or if the file is damaged.
 func (s Store) Load() *Result {
+	older, newer := decode(s.legacy), decode(s.path)
+	if older.Report.Time.After(newer.Report.Time) {
+		older, newer = newer, older
+	}
+	older.Add(newer.Findings...)
+	newer.Findings = older.Findings
+	return newer
+}
+
+func decode(path string) *Result {
 	var r Result
-	text, err := s.read()
+	text, err := read(path)
 	if err != nil || json.Unmarshal(text, &r) != nil ||
-		slices.ContainsFunc(r.Findings, func(f *Finding) bool { return f == nil || len(f.Runs) == 0 }) {
+		slices.ContainsFunc(r.Findings, func(f *retest.Finding) bool { return f == nil || len(f.Runs) == 0 }) {
 		return &Result{}
+	}
+	for _, f := range r.Findings {
+		for i := range f.Runs { // an earlier release saved these only beside the symptom
+			run := &f.Runs[i]
+			run.Symptom.Path, run.Symptom.Seed = cmp.Or(run.Symptom.Path, run.Path), run.Seed
+		}
 	}
 	return &r
 }
 
 var errTooLarge = errors.New("the result is too large to remember")
 
-func (s Store) read() ([]byte, error) {
-	info, err := os.Stat(s.path)
+func read(path string) ([]byte, error) {
+	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() || info.Size() > maxFileBytes {
 		return nil, os.ErrNotExist
 	}
-	data, err := os.ReadFile(s.path)
+	data, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
@@ -98,21 +143,42 @@ func (s Store) read() ([]byte, error) {
 	return io.ReadAll(io.LimitReader(text, maxTextBytes)) // it verifies the checksum
 }
 
-// Save replaces the result, and reports whether it could. Of concurrent commands, the last to finish wins.
-func (s Store) Save(r Result) bool {
+// Update changes the result under a lock, so that concurrent commands keep each other's changes.
+func (s Store) Update(change func(*Result)) error {
 	if !s.Enabled() {
-		return false
+		return errors.New("the cache is turned off")
 	}
-	data, err := encode(&r)
-	if errors.Is(err, errTooLarge) {
+	return cachefile.Locked(filepath.Dir(s.path), func() error {
+		r := s.Load()
+		change(r)
+		if err := s.save(r); err != nil { // the old file lacks the new failures, so a retest of it must not pass
+			return errors.Join(err, remove(s.path), remove(s.legacy))
+		}
+		return remove(s.legacy)
+	})
+}
+
+func remove(path string) error {
+	if err := os.Remove(path); path != "" && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+func (s Store) save(r *Result) error {
+	data, err := encode(r)
+	if errors.Is(err, errTooLarge) || len(data) > usualFileBytes {
 		r.Report.JSON = ""
-		data, err = encode(&r)
+		data, err = encode(r)
 	}
 	if err != nil {
-		return false
+		return err
 	}
 	written, err := cachefile.Write(s.path, data, maxSubjects)
-	return written && err == nil
+	if !written {
+		return cmp.Or(err, os.ErrPermission)
+	}
+	return err
 }
 
 func encode(r *Result) ([]byte, error) {

@@ -24,14 +24,20 @@ func LastingCause(s triage.Symptom) triage.Cause {
 }
 
 // matches reports whether a run's failure is the saved one.
-func (f *Failure) matches(r *scenarios.Result) bool {
-	if f.Causes == nil {
+func (f *Finding) matches(r *scenarios.Result) bool {
+	if f.Runs == nil {
 		return f.hasCodeOf(r)
 	}
-	return slices.Contains(f.Causes, LastingCause(triage.SymptomOf(r)))
+	return f.HasCause(triage.SymptomOf(r))
 }
 
-func (f *Failure) hasCodeOf(r *scenarios.Result) bool {
+// HasCause reports whether one of the finding's runs has the lasting cause of a symptom.
+func (f *Finding) HasCause(s triage.Symptom) bool {
+	cause := LastingCause(s)
+	return slices.ContainsFunc(f.Runs, func(run FailedRun) bool { return LastingCause(run.Symptom) == cause })
+}
+
+func (f *Finding) hasCodeOf(r *scenarios.Result) bool {
 	return r.Verdict == scenarios.Violation && cmp.Or(f.Check, r.Property) == r.Property &&
 		cmp.Or(f.Code, r.Code) == r.Code
 }

@@ -1,6 +1,7 @@
 package retest
 
 import (
+	"maps"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -12,7 +13,7 @@ import (
 func TestCausesAreComparedWithoutLineNumbers(t *testing.T) {
 	f, run := savedFailure(t, "no-panic/panic", failover), ended(scenarios.Violation, "no-panic/panic")
 	run.Fields.Reason = "log.go:10: no entry 5"
-	f.Causes = []triage.Cause{LastingCause(triage.SymptomOf(&run))}
+	f.Runs = []FailedRun{{Symptom: triage.SymptomOf(&run)}}
 	run.Fields.Reason = "log.go:12: no entry 6"
 	require.Equal(t, StillFails, Run(t.Context(), f, scripted(t, run, passed(), "")).Outcome)
 	run.Fields.Reason = "log.go:10: closed file"
@@ -30,12 +31,13 @@ func TestLateRecurrenceIsNoted(t *testing.T) {
 
 func TestFailureInAnotherRetestIsNotGone(t *testing.T) {
 	f := savedFailure(t, savedID, failover)
-	x := New(f, scripted(t, passed(), passed(), ""))
-	require.Equal(t, Gone, x.Finish(t.Context()).Outcome)
+	f.Examples[0].Seeds = []uint64{2}
 	o := scripted(t, ended(scenarios.Violation, savedID), passed(), "")
-	o.Others, o.Other = []Failure{*f}, x.Refute
-	require.Equal(t, Gone, Run(t.Context(), savedFailure(t, "no-panic/panic", failover), o).Outcome)
-	require.Equal(t, StillFails, x.Finish(t.Context()).Outcome)
+	require.Equal(t, Gone, Run(t.Context(), f, o).Outcome)
+	o.Others = []Finding{*f, *savedFailure(t, "no-panic/panic", failover)}
+	answers := maps.Collect(NewBatch(o.Others, o).Answers(t.Context()))
+	require.Equal(t, StillFails, answers[0].Outcome)
+	require.Equal(t, Gone, answers[1].Outcome)
 }
 
 func TestRepeatedRunCanOnlyRefuteAFix(t *testing.T) {
@@ -46,7 +48,7 @@ func TestRepeatedRunCanOnlyRefuteAFix(t *testing.T) {
 	o := scripted(t, ended(scenarios.Violation, savedID), passed(), "")
 	o.First = true
 	x := New(f, o)
-	require.True(t, x.Probe(t.Context()))
+	require.True(t, x.probe(t.Context()))
 	require.EqualValues(t, 2, x.Finish(t.Context()).Runs)
 }
 
@@ -60,7 +62,7 @@ func TestRunWithAStoppedNodeShowsNoFix(t *testing.T) {
 	const halt = "no-panic/halt"
 	run := ended(scenarios.Violation, halt)
 	o := scripted(t, run, run, "")
-	o.Others = []Failure{*savedFailure(t, halt, failover)}
+	o.Others = []Finding{*savedFailure(t, halt, failover)}
 	r := Run(t.Context(), savedFailure(t, savedID, failover), o)
 	require.Equal(t, Inconclusive, r.Outcome)
 	require.Contains(t, r.Reason, "a node stopped with another failure")

@@ -27,16 +27,31 @@ const (
 )
 
 // savedFailure returns a failure that needs minRuns passes.
-func savedFailure(t *testing.T, id, scenario string) *Failure {
+func savedFailure(t *testing.T, id, scenario string) *Finding {
 	f := panicFailure(t, scenario)
 	f.Check, f.Code, _ = strings.Cut(id, "/")
 	f.Rate = Rate{10, 10}
 	return f
 }
 
+func checked(checks ...string) (plan obligation.Plan) {
+	for _, name := range checks {
+		o := plan.Of(obligation.Check, name)
+		o.Check, o.State = name, obligation.Shown
+	}
+	return plan
+}
+
+func gaps(kind obligation.Kind, names ...string) (plan obligation.Plan) {
+	for _, name := range names {
+		plan.Of(kind, name).Miss("reason", "")
+	}
+	return plan
+}
+
 func ended(v scenarios.Verdict, id string) scenarios.Result {
 	r := scenarios.Result{Verdict: v, ID: id, Detail: id, Elections: 1}
-	r.Checked = []string{"election-safety", script.Progress, script.Linearizability, script.NoPanic}
+	r.Obligations = checked("election-safety", script.Progress, script.Linearizability, script.NoPanic)
 	r.Property, r.Code, _ = strings.Cut(id, "/")
 	return r
 }
@@ -91,7 +106,7 @@ func TestOneFailedRunDecides(t *testing.T) {
 		},
 	} {
 		o := scripted(t, c.first, passed(), c.known)
-		o.Others = []Failure{{}, {Check: "durable-promises"}}
+		o.Others = []Finding{{}, {Check: "durable-promises"}}
 		r := Run(t.Context(), savedFailure(t, c.saved, failover), o)
 		require.Equal(t, c.want, r.Outcome, "%s: %s", name, r.Reason)
 		require.Regexp(t, c.tally+"$", r.Tally(), name)
@@ -100,11 +115,13 @@ func TestOneFailedRunDecides(t *testing.T) {
 
 func TestRunsContinueAfterOtherFailuresOnly(t *testing.T) {
 	f, o := savedFailure(t, savedID, failover), scripted(t, passed(), passed(), "durable-promises/two-votes")
-	o.Others = []Failure{*f, {}, {Check: "progress"}, {Check: "no-panic", Code: "halt"}}
+	o.Others = []Finding{*f, {}, {Check: "progress"}, {Check: "no-panic", Code: "halt"}}
 	var continued []string
-	o.Run.Elsewhere = func(_ string, _ []byte, _ uint64, o scenarios.Options) scenarios.Result {
+	o.Run.Elsewhere = func(path string, _ []byte, _ uint64, o scenarios.Options) scenarios.Result {
 		continued = o.Continue
-		return passed()
+		r := passed()
+		r.File = path
+		return r
 	}
 	require.Equal(t, Gone, Run(t.Context(), f, o).Outcome)
 	require.Equal(t, []string{"durable-promises/two-votes", "progress", "no-panic/halt"}, continued)
@@ -112,9 +129,9 @@ func TestRunsContinueAfterOtherFailuresOnly(t *testing.T) {
 
 func TestNondeterminismIsRetestedByRepetition(t *testing.T) {
 	o, runs := Options{Workers: 1}, uint64(0)
-	o.Run.Elsewhere = func(string, []byte, uint64, scenarios.Options) scenarios.Result {
+	o.Run.Elsewhere = func(path string, _ []byte, _ uint64, _ scenarios.Options) scenarios.Result {
 		runs++
-		return scenarios.Result{Verdict: scenarios.Pass, Fingerprint: runs}
+		return scenarios.Result{File: path, Verdict: scenarios.Pass, Fingerprint: runs}
 	}
 	require.Equal(t, StillFails, Run(t.Context(), savedFailure(t, verdict.Determinism, failover), o).Outcome)
 }
@@ -128,11 +145,12 @@ func TestNumberOfRuns(t *testing.T) {
 		// want holds the runs, those with the situation, and the assumed rate.
 		want [3]uint64
 	}{
-		{failover, Rate{2, 10}, Rate{}, nil, [3]uint64{37, 7, 0}},
-		{failover, Rate{2, 10}, Rate{1, 1}, nil, [3]uint64{13, 13, 0}},
+		{failover, Rate{4, 10}, Rate{}, nil, [3]uint64{29, 10, 0}},
+		{failover, Rate{4, 10}, Rate{3, 3}, nil, [3]uint64{13, 10, 0}},
+		{failover, Rate{1, 2}, Rate{}, nil, [3]uint64{1058, 10, 200}},
 		{failover, Rate{}, Rate{}, nil, [3]uint64{919, minRuns, 200}},
-		{failover, Rate{1, 1}, Rate{}, listed, [3]uint64{33, 13, 0}},
-		{minimal, Rate{1, 1}, Rate{}, listed, [3]uint64{21, 13, 0}},
+		{failover, Rate{3, 3}, Rate{}, listed, [3]uint64{33, 10, 0}},
+		{minimal, Rate{3, 3}, Rate{}, listed, [3]uint64{21, 10, 0}},
 	} {
 		f := savedFailure(t, savedID, c.scenario)
 		f.Rate, f.Examples[0].Rate, f.Examples[0].Listed = c.shared, c.own, c.listed
@@ -148,7 +166,7 @@ func TestExamplesAddUp(t *testing.T) {
 	f := savedFailure(t, savedID, failover)
 	file := f.Examples[0].File
 	f.Rate = Rate{1, 10}
-	f.Examples = []Example{{File: file}, f.Examples[0], {File: file}, {File: file, Rate: Rate{1, 1}}}
+	f.Examples = []Example{{File: file}, f.Examples[0], {File: file}, {File: file, Rate: Rate{3, 3}}}
 	r := Run(t.Context(), f, scripted(t, ended(scenarios.Violation, savedID), passed(), ""))
 	require.Equal(t, r.Examples[0].Needed+1+minRuns+13, r.Runs, "after a failure, only an example's own rate counts")
 
@@ -195,8 +213,9 @@ func TestRunThatCouldNotShowTheFailure(t *testing.T) {
 		"", savedID, script.Progress, script.Linearizability, script.NoPanic, verdict.Determinism,
 		script.Assertion, script.Workload, script.API,
 	}
-	skips := func(line string) func(*run) { return func(r *run) { r.NotJudged = []string{line} } }
-	omits := func(topic string) func(*run) { return func(r *run) { r.Omissions = []noeffect.Note{{Topic: topic}} } }
+	lacks := func(kind obligation.Kind, name string) func(*run) {
+		return func(r *run) { r.Obligations = append(r.Obligations, gaps(kind, name)...) }
+	}
 	for i, c := range []struct {
 		change    func(*run)
 		continued bool
@@ -204,22 +223,22 @@ func TestRunThatCouldNotShowTheFailure(t *testing.T) {
 		hides []string
 	}{
 		{func(*run) {}, true, nil},
-		{func(r *run) { r.Checked = nil }, false, append(slices.Clone(checks[1:5]), script.API)},
-		{func(r *run) { r.Missed = &verdict.Unchecked{Reason: "reason"} }, false, checks},
+		{func(r *run) { r.Obligations = nil }, false, append(slices.Clone(checks[1:5]), script.API)},
+		{lacks(obligation.Case, "election"), false, checks},
 		{func(r *run) { r.Exemptions = []string{"no-quorum"} }, false, []string{script.Progress}},
 		{func(r *run) { r.Elections = 0 }, false, slices.Concat(checks[:4], checks[6:])},
 		{func(r *run) { r.Elections, r.ElectionsUnknown = 0, true }, false, nil},
-		{omits(noeffect.History), false, []string{script.Linearizability}},
-		{omits(noeffect.Liveness), false, []string{script.Progress}},
-		{skips("progress: in part"), false, nil},
-		{skips("progress: after a failure"), true, []string{script.Progress}},
-		{skips(savedID + ": reason"), false, []string{savedID}},
+		{lacks(obligation.Effect, noeffect.History), false, []string{script.Linearizability}},
+		{lacks(obligation.Effect, noeffect.Liveness), false, []string{script.Progress}},
+		{lacks(obligation.Part, script.Progress), false, nil},
+		{lacks(obligation.Part, script.Progress), true, []string{script.Progress}},
+		{lacks(obligation.Part, savedID), false, []string{savedID}},
 		{func(r *run) { r.Shown = 0 }, false, []string{script.Assertion, script.Workload}},
 	} {
 		var hidden []string
 		for _, id := range checks {
 			f, r := savedFailure(t, id, failover), passed()
-			r.Shown, r.Checked = capability.Sandboxed, append(r.Checked, script.API)
+			r.Shown, r.Obligations = capability.Sandboxed, append(r.Obligations, checked(script.API)...)
 			c.change(&r)
 			if f.missing(&f.Examples[0], &r, c.continued) != "" {
 				hidden = append(hidden, id)
@@ -256,7 +275,9 @@ func TestSituationsDecideWhetherAFailureIsGone(t *testing.T) {
 		f.Examples[0].Situations, a.What = situations, "a"
 		r.Rules = []rule.Evidence{{Rule: rule.OneVote, Checkable: true, Required: []rule.Requirement{a, {What: "b"}}}}
 		r.Rules[0].Saw("b", 1)
-		r.SnapshotsSent, r.Exemptions, r.NotJudged = 1, []string{"stale-reads", "no-quorum"}, []string{f.Check + ": in part"}
+		r.SnapshotsSent = 1
+		r.Obligations = slices.Concat(r.Obligations, gaps(obligation.Exemption, "stale-reads", "no-quorum"),
+			gaps(obligation.Part, f.Check))
 		o := scripted(t, r, r, "")
 		o.Limit = minRuns
 		got := Run(t.Context(), f, o)

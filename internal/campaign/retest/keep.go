@@ -11,26 +11,27 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
-	"raftsim/scenarios/subject"
 )
 
 // maxMovedSteps bounds the tests for the steps that have replaced a saved one.
 const maxMovedSteps = 4
 
 // Keep writes regression tests for a failure that is gone, and returns their paths. Each is a scenario that has passed
-// on this build, with as many seeds as the retest has needed. It replaces no file.
+// on this build, with as many seeds as the retest has needed. It replaces no file, and needs [Options].Keep.
 func (x *Test) Keep(ctx context.Context, dir string) (paths []string, err error) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return nil, err
 	}
 	for _, t := range x.trials {
-		if t.example.Once {
+		if !t.example.proves() {
 			continue
 		}
 		tests, err := t.regressionTests(ctx)
@@ -52,7 +53,7 @@ func (x *Test) Keep(ctx context.Context, dir string) (paths []string, err error)
 // one, so those with the most similar names get tests too.
 func (t *trial) regressionTests(ctx context.Context) (tests []*script.Scenario, err error) {
 	e, under := t.example, t.o.Run.Subject
-	if e.Seeds == nil && Varies(e.File, under, 1) {
+	if e.Seeds == nil && varies(e.File, under, 1) {
 		return nil, errors.New("each seed generates another scenario; add the --seed that failed")
 	}
 	seed := t.seeds[0]
@@ -61,54 +62,111 @@ func (t *trial) regressionTests(ctx context.Context) (tests []*script.Scenario, 
 		return sharedWords(b, t.interrupted.Step) - sharedWords(a, t.interrupted.Step)
 	})
 	for _, step := range moved[:min(len(moved), maxMovedSteps)] {
-		if file, ok := withStep(e.File, under, seed, step); ok {
+		if file, ok := withStep(e.File, under, step); ok {
 			files = append(files, file)
 		}
 	}
 	for i, file := range files {
 		sc := shrink.Passing(file.For(under, seed), under)
-		sc.Name, sc.Mutant, sc.Subject = testName(cmp.Or(t.failure.Code, t.failure.Check, sc.Name)), "", ""
-		sc.About = fmt.Sprintf("Regression test for %s, from %s.", cmp.Or(t.failure.ID(), "a failure"), file.Path)
+		sc.Name, sc.Mutant, sc.Subject = testName(cmp.Or(t.finding.Code, t.finding.Check, sc.Name)), "", ""
+		sc.About = fmt.Sprintf("Regression test for %s, from %s.", cmp.Or(t.finding.ID(), "a failure"), file.Path)
 		sc.Seeds = seedList(slices.Compact(slices.Sorted(slices.Values(t.seeds)))...)
-		switch err := t.verify(ctx, sc); {
-		case err == nil:
-			tests = append(tests, sc)
-		case i > 0 || len(files) == 1: // a file of the user's cannot pass without its step
+		if i == 0 && len(files) > 1 && !t.ledgerOf(sc).interrupted { // no test passes without its step
+			continue
+		}
+		if err := t.verify(ctx, sc); err != nil {
 			return nil, err
 		}
+		tests = append(tests, sc)
 	}
 	return tests, nil
 }
 
-// verify runs a test as raftsim run will, and removes the seeds that are inconclusive.
+// ledger holds the runs of one scenario, as raftsim run would count them if it were the user's file.
+type ledger struct {
+	// passed has an entry for each seed that has run.
+	passed  map[uint64]bool
+	account triage.Account
+	// failed and inconclusive each describe such a run, or are "".
+	failed, inconclusive string
+	// interrupted is set once a run has injected a fault at its step.
+	interrupted bool
+}
+
+func (t *trial) ledgerOf(sc *script.Scenario) *ledger {
+	key := body(sc)
+	if t.ledgers[key] == nil {
+		t.ledgers[key] = &ledger{passed: map[uint64]bool{}}
+	}
+	return t.ledgers[key]
+}
+
+// enter adds a run to the ledger of its scenario.
+func (t *trial) enter(file scenarios.File, run *scenarios.Result) {
+	if !t.o.Keep {
+		return
+	}
+	sc := file.For(t.o.Run.Subject, run.Seed)
+	l, plan := t.ledgerOf(sc), slices.Clone(run.Obligations)
+	if sc.Generator() == "" { // a copy of a built-in scenario must show all that it asks for
+		plan.RequireAsked()
+	}
+	l.passed[run.Seed] = false
+	l.interrupted = l.interrupted || run.Interruption != nil && run.Interruption.Tested
+	r, accepted := t.o.Known.Decisive(run)
+	switch unmet := plan.Unmet(obligation.Always); {
+	case r.Verdict == scenarios.Pass && len(unmet) > 0:
+		l.inconclusive = unmet[0].Describe()
+	case accepted || r.Verdict == scenarios.Pass:
+		l.passed[run.Seed] = true
+		l.account.AddPlan(run, plan)
+	case r.Verdict == scenarios.Inconclusive:
+		l.inconclusive = r.Line()
+	default:
+		l.failed = r.Line()
+	}
+}
+
+// fileToRun returns the trial's scenario, and reports whether it has rewritten it. A minimal file ends its runs early,
+// so if it is to be kept, its regression test runs instead. That has the same events, and then goes on.
+func (t *trial) fileToRun() (file scenarios.File, rewritten bool) {
+	if t.o.Keep && t.file.Scenario.Violates() != "" {
+		text := script.Format(shrink.Passing(t.file.For(t.o.Run.Subject, 0), t.o.Run.Subject))
+		if test, err := scenarios.Parse(t.file.Path, text); err == nil { // otherwise verify reports the error
+			return test, true
+		}
+	}
+	return t.file, false
+}
+
+// verify requires that a test passes, and removes the seeds that are inconclusive. It runs only the seeds that the
+// retest has run with another scenario, such as that of another step.
 func (t *trial) verify(ctx context.Context, sc *script.Scenario) error {
 	file, err := scenarios.Parse(sc.Name+".yaml", script.Format(sc))
 	if err != nil {
 		return err
 	}
-	var passed []uint64
-	var account triage.Account
-	var failed, inconclusive string
-	o := scenarios.SweepOptions{Workers: t.o.Workers, Run: t.o.Run}
-	o.Run.Continue = t.o.Known.Continue()
-	sum := scenarios.Sweep(ctx, []scenarios.Job{{File: file}}, o, func(run scenarios.Result) {
-		switch r, accepted := t.o.Known.Decisive(&run); {
-		case accepted || r.Verdict == scenarios.Pass:
-			passed = append(passed, r.Seed)
-			account.Add(&run)
-		case r.Verdict == scenarios.Inconclusive:
-			inconclusive = r.Line()
-		default:
-			failed = r.Line()
-		}
+	l := t.ledgerOf(sc)
+	if len(l.passed) == 0 { // the parser may have added defaults
+		l = t.ledgerOf(file.Scenario)
+	}
+	t.ledgers[body(file.Scenario)] = l
+	missing := slices.DeleteFunc(slices.Collect(sc.Seeds.All()), func(seed uint64) bool {
+		_, ran := l.passed[seed]
+		return ran
 	})
-	switch unmet := account.Plan().Unmet(obligation.Once); {
-	case sum.Interrupted:
-		return ctx.Err()
-	case failed != "":
-		return fmt.Errorf("the test would fail with %s; fix that first", failed)
+	if len(missing) > 0 {
+		test := assess.Test{File: file, Seeds: seedList(missing...)}
+		if t.execute(ctx, func(*scenarios.Result) bool { return l.failed == "" }, test).Interrupted() {
+			return ctx.Err()
+		}
+	}
+	passed := slices.DeleteFunc(slices.Collect(sc.Seeds.All()), func(seed uint64) bool { return !l.passed[seed] })
+	switch unmet := l.account.Plan().Unmet(obligation.Once); {
+	case l.failed != "":
+		return fmt.Errorf("the test would fail with %s; fix that first", l.failed)
 	case uint64(len(passed)) < min(t.provokeAtLeast, sc.Seeds.Len()):
-		return fmt.Errorf("the test would be inconclusive: %s", inconclusive)
+		return fmt.Errorf("the test would be inconclusive: %s", l.inconclusive)
 	case len(unmet) > 0:
 		return fmt.Errorf("the test would be inconclusive: %s", triage.DescribeUnmet(&unmet[0]))
 	}
@@ -116,24 +174,9 @@ func (t *trial) verify(ctx context.Context, sc *script.Scenario) error {
 	return nil
 }
 
-// Varies reports whether the next seeds generate other scenarios than a seed does.
-func Varies(file scenarios.File, under *subject.Subject, seed uint64) bool {
-	const compared = 8
-	if file.Draw == nil {
-		return false
-	}
-	text := script.Format(file.For(under, seed))
-	for i := range uint64(compared) {
-		if !slices.Equal(text, script.Format(file.For(under, seed+1+i))) {
-			return true
-		}
-	}
-	return false
-}
-
 func sharedWords(a, b string) (count int) {
-	for word := range strings.SplitSeq(kindOf(a), "-") {
-		if slices.Contains(strings.Split(kindOf(b), "-"), word) {
+	for word := range strings.SplitSeq(interruption.KindOf(a).Object, "-") {
+		if slices.Contains(strings.Split(interruption.KindOf(b).Object, "-"), word) {
 			count++
 		}
 	}

@@ -40,7 +40,7 @@ func (r Rate) Measured() Rate {
 }
 
 // Rarer reports whether a first failure in the given run suggests a lower rate.
-func (r Rate) Rarer(run uint64) bool { return r.Failed*run > 3*r.Runs }
+func (r Rate) Rarer(run uint64) bool { return r.Failed > 1 && (r.Failed-1)*run > 3*(r.Runs-1) }
 
 const (
 	// luck is the accepted probability that a bug that is still there passes every run.
@@ -50,29 +50,40 @@ const (
 )
 
 // needed returns the number of consecutive passes that an unfixed build reaches with a probability of at most luck.
+// That holds for every bug that fails at least one run in oneIn, or one in r.Runs. If the failures are too few to
+// shorten the retest, assumed is the larger of these two.
 //
-// The true rate is uncertain: one failure in one run does not mean that every run fails. With a uniform prior, n more
-// runs all pass with probability B(f+1, p+n+1) / B(f+1, p+1), where f and p count the old failures and passes.
-func (r Rate) needed() uint64 {
-	f, p := float64(r.Failed), float64(r.Runs-r.Failed)
-	logBeta := func(b float64) float64 { // without the term that cancels
-		numerator, _ := math.Lgamma(b)
-		denominator, _ := math.Lgamma(f + 1 + b)
-		return numerator - denominator
+// One of the failed runs is the reason for the retest, so it is no sample. If the build has not changed, the other f
+// failures lie anywhere among the m other old runs and the n new ones. All lie among the old ones with the probability
+// C(m, f) / C(m+n, f), whatever the true rate is (Fisher's exact test).
+func (r Rate) needed(oneIn uint64) (runs, assumed uint64) {
+	if r.Runs < 2 {
+		return passesFor(oneIn, luck), oneIn
 	}
-	low, high := uint64(minRuns), max(minRuns, 16*r.Runs)
+	// A rare bug can also escape by looking frequent, so the limit leaves a part of the risk to the exact test.
+	limit := max(passesFor(oneIn, luck/2), passesFor(2*r.Runs, luck))
+	logChoices := func(among uint64) float64 { // without the term that cancels
+		all, _ := math.Lgamma(float64(among))
+		passes, _ := math.Lgamma(float64(among - r.Failed + 1))
+		return all - passes
+	}
+	const rounding = 1e-9 // so that a tie has the same result on every CPU
+	low, high := uint64(minRuns), limit
 	for low < high {
 		n := low + (high-low)/2
-		if logBeta(p+float64(n)+1)-logBeta(p+1) <= math.Log(luck) {
+		if logChoices(r.Runs)-logChoices(r.Runs+n) <= math.Log(luck)+rounding {
 			high = n
 		} else {
 			low = n + 1
 		}
 	}
-	return low
+	if low == limit {
+		assumed = max(oneIn, r.Runs)
+	}
+	return low, assumed
 }
 
-// neededForOneIn is like [Rate.needed], for a bug that is assumed to fail exactly one run in n.
-func neededForOneIn(n uint64) uint64 {
-	return uint64(math.Ceil(math.Log(luck) / math.Log1p(-1/float64(n))))
+// passesFor returns the number of runs that a bug with a rate of one in n passes with a given probability.
+func passesFor(n uint64, probability float64) uint64 {
+	return uint64(math.Ceil(math.Log(probability) / math.Log1p(-1/float64(n))))
 }

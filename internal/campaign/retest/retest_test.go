@@ -8,36 +8,18 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 )
 
-// passProbability computes directly what [Rate.needed] derives from the beta function.
-func passProbability(r Rate, passes uint64) float64 {
-	p := 1.0
-	for i := range passes {
-		p *= float64(r.Runs-r.Failed+1+i) / float64(r.Runs+2+i)
-	}
-	return p
-}
-
-func TestNeededIsTheFirstCountBelowTheRisk(t *testing.T) {
-	require.EqualValues(t, 13, Rate{1, 1}.needed())
-	require.EqualValues(t, minRuns, Rate{10, 10}.needed())
-	require.EqualValues(t, 90, neededForOneIn(20))
-	for _, r := range []Rate{{1, 1}, {1, 2}, {2, 10}, {1, 50}, {7, 200}, {1, 12345}} {
-		require.LessOrEqual(t, passProbability(r, r.needed()), luck*1.0001, r)
-		require.Greater(t, passProbability(r, r.needed()-1), luck*0.9999, r)
-	}
-}
-
 func TestParseRate(t *testing.T) {
 	r, err := ParseRate("3/10")
 	require.NoError(t, err)
 	require.Equal(t, Rate{3, 10}, r)
-	for _, text := range []string{"", "3", "0/10", "11/10", "-1/2", "1/2/3", "30%"} {
+	for _, text := range []string{"", "3", "0/10", "11/10", "-1/2", "1/2/3", "29%"} {
 		_, err := ParseRate(text)
 		require.Error(t, err, text)
 	}
@@ -53,9 +35,9 @@ expect:
   - history: linearizable
 `
 
-func panicFailure(t *testing.T, scenario string) *Failure {
+func panicFailure(t *testing.T, scenario string) *Finding {
 	example := Example{File: scenariotest.Parse(t, scenario), Seeds: []uint64{1}, Faults: []string{"crash"}}
-	return &Failure{Check: "no-panic", Code: "panic", Rate: Rate{2, 10}, Examples: []Example{example}}
+	return &Finding{Check: "no-panic", Code: "panic", Rate: Rate{4, 10}, Examples: []Example{example}}
 }
 
 // panicsInOneOf makes n1 panic at its first boot in about one run of n.
@@ -84,7 +66,7 @@ func TestFixedBuildIsGone(t *testing.T) {
 	f := panicFailure(t, failover)
 	for _, workers := range []int{1, 3} {
 		r := Run(t.Context(), f, Options{Workers: workers})
-		require.Equal(t, Result{Outcome: Gone, Needed: 37, Runs: 37, Provoked: 37}, r)
+		require.Equal(t, Result{Outcome: Gone, Needed: 29, Runs: 29, Provoked: 29}, r)
 	}
 }
 
@@ -94,7 +76,7 @@ func TestMissingSituationIsInconclusive(t *testing.T) {
 	f := panicFailure(t, ineffective)
 	r := Run(t.Context(), f, Options{})
 	require.Equal(t, Inconclusive, r.Outcome)
-	require.Contains(t, r.Reason, "the situation arose in 0 of 74 runs")
+	require.Contains(t, r.Reason, "the situation arose in 0 of 58 runs")
 
 	f = panicFailure(t, "duration: 1s\n")
 	f.Check, f.Code = "linearizability", ""
@@ -111,7 +93,7 @@ func TestOtherFailureIsInconclusive(t *testing.T) {
 	require.Equal(t, "no-panic", r.Failed.Property)
 
 	// A failure that is retested separately only takes runs away.
-	r = Run(t.Context(), f, Options{Run: panicsInOneOf(4), Others: []Failure{*panicFailure(t, failover)}})
+	r = Run(t.Context(), f, Options{Run: panicsInOneOf(4), Others: []Finding{*panicFailure(t, failover)}})
 	require.Equal(t, Gone, r.Outcome, r.Reason)
 	require.Less(t, r.Provoked, r.Runs)
 }
@@ -123,9 +105,9 @@ func TestTooFewRunsAreInconclusive(t *testing.T) {
 	require.True(t, r.OverLimit)
 
 	ctx, cancel := context.WithCancel(t.Context())
-	r = Run(ctx, f, Options{Workers: 1, Each: func(*Result) { cancel() }})
+	r = Run(ctx, f, Options{Workers: 1, Each: func(*Finding) { cancel() }})
 	require.Equal(t, Inconclusive, r.Outcome)
-	require.Equal(t, "interrupted after 1 of 37 runs", r.Reason)
+	require.Equal(t, "interrupted after 1 of 29 runs", r.Reason)
 }
 
 func TestEveryExampleMustPass(t *testing.T) {
@@ -152,9 +134,9 @@ func TestRuleNeedsItsSituations(t *testing.T) {
 	answer := func(r scenarios.Result, situations ...string) Result {
 		f := panicFailure(t, failover)
 		f.Examples[0].Situations = situations
-		f.Check, f.Code, f.Rate = "election-safety", "", Rate{2, 2}
+		f.Check, f.Code, f.Rate = "election-safety", "", Rate{5, 5}
 		trial := newTrial(f, &f.Examples[0], Options{})
-		r.Verdict, r.Checked, r.Elections = scenarios.Pass, []string{f.Check}, 1
+		r.Verdict, r.Obligations, r.Elections = scenarios.Pass, append(checked(f.Check), r.Obligations...), 1
 		for !trial.done() {
 			trial.add(&r)
 		}
@@ -172,7 +154,9 @@ func TestRuleNeedsItsSituations(t *testing.T) {
 	require.Contains(t, r.Reason, "only partly tested: 1 of 2 situations")
 
 	e.Required[1].Futile = true
-	run := scenarios.Result{Rules: []rule.Evidence{e}, Exemptions: []string{"backlog", "commit-index-ignored"}}
+	run := scenarios.Result{
+		Rules: []rule.Evidence{e}, Obligations: gaps(obligation.Exemption, "backlog", "commit-index-ignored"),
+	}
 	require.Equal(t, Inconclusive, answer(run).Outcome, "the failure may need any situation")
 	r = answer(run, "first", "second")
 	require.Equal(t, Inconclusive, r.Outcome)

@@ -10,15 +10,16 @@ import (
 	"io"
 	"os"
 	"slices"
-	"strings"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
 	tell "raftsim/internal/explain"
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
@@ -37,15 +38,26 @@ type Loader struct {
 	Seeds []uint64
 	// Scenarios reads a scenario, or a group of built-in scenarios.
 	Scenarios func(path string) ([]scenarios.File, error)
+	// Scenario reads the scenario of a saved run, and prints nothing.
+	Scenario func(path string) (scenarios.File, error)
 	// Notef reports a saved result that is not retested.
 	Notef func(format string, a ...any)
 }
 
+// LoadScenario loads the scenario of a saved run. A deleted file is an error even if a built-in scenario has its name.
+func LoadScenario(under *subject.Subject, path string) (scenarios.File, error) {
+	tests, _, err := assess.Load(under, path)
+	if err != nil {
+		return scenarios.File{}, err
+	}
+	return tests[0].File, nil
+}
+
 // Load returns the failures in the files.
-func (l *Loader) Load(paths []string) (all []Failure, err error) {
+func (l *Loader) Load(paths []string) (all []Finding, err error) {
 	var campaigns []string
 	for _, path := range paths {
-		var found []Failure
+		var found []Finding
 		switch userfile.KindOf(path) {
 		case userfile.Results:
 			campaigns = append(campaigns, path)
@@ -76,24 +88,25 @@ func openText(path string) (io.Reader, io.Closer, error) {
 }
 
 // failureFor returns the failure with a check and code, which it adds if there is none.
-func failureFor(all *[]Failure, check, code string) *Failure {
-	i := slices.IndexFunc(*all, func(f Failure) bool { return f.Check == check && f.Code == code })
+func failureFor(all *[]Finding, check, code string) *Finding {
+	i := slices.IndexFunc(*all, func(f Finding) bool { return f.Check == check && f.Code == code })
 	if i < 0 {
-		i, *all = len(*all), append(*all, Failure{Check: check, Code: code})
+		i, *all = len(*all), append(*all, Finding{Check: check, Code: code})
 	}
 	return &(*all)[i]
 }
 
-const notRetested = "not retested, because it is no violation of the subject: %s\n"
+// NotRetested is the format of the note for a saved result that is not [Retestable].
+const NotRetested = "not retested, because it is no violation of the subject: %s\n"
 
-// isRetestable reports whether a saved result is a violation by the subject.
-func isRetestable(outcome, check string) bool {
+// Retestable reports whether a saved result is a violation by the subject.
+func Retestable(outcome, check string) bool {
 	return outcome == string(scenarios.Violation) && check != scenarios.ExpectedViolation
 }
 
 // failuresOfCampaigns reads results files. Groups that differ only in a panic's site or message become one failure,
 // because an edit changes both.
-func (l *Loader) failuresOfCampaigns(paths []string) ([]Failure, error) {
+func (l *Loader) failuresOfCampaigns(paths []string) ([]Finding, error) {
 	if len(paths) == 0 {
 		return nil, nil
 	}
@@ -104,22 +117,23 @@ func (l *Loader) failuresOfCampaigns(paths []string) ([]Failure, error) {
 	if _, err := l.Subject.Plays(report.Subject); err != nil {
 		return nil, fmt.Errorf("cannot retest %s: %w", paths[0], err)
 	}
-	var all []Failure
+	var all []Finding
 	for _, g := range report.Groups {
-		if !isRetestable(g.Verdict, g.Property) {
-			l.Notef(notRetested, g.Failures[0].Line)
+		if !Retestable(g.Verdict, g.Property) {
+			l.Notef(NotRetested, g.Failures[0].Line)
 			continue
 		}
 		if l.Known.Match(fuzz.SymptomOf(&g.Failures[0])) != nil {
 			continue
 		}
 		one := failureFor(&all, g.Property, g.Code)
+		one.Build = cmp.Or(report.Subject, g.Failures[0].Source)
 		one.Rate = Rate{Failed: min(one.Rate.Failed+g.Count, report.Runs), Runs: report.Runs}
 		for _, saved := range g.Failures {
 			file, err := scenarios.Parse(fmt.Sprintf("%s:%d", saved.Path, saved.Place), []byte(saved.Scenario))
 			if saved.Scenario == "" { // an early release saved only the seed
 				fuzz.UpdateSeedOnly(&saved)
-				file, err = scenarios.LoadFor(l.Subject, cmdline.Parse(saved.Replay).Scenario)
+				file, err = scenarios.LoadFor(l.Subject, cmdline.ScenarioOf(saved.Replay))
 			}
 			if err != nil {
 				return nil, err
@@ -141,6 +155,7 @@ type record struct {
 	Seed               uint64
 	Subject, Replay    string
 	Situations, Faults []string
+	Text               string `json:"scenario_text"`
 	// Failures is set if the run has several.
 	Failures  []recordedFailure
 	Unreached []struct{ File string }
@@ -176,11 +191,12 @@ func readRecords(path string, each func(*record) error) (err error) {
 }
 
 // failuresOfRecords reads the output of run --json. A failure's rate covers the scenarios that showed it.
-func (l *Loader) failuresOfRecords(path string) ([]Failure, error) {
-	var all []Failure
+func (l *Loader) failuresOfRecords(path string) ([]Finding, error) {
+	var all []Finding
 	var unreached []string
-	leftOut := map[string]bool{}
+	leftOut, texts := map[string]bool{}, map[string]string{}
 	runs, passes := map[string]uint64{}, map[string]uint64{}
+	runOf := func(name string) *FailedRun { return &FailedRun{RunID: assess.RunID{Path: name}, Text: texts[name]} }
 	err := readRecords(path, func(r *record) error {
 		if _, err := l.Subject.Plays(r.Subject); err != nil {
 			return err
@@ -190,6 +206,7 @@ func (l *Loader) failuresOfRecords(path string) ([]Failure, error) {
 		}
 		name := cmdline.ScenarioOf(r.Replay)
 		runs[name]++
+		texts[name] = cmp.Or(texts[name], r.Text)
 		if r.Verdict == string(scenarios.Pass) {
 			passes[name]++
 		}
@@ -201,9 +218,9 @@ func (l *Loader) failuresOfRecords(path string) ([]Failure, error) {
 			if saved.Verdict == string(scenarios.Pass) || saved.Known {
 				continue
 			}
-			if !isRetestable(saved.Verdict, saved.Property) {
+			if !Retestable(saved.Verdict, saved.Property) {
 				if !leftOut[name] {
-					l.Notef(notRetested, name+": "+cmp.Or(saved.Detail, saved.Verdict))
+					l.Notef(NotRetested, name+": "+cmp.Or(saved.Detail, saved.Verdict))
 				}
 				leftOut[name] = true
 				continue
@@ -211,12 +228,15 @@ func (l *Loader) failuresOfRecords(path string) ([]Failure, error) {
 			one := failureFor(&all, saved.Property, saved.Code)
 			i := slices.IndexFunc(one.Examples, func(e Example) bool { return e.File.Path == name })
 			if i < 0 {
-				file, err := scenarios.LoadFor(l.Subject, name)
+				file, err := l.Scenario(name)
+				file.Path, one.Build = name, r.Subject
+				example := Example{File: file, Faults: r.Faults, Situations: r.Situations}
 				if err != nil {
+					example = example.onlySaved(runOf(name), err)
+				}
+				if example.File.Scenario == nil {
 					return err
 				}
-				file.Path = name
-				example := Example{File: file, Faults: r.Faults, Situations: r.Situations}
 				i, one.Examples = len(one.Examples), append(one.Examples, example)
 			}
 			if e := &one.Examples[i]; !slices.Contains(e.Seeds, r.Seed) {
@@ -232,7 +252,7 @@ func (l *Loader) failuresOfRecords(path string) ([]Failure, error) {
 		for k := range one.Examples {
 			e := &one.Examples[k]
 			// fuzz --json prints only the failures of its generator, so their rate is unknown.
-			if name := e.File.Path; passes[name] == 0 && strings.HasPrefix(name, scenarios.Fuzz) {
+			if name := e.File.Path; passes[name] == 0 && e.File.Draw != nil && cases.At(name) == nil {
 				e.Rate = Rate{}
 				continue
 			}
@@ -242,6 +262,11 @@ func (l *Loader) failuresOfRecords(path string) ([]Failure, error) {
 		if slices.ContainsFunc(one.Examples, func(e Example) bool { return !e.Rate.Known() }) {
 			one.Rate = Rate{}
 		}
+		var examples []Example
+		for _, e := range one.Examples {
+			examples = append(examples, e.withSaved(runOf(e.File.Path), l.Subject)...)
+		}
+		one.Examples = examples
 	}
 	for _, name := range slices.Compact(unreached) {
 		more, loadErr := l.failuresOfFile(name)
@@ -254,7 +279,7 @@ func (l *Loader) failuresOfRecords(path string) ([]Failure, error) {
 const maxSavedSeeds = 5
 
 // failuresOfFile reads a trace, a scenario, or a group of built-in scenarios.
-func (l *Loader) failuresOfFile(path string) ([]Failure, error) {
+func (l *Loader) failuresOfFile(path string) ([]Finding, error) {
 	trace, err := scenarios.OpenTrace(path)
 	if err == nil {
 		defer trace.Close()
@@ -264,7 +289,7 @@ func (l *Loader) failuresOfFile(path string) ([]Failure, error) {
 		return nil, err
 	}
 	files, err := l.Scenarios(path)
-	var all []Failure
+	var all []Finding
 	for _, file := range files {
 		all = append(all, l.failureOfScenario(file))
 	}
@@ -272,8 +297,8 @@ func (l *Loader) failuresOfFile(path string) ([]Failure, error) {
 }
 
 // failureOfScenario returns the violation that a scenario expects, or else a failure that matches any violation.
-func (l *Loader) failureOfScenario(file scenarios.File) Failure {
-	var one Failure
+func (l *Loader) failureOfScenario(file scenarios.File) Finding {
+	var one Finding
 	seeds := file.Scenario.Seeds
 	for _, e := range file.Scenario.Expect {
 		if v, ok := e.Want.(script.Violates); ok {
@@ -296,7 +321,7 @@ func (l *Loader) failureOfScenario(file scenarios.File) Failure {
 }
 
 // failureOfTrace reads a trace. It records the failed check, so every code of that check matches.
-func (l *Loader) failureOfTrace(t *scenarios.Trace) ([]Failure, error) {
+func (l *Loader) failureOfTrace(t *scenarios.Trace) ([]Finding, error) {
 	if _, err := l.Subject.Plays(t.Subject); err != nil {
 		return nil, fmt.Errorf("cannot retest %s: %w", t.File.Path, err)
 	}
@@ -304,5 +329,5 @@ func (l *Loader) failureOfTrace(t *scenarios.Trace) ([]Failure, error) {
 	if err != nil || check == "" {
 		return nil, err
 	}
-	return []Failure{{Check: check, Examples: []Example{{File: t.File, Seeds: []uint64{t.Seed}}}}}, nil
+	return []Finding{{Check: check, Build: t.Subject, Examples: []Example{{File: t.File, Seeds: []uint64{t.Seed}}}}}, nil
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
@@ -21,11 +22,11 @@ import (
 
 // missing says why a run without the failure could not have shown it, or returns "" if it could. continued reports
 // whether the run went on after other failures.
-func (f *Failure) missing(e *Example, r *scenarios.Result, continued bool) string {
+func (f *Finding) missing(e *Example, r *scenarios.Result, continued bool) string {
 	if premise := r.Excused(); premise != "" && f.Check == script.Progress {
 		return "progress was not required (" + premise + ")"
 	}
-	if slices.Contains(r.Exemptions, "writes-only-accepted") && f.Code == "answered-before-commit" {
+	if exempted(r, "writes-only-accepted") && f.Code == "answered-before-commit" {
 		return "answers promise no commit (writes-only-accepted)"
 	}
 	if reason := f.unchecked(r, continued); reason != "" {
@@ -34,10 +35,10 @@ func (f *Failure) missing(e *Example, r *scenarios.Result, continued bool) strin
 	if reason := hiddenByOthers(r); continued && reason != "" {
 		return reason
 	}
-	if r.Missed != nil {
-		return r.Missed.Reason
+	if missed := assess.MissedTest(r); missed != nil {
+		return missed.Reason
 	}
-	// A run that goes on after another failure has no Missed.
+	// A run that goes on after another failure has no missed test.
 	if in := r.Interruption; in != nil && !in.Tested {
 		return in.Reason
 	}
@@ -46,16 +47,22 @@ func (f *Failure) missing(e *Example, r *scenarios.Result, continued bool) strin
 			return cmp.Or(e.Reason, "the rule "+e.Rule+" was not provoked")
 		}
 	}
-	for _, note := range r.Omissions {
-		if note.Topic == noeffect.History && f.Check == script.Linearizability ||
-			note.Topic == noeffect.Liveness && f.Check == script.Progress {
-			return note.String()
+	for i := range r.Obligations {
+		o := &r.Obligations[i]
+		needed := o.Name == noeffect.History && f.Check == script.Linearizability ||
+			o.Name == noeffect.Liveness && f.Check == script.Progress
+		if needed && o.Kind == obligation.Effect && o.IsGap() {
+			return o.Describe()
 		}
 	}
 	if !r.ElectionsUnknown && r.Elections == 0 && f.Check != script.NoPanic && f.Check != verdict.Determinism {
 		return "no leader was elected"
 	}
 	return e.missingFault(r)
+}
+
+func exempted(r *scenarios.Result, name string) bool {
+	return r.Obligations.Find(obligation.Exemption, name) != nil
 }
 
 // hiddenByOthers says why the other failures of a run may have kept the saved one from showing, or returns "".
@@ -73,16 +80,21 @@ func hiddenByOthers(r *scenarios.Result) string {
 }
 
 // unchecked says why a run did not make the failure's check, or returns "".
-func (f *Failure) unchecked(r *scenarios.Result, continued bool) string {
+func (f *Finding) unchecked(r *scenarios.Result, continued bool) string {
 	if f.Check == "" || f.Check == verdict.Determinism {
 		return ""
 	}
-	made := slices.Contains(r.Checked, f.Check)
-	for _, line := range r.NotJudged {
-		name, _, _ := strings.Cut(line, ": ")
-		// A check that was made is also listed if an earlier failure ended it.
-		if name == f.Check && (!made || continued) || f.Code != "" && name == f.ID() {
-			return "not shown: " + line
+	made := r.Obligations.Has(func(o obligation.Obligation) bool {
+		return o.Check == f.Check && o.Kind != obligation.Probe &&
+			(o.State == obligation.Shown || o.State == obligation.Failed)
+	})
+	for i := range r.Obligations {
+		o := &r.Obligations[i]
+		// A check that was made also lacks a part if an earlier failure ended it.
+		lacksPart := o.Kind == obligation.Part &&
+			(o.Name == f.Check && (!made || continued) || f.Code != "" && o.Name == f.ID())
+		if lacksPart || (o.Check == f.Check || o.Check == f.ID()) && (o.IsGap() || o.Waived) {
+			return "not shown: " + cmp.Or(o.Check, o.Name) + ": " + o.Reason
 		}
 	}
 	// A program's assertions and commands are checked whether or not a scenario asks for them.
@@ -95,6 +107,11 @@ func (f *Failure) unchecked(r *scenarios.Result, continued bool) string {
 
 // missingFault names a fault that the old failure may need and that had no effect in a run, or returns "".
 func (e *Example) missingFault(r *scenarios.Result) string {
+	for _, kind := range e.Faults {
+		if e.withoutText && !slices.ContainsFunc(r.AllFaults, func(f scenarios.Fault) bool { return f.Kind == kind }) {
+			return "the scenario no longer has the fault " + kind
+		}
+	}
 	// Every entry of a minimal file is necessary.
 	minimal := e.File.Scenario.Violates() != ""
 	asked, fired := false, false
@@ -126,8 +143,8 @@ func (t *trial) addEvidence(r *scenarios.Result) {
 	}
 	for _, c := range failure.Caveats() {
 		hides := slices.Contains(failure.Exemptions(), c) ||
-			c.Name == "stale-reads" && t.failure.Check == script.Linearizability
-		if hides && slices.Contains(r.Exemptions, c.Name) {
+			c.Name == "stale-reads" && t.finding.Check == script.Linearizability
+		if hides && exempted(r, c.Name) {
 			t.result.Caveats = lists.AppendNew(t.result.Caveats, fmt.Sprintf("runs %s (%s)", c.Effect, c.Name))
 		}
 	}

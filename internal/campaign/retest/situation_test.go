@@ -59,7 +59,7 @@ func TestInconclusiveSeedOfTheFileIsNoFix(t *testing.T) {
 	for inconclusive, want := range map[uint64]Outcome{3: Inconclusive, 4: Gone} {
 		trial := newTrial(f, &f.Examples[0], Options{})
 		for run := uint64(1); !trial.done(); run++ {
-			r := scenarios.Result{Verdict: scenarios.Pass, Checked: []string{f.Check}}
+			r := scenarios.Result{Verdict: scenarios.Pass, Obligations: checked(f.Check)}
 			if run == inconclusive {
 				r.Verdict = scenarios.Inconclusive
 			}

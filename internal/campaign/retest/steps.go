@@ -7,7 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/lists"
@@ -24,33 +27,36 @@ const maxLostRuns = 3
 
 // tryOtherSteps repeats a run with its fault at the steps that may have replaced the saved one, and returns the result
 // that speaks most against a fix. It returns any other run as it is.
-func (t *trial) tryOtherSteps(ctx context.Context, saved scenarios.Result, o scenarios.SweepOptions) scenarios.Result {
+func (t *trial) tryOtherSteps(ctx context.Context, saved *scenarios.Result) *scenarios.Result {
 	in := saved.Interruption
-	if in == nil || in.Fault == "" || in.Tested && !stallsAtLock(in.Trial) || t.severity(&saved) >= failedOtherwise {
+	if in == nil || in.Fault == "" || in.Tested && !stallsAtLock(in.Trial) || t.severity(saved) >= failedOtherwise {
 		return saved
 	}
-	steps := recordSteps(ctx, t.example.File, saved.Seed, o.Run)
+	steps := recordSteps(ctx, t.example.File, saved.Seed, t.o.Run)
 	recurs := slices.ContainsFunc(steps, func(s interruption.Step) bool { return s.Name == in.Step })
 	if len(steps) == 0 || recurs && !stallsAtLock(in.Trial) {
 		return saved
 	}
-	others, equivalent := substitutes(in.Trial, t.example.Steps, steps)
-	var jobs []scenarios.Job
+	others, equivalent := substitutes(in.Trial, t.finding.Steps, steps)
+	var tests []assess.Test
 	for _, step := range others {
-		file, ok := withStep(t.example.File, o.Run.Subject, saved.Seed, step)
+		file, ok := withStep(t.example.File, t.o.Run.Subject, step)
 		if !ok {
 			return saved
 		}
-		jobs = append(jobs, scenarios.Job{File: file, Seeds: seedList(saved.Seed)})
+		tests = append(tests, assess.Test{File: file, Seeds: seedList(saved.Seed)})
 	}
-	var results []scenarios.Result
-	scenarios.Sweep(ctx, jobs, o, func(r scenarios.Result) { results = append(results, r) })
+	var results []*scenarios.Result
+	t.execute(ctx, func(r *scenarios.Result) bool {
+		results = append(results, r)
+		return true
+	}, tests...)
 	t.extraRuns += len(results)
 	t.tried = lists.AppendNew(t.tried, others...)
 	if !recurs && equivalent {
 		t.result.Moved = lists.AppendNew(t.result.Moved, others...)
-		if len(jobs) == 1 && !stallsAtLock(in.Trial) && kindOf(others[0]) != kindOf(in.Step) {
-			t.file = jobs[0].File // later sweeps need not search again
+		if len(tests) == 1 && !stallsAtLock(in.Trial) && interruption.KindOf(others[0]) != interruption.KindOf(in.Step) {
+			t.file = tests[0].File // later sweeps need not search again
 		}
 	}
 	if !equivalent || len(results) == 0 {
@@ -59,7 +65,7 @@ func (t *trial) tryOtherSteps(ctx context.Context, saved scenarios.Result, o sce
 	if !equivalent && len(others) > 0 {
 		t.lostRuns++
 	}
-	return slices.MaxFunc(results, func(a, b scenarios.Result) int { return t.severity(&a) - t.severity(&b) })
+	return slices.MaxFunc(results, func(a, b *scenarios.Result) int { return t.severity(a) - t.severity(b) })
 }
 
 // substitutes returns the steps at which to inject the fault of a saved trial. old names the steps of the old build, or
@@ -67,13 +73,15 @@ func (t *trial) tryOtherSteps(ctx context.Context, saved scenarios.Result, o sce
 // file, or that operation on files that the old build did not have. Otherwise the code may just not have been reached.
 func substitutes(saved interruption.Trial, old []string, steps []interruption.Step) (names []string, equivalent bool) {
 	var successors []string
+	was := interruption.KindOf(saved.Step)
 	for _, s := range steps {
-		alike := s.Site != "" && actionOf(s.Name) == actionOf(saved.Step) || s.Lock && stallsAtLock(saved)
+		kind := interruption.KindOf(s.Name)
+		alike := s.Site != "" && kind.Actor == was.Actor && kind.Verb == was.Verb || s.Lock && stallsAtLock(saved)
 		if !alike || !slices.Contains(s.Faults, saved.Fault) {
 			continue
 		}
 		names = append(names, s.Name)
-		sameKind := func(name string) bool { return kindOf(name) == kindOf(s.Name) }
+		sameKind := func(name string) bool { return interruption.KindOf(name) == kind }
 		if stallsAtLock(saved) || sameKind(saved.Step) || old != nil && !slices.ContainsFunc(old, sameKind) {
 			successors = append(successors, s.Name)
 		}
@@ -84,28 +92,21 @@ func substitutes(saved interruption.Trial, old []string, steps []interruption.St
 	return names, false
 }
 
-// kindOf returns a step's name without the number of its occurrence.
-func kindOf(step string) string {
-	kind, _, _ := strings.Cut(step, ".")
-	return kind
-}
-
-// actionOf returns the node and the verb of a step, such as leader-writes.
-func actionOf(step string) string {
-	words := strings.SplitN(kindOf(step), "-", 3)
-	return strings.Join(words[:min(len(words), 2)], "-")
-}
-
 func stallsAtLock(t interruption.Trial) bool {
-	return t.Fault == interruption.Stall && strings.Contains(t.Step, interruption.LockVerb)
+	return t.Fault == interruption.Stall && interruption.KindOf(t.Step).Locks()
 }
 
-// StepNames returns the steps of the activity that a scenario interrupts, or nil if it interrupts none. It costs a run.
-func StepNames(ctx context.Context, file scenarios.File, seed uint64, o scenarios.Options) (names []string) {
-	for _, s := range recordSteps(ctx, file, seed, o) {
-		names = append(names, s.Name)
+// wholeActivity names the test of every step and fault of the example's activity, or returns "" if it has none.
+func (t *trial) wholeActivity() string {
+	if t.interrupted.Activity == "" {
+		return ""
 	}
-	return names
+	var name testname.Name
+	if cases.At(t.example.File.Path) != nil {
+		name = testname.Of(t.example.File.Path)
+	}
+	name.Pin, name.Source = nil, interruption.Trial{Activity: t.interrupted.Activity}.Path()
+	return name.String()
 }
 
 // recordSteps runs a scenario's activity without its fault.
@@ -127,10 +128,12 @@ func recordSteps(ctx context.Context, file scenarios.File, seed uint64, o scenar
 }
 
 // withStep returns a scenario with its fault at another step, and reports whether there is one.
-func withStep(file scenarios.File, under *subject.Subject, seed uint64, step string) (scenarios.File, bool) {
-	if want, _ := file.For(under, seed).Interrupt(); file.Draw != nil {
-		other, err := scenarios.LoadFor(under, strings.Replace(file.Path, "/"+want.Step+"/", "/"+step+"/", 1))
-		return other, err == nil && strings.Contains(other.Path, step)
+func withStep(file scenarios.File, under *subject.Subject, step string) (scenarios.File, bool) {
+	if c := cases.At(file.Path); c != nil && c.Trial != nil && file.Draw != nil {
+		want := *c.Trial
+		want.Step = step
+		other, err := scenarios.LoadFor(under, testname.Of(file.Path).WithSource(want.Path()).String())
+		return other, err == nil
 	}
 	// The parser adds items, so the position in the text is unknown. Only the interruption accepts a step.
 	for i := range file.Scenario.Expect {
@@ -170,7 +173,7 @@ func (t *trial) severity(r *scenarios.Result) int {
 	}
 	for _, one := range violationsOf(r) {
 		switch {
-		case t.failure.matches(&one):
+		case t.finding.matches(&one):
 			return failedAgain
 		case one.Verdict == scenarios.Inconclusive:
 			worst = max(worst, untested)
@@ -182,5 +185,5 @@ func (t *trial) severity(r *scenarios.Result) int {
 }
 
 func (t *trial) savedSeparately(r *scenarios.Result) bool {
-	return slices.ContainsFunc(t.o.Others, func(other Failure) bool { return other.Check != "" && other.matches(r) })
+	return slices.ContainsFunc(t.o.Others, func(other Finding) bool { return other.Check != "" && other.matches(r) })
 }

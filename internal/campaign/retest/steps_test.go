@@ -15,7 +15,7 @@ import (
 
 // withSteps returns options for a build with some file steps, which fails if the fault is injected at buggy.
 func withSteps(t *testing.T, buggy string, steps ...string) Options {
-	o := Options{Workers: 1}
+	o := Options{Workers: 1, Keep: true}
 	o.Run.Elsewhere = func(path string, source []byte, seed uint64, _ scenarios.Options) scenarios.Result {
 		file, err := scenarios.Parse(path, source)
 		if source == nil {
@@ -37,7 +37,7 @@ func withSteps(t *testing.T, buggy string, steps ...string) Options {
 	return o
 }
 
-func interruptedFailure(t *testing.T, path string) *Failure {
+func interruptedFailure(t *testing.T, path string) *Finding {
 	file, err := scenarios.Load(path)
 	require.NoError(t, err)
 	f := savedFailure(t, savedID, failover)
@@ -51,7 +51,7 @@ func TestRenamedStepIsFoundAgain(t *testing.T) {
 	e := &f.Examples[0]
 	written := scenariotest.Parse(t, "duration: 1s\nexpect: [{interrupt: write, step: "+old+", fault: file-error}]")
 	for _, e.File = range []scenarios.File{e.File, written} {
-		e.Steps = nil
+		f.Steps = nil
 		r := Run(t.Context(), f, withSteps(t, renamed, other, renamed))
 		require.Equal(t, StillFails, r.Outcome)
 		require.Contains(t, r.Failed.File, renamed)
@@ -62,7 +62,7 @@ func TestRenamedStepIsFoundAgain(t *testing.T) {
 		require.Contains(t, r.Reason, old+" did not occur")
 		require.Equal(t, "interrupt/write", r.Broader)
 
-		e.Steps = []string{other, old}
+		f.Steps = []string{other, old}
 		x := New(f, fixed)
 		r = x.Finish(t.Context())
 		require.Equal(t, Gone, r.Outcome, r.Reason)

@@ -1,36 +1,46 @@
 package testrun
 
 import (
+	"cmp"
+	"maps"
+	"path/filepath"
 	"slices"
 	"testing"
 
 	"raftsim/internal/campaign/retest"
 )
 
-// Retest fails a test unless a saved failure is gone. all lists the failures that are retested beside it.
-func (r *Runner) Retest(t *testing.T, saved *retest.Failure, all []retest.Failure) {
-	r.deadline.skipIfPassed(t)
-	result := retest.Run(r.deadline.ctx, saved, retest.Options{Run: r.options(), Known: r.Known, Others: all})
+// Retest gives each saved failure a subtest, which fails unless the failure is gone. Any run can refute the fix of
+// another failure, so the first subtest makes the runs of all.
+func (r *Runner) Retest(t *testing.T, saved []retest.Finding) {
+	batch := retest.NewBatch(saved, retest.Options{Run: r.options(), Known: r.Known, Others: saved})
+	var results map[int]retest.Result
+	for i := range saved {
+		t.Run(cmp.Or(saved[i].ID(), filepath.Base(saved[i].Examples[0].File.Path)), func(t *testing.T) {
+			if results == nil {
+				r.deadline.skipIfPassed(t)
+				results = maps.Collect(batch.Answers(r.deadline.ctx))
+			}
+			r.reportRetest(t, &saved[i], results[i])
+		})
+	}
+}
+
+func (r *Runner) reportRetest(t *testing.T, saved *retest.Finding, result retest.Result) {
 	for _, line := range slices.Concat(result.Warnings, result.NotExercised, result.Caveats) {
 		t.Log(line)
 	}
 	switch {
 	case result.Outcome == retest.Gone:
 		t.Logf("gone: %s; the situation arose in %d", result.Tally(), result.Provoked)
-	case r.deadline.passed():
+	case result.Outcome == retest.Inconclusive && r.deadline.passed():
 		t.Error("incomplete: stopped just before -timeout; raise it")
 	case result.Reason != "":
 		t.Errorf("%s: %s", result.Outcome, result.Reason)
 	default:
 		t.Errorf("%s: %s", result.Outcome, saved.ID())
 	}
-	if result.Failed == nil {
-		return
-	}
-	same := func(e retest.Example) bool { return e.File.Path == result.Failed.File }
-	if i := slices.IndexFunc(saved.Examples, same); i >= 0 {
-		r.report(t, saved.Examples[i].File, result.Failed)
-	} else { // the fault was injected at another step
-		t.Logf("%s --seed %d: %s", result.Failed.File, result.Failed.Seed, result.Failed.Line())
+	if result.Failed != nil {
+		r.report(t, result.File, result.Failed)
 	}
 }

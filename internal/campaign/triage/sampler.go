@@ -47,7 +47,8 @@ func (s *Sampler) Verify(ctx context.Context, index uint64, f scenarios.File, r 
 
 // Selects reports whether a run belongs to the sample. It remembers the run's causes, so call it once for each run.
 func (s *Sampler) Selects(index uint64, r *scenarios.Result) bool {
-	return s.firstOfCause(r) || index%sampleInterval == 1 || s.sandboxed() && Failed(r)
+	blames := Failed(r) && r.Code != failure.NotReproduced.Code // after a fix, every run of a minimal file has that code
+	return s.firstOfCause(r) || index%sampleInterval == 1 || s.sandboxed() && blames
 }
 
 // sandboxed reports whether raftsim itself makes the subject deterministic. Every failure is then repeated, and a

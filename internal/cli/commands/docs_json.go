@@ -71,6 +71,7 @@ var runFields = fieldTable("json-run", "The JSON of a run, from run, fuzz and re
 	{"known", "True if --known accepts every failure."},
 	{"failures", "All failures, if there are several. Each also has id, event, at_s and after."},
 	{"situations, faults", "What a failure may depend on, for retest."},
+	{"scenario_text", "The text of a scenario file with a violation, for retest."},
 	{"replay", "The command that replays the run."},
 	{"assessment", "In the last record of a command that tests rules: lines, the outcome of each case, rule and " +
 		"stage. A gap is partly, not provoked, not checkable, not tested or not run. " +
@@ -102,7 +103,8 @@ var replayFields = fieldTable("json-replay", "The fields that replay adds.", [][
 
 var retestFields = fieldTable("json-retest", "The JSON of retest, for each failure.", [][]string{
 	{"failure, outcome, reason", "The check and code; gone, still fails or inconclusive; and why it is inconclusive."},
-	{"before, assumed_one_in", "The old build's failed runs and all its runs, or else the assumed rate."},
+	{"before, assumed_one_in", "The old build's failed runs and all its runs; the assumed rate, if those are too few."},
+	{"build", "The build that failed, if it is known."},
 	{"needed, runs, provoked", "The runs that would show a fix, those made, and the passes in which the situation arose."},
 	{"known, not_exercised", "The number of runs with a known failure; the parts of a scenario without effect."},
 	{"warnings", "The warnings for a scenario's own seeds."},

@@ -70,7 +70,7 @@ func TestMinimalFileAndCampaignBecomeRegressionTests(t *testing.T) {
 	remembering(t, mine("v2"), 0, "run minimal")
 
 	require.NoError(t, os.Remove("calm.yaml"))
-	require.Contains(t, remembering(t, mine("v2"), console.ExitNothingRan, "retest"), "cannot retest no-panic/panic")
+	require.Contains(t, remembering(t, mine("v2"), 0, "retest"), "calm.yaml no longer exists; it passes as it was saved")
 	remembering(t, broken(), 1, "fuzz --count 3")
 	require.Contains(t, remembering(t, mine("v2"), 0, "retest --keep tests"), "panic.2.yaml")
 	remembering(t, broken(), 1, "run tests/panic.2.yaml")
@@ -85,7 +85,7 @@ func TestTypoInAScenarioKeepsItsFinding(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm})
 	remembering(t, broken(), 1, "run calm.yaml")
 	require.NoError(t, os.WriteFile("calm.yaml", []byte(calm+"typo: 1\n"), 0o600))
-	require.NotContains(t, remembering(t, broken(), console.ExitNothingRan, "retest"), "forgetting")
+	require.Contains(t, remembering(t, broken(), console.ExitInconclusive, "retest"), "calm.yaml cannot be loaded")
 	require.NoError(t, os.WriteFile("calm.yaml", []byte(calm), 0o600))
 	remembering(t, broken(), 1, "retest")
 }

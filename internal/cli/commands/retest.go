@@ -66,6 +66,7 @@ often the old build failed. For each failure it answers:
   inconclusive   the situation no longer arose, or the build fails in another way (exit code 3)
 
 Without FILE, retest takes the failures of the subject's last result, and also compares their causes.
+If you have edited a scenario outside cluster and knobs, it must also pass as it was saved.
 --keep saves each failure that is gone as a scenario, which fails raftsim run if the bug returns.
 
 FILE is a results file of raftsim fuzz, the output of raftsim run --json, a trace, a minimal file
@@ -107,6 +108,7 @@ A scenario must also pass with its own seeds. A directory selects all such files
 type retestRecord struct {
 	Failure      string         `json:"failure"`
 	Outcome      retest.Outcome `json:"outcome"`
+	Build        string         `json:"build,omitempty"`
 	Before       retest.Rate    `json:"before,omitzero"`
 	AssumedOneIn uint64         `json:"assumed_one_in,omitempty"`
 	Needed       uint64         `json:"needed"`
@@ -146,16 +148,16 @@ func (f *retestFlags) selection() string {
 }
 
 // retestName names a failure, or its scenario if any violation matches.
-func retestName(saved *retest.Failure) string { return cmp.Or(saved.ID(), saved.Examples[0].File.Path) }
+func retestName(saved *retest.Finding) string { return cmp.Or(saved.ID(), saved.Examples[0].File.Path) }
 
 func (f *retestFlags) print(
-	s console.Streams, title string, saved *retest.Failure, r *retest.Result, kept []string,
+	s console.Streams, title string, saved *retest.Finding, r *retest.Result, kept []string,
 ) error {
 	next := f.nextCommand(saved, r)
 	if f.json {
 		record := retestRecord{
 			Failure: retestName(saved), Outcome: r.Outcome, Before: saved.Rate, AssumedOneIn: r.AssumedOneIn,
-			Needed: r.Needed, Runs: r.Runs, Provoked: r.Provoked, Reason: r.Reason, Caveats: r.Caveats,
+			Needed: r.Needed, Runs: r.Runs, Provoked: r.Provoked, Reason: r.Reason, Caveats: r.Caveats, Build: saved.Build,
 			Known: r.Known, NotExercised: r.NotExercised, Warnings: r.Warnings, Next: s.ForOthers(next), Kept: kept,
 		}
 		for i, e := range r.Examples {
@@ -182,14 +184,8 @@ func (f *retestFlags) print(
 		}
 		s.Printf("%s: %s%s\n", s.Paint(console.Red, string(r.Outcome)), title, when)
 	case retest.Gone:
-		s.Printf("%s: %s\n  %s; the situation arose in %d\n", s.Paint(console.Green, string(r.Outcome)),
-			title, r.Tally(), r.Provoked)
-		if saved.Rate.Known() {
-			s.Printf("  the old build failed %d of %s\n", saved.Rate.Failed, phrase.Count(saved.Rate.Runs, "run"))
-		} else {
-			s.Printf("  this covers a bug that fails at least 1 run in %d; --failed gives the old build's rate\n",
-				r.AssumedOneIn)
-		}
+		s.Printf("%s: %s\n", s.Paint(console.Green, string(r.Outcome)), title)
+		printEvidence(s, saved, r)
 		for _, caveat := range r.Caveats {
 			s.Printf("  but %s\n", s.InProse(caveat))
 		}
@@ -199,7 +195,7 @@ func (f *retestFlags) print(
 	for _, line := range slices.Concat(r.Warnings, r.NotExercised) {
 		s.Printf("  %s\n", line)
 	}
-	if r.Outcome != retest.Gone {
+	if r.Outcome != retest.Gone && saved.Runs == nil { // a finding of the last result has a single answer
 		printRetestScenarios(s, saved, r.Examples)
 	}
 	if r.Failed != nil {
@@ -207,6 +203,9 @@ func (f *retestFlags) print(
 	}
 	if r.OverLimit {
 		s.Printf("  a minimal file from shrink fails more often, and needs fewer runs\n")
+	}
+	if r.Outdated != "" && saved.Runs != nil {
+		s.Printf("  restore the scenario, or run your scenarios again to accept the change\n")
 	}
 	if next.Verb != "" {
 		s.Printf("  next: %s\n", s.ForUser(next))
@@ -217,13 +216,34 @@ func (f *retestFlags) print(
 	return nil
 }
 
+// printEvidence says what the answer gone rests on.
+func printEvidence(s console.Streams, saved *retest.Finding, r *retest.Result) {
+	if saved.Check == retest.StateCheck {
+		s.Printf("  %s, and the state was reached\n", r.Tally())
+		return
+	}
+	s.Printf("  %s; the situation arose in %d\n", r.Tally(), r.Provoked)
+	hint := "; --failed gives the old build's rate"
+	if saved.Rate.Known() {
+		s.Printf("  the old build failed %d of %s\n", saved.Rate.Failed, phrase.Count(saved.Rate.Runs, "run"))
+		hint = ""
+	}
+	if r.AssumedOneIn > 0 {
+		s.Printf("  this covers a bug that fails at least 1 run in %d%s\n", r.AssumedOneIn, hint)
+	}
+}
+
 // nextCommand returns the step after an inconclusive answer that has no run to replay.
-func (f *retestFlags) nextCommand(saved *retest.Failure, r *retest.Result) cmdline.Command {
+func (f *retestFlags) nextCommand(saved *retest.Finding, r *retest.Result) cmdline.Command {
 	switch {
 	case r.Outcome != retest.Inconclusive || r.Failed != nil:
 		return cmdline.Command{}
 	case r.OverLimit:
 		return f.again.With("--runs", fmt.Sprint(2*r.Needed))
+	case r.Outdated != "" && userfile.IsYAML(r.Outdated) && !userfile.Exists(r.Outdated):
+		return cmdline.Command{}
+	case r.Outdated != "":
+		return f.mutant.With(cmdline.Command{Verb: "run", Scenario: r.Outdated})
 	case r.Broader != "":
 		return f.mutant.With(cmdline.Command{Verb: "run", Scenario: r.Broader})
 	}
@@ -252,12 +272,9 @@ func withoutRuns(cmd *cobra.Command, args []string) cmdline.Command {
 }
 
 // printRetestScenarios prints the outcome in each scenario of a failure, which tells a partial fix from none.
-func printRetestScenarios(s console.Streams, saved *retest.Failure, results []retest.Result) {
+func printRetestScenarios(s console.Streams, saved *retest.Finding, results []retest.Result) {
 	var lines []assess.Line
 	for i, r := range results {
-		if saved.Examples[i].Once {
-			return // the finding has a single answer
-		}
 		l := assess.Line{Title: saved.Examples[i].File.Path, Outcome: string(r.Outcome), Text: r.Reason}
 		switch r.Outcome {
 		case retest.StillFails:
@@ -273,7 +290,7 @@ func printRetestScenarios(s console.Streams, saved *retest.Failure, results []re
 // load reads the saved failures, and returns those that the flags select and all of them.
 func (f *retestFlags) load(
 	ctx context.Context, s console.Streams, paths []string, known *triage.Known,
-) (selected, all []retest.Failure, err error) {
+) (selected, all []retest.Finding, err error) {
 	check, code, _ := strings.Cut(f.failure, "/")
 	if err := load.RequireCheck(f.failure, verdict.Determinism); err != nil {
 		return nil, nil, err
@@ -286,10 +303,7 @@ func (f *retestFlags) load(
 	if err != nil {
 		return nil, nil, err
 	}
-	loader := retest.Loader{
-		Subject: s.Subject, Known: known, Notef: s.Sayf,
-		Scenarios: func(path string) ([]scenarios.File, error) { return load.Scenarios(s, []string{path}) },
-	}
+	loader := load.Saved(s, known)
 	if f.seed.Given {
 		loader.Seeds = []uint64{f.seed.Value}
 	}

@@ -5,9 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
-	"strings"
 
 	"raftsim/internal/campaign/recall"
 	"raftsim/internal/campaign/retest"
@@ -16,33 +14,26 @@ import (
 	"raftsim/internal/cli/load"
 	"raftsim/internal/cli/mutant"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
-// retestJob is one failure of a `raftsim retest`.
-type retestJob struct {
-	saved *retest.Failure
-	// finding is set if the failure is from the last result.
-	finding *recall.Finding
-	test    *retest.Test
-}
-
-// retester runs one `raftsim retest`.
+// retester builds the request of one `raftsim retest`, and prints its answers.
 type retester struct {
-	s        console.Streams
-	f        *retestFlags
-	o        retest.Options
-	jobs     []*retestJob
+	s console.Streams
+	f *retestFlags
+	o retest.Options
+	// findings are to be retested. Those that are Closed are only repeated, and get an answer only if they fail.
+	findings []retest.Finding
 	progress *console.Progress
 
-	counts map[retest.Outcome]uint64
-	// code is set if something other than an outcome keeps the command from passing.
-	code console.Exit
-	kept int
-	// found lists the new failures that the retests of the last result have had.
-	found []*recall.Finding
+	results []retest.Result
+	// kept counts the regression tests that were written, and notKept the findings for which that has failed.
+	kept, notKept uint64
+	// updates record the answers in the last result.
+	updates []func(*recall.Result)
 }
 
 func retestAll(ctx context.Context, s console.Streams, paths []string, f *retestFlags) error {
@@ -50,226 +41,186 @@ func retestAll(ctx context.Context, s console.Streams, paths []string, f *retest
 	if err != nil {
 		return err
 	}
-	r := &retester{s: s, f: f, counts: map[retest.Outcome]uint64{}}
-	r.o = retest.Options{Run: f.options, Workers: f.workers.Value, Limit: uint64(f.runs.Value), Known: known}
+	r := &retester{s: s, f: f, o: retest.Options{
+		Run: f.options, Workers: f.workers.Value, Limit: uint64(f.runs.Value), Known: known, Keep: f.keep.Given,
+	}}
 	r.o.Run.Mutant = mutant.Built
 	if len(paths) == 0 {
-		return r.retestLast(ctx)
+		err = r.loadLast()
+	} else {
+		r.findings, r.o.Others, err = f.load(ctx, s, paths, known)
 	}
-	saved, all, err := f.load(ctx, s, paths, known)
 	if err != nil {
 		return err
 	}
-	r.o.Others = all
-	for i := range saved {
-		r.jobs = append(r.jobs, &retestJob{saved: &saved[i]})
+	if len(r.findings) == 0 {
+		s.Sayf("there is nothing to retest: no saved violation%s\n", f.selection())
+	} else if err := r.run(ctx); err != nil {
+		return err
 	}
-	return r.run(ctx)
+	d := retest.Decide(r.results, r.notKept, r.remember(),
+		obligation.Completed(obligation.Command, ctx.Err() == nil))
+	r.printTotals(ctx, d)
+	return console.End(console.ExitOf(d))
 }
 
-// retestLast retests the findings of the last result, and remembers the answers. Those that an earlier retest has found
-// gone are included only if they are to be kept or selected, or if there are no others.
-func (r *retester) retestLast(ctx context.Context) error {
+// loadLast selects the findings of the last result. An earlier answer was that of an earlier build, so none is skipped.
+func (r *retester) loadLast() error {
 	s, f := r.s, r.f
 	if f.seed.Given || f.situations != "" {
 		return errors.New("--seed and --situations describe the failure of a scenario; name it, or remove them")
 	}
-	memory := load.Memory(s)
-	last := memory.Load()
-	findings, loaded := last.Unverified(), last.FirstRuns()
-	if f.keep.Given || f.failure != "" || len(findings) == 0 {
-		findings = last.Findings
+	last, loader := load.Memory(s).Load(), load.Saved(s, r.o.Known)
+	for _, line := range last.Report.Unretestable {
+		s.Sayf(retest.NotRetested, line)
 	}
-	if len(findings) == 0 {
+	if len(last.Findings) == 0 {
 		return load.ErrNoFailure
 	}
-	for _, finding := range slices.Clone(findings) {
-		saved, err := finding.Failure(s.Subject, load.Remembered(s))
-		if err != nil {
-			r.cannotLoad(last, finding, err)
-			continue
-		}
-		saved.Rate = cmp.Or(f.failed.Value, saved.Rate)
-		r.o.Others = append(r.o.Others, saved)
+	for _, stored := range last.Findings {
+		finding := loader.Remembered(stored)
+		finding.Rate = cmp.Or(f.failed.Value, finding.Rate)
+		r.o.Others = append(r.o.Others, finding)
 		if finding.Select(f.failure) != nil && r.o.Known.Match(finding.Runs[0].Symptom) == nil {
-			r.jobs = append(r.jobs, &retestJob{saved: &saved, finding: finding})
+			r.findings = append(r.findings, finding)
+		}
+	}
+	anyOpen := slices.ContainsFunc(r.findings, func(finding retest.Finding) bool { return !finding.Closed })
+	for i := range r.findings {
+		finding := &r.findings[i]
+		finding.Closed = finding.Closed && anyOpen && !f.keep.Given && f.failure == ""
+		if finding.Closed {
+			finding.OnlyRepeat()
 		}
 	}
 	r.o.First = true
-	outcome := r.run(ctx)
-	for _, finding := range r.found {
-		last.Add(finding)
-	}
-	last.Merge(memory.Load(), loaded)
-	if !memory.Save(*last) {
-		s.Sayf("the last result cannot be updated, so it may lack later failures; make the cache writable, or set %s\n",
-			recall.Variable)
-		return cmp.Or(outcome, error(console.Exit(console.ExitInconclusive)))
-	}
-	return outcome
-}
-
-// cannotLoad reports a finding without a scenario. It keeps the finding if the file exists, and so can be corrected.
-func (r *retester) cannotLoad(last *recall.Result, finding *recall.Finding, reason error) {
-	r.code = console.ExitInconclusive
-	run := &finding.Runs[0]
-	exists := func(path string) bool {
-		_, err := os.Stat(path)
-		return err == nil
-	}
-	if withoutSettings, _, _ := strings.Cut(run.Path, "@"); exists(run.Path) || exists(withoutSettings) {
-		r.s.Sayf("cannot retest %s: %v\n", run.ID(), reason)
-		return
-	}
-	r.s.Sayf("cannot retest %s, and forgetting it: %v\n", run.ID(), reason)
-	last.Findings = slices.DeleteFunc(last.Findings, func(other *recall.Finding) bool { return other == finding })
-}
-
-// run tries the saved seeds of all failures before any other, so that a bug that is still there is reported at once.
-func (r *retester) run(ctx context.Context) error {
-	if len(r.jobs) == 0 {
-		r.s.Sayf("there is nothing to retest: no saved violation%s\n", r.f.selection())
-		return console.Exit(console.ExitNothingRan)
-	}
-	for _, job := range r.jobs {
-		o := r.o
-		o.Each = func(*retest.Result) {
-			r.progress.SetTotal(r.planned())
-			r.progress.Step(retestName(job.saved), false)
-		}
-		o.Other = func(run *scenarios.Result) {
-			for _, other := range r.jobs {
-				other.test.Refute(run)
-			}
-		}
-		job.test = retest.New(job.saved, o)
-	}
-	if r.costly() {
-		r.s.Sayf("retesting %s, which takes about %s if none recurs\n",
-			phrase.Count(len(r.jobs), "failure"), phrase.Count(r.planned(), "run"))
-	}
-	r.progress = console.NewProgress(r.s, r.planned())
-	defer r.progress.Stop()
-	// A failure is reported as gone only at the end, because the retest of another one may still show it.
-	rest := r.jobs
-	for _, decided := range []func(*retest.Test) bool{
-		func(x *retest.Test) bool { return x.Probe(ctx) },
-		func(x *retest.Test) bool { return x.Finish(ctx).Outcome == retest.StillFails },
-		func(*retest.Test) bool { return true },
-	} {
-		var open []*retestJob
-		for _, job := range rest {
-			if !decided(job.test) {
-				open = append(open, job)
-			} else if err := r.finish(ctx, job); err != nil {
-				return err
-			}
-		}
-		rest = open
-	}
-	r.progress.SetTotal(r.planned())
-	r.progress.Stop()
-	return r.conclude(ctx)
+	return nil
 }
 
 func (r *retester) costly() bool { return r.s.Subject.Capabilities().Has(capability.Costly) }
 
-func (r *retester) planned() (runs uint64) {
-	for _, job := range r.jobs {
-		runs += job.test.Planned()
+func (r *retester) run(ctx context.Context) error {
+	var batch retest.Batch
+	r.o.Each = func(finding *retest.Finding) {
+		r.progress.SetTotal(batch.Planned())
+		r.progress.Step(retestName(finding), false)
 	}
-	return runs
+	batch = retest.NewBatch(r.findings, r.o)
+	if r.costly() {
+		r.s.Sayf("retesting %s, which takes about %s if none recurs\n",
+			phrase.Count(len(batch), "failure"), phrase.Count(batch.Planned(), "run"))
+	}
+	r.progress = console.NewProgress(r.s, batch.Planned())
+	defer r.progress.Stop()
+	for i, result := range batch.Answers(ctx) {
+		if r.findings[i].Closed && result.Outcome != retest.StillFails && result.Failed == nil && result.Outdated == "" {
+			continue
+		}
+		if err := r.answer(ctx, &r.findings[i], batch[i], &result); err != nil {
+			return err
+		}
+	}
+	r.progress.SetTotal(batch.Planned())
+	return nil
 }
 
-// finish completes a retest, and prints its answer.
-func (r *retester) finish(ctx context.Context, job *retestJob) (err error) {
-	result := job.test.Finish(ctx)
-	r.counts[result.Outcome]++
-	if result.Failed != nil && result.Failed.Verdict == scenarios.Error {
-		r.code = console.ExitUsage
-	}
+// answer prints a result, after writing its regression tests.
+func (r *retester) answer(ctx context.Context, f *retest.Finding, x *retest.Test, result *retest.Result) (err error) {
+	r.results = append(r.results, *result)
 	var kept []string
 	var notKept error
 	if result.Outcome == retest.Gone && r.f.keep.Given {
-		kept, notKept = job.test.Keep(ctx, r.f.keep.Value)
-		r.kept += len(kept)
+		kept, notKept = x.Keep(ctx, r.f.keep.Value)
+		r.kept += uint64(len(kept))
 	}
 	r.progress.Aside(func() {
-		err = r.f.print(r.s, r.title(job), job.saved, &result, kept)
+		err = r.f.print(r.s, r.title(f), f, result, kept)
 		if notKept != nil {
-			r.s.Sayf("raftsim: cannot keep %s: %v\n", retestName(job.saved), notKept)
-			r.code = console.ExitUsage
+			r.s.Sayf("raftsim: cannot keep %s: %v\n", retestName(f), notKept)
+			r.notKept++
 		}
 	})
-	if job.finding != nil {
-		r.note(ctx, job, &result, len(kept) > 0 && notKept == nil)
+	if f.Runs != nil {
+		r.note(ctx, f, result, len(kept) > 0 && notKept == nil)
 	}
 	return err
 }
 
 // title names a failure in its answer, with its scenario if another failure has the same name.
-func (r *retester) title(job *retestJob) string {
-	name := retestName(job.saved)
-	namesake := func(other *retestJob) bool { return other != job && retestName(other.saved) == name }
-	if slices.ContainsFunc(r.jobs, namesake) {
-		return name + " of " + job.saved.Examples[0].File.Path
+func (r *retester) title(f *retest.Finding) string {
+	name := retestName(f)
+	for i := range r.findings {
+		if other := &r.findings[i]; other != f && retestName(other) == name {
+			return name + " of " + f.Examples[0].File.Path
+		}
 	}
 	return name
 }
 
-// note records an answer in its finding, so that replay shows a run that fails on this build.
-func (r *retester) note(ctx context.Context, job *retestJob, result *retest.Result, kept bool) {
-	f := job.finding
-	f.Gone = result.Outcome == retest.Gone
-	f.Kept = f.Gone && (f.Kept || kept)
-	switch failed := result.Failed; {
-	case failed == nil || failed.Verdict != scenarios.Violation:
-	case result.Outcome == retest.StillFails:
-		f.Latest, f.Passed = new(recall.RunOf(failed)), false
-		// A partial fix makes the bug rarer, so the next retest needs more runs.
-		if f.Rate.Rarer(result.Runs) && result.Reason == "" {
-			f.Rate = retest.Rate{Failed: 1, Runs: result.Runs}
-		}
-		// A scenario that was only repeated may have a second bug, which needs its own proof of a fix.
+// note prepares the update of the last result for an answer. Another failure becomes a finding. So does the same
+// failure in a further scenario, which may have a second bug and needs its own proof of a fix.
+func (r *retester) note(ctx context.Context, f *retest.Finding, result *retest.Result, kept bool) {
+	var found []*retest.Finding
+	if failed := result.Failed; failed != nil && failed.Verdict == scenarios.Violation {
 		repeated := func(e retest.Example) bool { return e.Once && e.File.Path == failed.File }
-		if slices.ContainsFunc(job.saved.Examples, repeated) {
-			r.addFinding(ctx, failed)
+		if result.Outcome != retest.StillFails || slices.ContainsFunc(f.Examples[1:], repeated) {
+			run := retest.RunOf(failed, result.File, r.s.Subject)
+			run.SaveBase(r.s.Subject)
+			found = append(found, &retest.Finding{Runs: []retest.FailedRun{run}, Build: load.Build(r.s)})
+			retest.Measure(ctx, found, r.o.Run)
 		}
-	default:
-		r.addFinding(ctx, failed)
 	}
+	r.updates = append(r.updates, func(last *recall.Result) {
+		if stored := last.Find(f); stored != nil {
+			stored.Note(result, kept, r.s.Subject)
+		}
+		last.Add(found...)
+	})
 }
 
-func (r *retester) addFinding(ctx context.Context, failed *scenarios.Result) {
-	found := &recall.Finding{Runs: []recall.Run{recall.RunOf(failed)}}
-	recall.Measure(ctx, []*recall.Finding{found}, r.o.Run)
-	r.found = append(r.found, found)
+// remember updates the last result, and returns the demand that this succeeds.
+func (r *retester) remember() obligation.Obligation {
+	demand := obligation.Demand(obligation.Command, "a current last result", "", "")
+	if r.updates == nil {
+		return demand
+	}
+	err := load.Memory(r.s).Update(func(last *recall.Result) {
+		for _, update := range r.updates {
+			update(last)
+		}
+	})
+	if err != nil {
+		demand.Miss(err.Error(), "make the cache writable, or set "+recall.Variable)
+		r.s.Sayf("the last result cannot be updated, so it may lack later failures: %s\n", triage.DescribeUnmet(&demand))
+	}
+	return demand
 }
 
-// conclude prints the totals and the next steps, and returns the command's outcome.
-func (r *retester) conclude(ctx context.Context) error {
-	out, counts := r.s.ForReport(r.f.json), r.counts
-	if len(r.jobs) > 1 || r.costly() {
+// printTotals prints the totals and the next steps.
+func (r *retester) printTotals(ctx context.Context, d obligation.Decision) {
+	out, counts := r.s.ForReport(r.f.json), map[retest.Outcome]int{}
+	for i := range r.results {
+		counts[r.results[i].Outcome]++
+	}
+	if closed := len(r.findings) - len(r.results); closed > 0 {
+		out.Printf("repeated only the saved seeds of %s that an earlier build fixed; --failure retests one in full\n",
+			phrase.Count(closed, "failure"))
+	}
+	if len(r.results) > 1 || len(r.results) == 1 && r.costly() {
 		cost := ""
 		if r.costly() {
 			cost = fmt.Sprintf(" (%s)", r.progress.Took(ctx.Err() != nil))
 		}
-		out.Printf("\n%s: %d gone, %d still failing, %d inconclusive%s\n", phrase.Count(len(r.jobs), "failure"),
+		out.Printf("\n%s: %d gone, %d still failing, %d inconclusive%s\n", phrase.Count(len(r.results), "failure"),
 			counts[retest.Gone], counts[retest.StillFails], counts[retest.Inconclusive], cost)
 	}
 	if r.kept > 0 {
 		out.Printf("run the regression tests: %s\n", out.ForUser(cmdline.Command{Verb: "run", Scenario: r.f.keep.Value}))
 	}
-	switch {
-	case counts[retest.StillFails] > 0:
-		return console.Exit(console.ExitViolation)
-	case counts[retest.Inconclusive] > 0:
-		return cmp.Or(r.code, console.ExitInconclusive)
-	case r.jobs[0].finding != nil && r.costly():
+	if d.Outcome == obligation.Pass && r.updates != nil && r.costly() {
 		if !r.f.keep.Given {
 			out.Printf("save regression tests: add --keep DIR\n")
 		}
 		out.Printf("look for the next bug: %s\n", out.ForUser(cmdline.Command{Verb: "run"}))
 	}
-	return console.End(r.code)
 }

@@ -53,7 +53,7 @@ func TestRetestReadsEverySavedForm(t *testing.T) {
 	require.NoError(t, json.Unmarshal([]byte(mysim(t, mine("v2"), "retest", "records.jsonl", "--json").out), &record))
 	require.Equal(t, retestRecord{
 		Failure: "no-panic/panic", Outcome: retest.Gone, Before: retest.Rate{Failed: 4, Runs: 4},
-		Needed: 10, Runs: 10, Provoked: 10,
+		Needed: 10, Runs: 10, Provoked: 10, Build: "mine v1",
 	}, record)
 
 	got := mysim(t, mine("v2"), "retest", "trace.txt", "--runs", "5")

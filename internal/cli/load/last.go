@@ -6,8 +6,11 @@ import (
 	"strings"
 
 	"raftsim/internal/campaign/recall"
+	"raftsim/internal/campaign/retest"
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/mutant"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
@@ -20,13 +23,25 @@ func Memory(s console.Streams) recall.Store {
 	return recall.Open(s.ResultDir, append(strings.Fields(s.SubjectFlags), s.Called())...)
 }
 
-// Remembered returns a loader for the scenarios of the last result. It prints nothing.
-func Remembered(s console.Streams) recall.Loader {
-	return func(path string) (scenarios.File, error) {
-		if file, saved, err := loadSaved(s, path); saved {
-			return file, err
-		}
-		return scenarios.LoadFor(s.Subject, path)
+// Build names the build under test. The version of a program is its hash; any other subject is part of this command.
+func Build(s console.Streams) string {
+	if s.Subject.Capabilities().Has(capability.Sandboxed) {
+		return s.Subject.String()
+	}
+	return s.Subject.String() + " in " + console.Source()
+}
+
+// Saved returns a loader for saved failures.
+func Saved(s console.Streams, known *triage.Known) *retest.Loader {
+	return &retest.Loader{
+		Subject: s.Subject, Known: known, Notef: s.Sayf,
+		Scenarios: func(path string) ([]scenarios.File, error) { return Scenarios(s, []string{path}) },
+		Scenario: func(path string) (scenarios.File, error) {
+			if file, saved, err := loadSaved(s, path); saved {
+				return file, err
+			}
+			return retest.LoadScenario(s.Subject, path)
+		},
 	}
 }
 

@@ -156,7 +156,7 @@ func (f *Flag) Retest(r *scenarios.Result, rate retest.Rate) cmdline.Command {
 	if r.Verdict != scenarios.Violation || r.Property == scenarios.ExpectedViolation || !rate.Known() {
 		return cmdline.Command{}
 	}
-	id := (&retest.Failure{Check: r.Property, Code: r.Code}).ID()
+	id := (&retest.Finding{Check: r.Property, Code: r.Code}).ID()
 	name := verdict.ReplayCommand(r).Scenario
 	c := cmdline.Command{Verb: "retest", Scenario: name, Seeds: cmdline.Seed(r.Seed), Failure: id}
 	if rate.Measured().Known() {

@@ -69,7 +69,7 @@ func (c *Fuzzer) Failed(p *fuzz.Played, failure *fuzz.Failure, last bool) (err e
 	f, r := c.f, &p.Result
 	known, first := c.failed.add(failure)
 	if f.JSON {
-		c.pulse.Aside(func() { err = c.s.PrintJSON(RecordOf(c.s, r, f.Mutant, c.failed.Accepted)) })
+		c.pulse.Aside(func() { err = c.s.PrintJSON(RecordOf(c.s, p.File, r, f.Mutant, c.failed.Accepted)) })
 	}
 	if err != nil || known {
 		return err

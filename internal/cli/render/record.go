@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/retest"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/mutant"
@@ -66,6 +67,8 @@ type Record struct {
 	// Situations and Faults are what the failure of a run may depend on.
 	Situations []string `json:"situations,omitzero"`
 	Faults     []string `json:"faults,omitempty"`
+	// ScenarioText is the text of a scenario file with a violation, so that a retest notices an edit.
+	ScenarioText string `json:"scenario_text,omitempty"`
 	// Rules lists the rules of Raft that the run has tested or broken.
 	Rules []assess.RuleRecord `json:"rules,omitempty"`
 	// Interruption describes the activity that the run has interrupted, or whose steps it has recorded.
@@ -133,13 +136,16 @@ type failureRecord struct {
 }
 
 // RecordOf returns the record of a run, with all its failures. known may be nil.
-func RecordOf(s console.Streams, r *scenarios.Result, m *mutant.Flag, known *triage.Known) Record {
+func RecordOf(s console.Streams, file scenarios.File, r *scenarios.Result, m *mutant.Flag, known *triage.Known) Record {
 	decisive, accepted := *r, false
 	if known != nil {
 		decisive, accepted = known.Decisive(r)
 	}
 	record := NewRecord(s, &decisive, m.Replay(&decisive))
 	record.Known, record.Situations = accepted, triage.Situations(r)
+	if r.Verdict == scenarios.Violation && file.Source != nil {
+		record.ScenarioText = retest.TextOf(file, s.Subject, r.Seed)
+	}
 	for _, fault := range r.AllFaults {
 		if triage.Failed(r) && fault.Fired > 0 {
 			record.Faults = append(record.Faults, fault.Kind)

@@ -2,19 +2,17 @@ package render
 
 import (
 	"bytes"
+	"maps"
 	"slices"
 	"time"
 
-	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/recall"
 	"raftsim/internal/campaign/retest"
-	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/load"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
-	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
 )
 
@@ -39,40 +37,23 @@ func (r *Runner) leadWith(run *scenarios.Result) {
 }
 
 // findings returns the new findings, each with its rate in its own scenario.
-func (r *Runner) findings() []*recall.Finding {
+func (r *Runner) findings() []*retest.Finding {
 	found := recall.FindingsOf(&r.failed.Report)
 	if leading := r.table.Leading(); leading != nil && len(found) > 0 && r.table.OnlyCases() {
-		found[0].Prefer(recall.RunOf(leading.Example))
+		found[0].Prefer(retest.RunOf(leading.Example, leading.File, r.s.Subject))
 	}
-	for _, f := range found {
-		first := f.Runs[0]
-		f.Rate = retest.Rate{Failed: r.failures[failedIn{first.Path, retest.LastingCause(first.Symptom)}]}
-		f.Rate.Runs, f.Reported = r.runs[first.Path], true
-	}
+	found = recall.Complete(found, r.campaign.Assessment, r.s.Subject)
 	if r.campaign.Seeds == nil && r.s.Subject.Capabilities().Has(capability.Costly) {
 		defer r.s.Busy("measuring how often each failure occurs")()
-		recall.Measure(r.ctx, found, r.options)
+		retest.Measure(r.ctx, found, r.options)
+	}
+	for _, u := range r.campaign.Unreached() {
+		found = append(found, retest.StateFinding(u))
+	}
+	for _, f := range found {
+		f.Reported = true
 	}
 	return found
-}
-
-// failedIn is a cause of failures in one scenario.
-type failedIn struct {
-	path  string
-	cause triage.Cause
-}
-
-// countRun counts a run and its failures under the name that replays it.
-func (r *Runner) countRun(run *scenarios.Result) {
-	path := assess.IDOf(run).Path
-	r.runs[path]++
-	var keys []failedIn
-	for _, one := range triage.Failures(run) {
-		keys = lists.AppendNew(keys, failedIn{path, retest.LastingCause(triage.SymptomOf(&one))})
-	}
-	for _, key := range keys {
-		r.failures[key]++
-	}
 }
 
 // remember saves the result with its whole report.
@@ -81,12 +62,6 @@ func (r *Runner) remember(interrupted bool, d obligation.Decision) {
 		return
 	}
 	found := r.findings()
-	last := r.memory.Load()
-	last.Clear(r.campaign.Cleared)
-	last.Add(found...)
-	if r.campaign.Default {
-		last.History = r.campaign.History
-	}
 	var text, records bytes.Buffer
 	whole := *r
 	whole.f.JSON, r.failed.listSeeds, r.table.remembered = false, true, true
@@ -97,26 +72,45 @@ func (r *Runner) remember(interrupted bool, d obligation.Decision) {
 			break
 		}
 	}
-	last.Report = recall.Report{
+	report := recall.Report{
 		Text: text.String(), JSON: records.String(), Subject: r.s.Subject.String(), Time: time.Now(),
-		Failed: console.ExitOf(d) == console.ExitViolation,
+		Failed: console.ExitOf(d) == console.ExitViolation, Unretestable: recall.Unretestable(r.campaign.Assessment),
 	}
-	r.table.remembered = r.memory.Save(*last)
-	if len(found) > 0 && !r.table.remembered {
-		r.s.Sayf(notSaved)
+	var forgotten []*retest.Finding
+	r.table.remembered = save(r.s, found, func(last *recall.Result) {
+		last.Clear(r.campaign.Cleared)
+		if !interrupted {
+			forgotten = last.AcceptEdits(slices.Sorted(maps.Keys(r.campaign.Files())), r.s.Subject)
+		}
+		if r.campaign.Default {
+			last.History = r.campaign.History
+		}
+		last.Report = report
+	})
+	for _, f := range forgotten {
+		r.s.Sayf("forgetting the earlier %s of %s, which was edited or removed\n", f.Runs[0].ID(), f.Outdated)
 	}
 }
 
-const notSaved = "this result cannot be saved in the cache, so replay and retest need the name of a run\n"
-
 // remember adds the findings of a campaign to the last result.
 func (c *Fuzzer) remember() {
-	memory, found := load.Memory(c.s), recall.FindingsOf(&c.failed.Report)
-	if len(found) > 0 {
-		last := memory.Load()
-		last.Add(found...)
-		if !memory.Save(*last) && memory.Enabled() {
-			c.s.Sayf(notSaved)
-		}
+	if found := recall.FindingsOf(&c.failed.Report); len(found) > 0 && load.Memory(c.s).Enabled() {
+		save(c.s, found, func(*recall.Result) {})
 	}
+}
+
+// save changes the last result and then adds findings to it. It reports whether it could.
+func save(s console.Streams, found []*retest.Finding, change func(*recall.Result)) bool {
+	for _, f := range found {
+		f.Build = load.Build(s)
+		f.Runs[0].SaveBase(s.Subject)
+	}
+	err := load.Memory(s).Update(func(last *recall.Result) {
+		change(last)
+		last.Add(found...)
+	})
+	if err != nil && len(found) > 0 {
+		s.Sayf("this result cannot be saved in the cache, so replay and retest need the name of a run: %v\n", err)
+	}
+	return err == nil
 }

@@ -40,16 +40,13 @@ type Runner struct {
 	memory  recall.Store
 	records []*Record
 	planned uint64
-	// runs and failures give the rate of each finding.
-	runs     map[string]uint64
-	failures map[failedIn]uint64
 }
 
 // ObserveRun becomes the observer of a campaign.
 func ObserveRun(ctx context.Context, s console.Streams, campaign *assess.Runner, failed *Failures, f Outputs) *Runner {
 	r := &Runner{ctx: ctx, s: s, f: f, campaign: campaign, table: tableOf(campaign.Assessment), failed: failed}
 	r.options, campaign.Observer = campaign.Sweep.Run, r
-	r.memory, r.runs, r.failures = load.Memory(s), map[string]uint64{}, map[failedIn]uint64{}
+	r.memory = load.Memory(s)
 	return r
 }
 
@@ -78,10 +75,9 @@ func (r *Runner) Ran(run, counted *scenarios.Result) {
 	if triage.Failed(run) {
 		_, first = r.failed.add(newFailure(s, &fuzz.Played{Result: *run}, f.Mutant))
 	}
-	r.countRun(run)
 	if f.JSON || r.keepsRecords() {
 		r.printLatest()
-		r.latest = new(RecordOf(s, run, f.Mutant, r.campaign.Known))
+		r.latest = new(RecordOf(s, r.campaign.FileOf(run), run, f.Mutant, r.campaign.Known))
 		if r.keepsRecords() {
 			r.records = append(r.records, r.latest)
 		}

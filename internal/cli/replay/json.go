@@ -114,7 +114,7 @@ func (d *replayDetails) collect(f *replayFlags, o scenarios.Options) scenarios.O
 
 // printJSON prints the record of a run, with the details that were collected while it ran.
 func (f *replayFlags) printJSON(
-	s console.Streams, r *scenarios.Result, again *scenarios.Replay, d replayDetails,
+	s console.Streams, file scenarios.File, r *scenarios.Result, again *scenarios.Replay, d replayDetails,
 ) error {
 	var x *scenarios.Explanation
 	if r.Verdict != scenarios.Error && again.Violated() {
@@ -125,5 +125,5 @@ func (f *replayFlags) printJSON(
 		d.Where = f.source.record(s, again, x)
 	}
 	d.Odds = newOddsRecord(findOdds(s, again, f.odds))
-	return s.PrintJSON(Record{render.RecordOf(s, r, &f.mutant, nil), d})
+	return s.PrintJSON(Record{render.RecordOf(s, file, r, &f.mutant, nil), d})
 }

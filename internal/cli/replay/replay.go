@@ -217,7 +217,7 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 	}
 	if !f.json {
 		f.print(s, &run, &res, again, &timeline)
-	} else if err := f.printJSON(s, &res, again, details); err != nil {
+	} else if err := f.printJSON(s, run.File, &res, again, details); err != nil {
 		return err
 	}
 	if f.history.Given {

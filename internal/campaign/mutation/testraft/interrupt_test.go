@@ -113,7 +113,7 @@ func TestRetestOfAnInterruptionNeedsItsStep(t *testing.T) {
 	} {
 		f, err := scenarios.LoadFor(under, "interrupt/"+trial)
 		require.NoError(t, err)
-		saved := &retest.Failure{Check: "linearizability", Code: "wrong-read", Examples: []retest.Example{{File: f}}}
+		saved := &retest.Finding{Check: "linearizability", Code: "wrong-read", Examples: []retest.Example{{File: f}}}
 		r := retest.Run(t.Context(), saved, retest.Options{Run: scenarios.Options{Subject: under}, Limit: 1})
 		require.EqualValues(t, want, r.Provoked, trial)
 	}

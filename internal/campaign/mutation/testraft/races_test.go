@@ -100,7 +100,7 @@ func TestRetestOfARaceStallsEveryLock(t *testing.T) {
 		}
 		f, err := scenarios.LoadFor(o.Subject, "interrupt/write/leader-locks-in-a-removed-function/stall")
 		require.NoError(t, err)
-		saved := &retest.Failure{Check: "election-safety", Examples: []retest.Example{{File: f, Seeds: []uint64{1}}}}
+		saved := &retest.Finding{Check: "election-safety", Examples: []retest.Example{{File: f, Seeds: []uint64{1}}}}
 		return retest.Run(t.Context(), saved, retest.Options{Run: o, Limit: 1})
 	}
 	require.EqualValues(t, 1, run().Provoked)

@@ -29,7 +29,7 @@ func TestBugBehindAHigherThresholdIsNotGone(t *testing.T) {
 		require.NoError(t, err)
 		scenario, err := scenarios.LoadFor(under, old.File)
 		require.NoError(t, err)
-		saved := &retest.Failure{Check: old.Property, Code: old.Code, Rate: retest.Rate{Failed: 3, Runs: 3}}
+		saved := &retest.Finding{Check: old.Property, Code: old.Code, Rate: retest.Rate{Failed: 3, Runs: 3}}
 		saved.Examples = []retest.Example{{File: scenario, Situations: triage.Situations(&old)}}
 		r := retest.Run(t.Context(), saved, retest.Options{Run: scenarios.Options{Subject: under}, Limit: 10})
 		require.Equal(t, want, r.Outcome, r.Reason)
@@ -48,7 +48,7 @@ func requireNotGone(t *testing.T, under *subject.Subject, bug string, seed uint6
 	}
 	scenario, err := scenarios.LoadFor(under, old.File)
 	require.NoError(t, err)
-	saved := &retest.Failure{Check: old.Property, Code: old.Code}
+	saved := &retest.Finding{Check: old.Property, Code: old.Code}
 	saved.Examples = []retest.Example{{File: scenario, Seeds: []uint64{seed}, Situations: triage.Situations(&old)}}
 	r := retest.Run(t.Context(), saved, retest.Options{Run: scenarios.Options{Subject: under}, Limit: 1})
 	require.Zero(t, r.Provoked, "the saved situations are %q", saved.Examples[0].Situations)

@@ -1,0 +1,78 @@
+package retest
+
+import (
+	"slices"
+
+	"raftsim/internal/generate/testname"
+	"raftsim/internal/util/lists"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+)
+
+// Remembered returns a copy of a finding of the last result, with its examples. The scenario of its first run has to
+// show the fix, and the other runs are only repeated.
+func (l *Loader) Remembered(stored *Finding) Finding {
+	f, first := *stored, stored.Runs[0]
+	f.Check, f.Code, f.Rate = first.Symptom.Check, first.Symptom.Code, f.Rate.Measured()
+	file, err := l.Scenario(first.Path)
+	if err == nil && varies(file, l.Subject, first.Seed) {
+		file, err = l.Scenario(testname.Of(first.Path).Pinned(first.Seed).String())
+		if !f.Measured {
+			f.Rate = Rate{}
+		}
+	}
+	e := Example{File: file, Seeds: []uint64{first.Seed}, Faults: first.Symptom.Faults, Situations: first.Situations}
+	switch {
+	case err != nil:
+		f.Examples = []Example{e.onlySaved(&first, err)}
+	case f.Check == StateCheck: // any edit that makes a seed reach the state is a fix
+		f.Examples = []Example{e}
+	default:
+		f.Examples = e.withSaved(&first, l.Subject)
+	}
+	if e := &f.Examples[0]; f.Check == StateCheck && e.File.Scenario != nil {
+		e.Seeds, e.Listed, e.Once = nil, e.File.Scenario.Seeds, true
+	}
+	for _, run := range append([]FailedRun{*f.Select("")}, f.Runs[1:]...) {
+		if run.RunID != first.RunID {
+			l.addRepetition(&f, &run)
+		}
+	}
+	return f
+}
+
+func (l *Loader) addRepetition(f *Finding, run *FailedRun) {
+	if i := slices.IndexFunc(f.Examples, func(e Example) bool { return e.File.Path == run.Path }); i >= 0 {
+		f.Examples[i].Seeds = lists.AppendNew(f.Examples[i].Seeds, run.Seed)
+		return
+	}
+	file, err := l.Scenario(run.Path)
+	e := Example{File: file, Seeds: []uint64{run.Seed}, Once: true}
+	if err != nil {
+		e = e.onlySaved(run, err)
+	}
+	if e.File.Scenario == nil { // the first scenario suffices to show a fix
+		l.Notef("%s is not repeated: %s\n", run.ID(), e.edit)
+		return
+	}
+	f.Examples = append(f.Examples, e)
+}
+
+// OnlyRepeat limits a retest to the saved seeds. It can then show that the bug has returned, but no fix.
+func (f *Finding) OnlyRepeat() {
+	for i := range f.Examples {
+		f.Examples[i].Once = true
+	}
+}
+
+// varies reports whether the next seeds generate other scenarios than a seed does.
+func varies(file scenarios.File, under *subject.Subject, seed uint64) bool {
+	const compared = 8
+	text := TextOf(file, under, seed)
+	for i := range uint64(compared) {
+		if file.Draw != nil && text != TextOf(file, under, seed+1+i) {
+			return true
+		}
+	}
+	return false
+}
