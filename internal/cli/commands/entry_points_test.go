@@ -66,8 +66,12 @@ func entryInputs() []entryInput {
 func TestEntryPointsAgree(t *testing.T) {
 	for i, in := range entryInputs() {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
-			if os.Getenv(asGoTest) != "" {
+			switch os.Getenv(asGoTest) {
+			case "Scenario":
 				suite.Scenario(t, in.name, in.options)
+				return
+			case "Retest":
+				suite.Retest(t, nil, in.name)
 				return
 			}
 			if in.name == "shapes" {
@@ -78,7 +82,7 @@ func TestEntryPointsAgree(t *testing.T) {
 			if in.text != "" {
 				saveAs(t, in.name, in.text)
 			}
-			in.checkGoTest(t)
+			in.checkGoTest(t, "Scenario")
 			in.checkRun(t)
 			if !in.options.Heard() && in.known == "" {
 				in.checkOtherCommands(t)
@@ -87,9 +91,10 @@ func TestEntryPointsAgree(t *testing.T) {
 	}
 }
 
-func (in *entryInput) checkGoTest(t *testing.T) {
+// checkGoTest gives the input to a function of package suite.
+func (in *entryInput) checkGoTest(t *testing.T, function string) {
 	cmd := process(t, "-test.v", "-test.run=^"+strings.ReplaceAll(t.Name(), "/", "$/^")+"$", "-raftsim.seeds=1")
-	cmd.Env = append(os.Environ(), asGoTest+"=1")
+	cmd.Env = append(os.Environ(), asGoTest+"="+function)
 	out, err := cmd.Output()
 	require.Equal(t, in.want == obligation.Pass, err == nil, "%s", out)
 	require.NotContains(t, string(out), "--- SKIP")
@@ -145,8 +150,9 @@ func (in *entryInput) checkOtherCommands(t *testing.T) {
 	if cases.At(in.name) == nil {
 		exits(t, code, "sweep --seed 1 "+in.name)
 	}
-	if in.text != "" {
+	if in.text != "" || in.want == obligation.Error {
 		exits(t, code, "retest --failed 9/9 "+in.name)
+		in.checkGoTest(t, "Retest")
 	}
 	if in.name == "state.yaml" { // no single run has to reach a state
 		return
