@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/generate/testname"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
 )
 
 // generatedSeeds is the number of scenarios that [Scenario] takes from a generator.
@@ -37,7 +38,7 @@ const generatedSeeds = 200
 //   - A generator, such as "fuzz" for all faults or "fuzz-timeouts". It runs with 200 seeds.
 //   - A rule, an activity such as "interrupt/write", or "shapes". It makes the runs of raftsim run, and fails if it
 //     does not take place.
-//   - A group, such as "rules". Each member is a subtest, which is skipped if it cannot apply.
+//   - A group, such as "rules", or a directory. Each member is a subtest, which is skipped if it cannot apply.
 //
 // -short reduces all but your own scenarios to 3 seeds, and -raftsim.seeds replaces the seeds.
 //
@@ -60,13 +61,7 @@ func runScenario(t *testing.T, scenario string, o scenarios.Options, again func(
 	if strings.Contains(scenario, "\n") || strings.Contains(scenario, ": ") {
 		scenario = writeScenario(t, scenario)
 	}
-	tests, note, err := assess.Load(o.Subject, scenario)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if note != "" {
-		t.Log(note)
-	}
+	tests := loadTests(t, o.Subject, scenario)
 	config := configFor(o.Subject, loadKnown(t))
 	config.Options, config.Commands, config.Effort = o, again, effortOr(t, assess.Normal)
 	runner := testrun.New(t, *config)
@@ -86,6 +81,27 @@ func runScenario(t *testing.T, scenario string, o scenarios.Options, again func(
 		}
 	}
 	runner.Conclude(t)
+}
+
+// loadTests returns the tests that a name or a directory stands for.
+func loadTests(t *testing.T, under *subject.Subject, name string) []assess.Test {
+	t.Helper()
+	tests, note, err := assess.Load(under, name)
+	if err != nil && userfile.IsDirectory(name) {
+		var found userfile.Found
+		found, err = scenariosIn(name)
+		note = strings.Join(found.Notes, "\n")
+		if err == nil {
+			tests, err = assess.LoadEach(under, testname.Name{}, found.Paths)
+		}
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if note != "" {
+		t.Log(note)
+	}
+	return tests
 }
 
 // hasName matches a scenario that names itself, or is written in braces and so cannot be extended.

@@ -203,12 +203,9 @@ func owned(folders []string) (userfile.Found, error) {
 		return all, err
 	}
 	for _, folder := range folders {
-		more, err := userfile.Scenarios(folder, *knownFlag)
+		more, err := scenariosIn(folder)
 		if err != nil {
 			return all, err
-		}
-		if len(more.Paths) == 0 {
-			return all, fmt.Errorf("directory %s has no .yaml or .yml files", folder)
 		}
 		all.Notes = append(all.Notes, more.Notes...)
 		for _, path := range more.Paths {
@@ -218,4 +215,13 @@ func owned(folders []string) (userfile.Found, error) {
 		}
 	}
 	return all, nil
+}
+
+// scenariosIn finds the scenarios under a directory, which must have some.
+func scenariosIn(dir string) (userfile.Found, error) {
+	found, err := userfile.Scenarios(dir, *knownFlag)
+	if err == nil && len(found.Paths) == 0 {
+		err = fmt.Errorf("directory %s has no .yaml or .yml files", dir)
+	}
+	return found, err
 }

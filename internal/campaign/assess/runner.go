@@ -145,23 +145,26 @@ func (r *Runner) chooseSeeds() {
 	}
 }
 
-// JobsWithTrials returns the jobs of the request's tests and scenarios, with the trials for which the name of an
-// activity stands. Those follow from the steps that the activity shows, so it runs them to find them.
+// JobsWithTrials returns the jobs of the request, except a costly subject's later stages. The trials of an activity
+// follow from the steps that it shows, so it runs them to find them.
 func (r *Runner) JobsWithTrials(ctx context.Context) (jobs []scenarios.Job, runs uint64, err error) {
 	r.chooseSeeds()
+	if !r.costly() {
+		r.addStages()
+	}
 	q := r.Request
 	q.Tests, q.Default = nil, false
 	for _, row := range r.Rows {
+		if row.Skipped != "" {
+			continue
+		}
 		jobs = append(jobs, row.job())
 		if row.IsActivity() || row.IsShapes() {
 			q.Tests = append(q.Tests, row.Test)
 		}
 	}
-	for _, file := range r.Scenarios {
-		jobs = append(jobs, scenarios.Job{File: file, Seeds: r.scenarioSeeds(file)})
-	}
 	search := NewRunner(q)
-	err = search.Run(ctx)
+	err = cmp.Or(r.err, search.Run(ctx))
 	jobs = append(jobs, search.swept[min(len(q.Tests), len(search.swept)):]...)
 	for _, job := range jobs {
 		runs += job.Seeds.Len()

@@ -143,6 +143,7 @@ func (r *Row) shapesOutcome() (outcome standing, text string) {
 	}
 	if shown < total || total == 0 || r.cutShort() {
 		outcome = isPartly
+		outcome.absent = shown == 0
 	}
 	for _, g := range s.unsupported {
 		text += fmt.Sprintf("; without %s, because %s", strings.Join(g.names, " and "), g.Reason)

@@ -96,7 +96,7 @@ func TestPairCountsOnlyIfItTookPlace(t *testing.T) {
 		run.Verdict = scenarios.Pass
 		row.shapes.add(&run)
 		outcome, text := row.shapesOutcome()
-		require.Equal(t, isPartly, outcome)
+		require.Equal(t, standing{label: rule.Partly, absent: true}, outcome)
 		require.Regexp(t, "^0 of 1 pairs.*"+reason, text)
 	}
 }

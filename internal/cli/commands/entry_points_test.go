@@ -37,6 +37,7 @@ func entryInputs() []entryInput {
 	stop := func(r *scenarios.Run) { r.At(time.Second, func() { r.World().Stop() }) }
 	return []entryInput{
 		{name: "pass.yaml", want: obligation.Pass, text: head + "clients: {count: 1, rate: 10/s}\n"},
+		{name: "dir", want: obligation.Pass},
 		{name: "early.yaml", want: obligation.Violation, text: early},
 		{name: "known.yaml", want: obligation.Pass, text: early, known: accept},
 		{name: "unknown.yaml", want: obligation.Violation, text: early, known: accept},
@@ -78,7 +79,7 @@ func TestEntryPointsAgree(t *testing.T) {
 				tier.Require(t, tier.CI)
 			}
 			t.Log(in.name)
-			inFolder(t, map[string]string{triage.TestKnownFile: in.known, "calm.yaml": calm})
+			inFolder(t, map[string]string{triage.TestKnownFile: in.known, "dir/calm.yaml": calm})
 			if in.text != "" {
 				saveAs(t, in.name, in.text)
 			}
@@ -112,7 +113,7 @@ func (in *entryInput) run(t *testing.T, json bool) said {
 }
 
 func (in *entryInput) checkRun(t *testing.T) {
-	exits(t, console.ExitPass, "run calm.yaml --junit r.xml") // its report must not remain
+	exits(t, console.ExitPass, "run dir --junit r.xml") // its report must not remain
 	got := in.run(t, false)
 	require.Equal(t, in.want.ExitCode(), got.code, got.out+got.err)
 	require.Contains(t, got.out+got.err, in.says)
