@@ -2,12 +2,8 @@ package checker
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"math"
-	"reflect"
-	"slices"
 	"time"
 
 	"github.com/anishathalye/porcupine"
@@ -32,11 +28,12 @@ type ModelOperation struct {
 // ModelOutcome is the result of [LinearizableModel].
 type ModelOutcome struct {
 	Verdict Verdict
-	// Steps counts the calls of the model's Step and Equal.
+	// Steps counts the calls of the model's Step and Equal, except those that recompute a state to save memory.
 	Steps int
 	// Prefix is the longest valid order that was found in the partition that has the verdict, and Rejected is the most
 	// urgent operation that could not follow it. Both are indexes into the history. Rejected is -1 unless the verdict
-	// is [VerdictNotLinearizable].
+	// is [VerdictNotLinearizable]. An operation that a partition function has built without the original's Metadata is
+	// attributed to the most similar one.
 	Prefix   []int
 	Rejected int
 	// Err is set if the model or the history is unusable, or if the model panicked. The verdict is then inconclusive.
@@ -53,14 +50,23 @@ func (o ModelOutcome) String() string {
 	return cmp.Or(o.text, o.Verdict.String())
 }
 
-// LinearizableModel checks a history against any sequential specification.
+// LinearizableModel checks a history against any sequential specification. Within its budget, it gives the verdict of
+// [porcupine.CheckOperations], or of [porcupine.CheckEvents] if the model has PartitionEvent but no Partition.
 //
-// The model needs Init and Step, which must not modify a state. Equal defaults to [reflect.DeepEqual]. Partition, Hash,
-// DescribeOperation and DescribeState are used if they are set. The model is called only from the caller's goroutine.
+// The model needs Init, and Step or StepContext, which must be pure functions. It is called only from the caller's
+// goroutine. A partition function may split, rewrite or drop operations, and only those that it returns are checked.
+// Equal defaults to [reflect.DeepEqual]. If that has merged states which == tells apart, a violation is checked again
+// with ==, and stands unless that search finds an order. A model with an Equal should have a Hash too.
 //
-// The budget limits the calls of Step and Equal per partition, beyond one for each operation; 0 or less means
-// [DefaultBudget]. No clock is involved, so the outcome is the same on every machine. A search that exhausts the budget
-// is [VerdictInconclusive], unless another partition has a violation.
+// The budget limits the steps of each search of a partition, beyond one for each operation; 0 or less means
+// [DefaultBudget]. A call of Step is one step, and so are 32 calls of Equal. For a [porcupine.NondeterministicModel],
+// each call for a single possible state counts as a call of Equal. The context of StepContext is canceled once one call
+// has polled it 32 times for each step of the budget. No clock is involved, so the outcome is the same on every
+// machine.
+//
+// The first search follows the hints, and then the order of returns. If it exhausts the budget, a second one follows
+// the order of calls, as porcupine does. If both do, the verdict is [VerdictInconclusive], unless another partition has
+// a violation.
 func LinearizableModel(model porcupine.Model, history []ModelOperation, budget int) (out ModelOutcome) {
 	unusable := func(err error) ModelOutcome {
 		return ModelOutcome{Verdict: VerdictInconclusive, Steps: out.Steps, Rejected: -1, Err: err}
@@ -70,8 +76,8 @@ func LinearizableModel(model porcupine.Model, history []ModelOperation, budget i
 			out = unusable(fmt.Errorf("the model panicked: %v", v))
 		}
 	}()
-	if err := completeModel(&model); err != nil {
-		return unusable(err)
+	if model.Init == nil || model.Step == nil && model.StepContext == nil {
+		return unusable(errors.New("the model needs both Init and Step"))
 	}
 	partitions, err := partitionHistory(&model, history)
 	if err != nil {
@@ -81,94 +87,72 @@ func LinearizableModel(model porcupine.Model, history []ModelOperation, budget i
 		budget = DefaultBudget
 	}
 	out = ModelOutcome{Verdict: VerdictLinearizable, Rejected: -1}
-	for _, members := range partitions {
-		s := newModelSearch(&model, history, members)
-		verdict := s.run(budget)
-		out.Steps += s.steps
-		if verdict == VerdictLinearizable || verdict == out.Verdict {
+	if len(partitions) == 0 && len(history) > 0 {
+		out.text = "linearizable, but the model's partitions hold none of the operations"
+	}
+	for _, part := range partitions {
+		s, steps := searchPartition(&model, part, budget)
+		out.Steps += steps
+		if s.verdict == VerdictLinearizable || s.verdict == out.Verdict {
 			continue
 		}
-		out.Verdict, out.Prefix = verdict, s.longestPrefix()
-		if verdict == VerdictInconclusive {
-			out.text = fmt.Sprintf("the search exhausted its step budget after ordering %d of %d operations",
-				len(out.Prefix), len(members))
+		out.Verdict, out.Prefix = s.verdict, s.longestPrefix()
+		if s.verdict == VerdictInconclusive {
+			out.text = fmt.Sprintf("the search exhausted its step budget after ordering %d of %d operations%s",
+				len(out.Prefix), len(part), s.model.advice())
 			continue
 		}
-		out.Rejected = members[s.stuck.urgent]
-		op := &history[out.Rejected]
+		op := &part[s.stuck.urgent]
+		out.Rejected = op.origin
 		out.text = fmt.Sprintf("client %d: the model rejects %s in state %s", op.Client,
-			model.DescribeOperation(op.Input, op.Output), model.DescribeState(s.stuck.state))
+			describeOr(func() string { return model.DescribeOperation(op.Input, op.Output) },
+				model.DescribeOperation != nil, "%+v -> %+v", op.Input, op.Output),
+			describeOr(func() string { return model.DescribeState(s.stuckState) },
+				model.DescribeState != nil, "%+v", s.stuckState))
 		break
 	}
 	return out
 }
 
-// completeModel fills in the optional functions of a model.
-func completeModel(m *porcupine.Model) error {
-	if step := m.StepContext; step != nil {
-		m.Step = func(state, input, output any) (bool, any) { return step(context.Background(), state, input, output) }
+// searchPartition returns the search that decides a partition, or else the first, and the steps of all searches.
+func searchPartition(model *porcupine.Model, part []partOperation, budget int) (_ *modelSearch, steps int) {
+	search := func(byCall, byIdentity bool) *modelSearch {
+		s := newModelSearch(newMeteredModel(model, budget, len(part), byIdentity), part, byCall)
+		defer s.model.ctx.cancel()
+		s.verdict = s.run()
+		s.failed = nil // the next search needs the memory
+		steps += s.model.calls
+		return s
 	}
-	switch {
-	case m.Init == nil || m.Step == nil:
-		return errors.New("the model needs both Init and Step")
-	case m.Partition == nil && m.PartitionEvent != nil:
-		return errors.New("the model has PartitionEvent, which applies only to events; set Partition too")
+	inEitherOrder := func(byIdentity bool) *modelSearch {
+		first := search(false, byIdentity)
+		if first.verdict == VerdictInconclusive && first.reordered {
+			if second := search(true, byIdentity); second.verdict != VerdictInconclusive {
+				return second
+			}
+		}
+		return first
 	}
-	if m.Equal == nil {
-		m.Equal = reflect.DeepEqual
+	s := inEitherOrder(false)
+	// An order that was found proves itself. Any other verdict relies on equal states having equal futures.
+	if s.verdict != VerdictLinearizable && s.model.mergedDistinct {
+		if exact := inEitherOrder(true); exact.verdict == VerdictLinearizable {
+			s = exact
+		}
 	}
-	if m.Hash == nil {
-		m.Hash = func(any) uint64 { return 0 }
-	}
-	if m.DescribeOperation == nil {
-		m.DescribeOperation = func(input, output any) string { return fmt.Sprintf("%+v -> %+v", input, output) }
-	}
-	if m.DescribeState == nil {
-		m.DescribeState = func(state any) string { return fmt.Sprintf("%+v", state) }
-	}
-	return nil
+	return s, steps
 }
 
-// historyIndex is the Metadata by which an operation is recognized in a partition.
-type historyIndex int
-
-// partitionHistory returns the indexes of each partition's operations, by call time. The partitions are sorted too,
-// because Partition may return them in map order.
-func partitionHistory(m *porcupine.Model, history []ModelOperation) ([][]int, error) {
-	all := make([]porcupine.Operation, len(history))
-	for i, o := range history {
-		if !o.Unknown && o.Return < o.Call {
-			return nil, fmt.Errorf("operation %d returns at %v, before its call at %v", i, o.Return, o.Call)
-		}
-		all[i] = porcupine.Operation{
-			ClientId: int(o.Client), Input: o.Input, Output: o.Output, Call: int64(o.Call), Return: int64(o.Return),
-			Metadata: historyIndex(i),
-		}
-		if o.Unknown {
-			all[i].Return = math.MaxInt64
-		}
+// describeOr returns the model's description if it has one that does not panic, and otherwise formats the values.
+// Porcupine describes nothing during a check, so a broken description must not change the verdict.
+func describeOr(describe func() string, defined bool, format string, values ...any) (text string) {
+	if !defined {
+		return fmt.Sprintf(format, values...)
 	}
-	parts := [][]porcupine.Operation{all}
-	if m.Partition != nil && len(all) > 0 {
-		parts = m.Partition(all)
-	}
-	partitions, placed := make([][]int, len(parts)), make([]bool, len(history))
-	for p, part := range parts {
-		for _, o := range part {
-			i, ok := o.Metadata.(historyIndex)
-			if !ok {
-				return nil, errors.New("the model's Partition must return its operations unchanged")
-			}
-			partitions[p], placed[i] = append(partitions[p], int(i)), true
+	defer func() {
+		if recover() != nil {
+			text = fmt.Sprintf(format, values...)
 		}
-		slices.SortFunc(partitions[p], func(a, b int) int {
-			return cmp.Or(cmp.Compare(history[a].Call, history[b].Call), cmp.Compare(a, b))
-		})
-	}
-	if i := slices.Index(placed, false); i >= 0 {
-		return nil, fmt.Errorf("the model's Partition left out %s, which would go unchecked",
-			m.DescribeOperation(history[i].Input, history[i].Output))
-	}
-	slices.SortFunc(partitions, slices.Compare)
-	return partitions, nil
+	}()
+	return describe()
 }

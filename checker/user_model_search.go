@@ -5,17 +5,22 @@ import (
 	"math"
 	"slices"
 	"time"
-
-	"github.com/anishathalye/porcupine"
 )
 
 // modelSearch is the search of Wing and Gong, with Lowe's memoization, on one partition. Porcupine has the same search,
-// but it cannot follow a hint or leave out an operation, and it copies one bit per operation in every step.
+// but it calls the model from another goroutine, cannot follow a hint or leave out an operation, and keeps a state and
+// one bit per operation for every step.
 type modelSearch struct {
-	model   *porcupine.Model
-	history []ModelOperation
-	// members holds indexes into history, by call time. Operations are named by their position in it.
-	members []int
+	model *meteredModel
+	// members holds the operations by call time. They are named by their position in it.
+	members []partOperation
+	// byCall tries operations in the order of their calls. reordered reports whether the search has used another order.
+	byCall, reordered bool
+	// path holds the current prefix and its ancestors, by depth. open counts their untried operations.
+	path []*modelFrame
+	open int
+	// stride is the distance between the frames that keep their state far behind the end of path.
+	stride int
 	// next and prev link the pending operations in a ring, whose head is len(members).
 	next, prev []int
 	// required counts the pending operations that have returned.
@@ -24,9 +29,10 @@ type modelSearch struct {
 	ordered [2]uint64
 	// failed holds the states from which the pending operations have no valid order.
 	failed map[modelKey][]any
-	steps  int
-	// stuck is the deepest dead end so far.
-	stuck *modelFrame
+	// stuck is the deepest dead end so far, and stuckState its state.
+	stuck      *modelFrame
+	stuckState any
+	verdict    Verdict
 }
 
 type modelKey struct {
@@ -37,71 +43,112 @@ type modelKey struct {
 // modelFrame is a prefix of an order.
 type modelFrame struct {
 	parent *modelFrame
-	// last is the last operation of the prefix, and state the state after it.
+	// last is the last operation of the prefix, and state the state after it, unless that was released.
 	last, depth int
 	state       any
+	released    bool
 	// untried lists the operations that may come next, and urgent is the pending operation that returns first.
 	untried []int
 	urgent  int
+	// forced counts the consecutive frames up to this one that had only one operation to try.
+	forced int
 }
 
-func newModelSearch(model *porcupine.Model, history []ModelOperation, members []int) *modelSearch {
-	s := &modelSearch{model: model, history: history, members: members, failed: map[modelKey][]any{}}
+func newModelSearch(model *meteredModel, members []partOperation, byCall bool) *modelSearch {
+	s := &modelSearch{model: model, members: members, byCall: byCall, stride: 16, failed: map[modelKey][]any{}}
+	for 4*s.stride*s.stride < len(members) {
+		s.stride++
+	}
 	ring := len(members) + 1
 	s.next, s.prev = make([]int, ring), make([]int, ring)
 	for i := range ring {
 		s.next[i], s.prev[i] = (i+1)%ring, (i+ring-1)%ring
 	}
-	for _, i := range members {
-		if !history[i].Unknown {
+	for i := range members {
+		if !members[i].Unknown {
 			s.required++
 		}
 	}
 	return s
 }
 
-func (s *modelSearch) op(i int) *ModelOperation { return &s.history[s.members[i]] }
+func (s *modelSearch) op(i int) *ModelOperation { return &s.members[i].ModelOperation }
 
 // run looks for an order of all operations that have returned, and of any of the others.
-func (s *modelSearch) run(budget int) Verdict {
-	f := s.expand(&modelFrame{state: s.model.Init()})
-	s.stuck = f
+func (s *modelSearch) run() Verdict {
+	s.push(&modelFrame{state: s.model.Init()})
 	for s.required > 0 {
-		if len(f.untried) == 0 {
-			if f.parent == nil {
-				return VerdictNotLinearizable
-			}
-			key := s.key(f.state)
-			s.failed[key] = append(s.failed[key], f.state)
-			s.restore(f.last)
-			f = f.parent
-			continue
+		if s.open == 0 {
+			return VerdictNotLinearizable
 		}
-		if s.steps-len(s.members) >= budget {
-			return VerdictInconclusive
+		f := s.top()
+		if len(f.untried) == 0 {
+			s.pop()
+			continue
 		}
 		i := f.untried[0]
 		f.untried = f.untried[1:]
-		s.steps++
-		ok, state := s.model.Step(f.state, s.op(i).Input, s.op(i).Output)
-		if !ok {
-			continue
+		s.open--
+		ok, state := s.model.step(f.state, s.op(i))
+		if ok && !s.model.exhausted() {
+			s.remove(i)
+			if s.hasFailed(state) {
+				s.restore(i)
+			} else {
+				s.push(&modelFrame{parent: f, last: i, depth: f.depth + 1, state: state})
+			}
 		}
-		s.remove(i)
-		if s.hasFailed(state) {
-			s.restore(i)
-			continue
-		}
-		f = s.expand(&modelFrame{parent: f, last: i, depth: f.depth + 1, state: state})
-		if f.depth > s.stuck.depth {
-			s.stuck = f
+		if s.model.exhausted() {
+			return VerdictInconclusive
 		}
 	}
 	return VerdictLinearizable
 }
 
+// push extends the prefix. A path of n operations keeps only about 3√n states, because a state may grow with n. The
+// last two strides stay whole, so the search never repeats more steps than it has paid for.
+func (s *modelSearch) push(f *modelFrame) {
+	s.expand(f)
+	if f.parent != nil && len(f.untried) == 1 {
+		f.forced = f.parent.forced + 1
+	}
+	s.path = append(s.path, f)
+	s.open += len(f.untried)
+	if s.stuck == nil || f.depth > s.stuck.depth {
+		s.stuck, s.stuckState = f, f.state
+	}
+	if old := f.depth - 2*s.stride; old > 0 && old%s.stride != 0 {
+		s.path[old].state, s.path[old].released = nil, true
+	}
+}
+
+// top returns the current prefix, and recomputes its state if that was released.
+func (s *modelSearch) top() *modelFrame {
+	kept := len(s.path) - 1
+	for s.path[kept].released {
+		kept--
+	}
+	for _, f := range s.path[kept+1:] {
+		f.state, f.released = s.model.repeat(f.parent.state, s.op(f.last)), false
+	}
+	return s.path[len(s.path)-1]
+}
+
+// pop records that the current prefix is a dead end, and returns to its parent.
+func (s *modelSearch) pop() {
+	f := s.top()
+	// Far into a sequential stretch, one record per stride is enough to stop a search that has reached the same state.
+	if f.forced < s.stride || f.depth%s.stride == 0 {
+		key := s.key(f.state)
+		s.failed[key] = append(s.failed[key], f.state)
+	}
+	s.restore(f.last)
+	f.state = nil
+	s.path = s.path[:f.depth]
+}
+
 // expand lists the operations that may follow a prefix: those called before any pending operation has returned.
-func (s *modelSearch) expand(f *modelFrame) *modelFrame {
+func (s *modelSearch) expand(f *modelFrame) {
 	head, deadline := len(s.members), time.Duration(math.MaxInt64)
 	for i := s.next[head]; i != head && s.op(i).Call <= deadline; i = s.next[i] {
 		f.untried = append(f.untried, i)
@@ -109,27 +156,21 @@ func (s *modelSearch) expand(f *modelFrame) *modelFrame {
 			f.urgent, deadline = i, o.Return
 		}
 	}
-	// Hints come first; an Order of 0 wraps around. An operation that may never have happened is the last resort.
-	due := func(o *ModelOperation) time.Duration {
-		if o.Unknown {
-			return math.MaxInt64
-		}
-		return o.Return
+	if s.byCall {
+		return
 	}
+	// Hints come first; an Order of 0 wraps around. An operation that may never have happened is the last resort.
 	slices.SortStableFunc(f.untried, func(i, j int) int {
 		a, b := s.op(i), s.op(j)
-		return cmp.Or(cmp.Compare(a.Order-1, b.Order-1), cmp.Compare(due(a), due(b)))
+		return cmp.Or(cmp.Compare(a.Order-1, b.Order-1), cmp.Compare(a.due(), b.due()))
 	})
-	return f
+	s.reordered = s.reordered || !slices.IsSorted(f.untried)
 }
 
-func (s *modelSearch) key(state any) modelKey { return modelKey{s.ordered, s.model.Hash(state)} }
+func (s *modelSearch) key(state any) modelKey { return modelKey{s.ordered, s.model.hash(state)} }
 
 func (s *modelSearch) hasFailed(state any) bool {
-	return len(s.failed) > 0 && slices.ContainsFunc(s.failed[s.key(state)], func(other any) bool {
-		s.steps++
-		return s.model.Equal(state, other)
-	})
+	return len(s.failed) > 0 && s.model.contains(s.failed[s.key(state)], state)
 }
 
 // remove takes an operation out of the ring. Calls of restore must undo removals in reverse order.
@@ -149,10 +190,7 @@ func (s *modelSearch) toggle(i, change int) {
 		s.required += change
 	}
 	for half := range s.ordered {
-		x := uint64(2*i+half+1) * 0x9e3779b97f4a7c15 // splitmix64
-		x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
-		x = (x ^ x>>27) * 0x94d049bb133111eb
-		s.ordered[half] ^= x ^ x>>31
+		s.ordered[half] ^= splitmix(uint64(2*i + half))
 	}
 }
 
@@ -160,7 +198,7 @@ func (s *modelSearch) toggle(i, change int) {
 func (s *modelSearch) longestPrefix() []int {
 	prefix := make([]int, s.stuck.depth)
 	for f := s.stuck; f.parent != nil; f = f.parent {
-		prefix[f.depth-1] = s.members[f.last]
+		prefix[f.depth-1] = s.members[f.last].origin
 	}
 	return prefix
 }

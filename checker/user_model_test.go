@@ -127,14 +127,14 @@ func TestUnusableModelIsNeverAPass(t *testing.T) {
 		"needs both Init and Step": func(m *porcupine.Model, _ *checker.ModelOperation) { m.Step = nil },
 		"the model panicked":       func(_ *porcupine.Model, o *checker.ModelOperation) { o.Input = "7" },
 		"before its call":          func(_ *porcupine.Model, o *checker.ModelOperation) { o.Return = 0 },
-		"left out 7 -> 0": func(m *porcupine.Model, _ *checker.ModelOperation) {
-			m.Partition = func([]porcupine.Operation) partitions { return nil }
+		"Partition made 7 return before": func(m *porcupine.Model, _ *checker.ModelOperation) {
+			m.Partition = func([]porcupine.Operation) partitions { return partitions{{{Input: 7, Call: 1}}} }
 		},
-		"unchanged": func(m *porcupine.Model, _ *checker.ModelOperation) {
-			m.Partition = func([]porcupine.Operation) partitions { return partitions{{{Input: 7}}} }
+		"separated a call": func(m *porcupine.Model, _ *checker.ModelOperation) {
+			m.PartitionEvent = func(all []porcupine.Event) [][]porcupine.Event { return [][]porcupine.Event{all[:1]} }
 		},
-		"set Partition too": func(m *porcupine.Model, _ *checker.ModelOperation) {
-			m.PartitionEvent = func([]porcupine.Event) [][]porcupine.Event { return nil }
+		"did not pair": func(m *porcupine.Model, _ *checker.ModelOperation) {
+			m.PartitionEvent = func(all []porcupine.Event) [][]porcupine.Event { return [][]porcupine.Event{all[1:]} }
 		},
 	} {
 		model, op := fifo, fifoOp(7, 0, 1, 2)
