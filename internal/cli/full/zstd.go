@@ -1,15 +1,8 @@
 package full
 
 import (
-	"io"
-
-	"github.com/klauspost/compress/zstd"
-
 	"raftsim/internal/util/compressed"
+	"raftsim/internal/util/compressed/unzstd"
 )
 
-func init() {
-	compressed.RegisterZstd(func(r io.Reader) (io.Reader, error) {
-		return zstd.NewReader(r, zstd.WithDecoderConcurrency(1)) // it starts no goroutine, so it needs no Close
-	})
-}
+func init() { compressed.RegisterZstd(unzstd.NewReader) }

@@ -28,3 +28,25 @@ func TestCheckReadsZstd(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckReadsUnusualZstdFrames(t *testing.T) {
+	const (
+		history   = "[0 :invoke :read] [0 :ok :read 2]"
+		magic     = "\x28\xb5\x2f\xfd"
+		skippable = "\x2a\x4d\x18\x04\x00\x00\x00size"
+		header    = len(history)<<3 | 1 // of the last block, which is raw
+	)
+	block := string([]byte{byte(header & 0xff), byte(header >> 8), 0}) + history
+	for frames, want := range map[string]string{
+		"\x50" + skippable + magic + "\x00\x00" + block: "read 2 (line 1)",
+		"\x5f" + skippable + magic + "\x00\x00" + block: "read 2 (line 1)",
+		magic + "\x00\xa8" + block:                      "above the limit of 512 MiB",
+		magic + "\x01\x00\x07" + block:                  "needs a dictionary",
+	} {
+		file := filepath.Join(t.TempDir(), "history.edn.zst")
+		require.NoError(t, os.WriteFile(file, []byte(frames), 0o666))
+		got := raftsim(t, "check", file)
+		require.Contains(t, got.out+got.err, want)
+		require.NotContains(t, got.err, "corrupt")
+	}
+}

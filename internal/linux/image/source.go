@@ -3,8 +3,6 @@ package image
 import (
 	"archive/tar"
 	"bufio"
-	"compress/bzip2"
-	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +15,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/klauspost/compress/zstd"
+	"raftsim/internal/util/compressed"
+	"raftsim/internal/util/compressed/unzstd"
 )
 
 // source is an archive or directory that holds images.
@@ -194,19 +193,19 @@ func archiveFiles(file *os.File) (fileSet, error) {
 // compression returns the decoder for the data that r starts with, or nil if that is not compressed.
 func compression(r *bufio.Reader) func() (io.ReadCloser, error) {
 	start, _ := r.Peek(10) // a read error shows again in the next read
+	with := func(decode compressed.Decoder) func() (io.ReadCloser, error) {
+		return func() (io.ReadCloser, error) {
+			plain, err := decode(r)
+			return io.NopCloser(plain), err
+		}
+	}
 	switch magic := string(start); {
 	case strings.HasPrefix(magic, "\x1f\x8b\x08"):
-		return func() (io.ReadCloser, error) { return gzip.NewReader(r) }
+		return with(compressed.NewGzipReader)
 	case strings.HasPrefix(magic, "BZh") && strings.HasSuffix(magic, "1AY&SY"):
-		return func() (io.ReadCloser, error) { return io.NopCloser(bzip2.NewReader(r)), nil }
-	case strings.HasPrefix(magic, "\x28\xb5\x2f\xfd"):
-		return func() (io.ReadCloser, error) {
-			d, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1))
-			if err != nil {
-				return nil, err
-			}
-			return d.IOReadCloser(), nil
-		}
+		return with(compressed.NewBzip2Reader)
+	case compressed.IsZstd(start):
+		return with(unzstd.NewReader)
 	case strings.HasPrefix(magic, "\xfd7zXZ\x00"):
 		return func() (io.ReadCloser, error) { return nil, errors.New("xz is not supported; use gzip or zstd") }
 	}

@@ -4,8 +4,6 @@ package compressed
 import (
 	"bufio"
 	"bytes"
-	"compress/bzip2"
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
@@ -32,8 +30,8 @@ type format struct {
 var (
 	zstd    = &format{name: "zstd", suffix: ".zst", magic: "\x28\xb5\x2f\xfd"}
 	formats = []*format{
-		{name: "gzip", suffix: ".gz", magic: "\x1f\x8b", decode: decodeGzip},
-		{name: "bzip2", suffix: ".bz2", magic: "1AY&SY", offset: 4, decode: decodeBzip2},
+		{name: "gzip", suffix: ".gz", magic: "\x1f\x8b", decode: NewGzipReader},
+		{name: "bzip2", suffix: ".bz2", magic: "1AY&SY", offset: 4, decode: NewBzip2Reader},
 		zstd,
 		{name: "xz", suffix: ".xz", magic: "\xfd7zXZ\x00"},
 		{name: "lz4", suffix: ".lz4", magic: "\x04\x22\x4d\x18"},
@@ -47,9 +45,6 @@ var (
 	}
 )
 
-func decodeGzip(r io.Reader) (io.Reader, error)  { return gzip.NewReader(r) }
-func decodeBzip2(r io.Reader) (io.Reader, error) { return bzip2.NewReader(r), nil }
-
 // RegisterZstd enables zstd, and must be called during initialization. This package does not import a decoder, because
 // the module of every adapter would then depend on it.
 func RegisterZstd(decode Decoder) { zstd.decode = decode }
@@ -58,6 +53,9 @@ func RegisterZstd(decode Decoder) { zstd.decode = decode }
 const headSize = 512
 
 func detect(head []byte) *format {
+	if IsZstd(head) {
+		return zstd
+	}
 	for _, f := range formats {
 		if len(head) > f.offset && bytes.HasPrefix(head[f.offset:], []byte(f.magic)) {
 			return f
@@ -65,6 +63,18 @@ func detect(head []byte) *format {
 	}
 	return nil
 }
+
+// IsZstd reports whether data starts with a zstd frame. That may be a skippable one (RFC 8878, section 3.1.2), as in
+// the output of pzstd.
+func IsZstd(head []byte) bool {
+	skippable := len(head) >= 4 && head[0]&0xf0 == 0x50 && string(head[1:4]) == "\x2a\x4d\x18"
+	return skippable || bytes.HasPrefix(head, []byte(zstd.magic))
+}
+
+// LimitError is a decoder's error for data that may be intact, but exceeds a limit.
+type LimitError string
+
+func (e LimitError) Error() string { return string(e) }
 
 // Is reports whether the first bytes of a file are those of a compressed file or an archive.
 func Is(head []byte) bool { return detect(head) != nil }
@@ -99,6 +109,9 @@ func NewReader(in io.Reader) (io.Reader, error) {
 
 // damaged does not wrap err, so that no parser takes io.ErrUnexpectedEOF for the end of its own input.
 func (f *format) damaged(err error) error {
+	if limit, ok := errors.AsType[LimitError](err); ok {
+		return limit
+	}
 	return fmt.Errorf("the %s data is truncated or corrupt (%s); copy or compress the file again", f.name, err.Error())
 }
 
