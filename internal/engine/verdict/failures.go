@@ -95,6 +95,7 @@ func (r *Run) newFailure(f *observe.Finding, earlier []Failure) Failure {
 		r.noteFormation(&one)
 		r.adviseDiskless(&one)
 		r.adviseDeclaration(&one)
+		r.notePresumption(&one)
 		r.notePOSIX(&one)
 		r.noteReplacement(&one)
 		r.noteUnusualError(&one)

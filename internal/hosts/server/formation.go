@@ -30,6 +30,8 @@ var saysLeader = regexp.MustCompile(`(?i)entering leader state|became leader`)
 // formation observes how the nodes of one run become a cluster. A sole voter leads without sending a message, so it
 // also uses packets, log lines and answers to clients. It implements [operator.Formation].
 type formation struct {
+	presumptions
+
 	world   *sim.World
 	server  *server
 	cluster *cluster

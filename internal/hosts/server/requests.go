@@ -67,6 +67,7 @@ func (g *gateway) do(q kv.Request, done func(serverclient.Reply)) {
 	g.client.Do(q, func(reply serverclient.Reply) {
 		g.logResponse(&q, reply.Raw)
 		g.lastError = reply.Err
+		g.node.cluster.formation.presumptions.record(&q, begun, &reply)
 		if reply.Err == nil {
 			g.node.served, g.node.servedSinceStart = true, true
 			g.node.cluster.formation.served(g.node.id, &q, begun)

@@ -44,6 +44,8 @@ type Reply struct {
 	Err error
 	// Raw is the server's response, for the clients that a server file describes.
 	Raw *Response
+	// Presumed names the error, such as "-MOVED", if only the protocol's default says that the request had no effect.
+	Presumed string
 }
 
 // ErrNotSent marks errors that occurred before the server could have seen the request.

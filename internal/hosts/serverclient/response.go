@@ -145,8 +145,12 @@ func (in *Interpreter) interpret(op operation, r Response) Reply {
 			return Reply{Response: replica.Response{Status: kv.Refused}}
 		}
 		return extract(&op.CAS.Extract, op.vars, r.Body)
-	case in.Spec.IsDefinite(r.Status, r.Body), r.notExecuted:
+	case in.Spec.IsDefinite(r.Status, r.Body):
 		return rejected(&ResponseError{Response: r})
+	case r.notExecuted:
+		reply := rejected(&ResponseError{Response: r})
+		reply.Presumed, _, _ = strings.Cut(string(r.Body), " ")
+		return reply
 	case !r.OK(), op.Read == nil && in.Spec.Guess != nil && *in.Spec.Guess && saysError.Match(r.Body):
 		return failed(&ResponseError{Response: r})
 	}
