@@ -46,7 +46,7 @@ func TestEveryInvariantFires(t *testing.T) {
 			t.Parallel()
 			name := fires[property]
 			require.NotEmpty(t, name, "a property that has never fired does not count: ship a mutant that it sees")
-			requireTier(t, tier.OneIn(t, 3))
+			requireTier(t, tier.CI)
 			c := open(t)
 			world, err := scenarios.Load(cmp.Or(worlds[property], scenarios.Chaos))
 			require.NoError(t, err)
@@ -142,7 +142,7 @@ func TestEveryExpectationFires(t *testing.T) {
 			t.Parallel()
 			f := fires[property]
 			require.NotEmpty(t, f.mutant, "a property that has never fired does not count: ship a mutant that it sees")
-			requireTier(t, tier.OneIn(t, 3))
+			requireTier(t, tier.CI)
 			c := open(t)
 			world, err := scenarios.Load(f.world)
 			require.NoError(t, err)

@@ -59,7 +59,9 @@ func TestEveryLayoutPasses(t *testing.T) {
 	raftsim := buildCommand(t)
 	for name, l := range layouts {
 		t.Run(name, func(t *testing.T) {
-			tier.Require(t, tier.OneIn(t, 2))
+			if name != "raft1" {
+				tier.Require(t, tier.OneIn(t, 2))
+			}
 			dir, rule := l.write(t), "power-failure"
 			if l.Snapshots {
 				rule = "snapshot-recovery"
@@ -74,7 +76,7 @@ func TestEveryLayoutPasses(t *testing.T) {
 }
 
 func TestBugsAtTheInterface(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	raftsim := buildCommand(t)
 	const send = "applyCh <- m"
 	for name, c := range map[string]struct{ old, new, want string }{
@@ -102,7 +104,7 @@ func TestBugsAtTheInterface(t *testing.T) {
 }
 
 func TestErasedSnapshotIsNamed(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	dir := layouts["6.5840"].write(t,
 		"persister.Save(", "if len(n.log.Entries) > 0 { defer persister.Save(state, nil) }; persister.Save(",
 		"SnapshotValid: true", `SnapshotValid: s.Data[""] != ""`)

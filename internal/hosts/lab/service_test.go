@@ -1,8 +1,10 @@
 package lab
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -76,12 +78,12 @@ func TestCorrectServicesPassTheFirstStage(t *testing.T) {
 }
 
 func TestBugsInTheService(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	raftsim := buildCommand(t)
 	const localRead = `if _, leads := node.GetState(); leads && q.Verb == "get" {
 		mu.Lock(); defer mu.Unlock(); *reply = state.Items[q.Key]; reply.Err = "OK"; return }
 		applied := make(`
-	for name, c := range map[string]struct{ layout, old, new, rule, want string }{
+	bugs := map[string]struct{ layout, old, new, rule, want string }{
 		"no duplicate detection": {"6.5840", "q.Seq <= state.Latest[q.Clerk]", "false", "writes-once", "retry-repeated"},
 		"a new ID for a retry":   {"6.5840", "c.next++", "c.next++; c.seq++", "writes-once", "retry-repeated"},
 		"clerks not in the snapshot": {
@@ -96,8 +98,13 @@ func TestBugsInTheService(t *testing.T) {
 			"raft1", "applied := make(", localRead, "fresh-reads", "stale-version",
 		},
 		"no restore": {"raft1", "json.Unmarshal(m.Snapshot, &state)", "", "snapshot-recovery", "linearizability"},
-	} {
+	}
+	sample := tier.Cover(t, slices.Collect(maps.Keys(bugs)), 1, func(name string) string { return bugs[name].want })
+	for name, c := range bugs {
 		t.Run(name, func(t *testing.T) {
+			if !slices.Contains(sample, name) {
+				tier.Require(t, tier.All)
+			}
 			dir := layouts[c.layout].writeService(t, c.old, c.new)
 			require.Contains(t, raftsim(t, 1, dir, "run --seed 1 rules/"+c.rule), c.want)
 		})

@@ -9,30 +9,64 @@ import (
 	"testing"
 )
 
-// SampleVariable is the environment variable whose value selects the samples. .ci/run sets it to the commit.
+// SampleVariable is the environment variable that overrides the key from which samples are chosen.
 const SampleVariable = "RAFTSIM_SAMPLE"
 
-// Sample returns n of the cases of a matrix. The choice depends only on their names and on [SampleVariable]. Use it
-// only for a matrix that passes as a whole, or a commit will fail for a case that it has not changed.
+// Sample returns n of the cases of a matrix. Below the tier [CI], the choice is fixed. From there on, it depends on the
+// content of the packages in the test binary. Use it only for a matrix that passes as a whole, or a commit will fail
+// for a case that it has not changed.
 func Sample(tb testing.TB, names []string, n int) []string {
 	tb.Helper()
-	key := os.Getenv(SampleVariable)
-	ranked := slices.SortedFunc(slices.Values(names), func(a, b string) int { return bytes.Compare(rank(a), rank(b)) })
-	n = min(n, len(ranked))
+	key := sampleKey(tb)
+	n = min(n, len(names))
 	tb.Logf("a sample of %d of %d cases; %s=%q repeats the choice", n, len(names), SampleVariable, key)
-	return ranked[:n]
+	return ranked(key, names)[:n]
+}
+
+// Cover returns a fixed case for each check, and a [Sample] of n others. check names the check that a case makes fire,
+// or returns "".
+func Cover(tb testing.TB, names []string, n int, check func(name string) string) []string {
+	tb.Helper()
+	var fixed, others []string
+	covered := map[string]bool{"": true}
+	for _, name := range ranked("", names) {
+		if c := check(name); covered[c] {
+			others = append(others, name)
+		} else {
+			fixed, covered[c] = append(fixed, name), true
+		}
+	}
+	return append(fixed, Sample(tb, others, n)...)
 }
 
 // OneIn returns the tier of a case of a matrix: [CI] for about one case in n, and [All] for the others. The choice
-// depends only on the test's name and on [SampleVariable], so every case gets its turn in CI.
+// depends on the test's name and on the key of [Sample]. It may choose no case, so it is not for a check's only test.
 func OneIn(tb testing.TB, n uint64) Tier {
-	if binary.BigEndian.Uint64(rank(tb.Name()))%n == 0 {
+	tb.Helper()
+	if binary.BigEndian.Uint64(rank(sampleKey(tb), tb.Name()))%n == 0 {
 		return CI
 	}
 	return All
 }
 
-func rank(name string) []byte {
-	sum := sha256.Sum256([]byte(os.Getenv(SampleVariable) + "\x00" + name))
+func sampleKey(tb testing.TB) string {
+	tb.Helper()
+	if key := os.Getenv(SampleVariable); key != "" || !Includes(tb, CI) {
+		return key
+	}
+	key, err := testedContent()
+	if err != nil {
+		tb.Fatalf("cannot choose a sample; set %s instead: %v", SampleVariable, err)
+	}
+	return key
+}
+
+func ranked(key string, names []string) []string {
+	byRank := func(a, b string) int { return bytes.Compare(rank(key, a), rank(key, b)) }
+	return slices.SortedFunc(slices.Values(names), byRank)
+}
+
+func rank(key, name string) []byte {
+	sum := sha256.Sum256([]byte(key + "\x00" + name))
 	return sum[:]
 }

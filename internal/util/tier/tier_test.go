@@ -82,3 +82,23 @@ func TestOneInGivesEachCaseItsShareOfCommits(t *testing.T) {
 	}
 	require.NotEqual(t, choices["a"], choices["b"])
 }
+
+func TestCoverHasAFixedCaseOfEveryCheck(t *testing.T) {
+	const keys = 50
+	names, runs := strings.Fields("a1 a2 a3 b1 b2 c1 1 2"), map[string]int{}
+	check := func(name string) string { return name[:len(name)-1] }
+	for key := range keys {
+		t.Setenv(tier.SampleVariable, strconv.Itoa(key))
+		for _, name := range tier.Cover(t, names, 1, check) {
+			runs[name]++
+		}
+	}
+	var always []string
+	for _, name := range names {
+		require.Positive(t, runs[name], name)
+		if runs[name] == keys {
+			always = append(always, check(name))
+		}
+	}
+	require.Equal(t, []string{"a", "b", "c"}, always)
+}

@@ -29,12 +29,12 @@ func flagsFor(s clause.Setting) []string {
 	return []string{quirks, options}
 }
 
-// sampledCells runs all cases with -matrix, and otherwise a few.
-func sampledCells(t *testing.T, cells map[string]func(*testing.T)) {
+// sampledCells runs all cases with -matrix, and otherwise one for each rule in broken, and a few others.
+func sampledCells(t *testing.T, cells map[string]func(*testing.T), broken map[string]string) {
 	names := slices.Sorted(maps.Keys(cells))
 	if !*matrix {
 		tier.Require(t, tier.CI)
-		names = tier.Sample(t, names, 6)
+		names = tier.Cover(t, names, 6, func(name string) string { return broken[name] })
 	}
 	for _, name := range names {
 		t.Run(name, cells[name])
@@ -45,11 +45,15 @@ func sampledCells(t *testing.T, cells map[string]func(*testing.T)) {
 func TestClauseBugsBreakTheirRules(t *testing.T) {
 	t.Parallel()
 	const seeds = 3
+	broken := map[string]string{}
 	file, cells := buildServer(t), map[string]func(*testing.T){}
 	for _, b := range clause.Breaches() {
 		for _, s := range clause.Settings() {
 			if b.Bug == "" || !b.Applies(s) {
 				continue
+			}
+			if b.BugSurvives&s == 0 {
+				broken[b.Bug+"/"+s.String()] = b.Rule
 			}
 			cells[b.Bug+"/"+s.String()] = func(t *testing.T) {
 				under, err := server.Open(file, append(flagsFor(s), "-bug="+b.Bug)...)
@@ -74,7 +78,7 @@ func TestClauseBugsBreakTheirRules(t *testing.T) {
 			}
 		}
 	}
-	sampledCells(t, cells)
+	sampledCells(t, cells, broken)
 }
 
 func TestClauseRulesRaiseNoAlarm(t *testing.T) {
@@ -99,7 +103,7 @@ func TestClauseRulesRaiseNoAlarm(t *testing.T) {
 			}
 		}
 	}
-	sampledCells(t, cells)
+	sampledCells(t, cells, nil)
 }
 
 func TestClauseBugsExist(t *testing.T) {

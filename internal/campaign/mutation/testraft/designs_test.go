@@ -44,7 +44,7 @@ func TestBugsOfParticularDesigns(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, regexp.MustCompile(`features: .*\n`).ReplaceAll(text, nil), 0o600))
 	names := slices.Sorted(maps.Keys(rows))
 	if !*matrix {
-		names = tier.Sample(t, names, 2)
+		names = tier.Cover(t, names, 2, func(bug string) string { return rows[bug].path })
 	}
 	for _, bug := range names {
 		t.Run(bug, func(t *testing.T) {

@@ -87,10 +87,15 @@ func openMembers(t *testing.T, design, bug string) *subject.Subject {
 
 // runPairs runs all cases "a/b" with -matrix, and otherwise a sample.
 func runPairs(t *testing.T, pairs []string, test func(t *testing.T, a, b string)) {
+	coverPairs(t, pairs, nil, test)
+}
+
+// coverPairs is like runPairs, but CI's sample has a case for each rule in broken.
+func coverPairs(t *testing.T, pairs []string, broken map[string]string, test func(t *testing.T, a, b string)) {
 	switch {
 	case *matrix:
 	case tier.Includes(t, tier.CI):
-		pairs = tier.Sample(t, pairs, 5)
+		pairs = tier.Cover(t, pairs, 5, func(pair string) string { return broken[pair] })
 	default:
 		pairs = tier.Sample(t, pairs, 1)
 	}
@@ -133,7 +138,11 @@ func TestMemberBugsBreakTheirRules(t *testing.T) {
 			}
 		}
 	}
-	runPairs(t, pairs, func(t *testing.T, design, bug string) {
+	broken := map[string]string{}
+	for bug, row := range memberRules {
+		broken["plain/"+bug] = row[0]
+	}
+	coverPairs(t, pairs, broken, func(t *testing.T, design, bug string) {
 		under := openMembers(t, design, bug)
 		for seed := uint64(1); seed <= *matrixSeeds; seed++ {
 			r := runRule(t, under, memberRules[bug][0], seed)

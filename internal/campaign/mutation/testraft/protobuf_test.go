@@ -44,7 +44,9 @@ func TestProtobufDoesNotDependOnURLs(t *testing.T) {
 		"no URL is a hint":           {"-paths=vote=/r1,append=/r2,snapshot=/r3", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			tier.Require(t, tier.OneIn(t, 3))
+			if name != "no URL is a hint" {
+				tier.Require(t, tier.OneIn(t, 3))
+			}
 			under := openProtobuf(t, c.lines, "", c.flag)
 			require.True(t, under.Capabilities().Has(capability.WireElections|capability.WireLogs|capability.WireCommits))
 			r := runRule(t, under, "snapshots", 1)

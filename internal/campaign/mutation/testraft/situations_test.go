@@ -148,7 +148,14 @@ func TestCountedSituationRevealsItsBug(t *testing.T) {
 			}
 		}
 	}
-	for _, pair := range append(sampled(t, pairs), regression) {
+	chosen := append(sampled(t, pairs), regression)
+	if tier.Includes(t, tier.CI) {
+		chosen = append(chosen, tier.Cover(t, pairs, 0, func(pair string) string {
+			return revealing[strings.TrimSuffix(pair, "/")][0] // "" for a pair with a habit
+		})...)
+	}
+	slices.Sort(chosen)
+	for _, pair := range slices.Compact(chosen) {
 		bug, habit, _ := strings.Cut(pair, "/")
 		name, situation := revealing[bug][0], revealing[bug][1]
 		t.Run(bug+"/"+cmp.Or(habit, "none"), func(t *testing.T) {

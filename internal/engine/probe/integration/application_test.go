@@ -50,7 +50,10 @@ func TestBugsOfAStateMachine(t *testing.T) {
 		{"restart-ignores-snapshot", snapshots, "different-value-after-recovery", `absent .* restarted from its snapshot`},
 	} {
 		t.Run(test.bug+"/"+filepath.Base(test.path), func(t *testing.T) {
-			if test.path == snapshots { // each run needs a survey of the snapshot load
+			switch { // a run of snapshots needs a survey of the snapshot load
+			case test.bug == "restore-merges":
+				tier.Require(t, tier.CI)
+			case test.path == snapshots:
 				tier.Require(t, tier.OneIn(t, 4))
 			}
 			t.Parallel()
