@@ -52,9 +52,7 @@ func TestExecAssertionFlood(t *testing.T) {
 }
 
 func TestExecAssertionInWASI(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a program")
-	}
+	tier.Require(t, tier.CI) // it compiles the standard library for WASI
 	dir := t.TempDir()
 	source, program := filepath.Join(dir, "main.go"), filepath.Join(dir, "main.wasm")
 	require.NoError(t, os.WriteFile(source, []byte(`package main
@@ -63,7 +61,7 @@ func main() { os.WriteFile(os.Getenv("ANTITHESIS_SDK_LOCAL_OUTPUT"), []byte(os.A
 `), 0o600))
 	t.Setenv("GOOS", "wasip1")
 	t.Setenv("GOARCH", "wasm")
-	nativetest.Go(t, "build", "-o", program, source)
+	nativetest.Go(t, "build", "-trimpath", "-o", program, source)
 	require.Zero(t, raftsim(t, "exec", program, `{"antithesis_assert": {"message": "m", "condition": true}}`).code)
 	got := raftsim(t, "exec", program, `{"antithesis_assert": {"message": "m", "condition": false}}`)
 	require.Equal(t, 1, got.code, got.err)

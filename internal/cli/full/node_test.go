@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/hosts/wasi/guest"
+	"raftsim/internal/util/tier"
 )
 
 func TestWhatIsNoProgramForWASI(t *testing.T) {
@@ -59,9 +60,7 @@ expect: [{history: linearizable}]
 `
 
 func TestEveryLineNamesTheNode(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles a program for WebAssembly, which takes a minute where it was not done before")
-	}
+	tier.Require(t, tier.CI) // it compiles the standard library for WASI
 	program := guest.Build(t, "../../hosts/wasi/wasinode/testdata/node")
 	inFolder(t, map[string]string{"crashing.yaml": crashing})
 	require.NoError(t, os.Link(program, "a node.wasm"))

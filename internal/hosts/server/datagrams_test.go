@@ -17,12 +17,11 @@ import (
 
 func TestJSONOverUDP(t *testing.T) {
 	nativetest.Require(t)
-	t.Setenv("CGO_ENABLED", "0")
 	binary := filepath.Join(t.TempDir(), "datagrams")
 	nativetest.Build(t, binary, "./testdata/datagrams")
 	useImages(t, imagetest.Image{
 		Tags: []string{"udp:latest"}, Config: image.Config{Entrypoint: []string{"/udp"}},
-		Layers: [][]byte{imagetest.Tar(t, imagetest.Copy(t, "udp", binary))},
+		Layers: [][]byte{imagetest.Tar(t, imagetest.Executable(t, "udp", binary)...)},
 	})
 	// Latency near the election timeout makes several nodes campaign in one term.
 	const contested = `

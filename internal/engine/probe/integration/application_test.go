@@ -1,9 +1,9 @@
 package integration_test
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -22,19 +22,13 @@ func buildApplication(t *testing.T) string {
 	t.Helper()
 	nativetest.Require(t)
 	dir := t.TempDir()
-	const example, own = "../../../../examples/library/", "testdata/application/"
-	for _, file := range []string{
-		example + "go.mod", example + "go.sum", example + "main.go", example + "journal.go",
-		own + "store.go", own + "server.yaml",
-	} {
-		data, err := os.ReadFile(file)
-		require.NoError(t, err)
-		if file == example+"main.go" {
-			data = []byte(strings.Replace(string(data), "raft.DefaultConfig()", "testConfig()", 1))
-		}
-		require.NoError(t, os.WriteFile(filepath.Join(dir, filepath.Base(file)), data, 0o600))
-	}
-	nativetest.Go(t, "-C", dir, "build", "-trimpath", "-buildvcs=false", "-o", "settings", ".")
+	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/application")))
+	const example = "../../../../examples/library"
+	main, err := os.ReadFile(filepath.Join(example, "main.go"))
+	require.NoError(t, err)
+	main = bytes.Replace(main, []byte("raft.DefaultConfig()"), []byte("testConfig()"), 1)
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "main.go"), main, 0o600))
+	nativetest.BuildVariant(t, filepath.Join(dir, "settings"), example, dir)
 	return filepath.Join(dir, "server.yaml")
 }
 

@@ -1,6 +1,8 @@
 package nativetest
 
 import (
+	"encoding/json"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -42,4 +44,23 @@ func link(tb testing.TB, pkg string) []byte {
 		require.NoError(tb, err)
 	}
 	return built.programs[key]
+}
+
+// BuildVariant writes the program in the directory base to a file, with the Go files in the directory changes added or
+// substituted. The program does not depend on the path of changes. A copy would need -trimpath for that, which compiles
+// the standard library again.
+func BuildVariant(tb testing.TB, file, base, changes string) {
+	tb.Helper()
+	names, err := fs.Glob(os.DirFS(changes), "*.go")
+	require.NoError(tb, err)
+	replace := map[string]string{}
+	for _, name := range names {
+		replace[name], err = filepath.Abs(filepath.Join(changes, name))
+		require.NoError(tb, err)
+	}
+	text, err := json.Marshal(map[string]any{"Replace": replace})
+	require.NoError(tb, err)
+	overlay := filepath.Join(tb.TempDir(), "overlay.json")
+	require.NoError(tb, os.WriteFile(overlay, text, 0o600))
+	Go(tb, "-C", base, "build", "-overlay", overlay, "-buildvcs=false", "-o", file, ".")
 }

@@ -22,12 +22,11 @@ import (
 func composeProjects(t *testing.T) func(lines ...string) project.Compose {
 	t.Helper()
 	nativetest.Require(t)
-	t.Setenv("CGO_ENABLED", "0")
 	binary := filepath.Join(t.TempDir(), "roles")
 	nativetest.Build(t, binary, "./testdata/roles")
 	roles := imagetest.Image{
 		Tags: []string{"roles:latest", "other:latest"}, Config: image.Config{Entrypoint: []string{"/roles"}},
-		Layers: [][]byte{imagetest.Tar(t, imagetest.Copy(t, "roles", binary))},
+		Layers: [][]byte{imagetest.Tar(t, imagetest.Executable(t, "roles", binary)...)},
 	}
 	t.Setenv(image.SourcesVariable, imagetest.Save(t, roles, imagetest.Image{
 		Tags: []string{"arm:latest"}, Architecture: "riscv64",

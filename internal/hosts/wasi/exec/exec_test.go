@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/hosts/wasi"
 	"raftsim/internal/hosts/wasi/exec"
 	"raftsim/internal/hosts/wasi/guest"
+	"raftsim/internal/util/tier"
 )
 
 // stage plays the program in testdata in a folder of its own.
@@ -36,9 +37,7 @@ func (s *stage) run(seed uint64, args ...string) (exec.Outcome, string) {
 }
 
 func TestExec(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles a program for WebAssembly, which takes a minute where it was not done before")
-	}
+	tier.Require(t, tier.CI) // it compiles the standard library for WASI
 	program := guest.Open(t, "testdata/guest", 64<<20)
 	for name, test := range map[string]func(*testing.T, *stage){
 		"a seed decides all": seeds, "files": files, "input": input, "ways to end": ends, "what WASI has not": beyond, "kept files": kept,

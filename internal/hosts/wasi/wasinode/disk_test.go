@@ -67,9 +67,7 @@ timeline: [{during: 1s..1100ms, crash: n1}]
 }
 
 func TestFileErrorsReachAWASIProgram(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles a program for WebAssembly")
-	}
+	tier.Require(t, tier.CI) // it compiles the standard library for WASI
 	program := guest.Open(t, "testdata/node", wasinode.Memory)
 	run := func(mode, operation string) scenarios.Result {
 		return scenariotest.Play(t, `

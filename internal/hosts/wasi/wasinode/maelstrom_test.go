@@ -45,9 +45,7 @@ expect:
 `
 
 func TestNodes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles a program for WebAssembly, which takes a minute where it was not done before")
-	}
+	tier.Require(t, tier.CI) // it compiles the standard library for WASI
 	s := stage{guest.Open(t, "testdata/node", wasinode.Memory)}
 	for name, test := range map[string]func(*testing.T, stage){
 		"what was synced outlives crashes": outlives, "what was not is lost": loses, "a full disk, and one that fails": disks,

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"cmp"
 	"crypto/sha256"
+	"debug/elf"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -173,4 +174,18 @@ func Open(tb testing.TB, entries ...Entry) *image.Image {
 	require.NoError(tb, err)
 	tb.Cleanup(func() { require.NoError(tb, img.Close()) })
 	return img
+}
+
+// Executable returns a real program under a name, with its libraries if it is linked dynamically. A Go program then
+// needs no build with CGO_ENABLED=0, which would compile net and its importers again.
+func Executable(tb testing.TB, name, real string) []Entry {
+	tb.Helper()
+	file, err := elf.Open(real)
+	require.NoError(tb, err)
+	require.NoError(tb, file.Close())
+	entries := []Entry{Copy(tb, name, real)}
+	if file.Section(".interp") != nil {
+		entries = append(entries, Libraries(tb, real)...)
+	}
+	return entries
 }

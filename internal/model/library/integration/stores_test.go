@@ -50,7 +50,7 @@ func buildApplication(t *testing.T) string {
 	text, err := os.ReadFile(main)
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(main, bytes.Replace(text, []byte("raft.NewRaft"), []byte("newBrokenRaft"), 1), 0o600))
-	nativetest.Go(t, "-C", dir, "build", "-trimpath", "-buildvcs=false", "-o", "settings", ".")
+	nativetest.BuildVariant(t, filepath.Join(dir, "settings"), "../../../../examples/library", dir)
 	return filepath.Join(dir, "server.yaml")
 }
 
