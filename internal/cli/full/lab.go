@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"time"
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/container"
@@ -52,11 +53,25 @@ func buildLab(ctx context.Context, s console.Streams, dir string) (_ *lab.Soluti
 	if err != nil {
 		return nil, "", fmt.Errorf("--lab needs a cache directory for its build: %w", err)
 	}
-	done := s.Busy("compiling " + dir + ", which takes a minute the first time")
+	progress, done := showLabBuild(s, dir)
 	toolexec := preempt.ToolexecFlag(self, preempt.DefaultMaxStall)
-	program, err = solution.Build(ctx, cache, toolexec)
+	program, err = solution.Build(ctx, cache, progress, toolexec)
 	done()
 	return solution, program, startupError(ctx, s, err, false)
+}
+
+// showLabBuild shows the progress of a build until done is called.
+func showLabBuild(s console.Streams, dir string) (progress func(lab.Progress), done func()) {
+	var latest lab.Progress
+	begun := time.Now()
+	pulse := s.Pulse(func() string {
+		took := time.Since(begun).Round(time.Second)
+		if latest.Library {
+			return fmt.Sprintf("compiling Go's libraries, only this once … %v, package %d", took, latest.Count)
+		}
+		return fmt.Sprintf("compiling %s … %v", dir, took)
+	})
+	return func(p lab.Progress) { pulse.Update(func() { latest = p }) }, pulse.Stop
 }
 
 // labFiles returns the student's source files.

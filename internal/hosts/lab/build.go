@@ -32,8 +32,10 @@ func BuildEnv() []string {
 
 // Build compiles the solution into a server for Linux, and returns its path. flags are passed to go build. The
 // program does not depend on the solution's directory. Its path in cache depends on its contents, so a new build does
-// not disturb a command that is still running.
-func (s *Solution) Build(ctx context.Context, cache string, flags ...string) (program string, err error) {
+// not disturb a command that is still running. progress is called before each package that Go has not cached.
+func (s *Solution) Build(
+	ctx context.Context, cache string, progress func(Progress), flags ...string,
+) (program string, err error) {
 	if err := os.MkdirAll(cache, 0o700); err != nil {
 		return "", err
 	}
@@ -51,13 +53,40 @@ func (s *Solution) Build(ctx context.Context, cache string, flags ...string) (pr
 		return "", err
 	}
 	built := filepath.Join(work, programName)
-	args := slices.Concat([]string{"build", "-overlay", index, "-o", built}, flags, []string{"./" + mainPackage})
+	latest := filepath.Join(cache, "latest-"+contentName([]byte(strings.Join(s.Files(), "\n"))))
+	if err := restore(latest, built); err != nil {
+		return "", err
+	}
+	args := slices.Concat([]string{"build", "-v", "-overlay", index, "-o", built}, flags, []string{"./" + mainPackage})
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Env = s.Root, append(BuildEnv(), "PWD="+s.Root)
-	if output, err := cmd.CombinedOutput(); err != nil {
-		return "", s.compileError(string(output), work, err)
+	output := &buildOutput{module: s.module, report: progress}
+	cmd.Stdout, cmd.Stderr = output, output
+	if err := cmd.Run(); err != nil {
+		return "", s.compileError(output.String(), work, err)
 	}
-	return keep(built, cache)
+	program, err = keep(built, cache)
+	if err != nil {
+		return "", err
+	}
+	return program, os.WriteFile(latest, []byte(program), 0o600)
+}
+
+func contentName(contents []byte) string { return fmt.Sprintf("%.12x", sha256.Sum256(contents)) }
+
+// restore copies the program that the file latest names, if that is intact, to the target of a build. The go command
+// compares the target's build ID with all inputs, and does not link if they are unchanged. A hard link would not do,
+// because the go command touches the target, which would invalidate the cached start-up check.
+func restore(latest, target string) error {
+	program, err := os.ReadFile(latest)
+	if err != nil {
+		return nil // the first build
+	}
+	contents, err := os.ReadFile(string(program))
+	if err != nil || !strings.Contains(string(program), contentName(contents)) {
+		return nil
+	}
+	return os.WriteFile(target, contents, 0o777)
 }
 
 // write stores the files under dir/src, and returns the value of the go command's -overlay.
@@ -108,7 +137,7 @@ func keep(built, cache string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	dir := filepath.Join(cache, fmt.Sprintf("%.12x", sha256.Sum256(contents)))
+	dir := filepath.Join(cache, contentName(contents))
 	program, now := filepath.Join(dir, "bin", programName), time.Now()
 	if _, err := os.Stat(program); err != nil {
 		if err := errors.Join(os.MkdirAll(filepath.Dir(program), 0o700), os.Rename(built, program)); err != nil {

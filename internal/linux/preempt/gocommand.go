@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -25,9 +26,25 @@ func QuotedSelf() (string, error) {
 	return quote + self + quote, err
 }
 
-// ToolexecFlag returns the flag with which the go command adds preemption points.
+// patchedPackages lists the packages for which [patchFor] has a patch on some target.
+var patchedPackages = []string{"internal/poll", "runtime", "sync", "sync/atomic", "syscall", "testing"}
+
+const shell = "/bin/sh"
+
+// filterScript runs the tools whose input stays unchanged, and passes the others to the program in $0. A first build
+// has over a hundred such calls, and starting raftsim costs more than most of them. The arguments of the format are a
+// pattern of the patched packages, and the stall budget.
+const filterScript = `case $1 in */asm) exec "$@";; */compile) _std= _package= _flag=; for _arg; do ` +
+	`case $_arg in -std) _std=std;; esac; case $_flag in -p) _package=$_arg;; esac; _flag=$_arg; done; ` +
+	`case $_package in %s) ;; *) case $_std in std) exec "$@";; esac;; esac;; esac; exec "$0" go toolexec %v "$@"`
+
+// ToolexecFlag returns the flag with which the go command adds preemption points. self is from [QuotedSelf].
 func ToolexecFlag(self string, maxStall time.Duration) string {
-	return fmt.Sprintf("-toolexec=%s go toolexec %v", self, maxStall)
+	if _, err := exec.LookPath(shell); err != nil || runtime.GOOS == "windows" {
+		return fmt.Sprintf("-toolexec=%s go toolexec %v", self, maxStall)
+	}
+	script := fmt.Sprintf(filterScript, strings.Join(patchedPackages, "|"), maxStall)
+	return fmt.Sprintf("-toolexec=%s -c '%s' %s", shell, script, self)
 }
 
 // CheckGo fails unless the go command's version, target and GOFLAGS allow preemption. A nil environ is inherited.

@@ -56,10 +56,17 @@ func Open(ctx context.Context, dir string) (*subject.Subject, error) {
 		return nil, fmt.Errorf("a lab needs a cache directory for its build: %w", err)
 	}
 	toolexec := preempt.ToolexecFlag(self, preempt.DefaultMaxStall)
-	program, err := solution.Build(ctx, cache, toolexec)
+	program, err := solution.Build(ctx, cache, announce, toolexec)
 	if err != nil {
 		return nil, err
 	}
 	under, _, err := solution.Open(ctx, program)
 	return under, err
+}
+
+// announce explains the wait for a first build.
+func announce(p lab.Progress) {
+	if p.Count == 1 && p.Library {
+		fmt.Fprintln(os.Stderr, "raftsim: compiling Go's libraries for the lab, only this once")
+	}
 }
