@@ -9,6 +9,7 @@ import (
 
 // What cannot be done is told once, in words for people, and is no success.
 func TestWhatTheClusterCannotDo(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 1)
 	defer c.keepLogs(t)
 	c.start(t, 0)

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/util/tier"
 )
 
 // asCommand makes the test binary be raftd, for tests of what only a process has: signals, and being killed.
@@ -18,6 +20,9 @@ func TestMain(m *testing.M) {
 		os.Unsetenv(asCommand)
 		main()
 	}
+	// A test stays serial if it needs an answer within a second or two, or locks a data directory in this process: a
+	// child that another test forks would hold that lock until its exec.
+	tier.Overlap(4)
 	os.Exit(m.Run())
 }
 

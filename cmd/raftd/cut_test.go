@@ -15,6 +15,7 @@ import (
 // Links are cut while clients work: one between the leader and a follower, which disturbs nobody; all that lead to the leader, which
 // then hears of nobody, though all hear it, and steps down; and all of the leader's, both ways. Whoever can goes on each time.
 func TestCutLinks(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3, "--test-control")
 	r := relayed(t, c)
 	for k := range c.nodes {

@@ -14,6 +14,7 @@ import (
 // The device under a file system is full, so that a sync fails, and Linux goes on to serve from memory what it could not write. The node
 // ends, and does not believe it when it is started again: all that it serves and acknowledges then survives a power failure.
 func TestWhatAFailedSyncLeftInMemory(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 1)
 	under := filepath.Join(c.dir, "device")
 	smallDisk(t, under, "48m")

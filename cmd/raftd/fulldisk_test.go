@@ -80,6 +80,7 @@ func (c *cluster) agreeSoon(t *testing.T, k int) {
 // room it is back with all it promised. Then the same befalls a
 // majority, and nothing is acknowledged before there is room for it.
 func TestFullDisk(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	for k := range c.nodes {
 		smallDisk(t, c.data(k), "24m")
@@ -135,6 +136,7 @@ func TestFullDisk(t *testing.T) {
 
 // A snapshot that does not fit ends no node: each goes on with its log, says so, and takes one once there is room.
 func TestASnapshotThatDoesNotFit(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3, "--snapshot-every", "60")
 	for k := range c.nodes {
 		smallDisk(t, c.data(k), "8m")

@@ -15,6 +15,7 @@ var kills = flag.Int("kills", 6, "how often nodes are killed under load")
 // Nodes are killed with SIGKILL under load: the leader, then all at once, then a follower. What was acknowledged is there, and what the
 // clients saw is linearizable.
 func TestKilledUnderLoad(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3)
 	defer c.keepLogs(t)
 	cl := c.client(t)
@@ -54,6 +55,7 @@ func TestKilledUnderLoad(t *testing.T) {
 
 // A leader that is stopped for a while, and does not know it, serves nothing old when it goes on.
 func TestPausedLeader(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3)
 	defer c.keepLogs(t)
 	cl := c.client(t)
@@ -71,6 +73,7 @@ func TestPausedLeader(t *testing.T) {
 // Nodes are stopped in good order one after the other, and started again: a leader hands leadership over, and each exits with
 // 0 and is a member as before.
 func TestRollingRestart(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3)
 	defer c.keepLogs(t)
 	cl := c.client(t)

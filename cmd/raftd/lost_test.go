@@ -62,6 +62,7 @@ func (c *cluster) replace(t *testing.T, k int) {
 
 // A log that has lost its end, or all of it, while the node was down is not taken for one that a crash has torn.
 func TestALogThatHasLessThanWasAcknowledged(t *testing.T) {
+	t.Parallel()
 	for what, lose := range map[string]func(t *testing.T, c *cluster, k int){
 		"cut to a third": func(t *testing.T, c *cluster, k int) {
 			newest := slices.Max(c.segments(t, k))
@@ -90,6 +91,7 @@ func TestALogThatHasLessThanWasAcknowledged(t *testing.T) {
 
 // An older copy of a whole folder says nothing of what is missing. The leader knows, and has the node end, for good.
 func TestAnOlderCopyOfAFolder(t *testing.T) {
+	t.Parallel()
 	tier.Require(t, tier.CI)
 	c, k := written(t, "--election-timeout", "3s..4s") // so that a busy machine deposes nobody: only a leader knows
 	c.stop(t, k)
@@ -122,6 +124,7 @@ func TestAnOlderCopyOfAFolder(t *testing.T) {
 
 // A node whose folder is gone goes by a member's name and is none. It is not ready, and both it and the others say why and what to type.
 func TestAWipedNodeIsNotReady(t *testing.T) {
+	t.Parallel()
 	c, k := written(t)
 	name, at := fmt.Sprintf("n%d", k+1), strings.Join(c.addresses, ",")
 	ready := func() said { return raftd(t, "health", "--ready", "--endpoints", c.addresses[k]) }
@@ -148,6 +151,7 @@ func TestAWipedNodeIsNotReady(t *testing.T) {
 // Somebody removes or moves a node's data while it runs. What it acknowledges from then on would be lost, so it ends. A folder that is
 // put back is as good as it was.
 func TestALogThatIsTakenAwayFromARunningNode(t *testing.T) {
+	t.Parallel()
 	c, k := written(t)
 	name := fmt.Sprintf("n%d", k+1)
 	ends := func() {
@@ -171,6 +175,7 @@ func TestALogThatIsTakenAwayFromARunningNode(t *testing.T) {
 
 // Bytes of a log or of a snapshot are damaged. The node says which, and what to type.
 func TestADamagedFileIsNamed(t *testing.T) {
+	t.Parallel()
 	c, k := written(t)
 	got := raftd(t, "snapshot", "--endpoints", c.addresses[k])
 	require.Equal(t, exitDone, got.code, got.err)

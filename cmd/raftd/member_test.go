@@ -84,6 +84,7 @@ func (a *told) asked(t *testing.T, line string) said {
 
 // Who waits for a change asks for it once: to ask again would undo what others do in the meantime, which is told.
 func TestWaitingForAChangeChangesNothing(t *testing.T) {
+	t.Parallel()
 	const before, under = "n1 voter n2 voter", "n1 leaving n2 voter n5 learner"
 	for name, c := range map[string]struct {
 		states   []string

@@ -91,6 +91,7 @@ func (m *machine) back() {
 
 // The power of nodes fails under load: of one, in turn, and every third time of all at once. What was acknowledged is there.
 func TestPowerFailures(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	var machines []*machine
 	for k := range c.nodes {

@@ -12,6 +12,7 @@ import (
 // A node that is told to stop ends in good order, though it is told twice, as shells and supervisors do, and though somebody is connected
 // who says nothing.
 func TestANodeThatIsToldToStopTwice(t *testing.T) {
+	t.Parallel()
 	for range 5 {
 		at := freeAddress(t)
 		n := startNode(t, "--id", "n1", "--data", t.TempDir(), "--listen", at, "--peers", "n1="+at)

@@ -13,6 +13,7 @@ import (
 
 // What somebody else has written does not command the terminal of who reads it. A program that reads it gets it as it is.
 func TestValuesReachATerminalAsText(t *testing.T) {
+	t.Parallel()
 	at := freeAddress(t)
 	n := startNode(t, "--id", "n1", "--data", t.TempDir(), "--listen", at, "--peers", "n1="+at)
 	n.says(t, "Node n1 becomes leader")

@@ -24,6 +24,7 @@ const earlier = "1ff3bd40509280fedd627930f89677d5727b8a6a"
 // What an earlier version left on the disk, as of a crash of all nodes, is read by this one: all that was acknowledged is there, and the
 // cluster goes on from it.
 func TestDataOfAnEarlierVersion(t *testing.T) {
+	t.Parallel()
 	c := newCluster(t, 3)
 	for k := range c.nodes {
 		require.NoError(t, os.CopyFS(c.data(k), os.DirFS(filepath.Join("testdata", "earlier", fmt.Sprintf("n%d", k+1)))))

@@ -136,6 +136,7 @@ func TestNodesThatCannotStart(t *testing.T) {
 
 // Who has not said where the cluster is, and finds none, is told how to.
 func TestWhereTheNodesAreIsAskedFor(t *testing.T) {
+	t.Parallel()
 	const asks = "; set the node addresses with --endpoints or RAFTD_ENDPOINTS\n"
 	l, err := net.Listen("tcp", "127.0.0.1:7100")
 	if err != nil {

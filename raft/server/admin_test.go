@@ -91,6 +91,7 @@ func TestChangesThatNobodyCanMean(t *testing.T) {
 
 // What only the leader can do is handed on by others without a word, and said once by a leader that has to wait to do it.
 func TestWhatIsTriedAgainIsSaidOnce(t *testing.T) {
+	t.Parallel()
 	nodes := runStableCluster(t, 3, nil)
 	asked := followerOf(t, nodes...)
 	for range 3 {

@@ -13,6 +13,7 @@ import (
 // Somebody starts another node of a member's name, with an empty folder. The others are told where it is, and then by the member
 // that this is not the member.
 func TestAMemberDefendsItsAddress(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 3, nil)
 	require.NoError(t, clientOf(t, nodes...).Session().Put(within(t), "key", "value"))
 	agree(t, nodes...)

@@ -14,6 +14,7 @@ import (
 
 // A log that is gone is gone with its promises, though the folder still says whose it is: the log may have had a disk of its own.
 func TestANodeWhoseLogAloneIsGoneDoesNotBegin(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 3, nil)
 	require.NoError(t, clientOf(t, nodes...).Session().Put(within(t), "key", "value"))
 	agree(t, nodes...)
@@ -32,6 +33,7 @@ func TestANodeWhoseLogAloneIsGoneDoesNotBegin(t *testing.T) {
 
 // A node that joined, and whose disk is gone, asks to join until it is a member itself: that its name is one is not enough.
 func TestANodeThatJoinedJoinsAgainWhenItsDiskIsGone(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 3, nil)
 	leader := leaderOf(t, nodes...)
 	cfg := config(t.TempDir(), 1, addresses(t, 1))
@@ -66,6 +68,7 @@ func TestANodeThatWaitsForItsPeersStopsInGoodOrder(t *testing.T) {
 // Two nodes that lost their disks have a majority of the votes between them. They must not begin a new cluster while the node that still has
 // the data is down, and say what they wait for.
 func TestNodesThatLostTheirDisksDoNotBeginAnew(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 3, nil)
 	require.NoError(t, clientOf(t, nodes...).Session().Put(within(t), "key", "value"))
 	agree(t, nodes...)
@@ -98,6 +101,7 @@ func TestNodesThatLostTheirDisksDoNotBeginAnew(t *testing.T) {
 
 // A node that has never taken part begins although others are down, as long as a majority that has been there before does not know it.
 func TestANodeBeginsOnceAMajorityDoesNotKnowIt(t *testing.T) {
+	t.Parallel()
 	dir, at := t.TempDir(), addresses(t, 3)
 	late, err := New(config(dir, 3, at))
 	require.NoError(t, err)
@@ -117,6 +121,7 @@ func TestANodeBeginsOnceAMajorityDoesNotKnowIt(t *testing.T) {
 
 // A node is told the address of another cluster. It must not become a member there, where it would be waited for in vain.
 func TestANodeDoesNotJoinAnotherCluster(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 1, nil)
 	leader := leaderOf(t, nodes...)
 	cfg := config(t.TempDir(), 1, addresses(t, 1))
@@ -132,6 +137,7 @@ func TestANodeDoesNotJoinAnotherCluster(t *testing.T) {
 
 // n3 hears from n2 before the cluster starts, and never reaches n1. It must ask n2 again to learn of the start.
 func TestBootstrapNoticesThatTheClusterHasStarted(t *testing.T) {
+	t.Parallel()
 	dir, at := t.TempDir(), addresses(t, 4)
 	second := run(t, config(dir, 2, at[:3]))
 	cfg := config(dir, 3, at[:3])

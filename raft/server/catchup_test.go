@@ -13,6 +13,7 @@ import (
 
 // A node that was away hears of the leader long before it has what it missed. Until then the cluster cannot count on it.
 func TestANodeIsReadyOnceItHasCaughtUp(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 3, nil)
 	away := followerOf(t, nodes...)
 	away.end()
@@ -74,6 +75,7 @@ func TestACommittedEntryIsToBeCaughtUpWith(t *testing.T) {
 }
 
 func TestWhatANodeHasYetToComeTo(t *testing.T) {
+	t.Parallel()
 	n := run(t, config(t.TempDir(), 1, addresses(t, 1)))
 	leaderOf(t, n)
 	n.end() // what it knows of itself is ours now

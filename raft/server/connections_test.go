@@ -24,6 +24,7 @@ func silent(t *testing.T, n *running, many int) []net.Conn {
 
 // Clients that do nothing but keep their connections do not keep other nodes out, nor whoever asks how the node is.
 func TestIdleClientsLeaveRoomForNodes(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 3, func(c *Config) { c.MaxConnections = 8 })
 	agree(t, nodes...)
 	back := followerOf(t, nodes...)
@@ -41,6 +42,7 @@ func TestIdleClientsLeaveRoomForNodes(t *testing.T) {
 
 // A connection on which nobody has spoken holds up no node that is to stop. gRPC alone would wait for two minutes.
 func TestASilentConnectionHoldsUpNobody(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 1, nil)
 	leaderOf(t, nodes...)
 	c := silent(t, nodes[0], 1)[0]

@@ -123,6 +123,7 @@ func TestSnapshotsHoldUpNoEntry(t *testing.T) {
 
 // The log of a node whose disk is full ends the node with an error that says so, and what was acknowledged is there afterwards.
 func TestAFullDiskEndsTheNode(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 1, nil)
 	s := clientOf(t, nodes...).Session()
 	require.NoError(t, s.Put(within(t), "key", "value"))

@@ -33,6 +33,7 @@ func (b *broken) Write(p []byte) (int, error) {
 // A message of which a part comes, because the connection breaks at any place, or because it is none, is as if it were never sent: nothing of
 // it takes effect, and the node serves others.
 func TestHalfAMessage(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 1, nil)
 	n := leaderOf(t, nodes...)
 	s := clientOf(t, n).Session()

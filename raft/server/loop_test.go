@@ -31,6 +31,7 @@ func TestACallIsToldInTimeThatNobodyKnows(t *testing.T) {
 
 // A node stops although there is always something to do.
 func TestANodeStopsUnderLoad(t *testing.T) {
+	t.Parallel()
 	n := run(t, config(t.TempDir(), 1, addresses(t, 1)))
 	leaderOf(t, n)
 	<-n.booted

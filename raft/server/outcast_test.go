@@ -13,6 +13,7 @@ import (
 
 // A node that was removed while it was down is told by the others, says so once, and is quiet until it is a member again.
 func TestANodeThatWasRemovedSaysSoAndIsQuiet(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 4, nil)
 	gone := followerOf(t, nodes...)
 	others := others(nodes, gone)
@@ -50,6 +51,7 @@ func TestANodeThatWasRemovedSaysSoAndIsQuiet(t *testing.T) {
 
 // Only who is told by a later configuration is sure: not a member, and not who reaches nobody.
 func TestANodeIsAMemberWhileThereIsDoubt(t *testing.T) {
+	t.Parallel()
 	nodes := runStableCluster(t, 3, nil)
 	leader := leaderOf(t, nodes...)
 	n := followerOf(t, nodes...)
@@ -83,6 +85,7 @@ func TestWhichLinesTellOfElections(t *testing.T) {
 
 // Who hears of a leader is a member again at once, however soon it loses that one, and whatever was found out before is not held against it.
 func TestANodeThatHearsOfALeaderIsNoOutcast(t *testing.T) {
+	t.Parallel()
 	n := run(t, config(t.TempDir(), 1, addresses(t, 1)))
 	leaderOf(t, n)
 	require.False(t, n.castOut(n.view.get().ConfigurationIndex))

@@ -22,6 +22,7 @@ import (
 )
 
 func TestAClientIsLedToTheLeaderFromAnyNode(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 3, nil)
 	leaderOf(t, nodes...)
 	for k, n := range nodes {
@@ -42,6 +43,7 @@ func TestAClientIsLedToTheLeaderFromAnyNode(t *testing.T) {
 
 // A client that reaches one node only, and not the leader, is served by way of that node.
 func TestANodeHandsOnWhatOnlyTheLeaderCanDo(t *testing.T) {
+	t.Parallel()
 	nodes := runStableCluster(t, 3, nil)
 	follower := followerOf(t, nodes...)
 	kv := raftpb.NewKVClient(conn(t, follower))
@@ -70,6 +72,7 @@ func TestANodeHandsOnWhatOnlyTheLeaderCanDo(t *testing.T) {
 }
 
 func TestARequestSentTwiceTakesEffectOnce(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 1, nil)
 	leaderOf(t, nodes...)
 	kv := raftpb.NewKVClient(conn(t, nodes[0]))
@@ -85,6 +88,7 @@ func TestARequestSentTwiceTakesEffectOnce(t *testing.T) {
 }
 
 func TestStatusTellsOfAllMembers(t *testing.T) {
+	t.Parallel()
 	nodes := runStableCluster(t, 3, nil)
 	require.NoError(t, clientOf(t, nodes...).Session().Put(within(t), "key", "value"))
 	leader := leaderOf(t, nodes...)
@@ -116,6 +120,7 @@ func TestStatusTellsOfAllMembers(t *testing.T) {
 // A node that joins is sent a snapshot when the log does not reach back, becomes a voter, and once removed does not come
 // back by itself.
 func TestANodeJoinsAndLeaves(t *testing.T) {
+	t.Parallel()
 	often := func(c *Config) { c.SnapshotEvery, c.SnapshotKeep, c.SegmentBytes = 20, 5, 4096 }
 	nodes := runStableCluster(t, 3, often)
 	s := clientOf(t, nodes...).Session()
@@ -148,6 +153,7 @@ func TestANodeJoinsAndLeaves(t *testing.T) {
 
 // Members come and go by hand, too: a learner stays one until it is promoted, and a node that nobody can place is asked for.
 func TestChangesOfMembers(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 1, nil)
 	leaderOf(t, nodes...)
 	admin := raftpb.NewAdminClient(conn(t, nodes[0]))
@@ -177,6 +183,7 @@ func TestChangesOfMembers(t *testing.T) {
 
 // Who leaves for another is a voter until that one has caught up, and says so; it cannot itself have it otherwise.
 func TestAMemberIsSwappedForAnother(t *testing.T) {
+	t.Parallel()
 	nodes := runStableCluster(t, 3, nil)
 	leader, leaver := leaderOf(t, nodes...), followerOf(t, nodes...)
 	admin := raftpb.NewAdminClient(conn(t, leader))
@@ -203,6 +210,7 @@ func TestAMemberIsSwappedForAnother(t *testing.T) {
 
 // A node whose disk is gone is another one: it does not vote in the name of the one that made promises, until it is added.
 func TestANodeWhoseDiskIsGoneIsAddedAgain(t *testing.T) {
+	t.Parallel()
 	nodes := runStableCluster(t, 3, nil)
 	s := clientOf(t, nodes...).Session()
 	require.NoError(t, s.Put(within(t), "key", "value"))
@@ -238,6 +246,7 @@ func TestANodeWhoseDiskIsGoneIsAddedAgain(t *testing.T) {
 }
 
 func TestLeadershipIsHandedOver(t *testing.T) {
+	t.Parallel()
 	nodes := runStableCluster(t, 3, nil)
 	leader, to := leaderOf(t, nodes...), followerOf(t, nodes...)
 	admin := raftpb.NewAdminClient(conn(t, followerOf(t, nodes...)))
@@ -256,6 +265,7 @@ func TestLeadershipIsHandedOver(t *testing.T) {
 
 // Whoever stops a leader in good order finds another one at once, not after an election timeout.
 func TestALeaderThatStopsHandsOver(t *testing.T) {
+	t.Parallel()
 	nodes := runStableCluster(t, 3, func(c *Config) {
 		c.Timeouts = raft.Timeouts{ElectionMin: time.Second, ElectionMax: 2 * time.Second, Heartbeat: 100 * time.Millisecond}
 	})
@@ -269,6 +279,7 @@ func TestALeaderThatStopsHandsOver(t *testing.T) {
 }
 
 func TestASnapshotIsTakenWhenAsked(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 1, nil)
 	require.NoError(t, clientOf(t, nodes...).Session().Put(within(t), "key", "value"))
 	admin := raftpb.NewAdminClient(conn(t, nodes[0]))
@@ -286,6 +297,7 @@ func TestASnapshotIsTakenWhenAsked(t *testing.T) {
 
 // A snapshot that is asked for while an older one is being written is taken once that is done.
 func TestASnapshotIsTakenAfterTheOneBefore(t *testing.T) {
+	t.Parallel()
 	n := run(t, config(t.TempDir(), 1, addresses(t, 1)))
 	s := clientOf(t, n).Session()
 	admin := raftpb.NewAdminClient(conn(t, n))
@@ -317,6 +329,7 @@ func TestASnapshotIsTakenAfterTheOneBefore(t *testing.T) {
 }
 
 func TestHealth(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 1, nil)
 	health := healthpb.NewHealthClient(conn(t, nodes[0]))
 	for _, service := range []string{"", ReadyService} {
@@ -329,6 +342,7 @@ func TestHealth(t *testing.T) {
 
 // The control service is there for tests that ask for it, and for nobody else.
 func TestControlIsForTests(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 1, nil)
 	_, err := raftpb.NewControlClient(conn(t, nodes[0])).FireTimer(within(t), &raftpb.Timer{})
 	require.Equal(t, codes.Unimplemented, status.Code(err))
@@ -351,6 +365,7 @@ func TestControlIsForTests(t *testing.T) {
 
 // What is too large is refused by whoever sees it first, and hurts nobody.
 func TestWhatIsTooLargeIsRefused(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 1, nil)
 	leaderOf(t, nodes...)
 	err := clientOf(t, nodes...).Session().Put(within(t), "key", strings.Repeat("x", 100<<20))
@@ -373,6 +388,7 @@ func TestWhatIsTooLargeIsRefused(t *testing.T) {
 
 // A node that has as many requests as it takes says so, instead of collecting them.
 func TestABusyNodeSaysSo(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 3, func(c *Config) {
 		patient(c)
 		c.MaxRequests = 4
@@ -404,6 +420,7 @@ func TestABusyNodeSaysSo(t *testing.T) {
 
 // Connections beyond the limit wait until another one ends.
 func TestConnectionsAreLimited(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 1, func(c *Config) { c.MaxConnections = 2 })
 	leaderOf(t, nodes...)
 	first, second, third := clientOf(t, nodes...), clientOf(t, nodes...), clientOf(t, nodes...)

@@ -12,6 +12,7 @@ import (
 
 // A stream between nodes begins with who speaks to whom. What does not fit is refused, with the reason.
 func TestStrangersAreRefused(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 1, nil)
 	leaderOf(t, nodes...)
 	peer := raftpb.NewPeerClient(conn(t, nodes[0]))

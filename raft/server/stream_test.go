@@ -27,6 +27,7 @@ func gets(key string, n int) *raftpb.Requests {
 
 // A client that has no more requests is answered those it has made.
 func TestAStreamThatHasNoMoreRequestsIsAnswered(t *testing.T) {
+	t.Parallel()
 	nodes := runCluster(t, 3, nil)
 	leader := leaderOf(t, nodes...)
 	stream, err := raftpb.NewKVClient(conn(t, leader)).Stream(within(t))
@@ -52,6 +53,7 @@ func TestAStreamThatHasNoMoreRequestsIsAnswered(t *testing.T) {
 // A client that does not read what it is answered is not listened to any more, before its answers fill the memory; once it reads it
 // gets them all.
 func TestAClientThatDoesNotReadWaits(t *testing.T) {
+	t.Parallel()
 	n := run(t, config(t.TempDir(), 1, addresses(t, 1)))
 	leaderOf(t, n)
 	require.NoError(t, clientOf(t, n).Session().Put(within(t), "large", strings.Repeat("x", 16<<10)))
@@ -90,6 +92,7 @@ func TestAClientThatDoesNotReadWaits(t *testing.T) {
 
 // Appending makes no value that no message holds: whatever is stored can be read.
 func TestAppendingEndsBeforeAValueThatNoMessageHolds(t *testing.T) {
+	t.Parallel()
 	n := run(t, config(t.TempDir(), 1, addresses(t, 1)))
 	leaderOf(t, n)
 	s := clientOf(t, n).Session()

@@ -119,6 +119,7 @@ func TestAttach(t *testing.T) {
 
 // A test may come later, to a node that did not wait for it, and another after it.
 func TestAttachLater(t *testing.T) {
+	t.Parallel()
 	r := runCluster(t, 1, func(c *Config) { c.TestControl = true })[0]
 	leaderOf(t, r)
 	require.NoError(t, clientOf(t, r).Session().Put(within(t), "color", "blue"))
@@ -136,6 +137,7 @@ func TestAttachLater(t *testing.T) {
 
 // What a test says first, and what makes no sense.
 func TestAttachRefuses(t *testing.T) {
+	t.Parallel()
 	r := runCluster(t, 1, func(c *Config) { c.TestControl = true })[0]
 	leaderOf(t, r)
 	stream, err := raftpb.NewControlClient(conn(t, r)).Attach(within(t))
