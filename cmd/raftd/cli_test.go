@@ -22,7 +22,7 @@ func TestMain(m *testing.M) {
 	}
 	// A test stays serial if it needs an answer within a second or two, or locks a data directory in this process: a
 	// child that another test forks would hold that lock until its exec.
-	tier.Overlap(4)
+	tier.Overlap(3)
 	os.Exit(m.Run())
 }
 

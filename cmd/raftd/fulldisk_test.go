@@ -172,5 +172,9 @@ func TestASnapshotThatDoesNotFit(t *testing.T) {
 	}
 	got = raftd(t, "snapshot", "--endpoints", c.addresses[1])
 	require.Equal(t, exitDone, got.code, got.err)
-	require.NotContains(t, raftd(t, "status", "--endpoints", c.addresses[1]).err, "n2")
+	eventually(t, "n2 has no warning, not even of an election", func() bool {
+		warnings := raftd(t, "status", "--endpoints", c.addresses[1]).err
+		require.NotContains(t, warnings, "n2: its log keeps growing")
+		return !strings.Contains(warnings, "n2")
+	})
 }

@@ -63,11 +63,6 @@ func config(dir string, k int, addresses []string) Config {
 	}
 }
 
-// patient has nobody depose a leader that a busy machine keeps waiting. The first election takes a second or two.
-func patient(c *Config) {
-	c.Timeouts.ElectionMin, c.Timeouts.ElectionMax = time.Second, 2*time.Second
-}
-
 // run starts a node, which is stopped at the end of the test.
 func run(t testing.TB, cfg Config) *running {
 	t.Helper()

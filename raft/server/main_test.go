@@ -7,6 +7,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	tier.Overlap(6)
+	// Tests that move many megabytes stay serial, because they would delay the heartbeats of the others.
+	tier.Overlap(4)
 	m.Run()
 }

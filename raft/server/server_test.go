@@ -252,7 +252,8 @@ func TestLeadershipIsHandedOver(t *testing.T) {
 	admin := raftpb.NewAdminClient(conn(t, followerOf(t, nodes...)))
 	request := &raftpb.TransferRequest{To: uint64(to.cfg.ID)}
 	r, err := admin.Transfer(within(t), request)
-	if status.Code(err) == codes.Aborted { // the leader stopped waiting on a slow machine, but the transfer continues
+	// On a slow machine, the leader stops waiting before or after it steps down, but the transfer continues.
+	if code := status.Code(err); code == codes.Aborted || code == codes.DeadlineExceeded {
 		eventually(t, "the transfer ends", func() bool { return leader.view.get().Leader == to.cfg.ID })
 		r, err = raftpb.NewAdminClient(conn(t, to)).Transfer(within(t), request)
 	}
@@ -365,7 +366,6 @@ func TestControlIsForTests(t *testing.T) {
 
 // What is too large is refused by whoever sees it first, and hurts nobody.
 func TestWhatIsTooLargeIsRefused(t *testing.T) {
-	t.Parallel()
 	nodes := runCluster(t, 1, nil)
 	leaderOf(t, nodes...)
 	err := clientOf(t, nodes...).Session().Put(within(t), "key", strings.Repeat("x", 100<<20))
@@ -389,10 +389,7 @@ func TestWhatIsTooLargeIsRefused(t *testing.T) {
 // A node that has as many requests as it takes says so, instead of collecting them.
 func TestABusyNodeSaysSo(t *testing.T) {
 	t.Parallel()
-	nodes := runCluster(t, 3, func(c *Config) {
-		patient(c)
-		c.MaxRequests = 4
-	})
+	nodes := runStableCluster(t, 3, func(c *Config) { c.MaxRequests = 4 })
 	leader := leaderOf(t, nodes...)
 	for _, n := range nodes {
 		if n != leader {
@@ -413,6 +410,9 @@ func TestABusyNodeSaysSo(t *testing.T) {
 		for _, r := range answers.Responses {
 			statuses[r.Status]++
 			n++
+			if n == 6 { // the leader answers the other four when it steps down
+				require.NoError(t, leader.onLoop(within(t), func() { leader.loop.replica.SetTimeouts(leader.cfg.Timeouts) }))
+			}
 		}
 	}
 	require.Equal(t, 6, statuses[raftpb.Status_STATUS_BUSY]+statuses[raftpb.Status_STATUS_NOT_LEADER], "%v", statuses)

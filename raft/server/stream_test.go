@@ -92,7 +92,6 @@ func TestAClientThatDoesNotReadWaits(t *testing.T) {
 
 // Appending makes no value that no message holds: whatever is stored can be read.
 func TestAppendingEndsBeforeAValueThatNoMessageHolds(t *testing.T) {
-	t.Parallel()
 	n := run(t, config(t.TempDir(), 1, addresses(t, 1)))
 	leaderOf(t, n)
 	s := clientOf(t, n).Session()
