@@ -44,6 +44,7 @@ func (s *server) capabilities() *capability.Set {
 		{For: capability.Candidates, Gap: capability.Gap{Remedy: "set log.candidate in the server file"}},
 		{For: capability.Terms, Gap: capability.Gap{Remedy: `capture (?P<term>\d+) in the server file's log patterns`}},
 	}
+	c.ReadRemedy = s.found.ReadRemedy
 	if s.found.Protocol != nil {
 		return new(c.WithWire(s.found.Protocol.Dialect))
 	}

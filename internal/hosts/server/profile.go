@@ -21,6 +21,8 @@ type Profile struct {
 	Operations capability.Capability
 	// ClientKeys holds the guesses that have passed their tests, as JSON objects that are added to the client in order.
 	ClientKeys []string
+	// ReadRemedy tells the user how to add a read if the client has none. It may be "".
+	ReadRemedy string
 	// Missing is [serverclient.Interpreter.Missing].
 	Missing string
 	// Refusals are added to client.unknown.

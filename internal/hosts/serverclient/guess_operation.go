@@ -329,6 +329,11 @@ func (g *Guess) WithMissing(name serverfile.OperationName, r *Response) *Guess {
 	return nil
 }
 
+// WithMissingBody returns a guess that takes exactly this response, with any numbers, for that to a missing key.
+func (g *Guess) WithMissingBody(name serverfile.OperationName, r *Response) *Guess {
+	return g.withResponseKey(name, "missing", `\A\s*`+general(strings.TrimSpace(string(r.Body)))+`\s*\z`)
+}
+
 // Describe names the request of an operation, without the parts that may hold credentials.
 func (g *Guess) Describe(name serverfile.OperationName) string {
 	keys, _ := g.client[g.Protocol()].(object)

@@ -132,7 +132,9 @@ var saysError = regexp.MustCompile(`(?i)^\s*(\w+ ){0,2}(error|fail|failed|failur
 
 func (in *Interpreter) interpret(op operation, r Response) Reply {
 	switch {
-	case in.Spec.IsUnknown(r.Status, r.Body): // first, because a refusal may also say "swapped": false
+	case op.Read != nil && r.OK() && describesWhole(op.Read.Missing, r):
+		return succeeded(kv.Result{})
+	case in.Spec.IsUnknown(r.Status, r.Body): // early, because a refusal may also say "swapped": false
 		return failed(&ResponseError{Response: r})
 	case saysNotLeader.Match(r.Body) && !in.Spec.IsDefinite(r.Status, r.Body): // it may also say "found": false
 		return failed(&ResponseError{Response: r})
@@ -165,6 +167,13 @@ func (in *Interpreter) interpret(op operation, r Response) Reply {
 		return extract(&op.Read.Extract, op.vars, r.Body)
 	}
 	return succeeded(kv.Result{Value: op.vars["expect"], Swapped: op.CAS != nil})
+}
+
+// describesWhole reports whether a pattern matches a response and is anchored with \A and \z. That is more specific
+// than any pattern for a refusal.
+func describesWhole(m *serverfile.Match, r Response) bool {
+	return m != nil && m.Pattern != nil && strings.HasPrefix(m.Pattern.String(), `\A`) &&
+		strings.HasSuffix(m.Pattern.String(), `\z`) && m.Matches(r.Status, r.Body)
 }
 
 // errorInBody returns the fields by which a JSON object reports an error, with the texts that explain it, or "" if it

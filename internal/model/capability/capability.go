@@ -144,6 +144,8 @@ type Set struct {
 	WireRules map[string]Gap
 	// Hints explain missing capabilities in the subject's own terms. The first match wins over the general wording.
 	Hints []Hint
+	// ReadRemedy, if set, shows in several lines how to add a read to the client.
+	ReadRemedy string
 	// Details lists the lines of the start-up check's summary that a command prints only on request.
 	Details []string
 	// Monitored lists the invariants that the subject's host verifies by itself.

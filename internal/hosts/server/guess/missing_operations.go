@@ -43,7 +43,28 @@ func outcomeOf(e *trial.Exchange) outcome {
 func (o *operationTrial) reject(name serverfile.OperationName, guess *serverclient.Guess, problem error) {
 	if o.doubts[name] == "" && !errors.Is(problem, errUnavailable) {
 		o.doubts[name] = rejection(fmt.Sprintf("%s as the %s", guess.Describe(name), name), problem.Error())
+		if name == serverfile.OpRead {
+			o.doubtfulRead = guess
+		}
 	}
+}
+
+// readRemedy returns the step that gives a client its read, with the likeliest request and the keys that were guessed.
+// It returns "" if there is no such request.
+func (o *operationTrial) readRemedy(found *server.Profile) string {
+	read := o.doubtfulRead
+	if read == nil && o.client.Spec().Kind() != "" {
+		guesses := serverclient.GuessOperation(serverfile.OpRead, o.client.Spec(), o.client.Schema(), &serverclient.Routes{})
+		read = cmp.Or(guesses...)
+	}
+	if read == nil {
+		return ""
+	}
+	block, err := serverclient.Block(append(slices.Clone(found.ClientKeys), read.JSON())...)
+	if err != nil {
+		return ""
+	}
+	return "correct this read, and add these keys to the server file:\n" + block
 }
 
 func rejection(request, problem string) string {
@@ -122,10 +143,8 @@ func (o *operationTrial) findRead(
 			if s == nil {
 				continue
 			}
-			if e := o.call(s, o.writer, kv.Get, o.newKey(like)); e.Raw != nil && located.WithMissing(name, e.Raw) != nil {
-				located = located.WithMissing(name, e.Raw)
-				s = extend(base, located)
-			}
+			located = describeMissing(located, name, s.Spec(), o.call(s, o.writer, kv.Get, o.newKey(like)).Raw)
+			s = extend(base, located)
 			if s == nil {
 				continue
 			}
@@ -145,6 +164,21 @@ func (o *operationTrial) findRead(
 		return outcomeOf(e)
 	})
 	return found
+}
+
+// describeMissing adds the response for a missing key to a guess. That response may share a field, such as an empty
+// value, with the refusal of a write. It then counts only as a whole, and the reads at followers and at isolated nodes
+// test that no refusal looks the same.
+func describeMissing(
+	guess *serverclient.Guess, name serverfile.OperationName, client *serverfile.Client, r *serverclient.Response,
+) *serverclient.Guess {
+	switch {
+	case r == nil:
+		return guess
+	case r.OK() && client.IsUnknown(r.Status, r.Body):
+		return guess.WithMissingBody(name, r)
+	}
+	return cmp.Or(guess.WithMissing(name, r), guess)
 }
 
 // guessOptional returns the guesses that describe an optional operation, or nil.
@@ -295,6 +329,8 @@ func (o *operationTrial) addRead(found *server.Profile, routes *serverclient.Rou
 	if answers == nil || wrong {
 		const none = "no request was found that reads a key; to check reads too, describe one under client"
 		found.Notef("%s", cmp.Or(o.doubts[serverfile.OpRead], none))
+		o.client = base
+		found.ReadRemedy = o.readRemedy(found)
 		return false
 	}
 	if write != nil {

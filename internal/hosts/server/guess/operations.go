@@ -50,6 +50,8 @@ type operationTrial struct {
 	writer raft.NodeID
 	// doubts describes, for each operation, the first guess that has taken effect and then failed its test.
 	doubts map[serverfile.OperationName]string
+	// doubtfulRead is that guess for the read, or nil.
+	doubtfulRead *serverclient.Guess
 }
 
 const operationsPhase = "trying the client's operations"
@@ -73,6 +75,9 @@ func Operations(ctx context.Context, desc *server.Description, found server.Prof
 	guesses := client.Kind() != "" && !client.WriteOnly() && !desc.HasWorkload() && client.Etcd == nil
 	if client.Guess != nil {
 		guesses = *client.Guess && client.Kind() != "" && !found.WritesOnlyAccepted
+	}
+	if client.WriteOnly() {
+		found.ReadRemedy = o.readRemedy(&found)
 	}
 	if !guesses && optionalOperations(client) == 0 || !t.AwaitService(operationsPhase) {
 		return found, ctx.Err()

@@ -51,6 +51,10 @@ func (c Compose) Open(ctx context.Context) (*subject.Subject, []string, error) {
 	if err != nil && ctx.Err() == nil && d.project.Nodes() != nil {
 		err = d.project.BlameOmitted(err)
 	}
+	if err == nil && under.Capabilities().ReadRemedy != "" { // that file also has the guessed write, with its ports
+		first := "save the server file that `raftsim server " + d.project.Path() + "` prints; "
+		under.Declared.ReadRemedy = first + under.Declared.ReadRemedy
+	}
 	summary = slices.Concat(d.summary(), summary)
 	return under, summary, errors.Join(err, d.project.Close())
 }

@@ -176,7 +176,11 @@ func submit(q Request) Response {
 func serveClients() {
 	l, err := net.Listen("tcp", ":8000")
 	check(err)
-	check(rpc.Register(Store{}))
+	var store any = Store{}
+	if has("terse") {
+		store = terseStore{}
+	}
+	check(rpc.RegisterName("Store", store))
 	if has("http") || has("boards") {
 		check(http.Serve(l, routes()))
 	}
@@ -273,5 +277,32 @@ func (Store) Set(p Pair, r *Response) error {
 // Lookup reads a key.
 func (Store) Lookup(key string, r *Response) error {
 	*r = submit(Request{Op: "get", Key: key})
+	return nil
+}
+
+// Outcome is a response whose refusal has an empty value, as the read of a missing key has.
+type Outcome struct {
+	Served bool
+	Value  string
+}
+
+// terseStore serves net/rpc with outcomes.
+type terseStore struct{}
+
+func outcome(r Response) Outcome { return Outcome{r.OK && !has("no-flag"), r.Value} }
+
+// Set writes a key.
+func (terseStore) Set(p Pair, o *Outcome) error {
+	r := submit(Request{Op: "set", Key: p.Key, Value: p.Value})
+	if r.OK {
+		r.Value = "done"
+	}
+	*o = outcome(r)
+	return nil
+}
+
+// Lookup reads a key.
+func (terseStore) Lookup(key string, o *Outcome) error {
+	*o = outcome(submit(Request{Op: "get", Key: key}))
 	return nil
 }
