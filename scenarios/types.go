@@ -107,7 +107,9 @@ type Options = verdict.Options
 // # Methods
 //
 //	// At calls f at a virtual time, or as the next event if that time has passed. f may inject faults through
-//	// Run.World. It is an error for Script to choose a time after the scenario's duration.
+//	// Run.World. A step must take place: one that the run never reaches is an error, unless the same function
+//	// has run before, as in a loop. Script itself must choose times within the scenario's duration. A fault
+//	// without an effect is a gap of the pass.
 //	At(t time.Duration, f func())
 //
 //	// Event is the id of the last event.
@@ -126,7 +128,7 @@ type Options = verdict.Options
 //	// Now returns the virtual time of the last event, or the time at which the run stopped.
 //	Now() time.Duration
 //
-//	// OnEnd calls f once the cluster has settled and every other check has passed.
+//	// OnEnd calls f once the cluster has settled and every expectation has held, before the final reads.
 //	OnEnd(f func())
 //
 //	// OnEvent calls f between events, to check an invariant. f must not change the simulation; use Run.At for

@@ -6,6 +6,7 @@ import (
 	"math/bits"
 	"time"
 
+	"raftsim/internal/fault"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 )
@@ -78,11 +79,12 @@ func scaled(d time.Duration, num, den uint64, up bool) time.Duration {
 func (w *World) SetClock(id raft.NodeID, c Clock) bool {
 	n := w.node(id)
 	if n == nil || c.Drift <= -million || c.Drift >= million {
-		return false
+		return w.reject(fault.Clock, id)
 	}
 	e := Event{Kind: EventClock, Node: id, Clock: c}
 	w.mark(e)
-	w.recordSetting("clock", &e, c.Drift != 0)
+	recordSetting(w, fault.Clock, &e, c, c, c.Drift != 0)
+	defer w.combine(fault.Clock, &e)
 	if c.Drift == 0 && c.Jump != 0 {
 		w.recordOnce("clock", &e)
 	}

@@ -54,11 +54,12 @@ func (f Fate) String() string {
 func (w *World) SetDisk(id raft.NodeID, c Disk) bool {
 	n := w.node(id)
 	if n == nil {
-		return false
+		return w.reject(fault.Disk, id)
 	}
 	e := Event{Kind: EventDisk, Node: id, Disk: c}
 	w.mark(e)
-	w.recordSetting("disk", &e, c != w.config.Disk)
+	recordSetting(w, fault.Disk, &e, n.disk.spec, c, c != w.config.Disk)
+	defer w.combine(fault.Disk, &e)
 	w.Mix(uint64(c.SyncLatency.Min))
 	w.Mix(uint64(c.SyncLatency.Max))
 	w.Mix(flag(c.Full) | flag(c.FailSyncs)<<1 | uint64(c.Unsynced)<<2 | flag(c.Lies)<<4 | flag(c.Copied)<<5 | uint64(c.Crashes)<<8)
@@ -177,7 +178,7 @@ func (d *disk) burn() {
 func (w *World) Rot(id raft.NodeID, suffix string) bool {
 	n := w.node(id)
 	if n == nil {
-		return false
+		return w.reject("rot", id)
 	}
 	total := uint64(0)
 	for i := range n.disk.durable {

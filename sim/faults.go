@@ -278,11 +278,12 @@ func (w *World) severNewest(c *cut) {
 // overtaken. It returns false if the link does not exist.
 func (w *World) SetLink(from, to raft.NodeID, l Link) bool {
 	if w.node(from) == nil || w.node(to) == nil || from == to {
-		return false
+		return w.reject(fault.Network, min(from, to))
 	}
 	e := Event{Kind: EventLink, From: from, Node: to, Link: l}
 	w.mark(e)
-	w.recordSetting("network", &e, l != w.config.Link)
+	recordSetting(w, fault.Network, &e, w.Link(from, to), l, l != w.config.Link)
+	defer w.combine(fault.Network, &e)
 	w.between(from, to).renew(w.manner(l), w.now)
 	return true
 }
@@ -291,7 +292,8 @@ func (w *World) SetLink(from, to raft.NodeID, l Link) bool {
 func (w *World) SetClientLink(l Link) {
 	e := Event{Kind: EventLink, Link: l}
 	w.mark(e)
-	w.recordSetting("network", &e, l != w.baseClientLink)
+	recordSetting(w, fault.Network, &e, w.config.ClientLink, l, l != w.baseClientLink)
+	defer w.combine(fault.Network, &e)
 	w.config.ClientLink, w.layeredClients = l, nil
 	m := w.manner(l)
 	w.eachClientLink(func(l *link) { l.renew(m, w.now) })

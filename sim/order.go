@@ -25,7 +25,7 @@ type order struct {
 func (w *World) FireTimer(id raft.NodeID, t TimerID) bool {
 	n := w.node(id)
 	if n == nil || n.process == nil || t >= replica.Timers {
-		return false
+		return w.reject("timeout", id)
 	}
 	w.recordOnce("timeout", &Event{Kind: EventTimer, Node: id, Timer: t, Forced: true})
 	w.fireTimer(n, t)
@@ -41,9 +41,11 @@ func (w *World) fireTimer(n *node, t TimerID) {
 // the node is down or not [Tunable].
 func (w *World) SetTimeouts(id raft.NodeID, t Timeouts) bool {
 	if !can[Tunable](w, id) {
-		return false
+		return w.reject(fault.Timeouts, id)
 	}
-	w.recordOnce("timeouts", &Event{Kind: EventTimeouts, Node: id, Timeouts: t})
+	e := Event{Kind: EventTimeouts, Node: id, Timeouts: t}
+	w.recordOnce(fault.Timeouts, &e)
+	recordSetting(w, fault.Timeouts, &e, t, t, false)
 	return w.order(id, order{kind: EventTimeouts, timeouts: t})
 }
 
@@ -51,7 +53,7 @@ func (w *World) SetTimeouts(id raft.NodeID, t Timeouts) bool {
 // when the node is not up, its process is not [Transferable], or there is no such successor.
 func (w *World) Transfer(id, to raft.NodeID) bool {
 	if !can[Transferable](w, id) || w.node(to) == nil {
-		return false
+		return w.reject("transfer", min(id, to))
 	}
 	return w.order(id, order{kind: EventTransfer, successor: to})
 }
@@ -69,7 +71,7 @@ func (w *World) Reconfigure(id raft.NodeID, change *Change) bool {
 // when the node is not up or its process is not [Compactable].
 func (w *World) Compact(id raft.NodeID) bool {
 	if !can[Compactable](w, id) {
-		return false
+		return w.reject("snapshot", id)
 	}
 	return w.order(id, order{kind: EventCompact})
 }

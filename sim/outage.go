@@ -15,7 +15,7 @@ import (
 func (w *World) Crash(id raft.NodeID) bool {
 	n := w.node(id)
 	if n == nil || n.boots == 0 && !n.booting {
-		return false
+		return w.reject("crash", id)
 	}
 	f, _ := w.claim("crash", &Event{Kind: EventCrash, Node: id})
 	crashed := w.crash(n)
@@ -60,7 +60,7 @@ func (w *World) Revive(id raft.NodeID) bool {
 func (w *World) Wipe(id raft.NodeID) bool {
 	n := w.node(id)
 	if n == nil || n.boots == 0 && !n.booting {
-		return false
+		return w.reject("wipe", id)
 	}
 	e := Event{Kind: EventWipe, Node: id}
 	f, _ := w.claim("wipe", &e)
@@ -80,10 +80,10 @@ func (w *World) Wipe(id raft.NodeID) bool {
 func (w *World) Pause(id raft.NodeID) bool {
 	n := w.node(id)
 	if n == nil {
-		return false
+		return w.reject("pause", id)
 	}
 	if acting, _ := w.faults.Acting(); n.process == nil && (acting == nil || !acting.Bounded) {
-		return false // only a pause with a planned end applies to a later boot
+		return w.reject("pause", id) // only a pause with a planned end applies to a later boot
 	}
 	f, _ := w.claim("pause", &Event{Kind: EventPause, Node: id})
 	pauses := n.process != nil && !n.paused

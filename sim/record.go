@@ -37,18 +37,52 @@ func (w *World) recordOnce(kind string, e *Event) {
 	}
 }
 
-// recordSetting records a setting that is made outside any fault, and ends the one that it replaces. faulty reports
-// whether it differs from the initial setting.
-func (w *World) recordSetting(kind string, e *Event, faulty bool) {
+// recordSetting records a setting that is made outside any fault, in place of the caller's previous one. faulty reports
+// whether it is a fault. The caller must apply it, and then call [World.combine].
+func recordSetting[T comparable](w *World, kind string, e *Event, current, next T, faulty bool) {
 	f, origin := w.faults.Acting()
-	if f != nil {
+	switch {
+	case f != nil:
 		return
-	}
-	if faulty && origin != fault.Baseline {
+	case faulty && origin != fault.Baseline:
 		f, _ = w.claim(kind, e)
 		f.Effects++
+	case origin == fault.Code: // it may undo a lasting setting of the timeline
+		f = w.faults.Open(&fault.Fault{Origin: fault.Baseline, Kind: kind})
+	default:
+		w.faults.Replace(slotOf(kind, e), nil)
+		return
 	}
-	w.faults.Replace(fault.Slot{Kind: kind, Link: fault.Link{From: e.From, To: e.Node}}, f)
+	fault.Set(&w.faults, slotOf(kind, e), f, current, next)
+}
+
+func slotOf(kind string, e *Event) fault.Slot {
+	return fault.Slot{Kind: kind, Link: fault.Link{From: e.From, To: e.Node}}
+}
+
+// byCode reports whether the current change is made by a user's Go code.
+func (w *World) byCode() bool {
+	f, origin := w.faults.Acting()
+	return f == nil && origin == fault.Code
+}
+
+// combine lets the owner of the other faults derive a setting that Go code has just changed.
+func (w *World) combine(kind string, e *Event) {
+	if w.byCode() && w.faults.OnSetting != nil {
+		w.faults.OnSetting(slotOf(kind, e))
+	}
+}
+
+// reject records a fault of Go code that has no node to act on, and returns false.
+func (w *World) reject(kind string, id raft.NodeID) bool {
+	if w.byCode() {
+		reason := id.String() + " was not in a state to be affected"
+		if w.node(id) == nil {
+			reason = "it named no node, as Leader does while there is none"
+		}
+		w.faults.Add(&fault.Fault{Kind: kind, Text: "a " + kind + " is skipped", Futile: reason})
+	}
+	return false
 }
 
 // request returns the acting fault if it is a request, which the node's answer then completes.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"raftsim/internal/fault"
 	"raftsim/raft"
 )
 
@@ -22,11 +23,12 @@ func (t Timers) String() string {
 func (w *World) SetTimers(id raft.NodeID, t Timers) bool {
 	n := w.node(id)
 	if n == nil {
-		return false
+		return w.reject(fault.Timers, id)
 	}
 	e := Event{Kind: EventTimers, Node: id, Timers: t}
 	w.mark(e)
-	w.recordSetting("timers", &e, t != Timers{})
+	recordSetting(w, fault.Timers, &e, t, t, t != Timers{})
+	defer w.combine(fault.Timers, &e)
 	for _, d := range [...]time.Duration{t.Late.Min, t.Late.Max, t.Early.Min, t.Early.Max} {
 		w.Mix(uint64(d))
 	}

@@ -96,7 +96,7 @@ func TestDriftBeyondTheBoundIsOutsideTheFaultModel(t *testing.T) {
 	}
 
 	// Only reads depend on the bound.
-	counts := `expect: [{always: [election-safety]}, {elections: "== 1"}]`
+	counts := `expect: [{always: [election-safety]}, {elections: "== 1"}, {history: unchecked}]`
 	r := scenariotest.Parse(t, slowLeaderClock+counts).Run(1, scenarios.Options{})
 	require.Equal(t, "counts", r.Property)
 	require.Empty(t, r.Fields.Outside)

@@ -225,12 +225,18 @@ func (t *Trace) Verify(o judge.Options, by string, run func(judge.Options) judge
 	line, more := t.lines.Text(), true // of the first event
 	var parted error
 	last, beyond := uint64(0), ""
+	// The traces of earlier releases end before the final reads. beforeReads is then the fingerprint up to there.
+	var beforeReads uint64
 	o.Failure, o.Continue = t.Failure, t.Continue
 	o.Each = func(r *judge.Run, e *sim.Event) {
 		if parted != nil || beyond != "" {
 			return
 		}
 		now := TraceLine(e)
+		if fingerprint, concluded := judge.Concluded(r); !more && concluded {
+			beforeReads = fingerprint
+			return
+		}
 		if !more {
 			beyond = now
 			return
@@ -269,6 +275,8 @@ func (t *Trace) Verify(o judge.Options, by string, run func(judge.Options) judge
 		res = run(o)
 	} else if beyond != "" {
 		return t.differs(last+1, "", beyond, by)
+	} else if beforeReads != 0 {
+		res.Fingerprint = beforeReads
 	}
 	if now := fmt.Sprintf("%016x", res.Fingerprint); now != print {
 		return t.diverged(0, fmt.Sprintf("%s: the events match, but their contents differ: fingerprint %s is now %s%s",

@@ -24,6 +24,9 @@ var (
 	UnwantedLeader = define(elected, "unexpected-leader", 0, "",
 		"{node} leads term {term} and a majority follows it, expected no leader from {from} to {to}",
 		"{node} leads the cluster, but no leader was expected from {from} to {to}")
+	NotSteppedDown = define(elected, "not-stepped-down", 0, "",
+		"{node} believes that it leads term {term}, expected every leader to have stepped down from {from} to {to}",
+		"{node} still believes that it leads term {term}")
 	OtherLeader = define(elected, "other-leader", 0, "",
 		"{node} leads term {term}, expected {peer} to lead", "{node} leads term {term} instead of {peer}")
 	NamedLeaderMissing = define(elected, "named-leader-missing", Stall, "",
@@ -60,6 +63,11 @@ var (
 	Abandoned = define("timing", "abandoned", Stall, "",
 		"clients gave up {count} of {limit} requests (longest wait: {other_text}), expected abandoned {text}",
 		"Clients gave up {count} of {limit} requests (longest wait: {other_text})")
+	NeverServed = define("timing", "never-served", Stall, "",
+		"clients were still waiting at the end, and {reason}, expected {name} {text}",
+		"Clients were still waiting at the end, and {reason}")
+	BelowMinimum = define("timing", "below-minimum", 0, "",
+		"{name} was {other_text}, expected {text}", "The measurement {name} was {other_text}, but had to be {text}")
 	EndsLeaderless = define("timing", "ends-without-leader", Stall, "",
 		"the run ended without a leader, expected {name} {text}", "An outage or a request lasted longer than expected")
 

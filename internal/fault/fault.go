@@ -94,6 +94,11 @@ type Fault struct {
 	Stall *Stall
 	// File is the operation that the fault has made fail, or nil.
 	File *fileop.Op
+	// Slot is set for a setting that is no timeline entry; see [Record.Replace] and [Overlay].
+	Slot Slot
+	// value is the struct with that setting, and fields has a bit for each of its fields that the fault sets.
+	value  any
+	fields uint64
 
 	state state
 	// parts counts the cuts, settings and nodes that the fault still keeps.

@@ -9,14 +9,14 @@ import (
 type Record struct {
 	// Now returns the current moment. The simulator sets it.
 	Now func() Moment
+	// OnSetting, if set, is called after Go code has changed a setting, to combine it with the other [Record.Settings].
+	OnSetting func(Slot)
 
 	all []*Fault
 	// The remaining lists are indexes. settings holds the open faults from which settings are derived, awaiting those
 	// with an occasion still to come, and stalls those that have a Stall.
 	settings, awaiting, stalls []*Fault
 	grips                      []grip
-	// slots holds the fault behind each setting that a later change replaces.
-	slots map[Slot]*Fault
 
 	// acting is the fault to which the simulator's changes belong. If it is nil, each is a fault of origin.
 	acting *Fault
@@ -104,40 +104,4 @@ func (r *Record) Settle(f *Fault) {
 	if f.parts == 0 && f.awaits == 0 {
 		r.Close(f)
 	}
-}
-
-// AddSetting lists an open fault among the [Record.Settings].
-func (r *Record) AddSetting(f *Fault) {
-	r.settings = append(r.settings, f)
-	r.Attach(f)
-}
-
-// Settings returns the open faults that change the settings of nodes or links, in the order in which they started. The
-// injector derives the current settings from all of them. The caller must not modify the list.
-func (r *Record) Settings() []*Fault { return r.settings }
-
-// Slot identifies one setting of a link, or of the node To.
-type Slot struct {
-	Kind string
-	Link
-}
-
-// Replace ends the fault that has last changed a setting, and puts another in its place unless that is nil. It is for
-// changes that are made one by one, and not derived from the [Record.Settings].
-func (r *Record) Replace(s Slot, f *Fault) {
-	if previous := r.slots[s]; previous != nil {
-		r.Detach(previous)
-		if !previous.Lasts() {
-			previous.Effects = 0
-		}
-		delete(r.slots, s)
-	}
-	if f == nil {
-		return
-	}
-	if r.slots == nil {
-		r.slots = map[Slot]*Fault{}
-	}
-	r.slots[s] = f
-	r.Attach(f)
 }

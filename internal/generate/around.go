@@ -126,7 +126,14 @@ func timeless(expect []script.Expectation) []script.Expectation {
 	if len(kept) == 0 {
 		kept = []script.Expectation{{Want: script.Always{}}}
 	}
-	return append(kept, script.Expectation{Want: script.Linearizable{}}, script.Expectation{Want: script.Liveness{}})
+	history := slices.DeleteFunc(slices.Clone(expect), func(e script.Expectation) bool {
+		_, unchecked := e.Want.(script.UncheckedHistory)
+		return !unchecked
+	})
+	if len(history) == 0 {
+		history = []script.Expectation{{Want: script.Linearizable{}}}
+	}
+	return append(append(kept, history...), script.Expectation{Want: script.Liveness{}})
 }
 
 // moments returns the times at which the run or an entry starts or ends, in order.

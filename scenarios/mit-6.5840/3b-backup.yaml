@@ -48,6 +48,7 @@ timeline:
 
 expect:
   - always: safety
+  - history: linearizable
   - during: 500ms..2s
     commits: ">= 101"          # and a leader's first entry
     elections: "== 1"

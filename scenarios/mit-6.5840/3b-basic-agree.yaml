@@ -33,6 +33,7 @@ timeline:
 
 expect:
   - always: safety
+  - history: linearizable
   - during: 0s..1s             # a leader's first entry, before any command
     commits: "== 1"
   - during: 1s..1100ms

@@ -34,6 +34,7 @@ timeline:
 
 expect:
   - always: safety
+  - history: linearizable
   - elections: "== 1"
   - during: 1s..1100ms
     commits: "== 1"

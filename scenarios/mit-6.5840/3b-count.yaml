@@ -31,6 +31,7 @@ timeline:
 
 expect:
   - always: safety
+  - history: linearizable
   - elections: "== 1"
   - during: 0s..500ms          # an election or two, and a leader's heartbeats since
     rpcs: "<= 60"

@@ -44,6 +44,7 @@ timeline:
 
 expect:
   - always: safety
+  - history: linearizable
   - during: 1s..2500ms
     commits: "== 4"
     elections: "== 0"

@@ -38,6 +38,7 @@ timeline:
 
 expect:
   - always: safety
+  - history: linearizable
   - by: 1s
     leader: elected
   - during: 1s..3s

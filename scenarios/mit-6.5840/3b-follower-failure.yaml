@@ -44,6 +44,7 @@ timeline:
 
 expect:
   - always: safety
+  - history: linearizable
   - during: 1s..3s
     commits: "== 2"
     elections: "== 0"          # n1 leads all the while

@@ -43,6 +43,7 @@ timeline:
 
 expect:
   - always: safety
+  - history: linearizable
   - by: 1s
     leader: elected
   - by: 2s

@@ -46,6 +46,7 @@ timeline:
 
 expect:
   - always: safety
+  - history: linearizable
   - by: 1s
     leader: elected
   - during: 1s..3s

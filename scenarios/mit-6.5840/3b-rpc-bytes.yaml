@@ -35,6 +35,7 @@ timeline:
 
 expect:
   - always: safety
+  - history: linearizable
   - elections: "== 1"
   - during: 1s..2s
     commits: "== 10"

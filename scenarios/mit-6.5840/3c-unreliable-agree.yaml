@@ -42,6 +42,7 @@ timeline:
 
 expect:
   - always: safety
+  - history: linearizable
   - by: 1s
     leader: elected
   - during: 1s..5s

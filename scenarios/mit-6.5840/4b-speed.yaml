@@ -27,6 +27,7 @@ clients:
 
 expect:
   - always: safety
+  - history: linearizable
   - elections: "== 1"
   - during: 1s..3s
     commits: ">= 120"          # forty heartbeats, three for each

@@ -30,6 +30,7 @@ clients:
 
 expect:
   - always: safety
+  - history: linearizable
   - by: 1s
     leader: elected
   - during: 1s..5s

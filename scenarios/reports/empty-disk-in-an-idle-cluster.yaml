@@ -30,6 +30,7 @@ timeline:
 
 expect:
   - always: safety
+  - history: linearizable
   - by: 8s
     members: [n1, n2, n3]
   - by: 8s

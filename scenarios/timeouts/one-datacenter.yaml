@@ -28,4 +28,5 @@ timeline:
 
 expect:
   - always: safety
+  - history: linearizable
   - failover: "< 8s"

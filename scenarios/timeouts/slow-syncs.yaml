@@ -28,3 +28,4 @@ timeline:
 
 expect:
   - always: safety
+  - history: linearizable

@@ -32,3 +32,4 @@ timeline:
 
 expect:
   - always: safety
+  - history: linearizable

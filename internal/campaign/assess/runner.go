@@ -236,7 +236,7 @@ func (r *Runner) sweep(ctx context.Context, all ...work) {
 			r.queue.do(ctx, place{rank, index}, func() { r.sampler.Repeat(ctx, file, result) })
 		}
 	}
-	sum := scenarios.Sweep(sweeping, jobs, o, func(result scenarios.Result) {
+	pool := r.newEvidencePool(func(result scenarios.Result) {
 		if ended {
 			return
 		}
@@ -252,6 +252,8 @@ func (r *Runner) sweep(ctx context.Context, all ...work) {
 			cancel()
 		}
 	})
+	sum := scenarios.Sweep(sweeping, jobs, o, pool.add)
+	pool.flush()
 	switch {
 	case !ended:
 		r.interrupted = r.interrupted || sum.Interrupted

@@ -113,7 +113,7 @@ func (a *Assessment) UncheckedReads() (gap *obligation.Obligation) {
 	for _, r := range a.Rows {
 		for i := range r.Account.Counts {
 			switch c := &r.Account.Counts[i]; {
-			case c.Kind != obligation.Effect || c.Name != noeffect.History:
+			case c.Kind != obligation.Effect || c.Name != noeffect.History || c.Detail != "":
 			case c.Shown+c.Failed > 0:
 				return nil
 			case c.Missed > 0 && (gap == nil || len(c.Remedy) > len(gap.Remedy)): // prefer a block to paste to a hint

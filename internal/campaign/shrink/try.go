@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/signature"
 	"raftsim/raft"
@@ -27,6 +28,8 @@ type sign struct {
 	// reason and site tell apart failures with one code, such as two panics or the counts of two metrics, as a
 	// campaign's groups do.
 	reason, site string
+	// inFinalReads keeps a failure from moving beyond the scenario's end, where the file would not show its cause.
+	inFinalReads bool
 }
 
 func signOf(r *scenarios.Result) sign {
@@ -38,6 +41,8 @@ func signOf(r *scenarios.Result) sign {
 	return sign{
 		property: r.Property, code: r.Code, roles: strings.Join(roles, " "),
 		reason: signature.Reason(r.Property, r.Fields.Reason), site: signature.Site(r.Stack, r.Fatal),
+		inFinalReads: r.Property != script.Linearizability && r.Event != 0 && r.Event == r.Events &&
+			verdict.BeganFinalReads(r),
 	}
 }
 

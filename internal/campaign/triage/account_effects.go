@@ -77,6 +77,8 @@ func (a *Account) lists(c *obligation.Count) bool {
 		return false
 	case c.Kind == obligation.Situation:
 		return !a.Generated && c.Shown+c.NotApplicable == 0
+	case c.Varies && c.Need != obligation.Optional && c.Shown > 0:
+		return !a.Generated // the user has asked for it, and only some runs had the evidence
 	case c.Kind == obligation.Rule || c.Kind == obligation.Activity:
 		return !a.Generated && c.Shown == 0
 	case c.Kind != obligation.Effect:

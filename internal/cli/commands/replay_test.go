@@ -3,6 +3,7 @@ package commands
 import (
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -127,7 +128,9 @@ func TestReplayTrace(t *testing.T) {
 	for _, l := range events {
 		require.Regexp(t, `^#\d+ \S+ \S`, l)
 	}
-	require.Contains(t, summary, " "+phrase.Count(len(events), "event")+",")
+	// The totals leave out the final reads.
+	before := slices.IndexFunc(events, func(l string) bool { return strings.Contains(l, " 1.020001s ") })
+	require.Contains(t, summary, "1.02s of virtual time, "+phrase.Count(before, "event")+",")
 	require.Regexp(t, `(?m)^#\d+ \S+ n\d receives AppendEntries from n\d \(by #\d+\)$`, got.out)
 }
 

@@ -61,7 +61,7 @@ func TestTraceReplaysWithTheVerdictOfItsScenario(t *testing.T) {
 func TestSkippedChecksThatNoUserNamedPass(t *testing.T) {
 	inFolder(t, map[string]string{
 		"x.yaml":      "name: x\n" + busyCluster,
-		"safety.yaml": "name: x\n" + busyCluster + "expect: [{always: safety}]",
+		"safety.yaml": "name: x\n" + busyCluster + "expect: [{always: safety, history: unchecked}]",
 		"state.yaml":  "name: x\n" + busyCluster + "expect: [{sometimes: [split-vote]}]",
 		"saved.yaml":  "name: renamed\norigin: fuzz\n" + busyCluster + "expect: [{by: end, replicas: identical}]",
 		"released.yaml": "name: fuzz-7\nabout: Generated from the seed in its name.\n" + busyCluster +
@@ -70,7 +70,8 @@ func TestSkippedChecksThatNoUserNamedPass(t *testing.T) {
 	for _, name := range []string{"x.yaml", "saved.yaml", "released.yaml"} {
 		got := mysim(t, opaque(), "run", name)
 		require.Zero(t, got.code, got.out+got.err)
-		require.Regexp(t, `checked: progress, no-panic; not shown: \d+ more \(--unchecked lists them\)`, got.out)
+		require.Regexp(t, `checked: progress, no-panic, linearizability; not shown: \d+ more \(--unchecked lists them\)`,
+			got.out)
 	}
 	require.Contains(t, mysim(t, opaque(), "run", "x.yaml", "--unchecked").out, "not shown: log-matching: ")
 	for _, name := range []string{"safety.yaml", "state.yaml"} {
@@ -133,7 +134,8 @@ func TestCostlyRunsStopIfTheFirstCannotRun(t *testing.T) {
 }
 
 func TestKnownFailureHidesNoUncheckableExpectation(t *testing.T) {
-	inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + "expect: [{always: [log-matching]}]"})
+	const expect = "expect: [{always: [log-matching]}, {history: unchecked}]" // the subject also garbles reads
+	inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + expect})
 	under := asserting()
 	boot := under.Boot
 	under.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {

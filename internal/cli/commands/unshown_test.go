@@ -62,7 +62,7 @@ func TestCheckDeterminismRepeatsEveryTrial(t *testing.T) {
 func TestExpectationThatNoRunMeasuresIsInconclusive(t *testing.T) {
 	const head = "name: x\nduration: 3s\nseeds: 1..3\ncluster: {nodes: 3}\n"
 	for name, c := range map[string]struct{ expect, without, with string }{
-		"failover": {`{failover: "< 2s"}`, "{at: 1s, crash: follower}", "{at: 1s, crash: leader}"},
+		"failover": {`{failover: "< 2s"}`, "{at: 1s, crash: candidate}", "{at: 1s, crash: leader}"},
 		"liveness": {"{liveness: core}", "{at: 1s, wipe: [n1, n2]}", "{at: 1s, crash: [n1, n2]}"},
 	} {
 		file := func(entry string) string { return head + "timeline: [" + entry + "]\nexpect: [" + c.expect + "]" }
@@ -91,7 +91,7 @@ func TestFuzzChecksDeadlinesOnRequest(t *testing.T) {
 	inFolder(t, map[string]string{
 		"tight.yaml":   fmt.Sprintf(head, "leader", `{downtime: "< 10ms"}`),
 		"loose.yaml":   fmt.Sprintf(head, "leader", `{downtime: "< 1900ms"}`),
-		"vacuous.yaml": fmt.Sprintf(head, "leader", `{during: 2500ms..3s, failover: "< 1s"}`),
+		"vacuous.yaml": fmt.Sprintf(head, "candidate", `{during: 2500ms..3s, failover: "< 1s"}`),
 	})
 	require.Contains(t, exits(t, console.ExitPass, "fuzz tight.yaml --count 3"), "(--deadlines checks it)")
 	out := exits(t, console.ExitViolation, "fuzz tight.yaml --count 3 --deadlines")
@@ -139,9 +139,9 @@ func TestIdleExpectationIsNoPlainPass(t *testing.T) {
 		{busy + `expect: [{commits: 0, elections: "> 5"}]`, "run x.yaml --known known.yaml", 1, "elections > 5"},
 		{busy + "expect: [{commits: 0}, {" + failover + "}]", "run x.yaml --known known.yaml", 3, "no leader was lost"},
 		{"expect: [{during: 0s..3s, " + failover + "}]", "run x.yaml", 3, "no leader was lost"},
-		{crash + "expect: [{" + failover + "}]", "sweep x.yaml --vary timeline.0.crash=leader,follower", 3, "=follower"},
+		{crash + "expect: [{" + failover + "}]", "sweep x.yaml --vary timeline.0.crash=leader,candidate", 3, "=candidate"},
 		{"", "run basic-election@expect.0.rule=crash-recovery --seed 1", 3, "cannot check rule crash-recovery"},
-		{"clients: {mix: {put: 100%}}\nexpect: [{history: linearizable}]", "run x.yaml", 3, "no client has read"},
+		{"clients: {mix: {put: 100%}}\nexpect: [{history: linearizable}]", "run x.yaml", 0, "all passed"},
 		{"clients: {mix: {append: 100%}}\nexpect: [{history: linearizable}]", "run x.yaml", 3, "no client has read"},
 		{"clients: {mix: {cas: 100%}}\nexpect: [{history: linearizable}]", "run x.yaml", 0, "all passed"},
 		{"timeline: [{at: 0s, partition: [n1, n2, n3]}]\nexpect: [{always: [log-matching]}]", "run x.yaml", 3, "entries"},

@@ -189,7 +189,7 @@ func missedDeadline(r *scenarios.Result) bool {
 func withoutDeadlines(sc script.Scenario) *script.Scenario {
 	sc.Expect = slices.DeleteFunc(slices.Clone(sc.Expect), func(e script.Expectation) bool {
 		switch e.Want.(type) {
-		case script.Always, script.Liveness:
+		case script.Always, script.Liveness, script.UncheckedHistory:
 			return false
 		}
 		return true

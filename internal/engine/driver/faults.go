@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/engine/timeline"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
@@ -39,15 +40,6 @@ func (d *Driver) Open(kind, text string, nodes ...raft.NodeID) *fault.Fault {
 func (d *Driver) Inject(f *fault.Fault, change func()) {
 	d.world.Faults().Apply(f, change)
 	d.world.Faults().Settle(f)
-}
-
-// injectUntil makes a change, and returns a function that undoes it.
-func (d *Driver) injectUntil(f *fault.Fault, change, restore func()) (undo func()) {
-	d.world.Faults().Apply(f, change)
-	return func() {
-		d.world.Faults().Apply(f, restore)
-		d.world.Faults().Close(f)
-	}
 }
 
 // holdLinks holds the selected messages on some links. A nil selector stands for all of Raft's messages. If messages
@@ -211,12 +203,7 @@ func (d *Driver) Crash(ids ...raft.NodeID) {
 	text := fmt.Sprintf("the power of %s fails, and unsynced writes are lost", failure.List(ids))
 	d.Inject(d.Open("crash", text, ids...), func() {
 		for _, id := range ids {
-			disk := d.world.Disk(id)
-			losing := disk
-			losing.Unsynced = sim.FateLost
-			d.world.SetDisk(id, losing)
-			d.world.Crash(id)
-			d.world.SetDisk(id, disk)
+			timeline.CrashWith(d.Play, id, sim.FateLost)
 		}
 	})
 }
@@ -239,15 +226,13 @@ func (d *Driver) Duplicate(from, to raft.NodeID) (undo func()) {
 	if d.over || !d.Allows(subject.FaultDuplicate) {
 		return func() {}
 	}
-	link := d.world.Link(from, to)
-	doubling := link
-	doubling.Duplicate = 1_000_000
 	f := d.Open("duplicate", fmt.Sprintf("messages from %v to %v arrive twice", from, to), from, to)
 	before := d.world.Counters().Duplicated
-	return d.injectUntil(f, func() { d.world.SetLink(from, to, doubling) }, func() {
+	end := timeline.ChangeLink(d.Play, f, from, to, func(l *sim.Link) { l.Duplicate = sim.Certain })
+	return func() {
 		f.Effects = int(d.world.Counters().Duplicated - before)
-		d.world.SetLink(from, to, link)
-	})
+		end()
+	}
 }
 
 // SlowDisk makes each sync of a node take longer than a round trip, if that is allowed, and returns a function that
@@ -256,12 +241,10 @@ func (d *Driver) SlowDisk(id raft.NodeID) (undo func()) {
 	if d.over || !d.Allows(subject.FaultSlowDisk) {
 		return func() {}
 	}
-	disk := d.world.Disk(id)
-	slow := disk
-	slow.SyncLatency = sim.Range{Min: d.Moment(), Max: d.Moment()}
+	slow := sim.Range{Min: d.Moment(), Max: d.Moment()}
 	f := d.Open("slow-disk", fmt.Sprintf("each sync of %v takes %v", id, d.Moment()), id)
 	d.world.Faults().Await(f, fault.Sync)
-	return d.injectUntil(f, func() { d.world.SetDisk(id, slow) }, func() { d.world.SetDisk(id, disk) })
+	return timeline.ChangeDisk(d.Play, f, id, func(disk *sim.Disk) { disk.SyncLatency = slow })
 }
 
 // EndFaults releases all messages, evens the clocks and resumes all nodes. Crashed nodes stay down.

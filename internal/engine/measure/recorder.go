@@ -145,6 +145,15 @@ func (r *Recorder) Run(now time.Duration) Window { return r.Read(&r.run, now) }
 
 // Read returns a copy of a window in which unfinished outages and requests count with their length so far.
 func (r *Recorder) Read(tracked *Window, now time.Duration) Window {
+	return r.read(tracked, now, false)
+}
+
+// ReadAbandoning is like [Recorder.Read], but counts the requests in flight as given up.
+func (r *Recorder) ReadAbandoning(tracked *Window, now time.Duration) Window {
+	return r.read(tracked, now, true)
+}
+
+func (r *Recorder) read(tracked *Window, now time.Duration, abandon bool) Window {
 	if r.frozen {
 		now = r.closedAt
 	}
@@ -152,13 +161,16 @@ func (r *Recorder) Read(tracked *Window, now time.Duration) Window {
 	w.Over, w.latencies = slices.Clone(w.Over), slices.Clone(w.latencies)
 	if !r.led {
 		w.addLeaderless(r.leaderLost, now)
+		w.StillLeaderless = w.overlaps(r.leaderLost, now)
 	}
 	if r.stalled {
+		w.StillDown = w.overlaps(r.stalledAt, now)
 		w.addStall(r.stalledAt, r.clientTime(now))
 	}
 	for _, q := range r.requests {
-		if q.active {
-			w.addRequest(q.since, r.clientTime(now), false)
+		if q.active && w.overlaps(q.since, r.clientTime(now)) {
+			w.Pending++
+			w.addRequest(q.since, r.clientTime(now), abandon)
 		}
 	}
 	return w

@@ -30,6 +30,12 @@ type Window struct {
 	Slowest Period
 	// Over counts, for each limit given to [Recorder.Track], the requests that took longer or were abandoned.
 	Over []uint64
+	// LeaderlessTail and DowntimeTail are the outages that were in progress at To. They are not clipped at To.
+	LeaderlessTail, DowntimeTail Period
+	// StillLeaderless and StillDown report that an outage of the window had not ended when it was read. Pending counts
+	// its requests that were still in flight.
+	StillLeaderless, StillDown bool
+	Pending                    uint64
 
 	limits []time.Duration
 	// latencies counts requests by bucket.
@@ -53,9 +59,22 @@ func (w *Window) addLeaderless(start, end time.Duration) {
 	p := w.clip(start, end)
 	w.Leaderless += p.Length
 	w.Failover.keepLonger(p)
+	w.LeaderlessTail.keepLonger(w.tail(start, end))
 }
 
-func (w *Window) addStall(start, end time.Duration) { w.Downtime.keepLonger(w.clip(start, end)) }
+// tail returns the part of start..end from the window's start on, if it crosses the window's end.
+func (w *Window) tail(start, end time.Duration) Period {
+	if start >= w.To || end <= w.To {
+		return Period{}
+	}
+	start = max(start, w.From)
+	return Period{start, end - start}
+}
+
+func (w *Window) addStall(start, end time.Duration) {
+	w.Downtime.keepLonger(w.clip(start, end))
+	w.DowntimeTail.keepLonger(w.tail(start, end))
+}
 
 func (w *Window) overlaps(start, end time.Duration) bool {
 	return end >= w.From && (w.To == 0 || start < w.To)

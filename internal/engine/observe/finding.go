@@ -5,6 +5,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
 	"raftsim/raft"
 )
 
@@ -62,7 +63,9 @@ func (w *Watch) Found(f Finding) {
 }
 
 // Judges reports whether a property is enabled.
-func (w *Watch) Judges(property string) bool { return !w.Blind && property != w.Without }
+func (w *Watch) Judges(property string) bool {
+	return !w.Blind && property != w.Without && (!w.UncheckedHistory || property != script.Linearizability)
+}
 
 // Fail records a violation at the current event and stops the simulation. The nodes involved default to f.Node.
 func (w *Watch) Fail(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {

@@ -13,6 +13,9 @@ import (
 
 // promises checks the guarantees of a Raft beyond safety. Each [part] has one implementation for all subjects.
 type promises struct {
+	// unsteady is set by [Unsteady].
+	unsteady bool
+
 	w *Watch
 	// on reports whether the check runs, and checks which of its parts are enabled in this run.
 	on     bool

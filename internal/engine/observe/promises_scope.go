@@ -89,14 +89,15 @@ func (p *promises) allExcluded() string {
 func (p *promises) excluded(pt part) string {
 	s, under := p.w.Scenario, p.w.Subject.Capabilities()
 	timed := pt == partRemovedLeader || pt == partCheckQuorum || pt == partStickiness
+	isSteady := timed && !p.unsteady && steady(s)
 	switch {
-	case p.exact && (pt != partCheckQuorum && pt != partStickiness || steady(s)):
+	case p.exact && (pt != partCheckQuorum && pt != partStickiness || isSteady):
 		return ""
 	case under.Waives(partNames[pt]):
 		return under.Check(partNames[pt]).Reason
 	case (pt == partApplyOrder || pt == partRejection) && !under.Has(capability.StateMachine):
 		return under.Need(capability.StateMachine).Reason
-	case timed && (!steady(s) || slices.ContainsFunc(s.Timeline, slowsDisk)):
+	case timed && (!isSteady || slices.ContainsFunc(s.Timeline, slowsDisk)):
 		return "the scenario pauses nodes or changes the pace of their clocks, timers or disks"
 	case pt == partCheckQuorum && uses[script.Transfer](s):
 		return "a leadership transfer may restart the leader's timer"
@@ -141,6 +142,15 @@ func steady(s *script.Scenario) bool {
 	return !uses[script.SetTimers](s) && !uses[script.SetTimeouts](s) && !uses[script.Pause](s) &&
 		!slices.ContainsFunc(s.Expect, provokesRule) &&
 		!script.AltersClocks(s)
+}
+
+// Unsteady records that Go code has paused a node or altered its time, which a timeline would have shown in advance.
+func Unsteady(w *Watch) {
+	p := &w.promises
+	p.unsteady = true
+	for pt := range partCount {
+		p.checks[pt] = p.checks[pt] && p.excluded(pt) == ""
+	}
 }
 
 // provokesRule reports whether an expectation may pause nodes and change the pace of their clocks.

@@ -23,6 +23,8 @@ type Config struct {
 	Invariants []string
 	// Without names a property whose violations do not count.
 	Without string
+	// UncheckedHistory disables the check of linearizability.
+	UncheckedHistory bool
 	// Blind disables all checks.
 	Blind bool
 	// Log receives descriptions of scenario actions.

@@ -63,11 +63,8 @@ func (t *timeline) setApply(e *entry) {
 
 // endSlowApply restores full speed once the timeline is closed.
 func (p *Play) endSlowApply() {
-	for _, f := range p.timeline.faults.Settings() {
-		e := &p.timeline.entries[f.Entry]
-		if _, ok := e.Action.(script.SetApply); ok {
-			p.timeline.setApply(e)
-		}
+	for e := range entriesOf[script.SetApply](&p.timeline) {
+		p.timeline.setApply(e)
 	}
 }
 

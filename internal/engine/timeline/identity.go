@@ -72,7 +72,7 @@ func (m *membership) retired(member raft.Member) bool {
 // assigned returns the incarnation of a node that may be added without ever contacting the leader. As an operator
 // would, the timeline chooses it in advance. It is 0 for any other node, which picks its own.
 func (m *membership) assigned(id raft.NodeID) raft.Incarnation {
-	names := func(s script.Selector) bool { return s.Node == id }
+	names := func(s script.Selector) bool { return s.Node == id || s.Kind == script.SelAwaited } // it may be any node
 	for i := range m.p.Scenario.Timeline {
 		j, ok := m.p.Scenario.Timeline[i].Action.(script.Join)
 		if !ok || !j.Direct && !j.Down || !names(j.Nodes) && !slices.ContainsFunc(j.Nodes.List, names) {

@@ -29,9 +29,10 @@ func (p *Play) layeredLink(from, to raft.NodeID) (sim.Link, *fault.Layers) {
 		}
 	}
 	base := b.link
-	for _, f := range p.timeline.faults.Settings() {
-		e := &p.timeline.entries[f.Entry]
-		if a, ok := e.Action.(script.SetNetwork); ok && p.timeline.changesLink(e, from, to) {
+	for f, e := range p.timeline.layers(linkSlot(from, to)) {
+		if e == nil {
+			b.addValue(f)
+		} else if a, ok := e.Action.(script.SetNetwork); ok && p.timeline.changesLink(e, from, to) {
 			b.addEntry(e, &a.Change, &base)
 		}
 	}
@@ -41,6 +42,10 @@ func (p *Play) layeredLink(from, to raft.NodeID) (sim.Link, *fault.Layers) {
 		b.latency = append(b.latency, p.odd.entry(shape.RepliesLate))
 	}
 	return b.finish()
+}
+
+func linkSlot(from, to raft.NodeID) fault.Slot {
+	return fault.Slot{Kind: fault.Network, Link: fault.Link{From: from, To: to}}
 }
 
 // linkBuilder combines the changes of one link.
@@ -106,6 +111,37 @@ func (b *linkBuilder) addEntry(e *entry, c *script.NetworkChange, base *sim.Link
 	if c.Bandwidth != nil {
 		stack(e, &b.link.Bandwidth, &b.bandwidth, uint64(*c.Bandwidth), base.Bandwidth, lowerLimit)
 	}
+}
+
+// addValue adds the fields that Go code has set.
+func (b *linkBuilder) addValue(f *fault.Fault) {
+	b.addShares(f, &script.NetworkChange{})
+	was, _ := b.finish()
+	now := fault.Overlay(f, was)
+	if now.Latency != was.Latency {
+		b.latency = nil
+	}
+	if now.Bandwidth != was.Bandwidth {
+		b.bandwidth = nil
+	}
+	if t := now.Tail; t != was.Tail {
+		b.layers.Tails = []fault.Tail{{Fault: f, PPM: t.Chance, Min: t.Delay.Min, Max: t.Delay.Max}}
+	}
+	before := [...]uint32{was.Loss, was.Duplicate, was.Reorder}
+	selected := [...]uint32{now.Some.Loss, now.Some.Duplicate, now.Some.Reorder}
+	for i, ppm := range [...]uint32{now.Loss, now.Duplicate, now.Reorder} {
+		if now.Some != was.Some {
+			b.layers.Shares[i] = nil
+		}
+		if ppm != before[i] || now.Some != was.Some {
+			b.layers.Set(fault.Chance(i), fault.Share{Fault: f, PPM: ppm})
+		}
+		only := fault.Selection{Above: now.Some.Above, Names: now.Some.Names}
+		if now.Some != was.Some && only != (fault.Selection{}) {
+			b.layers.Set(fault.Chance(i), fault.Share{Fault: f, Selection: only, PPM: selected[i]})
+		}
+	}
+	b.link = now
 }
 
 // stack applies [overlay] to a setting, and updates the list of the faults that contribute to it.
@@ -244,6 +280,9 @@ func (p *Play) setClientLink(link sim.Link, layers *fault.Layers) {
 }
 
 func (t *timeline) changesSomeLinks(f *fault.Fault) bool {
+	if f.Origin != fault.Timeline {
+		return f.Slot.Kind == fault.Network
+	}
 	e := &t.entries[f.Entry]
 	_, network := e.Action.(script.SetNetwork)
 	return network && len(e.nodes) != len(t.p.Watch.Nodes())

@@ -178,10 +178,15 @@ func (t *timeline) wipe(id raft.NodeID) bool {
 	if !t.p.World.Wipe(id) {
 		return false
 	}
+	t.wiped(id)
+	return true
+}
+
+// wiped records that a node has lost its identity.
+func (t *timeline) wiped(id raft.NodeID) {
 	t.p.membership.wipes[id]++
 	t.p.Watch.Wiped(id)
 	t.p.contacts.spans[id] = contact{}
-	return true
 }
 
 // Changing reports whether a requested membership change is still uncommitted.

@@ -104,7 +104,7 @@ func TestNotExercisedFollowsEachFaultsOwnEffect(t *testing.T) {
 			"timeline: [{at: 1s, crash: n1}, {during: 2s..3s, timeouts: {election: 5s..6s}, on: n1}]", "nodes were down",
 		},
 		"failover without a lost leader": {
-			"timeline: [{at: 1s, crash: follower}]\nexpect: [{failover: '< 1ms'}]", "failover: no leader was lost",
+			"timeline: [{at: 1s, crash: follower}]\nexpect: [{failover: '< 1ms'}]", "no leader was lost",
 		},
 		"failover after a lost leader": {"timeline: [{at: 1s, crash: leader}]\nexpect: [{failover: '< 3s'}]", ""},
 	} {

@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/engine/measure"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/workload"
+	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
@@ -98,7 +99,10 @@ func New(c Config) (*Play, error) {
 		p.measureLeader()
 	}
 	o.Joining = p.membership.joining
-	o.Calm = func() bool { return len(p.timeline.faults.Settings()) == 0 && p.odd.active == 0 }
+	o.Calm = func() bool {
+		scripted := func(f *fault.Fault) bool { return f.Origin == fault.Timeline || f.Origin == fault.Code }
+		return p.odd.active == 0 && !slices.ContainsFunc(p.timeline.faults.Settings(), scripted)
+	}
 	var err error
 	if p.Watch, err = observe.New(o); err != nil {
 		return nil, err
@@ -106,6 +110,13 @@ func New(c Config) (*Play, error) {
 	hooks := p.Watch.Hooks()
 	if slices.ContainsFunc(c.Scenario.Timeline, isAwait) {
 		hooks = p.detectEvents(hooks)
+	}
+	booted := hooks.Booted
+	hooks.Booted = func(id raft.NodeID) {
+		booted(id)
+		if p.leaderships.keepAll { // a boot can restore the quorum without changing any role
+			p.leaderships.add(p.Leadership())
+		}
 	}
 	hooks.Trace = c.Trace
 	if c.Watch.Log != nil {
@@ -156,6 +167,7 @@ func (p *Play) start(id raft.NodeID, env replica.Env) (replica.Process, error) {
 	options := p.timeline.bootOptions(id)
 	p.Watch.Node(id).BootsWith(options)
 	o := p.options(options)
+	p.timeline.faults.Replace(nodeSlot(fault.Timeouts, id), nil) // those from Go code do not survive a crash
 	o.Timeouts = p.Timeouts(id)
 	if p.Watch.Node(id).Wiped || int(id) > p.Scenario.Cluster.Nodes {
 		o.Voters, o.Incarnation = nil, p.membership.assigned(id)

@@ -16,6 +16,8 @@ import (
 // started. An entry without an end is a new setting, and so is one that asks for nothing harsher than the scenario's
 // own value. Otherwise the harsher value applies, so that one window does not weaken another. Timeouts, clock offsets
 // and the fate of unsynced writes have no such order, and the latest entry decides them.
+//
+// A value from Go code is a setting without an end, except that it does not weaken a window that is already open.
 
 // overlay returns a setting after an entry has asked for the value next, and reports whether that replaces the current
 // value. base is the scenario's own.
@@ -46,12 +48,66 @@ func furtherOff(a, b int64) int64 {
 	return b
 }
 
+// layers yields the open faults that may change a setting, in the order in which they apply. The entry is nil unless
+// the fault is the timeline's. The windows before a value from Go code come again after it.
+func (t *timeline) layers(slot fault.Slot) iter.Seq2[*fault.Fault, *entry] {
+	return func(yield func(*fault.Fault, *entry) bool) {
+		open := t.faults.Settings()
+		for i, f := range open {
+			if f.Origin == fault.Timeline && !yield(f, &t.entries[f.Entry]) {
+				return
+			}
+			if f.Origin == fault.Timeline || f.Slot != slot || f.Origin.Test() || f.Bounded {
+				continue
+			}
+			if !yield(f, nil) {
+				return
+			}
+			for _, window := range open[:i] {
+				again := window.Origin == fault.Timeline && window.Bounded && slot.Kind != fault.Timeouts
+				if again && !yield(window, &t.entries[window.Entry]) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func nodeSlot(kind string, id raft.NodeID) fault.Slot {
+	return fault.Slot{Kind: kind, Link: fault.Link{To: id}}
+}
+
+// derive applies the open faults to a node's setting. add applies an entry with an action of type A.
+func derive[A script.Action, T comparable](t *timeline, kind string, id raft.NodeID, now *T, add func(*entry, A)) {
+	for f, e := range t.layers(nodeSlot(kind, id)) {
+		if e == nil {
+			*now = fault.Overlay(f, *now)
+		} else if a, ok := e.Action.(A); ok && !t.healed[id] && slices.Contains(e.nodes, id) {
+			add(e, a)
+		}
+	}
+}
+
+// entriesOf yields the open entries with an action of type A.
+func entriesOf[A script.Action](t *timeline) iter.Seq2[*entry, A] {
+	return func(yield func(*entry, A) bool) {
+		for _, f := range t.faults.Settings() {
+			if f.Origin != fault.Timeline {
+				continue
+			}
+			e := &t.entries[f.Entry]
+			if a, ok := e.Action.(A); ok && !yield(e, a) {
+				return
+			}
+		}
+	}
+}
+
 // settingsOf yields the open entries with an action of type A for a node.
 func settingsOf[A script.Action](t *timeline, id raft.NodeID) iter.Seq2[*entry, A] {
 	return func(yield func(*entry, A) bool) {
-		for _, f := range t.faults.Settings() {
-			e := &t.entries[f.Entry]
-			if a, ok := e.Action.(A); ok && slices.Contains(e.nodes, id) && !yield(e, a) {
+		for e, a := range entriesOf[A](t) {
+			if slices.Contains(e.nodes, id) && !yield(e, a) {
 				return
 			}
 		}
@@ -90,17 +146,14 @@ func (p *Play) Timeouts(id raft.NodeID) replica.Timeouts {
 	now := replica.Timeouts{
 		ElectionMin: c.ElectionTimeout.Min, ElectionMax: c.ElectionTimeout.Max, Heartbeat: c.Heartbeat,
 	}
-	if p.timeline.healed[id] {
-		return now
-	}
-	for _, a := range settingsOf[script.SetTimeouts](&p.timeline, id) {
+	derive(&p.timeline, fault.Timeouts, id, &now, func(_ *entry, a script.SetTimeouts) {
 		if a.Election != nil {
 			now.ElectionMin, now.ElectionMax = a.Election.Min, a.Election.Max
 		}
 		if a.Heartbeat != 0 {
 			now.Heartbeat = a.Heartbeat
 		}
-	}
+	})
 	return now
 }
 
@@ -112,17 +165,14 @@ func (t *timeline) setTimeouts(e *entry) {
 
 // Timers returns a node's current timer jitter.
 func (p *Play) Timers(id raft.NodeID) (now sim.Timers) {
-	if p.timeline.healed[id] {
-		return now
-	}
-	for e, a := range settingsOf[script.SetTimers](&p.timeline, id) {
+	derive(&p.timeline, fault.Timers, id, &now, func(e *entry, a script.SetTimers) {
 		if a.Late != nil {
 			now.Late, _ = overlay(e, now.Late, sim.Range(*a.Late), sim.Range{}, longer)
 		}
 		if a.Early != nil {
 			now.Early, _ = overlay(e, now.Early, sim.Range(*a.Early), sim.Range{}, longer)
 		}
-	}
+	})
 	return now
 }
 
@@ -134,16 +184,13 @@ func (t *timeline) setTimers(e *entry) {
 
 // Drift returns a node's current clock drift in parts per million.
 func (p *Play) Drift(id raft.NodeID) (drift int64) {
-	drift = p.OddDrift(id)
-	if p.timeline.healed[id] {
-		return drift
-	}
-	for e, a := range settingsOf[script.SetClock](&p.timeline, id) {
+	now := sim.Clock{Drift: p.OddDrift(id)}
+	derive(&p.timeline, fault.Clock, id, &now, func(e *entry, a script.SetClock) {
 		if a.Drift != nil {
-			drift, _ = overlay(e, drift, *a.Drift, 0, furtherOff)
+			now.Drift, _ = overlay(e, now.Drift, *a.Drift, 0, furtherOff)
 		}
-	}
-	return drift
+	})
+	return now.Drift
 }
 
 // offset returns how far ahead of true time the open entries set a node's clock.
@@ -172,10 +219,7 @@ func (t *timeline) setClocks(e *entry, jump time.Duration, toOffset bool) {
 // Disk returns a node's current disk settings, including timeline overrides.
 func (p *Play) Disk(id raft.NodeID) sim.Disk {
 	now := p.odd.disk(id)
-	if p.timeline.healed[id] {
-		return now
-	}
-	for e, a := range settingsOf[script.SetDisk](&p.timeline, id) {
+	derive(&p.timeline, fault.Disk, id, &now, func(e *entry, a script.SetDisk) {
 		if a.Sync != nil {
 			now.SyncLatency, _ = overlay(e, now.SyncLatency, sim.Range(*a.Sync), BaseDisk().SyncLatency, longer)
 		}
@@ -191,10 +235,17 @@ func (p *Play) Disk(id raft.NodeID) sim.Disk {
 		if a.Unsynced != script.FateDrawn {
 			now.Unsynced = fates[a.Unsynced]
 		}
-	}
+	})
 	return now
 }
 
 // Healed cancels all current and future overrides of a node's Timeouts, Timers, Drift and Disk. The caller applies the
 // result to the simulation.
-func (p *Play) Healed(id raft.NodeID) { p.timeline.healed[id] = true }
+func (p *Play) Healed(id raft.NodeID) {
+	p.timeline.healed[id] = true
+	for _, f := range slices.Clone(p.timeline.faults.Settings()) {
+		if f.Slot.To == id && f.Slot.Kind != fault.Network && !f.Origin.Test() {
+			p.timeline.faults.Close(f)
+		}
+	}
+}

@@ -32,6 +32,8 @@ type timeline struct {
 	configured []int
 	// healed are the nodes for which no change is in force any more; see [liveness].
 	healed []bool
+	// healedLink replaces the entries for the links between such nodes.
+	healedLink sim.Link
 	// beyond is why the nodes cannot do something that was asked of them, "" for nothing; see [Play.Beyond].
 	beyond string
 	awaits awaits
@@ -95,6 +97,7 @@ type entry struct {
 
 func (t *timeline) init(p *Play) {
 	t.p, t.faults = p, p.World.Faults()
+	t.faults.OnSetting = t.combine
 	t.awaits.nodes = map[string]raft.NodeID{}
 	t.entries = make([]entry, len(p.Scenario.Timeline))
 	for i := range t.entries {

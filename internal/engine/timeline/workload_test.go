@@ -23,7 +23,7 @@ expect: {history: linearizable}
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.InDelta(t, 4*25*10, float64(r.Ops), 50)
 	ops, keys, values, swapped := map[kv.Op]int{}, map[string]int{}, map[string]bool{}, 0
-	for _, o := range r.History.Operations() {
+	for _, o := range scenarioOperations(&r) {
 		ops[o.Op]++
 		keys[o.Key]++
 		if o.Value != "" {
@@ -51,7 +51,7 @@ expect: {history: linearizable}
 `, scenarios.Options{})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	values := map[string]bool{}
-	for _, o := range r.History.Operations() {
+	for _, o := range scenarioOperations(&r) {
 		require.Len(t, o.Value, 1024)
 		require.False(t, values[o.Value], "%s is written twice", o.Value)
 		values[o.Value] = true
@@ -70,7 +70,7 @@ timeline: [{during: 1s..3s, crash: leader}]
 `, scenarios.Options{})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	last := map[uint64]checker.Operation{}
-	for _, o := range r.History.Operations() {
+	for _, o := range scenarioOperations(&r) {
 		if before, ok := last[o.Client]; ok && !before.Unknown {
 			require.GreaterOrEqual(t, o.Call, before.Return)
 		}
@@ -125,8 +125,9 @@ timeline: [{during: 1s..6s, pause: all}]
 	}})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.InDelta(t, 10, float64(r.OpsUnknown), 2, "five tries of 100ms each, for five seconds")
-	require.EqualValues(t, r.OpsUnknown, len(sessions)-1)
-	all := r.History.Operations()
+	finalReads := len(r.History.Operations()) - int(r.Ops) // each has a session
+	require.EqualValues(t, r.OpsUnknown, len(sessions)-1-finalReads)
+	all := scenarioOperations(&r)
 	require.False(t, all[len(all)-1].Unknown, "the client went on")
 }
 
@@ -150,7 +151,7 @@ expect: {history: linearizable}
 			require.EqualValues(t, 250, r.Ops)
 			require.Empty(t, r.NotExercised)
 			last := time.Duration(0)
-			for _, o := range r.History.Operations() {
+			for _, o := range scenarioOperations(&r) {
 				require.GreaterOrEqual(t, o.Call, time.Second)
 				require.LessOrEqual(t, o.Call, c.most)
 				require.NotEqualValues(t, 1, o.Client)
@@ -176,4 +177,9 @@ expect: {history: linearizable}
 	require.Equal(t, "line 6: burst: none of its requests was answered", r.NotExercised[0])
 	require.Contains(t, r.NotExercised[1], "clients: none of ")
 	require.Contains(t, r.NotExercised[2], "history: no operation completed")
+}
+
+// scenarioOperations returns a run's history without the final reads.
+func scenarioOperations(r *scenarios.Result) []checker.Operation {
+	return r.History.Operations()[:r.Ops]
 }

@@ -48,6 +48,9 @@ func (r *Run) checkAPI(going bool) bool {
 // settleAPI records whether the subject's own workload was checked.
 func (r *Run) settleAPI() {
 	gap, listed := r.watch.Capabilities().Check(script.API), len(r.scenario.Clients.Activities()) > 0
+	if listed && !gap.Open() {
+		r.check(script.API).Asked = obligation.Always
+	}
 	switch {
 	case gap.Open():
 		if listed {
@@ -59,12 +62,9 @@ func (r *Run) settleAPI() {
 	case r.api == nil:
 		r.check(script.API).Miss("its workload did not run", "list activities under clients.api")
 	case r.api.Verified == 0 && len(r.api.Violations) == 0:
-		r.check(script.API).Miss("no request was answered", "check client.etcd, or lengthen the scenario")
+		missInThisRun(r.check(script.API), "no request was answered", "check client.etcd, or lengthen the scenario")
 	default:
 		r.show(script.API)
 		r.missClients(r.api.Untried...)
-	}
-	if listed {
-		r.check(script.API).Asked = obligation.Always
 	}
 }

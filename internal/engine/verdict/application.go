@@ -15,7 +15,10 @@ func (r *Run) checkApplication() {
 	switch calls, _ := app.Calls(); {
 	case calls > 0 && r.watch.Finding() == nil:
 		r.show(script.Linearizability)
-	case calls == 0 && len(r.provocation.wants) == 0: // the test of a rule has its own requests
+	case calls > 0, len(r.provocation.wants) > 0, r.watch.UncheckedHistory: // the test of a rule has its own requests
+	case r.hasClients() && r.scenario.Clients.Mix.Get < 1_000_000:
+		r.lacksEvidence(script.Linearizability, "the state machine got no command")
+	default:
 		r.cannotCheck(script.Linearizability, capability.Gap{
 			Reason: "the state machine got no command", Remedy: "add clients that write, such as clients: {count: 3}",
 		})

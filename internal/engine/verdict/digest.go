@@ -97,7 +97,7 @@ func (r *Run) compareDigests() (hash string, agreed bool) {
 		c.replicas = slices.DeleteFunc(c.replicas, func(d *digested) bool { return any(w.Process(d.id)) != d.server })
 	}
 	if len(c.replicas) < 2 {
-		r.cannotTell(script.ReplicasAgree, "fewer than two replicas were running")
+		r.lacksEvidence(script.ReplicasAgree, "fewer than two replicas were running")
 		return "", false
 	}
 	if digest := c.replicas[0].latest(); digest.Indexed && digest.Index == 0 {
@@ -181,7 +181,7 @@ func (c *digestCheck) conclude() {
 	r, required, long := c.r, c.required(), progressRounds/2*c.round
 	if agree(required) {
 		if a, _ := findPair(c.replicas, func(a, b *digested) bool { return agree([]*digested{a, b}) }); a == nil {
-			r.cannotTell(script.ReplicasAgree, "no two replicas reached the same index, because of a fault")
+			r.lacksEvidence(script.ReplicasAgree, "no two replicas reached the same index, because of a fault")
 		}
 		r.progress.exempt(exemptNotCompared)
 		r.showReplicas()

@@ -29,11 +29,15 @@ type expectations struct {
 	end   []func()
 	// within are those that count from an action.
 	within []*leaderWithin
-	// none are the windows without a leader.
-	none []script.NoLeader
+	// onLeader has the checks that are due whenever a majority comes to follow a leader.
+	onLeader []func()
+	// failovers says, for each limit on the failover that has held, whether a leader was lost in its window.
+	failovers []bool
+	// ending is nil unless an expectation bounds a measurement.
+	ending *ending
 	// early says that a property is to be violated that is judged after every event.
 	early bool
-	// history says that the clients' history is to be linearizable.
+	// history is set if the scenario asks for the check of the history, which must then come to a decision.
 	history bool
 	// membership says that certain members are expected.
 	membership bool
@@ -70,11 +74,7 @@ func (x *expectations) add(want script.Want) {
 	case script.LeaderElected:
 		x.by(want.By, func() { x.leaderElected(want.By) })
 	case script.NoLeader:
-		x.none = append(x.none, want)
-		x.at(want.From, func() {
-			x.met() // unless a leader appears, which [expectations.led] hears of
-			x.leaderless()
-		})
+		x.noLeader(want)
 		x.requireActivity(script.LeaderPresent, want.From, want.To)
 	case script.Lag:
 		x.lag(want)
@@ -216,16 +216,7 @@ func (r *Run) checkOutcomes() {
 		r.watch.CheckWrites()
 	}
 	if r.watch.Finding() == nil && r.expect.history && r.watch.Judges(script.Linearizability) {
-		r.judgeHistory()
-	}
-}
-
-// judgeHistory asks whether the clients' history is linearizable.
-func (r *Run) judgeHistory() {
-	out := checker.Linearizable(r.play.History(), r.opts.HistoryBudget)
-	r.history = &out
-	if out.Fault != "" || out.Verdict != checker.VerdictLinearizable {
-		r.watch.Found(r.historyFinding(&out))
+		r.checkHistory(true)
 	}
 }
 
@@ -249,6 +240,7 @@ func (x *expectations) lag(want script.Lag) {
 	x.by(script.Deadline{At: max(want.By.At, want.To), End: want.By.End}, func() {
 		switch gap := w.Capabilities().Need(capability.Indexes | capability.Logs); {
 		case measured:
+			x.warnOfHaltedMembers(want.Key())
 			x.met()
 		case gap.Open():
 			x.r.cannotCheck(script.CountsHold, gap)
@@ -329,6 +321,7 @@ func (x *expectations) miscounted(window *script.Counts, c script.Comparison, co
 func (x *expectations) replicasIdentical() {
 	x.digests = x.r.watch.Capabilities().Has(capability.Digests)
 	nodes := x.r.watch.Running()
+	x.warnOfHaltedMembers("replicas")
 	if !x.digests { // compareDigests counts its own replicas
 		x.requireReplicas(nodes)
 		defer x.met()

@@ -1,7 +1,6 @@
 package verdict
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -9,15 +8,37 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/lists"
 )
 
 const noNodeRan = "no node was running"
 
-// lacksEvidence records that an expectation had nothing to examine. If the subject could not have shown it in any
-// case, that is the reason given.
+// lacksEvidence records that an expectation had nothing to examine in this run. If the subject could not have shown it
+// in any run, that is the reason given.
 func (r *Run) lacksEvidence(property, reason string) {
-	r.cannotTell(property, cmp.Or(r.watch.Capabilities().Check(property).Reason, reason))
+	if gap := r.watch.Capabilities().Check(property); gap.Open() {
+		r.cannotCheck(property, gap)
+		return
+	}
+	r.each(property, func(o *obligation.Obligation) { missInThisRun(o, reason, "") })
+}
+
+// warnf adds a warning about what an expectation has left out. Only a user can act on it, by editing the scenario.
+func (x *expectations) warnf(format string, args ...any) {
+	if sc := x.r.scenario; sc.Generator() == "" {
+		x.warnings = lists.AppendNew(x.warnings, sc.Name+": "+fmt.Sprintf(format, args...))
+	}
+}
+
+// warnOfHaltedMembers names the members that an expectation leaves out although no fault keeps them down.
+func (x *expectations) warnOfHaltedMembers(key string) {
+	for _, n := range x.r.watch.Nodes() {
+		if !n.Up && x.r.watch.Members.Find(n.ID) != nil && x.r.play.World.GaveUp(n.ID) != nil {
+			x.warnf("%s leaves out %v, which has halted or refused to boot", key, n.ID)
+		}
+	}
 }
 
 // anyNodeRuns reports whether some node is up and not paused.
@@ -71,7 +92,9 @@ const startupElections = 4
 // exceeds the limit and is more than an ordinary start.
 func (x *expectations) warnOfUnmeasuredStart(want *script.Timing, wait time.Duration) {
 	r := x.r
-	k := slices.IndexFunc(want.Limits, func(l script.TimeLimit) bool { return wait > l.Longest() })
+	k := slices.IndexFunc(want.Limits, func(l script.TimeLimit) bool {
+		return !script.IsLowerBound(l.Op) && wait > l.Longest()
+	})
 	if want.To != 0 || k < 0 {
 		return
 	}

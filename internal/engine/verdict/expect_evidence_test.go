@@ -11,6 +11,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
@@ -48,15 +49,15 @@ func emptyRunOutcomes() map[string]string {
 		`lag: "< 99"`:                                    "???..",
 		`lag: "< 99", during: 2s..3s`:                    "???..",
 		`leaderless: "< 1h"`:                             "FFF..",
-		`leaderless: "< 1h", during: 2s..3s`:             "???..",
+		`leaderless: "< 1h", during: 2s..3s`:             "FFF..",
 		`failover: "< 1h"`:                               "FFF..",
-		`failover: "< 1h", during: 2s..3s`:               "???..",
+		`failover: "< 1h", during: 2s..3s`:               "FFF..",
 		`downtime: "< 1h"`:                               "FFF?.",
-		`downtime: "< 1h", during: 2s..3s`:               "????.",
-		`latency: "< 1h", during: 2s..3s`:                "F???.",
-		`latency_p50: "< 1h", during: 2s..3s`:            "????.",
-		`latency_p99: "< 1h", during: 2s..3s`:            "F???.",
-		`latency_max: "< 1h", during: 2s..3s`:            "F???.",
+		`downtime: "< 1h", during: 2s..3s`:               "FFF?.",
+		`latency: "< 1h", during: 2s..3s`:                "FFF?.",
+		`latency_p50: "< 1h", during: 2s..3s`:            "FFF?.",
+		`latency_p99: "< 1h", during: 2s..3s`:            "FFF?.",
+		`latency_max: "< 1h", during: 2s..3s`:            "FFF?.",
 		`abandoned: "< 999"`:                             "?.??.",
 		`abandoned: "< 999", during: 2s..3s`:             "????.",
 		`first_leader: "< 1h"`:                           "F.F..",
@@ -91,7 +92,7 @@ func TestNoExpectationPassesOnNothing(t *testing.T) {
 				got += "F"
 			case r.Verdict == scenarios.Inconclusive:
 				got += "?"
-			case len(r.Unchecked) > 0, slices.ContainsFunc(r.Omissions, aboutHistory), sometimes && !r.States.Has(state):
+			case expect == "audit: all" && slices.ContainsFunc(r.Omissions, aboutHistory), sometimes && !r.States.Has(state):
 				got += "n"
 			default:
 				got += "."
@@ -122,8 +123,10 @@ func TestEveryExpectationHasEmptyRunOutcomes(t *testing.T) {
 
 func TestOneRunningReplicaIsNotCompared(t *testing.T) {
 	const file = "duration: 2s\nexpect: {replicas: identical}\n"
-	require.Equal(t, scenarios.Inconclusive, runUserFile(t, file+"timeline: [{at: 1s, crash: followers}]").Verdict)
-	require.Equal(t, scenarios.Pass, runUserFile(t, file+"cluster: {nodes: 1}").Verdict)
+	outcome, _ := outcomeOf(t, file+"timeline: [{at: 1s, crash: followers}]", 3, scenarios.Options{})
+	require.Equal(t, obligation.Inconclusive, outcome)
+	outcome, _ = outcomeOf(t, file+"cluster: {nodes: 1}", 3, scenarios.Options{})
+	require.Equal(t, obligation.Pass, outcome)
 }
 
 func TestReplicasMustCatchUpAsDocumented(t *testing.T) {

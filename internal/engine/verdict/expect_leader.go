@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 )
@@ -20,9 +21,15 @@ func (x *expectations) leaderElected(by script.Deadline) {
 		x.leaderServes(lately)
 		return
 	}
-	until, ever := r.watch.LastLed()
 	cutOff := x.leaderCutOff(by, lately)
+	until, ever := r.watch.LastLed()
+	if r.over() {
+		return
+	}
 	if ever && until == r.Now() && !cutOff { // a fault that starts at the deadline does not precede it
+		if by.End && r.play.ReachableLeader() == raft.None {
+			r.progress.exempt(exemptRecentLeader)
+		}
 		x.met()
 		return
 	}
@@ -42,13 +49,23 @@ func (x *expectations) leaderElected(by script.Deadline) {
 }
 
 // leaderCutOff reports whether no leader has been reachable, although the nodes may still be in its term: they stay
-// there until a timeout, and with PreVote for good. The end does not wait for their election, so it must be impossible.
+// there until a timeout, and for good with PreVote, or while they hear a leader that does not hear them.
 func (x *expectations) leaderCutOff(by script.Deadline, lately time.Duration) bool {
 	play, now := x.r.play, x.r.Now()
-	if by.End {
-		return !play.QuorumConnected() && play.Meter().LeaderlessBefore(now-lately)
+	switch {
+	case !by.End:
+		return play.ReachableLeader() == raft.None && play.LeadershipBefore(now).Leader == raft.None
+	case !play.QuorumConnected():
+		return play.Meter().LeaderlessBefore(max(now-lately, x.r.scenario.Duration))
 	}
-	return play.ReachableLeader() == raft.None && play.Meter().LeaderlessBefore(now)
+	return play.Meter().LeaderlessBefore(now-lately) && x.staysCutOff()
+}
+
+// staysCutOff reports whether the nodes are in the term of a leader that reaches no quorum, and do not replace it.
+func (x *expectations) staysCutOff() bool {
+	r := x.r
+	return r.watch.Led() && r.play.ReachableLeader() == raft.None &&
+		(!r.play.QuorumConnected() || x.liveness == nil && !r.progress.awaitLeader())
 }
 
 // leaderServes judges by the clients alone whether there is a leader. A client may have asked a node that is down and waited for it first.
@@ -57,11 +74,11 @@ func (x *expectations) leaderServes(lately time.Duration) {
 	recently := r.Now() - lately - 2*r.scenario.Clients.Timeout
 	switch since, waiting := r.watch.Unserved(); {
 	case waiting && since < recently && !r.watch.AllAskedSince(recently):
-		r.cannotTell(script.LeaderPresent, "its nodes do not report their roles, and clients did not try every node")
+		r.lacksEvidence(script.LeaderPresent, "its nodes do not report their roles, and clients did not try every node")
 	case waiting && since < recently:
 		r.miss(failure.NoWrite, failure.Fields{From: since})
 	case r.watch.Leader() == raft.None:
-		r.cannotTell(script.LeaderPresent, "its nodes do not report their roles, and no write identified a leader")
+		r.lacksEvidence(script.LeaderPresent, "its nodes do not report their roles, and no write identified a leader")
 	case waiting && since < r.Now()-r.scenario.Clients.Timeout:
 		r.progress.exempt(exemptRecentLeader)
 		x.met()
@@ -91,27 +108,56 @@ func (x *expectations) happened(verb string) {
 	}
 }
 
-// leaderless judges whether there is no leader where none is expected.
-func (x *expectations) leaderless() {
-	w, now := x.r.watch, x.r.Now()
-	if w.Hidden() {
-		x.r.cannotTell(script.LeaderPresent, "its nodes do not report their roles")
-		return
-	}
-	for _, none := range x.none {
-		if none.From <= now && now < none.To && w.Led() {
-			leader := w.Leader()
-			x.r.miss(failure.UnwantedLeader,
-				failure.Fields{Node: leader, Term: w.Node(leader).Seen.Term, From: none.From, To: none.To})
-			return
+// noLeader schedules the checks of a window without a leader.
+func (x *expectations) noLeader(want script.NoLeader) {
+	w := x.r.watch
+	check := func() {
+		kind, leader := failure.NotSteppedDown, x.claimant()
+		if w.Led() {
+			kind, leader = failure.UnwantedLeader, w.Leader()
+		}
+		switch now := x.r.Now(); {
+		case now < want.From || now >= want.To:
+		case w.Hidden():
+			x.r.cannotTell(script.LeaderPresent, noRoles)
+		case w.Led() || want.SteppedDown && leader != raft.None:
+			x.r.miss(kind, failure.Fields{Node: leader, Term: w.Node(leader).Seen.Term, From: want.From, To: want.To})
+		case want.SteppedDown && !w.Capabilities().Has(capability.Indexes):
+			x.r.cannotTell(script.LeaderPresent, "its nodes do not report when they step down")
+		default:
+			x.met()
 		}
 	}
+	if want.SteppedDown {
+		x.byOrDuring(script.Deadline{}, want.From, want.To, check)
+		return
+	}
+	x.at(want.From, check)
+	x.onLeader = append(x.onLeader, x.bind(check))
+	x.at(max(want.From, want.To-1), func() { // before the end of a fault with the same window
+		if x.claimant() != raft.None && !w.Led() {
+			x.warnf("leader: none holds, but at %v a node without a quorum still believes that it leads; "+
+				"leader: stepped-down forbids that too", want.To)
+		}
+	})
 }
 
-// led is told whenever a majority comes to follow a leader.
+// claimant returns a running node that reports being the leader, or [raft.None]. Messages and log lines do not show
+// when a leader steps down.
+func (x *expectations) claimant() raft.NodeID {
+	for _, n := range x.r.watch.Nodes() {
+		if n.Up && !x.r.play.World.Paused(n.ID) && n.Seen.Role == raft.Leader &&
+			x.r.watch.Capabilities().Has(capability.Indexes) {
+			return n.ID
+		}
+	}
+	return raft.None
+}
+
+// led is called whenever a majority comes to follow a leader.
 func (x *expectations) led() {
-	if len(x.none) > 0 {
-		x.leaderless()
+	for _, check := range x.onLeader {
+		check()
 	}
 	for _, l := range x.within {
 		l.met = l.met || l.within(x.r)
@@ -131,7 +177,11 @@ func (x *expectations) leaderWithin(l *leaderWithin) {
 		r.cannotTell(script.LeaderPresent, "its nodes do not report their terms")
 		return
 	}
-	if !l.happened || l.met || r.watch.Led() && l.within(r) {
+	cutOff := l.happened && !l.met && l.within(r) && x.staysCutOff()
+	if r.over() {
+		return
+	}
+	if !l.happened || l.met || r.watch.Led() && l.within(r) && !cutOff {
 		if !r.play.TookEffect(l.Of) {
 			r.lacksEvidence(script.LeaderPresent, "no "+l.Of+" took effect, so there is nothing to count terms from")
 		}

@@ -3,6 +3,7 @@ package verdict
 import (
 	"cmp"
 	"fmt"
+	"strconv"
 	"time"
 
 	"raftsim/internal/engine/measure"
@@ -49,8 +50,9 @@ func (x *expectations) leaderIs(named *script.LeaderIs) {
 // timing schedules the check of a bound on a measurement.
 func (x *expectations) timing(want *script.Timing) {
 	x.r.play.KeepLeaderships()
+	x.ending = &ending{}
 	if want.Measure == script.FirstLeader {
-		x.by(script.Deadline{End: true}, func() { x.checkFirstLeader(want.Limits[0]) })
+		x.atEnd(func() { x.checkFirstLeader(want.Limits[0]) })
 		return
 	}
 	var limits []time.Duration
@@ -62,88 +64,181 @@ func (x *expectations) timing(want *script.Timing) {
 			at = max(at, want.To+l.Value)
 		}
 	}
-	meter := x.r.play.Meter()
-	tracked := meter.Track(want.From, want.To, limits...)
+	b := &bound{x: x, Timing: want, tracked: x.r.play.Meter().Track(want.From, want.To, limits...)}
 	// A request of the window may be given up at any later time.
-	by := script.Deadline{At: at, End: want.To == 0 || at > x.r.scenario.Duration || want.Measure == script.Abandoned}
-	x.by(by, func() {
-		w := meter.Read(tracked, x.r.Now())
-		x.checkTiming(want, &w)
-	})
+	if want.To != 0 && at <= x.r.scenario.Duration && want.Measure != script.Abandoned {
+		x.at(at, func() { b.check(false) })
+	}
+	x.atEnd(func() { b.check(true) })
 }
 
 func (x *expectations) checkFirstLeader(limit script.TimeLimit) {
 	r := x.r
-	switch m := r.measure(); {
+	m, lower := r.measure(), script.IsLowerBound(limit.Op)
+	above, never := m.FirstLeader > limit.Longest(), m.NeverLed && (x.liveness == nil || x.ending.noQuorum)
+	switch {
 	case r.watch.Hidden():
 		r.cannotTell(script.TimingHolds, noRoles)
-	case m.FirstLeader > limit.Longest():
+	case above && !lower:
 		r.miss(failure.FirstLeader, periodFields(measure.Period{Length: m.FirstLeader}, limit))
-	case m.NeverLed && x.liveness == nil:
+	case never && !lower:
 		r.miss(failure.EndsLeaderless, failure.Fields{Name: string(script.FirstLeader), Text: limit.String()})
+	case above || never:
+		x.met()
 	case m.NeverLed:
 		r.lacksEvidence(script.TimingHolds,
 			"there was no leader, but the limit on first_leader exceeds the time measured")
+	case lower:
+		r.miss(failure.BelowMinimum, failure.Fields{
+			Name: string(script.FirstLeader), Text: limit.String(), OtherText: m.FirstLeader.String(),
+		})
 	default:
 		x.met()
 	}
 }
 
-func (x *expectations) checkTiming(want *script.Timing, w *measure.Window) {
-	r := x.r
-	byClients := want.Measure == script.Latency || want.Measure == script.Downtime || want.Measure == script.Abandoned
-	// An outage that never ends exceeds every limit, however little of it the run has seen.
-	m := r.measure()
-	endless := want.To == 0 && x.liveness == nil && m.NoLeader &&
-		(!byClients || want.Measure == script.Downtime && m.Down)
-	switch kind, fields := exceeded(want, w); {
-	case !byClients && r.watch.Hidden():
+// bound is an expectation about a measurement with a window.
+type bound struct {
+	x *expectations
+	*script.Timing
+	tracked *measure.Window
+	decided bool
+}
+
+func (b *bound) read() *measure.Window { return new(b.x.r.play.Meter().Read(b.tracked, b.x.r.Now())) }
+
+func (b *bound) byClients() bool {
+	return b.Measure != script.Failover && b.Measure != script.Leaderless
+}
+
+func (b *bound) ofRequests() bool {
+	return b.Measure == script.Latency || b.Measure == script.Abandoned
+}
+
+// limits returns the number of limits, and limit describes one of them.
+func (b *bound) limits() int { return max(len(b.Limits), 1) }
+
+func (b *bound) limit(i int) (text string, lower bool) {
+	if b.Measure == script.Abandoned {
+		return fmt.Sprintf("%v %d", b.Count.Op, b.Count.Value), script.IsLowerBound(b.Count.Op)
+	}
+	return b.Limits[i].String(), script.IsLowerBound(b.Limits[i].Op)
+}
+
+// check decides the expectation, unless the run is not at its end and an outage or a request in progress can matter.
+func (b *bound) check(atEnd bool) {
+	r := b.x.r
+	if b.decided {
+		return
+	}
+	b.decided = true
+	if !b.byClients() && r.watch.Hidden() {
 		r.cannotTell(script.TimingHolds, noRoles)
-	case endless:
-		r.miss(failure.EndsLeaderless, failure.Fields{Name: string(want.Measure), Text: want.Limits[0].String()})
-	case kind != nil:
-		r.miss(kind, fields)
-	case byClients && w.Requests == 0:
-		r.cannotTell(script.TimingHolds, fmt.Sprintf("no client request to measure %s with", want.Measure))
-	case byClients && w.Answered == 0:
-		r.lacksEvidence(script.TimingHolds, fmt.Sprintf("no request was answered to measure %s with", want.Measure))
-	case !byClients && (want.To == 0 && m.NeverLed || want.To != 0 && w.Leaderless == want.To-want.From):
-		r.lacksEvidence(script.TimingHolds,
-			fmt.Sprintf("there was no leader, but the limit on %s exceeds the time measured", want.Measure))
-	default:
-		x.met()
-		if want.Measure == script.Failover && want.Limits[0].Longest() > 0 {
-			r.noteFailover(w.Failover.Length > 0 && m.Failover > 0) // the first election is none
+		return
+	}
+	for i := range b.limits() {
+		if kind, fields := b.violation(i, atEnd); kind != nil && !r.over() {
+			r.miss(kind, fields)
+			b.decided = true
+			return
 		}
-		x.warnOfUnmeasuredStart(want, w.From)
+	}
+	_, lower := b.limit(0)
+	switch w := b.read(); {
+	case !b.decided:
+	case b.byClients() && w.Requests == 0:
+		r.lacksEvidence(script.TimingHolds, fmt.Sprintf("no client request to measure %s with", b.Measure))
+	case b.byClients() && w.Answered == 0 && !lower:
+		r.lacksEvidence(script.TimingHolds, fmt.Sprintf("no request was answered to measure %s with", b.Measure))
+	case !b.byClients() && !lower && w.StillLeaderless && w.Failover.Start == w.From &&
+		(r.measure().NeverLed || w.Leaderless == b.To-b.From):
+		r.lacksEvidence(script.TimingHolds,
+			fmt.Sprintf("there was no leader, but the limit on %s exceeds the time measured", b.Measure))
+	default:
+		b.x.met()
+		if b.Measure == script.Failover && !lower && b.Limits[0].Longest() > 0 {
+			// The first election is no failover.
+			b.x.failovers = append(b.x.failovers, w.Failover.Length > 0 && r.measure().Failover > 0)
+		}
+		b.x.warnOfUnmeasuredStart(b.Timing, w.From)
 	}
 }
 
-// exceeded describes the first limit that a window exceeds. The kind is nil if there is none.
-func exceeded(want *script.Timing, w *measure.Window) (*failure.Kind, failure.Fields) {
-	if want.Measure == script.Abandoned && !want.Count.Holds(w.Abandoned) {
-		f := periodFields(w.Slowest, script.TimeLimit{})
-		f.Count, f.Limit, f.Text = w.Abandoned, w.Requests, fmt.Sprintf("%v %d", want.Count.Op, want.Count.Value)
-		return failure.Abandoned, f
+// violation describes how the run misses a limit. The kind is nil if it does not, or not yet.
+func (b *bound) violation(i int, atEnd bool) (*failure.Kind, failure.Fields) {
+	text, lower := b.limit(i)
+	endless := ""
+	if atEnd && b.unfinished(i) {
+		endless = b.whyEndless()
 	}
-	for i, l := range want.Limits {
-		during := func(p measure.Period) failure.Fields { return periodFields(p, l) }
-		switch m := want.Measure; {
-		case m == script.Leaderless && w.Leaderless > l.Longest():
-			f := during(w.Failover)
-			f.Duration = w.Leaderless.Round(time.Microsecond)
-			return failure.Leaderless, f
-		case m == script.Failover && w.Failover.Length > l.Longest():
-			return failure.Failover, during(w.Failover)
-		case m == script.Downtime && w.Downtime.Length > l.Longest():
-			return failure.Downtime, during(w.Downtime)
-		case m == script.Latency && w.Requests-w.Over[i] < w.Rank(uint32(l.Quantile)):
-			f := during(w.Slowest)
-			f.Count, f.Limit, f.Name = w.Over[i], w.Requests, l.Percentile()
-			return failure.Latency, f
-		}
+	w, never := b.read(), failure.Fields{Name: string(b.Measure), Text: text}
+	if atEnd && !lower {
+		b.followTail(w)
+	}
+	kind, fields := b.above(i, w)
+	switch {
+	case lower && (kind != nil || endless != "" || b.byClients() && w.Requests == 0):
+	case endless == noLeaderLeft && !b.ofRequests():
+		return failure.EndsLeaderless, never
+	case kind != nil:
+		return kind, fields
+	case endless != "":
+		never.Reason = endless
+		return failure.NeverServed, never
+	case b.unfinished(i) && !atEnd:
+		b.decided = false
+	case lower:
+		never.OtherText = b.value(i, w)
+		return failure.BelowMinimum, never
+	case b.unfinished(i):
+		b.noteUnfinished()
 	}
 	return nil, failure.Fields{}
+}
+
+// above describes a measurement that is above a limit, as the failure of an upper bound. The kind is nil otherwise.
+func (b *bound) above(i int, w *measure.Window) (*failure.Kind, failure.Fields) {
+	if text, lower := b.limit(i); b.Measure == script.Abandoned {
+		if b.Count.Holds(w.Abandoned) != lower {
+			return nil, failure.Fields{}
+		}
+		f := periodFields(w.Slowest, script.TimeLimit{})
+		f.Count, f.Limit, f.Text = w.Abandoned, w.Requests, text
+		return failure.Abandoned, f
+	}
+	switch m, l := b.Measure, b.Limits[i]; {
+	case m == script.Leaderless && w.Leaderless > l.Longest():
+		f := periodFields(w.Failover, l)
+		f.Duration = w.Leaderless.Round(time.Microsecond)
+		return failure.Leaderless, f
+	case m == script.Failover && w.Failover.Length > l.Longest():
+		return failure.Failover, periodFields(w.Failover, l)
+	case m == script.Downtime && w.Downtime.Length > l.Longest():
+		return failure.Downtime, periodFields(w.Downtime, l)
+	case m == script.Latency && w.Requests-w.Over[i] < w.Rank(uint32(l.Quantile)):
+		f := periodFields(w.Slowest, l)
+		f.Count, f.Limit, f.Name = w.Over[i], w.Requests, l.Percentile()
+		return failure.Latency, f
+	}
+	return nil, failure.Fields{}
+}
+
+// value formats the measurement that a limit applies to.
+func (b *bound) value(i int, w *measure.Window) string {
+	var length time.Duration
+	switch b.Measure {
+	case script.Abandoned:
+		return strconv.FormatUint(w.Abandoned, 10)
+	case script.Latency:
+		length = w.Latency(uint32(b.Limits[i].Quantile))
+	case script.Downtime:
+		length = w.Downtime.Length
+	case script.Failover:
+		length = w.Failover.Length
+	default:
+		length = w.Leaderless
+	}
+	return length.Round(time.Microsecond).String()
 }
 
 // periodFields describes a period that has exceeded a limit.

@@ -54,7 +54,10 @@ func TestTimingExpectations(t *testing.T) {
 			script.TimingHolds, "first_leader < 1ms"},
 		{"at: 3s, crash: all", `during: 1s..3s, leaderless: "<= 0s"`, `failover: "< 1h"`,
 			script.TimingHolds, "ended without a leader"},
-		{"at: 3s, crash: all", `during: 1s..4s, downtime: "< 2s"`, `downtime: "< 2s"`,
+		{"at: 3s, crash: all", `during: 1s..3s, downtime: "< 2s"`, `during: 1s..4s, downtime: "< 2s"`,
+			script.TimingHolds, "ended without a leader"},
+		{outage, `downtime: ">= 1s"`, `by: 900ms, abandoned: ">= 1"`, script.TimingHolds, "abandoned was 0, expected >= 1"},
+		{"at: 3s, crash: all", `downtime: "> 1h"`, `downtime: "< 2s"`,
 			script.TimingHolds, "ended without a leader"},
 		{transfer, "by: 1.2s, leader: n2", "by: 1.2s, leader: n1", script.LeaderPresent, "n2 leads"},
 		{transfer, "during: 1.2s..4s, leader: n2", "during: 0.9s..2s, leader: n1", script.LeaderPresent, "expected n1"},
@@ -72,7 +75,7 @@ func TestTimingExpectations(t *testing.T) {
 func TestLimitOnFirstLeaderNeedsALeader(t *testing.T) {
 	const down, limit = "at: 0s, crash: all", `first_leader: "< 1h"`
 	scenariotest.RequireViolation(t, runTimed(t, down, limit), script.TimingHolds, "ended without a leader")
-	require.Contains(t, runTimed(t, down, limit+", liveness: core").NotJudged,
+	require.Contains(t, runTimed(t, "during: 0s..4s, crash: all", limit+", liveness: core").NotJudged,
 		"timing: there was no leader, but the limit on first_leader exceeds the time measured")
 }
 

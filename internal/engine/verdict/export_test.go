@@ -12,7 +12,7 @@ func Sabotages(pick func(n int) int) map[string]func(*Run) {
 				r.expect.timed[i].judge = func() {}
 			}
 		},
-		"the history is not checked":     func(r *Run) { r.expect.history = false },
+		"the history is not checked":     func(r *Run) { r.watch.UncheckedHistory = true },
 		"the invariants are not checked": func(r *Run) { r.watch.Blind = true },
 		"a test after the timeline is dropped": func(r *Run) {
 			i := pick(len(r.provocation.wants))

@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"raftsim/checker"
@@ -44,7 +45,8 @@ func (r *Run) makePlan() {
 	}
 	r.check(script.Progress)
 	r.check(script.NoPanic)
-	if r.opts.Subject.Capabilities().Application != nil { // supplying a model asks for its check
+	if r.opts.Subject.Capabilities().Application != nil && !r.optsOutOfHistory() {
+		// Supplying a model asks for its check.
 		r.check(script.Linearizability).Asked = obligation.Always
 	}
 	if r.opts.Subject.Capabilities().HasAny(capability.Wire) {
@@ -81,6 +83,7 @@ func (r *Run) planExpectation(e *script.Expectation) obligation.ID {
 		r.check(want.Property).Asked = obligation.Always
 	case script.Linearizable, script.Liveness:
 		r.check(PropertyOf(want)).Asked = obligation.Always
+	case script.UncheckedHistory:
 	case script.Sometimes:
 		for _, state := range want.States {
 			r.plan.Of(obligation.Sometimes, state)
@@ -88,10 +91,12 @@ func (r *Run) planExpectation(e *script.Expectation) obligation.ID {
 	case script.Audit, script.Rule, script.Interrupt:
 		r.planTest(want)
 	default:
-		return r.plan.Add(obligation.Obligation{
-			Key:   obligation.Key{Kind: obligation.Expectation, Name: want.Key(), Line: e.Position.Line},
-			Check: PropertyOf(want), Asked: obligation.Always,
-		})
+		// The checks of one line need keys of their own, or the evidence for one would count for all.
+		key := obligation.Key{Kind: obligation.Expectation, Name: want.Key(), Line: e.Position.Line}
+		for n := 2; r.plan.Has(func(o obligation.Obligation) bool { return o.Key == key }); n++ {
+			key.Detail = fmt.Sprintf(" (number %d)", n)
+		}
+		return r.plan.Add(obligation.Obligation{Key: key, Check: PropertyOf(want), Asked: obligation.Always})
 	}
 	return noObligation
 }
@@ -133,10 +138,19 @@ func (r *Run) cannotCheck(property string, gap capability.Gap) {
 	remedy := cmp.Or(gap.Remedy, r.watch.Capabilities().Check(property).Remedy)
 	r.each(property, func(o *obligation.Obligation) {
 		o.Miss(gap.Reason, remedy)
+		o.Varies = false
 		if property != script.Progress { // only that is checked without the user asking
 			o.Asked = obligation.Always
 		}
 	})
+}
+
+// missInThisRun records that a run lacks evidence which another seed may have.
+func missInThisRun(o *obligation.Obligation, reason, remedy string) {
+	if o.State != obligation.Failed && o.Reason == "" {
+		o.Varies = true
+	}
+	o.Miss(reason, remedy)
 }
 
 // settlePlan adds the evidence that only the end of a run has. found lists the run's failures.
@@ -149,12 +163,12 @@ func (r *Run) settlePlan(found []Failure) {
 			}
 		}
 	} else {
-		r.settleEffects()
+		r.conclude()
+		r.settleHistory()
 		r.settleAssertions()
 		r.settleAPI()
 		r.settleChecks()
 		r.addWaivers()
-		r.settleStates()
 		r.addExemptions(r.exemptions())
 	}
 	r.settleTests()
@@ -193,7 +207,7 @@ func (r *Run) settleChecks() {
 		o.Show()
 	} else if o != nil {
 		o.Miss("no invariant could be checked, and neither was a history",
-			cmp.Or(caps.Need(capability.Writes|capability.Reads).Remedy, "add clients, and expect history: linearizable"))
+			cmp.Or(caps.Need(capability.Writes|capability.Reads).Remedy, "add clients"))
 	}
 	if o := r.plan.Find(obligation.Probe, MessagesCheck); o != nil {
 		if lost := r.watch.DecodingLost(); lost != "" {
@@ -221,6 +235,8 @@ func (r *Run) settleCheck(o *obligation.Obligation, caps capability.Set) {
 		o.State, o.Reason, o.Remedy = obligation.NotApplicable, r.progress.lack, ""
 	case caps.Waives(name) && o.Asked == obligation.Optional:
 		o.State, o.Reason, o.Remedy, o.Waived = obligation.NotApplicable, gap.Reason, gap.Remedy, true
+	case gap.Open() && !caps.Check(name).Open():
+		missInThisRun(o, gap.Reason, gap.Remedy)
 	case gap.Open():
 		o.Miss(gap.Reason, gap.Remedy)
 	case o.Kind == obligation.Expectation: // its own check has settled it
@@ -289,7 +305,7 @@ func (r *Run) settleStates() {
 // PropertyOf returns the property under which an unmet expectation is reported.
 func PropertyOf(want script.Want) string {
 	switch want.(type) {
-	case script.Linearizable:
+	case script.Linearizable, script.UncheckedHistory:
 		return script.Linearizability
 	case script.LeaderElected, script.LeaderWithin, script.LeaderIs, script.NoLeader:
 		return script.LeaderPresent

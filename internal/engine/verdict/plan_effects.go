@@ -5,14 +5,12 @@ import (
 	"fmt"
 	"slices"
 
-	"raftsim/checker"
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
-	"raftsim/raft/kv"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -104,6 +102,8 @@ func (r *Run) settleEffects() {
 			r.effect("network", f.key).Miss(f.effect, "raise its rate, or lengthen the scenario")
 		}
 	}
+	r.settleScript()
+	r.settleFailover()
 	r.settleShape()
 	r.settleMeasuredEvents()
 	r.noteUnseenState()
@@ -131,17 +131,6 @@ func (r *Run) settleMeasuredEvents() {
 			r.effect(noeffect.Liveness, " of a bare quorum").Miss(reason, "leave out wipes and membership changes")
 		}
 	}
-	if r.expect.history && r.watch.Capabilities().Has(capability.Writes) {
-		switch o := r.effect(noeffect.History, ""); {
-		case r.play.Answered() == 0:
-			o.Miss("no operation completed, so it is trivially linearizable", "add clients, or raise their timeout")
-		case !r.names(script.Linearizability) || r.historyCanFail():
-			o.Show()
-		default:
-			o.Asked = obligation.Once
-			o.Miss("no client has read a key, so any order of the writes fits", "add get to clients.mix, or expect audit")
-		}
-	}
 	aboutLogs := []string{"log-matching", "leader-completeness", "committed-entries", "state-machine-safety"}
 	if slices.ContainsFunc(aboutLogs, r.names) && r.watch.Tells(script.Commits) {
 		if o := r.effect(noeffect.Entries, ""); r.watch.Commit > 0 {
@@ -153,32 +142,31 @@ func (r *Run) settleMeasuredEvents() {
 	}
 }
 
-// historyCanFail reports whether the result of some operation depends on the store. A put or an append that succeeds
-// fits any order.
-func (r *Run) historyCanFail() bool {
-	counts := r.play.Workload().Counts()
-	if counts.Answered > counts.Written+counts.StaleReads || r.play.Application() != nil {
-		return true
-	}
-	return slices.ContainsFunc(r.play.History().Operations(), func(o checker.Operation) bool {
-		return !o.Unknown && (o.Op != kv.Put && o.Op != kv.Append || o.Result.Refused)
-	})
-}
-
 // names reports whether the scenario asks for a check by name, and not for its violation.
 func (r *Run) names(property string) bool {
 	o := r.plan.Find(obligation.Check, property)
 	return o != nil && o.Asked != obligation.Optional && r.scenario.Violates() != property
 }
 
-// noteFailover records whether a limit on the failover has had a period without a leader to apply to.
-func (r *Run) noteFailover(occurred bool) {
-	o := r.effect(string(script.Failover), "")
-	o.Asked = obligation.Once
-	if occurred {
-		o.Show()
-	} else {
-		o.Miss("no leader was lost, so there was no failover to measure", "crash or isolate the leader within its window")
+// settleFailover records whether a limit on the failover has had a period without a leader to apply to. A leader that
+// has outlasted a fault meets the limit, but a scenario in which nothing happens has not tested it.
+func (r *Run) settleFailover() {
+	const remedy = "crash or isolate the leader within its window"
+	name := string(script.Failover)
+	disturbed := slices.ContainsFunc(r.play.Faults(), func(f timeline.Fault) bool { return f.Fired > 0 })
+	for _, occurred := range r.expect.failovers {
+		tested := r.effect(name, "")
+		tested.Asked = obligation.Once
+		if !occurred && !disturbed {
+			tested.Miss("no leader was lost, so there was no failover to measure", remedy)
+			continue
+		}
+		tested.Show()
+		if o := r.effect(name, " of a lost leader"); occurred {
+			o.Show()
+		} else {
+			o.Miss("no leader was lost despite the faults, so there was no failover to measure", remedy)
+		}
 	}
 }
 

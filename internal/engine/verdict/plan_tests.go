@@ -48,7 +48,7 @@ func (r *Run) settleAudit(report probe.AuditReport) {
 	case report.MissingQuorum != "":
 		// A generated scenario may destroy a majority now and then, but not in every run.
 		o.Need = obligation.Once
-		o.Miss(report.MissingQuorum, "leave the disks of a majority intact")
+		missInThisRun(o, report.MissingQuorum, "leave the disks of a majority intact")
 	case !report.SawState:
 		o.Miss("the nodes showed no term, log or key", "allow the faults crash and delay, and add clients that can read")
 	default:
@@ -129,7 +129,7 @@ func (r *Run) settleRule(e *rule.Evidence) {
 		o.Show()
 	} else if e.Reason != "" {
 		o.Waived = !e.Checkable && r.waivesRule(e.Rule)
-		o.Miss(e.Reason, cmp.Or(e.Remedy, remedyForSize(e.Reason)))
+		missInThisRun(o, e.Reason, cmp.Or(e.Remedy, remedyForSize(e.Reason)))
 	}
 }
 
@@ -165,7 +165,8 @@ func (r *Run) settleInterruption(report *interruption.Report) {
 			remedy = "a replay of " + interruption.Trial{Activity: report.Activity}.Path() +
 				" with --log lists the steps and their faults"
 		}
-		o.Miss(report.Reason, remedy)
+		missInThisRun(o, report.Reason, remedy)
+		o.Varies = o.Varies && !report.LostNodes
 		return
 	}
 	o.Show()

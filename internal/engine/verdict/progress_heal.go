@@ -138,6 +138,7 @@ func (p *progress) restore() {
 	r, w, link := p.r, p.r.play.World, p.link()
 	r.play.ForgetChanges() // a membership change in progress is for the quorum to finish
 	p.healed = true
+	timeline.HealLinks(r.play, link)
 	p.isolate()
 	if link != timeline.BaseLink(r.scenario.Network) {
 		p.exempt(exemptLinks)
@@ -244,13 +245,8 @@ func (p *progress) restartAborted() (restarted bool) {
 			continue
 		}
 		r.watch.Note("liveness: %v panicked after a disk error without exiting, so it is restarted", id)
-		disk := w.Disk(id)
-		killed := disk
-		killed.Unsynced = sim.FateKept
 		w.Faults().Apply(w.Faults().Open(&fault.Fault{Origin: fault.Liveness, Kind: "crash"}), func() {
-			w.SetDisk(id, killed)
-			w.Crash(id)
-			w.SetDisk(id, disk)
+			timeline.CrashWith(r.play, id, sim.FateKept)
 		})
 		w.Restart(id)
 		p.exempt(exemptAborted)

@@ -213,7 +213,11 @@ func seconds(t time.Duration) string {
 
 // result sums a run up, wherever it ended.
 func (r *Run) result() Result {
-	res := Result{Scenario: r.scenario.Name, File: r.path, Seed: r.seed, Verdict: Pass, History: &checker.History{}}
+	res := Result{History: &checker.History{}}
+	if r.watch != nil {
+		res = r.sumUp()
+	}
+	res.Scenario, res.File, res.Seed, res.Verdict = r.scenario.Name, r.path, r.seed, Pass
 	res.Generator, res.Reads = r.scenario.Generator(), r.scenario.Cluster.Reads.String()
 	res.Services, res.scripted = r.services(), r.opts.Script != nil
 	found := r.failures()
@@ -221,7 +225,6 @@ func (r *Run) result() Result {
 		found = nil // the rest of the run could have other failures, so it must be repeated
 	}
 	if r.watch != nil {
-		r.sumUp(&res)
 		if len(found) == 0 && !r.ended {
 			res.Verdict = Stopped
 		} else if len(found) == 0 || found[0].Verdict != Error {
@@ -246,8 +249,45 @@ func (r *Run) result() Result {
 	return res
 }
 
-// sumUp sets what was counted.
-func (r *Run) sumUp(res *Result) {
+// conclude fixes the scenario's totals, the effects of its faults and the states that it has reached, so that the final
+// reads count for none of them. Only the first call has an effect.
+func (r *Run) conclude() {
+	if r.concluded {
+		return
+	}
+	r.concluded = true
+	r.countOnce()
+	r.settleEffects()
+	r.settleStates()
+}
+
+// Concluded reports whether a run is making its final reads, and returns the fingerprint of the events before them.
+func Concluded(r *Run) (fingerprint uint64, concluded bool) {
+	if !r.concluded {
+		return 0, false
+	}
+	return r.totals.Fingerprint, true
+}
+
+// sumUp returns the run's totals and its history.
+func (r *Run) sumUp() Result {
+	r.countOnce()
+	res := *r.totals
+	if r.endsInFinalReads { // a replay needs those events
+		res.Virtual, res.Events, res.Fingerprint = r.Now(), uint64(r.Event()), r.play.World.Fingerprint()
+		res.Assertions = r.play.AssertionSummary()
+	}
+	res.History, res.Linearizability, res.Work = r.play.History(), r.history, r.play.Work()
+	return res
+}
+
+// countOnce sets the totals, unless they are set.
+func (r *Run) countOnce() {
+	if r.totals != nil {
+		return
+	}
+	res := &Result{}
+	r.totals = res
 	w, counters := r.watch, r.play.World.Counters()
 	res.Commits, res.Elections, res.Term = uint64(w.Commit), w.Elections, uint64(w.Term)
 	res.CommitsUnknown, res.ElectionsUnknown = !w.Tells(script.Commits), !w.Tells(script.Elections)
@@ -256,11 +296,9 @@ func (r *Run) sumUp(res *Result) {
 	res.Assertions = r.play.AssertionSummary()
 	res.Observed, res.WritesAccounted = r.play.Observed(), w.AccountsForWrites()
 	res.RPCs, res.Bytes = counters.Messages, counters.Bytes
-	res.History, res.Linearizability = r.play.History(), r.history
-	ops, unknown := res.History.Len()
+	ops, unknown := r.play.History().Len()
 	res.Ops, res.OpsUnknown = uint64(ops), uint64(unknown)
 	r.countApplication(res)
-	res.Work = r.play.Work()
 	res.SnapshotsSent, res.Shown = w.SnapshotsSent(), w.Capabilities().Have
 	res.States, res.Faults, res.Meetings = w.States(), r.play.Faults(), r.play.Meetings()
 	if p := &r.provocation; len(p.wants) > 0 {

@@ -139,6 +139,11 @@ type Run struct {
 	graver *observe.Finding
 	// measured is set once the measurements are final.
 	measured *Measurements
+	// totals holds the scenario's totals once they are final, and concluded is set by [Run.conclude].
+	totals    *Result
+	concluded bool
+	// endsInFinalReads is set if the run has failed or was stopped after that.
+	endsInFinalReads bool
 	// ended says that the run came to its own end, brokenOff that it was to end before.
 	ended, brokenOff bool
 	// canceled is set once [Options].Canceled has ended the run.
@@ -219,7 +224,7 @@ func (r *Run) build() error {
 			Promises:  r.builtInPromises(),
 			Subject:   r.otherRaft(),
 			Continues: r.continuation.continues, Exited: r.continuation.exited, Canceled: r.pollCanceled,
-			Storm: r.noteStorm,
+			Storm: r.noteStorm, UncheckedHistory: r.optsOutOfHistory(),
 		},
 	})
 	if err != nil {
@@ -287,12 +292,14 @@ func (r *Run) trace(e *sim.Event) {
 func (r *Run) toEnd() {
 	if r.untestable() {
 		r.ended = true
+		r.endScript()
 		return
 	}
 	r.interruptFormation()
 	ok := r.playScenario()
 	if ok {
 		r.play.Close()
+		r.expect.noteEnding()
 		r.unformedAtEnd = !r.play.Ready()
 		ok = r.finishStops() && r.awaitFormation()
 	}
@@ -324,6 +331,8 @@ func (r *Run) toEnd() {
 		}
 		r.ended = r.finishCommands() && !r.brokenOff
 	}
+	r.endScript()
+	r.finishHistory()
 	r.checkHistorySoFar()
 }
 

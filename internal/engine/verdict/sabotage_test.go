@@ -128,10 +128,10 @@ func TestSabotagedSubjectIsNoPass(t *testing.T) {
 		}
 	}
 	for _, o := range []scenarios.Options{hidesState, neverBoots} {
-		outcome, gaps := assessed(scenariotest.Parse(t, short+"[{always: safety}]"), 1, o)
+		outcome, gaps := assessed(scenariotest.Parse(t, short+"[{always: safety}, {history: unchecked}]"), 1, o)
 		require.Equal(t, obligation.Inconclusive, outcome, gaps)
 	}
-	outcome, gaps := assessed(scenariotest.Parse(t, short+"[{always: safety}, {history: linearizable}]"), 1, hidesState)
+	outcome, gaps := assessed(scenariotest.Parse(t, short+"[{always: safety}]"), 1, hidesState)
 	require.Equal(t, obligation.Pass, outcome, "the history is a check of safety")
 	require.NotEmpty(t, gaps)
 }

@@ -2,19 +2,35 @@ package verdict
 
 import (
 	"fmt"
+	"reflect"
 	"runtime/debug"
+	"slices"
 	"time"
 
 	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
+	"raftsim/internal/fault"
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/util/lists"
 	"raftsim/raft"
 )
 
 // callbacks holds the functions that [Options].Script has registered.
 type callbacks struct {
 	onEvent, onEnd []func()
-	// starting is set while Script itself runs.
-	starting bool
+	// starting is set while Script itself runs, and ended once its steps no longer do.
+	starting, ended bool
+	// late lists the steps that were scheduled beyond the duration, and ran the code of every step that has run.
+	late []*step
+	ran  []uintptr
+}
+
+// step is a call of [Run.At]. Steps with the same code are the rounds of a loop.
+type step struct {
+	at, scheduledAt time.Duration
+	code            uintptr
+	done            bool
 }
 
 // Leader returns the node that a majority follows, or [raft.None].
@@ -26,19 +42,34 @@ func (r *Run) Leader() raft.NodeID {
 }
 
 // At calls f at a virtual time, or as the next event if that time has passed. f may inject faults through [Run.World].
-// It is an error for Script to choose a time after the scenario's duration.
+//
+// A step must take place: one that the run never reaches is an error, unless the same function has run before, as in
+// a loop. Script itself must choose times within the scenario's duration. A fault without an effect is a gap.
 func (r *Run) At(t time.Duration, f func()) {
-	if r.callbacks.starting && t > r.scenario.Duration {
-		r.watch.Fault(fmt.Sprintf("the script has a step at %v, but the scenario's duration is %v; raise it",
-			t, r.scenario.Duration))
+	c, s := &r.callbacks, &step{at: t, scheduledAt: r.Now(), code: reflect.ValueOf(f).Pointer()}
+	if t > r.scenario.Duration && c.starting {
+		r.refuseStep(s)
+	} else if t > r.scenario.Duration || c.ended {
+		c.late = append(c.late, s)
 	}
-	r.play.World.At(t, func() { r.callUser("a function passed to Run.At", f) })
+	r.play.World.At(t, func() {
+		if c.ended {
+			return
+		}
+		s.done, c.ran = true, lists.AppendNew(c.ran, s.code)
+		timeline.Step(r.play, func() { r.callUser("a function passed to Run.At", f) })
+	})
+}
+
+func (r *Run) refuseStep(s *step) {
+	r.watch.Fault(fmt.Sprintf("the script has a step at %v, but the scenario's duration is %v; raise it",
+		s.at, r.scenario.Duration))
 }
 
 // OnEvent calls f between events, to check an invariant. f must not change the simulation; use [Run.At] for that.
 func (r *Run) OnEvent(f func()) { r.callbacks.onEvent = append(r.callbacks.onEvent, f) }
 
-// OnEnd calls f once the cluster has settled and every other check has passed.
+// OnEnd calls f once the cluster has settled and every expectation has held, before the final reads.
 func (r *Run) OnEnd(f func()) { r.callbacks.onEnd = append(r.callbacks.onEnd, f) }
 
 // Failf fails the run with a message, as the violation "assertion/test-failed". It returns, and the run ends after the
@@ -69,13 +100,66 @@ func (r *Run) afterEvent() {
 	}
 }
 
-// afterEnd calls the functions for the end of the run.
-func (r *Run) afterEnd() {
-	for _, f := range r.callbacks.onEnd {
+// endScript makes the script's last checks. The final reads are no part of the scenario, so it does not see them.
+func (r *Run) endScript() {
+	c := &r.callbacks
+	c.ended, c.onEvent = true, nil
+	for _, f := range c.onEnd {
 		if r.ended && r.watch.Finding() == nil {
 			r.callUser("a function passed to Run.OnEnd", f)
 		}
 	}
+	for _, s := range c.late {
+		switch {
+		case s.done || !r.ended || r.watch.Finding() != nil:
+		case slices.Contains(c.ran, s.code) || s.scheduledAt > r.scenario.Duration:
+			r.effect(scriptEffect, ": step").Miss(timeline.NotComeTo, "schedule it earlier, or raise duration")
+		default:
+			r.refuseStep(s)
+		}
+	}
+}
+
+const scriptEffect = "script"
+
+// settleScript gives the faults of Go code the obligations of timeline entries. The calls of one kind in one event form
+// one entry, which has its effect if any of them has, and none was rejected.
+func (r *Run) settleScript() {
+	type entry struct {
+		start fault.Moment
+		id    obligation.ID
+	}
+	latest, first := map[string]entry{}, len(r.plan)
+	for _, f := range r.play.World.Faults().All() {
+		if f.Origin != fault.Code {
+			continue
+		}
+		e, known := latest[f.Kind]
+		if !known || e.start != f.Start {
+			key := obligation.Key{Kind: obligation.Effect, Name: scriptEffect, Detail: ": " + f.Kind}
+			if known {
+				key.Round = r.plan[e.id].Round + 1
+			}
+			e = entry{f.Start, r.plan.Add(obligation.Obligation{Key: key})}
+			latest[f.Kind] = e
+		}
+		if f.Effects > 0 {
+			r.plan[e.id].Show()
+		} else if f.Futile != "" {
+			r.plan[e.id].Miss(f.Futile, scriptRemedy)
+		}
+	}
+	for i := first; i < len(r.plan); i++ {
+		if o := &r.plan[i]; o.State == obligation.NotShown {
+			o.Miss("it had no effect", scriptRemedy)
+		}
+	}
+}
+
+const scriptRemedy = "check the time and the nodes of that step"
+
+// afterEnd calls [Options].AtEnd.
+func (r *Run) afterEnd() {
 	if f := r.opts.AtEnd; f != nil {
 		r.callUser("Options.AtEnd", func() { f(r) })
 	}

@@ -38,6 +38,17 @@ func (p *progress) settle() bool {
 	return true
 }
 
+// awaitLeader gives the cluster the rest of its time to settle, and reports whether it gets a leader that reaches a
+// quorum. An idle cluster looks settled until its nodes notice that their leader is cut off.
+func (p *progress) awaitLeader() bool {
+	for r := p.r; r.Now()+p.interval() <= p.begun+p.within && r.playUntil(r.Now()+p.interval()); {
+		if led, _ := r.play.Meter().Led(); led {
+			return p.settle()
+		}
+	}
+	return false
+}
+
 // applied returns the sum of the running replicas' applied indexes.
 func (r *Run) applied() (sum raft.Index) {
 	for _, n := range r.watch.Running() {

@@ -106,11 +106,12 @@ func (c *client) begin() {
 	c.measureBegin(c.request.Op != kv.Get)
 	c.asked = c.w.World.Now()
 	c.handle = c.w.history.Call(uint64(c.host), &c.request, c.asked)
-	if !c.task.repeat {
+	if !c.task.repeat && !c.task.final {
 		c.w.counts.Started++
 	}
 	c.w.began(&c.request, c.handle)
 	c.beginCounter()
+	c.noteWrite(writeSent)
 	if c.request.Op == kv.Execute { // commands have a history of their own
 		c.w.history.Discard(c.handle)
 	}
@@ -282,6 +283,11 @@ func (c *client) finish(seen kv.Result) {
 	} else if c.request.Op == kv.Get && w.mayBeStale(c.target, c.asked) {
 		w.history.Discard(c.handle)
 		w.checkStale(c.target, c.request.Key, seen.Value)
+	} else if c.request.Op == kv.Get || c.request.Op == kv.CAS {
+		w.countRead(seen.Value != "" || w.acknowledged(c.key))
+	}
+	if c.request.Op != kv.CAS || seen.Swapped {
+		c.noteWrite(writeAcknowledged)
 	}
 	w.history.Return(c.handle, seen, w.World.Now())
 	service := &w.services[c.request.Op]
@@ -330,6 +336,7 @@ func (c *client) finish(seen kv.Result) {
 func (c *client) refused() {
 	if service := &c.w.services[c.request.Op]; c.request.Op == kv.CAS {
 		c.w.history.Refused(c.handle, c.w.World.Now())
+		c.w.countRead(c.w.acknowledged(c.key))
 		service.answeredAt, service.outage = c.w.World.Now(), Outage{}
 	} else if c.request.Op == kv.Delete || c.request.Op == kv.Append && c.w.sessions() {
 		c.w.history.Discard(c.handle)
@@ -346,7 +353,7 @@ func (c *client) refused() {
 // answered goes on after an answer.
 func (c *client) answered() {
 	c.measureEnd(true)
-	if !c.task.repeat {
+	if !c.task.repeat && !c.task.final {
 		c.w.counts.Answered++
 	}
 	c.w.Served(c.target, c.request.Op != kv.Get)
@@ -368,7 +375,7 @@ func (c *client) giveUp() {
 		c.open()
 		return
 	}
-	c.w.history.Lost(c.handle)
+	c.lose()
 	if call := c.task.call; call != nil {
 		call.Unknown = true
 	}
@@ -382,7 +389,7 @@ func (c *client) giveUp() {
 
 // expired ends an operation whose session has expired. An earlier try may have taken effect.
 func (c *client) expired() {
-	c.w.history.Lost(c.handle)
+	c.lose()
 	c.measureEnd(false)
 	c.w.expiry = true
 	c.session = 0

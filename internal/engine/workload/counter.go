@@ -152,14 +152,15 @@ func (c *client) finishCounter(seen string) {
 		w.failRead(unwrittenValue, c.target, c.request.Key, seen)
 	case value > c.counter.started:
 		fields.Limit = c.counter.started
-		w.failHistory(incrementRepeated, fields)
+		w.Watch.Fail(incrementRepeated, fields)
 	case w.mayBeStale(c.target, c.asked):
 		w.counts.StaleReads++
 	case value < c.least:
 		fields.Limit = c.least
-		w.failHistory(incrementLost, fields)
+		w.Watch.Fail(incrementLost, fields)
 	default:
 		c.counter.read(value, now)
+		w.countRead(value > 0)
 	}
 }
 

@@ -21,6 +21,8 @@ type KeyValue struct {
 	clients []*client
 	// keys holds the names of the keys, and seen the value that a client saw last, both by key number.
 	keys, seen []string
+	// writes says, by key number, how far the writes of each key have come. It grows on demand.
+	writes []writeState
 	// chosen holds the current operation of each session that a client chose, by SessionID, and opened that of each
 	// session that the store assigned.
 	chosen []sessionAt

@@ -55,8 +55,9 @@ type probeTask struct {
 	// counter is set if key is the number of a counter. size, unless it is 0, replaces the scenario's value_size.
 	counter bool
 	size    int
-	// repeat is set for the progress probe's repetitions, which do not count as operations of the scenario.
-	repeat bool
+	// repeat is set for the progress probe's repetitions, and final for the final reads. Neither count as operations
+	// of the scenario.
+	repeat, final bool
 }
 
 func (t probeTask) active() bool { return t.node != raft.None }

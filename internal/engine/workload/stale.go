@@ -79,17 +79,7 @@ func (w *KeyValue) checkRefused(q *kv.Request) {
 }
 
 func (w *KeyValue) failRead(k *failure.Kind, node raft.NodeID, key, value string) {
-	w.failHistory(k, failure.Fields{Node: node, Key: key, Text: value})
-}
-
-// failHistory reports a violation if the scenario expects a linearizable history.
-func (w *KeyValue) failHistory(k *failure.Kind, f failure.Fields) {
-	for _, e := range w.Scenario.Expect {
-		v, _ := e.Want.(script.Violates)
-		if _, ok := e.Want.(script.Linearizable); ok || v.Property == script.Linearizability {
-			w.Watch.Fail(k, f)
-		}
-	}
+	w.Watch.Fail(k, failure.Fields{Node: node, Key: key, Text: value})
 }
 
 // RequiresFreshRead reports whether a read that a node answers now becomes part of the history.

@@ -87,6 +87,9 @@ type Counts struct {
 	Started, Answered, Written uint64
 	// StaleReads counts the answered reads that were allowed to be stale, and so are not in the history.
 	StaleReads uint64
+	// CheckedReads counts the checked results that depend on the store: those of fresh reads and of compare-and-sets.
+	// ReadsOfWrites counts those that returned a value, or whose key had an acknowledged write.
+	CheckedReads, ReadsOfWrites uint64
 }
 
 // Burst is the progress of a burst of requests.

@@ -96,6 +96,9 @@ type Obligation struct {
 	Asked Need `json:"asked,omitempty"`
 	// Waived is set if the subject's description has waived the check.
 	Waived bool `json:"waived,omitempty"`
+	// Varies is set if this run lacks evidence that another seed may have. If one does, the gap does not count against
+	// a pass.
+	Varies bool `json:"varies,omitempty"`
 	// Reason says why the obligation is not shown or not applicable. Remedy, which may be empty, says what to change.
 	Reason string `json:"reason,omitempty"`
 	Remedy string `json:"remedy,omitempty"`

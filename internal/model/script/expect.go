@@ -12,12 +12,14 @@ var (
 		[]string{"always", "history", "leader", "liveness", "members", "learners", "replicas", "lag"},
 		[]string{string(FirstLeader)}, measureKeys, metricNames,
 		[]string{"sometimes", "violates", "audit", "rule", "interrupt"})
-	deadlineKeys = []string{"leader", "members", "learners", "replicas", "lag"}
+	deadlineKeys = slices.Concat([]string{"leader", "members", "learners", "replicas", "lag"}, measureKeys, metricNames)
 	windowKeys   = slices.Concat([]string{"leader", "lag"}, measureKeys, metricNames)
 	expectKeys   = slices.Concat(
 		[]string{"by", "during"}, wantKeys, []string{"within", "of", "subject"}, provokingKeys)
 	provokingKeys = append([]string{"without", "snapshot_writes", "snapshot_value_size", "snapshot_idle"}, trialKeys...)
 )
+
+const steppedDown = "stepped-down"
 
 func (r *reader) expect(n, root *node) {
 	var items []*node
@@ -33,6 +35,33 @@ func (r *reader) expect(n, root *node) {
 	}
 	r.mergeMembers()
 	r.agree(root)
+	r.checkHistoryItems()
+}
+
+// checkHistoryItems refuses to turn the check of the history off for a subject that another item needs it for.
+func (r *reader) checkHistoryItems() {
+	for _, off := range r.to.Expect {
+		if _, unchecked := off.Want.(UncheckedHistory); !unchecked {
+			continue
+		}
+		for _, e := range r.to.Expect {
+			_, needed := e.Want.(Linearizable)
+			violation, _ := e.Want.(Violates)
+			sameSubject := off.Subject == "" || e.Subject == "" || off.Subject == e.Subject
+			if sameSubject && (needed || violation.Property == Linearizability) {
+				r.at(off.Position, "the history is unchecked here, but %d:%d needs that check; remove one of the two",
+					e.Position.Line, e.Position.Column)
+			}
+		}
+	}
+}
+
+func (r *reader) history(n *node) (Want, bool) {
+	word, ok := r.word(n, "value", []string{"linearizable", "unchecked"})
+	if word == "unchecked" {
+		return UncheckedHistory{}, ok
+	}
+	return Linearizable{}, ok
 }
 
 // agree fills in what is always expected, and refuses to expect both a property and its violation.
@@ -81,8 +110,7 @@ func (r *reader) check(f fields, want pair) (w Want, ok bool) {
 	case "always":
 		w, ok = r.always(want.value)
 	case "history":
-		ok = r.only(want.value, "linearizable")
-		w = Linearizable{}
+		w, ok = r.history(want.value)
 	case "leader":
 		w, ok = r.leader(f, want.value)
 	case "liveness":
@@ -165,10 +193,10 @@ func (r *reader) by(f fields) (Deadline, bool) {
 }
 
 func (r *reader) leader(f fields, n *node) (Want, bool) {
-	if n.text != "none" && n.text != "elected" {
+	if n.text != "none" && n.text != steppedDown && n.text != "elected" {
 		return r.leaderIs(f, n)
 	}
-	if none := n.kind == scalar && n.text == "none"; none || f.get("during") != nil {
+	if none := n.kind == scalar && n.text != "elected"; none || f.get("during") != nil {
 		return r.noLeader(f, n, none)
 	}
 	within, of := f.among([]string{"within"}), f.among([]string{"of"})
@@ -209,7 +237,7 @@ func (r *reader) leader(f fields, n *node) (Want, bool) {
 	return w, ok && sound
 }
 
-// noLeader reads that there is none for a while.
+// noLeader reads `leader: none` or `leader: stepped-down`, and its window.
 func (r *reader) noLeader(f fields, n *node, none bool) (Want, bool) {
 	during := f.get("during")
 	others := f.among([]string{"by", "within", "of"})
@@ -217,12 +245,12 @@ func (r *reader) noLeader(f fields, n *node, none bool) (Want, bool) {
 	case !none:
 		r.on(n, `elected is checked at one moment; use by, or expect leaderless: "<= 0s" during the window`)
 	case during == nil:
-		r.on(n, "none requires a window, as in during: 6s..15s")
+		r.on(n, "%s requires a window, as in during: 6s..15s", n.text)
 	case len(others) > 0:
-		r.at(others[0].pos, "%s cannot be used with leader: none; use during", others[0].key)
+		r.at(others[0].pos, "%s cannot be used with leader: %s; use during", others[0].key, n.text)
 	default:
 		w, ok := r.windowWithin(during)
-		return NoLeader{w.Min, w.Max}, ok
+		return NoLeader{From: w.Min, To: w.Max, SteppedDown: n.text == steppedDown}, ok
 	}
 	return nil, false
 }
@@ -288,12 +316,8 @@ func (r *reader) windowWithin(n *node) (DurationRange, bool) {
 }
 
 func (r *reader) counts(f fields, pairs []pair) (Want, bool) {
-	var c Counts
-	ok := true
-	if n := f.get("during"); n != nil {
-		w, sound := r.windowWithin(n)
-		c.From, c.To, ok = w.Min, w.Max, sound
-	}
+	window, ok := r.period(f)
+	c := Counts{From: window.Min, To: window.Max}
 	for _, p := range pairs {
 		one, sound := r.comparison(p)
 		ok = ok && sound

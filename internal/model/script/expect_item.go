@@ -97,9 +97,6 @@ func (r *reader) qualifiersFit(f fields, wants []pair) bool {
 // retimed returns the valid item that comes closest to a check with a time that it does not take.
 func retimed(time, want pair) string {
 	check := want.key + ": " + want.value.flow()
-	if time.key == "by" && slices.Contains(windowKeys, want.key) {
-		return "{during: 0s.." + time.value.flow() + ", " + check + "}"
-	}
 	if window, err := parseTimes(time.value.text, "s"); err == nil && (want.key == "members" || want.key == "learners") {
 		return "{by: " + window.Max.String() + ", " + check + "}"
 	}

@@ -416,6 +416,8 @@ func (w *writer) expectation(want Want) {
 		}
 	case Linearizable:
 		w.line(2, "- history: linearizable")
+	case UncheckedHistory:
+		w.line(2, "- history: unchecked")
 	case Audit:
 		w.provocation("audit", "all", want.Without)
 		if want.SnapshotWrites > 0 {
@@ -431,7 +433,11 @@ func (w *writer) expectation(want Want) {
 		w.line(4, "leader: elected")
 	case NoLeader:
 		w.key(2, "- during", want.From.String()+".."+want.To.String())
-		w.line(4, "leader: none")
+		if want.SteppedDown {
+			w.key(4, "leader", steppedDown)
+		} else {
+			w.line(4, "leader: none")
+		}
 	case LeaderIs:
 		w.deadlineOrWindow(want.By, want.From, want.To)
 		if want.Await != "" {

@@ -121,8 +121,8 @@ func (r *reader) join(n *node) (Action, bool) {
 	}
 	s, picks, ok := r.picks(who)
 	for _, p := range picks {
-		if ok && p.Kind != SelNode {
-			r.on(p.at, "a joining node must be named, like n6")
+		if ok && p.Kind != SelNode && p.Kind != SelAwaited {
+			r.on(p.at, "a joining node must be named, like n6, or be node(NAME) of an await")
 			return nil, false
 		}
 	}
@@ -157,7 +157,8 @@ func (j Join) format() string {
 func (r *reader) apart(j Join, n *node) bool {
 	for _, comes := range append([]Selector{j.Nodes}, j.Nodes.List...) {
 		for _, leaves := range append([]Selector{*j.InsteadOf}, j.InsteadOf.List...) {
-			if comes.Kind == SelNode && leaves.Kind == SelNode && comes.Node == leaves.Node {
+			named := comes.Kind == SelNode || comes.Kind == SelAwaited
+			if named && comes.Kind == leaves.Kind && comes.Node == leaves.Node && comes.Name == leaves.Name {
 				r.on(n, "%v cannot replace itself; to add a wiped node again, leave out instead_of", comes)
 				return false
 			}

@@ -142,6 +142,7 @@ var forms = map[string]string{
 	comparisonFormat:   "comparison",
 	milestoneFormat:    "`\">= N\"`, `\"> N\"`",
 	lagFormat:          "`\"< N\"`, `\"<= N\"`",
+	countLimitFormat:   "count limit",
 	timeLimitFormat:    "time limit",
 	bandwidthPattern:   "bandwidth",
 }

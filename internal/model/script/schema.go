@@ -48,7 +48,8 @@ const (
 	seedPattern      = wholePattern + `(\.\.` + wholePattern + `)?`
 	comparisonFormat = `^(<|<=|==|!=|>=|>) *` + wholePattern + ` *$`
 	lagFormat        = `^(<|<=) *` + wholePattern + ` *$`
-	timeLimitFormat  = `^(<|<=) *` + timePattern + ` *$`
+	countLimitFormat = `^(<|<=|>|>=) *` + wholePattern + ` *$`
+	timeLimitFormat  = `^(<|<=|>|>=) *` + timePattern + ` *$`
 	milestoneFormat  = `^(>=|>) *` + wholePattern + ` *$`
 )
 

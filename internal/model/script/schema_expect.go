@@ -59,14 +59,17 @@ func expectationSchema() *jsonschema.Schema {
 	}
 	s := object("One or more checks.",
 		property{"by",
-			"The moment at which leader, members, learners or lag is checked. end is after the cluster has settled.",
+			"The moment at which leader, members, learners or lag is checked, or up to which counts and " +
+				"measurements are taken. end is after the cluster has settled.",
 			with(by, "end")},
-		property{"during", "The window for counts, measurements, lag, leader: none or a named leader.", aWindow()},
+		property{"during", "The window for counts, measurements, lag, or any leader but elected.", aWindow()},
 		property{"always", "Invariants to check after every event. safety selects all of them.", always},
-		property{"history", "Checks that the client history is linearizable.", oneWord("linearizable")},
+		property{"history", "The client history is checked by default. linearizable also requires that the check is " +
+			"conclusive, and unchecked turns it off.", oneWord("linearizable", "unchecked")},
 		property{"leader", "elected: a majority follows a leader. A node, or node(NAME): a majority follows " +
-			"that node. none: there is no leader at any time in the window.",
-			anyOf(oneWord("elected", "none"), matching(nodePattern), matching(awaitedPattern))},
+			"that node. none: no leader has a majority in its term at any time in the window. stepped-down: no " +
+			"running node believes that it leads.",
+			anyOf(oneWord("elected", "none", steppedDown), matching(nodePattern), matching(awaitedPattern))},
 		property{"liveness",
 			"At the end, heals only a random quorum. It must elect a leader, commit its log and serve a client within a " +
 				"time limit. With core, the limit follows from the timeouts, and grows while a backlog is replicating.",
@@ -91,7 +94,8 @@ func expectationSchema() *jsonschema.Schema {
 		about := "Short for latency with " + strings.TrimPrefix(key, "latency_") + "."
 		add(s, property{key, about, matching(timeLimitFormat)})
 	}
-	add(s, property{"abandoned", "A bound on the requests that a client gave up.", anyOf(matching(lagFormat), zero)})
+	add(s, property{"abandoned", "A bound on the requests that a client gave up.",
+		anyOf(matching(countLimitFormat), zero)})
 	add(s, comparisonsSchema(matching(comparisonFormat), zero)...)
 	add(s,
 		property{"sometimes", "States that at least one of the file's seeds reaches.", oneOrMore(stateNames())},

@@ -84,7 +84,7 @@ func actionSchema() *jsonschema.Schema {
 	disk.MinProperties = &least
 	disk.DependentSchemas = map[string]*jsonschema.Schema{"rot": {MaxProperties: &least}}
 	joining := object("",
-		property{"nodes", "The nodes to add.", namesSchema()},
+		property{"nodes", "The nodes to add.", joinersSchema()},
 		property{"as", "Their role. To promote a learner, join it again as a voter.",
 			with(oneWord(joinAsWord...), "voter")},
 		property{"catch_up", "A voter starts as a learner, and is promoted once it has caught up. " +
@@ -138,7 +138,7 @@ func actionSchema() *jsonschema.Schema {
 			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{oneWord("full"), disk}}},
 		property{"apply", "Slows down the state machines of nodes: the time to apply each entry.", times()},
 		property{"join", "Starts nodes if they are new, and adds them to the cluster.",
-			&jsonschema.Schema{AnyOf: append(namesSchema().AnyOf, joining)}},
+			&jsonschema.Schema{AnyOf: append(joinersSchema().AnyOf, joining)}},
 		property{"remove", "Removes nodes from the cluster. Their processes keep running.", ref("selector")},
 		property{"snapshot", "Makes nodes take a snapshot and compact their logs.", ref("selector")},
 		property{"transfer", "Transfers leadership to this node.", ref("selector")},
@@ -225,4 +225,10 @@ func repeatSchema() *jsonschema.Schema {
 	)
 	s.Required = []string{"repeat", "timeline"}
 	return s
+}
+
+// joinersSchema is one or more nodes, each by its name or by an await.
+func joinersSchema() *jsonschema.Schema {
+	one := anyOf(matching(nodePattern), matching(awaitedPattern))
+	return anyOf(matching(nodePattern), matching(awaitedPattern), listOf(one, 1))
 }

@@ -443,10 +443,16 @@ type (
 	Always struct{ Properties []string }
 	// Linearizable: the clients' history is linearizable.
 	Linearizable struct{}
+	// UncheckedHistory turns off the check of the clients' history, which is otherwise made in every run.
+	UncheckedHistory struct{}
 	// LeaderElected: by this time (or End) there is a leader whom a majority follows.
 	LeaderElected struct{ By Deadline }
 	// NoLeader: at no time from From to To does a majority follow a leader.
-	NoLeader struct{ From, To time.Duration }
+	NoLeader struct {
+		From, To time.Duration
+		// SteppedDown also forbids a running node that believes it is the leader without a majority.
+		SteppedDown bool
+	}
 	// Lag: by the deadline, the number of committed entries that each running member has not applied satisfies the
 	// comparison.
 	Lag struct {
@@ -495,6 +501,7 @@ type Deadline struct {
 // Key returns the expectation's key in a scenario file.
 func (Always) Key() string            { return "always" }
 func (Linearizable) Key() string      { return "history" }
+func (UncheckedHistory) Key() string  { return "history" }
 func (LeaderElected) Key() string     { return "leader" }
 func (LeaderWithin) Key() string      { return "leader" }
 func (NoLeader) Key() string          { return "leader" }

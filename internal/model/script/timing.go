@@ -28,22 +28,25 @@ const (
 	Abandoned Measure = "abandoned"
 )
 
-// TimeLimit is an upper bound on a duration.
+// TimeLimit is a bound on a duration.
 type TimeLimit struct {
 	// Quantile is the share of requests that must meet a bound on [Latency]. It is 100% for other measures.
 	Quantile PPM
-	// Op is Less or LessEqual.
+	// Op is Less or LessEqual for an upper bound, and Greater or GreaterEqual for a lower one.
 	Op    CompareOp
 	Value time.Duration
 }
 
-// Longest returns the longest duration that meets the limit.
+// Longest returns the longest duration that meets an upper bound, or that misses a lower one.
 func (l TimeLimit) Longest() time.Duration {
-	if l.Op == Less {
+	if l.Op == Less || l.Op == GreaterEqual {
 		return l.Value - 1
 	}
 	return l.Value
 }
+
+// IsLowerBound reports whether an operator sets a minimum.
+func IsLowerBound(op CompareOp) bool { return op == Greater || op == GreaterEqual }
 
 // String formats the comparison as files do: "< 300ms".
 func (l TimeLimit) String() string { return fmt.Sprintf("%v %v", l.Op, l.Value) }
@@ -63,7 +66,7 @@ type Timing struct {
 	From, To time.Duration
 	// Limits has one element, or one for each percentile of [Latency]. It is empty for [Abandoned].
 	Limits []TimeLimit
-	// Count is the upper bound on [Abandoned]. Its Metric is 0.
+	// Count is the bound on [Abandoned]. Its Metric is 0.
 	Count Comparison
 }
 
@@ -103,7 +106,7 @@ func (r *reader) timeLimits(f fields, p pair) (Want, bool) {
 	if percentile, short := strings.CutPrefix(p.key, "latency_"); short {
 		t.Measure, quantile = Latency, quantiles[slices.Index(percentileKeys, percentile)]
 	}
-	_, window, _ := r.deadlineOrWindow(f)
+	window, _ := r.period(f)
 	t.From, t.To = window.Min, window.Max
 	switch c := &r.to.Clients; {
 	case (t.Measure == Latency || t.Measure == Downtime || t.Measure == Abandoned) && c.Count == 0:
@@ -113,7 +116,7 @@ func (r *reader) timeLimits(f fields, p pair) (Want, bool) {
 	}
 	switch {
 	case t.Measure == Abandoned:
-		t.Count, _ = r.upperBound(p)
+		t.Count = r.countLimit(p)
 	case p.key == string(Latency) && len(p.value.pairs) > 0:
 		given, _ := r.mapping(p.value, "latency", percentileKeys)
 		for i, key := range percentileKeys {
@@ -123,32 +126,63 @@ func (r *reader) timeLimits(f fields, p pair) (Want, bool) {
 		}
 	default:
 		t.Limits = []TimeLimit{r.timeLimit(p.value, quantile)}
+		if l := t.Limits[0]; IsLowerBound(l.Op) && t.Measure != Latency && t.To != 0 && l.Longest() >= t.To-t.From {
+			r.on(p.value, "%s never holds in a window of %v; widen the window", p.value, t.To-t.From)
+		}
 	}
 	return t, len(r.errs)+r.more == before
 }
 
-// timeLimit reads "< 300ms".
+// countLimit reads "< 10", ">= 1" or 0.
+func (r *reader) countLimit(p pair) Comparison {
+	c, ok := r.comparison(p)
+	if p.value.text == "0" {
+		c.Op = LessEqual
+	}
+	if ok && c.Op != Less && c.Op != LessEqual && !IsLowerBound(c.Op) {
+		r.on(p.value, `want a bound like "< 100" or ">= 1"`)
+	}
+	return c
+}
+
+// timeLimit reads "< 300ms" or ">= 1s".
 func (r *reader) timeLimit(n *node, quantile PPM) TimeLimit {
-	const want = `an upper bound like "< 300ms"`
-	l := TimeLimit{Quantile: quantile, Op: Less}
+	const want = `a bound like "< 300ms"`
+	l := TimeLimit{Quantile: quantile}
 	s, ok := r.scalar(n, want)
 	if !ok {
 		return l
 	}
-	if s, ok = strings.CutPrefix(s, "<"); !ok {
+	ops := []CompareOp{LessEqual, Less, GreaterEqual, Greater}
+	k := slices.IndexFunc(ops, func(op CompareOp) bool { return strings.HasPrefix(s, op.String()) })
+	if k < 0 {
 		r.on(n, "want %s, not %s", want, n)
 		return l
 	}
-	if s, ok = strings.CutPrefix(s, "="); ok {
-		l.Op = LessEqual
-	}
+	l.Op = ops[k]
 	var err error
-	if l.Value, err = parseTime(strings.Trim(s, " "), "ms"); err != nil {
+	l.Value, err = parseTime(strings.Trim(strings.TrimPrefix(s, l.Op.String()), " "), "ms")
+	switch {
+	case err != nil:
 		r.on(n, "%v", err)
-	} else if l.Longest() < 0 {
+	case l.Longest() < 0 && IsLowerBound(l.Op):
+		r.on(n, `%s is always true; write "> 0s"`, n)
+	case l.Longest() < 0:
 		r.on(n, `%s never holds; write "<= 0s"`, n)
 	}
 	return l
+}
+
+// period reads the window of a count or a measurement. `by` ends one that starts with the run. Zero is the whole run.
+func (r *reader) period(f fields) (DurationRange, bool) {
+	by, window, ok := r.deadlineOrWindow(f)
+	if !ok || by.End || f.get("during") != nil {
+		return window, ok
+	}
+	if by.At == 0 {
+		r.on(f.get("by"), "nothing can be counted or measured by 0s; give a later time")
+	}
+	return DurationRange{Max: by.At}, by.At > 0
 }
 
 // deadlineOrWindow reads `by` or `during`. The one that does not apply is zero.
@@ -168,7 +202,7 @@ func (r *reader) leaderIs(f fields, n *node) (Want, bool) {
 	if ok {
 		r.checkAwaitUses()
 	} else {
-		id, ok = r.namedNode(n, "elected, none or a node like n1")
+		id, ok = r.namedNode(n, "elected, none, stepped-down or a node like n1")
 	}
 	if others := f.among([]string{"within", "of"}); ok && len(others) > 0 {
 		r.at(others[0].pos, "%s requires leader: elected; for a named leader use by or during", others[0].key)

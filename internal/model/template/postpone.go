@@ -78,7 +78,7 @@ func MayEndEarly(s *script.Scenario) bool {
 	return !slices.ContainsFunc(s.Expect, func(e script.Expectation) bool {
 		switch e.Want.(type) {
 		case script.Always, script.Linearizable, script.Liveness, script.ReplicasIdentical, script.Violates,
-			script.Audit:
+			script.Audit, script.UncheckedHistory:
 			return false
 		}
 		return true

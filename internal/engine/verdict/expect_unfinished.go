@@ -1,0 +1,134 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/measure"
+	"raftsim/internal/fault"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/sim"
+)
+
+// This file deals with the outages and requests that outlast a window or the run. Their length so far is a lower bound,
+// which proves no upper limit.
+
+// ending is the cluster as the scenario has left it, before any check heals it.
+type ending struct {
+	// noQuorum is set if no node reaches a quorum, and clientsCut if the clients reach no running node.
+	noQuorum, clientsCut bool
+	// faulty is set if some other fault lasts that may keep the cluster from serving.
+	faulty bool
+}
+
+// noteEnding is called at the end of the scenario's duration.
+func (x *expectations) noteEnding() {
+	if x.ending == nil {
+		return
+	}
+	r := x.r
+	booting := slices.ContainsFunc(r.play.World.Faults().All(), func(f *fault.Fault) bool {
+		down := func(id raft.NodeID) bool { return !r.play.World.Up(id) }
+		return f.Origin == fault.Timeline && r.scenario.Timeline[f.Entry].Trigger.For > 0 && f.End.At == r.Now() &&
+			slices.ContainsFunc(f.Nodes, down)
+	})
+	p := &progress{r: r}
+	p.selectRunning()
+	x.ending.noQuorum = !booting && !r.play.QuorumConnected()
+	x.ending.clientsCut = !booting && len(slices.DeleteFunc(slices.Clone(p.nodes), r.cutsClients)) == 0
+	x.ending.faulty = p.clientObstacle() == exemptFault
+}
+
+// cutsClients reports whether no request to a node can be answered.
+func (r *Run) cutsClients(id raft.NodeID) bool {
+	w := r.play.World
+	return w.Impeded(raft.None, id) || w.Impeded(id, raft.None) || r.play.Link(raft.None, raft.None).Loss >= sim.Certain
+}
+
+// unfinished reports whether an outage or a request in progress could still take the measurement above a limit.
+func (b *bound) unfinished(i int) bool {
+	w := b.read()
+	if b.ofRequests() {
+		kind, _ := b.above(i, new(b.x.r.play.Meter().ReadAbandoning(b.tracked, b.x.r.Now())))
+		return w.Pending > 0 && kind != nil
+	}
+	_, lower := b.limit(i)
+	if _, disturbed := b.nextFault(); b.To != 0 && (lower || disturbed) {
+		return false
+	}
+	if b.Measure == script.Downtime {
+		return w.StillDown
+	}
+	return w.StillLeaderless
+}
+
+// nextFault returns the start of the first fault after the window that has hit a connected quorum. An outage may have
+// been about to end then, so the rest of it does not belong to the window.
+func (b *bound) nextFault() (time.Duration, bool) {
+	play := b.x.r.play
+	for _, f := range play.World.Faults().All() {
+		scripted := f.Origin == fault.Timeline || f.Origin == fault.Code
+		if scripted && f.Start.At >= b.To && play.LeadershipBefore(f.Start.At).Connected {
+			return f.Start.At, true
+		}
+	}
+	return 0, false
+}
+
+const noLeaderLeft = "the cluster had no leader"
+
+// whyEndless returns the evidence that the outage at the end of the run would never end, or "".
+func (b *bound) whyEndless() string {
+	r, end := b.x.r, b.x.ending
+	noLeader := r.measure().NoLeader
+	switch {
+	case noLeader && (end.noQuorum || b.x.liveness == nil && !r.progress.awaitLeader()):
+		return noLeaderLeft
+	case end.noQuorum && r.watch.Hidden():
+		return "no node could reach a quorum"
+	case end.clientsCut && b.byClients():
+		return "they could reach no node"
+	}
+	return ""
+}
+
+// followTail accounts for an outage that has outlasted the window. It is clipped, with a warning if that decides the
+// outcome. But clipped outages could never exceed a limit that is as long as the window, so there it counts whole.
+func (b *bound) followTail(w *measure.Window) {
+	whole := *w
+	tail, longest := w.LeaderlessTail, &whole.Failover
+	if b.Measure == script.Downtime {
+		tail, longest = w.DowntimeTail, &whole.Downtime
+	}
+	if b.ofRequests() || tail.Length == 0 {
+		return
+	}
+	if at, disturbed := b.nextFault(); disturbed {
+		tail.Length = min(tail.Length, at-tail.Start)
+	}
+	if tail.Length > longest.Length {
+		*longest = tail
+	}
+	whole.Leaderless += tail.Start + tail.Length - b.To
+	if b.Limits[0].Value >= b.To-b.From {
+		*w = whole
+	} else if kind, _ := b.above(0, &whole); kind != nil && !b.unfinished(0) {
+		b.x.warnf("%s %v holds only because an outage was clipped at %v; widen the window to include it",
+			b.Measure, b.Limits[0], b.To)
+	}
+}
+
+// noteUnfinished records that the run has ended in an outage that may yet end.
+func (b *bound) noteUnfinished() {
+	r := b.x.r
+	switch {
+	case b.byClients() && !r.measure().Down: // the requests in flight are not overdue
+	case b.x.ending.faulty:
+		r.lacksEvidence(script.TimingHolds,
+			fmt.Sprintf("the scenario ended during an outage, so %s is only a lower bound", b.Measure))
+	default:
+		b.x.warnf("the scenario ended during an outage, which %s counts only up to then; raise duration", b.Measure)
+	}
+}

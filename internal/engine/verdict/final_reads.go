@@ -1,0 +1,142 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/obligation"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// This file reads the written keys after the scenario's end, because a lost write shows only if its key is read. The
+// scenario's totals, states and effects are final by then; see [Run.conclude].
+
+const (
+	// maxFinalReads bounds the keys that are read, and finalReaders the reads in flight.
+	maxFinalReads = 1000
+	finalReaders  = 16
+	// readRounds is how many rounds of the progress check may pass without an answer, once the history has a read.
+	readRounds = 4
+)
+
+// finalReads is the detail of their obligation.
+const finalReads = ": final reads"
+
+// BeganFinalReads reports whether a run has got as far as its final reads.
+func BeganFinalReads(r *Result) bool {
+	return r.Obligations.Has(func(o obligation.Obligation) bool { return o.Detail == finalReads })
+}
+
+// needsFinalReads reports whether reading the keys now can add evidence.
+func (r *Run) needsFinalReads() bool {
+	if commands := r.play.Commands(); commands != nil && commands.HasLast() {
+		return false // that command may destroy data
+	}
+	if len(r.provocation.wants) > 0 && !r.external() && (r.onlyTestsRule() || r.hasReadAWrite()) {
+		return false // those tests end with their own reads
+	}
+	return r.play.Answered() > 0 && r.continuation.availability == "" && r.continuation.answers == ""
+}
+
+func (r *Run) hasReadAWrite() bool { return r.play.Workload().Counts().ReadsOfWrites > 0 }
+
+// readWrittenKeys makes the final reads, and reports whether any was answered.
+func (r *Run) readWrittenKeys() bool {
+	all := workload.FinalReads(r.play.Workload())
+	if len(all) == 0 || !r.needsFinalReads() {
+		return false
+	}
+	r.conclude()
+	r.watch.Note("the scenario has ended, and the written keys are read")
+	reads := all[:min(len(all), maxFinalReads)]
+	unread := r.readAll(reads)
+	if len(unread) == len(reads) && !r.over() && !r.hasReadAWrite() && r.healForReads() {
+		unread = r.readAll(unread)
+	}
+	switch o := r.effect(noeffect.History, finalReads); {
+	case len(unread) > 0:
+		o.Miss("no node answered the read of some written keys", "leave a working quorum at the end")
+	case len(all) > len(reads):
+		o.Miss(fmt.Sprintf("only %d of the written keys were read", maxFinalReads), "lower clients.keys")
+	default:
+		o.Show()
+	}
+	return len(unread) < len(reads)
+}
+
+// healForReads ends the faults of all voters, and reports whether it has. A restart could expose damage that the
+// subject does not claim to survive, so the cluster stays as it is after such faults.
+func (r *Run) healForReads() bool {
+	p := &progress{r: r}
+	if p.maxLatency() < 1 || len(r.outsideModel()) > 0 || !r.opts.Subject.Survives(subject.FaultCrash) {
+		return false
+	}
+	r.watch.Note("no key could be read, so the faults of all voters end")
+	return p.healVoters()
+}
+
+// readAll repeats some reads until they are answered, and returns the rest once the cluster stays silent for too long.
+func (r *Run) readAll(reads []workload.FinalRead) (unread []workload.FinalRead) {
+	if !r.play.QuorumConnected() {
+		return reads
+	}
+	p := &progress{r: r}
+	p.selectRunning()
+	if len(p.nodes) == 0 {
+		return reads
+	}
+	round := max(p.round(p.nodes, p.latency(p.nodes)), r.scenario.Clients.Timeout)
+	batch, answeredAt := finalReaders, r.Now()+r.startup()
+	for failures := 0; len(reads) > 0 && !r.over(); {
+		rounds := time.Duration(progressRounds)
+		if r.hasReadAWrite() {
+			rounds = readRounds
+		}
+		if r.Now() > answeredAt+rounds*round {
+			break
+		}
+		// Another node may forward a read if the clients cannot reach the leader, or if it is not known.
+		node := r.play.ReachableLeader()
+		if node == raft.None || r.watch.Hidden() && failures > 0 || r.cutsClients(node) {
+			node = p.nodes[failures%len(p.nodes)]
+		}
+		size := min(batch, len(reads))
+		failed := r.readBatch(reads[:size], node, round)
+		reads = slices.Concat(reads[size:], failed)
+		if len(failed) < size {
+			batch, answeredAt = finalReaders, r.Now()
+			continue
+		}
+		batch = 1 // concurrent readers may be what a small store refuses
+		failures++
+		r.playUntil(r.Now() + p.interval())
+	}
+	return reads
+}
+
+// readBatch makes one attempt at each read, and returns those that were not answered in time.
+func (r *Run) readBatch(
+	reads []workload.FinalRead, node raft.NodeID, timeout time.Duration,
+) (failed []workload.FinalRead) {
+	calls := make([]*workload.Call, len(reads))
+	for i, read := range reads {
+		calls[i] = read(node, timeout)
+	}
+	inFlight := func(c *workload.Call) bool { return !c.Done }
+	step := max(r.progress.interval()/4, time.Millisecond)
+	for end := r.Now() + timeout; r.Now() <= end && slices.ContainsFunc(calls, inFlight); {
+		if !r.playUntil(r.Now() + step) {
+			break
+		}
+	}
+	for i, call := range calls {
+		if !call.OK {
+			failed = append(failed, reads[i])
+		}
+	}
+	return failed
+}

@@ -1,0 +1,108 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+
+	"raftsim/checker"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/script"
+)
+
+// This file checks the clients' history. Every run gets that check unless its scenario opts out. A scenario that asks
+// for it also requires a decision, and a read in some run; for any other, the lack of either is a gap of the pass.
+
+// optsOutOfHistory reports whether the scenario has `history: unchecked` for this subject.
+func (r *Run) optsOutOfHistory() bool {
+	return slices.ContainsFunc(r.scenario.Expect, func(e script.Expectation) bool {
+		_, unchecked := e.Want.(script.UncheckedHistory)
+		return unchecked && r.applies(&e)
+	})
+}
+
+// checkHistory checks the operations so far. Unless a decision is required, an exhausted budget is only a gap.
+func (r *Run) checkHistory(required bool) {
+	out := checker.Linearizable(r.play.History(), r.opts.HistoryBudget)
+	if out.Verdict == checker.VerdictInconclusive && out.Fault == "" && !required {
+		const reason, remedy = "the search exhausted its step budget", "use more keys or fewer clients"
+		if r.history != nil {
+			r.effect(noeffect.History, finalReads).Miss(reason, remedy)
+			return
+		}
+		r.history = &out
+		r.check(script.Linearizability).Miss(reason, remedy)
+		r.effect(noeffect.History, "").Miss(reason, remedy)
+		return
+	}
+	r.history = &out
+	if out.Verdict != checker.VerdictLinearizable {
+		r.watch.Found(r.historyFinding(&out))
+	}
+}
+
+// finishHistory makes the final reads of a run that has come to its end, and checks the whole history.
+func (r *Run) finishHistory() {
+	failed := r.history != nil && r.history.Verdict != checker.VerdictLinearizable
+	if !r.ended || failed || r.over() || !r.watch.Judges(script.Linearizability) {
+		return
+	}
+	earlier := len(r.continuation.passed)
+	grown := r.readWrittenKeys()
+	if r.over() {
+		r.ended = false
+	} else if grown || r.history == nil && r.hasClients() {
+		r.checkHistory(false)
+	}
+	r.endsInFinalReads = r.over() || len(r.continuation.passed) > earlier
+}
+
+// hasClients reports whether the scenario has clients, or anything else has made a request.
+func (r *Run) hasClients() bool {
+	c := &r.scenario.Clients
+	return c.Count > 0 && c.Every > 0 || r.play.Workload().Counts().Started > 0
+}
+
+// settleHistory records whether the history could have shown a wrong answer or a lost write.
+func (r *Run) settleHistory() {
+	if !r.hasClients() && !r.expect.history {
+		return
+	}
+	caps, counts := r.watch.Capabilities(), r.play.Workload().Counts()
+	named, commands := r.names(script.Linearizability), r.play.Application() != nil
+	miss := func(reason, remedy string) {
+		r.effect(noeffect.History, "").Miss(reason, remedy)
+		if !named && !caps.Check(script.Linearizability).Open() {
+			r.check(script.Linearizability).Miss(reason, remedy)
+		}
+	}
+	r.check(script.Linearizability)
+	switch gap := caps.Need(capability.Reads); {
+	case r.watch.UncheckedHistory:
+		miss("the scenario has history: unchecked", "remove that item to check what the clients were told")
+	case !caps.Has(capability.Writes), !r.watch.Enabled(script.Linearizability): // the check has that reason
+	case r.play.Answered() == 0:
+		miss("no operation completed, so it is trivially linearizable", "add clients, or raise their timeout")
+	case counts.CheckedReads > 0 || commands:
+		r.effect(noeffect.History, "").Show()
+		if o := r.effect(noeffect.History, ": read of a write"); counts.ReadsOfWrites > 0 || commands {
+			o.Show()
+		} else {
+			o.Miss("no read could see a write, so a lost write would not show", "add put to clients.mix")
+		}
+	default:
+		switch {
+		case gap.Open():
+			gap.Remedy = cmp.Or(caps.ReadRemedy, gap.Remedy)
+		case counts.StaleReads > 0:
+			gap = capability.Gap{Reason: "every read was allowed to be stale", Remedy: caps.Need(capability.FreshReads).Remedy}
+		default:
+			gap = capability.Gap{Reason: "no read was answered", Remedy: "leave a working quorum at the end"}
+		}
+		miss("no read was checked: "+gap.Reason, gap.Remedy)
+		if named {
+			r.effect(noeffect.History, "").Asked = obligation.Once
+		}
+	}
+}

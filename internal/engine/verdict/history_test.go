@@ -1,0 +1,179 @@
+package verdict_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/checker"
+	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/script"
+	"raftsim/raft/kv"
+	"raftsim/scenarios"
+	"raftsim/sim"
+)
+
+// outcomeOf runs the first seeds of a user's file, and returns the outcome of them all with its notes.
+func outcomeOf(t *testing.T, text string, seeds uint64, o scenarios.Options) (obligation.Outcome, string) {
+	t.Helper()
+	runner := assess.NewRunner(assess.Request{
+		Tests: []assess.Test{{File: scenariotest.Parse(t, fmt.Sprintf("seeds: 1..%d\n%s", seeds, text))}},
+		Sweep: scenarios.SweepOptions{Workers: 1, Run: o},
+	})
+	var notes []string
+	runner.Observer = assess.Each(func(r, _ *scenarios.Result) { notes = append(notes, r.Code+" "+r.Detail) })
+	require.NoError(t, runner.Run(t.Context()))
+	account := &runner.Rows[0].Account
+	notes = slices.Concat(notes, account.Effects(nil), account.Warnings())
+	return runner.Decide().Outcome, strings.TrimSpace(strings.Join(notes, "\n"))
+}
+
+const (
+	onlyWrites = "duration: 2s\nclients: {count: 2, mix: {put: 100%}}\n"
+	// staleReads lets a lease outlast its leadership.
+	staleReads = `duration: 2s
+cluster: {election_timeout: 150ms..160ms, check_quorum: true, reads: lease}
+network: {latency: 1ms}
+clients: {count: 8, rate: 60/s, keys: 1, mix: {get: 85%, put: 15%}, timeout: 30ms}
+timeline:
+  - {at: 800ms, clock: {drift: -50%}, on: leader}
+  - {during: 1s..2s, partition: [[leader], rest]}
+expect:
+  - always: election-safety
+`
+)
+
+func TestOutcomesAndNotes(t *testing.T) {
+	t.Parallel()
+	const (
+		pass, fail, unsure = obligation.Pass, obligation.Violation, obligation.Inconclusive
+		asked              = "expect: {history: linearizable}"
+		idle, busy         = "duration: 4s\n", "duration: 4s\nclients: {count: 2}\n"
+		lost               = "timeline: [{at: 3s, crash: [leader, follower]}]\n"
+		outage             = idle + "timeline: [{during: 1900ms..3s, crash: all}]\n"
+		oneWay             = "timeline: [{at: 1s, cut: {from: followers, to: leader}}]\n"
+		alone              = "timeline: [{at: 1s, crash: followers}]\n"
+	)
+	for name, c := range map[string]struct {
+		text string
+		want obligation.Outcome
+		// note must occur in the notes. If it is "", there must be none.
+		note string
+	}{
+		"stale read":             {staleReads, fail, "wrong-read"},
+		"opted out":              {staleReads + "  - history: unchecked", pass, "history: unchecked"},
+		"opted out for another":  {staleReads + "  - {history: unchecked, subject: etcd}", fail, "wrong-read"},
+		"only writes":            {onlyWrites + asked, pass, ""},
+		"only writes, no quorum": {onlyWrites + "timeline: [{at: 1s, crash: all}]\n" + asked, pass, ""},
+		"one session":            {onlyWrites + "cluster: {max_sessions: 1}\n" + asked, pass, ""},
+		"sparse keys":            {idle + "clients: {count: 2, keys: 1000000}", pass, ""},
+		"only reads":             {idle + "clients: {mix: {get: 100%}}\n" + asked, pass, "no read could see a write"},
+		"unreadable":             {onlyWrites + "timeline: [{at: 1s, wipe: all}]", pass, "no read was checked"},
+		"unreadable, asked":      {onlyWrites + "timeline: [{at: 1s, wipe: all}]\n" + asked, unsure, "no read was checked"},
+		"never answered":         {busy + lost + `expect: {latency: "< 2s"}`, fail, "never-served"},
+		"never answered, healed": {busy + lost + `expect: {abandoned: 0, liveness: core}`, fail, "never-served"},
+		"median unaffected":      {busy + lost + `expect: {latency_p50: "< 2s"}`, pass, "final reads"},
+		"fault after the window": {busy + lost + `expect: {during: 1s..3s, downtime: "< 1s"}`, pass, "final reads"},
+		"clipped":                {outage + `expect: {during: 1s..2s, failover: "< 500ms"}`, pass, "was clipped at 2s"},
+		"limit fills the window": {outage + `expect: {during: 1s..2s, failover: "< 1s"}`, fail, "failover"},
+		"lone leader":            {idle + alone + "expect: {during: 2s..4s, leader: none}", pass, "still believes"},
+		"not stepped down":       {idle + alone + "expect: {during: 2s..4s, leader: stepped-down}", fail, "not-stepped"},
+		"stepped down": {
+			idle + alone + "cluster: {check_quorum: true}\nexpect: {during: 2s..4s, leader: stepped-down}", pass, "",
+		},
+		"leader cut off at the end": {
+			idle + "timeline: [{at: 3900ms, partition: [[leader], rest]}]\n" + `expect: {failover: "< 2s"}`, pass, "",
+		},
+		"one-way cut":         {idle + oneWay + "expect: {leader: elected}", fail, "not-followed"},
+		"one-way cut, within": {idle + oneWay + "expect: {leader: elected, within: {terms: 3}, of: cut}", fail, "terms"},
+		"replica does not boot": {
+			busy + "timeline: [{at: 2s, disk: {rot: log}, on: n3}, {during: 2500ms..3s, crash: n3}]\n" +
+				"expect: {replicas: identical}", pass, "replicas leaves out n3",
+		},
+		"stable leader": {
+			idle + "timeline: [{at: 1s, crash: follower}]\n" + `expect: {failover: "< 1s"}`, pass, "despite the faults",
+		},
+		"no fault": {idle + `expect: {failover: "< 1s"}`, unsure, "no leader was lost"},
+		"evidence in some seeds": {
+			idle + "timeline: [{at: 1s, timeout: n2}]\nexpect: {leader: elected, within: {terms: 5}, of: timeout}",
+			pass, "of the 20 runs that passed",
+		},
+		"evidence for one item of a line": {
+			idle + "timeline: [{at: 1s, crash: candidate}]\n" +
+				"expect: [{leader: elected}, {leader: elected, within: {terms: 5}, of: crash}]", unsure, "no crash took effect",
+		},
+		"rejoin": {
+			idle + "cluster: {pre_vote: true, check_quorum: true}\ntimeline: [{at: 1s, await: {name: old, nodes: leader}}, " +
+				"{after: old, remove: node(old)}, {after: old, delay: 1s, join: node(old)}]\n" +
+				`expect: {members: [n1, n2, n3], configurations: ">= 2"}`, pass, "",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			outcome, notes := outcomeOf(t, c.text, 20, scenarios.Options{})
+			require.Equal(t, c.want, outcome, notes)
+			require.Contains(t, notes, c.note)
+			require.Equal(t, c.note == "", notes == "", notes)
+		})
+	}
+}
+
+// emptyAnswers makes every read return nothing, as a store that drops its writes would.
+func emptyAnswers(e *sim.Event) {
+	if e.Kind == sim.EventAnswer {
+		e.Response.Result.Value = ""
+	}
+}
+
+func TestFinalReadsShowLostWrites(t *testing.T) {
+	for _, text := range []string{
+		onlyWrites, onlyWrites + "expect: {history: linearizable}", onlyWrites + "timeline: [{at: 1s, crash: all}]",
+		"duration: 2s\nclients: {keys: 1000000}", "duration: 2s\nclients: {rate: 0/s}\ntimeline: [{at: 1s, burst: 9}]",
+	} {
+		var last sim.EventID
+		r := scenariotest.Play(t, text, scenarios.Options{Trace: func(e *sim.Event) {
+			last = e.ID
+			emptyAnswers(e)
+		}})
+		require.Equal(t, "linearizability/wrong-read", r.ID, text)
+		require.EqualValues(t, last, r.Events, "a failure's events include the final reads")
+	}
+}
+
+func TestFinalReadsCountForNothingElse(t *testing.T) {
+	const text = onlyWrites + "cluster: {reads: index}\ntimeline: [{at: 1s, crash: all}]\nexpect:\n- gets: 0\n"
+	with, without := runUserFile(t, text), runUserFile(t, text+"- history: unchecked")
+	totals := func(r *scenarios.Result) []any {
+		return []any{r.Verdict, r.Fingerprint, r.Events, r.Virtual, r.Commits, r.RPCs, r.Measurements, r.States, r.Faults}
+	}
+	require.Equal(t, totals(&without), totals(&with))
+	require.Contains(t, with.Checked, script.Linearizability)
+	require.NotContains(t, without.Checked, script.Linearizability)
+	read := map[string]bool{}
+	for _, o := range with.History.Operations() {
+		read[o.Key] = o.Op == kv.Get && o.Call > 2*time.Second
+	}
+	require.NotEmpty(t, read)
+	for key, ok := range read {
+		require.True(t, ok, key)
+	}
+}
+
+func TestUndecidedHistoryIsAGapUnlessAskedFor(t *testing.T) {
+	const text = "duration: 1s\nclients: {count: 6, rate: 100/s, keys: 1, mix: {get: 40%, put: 30%, delete: 30%}}\n"
+	// The wrong answers contradict the order of the log, so the check has to search.
+	o := scenarios.Options{HistoryBudget: 1, Trace: emptyAnswers}
+	r := scenariotest.Play(t, text, o)
+	require.Equal(t, checker.VerdictInconclusive, r.Linearizability.Verdict)
+	require.NotContains(t, r.Checked, script.Linearizability)
+	outcome, notes := outcomeOf(t, text, 1, o)
+	require.Equal(t, obligation.Pass, outcome)
+	require.Contains(t, notes, "step budget")
+	outcome, _ = outcomeOf(t, text+"expect: {history: linearizable}", 1, o)
+	require.Equal(t, obligation.Inconclusive, outcome)
+}
