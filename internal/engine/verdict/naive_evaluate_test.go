@@ -1,0 +1,269 @@
+package verdict_test
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+	"raftsim/scenarios"
+)
+
+// This file evaluates expectations over a recording, from their definitions in docs/reference/scenarios.md.
+
+type truth string
+
+const (
+	holds    truth = "holds"
+	violated truth = "violated"
+	// open means that the recording does not decide the expectation.
+	open truth = "open"
+)
+
+// agreed combines the outcomes of all readings that the recording allows.
+func agreed(outcomes ...bool) truth {
+	switch {
+	case !slices.Contains(outcomes, false):
+		return holds
+	case !slices.Contains(outcomes, true):
+		return violated
+	}
+	return open
+}
+
+const forever = 1000 * time.Hour
+
+func (r *recording) evaluate(want script.Want) truth {
+	switch w := want.(type) {
+	case script.LeaderElected:
+		if w.By.End { // an election may still be to come
+			return agreed(r.last().leader() != raft.None, r.mayGetLeader())
+		}
+		return agreed(r.at(w.By.At).leader() != raft.None, r.at(w.By.At-1).leader() != raft.None)
+	case script.LeaderIs:
+		return agreed(r.always(w.By, w.From, w.To, func(f *frame) bool { return f.leader() == w.Node }))
+	case script.NoLeader:
+		return agreed(r.always(script.Deadline{}, w.From, w.To, func(f *frame) bool {
+			return !slices.ContainsFunc(f.nodes, func(l scenarios.NodeView) bool {
+				inTerm := func(n scenarios.NodeView) bool { return n.Up && n.Term == l.Term }
+				return runs(l) && l.Role == raft.Leader && (w.SteppedDown || f.majority(inTerm))
+			})
+		}))
+	case script.LeaderWithin:
+		return r.leaderWithin(w)
+	case script.Members:
+		return agreed(r.always(w.By, 0, 0, func(f *frame) bool {
+			is := func(m raft.Member, id raft.NodeID) bool { return m.ID == id }
+			voters := w.Nodes == nil || !f.members.Joint() && slices.EqualFunc(f.members.Voters, w.Nodes, is)
+			return voters && slices.EqualFunc(f.members.Learners, w.Learners, is)
+		}))
+	case script.ReplicasIdentical:
+		same := func(a, b scenarios.NodeView) bool { return a.Applied == b.Applied && a.Digest == b.Digest }
+		return agreed(len(slices.CompactFunc(r.last().runningMembers(), same)) <= 1)
+	case script.Lag:
+		return agreed(r.always(w.By, w.From, w.To, func(f *frame) bool {
+			return !slices.ContainsFunc(f.runningMembers(), func(n scenarios.NodeView) bool {
+				return !compare(f.counts[script.Commits]-uint64(n.Applied), w.Lag.Op, w.Lag.Value)
+			})
+		}))
+	case script.Counts:
+		return r.count(w)
+	case script.Timing:
+		return agreed(r.timing(&w, false), r.timing(&w, true))
+	}
+	return open
+}
+
+// mayGetLeader reports whether the run has ended too soon to show that no leader will come.
+func (r *recording) mayGetLeader() bool {
+	recently := r.scenario.Duration - 4*r.scenario.Cluster.ElectionTimeout.Max
+	changed := slices.ContainsFunc(r.frames, func(f frame) bool {
+		return f.at > recently && (f.leader() != raft.None || !f.connected() || f.delivers != r.last().delivers)
+	})
+	return r.last().connected() && changed || r.at(r.scenario.Duration-1).leader() != raft.None
+}
+
+func compare[T cmp.Ordered](a T, op script.CompareOp, b T) bool {
+	return map[string]bool{"<": a < b, "<=": a <= b, "==": a == b, "!=": a != b, ">=": a >= b, ">": a > b}[op.String()]
+}
+
+func (r *recording) leaderWithin(w script.LeaderWithin) truth {
+	var event uint64
+	for _, s := range r.started {
+		if r.scenario.Timeline[s.Entry].Action.Verb() == w.Of {
+			event = max(event, uint64(s.Event))
+		}
+	}
+	from := slices.IndexFunc(r.frames, func(f frame) bool { return f.event == event })
+	if from < 0 {
+		return open
+	}
+	led := func(f frame) bool {
+		l := f.leader()
+		return l != raft.None && uint64(f.nodes[l-1].Term) <= r.frames[from].counts[script.Terms]+w.Terms
+	}
+	// A leader from before the action counts only if it lasts.
+	pending := r.last().leader() == raft.None && r.mayGetLeader()
+	return agreed(pending || slices.ContainsFunc(r.frames[from:], led), led(*r.last()))
+}
+
+func (r *recording) count(w script.Counts) truth {
+	c := w.Comparisons[0]
+	total := r.at(cmp.Or(w.To, forever)).counts[c.Metric]
+	if w.From > 0 && c.Metric != script.LogEntries {
+		total -= r.at(w.From).counts[c.Metric]
+	}
+	if c.Metric == script.SplitVotes || c.Metric == script.Overwrites {
+		return agreed(compare(0, c.Op, c.Value), compare(total, c.Op, c.Value))
+	}
+	// The end comes before the requests of the progress check, which the recording includes.
+	if w.To == 0 {
+		return agreed(compare(total, c.Op, c.Value), compare(r.at(r.scenario.Duration).counts[c.Metric], c.Op, c.Value))
+	}
+	return agreed(compare(total, c.Op, c.Value))
+}
+
+type span struct{ start, end time.Duration }
+
+// timing evaluates a bound. Where the recording leaves a doubt, worst chooses the longer outage.
+func (r *recording) timing(w *script.Timing, worst bool) bool {
+	outages, first := r.leaderless(worst), forever
+	if i := slices.IndexFunc(r.frames, func(f frame) bool { return f.leader() != raft.None }); i >= 0 {
+		first = r.frames[i].at
+	}
+	window := span{w.From, w.To}
+	if w.To == 0 {
+		window = span{first % forever, forever}
+	}
+	switch w.Measure {
+	case script.FirstLeader:
+		return compare(first, w.Limits[0].Op, w.Limits[0].Value)
+	case script.Latency, script.Abandoned:
+		return r.requests(w, window, worst)
+	case script.Downtime:
+		outages = r.downtimes(worst)
+	default:
+	}
+	var longest, total time.Duration
+	limit := w.Limits[0]
+	for _, o := range outages {
+		if o.start >= window.end {
+			continue
+		}
+		end := min(o.end, r.nextFault(window.end))
+		if script.IsLowerBound(limit.Op) || end < forever && limit.Value < window.end-window.start {
+			end = min(end, window.end)
+		}
+		length := max(end-max(o.start, window.start), 0)
+		longest, total = max(longest, length), total+length
+	}
+	if w.Measure == script.Leaderless {
+		longest = total
+	}
+	return compare(longest, limit.Op, limit.Value)
+}
+
+// nextFault returns the first fault from a time on that has hit a connected quorum.
+func (r *recording) nextFault(from time.Duration) time.Duration {
+	next := forever
+	for _, s := range r.started {
+		if s.At >= from && r.at(s.At-1).connected() {
+			next = min(next, s.At)
+		}
+	}
+	return next
+}
+
+func (r *recording) leaderless(worst bool) (outages []span) {
+	led, lost := false, time.Duration(0)
+	for i := range r.frames {
+		switch f := &r.frames[i]; {
+		case f.leader() != raft.None && !led:
+			led, outages = true, append(outages, span{lost, f.at})
+		case f.leader() == raft.None && led && f.at <= r.scenario.Duration:
+			led, lost = false, f.at
+		}
+	}
+	switch {
+	case led:
+		return outages
+	case worst || !r.last().connected():
+		return append(outages, span{lost, forever})
+	}
+	return append(outages, span{lost, max(r.last().at, r.scenario.Duration)})
+}
+
+// waitEnd returns the end of a wait that is unfinished when the clients stop.
+func (r *recording) waitEnd(worst bool) time.Duration {
+	f := r.last()
+	if !f.connected() || !slices.Contains(f.delivers[0][:], true) || worst && f.leader() == raft.None {
+		return forever
+	}
+	return r.scenario.Duration
+}
+
+// downtimes assumes clients that only write.
+func (r *recording) downtimes(worst bool) (outages []span) {
+	ends := []time.Duration{r.waitEnd(worst)}
+	for _, o := range r.ops {
+		if !o.Unknown && o.Op == kv.Put {
+			ends = append(ends, o.Return)
+		}
+	}
+	slices.Sort(ends[1:])
+	previous := time.Duration(0)
+	for _, end := range append(ends[1:], ends[0]) {
+		start := end
+		for i, o := range r.ops {
+			if until, _ := r.outcome(i, worst); until > previous {
+				start = min(start, max(o.Call, previous))
+			}
+		}
+		outages, previous = append(outages, span{start, end}), end
+	}
+	return outages
+}
+
+// outcome returns the end of an operation, and whether it was given up or can never be answered.
+func (r *recording) outcome(i int, worst bool) (end time.Duration, failed bool) {
+	const tries = 5
+	o, later := r.ops[i], r.ops[i+1:]
+	earliest := o.Call + tries*r.scenario.Clients.Timeout
+	next := slices.IndexFunc(later, func(other checker.Operation) bool { return other.Client == o.Client })
+	switch {
+	case !o.Unknown:
+		return o.Return, false
+	case next >= 0: // a client that is behind its rate continues at once
+		return later[next].Call, true
+	}
+	return max(r.waitEnd(worst), r.last().at+1), r.waitEnd(worst) == forever || worst && earliest <= r.scenario.Duration
+}
+
+func (r *recording) requests(w *script.Timing, window span, worst bool) bool {
+	var latencies []time.Duration
+	var abandoned uint64
+	for i, o := range r.ops {
+		end, failed := r.outcome(i, worst)
+		if o.Call >= window.end || end < window.start {
+			continue
+		}
+		if failed {
+			end, abandoned = forever, abandoned+1
+		} else if o.Unknown {
+			end = r.scenario.Duration
+		}
+		latencies = append(latencies, end-max(o.Call, window.start))
+	}
+	if len(latencies) == 0 {
+		return worst // nothing to examine
+	}
+	if w.Measure == script.Abandoned {
+		return compare(abandoned, w.Count.Op, w.Count.Value)
+	}
+	slices.Sort(latencies)
+	limit := w.Limits[0]
+	return compare(latencies[(len(latencies)*int(limit.Quantile)-1)/1_000_000], limit.Op, limit.Value)
+}

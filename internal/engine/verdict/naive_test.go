@@ -1,0 +1,116 @@
+package verdict_test
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+var (
+	naiveFirst = flag.Uint64("naive-first", 1, "the seed of the first scenario of TestNaiveEvaluatorAgrees")
+	naiveCount = flag.Uint64("naive-count", 80, "the number of its scenarios")
+)
+
+// generator writes scenarios of three seconds. Times are multiples of 100 ms, so that faults and windows often touch.
+type generator struct{ *rand.Rand }
+
+func (g generator) pick(choices string) string {
+	all := strings.Split(choices, "|")
+	return all[g.IntN(len(all))]
+}
+
+func (g generator) moment() string { return fmt.Sprintf("%d00ms", 1+g.IntN(30)) }
+
+func (g generator) window() string {
+	from := g.IntN(27)
+	return fmt.Sprintf("during: %dms..%d00ms", 100*from, from+3+g.IntN(28-from))
+}
+
+// scenario returns a file without expectations, and one of its actions. Half of its faults never end.
+func (g generator) scenario() (text, verb string) {
+	text = fmt.Sprintf("duration: 3s\ncluster: {pre_vote: %s, check_quorum: %s, snapshot_every: 10, snapshot_keep: 2}\n"+
+		"clients: {count: 2, rate: %s/s, timeout: %s, mix: {%s}}\ntimeline:\n", g.pick("true|false"), g.pick("true|false"),
+		g.pick("20|30"), g.pick("100ms|500ms"), g.pick("put: 100%|put: 100%|put: 50%, get: 50%"))
+	if g.IntN(3) == 0 {
+		text += fmt.Sprintf("- {at: %s, %s}\n", g.moment(), g.pick("join: n4|join: {nodes: n4, as: learner}|timeout: n2"))
+	}
+	for range 1 + g.IntN(3) {
+		action := g.pick("crash: leader|crash: follower|crash: [leader, follower]|crash: followers|pause: leader|" +
+			"pause: followers|partition: [[leader], rest]|partition: [[follower], rest]|partition: [n1, n2, n3]|" +
+			"cut: {from: followers, to: leader}|cut: {from: clients, to: all}|network: {loss: 100%}, on: leader")
+		text += fmt.Sprintf("- {%s, %s}\n", g.pick(g.window()+"|at: "+g.moment()), action)
+		verb, _, _ = strings.Cut(action, ":")
+	}
+	return text, verb
+}
+
+// expectations returns one item of each form. The check comes first in each.
+func (g generator) expectations(verb string, onlyWrites bool) []string {
+	by := func() string { return g.pick("by: end|by: " + g.moment()) }
+	when := func() string { return g.pick(by() + "|" + g.window()) }
+	limit := func() string { return `"` + g.pick("< 200ms|< 500ms|<= 1s|< 2s|< 1h|>= 50ms|> 90ms") + `"` }
+	items := []string{
+		"leader: elected, " + by(), "leader: n1, " + when(), "leader: none, " + g.window(),
+		"leader: stepped-down, " + g.window(), "within: {terms: " + g.pick("1|3") + "}, leader: elected, of: " + verb,
+		"members: [n1, n2, n3], " + by(), "learners: none, " + by(), "replicas: identical",
+		`lag: "< ` + g.pick("2|5|20") + `", ` + when(), "first_leader: " + limit(),
+		`abandoned: "` + g.pick("<= 0|< 3|>= 1") + `", ` + when(),
+	}
+	for key := range strings.FieldsSeq("failover leaderless downtime latency latency_p50 latency_p99 latency_max") {
+		if key != "downtime" || onlyWrites {
+			items = append(items, key+": "+limit()+", "+when(), key+": "+limit()+", "+g.window())
+		}
+	}
+	for m := script.Commits; m <= script.SplitVotes; m++ {
+		items = append(items, fmt.Sprintf(`%v: "%s %s", %s`, m, g.pick("<|<=|>|>="), g.pick("1|2|3|20"), when()))
+	}
+	return items
+}
+
+func TestNaiveEvaluatorAgrees(t *testing.T) {
+	t.Parallel()
+	seen, hopeless := map[string]map[truth]int{}, uint64(0)
+	for seed := *naiveFirst; seed < *naiveFirst+*naiveCount; seed++ {
+		g := generator{rand.New(rand.NewPCG(seed, 0))}
+		text, verb := g.scenario()
+		rec, plain := recordRun(scenariotest.Parse(t, text+"expect: {history: unchecked}"), seed)
+		require.Equal(t, scenarios.Pass, plain.Verdict, "%s\n%s", plain.Line(), text)
+		if !rec.last().connected() {
+			hopeless++
+		}
+		for _, item := range g.expectations(verb, rec.scenario.Clients.Mix.Get == 0) {
+			f := scenariotest.Parse(t, text+"expect: {"+item+"}")
+			want, r := rec.evaluate(f.Scenario.Expect[1].Want), f.Run(seed, scenarios.Options{})
+			lacksEvidence := len(r.Obligations.Unmet(obligation.Once)) > 0
+			if failed := r.Verdict == scenarios.Violation; want == holds && failed || want == violated && !failed {
+				t.Errorf("seed %d: {%s} is %s, but the run gives %s (lacks evidence: %v)\n%s",
+					seed, item, want, r.Line(), lacksEvidence, text)
+			}
+			key, _, _ := strings.Cut(item, ":")
+			if seen[key] == nil {
+				seen[key] = map[truth]int{}
+			}
+			seen[key][want]++
+		}
+	}
+	t.Log(seen)
+	assert.Greater(t, hopeless, *naiveCount/10, "runs that lose their quorum for good")
+	// These are no conditions on a correct cluster's run: they need a bug to fail, and the mutants test them.
+	elsewhere := strings.Fields("always history liveness sometimes violates audit rule interrupt")
+	for item := range emptyRunOutcomes() {
+		if key, _, _ := strings.Cut(item, ":"); !slices.Contains(elsewhere, key) {
+			assert.True(t, seen[key][holds] > 0 && seen[key][violated] > 0, "%s: %v", key, seen[key])
+		}
+	}
+}
