@@ -56,11 +56,13 @@ func (r *Record) latest(s Slot) *Fault {
 
 // Set records that a fault changes a setting, which is a struct, from current to next. Callers copy the current value
 // and modify it, so the fault sets only the fields that differ: the others may belong to a fault that ends sooner. A
-// call that changes nothing asks for the whole value. A fault without a planned end takes over from the previous one.
+// call that changes nothing asks for the whole value, unless it repeats a change of a link or a disk, whose values can
+// be read. A fault without a planned end takes over from the previous one.
 func Set[T comparable](r *Record, s Slot, f *Fault, current, next T) {
 	was, now := reflect.ValueOf(current), reflect.ValueOf(next)
+	whole := current == next && (r.latest(s) == nil || s.Kind != Network && s.Kind != Disk)
 	for i := range now.NumField() {
-		if current == next || !was.Field(i).Equal(now.Field(i)) {
+		if whole || !was.Field(i).Equal(now.Field(i)) {
 			f.fields |= 1 << i
 		}
 	}

@@ -17,29 +17,39 @@ type evidencePool struct {
 	// limit bounds the results that are held. Beyond it, the oldest stays inconclusive.
 	limit int
 
-	file string
-	// checked holds the obligations for which some run of the file has had evidence.
-	checked map[obligation.Key]bool
+	// remaining counts, by file, the results that are still to come.
+	remaining map[string]uint64
+	// checked holds the obligations for which some run has had evidence.
+	checked map[fileKey]bool
 	held    []scenarios.Result
 }
 
-func (r *Runner) newEvidencePool(deliver func(scenarios.Result)) *evidencePool {
-	if r.costly() {
-		return &evidencePool{deliver: deliver, limit: 50}
-	}
-	return &evidencePool{deliver: deliver, limit: 1000}
+type fileKey struct {
+	file string
+	obligation.Key
 }
 
-// add takes the next result. Those of one file must be consecutive.
-func (p *evidencePool) add(result scenarios.Result) {
-	if result.File != p.file || p.checked == nil {
-		p.flush()
-		p.file, p.checked = result.File, map[obligation.Key]bool{}
+func (r *Runner) newEvidencePool(jobs []scenarios.Job, deliver func(scenarios.Result)) *evidencePool {
+	p := &evidencePool{deliver: deliver, limit: 1000, remaining: map[string]uint64{}, checked: map[fileKey]bool{}}
+	if r.costly() {
+		p.limit = 50
 	}
+	if r.Sweep.Turns { // the results of the other files come in between
+		p.limit *= len(jobs)
+	}
+	for _, job := range jobs {
+		p.remaining[job.File.Path] += job.Seeds.Len()
+	}
+	return p
+}
+
+// add takes the next result.
+func (p *evidencePool) add(result scenarios.Result) {
+	p.remaining[result.File]--
 	for i := range result.Obligations {
 		if o := &result.Obligations[i]; o.Need == obligation.Always &&
 			(o.State == obligation.Shown || o.State == obligation.Failed) {
-			p.checked[o.Key] = true
+			p.checked[fileKey{result.File, o.Key}] = true
 		}
 	}
 	p.held = append(p.held, result)
@@ -57,9 +67,9 @@ func (p *evidencePool) release(keep int) {
 			func(o obligation.Obligation) bool { return !o.IsGap() })
 		switch {
 		case len(gaps) == 0, gaps.Has(func(o obligation.Obligation) bool { return !o.Varies }):
-		case !gaps.Has(func(o obligation.Obligation) bool { return !p.checked[o.Key] }):
+		case !gaps.Has(func(o obligation.Obligation) bool { return !p.checked[fileKey{result.File, o.Key}] }):
 			acceptGaps(result)
-		case len(p.held) <= keep:
+		case len(p.held) <= keep && p.remaining[result.File] > 0:
 			return
 		}
 		p.held = p.held[1:]

@@ -236,7 +236,7 @@ func (r *Runner) sweep(ctx context.Context, all ...work) {
 			r.queue.do(ctx, place{rank, index}, func() { r.sampler.Repeat(ctx, file, result) })
 		}
 	}
-	pool := r.newEvidencePool(func(result scenarios.Result) {
+	pool := r.newEvidencePool(jobs, func(result scenarios.Result) {
 		if ended {
 			return
 		}

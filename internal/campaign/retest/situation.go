@@ -49,7 +49,8 @@ func (f *Finding) missing(e *Example, r *scenarios.Result, continued bool) strin
 	}
 	for i := range r.Obligations {
 		o := &r.Obligations[i]
-		needed := o.Name == noeffect.History && f.Check == script.Linearizability ||
+		// A scenario may end without a quorum. If no earlier read could see a write, that is a gap of its own.
+		needed := o.Name == noeffect.History && o.Detail != verdict.FinalReads && f.Check == script.Linearizability ||
 			o.Name == noeffect.Liveness && f.Check == script.Progress
 		if needed && o.Kind == obligation.Effect && o.IsGap() {
 			return o.Describe()

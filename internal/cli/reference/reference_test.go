@@ -17,7 +17,7 @@ import (
 	"raftsim/internal/wire"
 )
 
-//go:generate go test -run TestManualIsCurrent -update ./integration
+//go:generate go test ./integration -run TestManualIsCurrent -update
 
 const root = "../../.."
 

@@ -25,15 +25,19 @@ func disklessAdvice(s *subject.Subject) string {
 // restartedDiskless reports whether a node has restarted although no node has a file. Whether the lost state matters is
 // left to the checks, because the node may have been a stateless proxy.
 func (r *Run) restartedDiskless() bool {
+	return r.diskless() && slices.ContainsFunc(r.watch.Nodes(), func(n *observe.Node) bool { return n.Boot > 1 })
+}
+
+// diskless reports whether no node has written a file, although the subject is not declared to run in memory.
+func (r *Run) diskless() bool {
 	s := r.opts.Subject
 	if s.Capabilities().Has(capability.Sessions) || !s.Survives(subject.FaultCrash) || r.watch == nil {
 		return false
 	}
-	restarted := func(n *observe.Node) bool { return n.Boot > 1 }
 	hasFiles := func(n *observe.Node) bool { return len(r.play.World.Files(n.ID)) > 0 }
 	counters := r.play.World.Counters()
 	wrote := counters.Syncs+counters.LostNames > 0 || slices.ContainsFunc(r.watch.Nodes(), hasFiles)
-	return !wrote && slices.ContainsFunc(r.watch.Nodes(), restarted)
+	return !wrote
 }
 
 // unrelatedToCrashes reports whether lost state cannot explain a failure: it breaks a rule that holds whatever a node

@@ -31,8 +31,8 @@ type expectations struct {
 	within []*leaderWithin
 	// onLeader has the checks that are due whenever a majority comes to follow a leader.
 	onLeader []func()
-	// failovers says, for each limit on the failover that has held, whether a leader was lost in its window.
-	failovers []bool
+	// failovers lists the limits on the failover that have held.
+	failovers []failover
 	// ending is nil unless an expectation bounds a measurement.
 	ending *ending
 	// early says that a property is to be violated that is judged after every event.

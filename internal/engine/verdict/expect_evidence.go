@@ -35,8 +35,12 @@ func (x *expectations) warnf(format string, args ...any) {
 // warnOfHaltedMembers names the members that an expectation leaves out although no fault keeps them down.
 func (x *expectations) warnOfHaltedMembers(key string) {
 	for _, n := range x.r.watch.Nodes() {
-		if !n.Up && x.r.watch.Members.Find(n.ID) != nil && x.r.play.World.GaveUp(n.ID) != nil {
+		switch w := x.r.play.World; {
+		case x.r.watch.Members.Find(n.ID) == nil:
+		case !n.Up && w.GaveUp(n.ID) != nil:
 			x.warnf("%s leaves out %v, which has halted or refused to boot", key, n.ID)
+		case w.Paused(n.ID):
+			x.warnf("%s leaves out %v, which is paused", key, n.ID)
 		}
 	}
 }

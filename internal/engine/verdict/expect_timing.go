@@ -50,7 +50,7 @@ func (x *expectations) leaderIs(named *script.LeaderIs) {
 // timing schedules the check of a bound on a measurement.
 func (x *expectations) timing(want *script.Timing) {
 	x.r.play.KeepLeaderships()
-	x.ending = &ending{}
+	x.ending = cmp.Or(x.ending, &ending{})
 	if want.Measure == script.FirstLeader {
 		x.atEnd(func() { x.checkFirstLeader(want.Limits[0]) })
 		return
@@ -69,6 +69,11 @@ func (x *expectations) timing(want *script.Timing) {
 	if want.To != 0 && at <= x.r.scenario.Duration && want.Measure != script.Abandoned {
 		x.at(at, func() { b.check(false) })
 	}
+	x.ending.beforeHealing = append(x.ending.beforeHealing, x.bind(func() {
+		if x.liveness != nil {
+			b.failIfEndless()
+		}
+	}))
 	x.atEnd(func() { b.check(true) })
 }
 
@@ -158,7 +163,7 @@ func (b *bound) check(atEnd bool) {
 		b.x.met()
 		if b.Measure == script.Failover && !lower && b.Limits[0].Longest() > 0 {
 			// The first election is no failover.
-			b.x.failovers = append(b.x.failovers, w.Failover.Length > 0 && r.measure().Failover > 0)
+			b.x.failovers = append(b.x.failovers, failover{b.Timing, w.Failover.Length > 0 && r.measure().Failover > 0})
 		}
 		b.x.warnOfUnmeasuredStart(b.Timing, w.From)
 	}
@@ -178,7 +183,7 @@ func (b *bound) violation(i int, atEnd bool) (*failure.Kind, failure.Fields) {
 	kind, fields := b.above(i, w)
 	switch {
 	case lower && (kind != nil || endless != "" || b.byClients() && w.Requests == 0):
-	case endless == noLeaderLeft && !b.ofRequests():
+	case endless == noLeaderLeft && !b.ofRequests() && (kind == nil || b.x.liveness == nil):
 		return failure.EndsLeaderless, never
 	case kind != nil:
 		return kind, fields
@@ -189,6 +194,9 @@ func (b *bound) violation(i int, atEnd bool) (*failure.Kind, failure.Fields) {
 		b.decided = false
 	case lower:
 		never.OtherText = b.value(i, w)
+		if b.Measure == script.Latency {
+			never.Name = b.Limits[i].Percentile() + " latency"
+		}
 		return failure.BelowMinimum, never
 	case b.unfinished(i):
 		b.noteUnfinished()

@@ -21,6 +21,12 @@ type ending struct {
 	noQuorum, clientsCut bool
 	// faulty is set if some other fault lasts that may keep the cluster from serving.
 	faulty bool
+	// leader is the leader that reaches a quorum, or [raft.None]. backlog is the entry that has to commit next, or the
+	// last one of that leader.
+	leader  raft.NodeID
+	backlog raft.Index
+	// beforeHealing has the checks that cannot wait for `liveness`, whose healing would hide the cause of a failure.
+	beforeHealing []func()
 }
 
 // noteEnding is called at the end of the scenario's duration.
@@ -39,6 +45,23 @@ func (x *expectations) noteEnding() {
 	x.ending.noQuorum = !booting && !r.play.QuorumConnected()
 	x.ending.clientsCut = !booting && len(slices.DeleteFunc(slices.Clone(p.nodes), r.cutsClients)) == 0
 	x.ending.faulty = p.clientObstacle() == exemptFault
+	x.ending.leader, x.ending.backlog = r.play.ReachableLeader(), r.watch.Commit+1
+	if id := x.ending.leader; id != raft.None {
+		x.ending.backlog = max(x.ending.backlog, r.watch.Node(id).Seen.LastIndex)
+	}
+	for _, check := range x.ending.beforeHealing {
+		check()
+	}
+}
+
+// failIfEndless fails an upper bound that only an endless outage exceeds.
+func (b *bound) failIfEndless() {
+	for i := range b.limits() {
+		_, lower := b.limit(i)
+		if kind, _ := b.above(i, b.read()); kind == nil && !lower && b.unfinished(i) && b.whyEndless() != "" {
+			b.check(true)
+		}
+	}
 }
 
 // cutsClients reports whether no request to a node can be answered.
@@ -64,17 +87,45 @@ func (b *bound) unfinished(i int) bool {
 	return w.StillLeaderless
 }
 
-// nextFault returns the start of the first fault after the window that has hit a connected quorum. An outage may have
-// been about to end then, so the rest of it does not belong to the window.
+// nextFault returns the start of the first fault after the window that stops nodes or messages of a connected quorum.
+// An outage may have been about to end then, so the rest of it does not belong to the window. That does not apply to
+// clients that were already cut off for good.
 func (b *bound) nextFault() (time.Duration, bool) {
 	play := b.x.r.play
+	stopping := []string{"crash", "stop", "wipe", "pause", "partition", "cut", "hold", fault.Disk}
+	ofClients := func(l fault.Link) bool { return l.From == raft.None || l.To == raft.None }
 	for _, f := range play.World.Faults().All() {
-		scripted := f.Origin == fault.Timeline || f.Origin == fault.Code
-		if scripted && f.Start.At >= b.To && play.LeadershipBefore(f.Start.At).Connected {
-			return f.Start.At, true
+		switch at := f.Start.At; {
+		case f.Origin != fault.Timeline && f.Origin != fault.Code:
+		case at < b.To:
+			if b.byClients() && !f.Bounded && (f.Open() || f.End.At >= b.x.r.scenario.Duration) &&
+				slices.ContainsFunc(f.Links, ofClients) && b.clientsStayCut() {
+				return 0, false
+			}
+		case !play.LeadershipBefore(at).Connected:
+		case slices.Contains(stopping, f.Kind) || !play.LeadershipBefore(at+1).Connected:
+			return at, true
 		}
 	}
 	return 0, false
+}
+
+// clientsStayCut reports whether the clients reach no node that would serve them. The followers of some subjects
+// forward requests, so there a cut from the leader counts only once the clients are overdue.
+func (b *bound) clientsStayCut() bool {
+	r, end := b.x.r, b.x.ending
+	return end.clientsCut || end.leader != raft.None && end.leader == r.play.ReachableLeader() &&
+		r.cutsClients(end.leader) && (r.builtInPromises() || r.measure().Down)
+}
+
+// cannotCommit reports whether a lasting fault has kept a leader's own entries uncommitted throughout the settling.
+func (b *bound) cannotCommit() bool {
+	w, end := b.x.r.watch, b.x.ending
+	if !end.faulty || b.x.liveness != nil || !w.Tells(script.Commits) || !w.Led() || w.Commit >= end.backlog {
+		return false
+	}
+	leader := &w.Node(w.Leader()).Seen
+	return leader.LastTerm == leader.Term && leader.Commit < leader.LastIndex
 }
 
 const noLeaderLeft = "the cluster had no leader"
@@ -88,8 +139,10 @@ func (b *bound) whyEndless() string {
 		return noLeaderLeft
 	case end.noQuorum && r.watch.Hidden():
 		return "no node could reach a quorum"
-	case end.clientsCut && b.byClients():
-		return "they could reach no node"
+	case b.byClients() && b.clientsStayCut():
+		return "they stayed cut off from the leader"
+	case b.byClients() && b.cannotCommit():
+		return "the leader could not commit its entries"
 	}
 	return ""
 }

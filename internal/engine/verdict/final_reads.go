@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
@@ -23,12 +24,12 @@ const (
 	readRounds = 4
 )
 
-// finalReads is the detail of their obligation.
-const finalReads = ": final reads"
+// FinalReads is the detail of their obligation.
+const FinalReads = ": final reads"
 
 // BeganFinalReads reports whether a run has got as far as its final reads.
 func BeganFinalReads(r *Result) bool {
-	return r.Obligations.Has(func(o obligation.Obligation) bool { return o.Detail == finalReads })
+	return r.Obligations.Has(func(o obligation.Obligation) bool { return o.Detail == FinalReads })
 }
 
 // needsFinalReads reports whether reading the keys now can add evidence.
@@ -51,13 +52,20 @@ func (r *Run) readWrittenKeys() bool {
 		return false
 	}
 	r.conclude()
+	revived := func(n *observe.Node) bool { return n.Boot > 1 && n.BootedAt >= r.scenario.Duration }
+	if r.forgetsInRestarts() && slices.ContainsFunc(r.watch.Nodes(), revived) {
+		// The scenario has not asked for that restart, so a loss in it is not the scenario's failure.
+		r.effect(noeffect.History, FinalReads).Miss("a node without a disk was restarted after the scenario's end",
+			"persist the nodes' state")
+		return false
+	}
 	r.watch.Note("the scenario has ended, and the written keys are read")
 	reads := all[:min(len(all), maxFinalReads)]
 	unread := r.readAll(reads)
 	if len(unread) == len(reads) && !r.over() && !r.hasReadAWrite() && r.healForReads() {
 		unread = r.readAll(unread)
 	}
-	switch o := r.effect(noeffect.History, finalReads); {
+	switch o := r.effect(noeffect.History, FinalReads); {
 	case len(unread) > 0:
 		o.Miss("no node answered the read of some written keys", "leave a working quorum at the end")
 	case len(all) > len(reads):
@@ -68,11 +76,15 @@ func (r *Run) readWrittenKeys() bool {
 	return len(unread) < len(reads)
 }
 
+func (r *Run) forgetsInRestarts() bool {
+	return !r.opts.Subject.Survives(subject.FaultCrash) || r.diskless()
+}
+
 // healForReads ends the faults of all voters, and reports whether it has. A restart could expose damage that the
 // subject does not claim to survive, so the cluster stays as it is after such faults.
 func (r *Run) healForReads() bool {
 	p := &progress{r: r}
-	if p.maxLatency() < 1 || len(r.outsideModel()) > 0 || !r.opts.Subject.Survives(subject.FaultCrash) {
+	if p.maxLatency() < 1 || len(r.outsideModel()) > 0 || r.forgetsInRestarts() {
 		return false
 	}
 	r.watch.Note("no key could be read, so the faults of all voters end")

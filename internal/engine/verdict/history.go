@@ -28,7 +28,7 @@ func (r *Run) checkHistory(required bool) {
 	if out.Verdict == checker.VerdictInconclusive && out.Fault == "" && !required {
 		const reason, remedy = "the search exhausted its step budget", "use more keys or fewer clients"
 		if r.history != nil {
-			r.effect(noeffect.History, finalReads).Miss(reason, remedy)
+			r.effect(noeffect.History, FinalReads).Miss(reason, remedy)
 			return
 		}
 		r.history = &out

@@ -92,6 +92,19 @@ func TestOutcomesAndNotes(t *testing.T) {
 		},
 		"one-way cut":         {idle + oneWay + "expect: {leader: elected}", fail, "not-followed"},
 		"one-way cut, within": {idle + oneWay + "expect: {leader: elected, within: {terms: 3}, of: cut}", fail, "terms"},
+		"leader cannot commit": {
+			busy + "timeline: [{at: 3500ms, cut: {from: followers, to: leader, messages: AppendEntriesReply}}]\n" +
+				`expect: {downtime: "< 1s"}`, fail, "could not commit",
+		},
+		"clients cut from some leaders": {
+			busy + "timeline: [{at: 1s, cut: {from: clients, to: n1}}]\n" + `expect: {downtime: "< 5s"}`, fail, "cut off",
+		},
+		"later fault hides nothing": {
+			busy + "timeline: [{at: 1s, cut: {from: clients, to: all}}, {at: 2s, crash: follower}]\n" +
+				`expect: {during: 0s..1500ms, downtime: "< 1100ms"}`, fail, "never-served",
+		},
+		"fault outside the window": {outage + `expect: {during: 1s..1500ms, failover: "< 1ms"}`, unsure, "no leader"},
+		"paused replica":           {busy + "timeline: [{at: 1s, pause: n3}]\nexpect: {replicas: identical}", pass, "is paused"},
 		"replica does not boot": {
 			busy + "timeline: [{at: 2s, disk: {rot: log}, on: n3}, {during: 2500ms..3s, crash: n3}]\n" +
 				"expect: {replicas: identical}", pass, "replicas leaves out n3",
@@ -176,4 +189,19 @@ func TestUndecidedHistoryIsAGapUnlessAskedFor(t *testing.T) {
 	require.Contains(t, notes, "step budget")
 	outcome, _ = outcomeOf(t, text+"expect: {history: linearizable}", 1, o)
 	require.Equal(t, obligation.Inconclusive, outcome)
+}
+
+func TestInterleavedFilesKeepTheirOwnEvidence(t *testing.T) {
+	const text = "name: x\nseeds: 1..20\nduration: 2s\ntimeline: [{at: 1s, timeout: %s}]\n" +
+		"expect: {leader: elected, within: {terms: 5}, of: timeout}"
+	q := assess.Request{Sweep: scenarios.SweepOptions{Turns: true}}
+	for _, node := range []string{"n2", "leader"} {
+		f, err := scenarios.Parse(node+".yaml", fmt.Appendf(nil, text, node))
+		require.NoError(t, err)
+		q.Tests = append(q.Tests, assess.Test{File: f})
+	}
+	runner := assess.NewRunner(q)
+	require.NoError(t, runner.Run(t.Context()))
+	require.EqualValues(t, 20, runner.Rows[0].Verdicts[scenarios.Pass])
+	require.EqualValues(t, 20, runner.Rows[1].Verdicts[scenarios.Inconclusive])
 }

@@ -153,7 +153,7 @@ func (r *recording) timing(w *script.Timing, worst bool) bool {
 		if o.start >= window.end {
 			continue
 		}
-		end := min(o.end, r.nextFault(window.end))
+		end := min(o.end, r.nextFault(window.end, w.Measure == script.Downtime))
 		if script.IsLowerBound(limit.Op) || end < forever && limit.Value < window.end-window.start {
 			end = min(end, window.end)
 		}
@@ -166,11 +166,17 @@ func (r *recording) timing(w *script.Timing, worst bool) bool {
 	return compare(longest, limit.Op, limit.Value)
 }
 
-// nextFault returns the first fault from a time on that has hit a connected quorum.
-func (r *recording) nextFault(from time.Duration) time.Duration {
+// nextFault returns the first fault from a time on that stops nodes or messages of a connected quorum.
+func (r *recording) nextFault(from time.Duration, ofClients bool) time.Duration {
 	next := forever
 	for _, s := range r.started {
-		if s.At >= from && r.at(s.At-1).connected() {
+		e := &r.scenario.Timeline[s.Entry]
+		if cut, _ := e.Action.(script.Cut); ofClients && s.At < from && cut.From.Kind == script.SelClients &&
+			!e.Trigger.Ends() {
+			return forever
+		}
+		stops := slices.Contains([]string{"crash", "pause", "partition", "cut"}, e.Action.Verb()) || !r.at(s.At).connected()
+		if s.At >= from && stops && r.at(s.At-1).connected() {
 			next = min(next, s.At)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
+	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
@@ -148,24 +149,39 @@ func (r *Run) names(property string) bool {
 	return o != nil && o.Asked != obligation.Optional && r.scenario.Violates() != property
 }
 
+// failover is a limit on the failover. occurred is set if a leader was lost in its window.
+type failover struct {
+	*script.Timing
+	occurred bool
+}
+
+// disturbs reports whether a fault with an effect was in force in a limit's window.
+func (r *Run) disturbs(window *script.Timing) bool {
+	n := &r.scenario.Network
+	return n.Loss+n.Duplicate+n.Reorder > 0 ||
+		slices.ContainsFunc(r.play.World.Faults().All(), func(f *fault.Fault) bool {
+			return f.Effects > 0 && f.Start.At < cmp.Or(window.To, r.scenario.Duration) &&
+				(f.Open() || f.End.At >= window.From)
+		})
+}
+
 // settleFailover records whether a limit on the failover has had a period without a leader to apply to. A leader that
 // has outlasted a fault meets the limit, but a scenario in which nothing happens has not tested it.
 func (r *Run) settleFailover() {
 	const remedy = "crash or isolate the leader within its window"
 	name := string(script.Failover)
-	disturbed := slices.ContainsFunc(r.play.Faults(), func(f timeline.Fault) bool { return f.Fired > 0 })
-	for _, occurred := range r.expect.failovers {
+	for _, limit := range r.expect.failovers {
 		tested := r.effect(name, "")
 		tested.Asked = obligation.Once
-		if !occurred && !disturbed {
+		if !limit.occurred && !r.disturbs(limit.Timing) {
 			tested.Miss("no leader was lost, so there was no failover to measure", remedy)
 			continue
 		}
 		tested.Show()
-		if o := r.effect(name, " of a lost leader"); occurred {
+		if o := r.effect(name, " of a lost leader"); limit.occurred {
 			o.Show()
 		} else {
-			o.Miss("no leader was lost despite the faults, so there was no failover to measure", remedy)
+			o.Miss("no leader was lost in its window despite the faults, so there was no failover to measure", remedy)
 		}
 	}
 }

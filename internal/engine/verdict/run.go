@@ -301,7 +301,7 @@ func (r *Run) toEnd() {
 		r.play.Close()
 		r.expect.noteEnding()
 		r.unformedAtEnd = !r.play.Ready()
-		ok = r.finishStops() && r.awaitFormation()
+		ok = !r.over() && r.finishStops() && r.awaitFormation()
 	}
 	if ok {
 		switch want := r.expect.liveness; {

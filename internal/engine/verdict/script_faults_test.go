@@ -86,6 +86,7 @@ timeline:
 				}
 				link.Loss, disk.AnyOrder = sim.Certain, true
 				w.SetLink(1, 2, link)
+				w.SetLink(1, 2, w.Link(1, 2)) // repeating a step must not adopt the window's latency
 				w.SetDisk(1, disk)
 				w.SetClock(1, sim.Clock{Drift: 40_000})
 			})
