@@ -46,6 +46,7 @@ func (r *Run) Leader() raft.NodeID {
 // A step must take place: one that the run never reaches is an error, unless the same function has run before, as in
 // a loop. Script itself must choose times within the scenario's duration. A fault without an effect is a gap.
 func (r *Run) At(t time.Duration, f func()) {
+	// determinism: only the equality of the addresses matters
 	c, s := &r.callbacks, &step{at: t, scheduledAt: r.Now(), code: reflect.ValueOf(f).Pointer()}
 	if t > r.scenario.Duration && c.starting {
 		r.refuseStep(s)
