@@ -104,7 +104,9 @@ func TestOutcomesAndNotes(t *testing.T) {
 				`expect: {during: 0s..1500ms, downtime: "< 1100ms"}`, fail, "never-served",
 		},
 		"fault outside the window": {outage + `expect: {during: 1s..1500ms, failover: "< 1ms"}`, unsure, "no leader"},
-		"paused replica":           {busy + "timeline: [{at: 1s, pause: n3}]\nexpect: {replicas: identical}", pass, "is paused"},
+		"paused replica": {
+			busy + "timeline: [{at: 1s, pause: n3}]\nexpect: {replicas: identical}", pass, "is paused",
+		},
 		"replica does not boot": {
 			busy + "timeline: [{at: 2s, disk: {rot: log}, on: n3}, {during: 2500ms..3s, crash: n3}]\n" +
 				"expect: {replicas: identical}", pass, "replicas leaves out n3",
