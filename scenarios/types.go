@@ -109,7 +109,7 @@ type Options = verdict.Options
 //	// At calls f at a virtual time, or as the next event if that time has passed. f may inject faults through
 //	// Run.World. A step must take place: one that the run never reaches is an error, unless the same function
 //	// has run before, as in a loop. Script itself must choose times within the scenario's duration. A fault
-//	// without an effect is a gap of the pass.
+//	// without an effect is a gap.
 //	At(t time.Duration, f func())
 //
 //	// Event is the id of the last event.
