@@ -85,6 +85,7 @@ func (x *expectations) add(want script.Want) {
 	case script.LeaderWithin:
 		l := &leaderWithin{LeaderWithin: want}
 		x.within = append(x.within, l)
+		x.r.play.AfterEvent(func() { l.observe(x.r) })
 		x.atEnd(func() { x.leaderWithin(l) })
 	case script.Audit, script.Rule, script.Interrupt:
 		x.history = true // their reads would otherwise go unchecked

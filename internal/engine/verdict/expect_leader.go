@@ -94,15 +94,15 @@ type leaderWithin struct {
 	happened bool
 	at       time.Duration
 	base     raft.Term
-	// met says that there was such a leader since.
-	met bool
+	// elected is set once a majority has entered a leader's term since, and met once such a leader has reached a quorum.
+	elected, met bool
 }
 
 // happened is told of every action that takes place.
 func (x *expectations) happened(verb string) {
 	for _, l := range x.within {
 		if l.Of == verb {
-			l.happened, l.met = true, false
+			l.happened, l.elected, l.met = true, false, false
 			l.at, l.base = x.r.play.World.Now(), x.r.watch.Term
 		}
 	}
@@ -160,8 +160,14 @@ func (x *expectations) led() {
 		check()
 	}
 	for _, l := range x.within {
-		l.met = l.met || l.within(x.r)
+		l.elected = true
+		l.observe(x.r)
 	}
+}
+
+// observe is called after every event. Votes in flight can elect a leader whose voters are paused or cut off.
+func (l *leaderWithin) observe(r *Run) {
+	l.met = l.met || l.elected && l.within(r) && r.play.ReachableLeader() != raft.None
 }
 
 // within says whether the leader's term is near enough.

@@ -104,6 +104,11 @@ func TestOutcomesAndNotes(t *testing.T) {
 				`expect: {during: 0s..1500ms, downtime: "< 1100ms"}`, fail, "never-served",
 		},
 		"fault outside the window": {outage + `expect: {during: 1s..1500ms, failover: "< 1ms"}`, unsure, "no leader"},
+		"elected by paused voters": {
+			idle + "cluster: {check_quorum: true}\nnetwork: {latency: 20ms}\n" +
+				"timeline: [{at: 0s, timeout: n1}, {at: 30ms, pause: [n2, n3]}]\n" +
+				"expect: {leader: elected, within: {terms: 1}, of: pause}", fail, "terms",
+		},
 		"paused replica": {
 			busy + "timeline: [{at: 1s, pause: n3}]\nexpect: {replicas: identical}", pass, "is paused",
 		},
