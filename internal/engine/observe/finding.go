@@ -39,6 +39,8 @@ type Finding struct {
 	Stack string
 	// Origin is the kind of check that found the failure.
 	Origin failure.Origin
+	// Warning is set if the finding fails only a run that selects it.
+	Warning bool `json:",omitempty"`
 }
 
 // Finding returns the failure that has ended the run, or nil.
@@ -76,6 +78,15 @@ func (w *Watch) Fail(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
 // The kind need not be registered. Of the violations with one cause, the first is kept.
 func (w *Watch) Report(k *failure.Kind, f failure.Fields) { w.fail(failure.FromReport, k, f, nil) }
 
+// Warn records a deviation that does not fail the run, unless the run selects it. The first of each kind is kept.
+func Warn(w *Watch, k *failure.Kind, f failure.Fields) {
+	found := w.newFinding(failure.FromOutcome, k, f, nil)
+	found.Warning = true
+	if w.finding == nil && w.Continues != nil {
+		w.Found(found)
+	}
+}
+
 // reported receives what a process has detected.
 func (w *Watch) reported(k *failure.Kind, f failure.Fields) {
 	if k != failure.RetryStorm {
@@ -86,11 +97,15 @@ func (w *Watch) reported(k *failure.Kind, f failure.Fields) {
 }
 
 func (w *Watch) fail(origin failure.Origin, k *failure.Kind, f failure.Fields, nodes []raft.NodeID) {
+	w.Found(w.newFinding(origin, k, f, nodes))
+}
+
+func (w *Watch) newFinding(origin failure.Origin, k *failure.Kind, f failure.Fields, nodes []raft.NodeID) Finding {
 	m := w.moment()
-	w.Found(Finding{
+	return Finding{
 		Property: k.Check, Code: k.Code, Fields: f, Detail: k.Message(f), Nodes: f.Involved(nodes), Event: m.Event, At: m.At,
 		Origin: origin,
-	})
+	}
 }
 
 // Violated records a violation without a code at the current event and stops the simulation.

@@ -20,7 +20,7 @@ import (
 func (w *Watch) asError(f Finding) Finding {
 	own := Finding{Kind: Faulty, Event: f.Event, At: f.At, Stack: f.Stack}
 	switch {
-	case f.Kind != Violated:
+	case f.Kind != Violated || f.Warning:
 		return f
 	case failure.Lookup(f.Property, f.Code) == failure.Panic &&
 		(w.Subject.Capabilities().Has(capability.Sandboxed) || raisedByTestbed(f.Stack)):

@@ -36,6 +36,8 @@ type continuation struct {
 	// passed lists the distinct failures after which the run has continued, and keys their identities.
 	passed []Failure
 	keys   []failureKey
+	// deviations holds the first warning of each code.
+	deviations []Failure
 	// optional is set once the run has continued after a failure that would end it without options.
 	optional bool
 	// The following fields hold the ID of the failure that has invalidated a group of checks, or "".
@@ -121,6 +123,9 @@ func (c *continuation) continues(f *observe.Finding) bool {
 	}
 	if ignore := c.r.opts.ignore; ignore != nil && ignore(f) {
 		return true
+	}
+	if f.Warning {
+		return c.deviates(f)
 	}
 	if f.Property == script.Progress && f.Code == stuckAtSnapshot.Code {
 		c.looped[f.Fields.Node] = true

@@ -119,6 +119,9 @@ func (r *Run) failures() []Failure {
 			all = append(all, r.newFailure(f, all))
 		}
 	}
+	if len(all) == 1 && all[0].Finding.Warning {
+		all[0].Selector = all[0].ID
+	}
 	if len(all) < 2 {
 		return all
 	}

@@ -135,6 +135,9 @@ type Result struct {
 	Instance string
 	// Warnings describe suspicious events that violate no check, such as a child process that died of a signal.
 	Warnings []string
+	// Deviations lists the warnings about the subject's Raft, the first of each code. A run with a deviation's Selector
+	// as its [Options].Failure ends there, and describes it like a failure.
+	Deviations []Failure `json:",omitempty"`
 	// Exemptions names the premises, missing evidence and untested guesses that limited a check in this run.
 	Exemptions []string
 	// Assertions holds the outcomes of the assertions that programs reported, and of the workload's commands.
@@ -239,6 +242,7 @@ func (r *Run) result() Result {
 		res.describe(&found[0])
 		res.Others = append(res.Others, found[1:]...)
 	}
+	res.Deviations = r.continuation.deviations
 	r.warnDiskless(&res)
 	r.turn(&res)
 	res.Obligations = slices.Clip(r.plan)
