@@ -2,6 +2,9 @@
 //
 // Any edit of the subject gives a seed another run, so one pass of the saved seed proves nothing. A retest runs the
 // saved scenarios with so many seeds that an unfixed build is unlikely to pass them all.
+//
+// Every run goes to its end, even once the failure's situation has passed. The old rate is that of whole runs, damage
+// can show long after its cause, and a partial fix can move the failure to a later situation.
 package retest
 
 import (

@@ -49,7 +49,7 @@ func (f *Finding) missing(e *Example, r *scenarios.Result, continued bool) strin
 	}
 	for i := range r.Obligations {
 		o := &r.Obligations[i]
-		// A scenario may end without a quorum. If no earlier read could see a write, that is a gap of its own.
+		// A scenario may end without a quorum, so the final reads are required only as one of the failure's situations.
 		needed := o.Name == noeffect.History && o.Detail != verdict.FinalReads && f.Check == script.Linearizability ||
 			o.Name == noeffect.Liveness && f.Check == script.Progress
 		if needed && o.Kind == obligation.Effect && o.IsGap() {
@@ -142,6 +142,9 @@ func (t *trial) addEvidence(r *scenarios.Result) {
 		t.result.Caveats = lists.AppendNew(t.result.Caveats,
 			"the activity ran without a fault; raftsim run "+in.Path()+" interrupts it")
 	}
+	if t.finding.Check == script.Linearizability && triage.MissedFinalReads(r) {
+		t.result.Caveats = lists.AppendNew(t.result.Caveats, "some runs did not read every written key at their end")
+	}
 	for _, c := range failure.Caveats() {
 		hides := slices.Contains(failure.Exemptions(), c) ||
 			c.Name == "stale-reads" && t.finding.Check == script.Linearizability
@@ -158,6 +161,7 @@ func (t *trial) countSituations(r *scenarios.Result) {
 	for _, what := range t.example.Situations {
 		switch {
 		case what == triage.SnapshotSent && r.SnapshotsSent > 0,
+			what == triage.FinalReads && !triage.MissedFinalReads(r),
 			slices.ContainsFunc(r.Rules, func(e rule.Evidence) bool { return e.Count(what) > 0 }):
 			t.arose[what]++
 		case requirement(r.Rules, what).Moot: // this run has shown that the build cannot have such a bug

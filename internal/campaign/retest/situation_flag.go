@@ -14,7 +14,7 @@ import (
 
 // This file abbreviates a failure's situations for a command line. Those of a rule are numbered from 1.
 
-const noSituation, snapshotSituation = "none", "snapshot"
+const noSituation, snapshotSituation, readsSituation = "none", "snapshot", "final-reads"
 
 func numbered(path string) []string {
 	if c := cases.At(path); c != nil && c.Rule != nil {
@@ -35,6 +35,8 @@ func FormatSituations(r *scenarios.Result) string {
 		switch i := slices.Index(all, what); {
 		case what == triage.SnapshotSent:
 			words = append(words, snapshotSituation)
+		case what == triage.FinalReads:
+			words = append(words, readsSituation)
 		case i < 0:
 			return ""
 		default:
@@ -54,6 +56,8 @@ func ParseSituations(path, text string) ([]string, error) {
 		switch n, err := strconv.Atoi(word); {
 		case word == snapshotSituation:
 			situations = append(situations, triage.SnapshotSent)
+		case word == readsSituation:
+			situations = append(situations, triage.FinalReads)
 		case err != nil || n < 1 || n > len(all):
 			return nil, fmt.Errorf("%s has no situation %q; copy the command that raftsim run printed", path, word)
 		default:

@@ -1,12 +1,16 @@
 package retest
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
@@ -66,5 +70,31 @@ func TestInconclusiveSeedOfTheFileIsNoFix(t *testing.T) {
 			trial.add(&r)
 		}
 		require.Equal(t, want, trial.conclude().Outcome)
+	}
+}
+
+func TestWrongReadNeedsTheFinalReadsThatShowedIt(t *testing.T) {
+	const id = "linearizability/wrong-read"
+	withReads := func(r scenarios.Result, answered bool) scenarios.Result {
+		o := r.Obligations.Of(obligation.Effect, noeffect.History)
+		o.Detail, o.State = verdict.FinalReads, obligation.Shown
+		if !answered {
+			o.Miss("no node answered", "")
+		}
+		return r
+	}
+	for _, c := range []struct {
+		before, now bool
+		want        Outcome
+		caveats     int
+	}{{true, true, Gone, 0}, {true, false, Inconclusive, 1}, {false, false, Gone, 1}} {
+		f, old := savedFailure(t, id, failover), withReads(ended(scenarios.Violation, id), c.before)
+		var err error
+		f.Examples[0].Situations, err = ParseSituations("", cmp.Or(FormatSituations(&old), noSituation))
+		require.NoError(t, err)
+		run := withReads(passed(), c.now)
+		r := Run(t.Context(), f, scripted(t, run, run, ""))
+		require.Equal(t, c.want, r.Outcome, "%+v: %s", c, r.Reason)
+		require.Len(t, r.Caveats, c.caveats)
 	}
 }
