@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/model/obligation"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
@@ -43,5 +44,6 @@ expect:
 		require.NotContains(t, r.NotJudged, "counts: its core has no ChangeMembers", "two of three go on")
 		require.Subset(t, r.NotExercised,
 			[]string{"line 4: join: its core has no ChangeMembers", "line 6: wipe: its core has no ChangeMembers"})
+		require.True(t, r.Obligations.Find(obligation.Effect, "join").LacksMethod)
 	}
 }

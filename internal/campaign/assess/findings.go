@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"raftsim/internal/campaign/triage"
-	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/library"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
@@ -16,30 +15,33 @@ import (
 // This file decides under which line a failure is reported. One bug shows in many scenarios, and some failures fit
 // several rules, so the tests of the rules decide: a failure belongs to the rule whose own test has produced it.
 
-// Finding stands for the failures with one cause that one scenario has had.
+// Finding is a [triage.Finding] of one scenario, with its example runs.
 type Finding struct {
-	File  scenarios.File
-	Cause triage.Cause
+	triage.Finding
+	File scenarios.File
 	// Known is the entry that accepts the failure, or nil.
 	Known *triage.Entry
-	// Example is the first run with the failure, and Shortest the run with the fewest events. Runs counts them all.
+	// Example is the first run with the failure, and Shortest the run with the fewest events.
 	Example, Shortest *scenarios.Result
-	Runs              uint64
+	// Samples holds a few runs, the shortest first.
+	Samples []*scenarios.Result
 	// rule is the rule that the run alone points to, or "". ownTest is set if the scenario tests that rule.
 	rule    string
 	ownTest bool
 	// basic is set if the failure points to no rule, and has occurred in the test of a basic one without snapshots.
 	basic bool
-	// needsLoss is set once the failure has vanished in a run that lost no unsynced changes.
-	needsLoss bool
 }
 
+const maxSamples = 5
+
 func (f *Finding) absorb(other *Finding) {
-	f.Runs += other.Runs
-	f.needsLoss = f.needsLoss || other.needsLoss
-	if other.Shortest.Events < f.Shortest.Events {
+	if other.Events < f.Events {
 		f.File, f.Shortest = other.File, other.Shortest
 	}
+	f.Absorb(&other.Finding)
+	f.Samples = slices.Concat(f.Samples, other.Samples)
+	slices.SortStableFunc(f.Samples, func(a, b *scenarios.Result) int { return cmp.Compare(a.Events, b.Events) })
+	f.Samples = f.Samples[:min(len(f.Samples), maxSamples)]
 }
 
 // Findings returns all findings in the order of their first runs.
@@ -49,13 +51,13 @@ func (a *Assessment) Findings() []*Finding { return a.findings }
 // The subject's own failures come before a library's, safety before a scenario's expectations, and then the rarest.
 func (a *Assessment) Causes() (merged []*Finding) {
 	for _, f := range a.findings {
-		if i := slices.IndexFunc(merged, func(m *Finding) bool { return m.Cause == f.Cause && m.Known == f.Known }); i >= 0 {
+		if i := slices.IndexFunc(merged, func(m *Finding) bool { return m.Same(&f.Finding) }); i >= 0 {
 			merged[i].absorb(f)
 		} else {
 			merged = append(merged, new(*f))
 		}
 	}
-	slices.SortStableFunc(merged, func(x, y *Finding) int { return cmp.Or(x.compare(y), cmp.Compare(x.Runs, y.Runs)) })
+	slices.SortStableFunc(merged, func(x, y *Finding) int { return x.Compare(&y.Finding) })
 	return merged
 }
 
@@ -72,18 +74,17 @@ func (a *Assessment) violations() []*Finding {
 func (a *Assessment) addFindings(r *scenarios.Result) {
 	for _, one := range triage.Failures(r) {
 		symptom := triage.SymptomOf(&one)
-		f := &Finding{
-			File: a.FileOf(r), Cause: symptom.Cause(), Known: a.known.Match(symptom), Example: &one, Shortest: &one,
-			Runs: 1, needsLoss: one.Losses == verdict.LossesNeeded,
-		}
+		f := &Finding{File: a.FileOf(r), Known: a.known.Match(symptom), Example: &one, Shortest: &one}
+		f.Finding = triage.NewFinding(symptom.Cause(), a.known.Number(f.Known), one.Events, one.Losses, one.LostFiles)
+		f.Samples = []*scenarios.Result{&one}
 		if broken, tested := BrokenRule(&one), testedRule(&one); broken != nil {
 			f.rule, f.ownTest = broken.Name, tested != nil && tested.Name == broken.Name
 		} else if tested != nil {
 			f.basic = !tested.Later && tested.Needs&rule.Compaction == 0
 		}
 		i := slices.IndexFunc(a.findings, func(other *Finding) bool {
-			return other.Example.File == one.File && other.Cause == f.Cause && other.rule == f.rule &&
-				other.Known == f.Known && other.hasLibraryMechanism() == f.hasLibraryMechanism()
+			return other.Example.File == one.File && other.Same(&f.Finding) && other.rule == f.rule &&
+				other.hasLibraryMechanism() == f.hasLibraryMechanism()
 		})
 		if i < 0 {
 			a.findings = append(a.findings, f)
@@ -125,8 +126,8 @@ func (a *Assessment) owner(f *Finding) string {
 		if other.ownTest && rule.Named(other.rule).Explains(other.Example.ID, f.Example.ID) {
 			claims = append(claims, other.rule)
 		}
-		needsLoss = needsLoss || same && other.needsLoss
-		if other.needsLoss && other.rule != "" && aboutDurability(other.rule) {
+		needsLoss = needsLoss || same && other.NeedsLoss()
+		if other.NeedsLoss() && other.rule != "" && aboutDurability(other.rule) {
 			durability = cmp.Or(durability, other.rule)
 		}
 	}

@@ -3,9 +3,9 @@ package fuzz
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"raftsim/internal/campaign/triage"
+	"raftsim/scenarios"
 )
 
 // Group is a set of failures with the same cause: the same verdict, property, code, reason, panic site and
@@ -26,8 +26,8 @@ type Group struct {
 	// Known is the result of the report's Known function for these failures.
 	Known int
 
-	cause  triage.Cause
-	losses lossEvidence
+	// finding decides the group's members and its place. The exported fields only show it.
+	finding triage.Finding
 }
 
 const (
@@ -42,7 +42,7 @@ func (r *Report) Add(f *Failure) {
 	for _, one := range f.Split() {
 		r.addOne(&one)
 		isNew := r.Known == nil || r.Known(&one) == 0
-		if isNew && (outcome == knownOutcome || rank(one.Verdict) < rank(outcome)) {
+		if isNew && (outcome == knownOutcome || severity(one.Verdict) > severity(outcome)) {
 			outcome = one.Verdict
 		}
 	}
@@ -72,72 +72,60 @@ func (r *Report) Outcomes() map[string]uint64 {
 }
 
 func (r *Report) addOne(f *Failure) {
-	g := r.GroupOf(f)
+	one, byCause := r.findingOf(f)
+	g := r.find(&one)
 	if g == nil {
-		r.Groups = append(r.Groups, r.keyOf(f, len(r.Groups) < mostGroups))
+		c := &one.Cause
+		r.Groups = append(r.Groups, Group{
+			Verdict: f.Verdict, Property: c.Check, Code: c.Code, Site: c.Site, Scenario: c.Scenario, Known: one.Entry,
+			finding: one,
+		})
 		g = &r.Groups[len(r.Groups)-1]
+	} else {
+		g.finding.Absorb(&one)
 	}
-	g.Count++
-	g.losses.add(f)
-	g.Failures = append(g.Failures, *f)
+	g.Count, g.Failures = g.finding.Runs, append(g.Failures, *f)
 	slices.SortStableFunc(g.Failures, func(a, b Failure) int {
 		return cmp.Or(cmp.Compare(a.Events, b.Events), cmp.Compare(a.Seed, b.Seed))
 	})
 	g.Failures = g.Failures[:min(len(g.Failures), mostOfAKind)]
 	g.Roles = slices.Sorted(slices.Values(g.Failures[0].Roles))
-	if g.cause != (triage.Cause{}) {
-		g.Message = g.Failures[0].symptom().Message()
+	if byCause {
+		g.Message = SymptomOf(&g.Failures[0]).Message()
 	}
-	slices.SortStableFunc(r.Groups, func(a, b Group) int {
-		return cmp.Or(cmp.Compare(a.Known, b.Known), cmp.Compare(a.cause.Library, b.cause.Library),
-			cmp.Compare(rank(a.Verdict), rank(b.Verdict)),
-			cmp.Compare(triage.Remoteness(a.Property), triage.Remoteness(b.Property)),
-			cmp.Compare(a.Count, b.Count), cmp.Compare(a.Failures[0].Events, b.Failures[0].Events), compareKeys(&a, &b))
-	})
+	slices.SortStableFunc(r.Groups, func(a, b Group) int { return a.finding.Compare(&b.finding) })
 }
 
 // GroupOf returns the group that a failure belongs to, or nil if it would start a new one. The pointer is valid until
 // the next call of Add.
 func (r *Report) GroupOf(f *Failure) *Group {
-	g := r.find(r.keyOf(f, true))
-	if g == nil && len(r.Groups) >= mostGroups {
-		g = r.find(r.keyOf(f, false))
-	}
-	return g
+	one, _ := r.findingOf(f)
+	return r.find(&one)
 }
 
-func (r *Report) find(key Group) *Group {
+func (r *Report) find(f *triage.Finding) *Group {
 	for i := range r.Groups {
-		if compareKeys(&r.Groups[i], &key) == 0 {
+		if r.Groups[i].finding.Same(f) {
 			return &r.Groups[i]
 		}
 	}
 	return nil
 }
 
-// keyOf returns an empty group for a failure.
-func (r *Report) keyOf(f *Failure, byCause bool) Group {
-	g := Group{Verdict: f.Verdict, Property: f.Property}
+// findingOf returns the finding of one failure. byCause is false if the report is too full for a further cause.
+func (r *Report) findingOf(f *Failure) (one triage.Finding, byCause bool) {
+	one = triage.NewFinding(SymptomOf(f).Cause(), 0, f.Events, f.Losses, f.LostFiles)
 	if r.Known != nil {
-		g.Known = r.Known(f)
+		one.Entry = r.Known(f)
 	}
-	if byCause {
-		g.cause = f.symptom().Cause()
-		g.Code, g.Site, g.Scenario = g.cause.Code, g.cause.Site, g.cause.Scenario
+	byCause = len(r.Groups) < mostGroups || r.find(&one) != nil
+	if !byCause {
+		one.Cause = triage.Cause{Verdict: one.Cause.Verdict, Check: one.Cause.Check}
 	}
-	return g
+	return one, byCause
 }
 
-func compareKeys(a, b *Group) int {
-	return cmp.Or(cmp.Compare(a.Known, b.Known), cmp.Compare(a.Verdict, b.Verdict), cmp.Compare(a.Property, b.Property),
-		cmp.Compare(a.Code, b.Code), cmp.Compare(a.Site, b.Site), cmp.Compare(a.Scenario, b.Scenario),
-		cmp.Compare(a.cause.Reason, b.cause.Reason), cmp.Compare(a.cause.Outside, b.cause.Outside),
-		cmp.Compare(a.cause.Message, b.cause.Message), cmp.Compare(a.cause.Library, b.cause.Library),
-		cmp.Compare(a.cause.Storage, b.cause.Storage))
-}
-
-// rank orders verdicts by severity.
-func rank(verdict string) int { return strings.Index("violation error inconclusive", verdict) }
+func severity(verdict string) int { return triage.Severity(scenarios.Verdict(verdict)) }
 
 // Title names the group, such as "election-safety (two-leaders)" or "no-panic (panic) at raft.commitTo (log.go:324)".
 func (g *Group) Title() string {

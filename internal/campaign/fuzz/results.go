@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/assertion"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -105,6 +106,7 @@ type Failure struct {
 
 	// origin is the scenario of Replay before [SetScenario] has replaced it.
 	origin string
+	parts  textParts
 }
 
 // Split returns every failure of the run, starting with f. Each is complete and has no Others.
@@ -116,10 +118,6 @@ func (f *Failure) Split() []Failure {
 		one.Source, one.Path, one.Mutant, one.Arch = f.Source, f.Path, f.Mutant, f.Arch
 	}
 	return all
-}
-
-func (f *Failure) symptom() triage.Symptom {
-	return triage.Symptom{Check: f.Property, Code: f.Code, Fields: f.Fields, Site: f.Site, Line: f.Line, Scenario: f.Name}
 }
 
 // Totals holds a campaign's cumulative counts, including runs from before a resume.
@@ -150,6 +148,8 @@ const (
 type line struct {
 	Failure *Failure `json:"failure,omitempty"`
 	Totals  *Totals  `json:"totals,omitempty"`
+	// Parts accompanies a failure, in the order of [Failure.Split]. Older files have none.
+	Parts []textParts `json:"parts,omitempty"`
 	// Plan accompanies some totals, and the last. It has the obligations of all runs so far. Older files have none.
 	Plan *triage.Account `json:"plan,omitempty"`
 	// Assertions are the outcomes of one run.
@@ -300,7 +300,7 @@ func (l *Log) Record(p *Played, f *Failure) error {
 	}
 	if f != nil {
 		f.Source = l.totals.Source
-		l.put(line{Failure: f})
+		l.put(line{Failure: f, Parts: f.allParts()})
 	}
 	return l.err
 }
@@ -308,27 +308,35 @@ func (l *Log) Record(p *Played, f *Failure) error {
 // NewFailure describes a run that did not pass. The commands are for its main failure. Any others get the commands of
 // their [scenarios.Result].
 func NewFailure(p *Played, replay, shrink string) *Failure {
+	f := DescribeFailure(p, func(c cmdline.Command) cmdline.Command { return c })
+	f.Replay, f.Shrink = replay, shrink
+	return f
+}
+
+// DescribeFailure is like [NewFailure]. complete adds the program and its flags to each command.
+func DescribeFailure(p *Played, complete func(cmdline.Command) cmdline.Command) *Failure {
 	r := &p.Result
-	f := newFailure(p.Place, r, replay, shrink)
+	f := newFailure(p.Place, r, complete)
 	if p.File.Scenario != nil {
 		f.Scenario = string(script.Format(p.File.For(p.Subject, r.Seed)))
 	}
 	for i, other := range triage.Failures(r) {
 		if i > 0 {
-			f.Others = append(f.Others, *newFailure(p.Place, &other, other.Replay(), other.Shrink()))
+			f.Others = append(f.Others, *newFailure(p.Place, &other, complete))
 		}
 	}
 	return f
 }
 
-func newFailure(place uint64, r *scenarios.Result, replay, shrink string) *Failure {
+func newFailure(place uint64, r *scenarios.Result, complete func(cmdline.Command) cmdline.Command) *Failure {
 	s := triage.SymptomOf(r)
 	f := &Failure{
 		Place: place, Seed: r.Seed, Verdict: string(r.Verdict), Property: r.Property, Roles: []string{}, Line: r.Line(),
-		Events: r.Events, Replay: replay, Shrink: shrink, Reads: s.Reads, Code: r.Code, Fields: r.Fields,
+		Events: r.Events, parts: textParts{Detail: r.Detail}, Reads: s.Reads, Code: r.Code, Fields: r.Fields,
 		Site: s.Site, Faults: s.Faults, Name: s.Scenario, Fingerprint: fmt.Sprintf("%016x", r.Fingerprint), Stack: r.Stack,
 		After: r.After, LostFiles: r.LostFiles, Losses: r.Losses, Situations: triage.Situations(r),
 	}
+	f.setCommands(complete(verdict.ReplayCommand(r)), complete(verdict.ShrinkCommand(r)))
 	for _, role := range r.Roles {
 		f.Roles = append(f.Roles, role.String())
 	}
@@ -475,8 +483,9 @@ func read(path string, from io.Reader, each func(*Failure)) (*recorded, error) {
 			return nil, fmt.Errorf("%s:%d: corrupt line: %w", path, n, err)
 		case l.Failure != nil:
 			l.Failure.Path, l.Failure.Mutant, l.Failure.Arch = path, r.header.Mutant, r.header.Arch
+			l.Failure.restoreParts(l.Parts)
 			if f := l.Failure; f.Code == "" {
-				f.Code, f.Fields = f.symptom().Recognize()
+				f.Code, f.Fields = SymptomOf(f).Recognize()
 			}
 			l.Failure.Source = cmp.Or(l.Failure.Source, r.header.Source)
 			if since = append(since, *l.Failure); len(since) > mostSince {

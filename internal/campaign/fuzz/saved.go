@@ -16,28 +16,29 @@ import (
 // SymptomOf describes a failure for comparison with the known ones.
 func SymptomOf(f *Failure) triage.Symptom {
 	return triage.Symptom{
-		Verdict: scenarios.Verdict(f.Verdict), Check: f.Property, Site: f.Site, Line: f.Line,
+		Verdict: scenarios.Verdict(f.Verdict), Check: f.Property, Site: f.Site, Line: f.Line, Detail: f.parts.Detail,
 		Scenario: f.Name, Faults: f.Faults, Reads: f.Reads, Code: f.Code, Fields: f.Fields,
-		Path: cmp.Or(f.origin, cmdline.Parse(f.Replay).Scenario), Seed: f.Seed,
+		Path: cmp.Or(f.origin, ReplayOf(f).Scenario), Seed: f.Seed,
 	}
 }
 
 // SetScenario replaces the scenario argument in a failure's commands.
 func SetScenario(f *Failure, scenario string) {
 	f.origin = SymptomOf(f).Path
-	for _, line := range []*string{&f.Replay, &f.Shrink} {
-		if c := cmdline.Parse(*line); c.Scenario != "" {
+	replace := func(c cmdline.Command) cmdline.Command {
+		if c.Scenario != "" {
 			c.Scenario = scenario
-			*line = c.String()
 		}
+		return c
 	}
+	f.setCommands(replace(ReplayOf(f)), replace(ShrinkOf(f)))
 }
 
 // Repeat runs a saved failure again and describes how the run differs, or returns "" if it does not.
 func Repeat(f *Failure, o scenarios.Options) string {
 	file, err := scenarios.Parse(f.Path, []byte(f.Scenario))
 	if f.Scenario == "" {
-		file, err = scenarios.Load(cmdline.Parse(f.Replay).Scenario)
+		file, err = scenarios.Load(ReplayOf(f).Scenario)
 	}
 	if err != nil {
 		first, _, _ := strings.Cut(err.Error(), "\n")
@@ -71,7 +72,7 @@ func Repeat(f *Failure, o scenarios.Options) string {
 // UpdateSeedOnly points the commands of a failure that has no saved scenario at the generator's current name.
 func UpdateSeedOnly(f *Failure) {
 	// The releases that saved only the seed had one generator behind this name, which is now called fuzz-random.
-	if cmdline.Parse(f.Replay).Scenario == scenarios.Fuzz {
+	if ReplayOf(f).Scenario == scenarios.Fuzz {
 		SetScenario(f, scenarios.FuzzRandom)
 	}
 }

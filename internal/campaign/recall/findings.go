@@ -9,13 +9,11 @@ import (
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/retest"
 	"raftsim/internal/campaign/triage"
-	"raftsim/internal/generate/testname"
-	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
 
-// This file turns the failures of a command into findings.
+// This file converts the bugs of a command to their stored form.
 
 // FindingsOf returns a finding for each bug of the subject in a report, with its rate among all runs.
 func FindingsOf(report *fuzz.Report) (all []*retest.Finding) {
@@ -39,48 +37,54 @@ func FindingsOf(report *fuzz.Report) (all []*retest.Finding) {
 }
 
 func savedRun(f *fuzz.Failure) retest.FailedRun {
-	c := cmdline.Parse(f.Replay)
+	c := fuzz.ReplayOf(f)
 	return retest.FailedRun{
 		RunID: assess.RunID{Path: c.Scenario, Seed: f.Seed}, Selector: c.Failure, Symptom: fuzz.SymptomOf(f),
 		Situations: f.Situations, Events: f.Events, Text: f.Scenario,
 	}
 }
 
-// Complete gives the findings of a report the texts and rates of its assessment. One bug fails many built-in tests, so
-// a few of them stand for all. Each of the user's files can be fixed by itself, and gets findings of its own.
-func Complete(found []*retest.Finding, a *assess.Assessment, under *subject.Subject) []*retest.Finding {
-	for _, source := range a.Findings() {
-		if source.Known != nil || !retest.Retestable(string(source.Cause.Verdict), source.Cause.Check) {
+// FindingsOfRuns returns a finding for each bug of the subject in an assessment, with its rate in its own scenario. One
+// bug fails many built-in tests, so a few of them stand for all. Each of the user's files can be fixed by itself, and
+// gets findings of its own.
+func FindingsOfRuns(a *assess.Assessment, under *subject.Subject) (all []*retest.Finding) {
+	for _, bug := range a.Bugs() {
+		if !retest.Retestable(string(bug.Run.Verdict), bug.Run.Property) {
 			continue
 		}
-		own, leads := usersFile(source.File), false
-		rate := retest.Rate{Failed: source.Runs, Runs: a.RunsOf(source)}
-		for _, f := range found {
-			for i := range f.Runs {
-				if run := &f.Runs[i]; cameFrom(run, source) {
-					run.Text = retest.TextOf(source.File, under, run.Seed)
-				}
+		shared := slices.DeleteFunc(slices.Clone(bug.Sources), func(f *assess.Finding) bool {
+			return f != bug.Sources[0] && usersFile(f.File)
+		})
+		all = append(all, storedForm(a, under, bug.Run, shared...))
+		for _, source := range bug.Sources {
+			if !slices.Contains(shared, source) {
+				all = append(all, storedForm(a, under, source.Shortest, source))
 			}
-			if cameFrom(&f.Runs[0], source) {
-				f.Rate, leads = rate, true
-			} else if own {
-				f.Runs = slices.DeleteFunc(f.Runs, func(run retest.FailedRun) bool { return cameFrom(&run, source) })
-			}
-		}
-		if own && !leads {
-			run := retest.RunOf(source.Shortest, source.File, under)
-			found = append(found, &retest.Finding{Runs: []retest.FailedRun{run}, Rate: rate})
 		}
 	}
-	return found
+	return all
 }
 
-// cameFrom reports whether an assessment has counted a run for a finding. The run's name may add the chosen knobs.
-func cameFrom(run *retest.FailedRun, source *assess.Finding) bool {
-	name := testname.Of(run.Path)
-	name.Knobs = nil
-	return (run.Path == source.File.Path || name.String() == source.File.Path) &&
-		retest.LastingCause(run.Symptom) == retest.LastingCause(triage.SymptomOf(source.Example))
+// storedForm saves some findings as one. first is a run of the first of them.
+func storedForm(
+	a *assess.Assessment, under *subject.Subject, first *scenarios.Result, sources ...*assess.Finding,
+) *retest.Finding {
+	f := &retest.Finding{Rate: retest.Rate{Failed: sources[0].Runs, Runs: a.RunsOf(sources[0])}}
+	add := func(run *scenarios.Result) { f.AddRuns(retest.RunOf(run, a.FileOf(run), under)) }
+	add(first)
+	for _, source := range sources { // every symptom comes before any repetition
+		if !f.HasCause(triage.SymptomOf(source.Shortest)) {
+			add(source.Shortest)
+		}
+	}
+	for _, source := range sources {
+		for _, run := range source.Samples {
+			if !f.Full() {
+				add(run)
+			}
+		}
+	}
+	return f
 }
 
 var shipped = sync.OnceValues(scenarios.Shipped)

@@ -16,7 +16,8 @@ import (
 // maxRuns bounds the runs of a finding, unless they have more causes.
 const maxRuns = 5
 
-// Finding is one bug of an earlier build. The last result stores it as JSON, so its field names are permanent.
+// Finding is the stored form of an earlier build's [triage.Bug]. The last result holds it as JSON, so its field names
+// are permanent.
 type Finding struct {
 	// Runs have shown the bug, the first one best. They are known only for a finding of the last result, and a new
 	// failure must then have one of their causes.
@@ -103,19 +104,14 @@ func (f *Finding) ID() string {
 // AddRuns appends the runs that the finding lacks, up to its limit. A run with a further cause is always added.
 func (f *Finding) AddRuns(runs ...FailedRun) {
 	for _, run := range runs {
-		if !f.HasCause(run.Symptom) || len(f.Runs) < maxRuns && !slices.ContainsFunc(f.Runs, run.Same) {
+		if !f.HasCause(run.Symptom) || !f.Full() && !slices.ContainsFunc(f.Runs, run.Same) {
 			f.Runs = append(f.Runs, run)
 		}
 	}
 }
 
-// Prefer makes a run the first, if its cause is one of the finding's.
-func (f *Finding) Prefer(run FailedRun) {
-	if others := f.Runs; f.HasCause(run.Symptom) {
-		f.Runs = []FailedRun{run}
-		f.AddRuns(others...)
-	}
-}
+// Full reports whether the finding takes no further run of a cause that it has.
+func (f *Finding) Full() bool { return len(f.Runs) >= maxRuns }
 
 // Select returns the run to replay for a value of --failure, which may be "". It returns nil if there is none.
 func (f *Finding) Select(failure string) *FailedRun {

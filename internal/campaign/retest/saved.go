@@ -152,10 +152,10 @@ const maxRecordLine = 16 << 20
 // record holds the fields of a line of run --json that a retest needs.
 type record struct {
 	recordedFailure
-	Seed               uint64
-	Subject, Replay    string
-	Situations, Faults []string
-	Text               string `json:"scenario_text"`
+	Seed                  uint64
+	Subject, Replay, Path string
+	Situations, Faults    []string
+	Text                  string `json:"scenario_text"`
 	// Failures is set if the run has several.
 	Failures  []recordedFailure
 	Unreached []struct{ File string }
@@ -204,7 +204,10 @@ func (l *Loader) failuresOfRecords(path string) ([]Finding, error) {
 		for _, u := range r.Unreached {
 			unreached = append(unreached, u.File)
 		}
-		name := cmdline.ScenarioOf(r.Replay)
+		name := r.Path
+		if name == "" { // an earlier release printed only the command
+			name = cmdline.ScenarioOf(r.Replay)
+		}
 		runs[name]++
 		texts[name] = cmp.Or(texts[name], r.Text)
 		if r.Verdict == string(scenarios.Pass) {

@@ -40,6 +40,8 @@ type Symptom struct {
 	// Line is the run's [scenarios.Result.Line].
 	Check, Code, Site, Line string
 	Fields                  failure.Fields
+	// Detail is the line without its check and time, or "" if an earlier release saved only the line.
+	Detail string
 	// Scenario is the scenario's name, without the seed if the scenario is generated.
 	Scenario string
 	// Path is the scenario's name in the run's replay command, or "" if it is unknown. Seed is the run's seed.
@@ -64,6 +66,7 @@ func SymptomOf(r *scenarios.Result) Symptom {
 	s := Symptom{
 		Verdict: r.Verdict, Check: r.Property, Code: r.Code, Fields: r.Fields, Site: signature.Site(r.Stack, r.Fatal),
 		Line: r.Line(), Scenario: scenarioOf(r), Reads: r.Reads, Path: verdict.ReplayCommand(r).Scenario, Seed: r.Seed,
+		Detail: r.Detail,
 	}
 	for _, f := range r.Faults {
 		if f.Fired > 0 {

@@ -154,3 +154,11 @@ func (c Cause) Entry() string {
 	}
 	return text
 }
+
+// Number returns the position of an entry, counted from 1. It returns 0 for nil.
+func (k *Known) Number(e *Entry) int {
+	if e == nil {
+		return 0
+	}
+	return slices.Index(k.Entries, e) + 1
+}

@@ -13,10 +13,13 @@ import (
 
 var moment = regexp.MustCompile(` \(t=[\d.]+s(, event \d+)?\)$`)
 
-// detail returns the symptom's line without its check and time. Results files store only the line.
+// detail returns the symptom's line without its check and time.
 func (s Symptom) detail() string {
 	if s.Check == verdict.Determinism { // the event that differs is arbitrary
 		return runsDiffer
+	}
+	if s.Detail != "" {
+		return s.Detail
 	}
 	return moment.ReplaceAllString(strings.TrimPrefix(s.Line, s.Check+": "), "")
 }

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,7 +15,10 @@ import (
 func (p Program) ForUser(c cmdline.Command) string { return p.complete(c, p.Typed).String() }
 
 // ForOthers formats a command for results that are read on other machines.
-func (p Program) ForOthers(c cmdline.Command) string { return p.complete(c, p.Recorded).String() }
+func (p Program) ForOthers(c cmdline.Command) string { return p.Portable(c).String() }
+
+// Portable returns the command that [Program.ForOthers] formats.
+func (p Program) Portable(c cmdline.Command) cmdline.Command { return p.complete(c, p.Recorded) }
 
 func (p Program) complete(c cmdline.Command, name string) cmdline.Command {
 	if c == (cmdline.Command{}) {
@@ -30,10 +34,9 @@ func (p Program) complete(c cmdline.Command, name string) cmdline.Command {
 	return c
 }
 
-// Stored reads a command of a results file. If it starts this program, it then does so as the user did.
-func (p Program) Stored(line string) cmdline.Command {
-	c := cmdline.Parse(line)
-	if c.Verb != "" && (c.Program == p.Recorded || c.Program == cmdline.DefaultProgram) {
+// Stored adapts a command of a results file. If it starts this program, it then does so as the user did.
+func (p Program) Stored(c cmdline.Command) cmdline.Command {
+	if c.Verb != "" && (c.Program == p.Recorded || cmp.Or(c.Program, cmdline.DefaultProgram) == cmdline.DefaultProgram) {
 		c.Program = p.Typed
 	}
 	return c

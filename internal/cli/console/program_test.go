@@ -74,16 +74,19 @@ func TestCommandsOfResults(t *testing.T) {
 	p := Program{Name: "mysim", Typed: "./bin/mysim", Recorded: "mysim"}
 	replay := cmdline.Command{Verb: "replay", Scenario: "fuzz", Seeds: cmdline.Seed(3)}
 	require.Equal(t, "mysim replay fuzz --seed 3", p.ForOthers(replay))
-	require.Equal(t, "./bin/mysim replay fuzz --seed 3", p.Stored("mysim replay fuzz --seed 3").String())
-	require.Equal(t, "othersim replay fuzz --seed 3", p.Stored("othersim replay fuzz --seed 3").String())
-	require.Equal(t, "raftsim replay fuzz --seed 3", Program{}.Stored("raftsim replay fuzz --seed 3").String())
+	require.Equal(t, "./bin/mysim replay fuzz --seed 3",
+		p.Stored(cmdline.Parse("mysim replay fuzz --seed 3")).String())
+	require.Equal(t, "othersim replay fuzz --seed 3",
+		p.Stored(cmdline.Parse("othersim replay fuzz --seed 3")).String())
+	require.Equal(t, "raftsim replay fuzz --seed 3",
+		Program{}.Stored(cmdline.Parse("raftsim replay fuzz --seed 3")).String())
 }
 
 func TestSubjectFlagsAreAddedOnce(t *testing.T) {
 	p := Program{SubjectFlags: "--server etcd"}
 	replay := cmdline.Command{Verb: "replay", Scenario: "my raftsim run.yaml", Seeds: cmdline.Seed(1)}
 	require.Equal(t, "raftsim replay --server etcd 'my raftsim run.yaml' --seed 1", p.ForUser(replay))
-	require.Equal(t, p.ForUser(replay), p.Stored(p.ForOthers(replay)).String())
+	require.Equal(t, p.ForUser(replay), p.Stored(p.Portable(replay)).String())
 	require.Equal(t, "raftsim merge", p.ForUser(cmdline.Command{Verb: "merge"}))
 	require.Equal(t, "try raftsim run --server etcd --all", p.InProse("try raftsim run --all"))
 }

@@ -46,25 +46,14 @@ func NewFailures(path string) (*Failures, error) {
 	}
 	all := &Failures{Accepted: known, notes: map[*fuzz.Group][]string{}}
 	all.replaced = map[*fuzz.Group]*triage.Replacement{}
-	all.Known = func(f *fuzz.Failure) int {
-		if e := known.Match(fuzz.SymptomOf(f)); e != nil {
-			return slices.Index(known.Entries, e) + 1
-		}
-		return 0
-	}
+	all.Known = func(f *fuzz.Failure) int { return known.Number(known.Match(fuzz.SymptomOf(f))) }
 	return all, nil
 }
 
 // newFailure describes a failed run, with commands that also work on other machines.
 func newFailure(s console.Streams, p *fuzz.Played, m *mutant.Flag) *fuzz.Failure {
 	p.Subject = s.Subject
-	f := fuzz.NewFailure(p, s.ForOthers(m.Replay(&p.Result)), s.ForOthers(m.Shrink(&p.Result)))
-	all := triage.Failures(&p.Result)
-	for i := range f.Others {
-		other := &all[i+1]
-		f.Others[i].Replay, f.Others[i].Shrink = s.ForOthers(m.Replay(other)), s.ForOthers(m.Shrink(other))
-	}
-	return f
+	return fuzz.DescribeFailure(p, func(c cmdline.Command) cmdline.Command { return s.Portable(m.With(c)) })
 }
 
 // add records a failed run. It reports whether all its failures are known, and returns the others that start a group.
@@ -79,7 +68,7 @@ func (all *Failures) add(f *fuzz.Failure) (known bool, first []fuzz.Failure) {
 // announce prints failures at once, for commands whose final report may be hours away.
 func announce(s console.Streams, failures []fuzz.Failure) {
 	for i := range failures {
-		s.SayVerbatimf("%s\n  replay: %s\n", failures[i].Line, s.Stored(failures[i].Replay))
+		s.SayVerbatimf("%s\n  replay: %s\n", failures[i].Line, s.Stored(fuzz.ReplayOf(&failures[i])))
 	}
 }
 
@@ -156,7 +145,7 @@ func (all *Failures) printLibraryBugs(s console.Streams, entry int) {
 	for _, g := range all.Groups {
 		if bug := library.Describe(&g.Failures[0].Fields); g.Known == entry && bug != nil {
 			s.Printf("%s; %s: %s\n  replay: %s\n", bug[0], g.Title(), phrase.Count(g.Count, "run"),
-				s.Stored(g.Failures[0].Replay))
+				s.Stored(fuzz.ReplayOf(&g.Failures[0])))
 		}
 	}
 }
@@ -181,13 +170,13 @@ func (all *Failures) printGroup(s console.Streams, g *fuzz.Group) {
 	for _, note := range notes {
 		s.Printf("  %s\n", note)
 	}
-	s.Printf("  replay: %s\n", s.Stored(example.Replay))
+	s.Printf("  replay: %s\n", s.Stored(fuzz.ReplayOf(example)))
 	if example.Shrink != "" && g.Verdict == string(scenarios.Violation) && !all.brief {
-		s.Printf("  shrink: %s\n", s.Stored(example.Shrink))
+		s.Printf("  shrink: %s\n", s.Stored(fuzz.ShrinkOf(example)))
 	}
 	if g.Property == scenarios.ExpectedViolation {
 		s.Printf("  the expected violation no longer shows with this seed; other seeds may show it\n")
-		s.Printf("  search: %s\n", cmdline.SearchCommand(s.Stored(example.Replay)))
+		s.Printf("  search: %s\n", cmdline.SearchCommand(s.Stored(fuzz.ReplayOf(example))))
 	}
 	if all.listSeeds && g.Count > 1 {
 		s.Printf("  other seeds: %s\n", otherSeeds(g))
@@ -210,8 +199,8 @@ func (all *Failures) printNotes(s console.Streams, g *fuzz.Group, indent string)
 func otherSeeds(g *fuzz.Group) string {
 	var own, others []string
 	for _, f := range g.Failures[1:] {
-		seed, path := strconv.FormatUint(f.Seed, 10), cmdline.ScenarioOf(f.Replay)
-		if path == cmdline.ScenarioOf(g.Failures[0].Replay) {
+		seed, path := strconv.FormatUint(f.Seed, 10), fuzz.ReplayOf(&f).Scenario
+		if path == fuzz.ReplayOf(&g.Failures[0]).Scenario {
 			own = append(own, seed)
 		} else {
 			others = append(others, seed+" ("+path+")")
@@ -233,11 +222,11 @@ func (all *Failures) printKnown(s console.Streams) {
 			continue
 		}
 		var count uint64
-		var replay string
+		var replay cmdline.Command
 		for _, g := range all.Groups {
 			if g.Known == i+1 {
 				count += g.Count
-				replay = g.Failures[0].Replay
+				replay = fuzz.ReplayOf(&g.Failures[0])
 			}
 		}
 		if count == 0 {

@@ -14,14 +14,13 @@ import (
 	"raftsim/internal/util/lists"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
-	"raftsim/scenarios/subject"
 )
 
 // This file prints the obligations that runs have not shown.
 
 // lacksMethod reports whether an action needed a method that the subject's core does not have.
 func lacksMethod(c *obligation.Count) bool {
-	return c.Kind == obligation.Effect && c.Missed > 0 && strings.HasPrefix(c.Reason, subject.NoMethod)
+	return c.LacksMethod && c.Missed > 0
 }
 
 // printLacks prints, for each method that the subject lacks, the actions that needed it.

@@ -36,6 +36,8 @@ type Record struct {
 	OpsUnknown  uint64  `json:"ops_unknown"`
 	Fingerprint string  `json:"fingerprint"`
 	Replay      string  `json:"replay"`
+	// Path is the scenario as Replay names it.
+	Path string `json:"path,omitempty"`
 	// Subject is the Raft under test and its version, where it is not the one that ships.
 	Subject string `json:"subject,omitempty"`
 	// Arch is the architecture of a subject that runs native programs.
@@ -108,7 +110,7 @@ func NewRecord(s console.Streams, r *scenarios.Result, replay cmdline.Command) R
 		Events: r.Events, Commits: r.Commits, Elections: r.Elections, Term: r.Term,
 		Ops: r.Ops, OpsUnknown: r.OpsUnknown,
 		Fingerprint: fmt.Sprintf("%016x", r.Fingerprint),
-		Replay:      s.ForOthers(replay), Subject: SubjectName(s.Subject),
+		Replay:      s.ForOthers(replay), Path: replay.Scenario, Subject: SubjectName(s.Subject),
 		Arch:         s.Subject.Capabilities().Architecture,
 		NotExercised: r.NotExercised, NotChecked: r.NotJudged, Site: signature.Site(r.Stack, r.Fatal),
 		Code: r.Code, Fields: r.Fields, Exemptions: r.Exemptions, Checked: checked, Warnings: r.Warnings,

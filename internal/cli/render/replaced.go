@@ -7,7 +7,6 @@ import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/mutant"
 	"raftsim/internal/model/script"
-	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
 
@@ -49,7 +48,7 @@ func (all *Failures) entriesFor(g *fuzz.Group) []string {
 // scenarioOf returns the scenario of a failure. It reports false if this program cannot run it.
 func scenarioOf(f *fuzz.Failure, files map[string]scenarios.File) (scenarios.File, bool) {
 	if f.Scenario == "" {
-		file, found := files[cmdline.Parse(f.Replay).Scenario]
+		file, found := files[fuzz.ReplayOf(f).Scenario]
 		return file, found
 	}
 	file, err := scenarios.Parse(f.Name, []byte(f.Scenario))

@@ -38,11 +38,7 @@ func (r *Runner) leadWith(run *scenarios.Result) {
 
 // findings returns the new findings, each with its rate in its own scenario.
 func (r *Runner) findings() []*retest.Finding {
-	found := recall.FindingsOf(&r.failed.Report)
-	if leading := r.table.Leading(); leading != nil && len(found) > 0 && r.table.OnlyCases() {
-		found[0].Prefer(retest.RunOf(leading.Example, leading.File, r.s.Subject))
-	}
-	found = recall.Complete(found, r.campaign.Assessment, r.s.Subject)
+	found := recall.FindingsOfRuns(r.campaign.Assessment, r.s.Subject)
 	if r.campaign.Seeds == nil && r.s.Subject.Capabilities().Has(capability.Costly) {
 		defer r.s.Busy("measuring how often each failure occurs")()
 		retest.Measure(r.ctx, found, r.options)

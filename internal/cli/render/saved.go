@@ -25,7 +25,7 @@ func useSaved(f *fuzz.Failure) {
 		fuzz.UpdateSeedOnly(f)
 		return
 	}
-	if name := cmdline.Parse(f.Replay).Scenario; f.Source == console.Source() && !userfile.IsYAML(name) {
+	if name := fuzz.ReplayOf(f).Scenario; f.Source == console.Source() && !userfile.IsYAML(name) {
 		return // this build generates it from the seed
 	}
 	fuzz.SetScenario(f, fmt.Sprintf("%s:%d", f.Path, f.Place))
@@ -65,7 +65,7 @@ func (all *Failures) Revisit(ctx context.Context, s console.Streams, o scenarios
 
 // searchHint returns the command that looks for a saved failure with other seeds.
 func searchHint(s console.Streams, f *fuzz.Failure) string {
-	c := s.Stored(f.Replay)
+	c := s.Stored(fuzz.ReplayOf(f))
 	c.Verb, c.Seeds, c.Failure = "run", cmdline.FirstSeeds(2000), ""
 	return "search other seeds: " + c.String()
 }

@@ -86,7 +86,7 @@ func TestMergedLinesCountEveryLaterTest(t *testing.T) {
 func TestMissingMethodsAreToldOnce(t *testing.T) {
 	lacks := func(line int, action, method string) obligation.Obligation {
 		key := obligation.Key{Kind: obligation.Effect, Name: action, Line: line}
-		return obligation.Obligation{Key: key, Reason: "its core has no " + method}
+		return obligation.Obligation{Key: key, Reason: "its core has no " + method, LacksMethod: true}
 	}
 	table := NewTable(nil)
 	for range 2 {

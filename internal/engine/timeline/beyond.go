@@ -66,6 +66,7 @@ func (t *timeline) ask(e *entry) {
 		if p := t.p.World.Process(n.ID); p != nil && e.beyond == "" && !byAction {
 			e.beyond = cmp.Or(cannotPace(p, e.Action), subject.Cannot(p, e.Action.Verb()),
 				t.p.cannotJoinDirectly(p, e.Action))
+			e.lacksMethod = t.p.subject.Ticks() && subject.Cannot(p, e.Action.Verb()) != ""
 		}
 	}
 	// A fault that selects messages by name is still injected, because the subject's own message names may match.
@@ -83,6 +84,9 @@ func (t *timeline) ask(e *entry) {
 	}
 	t.beyond = cmp.Or(t.beyond, e.beyond)
 }
+
+// LacksMethod reports whether a timeline entry needed a method that the subject's core does not have.
+func (p *Play) LacksMethod(entry int) bool { return p.timeline.entries[entry].lacksMethod }
 
 // Injected returns the kinds of fault that the timeline has injected so far, possibly with duplicates.
 func (p *Play) Injected() []subject.Fault {

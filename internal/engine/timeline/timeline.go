@@ -72,6 +72,8 @@ type entry struct {
 	kept []raft.NodeID
 	// beyond says why the Raft under test cannot do it, "" when it can.
 	beyond string
+	// lacksMethod is set if that is because a stepped core has no method for the action.
+	lacksMethod bool
 	// writes is how many writes had been acknowledged when it started, acknowledged how many were while it lasted.
 	writes, acknowledged uint64
 	burst                *workload.Burst

@@ -81,7 +81,7 @@ func (r *Run) missClients(reasons ...string) {
 func (r *Run) settleEffects() {
 	r.play.Account(r.wantsNoCommits, func(entry int, tookEffect bool, note noeffect.Note) {
 		if note.Reason != "" {
-			r.plan[entry].Detail = note.Detail
+			r.plan[entry].Detail, r.plan[entry].LacksMethod = note.Detail, r.play.LacksMethod(entry)
 			r.plan[entry].Miss(note.Reason, r.play.RemedyFor(entry, note.Reason))
 		} else if tookEffect {
 			r.plan[entry].Show()

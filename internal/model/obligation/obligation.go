@@ -96,6 +96,8 @@ type Obligation struct {
 	Asked Need `json:"asked,omitempty"`
 	// Waived is set if the subject's description has waived the check.
 	Waived bool `json:"waived,omitempty"`
+	// LacksMethod is set if an action needed a method that the subject's core does not have.
+	LacksMethod bool `json:"lacks_method,omitempty"`
 	// Varies is set if this run lacks evidence that another seed may have. If one does, the gap does not count against
 	// a pass.
 	Varies bool `json:"varies,omitempty"`

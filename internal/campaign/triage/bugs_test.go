@@ -1,4 +1,4 @@
-package fuzz
+package triage
 
 import (
 	"testing"
@@ -7,15 +7,14 @@ import (
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
+	"raftsim/scenarios"
 )
 
 func TestOneCodeWithSeveralCausesIsSeveralBugs(t *testing.T) {
-	var r Report
+	var all []*Finding
 	add := func(code string, class failure.StorageClass, losses verdict.LossTest) {
-		r.Add(&Failure{
-			Verdict: "violation", Property: "durable-promises", Code: code, Losses: losses, LostFiles: []string{"/log"},
-			Fields: failure.Fields{Storage: failure.Storage{Class: class}},
-		})
+		cause := Cause{Verdict: scenarios.Violation, Check: "durable-promises", Code: code, Storage: class}
+		all = append(all, new(NewFinding(cause, 0, 1, losses, []string{"/log"})))
 	}
 	add("entry-forgotten", failure.AfterFileError, "")
 	add("entry-forgotten", failure.AfterTornWrite, "")
@@ -24,8 +23,8 @@ func TestOneCodeWithSeveralCausesIsSeveralBugs(t *testing.T) {
 	add("term-forgotten", failure.UnsyncedData, verdict.LossesNeeded)
 	add("term-forgotten", failure.UnsyncedName, verdict.LossesIrrelevant)
 	counts := map[failure.StorageClass]uint64{}
-	for _, b := range r.Bugs() {
-		counts[b.Groups[0].storageBug()] = b.Count
+	for _, b := range Bugs(all) {
+		counts[b.Findings[0].storageBug()] = b.Runs
 	}
 	require.Equal(t, map[failure.StorageClass]uint64{
 		failure.AfterFileError: 1, failure.AfterTornWrite: 1, failure.NotRecovered: 2, "": 2,
