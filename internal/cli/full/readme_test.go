@@ -41,7 +41,8 @@ import (
 //
 // raftsim and raftd are built from this checkout, which ../raftsim stands for. Runs without seeds get two, and a
 // campaign with --time gets two runs. Go commands run in the checkout until a page has made a module of its own, or has
-// changed to an example, which is then copied.
+// changed to an example, which is then copied. The subtests of TestScenarios find the files that the page has saved
+// under scenarios/.
 func TestDocumentsSayWhatWorks(t *testing.T) {
 	tier.Require(t, tier.CI)
 	checkDocuments(t, "raftsim/cmd/...", func(_ *testing.T, b block) bool { return !b.has("needs") })
@@ -78,6 +79,7 @@ func checkDocuments(t *testing.T, programs string, selected func(*testing.T, blo
 			dir, err := os.MkdirTemp(root, ".reader-")
 			require.NoError(t, err)
 			t.Cleanup(func() { require.NoError(t, os.RemoveAll(dir)) })
+			require.NoError(t, os.Mkdir(filepath.Join(dir, "scenarios"), 0o777))
 			t.Setenv(recall.Variable, t.TempDir())
 			d := &document{name: name, root: root, bin: bin, dir: dir, ports: map[string]string{}}
 			for _, b := range blocks {
@@ -155,6 +157,14 @@ func assertResolves(t *testing.T, from, target, heading string) {
 	if !slices.Contains(anchors(string(text)), heading) {
 		t.Errorf("%s: %s has no heading #%s", from, target, heading)
 	}
+}
+
+func TestReadmeShowsTheExampleScenario(t *testing.T) {
+	readme, err := os.ReadFile("../../../README.md")
+	require.NoError(t, err)
+	example, err := os.ReadFile("../../../examples/scenario/outage.yaml")
+	require.NoError(t, err)
+	require.Contains(t, string(readme), "```yaml\n"+string(example)+"```\n")
 }
 
 var link = regexp.MustCompile(`\]\(([^)\s]+)\)`)
@@ -320,6 +330,7 @@ var (
 	sweep        = regexp.MustCompile(`^raftsim run\b`)
 	seedRange    = regexp.MustCompile(`--seeds \S+`)
 	campaignTime = regexp.MustCompile(`^(raftsim fuzz.*) --time \w+`)
+	scenarioTest = regexp.MustCompile(`^go test \./scenarios -run (TestScenarios/\S+)`)
 	localAddress = regexp.MustCompile(`127\.0\.0\.1:71\d\d`)
 )
 
@@ -361,6 +372,11 @@ func (d *document) command(t *testing.T, where, line, codes string) {
 	line = campaignTime.ReplaceAllString(line, "$1 --count 2")
 	line = strings.Replace(line, "../raftsim", d.root, 1)
 	line = strings.Replace(line, "raftsim run internal/", "raftsim run "+d.root+"/internal/", 1)
+	line = strings.Replace(line, " examples/scenario/", " "+d.root+"/examples/scenario/", 1)
+	scenario := scenarioTest.FindStringSubmatch(line)
+	if scenario != nil {
+		line += fmt.Sprintf(" -v -exec 'env -C %s/scenarios'", d.dir)
+	}
 	cmd := exec.Command("sh", "-c", line)
 	cmd.Dir = d.dir
 	switch word, _, _ := strings.Cut(line, " "); word {
@@ -389,6 +405,9 @@ func (d *document) command(t *testing.T, where, line, codes string) {
 	require.NotNil(t, cmd.ProcessState, "%s: %s: %v", where, line, err)
 	require.Contains(t, strings.Fields(codes), fmt.Sprint(cmd.ProcessState.ExitCode()),
 		"%s: exit code of %s\n%s", where, line, both.String())
+	if scenario != nil { // go test also passes if -run selects nothing
+		require.Contains(t, both.String(), "=== RUN   "+scenario[1], where)
+	}
 	t.Logf("%.1f CPU s: %s", (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds(), line)
 	d.printed += passing.ReplaceAllString(both.String(), "")
 	d.ran++
