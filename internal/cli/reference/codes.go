@@ -10,9 +10,12 @@ import (
 	"raftsim/internal/model/rule"
 )
 
+// runsDiffer names the only failure of the check determinism. It compares two runs, and so has no [failure.Kind].
+var runsDiffer = []string{"runs-differ", "determinism/runs-differ"}
+
 // FailureWords returns every check, and every code with and without its check.
 func FailureWords() []string {
-	words := checkNames()
+	words := append(checkNames(), runsDiffer...)
 	for _, k := range failure.Kinds() {
 		words = append(words, k.Code, id(k))
 	}
@@ -22,6 +25,9 @@ func FailureWords() []string {
 // ExplainFailure describes a check, a failure ID such as log-matching/entries-differ, or each failure that has a code.
 // It returns nil if the word is none of these.
 func ExplainFailure(word string) (parts []string) {
+	if slices.Contains(runsDiffer, word) {
+		word = "determinism"
+	}
 	if slices.Contains(checkNames(), word) {
 		parts = append(parts, explainCheck(word))
 	}

@@ -20,8 +20,7 @@ func Glossary() Table {
 			{"code", "One way in which a check fails, such as entries-differ."},
 			{"known failure", "A failure that you have accepted with --known. It does not affect the exit code."},
 			{"exemption", "A named reason for which a check was limited in a run, such as no-quorum."},
-			{"default run", "The tests that raftsim run makes if it gets no scenario. For a server, these are the " +
-				"cases, the rules, unequal nodes, crash points, interruptions and generated runs."},
+			{"default run", "The tests that raftsim run makes if it gets no scenario."},
 			{"stage", "One part of the default run. A failure skips the later stages."},
 			{"start-up check", "A first simulation without faults, in which raftsim learns a server's protocol, " +
 				"client and timeouts."},
@@ -42,7 +41,7 @@ func FurtherTerms() Table {
 	return Table{
 		Name: "terms", Title: "Terms of the reference.", Header: []string{"term", "meaning"},
 		Rows: [][]string{
-			{"knob", "A setting of a server that runs vary, such as a segment size. Its server file lists the values."},
+			{"knob", "A server's setting that raftsim varies, such as a segment size. The server file lists its values."},
 			{"activity", "An operation of the cluster that raftsim interrupts, such as a join."},
 			{"step", "An activity is interrupted at its steps: its messages, file operations and locks. " +
 				"The step leader-syncs-wal.2 is the leader's second sync of that file."},

@@ -42,6 +42,12 @@ func TestCodeWithoutNotesIsExplained(t *testing.T) {
 	}))
 }
 
+func TestRunsDifferIsExplained(t *testing.T) {
+	for _, word := range []string{"runs-differ", "determinism/runs-differ"} {
+		require.Contains(t, strings.Join(reference.ExplainFailure(word), ""), "Map iteration order", word)
+	}
+}
+
 // exemptionName matches a constant of the type exemption, and a literal that is appended to a list of exemptions.
 var exemptionName = regexp.MustCompile(`(?:\bexemption += |\b[eE]xempt[A-Z]\w* += |[eE]xemptions\)?, )"([a-z-]+)"`)
 

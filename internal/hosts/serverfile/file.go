@@ -26,7 +26,7 @@ type File struct {
 	Log     Log       `key:"log" doc:"Regular expressions for lines of standard output and standard error."`
 	Members Members   `key:"members" doc:"Administrative operations. They run on the leader's host."`
 	Operator
-	Knobs map[string]*Knob `key:"knobs" doc:"Settings that runs vary: the legal values of each, the default first."`
+	Knobs map[string]*Knob `key:"knobs" doc:"Settings for raftsim to vary: the legal values of each, the default first."`
 
 	Workload *Workload `key:"workload" doc:"Executables that drive and check the cluster from a host of their own."`
 

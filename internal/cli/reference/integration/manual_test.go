@@ -21,7 +21,7 @@ var update = flag.Bool("update", false, "rewrite the generated tables of the man
 
 // onlyInTerminal lists the topics for which the manual refers to raftsim docs.
 var onlyInTerminal = []string{
-	"codes", "states", "rules", "rule-situations", "exemptions", "json", "cases", "interruptions", "labels",
+	"codes", "states", "rules", "rule-situations", "exemptions", "json", "cases", "interruptions", "labels", "shapes",
 }
 
 func TestManualIsCurrent(t *testing.T) {
@@ -34,7 +34,6 @@ func TestManualIsCurrent(t *testing.T) {
 	pages := []string{
 		"docs/glossary.md", "docs/reference/checks.md", "docs/reference/fuzzing.md", "docs/reference/results.md",
 		"docs/reference/rules.md", "docs/reference/server-file.md", "docs/reference/terms.md",
-		"docs/reference/shapes.md",
 	}
 	for _, page := range pages {
 		had, err := os.ReadFile(path.Join(root, page))

@@ -32,7 +32,7 @@ peer: "{name}=http://{ip}:2380"
 features: [pre_vote, check_quorum]
 
 client:
-  etcd: "{ip}:2379"   # transactions, watches, leases and compaction over gRPC; see docs/servers.md
+  etcd: "{ip}:2379"   # transactions, watches, leases and compaction over gRPC; see docs/reference/etcd-api.md
   http:
     write:
       url: http://{ip}:2379/v3/kv/put
