@@ -22,6 +22,9 @@ func (f File) variations(prefix string) (File, error) {
 	if f.Draw != nil && f.basic == nil {
 		return File{}, fmt.Errorf("%s is a generator and not a scenario; select a generator with --strategy", f.Path)
 	}
+	if strings.HasSuffix(prefix, testname.On) {
+		return f.asClusterOf(prefix), nil
+	}
 	all := generate.All(strings.TrimSuffix(prefix, ":"))
 	all.Duration, all.Mutant, all.Subject = f.Scenario.Duration, f.Scenario.Mutant, f.Scenario.Subject
 	varied := File{Path: prefix + f.Path, Scenario: all, around: &f, deadlines: prefix == FuzzDeadlines}

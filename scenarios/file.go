@@ -64,6 +64,8 @@ type File struct {
 	basic *cases.Case
 	// around is the scenario that a [FuzzAround] generator varies.
 	around *File
+	// tailored is set for a generator that can take the user's cluster.
+	tailored *tailored
 	// deadlines is set if the variations keep that scenario's expectations.
 	deadlines bool
 	// knobs, if not nil, replaces the knobs that a generator chooses.
@@ -110,6 +112,7 @@ func Shipped() ([]File, error) {
 // The name of a generator may end in a selection of faults: "fuzz:only=partition,pause" or "fuzz:skip=crash".
 // With a prefix, as in "seed-7:fuzz", every seed runs the scenario that seed 7 generates.
 // The name of a scenario may start with [FuzzAround] or [FuzzDeadlines], and may end in settings; see [File.Set].
+// [FuzzTimeouts] takes settings too, and "fuzz-timeouts-on:x.yaml" generates its scenarios on the cluster of a file.
 //
 // "cases/election", "cases/leader-failure", "cases/rapid-timeouts", "cases/late-joiner" and "cases/log-inconsistency"
 // generate a scenario for each subject. So does "rules/" followed by the name of one of Raft's rules, such as
@@ -141,7 +144,7 @@ func loadSource(under *subject.Subject, name string) (File, error) {
 		aimed := func(seed uint64) *script.Scenario { return generate.Aimed(seed, 0) }
 		return File{Path: name, Scenario: generate.All(name), Draw: aimed, sized: generate.Aimed}, nil
 	case FuzzTimeouts:
-		return File{Path: name, Scenario: generate.All(name), Draw: generate.SeededTimeouts}, nil
+		return tailoredFile(name, nil, nil), nil
 	}
 	if f, ok, err := loadSchedule(name); ok {
 		return f, err

@@ -30,6 +30,9 @@ func (f File) fitted(under *subject.Subject, seed uint64, canceled func() error)
 	if f.knobs != nil {
 		return f.withFixedKnobs(under, seed, canceled)
 	}
+	if f.tailored != nil {
+		return f.tailored.scenario(under, seed, f.faults)
+	}
 	if f.around != nil {
 		return f.vary()(f.around.fitted(under, seed, canceled), seed, under, f.faults)
 	}

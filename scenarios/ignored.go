@@ -12,6 +12,9 @@ import (
 // subject. For a [FuzzAround] generator, it also names the expectations that the variations leave out. Every run's
 // Result has these among its Warnings.
 func (f File) Ignored(under *subject.Subject) []string {
+	if f.tailored != nil {
+		return f.tailored.ignored(under)
+	}
 	if base := f.around; base != nil {
 		return append(base.Ignored(under), effect.Dropped(under, base.sourcePath(), base.written, f.deadlines)...)
 	}

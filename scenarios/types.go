@@ -277,6 +277,10 @@ type Run = verdict.Run
 //	// signal.
 //	Warnings []string
 //
+//	// Deviations lists the warnings about the subject's Raft, the first of each code. A run with a
+//	// deviation's Selector as its Options.Failure ends there, and describes it like a failure.
+//	Deviations []Failure
+//
 //	// Exemptions names the premises, missing evidence and untested guesses that limited a check in this run.
 //	Exemptions []string
 //

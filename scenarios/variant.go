@@ -14,6 +14,9 @@ func (f File) Set(settings ...script.Setting) (File, error) {
 	if len(settings) == 0 {
 		return f, nil
 	}
+	if f.tailored != nil {
+		return f.setTailored(settings)
+	}
 	if f.Source == nil {
 		return File{}, fmt.Errorf("%s is generated from the seed and has no settings to change", f.Path)
 	}

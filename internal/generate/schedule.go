@@ -13,7 +13,7 @@ import (
 // delay is the time since the previous record in milliseconds. kind selects the action, target the node or link, and
 // argument the duration or amount. Every byte string is valid: values wrap around, and a partial record is padded with
 // zeros. A zero record does nothing. All scenarios have the same duration, so the fuzzer does not favor expensive ones.
-// Records past the end, or after [MostRecords], are ignored.
+// Records past the end, or after [MostRecords], are ignored. See expiriesMark for schedules of activities.
 const (
 	RecordBytes = 4
 	MostRecords = 64
@@ -21,6 +21,9 @@ const (
 
 // Played returns the length of the schedule prefix that affects the scenario.
 func Played(schedule []byte) int {
+	if selectsExpiries(schedule) {
+		return min(len(schedule), expiriesBytes)
+	}
 	at := time.Duration(0)
 	for i := 0; i < min(len(schedule), MostRecords*RecordBytes); i += RecordBytes {
 		if i+2 < len(schedule) {
@@ -33,7 +36,8 @@ func Played(schedule []byte) int {
 	return min(len(schedule), MostRecords*RecordBytes)
 }
 
-// Timeouts returns the scenario for a schedule of forced timeouts and message delays.
+// Timeouts returns the scenario for a schedule of forced timeouts and message delays, or of activities whose timers
+// expire.
 func Timeouts(schedule []byte) *script.Scenario {
 	return scheduled("fuzz-timeouts", schedule, timingKinds)
 }
@@ -87,9 +91,18 @@ var all = script.Selector{Kind: script.SelAll}
 
 // scheduled makes the scenario of a schedule.
 func scheduled(name string, schedule []byte, kinds []kind) *script.Scenario {
+	if selectsExpiries(schedule) {
+		return scheduledExpiries(name, schedule)
+	}
 	w := begin(1, name)
 	w.s.Name, w.s.About = name, "Generated from a fuzz input."
 	w.quiet()
+	w.addSchedule(schedule, kinds)
+	return finish(w.s)
+}
+
+// addSchedule applies the records of a schedule.
+func (w *world) addSchedule(schedule []byte, kinds []kind) {
 	var records []record
 	var what []kind
 	at := time.Duration(0)
@@ -114,7 +127,6 @@ func scheduled(name string, schedule []byte, kinds []kind) *script.Scenario {
 		t := &w.s.Timeline[i].Trigger
 		t.From, t.To = min(t.From, lastMoment), min(t.To, lastMoment)
 	}
-	return finish(w.s)
 }
 
 // A schedule's scenario lasts for scheduleTime, of which all after lastMoment is calm.

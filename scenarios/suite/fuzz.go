@@ -94,6 +94,13 @@ var schedulesToBeginWith = map[string][]string{
 		"0602fa32010032000601c832",         // pauses
 		"0703c8ff0801c8ff",                 // timers late and early
 		"0901003303fa28000100c8000502c828", // five nodes, snapshots
+		// Activities whose timers expire: a mark, a cluster, and a record for each.
+		"0054005800000001010000010205000203040003", // silence, a lost election, a late vote
+		"0054005800000002040400010505000206010003", // a stale candidate, a deposed leader, a failover
+		"0054005800000003070200010803000209040003", // a restart, a stall, a clock change
+		"00540058000000040b0100010c0400020d020003", // a quorum check, a lease, a transfer
+		"00540058000000050a0000010e0100020f040003", // heartbeats, and retries of appends and of a snapshot
+		"0054005800000006100400011103000212010003", // a join, a removal, a slow request
 	},
 	scenarios.FuzzFaults: {
 		"0a03fa320a03c832",                 // the leader crashes, twice

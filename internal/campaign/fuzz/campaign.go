@@ -75,6 +75,9 @@ type Outcome struct {
 	WithSnapshots uint64
 	Meetings      map[scenarios.Meeting]bool
 	Faults        []scenarios.Fault
+	// WorstOutage is the passing run with the longest outage for its timeouts, or nil. Only [Timeouts] sets it.
+	WorstOutage *Played
+	FollowUps   []FollowUps
 }
 
 // Run runs the campaign and closes its results file. No run starts once starting is done, and runs stop once running is
@@ -89,6 +92,7 @@ func (c *Campaign) Run(ctx, starting, running context.Context) (*Outcome, error)
 	}
 	o.Run.Canceled, o.Unordered = running.Err, c.unordered
 	err := Run(starting, o, func(p *Played) bool {
+		c.followWarnings(starting, p, sampler)
 		sampler.CompareLosses(running, p.File, &p.Result)
 		return c.each(p)
 	})
@@ -96,6 +100,9 @@ func (c *Campaign) Run(ctx, starting, running context.Context) (*Outcome, error)
 		return nil, errors.Join(err, c.Log.Close())
 	}
 	c.err = cmp.Or(err, c.err)
+	if worst := c.outcome.WorstOutage; worst != nil {
+		c.err = cmp.Or(c.err, c.saveScenario(worst))
+	}
 	c.end(ctx, o.Count == 0 || c.Log.Totals().Next < o.Count)
 	return &c.outcome, nil
 }
@@ -107,6 +114,7 @@ func (c *Campaign) each(p *Played) bool {
 	}
 	c.outcome.WithSnapshots += min(p.Result.SnapshotsSent, 1)
 	c.outcome.Faults = scenarios.AddFaults(c.outcome.Faults, p.Result.AllFaults)
+	c.noteOutage(p)
 	c.account(&p.Result)
 	failed := triage.Failed(&p.Result)
 	if failed {
@@ -126,7 +134,7 @@ func (c *Campaign) each(p *Played) bool {
 // account adds a run's obligations to those of the results file.
 func (c *Campaign) account(r *scenarios.Result) {
 	a, base, o := c.Log.account, c.Base, &c.Options
-	a.Generated = base == nil || base.Draw != nil
+	a.Generated = base == nil || base.Draw != nil || TakesCluster(o.Strategy)
 	var plan obligation.Plan
 	if a.Generated {
 		plan = obligation.WithoutLines(r.Obligations)

@@ -1,6 +1,7 @@
 package fuzz
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 
 	"raftsim/internal/campaign/fuzz/coverage"
 	"raftsim/internal/generate"
+	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/abandon"
 	"raftsim/scenarios"
@@ -32,7 +34,7 @@ const (
 	Random   = "random"
 	Priority = "priority"
 	Guided   = "guided"
-	// Timeouts runs random schedules of timers and message delays, like the Go fuzz test FuzzTimeouts.
+	// Timeouts lets timers expire around the arrival of messages; see [generate.Expiries].
 	Timeouts = "timeouts"
 	// Around varies the timing of [Options].Scenario. It is not listed in [Strategies], because it needs a scenario.
 	Around = "around"
@@ -44,7 +46,8 @@ const (
 type Options struct {
 	// Strategy is one of [Strategies]; Swarm when empty.
 	Strategy string
-	// Scenario is the path or name of the scenario for [Around].
+	// Scenario is the path or name of the scenario for [Around]. For [Timeouts], it may name the scenario whose
+	// cluster is used, or the generator with settings.
 	Scenario string
 	// From is the first seed across all shards. Shard selects this process's share; a zero Total means everything.
 	From  uint64
@@ -52,7 +55,7 @@ type Options struct {
 	// Start is the number of this shard's seeds to skip. Count limits the total, including skipped seeds; 0 means no
 	// limit.
 	Start, Count uint64
-	// Nodes is the initial cluster size for Swarm, Aimed, Random and Guided; 0 picks it at random.
+	// Nodes is the initial cluster size for any of [Strategies] but Priority; 0 picks it at random.
 	Nodes int
 	// Corpus is the directory in which Guided loads and saves its corpus; "" disables that.
 	Corpus string
@@ -309,8 +312,8 @@ func newStrategy(o *Options) (strategy, error) {
 		o.States = true
 		return newGuided(o)
 	}
-	if prefix := VariationPrefix(name); prefix != "" {
-		f, err := scenarios.LoadFor(o.Run.Subject, prefix+o.Scenario+o.Faults.Suffix())
+	if generator := GeneratorName(o); generator != "" {
+		f, err := scenarios.LoadFor(o.Run.Subject, generator)
 		return &consecutive{file: f, from: o.From, shard: o.Shard}, err
 	}
 	f, err := fileOf(name)
@@ -352,6 +355,9 @@ func World(strategy string, seed uint64, nodes int) (*script.Scenario, error) {
 		return nil, errors.New("a guided scenario depends on earlier runs, so a seed alone cannot generate it")
 	}
 	f, err := fileOf(strategy)
+	if TakesCluster(strategy) {
+		f, err = scenarios.Load(GeneratorName(&Options{Strategy: strategy, Nodes: nodes}))
+	}
 	switch {
 	case err != nil:
 		return nil, err
@@ -361,9 +367,37 @@ func World(strategy string, seed uint64, nodes int) (*script.Scenario, error) {
 	return f.With(seed), nil
 }
 
-// VariationPrefix returns the prefix of the generator's name for a strategy that varies a scenario, or else "".
-func VariationPrefix(strategy string) string {
-	return map[string]string{Around: scenarios.FuzzAround, Deadlines: scenarios.FuzzDeadlines}[strategy]
+// TakesCluster reports whether a strategy can generate its scenarios on the user's cluster.
+func TakesCluster(strategy string) bool { return strategy == Timeouts }
+
+// GeneratorName returns the name that loads the scenarios of a campaign, if its strategy varies a scenario or takes a
+// cluster. Otherwise it returns "".
+func GeneratorName(o *Options) string {
+	name, generator := o.Scenario, "fuzz-"+o.Strategy
+	switch {
+	case o.Strategy == Around || o.Strategy == Deadlines:
+		return generator + ":" + name + o.Faults.Suffix()
+	case !TakesCluster(o.Strategy):
+		return ""
+	case name == "":
+		name = generator
+	case StrategyOf(name) == "":
+		name = generator + testname.On + name
+	}
+	if o.Nodes > 0 {
+		name += fmt.Sprintf("@cluster.nodes=%d", o.Nodes)
+	}
+	return name + o.Faults.Suffix()
+}
+
+// StrategyOf returns the strategy of a generator that takes a cluster, or "" for any other name.
+func StrategyOf(name string) string {
+	n := testname.Of(name)
+	strategy, found := strings.CutPrefix(cmp.Or(strings.TrimSuffix(n.Vary, testname.On), n.Source), "fuzz-")
+	if !found || !TakesCluster(strategy) {
+		return ""
+	}
+	return strategy
 }
 
 // fileOf returns the file whose scenarios, drawn from the seed, a strategy plays.

@@ -154,10 +154,12 @@ func addTriggers(examples map[string]string) {
 	} {
 		examples["timeline."+e[0]] = "timeline: [" + e[1] + "]"
 	}
+	examples["timeline.activity"] = descriptive
 	for _, a := range [][2]string{
 		{"event", "event: <<write|write-ack>>"},
 		{"match", "event: log, match: <<never-logged|leader>>"},
 		{"count", "event: write, count: <<1|3>>"},
+		{"before", "event: deadline, before: <<1ms|2ms>>"},
 		{"nodes", "nodes: <<n1|n2>>"},
 		{"within", "event: compact, within: <<1s|2s>>"},
 	} {

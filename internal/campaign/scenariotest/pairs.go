@@ -110,7 +110,7 @@ func pairActions() []PairAction {
 }
 
 // notActions are the keys of a timeline entry that name no action.
-var notActions = strings.Fields("at during when after delay for until on once_at repeat every timeline")
+var notActions = strings.Fields("at during when after delay for until on once_at activity repeat every timeline")
 
 // CheckPairs runs each selected pair of actions on one node, with random strengths and times that overlap in every
 // way. A fault must apply throughout its window unless the other action ends it, and must not apply once both are

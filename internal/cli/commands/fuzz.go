@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
@@ -77,10 +76,13 @@ accepts it in a --known file.
 right after events such as a vote, a read or an acknowledgement, and reads at nodes that may be
 stale. random enables a random subset of the faults in each run, to reach rare combinations.
 priority forces a few delays in otherwise fault-free runs. guided mutates scenarios that reached new
-states, and saves failing ones in --corpus or the current directory. timeouts fires election timers
-early, late and together, and delays messages between them.
+states, and saves failing ones in --corpus or the current directory. timeouts starts each activity
+that has a timer, withholds messages until around its deadline, and reports the worst outage.
 
-With SCENARIO, each run keeps that scenario's cluster and faults, and varies their timing, the
+With SCENARIO and --strategy timeouts, each run keeps that scenario's cluster, network and clients.
+To fix only some keys, name them as in fuzz-timeouts@cluster.election_timeout=1s..2s.
+
+With SCENARIO alone, each run keeps its cluster and its faults, and varies their timing, the
 timers and message delays. Safety, linearizability and liveness are checked; the scenario's own
 deadlines and counts are not. With --deadlines, they are: the faults then keep their times, and
 timers and messages are off by at most a quarter of an election timeout.
@@ -180,10 +182,10 @@ func fuzzWorlds(ctx context.Context, s console.Streams, f fuzzFlags) error {
 		return errors.New("--corpus requires --strategy guided")
 	case f.resume.Given && guided && !f.corpus.Given:
 		return errors.New("--resume with --strategy guided requires --corpus")
-	case f.nodes.Given && !slices.Contains([]string{fuzz.Swarm, fuzz.Aimed, fuzz.Random, fuzz.Guided}, f.strategy):
-		return errors.New("--nodes requires --strategy swarm, aimed, random or guided")
-	case f.print && f.scenario != nil:
-		return f.printVariation(s)
+	case f.nodes.Given && f.strategy == fuzz.Priority:
+		return errors.New("--strategy priority chooses the cluster size; remove --nodes, or use another strategy")
+	case f.print && fuzz.GeneratorName(&o) != "":
+		return printGenerated(s, &o)
 	case f.print:
 		return printWorld(s, &f)
 	}

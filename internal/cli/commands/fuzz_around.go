@@ -25,8 +25,8 @@ func (f *fuzzFlags) takeScenario(ctx context.Context, s console.Streams, args []
 		return nil
 	case len(args) > 1:
 		return errors.New("fuzz takes at most one scenario")
-	case strategyGiven:
-		return errors.New("--strategy generates its own scenarios; give either a scenario or --strategy")
+	case strategyGiven || fuzz.StrategyOf(args[0]) != "":
+		return f.takeCluster(ctx, s, args[0], strategyGiven)
 	case f.nodes.Given:
 		return fmt.Errorf("the scenario sets the cluster size; to change it, fuzz %s",
 			cmdline.Quote(fmt.Sprintf("%s@cluster.nodes=%d", args[0], f.nodes.Value)))
@@ -46,11 +46,42 @@ func (f *fuzzFlags) takeScenario(ctx context.Context, s console.Streams, args []
 	if f.deadlines {
 		f.strategy = fuzz.Deadlines
 	}
-	if _, err := scenarios.LoadFor(s.Subject, fuzz.VariationPrefix(f.strategy)+file.Path); err != nil {
+	return f.checkGenerator(ctx, s)
+}
+
+// takeCluster handles a scenario on whose cluster a strategy is to run, or the strategy's generator with settings.
+func (f *fuzzFlags) takeCluster(ctx context.Context, s console.Streams, name string, strategyGiven bool) error {
+	named := fuzz.StrategyOf(name)
+	if !strategyGiven {
+		f.strategy = named
+	}
+	switch err := fuzz.Check(f.strategy); {
+	case err != nil:
+		return err
+	case named != "" && named != f.strategy:
+		return fmt.Errorf("%s belongs to the strategy %s; remove --strategy", name, named)
+	case !fuzz.TakesCluster(f.strategy):
+		return fmt.Errorf("--strategy %s generates its own clusters; remove it or the scenario, or use --strategy timeouts",
+			f.strategy)
+	case f.deadlines:
+		return fmt.Errorf("--deadlines needs the scenario's timeline, which the strategy %s replaces", f.strategy)
+	}
+	file, err := load.One(s, name)
+	if err != nil {
+		return err
+	}
+	f.scenario = &file
+	return f.checkGenerator(ctx, s)
+}
+
+// checkGenerator verifies that scenarios can be derived from the argument, and switches to the mutant that it names.
+func (f *fuzzFlags) checkGenerator(ctx context.Context, s console.Streams) error {
+	name := fuzz.GeneratorName(&fuzz.Options{Strategy: f.strategy, Scenario: f.scenario.Path, Nodes: f.nodes.Value})
+	if _, err := scenarios.LoadFor(s.Subject, name); err != nil {
 		return err
 	}
 	f.options.Mutant = mutant.Built
-	return f.mutant.AsFilesSay(ctx, s, []scenarios.File{file})
+	return f.mutant.AsFilesSay(ctx, s, []scenarios.File{*f.scenario})
 }
 
 // scenarioID identifies the fuzzed scenario in a results file, so that an edited scenario is a different campaign.
@@ -59,16 +90,18 @@ func (f *fuzzFlags) scenarioID() string {
 	if f.scenario == nil {
 		return ""
 	}
+	if fuzz.StrategyOf(f.scenario.Path) != "" {
+		return f.scenario.Path
+	}
 	return fmt.Sprintf("%s %.6x", f.scenario.Scenario.Name, sha256.Sum256(script.Format(f.scenario.Scenario)))
 }
 
-// printVariation prints the variation of the scenario that --seed selects.
-func (f *fuzzFlags) printVariation(s console.Streams) error {
-	name := fuzz.VariationPrefix(f.strategy) + f.scenario.Path + f.faults.selection().Suffix()
-	file, err := scenarios.LoadFor(s.Subject, name)
+// printGenerated prints the scenario of the first seed, for a campaign that has a [fuzz.GeneratorName].
+func printGenerated(s console.Streams, o *fuzz.Options) error {
+	file, err := scenarios.LoadFor(s.Subject, fuzz.GeneratorName(o))
 	if err != nil {
 		return err
 	}
-	s.Printf("%s", script.Format(file.For(s.Subject, f.from.Value)))
+	s.Printf("%s", script.Format(file.For(s.Subject, o.From)))
 	return nil
 }

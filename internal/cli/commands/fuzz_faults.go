@@ -18,7 +18,7 @@ const faultSample = 500
 // strategy does not generate.
 func (f *fuzzFlags) checkFaults(s console.Streams) error {
 	selection := f.faults.selection()
-	if f.scenario != nil || len(selection.Only)+len(selection.Skip) == 0 {
+	if f.scenario != nil && !fuzz.TakesCluster(f.strategy) || len(selection.Only)+len(selection.Skip) == 0 {
 		return nil
 	}
 	generator := f.strategy

@@ -11,13 +11,13 @@ import (
 )
 
 func TestFuzzRefusesFaultsThatTheStrategyLacks(t *testing.T) {
-	got := raftsim(t, "fuzz", "--count", "1", "--strategy", "timeouts", "--faults", "crash")
+	got := raftsim(t, "fuzz", "--count", "1", "--strategy", "timeouts", "--faults", "wipe")
 	require.Equal(t, console.ExitUsage, got.code)
-	require.Contains(t, got.err, "--strategy timeouts does not inject crash")
+	require.Contains(t, got.err, "--strategy timeouts does not inject wipe")
 
-	got = raftsim(t, "fuzz", "--count", "1", "--strategy", "timeouts", "--faults", "crash,timeout")
+	got = raftsim(t, "fuzz", "--count", "1", "--strategy", "timeouts", "--faults", "wipe,timeout")
 	require.Zero(t, got.code)
-	require.Contains(t, got.err, "warning: --strategy timeouts does not inject crash\n")
+	require.Contains(t, got.err, "warning: --strategy timeouts does not inject wipe\n")
 
 	all := faultmodel.Join(subject.AllFaults(), ",")
 	require.Contains(t, raftsim(t, "fuzz", "--count", "1", "--skip-faults", all).err, "excludes every fault")

@@ -80,7 +80,7 @@ func TestFuzzPrintsAWorldOfSoManyNodes(t *testing.T) {
 	require.Contains(t, got.out, "\n  nodes: 7\n")
 	got = raftsim(t, "fuzz", "--strategy", "priority", "--seed", "7", "--nodes", "7", "--print")
 	require.Equal(t, 2, got.code)
-	require.Contains(t, got.err, "--nodes requires --strategy swarm, aimed, random or guided")
+	require.Contains(t, got.err, "--strategy priority chooses the cluster size")
 }
 
 // A command line that is wrong leaves no file in the way of the one that is right.

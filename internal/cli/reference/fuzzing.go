@@ -9,7 +9,7 @@ func Strategies() Table {
 			{"aimed", "Chains of faults that react to the cluster, with clients that probe for stale reads."},
 			{"random", "A random subset of the faults in each run, to reach rare combinations."},
 			{"priority", "Up to six delays, cuts, pauses, crashes or early timeouts in an otherwise fault-free run."},
-			{"timeouts", "Election timers that fire early, late and together, in small clusters."},
+			{"timeouts", "Activities whose timers expire just before, at or after the message that would stop them."},
 			{"guided", "Mutations of the scenarios in --corpus that reached new cluster states."},
 		},
 	}

@@ -149,6 +149,8 @@ func (c *Fuzzer) Report(o *fuzz.Outcome) error {
 		out.Printf("the results file lacks %s that finished behind an abandoned run; --resume adds them\n",
 			phrase.Count(o.Unsaved, "failure"))
 	}
+	printFollowUps(out, o.FollowUps)
+	c.printWorstOutage(out, o.WorstOutage)
 	code := c.failed.Conclude(out, runs, interrupted)
 	if c.progress.Runs > c.before {
 		out.Printf("%s\n", whatWentWrong(o.Faults))

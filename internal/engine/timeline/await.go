@@ -46,6 +46,12 @@ func (t *timeline) arm(e *entry, a script.Await) {
 	}
 	e.awaited, e.occurred = matcher(a), make([]int, len(t.p.Watch.Nodes())+1)
 	t.awaits.armed = append(t.awaits.armed, e)
+	if a.Event == script.EventDeadline {
+		e.aims = make([]aim, len(e.occurred))
+		for _, id := range e.nodes {
+			t.aimAtDeadline(e, id)
+		}
+	}
 	if a.Within > 0 {
 		t.p.World.At(t.p.World.Now()+a.Within, func() {
 			if k := slices.Index(t.awaits.armed, e); k >= 0 {

@@ -67,6 +67,7 @@ func (d *detector) touched(id raft.NodeID) {
 		d.report(script.EventReconfigure, id, now.ConfigurationIndex > max(was.ConfigurationIndex, now.Base))
 	}
 	*was = now
+	d.p.timeline.followDeadlines(id)
 	if seen := &d.snapshots[id]; *seen != node.SnapshotsDelivered {
 		*seen = node.SnapshotsDelivered
 		d.report(script.EventSnapshotReceived, id, true)

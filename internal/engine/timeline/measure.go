@@ -59,6 +59,7 @@ func (p *Play) delivers(from, to raft.NodeID) bool {
 func (p *Play) measureLeader() {
 	leader := p.ReachableLeader()
 	p.meter.Leader(p.World.Now(), leader != raft.None)
+	p.measureUnforced()
 	p.leaderships.add(p.leadership(leader))
 }
 

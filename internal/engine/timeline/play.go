@@ -65,6 +65,7 @@ type Play struct {
 
 	application *application.Run
 	leaderships leaderships
+	unforced    unforcedOutages
 	// afterEvent is called after every event of a node, unless it is nil.
 	afterEvent    func()
 	contacts      contacts
@@ -114,6 +115,7 @@ func New(c Config) (*Play, error) {
 	booted := hooks.Booted
 	hooks.Booted = func(id raft.NodeID) {
 		booted(id)
+		p.measureUnforced()
 		if p.leaderships.keepAll { // a boot can restore the quorum without changing any role
 			p.leaderships.add(p.Leadership())
 		}

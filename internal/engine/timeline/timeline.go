@@ -84,6 +84,8 @@ type entry struct {
 	// awaited tests the events for an armed await, and occurred counts the matches by node ID.
 	awaited  func(operator.Occurrence) bool
 	occurred []int
+	// aims is indexed by node ID. It is nil unless the entry awaits a deadline.
+	aims []aim
 	// occurrence describes the event inside a server that has completed an await. aimedAt is the same, with the node,
 	// for an entry that follows such an await.
 	occurrence, aimedAt string

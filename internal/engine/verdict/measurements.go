@@ -15,6 +15,11 @@ type Measurements struct {
 	FirstLeader time.Duration
 	// Leaderless is the total time without a leader that reaches a quorum, and Failover the longest such period.
 	Leaderless, Failover time.Duration
+	// Outage is the longest period without a leader in which no fault hindered an election: a quorum was free of
+	// faults, and any faulty node was down, paused or cut off. OutageAt is its start.
+	Outage, OutageAt time.Duration
+	// ElectionTimeout is the upper end of the scenario's range, against which an outage can be compared.
+	ElectionTimeout time.Duration
 	// Elections counts the elections won. SplitVotes counts the terms with several candidates and no winner.
 	Elections, SplitVotes uint64
 	// NoLeader reports that the run ended without a leader, so Leaderless and Failover are lower bounds. NeverLed
@@ -59,6 +64,8 @@ func (r *Run) measure() Measurements {
 		m.Roles, m.NoLeader, m.NeverLed = true, !led, !ever
 		m.FirstLeader, m.Leaderless, m.Failover = w.From, w.Leaderless, w.Failover.Length
 		m.Elections, m.SplitVotes = r.watch.Elections, r.watch.Metric(script.SplitVotes)
+		m.OutageAt, m.Outage = r.play.UnforcedOutage()
+		m.ElectionTimeout = r.scenario.Cluster.ElectionTimeout.Max
 		if !ever {
 			m.FirstLeader = r.Now()
 		}

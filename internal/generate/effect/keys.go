@@ -31,6 +31,17 @@ func Dropped(under *subject.Subject, file string, keys []script.Key, deadlines b
 	})
 }
 
+// Replaced returns a warning for each part of a file that a generator leaves out when it takes the file's cluster.
+func Replaced(under *subject.Subject, file string, keys []script.Key) []string {
+	return warnings(file, keys, "is not used", func(key script.Key) capability.Gap {
+		if key.Path != "timeline" && key.Path != "cluster.late" && !droppedByFuzz(under, key) ||
+			key.Path == "expect.replicas" {
+			return capability.Gap{}
+		}
+		return capability.Gap{Reason: "the strategy generates its own faults and checks"}
+	})
+}
+
 func warnings(file string, keys []script.Key, what string, gapOf func(script.Key) capability.Gap) (lines []string) {
 	for _, key := range keys {
 		gap := gapOf(key)

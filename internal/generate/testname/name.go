@@ -1,6 +1,6 @@
 // Package testname parses and formats the name of a test, such as "seed-7:rules/snapshots:skip=crash":
 //
-//	[seed-N:] [fuzz-around: | fuzz-deadlines:] SOURCE [@KEY=VALUE]... [:shape=] [:only=] [:skip=] [:knobs=]
+//	[seed-N:] [VARY:] SOURCE [@KEY=VALUE]... [:shape=] [:only=] [:skip=] [:knobs=]
 //
 // Other packages read the fields of a [Name] instead of searching its text.
 package testname
@@ -23,15 +23,19 @@ import (
 
 // The values of [Name].Vary.
 const (
-	Around    = "fuzz-around:"
-	Deadlines = "fuzz-deadlines:"
+	Around     = "fuzz-around:"
+	Deadlines  = "fuzz-deadlines:"
+	TimeoutsOn = "fuzz-timeouts" + On
 )
+
+// On follows the name of a generator that takes its cluster from the source.
+const On = "-on:"
 
 // Name is a scenario's source with its modifiers.
 type Name struct {
 	// Pin, if not nil, is the seed that generates the scenario of every run.
 	Pin *uint64
-	// Vary is [Around] or [Deadlines] for variations of the source, or "".
+	// Vary is a prefix such as [Around] for scenarios that derive from the source, or "".
 	Vary string
 	// Source is a file, a built-in scenario, a generator, or the path of a case, a rule or an interruption.
 	Source   string
@@ -172,7 +176,7 @@ func (n *Name) cutShape() (err error) {
 }
 
 func (n *Name) cutVary() error {
-	for _, prefix := range []string{Around, Deadlines} {
+	for _, prefix := range []string{Around, Deadlines, TimeoutsOn} {
 		if source, found := strings.CutPrefix(n.Source, prefix); found {
 			n.Vary, n.Source = prefix, source
 			break

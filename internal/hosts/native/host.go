@@ -157,6 +157,17 @@ func (h *Host) Pristine() bool {
 // Timer implements [replica.Process].
 func (h *Host) Timer(replica.TimerID) { h.group.wake() }
 
+// NextDeadline lets [sim.World.NextDeadline] see the timeouts of the threads on all hosts of the node.
+func (h *Host) NextDeadline(notBefore time.Duration) (time.Duration, bool) {
+	next := never
+	for _, member := range h.group.running() {
+		if at, found := member.Kernel.NextDeadline(notBefore); found {
+			next = min(next, at)
+		}
+	}
+	return next, next != never
+}
+
 // TimerName names the host's only timer in traces. It serves all threads and TCP connections.
 func (*Host) TimerName() string { return "kernel timer" }
 

@@ -86,3 +86,8 @@ func (n *node) Receive(from raft.NodeID, packet replica.Message) {
 	}
 	n.machine.Receive(from, packet)
 }
+
+// NextDeadline lets a timeline await the timeouts of the server's threads.
+func (n *node) NextDeadline(notBefore time.Duration) (time.Duration, bool) {
+	return n.machine.NextDeadline(notBefore)
+}

@@ -63,6 +63,9 @@ func (*Host) Written(func(string) bool) (map[string][]byte, error) { return nil,
 // Wake runs the timers and threads that are due.
 func (*Host) Wake() {}
 
+// NextDeadline returns the first time at which the wait of a thread times out.
+func (*Host) NextDeadline(time.Duration) (time.Duration, bool) { return 0, false }
+
 // Deliver handles a packet from the network.
 func (*Host) Deliver(*Packet) {}
 

@@ -26,6 +26,7 @@ const (
 	EventRead             Event = "read"
 	EventWrite            Event = "write"
 	EventWriteAck         Event = "write-ack"
+	EventDeadline         Event = "deadline"
 )
 
 // The events inside a real server, which [Await].Match can narrow.
@@ -55,7 +56,7 @@ var eventNames = []string{
 	string(EventTruncate), string(EventCompact), string(EventReconfigure), string(EventSnapshotReceived),
 	string(EventUnsyncedSend), string(EventBoot), string(EventRead), string(EventWrite), string(EventWriteAck),
 	string(EventLog), string(EventAssertion), string(EventFile), string(EventFileCreate), string(EventFileWrite),
-	string(EventFileSync), string(EventFileRename), string(EventFileRemove),
+	string(EventFileSync), string(EventFileRename), string(EventFileRemove), string(EventDeadline),
 }
 
 // Await waits for the next event at one of the nodes. Other entries refer to its moment with [Trigger].After and
@@ -72,6 +73,8 @@ type Await struct {
 	Match string
 	// Count, if not 0, is how often the event has to happen at one node.
 	Count int
+	// Before is how long before a timer expires [EventDeadline] happens.
+	Before time.Duration
 }
 
 // Verb returns "await".
@@ -84,6 +87,9 @@ func (a Await) format() string {
 	}
 	if a.Match != "" {
 		keys = append(keys, "match: "+strconv.Quote(a.Match))
+	}
+	if a.Before > 0 {
+		keys = append(keys, "before: "+a.Before.String())
 	}
 	if a.Count > 0 {
 		keys = append(keys, "count: "+strconv.Itoa(a.Count))
@@ -109,7 +115,7 @@ type awaitUse struct {
 	at   *node
 }
 
-var awaitKeys = []string{"name", "event", "match", "count", "nodes", "within"}
+var awaitKeys = []string{"name", "event", "match", "count", "nodes", "within", "before"}
 
 func (r *reader) await(n *node) (Action, bool) {
 	f, ok := r.mapping(n, "await", awaitKeys)
@@ -141,6 +147,12 @@ func (r *reader) await(n *node) (Action, bool) {
 	}
 	if count := f.get("count"); count != nil {
 		a.Count, _ = r.integer(count, 1, mostOccurrences)
+	}
+	if before := f.get("before"); before != nil {
+		a.Before, _ = r.time(before, "ms", time.Microsecond)
+		if a.Event != EventDeadline {
+			r.on(before, "only a deadline is known in advance; write event: deadline, or leave out before")
+		}
 	}
 	for _, p := range f.among([]string{"match", "count", "within"}) {
 		if !has(n, "event") {

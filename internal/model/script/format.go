@@ -273,6 +273,9 @@ func (w *writer) entry(e *Entry) {
 	if e.OnceAt != nil {
 		w.key(4, "once_at", e.OnceAt.String())
 	}
+	if e.Activity != "" {
+		w.key(4, "activity", word(e.Activity))
+	}
 }
 
 func trigger(t *Trigger) (key, value string) {

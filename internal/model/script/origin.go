@@ -41,7 +41,7 @@ func (s *Scenario) Generator() string {
 }
 
 var plainGenerator = regexp.MustCompile(
-	`^(fuzz(-aimed|-around|-deadlines|-priority|-random|-timeouts|-faults)?|guided|shapes)$`)
+	`^(fuzz(-aimed|-around|-deadlines|-priority|-random|-timeouts|-faults|-walks)?|guided|shapes)$`)
 
 // isGenerator reports whether an origin names one of raftsim's generators. Any other value must relax no requirement.
 func isGenerator(origin string) bool {

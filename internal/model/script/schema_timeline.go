@@ -153,6 +153,8 @@ func actionSchema() *jsonschema.Schema {
 			"options with which they start.", configureSchema()},
 		property{"on", "The nodes that network, timeouts, timers, clock, disk, apply, run and configure affect.",
 			with(ref("selector"), "all")},
+		property{"activity", "A label for entries that belong together, which shrink and replay report.",
+			matching(namePattern)},
 		property{"once_at", "Asks this node once for a join, remove or transfer, instead of retrying at the leader.",
 			ref("selector")},
 	)
@@ -204,10 +206,13 @@ func awaitSchema() *jsonschema.Schema {
 		property{"match", "A regular expression for a log line or an assertion's message, or a pattern of files.",
 			&jsonschema.Schema{Types: []string{"string", "number", "boolean"}}},
 		property{"count", "How often the event has to happen at one node.", with(whole(1, mostOccurrences), 1)},
+		property{"before", "With the event deadline: how long before the timer expires.", aTime()},
 		property{"nodes", "The nodes to observe.", with(ref("selector"), "all")},
 		property{"within", "The longest wait. The timeline then continues with a random one of the nodes.", aTime()})
 	s.Required = []string{"name"}
-	s.DependentRequired = map[string][]string{"within": {"event"}, "match": {"event"}, "count": {"event"}}
+	s.DependentRequired = map[string][]string{
+		"within": {"event"}, "match": {"event"}, "count": {"event"}, "before": {"event"},
+	}
 	return s
 }
 

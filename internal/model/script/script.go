@@ -222,6 +222,8 @@ type Entry struct {
 	On Selector
 	// OnceAt, if set, is the node that is asked for a join, a removal or a transfer. The request is not repeated.
 	OnceAt *Selector
+	// Activity labels entries that belong together, such as one step of a walk. It does not affect a run.
+	Activity string
 }
 
 // Action is one of the *Action types below.

@@ -51,6 +51,9 @@ func (s Setting) apply(root *node) error {
 	return nil
 }
 
+// IsSection reports whether a scenario file may have a key at its top level.
+func IsSection(key string) bool { return slices.Contains(fileKeys, key) }
+
 // unknownSection is the error for a path that starts with an unknown key, usually because its section was left out.
 func unknownSection(key string) error {
 	hint := instead(key, fileKeys)

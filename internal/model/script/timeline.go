@@ -12,7 +12,8 @@ var (
 		"crash", "restart", "pause", "wipe", "partition", "cut", "hold", "heal", "network", "timeouts", "timeout", "timers", "clock", "disk",
 		"join", "remove", "transfer", "snapshot", "burst", "apply", "await", "run", "stop", "upgrade", "move", "configure",
 	}
-	entryKeys = slices.Concat(triggerKeys, verbKeys, []string{"for", "delay", "until", "on", "once_at", "repeat"})
+	entryKeys = slices.Concat(triggerKeys, verbKeys,
+		[]string{"for", "delay", "until", "on", "once_at", "activity", "repeat"})
 )
 
 // placed is an entry with what messages about it point at.
@@ -160,6 +161,9 @@ func (r *reader) entry(n *node, depth int) (placed, bool) {
 		}
 	}
 	r.relativeTimes(f, &e.Trigger)
+	if label := f.get("activity"); label != nil {
+		e.Activity = r.activity(label)
+	}
 	if a, is := e.Action.(Await); is {
 		e.awaitName = a.Name
 	}

@@ -1,0 +1,60 @@
+package commands
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
+)
+
+const slowCluster = `name: slow
+duration: 5s
+cluster: {nodes: 4, election_timeout: 1s..2s, heartbeat: 200ms}
+network: {latency: 40ms}
+timeline: [{at: 1s, wipe: n1}]
+`
+
+func TestTimeoutFuzzingTakesTheUsersCluster(t *testing.T) {
+	inFolder(t, map[string]string{"slow.yaml": slowCluster})
+	for args, want := range map[string][]string{
+		"slow.yaml --strategy timeouts":                        {"nodes: 4", "timeout: 1s..2s", "latency: 40ms"},
+		"slow.yaml@cluster.heartbeat=70ms --strategy timeouts": {"nodes: 4", "heartbeat: 70ms"},
+		"slow.yaml --strategy timeouts --nodes 7":              {"nodes: 7", "heartbeat: 200ms"},
+		"--strategy timeouts --nodes 7":                        {"nodes: 7"},
+		"fuzz-timeouts@cluster.election_timeout=4s..5s":        {"timeout: 4s..5s"},
+		"fuzz-timeouts@network.latency=90ms@clients.keys=9":    {"latency: 90ms", "keys: 9"},
+	} {
+		for _, seed := range []string{"1", "2", "3"} {
+			got := raftsim(t, strings.Fields("fuzz --print --seed "+seed+" "+args)...)
+			require.NotContains(t, got.out, "wipe")
+			for _, line := range want {
+				require.Contains(t, got.out, line+"\n", "%s: %s", args, got.err)
+			}
+		}
+	}
+	for args, want := range map[string]string{
+		"slow.yaml --strategy aimed":                "generates its own clusters",
+		"slow.yaml --strategy timeouts --deadlines": "needs the scenario's timeline",
+		"fuzz-timeouts --strategy random":           "remove --strategy",
+		"fuzz-timeouts@duration=1s":                 "generates duration",
+		"fuzz-timeouts@heartbeat=1s":                "did you mean cluster.heartbeat?",
+	} {
+		got := raftsim(t, strings.Fields("fuzz --count 1 "+args)...)
+		require.Equal(t, console.ExitUsage, got.code, args)
+		require.Contains(t, got.err, want)
+	}
+}
+
+func TestTimeoutFuzzingReportsItsWorstOutage(t *testing.T) {
+	inFolder(t, map[string]string{"slow.yaml": slowCluster})
+	got := raftsim(t, "fuzz", "slow.yaml", "--strategy", "timeouts", "--count", "30")
+	require.Equal(t, console.ExitPass, got.code, got)
+	require.Contains(t, got.out, "slow.yaml:5: timeline is not used")
+	outage := regexp.MustCompile(`worst outage: .* for \d[\d.]*s .*1s..2s\)\n  replay: raftsim (.*)`)
+	found := outage.FindStringSubmatch(got.out)
+	require.NotNil(t, found, got.out)
+	require.Equal(t, console.ExitPass, raftsim(t, strings.Fields(found[1])...).code)
+}
