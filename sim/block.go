@@ -5,6 +5,9 @@ package sim
 func (n *node) Block(blocked bool) {
 	was := n.blocked
 	n.blocked = blocked
+	if was != blocked {
+		n.reportSuspension()
+	}
 	if was && !blocked {
 		n.world.requeueHeld(n)
 	}

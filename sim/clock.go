@@ -91,6 +91,7 @@ func (w *World) SetClock(id raft.NodeID, c Clock) bool {
 	w.Mix(uint64(c.Drift))
 	w.Mix(uint64(c.Jump))
 	w.counters.ClockChanges++
+	n.reportPace(fault.Pace{Change: fault.ClockSet, By: c.Jump, Drift: c.Drift})
 	k := &n.clock
 	if k.plain {
 		for t := range n.timers {

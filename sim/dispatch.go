@@ -3,6 +3,7 @@ package sim
 import (
 	"time"
 
+	"raftsim/internal/fault"
 	"raftsim/raft"
 )
 
@@ -105,6 +106,9 @@ func (w *World) fire(n *node, at time.Duration, t TimerID, cause EventID, forced
 			e.timerName = p.TimerName()
 		}
 		w.show()
+	}
+	if forced {
+		n.reportPace(fault.Pace{Change: fault.TimerForced})
 	}
 	w.running = n.id
 	n.process.Timer(t)

@@ -115,8 +115,14 @@ func (w *World) obey(e queued) {
 	switch o.kind {
 	case EventTimeouts:
 		n.process.(Tunable).SetTimeouts(o.timeouts)
+		n.reportPace(fault.Pace{Change: fault.TimeoutsSet, Timeouts: o.timeouts})
 	case EventTransfer:
-		o.request.Answer(n.id, n.process.(Transferable).TransferLeadership(o.successor))
+		n.reportPace(fault.Pace{Change: fault.TransferRequested})
+		err := n.process.(Transferable).TransferLeadership(o.successor)
+		o.request.Answer(n.id, err)
+		if err == nil {
+			n.reportPace(fault.Pace{Change: fault.TransferAccepted, Peer: o.successor})
+		}
 	case EventReconfigure:
 		err := n.process.(Reconfigurable).Reconfigure(o.change)
 		o.request.Answer(n.id, err)

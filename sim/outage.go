@@ -98,6 +98,7 @@ func (w *World) pause(n *node) {
 	w.mark(Event{Kind: EventPause, Node: n.id})
 	w.counters.Pauses++
 	n.paused = true
+	n.reportSuspension()
 }
 
 // Resume ends a pause. Queued events are handled at the current time, in order, before new ones. It returns false if
@@ -110,6 +111,7 @@ func (w *World) Resume(id raft.NodeID) bool {
 	w.faults.Resumed(id)
 	w.mark(Event{Kind: EventResume, Node: id})
 	n.paused = false
+	n.reportSuspension()
 	if p, ok := n.process.(interface{ ResumedAt(time.Duration) }); ok {
 		p.ResumedAt(w.now)
 	}

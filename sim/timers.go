@@ -33,6 +33,11 @@ func (w *World) SetTimers(id raft.NodeID, t Timers) bool {
 		w.Mix(uint64(d))
 	}
 	n.skews, n.skewed = t, t != Timers{}
+	pace := fault.Pace{Change: fault.JitterEnds}
+	if n.skewed {
+		pace = fault.Pace{Change: fault.JitterStarts, By: max(t.Late.Min, t.Late.Max)}
+	}
+	n.reportPace(pace)
 	return true
 }
 

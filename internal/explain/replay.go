@@ -199,6 +199,11 @@ func (p *Replay) explain(compare func() *verdict.Comparison) Explanation {
 		told.Advice = append(told.Advice, p.readAdvice(told.Diagnosis.Statements...))
 	}
 	p.addLibrary(&told, &v)
+	for _, d := range r.Deviations {
+		if k := failure.Lookup(d.Property, d.Code); k != nil && k.About&failure.Timers != 0 && d.At <= r.At {
+			narrative.AddDeviation(&told, k, d.Fields, !d.Finding.Warning)
+		}
+	}
 	if p.same {
 		told.Rule = strings.TrimSpace(told.Rule + " " + words.SameWithout)
 	}

@@ -24,6 +24,8 @@ func Premises() []Caveat {
 			"Progress requires healthy links, clocks and disks. Expect liveness to heal them first."},
 		{"tight-timeouts", "had timeouts too tight for an election, so progress was not required",
 			"Progress requires timeouts that leave time for an election."},
+		{"timers-suspended", "altered a node's timers, which were not checked for that time",
+			"A timer must be on time unless a fault forces or delays it, steps its clock, or slows its node."},
 		{"all-healed", "had all nodes healed instead of a bare quorum",
 			"Liveness heals all nodes if a server may have an empty log, or have missed a membership change."},
 		{"links-improved", "had links improved before progress was checked",

@@ -38,6 +38,8 @@ const (
 	Read
 	// Stall marks a cluster that was unavailable, and shows what each node was waiting for.
 	Stall
+	// Timers marks a timer that fires at the wrong time, and shows the events that restart it.
+	Timers
 )
 
 // kinds is complete once package variables are initialized.

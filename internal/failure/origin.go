@@ -16,4 +16,6 @@ const (
 	FromReport
 	// FromAbort is a failure after which the simulation cannot continue, such as a panic in the middle of an event.
 	FromAbort
+	// FromTimer is a timer that fires at the wrong time. The run continues, and any harm that follows takes precedence.
+	FromTimer
 )

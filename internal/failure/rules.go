@@ -125,5 +125,7 @@ const (
 		"while no client writes"
 	RuleStaleKeepsTimer = "in Raft, a message of an earlier term does not restart the election timer, because its " +
 		"sender can no longer lead"
+	RuleRandomTimeouts = "in Raft, a node draws a random timeout for each election, so that one candidate usually " +
+		"asks first"
 	RuleLeaderHasNoTimer = "in Raft, only followers and candidates time out and start an election"
 )

@@ -12,6 +12,8 @@ type Record struct {
 	// OnSetting, if set, is called after Go code has changed a setting, to combine it with the other [Record.Settings].
 	OnSetting func(Slot)
 
+	onPace func(Pace)
+
 	all []*Fault
 	// The remaining lists are indexes. settings holds the open faults from which settings are derived, awaiting those
 	// with an occasion still to come, and stalls those that have a Stall.

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// A setting of a link or a node is derived from all open faults that change it, whoever has injected them. No injector
+// A setting of a link or a node is derived from all open faults that change it, regardless of their origin. No injector
 // saves a value in order to restore it.
 
 // AddSetting lists an open fault among the [Record.Settings].

@@ -24,6 +24,9 @@ type Stepped[M any] struct {
 	// ElectionTicks is the number of ticks in the shortest election timeout. It defaults to 10. The scenario's timeouts
 	// determine the length of a tick.
 	ElectionTicks int
+	// ExactTimers is as in [Subject]. It declares timeouts of ElectionTicks to twice as many, and a heartbeat every
+	// [Host].HeartbeatTicks.
+	ExactTimers bool
 	// Unjudged and Lacks are as in [Subject]. Lacks need not list features whose interfaces the core does not implement.
 	Unjudged, Lacks []string
 	// Options is as in [Subject]: the limits in [Host] that the core applies. The host itself applies reads,
@@ -265,7 +268,7 @@ func (r *Ready[M]) SendNow(to uint64, m M) { r.now = append(r.now, sent{to, r.pa
 func (s Stepped[M]) Subject() *Subject {
 	under := &Subject{
 		Name: s.Name, Version: s.Version, Unjudged: s.Unjudged, Lacks: s.Lacks, Options: s.Options,
-		Tolerates: s.Tolerates, Excludes: s.Excludes,
+		Tolerates: s.Tolerates, Excludes: s.Excludes, ExactTimers: s.ExactTimers,
 		stepped: true, unimplemented: sync.OnceValue(s.unimplemented),
 	}
 	under.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {

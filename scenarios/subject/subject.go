@@ -52,6 +52,9 @@ type Subject struct {
 	Tolerates, Excludes []Fault
 	// Timing is set if nodes ignore the timeouts that a scenario configures, or are slow to start.
 	Timing Timing
+	// ExactTimers declares that nodes keep to their configured timeouts, or to Timing. A timer that fires outside those
+	// bounds is then a failure instead of a warning; see docs/reference/timers.md.
+	ExactTimers bool
 	// NoCAS is set for a Plain subject without compare-and-swap. Its clients put instead.
 	NoCAS bool
 	// Server is set if the nodes are real servers, whose messages are TCP segments instead of RPCs.

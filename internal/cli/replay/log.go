@@ -8,17 +8,21 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/cli/console"
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/timers"
 	"raftsim/internal/util/phrase"
 	"raftsim/raft"
+	"raftsim/scenarios"
+	"raftsim/sim"
 )
 
-// logFlag is --log of `raftsim replay`, which is given alone or as --log=all.
+// logFlag is --log of `raftsim replay`, which is given alone, as --log=all or as --log=timers.
 type logFlag struct {
-	folded, all bool
+	folded, all, timers bool
 }
 
 func (f *logFlag) add(cmd *cobra.Command) {
-	cmd.Flags().Var(f, "log", "print the node and scenario logs; --log=all includes every heartbeat")
+	cmd.Flags().Var(f, "log", "print the node and scenario logs; =all adds every heartbeat, =timers the timers")
 	cmd.Flags().Lookup("log").NoOptDefVal = "true"
 }
 
@@ -35,14 +39,46 @@ func (f *logFlag) Set(text string) error {
 	switch text {
 	case "all":
 		*f = logFlag{all: true}
+	case "timers":
+		*f = logFlag{folded: true, timers: true}
 	case "true":
 		*f = logFlag{folded: true}
 	case "false":
 		*f = logFlag{}
 	default:
-		return errors.New("want --log, or --log=all for every heartbeat")
+		return errors.New("want --log, or --log=all for every heartbeat, or --log=timers")
 	}
 	return nil
+}
+
+// addTimers makes a run log each timer when it ends, if the flag asks for that.
+func (f *logFlag) addTimers(o scenarios.Options) scenarios.Options {
+	if !f.timers {
+		return o
+	}
+	var flush func()
+	each, atEnd, log := o.Each, o.AtEnd, o.Log
+	o.Each = func(r *scenarios.Run, e *sim.Event) {
+		if flush == nil {
+			flush = observe.RecordTimers(r.Watch(), func(s timers.Span) {
+				if !s.Routine() {
+					log(s.End, s.Node, s.String())
+				}
+			})
+		}
+		if each != nil {
+			each(r, e)
+		}
+	}
+	o.AtEnd = func(r *scenarios.Run) {
+		if flush != nil {
+			flush()
+		}
+		if atEnd != nil {
+			atEnd(r)
+		}
+	}
+	return o
 }
 
 // logger prints what is logged in a run. Unless it is to print all, it counts the AppendEntries between other lines.

@@ -208,7 +208,7 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 	} else if f.summarizes() {
 		o = timeline.Listen(o)
 	}
-	res := file.Run(seed, o)
+	res := file.Run(seed, f.log.addTimers(o))
 	played()
 	log.fold()
 	again := file.Again(&res, f.options)

@@ -81,15 +81,18 @@ func (w *Watch) received() func(to, from raft.NodeID, m sim.Message) {
 			w.Mirror.Received(to, from, m)
 		}
 		rm := subject.MeaningOf(m)
+		if t := w.nodes[to].timers; t != nil {
+			usual := rm != nil && t.ReceivedUsual(from, rm, w.world.Now(), uint64(w.world.Event()))
+			if !usual {
+				t.Received(from, rm)
+			}
+		}
 		if w.promises.hears {
 			w.promises.received(&w.nodes[to], from, rm)
 		}
 		if rm == nil {
 			w.check.ReceivedUnexplained(w.moment(), to)
 			return
-		}
-		if n := &w.nodes[to]; w.promises.exact && n.Seen.Role == raft.Follower {
-			w.promises.noteTimer(n, rm)
 		}
 		if !w.check.Knows(rm) {
 			w.states.told(to, rm)
@@ -107,6 +110,12 @@ func (w *Watch) sent() func(from, to raft.NodeID, m sim.Message) {
 			w.Mirror.Sent(from, to, m)
 		}
 		rm := subject.MeaningOf(m)
+		if t := w.nodes[from].timers; t != nil && int(to) < len(w.nodes) {
+			usual := rm != nil && t.SentUsual(to, rm, w.world.Now())
+			if !usual {
+				t.Sent(to, rm)
+			}
+		}
 		switch {
 		case rm == nil:
 			w.hidden.meaningless = true
@@ -124,6 +133,10 @@ func (w *Watch) sent() func(from, to raft.NodeID, m sim.Message) {
 // judgeSent has a message judged that leaves a node.
 func (w *Watch) judgeSent(n *Node, to raft.NodeID, rm *raft.Message) {
 	w.hidden.meaningful = true
+	if w.onReply != nil && (rm.Kind == raft.MsgAppendReply || rm.Kind == raft.MsgVoteReply ||
+		rm.Kind == raft.MsgPreVoteReply) {
+		w.onReply(isPositive(rm))
+	}
 	if n.Shows() == subject.ShowsNothing {
 		return // what it shows nothing of cannot be held against it
 	}
@@ -192,4 +205,11 @@ func (w *Watch) answered(from raft.NodeID, c sim.ClientID, a *sim.Response) {
 	case kv.NotLeader, kv.Busy:
 		w.promises.rejected(&w.nodes[from], a)
 	}
+}
+
+// OnReply reports each reply to a vote, pre-vote or append when it is sent, apart from repeated acknowledgements.
+func OnReply(w *Watch, report func(positive bool)) { w.onReply = report }
+
+func isPositive(m *raft.Message) bool {
+	return m.AppendReply.Success || m.VoteReply.Granted || m.PreVoteReply.Granted
 }

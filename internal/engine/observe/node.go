@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/engine/timers"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
@@ -58,7 +59,11 @@ type Node struct {
 	classes  classes
 	tenure   tenure
 	election election
-	timer    runningTimer
+	// timers is nil unless the node's state is monitored. timeouts are those that the node was last given.
+	timers   *timers.Node
+	timeouts raft.Timeouts
+	// reborn is set once the node has booted with another incarnation.
+	reborn bool
 	// shipping is the snapshot that it is being sent.
 	shipping shipping
 	// acked is what it has told its leader that it has, forgot what of that an older copy of its disk may lack.

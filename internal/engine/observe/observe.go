@@ -14,7 +14,11 @@ func (w *Watch) booted(id raft.NodeID) {
 	n.View = subject.Look(w.world.Process(id))
 	n.Up, n.Boot, n.fresh, n.Blank = true, w.world.Boots(id), true, false
 	if n.View != nil {
+		n.reborn = n.reborn || n.Boot > 1 && n.incarnation != n.View.Incarnation()
 		n.incarnation = n.View.Incarnation()
+	}
+	for _, t := range w.timers {
+		t.Node(id).Boot(w.timerSettings(n))
 	}
 	w.states.booted(n)
 	w.promises.booted(n)
@@ -30,6 +34,9 @@ func (w *Watch) stopped(id raft.NodeID) {
 	if why := w.world.GaveUp(id); why != nil {
 		w.Note("%v gives up because of its disk: %v", id, why)
 		w.states.gaveUp(n)
+	}
+	for _, t := range w.timers {
+		t.Node(id).Stop()
 	}
 	if w.Mirror != nil {
 		w.Mirror.Stopped(id)
@@ -92,6 +99,7 @@ func (w *Watch) look(n *Node) {
 			w.wire.nodes[n.ID].showRole(&n.Seen)
 		}
 		w.judge(n, &was)
+		w.showTimers(n)
 		if v, ok := n.View.(administered); ok {
 			members, changes := v.ConfirmedMembers()
 			w.configured(n, members, changes)

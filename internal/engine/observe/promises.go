@@ -13,9 +13,6 @@ import (
 
 // promises checks the guarantees of a Raft beyond safety. Each [part] has one implementation for all subjects.
 type promises struct {
-	// unsteady is set by [Unsteady].
-	unsteady bool
-
 	w *Watch
 	// on reports whether the check runs, and checks which of its parts are enabled in this run.
 	on     bool
@@ -55,8 +52,8 @@ func (p *promises) init(w *Watch) {
 	} else if p.checks[partRejection] {
 		p.accepted = map[requestID]int{}
 	}
-	p.leads = p.checks[partCheckQuorum] || p.checks[partRemovedLeader]
-	p.hears = p.checks[partCheckQuorum] || p.checks[partPreVote] || p.checks[partStickiness] || p.inflight || p.copies
+	p.leads = p.checks[partRemovedLeader]
+	p.hears = p.checks[partPreVote] || p.checks[partStickiness] || p.inflight || p.copies
 }
 
 // booted forgets the node's previous boot.
@@ -72,8 +69,8 @@ func (p *promises) observed(n *Node) {
 	if p.exact && n.took != n.Seen.Applied || n.gap != 0 {
 		p.complete(n)
 	}
-	if n.timer.event != 0 {
-		p.checkTimer(n)
+	if t := n.timers; t != nil && t.Due(p.w.world.Now()) {
+		t.Check()
 	}
 	if p.leads && n.Seen.Role == raft.Leader {
 		p.checkTenure(n)
@@ -85,10 +82,6 @@ func (p *promises) observed(n *Node) {
 
 // received is called before a node handles a message. m is nil if the message maps to no RPC.
 func (p *promises) received(n *Node, from raft.NodeID, m *raft.Message) {
-	// Any message may count as contact, but the built-in Raft counts only replies of its term.
-	if !p.exact || m.Term == n.Seen.Term && (m.Kind == raft.MsgAppendReply || m.Kind == raft.MsgInstallReply) {
-		n.election.peers[from].heard = p.w.world.Now()
-	}
 	if m == nil {
 		return
 	}
@@ -130,6 +123,12 @@ func (p *promises) sticky(n *Node) bool {
 // requested counts a delivery of a write.
 func (p *promises) requested(n *Node, q *kv.Request) {
 	n.asked = uint64(p.w.world.Event())
+	if n.timers != nil {
+		n.timers.Requested(q.Op != kv.Get, n.Seen.LastIndex)
+	}
+	if t := p.w.wireTimers; t != nil {
+		t.Node(n.ID).Requested(false, 0)
+	}
 	if p.accepted != nil && q.Op != kv.Get && q.Session != 0 {
 		p.accepted[requestID{q.Session, q.Seq}]++
 	}
@@ -138,6 +137,9 @@ func (p *promises) requested(n *Node, q *kv.Request) {
 // rejected handles a response which says that the request had no effect. The built-in Raft must say so in the event
 // that delivers the request, unless it has reads that leave no entry, which it can abandon at any time.
 func (p *promises) rejected(n *Node, a *replica.Response) {
+	if n.timers != nil {
+		n.timers.Refused()
+	}
 	if id := (requestID{a.Session, a.Seq}); p.accepted[id] > 0 {
 		p.accepted[id]--
 	}

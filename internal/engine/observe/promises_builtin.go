@@ -212,4 +212,9 @@ func (p *promises) refuses(id raft.NodeID, change *replica.Change, err error) {
 }
 
 // Ended runs the end-of-run checks.
-func (w *Watch) Ended() { w.promises.settled() }
+func (w *Watch) Ended() {
+	w.promises.settled()
+	for _, t := range w.timers {
+		t.Sweep()
+	}
+}

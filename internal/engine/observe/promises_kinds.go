@@ -13,8 +13,6 @@ func promise(code, detail, summary, rule string) *failure.Kind {
 const (
 	ruleRequested = "the membership changes only on request"
 	ruleSessions  = "a session expires only when its client has been idle for the whole session_ttl"
-	ruleTimer     = "in Raft, a follower restarts its election timer only when it hears from the current leader or " +
-		"grants a vote (Figure 2); otherwise nodes that cannot lead keep it from campaigning"
 )
 
 // Violations that any Raft can have.
@@ -36,10 +34,6 @@ var (
 		"{node} leads term {term}, and has committed entry {index}, which removes it as a voter",
 		"{node} still leads term {term} after committing entry {index}, which removes it from the voters",
 		"a leader steps down once the change that removes it is committed")
-	leaderWithoutQuorum = promise("leader-without-quorum",
-		"{node} still leads term {term}, and no majority of the voters has answered it for {duration}",
-		"{node} still leads term {term} although it has not heard from a majority for {duration}",
-		"with check_quorum, a leader that does not hear from a majority steps down, so that clients try another node")
 	campaignWithoutPreVotes = promise("campaign-without-pre-votes",
 		"{node} campaigns in term {term} without a majority of pre-votes: only [{group}]",
 		"{node} campaigns in term {term} without pre-votes from a majority",
@@ -56,11 +50,6 @@ var (
 
 // Violations of the built-in Raft's own limits and policies.
 var (
-	timerRestartedByRefusal = promise("timer-restarted-by-refused-vote",
-		"{node} restarts its election timer although it does not grant {peer} its vote in term {term}", "", ruleTimer)
-	timerRestartedByMessage = promise("timer-restarted-without-leader",
-		"{node} restarts its election timer on {name} of term {term} from {peer}, which is not its current leader", "",
-		ruleTimer)
 	lateRejection = promise("accepted-request-rejected",
 		"{node} reports no effect for request {request} of session {session} ({text}) after accepting it",
 		"{node} tells a client that its request had no effect, after appending the request to its log",

@@ -15,8 +15,6 @@ type tenure struct {
 	config raft.Index
 	// removed is when the leader was first seen to have committed its own removal, or 0.
 	removed time.Duration
-	// due is the earliest time at which the leader can have been without a majority for too long.
-	due time.Duration
 	// votes is set once the leader is known to be a voter for the whole tenure.
 	votes bool
 }
@@ -32,41 +30,25 @@ const (
 )
 
 // stepDownLimit returns how long a leader may go without contact with a majority.
-func (p *promises) stepDownLimit() time.Duration {
-	c := &p.w.Scenario.Cluster
+func (p *promises) stepDownLimit(n *Node) time.Duration {
+	t := &n.timeouts
 	switch {
 	case p.exact: // it may check just before one election timeout has passed, and again within the longest one
-		return c.ElectionTimeout.Min + c.ElectionTimeout.Max + c.Heartbeat
+		return t.ElectionMin + t.ElectionMax + t.Heartbeat
 	case p.w.Subject.Capabilities().Has(capability.StateMachine):
-		return stepDownTimeouts*c.ElectionTimeout.Max + writeAllowance
+		return stepDownTimeouts*t.ElectionMax + writeAllowance
 	}
-	return stepDownTimeouts*c.ElectionTimeout.Max + stallAllowance
+	return stepDownTimeouts*t.ElectionMax + stallAllowance
 }
 
-// checkTenure checks that a leader steps down after its removal (Raft paper §6) and, with CheckQuorum, after losing
-// contact with a majority (Raft dissertation §6.2).
+// checkTenure checks that a leader steps down after its removal (Raft paper §6).
 func (p *promises) checkTenure(n *Node) {
-	s, t, now := &n.Seen, &n.tenure, p.w.world.Now()
+	s, t := &n.Seen, &n.tenure
 	if t.term != s.Term || t.config != s.ConfigurationIndex {
-		*t = tenure{term: s.Term, config: s.ConfigurationIndex, due: now + p.stepDownLimit()}
+		*t = tenure{term: s.Term, config: s.ConfigurationIndex}
 	}
-	if !t.votes && s.Commit >= s.ConfigurationIndex && p.checks[partRemovedLeader] && p.overstays(n) {
+	if !t.votes && s.Commit >= s.ConfigurationIndex && p.overstays(n) {
 		p.w.Fail(removedLeaderStays, failure.Fields{Node: n.ID, Term: s.Term, Index: s.ConfigurationIndex})
-	}
-	if now <= t.due || !n.Options.CheckQuorum || !p.applies(partCheckQuorum) {
-		return
-	}
-	limit := p.stepDownLimit()
-	t.due = now + limit
-	recent := func(v raft.Member) bool {
-		expires := n.election.peers[v.ID].heard + limit
-		if now <= expires {
-			t.due = min(t.due, expires)
-		}
-		return v.ID == n.ID || now <= expires
-	}
-	if !QuorumOf(p.configuration(n), recent) {
-		p.w.Fail(leaderWithoutQuorum, failure.Fields{Node: n.ID, Term: s.Term, Duration: limit})
 	}
 }
 
@@ -92,7 +74,7 @@ func (p *promises) overstays(n *Node) bool {
 	case t.removed == 0 && !config.Member(n.ID):
 		t.removed = now
 	}
-	return t.removed != 0 && now-t.removed > p.stepDownLimit() && p.applies(partRemovedLeader)
+	return t.removed != 0 && n.timers.Exceeds(t.removed, p.stepDownLimit(n)) && p.applies(partRemovedLeader)
 }
 
 // checkTransfer checks that a leader brings its successor up to date before TimeoutNow (Raft dissertation §3.10). The

@@ -8,7 +8,7 @@ import (
 	"raftsim/raft"
 )
 
-// election records the messages since a node's boot that allow it to campaign, to grant a pre-vote or to keep leading.
+// election records the messages since a node's boot that allow it to campaign or to grant a pre-vote.
 type election struct {
 	// peers is indexed by node ID.
 	peers []peer
@@ -18,6 +18,8 @@ type election struct {
 	configs []*raft.Configuration
 	// transfer is the term for which a leader last told the node to campaign.
 	transfer raft.Term
+	// forced is the highest term for which a forced timeout may have made it campaign.
+	forced raft.Term
 	// term is the highest term received, and leader the last contact with a leader.
 	term   raft.Term
 	leader contact
@@ -31,12 +33,10 @@ type contact struct {
 
 // peer records a node's exchanges with one other node.
 type peer struct {
-	// heard is when the last message arrived that counts for CheckQuorum.
-	heard time.Duration
 	// supports is the highest term for which the peer's pre-vote counts.
 	supports raft.Term
-	// grantableUntil is the deadline for granting the last request that arrived while no leader was active.
-	grantableUntil time.Duration
+	// grantable is the arrival of the last request while no leader was active.
+	grantable time.Duration
 	// blockedBy is the active leader at the last request that had to be rejected.
 	blockedBy contact
 }
@@ -85,7 +85,7 @@ func (p *promises) noteElectionMessage(n *Node, from raft.NodeID, m *raft.Messag
 		if p.hasActiveLeader(n) && from != e.leader.from {
 			peer.blockedBy = e.leader
 		} else {
-			peer.grantableUntil = now + writeAllowance
+			peer.grantable = now
 		}
 	}
 }
@@ -93,22 +93,23 @@ func (p *promises) noteElectionMessage(n *Node, from raft.NodeID, m *raft.Messag
 // hasActiveLeader reports whether a follower has heard from its leader within the shortest election timeout. Other
 // Rafts get half of that for coarse ticks, and may have discarded messages for a wiped node's previous incarnation.
 func (p *promises) hasActiveLeader(n *Node) bool {
-	e, s, timeout := &n.election, &n.Seen, p.w.Scenario.Cluster.ElectionTimeout.Min
+	e, s, timeout := &n.election, &n.Seen, n.timeouts.ElectionMin
 	if s.Role != raft.Follower || s.Leader == raft.None || s.Leader != e.leader.from || s.Term != e.leader.term {
 		return false
 	}
-	ago := p.w.world.Now() - e.leader.at
+	ago, certain := n.timers.Elapsed(e.leader.at)
 	if p.exact {
-		return ago < timeout
+		return certain && ago < timeout-time.Microsecond // a drifting clock is rounded
 	}
-	return ago < timeout/2 && max(e.term, e.transfer) <= s.Term && !n.Wiped && p.w.Members.Voter(s.Leader)
+	return certain && ago < timeout/2 && max(e.term, e.transfer, e.forced) <= s.Term && !n.Wiped &&
+		p.w.Members.Voter(s.Leader)
 }
 
 // checkGrant checks that a node grants no pre-vote while it hears from a leader (Raft dissertation §9.6). Another
 // Raft's reply may have waited for a write, so its state when the request arrived counts.
 func (p *promises) checkGrant(n *Node, to raft.NodeID) {
 	peer, now := &n.election.peers[to], p.w.world.Now()
-	leader, blocked := peer.blockedBy, peer.blockedBy.from != raft.None && now > peer.grantableUntil
+	leader, blocked := peer.blockedBy, peer.blockedBy.from != raft.None && n.timers.Exceeds(peer.grantable, writeAllowance)
 	if p.exact {
 		leader, blocked = n.election.leader, p.hasActiveLeader(n)
 	}
@@ -122,7 +123,7 @@ func (p *promises) checkGrant(n *Node, to raft.NodeID) {
 func (p *promises) checkCampaign(n *Node, m *raft.Message) {
 	e := &n.election
 	obsolete := p.exact && (n.Seen.Role != raft.Candidate || n.Seen.Term != m.Term) // it has waited for the disk
-	if m.RequestVote.Transfer || e.transfer >= m.Term || obsolete {
+	if m.RequestVote.Transfer || e.transfer >= m.Term || obsolete || !p.exact && e.forced >= m.Term {
 		return
 	}
 	var granted []raft.NodeID

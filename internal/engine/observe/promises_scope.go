@@ -21,6 +21,7 @@ const (
 	partPreVote
 	partStickiness
 	partTransfer
+	partTimers
 	partCount
 )
 
@@ -33,6 +34,7 @@ var partNames = [partCount]string{
 	partPreVote:       capability.PromisePreVote,
 	partStickiness:    capability.PromiseStickiness,
 	partTransfer:      capability.PromiseTransfer,
+	partTimers:        capability.PromiseTimers,
 }
 
 const builtInOnly = "promises/built-in: size limits, session expiry, snapshot handling, learner catch-up, " +
@@ -88,21 +90,13 @@ func (p *promises) allExcluded() string {
 // excluded returns the reason why the subject or the scenario rules a part out, or "".
 func (p *promises) excluded(pt part) string {
 	s, under := p.w.Scenario, p.w.Subject.Capabilities()
-	timed := pt == partRemovedLeader || pt == partCheckQuorum || pt == partStickiness
-	isSteady := timed && !p.unsteady && steady(s)
 	switch {
-	case p.exact && (pt != partCheckQuorum && pt != partStickiness || isSteady):
+	case p.exact:
 		return ""
 	case under.Waives(partNames[pt]):
 		return under.Check(partNames[pt]).Reason
 	case (pt == partApplyOrder || pt == partRejection) && !under.Has(capability.StateMachine):
 		return under.Need(capability.StateMachine).Reason
-	case timed && (!isSteady || slices.ContainsFunc(s.Timeline, slowsDisk)):
-		return "the scenario pauses nodes or changes the pace of their clocks, timers or disks"
-	case pt == partCheckQuorum && uses[script.Transfer](s):
-		return "a leadership transfer may restart the leader's timer"
-	case (pt == partPreVote || pt == partStickiness) && uses[script.FireTimeout](s):
-		return "a forced election may bypass PreVote"
 	case pt == partTransfer && slices.ContainsFunc(s.Timeline, losesSyncedData):
 		return "a disk may lose acknowledged entries"
 	}
@@ -114,7 +108,7 @@ func (p *promises) unobservable(pt part) string {
 	h := &p.w.hidden
 	preVote := pt == partPreVote || pt == partStickiness
 	switch {
-	case p.exact:
+	case p.exact, pt == partTimers:
 	case h.shown == subject.ShowsNothing:
 		return "nodes do not report their state"
 	case h.shown == subject.ShowsRoles && (pt != partCheckQuorum || p.relevant(partRemovedLeader)):
@@ -135,36 +129,6 @@ func uses[A script.Action](s *script.Scenario) bool {
 		}
 	}
 	return false
-}
-
-// steady reports whether all nodes keep the cluster's time: none is paused, and no clock or timer is altered.
-func steady(s *script.Scenario) bool {
-	return !uses[script.SetTimers](s) && !uses[script.SetTimeouts](s) && !uses[script.Pause](s) &&
-		!slices.ContainsFunc(s.Expect, provokesRule) &&
-		!script.AltersClocks(s)
-}
-
-// Unsteady records that Go code has paused a node or altered its time, which a timeline would have shown in advance.
-func Unsteady(w *Watch) {
-	p := &w.promises
-	p.unsteady = true
-	for pt := range partCount {
-		p.checks[pt] = p.checks[pt] && p.excluded(pt) == ""
-	}
-}
-
-// provokesRule reports whether an expectation may pause nodes and change the pace of their clocks.
-func provokesRule(e script.Expectation) bool {
-	switch e.Want.(type) {
-	case script.Rule, script.Interrupt:
-		return true
-	}
-	return false
-}
-
-func slowsDisk(e script.Entry) bool {
-	disk, ok := e.Action.(script.SetDisk)
-	return ok && disk.Sync != nil
 }
 
 func losesSyncedData(e script.Entry) bool {

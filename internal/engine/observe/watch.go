@@ -90,8 +90,12 @@ type Watch struct {
 	finding    *Finding
 	applied    raft.Index
 	promises   promises
-	wire       *wireWatch
-	groupView  *GroupView
+	timers     []*timerWatch
+	wireTimers *timerWatch
+	// onReply is set by [OnReply].
+	onReply   func(positive bool)
+	wire      *wireWatch
+	groupView *GroupView
 	// OnGroupWire, if set, is OnWire for the messages of secondary groups.
 	OnGroupWire func(m *wire.Message, delivered bool)
 	splitVotes  uint64
@@ -146,7 +150,10 @@ func shortest(d time.Duration, drift script.PPM) time.Duration {
 }
 
 // Attach starts observing a simulation that was created with [Watch.Hooks].
-func (w *Watch) Attach(world *sim.World) { w.world = world }
+func (w *Watch) Attach(world *sim.World) {
+	w.world = world
+	w.watchTimers()
+}
 
 // Hooks returns the hooks to install in the simulation.
 func (w *Watch) Hooks() sim.Hooks {

@@ -102,6 +102,9 @@ func (ww *wireWatch) Sent(m *wire.Message) {
 	ww.witness.Sent(m)
 	ww.check.Sent(uint64(w.world.Event()), m)
 	ww.noteSent(&ww.nodes[m.From], m)
+	if w.wireTimers != nil {
+		w.wireTimers.Node(m.From).Wrote(m)
+	}
 	ww.pollFormation()
 }
 
@@ -121,6 +124,9 @@ func (ww *wireWatch) Delivered(m *wire.Message) {
 	ww.check.Delivered(uint64(w.world.Event()), m)
 	w.states.delivered(m)
 	ww.noteDelivered(&ww.nodes[m.To], m)
+	if w.wireTimers != nil {
+		w.wireTimers.Node(m.To).Delivered(m)
+	}
 }
 
 // Failed implements [wire.ErrorObserver].
@@ -227,6 +233,9 @@ func (w *Watch) lookAtWire(n *Node) {
 			w.UpdateRoles()
 		}
 		return
+	}
+	if t := w.wireTimers; t != nil && t.Node(n.ID).Due(w.world.Now()) {
+		t.Node(n.ID).Check()
 	}
 	state := &ww.nodes[n.ID]
 	if w.hidden.shown != subject.ShowsAll {

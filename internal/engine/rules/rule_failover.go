@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/nodeset"
 	"raftsim/internal/engine/situation"
+	"raftsim/internal/engine/timers"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
@@ -188,10 +189,15 @@ func raceStaleCandidate(d *situation.Tester, deposed bool) {
 	}
 	d.Saw(againstStale, 1)
 	if starved && !d.Over() && d.Evidence.Warning == "" {
-		d.Evidence.Warning = fmt.Sprintf("%v restarts its election timer for %s, so a stale candidate "+
+		last := asked[len(asked)-1]
+		f := failure.Fields{
+			Node: last.To, Peer: stale, Term: raft.Term(last.Term), Name: last.Kind.String(), Count: uint64(len(asked)),
+			Events: []uint64{last.ID},
+		}
+		d.Warn(timers.RestartedByRefusal, f, fmt.Sprintf("%v restarts its election timer for %s, so a stale candidate "+
 			"can keep it from campaigning; with even clocks, failover took %v",
 			eligible[0], timerRowFor(shouldNotPostpone, asked[0].Kind).message,
-			(d.World().Now() - began).Round(time.Millisecond))
+			(d.World().Now()-began).Round(time.Millisecond)))
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/engine/nodeset"
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/engine/timeline"
+	"raftsim/internal/engine/timers"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
@@ -22,7 +23,7 @@ var _ = situation.Define(74, randomTimeouts, rule.Rule{
 	Name: "random-timeouts", Title: "timeouts are random", Area: rule.Elections, Section: "§5.2", Nodes: 3,
 	Needs: rule.Messages,
 	About: "Followers lose their leader together, and isolated candidates campaign again. Their timeouts are compared.",
-	Check: "election-safety", Code: "two-leaders", Statements: []string{ruleRandomTimeouts},
+	Check: "election-safety", Code: "two-leaders", Statements: []string{failure.RuleRandomTimeouts},
 },
 	situation.Requires(situation.Armed(equalTimeouts), followerTimeouts),
 	situation.Requires(situation.Armed(noTimeout), candidateTimeouts),
@@ -34,19 +35,16 @@ const (
 	// timeoutSamples is the number of equal timeouts that count as proof. A timer with only two values, the least that
 	// randomizes anything, gives that many by chance once in 30,000 runs.
 	timeoutSamples = 16
-
-	ruleRandomTimeouts = "in Raft, a node draws a random timeout for each election, so that one candidate usually " +
-		"asks first"
 )
 
 var (
 	equalTimeouts = failure.Define(failure.Kind{
-		Check: script.Progress, Code: "timeouts-not-random", About: failure.Votes, Rule: ruleRandomTimeouts,
+		Check: script.Progress, Code: "timeouts-not-random", About: failure.Votes, Rule: failure.RuleRandomTimeouts,
 		Detail:  "{count} times in a row, all followers campaigned after the same silence, last {duration}",
 		Summary: "The followers time out together after {duration}, so their votes split (paper §5.2)",
 	})
 	noTimeout = failure.Define(failure.Kind{
-		Check: script.Progress, Code: "campaigns-without-waiting", About: failure.Votes, Rule: ruleRandomTimeouts,
+		Check: script.Progress, Code: "campaigns-without-waiting", About: failure.Votes, Rule: failure.RuleRandomTimeouts,
 		Detail:  "{node} started {count} elections in a row without waiting for votes, at most {duration} apart",
 		Summary: "{node} does not restart its timer when it campaigns: its elections are {duration} apart (paper §5.2)",
 	})
@@ -154,8 +152,11 @@ func compareElections(d *situation.Tester) {
 	case hasty():
 		d.Fail(noTimeout, failure.Fields{Node: id, Count: timeoutSamples, Duration: slices.Max(gaps)})
 	case spread(gaps) <= timerTolerance(d):
-		d.Evidence.Warning = fmt.Sprintf("%v campaigns exactly every %v, so a split vote can repeat%s", id,
-			gaps[0].Round(time.Millisecond), measureFailover(d))
+		f := failure.Fields{
+			Node: id, Count: uint64(len(gaps)), Duration: timers.Rounded(gaps[0]), OtherText: "in a row were equal",
+		}
+		d.Warn(timers.TimeoutsRepeat, f, fmt.Sprintf("%v campaigns exactly every %v, so a split vote can repeat%s", id,
+			gaps[0].Round(time.Millisecond), measureFailover(d)))
 	}
 	d.Saw(candidateTimeouts, 1)
 }

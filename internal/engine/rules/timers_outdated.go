@@ -1,13 +1,13 @@
 package rules
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/situation"
+	"raftsim/internal/engine/timers"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
@@ -164,7 +164,12 @@ func (s *outdatedStream) reportStarvation(handled []*trace.Event) {
 	interval := (s.ended - handled[0].At) / time.Duration(len(handled))
 	if interval >= d.Cluster().ElectionTimeout.Min {
 		d.Saw(s.row.situation, 1)
-		d.Evidence.Warning = cmp.Or(d.Evidence.Warning, fmt.Sprintf("%v restarts its election timer for %s; a deposed "+
+		last := handled[len(handled)-1]
+		f := failure.Fields{
+			Node: s.to, Peer: s.from, Term: raft.Term(last.Term), Name: last.Kind.String(), Count: uint64(len(handled)),
+			Events: []uint64{last.ID},
+		}
+		d.Warn(timers.RestartedByMessage, f, fmt.Sprintf("%v restarts its election timer for %s; a deposed "+
 			"leader sends one only every %v, so elections are late but not prevented",
 			s.to, s.row.message, interval.Round(time.Millisecond)))
 		return

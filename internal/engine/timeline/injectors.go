@@ -3,7 +3,6 @@ package timeline
 import (
 	"slices"
 
-	"raftsim/internal/engine/observe"
 	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
@@ -17,12 +16,8 @@ func Step(p *Play, step func()) {
 	fingerprint, known := p.World.Fingerprint(), len(p.timeline.faults.All())
 	step()
 	for _, f := range p.timeline.faults.All()[known:] {
-		switch {
-		case len(f.Nodes) == 0: // it was rejected, or concerns no single node
-		case f.Kind == script.Wipe{}.Verb():
+		if f.Kind == (script.Wipe{}).Verb() && len(f.Nodes) > 0 { // a rejected one has no node
 			p.timeline.wiped(f.Nodes[0])
-		case slices.Contains([]string{script.Pause{}.Verb(), fault.Clock, fault.Timers, fault.Timeouts}, f.Kind):
-			observe.Unsteady(p.Watch)
 		}
 	}
 	if p.World.Fingerprint() == fingerprint {

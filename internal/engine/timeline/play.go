@@ -171,6 +171,7 @@ func (p *Play) start(id raft.NodeID, env replica.Env) (replica.Process, error) {
 	o := p.options(options)
 	p.timeline.faults.Replace(nodeSlot(fault.Timeouts, id), nil) // those from Go code do not survive a crash
 	o.Timeouts = p.Timeouts(id)
+	observe.BootTimeouts(p.Watch.Node(id), o.Timeouts)
 	if p.Watch.Node(id).Wiped || int(id) > p.Scenario.Cluster.Nodes {
 		o.Voters, o.Incarnation = nil, p.membership.assigned(id)
 	}

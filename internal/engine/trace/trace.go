@@ -24,6 +24,8 @@ type Event struct {
 	Node Node
 	// Inputs is the length of the trace's recording before the event.
 	Inputs int
+	// ID is the event of the simulation.
+	ID uint64
 }
 
 // Actor returns the node whose state the event holds.
@@ -42,6 +44,7 @@ type Position struct{ Term, Index int64 }
 
 // simulation is the part of a [sim.World] that a trace consults.
 type simulation interface {
+	Event() sim.EventID
 	Now() time.Duration
 	Boots(raft.NodeID) uint32
 }
@@ -135,6 +138,7 @@ func (t *Trace) Add(m *wire.Message, delivered bool) {
 	}
 	n := t.Refresh(id)
 	e := &Event{Message: m, At: t.world.Now(), Delivered: delivered, Place: t.Mark(), Node: *n}
+	e.ID = uint64(t.world.Event())
 	if t.Recording != nil {
 		e.Inputs = t.Recording.Len()
 	}

@@ -36,7 +36,7 @@ type continuation struct {
 	// passed lists the distinct failures after which the run has continued, and keys their identities.
 	passed []Failure
 	keys   []failureKey
-	// deviations holds the first warning of each code.
+	// deviations holds the first warning or wrong timer of each code.
 	deviations []Failure
 	// optional is set once the run has continued after a failure that would end it without options.
 	optional bool
@@ -124,7 +124,7 @@ func (c *continuation) continues(f *observe.Finding) bool {
 	if ignore := c.r.opts.ignore; ignore != nil && ignore(f) {
 		return true
 	}
-	if f.Warning {
+	if f.Warning || f.Origin == failure.FromTimer {
 		return c.deviates(f)
 	}
 	if f.Property == script.Progress && f.Code == stuckAtSnapshot.Code {

@@ -6,8 +6,8 @@ import (
 	"raftsim/internal/engine/observe"
 )
 
-// deviates records a warning, and reports whether the run continues. It ends at a warning that it selects by its ID, so
-// that a warning is explained and shrunk like a failure.
+// deviates records a warning or a wrong timer, and reports whether the run continues. It ends at one that it selects by
+// its ID, so that a warning is explained and shrunk like a failure.
 func (c *continuation) deviates(f *observe.Finding) bool {
 	id := failureID(f, nil)
 	switch {
@@ -20,4 +20,23 @@ func (c *continuation) deviates(f *observe.Finding) bool {
 	one.Verdict, one.Selector, one.Detail = Pass, id, f.Detail
 	c.deviations = append(c.deviations, one)
 	return true
+}
+
+// timerFailures returns the wrong timers as failures. They are reported as such only if no failure has ended the run,
+// because the harm that a wrong timer does says more about it.
+func (c *continuation) timerFailures() (failures []Failure) {
+	for _, d := range c.deviations {
+		if !d.Finding.Warning {
+			d.Verdict, d.Selector = Violation, ""
+			failures = append(failures, d)
+		}
+	}
+	return failures
+}
+
+// deviationsBeside returns the deviations that are not among a run's failures.
+func (c *continuation) deviationsBeside(failures []Failure) []Failure {
+	return slices.DeleteFunc(slices.Clone(c.deviations), func(d Failure) bool {
+		return slices.ContainsFunc(failures, func(f Failure) bool { return f.Finding == d.Finding })
+	})
 }

@@ -242,7 +242,7 @@ func (r *Run) result() Result {
 		res.describe(&found[0])
 		res.Others = append(res.Others, found[1:]...)
 	}
-	res.Deviations = r.continuation.deviations
+	res.Deviations = r.continuation.deviationsBeside(found)
 	r.warnDiskless(&res)
 	r.turn(&res)
 	res.Obligations = slices.Clip(r.plan)

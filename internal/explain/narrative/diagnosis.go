@@ -223,6 +223,11 @@ func locate(q query, v *Violation, d Diagnosis) Diagnosis {
 		return d
 	}
 	at := v.at
+	if v.about(failure.Timers) && d.Damage.Node == d.Node {
+		at = q.Place(d.Damage.Event)
+		d.Trigger, d.Action, d.Damage = q.moment(triggerOf(q, at)), d.Damage, Moment{}
+		return d
+	}
 	if d.Node = cmp.Or(d.Node, v.Fields.Node); d.Node == raft.None && len(v.Nodes) == 1 {
 		d.Node = v.Nodes[0]
 	}

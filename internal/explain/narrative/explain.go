@@ -116,6 +116,9 @@ type Context struct {
 	output []string
 	// commands lists the latest commands of a user's state machine, with their results.
 	commands []string
+	// timers describes the timers that matter, and namesTimer is set once the summary mentions one.
+	timers     []string
+	namesTimer bool
 }
 
 // Section is a titled list of sentences.
@@ -131,6 +134,7 @@ func (c *Context) Sections() []Section {
 		{"last output of the command", c.output},
 		{"latest commands, with the results of a machine that was never restored", c.commands},
 		{"state at " + words.Duration(c.WaitingAt), c.Waiting},
+		{"timers", c.timers},
 		{"what repeats", c.Repeats},
 		{"lost in power failures", c.Lost},
 		{"other faults and actions before the failure", c.Faults},
@@ -204,6 +208,8 @@ func Explain(r *recording.Run, v *Violation) (x Explanation) {
 		v.at = operations(f, v)
 		d = f.diagnose(v, historyCauses)
 		x.StaleRead = staleRead(f, v, &d)
+	case v.about(failure.Timers):
+		d = wrongTimer(f, v)
 	case v.miscounts():
 		d = wrongCount(f, v)
 		x.StaleRead = staleRead(f, v, &d)
@@ -241,6 +247,7 @@ func Explain(r *recording.Run, v *Violation) (x Explanation) {
 	case !v.LossesIrrelevant && !v.LossesUntested:
 		x.Lost = lostChanges(f, v.at, v.Nodes)
 	}
+	x.timers = timerLines(f.query, v)
 	addRedirects(f, v.at)
 	addActions(f, v.at)
 	chosen := f.choose()

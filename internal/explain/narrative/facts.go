@@ -28,7 +28,7 @@ func (a accepted) refuted(q query, _ *Violation) bool {
 	replies := slices.DeleteFunc(slices.Clone(q.Traffic), func(t recording.Transmission) bool {
 		return t.Event != a.event || t.Delivered || t.Kind != wire.AppendReply || t.From != e.Node || t.To != e.From
 	})
-	return len(replies) > 0 && !slices.ContainsFunc(replies, succeeds)
+	return e.Refuses && !e.Grants || len(replies) > 0 && !slices.ContainsFunc(replies, succeeds)
 }
 
 // nobodyLeads states that the cluster has had no leader at the end of a stall.

@@ -30,7 +30,7 @@ func preVoteReply(q query, request int) int {
 // only reason. It must have refused or, with CheckQuorum, not have answered.
 func whyWithheld(q query, i int) string {
 	e := &q.Events[i]
-	if !isPreVoteRequest(e) || q.Scenario == nil || q.outdated(i) {
+	if !isPreVoteRequest(e) || e.Grants || q.Scenario == nil || q.outdated(i) {
 		return ""
 	}
 	voter, cluster := q.Nodes[e.Node-1].At(i), &q.Scenario.Cluster
@@ -38,6 +38,9 @@ func whyWithheld(q query, i int) string {
 		return ""
 	}
 	reply := preVoteReply(q, i)
+	if reply < 0 && !e.Refuses && q.Events[len(q.Events)-1].At-e.At < cluster.Heartbeat {
+		return "" // the run has ended before a grant could show
+	}
 	if reply < 0 && !cluster.CheckQuorum || reply >= 0 && q.Events[reply].Kind != recording.NoVote {
 		return ""
 	}

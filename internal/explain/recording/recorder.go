@@ -26,6 +26,8 @@ type Recorder struct {
 
 	keep Keep
 	run  *verdict.Run
+	// flushTimers records the timers that are still running.
+	flushTimers func()
 
 	// current is the event under way, 0 before the first. open says that it is written down, and main is the place of the last that was.
 	current uint64
@@ -90,6 +92,7 @@ func (r *Recorder) Listen(o verdict.Options) verdict.Options {
 	o.AtEnd = func(run *verdict.Run) {
 		r.begin(run)
 		r.settle()
+		r.flushTimers()
 		r.resolveActions()
 		r.resolveFaults()
 		r.powerFailures()
@@ -109,9 +112,19 @@ func (r *Recorder) begin(run *verdict.Run) {
 		r.run, r.Scenario = run, run.Scenario()
 		r.voters()
 		r.listenToWire(run.Watch())
+		observe.OnReply(run.Watch(), r.replied)
+		r.flushTimers = observe.RecordTimers(run.Watch(), r.addTimer)
 		for _, n := range run.Watch().Nodes() {
 			r.Nodes = append(r.Nodes, newTrack(n.ID))
 		}
+	}
+}
+
+// replied notes a reply in the event that sends it, since a run may end before it arrives.
+func (r *Recorder) replied(positive bool) {
+	if r.open {
+		e := &r.Events[r.main]
+		e.Grants, e.Refuses = e.Grants || positive, e.Refuses || !positive
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/timers"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
@@ -55,6 +56,7 @@ type Run struct {
 	// Responses holds a real server's status and body for the index of an [Answer].
 	Responses map[int]string
 
+	timers      []timers.Span
 	memberships []membership
 	places      map[uint64]int
 }
@@ -85,6 +87,9 @@ type Event struct {
 	Written bool
 	// Redirected is the node that gave an answer, if From redirected the request to it.
 	Redirected raft.NodeID
+	// Grants reports that the node sent a vote, a pre-vote or an acknowledgement during the event, and Refuses that it
+	// sent a refusal of one. Either may never arrive. Both are false for decoded messages; see [Run].Traffic.
+	Grants, Refuses bool
 	// Expires reports that a leader appended an entry that expires sessions.
 	Expires bool
 

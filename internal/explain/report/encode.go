@@ -39,6 +39,7 @@ type data struct {
 	// Logs has, for each node, changes of its log: event, from which index on, how many runs, then first index and term of each.
 	Logs   [][]int64 `json:"logs"`
 	Spells []jsSpell `json:"spells"`
+	Timers jsTimers  `json:"timers"`
 
 	Standings []jsStanding `json:"standings"`
 	Splits    []jsSplit    `json:"splits"`
@@ -137,7 +138,7 @@ func encode(r *recording.Run, p *Page, told []step) ([]byte, error) {
 			d.Steps = append(d.Steps, jsStep{i + s.Part, told[k].Text, told[k].Notes, s.Fails})
 		}
 	}
-	d.Focus, d.Standings = focus(r, p), standings(r)
+	d.Focus, d.Standings, d.Timers = focus(r, p), standings(r), encodeTimers(r)
 	for _, s := range narrative.Splits(r) {
 		for _, id := range s.Candidates {
 			d.Splits = append(d.Splits, jsSplit{id, s.Term})

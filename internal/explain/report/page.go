@@ -81,7 +81,7 @@ type Command struct{ Does, Line string }
 var files embed.FS
 
 // scripts are the parts of the page's program, in the order in which they need each other.
-var scripts = []string{"model.js", "axis.js", "draw.js", "panel.js", "logs.js", "main.js"}
+var scripts = []string{"model.js", "axis.js", "timers.js", "draw.js", "panel.js", "logs.js", "main.js"}
 
 // Write writes the page of a run that was recorded.
 func Write(w io.Writer, r *recording.Run, p *Page) error {

@@ -145,7 +145,16 @@ func join(a script.Join, s *timeline.Started) string {
 
 func traffic(rpcs []string, ends [][]raft.NodeID) string {
 	what := strings.TrimSpace(strings.Join(rpcs, ", ") + " messages")
-	return fmt.Sprintf("%s from %s to %s", what, endpoints(ends[0]...), endpoints(ends[1]...))
+	from, to := withoutSole(ends[0], ends[1]), withoutSole(ends[1], ends[0])
+	return fmt.Sprintf("%s from %s to %s", what, endpoints(from...), endpoints(to...))
+}
+
+// withoutSole omits from a list the only node at the other end, which sends itself nothing.
+func withoutSole(ids, other []raft.NodeID) []raft.NodeID {
+	if len(other) != 1 || len(ids) == 1 {
+		return ids
+	}
+	return slices.DeleteFunc(slices.Clone(ids), func(id raft.NodeID) bool { return id == other[0] })
 }
 
 func timeouts(a script.SetTimeouts, nodes string) string {

@@ -120,7 +120,7 @@ func (s *server) subject() *subject.Subject {
 		Name: s.file.Name.Text, Version: s.desc.programs.Version(), Boot: s.boot, Plain: s.file.Client.Raftd == nil,
 		Lacks: []string{subject.LeaseReads}, Tolerates: s.operatorFaults(),
 		Timing: s.found.Timing, Server: true, NoCAS: s.found.Operations&capability.CAS == 0, Declared: s.capabilities(),
-		Unjudged: s.file.Waived(),
+		Unjudged: s.file.Waived(), ExactTimers: s.file.ExactTimers,
 	}
 	s.offerActivities(under.Declared)
 	for _, fault := range s.file.SkipFaults {

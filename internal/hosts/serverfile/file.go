@@ -49,6 +49,7 @@ type File struct {
 
 	Voters          int           `key:"voters" doc:"The most nodes that vote, if the server chooses them itself."`
 	ElectionTimeout *Range        `key:"election_timeout" doc:"The server's own election timeout, if it is fixed."`
+	ExactTimers     bool          `key:"exact_timers" doc:"Makes a timer outside its bounds a failure, not a warning."`
 	Startup         time.Duration `key:"startup" doc:"Time from the start of the server to its first election."`
 	Features        []Text        `key:"features" doc:"Raft extensions that the server has: pre_vote, check_quorum."`
 	ClockDrift      *script.PPM   `key:"clock_drift" doc:"The most drift that the server's leases allow for, such as 5%."`

@@ -18,13 +18,14 @@ const (
 	PromisePreVote       = "promises/pre-vote"
 	PromiseStickiness    = "promises/stickiness"
 	PromiseTransfer      = "promises/transfer"
+	PromiseTimers        = "promises/timers"
 )
 
 // Waivable returns the names that [Set].Waived may list.
 func Waivable() []string {
 	return slices.Concat(checker.Properties(), []string{
 		script.Promises, PromiseApplyOrder, PromiseRejection, PromiseMembership, PromiseRemovedLeader,
-		PromiseCheckQuorum, PromisePreVote, PromiseStickiness, PromiseTransfer,
+		PromiseCheckQuorum, PromisePreVote, PromiseStickiness, PromiseTransfer, PromiseTimers,
 	})
 }
 

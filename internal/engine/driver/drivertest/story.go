@@ -29,6 +29,9 @@ func (s *Story) Now() time.Duration { return s.Time }
 
 func (s *Story) Boots(id raft.NodeID) uint32 { return s.Reboots[id] + 1 }
 
+// Event returns 0, because a story has no events.
+func (s *Story) Event() sim.EventID { return 0 }
+
 func NewStory() *Story {
 	s := &Story{}
 	timeout := script.DurationRange{Min: time.Second, Max: 2 * time.Second}

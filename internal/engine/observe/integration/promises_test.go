@@ -32,8 +32,8 @@ func TestSkippedPromisesAreNamed(t *testing.T) {
 		"promises/check-quorum: the subject does not guarantee it",
 		"promises/pre-vote: no node sent a PreVote request",
 	})
-	require.Contains(t, run(isolatedLeader+"  - {during: 2s..5s, pause: all}").NotJudged,
-		"promises/check-quorum: the scenario pauses nodes or changes the pace of their clocks, timers or disks")
+	require.Equal(t, scenarios.Pass, run(isolatedLeader+"  - {during: 1500ms..5800ms, pause: all}").Verdict)
+	scenariotest.RequireViolation(t, run(isolatedLeader+"  - {during: 2s..3s, pause: all}"), script.Promises, "still leads")
 }
 
 func TestCheckQuorumAppliesToProcesses(t *testing.T) {

@@ -1,8 +1,6 @@
 package membership
 
 import (
-	"fmt"
-
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/nodeset"
 	"raftsim/internal/engine/situation"
@@ -95,7 +93,13 @@ func timeOutRemovedNode(d *situation.Tester) {
 		d.Saw(removedCandidate, 1)
 	case request != nil && request.Place < deposed.Place && !d.Over():
 		d.Saw(removedCandidate, 1)
-		d.Evidence.Warning = fmt.Sprintf("%v deposed the leader %v after its own removal; voters that ignore candidates "+
-			"while they hear from a leader prevent that (dissertation §4.2.3)", removed, leader)
+		f := failure.Fields{Node: removed, Peer: leader, Events: []uint64{request.ID}}
+		d.Warn(removedNodeDisrupts, f, removedNodeDisrupts.Message(f)+"; "+removedNodeDisrupts.Rule)
 	}
 }
+
+var removedNodeDisrupts = failure.Define(failure.Kind{
+	Check: script.Promises, Code: "removed-node-deposes-leader",
+	Detail: "{node} deposed the leader {peer} after its own removal",
+	Rule:   "voters that ignore candidates while they hear from a leader prevent that (dissertation §4.2.3)",
+})

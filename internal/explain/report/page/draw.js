@@ -319,6 +319,7 @@ class Drawing {
       const k = Math.max(0, starts.findIndex((_, k) => room(k) > 8 * name.length));
       this.words(texts, starts[k] + 15, y + BAND / 2 + 0.5, room(k), ink, font, plate);
     }
+    drawTimers(this, node.id, top + this.parts.band / 2 - 1);
     this.logs(node, top + this.parts.log);
     for (const s of this.spells[node.id - 1]) this.spell(s, top + this.parts.spell + s.slot * SPELL);
   }

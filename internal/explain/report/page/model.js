@@ -43,6 +43,7 @@ class Run {
     }
     this.nodes = d.nodes.map((states, n) => new Node(n + 1, states, d.logs[n]));
     this.spells = d.spells || [];
+    this.timers = readTimers(d.timers);
     this.standings = (d.standings || []).map(s => ({ ...s, kind: STANDING }));
     this.output = d.output || [];
     this.preVotes = new Set(d.preVotes);

@@ -45,6 +45,7 @@ class Panel {
         box.append(p);
       }
     }
+    if (i >= 0) box.append(...describeTimers(this.run, i).map(text => make('p', text)));
   }
 
   links(i) {

@@ -1,0 +1,181 @@
+package observe
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/timers"
+	"raftsim/internal/failure"
+	"raftsim/internal/fault"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// timerWatch connects a [timers.Monitor] to the run. A program has one for its reports, and one for its messages.
+type timerWatch struct {
+	*timers.Monitor
+	w    *Watch
+	wire bool
+	// seen lists the kinds that have been reported.
+	seen []*failure.Kind
+}
+
+// watchTimers creates the monitors that the subject's evidence allows.
+func (w *Watch) watchTimers() {
+	if !w.promises.on {
+		return
+	}
+	add := func(e timers.Evidence) *timerWatch {
+		t := &timerWatch{w: w, wire: e == timers.Wire}
+		t.Monitor = timers.New(w.world, t, len(w.all), e, e == timers.Exact || w.Subject.ExactTimers)
+		w.timers = append(w.timers, t)
+		return t
+	}
+	caps, evidence := w.Subject.Capabilities(), timers.State
+	switch {
+	case w.promises.exact:
+		evidence = timers.Exact
+	case caps.HasAny(capability.Sandboxed | capability.Native):
+		evidence, w.wireTimers = timers.Reports, add(timers.Wire)
+	}
+	if w.promises.allExcluded() == "" {
+		state := add(evidence)
+		for _, n := range w.all {
+			n.timers = state.Node(n.ID)
+		}
+	}
+	fault.WatchPace(w.world.Faults(), w.paced)
+}
+
+// BootTimeouts records the timeouts of a boot that is about to begin.
+func BootTimeouts(n *Node, t raft.Timeouts) { n.timeouts = t }
+
+func (w *Watch) timerSettings(n *Node) timers.Settings {
+	s := timers.Settings{
+		Timeouts:    n.timeouts,
+		PreVote:     n.Options.PreVote && w.Subject.Has(subject.PreVote),
+		CheckQuorum: n.Options.CheckQuorum && w.Subject.Has(subject.CheckQuorum),
+		StepDown:    w.promises.stepDownLimit(n),
+	}
+	if n.Options.Reads == script.ReadsLease {
+		s.Lease = n.Options.Lease
+	}
+	if w.Subject != nil {
+		s.Startup = w.Subject.Timing.Startup
+	}
+	if ticker, ok := w.world.Process(n.ID).(interface {
+		TimerBounds() (raft.Timeouts, time.Duration)
+	}); ok {
+		s.Timeouts, s.Tick = ticker.TimerBounds()
+	}
+	return s
+}
+
+func (w *Watch) paced(p fault.Pace) {
+	if int(p.Node) >= len(w.nodes) {
+		return
+	}
+	n := &w.nodes[p.Node]
+	switch was, set := n.timeouts, p.Timeouts; p.Change {
+	case fault.TimerForced:
+		n.election.forced = max(n.election.term, n.Seen.Term, n.election.forced) + 1
+	case fault.TimeoutsSet:
+		set = raft.Timeouts{
+			ElectionMin: cmp.Or(set.ElectionMin, was.ElectionMin), ElectionMax: cmp.Or(set.ElectionMax, was.ElectionMax),
+			Heartbeat: cmp.Or(set.Heartbeat, was.Heartbeat),
+		}
+		if set.ElectionMin <= set.ElectionMax { // or else the node keeps its timeouts
+			n.timeouts = set
+		}
+	}
+	for _, t := range w.timers {
+		t.Node(n.ID).Pace(p)
+		if p.Change == fault.TimeoutsSet {
+			t.Node(n.ID).Configure(w.timerSettings(n))
+		}
+	}
+}
+
+// showTimers passes a node's new state to its monitor.
+func (w *Watch) showTimers(n *Node) {
+	if n.timers == nil || n.Shows() == subject.ShowsNothing {
+		return
+	}
+	c := w.promises.configuration(n)
+	self := cmp.Or(MemberOf(c.Voters, n.ID), MemberOf(c.Outgoing, n.ID))
+	knows := n.Configuration() != nil || int(n.ID) <= w.Scenario.Cluster.Nodes && !n.Wiped && w.Members.Index == 0
+	n.timers.Shows(&n.Seen, self != nil && n.Is(*self) && knows)
+}
+
+// RecordTimers passes each run of a timer to a function. The caller calls flush at the end of the run.
+func RecordTimers(w *Watch, record func(timers.Span)) (flush func()) {
+	for _, t := range w.timers {
+		t.Record(record)
+	}
+	return func() {
+		for _, t := range w.timers {
+			t.Flush()
+		}
+	}
+}
+
+// TimersSuspended reports whether a fault has suspended the check of a timer.
+func TimersSuspended(w *Watch) bool {
+	return slices.ContainsFunc(w.timers, func(t *timerWatch) bool { return t.Suspended() && t.reliable() })
+}
+
+// reliable reports whether the monitor has seen all that can restart a timer.
+func (t *timerWatch) reliable() bool {
+	ww := t.w.wire
+	return !t.wire || t.w.wireShows() && !ww.hasGroups && !ww.sideFed && ww.skipped == nil
+}
+
+// Members implements [timers.Cluster]. Messages do not show which configuration a node has once it has changed.
+func (t *timerWatch) Members(id raft.NodeID) *raft.Configuration {
+	w, p := t.w, &t.w.promises
+	if t.wire && (!w.wire.check.QuorumsChecked() || len(p.joins)+len(p.learners)+len(p.removals) > 0 ||
+		w.nodes[id].Wiped || w.Subject.Declared != nil && w.Subject.Declared.MaxVoters > 0) {
+		return nil
+	}
+	return p.configuration(&w.nodes[id])
+}
+
+// Quorum implements [timers.Cluster].
+func (t *timerWatch) Quorum(id raft.NodeID, selected func(raft.NodeID) bool) bool {
+	return QuorumOf(t.w.promises.configuration(&t.w.nodes[id]), func(m raft.Member) bool { return selected(m.ID) })
+}
+
+// Intact implements [timers.Cluster]. A node that crashes before its first sync also comes back as another member.
+func (t *timerWatch) Intact(id raft.NodeID) bool {
+	n := &t.w.nodes[id]
+	return !n.Wiped && !n.PutBack && !n.reborn
+}
+
+// Status implements [timers.Cluster].
+func (t *timerWatch) Status(id raft.NodeID) raft.Status { return t.w.Status(&t.w.nodes[id]) }
+
+// Breach implements [timers.Cluster].
+func (t *timerWatch) Breach(k *failure.Kind, f failure.Fields) {
+	w, part := t.w, capability.PromiseTimers
+	switch k {
+	case timers.LeaderWithoutQuorum:
+		part = capability.PromiseCheckQuorum
+	case timers.VoteDespiteLeader:
+		part = capability.PromiseStickiness
+	}
+	if slices.Contains(t.seen, k) || !t.reliable() || w.Subject.Capabilities().Waives(part) {
+		return
+	}
+	t.seen = append(t.seen, k)
+	switch {
+	case !t.Fails(k):
+		Warn(w, k, f)
+	case k != timers.LeaderWithoutQuorum:
+		w.fail(failure.FromTimer, k, f, nil)
+	case t.wire || w.promises.applies(partCheckQuorum):
+		w.Fail(k, f)
+	}
+}

@@ -1,0 +1,336 @@
+package timers
+
+import (
+	"fmt"
+	"time"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// election is the election timer of a follower or a candidate (Raft paper Figure 2).
+type election struct {
+	// following is the leader whose append is the latest restart, or None. Its next one within promptAppend only moves
+	// must.
+	following    raft.NodeID
+	promptAppend time.Duration
+	// must is the latest required restart, or zero, and may the latest optional one.
+	must, may Stamp
+	// expiries counts the timeouts since must whose exact time is unknown.
+	expiries int
+	// ripe is the last time at which the timer may have fired without showing it yet, and campaigned the last at which
+	// it has shown.
+	ripe, campaigned time.Duration
+	// urged is the term of the latest TimeoutNow. forced is set from a forced timeout until the next restart.
+	urged  raft.Term
+	forced bool
+	// unpaired is set if must rests on a reply that may answer an earlier request.
+	unpaired bool
+	suspects suspects
+	// unproven is an overdue election that the wire may just not have shown.
+	unproven *failure.Fields
+	// reported is the restart whose overdue timer has been reported, and votedIn the term of the last vote on the wire.
+	reported Stamp
+	votedIn  raft.Term
+	streak   streak
+}
+
+// request is a message that restarts the timer if its receiver accepts it.
+type request struct {
+	Stamp
+	term raft.Term
+	call uint64
+}
+
+// suspects describes the messages since the last restart that should not restart the timer.
+type suspects struct {
+	// last is the latest of them, and kinds the latest of each kind.
+	last  suspect
+	kinds []suspect
+}
+
+type suspect struct {
+	Stamp
+	kind wire.Kind
+	term raft.Term
+	// refused is set once the node has refused a request for its vote or pre-vote.
+	refused bool
+}
+
+func (s *suspect) asksForVote() bool { return s.kind == wire.Vote || s.kind == wire.PreVote }
+
+// restarted returns the last moment at which the timer may have restarted.
+func (n *Node) restarted() Stamp {
+	if n.must.Cause != 0 && n.must.At >= n.may.At {
+		return n.must
+	}
+	return n.may
+}
+
+func (n *Node) mayRestart(s Stamp) {
+	if n.role != raft.Leader {
+		n.checkOverdue()
+		n.checkPostponed(false)
+		n.closeElection(Restarted)
+	}
+	if s.Cause != Campaigned {
+		n.streak = streak{}
+	}
+	if s.Cause == GrantedVote {
+		n.lease.renewed = s
+	}
+	n.may, n.following, n.suspects = s, raft.None, suspects{kinds: n.suspects.kinds[:0]}
+}
+
+// mustRestart records a required restart, which happened at s or since.
+func (n *Node) mustRestart(s Stamp) {
+	n.mayRestart(n.stamp(s.Cause, s.Peer))
+	n.require(s)
+}
+
+func (n *Node) require(s Stamp) {
+	if s.At < n.must.At {
+		return
+	}
+	elapsed, certain := n.Elapsed(n.must.At)
+	if s.Cause != Campaigned && !n.exact() && (!certain || n.must.Cause == 0 || elapsed >= n.limits.shortest) {
+		n.ripe = n.m.world.Now()
+	}
+	n.noteLeaderContact()
+	n.must, n.expiries, n.unpaired, n.forced = s, 0, false, false
+}
+
+// heardLeader handles a message from the leader of the node's term or a later one.
+func (n *Node) heardLeader(from raft.NodeID, m message) {
+	s := n.stamp(Append, from)
+	if m.kind == wire.Snapshot {
+		s.Cause = Snapshot
+	}
+	n.mayRestart(s)
+	n.lease.renewed = s
+	switch q := &n.peers[from].append; {
+	case m.kind == wire.Snapshot && !n.exact(): // heartbeats may restart the timer in its place
+	case n.role == raft.Follower && n.leader == from && m.term == n.term && n.m.declared && n.m.cluster.Intact(n.id):
+		n.require(s)
+		*q = request{}
+		if s.Cause == Append {
+			n.following = from
+		}
+	case m.call != 0 || q.Cause == 0 || q.term != m.term:
+		*q = request{s, m.term, m.call}
+	}
+}
+
+// answeredLeader handles the reply that shows that the node has handled a leader's message.
+func (n *Node) answeredLeader(to raft.NodeID, m message) {
+	q := &n.peers[to].append
+	if q.Cause == 0 || q.call != m.call && m.call != 0 {
+		return
+	}
+	if m.term == q.term && m.term >= n.term {
+		if n.m.evidence == Wire { // the handler may have run only now
+			n.mayRestart(n.stamp(q.Cause, to))
+		}
+		if m.ok || n.m.declared {
+			n.require(q.Stamp)
+			n.unpaired = n.m.evidence == Wire && m.call == 0
+		}
+	}
+	*q = request{}
+}
+
+func (n *Node) answeredCandidate(to raft.NodeID, m message) {
+	q := &n.peers[to].vote
+	switch s := &n.suspects.last; {
+	case !m.ok:
+		s.refused = s.refused || s.Peer == to && s.kind+1 == m.kind
+	case m.kind == wire.PreVoteReply:
+		n.lease.unanswered = nil
+		if !n.exact() {
+			n.mayRestart(n.stamp(GrantedPreVote, to))
+		}
+	case n.m.evidence != Wire: // the state shows the vote
+	case q.term == m.term && m.term == n.term && m.term > n.votedIn && (m.call == 0 || m.call == q.call):
+		n.mustRestart(q.Stamp)
+		n.votedIn, n.unpaired = m.term, m.call == 0
+	default:
+		n.mayRestart(n.stamp(GrantedVote, to))
+	}
+}
+
+// suspect notes a message that should not restart the timer, so that a late election can be traced to it.
+func (n *Node) suspect(from raft.NodeID, m message) {
+	if n.role == raft.Leader {
+		return
+	}
+	n.checkOverdue()
+	all := &n.suspects
+	all.last, n.following = suspect{Stamp: n.stamp(OtherMessage, from), kind: m.kind, term: m.term}, raft.None
+	for i := range all.kinds {
+		if all.kinds[i].kind == m.kind {
+			all.kinds[i] = all.last
+			return
+		}
+	}
+	all.kinds = append(all.kinds, all.last)
+}
+
+// usesPreVote reports whether the node's next election may follow pre-votes instead of a timeout.
+func (n *Node) usesPreVote(role raft.Role) bool {
+	return role == raft.PreCandidate || !n.exact() && (n.m.preVotes || n.settings.PreVote)
+}
+
+// wonPreVotes handles an election that no timeout has caused. It may share its timeout with the pre-votes.
+func (n *Node) wonPreVotes() {
+	s := n.stamp(Campaigned, raft.None)
+	n.mayRestart(s)
+	n.streak = streak{}
+	if n.exact() {
+		n.require(s)
+	}
+}
+
+// sentPreVote handles a request for a pre-vote. Further rounds change neither role nor term, so nothing else shows
+// them. Another Raft may repeat a request within a round, or send it long after the round has begun.
+func (n *Node) sentPreVote(to raft.NodeID) {
+	first := n.role == raft.Follower && n.campaigned < n.must.At
+	if n.m.evidence == Wire && first {
+		dial := n.limits.lag + handshakeTrips*2*n.m.world.Link(n.id, to).Latency.Max
+		first = !n.peers[to].calling && n.ran(n.ripe) > dial && !n.obstructed(to, n.must.At, n.must.At)
+	}
+	if n.role != raft.Leader {
+		n.campaign(first || n.exact())
+	}
+}
+
+// campaign handles the start of an election or of a round of pre-votes. timedOut is false if it may have another cause
+// than the timer.
+func (n *Node) campaign(timedOut bool) {
+	now := n.stamp(Campaigned, raft.None)
+	if n.may.Cause == Campaigned && n.may.Event == now.Event { // another sign of the same campaign
+		return
+	}
+	timedOut = timedOut && (n.urged == 0 || n.urged < n.term) && n.voter
+	n.checkOverdue()
+	if timedOut {
+		n.checkEarly()
+		n.checkPostponed(true)
+		n.sample()
+		n.closeElection(Fired)
+	}
+	n.mayRestart(now)
+	n.campaigned, n.forced = now.At, false
+	switch {
+	case !timedOut && !n.exact():
+		n.noteLeaderContact()
+		n.must = Stamp{}
+	case n.m.evidence == Wire: // the request may have waited, so the timer has restarted at an unknown time
+		n.expiries++
+	default:
+		n.require(now)
+	}
+}
+
+// checkEarly checks that a timer that fires now has run for the shortest timeout.
+func (n *Node) checkEarly() {
+	elapsed, certain := n.Elapsed(n.must.At)
+	switch timeouts := time.Duration(n.expiries + 1); {
+	case n.must.Cause == 0 || elapsed >= timeouts*n.limits.shortest:
+		return
+	case !certain || n.ripe > 0 && n.ran(n.ripe) <= n.limits.lag:
+	case !n.exact() && n.m.cluster.Quorum(n.id, func(id raft.NodeID) bool { return id == n.id }):
+	case n.unpaired && n.obstructed(n.must.Peer, n.must.At, n.must.At):
+	default:
+		f := n.facts(n.must, elapsed, n.settings.ElectionMin)
+		f.OtherText = "campaigns"
+		if n.expiries > 0 {
+			f.OtherText = fmt.Sprintf("has campaigned %d times only", n.expiries+1)
+		}
+		n.breach(ElectionEarly, f)
+	}
+	n.noteLeaderContact()
+	n.may, n.must = n.restarted(), Stamp{}
+}
+
+// overdue returns for how long the timer has run since a moment, and reports whether that is too long.
+func (n *Node) overdue(since Stamp) (ran time.Duration, late bool) {
+	if !n.voter || n.m.world.Now()-since.At <= n.clock.atLeast(n.limits.longest) {
+		return 0, false
+	}
+	ran = n.ran(since.At)
+	if since.Cause == Booted {
+		ran -= n.settings.Startup
+	}
+	// A program's candidate may wait for its calls before it campaigns again.
+	waits := n.m.evidence == Wire && !n.m.declared && (n.role != raft.Follower || n.campaigned >= n.must.At)
+	return ran, ran > n.limits.longest && !waits
+}
+
+// checkOverdue reports a timer that has not fired, even if every message had restarted it.
+func (n *Node) checkOverdue() {
+	since := n.restarted()
+	ran, late := n.overdue(since)
+	if s := &n.suspects.last; late && s.Cause != 0 {
+		_, late = n.overdue(s.Stamp)
+	}
+	if !late || n.reported == since {
+		return
+	}
+	n.reported = since
+	n.reportLate(ElectionLate, since, n.facts(since, ran, n.settings.ElectionMax))
+}
+
+// checkPostponed reports a timer that is overdue only if the suspects have not restarted it. It blames a kind of
+// message if the timer has fired one timeout after the last of that kind, and of no other.
+func (n *Node) checkPostponed(fired bool) {
+	since, last := n.restarted(), &n.suspects.last
+	ran, late := n.overdue(since)
+	if !late || n.reported == since {
+		return
+	}
+	n.reported = since
+	var fitting []suspect
+	optional := false
+	for _, s := range n.suspects.kinds {
+		optional = optional || s.asksForVote() && !n.exact()
+		elapsed, certain := n.Elapsed(s.At)
+		if fired && certain && elapsed >= n.limits.shortest && n.ran(s.At) <= n.limits.longest {
+			fitting = append(fitting, s)
+		}
+	}
+	f, kind := n.facts(since, ran, n.settings.ElectionMax), ElectionLate
+	switch blamed := len(fitting) == 1 && n.m.draws.onTime; {
+	case blamed && fitting[0].asksForVote() && !n.exact() && !last.refused:
+		return // its grant may not have been seen
+	case blamed && fitting[0].asksForVote() && (fitting[0].kind == wire.Vote || !n.exact()):
+		kind = RestartedByRefusal
+	case optional:
+		return
+	case blamed:
+		kind = RestartedByMessage
+	}
+	if kind == ElectionLate {
+		f.OtherText = fmt.Sprintf("; it last received %v of term %d from %v", last.kind, last.term, last.Peer)
+		f.Events = append(f.Events, last.Event)
+	} else {
+		s := &fitting[0]
+		elapsed, _ := n.Elapsed(s.At)
+		f.Peer, f.Term, f.Name, f.OtherText = s.Peer, s.term, s.kind.String(), Rounded(elapsed).String()
+		f.Events = append(f.Events, s.Event)
+	}
+	n.reportLate(kind, since, f)
+}
+
+func (n *Node) reportLate(k *failure.Kind, since Stamp, f failure.Fields) {
+	s := n.m.cluster.Status(n.id)
+	switch {
+	case n.m.evidence == State && s.Applied < s.Commit: // an unapplied entry may be a membership change
+	case n.m.evidence == Wire && !n.wouldShowCampaign(since):
+		if k == ElectionLate {
+			n.unproven = &f
+		}
+	default:
+		n.breach(k, f)
+	}
+}

@@ -1,0 +1,75 @@
+package timers
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/fault"
+	"raftsim/raft"
+)
+
+// This file consults the record of faults, which is too slow for every event, once a timer appears to be wrong.
+
+var (
+	// networkFaults delay messages, but no timer.
+	networkFaults = []string{"partition", "cut", "hold", "heal", "loss", fault.Network}
+	// pacedFaults have no effect on a timer beyond the one that the clock accounts for.
+	pacedFaults = []string{"crash", "restart", "pause", fault.Clock, fault.Timers, fault.Timeouts}
+	// requests may make any node of a program campaign or step down, through messages that are not Raft's.
+	requests = []string{"transfer", "join", "remove", "stop", "upgrade", "run", "move", "wipe"}
+)
+
+// reconnectTime is added to twice the length of an outage, to cover the backoff of TCP and of RPC libraries.
+const reconnectTime = 2 * time.Second
+
+// disturbed reports whether a fault since a time has slowed the node's disk, threads or state machine, which its timers
+// may wait for.
+func (n *Node) disturbed(since time.Duration) bool {
+	w := n.m.world
+	if end := n.clock.slowSync; end > 0 && n.ran(end)-n.ran(since) <= n.limits.lag { // a pause delays its end
+		return true
+	}
+	return slices.ContainsFunc(w.Faults().All(), func(f *fault.Fault) bool {
+		switch {
+		case !f.Open() && f.End.At+n.limits.longest < since:
+			return false
+		case slices.Contains(requests, f.Kind):
+			return n.m.evidence == Wire
+		case f.Kind == "timeout": // a program's is forced by holding its messages
+			return n.m.evidence == Wire && slices.Contains(f.Nodes, n.id)
+		}
+		return slices.Contains(f.Nodes, n.id) && !slices.Contains(networkFaults, f.Kind) &&
+			!slices.Contains(pacedFaults, f.Kind)
+	})
+}
+
+// Exceeds reports whether the node has run undisturbed for longer than a limit since a virtual time.
+func (n *Node) Exceeds(since, limit time.Duration) bool {
+	return n.ran(since) > limit && (n.exact() || !n.disturbed(since))
+}
+
+// obstructed reports whether messages between the node and a peer may have been lost or delayed in a period.
+func (n *Node) obstructed(peer raft.NodeID, from, to time.Duration) bool {
+	w := n.m.world
+	for _, l := range [...]fault.Link{{From: n.id, To: peer}, {From: peer, To: n.id}} {
+		link := w.Link(l.From, l.To)
+		if link.Loss > 0 || link.Bandwidth > 0 || link.Tail.Chance > 0 || link.Some.Loss > 0 ||
+			4*link.Latency.Max > n.settings.ElectionMin {
+			return true
+		}
+	}
+	isEnd := func(id raft.NodeID) bool { return id == n.id || id == peer }
+	return slices.ContainsFunc(w.Faults().All(), func(f *fault.Fault) bool {
+		end := f.End.At + n.settings.ElectionMax
+		if n.m.evidence == Wire {
+			end += 2*(f.End.At-f.Start.At) + reconnectTime
+		}
+		switch {
+		case f.Start.At > to, !f.Open() && end < from, f.Kind == fault.Activity:
+			return false
+		case len(f.Links) > 0:
+			return slices.ContainsFunc(f.Links, func(l fault.Link) bool { return isEnd(l.From) && isEnd(l.To) })
+		}
+		return len(f.Nodes) == 0 || slices.ContainsFunc(f.Nodes, isEnd)
+	})
+}

@@ -1,0 +1,173 @@
+package timers
+
+import (
+	"time"
+
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// leadership is the state of a leader's timers.
+type leadership struct {
+	// promptBeat is the time within which the next append to a peer needs no check.
+	promptBeat time.Duration
+	// busy is set if the leader has had a reason other than its timer to send appends in the current window.
+	busy bool
+	// elected is the start of the leadership, and tenure the latest event after which all peers get a full timeout.
+	elected, tenure Stamp
+	configured      raft.Index
+	// window is the start of the period over which appends are counted, and log the leader's state then.
+	window Stamp
+	log    raft.Status
+	// ledAt is its latest message on the wire, and steadySince the first after which they have had no long gap.
+	ledAt, steadySince time.Duration
+}
+
+// peer records a node's exchanges with another node.
+type peer struct {
+	// sent is the node's last message as a leader, and heard the peer's last reply. contact is its last message of
+	// another kind.
+	sent, heard, contact time.Duration
+	// appends and entries count what was sent in the window. A snapshot counts as an entry.
+	appends, entries int
+	// neglected is the start of the windows in which the peer's log has ended at last, and it was sent no entry.
+	neglected Stamp
+	last      raft.Index
+	// calling is set while a request to the peer is unanswered.
+	calling bool
+	// append and vote are the peer's requests that await their replies.
+	append, vote request
+}
+
+func (n *Node) lead() {
+	n.leads, n.must, n.streak = n.term, Stamp{}, streak{}
+	n.elected = n.stamp(Elected, raft.None)
+	n.beginTenure(Elected)
+	n.window, n.busy = n.elected, true
+	for id := range n.peers {
+		p := &n.peers[id]
+		p.neglected = Stamp{}
+		if p.sent < n.elected.At {
+			p.sent = -raft.Never / 2
+		}
+	}
+}
+
+func (n *Node) leaderReceived(from raft.NodeID, m message) {
+	p, reply := &n.peers[from], answersLeader(m.kind) && m.term == n.term
+	if reply {
+		p.heard = n.m.world.Now()
+	} else {
+		p.contact = n.m.world.Now()
+	}
+	n.busy = n.busy || !reply || !m.ok || m.kind == wire.SnapshotReply
+}
+
+func (n *Node) leaderSent(to raft.NodeID, m message) {
+	p := &n.peers[to]
+	if m.kind != 0 && m.term < n.term {
+		return
+	}
+	if n.role == raft.Leader {
+		n.checkSilence(to)
+		n.recordHeartbeat(to)
+	}
+	p.sent = n.m.world.Now()
+	p.appends++
+	if m.payload || m.kind == 0 {
+		p.entries++
+	}
+	if n.m.evidence == Wire && n.role == raft.Leader { // only a message shows that it still leads
+		if p.sent-n.ledAt > n.limits.silence {
+			n.steadySince = p.sent
+		}
+		n.ledAt = p.sent
+		n.checkQuorum()
+		for id := range n.peers {
+			n.checkSilence(raft.NodeID(id))
+		}
+	}
+}
+
+// owesHeartbeats reports whether a leader must keep a peer from timing out.
+func (n *Node) owesHeartbeats(to raft.NodeID) bool {
+	return to != n.id && n.members != nil && (n.members.Voter(to) || n.exact() && n.members.Member(to))
+}
+
+// checkSilence checks that a leader contacts a peer at once, and then in every heartbeat interval (Figure 2).
+func (n *Node) checkSilence(to raft.NodeID) {
+	p := &n.peers[to]
+	since, kind, limit := Stamp{At: p.sent, Cause: SentAppend, Peer: to}, HeartbeatLate, n.limits.silence
+	if p.sent < n.tenure.At {
+		since = n.tenure
+	}
+	ran := n.ran(since.At)
+	if since.Cause == Elected && ran <= limit && n.m.evidence != Wire {
+		kind, limit = FirstHeartbeatLate, n.settings.Heartbeat/2+n.limits.lag
+	}
+	switch {
+	case ran <= limit || !n.owesHeartbeats(to):
+	case n.m.evidence == Wire && (p.calling || p.sent < n.elected.At || n.ran(max(p.heard, p.contact)) <= limit ||
+		n.obstructed(to, since.At, n.m.world.Now())): // it may wait for a reply or a connection
+	default:
+		f := n.facts(since, ran, n.settings.Heartbeat)
+		f.Peer = to
+		n.breach(kind, f)
+	}
+}
+
+// sweepPeers checks what a leader has sent since the last sweep, and starts the next window.
+func (n *Node) sweepPeers() {
+	log := n.m.cluster.Status(n.id)
+	idle := !n.busy && log.LastIndex == n.log.LastIndex && n.log.Commit == log.LastIndex
+	for id := range n.peers {
+		to, p := raft.NodeID(id), &n.peers[id]
+		if n.owesHeartbeats(to) && (n.m.evidence != Wire || n.m.declared) {
+			if n.m.evidence != Wire {
+				n.checkSilence(to)
+			}
+			if idle && p.entries == 0 && p.last == log.LastIndex {
+				n.checkRate(to)
+			}
+			n.checkRetry(to)
+		}
+		p.appends, p.entries = 0, 0
+	}
+	n.window, n.log, n.busy = Stamp{At: n.m.world.Now()}, log, false
+}
+
+// checkRate checks that an idle leader waits for its heartbeat timer.
+func (n *Node) checkRate(to raft.NodeID) {
+	elapsed, certain := n.Elapsed(n.window.At)
+	most := int(elapsed/max(n.settings.Heartbeat, 1)) + 3
+	if !n.exact() { // a separate heartbeat may be followed by an empty append
+		most *= 3
+	}
+	if sent := n.peers[to].appends; certain && sent > most {
+		f := n.facts(n.window, elapsed, n.settings.Heartbeat)
+		f.Peer, f.Count = to, uint64(sent)
+		n.breach(HeartbeatsTooFrequent, f)
+	}
+}
+
+// retryTimeouts is the number of longest election timeouts within which a leader sends lost entries again.
+const retryTimeouts = 3
+
+// checkRetry checks that a leader sends entries to a peer that answers and lacks committed ones (Raft paper §5.5).
+func (n *Node) checkRetry(to raft.NodeID) {
+	p, last, now := &n.peers[to], n.m.cluster.Status(to).LastIndex, n.m.world.Now()
+	stuck := p.entries == 0 && last == p.last && last < n.log.Commit && p.heard > n.window.At && n.window.Cause == 0 &&
+		n.m.cluster.Intact(to) && !n.obstructed(to, n.window.At, now) &&
+		n.m.world.HeldUp([]raft.NodeID{n.id, to}) < now+n.settings.ElectionMin
+	p.last = last
+	switch {
+	case !stuck:
+		p.neglected = Stamp{}
+	case p.neglected.At == 0:
+		p.neglected = n.window
+	case n.ran(p.neglected.At) > retryTimeouts*n.limits.longest && !n.m.nodes[to].disturbed(p.neglected.At):
+		f := n.facts(p.neglected, n.ran(p.neglected.At), retryTimeouts*n.settings.ElectionMax)
+		f.Peer, f.Last, f.Commit = to, last, n.log.Commit
+		n.breach(RetryLate, f)
+	}
+}

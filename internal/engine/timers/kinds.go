@@ -1,0 +1,101 @@
+package timers
+
+import (
+	"slices"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+)
+
+func define(code, detail, summary, rule string) *failure.Kind {
+	return failure.Define(failure.Kind{
+		Check: script.Promises, Code: code, Detail: detail, Summary: summary, Rule: rule, About: failure.Timers,
+	})
+}
+
+// definePostponement defines a restart by the wrong message. The monitor shows it by one late election, and the test of
+// a rule by a Count of messages during which there was none.
+func definePostponement(code, detail string) *failure.Kind {
+	return failure.Define(failure.Kind{
+		Check: script.Promises, Code: code, Detail: detail, Rule: ruleRestart, About: failure.Timers,
+		Summary: "The election timer of {node} fires {other_text} after {name} of term {term} from {peer}, which " +
+			"should not restart it; it was due within {bound} of {text}, {duration} earlier",
+		Summarize: func(f *failure.Fields) string {
+			if f.Count == 0 {
+				return ""
+			}
+			return "The election timer of {node} does not fire while {peer}, which cannot lead, sends it {name} {count} times"
+		},
+	})
+}
+
+const (
+	ruleRestart = "in Raft, a follower restarts its election timer only when it hears from the current leader or " +
+		"grants a vote (Figure 2); otherwise nodes that cannot lead keep it from campaigning"
+	ruleTransfer = "a leader refuses writes during a leadership transfer, and aborts the transfer after about an " +
+		"election timeout (dissertation §3.10)"
+	ruleLease = "with check_quorum, a follower ignores candidates for the shortest election timeout after it has " +
+		"heard from its leader, unless the leader has asked for the election (dissertation §4.2.3)"
+)
+
+// The deviations that no Raft may choose.
+var (
+	ElectionEarly = define("election-early",
+		"{node} {other_text} {duration} after {text}, but its election timeout is at least {bound}", "",
+		"in Raft, a node restarts its election timer when it hears from the leader, grants a vote or campaigns, and "+
+			"then waits for a whole timeout (Figure 2)")
+	ElectionLate = define("election-late",
+		"the election timer of {node} has not fired {duration} after {text}, but its timeout is at most "+
+			"{bound}{other_text}", "",
+		"in Raft, a voter campaigns once an election timeout passes in which it neither hears from the current leader "+
+			"nor grants a vote (Figure 2)")
+	RestartedByMessage = definePostponement("timer-restarted-without-leader",
+		"{node} restarts its election timer on {name} of term {term} from {peer}, which is not its current leader")
+	HeartbeatLate = define("heartbeat-late",
+		"{node}, leader of term {term}, sends {peer} nothing for {duration}, but its heartbeat interval is {bound}", "",
+		failure.RuleSendHeartbeats)
+	LeaderWithoutQuorum = define("leader-without-quorum",
+		"{node} still leads term {term}, and no majority of the voters has answered it for {duration}",
+		"{node} still leads term {term} although it has not heard from a majority for {duration}",
+		"with check_quorum, a leader that does not hear from a majority steps down, so that clients try another node")
+	TransferNotAborted = define("transfer-not-aborted",
+		"{node} still {other_text} {duration} after {text}, but its election timeout is at most {bound}", "", ruleTransfer)
+)
+
+// The deviations that cost only time or messages, or that another mechanism can make up for.
+var (
+	RestartedByRefusal = definePostponement("timer-restarted-by-refused-vote",
+		"{node} restarts its election timer although it does not grant {peer} its vote in term {term}")
+	TimeoutsRepeat = define("timeouts-repeat",
+		"{node} times out after {duration}, and {count} election timeouts {other_text}", "", failure.RuleRandomTimeouts)
+	FirstHeartbeatLate = define("first-heartbeat-late",
+		"{node} sends {peer} nothing for {duration} after it has won term {term}", "",
+		"in Raft, a new leader sends heartbeats at once, before another node times out (Figure 2)")
+	HeartbeatsTooFrequent = define("heartbeats-too-frequent",
+		"{node} is idle, and sends {peer} {count} heartbeats in {duration}, but its heartbeat interval is {bound}", "",
+		"an idle leader sends each follower one heartbeat per interval")
+	RetryLate = define("retry-late",
+		"{node} sends {peer} no entry for {duration}, although {peer} answers and has only {last} of {commit} "+
+			"committed entries", "",
+		"in Raft, a leader retries until every follower has its entries (§5.5)")
+	StepDownEarly = define("step-down-early",
+		"{node} stops leading term {term} only {duration} after {text}, but its election timeout is at least {bound}", "",
+		"a leader gives up only after an election timeout without replies from a majority (dissertation §6.2)")
+	VoteDespiteLeader = define("vote-despite-leader",
+		"{node} enters term {other_term} for the candidate {other} only {duration} after {text}", "", ruleLease)
+	LeaseOverrun = define("lease-overrun",
+		"{node} does not grant a {name} from {other}, whose log is up to date, {duration} after {text}", "", ruleLease)
+	TransferAbortedEarly = define("transfer-aborted-early",
+		"{node} accepts a write only {duration} after {text}", "", ruleTransfer)
+)
+
+// Fails reports whether a deviation is a failure, and not a warning. The built-in Raft chooses no deviation.
+func (m *Monitor) Fails(k *failure.Kind) bool {
+	if k == LeaderWithoutQuorum && m.evidence != Wire { // its limit allows for any timeouts that a subject may have
+		return true
+	}
+	required := []*failure.Kind{
+		ElectionEarly, ElectionLate, RestartedByMessage, HeartbeatLate, LeaderWithoutQuorum, TransferNotAborted,
+	}
+	return m.evidence == Exact || m.declared && slices.Contains(required, k)
+}

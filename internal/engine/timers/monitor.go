@@ -1,0 +1,251 @@
+// Package timers checks when the timers of a Raft fire, from its messages, roles and terms alone.
+//
+// For each timer, a [Monitor] keeps the last moment at which it must have restarted, and the last at which it may have.
+// The timer's action comes no sooner than its minimum after the first, and no later than its maximum after the second,
+// by the node's own clock. A fault suspends these checks only for its node and its duration; see clock.go.
+package timers
+
+import (
+	"time"
+
+	"raftsim/internal/failure"
+	"raftsim/raft"
+	"raftsim/sim"
+)
+
+// Evidence says how a monitor learns what nodes do.
+type Evidence uint8
+
+const (
+	// Exact is the state and the messages of the built-in Raft, whose policies are known.
+	Exact Evidence = iota
+	// State is the same for another Raft, which may show a change only after its pending write.
+	State
+	// Reports are the roles that a program reports at its own pace. They serve only the quorum check.
+	Reports
+	// Wire is decoded messages alone. A message may wait for a connection, so silence proves little.
+	Wire
+)
+
+// Cluster answers the questions that arise when a timer appears to be wrong.
+type Cluster interface {
+	// Members returns the configuration by which a node acts, or nil if that is unknown.
+	Members(id raft.NodeID) *raft.Configuration
+	// Quorum reports whether the selected nodes are a quorum of a node's configuration.
+	Quorum(id raft.NodeID, selected func(raft.NodeID) bool) bool
+	// Intact reports whether a node has never lost its disk. Otherwise, its peers may take it for another node.
+	Intact(id raft.NodeID) bool
+	// Status returns a node's log, as far as it is known.
+	Status(id raft.NodeID) raft.Status
+	// Breach receives a deviation.
+	Breach(*failure.Kind, failure.Fields)
+}
+
+// Monitor checks the timers of one cluster.
+type Monitor struct {
+	world    *sim.World
+	cluster  Cluster
+	evidence Evidence
+	// declared is set if the bounds are the subject's real ones.
+	declared bool
+	// nodes is indexed by ID.
+	nodes []Node
+	// sweepAt is the time of the next check of all timers.
+	sweepAt time.Duration
+	// preVotes is set once any node has asked for a pre-vote, and suspended once a fault has suspended a check.
+	preVotes, suspended bool
+	draws               draws
+	record              func(Span)
+}
+
+// Node monitors one node.
+type Node struct {
+	// due is the earliest time at which [Node.Check] has work.
+	due  time.Duration
+	term raft.Term
+	// leads is term while the node is a leader, and otherwise [noTerm].
+	leads raft.Term
+	// peers is indexed by ID.
+	peers []peer
+	election
+	leadership
+
+	m            *Monitor
+	id           raft.NodeID
+	role         raft.Role
+	vote, leader raft.NodeID
+	// up is set from the first sign of life after a boot.
+	up, voter bool
+	members   *raft.Configuration
+	base      raft.Index
+	settings  Settings
+	limits    limits
+	clock     clock
+	lease     lease
+	transfer  transfer
+	// closedAt is the end of the last recorded span.
+	closedAt time.Duration
+}
+
+const noTerm = ^raft.Term(0)
+
+// New returns a monitor for the nodes 1 to size.
+func New(w *sim.World, c Cluster, size int, e Evidence, declared bool) *Monitor {
+	m := &Monitor{world: w, cluster: c, evidence: e, declared: declared, nodes: make([]Node, size+1)}
+	peers := make([]peer, len(m.nodes)*len(m.nodes))
+	for id := range m.nodes {
+		n := &m.nodes[id]
+		n.m, n.id, n.leads, n.peers = m, raft.NodeID(id), noTerm, peers[id*len(m.nodes):][:len(m.nodes)]
+		n.clock.resumes = -1
+	}
+	return m
+}
+
+// Node returns the monitor of one node.
+func (m *Monitor) Node(id raft.NodeID) *Node { return &m.nodes[id] }
+
+// Suspended reports whether a fault has suspended a check.
+func (m *Monitor) Suspended() bool { return m.suspended }
+
+// Sweep checks all timers that may be overdue. A timer that never fires causes no event that would show it.
+func (m *Monitor) Sweep() {
+	var period time.Duration
+	for i := range m.nodes {
+		n := &m.nodes[i]
+		period = max(period, 2*n.settings.ElectionMax)
+		switch {
+		case !n.up || m.evidence == Reports:
+		case n.role == raft.Leader:
+			n.sweepPeers()
+		default:
+			n.checkOverdue()
+			n.checkLeaseOverrun()
+		}
+	}
+	m.sweepAt = m.world.Now() + period
+}
+
+// Boot starts the timers of a new process.
+func (n *Node) Boot(s Settings) {
+	clear(n.peers)
+	*n = Node{m: n.m, id: n.id, peers: n.peers, clock: n.clock, leads: noTerm}
+	n.Configure(s)
+}
+
+// Stop ends the timers of a process that has crashed.
+func (n *Node) Stop() {
+	if n.up && n.role != raft.Leader {
+		n.checkOverdue()
+		n.closeElection(Stopped)
+	}
+	n.up, n.leads, n.following = false, noTerm, raft.None
+	n.clock.setWaiting(n.m.world.Now(), false)
+}
+
+// Due reports whether [Node.Check] must be called after an event on the node.
+func (n *Node) Due(now time.Duration) bool { return now >= n.due }
+
+// Check checks the timers that are due.
+func (n *Node) Check() {
+	if n.m.world.Now() >= n.m.sweepAt {
+		n.m.Sweep()
+	}
+	n.due = n.m.sweepAt
+	if n.up && n.role == raft.Leader && n.m.evidence != Wire {
+		n.checkQuorum()
+		n.checkAcceptedWrite()
+	}
+}
+
+// Shows passes on the state of a node after a change. voter reports whether it may campaign.
+func (n *Node) Shows(s *raft.Status, voter bool) {
+	members := n.m.cluster.Members(n.id)
+	reconfigured := members != n.members && (n.m.evidence != Reports || s.ConfigurationIndex != n.configured)
+	if !n.up {
+		n.term, n.vote, n.voter = s.Term, s.Vote, voter
+		n.start()
+	}
+	// Another Raft may put an election off until it has applied a configuration or a snapshot.
+	if voter != n.voter || !n.exact() && (reconfigured || s.Base != n.base) {
+		n.mayRestart(n.stamp(Reconfigured, raft.None))
+	}
+	voted := s.Vote != raft.None && s.Vote != n.id && (s.Vote != n.vote || s.Term != n.term)
+	n.voter, n.members, n.base, n.configured = voter, members, s.Base, s.ConfigurationIndex
+	n.vote, n.leader = s.Vote, s.Leader
+	if reconfigured && n.role == raft.Leader {
+		n.beginTenure(Reconfigured)
+		n.transfer.mayAbort = true
+	}
+	n.enter(s.Role, s.Term)
+	if voted && s.Role == raft.Follower {
+		n.mustRestart(n.stamp(GrantedVote, s.Vote))
+	}
+}
+
+// start handles the first sign of life. A Raft may shorten its first timeout in order to form a cluster quickly.
+func (n *Node) start() {
+	n.up = true
+	n.may = n.stamp(Booted, raft.None)
+	n.lease.renewed = n.may
+	if n.exact() {
+		n.must = n.may
+	}
+}
+
+// enter handles a change of the role or the term.
+func (n *Node) enter(role raft.Role, term raft.Term) {
+	was, newTerm := n.role, term != n.term
+	if role == was && !newTerm {
+		return
+	}
+	n.following = raft.None
+	n.leaseEnds(role, term)
+	if was == raft.Leader {
+		n.stepDown(!newTerm || role == raft.Candidate)
+	}
+	switch {
+	case role == raft.Leader:
+		n.closeElection(Stopped)
+	case role == raft.PreCandidate:
+		n.campaign(was != raft.PreCandidate)
+	case role == raft.Candidate && n.usesPreVote(was):
+		n.wonPreVotes()
+	case role == raft.Candidate:
+		n.campaign(true)
+	case was != raft.Follower && was != raft.Leader:
+		n.mayRestart(n.stamp(BecameFollower, raft.None))
+	}
+	n.role, n.term = role, term
+	if role == raft.Leader {
+		n.lead()
+	}
+}
+
+func (n *Node) exact() bool { return n.m.evidence == Exact }
+
+func (n *Node) stamp(why Cause, peer raft.NodeID) Stamp {
+	return Stamp{At: n.m.world.Now(), Event: uint64(n.m.world.Event()), Cause: why, Peer: peer}
+}
+
+// facts describes a timer that has run for a time since a restart.
+func (n *Node) facts(since Stamp, ran, bound time.Duration) failure.Fields {
+	f := failure.Fields{
+		Node: n.id, Peer: since.Peer, Term: n.term, Text: since.String(), Duration: Rounded(ran), Bound: Rounded(bound),
+		From: since.At, To: n.m.world.Now(),
+	}
+	if since.Event != 0 {
+		f.Events = []uint64{since.Event}
+	}
+	return f
+}
+
+// breach reports a deviation, unless a fault explains it.
+func (n *Node) breach(k *failure.Kind, f failure.Fields) {
+	switch {
+	case n.m.evidence == Reports && k != LeaderWithoutQuorum:
+	case !n.exact() && n.disturbed(f.From):
+		n.m.suspended = true
+	default:
+		n.m.cluster.Breach(k, f)
+	}
+}

@@ -1,0 +1,92 @@
+package timers
+
+import (
+	"time"
+
+	"raftsim/raft"
+)
+
+// This file checks when a leader steps down for lack of a quorum (Raft dissertation §6.2).
+
+func (n *Node) beginTenure(why Cause) { n.tenure, n.due = n.stamp(why, raft.None), 0 }
+
+// quorumContact returns the latest moment since which a quorum has been heard, or else the start of the tenure. With
+// anyMessage, not only replies count.
+func (n *Node) quorumContact(anyMessage bool) Stamp {
+	heard := func(id raft.NodeID) time.Duration {
+		switch p := &n.peers[id]; {
+		case id == n.id:
+			return n.m.world.Now()
+		case anyMessage:
+			return max(p.heard, p.contact)
+		default:
+			return p.heard
+		}
+	}
+	latest := n.tenure
+	for id := range n.peers {
+		at := heard(raft.NodeID(id))
+		if at > latest.At && n.m.cluster.Quorum(n.id, func(other raft.NodeID) bool { return heard(other) >= at }) {
+			latest = Stamp{At: at, Cause: HeardQuorum}
+		}
+	}
+	return latest
+}
+
+// checkQuorum checks that a node which still leads has heard from a quorum.
+func (n *Node) checkQuorum() {
+	if !n.settings.CheckQuorum || n.members == nil {
+		return
+	}
+	since, limit := n.quorumContact(!n.exact()), n.settings.StepDown
+	left := limit - n.ran(since.At)
+	if left >= 0 {
+		n.due = min(n.due, n.m.world.Now()+n.clock.atLeast(left)+1)
+		return
+	}
+	if n.m.evidence == Wire && n.steadySince > since.At { // after a gap, its messages may be old ones
+		return
+	}
+	n.recordSpan(Quorum, since, n.settings.ElectionMin, limit, Overdue)
+	n.breach(LeaderWithoutQuorum, n.facts(since, limit, limit))
+}
+
+// stepDown ends a leadership. byTimer is set unless a later term has deposed the leader.
+func (n *Node) stepDown(byTimer bool) {
+	if n.m.evidence != Wire {
+		for id := range n.peers {
+			n.checkSilence(raft.NodeID(id))
+		}
+		if byTimer {
+			n.checkEarlyStepDown()
+		}
+	}
+	n.endTransfer()
+	n.leads, n.suspects = noTerm, suspects{}
+	n.may = n.stamp(SteppedDown, raft.None)
+	n.lease.renewed = n.may
+	if n.exact() {
+		n.require(n.may)
+	}
+}
+
+// checkEarlyStepDown checks that a leader that gives up has not just heard from a quorum.
+func (n *Node) checkEarlyStepDown() {
+	if n.members == nil {
+		return
+	}
+	since, shortest := n.quorumContact(false), n.limits.shortest
+	n.recordSpan(Quorum, since, n.settings.ElectionMin, n.settings.StepDown, Fired)
+	elapsed, certain := n.Elapsed(since.At)
+	if !n.exact() {
+		shortest /= 2 // a leader's lease is often half of the election timeout
+		certain = certain && n.ran(since.At) > n.limits.lag
+	}
+	for id := range n.peers[1:] { // the replies of a node with a new disk do not count
+		certain = certain && n.m.cluster.Intact(raft.NodeID(id+1))
+	}
+	settled := since.Cause == Elected || n.tenure.Cause == Elected || n.ran(n.tenure.At) > n.limits.longest
+	if certain && settled && n.voter && elapsed < shortest {
+		n.breach(StepDownEarly, n.facts(since, elapsed, n.settings.ElectionMin))
+	}
+}

@@ -1,0 +1,55 @@
+package fault
+
+import (
+	"time"
+
+	"raftsim/raft"
+)
+
+// Pace is a change that affects a node's timers. Unlike an entry of the record, it is reported at the moment at which
+// it takes effect.
+type Pace struct {
+	Node   raft.NodeID
+	Change Change
+	// The constants of [Change] say which of these fields they use.
+	By       time.Duration
+	Drift    int64
+	Peer     raft.NodeID
+	Timeouts raft.Timeouts
+}
+
+// Change is the kind of a [Pace].
+type Change uint8
+
+const (
+	// Waits means that the node is paused or blocked, and Runs that it is neither.
+	Waits Change = iota
+	Runs
+	// ClockSet steps the clock By a duration, and sets its Drift.
+	ClockSet
+	// JitterStarts lets timers fire early, or late By at most a duration, until JitterEnds.
+	JitterStarts
+	JitterEnds
+	// TimerForced precedes a timer that fires regardless of its deadline.
+	TimerForced
+	// TimeoutsSet follows the delivery of new Timeouts.
+	TimeoutsSet
+	// SyncsSlowly starts a sync that takes By, which is longer than [SlowSync].
+	SyncsSlowly
+	// TransferRequested precedes a request for a leadership transfer. TransferAccepted follows if one to Peer has begun.
+	TransferRequested
+	TransferAccepted
+)
+
+// SlowSync is longer than the syncs of a healthy disk.
+const SlowSync = 2 * time.Millisecond
+
+// WatchPace sets the function that receives each [Pace].
+func WatchPace(r *Record, watch func(Pace)) { r.onPace = watch }
+
+// ReportPace is called by the simulator.
+func ReportPace(r *Record, p Pace) {
+	if r.onPace != nil {
+		r.onPace(p)
+	}
+}
