@@ -46,7 +46,10 @@ func (n *Node) Configure(s Settings) {
 		l.lag = s.Tick + writeLag
 	case n.m.declared:
 		l.lag = wireLag + s.ElectionMin/10
-		l.longest += s.Heartbeat // a loop may poll the deadline
+		l.longest += s.Heartbeat  // a loop may poll the deadline
+		if n.m.evidence == Wire { // its heartbeat interval may be a measured one
+			l.silence = max(l.silence, s.ElectionMin)
+		}
 	default:
 		// The bounds are measured, or are settings whose meaning the subject chooses. Only a factor of two is certain.
 		l.lag = wireLag

@@ -64,6 +64,11 @@ func (d *decoder) validate(f *File) {
 	v.words("fault", f.SkipFaults, faults)
 	v.words("feature", f.Features, []string{subject.PreVote, subject.CheckQuorum})
 	v.words("check", f.Waive, capability.Waivable())
+	takesMaximum := slices.ContainsFunc(f.launchTemplates(), func(t Template) bool { return t.Uses("election_max_ms") })
+	if f.ExactTimers && f.ElectionTimeout == nil && !takesMaximum {
+		v.errorf(f.Name.Position, "exact_timers needs the server's real bounds; set election_timeout, "+
+			"or pass {election_ms} and {election_max_ms} to the server")
+	}
 }
 
 func (v validator) words(kind string, words []Text, known []string) {
