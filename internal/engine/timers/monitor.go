@@ -162,7 +162,7 @@ func (n *Node) Shows(s *raft.Status, voter bool) {
 	members := n.m.cluster.Members(n.id)
 	reconfigured := members != n.members && (n.m.evidence != Reports || s.ConfigurationIndex != n.configured)
 	if !n.up {
-		n.term, n.vote, n.voter = s.Term, s.Vote, voter
+		n.term, n.vote, n.voter, n.base, reconfigured = s.Term, s.Vote, voter, s.Base, false
 		n.start()
 	}
 	// Another Raft may put an election off until it has applied a configuration or a snapshot.

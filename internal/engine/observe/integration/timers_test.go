@@ -57,7 +57,7 @@ func TestSelectedWarningIsExplained(t *testing.T) {
 }
 
 func TestOutageTakesPrecedenceOverItsTimer(t *testing.T) {
-	f := scenariotest.Parse(t, lostLeader+"expect:\n  - {at: 3600ms, leader: one}\n")
+	f := scenariotest.Parse(t, lostLeader+"expect:\n  - {by: 700ms, leader: elected}\n")
 	o := scenarios.Options{Subject: slowTimers()}
 	o.Subject.ExactTimers = true
 	r := f.Run(1, o)
