@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"runtime/debug"
 	"time"
 
 	"github.com/anishathalye/porcupine"
@@ -73,7 +74,7 @@ func LinearizableModel(model porcupine.Model, history []ModelOperation, budget i
 	}
 	defer func() {
 		if v := recover(); v != nil {
-			out = unusable(fmt.Errorf("the model panicked: %v", v))
+			out = unusable(&modelPanic{v, string(debug.Stack())})
 		}
 	}()
 	if model.Init == nil || model.Step == nil && model.StepContext == nil {
@@ -113,6 +114,15 @@ func LinearizableModel(model porcupine.Model, history []ModelOperation, budget i
 	}
 	return out
 }
+
+// modelPanic is the error of a model that has panicked.
+type modelPanic struct {
+	value any
+	stack string
+}
+
+func (p *modelPanic) Error() string { return fmt.Sprintf("the model panicked: %v", p.value) }
+func (p *modelPanic) Stack() string { return p.stack }
 
 // searchPartition returns the search that decides a partition, or else the first, and the steps of all searches.
 func searchPartition(model *porcupine.Model, part []partOperation, budget int) (_ *modelSearch, steps int) {

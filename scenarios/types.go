@@ -312,6 +312,10 @@ type Run = verdict.Run
 //	// Meetings lists the faults that overlapped a protocol activity.
 //	Meetings []timeline.Meeting
 //
+//	// Machine counts what the run has tested of an application's state machine: the Commands in the log, the
+//	// answered Queries, the Restores, and the distinct States among those that were sampled.
+//	Machine struct{ Commands, Queries, Restores, States uint64 }
+//
 //	// Measurements are the run's timing figures, such as the time without a leader.
 //	Measurements Measurements
 //
@@ -352,7 +356,8 @@ type Run = verdict.Run
 //
 //	// WriteHistory writes the client history (HistoryFile) to an existing directory, in the format of
 //	// `raftsim check`. If the history caused the failure, it also writes a visualization (PictureFile). It
-//	// returns the paths.
+//	// returns the paths. The history of an application lists its commands and results instead, which only its
+//	// own model can check.
 //	WriteHistory(folder string) (paths []string, err error)
 type Result = verdict.Result
 

@@ -119,6 +119,7 @@ var product = scope{
 		{"internal/campaign/recall/", "stores the results of finished runs"},
 		{"internal/campaign/retest/", "plans runs and counts their results, outside any run"},
 		{"internal/campaign/userfile/", "finds and recognizes files before any run"},
+		{"internal/campaign/guard/", "watches runs from outside, in real time"},
 		{"internal/campaign/worker/", "talks to subprocesses, between runs"},
 		{"scenarios/cli/", "the command line's entry point"},
 		{"internal/cli/commands/", "the command line: reads flags and files, and starts simulations"},

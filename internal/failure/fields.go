@@ -73,6 +73,8 @@ type Fields struct {
 	// Text and OtherText are values or clauses for the message only.
 	Text      string `json:"text,omitzero"`
 	OtherText string `json:"other_text,omitzero"`
+	// Steps repeats the failure of a state machine without Raft, in the format of suite.Steps.
+	Steps string `json:"steps,omitzero"`
 	// Reason is text from the subject or the scenario that tells failures with one code apart, such as a panic's message
 	// or a metric. Outside lists the injected faults that the subject does not claim to survive. Both are part of a
 	// failure's group.

@@ -47,3 +47,11 @@ func (s *Store) restoreWithApplication(data []byte) error {
 	*s = next
 	return nil
 }
+
+// query lets the application answer the read of a key that the store does not have.
+func (s *Store) query(key string) string {
+	if a, ok := s.application.(interface{ AnswerRead(key string) string }); ok {
+		return a.AnswerRead(key)
+	}
+	return ""
+}

@@ -157,6 +157,8 @@ func (s *Store) execute(c *command) (res Result, seen uint64) {
 	case Get:
 		if v != nil {
 			res.Value, seen = v.text.String(), v.textHash
+		} else if s.application != nil {
+			res.Value, seen = s.query(string(c.key)), 0
 		}
 	case Put:
 		s.set(v, c.key, c.value)
@@ -249,7 +251,7 @@ func (s *Store) Get(key string) string {
 	if v := s.values[key]; v != nil {
 		return v.text.String()
 	}
-	return ""
+	return s.query(key)
 }
 
 // Lookup returns the cached result of a session's last applied operation. It returns false for any other operation.

@@ -2,7 +2,9 @@ package subject
 
 import (
 	"errors"
+	"io"
 	"slices"
+	"time"
 
 	"github.com/anishathalye/porcupine"
 
@@ -16,13 +18,6 @@ import (
 //		Name:     "queue",
 //		New:      func() subject.StateMachine[command, int] { return &queue{} },
 //		Generate: func(t subject.Turn[int]) command { return command{Push: t.Draw(2) * t.Serial} },
-//		Model: porcupine.Model{ // github.com/anishathalye/porcupine
-//			Init: func() any { return []int{} },
-//			Step: func(state, input, output any) (ok bool, next any) {
-//				items, c, result := state.([]int), input.(command), output.(int)
-//				...
-//			},
-//		},
 //	}
 //
 //	func TestQueue(t *testing.T) { suite.Run(t, app.Subject()) }
@@ -30,12 +25,15 @@ import (
 // C is the type of a command and R that of a result. A string or []byte is sent as it is, and any other type as JSON:
 // export the fields of a struct, and report a refusal as a bool or string instead of an error.
 //
-// Each write of a scenario's clients becomes a command from Generate, so generate your queries as commands too. Clients
-// retry, and their sessions ensure that a command is applied at most once. A run fails if:
+// Each write of a scenario's clients becomes a command from Generate. Clients retry, and their sessions ensure that a
+// command is applied at most once. After each run, its log is applied to further machines, with snapshots and restores
+// at many positions, and under another clock. A run fails if:
 //
+//   - a machine's result or state differs from that of one that applied every command and was never restored;
 //   - Model rejects a result, with the commands in log order or in any order that the clients could have seen;
-//   - a replica's result or state differs from that of a machine that applied every command and was never restored;
-//   - a method panics or returns an error.
+//   - a method panics, hangs or returns an error.
+//
+// The failure is shrunk to a few steps, which suite.Steps repeats. docs/state-machine.md has a whole example.
 type Application[C, R any] struct {
 	// Name identifies the application in results and saved files. It may contain letters, digits, dots and dashes.
 	Name string
@@ -44,17 +42,28 @@ type Application[C, R any] struct {
 	New func() StateMachine[C, R]
 	// Generate returns a client's next command. It must depend only on its argument, so that a seed repeats a run.
 	Generate func(Turn[R]) C
-	// Model is the sequential specification. Its Step receives a C as input and an R as output, and must not modify the
-	// state. It never sees an unknown outcome: a command whose client gave up has its real result, or is left out if it
-	// was never applied. Init and Step are required. Equal defaults to [reflect.DeepEqual].
+	// Model is the sequential specification. It is optional, but only a model finds a wrong result on which all replicas
+	// agree. It needs Init and Step, which receives a C as input and an R as output, and must not modify the state. It
+	// never sees an unknown outcome: a command whose client gave up has its real result, or is left out if it was never
+	// applied. Equal defaults to [reflect.DeepEqual].
 	Model porcupine.Model
+	// NewClient replaces Generate for clients that remember earlier results, such as old tokens. It is called for each
+	// client of each run, and returns that client's generator, which may keep state in its closure.
+	NewClient func() func(Turn[R]) C
+	// ReadOnly, if not nil, reports whether a command is a query. Raft serves a query as it does a read, so Apply may
+	// get it on one replica only, and more than once. It must not change the state. A scenario's reads repeat recent
+	// queries, so a query must stay valid in later states.
+	ReadOnly func(C) bool
 }
 
 // StateMachine is one replica's copy of an [Application]. Its methods are never called concurrently.
 //
-// Replicas are compared by their snapshots, so equal states should have equal snapshots. If yours do not, such as those
-// of a heap, add the method of [Digested]: Digest() uint64, a hash of the state. A snapshot that changes from call to
-// call, such as gob's encoding of a map, is not compared; results then list the exemption "unstable-snapshots".
+// Replicas are compared by their results and their snapshots, whose elements may be in any order. If equal states can
+// have snapshots that differ in more than that, add the method of [Digested]: Digest() uint64, a hash of the state.
+// A machine that implements [io.Closer] is closed when it is no longer needed.
+//
+// Some machines run in a bubble of [testing/synctest], which supplies their clock. If yours cannot, because machines
+// share a channel or a timer, add "replicas-identical/clock" to the Unjudged of the subject.
 type StateMachine[C, R any] interface {
 	// Apply executes a command. Its result and the new state must depend only on the command and the previous state.
 	Apply(command C) R
@@ -74,20 +83,39 @@ type Turn[R any] struct {
 	Last *R
 	// Draw returns a random number in [0,n) that the seed decides, or 0 if n is not positive.
 	Draw func(n int) int
+	// Now is the virtual time since the start of the run. Put it into a command that needs a timestamp.
+	Now time.Duration
 }
 
 // Subject returns the built-in Raft with the application as its state machine. [Subject.Check] reports missing fields.
 func (a Application[C, R]) Subject() *Subject {
-	spec := &statemachine.Spec{New: a.newMachine, Generate: a.generate, Decode: a.decode, Model: a.Model}
+	spec := &statemachine.Spec{
+		New: a.newMachine, NewClient: a.newClient, Decode: a.decode, Validate: statemachine.Validate[C], Model: a.Model,
+	}
+	spec.Generate = func(client, serial int, last *string, draw func(int) int) (string, error) {
+		return a.newClient()(statemachine.Turn{Client: client, Serial: serial, Last: last, Draw: draw})
+	}
+	switch any(new(C)).(type) {
+	case *string, *[]byte:
+		spec.Raw = true
+	}
+	if a.ReadOnly != nil {
+		spec.ReadOnly = func(encoded string) bool {
+			command, err := statemachine.Decode[C](encoded)
+			return err == nil && a.ReadOnly(command)
+		}
+	}
 	if spec.Model.DescribeOperation == nil {
 		spec.Model.DescribeOperation = statemachine.Describe
 	}
 	switch {
 	case a.New == nil:
 		spec.Err = errors.New("the application has no New, which creates its state machine")
-	case a.Generate == nil:
-		spec.Err = errors.New("the application has no Generate, which creates its commands")
-	case a.Model.Init == nil || a.Model.Step == nil && a.Model.StepContext == nil:
+	case a.Generate == nil && a.NewClient == nil:
+		spec.Err = errors.New("the application has no Generate or NewClient, which creates its commands")
+	case a.Generate != nil && a.NewClient != nil:
+		spec.Err = errors.New("the application has both Generate and NewClient; remove one")
+	case (a.Model.Init == nil) != (a.Model.Step == nil && a.Model.StepContext == nil):
 		spec.Err = errors.New("the application's Model needs both Init and Step")
 	}
 	return &Subject{Name: a.Name, application: spec}
@@ -104,22 +132,32 @@ func (a Application[C, R]) newMachine() statemachine.Machine {
 		}
 		return statemachine.Encode(own.Apply(command))
 	}
+	m.Close = func() {}
+	if c, ok := own.(io.Closer); ok {
+		m.Close = func() { _ = c.Close() } // the state is no longer needed
+	}
 	if d, ok := own.(Digested); ok {
 		m.Digest = d.Digest
 	}
 	return m
 }
 
-func (a Application[C, R]) generate(client, serial int, last *string, draw func(int) int) (string, error) {
-	turn := Turn[R]{Client: client, Serial: serial, Draw: draw}
-	if last != nil {
-		result, err := statemachine.Decode[R](*last)
-		if err != nil {
-			return "", err
-		}
-		turn.Last = &result
+func (a Application[C, R]) newClient() statemachine.Generator {
+	generate := a.Generate
+	if a.NewClient != nil {
+		generate = a.NewClient()
 	}
-	return statemachine.Encode(a.Generate(turn))
+	return func(t statemachine.Turn) (string, error) {
+		turn := Turn[R]{Client: t.Client, Serial: t.Serial, Draw: t.Draw, Now: t.Now}
+		if t.Last != nil {
+			result, err := statemachine.Decode[R](*t.Last)
+			if err != nil {
+				return "", err
+			}
+			turn.Last = &result
+		}
+		return statemachine.Encode(generate(turn))
+	}
 }
 
 func (Application[C, R]) decode(command, result string) (input, output any, err error) {

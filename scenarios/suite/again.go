@@ -36,7 +36,7 @@ func testCommands(t *testing.T, r *scenarios.Result) string {
 
 // withShrink labels a command that repeats a run, and adds the one that shrinks it.
 func withShrink(command string, r *scenarios.Result) string {
-	if verdict.ShrinkCommand(r).Verb == "" || *shrinkFlag {
+	if verdict.ShrinkCommand(r).Verb == "" || *shrinkFlag || r.Fields.Steps != "" {
 		return "  again: " + command
 	}
 	return "  again: " + command + "\n  shrink: " + command + " -raftsim.shrink"

@@ -19,8 +19,8 @@ var (
 	onlyFlag = flag.String("raftsim.only", "", "run this `scenario` instead of the whole default run")
 )
 
-// Default tests a server or a lab as raftsim run does without arguments: the five cases and the rules, and then, unless
-// one has failed, snapshots, membership, crash points, interruptions and generated runs. It can take several minutes.
+// Default tests a server or a lab as raftsim run does without arguments, with every stage that
+// docs/reference/default-run.md lists. It can take several minutes.
 // For any other subject it is [Run] with every interruption.
 //
 // Each line of the result is a subtest, which is skipped unless it has passed or failed. -run cannot shorten the run;

@@ -15,6 +15,8 @@
 // [Scenario] runs one scenario, to which a Go function can add faults and assertions. [Retest] checks that saved
 // failures are fixed. [Default] gives a server or a lab the whole default run; see package subject/server.
 //
+// [Steps] repeats the shrunk failure of a state machine.
+//
 // The flag -raftsim.shrink prints the smallest scenario that has each failure, and -artifacts keeps its trace.
 // Failures that testdata/known.yaml lists are counted without failing a test; each failure prints its entry.
 package suite

@@ -81,6 +81,7 @@ func runScenario(t *testing.T, scenario string, o scenarios.Options, again func(
 		}
 	}
 	runner.Conclude(t)
+	runner.SummarizeMachine(t)
 }
 
 // loadTests returns the tests that a name or a directory stands for.

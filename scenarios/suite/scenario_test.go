@@ -73,6 +73,7 @@ func TestOutsider(t *testing.T) {
 		Scenario(t, text, scenarios.Options{Subject: counterSubject(), Script: func(r *scenarios.Run) {
 			r.At(700*time.Millisecond, func() { r.World().Crash(1) })
 			r.At(750*time.Millisecond, func() { r.World().Restart(1) })
+			r.OnEnd(func() { r.Failf("n1 has booted %d times", r.World().Boots(1)) })
 		}})
 	})
 	t.Run("idle", func(t *testing.T) { Scenario(t, "duration: 1s", scenarios.Options{Subject: counterSubject()}) })
@@ -127,7 +128,7 @@ func TestScriptedFailurePrintsACommandThatRepeatsIt(t *testing.T) {
 func TestShrunkFailureBecomesARegressionTest(t *testing.T) {
 	out, err := inTest(t, "broken", nil, "-test.run=TestOutsider/restart")
 	require.Error(t, err)
-	out, err = inTest(t, "broken", nil, printedArgs(t, out, "shrink")...)
+	out, err = inTest(t, "broken", nil, append(printedArgs(t, out, "again"), "-raftsim.shrink")...)
 	require.Error(t, err)
 	_, minimal, found := strings.Cut(out, "into a regression test:\n")
 	require.True(t, found, out)
@@ -154,7 +155,7 @@ func TestShrunkFailureBecomesARegressionTest(t *testing.T) {
 }
 
 func TestShrunkFileThatNeedsItsScriptIsNotOffered(t *testing.T) {
-	out, err := inTest(t, "broken", nil, "-test.run=TestOutsider/reboot", "-raftsim.shrink")
+	out, err := inTest(t, "sound", nil, "-test.run=TestOutsider/reboot", "-raftsim.shrink")
 	require.Error(t, err)
 	require.Contains(t, out, "fails only with the test's script")
 	require.NotContains(t, out, "minimal.yaml")
@@ -169,7 +170,7 @@ func TestScenarioWithoutCommandsIsNoPass(t *testing.T) {
 func TestBrokenApplicationIsExplainedOnce(t *testing.T) {
 	out, err := inTest(t, "broken", nil, "-test.run=TestOutsider/suite/mit/3d", "-raftsim.seeds=1")
 	require.Error(t, err)
-	require.Equal(t, 1, strings.Count(out, "what led to it:"), out)
+	require.Equal(t, 1, strings.Count(out, "suite.Steps("), out)
 	require.Contains(t, out, "different-after-restore, as in TestOutsider/suite/")
 }
 

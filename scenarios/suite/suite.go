@@ -55,8 +55,8 @@ const (
 // A [subject.Application] runs the built-in scenarios with 3 seeds. It gets no rules or interruptions, which would test
 // only the built-in Raft.
 //
-// A real server runs only the five cases, with 3 seeds each, and the rules, with 2. A case that took place in no run
-// is skipped, and the test fails if all cases and rules are, or all rules about replication. The later stages of
+// A real server runs only the five cases, with 3 seeds each, and the basic rules, with 2. A case that took place in no
+// run is skipped, and the test fails if all cases and rules are, or all rules about replication. The later stages of
 // raftsim run are left out, as the skipped subtest "later-stages" says; [Default] includes them.
 func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	t.Helper()
@@ -120,6 +120,7 @@ func runSuite(t *testing.T, under *subject.Subject, effort assess.Effort, folder
 			runner.Run(t, test)
 		})
 	}
+	runner.SummarizeMachine(t)
 }
 
 // runGenerated runs a case or a rule in a subtest.

@@ -225,6 +225,10 @@ func (m *Minimum) head() string {
 	for _, one := range sentences {
 		b.WriteString(comment(one))
 	}
+	if steps := m.Result.Fields.Steps; steps != "" {
+		b.WriteString(comment("These steps, for suite.Steps, fail without Raft and the generator:"))
+		b.WriteString("#   " + strings.ReplaceAll(steps, "\n", "\n#   ") + "\n")
+	}
 	return b.String()
 }
 

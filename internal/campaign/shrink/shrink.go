@@ -202,7 +202,7 @@ func (s *shrinker) begin(f scenarios.File) error {
 	early := s.want.property == script.NoPanic || slices.Contains(checker.Properties(), s.want.property)
 	s.immediate = early || s.want.property == script.Promises || s.want.property == script.Contradiction
 	s.atEnd = res.Event == 0 || !early && res.At > sc.Duration
-	if early || !s.sound(s.now, s.seed) {
+	if early || failure.OfApplication(res.Property, res.Code) || !s.sound(s.now, s.seed) {
 		s.o.Sound = nil // there is nothing to hold on to
 	}
 	candidates, lean := s.restatements(sc, &res), clone(sc)

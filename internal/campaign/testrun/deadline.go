@@ -2,6 +2,7 @@ package testrun
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -13,7 +14,8 @@ import (
 // early enough to report their failures.
 type deadline struct {
 	// ctx is done once no further run may start.
-	ctx context.Context
+	ctx  context.Context
+	stop context.CancelCauseFunc
 
 	mu sync.Mutex
 	// failures holds the text of each failure so far.
@@ -22,6 +24,9 @@ type deadline struct {
 	unstarted []string
 }
 
+// errFatalRun ends the runs early. A goroutine that has hung or exited may hold locks, or keep a CPU busy.
+var errFatalRun = errors.New("an earlier run has hung or ended its goroutine")
+
 // The bounds of the time that is kept for reporting.
 const (
 	minReserve = time.Second
@@ -29,7 +34,8 @@ const (
 )
 
 func newDeadline(t *testing.T) *deadline {
-	d := &deadline{ctx: t.Context()}
+	d := &deadline{}
+	d.ctx, d.stop = context.WithCancelCause(t.Context())
 	end, limited := t.Deadline()
 	if !limited {
 		return d
@@ -54,6 +60,9 @@ func (d *deadline) passed() bool { return d.ctx.Err() != nil }
 
 // skipIfPassed skips a test for which no time is left. Its parent then fails.
 func (d *deadline) skipIfPassed(t *testing.T) {
+	if errors.Is(context.Cause(d.ctx), errFatalRun) {
+		t.Skip(errFatalRun)
+	}
 	if d.passed() {
 		d.unstarted = append(d.unstarted, t.Name())
 		t.Skip("-timeout left no time for it")

@@ -3,6 +3,7 @@ package testrun
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,7 +26,8 @@ func (c *Config) Render(
 		logf = func(string, ...any) {}
 	}
 	a := campaign.Account()
-	notes := slices.Concat([]string{a.Summary(), a.Exemptions()}, a.Skipped(), a.Warnings(), a.Effects(nil))
+	notes := slices.Concat([]string{a.MachineSummary(), a.Summary(), a.Exemptions()},
+		a.Skipped(), a.Warnings(), a.Effects(nil))
 	for _, row := range campaign.Rows {
 		notes = append(notes, row.StateNotes()...)
 	}
@@ -48,7 +50,7 @@ func (c *Config) Render(
 	for _, u := range campaign.Unreached() {
 		t.Errorf("%s: %s", u.File.Path, triage.Unreached(u))
 	}
-	if campaign.Interrupted() {
+	if campaign.Interrupted() && !errors.Is(context.Cause(ctx), errFatalRun) {
 		t.Errorf("inconclusive: stopped after %d of %d runs, just before -timeout; raise it, or ask for fewer runs",
 			campaign.Summary.Runs, campaign.Planned())
 	}

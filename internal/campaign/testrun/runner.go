@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/signature"
 	"raftsim/internal/util/testcache"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -114,7 +115,7 @@ func (r *Runner) Run(t *testing.T, test assess.Test) {
 
 // execute completes a request from the configuration, and runs it until the deadline.
 func (r *Runner) execute(t *testing.T, q assess.Request) *assess.Runner {
-	q.Sweep.Run, q.Known, q.Effort = r.options(), r.Known, r.Effort
+	q.Sweep.Run, q.Known, q.Effort = guarded(t, r.options()), r.Known, r.Effort
 	if q.Sweep.Run.Heard() { // a test's callbacks need not be safe for concurrent use
 		q.Sweep.Workers = 1
 	}
@@ -123,6 +124,9 @@ func (r *Runner) execute(t *testing.T, q assess.Request) *assess.Runner {
 	campaign.Observer = observer{t: t, Each: func(_, counted *scenarios.Result) {
 		if !triage.Failed(counted) {
 			return
+		}
+		if counted.Fatal {
+			r.deadline.stop(errFatalRun)
 		}
 		if cause := triage.SymptomOf(counted).Cause(); !seen[cause] {
 			seen[cause] = true
@@ -187,11 +191,12 @@ func (r *Runner) checkApplies(t *testing.T, f scenarios.File) {
 // report fails a test with a failed run. It repeats the run only if time remains.
 func (r *Runner) report(t *testing.T, f scenarios.File, failed *scenarios.Result) {
 	t.Helper()
-	if r.deadline.passed() {
-		t.Error(strings.TrimSpace(describe(failed) + "\n" + r.Commands(t, failed) + "\n" + failed.Stack))
+	if r.deadline.passed() || failed.Fatal {
+		stack := signature.ShortStack(failed.Stack)
+		t.Error(strings.TrimSpace(describe(failed) + "\n" + r.Commands(t, failed) + "\n" + stack))
 		return
 	}
-	r.Report(t, f, failed, r.options())
+	r.Report(t, f, failed, guarded(t, r.options()))
 }
 
 // Report fails a test with a run's failure, its commands and its artifacts. o holds the options of that run.
@@ -203,14 +208,17 @@ func (c *Config) Report(t *testing.T, f scenarios.File, failed *scenarios.Result
 		t.Error(text)
 		return
 	}
-	if c.Explain {
+	stack := failed.Stack
+	if failed.Fields.Steps != "" {
+		text, stack = text+"\n"+stepsTest(failed.Fields.Steps), signature.ShortStack(stack)
+	} else if c.Explain {
 		if x := f.Explain(failed.Seed, o); len(x.Lines) > 0 {
 			text += "\n" + x.Text()
 		}
 	}
 	t.Error(text)
-	if failed.Stack != "" {
-		t.Log(failed.Stack)
+	if stack != "" {
+		t.Log(stack)
 	}
 	paths, err := f.WriteArtifacts(t.ArtifactDir(), failed.Seed, o)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/lists"
@@ -24,6 +25,8 @@ type Account struct {
 	Generated bool `json:"generated,omitempty"`
 	// Warned counts the runs by warning.
 	Warned map[string]uint64 `json:"warnings,omitempty"`
+	// Machine sums up the tests of a user's state machine.
+	Machine verdict.MachineCounts `json:"machine,omitzero"`
 }
 
 // Add records a run.
@@ -42,6 +45,7 @@ func (a *Account) AddPlan(r *scenarios.Result, plan obligation.Plan) {
 			return o.State == obligation.NotShown && (o.Reason == "" || o.Reason == scenarios.NotComeTo)
 		})
 	}
+	a.addMachine(r.Machine)
 	a.Tally.Add(plan, r.Seed, r.Verdict == scenarios.Pass || r.Verdict == KnownFailure)
 	for i, line := range r.Warnings {
 		if !slices.Contains(r.Warnings[:i], line) {
@@ -59,6 +63,7 @@ func (a *Account) warn(line string, runs uint64) {
 
 // Merge adds the runs of another account.
 func (a *Account) Merge(other *Account) {
+	a.addMachine(other.Machine)
 	a.Tally.Merge(&other.Tally)
 	a.Generated = a.Generated || other.Generated
 	for _, line := range slices.Sorted(maps.Keys(other.Warned)) {

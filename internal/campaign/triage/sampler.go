@@ -61,7 +61,7 @@ func (s *Sampler) Repeat(ctx context.Context, f scenarios.File, r *scenarios.Res
 	if r.Fatal || r.Verdict == scenarios.Error || ctx.Err() != nil {
 		return
 	}
-	if r.Code == failure.NondeterministicApply.Code { // it already says why two runs would differ
+	if r.Fields.Steps != "" { // the steps show the bug, even if it depends on map order
 		return
 	}
 	began := time.Now().Add(-r.Wall)
@@ -71,7 +71,7 @@ func (s *Sampler) Repeat(ctx context.Context, f scenarios.File, r *scenarios.Res
 	if ctx.Err() != nil || outcome(r) == outcome(&second) {
 		return
 	}
-	if second.Fatal || second.Verdict == scenarios.Error {
+	if second.Fatal || second.Verdict == scenarios.Error || second.Fields.Steps != "" {
 		*r = second
 		return
 	}

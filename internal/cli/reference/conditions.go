@@ -97,8 +97,10 @@ var conditions = map[string]string{
 		"commands.",
 	"replicas-identical/different-after-restore": "A restored copy of your state machine has another result or state " +
 		"than new copies that apply the same commands.",
-	"replicas-identical/different-machine": "A copy of your state machine differs, although it was never restored and " +
-		"new copies agree.",
+	"replicas-identical/different-machine": "A copy of your state machine differs after taking a snapshot, or in a " +
+		"way that new copies do not repeat.",
+	"replicas-identical/query-changes-state": "A copy of your state machine differs after answering a query, " +
+		"which only one replica gets.",
 	"linearizability/wrong-result": "The model rejects a result of your state machine, with the commands in log order.",
 	"replicas-identical/behind":    "A node's applied index stays below another's.",
 	"replicas-identical/lasting-difference": "The hashes of two servers stay different, and the digest has no " +

@@ -150,6 +150,8 @@ var causes = map[string]string{
 	"replicas-identical/different-after-restore": "Snapshot omits a field, such as an unexported one in JSON, or " +
 		"Restore merges into the old state. If equal states have different snapshots, add a Digest method.",
 	"replicas-identical/different-machine": "Snapshot changes the state, or the machines share memory.",
+	"replicas-identical/query-changes-state": "ReadOnly selects a command that writes, or a query deletes expired " +
+		"items, creates a missing one, or updates a counter that the snapshot includes.",
 
 	"leader-completeness/claimed-unreceived-entry": "Entries are appended at the end of the log instead of after the " +
 		"previous index, or the last index is computed wrongly after a snapshot.",

@@ -119,6 +119,9 @@ func describeUnmet(d obligation.Decision) (lines []string) {
 
 // printChecks names the checks that were made if others were left out, and counts the exemptions.
 func printChecks(s console.Streams, a *triage.Account) {
+	if line := a.MachineSummary(); line != "" {
+		s.Printf("%s\n", line)
+	}
 	switch summary := a.Summary(); {
 	case summary == "":
 	case s.ListsUnchecked():

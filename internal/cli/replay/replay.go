@@ -11,7 +11,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/checker"
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/console"
@@ -20,6 +19,7 @@ import (
 	"raftsim/internal/cli/option"
 	"raftsim/internal/cli/outline"
 	"raftsim/internal/cli/render"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/phrase"
@@ -221,7 +221,7 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 		return err
 	}
 	if f.history.Given {
-		err := userfile.Write(f.history.Value, func(w io.Writer) error { return checker.WriteHistory(w, res.History) })
+		err := userfile.Write(f.history.Value, func(w io.Writer) error { return verdict.EncodeHistory(w, &res) })
 		if err != nil {
 			return err
 		}

@@ -1,15 +1,16 @@
 // Package application runs a user's state machine on the nodes of one run, and checks it.
 //
 // A reference machine applies each command when the first node does, and is never restored. Every replica must agree
-// with the reference, and the reference with the model. So a failure tells a wrong Apply from a wrong Restore.
+// with the reference, and the reference with the model. Package direct then tests the log without Raft, and reduces
+// any failure to a few steps.
 package application
 
 import (
 	"fmt"
-	"runtime/debug"
 	"strings"
 	"time"
 
+	"raftsim/internal/engine/application/direct"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/statemachine"
@@ -19,28 +20,38 @@ import (
 
 // Run is the state machine's part of a run.
 type Run struct {
-	spec  *statemachine.Spec
-	world *sim.World
-	watch *observe.Watch
+	tester *direct.Tester
+	spec   *statemachine.Spec
+	world  *sim.World
+	watch  *observe.Watch
 
 	// reference is created with the first replica. log lists the commands that it has applied.
 	reference *statemachine.Machine
 	log       []entry
+	// answers holds the queries by the number of commands that their state reflects.
+	answers map[int][]entry
 	// replicas holds the machine of each node's latest boot.
-	replicas [sim.MaxNodes + 1]*replica
-	// unstable is set once Snapshot has returned different bytes for one state.
-	unstable bool
+	replicas  [sim.MaxNodes + 1]*replica
+	snapshots snapshots
+	// diagnoses counts the differences between replicas that were examined.
+	diagnoses int
+	// broken is set after a panic or an error, which may have left a mutex locked. No machine is closed then.
+	broken bool
 
-	// calls lists the clients' commands. requests finds them, and latest finds the last of each client.
+	// calls lists the clients' commands and queries. requests finds them, and queries has the indexes of the latter.
 	calls    []call
 	requests map[request]int
-	latest   map[sim.ClientID]int
+	queries  []int
+	clients  map[sim.ClientID]*client
+	serial   int
 }
 
-// entry is a command in the log, with the reference's result.
+// entry is a command in the log or a query, with the reference's result.
 type entry struct {
+	// index is that of the latest command, for a query.
 	index           raft.Index
 	command, result string
+	query           bool
 	client          sim.ClientID
 	// node was the first to apply it, in an event and at a time.
 	node  raft.NodeID
@@ -50,73 +61,125 @@ type entry struct {
 
 // New returns the state machine's part of a run. It calls no code of the user yet.
 func New(spec *statemachine.Spec, world *sim.World, watch *observe.Watch) *Run {
-	return &Run{spec: spec, world: world, watch: watch, requests: map[request]int{}, latest: map[sim.ClientID]int{}}
+	tester := direct.New(spec)
+	return &Run{
+		tester: tester, spec: tester.Spec, world: world, watch: watch,
+		answers: map[int][]entry{}, requests: map[request]int{}, clients: map[sim.ClientID]*client{},
+	}
 }
 
-// Unstable reports whether states were not compared, because the machine's snapshots change from call to call.
-func (r *Run) Unstable() bool { return r.unstable }
+// TesterOf returns the tester of a run, which takes its options and holds its evidence.
+func TesterOf(r *Run) *direct.Tester { return r.tester }
 
-// Check compares the replicas that are up to date with the reference, and checks the results against the model. The
-// budget is that of [checker.LinearizableModel].
+// Unstable reports whether states were not compared, because the snapshots of one state differ in more than order.
+func (r *Run) Unstable() bool { return r.tester.Unstable }
+
+// Check tests the log directly, compares the replicas that are up to date with the reference, and checks the results.
+// The model comes late, because it would also reject the results of a machine that is not deterministic.
+// The budget is that of [checker.LinearizableModel].
 func (r *Run) Check(budget int) {
+	r.tester.Budget = budget
+	for f := range r.tester.Failures(r.steps(), r.draw) {
+		r.report(r.tester.Finding(f))
+		if r.watch.Finding() != nil {
+			return
+		}
+	}
 	for _, p := range r.replicas {
 		if p != nil && r.watch.Finding() == nil {
-			r.guard(p.node, p.compareState)
+			r.guard(p.compareState)
 		}
 	}
-	if r.watch.Finding() == nil && r.checkLog(budget) {
-		r.checkClients(budget)
+	if r.watch.Finding() == nil && r.checkLog() {
+		r.guard(r.checkClients)
 	}
 }
+
+// Close releases the machines.
+func (r *Run) Close() {
+	if r.reference == nil || r.broken {
+		return
+	}
+	r.reference.Close()
+	for _, p := range r.replicas {
+		if p != nil {
+			p.machine.Close()
+		}
+	}
+}
+
+// Explain adds the steps to the failure of a node, if its machine has panicked or returned an error.
+func (r *Run) Explain(found *observe.Finding) {
+	p := r.replicas[found.Fields.Node]
+	if call := r.tester.Interrupted(); p == nil || call.Method == "" && !p.failed {
+		return
+	}
+	r.broken = true
+	if f := r.reproduce(p); f != nil && r.tester.Finding(f).Property == found.Property {
+		found.Fields.Steps = statemachine.FormatSteps(r.spec, f.Steps)
+	}
+}
+
+// reproduce returns a failure without Raft, from the steps of a replica or else from the log, or nil.
+func (r *Run) reproduce(p *replica) *direct.Failure {
+	if f := r.tester.Reproduce(p.steps); f != nil {
+		return f
+	}
+	for f := range r.tester.Failures(r.steps(), r.draw) {
+		return f
+	}
+	return nil
+}
+
+// sequence returns the commands and queries in the order in which they took effect.
+func (r *Run) sequence() (all []entry) {
+	for i, e := range r.log {
+		all = append(append(all, r.answers[i]...), e)
+	}
+	return append(all, r.answers[len(r.log)]...)
+}
+
+func (r *Run) steps() (steps []statemachine.Step) {
+	for _, e := range r.sequence() {
+		op := statemachine.Apply
+		if e.query {
+			op = statemachine.Query
+		}
+		steps = append(steps, statemachine.Step{Op: op, Command: e.command})
+	}
+	return steps
+}
+
+func (r *Run) draw(n int) int { return int(r.world.Draw("state machine trial", uint64(n))) }
 
 // guard calls the user's code outside a node's event, where the simulator would blame itself for a panic.
-func (r *Run) guard(node raft.NodeID, f func()) {
-	defer func() {
-		if v := recover(); v != nil {
-			found := r.finding(failure.Panic, failure.Fields{Node: node, Reason: fmt.Sprint(v)})
-			found.Stack = string(debug.Stack())
-			r.watch.Found(found)
-		}
-	}()
-	f()
-}
-
-func (r *Run) finding(k *failure.Kind, f failure.Fields) observe.Finding {
-	return observe.Finding{
-		Property: k.Check, Code: k.Code, Fields: f, Detail: k.Message(f), Nodes: f.Involved(nil),
-		Event: uint64(r.world.Event()), At: r.world.Now(),
+func (r *Run) guard(check func()) {
+	if f := r.tester.Guard(check); f != nil {
+		r.report(r.tester.Finding(f))
+		r.broken = true
 	}
 }
 
-// describe formats a command and a result in the words of the model.
-func (r *Run) describe(command, result string) string {
-	input, output, err := r.spec.Decode(command, result)
-	if err != nil {
-		return abridge(fmt.Sprintf("%q -> %q", command, result))
-	}
-	return abridge(r.spec.Model.DescribeOperation(input, output))
+// report records a failure that belongs to no event.
+func (r *Run) report(found observe.Finding) {
+	found.At = r.world.Now()
+	r.watch.Found(found)
 }
 
-// recent lists the last of some positions in the log, one per line.
-func (r *Run) recent(positions []int) string {
+func finding(k *failure.Kind, f failure.Fields) observe.Finding {
+	return observe.Finding{Property: k.Check, Code: k.Code, Fields: f, Detail: k.Message(f), Nodes: f.Involved(nil)}
+}
+
+// recent lists the last of some entries, one per line.
+func (r *Run) recent(entries []entry) string {
 	const shown = 10
 	var lines []string
-	for _, i := range positions[max(0, len(positions)-shown):] {
-		e := &r.log[i]
+	for _, e := range entries[max(0, len(entries)-shown):] {
 		from := ""
 		if e.client != 0 { // it is known only once the client has its answer
 			from = fmt.Sprintf(", client %d", e.client)
 		}
-		lines = append(lines, fmt.Sprintf("entry %d%s: %s", e.index, from, r.describe(e.command, e.result)))
+		lines = append(lines, fmt.Sprintf("entry %d%s: %s", e.index, from, r.spec.Operation(e.command, e.result)))
 	}
 	return strings.Join(lines, "\n")
-}
-
-// abridge makes the user's text fit into a one-line message.
-func abridge(text string) string {
-	const most = 300
-	if len(text) > most {
-		text = strings.ToValidUTF8(text[:most], "") + "…"
-	}
-	return strings.ReplaceAll(text, "\n", " ")
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/anishathalye/porcupine"
@@ -158,24 +159,22 @@ func TestBugsAreCaught(t *testing.T) {
 		"wrong apply": {func(p *pool) machine { return doubleFree{p} }, "linearizability/wrong-result", "-> 1 in state"},
 		"map order": {func(p *pool) machine { return anyFreeID{p} }, "replicas-identical/nondeterministic-apply",
 			"Apply is not deterministic"},
-		"incomplete snapshot": {func(p *pool) machine { return forgetsFree{p} }, restore, "applied entry"},
+		"incomplete snapshot": {func(p *pool) machine { return forgetsFree{p} }, restore, "a replica applied"},
 		"merging restore":     {func(p *pool) machine { return mergesOld{p} }, restore, "has the snapshot"},
-		"mutating snapshot":   {func(p *pool) machine { return clearsOnSave{p} }, "replicas-identical/", "instead of"},
+		"mutating snapshot":   {func(p *pool) machine { return clearsOnSave{p} }, "different-machine", "of Snapshot"},
 		"snapshot error":      {func(p *pool) machine { return failsToSave{p} }, "no-panic/halt", "no encoder"},
 		"restore error":       {func(p *pool) machine { return failsToLoad{p} }, "no-panic/", "no decoder"},
 		"panic":               {func(p *pool) machine { return panicsOnApply{p} }, "no-panic/panic", "no pool"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			caught := 0
-			for seed := uint64(1); seed <= 10; seed++ {
-				if r := play(t, poolApp(c.wrap), seed); r.Verdict != scenarios.Pass {
-					caught++
-					require.Equal(t, scenarios.Violation, r.Verdict, r.Line())
-					require.Contains(t, r.ID, c.id, r.Line())
-					require.Contains(t, r.Detail, c.text)
-				}
+			for seed := uint64(1); seed <= 2; seed++ {
+				r := play(t, poolApp(c.wrap), seed)
+				require.Equal(t, scenarios.Violation, r.Verdict, r.Line())
+				require.Contains(t, r.ID, c.id, r.Line())
+				require.Contains(t, r.Detail, c.text)
+				require.NotEmpty(t, r.Fields.Steps)
+				require.Less(t, strings.Count(r.Fields.Steps, "\n"), 7, r.Fields.Steps)
 			}
-			require.GreaterOrEqual(t, caught, 5)
 		})
 	}
 }
@@ -207,14 +206,14 @@ func (p digestedPool) Digest() (sum uint64) {
 	return sum ^ uint64(p.state.Next)<<32
 }
 
-func TestUnstableSnapshotsAreExempt(t *testing.T) {
+func TestDigestReplacesUnorderedSnapshots(t *testing.T) {
 	r := play(t, poolApp(func(p *pool) machine { return gobPool{p} }), 1)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-	require.Contains(t, r.Exemptions, "unstable-snapshots")
+	require.Contains(t, r.Exemptions, "unordered-snapshots")
 
 	digested := play(t, poolApp(func(p *pool) machine { return digestedPool{gobPool{p}, p} }), 1)
 	require.Equal(t, scenarios.Pass, digested.Verdict, digested.Line())
-	require.NotContains(t, digested.Exemptions, "unstable-snapshots")
+	require.NotContains(t, digested.Exemptions, "unordered-snapshots")
 	require.Equal(t, r.Fingerprint, digested.Fingerprint, "the order within a snapshot does not affect the run")
 
 	r = play(t, poolApp(func(p *pool) machine { return digestedPool{forgetsFree{p}, p} }), 1)
@@ -240,6 +239,11 @@ func TestResultsThatClientsReceiveAreChecked(t *testing.T) {
 		return replica.New(o)(id, lyingEnv{env, "0"})
 	}
 	f := scenariotest.Parse(t, "duration: 1s\nclients: {count: 8, rate: 2000/s}")
+	require.Equal(t, "linearizability/no-valid-order", f.Run(1, o).ID)
+
+	modelless := poolApp(correct)
+	modelless.Model = porcupine.Model{}
+	o.Subject = modelless.Subject()
 	require.Equal(t, "linearizability/no-valid-order", f.Run(1, o).ID)
 
 	o.HistoryBudget = 1
@@ -284,6 +288,7 @@ func TestMistakesInTheDescriptionAreErrors(t *testing.T) {
 		"has no New":               func(a *app) { a.New = nil },
 		"has no Generate":          func(a *app) { a.Generate = nil },
 		"needs both Init and Step": func(a *app) { a.Model.Init = nil },
+		"both Generate and":        func(a *app) { a.NewClient = func() func(subject.Turn[int]) int { return nil } },
 		"Generate panicked":        func(a *app) { a.Generate = func(t subject.Turn[int]) int { return *t.Last } },
 		"the model panicked":       func(a *app) { a.Model.Init = func() any { return 0 } },
 	} {
@@ -308,10 +313,26 @@ func TestFailureIsExplainedAndShrunk(t *testing.T) {
 	o := scenarios.Options{Subject: poolApp(func(p *pool) machine { return forgetsFree{p} }).Subject()}
 	x := f.Explain(1, o)
 	require.Contains(t, x.Text(), "has another state after Snapshot and Restore")
-	require.Regexp(t, `latest commands.*\n  entry \d+, client \d: \d+ -> \d+`, x.Text())
+	require.Regexp(t, `without Raft.*\n  apply 0  # 1\n`, x.Text())
 
-	m, err := shrink.Shrink(f, 1, shrink.Options{Run: o, Runs: 200})
+	m, err := shrink.Shrink(f, 1, shrink.Options{Run: o, Runs: 20, Sound: shrink.Sound})
 	require.NoError(t, err)
 	require.Equal(t, "different-after-restore", m.Result.Code)
+	require.Contains(t, string(m.Format()), "#   restart\n")
+	require.False(t, m.Sound, "the built-in store says nothing about the machine")
 	require.Less(t, len(m.Scenario.Timeline), len(f.Scenario.Timeline))
+}
+
+func TestModelPanicHasStackAndCommand(t *testing.T) {
+	app := poolApp(correct)
+	app.Model.Step = func(state, input, output any) (bool, any) {
+		if input == 3 {
+			panic("no such ID")
+		}
+		return poolStep(state, input, output)
+	}
+	r := play(t, app, 1)
+	require.Equal(t, scenarios.Error, r.Verdict)
+	require.Equal(t, "the model panicked: no such ID, at 3 -> 0", r.Detail)
+	require.Contains(t, r.Stack, t.Name())
 }

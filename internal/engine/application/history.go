@@ -1,157 +1,176 @@
 package application
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
-	"runtime/debug"
+	"io"
+	"slices"
+	"sort"
 	"time"
+	"unicode/utf8"
 
 	"raftsim/checker"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/statemachine"
 	"raftsim/raft"
-	"raftsim/raft/kv"
 	"raftsim/sim"
 )
 
-// call is a command as its client saw it.
-type call struct {
-	client          sim.ClientID
-	command, result string
-	began, returned time.Duration
-	answered        bool
-	// position counts from 1 in [Run].log. It is 0 until the command is applied.
-	position int
-}
-
-type request struct {
-	session kv.SessionID
-	seq     uint64
-}
-
-// Begin turns a client's request into the next command of the generator, and records the call.
-func (r *Run) Begin(client sim.ClientID, q *kv.Request) {
-	*q = kv.Request{Session: q.Session, Seq: q.Seq, Op: kv.Execute, Value: r.generate(client)}
-	r.requests[request{q.Session, q.Seq}], r.latest[client] = len(r.calls), len(r.calls)
-	r.calls = append(r.calls, call{client: client, command: q.Value, began: r.world.Now()})
-}
-
-// generate ends the run with an error if the generator fails.
-func (r *Run) generate(client sim.ClientID) string {
-	defer func() {
-		if v := recover(); v != nil {
-			r.watch.Found(observe.Finding{
-				Kind: observe.Faulty, Detail: fmt.Sprintf("Generate panicked: %v", v), Stack: string(debug.Stack()),
-				Event: uint64(r.world.Event()), At: r.world.Now(),
-			})
-		}
-	}()
-	var last *string
-	if i, ok := r.latest[client]; ok && r.calls[i].answered {
-		last = &r.calls[i].result
+// checkLog reports whether the model, if any, accepts the reference's results in log order.
+func (r *Run) checkLog() bool {
+	entries := r.sequence()
+	steps := make([]statemachine.Step, len(entries))
+	for i, e := range entries {
+		steps[i] = statemachine.Step{Op: statemachine.Apply, Command: e.command, Result: e.result}
 	}
-	draw := func(n int) int { return int(r.world.HostDraw(client, "command", uint64(max(n, 0)))) }
-	command, err := r.spec.Generate(int(client), len(r.calls)+1, last, draw)
-	if err == nil && len(command) > kv.MaxValue {
-		err = fmt.Errorf("it has %d bytes, and at most %d are allowed", len(command), kv.MaxValue)
+	f, at := r.tester.CheckResults(steps)
+	if f == nil {
+		return true
 	}
-	if err != nil {
-		r.watch.Fault("the command from Generate cannot be sent: " + err.Error())
+	found := r.tester.Finding(f)
+	found.At = r.world.Now()
+	if found.Code == failure.WrongResult.Code {
+		e := &entries[at]
+		found.At, found.Nodes = e.at, []raft.NodeID{e.node}
+		found.Fields.Node, found.Fields.Index, found.Fields.Events = e.node, e.index, []uint64{e.event}
+		found.Fields.OtherText = r.recent(entries[:at+1])
 	}
-	return command
-}
-
-// Return records the result of a client's command in flight.
-func (r *Run) Return(client sim.ClientID, result string) {
-	c := &r.calls[r.latest[client]]
-	c.result, c.returned, c.answered = result, r.world.Now(), true
-}
-
-// Placed records the request of an entry that the first node has just applied.
-func (r *Run) Placed(index raft.Index, session kv.SessionID, seq uint64) {
-	i, ok := r.requests[request{session, seq}]
-	if last := len(r.log) - 1; ok && last >= 0 && r.log[last].index == index {
-		r.calls[i].position, r.log[last].client = last+1, r.calls[i].client
-	}
-}
-
-// Calls returns the number of commands that clients have sent, and how many of them were not answered.
-func (r *Run) Calls() (all, unknown uint64) {
-	for i := range r.calls {
-		if !r.calls[i].answered {
-			unknown++
-		}
-	}
-	return uint64(len(r.calls)), unknown
-}
-
-// checkLog reports whether the model accepts the reference's results in log order. One client that sent these commands
-// one after another would have seen the same results, so no other order can excuse them, and no search is needed.
-func (r *Run) checkLog(budget int) bool {
-	history := make([]checker.ModelOperation, len(r.log))
-	for i, e := range r.log {
-		history[i] = checker.ModelOperation{Client: uint64(e.client), Call: time.Duration(i), Return: time.Duration(i)}
-		if !r.decode(&history[i], e.command, e.result) {
-			return false
-		}
-	}
-	out := checker.LinearizableModel(r.spec.Model, history, budget)
-	if out.Verdict != checker.VerdictNotLinearizable {
-		return r.decided(&out)
-	}
-	e := &r.log[out.Rejected]
-	found := r.finding(failure.WrongResult, failure.Fields{
-		Node: e.node, Index: e.index, Text: abridge(out.String()), Events: []uint64{e.event},
-		OtherText: r.recent(append(out.Prefix, out.Rejected)),
-	})
-	found.Event, found.At = 0, e.at
 	r.watch.Found(found)
 	return false
 }
 
 // checkClients checks the results that the clients received. A command without an answer may have any place after its
 // call. The log shows its result, or else that it has not taken effect.
-func (r *Run) checkClients(budget int) {
+func (r *Run) checkClients() {
+	if !r.checkAgainstLog() || !r.tester.HasModel() {
+		return
+	}
 	var history []checker.ModelOperation
 	for _, c := range r.calls {
-		if !c.answered && c.position == 0 {
+		if !c.answered && (c.query || c.position == 0) {
 			continue
 		}
 		if !c.answered {
 			c.result = r.log[c.position-1].result
 		}
-		o := checker.ModelOperation{
-			Client: uint64(c.client), Call: c.began, Return: c.returned, Unknown: !c.answered, Order: uint64(c.position),
+		o := checker.ModelOperation{Client: uint64(c.client), Call: c.began, Return: c.returned, Unknown: !c.answered}
+		o.Order = uint64(2 * c.position)
+		if c.query {
+			o.Order++
 		}
-		if !r.decode(&o, c.command, c.result) {
+		var err error
+		o.Input, o.Output, err = r.spec.Decode(c.command, c.result)
+		if err != nil {
+			r.watch.Fault(fmt.Sprintf("cannot decode the command %q or its result %q: %v", c.command, c.result, err))
 			return
 		}
 		history = append(history, o)
 	}
-	r.decided(new(checker.LinearizableModel(r.spec.Model, history, budget)))
-}
-
-// decode fills in an operation's input and output, or ends the run with an error and returns false.
-func (r *Run) decode(o *checker.ModelOperation, command, result string) bool {
-	var err error
-	o.Input, o.Output, err = r.spec.Decode(command, result)
-	if err != nil {
-		r.watch.Fault(fmt.Sprintf("cannot decode the command %q or its result %q: %v", command, result, err))
-	}
-	return err == nil
-}
-
-// decided reports whether a history is known to be linearizable, and otherwise fails the run.
-func (r *Run) decided(out *checker.ModelOutcome) bool {
-	found := r.finding(failure.NoValidOrder, failure.Fields{Text: abridge(out.String())})
-	found.Event = 0
+	out := r.tester.Linearizable(history)
+	found := finding(failure.NoValidOrder, failure.Fields{Text: statemachine.Abridge(out.String())})
 	switch {
 	case out.Verdict == checker.VerdictLinearizable:
-		return true
+		return
 	case out.Err != nil:
-		found = observe.Finding{Kind: observe.Faulty, Detail: out.String(), At: found.At}
+		found = observe.Finding{Kind: observe.Faulty, Detail: out.String()}
 	case out.Verdict == checker.VerdictInconclusive:
 		found.Kind, found.Code = observe.Unsettled, failure.SearchTooLong.Code
 	}
-	r.watch.Found(found)
-	return false
+	r.report(found)
+}
+
+// checkAgainstLog reports whether the log explains the answers, which takes no search. A query must have the answer of
+// a state that includes every call that returned before it began. Unless a model decides, a command must have the
+// result of its entry.
+func (r *Run) checkAgainstLog() bool {
+	var answered []*call
+	for i := range r.calls {
+		if r.calls[i].answered {
+			answered = append(answered, &r.calls[i])
+		}
+	}
+	byReturn := slices.Clone(answered)
+	slices.SortStableFunc(byReturn, func(a, b *call) int { return cmp.Compare(a.returned, b.returned) })
+	oldest := 0
+	for _, c := range answered {
+		for byReturn[0].returned < c.began {
+			oldest, byReturn = max(oldest, byReturn[0].position), byReturn[1:]
+		}
+		explained := r.tester.HasModel()
+		if c.query {
+			c.position, explained = r.place(c, oldest)
+		} else if c.position > oldest && statemachine.Equivalent(c.result, r.log[c.position-1].result) {
+			explained = true
+		}
+		if !explained {
+			r.report(finding(failure.NoValidOrder, failure.Fields{Text: fmt.Sprintf(
+				"client %d: no state of the log between its call at %v and its return gives %s",
+				c.client, c.began.Truncate(time.Millisecond), r.spec.Operation(c.command, c.result))}))
+			return false
+		}
+	}
+	return true
+}
+
+// place finds a state with at least oldest commands that gives a query's answer, and existed by its return.
+func (r *Run) place(c *call, oldest int) (position int, found bool) {
+	newest := sort.Search(len(r.log), func(i int) bool { return r.log[i].at > c.returned })
+	same := func(e entry) bool { return e.command == c.command && e.result == c.result }
+	for i := oldest; i <= newest; i++ {
+		if slices.ContainsFunc(r.answers[i], same) {
+			return i, true
+		}
+	}
+	m := r.spec.New() // the node was stale, but the missed commands may not have affected the answer
+	for i := 0; i <= newest && !found; i++ {
+		if i > 0 {
+			r.apply(&m, r.log[i-1].command)
+		}
+		position, found = i, i >= oldest && statemachine.Equivalent(r.apply(&m, c.command), c.result)
+	}
+	m.Close()
+	return position, found
+}
+
+// History returns a function that writes the calls as JSON Lines. It does not keep the run in memory.
+func (r *Run) History() func(io.Writer) error {
+	type line struct {
+		Client  sim.ClientID   `json:"client"`
+		Command any            `json:"command"`
+		Query   bool           `json:"query,omitempty"`
+		Result  any            `json:"result,omitempty"`
+		Index   raft.Index     `json:"index,omitempty"`
+		Call    time.Duration  `json:"call"`
+		Return  *time.Duration `json:"return,omitempty"`
+	}
+	calls, log := r.calls, r.log
+	return func(w io.Writer) error {
+		encoder := json.NewEncoder(w)
+		for _, c := range calls {
+			l := line{Client: c.client, Command: readable(c.command), Query: c.query, Call: c.began}
+			if c.position > 0 && !c.query {
+				l.Index = log[c.position-1].index
+			}
+			if c.answered {
+				l.Result, l.Return = readable(c.result), &c.returned
+			}
+			if err := encoder.Encode(l); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
+// readable returns a value that encodes JSON as it is, other text as a string, and binary data in base64.
+func readable(text string) any {
+	switch {
+	case !utf8.ValidString(text):
+		return map[string][]byte{"base64": []byte(text)}
+	case json.Valid([]byte(text)):
+		return json.RawMessage(text)
+	}
+	return text
 }

@@ -1,9 +1,35 @@
 package verdict
 
 import (
+	"slices"
+
+	"raftsim/internal/engine/application"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/statemachine"
 )
+
+// StateChanges names the obligation that commands change the state of the user's state machine.
+const StateChanges = "state changes"
+
+// MachineCounts is the type of [Result].Machine.
+type MachineCounts = struct{ Commands, Queries, Restores, States uint64 }
+
+// configureApplication passes the run's options to the tests of the user's state machine, if there is one.
+func (r *Run) configureApplication() {
+	if app := r.play.Application(); app != nil {
+		t := application.TesterOf(app)
+		t.Observe, t.Canceled = r.opts.calls, r.pollCanceled
+		t.RealClock = slices.Contains(r.opts.Subject.Unjudged, statemachine.ClockCheck)
+	}
+}
+
+func (r *Run) closeApplication() {
+	if app := r.play.Application(); app != nil {
+		app.Close()
+	}
+}
 
 // checkApplication checks the user's state machine, if there is one, whatever the scenario expects.
 func (r *Run) checkApplication() {
@@ -15,6 +41,7 @@ func (r *Run) checkApplication() {
 	switch calls, _ := app.Calls(); {
 	case calls > 0 && r.watch.Finding() == nil:
 		r.show(script.Linearizability)
+		r.settleMachineStates(app)
 	case calls > 0, len(r.provocation.wants) > 0, r.watch.UncheckedHistory: // the test of a rule has its own requests
 	case r.hasClients() && r.scenario.Clients.Mix.Get < 1_000_000:
 		r.lacksEvidence(script.Linearizability, "the state machine got no command")
@@ -25,6 +52,55 @@ func (r *Run) checkApplication() {
 	}
 }
 
+// settleMachineStates records whether states were compared, and whether there was more than one to compare.
+func (r *Run) settleMachineStates(app *application.Run) {
+	switch t := application.TesterOf(app); {
+	case app.Unstable():
+		r.each(script.ReplicasAgree, func(o *obligation.Obligation) {
+			o.Miss("the state machine's snapshots of one state differ in more than their order",
+				"add the method Digest() uint64, a hash of the state")
+		})
+	case t.States() > 1:
+		r.effect(StateChanges, "").Show()
+	default:
+		r.effect(StateChanges, "").Miss("no command changed the state machine's snapshot or digest",
+			"generate commands that succeed, and save the whole state")
+	}
+}
+
+// applicationExemptions names the limits of the tests of the user's state machine.
+func (r *Run) applicationExemptions() (exemptions []string) {
+	app := r.play.Application()
+	if app == nil {
+		return nil
+	}
+	t := application.TesterOf(app)
+	if app.Unstable() {
+		exemptions = append(exemptions, "unstable-snapshots")
+	} else if t.Reordered {
+		exemptions = append(exemptions, "unordered-snapshots")
+	}
+	if t.ClockLimited {
+		exemptions = append(exemptions, "clock-limited")
+	}
+	if !t.HasModel() {
+		exemptions = append(exemptions, "no-model")
+	}
+	if _, queries := app.Executed(); queries == 0 && r.scenario.Cluster.Reads != script.ReadsLog && r.hasClients() {
+		exemptions = append(exemptions, "no-queries")
+	}
+	return exemptions
+}
+
+// applicationWarnings describes habits of the user's state machine that are safe only on raftsim's nodes.
+func (r *Run) applicationWarnings() []string {
+	if app := r.play.Application(); app != nil && application.TesterOf(app).ReusesSnapshots {
+		return []string{"the state machine modifies the bytes that Snapshot has returned, which corrupts a snapshot " +
+			"that is still being written or sent; return a copy"}
+	}
+	return nil
+}
+
 // countApplication adds the commands of the user's state machine to a result.
 func (r *Run) countApplication(res *Result) {
 	app := r.play.Application()
@@ -33,4 +109,7 @@ func (r *Run) countApplication(res *Result) {
 	}
 	calls, unknown := app.Calls()
 	res.Ops, res.OpsUnknown = res.Ops+calls, res.OpsUnknown+unknown
+	t := application.TesterOf(app)
+	res.Machine.Commands, res.Machine.Queries = app.Executed()
+	res.Machine.Restores, res.Machine.States, res.commands = t.Restores, t.States(), app.History()
 }

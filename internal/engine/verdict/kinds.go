@@ -58,6 +58,9 @@ func (r *Run) findingOf(f *sim.Failure) observe.Finding {
 	if crash, ok := f.Err.(interface{ Stack() string }); ok {
 		found.Stack = crash.Stack()
 	}
+	if app := r.play.Application(); app != nil {
+		app.Explain(&found)
+	}
 	return found
 }
 

@@ -74,9 +74,7 @@ func (r *Run) exemptions() []string {
 	if caps := r.opts.Subject.Capabilities(); caps.Has(capability.ServerFile) && len(caps.Waived) > 0 {
 		exemptions = append(exemptions, "waived")
 	}
-	if app := r.play.Application(); app != nil && app.Unstable() {
-		exemptions = append(exemptions, "unstable-snapshots")
-	}
+	exemptions = append(exemptions, r.applicationExemptions()...)
 	if r.play.GuessedLeader() {
 		exemptions = append(exemptions, "leader-guessed")
 	}
@@ -88,5 +86,5 @@ func (r *Run) warnings() (all []string) {
 	if host, ok := r.play.World.Resource().(interface{ Warnings() []string }); ok {
 		all = host.Warnings()
 	}
-	return slices.Concat(all, r.latencyWarnings(), r.formationWarnings(), r.expect.warnings)
+	return slices.Concat(all, r.latencyWarnings(), r.formationWarnings(), r.expect.warnings, r.applicationWarnings())
 }

@@ -3,6 +3,7 @@ package verdict
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"slices"
 	"strconv"
 	"time"
@@ -160,6 +161,9 @@ type Result struct {
 	Losses    LossTest
 	// Meetings lists the faults that overlapped a protocol activity.
 	Meetings []timeline.Meeting
+	// Machine counts what the run has tested of an application's state machine: the Commands in the log, the answered
+	// Queries, the Restores, and the distinct States among those that were sampled.
+	Machine struct{ Commands, Queries, Restores, States uint64 } `json:",omitzero"`
 	// Measurements are the run's timing figures, such as the time without a leader.
 	Measurements Measurements
 	// History holds the client operations on the key-value store. Sweep keeps it only for runs that did not pass, but
@@ -170,6 +174,8 @@ type Result struct {
 
 	// scripted is set if the run had an [Options].Script, which no command line can repeat.
 	scripted bool
+	// commands, if not nil, writes the history of the user's state machine.
+	commands func(io.Writer) error
 }
 
 // Replay returns the raftsim command that replays the run from File, so text that was given to Parse must be saved
@@ -198,7 +204,7 @@ func (r *Result) Line() string {
 	if r.Property != "" {
 		what = r.Property + ": " + r.Detail
 	}
-	if r.Property == Determinism { // the detail names the event
+	if r.Property == Determinism || r.Fatal && r.At == 0 { // the detail names the event, or none is known
 		return what
 	}
 	at := "t=" + seconds(r.At)

@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/statemachine"
 	"raftsim/internal/model/template"
 	"raftsim/raft"
 	"raftsim/raft/replica"
@@ -92,6 +93,9 @@ type Options struct {
 	ignore func(*observe.Finding) bool
 	// sighting, if set, receives the outcome of [TryLoad], which replaces the test of the rule.
 	sighting *probe.Sighting
+	// supervisor and calls are set by [Supervise] and [ObserveCalls].
+	supervisor Supervisor
+	calls      func(statemachine.Call)
 }
 
 // Heard reports whether any option observes or controls the run while it executes.
@@ -155,6 +159,12 @@ type Run struct {
 // Scenario runs a scenario with a seed. path is the file name used in the Result, and memory may be nil. A panic in the
 // subject is reported in the Result.
 func Scenario(path string, sc *script.Scenario, seed uint64, o Options, memory *sim.Memory) (res Result) {
+	if supervise := o.supervisor; supervise != nil {
+		o.supervisor = nil
+		res = supervise(path, seed, o, func(o Options) Result { return Scenario(path, sc, seed, o, memory) })
+		res.Scenario, res.Generator, res.File, res.Seed = sc.Name, sc.Generator(), path, seed
+		return res
+	}
 	r := &Run{path: path, scenario: faultmodel.WithTimeouts(sc, o.Subject), seed: seed, opts: o, memory: memory}
 	defer func() {
 		if v := recover(); v != nil {
@@ -170,6 +180,7 @@ func Scenario(path string, sc *script.Scenario, seed uint64, o Options, memory *
 	defer r.guard.release()
 	r.toEnd()
 	r.afterEnd()
+	r.closeApplication()
 	return r.result()
 }
 
@@ -231,6 +242,7 @@ func (r *Run) build() error {
 		return err
 	}
 	r.watch = r.play.Watch
+	r.configureApplication()
 	r.progress.r = r
 	r.replication.init(r)
 	if r.expect.r = r; r.play.Commands() == nil { // or else the set-up decides the times first

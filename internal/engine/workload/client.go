@@ -112,7 +112,7 @@ func (c *client) begin() {
 	c.w.began(&c.request, c.handle)
 	c.beginCounter()
 	c.noteWrite(writeSent)
-	if c.request.Op == kv.Execute { // commands have a history of their own
+	if c.request.Op == kv.Execute || c.sendsQuery() { // they have a history of their own
 		c.w.history.Discard(c.handle)
 	}
 	if call := c.task.call; call != nil {
@@ -296,7 +296,9 @@ func (c *client) finish(seen kv.Result) {
 	switch c.request.Op {
 	case kv.Get:
 		w.Watch.ReadServed(c.target, c.asked)
-		if c.counter == nil {
+		if c.sendsQuery() {
+			w.Application.Return(c.host, seen.Value)
+		} else if c.counter == nil {
 			w.seen[c.key] = seen.Value
 		}
 	case kv.Put:

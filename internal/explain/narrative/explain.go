@@ -119,6 +119,8 @@ type Context struct {
 	// timers describes the timers that matter, and namesTimer is set once the summary mentions one.
 	timers     []string
 	namesTimer bool
+	// trial lists the steps that repeat the failure of such a machine without Raft.
+	trial []string
 }
 
 // Section is a titled list of sentences.
@@ -133,6 +135,7 @@ func (c *Context) Sections() []Section {
 		{"numbering", c.numbering},
 		{"last output of the command", c.output},
 		{"latest commands, with the results of a machine that was never restored", c.commands},
+		{"steps that fail without Raft, for suite.Steps", c.trial},
 		{"state at " + words.Duration(c.WaitingAt), c.Waiting},
 		{"timers", c.timers},
 		{"what repeats", c.Repeats},
@@ -199,6 +202,9 @@ func Explain(r *recording.Run, v *Violation) (x Explanation) {
 	v = v.resolved()
 	if len(r.Events) == 0 {
 		return Explanation{Summary: summary(v), Rule: words.Sentence(v.kind.Rule)}
+	}
+	if v.Fields.Steps != "" {
+		return failedTrial(f, v)
 	}
 	f.ballots, f.memory = v.about(failure.Votes), v.about(failure.Disk)
 	v.at = len(r.Events) - 1

@@ -38,9 +38,11 @@ var (
 	initializer = regexp.MustCompile(`^[^.]+\.init\.\d+$`)
 	// reporter matches functions that raise a panic on behalf of their caller.
 	reporter = regexp.MustCompile(`^(panic$|runtime[./]|internal/|log[./]|go\.uber\.org/zap|github\.com/sirupsen/logrus)` +
+		`|^testing\.\(\*common\)|^raftsim/internal/campaign/guard\.` +
 		`|\.(?i:panic|fatal|assert|must)(f|ln)?(\[\.\.\.\])?$`)
 	// harness matches the functions of raftsim that call a subject.
-	harness = regexp.MustCompile(`^raftsim/(sim|scenarios(/subject)?|internal/engine/(timeline|verdict|observe))\.`)
+	harness = regexp.MustCompile(`^raftsim/(sim|scenarios(/subject)?|internal/engine/(timeline|verdict|observe)|` +
+		`internal/engine/application/direct|internal/model/statemachine)\.`)
 )
 
 // Site returns the location of the crash in a Go, Python or Rust stack trace, or "" if it finds none. The site

@@ -1,20 +1,52 @@
 // Package statemachine describes a user's state machine to the engine, which sees only encoded commands and results.
 package statemachine
 
-import "github.com/anishathalye/porcupine"
+import (
+	"fmt"
+	"strings"
+	// determinism: the flag only saves later runs the wait for a clock that cannot advance
+	"sync/atomic"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+)
+
+// ClockCheck is the name by which a subject's Unjudged keeps its machines on the real clock.
+const ClockCheck = "replicas-identical/clock"
 
 // Spec is a state machine with its generator and its model. It is shared between runs.
 type Spec struct {
 	// New returns a machine in its initial state.
 	New func() Machine
-	// Generate returns a client's next command. last is the result of its previous one, or nil.
+	// NewClient returns the generator of one client, for one run.
+	NewClient func() Generator
+	// Generate returns the command of a new client. It remains for released callers; runs use NewClient.
 	Generate func(client, serial int, last *string, draw func(n int) int) (string, error)
+	// ReadOnly reports whether a command is a query. It may be nil.
+	ReadOnly func(command string) bool
 	// Decode returns the input and output that Model takes.
 	Decode func(command, result string) (input, output any, err error)
-	// Model has DescribeOperation.
+	// Validate checks a command that was written by hand. Raw is set if commands are not JSON.
+	Validate func(command string) error
+	Raw      bool
+	// Model has DescribeOperation. Its Init is nil if the user has no model.
 	Model porcupine.Model
 	// Err says what is missing from the user's description, or is nil.
 	Err error
+	// NeedsRealClock is set once a machine has kept a fake clock from advancing.
+	NeedsRealClock atomic.Bool
+}
+
+// Generator returns a client's next command.
+type Generator = func(Turn) (string, error)
+
+// Turn is the argument of a [Generator].
+type Turn = struct {
+	Client, Serial int
+	Now            time.Duration
+	// Last is the result of the client's previous command, or nil.
+	Last *string
+	Draw func(n int) int
 }
 
 // Machine is one copy of the state machine.
@@ -25,4 +57,24 @@ type Machine struct {
 	Restore  func(snapshot []byte) error
 	// Digest is nil unless the machine reports a hash of its state.
 	Digest func() uint64
+	// Close releases the machine's resources.
+	Close func()
+}
+
+// Operation formats a command and its result in the words of the model.
+func (s *Spec) Operation(command, result string) string {
+	input, output, err := s.Decode(command, result)
+	if err != nil {
+		return Abridge(fmt.Sprintf("%q -> %q", command, result))
+	}
+	return Abridge(s.Model.DescribeOperation(input, output))
+}
+
+// Abridge makes the user's text fit into a one-line message.
+func Abridge(text string) string {
+	const most = 300
+	if len(text) > most {
+		text = strings.ToValidUTF8(text[:most], "") + "…"
+	}
+	return strings.ReplaceAll(text, "\n", " ")
 }

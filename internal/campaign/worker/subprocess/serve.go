@@ -59,6 +59,7 @@ func (s *server) run(q question) (answer, error) {
 	}
 	o := scenarios.Options{Subject: under, Without: q.Without, Unwatched: q.Unwatched, HistoryBudget: q.Budget,
 		Continue: q.Continue, Failure: q.Failure, Advance: guard.advance}
+	verdict.ObserveCalls(&o, guard.observe)
 	var a answer
 	if q.States {
 		o.Abstract = func(s uint64) { a.States = append(a.States, s) }

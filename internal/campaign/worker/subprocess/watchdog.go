@@ -2,10 +2,12 @@ package subprocess
 
 import (
 	"runtime"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
+	"raftsim/internal/model/statemachine"
 	"raftsim/internal/util/cputime"
 	"raftsim/sim"
 )
@@ -14,9 +16,11 @@ import (
 type watchdog struct {
 	// beats increases every few events. It is odd while a simulation is running.
 	beats atomic.Uint64
-	at    atomic.Int64
-	event atomic.Uint64
-	stuck chan stuck
+	// calling is set during a call of a state machine, which may come after the simulation.
+	calling atomic.Bool
+	at      atomic.Int64
+	event   atomic.Uint64
+	stuck   chan stuck
 	// patience is the CPU time allowed between two beats. Wall time would blame nodes for a busy machine.
 	patience time.Duration
 }
@@ -56,10 +60,15 @@ func (w *watchdog) advance(world *sim.World, t time.Duration) bool {
 	return true
 }
 
+func (w *watchdog) observe(c statemachine.Call) {
+	w.calling.Store(c.Method != "" && !c.Lengthy)
+	w.beats.Add(2)
+}
+
 func (w *watchdog) watch() {
 	beats, used, since := w.beats.Load(), cputime.Used(), time.Now()
 	for range time.Tick(w.patience / 20) {
-		if now := w.beats.Load(); now != beats || now%2 == 0 {
+		if now := w.beats.Load(); now != beats || now%2 == 0 && !w.calling.Load() {
 			beats, used, since = now, cputime.Used(), time.Now()
 			continue
 		}
@@ -71,12 +80,13 @@ func (w *watchdog) watch() {
 	}
 }
 
-// stackOfWorld is where the goroutine is that plays the world.
+// stackOfWorld returns the stack of the goroutine that calls a state machine, or else of the one that executes the run.
 func stackOfWorld() string {
 	b := make([]byte, 1<<20)
-	for _, one := range strings.Split(string(b[:runtime.Stack(b, true)]), "\n\n") {
-		if strings.Contains(one, "sim.(*World).RunUntil") {
-			return one
+	stacks := strings.Split(string(b[:runtime.Stack(b, true)]), "\n\n")
+	for _, frame := range []string{"statemachine/calls.go", "sim.(*World).RunUntil", "verdict.Scenario"} {
+		if i := slices.IndexFunc(stacks, func(one string) bool { return strings.Contains(one, frame) }); i >= 0 {
+			return stacks[i]
 		}
 	}
 	return ""

@@ -1,0 +1,150 @@
+// Package guard keeps the seed of a run whose Go code hangs or exits within go test.
+//
+// The commands isolate runs in worker processes instead. A test cannot: its subject and its script are closures of a
+// test function, which another process would have to execute from the start.
+package guard
+
+import (
+	"fmt"
+	"runtime/debug"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/statemachine"
+	"raftsim/internal/util/cputime"
+)
+
+// Patience is the usual time that one call of the user's code may take.
+const Patience = 10 * time.Second
+
+const (
+	// polls is the number of polls that make up the patience. Unlike elapsed time, they stop in a debugger.
+	polls = 100
+	// lengthyFactor multiplies the patience for a call that stands for a whole search.
+	lengthyFactor = 6
+)
+
+// Guard supervises the runs of one test.
+type Guard struct {
+	Patience time.Duration
+	// Describe returns the lines that identify and repeat a run, in case it ends the process.
+	Describe func(path string, seed uint64) string
+
+	hung atomic.Bool
+}
+
+// progress is the last sign of life of a run.
+type progress struct {
+	beats atomic.Uint64
+
+	mu        sync.Mutex
+	call      statemachine.Call
+	goroutine string
+}
+
+func (p *progress) observe(c statemachine.Call) {
+	p.beats.Add(1)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.call = c
+}
+
+func (p *progress) current() (statemachine.Call, string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.call, p.goroutine
+}
+
+// Supervise implements [verdict.Supervisor]. A run that hangs keeps its goroutine.
+func (g *Guard) Supervise(
+	path string, seed uint64, o verdict.Options, run func(verdict.Options) verdict.Result,
+) verdict.Result {
+	interceptLogFatal()
+	defer announce(g.Describe(path, seed))()
+	var p progress
+	canceled := o.Canceled
+	if canceled == nil {
+		canceled = func() error { return nil }
+	}
+	o.Canceled = func() error {
+		p.beats.Add(1)
+		return canceled()
+	}
+	verdict.ObserveCalls(&o, p.observe)
+	done := make(chan verdict.Result, 1)
+	go p.execute(func() verdict.Result { return run(o) }, done)
+
+	poll := time.NewTicker(g.Patience / polls)
+	defer poll.Stop()
+	var beats uint64
+	for idle, used := 1, cputime.Used(); ; idle++ {
+		select {
+		case result := <-done:
+			return result
+		case <-poll.C:
+		}
+		switch now := p.beats.Load(); {
+		case now != beats:
+			beats, idle, used = now, 0, cputime.Used()
+		case g.hung.Load() && canceled() != nil: // the test is ending with another run's hang
+			return verdict.Result{Verdict: verdict.Stopped, History: &checker.History{}}
+		case idle%polls == 0:
+			if result, hangs := g.examine(&p, idle/polls, cputime.Used()-used); hangs {
+				g.hung.Store(true)
+				return result
+			}
+		}
+	}
+}
+
+// execute sends the result of a run, even if the run ends its goroutine.
+func (p *progress) execute(run func() verdict.Result, done chan<- verdict.Result) {
+	p.mu.Lock()
+	p.goroutine = goroutineID(string(debug.Stack()))
+	p.mu.Unlock()
+	returned := false
+	defer func() {
+		if !returned {
+			call, _ := p.current()
+			done <- fatal(failure.ProcessExit, string(debug.Stack()), culprit(call)+
+				" ended its goroutine, as t.Fatal, t.Skip and require do; panic instead, or call Failf in a script")
+		}
+	}()
+	result := run()
+	returned = true
+	done <- result
+}
+
+// examine decides whether a run hangs that has been silent for some periods of patience, in which the process has used
+// some CPU time. It blames neither raftsim's own checks nor a busy machine.
+func (g *Guard) examine(p *progress, periods int, cpu time.Duration) (_ verdict.Result, hangs bool) {
+	call, goroutine := p.current()
+	stack := stackOfRun(goroutine)
+	switch {
+	case call.Method == "" && !strings.Contains(stack, "sim.(*World).RunUntil"):
+	case runnable(stack) && (cpu < g.Patience || call.Lengthy && cpu < lengthyFactor*g.Patience):
+	default:
+		text := fmt.Sprintf("%s has not returned for %v", culprit(call), time.Duration(periods)*g.Patience)
+		return fatal(failure.Hang, stack, text), true
+	}
+	return verdict.Result{}, false
+}
+
+func culprit(c statemachine.Call) string {
+	if c.Method == "" {
+		return "a node or a callback"
+	}
+	return c.String()
+}
+
+func fatal(kind *failure.Kind, stack, text string) verdict.Result {
+	return verdict.Result{
+		Verdict: verdict.Violation, Property: kind.Check, Code: kind.Code, ID: kind.Check + "/" + kind.Code,
+		Detail: text, Fields: failure.Fields{Text: text}, Stack: stack, Fatal: true, History: &checker.History{},
+	}
+}

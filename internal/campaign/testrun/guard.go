@@ -1,0 +1,25 @@
+package testrun
+
+import (
+	"fmt"
+	"testing"
+
+	"raftsim/internal/campaign/guard"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/capability"
+	"raftsim/scenarios"
+)
+
+// guarded returns options under which a hang or an exit of the user's Go code fails its run.
+func guarded(t *testing.T, o scenarios.Options) scenarios.Options {
+	caps := o.Subject.Capabilities()
+	if caps.Application == nil && !o.Subject.Ticks() && (o.Script == nil || caps.Has(capability.Sandboxed)) {
+		return o
+	}
+	command := SubtestCommand(t.Name())
+	g := &guard.Guard{Patience: guard.Patience, Describe: func(path string, seed uint64) string {
+		return fmt.Sprintf("%s, seed %d\n  again: %s -raftsim.seeds %d", path, seed, command, seed)
+	}}
+	verdict.Supervise(&o, g.Supervise)
+	return o
+}

@@ -1,0 +1,33 @@
+package testrun
+
+import (
+	"strings"
+	"testing"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/obligation"
+)
+
+// stepsTest returns the Go test that repeats the steps of a state machine's failure.
+func stepsTest(steps string) string {
+	return "these steps fail without Raft; to keep them as a test:\n" +
+		"func TestRegression(t *testing.T) {\n\tsuite.Steps(t, app.Subject(), `\n\t\t" +
+		strings.ReplaceAll(steps, "\n", "\n\t\t") + "\n\t`)\n}"
+}
+
+// SummarizeMachine logs what several subtests together have tested of a state machine. If its state has never changed,
+// a skipped subtest says so.
+func (r *Runner) SummarizeMachine(t *testing.T) {
+	a := r.all.Account()
+	if a.Machine.Commands == 0 || t.Failed() {
+		return
+	}
+	if len(r.all.Rows) > 1 {
+		t.Log(a.MachineSummary())
+	}
+	for _, c := range a.Counts {
+		if c.Kind == obligation.Effect && c.Name == verdict.StateChanges && c.Shown == 0 {
+			t.Run("state-changes", func(t *testing.T) { t.Skipf("%v: %s (%s)", obligation.NotShown, c.Reason, c.Remedy) })
+		}
+	}
+}

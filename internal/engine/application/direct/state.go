@@ -1,0 +1,214 @@
+package direct
+
+import (
+	"bytes"
+	"compress/gzip"
+	"compress/zlib"
+	"encoding/json"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"slices"
+	"strings"
+
+	"raftsim/internal/model/statemachine"
+)
+
+// repetitions is how often a call is repeated to show that it is not deterministic. Go iterates over a map of two
+// entries in the same order 7 times out of 8, so this misses a dependence on map order about once in 10^11 tries.
+const repetitions = 200
+
+// state describes a machine.
+type state struct {
+	// content is the machine's digest, or else its uncompressed snapshot.
+	content  []byte
+	digested bool
+	snapshot []byte
+}
+
+func (t *Tester) stateOf(m *statemachine.Machine, withSnapshot bool) (s state) {
+	if m.Digest == nil || withSnapshot {
+		s.snapshot = t.snapshot(m)
+	}
+	if m.Digest != nil {
+		s.content, s.digested = fmt.Appendf(nil, "%016x", m.Digest()), true
+	} else {
+		s.content = decompress(s.snapshot)
+	}
+	return s
+}
+
+// decompress returns the content of gzip or zlib data, and any other data as it is.
+func decompress(data []byte) []byte {
+	var r io.Reader
+	var err error
+	source := bytes.NewReader(data)
+	switch {
+	case bytes.HasPrefix(data, []byte{0x1f, 0x8b}):
+		r, err = gzip.NewReader(source)
+	case bytes.HasPrefix(data, []byte{0x78}):
+		r, err = zlib.NewReader(source)
+	}
+	if r == nil || err != nil {
+		return data
+	}
+	content, err := io.ReadAll(r)
+	if err != nil || source.Len() > 0 {
+		return data
+	}
+	return content
+}
+
+func (t *Tester) count(s state) {
+	hash := crc32.ChecksumIEEE(s.content)
+	if _, known := t.states[hash]; !known {
+		t.states[hash] = unorderedHash(s.content)
+	}
+}
+
+// unorderedHash is equal for any two permutations of some bytes.
+func unorderedHash(data []byte) (sum uint64) {
+	for _, b := range data {
+		x := (uint64(b) + 1) * 0x9e3779b97f4a7c15
+		sum += (x ^ x>>29) * x
+	}
+	return sum
+}
+
+type likeness int
+
+const (
+	equal likeness = iota
+	reordered
+	different
+)
+
+// match compares two states. A snapshot may list a map, a set or a heap in any order, so a difference in order alone
+// proves nothing. If the order matters, later results show it.
+func (t *Tester) match(a, b state) likeness {
+	switch {
+	case bytes.Equal(a.content, b.content):
+		return equal
+	case a.digested:
+		return different
+	case statemachine.Equivalent(string(a.content), string(b.content)):
+		return equal
+	case json.Valid(a.content) && json.Valid(b.content):
+		if sortedJSON(a.content) != sortedJSON(b.content) {
+			return different
+		}
+	case unorderedHash(a.content) != unorderedHash(b.content):
+		return different
+	}
+	t.Reordered = true
+	return reordered
+}
+
+// sortedJSON returns a form of valid JSON in which arrays and objects are sorted, and null equals an empty one.
+func sortedJSON(data []byte) string {
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	decoder.UseNumber()
+	var value any
+	if err := decoder.Decode(&value); err != nil {
+		return string(data)
+	}
+	return sortedValue(value)
+}
+
+func sortedValue(value any) string {
+	var parts []string
+	switch v := value.(type) {
+	case nil:
+	case []any:
+		for _, element := range v {
+			parts = append(parts, sortedValue(element))
+		}
+	case map[string]any:
+		// determinism: the parts are sorted below
+		for key, element := range v {
+			parts = append(parts, fmt.Sprintf("%q:%s", key, sortedValue(element)))
+		}
+	case string:
+		return fmt.Sprintf("%q", v)
+	default:
+		return fmt.Sprint(v)
+	}
+	slices.Sort(parts)
+	return "[" + strings.Join(parts, ",") + "]"
+}
+
+// Compare completes "the machine" with its difference from the reference, or returns "". It runs on the real clock,
+// where a timestamp can hide a difference, so it adds no evidence. Call it within [Tester.Guard].
+func (t *Tester) Compare(m, reference *statemachine.Machine) string {
+	defer func(e Evidence) { t.Evidence = e }(t.Evidence)
+	return t.compare(m, reference, true, false)
+}
+
+// compare reports a difference only if controls show that the snapshots depend on nothing but the state.
+func (t *Tester) compare(m, reference *statemachine.Machine, restored, frozen bool) string {
+	if t.Unstable {
+		return ""
+	}
+	got, want := t.stateOf(m, false), t.stateOf(reference, false)
+	like := t.match(got, want)
+	switch {
+	case like == equal, like == reordered && restored:
+		return ""
+	case got.digested:
+		return fmt.Sprintf("has the digest %s instead of %s", got.content, want.content)
+	case !frozen && t.match(t.stateOf(m, false), t.stateOf(reference, false)) < like: // a timestamp has changed
+		return ""
+	case t.varies(m, like), (like == reordered || !json.Valid(got.content)) && t.variesByMachine(want, like):
+		t.Unstable = like == different
+		return ""
+	}
+	return fmt.Sprintf("has the snapshot %s instead of %s",
+		excerpt(got.content, want.content), excerpt(want.content, got.content))
+}
+
+// varies reports whether further snapshots of a machine differ from each other by some degree.
+func (t *Tester) varies(m *statemachine.Machine, by likeness) bool {
+	return t.anyDiffer(by, repetitions, func() state { return t.stateOf(m, false) })
+}
+
+// variesByMachine reports whether machines that restore one snapshot differ from each other by some degree, as they
+// do if each seeds a hash table of its own.
+func (t *Tester) variesByMachine(s state, by likeness) bool {
+	const machines = 40 // two entries of such a table have the same order half of the time
+	return t.anyDiffer(by, machines, func() state {
+		m := t.Spec.New()
+		must("Restore", m.Restore(s.snapshot))
+		again := t.stateOf(&m, false)
+		m.Close()
+		return again
+	})
+}
+
+func (t *Tester) anyDiffer(by likeness, tries int, next func() state) bool {
+	const mostBytes, leastTries = 256 << 20, 16
+	first := next()
+	for range min(tries, max(leastTries, mostBytes/(len(first.content)+1))) {
+		if t.match(next(), first) >= by {
+			return true
+		}
+	}
+	return false
+}
+
+// excerpt quotes a text around its first difference from another.
+func excerpt(text, other []byte) string {
+	const before, after = 30, 50
+	at := 0
+	for at < len(text) && at < len(other) && text[at] == other[at] {
+		at++
+	}
+	from, to := max(0, at-before), min(len(text), at+after)
+	quoted := fmt.Sprintf("%#q", text[from:to])
+	if from > 0 {
+		quoted = "…" + quoted
+	}
+	if to < len(text) {
+		quoted += "…"
+	}
+	return quoted
+}

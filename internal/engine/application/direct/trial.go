@@ -1,0 +1,229 @@
+package direct
+
+import (
+	"bytes"
+	"fmt"
+	"runtime/debug"
+	"slices"
+
+	"raftsim/internal/model/statemachine"
+	// determinism: it hides the real clock from the user's code
+	"raftsim/internal/util/fakeclock"
+)
+
+type symptom int
+
+const (
+	// differs: the replica has another result or state than the reference.
+	differs symptom = iota
+	// rejected: the model does not allow a result of the reference.
+	rejected
+	// panicked and failed: a method has panicked, or returned an error.
+	panicked
+	failed
+	// unusable: a result cannot be encoded, or the model has panicked.
+	unusable
+	// undecided: the check of the model has exhausted its budget.
+	undecided
+)
+
+// Failure is a trial that has failed.
+type Failure struct {
+	// Steps ends with the step that failed.
+	Steps []step
+	// Text says what was seen. Reason and Stack are those of a panic or an error.
+	Text, Reason, Stack string
+
+	symptom symptom
+	// ofModel is set if it takes the model to see the failure.
+	ofModel bool
+}
+
+// trial is one execution of some steps. The reference runs first and to the end, because the clock cannot go back.
+type trial struct {
+	*Tester
+	steps []step
+	// clock is nil on the real clock.
+	clock *fakeclock.Clock
+	// done counts the steps that have begun.
+	done               int
+	reference, replica *statemachine.Machine
+	// expected holds the reference's state after some steps. With atEndOnly, it has only the snapshots to install.
+	expected  map[int]state
+	atEndOnly bool
+	// suspect is set if the trial has stopped at a state that may differ. Only two live machines can confirm that.
+	suspect bool
+}
+
+// run executes steps, and returns their first failure or nil.
+func (t *Tester) run(steps []step, withModel bool) *Failure {
+	x, f := t.execute(steps, false)
+	if x.suspect {
+		_, f = t.execute(steps[:x.done], true)
+		if f == nil {
+			x, f = t.execute(steps, true)
+		}
+	}
+	if f == nil && withModel {
+		return t.checkModel(x.steps)
+	}
+	return f
+}
+
+func (t *Tester) execute(steps []step, atEndOnly bool) (*trial, *Failure) {
+	x := &trial{Tester: t, steps: slices.Clone(steps), expected: map[int]state{}, atEndOnly: atEndOnly}
+	f, ran := t.onClock(func(clock *fakeclock.Clock) {
+		x.clock = clock
+		x.runReference()
+		x.runReplica()
+	}, &x.reference, &x.replica)
+	if !ran {
+		return t.execute(steps, atEndOnly)
+	}
+	if f != nil {
+		f.Steps = x.steps[:x.done]
+	}
+	return x, f
+}
+
+// onClock calls body on the fake clock, if possible, and then closes its machines. If the clock turns out not to work,
+// ran is false, and later calls use the real one.
+func (t *Tester) onClock(body func(*fakeclock.Clock), machines ...**statemachine.Machine) (f *Failure, ran bool) {
+	guarded := func(clock *fakeclock.Clock) {
+		f = t.Guard(func() { body(clock) })
+		for _, m := range machines {
+			if *m != nil && (f == nil || f.symptom != panicked) { // a panic may have left a mutex locked
+				(*m).Close()
+			}
+		}
+	}
+	if t.RealClock || t.shared.NeedsRealClock.Load() {
+		guarded(nil)
+	} else if !fakeclock.Run(guarded) {
+		t.shared.NeedsRealClock.Store(true)
+		return nil, false
+	}
+	return f, true
+}
+
+// Guard calls the user's code, and returns its panic as a failure. Within it, this package ends a trial by panicking
+// with a *Failure.
+func (t *Tester) Guard(body func()) (f *Failure) {
+	defer func() {
+		switch v := recover().(type) {
+		case nil:
+		case *Failure:
+			f = v
+		default:
+			f = &Failure{symptom: panicked, Reason: fmt.Sprint(v), Stack: string(debug.Stack())}
+			call := t.Interrupted()
+			if call.Method == "" {
+				f.symptom, call.Method = unusable, "the test of the state machine"
+			}
+			f.Text = fmt.Sprintf("%v panicked: %v", call, v)
+		}
+	}()
+	body()
+	return nil
+}
+
+// must ends the trial if a method has returned an error.
+func must(method string, err error) {
+	if err != nil {
+		text := method + " failed: " + err.Error()
+		panic(&Failure{symptom: failed, Text: text, Reason: text})
+	}
+}
+
+func (t *Tester) apply(m *statemachine.Machine, command string) string {
+	t.work++
+	result, err := m.Apply(command)
+	if err != nil {
+		panic(&Failure{symptom: unusable, Text: "the result of Apply cannot be sent: " + err.Error()})
+	}
+	return result
+}
+
+func (t *Tester) snapshot(m *statemachine.Machine) []byte {
+	const bytesPerCommand = 512 // which take about as long to encode
+	data, err := m.Snapshot()
+	must("Snapshot", err)
+	t.work += 1 + len(data)/bytesPerCommand
+	t.largest = max(t.largest, len(data))
+	t.ReusesSnapshots = t.ReusesSnapshots || !bytes.Equal(t.returned, t.copied)
+	t.returned, t.copied = data, bytes.Clone(data)
+	return t.copied
+}
+
+func (x *trial) runReference() {
+	x.reference = new(x.Spec.New())
+	lags := false
+	for i := range x.steps {
+		s := &x.steps[i]
+		x.done, s.Result = i+1, ""
+		lags = s.Op == statemachine.Miss || lags && s.Op != statemachine.Install
+		compares := (s.Op == statemachine.Restart || s.Op == statemachine.Wait) && !lags && !x.atEndOnly
+		switch {
+		case s.Op == statemachine.Apply || s.Op == statemachine.Miss:
+			s.Result = x.apply(x.reference, s.Command)
+		case s.Op == statemachine.Install || compares:
+			x.expected[i] = x.stateOf(x.reference, s.Op == statemachine.Install)
+			x.count(x.expected[i])
+		}
+	}
+}
+
+func (x *trial) runReplica() {
+	lags, restored := false, false
+	for i, s := range x.steps {
+		x.done = i + 1
+		x.perform(s)
+		lags = s.Op == statemachine.Miss || lags && s.Op != statemachine.Install
+		restored = restored || s.Op == statemachine.Restart || s.Op == statemachine.Install
+		if want, ok := x.expected[i]; ok && !x.atEndOnly && !x.Unstable && x.done < len(x.steps) {
+			x.suspect = x.match(x.stateOf(x.machine(), false), want) == different
+			if x.suspect {
+				return
+			}
+		}
+	}
+	if lags {
+		return
+	}
+	if text := x.compare(x.machine(), x.reference, restored, x.clock != nil); text != "" {
+		panic(&Failure{Text: "a replica " + text})
+	}
+}
+
+// machine returns the replica. It is created on first use, so that New comes after an initial wait.
+func (x *trial) machine() *statemachine.Machine {
+	if x.replica == nil {
+		x.replica = new(x.Spec.New())
+	}
+	return x.replica
+}
+
+// perform executes the replica's part of a step.
+func (x *trial) perform(s step) {
+	switch s.Op {
+	case statemachine.Apply:
+		if result := x.apply(x.machine(), s.Command); !statemachine.Equivalent(result, s.Result) {
+			panic(&Failure{Text: fmt.Sprintf("a replica applied %s instead of %s",
+				x.Spec.Operation(s.Command, result), x.Spec.Operation(s.Command, s.Result))})
+		}
+	case statemachine.Query:
+		x.apply(x.machine(), s.Command)
+	case statemachine.Snapshot:
+		x.snapshot(x.machine())
+	case statemachine.Restart:
+		data := x.snapshot(x.machine())
+		x.replica.Close()
+		x.replica = nil
+		must("Restore", x.machine().Restore(data))
+	case statemachine.Install:
+		must("Restore", x.machine().Restore(x.expected[x.done-1].snapshot))
+	case statemachine.Wait:
+		complete := x.clock != nil && x.clock.Sleep(s.Pause)
+		x.ClockLimited = x.ClockLimited || !complete
+	}
+}

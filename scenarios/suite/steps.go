@@ -1,0 +1,70 @@
+package suite
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftsim/internal/engine/application/direct"
+	"raftsim/internal/model/signature"
+	"raftsim/internal/model/statemachine"
+	"raftsim/scenarios/subject"
+)
+
+// Steps tests a [subject.Application] with a fixed list of steps, without Raft or the generator. A failure of the state
+// machine prints such a call, to be kept as a regression test:
+//
+//	suite.Steps(t, app.Subject(), `
+//		apply {"Op":"acquire","Lock":"a"}
+//		restart  # a comment
+//		apply {"Op":"acquire","Lock":"b"}
+//	`)
+//
+// The steps drive a reference machine and a replica. Both must have the same results and states, and the model, if
+// any, must accept the results. The steps are repeated, so that a dependence on map order shows.
+//
+//	apply COMMAND   both execute a command or a query
+//	query COMMAND   only the replica answers a query
+//	snapshot        the replica takes a snapshot
+//	restart         the replica is replaced by a new machine, which restores its snapshot
+//	miss COMMAND    only the reference executes a command
+//	install         the replica catches up by restoring the reference's snapshot
+//	wait DURATION   the replica's clock advances, as in wait 1h
+//
+// A command is JSON, or a quoted Go string if its type is string or []byte.
+func Steps(t *testing.T, under *subject.Subject, steps string) {
+	t.Helper()
+	if err := checkSteps(under, steps); err != nil {
+		t.Error(err)
+	}
+}
+
+func checkSteps(under *subject.Subject, text string) error {
+	if err := under.Check(); err != nil {
+		return err
+	}
+	caps := under.Capabilities()
+	if caps.Application == nil {
+		return fmt.Errorf("%v has no state machine of its own; pass the Subject of a subject.Application", under)
+	}
+	steps, err := statemachine.ParseSteps(caps.Application, text)
+	if err != nil {
+		return err
+	}
+	tester := direct.New(caps.Application)
+	tester.RealClock = slices.Contains(caps.Waived, statemachine.ClockCheck)
+	f := tester.Verify(steps)
+	switch {
+	case f != nil:
+		found := tester.Finding(f)
+		return errors.New(strings.TrimSpace(found.Detail + "\n" + found.Fields.Steps + "\n" +
+			signature.ShortStack(found.Stack)))
+	case tester.ClockLimited:
+		return errors.New("inconclusive: the machine's clock cannot advance that far; shorten or remove each wait")
+	case tester.Unstable && !steps[len(steps)-1].HasCommand():
+		return errors.New("inconclusive: the snapshots of one state differ; add a Digest method, or end with a command")
+	}
+	return nil
+}
