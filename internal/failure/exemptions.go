@@ -26,6 +26,8 @@ func Premises() []Caveat {
 			"Progress requires timeouts that leave time for an election."},
 		{"timers-suspended", "altered a node's timers, which were not checked for that time",
 			"A timer must be on time unless a fault forces or delays it, steps its clock, or slows its node."},
+		{"timers-hidden", "had voters or messages that the wire does not show, so timers were checked only in part",
+			"A timer can be late only at a known voter, and only if all messages that may restart it are decoded."},
 		{"all-healed", "had all nodes healed instead of a bare quorum",
 			"Liveness heals all nodes if a server may have an empty log, or have missed a membership change."},
 		{"links-improved", "had links improved before progress was checked",

@@ -126,9 +126,6 @@ func (p *promises) requested(n *Node, q *kv.Request) {
 	if n.timers != nil {
 		n.timers.Requested(q.Op != kv.Get, n.Seen.LastIndex)
 	}
-	if t := p.w.wireTimers; t != nil {
-		t.Node(n.ID).Requested(false, 0)
-	}
 	if p.accepted != nil && q.Op != kv.Get && q.Session != 0 {
 		p.accepted[requestID{q.Session, q.Seq}]++
 	}

@@ -215,6 +215,6 @@ func (p *promises) refuses(id raft.NodeID, change *replica.Change, err error) {
 func (w *Watch) Ended() {
 	w.promises.settled()
 	for _, t := range w.timers {
-		t.Sweep()
+		t.End()
 	}
 }

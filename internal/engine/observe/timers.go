@@ -122,9 +122,15 @@ func RecordTimers(w *Watch, record func(timers.Span)) (flush func()) {
 	}
 }
 
-// TimersSuspended reports whether a fault has suspended the check of a timer.
-func TimersSuspended(w *Watch) bool {
-	return slices.ContainsFunc(w.timers, func(t *timerWatch) bool { return t.Suspended() && t.reliable() })
+// TimerExemptions names the reasons for which timers were not checked throughout.
+func TimerExemptions(w *Watch) (names []string) {
+	if slices.ContainsFunc(w.timers, func(t *timerWatch) bool { return t.Suspended() && t.reliable() }) {
+		names = append(names, "timers-suspended")
+	}
+	if t := w.wireTimers; t != nil && w.wireShows() && (!t.reliable() || t.Members(raft.None) == nil) {
+		names = append(names, "timers-hidden")
+	}
+	return names
 }
 
 // reliable reports whether the monitor has seen all that can restart a timer.

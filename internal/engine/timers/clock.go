@@ -64,6 +64,18 @@ func (c *clock) atLeast(d time.Duration) time.Duration {
 	return d / 2
 }
 
+// awake returns the first virtual time, from a given one on, at which the node is not in a wait that has ended.
+func (c *clock) awake(at time.Duration) time.Duration {
+	from := c.read(at)
+	to := from
+	for _, w := range c.waits {
+		if w.from <= to && to < w.to && w.to != raft.Never {
+			to = w.to
+		}
+	}
+	return c.after(at, to-from)
+}
+
 func (c *clock) setWaiting(now time.Duration, waiting bool) {
 	last := len(c.waits) - 1
 	switch open := last >= 0 && c.waits[last].to == raft.Never; {

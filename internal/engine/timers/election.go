@@ -211,13 +211,15 @@ func (n *Node) campaign(timedOut bool) {
 	if n.may.Cause == Campaigned && n.may.Event == now.Event { // another sign of the same campaign
 		return
 	}
-	timedOut = timedOut && (n.urged == 0 || n.urged < n.term) && n.voter
+	timedOut = timedOut && (n.urged == 0 || n.urged < n.term) && (n.voter || n.m.evidence == Wire)
 	n.checkOverdue()
 	if timedOut {
 		n.checkEarly()
 		n.checkPostponed(true)
 		n.sample()
 		n.closeElection(Fired)
+	} else {
+		n.closeElection(Preceded)
 	}
 	n.mayRestart(now)
 	n.campaigned, n.forced = now.At, false
@@ -277,7 +279,6 @@ func (n *Node) checkOverdue() {
 	if !late || n.reported == since {
 		return
 	}
-	n.reported = since
 	n.reportLate(ElectionLate, since, n.facts(since, ran, n.settings.ElectionMax))
 }
 
@@ -286,14 +287,13 @@ func (n *Node) checkOverdue() {
 func (n *Node) checkPostponed(fired bool) {
 	since, last := n.restarted(), &n.suspects.last
 	ran, late := n.overdue(since)
-	if !late || n.reported == since {
+	if !late || n.reported == since || last.Cause == 0 {
 		return
 	}
-	n.reported = since
 	var fitting []suspect
 	optional := false
 	for _, s := range n.suspects.kinds {
-		optional = optional || s.asksForVote() && !n.exact()
+		optional = optional || s.asksForVote() && !n.exact() && n.ran(s.At) <= n.limits.longest
 		elapsed, certain := n.Elapsed(s.At)
 		if fired && certain && elapsed >= n.limits.shortest && n.ran(s.At) <= n.limits.longest {
 			fitting = append(fitting, s)
@@ -330,7 +330,11 @@ func (n *Node) reportLate(k *failure.Kind, since Stamp, f failure.Fields) {
 		if k == ElectionLate {
 			n.unproven = &f
 		}
+		n.reported = since
 	default:
-		n.breach(k, f)
+		reported := n.breachLimit(k, f, n.limits.longest)
+		if reported {
+			n.reported = since
+		}
 	}
 }

@@ -22,30 +22,42 @@ var (
 // reconnectTime is added to twice the length of an outage, to cover the backoff of TCP and of RPC libraries.
 const reconnectTime = 2 * time.Second
 
-// disturbed reports whether a fault since a time has slowed the node's disk, threads or state machine, which its timers
-// may wait for.
-func (n *Node) disturbed(since time.Duration) bool {
-	w := n.m.world
-	if end := n.clock.slowSync; end > 0 && n.ran(end)-n.ran(since) <= n.limits.lag { // a pause delays its end
-		return true
+// calmSince returns the time since which no fault has slowed the node's disk, threads or state machine, which the timers
+// of another Raft may wait for. The time may be in the future. With stops, another node's shutdown counts too.
+func (n *Node) calmSince(stops bool) (since time.Duration) {
+	if n.exact() {
+		return 0
 	}
-	return slices.ContainsFunc(w.Faults().All(), func(f *fault.Fault) bool {
+	if end := n.clock.slowSync; end > 0 {
+		since = n.clock.awake(end) + n.limits.lag
+	}
+	for _, f := range n.m.world.Faults().All() {
+		disturbs := slices.Contains(f.Nodes, n.id)
 		switch {
-		case !f.Open() && f.End.At+n.limits.longest < since:
-			return false
+		case f.Kind == "timeout", f.Kind == "stop" && !stops: // a program's timeout is forced by holding its messages
+			disturbs = disturbs && n.m.evidence == Wire
 		case slices.Contains(requests, f.Kind):
-			return n.m.evidence == Wire
-		case f.Kind == "timeout": // a program's is forced by holding its messages
-			return n.m.evidence == Wire && slices.Contains(f.Nodes, n.id)
+			disturbs = n.m.evidence == Wire
+		case slices.Contains(networkFaults, f.Kind), slices.Contains(pacedFaults, f.Kind):
+			disturbs = false
 		}
-		return slices.Contains(f.Nodes, n.id) && !slices.Contains(networkFaults, f.Kind) &&
-			!slices.Contains(pacedFaults, f.Kind)
-	})
+		if disturbs && f.Open() {
+			return n.m.world.Now() + 1
+		} else if disturbs {
+			since = max(since, f.End.At+n.limits.longest)
+		}
+	}
+	return since
 }
 
 // Exceeds reports whether the node has run undisturbed for longer than a limit since a virtual time.
 func (n *Node) Exceeds(since, limit time.Duration) bool {
-	return n.ran(since) > limit && (n.exact() || !n.disturbed(since))
+	if n.ran(since) <= limit {
+		return false
+	}
+	exceeds := n.ran(max(since, n.calmSince(false))) > limit
+	n.m.suspended = n.m.suspended || !exceeds
+	return exceeds
 }
 
 // obstructed reports whether messages between the node and a peer may have been lost or delayed in a period.

@@ -112,14 +112,15 @@ func (n *Node) checkSilence(to raft.NodeID) {
 	default:
 		f := n.facts(since, ran, n.settings.Heartbeat)
 		f.Peer = to
-		n.breach(kind, f)
+		n.breachLimit(kind, f, limit)
 	}
 }
 
 // sweepPeers checks what a leader has sent since the last sweep, and starts the next window.
 func (n *Node) sweepPeers() {
 	log := n.m.cluster.Status(n.id)
-	idle := !n.busy && log.LastIndex == n.log.LastIndex && n.log.Commit == log.LastIndex
+	// The wire does not show every client that makes a leader send.
+	idle := n.m.evidence != Wire && !n.busy && log.LastIndex == n.log.LastIndex && n.log.Commit == log.LastIndex
 	for id := range n.peers {
 		to, p := raft.NodeID(id), &n.peers[id]
 		if n.owesHeartbeats(to) && (n.m.evidence != Wire || n.m.declared) {
@@ -165,7 +166,7 @@ func (n *Node) checkRetry(to raft.NodeID) {
 		p.neglected = Stamp{}
 	case p.neglected.At == 0:
 		p.neglected = n.window
-	case n.ran(p.neglected.At) > retryTimeouts*n.limits.longest && !n.m.nodes[to].disturbed(p.neglected.At):
+	case n.ran(p.neglected.At) > retryTimeouts*n.limits.longest && n.m.nodes[to].calmSince(true) <= p.neglected.At:
 		f := n.facts(p.neglected, n.ran(p.neglected.At), retryTimeouts*n.settings.ElectionMax)
 		f.Peer, f.Last, f.Commit = to, last, n.log.Commit
 		n.breach(RetryLate, f)

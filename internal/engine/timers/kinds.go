@@ -41,25 +41,26 @@ const (
 // The deviations that no Raft may choose.
 var (
 	ElectionEarly = define("election-early",
-		"{node} {other_text} {duration} after {text}, but its election timeout is at least {bound}", "",
+		"{node} {other_text} {duration} after {text}, but the election timeout should be at least {bound}", "",
 		"in Raft, a node restarts its election timer when it hears from the leader, grants a vote or campaigns, and "+
 			"then waits for a whole timeout (Figure 2)")
 	ElectionLate = define("election-late",
-		"the election timer of {node} has not fired {duration} after {text}, but its timeout is at most "+
+		"the election timer of {node} has not fired {duration} after {text}, but the timeout should be at most "+
 			"{bound}{other_text}", "",
 		"in Raft, a voter campaigns once an election timeout passes in which it neither hears from the current leader "+
 			"nor grants a vote (Figure 2)")
 	RestartedByMessage = definePostponement("timer-restarted-without-leader",
 		"{node} restarts its election timer on {name} of term {term} from {peer}, which is not its current leader")
 	HeartbeatLate = define("heartbeat-late",
-		"{node}, leader of term {term}, sends {peer} nothing for {duration}, but its heartbeat interval is {bound}", "",
+		"{node}, leader of term {term}, sends {peer} nothing for {duration}, but a heartbeat is due every {bound}", "",
 		failure.RuleSendHeartbeats)
 	LeaderWithoutQuorum = define("leader-without-quorum",
 		"{node} still leads term {term}, and no majority of the voters has answered it for {duration}",
 		"{node} still leads term {term} although it has not heard from a majority for {duration}",
 		"with check_quorum, a leader that does not hear from a majority steps down, so that clients try another node")
 	TransferNotAborted = define("transfer-not-aborted",
-		"{node} still {other_text} {duration} after {text}, but its election timeout is at most {bound}", "", ruleTransfer)
+		"{node} still {other_text} {duration} after {text}, but the election timeout should be at most {bound}", "",
+		ruleTransfer)
 )
 
 // The deviations that cost only time or messages, or that another mechanism can make up for.
@@ -72,15 +73,15 @@ var (
 		"{node} sends {peer} nothing for {duration} after it has won term {term}", "",
 		"in Raft, a new leader sends heartbeats at once, before another node times out (Figure 2)")
 	HeartbeatsTooFrequent = define("heartbeats-too-frequent",
-		"{node} is idle, and sends {peer} {count} heartbeats in {duration}, but its heartbeat interval is {bound}", "",
+		"{node} is idle, and sends {peer} {count} heartbeats in {duration}, but a heartbeat is due every {bound}", "",
 		"an idle leader sends each follower one heartbeat per interval")
 	RetryLate = define("retry-late",
 		"{node} sends {peer} no entry for {duration}, although {peer} answers and has only {last} of {commit} "+
 			"committed entries", "",
 		"in Raft, a leader retries until every follower has its entries (§5.5)")
 	StepDownEarly = define("step-down-early",
-		"{node} stops leading term {term} only {duration} after {text}, but its election timeout is at least {bound}", "",
-		"a leader gives up only after an election timeout without replies from a majority (dissertation §6.2)")
+		"{node} stops leading term {term} only {duration} after {text}, but the election timeout should be at least {bound}",
+		"", "a leader gives up only after an election timeout without replies from a majority (dissertation §6.2)")
 	VoteDespiteLeader = define("vote-despite-leader",
 		"{node} enters term {other_term} for the candidate {other} only {duration} after {text}", "", ruleLease)
 	LeaseOverrun = define("lease-overrun",

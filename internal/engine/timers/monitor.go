@@ -125,6 +125,16 @@ func (m *Monitor) Sweep() {
 	m.sweepAt = m.world.Now() + period
 }
 
+// End is like [Monitor.Sweep], but does not wait for a postponed election to show which message has postponed it.
+func (m *Monitor) End() {
+	m.Sweep()
+	for i := range m.nodes {
+		if n := &m.nodes[i]; n.up && n.role != raft.Leader {
+			n.checkPostponed(false)
+		}
+	}
+}
+
 // Boot starts the timers of a new process.
 func (n *Node) Boot(s Settings) {
 	clear(n.peers)
@@ -136,6 +146,7 @@ func (n *Node) Boot(s Settings) {
 func (n *Node) Stop() {
 	if n.up && n.role != raft.Leader {
 		n.checkOverdue()
+		n.checkPostponed(false)
 		n.closeElection(Stopped)
 	}
 	n.up, n.leads, n.following = false, noTerm, raft.None
@@ -174,7 +185,7 @@ func (n *Node) Shows(s *raft.Status, voter bool) {
 	n.vote, n.leader = s.Vote, s.Leader
 	if reconfigured && n.role == raft.Leader {
 		n.beginTenure(Reconfigured)
-		n.transfer.mayAbort = true
+		n.endTransfer()
 	}
 	n.enter(s.Role, s.Term)
 	if voted && s.Role == raft.Follower {
@@ -239,13 +250,27 @@ func (n *Node) facts(since Stamp, ran, bound time.Duration) failure.Fields {
 	return f
 }
 
-// breach reports a deviation, unless a fault explains it.
+// breach reports a deviation, unless a fault since f.From may explain it.
 func (n *Node) breach(k *failure.Kind, f failure.Fields) {
-	switch {
-	case n.m.evidence == Reports && k != LeaderWithoutQuorum:
-	case !n.exact() && n.disturbed(f.From):
+	if n.calmSince(true) > f.From {
 		n.m.suspended = true
-	default:
+		return
+	}
+	n.report(k, f)
+}
+
+// breachLimit reports a timer that has run for longer than a limit since both f.From and the last fault. It returns
+// false if the timer has yet to do so.
+func (n *Node) breachLimit(k *failure.Kind, f failure.Fields, limit time.Duration) bool {
+	exceeds := n.Exceeds(f.From, limit)
+	if exceeds {
+		n.report(k, f)
+	}
+	return exceeds
+}
+
+func (n *Node) report(k *failure.Kind, f failure.Fields) {
+	if n.m.evidence != Reports || k == LeaderWithoutQuorum {
 		n.m.cluster.Breach(k, f)
 	}
 }

@@ -182,6 +182,13 @@ var limits = []struct {
 	{"stale append", "timer-restarted-without-leader", timers.Exact, 160 * ms, 161 * ms,
 		postponedBy(raft.MsgAppendEntries)},
 	{"innocent append", "election-late", timers.Exact, 160 * ms, 301 * ms, postponedBy(raft.MsgAppendEntries)},
+	{"starved", "election-late", timers.Exact, 100 * ms, 101 * ms, func(b *bench, d time.Duration) {
+		for range 3 {
+			b.after(d).receives(3, raft.MsgAppendEntries, 0)
+		}
+	}},
+	{"slow sync", "election-late", timers.State, 1600 * ms, 1700 * ms,
+		campaignAfter(paced(fault.Pace{Change: fault.SyncsSlowly, By: time.Second}))},
 	{"narrow range", "timeouts-repeat", timers.Exact, 10 * ms, time.Microsecond, func(b *bench, d time.Duration) {
 		for i := range time.Duration(12) {
 			b.after(150*ms + i*d).campaigns()
@@ -260,7 +267,7 @@ func TestEachLimit(t *testing.T) {
 						b.monitor.Record(func(timers.Span) {})
 					}
 					c.script(b, d)
-					b.after(0).monitor.Sweep()
+					b.after(0).monitor.End()
 					return b.codes
 				}
 				require.Empty(t, run(c.right))

@@ -44,11 +44,13 @@ func (n *Node) checkQuorum() {
 		n.due = min(n.due, n.m.world.Now()+n.clock.atLeast(left)+1)
 		return
 	}
-	if n.m.evidence == Wire && n.steadySince > since.At { // after a gap, its messages may be old ones
+	if n.m.evidence == Wire && n.ran(n.steadySince) <= limit { // after a gap, its messages may be old ones
 		return
 	}
-	n.recordSpan(Quorum, since, n.settings.ElectionMin, limit, Overdue)
-	n.breach(LeaderWithoutQuorum, n.facts(since, limit, limit))
+	reported := n.breachLimit(LeaderWithoutQuorum, n.facts(since, limit, limit), limit)
+	if reported {
+		n.recordSpan(Quorum, since, n.settings.ElectionMin, limit, Overdue)
+	}
 }
 
 // stepDown ends a leadership. byTimer is set unless a later term has deposed the leader.

@@ -68,6 +68,8 @@ const (
 	// Fired means that the node has taken the timer's action, and Forced that the scenario has made it do so.
 	Fired  Ending = "fired"
 	Forced Ending = "was forced"
+	// Preceded means that the node has campaigned, perhaps for another reason than its timer.
+	Preceded Ending = "a campaign followed"
 	// Restarted means that the next span begins. Stopped means that the node has crashed or changed its role.
 	Restarted Ending = "was superseded"
 	Stopped   Ending = "was no longer needed"

@@ -10,7 +10,7 @@ import (
 type transfer struct {
 	// began is the latest request that the leader has accepted. It is zero once the leader accepts writes again.
 	began Stamp
-	// mayAbort is set if the transfer can end before its timeout, and ended once the leadership has.
+	// mayAbort is set if the transfer can end before its timeout, and ended once its leadership or configuration has.
 	mayAbort, ended bool
 	// write is the event of the latest write request, and last the end of the log before it.
 	write sim.EventID
@@ -36,6 +36,9 @@ func (n *Node) endTransfer() {
 		n.recordSpan(Transfer, t.began, n.settings.ElectionMin, n.settings.ElectionMax, Stopped)
 		t.mayAbort, t.ended = true, true
 	}
+	if !n.exact() { // it may have other reasons to refuse a write or to send TimeoutNow from now on
+		n.transfer = transfer{}
+	}
 }
 
 // Requested is called before a node handles a client's request.
@@ -51,6 +54,7 @@ func (n *Node) Refused() {
 	if n.transfer.began.Cause == 0 || n.transfer.write != n.m.world.Event() {
 		return
 	}
+	n.transfer.write = 0
 	if s := n.m.cluster.Status(n.id); s.Applied == s.LastIndex && n.voter { // so no backlog is the reason
 		n.checkTransfer("refuses writes")
 	}
@@ -70,13 +74,14 @@ func (n *Node) checkTransfer(acts string) {
 	}
 }
 
-// checkAcceptedWrite ends the transfer if the current event has appended a write.
+// checkAcceptedWrite ends the transfer if the current event has brought a write that the leader has not refused.
 func (n *Node) checkAcceptedWrite() {
 	t := &n.transfer
-	if t.began.Cause == 0 || t.write != n.m.world.Event() || n.m.cluster.Status(n.id).LastIndex <= t.last {
+	if t.began.Cause == 0 || t.write != n.m.world.Event() {
 		return
 	}
-	if elapsed, certain := n.Elapsed(t.began.At); certain && !t.mayAbort && elapsed < n.limits.shortest {
+	appended := n.m.cluster.Status(n.id).LastIndex > t.last
+	if elapsed, certain := n.Elapsed(t.began.At); appended && certain && !t.mayAbort && elapsed < n.limits.shortest {
 		n.breach(TransferAbortedEarly, n.facts(t.began, elapsed, n.settings.ElectionMin))
 	}
 	n.endTransfer()

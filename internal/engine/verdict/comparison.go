@@ -111,6 +111,9 @@ func withoutAnyLoss(original *Result, sc *script.Scenario, o Options) Comparison
 // compare repeats the run of a violation, and calls alter before each event.
 func compare(original *Result, sc *script.Scenario, o Options, alter func(*sim.World, *sim.Event)) (c Comparison) {
 	o.Failure, o.Continue = "", nil
+	if f := original.Finding; f != nil && f.Warning { // or else it would seem to vanish
+		o.Failure = original.ID
+	}
 	each := o.Each
 	o.Each = func(r *Run, e *sim.Event) {
 		alter(r.World(), e)
@@ -123,7 +126,7 @@ func compare(original *Result, sc *script.Scenario, o Options, alter func(*sim.W
 			return false
 		}
 		c.exited = c.exited || f.Property == script.NoPanic && Culprit(f) == Culprit(original.Finding)
-		if c.Other == nil {
+		if c.Other == nil && !f.Warning {
 			other := *f
 			c.Other = &other
 		}

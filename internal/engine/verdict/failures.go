@@ -119,8 +119,9 @@ func (r *Run) failures() []Failure {
 			all = append(all, r.newFailure(f, all))
 		}
 	}
-	if len(all) == len(r.continuation.passed) {
-		all = append(all, r.continuation.timerFailures()...)
+	passed := len(r.continuation.passed)
+	if !slices.ContainsFunc(all[passed:], func(f Failure) bool { return f.Verdict != Inconclusive }) {
+		all = slices.Insert(all, passed, r.continuation.timerFailures()...)
 	}
 	if len(all) == 1 && all[0].Finding.Warning {
 		all[0].Selector = all[0].ID

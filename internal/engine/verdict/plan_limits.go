@@ -59,9 +59,7 @@ func (r *Run) exemptions() []string {
 		exemptions = append(exemptions, "exit-after-disk-fault")
 	}
 	exemptions = append(exemptions, r.watch.UntestedHabits()...)
-	if observe.TimersSuspended(r.watch) {
-		exemptions = append(exemptions, "timers-suspended")
-	}
+	exemptions = append(exemptions, observe.TimerExemptions(r.watch)...)
 	if r.watch.HasGroups() {
 		exemptions = append(exemptions, "several-groups")
 	}

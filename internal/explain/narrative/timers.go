@@ -30,8 +30,12 @@ func wrongTimer(f *finder, v *Violation) Diagnosis {
 	} else { // a timer that does not fire has no event of its own
 		f.add(v.at, itself)
 	}
-	if v.Fields.From > 0 {
-		f.note(v.at, timers.Rounded(v.At-v.Fields.From).String()+" have passed")
+	if passed := timers.Rounded(v.At - v.Fields.From); v.Fields.From > 0 {
+		text := passed.String() + " have passed"
+		if passed != v.Fields.Duration {
+			text += ", of which " + v.Fields.Duration.String() + " count toward the timer"
+		}
+		f.note(v.at, text)
 	}
 	return d
 }

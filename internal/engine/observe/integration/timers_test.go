@@ -61,7 +61,7 @@ func TestOutageTakesPrecedenceOverItsTimer(t *testing.T) {
 	o := scenarios.Options{Subject: slowTimers()}
 	o.Subject.ExactTimers = true
 	r := f.Run(1, o)
-	require.Equal(t, "leader", r.Property)
+	require.Equal(t, "leader-elected", r.Property)
 	require.Equal(t, late, r.Deviations[0].ID)
 	require.Contains(t, f.Again(&r, o).Explain().Summary, "earlier, the election timer of")
 }
