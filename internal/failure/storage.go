@@ -31,6 +31,9 @@ const (
 	UnsyncedName StorageClass = "unsynced-name"
 	// NotRecovered means that every change from before the message has survived.
 	NotRecovered StorageClass = "not-recovered"
+	// KeptConflict means that no change was lost either, and that the message accepted a snapshot whose conflicting
+	// entries the node still has. A restart need not have come between.
+	KeptConflict StorageClass = "conflict-kept"
 )
 
 // Unsynced reports whether a change from before the message was lost.
@@ -41,13 +44,16 @@ func (c StorageClass) Remedy() string {
 	switch c {
 	case AfterFileError:
 		return "check the result of every file operation, and exit if the state cannot be saved or read"
+	case KeptConflict:
+		return "discard the log unless it has the snapshot's last index and term, and save both before replying"
 	case AfterTornWrite:
 		return "at start-up, truncate the file after its last intact record"
 	case UnsyncedData:
 		return "sync the file before replying and before renaming it; a new or renamed file also needs a sync of " +
 			"its directory"
 	case UnsyncedName:
-		return "sync the directory after creating, renaming or removing a file, and before replying"
+		return "sync the directory after creating, renaming or removing a file, and before replying; sync a new file " +
+			"itself before that, or its name can survive without its data"
 	}
 	return "save and sync the state before replying. To replace it, write and sync a new file, rename that, sync the " +
 		"directory, and only then discard the old state"

@@ -78,6 +78,8 @@ func (f *Finding) ownRule() string {
 	switch kind := failure.Lookup(f.Cause.Check, f.Cause.Code); {
 	case kind == nil || f.Cause.Verdict != scenarios.Violation:
 		return ""
+	case f.Cause.Storage == failure.KeptConflict:
+		return failure.RuleDiscardLog
 	case kind.Forgets():
 		return failure.RuleDurable
 	default:

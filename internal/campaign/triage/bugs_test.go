@@ -30,3 +30,14 @@ func TestOneCodeWithSeveralCausesIsSeveralBugs(t *testing.T) {
 		failure.AfterFileError: 1, failure.AfterTornWrite: 1, failure.NotRecovered: 2, "": 2,
 	}, counts)
 }
+
+func TestKeptConflictIsOneBugWithAndWithoutARestart(t *testing.T) {
+	for class, want := range map[failure.StorageClass]int{failure.KeptConflict: 1, "": 2} {
+		var all []*Finding
+		for _, code := range []string{"entry-forgotten", "entry-deleted"} {
+			cause := Cause{Verdict: scenarios.Violation, Check: "durable-promises", Code: code, Storage: class}
+			all = append(all, &Finding{Cause: cause})
+		}
+		require.Len(t, Bugs(all), want)
+	}
+}

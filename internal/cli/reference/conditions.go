@@ -62,6 +62,9 @@ var conditions = map[string]string{
 
 	"durable-promises/two-votes": "A node votes for two candidates in a term. Its own campaign counts " +
 		"within one boot.",
+	"durable-promises/second-vote-for-leader": "A warning. A node's second vote goes to the leader whose append it has " +
+		"received. The test of one-vote-per-term then asks with a third candidate, in a cluster of five. If the " +
+		"cluster cannot have that size, the vote fails as two-votes.",
 	"durable-promises/two-votes-across-restart": "A node votes for two candidates in a term, with a restart in between. " +
 		"Its own campaign counts once it has led.",
 	"durable-promises/term-forgotten": "After a restart, a node acts in a term below one in which it voted, " +

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"slices"
 
 	"raftsim/internal/failure"
@@ -67,15 +68,29 @@ func (w *Watch) tapWire(id raft.NodeID) {
 			w.wire.witness.CompactsEarly(odd.Node)
 		}
 		w.wire.groups = check.NewGroups(w.wire.check.Config)
+		// Where no test can ask with a third candidate, a cleared vote would pass for the harmless habit.
+		if c := w.Subject.Capabilities(); cmp.Or(c.MaxVoters, c.Cluster.Size, check.RivalNodes) >= check.RivalNodes {
+			w.wire.check.Warn = w.wire.warn
+		}
 	}
 	tap.Attach(w.wire)
 }
 
 func (ww *wireWatch) report(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
-	w := ww.w
-	if (w.Invariants == nil || slices.Contains(w.Invariants, k.Check)) && !w.Subject.Capabilities().Waives(k.Check) {
-		w.fail(failure.FromWire, k, f, nodes)
+	if ww.checks(k) {
+		ww.w.fail(failure.FromWire, k, f, nodes)
 	}
+}
+
+func (ww *wireWatch) warn(k *failure.Kind, f failure.Fields) {
+	if ww.checks(k) {
+		Warn(ww.w, k, f)
+	}
+}
+
+func (ww *wireWatch) checks(k *failure.Kind) bool {
+	w := ww.w
+	return (w.Invariants == nil || slices.Contains(w.Invariants, k.Check)) && !w.Subject.Capabilities().Waives(k.Check)
 }
 
 // observes reports whether decoding is on and the message passes between two nodes of the scenario.

@@ -66,6 +66,6 @@ func SnapshotRemedy(caps capability.Set) string {
 	if caps.Has(capability.StateMachine) && !caps.Has(capability.Internals) {
 		return "if the core takes snapshots, give its adapter the method Compact"
 	}
-	return fmt.Sprintf("if the server takes snapshots, set its threshold and retained log below %d entries",
-		rule.FewWrites)
+	return fmt.Sprintf("if the server takes snapshots, set its threshold and retained log below %d entries; "+
+		"if not, add snapshot to skip_faults", rule.FewWrites)
 }

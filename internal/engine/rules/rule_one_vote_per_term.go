@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
+	"raftsim/internal/wire/check"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 )
@@ -20,7 +21,8 @@ var _ = situation.Define(10, secondVoteRequest, rule.Rule{
 	About: "Two candidates campaign in one term. Nodes that have voted are asked again, " +
 		"before and after the election is decided.",
 	Check: "durable-promises", Code: "two-votes", Statements: []string{failure.RuleOneVote},
-}, situation.Requires(situation.SecondVote, atVoter, atFollower, atCandidate, atLoser, atWinner))
+}, situation.Requires(situation.SecondVote, atVoter, atFollower, atCandidate, atLoser, atWinner),
+	situation.RequiresOfDesign(situation.SecondVote, byThird))
 
 // contest describes one election between two candidates.
 type contest struct {
@@ -28,6 +30,8 @@ type contest struct {
 	announced, lapse bool
 	// ahead gives the winner an entry that the others lack, so that they reject its first append.
 	ahead bool
+	// extra counts the candidates beyond two.
+	extra int
 }
 
 // secondVoteRequest asks nodes for a second vote after each history that can follow the first one. The plain contests
@@ -46,6 +50,66 @@ func secondVoteRequest(d *situation.Tester) {
 			atLoser)
 	}
 	d.Try(contest{announced: true, lapse: d.Sticky()}.run, noContest, atFollower, atLoser)
+	askWithThirdCandidate(d)
+}
+
+// askWithThirdCandidate follows up on a node that has given the winner its second vote; see [check.VoteForLeader].
+func askWithThirdCandidate(d *situation.Tester) {
+	granted := func(e *trace.Event) bool {
+		if secondRequest(d.Trace(), e) == "" {
+			return false
+		}
+		reply := d.Trace().Reply(e)
+		return reply != nil && reply.OK
+	}
+	if d.Over() || d.Trace().First(0, granted) == nil {
+		return
+	}
+	if len(d.Voters()) < check.RivalNodes {
+		d.Cannot("a third candidate needs five nodes", byThird)
+		return
+	}
+	const noContest = "no three nodes campaigned in one term with their requests still open"
+	d.Try(contest{extra: 1}.runWithThird, noContest, byThird)
+	if d.Clients() != nil && d.Allows(subject.FaultCrash) {
+		d.Try(contest{extra: 1, ahead: true}.runWithThird, noContest, byThird)
+	}
+}
+
+// runWithThird lets a defeated candidate receive the winner's append, and then the request of a third candidate.
+func (c contest) runWithThird(d *situation.Tester) {
+	old := d.Settle()
+	v := c.open(d, old)
+	if v == nil {
+		return
+	}
+	winner := old
+	if !c.ahead {
+		winner = v.Candidates[0]
+		v.Depose(d, old)
+	}
+	voters := nodeset.Without(d.Voters(), v.Candidates...)
+	if d.PreVotes() { // the winner needs every vote, so none of them may still be loyal to the old leader
+		d.Only()
+		d.RunFor(situation.LapseTime(d), voters...)
+	}
+	led := v.Win(d, winner, voters)
+	if led == nil {
+		return
+	}
+	d.Wait(d.Moment())
+	losers := nodeset.Without(v.Candidates, winner)
+	asked, third := losers[0], losers[1]
+	appends := d.Trace().SentSoFar(led.Place, trace.FromLeader)
+	v.Deliver(d, func(m *wire.Message) bool { return appends(m) && m.To == asked }, asked)
+	d.RunFor(situation.LapseTime(d), asked) // until then, it may refuse any candidate for having a leader
+	v.Deliver(d, situation.RequestsOf(third, asked), asked)
+	d.Tally(led.Place, func(t *trace.Trace, e *trace.Event) string {
+		if e.From == third && secondRequest(t, e) == atLoser && t.Lapsed(e) {
+			return byThird
+		}
+		return ""
+	})
 }
 
 func (c contest) run(d *situation.Tester) {
@@ -112,7 +176,7 @@ func (c contest) open(d *situation.Tester, old raft.NodeID) *situation.Election 
 	}
 	followers := d.Others(old)
 	if !c.ahead {
-		return situation.OpenElection(d, old, followers, 2)
+		return situation.OpenElection(d, old, followers, 2+c.extra)
 	}
 	d.IsolateAll()
 	d.Crawl(followers...)
@@ -125,7 +189,7 @@ func (c contest) open(d *situation.Tester, old raft.NodeID) *situation.Election 
 	d.Crash(old)
 	d.Restart(old)
 	d.Wait(d.BootTime())
-	return situation.OpenElection(d, raft.None, []raft.NodeID{old, followers[0]}, 2)
+	return situation.OpenElection(d, raft.None, append([]raft.NodeID{old}, followers[:1+c.extra]...), 2+c.extra)
 }
 
 // The histories of a node that has voted in a term, and is then asked by another candidate.
@@ -135,6 +199,7 @@ const (
 	atCandidate       = "candidate(s) asked a rival candidate for its vote"
 	atLoser           = "rival(s) asked a defeated candidate for its vote"
 	atWinner          = "rival(s) asked the elected leader for its vote"
+	byThird           = "third candidate(s) asked a defeated candidate for its vote"
 	atRestartedVoter  = "rival(s) asked a voter again after its restart"
 	atRestartedWinner = "rival(s) asked a restarted leader for its vote"
 )

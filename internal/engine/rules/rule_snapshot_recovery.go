@@ -66,7 +66,11 @@ func recoverFromSnapshots(d *situation.Tester) {
 func (t *snapshotTest) requireWhatIsPossible() {
 	d := t.d
 	d.MayRestart(rule.RestartFromSnapshot)
-	if !d.Clients().Supports(kv.Delete) {
+	switch {
+	case d.Clients().Supports(kv.Delete):
+	case d.Subject.Capabilities().Has(capability.Harnessed):
+		d.Moot("the lab's service has no delete", restoredOverDeleted)
+	default:
 		t.futile(restoredOverDeleted, "the client has no delete", "add delete to the client, if the store has one")
 	}
 	switch {

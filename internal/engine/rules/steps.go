@@ -11,6 +11,7 @@ var steps = map[string][]string{
 		"n3 receives the request of n1, and grants its vote.",
 		"The request of n2 then reaches n3, which must refuse it. Neither candidate may vote for the other.",
 		"The test is repeated with the second request arriving after the winner's first append.",
+		"If the defeated candidate then votes for the winner, it must still refuse a third candidate, among five nodes.",
 	},
 	"majority-elects": {
 		"In a cluster of four, n1 campaigns and reaches only n2.",

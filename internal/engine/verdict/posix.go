@@ -22,12 +22,13 @@ func (r *Run) notePOSIX(f *Failure) {
 	}
 }
 
-// noteReplacement says so if a node's latest loss includes data that ext4 would have saved with a rename.
+// noteReplacement says so if a node's latest loss includes data that ext4 would have saved with a rename. If the
+// failure accuses a node, only that node's loss counts.
 func (r *Run) noteReplacement(f *Failure) {
-	seen := map[raft.NodeID]bool{}
+	seen, accused := map[raft.NodeID]bool{}, Culprit(f.Finding)
 	for _, crash := range slices.Backward(r.play.World.PowerFailures()) {
 		for _, lost := range crash.Lost {
-			if lost.Replacing && !seen[crash.Node] {
+			if lost.Replacing && !seen[crash.Node] && (accused == raft.None || accused == crash.Node) {
 				f.Detail += fmt.Sprintf("; %v kept a rename over %s but lost the new file's unsynced data, which ext4 "+
 					"prevents by default (auto_da_alloc) and other file systems may not", crash.Node, printable.Text(lost.Path))
 				return

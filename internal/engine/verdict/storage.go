@@ -88,7 +88,7 @@ func classifyStorage(
 	case len(failed) > 0:
 		return afterError(failed[len(failed)-1])
 	}
-	return failure.NotRecovered, ""
+	return cmp.Or(s.Class, failure.NotRecovered), s.Evidence // the messages may have shown more
 }
 
 // precedingFault returns the clause about a test's latest fault. It returns "" for a crash point whose lost changes

@@ -140,7 +140,13 @@ func betweenVotes(f *finder, v *Violation) Diagnosis {
 		if s := t.At(i); s.Decoded && s.Term == term && s.Vote != raft.None {
 			f.add(i, cause)
 			f.note(i, fmt.Sprintf("this append reaches %v between its two votes", id))
-			return Diagnosis{Damage: f.moment(i)}
+			d := Diagnosis{Damage: f.moment(i)}
+			if e.From == v.Fields.Other && v.is(failure.TwoVotes) {
+				f.claim(some{kinds: appends, from: e.From, to: id, term: term, delivered: true})
+				d.Text = "the second vote went to the known leader, which is harmless only if the append has not " +
+					"cleared the first"
+			}
+			return d
 		}
 	}
 	return Diagnosis{}

@@ -135,3 +135,17 @@ func truncatingSnapshot(f *finder, v *Violation) Diagnosis {
 	d.Rule, d.addsRule, d.Damage = failure.RuleDiscardLog, true, f.moment(arrival)
 	return d
 }
+
+func keepsConflict(v *Violation) bool {
+	return v.Fields.Storage.Class == failure.KeptConflict && v.Fields.LibraryBug == "" && len(v.Fields.Events) > 0
+}
+
+// keptConflict explains a log that reaches past an accepted snapshot, and ends in an earlier term than that. It blames
+// no restart in between, because that has lost no write.
+func keptConflict(f *finder, v *Violation) Diagnosis {
+	accepted := f.Place(slices.Min(v.Fields.Events))
+	f.claim(some{kinds: snapshots, to: v.Fields.Node, delivered: true})
+	d := Diagnosis{Headline: v.Fields.Storage.Evidence + " (paper §7)", Rule: failure.RuleDiscardLog}
+	d.Damage, d.remedy = f.moment(accepted), failure.KeptConflict.Remedy()
+	return d
+}

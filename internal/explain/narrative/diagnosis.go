@@ -63,7 +63,8 @@ var eventCauses = []proposer{
 	{"previous-term-missing", hasCode("sent-no-previous-term"), compactedPrevious},
 	{"previous-term-missing", func(v *Violation) bool { return v.Property == script.NoPanic }, termlessTrigger},
 	{"entry-misread", hasCode("claimed-unreceived-entry"), misreadLogEnd},
-	{"lost-state", nil, forgottenState},
+	{"conflict-kept-after-snapshot", keepsConflict, keptConflict},
+	{"lost-state", func(v *Violation) bool { return !keepsConflict(v) }, forgottenState},
 	{"earlier-leader-obeyed", nil, obeys},
 	{"lease-forgotten", is(failure.CampaignDuringLease, failure.VoteDuringLease), promise},
 	{"restart-between-elections", is(failure.ElectedTwice), reelection},
@@ -86,6 +87,7 @@ var eventCauses = []proposer{
 	{"conflicting-entry", hasCode("entry-deleted"), earlierConflict},
 	{"late-append", hasCode("entry-deleted"), lateAppendSince},
 	{"between-votes", is(failure.TwoVotes), betweenVotes},
+	{"between-votes", hasCode("second-vote-for-leader"), betweenVotes},
 	{"delayed-message", func(v *Violation) bool { return v.Property != script.Assertion }, journey},
 }
 
@@ -238,6 +240,9 @@ func locate(q query, v *Violation, d Diagnosis) Diagnosis {
 		d.Node = q.Events[at].Answerer()
 	} else if v.Event != q.Events[at].ID || slices.Contains(lasting, v.Property) {
 		return d
+	}
+	if accepted := q.Place(d.Damage.Event); keepsConflict(v) && accepted >= 0 {
+		at = accepted // the later message has only revealed it
 	}
 	trigger := -1
 	if e := &q.Events[at]; e.Kind == recording.Answer && e.Redirected != raft.None {

@@ -148,7 +148,7 @@ func At(name string) *Case {
 	}
 	match := func(c Case) bool { return c.Path() == path }
 	if strings.HasPrefix(path, RuleGroup+"/") {
-		return find(slices.Concat(ruleCases(), variants()), match)
+		return find(slices.Concat(ruleCases(), variants(), []Case{threeCandidates()}), match)
 	}
 	if strings.HasPrefix(path, interruption.Group+"/") {
 		if t, err := interruption.Parse(path); err == nil {

@@ -36,6 +36,19 @@ func ruleCases() (all []Case) {
 	return all
 }
 
+// ThreeCandidates is the path of the test of [rule.OneVote] in a cluster that is large enough for a third candidate.
+const ThreeCandidates = RuleGroup + "/" + rule.OneVote + "-" + fiveNodes
+
+const fiveNodes = "five-nodes"
+
+func threeCandidates() Case {
+	r := *rule.Named(rule.OneVote)
+	r.Nodes = 5
+	return Case{
+		Name: r.Name, Title: r.Title, Rule: &r, about: r.About, variant: fiveNodes, write: func(w *writer) { w.rule(&r) },
+	}
+}
+
 // RulePaths returns the paths of [Rules].
 func RulePaths() []string { return paths(Rules()) }
 

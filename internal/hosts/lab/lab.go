@@ -107,6 +107,8 @@ func (s *Solution) Open(ctx context.Context, program string) (*subject.Subject, 
 	}
 	under.Declared.Have |= capability.Harnessed
 	under.Declared.Inapplicable, under.Declared.Beyond = inapplicable, s.beyond()
+	byReads := capability.Gap{Remedy: "expect rule: identical-replicas instead, which compares the nodes by reads"}
+	under.Declared.Hints = slices.Insert(under.Declared.Hints, 0, capability.Hint{For: capability.Digests, Gap: byReads})
 	notes = append(notes, unsent...)
 	if !s.lacks(capability.PartReplication) {
 		if s.service == nil || s.watchesService() {

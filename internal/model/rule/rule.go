@@ -167,6 +167,9 @@ func BrokenBy(check, code string, f *failure.Fields, tested *Rule) *Rule {
 	if kind == failure.LeadsWithoutCampaign && f.Name == raft.Leader.String() {
 		return Named(HigherTerm)
 	}
+	if f.Storage.Class == failure.KeptConflict && f.LibraryBug == "" {
+		return Named(Snapshots)
+	}
 	if code == "entry-deleted" && f.OtherEntryTerm != 0 {
 		return Named(PreviousEntry)
 	}

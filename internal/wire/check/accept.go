@@ -46,7 +46,11 @@ func (c *Checker) accepts(n *node, m *wire.Message) {
 		c.checkReceived(n, t, m, max(p.verified, c.Dialect.Bootstrap), index)
 		p.verified = index
 	}
-	n.hold(holding{mark: c.mark(n, number), index: index})
+	h := holding{mark: c.mark(n, number), index: index}
+	if q := m.Request; q != nil && q.Kind == wire.Snapshot && q.Index == index {
+		h.snapshot = q.LogTerm
+	}
+	n.hold(h)
 }
 
 // checkOffered reports whether an unpaired acknowledgement is within what the leader has sent. A follower may also

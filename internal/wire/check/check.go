@@ -31,6 +31,8 @@ type Config struct {
 	Now func() time.Duration
 	// Report receives each violation and the nodes involved. Checking continues afterwards.
 	Report func(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID)
+	// Warn, if set, receives a [VoteForLeader]. Otherwise that is a violation like any second vote.
+	Warn func(k *failure.Kind, f failure.Fields)
 }
 
 // Checker checks the normalized messages of one run. Its memory is bounded: it forgets the oldest facts, which can

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"fmt"
 	"slices"
 
 	"raftsim/internal/failure"
@@ -28,7 +29,7 @@ var (
 // checkCandidateKeepsLog compares the end of a candidate's log with its holdings from earlier terms.
 func (c *Checker) checkCandidateKeepsLog(n *node, t *term, last position) {
 	if h, held, ok := c.ahead(n, last, t.number, unbounded); ok {
-		c.reportLost(n, h, held.index, wire.Vote)
+		c.reportLost(n, h, held.index, wire.Vote, last)
 	}
 }
 
@@ -76,7 +77,7 @@ func (c *Checker) checkReplyKeepsLog(n *node, m *wire.Message) {
 			continue
 		}
 		if !c.blamesSender(t, m, prev) {
-			c.reportLost(n, h, lacks, m.Kind)
+			c.reportLost(n, h, lacks, m.Kind, position{})
 		}
 		return
 	}
@@ -107,10 +108,16 @@ func (c *Checker) committableBy(n *node) int64 {
 	return unbounded
 }
 
-func (c *Checker) reportLost(n *node, h holding, index int64, in wire.Kind) {
+// reportLost reports a missing entry. last is the end of the node's log, if the message shows it.
+func (c *Checker) reportLost(n *node, h holding, index int64, in wire.Kind, last position) {
 	kind, events, storage := entryDeleted, []uint64{h.event}, failure.Storage{}
 	if h.boot < n.boot {
 		kind, events, storage = entryForgotten, append(events, n.restarted), h.forgotten()
+	}
+	if last.index >= h.index && last.term > 0 && last.term < h.snapshot {
+		storage.Class = failure.KeptConflict
+		storage.Evidence = fmt.Sprintf("%v accepted a snapshot that ends at index %d of term %d, and kept its "+
+			"conflicting entries of term %d", n.id, h.index, h.snapshot, last.term)
 	}
 	c.report(kind, failure.Fields{
 		Node: n.id, Term: raft.Term(h.term), Index: raft.Index(index), Name: in.String(), Events: events,

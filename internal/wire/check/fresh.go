@@ -23,7 +23,7 @@ func (c *Checker) CheckFreshPreVote(event uint64, m *wire.Message) {
 		return
 	}
 	if h, held, ok := c.ahead(n, last, unbounded, unbounded); ok {
-		c.reportLost(n, h, held.index, m.Kind)
+		c.reportLost(n, h, held.index, m.Kind, position{})
 	}
 	c.checkClaim(n, &term{number: m.Term}, last)
 }

@@ -33,6 +33,8 @@ type holding struct {
 	mark
 	index    int64
 	volatile bool
+	// snapshot is the last term of the snapshot whose acceptance this is, or 0.
+	snapshot int64
 }
 
 // node holds what the messages show about one node.

@@ -33,7 +33,7 @@ func (c *Checker) checkPreVoteKeepsLog(n *node, m *wire.Message) {
 			continue // the request may have been built before that acknowledgement
 		}
 		if held := c.retained(n, h, unbounded); held.index > c.Dialect.Bootstrap && last.behind(held) {
-			c.reportLost(n, h, held.index, wire.PreVote)
+			c.reportLost(n, h, held.index, wire.PreVote, last)
 			return
 		}
 	}

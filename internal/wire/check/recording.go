@@ -47,6 +47,7 @@ func (c *Checker) clone() *Checker {
 	copied := *c
 	copied.recording, copied.writes = nil, writes{}
 	copied.Report = func(*failure.Kind, failure.Fields, ...raft.NodeID) {}
+	copied.Warn = nil
 	deepcopy.Detach(new(deepcopy.Copier), &copied)
 	copied.Dialect = c.Dialect // it may still be learning
 	return &copied

@@ -18,6 +18,19 @@ var voteForgotten = failure.Define(failure.Kind{
 		"(paper Figure 2)",
 })
 
+// VoteForLeader is a second vote that can elect no second leader. A node that has cleared its vote sends the same
+// message, and only a third candidate tells the two apart. That takes [RivalNodes] nodes, because a majority without
+// the two other candidates must have elected the leader.
+var VoteForLeader = failure.Define(failure.Kind{
+	Check: durablePromises, Code: "second-vote-for-leader", About: failure.Votes,
+	Rule: "in Raft, votedFor changes only with the term or with a granted vote, and not with an append (paper Figure 2)",
+	Detail: "{node} voted for {peer} in term {term}, and then for {other}, which it already knew as that term's " +
+		"leader; this departs from Figure 2, but is harmless as long as {node} refuses every other candidate",
+})
+
+// RivalNodes is the smallest cluster in which a third candidate can ask a defeated one for its vote.
+const RivalNodes = 5
+
 // vote is a node's latest vote in a term.
 type vote struct {
 	candidate  raft.NodeID
@@ -65,9 +78,16 @@ func (c *Checker) checkVote(n *node, t *term, candidate raft.NodeID, durable boo
 		if v.boot < n.boot {
 			kind, events, storage = voteForgotten, append(events, n.restarted), v.sent.forgotten()
 		}
-		c.report(kind, failure.Fields{
+		f := failure.Fields{
 			Node: n.id, Peer: v.candidate, Other: candidate, Term: raft.Term(t.number), Events: events, Storage: storage,
-		}, n.id, v.candidate, candidate)
+		}
+		knownLeader := t.leader == candidate && !t.disputed && candidate != n.id && t.peer(n.id).reached
+		if knownLeader && kind == failure.TwoVotes && c.Warn != nil {
+			f.Events = evidence(append(f.Events, c.event))
+			c.Warn(VoteForLeader, f)
+		} else {
+			c.report(kind, f, n.id, v.candidate, candidate)
+		}
 	}
 	if len(v.events) < maxHistory {
 		v.events = append(v.events, c.event)
