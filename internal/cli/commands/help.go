@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/util/clihelp"
@@ -16,7 +15,7 @@ func describeCommands(root *cobra.Command, s console.Streams) {
 		root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: s.Typed}
 	}
 	groupCommands(root)
-	groupSubjectFlags(root, s)
+	groupFlags(root, s)
 	nameProgram(root, s.Program)
 	clihelp.Install(root, console.Exit(console.ExitUsage))
 }
@@ -51,26 +50,11 @@ func groupCommands(root *cobra.Command) {
 	}
 }
 
-// groupSubjectFlags gives the flags that select a subject a section of their own.
-func groupSubjectFlags(root *cobra.Command, s console.Streams) {
-	var declared cobra.Command
-	console.AddSubjectFlags(&declared, s)
-	for _, cmd := range root.Commands() {
-		if !slices.Contains(console.SubjectCommands, cmd.Name()) {
-			continue
-		}
-		cmd.Flags().VisitAll(func(flag *pflag.Flag) {
-			if declared.Flags().Lookup(flag.Name) != nil {
-				clihelp.SetSection(flag, "Flags that select your Raft (default: the built-in one)")
-			}
-		})
-	}
-}
-
 // waysIn lists the ways to test a Raft other than the built-in one.
 const waysIn = `  raftsim run --compose compose.yaml       a compose project, in any language (Linux, or Docker)
   raftsim run --server etcd                a server: etcd, nats, raftd or a server file (Linux, or Docker)
   raftsim run --lab DIR                    a solution of MIT's 6.5840 (6.824) lab (Linux, or Docker)
   raftsim run cases rules --node PROGRAM   a Maelstrom node, native or compiled to WASI
   go test -exec 'raftsim exec' ./...       existing tests, in virtual time
-  go doc raftsim/scenarios/subject         a Go core without threads or I/O, through an adapter`
+  go doc raftsim/scenarios/subject         a Go core without threads or I/O, through an adapter
+  go doc raftsim/scenarios/suite           your state machine or Go core, in go test`

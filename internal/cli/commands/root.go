@@ -56,12 +56,12 @@ run, so every failure can be replayed.
 
 Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scenario,
 3 inconclusive or interrupted, 4 nothing ran, 5 an unfinished campaign with no failure so far.`,
-		Example: `  raftsim run                              test the Raft, stage by stage
+		Example: `  raftsim run                              test the Raft against every rule of the paper
   raftsim run my.yaml --seeds 1..1000      run your scenario with a thousand seeds
-  raftsim replay my.yaml --seed 173        explain one failing run
+  raftsim replay my.yaml --seed 173        explain one failing seed
   raftsim shrink my.yaml --seed 173        reduce it to a minimal scenario
+  raftsim fuzz --strategy timeouts         fuzz timeout schedules
   raftsim fuzz --time 10m                  search for failures in generated scenarios
-  raftsim fuzz --strategy timeouts         search timer and message schedules
   raftsim docs two-votes                   explain a failure code, or look up a key
   raftsim check history.jsonl              check any database's client history`,
 		Version:       clihelp.Version(),
@@ -106,7 +106,8 @@ func withUnchecked(s console.Streams, build func(console.Streams) *cobra.Command
 // whose says which Raft the clusters run.
 func whose(under *subject.Subject) string {
 	if under == nil {
-		return "The clusters run raftsim's built-in Raft. To test your own:\n\n" + waysIn
+		return "The clusters run raftsim's built-in Raft, as go test ./scenarios does in its source tree.\n" +
+			"To test your own:\n\n" + waysIn
 	}
 	return "The clusters run " + under.String() + "."
 }

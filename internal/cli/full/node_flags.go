@@ -27,7 +27,7 @@ type nodeFlags struct {
 func (n *nodeFlags) declare(f *pflag.FlagSet) {
 	p := &n.profile
 	f.StringVar(&n.server, "server", "", "run a real `server` as every node: etcd, nats, raftd or a server file")
-	f.StringVar(&n.lab, "lab", "", "build and run the solution of MIT's 6.5840 (6.824) Raft lab in this `directory`")
+	f.StringVar(&n.lab, "lab", "", "build and run MIT's 6.5840 (6.824) Raft or key-value lab in this `directory`")
 	n.compose.declare(f)
 	addContainerFlag(f, &n.container)
 	f.StringVar(&n.path, "node", "", "run this `program` as every node; it must speak Maelstrom's protocol")

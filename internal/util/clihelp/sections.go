@@ -2,20 +2,22 @@ package clihelp
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 )
 
-// sectionKey is the annotation that holds the title under which help lists a flag.
-const sectionKey = "help-section"
+// sectionsKey is the annotation of a command that holds a line for each section of flags: its title and their names,
+// separated by tabs.
+const sectionsKey = "help-sections"
 
-// SetSection makes help list a flag under a title of its own, after the other flags.
-func SetSection(flag *pflag.Flag, title string) {
-	if flag.Annotations == nil {
-		flag.Annotations = map[string][]string{}
+// AddSection makes help list some flags under a title, in the given order. It ignores those that the command lacks.
+func AddSection(cmd *cobra.Command, title string, names ...string) {
+	if cmd.Annotations == nil {
+		cmd.Annotations = map[string]string{}
 	}
-	flag.Annotations[sectionKey] = []string{title}
+	cmd.Annotations[sectionsKey] += title + "\t" + strings.Join(names, "\t") + "\n"
 }
 
 // section is a titled list of commands or flags.
@@ -48,20 +50,26 @@ func commandSections(cmd *cobra.Command) (sections []section) {
 	return sections
 }
 
-// flagSections lists the visible flags by section.
-func flagSections(cmd *cobra.Command) []section {
-	sections := []section{{Title: "Flags", Flags: new(pflag.FlagSet)}}
-	sections[0].Flags.SortFlags = cmd.Flags().SortFlags
-	cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) {
-		i := 0
-		if title := flag.Annotations[sectionKey]; title != nil {
-			i = slices.IndexFunc(sections, func(s section) bool { return s.Title == title[0] })
-			if i < 0 {
-				i = len(sections)
-				sections = append(sections, section{Title: title[0], Flags: new(pflag.FlagSet)})
+// flagSections lists the visible flags by section, followed by those without one.
+func flagSections(cmd *cobra.Command) (sections []section) {
+	rest, listed := section{Title: "Flags", Flags: new(pflag.FlagSet)}, map[string]bool{}
+	for line := range strings.Lines(cmd.Annotations[sectionsKey]) {
+		title, names, _ := strings.Cut(line, "\t")
+		s := section{Title: title, Flags: new(pflag.FlagSet)}
+		for _, name := range strings.Fields(names) {
+			if flag := cmd.LocalFlags().Lookup(name); flag != nil {
+				s.Flags.AddFlag(flag)
+				listed[name] = true
 			}
 		}
-		sections[i].Flags.AddFlag(flag)
+		sections, rest.Title = append(sections, s), "Other flags"
+	}
+	rest.Flags.SortFlags = cmd.Flags().SortFlags
+	cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) {
+		if !listed[flag.Name] {
+			rest.Flags.AddFlag(flag)
+		}
 	})
+	sections = append(sections, rest)
 	return slices.DeleteFunc(sections, func(s section) bool { return !s.Flags.HasAvailableFlags() })
 }
