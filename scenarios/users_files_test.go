@@ -74,7 +74,7 @@ func TestUsersFilesGetTheVerdictOfRun(t *testing.T) {
 	}{
 		"pass":          {passes, "--- PASS: TestScenarios/mine", true},
 		"shrunk":        {strings.Replace(fails, "expect: [", "expect: [{violates: leader-elected}, ", 1), "PASS", true},
-		"not exercised": {passes + stop, "not shown in any of the 2 runs that passed: line 4: stop", true},
+		"not exercised": {passes + stop, "not tested in any of the 2 runs that passed: line 4: stop", true},
 		"inconclusive":  {passes + stop + `expect: [{elections: "> 9"}]`, "cannot check counts", false},
 		"invalid":       {"name: x\n", "duration is missing", false},
 		"other subject": {passes + "subject: etcd\n", "recorded with etcd", false},

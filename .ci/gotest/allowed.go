@@ -9,7 +9,7 @@ func allowed(root bool, selected tier.Tier) []allowance {
 		{`/mutation TestWireChecksAlone$`, `set -wire-runs`, "a measurement for the docs, made on request"},
 		{`/mutation Test\w+/`, `-every`, "CI builds a sample of the mutants, and make mutation all of them"},
 		{
-			`/scenarios TestRules/`, `not shown: \d+ of \d+ situations`,
+			`/scenarios TestRules/`, `not tested: \d+ of \d+ situations`,
 			"the built-in Raft avoids a situation of the rule; the others ran",
 		},
 		{`/scenarios/suite Test(Example|Outsider)$`, `run by other tests`, "other tests run it in a subprocess"},
@@ -23,7 +23,7 @@ func allowed(root bool, selected tier.Tier) []allowance {
 		},
 		{
 			`/hosts/server TestSuiteRunsAComposeProject/`,
-			`not shown: |not applicable: |lacks the feature|is outside the fault model`,
+			`not tested: |not applicable: |lacks the feature|is outside the fault model`,
 			"its client cannot read; the suite fails if it cannot test replication",
 		},
 		{

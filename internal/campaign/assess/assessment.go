@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/assertion"
@@ -39,6 +40,8 @@ type Assessment struct {
 	index    map[string]*Row
 	runsOf   map[string]uint64
 	findings []*Finding
+	// linearizable counts the completed operations of the histories that had a read and passed their check.
+	linearizable uint64
 }
 
 // Row sums up the runs of one scenario.
@@ -143,6 +146,8 @@ func (a *Assessment) Add(run *scenarios.Result) *scenarios.Result {
 	a.Verdicts[r.Verdict]++
 	a.runsOf[r.File]++
 	a.index[r.File].add(&r)
+	a.index[r.File].Account.AddWarnings(&r, a.known, verdict.ReplayCommand)
+	a.linearizable += linearizableOperations(&r)
 	a.Assertions.Add(r.Assertions)
 	a.countBreaches(&r)
 	return &r

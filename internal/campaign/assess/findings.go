@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/failure"
 	"raftsim/internal/model/library"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
@@ -254,3 +255,20 @@ func BrokenRule(r *scenarios.Result) *rule.Rule {
 
 // RunsOf returns the number of runs of the scenario that has had a finding.
 func (a *Assessment) RunsOf(f *Finding) uint64 { return a.runsOf[f.Example.File] }
+
+// Statement states the correct behavior that a run's failure contradicts, or returns "".
+func Statement(r *scenarios.Result) string {
+	if r.Fields.Storage.Class == failure.KeptConflict {
+		return failure.RuleDiscardLog
+	}
+	// The failure's fields may point to another rule than its code does, whose statement would then mislead.
+	if broken := BrokenRule(r); broken != nil && len(broken.Statements) > 0 {
+		if usual := rule.Broken(r.Property, r.Code, broken); usual != nil && usual.Name != broken.Name {
+			return broken.Statements[0]
+		}
+	}
+	if kind := failure.Lookup(r.Property, r.Code); kind != nil && r.Verdict == scenarios.Violation {
+		return kind.Rule
+	}
+	return ""
+}

@@ -20,6 +20,8 @@ import (
 type Omission struct {
 	What   []string `json:"what"`
 	Remedy string   `json:"remedy"`
+	// minor lists the items that lie outside Raft or cannot exist for the subject, or that fuzzing covers.
+	minor []string
 }
 
 // activity is something that a cluster goes through in production.
@@ -62,7 +64,8 @@ func (r *Runner) Omissions() (all []Omission) {
 		if a.kind == "move" && r.subject().Has(subject.Membership) && r.Faults.Allows(r.subject(), a.fault) {
 			remedy = cmp.Or(r.subject().Capabilities().Moves().Any().Remedy, "use move in a scenario")
 		}
-		all = addOmission(all, a.name, remedy)
+		outside := a.fault == subject.FaultUpgrade || a.fault == subject.FaultStop || a.fault == subject.FaultCorruption
+		all = addOmission(all, a.name, remedy, outside || remedy == useFuzz || !r.subject().Survives(a.fault))
 	}
 	stalled := func(f scenarios.Fault) bool { return f.Kind == interruption.ThreadStalls && f.Fired > 0 }
 	caps := r.subject().Capabilities()
@@ -80,18 +83,21 @@ func (r *Runner) Omissions() (all []Omission) {
 func (r *Runner) omittedRules() (all []Omission) {
 	for _, x := range rule.All() {
 		if gap := laterRuleGap(r.subject(), &x); x.Later && gap.Open() {
-			all = addOmission(all, cases.RuleGroup+"/"+x.Name, cmp.Or(gap.Remedy, gap.Reason))
+			all = addOmission(all, cases.RuleGroup+"/"+x.Name, cmp.Or(gap.Remedy, gap.Reason), x.Name == rule.CrashRecovery)
 		}
 	}
 	return all
 }
 
-func addOmission(all []Omission, what, remedy string) []Omission {
+func addOmission(all []Omission, what, remedy string, minor bool) []Omission {
 	i := slices.IndexFunc(all, func(o Omission) bool { return o.Remedy == remedy })
 	if i < 0 {
 		i, all = len(all), append(all, Omission{Remedy: remedy})
 	}
 	all[i].What = append(all[i].What, what)
+	if minor {
+		all[i].minor = append(all[i].minor, what)
+	}
 	return all
 }
 
@@ -115,8 +121,10 @@ func (r *Runner) remedyFor(f subject.Fault) string {
 	case !r.Faults.Allows(under, f):
 		return "do not skip these faults"
 	}
-	return "use fuzz"
+	return useFuzz
 }
+
+const useFuzz = "use fuzz"
 
 // maxCoveredSites bounds the programs whose functions are followed. Every start of a process pays for the lines that
 // have not run yet, and a large program has many that never will.

@@ -25,6 +25,9 @@ const (
 	NotRun    = "not run"
 )
 
+// Warned is the label of a rule whose test has ended with a warning.
+const Warned = "warning"
+
 // Line is the outcome of a case, a rule, a stage, or a check whose failure belongs to no rule.
 type Line struct {
 	// Name is the name in commands, or "".
@@ -40,10 +43,15 @@ type Line struct {
 	State obligation.State `json:"-"`
 	// absent is that of the [standing].
 	absent bool
+	// warned is set for a rule whose test has ended with a warning, which is no gap.
+	warned bool
 }
 
 // Label returns the word for the line in printed results. Every kind of gap has one of two.
 func (l Line) Label() string {
+	if l.warned {
+		return Warned
+	}
 	if l.Incomplete() || l.Outcome == NotRun {
 		return l.State.String()
 	}
@@ -99,6 +107,9 @@ func (r *Row) Line() Line {
 		outcome, l.Text, l.Remedy = isPartly, gap.Describe(), gap.Remedy
 	}
 	l.Outcome, l.State, l.absent = outcome.label, outcome.state, outcome.absent
+	if outcome == isPartly && r.Evidence.Warning != "" {
+		l.warned, l.Text = true, r.Evidence.Warning
+	}
 	return l
 }
 

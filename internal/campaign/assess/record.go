@@ -35,7 +35,7 @@ func GapRecords(plan obligation.Plan) (records []ObligationRecord) {
 	for i := range plan {
 		if o := &plan[i]; (o.IsGap() || o.Waived) && o.Kind != obligation.Sometimes || o.IsGap() && o.Need > 0 {
 			records = append(records, ObligationRecord{
-				Kind: string(o.Kind), Name: o.Name + o.Detail, Line: o.Line, State: o.State.String(),
+				Kind: string(o.Kind), Name: o.Name + o.Detail, Line: o.Line, State: o.State.Recorded(),
 				Required: o.Need != obligation.Optional, Reason: o.Reason, Remedy: o.Remedy,
 			})
 		}

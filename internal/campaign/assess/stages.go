@@ -131,6 +131,11 @@ const (
 	firstRunFailed  Skip = "the first run ended with an error"
 )
 
+// EndedByFailure reports whether a failure has kept some of the row's runs from starting.
+func (r *Row) EndedByFailure() bool {
+	return (r.Runs == 0 || r.cutShort()) && r.Skipped != "" && r.Skipped != TooLittleEffort && r.Skipped != OverLimit
+}
+
 // firstStageSeeds returns the seeds with which a case or a rule starts.
 func firstStageSeeds(usual script.Seeds, e Effort) script.Seeds {
 	const caseSeeds = 20 // of a subject that is not costly
@@ -198,6 +203,7 @@ func (r *Runner) runStage(ctx context.Context) {
 		return
 	}
 	r.repeatRules(ctx, rows)
+	r.askWithThirdCandidate(ctx, rows)
 	r.interruptActivities(ctx)
 	for _, row := range rows {
 		if row.IsShapes() {

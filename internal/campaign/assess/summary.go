@@ -25,6 +25,8 @@ func (a *Assessment) tested(match func(*rule.Rule) bool) bool {
 	})
 }
 
+const logCompaction = "log compaction"
+
 // UntestedAreas names the parts of Raft that a run of all rules has not tested.
 func (a *Assessment) UntestedAreas() (areas []string) {
 	if len(a.Rules()) < len(cases.Rules()) {
@@ -37,7 +39,7 @@ func (a *Assessment) UntestedAreas() (areas []string) {
 		areas = append(areas, string(rule.Durability))
 	}
 	if slices.Contains(a.Unimplemented, capability.PartSnapshots) {
-		areas = append(areas, "log compaction")
+		areas = append(areas, logCompaction)
 	}
 	return areas
 }
@@ -49,8 +51,9 @@ func (a *Assessment) RulesSummary() string {
 		counts[r.Line().Label()]++
 	}
 	text := fmt.Sprintf("%d of %s held", counts[rule.Held], count(uint64(len(a.Rules())), "rule"))
-	for _, outcome := range []string{Failed, Accepted, obligation.NotShown.String(), obligation.NotApplicable.String()} {
-		label := map[string]string{Failed: "failed", Accepted: "failed with a known cause"}[outcome]
+	others := []string{Failed, Accepted, Warned, obligation.NotShown.String(), obligation.NotApplicable.String()}
+	for _, outcome := range others {
+		label := map[string]string{Failed: "failed", Accepted: "failed with a known cause", Warned: "warned"}[outcome]
 		if counts[outcome] > 0 {
 			text += fmt.Sprintf(", %d %s", counts[outcome], cmp.Or(label, outcome))
 		}

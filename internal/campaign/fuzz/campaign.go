@@ -122,6 +122,7 @@ func (c *Campaign) each(p *Played) bool {
 	} else {
 		c.err = c.Log.Record(p, nil)
 	}
+	c.addWarnings(p)
 	c.progress = Progress{c.Log.Totals().Runs, p.States, p.Full}
 	c.Observer.Advanced(c.progress)
 	if now := c.Now(); c.err == nil && (failed || !now.Before(c.nextFlush)) {

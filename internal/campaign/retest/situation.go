@@ -95,7 +95,7 @@ func (f *Finding) unchecked(r *scenarios.Result, continued bool) string {
 		lacksPart := o.Kind == obligation.Part &&
 			(o.Name == f.Check && (!made || continued) || f.Code != "" && o.Name == f.ID())
 		if lacksPart || (o.Check == f.Check || o.Check == f.ID()) && (o.IsGap() || o.Waived) {
-			return "not shown: " + cmp.Or(o.Check, o.Name) + ": " + o.Reason
+			return "not tested: " + cmp.Or(o.Check, o.Name) + ": " + o.Reason
 		}
 	}
 	// A program's assertions and commands are checked whether or not a scenario asks for them.

@@ -78,7 +78,7 @@ func reportLine(t *testing.T, l assess.Line) {
 	switch {
 	case l.Outcome == assess.Failed:
 		t.Error(text)
-	case l.State == obligation.Shown:
+	case l.State == obligation.Shown, l.Label() == assess.Warned:
 		t.Log(text)
 	default:
 		t.Skip(text)

@@ -8,8 +8,6 @@ import (
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
-	"raftsim/internal/failure"
-	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
 )
 
@@ -94,18 +92,9 @@ func describe(r *scenarios.Result) string {
 
 // brokenRule states the rule of Raft that a failure breaks, or returns "".
 func brokenRule(r *scenarios.Result) string {
-	statement := ""
-	if kind := failure.Lookup(r.Property, r.Code); kind != nil && r.Verdict == scenarios.Violation {
-		statement = kind.Rule
-	}
-	broken := assess.BrokenRule(r)
+	statement, broken := assess.Statement(r), assess.BrokenRule(r)
 	if broken == nil {
 		return statement
-	}
-	// The failure's fields may point to another rule than its code does, whose statement would then mislead.
-	usual := rule.Broken(r.Property, r.Code, broken)
-	if usual != nil && usual.Name != broken.Name && len(broken.Statements) > 0 {
-		statement = broken.Statements[0]
 	}
 	title := fmt.Sprintf("%s (%s)", broken.Title, broken.Section)
 	if statement == "" {

@@ -54,11 +54,15 @@ type Runner struct {
 	deadline *deadline
 	// all holds the runs of every subtest so far.
 	all *assess.Assessment
+	// warned lists the IDs of the warnings that have been logged.
+	warned []string
 }
 
 // New returns a runner for the subtests of t. It fails t if -timeout leaves no time for some of them.
 func New(t *testing.T, c Config) *Runner {
-	return &Runner{Config: c, deadline: newDeadline(t), all: assess.New(nil, c.Known)}
+	r := &Runner{Config: c, deadline: newDeadline(t), all: assess.New(nil, c.Known)}
+	t.Cleanup(func() { r.countWarnings(t) })
+	return r
 }
 
 // Conclude fails a test whose subtests have together shown too little for a pass, as raftsim run would.
@@ -107,7 +111,7 @@ func (r *Runner) Run(t *testing.T, test assess.Test) {
 		return
 	}
 	l := row.Line()
-	if l.Incomplete() {
+	if l.Incomplete() && l.Label() != assess.Warned {
 		t.Skip(l.Label() + ": " + l.Text)
 	}
 	t.Log(l.Text)
@@ -122,6 +126,7 @@ func (r *Runner) execute(t *testing.T, q assess.Request) *assess.Runner {
 	campaign := assess.NewRunner(q)
 	seen := map[triage.Cause]bool{}
 	campaign.Observer = observer{t: t, Each: func(_, counted *scenarios.Result) {
+		r.logWarnings(t, counted)
 		if !triage.Failed(counted) {
 			return
 		}

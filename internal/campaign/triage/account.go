@@ -27,6 +27,8 @@ type Account struct {
 	Warned map[string]uint64 `json:"warnings,omitempty"`
 	// Machine sums up the tests of a user's state machine.
 	Machine verdict.MachineCounts `json:"machine,omitzero"`
+	// Deviations holds the warnings about the subject's Raft, which have a code.
+	Deviations []Warning `json:"deviations,omitempty"`
 }
 
 // Add records a run.
@@ -68,6 +70,9 @@ func (a *Account) Merge(other *Account) {
 	a.Generated = a.Generated || other.Generated
 	for _, line := range slices.Sorted(maps.Keys(other.Warned)) {
 		a.warn(line, other.Warned[line])
+	}
+	for _, w := range other.Deviations {
+		a.addWarning(w)
 	}
 }
 
@@ -111,19 +116,23 @@ func withStep(reason, step string) string {
 	return reason + " (" + step + ")"
 }
 
+// Checked lists the checks that some run has made.
+func (a *Account) Checked() (checked []string) {
+	for i := range a.Counts {
+		if c := &a.Counts[i]; c.Check != "" && c.Kind != obligation.Probe && c.Shown+c.Failed > 0 {
+			checked = lists.AppendNew(checked, c.Check)
+		}
+	}
+	return checked
+}
+
 // Summary names the checks that were made and counts the rest. It returns "" if nothing was left out.
 func (a *Account) Summary() string {
 	skipped := a.skippedChecks()
 	if len(skipped) == 0 {
 		return ""
 	}
-	var checked []string
-	for i := range a.Counts {
-		if c := &a.Counts[i]; c.Check != "" && c.Kind != obligation.Probe && c.Shown+c.Failed > 0 {
-			checked = lists.AppendNew(checked, c.Check)
-		}
-	}
-	text := "checked: " + cmp.Or(strings.Join(checked, ", "), "nothing")
+	text := "checked: " + cmp.Or(strings.Join(a.Checked(), ", "), "nothing")
 	for _, state := range []obligation.State{obligation.NotShown, obligation.NotApplicable} {
 		others := slices.DeleteFunc(slices.Clone(skipped), func(c skippedCheck) bool { return c.state != state })
 		if len(others) > 0 {
@@ -173,14 +182,6 @@ func (a *Account) Exemptions() string {
 	return strings.Join(lines, "\n")
 }
 
-// ExemptionNames returns the sorted names that [Account.Exemptions] describes.
-func (a *Account) ExemptionNames() (names []string) {
-	for _, e := range a.exemptions() {
-		names = append(names, e.Name)
-	}
-	return names
-}
-
 // Warnings lists the warnings, each with the number of runs that gave it.
 func (a *Account) Warnings() (lines []string) {
 	for _, line := range slices.Sorted(maps.Keys(a.Warned)) {
@@ -194,7 +195,7 @@ func DescribeUnmet(o *obligation.Obligation) string {
 	if o.Kind == obligation.Command || o.Kind == obligation.Campaign {
 		return withStep(o.Reason, o.Remedy)
 	}
-	return "no run has shown " + cmp.Or(o.Check, o.Title("")) + ": " + withStep(o.Reason, o.Remedy)
+	return "no run has tested " + cmp.Or(o.Check, o.Title("")) + ": " + withStep(o.Reason, o.Remedy)
 }
 
 // Runs counts runs by their verdicts. A known failure counts as a pass, and a stopped run as inconclusive.

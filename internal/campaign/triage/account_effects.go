@@ -3,6 +3,7 @@ package triage
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -35,14 +36,23 @@ type topic struct {
 	missed         uint64
 }
 
-// Effects lists the events that no run, or hardly any, has shown. skip, if not nil, selects gaps that the caller
+// Unexercised is a part of a scenario that had no effect in some runs.
+type Unexercised struct {
+	// Remedy is "" if the user cannot change the scenario.
+	Title, Reason, Remedy string
+	Missed                uint64
+}
+
+// Unexercised lists the events that no run, or hardly any, has shown. skip, if not nil, selects gaps that the caller
 // describes itself.
-func (a *Account) Effects(skip func(*obligation.Count) bool) (lines []string) {
+func (a *Account) Unexercised(skip func(*obligation.Count) bool) (all []Unexercised) {
 	var topics []topic
 	rounds, seeds := map[topic][]string{}, map[topic]uint64{}
+	tails, all := a.unfinishedRepeats()
 	for i := range a.Counts {
 		c := &a.Counts[i]
-		if !a.lists(c) || skip != nil && skip(c) {
+		first, cutShort := tails[c.Line]
+		if !a.lists(c) || skip != nil && skip(c) || cutShort && c.Round >= first {
 			continue
 		}
 		t := topic{c.Key, c.Reason, c.Remedy, c.Missed}
@@ -52,9 +62,66 @@ func (a *Account) Effects(skip func(*obligation.Count) bool) (lines []string) {
 			rounds[t] = append(rounds[t], strconv.Itoa(c.Round+1))
 		}
 	}
-	for _, t := range topics[:min(len(topics), mostTopics)] {
+	for _, t := range topics {
 		step := cmp.Or(t.remedy, ReplayStep(seeds[t]))
-		lines = append(lines, a.label(t.missed)+": "+t.key.Title(listRounds(rounds[t]))+": "+withStep(t.reason, step))
+		if a.Generated && t.key.Kind == obligation.Effect && !concernsSubject(t.key) {
+			step = ""
+		}
+		all = append(all, Unexercised{t.key.Title(listRounds(rounds[t])), t.reason, step, t.missed})
+	}
+	return all
+}
+
+// concernsSubject reports whether a gap's remedy changes the subject's description, and not the scenario.
+func concernsSubject(k obligation.Key) bool {
+	return k.Name == noeffect.History && k.Detail == "" || k.Name == noeffect.Replication ||
+		k.Name == noeffect.Recovery || verdict.IsShape(k) || verdict.IsKnob(k)
+}
+
+// unfinishedRepeats finds the repeated entries whose last rounds have all had no effect, as when a run ends before
+// them. It returns the first such round by line, and one gap for the lines that have fared alike.
+func (a *Account) unfinishedRepeats() (tails map[int]int, gaps []Unexercised) {
+	type progress struct{ done, rounds int }
+	entries, counts := map[int]progress{}, map[obligation.Key]*obligation.Count{}
+	for i := range a.Counts {
+		if c := &a.Counts[i]; c.Kind == obligation.Effect && c.Line > 0 {
+			p := entries[c.Line]
+			p.rounds = max(p.rounds, c.Round+1)
+			if !a.lists(c) {
+				p.done = max(p.done, c.Round+1)
+			}
+			entries[c.Line], counts[obligation.Key{Line: c.Line, Round: c.Round}] = p, c
+		}
+	}
+	tails = map[int]int{}
+	var previous progress
+	var lines []string
+	for _, line := range slices.Sorted(maps.Keys(entries)) {
+		p := entries[line]
+		first := counts[obligation.Key{Line: line, Round: p.done}]
+		if p.done == 0 || p.rounds-p.done < 2 || first == nil {
+			continue
+		}
+		tails[line] = p.done
+		if p == previous {
+			lines = append(lines, strconv.Itoa(line))
+			gaps[len(gaps)-1].Title = "lines " + phrase.And(lines)
+			continue
+		}
+		previous, lines = p, []string{strconv.Itoa(line)}
+		gaps = append(gaps, Unexercised{
+			Title: "line " + lines[0], Missed: first.Missed, Remedy: "raise duration, or repeat fewer rounds",
+			Reason: fmt.Sprintf("only %d of %d rounds took place; in the next, %s", p.done, p.rounds, first.Reason),
+		})
+	}
+	return tails, gaps
+}
+
+// Effects describes the first few gaps of [Account.Unexercised].
+func (a *Account) Effects(skip func(*obligation.Count) bool) (lines []string) {
+	topics := a.Unexercised(skip)
+	for _, t := range topics[:min(len(topics), mostTopics)] {
+		lines = append(lines, a.label(t.Missed)+": "+t.Title+": "+withStep(t.Reason, t.Remedy))
 	}
 	for i := range a.Counts { // the scenario's own choices, such as its size, may have ruled a situation out
 		if c := &a.Counts[i]; c.Kind == obligation.Situation && !a.Generated && c.NotApplicable == c.Runs() {
@@ -90,7 +157,7 @@ func (a *Account) lists(c *obligation.Count) bool {
 	case (verdict.IsShape(c.Key) || verdict.IsKnob(c.Key)) && c.Missed == a.Passed:
 		return true // every run had it, so the name of a generator may have asked for it
 	case a.Generated:
-		return c.Shown == 0 && c.Missed >= generatedTries
+		return c.Shown == 0 && c.Missed >= generatedTries && !c.Incidental
 	case c.Reason == timeline.Unchanged || c.Reason == timeline.Unpromoted:
 		return c.Missed*often >= a.Passed
 	}

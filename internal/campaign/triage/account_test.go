@@ -31,11 +31,11 @@ func TestSummaryNamesTheChecksAndCountsTheRest(t *testing.T) {
 	healed := obligation.Obligation{Key: obligation.Key{Kind: obligation.Exemption, Name: "all-healed"}}
 	a.Add(passedWith(check("election-safety", obligation.Shown, ""), noLog, check("counts", "", "no terms"), healed))
 	a.Add(passedWith(noLog, waived))
-	require.Equal(t, "checked: progress, election-safety; not shown: 2 more; not applicable: 1 more", a.Summary())
+	require.Equal(t, "checked: progress, election-safety; not tested: 2 more; not applicable: 1 more", a.Summary())
 	require.Equal(t, []string{
-		"not shown in 1 of 3 runs: counts: no terms (raftsim docs counts says what it needs)",
+		"not tested in 1 of 3 runs: counts: no terms (raftsim docs counts says what it needs)",
 		"not applicable in 1 of 3 runs: monotonic: waived",
-		"not shown in 2 of 3 runs: refinement: no log (report it)",
+		"not tested in 2 of 3 runs: refinement: no log (report it)",
 	}, a.Skipped())
 	require.Equal(t, "1 of 3 runs had all nodes healed instead of a bare quorum (all-healed)", a.Exemptions())
 }
@@ -57,22 +57,22 @@ func TestEffectsThatRunsHaveNotShown(t *testing.T) {
 	}
 	crash, join := missed("crash", 5, 0, "no match"), missed("join", 7, 0, timeline.Unchanged)
 	require.Empty(t, lines(false, runs(10)))
-	require.Equal(t, "not shown in any of the 4 runs that passed: line 5: crash: no match (step)",
+	require.Equal(t, "not tested in any of the 4 runs that passed: line 5: crash: no match (step)",
 		lines(false, runs(3, crash), runs(1, missed("crash", 5, 0, "another reason"))))
-	require.Equal(t, "not shown in 19 of the 20 runs that passed: line 5: crash: no match (step)",
+	require.Equal(t, "not tested in 19 of the 20 runs that passed: line 5: crash: no match (step)",
 		lines(false, runs(19, crash), runs(1)))
 	require.Empty(t, lines(false, runs(18, crash), runs(2)), "one run in ten is enough")
 	require.Contains(t, lines(false, runs(3, join), runs(7)), "3 of the 10 runs", "a pass may rest on a missing member")
 	failed := &scenarios.Result{Verdict: scenarios.Violation, Obligations: obligation.Plan{crash}}
 	require.Empty(t, lines(false, []*scenarios.Result{failed}), "a failure ends a run early")
 	require.Empty(t, lines(false, runs(1, crash, crash), runs(1)), "a run counts once")
-	require.Equal(t, "not shown: line 5, rounds 2 and 4: crash: x (step)\nnot shown: line 6, round 2: crash: x (step)",
+	require.Equal(t, "not tested: line 5, rounds 2 and 4: crash: x (step)\nnot tested: line 6, round 2: crash: x (step)",
 		lines(false, runs(1, missed("crash", 5, 1, "x"), missed("crash", 6, 1, "x"), missed("crash", 5, 3, "x"))))
 	var seven obligation.Plan
 	for line := range 7 {
 		seven.Add(missed("crash", line+1, 0, "x"))
 	}
-	require.Contains(t, lines(false, runs(1, seven...)), "\nnot shown: 2 more")
+	require.Contains(t, lines(false, runs(1, seven...)), "\nnot tested: 2 more")
 
 	crash.Remedy = ""
 	require.Contains(t, lines(false, runs(1, crash)), "(replay seed 7 with --log to see why)")
@@ -81,4 +81,21 @@ func TestEffectsThatRunsHaveNotShown(t *testing.T) {
 	require.Contains(t, lines(true, runs(10, crash)), ": crash: no match")
 	require.Empty(t, lines(true, runs(9, crash)), "a generated action often has no effect")
 	require.Empty(t, lines(true, runs(99, crash), runs(1, crash, shown)))
+}
+
+func TestGeneratedScenarioGetsNoAdviceToEditIt(t *testing.T) {
+	for generated, want := range map[bool][]Unexercised{
+		false: {{"crash", "x", "move it", 20}, {"n1", "wiped", "add a join", 20}},
+		true:  {{"crash", "x", "", 20}},
+	} {
+		var plan obligation.Plan
+		plan.Of(obligation.Effect, "crash").Miss("x", "move it")
+		plan.Of(obligation.Effect, "n1").Miss("wiped", "add a join")
+		plan[1].Incidental = true
+		a := Account{Generated: generated}
+		for range 20 {
+			a.Add(&scenarios.Result{Verdict: scenarios.Pass, Obligations: plan})
+		}
+		require.Equal(t, want, a.Unexercised(nil))
+	}
 }

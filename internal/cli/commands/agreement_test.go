@@ -81,7 +81,7 @@ func checkAgreement(t *testing.T, first, last uint64) {
 		files[pathOf(seed)] = usersScenario(seed)
 	}
 	inFolder(t, files)
-	exits(t, console.ExitViolation, "run suite --junit all.xml")
+	exits(t, console.ExitViolation, "run suite --junit all.xml --details")
 	require.Len(t, junitCases(t, "all.xml"), len(files))
 
 	exe, err := os.Executable()
@@ -96,7 +96,7 @@ func checkAgreement(t *testing.T, first, last uint64) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			path := pathOf(seed)
 			t.Log(files[path])
-			run := raftsim(t, "run", path, "--junit", "r.xml")
+			run := raftsim(t, "run", "--details", path, "--junit", "r.xml")
 			codes[run.code], noted = true, noted+len(notesIn(run.out))
 			requireGoTestAgrees(t, string(out), seed, run)
 			requireJUnitAgrees(t, junitCases(t, "r.xml")[0], run)
@@ -110,7 +110,7 @@ func checkAgreement(t *testing.T, first, last uint64) {
 	require.NotZero(t, noted)
 }
 
-var neverExercised = regexp.MustCompile(`not shown(?: in any of the \d+ runs that passed)?: ` +
+var neverExercised = regexp.MustCompile(`not tested(?: in any of the \d+ runs that passed)?: ` +
 	`((?:line |clients|history|network|liveness|failover).*) \(.*\)`)
 
 func notesIn(text string) (notes []string) {
@@ -163,7 +163,7 @@ func requireJSONAndReplayAgree(t *testing.T, path string, run said) {
 		verdicts[verdict]++
 		unmet = r.Unmet
 		verdicts[scenarios.Violation] += uint64(len(r.Unreached))
-		replay := fmt.Sprint("replay ", path, " --seed ", r.Seed)
+		replay := fmt.Sprint("replay --details ", path, " --seed ", r.Seed)
 		text := exits(t, codeOf(map[scenarios.Verdict]uint64{verdict: 1}, r.Gaps), replay)
 		require.Contains(t, text, r.Fingerprint)
 		if verdict == scenarios.Pass {
@@ -195,7 +195,7 @@ func requireRetestAgrees(t *testing.T, path string, run said) {
 // requireFuzzAgrees compares the notes that hold at any timing. fuzz drops the deadlines, so no variation fails.
 func requireFuzzAgrees(t *testing.T, path string, run said) {
 	got := raftsim(t, "fuzz", path, "--count", "2", "--junit", "f.xml")
-	unshown := got.code == console.ExitInconclusive && strings.Contains(got.out, "no run has shown linearizability")
+	unshown := got.code == console.ExitInconclusive && strings.Contains(got.out, "no run has tested linearizability")
 	require.True(t, got.code == console.ExitPass || unshown, got.out+got.err)
 	notes := notesIn(got.out + got.err)
 	c := junitCases(t, "f.xml")[0]
@@ -230,7 +230,7 @@ func TestUnreachedStateIsNamedByEveryCommand(t *testing.T) {
 	for _, command := range []string{"run", "retest"} {
 		require.Contains(t, exits(t, console.ExitViolation, command+" x.yaml"), `no seed reached "all-down"`)
 	}
-	for _, command := range []string{"run", "replay"} {
+	for _, command := range []string{"run --details", "replay"} {
 		require.Contains(t, exits(t, console.ExitPass, command+" x.yaml --seed 1"), `no run reached "all-down"`)
 	}
 }
@@ -253,7 +253,7 @@ timeline: [{during: 0s..2s, partition: [n1, n2, n3]}]
 expect: {leaderless: "< 1s"}
 `})
 	const warning = "warning in 2 of 2 runs: x: leaderless leaves out the wait for the first leader"
-	for _, command := range []string{"run", "retest --failed 9/9", "retest --failed 9/9 --json"} {
+	for _, command := range []string{"run --details", "retest --failed 9/9", "retest --failed 9/9 --json"} {
 		require.Contains(t, exits(t, console.ExitPass, command+" x.yaml"), warning)
 	}
 }

@@ -20,10 +20,10 @@ func TestRunsThatDifferNameChangedFiles(t *testing.T) {
 	declared := under.Capabilities()
 	declared.RealFiles, under.Declared = changedLibrary{}, &declared
 	const want = "real files that changed in the meantime: /lib/libx.so"
-	require.NotContains(t, mysim(t, under, "run", "calm.yaml", "--seeds", "1..2").out, want)
+	require.NotContains(t, mysim(t, under, "run", "--details", "calm.yaml", "--seeds", "1..2").out, want)
 
 	under.Boot = flaky().Boot
-	require.Contains(t, mysim(t, under, "run", "calm.yaml", "--seeds", "1..2").out, want)
+	require.Contains(t, mysim(t, under, "run", "--details", "calm.yaml", "--seeds", "1..2").out, want)
 	require.Contains(t, mysim(t, under, "run", "calm.yaml", "--seed", "1", "--check-determinism").out, want)
 }
 

@@ -71,6 +71,7 @@ var runFields = fieldTable("json-run", "The JSON of a run, from run, fuzz and re
 	{"known", "True if --known accepts every failure."},
 	{"failures", "All failures, if there are several. Each also has id, event, at_s and after."},
 	{"situations, faults", "What a failure may depend on, for retest."},
+	{"deviations", "The warnings about your Raft, the first of each code, with the fields of failures."},
 	{"path", "The scenario as the replay command names it."},
 	{"scenario_text", "The text of a scenario file with a violation, for retest."},
 	{"replay", "The command that replays the run."},

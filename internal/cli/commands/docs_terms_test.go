@@ -51,7 +51,8 @@ func TestDocsFindsEveryTermOfAResult(t *testing.T) {
 	for _, omission := range assessment.NotTested {
 		terms = append(terms, omission.What...)
 	}
-	text := got.err + mysim(t, unrestartableSubject(), "run", "--seed", "1").out +
+	text := got.err + mysim(t, unrestartableSubject(), "run", "--seed", "1", "--details").out +
+		mysim(t, correctSubject(), "run", "--seed", "1").out +
 		mysim(t, unrestartableSubject(), "replay", "cases/leader-failure", "--seed", "1").out
 	for _, label := range regexp.MustCompile(`(?m)^([A-Za-z][A-Za-z -]*):`).FindAllStringSubmatch(text, -1) {
 		terms = append(terms, label[1])

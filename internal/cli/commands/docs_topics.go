@@ -26,7 +26,7 @@ func Topics() []reference.Topic {
 		{Name: "fault-model", About: "the faults that --faults and --skip-faults take", Tables: reference.Faults()},
 		topic("the strategies of fuzz", reference.Strategies()),
 		topic("the exit codes and verdicts", exitCodes()),
-		topic("the words of a result, such as held and not shown", outcomes()),
+		topic("the words of a result, such as held and not tested", outcomes()),
 		topic("terms such as situation, stage and audit", reference.Glossary()),
 		topic("the further terms of the reference", reference.FurtherTerms()),
 		topic("the five cases of a default run", reference.Cases()),
@@ -52,14 +52,16 @@ func outcomes() reference.Table {
 		Rows: [][]string{
 			{"held", "Every situation that the rule requires arose, in a way that would have revealed a node " +
 				"that breaks it, and nothing failed. Other situations were not tested."},
-			{"not shown", "Nothing failed, but the test did not take place, or only in part, so a bug may remain. The " +
-				"line says why, and a step follows. JSON has partly, not provoked, not checkable, not tested or not run."},
+			{"not tested, not shown",
+				"Nothing failed, but the test did not take place, or only in part, so a bug may remain. The " +
+					"line says why, and a step follows. JSON also has not shown, partly, not provoked, not checkable " +
+					"and not run."},
 			{"not applicable", "A run has shown that the test cannot apply to the subject, or you have waived it."},
 			{"FAIL", "A check failed. A failure counts for the rule that it breaks, whichever scenario found it."},
 			{"known", "Every failure on this line is accepted by --known."},
-			{"pass", "Nothing failed. On the last line, see how many rules held."},
-			{"incomplete", "Nothing failed, but reads, replication, durability or a lab part were not shown. It exits with 0."},
-			{"inconclusive", "Nothing failed, but a required obligation was not shown."},
+			{"pass", "Nothing failed. The lines above say what was tested, and what was not."},
+			{"incomplete", "Nothing failed, but reads, replication, durability or a lab part were not tested. Exit code 0."},
+			{"inconclusive", "Nothing failed, but a required test did not take place."},
 			{"error", "A run could not be executed, which says nothing about the subject."},
 		},
 	}
@@ -83,7 +85,7 @@ func exitCodes() reference.Table {
 			row(console.ExitPass, "Every expectation held, or every failure is known.", "pass"),
 			row(console.ExitViolation, "A check failed.", "violation"),
 			row(console.ExitUsage, "Invalid usage or input, a scenario that cannot run, or a bug in raftsim.", "error"),
-			row(console.ExitInconclusive, "A required obligation was not shown, a check exhausted its budget, or the "+
+			row(console.ExitInconclusive, "A required test did not take place, a check exhausted its budget, or the "+
 				"command was interrupted before anything failed.", "inconclusive"),
 			row(console.ExitNothingRan, "Nothing ran, or a history has no successful operation.", "empty, in check"),
 			row(console.ExitUnfinished, "fuzz was interrupted before it found a failure, or merge lacks a shard.", ""),

@@ -3,7 +3,6 @@ package commands
 import (
 	"fmt"
 	"os"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -102,29 +101,34 @@ func (in *entryInput) checkGoTest(t *testing.T, function string) {
 	require.Contains(t, string(out), in.says)
 }
 
-func (in *entryInput) run(t *testing.T, json bool) said {
+func (in *entryInput) run(t *testing.T, form string) said {
+	json, details := form == "json", form == "details"
 	if !in.options.Heard() {
 		return raftsim(t, "run", in.name, "--seed=1", "--junit=r.xml", "--known", triage.TestKnownFile,
-			fmt.Sprint("--json=", json))
+			fmt.Sprint("--json=", json), fmt.Sprint("--details=", details))
 	}
-	f := runFlags{options: in.options, seeds: seedsOf(t, 1), json: json}
+	f := runFlags{options: in.options, seeds: seedsOf(t, 1), json: json, details: details}
 	f.junit.Value = "r.xml"
 	return running(t.Context(), runs(f, in.name))
 }
 
 func (in *entryInput) checkRun(t *testing.T) {
 	exits(t, console.ExitPass, "run dir --junit r.xml") // its report must not remain
-	got := in.run(t, false)
+	got := in.run(t, "")
 	require.Equal(t, in.want.ExitCode(), got.code, got.out+got.err)
-	require.Contains(t, got.out+got.err, in.says)
-	require.Equal(t, in.want == obligation.Inconclusive, saysInconclusive.MatchString(got.out), got.out)
-	require.NotContains(t, got.out, "incomplete")
+	if in.want != obligation.Error {
+		require.Regexp(t, lastLines[in.want], got.out)
+	}
+
+	whole := in.run(t, "details")
+	require.Equal(t, got.code, whole.code)
+	require.Contains(t, whole.out+whole.err, in.says)
 
 	junit := readJUnit(t, "r.xml")
 	require.Equal(t, in.want == obligation.Violation, junit.Failures > 0)
 	require.Equal(t, in.want == obligation.Inconclusive || in.want == obligation.Error, junit.Errors > 0)
 
-	got = in.run(t, true)
+	got = in.run(t, "json")
 	require.Equal(t, in.want.ExitCode(), got.code)
 	if in.want == obligation.Error {
 		require.Empty(t, got.out)
@@ -141,7 +145,9 @@ func (in *entryInput) checkRun(t *testing.T) {
 	require.Equal(t, got.code, codeOf(verdicts, all[len(all)-1].Unmet))
 }
 
-var saysInconclusive = regexp.MustCompile(`(?m)^inconclusive: |cluster time: .*inconclusive`)
+var lastLines = map[obligation.Outcome]string{
+	obligation.Pass: `\nPASS.*\n$`, obligation.Violation: `\nFAIL.*\n$`, obligation.Inconclusive: `\nINCONCLUSIVE.*\n$`,
+}
 
 func (in *entryInput) checkOtherCommands(t *testing.T) {
 	code := in.want.ExitCode()
@@ -159,6 +165,6 @@ func (in *entryInput) checkOtherCommands(t *testing.T) {
 		return
 	}
 	if out := exits(t, code, "replay --seed 1 "+in.name); in.want != obligation.Error {
-		require.Contains(t, out, "  seed 1  "+string(in.want)+"\n")
+		require.Regexp(t, strings.TrimSuffix(lastLines[in.want], "$"), out)
 	}
 }

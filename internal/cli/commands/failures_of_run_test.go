@@ -49,7 +49,7 @@ func asserting() *subject.Subject {
 
 func TestEveryFailureOfARunIsReported(t *testing.T) {
 	inFolder(t, map[string]string{"r.yaml": restarts})
-	got := mysim(t, asserting(), "run", "r.yaml", "--seeds", "1..2", "--junit", "r.xml", "--reports", "pages")
+	got := mysim(t, asserting(), "run", "--details", "r.yaml", "--seeds", "1..2", "--junit", "r.xml", "--reports", "pages")
 	require.Equal(t, console.ExitViolation, got.code, got.err)
 	require.Contains(t, got.out, "replay r.yaml --seed 1 --failure 'assertion/a restart'\n")
 	require.NotContains(t, got.out, "the cause", "the order of two failures is no evidence")
@@ -68,19 +68,19 @@ func TestEveryFailureOfARunIsReported(t *testing.T) {
 	}
 	require.Equal(t, []string{bootAssertion, restartAssertion, "linearizability/wrong-read"}, ids)
 
-	got = mysim(t, asserting(), "replay", "r.yaml", "--seed", "1")
+	got = mysim(t, asserting(), "replay", "--details", "r.yaml", "--seed", "1")
 	require.Contains(t, got.out, "--failure linearizability/wrong-read explains it")
-	got = mysim(t, asserting(), "replay", "r.yaml", "--seed", "1", "--failure", "linearizability")
+	got = mysim(t, asserting(), "replay", "--details", "r.yaml", "--seed", "1", "--failure", "linearizability")
 	require.Contains(t, got.out, "violation\nlinearizability: ")
-	got = mysim(t, asserting(), "replay", "r.yaml", "--seed", "1", "--failure", "progress")
+	got = mysim(t, asserting(), "replay", "--details", "r.yaml", "--seed", "1", "--failure", "progress")
 	require.Contains(t, got.err, "seed 1 does not fail progress; its failures: "+bootAssertion)
 	require.Equal(t, console.ExitUsage,
-		mysim(t, asserting(), "replay", "r.yaml", "--seed", "1", "--failure", "porgress").code)
+		mysim(t, asserting(), "replay", "--details", "r.yaml", "--seed", "1", "--failure", "porgress").code)
 }
 
 func TestKnownFailureInEveryRunHidesNoLaterOne(t *testing.T) {
 	inFolder(t, map[string]string{"r.yaml": restarts})
-	lines := []string{"run r.yaml --seeds 1..2", "fuzz r.yaml --count 2 --resume r.jsonl", "merge r.jsonl"}
+	lines := []string{"run r.yaml --seeds 1..2 --details", "fuzz r.yaml --count 2 --resume r.jsonl", "merge r.jsonl"}
 	for _, line := range lines {
 		args := strings.Fields(line + " --known known.yaml --junit r.xml")
 		writeKnown(t, `- {check: assertion, code: "it's #1: a boot"}`+"\n", "- {check: assertion, code: a restart}\n")
@@ -109,20 +109,20 @@ func TestShrinkAndTraceFollowTheSelectedFailure(t *testing.T) {
 	require.Contains(t, string(minimal), `violates: "`+restartAssertion+`"`)
 	require.Contains(t, string(minimal), "crash")
 	require.NotContains(t, string(minimal), "pause")
-	got = mysim(t, asserting(), "run", "min.yaml")
+	got = mysim(t, asserting(), "run", "--details", "min.yaml")
 	require.Zero(t, got.code, got.out)
 	require.Contains(t, got.out, "the run also fails "+bootAssertion)
 
 	trace := mysim(t, asserting(), "replay", "r.yaml", "--seed", "1", "--failure", restartAssertion, "--trace")
 	require.NoError(t, os.WriteFile("trace.txt", []byte(trace.out), 0o666))
-	got = mysim(t, asserting(), "replay", "trace.txt")
+	got = mysim(t, asserting(), "replay", "--details", "trace.txt")
 	require.Empty(t, got.err)
 	require.Contains(t, got.out, "violation\nassertion: "+restartAssertion)
 }
 
 func TestFaultsAfterAFailureAreCounted(t *testing.T) {
 	inFolder(t, map[string]string{"r.yaml": restarts})
-	for _, line := range []string{"run r.yaml --seed 1", "fuzz r.yaml --count 1"} {
+	for _, line := range []string{"run r.yaml --seed 1 --details", "fuzz r.yaml --count 1"} {
 		require.Contains(t, mysim(t, asserting(), strings.Fields(line)...).out, "injected 1 crash", line)
 	}
 }

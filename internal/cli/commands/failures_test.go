@@ -39,7 +39,7 @@ func writeKnown(t *testing.T, entries ...string) {
 func TestKnownFailureHidesNoOther(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm})
 	for _, line := range []string{
-		"run calm.yaml --seeds 1..30", "fuzz --count 30", "fuzz --count 30 --resume r.jsonl", "merge r.jsonl",
+		"run calm.yaml --seeds 1..30 --details", "fuzz --count 30", "fuzz --count 30 --resume r.jsonl", "merge r.jsonl",
 	} {
 		t.Run(line, func(t *testing.T) {
 			args := strings.Fields(line + " --known known.yaml --junit r.xml")
@@ -93,15 +93,15 @@ func flaky() *subject.Subject {
 
 func TestNondeterminismIsReported(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm, "failing.yaml": calm + "  - commits: '> 9999'\n"})
-	for _, line := range []string{"run calm.yaml", "fuzz --count 2", "run failing.yaml --seed 1"} {
+	for _, line := range []string{"run calm.yaml --details", "fuzz --count 2", "run failing.yaml --seed 1 --details"} {
 		got := mysim(t, flaky(), strings.Fields(line)...)
 		require.Equal(t, console.ExitViolation, got.code, line)
 		require.Regexp(t,
 			`^determinism \(runs-differ\): 1 run\n.* differ at event \d+: .* versus .*\n.* --check-determinism\n`, got.out)
 		writeKnown(t, knownEntry.FindString(got.out))
 	}
-	require.Zero(t, mysim(t, flaky(), "run", "calm.yaml", "--known", "known.yaml").code)
-	got := mysim(t, flaky(), "run", "failing.yaml", "--seed", "1", "--known", "known.yaml")
+	require.Zero(t, mysim(t, flaky(), "run", "--details", "calm.yaml", "--known", "known.yaml").code)
+	got := mysim(t, flaky(), "run", "--details", "failing.yaml", "--seed", "1", "--known", "known.yaml")
 	require.Equal(t, console.ExitViolation, got.code, "known nondeterminism hides no failure")
 	require.Contains(t, got.out, "- check: counts")
 }
@@ -109,8 +109,8 @@ func TestNondeterminismIsReported(t *testing.T) {
 func TestKnownFailureExcusesStatesThatItCutsOff(t *testing.T) {
 	inFolder(t, map[string]string{"late.yaml": "name: late\nduration: 1s\nseeds: 1..2\n" +
 		"expect: [{by: 1ms, leader: elected}, {sometimes: [snapshot-installed]}]\n"})
-	writeKnown(t, knownEntry.FindString(raftsim(t, "run", "late.yaml").out))
-	got := raftsim(t, "run", "late.yaml", "--known", "known.yaml")
+	writeKnown(t, knownEntry.FindString(raftsim(t, "run", "--details", "late.yaml").out))
+	got := raftsim(t, "run", "--details", "late.yaml", "--known", "known.yaml")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Contains(t, got.out, "known failures may have ended runs early")
 }

@@ -26,7 +26,7 @@ var flagGroups = map[string][]flagGroup{
 	"replay": {
 		{commonFlags, "seed open log details"},
 		{"Which run", "failure search mutant"},
-		{"Look inside the run", "at event step timers trace source odds unchecked"},
+		{"Look inside the run", "at event step trace source odds unchecked"},
 		{"Debug a program", "exec core break save-data strace"},
 		{"Save the run", "report json history picture"},
 	},

@@ -55,7 +55,7 @@ func TestSweepNamesAnAxisThatMadeNoDifference(t *testing.T) {
 
 func TestUnreachedStateIsNamedWithOtherSeeds(t *testing.T) {
 	inFolder(t, map[string]string{"a.yaml": "name: a\nduration: 1s\nexpect: [{sometimes: [all-down, leader-elected]}]\n"})
-	got := raftsim(t, "run", "a.yaml", "--seeds", "1..2")
+	got := raftsim(t, "run", "--details", "a.yaml", "--seeds", "1..2")
 	require.Zero(t, got.code)
 	require.Contains(t, got.out+got.err, `no run reached "all-down"`)
 	require.NotContains(t, got.out+got.err, `"leader-elected"`)

@@ -32,7 +32,7 @@ func TestFromFailureToRegressionTest(t *testing.T) {
 	for _, line := range []string{"replay", "shrink", "retest", "run --last"} {
 		require.Contains(t, remembering(t, buggy, 2, line), "start with raftsim run")
 	}
-	require.Regexp(t, `check a fix: +raftsim retest\n`, remembering(t, buggy, 1, "run --first"))
+	require.Regexp(t, `\nreplay: +raftsim replay (?s:.*)run --last has the rest`, remembering(t, buggy, 1, "run --first"))
 
 	idle := costlySubject(func(raft.NodeID, *sim.World) { t.Error("a node has booted") })
 	require.Contains(t, remembering(t, idle, 1, "run --last"), "- check: no-panic")
@@ -40,8 +40,8 @@ func TestFromFailureToRegressionTest(t *testing.T) {
 	require.Contains(t, remembering(t, idle, 2, "run --last --seed 1"), "remove --seed")
 	require.Contains(t, remembering(t, idle, 2, "replay --failure progress"), "has only no-panic/panic")
 
-	require.Contains(t, remembering(t, buggy, 1, "replay"), "cannot restart")
-	require.Regexp(t, `fails again, so nothing else was tested \(1 run`, remembering(t, buggy, 1, "run"))
+	require.Regexp(t, `(?s)cannot restart.*\nafter a fix: raftsim retest\n`, remembering(t, buggy, 1, "replay"))
+	require.Regexp(t, `fails again \(stopped after 1 run`, remembering(t, buggy, 1, "run"))
 	require.NotContains(t, remembering(t, buggy, 1, "run --fresh --first"), "fails again")
 	require.Contains(t, remembering(t, buggy, 1, "retest --keep tests"), "still fails: no-panic/panic, in run 1")
 	require.NoDirExists(t, "tests")
@@ -56,7 +56,7 @@ func TestFromFailureToRegressionTest(t *testing.T) {
 
 func TestUnwritableCacheGivesWholeCommands(t *testing.T) {
 	inFolder(t, map[string]string{"cache": "a file"})
-	out := remembering(t, unrestartableSubject(), 1, "run --first")
+	out := remembering(t, unrestartableSubject(), 1, "run --first --details")
 	require.Regexp(t, `check a fix: +raftsim retest cases/\S+ --seed 1 --failure no-panic/panic`, out)
 	require.NotContains(t, out, "--last")
 	require.NotContains(t, out, "--failed 1/1")

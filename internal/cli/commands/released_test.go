@@ -29,9 +29,9 @@ func TestReleasedFilesOfTheBuiltInRaft(t *testing.T) {
 		{[]string{"merge", "results.jsonl", "--known", "known.yaml"}, console.ExitUnfinished, "known (known.yaml:1), 1 run"},
 		{[]string{"retest", "results.jsonl", "--workers", "1"}, console.ExitViolation,
 			"still fails: progress/follower-behind"},
-		{[]string{"replay", "trace.txt"}, console.ExitViolation, "fingerprint 2740ca7a91ab78b5"},
-		{[]string{"replay", "minimal.yaml"}, console.ExitPass, "as expected, leader-elected"},
-		{[]string{"replay", "rule-trace.txt"}, console.ExitPass, "rule-one-vote-per-term  seed 1  pass"},
+		{[]string{"replay", "--details", "trace.txt"}, console.ExitViolation, "fingerprint 2740ca7a91ab78b5"},
+		{[]string{"replay", "--details", "minimal.yaml"}, console.ExitPass, "as expected, leader-elected"},
+		{[]string{"replay", "--details", "rule-trace.txt"}, console.ExitPass, "rule-one-vote-per-term  seed 1  pass"},
 		{[]string{"fuzz", "--strategy", "guided", "--corpus", "corpus", "--count", "3"}, console.ExitPass, "all passed"},
 	} {
 		got := raftsim(t, c.args...)

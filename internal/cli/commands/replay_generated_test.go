@@ -12,6 +12,6 @@ func TestReplayCitesNoLinesOfAGeneratedScenario(t *testing.T) {
 	for seed := 1; seed <= 10; seed++ {
 		out += raftsim(t, "replay", "fuzz", "--seed", strconv.Itoa(seed)).out
 	}
-	require.Regexp(t, `not shown: \d+ generated actions? without an effect \(`, out)
-	require.NotContains(t, out, "not shown: line")
+	require.Regexp(t, `not tested: \d+ generated actions? without an effect \(`, out)
+	require.NotContains(t, out, "not tested: line")
 }

@@ -25,7 +25,7 @@ func followSearch(t *testing.T, output string) said {
 
 func TestOldTraceThatLostItsFailure(t *testing.T) {
 	const trace = "testdata/1ff3bd4/trace.txt"
-	got := raftsim(t, "replay", trace)
+	got := raftsim(t, "replay", "--details", trace)
 	require.Equal(t, console.ExitInconclusive, got.code, "a different run that passes is not a pass")
 	require.Regexp(t, `differs from the trace from event \d+ on`, got.err)
 	require.Contains(t, got.err, "the recorded violation of counts no longer shows with seed 101")
@@ -33,9 +33,9 @@ func TestOldTraceThatLostItsFailure(t *testing.T) {
 
 	found := followSearch(t, got.err)
 	require.Equal(t, console.ExitViolation, found.code)
-	require.Contains(t, found.out, "counts: 0 commits")
-	_, verdict, _ := strings.Cut(found.out, "  seed ")
-	seed := strings.Fields(verdict)[0]
+	require.Contains(t, found.out, "There were 0 commits")
+	_, verdict, _ := strings.Cut(found.out, ", seed ")
+	seed, _, _ := strings.Cut(verdict, ";")
 	require.Equal(t, found.out, raftsim(t, "replay", trace, "--seed", seed).out)
 
 	require.Contains(t, raftsim(t, "shrink", trace).err, "--search")
@@ -45,12 +45,12 @@ func TestOldTraceThatLostItsFailure(t *testing.T) {
 func TestOldMinimalFileThatLostItsFailure(t *testing.T) {
 	const minimal = "testdata/1ff3bd4/minimal.yaml"
 	for _, command := range []string{"run", "replay"} {
-		got := raftsim(t, command, minimal)
+		got := raftsim(t, command, minimal, "--details")
 		require.Equal(t, console.ExitViolation, got.code)
 		require.Contains(t, got.out+got.err, "no longer shows")
-		require.Contains(t, followSearch(t, got.out+got.err).out, "as expected, linearizability")
+		require.Contains(t, followSearch(t, got.out+got.err).out, "PASS: the scenario expects this failure")
 	}
-	got := raftsim(t, "replay", minimal, "--search", "1")
+	got := raftsim(t, "replay", "--details", minimal, "--search", "1")
 	require.Equal(t, console.ExitInconclusive, got.code)
 	require.Contains(t, got.err, "no seed of 1 violates linearizability")
 }
@@ -110,5 +110,5 @@ timeline:
     4.010000s  the partition that began at 4s ends
 (.*\n){13} +… and 25 more
 --log .* --open .*
-$`, raftsim(t, "replay", "busy.yaml", "--seed", "1").out)
+$`, raftsim(t, "replay", "--details", "busy.yaml", "--seed", "1").out)
 }

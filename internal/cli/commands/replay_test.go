@@ -16,7 +16,7 @@ import (
 
 func TestReplay(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm, "impatient.yaml": impatient})
-	got := raftsim(t, "replay", "calm.yaml", "--seed", "2")
+	got := raftsim(t, "replay", "--details", "calm.yaml", "--seed", "2")
 	require.Zero(t, got.code)
 	require.Empty(t, got.err)
 	require.Regexp(t, `^calm  seed 2  pass
@@ -27,7 +27,7 @@ timeline:
 --log .*, --open .*
 $`, got.out)
 
-	got = raftsim(t, "replay", "impatient.yaml", "--seed", "3")
+	got = raftsim(t, "replay", "--details", "impatient.yaml", "--seed", "3")
 	require.Equal(t, 1, got.code)
 	require.Regexp(t, `(?s)^The cluster had no leader .*
 impatient  seed 3  violation
@@ -42,7 +42,7 @@ leader-elected: no leader was ever elected \(t=0\.300s, event \d+\)
 }
 
 func TestReplayStartsWithTheFinding(t *testing.T) {
-	got := raftsim(t, "replay", "lease-beyond-bound", "--seed", "2")
+	got := raftsim(t, "replay", "--details", "lease-beyond-bound", "--seed", "2")
 	require.Zero(t, got.code)
 	require.Regexp(t, `^client \d+ read \S+ from k1 after .*;\n  outside .*\nas expected, linearizability fails`, got.out)
 	require.NotContains(t, got.out, "for example")
@@ -54,20 +54,20 @@ func TestAFileThatExpectsAViolationIsReplayedWithASeedThatShowsIt(t *testing.T) 
 	expecting := func(seeds string) string { return impatient + "  - violates: leader-elected\nseeds: " + seeds + "\n" }
 	inFolder(t, map[string]string{"third.yaml": expecting("1..5"), "never.yaml": expecting("5,1..2"), "only.yaml": expecting("4")})
 
-	given := raftsim(t, "replay", "third.yaml", "--seed", "3")
+	given := raftsim(t, "replay", "--details", "third.yaml", "--seed", "3")
 	require.Zero(t, given.code, given.err)
 	require.Contains(t, given.out, "as expected, leader-elected fails")
 	given.err = "third.yaml: seed 3 is the first of 1..5 that violates leader-elected\n"
-	require.Equal(t, given, raftsim(t, "replay", "third.yaml"))
+	require.Equal(t, given, raftsim(t, "replay", "--details", "third.yaml"))
 	shrunk := raftsim(t, "shrink", "third.yaml")
 	require.Zero(t, shrunk.code)
 	require.Contains(t, shrunk.out, "Shrunk from third.yaml with seed 3.")
 	require.Contains(t, shrunk.err, given.err)
 
-	given = raftsim(t, "replay", "never.yaml", "--seed", "5")
+	given = raftsim(t, "replay", "--details", "never.yaml", "--seed", "5")
 	require.Equal(t, 1, given.code)
 	given.err = "never.yaml: no seed of 5,1..2 violates leader-elected; using seed 5\n" + given.err
-	require.Equal(t, given, raftsim(t, "replay", "never.yaml"))
+	require.Equal(t, given, raftsim(t, "replay", "--details", "never.yaml"))
 
 	require.Equal(t, raftsim(t, "replay", "only.yaml", "--seed", "4"), raftsim(t, "replay", "only.yaml"))
 }
@@ -176,7 +176,7 @@ func TestReplayStops(t *testing.T) {
 
 func TestReplayPanic(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm})
-	got := running(t.Context(), replays(panicking(), "calm.yaml"))
+	got := running(t.Context(), replays(panicking(), "--details", "calm.yaml"))
 	require.Equal(t, 1, got.code)
 	require.Regexp(t, `(?m)^no-panic: n\d panicked: out of patience \(t=0\.\d{3}s, event \d+\)$`, got.out)
 	require.Contains(t, got.out, "panics.Timer")
@@ -186,12 +186,12 @@ func TestReplayPanic(t *testing.T) {
 // clients saw can be had of any run, and `raftsim check` comes to the same verdict.
 func TestReplayHistory(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm, "impatient.yaml": impatient})
-	got := running(t.Context(), replays(lying(), "calm.yaml"))
+	got := running(t.Context(), replays(lying(), "--details", "calm.yaml"))
 	require.Equal(t, 1, got.code)
 	require.Regexp(t, `(?m)^linearizability: key "k\d": client \d+`, got.out)
 	require.Equal(t, "  --picture FILE draws the history\n", got.err)
 
-	got = running(t.Context(), replays(lying(), "calm.yaml", "--picture", "p.html", "--history", "h.jsonl"))
+	got = running(t.Context(), replays(lying(), "--details", "calm.yaml", "--picture", "p.html", "--history", "h.jsonl"))
 	require.Equal(t, 1, got.code)
 	require.Empty(t, got.err)
 	picture, err := os.ReadFile("p.html")
@@ -200,17 +200,17 @@ func TestReplayHistory(t *testing.T) {
 	require.Contains(t, string(picture), " or so")
 	require.Equal(t, 1, raftsim(t, "check", "h.jsonl").code)
 
-	got = raftsim(t, "replay", "calm.yaml", "--seed", "1", "--history", "good.jsonl", "--picture", "good.html")
+	got = raftsim(t, "replay", "--details", "calm.yaml", "--seed", "1", "--history", "good.jsonl", "--picture", "good.html")
 	require.Zero(t, got.code)
 	require.Equal(t, "no picture was written: the history is linearizable\n", got.err)
 	require.NoFileExists(t, "good.html")
 	require.Zero(t, raftsim(t, "check", "good.jsonl").code)
 
-	got = raftsim(t, "replay", "impatient.yaml", "--seed", "3", "--picture", "p.html")
+	got = raftsim(t, "replay", "--details", "impatient.yaml", "--seed", "3", "--picture", "p.html")
 	require.Equal(t, 1, got.code)
 	require.Equal(t, "no picture was written: the clients' history was not checked\n", got.err)
 
-	got = raftsim(t, "replay", "calm.yaml", "--seed", "1", "--history", "nowhere/h.jsonl")
+	got = raftsim(t, "replay", "--details", "calm.yaml", "--seed", "1", "--history", "nowhere/h.jsonl")
 	require.Equal(t, 2, got.code)
 	require.Contains(t, got.err, "nowhere/h.jsonl: no such file or directory")
 }

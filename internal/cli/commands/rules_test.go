@@ -20,18 +20,18 @@ import (
 
 func TestRunPrintsOneLinePerRule(t *testing.T) {
 	inFolder(t, nil)
-	got := raftsim(t, "run", "rules", "--seed", "1")
+	got := raftsim(t, "run", "--details", "rules", "--seed", "1")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `^  one vote per term +held +4 of 4 situations; 1 more cannot apply: a new leader `, got.out)
 	require.Regexp(t, `\n  snapshots keep later entries +held +6 of 6 situations\n`, got.out)
 	all := len(cases.AllRulePaths()) - 1 // all but crash-recovery
-	got = raftsim(t, "run", "rules", "--seeds", "1..10")
+	got = raftsim(t, "run", "--details", "rules", "--seeds", "1..10")
 	require.Regexp(t, fmt.Sprintf(`\npass: %d of %[1]d rules held \(\d+ runs in .*\)\n$`, all), got.out)
 
-	got = raftsim(t, "run", "rules", "--seed", "1", "--skip-faults", "crash", "--junit", "r.xml")
+	got = raftsim(t, "run", "--details", "rules", "--seed", "1", "--skip-faults", "crash", "--junit", "r.xml")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `\d rules +not applicable +it needs the fault crash, which is excluded \(durable-votes, `, got.out)
-	require.Regexp(t, `\nincomplete: \d+ of \d+ rules held, .*6 not applicable; also not shown: durability `, got.out)
+	require.Regexp(t, `\nincomplete: \d+ of \d+ rules held, .*6 not applicable; also not tested: durability `, got.out)
 	require.Equal(t, 14, readJUnit(t, "r.xml").Skipped, "eight more are partly tested without a restart")
 
 	got = raftsim(t, "run", "rules/late-votes", "--seed", "1", "--json")
@@ -54,10 +54,10 @@ func TestFailureThatBreaksNoRuleFailsTheRun(t *testing.T) {
 		}
 		return replica.New(o)(id, env)
 	}
-	got := mysim(t, &subject.Subject{Name: "fragile", Boot: boot}, "run", "rules", "--seed", "1")
+	got := mysim(t, &subject.Subject{Name: "fragile", Boot: boot}, "run", "--details", "rules", "--seed", "1")
 	require.Equal(t, console.ExitViolation, got.code)
 	require.Regexp(t, `only a majority elects +held`, got.out)
-	require.Regexp(t, `not shown +the run failed first with no-panic/panic \(.*durable-entries`, got.out)
+	require.Regexp(t, `not tested +the run failed first with no-panic/panic \(.*durable-entries`, got.out)
 	require.Regexp(t, `\nFAIL: no-panic failed; \d+ of \d+ rules held, .* \(.*, \d+ failed\)\n$`,
 		got.out)
 	require.Contains(t, got.out, "- check: no-panic")
@@ -67,7 +67,7 @@ func TestFailureThatBreaksNoRuleFailsTheRun(t *testing.T) {
 	declared.Have |= capability.Costly
 	server.Declared = &declared
 	got = mysim(t, server, "run", "--seed", "1")
-	require.Contains(t, got.out, "  replay: ")
+	require.Contains(t, got.out, "replay: ")
 	require.NotRegexp(t, `- check: |  shrink: |other seeds`, got.out, "a default run keeps its report short")
 }
 

@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/cli/mutant"
 	"raftsim/internal/cli/option"
 	"raftsim/internal/cli/render"
+	"raftsim/internal/cli/replay"
 	"raftsim/internal/explain/where"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
@@ -58,32 +59,26 @@ func runCommand(s console.Streams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run [FILE…]",
 		Short: "Run scenarios with many seeds and report the failures",
-		Long: `Run scenarios with many seeds, on all CPUs, and print a table of the results.
+		Long: `Run scenarios with many seeds, on all CPUs. A pass says what was tested and what was not. A failure
+says what went wrong, and how to replay it. The verdict is the last line.
+
+Without arguments, raftsim chooses the tests: five basic scenarios, each rule of Raft, and then
+longer tests if nothing has failed. docs/reference/default-run.md lists them. --effort quick leaves
+the longer ones out, and is the default with --seed or --seeds.
 
 A directory selects all YAML files under it. Select a built-in scenario by name, such as
-"leader-failure", or a whole group, such as "mit-6.5840". The group "cases" has five scenarios that
-adapt to any Raft: election, leader failure, rapid timeouts, late joiner and log inconsistency. The
-group "rules" tests each rule of Raft by itself; "raftsim docs rules" lists them. The group
-"interrupt" injects a fault at each step of each activity, and "interrupt/join" at those of one.
+"leader-failure", or a group:
 
-Without arguments, the default run starts with the cases and rules. If nothing has failed, it goes
-on to unequal nodes, interruptions and generated runs. A server also gets snapshots and crash
-points, and any other Raft the built-in scenarios. --effort quick runs only the cases, rules and
-scenarios, with one seed; thorough runs about ten times as much as normal. With --seed or --seeds,
-the default is quick.
-
-raftsim remembers the last result of each subject for replay, shrink and retest. The next default
-run starts with what failed, and then with what was never reached. A pass still makes every run.
-
-Failures are grouped by cause, safety first. Each group has one example, with the commands that
-replay and shrink it, and the entry that accepts it in a --known file. Faults that never took
-effect are listed as not shown. Ctrl-C prints the results so far.
+  cases        election, leader failure, rapid timeouts, late joiner and log inconsistency
+  rules        each rule of Raft by itself; a server gets the basic ones (raftsim docs rules)
+  interrupt    a fault at each step of an election, a write, a join and so on
+  mit-6.5840   the tests of MIT's course
 
 A scenario is skipped if it needs a feature that the Raft under test lacks, or injects a fault that
---faults or --skip-faults rules out.
+--faults or --skip-faults rules out. A sample of runs is repeated to detect a nondeterministic Raft.
 
-A sample of runs is repeated to detect a nondeterministic Raft. --check-determinism repeats every
-run, compares the two event by event, and checks nothing else.`,
+raftsim remembers the last result for replay, shrink and retest, and starts the next default run
+with what failed. A pass still makes every run. Ctrl-C prints the results so far.`,
 		Example: `  raftsim run my.yaml                      use the seeds listed in the file
   raftsim run my.yaml --seeds 1..2000      use these seeds instead
   raftsim run leader-failure my-dir        run a built-in scenario and a directory
@@ -119,9 +114,9 @@ run, compares the two event by event, and checks nothing else.`,
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per run instead of the report")
 	option.AddOptional(cmd, &f.workers, "workers", "n", option.ReadCount(mostWorkers),
 		"number of parallel runs (default: one per CPU)")
-	cmd.Flags().BoolVar(&f.first, "first", false, "stop at the first violation that is not known")
-	cmd.Flags().BoolVar(&f.keepGoing, "keep-going", false, "run the later stages of a default run after a failure too")
-	cmd.Flags().BoolVar(&f.details, "details", false, "print a default run's whole result, instead of one screen")
+	cmd.Flags().BoolVar(&f.first, "first", false, "stop at the first new failure, and explain it with its source lines")
+	cmd.Flags().BoolVar(&f.keepGoing, "keep-going", false, "make the longer tests of a default run after a failure too")
+	cmd.Flags().BoolVar(&f.details, "details", false, "print every rule, scenario and failure, and the entries for --known")
 	cmd.Flags().BoolVar(&f.last, "last", false, "print the whole result of the last run, and run nothing")
 	cmd.Flags().BoolVar(&f.fresh, "fresh", false, "do not start a default run with what failed last time")
 	addKnownFlag(cmd, &f.known)
@@ -169,10 +164,14 @@ func run(ctx context.Context, s console.Streams, paths []string, f runFlags) err
 	q.Known, q.Sweep.Run.Mutant = failed.Accepted, mutant.Built
 	campaign := assess.NewRunner(q)
 	f.options = campaign.Sweep.Run
-	r := render.ObserveRun(ctx, s, campaign, failed, render.Outputs{
+	outputs := render.Outputs{
 		JSON: f.json, Coverage: f.coverage, Details: f.details, JUnit: f.junit.Value, Reports: &f.reports,
 		Mutant: &f.mutant,
-	})
+	}
+	if f.first {
+		outputs.Explain = replay.Explainer(ctx, f.options)
+	}
+	r := render.ObserveRun(ctx, s, campaign, failed, outputs)
 	if f.determinism {
 		jobs, total, err := campaign.JobsWithTrials(ctx)
 		if err != nil {

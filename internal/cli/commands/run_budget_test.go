@@ -25,7 +25,7 @@ func TestDefaultRunEndsAtItsLimit(t *testing.T) {
 	costly.Declared = &declared
 	got := mysim(t, costly, "run", "--details")
 	require.EqualValues(t, console.ExitInconclusive, got.code, got.out+got.err)
-	require.Regexp(t, `leader failure +pass .*\n +3 cases +not shown +`+assess.OverLimit.String(), got.out)
+	require.Regexp(t, `leader failure +pass .*\n +3 cases +not tested +`+assess.OverLimit.String(), got.out)
 	require.Contains(t, got.err, "each scenario gets 1 seed; for more, add --seeds 1..3")
 	require.Regexp(t, `run without the limit: .* run --seed 1\n`, got.out+got.err)
 }

@@ -9,7 +9,7 @@ import (
 func TestPassSaysWhatItLeftOut(t *testing.T) {
 	inFolder(t, nil)
 	got := mysim(t, correctSubject(), "run", "--effort", "quick", "--skip-faults", "pause", "--json")
-	require.Regexp(t, `because no run had them: .*upgrades.*; pauses \(do not skip these faults\)`, got.err)
-	require.NotRegexp(t, `because no run had them: .*crashes`, got.err)
+	require.Regexp(t, `(?m)^not tested: .*upgrades.*; pauses \(do not skip these faults\)`, got.err)
+	require.NotRegexp(t, `(?m)^not tested: .*crashes`, got.err)
 	require.Regexp(t, `"not_tested":.*"what":\["pauses"\].*\n$`, got.out)
 }

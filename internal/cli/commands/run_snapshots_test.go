@@ -34,13 +34,13 @@ func compactingSubject(every int) *subject.Subject {
 func TestRulesShareTheLoadThatCompactsTheLog(t *testing.T) {
 	inFolder(t, nil)
 	run := func(under *subject.Subject) string {
-		return mysim(t, under, "run", "rules/snapshot-recovery", "rules/snapshots", "--seed", "1").out
+		return mysim(t, under, "run", "--details", "rules/snapshot-recovery", "rules/snapshots", "--seed", "1").out
 	}
 	under := compactingSubject(1000)
-	require.Regexp(t, `restore the state +held.*\n.*keep later entries +not shown`, run(under))
+	require.Regexp(t, `restore the state +held.*\n.*keep later entries +not tested`, run(under))
 
 	never := compactingSubject(0)
-	require.Regexp(t, `restore the state +not shown +no snapshot was sent .* missed 11000 writes.*, or 600 writes`,
+	require.Regexp(t, `restore the state +not tested +no snapshot was sent .* missed 11000 writes.*, or 600 writes`,
 		run(never))
 
 	remembered := compactingSubject(1000)

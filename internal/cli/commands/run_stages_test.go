@@ -59,8 +59,8 @@ func TestPassEndsWithGeneratedRuns(t *testing.T) {
 	got = mysim(t, correctSubject(), "run", "--effort", "quick", "--details", "--junit", "r.xml")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `election +pass +1 of 1 run`, got.out)
-	require.Regexp(t, `not shown +`+assess.TooLittleEffort.String(), got.out)
-	require.Regexp(t, `\npass: .*; also not shown: .*generated runs \(`, got.out)
+	require.Regexp(t, `not tested +`+assess.TooLittleEffort.String(), got.out)
+	require.Regexp(t, `\npass: .*; also not tested: .*generated runs \(`, got.out)
 	require.NotZero(t, readJUnit(t, "r.xml").Skipped)
 }
 
@@ -78,7 +78,7 @@ func TestOnlyNewFailuresSkipLaterStages(t *testing.T) {
 	inFolder(t, nil)
 	got := mysim(t, unrestartableSubject(), "run")
 	require.Equal(t, console.ExitViolation, got.code, got.out+got.err)
-	require.Regexp(t, `not shown +`+assess.FailedEarlier.String(), got.out)
+	require.Regexp(t, `not tested +`+assess.FailedEarlier.String(), got.out)
 
 	got = mysim(t, unrestartableSubject(), "run", "--keep-going", "--details")
 	require.Equal(t, console.ExitViolation, got.code, got.out+got.err)
@@ -98,9 +98,9 @@ func TestFailedFaultFreeRunEndsTheDefaultRun(t *testing.T) {
 		if world.Now() < time.Second {
 			panic("cannot start")
 		}
-	}), "run")
+	}), "run", "--details")
 	require.Equal(t, console.ExitViolation, got.code, got.out+got.err)
-	require.Regexp(t, `4 cases +not shown +the fault-free run failed\n`, got.out)
+	require.Regexp(t, `4 cases +not tested +the fault-free run failed\n`, got.out)
 	require.Regexp(t, `\nFAIL: the fault-free run failed, so nothing else was tested \(1 of \d+ runs`, got.out)
 }
 
@@ -108,7 +108,7 @@ func TestStageEndsAtItsLimit(t *testing.T) {
 	inFolder(t, nil)
 	under := correctSubject()
 	under.Declared.Cluster.BootCalls = assess.StageCalls / 10
-	got := mysim(t, under, "run", "--seed", "1", "--effort", "normal")
+	got := mysim(t, under, "run", "--details", "--seed", "1", "--effort", "normal")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `generated runs +pass +10 of 20 runs, up to the limit of system calls`, got.out)
 }
@@ -145,14 +145,15 @@ func TestRealFailureIsPrintedBeforeAMissingViolation(t *testing.T) {
 		"a.yaml": "name: a\nduration: 1s\nseeds: 1\nexpect: [{violates: election-safety}]\n",
 		"b.yaml": "name: b\nduration: 1s\nseeds: 1..3\nexpect: [{by: 1ms, leader: elected}]\n",
 	})
-	require.Regexp(t, `(?s)^leader-elected .*\nexpected-violation`, exits(t, console.ExitViolation, "run a.yaml b.yaml"))
+	require.Regexp(t, `(?s)^leader-elected .*\nexpected-violation`,
+		exits(t, console.ExitViolation, "run a.yaml b.yaml --details"))
 }
 
 func TestDefaultRunWithoutAReadIsIncomplete(t *testing.T) {
 	const remedy = "add this to the server file:\nclient:\n  get: {path: /k}"
 	for _, readIn := range []string{"", "cases/late-joiner"} {
 		under := correctSubject()
-		f := runFlags{seeds: seedsOf(t, 1), options: scenarios.Options{Subject: under}}
+		f := runFlags{details: true, seeds: seedsOf(t, 1), options: scenarios.Options{Subject: under}}
 		f.options.Elsewhere = func(path string, _ []byte, seed uint64, _ scenarios.Options) scenarios.Result {
 			file, err := scenarios.LoadFor(under, path)
 			if err != nil {

@@ -19,7 +19,7 @@ import (
 // The whole report goes to stdout, so that redirecting it saves the replay commands.
 func TestRun(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm, "impatient.yaml": impatient})
-	got := raftsim(t, "run", "calm.yaml", "impatient.yaml", "--seeds", "1..5")
+	got := raftsim(t, "run", "--details", "calm.yaml", "impatient.yaml", "--seeds", "1..5")
 	require.Equal(t, 1, got.code)
 	require.Regexp(t, `^leader-elected \(never-elected\) in impatient: 2 runs
   no leader was ever elected \(t=0\.300s, event \d+\)
@@ -40,7 +40,7 @@ no faults were injected; --coverage gives details
 $`, got.out)
 	require.Empty(t, got.err)
 
-	got = raftsim(t, "run", "calm.yaml")
+	got = raftsim(t, "run", "--details", "calm.yaml")
 	require.Zero(t, got.code)
 	require.Regexp(t, `(?m)^  calm +4 +4 +0 `, got.out, "the file's own seeds")
 	require.Regexp(t, `(?m)^4 runs in .*: all passed$`, got.out)
@@ -49,7 +49,7 @@ $`, got.out)
 // Files whose scenarios share a name can be told apart.
 func TestRunSameName(t *testing.T) {
 	inFolder(t, map[string]string{"one.yaml": calm, "two.yaml": calm})
-	got := raftsim(t, "run", "one.yaml", "two.yaml", "--seed", "1")
+	got := raftsim(t, "run", "--details", "one.yaml", "two.yaml", "--seed", "1")
 	require.Regexp(t, `(?m)^  calm \(one\.yaml\) +1 +1 `, got.out)
 	require.Regexp(t, `(?m)^  calm \(two\.yaml\) +1 +1 `, got.out)
 }
@@ -57,7 +57,7 @@ func TestRunSameName(t *testing.T) {
 // Failures are many when there are many; the first few are told, and how many more there were.
 func TestRunTellsFew(t *testing.T) {
 	inFolder(t, map[string]string{"never.yaml": "name: never\nduration: 1s\nexpect: {by: 10ms, leader: elected}\n"})
-	got := raftsim(t, "run", "never.yaml", "--seeds", "1..40")
+	got := raftsim(t, "run", "--details", "never.yaml", "--seeds", "1..40")
 	require.Equal(t, 1, got.code)
 	require.Equal(t, 1, strings.Count(got.out, "  replay: "))
 	require.Contains(t, got.out, " and 35 more; --json lists all\n")
@@ -128,7 +128,7 @@ func TestRunWorkersAtOnce(t *testing.T) {
 // and the sweep goes on.
 func TestRunPanic(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm})
-	got := running(t.Context(), runs(runFlags{options: panicking(), seeds: seedsOf(t, 3)}, "calm.yaml"))
+	got := running(t.Context(), runs(runFlags{details: true, options: panicking(), seeds: seedsOf(t, 3)}, "calm.yaml"))
 	require.Equal(t, 1, got.code)
 	require.Regexp(t, `(?m)^  calm +3 +0 +3 +0 +0 `, got.out)
 	require.Regexp(t, `(?m)^  n\d panicked: out of patience \(t=0\.\d{3}s, event \d+\)$`, got.out)
@@ -151,7 +151,7 @@ func TestRunInterrupted(t *testing.T) {
 		ctx, interrupt := context.WithCancel(t.Context())
 		defer interrupt()
 		var ended atomic.Int32
-		f := runFlags{seeds: seedsOf(t, 1_000_000), options: scenarios.Options{AtEnd: func(*scenarios.Run) {
+		f := runFlags{details: true, seeds: seedsOf(t, 1_000_000), options: scenarios.Options{AtEnd: func(*scenarios.Run) {
 			if ended.Add(1) == 10 {
 				interrupt()
 			}
@@ -170,7 +170,7 @@ func TestRunInterrupted(t *testing.T) {
 
 	ctx, interrupt := context.WithCancel(t.Context())
 	interrupt()
-	got := running(ctx, runs(runFlags{}, "calm.yaml"))
+	got := running(ctx, runs(runFlags{details: true}, "calm.yaml"))
 	require.Equal(t, 4, got.code, "nothing ran")
 	require.Contains(t, got.out, "interrupted after 0 of 4 runs")
 }
@@ -197,13 +197,13 @@ timeline:
 expect:
   - always: safety
 `})
-	got := raftsim(t, "run", "vain.yaml")
+	got := raftsim(t, "run", "--details", "vain.yaml")
 	require.Zero(t, got.code)
 	require.Contains(t, got.out,
-		"vain: not shown in any of the 30 runs that passed: line 7: crash: no node matched the selector (")
+		"vain: not tested in any of the 30 runs that passed: line 7: crash: no node matched the selector (")
 
 	got = raftsim(t, "run", "vain.yaml", "--seed", "1", "--json")
-	require.Contains(t, got.err, "vain: not shown: line 7: crash: no node matched the selector (")
+	require.Contains(t, got.err, "vain: not tested: line 7: crash: no node matched the selector (")
 	require.Len(t, records(t, got.out), 1)
 	require.Len(t, records(t, got.out)[0].NotExercised, 1)
 }

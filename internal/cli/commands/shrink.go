@@ -230,7 +230,7 @@ func whyInconclusive(r *scenarios.Result) string {
 		return r.Line()
 	case r.Verdict == scenarios.Pass && assess.MissedTest(r) != nil:
 		missed := assess.MissedTest(r)
-		return verdict.CheckName(missed) + " was not shown: " + missed.Reason
+		return verdict.CheckName(missed) + " was not tested: " + missed.Reason
 	}
 	return ""
 }

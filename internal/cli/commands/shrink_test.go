@@ -69,7 +69,7 @@ func TestTheInputOfAGoFuzzTestIsShrunk(t *testing.T) {
 	require.NoError(t, os.MkdirAll(folder, 0o777))
 	require.NoError(t, os.WriteFile(folder+"2d0f", []byte("go test fuzz v1\n[]byte(\"\\x03\\x01d\\x05\\x01\\x02\\n\")\n"), 0o666))
 	for _, name := range []string{"fuzz-timeouts:0301640501020a", folder + "2d0f"} {
-		got := running(t.Context(), replays(panicking(), name))
+		got := running(t.Context(), replays(panicking(), "--details", name))
 		require.Equal(t, 1, got.code)
 		require.Contains(t, got.out, "fuzz-timeouts  seed 1  violation\nno-panic: n3 panicked: out of patience (t=0.110s, ")
 
@@ -83,16 +83,16 @@ func TestTheInputOfAGoFuzzTestIsShrunk(t *testing.T) {
 		require.Contains(t, got.out, "- violates: no-panic")
 		require.Contains(t, got.err, "1 node, ")
 
-		got = raftsim(t, "run", name, "--seed", "1")
+		got = raftsim(t, "run", "--details", name, "--seed", "1")
 		require.Zero(t, got.code, got.err)
 
 		// go test plays with seed 1.
-		require.Equal(t, raftsim(t, "replay", name, "--seed", "1"), raftsim(t, "replay", name))
+		require.Equal(t, raftsim(t, "replay", "--details", name, "--seed", "1"), raftsim(t, "replay", "--details", name))
 		got = raftsim(t, "shrink", name)
 		require.Equal(t, 4, got.code)
 		require.Equal(t, name+" with seed 1: the run passes, so there is nothing to shrink\n", got.err)
 	}
-	got := raftsim(t, "replay", "fuzz-timeouts:xy", "--seed", "1")
+	got := raftsim(t, "replay", "--details", "fuzz-timeouts:xy", "--seed", "1")
 	require.Equal(t, 2, got.code)
 	require.Equal(t, "raftsim: fuzz-timeouts:xy: want a schedule in hexadecimal, two digits per byte\n", got.err)
 }

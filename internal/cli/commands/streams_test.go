@@ -46,7 +46,7 @@ func TestColour(t *testing.T) {
 		"3": {"\x1b[31mviolation\x1b[0m\n", "\x1b[31mleader-elected\x1b[0m: ", "\x1b[31mThe cluster had no leader"},
 	} {
 		var out, err bytes.Buffer
-		Execute(t.Context(), []string{"replay", "impatient.yaml", "--seed", seed}, colored(&out, &err))
+		Execute(t.Context(), []string{"replay", "--details", "impatient.yaml", "--seed", seed}, colored(&out, &err))
 		for _, want := range wants {
 			require.Contains(t, out.String(), want)
 		}

@@ -54,7 +54,7 @@ func TestCommandsOfASubject(t *testing.T) {
 // What fails with a subject is played again, shrunk and merged with that subject, by the lines that are printed, and with no other.
 func TestAFailureOfASubject(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm})
-	got := mysim(t, broken(), "run", "calm.yaml", "--seed", "2")
+	got := mysim(t, broken(), "run", "--details", "calm.yaml", "--seed", "2")
 	require.Equal(t, console.ExitViolation, got.code)
 	require.Contains(t, got.out,
 		"\n  replay: go run ./cmd/mysim replay calm.yaml --seed 2\n  shrink: go run ./cmd/mysim shrink calm.yaml --seed 2\n")
@@ -69,10 +69,10 @@ func TestAFailureOfASubject(t *testing.T) {
 	require.Equal(t, console.ExitViolation, trace.code)
 	require.Contains(t, trace.out, "\nsubject: mine v1\n")
 	require.NoError(t, os.WriteFile("trace.txt", []byte(trace.out), 0o666))
-	require.Equal(t, console.ExitViolation, mysim(t, broken(), "replay", "trace.txt").code)
+	require.Equal(t, console.ExitViolation, mysim(t, broken(), "replay", "--details", "trace.txt").code)
 	refused := said{console.ExitUsage, "",
 		"raftsim: cannot run trace.txt: recorded with mine v1, but this program tests raftsim\n"}
-	require.Equal(t, refused, raftsim(t, "replay", "trace.txt"))
+	require.Equal(t, refused, raftsim(t, "replay", "--details", "trace.txt"))
 
 	got = mysim(t, broken(), "shrink", "trace.txt", "-o", "minimal.yaml")
 	require.Zero(t, got.code, got.err)
@@ -80,12 +80,12 @@ func TestAFailureOfASubject(t *testing.T) {
 	minimal, err := os.ReadFile("minimal.yaml")
 	require.NoError(t, err)
 	require.Contains(t, string(minimal), "\nsubject: mine v1\n")
-	require.Zero(t, mysim(t, broken(), "run", "minimal.yaml").code)
-	require.Contains(t, raftsim(t, "run", "minimal.yaml").err,
+	require.Zero(t, mysim(t, broken(), "run", "--details", "minimal.yaml").code)
+	require.Contains(t, raftsim(t, "run", "--details", "minimal.yaml").err,
 		"cannot run minimal.yaml: recorded with mine v1, but this program tests raftsim")
 
 	// Another version plays it, and says so; this one is mended.
-	got = mysim(t, mine("v2"), "run", "minimal.yaml")
+	got = mysim(t, mine("v2"), "run", "--details", "minimal.yaml")
 	require.Equal(t, console.ExitViolation, got.code)
 	require.Contains(t, got.err,
 		"minimal.yaml: recorded with mine v1, but this is mine v2, which may behave differently\n")
@@ -117,7 +117,7 @@ func TestWhatIsOfTheRaftThatShips(t *testing.T) {
 }
 
 func TestDefaultRunOfACore(t *testing.T) {
-	got := mysim(t, broken(), "run")
+	got := mysim(t, broken(), "run", "--details")
 	require.Equal(t, console.ExitViolation, got.code)
 	require.Contains(t, got.out, "replay: go run ./cmd/mysim replay cases/election ")
 	require.Contains(t, got.out, "\nFAIL: the fault-free run failed")

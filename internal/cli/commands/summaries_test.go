@@ -10,7 +10,7 @@ import (
 
 func TestOtherSeedsNameTheirScenarios(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": tooEarly})
-	out := exits(t, console.ExitViolation, "run x.yaml x.yaml@cluster.nodes=5 --seed 1")
+	out := exits(t, console.ExitViolation, "run x.yaml x.yaml@cluster.nodes=5 --seed 1 --details")
 	require.Regexp(t, `other seeds: 1 \(x.yaml`, out)
 }
 

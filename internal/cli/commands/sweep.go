@@ -170,6 +170,7 @@ func (f *sweepFlags) run(ctx context.Context, s console.Streams, plan *sweep.Swe
 		return err
 	}
 	gaps.PrintUntold(s.ForReport(f.json || f.csv))
+	render.PrintWarnings(s.ForReport(f.json || f.csv), &f.mutant, all.Account())
 	for _, c := range plan.Started() {
 		gaps.PrintGapsOfPart(s.ForReport(f.json || f.csv), c.Title(), c.Assessment.Account())
 	}

@@ -102,6 +102,6 @@ func TestSweepNamesTheGapOfOneCombination(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": calm +
 		"timeline: [{during: 0s..300ms, cut: {from: n1, to: all, messages: [RequestPreVote]}}]\n"})
 	out := exits(t, console.ExitPass, "sweep x.yaml --seeds 1..20 --vary cluster.pre_vote=false,true")
-	require.Regexp(t, `cluster.pre_vote=false: not shown in any .*: cut: `, out)
-	require.NotContains(t, out, "cluster.pre_vote=true: not shown")
+	require.Regexp(t, `cluster.pre_vote=false: not tested in any .*: cut: `, out)
+	require.NotContains(t, out, "cluster.pre_vote=true: not tested")
 }

@@ -71,6 +71,6 @@ See what led to it:
 	if s.Extension.TakeSubject != nil {
 		s.Printf("To test your own Raft:\n\n%s\n\n", s.InProse(waysIn))
 	}
-	s.Printf("Testing the built-in Raft, stage by stage:\n\n")
+	s.Printf("Testing the built-in Raft:\n\n")
 	return nil
 }

@@ -30,7 +30,7 @@ func TestTour(t *testing.T) {
 	line, _, _ := strings.Cut(rest, "\n")
 	shown := raftsim(t, append([]string{"replay"}, strings.Fields(line)...)...)
 	require.Zero(t, shown.code)
-	require.Contains(t, shown.out, "\nas expected, linearizability")
+	require.Contains(t, shown.out, "\nPASS: the scenario expects this failure")
 	require.Contains(t, got.out, "The last scenario expects stale reads, so it counts as a pass.",
 		"what the replay says as well")
 }

@@ -16,15 +16,15 @@ import (
 // A trace holds all that it takes to play its run again: neither the scenario's file nor the seed is needed any more.
 func TestATraceIsPlayedAgainAndShrunk(t *testing.T) {
 	inFolder(t, map[string]string{"impatient.yaml": impatient})
-	asFile := raftsim(t, "replay", "impatient.yaml", "--seed", "3")
+	asFile := raftsim(t, "replay", "--details", "impatient.yaml", "--seed", "3")
 	shrunk := raftsim(t, "shrink", "impatient.yaml", "--seed", "3")
 	for name, more := range map[string][]string{"whole": nil, "logged": {"--log"}, "stopped": {"--at", "100ms"}, "at its end": {"--event", "27"}} {
 		t.Run(name, func(t *testing.T) {
 			trace := raftsim(t, append([]string{"replay", "impatient.yaml", "--seed", "3", "--trace"}, more...)...).out
 			t.Chdir(t.TempDir())
 			require.NoError(t, os.WriteFile("trace.txt", []byte(trace), 0o666))
-			require.Equal(t, asFile, raftsim(t, "replay", "trace.txt"))
-			require.Equal(t, asFile, raftsim(t, "replay", "trace.txt", "--seed", "3"))
+			require.Equal(t, asFile, raftsim(t, "replay", "--details", "trace.txt"))
+			require.Equal(t, asFile, raftsim(t, "replay", "--details", "trace.txt", "--seed", "3"))
 			got := raftsim(t, "shrink", "trace.txt")
 			require.Zero(t, got.code)
 			require.Equal(t, strings.Replace(shrunk.out, "from impatient.yaml with", "from trace.txt with", 1), got.out)

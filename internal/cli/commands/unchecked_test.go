@@ -68,16 +68,16 @@ func TestSkippedChecksThatNoUserNamedPass(t *testing.T) {
 			"expect: [{by: end, replicas: identical}]",
 	})
 	for _, name := range []string{"x.yaml", "saved.yaml", "released.yaml"} {
-		got := mysim(t, opaque(), "run", name)
+		got := mysim(t, opaque(), "run", "--details", name)
 		require.Zero(t, got.code, got.out+got.err)
-		require.Regexp(t, `checked: progress, no-panic, linearizability; not shown: \d+ more \(--unchecked lists them\)`,
+		require.Regexp(t, `checked: progress, no-panic, linearizability; not tested: \d+ more \(--unchecked lists them\)`,
 			got.out)
 	}
-	require.Contains(t, mysim(t, opaque(), "run", "x.yaml", "--unchecked").out, "not shown: log-matching: ")
+	require.Contains(t, mysim(t, opaque(), "run", "--details", "x.yaml", "--unchecked").out, "not tested: log-matching: ")
 	for _, name := range []string{"safety.yaml", "state.yaml"} {
 		require.Equal(t, console.ExitInconclusive, mysim(t, opaque(), "run", name).code, "the user has asked for it")
 	}
-	require.Zero(t, mysim(t, opaque(), "run", "leader-failure", "--seed", "1").code)
+	require.Zero(t, mysim(t, opaque(), "run", "--details", "leader-failure", "--seed", "1").code)
 }
 
 func TestHistoryWithoutAnAnswerIsInconclusive(t *testing.T) {
@@ -88,11 +88,11 @@ network: {latency: 40ms}
 clients: {count: 2, rate: 5/s, timeout: 1ms}
 expect: [{history: linearizable}]
 `})
-	got := raftsim(t, "run", "x.yaml")
+	got := raftsim(t, "run", "--details", "x.yaml")
 	require.Equal(t, console.ExitInconclusive, got.code, got.out)
 	require.Contains(t, got.out, "cannot check linearizability: no operation was answered")
 	writeKnown(t, knownEntry.FindString(got.out))
-	require.Zero(t, raftsim(t, "run", "x.yaml", "--known", "known.yaml").code)
+	require.Zero(t, raftsim(t, "run", "--details", "x.yaml", "--known", "known.yaml").code)
 }
 
 func TestLivenessWithoutRoomInTheTimeoutsIsInconclusive(t *testing.T) {
@@ -109,15 +109,15 @@ func TestLeaderReadsWithoutRolesAreInconclusive(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + "expect: [{history: linearizable}]"})
 	under := opaque()
 	under.Declared = &capability.Set{Have: capability.KeyValue &^ capability.FollowerReads}
-	got := mysim(t, under, "run", "x.yaml")
+	got := mysim(t, under, "run", "--details", "x.yaml")
 	require.Contains(t, got.out, "cannot check linearizability: nodes do not report their roles")
 	require.Contains(t, got.out, "2 of 2 runs did not check reads that may be stale (stale-reads)")
 }
 
 func TestGuessedLeaderIsReported(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + "timeline: [{during: 1s..2s, crash: leader}]"})
-	require.Contains(t, mysim(t, opaque(), "run", "x.yaml").out, "for the leader (leader-guessed)")
-	require.NotContains(t, raftsim(t, "run", "x.yaml").out, "leader-guessed")
+	require.Contains(t, mysim(t, opaque(), "run", "--details", "x.yaml").out, "for the leader (leader-guessed)")
+	require.NotContains(t, raftsim(t, "run", "--details", "x.yaml").out, "leader-guessed")
 }
 
 func TestCostlyRunsStopIfTheFirstCannotRun(t *testing.T) {
@@ -128,7 +128,7 @@ func TestCostlyRunsStopIfTheFirstCannotRun(t *testing.T) {
 		return nil, err
 	}
 	costly := &subject.Subject{Name: "costly", Boot: boot, Declared: &capability.Set{Have: capability.Costly}}
-	got := mysim(t, costly, "run", "x.yaml")
+	got := mysim(t, costly, "run", "--details", "x.yaml")
 	require.Equal(t, console.ExitUsage, got.code)
 	require.Contains(t, got.out, ": 1 could not be run\n")
 }

@@ -52,7 +52,7 @@ func TestFuzzRefusesATestThatItWouldDrop(t *testing.T) {
 
 func TestCheckDeterminismRepeatsEveryTrial(t *testing.T) {
 	runs := regexp.MustCompile(`(?m)^(\d+) runs`)
-	plain := runs.FindStringSubmatch(raftsim(t, "run", "interrupt/restart").out)
+	plain := runs.FindStringSubmatch(raftsim(t, "run", "--details", "interrupt/restart").out)
 	require.NotNil(t, plain)
 	got := raftsim(t, "run", "interrupt/restart", "--check-determinism")
 	require.Zero(t, got.code)
@@ -67,9 +67,11 @@ func TestExpectationThatNoRunMeasuresIsInconclusive(t *testing.T) {
 	} {
 		file := func(entry string) string { return head + "timeline: [" + entry + "]\nexpect: [" + c.expect + "]" }
 		inFolder(t, map[string]string{"without.yaml": file(c.without), "with.yaml": file(c.with)})
-		for _, command := range []string{"run %s", "replay %s --seed 1", "sweep %s --vary cluster.nodes=3"} {
+		for _, command := range []string{
+			"run %s --details", "replay %s --seed 1 --details", "sweep %s --vary cluster.nodes=3",
+		} {
 			out := exits(t, console.ExitInconclusive, fmt.Sprintf(command, "without.yaml"))
-			require.Contains(t, out, "inconclusive: no run has shown "+name)
+			require.Contains(t, out, "inconclusive: no run has tested "+name)
 			exits(t, console.ExitPass, fmt.Sprintf(command, "with.yaml"))
 		}
 		all := records(t, raftsim(t, "run", "without.yaml", "--json").out)
@@ -79,11 +81,12 @@ func TestExpectationThatNoRunMeasuresIsInconclusive(t *testing.T) {
 }
 
 func TestNamedRuleMustTakePlace(t *testing.T) {
-	exits(t, console.ExitPass, "run rules --seed 1 --skip-faults crash")
-	exits(t, console.ExitInconclusive, "replay rules/crash-recovery --seed 1")
-	exits(t, console.ExitInconclusive, "run rules/majority-commits rules/durable-votes --seed 1 --skip-faults crash")
-	out := exits(t, console.ExitInconclusive, "run rules/majority-commits rules/crash-recovery --seed 1")
-	require.Contains(t, out, "inconclusive: no run has shown crash-recovery")
+	exits(t, console.ExitPass, "run rules --seed 1 --skip-faults crash --details")
+	exits(t, console.ExitInconclusive, "replay rules/crash-recovery --seed 1 --details")
+	exits(t, console.ExitInconclusive,
+		"run rules/majority-commits rules/durable-votes --seed 1 --skip-faults crash --details")
+	out := exits(t, console.ExitInconclusive, "run rules/majority-commits rules/crash-recovery --seed 1 --details")
+	require.Contains(t, out, "inconclusive: no run has tested crash-recovery")
 }
 
 func TestFuzzChecksDeadlinesOnRequest(t *testing.T) {
@@ -115,7 +118,7 @@ func TestMergeSaysWhatFuzzSaid(t *testing.T) {
 	}
 	whole := notes(exits(t, console.ExitPass, "fuzz x.yaml --count 6"))
 	require.Contains(t, whole, "warning in 6 of 6 runs")
-	require.Contains(t, whole, "not shown in any of the 6 runs that passed: line 6: stop")
+	require.Contains(t, whole, "not tested in any of the 6 runs that passed: line 6: stop")
 	exits(t, console.ExitPass, "fuzz x.yaml --count 3 --shard 1/2 --out a.jsonl")
 	exits(t, console.ExitPass, "fuzz x.yaml --count 2 --shard 2/2 --resume b.jsonl")
 	exits(t, console.ExitPass, "fuzz x.yaml --count 3 --shard 2/2 --resume b.jsonl")
@@ -152,7 +155,7 @@ func TestIdleExpectationIsNoPlainPass(t *testing.T) {
 		{"clients: {mix: {put: 100%}}\nexpect: [{history: linearizable}]", "fuzz x.yaml --count 2", 0, "all passed"},
 		{"clients: {count: 1}\nexpect: {history: unchecked}", "fuzz x.yaml --count 2", 0, "history: unchecked"},
 		{"cluster: {max_sessions: 2}\nclients: {count: 3, keys: 100}\nexpect: [audit]", "run x.yaml", 0, "all passed"},
-		{"expect: [{interrupt: write}]", "run x.yaml", 0, "not shown: line 4: interrupt: the activity ran without a fault"},
+		{"expect: [{interrupt: write}]", "run x.yaml", 0, "not tested: line 4: interrupt: the activity ran without a fault"},
 		{"", "fuzz --count 3 --faults transfer --nodes 1", 3, "no fault took effect"},
 		{busy + crash, "retest x.yaml --failure api --failed 9/9", 3, "api was not checked"},
 	} {
@@ -161,6 +164,9 @@ func TestIdleExpectationIsNoPlainPass(t *testing.T) {
 			"stall.yaml": "- {check: progress, code: no-campaign}",
 			"known.yaml": "- {check: counts, code: too-many, reason: commits}",
 		})
+		if strings.HasPrefix(c.command, "run ") {
+			c.command += " --details"
+		}
 		require.Contains(t, exits(t, c.code, c.command), c.want, c.text)
 	}
 }
@@ -171,7 +177,7 @@ func TestMergeNamesWhatItsFilesLeaveOut(t *testing.T) {
 		"known.yaml": "- {check: counts, code: too-many, reason: commits, scenario: x}",
 	})
 	exits(t, console.ExitViolation, "fuzz x.yaml --deadlines --count 3 --out a.jsonl")
-	require.Contains(t, exits(t, console.ExitPass, "merge a.jsonl --known known.yaml"), "not shown in 3 runs: the checks")
+	require.Contains(t, exits(t, console.ExitPass, "merge a.jsonl --known known.yaml"), "not tested in 3 runs: the checks")
 
 	exits(t, console.ExitPass, "fuzz --count 2 --shard 1/2 --out b.jsonl")
 	exits(t, console.ExitNothingRan, "fuzz --time 1ns --shard 2/2 --out c.jsonl")

@@ -9,13 +9,11 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/campaign/worker/subprocess"
 	"raftsim/internal/util/activity"
-	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/printable"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -44,8 +42,6 @@ type Streams struct {
 	IsProcess bool
 	// Unchecked is the value of --unchecked, for the commands that have it.
 	Unchecked *bool
-	// Brevity is set while a result is fitted to the screen.
-	Brevity Brevity
 }
 
 // Open returns the streams of this process, which tests one subject or else the built-in Raft. They can print an error
@@ -113,18 +109,8 @@ func (s Streams) ShowStatus(format string, a ...any) {
 // ClearStatus takes that away, so that something else can be said.
 func (s Streams) ClearStatus() { s.ShowStatus("") }
 
-// Printf prints a result. One that is fitted to the screen is wrapped, unless it has a command to be copied.
-func (s Streams) Printf(format string, a ...any) {
-	text := shown(fmt.Sprintf(format, a...))
-	isCommand := func(argument any) bool {
-		_, ok := argument.(cmdline.Command)
-		return ok
-	}
-	if s.Brevity > 0 && !slices.ContainsFunc(a, isCommand) {
-		text = WrapLines(text)
-	}
-	fmt.Fprint(s.Out, text)
-}
+// Printf prints a result.
+func (s Streams) Printf(format string, a ...any) { fmt.Fprint(s.Out, shown(fmt.Sprintf(format, a...))) }
 
 // shown is text as a terminal is to show it: names of files, and what they say, may hold control characters, which are
 // written out. Only what [paint] made is coloured.

@@ -169,7 +169,7 @@ func testNodeRaceIsFound(t *testing.T) {
 		require.Zero(t, got.code, got)
 		got = raftsim(t, "run", "node/busy.yaml", "--seeds=1..50", "--node", node, "--node-election=150ms..300ms")
 		require.Equal(t, code, got.code, got)
-		require.Equal(t, code != 0, strings.Contains(got.out, "linearizability (wrong-read): "), got)
+		require.Equal(t, code != 0, strings.Contains(got.out, "linearizability/wrong-read"), got)
 	}
 }
 
@@ -192,6 +192,6 @@ func testServerRaceIsFound(t *testing.T) {
 	for code, bug := range []string{"none", "unlock"} {
 		got = raftsim(t, "run", "server.yaml", "--server", file+" -bug="+bug)
 		require.Equal(t, code, got.code, got)
-		require.Equal(t, code != 0, strings.Contains(got.out, "linearizability (wrong-read): "), got)
+		require.Equal(t, code != 0, strings.Contains(got.out, "linearizability/wrong-read"), got)
 	}
 }

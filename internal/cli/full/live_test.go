@@ -63,7 +63,7 @@ func TestLive(t *testing.T) {
 	require.Empty(t, all[0].Fingerprint)
 	require.NotZero(t, all[0].Commits)
 	require.Equal(t, "raftsim live gentle.yaml --seed 5 --slow 4", all[0].Replay)
-	require.Contains(t, got.err, "not shown with real nodes (raftsim run checks them): refinement")
+	require.Contains(t, got.err, "not tested with real nodes (raftsim run checks them): refinement")
 	for _, name := range []string{"n1.log", "n2.log", "n3.log", "trace.txt", "history.jsonl", "n1/node.json"} {
 		text, err := os.ReadFile(filepath.Join("kept/seed-5", name))
 		require.NoError(t, err)

@@ -82,7 +82,7 @@ func TestNativeNode(t *testing.T) {
 	nativetest.Go(t, "build", "-o", binary, "../../hosts/wasi/wasinode/testdata/node")
 	inFolder(t, map[string]string{"crashing.yaml": crashing})
 
-	args := []string{"replay", "crashing.yaml", "--node", binary, "--seed", "1", "--save-data", "data"}
+	args := []string{"replay", "--details", "crashing.yaml", "--node", binary, "--seed", "1", "--save-data", "data"}
 	args = append(args, "--strace", "calls")
 	got := raftsim(t, args...)
 	require.Equal(t, console.ExitViolation, got.code, got.err)

@@ -17,17 +17,15 @@ import (
 
 // printResults prints the table of scenarios or the lines of the cases, and then the lines of the rules.
 func (t *Table) printResults(s console.Streams) {
-	lines := slices.Concat(t.ruleLines(s.Brevity), t.OtherLines(), t.stageLines(s.Brevity))
+	lines := slices.Concat(t.ruleLines(), t.OtherLines(), t.stageLines())
 	switch {
 	case !t.OnlyCases():
 		t.Print(s)
 		if len(t.Rules()) > 0 {
 			s.Printf("\n")
 		}
-	case s.Brevity > 0:
-		lines = append(t.caseLines(s.Brevity), lines...)
-	case len(t.caseLines(0)) > 0:
-		PrintLines(s, t.caseLines(0))
+	case len(t.caseLines()) > 0:
+		PrintLines(s, t.caseLines())
 		s.Printf("\n")
 	}
 	PrintLines(s, lines)
@@ -35,17 +33,14 @@ func (t *Table) printResults(s console.Streams) {
 }
 
 // caseLines returns the lines of the five cases.
-func (t *Table) caseLines(b console.Brevity) []assess.Line {
+func (t *Table) caseLines() []assess.Line {
 	var lines []assess.Line
 	for _, r := range t.Rows {
 		if r.Case.Rule == nil && r.Stage() == "" {
 			lines = append(lines, r.Line())
 		}
 	}
-	if b >= console.MergePasses {
-		lines = mergePassed(lines, assess.Passed, "case")
-	}
-	return shareLines(mergeLines(lines, "case", b), "case")
+	return shareLines(lines, "case")
 }
 
 // printNextSteps says how to look into a failed case, how to make a case take place, or else how to search further.
@@ -88,11 +83,7 @@ func (t *Table) printNextSteps(s console.Streams, m *mutant.Flag) {
 			}
 		}
 	}
-	remedies := t.ruleSteps(s, m, steps)
-	if s.Brevity >= console.MergeIncomplete {
-		remedies = remedies[:min(len(remedies), 1)]
-	}
-	steps = append(steps, remedies...)
+	steps = append(steps, t.ruleSteps(s, m, steps)...)
 	if t.Skips(assess.OverLimit) {
 		all := m.With(cmdline.Command{Verb: "run", Seeds: cmdline.Seed(1)})
 		steps = append(steps, [2]string{"run without the limit", s.ForUser(all)})
@@ -107,11 +98,6 @@ func (t *Table) printNextSteps(s console.Streams, m *mutant.Flag) {
 	}
 	if t.Skips(assess.FailedAgain) {
 		steps = append(steps, [2]string{"test the rest anyway", "add --fresh"})
-	}
-	if s.Brevity > 0 && t.remembered {
-		steps = append(steps, [2]string{"see every line", s.ForUser(cmdline.Command{Verb: "run"}.With("--last"))})
-	} else if s.Brevity > 0 {
-		steps = append(steps, [2]string{"see every line", "add --details"})
 	}
 	var labels []string
 	for _, step := range steps {

@@ -28,10 +28,8 @@ type Failures struct {
 	Accepted *triage.Known
 	// listSeeds adds a few more failing seeds to each group's example.
 	listSeeds bool
-	// brief leaves out what the table of rules and the next steps repeat, and the entries for a file of known failures.
-	brief bool
-	// remembered is set if run --last prints those.
-	remembered bool
+	// warnings holds those of all runs, which an entry may accept too.
+	warnings []triage.Warning
 	// notes are printed below a group's example.
 	notes map[*fuzz.Group][]string
 	// replaced holds the known failure that a group's example hides, if there is one.
@@ -85,12 +83,7 @@ func verdictsOf(r *fuzz.Report) map[scenarios.Verdict]uint64 {
 func (all *Failures) Print(s console.Streams) {
 	var entries []string
 	inLibrary := false
-	bugs := all.Bugs()
-	for i, bug := range bugs {
-		if i > 0 && s.Brevity >= console.MergeBugs {
-			printOtherBugs(s, bugs[i:])
-			break
-		}
+	for _, bug := range all.Bugs() {
 		if bug.Groups[0].Failures[0].Fields.LibraryBug != "" && !inLibrary {
 			inLibrary = true
 			s.Printf("In the Raft library, not in your code (%s):\n", all.libraryHint())
@@ -106,22 +99,14 @@ func (all *Failures) Print(s console.Streams) {
 			}
 		}
 	}
-	if len(entries) > 0 && all.brief && (!all.hasFile() || s.Brevity >= console.MergeBugs) {
-		how := "run its scenario by name"
-		if all.remembered {
-			how = "use run --last"
-		}
-		s.Printf("To accept a failure with --known, %s, which prints the entry.\n\n", how)
-	} else if len(entries) > 0 {
+	if len(entries) > 0 {
 		file := "a file and pass that to --known"
 		if all.hasFile() {
 			file = all.Accepted.Path
 		}
 		s.Printf("# To accept a failure as known, add its entry to %s:\n%s\n", file, strings.Join(entries, ""))
 	}
-	if all.Accepted != nil && s.Brevity >= console.MergeBugs {
-		all.nameKnown(s)
-	} else if all.Accepted != nil {
+	if all.Accepted != nil {
 		all.printKnown(s)
 	}
 }
@@ -155,23 +140,18 @@ func (all *Failures) printGroup(s console.Streams, g *fuzz.Group) {
 	s.Printf("%s: %s\n", s.Paint(console.VerdictColor(scenarios.Verdict(g.Verdict)), g.Title()),
 		phrase.Count(g.Count, "run"))
 	s.Printf("  %s\n", strings.TrimPrefix(example.Line, g.Property+": "))
-	if example.Stack != "" && s.Brevity < console.MergeFailures {
+	if example.Stack != "" {
 		s.Printf("%s\n", phrase.Indented(phrase.Indented(signature.ShortStack(example.Stack))))
 	}
 	cluster := s.Subject.Capabilities().Cluster
-	if legend := cluster.Legend(example.Fields.Named()); legend != "" && !all.brief {
+	if legend := cluster.Legend(example.Fields.Named()); legend != "" {
 		s.Printf("  %s\n", legend)
 	}
-	notes := library.Describe(&example.Fields)
-	if rule, _ := all.Explain(g); notes == nil && s.Brevity < console.MergeFailures {
-		notes = append(library.Resemblance(&example.Fields), s.Subject.Capabilities().Library.AdviceFor(rule)...)
-	}
-	notes = append(notes, all.storageNotes(g)...)
-	for _, note := range notes {
+	for _, note := range all.advice(s, g) {
 		s.Printf("  %s\n", note)
 	}
 	s.Printf("  replay: %s\n", s.Stored(fuzz.ReplayOf(example)))
-	if example.Shrink != "" && g.Verdict == string(scenarios.Violation) && !all.brief {
+	if example.Shrink != "" && g.Verdict == string(scenarios.Violation) {
 		s.Printf("  shrink: %s\n", s.Stored(fuzz.ShrinkOf(example)))
 	}
 	if g.Property == scenarios.ExpectedViolation {
@@ -182,6 +162,16 @@ func (all *Failures) printGroup(s console.Streams, g *fuzz.Group) {
 		s.Printf("  other seeds: %s\n", otherSeeds(g))
 	}
 	all.printNotes(s, g, "  ")
+}
+
+// advice relates a group to the subject's library and to its files.
+func (all *Failures) advice(s console.Streams, g *fuzz.Group) []string {
+	fields := &g.Failures[0].Fields
+	notes := library.Describe(fields)
+	if rule, _ := all.Explain(g); notes == nil {
+		notes = append(library.Resemblance(fields), s.Subject.Capabilities().Library.AdviceFor(rule)...)
+	}
+	return append(notes, all.storageNotes(g)...)
 }
 
 // printNotes prints why a group is not known, and the notes on its example.
@@ -216,6 +206,7 @@ func otherSeeds(g *fuzz.Group) string {
 // printKnown prints how often each entry matched, so that both a surge and a fixed bug are visible.
 func (all *Failures) printKnown(s console.Streams) {
 	var unseen []string
+	warnings := slices.Concat(all.warnings, campaignAccount(&all.Report).Deviations)
 	for i, e := range all.Accepted.Entries {
 		if e.Library != "" {
 			all.printLibraryBugs(s, i+1)
@@ -227,6 +218,11 @@ func (all *Failures) printKnown(s console.Streams) {
 			if g.Known == i+1 {
 				count += g.Count
 				replay = fuzz.ReplayOf(&g.Failures[0])
+			}
+		}
+		for _, w := range warnings {
+			if w.Entry == i+1 {
+				count, replay = count+w.Runs, w.Replay
 			}
 		}
 		if count == 0 {
@@ -249,6 +245,9 @@ type Outputs struct {
 	Reports *ReportsFlag
 	// Mutant completes the printed commands.
 	Mutant *mutant.Flag
+	// Explain, if set, repeats a failed run to print its cause, its rule and its source lines. It reports whether it has
+	// printed the cause, and whether it has printed lines.
+	Explain func(console.Streams, scenarios.File, *scenarios.Result) (explained, located bool)
 }
 
 // writePages writes the HTML reports of a run's failures if --reports asks for them. Each cause has its own quota.
@@ -285,8 +284,12 @@ func (all *Failures) Conclude(s console.Streams, runs string, unfinished bool) c
 			obligation.NotShown, phrase.Count(ended, "run"))
 	}
 	printAssertions(s, &all.Assertions)
+	warnings := campaignAccount(&all.Report).NewWarnings()
+	printWarnings(s, warnings)
 	d := decideCampaign(&all.Report, unfinished)
-	printOutcome(s, runs, time.Duration(all.VirtualS*float64(time.Second)), verdictsOf(&all.Report), d.Outcome)
+	totals := verdictsOf(&all.Report)
+	totals[warningCount] = uint64(len(warnings))
+	printOutcome(s, runs, time.Duration(all.VirtualS*float64(time.Second)), totals, d.Outcome)
 	PrintUnmet(s, d)
 	return console.ExitOf(d)
 }

@@ -136,16 +136,10 @@ func printChecks(s console.Streams, a *triage.Account) {
 
 // printCaveats prints the warnings, and counts the exemptions.
 func printCaveats(s console.Streams, a *triage.Account) {
-	warnings := a.Warnings()
-	if s.Brevity >= console.MergeBugs && len(warnings) > 1 {
-		warnings = []string{warnings[0] + "; and " + phrase.Count(len(warnings)-1, "other warning")}
-	}
-	for _, line := range warnings {
+	for _, line := range a.Warnings() {
 		s.Printf("%s\n", line)
 	}
-	if names := a.ExemptionNames(); s.Brevity >= console.MergeSymptoms && len(names) > 1 {
-		s.Printf("exemptions: %s\n", strings.Join(names, ", "))
-	} else if line := a.Exemptions(); line != "" {
+	if line := a.Exemptions(); line != "" {
 		s.Printf("%s\n", line)
 	}
 }

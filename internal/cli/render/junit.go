@@ -39,7 +39,7 @@ type junitSuite struct {
 	Cases    []junitCase `xml:"testcase"`
 	// Output lists the checks that were skipped or weakened.
 	Output string `xml:"system-out,omitempty"`
-	// Warnings names the settings without effect, one per line.
+	// Warnings names the settings without effect, and the departures from Raft that fail no check.
 	Warnings string `xml:"system-err,omitempty"`
 }
 
@@ -157,6 +157,7 @@ func WriteJUnit(path string, s console.Streams, name string, r *fuzz.Report, unf
 	for _, a := range fuzz.Accounts(r) {
 		warnings, notes = append(warnings, a.Warnings()...), slices.Concat(notes, a.Effects(nil), limitsOf(&a.Account))
 	}
+	warnings = append(warnings, warningLines(campaignAccount(r).NewWarnings())...)
 	name = s.Called() + " " + name
 	u := junitSuite{Name: name, Time: seconds(r.RunS), Warnings: strings.Join(warnings, "\n")}
 	passed := r.Runs - r.Violations - r.Inconclusive - r.Errors
@@ -190,7 +191,8 @@ func WriteJUnit(path string, s console.Streams, name string, r *fuzz.Report, unf
 // junit is what a sweep came to: a case for each scenario.
 func (t *Table) junit(s console.Streams, m *mutant.Flag) *junitSuite {
 	account := t.Account()
-	u := &junitSuite{Name: s.Called() + " run", Warnings: strings.Join(account.Warnings(), "\n")}
+	warnings := append(account.Warnings(), warningLines(withCommands(s, m, account.NewWarnings()))...)
+	u := &junitSuite{Name: s.Called() + " run", Warnings: strings.Join(warnings, "\n")}
 	u.Output = strings.Join(limitsOf(account), "\n")
 	var total float64
 	for _, r := range t.Rows {

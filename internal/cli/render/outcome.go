@@ -15,6 +15,9 @@ import (
 // unreachedState counts, beside the verdicts of runs, the `sometimes` states that fail a command.
 const unreachedState scenarios.Verdict = "unreached"
 
+// warningCount counts the warnings that have a code.
+const warningCount scenarios.Verdict = "warnings"
+
 // printOutcome prints the line that sums up a command. Runs describes how much was run, such as "20 runs".
 func printOutcome(
 	s console.Streams, runs string, virtual time.Duration, n map[scenarios.Verdict]uint64, outcome obligation.Outcome,
@@ -50,6 +53,9 @@ func printOutcome(
 		parts[0] = s.Paint(console.Yellow, "incomplete, no failure so far")
 	case allPassed:
 		parts[0] = s.Paint(console.Green, "all passed")
+	}
+	if n[warningCount] > 0 {
+		parts = append(parts, s.Paint(console.Yellow, "with "+phrase.Count(n[warningCount], "warning")))
 	}
 	s.Printf("%s, %s of cluster time: %s\n", runs, console.Roughly(virtual), strings.Join(parts, ", "))
 }

@@ -56,6 +56,8 @@ type Record struct {
 	Checked []string `json:"checked,omitempty"`
 	// Warnings describe suspicious events that violate no check.
 	Warnings []string `json:"warnings,omitempty"`
+	// Deviations lists the warnings about the subject's Raft, the first of each code.
+	Deviations []failureRecord `json:"deviations,omitempty"`
 	// Assertions holds the outcomes of the assertions that programs reported, and of workload commands.
 	Assertions assertion.Summary `json:"assertions,omitzero"`
 	// Services names the services of n1, n2 and so on, if the subject has such names.
@@ -153,15 +155,21 @@ func RecordOf(s console.Streams, file scenarios.File, r *scenarios.Result, m *mu
 			record.Faults = append(record.Faults, fault.Kind)
 		}
 	}
+	describe := func(f *scenarios.Result, outcome string) failureRecord {
+		return failureRecord{
+			ID: f.ID, Verdict: outcome, Property: f.Property, Code: f.Code, Detail: f.Detail, Fields: f.Fields,
+			Site: signature.Site(f.Stack, f.Fatal), Event: f.Event, AtS: f.At.Seconds(), After: f.After,
+			Known: known.Match(triage.SymptomOf(f)) != nil, Replay: s.ForOthers(m.Replay(f)),
+		}
+	}
+	for _, w := range triage.Warnings(r) {
+		record.Deviations = append(record.Deviations, describe(&w, assess.Warned))
+	}
 	if len(r.Others) == 0 {
 		return record
 	}
 	for _, f := range r.Split() {
-		record.Failures = append(record.Failures, failureRecord{
-			ID: f.ID, Verdict: string(f.Verdict), Property: f.Property, Code: f.Code, Detail: f.Detail, Fields: f.Fields,
-			Site: signature.Site(f.Stack, f.Fatal), Event: f.Event, AtS: f.At.Seconds(), After: f.After,
-			Known: known.Match(triage.SymptomOf(&f)) != nil, Replay: s.ForOthers(m.Replay(&f)),
-		})
+		record.Failures = append(record.Failures, describe(&f, string(f.Verdict)))
 	}
 	return record
 }

@@ -13,7 +13,6 @@ import (
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/util/cmdline"
-	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -40,16 +39,8 @@ func (t *Table) printRulesSummary(s console.Streams, took string, outcome obliga
 	if t.unread != nil {
 		summary = assess.NoReads + "; " + summary
 	}
-	skipped := t.SkippedStages()
-	if s.Brevity > 0 && len(skipped) > 1 { // the table names them
-		skipped = []string{phrase.Count(len(skipped), "stage")}
-	}
-	if rest := append(t.UntestedAreas(), skipped...); len(rest) > 0 {
-		whole := fmt.Sprintf("%s; also %v: %s", summary, obligation.NotShown, strings.Join(rest, ", "))
-		// The table says so too, and a failure claims no coverage.
-		if s.Brevity == 0 || outcome != obligation.Violation || console.ColumnsOf(word+": "+whole) <= console.ScreenColumns {
-			summary = whole
-		}
+	if rest := append(t.UntestedAreas(), t.SkippedStages()...); len(rest) > 0 {
+		summary += fmt.Sprintf("; also %v: %s", obligation.NotShown, strings.Join(rest, ", "))
 	}
 	if t.Skips(assess.FaultFreeFailed) {
 		summary = assess.FaultFreeFailed.String() + ", so nothing else was tested"
@@ -57,12 +48,7 @@ func (t *Table) printRulesSummary(s console.Streams, took string, outcome obliga
 	if t.Skips(assess.FailedAgain) {
 		summary = "a run of the last result fails again, so nothing else was tested"
 	}
-	format := "\n%s: %s (%s)\n"
-	if s.Brevity > 0 && console.ColumnsOf(word+": "+summary+" ("+took+")") > console.ScreenColumns {
-		format = "\n%[3]s\n%[1]s: %[2]s\n"
-	}
-	s.Brevity = 0 // the verdict stays on the last line
-	s.Printf(format, s.Paint(color, word), summary, took)
+	s.Printf("\n%s%s: %s (%s)\n", s.Paint(color, word), withWarnings(countWarnings(t.Account())), summary, took)
 }
 
 // ruleSteps gives a step for each rule and activity that is not shown, unless it is among the steps already.

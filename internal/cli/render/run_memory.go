@@ -60,7 +60,7 @@ func (r *Runner) remember(interrupted bool, d obligation.Decision) {
 	found := r.findings()
 	var text, records bytes.Buffer
 	whole := *r
-	whole.f.JSON, r.failed.listSeeds, r.table.remembered = false, true, true
+	whole.f.JSON, r.table.remembered = false, true
 	whole.print(r.s.Into(&text), interrupted, d)
 	for _, record := range r.records {
 		if !r.keepsRecords() || r.s.Into(&records).PrintJSON(record) != nil {

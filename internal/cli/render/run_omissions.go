@@ -21,7 +21,7 @@ func printOmissions(s console.Streams, a *assess.Record) {
 		parts = append(parts, strings.Join(o.What, ", ")+" ("+o.Remedy+")")
 	}
 	if parts != nil {
-		s.Printf("%v, because no run had them: %s\n", obligation.NotShown, strings.Join(parts, "; "))
+		s.Printf("%v: %s\n", obligation.NotShown, strings.Join(parts, "; "))
 	}
 	if a.Locks != nil {
 		s.Printf("thread races: %v\n", a.Locks)

@@ -1,7 +1,6 @@
 package render
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"maps"
@@ -26,15 +25,13 @@ func (r *Runner) Report(skipped map[string][]string) error {
 		t.unread = t.UncheckedReads()
 	}
 	decision := r.campaign.Decide()
+	r.failed.listSeeds, r.failed.warnings = true, withCommands(r.s, f.Mutant, t.Account().Deviations)
 	r.remember(interrupted, decision)
-	r.failed.brief = r.campaign.Default && !f.Details && len(t.Rules()) > 0
-	r.failed.listSeeds, r.failed.remembered = !r.failed.brief, t.remembered
-	out := r.s.ForReport(f.JSON)
-	lists := f.Details || f.Coverage || r.s.ListsUnchecked()
-	if r.campaign.Default && !f.JSON && !lists {
-		out.Brevity = r.fitToScreen(out, interrupted, decision)
+	if out := r.s.ForReport(f.JSON); f.Details || f.JSON || f.Coverage || r.s.ListsUnchecked() {
+		r.print(out, interrupted, decision)
+	} else {
+		r.printShort(out, interrupted, decision)
 	}
-	r.print(out, interrupted, decision)
 	if f.JUnit != "" {
 		suite := t.junit(r.s, f.Mutant)
 		suite.addSkipped(skipped)
@@ -47,26 +44,7 @@ func (r *Runner) Report(skipped map[string][]string) error {
 	return cmp.Or(r.unwritten, console.End(console.ExitOf(decision)))
 }
 
-// fitToScreen returns the least brevity with which the report fits, or else the greatest.
-func (r *Runner) fitToScreen(out console.Streams, interrupted bool, d obligation.Decision) console.Brevity {
-	limit := console.ScreenLines
-	if len(r.failed.Groups) == 0 {
-		limit = min(limit, console.PassLines+len(r.table.stageLines(0)))
-	}
-	for out.Brevity = console.MergePasses; out.Brevity < console.MergeFailures; out.Brevity++ {
-		if out.Brevity == console.MergeIncomplete { // only a full screen justifies leaving warnings out
-			limit = console.ScreenLines
-		}
-		var draft bytes.Buffer
-		out.Out, out.Err = &draft, &draft
-		r.print(out, interrupted, d)
-		if console.RowsOf(draft.String()) <= limit {
-			break
-		}
-	}
-	return out.Brevity
-}
-
+// print prints the whole result, for --details.
 func (r *Runner) print(out console.Streams, interrupted bool, d obligation.Decision) {
 	f, t, sum, took := r.f, r.table, r.campaign.Summary, r.progress.Took(interrupted)
 	if !f.JSON {
@@ -74,6 +52,7 @@ func (r *Runner) print(out console.Streams, interrupted bool, d obligation.Decis
 		t.printResults(out)
 	}
 	t.PrintUntold(out)
+	PrintWarnings(out, f.Mutant, t.Account())
 	if !t.AnyFailed() && !interrupted {
 		printOmissions(out, r.assessment)
 	}
@@ -81,6 +60,7 @@ func (r *Runner) print(out console.Streams, interrupted bool, d obligation.Decis
 	if !hasRules {
 		totals := maps.Clone(t.Totals())
 		totals[unreachedState] = uint64(len(t.Unreached()))
+		totals[warningCount] = uint64(len(t.Account().NewWarnings()))
 		printOutcome(out, took, t.Virtual(), totals, d.Outcome)
 	}
 	PrintUnmet(out, d)

@@ -2,7 +2,6 @@ package render
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -14,26 +13,18 @@ import (
 	"raftsim/scenarios"
 )
 
-// ruleLines returns the lines of the rules. A rule with a warning always has its own.
-func (t *Table) ruleLines(b console.Brevity) []assess.Line {
-	var lines, warned []assess.Line
+// ruleLines returns the lines of the first stage's rules.
+func (t *Table) ruleLines() (lines []assess.Line) {
 	for _, r := range t.Rules() {
-		switch {
-		case r.Stage() != "":
-		case b > 0 && r.Evidence.Warning != "":
-			warned = append(warned, r.Line())
-		default:
+		if r.Stage() == "" {
 			lines = append(lines, r.Line())
 		}
 	}
-	if b >= console.MergePasses {
-		lines = mergePassed(lines, rule.Held, "rule")
-	}
-	return append(shareLines(mergeLines(lines, "rule", b), "rule"), warned...)
+	return shareLines(lines, "rule")
 }
 
 // stageLines returns the lines of the later stages. The stages that did not start share one.
-func (t *Table) stageLines(b console.Brevity) (lines []assess.Line) {
+func (t *Table) stageLines() (lines []assess.Line) {
 	skipped, reason := t.SkippedStages(), ""
 	var files []assess.Line
 	for _, r := range t.Rows {
@@ -47,9 +38,7 @@ func (t *Table) stageLines(b console.Brevity) (lines []assess.Line) {
 			lines = append(lines, r.Line())
 		}
 	}
-	// Lines are merged first, because a line that stands for several tests must not be counted as one.
-	lines = shareLines(mergeLines(lines, "later-stage test", b), "test")
-	files = mergeLines(mergePassed(files, assess.Passed, "scenario"), "scenario", b)
+	lines, files = shareLines(lines, "test"), mergePassed(files, assess.Passed, "scenario")
 	lines = append(lines, shareLines(files, "scenario")...)
 	switch len(skipped) {
 	case 0:
@@ -82,30 +71,6 @@ func mergePassed(lines []assess.Line, outcome, noun string) []assess.Line {
 		merged.Text = "all that are not listed below"
 	}
 	return slices.Insert(rest, 0, merged)
-}
-
-// mergeLines replaces the lines that share an outcome by one that names them, as far as the brevity calls for it.
-func mergeLines(lines []assess.Line, noun string, b console.Brevity) (merged []assess.Line) {
-	// A test that did not run keeps its own line, which says why.
-	key := func(l assess.Line) string { return fmt.Sprint(l.Label(), l.Outcome == assess.NotRun) }
-	names := map[string][]string{}
-	for _, l := range lines {
-		passed := l.Outcome == assess.Passed || l.Outcome == rule.Held
-		if b >= console.MergeIncomplete && l.Incomplete() || b >= console.MergeBugs && passed || b >= console.MergeFailures {
-			names[key(l)] = append(names[key(l)], cmp.Or(l.Name, l.Title))
-		}
-	}
-	for _, l := range lines {
-		switch all := names[key(l)]; {
-		case len(all) < 2:
-			merged = append(merged, l)
-		case !slices.ContainsFunc(merged, func(m assess.Line) bool { return key(m) == key(l) }):
-			title := phrase.Count(len(all), noun)
-			text := strings.Join(all, ", ")
-			merged = append(merged, assess.Line{Title: title, Outcome: l.Outcome, State: l.State, Text: text})
-		}
-	}
-	return merged
 }
 
 // shareLines replaces the lines that were untested for one reason by a single line. noun says what they stand for.
@@ -145,15 +110,7 @@ func PrintLines(s console.Streams, lines []assess.Line) {
 	}
 	title, outcome := ToTheLeft(titles), ToTheLeft(outcomes)
 	for _, l := range lines {
-		text, indent := l.Text, console.ColumnsOf("  "+title("")+"  "+outcome("")+"  ")
-		distracts := s.Brevity > 0 && l.Incomplete() && slices.Contains(outcomes, assess.Failed)
-		switch {
-		case l.Name != "" && (s.Brevity >= console.ClipReasons || distracts), s.Brevity >= console.MergeFailures:
-			text = console.ClipLine(text, console.ScreenColumns-indent)
-		case s.Brevity > 0:
-			text = strings.Join(console.BreakLine(text, console.ScreenColumns-indent), "\n"+strings.Repeat(" ", indent))
-		}
-		s.Printf("  %s  %s  %s\n", title(l.Title), s.Paint(outcomeColor(l.Outcome), outcome(l.Label())), text)
+		s.Printf("  %s  %s  %s\n", title(l.Title), s.Paint(outcomeColor(l.Outcome), outcome(l.Label())), l.Text)
 	}
 }
 

@@ -20,16 +20,6 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-func TestMergedLinesNameEveryIncompleteTest(t *testing.T) {
-	lines := []assess.Line{
-		{Name: "a", Outcome: rule.Partly}, {Name: "b", Outcome: assess.Failed}, {Name: "c", Outcome: rule.Partly},
-		{Name: "d", Outcome: rule.NotProvoked},
-	}
-	require.Equal(t, lines, mergeLines(lines, "rule", console.ClipReasons))
-	want := []assess.Line{{Title: "3 rules", Outcome: rule.Partly, Text: "a, c, d"}, lines[1]}
-	require.Equal(t, want, mergeLines(lines, "rule", console.MergeIncomplete))
-}
-
 func TestListOfChecksIsWrapped(t *testing.T) {
 	plan := obligation.Plan{{Key: obligation.Key{Kind: obligation.Part, Name: "refinement"}, Reason: "no log"}}
 	for _, name := range script.Properties() {
@@ -40,7 +30,9 @@ func TestListOfChecksIsWrapped(t *testing.T) {
 	require.Greater(t, console.ColumnsOf(checks.Summary()), console.ScreenColumns)
 	var out strings.Builder
 	printChecks(console.Streams{Out: &out, Unchecked: new(false)}, &checks)
-	require.Equal(t, strings.Count(out.String(), "\n"), console.RowsOf(out.String()), out.String())
+	for line := range strings.SplitSeq(out.String(), "\n") {
+		require.LessOrEqual(t, console.ColumnsOf(line), console.ScreenColumns)
+	}
 }
 
 func TestSharedLineNamesAFewTestsThatDidNotRun(t *testing.T) {
@@ -64,22 +56,20 @@ func TestMergedLinesCountEveryLaterTest(t *testing.T) {
 		if row.Stage() == "" {
 			continue
 		}
-		// Two reasons alternate, so lines are merged both by reason and by outcome.
+		// Two reasons alternate, so the tests share two lines.
 		row.Runs, row.Case.Rule, row.Case.Trial = 1, &rule.Rule{}, nil
 		row.Evidence = rule.Evidence{Reason: "reason " + strconv.Itoa(tests%2)}
 		tests++
 	}
-	for b := range console.MergeFailures + 1 {
-		var out strings.Builder
-		table.printResults(console.Streams{Out: &out, Brevity: b})
-		counted := 0
-		for _, m := range regexp.MustCompile(`(\d+) (later-stage )?tests`).FindAllStringSubmatch(out.String(), -1) {
-			n, err := strconv.Atoi(m[1])
-			require.NoError(t, err)
-			counted += n
-		}
-		require.Equal(t, tests, counted, "brevity %d:\n%s", b, &out)
+	var out strings.Builder
+	table.printResults(console.Streams{Out: &out})
+	counted := 0
+	for _, m := range regexp.MustCompile(`(\d+) tests`).FindAllStringSubmatch(out.String(), -1) {
+		n, err := strconv.Atoi(m[1])
+		require.NoError(t, err)
+		counted += n
 	}
+	require.Equal(t, tests, counted, out.String())
 }
 
 // What a core has no method for is one line for each method, however many scenarios ask for it.
@@ -103,8 +93,9 @@ func TestMissingMethodsAreToldOnce(t *testing.T) {
 	table.PrintUntold(console.Streams{Err: &err,
 		Program: console.Program{Subject: &subject.Subject{Name: "mini", Version: "v0"}}})
 	require.Equal(t,
-		"not shown with mini v0: join, remove, in 2 scenarios that passed: its core has no ChangeMembers (add that method)\n"+
-			"not shown with mini v0: transfer, in 2 scenarios that passed: its core has no TransferLeader (add that method)\n",
+		"not tested with mini v0: join, remove, in 2 scenarios that passed: "+
+			"its core has no ChangeMembers (add that method)\n"+
+			"not tested with mini v0: transfer, in 2 scenarios that passed: its core has no TransferLeader (add that method)\n",
 		err.String())
 }
 

@@ -5,9 +5,9 @@ import (
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/outline"
+	"raftsim/internal/cli/render"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/report"
-	"raftsim/internal/explain/words"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
@@ -21,11 +21,7 @@ func explain(s console.Streams, again *scenarios.Replay, r *scenarios.Result) *s
 	if len(x.Lines) == 0 {
 		return &x
 	}
-	finding := x.Summary
-	if console.ColumnsOf(finding) > console.ScreenColumns && strings.Contains(words.Unreferenced(finding), "; ") {
-		finding = strings.Replace(finding, "; ", ";\n  ", 1)
-	}
-	s.Printf("%s", s.Paint(console.Red, finding))
+	s.Printf("%s", s.Paint(console.Red, render.BreakFinding(x.Summary)))
 	if r.Verdict == scenarios.Pass {
 		s.Printf("\nas expected, %s fails: the scenario requires this violation, so the run passes", r.Property)
 	}
@@ -36,12 +32,16 @@ func explain(s console.Streams, again *scenarios.Replay, r *scenarios.Result) *s
 	if again.ComparesRuns() {
 		x = refine(s, again, &x)
 	}
-	for _, section := range x.Sections() {
-		s.Printf("%s:\n  %s\n", section.Title, strings.Join(section.Lines, "\n  "))
-	}
+	printSections(s, &x.Context)
 	s.Printf("%s omitted; --trace prints all, --step steps through them, --open shows the run in a browser\n",
 		phrase.Count(x.LeftOut, "other event"))
 	return &x
+}
+
+func printSections(s console.Streams, c *narrative.Context) {
+	for _, section := range c.Sections() {
+		s.Printf("%s:\n  %s\n", section.Title, strings.Join(section.Lines, "\n  "))
+	}
 }
 
 // refine makes the comparisons, and prints the cause and the rule if they differ from those of the draft.

@@ -37,6 +37,7 @@ type replayFlags struct {
 	at      option.Optional[time.Duration]
 	event   option.Optional[uint64]
 	json    bool
+	details bool
 	history option.Optional[string]
 	data    option.Optional[string]
 	calls   option.Optional[string]
@@ -59,7 +60,7 @@ func Command(s console.Streams, options scenarios.Options) *cobra.Command {
 		Use:   "replay [FILE] [--seed N]",
 		Short: "Replay one run and explain it",
 		Long: `Replay one run of a scenario. If it fails, print the cause and the events that led to it. If it
-passes, print a short timeline of faults, elections and membership changes.
+passes, explain its first warning, or else print a timeline of faults, elections and membership changes.
 
 The same file, seed, subject and raftsim version give the same run. Native programs also depend on
 their libraries and the CPU model. --seed is optional if the file has only one seed. If the file
@@ -105,6 +106,7 @@ each branch N times with different random choices, and counts the reruns that fa
 		},
 	}
 	f.Selection.Add(cmd)
+	cmd.Flags().BoolVar(&f.details, "details", false, "also print the other faults, the checks and the fingerprint")
 	f.log.add(cmd)
 	cmd.Flags().BoolVar(&f.trace, "trace", false, "print every event and its cause")
 	cmd.Flags().BoolVar(&f.step, "step", false, "step through the events interactively")
@@ -215,10 +217,16 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 	if f.json || f.summarizes() || f.report.Wanted() {
 		mutant.Compare(again, file, seed)
 	}
-	if !f.json {
+	outcome, explained := outcomeOf(&res), ""
+	if f.isShort(s) {
+		explained = f.printShort(s, &run, &res, again, &timeline)
+	} else if !f.json {
 		f.print(s, &run, &res, again, &timeline)
-	} else if err := f.printJSON(s, run.File, &res, again, details); err != nil {
+	} else if err := f.printJSON(s, run.File, outcome, again, details); err != nil {
 		return err
+	}
+	if !f.json {
+		f.printOdds(s, again)
 	}
 	if f.history.Given {
 		err := userfile.Write(f.history.Value, func(w io.Writer) error { return verdict.EncodeHistory(w, &res) })
@@ -226,7 +234,7 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 			return err
 		}
 	}
-	if f.picture.Given || res.Property == script.Linearizability {
+	if f.picture.Given || res.Property == script.Linearizability && !f.isShort(s) {
 		if err := render.DrawHistory(s, f.picture.Value, res.Linearizability); err != nil {
 			return err
 		}
@@ -241,7 +249,11 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 	if (run.LacksFailure(s, &res) || run.LostFailure(s, &res, &f.mutant)) && res.Verdict == scenarios.Pass {
 		same.Miss("a different run that passes says nothing about the recorded failure", "")
 	}
-	return console.End(console.ExitOf(assess.DecideRun(&res, same)))
+	d := assess.DecideRun(outcome, same)
+	if f.isShort(s) {
+		render.ConcludeReplay(s, &run, outcome, d, &f.mutant, explained)
+	}
+	return console.End(console.ExitOf(d))
 }
 
 // summarizes reports whether no flag asks for a detailed view in place of the explanation or timeline.
@@ -262,7 +274,8 @@ func (f *replayFlags) print(s console.Streams, run *load.Run, r *scenarios.Resul
 	if f.summarizes() && f.source.event == 0 && again.Violated() {
 		x = explain(s, again, r)
 	}
-	render.Describe(s, run.File, r, run.Generated(), x != nil && len(x.Lines) > 0)
+	render.Describe(s, run.File, outcomeOf(r), run.Generated(), x != nil && len(x.Lines) > 0)
+	render.PrintRunWarnings(s, outcomeOf(r), &f.mutant, "")
 	switch {
 	case !f.summarizes() || r.Verdict == scenarios.Error:
 	case f.source.event != 0:
@@ -273,6 +286,9 @@ func (f *replayFlags) print(s console.Streams, run *load.Run, r *scenarios.Resul
 		printTimeline(s, timeline)
 		f.source.print(s, again, nil)
 	}
+}
+
+func (f *replayFlags) printOdds(s console.Streams, again *scenarios.Replay) {
 	if odds := findOdds(s, again, f.odds); odds != nil {
 		s.Printf("%s\n", odds)
 	}

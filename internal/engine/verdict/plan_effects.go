@@ -189,8 +189,9 @@ func (r *Run) settleFailover() {
 // noteUnseenState adds the gaps that no plan can foresee.
 func (r *Run) noteUnseenState() {
 	if wiped := r.watch.Strangers(); len(wiped) > 0 && (r.expect.replicas || r.expect.membership) {
-		r.effect(failure.List(wiped), "").Miss("wiped and never added again, so its state was not checked",
-			"add a join for it")
+		o := r.effect(failure.List(wiped), "")
+		o.Incidental = true
+		o.Miss("wiped and never added again, so its state was not checked", "add a join for it")
 	}
 	if r.replication.missing(r) {
 		r.effect(noeffect.Replication, "").Miss(

@@ -93,7 +93,7 @@ func TestFaultThatDoesNothingIsAGap(t *testing.T) {
 		entry.Action = script.Restart{Nodes: entry.On} // they are running
 		entry.Trigger = script.Trigger{Kind: script.At, From: entry.Trigger.From}
 		_, gaps := assessed(f, seed, scenarios.Options{})
-		require.Contains(t, fmt.Sprint(gaps), fmt.Sprintf("not shown: line %d: restart", entry.Position.Line))
+		require.Contains(t, fmt.Sprint(gaps), fmt.Sprintf("not tested: line %d: restart", entry.Position.Line))
 	}
 }
 

@@ -96,7 +96,8 @@ func TestBugsAtTheInterface(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			output := raftsim(t, 1, layouts["6.5840"].write(t, c.old, c.new), "replay rules/snapshot-recovery --seed 1")
+			output := raftsim(t, 1, layouts["6.5840"].write(t, c.old, c.new),
+				"replay rules/snapshot-recovery --seed 1 --details")
 			require.Regexp(t, c.want, output)
 			require.NotContains(t, output, "_gen.go")
 		})
@@ -132,11 +133,11 @@ func TestUnfinishedSolutionIsIncomplete(t *testing.T) {
 	polling := []string{"return &Raft{n}", "go func() { for { n.mu.Lock(); n.mu.Unlock() } }(); return &Raft{n}"}
 	onlyElections := slices.Concat(withoutReplication, withoutPersistence, polling)
 	for want, edits := range map[string][]string{
-		"; also not shown: log compaction":                          nil,
-		"; also not shown: replication, durability, log compaction": onlyElections,
+		"; also not tested: log compaction":                          nil,
+		"; also not tested: replication, durability, log compaction": onlyElections,
 	} {
-		output := raftsim(t, 0, layouts["relative"].write(t, edits...), "run --effort quick")
-		require.Regexp(t, "\nincomplete: .*"+want, output)
+		output := raftsim(t, 0, layouts["relative"].write(t, edits...), "run --effort quick --details")
+		require.Regexp(t, "\nincomplete.*"+want, output)
 		require.NotContains(t, output, "polls the clock")
 	}
 }
@@ -151,8 +152,8 @@ func TestCorrectSolutionPassesTheDefaultRun(t *testing.T) {
 	service := layouts["raft1"].writeService(t)
 	require.NoError(t, os.Mkdir(service+"/../shardkv1", 0o755))
 	output := buildCommand(t)(t, 0, filepath.Dir(service), "run --details --cover "+profile)
-	require.Regexp(t, `(?s)because no run had them:.*raftsim\s+run\s+--lab\s+\S+kvraft1.*sharding`, output)
-	require.Contains(t, output, "\npass: ")
+	require.Regexp(t, `(?s)\nnot tested:.*raftsim\s+run\s+--lab\s+\S+kvraft1.*sharding`, output)
+	require.Regexp(t, `\npass\b`, output)
 	require.NotRegexp(t, unusableAdvice, output)
 	covered, err := os.ReadFile(profile)
 	require.NoError(t, err)
@@ -165,7 +166,7 @@ func TestStallIsNoDeadlock(t *testing.T) {
 	tier.Require(t, tier.CI)
 	raftsim, l := buildCommand(t), layouts["6.5840"]
 	slow := []string{"time.Second / 2, electionMax: time.Second", "time.Second, electionMax: 1500 * time.Millisecond"}
-	const stall = "run interrupt/write/leader-locks-in-raft-lock/stall --seeds 1..2"
+	const stall = "run interrupt/write/leader-locks-in-raft-lock/stall --seeds 1..2 --details"
 	raftsim(t, 0, l.write(t, slow...), stall)
 
 	// Start never returns if it had to wait for its lock.

@@ -106,7 +106,7 @@ func TestBugsInTheService(t *testing.T) {
 				tier.Require(t, tier.All)
 			}
 			dir := layouts[c.layout].writeService(t, c.old, c.new)
-			require.Contains(t, raftsim(t, 1, dir, "run --seed 1 rules/"+c.rule), c.want)
+			require.Contains(t, raftsim(t, 1, dir, "run --details --seed 1 rules/"+c.rule), c.want)
 		})
 	}
 	t.Run("a clerk that stays with its own node", func(t *testing.T) {
@@ -119,6 +119,6 @@ func TestBugsInTheService(t *testing.T) {
 	t.Run("a gap beneath the service", func(t *testing.T) {
 		l := layouts["6.5840"]
 		dir := l.addService(t, l.write(t, "applyCh <- m", "if m.CommandIndex != 30 { applyCh <- m }"))
-		require.Contains(t, raftsim(t, 1, dir, "run --seed 1 rules/snapshots"), "applied index 31 after index 29")
+		require.Contains(t, raftsim(t, 1, dir, "run --details --seed 1 rules/snapshots"), "applied index 31 after index 29")
 	})
 }

@@ -96,7 +96,7 @@ func TestHarnessAgreesWithTheTester(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			line := "run --seed 1 rules/" + c.rule
+			line := "run --details --seed 1 rules/" + c.rule
 			if c.accepts != "" {
 				raftsim(t, 0, withTester(t, c.accepts, c.edits...), line)
 			}
@@ -111,7 +111,7 @@ func TestVariadicMakeAndReusedReply(t *testing.T) {
 		"applyCh chan ApplyMsg)", "applyCh applies, options ...bool)",
 		"type Raft struct", "type applies chan<- ApplyMsg\ntype Raft struct",
 		"	if !ends[", "	if p, ok := reply.(*appendReply); ok { p.ConflictIndex = 1 }\n	if !ends[")
-	output := buildCommand(t)(t, 0, dir, "run --seed 1 rules/power-failure")
+	output := buildCommand(t)(t, 0, dir, "run --details --seed 1 rules/power-failure --details")
 	require.Contains(t, output, `Call("Raft.AppendEntries") kept an old value in the reply's field ConflictIndex`)
 }
 

@@ -26,7 +26,10 @@ const (
 )
 
 // String returns the label of the state in printed results.
-func (s State) String() string { return cmp.Or(string(s), "not shown") }
+func (s State) String() string { return cmp.Or(string(s), "not tested") }
+
+// Recorded returns the released name of the state in JSON.
+func (s State) Recorded() string { return cmp.Or(string(s), "not shown") }
 
 // Kind says which part of a test an obligation stands for.
 type Kind string
@@ -98,6 +101,8 @@ type Obligation struct {
 	Waived bool `json:"waived,omitempty"`
 	// LacksMethod is set if an action needed a method that the subject's core does not have.
 	LacksMethod bool `json:"lacks_method,omitempty"`
+	// Incidental is set if the obligation exists only in the runs that miss it, so that no other run can show it.
+	Incidental bool `json:"incidental,omitempty"`
 	// Varies is set if this run lacks evidence that another seed may have. If one does, the gap does not count against
 	// a pass.
 	Varies bool `json:"varies,omitempty"`

@@ -40,7 +40,7 @@ var explanations = []explained{
 	{"only-terms-compared", rule.UpToDate, failure.RuleUpToDate, ""},
 	{"all-votes-awaited", "cases/leader-failure", words.Wins, "received a majority"},
 	{"no-second-election", "failover", words.Retries, ""},
-	{"step-back-clears-vote", rule.OneVote, failure.RuleOneVote, ""},
+	{"step-back-clears-vote", rule.OneVote + "-five-nodes", failure.RuleOneVote, ""},
 	{"winner-clears-vote", rule.OneVote, failure.RuleOneVote, ""},
 	{"refusal-counted", rule.MajorityElects, failure.RuleMajorityVotes, ""},
 	{"follower-counts-votes", rule.LateVotes, failure.RuleMajorityVotes, ""},

@@ -42,6 +42,10 @@ func (n *node) onAppend(request appendRequest) appendReply {
 	if winnerIgnored.on && n.role == candidate && request.Term == n.term {
 		return appendReply{Term: n.term}
 	}
+	if voteNamesLeader.on && n.role == candidate && request.Term == n.term {
+		n.votedFor = request.LeaderID
+		n.saveTerm()
+	}
 	n.follow(request.Term)
 	if appendRace.on {
 		n.relock()

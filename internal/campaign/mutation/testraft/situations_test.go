@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -30,7 +31,7 @@ var (
 // revealing gives, for each bug, its rule and the situation that reveals it.
 var revealing = map[string][2]string{
 	"vote-cleared":              {rule.OneVote, "rival(s) asked a voter after the winner's first append"},
-	"step-back-clears-vote":     {rule.OneVote, "rival(s) asked a defeated candidate for its vote"},
+	"step-back-clears-vote":     {rule.OneVote, "third candidate(s) asked a defeated candidate for its vote"},
 	"own-vote-unrecorded":       {rule.OneVote, "rival(s) asked a defeated candidate for its vote"},
 	"same-candidate-id":         {rule.OneVote, "rival(s) asked a node that had already voted"},
 	"winner-clears-vote":        {rule.DurableVotes, "rival(s) asked a restarted leader for its vote"},
@@ -118,6 +119,9 @@ func runRule(t *testing.T, under *subject.Subject, name string, seed uint64) sce
 	require.NoError(t, err)
 	r := f.Run(seed, scenarios.Options{Subject: under})
 	require.NotEqual(t, scenarios.Error, r.Verdict, r.Line())
+	if name == rule.OneVote && votesForLeader(&r) { // as the runner does
+		return runRule(t, under, path.Base(cases.ThreeCandidates), seed)
+	}
 	return r
 }
 

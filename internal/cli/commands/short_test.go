@@ -1,0 +1,154 @@
+package commands
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	wirecheck "raftsim/internal/wire/check"
+	"raftsim/raft"
+	"raftsim/scenarios"
+	"raftsim/sim"
+)
+
+// requireShort checks the size and the words of a default result, and returns its last line.
+func requireShort(t *testing.T, out string, most int) string {
+	t.Helper()
+	lines := strings.Split(strings.TrimSuffix(out, "\n"), "\n")
+	require.LessOrEqual(t, len(lines), most, out)
+	require.NotRegexp(t, `…|not shown|exemption|obligation|the subject|\bstages?\b|\bshapes?\b|situation`, out)
+	return lines[len(lines)-1]
+}
+
+func TestShortPassSaysWhatWasTested(t *testing.T) {
+	inFolder(t, map[string]string{"calm.yaml": calm, "idle.yaml": "duration: 1s\nseeds: 1\n"})
+	got := mysim(t, correctSubject(), "run", "--effort", "quick")
+	require.Regexp(t, `^PASS \(\d+ runs in `, requireShort(t, got.out, 12))
+	require.Regexp(t, `^tested: +elections, log replication, crash recovery`, got.out)
+	require.Regexp(t, `\nnot tested: .*--effort normal`, got.out)
+
+	got = mysim(t, correctSubject(), "run", "--effort", "quick", "--skip-faults", "crash")
+	require.NotRegexp(t, `(?m)^tested:.*crash recovery`, got.out)
+	require.Regexp(t, `\nnot tested: .*crashes(?s:.*)\nINCOMPLETE: no failure, but no test of crash recovery `, got.out)
+
+	require.Contains(t, raftsim(t, "run", "calm.yaml").out, " reads and writes are linearizable")
+	require.NotContains(t, raftsim(t, "run", "idle.yaml").out, "linearizable")
+}
+
+func TestWhatCannotExistIsNoGap(t *testing.T) {
+	inFolder(t, nil)
+	under := correctSubject()
+	require.Contains(t, mysim(t, under, "run", "--effort", "quick").out, "new addresses")
+	under.Declared.Inapplicable = []string{"move"}
+	require.NotContains(t, mysim(t, under, "run", "--effort", "quick").out, "new addresses")
+}
+
+func TestResultWithManyBugsFitsAScreen(t *testing.T) {
+	inFolder(t, nil)
+	under := costlySubject(func(id raft.NodeID, world *sim.World) {
+		if world.Boots(id) > 1 {
+			panic(fmt.Sprintf("bug%c %s", 'a'+rune(world.Event()%26), strings.Repeat("with a long message ", 8)))
+		}
+	})
+	got := mysim(t, under, "run")
+	require.Equal(t, console.ExitViolation, got.code)
+	require.Regexp(t, `^FAIL: no-panic/panic and \d+ other failures `, requireShort(t, got.out, 40))
+	next := regexp.MustCompile(`replay: +go run \S+ (.*)`).FindStringSubmatch(got.out)[1]
+	bug := regexp.MustCompile(`bug[a-z] with`)
+	require.Equal(t, bug.FindString(got.out), bug.FindString(mysim(t, under, strings.Fields(next)...).out))
+}
+
+func TestShortFailureStatesItsFindingOnce(t *testing.T) {
+	inFolder(t, map[string]string{"calm.yaml": calm})
+	first := running(t.Context(), runs(runFlags{first: true, options: lying()}, "calm.yaml"))
+	require.Regexp(t, `^FAIL: linearizability/`, requireShort(t, first.out, 10))
+	require.Equal(t, 1, strings.Count(first.out, "raftsim "), "one next command")
+
+	finding, _, _ := strings.Cut(first.out, "\n")
+	replayed := running(t.Context(), replays(lying(), "calm.yaml"))
+	require.Equal(t, 1, strings.Count(replayed.out, finding), replayed.out)
+	require.Regexp(t, `\nafter a fix: raftsim retest .*\n\nFAIL: linearizability/.*\n$`, replayed.out)
+	require.NotContains(t, replayed.out, "fingerprint")
+	require.Contains(t, running(t.Context(), replays(lying(), "calm.yaml", "--details")).out, "fingerprint")
+}
+
+func TestUnfinishedRepeatIsOneGap(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": `name: x
+duration: 4s
+seeds: 1
+timeline:
+  - repeat: 100
+    timeline:
+      - {at: 0s, await: {name: winner, event: elected}}
+      - {after: winner, for: 50ms, crash: node(winner)}
+`})
+	for _, flag := range []string{"--details", "--details=false"} {
+		out := raftsim(t, "run", "x.yaml", flag).out
+		require.Equal(t, 1, strings.Count(out, "not tested"), out)
+		require.Regexp(t, `lines 7 and 8: only \d+ of 100 rounds took place`, out)
+	}
+}
+
+const warningID = "durable-promises/second-vote-for-leader"
+
+// warning returns options with which every run gets a warning, after an assertion has failed if fails is set.
+func warning(fails bool) scenarios.Options {
+	return scenarios.Options{Script: func(r *scenarios.Run) {
+		r.At(500*time.Millisecond, func() {
+			if fails {
+				r.Watch().Report(&failure.Kind{Check: script.Assertion, Code: "mine", Detail: "false"}, failure.Fields{})
+			}
+			observe.Warn(r.Watch(), wirecheck.VoteForLeader, failure.Fields{Node: 1, Peer: 1, Other: 2, Term: 1})
+		})
+	}}
+}
+
+func TestWarningAppearsOnceInEveryOutput(t *testing.T) {
+	inFolder(t, map[string]string{
+		"calm.yaml": calm, "known.yaml": "- {check: durable-promises, code: second-vote-for-leader}",
+	})
+	const command = "raftsim replay calm.yaml --seed 1 --failure " + warningID
+	f := runFlags{options: warning(false)}
+	f.junit.Value = "r.xml"
+	got := running(t.Context(), runs(f, "calm.yaml"))
+	require.Zero(t, got.code)
+	require.Regexp(t, `^PASS with 1 warning \(4 runs`, requireShort(t, got.out, 10))
+	require.Equal(t, 1, strings.Count(got.out, "refuses every other candidate\n"), got.out)
+	require.Contains(t, got.out, command)
+	report, err := os.ReadFile("r.xml")
+	require.NoError(t, err)
+	require.Contains(t, string(report), "warning in 4 runs: "+warningID)
+
+	f.json = true
+	got = running(t.Context(), runs(f, "calm.yaml"))
+	require.Equal(t, command, records(t, got.out)[0].Deviations[0].Replay)
+	require.Contains(t, got.err, "all passed, with 1 warning")
+
+	f.json, f.known.Value = false, "known.yaml"
+	got = running(t.Context(), runs(f, "calm.yaml"))
+	require.NotContains(t, got.out, "warning")
+	require.Contains(t, got.out, warningID+" in 4 runs")
+}
+
+func TestReplayExplainsAWarningWithoutFailing(t *testing.T) {
+	inFolder(t, map[string]string{"calm.yaml": calm})
+	for selection, last := range map[string]string{"": "PASS with 1 warning", warningID: "WARNING: " + warningID} {
+		got := running(t.Context(), replays(warning(false), "calm.yaml", "--failure="+selection))
+		require.Zero(t, got.code, got.err)
+		require.Regexp(t, `^warning: n1 voted (?s:.*)\n`+last+`.*\n$`, got.out)
+	}
+	got := running(t.Context(), replays(warning(false), "calm.yaml", "--failure", warningID, "--json"))
+	require.Equal(t, string(scenarios.Stopped), records(t, got.out)[0].Verdict)
+
+	got = running(t.Context(), replays(warning(true), "calm.yaml", "--failure", warningID))
+	require.Equal(t, console.ExitViolation, got.code, "the warning must not hide an earlier failure")
+}
