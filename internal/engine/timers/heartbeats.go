@@ -84,7 +84,11 @@ func (n *Node) leaderSent(to raft.NodeID, m message) {
 		n.ledAt = p.sent
 		n.checkQuorum()
 		for id := range n.peers {
-			n.checkSilence(raft.NodeID(id))
+			since := n.peers[id].sent
+			// A message that has waited for its connection may be from a leadership that has ended.
+			if since >= n.elected.At && p.sent-since > n.promptBeat && !n.obstructed(to, since, p.sent) {
+				n.checkSilence(raft.NodeID(id))
+			}
 		}
 	}
 }

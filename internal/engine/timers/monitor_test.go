@@ -285,6 +285,19 @@ func TestSilenceOnTheWireNeedsAReachablePeer(t *testing.T) {
 	require.Empty(t, b.codes)
 }
 
+func TestDelayedHeartbeatDoesNotProveLeadership(t *testing.T) {
+	for _, cut := range []bool{false, true} {
+		b := newBench(t, timers.Wire)
+		b.Wrote(&wire.Message{Kind: wire.Append, From: 1, To: 3, Term: 1})
+		b.Delivered(&wire.Message{Kind: wire.AppendReply, From: 3, To: 1, Term: 1, OK: true})
+		if cut {
+			b.world.Faults().Add(&fault.Fault{Kind: "cut", Links: []fault.Link{{From: 1, To: 2}}})
+		}
+		b.after(time.Second).Wrote(&wire.Message{Kind: wire.Append, From: 1, To: 2, Term: 1})
+		require.Equal(t, !cut, slices.Contains(b.codes, "heartbeat-late"))
+	}
+}
+
 func TestSpanHasRestartDeadlineAndExpiry(t *testing.T) {
 	b := newBench(t, timers.Exact)
 	var last timers.Span

@@ -136,6 +136,10 @@ func (n *Node) closeElection(how Ending) {
 	if how == Fired && n.forced {
 		how = Forced
 	}
+	if n.m.evidence == Wire && n.ran(n.restarted().At) > n.settings.ElectionMax &&
+		(n.members == nil || !n.wouldShowCampaign(n.restarted())) {
+		return // it may have fired unseen
+	}
 	n.recordSpan(Election, n.restarted(), n.settings.ElectionMin, n.settings.ElectionMax, how)
 }
 
@@ -145,7 +149,9 @@ func (n *Node) recordHeartbeat(to raft.NodeID) {
 	if n.m.record == nil || since.At < n.elected.At || n.closedAt == n.m.world.Now() {
 		return
 	}
-	if elapsed, _ := n.Elapsed(since.At); elapsed >= interval-n.limits.lag {
+	elapsed, _ := n.Elapsed(since.At)
+	delayed := n.m.evidence == Wire && elapsed > interval*3/2 && n.obstructed(to, since.At, n.m.world.Now())
+	if elapsed >= interval-n.limits.lag && !delayed {
 		n.closedAt = n.m.world.Now()
 		n.recordSpan(Heartbeat, since, interval, interval, Fired)
 	}
