@@ -49,6 +49,9 @@ func Seeds(tb testing.TB) iter.Seq[uint64] {
 func Go(tb testing.TB, args ...string) {
 	tb.Helper()
 	require.NoError(tb, testcache.DependOnModule())
+	if slices.Contains(args, "-trimpath") && !tier.Includes(tb, tier.CI) {
+		tb.Fatal("-trimpath compiles a second standard library; call tier.Require with tier.CI first")
+	}
 	output, err := exec.Command("go", args...).CombinedOutput()
 	require.NoError(tb, err, "%s", output)
 }
