@@ -12,7 +12,7 @@ import (
 
 func runTimeline(t *testing.T, seed uint64, entries string) scenarios.Result {
 	t.Helper()
-	f, err := scenarios.Parse("t.yaml", []byte("name: t\nduration: 9s\ntimeline:"+entries))
+	f, err := scenarios.Parse("t.yaml", []byte("name: t\nduration: 9s\ncluster: {nodes: 4}\ntimeline:"+entries))
 	require.NoError(t, err)
 	return f.Run(seed, scenarios.Options{})
 }
@@ -42,6 +42,7 @@ func TestOutageExcludesTheTimeThatFaultsForce(t *testing.T) {
 	for _, fault := range []string{
 		"crash: all", "crash: leader}, {during: 2s..6s, cut: {from: all, to: all, messages: [RequestVote]}",
 		"crash: leader}, {during: 2s..6s, network: {loss: 99%}",
+		"partition: [[n1, n2], [n3, n4]]}, {during: 2s..3s, crash: leader",
 	} {
 		m := runTimeline(t, 1, " [{during: 2s..6s, "+fault+"}]").Measurements
 		require.Greater(t, m.Failover, 4*time.Second, fault)

@@ -51,6 +51,11 @@ func (p *Play) freeToElect() bool {
 			present = append(present, n.ID)
 		}
 	}
+	for _, a := range present {
+		if slices.ContainsFunc(present, func(b raft.NodeID) bool { return !p.talk(a, b) }) {
+			return false
+		}
+	}
 	isPresent := func(id raft.NodeID) bool { return slices.Contains(present, id) }
 	inside := func(l fault.Link) bool { return isPresent(l.From) && isPresent(l.To) }
 	blocks := func(f *fault.Fault) bool { return f.Open() && slices.ContainsFunc(f.Links, inside) }
