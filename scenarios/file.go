@@ -113,6 +113,7 @@ func Shipped() ([]File, error) {
 // With a prefix, as in "seed-7:fuzz", every seed runs the scenario that seed 7 generates.
 // The name of a scenario may start with [FuzzAround] or [FuzzDeadlines], and may end in settings; see [File.Set].
 // [FuzzTimeouts] takes settings too, and "fuzz-timeouts-on:x.yaml" generates its scenarios on the cluster of a file.
+// The same holds for "fuzz-walks", whose scenarios take one cluster through many activities.
 //
 // "cases/election", "cases/leader-failure", "cases/rapid-timeouts", "cases/late-joiner" and "cases/log-inconsistency"
 // generate a scenario for each subject. So does "rules/" followed by the name of one of Raft's rules, such as
@@ -143,7 +144,7 @@ func loadSource(under *subject.Subject, name string) (File, error) {
 	case FuzzAimed:
 		aimed := func(seed uint64) *script.Scenario { return generate.Aimed(seed, 0) }
 		return File{Path: name, Scenario: generate.All(name), Draw: aimed, sized: generate.Aimed}, nil
-	case FuzzTimeouts:
+	case FuzzTimeouts, fuzzWalks:
 		return tailoredFile(name, nil, nil), nil
 	}
 	if f, ok, err := loadSchedule(name); ok {

@@ -12,6 +12,9 @@ import (
 	"raftsim/scenarios/subject"
 )
 
+// fuzzWalks is the name of the generator [generate.Walk].
+const fuzzWalks = "fuzz-walks"
+
 // tailored is a generator that writes each scenario for the subject, and that can take the user's cluster.
 type tailored struct {
 	generate func(seed uint64, u generate.Setup) *script.Scenario
@@ -23,6 +26,9 @@ type tailored struct {
 // tailoredFile returns the generator with a name, on the fixed keys of base.
 func tailoredFile(name string, base *File, fixed []string) File {
 	t := &tailored{generate: generate.Expiries, base: base, fixed: fixed}
+	if name == fuzzWalks {
+		t.generate = generate.Walk
+	}
 	f := File{Path: name, Scenario: generate.All(name), tailored: t, generated: true}
 	f.Draw = func(seed uint64) *script.Scenario { return t.scenario(nil, seed, generate.Selection{}) }
 	if base != nil {

@@ -1,6 +1,6 @@
 // Package generate generates scenarios from seeds: the cluster, the network, the clients and the faults. The same seed
 // gives the same scenario on any machine. [World] schedules faults by time, [Aimed] by events, and [Swarm] mixes both.
-// [Expiries] lets timers run out. It takes a [Setup], and its scenarios need no [Fit].
+// [Expiries] lets timers run out, and [Walk] chains many activities. Both take a [Setup], and need no [Fit].
 //
 // # Policy
 //

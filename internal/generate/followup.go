@@ -10,7 +10,7 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// Clue locates a warning in the run of a scenario from [Expiries].
+// Clue locates a warning in the run of a scenario from [Expiries] or [Walk].
 type Clue struct {
 	Code string
 	Node raft.NodeID

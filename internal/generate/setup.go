@@ -52,9 +52,7 @@ func (u *Setup) configure(w *world) {
 				s.Timeline = append(s.Timeline, e)
 			}
 		}
-		if s.Shape.Traits == 0 {
-			s.Expect = append(s.Expect, script.Expectation{Want: script.ReplicasIdentical{}})
-		}
+		s.Expect = slices.Insert(s.Expect, len(s.Expect)-1, script.Expectation{Want: script.ReplicasIdentical{}})
 	}
 	u.chooseSize(w)
 	u.chooseTiming(w)

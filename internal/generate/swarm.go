@@ -2,20 +2,41 @@ package generate
 
 import (
 	"strconv"
+	"time"
 
 	"raftsim/internal/model/script"
 )
 
-// aimedShare is the percentage of seeds for which [Swarm] aims its faults.
-const aimedShare = 50
+const (
+	// Every seed that walkEvery divides is a walk, which costs as much as several other runs. The number is a prime, so
+	// that shards get equal shares, and exceeds the 20 seeds of a default run with normal effort.
+	walkEvery = 23
+	// aimedShare is the percentage of the other seeds for which [Swarm] aims its faults.
+	aimedShare = 50
+)
 
-// Swarm is the default generator. Each seed selects [Aimed] or [WorldOf], since each finds bugs that the other misses.
-// nodes is the initial cluster size, or 0 to pick one.
+// Swarm is the default generator. Each seed selects [Aimed], [WorldOf] or [Walk], since each finds bugs that the others
+// miss. nodes is the initial cluster size, or 0 to pick one.
 func Swarm(seed uint64, nodes int) *script.Scenario {
-	if !roll(seed, "generator").chance(aimedShare) {
-		return withShape(withMixedOptions(WorldOf(seed, nodes), seed), seed)
+	var s *script.Scenario
+	switch {
+	case seed > 0 && seed%walkEvery == 0:
+		s = Walk(seed, usualTiming(nodes))
+	case roll(seed, "generator").chance(aimedShare):
+		s = Aimed(seed, nodes)
+	default:
+		s = withMixedOptions(WorldOf(seed, nodes), seed)
 	}
-	s := Aimed(seed, nodes)
 	s.Name, s.Origin = "fuzz-"+strconv.FormatUint(seed, 10), "fuzz"
 	return withShape(s, seed)
+}
+
+// usualTiming fixes the timeouts from which [Fit] stretches a scenario, and the cluster's size unless nodes is 0.
+func usualTiming(nodes int) Setup {
+	cluster := script.Cluster{Nodes: nodes, ElectionTimeout: span(150*time.Millisecond, 300*time.Millisecond)}
+	u := Setup{Base: &script.Scenario{Cluster: cluster}, Fixed: []string{"cluster.election_timeout"}}
+	if nodes > 0 {
+		u.Fixed = append(u.Fixed, "cluster.nodes")
+	}
+	return u
 }

@@ -23,6 +23,8 @@ type tour struct {
 	activities int
 	// aim, if not 0, replaces the random choice in [tour.expire].
 	aim aim
+	// favorites usually take the place of a random follower, whatever their roles are.
+	favorites []script.Selector
 }
 
 // activity is one step of a tour. It may leave lingering faults, which the caller ends.
@@ -126,6 +128,9 @@ func (t *tour) perform(a activity) {
 
 // choose waits until a selector matches, and returns a selector for that one node.
 func (t *tour) choose(node script.Selector) script.Selector {
+	if node.Kind == script.SelFollower && len(t.favorites) > 0 && t.d.chance(70) {
+		node = one(t.d, t.favorites...)
+	}
 	t.pick(node)
 	return t.target()
 }
@@ -188,7 +193,7 @@ func (t *tour) remove(node script.Selector) {
 
 // requests sends some requests within a time, and does not wait for them.
 func (t *tour) requests(count int, within time.Duration) {
-	if t.s.Clients.Count > 0 {
+	if t.s.Clients.Count > 0 && t.setup.Subject.Capabilities().Has(capability.Writes) {
 		t.do(script.Burst{Requests: count, Within: within})
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-var tours = []func(uint64, generate.Setup) *script.Scenario{generate.Expiries}
+var tours = []func(uint64, generate.Setup) *script.Scenario{generate.Expiries, generate.Walk}
 
 // activitiesOf returns the kinds of activity in the first scenarios of a generator.
 func activitiesOf(t *testing.T, generator func(uint64, generate.Setup) *script.Scenario, seeds uint64) []string {
@@ -65,7 +65,7 @@ func TestToursKeepTheUsersCluster(t *testing.T) {
 		base, err := script.Read("base", []byte("{name: base, duration: 1s, network: {loss: 1%}, cluster: {"+cluster+"}}"))
 		require.NoError(t, err)
 		for _, generator := range tours {
-			for seed := range uint64(20) {
+			for seed := range uint64(10) {
 				s := generator(seed, generate.Setup{Base: base, Fixed: []string{"cluster", "network"}})
 				requireRoundTrip(t, s)
 				s.Cluster.Names = base.Cluster.Names
@@ -89,5 +89,17 @@ func TestSchedulesSelectTimedActivities(t *testing.T) {
 		s := generate.Timeouts(schedule)
 		requireRoundTrip(t, s)
 		require.Equal(t, s, generate.Timeouts(schedule[:generate.Played(schedule)]))
+	}
+}
+
+func TestWalksRepeatAFewActivities(t *testing.T) {
+	want := "won-election lost-election split-vote deposed-leader repair catch-up snapshot crash disk-error " +
+		"late-messages membership transfer slow-request"
+	require.Subset(t, activitiesOf(t, generate.Walk, 60), strings.Fields(want))
+	for seed := range uint64(20) {
+		s := generate.Walk(seed, generate.Setup{})
+		kinds := activitiesOf(t, func(uint64, generate.Setup) *script.Scenario { return s }, 1)
+		require.LessOrEqual(t, len(kinds), 6)
+		require.Greater(t, len(script.Activities(s.Timeline)), len(kinds))
 	}
 }

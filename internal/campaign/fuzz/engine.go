@@ -22,11 +22,11 @@ import (
 )
 
 // Strategies lists the strategy names. The first is the default.
-func Strategies() []string { return []string{Swarm, Priority, Guided, Timeouts, Aimed, Random} }
+func Strategies() []string { return []string{Swarm, Priority, Guided, Timeouts, Aimed, Random, Walks} }
 
 // Names of strategies.
 const (
-	// Swarm chooses Aimed or Random for each seed.
+	// Swarm chooses Aimed, Random or Walks for each seed.
 	Swarm = "swarm"
 	// Aimed injects faults in reaction to events in the cluster; see [generate.Aimed].
 	Aimed = "aimed"
@@ -36,6 +36,8 @@ const (
 	Guided   = "guided"
 	// Timeouts lets timers expire around the arrival of messages; see [generate.Expiries].
 	Timeouts = "timeouts"
+	// Walks takes one busy cluster through many activities; see [generate.Walk].
+	Walks = "walks"
 	// Around varies the timing of [Options].Scenario. It is not listed in [Strategies], because it needs a scenario.
 	Around = "around"
 	// Deadlines is like Around, but keeps the scenario's timeline and expectations.
@@ -46,8 +48,8 @@ const (
 type Options struct {
 	// Strategy is one of [Strategies]; Swarm when empty.
 	Strategy string
-	// Scenario is the path or name of the scenario for [Around]. For [Timeouts], it may name the scenario whose
-	// cluster is used, or the generator with settings.
+	// Scenario is the path or name of the scenario for [Around]. For [Timeouts] and [Walks], it may name the scenario
+	// whose cluster is used, or the generator with settings.
 	Scenario string
 	// From is the first seed across all shards. Shard selects this process's share; a zero Total means everything.
 	From  uint64
@@ -368,7 +370,7 @@ func World(strategy string, seed uint64, nodes int) (*script.Scenario, error) {
 }
 
 // TakesCluster reports whether a strategy can generate its scenarios on the user's cluster.
-func TakesCluster(strategy string) bool { return strategy == Timeouts }
+func TakesCluster(strategy string) bool { return strategy == Timeouts || strategy == Walks }
 
 // GeneratorName returns the name that loads the scenarios of a campaign, if its strategy varies a scenario or takes a
 // cluster. Otherwise it returns "".
@@ -411,8 +413,6 @@ func fileOf(strategy string) (scenarios.File, error) {
 		return scenarios.Load(scenarios.FuzzRandom)
 	case Priority:
 		return scenarios.Load(scenarios.FuzzPriority)
-	case Timeouts:
-		return scenarios.Load(scenarios.FuzzTimeouts)
 	}
 	return scenarios.File{}, Check(strategy)
 }

@@ -14,6 +14,7 @@ func (s *shrinker) reduceBriefly() {
 	s.dropActivities()
 	s.dropKnobs()
 	s.bind()
+	s.dropLabelled()
 	s.dropEntries()
 	s.findCauses()
 	s.dropNodes()

@@ -205,6 +205,9 @@ func (m *Minimum) head() string {
 	case m.entries > 0:
 		sentences = append(sentences, "Every timeline entry is necessary for this failure.")
 	}
+	if labels := script.Activities(m.Scenario.Timeline); len(labels) > 0 {
+		sentences = append(sentences, "Activities that remain: "+strings.Join(labels, ", ")+".")
+	}
 	sentences = append(sentences, m.cause...)
 	sound := "The unmutated Raft passes it"
 	if m.Scenario.Subject != "" {

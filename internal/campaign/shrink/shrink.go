@@ -150,6 +150,7 @@ func (s *shrinker) reduce() {
 	s.findCauses()
 	s.scaleDown()
 	s.bind()
+	s.dropLabelled()
 	if !s.immediate && len(s.causes) == 0 {
 		s.dropEntries()
 		s.findCauses()

@@ -72,14 +72,15 @@ Each seed generates a cluster, a network, clients and a schedule of faults. The 
 Each group shows its shortest run, with the commands that replay and shrink it, and the entry that
 accepts it in a --known file.
 
---strategy selects the generator. The default, swarm, mixes aimed and random. aimed injects faults
+--strategy selects the generator. The default, swarm, mixes aimed, random and walks. walks
+takes one busy cluster through many elections, snapshots and restarts. aimed injects faults
 right after events such as a vote, a read or an acknowledgement, and reads at nodes that may be
 stale. random enables a random subset of the faults in each run, to reach rare combinations.
 priority forces a few delays in otherwise fault-free runs. guided mutates scenarios that reached new
 states, and saves failing ones in --corpus or the current directory. timeouts starts each activity
 that has a timer, withholds messages until around its deadline, and reports the worst outage.
 
-With SCENARIO and --strategy timeouts, each run keeps that scenario's cluster, network and clients.
+With SCENARIO and --strategy timeouts or walks, each run keeps its cluster, network and clients.
 To fix only some keys, name them as in fuzz-timeouts@cluster.election_timeout=1s..2s.
 
 With SCENARIO alone, each run keeps its cluster and its faults, and varies their timing, the

@@ -61,7 +61,7 @@ func (f *fuzzFlags) takeCluster(ctx context.Context, s console.Streams, name str
 	case named != "" && named != f.strategy:
 		return fmt.Errorf("%s belongs to the strategy %s; remove --strategy", name, named)
 	case !fuzz.TakesCluster(f.strategy):
-		return fmt.Errorf("--strategy %s generates its own clusters; remove it or the scenario, or use --strategy timeouts",
+		return fmt.Errorf("--strategy %s generates its own clusters; only timeouts and walks take that of a scenario",
 			f.strategy)
 	case f.deadlines:
 		return fmt.Errorf("--deadlines needs the scenario's timeline, which the strategy %s replaces", f.strategy)

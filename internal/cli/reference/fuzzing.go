@@ -5,11 +5,12 @@ func Strategies() Table {
 	return Table{
 		Name: "strategies", Title: "Strategies of raftsim fuzz.", Header: []string{"`--strategy`", "scenarios"},
 		Rows: [][]string{
-			{"swarm", "The default: aimed for half of the seeds, and random for the others."},
+			{"swarm", "The default: aimed and random in equal shares, and a walk for every 23rd seed."},
 			{"aimed", "Chains of faults that react to the cluster, with clients that probe for stale reads."},
 			{"random", "A random subset of the faults in each run, to reach rare combinations."},
 			{"priority", "Up to six delays, cuts, pauses, crashes or early timeouts in an otherwise fault-free run."},
 			{"timeouts", "Activities whose timers expire just before, at or after the message that would stop them."},
+			{"walks", "One busy cluster goes through many activities, for bugs that need an earlier one's leftovers."},
 			{"guided", "Mutations of the scenarios in --corpus that reached new cluster states."},
 		},
 	}

@@ -110,6 +110,7 @@ func Labels() Table {
 			{"after comparing runs", "The finding again, refined by repeating the run without some lost writes."},
 			{"numbering", "How the indexes in an explanation differ from those in the server's messages."},
 			{"lost in power failures", "The unsynced changes that crashes undid, and whether the run fails without that."},
+			{"activities before the failure", "The labelled steps of the timeline that had begun, necessary or not."},
 			{"other faults and actions before the failure", "Everything else that was injected, necessary or not."},
 			{"advice", "A setting or a call of your Raft library that may account for the failure."},
 			{"where", "The source lines that the accused node ran. They show what ran, not which line is wrong."},

@@ -110,6 +110,8 @@ type Context struct {
 	// Repeats lists the events that recurred while the cluster was stuck.
 	Repeats []string
 
+	// activities names the labelled parts of the timeline that had begun, such as the steps of a walk.
+	activities []string
 	// numbering relates the indexes in the steps to the subject's own, if they differ.
 	numbering []string
 	// output holds the last lines that a workload command printed before its assertion failed.
@@ -140,6 +142,7 @@ func (c *Context) Sections() []Section {
 		{"timers", c.timers},
 		{"what repeats", c.Repeats},
 		{"lost in power failures", c.Lost},
+		{"activities before the failure", c.activities},
 		{"other faults and actions before the failure", c.Faults},
 		{"in the Raft library", c.LibraryBug},
 		{"advice", c.Advice},
@@ -260,6 +263,7 @@ func Explain(r *recording.Run, v *Violation) (x Explanation) {
 	for _, i := range chosen {
 		x.Steps = append(x.Steps, f.step(i))
 	}
+	x.activities = activitiesBefore(r, v.at)
 	x.Faults = otherFaults(f.query, v.at, chosen)
 	if r.IndexShift != 0 {
 		x.numbering = []string{fmt.Sprintf("entries are counted from 1 here; in the messages, the first has index %d",

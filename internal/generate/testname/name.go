@@ -26,6 +26,7 @@ const (
 	Around     = "fuzz-around:"
 	Deadlines  = "fuzz-deadlines:"
 	TimeoutsOn = "fuzz-timeouts" + On
+	WalksOn    = "fuzz-walks" + On
 )
 
 // On follows the name of a generator that takes its cluster from the source.
@@ -176,7 +177,7 @@ func (n *Name) cutShape() (err error) {
 }
 
 func (n *Name) cutVary() error {
-	for _, prefix := range []string{Around, Deadlines, TimeoutsOn} {
+	for _, prefix := range []string{Around, Deadlines, TimeoutsOn, WalksOn} {
 		if source, found := strings.CutPrefix(n.Source, prefix); found {
 			n.Vary, n.Source = prefix, source
 			break

@@ -196,6 +196,9 @@ func TestFuzz(t *testing.T) {
 		for _, strategy := range fuzz.Strategies() {
 			t.Run(under.Name+"/"+strategy, func(t *testing.T) {
 				o := fuzz.Options{Strategy: strategy, From: *firstSeed, Count: *runs, Run: scenarios.Options{Subject: under}}
+				if strategy == fuzz.Walks { // a walk is as long as several other runs
+					o.Count = max(o.Count/10, 1)
+				}
 				var total, failed uint64
 				err := fuzz.Run(t.Context(), o, func(p *fuzz.Played) bool {
 					total++
@@ -205,8 +208,8 @@ func TestFuzz(t *testing.T) {
 					}
 					return true
 				})
-				if err != nil || total != *runs {
-					t.Fatalf("campaign ended after %d of %d runs (error: %v)", total, *runs, err)
+				if err != nil || total != o.Count {
+					t.Fatalf("campaign ended after %d of %d runs (error: %v)", total, o.Count, err)
 				}
 				t.Logf("%d runs, %d failed", total, failed)
 			})
