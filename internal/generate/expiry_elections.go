@@ -18,7 +18,7 @@ var (
 	failover      = activity{"failover", (*tour).failOver, (*tour).survivesLoss}
 	restart       = activity{"restart", (*tour).restartNodes, nil}
 	stall         = activity{"stall", (*tour).stallNode, nil}
-	clockChange   = activity{"clock-change", (*tour).changeClock, (*tour).clocksAreFree}
+	clockChange   = activity{"clock-change", (*tour).changeClock, (*tour).mayStepClocks}
 )
 
 // silence keeps the leader's messages from one follower or from all. The others may still hear a lone candidate.
@@ -146,24 +146,31 @@ func (t *tour) stallNode() {
 	}
 }
 
+// mayStepClocks reports whether the subject has no leases of its own, for which it bounds the drift of clocks.
+func (t *tour) mayStepClocks() bool { return t.setup.Subject.Capabilities().Cluster.ClockDrift == nil }
+
 // clocksAreFree reports whether no lease depends on the clocks.
 func (t *tour) clocksAreFree() bool {
-	return t.s.Cluster.Reads != script.ReadsLease && t.setup.Subject.Capabilities().Cluster.ClockDrift == nil
+	return t.s.Cluster.Reads != script.ReadsLease && t.mayStepClocks()
 }
 
 // changeClock steps a clock or changes the timeouts while timers run, and then needs those timers.
 func (t *tour) changeClock() {
 	old := t.choose(leader)
 	nodes := one(t.d, old, all, t.anyFollower())
-	if t.d.chance(30) && t.setup.free("cluster.election_timeout") &&
-		!t.setup.Subject.Capabilities().Has(capability.RestartsToRetime) {
+	retimes := t.setup.free("cluster.election_timeout") && !t.setup.Subject.Capabilities().Has(capability.RestartsToRetime)
+	switch {
+	case !t.clocksAreFree() && !t.hasPeers():
+	case !t.clocksAreFree(): // a follower whose clock goes back only honors a lease for longer
+		t.doFor(0, script.SetClock{Jump: -one(t.d, farBack, t.election)}, script.Selector{Kind: script.SelFollowers})
+	case retimes && t.d.chance(30):
 		t.keep(script.SetTimeouts{Election: new(span(3*t.shortest, 3*t.election))}, nodes)
 		t.wait(t.upTo(t.election))
 		t.release()
-	} else {
+	default:
 		t.doFor(0, script.SetClock{Jump: one(t.d, -t.election, t.election, -farBack, t.upTo(t.election))}, nodes)
-		t.wait(t.upTo(t.election))
+		t.wait(one(t.d, 0, t.upTo(t.election)))
 	}
-	t.isolate(old)
+	t.remove(old)
 	t.expire(all, t.election)
 }

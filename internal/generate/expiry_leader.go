@@ -79,6 +79,14 @@ func (t *tour) mayLease() bool {
 // outliveLease reads at an isolated leader, while the others elect a successor as early as they can.
 func (t *tour) outliveLease() {
 	old, lease := t.choose(leader), max(t.s.Cluster.Lease, t.shortest)
+	if t.canTransfer() && t.d.chance(15) { // the order to campaign arrives after the transfer has been aborted
+		successor := t.choose(follower)
+		t.keep(script.Hold{From: old, To: successor, Messages: []string{raft.MsgTimeoutNow.String()}})
+		t.do(script.Transfer{To: successor})
+		t.wait(t.election + 2*t.heartbeat + t.upTo(t.shortest))
+		t.concealSuccessor(old)
+		return
+	}
 	variant := t.d.below(5)
 	switch variant {
 	case 1: // late acknowledgements must not extend the lease
@@ -128,12 +136,17 @@ func (t *tour) stallTransfer() {
 	}
 	t.requests(6, 2*t.election)
 	t.expire(old, one(t.d, t.election, t.election, t.shortest))
-	if t.d.chance(30) { // the transfer succeeds after all, and the leader does not hear of it
-		t.release()
-		t.block(all, old)
-		t.requests(6, t.shortest)
-		t.wait(t.shortest)
+	if t.d.chance(30) {
+		t.concealSuccessor(old)
 	}
+}
+
+// concealSuccessor lets a stalled transfer succeed after all, without the old leader hearing of it.
+func (t *tour) concealSuccessor(old script.Selector) {
+	t.release()
+	t.block(all, old)
+	t.requests(6, t.shortest)
+	t.wait(t.shortest)
 }
 
 // retryAppend loses appends or their replies. It may draw out a repair, in which a follower only rejects appends.

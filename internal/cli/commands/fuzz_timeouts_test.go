@@ -1,13 +1,18 @@
 package commands
 
 import (
+	"context"
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/engine/verdict"
+	"raftsim/scenarios"
 )
 
 const slowCluster = `name: slow
@@ -57,4 +62,36 @@ func TestTimeoutFuzzingReportsItsWorstOutage(t *testing.T) {
 	found := outage.FindStringSubmatch(got.out)
 	require.NotNil(t, found, got.out)
 	require.Equal(t, console.ExitPass, raftsim(t, strings.Fields(found[1])...).code)
+}
+
+// warnedRuns gives every generated run a warning, and runs the follow-ups with some options.
+func warnedRuns(t *testing.T, followUps scenarios.Options) scenarios.Options {
+	t.Helper()
+	return scenarios.Options{Elsewhere: func(path string, source []byte, seed uint64, _ scenarios.Options) verdict.Result {
+		if source != nil {
+			file, err := scenarios.Parse(path, source)
+			require.NoError(t, err)
+			return file.Run(seed, followUps)
+		}
+		file, err := scenarios.Load(path)
+		require.NoError(t, err)
+		r := file.Run(seed, scenarios.Options{})
+		r.Deviations = []verdict.Failure{{
+			ID: "promises/election-late", Property: "promises", Code: "election-late", At: time.Second,
+		}}
+		return r
+	}}
+}
+
+func TestTimeoutFuzzingFollowsUpOnWarnings(t *testing.T) {
+	for want, followUps := range map[string]scenarios.Options{
+		`followed up on promises/election-late: no new violation in 60 further runs`:             {},
+		`(?s)replay follow-up-1.yaml --seed 1.*continued from it failed with no-panic.*1 failed`: panicking(),
+	} {
+		inFolder(t, nil)
+		f := fuzzFlags{strategy: fuzz.Timeouts, now: time.Now, options: warnedRuns(t, followUps)}
+		f.count.Value = 8
+		got := running(t.Context(), func(ctx context.Context, s console.Streams) error { return fuzzWorlds(ctx, s, f) })
+		require.Regexp(t, want, got.out)
+	}
 }
