@@ -2,7 +2,8 @@
 //
 // # Strategies
 //
-// Swarm, the default, mixes the scenarios of [generate.Aimed], [generate.World] and [generate.Walk]. Priority runs those of [generate.Priority],
+// Swarm, the default, mixes the scenarios of [generate.Aimed], [generate.World] and [generate.Walk].
+// Priority runs those of [generate.Priority],
 // which force only a few delays and timeouts. Guided mutates scenarios that reached new abstract states.
 // docs/reference/fuzzing.md describes all strategies.
 //

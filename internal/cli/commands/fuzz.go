@@ -127,7 +127,7 @@ raftsim merge combines the results of all shards.
 		},
 	}
 	cmd.Flags().StringVar(&f.strategy, "strategy", fuzz.Swarm,
-		"scenario generator: "+strings.Join(fuzz.Strategies(), ", "))
+		"generator: "+strings.Join(fuzz.Strategies(), ", "))
 	_ = cmd.RegisterFlagCompletionFunc("strategy",
 		cobra.FixedCompletions(fuzz.Strategies(), cobra.ShellCompDirectiveNoFileComp))
 	option.AddOptional(cmd, &f.from, "seed", "seed", option.ReadSeed, "first seed (default 1)")

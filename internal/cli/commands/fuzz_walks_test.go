@@ -11,8 +11,8 @@ import (
 
 func TestWalksPassOnTheUsersCluster(t *testing.T) {
 	inFolder(t, map[string]string{"slow.yaml": slowCluster})
-	require.Contains(t, exits(t, console.ExitPass, "fuzz slow.yaml --strategy walks --seed 1 --print").out, "1s..2s")
-	require.Contains(t, exits(t, console.ExitPass, "fuzz slow.yaml --strategy walks --count 10").out, "all passed")
+	require.Contains(t, exits(t, console.ExitPass, "fuzz slow.yaml --strategy walks --seed 1 --print"), "1s..2s")
+	require.Contains(t, exits(t, console.ExitPass, "fuzz slow.yaml --strategy walks --count 10"), "all passed")
 }
 
 func TestShrinkAndReplayNameTheNecessaryActivities(t *testing.T) {
@@ -33,5 +33,5 @@ expect: [{leaderless: "< 1500ms"}]
 	require.Contains(t, string(small), "# Activities that remain: crash-")
 	require.NotContains(t, string(small), "stall-")
 	require.Regexp(t, `activities before the failure:\s+stall-1 at 1s, crash-2 at 1.1s, stall-3 at 1.2s, crash-4`,
-		raftsim(t, "replay", "walk.yaml", "--seed", "1").out)
+		raftsim(t, "replay", "walk.yaml", "--seed", "1", "--details").out)
 }
