@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/noeffect"
@@ -17,6 +18,7 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/lists"
+	"raftsim/internal/wire/check"
 	"raftsim/scenarios"
 )
 
@@ -28,6 +30,11 @@ func (f *Finding) missing(e *Example, r *scenarios.Result, continued bool) strin
 	}
 	if exempted(r, "writes-only-accepted") && f.Code == "answered-before-commit" {
 		return "answers promise no commit (writes-only-accepted)"
+	}
+	aboutVotes := f.Code == failure.TwoVotes.Code || f.Code == "" && len(r.Rules) > 0 && r.Rules[0].Rule == rule.OneVote
+	if aboutVotes && mayClearVote(r) {
+		return "a node gives the known leader a second vote, and no third candidate has asked it; run " +
+			cases.ThreeCandidates
 	}
 	if reason := f.unchecked(r, continued); reason != "" {
 		return reason
@@ -60,6 +67,13 @@ func (f *Finding) missing(e *Example, r *scenarios.Result, continued bool) strin
 		return "no leader was elected"
 	}
 	return e.missingFault(r)
+}
+
+// mayClearVote reports whether a run has a [check.VoteForLeader], and has not shown it to be harmless.
+func mayClearVote(r *scenarios.Result) bool {
+	warned := func(w verdict.Failure) bool { return w.Code == check.VoteForLeader.Code }
+	held := func(e rule.Evidence) bool { return e.Rule == rule.OneVote && e.Outcome() == rule.Held }
+	return slices.ContainsFunc(r.Deviations, warned) && !slices.ContainsFunc(r.Rules, held)
 }
 
 func exempted(r *scenarios.Result, name string) bool {

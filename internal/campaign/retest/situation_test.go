@@ -98,3 +98,16 @@ func TestWrongReadNeedsTheFinalReadsThatShowedIt(t *testing.T) {
 		require.Len(t, r.Caveats, c.caveats)
 	}
 }
+
+func TestWarningThatRemainsIsNotGone(t *testing.T) {
+	const property, code = "durable-promises", "second-vote-for-leader"
+	clean := passed()
+	clean.Obligations = append(clean.Obligations, checked(property)...)
+	warned := clean
+	warned.Deviations = []verdict.Failure{{ID: property + "/" + code, Property: property, Code: code}}
+	for saved, want := range map[string]Outcome{code: StillFails, "two-votes": Inconclusive, "entry-deleted": Gone} {
+		f := savedFailure(t, property+"/"+saved, failover)
+		require.Equal(t, want, Run(t.Context(), f, scripted(t, warned, warned, "")).Outcome, saved)
+		require.Equal(t, Gone, Run(t.Context(), f, scripted(t, clean, clean, "")).Outcome, saved)
+	}
+}

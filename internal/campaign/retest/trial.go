@@ -258,6 +258,11 @@ func (t *trial) add(r *scenarios.Result) {
 		t.account.Add(r)
 	}
 	failures, counts := violationsOf(r), true
+	for _, w := range triage.Warnings(r) {
+		if w.ID == t.finding.ID() { // the user retests this warning
+			failures = append(failures, w)
+		}
+	}
 	var withKnown, withOther uint64
 	for i := range failures {
 		one := &failures[i]
