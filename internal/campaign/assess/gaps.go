@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"slices"
 
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/probe"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
@@ -71,7 +73,8 @@ func (r *Runner) Gaps() []Gap {
 	}
 	r.addSkippedStages(&l)
 	r.addScenarioGaps(&l)
-	r.addWeakenedChecks(&l)
+	l.addMissingChecks(r.Account(), !r.OnlyCases())
+	l.addWeakenedChecks(r.Account())
 	r.addOmissions(&l)
 	for _, row := range r.Rows {
 		r.addPartialTest(&l, row)
@@ -104,6 +107,13 @@ func (r *Runner) addAbsentTest(l *gapList, row *Row) {
 		what = row.title()
 	}
 	g := Gap{Why: line.Text, Remedy: line.Remedy}
+	switch caps := r.subject().Capabilities(); {
+	case g.Remedy == "":
+	case g.Remedy == caps.Need(capability.Reads).Remedy && l.has(readTopic):
+		return
+	case g.Remedy == probe.SnapshotRemedy(caps) && what == snapshotTopic:
+		g.Why = "none was sent"
+	}
 	if g.Remedy == "" && (row.IsRule() && row.NeedsMoreSeeds() || row.Case.Basic()) {
 		g.Command = moreSeeds(row.File.Path)
 	}
@@ -121,7 +131,7 @@ func (r *Runner) addSkippedStages(l *gapList) {
 	}
 }
 
-// addScenarioGaps adds the parts of the user's scenarios that had no effect, and the checks that no run could make.
+// addScenarioGaps adds the parts of the user's scenarios that had no effect.
 func (r *Runner) addScenarioGaps(l *gapList) {
 	for _, row := range r.Rows {
 		if row.Case != nil {
@@ -131,26 +141,42 @@ func (r *Runner) addScenarioGaps(l *gapList) {
 		if len(r.Rows) > 1 {
 			prefix = row.Name + ", "
 		}
-		for _, u := range row.Account.Unexercised(nil) {
-			if passed := row.Account.Passed; u.Missed < passed {
-				u.Title += fmt.Sprintf(" in %d of %d runs", u.Missed, passed)
-			}
-			l.add(prefix+u.Title, Gap{Why: u.Reason, Remedy: u.Remedy})
-		}
+		l.addUnexercised(prefix, &row.Account)
 		for _, state := range row.States {
 			if state.Excuse != "" {
 				l.add(prefix+"the state "+state.State, Gap{Why: "no run reached it"})
 			}
 		}
 	}
-	all := r.Account()
+}
+
+// GapsOfCampaign is like [Runner.Gaps], for the runs of a fuzz campaign.
+func GapsOfCampaign(all *triage.Account) []Gap {
+	var l gapList
+	l.addUnexercised("", all)
+	l.addMissingChecks(all, !all.Generated)
+	l.addWeakenedChecks(all)
+	return l
+}
+
+func (l *gapList) addUnexercised(prefix string, a *triage.Account) {
+	for _, u := range a.Unexercised(nil) {
+		if u.Missed < a.Passed {
+			u.Title += fmt.Sprintf(" in %d of %d runs", u.Missed, a.Passed)
+		}
+		l.add(prefix+u.Title, Gap{Why: u.Reason, Remedy: u.Remedy})
+	}
+}
+
+// addMissingChecks adds the main checks that no run could make, and the expectations of written scenarios.
+func (l *gapList) addMissingChecks(all *triage.Account, written bool) {
 	checked := all.Checked()
 	for _, c := range all.Counts {
 		if c.Kind == obligation.Effect && c.Name == verdict.StateChanges && c.Shown == 0 && !l.advises(c.Remedy) {
 			l.add(c.Name, Gap{Why: c.Reason, Remedy: c.Remedy})
 		}
 		major := slices.Contains(figure3, c.Check) || c.Check == script.Linearizability && !l.has(readTopic)
-		asked := c.Kind == obligation.Expectation && !r.OnlyCases()
+		asked := c.Kind == obligation.Expectation && written
 		if (major || asked) && c.Missed > 0 && !slices.Contains(checked, c.Check) &&
 			!(c.Check == script.Linearizability && l.advises(c.Remedy)) {
 			l.add(cmp.Or(c.Check, c.Name), Gap{Why: c.Reason, Remedy: c.Remedy})
@@ -160,8 +186,7 @@ func (r *Runner) addScenarioGaps(l *gapList) {
 
 // addWeakenedChecks adds the exemptions that can hide a bug in every run: the guesses about the subject, and its
 // waivers. It adds some others if most runs have had them.
-func (r *Runner) addWeakenedChecks(l *gapList) {
-	all := r.Account()
+func (l *gapList) addWeakenedChecks(all *triage.Account) {
 	for _, caveat := range failure.Caveats() {
 		i := slices.IndexFunc(all.Counts, func(c obligation.Count) bool {
 			return c.Kind == obligation.Exemption && c.Name == caveat.Name

@@ -3,7 +3,9 @@ package assess
 import (
 	"cmp"
 	"slices"
+	"strings"
 
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
@@ -111,8 +113,10 @@ func (a *Assessment) Linearizable() uint64 { return a.linearizable }
 
 func linearizableOperations(r *scenarios.Result) uint64 {
 	read := r.Obligations.Find(obligation.Effect, noeffect.History)
-	if r.Verdict != scenarios.Pass || r.Property != "" || read == nil || read.State != obligation.Shown ||
-		!slices.Contains(r.Checked, script.Linearizability) {
+	checked := func(o obligation.Obligation) bool {
+		return o.Check == script.Linearizability && o.State == obligation.Shown
+	}
+	if r.Property != "" || read == nil || read.State != obligation.Shown || !r.Obligations.Has(checked) {
 		return 0
 	}
 	return r.Ops - r.OpsUnknown
@@ -123,12 +127,12 @@ var figure3 = []string{
 	"election-safety", "leader-append-only", "log-matching", "leader-completeness", "state-machine-safety",
 }
 
-// Properties names the properties of Raft that the runs have checked.
-func (a *Assessment) Properties() (names []string) {
-	checked := a.Account().Checked()
+// Properties names the properties of Raft that some runs have checked.
+func Properties(a *triage.Account) (names []string) {
+	checked := a.Checked()
 	for _, check := range figure3 {
 		if slices.Contains(checked, check) {
-			names = append(names, check)
+			names = append(names, strings.ReplaceAll(check, "-", " "))
 		}
 	}
 	if len(names) == len(figure3) {

@@ -3,6 +3,7 @@ package triage
 import (
 	"slices"
 
+	"raftsim/internal/failure"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
@@ -14,6 +15,8 @@ type Warning struct {
 	Detail string          `json:"detail"`
 	Replay cmdline.Command `json:"replay"`
 	Runs   uint64          `json:"runs"`
+	// Rule states the correct behavior, or is "".
+	Rule string `json:"rule,omitempty"`
 	// Entry is the [Known.Number] of the entry that accepts the warning, or 0.
 	Entry int `json:"known,omitempty"`
 }
@@ -37,6 +40,9 @@ func (a *Account) AddWarnings(r *scenarios.Result, known *Known, replay func(*sc
 	for _, one := range Warnings(r) {
 		entry := known.Number(known.Match(SymptomOf(&one)))
 		w := a.addWarning(Warning{ID: one.ID, Detail: one.Detail, Runs: 1, Entry: entry})
+		if kind := failure.Lookup(one.Property, one.Code); kind != nil {
+			w.Rule = kind.Rule
+		}
 		if w.Runs == 1 {
 			w.Replay = replay(&one)
 		}

@@ -41,6 +41,7 @@ type fuzzFlags struct {
 	corpus    option.Optional[string]
 	states    bool
 	coverage  bool
+	details   bool
 	json      bool
 	known     option.Optional[string]
 	junit     option.Optional[string]
@@ -147,6 +148,7 @@ raftsim merge combines the results of all shards.
 	option.AddFile(cmd, &f.corpus, "corpus", "corpus directory for --strategy guided")
 	f.corpus.Kind = "dir"
 	cmd.Flags().BoolVar(&f.states, "states", false, "count the abstract states reached (always on for guided)")
+	cmd.Flags().BoolVar(&f.details, "details", false, "also print every check, and the limits of each")
 	cmd.Flags().BoolVar(&f.coverage, "coverage", false,
 		"list the faults that never overlapped an election, transfer or snapshot")
 	option.AddOptional(cmd, &f.workers, "workers", "n", option.ReadCount(mostWorkers),
@@ -228,6 +230,7 @@ func fuzzWorlds(ctx context.Context, s console.Streams, f fuzzFlags) error {
 	c := &fuzz.Campaign{Options: o, Log: log, Base: f.scenario, First: f.first, Now: f.now}
 	view, err := render.ObserveFuzz(running, s, c, failed, f.resume.Value, render.Outputs{
 		JSON: f.json, Coverage: f.coverage, JUnit: f.junit.Value, Reports: &f.reports, Mutant: &f.mutant,
+		Details: f.details,
 	})
 	if err != nil {
 		return errors.Join(err, log.Close())

@@ -47,7 +47,7 @@ func TestFuzzPrintsAWorld(t *testing.T) {
 func TestFuzzTellsFailuresByKind(t *testing.T) {
 	inFolder(t, nil)
 	refuse := func(raft.NodeID, replica.Env, replica.Options) (replica.Process, error) { return nil, errors.New("no") }
-	f := fuzzFlags{strategy: fuzz.Swarm, now: time.Now, options: scenarios.Options{Boot: refuse}}
+	f := fuzzFlags{details: true, strategy: fuzz.Swarm, now: time.Now, options: scenarios.Options{Boot: refuse}}
 	f.count.Value, f.out.Value, f.out.Given = 8, "r.jsonl", true
 	got := running(t.Context(), func(ctx context.Context, s console.Streams) error { return fuzzWorlds(ctx, s, f) })
 	require.Equal(t, 1, got.code)

@@ -152,3 +152,9 @@ func TestReplayExplainsAWarningWithoutFailing(t *testing.T) {
 	got = running(t.Context(), replays(warning(true), "calm.yaml", "--failure", warningID))
 	require.Equal(t, console.ExitViolation, got.code, "the warning must not hide an earlier failure")
 }
+
+func TestShortCampaignEndsWithItsVerdict(t *testing.T) {
+	inFolder(t, nil)
+	require.Regexp(t, `^PASS: 20 runs `, requireShort(t, raftsim(t, "fuzz", "--count", "20").out, 6))
+	require.Regexp(t, `\nFAIL: 2 runs .*\n$`, mysim(t, broken(), "fuzz", "--count", "2").out)
+}

@@ -116,12 +116,12 @@ func TestMergeSaysWhatFuzzSaid(t *testing.T) {
 		}
 		return before[:strings.LastIndex(before, "\n")+1]
 	}
-	whole := notes(exits(t, console.ExitPass, "fuzz x.yaml --count 6"))
+	whole := notes(exits(t, console.ExitPass, "fuzz --details x.yaml --count 6"))
 	require.Contains(t, whole, "warning in 6 of 6 runs")
 	require.Contains(t, whole, "not tested in any of the 6 runs that passed: line 6: stop")
-	exits(t, console.ExitPass, "fuzz x.yaml --count 3 --shard 1/2 --out a.jsonl")
-	exits(t, console.ExitPass, "fuzz x.yaml --count 2 --shard 2/2 --resume b.jsonl")
-	exits(t, console.ExitPass, "fuzz x.yaml --count 3 --shard 2/2 --resume b.jsonl")
+	exits(t, console.ExitPass, "fuzz --details x.yaml --count 3 --shard 1/2 --out a.jsonl")
+	exits(t, console.ExitPass, "fuzz --details x.yaml --count 2 --shard 2/2 --resume b.jsonl")
+	exits(t, console.ExitPass, "fuzz --details x.yaml --count 3 --shard 2/2 --resume b.jsonl")
 	require.Equal(t, whole, notes(exits(t, console.ExitPass, "merge a.jsonl b.jsonl")))
 }
 

@@ -250,6 +250,11 @@ type Outputs struct {
 	Explain func(console.Streams, scenarios.File, *scenarios.Result) (explained, located bool)
 }
 
+// wantsDetails reports whether a flag asks for more than the short result.
+func (f *Outputs) wantsDetails(s console.Streams) bool {
+	return f.Details || f.JSON || f.Coverage || s.ListsUnchecked()
+}
+
 // writePages writes the HTML reports of a run's failures if --reports asks for them. Each cause has its own quota.
 // Failures that skip lists get no report.
 func (f *Outputs) writePages(ctx context.Context, s console.Streams, file scenarios.File, r *scenarios.Result,

@@ -151,7 +151,20 @@ func (c *Fuzzer) Report(o *fuzz.Outcome) error {
 	}
 	printFollowUps(out, o.FollowUps)
 	c.printWorstOutage(out, o.WorstOutage)
-	code := c.failed.Conclude(out, runs, interrupted)
+	conclude := c.concludeShort
+	if c.f.wantsDetails(c.s) {
+		conclude = c.conclude
+	}
+	code := conclude(out, o, runs)
+	if unwritten != nil {
+		return fmt.Errorf("cannot write results: %w", unwritten)
+	}
+	return console.End(code)
+}
+
+// conclude ends the whole report, and returns the exit code.
+func (c *Fuzzer) conclude(out console.Streams, o *fuzz.Outcome, runs string) console.Exit {
+	code := c.failed.Conclude(out, runs, o.Interrupted)
 	if c.progress.Runs > c.before {
 		out.Printf("%s\n", whatWentWrong(o.Faults))
 		c.printSnapshots(out, o.WithSnapshots)
@@ -159,10 +172,7 @@ func (c *Fuzzer) Report(o *fuzz.Outcome) error {
 	if c.f.Coverage || c.campaign.Options.Strategy == fuzz.Swarm && c.progress.Runs-c.before >= runsToMiss {
 		printMeetings(out, o.Meetings, c.f.Coverage)
 	}
-	if unwritten != nil {
-		return fmt.Errorf("cannot write results: %w", unwritten)
-	}
-	return console.End(code)
+	return code
 }
 
 // printSnapshots reports a campaign in which a server sent no snapshot. --coverage counts the runs that sent one.

@@ -27,7 +27,7 @@ func (r *Runner) Report(skipped map[string][]string) error {
 	decision := r.campaign.Decide()
 	r.failed.listSeeds, r.failed.warnings = true, withCommands(r.s, f.Mutant, t.Account().Deviations)
 	r.remember(interrupted, decision)
-	if out := r.s.ForReport(f.JSON); f.Details || f.JSON || f.Coverage || r.s.ListsUnchecked() {
+	if out := r.s.ForReport(f.JSON); f.wantsDetails(r.s) {
 		r.print(out, interrupted, decision)
 	} else {
 		r.printShort(out, interrupted, decision)

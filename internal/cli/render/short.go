@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/mutant"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/cmdline"
@@ -41,12 +42,7 @@ func (r *Runner) printShort(s console.Streams, interrupted bool, d obligation.De
 	}
 	r.printKnown(list)
 	PrintWarnings(list, r.f.Mutant, account)
-	for _, line := range slices.Sorted(maps.Keys(account.Warned)) {
-		PrintItem(list, "warning", line)
-	}
-	for _, line := range describeUnmet(d) {
-		printWithBlock(list, "required", line)
-	}
+	printNotices(list, account, d)
 	if clean && !interrupted {
 		r.printGaps(list, d)
 	}
@@ -65,6 +61,16 @@ func (r *Runner) printShort(s console.Streams, interrupted bool, d obligation.De
 	r.printVerdict(s, bugs, interrupted, d)
 }
 
+// printNotices prints the warnings without a code, and the required tests that did not take place.
+func printNotices(s console.Streams, a *triage.Account, d obligation.Decision) {
+	for _, line := range slices.Sorted(maps.Keys(a.Warned)) {
+		PrintItem(s, "warning", line)
+	}
+	for _, line := range describeUnmet(d) {
+		printWithBlock(s, "required", line)
+	}
+}
+
 func (r *Runner) printTested(s console.Streams) {
 	names := r.campaign.Tested()
 	if len(names) == 0 {
@@ -79,7 +85,7 @@ func (r *Runner) printTested(s console.Streams) {
 	}
 	PrintItem(s, "tested", text)
 	var held []string
-	if properties := r.table.Properties(); properties != nil {
+	if properties := assess.Properties(r.table.Account()); properties != nil {
 		held = append(held, "checked "+phrase.And(properties))
 	}
 	machine := r.table.Account().MachineSummary()
@@ -115,15 +121,20 @@ func (r *Runner) printKnown(s console.Streams) {
 }
 
 func (r *Runner) printGaps(s console.Streams, d obligation.Decision) {
-	gaps := slices.DeleteFunc(r.campaign.Gaps(), func(g assess.Gap) bool { // the required ones are printed already
-		return d.Unmet.Has(func(o obligation.Obligation) bool { return o.Reason == g.Why })
-	})
+	gaps := r.campaign.Gaps()
 	if f := r.assessment.Functions; f != nil && len(r.table.Unimplemented) == 0 {
 		names := slices.DeleteFunc(slices.Clone(f.NeverRan), func(name string) bool { return !SuggestsRaft(name) })
 		if len(names) > 0 {
 			gaps = append(gaps, assess.Gap{What: names, Why: "this code never ran"})
 		}
 	}
+	printGaps(s, r.f.Mutant, gaps, d)
+}
+
+func printGaps(s console.Streams, m *mutant.Flag, gaps []assess.Gap, d obligation.Decision) {
+	gaps = slices.DeleteFunc(gaps, func(g assess.Gap) bool { // the required ones are printed already
+		return d.Unmet.Has(func(o obligation.Obligation) bool { return o.Reason == g.Why })
+	})
 	for i, g := range gaps {
 		if i == maxGaps && len(gaps) > maxGaps+1 {
 			PrintItem(s, "not tested", fmt.Sprintf("%d more, which --details lists", len(gaps)-i))
@@ -134,10 +145,10 @@ func (r *Runner) printGaps(s console.Streams, d obligation.Decision) {
 			text += ": " + g.Why
 		}
 		remedy := s.InProse(g.Remedy)
-		if g.Command.Verb == "run" {
-			g.Command = r.f.Mutant.With(g.Command)
-		}
 		step := cmp.Or(remedy, s.ForUser(g.Command))
+		if g.Command.Verb == "run" {
+			step = "try more seeds: " + s.ForUser(m.With(g.Command))
+		}
 		if both := text + " (" + step + ")"; step != "" && !strings.Contains(step, "\n") &&
 			console.ColumnsOf(both) <= console.ScreenColumns-labelColumns {
 			text, step = both, ""

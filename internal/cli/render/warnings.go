@@ -39,6 +39,9 @@ func PrintWarnings(s console.Streams, m *mutant.Flag, a *triage.Account) {
 func printWarnings(s console.Streams, warnings []triage.Warning) {
 	for _, w := range warnings {
 		PrintItem(s, "warning", words.Rounded(w.Detail))
+		if w.Rule != "" {
+			PrintItem(s, "", words.Sentence(w.Rule))
+		}
 		PrintCommand(s, "", s.Stored(w.Replay).String())
 	}
 }
