@@ -240,7 +240,7 @@ func (n *Node) checkEarly() {
 	switch timeouts := time.Duration(n.expiries + 1); {
 	case n.must.Cause == 0 || elapsed >= timeouts*n.limits.shortest:
 		return
-	case !certain || n.ripe > 0 && n.ran(n.ripe) <= n.limits.lag:
+	case !certain || n.ripe > 0 && n.ran(n.ripe) <= n.limits.queueing:
 	case !n.exact() && n.m.cluster.Quorum(n.id, func(id raft.NodeID) bool { return id == n.id }):
 	case n.unpaired && n.obstructed(n.must.Peer, n.must.At, n.must.At):
 	default:

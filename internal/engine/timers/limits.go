@@ -24,6 +24,8 @@ type limits struct {
 	shortest, longest, silence time.Duration
 	// lag bounds the time between a node's decision and the message or state that shows it.
 	lag time.Duration
+	// queueing bounds the time for which a timer that has fired waits behind the handlers of messages.
+	queueing time.Duration
 }
 
 const (
@@ -60,6 +62,10 @@ func (n *Node) Configure(s Settings) {
 		l.longest += s.Lease
 	}
 	l.shortest, l.longest, l.silence = l.shortest-l.lag, l.longest+l.lag, l.silence+l.lag
+	l.queueing = l.lag
+	if n.m.evidence == Wire {
+		l.queueing += s.ElectionMin / 5
+	}
 	n.settings, n.limits = s, l
 	n.setFastPaths()
 }

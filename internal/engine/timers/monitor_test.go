@@ -244,10 +244,15 @@ var limits = []struct {
 		transferFor(b, d)
 		b.status[1].LastIndex++
 	}},
-	{"wire", "election-early", timers.Wire, 75 * ms, 40 * ms, func(b *bench, d time.Duration) {
+	{"wire", "election-early", timers.Wire, 65 * ms, 64 * ms, func(b *bench, d time.Duration) {
 		for range 5 {
 			b.after(50 * ms).accepts()
 		}
+		b.after(d).Wrote(&wire.Message{Kind: wire.Vote, From: 1, To: 3, Term: 2})
+	}},
+	{"race with an append", "election-early", timers.Wire, 40 * ms, 41 * ms, func(b *bench, d time.Duration) {
+		b.accepts()
+		b.after(200 * ms).accepts()
 		b.after(d).Wrote(&wire.Message{Kind: wire.Vote, From: 1, To: 3, Term: 2})
 	}},
 	{"wire", "election-late", timers.Wire, 600 * ms, 620 * ms, func(b *bench, d time.Duration) {
