@@ -175,6 +175,9 @@ func (l *gapList) addMissingChecks(all *triage.Account, written bool) {
 		if c.Kind == obligation.Effect && c.Name == verdict.StateChanges && c.Shown == 0 && !l.advises(c.Remedy) {
 			l.add(c.Name, Gap{Why: c.Reason, Remedy: c.Remedy})
 		}
+		if c.Check == "state-machine-safety" && slices.Contains(checked, "log-matching") {
+			continue // messages never show the applied entries, so no setting of a server closes this gap
+		}
 		major := slices.Contains(figure3, c.Check) || c.Check == script.Linearizability && !l.has(readTopic)
 		asked := c.Kind == obligation.Expectation && written
 		if (major || asked) && c.Missed > 0 && !slices.Contains(checked, c.Check) &&

@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"regexp"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
@@ -157,4 +159,15 @@ func TestShortCampaignEndsWithItsVerdict(t *testing.T) {
 	inFolder(t, nil)
 	require.Regexp(t, `^PASS: 20 runs `, requireShort(t, raftsim(t, "fuzz", "--count", "20").out, 6))
 	require.Regexp(t, `\nFAIL: 2 runs .*\n$`, mysim(t, broken(), "fuzz", "--count", "2").out)
+}
+
+func TestCampaignAndMergePrintAWarningOnce(t *testing.T) {
+	inFolder(t, nil)
+	f := fuzzFlags{strategy: fuzz.Swarm, now: time.Now, options: warning(false)}
+	f.count.Value, f.out.Value, f.out.Given = 3, "r.jsonl", true
+	got := running(t.Context(), func(ctx context.Context, s console.Streams) error { return fuzzWorlds(ctx, s, f) })
+	for _, out := range []string{got.out, raftsim(t, "merge", "r.jsonl").out} {
+		require.Equal(t, 1, strings.Count(out, "--failure "+warningID), out)
+		require.Regexp(t, `with 1 warning.*\n$`, out)
+	}
 }
