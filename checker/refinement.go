@@ -243,6 +243,10 @@ func (c *Checker) takesEntries(s *step, a *arrival) *Violation {
 // lastTerm is the term of the last entry of a node's log.
 func (n *node) lastTerm() raft.Term { return n.log.term(n.log.last()) }
 
+// hasLeadersLog reports whether the log ends with an entry of a term. Only that term's leader creates such entries, so
+// by Log Matching the whole log is a prefix of the leader's, whatever a message has verified.
+func (n *node) hasLeadersLog(term raft.Term) bool { return n.lastTerm() == term }
+
 // follows says whether what comes before a message's entries is in the log as the message says, or known to be.
 func (n *node) follows(a *arrival) bool {
 	return a.index < n.log.base || a.index <= n.log.last() && n.log.term(a.index) == a.logTerm
@@ -274,6 +278,7 @@ func (c *Checker) advancesCommit(s *step, a *arrival) *Violation {
 		return s.violated(failure.CommitsUnprompted, facts{Index: o.Commit})
 	case o.Commit > a.commit:
 		return s.violated(failure.CommitsBeyondLeader, facts{Index: o.Commit, Commit: a.commit})
+	case n.hasLeadersLog(o.Term):
 	case o.Commit > end || !n.follows(a) || len(a.entries) > 0 && n.log.has(sent) && n.log.term(sent) != a.entries[len(a.entries)-1].Term:
 		return s.violated(failure.CommitsUnverified, facts{Index: o.Commit, Last: end})
 	}

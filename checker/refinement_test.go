@@ -358,11 +358,23 @@ func TestRefinement(t *testing.T) {
 				o.Commit = 2
 			})
 		}, "n2 commits index 2 in term 1, but its leader announced only 1: HandleAppendEntriesRequest is not enabled"},
+		{"a commit of an entry with the leader's term", func(n []*fake) {
+			votesOnce(n)
+			commitsFirst(n)
+			n[4].gets(n[1].tells(1, 0, 0, 0, 1), 1, func(o *Observation) {
+				o.Term = 1
+				n[4].puts(1, 1)
+			})
+			n[4].syncs()
+			n[4].crashes()
+			n[4].bootsWith(nothing)
+			n[4].gets(n[1].tells(1, 0, 0, 1), 0, func(o *Observation) { o.Commit = 1 })
+		}, ""},
 		{"a commit of what may not be the leader's", func(n []*fake) {
-			n[2].follows(1)
+			n[2].follows(2)
 			n[2].stores(1, 1, 1)
-			n[2].gets(n[1].tells(1, 1, 1, 2), 0, func(o *Observation) { o.Commit = 2 })
-		}, "n2 commits index 2 in term 1, but is only known to match the leader up to 1: HandleAppendEntriesRequest " +
+			n[2].gets(n[1].tells(2, 1, 1, 2), 0, func(o *Observation) { o.Commit = 2 })
+		}, "n2 commits index 2 in term 2, but is only known to match the leader up to 1: HandleAppendEntriesRequest " +
 			"is not enabled"},
 		{"an acknowledgement of what may not be the leader's", func(n []*fake) {
 			n[2].follows(1)

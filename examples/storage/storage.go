@@ -27,6 +27,7 @@ type journal struct {
 	file    wal.File
 	linked  bool // the file's directory entry is durable
 	durable raft.Ticket
+	latest  raft.Index // of the latest snapshot
 }
 
 func openJournal(disk wal.FS, birth raft.Birth) (subject.Storage, *subject.Found, error) {
@@ -52,6 +53,7 @@ func openJournal(disk wal.FS, birth raft.Birth) (subject.Storage, *subject.Found
 
 // replay loads the writes up to the first torn one, and returns their length.
 func replay(data []byte, found *subject.Found) (length int64) {
+	first := raft.Index(1)
 	for line := range bytes.Lines(data) {
 		var w subject.Write
 		if !bytes.HasSuffix(line, []byte("\n")) || json.Unmarshal(line, &w) != nil {
@@ -60,8 +62,11 @@ func replay(data []byte, found *subject.Found) (length int64) {
 		found.Term = w.Term
 		found.Vote = w.Vote
 		found.Commit = w.Commit
+		if w.Snapshot != nil { // a leader's snapshot replaces the log
+			found.Snapshot, found.Entries, first = w.Snapshot, nil, w.Snapshot.Index+1
+		}
 		if len(w.Entries) > 0 {
-			found.Entries = append(found.Entries[:w.Entries[0].Index-1], w.Entries...)
+			found.Entries = append(found.Entries[:w.Entries[0].Index-first], w.Entries...)
 		}
 		length += int64(len(line))
 	}
@@ -94,10 +99,11 @@ func (j *journal) Synced(ticket wal.SyncTicket, err error) (raft.Ticket, error) 
 	return j.durable, nil
 }
 
-// Compact is only called for cores that take snapshots.
-func (j *journal) Compact(*subject.Snapshot, raft.Index, raft.Term) error {
-	return errors.ErrUnsupported
+// Compact need not store the node's own snapshot, because the journal keeps every entry.
+func (j *journal) Compact(s *subject.Snapshot, _ raft.Index, _ raft.Term) error {
+	j.latest = s.Index
+	return nil
 }
 
-// Latest returns the index of the latest snapshot.
-func (j *journal) Latest() raft.Index { return 0 }
+// Latest returns the index up to which the core may drop its entries.
+func (j *journal) Latest() raft.Index { return j.latest }

@@ -162,7 +162,14 @@ func (x *Explanation) Text() string {
 type ExplanationLine = narrative.Step
 
 // Explain tells what led to the violation. It returns the zero Explanation when nothing was violated.
-func (p *Replay) Explain() Explanation { return p.explain(p.withoutLosses) }
+func (p *Replay) Explain() Explanation {
+	x := p.explain(p.withoutLosses)
+	x.Advice = append(x.Advice, p.blockingAdvice()...)
+	return x
+}
+
+// CauseOf returns the Cause of a replay's explanation, without the runs that only its advice needs.
+func CauseOf(p *Replay) narrative.Cause { return p.explain(p.withoutLosses).Cause }
 
 // Draft is like [Replay.Explain], but leaves out all that needs a comparison with other runs.
 func (p *Replay) Draft() Explanation { return p.explain(func() *verdict.Comparison { return nil }) }

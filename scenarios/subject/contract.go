@@ -120,12 +120,39 @@ func (n *node) names(o *Output) error {
 	return nil
 }
 
-// applies says the same of an entry that is to be applied.
+// applies checks an entry of Committed against the contract.
 func (n *node) applies(e *raft.Entry) error {
-	if e.Index != n.now.Applied+1 || e.Index > n.now.Commit || e.Term != n.log.term(e.Index) {
-		return breach(committedFollow,
-			"after entry %d came entry %d with term %d; the log has term %d there, and the commit index is %d",
-			n.now.Applied, e.Index, e.Term, n.log.term(e.Index), n.now.Commit)
+	var err error
+	switch {
+	case e.Index != n.now.Applied+1:
+		err = breach(committedFollow, "Committed has entry %d, but the next to apply is %d", e.Index, n.now.Applied+1)
+	case e.Index > n.now.Commit:
+		err = breach(committedFollow, "Committed has entry %d, but Commit is %d", e.Index, n.now.Commit)
+	case e.Term != n.log.term(e.Index):
+		err = breach(committedFollow, "entry %d has term %d in Committed, but term %d in the log that Entries has built",
+			e.Index, e.Term, n.log.term(e.Index))
+	default:
+		return nil
 	}
-	return nil
+	return reworded{err, fmt.Sprintf(
+		"after entry %d came entry %d with term %d; the log has term %d there, and the commit index is %d",
+		n.now.Applied, e.Index, e.Term, n.log.term(e.Index), n.now.Commit)}
+}
+
+// reworded is a breach with the detail of earlier releases, which known failures may quote.
+type reworded struct {
+	error
+	released string
+}
+
+func (r reworded) Unwrap() error         { return r.error }
+func (r reworded) ReleasedError() string { return r.released }
+
+// recoverCommit supplies the commit index from the disk if a core applies entries without having reported one. It is
+// not the initial value of Commit, because a core may also forget it and start again from its snapshot.
+func (n *node) recoverCommit(o *Output) {
+	k := len(o.Committed)
+	if k > 0 && o.Commit == n.now.Commit && o.Commit < min(o.Committed[k-1].Index, n.host.Found.Commit) {
+		o.Commit = n.host.Found.Commit
+	}
 }

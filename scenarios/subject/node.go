@@ -317,6 +317,7 @@ func (n *node) halt(err error) {
 // take does what one Ready asks for.
 func (n *node) take(o *Output) error {
 	o.late = n.pace.late()
+	n.recoverCommit(o)
 	hardChanged := o.Term != n.hard.Term || o.Vote != n.hard.Vote
 	if hardChanged || len(o.Entries) > 0 || o.Snapshot != nil || o.Commit != n.now.Commit {
 		if err := n.honours(o); err != nil {

@@ -217,7 +217,7 @@ type Output struct {
 	// Term and Vote are written to the disk when they change, before or together with Entries.
 	Term raft.Term
 	Vote uint64
-	// Commit is the commit index.
+	// Commit is the commit index. A core that resumes from Found.Commit need not set it until it changes.
 	Commit raft.Index
 
 	// Entries must be persisted, and replace the log from their first index on. Entries that are already stored are not
@@ -271,7 +271,18 @@ func (s Stepped[M]) Subject() *Subject {
 		Tolerates: s.Tolerates, Excludes: s.Excludes, ExactTimers: s.ExactTimers,
 		stepped: true, unimplemented: sync.OnceValue(s.unimplemented),
 	}
-	under.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	under.Boot = s.booter(under)
+	if !s.Blocking {
+		s.Blocking = true
+		under.blockingBoot = s.booter(under)
+	}
+	return under
+}
+
+type bootFunc = func(raft.NodeID, replica.Env, replica.Options) (replica.Process, error)
+
+func (s Stepped[M]) booter(under *Subject) bootFunc {
+	return func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
 		n := newNode(id, env, o, s.ElectionTicks)
 		n.style = style{
 			blocking:      s.Blocking,
@@ -282,7 +293,6 @@ func (s Stepped[M]) Subject() *Subject {
 		}
 		return s.boot(n)
 	}
-	return under
 }
 
 func (s Stepped[M]) boot(n *node) (replica.Process, error) {

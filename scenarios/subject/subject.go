@@ -1,6 +1,7 @@
 // Package subject defines the system under test, called the subject, and how raftsim observes its nodes.
 //
-// To test your own state machine on the built-in Raft, describe it as an [Application].
+// To test your own state machine on the built-in Raft, describe it as an [Application]. That takes only two further
+// types, [StateMachine] and [Turn]; see docs/state-machine.md. All others are for testing a Raft.
 //
 // To test your own Raft, wrap a single-threaded core in [Stepped]; see docs/go-core.md. In general, a [Subject] boots
 // nodes that implement [replica.Process]. Optional interfaces enable more checks:
@@ -67,6 +68,8 @@ type Subject struct {
 	stepped bool
 	// unimplemented, if not nil, returns the features whose interfaces a [Stepped] core does not implement.
 	unimplemented func() []string
+	// blockingBoot starts a [Stepped] core with Blocking. It is nil if that is already set.
+	blockingBoot bootFunc
 	// application is set by [Application.Subject].
 	application *statemachine.Spec
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/explain"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
@@ -80,7 +81,7 @@ func (s *shrinker) keepsCause(f scenarios.File, res *scenarios.Result) bool {
 func (s *shrinker) causeOf(f scenarios.File, res *scenarios.Result) narrative.Cause {
 	q := about(askCause, f, res.Seed)
 	s.count(q, res.Events)
-	return remembered(s, q, func() narrative.Cause { return f.Again(res, s.o.Run).Explain().Cause })
+	return remembered(s, q, func() narrative.Cause { return explain.CauseOf(f.Again(res, s.o.Run).Replay) })
 }
 
 // passesAfter reports whether a scenario violates nothing after an edit.

@@ -145,6 +145,13 @@ func (s *Sampler) difference(f scenarios.File, first, second *scenarios.Result, 
 	if changes != "" {
 		r.Detail += "; " + changes
 	}
+	switch under := s.Options.Subject; {
+	case under.Ticks():
+		r.Detail += "; look for math/rand (use Host.Draw or Host.ElectionTimeout), time.Now, and messages sent in map order"
+	case under.Capabilities().Application != nil:
+		r.Detail += "; look in the generator for math/rand (use Turn.Draw), time.Now (use Turn.Now), map order, and " +
+			"variables that outlive a run (use NewClient)"
+	}
 	for _, run := range []*scenarios.Result{first, second} {
 		if Failed(run) {
 			r.Detail += "; one run also failed with " + run.Line()

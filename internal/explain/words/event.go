@@ -41,7 +41,7 @@ func Event(e *sim.Event) string {
 		if e.Orderly {
 			return fmt.Sprintf("%v has stopped", e.Node)
 		}
-		if errors.As(e.Err, new(*failure.Error)) {
+		if errors.As(e.Err, new(*failure.Error)) || errors.As(e.Err, new(*subject.Breach)) {
 			return fmt.Sprintf("raftsim stops %v, because %v", e.Node, e.Err)
 		}
 		return fmt.Sprintf("%v crashes", e.Node)

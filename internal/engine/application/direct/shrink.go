@@ -130,7 +130,7 @@ func (s *shrinker) mergePairs() bool {
 	return false
 }
 
-// simplify lowers a number in one step, which may let another step go.
+// simplify lowers a number in one step, or lets the replica apply it, which may let another step go.
 func (s *shrinker) simplify() bool {
 	steps := s.best.Steps
 	for i := 0; i < len(steps) && len(steps) <= fewSteps && !s.exhausted(); i++ {
@@ -144,6 +144,9 @@ func (s *shrinker) simplify() bool {
 }
 
 func (s *shrinker) simpler(original step) (all []step) {
+	if original.Op == statemachine.Miss {
+		all = append(all, step{Op: statemachine.Apply, Command: original.Command})
+	}
 	for _, pause := range []time.Duration{time.Minute, time.Hour, 1000 * time.Hour} {
 		if pause < original.Pause {
 			all = append(all, step{Op: statemachine.Wait, Pause: pause})
