@@ -53,9 +53,9 @@ func (s *shrinker) recurs(f scenarios.File, seed uint64) bool {
 // kinds is enough alone, so it is called again after entries have been removed.
 //
 // A violation that is seen in the event of the bug has no such cause: its code names the bug, and any fault that leads
-// there reproduces it.
+// there reproduces it. Neither has a state machine's failure that also occurs without Raft.
 func (s *shrinker) findCauses() {
-	if s.immediate || len(s.causes) > 0 {
+	if s.immediate || s.result.Fields.Steps != "" || len(s.causes) > 0 {
 		return
 	}
 	// Removing any fault can upset a coincidence. The failure then recurs with another seed, which it does not without

@@ -38,6 +38,9 @@ func signOf(r *scenarios.Result) sign {
 		roles[i] = role.String()
 	}
 	slices.Sort(roles)
+	if r.Fields.Steps != "" { // the state machine fails on any node, or on none
+		roles = nil
+	}
 	return sign{
 		property: r.Property, code: r.Code, roles: strings.Join(roles, " "),
 		reason: signature.Reason(r.Property, r.Fields.Reason), site: signature.Site(r.Stack, r.Fatal),

@@ -319,6 +319,7 @@ func TestFailureIsExplainedAndShrunk(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "different-after-restore", m.Result.Code)
 	require.Contains(t, string(m.Format()), "#   restart\n")
+	require.NotContains(t, string(m.Format()), "the failure needs")
 	require.False(t, m.Sound, "the built-in store says nothing about the machine")
 	require.Less(t, len(m.Scenario.Timeline), len(f.Scenario.Timeline))
 }
