@@ -62,6 +62,11 @@ type Application[C, R any] struct {
 // have snapshots that differ in more than that, add the method of [Digested]: Digest() uint64, a hash of the state.
 // A machine that implements [io.Closer] is closed when it is no longer needed.
 //
+// If your Raft library writes a snapshot while commands continue, add this method. It captures the state, and persist,
+// which is called after further commands, must still serialize that state:
+//
+//	PrepareSnapshot() (persist func() ([]byte, error), err error)
+//
 // Some machines run in a bubble of [testing/synctest], which supplies their clock. If yours cannot, because machines
 // share a channel or a timer, add "replicas-identical/clock" to the Unjudged of the subject.
 type StateMachine[C, R any] interface {
@@ -121,6 +126,10 @@ func (a Application[C, R]) Subject() *Subject {
 	return &Subject{Name: a.Name, application: spec}
 }
 
+type preparer interface {
+	PrepareSnapshot() (func() ([]byte, error), error)
+}
+
 func (a Application[C, R]) newMachine() statemachine.Machine {
 	own := a.New()
 	m := statemachine.Machine{Snapshot: own.Snapshot}
@@ -135,6 +144,9 @@ func (a Application[C, R]) newMachine() statemachine.Machine {
 	m.Close = func() {}
 	if c, ok := own.(io.Closer); ok {
 		m.Close = func() { _ = c.Close() } // the state is no longer needed
+	}
+	if p, ok := own.(preparer); ok {
+		m.Prepare = p.PrepareSnapshot
 	}
 	if d, ok := own.(Digested); ok {
 		m.Digest = d.Digest

@@ -28,6 +28,7 @@ import (
 //	apply COMMAND   both execute a command or a query
 //	query COMMAND   only the replica answers a query
 //	snapshot        the replica takes a snapshot
+//	prepare         the replica calls PrepareSnapshot, and persists it after the commands that follow
 //	restart         the replica is replaced by a new machine, which restores its snapshot
 //	miss COMMAND    only the reference executes a command
 //	install         the replica catches up by restoring the reference's snapshot
@@ -56,6 +57,9 @@ func checkSteps(under *subject.Subject, text string) error {
 	tester := direct.New(caps.Application)
 	tester.RealClock = slices.Contains(caps.Waived, statemachine.ClockCheck)
 	f := tester.Verify(steps)
+	if f == nil {
+		f = tester.OnRealClock(tester.Verify, steps)
+	}
 	switch {
 	case f != nil:
 		found := tester.Finding(f)

@@ -128,7 +128,7 @@ func (r *Run) reproduce(p *replica) *direct.Failure {
 	for f := range r.tester.Failures(r.steps(), r.draw) {
 		return f
 	}
-	return nil
+	return r.tester.OnRealClock(r.tester.Reproduce, p.steps)
 }
 
 // sequence returns the commands and queries in the order in which they took effect.

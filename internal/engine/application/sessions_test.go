@@ -344,3 +344,51 @@ func TestHistoryHasTheCommands(t *testing.T) {
 	require.Regexp(t, `{"client":\d,"command":{"Op":"open"},"result":1,"index":\d+,"call":\d+,"return":\d+}`, string(text))
 	require.Contains(t, string(text), `"command":{"Op":"count"},"query":true`)
 }
+
+// stopwatch returns its age, or with perCall the duration of the call.
+type stopwatch struct {
+	*sessions
+	perCall bool
+}
+
+func (s stopwatch) Apply(request) int {
+	start := s.used
+	if s.perCall {
+		start = time.Now()
+		newSessions(strings.Repeat("work ", 500))
+	}
+	return int(time.Since(start))
+}
+
+func TestElapsedTimeIsBlamedOnTheClock(t *testing.T) {
+	for perCall, want := range map[bool]string{false: "reads the clock", true: "a clock that stood still"} {
+		app := sessionApp("")
+		app.New = func() subject.StateMachine[request, int] { return stopwatch{newSessions(""), perCall} }
+		for seed := uint64(1); seed <= 8; seed++ {
+			r := run(t, faultFree, app.Subject(), seed)
+			require.Equal(t, "nondeterministic-apply", r.Code, r.Line())
+			require.Contains(t, r.Detail, want)
+			require.NotEmpty(t, r.Fields.Steps)
+		}
+	}
+}
+
+type twoPhase struct{ *sessions }
+
+func (s twoPhase) PrepareSnapshot() (func() ([]byte, error), error) {
+	captured := &sessions{sessionState: s.sessionState, traits: s.traits}
+	if !s.has("shallow") {
+		captured.Open = maps.Clone(s.Open)
+	}
+	return captured.Snapshot, nil
+}
+
+func TestPreparedSnapshotMustNotChange(t *testing.T) {
+	for traits, want := range map[string]string{"": "", "gob": "", "shallow": "prepare\napply {\"Op\":\"open\"}  # 1"} {
+		app := sessionApp("")
+		app.New = func() subject.StateMachine[request, int] { return twoPhase{newSessions(traits)} }
+		r := run(t, faultFree, app.Subject(), 1)
+		require.Equal(t, want == "", r.Verdict == scenarios.Pass, r.Line())
+		require.Equal(t, want, r.Fields.Steps)
+	}
+}

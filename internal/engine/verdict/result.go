@@ -204,7 +204,7 @@ func (r *Result) Line() string {
 	if r.Property != "" {
 		what = r.Property + ": " + r.Detail
 	}
-	if r.Property == Determinism || r.Fatal && r.At == 0 { // the detail names the event, or none is known
+	if r.Property == Determinism || r.Fatal && r.Event == 0 && r.At == 0 { // the detail has the event, if known
 		return what
 	}
 	at := "t=" + seconds(r.At)

@@ -58,6 +58,16 @@ func Observed(s *Spec, report func(Call)) *Spec {
 			return err
 		}
 		m.Close = func() { during(Call{Method: "Close"}, own.Close) }
+		if own.Prepare != nil {
+			m.Prepare = func() (_ func() ([]byte, error), err error) {
+				var persist func() ([]byte, error)
+				during(Call{Method: "PrepareSnapshot"}, func() { persist, err = own.Prepare() })
+				return func() (data []byte, err error) {
+					during(Call{Method: "the result of PrepareSnapshot"}, func() { data, err = persist() })
+					return data, err
+				}, err
+			}
+		}
 		if own.Digest != nil {
 			m.Digest = func() (digest uint64) {
 				during(Call{Method: "Digest"}, func() { digest = own.Digest() })

@@ -57,6 +57,8 @@ type Machine struct {
 	Restore  func(snapshot []byte) error
 	// Digest is nil unless the machine reports a hash of its state.
 	Digest func() uint64
+	// Prepare is nil unless the machine can capture its state now and serialize it later.
+	Prepare func() (persist func() ([]byte, error), err error)
 	// Close releases the machine's resources.
 	Close func()
 }
@@ -70,11 +72,11 @@ func (s *Spec) Operation(command, result string) string {
 	return Abridge(s.Model.DescribeOperation(input, output))
 }
 
-// Abridge makes the user's text fit into a one-line message.
+// Abridge makes the user's text fit into a one-line message. It keeps both ends, because a result comes last.
 func Abridge(text string) string {
 	const most = 300
 	if len(text) > most {
-		text = strings.ToValidUTF8(text[:most], "") + "…"
+		text = strings.ToValidUTF8(text[:most/2]+"…"+text[len(text)-most/2:], "")
 	}
 	return strings.ReplaceAll(text, "\n", " ")
 }

@@ -21,13 +21,15 @@ const (
 	Query Op = "query"
 	// Snapshot takes a snapshot of the replica, and discards it.
 	Snapshot Op = "snapshot"
+	// Prepare captures the replica's state, which is serialized after the commands that follow.
+	Prepare Op = "prepare"
 	// Restart replaces the replica with a new machine, restored from the replica's snapshot.
 	Restart Op = "restart"
 	// Miss executes a command on the reference alone. The replica lags until the next Install.
 	Miss Op = "miss"
 	// Install restores the reference's snapshot into the replica.
 	Install Op = "install"
-	// Wait advances the replica's clock.
+	// Wait advances the replica's clock. As the first step, it precedes New.
 	Wait Op = "wait"
 )
 
@@ -127,9 +129,9 @@ func (s *Spec) parseStep(line string) (step Step, err error) {
 			return step, errors.New("want a positive duration, as in wait 1h")
 		}
 		rest = ""
-	case Snapshot, Restart, Install:
+	case Snapshot, Prepare, Restart, Install:
 	default:
-		return step, errors.New("want apply, query, snapshot, restart, miss, install or wait")
+		return step, errors.New("want apply, query, snapshot, prepare, restart, miss, install or wait")
 	}
 	if rest := strings.TrimSpace(rest); err == nil && rest != "" && rest[0] != '#' {
 		err = fmt.Errorf("unexpected %q; start a comment with #", rest)

@@ -20,6 +20,21 @@ func (t *Tester) Reproduce(steps []step) *Failure {
 	return nil
 }
 
+// OnRealClock calls Reproduce or Verify on the system's clock, for steps that have passed on the fake one. Only there
+// does time pass within a call.
+func (t *Tester) OnRealClock(test func([]step) *Failure, steps []step) *Failure {
+	if t.RealClock || t.shared.NeedsRealClock.Load() {
+		return nil
+	}
+	defer func(e Evidence) { t.Evidence, t.RealClock = e, false }(t.Evidence)
+	t.RealClock = true
+	f := test(steps)
+	if f != nil {
+		f.realClock = true
+	}
+	return f
+}
+
 // Verify repeats saved steps until they fail, also against the model, and returns that failure, or nil.
 func (t *Tester) Verify(steps []step) *Failure {
 	if f := t.repeat(steps, repetitions, true); f != nil {
@@ -81,7 +96,7 @@ func (t *Tester) isolate(f *Failure) *Failure {
 func restrict(steps []step, kept []statemachine.Op) (restricted []step) {
 	weaker := map[statemachine.Op]statemachine.Op{
 		statemachine.Install: statemachine.Restart, statemachine.Restart: statemachine.Snapshot,
-		statemachine.Miss: statemachine.Apply,
+		statemachine.Miss: statemachine.Apply, statemachine.Prepare: statemachine.Restart,
 	}
 	if slices.Contains(kept, statemachine.Install) {
 		kept = append(slices.Clip(kept), statemachine.Miss)
@@ -131,15 +146,17 @@ func (f *Failure) cause() (kind *failure.Kind, text string) {
 	text = f.Text
 	if needs(statemachine.Wait) {
 		text += "; the machine reads the clock, because it agrees if no time passes"
+	} else if f.realClock {
+		text += "; it agreed under a clock that stood still, so look for time.Now and time.Since"
 	}
 	switch {
-	case needs(statemachine.Restart, statemachine.Install):
+	case needs(statemachine.Restart, statemachine.Install, statemachine.Prepare):
 		return failure.RestoredMachineDiffers, text
 	case needs(statemachine.Query):
 		return failure.QueryChangesState, text
 	case needs(statemachine.Snapshot):
 		return failure.MachineDiffers, "after an earlier call of Snapshot, " + text
-	case needs(statemachine.Wait):
+	case needs(statemachine.Wait), f.realClock:
 		return failure.NondeterministicApply, text
 	}
 	return failure.NondeterministicApply, text + "; look for map order, random numbers and shared variables"

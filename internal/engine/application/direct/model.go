@@ -25,6 +25,15 @@ func (t *Tester) Linearizable(history []checker.ModelOperation) checker.ModelOut
 			return ok, next
 		}
 	}
+	model.DescribeOperation = func(input, output any) string {
+		return statemachine.Abridge(t.Spec.Model.DescribeOperation(input, output))
+	}
+	model.DescribeState = func(state any) string {
+		if describe := t.Spec.Model.DescribeState; describe != nil {
+			return statemachine.Abridge(describe(state))
+		}
+		return statemachine.Abridge(fmt.Sprintf("%+v", state))
+	}
 	t.report(search)
 	out := checker.LinearizableModel(model, history, t.Budget)
 	t.report(statemachine.Call{})
@@ -72,7 +81,7 @@ func (t *Tester) checkModel(steps []step) *Failure {
 	case out.Verdict == checker.VerdictLinearizable:
 		return nil
 	case out.Verdict == checker.VerdictNotLinearizable:
-		f.symptom, f.Text = rejected, strings.TrimPrefix(f.Text, "client 0: ") // steps have no clients
+		f.symptom, f.Text = rejected, strings.TrimPrefix(out.String(), "client 0: ") // steps have no clients
 	case out.Err != nil:
 		f.symptom, f.Reason = unusable, f.Text
 		if crash, ok := out.Err.(interface{ Stack() string }); ok {

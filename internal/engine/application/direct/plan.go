@@ -48,6 +48,7 @@ func (t *Tester) survey(log []step) {
 	var m *statemachine.Machine
 	t.onClock(func(*fakeclock.Clock) {
 		m = new(t.Spec.New())
+		t.prepares = m.Prepare != nil
 		t.count(t.stateOf(m, false))
 		for i, s := range log {
 			t.apply(m, s.Command)
@@ -67,6 +68,9 @@ func (t *Tester) plan(log []step, draw func(int) int) (trials [][]step) {
 		trials = append(trials, log)
 	}
 	positions := min(mostPositions, bytesPerTrial/(t.largest+1))
+	if t.prepares {
+		trials = append(trials, interleave(log, draw, max(positions, 2), statemachine.Prepare))
+	}
 	if positions < 2 {
 		return append(trials, interleave(log, draw, 3, wait, restart, install))
 	}
@@ -117,7 +121,11 @@ func interleave(log []step, draw func(int) int, positions int, ops ...statemachi
 		}
 		steps = append(steps, asked...)
 		advance(log[to-lag:to], true)
-		steps, from = append(append(steps, next), asked...), to
+		steps = append(steps, next)
+		if ops[0] == statemachine.Wait && (i == 0 || next.Op == statemachine.Restart) { // a new machine ages too
+			steps = append(steps, step{Op: statemachine.Wait, Pause: laterPause})
+		}
+		steps, from = append(steps, asked...), to
 	}
 	advance(log[from:], false)
 	return steps

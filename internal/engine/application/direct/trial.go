@@ -37,6 +37,8 @@ type Failure struct {
 	symptom symptom
 	// ofModel is set if it takes the model to see the failure.
 	ofModel bool
+	// realClock is set if the steps have passed on the fake clock.
+	realClock bool
 }
 
 // trial is one execution of some steps. The reference runs first and to the end, because the clock cannot go back.
@@ -53,6 +55,8 @@ type trial struct {
 	atEndOnly bool
 	// suspect is set if the trial has stopped at a state that may differ. Only two live machines can confirm that.
 	suspect bool
+	// prepared is the snapshot that has yet to be persisted, or nil.
+	prepared *prepared
 }
 
 // run executes steps, and returns their first failure or nil.
@@ -176,6 +180,9 @@ func (x *trial) runReference() {
 func (x *trial) runReplica() {
 	lags, restored := false, false
 	for i, s := range x.steps {
+		if !s.HasCommand() {
+			x.persist()
+		}
 		x.done = i + 1
 		x.perform(s)
 		lags = s.Op == statemachine.Miss || lags && s.Op != statemachine.Install
@@ -187,6 +194,7 @@ func (x *trial) runReplica() {
 			}
 		}
 	}
+	x.persist()
 	if lags {
 		return
 	}
@@ -215,6 +223,8 @@ func (x *trial) perform(s step) {
 		x.apply(x.machine(), s.Command)
 	case statemachine.Snapshot:
 		x.snapshot(x.machine())
+	case statemachine.Prepare:
+		x.prepare()
 	case statemachine.Restart:
 		data := x.snapshot(x.machine())
 		x.replica.Close()
@@ -225,5 +235,6 @@ func (x *trial) perform(s step) {
 	case statemachine.Wait:
 		complete := x.clock != nil && x.clock.Sleep(s.Pause)
 		x.ClockLimited = x.ClockLimited || !complete
+		x.machine() // any further wait passes between New and the first command
 	}
 }
