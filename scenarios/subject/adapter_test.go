@@ -12,14 +12,7 @@ import (
 )
 
 func adapted(wrap func(*small.Raft, *subject.Host) smallCore) scenarios.Options {
-	create := func(h *subject.Host) (smallCore, error) {
-		core, err := small.New(h)
-		if err != nil {
-			return nil, err
-		}
-		return wrap(core.(*small.Raft), h), nil
-	}
-	return scenarios.Options{Subject: subject.Stepped[*small.Message]{Name: "adapted", New: create}.Subject()}
+	return wrapped(smallStepped{}, wrap)
 }
 
 func restartScenario(t *testing.T) scenarios.File {
@@ -59,34 +52,8 @@ func TestRecoveredCommitIndexNeedNotBeReported(t *testing.T) {
 	require.NotContains(t, x.Text(), "Blocking")
 }
 
-// sequential expects no message during a write.
-type sequential struct {
-	*small.Raft
-	writes int
-}
-
-func (s *sequential) Ready(out *subject.Ready[*small.Message]) bool {
-	more := s.Raft.Ready(out)
-	if more {
-		s.writes++
-	}
-	return more
-}
-
-func (s *sequential) Persisted(durable raft.Index) {
-	s.writes--
-	s.Raft.Persisted(durable)
-}
-
-func (s *sequential) Step(m *small.Message) error {
-	if s.writes > 0 && m.From != m.To {
-		panic("called during a write")
-	}
-	return s.Raft.Step(m)
-}
-
 func TestCoreForBlockingHostGetsAdvice(t *testing.T) {
-	o := adapted(func(r *small.Raft, _ *subject.Host) smallCore { return &sequential{Raft: r} })
+	o := adapted(func(r *small.Raft, h *subject.Host) smallCore { return &exclusive{Raft: r, host: h} })
 	x := restartScenario(t).Explain(1, o)
 	require.Contains(t, x.Text(), "other seeds fail too, and none with Blocking")
 }

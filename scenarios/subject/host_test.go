@@ -106,8 +106,9 @@ func (e *exclusive) Persisted(durable raft.Index) {
 func TestBlockingHost(t *testing.T) {
 	wrap := func(r *small.Raft, h *subject.Host) smallCore { return &exclusive{Raft: r, host: h} }
 	f := load(t, scenarios.Fuzz)
+	lacks := []string{subject.PreVote, subject.CheckQuorum}
 	for seed := range uint64(30) {
-		r := f.Run(seed, wrapped(smallStepped{Blocking: true, Lacks: []string{subject.PreVote}}, wrap))
+		r := f.Run(seed, wrapped(smallStepped{Blocking: true, Lacks: lacks}, wrap))
 		require.Equal(t, scenarios.Pass, r.Verdict, "seed %d: %s", seed, r.Line())
 	}
 	scenariotest.RequireViolation(t, f.Run(1, wrapped(smallStepped{}, wrap)), "no-panic", "called during a write")
