@@ -127,7 +127,7 @@ func moreSeeds(path string) cmdline.Command {
 func (r *Runner) addSkippedStages(l *gapList) {
 	if slices.ContainsFunc(r.Rows, func(row *Row) bool { return row.Skipped == TooLittleEffort }) {
 		const what = "random faults, faults at each step of an operation, and the other long tests"
-		l.add(what, Gap{Remedy: "add --effort normal"})
+		l.add(what, Gap{Remedy: "use --effort normal"})
 	}
 }
 

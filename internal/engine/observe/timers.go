@@ -123,14 +123,14 @@ func RecordTimers(w *Watch, record func(timers.Span)) (flush func()) {
 }
 
 // TimerExemptions names the reasons for which timers were not checked throughout.
-func TimerExemptions(w *Watch) (names []string) {
+func TimerExemptions(w *Watch) (exemptions []string) {
 	if slices.ContainsFunc(w.timers, func(t *timerWatch) bool { return t.Suspended() && t.reliable() }) {
-		names = append(names, "timers-suspended")
+		exemptions = append(exemptions, "timers-suspended")
 	}
 	if t := w.wireTimers; t != nil && w.wireShows() && (!t.reliable() || t.Members(raft.None) == nil) {
-		names = append(names, "timers-hidden")
+		exemptions = append(exemptions, "timers-hidden")
 	}
-	return names
+	return exemptions
 }
 
 // reliable reports whether the monitor has seen all that can restart a timer.

@@ -67,5 +67,5 @@ func SnapshotRemedy(caps capability.Set) string {
 		return "if the core takes snapshots, give its adapter the method Compact"
 	}
 	return fmt.Sprintf("if the server takes snapshots, set its threshold and retained log below %d entries; "+
-		"if not, add snapshot to skip_faults", rule.FewWrites)
+		"if not, add snapshot to skip_faults in its server file", rule.FewWrites)
 }

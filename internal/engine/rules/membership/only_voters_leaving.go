@@ -94,7 +94,7 @@ func timeOutRemovedNode(d *situation.Tester) {
 	case request != nil && request.Place < deposed.Place && !d.Over():
 		d.Saw(removedCandidate, 1)
 		f := failure.Fields{Node: removed, Peer: leader, Events: []uint64{request.ID}}
-		d.Warn(removedNodeDisrupts, f, removedNodeDisrupts.Message(f)+"; "+removedNodeDisrupts.Rule)
+		d.Warn(removedNodeDisrupts, f, f.Expand(removedNodeDisrupts.Detail)+"; "+removedNodeDisrupts.Rule)
 	}
 }
 

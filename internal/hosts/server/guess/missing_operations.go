@@ -64,7 +64,7 @@ func (o *operationTrial) readRemedy(found *server.Profile) string {
 	if err != nil {
 		return ""
 	}
-	return "correct this read, and add these keys to the server file:\n" + block
+	return "adapt this guess at a read, and add it to the server file:\n" + block
 }
 
 func rejection(request, problem string) string {
