@@ -74,7 +74,8 @@ func TestStages(t *testing.T) {
 func newRunner(t *testing.T) *testrun.Runner {
 	known, err := triage.LoadTestKnown(*knownFile)
 	require.NoError(t, err)
-	return testrun.New(t, testrun.Config{Known: known, Commands: commands, Root: ".."})
+	replays := *oneSeed != ""
+	return testrun.New(t, testrun.Config{Known: known, Commands: commands, Root: "..", Explain: replays, Source: replays})
 }
 
 // stopIfRaftFailed leaves out the remaining tests after a failure of the built-in Raft. They test raftsim itself and

@@ -241,6 +241,9 @@ func (w *World) Process(id raft.NodeID) Process {
 	return nil
 }
 
+// Running returns the node whose code is executing, or [raft.None].
+func (w *World) Running() raft.NodeID { return w.running }
+
 // Up reports whether a node is running or paused.
 func (w *World) Up(id raft.NodeID) bool { return w.Process(id) != nil }
 

@@ -117,6 +117,8 @@ var product = scope{
 		{"internal/campaign/triage/", "groups and repeats runs after they have ended"},
 		{"internal/campaign/assess/", "plans runs and sums up their results, outside any run"},
 		{"internal/campaign/recall/", "stores the results of finished runs"},
+		{"internal/campaign/rebuild/", "builds a program with probes, after a run"},
+		{"internal/explain/gotrace/", "exchanges traces with another process; the run's fingerprint is compared"},
 		{"internal/campaign/retest/", "plans runs and counts their results, outside any run"},
 		{"internal/campaign/userfile/", "finds and recognizes files before any run"},
 		{"internal/campaign/guard/", "watches runs from outside, in real time"},
@@ -189,6 +191,10 @@ var product = scope{
 		{"raftsim/internal/linux/source", "internal/linux/kernel"},
 		{"raftsim/internal/linux/source", "internal/explain"},
 		{"raftsim/internal/linux/source", "internal/model/operator"},
+		// They parse source files, and describe the statements that a finished run has executed.
+		{"raftsim/internal/util/gosyntax", "internal/explain"},
+		{"raftsim/internal/util/goprobe", "internal/explain"},
+		{"raftsim/internal/explain/gotrace", "internal/explain"},
 		// Names of architectures, and system call numbers.
 		{"raftsim/internal/linux/abi", "internal/linux/kernel"},
 		{"raftsim/internal/linux/abi", "scenarios/subject"},

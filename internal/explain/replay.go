@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/figure"
+	"raftsim/internal/explain/gotrace"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/report"
@@ -51,6 +52,8 @@ type Replay struct {
 	err      error
 	// where caches the result of Where.
 	where *where.Report
+	// tracer is the argument of [UseProbes].
+	tracer gotrace.Tracer
 }
 
 // Again returns a replay of a finished run, which run executes. Options in o that affect the run are kept; its
@@ -284,7 +287,7 @@ func (p *Replay) WriteReport(w io.Writer, sc *script.Scenario, source []byte, co
 	if x := p.Explain(); len(x.Lines) > 0 {
 		page.Headline, page.Rule, page.Steps, page.Sections = x.Summary, x.Rule, x.Lines, x.Sections()
 		page.Figure = p.Figure(&x)
-		if where.Unavailable(&p.o) == nil {
+		if p.withoutLines() == nil {
 			page.Where = p.Where(&x)
 		}
 	}

@@ -3,24 +3,43 @@ package explain
 import (
 	"slices"
 
+	"raftsim/internal/explain/gotrace"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/where"
 )
 
+// UseProbes gives source lines to the replay of an in-process Go subject.
+func UseProbes(p *Replay, t gotrace.Tracer) { p.tracer = t }
+
+// ServeTrace records the run and exits, if this process is a build with probes that was started for that.
+func ServeTrace(p *Replay) { gotrace.ServeRun(p.scenario, p.result, p.o) }
+
+// withoutLines returns the report for a subject that has neither traps nor probes, or nil.
+func (p *Replay) withoutLines() *where.Report {
+	if p.tracer != nil {
+		return nil
+	}
+	return where.Unavailable(&p.o)
+}
+
 // Where returns the source lines of the failure that x explains. The first call repeats the run up to three times.
 func (p *Replay) Where(x *Explanation) *where.Report {
 	if p.where == nil {
-		p.where = where.Unavailable(&p.o)
+		p.where = p.withoutLines()
 	}
 	if p.where == nil {
-		p.where = p.repeatable(p.recording()).OfFailure(&x.Diagnosis)
+		run := p.repeatable(p.recording())
+		for _, line := range x.Lines {
+			run.Cited = append(run.Cited, line.Event)
+		}
+		p.where = run.OfFailure(&x.Diagnosis)
 	}
 	return p.where
 }
 
 // WhereAt returns the source lines of the step that an event belongs to.
 func (p *Replay) WhereAt(event uint64) *where.Report {
-	if report := where.Unavailable(&p.o); report != nil {
+	if report := p.withoutLines(); report != nil {
 		return report
 	}
 	to := min(event, p.result.Events) + recordedAfter
@@ -31,5 +50,8 @@ func (p *Replay) WhereAt(event uint64) *where.Report {
 
 func (p *Replay) repeatable(r *recording.Run) *where.Run {
 	dirs := append(slices.Clone(p.SourceDirs), ".")
-	return &where.Run{Recording: r, Result: p.result, Options: p.o, Repeat: p.run, Dirs: dirs, Losses: p.compared}
+	return &where.Run{
+		Recording: r, Result: p.result, Options: p.o, Repeat: p.run, Dirs: dirs, Losses: p.compared,
+		Tracer: p.tracer, Scenario: p.scenario,
+	}
 }

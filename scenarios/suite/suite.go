@@ -147,7 +147,11 @@ func runBuiltIn(t *testing.T, runner *testrun.Runner, asked script.Seeds, usual 
 // configFor returns how the failures of a subject are reported.
 func configFor(under *subject.Subject, known *triage.Known) *testrun.Config {
 	commands := func(t *testing.T, r *scenarios.Result) string { return again(t, r, under) }
-	return &testrun.Config{Subject: under, Known: known, Commands: commands, Explain: true, Shrink: *shrinkFlag}
+	seeds, err := script.ParseSeeds(*seedsFlag)
+	replays := err == nil && seeds.Len() == 1
+	return &testrun.Config{
+		Subject: under, Known: known, Commands: commands, Explain: true, Source: replays, Shrink: *shrinkFlag,
+	}
 }
 
 func loadKnown(tb testing.TB) *triage.Known {

@@ -41,9 +41,12 @@ func TestCommand(subtest, seedFlag string, seed uint64) string {
 
 // SubtestCommand returns the go test command that repeats a subtest.
 func SubtestCommand(subtest string) string {
+	return fmt.Sprintf("%s -run %s", goCommand("test", testedPackage()), cmdline.Quote(subtestPattern(subtest)))
+}
+
+func subtestPattern(subtest string) string {
 	subtest, _, _ = strings.Cut(subtest, "/seed=")
-	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(subtest), "/", "$/^") + "$"
-	return fmt.Sprintf("%s -run %s", goCommand("test", testedPackage()), cmdline.Quote(pattern))
+	return "^" + strings.ReplaceAll(regexp.QuoteMeta(subtest), "/", "$/^") + "$"
 }
 
 // InRaftsim reports whether the running test belongs to raftsim's own module.

@@ -32,6 +32,8 @@ type Config struct {
 	Commands func(t *testing.T, r *scenarios.Result) string
 	// Explain adds the events that led to a failure.
 	Explain bool
+	// Source adds the source lines of an in-process subject, which take a build.
+	Source bool
 	// Shrink adds the smallest scenario that fails in the same way.
 	Shrink bool
 	// Root is the directory to which the files' paths are relative, or "" for the current one.
@@ -224,6 +226,9 @@ func (c *Config) Report(t *testing.T, f scenarios.File, failed *scenarios.Result
 	t.Error(text)
 	if stack != "" {
 		t.Log(stack)
+	}
+	if c.Source {
+		logSourceLines(t, f, failed, o)
 	}
 	paths, err := f.WriteArtifacts(t.ArtifactDir(), failed.Seed, o)
 	if err != nil {

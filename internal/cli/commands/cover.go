@@ -36,8 +36,9 @@ func withCover(cmd *cobra.Command, s console.Streams) *cobra.Command {
 		if !file.Given {
 			return run(cmd, args)
 		}
-		if missing := where.Unavailable(&scenarios.Options{Subject: s.Subject}); missing != nil {
-			return errors.New("--cover: " + missing.Missing)
+		if where.Unavailable(&scenarios.Options{Subject: s.Subject}) != nil {
+			return errors.New("--cover: only native programs (--server, --compose or --node) have line coverage; " +
+				"for Go code in this program, use go test -coverpkg")
 		}
 		if _, err := os.Stat(filepath.Dir(file.Value)); err != nil {
 			return fmt.Errorf("--cover: %w", err)
@@ -51,7 +52,7 @@ func withCover(cmd *cobra.Command, s console.Streams) *cobra.Command {
 			}
 		}
 		// The command's options already refer to the subject.
-		var coverage source.Coverage
+		coverage := source.Coverage{Library: true}
 		boot := s.Subject.Boot
 		s.Subject.Boot = where.Observed(s.Subject, coverage.Observe).Boot
 		outcome := run(cmd, args)

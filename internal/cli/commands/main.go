@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/campaign/worker/subprocess"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/mutant"
+	"raftsim/internal/explain/gotrace"
 	"raftsim/internal/util/abandon"
 	"raftsim/internal/util/collector"
 	"raftsim/scenarios/subject"
@@ -35,6 +36,7 @@ func Main(ext console.Extension, under ...*subject.Subject) {
 		s.Sayf("raftsim: %v\n", err)
 		os.Exit(console.ExitUsage)
 	}
+	gotrace.Serve(s.RunOptions())
 	s.Extension, s.ResultDir = ext, recall.Dir()
 	if ext.Serve != nil {
 		if code, served := ext.Serve(ctx, s); served {

@@ -169,7 +169,7 @@ func run(ctx context.Context, s console.Streams, paths []string, f runFlags) err
 		Mutant: &f.mutant,
 	}
 	if f.first {
-		outputs.Explain = replay.Explainer(ctx, f.options)
+		outputs.Explain = replay.Explainer(ctx, f.options, f.mutant.Argument())
 	}
 	r := render.ObserveRun(ctx, s, campaign, failed, outputs)
 	if f.determinism {

@@ -20,6 +20,8 @@ type Extension struct {
 	AddSubjectFlags func(*cobra.Command)
 	// BuildMutant builds raftsim with the mutant that a name or path selects, and returns the executable's path.
 	BuildMutant func(ctx context.Context, s Streams, mutant string) (string, error)
+	// RaftSource returns the root of raftsim's source, and the files that a mutant changes there. mutant may be "".
+	RaftSource func(mutant string) (dir string, edits map[string][]byte, err error)
 	// CompleteMutants completes the value of --mutant.
 	CompleteMutants cobra.CompletionFunc
 	// Serve may run another process's command line instead of this one's. It then returns the exit code and true.

@@ -29,6 +29,7 @@ func extension() console.Extension {
 		TakeSubject:     takeNode,
 		AddSubjectFlags: addNode,
 		BuildMutant:     buildMutant,
+		RaftSource:      raftSource,
 		CompleteMutants: completeMutants,
 		Serve:           serveHost,
 		Topics:          Topics,

@@ -2,11 +2,13 @@ package full
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/mutation"
+	"raftsim/internal/campaign/rebuild"
 	"raftsim/internal/cli/commands"
 	"raftsim/internal/cli/console"
 )
@@ -29,6 +31,27 @@ func buildMutant(ctx context.Context, s console.Streams, mutant string) (string,
 		return "", console.Exit(console.ExitNothingRan)
 	}
 	return path, err
+}
+
+// raftSource implements [console.Extension].RaftSource. Its errors are reasons for missing source lines.
+func raftSource(mutant string) (dir string, edits map[string][]byte, err error) {
+	c, err := mutation.Open(".")
+	switch {
+	case errors.Is(err, mutation.ErrNoSources):
+		return "", nil, errors.New("the built-in Raft's source was not found; replay within a clone of raftsim")
+	case errors.Is(err, mutation.ErrNoGo):
+		return "", nil, rebuild.ErrNoGo
+	case err != nil:
+		return "", nil, err
+	case mutant == "":
+		return c.Root, nil, nil
+	}
+	m, err := c.Find(mutant)
+	if err != nil {
+		return "", nil, err
+	}
+	edits, err = m.Apply(c.Root)
+	return c.Root, edits, err
 }
 
 // completeMutants completes the names of the built-in mutants if the source is available.

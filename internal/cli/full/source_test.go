@@ -176,9 +176,9 @@ func TestFromTheExamplesFailureToItsLine(t *testing.T) {
 	})
 }
 
-func TestSourceFlagsNeedNativePrograms(t *testing.T) {
+func TestCoreAndCoverNeedNativePrograms(t *testing.T) {
 	inFolder(t, nil)
-	for _, args := range []string{"replay --source", "replay --core n1=core", "run --cover lines.info"} {
+	for _, args := range []string{"replay --core n1=core", "run --cover lines.info"} {
 		got := raftsim(t, append(strings.Fields(args), "leader-failure", "--seed=1")...)
 		require.Equal(t, console.ExitUsage, got.code, args)
 		require.Contains(t, got.err, "--server, --compose", args)

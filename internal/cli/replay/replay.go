@@ -75,9 +75,9 @@ longer shows its failure, --search N tries seeds 1 to N for a violation of the s
 A run continues after a failed assertion, so it can have several failures. replay lists them and
 explains the first. --failure selects another one, also one that follows a known failure.
 
-For a native program, the explanation ends with up to twelve of the source lines that the node ran.
---source prints all of them, or with --event those of any event. --core writes a core file for a
-debugger, at --at or --event, or when the node reaches the line that --break names.
+The explanation ends with up to twelve source lines. --source prints all that ran, or with --event
+those of any event. For Go code in this program they take a build, unless RAFTSIM_SOURCE_LINES=off.
+--core writes a native node's core file, at --at or --event, or at the line that --break names.
 
 --report writes a self-contained HTML page with each node's role, term and log, the messages and
 the faults. --open shows it in a browser.
@@ -116,8 +116,8 @@ each branch N times with different random choices, and counts the reruns that fa
 	cmd.Flags().BoolVar(&f.json, "json", false, "print the run, its explanation and the other views as one JSON object")
 	option.AddFile(cmd, &f.history, "history", "write the client history to this file, for raftsim check")
 	option.AddFile(cmd, &f.picture, "picture", "write an HTML view of a linearizability violation to this file")
+	f.source.add(cmd)
 	if s.MayBeNative() {
-		f.source.add(cmd)
 		f.core.add(cmd)
 		option.AddFile(cmd, &f.data, "save-data",
 			"copy native nodes' data to this `directory`, as of --at, --event or the end")
@@ -138,7 +138,7 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 	case f.step && (f.odds.Given || f.json || !f.summarizes() || f.history.Given || f.picture.Given || f.report.Wanted()):
 		return errors.New("--step is interactive and cannot be combined with other output flags")
 	}
-	if err := errors.Join(f.checkSource(), f.checkCore()); err != nil {
+	if err := errors.Join(f.checkSource(s), f.checkCore()); err != nil {
 		return err
 	}
 	commands, err := f.execRequests(s)
@@ -214,12 +214,13 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 	played()
 	log.fold()
 	again := file.Again(&res, f.options)
+	f.addProbes(ctx, s, again, &res)
 	if f.json || f.summarizes() || f.report.Wanted() {
 		mutant.Compare(again, file, seed)
 	}
 	outcome, explained := outcomeOf(&res), ""
 	if f.isShort(s) {
-		explained = f.printShort(s, &run, &res, again, &timeline)
+		explained = f.printShort(ctx, s, &run, &res, again, &timeline)
 	} else if !f.json {
 		f.print(s, &run, &res, again, &timeline)
 	} else if err := f.printJSON(s, run.File, outcome, again, details); err != nil {

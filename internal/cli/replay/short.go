@@ -24,7 +24,8 @@ func (f *replayFlags) isShort(s console.Streams) bool {
 
 // printShort prints all but the conclusion. It returns the ID of the failure or warning that it has explained, or "".
 func (f *replayFlags) printShort(
-	s console.Streams, run *load.Run, r *scenarios.Result, again *scenarios.Replay, timeline *outline.Outline,
+	ctx context.Context, s console.Streams, run *load.Run, r *scenarios.Result, again *scenarios.Replay,
+	timeline *outline.Outline,
 ) (explained string) {
 	if r.Verdict == scenarios.Pass && r.Property == "" && len(r.Deviations) > 0 {
 		o := f.options
@@ -32,6 +33,7 @@ func (f *replayFlags) printShort(
 		done := s.Busy("repeating the run up to its warning")
 		r = new(run.File.Run(r.Seed, o))
 		again = run.File.Again(r, o)
+		f.addProbes(ctx, s, again, r)
 		done()
 	}
 	var x scenarios.Explanation
@@ -94,22 +96,24 @@ func circumstances(r *scenarios.Result, summary string) string {
 // printShort prints the source lines of a failure, and reports whether there are any.
 func (f *sourceFlag) printShort(s console.Streams, again *scenarios.Replay, x *scenarios.Explanation) bool {
 	lines := f.find(s, again, x)
-	if lines == nil || s.Subject.Capabilities().Architecture == "" {
+	if lines == nil || s.Subject.Capabilities().Architecture == "" && !f.probed {
 		return false
 	}
 	s.Printf("\n%s\n", lines.Text(f.whole))
 	return len(lines.Steps) > 0 || lines.Waiting != nil
 }
 
-// Explainer returns the function for [render.Outputs].Explain. o holds the options of the runs.
+// Explainer returns the function for [render.Outputs].Explain. o holds the options of the runs, and mutant is the value
+// of --mutant.
 func Explainer(
-	ctx context.Context, o scenarios.Options,
+	ctx context.Context, o scenarios.Options, mutant string,
 ) func(console.Streams, scenarios.File, *scenarios.Result) (explained, located bool) {
 	o.Canceled, o.Elsewhere = ctx.Err, nil
 	return func(s console.Streams, file scenarios.File, r *scenarios.Result) (explained, located bool) {
 		again := file.Again(r, o)
 		x := printCause(s, again, r)
-		return x.Summary != "", x.Summary != "" && new(sourceFlag).printShort(s, again, &x)
+		source := sourceFlag{probed: probeByDefault(ctx, s, again, r, mutant)}
+		return x.Summary != "", x.Summary != "" && source.printShort(s, again, &x)
 	}
 }
 

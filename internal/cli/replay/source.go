@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"context"
 	"errors"
 	"slices"
 
@@ -17,6 +18,8 @@ type sourceFlag struct {
 	whole bool
 	// event is the value of --event, which then selects a step instead of ending the run.
 	event uint64
+	// probed is set if an in-process subject has source lines.
+	probed bool
 }
 
 func (f *sourceFlag) add(cmd *cobra.Command) {
@@ -24,11 +27,11 @@ func (f *sourceFlag) add(cmd *cobra.Command) {
 }
 
 // checkSource checks --source and the flags that go with it.
-func (f *replayFlags) checkSource() error {
+func (f *replayFlags) checkSource(s console.Streams) error {
 	switch missing := where.Unavailable(&f.options); {
 	case !f.source.whole:
 		return nil
-	case missing != nil:
+	case missing != nil && !inProcess(s):
 		return errors.New("--source: " + missing.Missing)
 	case f.at.Given || f.step || f.core.file.Given || len(f.exec) > 0 || !f.json && (f.trace || f.log.wanted()):
 		return errors.New("--source cannot be combined with --at, --step, --core, --exec, --trace or --log")
@@ -37,29 +40,45 @@ func (f *replayFlags) checkSource() error {
 	return nil
 }
 
+// addProbes prepares the source lines of an in-process subject. JSON is printed at once, so it waits for their build
+// only with --source.
+func (f *replayFlags) addProbes(ctx context.Context, s console.Streams, again *scenarios.Replay, r *scenarios.Result) {
+	if f.source.whole && inProcess(s) {
+		f.source.probed = true
+		useProbes(ctx, s, again, f.mutant.Argument())
+	} else if !f.json && f.summarizes() {
+		f.source.probed = probeByDefault(ctx, s, again, r, f.mutant.Argument())
+	}
+}
+
 // find returns the source lines of --event, or else those of the failure that x explains. x is nil without a failure.
 func (f *sourceFlag) find(s console.Streams, r *scenarios.Replay, x *scenarios.Explanation) *where.Report {
 	r.SourceDirs = s.SourceDirs()
+	if !f.probed { // the build has a progress line of its own
+		defer s.Busy("tracing source lines")()
+	}
 	switch {
 	case f.event != 0:
-		defer s.Busy("tracing source lines")()
 		return r.WhereAt(f.event)
 	case x == nil && f.whole:
 		return &where.Report{Missing: "nothing failed; add --event to select a step"}
-	case x == nil || len(s.SubjectFiles) == 0 && s.Subject.Capabilities().Architecture == "":
-		return nil // the subject is part of this program, which an ordinary debugger can step through
+	case x == nil || inProcess(s) && !f.probed:
+		return nil
 	}
-	defer s.Busy("tracing source lines")()
 	return r.Where(x)
 }
 
 func (f *sourceFlag) print(s console.Streams, r *scenarios.Replay, x *scenarios.Explanation) {
 	report := f.find(s, r, x)
-	if report == nil || s.Subject.Capabilities().Architecture == "" { // only native programs have source lines
+	if report == nil || s.Subject.Capabilities().Architecture == "" && !f.probed {
 		return
 	}
 	s.Printf("%s\n", report.Text(f.whole))
-	if len(report.Steps) > 0 && !f.whole {
+	switch {
+	case len(report.Steps) == 0 || f.whole:
+	case f.probed:
+		s.Printf("--source prints the whole path\n")
+	default:
 		s.Printf("--source prints the whole path; --core NODE=FILE --break FILE:LINE stops there for a debugger\n")
 	}
 }

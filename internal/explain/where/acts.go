@@ -32,6 +32,9 @@ func (q *inquiry) findActs() {
 // traceStart precedes the stack in the output of a Go panic.
 const traceStart = "[running]:"
 
+// panicHelpers holds parts of the names of functions that only panic for their callers.
+var panicHelpers = []string{"panic", "fatal", "assert"}
+
 // findCrash adds the innermost line of a Go panic's trace. Without a trace, it adds the last line that ran.
 func (q *inquiry) findCrash(p *passage) {
 	if len(p.Lines) == 0 {
@@ -46,7 +49,7 @@ func (q *inquiry) findCrash(p *passage) {
 			line, role, first = &p.Lines[i], Panics, at
 		}
 	}
-	for line.caller != nil && mentions(line.Function, []string{"panic", "fatal", "assert"}) > 0 {
+	for line.caller != nil && mentions(line.Function, panicHelpers) > 0 {
 		line = line.caller
 	}
 	q.acts = append(q.acts, fact{in: p, line: *line, role: role, callers: 3})
@@ -56,7 +59,7 @@ func (q *inquiry) findCrash(p *passage) {
 // have a line each, and the failure lies in their order.
 func (q *inquiry) findApplies(p *passage) bool {
 	const maxSends = 3
-	sends := q.history.latest(p.Node, p.LastEvent, maxSends, func(r *record) bool { return r.applies() })
+	sends := q.history.latest(p.Node, p.LastEvent, maxSends, func(r *record) bool { return r.applies })
 	for _, h := range sends {
 		in := q.passageAt(p.Node, h.event, "began a send on the apply channel")
 		q.acts = append(q.acts, fact{in: in, line: h.line(q.finder), role: Sends, callers: 1})
@@ -92,7 +95,7 @@ func (q *inquiry) findAnswer(p *passage) bool {
 	found := q.history.latest(p.Node, answer.ID, 1, answers)
 	for _, h := range found {
 		line := h.line(q.finder)
-		for line.caller != nil && (line.inSetter() || new(readLine(line.caller.Text)).answers()) {
+		for line.caller != nil && (line.inSetter() || new(line.caller.read()).answers()) {
 			line = *line.caller
 		}
 		in := q.passageAt(p.Node, h.event, "answered a client")

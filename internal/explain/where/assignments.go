@@ -25,10 +25,17 @@ func (q *inquiry) findAssignments() {
 		if v == nextState || v == matchState { // only a leader has these
 			at = cmp.Or(q.passageWith(func(p *passage) bool { return p.of.message.IsReply() }), at)
 		}
-		q.addAssignments(at.Node, at.LastEvent, count, v.has)
+		wanted := v.has
+		if v == q.about.watched[0] && !q.history.assigns(at.Node, v) {
+			unknown := slices.DeleteFunc(q.inputs(), isVariable) // the field has an unusual name, but the act has read it
+			wanted = func(field string) bool { return len(unknown) > 0 && field == unknown[0] }
+		}
+		q.addAssignments(at.Node, at.LastEvent, count, wanted)
 	}
 	if q.about.inputs {
-		for _, field := range q.inputs() {
+		const maxInputs = 3
+		inputs := q.inputs()
+		for _, field := range inputs[:min(len(inputs), maxInputs)] {
 			q.addAssignments(action.Node, action.LastEvent, 1, func(other string) bool { return other == field })
 		}
 	}
@@ -51,9 +58,8 @@ func (q *inquiry) findLostState(action *passage) {
 	}
 }
 
-// inputs returns the first few fields on which the act depends, the nearest first.
+// inputs returns the fields on which the act depends, the nearest first.
 func (q *inquiry) inputs() (fields []string) {
-	const maxInputs = 3
 	action := q.passages[0]
 	f, node := flowOf(action.Lines), q.history.nodes[action.Node]
 	for _, act := range q.acts {
@@ -82,7 +88,7 @@ func (q *inquiry) inputs() (fields []string) {
 		log := fields[i]
 		fields = append(slices.DeleteFunc(fields, logState.has), log)
 	}
-	return fields[:min(len(fields), maxInputs)]
+	return fields
 }
 
 // isIndexed reports whether a field is the log or a position in it, which most panics are about.

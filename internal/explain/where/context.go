@@ -116,7 +116,7 @@ func (s *selection) best(of []*statement) *statement {
 		beside := func(l source.Line) bool {
 			return l.File == one.line.File && (l.Number == one.line.Number-1 || l.Number == one.line.Number+1)
 		}
-		if slices.ContainsFunc(s.chosen, beside) && !one.isBranch() && !fileOperation.MatchString(one.code) {
+		if slices.ContainsFunc(s.chosen, beside) && !one.branch && !fileOperation.MatchString(one.code) {
 			return one.relevance - guarded
 		}
 		return one.relevance
@@ -126,7 +126,7 @@ func (s *selection) best(of []*statement) *statement {
 
 // influence is the relevance that a statement gains for turning the path or changing a value.
 func (s *statement) influence() (gain int) {
-	if s.taken() || s.changesState() || relation.MatchString(s.code) && !loop.MatchString(s.code) {
+	if s.taken() || s.changesState() || s.compares && !s.loop {
 		gain = direct
 	}
 	if s.guardsExit() || s.leavesEarly() {
@@ -144,10 +144,10 @@ func (s *statement) informs(about *topic) bool {
 		return true
 	}
 	// An early exit stands in for its branch if that has no instructions of its own.
-	if s.line.Concurrent || emptyExit.MatchString(s.code) && (s.guard() != nil || !s.leavesEarly() && !s.opensBlock()) {
+	if s.line.Concurrent || s.emptyExit && (s.guard() != nil || !s.leavesEarly() && !s.opensBlock()) {
 		return false
 	}
-	plumbing := s.relays || s.in.isAccessor(about.names) || transport.MatchString(s.code) || errorCheck.MatchString(s.code)
+	plumbing := s.relays || s.in.isAccessor(about.names) || transport.MatchString(s.code) || s.checksError
 	return !plumbing || about.isEffect(s)
 }
 

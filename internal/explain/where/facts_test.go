@@ -86,9 +86,10 @@ type example struct {
 	node  *nodeTrace
 }
 
-func newExample(t *testing.T, about *topic) *example {
+// newExample takes pairs of old and new names to replace in the source.
+func newExample(t *testing.T, about *topic, renamed ...string) *example {
 	file := filepath.Join(t.TempDir(), "raft.go")
-	require.NoError(t, os.WriteFile(file, []byte(exampleSource), 0o600))
+	require.NoError(t, os.WriteFile(file, []byte(strings.NewReplacer(renamed...).Replace(exampleSource)), 0o600))
 	e := &example{table: &source.Table{Files: []string{file}, Functions: []source.Function{{File: -1}}}}
 	for line := range strings.Count(exampleSource, "\n") {
 		e.table.Sites = append(e.table.Sites, source.Site{Line: int32(line)})
@@ -140,7 +141,6 @@ func TestOnlyANodesStateIsWatched(t *testing.T) {
 	} {
 		require.Equal(t, want, strings.Join(readAt(text, lineNamed(name)).stored, " "), name)
 	}
-	require.Equal(t, []string{"term"}, readLine("atomic.StoreUint64(&r.term, t)").stored)
 	require.False(t, new(readAt(text, lineNamed("print"))).sends())
 }
 
@@ -149,6 +149,14 @@ func TestAssignmentsThroughASetterShowEachCaller(t *testing.T) {
 	e.run(1, "clear setter<clear free grant setter<grant free grant setter<grant")
 	require.Equal(t, []string{"set setter", "caller grant", "branch free", "caller clear"}, e.facts())
 	require.NotContains(t, e.report().Text(false), noFacts)
+}
+
+func TestFieldWithAnUnusualNameIsFoundThroughTheBranch(t *testing.T) {
+	e := newExample(t, ruleTopic(failure.RuleOneVote), "votedFor", "ballotOf", "rf.free()", "rf.ballotOf < 0")
+	e.run(1, "clear setter<clear free grant setter<grant")
+	p := e.passages[0]
+	e.acts = []fact{{in: p, line: p.Lines[3], role: Replies}}
+	require.Equal(t, []string{"reply grant", "branch free", "set setter", "caller clear"}, e.facts())
 }
 
 func TestPanicIsTakenFromItsTrace(t *testing.T) {
@@ -223,8 +231,6 @@ func TestLostWriteIsFoundUnderItsLaterName(t *testing.T) {
 }
 
 func TestLibraryIsTracedOnlyWhereTheApplicationHasNoPart(t *testing.T) {
-	table := &source.Table{Dependencies: []string{"a.org/raft/v3", "a.org/raft-boltdb", "a.org/draft"}}
-	require.Equal(t, []string{"a.org/raft/v3"}, raftLibraries(table))
 	for rule, want := range map[string]bool{
 		failure.RuleMajorityCopies: true, failure.RuleRestore: false, failure.RuleDurable: false,
 	} {
@@ -233,6 +239,10 @@ func TestLibraryIsTracedOnlyWhereTheApplicationHasNoPart(t *testing.T) {
 		require.False(t, e.needsLibrary())
 		e.hasLibrary = true
 		require.Equal(t, want, e.needsLibrary(), rule)
+		e.acts = []fact{{role: Sends, message: true}}
+		require.Equal(t, want, e.needsLibrary(), "the application's transport: "+rule)
+		e.acts = []fact{{role: Fails}}
+		require.False(t, e.needsLibrary())
 	}
 }
 
@@ -266,8 +276,8 @@ func TestPanicShowsItsOperands(t *testing.T) {
 func TestAnswersToClientsAreRecognized(t *testing.T) {
 	for text, want := range map[string]bool{
 		"w.WriteHeader(status)": true, "writeJSON(w, 200, v)": true, "json.NewEncoder(w).Encode(v)": true,
-		"func writeJSON(w http.ResponseWriter) {": false, "f.Write(record)": false, "json.NewEncoder(file)": false,
+		"}; func writeJSON(w http.ResponseWriter) {": false, "f.Write(record)": false, "json.NewEncoder(file)": false,
 	} {
-		require.Equal(t, want, new(readLine(text)).answers(), text)
+		require.Equal(t, want, new(readGoLine(t, text)).answers(), text)
 	}
 }

@@ -18,7 +18,7 @@ import (
 // ofFailure returns the step of the wrong action, and the earlier ones that it depends on.
 func (s *steps) ofFailure(d *narrative.Diagnosis, r *verdict.Result, about *topic) []*step {
 	event := s.Place(d.Action.Event)
-	if event < 0 || d.Action.Node == raft.None {
+	if event < 0 || d.Action.Node == raft.None || about.restarts && d.Damage.Node != raft.None {
 		return s.ofStall(d, &r.Fields, about)
 	}
 	node, trigger := d.Action.Node, s.Place(d.Trigger.Event)
@@ -37,10 +37,13 @@ func (s *steps) ofFailure(d *narrative.Diagnosis, r *verdict.Result, about *topi
 		return s.acrossRestart(action, earlier, r.Fields.Index == 0)
 	}
 	if earlier == nil && trigger >= 0 && trigger < action.first && s.Events[trigger].Kind == recording.Request {
-		if s.Events[event].At-s.Events[trigger].At < longestSilentStep {
+		if !s.single && s.Events[event].At-s.Events[trigger].At < longestSilentStep {
 			return []*step{{kind: kind{activity: serving}, node: node, first: trigger, last: max(event, action.last)}}
 		}
 		earlier, action.decisive = s.around(node, trigger), true
+	}
+	if earlier == nil && s.single && trigger >= 0 && s.Events[trigger].Node == node { // the action waited for a sync
+		earlier = s.around(node, trigger)
 	}
 	if earlier == nil || earlier.node == node && earlier.first == action.first && earlier.kind == action.kind {
 		return []*step{action}
@@ -167,7 +170,7 @@ func lastWin(s *steps, node raft.NodeID, end int) []*step {
 func lastProgress(s *steps, _ raft.NodeID, end int) []*step {
 	last := s.latest(raft.None, end, func(o *step) bool {
 		t := o.transmission
-		return o.kind == kind{handling, wire.AppendReply} && !t.Rejected && t.Append.End > t.Append.Prev
+		return o.kind == kind{handling, wire.AppendReply} && !t.Rejected && (s.single || t.Append.End > t.Append.Prev)
 	})
 	if last == nil {
 		return nil

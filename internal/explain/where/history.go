@@ -121,11 +121,16 @@ func (h *history) siteOf(node *nodeHistory, at *hit) *watchedSite {
 	if sites[at.site] == nil {
 		line := at.table.LineOf(at.site)
 		s := &watchedSite{syntax: readAt(h.finder.Find(at.table, line.File), line.Number)}
-		s.always = slices.ContainsFunc(s.stored, isVariable) || s.sends() || s.applies() || s.answers() ||
-			h.locks && mutexCall.MatchString(s.code)
+		s.always = slices.ContainsFunc(s.stored, isVariable) || s.sends() || s.applies || s.answers() ||
+			h.locks && s.mutex.field != ""
 		sites[at.site], h.ran[line] = s, true
 	}
 	return sites[at.site]
+}
+
+// assigns reports whether a node has assigned a field with one of a variable's usual names.
+func (h *history) assigns(node raft.NodeID, v variable) bool {
+	return slices.ContainsFunc(h.nodes[node].records, func(r record) bool { return slices.ContainsFunc(r.stored, v.has) })
 }
 
 // latest returns the last records up to an event that satisfy a condition, the last one first. Records with equal lines

@@ -14,6 +14,12 @@ type passage struct {
 	window *window
 }
 
+func (p *passage) setStack(act *Line) {
+	for _, frame := range act.stack() {
+		p.Stack = append(p.Stack, *frame)
+	}
+}
+
 // fact is a line that is known to have played a role.
 type fact struct {
 	in   *passage

@@ -3,7 +3,6 @@ package where
 import (
 	"path"
 	"slices"
-	"strings"
 	"time"
 
 	"raftsim/raft"
@@ -22,13 +21,9 @@ func (m mutex) covers(other mutex) bool {
 	return m == other || m == mutex{directory: other.directory, field: other.field}
 }
 
-// mutexOf returns the mutex that a line uses, or the zero value, and reports whether the line acquires it.
-func mutexOf(file, code string) (m mutex, acquires bool) {
-	parts := mutexCall.FindStringSubmatch(code)
-	if parts == nil {
-		return mutex{}, false
-	}
-	return mutex{path.Dir(file), parts[1], parts[2]}, parts[3] == "Lock"
+// mutexIn returns the mutex that a line of a file uses. Its field is "" if there is none.
+func (s *syntax) mutexIn(file string) mutex {
+	return mutex{path.Dir(file), s.mutex.owner, s.mutex.field}
 }
 
 // stuckMutex returns the mutex that has been stuck longest, and a span of events in which it was last acquired. Methods
@@ -45,7 +40,7 @@ func stuckMutexBy(records []record, owners bool) (stuck mutex, first, last uint6
 	uses, released := map[mutex][]record{}, map[mutex]int{}
 	var all []mutex
 	for _, r := range records {
-		m, acquires := mutexOf(r.table.LineOf(r.site).File, r.code)
+		m := r.mutexIn(r.table.LineOf(r.site).File)
 		if !owners {
 			m.owner = ""
 		}
@@ -53,7 +48,7 @@ func stuckMutexBy(records []record, owners bool) (stuck mutex, first, last uint6
 			all = append(all, m)
 		}
 		uses[m] = append(uses[m], r)
-		if !acquires {
+		if r.releases {
 			released[m] = len(uses[m])
 		}
 	}
@@ -103,20 +98,19 @@ func holderOf(lines []Line, m mutex) (acquired, last *Line) {
 			}
 			delete(asking, line.Task)
 		}
-		s := readLine(line.Text)
-		used, acquires := mutexOf(line.File, s.code)
-		if m.covers(used) && acquires {
+		s := line.read()
+		used := s.mutexIn(line.File)
+		if m.covers(used) && s.acquires {
 			asking[line.Task] = line
 		}
-		defers := strings.HasPrefix(s.code, "defer ")
-		if m.covers(used) && defers && !seen[line.Task] { // the task had asked before the path began
+		if m.covers(used) && s.defers && !seen[line.Task] { // the task had asked before the path began
 			acquired, last, holder = line, nil, line.Task
 		}
 		seen[line.Task] = true
 		if line.Task != holder {
 			continue
 		}
-		if m.covers(used) && !acquires && !defers {
+		if m.covers(used) && s.releases && !s.defers {
 			acquired, last, holder = nil, nil, 0
 			continue
 		}
@@ -124,7 +118,7 @@ func holderOf(lines []Line, m mutex) (acquired, last *Line) {
 		again := line.Function == acquired.Function && (line.entry || line.Number == acquired.Number && last != nil)
 		if !within || again {
 			holder = 0
-		} else if !line.inLogging() && (!routine.MatchString(s.code) || asking[holder] == line) {
+		} else if !line.inLogging() && (!s.routine || asking[holder] == line) {
 			last = line
 		}
 	}
@@ -153,9 +147,8 @@ func (q *inquiry) findStalledLock() {
 		return
 	}
 	stalls := func(r *record) bool {
-		_, acquires := mutexOf("", r.code)
 		inFunction := func(l *Line) bool { return l.Function == stall.Function }
-		return acquires && slices.ContainsFunc(new(r.line(q.finder)).stack(), inFunction)
+		return r.acquires && slices.ContainsFunc(new(r.line(q.finder)).stack(), inFunction)
 	}
 	for _, h := range q.history.latest(stall.Node, uint64(stall.Event), 1, stalls) {
 		in := q.passageAt(stall.Node, h.event, "was stalled")

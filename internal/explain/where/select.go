@@ -2,7 +2,6 @@ package where
 
 import (
 	"slices"
-	"strings"
 
 	"raftsim/internal/linux/source"
 )
@@ -31,9 +30,7 @@ func (f *findings) selectLines() {
 			s.showOperands(act)
 		}
 		if act.in.Stack == nil {
-			for _, frame := range act.line.stack() {
-				act.in.Stack = append(act.in.Stack, *frame)
-			}
+			act.in.setStack(&act.line)
 		}
 	}
 	for i, assignment := range f.assignments {
@@ -71,16 +68,18 @@ func (s *selection) showLock() {
 	}
 	f, stack := facts[0], facts[0].line.stack()
 	for _, frame := range stack[:min(2, len(stack))] {
-		for at := frame.position(); at.Number > 0 && indentOf(frame.file.Line(at.Number)+" ") > 0; at.Number-- {
+		if frame.file.Go() == nil {
+			continue
+		}
+		for at := frame.position(); at.Number > 0 && !readAt(frame.file, at.Number).header; at.Number-- {
 			ran := s.flows[f.in].known[at]
-			if ran == nil || ran.line.Function != frame.Function || strings.HasPrefix(ran.code, "defer ") {
+			if ran == nil || ran.line.Function != frame.Function || ran.defers {
 				continue
 			}
-			m, acquires := mutexOf(at.File, ran.code)
-			if acquires {
+			if ran.acquires {
 				s.show(f.in, *ran.line, Locks)
 			}
-			if m.field != "" {
+			if ran.mutex.field != "" {
 				return
 			}
 		}

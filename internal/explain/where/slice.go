@@ -75,10 +75,7 @@ func flowOf(path []Line) *flow {
 }
 
 func (f *flow) add(line *Line) *statement {
-	s := &statement{syntax: readLine(line.Text), line: line}
-	if line.file != nil {
-		s.syntax = readAt(line.file, line.Number)
-	}
+	s := &statement{syntax: line.read(), line: line}
 	name := line.Function[strings.LastIndexAny(line.Function, ".:")+1:]
 	if i := slices.IndexFunc(f.callees[name], func(in *function) bool { return in.name == line.Function }); i >= 0 {
 		s.in = f.callees[name][i]
@@ -86,7 +83,7 @@ func (f *flow) add(line *Line) *statement {
 		s.in = &function{name: line.Function}
 		f.functions, f.callees[name] = append(f.functions, s.in), append(f.callees[name], s.in)
 	}
-	if s.logs || s.code != "" && routine.MatchString(s.code) {
+	if s.logs || s.code != "" && s.routine {
 		return s
 	}
 	f.statements, s.in.body = append(f.statements, s), append(s.in.body, s)
@@ -138,16 +135,16 @@ func (f *flow) raise(s *statement, relevance int, toCallers bool) {
 	for _, earlier := range slices.Backward(s.in.body[:slices.Index(s.in.body, s)]) {
 		count := len(undefined)
 		undefined = slices.DeleteFunc(undefined, func(name string) bool { return slices.Contains(earlier.writes, name) })
-		encloses := earlier.indent < indent && (earlier.isBranch() || loop.MatchString(earlier.code))
-		last := earlier.isBranch() && branches == 0
-		if earlier.isBranch() {
+		encloses := earlier.indent < indent && (earlier.branch || earlier.loop)
+		last := earlier.branch && branches == 0
+		if earlier.branch {
 			branches++
 		}
 		if encloses || last || earlier.fills(s) || len(undefined) < count {
 			f.raise(earlier, relevance-direct, toCallers)
 		} else if earlier.mayExit() {
 			f.raise(earlier, relevance-guarded, toCallers)
-		} else if earlier.isBranch() {
+		} else if earlier.branch {
 			f.raise(earlier, relevance-indirect, toCallers)
 		}
 		indent = min(indent, earlier.indent)
@@ -162,14 +159,14 @@ func (f *flow) raise(s *statement, relevance int, toCallers bool) {
 	}
 	for _, callee := range f.calledBy(s) {
 		for _, result := range callee.body {
-			if exit.MatchString(result.code) || len(callee.body) == 1 {
+			if result.exit || len(callee.body) == 1 {
 				f.raise(result, relevance-direct, false)
 			}
 		}
 	}
 	for _, caller := range s.in.callers {
 		if toCallers {
-			caller.relays = !caller.changesState() && !caller.isBranch()
+			caller.relays = !caller.changesState() && !caller.branch
 			f.raise(caller, relevance-direct, true)
 		}
 	}
@@ -180,7 +177,7 @@ func (f *flow) raiseLine(line *Line, relevance int) {
 	for _, frame := range line.stack() {
 		if s := f.known[frame.position()]; s != nil && slices.Contains(s.in.body, s) {
 			f.raise(s, relevance, false)
-			s.relays = frame != line && !s.changesState() && !s.isBranch()
+			s.relays = frame != line && !s.changesState() && !s.branch
 		}
 		if !frame.inSetter() {
 			relevance -= direct
@@ -212,12 +209,12 @@ func (f *flow) decision(stack []*Line) *statement {
 		}
 		indent := s.indent
 		for _, earlier := range slices.Backward(s.in.body) {
-			if earlier.line.Number >= frame.Number || earlier.continues || strings.Contains(earlier.code, "<-") {
+			if earlier.line.Number >= frame.Number || earlier.continues || earlier.communicates {
 				continue
 			}
 			encloses := earlier.indent < indent && earlier.spans(frame.Number)
-			if earlier.isBranch() && (encloses || earlier.mayExit()) ||
-				encloses && loop.MatchString(earlier.code) && relation.MatchString(earlier.code) {
+			if earlier.branch && (encloses || earlier.mayExit()) ||
+				encloses && earlier.loop && earlier.compares {
 				return earlier
 			}
 			indent = min(indent, earlier.indent)
@@ -234,18 +231,21 @@ func (s *statement) fills(later *statement) bool {
 
 // opensBlock reports whether a statement is the first of a block.
 func (s *statement) opensBlock() bool {
-	before := s.line.file.Line(s.line.Number - 1)
-	return !s.continues && strings.HasSuffix(before, "{") && indentOf(before) > 0
+	before := readAt(s.line.file, s.line.Number-1)
+	return !s.continues && strings.HasSuffix(before.code, "{") && before.indent > 0
 }
 
 // mayExit reports whether a statement is a branch that can end its function or its turn of a loop.
 func (s *statement) mayExit() bool {
-	return s.guardsExit() ||
-		slices.ContainsFunc(s.skipped(), func(line syntax) bool { return exit.MatchString(line.code) })
+	return s.guardsExit() || s.exitsInline ||
+		slices.ContainsFunc(s.skipped(), func(line syntax) bool { return line.exit })
 }
 
 // spans reports whether the blocks of a statement extend to a later line.
 func (s *statement) spans(number int) bool {
+	if s.end > 0 {
+		return number <= s.end
+	}
 	for at := s.line.Number + 1; at < number; at++ {
 		if text := s.line.file.Line(at); indentOf(text) <= s.indent && codeOf(text) == "}" {
 			return false
@@ -265,7 +265,7 @@ func (s *statement) guard() *statement {
 // leavesEarly reports whether a statement ends its function or loop at the start of a block, and so skips the rest.
 func (s *statement) leavesEarly() bool {
 	i := slices.Index(s.in.body, s)
-	return exit.MatchString(s.code) && i > 0 && s.in.body[i-1].indent < s.indent
+	return s.exit && i > 0 && s.in.body[i-1].indent < s.indent
 }
 
 // guardsExit reports whether a branch has led straight to an early exit.
@@ -276,7 +276,7 @@ func (s *statement) guardsExit() bool {
 // taken reports whether the body of a branch ran.
 func (s *statement) taken() bool {
 	next := slices.Index(s.in.body, s) + 1
-	return s.isBranch() && next < len(s.in.body) && s.in.body[next].indent > s.indent
+	return s.branch && next < len(s.in.body) && s.in.body[next].indent > s.indent
 }
 
 // skipped returns the first lines that a branch has kept from running: its body, or those after its early exit.
@@ -292,11 +292,11 @@ func (s *statement) readSkipped() (lines []syntax) {
 	indent := s.indent + 1
 	if s.guardsExit() {
 		indent = s.indent
-	} else if !s.isBranch() || s.taken() {
+	} else if !s.branch || s.taken() {
 		return nil
 	}
 	for i := 1; i <= mostLines; i++ {
-		line := readLine(s.line.file.Line(s.line.Number + i))
+		line := readAt(s.line.file, s.line.Number+i)
 		if line.code != "" && line.indent < indent {
 			break
 		}
@@ -308,7 +308,7 @@ func (s *statement) readSkipped() (lines []syntax) {
 // isAccessor reports whether a function has only chosen a result, and has no name that ties it to the broken rule.
 func (in *function) isAccessor(names []string) bool {
 	acts := func(s *statement) bool {
-		return !s.isBranch() && !exit.MatchString(s.code) && !strings.HasPrefix(s.code, "func ")
+		return !s.branch && !s.exit && !s.header
 	}
 	named := mentions(strings.ReplaceAll(plain(in.name), "term", ""), names) > 0 // every step looks up terms
 	return len(in.callers) > 0 && !slices.ContainsFunc(in.body, acts) && !named

@@ -28,6 +28,14 @@ func TestReadLineFindsAssignments(t *testing.T) {
 		`self.voted_for = ""`:                    ".voted_for",
 		`if n.term == term {`:                    "",
 		`return n.commit >= index`:               "",
+		`self.term=term`:                         ".term",
+		`self.term: int = term`:                  ".term",
+		`del self.log[i:]`:                       ".log",
+		`if (t > term_) vote_ = 0;`:              ".vote_",
+		`term_.store(t);`:                        ".term_",
+		`self.state.lock().unwrap().term = t;`:   ".term",
+		`if self.term==term:`:                    "",
+		`Leader => step(),`:                      "",
 		`send("term = 1")`:                       "",
 	} {
 		require.Equal(t, want, strings.Join(readLine(text).writes, " "), text)

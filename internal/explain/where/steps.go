@@ -32,6 +32,9 @@ const (
 	// watching is the span of a [history], and leading one that leads up to a fact.
 	watching
 	leading
+	// ticking and syncing are a timer and a finished sync of an in-process node.
+	ticking
+	syncing
 )
 
 // kind is equal for steps that are worth comparing.
@@ -64,6 +67,10 @@ func (s *step) text() string {
 		return fmt.Sprintf("%v handled a client's request", s.node)
 	case booting:
 		return fmt.Sprintf("%v started", s.node)
+	case ticking:
+		return fmt.Sprintf("%v handled a timer", s.node)
+	case syncing:
+		return fmt.Sprintf("%v finished a sync", s.node)
 	case waiting:
 		return fmt.Sprintf("%v started no election", s.node)
 	}
@@ -96,6 +103,8 @@ type steps struct {
 	all []*step
 	// stalled is set if the failure is that something did not happen.
 	stalled bool
+	// single is set if each step is one event.
+	single bool
 }
 
 func findSteps(r *recording.Run) *steps {
@@ -279,12 +288,15 @@ func (s *steps) otherInputs(one *step) (ids []uint64) {
 
 // around returns the node's step that an event belongs to. If there is none, it makes one up that ends there.
 func (s *steps) around(node raft.NodeID, event int) *step {
-	at := s.Events[event].At
+	first := event
+	if !s.single {
+		first = s.firstAt(node, s.lastUntil(s.Events[event].At-longestSilentStep)+1, event)
+	}
 	return cmp.Or(
 		s.latest(node, event, func(o *step) bool { return o.first == event && o.activity != sending }),
 		s.latest(node, event, func(o *step) bool { return o.last == event && o.activity == sending }),
 		s.latest(node, event, func(o *step) bool { return o.last == event && o.reply != nil }),
 		s.latest(node, event, func(o *step) bool { return o.contains(event) }),
-		&step{node: node, first: s.firstAt(node, s.lastUntil(at-longestSilentStep)+1, event), last: event},
+		&step{node: node, first: first, last: event},
 	)
 }

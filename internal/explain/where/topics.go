@@ -35,6 +35,8 @@ type topic struct {
 	files, crash bool
 	// application means that the rules bind the code on top of a Raft library.
 	application bool
+	// restarts means that only the diagnosis's earlier step matters, because the act is just the firing of a timer.
+	restarts bool
 	// general marks the topic of the rules that have none of their own.
 	general bool
 	// symptom is the topic of the failure's own rule, if this is the topic of its cause.
@@ -82,6 +84,13 @@ var topics = []topic{
 		rules: []string{failure.RuleResetTimer, words.Patience},
 		state: timerFields, names: timerFields, stalled: campaignAfter(wire.Append, wire.Heartbeat),
 		decided: lastHandled(wire.Append, wire.Heartbeat), revealsLater: true, watched: []variable{timerState},
+	},
+	{
+		// The diagnosis cites the step that should, or should not, have restarted the timer.
+		codes: []string{
+			"election-early", "election-late", "timer-restarted-without-leader", "timer-restarted-by-refused-vote",
+		},
+		state: timerFields, names: timerFields, watched: []variable{timerState}, restarts: true,
 	},
 	{
 		rules: []string{failure.RuleStaleKeepsTimer},
@@ -205,7 +214,7 @@ var topics = []topic{
 
 // isEffect reports whether a statement is one of those from which the topic's slice starts.
 func (t *topic) isEffect(s *statement) bool {
-	durability := fileOperation.MatchString(s.code) || s.isBranch() && mentions(s.code, t.names) > 0
+	durability := fileOperation.MatchString(s.code) || s.branch && mentions(s.code, t.names) > 0
 	return s.assigned(t.state) != "" || mentions(s.in.name, t.functions) > 0 || t.files && durability
 }
 

@@ -192,6 +192,7 @@ func (t *tracing) observe(node int, p source.Program) source.Listener {
 		return nil
 	}
 	n.hasLines, t.python = true, t.python || p.Table.Language == source.Python
+	t.hasLibrary = t.hasLibrary || p.Table.HasLibrary
 	l := &listener{tracing: t, node: n, table: p.Table}
 	n.id, n.listeners = raft.NodeID(node), append(n.listeners, l)
 	if t.operations != nil && t.world != nil && t.world.Drive(n.id) != nil {
@@ -232,14 +233,7 @@ type listener struct {
 	unwind  func() []source.Frame
 }
 
-func (l *listener) Modules() []string {
-	modules := raftLibraries(l.table)
-	l.tracing.hasLibrary = l.tracing.hasLibrary || len(modules) > 0
-	if !l.tracing.withLibrary {
-		return nil
-	}
-	return modules
-}
+func (l *listener) WantsLibrary() bool { return l.tracing.withLibrary }
 
 func (l *listener) Start(table *source.Table, stack func() []source.Frame) {
 	l.table, l.unwind = table, stack

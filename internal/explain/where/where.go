@@ -1,6 +1,6 @@
 // Package where finds the lines of the user's code that a node ran in the steps of a failure. It repeats the run with
-// line traps, which change nothing. It reports the act, the branch that decided it and the last assignments of the
-// state in question, and never which line is wrong.
+// line traps in a native program, or with probes in an in-process Go subject. Neither changes the run. It reports the
+// act, the branch that decided it and the last assignments of the state in question, and never which line is wrong.
 package where
 
 import (
@@ -11,10 +11,12 @@ import (
 	"time"
 
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain/gotrace"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
 	"raftsim/internal/linux/source"
+	"raftsim/internal/model/script"
 	"raftsim/raft"
 )
 
@@ -96,6 +98,8 @@ type Line struct {
 	// caller is the next line of the call stack, or nil. entry marks the first line of a call.
 	caller *Line
 	entry  bool
+	// visit is the position of a selected line in the trace of a build with probes.
+	visit int32
 }
 
 func (l *Line) position() source.Line { return source.Line{File: l.File, Number: l.Number} }
@@ -126,22 +130,36 @@ type Run struct {
 	Losses *verdict.Comparison
 	// Dirs are searched for source files.
 	Dirs []string
+	// Tracer is set for an in-process Go subject, and repeats Scenario with probes. Cited lists the events of the
+	// failure's explanation.
+	Tracer   gotrace.Tracer
+	Scenario *script.Scenario
+	Cited    []uint64
 }
 
-// Unavailable returns the report for a subject that cannot have source lines, or nil.
+func (r *Run) newInquiry() *inquiry {
+	find := findSteps
+	if r.Tracer != nil {
+		find = eventSteps
+	}
+	return &inquiry{Run: r, all: find(r.Recording), finder: &source.Finder{Dirs: r.Dirs}}
+}
+
+// Unavailable returns the report for a subject that cannot have line traps, or nil.
 func Unavailable(o *verdict.Options) *Report {
 	if o.Subject.Capabilities().Architecture != "" && o.Boot == nil {
 		return nil
 	}
-	return &Report{Missing: "only native programs (--server, --compose or --node) have source lines"}
+	return &Report{Missing: "only native programs (--server, --compose or --node) and Go code have source lines"}
 }
 
 // OfFailure returns the lines of the steps that a diagnosis points to.
 func (r *Run) OfFailure(d *narrative.Diagnosis) *Report {
-	if r.Result.Fields.LibraryBug != "" {
-		return &Report{Missing: "the bug is in the Raft library; --source --event ID shows any event"}
+	if r.Result.Fields.Steps != "" {
+		return &Report{Missing: "the state machine fails without Raft, in steps that a debugger can follow"}
 	}
-	all, about := findSteps(r.Recording), topicOfFailure(r.Result, d)
+	q := r.newInquiry()
+	all, about := q.all, topicOfFailure(r.Result, d)
 	blocked := failure.Lookup(r.Result.Property, r.Result.Code) == failure.CallBlocked
 	all.stalled = blocked || d.Action.Node == raft.None
 	focus := all.ofFailure(d, r.Result, about)
@@ -149,15 +167,22 @@ func (r *Run) OfFailure(d *narrative.Diagnosis) *Report {
 		about = about.symptom
 		focus = all.ofFailure(d, r.Result, about)
 	}
+	if r.Tracer != nil {
+		until := max(d.Action.Event, r.Result.Event)
+		if all.stalled {
+			until = r.Result.Events
+		}
+		q.about = about
+		return q.probe(focus, until, strings.Join([]string{d.Headline, d.Text, d.Rule, r.Result.Code}, "\n"), r.Cited)
+	}
 	if len(focus) == 0 {
 		return &Report{Missing: "the failure points to no step of one node; --source --event ID shows any event"}
 	}
-	q := &inquiry{Run: r, all: all, finder: &source.Finder{Dirs: r.Dirs}}
 	q.afterStall = slices.Contains(d.Statements, narrative.RuleCheckUnderLock)
 	q.actionEvent = all.Place(cmp.Or(d.Action.Event, d.Damage.Event))
 	files := all.fileSteps(focus, r.suspectedLosses(about, focus[0]))
 	panicked := about.crash && strings.Contains(r.Result.Stack, traceStart)
-	q.about, q.withLibrary = about, len(files) > 0 || panicked
+	q.about, q.withLibrary = about, len(files) > 0 || panicked || r.Result.Fields.LibraryBug != ""
 	report := &Report{Missing: q.trace(append(focus, files...))}
 	// The runtime sleeps between a panic and the exit, by the node's own clock, and other steps may begin meanwhile.
 	for _, sleep := range []time.Duration{5 * time.Millisecond, 500 * time.Millisecond} {
@@ -192,8 +217,16 @@ func (r *Run) OfEvent(id uint64) *Report {
 	if node == raft.None || int(node) > len(r.Recording.Nodes) {
 		return &Report{Missing: fmt.Sprintf("no node runs in event %d: %s", id, r.Recording.Sentence(event))}
 	}
-	q := &inquiry{Run: r, all: findSteps(r.Recording), finder: &source.Finder{Dirs: r.Dirs}}
-	if missing := q.trace([]*step{q.all.around(node, event)}); missing != "" {
+	q := r.newInquiry()
+	if r.Tracer != nil && r.Recording.Events[event].Kind == recording.Answer {
+		event = max(0, r.Recording.Place(r.Recording.Events[event].Cause))
+	}
+	focus := []*step{q.all.around(node, event)}
+	if r.Tracer != nil {
+		return q.probe(focus, id, "", nil)
+	}
+	q.withLibrary = true
+	if missing := q.trace(focus); missing != "" {
 		return &Report{Missing: missing}
 	}
 	return q.report()

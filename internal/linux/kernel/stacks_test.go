@@ -23,7 +23,7 @@ type stackListener struct {
 
 func (l *stackListener) Start(_ *source.Table, stack func() []source.Frame) { l.stack = stack }
 
-func (*stackListener) Modules() []string { return nil }
+func (*stackListener) WantsLibrary() bool { return false }
 
 func (*stackListener) MayWant(int) bool { return true }
 

@@ -13,6 +13,9 @@ import (
 // Coverage collects the lines that have run in any process of any simulation. A line that has run gets no further trap,
 // so the cost does not grow with the number of runs. The zero value is ready, and safe for concurrent use.
 type Coverage struct {
+	// Library adds the lines of a Go program's Raft library.
+	Library bool
+
 	mu       sync.Mutex
 	lines    map[Line]*atomic.Bool
 	programs map[uint64]*coveredProgram
@@ -55,20 +58,44 @@ func (c *Coverage) Observe(_ int, p Program) Listener {
 	case p.Table.Language == Python:
 		c.reason = fmt.Errorf("%s would have to trace its scripts, which can change a run", path.Base(p.Path))
 		return nil
-	case c.programs == nil:
+	case c.Library && p.Table.HasLibrary:
+		return &coveredLibrary{coverage: c}
+	}
+	return c.program(p.Table)
+}
+
+// coveredLibrary is the [StackListener] of one process, which learns its table when the process starts.
+type coveredLibrary struct {
+	*coveredProgram
+	coverage *Coverage
+}
+
+func (*coveredLibrary) WantsLibrary() bool { return true }
+
+func (l *coveredLibrary) MayWant(site int) bool { return l.Wants(site) }
+
+func (l *coveredLibrary) Start(table *Table, _ func() []Frame) {
+	l.coverage.mu.Lock()
+	defer l.coverage.mu.Unlock()
+	l.coveredProgram = l.coverage.program(table)
+}
+
+// program returns the listener for a table. The caller holds the mutex.
+func (c *Coverage) program(table *Table) *coveredProgram {
+	if c.programs == nil {
 		c.lines, c.programs = map[Line]*atomic.Bool{}, map[uint64]*coveredProgram{}
 	}
-	program := c.programs[p.Table.ID]
+	program := c.programs[table.ID]
 	if program == nil {
-		program = &coveredProgram{table: p.Table, ran: make([]*atomic.Bool, len(p.Table.Sites))}
+		program = &coveredProgram{table: table, ran: make([]*atomic.Bool, len(table.Sites))}
 		for site := range program.ran {
-			line := p.Table.LineOf(site)
+			line := table.LineOf(site)
 			if c.lines[line] == nil {
 				c.lines[line] = new(atomic.Bool)
 			}
 			program.ran[site] = c.lines[line]
 		}
-		c.programs[p.Table.ID] = program
+		c.programs[table.ID] = program
 	}
 	return program
 }

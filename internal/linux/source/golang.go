@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"slices"
 	"strings"
 )
 
@@ -185,12 +184,6 @@ func (t *Table) addGo(data []byte, info *buildinfo.BuildInfo, m Machine, code fu
 		goroot = ""
 	}
 	r := goReader{parts, t, newGoOwner(info, goroot), map[uint32]int32{}, code, m.Decode}
-	r.owner.also = t.also
-	for _, module := range info.Deps {
-		if !slices.Contains(r.owner.roots, module.Path) && !slices.Contains(t.also, module.Path) {
-			t.Dependencies = append(t.Dependencies, module.Path)
-		}
-	}
 	t.stacks = &goStacks{pclntab: parts, base: m.Anchor - anchored.Entry, known: r.known}
 	for i := range symbols.Funcs {
 		f := &symbols.Funcs[i]
@@ -208,7 +201,10 @@ func (r *goReader) fileAt(unit uint32, number int32) int32 {
 	index, ok := r.known[offset]
 	if !ok {
 		name, _, _ := bytes.Cut(from(r.files, uint64(offset)), []byte{0})
-		if index = -1; r.owner.owns(string(name)) {
+		own := r.owner.owns(string(name))
+		library := !own && isRaftLibrary(string(name))
+		index, r.table.HasLibrary = -1, r.table.HasLibrary || library
+		if own || library && r.table.withLibrary {
 			index = r.table.file(string(name))
 		}
 		r.known[offset] = index

@@ -28,8 +28,8 @@ type StackListener interface {
 	Listener
 	// MayWant reports whether a site can ever need a trap. Its no is final, instead of that of Wants.
 	MayWant(site int) bool
-	// Modules returns those of the table's Dependencies whose lines are wanted too.
-	Modules() []string
+	// WantsLibrary reports whether the lines of the program's Raft library are wanted too.
+	WantsLibrary() bool
 	// Start is called when a compiled program starts, with the table that numbers its sites. During a hit or a system
 	// call of that process, stack returns the result of [Unwinder.Stack] for the current thread. At other times,
 	// it returns nil.

@@ -13,8 +13,6 @@ import (
 type goOwner struct {
 	// roots holds the paths of the main module and of the modules that it replaces by directories.
 	roots []string
-	// also holds further modules, which may be vendored or in the module cache.
-	also []string
 	// goroot is the directory of the standard library's packages, or "" with -trimpath.
 	goroot string
 	// gopath is set for a build without modules, in which libraries lie beside the user's code.
@@ -52,11 +50,6 @@ func newGoOwner(info *buildinfo.BuildInfo, goroot string) goOwner {
 func (o *goOwner) owns(file string) bool {
 	if !strings.HasSuffix(file, ".go") || isGenerated(file) {
 		return false
-	}
-	for _, module := range o.also {
-		if strings.Contains(file, "/vendor/"+module+"/") || strings.Contains("/"+file, "/"+module+"@") {
-			return true
-		}
 	}
 	if strings.Contains("/"+file, "/vendor/") || o.goroot != "" && strings.HasPrefix(file, o.goroot) {
 		return false

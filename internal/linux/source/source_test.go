@@ -61,14 +61,44 @@ func TestGoOwnerSeparatesLibraries(t *testing.T) {
 	}
 }
 
-func TestNamedModulesCountAsOwn(t *testing.T) {
-	owner := goOwner{also: []string{"a.org/raft"}}
+func TestRaftLibraryIsRecognizedByItsPackage(t *testing.T) {
 	for file, want := range map[string]bool{
-		"/kv/vendor/a.org/raft/log.go": true, "/mod/a.org/raft@v1.0.0/log.go": true, "a.org/raft@v1.0.0/log.go": true,
+		"/kv/vendor/a.org/raft/log.go": true, "/mod/a.org/raft@v1.0.0/log.go": true, "a.org/raft/v3@v3.0.0/log.go": true,
+		"a.org/etcd@v3.3.0/raft/log.go": true, "/go/src/a.org/go-raft/log.go": true, "a.org/draft@v1.0.0/log.go": false,
 		"/kv/vendor/a.org/raft-db/log.go": false, "a.org/raft@v1.0.0/log.pb.go": false,
+		"/raft/vendor/a.org/db/log.go": false, "/home/raft/go/pkg/mod/a.org/db@v1.0.0/log.go": false,
 	} {
-		assert.Equal(t, want, owner.owns(file), file)
+		assert.Equal(t, want, isRaftLibrary(file), file)
 	}
+}
+
+func TestFinderReadsTheRaftLibrary(t *testing.T) {
+	for _, place := range []string{"kv/vendor/a.org/Team/raft/log.go", "cache/a.org/!team/raft@v1.0.0/log.go"} {
+		dir, table := t.TempDir(), exampleTable()
+		t.Setenv("GOMODCACHE", filepath.Join(dir, "cache"))
+		name := filepath.Join(dir, place)
+		require.NoError(t, os.MkdirAll(filepath.Dir(name), 0o777))
+		require.NoError(t, os.WriteFile(name, []byte(exampleText), 0o666))
+		for _, file := range []string{"a.org/Team/raft@v1.0.0/log.go", "/image/pkg/mod/a.org/!team/raft@v1.0.0/log.go"} {
+			table.Files[0] = file
+			found := (&Finder{Dirs: []string{filepath.Join(dir, "kv", "cmd")}}).Find(table, file)
+			require.NotNil(t, found, file)
+			require.Equal(t, name, found.Path)
+		}
+	}
+}
+
+func TestCoverageIncludesTheRaftLibraryOnRequest(t *testing.T) {
+	own := Program{Table: &Table{Language: Go, HasLibrary: true}}
+	require.NotImplements(t, (*StackListener)(nil), new(Coverage).Observe(1, own))
+	c := &Coverage{Library: true}
+	l := c.Observe(1, own).(StackListener)
+	require.True(t, l.WantsLibrary())
+	l.Start(exampleTable(), nil)
+	l.Hit(4, 0)
+	profile, err := c.Profile(&Finder{})
+	require.NoError(t, err)
+	require.Equal(t, map[int]bool{2: true}, profile.Files["kv/b/raft.go"].Lines)
 }
 
 func TestOtherLanguagesSeparateLibraries(t *testing.T) {

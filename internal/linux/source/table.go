@@ -35,13 +35,13 @@ type Table struct {
 	Functions []Function
 	// Sites is sorted by address.
 	Sites []Site
-	// Dependencies lists the Go modules of the program that have no lines.
-	Dependencies []string
+	// HasLibrary reports whether a Go program depends on a Raft library.
+	HasLibrary bool
 	// ID is equal for the tables of equal programs.
 	ID uint64
 
-	// also is the argument of [Read].
-	also []string
+	// withLibrary is set if the table includes that library.
+	withLibrary bool
 	// stacks is nil unless the language is Go.
 	stacks        *goStacks
 	fileIndex     map[string]int32
@@ -102,13 +102,18 @@ var (
 	ErrUnknownGo = errors.New("was built by a Go release whose line table raftsim cannot read (it needs 1.18 or later)")
 )
 
-// Read returns the table of an ELF executable. The Go modules in also count as the program's own code.
-func Read(file io.ReaderAt, m Machine, also ...string) (*Table, error) {
+// Read returns the table of an ELF executable.
+func Read(file io.ReaderAt, m Machine) (*Table, error) { return read(file, m, false) }
+
+// ReadWithLibrary is like [Read], and counts a Go program's Raft library as its own code.
+func ReadWithLibrary(file io.ReaderAt, m Machine) (*Table, error) { return read(file, m, true) }
+
+func read(file io.ReaderAt, m Machine, withLibrary bool) (*Table, error) {
 	image, err := elf.NewFile(file)
 	if err != nil {
 		return nil, fmt.Errorf("is not a valid ELF file: %w", err)
 	}
-	t := &Table{Language: DWARF, also: also}
+	t := &Table{Language: DWARF, withLibrary: withLibrary}
 	if image.Section(".go.buildinfo") != nil {
 		t.Language, err = Go, t.readGo(file, image, m)
 	} else {

@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"raftsim/internal/util/gosyntax"
 )
 
 // Text is a source file on this machine.
@@ -16,6 +18,9 @@ type Text struct {
 	// Path is absolute.
 	Path  string
 	lines []string
+	// syntax caches the result of Go, once parsed is set.
+	syntax *gosyntax.File
+	parsed bool
 }
 
 // Line returns the text of a line, or "". The receiver may be nil.
@@ -26,15 +31,25 @@ func (t *Text) Line(number int) string {
 	return strings.TrimRight(t.lines[number-1], " \t\r")
 }
 
-var declaration = regexp.MustCompile(`^func (?:\(\w* ?\*?(\w+)[^)]*\) )?(\w+)`)
+// Go returns the file's syntax, or nil unless it is valid Go. The receiver may be nil.
+func (t *Text) Go() *gosyntax.File {
+	if t == nil {
+		return nil
+	}
+	if !t.parsed && filepath.Ext(t.Path) == ".go" {
+		if syntax, err := gosyntax.Parse(strings.Join(t.lines, "\n")); err == nil {
+			t.syntax = syntax
+		}
+	}
+	t.parsed = true
+	return t.syntax
+}
 
 // Enclosing returns the short name of the Go function that contains a line, or "". A table does not name the functions
 // that were inlined.
 func (t *Text) Enclosing(number int) string {
-	for ; number > 0; number-- {
-		if parts := declaration.FindStringSubmatch(t.Line(number)); parts != nil {
-			return strings.TrimPrefix(parts[1]+"."+parts[2], ".")
-		}
+	if syntax := t.Go(); syntax != nil && syntax.Line(number).Function != nil {
+		return syntax.Line(number).Function.Name
 	}
 	return ""
 }
@@ -83,6 +98,15 @@ func (f *Finder) Find(t *Table, file string) *Text {
 	if text == nil {
 		text = f.search(t, file)
 	}
+	return f.keep(key, text)
+}
+
+// Add supplies the text of one of a table's files, which need not equal the file at its path.
+func (f *Finder) Add(t *Table, file, realPath string, data []byte) *Text {
+	return f.keep(foundKey{t.ID, file}, &Text{Path: realPath, lines: strings.Split(string(data), "\n")})
+}
+
+func (f *Finder) keep(key foundKey, text *Text) *Text {
 	if f.found == nil {
 		f.found = map[foundKey]*Text{}
 	}
@@ -102,6 +126,9 @@ func (f *Finder) search(t *Table, file string) *Text {
 	slices.SortStableFunc(candidates, func(a, b string) int {
 		return cmp.Compare(commonSuffix(b, file), commonSuffix(a, file))
 	})
+	if isRaftLibrary(file) {
+		candidates = append(dependencyPlaces(file, f.Dirs), candidates...)
+	}
 	for _, candidate := range candidates {
 		if text := readText(t, file, candidate); text != nil {
 			return text

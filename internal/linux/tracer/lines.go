@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"os"
 	"slices"
-	"strings"
 	"sync"
 
 	"raftsim/internal/linux/source"
@@ -32,8 +31,9 @@ type fileLines struct {
 	err                        error
 	interpreter                source.Interpreter
 	isInterpreter              bool
-	// extended maps lists of modules to the tables that include them.
-	extended sync.Map
+	// extended is the table that includes the Raft library.
+	extended     *source.Table
+	readExtended sync.Once
 }
 
 // lineTable returns the lines of a program's own code, or nil.
@@ -46,19 +46,14 @@ func (s *fileSites) machine() source.Machine {
 	return source.Machine{AnchorName: goAnchorFunction, Anchor: s.goAnchor, Decode: describeInstruction}
 }
 
-// lineTableWith is like lineTable, and adds the lines of some Go modules if it can read them.
-func (s *fileSites) lineTableWith(file *os.File, modules []string) *source.Table {
-	key := strings.Join(modules, " ")
-	if table, ok := s.lines.extended.Load(key); ok {
-		return table.(*source.Table)
-	}
-	if key != "" {
-		if table, err := source.Read(file, s.machine(), modules...); err == nil {
-			s.lines.extended.Store(key, table)
-			return table
+// lineTableWithLibrary is like lineTable, and adds the lines of the Raft library if it can read them.
+func (s *fileSites) lineTableWithLibrary(file *os.File) *source.Table {
+	s.lines.readExtended.Do(func() {
+		if table, err := source.ReadWithLibrary(file, s.machine()); err == nil {
+			s.lines.extended = table
 		}
-	}
-	return s.lineTable(file)
+	})
+	return cmp.Or(s.lines.extended, s.lineTable(file))
 }
 
 // watchLines reports a program to the process's observer. file is its original.
@@ -68,7 +63,9 @@ func (p *Process) watchLines(file *os.File, sites *fileSites, bias uint64) {
 	if listener := p.observer(lines.table, lines.err); listener != nil && lines.table != nil {
 		p.lines = &lineWatch{listener, lines.table, bias}
 		if l, ok := listener.(source.StackListener); ok {
-			p.lines.table = sites.lineTableWith(file, l.Modules())
+			if lines.table.HasLibrary && l.WantsLibrary() {
+				p.lines.table = sites.lineTableWithLibrary(file)
+			}
 			unwinder := &source.Unwinder{Table: p.lines.table, Bias: bias, Read: p.Read}
 			l.Start(p.lines.table, func() []source.Frame { return p.stack(unwinder) })
 		}

@@ -29,8 +29,8 @@ type folding struct {
 	bug string
 }
 
-// constantBranch matches a branch that no longer decides anything.
-var constantBranch = regexp.MustCompile(`if (true|false) \{|case (true|false)(, true|, false)*:`)
+// lostBreaks matches the marks for the line breaks that a condition has lost, which are only valid at the line's end.
+var lostBreaks = regexp.MustCompile(`(\x00+)(.*)`)
 
 var switchUse = regexp.MustCompile(`\b\w\w+\.on\b`)
 
@@ -90,11 +90,11 @@ func (f *folding) fold(file *ast.File) (text string, faulty []int) {
 			faulty = append(faulty, f.faultyLines(node, simple, stack)...)
 		}
 		text += f.text[copied:f.offset(node.Pos())] + simple
-		text += strings.Repeat("\n", strings.Count(original, "\n")-strings.Count(simple, "\n"))
+		text += strings.Repeat("\x00", strings.Count(original, "\n")-strings.Count(simple, "\n"))
 		copied = f.offset(node.End())
 		return false
 	})
-	return constantBranch.ReplaceAllString(text+f.text[copied:], "{"), faulty
+	return strings.ReplaceAll(lostBreaks.ReplaceAllString(text+f.text[copied:], "$2$1"), "\x00", "\n"), faulty
 }
 
 // faultyLines returns the line of a condition that the bug changes, and the branch that only the bug enters. Code that
@@ -145,6 +145,8 @@ func foldedServer(t *testing.T, bug string) (file string, faulty []source.Line) 
 		parsed, err := parser.ParseFile(f.positions, name, f.text, 0)
 		require.NoError(t, err)
 		text, lines := f.fold(parsed)
+		_, err = parser.ParseFile(f.positions, name, text, 0)
+		require.NoError(t, err)
 		write(name, text)
 		for _, line := range lines {
 			faulty = append(faulty, source.Line{File: name, Number: line})

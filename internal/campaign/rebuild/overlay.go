@@ -1,0 +1,190 @@
+package rebuild
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+
+	"raftsim/internal/util/goprobe"
+)
+
+// module is raftsim's own module.
+const module = "raftsim"
+
+// Overlay holds the files that a build sees instead of those on disk, by their absolute paths.
+type Overlay map[string][]byte
+
+// write stores the files in a directory, and returns the argument of -overlay.
+func (o Overlay) write(dir string) (string, error) {
+	replace := map[string]string{}
+	for i, name := range slices.Sorted(maps.Keys(o)) {
+		replace[name] = filepath.Join(dir, strconv.Itoa(i)+"-"+filepath.Base(name))
+		if err := os.WriteFile(replace[name], o[name], 0o600); err != nil {
+			return "", err
+		}
+	}
+	text, err := json.Marshal(map[string]any{"Replace": replace})
+	if err != nil {
+		return "", err
+	}
+	name := filepath.Join(dir, "overlay.json")
+	return name, os.WriteFile(name, text, 0o600)
+}
+
+// listed is a package in the output of go list.
+type listed struct {
+	ImportPath, Name, Dir string
+	GoFiles, EmbedFiles   []string
+	Module                *listedModule
+}
+
+type listedModule struct {
+	Path, Version, Dir, GoMod string
+	Main                      bool
+	Replace                   *listedModule
+}
+
+// local reports whether the module is a directory of the user's.
+func (m *listedModule) local() bool { return m.Main || m.Replace != nil && m.Replace.Version == "" }
+
+// cached reports whether the module is in the module cache. A vendored one has no directory.
+func (m *listedModule) cached() bool { return !m.local() && m.Dir != "" }
+
+func within(pkg, parent string) bool { return strings.HasPrefix(pkg+"/", parent+"/") }
+
+// probes reports whether a package is part of the subject.
+func (t Target) probes(p *listed) bool {
+	switch name := strings.ToLower(p.Module.Path); {
+	case t.BuiltIn:
+		return within(p.ImportPath, "raftsim/raft")
+	case p.Module.Path == module:
+		return within(p.ImportPath, "raftsim/scenarios/subjects") || strings.TrimSuffix(p.ImportPath, "_test") == t.Package
+	default:
+		return p.Module.local() || strings.Contains(name, "raft") || strings.Contains(name, "dragonboat")
+	}
+}
+
+// list returns the target's packages outside the standard library. A tested package may appear twice.
+func (t Target) list(ctx context.Context) (packages []*listed, err error) {
+	const fields = "-json=ImportPath,Name,Dir,GoFiles,EmbedFiles,Module"
+	out, err := t.goCommand(ctx, "list", "-deps", "-test="+strconv.FormatBool(t.Test), fields)
+	if err != nil {
+		return nil, fmt.Errorf("the source of %s cannot be loaded; replay within its module (%w)", t.Package, err)
+	}
+	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {
+		p := &listed{}
+		if err := d.Decode(p); err != nil {
+			return nil, fmt.Errorf("the output of go list is invalid: %w", err)
+		}
+		p.ImportPath, _, _ = strings.Cut(p.ImportPath, " [")
+		if p.Module != nil && !strings.HasSuffix(p.ImportPath, ".test") {
+			packages = append(packages, p)
+		}
+	}
+	return packages, nil
+}
+
+// Instrument returns the sites in the subject's code, and the files that have their probes.
+func (t Target) Instrument(ctx context.Context) (*goprobe.Program, Overlay, error) {
+	packages, err := t.list(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	program, files, cached := &goprobe.Program{}, Overlay{}, map[string]*listedModule{}
+	for _, p := range packages {
+		if !t.probes(p) {
+			continue
+		}
+		if err := t.instrument(p, program, files); err != nil {
+			return nil, nil, fmt.Errorf("a source file cannot be read: %w", err)
+		}
+		if p.Module.cached() {
+			cached[p.Module.Path] = p.Module
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(cached)) {
+		if err := files.relocate(cached[name], packages); err != nil {
+			return nil, nil, fmt.Errorf("the module %s cannot get probes: %w", name, err)
+		}
+	}
+	return program, files, nil
+}
+
+func (t Target) instrument(p *listed, program *goprobe.Program, files Overlay) (err error) {
+	declarations := "raftsim_probes.go"
+	if strings.HasSuffix(p.Name, "_test") {
+		declarations = "raftsim_probes_test.go"
+	}
+	files[filepath.Join(p.Dir, declarations)] = goprobe.Declarations(p.Name)
+	for _, name := range p.GoFiles {
+		f := goprobe.File{Name: path.Join(strings.TrimSuffix(p.ImportPath, "_test"), name), Path: filepath.Join(p.Dir, name)}
+		if files[f.Path] != nil {
+			continue
+		}
+		f.Text = t.Edits[strings.TrimPrefix(f.Name, p.Module.Path+"/")]
+		if f.Text == nil {
+			if f.Text, err = os.ReadFile(f.Path); err != nil {
+				return err
+			}
+		}
+		if files[f.Path], err = program.Instrument(f); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// relocate replaces a module by a directory that exists only in the overlay, because the go command refuses overlays
+// in its module cache.
+func (o Overlay) relocate(m *listedModule, packages []*listed) (err error) {
+	main := packages[len(packages)-1].Module
+	if !main.Main {
+		return errors.New("the program is not part of the current module")
+	}
+	needed := []string{main.GoMod}
+	for _, p := range packages {
+		for _, name := range slices.Concat(p.GoFiles, p.EmbedFiles) {
+			if p.Module.Path == m.Path {
+				needed = append(needed, filepath.Join(p.Dir, name))
+			}
+		}
+	}
+	for _, name := range needed {
+		if o[name] == nil {
+			if o[name], err = os.ReadFile(name); err != nil {
+				return err
+			}
+		}
+	}
+	dir := filepath.Join(main.Dir, "_raftsim_probes", filepath.FromSlash(m.Path))
+	for _, name := range slices.Sorted(maps.Keys(o)) {
+		if rest, ok := strings.CutPrefix(name, m.Dir+string(filepath.Separator)); ok {
+			o[filepath.Join(dir, rest)] = o[name]
+			delete(o, name)
+		}
+	}
+	if o[filepath.Join(dir, "go.mod")], err = os.ReadFile(m.GoMod); err != nil {
+		return err
+	}
+	mod, err := modfile.Parse(main.GoMod, o[main.GoMod], nil)
+	if err != nil {
+		return err
+	}
+	if err := mod.AddReplace(m.Path, "", dir, ""); err != nil {
+		return err
+	}
+	mod.Cleanup()
+	o[main.GoMod], err = mod.Format()
+	return err
+}

@@ -1,0 +1,162 @@
+// Package gotrace records the statements that in-process nodes execute. The recording is made by a copy of the program
+// that has probes, in a process of its own, so ordinary runs cost nothing extra.
+package gotrace
+
+import (
+	"encoding/gob"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/script"
+	"raftsim/internal/util/goprobe"
+	"raftsim/raft"
+	"raftsim/sim"
+)
+
+// Request identifies a run, and the end of its trace.
+type Request struct {
+	// Scenario is the text of a scenario file.
+	Scenario []byte
+	// Seed, Fingerprint and Events are those of the original run.
+	Seed, Fingerprint, Events uint64
+	// Until is the ID of the last event to trace.
+	Until uint64
+	// These are the fields of [verdict.Options] that decide where the run ends.
+	Mutant, Without, Failure string
+	Unwatched                []string
+	StopAtEvent              uint64
+}
+
+// Span holds the probes' reports for one node in one event.
+type Span struct {
+	Event uint64
+	Node  raft.NodeID
+	Words []goprobe.Word
+}
+
+// Trace is the answer to a [Request]. It omits the start of a run that has more than [maxWords] words.
+type Trace struct {
+	Spans       []Span
+	Fingerprint uint64
+}
+
+// Tracer builds a program with probes, and has it answer a request. An error completes "no source lines, because".
+type Tracer func(Request) (*goprobe.Program, *Trace, error)
+
+const maxWords = 8 << 20
+
+// Record runs a scenario with a request's options added to o.
+func Record(q *Request, sc *script.Scenario, o verdict.Options) *Trace {
+	var (
+		t     Trace
+		world *sim.World
+		event uint64
+		words int
+	)
+	l := &goprobe.Listener{Report: func(w goprobe.Word) {
+		if world == nil || world.Running() == raft.None || event > q.Until { // the checks call the core's accessors too
+			return
+		}
+		if n := len(t.Spans); n == 0 || t.Spans[n-1].Event != event || t.Spans[n-1].Node != world.Running() {
+			for words > maxWords {
+				words -= len(t.Spans[0].Words)
+				t.Spans[0], t.Spans = Span{}, t.Spans[1:]
+			}
+			t.Spans = append(t.Spans, Span{Event: event, Node: world.Running()})
+		}
+		if span := &t.Spans[len(t.Spans)-1]; len(span.Words) < maxWords/4 {
+			span.Words, words = append(span.Words, w), words+1
+		}
+	}}
+	o.Mutant, o.Without, o.Failure, o.StopAtEvent = q.Mutant, q.Without, q.Failure, q.StopAtEvent
+	o.Unwatched, o.Continue = slices.Clone(q.Unwatched), nil
+	o.Each = func(r *verdict.Run, e *sim.Event) {
+		world, event = r.World(), uint64(e.ID)
+		l.Panics.Store(event == q.Events)
+	}
+	goprobe.Listen(l)
+	defer goprobe.Listen(nil)
+	t.Fingerprint = verdict.Scenario(sc.Name, sc, q.Seed, o, nil).Fingerprint
+	return &t
+}
+
+// dirVariable names the directory through which two processes exchange a request and its trace. A test's standard
+// streams belong to its other code.
+const dirVariable = "RAFTSIM_TRACE_DIR"
+
+// Ask puts a request in a directory, and returns its trace. run must run the program with one more entry in its
+// environment.
+func Ask(dir string, q Request, run func(env string) error) (*Trace, error) {
+	if err := write(filepath.Join(dir, "request"), q); err != nil {
+		return nil, err
+	}
+	if err := run(dirVariable + "=" + dir); err != nil {
+		return nil, err
+	}
+	var t Trace
+	return &t, read(filepath.Join(dir, "trace"), &t)
+}
+
+// Wanted reports whether this process was started by [Ask].
+func Wanted() bool { return os.Getenv(dirVariable) != "" }
+
+// Serve answers the request and exits, if this process was started by [Ask].
+func Serve(o verdict.Options) {
+	serve(func(q *Request) (*Trace, error) {
+		sc, err := script.Read("scenario", q.Scenario)
+		if err != nil {
+			return nil, err
+		}
+		return Record(q, sc, o), nil
+	})
+}
+
+// ServeRun is like [Serve], but returns unless the request is for a given run. A test may have several subjects.
+func ServeRun(sc *script.Scenario, r *verdict.Result, o verdict.Options) {
+	serve(func(q *Request) (*Trace, error) {
+		if q.Seed != r.Seed || q.Fingerprint != r.Fingerprint {
+			return nil, nil
+		}
+		return Record(q, sc, o), nil
+	})
+}
+
+func serve(answer func(*Request) (*Trace, error)) {
+	if !Wanted() {
+		return
+	}
+	check := func(err error) {
+		if err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+	}
+	var q Request
+	check(read(filepath.Join(os.Getenv(dirVariable), "request"), &q))
+	t, err := answer(&q)
+	check(err)
+	if t != nil {
+		check(write(filepath.Join(os.Getenv(dirVariable), "trace"), t))
+		os.Exit(0)
+	}
+}
+
+func write(name string, value any) error {
+	f, err := os.Create(name)
+	if err != nil {
+		return err
+	}
+	return errors.Join(gob.NewEncoder(f).Encode(value), f.Close())
+}
+
+func read(name string, value any) error {
+	f, err := os.Open(name)
+	if err != nil {
+		return err
+	}
+	return errors.Join(gob.NewDecoder(f).Decode(value), f.Close())
+}
