@@ -133,6 +133,9 @@ func (s *syntax) readUse(use gosyntax.Use, l, head *gosyntax.Line) {
 		calls := func(u gosyntax.Use) bool { return u.Access == gosyntax.Call }
 		stored = !use.IsExported() || previousIndex.has(use.Name) ||
 			slices.ContainsFunc(head.Uses, stores) && !slices.ContainsFunc(head.Uses, calls)
+		if !stored && use != l.Uses[0] { // a line with many of a message's fields would pass for a change of any state
+			return
+		}
 	}
 	s.writes = append(s.writes, use.Key())
 	if stored {
