@@ -21,7 +21,7 @@ var (
 	nextState     = named(`next(index|idx|indices|indexe?s)?`)
 	matchState    = named(`match(ed)?(index|idx|indices|indexe?s)?`)
 	snapshotState = named(`\w*(included?|snap(shot)?|base|start|first)(last|log)*(index|idx|term)|(log)?offset`)
-	timerState    = named(`timer|deadline|heard(at)?|\w*elect\w*(time\w*|deadline|elapsed|alarm)|` +
+	timerState    = named(`timer|deadline|heard(at)?|ticks|elapsed|\w*elect\w*(time\w*|deadline|elapsed|alarm)|` +
 		`last\w*(heard|heartbeat|contact|rec(ei)?v|active|reset)\w*`)
 	memberState = named(`members|voters|learners|peers|config(uration)?|latest`)
 	// sessionState is the table of each client's latest request. previousIndex is a field of an append.
