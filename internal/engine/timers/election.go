@@ -28,8 +28,8 @@ type election struct {
 	// unpaired is set if must rests on a reply that may answer an earlier request.
 	unpaired bool
 	suspects suspects
-	// unproven is an overdue election that the wire may just not have shown.
-	unproven *failure.Fields
+	// alone is the current solitude on the wire, and wasAlone a long one that has yet to be checked.
+	alone, wasAlone solitude
 	// reported is the restart whose overdue timer has been reported, and votedIn the term of the last vote on the wire.
 	reported Stamp
 	votedIn  raft.Term
@@ -327,9 +327,6 @@ func (n *Node) reportLate(k *failure.Kind, since Stamp, f failure.Fields) {
 	switch {
 	case n.m.evidence == State && s.Applied < s.Commit: // an unapplied entry may be a membership change
 	case n.m.evidence == Wire && !n.wouldShowCampaign(since):
-		if k == ElectionLate {
-			n.unproven = &f
-		}
 		n.reported = since
 	default:
 		reported := n.breachLimit(k, f, n.limits.longest)

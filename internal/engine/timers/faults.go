@@ -62,6 +62,11 @@ func (n *Node) Exceeds(since, limit time.Duration) bool {
 
 // obstructed reports whether messages between the node and a peer may have been lost or delayed in a period.
 func (n *Node) obstructed(peer raft.NodeID, from, to time.Duration) bool {
+	return n.faultBetween(peer, from, to, true)
+}
+
+// faultBetween is [Node.obstructed], which allows for the recovery from an earlier fault only if asked to.
+func (n *Node) faultBetween(peer raft.NodeID, from, to time.Duration, recovery bool) bool {
 	w := n.m.world
 	for _, l := range [...]fault.Link{{From: n.id, To: peer}, {From: peer, To: n.id}} {
 		link := w.Link(l.From, l.To)
@@ -72,8 +77,11 @@ func (n *Node) obstructed(peer raft.NodeID, from, to time.Duration) bool {
 	}
 	isEnd := func(id raft.NodeID) bool { return id == n.id || id == peer }
 	return slices.ContainsFunc(w.Faults().All(), func(f *fault.Fault) bool {
-		end := f.End.At + n.settings.ElectionMax
-		if n.m.evidence == Wire {
+		end := f.End.At
+		if recovery {
+			end += n.settings.ElectionMax
+		}
+		if recovery && n.m.evidence == Wire {
 			end += 2*(f.End.At-f.Start.At) + reconnectTime
 		}
 		switch {

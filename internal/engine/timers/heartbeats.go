@@ -13,6 +13,8 @@ type leadership struct {
 	promptBeat time.Duration
 	// busy is set if the leader has had a reason other than its timer to send appends in the current window.
 	busy bool
+	// deposed is set once a message of a later term has reached it on the wire.
+	deposed bool
 	// elected is the start of the leadership, and tenure the latest event after which all peers get a full timeout.
 	elected, tenure Stamp
 	configured      raft.Index
@@ -43,7 +45,7 @@ func (n *Node) lead() {
 	n.leads, n.must, n.streak = n.term, Stamp{}, streak{}
 	n.elected = n.stamp(Elected, raft.None)
 	n.beginTenure(Elected)
-	n.window, n.busy = n.elected, true
+	n.window, n.busy, n.deposed = n.elected, true, false
 	for id := range n.peers {
 		p := &n.peers[id]
 		p.neglected = Stamp{}
@@ -111,8 +113,7 @@ func (n *Node) checkSilence(to raft.NodeID) {
 	}
 	switch {
 	case ran <= limit || !n.owesHeartbeats(to):
-	case n.m.evidence == Wire && (p.calling || p.sent < n.elected.At || n.ran(max(p.heard, p.contact)) <= limit ||
-		n.obstructed(to, since.At, n.m.world.Now())): // it may wait for a reply or a connection
+	case n.m.evidence == Wire && !n.silenceProven(to):
 	default:
 		f := n.facts(since, ran, n.settings.Heartbeat)
 		f.Peer = to

@@ -69,6 +69,10 @@ var (
 		"{node} restarts its election timer although it does not grant {peer} its vote in term {term}")
 	TimeoutsRepeat = define("timeouts-repeat",
 		"{node} times out after {duration}, and {count} election timeouts {other_text}", "", failure.RuleRandomTimeouts)
+	TooFewElections = define("too-few-elections",
+		"{node} receives no message for {duration} after {text}, but its term rises by only {count}; the election "+
+			"timeout should be at most {bound}", "",
+		"in Raft, a candidate starts a new election whenever its timeout elapses (Figure 2)")
 	FirstHeartbeatLate = define("first-heartbeat-late",
 		"{node} sends {peer} nothing for {duration} after it has won term {term}", "",
 		"in Raft, a new leader sends heartbeats at once, before another node times out (Figure 2)")

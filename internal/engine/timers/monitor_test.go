@@ -255,6 +255,13 @@ var limits = []struct {
 		b.after(200 * ms).accepts()
 		b.after(d).Wrote(&wire.Message{Kind: wire.Vote, From: 1, To: 3, Term: 2})
 	}},
+	{"wire", "too-few-elections", timers.Wire, 1800 * ms, 1900 * ms, func(b *bench, d time.Duration) {
+		b.accepts()
+		b.after(50 * ms).accepts()
+		q := &wire.Message{Kind: wire.Append, From: 2, To: 1, Term: 1, Arrival: 9}
+		b.after(d).Delivered(q)
+		b.Wrote(&wire.Message{Kind: wire.AppendReply, From: 1, To: 2, Term: 3, Has: wire.HasOK, Request: q})
+	}},
 	{"wire", "election-late", timers.Wire, 600 * ms, 620 * ms, func(b *bench, d time.Duration) {
 		b.accepts()
 		b.after(50 * ms).accepts()

@@ -1,6 +1,8 @@
 package timers
 
 import (
+	"time"
+
 	"raftsim/internal/wire"
 	"raftsim/raft"
 )
@@ -32,6 +34,8 @@ func (n *Node) Delivered(w *wire.Message) {
 	if m.kind.IsReply() {
 		n.peers[w.From].calling = false
 	}
+	n.noteArrival(w.From, m)
+	n.deposed = n.deposed || m.term > n.term
 	n.received(w.From, m)
 }
 
@@ -47,7 +51,7 @@ func (n *Node) Wrote(w *wire.Message) {
 		n.voter = voter
 	}
 	n.members = members
-	n.confirmOverdue(w.To, m)
+	n.countCampaigns(w, m)
 	switch {
 	case m.kind == wire.PreVote && n.role == raft.Leader:
 		n.enter(raft.Follower, n.term)
@@ -77,15 +81,59 @@ func (n *Node) wouldShowCampaign(since Stamp) bool {
 	return false
 }
 
-// confirmOverdue reports an overdue election once the node accepts a later append in the same term. That proves that it
-// has not campaigned, even if its requests could not have left.
-func (n *Node) confirmOverdue(to raft.NodeID, m message) {
-	f, q := n.unproven, &n.peers[to].append
-	if f == nil || !answersLeader(m.kind) || m.call == 0 || m.call != q.call || q.At < f.To {
+// solitude is a period in which no message that may restart the election timer has reached a node. Its campaigns may
+// not have left it, but each has raised its term.
+type solitude struct {
+	since Stamp
+	// term is at most the node's term at the start, and length the time for which its timer has run by the end.
+	term        raft.Term
+	end, length time.Duration
+	// lastCall is the last request that arrived before the end.
+	lastCall uint64
+}
+
+// noteArrival ends the current solitude, and keeps it until a reply shows the node's term if it was a long one.
+func (n *Node) noteArrival(from raft.NodeID, m message) {
+	s := n.alone
+	if ran := n.ran(s.since.At); s.since.Cause != 0 && n.voter && ran > n.limits.longest {
+		s.end, s.length = n.m.world.Now(), ran
+		n.wasAlone = s
+	}
+	n.alone = solitude{}
+	if n.up && n.role == raft.Follower && (m.kind == wire.Append || m.kind == wire.Heartbeat) && m.term == n.term {
+		n.alone = solitude{since: n.stamp(Append, from), term: n.term, lastCall: m.call}
+	}
+}
+
+// countCampaigns checks that the term of a reply allows for a campaign in each timeout of the last solitude.
+func (n *Node) countCampaigns(w *wire.Message, m message) {
+	s, q := n.wasAlone, w.Request
+	// A refusal in the request's term may only repeat that term.
+	if s.length == 0 || q == nil || q.Arrival <= s.lastCall || !m.ok && w.Term <= q.Term {
 		return
 	}
-	n.unproven = nil
-	if m.ok && m.term == f.Term && q.term == f.Term && !n.usesPreVote(n.role) {
-		n.breach(ElectionLate, *f)
+	n.wasAlone = solitude{}
+	if n.usesPreVote(n.role) || m.term < s.term || m.term-s.term >= raft.Term(s.length/n.limits.longest) {
+		return
 	}
+	f := n.facts(s.since, s.length, n.settings.ElectionMax)
+	f.Count = uint64(m.term - s.term)
+	if f.Count == 0 {
+		n.breach(ElectionLate, f)
+	} else {
+		n.breach(TooFewElections, f)
+	}
+}
+
+// silenceProven reports whether a leader's messages to a peer would have appeared on the wire since its last one.
+func (n *Node) silenceProven(to raft.NodeID) bool {
+	p, now := &n.peers[to], n.m.world.Now()
+	if p.calling || p.sent < n.elected.At || n.deposed || n.ran(max(p.heard, p.contact)) <= n.limits.silence {
+		return false // it may wait for a reply, or have stepped down
+	}
+	// A prompt reply shows a working connection, and those of a quorum that the leader had no reason to step down.
+	if p.heard >= p.sent && p.heard-p.sent < n.settings.Heartbeat && n.quorumContact(false).At >= p.sent {
+		return !n.faultBetween(to, p.sent, now, false)
+	}
+	return !n.obstructed(to, p.sent, now)
 }
