@@ -52,6 +52,11 @@ func (w *Watch) Found(f Finding) {
 	if f.Property != "" && !w.Judges(f.Property) {
 		return
 	}
+	if w.finding == nil && f.Fields.Stall != "" { // a silent cluster has had no event at which to find its overdue timers
+		for _, t := range w.timers {
+			t.End()
+		}
+	}
 	if w.finding == nil {
 		f = w.asError(f)
 		if w.Continues != nil && w.Continues(&f) {
