@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"slices"
 	"time"
 
 	"raftsim/checker"
@@ -52,7 +53,8 @@ func (w *Watch) Found(f Finding) {
 	if f.Property != "" && !w.Judges(f.Property) {
 		return
 	}
-	if w.finding == nil && f.Fields.Stall != "" { // a silent cluster has had no event at which to find its overdue timers
+	unavailable := slices.Contains([]string{script.Progress, script.LeaderPresent, script.TimingHolds}, f.Property)
+	if w.finding == nil && unavailable { // a silent cluster has had no event at which to find its overdue timers
 		for _, t := range w.timers {
 			t.End()
 		}

@@ -62,6 +62,7 @@ func TestOutageTakesPrecedenceOverItsTimer(t *testing.T) {
 	o.Subject.ExactTimers = true
 	r := f.Run(1, o)
 	require.Equal(t, "leader-elected", r.Property)
+	require.NotEmpty(t, r.Deviations)
 	require.Equal(t, late, r.Deviations[0].ID)
 	require.Contains(t, f.Again(&r, o).Explain().Summary, "earlier, the election timer of")
 }
