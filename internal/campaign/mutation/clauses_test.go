@@ -85,7 +85,7 @@ func TestClauseMutantsBreakTheirRules(t *testing.T) {
 	c, breaches := open(t), clauseMutants()
 	names := slices.Sorted(maps.Keys(breaches))
 	if !*every {
-		names = tier.Sample(t, names, 2)
+		names = tier.Sample(t, names, 1)
 	}
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {

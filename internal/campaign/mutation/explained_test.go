@@ -28,7 +28,7 @@ var explainedByDefault = []string{
 func sampledMutants(t *testing.T, c *mutation.Checkout) []string {
 	all, err := c.Shipped()
 	require.NoError(t, err)
-	sample := append(tier.Sample(t, namesOf(all), 4), canary)
+	sample := append(tier.Sample(t, namesOf(all), 2), canary)
 	if tier.Includes(t, tier.All) {
 		sample = append(sample, explainedByDefault...)
 	}

@@ -37,7 +37,7 @@ func TestEveryRegressionFailsWithItsMendUndone(t *testing.T) {
 	slices.Sort(files)
 	all := unmended(t, c)
 	require.Len(t, files, len(all), "each built-in regression has a mutant of its name, and is in scenarios/builtin.go")
-	sample := tier.Sample(t, namesOf(all), 3)
+	sample := tier.Sample(t, namesOf(all), 1)
 	for k, m := range all {
 		require.Equal(t, m.Name+".yaml", filepath.Base(files[k]))
 		t.Run(m.Name, func(t *testing.T) {

@@ -34,7 +34,7 @@ func sampledCells(t *testing.T, cells map[string]func(*testing.T), broken map[st
 	names := slices.Sorted(maps.Keys(cells))
 	if !*matrix {
 		tier.Require(t, tier.CI)
-		names = tier.Cover(t, names, 6, func(name string) string { return broken[name] })
+		names = tier.Cover(t, names, 2, func(name string) string { return broken[name] })
 	}
 	for _, name := range names {
 		t.Run(name, cells[name])

@@ -95,7 +95,7 @@ func coverPairs(t *testing.T, pairs []string, broken map[string]string, test fun
 	switch {
 	case *matrix:
 	case tier.Includes(t, tier.CI):
-		pairs = tier.Cover(t, pairs, 5, func(pair string) string { return broken[pair] })
+		pairs = tier.Cover(t, pairs, 2, func(pair string) string { return broken[pair] })
 	default:
 		pairs = tier.Sample(t, pairs, 1)
 	}

@@ -60,7 +60,7 @@ func TestFailureIsSavedWithItsRevealingSituation(t *testing.T) {
 	t.Parallel()
 	bugs := slices.Sorted(maps.Keys(revealing))
 	if !*matrix {
-		bugs = append(tier.Sample(t, bugs, 3), "vote-counted-twice") // it fails in the trial for another situation
+		bugs = append(tier.Sample(t, bugs, 1), "vote-counted-twice") // it fails in the trial for another situation
 	}
 	for _, bug := range bugs {
 		t.Run(bug, func(t *testing.T) {

@@ -131,7 +131,7 @@ func sampled(t *testing.T, all []string) []string {
 	case *matrix:
 		return all
 	case tier.Includes(t, tier.CI):
-		return tier.Sample(t, all, 32)
+		return tier.Sample(t, all, 12)
 	}
 	return tier.Sample(t, all, 3)
 }

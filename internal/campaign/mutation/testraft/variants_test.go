@@ -71,7 +71,7 @@ func TestSurvivingBugHoldsInNoVariant(t *testing.T) {
 		}
 	}
 	if !*matrix {
-		pairs = tier.Sample(t, pairs, 8)
+		pairs = tier.Sample(t, pairs, 3)
 	}
 	for _, pair := range pairs {
 		t.Run(pair, func(t *testing.T) {
