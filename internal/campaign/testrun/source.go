@@ -17,7 +17,7 @@ import (
 // probes and starts it, and that process ends here.
 func logSourceLines(t *testing.T, f scenarios.File, failed *scenarios.Result, o scenarios.Options) {
 	t.Helper()
-	if failed.Fatal || !rebuild.Applies(o.Subject) || !rebuild.Automatic() {
+	if failed.Fatal || !rebuild.Applies(o.Subject) || !rebuild.Worthwhile(failed) {
 		return
 	}
 	again := f.Again(failed, o)

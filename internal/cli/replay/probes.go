@@ -21,7 +21,7 @@ func inProcess(s console.Streams) bool {
 func probeByDefault(
 	ctx context.Context, s console.Streams, again *scenarios.Replay, r *scenarios.Result, mutant string,
 ) bool {
-	wanted := inProcess(s) && s.IsProcess && r.Verdict != scenarios.Pass && rebuild.Automatic()
+	wanted := inProcess(s) && s.IsProcess && r.Verdict != scenarios.Pass && rebuild.Worthwhile(r)
 	if wanted {
 		useProbes(ctx, s, again, mutant)
 	}

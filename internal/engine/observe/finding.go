@@ -1,7 +1,6 @@
 package observe
 
 import (
-	"slices"
 	"time"
 
 	"raftsim/checker"
@@ -53,8 +52,8 @@ func (w *Watch) Found(f Finding) {
 	if f.Property != "" && !w.Judges(f.Property) {
 		return
 	}
-	unavailable := slices.Contains([]string{script.Progress, script.LeaderPresent, script.TimingHolds}, f.Property)
-	if w.finding == nil && unavailable { // a silent cluster has had no event at which to find its overdue timers
+	// A silent cluster has had no event at which to find its overdue timers.
+	if k := failure.Lookup(f.Property, f.Code); w.finding == nil && k != nil && k.Unavailable() {
 		for _, t := range w.timers {
 			t.End()
 		}

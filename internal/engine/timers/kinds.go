@@ -47,8 +47,8 @@ var (
 	ElectionLate = define("election-late",
 		"the election timer of {node} has not fired {duration} after {text}, but the timeout should be at most "+
 			"{bound}{other_text}", "",
-		"in Raft, a voter campaigns once an election timeout passes in which it neither hears from the current leader "+
-			"nor grants a vote (Figure 2)")
+		"in Raft, a voter restarts its election timer only when it hears from the current leader or grants a vote, and "+
+			"campaigns whenever the timer expires (Figure 2)")
 	RestartedByMessage = definePostponement("timer-restarted-without-leader",
 		"{node} restarts its election timer on {name} of term {term} from {peer}, which is not its current leader")
 	HeartbeatLate = define("heartbeat-late",

@@ -57,12 +57,20 @@ func TestSelectedWarningIsExplained(t *testing.T) {
 }
 
 func TestOutageTakesPrecedenceOverItsTimer(t *testing.T) {
-	f := scenariotest.Parse(t, lostLeader+"expect:\n  - {by: 700ms, leader: elected}\n")
+	f := scenariotest.Parse(t, lostLeader+"expect:\n  - {by: 3700ms, leader: elected}\n")
 	o := scenarios.Options{Subject: slowTimers()}
 	o.Subject.ExactTimers = true
 	r := f.Run(1, o)
 	require.Equal(t, "leader-elected", r.Property)
 	require.NotEmpty(t, r.Deviations)
 	require.Equal(t, late, r.Deviations[0].ID)
-	require.Contains(t, f.Again(&r, o).Explain().Summary, "earlier, the election timer of")
+	x := f.Again(&r, o).Explain()
+	require.Contains(t, x.Summary, "earlier, the election timer of", x.Text())
+}
+
+func TestSilentClusterShowsItsOverdueTimers(t *testing.T) {
+	text := "duration: 1s\nexpect:\n  - {by: 700ms, leader: elected}\n"
+	r := scenariotest.Play(t, text, scenarios.Options{Subject: slowTimers()})
+	require.Len(t, r.Deviations, 1)
+	require.Equal(t, late, r.Deviations[0].ID)
 }
