@@ -200,7 +200,8 @@ func TestReplayHistory(t *testing.T) {
 	require.Contains(t, string(picture), " or so")
 	require.Equal(t, 1, raftsim(t, "check", "h.jsonl").code)
 
-	got = raftsim(t, "replay", "--details", "calm.yaml", "--seed", "1", "--history", "good.jsonl", "--picture", "good.html")
+	got = raftsim(t, "replay", "--details", "calm.yaml", "--seed", "1", "--history", "good.jsonl",
+		"--picture", "good.html")
 	require.Zero(t, got.code)
 	require.Equal(t, "no picture was written: the history is linearizable\n", got.err)
 	require.NoFileExists(t, "good.html")

@@ -116,7 +116,8 @@ with what failed. A pass still makes every run. Ctrl-C prints the results so far
 		"number of parallel runs (default: one per CPU)")
 	cmd.Flags().BoolVar(&f.first, "first", false, "stop at the first new failure, and explain it with its source lines")
 	cmd.Flags().BoolVar(&f.keepGoing, "keep-going", false, "make the longer tests of a default run after a failure too")
-	cmd.Flags().BoolVar(&f.details, "details", false, "print every rule, scenario and failure, and the entries for --known")
+	cmd.Flags().BoolVar(&f.details, "details", false,
+		"print every rule, scenario and failure, and the entries for --known")
 	cmd.Flags().BoolVar(&f.last, "last", false, "print the whole result of the last run, and run nothing")
 	cmd.Flags().BoolVar(&f.fresh, "fresh", false, "do not start a default run with what failed last time")
 	addKnownFlag(cmd, &f.known)

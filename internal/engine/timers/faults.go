@@ -22,8 +22,8 @@ var (
 // reconnectTime is added to twice the length of an outage, to cover the backoff of TCP and of RPC libraries.
 const reconnectTime = 2 * time.Second
 
-// calmSince returns the time since which no fault has slowed the node's disk, threads or state machine, which the timers
-// of another Raft may wait for. The time may be in the future. With stops, another node's shutdown counts too.
+// calmSince returns the time since which no fault has slowed the node's disk, threads or state machine, which another
+// Raft's timers may wait for. The time may be in the future. With stops, another node's shutdown counts too.
 func (n *Node) calmSince(stops bool) (since time.Duration) {
 	if n.exact() {
 		return 0

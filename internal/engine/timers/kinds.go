@@ -18,13 +18,13 @@ func define(code, detail, summary, rule string) *failure.Kind {
 func definePostponement(code, detail string) *failure.Kind {
 	return failure.Define(failure.Kind{
 		Check: script.Promises, Code: code, Detail: detail, Rule: ruleRestart, About: failure.Timers,
-		Summary: "The election timer of {node} fires {other_text} after {name} of term {term} from {peer}, which " +
-			"should not restart it; it was due within {bound} of {text}, {duration} earlier",
+		Summary: detail + "; it campaigns {other_text} after that message and {duration} after {text}, but was due " +
+			"within {bound}",
 		Summarize: func(f *failure.Fields) string {
 			if f.Count == 0 {
 				return ""
 			}
-			return "The election timer of {node} does not fire while {peer}, which cannot lead, sends it {name} {count} times"
+			return detail + "; it does not campaign while {name} arrives {count} times"
 		},
 	})
 }

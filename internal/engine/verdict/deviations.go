@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/timers"
 )
 
 // deviates records a warning or a wrong timer, and reports whether the run continues. It ends at one that it selects by
@@ -25,7 +26,7 @@ func (c *continuation) deviates(f *observe.Finding) bool {
 // timerFailures returns the wrong timers as failures. They are reported as such only if no failure has ended the run,
 // because the harm that a wrong timer does says more about it.
 func (c *continuation) timerFailures() (failures []Failure) {
-	for _, d := range c.deviations {
+	for _, d := range c.distinctDeviations() {
 		if !d.Finding.Warning {
 			d.Verdict, d.Selector = Violation, ""
 			failures = append(failures, d)
@@ -36,7 +37,17 @@ func (c *continuation) timerFailures() (failures []Failure) {
 
 // deviationsBeside returns the deviations that are not among a run's failures.
 func (c *continuation) deviationsBeside(failures []Failure) []Failure {
-	return slices.DeleteFunc(slices.Clone(c.deviations), func(d Failure) bool {
+	return slices.DeleteFunc(c.distinctDeviations(), func(d Failure) bool {
 		return slices.ContainsFunc(failures, func(f Failure) bool { return f.Finding == d.Finding })
+	})
+}
+
+// distinctDeviations omits a late election if a finding of the same weight names the message that postpones elections.
+func (c *continuation) distinctDeviations() []Failure {
+	return slices.DeleteFunc(slices.Clone(c.deviations), func(late Failure) bool {
+		return late.Code == timers.ElectionLate.Code && slices.ContainsFunc(c.deviations, func(d Failure) bool {
+			return d.Finding.Warning == late.Finding.Warning &&
+				(d.Code == timers.RestartedByRefusal.Code || d.Code == timers.RestartedByMessage.Code)
+		})
 	})
 }

@@ -33,7 +33,8 @@ func TestSkippedPromisesAreNamed(t *testing.T) {
 		"promises/pre-vote: no node sent a PreVote request",
 	})
 	require.Equal(t, scenarios.Pass, run(isolatedLeader+"  - {during: 1500ms..5800ms, pause: all}").Verdict)
-	scenariotest.RequireViolation(t, run(isolatedLeader+"  - {during: 2s..3s, pause: all}"), script.Promises, "still leads")
+	resumed := run(isolatedLeader + "  - {during: 2s..3s, pause: all}")
+	scenariotest.RequireViolation(t, resumed, script.Promises, "still leads")
 }
 
 func TestCheckQuorumAppliesToProcesses(t *testing.T) {
