@@ -38,7 +38,7 @@ OUT ?= bin/module
 
 .PHONY: help build test sweep others race race-tests lint bench bench-live crash-live profile generate image up down module dist ci
 .PHONY: situations explanations where servers mutation bench-compare real-bugs raftsim-image long native catches compose-command
-.PHONY: mutation-sample clauses where-go
+.PHONY: mutation-sample clauses where-go stages
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1\t/p' $(MAKEFILE_LIST) | expand -t 20
@@ -86,6 +86,9 @@ explanations: ## test that every mutant is caught, and that its explanation show
 
 where: ## print for how many of the test Raft's bugs replay shows a faulty source line (Linux)
 	$(TEST) ./internal/campaign/mutation/testraft -run TestWhereShowsTheFaultyLine -v -all-bugs
+
+stages: ## print which stages of the default run catch each mutant, and at what cost (ARGS=-h lists options)
+	$(GO) run $(MUTATION)/stagescore $(ARGS)
 
 where-go: ## print for how many mutants of the built-in Raft replay shows a line near the edit (ARGS=-h lists options)
 	$(GO) run $(MUTATION)/wherescore -at-least 50 $(ARGS)

@@ -144,7 +144,7 @@ func loadSource(under *subject.Subject, name string) (File, error) {
 	case FuzzAimed:
 		aimed := func(seed uint64) *script.Scenario { return generate.Aimed(seed, 0) }
 		return File{Path: name, Scenario: generate.All(name), Draw: aimed, sized: generate.Aimed}, nil
-	case FuzzTimeouts, fuzzWalks:
+	case FuzzTimeouts, testname.Walks:
 		return tailoredFile(name, nil, nil), nil
 	}
 	if f, ok, err := loadSchedule(name); ok {

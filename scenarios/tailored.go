@@ -12,9 +12,6 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// fuzzWalks is the name of the generator [generate.Walk].
-const fuzzWalks = "fuzz-walks"
-
 // tailored is a generator that writes each scenario for the subject, and that can take the user's cluster.
 type tailored struct {
 	generate func(seed uint64, u generate.Setup) *script.Scenario
@@ -26,7 +23,7 @@ type tailored struct {
 // tailoredFile returns the generator with a name, on the fixed keys of base.
 func tailoredFile(name string, base *File, fixed []string) File {
 	t := &tailored{generate: generate.Expiries, base: base, fixed: fixed}
-	if name == fuzzWalks {
+	if name == testname.Walks {
 		t.generate = generate.Walk
 	}
 	f := File{Path: name, Scenario: generate.All(name), tailored: t, generated: true}

@@ -89,7 +89,7 @@ func runSuite(t *testing.T, under *subject.Subject, effort assess.Effort, folder
 		}
 		runner.Conclude(t)
 		t.Run("later-stages", func(t *testing.T) {
-			t.Skip("not tested: snapshots, crash points, interruptions and generated runs; suite.Default includes them")
+			t.Skip("not tested: snapshots, crash points, walks, interruptions and generated runs; suite.Default has them")
 		})
 	default:
 		for _, path := range cases.AllRulePaths() {

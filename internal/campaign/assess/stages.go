@@ -53,6 +53,10 @@ func (r *Runner) laterStages() []*stage {
 			title: "crash points", paths: []string{cases.RuleGroup + "/" + rule.CrashRecovery},
 			seeds: amount{normal: 1, thorough: 8},
 		},
+		{
+			title: "walks", paths: []string{testname.Walks}, seeds: r.walks(),
+			passed: "no check failed in long series of elections, repairs and restarts",
+		},
 		{title: "interruptions", paths: cases.InterruptPaths(), seeds: amount{normal: 1, thorough: 1}},
 		{
 			title: "generated runs", paths: []string{scenarios.Fuzz}, seeds: amount{normal: 20, thorough: 500},
@@ -62,6 +66,25 @@ func (r *Runner) laterStages() []*stage {
 	return slices.DeleteFunc(all, func(st *stage) bool {
 		return len(st.paths) == 0 || !r.costly() && slices.Contains(cases.AllRulePaths(), st.paths[0])
 	})
+}
+
+// walks returns the number of walks. Those of a program add about a quarter to the cost of its default run.
+func (r *Runner) walks() amount {
+	if r.stepped() && !r.costly() {
+		return amount{normal: 200, thorough: 2000}
+	}
+	return amount{normal: 16, thorough: 200}
+}
+
+// Stages returns the titles of the generated stages of a subject's default run, in their usual order.
+func Stages(under *subject.Subject) []string {
+	var q Request
+	q.Sweep.Run.Subject = under
+	titles := []string{firstStage}
+	for _, st := range NewRunner(q).laterStages() {
+		titles = append(titles, st.title)
+	}
+	return titles
 }
 
 // LaterTests returns the tests of the generated stages that follow the first, with the seeds of the normal effort.

@@ -53,6 +53,7 @@ func TestPassEndsWithGeneratedRuns(t *testing.T) {
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `election +pass +3 of 3 runs`, got.out)
 	require.Regexp(t, `generated runs +pass +20 of 20 runs`, got.out)
+	require.Regexp(t, `walks +pass +16 of 16 runs`, got.out)
 	require.Regexp(t, `old leaders serve no reads +held`, got.out, "the rule needs no transfers")
 	require.NotContains(t, got.out, assess.NotRun)
 
@@ -68,7 +69,8 @@ func TestSeedSelectsTheGeneratedRuns(t *testing.T) {
 	inFolder(t, nil)
 	require.NotContains(t, mysim(t, correctSubject(), "run", "--seed", "3", "--json").out, `"fuzz-`)
 	got := mysim(t, correctSubject(), "run", "--seed", "3", "--effort", "normal", "--json")
-	require.Equal(t, 20, strings.Count(got.out, `"scenario":"fuzz-`))
+	require.Equal(t, 20+16, strings.Count(got.out, `"scenario":"fuzz-`))
+	require.Contains(t, got.out, `"scenario":"fuzz-walks-33"`)
 	require.Contains(t, got.out, `"scenario":"fuzz-41"`)
 	require.Contains(t, got.out, `"scenario":"fuzz-60"`)
 }

@@ -43,6 +43,9 @@ func Labels() Table {
 			{"as expected, expected violation", "The scenario asks for this failure with violates, so the run passes."},
 			{"stopped", "--at or --event ended the run before it had a verdict."},
 			{"unequal nodes", "The stage in which one node differs from the others, or their number is even; see shapes."},
+			{"walks", "The stage that takes one busy cluster through many elections, repairs, snapshots and restarts."},
+			{"state reports", "How a node shows its state: a Go core in its adapter's output, a Maelstrom node in " +
+				"messages of the type state, and a server through the patterns under log, which give only roles and terms."},
 			{"new addresses", "A member comes back at another address; see members.move."},
 			{"gone", "retest made enough runs in the failure's situation, and none had the failure."},
 			{"still fails", "A run of retest failed with the same check and code."},

@@ -26,8 +26,11 @@ const (
 	Around     = "fuzz-around:"
 	Deadlines  = "fuzz-deadlines:"
 	TimeoutsOn = "fuzz-timeouts" + On
-	WalksOn    = "fuzz-walks" + On
+	WalksOn    = Walks + On
 )
+
+// Walks is the name of the generator of walks.
+const Walks = "fuzz-walks"
 
 // On follows the name of a generator that takes its cluster from the source.
 const On = "-on:"

@@ -15,13 +15,16 @@ import (
 	"flag"
 	"fmt"
 	"log"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 
 	"raftsim/internal/campaign/mutation"
+	"raftsim/internal/campaign/mutation/switched"
 	"raftsim/internal/campaign/rebuild"
+	"raftsim/internal/util/goprobe"
 )
 
 var (
@@ -46,7 +49,7 @@ func run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if name := os.Getenv(switchVariable); name != "" {
+	if name := os.Getenv(switched.Variable); name != "" {
 		return replay(ctx, c, name)
 	}
 	mutants, err := c.Shipped()
@@ -62,7 +65,7 @@ func run(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(work)) }()
-	files, err := switched(ctx, c.Root, mutants)
+	files, err := probedMutants(ctx, c.Root, mutants)
 	if err != nil {
 		return err
 	}
@@ -86,6 +89,25 @@ func run(ctx context.Context) (err error) {
 	return nil
 }
 
+// probedMutants gives each mutated body the probes of the mutant's own build, so a trace shows nothing of the switch.
+func probedMutants(ctx context.Context, root string, mutants []*mutation.Mutant) (rebuild.Overlay, error) {
+	program, files, err := raftOf(root, nil).Instrument(ctx)
+	if err != nil {
+		return nil, err
+	}
+	merged, err := switched.Overlay(root, mutants, func(path string, text []byte) ([]byte, error) {
+		for _, f := range program.Files {
+			if f.Path == path {
+				f.Text = text
+				return new(goprobe.Program).Instrument(f)
+			}
+		}
+		return text, nil
+	})
+	maps.Copy(files, merged)
+	return files, err
+}
+
 // split divides the mutants by the hashes of their names.
 func split(mutants []*mutation.Mutant) map[string][]*mutation.Mutant {
 	sorted := slices.SortedFunc(slices.Values(mutants), func(a, b *mutation.Mutant) int {
@@ -102,7 +124,7 @@ func measure(binary, root, title string, mutants []*mutation.Mutant) (found int,
 	for _, m := range mutants {
 		cmd := exec.Command(binary)
 		cmd.Dir, cmd.Stderr = filepath.Join(root, "internal", "campaign", "mutation"), os.Stderr
-		cmd.Env = append(os.Environ(), switchVariable+"="+m.Name)
+		cmd.Env = append(os.Environ(), switched.Variable+"="+m.Name)
 		out, err := cmd.Output()
 		var s score
 		if err := errors.Join(err, json.Unmarshal(out, &s)); err != nil {

@@ -1,61 +1,73 @@
-package main
+// Package switched puts all mutants of the built-in Raft into one build, because a build for each takes half an hour.
+package switched
 
 import (
 	"bytes"
-	"context"
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/campaign/rebuild"
-	"raftsim/internal/util/goprobe"
 	"raftsim/internal/util/gosyntax"
 )
 
-// switchVariable names the mutant that is switched on.
-const switchVariable = "RAFTSIM_SWITCHED_MUTANT"
+// Variable is the environment variable that names the mutant to switch on.
+const Variable = "RAFTSIM_SWITCHED_MUTANT"
 
-// switched returns the built-in Raft with probes and with all mutants. A mutated function starts with a branch that
-// holds its mutated body. That body has the probes of the mutant's own build, so a trace shows nothing of the switch.
-func switched(ctx context.Context, root string, mutants []*mutation.Mutant) (rebuild.Overlay, error) {
-	program, files, err := raftOf(root, nil).Instrument(ctx)
-	if err != nil {
-		return nil, err
-	}
-	edits := make([]map[string][]byte, len(mutants))
-	for i, m := range mutants {
-		if edits[i], err = m.Apply(root); err != nil {
-			return nil, err
-		}
-	}
-	for _, f := range program.Files {
-		pkg, merged, err := declarations(files[f.Path])
+// Rewrite changes each version of a file before the versions are merged, for example by adding probes.
+type Rewrite func(path string, text []byte) ([]byte, error)
+
+// Overlay returns the files that the mutants edit. A mutated function starts with a branch that holds its mutated body.
+func Overlay(root string, mutants []*mutation.Mutant, rewrite Rewrite) (rebuild.Overlay, error) {
+	versions := map[string][]version{}
+	for _, m := range mutants {
+		edits, err := m.Apply(root)
 		if err != nil {
 			return nil, err
 		}
-		for i, m := range mutants {
-			f.Text = edits[i][strings.TrimPrefix(filepath.ToSlash(f.Path), filepath.ToSlash(root)+"/")]
-			if f.Text == nil {
-				continue
+		for name, text := range edits {
+			path := filepath.Join(root, name)
+			versions[path] = append(versions[path], version{m.Name, text})
+		}
+	}
+	files := rebuild.Overlay{}
+	for path, mutated := range versions {
+		original, err := os.ReadFile(path)
+		if err != nil {
+			return nil, err
+		}
+		pkg, merged, err := declarations(path, original, rewrite)
+		if err != nil {
+			return nil, err
+		}
+		for _, v := range mutated {
+			_, all, err := declarations(path, v.text, rewrite)
+			if err != nil {
+				return nil, fmt.Errorf("mutant %s: %w", v.mutant, err)
 			}
-			if merged, err = merge(merged, m.Name, f); err != nil {
-				return nil, fmt.Errorf("mutant %s: %w", m.Name, err)
-			}
+			merged = merge(merged, v.mutant, all)
 		}
 		text := bytes.NewBufferString("package " + pkg + "\n")
 		for _, d := range merged {
 			fmt.Fprintln(text, d.head+d.branches+d.body)
 		}
-		files[f.Path] = text.Bytes()
-		files[filepath.Join(filepath.Dir(f.Path), "raftsim_switch.go")] = fmt.Appendf(nil,
-			"package %s\nimport \"os\"\nvar _raftsimMutant = os.Getenv(%q)\n", pkg, switchVariable)
+		files[path] = text.Bytes()
+		files[filepath.Join(filepath.Dir(path), "raftsim_switch.go")] = fmt.Appendf(nil,
+			"package %s\nimport \"os\"\nvar _raftsimMutant = os.Getenv(%q)\n", pkg, Variable)
 	}
 	return files, nil
+}
+
+// version is the text of a file with the edits of one mutant.
+type version struct {
+	mutant string
+	text   []byte
 }
 
 // declaration is the text of a top-level declaration. The head of a function or a struct ends with its opening brace.
@@ -64,7 +76,11 @@ type declaration struct {
 	node                       ast.Decl
 }
 
-func declarations(text []byte) (pkg string, all []declaration, err error) {
+func declarations(path string, text []byte, rewrite Rewrite) (pkg string, all []declaration, err error) {
+	text, err = rewrite(path, text)
+	if err != nil {
+		return "", nil, err
+	}
 	tree, err := parser.ParseFile(token.NewFileSet(), "", text, parser.SkipObjectResolution)
 	if err != nil {
 		return "", nil, err
@@ -85,12 +101,7 @@ func declarations(text []byte) (pkg string, all []declaration, err error) {
 
 // merge adds a mutant's version of a file. It may change function bodies, and add declarations and fields. The compiler
 // rejects any other change.
-func merge(merged []declaration, mutant string, f goprobe.File) ([]declaration, error) {
-	text, err := new(goprobe.Program).Instrument(f)
-	if err != nil {
-		return nil, err
-	}
-	_, mutated, err := declarations(text)
+func merge(merged []declaration, mutant string, mutated []declaration) []declaration {
 	for _, d := range mutated {
 		i := slices.IndexFunc(merged, func(o declaration) bool { return o.name == d.name && o.head == d.head })
 		switch function, ok := d.node.(*ast.FuncDecl); {
@@ -109,5 +120,5 @@ func merge(merged []declaration, mutant string, f goprobe.File) ([]declaration, 
 			}
 		}
 	}
-	return merged, err
+	return merged
 }
