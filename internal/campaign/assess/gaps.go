@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/probe"
@@ -27,6 +28,8 @@ type Gap struct {
 	// Why may be empty. Remedy is a change that closes the gap, and Command a command that may.
 	Why, Remedy string
 	Command     cmdline.Command
+	// Part names the first situation that a rule lacks. It is empty if the gap is about several tests.
+	Part string
 }
 
 type gapList []Gap
@@ -36,7 +39,7 @@ func (l *gapList) add(what string, g Gap) {
 	for i := range *l {
 		own := &(*l)[i]
 		if own.Remedy == g.Remedy && own.Command == g.Command && own.Why == g.Why {
-			own.What = lists.AppendNew(own.What, what)
+			own.What, own.Part = lists.AppendNew(own.What, what), ""
 			return
 		}
 	}
@@ -237,13 +240,20 @@ func (r *Runner) addPartialTest(l *gapList, row *Row) {
 		l.add("a part of "+row.title(), Gap{Why: line.Text, Remedy: line.Remedy})
 	case line.Remedy != "":
 		if line.Remedy != probe.SnapshotRemedy(r.subject().Capabilities()) || r.subject().Survives(subject.FaultSnapshot) {
-			l.add("a part of "+row.title(), Gap{Remedy: line.Remedy})
+			l.add("a part of "+row.title(), Gap{Remedy: line.Remedy, Part: row.missingPart()})
 		}
 	case row.IsRule() && row.NeedsMoreSeeds():
 		path := cases.RuleGroup
 		if row.stage != nil {
 			path = row.File.Path
 		}
-		l.add("a part of "+row.title(), Gap{Command: moreSeeds(path)})
+		l.add("a part of "+row.title(), Gap{Command: moreSeeds(path), Part: row.missingPart()})
 	}
+}
+
+func (r *Row) missingPart() string {
+	if missing := r.Evidence.Missing(); len(missing) > 0 {
+		return "no " + strings.ReplaceAll(missing[0].What, "(s)", "s")
+	}
+	return ""
 }

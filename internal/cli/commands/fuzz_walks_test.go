@@ -35,3 +35,10 @@ expect: [{leaderless: "< 1500ms"}]
 	require.Regexp(t, `activities before the failure:\s+stall-1 at 1s, crash-2 at 1.1s, stall-3 at 1.2s, crash-4`,
 		raftsim(t, "replay", "walk.yaml", "--seed", "1", "--details").out)
 }
+
+func TestLogShowsTimersOnlyOnRequest(t *testing.T) {
+	inFolder(t, map[string]string{"crash.yaml": "name: c\nduration: 2s\ntimeline: [{at: 1s, crash: leader}]\n"})
+	const fired = `the election timer of n\d was due \S+ after .*, and fired after \d+ms`
+	require.Regexp(t, fired, exits(t, console.ExitPass, "replay crash.yaml --seed 1 --log=timers"))
+	require.NotRegexp(t, fired, exits(t, console.ExitPass, "replay crash.yaml --seed 1 --log"))
+}

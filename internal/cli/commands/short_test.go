@@ -32,7 +32,7 @@ func requireShort(t *testing.T, out string, most int) string {
 }
 
 func TestShortPassSaysWhatWasTested(t *testing.T) {
-	inFolder(t, map[string]string{"calm.yaml": calm, "idle.yaml": "duration: 1s\nseeds: 1\n"})
+	inFolder(t, map[string]string{"calm.yaml": calm, "idle.yaml": "name: idle\nduration: 1s\nseeds: 1\n"})
 	got := mysim(t, correctSubject(), "run", "--effort", "quick")
 	require.Regexp(t, `^PASS \(\d+ runs in `, requireShort(t, got.out, 12))
 	require.Regexp(t, `^tested: +elections, log replication, crash recovery`, got.out)
@@ -42,8 +42,9 @@ func TestShortPassSaysWhatWasTested(t *testing.T) {
 	require.NotRegexp(t, `(?m)^tested:.*crash recovery`, got.out)
 	require.Regexp(t, `\nnot tested: .*crashes(?s:.*)\nINCOMPLETE: no failure, but no test of crash recovery `, got.out)
 
-	require.Contains(t, raftsim(t, "run", "calm.yaml").out, " reads and writes are linearizable")
-	require.NotContains(t, raftsim(t, "run", "idle.yaml").out, "linearizable")
+	require.Regexp(t, `^tested: +the built-in Raft: (?s:.*) reads and writes are linearizable`,
+		raftsim(t, "run", "calm.yaml").out)
+	require.NotContains(t, exits(t, console.ExitPass, "run idle.yaml"), "linearizable")
 }
 
 func TestWhatCannotExistIsNoGap(t *testing.T) {

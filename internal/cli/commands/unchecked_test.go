@@ -37,7 +37,7 @@ func TestUncheckableExpectationIsInconclusive(t *testing.T) {
 		for _, name := range []string{"x.yaml", "x.yaml@cluster.nodes=5"} {
 			got := mysim(t, opaque(), "run", name)
 			require.Equal(t, console.ExitInconclusive, got.code, expectation+got.out+got.err)
-			require.Regexp(t, `cannot check `+check+`: .* \(expose that state through an adapter`, got.out)
+			require.Regexp(t, `cannot check `+check+`: .* \(let the nodes report`, got.out)
 		}
 	}
 }

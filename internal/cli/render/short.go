@@ -83,7 +83,7 @@ func (r *Runner) printTested(s console.Streams) {
 	if faults := r.campaign.Summary.Faults; !r.table.OnlyCases() { // the user has chosen them
 		text += "; " + whatWentWrong(faults)
 	}
-	PrintItem(s, "tested", text)
+	PrintItem(s, "tested", builtInPrefix(s)+text)
 	var held []string
 	if properties := assess.Properties(r.table.Account()); properties != nil {
 		held = append(held, "checked "+phrase.And(properties))
@@ -100,6 +100,14 @@ func (r *Runner) printTested(s console.Streams) {
 	if machine != "" {
 		PrintItem(s, "", machine)
 	}
+}
+
+// builtInPrefix keeps a user who has forgotten to select a Raft from taking the result for that of their own.
+func builtInPrefix(s console.Streams) string {
+	if s.Subject == nil {
+		return "the built-in Raft: "
+	}
+	return ""
 }
 
 // printKnown names the accepted failures and warnings that occurred.
@@ -141,8 +149,8 @@ func printGaps(s console.Streams, m *mutant.Flag, gaps []assess.Gap, d obligatio
 			break
 		}
 		text := firstFew(g.What)
-		if g.Why != "" {
-			text += ": " + g.Why
+		if why := cmp.Or(g.Why, g.Part); why != "" {
+			text += ": " + why
 		}
 		remedy := s.InProse(g.Remedy)
 		step := cmp.Or(remedy, s.ForUser(g.Command))

@@ -21,7 +21,7 @@ func (c *Fuzzer) concludeShort(s console.Streams, o *fuzz.Outcome, runs string) 
 	if slices.Contains(account.Checked(), script.Linearizability) {
 		checks = append(checks, script.Linearizability)
 	}
-	PrintItem(s, "tested", cmp.Or(phrase.And(checks), "no property of Raft"))
+	PrintItem(s, "tested", builtInPrefix(s)+cmp.Or(phrase.And(checks), "no property of Raft"))
 	if machine := account.MachineSummary(); machine != "" {
 		PrintItem(s, "", machine)
 	}

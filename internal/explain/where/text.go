@@ -129,16 +129,16 @@ func (s *Step) title(previous *Step, whole bool) string {
 	case len(s.Lines) == 0 && shown == 0:
 		return title + ", and ran no code outside libraries and generated files"
 	case shown < len(s.Lines):
-		return fmt.Sprintf("%s (%d of %s)", title, shown, words.Count(len(s.Lines), "line"))
+		return fmt.Sprintf("%s (%d of %s that ran)", title, shown, words.Count(len(s.Lines), "line"))
 	}
 	return title
 }
 
 func (s *Step) events() string {
 	if s.FirstEvent == s.LastEvent {
-		return fmt.Sprintf("#%d", s.FirstEvent)
+		return fmt.Sprintf("event %d", s.FirstEvent)
 	}
-	return fmt.Sprintf("#%d to #%d", s.FirstEvent, s.LastEvent)
+	return fmt.Sprintf("events %d to %d", s.FirstEvent, s.LastEvent)
 }
 
 func (l *Line) taskHeading() string {

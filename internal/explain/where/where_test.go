@@ -127,7 +127,8 @@ func TestSelectionPrefersDecisions(t *testing.T) {
 	text := (&Report{Steps: steps}).Text(false)
 	require.Len(t, steps[0].Shown(false), maxSelected)
 	require.NotRegexp(t, `Lock|Unlock|Printf`, text)
-	require.True(t, strings.HasPrefix(text, "where: "+noFacts+"\nn1 ran in #3 to #4 (12 of 30 lines)\n"), text)
+	const title = "\nn1 ran in events 3 to 4 (12 of 30 lines that ran)\n"
+	require.True(t, strings.HasPrefix(text, "where: "+noFacts+title), text)
 	require.True(t, strings.HasSuffix(text, "    raft.go:29  if request.Term < n.term {\n"+
 		"    raft.go:30  n.votedFor = none"), text)
 	text = (&Report{Steps: steps}).Text(true)

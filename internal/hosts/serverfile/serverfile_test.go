@@ -73,6 +73,7 @@ func TestParseErrors(t *testing.T) {
 		{"log:", "log:\n  follower: follows", ":9:13: either all role patterns"},
 		{"log:", "---\nlog:", ":8:1: a second document"},
 		{"log:", "skip_faults: [crsh]\nlog:", `:8:15: unknown fault "crsh"; did you mean "crash"?`},
+		{"log:", "exact_timers: true\nlog:", ":1:7: exact_timers needs the server's real bounds"},
 		{"log:", "election_timeout: 2s..1s\nlog:", ":8:19: election_timeout: expected an increasing range"},
 		{"name: mystore", "name:\u00a0mystore", ":1:6: YAML: a no-break space"},
 		{"  leader:", " \u00a0leader:", ":9:2: YAML: a no-break space"},

@@ -17,7 +17,7 @@ type Gap struct {
 func (g Gap) Open() bool { return g.Reason != "" }
 
 const (
-	observe = "expose that state through an adapter or state reports"
+	observe = "let the nodes report that state; see raftsim docs 'state reports'"
 	decode  = "use a peer protocol that raftsim decodes"
 )
 
