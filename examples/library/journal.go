@@ -70,7 +70,8 @@ func (j *journal) apply(r record) error {
 	case "append":
 		return j.InmemStore.StoreLogs(r.Entries)
 	case "delete":
-		return j.InmemStore.DeleteRange(r.Min, r.Max)
+		// The library compacts an empty log from index 0, after which InmemStore reports a last index of 2^64-1.
+		return j.InmemStore.DeleteRange(max(r.Min, 1), r.Max)
 	case "set":
 		return j.InmemStore.Set(r.Key, r.Value)
 	}
