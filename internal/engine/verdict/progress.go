@@ -262,6 +262,7 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 	limit += p.within
 	shortest, slow, loop, commits := p.shortestLog(), p.newSlowBacklog(), loopWatch{}, commitWatch{}
 	mayExtend := perEntry > 0 // a scenario's own bound is final
+	var skipped time.Duration // the part of the bound that a loop has made pointless
 	for t := r.Now(); t < p.begun+p.within; {
 		p.noteHalfway(p.begun + p.within)
 		if t = min(t+p.interval(), p.begun+p.within); !r.playUntil(t) {
@@ -282,7 +283,7 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 			p.exempt(exemptLossy)
 		}
 		if loop.endless(p) || commits.expired(p) {
-			p.within = t - p.begun
+			skipped, p.within = p.begun+p.within-t, t-p.begun
 		}
 	}
 	if e, why := p.missingQuorum(); e != "" {
@@ -290,7 +291,7 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 		return true
 	}
 	if p.restartAborted() || r.hurryOddNode() {
-		p.begun = r.Now()
+		p.begun, p.within = r.Now(), p.within+skipped
 		return p.await(perEntry, limit-p.within)
 	}
 	p.fail(p.stall())

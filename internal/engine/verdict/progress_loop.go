@@ -41,6 +41,12 @@ func (p *progress) stillLoops(id raft.NodeID) bool {
 	return p.r.continuation.passedLoop(id) && p.wire(id).Snapshot.Repeats >= resentSnapshots
 }
 
+// rejects reports whether the current stall is that of a follower which meets a condition and does not catch up.
+func (p *progress) rejects(meets func(raft.NodeID) bool) bool {
+	s := p.stall()
+	return (s.kind == stuckRejecting || s.kind == stuckBehind) && meets(s.fields.Node)
+}
+
 // loopWatch detects a run that only repeats itself: a follower installs a snapshot, accepts no append and gets the
 // same snapshot again, while neither the term nor the leader's commit index changes. Only a commit can lead to a newer
 // snapshot. The leader's log grows without one, because the new client repeats its write.
@@ -62,7 +68,8 @@ func (l *loopWatch) endless(p *progress) bool {
 	if !p.onWire() {
 		return false
 	}
-	if slices.ContainsFunc(p.nodes, p.r.watch.Stranded) {
+	// The other nodes have the whole bound, so their stall does not end the wait.
+	if stranded := p.r.watch.Stranded; slices.ContainsFunc(p.nodes, stranded) && p.rejects(stranded) {
 		return true
 	}
 	var s stall
