@@ -1,6 +1,14 @@
 package observe
 
-import "raftsim/raft"
+import (
+	"raftsim/internal/failure"
+	"raftsim/internal/model/library"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// Remarked implements [wire.RemarkObserver].
+func (ww *wireWatch) Remarked(r wire.Remark) { ww.witness.Remarked(r) }
 
 // Stranded reports whether a known bug of the subject's library keeps a node from ever catching up.
 func (w *Watch) Stranded(id raft.NodeID) bool { return w.wireShows() && w.wire.witness.Stranded(id) }
@@ -10,9 +18,21 @@ func (w *Watch) LibraryBug(f *Finding) (id, evidence string) {
 	if !w.wireShows() || f.Kind != Violated {
 		return "", ""
 	}
+	return w.wire.witness.Match(f.Property, f.Code, fieldsWithNode(f))
+}
+
+// LibraryEffect returns the effect of a new finding. ok is false unless it is or resembles a known bug of the library.
+func LibraryEffect(w *Watch, f *Finding) (e library.Effect, ok bool) {
+	if !w.wireShows() || f.Kind != Violated {
+		return library.Effect{}, false
+	}
+	return w.wire.witness.Effect(f.Property, f.Code, fieldsWithNode(f))
+}
+
+func fieldsWithNode(f *Finding) *failure.Fields {
 	fields := f.Fields
 	if fields.Node == raft.None && len(f.Nodes) == 1 {
 		fields.Node = f.Nodes[0]
 	}
-	return w.wire.witness.Match(f.Property, f.Code, &fields)
+	return &fields
 }

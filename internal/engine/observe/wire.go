@@ -146,6 +146,7 @@ func (ww *wireWatch) Delivered(m *wire.Message) {
 
 // Failed implements [wire.ErrorObserver].
 func (ww *wireWatch) Failed(request *wire.Message, text string) {
+	ww.witness.Failed(request, text)
 	if notify := ww.w.OnWireError; notify != nil && ww.observes(request) {
 		notify(request, text)
 	}

@@ -43,6 +43,8 @@ type continuation struct {
 	// The following fields hold the ID of the failure that has invalidated a group of checks, or "".
 	availability, state, logs, answers, commits string
 	restarts                                    [sim.MaxNodes + 1]uint8
+	// suspension replaces availability for the checks of progress, which can resume. Deadlines and counts cannot.
+	suspension suspension
 	// looped marks the nodes that were found in a snapshot loop, even if an earlier failure kept that unreported.
 	looped [sim.MaxNodes + 1]bool
 	// tested is the rule whose test is in progress, or nil.
@@ -50,10 +52,12 @@ type continuation struct {
 }
 
 // failureKey tells the distinct failures of one run apart, as a file of known failures does.
-type failureKey struct{ property, code, reason, site string }
+type failureKey struct{ property, code, reason, site, libraryBug string }
 
-func keyOf(f *observe.Finding) failureKey {
-	return failureKey{f.Property, f.Code, signature.Reason(f.Property, f.Fields.Reason), signature.Site(f.Stack, false)}
+func (c *continuation) keyOf(f *observe.Finding) failureKey {
+	bug, _ := c.r.watch.LibraryBug(f)
+	reason := signature.Reason(f.Property, f.Fields.Reason)
+	return failureKey{f.Property, f.Code, reason, signature.Site(f.Stack, false), bug}
 }
 
 // failureID returns "check/code", followed by "#2" and so on if earlier failures have the same check and code.
@@ -130,7 +134,17 @@ func (c *continuation) continues(f *observe.Finding) bool {
 	if f.Property == script.Progress && f.Code == stuckAtSnapshot.Code {
 		c.looped[f.Fields.Node] = true
 	}
-	if c.invalidatedBy(f) != "" || slices.Contains(c.keys, keyOf(f)) {
+	if earlier := c.invalidatedBy(f); earlier != "" {
+		if checksProgress(f.Property) {
+			c.suspension.hiding = cmp.Or(c.suspension.hiding, earlier)
+		}
+		return true
+	}
+	key := c.keyOf(f)
+	if i := slices.Index(c.keys, key); i >= 0 {
+		if _, evidence := c.r.watch.LibraryBug(f); evidence != "" && mayStall(f) {
+			c.suspendProgress(f, c.passed[i].ID)
+		}
 		return true
 	}
 	if f.Origin == failure.FromAbort || len(c.passed) == maxFailures || c.selects(failureID(f, c.passed), f.Property) {
@@ -143,7 +157,7 @@ func (c *continuation) continues(f *observe.Finding) bool {
 		c.optional = true
 	}
 	one := c.r.newFailure(f, c.passed)
-	c.passed, c.keys = append(c.passed, one), append(c.keys, keyOf(f))
+	c.passed, c.keys = append(c.passed, one), append(c.keys, key)
 	c.invalidate(f, one.ID)
 	if notify := c.r.opts.Continued; notify != nil {
 		notify(one)
@@ -168,9 +182,20 @@ func (c *continuation) invalidate(f *observe.Finding, id string) {
 	if f.Origin == failure.FromState || f.Origin == failure.FromWire && wirecheck.BreaksLogs(f.Property, f.Code) {
 		c.logs = cmp.Or(c.logs, id)
 	}
-	if f.Origin != failure.FromReport && f.Origin != failure.FromOutcome || f.Property == script.Progress {
+	if mayStall(f) {
 		c.availability = cmp.Or(c.availability, id)
+		c.suspendProgress(f, id)
 	}
+}
+
+// mayStall reports whether a failure may keep the cluster from making progress.
+func mayStall(f *observe.Finding) bool {
+	return f.Origin != failure.FromReport && f.Origin != failure.FromOutcome || f.Property == script.Progress
+}
+
+// checksProgress reports whether a check waits for the cluster to recover, however long it was unavailable before.
+func checksProgress(property string) bool {
+	return property == script.Progress || property == script.ReplicasAgree
 }
 
 // invalidatedBy returns the ID of the earlier failure that has invalidated a finding's check, or "".
@@ -187,6 +212,9 @@ func (c *continuation) invalidatedBy(f *observe.Finding) string {
 			return c.logs
 		}
 	case slices.Contains(availability, f.Property), kind != nil && kind.About&failure.Stall != 0:
+		if checksProgress(f.Property) {
+			return c.suspension.cause()
+		}
 		return c.availability
 	case needsState(f.Property):
 		return c.state
@@ -217,7 +245,11 @@ func needsState(property string) bool {
 func (c *continuation) incomplete(checked []string) (lines []string) {
 	for _, name := range checked {
 		switch {
-		case c.availability != "" && (slices.Contains(availability, name) || name == script.ReplicasAgree):
+		case checksProgress(name):
+			if id := c.suspension.gap(); id != "" {
+				lines = append(lines, name+": availability after the failure "+id)
+			}
+		case c.availability != "" && slices.Contains(availability, name):
 			lines = append(lines, name+": availability after the failure "+c.availability)
 		case c.answers != "" && name == script.Linearizability:
 			lines = append(lines, name+": after the failure "+c.answers)

@@ -40,7 +40,7 @@ func (r *Run) needsFinalReads() bool {
 	if len(r.provocation.wants) > 0 && !r.external() && (r.onlyTestsRule() || r.hasReadAWrite()) {
 		return false // those tests end with their own reads
 	}
-	return r.play.Answered() > 0 && r.continuation.availability == "" && r.continuation.answers == ""
+	return r.play.Answered() > 0 && r.continuation.suspension.cause() == "" && r.continuation.answers == ""
 }
 
 func (r *Run) hasReadAWrite() bool { return r.play.Workload().Counts().ReadsOfWrites > 0 }

@@ -195,7 +195,7 @@ func (r *Run) settleChecks() {
 			continue
 		}
 		r.settleCheck(o, caps)
-		cutShort := o.Check == script.Progress && o.Reason == "" && r.continuation.availability != ""
+		cutShort := o.Check == script.Progress && o.Reason == "" && r.continuation.suspension.gap() != ""
 		if o.State == obligation.Shown || o.State == obligation.Failed || cutShort {
 			safe = safe || checksSafety(o.Check)
 			if !slices.Contains(made, o.Check) {

@@ -39,7 +39,7 @@ type stormState struct {
 
 // noteStorm receives a series of packets that has just ended.
 func (r *Run) noteStorm(f failure.Fields) {
-	if r.continuation.availability != "" { // no further stall would be reported
+	if r.continuation.suspension.cause() != "" { // no further stall would be reported
 		r.play.World.Stop()
 		return
 	}

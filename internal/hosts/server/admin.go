@@ -82,6 +82,7 @@ func (n *node) Reconfigure(change *replica.Change) error {
 
 // TransferLeadership implements [replica.Transferable].
 func (n *node) TransferLeadership(to raft.NodeID) error {
+	n.remarkTransfer()
 	n.administer(transferLeadership, n.cluster.member(to), func(error) {})
 	return nil
 }

@@ -225,6 +225,7 @@ func (n *node) Observe(observer func(operator.Occurrence)) {
 
 func (n *node) observeLine(line string) {
 	n.cluster.formation.logged(n.id, line)
+	n.remarkLine(line)
 	if n.observer != nil {
 		n.observer(operator.Occurrence{Event: script.EventLog, Text: line})
 	}

@@ -66,6 +66,7 @@ func (g *gateway) do(q kv.Request, done func(serverclient.Reply)) {
 	begun := g.node.env.World().Now()
 	g.client.Do(q, func(reply serverclient.Reply) {
 		g.logResponse(&q, reply.Raw)
+		g.node.remarkReply(&q, &reply)
 		g.lastError = reply.Err
 		g.node.cluster.formation.presumptions.record(&q, begun, &reply)
 		if reply.Err == nil {

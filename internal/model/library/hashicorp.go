@@ -43,7 +43,7 @@ var hashicorp = Library{
 		},
 	},
 	bugs: []Bug{
-		hashicorpBug("deposed-leader", "A deposed leader keeps replicating", 0, deposedLeader),
+		hashicorpBug("deposed-leader", "A deposed leader keeps replicating", 0, deposedLeader).withoutStall(),
 		hashicorpBug("heartbeat-race", "A heartbeat races with the main loop", 695, heartbeatRace),
 		hashicorpBug("older-snapshot", "A follower goes back to an older snapshot", 86, olderSnapshot),
 		hashicorpBug("own-snapshot", "A node's own snapshot undoes an installed one", 248, ownSnapshot),
@@ -51,9 +51,11 @@ var hashicorp = Library{
 		hashicorpBug("conflicting-entries", "A snapshot leaves conflicting entries in the log", 697, conflictingEntries),
 		hashicorpBug("stale-leader", "A candidate never forgets its leader", 0, staleLeader),
 		hashicorpBug("leaving-node", "Membership changes can block elections", 0, leavingNode),
+		hashicorpBug("unknown-candidate", "A node rejects a candidate that it does not know", 0, unknownCandidate),
+		hashicorpBug("stuck-transfer", "An interrupted transfer blocks the leader", 696, stuckTransfer),
 		hashicorpBug("torn-vote", "A crash during a vote skips the log check", 661, tornVote),
 		hashicorpBug("rejection-timer", "A rejected append does not reset the election timer", 0, rejectionTimer).
-			inAnyRelease(),
+			inAnyRelease().withoutStall(),
 	},
 }
 
@@ -81,14 +83,23 @@ func deposedLeader(w *Witness, id string, f *failure.Fields) (string, bool) {
 				f.Node, term, f.EntryTerm), true
 		}
 	case "leader-completeness/elected-with-short-log":
-		term = int64(f.OtherTerm)
-		fallthrough
+		return committedLate(w, int64(f.OtherTerm), int64(f.Index))
 	case "committed-entries/not-acknowledged":
-		for _, c := range w.lateCommits {
-			if c.term == term && c.before < int64(f.Index) && int64(f.Index) <= c.index {
-				return fmt.Sprintf("%v announced commit index %d in term %d only after it had entries of term %d",
-					c.node, c.index, term, c.later), true
-			}
+		return committedLate(w, term, int64(f.Index))
+	case "committed-entries/replaced": // the late index covers entries that the leader's successor has replaced
+		if f.OtherEntryTerm > f.Term {
+			return committedLate(w, term, int64(f.Index))
+		}
+	}
+	return "", false
+}
+
+// committedLate returns the evidence that the leader of a term announced an entry's commit only after that term.
+func committedLate(w *Witness, term, index int64) (string, bool) {
+	for _, c := range w.lateCommits {
+		if c.term == term && c.before < index && index <= c.index {
+			return fmt.Sprintf("%v announced commit index %d in term %d only after it had entries of term %d",
+				c.node, c.index, term, c.later), true
 		}
 	}
 	return "", false
@@ -120,6 +131,12 @@ func heartbeatRace(w *Witness, id string, f *failure.Fields) (string, bool) {
 
 // olderSnapshot is proven if the node had a later snapshot. Otherwise its log store may have deleted too much.
 func olderSnapshot(w *Witness, id string, f *failure.Fields) (string, bool) {
+	for _, follower := range stuckFollowers(w, id, f) {
+		if n := w.node(follower); n.unopened >= repeated {
+			return fmt.Sprintf("%v has a snapshot of index %d, and failed %d times to open an older one from its leader",
+				follower, n.newest, n.unopened), !n.storeFailed
+		}
+	}
 	victim := f.Node
 	if id == "progress/follower-stuck-at-snapshot" { // as a leader, it no longer finds the entry before the next append
 		victim = f.Peer
@@ -185,22 +202,22 @@ func stuckFollowers(w *Witness, id string, f *failure.Fields) []raft.NodeID {
 	return nil
 }
 
-// entryAfterSnapshot is proven only for a node that raftsim has made compact early. Otherwise nothing shows whether
-// the library or the store has dropped the entry.
+// entryAfterSnapshot is proven if the library has dropped the entry, and the store has lost no later one. Without the
+// library's log, only a node that raftsim has made compact early shows that.
 func entryAfterSnapshot(w *Witness, id string, f *failure.Fields) (string, bool) {
 	for _, follower := range stuckFollowers(w, id, f) {
 		n := w.node(follower)
 		if s := n.snapshot; s.rejections >= repeated && s.matches && s.last > s.index {
 			return fmt.Sprintf("%v holds entries up to %d, and rejected %d appends that follow its snapshot of index %d",
-				follower, s.last, s.rejections, s.index), false
+				follower, s.last, s.rejections, s.index), s.index <= n.dropped && !n.storeFailed
 		}
 		if w.Stranded(follower) {
 			return fmt.Sprintf("%v is configured to compact its log before the leader, and rejected %d appends that "+
-				"begin at index 1", follower, n.rejectedFirst), true
+				"begin at index 1", follower, n.rejectedFirst), !n.storeFailed || !w.logsCompactions
 		}
 		if n.rejectedFirst >= repeated {
 			return fmt.Sprintf("%v has had entries up to %d, and rejected %d appends that begin at index 1",
-				follower, n.shown, n.rejectedFirst), false
+				follower, n.shown, n.rejectedFirst), n.dropped > 0 && !n.storeFailed
 		}
 	}
 	return "", false
@@ -209,7 +226,8 @@ func entryAfterSnapshot(w *Witness, id string, f *failure.Fields) (string, bool)
 // conflictingEntries needs an old entry at the snapshot's index. The last index in a rejection includes the snapshot,
 // so only a higher one or a failed comparison shows that. It is proven if a correct store would hold the entry too.
 func conflictingEntries(w *Witness, id string, f *failure.Fields) (string, bool) {
-	if id == "durable-promises/entry-forgotten" || id == "durable-promises/entry-deleted" {
+	switch id {
+	case "durable-promises/entry-forgotten", "durable-promises/entry-deleted", "log-matching/conflict-kept-after-snapshot":
 		return campaignsWithOldLog(w.node(f.Node), f)
 	}
 	followers, needed := stuckFollowers(w, id, f), repeated
@@ -241,10 +259,10 @@ func campaignsWithOldLog(n *node, f *failure.Fields) (string, bool) {
 		"entry %d of term %d", f.Node, s.index, s.term, last, term), last <= n.reach
 }
 
-func staleLeader(w *Witness, id string, _ *failure.Fields) (string, bool) {
-	for _, candidate := range w.ids() {
-		if n := w.node(candidate); id == "progress/no-winner" && n.refusals >= repeated {
-			return fmt.Sprintf("%v received a snapshot as a candidate, and has since rejected %d candidates whose logs "+
+func staleLeader(w *Witness, id string, f *failure.Fields) (string, bool) {
+	for _, candidate := range electors(w, id, f) {
+		if n := w.node(candidate); n.refusals >= repeated {
+			return fmt.Sprintf("%v learned of a leader as a candidate, and has since rejected %d candidates whose logs "+
 				"were as recent as its own", candidate, n.refusals), n.refusedPreVote
 		}
 	}
@@ -252,11 +270,50 @@ func staleLeader(w *Witness, id string, _ *failure.Fields) (string, bool) {
 }
 
 // leavingNode is proven by the failure itself: the library alone decides whether a node campaigns.
-func leavingNode(_ *Witness, id string, f *failure.Fields) (string, bool) {
+func leavingNode(w *Witness, id string, f *failure.Fields) (string, bool) {
+	for _, voter := range electors(w, id, f) {
+		if count := w.node(voter).vetoes.leaving; count >= repeated {
+			return fmt.Sprintf("%v has its own removal in its log, does not campaign, and has rejected %d candidates "+
+				"that lack that entry", voter, count), true
+		}
+	}
 	if id != "progress/leaving-node-abstains" {
 		return "", false
 	}
 	return fmt.Sprintf("%v has its own uncommitted removal in its log, and does not campaign", f.Node), true
+}
+
+// electors returns the nodes whose rejections of candidates could explain a failure.
+func electors(w *Witness, id string, f *failure.Fields) []raft.NodeID {
+	switch {
+	case id != "progress/no-winner":
+		return nil
+	case len(f.Voters) > 0:
+		return f.Voters
+	}
+	return w.ids()
+}
+
+// unknownCandidate needs a node that has never acknowledged the candidate's promotion, so no store can have lost it.
+func unknownCandidate(w *Witness, id string, f *failure.Fields) (string, bool) {
+	for _, voter := range electors(w, id, f) {
+		if count := w.node(voter).vetoes.unknown; count >= repeated {
+			return fmt.Sprintf("%v has missed a membership change, and has rejected %d candidates that are no "+
+				"voters in its own configuration", voter, count), true
+		}
+	}
+	return "", false
+}
+
+// stuckTransfer needs the library's own error. The bug takes two transfers in one boot, and unless raftsim has asked
+// for them, the application may be starting one after the other.
+func stuckTransfer(w *Witness, id string, f *failure.Fields) (string, bool) {
+	n := w.node(f.Leader)
+	if id != "progress/write-rejected" || n.blockedWrites < repeated || n.transfers < 2 {
+		return "", false
+	}
+	return fmt.Sprintf("%v was asked for %d transfers, and has refused its last %d writes with %q, without sending "+
+		"TimeoutNow", f.Leader, n.transfers, n.blockedWrites, transferError), true
 }
 
 // tornVote is proven if the node has shown since its restart that its log store has kept the entry.

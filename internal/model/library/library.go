@@ -40,6 +40,13 @@ type Bug struct {
 	shows    matcher
 	// anyRelease is set if a failure that shows the bug can have no other cause in any version or copy of the library.
 	anyRelease bool
+	// harmless is set if the bug leaves no state behind that can stall a cluster.
+	harmless bool
+}
+
+func (b Bug) withoutStall() Bug {
+	b.harmless = true
+	return b
 }
 
 func (b Bug) inAnyRelease() Bug {

@@ -21,6 +21,8 @@ type Witness struct {
 	lateCommits []lateCommit
 	// compactor is the node that raftsim has configured to compact its log before the others, or raft.None.
 	compactor raft.NodeID
+	// logsCompactions is set once a node's output has shown a compaction.
+	logsCompactions bool
 }
 
 // CompactsEarly records that a node is configured to compact its log before the others. w may be nil.
@@ -55,6 +57,12 @@ type node struct {
 	olderAtExit snapshot
 	// refused is the last snapshot after which it has rejected an append in any boot, unless it has accepted one since.
 	refused snapshot
+	// dropped is the highest entry that a correct log store may lack: the library has logged its compaction, or a
+	// snapshot has taken its place. committed is the highest acknowledged entry that the node knows to be committed.
+	dropped, committed int64
+	// replicated is when it last acknowledged entries, or had them acknowledged.
+	replicated    uint64
+	configuration configuration
 	boot
 }
 
@@ -69,12 +77,22 @@ type boot struct {
 	// snapshot is the last one that it has installed, unless it has accepted an append since. older is the last one that
 	// ended before an entry that it had acknowledged.
 	snapshot, older snapshot
-	// newest is the highest snapshot that it has installed or sent, and shown the highest log end that it has named.
+	// newest is the highest snapshot that it has installed, sent or logged, and shown the highest log end it has named.
 	newest, shown int64
 	// rejectedFirst counts its rejections of appends that begin at index 1, since it last accepted one.
 	rejectedFirst int
+	// storeFailed is set if it has rejected an append since then that a correct log store would have let it accept.
+	storeFailed bool
+	// unopened counts the snapshots before newest that it has since failed to open.
+	unopened int
+	// transfers counts the requests to transfer its leadership. blockedWrites counts the consecutive writes that it has
+	// refused because of a transfer, without sending TimeoutNow.
+	transfers, blockedWrites int
+	// vetoes covers the time since the latest election.
+	vetoes vetoes
 	// candidate is set from its request for votes until a leader's append or heartbeat, and end is the end of its log in
-	// that request. misled is set if a snapshot came in between. refusals then counts the eligible rivals it rejects.
+	// that request. misled is set if a snapshot came in between, or if it has logged that it has a leader. refusals
+	// then counts the eligible rivals that it rejects.
 	candidate, misled bool
 	end               [2]int64
 	refusals          int
@@ -139,10 +157,20 @@ func (l *Library) NewWitness(nodes int) *Witness {
 // application and, for most bugs, the version that was examined. With less, the ID is "", and the text names the bug
 // that the failure resembles, if there is one.
 func (w *Witness) Match(check, code string, f *failure.Fields) (id, text string) {
-	if w == nil || f.RaftGroup != "" {
-		return "", ""
+	b, text, proven := w.match(check, code, f)
+	if proven {
+		return b.ID, text
 	}
-	for _, b := range w.library.bugs {
+	return "", text
+}
+
+// match returns the bug that a failure is proven to be, or else the first that it resembles, or nil.
+func (w *Witness) match(check, code string, f *failure.Fields) (bug *Bug, text string, proven bool) {
+	if w == nil || f.RaftGroup != "" {
+		return nil, "", false
+	}
+	for i := range w.library.bugs {
+		b := &w.library.bugs[i]
 		evidence, proven := b.shows(w, check+"/"+code, f)
 		var doubt string
 		switch {
@@ -151,18 +179,19 @@ func (w *Witness) Match(check, code string, f *failure.Fields) (id, text string)
 		case !proven:
 			doubt = "a bug in the application's stores would look the same"
 		case b.anyRelease:
-			return b.ID, evidence
+			return b, evidence, true
 		case w.library.Version == "":
 			doubt = "the program's version is unknown"
 		case w.library.String() != b.Release:
 			doubt = "the program has " + w.library.Version
 		default:
-			return b.ID, evidence
+			return b, evidence, true
 		}
+		bug = cmp.Or(bug, b)
 		text = cmp.Or(text, fmt.Sprintf("this resembles a known bug of %s, but %s: %s; see %s in raftsim's source",
 			b.Release, doubt, evidence, b.Link()))
 	}
-	return "", text
+	return bug, text, false
 }
 
 // node returns an empty record for an ID that is not a node's.
@@ -255,6 +284,10 @@ func (w *Witness) Sent(m *wire.Message) {
 	}
 	if m.Request != nil {
 		n.replied(m, w.now)
+		w.noteExchange(m)
+	}
+	if m.Kind == wire.TimeoutNow {
+		n.blockedWrites = 0
 	}
 	if m.Kind == wire.PreVoteReply {
 		return
@@ -268,12 +301,32 @@ func (w *Witness) Sent(m *wire.Message) {
 		n.campaign, n.votes = m.Term, append(n.votes, vote{m.Term, m.From})
 	case !m.Kind.FromLeader():
 	case n.latest <= m.Term:
+		if !t.led {
+			for i := range w.nodes {
+				w.nodes[i].vetoes = vetoes{}
+			}
+		}
+		n.configuration.adopt(m)
+		n.committed = max(n.committed, m.Commit)
 		n.latest, t.led, t.commit = m.Term, true, max(t.commit, m.Commit)
 		n.reach, n.reachTerm = math.MaxInt64, m.Term // a leader may hold entries that it never sends
 		n.candidate, n.misled, n.refusals = false, false, 0
 	case t.led && m.Commit > t.commit:
 		w.lateCommits = append(w.lateCommits, lateCommit{m.From, m.Term, n.latest, t.commit, m.Commit})
 		t.commit = m.Commit
+	}
+}
+
+// noteExchange records the facts of a reply that concern both nodes.
+func (w *Witness) noteExchange(m *wire.Message) {
+	switch q := m.Request; {
+	case q.Kind == wire.Vote || q.Kind == wire.PreVote:
+		w.noteVeto(m)
+	case m.OK:
+		w.node(m.From).configuration.adopt(q)
+		if len(q.Entries) > 0 {
+			w.node(m.From).replicated, w.node(m.To).replicated = w.now, w.now
+		}
 	}
 }
 
@@ -313,18 +366,29 @@ func (n *node) replied(m *wire.Message, now uint64) {
 	case wire.Snapshot:
 		if m.OK {
 			n.noteOlder(q, "installed") // snapshots that arrive together are installed in any order
-			n.newest = max(n.newest, q.Index)
+			n.newest, n.unopened = max(n.newest, q.Index), 0
 		}
 		if m.OK && q.Index != n.snapshot.index {
-			matches := n.acknowledged >= q.Index && n.acknowledgedIn >= q.LogTerm
+			matches := n.acknowledged >= q.Index && n.acknowledgedIn >= q.LogTerm || n.committed >= q.Index
+			if !matches {
+				n.dropped = max(n.dropped, q.Index)
+			}
 			n.snapshot = snapshot{index: q.Index, term: q.LogTerm, matches: matches}
 		}
 	case wire.Append:
 		n.appended(m, current)
 		if current && !m.OK {
 			n.term(q.Term).rejected = true
+			n.storeFailed = n.storeFailed || n.shouldAccept(m)
 		}
 	}
+}
+
+// shouldAccept reports whether a rejected append needs only entries that a correct log store holds.
+func (n *node) shouldAccept(m *wire.Message) bool {
+	q := m.Request
+	held := q.Index <= n.committed || q.Term == n.acknowledgedIn && q.Index <= n.acknowledged
+	return q.Index > n.dropped && (held || !m.Mismatch)
 }
 
 func (n *node) appended(m *wire.Message, current bool) {
@@ -334,6 +398,7 @@ func (n *node) appended(m *wire.Message, current bool) {
 			n.acknowledged, n.acknowledgedIn = q.End(), q.Term
 		}
 		n.snapshot, n.refused, n.rejectedFirst = snapshot{}, snapshot{}, 0
+		n.storeFailed, n.unopened, n.committed = false, 0, max(n.committed, min(q.Commit, q.End()))
 		n.reach = max(n.reach, q.End())
 		if last := len(q.Entries) - 1; last >= 0 && q.Entries[last].Term > n.reachTerm { // it replaces any older suffix
 			n.reach, n.reachTerm = q.End(), q.Entries[last].Term

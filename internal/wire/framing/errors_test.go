@@ -39,6 +39,7 @@ func TestRPCErrorsAreRecorded(t *testing.T) {
 			"Unknown: 50% lost",
 		}},
 		{"gRPC success", call, h2Response(t, "content-type", grpc, "grpc-status", "0"), nil},
+		{"hashicorp/raft", "\x02\x81\xa4Term\x01", "\xa7no file\x81\xa4Term\x01", []string{"no file"}},
 		{"net/rpc", gobs(t, rpc.Request{ServiceMethod: "R.A"}, struct{ Term int }{1}),
 			gobs(t, rpc.Response{ServiceMethod: "R.A", Error: "no match"}, struct{ Term int }{1}), []string{"no match"}},
 	} {

@@ -122,7 +122,7 @@ func (h *hashicorp) reply(d *msgpackDecoder) (record.Record, error) {
 	method := h.unanswered[0]
 	h.unanswered = h.unanswered[1:]
 	h.replies++
-	return record.Record{Method: method, Call: h.replies, Reply: true, Body: body}, nil
+	return record.Record{Method: method, Call: h.replies, Reply: true, Body: body, Error: shorten(failure.Text)}, nil
 }
 
 // msgpackDecoder converts msgpack to values. It returns [msgp.ErrShortBytes] if the input is incomplete.

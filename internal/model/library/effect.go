@@ -1,0 +1,33 @@
+package library
+
+import (
+	"slices"
+
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
+
+// Effect is the period in which a library's bug can keep a cluster from making progress.
+type Effect struct {
+	w *Witness
+	// Node must replicate an entry after the message since. If it is [raft.None], any node may.
+	Node  raft.NodeID
+	since uint64
+	// harmless is set if the bug cannot stall a cluster at all.
+	harmless bool
+}
+
+// Effect returns the effect of a failure that has just occurred. ok is false unless it is or resembles a known bug.
+func (w *Witness) Effect(check, code string, f *failure.Fields) (e Effect, ok bool) {
+	b, _, _ := w.match(check, code, f)
+	if b == nil {
+		return Effect{}, false
+	}
+	return Effect{w: w, Node: f.Node, since: w.now, harmless: b.harmless}, true
+}
+
+// Over reports whether the cluster has recovered from the bug, so that a stall from now on has another cause.
+func (e Effect) Over() bool {
+	recovered := func(id raft.NodeID) bool { return e.w.node(id).replicated > e.since }
+	return e.harmless || recovered(e.Node) || e.Node == raft.None && slices.ContainsFunc(e.w.ids(), recovered)
+}
