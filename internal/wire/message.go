@@ -121,8 +121,8 @@ type Message struct {
 	// SideFed means that the sender has been sent log entries in a message that is not Raft's, such as the reply to a
 	// request for missing entries. The appends that it has received then do not bound its log.
 	SideFed bool
-	// Partial marks a Snapshot chunk that is not the last.
-	Partial bool
+	// Partial marks a Snapshot chunk that is not the last, and Chunked any Snapshot whose format has a flag for that.
+	Partial, Chunked bool
 	// Entries are the entries of an Append. HasEntries is set if the message has such a list, even an empty one.
 	Entries []Entry
 	// Flaw is set by [Dialect.Normalize].

@@ -23,7 +23,9 @@ type habits struct {
 	emptyPrevious bool
 	// initialCommit, if set, is the highest commit index that is dropped.
 	initialCommit *int64
-	notes         []string
+	// yes holds the codes with which a reply that has no boolean grants or accepts.
+	yes   [wire.Kinds][]code
+	notes []string
 }
 
 // assume adopts a habit that could be a bug.

@@ -20,6 +20,9 @@ type Options struct {
 	Fields, Values map[string]string
 	// FirstIndex is wire.first_index, the index of the first entry. If it is nil, it is learned.
 	FirstIndex *int64
+	// DefersSnapshots is set if a follower installs a snapshot after its reply, whose success then only confirms the
+	// receipt.
+	DefersSnapshots bool
 	// Node returns the node with a name or an address as messages give it, such as n2 or 127.0.1.2:7000, or
 	// [raft.None]. It resolves the members of a configuration, and senders that the connection does not identify. It
 	// may be nil.

@@ -25,6 +25,7 @@ func (m *Mapper) namedMessage(link *Link, r *record.Record, all fields) *wire.Me
 	message := x.message()
 	switch {
 	case message != nil:
+		x.codedOutcome(message, request)
 		m.assignGroup(message, groupName, *link, r)
 		m.noteOwn(label, &x)
 		m.seen.extracted(label, &x, m.sample != nil || x.kind == wire.Snapshot)
@@ -172,8 +173,12 @@ func (x *extraction) message() *wire.Message {
 		read(lastIncludedTerm, wire.HasLogTerm, &m.LogTerm)
 		done := x.fields.find(doneNames, isBool)
 		m.Partial = done != nil && done.value.Int == 0 || done == nil && x.unfinishedChunk()
+		m.Chunked = done != nil || m.Partial
 	case wire.SnapshotReply:
 		outcome(success)
+		if m.OK && x.mapper.options.DefersSnapshots {
+			m.OK, m.Has = false, m.Has&^wire.HasOK
+		}
 	}
 	if m.Has.All(wire.HasTerm) || x.mayLackTerm(m) {
 		return m

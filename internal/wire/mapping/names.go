@@ -87,6 +87,9 @@ var (
 	senderNames   = strings.Fields("from src sender senderid source nodeid voterid followerid id")
 	callIDNames   = strings.Fields("msgid messageid requestid reqid rpcid correlationid traceid callid")
 	replyToNames  = strings.Fields("inreplyto replyto")
+	// unhandledNames are flags of a reply whose request was discarded, for example because a later one had overtaken it.
+	unhandledNames = strings.Fields("abort aborted ignore ignored discard discarded dropped duplicate outoforder " +
+		"expired killed")
 	// mutableNames are fields of an entry that a node may change, or set for itself, when it stores the entry.
 	mutableNames = strings.Fields("committed iscommitted commited commit applied isapplied executed status state acks " +
 		"ackcount votes replicated replicas replicationcount timestamp time ts createdat appendedat receivedat")

@@ -47,8 +47,14 @@ func (x *extraction) objections() (ok, known bool) {
 	return conflict.value.Int == 0 && higher.value.Kind == record.Null, true
 }
 
-// failedCall reports whether a reply only carries an error of the call, as in SOFAJRaft. Its other fields are defaults.
+// failedCall reports whether a reply only carries an error of the call, as in SOFAJRaft, or a flag for a request
+// that was not handled. Its other fields are defaults, so it counts as a lost message.
 func (x *extraction) failedCall() bool {
+	if flag := x.fields.find(unhandledNames, isBool); flag != nil && flag.value.Int == 1 {
+		t, hasTerm := x.number(term)
+		ok, _ := x.outcome(voteGranted, success)
+		return hasTerm && t == 0 && !ok
+	}
 	f := x.fields.find([]string{"errorresponse"}, func(v record.Value) bool { return v.Kind == record.Object })
 	return f != nil && x.mapper.child(f.value, "errorcode").Int != 0
 }

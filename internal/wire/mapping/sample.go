@@ -18,6 +18,8 @@ type sample struct {
 	// records holds the input up to the end of the idle period, so that other field names can be tried on it.
 	records []linkedRecord
 	values  int
+	// coded holds the replies without an outcome, up to the end of the idle period.
+	coded []codedReply
 
 	// idle and settled delimit the idle period in messages, and idleRecord is its start in records. Faults may follow
 	// it. settled is 0 if there was no such period.

@@ -205,6 +205,7 @@ func (m *Mapper) Vocabulary() (*Vocabulary, error) {
 	v := &Vocabulary{options: m.options, seen: m.seen, habits: m.habits}
 	if m.sample != nil {
 		v.habits = learn(m.sample, &m.seen, m.options.FirstIndex)
+		v.habits.learnCodes(m.sample, &v.seen)
 	}
 	if m.seen.rankedLeaders {
 		return nil, errors.New("log positions have a leader_id with a node_id, so a term may have several leaders by " +
