@@ -31,9 +31,29 @@ var (
 	CurrentPutRejected = define("linearizability", "current-put-rejected", 0, ruleVersions+"; "+ruleMaybe,
 		"Put of {text:q} at version {count} of {key} returned {other_text} on {node} at attempt {request}, although "+
 			"no other Put explains that", "")
-	ClerkStuck = define("progress", "clerk-stuck", 0, "a clerk tries other servers until one of them leads",
+	ClerkStuck = define("progress", "clerk-stuck", Service,
+		"a clerk tries other servers until one of them leads; a node's "+
+			"number is no index into a clerk's servers, which kvraft shuffles",
 		"a clerk on {node} asked {peer}, which does not lead, {count} times in a row", "")
-	LogNotCompacted = define("progress", "log-not-compacted", 0,
+	ClerkGaveUp = define("progress", "clerk-gave-up", Service,
+		"a clerk retries until it has an answer: OK or ErrNoKey, or "+
+			"for a Put also ErrVersion or ErrMaybe",
+		"{name} of {key} on {node} returned the error {text:q} to its caller at attempt {request}", "")
+	FuturePutAccepted = define("linearizability", "future-put-accepted", Service, ruleVersions,
+		"Put at version {count} of {key} succeeded on {node}, although {key} had only reached version {limit}", "")
+	HandlerStuck = define("progress", "handler-stuck", Service,
+		"a handler returns once the index of its entry is applied, "+
+			"with its own command or another, because Call has no timeout; that can happen before Start returns",
+		"{name} on {node} still keeps its clerk waiting, {duration} after {node} applied {text} that Start had "+
+			"returned", "")
+	SnapshotUnwanted = define("progress", "snapshot-unwanted", Service,
+		"a service takes no snapshot if maxraftstate is -1",
+		"{node} saved a snapshot of {bytes} bytes, although maxraftstate is -1", "")
+	SnapshotGrows = define("progress", "snapshot-grows", Service,
+		"a service remembers only the latest request of each clerk, so its snapshots do not grow with the requests",
+		"the snapshot of {node} grew by {bytes} bytes while one clerk overwrote {key} {count} times; the course "+
+			"allows {byte_limit} bytes in all", "")
+	LogNotCompacted = define("progress", "log-not-compacted", Service,
 		"a service takes a snapshot when Raft's saved state approaches maxraftstate, and Raft then discards its log",
 		"{node} keeps applying entries, and has {bytes} bytes of Raft state with a maxraftstate of {byte_limit}", "")
 )

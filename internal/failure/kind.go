@@ -40,6 +40,8 @@ const (
 	Stall
 	// Timers marks a timer that fires at the wrong time, and shows the events that restart it.
 	Timers
+	// Service marks a failure of the code on top of a Raft that works, so elections and replication do not explain it.
+	Service
 )
 
 // kinds is complete once package variables are initialized.

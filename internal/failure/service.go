@@ -14,6 +14,11 @@ var (
 		"{node} saved an empty snapshot over its earlier one, restarted, and began to apply at index {index}", "")
 	WrongStartIndex = define("state-machine-safety", "wrong-start-index", 0, RuleSameCommands,
 		"{node} applied a command at index {index}, for which Start had returned index {other_index}", "")
+	TwoClaimLeadership = define("election-safety", "two-claim-leadership", 0, RuleOneLeader,
+		"GetState on both {peer} and {node} reported the leader of term {term}", "")
+	LeadershipDenied = define("election-safety", "leadership-denied", 0,
+		"GetState and Start report the same term and role",
+		"Start on {node} reported the leader of term {term} before and after a call of GetState that returned {text}", "")
 	CallBlocked = define("no-panic", "call-blocked", 0, "",
 		"{node} is blocked: {name} has not returned for {duration}", "")
 )

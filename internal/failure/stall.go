@@ -29,5 +29,5 @@ const (
 
 // Unavailable reports whether failures of this kind say that the cluster did too little, or did it too late.
 func (k *Kind) Unavailable() bool {
-	return k.About&Stall != 0 || k.Check == "progress" && k.About&Votes == 0
+	return k.About&Stall != 0 || k.Check == "progress" && k.About&(Votes|Service) == 0
 }

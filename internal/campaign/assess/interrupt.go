@@ -257,6 +257,7 @@ func (s *activitySweep) run(ctx context.Context) {
 		s.rowOf(t.Activity).activity.offer(t)
 	}
 	s.tryNewFirst(ctx, trials)
+	s.tryRemainingLocks(ctx)
 	s.tryLongCatchUp(ctx)
 }
 

@@ -1,6 +1,13 @@
 package assess
 
-import "fmt"
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/interruption"
+)
 
 // LockSites counts the places at which the interrupted activities have acquired a mutex, and those at which a thread
 // was stalled. A stall shows nothing about the races at another place.
@@ -36,4 +43,39 @@ func (a *Assessment) lockSites() *LockSites {
 		return nil
 	}
 	return &LockSites{Found: len(found), Stalled: len(stalled)}
+}
+
+// tryRemainingLocks stalls a thread at each site that the planned trials have left out. Only a program that raftsim
+// builds around a Raft is known to have few.
+func (s *activitySweep) tryRemainingLocks(ctx context.Context) {
+	if s.Effort == Quick || !s.subject().Capabilities().Has(capability.Harnessed) {
+		return
+	}
+	var stalled []string
+	var recordings []*interruption.Report
+	for _, row := range s.rows {
+		stalled = append(stalled, row.activity.stalled...)
+		for _, r := range row.activity.recordings {
+			if r.seed == s.seed {
+				recordings = append(recordings, r.Report)
+			}
+		}
+	}
+	s.try(ctx, stallsBeyond(stalled, recordings)...)
+}
+
+// stallsBeyond returns a trial for each recorded lock site that is not listed, with the smallest backlog.
+func stallsBeyond(sites []string, recordings []*interruption.Report) (trials []interruption.Trial) {
+	byBacklog := func(a, b *interruption.Report) int { return a.Backlog - b.Backlog }
+	for _, r := range slices.SortedStableFunc(slices.Values(recordings), byBacklog) {
+		for _, step := range r.Steps {
+			if step.LockSite != "" && !slices.Contains(sites, step.LockSite) {
+				sites = append(sites, step.LockSite)
+				trials = append(trials, interruption.Trial{
+					Activity: r.Activity, Backlog: r.Backlog, Step: step.Name, Fault: interruption.Stall,
+				})
+			}
+		}
+	}
+	return trials
 }

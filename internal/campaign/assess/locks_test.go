@@ -25,3 +25,16 @@ func TestOnlyTestedStallsCountForTheirLockSites(t *testing.T) {
 	}
 	require.Equal(t, &LockSites{Found: 3, Stalled: 1}, a.lockSites())
 }
+
+func TestEachRemainingLockSiteGetsOneStall(t *testing.T) {
+	at := func(site string) interruption.Step {
+		return interruption.Step{Name: "leader-locks-" + site, LockSite: site}
+	}
+	loaded := &interruption.Report{Steps: []interruption.Step{at("a"), at("b"), at("c")}}
+	idle := &interruption.Report{Steps: []interruption.Step{{Name: interruption.Start}, at("b"), at("b")}}
+	loaded.Backlog = 20
+	require.Equal(t, []interruption.Trial{
+		{Step: "leader-locks-b", Fault: interruption.Stall},
+		{Step: "leader-locks-c", Fault: interruption.Stall, Backlog: 20},
+	}, stallsBeyond([]string{"a"}, []*interruption.Report{loaded, idle}))
+}

@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"raftsim/internal/engine/driver"
-	"raftsim/internal/engine/nodeset"
-	"raftsim/internal/engine/observe"
 	"raftsim/internal/fault"
 	"raftsim/internal/linux/fileop"
 	"raftsim/internal/model/interruption"
@@ -61,15 +59,13 @@ func (r *stepRecorder) beginLocks() {
 func (r *stepRecorder) endLocks() {
 	r.locks.active = false
 	for _, id := range r.x.nodes() {
-		if node, ok := r.x.d.World().Process(id).(operator.Staller); ok {
-			node.WatchLocks(nil)
-		}
+		r.x.d.WatchLocks(id, nil)
 	}
 }
 
 func (r *stepRecorder) watchLocks(id raft.NodeID) {
-	if node, ok := r.x.d.World().Process(id).(operator.Staller); ok && r.locks.active {
-		node.WatchLocks(func(lock operator.Lock) time.Duration { return r.onLock(id, lock) })
+	if r.locks.active {
+		r.x.d.WatchLocks(id, func(lock operator.Lock) time.Duration { return r.onLock(id, lock) })
 	}
 }
 
@@ -109,12 +105,8 @@ func (r *stepRecorder) onLock(id raft.NodeID, lock operator.Lock) time.Duration 
 
 // beginStall records a stall that starts in the current event, and returns its length.
 func (x *sweepTrial) beginStall(id raft.NodeID, kind string, s fault.Stall) time.Duration {
-	d, length := x.d, x.d.Timeouts(stallTimeouts)
-	s.QuietUntil = d.World().Now() + length + d.Heartbeats(2)
-	f := &fault.Fault{Origin: fault.Interruption, Kind: kind, Nodes: nodeset.Just(id), Stall: &s}
-	f.Text = fmt.Sprintf("a thread of %v stalls for %v %v", id, length, s)
-	d.World().Faults().AddStall(f, length)
-	d.Watch().Stall = observe.StallOf(f)
+	length := x.d.Timeouts(stallTimeouts)
+	x.d.BeginStall(id, kind, s, length).Origin = fault.Interruption
 	return length
 }
 

@@ -20,8 +20,10 @@ const maxBackoff = 2 * time.Minute
 // Absence keeps a node away during a load that leads to snapshots, and follows its return.
 type Absence struct {
 	*Replicas
-	want  script.SnapshotLoad
-	syncs *snapshotSyncs
+	// Restarts is set if the node restarts before it returns, which discards the appends that were held for it.
+	Restarts bool
+	want     script.SnapshotLoad
+	syncs    *snapshotSyncs
 	// The remaining fields are set by [Absence.Run].
 	load     *bulkLoad
 	back     *catchUp
@@ -44,6 +46,10 @@ func (a *Absence) Run(absent raft.NodeID) bool {
 	d.Split(group)
 	a.load = newBulkLoad(a.Replicas, a.want, a.fillers, a.syncs)
 	a.load.run(group)
+	if a.Restarts {
+		d.Crash(absent)
+		d.Restart(absent)
+	}
 	// A load that has ended early may have reached the threshold, but recovery from it would cost as much again.
 	a.caughtUp = a.load.problem == "" && a.awaitCatchUp()
 	switch {
@@ -58,6 +64,9 @@ func (a *Absence) Run(absent raft.NodeID) bool {
 
 // Installed reports whether the node has caught up by a snapshot.
 func (a *Absence) Installed() bool { return a.caughtUp && a.back.installed }
+
+// Overtaken reports whether the node was sent a snapshot, but may have caught up by the appends that were held for it.
+func (a *Absence) Overtaken() bool { return a.caughtUp && !a.back.installed && a.back.sent != nil }
 
 // Stuck reports whether the node was sent a snapshot after the whole load, and has not caught up.
 func (a *Absence) Stuck() bool { return a.back.sent != nil && !a.caughtUp && a.load.problem == "" }
@@ -79,7 +88,7 @@ func (a *Absence) HasSnapshot(id raft.NodeID) bool {
 // CoversDeletion reports whether the installed snapshot lacks a key that the node had.
 func (a *Absence) CoversDeletion() bool {
 	return slices.ContainsFunc(a.load.deletions, func(s span) bool {
-		return a.back.received <= s.after && s.last <= a.back.index
+		return a.back.received <= s.after && s.last <= max(a.back.index, a.back.resumedAfter)
 	})
 }
 
@@ -126,6 +135,9 @@ type catchUp struct {
 	installed bool
 	sender    raft.NodeID
 	index     int64
+	// resumedAfter is the previous index of the first entries that the node has accepted since, or 0. Further snapshots
+	// have brought it there.
+	resumedAfter int64
 	// opaque is set if the node may have caught up by messages that are not understood.
 	opaque bool
 	// overlapped is set if writes were applied while the sender saved the snapshot that the node has ended up with.
@@ -136,6 +148,9 @@ func (c *catchUp) observe(e *trace.Event) {
 	located := e.Has.All(wire.HasIndex)
 	switch {
 	case c.installed:
+		if q := e.Request; e.Follows(c.node) && q != nil && len(q.Entries) > 0 && q.End() > c.index {
+			c.resumedAfter = cmp.Or(c.resumedAfter, max(q.Index, c.index))
+		}
 	case e.DeliveredTo(c.node, wire.Snapshot):
 		c.sent = e
 	case e.DeliveredTo(c.node, wire.Append) && located && e.Index <= c.received:

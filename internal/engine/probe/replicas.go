@@ -205,6 +205,15 @@ func (r *Replicas) Edit() bool { return r.write(slices.Concat(r.edits(), r.repea
 // Undelete writes the deleted keys again, and reports whether that succeeded.
 func (r *Replicas) Undelete() bool { return r.write(changes(kv.Put, r.deleted)...) }
 
+// Enlarge adds some keys with values of a size to the compared data, and reports whether that succeeded.
+func (r *Replicas) Enlarge(keys, size int) bool {
+	var puts []change
+	for _, it := range r.newKeys(keys) {
+		puts, r.compared = append(puts, change{item: it, op: kv.Put, size: size}), append(r.compared, it)
+	}
+	return r.write(puts...)
+}
+
 // ShowsRepetition reports whether the client has an operation whose result changes if it is applied twice.
 func (r *Replicas) ShowsRepetition() bool { return len(r.repeatable) > 0 }
 

@@ -16,7 +16,8 @@ var _ = situation.Define(30, lateVotes, rule.Rule{
 	Needs: rule.Messages,
 	About: "A candidate's votes arrive in its next election, and after another node's higher term.",
 	Check: "election-safety", Code: "minority-leader", Statements: []string{failure.RuleMajorityVotes},
-}, situation.Requires(situation.UnelectedLeader, voteInNextElection, voteAfterHigherTerm))
+}, situation.Requires(situation.UnelectedLeader, voteInNextElection, voteAfterHigherTerm),
+	situation.RequiresOfDesign(situation.UnelectedLeader, voteDuringTimeout))
 
 const (
 	voteInNextElection  = "vote(s) that arrived in the next election"
@@ -29,6 +30,7 @@ func lateVotes(d *situation.Tester) {
 	const noVote = "no vote was granted and then delivered"
 	d.Try(votesAfterHigherTerm, noVote, voteAfterHigherTerm)
 	d.Try(votesInNextElection, noVote, voteInNextElection)
+	votesDuringTimeout(d)
 }
 
 // collectVotes has just enough nodes grant a candidate's request of a term, and holds the votes. It returns those
@@ -56,15 +58,10 @@ func votesUpTo(candidate raft.NodeID, term int64) trace.Selector {
 
 // votesInNextElection holds a candidate's votes until its next election, whose requests reach no node.
 func votesInNextElection(d *situation.Tester) {
-	old := d.Settle()
-	if old == raft.None {
-		return
-	}
-	v := situation.OpenElection(d, old, d.Others(old), 1)
+	v, old := loneCandidate(d)
 	if v == nil {
 		return
 	}
-	v.Depose(d, old)
 	candidate, blocks := v.Candidates[0], false
 	for range lateVoteRounds {
 		from, term := d.Trace().Mark(), d.Trace().Node(candidate).Term

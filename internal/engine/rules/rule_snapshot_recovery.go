@@ -20,6 +20,7 @@ const (
 	concurrentSnapshot  = "snapshot(s) taken during writes"
 	chunkRepeated       = "snapshot chunk(s) arrived again"
 	transferReplaced    = "snapshot(s) arrived after a part of another"
+	transferRestarted   = "restart(s) between the chunks of a snapshot"
 )
 
 var _ = situation.Define(200, recoverFromSnapshots, rule.Rule{
@@ -35,6 +36,8 @@ var _ = situation.Define(200, recoverFromSnapshots, rule.Rule{
 	situation.RequiresOfDesign(situation.Tested(failure.RecoveredStateDiffers), chunkRepeated),
 	situation.RequiresOfDesign(situation.Tested(failure.RecoveredStateDiffers), transferReplaced),
 	situation.RequiresOfDesign(situation.Armed(chunkKeepsTimer), slowChunks),
+	situation.RequiresOfDesign(situation.Tested(failure.RecoveredStateDiffers), transferRestarted),
+	requiresOverwrittenKey,
 )
 
 // repeatedWrites is the largest load that is repeated, so that restored nodes take snapshots in their turn.
@@ -45,6 +48,10 @@ type snapshotTest struct {
 	*probe.Replicas
 	d    *situation.Tester
 	load script.SnapshotLoad
+	// restarts is [probe.Absence].Restarts.
+	restarts bool
+	// enlarged is set once some keys have large values, which later writes must keep.
+	enlarged bool
 }
 
 func recoverFromSnapshots(d *situation.Tester) {
@@ -58,6 +65,9 @@ func recoverFromSnapshots(d *situation.Tester) {
 	nodes := d.Others()
 	if t.cycle(nodes[0]) && t.load.Writes <= repeatedWrites && t.load.ValueSize == 0 && r.Undelete() {
 		t.cycle(nodes[1])
+		if d.Subject.Capabilities().Has(capability.Clerks) {
+			d.Try(t.overwriteOneKey, "no leader served the whole series", overwrittenKey)
+		}
 		t.disturbChunks()
 	}
 }
@@ -92,6 +102,7 @@ func (t *snapshotTest) futile(what, reason, remedy string) {
 // cycle keeps one node away during the load, and then restarts all nodes. It reports whether a snapshot was installed.
 func (t *snapshotTest) cycle(absent raft.NodeID) bool {
 	d, a := t.d, t.PlanAbsence(t.load)
+	a.Restarts = t.restarts
 	// The node leads last. So it has served reads of the old state, and its successor has no entries in flight to it.
 	t.Compare(absent)
 	if t.Converge() == raft.None {
@@ -111,6 +122,9 @@ func (t *snapshotTest) cycle(absent raft.NodeID) bool {
 		t.missedSnapshot(a.WhyNoSnapshot())
 		return false
 	case a.Installed():
+	case a.Overtaken() && !t.restarts && d.Allows(subject.FaultCrash):
+		t.restarts = true
+		return t.Undelete() && t.cycle(absent)
 	case !a.Opaque():
 		t.missedSnapshot(a.WhyNoSnapshot())
 		if !a.TookSnapshot() {

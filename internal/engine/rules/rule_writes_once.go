@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
@@ -40,7 +41,7 @@ var _ = situation.Define(175, unacknowledgedWrites, rule.Rule{
 	About:    "A leader is deposed after sending a write that its successor commits. The server must not retry it.",
 	Failures: []string{"linearizability/write-repeated"},
 	Symptoms: []string{"linearizability/increment-repeated"},
-}, situation.Requires(situation.Tested(writeRepeated), deposedWrite))
+}, situation.Requires(situation.Tested(writeRepeated), deposedWrite), requiresReplacedRequest)
 
 // unacknowledgedWrites leaves a leader in doubt about each kind of write. A server that takes the loss of its
 // leadership for a failure, and sends the request to the next leader, has it applied twice.
@@ -49,6 +50,9 @@ func unacknowledgedWrites(d *situation.Tester) {
 		d.Evidence.Checkable, d.Evidence.Remedy = false, d.Watch().Capabilities().Leader().Remedy
 		d.Missed("only the leader's reads are fresh, and nothing shows which node leads")
 		return
+	}
+	if d.Subject.Capabilities().Has(capability.Clerks) {
+		d.Try(replaceWaitingEntries, "no request waited at a leader while it was replaced", replacedRequest)
 	}
 	last := kv.Put
 	for _, s := range []struct {

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 
 	"raftsim/internal/engine/driver"
@@ -8,6 +9,8 @@ import (
 	"raftsim/internal/engine/probe"
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/engine/trace"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
@@ -20,7 +23,7 @@ func isPartial(e *trace.Event) bool { return e.Kind == wire.Snapshot && e.Partia
 
 func (t *snapshotTest) disturbChunks() {
 	d := t.d
-	if d.Trace().First(0, isPartial) == nil || !d.Allows(subject.FaultCrash) {
+	if !d.Allows(subject.FaultCrash) || !t.reachChunks() {
 		return
 	}
 	const undisturbed = "the transfer could not be interrupted between its chunks"
@@ -31,6 +34,81 @@ func (t *snapshotTest) disturbChunks() {
 		d.Try(t.outlastTimeout, "no slow transfer lasted for an election timeout", slowChunks)
 		t.Converge()
 	}
+	d.Try(func(*situation.Tester) { t.interruptTransfer(transferRestarted, t.restartReceiver) }, undisturbed,
+		transferRestarted)
+}
+
+// reachChunks reports whether snapshots take several chunks. If their format allows for that, it enlarges the state
+// until they do. Only a harness is known to accept such values.
+func (t *snapshotTest) reachChunks() bool {
+	const keys, small, large = 8, 2 << 10, 20 << 10
+	d := t.d
+	if d.Trace().First(0, isPartial) != nil {
+		return true
+	}
+	if !d.Subject.Capabilities().Has(capability.Harnessed) ||
+		d.Trace().First(0, func(e *trace.Event) bool { return e.Chunked }) == nil {
+		return false
+	}
+	t.enlarged = true
+	for _, size := range []int{small, large} {
+		if !t.Enlarge(keys, size) {
+			return false
+		}
+		leader, follower := t.outrunFollower()
+		if leader == raft.None {
+			return false
+		}
+		from := d.Trace().Mark()
+		d.Restart(follower)
+		if t.Converge() == raft.None {
+			t.CheckProgress()
+			return false
+		}
+		if d.Trace().Count(from, func(e *trace.Event) bool { return isPartial(e) && e.Delivered }) >= 2 {
+			return true
+		}
+	}
+	d.Cannot(fmt.Sprintf("a snapshot of %d KiB took fewer than three chunks", keys*(small+large)>>10), transferRestarted)
+	return false
+}
+
+// restartReceiver makes a follower lose the chunks that it has. It must catch up without a write, because the leader's
+// next snapshot would start a new transfer.
+func (t *snapshotTest) restartReceiver(chunk *trace.Event) bool {
+	d := t.d
+	for range driver.Attempts {
+		from, chunks := d.Trace().Mark(), 0
+		d.Crash(chunk.To)
+		d.Restart(chunk.To)
+		d.Wait(0)
+		d.EndFaults()
+		// The leader may have a later snapshot already.
+		chunk = d.Await(from, d.Timeouts(driver.Patience/2)+d.BootTime(), func(e *trace.Event) bool {
+			if isPartial(e) && e.Delivered && e.To == chunk.To && e.Index > chunk.Index {
+				chunks++
+			}
+			return chunks == 2
+		})
+		if chunk == nil {
+			break
+		}
+	}
+	return d.Heal() && d.CheckIdleProgress()
+}
+
+// fill makes the writes that lead to a snapshot, and reports whether the leader has served them.
+func (t *snapshotTest) fill(leader raft.NodeID) bool {
+	d := t.d
+	if !t.enlarged {
+		return d.Fill(leader, t.load.Writes)
+	}
+	for range min(t.load.Writes, max(2*d.Cluster().SnapshotEvery, rule.FewWrites)) {
+		if d.Finish(d.Timeouts(2), d.PutKey(leader, driver.ContestedKey)) == 0 {
+			return false
+		}
+	}
+	return true
 }
 
 // outrunFollower crashes a follower, and writes until it needs a snapshot. leader is raft.None if there is none.
@@ -43,7 +121,7 @@ func (t *snapshotTest) outrunFollower() (leader, follower raft.NodeID) {
 	follower = d.Others(leader)[0]
 	d.Crash(follower)
 	d.AwaitAbsence()
-	d.Fill(leader, t.load.Writes)
+	t.fill(leader)
 	d.AwaitSnapshotTimer()
 	return leader, follower
 }
@@ -93,7 +171,7 @@ func (t *snapshotTest) repeatChunk(chunk *trace.Event) bool {
 // replaceTransfer has another leader send a later snapshot, while the follower has a part of the first.
 func (t *snapshotTest) replaceTransfer(chunk *trace.Event) bool {
 	d, old, follower := t.d, chunk.From, chunk.To
-	if !d.Fill(old, t.load.Writes) {
+	if !t.fill(old) {
 		return false
 	}
 	d.AwaitSnapshotTimer()

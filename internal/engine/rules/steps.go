@@ -24,6 +24,8 @@ var steps = map[string][]string{
 		"n1 times out and campaigns in term 3. Its requests reach no node.",
 		"The vote of term 2 arrives, and must not elect n1.",
 		"The test is repeated with the vote arriving after n1 has answered a rival in term 3.",
+		"In a lab, the vote also arrives while the thread that handles the timeout waits for a lock. " +
+			"n1 wins term 2, and must not lead term 3.",
 	},
 	"up-to-date-logs": {
 		"n3 is isolated while n1 and n2 commit a write.",
@@ -147,6 +149,7 @@ var steps = map[string][]string{
 		"n2 is elected, and commits that write.",
 		"n1 returns. It must not retry the write, which a read would show as applied twice.",
 		"The test is repeated with an append, an increment, and a write that was sent through a follower.",
+		"A lab's service runs without snapshots. Its handlers on n1 must return after n2 has replaced their entries.",
 	},
 	"fresh-reads": {
 		"The leader n1 is isolated. n2 is elected, and overwrites a key.",
@@ -166,6 +169,8 @@ var steps = map[string][]string{
 		"Each node restarts, and they are compared again.",
 		"If snapshots are sent in chunks, n3 gets a chunk twice. It also gets a part of one snapshot, and then another.",
 		"The chunks arrive slowly, for longer than an election timeout. n3 must not campaign between them.",
+		"n3 restarts between two chunks, and must catch up. A lab's state is enlarged until it takes several chunks.",
+		"One clerk of a lab's service overwrites one key 300 times. The snapshots must not grow.",
 	},
 	"only-voters": {
 		"n4 joins as a learner, and the leader n1 reaches only n4. It must not commit a write or confirm a read.",

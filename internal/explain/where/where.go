@@ -158,6 +158,13 @@ func (r *Run) OfFailure(d *narrative.Diagnosis) *Report {
 	if r.Result.Fields.Steps != "" {
 		return &Report{Missing: "the state machine fails without Raft, in steps that a debugger can follow"}
 	}
+	switch kind := failure.Lookup(r.Result.Property, r.Result.Code); {
+	case kind == nil || kind.About&failure.Service == 0:
+	case kind == failure.HandlerStuck && r.Result.Stack != "":
+		return &Report{Waiting: []string{r.Result.Stack}} // the handler has run no line since
+	default:
+		return &Report{Missing: "the failure points to the service or its clerk, and to no step of Raft"}
+	}
 	q := r.newInquiry()
 	all, about := q.all, topicOfFailure(r.Result, d)
 	blocked := failure.Lookup(r.Result.Property, r.Result.Code) == failure.CallBlocked

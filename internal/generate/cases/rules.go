@@ -79,6 +79,9 @@ func (w *writer) rule(r *rule.Rule) {
 	if r.Name == rule.Leases && w.caps.Has(capability.Internals) {
 		w.options = leaseReads
 	}
+	if r.Name == "writes-once" && w.caps.Has(capability.Clerks) {
+		w.options = fmt.Sprint(", snapshot_every: ", capability.NeverSnapshot) // snapshot-recovery has retries after one
+	}
 	w.clients, w.keys, w.end = 0, ruleKeys, w.testStart(r.Area == rule.Membership)
 	if r.Name == rule.CrashRecovery {
 		w.keys = crashKeys

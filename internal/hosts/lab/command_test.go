@@ -191,3 +191,14 @@ func TestUnansweredDigestIsRequestedAgain(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
 	raftsim(t, 0, dir, "run --seed 1 "+file)
 }
+
+func TestBugsInGetState(t *testing.T) {
+	tier.Require(t, tier.All)
+	raftsim := buildCommand(t)
+	for want, results := range map[string]string{
+		"leadership-denied": "return r.term, false }", "two-claim-leadership": "return r.term, true }",
+	} {
+		dir := layouts["6.5840"].write(t, "return r.term, r.role == leader }", results)
+		require.Contains(t, raftsim(t, 1, dir, "run --seed 1 rules/heartbeats"), want)
+	}
+}

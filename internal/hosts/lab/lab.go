@@ -100,12 +100,16 @@ func (s *Solution) Open(ctx context.Context, program string) (*subject.Subject, 
 	under, notes, err := project.Generated{
 		Name: name, Text: fmt.Appendf(settings, serverFile, skipped, s.client()),
 		Dir: filepath.Dir(program), NewMonitor: newMonitor,
+		DefersSnapshots: s.tester.offersSnapshots && s.implements(condInstall, 3),
 	}.Open(ctx)
 	unsent := s.unsentFields(s.own)
 	if err != nil {
 		return nil, nil, withNotes(err, unsent)
 	}
 	under.Declared.Have |= capability.Harnessed
+	if s.service != nil {
+		under.Declared.Have |= capability.Clerks
+	}
 	under.Declared.Inapplicable, under.Declared.Beyond = inapplicable, s.beyond()
 	byReads := capability.Gap{Remedy: "expect rule: identical-replicas instead, which compares the nodes by reads"}
 	under.Declared.Hints = slices.Insert(under.Declared.Hints, 0, capability.Hint{For: capability.Digests, Gap: byReads})
@@ -129,13 +133,17 @@ func (s *Solution) Open(ctx context.Context, program string) (*subject.Subject, 
 	return under, append(notes, s.notes()...), nil
 }
 
-// beyond lists the labs that build on the tested one.
+// beyond lists the labs that build on the tested one, and the assertions of the course that have no check.
 func (s *Solution) beyond() (all []capability.Beyond) {
 	for _, dir := range s.otherServices {
 		all = append(all, capability.Beyond{What: "the key-value service", Remedy: s.command(dir)})
 	}
+	courseOnly := []string{"Kill", "limits on time and RPCs", "limits on sizes"}
 	if s.hasSharding {
-		all = append(all, capability.Beyond{What: "sharding", Remedy: "use the course's tests"})
+		courseOnly = append(courseOnly, "sharding")
+	}
+	for _, what := range courseOnly {
+		all = append(all, capability.Beyond{What: what, Remedy: "use the course's tests"})
 	}
 	return all
 }

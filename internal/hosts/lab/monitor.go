@@ -24,6 +24,8 @@ type monitor struct {
 	erased map[raft.NodeID]bool
 	// restored holds the index of the snapshot that a node has applied since its last entry, or 0.
 	restored map[raft.NodeID]raft.Index
+	// leaders holds the node whose GetState has claimed each term.
+	leaders  map[raft.Term]raft.NodeID
 	versions *versions
 }
 
@@ -38,7 +40,7 @@ type application struct {
 func newMonitor() server.Monitor {
 	m := &monitor{
 		first: map[int64]application{}, waiting: map[raft.NodeID][]string{}, erased: map[raft.NodeID]bool{},
-		restored: map[raft.NodeID]raft.Index{}, versions: newVersions(),
+		restored: map[raft.NodeID]raft.Index{}, leaders: map[raft.Term]raft.NodeID{}, versions: newVersions(),
 	}
 	return m.check
 }
@@ -112,6 +114,13 @@ func (m *monitor) checkRaft(node raft.NodeID, line report, faults *fault.Record)
 		e.Kind = failure.SnapshotUnreadable
 	case line.matches("Start returned index %d for entry %d", &claimed, &index):
 		e.Kind = failure.WrongStartIndex
+	case line.matches("GetState claims term %d", &f.Term):
+		m.leaders[f.Term] = cmp.Or(m.leaders[f.Term], node)
+		if m.leaders[f.Term] != node {
+			e.Kind, f.Peer = failure.TwoClaimLeadership, m.leaders[f.Term]
+		}
+	case line.matches("GetState returned %q while leading term %d", &f.Text, &f.Term):
+		e.Kind = failure.LeadershipDenied
 	case line == "erasing the saved snapshot":
 		m.erased[node] = true
 	case strings.HasPrefix(string(line), "waiting: "):

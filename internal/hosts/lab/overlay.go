@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"raftsim/internal/hosts/server"
+	"raftsim/internal/model/capability"
 )
 
 //go:embed _guest/*.go
@@ -63,7 +64,8 @@ func (s *Solution) addHarness(o overlay) error {
 	mainDir, t := filepath.Join(s.Root, mainPackage), &s.tester
 	o.addGenerated(mainDir, "solution.go", fmt.Sprintf(constants, s.module, s.takesSnapshots(),
 		t.readsBeforeMake, t.intCommands, t.offersSnapshots, t.ignoresCovered, t.convertsArguments,
-		server.ApplyPaceFile, server.ApplyPaceSize, server.ApplyPaceRequest))
+		server.ApplyPaceFile, server.ApplyPaceSize, server.ApplyPaceRequest,
+		s.watchesService(), capability.NeverSnapshot, capability.HandlerLimit))
 	type placement struct{ name, dir, pkg string }
 	places := []placement{
 		{"rpc", s.rpcDir, "labrpc"}, {"dispatch", s.rpcDir, "labrpc"},
@@ -105,6 +107,7 @@ const (
 	module, takesSnapshots = %q, %v
 	readsBeforeMake, intCommands, offersSnapshots, ignoresCovered, convertsArguments = %v, %v, %v, %v, %v
 	applyPaceFile, applyPaceSize, applyPaceRequest = %q, %d, %q
+	checksApplies, neverSnapshot, handlerLimit = %v, %d, %d
 )
 `
 
@@ -113,20 +116,22 @@ func (s *Solution) mainFiles() []string {
 	common := []string{"main", "disk", "watchdog", "lag"}
 	switch {
 	case s.service == nil:
-		return append(common, "store", "commands")
+		return append(common, "store", "commands", "claims")
 	case s.service.versioned:
-		return append(common, "service", "clerk", "applies", "versions")
+		return append(common, "service", "clerk", "applies", "handlers", "growth", "versions")
 	}
-	return append(common, "service", "clerk", "applies", "appends")
+	return append(common, "service", "clerk", "applies", "handlers", "growth", "appends")
 }
 
-// addServiceHooks gives the harness access to Make's channel and to the service's global counters.
+// addServiceHooks gives the harness access to Make's channel, to the results of Start, and to
+// the service's global counters.
 func (s *Solution) addServiceHooks(o overlay) {
 	add := func(dir, name, text string) {
 		o.addGenerated(dir, name, fmt.Sprintf("package %s\n\nimport raftsimRPC %q\n\n%s\n",
 			s.packages[dir], s.importPathOf(s.rpcDir), text))
 	}
 	add(s.Dir, "raftsim_watch", "func raftsimWatch(applyCh interface{}) { raftsimRPC.Watch(applyCh) }")
+	add(s.Dir, "raftsim_started", "func raftsimStarted(index *int, leads *bool) { raftsimRPC.Started(*index, *leads) }")
 	for _, dir := range slices.Sorted(maps.Keys(s.packages)) {
 		if names := s.service.counters(dir); len(names) > 0 {
 			add(dir, "raftsim_counters",
@@ -135,8 +140,8 @@ func (s *Solution) addServiceHooks(o overlay) {
 	}
 }
 
-// adapt returns a file's text with a module's import paths, with its loops and sends paced, and with a hook in Make if
-// the harness watches the channel of a service. Line numbers stay the same.
+// adapt returns a file's text with a module's import paths, with its loops and sends paced, and with hooks in Make and
+// Start if it has a service. Line numbers stay the same.
 func (s *Solution) adapt(f *file) string {
 	var text strings.Builder
 	done := f.FileStart
@@ -155,8 +160,12 @@ func (s *Solution) adapt(f *file) string {
 		if hook := hooks[node]; hook != "" && filepath.Dir(f.path) == s.Dir {
 			replace(node.Pos(), node.Pos(), hook)
 		}
-		if d, ok := node.(*ast.FuncDecl); ok && s.watchesService() && filepath.Dir(f.path) == s.Dir && isMake(d) {
-			replace(d.Body.Lbrace, d.Body.Lbrace+1, "{ "+watchCall(d))
+		if d, ok := node.(*ast.FuncDecl); ok && s.service != nil && filepath.Dir(f.path) == s.Dir {
+			if isMake(d) {
+				replace(d.Body.Lbrace, d.Body.Lbrace+1, "{ "+watchCall(d))
+			} else if hook := s.startHook(f, d); hook != "" {
+				replace(d.Type.Results.Pos(), d.Body.Lbrace+1, hook)
+			}
 		}
 		if loop, ok := node.(*ast.ForStmt); ok && loop.Init == nil && loop.Post == nil {
 			condition := ""

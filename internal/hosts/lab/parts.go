@@ -61,7 +61,7 @@ func savesSnapshot(call *ast.CallExpr) bool {
 // takesSnapshots reports whether the harness or the solution's service compacts the log.
 func (s *Solution) takesSnapshots() bool { return !s.lacks(capability.PartSnapshots) }
 
-// watchesService reports whether the harness can follow the apply channel of the solution's own service. It cannot tell
+// watchesService reports whether the harness can check the apply channel of the solution's own service. It cannot tell
 // a snapshot from a gap if the two have an interface of their own for snapshots.
 func (s *Solution) watchesService() bool { return s.service != nil && !s.ownSnapshots }
 

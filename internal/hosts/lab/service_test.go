@@ -52,7 +52,8 @@ func TestFindServiceNamesWhatIsMissing(t *testing.T) {
 	require.NoError(t, err)
 	require.Empty(t, alone.otherServices)
 
-	s, err := Find(l.writeService(t, " && p.RaftStateSize() > maxraftstate", "", "node.Snapshot(", "print("))
+	s, err := Find(l.writeService(t, " && maxraftstate != -1 && p.RaftStateSize() > maxraftstate", "",
+		"node.Snapshot(", "print("))
 	require.NoError(t, err)
 	require.True(t, s.lacks(capability.PartSnapshots))
 }
@@ -121,4 +122,88 @@ func TestBugsInTheService(t *testing.T) {
 		dir := l.addService(t, l.write(t, "applyCh <- m", "if m.CommandIndex != 30 { applyCh <- m }"))
 		require.Contains(t, raftsim(t, 1, dir, "run --details --seed 1 rules/snapshots"), "applied index 31 after index 29")
 	})
+}
+
+// Edits of the service that TestCourseAssertions combines.
+var (
+	withoutTimeout = []string{"case <-time.After(time.Second):", ""}
+	// waitingByIndex returns from a handler once any command has been applied at its index, as the lab suggests.
+	waitingByIndex = []string{
+		"if _, _, leads := node.Start(string(command)); leads {",
+		"if index, _, leads := node.Start(string(command)); leads {",
+		"case <-time.After(time.Second):", "case <-passed(index):",
+		"apply(m.Command.(string))", "apply(m.Command.(string)); last.Store(int64(m.CommandIndex))",
+		"type Clerk struct", `var last atomic.Int64
+		func passed(index int) chan bool {
+			c := make(chan bool)
+			go func() { for last.Load() < int64(index) { time.Sleep(50 * time.Millisecond) }; close(c) }()
+			return c
+		}
+		type Clerk struct`,
+	}
+	// registeringLate misses an entry that is applied before Start returns.
+	registeringLate = []string{
+		"waiting[string(command)] = applied", "",
+		"; leads {", "; leads { mu.Lock(); waiting[string(command)] = applied; mu.Unlock()",
+	}
+	clerkWithTimeout = []string{`return servers[server%len(servers)].Call("KVServer.Do", q, reply)`, `
+		sent, got := *q, make(chan Reply, 1)
+		go func() { var r Reply; servers[server%len(servers)].Call("KVServer.Do", &sent, &r); got <- r }()
+		select { case *reply = <-got: case <-time.After(time.Second): }
+		return true`,
+	}
+	// followingHints has each server name the one that has started the latest entry.
+	followingHints = []string{
+		"Clerk, Seq ", "Clerk, Seq, Via ", "var node", "var self, hint int64\nvar node",
+		"	applyCh :=", "	self = int64(me)\n	applyCh :=", "	item := state", "	hint = q.Via\n	item := state",
+		"	command, _ :=", "	q.Via, reply.Version = self+1, uint64(hint)\n	command, _ :=",
+		"c.next++", "c.next++; if reply.Version > 0 { c.next = int(reply.Version) - 1 }",
+	}
+)
+
+func TestCourseAssertions(t *testing.T) {
+	tier.Require(t, tier.CI)
+	raftsim := buildCommand(t)
+	const plain, versioned, once, passes = "6.5840", "raft1", "writes-once", ""
+	for name, c := range map[string]struct {
+		layout, rule, want string
+		edits              []string
+	}{
+		"no timeout":          {plain, once, `(?s)in Do \(service.go:\d+\).*handler-stuck`, withoutTimeout},
+		"a wait by index":     {plain, once, passes, waitingByIndex},
+		"a clerk's timeout":   {plain, once, passes, slices.Concat(withoutTimeout, clerkWithTimeout)},
+		"a recovered wake-up": {plain, once, passes, registeringLate},
+		"a hint as an index":  {plain, once, "clerk-stuck", followingHints},
+		"no test for -1":      {plain, once, "snapshot-unwanted", []string{"maxraftstate != -1 && ", ""}},
+		"a future version":    {versioned, once, "future-put-accepted", []string{"q.Version != item", "q.Version < item"}},
+		"a lost wake-up": {plain, once, "handler-stuck", slices.Concat(registeringLate, []string{
+			"case <-time.After(time.Second):", "case <-deposed:", "applied := make(", `term, _ := node.GetState()
+			deposed := make(chan bool)
+			go func() {
+				for now := term; now == term; now, _ = node.GetState() { time.Sleep(200 * time.Millisecond) }
+				close(deposed)
+			}()
+			applied := make(`,
+		})},
+		"a clerk that gives up": {versioned, once, "clerk-gave-up", []string{
+			"c.seq++", "c.seq++; first := c.next",
+			"c.next++", `c.next++; if c.next > first+10 { return Reply{Err: "ErrWrongLeader"} }`,
+		}},
+		"a record of each request": {plain, "snapshot-recovery", "snapshot-grows", []string{
+			"state.Latest[q.Clerk]", "state.Latest[q.Clerk<<16+q.Seq]",
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if name != "no timeout" {
+				tier.Require(t, tier.All)
+			}
+			code := 1
+			if c.want == passes {
+				code = 0
+			}
+			output := raftsim(t, code, layouts[c.layout].writeService(t, c.edits...), "replay --seed 1 rules/"+c.rule)
+			require.Regexp(t, c.want, output)
+			require.NotContains(t, output, "no new election")
+		})
+	}
 }

@@ -9,7 +9,7 @@ import (
 
 // versions checks that the history of a store with versioned puts is linearizable.
 //
-// No search is needed. The versions of a key order its writes, and the harness names only version 0 or one that it has
+// No search is needed. The versions of a key order its writes, and a reported Put names version 0 or one that has been
 // seen, so a Put fails only if another has replaced that version. A Put that has not returned, or has returned
 // ErrMaybe, may take effect at any later time.
 type versions struct {
@@ -120,7 +120,7 @@ func (v *versions) endGet(id, value string, version uint64) *failure.Error {
 	return c.failure(failure.VersionNotWritten, "")
 }
 
-// endPut checks the result of a Put. Any error that is not listed here leaves the outcome unknown.
+// endPut checks the result of a Put. ErrMaybe leaves the outcome unknown.
 func (v *versions) endPut(id, result string, calls uint64) *failure.Error {
 	c, h := v.end(id)
 	if c == nil {

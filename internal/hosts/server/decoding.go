@@ -36,6 +36,7 @@ func (s *server) decoderConfig(cluster func() *cluster) tap.Config {
 	options := mapping.Options{Fields: s.file.Wire.FieldNames(), Values: s.file.Wire.FieldValues()}
 	options.Node = func(name string) raft.NodeID { return cmp.Or(s.nodeNamed(name), s.nodeAtLocalhost(cluster(), name)) }
 	options.Route, options.Routes = s.groupRouter(), maps.Clone(s.found.ProtoRoutes)
+	options.DefersSnapshots = s.desc.generated != nil && s.desc.generated.defersSnapshots
 	if first := s.file.Wire.FirstIndex.Text; first != "" {
 		options.FirstIndex = new(int64(first[0] - '0'))
 	}

@@ -20,7 +20,8 @@ func (w Warning) Error() string { return string(w) }
 
 // generated is the state of a server file that another host has written for a program of its own.
 type generated struct {
-	newMonitor func() Monitor
+	newMonitor      func() Monitor
+	defersSnapshots bool
 	// early is the first failure that a monitor has seen in the start-up check.
 	early *failure.Error
 }

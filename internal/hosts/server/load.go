@@ -41,6 +41,8 @@ type Source struct {
 	Args, SourceDirs []string
 	// NewMonitor is nil for a file that a user has written.
 	NewMonitor func() Monitor
+	// DefersSnapshots is set if the harness of a generated file installs a snapshot after the reply to it.
+	DefersSnapshots bool
 }
 
 // Prepare locates the programs and images of a server file.
@@ -48,7 +50,7 @@ func Prepare(ctx context.Context, from Source) (_ *Description, err error) {
 	name, dir, file, src, args := from.Name, from.Dir, from.File, from.Text, from.Args
 	s := &Description{file: file, args: slices.Clone(args), sourceDirs: from.SourceDirs}
 	if from.NewMonitor != nil {
-		s.generated = &generated{newMonitor: from.NewMonitor}
+		s.generated = &generated{newMonitor: from.NewMonitor, defersSnapshots: from.DefersSnapshots}
 	}
 	if _, err := native.Probe(); err != nil {
 		return nil, err

@@ -118,6 +118,8 @@ const (
 	// Harnessed: raftsim builds the program around the user's Raft, with preemption points, and configures it. Advice
 	// therefore names no build flag, no key of a server file and no snapshot threshold.
 	Harnessed
+	// Clerks: the harness runs the user's own service and its clients, and checks the service's handlers and snapshots.
+	Clerks
 )
 
 // Groups of capabilities.

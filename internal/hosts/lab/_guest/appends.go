@@ -15,6 +15,9 @@ import (
 // retryValue is appended once to a key that no other clerk writes.
 const retryValue = "x"
 
+// shufflesServers is set because the tester gives each clerk the servers in an order of its own.
+const shufflesServers = true
+
 type clerkAPI struct {
 	get         func(key string) string
 	put, append func(key, value string)
@@ -105,7 +108,7 @@ func (s *service) resend() {
 	}
 	c := s.takeClerk()
 	defer s.releaseClerk(c)
-	s.deliver(s.me, saved.Request)
+	s.deliver(s.me, saved.Request, nil)
 	c.begin(nil)
 	report("late retry left %q in %q", c.api.get(saved.Key), saved.Key)
 }

@@ -18,7 +18,7 @@ const (
 
 // applyWatch stands between a Raft and the solution's own service, and reports the messages of the apply channel.
 type applyWatch struct {
-	node         *node
+	node         *service
 	maxraftstate int
 	// applied is the index of the latest message, and offered that of each snapshot that the service may have refused.
 	applied int
@@ -30,7 +30,7 @@ type applyWatch struct {
 	since     time.Duration
 }
 
-func newApplyWatch(n *node, maxraftstate int) *applyWatch {
+func newApplyWatch(n *service, maxraftstate int) *applyWatch {
 	w := &applyWatch{node: n, maxraftstate: maxraftstate}
 	if n.persister.SnapshotSize() > 0 {
 		w.applied = unknownIndex
@@ -49,9 +49,15 @@ func (w *applyWatch) attach(address any) {
 	variable.Set(tapped)
 	go func() {
 		for m := range tapped.Seq() {
-			w.observe(reflect.Indirect(m))
+			if checksApplies {
+				w.observe(reflect.Indirect(m))
+			}
+			index, _, isEntry := entryOf(reflect.Indirect(m))
 			w.node.lag.delayReader()
 			service.Send(m)
+			if isEntry {
+				w.node.handlers.delivered(index)
+			}
 		}
 		service.Close()
 	}()

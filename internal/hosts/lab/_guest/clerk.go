@@ -1,6 +1,7 @@
 package main
 
 import (
+	"math/rand/v2"
 	"sync"
 	"time"
 
@@ -25,6 +26,10 @@ type clerk struct {
 	s   *service
 	// local sends the first call of each operation to this node's server, whichever the clerk has chosen.
 	local bool
+	// lingers is that field of the [handler] of the first call.
+	lingers bool
+	// offlineUntil ends a period in which all requests are lost.
+	offlineUntil time.Time
 
 	mu sync.Mutex
 	attempts
@@ -33,6 +38,8 @@ type clerk struct {
 // attempts describes the calls of a clerk's current operation.
 type attempts struct {
 	calls int
+	// goroutine runs the operation. The clerk can have a timeout only for the calls of other goroutines.
+	goroutine string
 	// loses, if set, reports whether the reply to the nth call is lost. It may block.
 	loses func(n int, request string) bool
 	// cutOffAt is the time from which the clerk reaches no server, until another operation of this node succeeds.
@@ -48,7 +55,12 @@ type attempts struct {
 func (s *service) newClerk(local bool) *clerk {
 	c := &clerk{s: s, local: local}
 	var ends []*labrpc.ClientEnd
-	for server := range s.peers {
+	shift := 0
+	if shufflesServers && len(s.peers) > 1 { // no server keeps its place
+		shift = 1 + rand.IntN(len(s.peers)-1)
+	}
+	for place := range s.peers {
+		server := (place + shift) % len(s.peers)
 		route := func(request string) (string, bool) { return c.call(server, request) }
 		ends = append(ends, &labrpc.ClientEnd{Route: route})
 	}
@@ -63,6 +75,7 @@ func (c *clerk) begin(loses func(n int, request string) bool) {
 	defer c.mu.Unlock()
 	c.attempts = attempts{
 		loses: loses, cutOffAt: time.Now().Add(clientTimeout), atLeader: map[int]int{}, lostUntil: map[int]time.Time{},
+		goroutine: goroutineID(),
 	}
 }
 
@@ -79,7 +92,11 @@ func (c *clerk) call(server int, request string) (reply string, ok bool) {
 		server = c.s.me
 	}
 	n, loses, now := c.calls, c.loses, time.Now()
-	cutOff, backsOff := now.After(c.cutOffAt), now.Before(c.lostUntil[server])
+	cutOff, backsOff := now.After(c.cutOffAt), now.Before(c.lostUntil[server]) || now.Before(c.offlineUntil)
+	var awaited *handler
+	if server == c.s.me && c.goroutine == goroutineID() {
+		awaited = &handler{request: request, lingers: c.lingers && n == 1}
+	}
 	c.mu.Unlock()
 	if cutOff {
 		<-c.s.nextSuccess()
@@ -95,7 +112,7 @@ func (c *clerk) call(server int, request string) (reply string, ok bool) {
 	if backsOff {
 		return "", false
 	}
-	answer, ok := c.s.deliver(server, request)
+	answer, ok := c.s.deliver(server, request, awaited)
 	c.count(server, answer.Leads, ok && !lost)
 	return answer.Payload, ok && !lost
 }
@@ -131,15 +148,18 @@ type envelope struct {
 }
 
 // relay passes the calls of clerks to a node's server.
-type relay struct{ node *node }
+type relay struct{ node *service }
 
 func (r *relay) Deliver(request envelope, reply *envelope) {
+	r.node.served.Add(1)
 	_, reply.Leads = r.node.state()
 	reply.Payload = labrpc.Handle(request.Payload)
 }
 
-// deliver sends a request to a server, and reports whether the reply has arrived.
-func (s *service) deliver(server int, request string) (reply envelope, ok bool) {
+// deliver sends a request to a server, and reports whether the reply has arrived. awaited is nil unless the server
+// is this node's, and the clerk has no timeout. The course's Call has none either, so the loss of the call must not
+// hide a handler that should have returned.
+func (s *service) deliver(server int, request string, awaited *handler) (reply envelope, ok bool) {
 	if server != s.me {
 		ok = s.links[server].Call("relay.Deliver", envelope{Payload: request}, &reply)
 		return reply, ok
@@ -147,7 +167,12 @@ func (s *service) deliver(server int, request string) (reply envelope, ok bool) 
 	answered := make(chan envelope, 1)
 	go func() {
 		var answer envelope
-		(&relay{s.node}).Deliver(envelope{Payload: request}, &answer)
+		serve := func() { (&relay{s}).Deliver(envelope{Payload: request}, &answer) }
+		if awaited != nil {
+			s.handlers.run(awaited, serve)
+		} else {
+			serve()
+		}
 		answered <- answer
 	}()
 	timeout := time.NewTimer(labrpc.CallTimeout)
@@ -156,6 +181,9 @@ func (s *service) deliver(server int, request string) (reply envelope, ok bool) 
 	case reply = <-answered:
 		return reply, true
 	case <-timeout.C:
-		return reply, false
+		if awaited == nil || !s.basic && s.handlers.abandon(awaited) {
+			return reply, false
+		}
+		return <-answered, true
 	}
 }

@@ -21,6 +21,8 @@ type disk struct {
 	// hasSnapshot and stateSize describe the newest copy.
 	hasSnapshot bool
 	stateSize   int
+	// forbidsSnapshots is set if the service has a maxraftstate of -1.
+	forbidsSnapshots bool
 }
 
 const headerSize = 16
@@ -59,6 +61,10 @@ func (d *disk) save(state, snapshot []byte) {
 	defer d.saving.Store(false)
 	if d.hasSnapshot && len(snapshot) == 0 {
 		report("erasing the saved snapshot")
+	}
+	if d.forbidsSnapshots && len(snapshot) > 0 {
+		reportGoroutines(goroutineID())
+		report("unwanted snapshot of %d bytes", len(snapshot))
 	}
 	if len(state) < d.stateSize {
 		d.shrinks.Add(1)

@@ -20,6 +20,8 @@ var (
 	Report func(format string, args ...any)
 	// Watch receives the address of Make's channel, and may replace that channel.
 	Watch func(applyCh any)
+	// Started receives the results of each call of Start by a service.
+	Started func(index int, leads bool)
 )
 
 // Counters holds the addresses of the service's global counters. Generated init functions fill it.

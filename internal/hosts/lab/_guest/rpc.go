@@ -148,12 +148,17 @@ func Serve(conn net.Conn, run func(receiver any, name string, handler func())) {
 
 // Handle answers a request that [ClientEnd.Route] has received.
 func Handle(request string) (reply string) {
-	var method string
-	unpack(request, &method)
+	method := MethodOf(request)
 	call := prepare(method)
 	unpack(request, &method, call.args.Interface())
 	call.run()
 	return pack(method, call.reply.Interface())
+}
+
+// MethodOf returns the method of such a request.
+func MethodOf(request string) (method string) {
+	unpack(request, &method)
+	return method
 }
 
 // pack encodes a clerk's request or its reply. The prefix keeps raftsim from decoding it as one of Raft's messages.

@@ -8,6 +8,7 @@ import (
 	"encoding/gob"
 	"reflect"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	labrpc "LAB/labrpc"
@@ -25,6 +26,12 @@ type service struct {
 	notes    notes
 	notebook disk
 	layout   layout
+	handlers handlerWatch
+	growth   growthWatch
+	// served counts the calls of clerks that this node's server has got.
+	served atomic.Int64
+	// basic is set if the scenario asks for the first part of the lab: no snapshots, and calls without a timeout.
+	basic bool
 
 	mu   sync.Mutex
 	idle []*clerk
@@ -40,7 +47,8 @@ type notes struct {
 
 // start calls StartKVServer, and returns the function that serves clients.
 func start(n *node) func(operation) string {
-	s := &service{node: n, succeeded: make(chan struct{})}
+	s := &service{node: n, succeeded: make(chan struct{}), basic: n.snapshotEvery >= neverSnapshot}
+	s.handlers.clock, n.disk.forbidsSnapshots = &n.calls, s.basic && !n.disk.hasSnapshot
 	for _, peer := range n.peers {
 		s.links = append(s.links, &labrpc.ClientEnd{Address: peer.Address})
 	}
@@ -52,10 +60,10 @@ func start(n *node) func(operation) string {
 	s.offsetCounters()
 
 	limit := max(minRaftState, bytesPerEntry*n.snapshotEvery)
-	if !takesSnapshots {
+	if !takesSnapshots || s.basic {
 		limit = -1
 	}
-	labrpc.Watch = newApplyWatch(n, limit).attach
+	labrpc.Watch, labrpc.Started = newApplyWatch(s, limit).attach, s.handlers.started
 	var receivers []any
 	n.calls.run("StartKVServer", func() { receivers = startServer(n, limit) })
 	for _, receiver := range receivers {
@@ -66,14 +74,32 @@ func start(n *node) func(operation) string {
 	if n.raft == nil {
 		panic("StartKVServer has returned no Raft; the tester needs it for the calls between peers")
 	}
-	labrpc.Register(append(receivers, &relay{n})...)
+	labrpc.Register(append(receivers, &relay{s})...)
 	if s.notes.Boots == 1 {
 		go func() {
 			s.awaitElection()
+			if s.basic {
+				go s.probeServer()
+			}
 			s.loseReplies()
 		}()
 	}
 	return s.execute
+}
+
+// probeServer makes the requests that no client of raftsim leads to, if this node is the first leader.
+func (s *service) probeServer() {
+	const key = "unwritten"
+	s.newClerk(false).api.get(key) // waits for a leader
+	if _, leads := s.state(); !leads {
+		return
+	}
+	if versioned, ok := any(s).(interface{ probeErrors() }); ok {
+		go versioned.probeErrors()
+	}
+	c := s.newClerk(true)
+	c.lingers = true
+	c.api.get(key)
 }
 
 func (s *service) saveNotes() {
@@ -115,14 +141,17 @@ func (s *service) awaitElection() {
 // an entry. A read goes to any node's server, which must not answer from a stale store. A clerk that outlasts the
 // client's patience may still have its operation take effect.
 func (s *service) execute(op operation) string {
-	if _, leads := s.state(); !leads && op.verb != "get" {
+	term, leads := s.state()
+	if !leads && op.verb != "get" {
 		return notLeader
 	}
 	reply := make(chan string, 1)
 	go func() {
 		c := s.takeClerk()
-		reply <- s.perform(c, op)
+		text := s.perform(c, op)
+		s.noteWrite(c, op, term)
 		s.releaseClerk(c)
+		reply <- text
 	}()
 	timeout := time.NewTimer(clientTimeout)
 	defer timeout.Stop()

@@ -33,6 +33,7 @@ type store struct {
 	flushedTerm atomic.Int64
 	// restored is the index of the latest installed snapshot. Only the reader of the apply channel uses it.
 	restored int
+	claims   claims
 
 	mu      sync.Mutex
 	data    map[string]string
@@ -91,9 +92,7 @@ func (s *store) execute(op operation) string {
 	command := commandText(entry)
 	s.locked(func() { s.waiting[command] = r })
 	defer s.locked(func() { delete(s.waiting, command) })
-	var index int
-	var leads bool
-	s.calls.run("Start", func() { index, _, leads = s.raft.Start(entry) })
+	index, leads := s.claims.start(s.node, entry)
 	if !leads {
 		return notLeader
 	}
@@ -132,6 +131,10 @@ func (s *store) receive(m reflect.Value) {
 	case ignoresCovered && 0 < index && index <= s.restored: // in flight when the snapshot was installed
 	default:
 		report("applied %d after %d: %.80q", index, s.applied, command)
+		if index == 1 && command == "" {
+			report("warning: index 1 holds an entry of the Raft's own, such as a no-op; Raft allows that, but the " +
+				"course's tests expect the first command of Start there")
+		}
 		s.locked(func() { s.apply(index, command) })
 		if takesSnapshots && index%s.snapshotEvery == 0 {
 			<-s.made

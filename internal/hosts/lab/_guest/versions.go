@@ -6,6 +6,7 @@ package main
 import (
 	"fmt"
 	"sync"
+	"time"
 
 	labrpc "LAB/labrpc"
 	tester "LAB/persister"
@@ -15,6 +16,9 @@ import (
 // maxConflicts bounds the attempts of a write whose key other clerks keep changing.
 const maxConflicts = 8
 
+// shufflesServers is clear because the tester lists the servers in order.
+const shufflesServers = false
+
 type clerkAPI struct {
 	get func(key string) (value string, version uint64, err string)
 	put func(key, value string, version uint64) (err string)
@@ -22,7 +26,7 @@ type clerkAPI struct {
 
 type layout struct {
 	mu sync.Mutex
-	// versions holds the highest version of each key that this process has seen. A Put never names a later one.
+	// versions holds the highest version of each key that this process has seen. Only putAhead names a later one.
 	versions   map[string]uint64
 	operations int
 }
@@ -84,6 +88,7 @@ func (s *service) get(c *clerk, key string) (value string, ok bool) {
 	if err == "ErrNoKey" {
 		value, version = "", 0
 	} else if err != "OK" {
+		report("clerk gives up Get %q with %q after %d calls", key, err, c.callCount())
 		return err, false
 	}
 	report("clerk %s got %.40q at version %d", id, value, version)
@@ -97,8 +102,12 @@ func (s *service) put(c *clerk, key, value string, version uint64, loses func(in
 	report("clerk %s calls Put %q %.40q at version %d", id, key, value, version)
 	err = c.api.put(key, value, version)
 	report("clerk %s returns %q after %d calls", id, err, c.callCount())
-	if err == "OK" {
+	switch err {
+	case "OK":
 		s.layout.observe(key, version+1)
+	case "ErrVersion", "ErrMaybe", "ErrNoKey":
+	default:
+		report("clerk gives up Put %q with %q after %d calls", key, err, c.callCount())
 	}
 	return err
 }
@@ -131,4 +140,33 @@ func (s *service) loseReplies() {
 	s.get(c, key) // waits for a leader
 	s.put(c, key, "x", 0, func(n int, _ string) bool { return n <= len(s.peers) })
 	s.get(c, key)
+}
+
+// probeErrors also has two clerks reach no server for as long as the course's network may delay one call.
+func (s *service) probeErrors() {
+	const outage = 7 * time.Second
+	reader, writer, key := s.newClerk(false), s.newClerk(false), fmt.Sprint("outage", s.me+1)
+	reader.offlineUntil, writer.offlineUntil = time.Now().Add(outage), time.Now().Add(outage)
+	go s.get(reader, key)
+	go s.put(writer, key, "x", 0, nil)
+	s.putAhead()
+}
+
+// putAhead names a version that a key never reaches, before and after it creates that key. No other clerk writes it.
+func (s *service) putAhead() {
+	const ahead, value = 2, "ahead"
+	key, c := fmt.Sprint("ahead", s.me+1), s.newClerk(true)
+	for version := range uint64(ahead) {
+		if version > 0 && s.put(c, key, "x", version-1, nil) != "OK" {
+			return
+		}
+		c.begin(nil)
+		err := c.api.put(key, value, ahead)
+		c.begin(nil)
+		if read, _, _ := c.api.get(key); err == "OK" || read == value {
+			report("accepted version %d of %q at version %d", ahead, key, version)
+		} else if version == 0 && err == "ErrVersion" { // the course's tests of this lab accept it
+			report("warning: a Put of a missing key with a version above 0 returned ErrVersion; the lab asks for ErrNoKey")
+		}
+	}
 }

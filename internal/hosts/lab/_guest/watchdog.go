@@ -55,10 +55,23 @@ func (w *watchdog) runHandler(name string, f func()) {
 	w.handlers = nil
 }
 
-// probe reveals a lock that is never released on a node that gets no requests.
+// probe reveals a lock that is never released on a node that gets no requests. It also reports each term that the node
+// claims to lead twice in a row, because one call may read the term and the role at different times.
 func (w *watchdog) probe(r raft) {
+	var previous, claims int
 	for range time.Tick(2 * tick) {
-		w.run("GetState", func() { r.GetState() })
+		var term int
+		var leads bool
+		w.run("GetState", func() { term, leads = r.GetState() })
+		if !leads || term != previous {
+			previous, claims = term, 0
+		}
+		if leads {
+			claims++
+		}
+		if claims == 2 {
+			report("GetState claims term %d", term)
+		}
 	}
 }
 
@@ -70,7 +83,7 @@ func (w *watchdog) watch(d *disk, l *lag) {
 			continue
 		}
 		if name, ticks := w.advance(); name != "" {
-			reportGoroutines()
+			reportGoroutines("")
 			report("blocked in %s for %d ms", name, (time.Duration(ticks) * tick).Milliseconds())
 		}
 	}
@@ -89,8 +102,9 @@ func (w *watchdog) advance() (name string, ticks int) {
 	return name, ticks
 }
 
-// reportGoroutines prints one line for each distinct stack, with only the solution's frames.
-func reportGoroutines() {
+// reportGoroutines prints one line for each distinct stack, with only the solution's frames. only is the ID of a
+// goroutine, or "" for all.
+func reportGoroutines(only string) {
 	dump := make([]byte, 8<<20)
 	var stacks []string
 	for _, goroutine := range strings.Split(string(dump[:runtime.Stack(dump, true)]), "\n\n") {
@@ -105,7 +119,7 @@ func reportGoroutines() {
 				frames = append(frames, fmt.Sprintf("%s (%s)", cmp.Or(method, function), path.Base(place)))
 			}
 		}
-		if frames != nil {
+		if frames != nil && strings.HasPrefix(goroutine, only) {
 			state := strings.FieldsFunc(lines[0], func(r rune) bool { return strings.ContainsRune("[,]", r) })[1]
 			stacks = append(stacks, strings.Replace(state, "IO wait", "Call", 1)+" in "+strings.Join(frames, " from "))
 		}
@@ -121,4 +135,11 @@ func (w *watchdog) elapsed() time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return time.Duration(w.ticks) * tick
+}
+
+// goroutineID returns the start of the calling goroutine's entry in a dump of the stacks.
+func goroutineID() string {
+	var header [32]byte
+	id, _, _ := strings.Cut(string(header[:runtime.Stack(header[:], false)]), "[")
+	return id
 }

@@ -63,6 +63,8 @@ type Generated struct {
 	// Dir is where the file's relative paths start.
 	Dir        string
 	NewMonitor func() server.Monitor
+	// DefersSnapshots is that field of [server.Source].
+	DefersSnapshots bool
 }
 
 // Open is like [OpenContext].
@@ -73,6 +75,7 @@ func (g Generated) Open(ctx context.Context) (*subject.Subject, []string, error)
 	}
 	d, err := server.Prepare(ctx, server.Source{
 		Name: g.Name, File: file, Text: g.Text, Dir: g.Dir, SourceDirs: []string{g.Dir}, NewMonitor: g.NewMonitor,
+		DefersSnapshots: g.DefersSnapshots,
 	})
 	if err != nil {
 		return nil, nil, err
