@@ -92,13 +92,14 @@ func MissingEvidence() []Caveat {
 		{"replica-not-compared", "left a lagging replica out of the comparison",
 			"A server that did not have to catch up never reported the others' digest."},
 		{"unstable-snapshots", "compared only the results of the state machine, and not its state",
-			"Your state machine's snapshots of one state differ in more than their order. Add a Digest method."},
+			"Your state machine's snapshots of one state differ in more than their order. Add a Digest method " +
+				"that depends only on the state."},
 		{"unordered-snapshots", "compared the state machine's snapshots regardless of their order",
 			"Your state machine's snapshots list one state in different orders, so only results can show a wrong " +
 				"order. Sort them, or add a Digest method."},
 		{"clock-limited", "could not move the state machine's clock far, or at all",
-			"Your state machine has a ticker or a goroutine that waits for I/O, or Unjudged lists " +
-				"replicas-identical/clock. A dependence on the time may not show."},
+			"Your state machine has a ticker, a goroutine that waits for I/O, or channels but no Application.Close; " +
+				"or Unjudged lists replicas-identical/clock. A dependence on the time may not show."},
 		{"no-model", "had no model, so a wrong result on which all replicas agree would pass",
 			"The application has no Model. Results are compared only between copies of the state machine."},
 		{"no-queries", "sent its reads to the built-in store, because the state machine had no queries",

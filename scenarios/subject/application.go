@@ -2,7 +2,6 @@ package subject
 
 import (
 	"errors"
-	"io"
 	"slices"
 	"time"
 
@@ -54,13 +53,15 @@ type Application[C, R any] struct {
 	// get it on one replica only, and more than once. It must not change the state. A scenario's reads repeat recent
 	// queries, so a query must stay valid in later states.
 	ReadOnly func(C) bool
+	// Close, if not nil, releases a machine that is no longer needed. A machine with channels or timers is tested under
+	// another clock only if it has this function, because nothing else may then stop its goroutines.
+	Close func(StateMachine[C, R])
 }
 
 // StateMachine is one replica's copy of an [Application]. Its methods are never called concurrently.
 //
-// Replicas are compared by their results and their snapshots, whose elements may be in any order. If equal states can
+// Replicas are compared by their results and their snapshots, which may list a map in any order. If equal states can
 // have snapshots that differ in more than that, add the method of [Digested]: Digest() uint64, a hash of the state.
-// A machine that implements [io.Closer] is closed when it is no longer needed.
 //
 // If your Raft library writes a snapshot while commands continue, add this method. It captures the state, and persist,
 // which is called after further commands, must still serialize that state:
@@ -95,7 +96,14 @@ type Turn[R any] struct {
 // Subject returns the built-in Raft with the application as its state machine. [Subject.Check] reports missing fields.
 func (a Application[C, R]) Subject() *Subject {
 	spec := &statemachine.Spec{
-		New: a.newMachine, NewClient: a.newClient, Decode: a.decode, Validate: statemachine.Validate[C], Model: a.Model,
+		NewClient: a.newClient, Decode: a.decode, Validate: statemachine.Validate[C], Model: a.Model,
+	}
+	spec.New = func() statemachine.Machine {
+		own := a.New()
+		if a.Close == nil && statemachine.HasChannels(own) { // the test may close them outside the clock's bubble
+			spec.NeedsRealClock.Store(true)
+		}
+		return a.wrap(own)
 	}
 	spec.Generate = func(client, serial int, last *string, draw func(int) int) (string, error) {
 		return a.newClient()(statemachine.Turn{Client: client, Serial: serial, Last: last, Draw: draw})
@@ -130,8 +138,7 @@ type preparer interface {
 	PrepareSnapshot() (func() ([]byte, error), error)
 }
 
-func (a Application[C, R]) newMachine() statemachine.Machine {
-	own := a.New()
+func (a Application[C, R]) wrap(own StateMachine[C, R]) statemachine.Machine {
 	m := statemachine.Machine{Snapshot: own.Snapshot}
 	m.Restore = func(snapshot []byte) error { return own.Restore(slices.Clone(snapshot)) } // so that it may be retained
 	m.Apply = func(encoded string) (string, error) {
@@ -142,8 +149,8 @@ func (a Application[C, R]) newMachine() statemachine.Machine {
 		return statemachine.Encode(own.Apply(command))
 	}
 	m.Close = func() {}
-	if c, ok := own.(io.Closer); ok {
-		m.Close = func() { _ = c.Close() } // the state is no longer needed
+	if a.Close != nil {
+		m.Close = func() { a.Close(own) }
 	}
 	if p, ok := own.(preparer); ok {
 		m.Prepare = p.PrepareSnapshot

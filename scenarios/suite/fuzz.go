@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz/coverage"
+	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/generate"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
@@ -67,6 +68,7 @@ func FuzzSchedules(f *testing.F, kind string, o scenarios.Options) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		o := testrun.Guarded(t, o)
 		campaign := assess.NewRunner(assess.Request{
 			Tests: assess.TestsOf(file), Seeds: script.Seeds{{First: 1, Last: 1}}, Known: known,
 			Sweep:     scenarios.SweepOptions{Workers: 1, Run: o},

@@ -56,6 +56,8 @@ func checkSteps(under *subject.Subject, text string) error {
 	}
 	tester := direct.New(caps.Application)
 	tester.RealClock = slices.Contains(caps.Waived, statemachine.ClockCheck)
+	// A first machine shows whether the others can have a fake clock. The steps report any panic.
+	tester.Guard(func() { tester.Spec.New().Close() })
 	f := tester.Verify(steps)
 	if f == nil {
 		f = tester.OnRealClock(tester.Verify, steps)

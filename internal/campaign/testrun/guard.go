@@ -10,8 +10,8 @@ import (
 	"raftsim/scenarios"
 )
 
-// guarded returns options under which a hang or an exit of the user's Go code fails its run.
-func guarded(t *testing.T, o scenarios.Options) scenarios.Options {
+// Guarded returns options under which a hang or an exit of the user's Go code fails its run.
+func Guarded(t *testing.T, o scenarios.Options) scenarios.Options {
 	caps := o.Subject.Capabilities()
 	if caps.Application == nil && !o.Subject.Ticks() && (o.Script == nil || caps.Has(capability.Sandboxed)) {
 		return o

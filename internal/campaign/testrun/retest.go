@@ -13,7 +13,7 @@ import (
 // Retest gives each saved failure a subtest, which fails unless the failure is gone. Any run can refute the fix of
 // another failure, so the first subtest makes the runs of all.
 func (r *Runner) Retest(t *testing.T, saved []retest.Finding) {
-	batch := retest.NewBatch(saved, retest.Options{Run: guarded(t, r.options()), Known: r.Known, Others: saved})
+	batch := retest.NewBatch(saved, retest.Options{Run: Guarded(t, r.options()), Known: r.Known, Others: saved})
 	var results map[int]retest.Result
 	for i := range saved {
 		t.Run(cmp.Or(saved[i].ID(), filepath.Base(saved[i].Examples[0].File.Path)), func(t *testing.T) {

@@ -121,7 +121,7 @@ func (r *Runner) Run(t *testing.T, test assess.Test) {
 
 // execute completes a request from the configuration, and runs it until the deadline.
 func (r *Runner) execute(t *testing.T, q assess.Request) *assess.Runner {
-	q.Sweep.Run, q.Known, q.Effort = guarded(t, r.options()), r.Known, r.Effort
+	q.Sweep.Run, q.Known, q.Effort = Guarded(t, r.options()), r.Known, r.Effort
 	if q.Sweep.Run.Heard() { // a test's callbacks need not be safe for concurrent use
 		q.Sweep.Workers = 1
 	}
@@ -203,7 +203,7 @@ func (r *Runner) report(t *testing.T, f scenarios.File, failed *scenarios.Result
 		t.Error(strings.TrimSpace(describe(failed) + "\n" + r.Commands(t, failed) + "\n" + stack))
 		return
 	}
-	r.Report(t, f, failed, guarded(t, r.options()))
+	r.Report(t, f, failed, Guarded(t, r.options()))
 }
 
 // Report fails a test with a run's failure, its commands and its artifacts. o holds the options of that run.

@@ -95,15 +95,15 @@ func (r *Run) Check(budget int) {
 	}
 }
 
-// Close releases the machines.
+// Close releases the machines. It ignores their panics, which the trials report.
 func (r *Run) Close() {
 	if r.reference == nil || r.broken {
 		return
 	}
-	r.reference.Close()
+	r.tester.Guard(r.reference.Close)
 	for _, p := range r.replicas {
 		if p != nil {
-			p.machine.Close()
+			r.tester.Guard(p.machine.Close)
 		}
 	}
 }

@@ -293,6 +293,7 @@ func TestMachinesWithGoroutinesAreClosed(t *testing.T) {
 		go m.tick()
 		return m
 	}
+	app.Close = func(m subject.StateMachine[request, int]) { require.NoError(t, m.(ticking).Close()) }
 	r := run(t, stormy, app.Subject(), 1)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Contains(t, r.Exemptions, "clock-limited")
@@ -391,4 +392,63 @@ func TestPreparedSnapshotMustNotChange(t *testing.T) {
 		require.Equal(t, want == "", r.Verdict == scenarios.Pass, r.Line())
 		require.Equal(t, want, r.Fields.Steps)
 	}
+}
+
+func TestMachineMayBeClosedByItsTest(t *testing.T) {
+	app := sessionApp("")
+	app.New = func() subject.StateMachine[request, int] {
+		m := ticking{newSessions(""), make(chan struct{}), new(atomic.Int64)}
+		t.Cleanup(func() { require.NoError(t, m.Close()) })
+		return m
+	}
+	r := run(t, faultFree, app.Subject(), 1)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Contains(t, r.Exemptions, "clock-limited")
+}
+
+func TestPanicInCloseIsTheMachines(t *testing.T) {
+	app := sessionApp("")
+	app.Close = func(subject.StateMachine[request, int]) { panic("closed twice") }
+	r := run(t, faultFree, app.Subject(), 1)
+	require.Equal(t, "no-panic/panic", r.ID, r.Line())
+}
+
+// auditLog has no result that shows the order of its items, which Restore reverses.
+type auditLog []int
+
+func (l *auditLog) Apply(item int) int {
+	*l = append(*l, item)
+	return len(*l)
+}
+
+func (l *auditLog) Snapshot() ([]byte, error) { return json.Marshal(l) }
+
+func (l *auditLog) Restore(data []byte) error {
+	err := json.Unmarshal(data, l)
+	slices.Reverse(*l)
+	return err
+}
+
+func TestRestoreMustKeepAStableOrder(t *testing.T) {
+	app := subject.Application[int, int]{
+		Name: "audit", New: func() subject.StateMachine[int, int] { return new(auditLog) },
+		Generate: func(t subject.Turn[int]) int { return t.Serial },
+	}
+	r := run(t, faultFree, app.Subject(), 1)
+	require.Equal(t, "different-after-restore", r.Code, r.Line())
+}
+
+type unstableDigest struct {
+	*sessions
+	calls *atomic.Uint64
+}
+
+func (m unstableDigest) Digest() uint64 { return m.calls.Add(1) }
+
+func TestUnstableDigestIsNotBlamedOnApply(t *testing.T) {
+	app, calls := sessionApp(""), new(atomic.Uint64)
+	app.New = func() subject.StateMachine[request, int] { return unstableDigest{newSessions(""), calls} }
+	r := run(t, faultFree, app.Subject(), 1)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Contains(t, r.Exemptions, "unstable-snapshots")
 }

@@ -34,7 +34,7 @@ func (x *trial) persist() {
 	got, want := x.Spec.New(), x.Spec.New()
 	must("Restore", got.Restore(data))
 	must("Restore", want.Restore(p.immediate))
-	text := x.compare(&got, &want, true, x.clock != nil)
+	text := x.compare(&got, &want, x.clock != nil)
 	got.Close()
 	want.Close()
 	if text != "" {

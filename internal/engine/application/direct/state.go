@@ -83,8 +83,7 @@ const (
 	different
 )
 
-// match compares two states. A snapshot may list a map, a set or a heap in any order, so a difference in order alone
-// proves nothing. If the order matters, later results show it.
+// match compares two states. A snapshot may list a map in any order, so a difference in order alone needs a control.
 func (t *Tester) match(a, b state) likeness {
 	switch {
 	case bytes.Equal(a.content, b.content):
@@ -141,29 +140,34 @@ func sortedValue(value any) string {
 // where a timestamp can hide a difference, so it adds no evidence. Call it within [Tester.Guard].
 func (t *Tester) Compare(m, reference *statemachine.Machine) string {
 	defer func(e Evidence) { t.Evidence = e }(t.Evidence)
-	return t.compare(m, reference, true, false)
+	return t.compare(m, reference, false)
 }
 
 // compare reports a difference only if controls show that the snapshots depend on nothing but the state.
-func (t *Tester) compare(m, reference *statemachine.Machine, restored, frozen bool) string {
+func (t *Tester) compare(m, reference *statemachine.Machine, frozen bool) string {
 	if t.Unstable {
 		return ""
 	}
 	got, want := t.stateOf(m, false), t.stateOf(reference, false)
 	like := t.match(got, want)
 	switch {
-	case like == equal, like == reordered && restored:
+	case like == equal, like == reordered && t.unordered:
 		return ""
-	case got.digested:
+	case got.digested && !t.varies(m, like):
 		return fmt.Sprintf("has the digest %s instead of %s", got.content, want.content)
 	case !frozen && t.match(t.stateOf(m, false), t.stateOf(reference, false)) < like: // a timestamp has changed
 		return ""
-	case t.varies(m, like), (like == reordered || !json.Valid(got.content)) && t.variesByMachine(want, like):
-		t.Unstable = like == different
+	case got.digested, t.varies(m, like),
+		(like == reordered || !json.Valid(got.content)) && t.variesByMachine(want, like):
+		t.Unstable, t.unordered = like == different, true
 		return ""
 	}
-	return fmt.Sprintf("has the snapshot %s instead of %s",
+	text := fmt.Sprintf("has the snapshot %s instead of %s",
 		excerpt(got.content, want.content), excerpt(want.content, got.content))
+	if like == reordered {
+		text += " (if the order does not matter, sort the snapshot or add a Digest method)"
+	}
+	return text
 }
 
 // varies reports whether further snapshots of a machine differ from each other by some degree.

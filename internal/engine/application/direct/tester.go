@@ -35,6 +35,8 @@ type Tester struct {
 	largest int
 	// returned is the latest snapshot as its machine returned it, and copied is its content at that time.
 	returned, copied []byte
+	// unordered is set once a control has shown that the snapshots of one state vary in their order.
+	unordered bool
 	// prepares is set if the machines have PrepareSnapshot.
 	prepares bool
 	// log lists the run's commands, from which shrinking takes replacements.

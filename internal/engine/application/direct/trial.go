@@ -2,6 +2,7 @@ package direct
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"runtime/debug"
 	"slices"
@@ -63,7 +64,11 @@ type trial struct {
 func (t *Tester) run(steps []step, withModel bool) *Failure {
 	x, f := t.execute(steps, false)
 	if x.suspect {
+		wasUnordered := t.unordered
 		_, f = t.execute(steps[:x.done], true)
+		if f == nil && t.unordered != wasUnordered {
+			return t.run(steps, withModel)
+		}
 		if f == nil {
 			x, f = t.execute(steps, true)
 		}
@@ -97,7 +102,7 @@ func (t *Tester) onClock(body func(*fakeclock.Clock), machines ...**statemachine
 		f = t.Guard(func() { body(clock) })
 		for _, m := range machines {
 			if *m != nil && (f == nil || f.symptom != panicked) { // a panic may have left a mutex locked
-				(*m).Close()
+				f = cmp.Or(f, t.Guard((*m).Close))
 			}
 		}
 	}
@@ -178,7 +183,7 @@ func (x *trial) runReference() {
 }
 
 func (x *trial) runReplica() {
-	lags, restored := false, false
+	lags := false
 	for i, s := range x.steps {
 		if !s.HasCommand() {
 			x.persist()
@@ -186,9 +191,9 @@ func (x *trial) runReplica() {
 		x.done = i + 1
 		x.perform(s)
 		lags = s.Op == statemachine.Miss || lags && s.Op != statemachine.Install
-		restored = restored || s.Op == statemachine.Restart || s.Op == statemachine.Install
 		if want, ok := x.expected[i]; ok && !x.atEndOnly && !x.Unstable && x.done < len(x.steps) {
-			x.suspect = x.match(x.stateOf(x.machine(), false), want) == different
+			like := x.match(x.stateOf(x.machine(), false), want)
+			x.suspect = like == different || like == reordered && !x.unordered
 			if x.suspect {
 				return
 			}
@@ -198,7 +203,7 @@ func (x *trial) runReplica() {
 	if lags {
 		return
 	}
-	if text := x.compare(x.machine(), x.reference, restored, x.clock != nil); text != "" {
+	if text := x.compare(x.machine(), x.reference, x.clock != nil); text != "" {
 		panic(&Failure{Text: "a replica " + text})
 	}
 }
