@@ -78,6 +78,9 @@ func (r *Runner) Gaps() []Gap {
 	r.addScenarioGaps(&l)
 	l.addMissingChecks(r.Account(), !r.OnlyCases())
 	l.addWeakenedChecks(r.Account())
+	if !slices.ContainsFunc(r.Rows, (*Row).mayHaveClients) {
+		l.add("client reads and writes", Gap{Remedy: "add clients: {count: 2, rate: 20/s}"})
+	}
 	r.addOmissions(&l)
 	for _, row := range r.Rows {
 		r.addPartialTest(&l, row)
@@ -87,6 +90,11 @@ func (r *Runner) Gaps() []Gap {
 		l.add(what, Gap{Remedy: "add --effort thorough"})
 	}
 	return l
+}
+
+func (r *Row) mayHaveClients() bool {
+	return r.Case != nil || r.File.Source == nil || r.File.Scenario.Clients.Count > 0 ||
+		slices.Contains(r.Account.Checked(), script.Linearizability)
 }
 
 // excludes reports whether the subject is declared not to have what a row tests.
@@ -211,8 +219,11 @@ func (l *gapList) addWeakenedChecks(all *triage.Account) {
 }
 
 var (
-	lastingLimits = []string{"waived", "stale-reads", "writes-only-accepted", "several-groups", "unstable-snapshots"}
-	commonLimits  = []string{"no-quorum", "data-lost", "fault-in-effect", "tight-timeouts", "leader-guessed"}
+	lastingLimits = []string{
+		"waived", "stale-reads", "writes-only-accepted", "several-groups", "unstable-snapshots", "unordered-snapshots",
+		"no-model", "clock-limited",
+	}
+	commonLimits = []string{"no-quorum", "data-lost", "fault-in-effect", "tight-timeouts", "leader-guessed"}
 )
 
 func (r *Runner) addOmissions(l *gapList) {

@@ -90,8 +90,8 @@ func (f *fuzzFlags) scenarioID() string {
 	if f.scenario == nil {
 		return ""
 	}
-	if fuzz.StrategyOf(f.scenario.Path) != "" {
-		return f.scenario.Path
+	if fuzz.StrategyOf(f.scenario.Path) != "" { // any generated scenario has all that it takes from a file
+		return fmt.Sprintf("%s %.6x", f.scenario.Path, sha256.Sum256(script.Format(f.scenario.For(nil, 1))))
 	}
 	return fmt.Sprintf("%s %.6x", f.scenario.Scenario.Name, sha256.Sum256(script.Format(f.scenario.Scenario)))
 }

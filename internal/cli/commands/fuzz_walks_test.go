@@ -42,3 +42,18 @@ func TestLogShowsTimersOnlyOnRequest(t *testing.T) {
 	require.Regexp(t, fired, exits(t, console.ExitPass, "replay crash.yaml --seed 1 --log=timers"))
 	require.NotRegexp(t, fired, exits(t, console.ExitPass, "replay crash.yaml --seed 1 --log"))
 }
+
+func TestTimeoutsThatElectNoLeaderAreAnOutage(t *testing.T) {
+	inFolder(t, nil)
+	got := raftsim(t, "fuzz", "fuzz-timeouts@cluster.election_timeout=150ms", "--seed", "1", "--count", "40")
+	require.NotContains(t, got.out, "follower-behind")
+	require.Regexp(t, `worst outage: a healthy quorum had no leader for [\d.]+s from`, got.out)
+}
+
+func TestResumeRefusesAnEditedCluster(t *testing.T) {
+	inFolder(t, map[string]string{"c.yaml": "name: c\nduration: 1s\n"})
+	const command = "fuzz fuzz-timeouts-on:c.yaml --count 3 --resume a.jsonl"
+	exits(t, console.ExitPass, command)
+	require.NoError(t, os.WriteFile("c.yaml", []byte("name: c\nduration: 1s\ncluster: {nodes: 7}\n"), 0o600))
+	exits(t, console.ExitUsage, command)
+}

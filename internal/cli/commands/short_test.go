@@ -45,6 +45,7 @@ func TestShortPassSaysWhatWasTested(t *testing.T) {
 	require.Regexp(t, `^tested: +the built-in Raft: (?s:.*) reads and writes are linearizable`,
 		raftsim(t, "run", "calm.yaml").out)
 	require.NotContains(t, exits(t, console.ExitPass, "run idle.yaml"), "linearizable")
+	require.Regexp(t, `not tested: +client reads and writes`, exits(t, console.ExitPass, "run idle.yaml"))
 }
 
 func TestWhatCannotExistIsNoGap(t *testing.T) {

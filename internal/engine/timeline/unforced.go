@@ -28,7 +28,7 @@ func (u *unforcedOutages) set(now time.Duration, open bool) {
 	u.open = open
 }
 
-// UnforcedOutage returns the longest period so far in which the cluster had lost its leader, and a quorum was free of
+// UnforcedOutage returns the longest period so far in which the cluster had no leader, and a quorum was free of
 // faults. Each other node was free of faults too, or else down, paused or cut off in both directions.
 func (p *Play) UnforcedOutage() (start, length time.Duration) {
 	u := p.unforced
@@ -38,7 +38,8 @@ func (p *Play) UnforcedOutage() (start, length time.Duration) {
 
 func (p *Play) measureUnforced() {
 	led, ever := p.meter.Led()
-	p.unforced.set(p.World.Now(), ever && !led && p.freeToElect())
+	started := ever || p.Watch.Term > 1 // a cluster that never elects a leader counts from its second attempt
+	p.unforced.set(p.World.Now(), started && !led && p.freeToElect())
 }
 
 // freeToElect reports whether the nodes that can reach any other node form a quorum, and are free of faults.

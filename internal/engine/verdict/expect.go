@@ -327,7 +327,9 @@ func (x *expectations) replicasIdentical() {
 		x.requireReplicas(nodes)
 		defer x.met()
 	}
-	if !x.r.progress.hopeless || x.r.progress.led() {
+	// A generator cannot know whether the user's timeouts allow an election.
+	excused := x.r.progress.hopeless || x.r.progress.lack != "" && x.r.scenario.Generator() != ""
+	if !excused || x.r.progress.led() {
 		x.r.sameReplicas(nodes)
 		return
 	}
