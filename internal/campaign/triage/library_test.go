@@ -55,3 +55,12 @@ func TestOwnFailureDecidesBeforeALibraryBug(t *testing.T) {
 	require.False(t, known)
 	require.Equal(t, "linearizability", decisive.Property)
 }
+
+func TestNewFailureReplacesNoLibraryBug(t *testing.T) {
+	r := &scenarios.Result{Verdict: scenarios.Violation, Property: "monotonic", Code: "some-code", Event: 9, Events: 9}
+	r.Fields.LibraryBug = "hashicorp/deposed-leader"
+	byCode := &Entry{Cause: Cause{Verdict: r.Verdict, Check: r.Property, Code: r.Code}}
+	require.Same(t, byCode, (&Known{Entries: []*Entry{byCode}}).firstAfter(r, 5))
+	byBug := &Entry{Cause: Cause{Library: r.Fields.LibraryBug}}
+	require.Nil(t, (&Known{Entries: []*Entry{byBug}}).firstAfter(r, 5))
+}

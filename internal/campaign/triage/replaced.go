@@ -26,8 +26,8 @@ type Replacement struct {
 func (k *Known) Replaced(
 	ctx context.Context, f scenarios.File, seed uint64, o scenarios.Options, failed Symptom, events uint64,
 ) *Replacement {
-	if k == nil || len(k.Entries) == 0 || failed.Verdict != scenarios.Violation || failed.Check == verdict.Determinism ||
-		failed.Check == verdict.ExpectedViolation {
+	if k == nil || !slices.ContainsFunc(k.Entries, replaceable) || failed.Verdict != scenarios.Violation ||
+		failed.Check == verdict.Determinism || failed.Check == verdict.ExpectedViolation {
 		return nil
 	}
 	o.Continue, o.Canceled = script.Properties(), ctx.Err
@@ -59,6 +59,10 @@ func (k *Known) Replaced(
 	return r
 }
 
+// replaceable reports whether a new failure may be an earlier sign of an entry's. A library's bugs are recognized by
+// their evidence instead, and some of them occur in most long runs.
+func replaceable(e *Entry) bool { return e.Library == "" }
+
 func symptoms(r *scenarios.Result) (all []Symptom) {
 	for _, one := range Failures(r) {
 		all = append(all, SymptomOf(&one))
@@ -73,7 +77,7 @@ func (k *Known) firstAfter(r *scenarios.Result, events uint64) *Entry {
 	}
 	for _, one := range Failures(r) {
 		// A failure that is found at the end of the run has no event.
-		if e := k.Match(SymptomOf(&one)); e != nil && (one.Event == 0 || one.Event > events) {
+		if e := k.Match(SymptomOf(&one)); e != nil && replaceable(e) && (one.Event == 0 || one.Event > events) {
 			return e
 		}
 	}
