@@ -69,6 +69,11 @@ func TestUnopenedSnapshotMustBeOlderThanTheNodesOwn(t *testing.T) {
 		[]step{all(own, fails(20, openError)), all(restored, fails(20, openError))},
 		fails(20, openError), all(own, fails(30, openError)), all(own, fails(20, "failed to restore snapshot")),
 		all(own, restart, fails(20, openError)), all(own, fails(20, openError), accepts(31, 3)))
+
+	refusesGap := all(snapshotOf(30, true), handles(2, appendOf(3, 30, 0), false, 30))
+	idle := handles(2, message(wire.Append, 3, 30, 3), true, 30)
+	requireLabel(t, "older-snapshot", "progress/follower-needs-snapshot", failure.Fields{}, nil,
+		all(refusesGap, idle, restart, restored, fails(20, openError)))
 }
 
 func TestStuckTransferNeedsTwoTransfersAndTheLibrarysError(t *testing.T) {

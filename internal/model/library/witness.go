@@ -60,6 +60,8 @@ type node struct {
 	// dropped is the highest entry that a correct log store may lack: the library has logged its compaction, or a
 	// snapshot has taken its place. committed is the highest acknowledged entry that the node knows to be committed.
 	dropped, committed int64
+	// storeFailed is set from a rejection that a correct log store does not cause, until the node accepts entries.
+	storeFailed bool
 	// replicated is when it last acknowledged entries, or had them acknowledged.
 	replicated    uint64
 	configuration configuration
@@ -81,8 +83,6 @@ type boot struct {
 	newest, shown int64
 	// rejectedFirst counts its rejections of appends that begin at index 1, since it last accepted one.
 	rejectedFirst int
-	// storeFailed is set if it has rejected an append since then that a correct log store would have let it accept.
-	storeFailed bool
 	// unopened counts the snapshots before newest that it has since failed to open.
 	unopened int
 	// transfers counts the requests to transfer its leadership. blockedWrites counts the consecutive writes that it has
@@ -387,8 +387,11 @@ func (n *node) replied(m *wire.Message, now uint64) {
 // shouldAccept reports whether a rejected append needs only entries that a correct log store holds.
 func (n *node) shouldAccept(m *wire.Message) bool {
 	q := m.Request
+	if !m.Mismatch { // it has found the previous entry, and failed to read or write a later one
+		return q.Index >= min(n.dropped, m.LastIndex)
+	}
 	held := q.Index <= n.committed || q.Term == n.acknowledgedIn && q.Index <= n.acknowledged
-	return q.Index > n.dropped && (held || !m.Mismatch)
+	return q.Index > n.dropped && held
 }
 
 func (n *node) appended(m *wire.Message, current bool) {
@@ -398,7 +401,8 @@ func (n *node) appended(m *wire.Message, current bool) {
 			n.acknowledged, n.acknowledgedIn = q.End(), q.Term
 		}
 		n.snapshot, n.refused, n.rejectedFirst = snapshot{}, snapshot{}, 0
-		n.storeFailed, n.unopened, n.committed = false, 0, max(n.committed, min(q.Commit, q.End()))
+		n.storeFailed = n.storeFailed && len(q.Entries) == 0
+		n.unopened, n.committed = 0, max(n.committed, min(q.Commit, q.End()))
 		n.reach = max(n.reach, q.End())
 		if last := len(q.Entries) - 1; last >= 0 && q.Entries[last].Term > n.reachTerm { // it replaces any older suffix
 			n.reach, n.reachTerm = q.End(), q.Entries[last].Term
