@@ -140,6 +140,9 @@ func snapshotOverConflict(d *situation.Tester) {
 	if snapshot == nil {
 		return
 	}
+	if snapshot.Index <= v.base.Index {
+		return // the snapshot covers only shared entries, so the node is right to keep its log (step 6)
+	}
 	if tail.Index <= snapshot.Index {
 		d.Cannot("an isolated leader sends too few entries to outgrow a snapshot", snapshotOverTail)
 		return
