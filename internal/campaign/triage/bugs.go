@@ -32,7 +32,7 @@ func Bugs(all []*Finding) (bugs []Bug) {
 		broken, files := f.Explain(all)
 		k := slices.IndexFunc(bugs, func(b Bug) bool {
 			first := &b.Findings[0].Cause
-			same := f.Cause.Library != "" || b.Rule != "" && b.Rule == broken && b.fitsStorage(f)
+			same := f.Cause.Library != "" || b.Rule != "" && b.Rule == broken && b.fitsStorage(f) && b.fitsBoot(f)
 			return same && first.Library == f.Cause.Library && first.Outside == f.Cause.Outside
 		})
 		if k < 0 {
@@ -57,8 +57,12 @@ func (f *Finding) Explain(all []*Finding) (rule string, lostFiles []string) {
 	if !fits || !slices.ContainsFunc(all, (*Finding).showsLoss) {
 		return f.ownRule(), nil
 	}
-	// A node that cannot start has not been shown to forget its term, its vote or its log.
-	forgets := func(other *Finding) bool { return other.showsLoss() && other.Cause.Check != script.NoPanic }
+	// A node that cannot start has not been shown to forget its term, its vote or its log. It is a consequence of
+	// such a bug only if it needs the loss of the same file.
+	needed := func(file string) bool { return slices.Contains(f.losses.files, file) }
+	forgets := func(other *Finding) bool {
+		return other.showsLoss() && other.Cause.Check != script.NoPanic && slices.ContainsFunc(other.losses.files, needed)
+	}
 	if f.Cause.Check == script.NoPanic && !slices.ContainsFunc(all, forgets) {
 		return failure.RuleStartable, f.losses.files
 	}
@@ -106,6 +110,13 @@ func (b *Bug) fitsStorage(f *Finding) bool {
 	return !slices.ContainsFunc(b.Findings, func(other *Finding) bool {
 		return f.knowsStorage() && other.knowsStorage() && f.storageBug() != other.storageBug()
 	})
+}
+
+// fitsBoot keeps failures to start apart unless they give the same reason at the same site. Their rule covers all of a
+// node's recovery code, so it is no evidence of a common bug.
+func (b *Bug) fitsBoot(f *Finding) bool {
+	first := &b.Findings[0].Cause
+	return b.Rule != failure.RuleStartable || first.Reason == f.Cause.Reason && first.Site == f.Cause.Site
 }
 
 func (f *Finding) knowsStorage() bool { return f.Cause.Storage != "" || f.losses.explains() }

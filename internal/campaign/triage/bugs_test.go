@@ -41,3 +41,18 @@ func TestKeptConflictIsOneBugWithAndWithoutARestart(t *testing.T) {
 		require.Len(t, Bugs(all), want)
 	}
 }
+
+func TestDifferentFailuresToStartAreDifferentBugs(t *testing.T) {
+	finding := func(check, code, reason, file string) *Finding {
+		cause := Cause{Verdict: scenarios.Violation, Check: check, Code: code, Reason: reason}
+		return new(NewFinding(cause, 0, 1, verdict.LossesNeeded, []string{file}))
+	}
+	torn := finding("no-panic", "halt", "bad checksum", "/log")
+	gap := finding("no-panic", "halt", "log not found", "/log")
+	empty := finding("no-panic", "halt", "empty snapshot", "/snapshot")
+	unsynced := finding("durable-promises", "entry-forgotten", "", "/log")
+	require.Len(t, Bugs([]*Finding{torn, gap, empty}), 3)
+	require.Len(t, Bugs([]*Finding{torn, finding("no-panic", "boot-refused", "bad checksum", "/log")}), 1)
+	require.Len(t, Bugs([]*Finding{unsynced, torn}), 1, "a missing sync explains its own file")
+	require.Len(t, Bugs([]*Finding{unsynced, torn, empty}), 2)
+}
