@@ -214,24 +214,44 @@ var stuckAfterDiskError = failure.Define(failure.Kind{
 	Summary: "{node} neither recovers from a disk error, nor exits or refuses to work",
 })
 
-// canWorkAgain reports whether a step is a sync after whose failure a stuck node can be told from one that refuses. A
-// follower that stores no more entries may be either.
+// canWorkAgain reports whether a step is a write or a sync after whose failure the messages would show a stuck node.
+// The members must be certain for that.
 func canWorkAgain(x *sweepTrial, s *step) bool {
-	tested := x.target
-	if x.activity.againAtLeader {
-		tested = x.leader
-	}
-	shows := x.activity.again != nil && s.actor == tested
-	return shows && x.Backlog == 0 && s.file != nil && s.file.Kind == fileop.Sync && x.d.ReadsMessages()
+	stores := s.file != nil && (s.file.Kind == fileop.Sync || s.file.Kind == fileop.Write)
+	return stores && len(x.activity.operations) == 0 && !x.activity.bootstraps && x.Backlog == 0 && x.d.ReadsMessages()
 }
 
-// workAgain requires a node that carries on after a disk error to repeat the activity without a restart.
+// workAgain requires a node that carries on after a disk error to recover without a restart, which would repair it.
 func workAgain(x *sweepTrial, done func() bool) {
 	d, id := x.d, x.victim
 	x.until(d.Timeouts(2), func() bool { return !d.World().Up(id) || done() })
 	x.unsent = 0
-	if d.World().Up(id) {
+	repeater := x.target
+	if x.activity.againAtLeader {
+		repeater = x.leader
+	}
+	if d.World().Up(id) && x.activity.again != nil && id == repeater && x.hit.file.Kind == fileop.Sync {
 		x.activity.again(d, id)
+	}
+	if d.World().Up(id) && !d.Over() {
+		d.EndFaults()
+		x.restartAll()
+		rejoinOrExit(d, id)
+	}
+}
+
+// rejoinOrExit waits until a node has a new entry or exits. Otherwise the progress check decides, and names the stall.
+// That check cannot come first, because it allows no exit.
+func rejoinOrExit(d *driver.Driver, id raft.NodeID) {
+	end := d.World().Now() + max(d.Timeouts(driver.SilenceTimeouts), operatorPatience)
+	for !d.Over() && !d.CutShort() && d.World().Up(id) && d.World().Now() < end {
+		if leader := d.Commit(d.Running(), 1); leader != raft.None && d.Followed(leader, d.Running()) {
+			return
+		}
+		d.Wait(d.Heartbeats(1))
+	}
+	if d.World().Up(id) {
+		d.CheckProgress()
 	}
 }
 

@@ -40,7 +40,7 @@ func faults() []faultRow {
 		{name: ShortWrite, quota: fileErrors, aspects: weighing.shortWrite},
 		{name: NoSpace, quota: fileErrors, aspects: weighing.noSpace},
 		{name: ReadOnly, quota: fileErrors, aspects: weighing.readOnly},
-		{name: TransientError, aspects: weighing.rareSite},
+		{name: TransientError, aspects: weighing.recovery},
 		{name: Stall, quota: stalls, aspects: weighing.stall},
 		{name: Lose, quota: calls, aspects: weighing.failedCall},
 		{name: OutageLeader, quota: calls, aspects: weighing.failedCall},
@@ -129,12 +129,19 @@ func (w weighing) paired(pair int) []*aspect {
 	}
 }
 
-// rare and rareSite are for the faults that have few steps, and that no other test stands in for.
+// rare is for the faults that have few steps, and that no other test stands in for.
 func (w weighing) rare() []*aspect {
 	return []*aspect{w.of(newSite/8, Trial{Step: w.Step, Fault: w.Fault})}
 }
 
-func (w weighing) rareSite() []*aspect { return []*aspect{w.site(newSite / 8)} }
+// recovery values each step of a write and of a compaction, which a node must then repeat. Other activities add the
+// sites that those two lack.
+func (w weighing) recovery() []*aspect {
+	if (w.Activity == Write || w.Activity == Compaction) && w.step.Typical {
+		return []*aspect{w.site(newSite / 8), w.of(newSite/16, Trial{Step: w.Step, Fault: w.Fault})}
+	}
+	return []*aspect{w.site(newSite / 8)}
+}
 
 // forgottenRequest tries each load, because it draws other request IDs after the restart.
 func (w weighing) forgottenRequest() []*aspect {

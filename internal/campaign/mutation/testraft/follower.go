@@ -61,6 +61,10 @@ func (n *node) onAppend(request appendRequest) appendReply {
 	if !matches {
 		return appendReply{Term: n.term, ConflictIndex: n.conflictIndex(request.PrevLogIndex), mismatch: true}
 	}
+	if appendsStayRefused.on && n.saveFailed && len(request.Entries) > 0 {
+		n.sleep(n.heartbeat)
+		return appendReply{Term: n.term}
+	}
 	replaces := len(request.Entries) > 0 && request.PrevLogIndex < n.log.lastIndex()
 	lastChange := n.log.lastChange(n.log.lastIndex())
 	changed := n.merge(request.PrevLogIndex, request.Entries)

@@ -40,6 +40,7 @@ func TestEachProbeRevealsABug(t *testing.T) {
 		// the same work after a disk error
 		"compaction-stays-busy/compaction/target-syncs-log-json-tmp/transient-error",
 		"proposals-stay-blocked/write/leader-syncs-log-json-tmp/transient-error",
+		"appends-stay-refused/write/target-writes-log-json-tmp/transient-error",
 		// every node leads
 		"apply-skips-backlog/catch-up/backlog-130",
 		"members-not-rolled-back/removal/leader-sends-configuration-to-follower/isolate-leader",

@@ -83,7 +83,7 @@ func (n *node) saveLog() {
 func (n *node) save(name string, state func() any) {
 	write := func() {
 		err := replaceFile(filepath.Join(n.dir, name), state())
-		if err != nil && (savesAgain.on || compactionStaysBusy.on || proposalsStayBlocked.on) {
+		if err != nil && (savesAgain.on || compactionStaysBusy.on || proposalsStayBlocked.on || appendsStayRefused.on) {
 			n.saveFailed = true
 			err = replaceFile(filepath.Join(n.dir, name), state())
 		}

@@ -80,6 +80,7 @@ var (
 	forwardedReadShared  = memberBugs.add("forwarded-read-shared", "a follower's read joins one that is in flight")
 	compactionStaysBusy  = memberBugs.add("compaction-stays-busy", "no compaction follows a disk error")
 	proposalsStayBlocked = memberBugs.add("proposals-stay-blocked", "requests hang after a disk error")
+	appendsStayRefused   = memberBugs.add("appends-stay-refused", "a follower rejects entries after a disk error")
 	timeoutEndsAppends   = memberBugs.add("timeout-ends-appends", "a follower whose call timed out gets no entries")
 	resetEndsAppends     = memberBugs.add("reset-ends-appends", "a follower whose connection is reset gets no entries")
 	writeNeedsAll        = memberBugs.add("write-needs-all", "a commit waits for every follower")
