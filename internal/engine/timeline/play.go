@@ -116,9 +116,7 @@ func New(c Config) (*Play, error) {
 	hooks.Booted = func(id raft.NodeID) {
 		booted(id)
 		p.measureUnforced()
-		if p.leaderships.keepAll { // a boot can restore the quorum without changing any role
-			p.leaderships.add(p.Leadership())
-		}
+		p.leaderships.add(p.Leadership()) // a boot can complete a quorum without changing any role
 	}
 	hooks.Trace = c.Trace
 	if c.Watch.Log != nil {
