@@ -208,6 +208,9 @@ func (p *Replay) explain(compare func() *verdict.Comparison) Explanation {
 	if told.StaleRead && caps.Has(capability.ServerFile) && !caps.Has(capability.Harnessed) && p.onlyReadsFail() {
 		told.Advice = append(told.Advice, p.readAdvice(told.Diagnosis.Statements...))
 	}
+	if r.Finding != nil {
+		narrative.AddExchanges(&told, r.Fields.Node, r.Finding.Exchanges)
+	}
 	p.addLibrary(&told, &v)
 	for _, d := range r.Deviations {
 		if k := failure.Lookup(d.Property, d.Code); k != nil && k.About&failure.Timers != 0 && d.At <= r.At {

@@ -38,6 +38,9 @@ func (s Symptom) says(message string) bool {
 		// The line may have a label before the check's message, and advice after it.
 		if label, _, ok := strings.Cut(messages[0], k.Message(s.Fields)); ok {
 			released := s.Fields
+			if k.Unavailable() { // a stall gives its reason in Text
+				released.Text = cmp.Or(released.ReasonWas, released.Text)
+			}
 			released.Reason = cmp.Or(released.ReasonWas, released.Reason)
 			for _, template := range k.Wordings() {
 				messages = append(messages, label+released.Expand(template))

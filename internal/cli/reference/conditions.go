@@ -114,7 +114,11 @@ var conditions = map[string]string{
 		"a failed first_ command, no other runs.",
 	"workload/command-hung": "A command is still running after workload.timeout without faults.",
 
-	"progress/never-worked":          "Native programs elected no leader or served no request in the whole run.",
+	"progress/never-worked": "Native programs elected no leader or served no request in the whole run.",
+
+	"progress/catch-up-keeps-failing": "A warning: a follower keeps rejecting the same appends, or gets more snapshots.",
+	"progress/membership-change-slow": "A warning: a repeated change that nothing obstructs takes far too long.",
+
 	"progress/livelock":              "Servers exchange packets in a tight loop, and answer no request.",
 	"progress/node-down":             "A healed node has stopped.",
 	"progress/no-campaign":           "No node campaigns.",
@@ -122,7 +126,10 @@ var conditions = map[string]string{
 	"progress/best-log-removed":      "The node with the most recent log is no member of its own configuration.",
 	"progress/not-committed":         "The leader does not commit its log.",
 	"progress/joint-configuration":   "The leader does not leave a joint configuration.",
-	"progress/not-following":         "A node is not in the leader's term, or names another leader.",
+	"progress/not-following":         "A node is not in the leader's term, names another leader, or is silent.",
+	"progress/catch-up-slow":         "A warning: a follower that nothing obstructs takes far too long to catch up.",
+	"progress/election-slow":         "A warning: an election that nothing obstructs takes far too long.",
+	"progress/transfer-fails":        "A warning: a leadership transfer that nothing obstructs fails.",
 	"progress/follower-rejects":      "On the wire, a follower keeps rejecting appends.",
 	"progress/follower-not-applying": "A follower has the whole log, but does not commit or apply it.",
 	"progress/session-rejected":      "The new client's request for a session is rejected.",

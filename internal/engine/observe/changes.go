@@ -26,6 +26,7 @@ func (w *Watch) eachVote(change *raft.Change, f func(id raft.NodeID, votes bool)
 
 // ChangeRequested records that a membership change is about to be requested.
 func (w *Watch) ChangeRequested(change *raft.Change) {
+	w.activities.ChangeRequested(change)
 	// Such a subject decides by itself which nodes vote, or in which groups.
 	if w.wire != nil && (w.wire.hasGroups || w.Subject.Capabilities().MaxVoters > 0) {
 		w.MembersChanging()
@@ -44,6 +45,7 @@ func (w *Watch) ChangeRequested(change *raft.Change) {
 
 // ChangeCommitted records that [Watch].Members has a requested change.
 func (w *Watch) ChangeCommitted(change *raft.Change) {
+	w.activities.ChangeCommitted()
 	w.eachVote(change, func(id raft.NodeID, votes bool) {
 		if o, ok := w.Mirror.(ChangeObserver); ok {
 			o.ChangeCommitted(id, votes, w.membersFrom)

@@ -41,6 +41,8 @@ type Finding struct {
 	Origin failure.Origin
 	// Warning is set if the finding fails only a run that selects it.
 	Warning bool `json:",omitempty"`
+	// Exchanges describes, for each follower that is stuck during a stall, what it is sent and how it answers.
+	Exchanges map[raft.NodeID]string `json:",omitempty"`
 }
 
 // Finding returns the failure that has ended the run, or nil.
@@ -52,8 +54,13 @@ func (w *Watch) Found(f Finding) {
 	if f.Property != "" && !w.Judges(f.Property) {
 		return
 	}
+	k := failure.Lookup(f.Property, f.Code)
+	stalled := w.finding == nil && w.world != nil && k != nil && k.Unavailable()
+	if stalled {
+		f.Exchanges = w.exchanges()
+	}
 	// A silent cluster has had no event at which to find its overdue timers.
-	if k := failure.Lookup(f.Property, f.Code); w.finding == nil && k != nil && k.Unavailable() {
+	if stalled && !f.Warning {
 		for _, t := range w.timers {
 			t.End()
 		}

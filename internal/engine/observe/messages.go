@@ -145,6 +145,9 @@ func (w *Watch) judgeSent(n *Node, to raft.NodeID, rm *raft.Message) {
 		w.broken(v)
 	}
 	w.states.sent(from, to, rm)
+	if rm.Kind != raft.MsgAppendEntries && !isPositive(rm) {
+		w.noteRareMessage(n, to, rm)
+	}
 	if rm.Kind != raft.MsgAppendEntries && rm.Kind != raft.MsgAppendReply {
 		w.promises.sent(n, to, rm)
 	}

@@ -69,6 +69,9 @@ func (w *Watch) touched() func(id raft.NodeID) {
 		if w.wire != nil {
 			w.lookAtWire(&w.nodes[id])
 		}
+		if w.activities.Due(w.world.Now()) {
+			w.activities.Sample()
+		}
 		if w.After != nil {
 			w.After()
 		}
@@ -148,6 +151,7 @@ func (w *Watch) judge(n *Node, was *raft.Status) {
 func (w *Watch) roleChanged(n *Node, was *raft.Status) {
 	if n.Seen.Role == raft.Leader && w.member(n) && n.Seen.Term >= was.Term { // an earlier term corrects a guess
 		w.Elections++
+		w.activities.Elected()
 	}
 	w.states.roleChanged(n, was)
 	w.UpdateRoles()

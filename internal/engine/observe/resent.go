@@ -14,7 +14,12 @@ type SnapshotState struct {
 	// Copies counts its arrivals, Repeats those before which the node had installed it, and Cycles those before which it
 	// had then rejected an append.
 	Copies, Repeats, Cycles uint64
-	arrived                 time.Duration
+	// Term is that of its last entry, or 0.
+	Term raft.Term
+	// Accepted and Refused count the node's replies to whole snapshots. Rejections counts the appends that it has
+	// rejected since the last arrival.
+	Accepted, Refused, Rejections uint64
+	arrived                       time.Duration
 }
 
 // noteSnapshotArrival counts the last part of a snapshot from the node's leader.
@@ -23,7 +28,7 @@ func (s *WireState) noteSnapshotArrival(m *wire.Message, now time.Duration) {
 		return
 	}
 	if s.Snapshot.Index != raft.Index(m.Index) {
-		s.Snapshot = SnapshotState{Index: raft.Index(m.Index)}
+		s.Snapshot = SnapshotState{Index: raft.Index(m.Index), Term: raft.Term(m.LogTerm)}
 	} else if s.Acked >= s.Snapshot.Index {
 		s.Snapshot.Repeats++
 		if s.RejectedAt > s.Snapshot.arrived {
@@ -31,7 +36,20 @@ func (s *WireState) noteSnapshotArrival(m *wire.Message, now time.Duration) {
 		}
 	}
 	s.Snapshot.Copies++
-	s.Snapshot.arrived = now
+	s.Snapshot.arrived, s.Snapshot.Rejections = now, 0
+}
+
+// noteReply counts a message of the node that has received the snapshot.
+func (s *SnapshotState) noteReply(m *wire.Message, accepted bool) {
+	switch {
+	case m.Kind == wire.AppendReply && !accepted:
+		s.Rejections++
+	case m.Kind != wire.SnapshotReply || m.Request != nil && m.Request.Partial:
+	case accepted:
+		s.Accepted++
+	default:
+		s.Refused++
+	}
 }
 
 // noteAcceptedAppend ends the count once an append has continued the snapshot. An unpaired acknowledgement of the

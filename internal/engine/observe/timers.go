@@ -47,7 +47,6 @@ func (w *Watch) watchTimers() {
 			n.timers = state.Node(n.ID)
 		}
 	}
-	fault.WatchPace(w.world.Faults(), w.paced)
 }
 
 // BootTimeouts records the timeouts of a boot that is about to begin.
@@ -82,6 +81,10 @@ func (w *Watch) paced(p fault.Pace) {
 	switch was, set := n.timeouts, p.Timeouts; p.Change {
 	case fault.TimerForced:
 		n.election.forced = max(n.election.term, n.Seen.Term, n.election.forced) + 1
+	case fault.ClockSet:
+		w.activities.ClockSet(p.Node, p.By, p.Drift)
+	case fault.TransferAccepted:
+		w.activities.TransferRequested(p.Node, p.Peer)
 	case fault.TimeoutsSet:
 		set = raft.Timeouts{
 			ElectionMin: cmp.Or(set.ElectionMin, was.ElectionMin), ElectionMax: cmp.Or(set.ElectionMax, was.ElectionMax),
@@ -155,10 +158,7 @@ func (t *timerWatch) Quorum(id raft.NodeID, selected func(raft.NodeID) bool) boo
 }
 
 // Intact implements [timers.Cluster]. A node that crashes before its first sync also comes back as another member.
-func (t *timerWatch) Intact(id raft.NodeID) bool {
-	n := &t.w.nodes[id]
-	return !n.Wiped && !n.PutBack && !n.reborn
-}
+func (t *timerWatch) Intact(id raft.NodeID) bool { return activityView{t.w}.Intact(id) }
 
 // Status implements [timers.Cluster].
 func (t *timerWatch) Status(id raft.NodeID) raft.Status { return t.w.Status(&t.w.nodes[id]) }

@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/engine/activity"
 	"raftsim/internal/failure"
+	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft"
@@ -92,6 +94,7 @@ type Watch struct {
 	promises   promises
 	timers     []*timerWatch
 	wireTimers *timerWatch
+	activities *activity.Monitor
 	// onReply is set by [OnReply].
 	onReply   func(positive bool)
 	wire      *wireWatch
@@ -153,6 +156,8 @@ func shortest(d time.Duration, drift script.PPM) time.Duration {
 func (w *Watch) Attach(world *sim.World) {
 	w.world = world
 	w.watchTimers()
+	w.watchActivities()
+	fault.WatchPace(world.Faults(), w.paced)
 }
 
 // Hooks returns the hooks to install in the simulation.

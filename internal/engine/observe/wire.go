@@ -117,6 +117,7 @@ func (ww *wireWatch) Sent(m *wire.Message) {
 	ww.witness.Sent(m)
 	ww.check.Sent(uint64(w.world.Event()), m)
 	ww.noteSent(&ww.nodes[m.From], m)
+	w.activities.Sent(m, ww.nodes[m.From].Acked)
 	if w.wireTimers != nil {
 		w.wireTimers.Node(m.From).Wrote(m)
 	}

@@ -33,6 +33,8 @@ type WireState struct {
 	AckUnknown bool
 	// AckedAt and RejectedAt are its latest successful and unsuccessful replies to the leader of Term.
 	AckedAt, RejectedAt time.Duration
+	// HeardAt is the latest arrival of a message from that leader.
+	HeardAt time.Duration
 	// LowestRejected is the lowest previous index of an append that it has rejected since Acked last rose, or 0.
 	LowestRejected raft.Index
 	// IgnoredTerm is the highest term in the replies after which it has kept leading Term, or 0.
@@ -182,6 +184,7 @@ func (ww *wireWatch) noteSent(n *wireNode, m *wire.Message) {
 		n.RejectedAt = now
 		n.noteRejected(m)
 	}
+	n.Snapshot.noteReply(m, accepted)
 	if m.Kind == wire.Snapshot || m.Kind == wire.SnapshotReply {
 		ww.w.noteSnapshot(m)
 	}
@@ -238,6 +241,9 @@ func (ww *wireWatch) noteFollowing(n *wireNode, m *wire.Message) {
 func (ww *wireWatch) noteDelivered(n *wireNode, m *wire.Message) {
 	if m.Kind == wire.Snapshot {
 		n.noteSnapshotArrival(m, ww.w.world.Now())
+	}
+	if m.Kind.FromLeader() && raft.Term(m.Term) == n.Term {
+		n.HeardAt = ww.w.world.Now()
 	}
 	if m.Kind.FromLeader() || m.Kind == wire.Vote {
 		n.asked[m.From] = max(n.asked[m.From], raft.Term(m.Term))

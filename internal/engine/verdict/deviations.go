@@ -3,8 +3,10 @@ package verdict
 import (
 	"slices"
 
+	"raftsim/internal/engine/activity"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/timers"
+	"raftsim/internal/failure"
 )
 
 // deviates records a warning or a wrong timer, and reports whether the run continues. It ends at one that it selects by
@@ -38,8 +40,14 @@ func (c *continuation) timerFailures() (failures []Failure) {
 // deviationsBeside returns the deviations that are not among a run's failures.
 func (c *continuation) deviationsBeside(failures []Failure) []Failure {
 	return slices.DeleteFunc(c.distinctDeviations(), func(d Failure) bool {
-		return slices.ContainsFunc(failures, func(f Failure) bool { return f.Finding == d.Finding })
+		return slices.ContainsFunc(failures, func(f Failure) bool { return f.Finding == d.Finding || endsIn(d, f) })
 	})
+}
+
+// endsIn reports whether a warning is about an activity that a check has then found to be stuck.
+func endsIn(warning, f Failure) bool {
+	return activity.Defines(failure.Lookup(warning.Property, warning.Code)) && f.Fields.Stall != "" &&
+		warning.Fields.Stall != "" && warning.Fields.Node == f.Fields.Node
 }
 
 // distinctDeviations omits a late election if a finding of the same weight names the message that postpones elections.

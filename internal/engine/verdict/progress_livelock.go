@@ -76,7 +76,7 @@ func (p *progress) stormStall(link fault.Link) (s stall, state stormState, serie
 	if len(p.nodes) == 0 {
 		return stall{}, stormState{}, blindStorms
 	}
-	s = p.stall()
+	s = p.blame(p.stall())
 	leader, follower := s.fields.Peer, s.fields.Node
 	between := link == fault.Link{From: leader, To: follower} || link == fault.Link{From: follower, To: leader}
 	if w := p.wire(follower); between && p.onWire() && w.IndexesKnown && w.RejectedAt > p.begun {

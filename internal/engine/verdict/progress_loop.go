@@ -15,6 +15,12 @@ const (
 	loopCycles, loopRounds = 100, 2
 )
 
+const (
+	snapshotReceived   = "{node} has received the snapshot of index {index} from {peer} {count} times, "
+	snapshotRefused    = snapshotReceived + "and replies that it has not installed it"
+	snapshotUnanswered = snapshotReceived + "and never acknowledged it"
+)
+
 // snapshotStall describes a follower that does not catch up although its leader keeps sending it one snapshot.
 func (p *progress) snapshotStall(f failure.Fields) stall {
 	s := p.wire(f.Node).Snapshot
@@ -28,12 +34,24 @@ func (p *progress) snapshotStall(f failure.Fields) stall {
 		f.Count = s.Repeats + 1
 		return stall{stuckAtSnapshot, "{node} has accepted the snapshot of index {index} from {peer} {count} times, " +
 			"and {peer} sends it again instead of the next entry", f}
-	case s.Copies > resentSnapshots && p.wire(f.Node).Acked < s.Index:
+	case s.Copies > resentSnapshots && p.lacksSnapshot(f.Node):
 		f.Count = s.Copies
-		return stall{stuckNoSnapshot, "{node} has received the snapshot of index {index} from {peer} {count} times, " +
-			"and never acknowledged it", f}
+		if s.Refused > 0 {
+			return stall{stuckNoSnapshot, snapshotRefused, f}
+		}
+		return stall{stuckNoSnapshot, snapshotUnanswered, f}
 	}
 	return stall{}
+}
+
+// lacksSnapshot reports whether a node is held up by the last snapshot that has reached it. It is not if it has shown
+// those entries in any term, if it has accepted the snapshot in a reply without an index, or if its leader has returned
+// to appends.
+func (p *progress) lacksSnapshot(id raft.NodeID) bool {
+	w, log := p.wire(id), p.r.watch.Status(p.r.watch.Node(id))
+	s := w.Snapshot
+	has := max(w.Acked, log.Commit) >= s.Index || log.LastIndex >= s.Index && s.Term > 0 && log.LastTerm >= s.Term
+	return !has && s.Accepted == 0 && s.Rejections <= s.Copies
 }
 
 // stillLoops reports whether a node is in a snapshot loop that the run has already found.

@@ -71,7 +71,7 @@ func exchanging(next func(now time.Duration) []exchange, edit func(time.Duration
 				q.Entries = make([]wire.Entry, 1)
 				edit(w.Now(), q)
 			}
-			reply := &wire.Message{Kind: e.kind + 1, From: 2, To: 1, Has: outcome, Term: 1, OK: e.accepted, Request: q}
+			reply := &wire.Message{Kind: e.kind + 1, From: q.To, To: 1, Has: outcome, Term: 1, OK: e.accepted, Request: q}
 			if e.kind == wire.Append && !e.accepted {
 				reply.Has, reply.LastIndex = reply.Has|wire.HasLastIndex, 25
 			}

@@ -21,11 +21,21 @@ type stall struct {
 }
 
 const (
-	noLeader     = "there is no leader"
-	noAnswer     = "a new client got no answer: "
-	notFollowing = "{node} does not follow {peer}, which leads term {term}"
-	uncommitted  = "{peer} leads term {term} and has committed {other_index} of {other_last} entries"
+	noLeader       = "there is no leader"
+	noAnswer       = "a new client got no answer: "
+	notFollowing   = "{node} does not follow {peer}, which leads term {term}"
+	notAnswering   = "{node} has stopped answering {peer}, which leads term {term}"
+	notContacted   = "{node} no longer hears from {peer}, which leads term {term}"
+	rejectsAppends = "{node} rejects the appends of {peer}, which leads term {term}"
+	lacksEntries   = "{node} has {last} of the {other_last} entries of leader {peer}, with commit index {commit} and " +
+		"applied index {applied}"
+	uncommitted = "{peer} leads term {term} and has committed {other_index} of {other_last} entries"
 )
+
+// releasedSymptoms holds the wordings of earlier releases, which known-failure entries may quote.
+var releasedSymptoms = map[string]string{
+	notAnswering: notFollowing, notContacted: notFollowing, snapshotRefused: snapshotUnanswered,
+}
 
 // stuck defines a violation of the rule. why, which may be "", adds its cause to the symptom in {text}.
 func stuck(code, why, rule string) *failure.Kind {
@@ -105,9 +115,11 @@ var clientStalls = map[string]struct {
 
 // fail reports a stall as a violation.
 func (p *progress) fail(s stall) {
+	s = p.blame(s)
 	r, f := p.r, s.fields
 	f.Stall, f.Leader = p.classify(s)
 	f.From, f.Bound, f.Text = p.begun, p.within, f.Expand(s.symptom)
+	f.ReasonWas = f.Expand(releasedSymptoms[s.symptom])
 	switch {
 	case p.livelock != "":
 		f.OtherText = p.livelock
@@ -264,8 +276,7 @@ func (p *progress) laggard(leader *observe.Node) (first stall) {
 		case s.Term != to.Term || named && s.Leader != leader.ID:
 			found.kind, found.symptom = stuckNotFollowing, notFollowing
 		case s.LastIndex != to.LastIndex || s.Commit != to.LastIndex || s.Applied != to.LastIndex:
-			found.kind, found.symptom = whyBehind(n, leader), "{node} has {last} of the {other_last} entries of leader "+
-				"{peer}, with commit index {commit} and applied index {applied}"
+			found.kind, found.symptom = whyBehind(n, leader), lacksEntries
 		}
 		if first.kind == nil || first.kind == stuckNotApplied && found.kind != nil && found.kind != stuckNotApplied {
 			first = found

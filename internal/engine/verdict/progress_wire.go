@@ -92,9 +92,9 @@ func (p *progress) wireStall() stall {
 			f.OtherTerm = led.IgnoredTerm
 			return stall{stuckDeposed, notFollowing, f}
 		case s.Term != led.Term || max(s.AckedAt, s.RejectedAt) <= p.begun:
-			return stall{stuckNotFollowing, notFollowing, f}
+			return stall{stuckNotFollowing, silence(s, led.Term), f}
 		case s.RejectedAt > p.begun && (behind || s.AckedAt <= p.begun && !(p.idle && led.IndexesKnown)):
-			return stall{stuckRejecting, "{node} rejects the appends of {peer}, which leads term {term}", f}
+			return stall{stuckRejecting, rejectsAppends, f}
 		case behind:
 			return stall{stuckBehind, "{node} has acknowledged {last} of the {other_last} entries of leader {peer}", f}
 		}
@@ -109,6 +109,18 @@ func (p *progress) wireStall() stall {
 		return stall{stuckUncommitted, uncommitted, f}
 	}
 	return stall{}
+}
+
+// silence returns the symptom of a node that has not answered the leader of a term during a wait. One that has accepted
+// that leader before may well still follow it.
+func silence(s observe.WireState, term raft.Term) string {
+	switch {
+	case s.Term != term || s.AckedAt <= s.CampaignedAt:
+		return notFollowing
+	case s.HeardAt > max(s.AckedAt, s.RejectedAt):
+		return notAnswering
+	}
+	return notContacted
 }
 
 // testRejectedHeartbeats adds a client if a follower that has the leader's whole log rejects its heartbeats. Some Rafts

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/engine/activity"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
@@ -299,6 +300,9 @@ func expectation(f *finder, v *Violation, x *Explanation) Diagnosis {
 		}
 		if len(v.Nodes) == 0 {
 			f.cluster(f.until(v.At, v.at))
+		}
+		if activity.Defines(v.kind) {
+			x.Repeats = repeats(f.query, f.until(v.Fields.From, v.at), v.at)
 		}
 		return f.diagnose(v, periodCauses)
 	}

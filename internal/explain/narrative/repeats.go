@@ -125,7 +125,7 @@ func snapshotLoop(f *finder, v *Violation) Diagnosis {
 	}) {
 		first, last := g[0], g[len(g)-1]
 		e := &f.Events[last]
-		if len(g) <= few || !f.ongoing(first, last, v.at) {
+		if len(g) <= few || !f.ongoing(first, last, v.at) || v.behind != raft.None && v.behind != e.Node {
 			continue
 		}
 		f.claim(occurred{last, e.Kind})

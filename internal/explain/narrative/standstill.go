@@ -57,11 +57,32 @@ func standstill(f *finder, v *Violation) Diagnosis {
 	case behind != raft.None && len(refused) > few && 2*len(refused) > arrived:
 		f.claim(atLeast{len(refused), messages{kinds: appendReplies, from: behind, to: leader, says: saysNo}})
 		refusedInARow(f, leader, behind, refused)
+		if lowest := searchEnd(f.query, leader, behind, refused); lowest > 0 {
+			why := fmt.Sprintf("%v has rejected %v's entries %d times, and %[2]v backs up no further than index %[4]d",
+				behind, leader, len(refused), lowest)
+			return stalled(SlowLeader, why, words.BacksUp)
+		}
 		why := fmt.Sprintf("%v has rejected %v's entries %d times while %[2]v searches for their common prefix",
 			behind, leader, len(refused))
 		return stalled(SlowLeader, why, words.Hint)
 	}
 	return Diagnosis{}
+}
+
+// searchEnd returns the lowest previous index of a leader's appends during a series of rejections. It returns 0 if the
+// leader was still moving back in the second half of the series.
+func searchEnd(q query, leader, behind raft.NodeID, refused []int) (lowest raft.Index) {
+	reached := 0
+	for i := refused[0]; i <= refused[len(refused)-1]; i++ {
+		e := &q.Events[i]
+		if isAppend(e) && e.From == leader && e.Node == behind && e.PrevIndex > 0 && (lowest == 0 || e.PrevIndex < lowest) {
+			lowest, reached = e.PrevIndex, i
+		}
+	}
+	if reached > refused[len(refused)/2] {
+		return 0
+	}
+	return lowest
 }
 
 // few is a number of messages that get lost or are refused in any run.

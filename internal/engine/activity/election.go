@@ -1,0 +1,56 @@
+package activity
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/fault"
+	"raftsim/raft"
+)
+
+// Elections fail by chance, so they get these further timeouts. Without PreVote, a candidate whose log is too short
+// takes votes that a cluster with absent voters cannot spare.
+const splitVoteTimeouts, absentVoterTimeouts = 6, 40
+
+func (m *Monitor) sampleElection() {
+	a := &m.election
+	if m.leader != raft.None {
+		m.complete(a, electionName)
+		return
+	}
+	if !a.active {
+		*a = m.begin()
+	}
+	nodes := m.running()
+	if !m.unobstructed(a, nodes...) {
+		return
+	}
+	// A server may discover its peers at its own pace before its first election.
+	forming := m.timing.Connects && m.ledSince == 0
+	if forming || !m.cluster.Electable(nodes) || !m.timeoutsSpread(nodes) {
+		a.since = m.world.Now()
+		return
+	}
+	slack := m.timeouts(splitVoteTimeouts)
+	absent := func(v raft.Member) bool { return !m.world.Up(v.ID) }
+	if !m.timing.PreVote && slices.ContainsFunc(m.cluster.Members().Voters, absent) {
+		slack = m.timeouts(absentVoterTimeouts)
+	}
+	if m.slow(a, electionName, slack) {
+		m.warn(a, electionName, ElectionSlow, failure.Fields{Group: slices.Clone(nodes)})
+	}
+}
+
+// timeoutsSpread reports whether the first candidate's request usually arrives before another node times out.
+func (m *Monitor) timeoutsSpread(nodes []raft.NodeID) bool {
+	spread := m.timing.ElectionMax - m.timing.ElectionMin
+	for _, from := range nodes {
+		for _, to := range nodes {
+			if from != to && (m.world.Link(from, to).Latency.Max+fault.SlowSync)*time.Duration(3*len(nodes)) > spread {
+				return false
+			}
+		}
+	}
+	return true
+}

@@ -1,0 +1,137 @@
+package integration_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/scenarios"
+)
+
+// cluster is led by n1, whose election timeout is at most 300ms. A timeline's further entries follow.
+const cluster = `
+duration: 10s
+origin: fuzz
+cluster: {pre_vote: true, snapshot_keep: 0, snapshot_every: 10000}
+clients: {count: 1, rate: 20/s, mix: {put: 100%}}
+timeline:
+  - {at: 0s, timeout: n1}
+`
+
+type node = scenariotest.Broken
+
+// brokenFor returns nodes that mishandle messages from 3s on, for some time.
+func brokenFor(length time.Duration, swallows func(*node, *raft.Message) bool) scenarios.Options {
+	return scenariotest.Breaking(node{OnReceive: func(n *node, m *raft.Message) bool {
+		since := n.Env.Now() - 3*time.Second
+		return since >= 0 && since < length && swallows(n, m)
+	}})
+}
+
+func ignores(kind raft.MessageKind) func(*node, *raft.Message) bool {
+	return func(_ *node, m *raft.Message) bool { return m.Kind == kind }
+}
+
+// requireWarning requires passes with exactly one warning, or with none if code is "". It returns its explanation.
+func requireWarning(t *testing.T, code, timeline string, o scenarios.Options) string {
+	t.Helper()
+	f := scenariotest.Parse(t, cluster+timeline)
+	for seed := range uint64(3) {
+		r, got := f.Run(seed, o), ""
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		for _, d := range r.Deviations {
+			got += d.Code
+		}
+		require.Equal(t, code, got, "seed %d", seed)
+	}
+	if code == "" {
+		return ""
+	}
+	o.Failure = "progress/" + code
+	r := f.Run(1, o)
+	require.Equal(t, o.Failure, r.ID)
+	x := f.Again(&r, o).Explain()
+	return fmt.Sprint(x.Summary, x.Repeats)
+}
+
+func TestCatchUpIsComparedWithAnEarlierOne(t *testing.T) {
+	const earlier = "  - {during: 1s..2s, hold: {from: n1, to: n3}}\n"
+	deafFor := func(length time.Duration) scenarios.Options {
+		return brokenFor(length, func(n *node, _ *raft.Message) bool { return n.ID == 3 })
+	}
+	text := requireWarning(t, "catch-up-slow", earlier, deafFor(2500*time.Millisecond))
+	require.Regexp(t, "catch-up of n3.*earlier ones took", text)
+	requireWarning(t, "", earlier, deafFor(time.Second))
+	requireWarning(t, "", "", deafFor(2500*time.Millisecond))
+
+	long := deafFor(5 * time.Second)
+	requireWarning(t, "catch-up-slow", "", long)
+	requireWarning(t, "catch-up-slow", "  - {during: 3s..8s, cut: {from: n2, to: n3}}", long)
+	requireWarning(t, "", "  - {during: 3s..7s, cut: {from: n3, to: n1}}", long)
+	requireWarning(t, "", "  - {during: 3s..7s, disk: {sync: 20ms}, on: n3}", long)
+}
+
+func TestRepairThatKeepsFailing(t *testing.T) {
+	const timeline = "  - {during: 2s..3s, crash: n3}"
+	ignoresRejections := func(_ *node, m *raft.Message) bool {
+		return m.Kind == raft.MsgAppendReply && !m.AppendReply.Success
+	}
+	text := requireWarning(t, "catch-up-keeps-failing", timeline, brokenFor(2*time.Second, ignoresRejections))
+	require.Regexp(t, `n3 rejected \d+ appends from n1, the last after entry \d+: its log ends at entry \d+`, text)
+	require.Contains(t, text, "n1 backs up no further")
+	requireWarning(t, "", timeline, brokenFor(400*time.Millisecond, ignoresRejections))
+
+	r := scenariotest.Play(t, cluster+timeline, brokenFor(time.Hour, ignoresRejections))
+	require.Equal(t, "progress/follower-behind", r.ID)
+	require.Empty(t, r.Deviations, "the failure replaces the warning")
+}
+
+func TestSlowSnapshotTransfer(t *testing.T) {
+	const timeline = "  - {during: 2s..3s, crash: n3}\n  - {at: 2900ms, snapshot: n1}"
+	text := requireWarning(t, "catch-up-slow", timeline, brokenFor(5*time.Second, ignores(raft.MsgInstallSnapshot)))
+	require.Contains(t, text, "snapshot transfer of n3")
+	requireWarning(t, "", timeline, brokenFor(400*time.Millisecond, ignores(raft.MsgInstallSnapshot)))
+}
+
+func TestSlowElection(t *testing.T) {
+	const crash = "  - {during: 3s..9s, crash: n1}\n"
+	long := brokenFor(6*time.Second, ignores(raft.MsgVoteReply))
+	require.Contains(t, requireWarning(t, "election-slow", crash, long), "election among")
+	requireWarning(t, "", crash+"  - {during: 3s..9s, crash: n2}", long)
+	requireWarning(t, "", crash, brokenFor(time.Second, ignores(raft.MsgVoteReply)))
+}
+
+func TestFailedTransfer(t *testing.T) {
+	const first, second = "  - {at: 2s, transfer: n2}\n", "  - {at: 4s, transfer: n3}\n"
+	o := brokenFor(time.Hour, ignores(raft.MsgTimeoutNow))
+	require.Contains(t, requireWarning(t, "transfer-fails", first+second, o), "n3 is sent TimeoutNow and asks for no vote")
+	requireWarning(t, "", second, o)
+	requireWarning(t, "", first+second+"  - {during: 4001ms..4100ms, pause: n3}", o)
+	requireWarning(t, "", first+second, scenarios.Options{})
+}
+
+// reluctant ignores membership changes before 7s.
+type reluctant struct{ *node }
+
+func (n reluctant) Reconfigure(c *replica.Change) error {
+	if n.Env.Now() < 7*time.Second {
+		return nil
+	}
+	return n.Replica.Reconfigure(c)
+}
+
+func TestSlowMembershipChange(t *testing.T) {
+	o := scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		p, err := scenariotest.Breaking(node{}).Boot(id, env, o)
+		n, _ := p.(*node)
+		return reluctant{n}, err
+	}}
+	require.Contains(t, requireWarning(t, "membership-change-slow", "  - {at: 2s, join: n4}", o), "n4")
+	requireWarning(t, "", "  - {at: 6s, join: n4}", o)
+	requireWarning(t, "", "  - {at: 2s, join: n4}\n  - {during: 3s..6s, crash: n4}", o)
+}

@@ -1,0 +1,40 @@
+package verdict
+
+import (
+	"raftsim/internal/engine/observe"
+	"raftsim/raft"
+)
+
+// blame corrects the node that a stall names. A stall is the first thing that is missing at one instant, at which a
+// healthy follower may be between two heartbeats or two leaders. A follower whose exchange with the leader has kept
+// repeating during the wait is stuck for certain.
+func (p *progress) blame(s stall) stall {
+	if s.kind != stuckNotFollowing && s.kind != stuckBehind || s.symptom == noLeader || p.repeats(s.fields.Node) {
+		return s
+	}
+	leader := p.r.watch.Node(s.fields.Peer)
+	for _, n := range p.followers(leader) {
+		if n == leader || !p.repeats(n.ID) {
+			continue
+		}
+		f := s.fields
+		f.Node, f.Last, f.Commit, f.Applied = n.ID, n.Seen.LastIndex, n.Seen.Commit, n.Seen.Applied
+		if !p.onWire() {
+			return stall{whyBehind(n, leader), lacksEntries, f}
+		}
+		f.Last = p.wire(n.ID).Acked
+		if loop := p.snapshotStall(f); loop.kind != nil {
+			return loop
+		}
+		if e := observe.Repeating(p.r.watch, n.ID); e.Rejections > 0 {
+			f.Peer, f.Term = e.Leader, e.Last.Term
+			return stall{stuckRejecting, rejectsAppends, f}
+		}
+	}
+	return s
+}
+
+func (p *progress) repeats(id raft.NodeID) bool {
+	e := observe.Repeating(p.r.watch, id)
+	return e != nil && e.RepeatsAfter(p.begun)
+}

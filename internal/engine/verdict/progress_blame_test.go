@@ -1,0 +1,53 @@
+package verdict_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios"
+)
+
+func TestStallNamesTheFollowerWhoseExchangeRepeats(t *testing.T) {
+	// n2 accepts the first append, and the leader sends all others to n3.
+	run := func(accepted bool) scenarios.Result {
+		next := func(now time.Duration) []exchange {
+			return []exchange{{wire.Append, 30, accepted || now == time.Millisecond}}
+		}
+		o := exchanging(next, func(now time.Duration, m *wire.Message) {
+			if now > time.Millisecond {
+				m.To = 3
+			}
+		})
+		return scenariotest.Play(t, "duration: 100ms\norigin: fuzz\nexpect: {always: [monotonic]}", o)
+	}
+	r := run(false)
+	requireStall(t, r, "follower-rejects")
+	require.Equal(t, raft.NodeID(3), r.Fields.Node)
+	require.Len(t, r.Finding.Exchanges, 1)
+	require.Regexp(t, `n3 rejected \d+ appends from n1, the last after entry 30: .* entry 25`, r.Finding.Exchanges[3])
+
+	r = run(true)
+	requireStall(t, r, "not-following")
+	require.Contains(t, r.Detail, "n2 no longer hears from n1")
+}
+
+func TestSnapshotIsNotBlamedOnceTheLeaderBacksUp(t *testing.T) {
+	r := runExchanges(t, func(now time.Duration) []exchange {
+		if now < 10*time.Millisecond {
+			return []exchange{{wire.Snapshot, 20, false}}
+		}
+		return []exchange{{wire.Append, max(60-now.Milliseconds()/100, 30), false}}
+	})
+	requireStall(t, r, "follower-rejects")
+	require.Contains(t, r.Finding.Exchanges[2], "answered 9 and confirmed 0")
+	require.Contains(t, r.Finding.Exchanges[2], "to entry 30")
+
+	r = runExchanges(t, func(time.Duration) []exchange { return []exchange{{wire.Snapshot, 20, false}} })
+	requireStall(t, r, "follower-needs-snapshot")
+	require.Contains(t, r.Detail, "replies that it has not installed it")
+}

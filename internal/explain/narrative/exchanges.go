@@ -1,0 +1,21 @@
+package narrative
+
+import (
+	"maps"
+	"slices"
+
+	"raftsim/raft"
+)
+
+// AddExchanges adds the exchanges that repeated at the end of a stall, by follower. If no cause has been found, the
+// summary gets that of the node which the failure names.
+func AddExchanges(x *Explanation, named raft.NodeID, exchanges map[raft.NodeID]string) {
+	var lines []string
+	for _, id := range slices.Sorted(maps.Keys(exchanges)) {
+		lines = append(lines, exchanges[id])
+	}
+	x.Repeats = append(lines, x.Repeats...)
+	if own := exchanges[named]; own != "" && x.Diagnosis.Text == "" {
+		x.Summary += "; " + own
+	}
+}
