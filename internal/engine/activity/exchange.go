@@ -57,6 +57,7 @@ func (m *Monitor) Sent(w *wire.Message, acknowledged raft.Index) {
 	switch {
 	case w.Kind == wire.TimeoutNow:
 		t.invited = t.invited || w.To == t.to
+		m.transfers.invitedIn = uint64(m.world.Event())
 	case w.Kind == wire.Vote || w.Kind == wire.PreVote:
 		t.campaigned = t.campaigned || w.From == t.to
 	case w.Kind == wire.AppendReply && refuses:

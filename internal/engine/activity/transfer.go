@@ -21,6 +21,8 @@ type transfer struct {
 
 type transfers struct {
 	current transfer
+	// invitedIn is the event of the latest TimeoutNow, which a leader may send before it has answered the request.
+	invitedIn uint64
 	// busyUntil is when the leader has certainly aborted the latest transfer, unless that has succeeded.
 	busyUntil time.Duration
 	// failed counts only the transfers that nothing has obstructed. lastFailed is the latest, until it is reported.
@@ -33,6 +35,7 @@ func (m *Monitor) TransferRequested(from, to raft.NodeID) {
 	m.Sample()
 	all, now := &m.transfers, m.world.Now()
 	all.current = transfer{from: from, to: to, term: m.term, at: now, event: uint64(m.world.Event())}
+	all.current.invited = all.invitedIn == all.current.event
 	// A new leader may first have to commit an entry, and a successor that lags may need longer than a transfer lasts.
 	all.current.obstructed = from != m.leader || from == to || !m.cluster.Members().Voter(to) || now < all.busyUntil ||
 		now-m.ledSince < 2*m.timing.Heartbeat || m.followers[to].active
@@ -49,7 +52,7 @@ func (m *Monitor) sampleTransfer() {
 	t.obstructed = t.obstructed || m.transferObstructed(t)
 	replaced := m.leader != raft.None && m.term > t.term
 	switch {
-	case replaced && m.leader == t.to:
+	case replaced && m.leader == t.to && m.term == t.term+1: // a later term is that of an ordinary election
 		all.succeeded++
 		all.busyUntil = 0
 	case !replaced && m.world.Now()-t.at <= m.timeouts(1)+m.timing.Startup:
@@ -82,7 +85,7 @@ func (m *Monitor) transferObstructed(t *transfer) bool {
 func (t *transfer) outcome() string {
 	switch {
 	case t.campaigned:
-		return "{peer} campaigns and does not win"
+		return "{peer} campaigns and does not win the next term"
 	case t.invited:
 		return "{peer} is sent TimeoutNow and asks for no vote"
 	}

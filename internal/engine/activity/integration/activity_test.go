@@ -113,6 +113,12 @@ func TestFailedTransfer(t *testing.T) {
 	requireWarning(t, "", second, o)
 	requireWarning(t, "", first+second+"  - {during: 4001ms..4100ms, pause: n3}", o)
 	requireWarning(t, "", first+second, scenarios.Options{})
+
+	// Only n3 can win, and only at its second attempt.
+	o = brokenFor(time.Hour, func(n *node, m *raft.Message) bool {
+		return m.Kind == raft.MsgVoteReply && m.Term == 3 || m.Kind == raft.MsgPreVoteReply && n.ID != 3
+	})
+	require.Contains(t, requireWarning(t, "transfer-fails", first+second, o), "does not win the next term")
 }
 
 // reluctant ignores membership changes before 7s.
