@@ -138,7 +138,7 @@ func (s *Solution) beyond() (all []capability.Beyond) {
 	for _, dir := range s.otherServices {
 		all = append(all, capability.Beyond{What: "the key-value service", Remedy: s.command(dir)})
 	}
-	courseOnly := []string{"Kill", "limits on time and RPCs", "limits on sizes"}
+	courseOnly := []string{"Kill", "speed", "RPC counts", "size limits"}
 	if s.hasSharding {
 		courseOnly = append(courseOnly, "sharding")
 	}
