@@ -108,7 +108,7 @@ func TestReplayShowsTheLinesOfACore(t *testing.T) {
 }
 
 func TestGoTestWithOneSeedShowsTheLinesOfACore(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	dir := coreModule(t)
 	run(t, dir, "", 0, "go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-o", "test.exe")
 	test := func(seeds string) string {
