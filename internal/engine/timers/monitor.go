@@ -54,8 +54,10 @@ type Monitor struct {
 	sweepAt time.Duration
 	// preVotes is set once any node has asked for a pre-vote, and suspended once a fault has suspended a check.
 	preVotes, suspended bool
-	draws               draws
-	record              func(Span)
+	// votes is set once a node has asked for a vote by itself. Until then, nothing shows whether pre-votes come first.
+	votes  bool
+	draws  draws
+	record func(Span)
 }
 
 // Node monitors one node.

@@ -119,6 +119,12 @@ func (b *bench) accepts() {
 	b.Wrote(&wire.Message{Kind: wire.AppendReply, From: 1, To: 2, Term: 1, OK: true, Request: q})
 }
 
+// leaderCampaigned shows an election without pre-votes.
+func (b *bench) leaderCampaigned() {
+	b.monitor.Node(2).Wrote(&wire.Message{Kind: wire.Vote, From: 2, To: 3, Term: 1})
+	b.monitor.Node(2).Stop() // or else silence toward it would be evidence too
+}
+
 func campaignAfter(prepare func(*bench)) func(*bench, time.Duration) {
 	return func(b *bench, d time.Duration) {
 		prepare(b)
@@ -256,6 +262,7 @@ var limits = []struct {
 		b.after(d).Wrote(&wire.Message{Kind: wire.Vote, From: 1, To: 3, Term: 2})
 	}},
 	{"wire", "too-few-elections", timers.Wire, 1800 * ms, 1900 * ms, func(b *bench, d time.Duration) {
+		b.leaderCampaigned()
 		b.accepts()
 		b.after(50 * ms).accepts()
 		q := &wire.Message{Kind: wire.Append, From: 2, To: 1, Term: 1, Arrival: 9}
@@ -263,6 +270,7 @@ var limits = []struct {
 		b.Wrote(&wire.Message{Kind: wire.AppendReply, From: 1, To: 2, Term: 3, Has: wire.HasOK, Request: q})
 	}},
 	{"wire", "election-late", timers.Wire, 600 * ms, 620 * ms, func(b *bench, d time.Duration) {
+		b.leaderCampaigned()
 		b.accepts()
 		b.after(50 * ms).accepts()
 		b.after(d).accepts()
@@ -294,6 +302,15 @@ func TestSilenceOnTheWireNeedsAReachablePeer(t *testing.T) {
 	b.accepts()
 	b.after(50 * ms).accepts()
 	b.after(time.Minute).monitor.Sweep()
+	require.Empty(t, b.codes)
+}
+
+// A founder elects itself without a message, and an isolated node's pre-votes may never leave it.
+func TestUnchangedTermProvesNothingBeforeAnElection(t *testing.T) {
+	b := newBench(t, timers.Wire)
+	b.accepts()
+	b.after(50 * ms).accepts()
+	b.after(time.Minute).accepts()
 	require.Empty(t, b.codes)
 }
 

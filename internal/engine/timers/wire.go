@@ -59,6 +59,7 @@ func (n *Node) Wrote(w *wire.Message) {
 	case m.kind.FromLeader():
 		n.enter(raft.Leader, m.term)
 	case m.kind == wire.Vote && m.term > n.term:
+		n.m.votes = n.m.votes || n.urged == 0
 		n.enter(raft.Candidate, m.term)
 	case m.term > n.term || answersLeader(m.kind) && m.ok && n.role != raft.Leader:
 		n.enter(raft.Follower, m.term)
@@ -113,7 +114,7 @@ func (n *Node) countCampaigns(w *wire.Message, m message) {
 		return
 	}
 	n.wasAlone = solitude{}
-	if n.usesPreVote(n.role) || m.term < s.term || m.term-s.term >= raft.Term(s.length/n.limits.longest) {
+	if !n.m.votes || n.usesPreVote(n.role) || m.term < s.term || m.term-s.term >= raft.Term(s.length/n.limits.longest) {
 		return
 	}
 	f := n.facts(s.since, s.length, n.settings.ElectionMax)
