@@ -22,6 +22,9 @@ type result struct {
 
 func (r result) name() string { return r.Package + " " + r.Test }
 
+// slowSeconds is the time from which a test is named, to show where the time of CI goes.
+const slowSeconds = 10
+
 // noteMark starts a log message that is printed even if its test passes.
 const noteMark = "NOTE: "
 
@@ -37,7 +40,10 @@ func readEvents(in io.Reader, out io.Writer) ([]result, error) {
 		} else if err != nil && !errors.Is(err, io.EOF) {
 			return results, err
 		}
-		var e struct{ Action, Package, Test, Output string }
+		var e struct {
+			Action, Package, Test, Output string
+			Elapsed                       float64
+		}
 		if json.Unmarshal(line, &e) != nil {
 			e.Output = string(line)
 		}
@@ -60,6 +66,10 @@ func readEvents(in io.Reader, out io.Writer) ([]result, error) {
 			switch e.Action {
 			case "fail":
 				fmt.Fprint(out, strings.Join(tests[e.Test], ""))
+			case "pass":
+				if e.Elapsed >= slowSeconds && strings.Count(e.Test, "/") <= 1 {
+					fmt.Fprintf(out, "slow: %.0fs %s\n", e.Elapsed, r.name())
+				}
 			case "skip":
 				r.Message = lastMessage(tests[e.Test])
 			}
