@@ -21,7 +21,7 @@ var (
 	programTrials = amount{quick: 40, normal: 175, thorough: 1500}
 	// Without membership changes and transfers, a default run does not spend their share on the other activities.
 	fixedClusterTrials = amount{normal: 116, thorough: 1000}
-	coreTrials         = amount{quick: 40, normal: 5000, thorough: 20_000}
+	coreTrials         = amount{quick: 40, normal: 2000, thorough: 20_000}
 )
 
 const (

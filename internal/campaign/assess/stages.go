@@ -42,6 +42,11 @@ const ScenarioSeeds = 5
 
 // laterStages returns the generated stages in their usual order. Only a costly subject has rules left for them.
 func (r *Runner) laterStages() []*stage {
+	// The amounts follow the catches and costs that `make stages` measures.
+	walks, generated := amount{normal: 16, thorough: 200}, amount{normal: 20, thorough: 500}
+	if r.stepped() && !r.costly() {
+		walks, generated = amount{normal: 200, thorough: 2000}, amount{normal: 500, thorough: 10_000}
+	}
 	all := []*stage{
 		{
 			title: "the state machine and snapshots", seeds: amount{normal: 1, thorough: 4}, run: (*Runner).runSnapshots,
@@ -54,26 +59,18 @@ func (r *Runner) laterStages() []*stage {
 			seeds: amount{normal: 1, thorough: 8},
 		},
 		{
-			title: "walks", paths: []string{testname.Walks}, seeds: r.walks(),
+			title: "walks", paths: []string{testname.Walks}, seeds: walks,
 			passed: "no check failed in long series of elections, repairs and restarts",
 		},
 		{title: "interruptions", paths: cases.InterruptPaths(), seeds: amount{normal: 1, thorough: 1}},
 		{
-			title: "generated runs", paths: []string{scenarios.Fuzz}, seeds: amount{normal: 20, thorough: 500},
+			title: "generated runs", paths: []string{scenarios.Fuzz}, seeds: generated,
 			passed: "no check failed under random and aimed faults", run: (*Runner).runSearch,
 		},
 	}
 	return slices.DeleteFunc(all, func(st *stage) bool {
 		return len(st.paths) == 0 || !r.costly() && slices.Contains(cases.AllRulePaths(), st.paths[0])
 	})
-}
-
-// walks returns the number of walks. Those of a program add about a quarter to the cost of its default run.
-func (r *Runner) walks() amount {
-	if r.stepped() && !r.costly() {
-		return amount{normal: 200, thorough: 2000}
-	}
-	return amount{normal: 16, thorough: 200}
 }
 
 // Stages returns the titles of the generated stages of a subject's default run, in their usual order.
