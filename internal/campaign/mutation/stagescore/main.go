@@ -21,8 +21,8 @@ import (
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/campaign/mutation/switched"
 	"raftsim/internal/campaign/rebuild"
+	"raftsim/internal/hosts/server/project"
 	"raftsim/scenarios"
-	"raftsim/scenarios/subject/server"
 )
 
 var (
@@ -60,7 +60,7 @@ func run(ctx context.Context) (err error) {
 
 func measureServer(ctx context.Context, add func(string, []score)) error {
 	for _, bug := range flag.Args() {
-		under, err := server.Open(*serverFile, strings.Fields(bug)...)
+		under, err := project.Open(*serverFile, strings.Fields(bug)...)
 		if err != nil {
 			log.Printf("%s: no stage starts: %v", bug, err)
 			continue
