@@ -133,5 +133,8 @@ func Exemptions() []Caveat {
 			"The match index fits no numbering."},
 		{"last-index-ignored", "ignored vote requests' last index",
 			"A vote request's last index fits no numbering."},
+		{"refusal-code-unknown", "could not tell a refusal from another kind of success",
+			"Replies have a code instead of a boolean, so a node that counts a refusal as a yes may pass. Add a " +
+				"boolean such as VoteGranted or Success."},
 	}
 }

@@ -19,6 +19,8 @@ const (
 	SendsWholeLog
 	// LeadsWithoutVotes means that the first leader asked for no votes, and no entry shows a membership change.
 	LeadsWithoutVotes
+	// CodedOutcomes means that a reply has a code instead of a boolean, and only the code for yes is known.
+	CodedOutcomes
 )
 
 // Names returns the names of the habits as exemptions.
@@ -27,6 +29,7 @@ func (h Habits) Names() []string {
 	for bit, name := range [...]string{
 		"commit-index-as-length", "initial-commit-index", "commit-index-ignored", "log-positions-ignored",
 		"match-index-ignored", "last-index-ignored", "last-index-inexact", "whole-log-assumed", "unelected-first-leader",
+		"refusal-code-unknown",
 	} {
 		if h&(1<<bit) != 0 {
 			names = append(names, name)

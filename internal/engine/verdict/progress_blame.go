@@ -7,8 +7,23 @@ import (
 
 // blame corrects the node that a stall names. A stall is the first thing that is missing at one instant, at which a
 // healthy follower may be between two heartbeats or two leaders. A follower whose exchange with the leader has kept
-// repeating during the wait is stuck for certain.
+// repeating during the wait is stuck for certain. If a library's bug explains that follower, the stall stays as it is,
+// or else accepting that bug would hide the other node's.
 func (p *progress) blame(s stall) stall {
+	moved := p.repeatingStall(s)
+	if moved.fields.Node == s.fields.Node {
+		return moved
+	}
+	found := &observe.Finding{Kind: observe.Violated, Fields: moved.fields}
+	found.Property, found.Code = moved.kind.Check, moved.kind.Code
+	if _, evidence := p.r.watch.LibraryBug(found); evidence != "" {
+		return s
+	}
+	return moved
+}
+
+// repeatingStall returns the stall of a follower whose exchange repeats, or else s.
+func (p *progress) repeatingStall(s stall) stall {
 	if s.kind != stuckNotFollowing && s.kind != stuckBehind || s.symptom == noLeader || p.repeats(s.fields.Node) {
 		return s
 	}

@@ -274,7 +274,7 @@ func leavingNode(w *Witness, id string, f *failure.Fields) (string, bool) {
 	for _, voter := range electors(w, id, f) {
 		if count := w.node(voter).vetoes.leaving; count >= repeated {
 			return fmt.Sprintf("%v has its own removal in its log, does not campaign, and has rejected %d candidates "+
-				"that lack that entry", voter, count), true
+				"that lack that entry", voter, count), vetoesDecide(w, id, f)
 		}
 	}
 	if id != "progress/leaving-node-abstains" {
@@ -294,12 +294,24 @@ func electors(w *Witness, id string, f *failure.Fields) []raft.NodeID {
 	return w.ids()
 }
 
+// vetoesDecide reports whether the electors that have no veto may be too few. A majority of all nodes is enough, so
+// their failure to elect a leader would need another cause.
+func vetoesDecide(w *Witness, id string, f *failure.Fields) bool {
+	willing := 0
+	for _, voter := range electors(w, id, f) {
+		if v := w.node(voter).vetoes; v.leaving == 0 && v.unknown == 0 {
+			willing++
+		}
+	}
+	return 2*willing <= len(w.ids())
+}
+
 // unknownCandidate needs a node that has never acknowledged the candidate's promotion, so no store can have lost it.
 func unknownCandidate(w *Witness, id string, f *failure.Fields) (string, bool) {
 	for _, voter := range electors(w, id, f) {
 		if count := w.node(voter).vetoes.unknown; count >= repeated {
 			return fmt.Sprintf("%v has missed a membership change, and has rejected %d candidates that are no "+
-				"voters in its own configuration", voter, count), true
+				"voters in its own configuration", voter, count), vetoesDecide(w, id, f)
 		}
 	}
 	return "", false

@@ -104,14 +104,16 @@ func TestVetoNeedsDifferentConfigurations(t *testing.T) {
 	poll := message(wire.PreVote, 3, 5, 2)
 	refuses, elected := thrice(handles(3, poll, false, 0)), sends(appendOf(9, 9, 0))
 	missed := all(learns(1, 1, 1, 2), learns(3, 5, 1, 2, 3))
-	requireLabel(t, "unknown-candidate", id, failure.Fields{}, []step{all(missed, refuses)},
+	bareQuorum := failure.Fields{Voters: []raft.NodeID{1, 3}}
+	requireLabel(t, "unknown-candidate", id, failure.Fields{Voters: []raft.NodeID{1, 2, 3}}, nil, all(missed, refuses))
+	requireLabel(t, "unknown-candidate", id, bareQuorum, []step{all(missed, refuses)},
 		all(missed, learns(1, 5, 1, 2, 3), restart, refuses), all(missed, refuses, elected),
 		all(missed, refuses, handles(3, poll, true, 0)), all(missed, thrice(outdated(poll, 0))),
 		all(missed, learns(1, 6, 1, 2), refuses))
 	requireLabel(t, "unknown-candidate", id, failure.Fields{Voters: []raft.NodeID{2, 3}}, nil, all(missed, refuses))
 
 	leaving := all(learns(3, 5, 1, 2, 3), learns(1, 6, 2, 3))
-	requireLabel(t, "leaving-node", id, failure.Fields{}, []step{all(leaving, refuses)},
+	requireLabel(t, "leaving-node", id, bareQuorum, []step{all(leaving, refuses)},
 		all(leaving, learns(3, 6, 2, 3), refuses), all(leaving, sends(poll), refuses))
 }
 

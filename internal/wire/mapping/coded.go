@@ -51,8 +51,10 @@ func (x *extraction) codedOutcome(m, request *wire.Message) {
 		return
 	}
 	codes, yes := x.codes(), x.mapper.habits.yes[m.Kind]
+	// Beside a code, the ID may be set only with a grant, and its zero value would name a candidate.
+	hasCode := slices.ContainsFunc(codes, func(c code) bool { return c.mentions(outcomeWords) || c.mentions(statusWords) })
 	switch chosen := x.fields.find(chosenNames, isScalar); {
-	case chosen != nil && request.CandidateID != "":
+	case chosen != nil && request.CandidateID != "" && !hasCode:
 		x.used[r] = chosen.name
 		if m.Term >= request.Term { // otherwise the field may be unset, or the vote of an earlier term
 			m.OK, m.Has = m.Term == request.Term && scalarText(chosen.value) == request.CandidateID, m.Has|wire.HasOK
@@ -99,6 +101,7 @@ func (h *habits) learnCodes(s *sample, seen *observed) {
 		}
 		if parts != nil {
 			h.dialect.Fields[kind] |= wire.HasOK
+			h.dialect.Untested |= wire.CodedOutcomes
 			seen.kinds[kind].fields[outcomeRole(kind)] = strings.Join(parts, " and ")
 		}
 	}

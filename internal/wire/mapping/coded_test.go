@@ -38,6 +38,7 @@ func TestOutcomesWithoutLearning(t *testing.T) {
 		`"Term":1,"VotedFor":2`:                      "true",
 		`"Term":1,"VotedFor":1`:                      "false",
 		`"Term":2,"VotedFor":2`:                      "false",
+		`"Term":1,"VotedFor":2,"VoteState":3`:        "unknown",
 		`"Term":0,"VotedFor":2`:                      "unknown",
 		`"Term":1,"VotedFor":2,"Agrees":false`:       "unknown",
 		`"Term":0,"VoteGranted":false,"Abort":true`:  "lost",
