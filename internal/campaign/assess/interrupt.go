@@ -21,7 +21,9 @@ var (
 	programTrials = amount{quick: 40, normal: 175, thorough: 1500}
 	// Without membership changes and transfers, a default run does not spend their share on the other activities.
 	fixedClusterTrials = amount{normal: 116, thorough: 1000}
-	coreTrials         = amount{quick: 40, normal: 2000, thorough: 20_000}
+	coreTrials         = amount{quick: 40, normal: 5000, thorough: 20_000}
+	// In a default run, walks and generated runs make better use of the time of the later trials.
+	stagedCoreTrials = amount{normal: 2000, thorough: 20_000}
 )
 
 const (
@@ -247,9 +249,12 @@ func (s *activitySweep) run(ctx context.Context) {
 		}
 	}
 	limit := programTrials
-	if s.stepped() {
+	switch {
+	case s.stepped() && s.stage != nil:
+		limit = stagedCoreTrials
+	case s.stepped():
 		limit = coreTrials
-	} else if s.stage != nil && s.costly() && !operated {
+	case s.stage != nil && s.costly() && !operated:
 		limit = fixedClusterTrials
 	}
 	trials := interruption.Plan(recordings, second, s.seed, int(limit.at(s.Effort)))

@@ -71,7 +71,8 @@ func (r *Runner) Omissions() (all []Omission) {
 	caps := r.subject().Capabilities()
 	if caps.Has(capability.OpaqueEvents) && !caps.Has(capability.Harnessed) &&
 		!slices.ContainsFunc(r.Summary.Faults, stalled) {
-		all = addOmission(all, "thread races", "raftsim go build", r.Effort == Quick) // it leaves the stalls out
+		const remedy = "for a Go server, raftsim go build"
+		all = addOmission(all, "thread races", remedy, r.Effort == Quick) // it leaves the stalls out
 	}
 	for _, b := range caps.Beyond {
 		all = append(all, Omission{What: []string{b.What}, Remedy: b.Remedy})

@@ -74,7 +74,7 @@ func (r *Runner) orderStages(later []*stage) {
 func (r *Runner) estimatedRuns(st *stage) (runs uint64) {
 	trials, shaped := programTrials, shapedProgramTrials
 	if r.stepped() {
-		trials, shaped = coreTrials, shapedCoreTrials
+		trials, shaped = stagedCoreTrials, shapedCoreTrials
 	}
 	for _, row := range r.rowsOf(st) {
 		switch {

@@ -97,7 +97,7 @@ timeline:
 `})
 	for _, flag := range []string{"--details", "--details=false"} {
 		out := raftsim(t, "run", "x.yaml", flag).out
-		require.Equal(t, 1, strings.Count(out, "not tested"), out)
+		require.Len(t, regexp.MustCompile(`not tested.*\blines? \d`).FindAllString(out, -1), 1, out)
 		require.Regexp(t, `lines 7 and 8: only \d+ of 100 rounds took place`, out)
 	}
 }

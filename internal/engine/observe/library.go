@@ -8,7 +8,7 @@ import (
 )
 
 // Remarked implements [wire.RemarkObserver].
-func (ww *wireWatch) Remarked(r wire.Remark) { ww.witness.Remarked(r) }
+func (ww *wireWatch) Remarked(r wire.Remark) { library.Note(ww.witness, r) }
 
 // Stranded reports whether a known bug of the subject's library keeps a node from ever catching up.
 func (w *Watch) Stranded(id raft.NodeID) bool { return w.wireShows() && w.wire.witness.Stranded(id) }
@@ -26,7 +26,7 @@ func LibraryEffect(w *Watch, f *Finding) (e library.Effect, ok bool) {
 	if !w.wireShows() || f.Kind != Violated {
 		return library.Effect{}, false
 	}
-	return w.wire.witness.Effect(f.Property, f.Code, fieldsWithNode(f))
+	return library.EffectOf(w.wire.witness, f.Property, f.Code, fieldsWithNode(f))
 }
 
 func fieldsWithNode(f *Finding) *failure.Fields {

@@ -224,7 +224,9 @@ func (c *continuation) invalidatedBy(f *observe.Finding) string {
 
 // passedLoop reports whether the run has continued after the snapshot loop of a node. Such a loop is expensive to
 // simulate, and no further stall would be reported, so the checks do not wait for it to end.
-func (c *continuation) passedLoop(id raft.NodeID) bool { return c.looped[id] && c.suspension.cause() != "" }
+func (c *continuation) passedLoop(id raft.NodeID) bool {
+	return c.looped[id] && c.suspension.cause() != ""
+}
 
 // endedTest returns the ID of the failure after which a breach of a rule could no longer be seen, or "". A premature
 // commit counts as justified from then on, so it would hide any other.

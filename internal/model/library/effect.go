@@ -17,8 +17,8 @@ type Effect struct {
 	harmless bool
 }
 
-// Effect returns the effect of a failure that has just occurred. ok is false unless it is or resembles a known bug.
-func (w *Witness) Effect(check, code string, f *failure.Fields) (e Effect, ok bool) {
+// EffectOf returns the effect of a failure that has just occurred. ok is false unless it is or resembles a known bug.
+func EffectOf(w *Witness, check, code string, f *failure.Fields) (e Effect, ok bool) {
 	b, _, _ := w.match(check, code, f)
 	if b == nil {
 		return Effect{}, false

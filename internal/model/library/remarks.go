@@ -22,8 +22,8 @@ const (
 	openError     = "failed to open snapshot"
 )
 
-// Remarked records a log line, a response or a request.
-func (w *Witness) Remarked(r wire.Remark) {
+// Note records a log line, a response or a request.
+func Note(w *Witness, r wire.Remark) {
 	if w == nil {
 		return
 	}

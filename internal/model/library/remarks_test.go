@@ -11,7 +11,7 @@ import (
 )
 
 func remarks(kind wire.RemarkKind, text string) step {
-	return func(w *Witness) { w.Remarked(wire.Remark{Kind: kind, Node: 1, Text: text}) }
+	return func(w *Witness) { Note(w, wire.Remark{Kind: kind, Node: 1, Text: text}) }
 }
 
 func logs(line string) step { return remarks(wire.Logged, line) }
@@ -120,11 +120,11 @@ func TestVetoNeedsDifferentConfigurations(t *testing.T) {
 func TestEffectLastsUntilTheNodeReplicates(t *testing.T) {
 	w := hashicorp.NewWitness(3)
 	f := failure.Fields{Node: 1}
-	_, known := w.Effect("progress", "follower-rejects", &f)
+	_, known := EffectOf(w, "progress", "follower-rejects", &f)
 	require.False(t, known)
 
 	all(accepts(25, 3), thrice(lacks(0)))(w)
-	effect, known := w.Effect("progress", "follower-rejects", &f)
+	effect, known := EffectOf(w, "progress", "follower-rejects", &f)
 	require.True(t, known)
 	all(handles(2, message(wire.Heartbeat, 3, 0, 0), true, 0), snapshotOf(20, true), restart, lacks(20))(w)
 	w.Sent(&wire.Message{Kind: wire.AppendReply, From: 3, To: 2, Term: 3, OK: true, Request: new(appendOf(3, 25, 0))})
