@@ -50,11 +50,11 @@ func TestEditOfRaftLeadsToTheBug(t *testing.T) {
 			summary := regexp.MustCompile(`Start with .*\n  (.*) \(t=.*\n  broken rule: (.*)\n  replay: (.*)\n`).
 				FindStringSubmatch(out)
 			require.NotNil(t, summary, out)
-			failure, rule, replay := summary[1], summary[2], summary[3]
+			check, _, _ := strings.Cut(summary[1], ": ")
+			rule, replay := summary[2], summary[3]
 			require.Contains(t, rule, c.rule)
-			for _, dir := range []string{"..", "../raft"} {
-				require.Contains(t, strings.Join(strings.Fields(fail(dir, replay)), " "), failure)
-			}
+			require.Contains(t, fail("..", replay), "\nFAIL: "+check+"/")
+			require.Contains(t, strings.Join(strings.Fields(fail("../raft", replay+" --details")), " "), summary[1])
 		})
 	}
 }
