@@ -34,7 +34,7 @@ func openProtobuf(t *testing.T, lines, omitted string, flags ...string) *subject
 }
 
 func TestProtobufDoesNotDependOnURLs(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.All)
 	t.Parallel()
 	for name, c := range map[string]struct{ flag, lines string }{
 		"pre-votes reuse a message":  {"-quirk=prevote", ""},
