@@ -45,15 +45,15 @@ func (p *Play) measureUnforced() {
 // freeToElect reports whether the nodes that can reach any other node form a quorum, and are free of faults.
 func (p *Play) freeToElect() bool {
 	running := p.Watch.Running()
-	var present []raft.NodeID
+	present := make([]raft.NodeID, 0, len(running))
 	for _, n := range running {
 		linked := func(o *observe.Node) bool { return o != n && (p.delivers(n.ID, o.ID) || p.delivers(o.ID, n.ID)) }
 		if len(running) == 1 || slices.ContainsFunc(running, linked) {
 			present = append(present, n.ID)
 		}
 	}
-	for _, a := range present {
-		if slices.ContainsFunc(present, func(b raft.NodeID) bool { return !p.talk(a, b) }) {
+	for i, a := range present {
+		if slices.ContainsFunc(present[:i], func(b raft.NodeID) bool { return !p.talk(a, b) }) {
 			return false
 		}
 	}
