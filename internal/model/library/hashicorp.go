@@ -213,7 +213,7 @@ func entryAfterSnapshot(w *Witness, id string, f *failure.Fields) (string, bool)
 		}
 		if w.Stranded(follower) {
 			return fmt.Sprintf("%v is configured to compact its log before the leader, and rejected %d appends that "+
-				"begin at index 1", follower, n.rejectedFirst), !n.storeFailed || !w.logsCompactions
+				"begin at index 1", follower, n.rejectedFirst), !n.storeFailed || !w.logsCompactions && !n.writeFailed
 		}
 		if n.rejectedFirst >= repeated {
 			return fmt.Sprintf("%v has had entries up to %d, and rejected %d appends that begin at index 1",

@@ -56,7 +56,7 @@ func TestLoggedCompactionRulesOutTheLogStore(t *testing.T) {
 	early := func(w *Witness) { w.CompactsEarly(1) }
 	requireLabel(t, "entry-after-snapshot", "progress/follower-rejects", failure.Fields{},
 		[]step{all(early, snapshotOf(5, true), has, lacks(21), thrice(lacks(0)))},
-		all(early, has, compacts, lacks(21), thrice(lacks(0))))
+		all(early, has, compacts, lacks(21), thrice(lacks(0))), all(early, has, cannotWrite, thrice(lacks(0))))
 }
 
 func TestUnopenedSnapshotMustBeOlderThanTheNodesOwn(t *testing.T) {

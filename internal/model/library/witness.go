@@ -61,7 +61,8 @@ type node struct {
 	// snapshot has taken its place. committed is the highest acknowledged entry that the node knows to be committed.
 	dropped, committed int64
 	// storeFailed is set from a rejection that a correct log store does not cause, until the node accepts entries.
-	storeFailed bool
+	// writeFailed is set too if the append continued the node's log, so that no unlogged compaction can explain it.
+	storeFailed, writeFailed bool
 	// replicated is when it last acknowledged entries, or had them acknowledged.
 	replicated    uint64
 	configuration configuration
@@ -380,6 +381,7 @@ func (n *node) replied(m *wire.Message, now uint64) {
 		if current && !m.OK {
 			n.term(q.Term).rejected = true
 			n.storeFailed = n.storeFailed || n.shouldAccept(m)
+			n.writeFailed = n.writeFailed || !m.Mismatch && q.Index >= m.LastIndex
 		}
 	}
 }
@@ -402,6 +404,7 @@ func (n *node) appended(m *wire.Message, current bool) {
 		}
 		n.snapshot, n.refused, n.rejectedFirst = snapshot{}, snapshot{}, 0
 		n.storeFailed = n.storeFailed && len(q.Entries) == 0
+		n.writeFailed = n.writeFailed && n.storeFailed
 		n.unopened, n.committed = 0, max(n.committed, min(q.Commit, q.End()))
 		n.reach = max(n.reach, q.End())
 		if last := len(q.Entries) - 1; last >= 0 && q.Entries[last].Term > n.reachTerm { // it replaces any older suffix
