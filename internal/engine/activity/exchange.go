@@ -25,6 +25,8 @@ type Exchange struct {
 	snapshot                     raft.Index
 	// shared is set if another leader has had a part in the exchange.
 	shared bool
+	// inARow counts its messages since the follower has last accepted entries.
+	inARow int
 }
 
 // Rejection describes a rejected append, as far as the messages show it. Unknown numbers are 0.
@@ -50,6 +52,9 @@ func (e *Exchange) RepeatsAfter(t time.Duration) bool {
 	return max(e.Rejections, e.snapshots) >= repetitions && e.At > t
 }
 
+// Unbroken reports whether the exchange has repeated since the follower last accepted entries.
+func (e *Exchange) Unbroken() bool { return e.inARow >= repetitions }
+
 // Sent notes a message. Appends and their acknowledgements may be left out. acknowledged is an index up to which the
 // sender's log is known to match its leader's.
 func (m *Monitor) Sent(w *wire.Message, acknowledged raft.Index) {
@@ -62,6 +67,8 @@ func (m *Monitor) Sent(w *wire.Message, acknowledged raft.Index) {
 		t.campaigned = t.campaigned || w.From == t.to
 	case w.Kind == wire.AppendReply && refuses:
 		m.noteRejection(w, acknowledged)
+	case w.Kind == wire.AppendReply && (w.Request == nil || len(w.Request.Entries) > 0):
+		m.Exchange(w.From).inARow = 0
 	case w.Kind == wire.Snapshot:
 		index := raft.Index(max(w.Index, 0))
 		if w.From == m.leader {
@@ -80,6 +87,7 @@ func (m *Monitor) continueExchange(leader, follower raft.NodeID) *Exchange {
 	e := m.Exchange(follower)
 	e.shared = e.shared || e.Leader != raft.None && e.Leader != leader
 	e.Leader, e.Follower, e.At = leader, follower, m.world.Now()
+	e.inARow++
 	return e
 }
 

@@ -17,8 +17,9 @@ func Repeating(w *Watch, id raft.NodeID) *activity.Exchange {
 	if !w.nodes[id].Up || !e.RepeatsAfter(w.world.Now()-recentTimeouts*w.Scenario.Cluster.ElectionTimeout.Max) {
 		return nil
 	}
-	// A follower that lacks nothing may still reject heartbeats or late appends.
-	if has, due := (activityView{w}).Replicated(e.Leader, id); due > 0 && has == due {
+	// A follower that lacks nothing may still reject heartbeats or late appends. If the positions are hidden, only its
+	// acknowledgements show that it has caught up.
+	if has, due := (activityView{w}).Replicated(e.Leader, id); has == due && (due > 0 || !e.Unbroken()) {
 		return nil
 	}
 	return e

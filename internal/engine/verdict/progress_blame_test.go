@@ -51,3 +51,48 @@ func TestSnapshotIsNotBlamedOnceTheLeaderBacksUp(t *testing.T) {
 	requireStall(t, r, "follower-needs-snapshot")
 	require.Contains(t, r.Detail, "replies that it has not installed it")
 }
+
+const threeNodes = "duration: 100ms\norigin: fuzz\nexpect: {always: [monotonic]}"
+
+// besideSilence has n2 accept one append, and n3 get all later ones: first those up to entry 25, and then next.
+func besideSilence(next func(now time.Duration) []exchange) scenarios.Options {
+	return exchanging(func(now time.Duration) []exchange {
+		if now <= 2*time.Millisecond {
+			return []exchange{{wire.Append, 24, true}}
+		}
+		return next(now)
+	}, func(now time.Duration, m *wire.Message) {
+		if now > time.Millisecond {
+			m.To = 3
+		}
+		if m.Index == 0 {
+			m.LogTerm = 0
+		}
+	})
+}
+
+func TestLibraryBugAtOneFollowerHidesNoOtherStall(t *testing.T) {
+	run := func(shape string) scenarios.Result {
+		o := besideSilence(func(time.Duration) []exchange {
+			return []exchange{{wire.Append, 30, false}, {wire.Append, 0, false}}
+		})
+		r := scenariotest.Play(t, threeNodes+shape, o)
+		requireStall(t, r, "not-following")
+		require.Equal(t, raft.NodeID(2), r.Fields.Node)
+		require.Empty(t, r.Fields.LibraryBug)
+		return r
+	}
+	usual, stranded := run(""), run("\nshape: {node: n3, traits: [compacts-early]}")
+	require.GreaterOrEqual(t, stranded.Virtual, usual.Virtual, "n2 gets the whole bound")
+}
+
+func TestFollowerWithHiddenPositionIsNotBlamedOnceItAccepts(t *testing.T) {
+	for accepts, want := range map[bool]raft.NodeID{true: 2, false: 3} {
+		o := besideSilence(func(time.Duration) []exchange {
+			return []exchange{{wire.Append, 30, false}, {wire.Append, 24, accepts}}
+		})
+		o.Subject.Declared.MaxVoters = 3 // the messages then do not show how much a node is due
+		r := scenariotest.Play(t, threeNodes, o)
+		require.Equal(t, want, r.Fields.Node, r.Line())
+	}
+}
