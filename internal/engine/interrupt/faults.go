@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/linux/fileop"
 	"raftsim/internal/model/capability"
@@ -194,7 +195,10 @@ func showLoadedState(x *sweepTrial) {
 	d.Until(d.Timeouts(1)+d.BootTime(), func() bool { return !d.World().Up(id) || d.Trace().Node(id).TimedOut })
 }
 
-func noteDiskError(x *sweepTrial, s *step) { x.victim = s.actor }
+func noteDiskError(x *sweepTrial, s *step) {
+	x.victim = s.actor
+	observe.DiskFailed(x.d.Watch(), s.actor)
+}
 
 // relyOnActor keeps entries from as many other followers as a majority can spare, so that the next commit depends on
 // the copy of the node whose disk has failed.

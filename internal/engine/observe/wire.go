@@ -93,6 +93,14 @@ func (ww *wireWatch) checks(k *failure.Kind) bool {
 	return (w.Invariants == nil || slices.Contains(w.Invariants, k.Check)) && !w.Subject.Capabilities().Waives(k.Check)
 }
 
+// DiskFailed records a disk error that the scenario's timeline does not announce.
+func DiskFailed(w *Watch, id raft.NodeID) {
+	if w.wire != nil {
+		check.DiskFailed(w.wire.check, id)
+		w.wire.groups.DiskFailed(id)
+	}
+}
+
 // observes reports whether decoding is on and the message passes between two nodes of the scenario.
 func (ww *wireWatch) observes(m *wire.Message) bool {
 	known := func(id raft.NodeID) bool { return id != raft.None && id < raft.NodeID(len(ww.nodes)) }

@@ -282,6 +282,13 @@ func TestRules(t *testing.T) {
 			c.restart(2)
 			c.send(answer(c.pass(appends(1, 2, 1, 2, 1, 2, 1)), false))
 		}},
+		{"rejection after a disk error of an earlier boot", "entry-forgotten", func(c *cluster, bug bool) {
+			c.replicated()
+			DiskFailed(c.Checker, 2)
+			c.restart(2)
+			DiskFailed(c.Checker, raft.NodeID(pick(bug, 3, 2)))
+			c.send(answer(c.pass(appends(1, 2, 1, 2, 1, 2, 1)), false))
+		}},
 		{"rejection that may be due to the term", "entry-forgotten", func(c *cluster, bug bool) {
 			c.replicated()
 			c.restart(2)

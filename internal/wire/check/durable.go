@@ -97,7 +97,13 @@ func (c *Checker) rejectionProvesLoss(n *node, m *wire.Message, term, prev int64
 	}
 	empty := q != nil && len(q.Entries) == 0
 	return prev > 0 && prev >= compactable && n.promised.term >= term &&
-		(empty && n.acceptsEmpty || !empty && !c.FaultyDisks)
+		(empty && n.acceptsEmpty || !empty && !c.FaultyDisks && !n.diskFailed)
+}
+
+// DiskFailed records that a file operation of a node has failed. It may then refuse entries until it restarts.
+func DiskFailed(c *Checker, id raft.NodeID) {
+	c.recording.add(func(c *Checker) { DiskFailed(c, id) })
+	c.node(id).diskFailed = true
 }
 
 // committableBy returns the highest index that a node may have committed as a leader.

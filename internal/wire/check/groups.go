@@ -78,6 +78,14 @@ func (gs *Groups) List() (list []Group) {
 // Checker returns the checker of a group.
 func (gs *Groups) Checker(name string) *Checker { return gs.group(name).Checker }
 
+// DiskFailed is the function of that name for every group. A later group may refuse entries at any node.
+func (gs *Groups) DiskFailed(id raft.NodeID) {
+	gs.config.FaultyDisks = true
+	for _, g := range gs.all {
+		DiskFailed(g.Checker, id)
+	}
+}
+
 // Sent is [Checker.Sent] for the message's group.
 func (gs *Groups) Sent(event uint64, m *wire.Message) {
 	g := gs.group(m.Group)

@@ -43,6 +43,8 @@ type node struct {
 	// boot counts restarts, the latest in the event restarted. disk counts wipes and rollbacks.
 	boot, disk int
 	restarted  uint64
+	// diskFailed is set if a file operation has failed in this boot.
+	diskFailed bool
 	// campaigned and led are the highest terms in which the node asked for votes and acted as leader.
 	campaigned, led int64
 	// won is the latest term in which it did both.
@@ -64,7 +66,7 @@ type node struct {
 
 func (n *node) restart(event uint64) {
 	n.boot++
-	n.restarted = event
+	n.restarted, n.diskFailed = event, false
 	n.shown = n.shown[:0]
 	n.holdings = slices.DeleteFunc(n.holdings, func(h holding) bool { return h.volatile })
 	n.inbox.restart()
