@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/operator"
 	"raftsim/raft"
 )
 
@@ -24,6 +25,10 @@ func replaceWaitingEntries(d *situation.Tester) {
 	const slack, replacements = 2 * time.Second, 8
 	old := d.Settle()
 	if old == raft.None {
+		return
+	}
+	if !hostChecked(d, old, failure.HandlerStuck) {
+		d.Cannot("the clerk calls from other goroutines, so it may have stopped waiting for a handler", replacedRequest)
 		return
 	}
 	rest := d.Others(old)
@@ -48,7 +53,7 @@ func replaceWaitingEntries(d *situation.Tester) {
 	}
 }
 
-// overwriteOneKey makes enough writes for a snapshot to exceed its limit if it keeps two bytes of each.
+// overwriteOneKey makes enough writes for a snapshot to exceed its limit if it keeps three bytes of each.
 func (t *snapshotTest) overwriteOneKey(d *situation.Tester) {
 	const writes = 300
 	leader := t.Converge()
@@ -57,7 +62,17 @@ func (t *snapshotTest) overwriteOneKey(d *situation.Tester) {
 			return
 		}
 	}
+	if !hostChecked(d, leader, failure.SnapshotGrows) {
+		d.Cannot("the service took too few snapshots during the series, or got other calls", overwrittenKey)
+		return
+	}
 	d.Saw(overwrittenKey, 1)
+}
+
+// hostChecked reports whether the host of a running node has applied its check for a failure.
+func hostChecked(d *situation.Tester, id raft.NodeID, kind *failure.Kind) bool {
+	host, ok := d.World().Process(id).(operator.Monitored)
+	return ok && host.Checked(kind.Code) > 0
 }
 
 // The requirements of these situations.

@@ -69,6 +69,9 @@ func (m *monitor) check(node raft.NodeID, line string, faults *fault.Record) err
 	if text, ok := strings.CutPrefix(line, "limit: "); ok {
 		return errors.New(text)
 	}
+	if code, ok := strings.CutPrefix(line, "checked for "); ok {
+		return server.Checked(code)
+	}
 	if found := cmp.Or(m.checkRaft(node, report(line), faults), m.checkService(node, report(line), faults)); found != nil {
 		return found
 	}

@@ -189,6 +189,10 @@ func TestCourseAssertions(t *testing.T) {
 			"c.seq++", "c.seq++; first := c.next",
 			"c.next++", `c.next++; if c.next > first+10 { return Reply{Err: "ErrWrongLeader"} }`,
 		}},
+		"a record of each request, with two calls for a write": {plain, "snapshot-recovery", "snapshot-grows", []string{
+			"state.Latest[q.Clerk]", "state.Latest[q.Clerk<<16+q.Seq]",
+			`{ c.do(Request{Verb: "put"`, `{ c.Get(key); c.do(Request{Verb: "put"`,
+		}},
 		"a record of each request": {plain, "snapshot-recovery", "snapshot-grows", []string{
 			"state.Latest[q.Clerk]", "state.Latest[q.Clerk<<16+q.Seq]",
 		}},
@@ -206,4 +210,18 @@ func TestCourseAssertions(t *testing.T) {
 			require.NotContains(t, output, "no new election")
 		})
 	}
+}
+
+func TestUncheckedHandlersAndSnapshotsAreGaps(t *testing.T) {
+	tier.Require(t, tier.All)
+	raftsim := buildCommand(t)
+	run := func(edits ...string) string {
+		const line = "run --details --seed 1 rules/writes-once rules/snapshot-recovery"
+		return raftsim(t, 0, layouts["6.5840"].writeService(t, edits...), line)
+	}
+	const handlers, snapshots = "the clerk calls from other goroutines", "or got other calls"
+	require.NotRegexp(t, handlers+"|"+snapshots, run())
+	output := run(clerkWithTimeout...)
+	require.Contains(t, output, handlers)
+	require.NotContains(t, output, snapshots)
 }

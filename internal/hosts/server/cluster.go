@@ -95,6 +95,7 @@ type cluster struct {
 	lastSender sim.ClientID
 	// lastNumber is the latest value of {number}.
 	lastNumber int64
+	checked    map[Checked]int
 
 	// decoder and tap are nil unless messages are decoded. The start-up check has no tap.
 	decoder *tap.Decoder
@@ -124,6 +125,7 @@ func (c *cluster) number() int64 {
 func newCluster() *cluster {
 	c := &cluster{
 		matched: map[raft.Role]bool{}, listeners: map[uint16]netip.Addr{}, records: map[*serverfile.Placement]*hostRecord{},
+		checked: map[Checked]int{},
 	}
 	for i := range c.members {
 		c.members[i] = member{id: raft.NodeID(i + 1), disk: raft.FirstIncarnation}

@@ -6,17 +6,28 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
+	"raftsim/internal/model/operator"
 	"raftsim/raft"
 )
 
 // Monitor checks the output of all nodes in one run, line by line. A [*failure.Error] halts the node, a [Warning]
-// is added to the result, and any other error aborts the run. faults is the run's record.
+// is added to the result, a [Checked] is counted, and any other error aborts the run. faults is the run's record.
 type Monitor func(node raft.NodeID, line string, faults *fault.Record) error
 
 // Warning is a finding of a [Monitor] that does not fail the run.
 type Warning string
 
 func (w Warning) Error() string { return string(w) }
+
+// Checked is the failure code of a check that a [Monitor] has applied without a finding.
+type Checked string
+
+func (c Checked) Error() string { return "checked for " + string(c) }
+
+var _ operator.Monitored = (*node)(nil)
+
+// Checked implements [operator.Monitored].
+func (n *node) Checked(code string) int { return n.cluster.checked[Checked(code)] }
 
 // generated is the state of a server file that another host has written for a program of its own.
 type generated struct {
@@ -45,8 +56,11 @@ func (n *node) monitorLine(line string) {
 	monitor := n.env.Shared(key{}, func() any { return g.newMonitor() }).(Monitor)
 	err := monitor(n.id, line, n.env.World().Faults())
 	found, isFailure := errors.AsType[*failure.Error](err)
+	code, isCheck := errors.AsType[Checked](err)
 	switch {
 	case err == nil:
+	case isCheck:
+		n.cluster.checked[code]++
 	case errors.As(err, new(Warning)):
 		n.machine.Warn(err.Error())
 	case !isFailure:

@@ -16,6 +16,12 @@ type Metered interface {
 	Work() int64
 }
 
+// Monitored is a node whose host has checks of its own, which apply only to some programs or at some times.
+type Monitored interface {
+	// Checked returns how often the check for a failure code has been applied in this run, at any node.
+	Checked(code string) int
+}
+
 // Aborter is a node whose runtime may keep the process alive after a panic or an uncaught exception.
 type Aborter interface {
 	// AbortedAfterDiskError reports whether that has happened since a disk error of this boot, and not by accident.

@@ -3,6 +3,7 @@ package main
 import (
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	labrpc "LAB/labrpc"
@@ -30,6 +31,8 @@ type clerk struct {
 	lingers bool
 	// offlineUntil ends a period in which all requests are lost.
 	offlineUntil time.Time
+	// served counts its calls to this node's server.
+	served atomic.Int64
 
 	mu sync.Mutex
 	attempts
@@ -111,6 +114,9 @@ func (c *clerk) call(server int, request string) (reply string, ok bool) {
 	}
 	if backsOff {
 		return "", false
+	}
+	if server == c.s.me {
+		c.served.Add(1)
 	}
 	answer, ok := c.s.deliver(server, request, awaited)
 	c.count(server, answer.Leads, ok && !lost)

@@ -14,8 +14,8 @@ type series struct {
 	clerk *clerk
 	key   string
 	term  int
-	// served is the server's count of calls after the latest write, and shrinks the disk's count after the first.
-	served, shrinks int64
+	// others counts the server's calls from other clerks, and shrinks the disk's compactions, at the first write.
+	others, shrinks int64
 	// first is the size of a snapshot that includes the first write, or 0. writes counts those since.
 	first, writes int
 }
@@ -24,19 +24,22 @@ type series struct {
 func (s *service) noteWrite(c *clerk, op operation, term int) {
 	// The course's test has 400 short writes. The first compaction of a series may have begun before it.
 	const maxWrites, maxValue, compactions, reportEvery = 400, 16, 2, 10
+	const enoughWrites = 200 // to exceed the limit with three bytes of each
 	w := &s.growth
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	served, shrinks := s.served.Load(), s.disk.shrinks.Load()
-	continues := w.clerk == c && w.key == op.key && w.term == term && w.served+1 == served
-	w.served = served
+	others, shrinks := s.served.Load()-c.served.Load(), s.disk.shrinks.Load()
+	continues := w.clerk == c && w.key == op.key && w.term == term && w.others == others
 	switch {
 	case !continues, op.verb != "put", len(op.value) > maxValue, w.writes == maxWrites:
-		w.series = series{clerk: c, key: op.key, term: term, served: served, shrinks: shrinks}
+		w.series = series{clerk: c, key: op.key, term: term, others: others, shrinks: shrinks}
 	case w.first > 0:
 		w.writes++
 		if w.writes%reportEvery == 0 {
 			report("snapshot went from %d to %d bytes in %d writes of %q", w.first, s.persister.SnapshotSize(), w.writes, w.key)
+		}
+		if w.writes == enoughWrites {
+			report("checked for snapshot-grows")
 		}
 	case shrinks >= w.shrinks+compactions:
 		w.first = s.persister.SnapshotSize()

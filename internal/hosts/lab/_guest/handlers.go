@@ -15,6 +15,7 @@ import (
 // earlier handler.
 type handlerWatch struct {
 	clock *watchdog
+	first sync.Once
 
 	mu      sync.Mutex
 	waiting []*handler
@@ -39,6 +40,7 @@ type handler struct {
 
 // run calls serve as the body of a handler.
 func (w *handlerWatch) run(h *handler, serve func()) {
+	w.first.Do(func() { report("checked for handler-stuck") })
 	w.mu.Lock()
 	h.goroutine, w.waiting = goroutineID(), append(w.waiting, h)
 	w.mu.Unlock()
