@@ -76,6 +76,7 @@ func resolveDoubts(d *Driver, try int) bool {
 		took, known := effectInLog(d, leader, r)
 		if !known && ended && len(doubts) == 1 && try == 0 {
 			took, known = effectOnQuorum(d, leader, r.Change)
+			known = known && (took || !timeline.MayBePassedOn(r.Change))
 		}
 		// A leader may replicate to a joiner for a while before it appends the change.
 		if known && (took || r.Change.Step != operator.Voter || !mayStillGainVote(d, leader, r.Change)) {

@@ -69,6 +69,12 @@ func (r *Request) Confirmed() bool { return r.confirmed }
 // InFlight reports whether the node that was asked has yet to answer.
 func (r *Request) InFlight() bool { return r.inFlight && r.reachable() }
 
+// MayBePassedOn reports whether a request can still take effect under another leader. A leader that is asked to leave
+// may step down instead of appending an entry, and then keep asking its successors until it restarts.
+func MayBePassedOn(r *Request) bool {
+	return r.Target == r.At && r.Step == operator.NonMember && r.reachable()
+}
+
 func (r *Request) reachable() bool { return r.p.World.Up(r.At) && r.p.World.Boots(r.At) == r.boot }
 
 func (r *Request) standing() operator.Standing {
