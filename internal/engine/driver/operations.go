@@ -83,6 +83,20 @@ type membership struct {
 // Ask asks a node once for an operation, and does not wait. A server that joins again gets an empty disk, unless it is
 // declared to tolerate the reuse of its ID.
 func (d *Driver) Ask(op Operation, at, target raft.NodeID) *Request {
+	return d.ask(op, at, target, d.WipesJoiners())
+}
+
+// WipesJoiners reports whether [Driver.Ask] erases the disk of a node that joins again.
+func (d *Driver) WipesJoiners() bool {
+	return d.watch.Capabilities().Has(capability.Operated) && !d.Subject.Survives(subject.FaultReusedID)
+}
+
+// AskToResume asks for the join of a node that has never been a member, and leaves its disk alone.
+func (d *Driver) AskToResume(at, target raft.NodeID) *Request {
+	return d.ask(OpJoin, at, target, false)
+}
+
+func (d *Driver) ask(op Operation, at, target raft.NodeID, wipes bool) *Request {
 	r := &Request{Confirmed: func() bool { return false }, From: d.trace.Mark()}
 	if d.over || at == raft.None || target == raft.None || !d.world.Up(at) {
 		return r
@@ -106,7 +120,7 @@ func (d *Driver) Ask(op Operation, at, target raft.NodeID) *Request {
 	case OpJoin, OpPromote:
 	}
 	if op != OpRemove && slices.Contains(nonMembers(d), target) {
-		if d.watch.Capabilities().Has(capability.Operated) && !d.Subject.Survives(subject.FaultReusedID) {
+		if wipes {
 			d.Wipe(target)
 		}
 		d.Pace(EvenClock, target)

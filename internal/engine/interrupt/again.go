@@ -8,13 +8,13 @@ import (
 
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/probe"
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/failure"
 	"raftsim/internal/linux/fileop"
-	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
@@ -91,6 +91,10 @@ func (x *sweepTrial) requestOpen() bool {
 func finishRequest(x *sweepTrial) {
 	d, asked := x.d, x.asked
 	asked.closed = true
+	stuck := x.resumeJoin()
+	if x.probed || x.abandoned {
+		return
+	}
 	if asked.op != driver.OpTransfer && x.Backlog == 0 && d.Leader() != x.leader {
 		d.Lead(x.leader) // it may remember the first request
 	}
@@ -109,12 +113,44 @@ func finishRequest(x *sweepTrial) {
 			leader = x.leader // a leader need not remove itself
 		}
 		x.probed = x.repeatAt(leader, about)
+		if x.probed && stuck {
+			observe.Warn(d.Watch(), joinNotResumed, failure.Fields{Node: x.leader, Peer: about})
+		}
 		if x.probed || x.abandoned {
 			return
 		}
 	}
 	d.Recover()
 	x.giveUpRequest()
+}
+
+var joinNotResumed = failure.Define(failure.Kind{
+	Check: script.Progress, Code: "join-not-resumed", About: failure.Votes,
+	Detail: "the catch-up of the joiner {peer} was interrupted, and the leader {node} completed no further request " +
+		"to add it until the disk of {peer} was erased",
+	Rule: "a leader aborts a catch-up that makes no progress, so that the join can be tried again (dissertation §4.2.1)",
+})
+
+// resumeJoin repeats a join that was interrupted in its catch-up, before an empty disk can repair it. The leader has
+// stayed and has not added the node, so no lost entry has given it an identity. It reports whether the join is stuck.
+func (x *sweepTrial) resumeJoin() (stuck bool) {
+	d, id := x.d, x.asked.about
+	contacts := func(e *trace.Event) bool { return e.Leads(x.leader) && e.To == id }
+	if x.asked.op != driver.OpJoin || !d.WipesJoiners() || d.Subject.Has(subject.Learners) ||
+		d.Trace().First(x.asked.From, contacts) == nil {
+		return false
+	}
+	for range 2 { // the leader may refuse a request until the first catch-up has timed out
+		if !x.keptLeader() || !d.World().Up(id) {
+			return false
+		}
+		d.Until(max(d.Timeouts(driver.SilenceTimeouts), operatorPatience), d.AskToResume(x.leader, id).Confirmed)
+		x.probed = x.resolveMembers() && d.Watch().Members.Voter(id)
+		if x.probed || x.abandoned {
+			return false
+		}
+	}
+	return x.keptLeader() && !d.CutShort()
 }
 
 // repeatAt makes the activity's request at a leader, and reports whether it was completed.
@@ -159,53 +195,6 @@ func (x *sweepTrial) resolveMembers() bool {
 	x.missed("the cluster did not show whether its members had changed")
 	x.abandoned = true
 	return false
-}
-
-// ignores reports whether a request gets neither a result nor a refusal. An error that leaves the outcome open counts
-// as a refusal if it comes too early to be a timeout.
-func ignores(d *driver.Driver, call *workload.Call) bool {
-	d.Finish(d.Timeouts(2), call)
-	if call.Done {
-		return false
-	}
-	d.Finish(d.Timeouts(driver.Patience), call)
-	return !d.Over() && !call.Refused && (!call.Done || call.Unknown)
-}
-
-// keepsIgnoring reports whether requests are ignored for as long as a connection may back off, while a node keeps
-// leading all others in one term.
-func keepsIgnoring(d *driver.Driver, leader raft.NodeID, request func() *workload.Call) bool {
-	term, end := d.Watch().Node(leader).Seen.Term, d.World().Now()+d.Timeouts(driver.SilenceTimeouts)
-	for !d.Over() && ignores(d, request()) && d.Leader() == leader && d.Watch().Node(leader).Seen.Term == term {
-		if d.World().Now() >= end {
-			return true
-		}
-	}
-	return false
-}
-
-var followerIgnoresReads = failure.Define(failure.Kind{
-	Check: script.Progress, Code: "follower-ignores-reads", About: failure.Votes,
-	Detail: "{node} followed {peer} in an idle cluster, and neither served nor refused a read for {duration}, " +
-		"although it answered a write and {peer} served a read",
-	Summary: "{node} leaves reads unanswered while it follows {peer}",
-})
-
-// readAtIdleFollower requires a follower to serve or refuse a read, unless it ignores all clients.
-func readAtIdleFollower(x *sweepTrial) {
-	d, leader := x.d, x.d.Leader()
-	followers := nodeset.Without(d.Running(), leader)
-	if leader == raft.None || len(followers) == 0 || !d.Watch().Capabilities().Has(capability.FreshReads) {
-		return
-	}
-	id := followers[max(slices.Index(followers, x.target), 0)]
-	read := func() *workload.Call { return d.Clients().Get(id, driver.ContestedKey, d.Timeouts(driver.Patience)) }
-	x.probed = true
-	if keepsIgnoring(d, leader, read) && d.Finish(d.Timeouts(2), d.ReadContested(leader)) > 0 &&
-		!ignores(d, d.Put(id)) && d.Followed(leader, nodeset.Just(id)) {
-		d.FailAfterWait(followerIgnoresReads, failure.Fields{Node: id, Peer: leader,
-			Duration: d.Timeouts(driver.SilenceTimeouts)})
-	}
 }
 
 var stuckAfterDiskError = failure.Define(failure.Kind{

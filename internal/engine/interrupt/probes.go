@@ -105,6 +105,7 @@ func sweepProbes() []sweepProbe {
 		{"lone requests", func(x *sweepTrial) bool { return x.Backlog == 0 }, sendLoneRequests},
 		{"overlapping writes", (*sweepTrial).delaysThreads, overlapWrites},
 		{"a read at an idle follower", func(x *sweepTrial) bool { return x.activity.reads }, readAtIdleFollower},
+		{"a write at each follower", (*sweepTrial).comparesFollowers, askEachFollower},
 		{again, func(x *sweepTrial) bool { return x.requestOpen() && x.keptLeader() }, finishRequest},
 		{probeLeaders, always, letAllLead},
 		{again, func(x *sweepTrial) bool { return x.requestOpen() && x.Backlog == 0 }, finishRequest},
