@@ -88,7 +88,8 @@ func (f File) checkThresholds(r *Result, o *Options) {
 		if i < 0 || r.Obligations[i].State != obligation.Shown {
 			continue
 		}
-		if load := compaction.Until(o.Canceled, rule.Snapshots, o.Subject, f.faults).Load; load.Writes == 0 {
+		load := compaction.Until(o.Canceled, rule.Snapshots, o.Subject, f.faults).Load
+		if load.Writes == 0 || load.Requested {
 			r.Obligations[i].Miss("no node was seen to take a snapshot at its threshold",
 				"check that {snapshot_every} sets a number of entries")
 		}

@@ -250,6 +250,7 @@ func addExpectations(examples map[string]string) {
 		{"snapshot_writes", "audit: all<<|, snapshot_writes: 31>>"},
 		{"snapshot_value_size", "rule: snapshot-recovery, snapshot_writes: 20<<|, snapshot_value_size: 2KiB>>"},
 		{"snapshot_idle", "rule: snapshot-recovery, snapshot_writes: 20<<|, snapshot_idle: 7s>>"},
+		{"snapshot_requested", "rule: snapshot-recovery, snapshot_writes: 20<<|, snapshot_requested: true>>"},
 		{"subject", `elections: "> 99"<<|, subject: another>>`},
 		{"of", "leader: elected, within: {terms: 1}, of: <<restart|heal>>"},
 		{"within.terms", "<<always: safety|leader: elected, within: {terms: 1}, of: restart>>"},

@@ -49,10 +49,10 @@ func Until(canceled func() error, name string, under *subject.Subject, faults fa
 	if !under.Capabilities().Has(capability.Costly | capability.Writes) {
 		return Survey{}
 	}
-	loads := cases.SnapshotLoads()
-	if name != rule.SnapshotRecovery {
-		loads = slices.DeleteFunc(loads, func(l cases.SnapshotLoad) bool { return !l.Repeatable() })
-	}
+	takesRequests := under.Has(subject.Snapshots) && faults.Allows(under, subject.FaultSnapshot)
+	loads := slices.DeleteFunc(cases.SnapshotLoads(), func(l cases.SnapshotLoad) bool {
+		return l.Requested && !takesRequests || name != rule.SnapshotRecovery && !l.Repeatable()
+	})
 	return escalate(loads, func(l cases.SnapshotLoad) outcome { return tryOnce(under, l, faults, canceled) })
 }
 
@@ -62,8 +62,11 @@ func escalate(loads []cases.SnapshotLoad, try func(cases.SnapshotLoad) outcome) 
 	overloaded := false
 	for _, load := range loads {
 		// After a load that was too much for the subject, only one of another kind is worth its cost.
-		if overloaded && load.ValueSize == 0 || load.OnlyAfterSnapshots && s.Load.Writes == 0 {
+		if overloaded && load.ValueSize == 0 && !load.Requested || load.OnlyAfterSnapshots && s.Load.Writes == 0 {
 			continue
+		}
+		if load.Requested && cmp.Or(s.Load, s.Suspect).Writes > 0 { // a request must not hide a bug at the threshold
+			break
 		}
 		o := try(load)
 		if o.Failed {
@@ -75,7 +78,8 @@ func escalate(loads []cases.SnapshotLoad, try func(cases.SnapshotLoad) outcome) 
 		if o.Sent || o.Taken && o.Opaque {
 			return s
 		}
-		if o.Reason == "" { // the cluster does not work under any load
+		// Without a reason, the cluster does not work under any load. A request shows nothing about the threshold.
+		if o.Reason == "" || load.Requested {
 			break
 		}
 		overloaded = o.Overloaded
@@ -102,9 +106,9 @@ func (s Survey) LoadOf(name string) script.SnapshotLoad {
 }
 
 // AuditWrites returns the writes that a follower has to miss in the audit of a generated scenario. bound is the
-// generator's choice, which stays if the writes must also outlast a snapshot timer.
+// generator's choice, which stays if the surveyed snapshot needed a timer or a request.
 func (s Survey) AuditWrites(cluster *script.Cluster, bound int) int {
-	if s.Load.Idle > 0 {
+	if s.Load.Idle > 0 || s.Load.Requested {
 		return max(bound, s.Load.Writes)
 	}
 	// A subject may take its threshold from the scenario.

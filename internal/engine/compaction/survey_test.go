@@ -32,16 +32,18 @@ func TestEscalation(t *testing.T) {
 	}{
 		"sent at once":  {0, outcome{Sighting: sighting{Sent: true}}, 1, 40, 100, ""},
 		"sent later":    {3, outcome{Sighting: sighting{Sent: true}}, 4, 1500, 1500, ""},
-		"never":         {99, outcome{}, 6, 0, 100, "none after 11000, or 600"},
+		"on request":    {7, outcome{Sighting: sighting{Sent: true}}, 7, 40, 100, ""},
+		"never":         {99, outcome{}, 7, 0, 100, "none after 11000, or 600"},
 		"only in files": {2, outcome{Sighting: sighting{Taken: true, Reason: "unsent"}}, 7, 200, 200, "unsent"},
 		"in files, with opaque messages": {
 			2, outcome{Sighting: sighting{Taken: true, Opaque: true, Reason: "?"}}, 3, 200, 200, "",
 		},
 		"overloaded": {
-			3, outcome{Sighting: sighting{Taken: true, Overloaded: true, Reason: "slow"}}, 5, 0, 100, "none after 200; slow",
+			3, outcome{Sighting: sighting{Taken: true, Overloaded: true, Reason: "slow"}}, 6, 0, 100, "none after 200; slow",
 		},
-		"opaque": {0, outcome{Sighting: sighting{Opaque: true, Reason: "?"}}, 6, 0, 100, "?"},
-		"failed": {3, outcome{Failed: true}, 4, 0, 1500, "none after 200"},
+		"opaque":             {0, outcome{Sighting: sighting{Opaque: true, Reason: "?"}}, 7, 0, 100, "?"},
+		"failed, but served": {3, outcome{Sighting: sighting{Reason: "?"}, Failed: true}, 6, 0, 1500, "?"},
+		"failed":             {3, outcome{Failed: true}, 4, 0, 1500, "none after 200"},
 	} {
 		loads, tried := cases.SnapshotLoads(), 0
 		s := escalate(loads, func(l cases.SnapshotLoad) outcome {

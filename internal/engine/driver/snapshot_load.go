@@ -5,7 +5,10 @@ import (
 	"time"
 
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/operator"
 	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
 	"raftsim/scenarios/subject"
 )
 
@@ -22,8 +25,8 @@ func (d *Driver) AwaitAbsence() {
 	}
 }
 
-// AwaitSnapshotTimer follows those writes with the time that the subject needs to take its snapshot. The leader may
-// change meanwhile.
+// AwaitSnapshotTimer follows those writes with the time or the request that the subject needs to take its snapshot.
+// The leader may change meanwhile.
 func (d *Driver) AwaitSnapshotTimer() {
 	if d.Load.Idle > 0 && d.Allows(subject.FaultPause) {
 		d.PauseAll(d.Load.Idle)
@@ -31,9 +34,38 @@ func (d *Driver) AwaitSnapshotTimer() {
 	} else if d.Load.Idle > 0 {
 		d.Wait(d.Load.Idle)
 	}
-	if d.Load.Writes > 0 {
+	if d.Load.Requested {
+		d.RequestSnapshots(d.Running()...)
+	}
+	if d.Load.Writes > 0 || d.Load.Requested {
 		d.Wait(d.Timeouts(2)) // as long as a load lingers
 	}
+}
+
+// LoadGap returns the reason why a subject cannot be given a load, or the zero Gap.
+func LoadGap(caps capability.Set, load script.SnapshotLoad) capability.Gap {
+	if !load.Requested {
+		return capability.Gap{}
+	}
+	return caps.Feature(subject.Snapshots)
+}
+
+// RequestSnapshots asks nodes for a snapshot, as an operator would. ended reports whether all have answered. A node may
+// refuse, so only its files or messages show a snapshot.
+func (d *Driver) RequestSnapshots(ids ...raft.NodeID) (ended func() bool) {
+	pending, actions := 0, d.Watch().Capabilities().Operator
+	for _, id := range ids {
+		switch server, operated := d.World().Process(id).(operator.Server); {
+		case d.Over() || !d.World().Up(id):
+		case !operated:
+			d.World().Compact(id)
+		case actions != nil && actions.Snapshot != "":
+			d.Note("%v runs the action %s", id, actions.Snapshot)
+			pending++
+			server.Run(actions.Snapshot, func(error) { pending-- })
+		}
+	}
+	return func() bool { return pending == 0 }
 }
 
 // PauseAll lets time pass at no cost. The nodes stay paused.

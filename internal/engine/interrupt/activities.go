@@ -101,7 +101,7 @@ func (a *sweepActivity) gap(under *subject.Subject, caps capability.Set, want sc
 	case a.bootstraps && (caps.Cluster.Founder != 0 || caps.Commands != nil):
 		return capability.Gap{Reason: "the cluster is set up by requests that no node would repeat after a fault"}
 	}
-	return capability.Gap{}
+	return driver.LoadGap(caps, want.Load)
 }
 
 // followedSince returns a condition that holds once a node has accepted the whole log of the current leader. If no
@@ -235,6 +235,12 @@ func startCompaction(x *sweepTrial) func() bool {
 	if d.Load.Idle > 0 && x.until(d.Timeouts(driver.Patience), x.written) && x.hit == nil {
 		d.PauseAll(d.Load.Idle)
 		d.Resume(d.Voters()...)
+	}
+	if d.Load.Requested && x.until(d.Timeouts(driver.Patience), x.written) && x.hit == nil {
+		for _, w := range watches {
+			w.Poll() // a file must be seen at its full size, before it shrinks
+		}
+		d.RequestSnapshots(x.leader, x.target)
 	}
 	polled, compacted := d.World().Now(), 0
 	return func() bool {

@@ -87,7 +87,7 @@ func (l *bulkLoad) outOfReach(began int64) bool {
 	return true
 }
 
-// run makes the writes on slow disks, and then lets the idle time pass.
+// run makes the writes on slow disks, and then requests snapshots or lets the idle time pass.
 func (l *bulkLoad) run(group []raft.NodeID) {
 	d := l.r.d
 	l.group, l.indexes.after = group, logEnd(d)
@@ -104,6 +104,9 @@ func (l *bulkLoad) run(group []raft.NodeID) {
 		if !l.wave(min(l.width, max(l.Writes-l.written, 0)), max(due-(edits-len(l.edits)), 0)) || l.outOfReach(began) {
 			break
 		}
+	}
+	if l.Requested && l.problem == "" {
+		d.RequestSnapshots(group...)
 	}
 	l.linger()
 	if l.Idle > 0 && l.problem == "" {

@@ -49,12 +49,17 @@ func TryLoad(env driver.Env, want script.Rule) Sighting {
 		return Sighting{}
 	}
 	entries := a.load.indexes.last
-	if first := d.Trace().First(0, func(e *trace.Event) bool { return e.SentBy(e.From, wire.Snapshot) }); first != nil {
+	// A log may begin with a snapshot, which a leader sends when it backs up that far. The load has not caused that one.
+	ofLoad := func(e *trace.Event) bool {
+		return e != nil && e.Kind == wire.Snapshot && (!e.Has.All(wire.HasIndex) || e.Index > a.load.indexes.after)
+	}
+	if first := d.Trace().First(0, ofLoad); first != nil {
 		entries = min(entries, max(first.Index, first.Node.Led.Index)+driver.FillBatch)
 	}
 	return Sighting{
-		Sent: a.back.installed || a.back.sent != nil, Taken: a.TookSnapshot(), Opaque: a.Opaque(), Overloaded: !a.caughtUp,
-		Entries: int(entries), Reason: a.WhyNoSnapshot(), LeftBehind: a.LeftBehind() && !d.Over(),
+		Sent: a.back.installed || ofLoad(a.back.sent), Taken: a.TookSnapshot(), Opaque: a.Opaque(),
+		Overloaded: !a.caughtUp,
+		Entries:    int(entries), Reason: a.WhyNoSnapshot(), LeftBehind: a.LeftBehind() && !d.Over(),
 	}
 }
 

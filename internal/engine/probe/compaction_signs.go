@@ -76,9 +76,12 @@ func showsCompaction(before, after map[string]fileState) bool {
 	})
 }
 
-// Fill is [driver.Driver.Fill] with polls.
+// Fill is [driver.Driver.Fill] with polls, and with the request for a snapshot that the load may need.
 func (w *CompactionWatch) Fill(leader raft.NodeID, writes int) {
 	for ; writes > 0 && w.d.Fill(leader, min(writes, driver.FillBatch)); writes -= driver.FillBatch {
 		w.Poll()
+	}
+	if w.d.Load.Requested {
+		w.d.Until(w.d.Timeouts(2), w.d.RequestSnapshots(w.id))
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/failure"
 	"raftsim/internal/linux/fileop"
-	"raftsim/internal/model/operator"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
 	"raftsim/raft"
@@ -142,12 +141,8 @@ func restartAndAsk(d *situation.Tester, what string, deposed bool) {
 func rewriteFiles(d *situation.Tester, id raft.NodeID) {
 	d.IsolateAll()
 	d.Pace(driver.SlowClock, id)
-	actions := d.Watch().Capabilities().Operator
-	if server, ok := d.World().Process(id).(operator.Server); ok && actions != nil && actions.Snapshot != "" && !d.Over() {
-		d.Note("%v runs the action %s", id, actions.Snapshot)
-		ended := false
-		server.Run(actions.Snapshot, func(error) { ended = true }) // a node without a leader may refuse
-		d.Until(d.Heartbeats(2), func() bool { return ended })
+	if actions := d.Watch().Capabilities().Operator; actions != nil && actions.Snapshot != "" {
+		d.Until(d.Heartbeats(2), d.RequestSnapshots(id))
 	}
 	d.Crash(id)
 	d.Restart(id)

@@ -70,6 +70,7 @@ func recoverFromSnapshots(d *situation.Tester) {
 		}
 		t.disturbChunks()
 	}
+	t.restartAtSnapshot()
 }
 
 // requireWhatIsPossible marks the situations that no seed can bring about.

@@ -50,6 +50,7 @@ func outdatedSnapshots(d *situation.Tester) {
 		outdatedTermSnapshot)
 	d.Try(snapshotOverConflict, "the deposed leader accepted no snapshot", snapshotOverTail)
 	stallAroundSnapshots(d)
+	askAfterInstall(d)
 }
 
 const (

@@ -141,7 +141,7 @@ func askCompacted(d *situation.Tester) {
 	if !d.Trace().Paired || d.PreVotes() { // the leader would not answer
 		group = nodeset.Without(group, leader)
 	}
-	compacted := writeUntilCompacted(d, leader, nodeset.Without(group, short))
+	compacted := compactVoters(d, leader, nodeset.Without(group, short))
 	if len(compacted) == 0 {
 		return
 	}
@@ -152,8 +152,22 @@ func askCompacted(d *situation.Tester) {
 	}))
 }
 
+// compactVoters is [writeUntilCompacted], and records why no node has compacted its log.
+func compactVoters(d *situation.Tester, leader raft.NodeID, ids []raft.NodeID) []raft.NodeID {
+	compacted, served := writeUntilCompacted(d, leader, ids)
+	switch {
+	case len(compacted) > 0 || !served:
+	case d.Load.Writes > 0:
+		d.Cannot("neither the files nor the messages of a voter showed a compaction", shorterAfterCompaction)
+	default:
+		d.LacksSnapshot(shorterAfterCompaction)
+	}
+	return compacted
+}
+
 // writeUntilCompacted makes one write at a time, and returns the first of some nodes to compact after one.
-func writeUntilCompacted(d *situation.Tester, leader raft.NodeID, ids []raft.NodeID) (compacted []raft.NodeID) {
+func writeUntilCompacted(d *situation.Tester, leader raft.NodeID, ids []raft.NodeID) (_ []raft.NodeID, served bool) {
+	var compacted []raft.NodeID
 	var watches []*probe.CompactionWatch
 	for _, id := range ids {
 		watches = append(watches, probe.WatchCompaction(d.Driver, id))
@@ -172,7 +186,7 @@ func writeUntilCompacted(d *situation.Tester, leader raft.NodeID, ids []raft.Nod
 	for i := 0; i < d.SnapshotWrites() && len(compacted) == 0 && d.Play.Work() < workLimit; i++ {
 		from := d.Trace().Mark()
 		if d.Finish(d.Timeouts(2), d.Put(leader)) == 0 {
-			return nil
+			return nil, false
 		}
 		d.Wait(d.Heartbeats(2)) // for the followers to learn of the commit
 		poll(from)
@@ -182,14 +196,7 @@ func writeUntilCompacted(d *situation.Tester, leader raft.NodeID, ids []raft.Nod
 		d.AwaitSnapshotTimer()
 		poll(0)
 	}
-	switch {
-	case len(compacted) > 0:
-	case d.Load.Writes > 0:
-		d.Cannot("neither the files nor the messages of a voter showed a compaction", shorterAfterCompaction)
-	default:
-		d.LacksSnapshot(shorterAfterCompaction)
-	}
-	return compacted
+	return compacted, true
 }
 
 // askWithLongerLog lets a deposed leader campaign. It must then vote for a node with a shorter log.

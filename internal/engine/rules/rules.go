@@ -2,6 +2,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 
 	"raftsim/internal/engine/driver"
@@ -37,7 +38,7 @@ func Gap(under *subject.Subject, caps capability.Set, want script.Rule) capabili
 	if driver.MayUseOwnWrites(caps, r) {
 		caps.Have |= capability.Writes
 	}
-	return caps.Rule(r)
+	return cmp.Or(caps.Rule(r), driver.LoadGap(caps, want.Load))
 }
 
 // Run tests a rule, and then lets the cluster recover.

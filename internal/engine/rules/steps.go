@@ -137,6 +137,7 @@ var steps = map[string][]string{
 		"A deposed leader gets a snapshot that conflicts with its longer log. It must discard that log.",
 		"In a lab, the reader of n3's apply channel stalls within a batch, and snapshots arrive. All must come in order.",
 		"If n3 compacts late, later entries overtake a snapshot that is newer than its own. n3 must keep their effects.",
+		"n3 votes, and installs the winner's snapshot. Before the next append, it must refuse a rival.",
 	},
 	"answer-after-commit": {
 		"The leader n1 is isolated, and clients send it writes.",
@@ -171,6 +172,7 @@ var steps = map[string][]string{
 		"The chunks arrive slowly, for longer than an election timeout. n3 must not campaign between them.",
 		"n3 restarts between two chunks, and must catch up. A lab's state is enlarged until it takes several chunks.",
 		"One clerk of a lab's service overwrites one key 300 times. The snapshots must not grow.",
+		"If the threshold is low, all nodes lose their power directly after a compaction, and must recover.",
 	},
 	"only-voters": {
 		"n4 joins as a learner, and the leader n1 reaches only n4. It must not commit a write or confirm a read.",

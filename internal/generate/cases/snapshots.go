@@ -27,7 +27,8 @@ type SnapshotLoad struct {
 
 // SnapshotLoads returns the loads in the order in which they are tried. The counts exceed the defaults of common
 // libraries: hashicorp/raft takes a snapshot after 8,192 entries and up to four minutes, and keeps 10,240 entries; the
-// example of etcd's raft takes one after 10,000, and keeps as many.
+// example of etcd's raft takes one after 10,000, and keeps as many. A request comes last, because it leaves the
+// code of the threshold untested.
 func SnapshotLoads() []SnapshotLoad {
 	const minutes, hour = 6 * time.Minute, 65 * time.Minute
 	load := func(variant string, writes, size int, idle time.Duration) SnapshotLoad {
@@ -36,6 +37,8 @@ func SnapshotLoads() []SnapshotLoad {
 	}
 	longest := load("22000-writes", 22_000, 0, minutes)
 	longest.OnlyAfterSnapshots = true
+	requested := load("", rule.FewWrites, 0, 0)
+	requested.Requested = true
 	return []SnapshotLoad{
 		load("", rule.FewWrites, 0, 0),
 		load("", rule.FewWrites, 0, minutes),
@@ -44,6 +47,7 @@ func SnapshotLoads() []SnapshotLoad {
 		load("11000-writes", 11_000, 0, minutes),
 		longest,
 		load("large-values", 600, 16<<10, hour),
+		requested,
 	}
 }
 
@@ -113,5 +117,8 @@ func (w *writer) snapshots(r *rule.Rule) {
 	}
 	if load.Idle > 0 {
 		*want += fmt.Sprint(", snapshot_idle: ", load.Idle)
+	}
+	if load.Requested {
+		*want += ", snapshot_requested: true"
 	}
 }

@@ -16,7 +16,7 @@ var (
 	windowKeys   = slices.Concat([]string{"leader", "lag"}, measureKeys, metricNames)
 	expectKeys   = slices.Concat(
 		[]string{"by", "during"}, wantKeys, []string{"within", "of", "subject"}, provokingKeys)
-	provokingKeys = append([]string{"without", "snapshot_writes", "snapshot_value_size", "snapshot_idle"}, trialKeys...)
+	provokingKeys = slices.Concat([]string{"without"}, loadKeys, trialKeys)
 )
 
 const steppedDown = "stepped-down"

@@ -19,7 +19,7 @@ func qualified(qualifier string) []string {
 		return []string{"leader"}
 	case "without", "snapshot_writes":
 		return []string{"audit", "rule", "interrupt"}
-	case "snapshot_idle":
+	case "snapshot_idle", "snapshot_requested":
 		return []string{"rule", "interrupt"}
 	}
 	if slices.Contains(trialKeys, qualifier) {

@@ -36,7 +36,12 @@ type SnapshotLoad struct {
 	Writes, ValueSize int
 	// Idle is the time that passes after the writes.
 	Idle time.Duration
+	// Requested is set if the nodes are then asked for a snapshot.
+	Requested bool
 }
+
+// loadKeys are the keys of a [SnapshotLoad].
+var loadKeys = []string{"snapshot_writes", "snapshot_value_size", "snapshot_idle", "snapshot_requested"}
 
 const (
 	// DefaultSnapshotWrites is enough for a threshold that has been lowered for tests.
@@ -86,7 +91,7 @@ func (r *reader) provocation(f fields, want pair) (Want, bool) {
 // snapshotLoad reads the load of a rule. valid is set if the rule exists.
 func (r *reader) snapshotLoad(f fields, name string, valid bool) (load SnapshotLoad, ok bool) {
 	before := len(r.errs) + r.more
-	for _, p := range f.among([]string{"snapshot_writes", "snapshot_value_size", "snapshot_idle"}) {
+	for _, p := range f.among(loadKeys) {
 		takesKey := name == rule.SnapshotRecovery ||
 			valid && rule.Named(name).Needs&rule.Compaction != 0 && p.key != "snapshot_value_size"
 		switch {
@@ -99,6 +104,8 @@ func (r *reader) snapshotLoad(f fields, name string, valid bool) (load SnapshotL
 			load.Writes, _ = r.integer(p.value, 1, mostSnapshotWrites)
 		case p.key == "snapshot_value_size":
 			load.ValueSize = r.bytes(p.value)
+		case p.key == "snapshot_requested":
+			load.Requested = r.yes(p.value)
 		default:
 			load.Idle, _ = r.time(p.value, "s", time.Millisecond)
 		}
@@ -119,6 +126,9 @@ func (w *writer) snapshotLoad(load SnapshotLoad) {
 	}
 	if load.Idle > 0 {
 		w.key(4, "snapshot_idle", load.Idle.String())
+	}
+	if load.Requested {
+		w.key(4, "snapshot_requested", "true")
 	}
 }
 

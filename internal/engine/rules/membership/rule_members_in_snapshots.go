@@ -213,6 +213,9 @@ func compactDuringChange(d *situation.Tester, approach bool) {
 	compaction := probe.WatchCompaction(d.Driver, old)
 	d.Release(replies)
 	d.Finish(d.Heartbeats(4), calls...)
+	if d.Load.Requested {
+		d.RequestSnapshots(old)
+	}
 	d.Wait(d.Heartbeats(1))
 	appended := d.Trace().First(removal.From, func(e *trace.Event) bool {
 		return e.Leads(old) &&
