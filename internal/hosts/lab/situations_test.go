@@ -47,3 +47,15 @@ func TestSnapshotsGrowUntilTheyTakeChunks(t *testing.T) {
 	output := buildCommand(t)(t, 0, dir, "run --details --seed 1 rules/snapshot-recovery")
 	require.Contains(t, output, "8 of 8 situations") // four of them need chunks
 }
+
+// The usual state fits into one chunk of this size.
+func TestStateGrowsUntilASnapshotTakesSeveralChunks(t *testing.T) {
+	tier.Require(t, tier.All)
+	raftsim := buildCommand(t)
+	run := func(code int, switches string) string {
+		dir := layouts["6.5840"].write(t, "return &Raft{n}", "largeChunks.on = true; "+switches+"return &Raft{n}")
+		return raftsim(t, code, dir, "run --details --seed 1 rules/snapshot-recovery")
+	}
+	run(0, "")
+	require.Contains(t, run(1, "strayChunkConfirmed.on = true; "), "progress/follower-")
+}

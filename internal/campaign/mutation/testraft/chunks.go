@@ -5,13 +5,17 @@ import (
 	"fmt"
 )
 
-var chunked = options.add("chunks", "a snapshot is sent in chunks, each after the reply to the previous one")
+var (
+	chunked             = options.add("chunks", "a snapshot is sent in chunks, each after the reply to the previous one")
+	largeChunks         = options.add("large-chunks", "like chunks, with 8 KiB in each")
+	strayChunkConfirmed = options.add("stray-chunk-confirmed", "a bug: a chunk that does not fit is acknowledged")
+)
 
 // chunksPerSnapshot leaves a chunk between the first and the last.
 const chunksPerSnapshot = 4
 
 func sendsChunks() bool {
-	return chunked.on || chunksMixed.on || offsetIgnored.on || firstChunkInstalls.on
+	return chunked.on || largeChunks.on || chunksMixed.on || offsetIgnored.on || firstChunkInstalls.on
 }
 
 // Chunk is a part of a snapshot's encoded data. The type is exported so that encoding/json can allocate it.
@@ -29,13 +33,21 @@ type outgoingSnapshot struct {
 }
 
 func newOutgoingSnapshot(s snapshot) (*outgoingSnapshot, error) {
-	encoded, err := json.Marshal(s.Data)
+	values := map[string][]byte{} // a lab's snapshot is binary, which a JSON string would corrupt
+	for key, value := range s.Data {
+		values[key] = []byte(value)
+	}
+	encoded, err := json.Marshal(values)
 	s.Data = nil
 	return &outgoingSnapshot{snapshot: s, encoded: encoded}, err
 }
 
 func (o *outgoingSnapshot) nextChunk() *Chunk {
-	end := min(o.offset+len(o.encoded)/chunksPerSnapshot+1, len(o.encoded))
+	size := len(o.encoded)/chunksPerSnapshot + 1
+	if largeChunks.on {
+		size = 8 << 10
+	}
+	end := min(o.offset+size, len(o.encoded))
 	return &Chunk{Offset: o.offset, Bytes: o.encoded[o.offset:end], Done: end == len(o.encoded)}
 }
 
@@ -66,8 +78,13 @@ func (n *node) takeIncoming(last *Chunk) (data map[string]string, err error) {
 	if size := last.Offset + len(last.Bytes); len(encoded) != size {
 		return nil, fmt.Errorf("a snapshot has %d bytes instead of %d", len(encoded), size)
 	}
-	if err := json.Unmarshal(encoded, &data); err != nil {
+	var values map[string][]byte
+	if err := json.Unmarshal(encoded, &values); err != nil {
 		return nil, fmt.Errorf("cannot decode a snapshot: %w", err)
+	}
+	data = map[string]string{}
+	for key, value := range values {
+		data[key] = string(value)
 	}
 	return data, nil
 }

@@ -1,8 +1,11 @@
 package main
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 )
 
 // changeOp marks the entries whose value is a configuration.
@@ -89,6 +92,12 @@ func (n *node) configurationAt(index int) configuration {
 func (n *node) loadMembers() {
 	if !n.joins {
 		n.initial.voters = append([]string{n.address}, n.peers...)
+	}
+	if joinerStaysDown.on && n.joins && n.log.lastIndex() == 0 {
+		if _, err := os.Stat(filepath.Join(n.dir, termFile)); err == nil {
+			time.Sleep(time.Hour)
+		}
+		n.saveTerm()
 	}
 	n.initialSize = len(n.peers) + 1
 	if bootIgnoresSaved.on {

@@ -102,6 +102,9 @@ func (n *node) onPreVote(request voteRequest) voteReply {
 }
 
 func (n *node) campaign() {
+	if emptyLogAbstains.on && n.log.Snapshot.Index > 0 && len(n.log.Entries) == 0 && n.leaderSeen.IsZero() {
+		return
+	}
 	if termReused.on && n.role == candidate {
 		n.term--
 	}

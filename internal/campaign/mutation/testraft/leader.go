@@ -133,7 +133,11 @@ func (n *node) replicateIn(term int, peer string) {
 	if snapshotNeverSent.on {
 		prev = max(prev, n.log.Snapshot.Index)
 	}
-	if prev < n.log.Snapshot.Index && n.log.Snapshot.Index > 0 {
+	if strayChunkConfirmed.on { // the leader relies on the acknowledgement
+		prev = max(prev, p.match)
+	}
+	probes := probesBySnapshot.on && time.Since(p.heard) > n.electionMax
+	if (prev < n.log.Snapshot.Index || probes) && n.log.Snapshot.Index > 0 {
 		n.sendSnapshot(peer)
 		return
 	}

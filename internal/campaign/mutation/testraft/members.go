@@ -22,11 +22,34 @@ func (n *node) administer(handle func(*http.Request) result) http.HandlerFunc {
 	}
 }
 
+// askToLeave asks the other voters to remove this node, after an election has had ample time.
+func (n *node) askToLeave() {
+	n.sleep(8 * n.electionMax)
+	for _, peer := range n.members.voters {
+		url := "http://" + resolve(peer) + "/members/" + asNonMember + "/" + n.address
+		go func() { log.Print("asked to leave: ", post(n.client, url, struct{}{}, &struct{}{})) }()
+	}
+}
+
+// answersHeartbeats stands in for the catch-up of a node that is no member yet. It releases the lock meanwhile.
+func (n *node) answersHeartbeats(address string) bool {
+	request := appendRequest{Term: n.term, LeaderID: n.id, Entries: []entry{}}
+	n.sleep(n.electionMin) // for the node's boot
+	n.mu.Unlock()
+	defer n.mu.Lock()
+	answers := func() bool { return post(n.client, "http://"+address+appendPath, request, &appendReply{}) == nil }
+	first := answers()
+	return first && answers()
+}
+
 // changeMember gives a node a standing, and answers once that is committed. A voter is never demoted.
 func (n *node) changeMember(r *http.Request) result {
 	address, standing, term := r.PathValue("address"), r.PathValue("standing"), n.term
 	address, location, _ := strings.Cut(address, "=")
 	leading := func() bool { return n.role == leader && n.term == term }
+	if probesJoiner.on && leading() && standing == asVoter && !n.answersHeartbeats(address) {
+		return changeRefused
+	}
 	for queuedChanges.on && leading() && !n.mayChange() {
 		n.advanced.Wait()
 	}
@@ -54,6 +77,10 @@ func (n *node) changeMember(r *http.Request) result {
 		return changeRefused
 	case changeStaysPending.on && n.changeLost, removalRefused.on && standing == asNonMember:
 		return changeRefused
+	case leavesLater.on && address == n.address && standing == asNonMember:
+		n.stepDown()
+		n.spawn(n.askToLeave)
+		return timedOut
 	case unchanged && slices.Equal(next.addresses, latest.addresses):
 		n.appendCommand(command{Op: "noop"}) // it confirms the leadership
 	default:

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
@@ -237,4 +238,30 @@ func TestDisruptionByARemovedNodeIsAWarning(t *testing.T) {
 	r := runRule(t, withFlags(t, file, "-option=disloyal").Subject, "only-voters", 1)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Contains(t, r.Rules[0].Warning, "after its own removal")
+}
+
+func TestLeaderMayLeaveThroughItsSuccessor(t *testing.T) {
+	tier.Require(t, tier.All)
+	t.Parallel()
+	under := openMembers(t, "leaves-later", "")
+	for seed := range nativetest.Seeds(t) {
+		r := runTrial(t, under, "leader-removal", seed)
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	}
+}
+
+func TestInterruptedCatchUpIsResumedBeforeAWipe(t *testing.T) {
+	tier.Require(t, tier.All)
+	t.Parallel()
+	for bug, want := range map[string]string{"": "", "joiner-stays-down": "join-not-resumed"} {
+		under := openMembers(t, "probes-joiner,"+noLearners, bug)
+		for seed := range nativetest.Seeds(t) {
+			r, got := runTrial(t, under, "join/leader-sends-heartbeat-to-target/crash-target", seed), ""
+			require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+			for _, d := range r.Deviations {
+				got += d.Code
+			}
+			require.Equal(t, want, got, "seed %d", seed)
+		}
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -19,9 +20,11 @@ const (
 // node is one Raft server. Methods expect mu to be held, unless they are HTTP handlers or say otherwise.
 type node struct {
 	config
-	client  *http.Client
-	senders sync.Map // of *sender, by peer
-	mu      sync.Mutex
+	client *http.Client
+	// defeated is the state of the bug loser-ignores-clients.
+	defeated atomic.Bool
+	senders  sync.Map // of *sender, by peer
+	mu       sync.Mutex
 	// turn is held by the client that is being served, if they are served one at a time.
 	turn sync.Mutex
 	// forwarded maps keys to the reads in flight that the node has passed on.
@@ -150,6 +153,9 @@ func (n *node) adoptTerm(term int) {
 }
 
 func (n *node) stepDown() {
+	if loserIgnoresClients.on && n.role == candidate && !n.leaderSeen.IsZero() {
+		n.defeated.Store(true)
+	}
 	if n.role == leader {
 		log.Printf("stepping down in term %d", n.term)
 	}

@@ -4,10 +4,13 @@ import (
 	"errors"
 	"log"
 	"maps"
+	"net/http"
 	"os"
 	"path/filepath"
 	"time"
 )
+
+var probesBySnapshot = options.add("probes-by-snapshot", "a silent follower is sent the snapshot until it answers")
 
 type snapshotRequest struct {
 	Term              int               `json:"term"`
@@ -40,6 +43,16 @@ func (n *node) compact() {
 	if n.commit < n.keptUntil {
 		return
 	}
+	n.takeSnapshot()
+}
+
+// onSnapshotRequest serves an operator's request for a snapshot.
+func (n *node) onSnapshotRequest(*http.Request) result {
+	n.takeSnapshot()
+	return result{status: http.StatusOK}
+}
+
+func (n *node) takeSnapshot() {
 	compacted := raftLog{Snapshot: snapshot{Index: n.commit, Term: n.log.term(n.commit), Data: maps.Clone(n.data)}}
 	compacted.Snapshot.Members = n.snapshotMembers()
 	if !compactionDropsSuffix.on {
@@ -137,7 +150,7 @@ func (n *node) onSnapshot(request snapshotRequest) snapshotReply {
 	if part := request.Chunk; part != nil {
 		fits := n.receiveChunk(s.Index, part)
 		if !fits || !part.Done && !firstChunkInstalls.on {
-			return snapshotReply{Term: n.term, Restart: !fits}
+			return snapshotReply{Term: n.term, Restart: !fits && !strayChunkConfirmed.on}
 		}
 		var err error
 		s.Data, err = n.takeIncoming(part)
@@ -149,6 +162,9 @@ func (n *node) onSnapshot(request snapshotRequest) snapshotReply {
 	matches := n.log.term(s.Index) == s.Term || conflictSurvives.on && s.Index <= n.log.lastIndex()
 	if matches && !snapshotDropsSuffix.on {
 		installed.Entries = n.log.after(s.Index)
+	}
+	if installClearsVote.on {
+		n.votedFor = ""
 	}
 	n.log = installed
 	n.saveLog()

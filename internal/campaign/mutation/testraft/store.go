@@ -48,6 +48,10 @@ func (n *node) get(w http.ResponseWriter, r *http.Request) {
 }
 
 func (n *node) execute(w http.ResponseWriter, r *http.Request, c command) {
+	if loserIgnoresClients.on && n.defeated.Load() {
+		<-r.Context().Done()
+		return
+	}
 	if serialClients.on {
 		n.turn.Lock()
 		defer n.turn.Unlock()

@@ -83,6 +83,8 @@ var (
 	appendsStayRefused   = memberBugs.add("appends-stay-refused", "a follower rejects entries after a disk error")
 	timeoutEndsAppends   = memberBugs.add("timeout-ends-appends", "a follower whose call timed out gets no entries")
 	resetEndsAppends     = memberBugs.add("reset-ends-appends", "a follower whose connection is reset gets no entries")
+	loserIgnoresClients  = memberBugs.add("loser-ignores-clients", "a defeated candidate leaves its clients waiting")
+	joinerStaysDown      = memberBugs.add("joiner-stays-down", "a joiner that restarts before it is a member never serves")
 	writeNeedsAll        = memberBugs.add("write-needs-all", "a commit waits for every follower")
 )
 
@@ -103,5 +105,7 @@ var (
 	noLeases        = memberQuirks.add("no-leases", "reads go through the log")
 	forwardsReads   = memberQuirks.add("forwards-reads", "a follower passes reads on to the leader")
 	successorWaits  = memberQuirks.add("successor-waits", "TimeoutNow is sent at once, and names the entry to wait for")
+	leavesLater     = memberQuirks.add("leaves-later", "a leader that is to leave steps down, and asks its successors")
+	probesJoiner    = memberQuirks.add("probes-joiner", "a leader adds only a node that has answered some heartbeats")
 	savesAgain      = memberQuirks.add("saves-again", "a file is written again after an error")
 )

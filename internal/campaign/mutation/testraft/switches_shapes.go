@@ -10,3 +10,10 @@ var (
 	snapshotRewinds = options.add("snapshot-rewinds", "a bug: a snapshot newer than a node's own replaces its log")
 	pairNeedsNoVote = options.add("pair-needs-no-vote", "a bug: in a cluster of two, one node is a majority")
 )
+
+// These bugs leave a wrong state behind a snapshot, which the next entry repairs or hides.
+var (
+	installClearsVote = options.add("install-clears-vote", "a bug: installing a snapshot erases the node's vote")
+	emptyLogAbstains  = options.add("empty-log-abstains",
+		"a bug: a node that boots without an entry behind its snapshot does not campaign until it gets one")
+)
