@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 )
 
 var (
@@ -22,10 +23,13 @@ func (n *node) administer(handle func(*http.Request) result) http.HandlerFunc {
 	}
 }
 
-// askToLeave asks the other voters to remove this node, after an election has had ample time.
+// askToLeave asks its peers in turn to remove this node, after an election has had ample time.
 func (n *node) askToLeave() {
-	n.sleep(8 * n.electionMax)
-	for _, peer := range n.members.voters {
+	const requests = 60
+	n.sleep(3 * n.electionMax)
+	for i, peers := 0, n.peers; i < requests; i++ {
+		n.sleep(n.heartbeat)
+		peer := peers[i%len(peers)]
 		url := "http://" + resolve(peer) + "/members/" + asNonMember + "/" + n.address
 		go func() { log.Print("asked to leave: ", post(n.client, url, struct{}{}, &struct{}{})) }()
 	}
@@ -79,6 +83,8 @@ func (n *node) changeMember(r *http.Request) result {
 		return changeRefused
 	case leavesLater.on && address == n.address && standing == asNonMember:
 		n.stepDown()
+		n.deadline = time.Now().Add(3 * n.electionMax) // another node is to win
+		n.timer.Reset(3 * n.electionMax)
 		n.spawn(n.askToLeave)
 		return timedOut
 	case unchanged && slices.Equal(next.addresses, latest.addresses):
