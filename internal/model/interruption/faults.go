@@ -200,7 +200,12 @@ func (w weighing) stall() []*aspect {
 	if w.step.Typical { // it continues another critical section
 		first = newSite / 2
 	}
-	return []*aspect{w.site(first), w.of(unit/w.load(), Trial{Step: w.Step})}
+	aspects := []*aspect{w.site(first), w.of(unit/w.load(), Trial{Step: w.Step})}
+	// A heartbeat passes the same site, but only a thread with an uncommitted entry can do harm in the next term.
+	if w.step.Typical && w.Activity == Write && w.Backlog == 0 {
+		aspects = append(aspects, &aspect{aspectKey: aspectKey{Trial{Activity: Write}, w.step.Site}, weight: newSite / 8})
+	}
+	return aspects
 }
 
 // failedCall values the kind of the step's message, because each kind of call has its own error handling.

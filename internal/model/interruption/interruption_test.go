@@ -98,3 +98,14 @@ func TestFailedCallsHaveTheirOwnShare(t *testing.T) {
 	}
 	require.Len(t, Plan(all, nil, 1, 70), 70)
 }
+
+func TestRelockIsStalledDuringAWrite(t *testing.T) {
+	var recordings []*Report
+	for _, activity := range []string{Read, Repair, Write, Snapshot} {
+		step := Step{Name: "target-locks", Site: "onAppend", Lock: true, Typical: true, Faults: []string{Stall}}
+		recordings = append(recordings, &Report{Trial: Trial{Activity: activity}, Steps: []Step{step}})
+	}
+	for seed := range uint64(10) {
+		require.Equal(t, Write, Plan(recordings, nil, seed, 1)[0].Activity)
+	}
+}
