@@ -66,6 +66,8 @@ type progress struct {
 	held bool
 	// serving is set if the clients' last requests were overdue, although the cluster was healthy and still served.
 	serving bool
+	// caughtUpAt holds the latest time at which the messages showed no stall of a node, by ID.
+	caughtUpAt [sim.MaxNodes + 1]time.Duration
 }
 
 // exemption is a name in [Result].Exemptions. Those of this check are part of its statement ([failure.Premises]) or

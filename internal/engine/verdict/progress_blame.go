@@ -1,6 +1,8 @@
 package verdict
 
 import (
+	"slices"
+
 	"raftsim/internal/engine/observe"
 	"raftsim/raft"
 )
@@ -14,12 +16,35 @@ func (p *progress) blame(s stall) stall {
 	if moved.fields.Node == s.fields.Node {
 		return moved
 	}
-	found := &observe.Finding{Kind: observe.Violated, Fields: moved.fields}
-	found.Property, found.Code = moved.kind.Check, moved.kind.Code
-	if _, evidence := p.r.watch.LibraryBug(found); evidence != "" {
+	if _, evidence := p.r.watch.LibraryBug(moved.asFinding()); evidence != "" {
 		return s
 	}
 	return moved
+}
+
+func (s stall) asFinding() *observe.Finding {
+	found := &observe.Finding{Kind: observe.Violated, Fields: s.fields}
+	found.Property, found.Code = s.kind.Check, s.kind.Code
+	return found
+}
+
+// foremost chooses among the stalls of several followers. One with a library's label may be accepted, so it yields to
+// that of a node which has not caught up during the whole wait. Any other node may only be between two leaders.
+func (p *progress) foremost(stalls []stall) stall {
+	labelled := func(s stall) bool {
+		bug, _ := p.r.watch.LibraryBug(s.asFinding())
+		return bug != ""
+	}
+	known := slices.IndexFunc(stalls, labelled)
+	if known < 0 {
+		return stalls[0]
+	}
+	for _, s := range stalls {
+		if !labelled(s) && p.caughtUpAt[s.fields.Node] <= p.begun {
+			return s
+		}
+	}
+	return stalls[known]
 }
 
 // repeatingStall returns the stall of a follower whose exchange repeats, or else s.

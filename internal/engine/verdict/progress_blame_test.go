@@ -1,13 +1,16 @@
 package verdict_test
 
 import (
+	"runtime/debug"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/model/library"
 	"raftsim/internal/wire"
+	"raftsim/internal/wire/record"
 	"raftsim/raft"
 	"raftsim/scenarios"
 )
@@ -95,4 +98,32 @@ func TestFollowerWithHiddenPositionIsNotBlamedOnceItAccepts(t *testing.T) {
 		r := scenariotest.Play(t, threeNodes, o)
 		require.Equal(t, want, r.Fields.Node, r.Line())
 	}
+}
+
+func TestLabelledStallYieldsToALaterFollower(t *testing.T) {
+	// n2 is stranded. Only n3 gets the appends after entry 40.
+	run := func(healthy bool) scenarios.Result {
+		o := exchanging(func(now time.Duration) []exchange {
+			switch {
+			case now == time.Millisecond:
+				return []exchange{{wire.Append, 24, true}}
+			case healthy:
+				return []exchange{{wire.Append, 0, false}, {wire.Append, 40, true}}
+			}
+			return []exchange{{wire.Append, 0, false}}
+		}, func(_ time.Duration, m *wire.Message) {
+			m.LogTerm = min(m.Index, 1)
+			if m.Index == 40 {
+				m.To = 3
+			}
+		})
+		modules := []*debug.Module{{Path: "github.com/hashicorp/raft", Version: "v1.7.3"}}
+		o.Subject.Declared.Library = library.Recognize(modules, record.Hashicorp)
+		return scenariotest.Play(t, threeNodes+"\nshape: {node: n2, traits: [compacts-early]}", o)
+	}
+	r := run(true)
+	require.Equal(t, "hashicorp/entry-after-snapshot", r.Fields.LibraryBug, r.Line())
+	r = run(false)
+	require.Equal(t, raft.NodeID(3), r.Fields.Node, r.Line())
+	require.Empty(t, r.Fields.LibraryBug)
 }

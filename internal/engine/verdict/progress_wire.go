@@ -72,32 +72,16 @@ func (p *progress) wireStall() stall {
 		p.target = target{led.Term, led.Last, led.LastTerm}
 	}
 	f := failure.Fields{Peer: leader, Term: led.Term, OtherIndex: led.Commit, OtherLast: p.target.index}
+	var stalls []stall
 	for _, n := range p.followers(p.r.watch.Node(leader)) {
-		s := p.wire(n.ID)
-		f.Node, f.Last = n.ID, s.Acked
-		behind := led.IndexesKnown && s.Acked < p.target.index
-		if behind && s.AckUnknown && s.AckedAt > max(p.begun, s.RejectedAt) {
-			behind = false
-			p.exempt(exemptHidden)
+		if s := p.followerStall(n.ID, f); s.kind != nil {
+			stalls = append(stalls, s)
+		} else {
+			p.caughtUpAt[n.ID] = p.r.Now()
 		}
-		// A snapshot may cover the target. A node that keeps installing it instead of later entries has not caught up.
-		loops := s.Snapshot.Repeats >= resentSnapshots && led.IndexesKnown && !s.AckUnknown && s.Acked < led.Last
-		switch loop := p.snapshotStall(f); {
-		case n.ID == leader:
-		case (behind || loops) && s.Term == led.Term && loop.kind != nil:
-			return loop
-		case !s.RepliesKnown:
-			p.exempt(exemptHidden)
-		case s.Term > led.Term && led.IgnoredTerm > 0:
-			f.OtherTerm = led.IgnoredTerm
-			return stall{stuckDeposed, notFollowing, f}
-		case s.Term != led.Term || max(s.AckedAt, s.RejectedAt) <= p.begun:
-			return stall{stuckNotFollowing, silence(s, led.Term), f}
-		case s.RejectedAt > p.begun && (behind || s.AckedAt <= p.begun && !(p.idle && led.IndexesKnown)):
-			return stall{stuckRejecting, rejectsAppends, f}
-		case behind:
-			return stall{stuckBehind, "{node} has acknowledged {last} of the {other_last} entries of leader {peer}", f}
-		}
+	}
+	if len(stalls) > 0 {
+		return p.foremost(stalls)
 	}
 	// A leader cannot commit entries of earlier terms alone. A decoded commit index may be one too low.
 	if led.IndexesKnown && led.CommitKnown && p.target.entryTerm == led.Term && led.Commit+1 < p.target.index {
@@ -105,8 +89,38 @@ func (p *progress) wireStall() stall {
 			p.exempt(exemptCommitHidden)
 			return stall{}
 		}
-		f.Node, f.Last = raft.None, 0
 		return stall{stuckUncommitted, uncommitted, f}
+	}
+	return stall{}
+}
+
+// followerStall is the part of [progress.wireStall] for one node. f describes the leader.
+func (p *progress) followerStall(id raft.NodeID, f failure.Fields) stall {
+	led := p.wire(f.Peer)
+	s := p.wire(id)
+	f.Node, f.Last = id, s.Acked
+	behind := led.IndexesKnown && s.Acked < p.target.index
+	if behind && s.AckUnknown && s.AckedAt > max(p.begun, s.RejectedAt) {
+		behind = false
+		p.exempt(exemptHidden)
+	}
+	// A snapshot may cover the target. A node that keeps installing it instead of later entries has not caught up.
+	loops := s.Snapshot.Repeats >= resentSnapshots && led.IndexesKnown && !s.AckUnknown && s.Acked < led.Last
+	switch loop := p.snapshotStall(f); {
+	case id == f.Peer:
+	case (behind || loops) && s.Term == led.Term && loop.kind != nil:
+		return loop
+	case !s.RepliesKnown:
+		p.exempt(exemptHidden)
+	case s.Term > led.Term && led.IgnoredTerm > 0:
+		f.OtherTerm = led.IgnoredTerm
+		return stall{stuckDeposed, notFollowing, f}
+	case s.Term != led.Term || max(s.AckedAt, s.RejectedAt) <= p.begun:
+		return stall{stuckNotFollowing, silence(s, led.Term), f}
+	case s.RejectedAt > p.begun && (behind || s.AckedAt <= p.begun && !(p.idle && led.IndexesKnown)):
+		return stall{stuckRejecting, rejectsAppends, f}
+	case behind:
+		return stall{stuckBehind, "{node} has acknowledged {last} of the {other_last} entries of leader {peer}", f}
 	}
 	return stall{}
 }
