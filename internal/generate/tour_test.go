@@ -103,3 +103,21 @@ func TestWalksRepeatAFewActivities(t *testing.T) {
 		require.Greater(t, len(script.Activities(s.Timeline)), len(kinds))
 	}
 }
+
+func TestSwarmHasWalksThatAimAtDeadlines(t *testing.T) {
+	walks, deadlines := 0, 0
+	for seed := range uint64(500) {
+		timeline := generate.Swarm(seed, 0).Timeline
+		if len(script.Activities(timeline)) == 0 {
+			continue
+		}
+		walks++
+		for _, e := range timeline {
+			if await, ok := e.Action.(script.Await); ok && await.Event == script.EventDeadline {
+				deadlines++
+			}
+		}
+	}
+	require.Equal(t, 21, walks)
+	require.Positive(t, deadlines)
+}

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
+	"runtime"
 	"slices"
 	"testing"
 
@@ -224,4 +226,15 @@ func TestUncheckedHandlersAndSnapshotsAreGaps(t *testing.T) {
 	output := run(clerkWithTimeout...)
 	require.Contains(t, output, handlers)
 	require.NotContains(t, output, snapshots)
+}
+
+func TestDefaultRunStallsEveryLockAndNamesTheCoursesOtherTests(t *testing.T) {
+	tier.Require(t, tier.All)
+	output := buildCommand(t)(t, 0, layouts["6.5840"].write(t), "run --details")
+	require.Regexp(t, "not tested: .*Kill.*speed.*RPC counts.*size limits", output)
+	if runtime.GOARCH == "amd64" {
+		counts := regexp.MustCompile(`stalled at (\d+) of (\d+) lock sites`).FindStringSubmatch(output)
+		require.Len(t, counts, 3, output)
+		require.Equal(t, counts[2], counts[1])
+	}
 }
