@@ -106,7 +106,10 @@ func askEachFollower(x *sweepTrial) {
 	d.Crash(id)
 	d.Restart(id)
 	d.Wait(d.BootTime() + d.Timeouts(2)) // a node that is still starting refuses any request
-	if follows() && !ignores(d, write()) {
+
+	// The restart may have caused an election.
+	x.probed = d.Lead(leader) && follows()
+	if x.probed && !ignores(d, write()) {
 		d.FailAfterWait(followerIgnoresClients,
 			failure.Fields{Node: id, Peer: leader, Term: term, Duration: d.Timeouts(driver.SilenceTimeouts)})
 	}

@@ -32,7 +32,7 @@ func TestEachProbeRevealsABug(t *testing.T) {
 		"read-needs-write/write/end/crash-all",
 		"promotion-needs-write/promotion",
 		"forwarded-read-hangs/read",
-		"loser-ignores-clients/write/end/isolate-target",
+		"loser-ignores-clients/write/leader-sends-entries-to-target/outage-target",
 		// a failed call under the same leader
 		"reset-ends-appends/write/leader-sends-entries-to-target/lose",
 		"timeout-ends-appends/join/leader-sends-configuration-to-target/outage-target",

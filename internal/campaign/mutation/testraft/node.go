@@ -153,7 +153,8 @@ func (n *node) adoptTerm(term int) {
 }
 
 func (n *node) stepDown() {
-	if loserIgnoresClients.on && n.role == candidate && !n.leaderSeen.IsZero() {
+	if loserIgnoresClients.on && n.role == candidate && !n.leaderSeen.IsZero() &&
+		time.Since(n.leaderSeen) > 10*n.electionMax {
 		n.defeated.Store(true)
 	}
 	if n.role == leader {

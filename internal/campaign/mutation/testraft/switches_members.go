@@ -83,7 +83,7 @@ var (
 	appendsStayRefused   = memberBugs.add("appends-stay-refused", "a follower rejects entries after a disk error")
 	timeoutEndsAppends   = memberBugs.add("timeout-ends-appends", "a follower whose call timed out gets no entries")
 	resetEndsAppends     = memberBugs.add("reset-ends-appends", "a follower whose connection is reset gets no entries")
-	loserIgnoresClients  = memberBugs.add("loser-ignores-clients", "a defeated candidate leaves its clients waiting")
+	loserIgnoresClients  = memberBugs.add("loser-ignores-clients", "after a long candidacy, a node ignores clients")
 	joinerStaysDown      = memberBugs.add("joiner-stays-down", "a joiner that restarts before it is a member never serves")
 	writeNeedsAll        = memberBugs.add("write-needs-all", "a commit waits for every follower")
 )
