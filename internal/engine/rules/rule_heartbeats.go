@@ -27,6 +27,7 @@ var _ = situation.Define(70, electionTimers, rule.Rule{
 		failure.RuleStaleKeepsTimer,
 	},
 	Failures: []string{"promises/timer-restarted-without-leader"},
+	Symptoms: []string{"promises/pre-vote-despite-leader"}, // a node whose timer fires forgets its leader
 },
 	situation.Requires(situation.ByTest(timerNotReset, noticesEarlyCampaign), quietFollower, quietCandidate),
 	situation.Requires(situation.Tested(voteKeepsTimer), timerAfterVote),
