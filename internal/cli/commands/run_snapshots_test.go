@@ -19,7 +19,7 @@ func (m mapMemo) Store(name string, value []byte) error {
 	return nil
 }
 
-// compactingSubject has a snapshot threshold that no scenario changes. At 0 it takes no snapshots.
+// compactingSubject has a snapshot threshold that no scenario changes. At 0 it takes snapshots only on request.
 func compactingSubject(every int) *subject.Subject {
 	under := correctSubject()
 	boot := under.Boot
@@ -39,11 +39,14 @@ func TestRulesShareTheLoadThatCompactsTheLog(t *testing.T) {
 	under := compactingSubject(1000)
 	require.Regexp(t, `restore the state +held.*\n.*keep later entries +not tested`, run(under))
 
+	require.Regexp(t, `restore the state +held`, run(compactingSubject(0)))
+
 	never := compactingSubject(0)
+	never.Lacks = append(never.Lacks, subject.Snapshots)
 	require.Regexp(t, `restore the state +not tested +no snapshot was sent .* missed 11000 writes.*, or 600 writes`,
 		run(never))
 
 	remembered := compactingSubject(1000)
-	remembered.Declared.Memo = never.Declared.Memo
+	remembered.Declared.Memo, remembered.Lacks = never.Declared.Memo, never.Lacks
 	require.Contains(t, run(remembered), "missed 11000 writes", "a later command does not survey again")
 }
