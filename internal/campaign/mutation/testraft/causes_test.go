@@ -52,7 +52,7 @@ func TestFileThatSilencesItsNodeIsNoCause(t *testing.T) {
 duration: 6s
 timeline:
   - {at: 1ms, disk: {unsynced: lost}}
-  - {during: 2900ms..5s, partition: [[leader], rest]}
+  - {during: 2900ms..5s, hold: {from: all, to: all, messages: [AppendEntries, RequestVote]}}
   - {during: 3s..3100ms, crash: leader}
 expect: [{always: safety}]`)
 	r := f.Run(1, o)
