@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
+	"raftsim/internal/wire/check"
 	"raftsim/raft"
 )
 
@@ -20,7 +21,7 @@ var _ = situation.Define(60, earlierTerms, rule.Rule{
 	Symptoms: []string{"leader-append-only", "refinement/leader-loses-entry", "refinement/leader-appends-other-term"},
 },
 	situation.Requires(acceptedOutdated, outdatedAtVoter, outdatedAtFollower),
-	situation.Requires(situation.ByTest(grantedEarlierTerm, noticesOutdatedGrant), outdatedVote),
+	situation.Requires(situation.ByTest(check.GrantedEarlierTerm, noticesOutdatedGrant), outdatedVote),
 	situation.Requires(acceptedOutdated, outdatedAtWinner),
 )
 
@@ -33,12 +34,6 @@ const (
 	outdatedVote       = "outdated vote request(s) reached a node that had not voted"
 	outdatedAtWinner   = "outdated append(s) reached a leader before its first commit"
 )
-
-var grantedEarlierTerm = failure.Define(failure.Kind{
-	Check: "monotonic", Code: "vote-for-earlier-term", Rule: failure.RuleStaleTerm,
-	Detail:  "{node} granted {peer} a vote for term {term}, although it was in term {other_term}",
-	Summary: "{node} votes for {peer} in term {term} after it has reached term {other_term} (paper §5.1)",
-})
 
 var acceptedEarlierTerm = failure.Define(failure.Kind{
 	Check: "monotonic", Code: "accepted-from-earlier-term", Rule: failure.RuleStaleTerm,
@@ -151,7 +146,7 @@ func outdatedVoteRequest(d *situation.Tester) {
 	// Nothing else has reached the voter meanwhile, so the term in its reply is the one that it had before.
 	for _, e := range d.Trace().Since(asked, func(e *trace.Event) bool { return e.DeliveredTo(old, wire.Vote) }) {
 		if reply := d.Trace().Reply(e); reply != nil && grantsOutdated(d.Trace(), e, reply) && !d.Over() {
-			d.Fail(grantedEarlierTerm, failure.Fields{
+			d.Fail(check.GrantedEarlierTerm, failure.Fields{
 				Node: old, Peer: late, Term: raft.Term(e.Term), OtherTerm: raft.Term(reply.Term),
 			})
 		}

@@ -18,7 +18,7 @@ func BreaksLogs(check, code string) bool {
 func NeedsLogs(check, code string) bool {
 	return !isOneOf(check, code,
 		failure.TwoLeaders, failure.MinorityLeader, failure.TwoVotes, voteForgotten, termForgotten, staleTerm,
-		refusedWithoutTerm)
+		refusedWithoutTerm, GrantedEarlierTerm)
 }
 
 // BreaksCommits reports whether a violation is a premature commit, after which a committed entry may be replaced.

@@ -43,6 +43,13 @@ type vote struct {
 	events []uint64
 }
 
+// GrantedEarlierTerm is the failure of a voter that does not compare the term of a request with its own.
+var GrantedEarlierTerm = failure.Define(failure.Kind{
+	Check: monotonic, Code: "vote-for-earlier-term", Rule: failure.RuleStaleTerm,
+	Detail:  "{node} granted {peer} a vote for term {term}, although it was in term {other_term}",
+	Summary: "{node} votes for {peer} in term {term} after it has reached term {other_term} (paper §5.1)",
+})
+
 // grants checks a granted vote.
 func (c *Checker) grants(n *node, m *wire.Message) {
 	number, ok := answeredTerm(m)
@@ -50,7 +57,16 @@ func (c *Checker) grants(n *node, m *wire.Message) {
 	if !ok || t == nil || t.peer(m.To).campaign == nil {
 		return
 	}
-	c.checkVote(n, t, m.To, true)
+	// A second vote that comes with a later term was cast in that term, where the node was free to vote. The later term
+	// alone proves nothing, because a node may read it after the vote.
+	if v := &t.peer(n.id).vote; m.Term > number && v.binds(n) && v.candidate != m.To {
+		c.report(GrantedEarlierTerm, failure.Fields{
+			Node: n.id, Peer: m.To, Term: raft.Term(number), OtherTerm: raft.Term(m.Term),
+			Events: slices.Concat(v.events, c.election(t, m.To)),
+		}, n.id, m.To)
+	} else {
+		c.checkVote(n, t, m.To, true)
+	}
 	asked := t.peer(m.To).campaign
 	last, known := asked.last, asked.known
 	if m.Request != nil {
@@ -63,9 +79,14 @@ func (c *Checker) grants(n *node, m *wire.Message) {
 	}
 }
 
+// binds reports whether the node has cast the vote and must still remember it.
+func (v *vote) binds(n *node) bool {
+	return v.candidate != raft.None && v.disk == n.disk && (v.durable || v.boot == n.boot)
+}
+
 func (c *Checker) checkVote(n *node, t *term, candidate raft.NodeID, durable bool) {
 	v := &t.peer(n.id).vote
-	binding := v.candidate != raft.None && v.disk == n.disk && (v.durable || v.boot == n.boot)
+	binding := v.binds(n)
 	if binding && v.candidate == candidate {
 		if durable && !v.durable {
 			v.durable, v.sent = true, c.mark(n, t.number)

@@ -34,3 +34,22 @@ func TestOnlyASecondVoteForTheKnownLeaderIsAWarning(t *testing.T) {
 		require.Equal(t, test.want, c.codes, name)
 	}
 }
+
+func TestSecondVoteFromALaterTermIsAnOutdatedGrant(t *testing.T) {
+	for name, test := range map[string]struct {
+		voter raft.NodeID
+		term  int64
+		want  []string
+	}{
+		"later term": {2, 2, []string{"vote-for-earlier-term"}},
+		"same term":  {2, 1, []string{"two-votes"}},
+		"first vote": {4, 2, nil},
+	} {
+		c := newCluster()
+		c.granted(ask(1, 2, 1, 0, 0))
+		reply := answer(c.pass(ask(3, test.voter, 1, 0, 0)), true)
+		reply.Term = test.term
+		c.pass(reply)
+		require.Equal(t, test.want, c.codes, name)
+	}
+}
