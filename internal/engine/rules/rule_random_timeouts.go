@@ -45,7 +45,7 @@ var (
 	})
 	noTimeout = failure.Define(failure.Kind{
 		Check: script.Progress, Code: "campaigns-without-waiting", About: failure.Votes, Rule: failure.RuleRandomTimeouts,
-		Detail:  "{node} started {count} elections in a row without waiting for votes, at most {duration} apart",
+		Detail:  "{node} started {count} elections in a row without waiting for votes, on average {duration} apart",
 		Summary: "{node} does not restart its timer when it campaigns: its elections are {duration} apart (paper §5.2)",
 	})
 )
@@ -69,6 +69,14 @@ func timerTolerance(d *situation.Tester) time.Duration {
 
 func spread(durations []time.Duration) time.Duration {
 	return slices.Max(durations) - slices.Min(durations)
+}
+
+func mean(durations []time.Duration) time.Duration {
+	var sum time.Duration
+	for _, d := range durations {
+		sum += d
+	}
+	return sum / time.Duration(len(durations))
 }
 
 // compareFollowers isolates all nodes, until the followers' timeouts differ.
@@ -124,14 +132,16 @@ func compareElections(d *situation.Tester) {
 	if d.PreVotes() { // each election then waits for a round of pre-votes
 		prompt += 2*d.Play.Scenario.Network.Latency.Max + timeline.SyncMax
 	}
-	hasty := func() bool { return slices.Max(gaps) < prompt }
+	// One slow sync can look like a timeout, and queued requests like the lack of one. Neither moves the mean far.
+	hasty := func() bool { return mean(gaps) < prompt }
+	waitedTwice := func() bool { return len(gaps) >= 2 && slices.Sorted(slices.Values(gaps))[len(gaps)-2] >= prompt }
 	unread := from
 	decided := d.Until(d.Timeouts(2*timeoutSamples), func() bool {
 		if d.Trace().First(unread, func(e *trace.Event) bool { return e.Campaigns(id) }) != nil {
 			gaps = electionGaps(d.Trace(), from, id, leader, v.Term)
 		}
 		unread = d.Trace().Mark()
-		return len(gaps) >= timeoutSamples || len(gaps) >= 2 && spread(gaps) > timerTolerance(d) && !hasty()
+		return len(gaps) >= timeoutSamples || waitedTwice() && spread(gaps) > timerTolerance(d) && !hasty()
 	})
 	if hidesElections(d.Trace(), from, id, leader) || len(gaps) > 1 && spread(gaps) <= timerTolerance(d) &&
 		gaps[0] > d.Timeouts(5)/4 {
@@ -150,7 +160,7 @@ func compareElections(d *situation.Tester) {
 		d.Cannot("the candidate repeats its pre-votes at once, so they do not show its timeouts", candidateTimeouts)
 		return
 	case hasty():
-		d.Fail(noTimeout, failure.Fields{Node: id, Count: timeoutSamples, Duration: slices.Max(gaps)})
+		d.Fail(noTimeout, failure.Fields{Node: id, Count: timeoutSamples, Duration: timers.Rounded(mean(gaps))})
 	case spread(gaps) <= timerTolerance(d):
 		f := failure.Fields{
 			Node: id, Count: uint64(len(gaps)), Duration: timers.Rounded(gaps[0]), OtherText: "in a row were equal",
