@@ -23,7 +23,7 @@ var _ = situation.Define(72, failOver, rule.Rule{
 	Needs: rule.Messages,
 	About: "Each node stops in turn. Votes split. A node with a stale log campaigns more often than the one that can win.",
 	Check: "election-safety", Code: "two-leaders",
-	Failures: []string{"progress/no-campaign", "progress/no-failover"},
+	Failures: []string{"progress/no-campaign", "progress/no-failover", "progress/minority-keeps-leader"},
 	Symptoms: []string{script.Progress, "refinement/campaign-in-same-term"},
 	// Nodes that never campaign also leave a stale candidate without a winner.
 	Consequences: []string{"progress/no-winner"},

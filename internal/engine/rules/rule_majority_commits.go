@@ -13,7 +13,8 @@ import (
 var _ = situation.Define(100, minorityEntry, rule.Rule{
 	Name: rule.MajorityCommits, Title: "only a majority commits", Area: rule.Replication, Section: "§5.3", Nodes: 4,
 	Needs: rule.Messages | rule.Writes,
-	About: "A leader's entry reaches at most half of the nodes, which acknowledge it repeatedly.",
+	About: "A leader's entry reaches at most half of the nodes, which acknowledge it repeatedly. A leader with " +
+		"CheckQuorum is left one follower short.",
 	Check: "committed-entries", Code: "not-acknowledged", Statements: []string{failure.RuleMajorityCopies},
 	Failures: []string{"refinement/uncommitted-announced"},
 }, situation.Requires(situation.EarlyCommit, oneCopyShort))
@@ -22,6 +23,7 @@ const oneCopyShort = "write(s) stayed one copy short of a majority"
 
 func minorityEntry(d *situation.Tester) {
 	d.Try(replicateToMinority, "the leader did not show its commit index while an entry lacked a majority", oneCopyShort)
+	leadMinority(d)
 }
 
 // replicateToMinority lets a leader's entry reach one node less than a majority. The other nodes first answer

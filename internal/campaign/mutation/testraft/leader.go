@@ -95,7 +95,21 @@ func (n *node) sendHeartbeats(term int) {
 	}
 }
 
-func (n *node) majorityAnswers() bool { return n.majorityHeardSince(time.Now().Add(-n.electionMax)) }
+var halfKeepsLeader = options.add("half-keeps-leader", "a bug: CheckQuorum is satisfied by half of the nodes")
+
+func (n *node) majorityAnswers() bool {
+	since := time.Now().Add(-n.electionMax)
+	if !halfKeepsLeader.on {
+		return n.majorityHeardSince(since)
+	}
+	heard := 1
+	for _, p := range n.progress {
+		if p.heard.After(since) {
+			heard++
+		}
+	}
+	return 2*heard >= n.size()
+}
 
 func (n *node) majorityHeardSince(t time.Time) bool {
 	return n.quorum(learnerConfirms, func(peer string) bool { return n.progress[peer].heard.After(t) })
