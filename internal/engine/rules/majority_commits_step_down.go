@@ -22,7 +22,7 @@ var minorityKeepsLeader = failure.Define(failure.Kind{
 		"remaining followers refuse all candidates",
 	Detail: "{node} steps down when it is alone, but led term {term} for {duration} with only {text}, and the " +
 		"connected majority elected no leader",
-	Summary: "{node} takes itself and {text} for a quorum: it leads for {duration}, in which no write can commit " +
+	Summary: "{node} remains leader for {duration} although it reaches only {text}, so no write can commit " +
 		"(dissertation §6.2)",
 })
 
