@@ -17,22 +17,18 @@ import (
 	"raftsim/internal/util/tier"
 )
 
-// explainedByDefault are the mutants that every sample of the tier all includes. They cover elections, replication,
+// explainedByDefault are the mutants that every sample includes. They cover elections, replication,
 // commits, durability, sessions, membership and reads.
 var explainedByDefault = []string{
 	canary, "vote-without-log-check", "prev-term-unchecked", "figure-8", "ack-before-fsync", "vote-not-restored",
 	"session-not-deduplicated", "change-before-term-entry", "read-unconfirmed", "lease-promise-forgotten",
 }
 
-// sampledMutants returns the mutants whose explanations and scenarios are tested without -every.
+// sampledMutants returns the mutants whose explanations are tested without -every.
 func sampledMutants(t *testing.T, c *mutation.Checkout) []string {
 	all, err := c.Shipped()
 	require.NoError(t, err)
-	sample := append(tier.Sample(t, namesOf(all), 2), canary)
-	if tier.Includes(t, tier.All) {
-		sample = append(sample, explainedByDefault...)
-	}
-	return sample
+	return append(tier.Sample(t, namesOf(all), 2), explainedByDefault...)
 }
 
 func namesOf(mutants []*mutation.Mutant) (names []string) {
@@ -71,7 +67,7 @@ func TestExplanationsHaveWhatWentWrong(t *testing.T) {
 		t.Run(m.Name, func(t *testing.T) {
 			t.Parallel()
 			if !*every && !slices.Contains(sample, m.Name) {
-				t.Skip("builds a raftsim; all are with -every")
+				t.Skip("runs with -every")
 			}
 			broken, err := c.Build(t.Context(), m)
 			require.NoError(t, err)

@@ -92,10 +92,7 @@ func TestReadsAreSeenByRefinementWithinTenRuns(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := open(t)
-			requireTier(t, tier.All)
-			if !*every && name != "read-unconfirmed" && name != "lease-promise-forgotten" {
-				t.Skip("builds a raftsim; all are with -every")
-			}
+			requireTier(t, tier.CI)
 			m, err := c.Find(name)
 			require.NoError(t, err)
 			f, err := scenarios.Load(world)
@@ -183,12 +180,15 @@ func caught(t *testing.T, name, property string, h mutation.Hunter) {
 	t.Logf("%s after %d seeds: %s", m.Name, score.SeedsMedian, score.Replay)
 }
 
-// open returns the checkout that the test is in.
+// open returns the checkout that the test is in. Only -every builds each built-in mutant by itself, as --mutant does.
 func open(t *testing.T) *mutation.Checkout {
 	t.Helper()
 	require.NoError(t, testcache.DependOnModule())
 	c, err := mutation.Open(".")
 	require.NoError(t, err)
 	c.Freeze()
+	if !*every {
+		c.UsePrebuilt(switchedOn(t))
+	}
 	return c
 }

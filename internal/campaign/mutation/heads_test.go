@@ -1,7 +1,6 @@
 package mutation_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -51,12 +50,11 @@ var proofs = map[string]string{
 	"wiped-node":              "wiped-node-keeps-its-name",
 }
 
-// A scenario catches the bug that its header describes. Without -every, only mutants that other tests build are used.
+// A scenario catches the bug that its header describes.
 func TestEveryHeadIsProven(t *testing.T) {
 	c := open(t)
 	files, err := scenarios.Shipped()
 	require.NoError(t, err)
-	sample := sampledMutants(t, c)
 	for _, f := range files {
 		name := f.Short()
 		if strings.Contains(name, "/") || name == "lease-beyond-bound" {
@@ -68,9 +66,6 @@ func TestEveryHeadIsProven(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			requireTier(t, tier.CI)
-			if !*every && !slices.Contains(sample, m.Name) {
-				t.Skip("builds a raftsim: go test ./internal/campaign/mutation -every")
-			}
 			h := mutation.Hunter{Checkout: c, Worlds: []scenarios.File{f}, Hunts: 1, Seeds: 40}
 			score, err := h.Hunt(t.Context(), m)
 			require.NoError(t, err)

@@ -71,7 +71,7 @@ func code(t *testing.T, program string) []byte {
 
 func TestARelinkedMutantIsThatOfAWholeBuild(t *testing.T) {
 	t.Parallel()
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	w := atWork(t, shipped(t, "commit-goes-back"))
 	relinked, whole := filepath.Join(w.dir, "relinked"), filepath.Join(w.dir, "whole")
 	require.NoError(t, w.relink(t.Context(), relinked))
@@ -92,7 +92,6 @@ func TestAMutantThatAltersWhatOthersSeeIsBuiltAsAWhole(t *testing.T) {
 	w := atWork(t, m)
 	require.ErrorContains(t, w.relink(t.Context(), filepath.Join(w.dir, "raftsim")), "fingerprint mismatch: raftsim/raft ")
 	require.NoFileExists(t, filepath.Join(w.dir, "raftsim"))
-	tier.Require(t, tier.All)
 	w.Cache = t.TempDir()
 	raftsim, err := w.Build(t.Context(), m)
 	require.NoError(t, err)

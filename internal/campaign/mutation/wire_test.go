@@ -13,6 +13,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/campaign/mutation/wiretrial"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/tier"
 )
 
 var wireRuns = flag.Int("wire-runs", 0, "generated scenarios per safety mutant under the wire checks alone")
@@ -22,16 +23,20 @@ var wireClients = flag.Bool("wire-clients", false, "with -wire-runs, add the rul
 // wireSeeds is the number of seeds of each built-in scenario.
 const wireSeeds = 3
 
-// TestWireChecksAlone measures which safety mutants the wire checks catch.
+// TestWireChecksAlone measures which safety mutants the wire checks catch. Without -wire-runs, it requires them to
+// catch one wrong quorum.
 func TestWireChecksAlone(t *testing.T) {
 	if *wireRuns == 0 {
-		t.Skip("a measurement: set -wire-runs")
+		tier.Require(t, tier.CI)
 	}
 	c, err := Open(".")
 	require.NoError(t, err)
 	c.program = "./internal/campaign/mutation/wiretrial/cmd"
 	all, err := c.Shipped()
 	require.NoError(t, err)
+	if *wireRuns == 0 {
+		all = []*Mutant{shipped(t, "quorum-third")}
+	}
 	builtIn, err := wiretrial.BuiltIn()
 	require.NoError(t, err)
 	caught, total := 0, 0
