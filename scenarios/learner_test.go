@@ -16,23 +16,22 @@ import (
 
 // Each case edits raft/ through an overlay, runs go test as a learner does, and then runs the printed command.
 func TestEditOfRaftLeadsToTheBug(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for _, c := range []struct {
 		name, file, old, edited, rule string
-		tier                          tier.Tier
 	}{
 		{
-			name: "refused vote restarts the timer", file: "election.go", tier: tier.CI,
+			name: "refused vote restarts the timer", file: "election.go",
 			old: "req := &m.RequestVote", edited: "c.resetElection(now); req := &m.RequestVote",
 			rule: "restarts its election timer only when",
 		},
 		{
-			name: "commit beyond the verified entries", file: "follow.go", tier: tier.All,
+			name: "commit beyond the verified entries", file: "follow.go",
 			old: "c.commit(min(a.Commit, match))", edited: "c.commit(min(a.Commit, c.log.last))",
 			rule: "in Raft, ",
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			tier.Require(t, c.tier)
 			overlay := editRaft(t, c.file, c.old, c.edited)
 			fail := func(dir, command string) string {
 				cmd := exec.CommandContext(t.Context(), "go", strings.Fields(command)[1:]...)

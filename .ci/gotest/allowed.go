@@ -1,13 +1,9 @@
 package main
 
-import "raftsim/internal/util/tier"
-
 // allowed lists the skips that do not fail CI. A test that -short skips needs no entry, because another step runs it.
-func allowed(root bool, selected tier.Tier) []allowance {
+func allowed(root bool) []allowance {
 	all := []allowance{
-		{`/checker/spec Test\w+(/|$)`, `asked for by -large`, "a measurement of larger state spaces, made on request"},
-		{`/mutation TestWireChecksAlone$`, `set -wire-runs`, "a measurement for the docs, made on request"},
-		{`/mutation Test\w+/`, `-every`, "CI builds a sample of the mutants, and make mutation all of them"},
+		{`/mutation Test\w+/`, `-every`, "a case of the matrix that make mutation runs"},
 		{
 			`/scenarios TestRules/`, `not tested: \d+ of \d+ situations`,
 			"the built-in Raft avoids a situation of the rule; the others ran",
@@ -37,9 +33,6 @@ func allowed(root bool, selected tier.Tier) []allowance {
 		{`/hosts/compose FuzzLoad/`, `would read other files`, "the fuzz test leaves out inputs that include other files"},
 		{`/hosts/server TestEtcdBugs$`, `those of etcd 3\.4\.23`, "the distribution decides which etcd is installed"},
 		{`/(cli/full|mutation) Test`, `-trimpath`, "the step readme runs them without -trimpath, and records nothing"},
-	}
-	if selected < tier.All {
-		all = append(all, allowance{` Test`, tier.All.SkipMessage(), ".ci/run all runs them"})
 	}
 	if root {
 		return append(all, allowance{`/cli/commands TestUnreadableScenario$`, `may read everything`, "CI runs as root"})

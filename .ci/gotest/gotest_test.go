@@ -63,12 +63,19 @@ func TestCheckSkips(t *testing.T) {
 }
 
 func TestAllowancesAreComplete(t *testing.T) {
-	for _, a := range append(allowed(true, tier.CI), allowed(false, tier.All)...) {
+	for _, a := range append(allowed(true), allowed(false)...) {
 		require.NotEmpty(t, a.reason, a.name)
 		for _, pattern := range []string{a.name, a.message} {
 			require.NotEmpty(t, pattern, a.reason)
 			_, err := regexp.Compile(pattern)
 			require.NoError(t, err)
 		}
+	}
+}
+
+func TestNoTierExcusesASkip(t *testing.T) {
+	for needed := range tier.All + 1 {
+		skipped := result{Package: "raftsim/sim", Test: "TestSlow", Action: "skip", Message: needed.SkipMessage()}
+		require.ErrorContains(t, checkSkips([]result{skipped}, allowed(true), t.Output()), "TestSlow")
 	}
 }

@@ -11,8 +11,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-
-	"raftsim/internal/util/tier"
 )
 
 func main() {
@@ -74,9 +72,5 @@ func skips(dir string) error {
 		}
 		all = append(all, results...)
 	}
-	selected, err := tier.Parse(os.Getenv(tier.Variable))
-	if err != nil {
-		return err
-	}
-	return checkSkips(all, allowed(os.Geteuid() == 0, selected), os.Stdout)
+	return checkSkips(all, allowed(os.Geteuid() == 0), os.Stdout)
 }

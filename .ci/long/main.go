@@ -96,7 +96,7 @@ func long(files []*ast.File, native bool) []string {
 func heavy(files []*ast.File, selected tier.Tier) []string {
 	var targets []string
 	if selected >= tier.CI {
-		targets = append(targets, "tier.CI", "tier.Sample", "tier.Cover", "tier.OneIn", "nativetest.Seeds")
+		targets = append(targets, "tier.CI", "tier.Sample", "tier.Cover", "nativetest.Seeds")
 	}
 	if selected >= tier.All {
 		targets = append(targets, "tier.All")

@@ -52,8 +52,8 @@ func TestHeavySelectsByTier(t *testing.T) {
 func TestPlain(t *testing.T)  { tier.Require(t, tier.Default) }
 func TestInCI(t *testing.T)   { helper(t) }
 func TestSeeds(t *testing.T)  { nativetest.Seeds(t) }
-func TestShared(t *testing.T) { tier.Require(t, tier.OneIn(t, 3)) }
-func TestRarely(t *testing.T) { tier.Require(t, tier.All) }
+func TestShared(t *testing.T) { tier.Sample(t, names, 3) }
+func TestRarely(t *testing.T) { tier.Includes(t, tier.All) }
 func helper(t *testing.T)     { tier.Require(t, tier.CI) }
 `, 0)
 	require.NoError(t, err)
@@ -61,5 +61,5 @@ func helper(t *testing.T)     { tier.Require(t, tier.CI) }
 	require.Empty(t, heavy(files, tier.Default))
 	require.Equal(t, []string{"TestInCI", "TestSeeds", "TestShared"}, heavy(files, tier.CI))
 	require.Equal(t, []string{"TestInCI", "TestRarely", "TestSeeds", "TestShared"}, heavy(files, tier.All))
-	require.Equal(t, []string{"TestInCI", "TestPlain", "TestRarely", "TestShared"}, long(files, false))
+	require.Equal(t, []string{"TestInCI", "TestPlain", "TestRarely"}, long(files, false))
 }

@@ -1,10 +1,11 @@
 package spec
 
 import (
-	"flag"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/util/tier"
 )
 
 // What each of [Searches] comes to: states, steps and depth.
@@ -12,11 +13,6 @@ var searched = [][]int{
 	{84870, 436419, 17}, {58149, 351438, 22}, {5405, 22882, 21}, {31689, 201004, 25}, {14087, 103120, 19}, {70152, 398461, 17},
 	{26453, 232022, 28}, {20433, 125096, 24}, {9160, 69867, 12}, {17481, 148261, 14},
 }
-
-// large has TestLargeSearches look farther:
-//
-//	go test ./checker/spec -run TestLargeSearches -v -large
-var large = flag.Bool("large", false, "search the specification in larger bounds, which takes half a minute or so and a gigabyte")
 
 var largeSearched = []int{1_030_212, 1_911_856}
 
@@ -38,9 +34,7 @@ func TestTheSpecificationKeepsItsInvariants(t *testing.T) {
 }
 
 func TestLargeSearches(t *testing.T) {
-	if !*large {
-		t.Skip("asked for by -large")
-	}
+	tier.Require(t, tier.CI)
 	for k, s := range LargeSearches() {
 		found, err := s.Search()
 		require.NoError(t, err)

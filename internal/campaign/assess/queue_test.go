@@ -139,7 +139,7 @@ func TestStagesShareTheWorkers(t *testing.T) {
 }
 
 func TestScheduleOfAServer(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	nativetest.Require(t)
 	const source = "../mutation/testraft"
 	dir := t.TempDir()

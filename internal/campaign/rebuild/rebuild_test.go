@@ -108,7 +108,7 @@ func TestReplayShowsTheLinesOfACore(t *testing.T) {
 }
 
 func TestGoTestWithOneSeedShowsTheLinesOfACore(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	dir := coreModule(t)
 	run(t, dir, "", 0, "go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-o", "test.exe")
 	test := func(seeds string) string {
@@ -120,7 +120,7 @@ func TestGoTestWithOneSeedShowsTheLinesOfACore(t *testing.T) {
 }
 
 func TestReplayShowsTheLinesOfTheBuiltInRaft(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	require.NoError(t, testcache.DependOnModule())
 	out := run(t, ".", "", 1, "go", "run", "raftsim/cmd/raftsim", "replay", "leader-failure", "--seed", "1",
 		"--mutant", "quorum-third")
@@ -128,7 +128,7 @@ func TestReplayShowsTheLinesOfTheBuiltInRaft(t *testing.T) {
 }
 
 func TestReplayShowsTheLinesOfALibraryInTheModuleCache(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	require.NoError(t, testcache.DependOnModule())
 	out := run(t, "../../../scenarios/subjects/etcd", "", 0, "go", "run", "./cmd/raftsim-etcd", "replay",
 		"leader-failure", "--seed", "1", "--source", "--event", "1")

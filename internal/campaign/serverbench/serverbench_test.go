@@ -28,7 +28,7 @@ func TestEmbeddedServerFilesParse(t *testing.T) {
 }
 
 func TestRunCountsTheGuests(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "/usr/bin/python3", "--version")
 	w := Workload{Name: "absent", needs: []string{"/no/such/file"}, install: "luck"}
 	_, err := w.Run(t.Context())

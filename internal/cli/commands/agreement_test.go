@@ -68,7 +68,7 @@ func TestCommandsAgree(t *testing.T) {
 }
 
 func TestCommandsAgreeOnManyScenarios(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	checkAgreement(t, 1001, 1300)
 }
 

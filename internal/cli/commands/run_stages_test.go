@@ -47,6 +47,15 @@ func unrestartableSubject() *subject.Subject {
 	})
 }
 
+// untestedRows returns the titles of the rows of --details that were not tested at all. A row that was tested in part
+// has the same label, but counts its situations.
+func untestedRows(out string) (titles []string) {
+	for _, row := range regexp.MustCompile(`(?m)^  (\S.*?)  +not tested  +[^\d ]`).FindAllStringSubmatch(out, -1) {
+		titles = append(titles, row[1])
+	}
+	return titles
+}
+
 func TestPassEndsWithGeneratedRuns(t *testing.T) {
 	inFolder(t, nil)
 	got := mysim(t, correctSubject(), "run", "--details")
@@ -55,11 +64,12 @@ func TestPassEndsWithGeneratedRuns(t *testing.T) {
 	require.Regexp(t, `generated runs +pass +20 of 20 runs`, got.out)
 	require.Regexp(t, `walks +pass +16 of 16 runs`, got.out)
 	require.Regexp(t, `old leaders serve no reads +held`, got.out, "the rule needs no transfers")
-	require.NotContains(t, got.out, assess.NotRun)
+	require.Equal(t, []string{"old terms commit indirectly", "crash recovery"}, untestedRows(got.out), got.out)
 
 	got = mysim(t, correctSubject(), "run", "--effort", "quick", "--details", "--junit", "r.xml")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `election +pass +1 of 1 run`, got.out)
+	require.Contains(t, untestedRows(got.out), "later stages")
 	require.Regexp(t, `not tested +`+assess.TooLittleEffort.String(), got.out)
 	require.Regexp(t, `\npass: .*; also not tested: .*generated runs \(`, got.out)
 	require.NotZero(t, readJUnit(t, "r.xml").Skipped)
@@ -76,9 +86,9 @@ func TestSeedSelectsTheGeneratedRuns(t *testing.T) {
 }
 
 func TestOnlyNewFailuresSkipLaterStages(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	inFolder(t, nil)
-	got := mysim(t, unrestartableSubject(), "run")
+	got := mysim(t, unrestartableSubject(), "run", "--details")
 	require.Equal(t, console.ExitViolation, got.code, got.out+got.err)
 	require.Regexp(t, `not tested +`+assess.FailedEarlier.String(), got.out)
 
@@ -88,9 +98,9 @@ func TestOnlyNewFailuresSkipLaterStages(t *testing.T) {
 	require.NotContains(t, got.out, assess.FailedEarlier.String())
 	require.Contains(t, mysim(t, correctSubject(), "run", "--keep-going", "--first").err, "remove one of them")
 
-	got = mysim(t, unrestartableSubject(), "run", "cases/election", "--seed", "1")
+	got = mysim(t, unrestartableSubject(), "run", "cases/election", "--seed", "1", "--details")
 	writeKnown(t, regexp.MustCompile(`(?s)- check: .*?\n\n`).FindString(got.out))
-	got = mysim(t, unrestartableSubject(), "run", "--known", "known.yaml")
+	got = mysim(t, unrestartableSubject(), "run", "--known", "known.yaml", "--details")
 	require.Regexp(t, `generated runs +known +\d+ of 20 runs`, got.out, got.err)
 }
 
@@ -136,7 +146,7 @@ func TestBuiltInRaftGetsEveryRuleThatApplies(t *testing.T) {
 }
 
 func TestWorkersSelectNoOtherTests(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	took := regexp.MustCompile(` in [\d.]+s`)
 	want := took.ReplaceAllString(exits(t, console.ExitPass, "run --workers 1"), "")
 	require.Contains(t, took.ReplaceAllString(exits(t, console.ExitPass, "run"), ""), want)

@@ -71,8 +71,6 @@ func TestPreemption(t *testing.T) {
 		t.Run(target.os, func(t *testing.T) {
 			if target.os == "linux" {
 				nativetest.Require(t)
-			} else {
-				tier.Require(t, tier.OneIn(t, 4)) // it compiles another standard library
 			}
 			t.Setenv("GOOS", target.os)
 			t.Setenv("GOARCH", target.arch)
@@ -88,7 +86,7 @@ func TestPreemption(t *testing.T) {
 
 // TestOtherGoReleases covers the supported releases that did not build this test. The go command downloads them.
 func TestOtherGoReleases(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	nativetest.Require(t)
 	require.NoError(t, testcache.DependOnModule())
 	t.Setenv(asCommand, "1")

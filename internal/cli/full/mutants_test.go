@@ -175,7 +175,7 @@ func TestScoreboardOfTheDocs(t *testing.T) {
 
 // The scoreboard is a table for people and an object a mutant for programs, and a survivor is exit code 1.
 func TestMutantsScoreboard(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Setenv(asCommand, "1") // what is shrunk asks this program
 	dir := t.TempDir()
 	harmless := filepath.Join(dir, "harmless"+mutation.Extension)

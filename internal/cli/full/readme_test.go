@@ -50,7 +50,7 @@ func TestDocumentsSayWhatWorks(t *testing.T) {
 
 // TestServerExamples runs the examples that need a real server, with one seed each.
 func TestServerExamples(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	nativetest.Require(t)
 	checkDocuments(t, "raftsim/cmd/raftsim", func(t *testing.T, b block) bool {
 		if b.has("needs") {

@@ -59,9 +59,6 @@ func TestEveryLayoutPasses(t *testing.T) {
 	raftsim := buildCommand(t)
 	for name, l := range layouts {
 		t.Run(name, func(t *testing.T) {
-			if name != "raft1" {
-				tier.Require(t, tier.OneIn(t, 2))
-			}
 			dir, rule := l.write(t), "power-failure"
 			if l.Snapshots {
 				rule = "snapshot-recovery"
@@ -113,7 +110,7 @@ func TestErasedSnapshotIsNamed(t *testing.T) {
 }
 
 func TestFromFailureToVerifiedFix(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	raftsim, l := buildCommand(t), layouts["relative"]
 	output := raftsim(t, 2, l.write(t, "r.broadcast()", "r.typo()"), "run")
 	require.Regexp(t, `\n +raft/adapter.go:\d+:\d+: r.typo undefined`, output)
@@ -128,7 +125,7 @@ func TestFromFailureToVerifiedFix(t *testing.T) {
 }
 
 func TestUnfinishedSolutionIsIncomplete(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	raftsim := buildCommand(t)
 	polling := []string{"return &Raft{n}", "go func() { for { n.mu.Lock(); n.mu.Unlock() } }(); return &Raft{n}"}
 	onlyElections := slices.Concat(withoutReplication, withoutPersistence, polling)
@@ -147,7 +144,7 @@ const unusableAdvice = "server file|do not skip|disk.rot|raftsim go build|set it
 	"no compaction was completed|to the client"
 
 func TestCorrectSolutionPassesTheDefaultRun(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	profile := filepath.Join(t.TempDir(), "cover.info")
 	service := layouts["raft1"].writeService(t)
 	require.NoError(t, os.Mkdir(service+"/../shardkv1", 0o755))
@@ -193,7 +190,7 @@ func TestUnansweredDigestIsRequestedAgain(t *testing.T) {
 }
 
 func TestBugsInGetState(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	raftsim := buildCommand(t)
 	for want, results := range map[string]string{
 		"leadership-denied": "return r.term, false }", "two-claim-leadership": "return r.term, true }",

@@ -14,7 +14,7 @@ import (
 )
 
 func TestLabRunsInAGoTest(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	nativetest.Require(t)
 	_, err := server.OpenLab(t.Context(), t.TempDir())
 	require.Error(t, err)

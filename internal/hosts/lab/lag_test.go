@@ -9,7 +9,7 @@ import (
 )
 
 func TestStalledApplyChannel(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	raftsim := buildCommand(t)
 	const command, send = "run rules/snapshots --seed 1 --first --details", "applyCh <- m"
 	for name, c := range map[string]struct{ old, new, want string }{

@@ -1,7 +1,6 @@
 package lab
 
 import (
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -70,7 +69,7 @@ func TestCorrectServicesPass(t *testing.T) {
 }
 
 func TestCorrectServicesPassTheFirstStage(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	raftsim := buildCommand(t)
 	for _, name := range []string{"6.5840", "raft1"} {
 		output := raftsim(t, 0, layouts[name].writeService(t), "run --details --effort quick")
@@ -102,12 +101,8 @@ func TestBugsInTheService(t *testing.T) {
 		},
 		"no restore": {"raft1", "json.Unmarshal(m.Snapshot, &state)", "", "snapshot-recovery", "linearizability"},
 	}
-	sample := tier.Cover(t, slices.Collect(maps.Keys(bugs)), 1, func(name string) string { return bugs[name].want })
 	for name, c := range bugs {
 		t.Run(name, func(t *testing.T) {
-			if !slices.Contains(sample, name) {
-				tier.Require(t, tier.All)
-			}
 			dir := layouts[c.layout].writeService(t, c.old, c.new)
 			require.Contains(t, raftsim(t, 1, dir, "run --details --seed 1 rules/"+c.rule), c.want)
 		})
@@ -200,9 +195,6 @@ func TestCourseAssertions(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if name != "no timeout" {
-				tier.Require(t, tier.All)
-			}
 			code := 1
 			if c.want == passes {
 				code = 0
@@ -215,7 +207,7 @@ func TestCourseAssertions(t *testing.T) {
 }
 
 func TestUncheckedHandlersAndSnapshotsAreGaps(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	raftsim := buildCommand(t)
 	run := func(edits ...string) string {
 		const line = "run --details --seed 1 rules/writes-once rules/snapshot-recovery"
@@ -229,7 +221,7 @@ func TestUncheckedHandlersAndSnapshotsAreGaps(t *testing.T) {
 }
 
 func TestDefaultRunStallsEveryLockAndNamesTheCoursesOtherTests(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	output := buildCommand(t)(t, 0, layouts["6.5840"].write(t), "run --details")
 	require.Regexp(t, "not tested: .*Kill.*speed.*RPC counts.*size limits", output)
 	if runtime.GOARCH == "amd64" {

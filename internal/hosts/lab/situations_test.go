@@ -12,7 +12,7 @@ import (
 )
 
 func TestCandidateWinsDuringItsTimeout(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	raftsim := buildCommand(t)
 	withTimer := func(stale string) string {
 		return layouts["6.5840"].write(t, "return &Raft{n}", `n.mu.Lock()
@@ -32,7 +32,7 @@ func TestCandidateWinsDuringItsTimeout(t *testing.T) {
 }
 
 func TestSnapshotsGrowUntilTheyTakeChunks(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	// Chunks are cut from JSON, which needs text.
 	dir := layouts["6.5840"].write(t, "ends, persister = peers, p", "ends, persister, chunked.on = peers, p, true",
 		`"errors"`, `"errors"; "encoding/hex"`, `"": string(`, `"": hex.EncodeToString(`,
@@ -50,7 +50,7 @@ func TestSnapshotsGrowUntilTheyTakeChunks(t *testing.T) {
 
 // The usual state fits into one chunk of this size.
 func TestStateGrowsUntilASnapshotTakesSeveralChunks(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	raftsim := buildCommand(t)
 	run := func(code int, switches string) string {
 		dir := layouts["6.5840"].write(t, "return &Raft{n}", "largeChunks.on = true; "+switches+"return &Raft{n}")

@@ -68,7 +68,7 @@ func TestTheSolutionDecidesWhatItsTesterLeavesOpen(t *testing.T) {
 
 // Each column of the table has a habit that some testers accept and others do not.
 func TestHarnessAgreesWithTheTester(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	raftsim := buildCommand(t)
 	const covered = "applyCh <- m; if m.SnapshotValid && m.SnapshotIndex > 0 { " +
 		"applyCh <- ApplyMsg{CommandValid: true, CommandIndex: m.SnapshotIndex} }"

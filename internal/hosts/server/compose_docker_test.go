@@ -103,7 +103,7 @@ volumes:
 `
 
 func TestComposeBehavesAsDocker(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	name, archive := probeImage(t)
 	dir := writeProject(t, map[string]string{
 		".env":         "COMPOSE_FILE=base.yaml:more.yaml\nCOMPOSE_PROJECT_NAME=" + name + "\nPROBE_IMAGE=" + name + "\n",

@@ -49,7 +49,7 @@ func TestEtcdAPI(t *testing.T) {
 // etcd delivers a long history in batches, which here takes longer than the audit waits for a silent watch.
 func TestEtcdWatchThatCatchesUpDoesNotStall(t *testing.T) {
 	t.Parallel()
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "etcd", "--version")
 	r := scenariotest.Play(t, `
 duration: 4s
@@ -64,7 +64,7 @@ timeline: [{at: 3s, burst: {requests: 11000, within: 900ms}}]
 
 func TestEtcdBugs(t *testing.T) {
 	t.Parallel()
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "etcd", "--version")
 	version, err := exec.Command("etcd", "--version").Output()
 	require.NoError(t, err)

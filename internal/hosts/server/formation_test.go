@@ -153,7 +153,7 @@ timeline: [{at: 7s, remove: n3}]`, o)
 }
 
 func TestWaysToJoin(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	dir := buildJoiner(t)
 	t.Run("a request before the election", func(t *testing.T) {
 		o, notes := dir.open(t, noGuesses+
@@ -234,7 +234,7 @@ expect: [{history: linearizable}]`, o)
 }
 
 func TestGuessedMemberCommands(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	dir := buildJoiner(t)
 	o, notes := dir.open(t, oneBootstrap)
 	require.Contains(t, notes,
@@ -257,7 +257,7 @@ expect: [{members: [n1, n2]}, {leader: n2}]`, o)
 }
 
 func TestMemberCommandsInOtherProtocols(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	dir := buildJoiner(t)
 	for protocol, want := range map[string]string{
 		"grpc":  "Admin/AddVoter adds a member; Admin/RemoveServer removes a member; Admin/TransferLeadership transfers",
@@ -280,7 +280,7 @@ expect: [{members: [n1, n2, n4]}]`, o)
 }
 
 func TestComposeProjectsThatJoin(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	dir := string(buildJoiner(t))
 	useImages(t, imagetest.Image{
 		Tags: []string{"joiner:latest"}, Config: image.Config{Entrypoint: []string{"joiner"}},

@@ -46,7 +46,7 @@ func TestGroupsOnPorts(t *testing.T) {
 
 func TestRulesAndAuditInSecondaryGroup(t *testing.T) {
 	t.Parallel()
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	file := build(t, "elector")
 	two := electorFile + "election_timeout: 300ms..600ms\nprocesses: {second: {command: [./elector, -port=7100]}}\n"
 	expecting := func(want string) string { return "duration: 2s\ncluster: {nodes: 4}\nexpect: [" + want + "]\n" }

@@ -3,7 +3,6 @@ package tier
 import (
 	"bytes"
 	"crypto/sha256"
-	"encoding/binary"
 	"os"
 	"slices"
 	"testing"
@@ -37,16 +36,6 @@ func Cover(tb testing.TB, names []string, n int, check func(name string) string)
 		}
 	}
 	return append(fixed, Sample(tb, others, n)...)
-}
-
-// OneIn returns the tier of a case of a matrix: [CI] for about one case in n, and [All] for the others. The choice
-// depends on the test's name and on the key of [Sample]. It may choose no case, so it is not for a check's only test.
-func OneIn(tb testing.TB, n uint64) Tier {
-	tb.Helper()
-	if binary.BigEndian.Uint64(rank(sampleKey(tb), tb.Name()))%n == 0 {
-		return CI
-	}
-	return All
 }
 
 func sampleKey(tb testing.TB) string {

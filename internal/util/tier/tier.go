@@ -20,7 +20,7 @@ const (
 	Default
 	// CI is RAFTSIM_TESTS=ci, as in .ci/run.
 	CI
-	// All is RAFTSIM_TESTS=all, as in .ci/run all.
+	// All is RAFTSIM_TESTS=all, as in .ci/run all. It adds seeds and cases of matrices. No test may require it.
 	All
 )
 

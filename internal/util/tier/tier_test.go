@@ -63,26 +63,6 @@ func TestSamplesRepeatAndCoverTheMatrix(t *testing.T) {
 	require.ElementsMatch(t, names, tier.Sample(t, names, 100))
 }
 
-func TestOneInGivesEachCaseItsShareOfCommits(t *testing.T) {
-	const commits = 300
-	choices := map[string][]tier.Tier{}
-	for _, name := range []string{"a", "b"} {
-		t.Run(name, func(t *testing.T) {
-			count := map[tier.Tier]int{}
-			for commit := range commits {
-				t.Setenv(tier.SampleVariable, strconv.Itoa(commit))
-				chosen := tier.OneIn(t, 3)
-				require.Equal(t, chosen, tier.OneIn(t, 3))
-				count[chosen]++
-				choices[name] = append(choices[name], chosen)
-			}
-			require.InDelta(t, commits/3, count[tier.CI], 30)
-			require.Equal(t, commits, count[tier.CI]+count[tier.All])
-		})
-	}
-	require.NotEqual(t, choices["a"], choices["b"])
-}
-
 func TestCoverHasAFixedCaseOfEveryCheck(t *testing.T) {
 	const keys = 50
 	names, runs := strings.Fields("a1 a2 a3 b1 b2 c1 1 2"), map[string]int{}

@@ -32,7 +32,7 @@ const (
 )
 
 func TestLeaderMustUseTheNewAddress(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	for situation, more := range map[string]string{movedByJoin: "", movedInPlace: "skip_faults: [wipe]\n"} {
 		file := extendedServer(t, namedServer, more)

@@ -14,7 +14,7 @@ import (
 )
 
 func TestStateBehindASnapshotIsUsed(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	file := buildWithSnapshotAction(t)
 	for _, c := range []struct{ bug, rule, want, situation string }{
@@ -32,7 +32,7 @@ func TestStateBehindASnapshotIsUsed(t *testing.T) {
 }
 
 func TestSnapshotsAreRequestedWithoutAThreshold(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	file := buildWithSnapshotAction(t)
 	correct := withFlags(t, file, "-snapshot-every=0").Subject
@@ -58,7 +58,7 @@ func buildWithSnapshotAction(t *testing.T) string {
 
 // The only snapshot is from before the logs diverge, so the follower must keep its later entries.
 func TestSnapshotOfSharedEntriesLeavesTheLogAlone(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	o := withFlags(t, buildWithSnapshotAction(t), "-snapshot-every=0", "-option=probes-by-snapshot")
 	f, err := scenarios.Parse("shared.yaml", []byte(`

@@ -62,7 +62,7 @@ expect: [{always: safety}]`)
 }
 
 func TestRecordsAfterATornOneAreNamed(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	_, again := failRule(t, "-storage=torn-record-kept", rule.CrashRecovery)
 	x := again.Explain()
@@ -71,7 +71,7 @@ func TestRecordsAfterATornOneAreNamed(t *testing.T) {
 }
 
 func TestCompactionWithoutSnapshotsFailsProgress(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	for _, name := range []string{rule.Snapshots, rule.SnapshotRecovery} {
 		r, _ := failRule(t, "-option=snapshot-never-sent", name)

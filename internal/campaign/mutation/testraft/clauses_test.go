@@ -37,7 +37,10 @@ func sampledCells(t *testing.T, cells map[string]func(*testing.T), broken map[st
 		names = tier.Cover(t, names, 2, func(name string) string { return broken[name] })
 	}
 	for _, name := range names {
-		t.Run(name, cells[name])
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			cells[name](t)
+		})
 	}
 }
 

@@ -16,7 +16,7 @@ import (
 
 // The server file declares no features here, so raftsim has to notice that the voters protect their leader.
 func TestBugsOfParticularDesigns(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	const (
 		changes, votes, voters = "rules/one-change", "rules/durable-votes", "rules/only-voters"

@@ -26,7 +26,7 @@ func membersFile(t *testing.T, keys string) string {
 
 // The other pairs run with the built-in Raft.
 func TestPairsOfOperatorActionsCompose(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	file := membersFile(t, `
 upgrade: [./testraft, -members, -id, "{name}", -listen, "{ip}:7000", -peers, "{others}", -dir, "{dir}"]

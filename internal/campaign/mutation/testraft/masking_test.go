@@ -23,7 +23,7 @@ func withMembers(t *testing.T, flags ...string) scenarios.Options {
 }
 
 func TestRetainedLogDoesNotPreventSnapshots(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	const scenario = "duration: 2s\ncluster: {nodes: 3}\nexpect: [{%s, snapshot_writes: 40}]"
 	o := withMembers(t, "-option=keeps-log")

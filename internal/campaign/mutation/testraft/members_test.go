@@ -102,7 +102,10 @@ func coverPairs(t *testing.T, pairs []string, broken map[string]string, test fun
 	}
 	for _, pair := range pairs {
 		a, b, _ := strings.Cut(pair, "/")
-		t.Run(pair, func(t *testing.T) { test(t, a, b) })
+		t.Run(pair, func(t *testing.T) {
+			t.Parallel()
+			test(t, a, b)
+		})
 	}
 }
 
@@ -241,7 +244,7 @@ func TestDisruptionByARemovedNodeIsAWarning(t *testing.T) {
 }
 
 func TestLeaderMayLeaveThroughItsSuccessor(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	under := openMembers(t, "leaves-later", "")
 	for seed := range nativetest.Seeds(t) {
@@ -251,7 +254,7 @@ func TestLeaderMayLeaveThroughItsSuccessor(t *testing.T) {
 }
 
 func TestInterruptedCatchUpIsResumedBeforeAWipe(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	for bug, want := range map[string]string{"": "", "joiner-stays-down": "join-not-resumed"} {
 		under := openMembers(t, "probes-joiner,"+noLearners, bug)

@@ -34,7 +34,7 @@ func openProtobuf(t *testing.T, lines, omitted string, flags ...string) *subject
 }
 
 func TestProtobufDoesNotDependOnURLs(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	for name, c := range map[string]struct{ flag, lines string }{
 		"pre-votes reuse a message":  {"-quirk=prevote", ""},
@@ -44,9 +44,6 @@ func TestProtobufDoesNotDependOnURLs(t *testing.T) {
 		"no URL is a hint":           {"-paths=vote=/r1,append=/r2,snapshot=/r3", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if name != "no URL is a hint" {
-				tier.Require(t, tier.OneIn(t, 3))
-			}
 			under := openProtobuf(t, c.lines, "", c.flag)
 			require.True(t, under.Capabilities().Has(capability.WireElections|capability.WireLogs|capability.WireCommits))
 			r := runRule(t, under, "snapshots", 1)

@@ -13,7 +13,7 @@ import (
 )
 
 func TestCheckQuorumNeedsMoreThanHalf(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	const both, bug = "-quirk=prevote,checkquorum", "-option=half-keeps-leader"
 	file := buildServer(t)

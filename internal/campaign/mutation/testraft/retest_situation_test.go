@@ -18,7 +18,7 @@ import (
 )
 
 func TestBugBehindAHigherThresholdIsNotGone(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	const bug = "last-term-compacted"
 	file := buildServer(t)
 	old, _ := failuresOf(t, file, rule.UpToDate, bug)

@@ -56,7 +56,7 @@ func TestShapesRevealBugs(t *testing.T) {
 }
 
 func TestShrinkKeepsOnlyTheTraitsThatMatter(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	o := unequalOptions(t, "-option=compacted-append-refused")
 	f, err := scenarios.LoadFor(o.Subject, "interrupt/write:shape=target,compacts-early,syncs-slowly,loses-replies")

@@ -29,7 +29,7 @@ func TestTimerBugsFailOnlyIfTheyCostProgress(t *testing.T) {
 	} {
 		t.Run(c.flags, func(t *testing.T) {
 			if i > 0 {
-				tier.Require(t, tier.All)
+				tier.Require(t, tier.CI)
 			}
 			under, err := server.Open(file, strings.Fields(c.flags)...)
 			require.NoError(t, err)

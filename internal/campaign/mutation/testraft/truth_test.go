@@ -47,7 +47,7 @@ var stallingBugs = []string{
 }
 
 func TestTwoBugsGetNoThirdCause(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	file := buildServer(t)
 	for i, first := range explanations {

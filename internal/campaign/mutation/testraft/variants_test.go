@@ -75,6 +75,7 @@ func TestSurvivingBugHoldsInNoVariant(t *testing.T) {
 	}
 	for _, pair := range pairs {
 		t.Run(pair, func(t *testing.T) {
+			t.Parallel()
 			variant, bug, _ := strings.Cut(pair, "/")
 			under := openVariant(t, variants[variant]+" -bug="+bug)
 			r := runRule(t, under, revealing[bug][0], 1)
@@ -143,7 +144,7 @@ func TestUnseenSituationsAreStillRequired(t *testing.T) {
 }
 
 func TestCrashPointsReachEveryCompaction(t *testing.T) {
-	tier.Require(t, tier.All)
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	requireOutcomes(t,
 		outcomeRow{"-option=compaction-removes-log,leader-compacts", rule.CrashRecovery, "/entry-forgotten"},

@@ -44,11 +44,8 @@ func TestBugsOfAStateMachine(t *testing.T) {
 		{"restart-ignores-snapshot", snapshots, "different-value-after-recovery", `absent .* restarted from its snapshot`},
 	} {
 		t.Run(test.bug+"/"+filepath.Base(test.path), func(t *testing.T) {
-			switch { // a run of snapshots needs a survey of the snapshot load
-			case test.bug == "restore-merges":
+			if test.path == snapshots { // a run of snapshots needs a survey of the snapshot load
 				tier.Require(t, tier.CI)
-			case test.path == snapshots:
-				tier.Require(t, tier.OneIn(t, 4))
 			}
 			t.Parallel()
 			under, err := server.Open(file, "-bug="+test.bug)
