@@ -1,0 +1,134 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"os/exec"
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestCatchIsLostOnlyIfItsRateFalls(t *testing.T) {
+	type pattern struct{ every, offset uint64 }
+	always, never := pattern{1, 0}, pattern{1, 1}
+	compare := func(caught ...pattern) (finding, error) {
+		return runner(func(_ context.Context, s side, from, to uint64) (runs []record, err error) {
+			for seed := from; seed < to; seed++ {
+				runs = append(runs, record{Seed: seed, Verdict: "inconclusive"})
+				if seed%caught[s].every == caught[s].offset {
+					runs = append(runs, record{Seed: seed, Verdict: "violation"})
+				}
+			}
+			return runs, nil
+		}).compareCatches(t.Context())
+	}
+	for name, c := range map[string]struct {
+		before, after pattern
+		worse         bool
+	}{
+		"kept":                  {always, always, false},
+		"gained":                {never, always, false},
+		"lost":                  {always, never, true},
+		"half as often":         {always, pattern{2, 0}, false},
+		"a third as often":      {always, pattern{3, 0}, true},
+		"rare, at another seed": {pattern{400, 0}, pattern{400, 399}, false},
+		"rare and lost":         {pattern{400, 0}, never, true},
+	} {
+		f, err := compare(c.before, c.after)
+		require.NoError(t, err, name)
+		require.Equal(t, c.worse, f.worse, "%s: %s", name, f.text)
+	}
+	_, err := compare(never, never)
+	require.ErrorContains(t, err, "neither build")
+}
+
+// printing returns a command that prints a text and exits with a code.
+func printing(text, code string) *exec.Cmd {
+	return exec.Command("sh", "-c", `echo "$0"; exit $1`, text, code)
+}
+
+func TestNewAlarmsAndLostRulesAreWorse(t *testing.T) {
+	const (
+		held     = `{"verdict":"pass","rules":[{"name":"r","outcome":"held"}]}`
+		partly   = `{"verdict":"pass","rules":[{"name":"r","outcome":"partly"}]}`
+		untested = `{"verdict":"pass","rules":[{"name":"r","outcome":"not provoked"}]}`
+		fails    = held + `{"verdict":"violation","property":"p","code":"a"}`
+		twice    = held + `{"verdict":"violation","property":"p","code":"a","failures":[{"property":"p","code":"b"}]}`
+		warns    = held + `{"verdict":"pass","deviations":[{"property":"p","code":"a"}]}`
+	)
+	// later is what both builds print for the further seeds.
+	for _, c := range []struct{ before, after, later, want string }{
+		{held, held + partly, untested, ""},
+		{partly, held, untested, ""},
+		{warns, warns, untested, ""},
+		{fails, held, untested, ""},
+		{held, untested, held, ""},
+		{held, warns, warns, ""},
+		{held, partly, untested, "rule r is now tested only in part"},
+		{partly, untested, untested, "rule r is no longer tested"},
+		{held, warns, held, "new warning p/a"},
+		{warns, fails, held, "new violation p/a"},
+		{fails, twice, held, "new violation p/b"},
+		{held, `{"verdict":"inconclusive"}`, held, "new inconclusive"},
+		{held, `{"verdict":"pass","unmet":[{"name":"history"}]}`, held, "new unmet obligation history"},
+	} {
+		f, err := runner(func(_ context.Context, s side, from, to uint64) ([]record, error) {
+			text := [sides]string{c.before, c.after}[s]
+			if from > 0 {
+				text = c.later
+			}
+			return runSeeds(printing(text, "1"), from, to)
+		}).compareAlarms(t.Context())
+		require.NoError(t, err)
+		require.Equal(t, c.want != "", f.worse, "%+v: %s", c, f.text)
+		require.Contains(t, f.text, c.want)
+	}
+}
+
+func TestBrokenCommandIsAnError(t *testing.T) {
+	for _, cmd := range []*exec.Cmd{printing("{}", "2"), printing("", "0"), printing("PASS", "0"), exec.Command("./absent")} {
+		_, err := runSeeds(cmd, 1, 1)
+		require.Error(t, err, cmd)
+	}
+}
+
+func TestSlowdownIsMeasuredDespiteOutliers(t *testing.T) {
+	for ratio, worse := range map[float64]bool{0.5: false, 1: false, 1.049: false, 1.051: true} {
+		calls := 0
+		f, err := timer(func(_ context.Context, s side) (float64, error) {
+			calls++
+			if calls%7 == 0 {
+				return 3, nil
+			}
+			return [sides]float64{1, ratio}[s], nil
+		}).compare(t.Context())
+		require.NoError(t, err)
+		require.Equal(t, worse, f.worse, f.text)
+	}
+}
+
+func TestSecondsPerRun(t *testing.T) {
+	for _, line := range []string{`{"cpu_s_per_run":2,"events_per_run":5}`, `{"ns_per_event":500,"events_per_run":4e6}`} {
+		seconds, err := secondsPerRun([]byte(line))
+		require.NoError(t, err)
+		require.Equal(t, 2.0, seconds)
+	}
+	_, err := secondsPerRun([]byte(`{"events_per_run":5}`))
+	require.Error(t, err)
+}
+
+func TestReportPassesOnlyIfEveryCheckDoes(t *testing.T) {
+	checks := []check{
+		{"worse", func(context.Context) (finding, error) { return finding{worse: true}, nil }},
+		{"broken", func(context.Context) (finding, error) { return finding{}, errors.New("no program") }},
+		{"same", func(context.Context) (finding, error) { return finding{}, nil }},
+	}
+	only := func(pattern string) error {
+		return report(t.Context(), t.Output(), checks, regexp.MustCompile(pattern))
+	}
+	require.NoError(t, only("same"))
+	require.ErrorContains(t, only(""), "2 of 3")
+	require.ErrorContains(t, only("typo"), "matches no")
+}
