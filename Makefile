@@ -22,7 +22,7 @@ test $(HEAVY): export GOFLAGS = $(TEST_GOFLAGS)
 $(HEAVY): export RAFTSIM_TESTS = all
 
 # The race detector is slow, so it covers only packages that start goroutines.
-RACED = ./internal/campaign/fuzz ./internal/campaign/live ./raft/server/...
+RACED = $(shell $(GO) run ./.ci/raced $(ALL))
 
 # Go's default timeout of ten minutes is too short for a slow machine. No result comes from Go's cache, which cannot see
 # the programs that a test starts, or the state of git.
@@ -38,7 +38,7 @@ OUT ?= bin/module
 
 .PHONY: help build test sweep others race race-tests lint bench bench-live crash-live profile generate image up down module dist ci
 .PHONY: situations explanations where servers mutation bench-compare real-bugs raftsim-image long native catches compose-command
-.PHONY: mutation-sample clauses where-go stages
+.PHONY: mutation-sample clauses where-go stages release-check compare
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1\t/p' $(MAKEFILE_LIST) | expand -t 20
@@ -104,7 +104,7 @@ race: race-tests ## run the concurrent packages and one seed of every scenario u
 
 race-tests:
 	$(TEST) -race -short $(RACED)
-	$(TEST) -race -short ./internal/cli/full ./internal/cli/commands -run 'Interrupt|Fuzz'
+	RAFTSIM_TESTS=ci $(TEST) -race ./internal/campaign/assess -run TestStagesShareTheWorkers
 
 lint: ## run gofmt, vet, staticcheck, the determinism rules, and golangci-lint on new code
 	@unformatted=$$(gofmt -l .); test -z "$$unformatted" || { echo "run gofmt -w on:"; echo "$$unformatted"; exit 1; }
@@ -163,5 +163,11 @@ module: ## copy the tree under another module path: make module MODULE=example.c
 dist: ## build Linux, macOS and Windows archives and Debian packages into bin/dist
 	$(GO) run ./.ci/dist
 
-ci: ## run .ci/run; .ci/run all adds the slow steps and tests
+ci: ## run .ci/run; .ci/run all adds more seeds, the race detector, arm64 and packaging
 	.ci/run
+
+release-check: ## run .ci/run all, the matrices and the comparison with the last release; resumes after an interruption
+	.ci/run release
+
+compare: ## compare catches, alarms, tested rules and speed with the last release (ARGS=-h lists options)
+	$(GO) run ./.ci/compare $(ARGS)

@@ -17,15 +17,15 @@ jobs:
     if: github.event_name == 'push' || github.event_name == 'pull_request'
     name: ${{ matrix.name }}
     runs-on: ubuntu-latest
-    timeout-minutes: 40
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
         include:
-          - {name: test, steps: readme clone}
-          - {name: heavy, steps: heavy clone skips}
+          - {name: test, steps: readme exercised fingerprints clone}
+          - {name: heavy, steps: compose heavy rebuilt clone skips}
           - {name: lint, steps: modules generate lint api clone}
-          - {name: examples, steps: compose subjects example clone skips}
+          - {name: examples, steps: subjects example clone skips}
     steps:
       - uses: actions/checkout@v6
         with:
@@ -64,6 +64,7 @@ jobs:
           - {name: mutation, go: "1.26", command: make mutation}
           - {name: situations, go: "1.26", command: make situations}
           - {name: clauses, go: "1.26", command: make clauses}
+          - {name: compare, go: "1.26", command: make compare ARGS='catches alarms'}
           - {name: next-go, go: "1.27", command: .ci/run readme}
     steps:
       - uses: actions/checkout@v6
