@@ -25,7 +25,7 @@ var onlyInTerminal = []string{
 }
 
 func TestManualIsCurrent(t *testing.T) {
-	var tables []reference.Table
+	tables := []reference.Table{bugCounts(t)}
 	for _, topic := range append(commands.Topics(), full.Topics()...) {
 		if !slices.Contains(onlyInTerminal, topic.Name) {
 			tables = append(tables, topic.Tables...)
@@ -33,7 +33,7 @@ func TestManualIsCurrent(t *testing.T) {
 	}
 	pages := []string{
 		"docs/glossary.md", "docs/reference/checks.md", "docs/reference/fuzzing.md", "docs/reference/results.md",
-		"docs/reference/rules.md", "docs/reference/server-file.md", "docs/reference/terms.md",
+		"docs/reference/rules.md", "docs/reference/server-file.md", "docs/reference/terms.md", bugsPage,
 	}
 	for _, page := range pages {
 		had, err := os.ReadFile(path.Join(root, page))
