@@ -22,6 +22,9 @@ x-settings: &settings
   RAFTD_CLUSTER: compose
   RAFTD_PEERS: n1=node1:7100,n2=node2:7100,n3=node3:7100,n4=node4:7100,n5=node5:7100
   RAFTD_INSECURE: "true"
+  # From your environment, if they are set there.
+  RAFTD_ELECTION_TIMEOUT:
+  RAFTD_HEARTBEAT:
 
 services:
   node1:

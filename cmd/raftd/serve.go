@@ -123,7 +123,7 @@ To bootstrap a cluster, give every initial node the same --peers. To add a node 
 stored in the data directory.
 
 Without TLS, a node listens only on loopback, unless --insecure is set. With TLS, both nodes and
-clients present certificates: see raftd certs.`,
+clients present certificates: see raftd certs. Neither applies to --metrics, which is plain HTTP.`,
 		Example: `  raftd serve --id n1 --data n1 --listen 127.0.0.1:7101 \
     --peers n1=127.0.0.1:7101,n2=127.0.0.1:7102,n3=127.0.0.1:7103
   raftd serve --id n4 --data n4 --listen 127.0.0.1:7104 --join --peers n1=127.0.0.1:7101

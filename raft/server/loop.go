@@ -145,7 +145,7 @@ func (l *loop) handlePart() {
 			for i := range e.messages {
 				m := &e.messages[i]
 				l.s.metrics.received(m)
-				l.replica.Receive(m.From, m)
+				l.receive(m)
 				l.look()
 			}
 		case e.call != nil:

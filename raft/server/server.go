@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math"
 	"net"
 	"net/http"
@@ -136,12 +137,23 @@ func (s *Server) open() error {
 			return fmt.Errorf("cannot serve metrics on %s; change --metrics, or stop the process that uses the address: %w",
 				s.cfg.Metrics, err)
 		}
+		s.warnOfExposedMetrics(l.Addr())
 		mux := http.NewServeMux()
 		mux.Handle("/metrics", promhttp.HandlerFor(s.metrics.registry, promhttp.HandlerOpts{}))
 		s.http = &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second}
 		go func() { _ = s.http.Serve(l) }()
 	}
 	return nil
+}
+
+// warnOfExposedMetrics warns if other machines can reach the metrics, which the TLS settings do not cover.
+func (s *Server) warnOfExposedMetrics(bound net.Addr) {
+	if loopback(bound.String()) {
+		return
+	}
+	line := fmt.Sprintf("Node %v serves metrics on %v without encryption or authentication; "+
+		"give --metrics a loopback address, or restrict access to the port", s.cfg.ID, bound)
+	s.cfg.Log.LogAttrs(context.Background(), slog.LevelWarn, line, attributes(s.cfg.ID, &raft.Status{})...)
 }
 
 // Addr returns the listen address.
