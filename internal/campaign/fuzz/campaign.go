@@ -5,8 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"raftsim/internal/campaign/triage"
@@ -27,6 +30,8 @@ type Campaign struct {
 	// Known lists the accepted failures, and Base is the scenario to fuzz around. Both may be nil.
 	Known *triage.Known
 	Base  *scenarios.File
+	// Dir is the directory for the scenarios that no seed reproduces. If it is "", they keep their own paths.
+	Dir string
 	// First stops at the first violation that is not known.
 	First    bool
 	Observer Observer
@@ -187,9 +192,25 @@ func (c *Campaign) saveScenario(p *Played) (err error) {
 	if name := c.Report.Subject; name != "" && p.Scenario.Subject == "" { // or another Raft would pass it
 		text = fmt.Appendf(text, "subject: %q\n", name)
 	}
-	p.Result.File, err = userfile.SaveAs(p.Result.File, text)
+	p.Result.File, err = c.saveInDir(p.Result.File, text)
 	p.File.Path = p.Result.File
 	return err
+}
+
+// saveInDir writes a file and returns its path. Without a results file, the user has chosen no directory, so a
+// temporary one replaces a read-only one.
+func (c *Campaign) saveInDir(name string, text []byte) (string, error) {
+	path, err := userfile.SaveAs(filepath.Join(c.Dir, name), text)
+	readOnly := errors.Is(err, os.ErrPermission) || errors.Is(err, syscall.EROFS)
+	if !readOnly || c.Dir == "" || IsSaved(c.Log) {
+		return path, err
+	}
+	dir, tempErr := os.MkdirTemp("", "raftsim-fuzz-")
+	if tempErr != nil {
+		return path, fmt.Errorf("%w; give --out a file in a writable directory", err)
+	}
+	c.Dir = dir
+	return userfile.SaveAs(filepath.Join(dir, name), text)
 }
 
 func (c *Campaign) recordFailure(p *Played) error {

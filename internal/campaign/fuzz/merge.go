@@ -49,6 +49,7 @@ func (r *Report) Read(paths []string) error {
 	work := map[Header]string{}
 	first := ""
 	var parts []part
+	var seeds disjointParts
 	for _, path := range paths {
 		one, err := readFile(path, r.Add)
 		if err != nil {
@@ -73,10 +74,8 @@ func (r *Report) Read(paths []string) error {
 		if err != nil {
 			return err
 		}
-		for _, o := range parts {
-			if seed, both := p.shared(&o); both {
-				return fmt.Errorf("%s and %s both contain seed %d, so its run would count twice", o.path, path, seed)
-			}
+		if err := seeds.add(&p); err != nil {
+			return err
 		}
 		parts = append(parts, p)
 		r.Files++

@@ -59,6 +59,31 @@ func (p *part) shared(o *part) (uint64, bool) {
 	return a + k*step, true
 }
 
+// disjointParts holds parts without a common seed, grouped by campaign. Different shards of one campaign cannot
+// overlap, so they are not compared, and merging them takes linear time.
+type disjointParts [][]*part
+
+// add returns an error if p shares a seed with another campaign. The caller rejects a repeated shard.
+func (d *disjointParts) add(p *part) error {
+	own := -1
+	for i, shards := range *d {
+		if first := shards[0]; first.from == p.from && first.shard.Total == p.shard.Total && first.hunt == p.hunt {
+			own = i
+			continue
+		}
+		for _, o := range shards {
+			if seed, both := p.shared(o); both {
+				return fmt.Errorf("%s and %s both contain seed %d, so its run would count twice", o.path, p.path, seed)
+			}
+		}
+	}
+	if own < 0 {
+		own, *d = len(*d), append(*d, nil)
+	}
+	(*d)[own] = append((*d)[own], p)
+	return nil
+}
+
 func gcd(a, b uint64) uint64 {
 	for b != 0 {
 		a, b = b, a%b

@@ -25,6 +25,7 @@ func Topics() []reference.Topic {
 		topic("the states that a scenario can expect under sometimes", states()),
 		{Name: "fault-model", About: "the faults that --faults and --skip-faults take", Tables: reference.Faults()},
 		topic("the strategies of fuzz", reference.Strategies()),
+		topic("the variables that divide fuzz among machines", reference.Shards()),
 		topic("the exit codes and verdicts", exitCodes()),
 		topic("the words of a result, such as held and not tested", outcomes()),
 		topic("terms such as situation, stage and audit", reference.Glossary()),

@@ -1,10 +1,12 @@
 package commands
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -78,7 +80,7 @@ takes one busy cluster through many elections, snapshots and restarts. aimed inj
 right after events such as a vote, a read or an acknowledgement, and reads at nodes that may be
 stale. random enables a random subset of the faults in each run, to reach rare combinations.
 priority forces a few delays in otherwise fault-free runs. guided mutates scenarios that reached new
-states, and saves failing ones in --corpus or the current directory. timeouts starts each activity
+states, and saves failing ones in --corpus or beside the results. timeouts starts each activity
 that has a timer, withholds messages until around its deadline, and reports the worst outage.
 
 With SCENARIO and --strategy timeouts or walks, each run keeps its cluster, network and clients.
@@ -98,17 +100,9 @@ reused-id, which are outside Raft's fault model.
 --out writes results, including the failing scenarios, to a JSON Lines file as they arrive.
 --resume continues such a file after an interruption.
 
---shard 2/8 runs the second of eight shards. Without it, the shard is read from the environment.
-raftsim merge combines the results of all shards.
-
-  any system       RAFTSIM_SHARD_INDEX (from 0), RAFTSIM_SHARD_TOTAL; these take precedence
-  Kubernetes       JOB_COMPLETION_INDEX, JOB_COMPLETIONS
-  Bazel            TEST_SHARD_INDEX, TEST_TOTAL_SHARDS; touches TEST_SHARD_STATUS_FILE
-  GitLab, Heroku   CI_NODE_INDEX, CI_NODE_TOTAL
-  CircleCI         CIRCLE_NODE_INDEX, CIRCLE_NODE_TOTAL
-  Buildkite        BUILDKITE_PARALLEL_JOB, BUILDKITE_PARALLEL_JOB_COUNT
-  Semaphore        SEMAPHORE_JOB_INDEX, SEMAPHORE_JOB_COUNT
-  AWS Batch        AWS_BATCH_JOB_ARRAY_INDEX, AWS_BATCH_JOB_ARRAY_SIZE`,
+--shard 2/8 runs the second of eight shards. Without it, the shard is read from RAFTSIM_SHARD_INDEX
+(from 0) and RAFTSIM_SHARD_TOTAL, or from the variables of Slurm, Kubernetes, Bazel or a CI system,
+which raftsim docs shards lists. raftsim merge combines the results of all shards.`,
 		Example: `  raftsim fuzz --time 10m                      fuzz for ten minutes
   raftsim fuzz --count 10000 --first           stop at the first failure
   raftsim fuzz --time 10m --known known.yaml   fail only on new failures
@@ -228,6 +222,10 @@ func fuzzWorlds(ctx context.Context, s console.Streams, f fuzzFlags) error {
 		s.Sayf("running shard %v, selected by %s\n", o.Shard, by)
 	}
 	c := &fuzz.Campaign{Options: o, Log: log, Base: f.scenario, First: f.first, Now: f.now}
+	// From a container, the files beside an output do not reach the host.
+	if s.Remote == nil && !f.corpus.Given {
+		c.Dir = filepath.Dir(cmp.Or(f.resume.Value, f.out.Value))
+	}
 	view, err := render.ObserveFuzz(running, s, c, failed, f.resume.Value, render.Outputs{
 		JSON: f.json, Coverage: f.coverage, JUnit: f.junit.Value, Reports: &f.reports, Mutant: &f.mutant,
 		Details: f.details,
@@ -249,11 +247,40 @@ func (f *fuzzFlags) findShard(o *fuzz.Options) (by string, err error) {
 		return "", errors.New("--shard already includes the total; remove --shard-total")
 	}
 	if o.Shard, by = f.shard.Value, "--shard"; !f.shard.Given {
-		if o.Shard, by, err = fuzz.FindShard(os.Getenv, uint64(f.total.Value)); err != nil {
+		if o.Shard, by, err = f.shardFromEnvironment(); err != nil {
 			return "", err
 		}
 	}
 	return by, fuzz.Acknowledge(os.Getenv)
+}
+
+// shardFromEnvironment asks Slurm last, so that a task's own variables take precedence.
+func (f *fuzzFlags) shardFromEnvironment() (shard fuzz.Shard, by string, err error) {
+	total := uint64(f.total.Value)
+	shard, by, err = fuzz.FindShard(os.Getenv, total)
+	if by != "" {
+		return shard, by, err
+	}
+	task, slurm, slurmErr := fuzz.SlurmShard(os.Getenv, total)
+	if slurm == "" || f.choosesSeeds() {
+		return shard, by, err
+	}
+	return task, slurm, slurmErr
+}
+
+// choosesSeeds reports whether a task of a job array is a campaign of its own: it asks for no shards, and has a first
+// seed or resumes an unsharded file.
+func (f *fuzzFlags) choosesSeeds() bool {
+	switch {
+	case f.total.Given:
+		return f.total.Value == 1
+	case f.from.Given:
+		return true
+	case !userfile.IsRegular(f.resume.Value):
+		return false
+	}
+	header, err := fuzz.ReadFailures(f.resume.Value, func(*fuzz.Failure) {})
+	return err == nil && header.Shard == fuzz.Shard{Total: 1}.String() // fuzz.Resume reports a damaged file
 }
 
 // printWorld prints the scenario of a seed.

@@ -8,7 +8,7 @@ import (
 	"context"
 	"os"
 	"os/signal"
-	"syscall"
+	"time"
 
 	"raftsim/internal/campaign/recall"
 	"raftsim/internal/campaign/worker/subprocess"
@@ -20,6 +20,10 @@ import (
 	"raftsim/scenarios/subject"
 )
 
+// repeatedSignal is the time within which further signals count as the first. Shells and supervisors may signal both a
+// process and its group.
+const repeatedSignal = 500 * time.Millisecond
+
 // Main runs the process's command line and exits. Without a subject it tests the built-in Raft.
 func Main(ext console.Extension, under ...*subject.Subject) {
 	collector.Seldom()
@@ -27,9 +31,9 @@ func Main(ext console.Extension, under ...*subject.Subject) {
 		subprocess.Serve(under[0])
 	}
 	mutant.ServeUnmutated()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	// After the first Ctrl-C what was found so far is printed; a second one ends the program at once.
-	context.AfterFunc(ctx, stop)
+	ctx, stop := signal.NotifyContext(context.Background(), console.StopSignals()...)
+	// After the first Ctrl-C what was found so far is printed; a later one ends the program at once.
+	context.AfterFunc(ctx, func() { time.AfterFunc(repeatedSignal, stop) })
 	ctx = abandon.After(ctx, abandon.Grace)
 	s, err := console.Open(under)
 	if err != nil {
@@ -44,7 +48,5 @@ func Main(ext console.Extension, under ...*subject.Subject) {
 		}
 	}
 	s.IsProcess = true
-	code := Execute(ctx, os.Args[1:], s)
-	stop()
-	os.Exit(code)
+	os.Exit(Execute(ctx, os.Args[1:], s))
 }

@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/signal"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -97,7 +96,7 @@ const defaultShrinkTime = 10 * time.Minute
 
 // limit returns a context that ends with --time or at a signal, and another one that only a signal ends.
 func (f *shrinkFlags) limit(ctx context.Context) (searching, signaled context.Context, release func()) {
-	signaled, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
+	signaled, stop := signal.NotifyContext(ctx, console.StopSignals()...)
 	limit := defaultShrinkTime
 	if f.time.Given {
 		limit = cmp.Or(f.time.Value, math.MaxInt64)

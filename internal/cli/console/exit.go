@@ -48,4 +48,12 @@ func CodeOf(err error) int {
 func ExitOf(d obligation.Decision) Exit { return Exit(d.Outcome.ExitCode()) }
 
 // LeaveSignals gives Ctrl-C back its usual meaning, for a command that has nothing to show halfway.
-func LeaveSignals() { signal.Reset(os.Interrupt, syscall.SIGTERM) }
+func LeaveSignals() { signal.Reset(StopSignals()...) }
+
+// StopSignals returns the signals at which a command reports its results so far and exits.
+func StopSignals() []os.Signal {
+	if signal.Ignored(syscall.SIGHUP) { // a handler would undo nohup
+		return []os.Signal{os.Interrupt, syscall.SIGTERM}
+	}
+	return []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP}
+}

@@ -16,6 +16,25 @@ func Strategies() Table {
 	}
 }
 
+// Shards lists the variables that select a shard.
+func Shards() Table {
+	return Table{
+		Name: "shards", Title: "Variables that select the shard of raftsim fuzz; see docs/many-machines.md.",
+		Header: []string{"system", "variables"},
+		Rows: [][]string{
+			{"any system", "RAFTSIM_SHARD_INDEX (from 0), RAFTSIM_SHARD_TOTAL; these take precedence"},
+			{"Slurm", "SLURM_ARRAY_TASK_ID and the array's range; with --seed, only if --shard-total is set"},
+			{"Kubernetes", "JOB_COMPLETION_INDEX, JOB_COMPLETIONS"},
+			{"Bazel", "TEST_SHARD_INDEX, TEST_TOTAL_SHARDS; touches TEST_SHARD_STATUS_FILE"},
+			{"GitLab, Heroku", "CI_NODE_INDEX, CI_NODE_TOTAL; not in a matrix of GitLab"},
+			{"CircleCI", "CIRCLE_NODE_INDEX, CIRCLE_NODE_TOTAL"},
+			{"Buildkite", "BUILDKITE_PARALLEL_JOB, BUILDKITE_PARALLEL_JOB_COUNT"},
+			{"Semaphore", "SEMAPHORE_JOB_INDEX, SEMAPHORE_JOB_COUNT"},
+			{"AWS Batch", "AWS_BATCH_JOB_ARRAY_INDEX, AWS_BATCH_JOB_ARRAY_SIZE"},
+		},
+	}
+}
+
 // Faults lists the values of --faults and --skip-faults, within and outside the fault model.
 func Faults() []Table {
 	header := []string{"fault", "meaning"}

@@ -24,7 +24,7 @@ func Wanted() bool { return role.Wanted() }
 func Serve(under *subject.Subject) { serveProcess(under, usualPatience) }
 
 func serveProcess(under *subject.Subject, patience time.Duration) {
-	signal.Ignore(os.Interrupt, syscall.SIGTERM) // the parent ends the runs in progress
+	signal.Ignore(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP) // the parent ends the runs in progress
 	debug.SetMaxStack(mostStack)
 	s := &server{under: under, guard: newWatchdog(patience), jobs: make(chan func())}
 	go func() {
