@@ -165,3 +165,11 @@ dist: ## build Linux, macOS and Windows archives and Debian packages into bin/di
 
 ci: ## run .ci/run; .ci/run all adds the slow steps and tests
 	.ci/run
+
+.PHONY: slurm kubernetes
+
+slurm: ## run a campaign on a private Slurm from Debian's packages, and requeue a task (as root)
+	.ci/slurm
+
+kubernetes: ## check the Kubernetes example against the API's types, and run its containers in Docker
+	cd examples/kubernetes/testdata && $(GO) mod tidy -diff && $(GO) test -count=1 .

@@ -1,8 +1,7 @@
-# An Indexed Job that fuzzes on 16 Pods. See README.md.
+# An Indexed Job that fuzzes on 16 Pods. It has not run on Kubernetes; see docs/many-machines.md.
 #
-# Set the image, whose entry point must be raftsim, and the volume that all Pods write their results to.
-# `make raftsim-image` builds raftsim/raftsim. To fuzz your own compose project, see README.md.
-# Keep JOB_COMPLETIONS equal to completions. When the Job has finished, run:
+# Set the image, whose entry point must be raftsim. Keep JOB_COMPLETIONS and maxFailedIndexes equal to completions.
+# When the Job has ended, merge.yml runs:
 #
 #   raftsim merge /results
 apiVersion: batch/v1
@@ -44,6 +43,7 @@ spec:
     spec:
       restartPolicy: Never
       securityContext:
+        runAsNonRoot: true
         fsGroup: 65532 # lets the image's user write to the volume
       containers:
         - name: raftsim
@@ -60,12 +60,22 @@ spec:
           env:
             - name: JOB_COMPLETIONS
               value: "16"
+            - name: RAFTSIM_RESULT_CACHE
+              value: "off"
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
           resources:
             requests: {cpu: "1", memory: 256Mi}
           volumeMounts:
             - name: results
               mountPath: /results
+            - name: tmp # for the unpacked images of a compose project
+              mountPath: /tmp
       volumes:
         - name: results
           persistentVolumeClaim:
             claimName: raftsim-results
+        - name: tmp
+          emptyDir: {}
