@@ -14,7 +14,8 @@ spec:
       containers:
         - name: raftsim
           image: raftsim/raftsim
-          args: [merge, /results, --out=/results/findings.jsonl]
+          # A later merge would take an empty .jsonl file for a damaged shard.
+          args: [merge, /results, --out=/results/findings.ndjson]
           securityContext:
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false

@@ -66,7 +66,8 @@ task() {
 
 merge() {
   local code=0 mark
-  "$1" merge "$2" --out="$2/findings.jsonl" "${@:3}" || code=$?
+  # A later merge would take an empty .jsonl file for a damaged shard.
+  "$1" merge "$2" --out="$2/findings.ndjson" "${@:3}" || code=$?
   shopt -s nullglob
   for mark in "$2"/part-*.pending; do
     echo "INCOMPLETE: a task did not finish; see ${mark%.pending}.log"
