@@ -171,3 +171,11 @@ release-check: ## run .ci/run all, the matrices and the comparison with the last
 
 compare: ## compare catches, alarms, tested rules and speed with the last release (ARGS=-h lists options)
 	$(GO) run ./.ci/compare $(ARGS)
+
+.PHONY: slurm kubernetes
+
+slurm: ## run a campaign on a private Slurm from Debian's packages, and requeue a task (as root)
+	.ci/slurm
+
+kubernetes: ## check the Kubernetes example against the API's types, and run its containers in Docker
+	cd examples/kubernetes/testdata && $(GO) mod tidy -diff && $(GO) test -count=1 .
