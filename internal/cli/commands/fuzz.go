@@ -224,7 +224,7 @@ func fuzzWorlds(ctx context.Context, s console.Streams, f fuzzFlags) error {
 	c := &fuzz.Campaign{Options: o, Log: log, Base: f.scenario, First: f.first, Now: f.now}
 	// From a container, the files beside an output do not reach the host.
 	if s.Remote == nil && !f.corpus.Given {
-		c.Dir = filepath.Dir(cmp.Or(f.resume.Value, f.out.Value))
+		c.Dir = scenarioDir(cmp.Or(f.resume.Value, f.out.Value))
 	}
 	view, err := render.ObserveFuzz(running, s, c, failed, f.resume.Value, render.Outputs{
 		JSON: f.json, Coverage: f.coverage, JUnit: f.junit.Value, Reports: &f.reports, Mutant: &f.mutant,
@@ -252,6 +252,16 @@ func (f *fuzzFlags) findShard(o *fuzz.Options) (by string, err error) {
 		}
 	}
 	return by, fuzz.Acknowledge(os.Getenv)
+}
+
+// scenarioDir returns the directory of a results file, or the working directory if the results go to a stream. A path
+// such as /dev/stdout leads to a regular file when the stream is redirected.
+func scenarioDir(results string) string {
+	dir := filepath.Dir(results)
+	if !userfile.IsRegular(results) || dir == "/dev" || userfile.Same(dir, "/dev/fd") {
+		return "."
+	}
+	return dir
 }
 
 // shardFromEnvironment asks Slurm last, so that a task's own variables take precedence.

@@ -3,6 +3,7 @@ package commands
 import (
 	"bufio"
 	"context"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -72,6 +73,15 @@ func TestScenariosAreSavedBesideResults(t *testing.T) {
 	written, err := filepath.Glob("*")
 	require.NoError(t, err)
 	require.Equal(t, []string{"results"}, written)
+}
+
+func TestScenariosAreNotSavedBesideAStream(t *testing.T) {
+	file, err := os.Create(filepath.Join(t.TempDir(), "part.jsonl"))
+	require.NoError(t, err)
+	for _, stream := range []string{"", os.DevNull, "/dev/stdout", fmt.Sprint("/dev/fd/", file.Fd())} {
+		require.Equal(t, ".", scenarioDir(stream), stream)
+	}
+	require.NoError(t, file.Close())
 }
 
 // signalWorker starts a shard, sends it SIGHUP, and returns its exit code and output.
