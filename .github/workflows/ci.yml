@@ -25,7 +25,7 @@ jobs:
           - {name: test, steps: readme exercised fingerprints clone}
           - {name: heavy, steps: compose heavy rebuilt clone skips}
           - {name: lint, steps: modules generate lint api clone}
-          - {name: examples, steps: subjects example clone skips}
+          - {name: examples, steps: subjects example kubernetes clone skips}
     steps:
       - uses: actions/checkout@v6
         with:
