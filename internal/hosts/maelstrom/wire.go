@@ -31,7 +31,7 @@ type decoder struct {
 	failed bool
 }
 
-// learnProtocol runs the program without faults. It returns nil if the program's messages are not recognized as Raft's.
+// learnProtocol runs the program in a trial. It returns nil if the program's messages are not recognized as Raft's.
 func learnProtocol(profile Profile, start Start) *protocol {
 	learner := &decoder{mapper: mapping.New(mapping.Options{})}
 	t := newTrial(profile, func(c Config) (Process, error) {
@@ -47,6 +47,7 @@ func learnProtocol(profile Profile, start Start) *protocol {
 			t.step()
 		}
 	}
+	t.testCodes(learner.mapper)
 	vocabulary, err := learner.mapper.Vocabulary()
 	if err != nil || learner.failed {
 		return nil
@@ -54,6 +55,23 @@ func learnProtocol(profile Profile, start Start) *protocol {
 	p := &protocol{vocabulary, vocabulary.Dialect()}
 	p.dialect.Volatile = profile.InMemory
 	return p
+}
+
+// testCodes pauses the nodes in turn, until other leaders have confirmed or refuted the codes that replies have instead
+// of a boolean. Each round replaces the leader, and of more elections than nodes, one node must win two.
+func (t *trial) testCodes(mapper *mapping.Mapper) {
+	for turn := 0; turn < trialNodes*trialNodes && mapper.NeedsAnotherLeader(); turn++ {
+		id := raft.NodeID(turn%trialNodes + 1)
+		mapper.MarkFault()
+		t.world.Pause(id)
+		if _, ok := t.write(); !ok {
+			return
+		}
+		t.world.Resume(id)
+		for range learningSteps {
+			t.step()
+		}
+	}
 }
 
 // declare adds the wire checks to a subject. Messages verify durable-promises, which state reports cannot.

@@ -6,10 +6,11 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
+	"raftsim/raft"
 )
 
-// This file reads an outcome that only the request or a fault-free run explains: the ID of the chosen candidate, or a
-// code of the implementation's own.
+// This file reads an outcome that only the request or the start-up check explains: the ID of the chosen candidate, or
+// a code of the implementation's own.
 
 var (
 	// chosenNames are fields of a reply that name the candidate for which its sender has voted.
@@ -20,18 +21,43 @@ var (
 	statusWords  = strings.Fields("status state code err error reason")
 )
 
-// code is a field of a reply and its value.
-type code struct{ Name, Value string }
+// code is a field of one or more replies, with the explanations of its value that fit all of them.
+type code struct {
+	Name         string
+	Explanations []explanation
+}
+
+// explanation predicts the value of a field from the call that the reply answers.
+type explanation struct {
+	Source source
+	// Value is a constant, and Offset is the difference between an ID and the number of its node.
+	Value  string
+	Offset int64
+}
+
+// source is the origin of a value. An index is not among them: while all logs are equal, an echo of the request looks
+// like the end of the sender's own log, which differs in just the replies that reveal a bug.
+type source string
+
+const (
+	constant    source = ""
+	requestTerm source = "the request's term"
+	receiverID  source = "the receiver"
+	senderID    source = "the sender"
+)
+
+func (c code) from(s source) bool {
+	return slices.ContainsFunc(c.Explanations, func(e explanation) bool { return e.Source == s })
+}
+
+func (c code) String() string {
+	return c.Name + "=" + c.Explanations[0].Value + string(c.Explanations[0].Source)
+}
 
 // mentions reports whether the name ends in one of the words. AcceptedIndex, for example, is no outcome.
 func (c code) mentions(words []string) bool {
-	return slices.ContainsFunc(words, func(word string) bool { return strings.HasSuffix(fold(c.Name), word) })
-}
-
-// codedReply is a reply of the sample that has no outcome. at is its place among the sample's messages.
-type codedReply struct {
-	at    int
-	codes []code
+	name := fold(c.Name)
+	return slices.ContainsFunc(words, func(word string) bool { return strings.HasSuffix(name, word) })
 }
 
 func outcomeRole(kind wire.Kind) role {
@@ -46,22 +72,27 @@ func outcomeRole(kind wire.Kind) role {
 func (x *extraction) codedOutcome(m, request *wire.Message) {
 	r := outcomeRole(m.Kind)
 	if m.Kind != wire.VoteReply && m.Kind != wire.AppendReply || request == nil || request.Kind+1 != m.Kind ||
-		m.Has.All(wire.HasOK) || !m.Has.All(wire.HasTerm) || x.mapper.options.Fields[roleNames[r].key] != "" ||
-		slices.ContainsFunc(x.fields, func(f field) bool { return isBool(f.value) }) {
+		m.Has.All(wire.HasOK) && !x.numeric || !m.Has.All(wire.HasTerm) ||
+		x.mapper.options.Fields[roleNames[r].key] != "" {
 		return
 	}
-	codes, yes := x.codes(), x.mapper.habits.yes[m.Kind]
+	s, yes := x.mapper.sample, x.mapper.habits.yes[m.Kind]
+	hasBool := slices.ContainsFunc(x.fields, func(f field) bool { return isBool(f.value) })
+	if s == nil && (hasBool || x.numeric) {
+		return
+	}
+	codes := x.codes(request)
 	// Beside a code, the ID may be set only with a grant, and its zero value would name a candidate.
 	hasCode := slices.ContainsFunc(codes, func(c code) bool { return c.mentions(outcomeWords) || c.mentions(statusWords) })
 	switch chosen := x.fields.find(chosenNames, isScalar); {
-	case chosen != nil && request.CandidateID != "" && !hasCode:
+	case chosen != nil && request.CandidateID != "" && !hasCode && !hasBool && !x.numeric:
 		x.used[r] = chosen.name
 		if m.Term >= request.Term { // otherwise the field may be unset, or the vote of an earlier term
 			m.OK, m.Has = m.Term == request.Term && scalarText(chosen.value) == request.CandidateID, m.Has|wire.HasOK
 		}
-	case x.mapper.sample != nil:
-		if s := x.mapper.sample; s.settled == 0 && s.size < maxSample {
-			s.coded = append(s.coded, codedReply{len(s.messages), codes})
+	case s != nil:
+		if s.size < maxSample {
+			s.coded = append(s.coded, codedReply{len(s.messages), codes, hasBool})
 		}
 	case yes == nil:
 	case m.Term > request.Term:
@@ -71,92 +102,53 @@ func (x *extraction) codedOutcome(m, request *wire.Message) {
 	}
 }
 
-// codes returns the fields of a reply besides its term and its IDs.
-func (x *extraction) codes() (all []code) {
+// codes returns the fields of a reply besides its term and the IDs that have a usual name.
+func (x *extraction) codes(request *wire.Message) (all []code) {
 	for _, f := range x.fields {
 		identifies := slices.Contains(senderNames, f.key) || slices.Contains(callIDNames, f.key) ||
 			slices.Contains(replyToNames, f.key) || slices.Contains(typeNames, f.key)
 		if f.value.Kind != record.Object && f.name != x.used[term] && !identifies {
-			all = append(all, code{strings.Clone(f.name), strings.Clone(scalarText(f.value))})
+			all = append(all, code{strings.Clone(f.name), x.explain(f.value, request)})
 		}
 	}
 	return all
 }
 
-func common(a, b []code) []code {
-	return slices.DeleteFunc(slices.Clone(a), func(c code) bool { return !slices.Contains(b, c) })
+// explain lists the explanations of a value in the reply to a request. The first is the constant.
+func (x *extraction) explain(v record.Value, request *wire.Message) []explanation {
+	all := []explanation{{Value: strings.Clone(scalarText(v))}}
+	n, isNumber := integer(v)
+	if isNumber && n == request.Term {
+		all = append(all, explanation{Source: requestTerm})
+	}
+	if !isNumber {
+		node := x.mapper.node(v.Text)
+		if node == raft.None {
+			return all
+		}
+		n = int64(node)
+	}
+	return append(all, explanation{Source: receiverID, Offset: n - int64(request.From)},
+		explanation{Source: senderID, Offset: n - int64(request.To)})
 }
 
-// learnCodes finds the codes that mean yes. The evidence is the replies that have elected a leader, and those of a
-// settled cluster. A receiver cannot tell another reply with the same values from these.
-func (h *habits) learnCodes(s *sample, seen *observed) {
-	for _, kind := range []wire.Kind{wire.VoteReply, wire.AppendReply} {
-		if h.dropped[kind] != 0 || seen.grouped || len(pick(s.messages, wire.HasOK, kind)) > 0 {
-			continue
-		}
-		var parts []string
-		h.yes[kind] = s.agreedCodes(kind)
-		for _, c := range h.yes[kind] {
-			parts = append(parts, c.Name+"="+c.Value)
-		}
-		if parts != nil {
-			h.dialect.Fields[kind] |= wire.HasOK
-			h.dialect.Untested |= wire.CodedOutcomes
-			seen.kinds[kind].fields[outcomeRole(kind)] = strings.Join(parts, " and ")
+// common returns the fields of a that share explanations with those of b.
+func common(a, b []code) (both []code) {
+	for _, c := range a {
+		c.Explanations = slices.DeleteFunc(slices.Clone(c.Explanations), func(e explanation) bool {
+			return !slices.ContainsFunc(b, func(o code) bool { return o.Name == c.Name && slices.Contains(o.Explanations, e) })
+		})
+		if len(c.Explanations) > 0 {
+			both = append(both, c)
 		}
 	}
+	return both
 }
 
-// agreedCodes returns the codes that all replies share which have had the effect of a yes, or nil.
-func (s *sample) agreedCodes(kind wire.Kind) (yes []code) {
-	var replies [][]code
-	candidate, withEntries := "", false
-	for _, reply := range s.coded {
-		if reply.at < len(s.messages) && s.messages[reply.at].Kind == kind && s.tookEffect(reply.at) {
-			request := s.messages[reply.at].Request
-			replies, candidate = append(replies, reply.codes), request.CandidateID
-			withEntries = withEntries || len(request.Entries) > 0
-		}
-	}
-	if replies == nil || kind == wire.AppendReply && !withEntries {
-		return nil
-	}
-	yes = replies[0]
-	for _, codes := range replies {
-		yes = common(yes, codes)
-	}
-	// A field that holds the winner's ID would have another value in another election.
-	yes = slices.DeleteFunc(yes, func(c code) bool {
-		return candidate != "" && c.Value == candidate && !c.mentions(statusWords) && !c.mentions([]string{"result"})
-	})
-	if slices.ContainsFunc(replies, func(codes []code) bool { return !decisive(yes, len(codes)) }) {
-		return nil
-	}
-	if own := slices.DeleteFunc(slices.Clone(yes), func(c code) bool { return !c.mentions(outcomeWords) }); len(own) > 0 {
-		return own
-	}
-	return yes
-}
-
-// decisive reports whether some of a reply's codes settle its outcome, whatever the others of that total are.
+// decisive reports whether some of a reply's codes settle its outcome, whatever the others of that total are. If they
+// are all its codes, the receiver itself cannot tell the reply from a yes.
 func decisive(some []code, total int) bool {
 	return slices.ContainsFunc(some, func(c code) bool {
-		return c.mentions(outcomeWords) || c.mentions(statusWords) && len(some) == total
-	})
-}
-
-// tookEffect reports whether the receiver of a reply has gone on as after a yes. A candidate has begun to lead, which
-// one of its replies must have allowed. A leader has continued beyond the request's entries until the cluster settled.
-func (s *sample) tookEffect(at int) bool {
-	reply := &s.messages[at]
-	if reply.Request == nil || reply.Term != reply.Request.Term {
-		return false
-	}
-	leads := func(m wire.Message) bool { return m.Kind.FromLeader() && m.From == reply.To && m.Term == reply.Term }
-	if reply.Kind == wire.VoteReply {
-		return slices.IndexFunc(s.messages, leads) > at
-	}
-	return s.settled > at && !slices.ContainsFunc(s.messages[at:s.settled], func(m wire.Message) bool {
-		return m.Kind == wire.Append && m.To == reply.From && (!leads(m) || m.Index < reply.Request.End())
+		return c.from(constant) && (c.mentions(outcomeWords) || c.mentions(statusWords) && len(some) == total)
 	})
 }

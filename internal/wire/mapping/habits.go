@@ -23,7 +23,9 @@ type habits struct {
 	emptyPrevious bool
 	// initialCommit, if set, is the highest commit index that is dropped.
 	initialCommit *int64
-	// yes holds the codes with which a reply that has no boolean grants or accepts.
+	// coded marks the replies that grant or accept without a boolean, a 1 or a known word. yes holds their codes for
+	// that, if those have been confirmed.
+	coded [wire.Kinds]bool
 	yes   [wire.Kinds][]code
 	notes []string
 }

@@ -46,7 +46,7 @@ func (k *observedKind) stored() *[]any {
 func (h *habits) stored() *[]any {
 	return &[]any{
 		&h.dialect, &h.dropped, &h.droppedFromEntries, &h.lowestLast, &h.initialCommit, &h.notes, &h.emptyPrevious,
-		&h.yes,
+		&h.coded, &h.yes,
 	}
 }
 

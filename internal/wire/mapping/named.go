@@ -122,6 +122,8 @@ type extraction struct {
 	scripted, response bool
 	// zeroMeansNo is set if the outcome came from a field whose zero value is a refusal.
 	zeroMeansNo bool
+	// numeric is set if the outcome came from a 0 or a 1, which may be a code or an ID instead of a boolean.
+	numeric bool
 }
 
 // message returns the message, or nil if the record is not Raft's.
@@ -225,11 +227,12 @@ func (x *extraction) outcome(preferred ...role) (ok, known bool) {
 		}
 		// In a field such as status or result, 0 may mean success. Only the role's first name may hold a number.
 		f := x.fields.find(names[:1], isTruth)
-		if f == nil {
+		if f == nil || f.value.Kind == record.Int && x.mapper.habits.coded[x.kind] {
 			f = x.fields.find(names[1:], isBool)
 		}
 		if f != nil {
 			ok, known = truth(f.value)
+			x.numeric = f.value.Kind == record.Int && x.mapper.options.ownName(r) == ""
 			is := x.mapper.options.Values[roleNames[r].key]
 			x.used[preferred[0]], x.zeroMeansNo = f.name, f.key != selectedKey(r) || is == "" || ok && !isZeroText(is)
 			return ok, known

@@ -43,7 +43,7 @@ func (m *Mapper) bySubset(r *record.Record, all fields, label string) wire.Kind 
 // then zero, which means no only if yes has been seen to be another value.
 func (x *extraction) omittedOutcome(r role) (ok, known bool) {
 	k := &x.mapper.seen.kinds[x.kind]
-	return false, k.zeroMeansNo && len(x.fields) > 0 && !x.has(k.fields[r])
+	return false, k.zeroMeansNo && !x.mapper.habits.coded[x.kind] && len(x.fields) > 0 && !x.has(k.fields[r])
 }
 
 // mayLackTerm reports whether a reply is Raft's although it has no term. {"ok": true} may merely confirm the receipt of

@@ -1,6 +1,7 @@
 package mapping
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -18,12 +19,14 @@ type sample struct {
 	// records holds the input up to the end of the idle period, so that other field names can be tried on it.
 	records []linkedRecord
 	values  int
-	// coded holds the replies without an outcome, up to the end of the idle period.
+	// coded holds the replies whose outcome is unknown, or was read from a number.
 	coded []codedReply
 
 	// idle and settled delimit the idle period in messages, and idleRecord is its start in records. Faults may follow
 	// it. settled is 0 if there was no such period.
 	idle, settled, idleRecord int
+	// faults is the number of messages before [Mapper.MarkFault], or 0.
+	faults int
 	// writes counts the acknowledged writes that had added an entry by then.
 	writes int
 	// waitsForAcks is set if a write stayed unanswered while the followers' acknowledgements were held.
@@ -45,12 +48,15 @@ func (m *Mapper) MarkIdle() {
 
 // MarkSettled ends the period that [Mapper.MarkIdle] has begun, after a few heartbeats without a new entry or an
 // election. writes is the number of acknowledged writes that have added an entry. Later messages may follow a fault, so
-// they teach no habit; but the next vote request shows the log that a follower has made of the appends.
+// they teach no habit, and only test one: the next vote request shows the log that a follower has made of the appends.
 func (m *Mapper) MarkSettled(writes int) {
 	if s := m.sample; s.size <= maxSample {
 		s.settled, s.writes = len(s.messages), writes
 	}
 }
+
+// MarkFault records that a fault begins. Later messages teach no habit, even if the cluster has never settled.
+func (m *Mapper) MarkFault() { m.sample.faults = cmp.Or(m.sample.faults, len(m.sample.messages)) }
 
 // MarkWaitsForAcks records that the leader sent a write's entry, and did not answer while the replies were held.
 func (m *Mapper) MarkWaitsForAcks() { m.sample.waitsForAcks = true }
@@ -86,10 +92,7 @@ func (s *sample) clone(v record.Value) record.Value {
 
 // faultFree returns the messages that no fault has preceded.
 func (s *sample) faultFree() []wire.Message {
-	if s.settled == 0 {
-		return s.messages
-	}
-	return s.messages[:s.settled]
+	return s.messages[:cmp.Or(s.settled, s.faults, len(s.messages))]
 }
 
 // idlePeriod returns the messages of the settled cluster, if there are any.

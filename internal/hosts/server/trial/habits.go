@@ -86,3 +86,45 @@ func (u *Trial) testCommitNumbering() {
 	}
 	u.Within(RequestTimeout, write.Answered)
 }
+
+// testCodes replaces the leader until the mapper has confirmed or refuted the codes that replies have instead of a
+// boolean. The elections that were timed are often enough. Of more elections than nodes, one node must win two.
+func (u *Trial) testCodes() {
+	w := &u.stopwatch
+	for range w.nodes + 1 {
+		if u.undecoded() != nil || !u.decoder.Mapper().NeedsAnotherLeader() || !u.replaceLeader() {
+			return
+		}
+		// Heartbeats may be messages of their own. The second append shows the effect of the reply to the first.
+		for range min(u.writes, 2) {
+			u.call(w.leader, u.NewWrite())
+			u.RunFor(u.ReplicationTime())
+		}
+		u.RunFor(u.ReplicationTime())
+	}
+}
+
+// replaceLeader isolates the leader until it has a successor, and reports whether a later term has had a leader.
+func (u *Trial) replaceLeader() bool {
+	w := &u.stopwatch
+	awaitFollowers := func() {
+		begun := u.world.Now()
+		u.await(func() bool { return w.followed(max(begun, w.lastCampaign)) })
+	}
+	term := w.term
+	awaitFollowers()
+	leader := w.leader
+	u.decoder.Mapper().MarkFault()
+	var cuts []sim.CutID
+	for id := raft.NodeID(1); id <= w.nodes; id++ {
+		if id != leader {
+			cuts = append(cuts, u.world.Cut(leader, id), u.world.Cut(id, leader))
+		}
+	}
+	u.await(func() bool { return w.leader != leader })
+	for _, cut := range cuts {
+		u.world.Undo(cut)
+	}
+	awaitFollowers()
+	return w.term > term
+}

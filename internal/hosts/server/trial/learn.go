@@ -46,6 +46,7 @@ func (u *Trial) learn() error {
 		u.SetPhase("timing elections")
 		u.measureTiming()
 		u.testCommitNumbering()
+		u.testCodes()
 	} else {
 		u.noteAssumedTimeout()
 	}
