@@ -154,9 +154,15 @@ func (v *Election) Depose(d *Tester, old raft.NodeID) {
 	from := d.Trace().Mark()
 	d.Only(v.Background)
 	d.RunFor(d.Heartbeats(1), old)
-	told := d.Trace().First(from, func(e *trace.Event) bool {
-		return e.Delivered && e.To == old && e.Term >= v.Term && e.Kind.IsReply()
+	// A candidate's clock crawls, which delays its reply if the handler needs a timer.
+	heard := d.Trace().First(from, func(e *trace.Event) bool {
+		return e.Delivered && e.From == old && e.Kind.FromLeader()
 	})
+	replies := func(e *trace.Event) bool { return e.To == old && e.Term >= v.Term && e.Kind.IsReply() }
+	if heard != nil && d.Trace().First(from, replies) == nil {
+		d.RunFor(d.Moment(), heard.To, old)
+	}
+	told := d.Trace().First(from, func(e *trace.Event) bool { return e.Delivered && replies(e) })
 	if told == nil && d.Sticky() {
 		d.Only()
 		Outlast(d, old)
