@@ -122,9 +122,14 @@ func restartAndAsk(d *situation.Tester, what string, deposed bool) {
 	d.Restart(rival)
 	d.Pace(driver.FastClock, rival)
 	d.Only(earlier, situation.PreVotesOf(rival), situation.RequestsOf(rival, target))
-	d.Await(asked, d.Timeouts(2)+d.BootTime(), func(e *trace.Event) bool { return e.DeliveredTo(target, wire.Vote) })
+	request := d.Await(asked, d.Timeouts(2)+d.BootTime(), func(e *trace.Event) bool {
+		return e.DeliveredTo(target, wire.Vote)
+	})
 	d.Pace(driver.SlowClock, target)
 	d.Wait(d.Moment())
+	if request != nil && !d.Trace().Handled(request) { // the winner's entries must not overtake a slow handler
+		d.Until(d.Heartbeats(1), func() bool { return d.Trace().Handled(request) })
+	}
 	d.Tally(asked, func(t *trace.Trace, e *trace.Event) string {
 		situation := secondRequest(t, e)
 		if situation == "" || protects && t.Reply(e) == nil {
