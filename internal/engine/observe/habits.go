@@ -5,7 +5,7 @@ func (w *Watch) UntestedHabits() []string {
 	if w.wire == nil {
 		return nil
 	}
-	return w.wire.check.Dialect.Untested.Names()
+	return w.wire.check.Untested().Names()
 }
 
 // LastIndexInexact reports whether the last index in a vote request may be too high by one.

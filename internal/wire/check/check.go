@@ -53,6 +53,8 @@ type Checker struct {
 	fieldUse  fieldUse
 	// preVotesShowLogs is set once a request for a pre-vote has named the end of a log.
 	preVotesShowLogs bool
+	// untested holds the habits that only this run has shown.
+	untested wire.Habits
 	// recording is nil unless the inputs are being recorded.
 	recording *Recording
 }
@@ -71,6 +73,9 @@ func (c *Checker) Sent(event uint64, m *wire.Message) {
 	n := c.node(m.From)
 	if m.SideFed {
 		n.inbox.floor = unbounded
+	}
+	if m.Request != nil && !m.Has.All(wire.HasOK) {
+		c.noteUnknownOutcome(m)
 	}
 	c.checkTerm(n, m)
 	switch {

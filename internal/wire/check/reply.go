@@ -14,6 +14,18 @@ const unbounded = math.MaxInt64
 func succeeded(m *wire.Message) bool { return m.Has.All(wire.HasOK) && m.OK }
 func failed(m *wire.Message) bool    { return m.Has.All(wire.HasOK) && !m.OK }
 
+// noteUnknownOutcome records a paired reply that lacks the outcome which the dialect declares. A start-up check may see
+// no refusal, so it cannot know that their word or number is unknown. A reply of a higher term needs no outcome.
+func (c *Checker) noteUnknownOutcome(m *wire.Message) {
+	decides := m.Kind == wire.VoteReply || m.Kind == wire.AppendReply
+	if decides && m.Term <= m.Request.Term && c.Dialect.Fields[m.Kind].All(wire.HasOK) {
+		c.untested |= wire.CodedOutcomes
+	}
+}
+
+// Untested returns the habits that have weakened the checks of this run.
+func (c *Checker) Untested() wire.Habits { return c.Dialect.Untested | c.untested }
+
 // answeredTerm returns the term in which a successful reply takes effect. The request's term comes first, because many
 // implementations reply with the term that they had before the request.
 func answeredTerm(m *wire.Message) (term int64, ok bool) {
