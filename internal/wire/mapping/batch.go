@@ -13,7 +13,9 @@ func (m *Mapper) namedMessages(link *Link, r *record.Record) []*wire.Message {
 	if r.Body.Kind == record.List {
 		all = append(all, field{value: r.Body})
 	}
-	if all.find(m.names[term], isInteger) == nil && slices.ContainsFunc(all, m.mayBeBatch) {
+	// Beside a previous entry, a list of objects with terms holds entries, whatever its name.
+	lacks := func(r role) bool { return all.find(m.names[r], isInteger) == nil }
+	if lacks(term) && slices.ContainsFunc(all, m.mayBeBatch) && lacks(prevLogIndex) && lacks(prevLogTerm) {
 		all = slices.Clone(all) // the elements reuse the scratch space
 		if messages, ok := m.batch(link, r, all); ok {
 			return messages
