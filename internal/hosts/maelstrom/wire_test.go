@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/hosts/maelstrom"
+	"raftsim/internal/util/tier"
 	"raftsim/raft/replica"
 	"raftsim/raft/wal"
 	"raftsim/scenarios"
@@ -35,6 +36,7 @@ type rpc struct {
 	Retry    int     `json:"retry"`
 	Granted  bool    `json:"vote_granted"`
 	Success  bool    `json:"success"`
+	Status   int     `json:"status"`
 }
 
 type entry struct {
@@ -48,6 +50,9 @@ type stable struct {
 	vote         string
 	log          []entry
 }
+
+// codedVotes, at the end of a bug's name, makes votes a status beside an echo of the term.
+const codedVotes = ", coded votes"
 
 // paperRaft is Figure 2 of the Raft paper with at most one bug. It replicates writes, and reports no state.
 type paperRaft struct {
@@ -141,13 +146,16 @@ func (r *paperRaft) handle(from string, m *rpc) {
 	case m.Type == "write" && r.leads:
 		r.log = append(r.log, entry{r.term, m.Value})
 		r.waiting[len(r.log)-1] = func() { reply(object{"type": "write_ok"}) }
+	case m.Type == "request_vote" && strings.HasSuffix(r.bug, codedVotes):
+		status := map[bool]int{true: 200, false: 409}[r.grant(from, m)]
+		reply(object{"type": "request_vote_res", "status": status, "asked_in": m.Term, "term": r.term})
 	case m.Type == "request_vote":
 		reply(object{"type": "request_vote_res", "vote_granted": r.grant(from, m), "term": r.term})
 	case m.Type == "append_entries":
 		reply(object{"type": "append_entries_res", "success": r.accept(m), "term": r.term, "retry": len(r.log)})
 	case m.ReplyTo == 0:
 		reply(object{"type": "error", "code": 11})
-	case request != nil && m.Granted && r.votes != nil:
+	case request != nil && (m.Granted || m.Status == 200) && r.votes != nil:
 		r.countVote(from)
 	case request != nil && m.Type == "append_entries_res" && r.leads:
 		r.countAck(from, request, m)
@@ -157,7 +165,7 @@ func (r *paperRaft) handle(from string, m *rpc) {
 func (r *paperRaft) grant(to string, m *rpc) bool {
 	last := len(r.log) - 1
 	behind := m.LastTerm < r.log[last].Term || m.LastTerm == r.log[last].Term && m.Last < last
-	if m.Term < r.term || behind && r.bug != "no log comparison" || r.vote != "" && r.vote != to {
+	if m.Term < r.term || behind && !strings.HasPrefix(r.bug, "no log comparison") || r.vote != "" && r.vote != to {
 		return false
 	}
 	r.vote = to
@@ -250,8 +258,14 @@ timeline:
 		"commits its whole log": "not-acknowledged",
 		"forgets its log":       "entry-forgotten",
 		"forgets its term":      "term-forgotten",
+
+		codedVotes:                       "",
+		"no log comparison" + codedVotes: "vote-for-stale-log",
 	} {
 		t.Run(bug, func(t *testing.T) {
+			if strings.HasSuffix(bug, codedVotes) {
+				tier.Require(t, tier.CI)
+			}
 			under := paperSubject(t, bug)
 			for seed := range uint64(4) {
 				r := file.Run(seed, scenarios.Options{Subject: under})

@@ -3,12 +3,15 @@ package mapping
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
+	"raftsim/raft"
 )
 
 func voteCall(reply string) []string {
@@ -67,6 +70,7 @@ func TestCodesAreLearnedFromTheirEffects(t *testing.T) {
 		m.MarkIdle()
 		feed(t, m, record.NetRPC, appendCall(1, "", `"Term":1,`+c.idle)...)
 		m.MarkSettled(1)
+		leadership{2, 3, 1}.feed(t, m, strings.Replace(c.first, `"Accept":2`, `"Accept":LEADER`, 1), c.first)
 		v, err := m.Vocabulary()
 		require.NoError(t, err)
 		stored, err := json.Marshal(new(v.Learned()))
@@ -75,6 +79,72 @@ func TestCodesAreLearnedFromTheirEffects(t *testing.T) {
 		require.NoError(t, json.Unmarshal(stored, &learned))
 		require.Equal(t, c.vote, outcomeOfCall(t, learned.NewMapper(Options{}), voteCall(c.later)), c)
 		require.Equal(t, c.append, outcomeOfCall(t, learned.NewMapper(Options{}), appendCall(1, "", c.later)), c)
+	}
+}
+
+// leadership is an election, an entry and a heartbeat between two nodes.
+type leadership struct{ term, leader, follower int }
+
+// feed maps the calls with these fields in the replies, and returns the replies. IDs are one above the nodes' numbers.
+func (r leadership) feed(t *testing.T, m *Mapper, grant, ack string) (replies []*wire.Message) {
+	values := strings.NewReplacer(`"Term":1`, fmt.Sprint(`"Term":`, r.term), "TERM", fmt.Sprint(r.term),
+		`"CandidateId":2`, fmt.Sprint(`"CandidateId":`, r.leader+1), "LEADER", fmt.Sprint(r.leader+1),
+		"FOLLOWER", fmt.Sprint(r.follower+1), "COUNTER", fmt.Sprint(r.term+10))
+	grant, ack = `"Term":1,`+grant, `"Term":1,`+ack
+	link := Link{Conn: 1, From: raft.NodeID(r.leader), To: raft.NodeID(r.follower)}
+	for _, line := range slices.Concat(voteCall(grant), appendCall(0, `{"Term":1}`, ack), appendCall(1, "", ack)) {
+		parts := strings.SplitN(values.Replace(line), " ", 3)
+		body, err := record.ParseJSON([]byte(parts[2]))
+		require.NoError(t, err)
+		isReply := parts[0] == "<"
+		messages, err := m.Map(link, &record.Record{Protocol: record.NetRPC, Method: parts[1], Reply: isReply, Body: body})
+		require.NoError(t, err)
+		if isReply {
+			replies = append(replies, messages...)
+		}
+		link.From, link.To = link.To, link.From
+	}
+	return replies
+}
+
+func TestCodesMustHoldUnderAnotherLeader(t *testing.T) {
+	several := []leadership{{2, 2, 3}, {3, 1, 3}}
+	for name, c := range map[string]struct {
+		yes, nearMiss string
+		later         []leadership
+		learned       bool
+	}{
+		"another leader": {`"Status":1`, `"Status":2`, several[:1], true},
+		"one election":   {`"Status":1`, `"Status":2`, nil, false},
+		"same leader":    {`"Status":1`, `"Status":2`, []leadership{{2, 1, 3}}, false},
+		"same follower":  {`"Status":1`, `"Status":2`, []leadership{{2, 3, 2}}, false},
+		"leader's ID":    {`"Status":1,"Asker":LEADER`, `"Status":1,"Asker":2`, several, true},
+		"follower's ID":  {`"Status":1,"Me":FOLLOWER`, `"Status":1,"Me":3`, several, true},
+		"term":           {`"Status":1,"Asked":TERM`, `"Status":1,"Asked":1`, several, true},
+		"counter":        {`"Status":1,"N":COUNTER`, `"Status":2,"N":0`, several, false},
+		"counter or ID":  {`"Status":1,"N":COUNTER`, `"Status":2,"N":0`, several[:1], false},
+		"ID as the code": {`"Result":LEADER`, `"Result":2`, several, false},
+		"0 for yes":      {`"Success":0`, `"Success":1`, several, true},
+		"term for yes":   {`"Success":TERM`, `"Success":1`, several, false},
+	} {
+		m := New(Options{})
+		leadership{1, 1, 2}.feed(t, m, c.yes, c.yes)
+		m.MarkSettled(1)
+		for _, r := range c.later {
+			r.feed(t, m, c.yes, c.yes)
+		}
+		v, err := m.Vocabulary()
+		require.NoError(t, err)
+		unseen := leadership{9, 5, 4}
+		replies := unseen.feed(t, v.NewMapper(), c.yes, c.yes)
+		require.Len(t, replies, 3, name)
+		for _, reply := range replies {
+			require.Equal(t, c.learned, reply.OK, name)
+			require.Equal(t, c.learned, v.Dialect().Fields[reply.Kind].All(wire.HasOK), name)
+		}
+		for _, reply := range unseen.feed(t, v.NewMapper(), c.nearMiss, c.nearMiss) {
+			require.False(t, reply.Has.All(wire.HasOK), name)
+		}
 	}
 }
 
