@@ -99,6 +99,7 @@ func MissingEvidence() []Caveat {
 				"order. Sort them, or add a Digest method."},
 		{"clock-limited", "could not move the state machine's clock far, or at all",
 			"Your state machine has a ticker, a goroutine that waits for I/O, or channels but no Application.Close; " +
+				"it uses a sync.Pool of objects with channels, or a worker that all machines share; " +
 				"or Unjudged lists replicas-identical/clock. A dependence on the time may not show."},
 		{"no-model", "had no model, so a wrong result on which all replicas agree would pass",
 			"The application has no Model. Results are compared only between copies of the state machine."},

@@ -68,8 +68,8 @@ type Application[C, R any] struct {
 //
 //	PrepareSnapshot() (persist func() ([]byte, error), err error)
 //
-// Some machines run in a bubble of [testing/synctest], which supplies their clock. If yours cannot, because machines
-// share a channel or a timer, add "replicas-identical/clock" to the Unjudged of the subject.
+// Some machines run in a bubble of [testing/synctest], which supplies their clock. If Go ends the test with an error
+// that names synctest, add "replicas-identical/clock" to the Unjudged of the subject.
 type StateMachine[C, R any] interface {
 	// Apply executes a command. Its result and the new state must depend only on the command and the previous state.
 	Apply(command C) R

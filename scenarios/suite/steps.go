@@ -56,8 +56,7 @@ func checkSteps(under *subject.Subject, text string) error {
 	}
 	tester := direct.New(caps.Application)
 	tester.RealClock = slices.Contains(caps.Waived, statemachine.ClockCheck)
-	// A first machine shows whether the others can have a fake clock. The steps report any panic.
-	tester.Guard(func() { tester.Spec.New().Close() })
+	tester.ChooseClockFor(steps)
 	f := tester.Verify(steps)
 	if f == nil {
 		f = tester.OnRealClock(tester.Verify, steps)

@@ -22,6 +22,7 @@ func (r *Run) configureApplication() {
 		t := application.TesterOf(app)
 		t.Observe, t.Canceled = r.opts.calls, r.pollCanceled
 		t.RealClock = slices.Contains(r.opts.Subject.Unjudged, statemachine.ClockCheck)
+		t.ChooseClock()
 	}
 }
 

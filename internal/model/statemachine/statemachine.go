@@ -9,6 +9,9 @@ import (
 	"time"
 
 	"github.com/anishathalye/porcupine"
+
+	// determinism: it orders the runs after a test that depends on no seed
+	"raftsim/internal/util/fakeclock"
 )
 
 // ClockCheck is the name by which a subject's Unjudged keeps its machines on the real clock.
@@ -33,9 +36,13 @@ type Spec struct {
 	Model porcupine.Model
 	// Err says what is missing from the user's description, or is nil.
 	Err error
-	// NeedsRealClock is set once a machine has kept a fake clock from advancing.
+	// NeedsRealClock is set once a machine has kept a fake clock from advancing, or is unsafe under one.
 	NeedsRealClock atomic.Bool
+	clockChoice    fakeclock.Once
 }
+
+// ChooseClock calls choose for a spec's first run, and makes its other runs wait for that call.
+func ChooseClock(s *Spec, choose func()) { s.clockChoice.Do(choose) }
 
 // Generator returns a client's next command.
 type Generator = func(Turn) (string, error)

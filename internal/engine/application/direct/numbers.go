@@ -93,7 +93,7 @@ func (t *Tester) renumber(steps []step, labels []string) (renumbered []step, can
 	renumbered = slices.Clone(steps)
 	changed := map[string]string{}
 	var m *statemachine.Machine
-	t.onClock(func(*fakeclock.Clock) { // if it fails, so does the trial
+	t.onClock(steps, func(*fakeclock.Clock) { // if it fails, so does the trial
 		m = new(t.Spec.New())
 		for k, s := range steps {
 			parts := split(s.Command)

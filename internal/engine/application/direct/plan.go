@@ -46,7 +46,7 @@ func (t *Tester) Failures(log []step, draw func(n int) int) iter.Seq[*Failure] {
 // trials report any failure.
 func (t *Tester) survey(log []step) {
 	var m *statemachine.Machine
-	t.onClock(func(*fakeclock.Clock) {
+	t.onClock(slices.Concat([]step{{Op: statemachine.Snapshot}}, log), func(*fakeclock.Clock) {
 		m = new(t.Spec.New())
 		t.prepares = m.Prepare != nil
 		t.count(t.stateOf(m, false))

@@ -41,6 +41,8 @@ type Tester struct {
 	prepares bool
 	// log lists the run's commands, from which shrinking takes replacements.
 	log []step
+	// rehearsed holds the steps of the latest rehearsal, which a repeated trial does not need again.
+	rehearsed []step
 }
 
 // Evidence says what the trials have covered.

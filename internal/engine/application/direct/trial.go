@@ -81,7 +81,7 @@ func (t *Tester) run(steps []step, withModel bool) *Failure {
 
 func (t *Tester) execute(steps []step, atEndOnly bool) (*trial, *Failure) {
 	x := &trial{Tester: t, steps: slices.Clone(steps), expected: map[int]state{}, atEndOnly: atEndOnly}
-	f, ran := t.onClock(func(clock *fakeclock.Clock) {
+	f, ran := t.onClock(steps, func(clock *fakeclock.Clock) {
 		x.clock = clock
 		x.runReference()
 		x.runReplica()
@@ -96,8 +96,10 @@ func (t *Tester) execute(steps []step, atEndOnly bool) (*trial, *Failure) {
 }
 
 // onClock calls body on the fake clock, if possible, and then closes its machines. If the clock turns out not to work,
-// ran is false, and later calls use the real one.
-func (t *Tester) onClock(body func(*fakeclock.Clock), machines ...**statemachine.Machine) (f *Failure, ran bool) {
+// ran is false, and later calls use the real one. steps describes the calls of body, for their rehearsal.
+func (t *Tester) onClock(
+	steps []step, body func(*fakeclock.Clock), machines ...**statemachine.Machine,
+) (f *Failure, ran bool) {
 	guarded := func(clock *fakeclock.Clock) {
 		f = t.Guard(func() { body(clock) })
 		for _, m := range machines {
@@ -108,7 +110,13 @@ func (t *Tester) onClock(body func(*fakeclock.Clock), machines ...**statemachine
 	}
 	if t.RealClock || t.shared.NeedsRealClock.Load() {
 		guarded(nil)
-	} else if !fakeclock.Run(guarded) {
+		return f, true
+	}
+	if t.rehearsed == nil || !slices.Equal(steps, t.rehearsed) {
+		t.rehearsed = slices.Clone(steps)
+		t.rehearse(steps)
+	}
+	if !fakeclock.Run(guarded) {
 		t.shared.NeedsRealClock.Store(true)
 		return nil, false
 	}
