@@ -262,8 +262,11 @@ func TestResultsThatClientsReceiveAreChecked(t *testing.T) {
 }
 
 func TestGeneratorSeesTheClientsLastResult(t *testing.T) {
-	app, serials, frees := poolApp(correct), 0, 0
+	app, serials, frees, sequences := poolApp(correct), 0, 0, 0
 	app.Generate = func(turn subject.Turn[int]) int {
+		if turn.Serial == 1 { // the sample that chooses the clock comes before the run
+			serials, frees, sequences = 0, 0, sequences+1
+		}
 		serials++
 		require.Equal(t, serials, turn.Serial)
 		if turn.Last == nil || *turn.Last <= 1 {
@@ -280,6 +283,7 @@ func TestGeneratorSeesTheClientsLastResult(t *testing.T) {
 	r := play(t, app, 1)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.NotZero(t, frees)
+	require.Equal(t, 2, sequences)
 }
 
 func TestMistakesInTheDescriptionAreErrors(t *testing.T) {

@@ -1,0 +1,175 @@
+package application_test
+
+import (
+	"encoding/json"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/klauspost/compress/zstd"
+	"github.com/stretchr/testify/require"
+
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+)
+
+// adder sums its commands, and passes its snapshots through a codec that stands for package variables.
+type adder struct {
+	codec
+	sum     int
+	expires bool
+	used    time.Time
+}
+
+type codec struct {
+	encode func([]byte) []byte
+	decode func([]byte) ([]byte, error)
+}
+
+func (a *adder) Apply(n int) int {
+	if a.expires && !a.used.IsZero() && time.Since(a.used) > time.Hour {
+		a.sum = 0
+	}
+	a.sum, a.used = a.sum+n, time.Now()
+	return a.sum
+}
+
+func (a *adder) Snapshot() ([]byte, error) {
+	data, err := json.Marshal(a.sum)
+	return a.encode(data), err
+}
+
+func (a *adder) Restore(data []byte) error {
+	data, err := a.decode(data)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(data, &a.sum)
+}
+
+// adders returns a subject whose state is large only in runs, where commands come at irregular times.
+func adders(c codec, expires bool) *subject.Subject {
+	return subject.Application[int, int]{
+		Name:     "adder",
+		New:      func() subject.StateMachine[int, int] { return &adder{codec: c, expires: expires} },
+		Generate: func(t subject.Turn[int]) int { return 1 + int(t.Now%time.Millisecond) },
+	}.Subject()
+}
+
+// calling returns a codec that changes nothing, and calls f for each snapshot of some length.
+func calling(length int, f func()) codec {
+	encode := func(data []byte) []byte {
+		if len(data) >= length {
+			f()
+		}
+		return data
+	}
+	return codec{encode, func(data []byte) ([]byte, error) { return data, nil }}
+}
+
+func zstdCodec(t *testing.T) codec {
+	encoder, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(zstd.MinWindowSize))
+	require.NoError(t, err)
+	decoder, err := zstd.NewReader(nil)
+	require.NoError(t, err)
+	return codec{
+		func(data []byte) []byte { return encoder.EncodeAll(data, nil) },
+		func(data []byte) ([]byte, error) { return decoder.DecodeAll(data, nil) },
+	}
+}
+
+// lazyWorker returns a function that hands a job to a goroutine, which its first call starts.
+func lazyWorker(t *testing.T) func(func()) {
+	queue := sync.OnceValue(func() chan func() {
+		jobs := make(chan func(), 8)
+		go func() {
+			for job := range jobs {
+				job()
+			}
+		}()
+		return jobs
+	})
+	t.Cleanup(func() { close(queue()) })
+	return func(job func()) { queue() <- job }
+}
+
+var sharingHabits = map[string]struct {
+	realClock bool
+	codec     func(*testing.T) codec
+}{
+	"zstd": {false, zstdCodec},
+	"channel for large snapshots": {false, func(*testing.T) codec {
+		slots := sync.OnceValue(func() chan int { return make(chan int, 8) })
+		return calling(8, func() { slots() <- 1; <-slots() })
+	}},
+	"timer": {false, func(*testing.T) codec {
+		timer := sync.OnceValue(func() *time.Timer { return time.NewTimer(time.Hour) })
+		return calling(0, func() { timer().Reset(time.Hour) })
+	}},
+	"own goroutine": {false, func(*testing.T) codec {
+		return calling(0, func() {
+			done := make(chan int)
+			go close(done)
+			<-done
+		})
+	}},
+	"pool of buffers": {false, func(*testing.T) codec {
+		pool := sync.Pool{New: func() any { return new([64]byte) }}
+		return calling(0, func() { pool.Put(pool.Get()) })
+	}},
+	"pool of encoders": {true, func(t *testing.T) codec {
+		c, pool := zstdCodec(t), sync.Pool{New: func() any { return new(zstdCodec(t)) }}
+		c.encode = func(data []byte) []byte {
+			pooled := pool.Get().(*codec)
+			defer pool.Put(pooled)
+			return pooled.encode(data)
+		}
+		return c
+	}},
+	"worker with a reply channel": {true, func(t *testing.T) codec {
+		submit := lazyWorker(t)
+		return calling(0, func() {
+			done := make(chan int)
+			submit(func() { close(done) })
+			<-done
+		})
+	}},
+	"worker with a WaitGroup": {true, func(t *testing.T) codec {
+		submit := lazyWorker(t)
+		return calling(0, func() {
+			var done sync.WaitGroup
+			done.Add(1)
+			submit(done.Done)
+			done.Wait()
+		})
+	}},
+}
+
+func TestSharedObjectsDoNotEndTheProcess(t *testing.T) {
+	for name, habit := range sharingHabits {
+		t.Run(name, func(t *testing.T) {
+			under := adders(habit.codec(t), false)
+			var results [3]scenarios.Result
+			var runs sync.WaitGroup
+			for i := range results {
+				runs.Go(func() { results[i] = run(t, faultFree, under, uint64(i+1)) })
+			}
+			runs.Wait()
+			for _, r := range results {
+				require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+				if habit.realClock {
+					require.Contains(t, r.Exemptions, "clock-limited")
+				}
+			}
+		})
+	}
+}
+
+func TestSharedObjectsDoNotHideAClockBug(t *testing.T) {
+	for name, habit := range sharingHabits {
+		if !habit.realClock {
+			r := run(t, faultFree, adders(habit.codec(t), true), 1)
+			require.Equal(t, "nondeterministic-apply", r.Code, name)
+		}
+	}
+}
