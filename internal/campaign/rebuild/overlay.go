@@ -17,10 +17,14 @@ import (
 	"golang.org/x/mod/modfile"
 
 	"raftsim/internal/util/goprobe"
+	"raftsim/internal/util/mainfiles"
 )
 
 // module is raftsim's own module.
 const module = "raftsim"
+
+// declarationsFile is added to each package with probes.
+const declarationsFile = "raftsim_probes.go"
 
 // Overlay holds the files that a build sees instead of those on disk, by their absolute paths.
 type Overlay map[string][]byte
@@ -88,6 +92,14 @@ func (t Target) list(ctx context.Context) (packages []*listed, err error) {
 			return nil, fmt.Errorf("the output of go list is invalid: %w", err)
 		}
 		p.ImportPath, _, _ = strings.Cut(p.ImportPath, " [")
+		if p.ImportPath == mainfiles.Package { // go list puts named files in no module
+			out, err := t.runGo(ctx, "env", "GOMOD")
+			if err != nil {
+				return nil, fmt.Errorf("the module of %s cannot be found: %w", p.Dir, err)
+			}
+			goMod := strings.TrimSpace(string(out))
+			p.Module = &listedModule{Path: p.ImportPath, Dir: filepath.Dir(goMod), GoMod: goMod, Main: true}
+		}
 		if p.Module != nil && !strings.HasSuffix(p.ImportPath, ".test") {
 			packages = append(packages, p)
 		}
@@ -122,7 +134,7 @@ func (t Target) Instrument(ctx context.Context) (*goprobe.Program, Overlay, erro
 }
 
 func (t Target) instrument(p *listed, program *goprobe.Program, files Overlay) (err error) {
-	declarations := "raftsim_probes.go"
+	declarations := declarationsFile
 	if strings.HasSuffix(p.Name, "_test") {
 		declarations = "raftsim_probes_test.go"
 	}

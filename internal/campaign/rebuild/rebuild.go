@@ -12,7 +12,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -21,6 +20,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/cachedir"
 	"raftsim/internal/util/goprobe"
+	"raftsim/internal/util/mainfiles"
 	"raftsim/scenarios/subject"
 )
 
@@ -37,6 +37,8 @@ type Target struct {
 	// Package is the import path of a main package or, if Test is set, of the tested package.
 	Package string
 	Test    bool
+	// Files, if not nil, are built instead of Package. They are absolute paths within Dir.
+	Files []string
 	// Args are passed to the program.
 	Args []string
 	// BuiltIn puts the probes in the built-in Raft, instead of the user's code and its Raft library.
@@ -60,24 +62,20 @@ func BuiltIn(dir string, edits map[string][]byte) Target {
 func Self(s *subject.Subject) Target {
 	caps := s.Capabilities()
 	t := Target{Package: ".", BuiltIn: caps.Has(capability.Internals) && caps.Application == nil}
+	main := mainfiles.Main()
+	if main != "" {
+		t.Dir = filepath.Dir(main)
+	}
 	if info, ok := debug.ReadBuildInfo(); ok {
 		name, test := strings.CutSuffix(info.Path, ".test")
 		t.Test = test
-		if name != "command-line-arguments" && name != "" {
+		if name != mainfiles.Package && name != "" {
 			t.Package = name
+		} else if main != "" && !test {
+			t.Files = mainfiles.Of(main)
 		}
 	}
-	for depth := 0; ; depth++ {
-		pc, file, _, ok := runtime.Caller(depth)
-		if !ok {
-			return t
-		}
-		if runtime.FuncForPC(pc).Name() == "main.main" && filepath.IsAbs(file) {
-			if _, err := os.Stat(file); err == nil {
-				t.Dir = filepath.Dir(file)
-			}
-		}
-	}
+	return t
 }
 
 // ErrNoGo is the reason for missing source lines without a toolchain.
@@ -131,6 +129,9 @@ func (t Target) Build(ctx context.Context, work string, files Overlay) (string, 
 	if t.Test {
 		verb, args = "test", append(args, "-c", "-vet=off")
 	}
+	if added := filepath.Join(t.Dir, declarationsFile); t.Files != nil && files[added] != nil {
+		t.Files = append(slices.Clip(t.Files), added)
+	}
 	_, err = t.goCommand(ctx, verb, args...)
 	return binary, err
 }
@@ -146,7 +147,14 @@ func (t Target) goCommand(ctx context.Context, verb string, args ...string) ([]b
 			}
 		}
 	}
-	cmd := exec.CommandContext(ctx, "go", slices.Concat(flags, args, []string{t.Package})...)
+	if t.Files != nil {
+		return t.runGo(ctx, slices.Concat(flags, args, t.Files)...)
+	}
+	return t.runGo(ctx, slices.Concat(flags, args, []string{t.Package})...)
+}
+
+func (t Target) runGo(ctx context.Context, args ...string) ([]byte, error) {
+	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Env = t.Dir, append(cachedir.Environ(), "GOPROXY=off") // a replay downloads nothing
 	return output(cmd)
 }

@@ -16,6 +16,7 @@ import (
 
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/util/cmdline"
+	"raftsim/internal/util/mainfiles"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -96,6 +97,13 @@ func thisProgram(name string) Program {
 	if builtToRun(exe) {
 		dir, _ := os.Getwd()
 		p.Typed = goCommand(info.Path, info.Main.Path, dir)
+		if info.Path == mainfiles.Package {
+			if main := mainfiles.Main(); main != "" {
+				p.Typed = goRunFiles(mainfiles.Of(main), dir)
+			} else if name == cmdline.DefaultProgram {
+				p.Typed = goCommand("raftsim/cmd/raftsim", "raftsim", dir)
+			}
+		}
 		p.Recorded = p.Typed
 		return p
 	}
@@ -137,6 +145,18 @@ func goCommand(pkg, module, dir string) string {
 		return "go tool " + path.Base(pkg)
 	}
 	return "go run " + pkg
+}
+
+// goRunFiles returns the command that builds and starts some files from a directory.
+func goRunFiles(files []string, dir string) string {
+	words := []string{"go", "run"}
+	for _, file := range files {
+		if rel, err := filepath.Rel(dir, file); err == nil {
+			file = rel
+		}
+		words = append(words, cmdline.Quote(filepath.ToSlash(file)))
+	}
+	return strings.Join(words, " ")
 }
 
 // nearestModule finds the module that a folder belongs to, nil where there is none that can be read.

@@ -1,6 +1,9 @@
 package clihelp
 
-import "runtime/debug"
+import (
+	"cmp"
+	"runtime/debug"
+)
 
 // Version returns the module's version and source revision, as far as the build has recorded them.
 func Version() string {
@@ -19,5 +22,5 @@ func Version() string {
 			}
 		}
 	}
-	return info.Main.Version + rev + dirty
+	return cmp.Or(info.Main.Version, "(devel)") + rev + dirty // a build from file names has no module
 }

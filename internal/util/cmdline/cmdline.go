@@ -77,6 +77,9 @@ func Parse(line string) Command {
 	first := 1
 	if len(words) > 0 && words[0] == "go" {
 		first = 3 // go run PACKAGE, or go tool NAME
+		for first < len(words) && strings.HasSuffix(unquote(words[first]), ".go") {
+			first++
+		}
 	}
 	seed := slices.Index(words, "--seed")
 	if seed < first+2 || seed+1 == len(words) {
