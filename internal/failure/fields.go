@@ -82,6 +82,8 @@ type Fields struct {
 	Outside string `json:"outside,omitzero"`
 	// ReasonWas is the Reason that earlier releases gave, if it differs. Known-failure entries may still quote it.
 	ReasonWas string `json:"reason_was,omitzero"`
+	// CodesWas lists each other "check/code" that earlier releases gave to this occurrence; see [Formerly].
+	CodesWas []string `json:"codes_was,omitempty"`
 	// Storage is set if a program has forgotten a message in a restart, or fails to start after a power failure.
 	Storage Storage `json:"storage,omitzero"`
 

@@ -28,7 +28,16 @@ func (f *Finding) matches(r *scenarios.Result) bool {
 	if f.Runs == nil {
 		return f.hasCodeOf(r)
 	}
-	return f.HasCause(triage.SymptomOf(r))
+	s := triage.SymptomOf(r)
+	return f.HasCause(s) || slices.ContainsFunc(triage.FormerSymptoms(s), f.hasFormerCause)
+}
+
+// hasFormerCause is HasCause without the storage class, which is determined only for the current code.
+func (f *Finding) hasFormerCause(s triage.Symptom) bool {
+	return slices.ContainsFunc(f.Runs, func(run FailedRun) bool {
+		s.Fields.Storage = run.Symptom.Fields.Storage
+		return LastingCause(run.Symptom) == LastingCause(s)
+	})
 }
 
 // HasCause reports whether one of the finding's runs has the lasting cause of a symptom.
@@ -38,6 +47,6 @@ func (f *Finding) HasCause(s triage.Symptom) bool {
 }
 
 func (f *Finding) hasCodeOf(r *scenarios.Result) bool {
-	return r.Verdict == scenarios.Violation && cmp.Or(f.Check, r.Property) == r.Property &&
-		cmp.Or(f.Code, r.Code) == r.Code
+	same := cmp.Or(f.Check, r.Property) == r.Property && cmp.Or(f.Code, r.Code) == r.Code
+	return r.Verdict == scenarios.Violation && (same || failure.WasNamed(&r.Fields, f.ID()))
 }

@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/lists"
@@ -37,6 +38,8 @@ type Finding struct {
 	// Examples are the scenarios to retest. A [Loader] sets all three.
 	Check, Code string    `json:"-"`
 	Examples    []Example `json:"-"`
+	// CodesWas lists the former codes of the failures in the loaded files.
+	CodesWas []string `json:"-"`
 }
 
 // Status records what later commands have learned about a finding. It never makes a retest answer [Gone].
@@ -114,9 +117,10 @@ func (f *Finding) AddRuns(runs ...FailedRun) {
 func (f *Finding) Full() bool { return len(f.Runs) >= maxRuns }
 
 // Select returns the run to replay for a value of --failure, which may be "". It returns nil if there is none.
-func (f *Finding) Select(failure string) *FailedRun {
+func (f *Finding) Select(name string) *FailedRun {
 	for _, run := range append([]FailedRun{*cmp.Or(f.Latest, &f.Runs[0])}, f.Runs...) {
-		if slices.Contains([]string{"", run.ID(), run.Symptom.Check, run.Selector}, failure) {
+		if slices.Contains([]string{"", run.ID(), run.Symptom.Check, run.Selector}, name) ||
+			failure.WasNamed(&run.Symptom.Fields, name) {
 			return &run
 		}
 	}

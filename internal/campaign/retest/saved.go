@@ -19,10 +19,12 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
 	tell "raftsim/internal/explain"
+	"raftsim/internal/failure"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
+	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -130,6 +132,7 @@ func (l *Loader) failuresOfCampaigns(paths []string) ([]Finding, error) {
 		one.Build = cmp.Or(report.Subject, g.Failures[0].Source)
 		one.Rate = Rate{Failed: min(one.Rate.Failed+g.Count, report.Runs), Runs: report.Runs}
 		for _, saved := range g.Failures {
+			one.CodesWas = lists.AppendNew(one.CodesWas, fuzz.SymptomOf(&saved).Fields.CodesWas...)
 			file, err := scenarios.Parse(fmt.Sprintf("%s:%d", saved.Path, saved.Place), []byte(saved.Scenario))
 			if saved.Scenario == "" { // an early release saved only the seed
 				fuzz.UpdateSeedOnly(&saved)
@@ -164,6 +167,7 @@ type record struct {
 type recordedFailure struct {
 	Verdict, Property, Code, Detail string
 	Known                           bool
+	Fields                          failure.Fields
 }
 
 // readRecords calls each for every line that run --json has printed.
@@ -229,6 +233,7 @@ func (l *Loader) failuresOfRecords(path string) ([]Finding, error) {
 				continue
 			}
 			one := failureFor(&all, saved.Property, saved.Code)
+			one.CodesWas = lists.AppendNew(one.CodesWas, saved.Fields.CodesWas...)
 			i := slices.IndexFunc(one.Examples, func(e Example) bool { return e.File.Path == name })
 			if i < 0 {
 				file, err := l.Scenario(name)

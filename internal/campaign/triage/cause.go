@@ -77,6 +77,17 @@ func SymptomOf(r *scenarios.Result) Symptom {
 	return s
 }
 
+// FormerSymptoms returns a symptom under each code that earlier releases gave to it. None of those had a reason.
+func FormerSymptoms(s Symptom) (former []Symptom) {
+	for _, id := range s.Fields.CodesWas {
+		was := s
+		was.Check, was.Code, _ = strings.Cut(id, "/")
+		was.Fields.Reason, was.Fields.CodesWas = "", nil
+		former = append(former, was)
+	}
+	return former
+}
+
 // Cause returns the group that the symptom belongs to.
 func (s Symptom) Cause() Cause {
 	c := Cause{

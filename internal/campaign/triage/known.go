@@ -33,13 +33,18 @@ type Entry struct {
 	Line int
 }
 
-// Match returns the first entry that matches a failure, or nil.
+// Match returns the first entry that matches a failure, by its code or else by a former one, or nil.
 func (k *Known) Match(s Symptom) *Entry {
 	if k == nil {
 		return nil
 	}
 	for _, e := range k.Entries {
 		if e.acceptsBug(s.Fields.LibraryBug) || e.describes(s) && e.mismatch(s) == "" {
+			return e
+		}
+	}
+	for _, was := range FormerSymptoms(s) {
+		if e := k.Match(was); e != nil {
 			return e
 		}
 	}

@@ -313,7 +313,8 @@ func (f *retestFlags) load(
 	var files []scenarios.File
 	for _, one := range all {
 		one.Check, one.Code = cmp.Or(one.Check, check), cmp.Or(one.Code, code)
-		if one.Check != cmp.Or(check, one.Check) || one.Code != cmp.Or(code, one.Code) {
+		named := one.Check == cmp.Or(check, one.Check) && one.Code == cmp.Or(code, one.Code)
+		if !named && !failure.WasNamed(&failure.Fields{CodesWas: one.CodesWas}, f.failure) {
 			continue
 		}
 		one.Rate = cmp.Or(f.failed.Value, one.Rate)

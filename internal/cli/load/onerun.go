@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/mutant"
 	"raftsim/internal/cli/option"
+	"raftsim/internal/engine/verdict"
 	tell "raftsim/internal/explain"
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/cases"
@@ -162,7 +163,7 @@ func (r *Run) find(s console.Streams, seeds script.Seeds, property string, o sce
 
 // shows reports whether a run violated a property, or any property if it is empty.
 func shows(r *scenarios.Result, property string) bool {
-	return r.Property != "" && r.Verdict != scenarios.Inconclusive && r.Property == cmp.Or(property, r.Property)
+	return r.Property != "" && r.Verdict != scenarios.Inconclusive && isSelected(r, property)
 }
 
 // searchSeeds implements --search.
@@ -233,5 +234,5 @@ func (r *Run) LostFailure(s console.Streams, res *scenarios.Result, m *mutant.Fl
 
 // isSelected reports whether a result describes the failure that --failure names, if it names one.
 func isSelected(r *scenarios.Result, name string) bool {
-	return name == "" || r.ID == name || r.Property == name
+	return name == "" || verdict.IsNamed(r, name)
 }

@@ -143,6 +143,10 @@ func (p *replica) differs(text string) {
 	if f := r.reproduce(p); f != nil {
 		found = r.tester.Finding(f)
 	}
+	restores := func(s statemachine.Step) bool { return s.Op == statemachine.Restart || s.Op == statemachine.Install }
+	if found.Code == failure.MachineDiffers.Code && slices.ContainsFunc(p.steps, restores) {
+		found.Fields = failure.Formerly(found.Fields, failure.RestoredMachineDiffers)
+	}
 	found.Fields.Node, found.Fields.Index = p.node, p.lastIndex()
 	found.Nodes, found.Event = []raft.NodeID{p.node}, uint64(r.world.Event())
 	r.report(found)

@@ -77,7 +77,10 @@ func (w *Watch) tapWire(id raft.NodeID) {
 }
 
 func (ww *wireWatch) report(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
-	if ww.checks(k) {
+	wasNamed := func(check string) bool {
+		return failure.WasNamed(&f, check) && !ww.w.Subject.Capabilities().Waives(check)
+	}
+	if ww.checks(k) || slices.ContainsFunc(ww.w.Invariants, wasNamed) {
 		ww.w.fail(failure.FromWire, k, f, nodes)
 	}
 }

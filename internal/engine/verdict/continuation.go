@@ -101,7 +101,7 @@ func (c *continuation) tolerates(f *observe.Finding) bool {
 		return !c.selects(failureID(f, c.passed), f.Property)
 	}
 	listed := c.r.opts.Continue
-	if f.Property == c.r.scenario.Violates() {
+	if want := c.r.scenario.Violates(); f.Property == want || failure.WasNamed(&f.Fields, want) {
 		return false
 	}
 	// A failure that only resembles a library's bug is still reported, but does not end the test of the application.
@@ -109,7 +109,9 @@ func (c *continuation) tolerates(f *observe.Finding) bool {
 	if evidence != "" && slices.Contains(listed, library.All) {
 		return true
 	}
-	return slices.Contains(listed, f.Property) || slices.Contains(listed, f.Property+"/"+f.Code)
+	return slices.ContainsFunc(listed, func(name string) bool {
+		return name == f.Property || name == f.Property+"/"+f.Code || failure.WasNamed(&f.Fields, name)
+	})
 }
 
 // masks reports whether a failure would keep the rule under test from being tested. A leader that commits or answers

@@ -377,6 +377,7 @@ func (r *Run) replicaBehind(ahead, behind *observe.Node) {
 	if id := r.watch.Leader(); id != raft.None {
 		leader := r.watch.Node(id)
 		if lockedOut := r.whyLockedOut(behind, leader); lockedOut != nil {
+			f = failure.Formerly(f, kind)
 			kind, f.Term, f.OtherTerm = lockedOut, leader.Seen.Term, behind.Seen.Term
 			f.Stall, f.Leader = failure.StallTermIgnored, id
 		}

@@ -143,6 +143,9 @@ func (b *bound) check(atEnd bool) {
 	}
 	for i := range b.limits() {
 		if kind, fields := b.violation(i, atEnd); kind != nil && !r.over() {
+			if was := b.formerKind(i, atEnd); was != nil && was != kind {
+				fields = failure.Formerly(fields, was)
+			}
 			r.miss(kind, fields)
 			b.decided = true
 			return
@@ -202,6 +205,20 @@ func (b *bound) violation(i int, atEnd bool) (*failure.Kind, failure.Fields) {
 		b.noteUnfinished()
 	}
 	return nil, failure.Fields{}
+}
+
+// formerKind returns the kind that earlier releases gave to a missed limit, or nil. They took an outage for endless
+// whenever the run ended without a leader.
+func (b *bound) formerKind(i int, atEnd bool) *failure.Kind {
+	if _, lower := b.limit(i); lower || !atEnd {
+		return nil
+	}
+	m := b.x.r.measure()
+	if b.To == 0 && b.x.liveness == nil && m.NoLeader && (!b.byClients() || b.Measure == script.Downtime && m.Down) {
+		return failure.EndsLeaderless
+	}
+	kind, _ := b.above(i, b.read())
+	return kind
 }
 
 // above describes a measurement that is above a limit, as the failure of an upper bound. The kind is nil otherwise.

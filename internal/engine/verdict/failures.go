@@ -130,6 +130,9 @@ func (r *Run) failures() []Failure {
 		return all
 	}
 	main := slices.IndexFunc(all, func(f Failure) bool { return r.continuation.selects(f.ID, f.Property) })
+	if main < 0 { // a former code neither ends the run nor comes first, because a later failure may have that code today
+		main = slices.IndexFunc(all, func(f Failure) bool { return failure.WasNamed(&f.Fields, r.continuation.selection) })
+	}
 	if main < 0 {
 		main = slices.IndexFunc(all, func(f Failure) bool { return f.Verdict == Error })
 	}
@@ -163,4 +166,9 @@ func withoutEffects(all []Failure) []Failure {
 		break
 	}
 	return all
+}
+
+// IsNamed reports whether a result's failure has an ID or a check, or had it in an earlier release.
+func IsNamed(r *Result, name string) bool {
+	return r.ID == name || r.Property == name || failure.WasNamed(&r.Fields, name)
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/engine/observe"
+	"raftsim/internal/failure"
 	"raftsim/raft"
 )
 
@@ -12,7 +13,7 @@ import (
 // repeating during the wait is stuck for certain. If a library's bug explains that follower, the stall stays as it is,
 // or else accepting that bug would hide the other node's.
 func (p *progress) blame(s stall) stall {
-	moved := p.repeatingStall(s)
+	moved := p.repeatingStall(s).formerly(s.kind)
 	if moved.fields.Node == s.fields.Node {
 		return moved
 	}
@@ -20,6 +21,14 @@ func (p *progress) blame(s stall) stall {
 		return s
 	}
 	return moved
+}
+
+// formerly returns the stall with the kind, if any, that an earlier release gave to it.
+func (s stall) formerly(k *failure.Kind) stall {
+	if k != nil && k != s.kind {
+		s.fields = failure.Formerly(s.fields, k)
+	}
+	return s
 }
 
 func (s stall) asFinding() *observe.Finding {
@@ -44,7 +53,7 @@ func (p *progress) foremost(stalls []stall) stall {
 			return s
 		}
 	}
-	return stalls[known]
+	return stalls[known].formerly(stalls[0].kind)
 }
 
 // repeatingStall returns the stall of a follower whose exchange repeats, or else s.

@@ -137,7 +137,7 @@ func (p *progress) fail(s stall) {
 		f.OtherText = f.Expand("{duration} after the last fault ended, ")
 	}
 	if missing := p.neverWorked(); missing != "" {
-		s.kind, f.OtherText = neverWorked, missing
+		s.kind, f.OtherText, f.CodesWas = neverWorked, missing, nil
 	}
 	r.watch.Fail(s.kind, f, f.Voters...)
 }
@@ -273,6 +273,7 @@ func (p *progress) laggard(leader *observe.Node) (first stall) {
 		switch _, named := n.View.Leader(); {
 		case p.r.whyLockedOut(n, leader) == replicaMixed:
 			found.kind, found.symptom, found.fields.OtherTerm = stuckMixed, notFollowing, s.Term
+			found = found.formerly(stuckNotFollowing)
 		case s.Term != to.Term || named && s.Leader != leader.ID:
 			found.kind, found.symptom = stuckNotFollowing, notFollowing
 		case s.LastIndex != to.LastIndex || s.Commit != to.LastIndex || s.Applied != to.LastIndex:

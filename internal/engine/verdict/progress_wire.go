@@ -106,15 +106,27 @@ func (p *progress) followerStall(id raft.NodeID, f failure.Fields) stall {
 	}
 	// A snapshot may cover the target. A node that keeps installing it instead of later entries has not caught up.
 	loops := s.Snapshot.Repeats >= resentSnapshots && led.IndexesKnown && !s.AckUnknown && s.Acked < led.Last
+	lags, plain := (behind || loops) && s.Term == led.Term, p.appendStall(f, behind)
 	switch loop := p.snapshotStall(f); {
 	case id == f.Peer:
-	case (behind || loops) && s.Term == led.Term && loop.kind != nil:
-		return loop
+		return stall{}
+	case lags && loop.kind != nil:
+		return loop.formerly(plain.kind)
 	case !s.RepliesKnown:
 		p.exempt(exemptHidden)
+	case lags && s.Snapshot.Copies > resentSnapshots && s.Acked < s.Snapshot.Index:
+		return plain.formerly(stuckNoSnapshot)
+	}
+	return plain
+}
+
+// appendStall returns the stall that a follower's replies show, regardless of snapshots.
+func (p *progress) appendStall(f failure.Fields, behind bool) stall {
+	switch led, s := p.wire(f.Peer), p.wire(f.Node); {
+	case !s.RepliesKnown:
 	case s.Term > led.Term && led.IgnoredTerm > 0:
 		f.OtherTerm = led.IgnoredTerm
-		return stall{stuckDeposed, notFollowing, f}
+		return stall{stuckDeposed, notFollowing, f}.formerly(stuckNotFollowing)
 	case s.Term != led.Term || max(s.AckedAt, s.RejectedAt) <= p.begun:
 		return stall{stuckNotFollowing, silence(s, led.Term), f}
 	case s.RejectedAt > p.begun && (behind || s.AckedAt <= p.begun && !(p.idle && led.IndexesKnown)):

@@ -339,13 +339,15 @@ func (r *Run) turn(res *Result) {
 	}
 	if id == "" && r.opts.Failure == "" {
 		all := res.Split()
-		if i := slices.IndexFunc(all, func(one Result) bool { return one.Property != want }); i >= 0 {
+		if i := slices.IndexFunc(all, func(one Result) bool { return !IsNamed(&one, want) }); i >= 0 {
 			*res = all[i]
 		}
-		res.Others = slices.DeleteFunc(res.Others, func(f Failure) bool { return f.Property == want })
+		res.Others = slices.DeleteFunc(res.Others, func(f Failure) bool {
+			return f.Property == want || failure.WasNamed(&f.Fields, want)
+		})
 	}
 	switch expected := cmp.Or(id, want); {
-	case res.Verdict == Violation && (res.ID == expected || res.Property == expected):
+	case res.Verdict == Violation && IsNamed(res, expected):
 		for i := range res.Others {
 			res.Warnings = append(res.Warnings, "the run also fails "+res.Others[i].ID)
 		}
@@ -359,6 +361,10 @@ func (r *Run) turn(res *Result) {
 	case res.Verdict == Violation:
 		res.Detail = fmt.Sprintf("expected a violation of %s, but got %s: %s", expected, res.Property, res.Detail)
 		res.Property, res.Code = ExpectedViolation, res.Property+"/"+res.Code
+		res.Fields.CodesWas = slices.Clone(res.Fields.CodesWas)
+		for i, was := range res.Fields.CodesWas {
+			res.Fields.CodesWas[i] = ExpectedViolation + "/" + was
+		}
 	case res.Verdict == Pass:
 		res.Verdict, res.Property, res.At = Violation, ExpectedViolation, res.Virtual
 		res.Code, res.Fields = failure.NotReproduced.Code, failure.Fields{Name: expected}

@@ -60,10 +60,14 @@ func (c *Checker) grants(n *node, m *wire.Message) {
 	// A second vote that comes with a later term was cast in that term, where the node was free to vote. The later term
 	// alone proves nothing, because a node may read it after the vote.
 	if v := &t.peer(n.id).vote; m.Term > number && v.binds(n) && v.candidate != m.To {
-		c.report(GrantedEarlierTerm, failure.Fields{
+		was := failure.TwoVotes
+		if v.boot < n.boot {
+			was = voteForgotten
+		}
+		c.report(GrantedEarlierTerm, failure.Formerly(failure.Fields{
 			Node: n.id, Peer: m.To, Term: raft.Term(number), OtherTerm: raft.Term(m.Term),
 			Events: slices.Concat(v.events, c.election(t, m.To)),
-		}, n.id, m.To)
+		}, was), n.id, m.To)
 	} else {
 		c.checkVote(n, t, m.To, true)
 	}
@@ -105,7 +109,7 @@ func (c *Checker) checkVote(n *node, t *term, candidate raft.NodeID, durable boo
 		knownLeader := t.leader == candidate && !t.disputed && candidate != n.id && t.peer(n.id).reached
 		if knownLeader && kind == failure.TwoVotes && c.Warn != nil {
 			f.Events = evidence(append(f.Events, c.event))
-			c.Warn(VoteForLeader, f)
+			c.Warn(VoteForLeader, failure.Formerly(f, kind))
 		} else {
 			c.report(kind, f, n.id, v.candidate, candidate)
 		}
