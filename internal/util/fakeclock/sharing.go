@@ -20,11 +20,16 @@ var profiling sync.Mutex
 func Shares(f func()) bool {
 	profiling.Lock()
 	defer profiling.Unlock()
+	defer pauseOthers()()
+	return poolsChannels(f) || waitsForOutsider(f)
+}
+
+func poolsChannels(f func()) bool {
 	// Channels that belong to one call are created again in every call. Pooled ones are not. A pool may lose an item at
 	// any time, and under the race detector loses one in four, hence the number of calls.
 	const calls = 12
 	first := channelsCreated(f, 1)
-	return first > 0 && channelsCreated(f, calls) != calls*first || waitsForOutsider(f)
+	return first > 0 && channelsCreated(f, calls) != calls*first
 }
 
 // channelsCreated empties every [sync.Pool], and counts the channels that some calls of f create.

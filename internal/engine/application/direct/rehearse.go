@@ -28,6 +28,8 @@ func (t *Tester) ChooseClockFor(steps []step) {
 		return
 	}
 	t.rehearse(steps)
+	t.measured = true
+	defer func() { t.measured = false }()
 	if !t.shared.NeedsRealClock.Load() && fakeclock.Shares(func() { t.rehearse(steps) }) {
 		t.shared.NeedsRealClock.Store(true)
 	}

@@ -8,6 +8,8 @@ package direct
 
 import (
 	"raftsim/internal/model/statemachine"
+	// determinism: it only delays a call of the user's code
+	"raftsim/internal/util/fakeclock"
 )
 
 type step = statemachine.Step
@@ -43,6 +45,8 @@ type Tester struct {
 	log []step
 	// rehearsed holds the steps of the latest rehearsal, which a repeated trial does not need again.
 	rehearsed []step
+	// measured is set during the calls that [fakeclock.Shares] makes.
+	measured bool
 }
 
 // Evidence says what the trials have covered.
@@ -66,6 +70,12 @@ func New(spec *statemachine.Spec) *Tester {
 }
 
 func (t *Tester) report(c statemachine.Call) {
+	if t.calling.Method != "" && !t.measured {
+		fakeclock.Leave()
+	}
+	if c.Method != "" && !t.measured {
+		fakeclock.Enter()
+	}
 	t.calling = c
 	if t.Observe != nil {
 		t.Observe(c)
