@@ -204,8 +204,9 @@ func TestBugsShrinkWithoutFaultsOrModel(t *testing.T) {
 		"nil-map":            {"panic", "restart apply"},
 	} {
 		t.Run(traits, func(t *testing.T) {
+			under := sessionApp(traits).Subject()
 			for seed := uint64(1); seed <= 3; seed++ {
-				r := run(t, faultFree, sessionApp(traits).Subject(), seed)
+				r := run(t, faultFree, under, seed)
 				require.Equal(t, want.code, r.Code, r.Line())
 				var ops []string
 				for line := range strings.Lines(r.Fields.Steps) {
@@ -365,8 +366,9 @@ func TestElapsedTimeIsBlamedOnTheClock(t *testing.T) {
 	for perCall, want := range map[bool]string{false: "reads the clock", true: "a clock that stood still"} {
 		app := sessionApp("")
 		app.New = func() subject.StateMachine[request, int] { return stopwatch{newSessions(""), perCall} }
+		under := app.Subject()
 		for seed := uint64(1); seed <= 8; seed++ {
-			r := run(t, faultFree, app.Subject(), seed)
+			r := run(t, faultFree, under, seed)
 			require.Equal(t, "nondeterministic-apply", r.Code, r.Line())
 			require.Contains(t, r.Detail, want)
 			require.NotEmpty(t, r.Fields.Steps)

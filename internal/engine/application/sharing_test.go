@@ -9,6 +9,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -146,6 +147,7 @@ var sharingHabits = map[string]struct {
 }
 
 func TestSharedObjectsDoNotEndTheProcess(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for name, habit := range sharingHabits {
 		t.Run(name, func(t *testing.T) {
 			under := adders(habit.codec(t), false)
@@ -166,6 +168,7 @@ func TestSharedObjectsDoNotEndTheProcess(t *testing.T) {
 }
 
 func TestSharedObjectsDoNotHideAClockBug(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for name, habit := range sharingHabits {
 		if !habit.realClock {
 			r := run(t, faultFree, adders(habit.codec(t), true), 1)
