@@ -141,6 +141,7 @@ func (t Target) instrument(p *listed, program *goprobe.Program, files Overlay) (
 	files[filepath.Join(p.Dir, declarations)] = goprobe.Declarations(p.Name)
 	for _, name := range p.GoFiles {
 		f := goprobe.File{Name: path.Join(strings.TrimSuffix(p.ImportPath, "_test"), name), Path: filepath.Join(p.Dir, name)}
+		f.Name = strings.TrimPrefix(f.Name, mainfiles.Package+"/")
 		if files[f.Path] != nil {
 			continue
 		}
