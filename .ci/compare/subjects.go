@@ -36,6 +36,8 @@ func (w *workspace) runner(under subject) runner {
 const (
 	testRaft = "--server=server.yaml"
 	members  = "--server=members.yaml"
+	// codedLab does not always save its vote. The workspace has a repaired copy.
+	codedLab = "tree/internal/hosts/lab/testdata/coded"
 
 	defaultRun = "--effort normal --keep-going"
 	basic      = "cases rules fuzz fuzz-walks fuzz-timeouts"
@@ -49,6 +51,7 @@ var correctSubjects = []subject{
 	{flag: testRaft, tests: defaultRun},
 	{flag: testRaft + " -quirk=dial-per-call,only-followers-vote,serial-clients,short-deadlines,ask-once", tests: basic},
 	{flag: testRaft + " -quirk=prevote,noop,checkquorum,sticky-leader,fast-backtracking,one-in-flight", tests: basic},
+	{flag: "--lab=repaired", tests: "rules"},
 	{flag: members, tests: membership},
 	{flag: "--server=raftd", tests: basic + " " + membership},
 }
@@ -96,6 +99,7 @@ var furtherBugs = []struct{ flag, rule, names string }{
 func brokenSubjects() []subject {
 	all := []subject{
 		{flag: "--lab=tree/examples/lab", tests: "rules/durable-votes"},
+		{flag: "--lab=" + codedLab, tests: "rules/durable-votes"},
 	}
 	for _, b := range clause.Breaches() {
 		if s := (subject{flag: plainBug + b.Bug, tests: "rules/" + b.Rule}); b.Bug != "" && !slices.Contains(all, s) {

@@ -61,6 +61,8 @@ func newWorkspace(ctx context.Context, dir, release string) (*workspace, error) 
 		{"go", "build", "-o", dir, testRaft, "./cmd/raftd"},
 		{"cp", testRaft + "/server.yaml", testRaft + "/members.yaml", dir},
 		{"ln", "-s", root, filepath.Join(dir, "tree")},
+		{"cp", "-r", filepath.Join(dir, codedLab), filepath.Join(dir, "repaired")},
+		{"sed", "-i", "s/if newTerm {/if newTerm || true {/", filepath.Join(dir, "repaired/raft/raft.go")},
 	}
 	for s := range sides {
 		commands = append(commands,

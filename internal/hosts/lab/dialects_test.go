@@ -15,8 +15,8 @@ import (
 // save its vote. edits are pairs of old and new text.
 func writeCoded(t *testing.T, edits ...string) string {
 	t.Helper()
-	files := map[string]string{"go.mod": "module 6.5840\n\ngo 1.22\n"}
-	for _, name := range []string{"raft/raft.go", "raft/persister.go", "labrpc/labrpc.go"} {
+	files := map[string]string{}
+	for _, name := range []string{"go.mod", "raft/raft.go", "raft/persister.go", "labrpc/labrpc.go"} {
 		text, err := os.ReadFile("testdata/coded/" + name)
 		require.NoError(t, err)
 		files[name] = string(text)
