@@ -88,7 +88,9 @@ func TestNewAlarmsAndLostRulesAreWorse(t *testing.T) {
 }
 
 func TestBrokenCommandIsAnError(t *testing.T) {
-	for _, cmd := range []*exec.Cmd{printing("{}", "2"), printing("", "0"), printing("PASS", "0"), exec.Command("./absent")} {
+	for _, cmd := range []*exec.Cmd{
+		printing("{}", "2"), printing("", "0"), printing("PASS", "0"), exec.Command("./absent"),
+	} {
 		_, err := runSeeds(cmd, 1, 1)
 		require.Error(t, err, cmd)
 	}

@@ -34,7 +34,8 @@ func runSeeds(cmd *exec.Cmd, first, last uint64) (all []record, err error) {
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
-	if code := cmd.ProcessState.ExitCode(); err != nil && code != console.ExitViolation && code != console.ExitInconclusive {
+	code := cmd.ProcessState.ExitCode()
+	if err != nil && code != console.ExitViolation && code != console.ExitInconclusive {
 		return nil, fmt.Errorf("%s: %w\n%s", cmd, err, &stderr)
 	}
 	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {

@@ -79,6 +79,7 @@ func (measure timer) compare(ctx context.Context) (finding, error) {
 		slices.Sort(ratios)
 		median = ratios[len(ratios)/2]
 	}
-	return finding{worse: median > limit, text: fmt.Sprintf("%+.1f%% CPU time in the median of %d pairs (%+.1f to %+.1f%%)",
-		100*(median-1), len(ratios), 100*(ratios[0]-1), 100*(slices.Max(ratios)-1))}, nil
+	text := fmt.Sprintf("%+.1f%% CPU time in the median of %d pairs (%+.1f to %+.1f%%)",
+		100*(median-1), len(ratios), 100*(ratios[0]-1), 100*(slices.Max(ratios)-1))
+	return finding{worse: median > limit, text: text}, nil
 }

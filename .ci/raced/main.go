@@ -1,5 +1,5 @@
-// Raced prints the packages whose tests run under the race detector: those that start goroutines, with their integration
-// tests. If such a package has no tests, the nearest importers that have tests are added.
+// Raced prints the packages whose tests run under the race detector: those that start goroutines, with their
+// integration tests. If such a package has no tests, the nearest importers that have tests are added.
 //
 //	go test -race $(go run ./.ci/raced ./...)
 package main

@@ -24,8 +24,8 @@ var switchedCommand = sync.OnceValues(func() (string, error) {
 	return switched.Command(context.Background(), c)
 })
 
-// switchedOn returns a function that writes a script which runs the switched build with a built-in mutant. For any other
-// mutant, the function returns "".
+// switchedOn returns a function that writes a script which runs the switched build with a built-in mutant. For any
+// other mutant, the function returns "".
 func switchedOn(t *testing.T) func(*mutation.Mutant) (string, error) {
 	return func(m *mutation.Mutant) (string, error) {
 		if m.Argument != m.Name {
