@@ -83,6 +83,10 @@ func FormerSymptoms(s Symptom) (former []Symptom) {
 		was := s
 		was.Check, was.Code, _ = strings.Cut(id, "/")
 		was.Fields.Reason, was.Fields.CodesWas = "", nil
+		if now, then := failure.Lookup(s.Check, s.Code), failure.Lookup(was.Check, was.Code); now != nil && then != nil {
+			was.Fields.Other = cmp.Or(s.Fields.Other, s.Fields.Peer) // any node will do, since known entries mask them
+			was.Detail = strings.Replace(s.Detail, now.Message(s.Fields), then.Message(was.Fields), 1)
+		}
 		former = append(former, was)
 	}
 	return former

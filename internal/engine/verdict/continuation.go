@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/engine/observe"
@@ -52,12 +53,13 @@ type continuation struct {
 }
 
 // failureKey tells the distinct failures of one run apart, as a file of known failures does.
-type failureKey struct{ property, code, reason, site, libraryBug string }
+type failureKey struct{ property, code, reason, site, libraryBug, codesWas string }
 
 func (c *continuation) keyOf(f *observe.Finding) failureKey {
 	bug, _ := c.r.watch.LibraryBug(f)
 	reason := signature.Reason(f.Property, f.Fields.Reason)
-	return failureKey{f.Property, f.Code, reason, signature.Site(f.Stack, false), bug}
+	codesWas := strings.Join(f.Fields.CodesWas, " ")
+	return failureKey{f.Property, f.Code, reason, signature.Site(f.Stack, false), bug, codesWas}
 }
 
 // failureID returns "check/code", followed by "#2" and so on if earlier failures have the same check and code.

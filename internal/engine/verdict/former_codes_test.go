@@ -8,8 +8,11 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/failure"
 	"raftsim/internal/wire"
+	"raftsim/internal/wire/check"
 	"raftsim/scenarios"
+	"raftsim/sim"
 )
 
 func TestStallMatchesOnlyTheCodesThatItHad(t *testing.T) {
@@ -39,5 +42,23 @@ func TestStallMatchesOnlyTheCodesThatItHad(t *testing.T) {
 		text := "duration: 100ms\norigin: fuzz\nexpect: {always: [monotonic], violates: progress/" + code + "}"
 		r := scenariotest.Play(t, text, besideSilence(rejects(0)))
 		require.Equal(t, want, r.Verdict, r.Line())
+	}
+}
+
+func TestFormerCodeSelectsItsOwnOccurrence(t *testing.T) {
+	const forgotten = "durable-promises/two-votes-across-restart"
+	o := scenarios.Options{Failure: forgotten, Start: func(w *sim.World) {
+		for i, was := range []string{"durable-promises/two-votes", forgotten} {
+			f := failure.Fields{Node: 1, Peer: 2, Term: 3, OtherTerm: 4, CodesWas: []string{was}}
+			w.At(time.Duration(i+1)*time.Millisecond, func() { w.Report(check.GrantedEarlierTerm, f) })
+		}
+	}}
+	r := scenariotest.Play(t, "duration: 1s", o)
+	require.Equal(t, []string{"monotonic/vote-for-earlier-term#2", "monotonic/vote-for-earlier-term"}, failureIDs(r))
+	for _, entry := range []string{"code: two-votes", "message: n1 voted for n3 and for n2 in term 3"} {
+		known, err := triage.ParseKnown("known.yaml", []byte("- {check: durable-promises, "+entry+"}"))
+		require.NoError(t, err)
+		require.Nil(t, known.Match(triage.SymptomOf(&r.Split()[0])), entry)
+		require.NotNil(t, known.Match(triage.SymptomOf(&r.Split()[1])), entry)
 	}
 }
