@@ -135,6 +135,13 @@ var sharingHabits = map[string]struct {
 			<-done
 		})
 	}},
+	"worker with a lasting reply channel": {false, func(t *testing.T) codec {
+		submit, done := lazyWorker(t), make(chan int)
+		return calling(0, func() {
+			submit(func() { done <- 1 })
+			<-done
+		})
+	}},
 	"worker with a WaitGroup": {true, func(t *testing.T) codec {
 		submit := lazyWorker(t)
 		return calling(0, func() {

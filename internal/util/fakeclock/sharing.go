@@ -21,15 +21,17 @@ func Shares(f func()) bool {
 	profiling.Lock()
 	defer profiling.Unlock()
 	defer pauseOthers()()
-	return poolsChannels(f) || waitsForOutsider(f)
-}
-
-func poolsChannels(f func()) bool {
 	// Channels that belong to one call are created again in every call. Pooled ones are not. A pool may lose an item at
 	// any time, and under the race detector loses one in four, hence the number of calls.
 	const calls = 12
-	first := channelsCreated(f, 1)
-	return first > 0 && channelsCreated(f, calls) != calls*first
+	waits := []string{"sync.(*WaitGroup)", "sync.(*Cond)"}
+	if first := channelsCreated(f, 1); first > 0 {
+		if channelsCreated(f, calls) != calls*first {
+			return true
+		}
+		waits = append(waits, "runtime.chanrecv", "runtime.selectgo")
+	}
+	return waitsForOutsider(f, waits)
 }
 
 // channelsCreated empties every [sync.Pool], and counts the channels that some calls of f create.
@@ -56,17 +58,17 @@ func channelsSoFar() (n int64) {
 	return n
 }
 
-// waitsForOutsider reports whether f waits for a goroutine although it starts none. The runtime counts the goroutines
-// of the whole process, so one call without a new goroutine is proof, and any other call proves nothing.
-func waitsForOutsider(f func()) bool {
+// waitsForOutsider reports whether f waits in one of some functions although it starts no goroutine. The runtime counts
+// the goroutines of the whole process, so one call without a new goroutine is proof, and any other call proves nothing.
+func waitsForOutsider(f func(), functions []string) bool {
 	const tries = 16
 	runtime.SetBlockProfileRate(1)
 	defer runtime.SetBlockProfileRate(testBlockRate())
 	for range tries {
-		waits, started := waitsSoFar(), goroutinesSoFar()
+		waits, started := waitsSoFar(functions), goroutinesSoFar()
 		profiled(f)
 		alone := goroutinesSoFar() == started
-		if waited := waitsSoFar() > waits; alone || !waited {
+		if waited := waitsSoFar(functions) > waits; alone || !waited {
 			return waited
 		}
 	}
@@ -83,9 +85,9 @@ func testBlockRate() int {
 	return 0
 }
 
-func waitsSoFar() (n int64) {
+func waitsSoFar(functions []string) (n int64) {
 	for _, r := range records(runtime.BlockProfile) {
-		if profiledIn(r.Stack(), "runtime.chanrecv", "runtime.selectgo", "sync.(*WaitGroup)", "sync.(*Cond)") {
+		if profiledIn(r.Stack(), functions...) {
 			n += r.Count
 		}
 	}
