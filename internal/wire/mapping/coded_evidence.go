@@ -172,7 +172,8 @@ func answersInTerm(m *wire.Message, kind wire.Kind) bool {
 }
 
 // electing marks the replies after which a candidate has begun to lead, which one of them must have allowed. A rival
-// candidate has voted for itself, so its reply is not among them.
+// candidate has voted for itself, so its reply is not among them. An election proves nothing if a reply had an earlier
+// term, because that reply may have been the only grant.
 func electing(messages []wire.Message) []bool {
 	type candidacy struct {
 		node raft.NodeID
@@ -184,6 +185,13 @@ func electing(messages []wire.Message) []bool {
 			campaigned[candidacy{m.From, m.Term}] = true
 		} else if m.Kind.FromLeader() {
 			began[candidacy{m.From, m.Term}] = i
+		}
+	}
+	for i := range messages {
+		if m := &messages[i]; m.Kind == wire.VoteReply && m.Request != nil && m.Term < m.Request.Term {
+			if c := (candidacy{m.To, m.Request.Term}); began[c] > i {
+				delete(began, c)
+			}
 		}
 	}
 	marks := make([]bool, len(messages))

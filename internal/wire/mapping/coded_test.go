@@ -148,6 +148,17 @@ func TestCodesMustHoldUnderAnotherLeader(t *testing.T) {
 	}
 }
 
+func TestOutvotedRefusalIsNoCodeForYes(t *testing.T) {
+	m := New(Options{})
+	grant, refusal := voteCall(`"Term":0,"VoteGranted":1`), voteCall(`"Term":1,"VoteGranted":0`)
+	feed(t, m, record.NetRPC, slices.Concat(refusal, grant, appendCall(0, `{"Term":1}`, `"Term":1,"Success":true`))...)
+	m.MarkSettled(1)
+	v, err := m.Vocabulary()
+	require.NoError(t, err)
+	require.Equal(t, "true", outcomeOfCall(t, v.NewMapper(), grant))
+	require.Equal(t, "false", outcomeOfCall(t, v.NewMapper(), refusal))
+}
+
 func TestDeferredSnapshotIsNotAcknowledged(t *testing.T) {
 	call := []string{`> R.InstallSnapshot {"Term":1}`, `< R.InstallSnapshot {"Term":1,"Success":true}`}
 	require.Equal(t, "true", outcomeOfCall(t, New(Options{}), call))
