@@ -47,7 +47,7 @@ func (run runner) compareAlarms(ctx context.Context) (finding, error) {
 
 // A summary describes the runs of one build on a correct subject.
 type summary struct {
-	// alarms names a run for each failure, warning and missing verdict.
+	// alarms names a seed for each failure, warning and missing verdict of each test.
 	alarms map[string]string
 	// rules has the best outcome of each rule that was tested: held or partly.
 	rules map[string]string
@@ -56,14 +56,14 @@ type summary struct {
 func summarize(runs []record) summary {
 	s := summary{alarms: map[string]string{}, rules: map[string]string{}}
 	for _, r := range runs {
-		where := fmt.Sprintf("%s, seed %d", r.Path, r.Seed)
+		where := fmt.Sprintf("seed %d", r.Seed)
 		if r.Verdict != scenarios.Pass {
 			for _, f := range append([]failure{r.failure}, r.Failures...) {
-				s.alarms[fmt.Sprintf("%s %s/%s", r.Verdict, f.Property, f.Code)] = where
+				s.alarms[fmt.Sprintf("%s %s/%s in %s", r.Verdict, f.Property, f.Code, r.Path)] = where
 			}
 		}
 		for _, f := range r.Deviations {
-			s.alarms["warning "+f.Property+"/"+f.Code] = where
+			s.alarms["warning "+f.Property+"/"+f.Code+" in "+r.Path] = where
 		}
 		for _, o := range r.Unmet {
 			s.alarms["unmet obligation "+o.Name] = o.Reason

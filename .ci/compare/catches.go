@@ -78,8 +78,10 @@ func (run runner) compareCatches(ctx context.Context) (finding, error) {
 			return finding{}, fmt.Errorf("neither build catches it in %d seeds; choose another test", seeds)
 		}
 	}
+	// With equal rates, the variance of the difference is at most the sum. Two standard deviations are beyond chance.
+	significant := (before-after)*(before-after) > 4*(before+after)
 	return finding{
-		worse: after == 0 || before >= enough && 2*after < before,
+		worse: after == 0 || significant && 2*after < before,
 		text:  fmt.Sprintf("caught by %d of %d seeds, and by %d in the release", after, seeds, before),
 	}, nil
 }

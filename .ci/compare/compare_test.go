@@ -34,6 +34,8 @@ func TestCatchIsLostOnlyIfItsRateFalls(t *testing.T) {
 		"half as often":         {always, pattern{2, 0}, false},
 		"a third as often":      {always, pattern{3, 0}, true},
 		"rare, at another seed": {pattern{400, 0}, pattern{400, 399}, false},
+		"rare and much rarer":   {pattern{60, 0}, pattern{1000, 999}, true},
+		"rarer within chance":   {pattern{400, 0}, pattern{1000, 999}, false},
 		"rare and lost":         {pattern{400, 0}, never, true},
 	} {
 		f, err := compare(c.before, c.after)
@@ -70,6 +72,7 @@ func TestNewAlarmsAndLostRulesAreWorse(t *testing.T) {
 		{partly, untested, untested, "rule r is no longer tested"},
 		{held, warns, held, "new warning p/a"},
 		{warns, fails, held, "new violation p/a"},
+		{fails, `{"verdict":"violation","property":"p","code":"a","path":"other"}`, held, "new violation p/a in other"},
 		{fails, twice, held, "new violation p/b"},
 		{held, `{"verdict":"inconclusive"}`, held, "new inconclusive"},
 		{held, `{"verdict":"pass","unmet":[{"name":"history"}]}`, held, "new unmet obligation history"},
