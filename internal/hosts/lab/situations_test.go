@@ -41,7 +41,7 @@ func TestSnapshotsGrowUntilTheyTakeChunks(t *testing.T) {
 	file := filepath.Join(dir, "src", "raft", "chunks.go")
 	text, err := os.ReadFile(file)
 	require.NoError(t, err)
-	const size = "len(o.encoded)/chunksPerSnapshot+1"
+	const size = "len(o.encoded)/chunksPerSnapshot + 1"
 	require.Contains(t, string(text), size)
 	require.NoError(t, os.WriteFile(file, []byte(strings.Replace(string(text), size, "16<<10", 1)), 0o600))
 	output := buildCommand(t)(t, 0, dir, "run --details --seed 1 rules/snapshot-recovery")
