@@ -94,14 +94,11 @@ func long(files []*ast.File, native bool) []string {
 
 // heavy returns the tests in these files that do more in a tier than in the default one.
 func heavy(files []*ast.File, selected tier.Tier) []string {
-	var targets []string
-	if selected >= tier.CI {
-		targets = append(targets, "tier.CI", "tier.Sample", "tier.Cover", "nativetest.Seeds")
+	if selected < tier.CI {
+		return nil
 	}
-	if selected >= tier.All {
-		targets = append(targets, "tier.All")
-	}
-	return callers(files, targets...)
+	// A test that requires the tier all is selected in CI too, which then reports it as skipped.
+	return callers(files, "tier.CI", "tier.All", "tier.Sample", "tier.Cover", "nativetest.Seeds")
 }
 
 // callers returns the tests that use one of some names of other packages, directly or through helpers in these files.

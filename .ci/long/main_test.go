@@ -59,7 +59,7 @@ func helper(t *testing.T)     { tier.Require(t, tier.CI) }
 	require.NoError(t, err)
 	files := []*ast.File{f}
 	require.Empty(t, heavy(files, tier.Default))
-	require.Equal(t, []string{"TestInCI", "TestSeeds", "TestShared"}, heavy(files, tier.CI))
+	require.Equal(t, []string{"TestInCI", "TestRarely", "TestSeeds", "TestShared"}, heavy(files, tier.CI))
 	require.Equal(t, []string{"TestInCI", "TestRarely", "TestSeeds", "TestShared"}, heavy(files, tier.All))
 	require.Equal(t, []string{"TestInCI", "TestPlain", "TestRarely"}, long(files, false))
 }
