@@ -24,8 +24,8 @@ type Progress struct {
 
 // NewProgress starts a progress line for a number of runs.
 func NewProgress(s Streams, total uint64) *Progress {
-	p := &Progress{total: total}
-	p.Pulse = s.Pulse(p.text)
+	p := &Progress{Pulse: &Pulse{s: s}, total: total}
+	p.start(p.text)
 	return p
 }
 

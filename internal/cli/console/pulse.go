@@ -35,12 +35,18 @@ const (
 
 // Pulse begins to show a line, until stop.
 func (s Streams) Pulse(line func() string) *Pulse {
+	p := &Pulse{s: s}
+	p.start(line)
+	return p
+}
+
+// start calls line from another goroutine, so everything that it reads must be set by now.
+func (p *Pulse) start(line func() string) {
 	quit := make(chan struct{})
-	p := &Pulse{s: s, begun: time.Now(), line: line, quit: quit}
-	if !s.Still {
+	p.begun, p.line, p.quit = time.Now(), line, quit
+	if !p.s.Still {
 		p.ended.Go(func() { p.beat(quit) })
 	}
-	return p
 }
 
 // Busy shows what is being done and for how long already, until the function that it returns is called.
