@@ -23,7 +23,7 @@ func sample() Fields {
 			*field = time.Duration(i) * time.Second
 		case *[]raft.NodeID:
 			*field = []raft.NodeID{1, raft.NodeID(i)}
-		case *[]uint64, *StallClass, *Storage:
+		case *[]uint64, *[]string, *StallClass, *Storage:
 		default:
 			v.Field(i).SetUint(uint64(i + 1))
 		}
