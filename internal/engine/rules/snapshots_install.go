@@ -70,6 +70,9 @@ func snapshotOfEarlierTerm(d *situation.Tester) {
 	}
 	leader = snapshot.From
 	v := situation.OpenElection(d, leader, d.Others(leader, follower), 1)
+	if v == nil && d.PreVotes() { // like the request below, a first pre-vote may be lost
+		v = situation.OpenElection(d, leader, d.Others(leader, follower), 1)
+	}
 	if v == nil {
 		return
 	}
