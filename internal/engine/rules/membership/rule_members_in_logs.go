@@ -170,12 +170,12 @@ func joinAgain(d *situation.Tester) {
 	defer mentionHistory(d, id, "was removed, and added again with an empty disk")()
 	joined := perform(d, driver.OpJoin, leader, id)
 	sameLeader := d.Trace().Node(id).Acked.Term == term
+	checked := situation.CheckMembers(d, leader) // a join may be confirmed before the node has received anything
 	// A snapshot beyond its old log would also repair a leader's outdated record.
 	covered := d.Trace().First(from, func(e *trace.Event) bool {
 		return e.DeliveredTo(id, wire.Snapshot) && e.Index >= had
 	})
-	if situation.CheckMembers(d, leader) && joined && covered == nil &&
-		(sameLeader || d.Trace().Node(leader).Led.Term == term) {
+	if checked && joined && covered == nil && (sameLeader || d.Trace().Node(leader).Led.Term == term) {
 		d.Saw(joinedAgain, 1)
 	}
 }

@@ -82,6 +82,7 @@ func countNonVoters(d *situation.Tester) {
 		d.Try(readBesideLearner, unchanged, readWithLearner)
 		d.Try(electBesideLearner, unchanged, candidateWithLearner)
 		d.Try(timeOutLearner, "the learner campaigned, but was not elected", learnerTimedOut)
+		checkLeaderIsNoLearner(d)
 		if !driver.OperationGap(d.Subject, d.Watch().Capabilities(), driver.OpTransfer).Open() {
 			d.Try(transferToLearner, unchanged, learnerAsSuccessor)
 		}
@@ -181,6 +182,16 @@ func timeOutLearner(d *situation.Tester) {
 	d.Split(group)
 	if d.Elect(learner, group) {
 		d.Fail(learnerLeads, probe.LeaderFields(d.Driver, learner, nil))
+	}
+}
+
+// checkLeaderIsNoLearner reports a learner that has won an election between the trials, none of which has asked for its
+// promotion. The cluster cannot settle under it, so no later trial would.
+func checkLeaderIsNoLearner(d *situation.Tester) {
+	for _, m := range d.Watch().Members.Configuration.Learners {
+		if m.ID == d.Leader() && d.Play.AskedAbout(m.ID) && !d.Over() {
+			d.Fail(learnerLeads, probe.LeaderFields(d.Driver, m.ID, nil))
+		}
 	}
 }
 
