@@ -62,6 +62,14 @@ func askWithThirdCandidate(d *situation.Tester) {
 		reply := d.Trace().Reply(e)
 		return reply != nil && reply.OK
 	}
+	// A voter that times out with the two candidates of a plain contest makes the rival a third candidate.
+	byChance := func(e *trace.Event) bool {
+		asker := d.Trace().Node(e.From)
+		return granted(e) && secondRequest(d.Trace(), e) == atLoser && asker.Term == e.Term && !asker.Won
+	}
+	if d.Over() && d.Trace().First(0, byChance) != nil {
+		d.Evidence.Require(byThird)
+	}
 	if d.Over() || d.Trace().First(0, granted) == nil {
 		return
 	}
@@ -210,6 +218,9 @@ func secondRequest(t *trace.Trace, e *trace.Event) string {
 	voted := e.Term == n.Term && n.Vote != raft.None && n.Vote != e.From
 	if e.Kind != wire.Vote || !voted || !t.Handled(e) || !situation.UpToDate(t, e) {
 		return ""
+	}
+	if reply := t.Reply(e); reply != nil && !reply.OK && reply.Term > e.Term {
+		return "" // the node had left the term before it handled the request
 	}
 	mayIgnore := (t.Habits.PreVotes || t.Habits.CheckQuorum) && !t.Lapsed(e)
 	switch own := n.Vote == e.To; {

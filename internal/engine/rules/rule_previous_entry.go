@@ -190,13 +190,16 @@ func mismatch(id raft.NodeID, base trace.Position) situation.Classifier {
 }
 
 // repair lets the old leader of a divergence follow its successor, up to the instant of its first acknowledgement of
-// the new entries. It reports whether that came.
+// the new entries. It reports whether appends have led to that. A snapshot replaces the log by other code, so it
+// shows nothing about truncation.
 func repair(d *situation.Tester, v *divergence) bool {
 	from := d.Trace().Mark()
 	d.EndFaults()
-	return d.Await(from, d.Timeouts(driver.Patience), func(e *trace.Event) bool {
+	acknowledged := d.Await(from, d.Timeouts(driver.Patience), func(e *trace.Event) bool {
 		return !e.Delivered && e.From == v.old && e.Acknowledges() > v.base.Index
-	}) != nil
+	})
+	snapshot := d.Trace().First(from, func(e *trace.Event) bool { return e.DeliveredTo(v.old, wire.Snapshot) })
+	return acknowledged != nil && snapshot == nil
 }
 
 // replaceSuffix replaces a node's last entries by fewer ones. It must also drop those that nothing overwrites.
