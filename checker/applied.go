@@ -2,8 +2,8 @@ package checker
 
 import (
 	"raftsim/internal/failure"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // application is what the first node to apply an index showed of it. There is one for each index, so that its size
@@ -24,7 +24,7 @@ const farthest = 1 << 20
 // Applied records that a node applied an entry for the given client request. effect is false for a deduplicated retry,
 // and session is 0 for an entry without a client. The client-once check and the refinement check of log reads depend on
 // these calls; entries may be skipped. It returns the first violation or nil, and does not retain e.
-func (c *Checker) Applied(at Moment, id raft.NodeID, e *raft.Entry, session kv.SessionID, seq uint64, effect bool) *Violation {
+func (c *Checker) Applied(at Moment, id raftdef.NodeID, e *raftdef.Entry, session kv.SessionID, seq uint64, effect bool) *Violation {
 	if c.first != nil || !c.checks(stateMachineSafety|clientOnce|refinement) {
 		return c.first
 	}

@@ -2,7 +2,7 @@ package checker
 
 import (
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // takeBase follows the place where the node's log begins: a snapshot moves it on, and a crash may move it back. The log's
@@ -56,7 +56,7 @@ func (s *step) compareOld() {
 
 // resume returns the link of an entry whose predecessor's is vague. Where another log is known to have that entry, its
 // prefix is that log's.
-func (c *Checker) resume(s *step, last link, i raft.Index, e *raft.Entry) link {
+func (c *Checker) resume(s *step, last link, i raftdef.Index, e *raftdef.Entry) link {
 	if c.committed.has(i) && c.committed.at(i).term == e.Term {
 		return *c.committed.at(i)
 	}

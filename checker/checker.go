@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Checker checks observations of one cluster against Raft's invariants. It is not safe for concurrent use.
@@ -18,7 +18,7 @@ type Checker struct {
 	// nodes are by NodeID, as far as they were seen; the one at 0 is nobody.
 	nodes []node
 	// initial is what the cluster began with, nobody what a node goes by that waits to be added.
-	initial, nobody *raft.Configuration
+	initial, nobody *raftdef.Configuration
 
 	// committed has the entries that some node's commit index has covered, by index. What nobody can need any more is
 	// forgotten.
@@ -31,11 +31,11 @@ type Checker struct {
 	// spare is for a log that takes the place of another.
 	spare chain
 
-	leaders  map[raft.Term]raft.NodeID // election-safety
-	led      raft.Term                 // the highest of them
-	matching matching                  // log-matching
-	applied  series[application]       // state-machine-safety and client-once, by index
-	sessions sessions                  // client-once
+	leaders  map[raftdef.Term]raftdef.NodeID // election-safety
+	led      raftdef.Term                    // the highest of them
+	matching matching                        // log-matching
+	applied  series[application]             // state-machine-safety and client-once, by index
+	sessions sessions                        // client-once
 	// told says that there were messages that the checker was told of.
 	told bool
 	// promised says that it was told of promises to hold entries.
@@ -68,19 +68,19 @@ func New(voters int, properties []string) (*Checker, error) {
 		return nil, fmt.Errorf("a cluster of %d voters cannot be checked: give 1 to %d", voters, mostNodes)
 	}
 	c := &Checker{
-		initial:   &raft.Configuration{},
-		nobody:    &raft.Configuration{},
+		initial:   &raftdef.Configuration{},
+		nobody:    &raftdef.Configuration{},
 		committed: newChain(),
-		leaders:   map[raft.Term]raft.NodeID{},
+		leaders:   map[raftdef.Term]raftdef.NodeID{},
 		matching:  newMatching(),
 		sessions:  sessions{},
 	}
 	for k := range voters {
-		c.initial.Voters = append(c.initial.Voters, raft.Member{ID: raft.NodeID(k + 1), Incarnation: raft.FirstIncarnation})
+		c.initial.Voters = append(c.initial.Voters, raftdef.Member{ID: raftdef.NodeID(k + 1), Incarnation: raftdef.FirstIncarnation})
 	}
 	c.configurations = []configured{{c.initial, 0}}
 	c.nodes = make([]node, 0, voters+1)
-	c.meet(raft.NodeID(voters))
+	c.meet(raftdef.NodeID(voters))
 	c.applied.add()
 	for _, name := range properties {
 		i := slices.Index(names(), name)
@@ -102,30 +102,30 @@ func New(voters int, properties []string) (*Checker, error) {
 func (c *Checker) Violation() *Violation { return c.first }
 
 // Committed returns the highest commit index observed on any node.
-func (c *Checker) Committed() raft.Index { return c.committed.last() }
+func (c *Checker) Committed() raftdef.Index { return c.committed.last() }
 
 // CommittedTerm returns the term of the committed entry at an index, 0 outside of 1..[Checker.Committed] and where
 // every log was compacted.
-func (c *Checker) CommittedTerm(i raft.Index) raft.Term { return c.committed.term(i) }
+func (c *Checker) CommittedTerm(i raftdef.Index) raftdef.Term { return c.committed.term(i) }
 
 // Elections returns how many terms had a leader.
 func (c *Checker) Elections() uint64 { return uint64(len(c.leaders)) }
 
 // node returns what is known of a node, nil when there can be none of that name. The pointer is good until the next call.
-func (c *Checker) node(id raft.NodeID) *node {
-	if id-1 < raft.NodeID(len(c.nodes)-1) { // as nearly always; the one at 0 is nobody
+func (c *Checker) node(id raftdef.NodeID) *node {
+	if id-1 < raftdef.NodeID(len(c.nodes)-1) { // as nearly always; the one at 0 is nobody
 		return &c.nodes[id]
 	}
 	return c.meet(id)
 }
 
 // meet is for a node that was not seen before.
-func (c *Checker) meet(id raft.NodeID) *node {
-	if id == raft.None || id > mostNodes {
+func (c *Checker) meet(id raftdef.NodeID) *node {
+	if id == raftdef.None || id > mostNodes {
 		return nil
 	}
-	for raft.NodeID(len(c.nodes)) <= id {
-		c.nodes = append(c.nodes, newNode(c, raft.NodeID(len(c.nodes))))
+	for raftdef.NodeID(len(c.nodes)) <= id {
+		c.nodes = append(c.nodes, newNode(c, raftdef.NodeID(len(c.nodes))))
 	}
 	return &c.nodes[id]
 }

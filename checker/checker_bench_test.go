@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // BenchmarkObserveUnchanged is an observation that shows nothing new.
@@ -35,7 +35,7 @@ func BenchmarkObserveHeartbeat(b *testing.B) {
 // BenchmarkObserveAppend is an observation of one new entry; every node of five shows it in turn.
 func BenchmarkObserveAppend(b *testing.B) {
 	w := newCluster(b, 5)
-	at, entry := w.moment(), []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: []byte("a session, a key and 16 bytes of value")}}
+	at, entry := w.moment(), []raftdef.Entry{{Term: 1, Kind: raftdef.EntryCommand, Data: []byte("a session, a key and 16 bytes of value")}}
 	var os [5]Observation
 	for k := range os {
 		w.nodes[k+1].follows(1)
@@ -62,7 +62,7 @@ func BenchmarkObserveAppend(b *testing.B) {
 func BenchmarkObserveCommit(b *testing.B) {
 	w := newCluster(b, 3)
 	committed(w.nodes)
-	at, entry := w.moment(), []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: []byte("a session, a key and 16 bytes of value")}}
+	at, entry := w.moment(), []raftdef.Entry{{Term: 1, Kind: raftdef.EntryCommand, Data: []byte("a session, a key and 16 bytes of value")}}
 	b.ReportAllocs()
 	for b.Loop() {
 		i := w.nodes[1].o.LastIndex + 1
@@ -92,13 +92,13 @@ func BenchmarkObserveCommit(b *testing.B) {
 // BenchmarkApplied is a command that three nodes apply.
 func BenchmarkApplied(b *testing.B) {
 	w := newCluster(b, 3)
-	at, e := w.moment(), raft.Entry{Term: 1, Kind: raft.EntryCommand, Data: []byte("a session, a key and 16 bytes of value")}
+	at, e := w.moment(), raftdef.Entry{Term: 1, Kind: raftdef.EntryCommand, Data: []byte("a session, a key and 16 bytes of value")}
 	seq := uint64(0)
 	b.ReportAllocs()
 	for b.Loop() {
 		seq++
 		e.Index++
-		for id := raft.NodeID(1); id <= 3; id++ {
+		for id := raftdef.NodeID(1); id <= 3; id++ {
 			w.c.Applied(at, id, &e, 1, seq, true)
 		}
 	}
@@ -113,7 +113,7 @@ func TestSteadyStateAllocatesNothing(t *testing.T) {
 		at.Event++
 		w.c.Promised(at, Promise{Kind: EntryPromise, Node: 2, To: 1, Term: 1, Index: 2})
 		w.c.Observe(at, &o)
-		o.Role ^= raft.Candidate
+		o.Role ^= raftdef.Candidate
 		w.c.Observe(at, &o)
 	}))
 	require.Nil(t, w.c.Violation())

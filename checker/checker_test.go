@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // cluster is a Checker and the nodes that show themselves to it. Every method of
@@ -25,18 +25,18 @@ type cluster struct {
 type fake struct {
 	of  *cluster
 	o   Observation
-	log []raft.Entry // from index Base+1
+	log []raftdef.Entry // from index Base+1
 }
 
 // place returns where the entry of an index is in the log.
-func (n *fake) place(i raft.Index) raft.Index { return i - 1 - n.o.Base }
+func (n *fake) place(i raftdef.Index) raftdef.Index { return i - 1 - n.o.Base }
 
 func newCluster(t testing.TB, nodes int, properties ...string) *cluster {
 	c, err := New(nodes, properties)
 	require.NoError(t, err)
 	w := &cluster{c: c, nodes: make([]*fake, nodes+1)}
 	for id := 1; id <= nodes; id++ {
-		w.nodes[id] = &fake{of: w, o: Observation{Node: raft.NodeID(id)}}
+		w.nodes[id] = &fake{of: w, o: Observation{Node: raftdef.NodeID(id)}}
 		w.nodes[id].boots()
 	}
 	return w
@@ -45,14 +45,14 @@ func newCluster(t testing.TB, nodes int, properties ...string) *cluster {
 func (w *cluster) moment() Moment { return Moment{w.event, time.Duration(w.event) * time.Millisecond} }
 
 // happens is one event on the node: do changes it, and changed is the lowest index touched, 0 for none.
-func (n *fake) happens(changed raft.Index, do func(o *Observation)) {
+func (n *fake) happens(changed raftdef.Index, do func(o *Observation)) {
 	n.of.event++
 	do(&n.o)
 	n.show(changed)
 }
 
-func (n *fake) show(changed raft.Index) {
-	n.o.LastIndex, n.o.Changed, n.o.Suffix = n.o.Base+raft.Index(len(n.log)), changed, nil
+func (n *fake) show(changed raftdef.Index) {
+	n.o.LastIndex, n.o.Changed, n.o.Suffix = n.o.Base+raftdef.Index(len(n.log)), changed, nil
 	if changed != 0 {
 		n.o.Suffix = n.log[n.place(changed):]
 		n.o.DurableIndex = min(n.o.DurableIndex, changed-1)
@@ -61,22 +61,22 @@ func (n *fake) show(changed raft.Index) {
 }
 
 // leads makes the node leader of a term, its vote for itself on disk.
-func (n *fake) leads(term raft.Term) {
+func (n *fake) leads(term raftdef.Term) {
 	n.happens(0, func(o *Observation) {
-		o.Role, o.Term, o.Vote, o.DurableTerm, o.DurableVote = raft.Leader, term, o.Node, term, o.Node
+		o.Role, o.Term, o.Vote, o.DurableTerm, o.DurableVote = raftdef.Leader, term, o.Node, term, o.Node
 	})
 }
 
 // follows puts the node into a term, on disk too, as a follower that has not voted.
-func (n *fake) follows(term raft.Term) {
+func (n *fake) follows(term raftdef.Term) {
 	n.happens(0, func(o *Observation) {
-		o.Role, o.Term, o.Vote, o.DurableTerm, o.DurableVote = raft.Follower, term, raft.None, term, raft.None
+		o.Role, o.Term, o.Vote, o.DurableTerm, o.DurableVote = raftdef.Follower, term, raftdef.None, term, raftdef.None
 	})
 }
 
 // hears puts the node into a term, in memory only.
-func (n *fake) hears(term raft.Term) {
-	n.happens(0, func(o *Observation) { o.Role, o.Term, o.Vote = raft.Follower, term, raft.None })
+func (n *fake) hears(term raftdef.Term) {
+	n.happens(0, func(o *Observation) { o.Role, o.Term, o.Vote = raftdef.Follower, term, raftdef.None })
 }
 
 // shows changes what the node shows in whatever way.
@@ -84,48 +84,48 @@ func (n *fake) shows(do func(o *Observation)) { n.happens(0, do) }
 
 // writes puts entries of these terms at index and after, in memory only. Entries of one
 // index and term are the same on every node.
-func (n *fake) writes(index raft.Index, terms ...raft.Term) {
+func (n *fake) writes(index raftdef.Index, terms ...raftdef.Term) {
 	n.happens(index, func(*Observation) { n.puts(index, terms...) })
 }
 
 // puts is writes within the event that is happening.
-func (n *fake) puts(index raft.Index, terms ...raft.Term) {
+func (n *fake) puts(index raftdef.Index, terms ...raftdef.Term) {
 	n.log = append(n.log[:n.place(index):n.place(index)], entries(index, terms...)...)
 }
 
 // entries are those of these terms at index and after.
-func entries(index raft.Index, terms ...raft.Term) []raft.Entry {
-	var list []raft.Entry
+func entries(index raftdef.Index, terms ...raftdef.Term) []raftdef.Entry {
+	var list []raftdef.Entry
 	for k, term := range terms {
-		i := index + raft.Index(k)
-		list = append(list, raft.Entry{Index: i, Term: term, Kind: raft.EntryCommand, Data: fmt.Appendf(nil, "entry %d of term %d", i, term)})
+		i := index + raftdef.Index(k)
+		list = append(list, raftdef.Entry{Index: i, Term: term, Kind: raftdef.EntryCommand, Data: fmt.Appendf(nil, "entry %d of term %d", i, term)})
 	}
 	return list
 }
 
 // writesData is writes for one entry with data of its own.
-func (n *fake) writesData(index raft.Index, term raft.Term, data string) {
+func (n *fake) writesData(index raftdef.Index, term raftdef.Term, data string) {
 	n.happens(index, func(*Observation) {
-		n.log = append(n.log[:n.place(index):n.place(index)], raft.Entry{Index: index, Term: term, Kind: raft.EntryCommand, Data: []byte(data)})
+		n.log = append(n.log[:n.place(index):n.place(index)], raftdef.Entry{Index: index, Term: term, Kind: raftdef.EntryCommand, Data: []byte(data)})
 	})
 }
 
 // configures appends a configuration in the node's term, in memory only, and goes by it.
-func (n *fake) configures(g *raft.Configuration) {
+func (n *fake) configures(g *raftdef.Configuration) {
 	i := n.o.LastIndex + 1
 	n.happens(i, func(o *Observation) {
-		n.log = append(n.log[:len(n.log):len(n.log)], raft.Entry{Index: i, Term: o.Term, Kind: raft.EntryConfiguration, Data: g.Encode(nil)})
+		n.log = append(n.log[:len(n.log):len(n.log)], raftdef.Entry{Index: i, Term: o.Term, Kind: raftdef.EntryConfiguration, Data: g.Encode(nil)})
 		o.Configuration, o.ConfigurationIndex = g, i
 	})
 }
 
 // goesBy makes the node show a configuration.
-func (n *fake) goesBy(g *raft.Configuration, i raft.Index) {
+func (n *fake) goesBy(g *raftdef.Configuration, i raftdef.Index) {
 	n.happens(0, func(o *Observation) { o.Configuration, o.ConfigurationIndex = g, i })
 }
 
 // copies puts the other's entries from index on into the log, configurations among them, and syncs.
-func (n *fake) copies(of *fake, index raft.Index) {
+func (n *fake) copies(of *fake, index raftdef.Index) {
 	n.happens(index, func(o *Observation) {
 		n.log = append(n.log[:n.place(index):n.place(index)], of.log[of.place(index):]...)
 		o.Configuration, o.ConfigurationIndex = of.o.Configuration, of.o.ConfigurationIndex
@@ -134,7 +134,7 @@ func (n *fake) copies(of *fake, index raft.Index) {
 }
 
 // compacts drops the log up to i, for which there is a snapshot.
-func (n *fake) compacts(i raft.Index) {
+func (n *fake) compacts(i raftdef.Index) {
 	n.happens(0, func(o *Observation) {
 		e := n.log[n.place(i)]
 		n.log = n.log[n.place(i)+1:]
@@ -143,7 +143,7 @@ func (n *fake) compacts(i raft.Index) {
 }
 
 // installs puts a snapshot in the place of the log.
-func (n *fake) installs(i raft.Index, term raft.Term) {
+func (n *fake) installs(i raftdef.Index, term raftdef.Term) {
 	n.happens(i+1, func(o *Observation) {
 		n.log = nil
 		o.Base, o.BaseTerm, o.DurableIndex, o.Commit, o.Applied = i, term, i, i, i
@@ -159,12 +159,12 @@ func (n *fake) wiped() {
 }
 
 // joins boots a node as another incarnation.
-func (n *fake) joins(which raft.Incarnation) {
+func (n *fake) joins(which raftdef.Incarnation) {
 	n.bootsWith(func(o *Observation) { o.Incarnation = which })
 }
 
 // cuts takes the entries from index on off the log, in memory.
-func (n *fake) cuts(index raft.Index) { n.writes(index) }
+func (n *fake) cuts(index raftdef.Index) { n.writes(index) }
 
 // syncs brings everything to the disk.
 func (n *fake) syncs() {
@@ -174,15 +174,15 @@ func (n *fake) syncs() {
 }
 
 // stores writes entries and syncs.
-func (n *fake) stores(index raft.Index, terms ...raft.Term) {
+func (n *fake) stores(index raftdef.Index, terms ...raftdef.Term) {
 	n.writes(index, terms...)
 	n.syncs()
 }
 
-func (n *fake) commits(i raft.Index) { n.happens(0, func(o *Observation) { o.Commit = i }) }
+func (n *fake) commits(i raftdef.Index) { n.happens(0, func(o *Observation) { o.Commit = i }) }
 
 // applies commits and applies.
-func (n *fake) applies(i raft.Index) {
+func (n *fake) applies(i raftdef.Index) {
 	n.happens(0, func(o *Observation) { o.Commit, o.Applied = i, i })
 }
 
@@ -195,12 +195,12 @@ func (n *fake) votes(to *fake) {
 }
 
 // promises sends a promise, within the event that is happening.
-func (n *fake) promises(kind PromiseKind, to *fake, term raft.Term, i raft.Index) {
+func (n *fake) promises(kind PromiseKind, to *fake, term raftdef.Term, i raftdef.Index) {
 	n.of.c.Promised(n.of.moment(), Promise{Kind: kind, Node: n.o.Node, To: to.o.Node, Term: term, Incarnation: n.o.Incarnation, Index: i})
 }
 
 // acks acknowledges its log up to i, in its term.
-func (n *fake) acks(to *fake, i raft.Index) {
+func (n *fake) acks(to *fake, i raftdef.Index) {
 	n.happens(0, func(o *Observation) { n.promises(EntryPromise, to, o.Term, i) })
 }
 
@@ -222,36 +222,36 @@ func (n *fake) bootsWith(tamper func(o *Observation)) {
 	tamper(o)
 	*o = Observation{
 		Node: o.Node, Boot: o.Boot + 1, Term: o.DurableTerm, Vote: o.DurableVote,
-		DurableTerm: o.DurableTerm, DurableVote: o.DurableVote, DurableIndex: o.Base + raft.Index(len(n.log)),
+		DurableTerm: o.DurableTerm, DurableVote: o.DurableVote, DurableIndex: o.Base + raftdef.Index(len(n.log)),
 		Incarnation: o.Incarnation, Base: o.Base, BaseTerm: o.BaseTerm, Commit: o.Base, Applied: o.Base,
 		Configuration: o.Configuration, ConfigurationIndex: o.ConfigurationIndex,
 	}
-	o.LastIndex, o.Changed, o.Suffix = o.Base+raft.Index(len(n.log)), o.Base+1, n.log
+	o.LastIndex, o.Changed, o.Suffix = o.Base+raftdef.Index(len(n.log)), o.Base+1, n.log
 	n.of.c.Observe(n.of.moment(), o)
 }
 
 // configuration is one of these voters, each in its first incarnation.
-func configuration(voters ...raft.NodeID) *raft.Configuration {
-	return &raft.Configuration{Voters: members(voters...)}
+func configuration(voters ...raftdef.NodeID) *raftdef.Configuration {
+	return &raftdef.Configuration{Voters: members(voters...)}
 }
 
-func members(ids ...raft.NodeID) []raft.Member {
-	var list []raft.Member
+func members(ids ...raftdef.NodeID) []raftdef.Member {
+	var list []raftdef.Member
 	for _, id := range ids {
-		list = append(list, raft.Member{ID: id, Incarnation: raft.FirstIncarnation})
+		list = append(list, raftdef.Member{ID: id, Incarnation: raftdef.FirstIncarnation})
 	}
 	return list
 }
 
 // joint is a configuration on the way from some voters to others.
-func joint(to, from []raft.Member) *raft.Configuration {
-	return &raft.Configuration{Voters: to, Outgoing: from}
+func joint(to, from []raftdef.Member) *raftdef.Configuration {
+	return &raftdef.Configuration{Voters: to, Outgoing: from}
 }
 
 // elected has the node ask for votes in a term, get those of the others, and lead.
-func (n *fake) elected(term raft.Term, by ...*fake) {
+func (n *fake) elected(term raftdef.Term, by ...*fake) {
 	n.happens(0, func(o *Observation) {
-		o.Role, o.Term, o.Vote, o.DurableTerm, o.DurableVote = raft.Candidate, term, o.Node, term, o.Node
+		o.Role, o.Term, o.Vote, o.DurableTerm, o.DurableVote = raftdef.Candidate, term, o.Node, term, o.Node
 		n.promises(VotePromise, n, term, 0)
 	})
 	for _, v := range by {
@@ -260,11 +260,11 @@ func (n *fake) elected(term raft.Term, by ...*fake) {
 		}
 		v.votes(n)
 	}
-	n.happens(0, func(o *Observation) { o.Role = raft.Leader })
+	n.happens(0, func(o *Observation) { o.Role = raftdef.Leader })
 }
 
 // takes hands the entry at i to the node's state machine.
-func (n *fake) takes(i raft.Index, session kv.SessionID, seq uint64, effect bool) {
+func (n *fake) takes(i raftdef.Index, session kv.SessionID, seq uint64, effect bool) {
 	n.of.event++
 	n.of.c.Applied(n.of.moment(), n.o.Node, &n.log[n.place(i)], session, seq, effect)
 }
@@ -322,7 +322,7 @@ func TestTheFirstViolationStays(t *testing.T) {
 	w.nodes[4].leads(7)
 	first := w.c.Violation()
 	require.Equal(t, &Violation{
-		Property: "election-safety", Detail: "n2 and n4 both lead term 7", Nodes: []raft.NodeID{2, 4},
+		Property: "election-safety", Detail: "n2 and n4 both lead term 7", Nodes: []raftdef.NodeID{2, 4},
 		Code: "two-leaders", Fields: failure.Fields{Node: 2, Peer: 4, Term: 7},
 		Moment: Moment{Event: 7, At: 7 * time.Millisecond},
 	}, first)
@@ -332,7 +332,7 @@ func TestTheFirstViolationStays(t *testing.T) {
 	require.Same(t, first, w.c.Violation())
 	require.Same(t, first, w.c.Observe(w.moment(), &w.nodes[1].o))
 	require.Same(t, first, w.c.Promised(w.moment(), Promise{Kind: VotePromise, Node: 1, To: 2, Term: 9}))
-	require.Same(t, first, w.c.Applied(w.moment(), 1, &raft.Entry{Index: 1}, 0, 0, false))
+	require.Same(t, first, w.c.Applied(w.moment(), 1, &raftdef.Entry{Index: 1}, 0, 0, false))
 }
 
 func TestWhatIsCommittedIsCounted(t *testing.T) {
@@ -348,15 +348,15 @@ func TestWhatIsCommittedIsCounted(t *testing.T) {
 	n[1].commits(3)
 	n[2].commits(1)
 	require.Nil(t, w.c.Violation())
-	require.Equal(t, raft.Index(3), w.c.Committed())
-	require.Equal(t, []raft.Term{0, 1, 1, 2, 0}, []raft.Term{
+	require.Equal(t, raftdef.Index(3), w.c.Committed())
+	require.Equal(t, []raftdef.Term{0, 1, 1, 2, 0}, []raftdef.Term{
 		w.c.CommittedTerm(0), w.c.CommittedTerm(1), w.c.CommittedTerm(2), w.c.CommittedTerm(3), w.c.CommittedTerm(4),
 	})
 	require.EqualValues(t, 1, w.c.Elections())
 }
 
 func TestWhatContradictsItselfIsMalformed(t *testing.T) {
-	entry := func(i raft.Index) raft.Entry { return raft.Entry{Index: i, Term: 1} }
+	entry := func(i raftdef.Index) raftdef.Entry { return raftdef.Entry{Index: i, Term: 1} }
 	for _, c := range []struct {
 		name string
 		o    Observation
@@ -372,12 +372,12 @@ func TestWhatContradictsItselfIsMalformed(t *testing.T) {
 			Observation{Node: 1, Boot: 2, LastIndex: 2, DurableIndex: 3}, "ends at 2 but is durable up to 3"},
 		{"a log that grew in silence", Observation{Node: 1, Boot: 2, LastIndex: 3}, "no change since it ended at 2"},
 		{"entries that are no change",
-			Observation{Node: 1, Boot: 2, LastIndex: 2, Suffix: []raft.Entry{entry(2)}}, "with 1 entries attached"},
-		{"a gap", Observation{Node: 1, Boot: 2, LastIndex: 4, Changed: 4, Suffix: []raft.Entry{entry(4)}}, "from index 4 of a log that ended at 2"},
+			Observation{Node: 1, Boot: 2, LastIndex: 2, Suffix: []raftdef.Entry{entry(2)}}, "with 1 entries attached"},
+		{"a gap", Observation{Node: 1, Boot: 2, LastIndex: 4, Changed: 4, Suffix: []raftdef.Entry{entry(4)}}, "from index 4 of a log that ended at 2"},
 		{"changes beyond the end", Observation{Node: 1, Boot: 2, LastIndex: 1, Changed: 3}, "ends at 1"},
-		{"too few entries", Observation{Node: 1, Boot: 2, LastIndex: 3, Changed: 2, Suffix: []raft.Entry{entry(2)}}, "1 entries for the indexes 2 to 3"},
+		{"too few entries", Observation{Node: 1, Boot: 2, LastIndex: 3, Changed: 2, Suffix: []raftdef.Entry{entry(2)}}, "1 entries for the indexes 2 to 3"},
 		{"entries out of place",
-			Observation{Node: 1, Boot: 2, LastIndex: 3, Changed: 3, Suffix: []raft.Entry{entry(4)}}, "index 4 at position 3"},
+			Observation{Node: 1, Boot: 2, LastIndex: 3, Changed: 3, Suffix: []raftdef.Entry{entry(4)}}, "index 4 at position 3"},
 		{"a log without end", Observation{Node: 1, Boot: 2, LastIndex: 1<<64 - 1, Changed: 1}, "begins after index 0, of term 0, and ends at 18446744073709551615"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -398,9 +398,9 @@ func TestWhatContradictsItselfIsMalformed(t *testing.T) {
 	w = newCluster(t, 3)
 	require.Equal(t, Malformed, w.c.Promised(w.moment(), Promise{Node: 1}).Property)
 	w = newCluster(t, 3)
-	require.Equal(t, Malformed, w.c.Applied(w.moment(), 100, &raft.Entry{Index: 1}, 0, 0, false).Property)
+	require.Equal(t, Malformed, w.c.Applied(w.moment(), 100, &raftdef.Entry{Index: 1}, 0, 0, false).Property)
 	w = newCluster(t, 3)
-	require.Equal(t, Malformed, w.c.Applied(w.moment(), 1, &raft.Entry{Index: 1 << 60}, 0, 0, false).Property)
+	require.Equal(t, Malformed, w.c.Applied(w.moment(), 1, &raftdef.Entry{Index: 1 << 60}, 0, 0, false).Property)
 	w = newCluster(t, 3)
 	w.c.Down(w.moment(), 9)
 	w.c.Wiped(w.moment(), 100)
@@ -414,15 +414,15 @@ func TestWhatContradictsItselfIsMalformed(t *testing.T) {
 
 func TestLinksTellEntriesApart(t *testing.T) {
 	seen := map[link]string{}
-	for _, term := range []raft.Term{1, 2, 1 << 63} {
-		for _, kind := range []raft.EntryKind{raft.EntryNoop, raft.EntryCommand} {
+	for _, term := range []raftdef.Term{1, 2, 1 << 63} {
+		for _, kind := range []raftdef.EntryKind{raftdef.EntryNoop, raftdef.EntryCommand} {
 			for n := range 70 {
 				for flip := range n + 1 { // at n: none
 					data := make([]byte, n)
 					if flip < n {
 						data[flip] = 1
 					}
-					l := link{}.next(&raft.Entry{Term: term, Kind: kind, Data: data})
+					l := link{}.next(&raftdef.Entry{Term: term, Kind: kind, Data: data})
 					what := fmt.Sprint(term, kind, n, flip)
 					require.Empty(t, seen[l], what)
 					require.Equal(t, term, l.term)
@@ -431,7 +431,7 @@ func TestLinksTellEntriesApart(t *testing.T) {
 			}
 		}
 	}
-	a, b := raft.Entry{Term: 1, Data: []byte("a")}, raft.Entry{Term: 1, Data: []byte("b")}
+	a, b := raftdef.Entry{Term: 1, Data: []byte("a")}, raftdef.Entry{Term: 1, Data: []byte("b")}
 	require.NotEqual(t, link{}.next(&a).next(&b), link{}.next(&b).next(&a))
 	require.NotEqual(t, link{}.next(&a).next(&b), link{}.next(&b), "what came before counts")
 }

@@ -2,8 +2,8 @@ package checker
 
 import (
 	"raftsim/internal/failure"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // sessions has which requests of each client session took effect.
@@ -14,17 +14,17 @@ type session struct {
 	// old has a bit for each seq below from, effects the index for each from there on, 0 where the request has had no effect.
 	old     []uint64
 	from    uint64
-	effects []raft.Index
+	effects []raftdef.Index
 	// far is for a seq far above all before, so that a made-up one does not take the memory of those
 	// between.
-	far map[uint64]raft.Index
+	far map[uint64]raftdef.Index
 }
 
 // recent is how many requests of a session are recent at least; a multiple of 64.
 const recent = 1 << 10
 
 // effect says whether a request took effect, and at which index, which is 0 when that is forgotten.
-func (s sessions) effect(id kv.SessionID, seq uint64) (bool, raft.Index) {
+func (s sessions) effect(id kv.SessionID, seq uint64) (bool, raftdef.Index) {
 	of := s[id]
 	switch {
 	case of == nil:
@@ -40,10 +40,10 @@ func (s sessions) effect(id kv.SessionID, seq uint64) (bool, raft.Index) {
 }
 
 // took notes where a request took effect.
-func (s sessions) took(id kv.SessionID, seq uint64, i raft.Index) {
+func (s sessions) took(id kv.SessionID, seq uint64, i raftdef.Index) {
 	of := s[id]
 	if of == nil {
-		of = &session{far: map[uint64]raft.Index{}}
+		of = &session{far: map[uint64]raftdef.Index{}}
 		s[id] = of
 	}
 	n := of.from + uint64(len(of.effects))
@@ -92,9 +92,9 @@ func (of *session) age() {
 //
 // Raft paper §8, dissertation §6.3. It is not in Figure 3, nor in Ongaro's TLA+ specification, whose
 // ClientRequest knows no clients.
-func (c *Checker) clientOnce(first, now *application, i raft.Index) *Violation {
-	a, b := raft.NodeID(first.by), raft.NodeID(now.by)
-	if a == raft.None {
+func (c *Checker) clientOnce(first, now *application, i raftdef.Index) *Violation {
+	a, b := raftdef.NodeID(first.by), raftdef.NodeID(now.by)
+	if a == raftdef.None {
 		if now.session == 0 || !now.effect {
 			return nil
 		}

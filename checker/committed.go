@@ -1,6 +1,6 @@
 package checker
 
-import "raftsim/raft"
+import "raftsim/raft/raftdef"
 
 // commitment says that the entries up to index were committed in a term or earlier ones.
 //
@@ -8,8 +8,8 @@ import "raftsim/raft"
 // of the commitment. For a follower, whose leader ended before anyone saw it commit, it is that term or a
 // later one; what follows from it is then asked of fewer leaders, never of more.
 type commitment struct {
-	term  raft.Term
-	index raft.Index
+	term  raftdef.Term
+	index raftdef.Index
 }
 
 // takeCommit extends the committed log by what the node's commit index covers beyond it, unless the node's
@@ -38,7 +38,7 @@ func (c *Checker) takeCommit(s *step) {
 }
 
 // committedBelow returns the last index that was committed in a term below the given one.
-func (c *Checker) committedBelow(term raft.Term) raft.Index {
+func (c *Checker) committedBelow(term raftdef.Term) raftdef.Index {
 	for k := len(c.commits) - 1; k >= 0; k-- {
 		if c.commits[k].term < term {
 			return c.commits[k].index

@@ -2,7 +2,7 @@ package checker
 
 import (
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // committedEntries is: what is committed is never lost or changed.
@@ -65,18 +65,18 @@ func (c *Checker) commitCovers(s *step) *Violation {
 func (c *Checker) commitBacked(s *step) *Violation {
 	i := s.claim
 	term := s.n.log.term(i)
-	if s.o.Role == raft.Leader && term != s.o.Term {
+	if s.o.Role == raftdef.Leader && term != s.o.Term {
 		return s.violated(failure.CommittedEarlierTerm, facts{Index: i, EntryTerm: term})
 	}
 	if c.backedPlainly(s, i) {
 		return nil
 	}
-	var short []raft.Member
-	var who []raft.NodeID
+	var short []raftdef.Member
+	var who []raftdef.NodeID
 	var side string
-	backed := c.inForce(s, i, func(g *raft.Configuration) bool {
+	backed := c.inForce(s, i, func(g *raftdef.Configuration) bool {
 		var ok bool
-		ok, short, who = quorum(g, func(m *raft.Member) bool { return c.hasOnDisk(m, s, i) })
+		ok, short, who = quorum(g, func(m *raftdef.Member) bool { return c.hasOnDisk(m, s, i) })
 		side = changing(g, short)
 		return ok
 	})
@@ -88,9 +88,9 @@ func (c *Checker) commitBacked(s *step) *Violation {
 }
 
 // backedPlainly is the case of nearly every commit, at less cost: of a leader whose configuration did not change, and is not joint.
-func (c *Checker) backedPlainly(s *step, i raft.Index) bool {
+func (c *Checker) backedPlainly(s *step, i raftdef.Index) bool {
 	g := s.n.latest()
-	if s.changes > 0 || s.applied || g.config == nil || s.o.Role != raft.Leader || len(g.config.Outgoing) > 0 {
+	if s.changes > 0 || s.applied || g.config == nil || s.o.Role != raftdef.Leader || len(g.config.Outgoing) > 0 {
 		return false
 	}
 	copies := 0
@@ -103,7 +103,7 @@ func (c *Checker) backedPlainly(s *step, i raft.Index) bool {
 }
 
 // hasOnDisk says whether a member has on its disk what the node of this step has up to an index.
-func (c *Checker) hasOnDisk(m *raft.Member, s *step, i raft.Index) bool {
+func (c *Checker) hasOnDisk(m *raftdef.Member, s *step, i raftdef.Index) bool {
 	n := c.known(m.ID)
 	if n == nil {
 		return false
@@ -121,7 +121,7 @@ func (c *Checker) hasOnDisk(m *raft.Member, s *step, i raft.Index) bool {
 }
 
 // formerlyTold says whether a member has told its leader so before its disk was wiped, or put back to an older copy.
-func (c *Checker) formerlyTold(n *node, m *raft.Member, s *step, i raft.Index) bool {
+func (c *Checker) formerlyTold(n *node, m *raftdef.Member, s *step, i raftdef.Index) bool {
 	for k := range n.earlier {
 		f := &n.earlier[k]
 		if f.incarnation != m.Incarnation && f.incarnation != 0 {
@@ -136,8 +136,8 @@ func (c *Checker) formerlyTold(n *node, m *raft.Member, s *step, i raft.Index) b
 }
 
 // ids are the names of members.
-func ids(list []raft.Member) []raft.NodeID {
-	out := make([]raft.NodeID, len(list))
+func ids(list []raftdef.Member) []raftdef.NodeID {
+	out := make([]raftdef.NodeID, len(list))
 	for k := range list {
 		out[k] = list[k].ID
 	}

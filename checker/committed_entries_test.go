@@ -3,7 +3,7 @@ package checker
 import (
 	"testing"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // shrunk has n1, leader of term 1, go down to four voters, then to three by entry 5; entry 4 is on two disks.
@@ -272,7 +272,7 @@ func TestCommittedEntries(t *testing.T) {
 			n[3].copies(n[1], 3)
 			n[1].happens(4, func(o *Observation) {
 				next := configuration(1, 2)
-				n[1].log = append(n[1].log, raft.Entry{Index: 4, Term: 1, Kind: raft.EntryConfiguration, Data: next.Encode(nil)})
+				n[1].log = append(n[1].log, raftdef.Entry{Index: 4, Term: 1, Kind: raftdef.EntryConfiguration, Data: next.Encode(nil)})
 				o.Commit, o.Configuration, o.ConfigurationIndex = 3, next, 4
 			})
 			n[1].syncs()
@@ -310,13 +310,13 @@ func TestCommittedEntries(t *testing.T) {
 			n[1].stores(7, 1)
 			n[1].happens(8, func(o *Observation) {
 				next := configuration(1)
-				n[1].log = append(n[1].log, raft.Entry{Index: 8, Term: 1, Kind: raft.EntryConfiguration, Data: next.Encode(nil)})
+				n[1].log = append(n[1].log, raftdef.Entry{Index: 8, Term: 1, Kind: raftdef.EntryConfiguration, Data: next.Encode(nil)})
 				o.Commit, o.Configuration, o.ConfigurationIndex = 7, next, 8
 			})
 		}, ""},
 		{"a sole voter commits the addition of a second, but nothing after it", func(n []*fake) {
 			committed(n)
-			for _, g := range []*raft.Configuration{joint(members(1), members(1, 2, 3, 4, 5)), configuration(1)} {
+			for _, g := range []*raftdef.Configuration{joint(members(1), members(1, 2, 3, 4, 5)), configuration(1)} {
 				n[1].configures(g)
 				n[1].syncs()
 				n[2].copies(n[1], n[1].o.LastIndex)
@@ -354,7 +354,7 @@ func TestCommittedEntries(t *testing.T) {
 			n[2].copies(n[1], 3)
 			n[1].happens(4, func(o *Observation) {
 				next := configuration(1, 2)
-				n[1].log = append(n[1].log, raft.Entry{Index: 4, Term: 1, Kind: raft.EntryConfiguration, Data: next.Encode(nil)})
+				n[1].log = append(n[1].log, raftdef.Entry{Index: 4, Term: 1, Kind: raftdef.EntryConfiguration, Data: next.Encode(nil)})
 				o.Commit, o.Configuration, o.ConfigurationIndex = 3, next, 4
 			})
 		}, "n1 committed index 3 of term 1, which 2 of the 5 voters [n1 n2 n3 n4 n5] have on disk: [n1 n2], the " +
@@ -372,7 +372,7 @@ func TestCommittedEntries(t *testing.T) {
 			n[1].leads(1)
 			n[1].stores(1, 1)
 			for i := 2; i <= 3; i++ {
-				n[i].joins(raft.FirstIncarnation)
+				n[i].joins(raftdef.FirstIncarnation)
 				n[i].follows(1)
 				n[i].stores(1, 1)
 			}
@@ -386,7 +386,7 @@ func TestCommittedEntries(t *testing.T) {
 			n[1].stores(1, 1)
 			for i := 2; i <= 3; i++ {
 				n[i].crashes()
-				n[i].joins(raft.FirstIncarnation)
+				n[i].joins(raftdef.FirstIncarnation)
 				n[i].follows(1)
 				n[i].stores(1, 1)
 			}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // configurationChanges is: one configuration leads to the next in steps whose majorities overlap, and every node goes by what
@@ -41,7 +41,7 @@ func (c *Checker) configurationChanges(s *step) *Violation {
 	if s.unreadable != nil {
 		return s.violated(failure.ConfigUndecodable, facts{Index: s.unreadableAt, Text: s.unreadable.Error()})
 	}
-	if s.changes > 0 && o.Role == raft.Leader {
+	if s.changes > 0 && o.Role == raftdef.Leader {
 		for k := len(n.configurations) - s.changes; k < len(n.configurations); k++ {
 			if v := c.change(s, k); v != nil {
 				return v
@@ -78,7 +78,7 @@ func (c *Checker) change(s *step, k int) *Violation {
 }
 
 // stepsTo says whether one configuration may follow another.
-func stepsTo(from, to *raft.Configuration) bool {
+func stepsTo(from, to *raftdef.Configuration) bool {
 	switch {
 	case len(from.Outgoing) > 0:
 		return len(to.Outgoing) == 0 && sameVoters(from.Voters, to.Voters)
@@ -86,7 +86,7 @@ func stepsTo(from, to *raft.Configuration) bool {
 		return sameVoters(from.Voters, to.Outgoing)
 	}
 	changed := 0
-	for _, lists := range [...][2][]raft.Member{{from.Voters, to.Voters}, {to.Voters, from.Voters}} {
+	for _, lists := range [...][2][]raftdef.Member{{from.Voters, to.Voters}, {to.Voters, from.Voters}} {
 		for k := range lists[0] {
 			if !votesIn(lists[1], &lists[0][k]) {
 				changed++
@@ -97,7 +97,7 @@ func stepsTo(from, to *raft.Configuration) bool {
 }
 
 // swapsWhole says whether a step takes everybody in and out who comes and goes in a swap, if it takes in anybody of it.
-func swapsWhole(from, to *raft.Configuration) bool {
+func swapsWhole(from, to *raftdef.Configuration) bool {
 	come, wait := 0, 0
 	for k := range from.Learners {
 		switch l := &from.Learners[k]; {
@@ -119,15 +119,15 @@ func swapsWhole(from, to *raft.Configuration) bool {
 	return wait == 0 && len(to.Outgoing) > 0
 }
 
-func named(list []raft.Member, id raft.NodeID) bool {
-	return slices.ContainsFunc(list, func(m raft.Member) bool { return m.ID == id })
+func named(list []raftdef.Member, id raftdef.NodeID) bool {
+	return slices.ContainsFunc(list, func(m raftdef.Member) bool { return m.ID == id })
 }
 
-func sameVoters(a, b []raft.Member) bool {
-	return slices.EqualFunc(a, b, func(x, y raft.Member) bool { return x.ID == y.ID && x.Incarnation == y.Incarnation })
+func sameVoters(a, b []raftdef.Member) bool {
+	return slices.EqualFunc(a, b, func(x, y raftdef.Member) bool { return x.ID == y.ID && x.Incarnation == y.Incarnation })
 }
 
-func votesIn(list []raft.Member, m *raft.Member) bool {
+func votesIn(list []raftdef.Member, m *raftdef.Member) bool {
 	for k := range list {
 		if list[k].ID == m.ID && list[k].Incarnation == m.Incarnation {
 			return true

@@ -3,7 +3,7 @@ package checker
 import (
 	"testing"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestConfigurationChanges(t *testing.T) {
@@ -18,7 +18,7 @@ func TestConfigurationChanges(t *testing.T) {
 		n[1].commits(1)
 	}
 	// spread has n2 and n3 take n1's log from an index on, and n1 commit it.
-	spread := func(n []*fake, from raft.Index) {
+	spread := func(n []*fake, from raftdef.Index) {
 		n[1].syncs()
 		n[2].copies(n[1], from)
 		n[3].copies(n[1], from)
@@ -26,16 +26,16 @@ func TestConfigurationChanges(t *testing.T) {
 	}
 	five := configuration(1, 2, 3, 4, 5)
 	four := configuration(1, 2, 3, 4)
-	learning := func(promote bool) *raft.Configuration {
+	learning := func(promote bool) *raftdef.Configuration {
 		g := configuration(1, 2, 3, 4)
-		g.Learners = []raft.Member{{ID: 6, Promote: promote}}
+		g.Learners = []raftdef.Member{{ID: 6, Promote: promote}}
 		return g
 	}
 	// swapping has n6 and n7 about to come for n4, and n8 for nobody.
-	swapping := func() *raft.Configuration {
+	swapping := func() *raftdef.Configuration {
 		g := configuration(1, 2, 3, 4, 5)
 		g.Voters[3].Swap = true
-		g.Learners = []raft.Member{{ID: 6, Promote: true, Swap: true}, {ID: 7, Promote: true, Swap: true}, {ID: 8, Promote: true}}
+		g.Learners = []raftdef.Member{{ID: 6, Promote: true, Swap: true}, {ID: 7, Promote: true, Swap: true}, {ID: 8, Promote: true}}
 		return g
 	}
 	scripts{
@@ -55,7 +55,7 @@ func TestConfigurationChanges(t *testing.T) {
 			n[1].configures(swapping())
 			spread(n, 2)
 			g := joint(members(1, 2, 3, 5, 6), five.Voters)
-			g.Learners = []raft.Member{{ID: 7, Promote: true}}
+			g.Learners = []raftdef.Member{{ID: 7, Promote: true}}
 			n[1].configures(g)
 		}, "n1, leader of term 1, went from n1 n2 n3 n4 n5, learners n6 n7 n8, to swap n6 n7 for n4 to n1 n2 n3 n5 n6 " +
 			"(from n1 n2 n3 n4 n5), learners n7 at index 3, which is only part of the swap"},
@@ -84,7 +84,7 @@ func TestConfigurationChanges(t *testing.T) {
 			n[1].configures(learning(true))
 			spread(n, 3)
 			g := configuration(1, 2, 3, 4)
-			g.Voters = append(g.Voters, raft.Member{ID: 6, Incarnation: 77})
+			g.Voters = append(g.Voters, raftdef.Member{ID: 6, Incarnation: 77})
 			n[1].configures(g)
 			spread(n, 4)
 		}, ""},
@@ -154,7 +154,7 @@ func TestConfigurationChanges(t *testing.T) {
 		}, ""},
 		{"a node with an empty disk waits to be added", func(n []*fake) {
 			n[5].wiped()
-			n[5].bootsWith(func(o *Observation) { o.Incarnation, o.Configuration = 77, &raft.Configuration{} })
+			n[5].bootsWith(func(o *Observation) { o.Incarnation, o.Configuration = 77, &raftdef.Configuration{} })
 		}, ""},
 		{"a second change while the first is not committed", func(n []*fake) {
 			leads(n)
@@ -193,7 +193,7 @@ func TestConfigurationChanges(t *testing.T) {
 		}, "n1, leader of term 1, went in one step from n1 n2 n3 (from n1 n2 n3 n4 n5) to n1 n2 n3 n4 at index 3, whose majorities need not overlap"},
 		{"a change without a voter", func(n []*fake) {
 			leads(n)
-			n[1].configures(&raft.Configuration{Learners: members(1)})
+			n[1].configures(&raftdef.Configuration{Learners: members(1)})
 		}, "n1 has an entry at index 2 that should hold a configuration, and does not: raft: a configuration needs a voter"},
 		{"a change is not in force at once", func(n []*fake) {
 			leads(n)

@@ -3,18 +3,18 @@ package checker
 import (
 	"slices"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // configured is a configuration and the index of its entry. Where the checker has forgotten which it was, config is nil.
 type configured struct {
-	config *raft.Configuration
-	index  raft.Index
+	config *raftdef.Configuration
+	index  raftdef.Index
 }
 
 // birth is what a node goes by whose log names no configuration.
-func (c *Checker) birth(n *node) *raft.Configuration {
-	first := n.incarnation == raft.FirstIncarnation || n.incarnation == 0 && !n.erased
+func (c *Checker) birth(n *node) *raftdef.Configuration {
+	first := n.incarnation == raftdef.FirstIncarnation || n.incarnation == 0 && !n.erased
 	if first && isMember(c.initial, n.id) {
 		return c.initial
 	}
@@ -22,7 +22,7 @@ func (c *Checker) birth(n *node) *raft.Configuration {
 }
 
 // configurationAt is the committed configuration that a snapshot of an index holds.
-func (c *Checker) configurationAt(i raft.Index) configured {
+func (c *Checker) configurationAt(i raftdef.Index) configured {
 	k := len(c.configurations) - 1
 	for k > 0 && c.configurations[k].index > i {
 		k--
@@ -34,7 +34,7 @@ func (c *Checker) configurationAt(i raft.Index) configured {
 }
 
 // configureFrom has a node's configurations begin anew with the one at an index, which its log or its snapshot begins with.
-func (c *Checker) configureFrom(n *node, b raft.Index) {
+func (c *Checker) configureFrom(n *node, b raftdef.Index) {
 	first := configured{c.birth(n), 0}
 	if b > 0 {
 		first = c.configurationAt(b)
@@ -52,7 +52,7 @@ func (n *node) forgetConfigurations() {
 }
 
 // rollBack goes back to the configuration there was before an index.
-func (n *node) rollBack(i raft.Index) bool {
+func (n *node) rollBack(i raftdef.Index) bool {
 	for k := len(n.proposed); k > 0 && n.proposed[k-1] >= i; k-- {
 		n.proposed = n.proposed[:k-1]
 	}
@@ -69,12 +69,12 @@ func (n *node) rollBack(i raft.Index) bool {
 func (n *node) latest() configured { return n.configurations[len(n.configurations)-1] }
 
 // takeConfiguration takes in an entry that a node appended.
-func (s *step) takeConfiguration(e *raft.Entry) {
+func (s *step) takeConfiguration(e *raftdef.Entry) {
 	if s.o.InForceWhenApplied {
 		s.propose(e.Index)
 		return
 	}
-	config, err := raft.DecodeConfiguration(e.Data)
+	config, err := raftdef.DecodeConfiguration(e.Data)
 	if err != nil {
 		if s.unreadable == nil {
 			s.unreadable, s.unreadableAt = err, e.Index
@@ -86,7 +86,7 @@ func (s *step) takeConfiguration(e *raft.Entry) {
 }
 
 // commitConfigurations takes in those among the entries of a node's log that have just been committed.
-func (c *Checker) commitConfigurations(n *node, after, upTo raft.Index) {
+func (c *Checker) commitConfigurations(n *node, after, upTo raftdef.Index) {
 	list := n.configurations
 	k := len(list)
 	for k > 0 && list[k-1].index > after {
@@ -103,13 +103,13 @@ func (c *Checker) commitConfigurations(n *node, after, upTo raft.Index) {
 // A leader goes by the latest of its log, and may append another once the index is committed, within the same event. A
 // follower goes by its leader's word; which of the later ones of the leader's log, if any, the leader went by is not known. Where changes
 // count once they are applied, a leader goes by what it had applied before the event, or has since.
-func (c *Checker) inForce(s *step, i raft.Index, f func(*raft.Configuration) bool) bool {
+func (c *Checker) inForce(s *step, i raftdef.Index, f func(*raftdef.Configuration) bool) bool {
 	list := s.n.configurations
 	k := len(list) - 1
-	if s.o.Role == raft.Leader && s.o.InForceWhenApplied {
+	if s.o.Role == raftdef.Leader && s.o.InForceWhenApplied {
 		return slices.ContainsFunc(s.before(), func(g configured) bool { return f(g.config) })
 	}
-	if s.o.Role == raft.Leader {
+	if s.o.Role == raftdef.Leader {
 		for k > 0 && list[k].index > max(i, s.was.last) {
 			k--
 		}
@@ -141,13 +141,13 @@ func (c *Checker) inForce(s *step, i raft.Index, f func(*raft.Configuration) boo
 
 // addsSecondVoter reports whether a change adds one voter to a cluster whose only voter is the leader. The leader may
 // commit such an entry alone, as HashiCorp's Raft does, because every old and new majority includes the leader.
-func addsSecondVoter(before, after *raft.Configuration, leader raft.NodeID) bool {
+func addsSecondVoter(before, after *raftdef.Configuration, leader raftdef.NodeID) bool {
 	return before != nil && after != nil && !before.Joint() && !after.Joint() &&
 		len(before.Voters) == 1 && len(after.Voters) == 2 && before.Voter(leader) && after.Voter(leader)
 }
 
 // from is the latest of some configurations as of an index, and those after it.
-func from(list []configured, i raft.Index) []configured {
+func from(list []configured, i raftdef.Index) []configured {
 	k := len(list) - 1
 	for k > 0 && list[k].index > i {
 		k--
@@ -156,11 +156,11 @@ func from(list []configured, i raft.Index) []configured {
 }
 
 // isMember says whether a configuration names a node.
-func isMember(g *raft.Configuration, id raft.NodeID) bool {
+func isMember(g *raftdef.Configuration, id raftdef.NodeID) bool {
 	if g == nil {
 		return true
 	}
-	for _, list := range [...][]raft.Member{g.Voters, g.Outgoing, g.Learners} {
+	for _, list := range [...][]raftdef.Member{g.Voters, g.Outgoing, g.Learners} {
 		for k := range list {
 			if list[k].ID == id {
 				return true
@@ -173,11 +173,11 @@ func isMember(g *raft.Configuration, id raft.NodeID) bool {
 // quorum asks for a majority of the voters and, while the configuration is joint, for another of those who were.
 // What it returns first is whether both are there; the other results are the list of voters without, and who of them has.
 // A configuration that was forgotten is taken to agree.
-func quorum(g *raft.Configuration, has func(m *raft.Member) bool) (ok bool, short []raft.Member, who []raft.NodeID) {
+func quorum(g *raftdef.Configuration, has func(m *raftdef.Member) bool) (ok bool, short []raftdef.Member, who []raftdef.NodeID) {
 	if g == nil {
 		return true, nil, nil
 	}
-	lists := [...][]raft.Member{g.Voters, g.Outgoing}
+	lists := [...][]raftdef.Member{g.Voters, g.Outgoing}
 	for l, list := range lists {
 		if l == 1 && len(list) == 0 {
 			break
@@ -201,13 +201,13 @@ func quorum(g *raft.Configuration, has func(m *raft.Member) bool) (ok bool, shor
 }
 
 // sameLists says whether two configurations name the same, and say the same of what is to become of whom.
-func sameLists(a, b *raft.Configuration) bool {
+func sameLists(a, b *raftdef.Configuration) bool {
 	return slices.Equal(a.Voters, b.Voters) && slices.Equal(a.Outgoing, b.Outgoing) && slices.Equal(a.Learners, b.Learners)
 }
 
 // changing returns "before" or "after" for the voter set of a joint configuration that is short of a majority, or ""
 // if the configuration is not joint.
-func changing(g *raft.Configuration, short []raft.Member) string {
+func changing(g *raftdef.Configuration, short []raftdef.Member) string {
 	switch {
 	case g == nil || !g.Joint() || len(short) == 0:
 		return ""

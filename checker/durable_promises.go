@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // promises are those a node has made and is held to.
@@ -13,13 +13,13 @@ type promises struct {
 	pending []Promise
 	// ballot is the vote of the highest term.
 	ballot struct {
-		term raft.Term
-		to   raft.NodeID
+		term raftdef.Term
+		to   raftdef.NodeID
 	}
 	acked acknowledgement
 	// older is the highest index acknowledged in an earlier term than acked's. Both indexes go down when a
 	// later leader has entries overwritten.
-	older raft.Index
+	older raftdef.Index
 	// replied is the highest acknowledgement that left the node. Unlike acked, it includes those that waited for the disk
 	// until the node was in a later term: the node is not held to them, but their leader may rely on them.
 	replied verified
@@ -27,9 +27,9 @@ type promises struct {
 
 // acknowledgement is the highest index acknowledged in the highest term of an acknowledgement.
 type acknowledgement struct {
-	term  raft.Term
-	index raft.Index
-	to    raft.NodeID
+	term  raftdef.Term
+	index raftdef.Index
+	to    raftdef.NodeID
 }
 
 // promise holds the node to a promise from here on.
@@ -67,7 +67,7 @@ func (c *Checker) Promised(at Moment, p Promise) *Violation {
 	if c.first != nil {
 		return c.first
 	}
-	if p.Node-1 >= raft.NodeID(len(c.nodes)-1) && c.node(p.Node) == nil || p.Kind != VotePromise && p.Kind != EntryPromise {
+	if p.Node-1 >= raftdef.NodeID(len(c.nodes)-1) && c.node(p.Node) == nil || p.Kind != VotePromise && p.Kind != EntryPromise {
 		return c.report(at, violation(failure.InvalidPromise, facts{Node: p.Node, Count: uint64(p.Kind)}))
 	}
 	n := &c.nodes[p.Node]
@@ -93,8 +93,8 @@ func (c *Checker) Promised(at Moment, p Promise) *Violation {
 }
 
 // Owes reports whether messages sent or reads served by a node still need an observation to be checked.
-func (c *Checker) Owes(id raft.NodeID) bool {
-	return id < raft.NodeID(len(c.nodes)) && (len(c.nodes[id].pending) > 0 || c.nodes[id].owing)
+func (c *Checker) Owes(id raftdef.NodeID) bool {
+	return id < raftdef.NodeID(len(c.nodes)) && (len(c.nodes[id].pending) > 0 || c.nodes[id].owing)
 }
 
 // durablePromises is: an acknowledged vote or entry is on the disk.
@@ -170,14 +170,14 @@ func (c *Checker) promisesSurvive(s *step) *Violation {
 
 // superseded says whether a node has on its disk, in the place of a log whose acknowledged entries it has no more from an index on, the snapshot
 // of a leader of a later term than that of the acknowledgement. It may have gone down before it knew that the snapshot is there.
-func (p *promises) superseded(from raft.Index, o *Observation) bool {
+func (p *promises) superseded(from raftdef.Index, o *Observation) bool {
 	return from <= o.Base && (from > p.acked.index || p.acked.term < o.DurableTerm)
 }
 
 // promiseToSelf adds what a leader counts on of its own: its vote, and its log when it is part of the
 // majority.
 func (c *Checker) promiseToSelf(s *step) {
-	if !c.checks(durablePromises) || s.o.Role != raft.Leader {
+	if !c.checks(durablePromises) || s.o.Role != raftdef.Leader {
 		return
 	}
 	n, term := s.n, s.o.Term
@@ -246,8 +246,8 @@ func (c *Checker) entriesKept(n *node, p *Promise) *Violation {
 }
 
 // onDisk puts a hard state in words.
-func onDisk(term raft.Term, vote raft.NodeID) string {
-	if vote == raft.None {
+func onDisk(term raftdef.Term, vote raftdef.NodeID) string {
+	if vote == raftdef.None {
 		return fmt.Sprintf("term %d and no vote", term)
 	}
 	return fmt.Sprintf("term %d and a vote for %s", term, vote)

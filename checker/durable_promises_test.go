@@ -5,11 +5,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // installedUnseen has n3 lead term 2 with other entries than n1 from index 2 on, and n2 come back, in a term, with a snapshot of them.
-func installedUnseen(n []*fake, term raft.Term) {
+func installedUnseen(n []*fake, term raftdef.Term) {
 	n[3].leads(2)
 	n[3].stores(1, 1, 2, 2)
 	for i := 4; i <= 5; i++ {
@@ -167,7 +167,7 @@ func TestDurablePromises(t *testing.T) {
 			n[2].follows(3)
 			n[2].votes(n[1])
 			n[2].crashes()
-			n[2].bootsWith(func(o *Observation) { o.DurableVote = raft.None })
+			n[2].bootsWith(func(o *Observation) { o.DurableVote = raftdef.None })
 		}, "n2 voted for n1 in term 3, but found term 3 and no vote on its disk"},
 		{"a disk loses the term of a vote", func(n []*fake) {
 			n[2].follows(3)
@@ -181,18 +181,18 @@ func TestDurablePromises(t *testing.T) {
 			n[2].votes(n[4])
 		}, "n2 voted for n1 and for n4 in term 3"},
 		{"a leader counts a vote of its own that is not on disk", func(n []*fake) {
-			n[2].shows(func(o *Observation) { o.Role, o.Term, o.Vote = raft.Leader, 3, 2 })
+			n[2].shows(func(o *Observation) { o.Role, o.Term, o.Vote = raftdef.Leader, 3, 2 })
 		}, "n2 counts its own vote in term 3, but its disk holds term 0 and no vote"},
 		{"a candidate asks for votes while its own is not on disk", func(n []*fake) {
 			n[2].shows(func(o *Observation) {
-				o.Role, o.Term, o.Vote = raft.Candidate, 3, 2
+				o.Role, o.Term, o.Vote = raftdef.Candidate, 3, 2
 				n[2].promises(VotePromise, n[2], 3, 0)
 			})
 		}, "n2 counts its own vote in term 3, but its disk holds term 0 and no vote"},
 		{"a leader's disk loses its vote for itself", func(n []*fake) {
 			n[2].leads(3)
 			n[2].crashes()
-			n[2].bootsWith(func(o *Observation) { o.DurableVote = raft.None })
+			n[2].bootsWith(func(o *Observation) { o.DurableVote = raftdef.None })
 		}, "n2 voted for n2 in term 3, but found term 3 and no vote on its disk"},
 		{"an acknowledgement leaves before the entry is on disk", func(n []*fake) {
 			n[1].leads(1)

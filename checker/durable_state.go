@@ -2,7 +2,7 @@ package checker
 
 import (
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // durableState is: a node's term and vote on its disk never go back, and a vote once cast in a term never
@@ -21,14 +21,14 @@ func (c *Checker) durableState(s *step) *Violation {
 	switch {
 	case o.DurableTerm < was.durableTerm:
 		return violation(failure.DiskTermFell, facts{Node: id, Term: o.DurableTerm, OtherTerm: was.durableTerm})
-	case o.DurableTerm == was.durableTerm && was.durableVote != raft.None && o.DurableVote != was.durableVote:
+	case o.DurableTerm == was.durableTerm && was.durableVote != raftdef.None && o.DurableVote != was.durableVote:
 		return violation(failure.DiskVoteChanged,
 			facts{Node: id, Peer: was.durableVote, Term: was.durableTerm, Text: onDisk(o.DurableTerm, o.DurableVote)})
-	case !s.boot && o.Term == was.term && was.vote != raft.None && o.Vote != was.vote:
+	case !s.boot && o.Term == was.term && was.vote != raftdef.None && o.Vote != was.vote:
 		return s.violated(failure.VoteChanged, facts{Peer: was.vote, Other: o.Vote})
 	case o.DurableTerm > o.Term:
 		return s.violated(failure.TermBehindDisk, facts{OtherTerm: o.DurableTerm})
-	case o.DurableTerm == o.Term && o.DurableVote != raft.None && o.DurableVote != o.Vote:
+	case o.DurableTerm == o.Term && o.DurableVote != raftdef.None && o.DurableVote != o.Vote:
 		return s.violated(failure.VoteDiffersFromDisk, facts{Peer: o.Vote, Other: o.DurableVote})
 	}
 	return nil

@@ -3,7 +3,7 @@ package checker
 import (
 	"testing"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestDurableState(t *testing.T) {
@@ -50,7 +50,7 @@ func TestDurableState(t *testing.T) {
 			n[1].follows(5)
 			n[1].votes(n[2])
 			n[1].crashes()
-			n[1].bootsWith(func(o *Observation) { o.DurableVote = raft.None })
+			n[1].bootsWith(func(o *Observation) { o.DurableVote = raftdef.None })
 		}, "n1 had a vote for n2 in term 5 on its disk, and now has term 5 and no vote there"},
 		{"the vote on disk changes", func(n []*fake) {
 			n[1].follows(5)

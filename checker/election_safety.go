@@ -2,7 +2,7 @@ package checker
 
 import (
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // votes are those a node gave last, whatever its incarnation then.
@@ -13,9 +13,9 @@ type votes struct {
 }
 
 type vote struct {
-	term        raft.Term
-	to          raft.NodeID
-	incarnation raft.Incarnation
+	term        raftdef.Term
+	to          raftdef.NodeID
+	incarnation raftdef.Incarnation
 }
 
 // give notes a vote that leaves a node.
@@ -29,7 +29,7 @@ func (v *votes) give(given vote) {
 
 // gave says whether a node of that incarnation gave its vote to a candidate in a term. One that has voted so often since
 // that it is forgotten is taken to have.
-func (v *votes) gave(term raft.Term, to raft.NodeID, which raft.Incarnation) bool {
+func (v *votes) gave(term raftdef.Term, to raftdef.NodeID, which raftdef.Incarnation) bool {
 	later := 0
 	for k := range min(v.given, len(v.ring)) {
 		g := &v.ring[k]
@@ -84,7 +84,7 @@ func (c *Checker) electedByMajority(s *step) *Violation {
 		return nil
 	}
 	g := s.before()[0].config
-	ok, short, who := quorum(g, func(m *raft.Member) bool {
+	ok, short, who := quorum(g, func(m *raftdef.Member) bool {
 		voter := c.known(m.ID)
 		return voter != nil && voter.votes.gave(term, id, m.Incarnation)
 	})

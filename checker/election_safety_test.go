@@ -3,7 +3,7 @@ package checker
 import (
 	"testing"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestElectionSafety(t *testing.T) {
@@ -54,16 +54,16 @@ func TestElectionSafety(t *testing.T) {
 		}, ""},
 		{"votes given by voters that have gone on", func(n []*fake) {
 			n[1].happens(0, func(o *Observation) {
-				o.Role, o.Term, o.Vote, o.DurableTerm, o.DurableVote = raft.Candidate, 2, 1, 2, 1
+				o.Role, o.Term, o.Vote, o.DurableTerm, o.DurableVote = raftdef.Candidate, 2, 1, 2, 1
 				n[1].promises(VotePromise, n[1], 2, 0)
 			})
 			for _, i := range []int{2, 3} {
-				for term := raft.Term(2); term < 12; term++ {
+				for term := raftdef.Term(2); term < 12; term++ {
 					n[i].follows(term)
 					n[i].votes(n[1])
 				}
 			}
-			n[1].shows(func(o *Observation) { o.Role = raft.Leader })
+			n[1].shows(func(o *Observation) { o.Role = raftdef.Leader })
 		}, ""},
 		{"a majority of both while the configuration is joint", func(n []*fake) {
 			n[1].follows(1)

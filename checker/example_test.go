@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Three nodes boot, and both n1 and n3 become leader in term 1.
@@ -23,12 +23,12 @@ func ExampleChecker() {
 			fmt.Printf("%v (t=%v, event %d)\n", v, v.At, v.Event)
 		}
 	}
-	for id := raft.NodeID(1); id <= 3; id++ {
+	for id := raftdef.NodeID(1); id <= 3; id++ {
 		see(checker.Observation{Node: id, Boot: 1, Changed: 1})
 	}
-	for _, id := range []raft.NodeID{1, 3} {
+	for _, id := range []raftdef.NodeID{1, 3} {
 		see(checker.Observation{
-			Node: id, Boot: 1, Role: raft.Leader, Term: 1, Vote: id, DurableTerm: 1, DurableVote: id,
+			Node: id, Boot: 1, Role: raftdef.Leader, Term: 1, Vote: id, DurableTerm: 1, DurableVote: id,
 		})
 	}
 	fmt.Println("terms with a leader:", c.Elections())

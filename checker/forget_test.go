@@ -6,15 +6,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // load is three nodes that replicate, commit and apply entries, one at a time.
 type load struct {
 	w     *cluster
 	at    Moment
-	entry []raft.Entry
+	entry []raftdef.Entry
 }
 
 func newLoad(t testing.TB) *load {
@@ -22,7 +22,7 @@ func newLoad(t testing.TB) *load {
 	w.nodes[1].leads(1)
 	w.nodes[2].follows(1)
 	w.nodes[3].follows(1)
-	return &load{w, w.moment(), []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: []byte("a session, a key and 16 bytes of value")}}}
+	return &load{w, w.moment(), []raftdef.Entry{{Term: 1, Kind: raftdef.EntryCommand, Data: []byte("a session, a key and 16 bytes of value")}}}
 }
 
 // step puts one more entry into the logs of the first nodes.
@@ -49,7 +49,7 @@ func (l *load) show(o *Observation) {
 }
 
 // compact drops the logs of some nodes but for the last entries.
-func (l *load) compact(keep raft.Index, nodes ...int) {
+func (l *load) compact(keep raftdef.Index, nodes ...int) {
 	for _, k := range nodes {
 		o := &l.w.nodes[k].o
 		o.Base, o.BaseTerm = o.LastIndex-keep, 1
@@ -98,16 +98,16 @@ func TestANodeThatIsBehindIsJudgedByAllItLacks(t *testing.T) {
 		l.step(3)
 	}
 	l.compact(0, 1, 2)
-	require.Equal(t, raft.Term(1), l.w.c.CommittedTerm(1), "n3 may still need it")
+	require.Equal(t, raftdef.Term(1), l.w.c.CommittedTerm(1), "n3 may still need it")
 	l.compact(0, 3)
 	l.compact(0, 1, 2)
-	require.Equal(t, raft.Term(1), l.w.c.CommittedTerm(1), "a crash may undo the first compaction")
+	require.Equal(t, raftdef.Term(1), l.w.c.CommittedTerm(1), "a crash may undo the first compaction")
 	for range 3000 {
 		l.step(3)
 	}
 	l.compact(0, 1, 2, 3)
 	require.Zero(t, l.w.c.CommittedTerm(1))
-	require.Equal(t, raft.Term(1), l.w.c.CommittedTerm(6000))
+	require.Equal(t, raftdef.Term(1), l.w.c.CommittedTerm(6000))
 	require.Nil(t, l.w.c.Violation())
 }
 
@@ -115,7 +115,7 @@ func TestANodeThatIsBehindIsJudgedByAllItLacks(t *testing.T) {
 func TestWhatComesBackFromLongAgoIsJudgedOnceItReachesWhatIsKnown(t *testing.T) {
 	for _, c := range []struct {
 		name string
-		term raft.Term // of the entry at 6001
+		term raftdef.Term // of the entry at 6001
 		want string
 	}{
 		{"as it was", 1, ""},
@@ -143,7 +143,7 @@ func TestWhatComesBackFromLongAgoIsJudgedOnceItReachesWhatIsKnown(t *testing.T) 
 			require.Nil(t, l.w.c.Violation())
 			n.o.Term, n.o.DurableTerm = 2, 2
 			n.o.Changed, n.o.LastIndex = 11, 6010
-			for i := raft.Index(11); i <= n.o.LastIndex; i++ {
+			for i := raftdef.Index(11); i <= n.o.LastIndex; i++ {
 				e := l.entry[0]
 				e.Index = i
 				if i >= 6001 {
@@ -181,7 +181,7 @@ func TestARequestOfLongAgoIsKnownToHaveTakenEffect(t *testing.T) {
 	const n = 5 * recent
 	for seq := range uint64(n) {
 		if seq%3 != 0 {
-			s.took(1, seq, raft.Index(seq+1))
+			s.took(1, seq, raftdef.Index(seq+1))
 		}
 	}
 	for seq := range uint64(n) {

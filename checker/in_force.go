@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // A core may go by a change of members from when it appends it (Raft dissertation §4.1), or from when it has applied it, as the
@@ -22,7 +22,7 @@ func (c *Checker) takeApplied(s *step) {
 		n.configurations = append(n.configurations, now)
 		s.applied = true
 	}
-	n.proposed = slices.DeleteFunc(n.proposed, func(i raft.Index) bool { return i <= s.was.configuredAt && i < now.index })
+	n.proposed = slices.DeleteFunc(n.proposed, func(i raftdef.Index) bool { return i <= s.was.configuredAt && i < now.index })
 	if now.config == nil || !now.config.Known() {
 		return // it waits to join
 	}
@@ -43,7 +43,7 @@ func (c *Checker) takeApplied(s *step) {
 }
 
 // propose takes in the place of an entry about members that a node appended.
-func (s *step) propose(i raft.Index) {
+func (s *step) propose(i raftdef.Index) {
 	s.n.proposed = append(s.n.proposed, i)
 	s.changes++
 }
@@ -54,7 +54,7 @@ func (c *Checker) appliedChanges(s *step) *Violation {
 	if s.otherwise != nil {
 		return s.violated(failure.ConfigsDiffer, changeFacts(s.otherwise, o.Configuration, o.ConfigurationIndex))
 	}
-	if p := n.proposed; s.changes > 0 && o.Role == raft.Leader && len(p) > 1 {
+	if p := n.proposed; s.changes > 0 && o.Role == raftdef.Leader && len(p) > 1 {
 		if before, next := p[len(p)-2], p[len(p)-1]; before > o.Commit && n.log.term(next) == o.Term {
 			return s.violated(failure.ConcurrentChange, facts{Index: next, OtherIndex: before})
 		}
@@ -82,7 +82,7 @@ func (s *step) before() []configured {
 }
 
 // countedBy are the configurations by which a leader can have counted copies of an entry, as far as the node knows them.
-func (n *node) countedBy(i raft.Index, whenApplied bool) []configured {
+func (n *node) countedBy(i raftdef.Index, whenApplied bool) []configured {
 	list := n.configurations
 	since := from(list, i)
 	if whenApplied && len(since) < len(list) {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // incarnations is: a node whose disk was wiped comes back as another node of the same name, which nobody takes for the
@@ -25,7 +25,7 @@ func (c *Checker) incarnations(s *step) *Violation {
 		return nil
 	}
 	if !n.wiped {
-		born := was != raft.FirstIncarnation && s.was.durableTerm == 0 && s.was.durable == 0
+		born := was != raftdef.FirstIncarnation && s.was.durableTerm == 0 && s.was.durable == 0
 		if was == 0 || was == now || born {
 			return nil
 		}

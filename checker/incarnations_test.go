@@ -3,14 +3,14 @@ package checker
 import (
 	"testing"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestIncarnations(t *testing.T) {
 	// known has n2 be of the first incarnation, and n6 wait to join.
 	known := func(n []*fake) {
 		n[2].crashes()
-		n[2].joins(raft.FirstIncarnation)
+		n[2].joins(raftdef.FirstIncarnation)
 	}
 	scripts{
 		{"a node comes back as the one it was", func(n []*fake) {
@@ -57,14 +57,14 @@ func TestIncarnations(t *testing.T) {
 		{"a wiped disk comes back as what was on it", func(n []*fake) {
 			known(n)
 			n[2].wiped()
-			n[2].joins(raft.FirstIncarnation)
+			n[2].joins(raftdef.FirstIncarnation)
 		}, "n2 came back from a wiped disk as incarnation 1, reusing an earlier incarnation"},
 		{"a wiped disk comes back as what was on it long before", func(n []*fake) {
 			known(n)
 			n[2].wiped()
 			n[2].joins(77)
 			n[2].wiped()
-			n[2].joins(raft.FirstIncarnation)
+			n[2].joins(raftdef.FirstIncarnation)
 		}, "n2 came back from a wiped disk as incarnation 1, reusing an earlier incarnation"},
 	}.run(t, "incarnations")
 }

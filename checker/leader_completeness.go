@@ -2,7 +2,7 @@ package checker
 
 import (
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // leaderCompleteness is Leader Completeness: an entry committed in a term is in the log of the leader of
@@ -39,7 +39,7 @@ func (c *Checker) leaderCompleteness(s *step) *Violation {
 }
 
 // incomplete accuses a leader whose log does not hold what is committed up to an index.
-func (c *Checker) incomplete(id raft.NodeID, log *chain, term raft.Term, end raft.Index) *Violation {
+func (c *Checker) incomplete(id raftdef.NodeID, log *chain, term raftdef.Term, end raftdef.Index) *Violation {
 	i := missing(log, &c.committed, end)
 	return violation(failure.LeaderLacksEntry, facts{Node: id, Term: term, Index: i, EntryTerm: c.committed.term(i)})
 }

@@ -5,13 +5,13 @@ import (
 
 	"raftsim/checker/spec"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // confirming is the last round that a term's leader has asked a node to confirm, and when it first did.
 type confirming struct {
-	leader raft.NodeID
-	term   raft.Term
+	leader raftdef.NodeID
+	term   raftdef.Term
 	round  uint64
 	at     time.Duration
 	// first is the same, whatever became of the node's clock since.
@@ -20,7 +20,7 @@ type confirming struct {
 
 // keeping is what a node has promised to a leader by an answer: to elect nobody until then. A restart does not undo it.
 type keeping struct {
-	to    raft.NodeID
+	to    raftdef.NodeID
 	round uint64
 	until time.Duration
 }
@@ -29,7 +29,7 @@ type keeping struct {
 type backing []time.Duration
 
 // of is until when one of them may.
-func (b backing) of(leader raft.NodeID) time.Duration {
+func (b backing) of(leader raftdef.NodeID) time.Duration {
 	if int(leader) >= len(b) {
 		return longAgo
 	}
@@ -37,7 +37,7 @@ func (b backing) of(leader raft.NodeID) time.Duration {
 }
 
 // extend notes that one of them may until some time.
-func (b *backing) extend(leader raft.NodeID, until time.Duration) {
+func (b *backing) extend(leader raftdef.NodeID, until time.Duration) {
 	for int(leader) >= len(*b) {
 		*b = append(*b, longAgo)
 	}
@@ -54,7 +54,7 @@ func (c *Checker) deposable(n *node, at Moment) bool {
 	if g == nil {
 		return false
 	}
-	ok, _, _ := agree(g, func(m *raft.Member) bool {
+	ok, _, _ := agree(g, func(m *raftdef.Member) bool {
 		o := c.known(m.ID)
 		return m.ID != n.id && (o == nil || o.backing.of(n.id) <= at.At)
 	})
@@ -67,7 +67,7 @@ func (c *Checker) deposable(n *node, at Moment) bool {
 func (c *Checker) Leases(promise time.Duration) { c.leases, c.promise = true, promise }
 
 // askToConfirm notes the round of a leader's message.
-func (n *node) askToConfirm(at Moment, m *raft.Message) {
+func (n *node) askToConfirm(at Moment, m *raftdef.Message) {
 	q, round := &n.confirming, m.Append.Round
 	if m.Term > q.term || m.Term == q.term && round > q.round {
 		n.before.note(q)
@@ -87,7 +87,7 @@ func (e *earlierRounds) note(q *confirming) {
 }
 
 // first is when the node was asked for a round, or an earlier one, long ago if that is not known any more.
-func (e *earlierRounds) first(term raft.Term, round uint64) time.Duration {
+func (e *earlierRounds) first(term raftdef.Term, round uint64) time.Duration {
 	first := time.Duration(longAgo)
 	for k := range e.list {
 		if q := &e.list[k]; q.term == term && q.round <= round {
@@ -99,7 +99,7 @@ func (e *earlierRounds) first(term raft.Term, round uint64) time.Duration {
 
 // confirmsLeader is about ConfirmLeader: a node answers its term's leader, and no round that this one did not ask for. What a leader
 // of an earlier term asked may be anybody's question: who was that leader may have crashed and counts rounds anew.
-func (c *Checker) confirmsLeader(n *node, m *raft.Message) *Violation {
+func (c *Checker) confirmsLeader(n *node, m *raftdef.Message) *Violation {
 	round, q := m.AppendReply.Round, &n.confirming
 	asked := uint64(0)
 	if q.term == m.Term {
@@ -122,7 +122,7 @@ func (c *Checker) confirmsLeader(n *node, m *raft.Message) *Violation {
 
 // ClockSet records that a node's clock jumped, which exempts the node from earlier leases. A resulting invalid read is
 // still a violation.
-func (c *Checker) ClockSet(id raft.NodeID) {
+func (c *Checker) ClockSet(id raftdef.NodeID) {
 	if n := c.node(id); n != nil {
 		n.keeping, n.confirming.at, n.clockSet = keeping{}, longAgo, true
 	}

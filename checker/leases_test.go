@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // keepsTo has a follower answer a round of a leader's, 10 ms before which it elects nobody else; an event takes 1 ms.
@@ -15,14 +15,14 @@ func (n *fake) keepsTo(leader *fake) {
 }
 
 // standsIn has the node stand for election within the event that is happening, its vote for itself on disk.
-func (n *fake) standsIn(term raft.Term) func(o *Observation) {
+func (n *fake) standsIn(term raftdef.Term) func(o *Observation) {
 	return func(o *Observation) {
-		o.Role, o.Term, o.Vote, o.DurableTerm, o.DurableVote = raft.Candidate, term, o.Node, term, o.Node
+		o.Role, o.Term, o.Vote, o.DurableTerm, o.DurableVote = raftdef.Candidate, term, o.Node, term, o.Node
 	}
 }
 
 // asksInTurn is a request for a vote, with the first leader's entry at its end, of one to whom a leader hands over.
-func (n *fake) asksInTurn(term raft.Term) *raft.Message {
+func (n *fake) asksInTurn(term raftdef.Term) *raftdef.Message {
 	m := n.asks(term, 1, 1)
 	m.RequestVote.Transfer = true
 	return m
@@ -59,14 +59,14 @@ func TestRefinementOfLeases(t *testing.T) {
 			applied(n)
 			n[2].keepsTo(n[1])
 			n[3].keepsTo(n[1])
-			n[1].sends(n[2], n[1].message(raft.MsgTimeoutNow, 1))
-			n[2].gets(n[1].message(raft.MsgTimeoutNow, 1), 0, n[2].standsIn(2))
+			n[1].sends(n[2], n[1].message(raftdef.MsgTimeoutNow, 1))
+			n[2].gets(n[1].message(raftdef.MsgTimeoutNow, 1), 0, n[2].standsIn(2))
 			n[2].sends(n[3], n[2].asksInTurn(2))
 			n[3].gets(n[2].asksInTurn(2), 0, n[3].votesFor(n[2], 2))
 		}, ""},
 		{"a leader that hands over, to one that asks at once", func(n []*fake) {
 			applied(n)
-			n[2].gets(n[1].message(raft.MsgTimeoutNow, 1), 0, func(o *Observation) {
+			n[2].gets(n[1].message(raftdef.MsgTimeoutNow, 1), 0, func(o *Observation) {
 				m := n[2].asksInTurn(2)
 				m.To = 3
 				n[2].of.c.Sent(n[2].of.moment(), m)
@@ -76,13 +76,13 @@ func TestRefinementOfLeases(t *testing.T) {
 		{"one to whom a leader that it had not heard of hands over", func(n []*fake) {
 			applied(n)
 			n[2].keepsTo(n[1])
-			n[2].gets(n[4].message(raft.MsgTimeoutNow, 3), 0, n[2].standsIn(4))
+			n[2].gets(n[4].message(raftdef.MsgTimeoutNow, 3), 0, n[2].standsIn(4))
 			n[2].sends(n[3], n[2].asksInTurn(4))
 		}, ""},
 		{"a leader that hands over after it has lost the term to nobody", func(n []*fake) {
 			applied(n)
-			n[1].shows(func(o *Observation) { o.Role = raft.Follower })
-			n[1].sends(n[2], n[1].message(raft.MsgTimeoutNow, 1))
+			n[1].shows(func(o *Observation) { o.Role = raftdef.Follower })
+			n[1].sends(n[2], n[1].message(raftdef.MsgTimeoutNow, 1))
 		}, ""},
 		{"promises of those whose clocks were set since", func(n []*fake) {
 			applied(n)
@@ -151,7 +151,7 @@ func TestRefinementOfLeases(t *testing.T) {
 			n[2].of.c.Leases(10 * time.Millisecond)
 			n[2].gets(n[4].round(2, 7), 0, enters(2))
 			n[2].sends(n[4], n[2].answers(2, 7))
-			n[2].gets(n[1].message(raft.MsgTimeoutNow, 1), 0, n[2].standsIn(3))
+			n[2].gets(n[1].message(raftdef.MsgTimeoutNow, 1), 0, n[2].standsIn(3))
 		}, "n2 campaigns in term 3, but is bound by a lease for another 8ms: it has confirmed round 7 of n4: Timeout " +
 			"is not enabled"},
 		{"a candidate that says it was handed over to, and was not", func(n []*fake) {
@@ -162,14 +162,14 @@ func TestRefinementOfLeases(t *testing.T) {
 			"RequestVote is not enabled"},
 		{"a candidate that was handed over to for the election before", func(n []*fake) {
 			applied(n)
-			n[2].gets(n[1].message(raft.MsgTimeoutNow, 1), 0, n[2].standsIn(2))
+			n[2].gets(n[1].message(raftdef.MsgTimeoutNow, 1), 0, n[2].standsIn(2))
 			n[2].stands(3)
 			n[2].sends(n[3], n[2].asksInTurn(3))
 		}, "n2 asks n3 for a vote in term 3 as a transfer target, but the leader of term 2 sent it no TimeoutNow: " +
 			"RequestVote is not enabled"},
 		{"a candidate that was handed over to before a restart", func(n []*fake) {
 			applied(n)
-			n[2].gets(n[1].message(raft.MsgTimeoutNow, 1), 0, n[2].standsIn(2))
+			n[2].gets(n[1].message(raftdef.MsgTimeoutNow, 1), 0, n[2].standsIn(2))
 			n[2].crashes()
 			n[2].boots()
 			n[2].sends(n[3], n[2].asksInTurn(2))
@@ -177,7 +177,7 @@ func TestRefinementOfLeases(t *testing.T) {
 			"RequestVote is not enabled"},
 		{"one that hands over what it does not lead", func(n []*fake) {
 			applied(n)
-			n[2].sends(n[3], n[2].message(raft.MsgTimeoutNow, 1))
+			n[2].sends(n[3], n[2].message(raftdef.MsgTimeoutNow, 1))
 		}, "n2 acts as leader of term 1 without being elected: AppendEntries is not enabled"},
 	}.run(t, "refinement")
 }

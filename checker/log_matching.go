@@ -2,7 +2,7 @@ package checker
 
 import (
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // matching has, by index and term, the prefix that every log with an entry of that term at that index must
@@ -15,8 +15,8 @@ type matching struct {
 }
 
 type position struct {
-	index raft.Index
-	term  raft.Term
+	index raftdef.Index
+	term  raftdef.Term
 }
 
 func newMatching() matching {
@@ -25,7 +25,7 @@ func newMatching() matching {
 
 // add takes in an entry, and says whether it is the one known of its index and term, if one is. What is forgotten, or
 // beyond a gap, is not known.
-func (m *matching) add(i raft.Index, l link) bool {
+func (m *matching) add(i raftdef.Index, l link) bool {
 	if !m.latest.has(i) {
 		if i != m.latest.n {
 			return true
@@ -55,7 +55,7 @@ func (m *matching) add(i raft.Index, l link) bool {
 }
 
 // forget drops what is known below an index.
-func (m *matching) forget(i raft.Index) {
+func (m *matching) forget(i raftdef.Index) {
 	m.latest.drop(min(i, m.latest.last()))
 	// determinism: what goes does not depend on the order
 	for at := range m.earlier {

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // heard is what messages have told a node, as far as refinement has to know.
@@ -21,7 +21,7 @@ type heard struct {
 	// toldCommit is the highest commit index that a term's leader has told it.
 	toldCommit verified
 	// earlierCommit is the highest commit index from the terms before that. A new leader may announce a lower one.
-	earlierCommit raft.Index
+	earlierCommit raftdef.Index
 	// unexplained is the last event in which the node received a message of unknown meaning, or 0.
 	unexplained uint64
 	// received is the last entry that a term's leader has sent it, whether or not the entry fitted its log.
@@ -29,8 +29,8 @@ type heard struct {
 	confirming confirming
 	// claimed is the term it has sent entries or snapshots for, or handed over, without having been seen to lead it, 0 for none, and
 	// claimedCommit the highest commit index it has told of beyond what was seen.
-	claimed       raft.Term
-	claimedCommit raft.Index
+	claimed       raftdef.Term
+	claimedCommit raftdef.Index
 	// owing says that the node has said something, or served a read, that it has still to show to be right.
 	owing bool
 }
@@ -38,23 +38,23 @@ type heard struct {
 // arrival is the message a node received in an event, if any.
 type arrival struct {
 	event uint64
-	kind  raft.MessageKind
-	from  raft.NodeID
-	term  raft.Term
+	kind  raftdef.MessageKind
+	from  raftdef.NodeID
+	term  raftdef.Term
 	// index and logTerm are of the last entry of a candidate's log, or of the entry before entries.
-	index   raft.Index
-	logTerm raft.Term
+	index   raftdef.Index
+	logTerm raftdef.Term
 	// transfer says that the leader wants the candidate that asks for a vote to follow it; that this is so was judged when it asked.
 	transfer bool
-	commit   raft.Index
-	entries  []raft.Entry
+	commit   raftdef.Index
+	entries  []raftdef.Entry
 }
 
 // handsOver says whether it is the word of an earlier term's leader to stand for election in this one, the next: nobody's promise to keep to
 // a leader is against that (Raft dissertation §3.10, §4.2.3). Whose promises are to one of a term before that, and not over, were too
 // few for a lease, or there would be none to hand over.
-func (a *arrival) handsOver(term raft.Term) bool {
-	return a.kind == raft.MsgTimeoutNow && a.term == term-1
+func (a *arrival) handsOver(term raftdef.Term) bool {
+	return a.kind == raftdef.MsgTimeoutNow && a.term == term-1
 }
 
 // in returns what arrived in an event.
@@ -67,47 +67,49 @@ func (h *heard) in(event uint64) *arrival {
 
 // verified is up to where a log is a leader's for certain, however far it reaches; or another index that only grows within a term.
 type verified struct {
-	term  raft.Term
-	index raft.Index
+	term  raftdef.Term
+	index raftdef.Index
 }
 
 // raise moves v forward to a later term, or to a higher index in the same term.
-func (v *verified) raise(term raft.Term, i raft.Index) {
+func (v *verified) raise(term raftdef.Term, i raftdef.Index) {
 	if term > v.term || term == v.term && i > v.index {
 		*v = verified{term, i}
 	}
 }
 
 // covers reports whether v has reached an index in the given term.
-func (v verified) covers(term raft.Term, i raft.Index) bool { return v.term == term && v.index >= i }
+func (v verified) covers(term raftdef.Term, i raftdef.Index) bool {
+	return v.term == term && v.index >= i
+}
 
 // standing is the log that a candidate stands with, and whether it does so at the word of a leader that hands over.
 type standing struct {
-	term    raft.Term
-	index   raft.Index
-	logTerm raft.Term
+	term    raftdef.Term
+	index   raftdef.Index
+	logTerm raftdef.Term
 	handed  bool
 }
 
 // offer is a snapshot.
 type offer struct {
-	index raft.Index
-	term  raft.Term
+	index raftdef.Index
+	term  raftdef.Term
 }
 
 // mostOffers is how many are remembered: a follower writes one, and on a slow disk may be sent many others meanwhile.
 const mostOffers = 4096
 
 // forgetOffers drops the offers of what is committed at the node already: they change nothing any more.
-func (h *heard) forgetOffers(commit raft.Index) {
+func (h *heard) forgetOffers(commit raftdef.Index) {
 	h.offers = slices.DeleteFunc(h.offers, func(o offer) bool { return o.index < commit })
 }
 
-func (h *heard) offered(i raft.Index, t raft.Term) bool {
+func (h *heard) offered(i raftdef.Index, t raftdef.Term) bool {
 	return slices.Contains(h.offers, offer{i, t})
 }
 
-func (h *heard) offer(i raft.Index, t raft.Term) {
+func (h *heard) offer(i raftdef.Index, t raftdef.Term) {
 	if h.offered(i, t) {
 		return
 	}
@@ -119,7 +121,7 @@ func (h *heard) offer(i raft.Index, t raft.Term) {
 
 // tally is what others have answered a node in a term: votesGranted and matchIndex of Ongaro's TLA+ specification.
 type tally struct {
-	term raft.Term
+	term raftdef.Term
 	// by has, by NodeID, what the node of that name said that was heard of first in the term.
 	by []answer
 	// others are other nodes of the same names: the disk was wiped, and what one has promised the next does not know of.
@@ -130,16 +132,16 @@ type tally struct {
 
 // answer is of the node of that name and incarnation.
 type answer struct {
-	from        raft.NodeID
-	incarnation raft.Incarnation
+	from        raftdef.NodeID
+	incarnation raftdef.Incarnation
 	vote        bool
-	match       raft.Index
+	match       raftdef.Index
 	// round is the last of the node's that it has answered.
 	round uint64
 }
 
 // of returns the place for what the sender of an answer says, nil when there is none of that name.
-func (t *tally) of(m *raft.Message) *answer {
+func (t *tally) of(m *raftdef.Message) *answer {
 	if m.From > mostNodes {
 		return nil
 	}
@@ -147,7 +149,7 @@ func (t *tally) of(m *raft.Message) *answer {
 		t.term, t.others = m.Term, t.others[:0]
 		clear(t.by)
 	}
-	for raft.NodeID(len(t.by)) <= m.From {
+	for raftdef.NodeID(len(t.by)) <= m.From {
 		t.by = append(t.by, answer{})
 	}
 	a := &t.by[m.From]
@@ -168,8 +170,8 @@ func (t *tally) of(m *raft.Message) *answer {
 }
 
 // said returns what a member has answered in a term; it is not to be altered.
-func (t *tally) said(term raft.Term, m *raft.Member) *answer {
-	if t.term != term || m.ID >= raft.NodeID(len(t.by)) {
+func (t *tally) said(term raftdef.Term, m *raftdef.Member) *answer {
+	if t.term != term || m.ID >= raftdef.NodeID(len(t.by)) {
 		return &t.nothing
 	}
 	if a := &t.by[m.ID]; a.incarnation == m.Incarnation {
@@ -185,7 +187,7 @@ func (t *tally) said(term raft.Term, m *raft.Member) *answer {
 
 // Received records that a node is about to handle a message. The node's next observation is checked against it. The
 // entries' data is retained until the next message; the message itself is not.
-func (c *Checker) Received(at Moment, m *raft.Message) {
+func (c *Checker) Received(at Moment, m *raftdef.Message) {
 	if !c.Knows(m) {
 		c.ReceivedNews(at, m)
 	}
@@ -193,14 +195,14 @@ func (c *Checker) Received(at Moment, m *raft.Message) {
 
 // ReceivedUnexplained records that a node is about to handle a message whose meaning is unknown. Such a message may
 // justify any step, so refinement is not checked for this event. All other properties are.
-func (c *Checker) ReceivedUnexplained(at Moment, to raft.NodeID) {
+func (c *Checker) ReceivedUnexplained(at Moment, to raftdef.NodeID) {
 	if n := c.known(to); n != nil {
 		n.unexplained = at.Event
 	}
 }
 
 // ReceivedNews is like [Checker.Received], for a message for which [Checker.Knows] has already returned false.
-func (c *Checker) ReceivedNews(at Moment, m *raft.Message) {
+func (c *Checker) ReceivedNews(at Moment, m *raftdef.Message) {
 	if !c.checks(refinement) {
 		return
 	}
@@ -218,7 +220,7 @@ func (c *Checker) ReceivedNews(at Moment, m *raft.Message) {
 	a := &n.arrived
 	a.event, a.kind, a.from, a.term = at.Event, m.Kind, m.From, m.Term
 	switch m.Kind {
-	case raft.MsgAppendEntries:
+	case raftdef.MsgAppendEntries:
 		p := &m.Append
 		a.index, a.logTerm, a.commit, a.entries = p.PrevIndex, p.PrevTerm, p.Commit, p.Entries
 		if m.Term > n.toldCommit.term {
@@ -226,33 +228,33 @@ func (c *Checker) ReceivedNews(at Moment, m *raft.Message) {
 		}
 		n.toldCommit.raise(m.Term, p.Commit)
 		if len(p.Entries) > 0 {
-			n.received.raise(m.Term, p.PrevIndex+raft.Index(len(p.Entries)))
+			n.received.raise(m.Term, p.PrevIndex+raftdef.Index(len(p.Entries)))
 		}
 		n.askToConfirm(at, m)
 		n.verify(a)
-	case raft.MsgAppendReply:
+	case raftdef.MsgAppendReply:
 		n.takeRound(m)
 		if m.AppendReply.Success {
 			n.takeMatch(m, m.AppendReply.Match)
 		}
-	case raft.MsgReadIndex:
+	case raftdef.MsgReadIndex:
 		c.note(n, at, m)
-	case raft.MsgReadIndexReply:
+	case raftdef.MsgReadIndexReply:
 		c.learn(n, m)
-	case raft.MsgRequestVote:
+	case raftdef.MsgRequestVote:
 		a.index, a.logTerm, a.transfer = m.RequestVote.LastIndex, m.RequestVote.LastTerm, m.RequestVote.Transfer
-	case raft.MsgVoteReply:
+	case raftdef.MsgVoteReply:
 		r, was := &m.VoteReply, &n.seen
 		same := r.LastIndex == 0 || r.LastIndex == was.last && r.LastTerm == n.termAt(was.last) // who asked may have had another log
-		if r.Granted && was.role == raft.Candidate && was.term == m.Term && (r.Candidate == n.incarnation || n.incarnation == 0) && same {
+		if r.Granted && was.role == raftdef.Candidate && was.term == m.Term && (r.Candidate == n.incarnation || n.incarnation == 0) && same {
 			if a := n.tally.of(m); a != nil {
 				a.vote = true
 			}
 		}
-	case raft.MsgInstallSnapshot:
+	case raftdef.MsgInstallSnapshot:
 		n.forgetOffers(n.seen.commit)
 		n.offer(m.Install.Index, m.Install.Term)
-	case raft.MsgInstallReply:
+	case raftdef.MsgInstallReply:
 		if m.InstallReply.Done {
 			n.takeMatch(m, m.InstallReply.Index)
 		}
@@ -261,8 +263,8 @@ func (c *Checker) ReceivedNews(at Moment, m *raft.Message) {
 
 // Knows reports whether a message carries no new information, like most idle heartbeats. If so, the caller can skip
 // [Checker.Received].
-func (c *Checker) Knows(m *raft.Message) bool {
-	if m.To >= raft.NodeID(len(c.nodes)) {
+func (c *Checker) Knows(m *raftdef.Message) bool {
+	if m.To >= raftdef.NodeID(len(c.nodes)) {
 		return false
 	}
 	n := &c.nodes[m.To]
@@ -270,13 +272,13 @@ func (c *Checker) Knows(m *raft.Message) bool {
 		return false
 	}
 	switch m.Kind {
-	case raft.MsgAppendEntries:
+	case raftdef.MsgAppendEntries:
 		p, v := &m.Append, &n.verified
 		return len(p.Entries) == 0 && p.PrevIndex <= v.index && v.term == m.Term && p.Commit <= n.seen.commit &&
 			(p.Round == 0 || p.Round <= n.confirming.round && m.Term == n.confirming.term)
-	case raft.MsgAppendReply:
+	case raftdef.MsgAppendReply:
 		t := &n.tally
-		if t.term != m.Term || m.From >= raft.NodeID(len(t.by)) {
+		if t.term != m.Term || m.From >= raftdef.NodeID(len(t.by)) {
 			return false
 		}
 		a := &t.by[m.From]
@@ -287,7 +289,7 @@ func (c *Checker) Knows(m *raft.Message) bool {
 
 // verify notes what a follower may acknowledge once it has taken a message's entries.
 func (n *node) verify(a *arrival) {
-	v, end := &n.verified, a.index+raft.Index(len(a.entries))
+	v, end := &n.verified, a.index+raftdef.Index(len(a.entries))
 	if a.term == v.term && end <= v.index || a.term < n.seen.term || !n.follows(a) {
 		return
 	}
@@ -298,7 +300,7 @@ func (n *node) verify(a *arrival) {
 }
 
 // verifiedIn is up to where a node's log is known to be that of a term's leader.
-func (h *heard) verifiedIn(term raft.Term) raft.Index {
+func (h *heard) verifiedIn(term raftdef.Term) raftdef.Index {
 	if h.verified.term != term {
 		return 0
 	}
@@ -306,8 +308,8 @@ func (h *heard) verifiedIn(term raft.Term) raft.Index {
 }
 
 // takeMatch notes that a follower has the log of its leader up to an index.
-func (n *node) takeMatch(m *raft.Message, i raft.Index) {
-	if n.seen.role != raft.Leader || n.seen.term != m.Term {
+func (n *node) takeMatch(m *raftdef.Message, i raftdef.Index) {
+	if n.seen.role != raftdef.Leader || n.seen.term != m.Term {
 		return
 	}
 	if a := n.tally.of(m); a != nil && i > a.match {
@@ -317,19 +319,19 @@ func (n *node) takeMatch(m *raft.Message, i raft.Index) {
 
 // Sent records that a node sent a message. Call it before observing the node. It returns the first violation or nil,
 // and does not retain the message.
-func (c *Checker) Sent(at Moment, m *raft.Message) *Violation {
+func (c *Checker) Sent(at Moment, m *raftdef.Message) *Violation {
 	n := c.node(m.From)
-	if n != nil && m.Kind == raft.MsgAppendReply && m.AppendReply.Success {
+	if n != nil && m.Kind == raftdef.MsgAppendReply && m.AppendReply.Success {
 		n.replied.raise(m.Term, m.AppendReply.Match)
 	}
 	if c.first != nil || n == nil || !c.told {
 		return c.first
 	}
 	switch m.Kind {
-	case raft.MsgAppendEntries:
+	case raftdef.MsgAppendEntries:
 		n.round = max(n.round, m.Append.Round)
 		return c.report(at, c.sendsEntries(n, m))
-	case raft.MsgAppendReply:
+	case raftdef.MsgAppendReply:
 		if r := &m.AppendReply; r.Success && (r.Match > n.verified.index || m.Term != n.verified.term) && !n.mayAcknowledge(m.Term, r.Match) {
 			return c.report(at, violation(failure.AcksUnverified,
 				facts{Node: n.id, Peer: m.To, Term: m.Term, Index: r.Match, Last: n.verifiedIn(m.Term)}, n.id, m.To))
@@ -337,15 +339,15 @@ func (c *Checker) Sent(at Moment, m *raft.Message) *Violation {
 		if m.AppendReply.Round > 0 {
 			return c.report(at, c.confirmsLeader(n, m))
 		}
-	case raft.MsgInstallSnapshot:
+	case raftdef.MsgInstallSnapshot:
 		return c.report(at, c.sendsSnapshot(n, m))
-	case raft.MsgTimeoutNow:
+	case raftdef.MsgTimeoutNow:
 		n.claim(m.Term, 0)
-	case raft.MsgRequestVote:
+	case raftdef.MsgRequestVote:
 		return c.report(at, c.asksForVote(n, m, n.heard.in(at.Event)))
-	case raft.MsgReadIndex:
+	case raftdef.MsgReadIndex:
 		c.ask(n, at, m)
-	case raft.MsgReadIndexReply:
+	case raftdef.MsgReadIndexReply:
 		n.tell(at, m)
 	}
 	return nil
@@ -353,13 +355,13 @@ func (c *Checker) Sent(at Moment, m *raft.Message) *Violation {
 
 // mayAcknowledge says whether a node may tell a term's leader that it has its log up to an index, though the leader has not sent that: it is
 // committed, or stands in a snapshot that the node was sent. What leaves once the term is over was right in its time.
-func (n *node) mayAcknowledge(term raft.Term, i raft.Index) bool {
+func (n *node) mayAcknowledge(term raftdef.Term, i raftdef.Index) bool {
 	return i <= max(n.seen.base, n.seen.commit) || term < n.seen.term || slices.ContainsFunc(n.offers, func(o offer) bool { return o.index == i })
 }
 
 // claim notes what a message says of the node that the node has not shown yet: it has to by the end of the event.
-func (n *node) claim(term raft.Term, commit raft.Index) {
-	if n.seen.role != raft.Leader || n.seen.term != term {
+func (n *node) claim(term raftdef.Term, commit raftdef.Index) {
+	if n.seen.role != raftdef.Leader || n.seen.term != term {
 		n.claimed, n.owing = term, true
 	}
 	if commit > n.seen.commit {
@@ -368,7 +370,7 @@ func (n *node) claim(term raft.Term, commit raft.Index) {
 }
 
 // sendsEntries is about AppendEntries. What the log has not shown yet the node has just written itself.
-func (c *Checker) sendsEntries(n *node, m *raft.Message) *Violation {
+func (c *Checker) sendsEntries(n *node, m *raftdef.Message) *Violation {
 	p, log := &m.Append, &n.log
 	n.claim(m.Term, p.Commit)
 	if m.Term < n.seen.term {
@@ -394,7 +396,7 @@ func (c *Checker) sendsEntries(n *node, m *raft.Message) *Violation {
 }
 
 // sendsSnapshot is about InstallSnapshot.
-func (c *Checker) sendsSnapshot(n *node, m *raft.Message) *Violation {
+func (c *Checker) sendsSnapshot(n *node, m *raftdef.Message) *Violation {
 	p := &m.Install
 	n.claim(m.Term, p.Index)
 	if c.committed.has(p.Index) && c.committed.term(p.Index) != p.Term {
@@ -405,7 +407,7 @@ func (c *Checker) sendsSnapshot(n *node, m *raft.Message) *Violation {
 }
 
 // asksForVote is about RequestVote; a is what arrived in the event in which it leaves.
-func (c *Checker) asksForVote(n *node, m *raft.Message, a *arrival) *Violation {
+func (c *Checker) asksForVote(n *node, m *raftdef.Message, a *arrival) *Violation {
 	p, s := &m.RequestVote, n.stood
 	if m.Term < s.term {
 		return nil // it has waited for the disk

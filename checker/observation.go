@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Moment is an event number and its virtual time.
@@ -17,43 +17,43 @@ type Moment struct {
 
 // Observation is a node's state after an event. The checker does not retain any data that it references.
 type Observation struct {
-	Node raft.NodeID
+	Node raftdef.NodeID
 	// Boot counts the node's boots, starting at 1, so that restarts can be detected.
 	Boot uint32
 	// Incarnation is the node's incarnation, or 0 if it is not reported.
-	Incarnation raft.Incarnation
-	Role        raft.Role
-	Term        raft.Term
-	// Vote is the candidate the node voted for in Term, or raft.None.
-	Vote raft.NodeID
+	Incarnation raftdef.Incarnation
+	Role        raftdef.Role
+	Term        raftdef.Term
+	// Vote is the candidate the node voted for in Term, or raftdef.None.
+	Vote raftdef.NodeID
 
 	// Base and BaseTerm identify the last compacted entry, or are 0. A durable snapshot covers it.
-	Base     raft.Index
-	BaseTerm raft.Term
+	Base     raftdef.Index
+	BaseTerm raftdef.Term
 	// LastIndex is the index of the last entry of the node's log, Base when there is none.
-	LastIndex raft.Index
+	LastIndex raftdef.Index
 	// Changed is the lowest index written or truncated since the previous observation, or 0. Compaction does not count.
 	// After a boot, or after a snapshot replaced the log, it is Base+1.
-	Changed raft.Index
+	Changed raftdef.Index
 	// Suffix holds the entries from Changed to LastIndex; it is empty when Changed is 0 or beyond LastIndex.
-	Suffix []raft.Entry
+	Suffix []raftdef.Entry
 
 	// DurableIndex is the last index up to which the current log is durable. It may be below Base, since the snapshot
 	// covers those entries.
-	DurableIndex raft.Index
+	DurableIndex raftdef.Index
 	// DurableTerm and DurableVote are the hard state on its disk.
-	DurableTerm raft.Term
-	DurableVote raft.NodeID
+	DurableTerm raftdef.Term
+	DurableVote raftdef.NodeID
 
 	// Commit and Applied are the node's commit index and applied index.
-	Commit  raft.Index
-	Applied raft.Index
+	Commit  raftdef.Index
+	Applied raftdef.Index
 
 	// Configuration is the latest configuration in the log, committed or not, or the bootstrap configuration. It is
 	// empty for a node waiting to join, nil if not reported, and must not be modified later. ConfigurationIndex is the
 	// index of its entry or snapshot, or 0 for the bootstrap configuration.
-	Configuration      *raft.Configuration
-	ConfigurationIndex raft.Index
+	Configuration      *raftdef.Configuration
+	ConfigurationIndex raftdef.Index
 	// InForceWhenApplied declares that membership changes take effect when applied rather than when appended, as in
 	// go.etcd.io/raft. Configuration is then the latest applied one, and the checker does not decode configuration
 	// entries.
@@ -77,13 +77,13 @@ const (
 // Promise is a vote or acknowledgement whose state must be durable before it is sent.
 type Promise struct {
 	Kind PromiseKind
-	Node raft.NodeID
-	To   raft.NodeID
-	Term raft.Term
+	Node raftdef.NodeID
+	To   raftdef.NodeID
+	Term raftdef.Term
 	// Incarnation is the sender's incarnation, or 0 if it is not reported.
-	Incarnation raft.Incarnation
+	Incarnation raftdef.Incarnation
 	// Index is the acknowledged index of an EntryPromise.
-	Index raft.Index
+	Index raftdef.Index
 }
 
 // Violation is a property that did not hold.
@@ -97,7 +97,7 @@ type Violation struct {
 	// Detail is a one-line description, such as "n2 and n4 both lead term 7".
 	Detail string
 	// Nodes lists the nodes involved.
-	Nodes []raft.NodeID
+	Nodes []raftdef.NodeID
 	Moment
 }
 

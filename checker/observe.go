@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // step is one observation that showed something new, beside what was known before it.
@@ -20,21 +20,21 @@ type step struct {
 	// boot says that this is the first sight of the node since it booted.
 	boot bool
 	// wasIncarnation is, after a boot, which node of its name there was before, 0 when there was none.
-	wasIncarnation raft.Incarnation
+	wasIncarnation raftdef.Incarnation
 	// elected says that the node was not seen to lead this term before.
 	elected bool
 
 	// fork is the lowest index at which the node held an entry that it no longer holds, lost that entry; 0
 	// when the log only grew.
-	fork raft.Index
+	fork raftdef.Index
 	lost link
 	// lastTerm is the term of the last entry when the log changed, otherwise 0.
-	lastTerm raft.Term
+	lastTerm raftdef.Term
 	// unordered is the lowest index of an entry whose term is below that of the one before, 0 when there is
 	// none.
-	unordered raft.Index
+	unordered raftdef.Index
 	// mismatch is the lowest index at which log-matching does not hold, 0 when there is none.
-	mismatch raft.Index
+	mismatch raftdef.Index
 
 	// old is the log before when another has taken its place, otherwise nil.
 	old *chain
@@ -44,22 +44,22 @@ type step struct {
 	rolledBack   bool
 	changes      int
 	unreadable   error
-	unreadableAt raft.Index
+	unreadableAt raftdef.Index
 	// applied says that the node has applied another configuration than before, and otherwise is what others have applied at that index, if
 	// that is another: of a node that goes by configurations once it has applied them.
 	applied   bool
-	otherwise *raft.Configuration
+	otherwise *raftdef.Configuration
 
 	// known is the last committed index before this observation.
-	known raft.Index
+	known raftdef.Index
 	// claim is the node's commit index when it lies beyond known and is new, otherwise 0.
-	claim raft.Index
+	claim raftdef.Index
 }
 
 // Observe checks a node's state after an event, and returns the first violation or nil. Call it after every event that
 // changed the node, including the last before a crash, and whenever [Checker.Owes] returns true. It does not retain o.
 func (c *Checker) Observe(at Moment, o *Observation) *Violation {
-	if o.Node-1 >= raft.NodeID(len(c.nodes)-1) && c.node(o.Node) == nil {
+	if o.Node-1 >= raftdef.NodeID(len(c.nodes)-1) && c.node(o.Node) == nil {
 		return c.report(at, violation(failure.UnknownNode, facts{Node: o.Node, Limit: mostNodes}))
 	}
 	n := &c.nodes[o.Node]
@@ -85,7 +85,7 @@ func (c *Checker) Observe(at Moment, o *Observation) *Violation {
 // ObserveProgress is a faster [Checker.Observe]. The caller guarantees that only LastIndex, Changed, Suffix,
 // DurableIndex, Commit and Applied differ from the previous observation of the same boot.
 func (c *Checker) ObserveProgress(at Moment, o *Observation) *Violation {
-	if o.Node < raft.NodeID(len(c.nodes)) && c.first == nil && !c.thorough {
+	if o.Node < raftdef.NodeID(len(c.nodes)) && c.first == nil && !c.thorough {
 		if n := &c.nodes[o.Node]; n.seen.boot == o.Boot && n.grows(o) {
 			return c.report(at, c.observeUsual(at, n, o))
 		}
@@ -107,7 +107,7 @@ func (c *Checker) observe(at Moment, n *node, o *Observation) *Violation {
 	if s.boot && o.Incarnation != 0 {
 		s.wasIncarnation, n.incarnation = n.incarnation, o.Incarnation
 	}
-	s.elected = o.Role == raft.Leader && (s.was.role != raft.Leader || s.was.term != o.Term)
+	s.elected = o.Role == raftdef.Leader && (s.was.role != raftdef.Leader || s.was.term != o.Term)
 
 	c.takeLog(s)
 	c.takeCommit(s)
@@ -116,7 +116,7 @@ func (c *Checker) observe(at Moment, n *node, o *Observation) *Violation {
 	}
 	v := c.judge(s)
 
-	if s.was.leads() && !s.boot && (o.Role != raft.Leader || o.Term != s.was.term) {
+	if s.was.leads() && !s.boot && (o.Role != raftdef.Leader || o.Term != s.was.term) {
 		c.stepsDown(n, o.Commit)
 	}
 	compacted := o.Base > s.was.base
@@ -193,7 +193,7 @@ func (c *Checker) takeLog(s *step) {
 		if match && i > log.vague && !c.matching.add(i, last) && s.mismatch == 0 {
 			s.mismatch = i
 		}
-		if e.Kind == raft.EntryConfiguration && !s.renewed {
+		if e.Kind == raftdef.EntryConfiguration && !s.renewed {
 			s.takeConfiguration(e)
 		}
 		i++
@@ -206,7 +206,7 @@ func (c *Checker) takeLog(s *step) {
 	}
 	if s.renewed {
 		for k := range s.o.Suffix {
-			if e := &s.o.Suffix[k]; e.Kind == raft.EntryConfiguration {
+			if e := &s.o.Suffix[k]; e.Kind == raftdef.EntryConfiguration {
 				s.takeConfiguration(e)
 			}
 		}
@@ -227,7 +227,7 @@ func inconsistent(n *node, o *Observation) *Violation {
 	case boot && o.Changed != o.Base+1:
 		return violation(failure.PartialFirstReport,
 			facts{Node: n.id, Count: uint64(o.Boot), Index: o.Changed, OtherIndex: o.Base + 1})
-	case o.Role > raft.Leader:
+	case o.Role > raftdef.Leader:
 		return violation(failure.UnknownRole, facts{Node: n.id, Name: o.Role.String()})
 	case o.DurableIndex > o.LastIndex:
 		return violation(failure.DurableBeyondLog, facts{Node: n.id, Last: o.LastIndex, Index: o.DurableIndex})
@@ -251,12 +251,12 @@ func inconsistent(n *node, o *Observation) *Violation {
 	case !boot && (o.Changed != o.Base+1 || o.Base == n.seen.base) && n.termAt(o.Base) != o.BaseTerm:
 		return violation(failure.ChangeBeforeSuffix,
 			facts{Node: n.id, OtherIndex: o.Changed, Index: o.Base, EntryTerm: o.BaseTerm, OtherEntryTerm: n.termAt(o.Base)})
-	case raft.Index(len(o.Suffix)) != o.LastIndex-(o.Changed-1):
+	case raftdef.Index(len(o.Suffix)) != o.LastIndex-(o.Changed-1):
 		return violation(failure.WrongEntryCount,
 			facts{Node: n.id, Count: uint64(len(o.Suffix)), Index: o.Changed, Last: o.LastIndex})
 	}
 	for i := range o.Suffix {
-		if want := o.Changed + raft.Index(i); o.Suffix[i].Index != want {
+		if want := o.Changed + raftdef.Index(i); o.Suffix[i].Index != want {
 			return violation(failure.WrongEntryIndex, facts{Node: n.id, Index: o.Suffix[i].Index, OtherIndex: want})
 		}
 	}

@@ -7,8 +7,8 @@ import (
 
 	"raftsim/checker/spec"
 	"raftsim/internal/failure"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // reading is what refinement has to know of a node's reads, since it booted.
@@ -16,7 +16,7 @@ type reading struct {
 	// round is the last that it has begun as a leader: the highest in a message of its own.
 	round uint64
 	// first is the index of its first entry in the term it was last seen to be elected in.
-	first raft.Index
+	first raftdef.Index
 	// gets are those that clients have asked it for, by session; asked those it has asked another for; and noted those that others
 	// have asked it for while it led, by node.
 	gets, asked, noted inquiries
@@ -35,10 +35,10 @@ type inquiry struct {
 	event uint64
 	// round is the last that the node had begun by then.
 	round  uint64
-	commit raft.Index
+	commit raftdef.Index
 	// last is the end of its log, led the highest term that anybody had led.
-	last raft.Index
-	led  raft.Term
+	last raftdef.Index
+	led  raftdef.Term
 	// deposable says that no lease held then.
 	deposable bool
 	// told are the answers of who was asked, each with the last event in which it left: see [Checker.learn].
@@ -59,17 +59,17 @@ type readName struct{ of, id uint64 }
 // word is that what was asked for up to an event may be read at an index.
 type word struct {
 	event uint64
-	index raft.Index
+	index raftdef.Index
 }
 
 // served is a read that was answered, or one for which a leader told index to another node.
 type served struct {
 	inquiry
 	// term is the one that the node led before the event, 0 when it led none.
-	term raft.Term
+	term raftdef.Term
 	// to is that other node, None for a client.
-	to    raft.NodeID
-	index raft.Index
+	to    raftdef.NodeID
+	index raftdef.Index
 }
 
 // mostInquiries bounds what is remembered: what is older was lost on the way, and is not judged.
@@ -121,7 +121,7 @@ func (r *reading) forget() {
 }
 
 // AskedToRead records that a node is about to handle a read request. It may be called again for a retry.
-func (c *Checker) AskedToRead(at Moment, id raft.NodeID, session kv.SessionID, seq uint64) {
+func (c *Checker) AskedToRead(at Moment, id raftdef.NodeID, session kv.SessionID, seq uint64) {
 	if n := c.node(id); n != nil && c.checks(refinement) {
 		n.gets.add(c.inquire(n, at, readName{uint64(session), seq})) // what was known when it was asked for first it may still see
 	}
@@ -129,7 +129,7 @@ func (c *Checker) AskedToRead(at Moment, id raft.NodeID, session kv.SessionID, s
 
 // Answered records a successful response to a client. A read is checked at the node's next observation; see
 // [Checker.Owes]. Writes and unrecorded reads are ignored.
-func (c *Checker) Answered(id raft.NodeID, session kv.SessionID, seq uint64) {
+func (c *Checker) Answered(id raftdef.NodeID, session kv.SessionID, seq uint64) {
 	n := c.known(id)
 	if n == nil || len(n.gets.all) == 0 || !c.told || n.readsUntold {
 		return
@@ -153,13 +153,13 @@ func (n *node) serve(s served) {
 }
 
 // ask is about RequestReadIndex.
-func (c *Checker) ask(n *node, at Moment, m *raft.Message) {
+func (c *Checker) ask(n *node, at Moment, m *raftdef.Message) {
 	n.asked.add(c.inquire(n, at, readName{uint64(n.id), m.Read.ID}))
 }
 
 // learn is about HandleReadIndexResponse: whatever had been asked for when the question was sent may be read at the index. An answer that left
 // before that is to another question of the same name, such as one of the node's life before it crashed.
-func (c *Checker) learn(n *node, m *raft.Message) {
+func (c *Checker) learn(n *node, m *raftdef.Message) {
 	name := readName{uint64(n.id), m.Read.ID}
 	q := n.asked.of(name)
 	if q == nil || m.Read.Index == 0 {
@@ -200,7 +200,7 @@ func (n *node) mayRead(w word) {
 
 // stepsDown records the reads that a leader had confirmed, which it may still serve once it has applied their index.
 // commit is its commit index after the event, which the message that deposed it may have moved into a later term.
-func (c *Checker) stepsDown(n *node, commit raft.Index) {
+func (c *Checker) stepsDown(n *node, commit raftdef.Index) {
 	term := n.seen.term
 	if !spec.KnowsCommitted(n.log.term(n.seen.commit), term) && !spec.KnowsCommitted(n.log.term(commit), term) {
 		return
@@ -218,7 +218,7 @@ func (c *Checker) stepsDown(n *node, commit raft.Index) {
 }
 
 // readAt is the lowest index that a read asked for in an event may be made at by another's word, 0 when there is none.
-func (n *node) readAt(event uint64) raft.Index {
+func (n *node) readAt(event uint64) raftdef.Index {
 	k, _ := slices.BinarySearchFunc(n.told, event, func(w word, event uint64) int { return cmp.Compare(w.event, event) })
 	if k == len(n.told) {
 		return 0
@@ -227,14 +227,14 @@ func (n *node) readAt(event uint64) raft.Index {
 }
 
 // note is about HandleReadIndexRequest.
-func (c *Checker) note(n *node, at Moment, m *raft.Message) {
+func (c *Checker) note(n *node, at Moment, m *raftdef.Message) {
 	if n.seen.leads() {
 		n.noted.add(c.inquire(n, at, readName{uint64(m.From), m.Read.ID}))
 	}
 }
 
 // tell is about the answer to it. One to a question that is not known is passed over: nobody will make anything of it.
-func (n *node) tell(at Moment, m *raft.Message) {
+func (n *node) tell(at Moment, m *raftdef.Message) {
 	if q := n.noted.of(readName{uint64(m.To), m.Read.ID}); q != nil && m.Read.Index != 0 && !n.readsUntold {
 		q.told = slices.DeleteFunc(q.told, func(w word) bool { return w.index == m.Read.Index })
 		if len(q.told) == mostAnswers {
@@ -246,9 +246,9 @@ func (n *node) tell(at Moment, m *raft.Message) {
 }
 
 // takeRound is about HandleConfirmLeaderResponse. What nobody was asked for confirms nothing.
-func (n *node) takeRound(m *raft.Message) {
+func (n *node) takeRound(m *raftdef.Message) {
 	round := m.AppendReply.Round
-	if n.seen.role != raft.Leader || n.seen.term != m.Term || round > n.round {
+	if n.seen.role != raftdef.Leader || n.seen.term != m.Term || round > n.round {
 		return
 	}
 	if a := n.tally.of(m); a != nil && round > a.round {
@@ -269,7 +269,7 @@ func (c *Checker) servesReads(n *node) *Violation {
 
 // servesRead is about ServeRead, and all that has to come before it.
 func (c *Checker) servesRead(n *node, s *served) *Violation {
-	if s.to != raft.None {
+	if s.to != raftdef.None {
 		return c.readsAsLeader(n, s)
 	}
 	index := n.readAt(s.event)
@@ -308,9 +308,9 @@ func (c *Checker) readsAsLeader(n *node, s *served) *Violation {
 	// What it knows to be committed reaches up to its own first entry at least.
 	index := max(s.commit, n.first)
 	switch {
-	case s.to == raft.None && !spec.MayServe(n.seen.applied, index):
+	case s.to == raftdef.None && !spec.MayServe(n.seen.applied, index):
 		return n.misread(s, failure.LeaderReadBeforeApply, facts{Index: index, Applied: n.seen.applied})
-	case s.to != raft.None && (s.index < index || s.index > n.seen.commit):
+	case s.to != raftdef.None && (s.index < index || s.index > n.seen.commit):
 		return n.misread(s, failure.WrongReadIndex, facts{Index: index, Commit: n.seen.commit})
 	}
 	return nil
@@ -319,7 +319,7 @@ func (c *Checker) readsAsLeader(n *node, s *served) *Violation {
 // misread returns a violation by a node that serves a read, or gives another node a read index.
 func (n *node) misread(s *served, k *failure.Kind, f facts) *Violation {
 	f.Node, f.Term, f.Text = n.id, n.seen.term, "serves a read"
-	if s.to == raft.None {
+	if s.to == raftdef.None {
 		return violation(k, f)
 	}
 	f.Peer, f.OtherIndex, f.Text = s.to, s.index, fmt.Sprintf("tells %s to read at index %d", s.to, s.index)
@@ -334,9 +334,9 @@ func (c *Checker) throughLog(n *node, s *served) bool {
 
 // confirmed asks whether a majority has answered a round of a leader's that it began after a read was asked for, by a configuration
 // that was in force since.
-func (n *node) confirmed(term raft.Term, q *inquiry) (ok bool, short []raft.Member, who []raft.NodeID) {
+func (n *node) confirmed(term raftdef.Term, q *inquiry) (ok bool, short []raftdef.Member, who []raftdef.NodeID) {
 	for _, g := range from(n.configurations, q.last) {
-		ok, short, who = agree(g.config, func(m *raft.Member) bool {
+		ok, short, who = agree(g.config, func(m *raftdef.Member) bool {
 			return m.ID == n.id || spec.ConfirmsRead(n.tally.said(term, m).round, q.round+1)
 		})
 		if ok {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // isAsked has a client ask the node for a read, by request seq, in an event of its own.
@@ -19,25 +19,25 @@ func (n *fake) serves(seq uint64) func(*Observation) {
 }
 
 // round is a heartbeat of a leader whose log ends with its first entry, committed; answers is the answer to it.
-func (n *fake) round(term raft.Term, round uint64) *raft.Message {
+func (n *fake) round(term raftdef.Term, round uint64) *raftdef.Message {
 	m := n.tells(term, 1, 1, 1)
 	m.Append.Round = round
 	return m
 }
 
-func (n *fake) answers(term raft.Term, round uint64) *raft.Message {
-	m := n.message(raft.MsgAppendReply, term)
-	m.AppendReply = raft.AppendReply{Round: round} // a refusal is as good
+func (n *fake) answers(term raftdef.Term, round uint64) *raftdef.Message {
+	m := n.message(raftdef.MsgAppendReply, term)
+	m.AppendReply = raftdef.AppendReply{Round: round} // a refusal is as good
 	return m
 }
 
 // reading is a question where to read, when index is 0, or the answer.
-func (n *fake) reading(term raft.Term, id uint64, index raft.Index) *raft.Message {
-	m := n.message(raft.MsgReadIndex, term)
+func (n *fake) reading(term raftdef.Term, id uint64, index raftdef.Index) *raftdef.Message {
+	m := n.message(raftdef.MsgReadIndex, term)
 	if index != 0 {
-		m.Kind = raft.MsgReadIndexReply
+		m.Kind = raftdef.MsgReadIndexReply
 	}
-	m.Read = raft.ReadIndex{ID: id, Index: index}
+	m.Read = raftdef.ReadIndex{ID: id, Index: index}
 	return m
 }
 
@@ -67,13 +67,13 @@ func leadsNext(n []*fake) {
 	}
 	n[2].hearsOf(n[3].grants(2))
 	n[2].gets(n[4].grants(2), 2, func(o *Observation) {
-		o.Role = raft.Leader
+		o.Role = raftdef.Leader
 		n[2].puts(2, 2)
 	})
 }
 
 func TestRefinementOfReads(t *testing.T) {
-	stepDown := func(o *Observation) { o.Role, o.Term, o.Vote = raft.Follower, 2, raft.None }
+	stepDown := func(o *Observation) { o.Role, o.Term, o.Vote = raftdef.Follower, 2, raftdef.None }
 	scripts{
 		{"a read that a majority has confirmed", func(n []*fake) {
 			applied(n)
@@ -164,7 +164,7 @@ func TestRefinementOfReads(t *testing.T) {
 			n[1].hearsOf(n[2].answers(1, 1))
 			n[1].gets(n[3].answers(1, 1), 0, func(o *Observation) {
 				n[1].serves(1)(o)
-				o.Role = raft.Follower
+				o.Role = raftdef.Follower
 			})
 		}, ""},
 
@@ -204,7 +204,7 @@ func TestRefinementOfReads(t *testing.T) {
 			n[1].stands(2)
 			n[1].hearsOf(n[2].grants(2))
 			n[1].gets(n[3].grants(2), 2, func(o *Observation) {
-				o.Role = raft.Leader
+				o.Role = raftdef.Leader
 				n[1].puts(2, 2)
 			})
 			n[1].syncs()
@@ -352,7 +352,7 @@ func TestRefinementOfReads(t *testing.T) {
 		{"an index told by a follower", func(n []*fake) {
 			applied(n)
 			n[1].hearsOf(n[4].reading(1, 7, 0))
-			n[1].gets(n[2].message(raft.MsgReadIndexReply, 2), 0, enters(2))
+			n[1].gets(n[2].message(raftdef.MsgReadIndexReply, 2), 0, enters(2))
 			n[1].sends(n[4], n[1].reading(2, 7, 1))
 		}, "n1 tells n4 to read at index 1 in term 2 without a read index: HandleReadIndexResponse is not enabled"},
 	}.run(t, "refinement")
@@ -391,7 +391,7 @@ func TestReadsOfStrangers(t *testing.T) {
 	w.c.Answered(1<<40, 1, 1)
 	w.c.Answered(2, 1, 1)
 	w.c.Answered(1, 1, 2)
-	for id := range raft.NodeID(6) {
+	for id := range raftdef.NodeID(6) {
 		require.False(t, w.c.Owes(id))
 	}
 }
@@ -406,30 +406,32 @@ func TestWhatIsTold(t *testing.T) {
 	for _, e := range []uint64{10, 20, 30} {
 		n.asked.add(inquiry{readName: readName{4, e}, event: e})
 	}
-	hears := func(id uint64, i raft.Index) { c.learn(&n, &raft.Message{Read: raft.ReadIndex{ID: id, Index: i}}) }
-	at := func(events ...uint64) (indexes []raft.Index) {
+	hears := func(id uint64, i raftdef.Index) {
+		c.learn(&n, &raftdef.Message{Read: raftdef.ReadIndex{ID: id, Index: i}})
+	}
+	at := func(events ...uint64) (indexes []raftdef.Index) {
 		for _, e := range events {
 			indexes = append(indexes, n.readAt(e))
 		}
 		return indexes
 	}
-	require.Equal(t, []raft.Index{0, 0}, at(1, 10))
+	require.Equal(t, []raftdef.Index{0, 0}, at(1, 10))
 	hears(20, 7)
-	require.Equal(t, []raft.Index{7, 7, 0}, at(10, 20, 21))
+	require.Equal(t, []raftdef.Index{7, 7, 0}, at(10, 20, 21))
 	hears(10, 5)
 	hears(30, 9)
 	hears(99, 1) // nobody asked
 	hears(30, 0) // a refusal
-	require.Equal(t, []raft.Index{5, 5, 7, 7, 9, 9, 0}, at(1, 10, 11, 20, 21, 30, 31))
+	require.Equal(t, []raftdef.Index{5, 5, 7, 7, 9, 9, 0}, at(1, 10, 11, 20, 21, 30, 31))
 	hears(20, 4) // from another leader; whichever is right, it is the lower that need be applied
-	require.Equal(t, []raft.Index{4, 4, 4, 9}, at(1, 10, 20, 21))
+	require.Equal(t, []raftdef.Index{4, 4, 4, 9}, at(1, 10, 20, 21))
 	hears(10, 6)
-	require.Equal(t, []raft.Index{4, 4, 4, 9}, at(1, 10, 20, 21))
+	require.Equal(t, []raftdef.Index{4, 4, 4, 9}, at(1, 10, 20, 21))
 	hears(30, 2)
-	require.Equal(t, []raft.Index{2, 2, 0}, at(1, 30, 31))
+	require.Equal(t, []raftdef.Index{2, 2, 0}, at(1, 30, 31))
 	for id := range uint64(2 * mostInquiries) {
 		n.asked.add(inquiry{readName: readName{4, 100 + id}, event: 100 + id})
-		hears(100+id, raft.Index(100+id))
+		hears(100+id, raftdef.Index(100+id))
 		require.Less(t, len(n.told), mostInquiries)
 	}
 }

@@ -5,7 +5,7 @@ import (
 
 	"raftsim/checker/spec"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // refinement is: whatever a node does is a short sequence, possibly empty, of actions of the specification (package spec),
@@ -61,7 +61,7 @@ func (c *Checker) refinement(s *step) *Violation {
 	var v *Violation
 	if o.Term != was.term || o.Role != was.role || o.Vote != was.vote {
 		v = c.entersTerm(s, a)
-		if v == nil && o.Vote != raft.None && o.Vote != s.n.id && (o.Vote != was.vote || o.Term != was.term) {
+		if v == nil && o.Vote != raftdef.None && o.Vote != s.n.id && (o.Vote != was.vote || o.Term != was.term) {
 			v = c.grantsVote(s, a)
 		}
 		if v == nil && s.elected {
@@ -84,7 +84,7 @@ func (s *step) unexplained() bool { return s.event != 0 && s.n.unexplained == s.
 func (c *Checker) restarts(s *step) *Violation {
 	n, o := s.n, s.o
 	switch {
-	case o.Role != raft.Follower:
+	case o.Role != raftdef.Follower:
 		return s.violated(failure.RestartsInRole, facts{Name: o.Role.String()})
 	case n.boots > 0 && !n.wiped && o.Term > s.was.term:
 		return s.violated(failure.RestartsInLaterTerm, facts{OtherTerm: s.was.term})
@@ -108,10 +108,10 @@ func (c *Checker) entersTerm(s *step, a *arrival) *Violation {
 			facts{Duration: s.promised(), Request: n.keeping.round, Other: n.keeping.to})
 	case !stands && o.Term > was.term && a.term != o.Term:
 		return s.violated(failure.TermWithoutMessage, facts{OtherTerm: was.term})
-	case !stands && o.Role == raft.Candidate && (was.role != raft.Candidate || was.term != o.Term),
+	case !stands && o.Role == raftdef.Candidate && (was.role != raftdef.Candidate || was.term != o.Term),
 		!stands && o.Vote == n.id && was.vote != n.id:
 		return s.violated(failure.CampaignInSameTerm, facts{})
-	case o.Term == was.term && o.Vote == raft.None && was.vote != raft.None:
+	case o.Term == was.term && o.Vote == raftdef.None && was.vote != raftdef.None:
 		return s.violated(failure.VoteWithdrawn, facts{Peer: was.vote})
 	}
 	return nil
@@ -120,16 +120,16 @@ func (c *Checker) entersTerm(s *step, a *arrival) *Violation {
 // grantsVote is about HandleRequestVoteRequest.
 func (c *Checker) grantsVote(s *step, a *arrival) *Violation {
 	n, o := s.n, s.o
-	vote := raft.None
+	vote := raftdef.None
 	if o.Term == s.was.term {
 		vote = s.was.vote
 	}
 	switch {
-	case a.kind != raft.MsgRequestVote || a.from != o.Vote:
+	case a.kind != raftdef.MsgRequestVote || a.from != o.Vote:
 		return s.violated(failure.VoteUnrequested, facts{Peer: o.Vote})
-	case !spec.MayVote(a.term, o.Term, vote, raft.None, o.Vote):
+	case !spec.MayVote(a.term, o.Term, vote, raftdef.None, o.Vote):
 		kind := failure.SecondVote
-		if vote == raft.None {
+		if vote == raftdef.None {
 			kind = failure.VoteForOldRequest
 		}
 		return s.violated(kind, facts{Peer: o.Vote, OtherTerm: a.term, Other: vote})
@@ -146,10 +146,10 @@ func (c *Checker) grantsVote(s *step, a *arrival) *Violation {
 // becomesLeader is about BecomeLeader.
 func (c *Checker) becomesLeader(s *step) *Violation {
 	n, o, was := s.n, s.o, s.was
-	if was.role != raft.Candidate && o.Term == was.term || o.Vote != n.id {
+	if was.role != raftdef.Candidate && o.Term == was.term || o.Vote != n.id {
 		return s.violated(failure.LeadsWithoutCampaign, facts{Name: was.role.String()})
 	}
-	ok, short, who := agree(s.configuration(), func(m *raft.Member) bool {
+	ok, short, who := agree(s.configuration(), func(m *raftdef.Member) bool {
 		if m.ID == n.id {
 			return o.DurableTerm == o.Term && o.DurableVote == n.id
 		}
@@ -167,11 +167,11 @@ func (c *Checker) changesLog(s *step, a *arrival) *Violation {
 	n, o := s.n, s.o
 	switch {
 	case s.renewed:
-		if !n.offered(o.Base, o.BaseTerm) || o.Role == raft.Leader || o.LastIndex != o.Base && !c.wroteOn(s) {
+		if !n.offered(o.Base, o.BaseTerm) || o.Role == raftdef.Leader || o.LastIndex != o.Base && !c.wroteOn(s) {
 			return s.violated(failure.InstallsUnsent, facts{Index: o.Base})
 		}
 		return nil
-	case o.Role == raft.Leader:
+	case o.Role == raftdef.Leader:
 		return c.appendsOwn(s)
 	case s.fork == 0 && o.LastIndex == s.was.last:
 		return nil // what was written is what was there
@@ -216,9 +216,9 @@ func (c *Checker) takesEntries(s *step, a *arrival) *Violation {
 	if s.fork != 0 {
 		first = s.fork
 	}
-	end := a.index + raft.Index(len(a.entries))
+	end := a.index + raftdef.Index(len(a.entries))
 	switch {
-	case a.kind != raft.MsgAppendEntries:
+	case a.kind != raftdef.MsgAppendEntries:
 		return s.violated(failure.LogChangesUnprompted, facts{Index: first})
 	case a.term != o.Term:
 		return s.violated(failure.AcceptsOtherTerm, facts{Index: first, Peer: a.from, OtherTerm: a.term})
@@ -241,11 +241,11 @@ func (c *Checker) takesEntries(s *step, a *arrival) *Violation {
 }
 
 // lastTerm is the term of the last entry of a node's log.
-func (n *node) lastTerm() raft.Term { return n.log.term(n.log.last()) }
+func (n *node) lastTerm() raftdef.Term { return n.log.term(n.log.last()) }
 
 // hasLeadersLog reports whether the log ends with an entry of a term. Only that term's leader creates such entries, so
 // by Log Matching the whole log is a prefix of the leader's, whatever a message has verified.
-func (n *node) hasLeadersLog(term raft.Term) bool { return n.lastTerm() == term }
+func (n *node) hasLeadersLog(term raftdef.Term) bool { return n.lastTerm() == term }
 
 // follows says whether what comes before a message's entries is in the log as the message says, or known to be.
 func (n *node) follows(a *arrival) bool {
@@ -258,10 +258,10 @@ func (c *Checker) advancesCommit(s *step, a *arrival) *Violation {
 	if len(n.offers) > 0 && n.offered(o.Commit, n.log.term(o.Commit)) {
 		return nil // it may lead by the time its disk has the snapshot
 	}
-	if o.Role == raft.Leader || was.leads() && was.term == o.Term { // who is no voter any more leads no longer
+	if o.Role == raftdef.Leader || was.leads() && was.term == o.Term { // who is no voter any more leads no longer
 		return c.commitsByCounting(s)
 	}
-	sent := a.index + raft.Index(len(a.entries))
+	sent := a.index + raftdef.Index(len(a.entries))
 	end := max(sent, o.Base, n.verifiedIn(o.Term))
 	if n.acked.term == o.Term {
 		end = max(end, n.acked.index) // over a restart, too
@@ -274,7 +274,7 @@ func (c *Checker) advancesCommit(s *step, a *arrival) *Violation {
 		return nil // an earlier leader announced it while the snapshot was being written
 	case s.renewed && o.Commit <= n.toldCommit.index && (n.toldCommit.term < o.Term || n.toldCommit.term == o.Term && o.Commit <= end):
 		return nil // it was told while the snapshot was written, maybe in an earlier term
-	case a.kind != raft.MsgAppendEntries || a.term != o.Term:
+	case a.kind != raftdef.MsgAppendEntries || a.term != o.Term:
 		return s.violated(failure.CommitsUnprompted, facts{Index: o.Commit})
 	case o.Commit > a.commit:
 		return s.violated(failure.CommitsBeyondLeader, facts{Index: o.Commit, Commit: a.commit})
@@ -294,7 +294,7 @@ func (c *Checker) commitsByCounting(s *step) *Violation {
 	if s.countedPlainly() {
 		return nil
 	}
-	has := func(m *raft.Member) bool {
+	has := func(m *raftdef.Member) bool {
 		if m.ID == n.id {
 			return durable(o) >= o.Commit
 		}
@@ -332,20 +332,20 @@ func (s *step) countedPlainly() bool {
 }
 
 // entry is one of those that the observation hands over.
-func (s *step) entry(i raft.Index) *raft.Entry { return &s.o.Suffix[i-s.o.Changed] }
+func (s *step) entry(i raftdef.Index) *raftdef.Entry { return &s.o.Suffix[i-s.o.Changed] }
 
 // configuration is the one that was in force on the node before the event.
-func (s *step) configuration() *raft.Configuration {
+func (s *step) configuration() *raftdef.Configuration {
 	return s.before()[0].config
 }
 
 // agree asks for what the specification calls a majority, of both lists of a joint configuration. It returns the list that is
 // short of one, and who has.
-func agree(g *raft.Configuration, has func(m *raft.Member) bool) (ok bool, short []raft.Member, who []raft.NodeID) {
+func agree(g *raftdef.Configuration, has func(m *raftdef.Member) bool) (ok bool, short []raftdef.Member, who []raftdef.NodeID) {
 	if g == nil {
 		return true, nil, nil
 	}
-	for l, list := range [...][]raft.Member{g.Voters, g.Outgoing} {
+	for l, list := range [...][]raftdef.Member{g.Voters, g.Outgoing} {
 		if l == 1 && len(list) == 0 {
 			break
 		}
@@ -370,7 +370,7 @@ func agree(g *raft.Configuration, has func(m *raft.Member) bool) (ok bool, short
 
 // mayStand says whether a node was a voter by the configuration that it knows to be committed, or is by one after it: who is to
 // leave may be needed until that is committed (Raft dissertation §4.2.2). One that was forgotten is taken to have it.
-func (s *step) mayStand(id raft.NodeID) bool {
+func (s *step) mayStand(id raftdef.NodeID) bool {
 	for _, c := range from(s.n.configurations, min(s.was.commit, s.was.last)) {
 		if c.config == nil || c.config.Voter(id) {
 			return true

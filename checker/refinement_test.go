@@ -5,11 +5,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // gets has a message arrive at the node, which does something about it: changed is the lowest index touched, 0 for none.
-func (n *fake) gets(m *raft.Message, changed raft.Index, do func(o *Observation)) {
+func (n *fake) gets(m *raftdef.Message, changed raftdef.Index, do func(o *Observation)) {
 	n.of.event++
 	m.To = n.o.Node
 	n.of.c.Received(n.of.moment(), m)
@@ -18,71 +18,71 @@ func (n *fake) gets(m *raft.Message, changed raft.Index, do func(o *Observation)
 }
 
 // hearsOf has a message arrive that changes nothing.
-func (n *fake) hearsOf(m *raft.Message) { n.gets(m, 0, func(*Observation) {}) }
+func (n *fake) hearsOf(m *raftdef.Message) { n.gets(m, 0, func(*Observation) {}) }
 
 // sends has the node send a message in an event of its own.
-func (n *fake) sends(to *fake, m *raft.Message) {
+func (n *fake) sends(to *fake, m *raftdef.Message) {
 	n.happens(0, func(o *Observation) {
 		m.To = to.o.Node
 		n.of.c.Sent(n.of.moment(), m)
 	})
 }
 
-func (n *fake) message(kind raft.MessageKind, term raft.Term) *raft.Message {
-	return &raft.Message{Kind: kind, From: n.o.Node, Term: term, Incarnation: raft.FirstIncarnation}
+func (n *fake) message(kind raftdef.MessageKind, term raftdef.Term) *raftdef.Message {
+	return &raftdef.Message{Kind: kind, From: n.o.Node, Term: term, Incarnation: raftdef.FirstIncarnation}
 }
 
 // asks is a request for a vote, with a log that ends in that entry.
-func (n *fake) asks(term raft.Term, index raft.Index, logTerm raft.Term) *raft.Message {
-	m := n.message(raft.MsgRequestVote, term)
-	m.RequestVote = raft.RequestVote{LastIndex: index, LastTerm: logTerm}
+func (n *fake) asks(term raftdef.Term, index raftdef.Index, logTerm raftdef.Term) *raftdef.Message {
+	m := n.message(raftdef.MsgRequestVote, term)
+	m.RequestVote = raftdef.RequestVote{LastIndex: index, LastTerm: logTerm}
 	return m
 }
 
-func (n *fake) grants(term raft.Term) *raft.Message {
-	m := n.message(raft.MsgVoteReply, term)
-	m.VoteReply = raft.VoteReply{Granted: true, Candidate: raft.FirstIncarnation}
+func (n *fake) grants(term raftdef.Term) *raftdef.Message {
+	m := n.message(raftdef.MsgVoteReply, term)
+	m.VoteReply = raftdef.VoteReply{Granted: true, Candidate: raftdef.FirstIncarnation}
 	return m
 }
 
 // tells is what a leader sends: entries of these terms after the one of prev.
-func (n *fake) tells(term raft.Term, prev raft.Index, prevTerm raft.Term, commit raft.Index, terms ...raft.Term) *raft.Message {
-	m := n.message(raft.MsgAppendEntries, term)
-	m.Append = raft.AppendEntries{PrevIndex: prev, PrevTerm: prevTerm, Commit: commit, Entries: entries(prev+1, terms...)}
+func (n *fake) tells(term raftdef.Term, prev raftdef.Index, prevTerm raftdef.Term, commit raftdef.Index, terms ...raftdef.Term) *raftdef.Message {
+	m := n.message(raftdef.MsgAppendEntries, term)
+	m.Append = raftdef.AppendEntries{PrevIndex: prev, PrevTerm: prevTerm, Commit: commit, Entries: entries(prev+1, terms...)}
 	return m
 }
 
-func (n *fake) has(term raft.Term, match raft.Index) *raft.Message {
-	m := n.message(raft.MsgAppendReply, term)
-	m.AppendReply = raft.AppendReply{Success: true, Match: match}
+func (n *fake) has(term raftdef.Term, match raftdef.Index) *raftdef.Message {
+	m := n.message(raftdef.MsgAppendReply, term)
+	m.AppendReply = raftdef.AppendReply{Success: true, Match: match}
 	return m
 }
 
-func (n *fake) snapshot(term raft.Term, index raft.Index, logTerm raft.Term) *raft.Message {
-	m := n.message(raft.MsgInstallSnapshot, term)
-	m.Install = raft.InstallSnapshot{Index: index, Term: logTerm}
+func (n *fake) snapshot(term raftdef.Term, index raftdef.Index, logTerm raftdef.Term) *raftdef.Message {
+	m := n.message(raftdef.MsgInstallSnapshot, term)
+	m.Install = raftdef.InstallSnapshot{Index: index, Term: logTerm}
 	return m
 }
 
 // stands has the node stand for election, its vote for itself on disk.
-func (n *fake) stands(term raft.Term) {
+func (n *fake) stands(term raftdef.Term) {
 	n.happens(0, func(o *Observation) {
-		o.Role, o.Term, o.Vote, o.DurableTerm, o.DurableVote = raft.Candidate, term, o.Node, term, o.Node
+		o.Role, o.Term, o.Vote, o.DurableTerm, o.DurableVote = raftdef.Candidate, term, o.Node, term, o.Node
 	})
 }
 
 // wordComes has a message arrive that says nothing: from here on the checker goes by messages.
-func wordComes(n []*fake) { n[5].hearsOf(n[4].message(raft.MsgReadIndexReply, 0)) }
+func wordComes(n []*fake) { n[5].hearsOf(n[4].message(raftdef.MsgReadIndexReply, 0)) }
 
 // enters puts a node into a term, in memory only.
-func enters(term raft.Term) func(o *Observation) {
-	return func(o *Observation) { o.Role, o.Term, o.Vote = raft.Follower, term, raft.None }
+func enters(term raftdef.Term) func(o *Observation) {
+	return func(o *Observation) { o.Role, o.Term, o.Vote = raftdef.Follower, term, raftdef.None }
 }
 
 // votesFor gives the vote within the event that is happening, on disk.
-func (n *fake) votesFor(to *fake, term raft.Term) func(o *Observation) {
+func (n *fake) votesFor(to *fake, term raftdef.Term) func(o *Observation) {
 	return func(o *Observation) {
-		o.Role, o.Term, o.Vote, o.DurableTerm, o.DurableVote = raft.Follower, term, to.o.Node, term, to.o.Node
+		o.Role, o.Term, o.Vote, o.DurableTerm, o.DurableVote = raftdef.Follower, term, to.o.Node, term, to.o.Node
 		n.promises(VotePromise, to, term, 0)
 	}
 }
@@ -98,7 +98,7 @@ func votesOnce(n []*fake) {
 	}
 	n[1].hearsOf(n[2].grants(1))
 	n[1].gets(n[3].grants(1), 1, func(o *Observation) {
-		o.Role = raft.Leader
+		o.Role = raftdef.Leader
 		n[1].puts(1, 1)
 	})
 	n[1].syncs()
@@ -117,8 +117,8 @@ func commitsFirst(n []*fake) {
 
 func TestRefinement(t *testing.T) {
 	nothing := func(*Observation) {}
-	candidate := func(term raft.Term) func(o *Observation) {
-		return func(o *Observation) { o.Role, o.Term, o.Vote = raft.Candidate, term, o.Node }
+	candidate := func(term raftdef.Term) func(o *Observation) {
+		return func(o *Observation) { o.Role, o.Term, o.Vote = raftdef.Candidate, term, o.Node }
 	}
 	scripts{
 		{"an election, an entry, and a later leader that replaces another", func(n []*fake) {
@@ -134,7 +134,7 @@ func TestRefinement(t *testing.T) {
 			n[4].gets(n[2].asks(2, 1, 1), 0, n[4].votesFor(n[2], 2))
 			n[2].hearsOf(n[3].grants(2))
 			n[2].gets(n[4].grants(2), 2, func(o *Observation) {
-				o.Role = raft.Leader
+				o.Role = raftdef.Leader
 				n[2].puts(2, 2)
 			})
 			n[2].sends(n[1], n[2].tells(2, 1, 1, 1, 2))
@@ -161,7 +161,7 @@ func TestRefinement(t *testing.T) {
 			wordComes(n)
 			n[1].stands(1)
 			n[1].gets(n[2].tells(1, 0, 0, 0, 1), 1, func(o *Observation) {
-				o.Role = raft.Follower
+				o.Role = raftdef.Follower
 				n[1].puts(1, 1)
 			})
 			n[1].sends(n[3], n[1].asks(1, 0, 0))
@@ -237,7 +237,7 @@ func TestRefinement(t *testing.T) {
 		{"a leader by too few votes", func(n []*fake) {
 			n[1].stands(1)
 			n[1].hearsOf(n[2].grants(1))
-			n[1].gets(n[2].grants(1), 0, func(o *Observation) { o.Role = raft.Leader })
+			n[1].gets(n[2].grants(1), 0, func(o *Observation) { o.Role = raftdef.Leader })
 		}, "n1 becomes leader of term 1 with 2 votes of 5, from [n1 n2] of [n1 n2 n3 n4 n5]: BecomeLeader is not enabled"},
 		{"a leader by votes that were given and have not come", func(n []*fake) {
 			n[1].stands(1)
@@ -250,16 +250,16 @@ func TestRefinement(t *testing.T) {
 			n[1].stands(1)
 			n[1].stands(2)
 			n[1].hearsOf(n[2].grants(1))
-			n[1].gets(n[3].grants(2), 0, func(o *Observation) { o.Role = raft.Leader })
+			n[1].gets(n[3].grants(2), 0, func(o *Observation) { o.Role = raftdef.Leader })
 		}, "n1 becomes leader of term 2 with 2 votes of 5, from [n1 n3] of [n1 n2 n3 n4 n5]: BecomeLeader is not enabled"},
 		{"a leader whose own vote is not on its disk", func(n []*fake) {
 			n[1].happens(0, candidate(1))
 			n[1].hearsOf(n[2].grants(1))
-			n[1].gets(n[3].grants(1), 0, func(o *Observation) { o.Role = raft.Leader })
+			n[1].gets(n[3].grants(1), 0, func(o *Observation) { o.Role = raftdef.Leader })
 		}, "n1 becomes leader of term 1 with 2 votes of 5, from [n2 n3] of [n1 n2 n3 n4 n5]: BecomeLeader is not enabled"},
 		{"a leader that did not stand", func(n []*fake) {
 			n[1].follows(1)
-			n[1].gets(n[2].grants(1), 0, func(o *Observation) { o.Role = raft.Leader })
+			n[1].gets(n[2].grants(1), 0, func(o *Observation) { o.Role = raftdef.Leader })
 		}, "n1 becomes leader of term 1, in which it was follower: BecomeLeader is not enabled"},
 
 		{"a leader that appends for another", func(n []*fake) {
@@ -302,7 +302,7 @@ func TestRefinement(t *testing.T) {
 		{"an entry that was not in the message", func(n []*fake) {
 			n[2].follows(1)
 			n[2].gets(n[1].tells(1, 0, 0, 0, 1), 1, func(*Observation) {
-				n[2].log = []raft.Entry{{Index: 1, Term: 1, Kind: raft.EntryCommand, Data: []byte("made up")}}
+				n[2].log = []raftdef.Entry{{Index: 1, Term: 1, Kind: raftdef.EntryCommand, Data: []byte("made up")}}
 			})
 		}, "n2 takes an entry of term 1 at index 1, but received a different one of term 1: " +
 			"HandleAppendEntriesRequest is not enabled"},
@@ -428,7 +428,7 @@ func TestMessagesOfStrangersSayNothing(t *testing.T) {
 	w := newCluster(t, 5, "refinement")
 	n := w.nodes
 	n[1].stands(1)
-	for _, kind := range []*raft.Message{n[2].grants(1), n[2].has(1, 1), n[2].tells(1, 0, 0, 0, 1), n[2].snapshot(1, 1, 1), n[2].asks(1, 0, 0)} {
+	for _, kind := range []*raftdef.Message{n[2].grants(1), n[2].has(1, 1), n[2].tells(1, 0, 0, 0, 1), n[2].snapshot(1, 1, 1), n[2].asks(1, 0, 0)} {
 		kind.From = 1 << 40
 		n[1].hearsOf(kind)
 		kind.To = 1 << 40
@@ -447,7 +447,7 @@ func TestARequestForVotesThatWaitedForTheDisk(t *testing.T) {
 			n[1].stands(1)
 			n[2].leads(1)
 			n[2].stores(1, 1)
-			n[1].happens(0, func(o *Observation) { o.Role = raft.Follower })
+			n[1].happens(0, func(o *Observation) { o.Role = raftdef.Follower })
 			n[1].stores(1, 1)
 			wordComes(n)
 			n[1].sends(n[2], n[1].asks(1, 0, 0))
@@ -470,11 +470,11 @@ func TestWithoutMessagesNothingIsRefined(t *testing.T) {
 // Who was wiped is heard of again under its name, and what it had said before still counts with who heard it.
 func TestAnAnswerIsNotForgottenForThatOfAnotherOfItsName(t *testing.T) {
 	var heard tally
-	from := func(id raft.NodeID, which raft.Incarnation) *answer {
-		return heard.of(&raft.Message{From: id, Term: 4, Incarnation: which})
+	from := func(id raftdef.NodeID, which raftdef.Incarnation) *answer {
+		return heard.of(&raftdef.Message{From: id, Term: 4, Incarnation: which})
 	}
-	said := func(id raft.NodeID, which raft.Incarnation) answer {
-		return *heard.said(4, &raft.Member{ID: id, Incarnation: which})
+	said := func(id raftdef.NodeID, which raftdef.Incarnation) answer {
+		return *heard.said(4, &raftdef.Member{ID: id, Incarnation: which})
 	}
 	from(3, 1).match, from(2, 1).match = 13, 7
 	from(3, 99)
@@ -487,15 +487,15 @@ func TestAnAnswerIsNotForgottenForThatOfAnotherOfItsName(t *testing.T) {
 	require.Equal(t, answer{from: 3, incarnation: 1, vote: true, match: 13}, said(3, 1))
 	require.EqualValues(t, 7, said(2, 1).match)
 	require.Zero(t, said(2, 99).match)
-	heard.of(&raft.Message{From: 3, Term: 5, Incarnation: 99})
+	heard.of(&raftdef.Message{From: 3, Term: 5, Incarnation: 99})
 	require.Zero(t, said(3, 1), "that was another term")
-	require.Zero(t, *heard.said(5, &raft.Member{ID: 3, Incarnation: 1}))
+	require.Zero(t, *heard.said(5, &raftdef.Member{ID: 3, Incarnation: 1}))
 }
 
 // A follower whose disk is slow puts a snapshot in the place of its log long after it was sent it, and many others since.
 func TestASnapshotIsNotForgottenForThoseThatCameSince(t *testing.T) {
 	var h heard
-	for i := range raft.Index(1000) {
+	for i := range raftdef.Index(1000) {
 		h.offer(i+1, 3)
 	}
 	require.True(t, h.offered(1, 3))

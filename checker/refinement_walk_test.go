@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/checker/spec"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // walk is a cluster that takes steps of a relation, as it would show itself to a Checker.
@@ -132,16 +132,16 @@ func (w *walk) take(name string, next *spec.State, i, j spec.Node) *Violation {
 	at := Moment{Event: w.event}
 	switch name {
 	case "Restart":
-		w.c.Down(at, raft.NodeID(i))
+		w.c.Down(at, raftdef.NodeID(i))
 		return w.show(i, &was, true)
 	case "UpdateTerm":
-		w.c.Received(at, &raft.Message{Kind: raft.MsgReadIndexReply, From: raft.NodeID(i%3 + 1), To: raft.NodeID(i), Term: raft.Term(next.At(i).Term)})
+		w.c.Received(at, &raftdef.Message{Kind: raftdef.MsgReadIndexReply, From: raftdef.NodeID(i%3 + 1), To: raftdef.NodeID(i), Term: raftdef.Term(next.At(i).Term)})
 	case "ReadRequest":
-		w.c.AskedToRead(at, raft.NodeID(i), 1, uint64(next.At(i).Read.ID))
+		w.c.AskedToRead(at, raftdef.NodeID(i), 1, uint64(next.At(i).Read.ID))
 	case "ServeRead":
-		w.c.Answered(raft.NodeID(i), 1, uint64(was.At(i).Read.ID))
+		w.c.Answered(raftdef.NodeID(i), 1, uint64(was.At(i).Read.ID))
 	case "Apply":
-		w.c.Applied(at, raft.NodeID(i), &raft.Entry{Index: raft.Index(next.At(i).Applied)}, 0, 0, true)
+		w.c.Applied(at, raftdef.NodeID(i), &raftdef.Entry{Index: raftdef.Index(next.At(i).Applied)}, 0, 0, true)
 	case "HandleReadIndexRequest", "HandleReadIndexResponse", "HandleConfirmLeaderResponse",
 		"HandleRequestVoteRequest", "HandleRequestVoteResponse", "HandleAppendEntriesRequest", "HandleAppendEntriesResponse", "HandleInstallSnapshotRequest":
 		w.c.Received(at, message(w.handled(name, &was, next, i, j)))
@@ -159,7 +159,7 @@ func (w *walk) take(name string, next *spec.State, i, j spec.Node) *Violation {
 	if next.Messages > was.Messages {
 		m := message(fresh(&was, next))
 		if name == "HandleInstallSnapshotRequest" { // the specification has one answer for both
-			m.Kind, m.InstallReply = raft.MsgInstallReply, raft.InstallReply{Index: m.AppendReply.Match, Done: true}
+			m.Kind, m.InstallReply = raftdef.MsgInstallReply, raftdef.InstallReply{Index: m.AppendReply.Match, Done: true}
 		}
 		if v := w.c.Sent(at, m); v != nil {
 			return v
@@ -215,30 +215,30 @@ func (w *walk) handled(name string, was, next *spec.State, i, j spec.Node) spec.
 }
 
 // message is one of the specification's as one of the core's.
-func message(m spec.Message) *raft.Message {
-	out := &raft.Message{From: raft.NodeID(m.From), To: raft.NodeID(m.To), Term: raft.Term(m.Term), Incarnation: raft.FirstIncarnation}
-	index, term := raft.Index(m.Index), raft.Term(m.LogTerm)
+func message(m spec.Message) *raftdef.Message {
+	out := &raftdef.Message{From: raftdef.NodeID(m.From), To: raftdef.NodeID(m.To), Term: raftdef.Term(m.Term), Incarnation: raftdef.FirstIncarnation}
+	index, term := raftdef.Index(m.Index), raftdef.Term(m.LogTerm)
 	switch m.Kind {
 	case spec.RequestVoteRequest:
-		out.Kind, out.RequestVote = raft.MsgRequestVote, raft.RequestVote{LastIndex: index, LastTerm: term}
+		out.Kind, out.RequestVote = raftdef.MsgRequestVote, raftdef.RequestVote{LastIndex: index, LastTerm: term}
 	case spec.RequestVoteResponse:
-		out.Kind, out.VoteReply = raft.MsgVoteReply, raft.VoteReply{Granted: true, Candidate: raft.FirstIncarnation}
+		out.Kind, out.VoteReply = raftdef.MsgVoteReply, raftdef.VoteReply{Granted: true, Candidate: raftdef.FirstIncarnation}
 	case spec.AppendEntriesRequest:
-		out.Kind, out.Append = raft.MsgAppendEntries, raft.AppendEntries{PrevIndex: index, PrevTerm: term, Commit: raft.Index(m.Commit)}
+		out.Kind, out.Append = raftdef.MsgAppendEntries, raftdef.AppendEntries{PrevIndex: index, PrevTerm: term, Commit: raftdef.Index(m.Commit)}
 		if m.Entry.Term != 0 {
-			out.Append.Entries = []raft.Entry{{Index: index + 1, Term: raft.Term(m.Entry.Term), Kind: raft.EntryCommand}}
+			out.Append.Entries = []raftdef.Entry{{Index: index + 1, Term: raftdef.Term(m.Entry.Term), Kind: raftdef.EntryCommand}}
 		}
 	case spec.AppendEntriesResponse:
-		out.Kind, out.AppendReply = raft.MsgAppendReply, raft.AppendReply{Success: true, Match: index}
+		out.Kind, out.AppendReply = raftdef.MsgAppendReply, raftdef.AppendReply{Success: true, Match: index}
 	case spec.ReadIndexRequest, spec.ReadIndexResponse:
-		out.Kind, out.Read = raft.MsgReadIndex, raft.ReadIndex{ID: uint64(m.Read), Index: index}
+		out.Kind, out.Read = raftdef.MsgReadIndex, raftdef.ReadIndex{ID: uint64(m.Read), Index: index}
 		if m.Kind == spec.ReadIndexResponse {
-			out.Kind = raft.MsgReadIndexReply
+			out.Kind = raftdef.MsgReadIndexReply
 		}
 	case spec.ConfirmLeaderResponse:
-		out.Kind, out.AppendReply = raft.MsgAppendReply, raft.AppendReply{Round: round(m.Term, m.Round)}
+		out.Kind, out.AppendReply = raftdef.MsgAppendReply, raftdef.AppendReply{Round: round(m.Term, m.Round)}
 	case spec.InstallSnapshotRequest:
-		out.Kind, out.Install = raft.MsgInstallSnapshot, raft.InstallSnapshot{Index: index, Term: term}
+		out.Kind, out.Install = raftdef.MsgInstallSnapshot, raftdef.InstallSnapshot{Index: index, Term: term}
 	}
 	return out
 }
@@ -246,21 +246,21 @@ func message(m spec.Message) *raft.Message {
 // show has the Checker see a server; was is nil at first.
 func (w *walk) show(i spec.Node, was *spec.State, boot bool) *Violation {
 	v := w.s.At(i)
-	same := func(a, b *spec.Log) raft.Index {
+	same := func(a, b *spec.Log) raftdef.Index {
 		k := spec.Index(0)
 		for k < min(a.Len, b.Len) && a.At(k+1) == b.At(k+1) {
 			k++
 		}
-		return raft.Index(k)
+		return raftdef.Index(k)
 	}
 	o := Observation{
-		Node: raft.NodeID(i), Term: raft.Term(v.Term), Vote: raft.NodeID(v.Vote), Commit: raft.Index(v.Commit), Applied: raft.Index(v.Commit),
-		Base: raft.Index(v.Base), BaseTerm: raft.Term(v.Log.At(v.Base).Term), LastIndex: raft.Index(v.Log.Len),
-		DurableIndex: same(&v.Log, &v.Disk.Log), DurableTerm: raft.Term(v.Disk.Term), DurableVote: raft.NodeID(v.Disk.Vote),
-		Role: [...]raft.Role{raft.Follower, raft.Candidate, raft.Leader}[v.Role],
+		Node: raftdef.NodeID(i), Term: raftdef.Term(v.Term), Vote: raftdef.NodeID(v.Vote), Commit: raftdef.Index(v.Commit), Applied: raftdef.Index(v.Commit),
+		Base: raftdef.Index(v.Base), BaseTerm: raftdef.Term(v.Log.At(v.Base).Term), LastIndex: raftdef.Index(v.Log.Len),
+		DurableIndex: same(&v.Log, &v.Disk.Log), DurableTerm: raftdef.Term(v.Disk.Term), DurableVote: raftdef.NodeID(v.Disk.Vote),
+		Role: [...]raftdef.Role{raftdef.Follower, raftdef.Candidate, raftdef.Leader}[v.Role],
 	}
 	if w.b.Reads > 0 {
-		o.Applied = raft.Index(max(v.Applied, v.Base))
+		o.Applied = raftdef.Index(max(v.Applied, v.Base))
 	}
 	if boot {
 		w.boots[i]++
@@ -273,7 +273,7 @@ func (w *walk) show(i spec.Node, was *spec.State, boot bool) *Violation {
 	}
 	o.Boot = w.boots[i]
 	for k := o.Changed; o.Changed != 0 && k <= o.LastIndex; k++ {
-		o.Suffix = append(o.Suffix, raft.Entry{Index: k, Term: raft.Term(v.Log.At(spec.Index(k)).Term), Kind: raft.EntryCommand})
+		o.Suffix = append(o.Suffix, raftdef.Entry{Index: k, Term: raftdef.Term(v.Log.At(spec.Index(k)).Term), Kind: raftdef.EntryCommand})
 	}
 	return w.c.Observe(Moment{Event: w.event}, &o)
 }

@@ -3,7 +3,7 @@ package checker
 import (
 	"slices"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // pageSize is how many items series adds at a time; a power of two, so that finding one needs no division.
@@ -17,26 +17,26 @@ const dropAtOnce = 8
 type series[T any] struct {
 	pages []*[pageSize]T
 	// gone is how many pages there were before the first.
-	gone raft.Index
+	gone raftdef.Index
 	// base is the lowest index there is an item of, n what comes after the highest.
-	base, n raft.Index
+	base, n raftdef.Index
 	// free are pages that were dropped.
 	free []*[pageSize]T
 }
 
 // at returns the item at an index, base <= i < n. It stays where it is until it is cut off or dropped.
-func (s *series[T]) at(i raft.Index) *T { return &s.pages[i/pageSize-s.gone][i%pageSize] }
+func (s *series[T]) at(i raftdef.Index) *T { return &s.pages[i/pageSize-s.gone][i%pageSize] }
 
 // has says whether there is an item at an index.
-func (s *series[T]) has(i raft.Index) bool { return i >= s.base && i < s.n }
+func (s *series[T]) has(i raftdef.Index) bool { return i >= s.base && i < s.n }
 
 // last returns the highest index; there must be an item.
-func (s *series[T]) last() raft.Index { return s.n - 1 }
+func (s *series[T]) last() raftdef.Index { return s.n - 1 }
 
 // add adds a place at the end and returns it, to be filled: it may hold what was there before.
 func (s *series[T]) add() *T {
 	i := s.n
-	if i/pageSize-s.gone == raft.Index(len(s.pages)) {
+	if i/pageSize-s.gone == raftdef.Index(len(s.pages)) {
 		s.grow()
 	}
 	s.n = i + 1
@@ -54,10 +54,10 @@ func (s *series[T]) grow() {
 }
 
 // cut leaves the items below an index, which is above base.
-func (s *series[T]) cut(i raft.Index) { s.n = i }
+func (s *series[T]) cut(i raftdef.Index) { s.n = i }
 
 // drop forgets the items below an index that there is an item of, and says whether that gave back any memory.
-func (s *series[T]) drop(i raft.Index) bool {
+func (s *series[T]) drop(i raftdef.Index) bool {
 	s.base = max(s.base, i)
 	k := s.base/pageSize - s.gone
 	if k < dropAtOnce {
@@ -74,7 +74,7 @@ func (s *series[T]) drop(i raft.Index) bool {
 }
 
 // reset forgets everything; the next item is that of index i.
-func (s *series[T]) reset(i raft.Index) {
+func (s *series[T]) reset(i raftdef.Index) {
 	if k := min(len(s.pages), max(0, 2*dropAtOnce-len(s.free))); k > 0 {
 		s.free = append(s.free, s.pages[:k]...)
 	}

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"math/bits"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // link stands for one entry of a log and all that come before it: two logs whose links at an index are
@@ -14,7 +14,7 @@ import (
 // The hash is not meant to withstand someone who looks for collisions; it is the same on every machine and
 // in every run.
 type link struct {
-	term raft.Term
+	term raftdef.Term
 	hash uint64
 }
 
@@ -24,7 +24,7 @@ type chain struct {
 	series[link]
 	// vague, when not 0, is the highest index whose link has the term only: the log began at a base so far back that
 	// nothing is known of it any more. It is 0 or at least base.
-	vague raft.Index
+	vague raftdef.Index
 }
 
 func newChain() chain {
@@ -34,7 +34,7 @@ func newChain() chain {
 }
 
 // begin makes the chain one of no entries after a base.
-func (c *chain) begin(i raft.Index, l link, known bool) {
+func (c *chain) begin(i raftdef.Index, l link, known bool) {
 	c.reset(i)
 	*c.add() = l
 	c.vague = 0
@@ -44,13 +44,13 @@ func (c *chain) begin(i raft.Index, l link, known bool) {
 }
 
 // cut leaves the links below an index, which is above base.
-func (c *chain) cut(i raft.Index) {
+func (c *chain) cut(i raftdef.Index) {
 	c.series.cut(i)
 	c.vague = min(c.vague, i-1)
 }
 
 // term returns the term at an index, 0 where there is no link.
-func (c *chain) term(i raft.Index) raft.Term {
+func (c *chain) term(i raftdef.Index) raftdef.Term {
 	if !c.has(i) {
 		return 0
 	}
@@ -59,7 +59,7 @@ func (c *chain) term(i raft.Index) raft.Term {
 
 // next returns the link of the entry that follows l. The index is not hashed: it is the number of links
 // before.
-func (l link) next(e *raft.Entry) link {
+func (l link) next(e *raftdef.Entry) link {
 	const k0, k1, k2 = 0x9e3779b97f4a7c15, 0xbf58476d1ce4e5b9, 0x94d049bb133111eb
 	data := e.Data
 	// The constant in the first factor keeps it from being small, which would let the second through as it
@@ -93,7 +93,7 @@ func fold(a, b uint64) uint64 {
 
 // same says whether two logs that reach an index are equal up to there. What one of them has no link of any more was
 // committed, and looked at then.
-func same(a, b *chain, i raft.Index) bool {
+func same(a, b *chain, i raftdef.Index) bool {
 	if i < a.base || i < b.base {
 		return true
 	}
@@ -103,7 +103,7 @@ func same(a, b *chain, i raft.Index) bool {
 
 // differ returns the first index at which two logs differ, both of which hold index end. They do differ at
 // end; as equal links mean equal prefixes, halving finds the place.
-func differ(a, b *chain, end raft.Index) raft.Index {
+func differ(a, b *chain, end raftdef.Index) raftdef.Index {
 	alike := max(a.base, b.base, 1) - 1
 	for end-alike > 1 {
 		if mid := alike + (end-alike)/2; same(a, b, mid) {
@@ -117,13 +117,13 @@ func differ(a, b *chain, end raft.Index) raft.Index {
 
 // holds says whether a log has an entry at an index, and everything before it, as in another, which reaches that
 // index.
-func holds(log, other *chain, i raft.Index) bool {
+func holds(log, other *chain, i raftdef.Index) bool {
 	return i < log.n && same(log, other, i)
 }
 
 // missing returns the first index up to end at which a log does not have what another, which reaches end,
 // has.
-func missing(log, other *chain, end raft.Index) raft.Index {
+func missing(log, other *chain, end raftdef.Index) raftdef.Index {
 	if last := log.last(); last < end {
 		if same(log, other, last) {
 			return last + 1

@@ -2,7 +2,7 @@ package checker
 
 import (
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // stateMachineSafety is State Machine Safety: when a node has applied an entry at an index, no node ever
@@ -35,14 +35,14 @@ func (c *Checker) stateMachineSafety(s *step) *Violation {
 
 // sameApplied is the part about what state machines are handed; a is what the first of them was handed at
 // e's index.
-func (c *Checker) sameApplied(n *node, e *raft.Entry, entry link, a *application) *Violation {
+func (c *Checker) sameApplied(n *node, e *raftdef.Entry, entry link, a *application) *Violation {
 	switch {
 	case e.Index <= n.taken:
 		return violation(failure.AppliedOutOfOrder, facts{Node: n.id, Index: e.Index, Applied: n.taken})
 	case a.by != 0 && a.entry != entry:
 		return violation(failure.AppliedDifferent, facts{
-			Node: raft.NodeID(a.by), Peer: n.id, Index: e.Index, EntryTerm: a.entry.term, OtherEntryTerm: entry.term,
-		}, raft.NodeID(a.by), n.id)
+			Node: raftdef.NodeID(a.by), Peer: n.id, Index: e.Index, EntryTerm: a.entry.term, OtherEntryTerm: entry.term,
+		}, raftdef.NodeID(a.by), n.id)
 	}
 	return nil
 }

@@ -1,6 +1,6 @@
 package checker
 
-import "raftsim/raft"
+import "raftsim/raft/raftdef"
 
 // usual says whether an observation shows a node that is what it was but for entries at the end of its log, and for what of it is on
 // the disk, committed and applied: nearly all do. What did not change was judged when it did, so that such a step can break only what
@@ -30,13 +30,13 @@ func (n *node) grows(o *Observation) bool {
 		return o.LastIndex == s.last && len(o.Suffix) == 0
 	}
 	last := n.log.last()
-	if o.Changed != last+1 || o.LastIndex > farthestIndex || raft.Index(len(o.Suffix)) != o.LastIndex-last || n.log.vague == last && last != 0 {
+	if o.Changed != last+1 || o.LastIndex > farthestIndex || raftdef.Index(len(o.Suffix)) != o.LastIndex-last || n.log.vague == last && last != 0 {
 		return false
 	}
 	term := n.log.at(last).term
 	for k := range o.Suffix {
 		e := &o.Suffix[k]
-		if e.Index != o.Changed+raft.Index(k) || e.Term < term || e.Term > o.Term || e.Kind == raft.EntryConfiguration {
+		if e.Index != o.Changed+raftdef.Index(k) || e.Term < term || e.Term > o.Term || e.Kind == raftdef.EntryConfiguration {
 			return false
 		}
 		term = e.Term
@@ -114,7 +114,7 @@ func (c *Checker) judgeUsual(s *step) *Violation {
 	a := s.n.heard.in(s.event)
 	if len(s.o.Suffix) > 0 {
 		v := (*Violation)(nil)
-		if s.o.Role == raft.Leader {
+		if s.o.Role == raftdef.Leader {
 			v = c.appendsOwn(s)
 		} else {
 			v = c.takesEntries(s, a)

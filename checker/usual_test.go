@@ -7,27 +7,27 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // likely is something that a cluster does, right or wrong, without much of what does not matter here.
 type likely struct {
 	*rand.Rand
 	o   [4]Observation
-	log [4][]raft.Entry
+	log [4][]raftdef.Entry
 }
 
 func (w *likely) one(in int) bool { return w.IntN(in) == 0 }
 
 // step has a node change in one or a few ways, as a rule such that it is still right.
-func (w *likely) step(id raft.NodeID) {
+func (w *likely) step(id raftdef.NodeID) {
 	o := &w.o[id]
 	o.Changed, o.Suffix = 0, nil
 	if w.one(2) {
-		o.DurableIndex = min(o.LastIndex, o.DurableIndex+raft.Index(w.IntN(3)))
+		o.DurableIndex = min(o.LastIndex, o.DurableIndex+raftdef.Index(w.IntN(3)))
 	}
 	if w.one(2) {
-		o.Commit = min(o.LastIndex, o.Commit+raft.Index(w.IntN(3)))
+		o.Commit = min(o.LastIndex, o.Commit+raftdef.Index(w.IntN(3)))
 	}
 	if w.one(2) {
 		o.Applied = o.Commit
@@ -40,52 +40,52 @@ func (w *likely) step(id raft.NodeID) {
 	}
 	switch w.IntN(14) {
 	case 0:
-		o.Term += raft.Term(w.IntN(2))
+		o.Term += raftdef.Term(w.IntN(2))
 	case 1:
-		o.Role = raft.Role(w.IntN(4))
+		o.Role = raftdef.Role(w.IntN(4))
 	case 2:
-		o.Vote = raft.NodeID(w.IntN(4))
+		o.Vote = raftdef.NodeID(w.IntN(4))
 	case 3:
 		o.DurableTerm, o.DurableVote = o.Term, o.Vote
 	case 4:
-		w.write(id, 1+raft.Index(w.Uint64N(uint64(o.LastIndex)+1)))
+		w.write(id, 1+raftdef.Index(w.Uint64N(uint64(o.LastIndex)+1)))
 	case 5:
-		o.Commit, o.Applied = raft.Index(w.IntN(8)), raft.Index(w.IntN(8))
+		o.Commit, o.Applied = raftdef.Index(w.IntN(8)), raftdef.Index(w.IntN(8))
 	case 6:
-		o.DurableIndex = raft.Index(w.IntN(8))
+		o.DurableIndex = raftdef.Index(w.IntN(8))
 	case 7:
 		o.LastIndex++
 	case 8:
 		o.Boot++
 		o.Changed, o.Suffix = 1, w.log[id]
 	case 9:
-		o.Configuration, o.ConfigurationIndex = &raft.Configuration{}, raft.Index(w.IntN(3))
+		o.Configuration, o.ConfigurationIndex = &raftdef.Configuration{}, raftdef.Index(w.IntN(3))
 	case 10:
-		o.Changed = raft.Index(w.IntN(8))
+		o.Changed = raftdef.Index(w.IntN(8))
 	case 11:
 		o.Incarnation++
 	case 12:
-		o.Base, o.BaseTerm = raft.Index(w.IntN(4)), raft.Term(w.IntN(3))
+		o.Base, o.BaseTerm = raftdef.Index(w.IntN(4)), raftdef.Term(w.IntN(3))
 	case 13:
 		w.o[id] = Observation{Node: id}
 	}
 }
 
 // write puts a few entries at an index and after.
-func (w *likely) write(id raft.NodeID, i raft.Index) {
+func (w *likely) write(id raftdef.NodeID, i raftdef.Index) {
 	o := &w.o[id]
-	if i == 0 || i > raft.Index(len(w.log[id]))+1 {
+	if i == 0 || i > raftdef.Index(len(w.log[id]))+1 {
 		return
 	}
 	log := w.log[id][: i-1 : i-1]
 	for range w.IntN(3) {
-		e := raft.Entry{Index: raft.Index(len(log) + 1), Term: o.Term, Kind: raft.EntryCommand}
+		e := raftdef.Entry{Index: raftdef.Index(len(log) + 1), Term: o.Term, Kind: raftdef.EntryCommand}
 		e.Data = fmt.Appendf(nil, "entry %d of term %d", e.Index, e.Term)
 		switch {
 		case w.one(100):
-			e.Term = raft.Term(w.IntN(4))
+			e.Term = raftdef.Term(w.IntN(4))
 		case w.one(100):
-			e.Kind = raft.EntryConfiguration
+			e.Kind = raftdef.EntryConfiguration
 		case w.one(100):
 			e.Data = []byte("another")
 		case w.one(100):
@@ -94,7 +94,7 @@ func (w *likely) write(id raft.NodeID, i raft.Index) {
 		log = append(log, e)
 	}
 	w.log[id] = log
-	o.LastIndex, o.Changed, o.Suffix = raft.Index(len(log)), i, log[i-1:]
+	o.LastIndex, o.Changed, o.Suffix = raftdef.Index(len(log)), i, log[i-1:]
 	o.DurableIndex = min(o.DurableIndex, i-1)
 }
 
@@ -109,10 +109,10 @@ func TestUsualIsJudgedLikeAnyOther(t *testing.T) {
 		require.NoError(t, err)
 		thorough.thorough = true
 		quick.told, thorough.told = seed%2 == 0, seed%2 == 0
-		for id := raft.NodeID(1); id <= 3; id++ {
+		for id := raftdef.NodeID(1); id <= 3; id++ {
 			w.o[id] = Observation{Node: id, Boot: 1, Changed: 1, Term: 1, DurableTerm: 1}
 			if id == 1 {
-				w.o[id].Role, w.o[id].Vote, w.o[id].DurableVote = raft.Leader, 1, 1
+				w.o[id].Role, w.o[id].Vote, w.o[id].DurableVote = raftdef.Leader, 1, 1
 			}
 			quick.Observe(Moment{}, &w.o[id])
 			thorough.Observe(Moment{}, &w.o[id])
@@ -122,9 +122,9 @@ func TestUsualIsJudgedLikeAnyOther(t *testing.T) {
 			quick.first, thorough.first = nil, nil
 		}
 		for event := uint64(1); event < 60 && quick.first == nil; event++ {
-			id, at := raft.NodeID(1+w.IntN(3)), Moment{Event: event}
+			id, at := raftdef.NodeID(1+w.IntN(3)), Moment{Event: event}
 			if id != 1 && w.one(2) { // what the leader has it is sent
-				m := &raft.Message{Kind: raft.MsgAppendEntries, From: 1, To: id, Term: w.o[1].Term}
+				m := &raftdef.Message{Kind: raftdef.MsgAppendEntries, From: 1, To: id, Term: w.o[1].Term}
 				m.Append.PrevIndex = min(w.o[id].LastIndex, w.o[1].LastIndex)
 				m.Append.Entries, m.Append.Commit = w.log[1][m.Append.PrevIndex:], w.o[1].Commit
 				if p := m.Append.PrevIndex; p > 0 {
@@ -136,7 +136,7 @@ func TestUsualIsJudgedLikeAnyOther(t *testing.T) {
 				o.Changed, o.Suffix = 0, nil
 				if len(m.Append.Entries) > 0 {
 					w.log[id] = append(w.log[id][:m.Append.PrevIndex:m.Append.PrevIndex], m.Append.Entries...)
-					o.LastIndex, o.Changed, o.Suffix = raft.Index(len(w.log[id])), m.Append.PrevIndex+1, m.Append.Entries
+					o.LastIndex, o.Changed, o.Suffix = raftdef.Index(len(w.log[id])), m.Append.PrevIndex+1, m.Append.Entries
 				}
 				o.Commit = max(o.Commit, min(m.Append.Commit, o.LastIndex))
 			} else {

@@ -3,14 +3,10 @@ package raft
 import (
 	"errors"
 	"fmt"
-	"math"
 	"time"
 
 	"raftsim/raft/tracker"
 )
-
-// Never is the deadline of a timer that is not set.
-const Never time.Duration = math.MaxInt64
 
 // Config holds the parameters of a [Core].
 type Config struct {
@@ -97,16 +93,7 @@ func (cfg *Config) limits() error {
 	return nil
 }
 
-// Timeouts are the intervals of a node (Raft paper §5.2, §5.6). A working cluster has
-// message delay << Heartbeat < ElectionMin <= ElectionMax, but any positive values are safe.
-type Timeouts struct {
-	// ElectionMin and ElectionMax are the inclusive bounds of the randomized election timeout.
-	ElectionMin, ElectionMax time.Duration
-	// Heartbeat is the interval between a leader's heartbeats.
-	Heartbeat time.Duration
-}
-
-func (t *Timeouts) validate() error {
+func validateTimeouts(t *Timeouts) error {
 	switch {
 	case t.ElectionMin <= 0 || t.Heartbeat <= 0:
 		return fmt.Errorf("raft: timeouts must be positive, not election %v, heartbeat %v", t.ElectionMin, t.Heartbeat)
@@ -186,7 +173,7 @@ type Core struct {
 // New returns a follower initialized from the recovered state at time now. A node bootstrapped without a configuration
 // waits to be added to a cluster.
 func New(cfg Config, found Restored, now time.Duration) (*Core, error) {
-	if err := cfg.Timeouts.validate(); err != nil {
+	if err := validateTimeouts(&cfg.Timeouts); err != nil {
 		return nil, err
 	}
 	if cfg.Draw == nil {
@@ -205,7 +192,7 @@ func New(cfg Config, found Restored, now time.Duration) (*Core, error) {
 		window:     tracker.Window{Messages: cfg.MaxInflight, Bytes: cfg.MaxInflightBytes},
 		applyLimit: NoApplyLimit,
 	}
-	c.pool.blank = Message{From: c.id, Cluster: birth.Cluster, Incarnation: birth.Incarnation, pool: &c.pool}
+	c.pool.setSender(Message{From: c.id, Cluster: birth.Cluster, Incarnation: birth.Incarnation})
 	if c.hard.Term == 0 && c.hard.Vote != None {
 		return nil, fmt.Errorf("raft: restored vote for %v in term 0, which has no election", c.hard.Vote)
 	}
@@ -232,7 +219,7 @@ func bornAs(cfg *Config, birth Birth) (Birth, error) {
 	}
 	if birth.Incarnation != 0 {
 		if birth.Configuration.Known() {
-			return birth, birth.Configuration.validate()
+			return birth, validateConfiguration(&birth.Configuration)
 		}
 		return birth, nil
 	}
@@ -251,7 +238,7 @@ func bornAs(cfg *Config, birth Birth) (Birth, error) {
 func (c *Core) restoreLog(found *Restored) error {
 	entries := found.Entries
 	if s := found.Snapshot; s != nil {
-		if err := s.validate(c.hard.Term); err != nil {
+		if err := validateSnapshot(s, c.hard.Term); err != nil {
 			return err
 		}
 		switch n := len(entries); {
@@ -339,9 +326,6 @@ func (c *Core) follow(now time.Duration) {
 	c.resetElection(now) // a leader has none; a candidate's has to be drawn anew
 }
 
-// ErrNotLeader is returned for a request that only the leader can handle.
-var ErrNotLeader = errors.New("raft: not the leader")
-
 // ErrBacklog is returned when too many requests are pending. The request had no effect and can be retried later.
 var ErrBacklog = errors.New("raft: too many uncommitted entries; retry later")
 
@@ -355,7 +339,7 @@ func (c *Core) Propose(data []byte) (Index, Term, error) {
 	if c.successor != None {
 		return 0, 0, ErrTransferring
 	}
-	if c.uncommitted > 0 && c.uncommitted+entryOverhead+len(data) > c.cfg.MaxUncommittedBytes {
+	if c.uncommitted > 0 && c.uncommitted+(&Entry{Data: data}).Size() > c.cfg.MaxUncommittedBytes {
 		return 0, 0, ErrBacklog
 	}
 	return c.appendOwn(EntryCommand, data), c.hard.Term, nil
@@ -385,7 +369,7 @@ func (c *Core) SetTimeouts(now time.Duration, t Timeouts) error {
 	if t.Heartbeat != 0 {
 		next.Heartbeat = t.Heartbeat
 	}
-	if err := next.validate(); err != nil {
+	if err := validateTimeouts(&next); err != nil {
 		return err
 	}
 	c.cfg.Timeouts = next
@@ -416,31 +400,6 @@ func after(t, d time.Duration) time.Duration {
 		return Never
 	}
 	return t + d
-}
-
-// Status summarizes a core's state.
-type Status struct {
-	ID     NodeID
-	Role   Role
-	Term   Term
-	Vote   NodeID
-	Leader NodeID // the known leader of Term, or None
-
-	// Base and BaseTerm identify the last compacted entry, or are 0.
-	Base      Index
-	BaseTerm  Term
-	LastIndex Index
-	LastTerm  Term
-	Commit    Index
-	Applied   Index
-
-	// ConfigurationIndex is the index of the entry or snapshot that holds [Core.Configuration], or 0 for the bootstrap
-	// configuration.
-	ConfigurationIndex Index
-
-	// DurableIndex is the last persisted log index, and DurableHard the persisted hard state.
-	DurableIndex Index
-	DurableHard  HardState
 }
 
 // Role returns the current role.

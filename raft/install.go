@@ -20,8 +20,8 @@ var ecma = crc64.MakeTable(crc64.ECMA)
 // Checksum returns the CRC-64 (ECMA-182) that protects snapshot data in transit.
 func Checksum(data []byte) uint64 { return crc64.Checksum(data, ecma) }
 
-// validate says why a snapshot cannot be one of a node in that term.
-func (s *Snapshot) validate(current Term) error {
+// validateSnapshot says why a snapshot cannot be one of a node in that term.
+func validateSnapshot(s *Snapshot, current Term) error {
 	switch {
 	case s.Index == 0 || s.Term == 0 || s.Term > current:
 		return fmt.Errorf("raft: a snapshot of entry %d of term %d is invalid for a node in term %d",
@@ -29,7 +29,7 @@ func (s *Snapshot) validate(current Term) error {
 	case len(s.Data) == 0:
 		return fmt.Errorf("raft: the snapshot of entry %d is empty", s.Index)
 	}
-	return s.Configuration.validate()
+	return validateConfiguration(&s.Configuration)
 }
 
 // Snapshot creates a snapshot at the applied index. data is the state machine's non-empty serialized state, and is
@@ -142,7 +142,7 @@ func (c *Core) soundInstall(m *Message) error {
 	case len(p.Data) == 0 || p.Offset > p.Size || uint64(len(p.Data)) > p.Size-p.Offset:
 		return ErrChunk
 	}
-	if err := p.Configuration.validate(); err != nil {
+	if err := validateConfiguration(p.Configuration); err != nil {
 		return c.breach(m, "a snapshot with an invalid configuration: %v", err)
 	}
 	return nil

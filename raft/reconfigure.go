@@ -1,79 +1,9 @@
 package raft
 
 import (
-	"errors"
 	"slices"
-	"strings"
 	"time"
 )
-
-var (
-	// ErrChangeInFlight is returned while the previous configuration change is uncommitted.
-	ErrChangeInFlight = errors.New("raft: another configuration change is in progress; retry once it is committed")
-	// ErrTooEarly is returned for a configuration change before the leader has committed an entry of its term. Until
-	// then, another change may be in progress (Ongaro, "bug in single-server membership changes", 2015).
-	ErrTooEarly = errors.New("raft: the leader has not committed anything in its term yet; retry")
-)
-
-// ChangeError describes an invalid [Change]: Node appears in more than one list, or is [None].
-type ChangeError struct{ Node NodeID }
-
-// Error describes why the change is invalid.
-func (e *ChangeError) Error() string {
-	if e.Node == None {
-		return "raft: the configuration change has a zero node ID"
-	}
-	return "raft: the configuration change lists " + e.Node.String() + " as more than one of voter, learner and removed"
-}
-
-// Change is a set of membership changes requested together.
-//
-// A change that both adds and removes voters is a swap. The outgoing voters keep voting until all incoming nodes have
-// caught up, and one joint step then exchanges them, so fault tolerance never drops. Later changes can amend a pending
-// swap:
-//
-//   - Joining an outgoing voter keeps it.
-//   - Removing an outgoing voter, with no join in the same change, removes it immediately.
-//   - Removing an incoming node cancels its join.
-//   - If no incoming node remains, the outgoing voters stay. If no outgoing voter remains, the incoming nodes join
-//     normally.
-//   - A second swap is merged into the pending one, which then waits for all incoming nodes.
-//
-// Removals of non-voters and demotions to learner take effect with the first entry.
-type Change struct {
-	// Join lists nodes to add as voters. They start as learners and are promoted once they have caught up. A wiped
-	// voter rejoins this way, and has no vote in the meantime.
-	Join []NodeID
-	// Learn lists nodes to add as permanent learners, or to demote.
-	Learn []NodeID
-	// Remove lists nodes to remove. Removal is immediate unless other nodes join.
-	Remove []NodeID
-	// Direct lists those nodes of Join that become voters without catching up first, with their incarnations. They
-	// count towards the quorum even while they are down, and must start with [Config].DirectVoter.
-	Direct []Member
-}
-
-// String returns something like "have n4 join and n1 leave".
-func (c *Change) String() string {
-	var parts []string
-	for _, part := range [...]struct {
-		ids  []NodeID
-		what string
-	}{{c.Join, "join"}, {c.Learn, "learn"}, {c.Remove, "leave"}} {
-		if len(part.ids) == 0 {
-			continue
-		}
-		names := make([]string, len(part.ids))
-		for k, id := range part.ids {
-			names[k] = id.String()
-		}
-		parts = append(parts, strings.Join(names, " ")+" "+part.what)
-	}
-	if len(parts) == 0 {
-		return "have nobody come or go"
-	}
-	return "have " + strings.Join(parts, " and ")
-}
 
 // Reconfigure appends a configuration entry, which takes effect immediately (Raft dissertation chapter 4). A change of
 // one voter takes one step; larger changes use joint consensus. See [Change] for joins and swaps. Parts of the change
@@ -97,7 +27,7 @@ func (c *Core) Reconfigure(now time.Duration, change *Change) (Index, error) {
 	case c.readableIndex() == 0:
 		return 0, ErrTooEarly
 	}
-	if err := next.validate(); err != nil {
+	if err := validateConfiguration(next); err != nil {
 		return 0, err
 	}
 	return c.moveTo(now, next), nil
@@ -120,7 +50,7 @@ func (c *Core) changed(now time.Duration, change *Change) (*Configuration, error
 			v.Swap = false
 			continue
 		}
-		next.without(id, &next.Voters)
+		without(id, &next.Voters)
 		if l := find(next.Learners, id); l != nil {
 			c.keepOn(now, l, true)
 			continue
@@ -131,7 +61,7 @@ func (c *Core) changed(now time.Duration, change *Change) (*Configuration, error
 		if slices.Contains(change.Remove, id) {
 			return nil, &ChangeError{id}
 		}
-		next.without(id, &next.Voters)
+		without(id, &next.Voters)
 		if l := find(next.Learners, id); l != nil {
 			c.keepOn(now, l, false)
 			continue
@@ -142,33 +72,33 @@ func (c *Core) changed(now time.Duration, change *Change) (*Configuration, error
 		}
 		next.Learners = append(next.Learners, learner)
 	}
-	next.promoteDirectly(was, change)
-	swap := next.swap(change)
+	promoteDirectly(next, was, change)
+	swap := markSwap(next, change)
 	for _, id := range change.Remove {
 		if !swap {
-			next.without(id, &next.Voters)
+			without(id, &next.Voters)
 		}
-		next.without(id, &next.Learners)
+		without(id, &next.Learners)
 	}
-	next.endSwap()
+	endSwap(next)
 	byID(next.Learners)
 	return next, nil
 }
 
 // promoteDirectly makes voters of the nodes that join without catching up. A wiped voter first takes a step as a
 // learner, because a joint configuration cannot have two incarnations of one ID.
-func (c *Configuration) promoteDirectly(was *Configuration, change *Change) {
+func promoteDirectly(c, was *Configuration, change *Change) {
 	for _, m := range change.Direct {
 		if slices.Contains(change.Join, m.ID) && find(was.Voters, m.ID) == nil {
-			c.without(m.ID, &c.Learners)
+			without(m.ID, &c.Learners)
 			c.Voters = append(c.Voters, Member{ID: m.ID, Incarnation: m.Incarnation})
 			byID(c.Voters)
 		}
 	}
 }
 
-// swap has those who join, and are no voters yet, come in the same step as the voters go who leave. It says whether anybody is to come.
-func (c *Configuration) swap(change *Change) bool {
+// markSwap has those who join, and are no voters yet, come in the same step as the voters go who leave. It says whether anybody is to come.
+func markSwap(c *Configuration, change *Change) bool {
 	var come []*Member
 	for _, id := range change.Join {
 		if l := find(c.Learners, id); l != nil {
@@ -190,7 +120,7 @@ func (c *Configuration) swap(change *Change) bool {
 }
 
 // endSwap makes an end of a swap in which nobody comes any more, or nobody goes.
-func (c *Configuration) endSwap() {
+func endSwap(c *Configuration) {
 	if c.Swapping() && slices.ContainsFunc(c.Learners, swapped) {
 		return
 	}
@@ -201,7 +131,7 @@ func (c *Configuration) endSwap() {
 	}
 }
 
-func (c *Configuration) without(id NodeID, list *[]Member) {
+func without(id NodeID, list *[]Member) {
 	*list = slices.DeleteFunc(*list, func(m Member) bool { return m.ID == id })
 }
 
@@ -244,7 +174,7 @@ func distance(from, to []Member) int {
 	n := 0
 	for _, lists := range [...][2][]Member{{from, to}, {to, from}} {
 		for k := range lists[0] {
-			if m := find(lists[1], lists[0][k].ID); m == nil || !m.same(&lists[0][k]) {
+			if m := find(lists[1], lists[0][k].ID); m == nil || m.Incarnation != lists[0][k].Incarnation {
 				n++
 			}
 		}
@@ -312,7 +242,7 @@ func (c *Core) promote(now time.Duration) {
 	}
 	next.Voters = append(next.Voters, ready...)
 	for _, v := range ready {
-		next.without(v.ID, &next.Learners)
+		without(v.ID, &next.Learners)
 	}
 	byID(next.Voters)
 	c.moveTo(now, next)

@@ -1,13 +1,9 @@
 package raft
 
 import (
-	"errors"
 	"fmt"
 	"time"
 )
-
-// ErrTransferring is returned for proposals during a leadership transfer.
-var ErrTransferring = errors.New("raft: a leadership transfer is in progress; retry")
 
 // LeadsAlreadyError is returned if the target of a transfer, Node, is already the leader.
 type LeadsAlreadyError struct{ Node NodeID }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/verdict"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -27,7 +27,7 @@ func (f File) WriteArtifacts(folder string, seed uint64, o Options) (paths []str
 	err = verdict.FillFile(path, func(w *bufio.Writer) error {
 		fmt.Fprint(w, f.TraceHeadOf(seed, o, "go test"))
 		o.Trace = func(e *sim.Event) { fmt.Fprintln(w, TraceLine(e)) }
-		o.Log = func(_ time.Duration, id raft.NodeID, line string) { fmt.Fprintf(w, "    %s\n", line) }
+		o.Log = func(_ time.Duration, id raftdef.NodeID, line string) { fmt.Fprintf(w, "    %s\n", line) }
 		res = f.Run(seed, o)
 		fmt.Fprintln(w, TraceEnd(&res))
 		if len(res.Nodes) > 0 {

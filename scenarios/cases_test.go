@@ -11,7 +11,8 @@ import (
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -52,7 +53,7 @@ func TestLateNodeBootsOnlyWhenRestarted(t *testing.T) {
 	f, err := scenarios.Load("cases/late-joiner:skip=membership")
 	require.NoError(t, err)
 	var booted time.Duration
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		if id == 3 && booted == 0 {
 			booted = max(env.Now(), 1)
 			require.Len(t, o.Voters, 3)

@@ -18,7 +18,7 @@ import (
 	"raftsim/internal/model/catalog"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -243,7 +243,7 @@ func parseFor(under *subject.Subject, name string, source []byte) (File, error) 
 	if cluster.Size == 0 && len(cluster.Services) == 0 {
 		return plain, plainErr
 	}
-	roster := script.Roster{Size: cluster.Size, Services: map[string]raft.NodeID{}}
+	roster := script.Roster{Size: cluster.Size, Services: map[string]raftdef.NodeID{}}
 	for _, service := range cluster.Services {
 		roster.Services[service.Name] = service.Node
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"io"
 
+	"raftsim/internal/builtin"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/engine/verdict"
@@ -11,7 +12,7 @@ import (
 	"raftsim/internal/explain/report"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -59,11 +60,11 @@ const (
 // subject describes the optional methods.
 type Mirror interface {
 	Observer
-	Status() raft.Status
-	Configuration() *raft.Configuration
-	Incarnation() raft.Incarnation
-	Leader() raft.NodeID
-	Entries(lo, hi raft.Index) []raft.Entry
+	Status() raftdef.Status
+	Configuration() *raftdef.Configuration
+	Incarnation() raftdef.Incarnation
+	Leader() raftdef.NodeID
+	Entries(lo, hi raftdef.Index) []raftdef.Entry
 	// Shown reports whether the external process has reported its state since booting. The mirror is not observed until
 	// then.
 	Shown() bool
@@ -84,7 +85,7 @@ func (f File) Run(seed uint64, o Options) Result {
 		res = o.Elsewhere(f.Path, source, seed, o)
 	} else {
 		memory := memoryFor(&o)
-		res = verdict.Scenario(f.Path, f.fitted(o.Subject, seed, o.Canceled), seed, o, memory)
+		res = verdict.Scenario(f.Path, f.fitted(o.Subject, seed, o.Canceled), seed, builtin.AsDefault(o), memory)
 		reuse(memory, &res)
 	}
 	res.Knobs = f.chosenKnobs(seed, &o)
@@ -123,7 +124,7 @@ func (f File) Again(r *Result, o Options) *Replay {
 		o.Failure, o.Continue, o.Elsewhere = cmp.Or(o.Failure, r.Selector), nil, nil
 		r = new(f.Run(r.Seed, o))
 	}
-	return &Replay{f, o.Subject, explain.Again(f.For(o.Subject, r.Seed), o, f.with(r.Seed), r)}
+	return &Replay{f, o.Subject, explain.Again(f.For(o.Subject, r.Seed), builtin.AsDefault(o), f.with(r.Seed), r)}
 }
 
 // Replay repeats a run once to produce its explanation and report.

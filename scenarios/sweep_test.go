@@ -11,8 +11,9 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 )
@@ -97,7 +98,7 @@ func TestDeterminism(t *testing.T) {
 	plain := f.Run(3, scenarios.Options{})
 	watched := f.Run(3, scenarios.Options{
 		Observe: func(r *scenarios.Run) { r.Nodes() },
-		Log:     func(time.Duration, raft.NodeID, string) {},
+		Log:     func(time.Duration, raftdef.NodeID, string) {},
 	})
 	require.Equal(t, plain.Fingerprint, watched.Fingerprint)
 	require.Equal(t, plain.Events, watched.Events)
@@ -106,7 +107,7 @@ func TestDeterminism(t *testing.T) {
 // A process that lets in anything but its Env is found out, at the first event that shows it.
 func TestNotDeterministic(t *testing.T) {
 	boots := 0
-	o := scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	o := scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		if boots++; boots > 3 {
 			o.Timeouts.Heartbeat = 40 * time.Millisecond
 		}
@@ -121,9 +122,9 @@ func TestNotDeterministic(t *testing.T) {
 
 // What a failure leaves behind is a trace, a history that can be read again, and a picture where it helps.
 func TestArtifacts(t *testing.T) {
-	lying := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
+	lying := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
 		if q.Op == kv.Get {
-			b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: kv.Result{Value: "made up"}})
+			b.Env.Answer(c, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: kv.Result{Value: "made up"}})
 		}
 		return q.Op == kv.Get
 	}})

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 	"raftsim/sim"
 )
@@ -24,12 +24,12 @@ func (b *beat) Release()     { *b.pool = append(*b.pool, b) }
 // put off their election timers and reply.
 type beater struct {
 	env   sim.Env
-	id    raft.NodeID
-	nodes raft.NodeID
+	id    raftdef.NodeID
+	nodes raftdef.NodeID
 	pool  []*beat
 }
 
-func (p *beater) send(to raft.NodeID, reply bool) {
+func (p *beater) send(to raftdef.NodeID, reply bool) {
 	var b *beat
 	if n := len(p.pool); n > 0 {
 		b = p.pool[n-1]
@@ -41,7 +41,7 @@ func (p *beater) send(to raft.NodeID, reply bool) {
 	p.env.Send(to, b)
 }
 
-func (p *beater) Receive(from raft.NodeID, m sim.Message) {
+func (p *beater) Receive(from raftdef.NodeID, m sim.Message) {
 	if m.(*beat).reply {
 		return
 	}
@@ -54,7 +54,7 @@ func (p *beater) Timer(t sim.TimerID) {
 	if t != 1 {
 		return
 	}
-	for to := raft.NodeID(1); to <= p.nodes; to++ {
+	for to := raftdef.NodeID(1); to <= p.nodes; to++ {
 		if to != p.id {
 			p.send(to, false)
 		}
@@ -68,8 +68,8 @@ func (p *beater) Request(sim.ClientID, *kv.Request) {}
 func beaters(c sim.Config, nodes int) *sim.World {
 	w := sim.New(c)
 	for range nodes {
-		w.AddNode(func(id raft.NodeID, env sim.Env) (sim.Process, error) {
-			p := &beater{env: env, id: id, nodes: raft.NodeID(nodes)}
+		w.AddNode(func(id raftdef.NodeID, env sim.Env) (sim.Process, error) {
+			p := &beater{env: env, id: id, nodes: raftdef.NodeID(nodes)}
 			if id == 1 {
 				env.SetTimer(1, 0)
 			}

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"raftsim/internal/fault"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // Clock describes how a node's clock deviates from virtual time.
@@ -31,7 +31,7 @@ type clock struct {
 	since, base time.Duration
 	drift       int64
 	// armed are the times, by the node's clock, that its timers were last armed for.
-	armed [replica.Timers]time.Duration
+	armed [nodeenv.Timers]time.Duration
 }
 
 const million = 1_000_000
@@ -76,7 +76,7 @@ func scaled(d time.Duration, num, den uint64, up bool) time.Duration {
 
 // SetClock steps a node's clock and sets its drift, even if the node is down. Timers whose deadlines are skipped fire
 // now. It returns false if the node does not exist or the drift is out of range.
-func (w *World) SetClock(id raft.NodeID, c Clock) bool {
+func (w *World) SetClock(id raftdef.NodeID, c Clock) bool {
 	n := w.node(id)
 	if n == nil || c.Drift <= -million || c.Drift >= million {
 		return w.reject(fault.Clock, id)
@@ -112,7 +112,7 @@ func (w *World) SetClock(id raft.NodeID, c Clock) bool {
 }
 
 // Clock returns a node's own time, 0 when there is no such node.
-func (w *World) Clock(id raft.NodeID) time.Duration {
+func (w *World) Clock(id raftdef.NodeID) time.Duration {
 	if n := w.node(id); n != nil {
 		return n.Now()
 	}

@@ -5,28 +5,28 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/linux/fileop"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
-// The interfaces between a process and the simulator are declared in raftsim/raft/replica, so that a process need not
+// The interfaces between a process and the simulator are declared in raftsim/raft/nodeenv, so that a process need not
 // import sim.
 type (
-	Env            = replica.Env
-	Process        = replica.Process
-	Tunable        = replica.Tunable
-	Transferable   = replica.Transferable
-	Reconfigurable = replica.Reconfigurable
-	Compactable    = replica.Compactable
-	Boot           = replica.Boot
-	Message        = replica.Message
-	TimerID        = replica.TimerID
-	ClientID       = replica.ClientID
-	Response       = replica.Response
-	Timeouts       = replica.Timeouts
-	Change         = replica.Change
-	Memory         = replica.Memory
+	Env            = nodeenv.Env
+	Process        = nodeenv.Process
+	Tunable        = nodeenv.Tunable
+	Transferable   = nodeenv.Transferable
+	Reconfigurable = nodeenv.Reconfigurable
+	Compactable    = nodeenv.Compactable
+	Boot           = nodeenv.Boot
+	Message        = nodeenv.Message
+	TimerID        = nodeenv.TimerID
+	ClientID       = nodeenv.ClientID
+	Response       = nodeenv.Response
+	Timeouts       = nodeenv.Timeouts
+	Change         = nodeenv.Change
+	Memory         = nodeenv.Memory
 )
 
 // EventID numbers events consecutively from 1. 0 means no event.
@@ -129,22 +129,22 @@ type Config struct {
 type Hooks struct {
 	// Touched is called after every event that ran a node's code, if the node is still up or is halting on a disk
 	// fault.
-	Touched func(id raft.NodeID)
+	Touched func(id raftdef.NodeID)
 	// Sent is called when a node sends a message, before network faults apply. It must not retain the message.
-	Sent func(from, to raft.NodeID, m Message)
+	Sent func(from, to raftdef.NodeID, m Message)
 	// Received is called before a node handles a message. It must not retain the message.
-	Received func(to, from raft.NodeID, m Message)
+	Received func(to, from raftdef.NodeID, m Message)
 	// Requested is called before a node handles a client request. It must not retain the request.
-	Requested func(to raft.NodeID, from ClientID, r *kv.Request)
+	Requested func(to raftdef.NodeID, from ClientID, r *kv.Request)
 	// Answered is called when a node responds to a client, before network faults apply. It must not retain the
 	// response.
-	Answered func(from raft.NodeID, to ClientID, r *Response)
+	Answered func(from raftdef.NodeID, to ClientID, r *Response)
 	// Refused is called when a process rejects [World.Reconfigure], before Touched.
-	Refused func(id raft.NodeID, change *Change, err error)
+	Refused func(id raftdef.NodeID, change *Change, err error)
 	// Booted is called after a node boots, before Touched.
-	Booted func(id raft.NodeID)
+	Booted func(id raftdef.NodeID)
 	// Stopped is called after a node crashes or halts.
-	Stopped func(id raft.NodeID)
+	Stopped func(id raftdef.NodeID)
 	// Exited is called when a process halts or refuses to boot without a disk fault. If it returns true, the node is
 	// down and the simulation continues.
 	Exited func(f *Failure) bool
@@ -154,5 +154,5 @@ type Hooks struct {
 	Trace func(e *Event)
 	// Log receives the nodes' log lines. If it is nil, [Env].Logging returns false. The lines of a native host
 	// that is no node have an ID above [MaxNodes].
-	Log func(id raft.NodeID, line string)
+	Log func(id raftdef.NodeID, line string)
 }

@@ -6,7 +6,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 )
 
@@ -48,7 +48,7 @@ type crashFolder struct {
 //
 // Corruption is represented by flipping the first bit, the last bit or all bits. The end marker is always the latest,
 // which is the strictest.
-func (w *World) CrashStates(id raft.NodeID) *CrashStates {
+func (w *World) CrashStates(id raftdef.NodeID) *CrashStates {
 	s := &CrashStates{}
 	n := w.node(id)
 	if n == nil {
@@ -259,7 +259,7 @@ func plus(a, b uint64) uint64 {
 
 // Furnish sets the initial disk contents of a node that has never booted and is not scheduled to. It returns false for
 // other nodes, and for empty or duplicate file names. It retains the contents without modifying them.
-func (w *World) Furnish(id raft.NodeID, state DiskState) bool {
+func (w *World) Furnish(id raftdef.NodeID, state DiskState) bool {
 	n := w.node(id)
 	if n == nil || n.boots > 0 || n.booting || len(n.disk.names) > 0 {
 		return false

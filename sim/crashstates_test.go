@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 	"raftsim/sim"
 )
@@ -174,7 +174,7 @@ func TestADiskIsFurnished(t *testing.T) {
 	require.False(t, d.Furnish(1, nil), "it has booted")
 	require.False(t, d.Furnish(2, nil), "there is no such node")
 	var names []string
-	id := d.AddAbsent(func(_ raft.NodeID, env sim.Env) (sim.Process, error) {
+	id := d.AddAbsent(func(_ raftdef.NodeID, env sim.Env) (sim.Process, error) {
 		names, _ = env.FS().List()
 		data, err := env.FS().ReadFile("b")
 		require.NoError(t, err)

@@ -8,17 +8,18 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/sim"
 )
 
 // promised is what a replica has said, or may have said, to be on its disk.
 type promised struct {
-	status raft.Status
+	status raftdef.Status
 	// terms are those of the log's entries after its base, as far as they are durable.
-	terms []raft.Term
+	terms []raftdef.Term
 }
 
 func promisedBy(r *replica.Replica) promised {
@@ -40,13 +41,13 @@ func (p *promised) keptBy(r *replica.Replica) string {
 	switch hard := was.DurableHard; {
 	case now.Term < hard.Term:
 		return "the term went back"
-	case now.Term == hard.Term && hard.Vote != raft.None && now.Vote != hard.Vote:
+	case now.Term == hard.Term && hard.Vote != raftdef.None && now.Vote != hard.Vote:
 		return "the vote is another"
 	case max(now.LastIndex, now.Applied) < max(was.DurableIndex, was.Base):
 		return "the log is shorter"
 	}
 	for k, term := range p.terms {
-		i := was.Base + 1 + raft.Index(k)
+		i := was.Base + 1 + raftdef.Index(k)
 		if i <= now.Applied { // which a snapshot stands for
 			continue
 		}
@@ -61,7 +62,7 @@ func (p *promised) keptBy(r *replica.Replica) string {
 type walk struct {
 	*testing.T
 	w       *sim.World
-	options replica.Options
+	options nodeenv.Options
 	replica *replica.Replica
 	// known are states that were looked at, with what was promised.
 	known map[string]bool
@@ -76,7 +77,7 @@ const (
 	someStates = 20
 )
 
-func (k *walk) boot(id raft.NodeID, env sim.Env) (sim.Process, error) {
+func (k *walk) boot(id raftdef.NodeID, env sim.Env) (sim.Process, error) {
 	p, err := replica.New(k.options)(id, env)
 	if r, ok := p.(*replica.Replica); ok && id == 1 {
 		k.replica = r
@@ -85,7 +86,7 @@ func (k *walk) boot(id raft.NodeID, env sim.Env) (sim.Process, error) {
 }
 
 // touched walks what a crash would leave now.
-func (k *walk) touched(id raft.NodeID) {
+func (k *walk) touched(id raftdef.NodeID) {
 	if id != 1 || k.w.Process(1) == nil {
 		return
 	}
@@ -139,12 +140,12 @@ func (k *walk) found(state sim.DiskState) {
 // reboot boots a node from a disk, and holds it to what it had promised.
 func (k *walk) reboot(state sim.DiskState, p *promised) *sim.World {
 	var r *replica.Replica
-	w := sim.New(sim.Config{Hooks: sim.Hooks{Log: func(_ raft.NodeID, line string) {
+	w := sim.New(sim.Config{Hooks: sim.Hooks{Log: func(_ raftdef.NodeID, line string) {
 		if strings.Contains(line, "torn tail") {
 			k.torn++
 		}
 	}}})
-	w.AddAbsent(func(id raft.NodeID, env sim.Env) (sim.Process, error) {
+	w.AddAbsent(func(id raftdef.NodeID, env sim.Env) (sim.Process, error) {
 		p, err := replica.New(k.options)(id, env)
 		r, _ = p.(*replica.Replica)
 		return p, err
@@ -168,11 +169,11 @@ type writer struct {
 	seq uint64
 }
 
-func (c *writer) Answered(raft.NodeID, *sim.Response) {}
+func (c *writer) Answered(raftdef.NodeID, *sim.Response) {}
 
 func (c *writer) Wake() {
 	c.seq++
-	for to := raft.NodeID(1); to <= 3; to++ {
+	for to := raftdef.NodeID(1); to <= 3; to++ {
 		c.w.Request(c.id, to, &kv.Request{Op: kv.Put, Session: 1, Seq: c.seq, Key: "k", Value: strings.Repeat("v", int(c.seq%5)*8)})
 	}
 	c.w.WakeAt(c.id, c.w.Now()+12*time.Millisecond)
@@ -181,7 +182,7 @@ func (c *writer) Wake() {
 // Every state that a crash may leave the disk of a replica in, at every moment of a life in which its log is written, replaced,
 // begun in new files and compacted, and snapshots are taken and received, is one that it boots from, with all that was durable.
 func TestAReplicaBootsFromWhateverACrashLeaves(t *testing.T) {
-	for what, o := range map[string]replica.Options{
+	for what, o := range map[string]nodeenv.Options{
 		"a log":                  {},
 		"small files":            {SegmentBytes: 256},
 		"snapshots":              {SnapshotEvery: 6, SnapshotKeep: 1, MaxChunkBytes: 128},
@@ -189,8 +190,8 @@ func TestAReplicaBootsFromWhateverACrashLeaves(t *testing.T) {
 		"a file for each write":  {SegmentBytes: 1, SnapshotEvery: 7, SnapshotKeep: 3},
 	} {
 		t.Run(what, func(t *testing.T) {
-			o.Cluster, o.Voters = 7, []raft.NodeID{1, 2, 3}
-			o.Timeouts = raft.Timeouts{ElectionMin: 50 * time.Millisecond, ElectionMax: 100 * time.Millisecond, Heartbeat: 10 * time.Millisecond}
+			o.Cluster, o.Voters = 7, []raftdef.NodeID{1, 2, 3}
+			o.Timeouts = raftdef.Timeouts{ElectionMin: 50 * time.Millisecond, ElectionMax: 100 * time.Millisecond, Heartbeat: 10 * time.Millisecond}
 			k := &walk{T: t, options: o, known: map[string]bool{}}
 			k.w = sim.New(sim.Config{
 				Seed: 3, Link: sim.Link{Latency: sim.Range{Min: time.Millisecond, Max: 3 * time.Millisecond}, Loss: 20_000},
@@ -222,11 +223,11 @@ func TestAReplicaBootsFromWhateverACrashLeaves(t *testing.T) {
 func (k *walk) disturb() {
 	at := func(ms int, do func()) { k.w.At(time.Duration(ms)*time.Millisecond, do) }
 	for _, turn := range []int{150, 450, 700} {
-		at(turn, func() { k.w.FireTimer(1, replica.TimerElection) })
+		at(turn, func() { k.w.FireTimer(1, nodeenv.TimerElection) })
 		var parted sim.CutID
-		at(turn+60, func() { parted = k.w.Partition([][]raft.NodeID{{1}}) })
+		at(turn+60, func() { parted = k.w.Partition([][]raftdef.NodeID{{1}}) })
 		at(turn+140, func() { k.w.Undo(parted) })
-		at(turn+200, func() { k.w.FireTimer(2, replica.TimerElection) })
+		at(turn+200, func() { k.w.FireTimer(2, nodeenv.TimerElection) })
 	}
 	at(400, func() { k.w.Crash(1) })
 	at(430, func() { k.w.Restart(1) })

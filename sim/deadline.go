@@ -3,7 +3,7 @@ package sim
 import (
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // sleeper is a process that serves many timeouts with one timer, as a kernel does.
@@ -14,7 +14,7 @@ type sleeper interface {
 
 // NextDeadline returns the first time, from notBefore on, for which a node has set a timer. For a native program, it is
 // the first time at which the wait of a thread times out. It returns false if there is none, or if the node is down.
-func (w *World) NextDeadline(id raft.NodeID, notBefore time.Duration) (time.Duration, bool) {
+func (w *World) NextDeadline(id raftdef.NodeID, notBefore time.Duration) (time.Duration, bool) {
 	if !w.Up(id) {
 		return 0, false
 	}

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 	"raftsim/sim"
 )
@@ -24,7 +24,7 @@ func stormy(seed uint64, hooks sim.Hooks) *sim.World {
 	}, 5)
 	for at := 100 * ms; at < 2*time.Second; at += 100 * ms {
 		w.At(at, func() {
-			id := raft.NodeID(1 + w.Draw("victim", 5))
+			id := raftdef.NodeID(1 + w.Draw("victim", 5))
 			switch w.Draw("fault", 4) {
 			case 0:
 				w.Crash(id)
@@ -33,7 +33,7 @@ func stormy(seed uint64, hooks sim.Hooks) *sim.World {
 				w.Pause(id)
 				w.At(w.Now()+50*ms, func() { w.Resume(id) })
 			case 2:
-				w.Partition([][]raft.NodeID{{id}})
+				w.Partition([][]raftdef.NodeID{{id}})
 			case 3:
 				w.Heal()
 			}
@@ -46,8 +46,8 @@ func TestTheSameSeedGivesTheSameEventsWhetherLookedAtOrNot(t *testing.T) {
 	var lines []string
 	hooks := sim.Hooks{
 		Trace:   func(e *sim.Event) { lines = append(lines, e.String()) },
-		Touched: func(raft.NodeID) {}, Booted: func(raft.NodeID) {}, Stopped: func(raft.NodeID) {},
-		Sent: func(_, _ raft.NodeID, _ sim.Message) {}, Log: func(raft.NodeID, string) {},
+		Touched: func(raftdef.NodeID) {}, Booted: func(raftdef.NodeID) {}, Stopped: func(raftdef.NodeID) {},
+		Sent: func(_, _ raftdef.NodeID, _ sim.Message) {}, Log: func(raftdef.NodeID, string) {},
 	}
 	a := stormy(11, hooks)
 	a.RunUntil(3 * time.Second)
@@ -120,7 +120,7 @@ func TestFaultsOfOneLinkShiftNoOtherLink(t *testing.T) {
 	arrivals := func(l sim.Link) (list []time.Duration) {
 		s := newStage(t, 3, sim.Config{Seed: 3, Link: sim.Link{Latency: sim.Range{Max: 100 * ms}}})
 		s.SetLink(1, 2, l)
-		s.actor(3).received = func(raft.NodeID, sim.Message) { list = append(list, s.Now()) }
+		s.actor(3).received = func(raftdef.NodeID, sim.Message) { list = append(list, s.Now()) }
 		for range 100 {
 			s.say(1, 2)
 			s.say(1, 3)
@@ -198,15 +198,15 @@ func TestEveryEventHasALine(t *testing.T) {
 
 func TestHooksComeInOrder(t *testing.T) {
 	var seen []string
-	see := func(what string) func(raft.NodeID) {
-		return func(id raft.NodeID) { seen = append(seen, what+" "+id.String()) }
+	see := func(what string) func(raftdef.NodeID) {
+		return func(id raftdef.NodeID) { seen = append(seen, what+" "+id.String()) }
 	}
 	s := newStage(t, 2, sim.Config{Link: steady(ms), Hooks: sim.Hooks{
 		Touched: see("touched"), Booted: see("booted"), Stopped: see("stopped"),
-		Sent: func(from, to raft.NodeID, _ sim.Message) { see("sent")(from) },
-		Log:  func(id raft.NodeID, line string) { see(line)(id) },
+		Sent: func(from, to raftdef.NodeID, _ sim.Message) { see("sent")(from) },
+		Log:  func(id raftdef.NodeID, line string) { see(line)(id) },
 	}})
-	s.actor(2).received = func(raft.NodeID, sim.Message) {
+	s.actor(2).received = func(raftdef.NodeID, sim.Message) {
 		require.True(t, s.actor(2).env.Logging())
 		s.actor(2).env.Log("log")
 	}

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/fault"
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/linux/fileop"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 )
 
@@ -387,7 +387,7 @@ func (w *World) synced(e queued) {
 	}
 	w.running = n.id
 	n.process.Synced(ticket, err)
-	w.running = raft.None
+	w.running = raftdef.None
 	w.after(n)
 }
 

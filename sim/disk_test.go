@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 	"raftsim/sim"
 )
@@ -36,7 +36,7 @@ func newDisker(t *testing.T, seed uint64) *disker {
 		d.done = append(d.done, ticket)
 	}}
 	d.actors = append(d.actors, a)
-	d.AddNode(func(_ raft.NodeID, env sim.Env) (sim.Process, error) {
+	d.AddNode(func(_ raftdef.NodeID, env sim.Env) (sim.Process, error) {
 		a.env = env
 		names, err := env.FS().List()
 		require.NoError(t, err)
@@ -348,7 +348,7 @@ func TestWhatABootReadsIsDurableEvenIfItWroteItItself(t *testing.T) {
 	for seed := range uint64(50) {
 		w := sim.New(sim.Config{Seed: seed, Disk: sim.Disk{SyncLatency: sim.Range{Min: ms, Max: ms}}})
 		boots := 0
-		w.AddNode(func(_ raft.NodeID, env sim.Env) (sim.Process, error) {
+		w.AddNode(func(_ raftdef.NodeID, env sim.Env) (sim.Process, error) {
 			if boots++; boots == 1 {
 				f, err := env.FS().Create("a")
 				require.NoError(t, err)
@@ -377,7 +377,7 @@ func TestASyncFromBeforeWhatABootReadAddsNothing(t *testing.T) {
 		w := sim.New(sim.Config{Seed: seed, Disk: sim.Disk{SyncLatency: sim.Range{Min: ms, Max: ms}}})
 		var data []byte
 		boots := 0
-		w.AddNode(func(_ raft.NodeID, env sim.Env) (sim.Process, error) {
+		w.AddNode(func(_ raftdef.NodeID, env sim.Env) (sim.Process, error) {
 			var f wal.File
 			var err error
 			if boots++; boots == 1 {

@@ -9,7 +9,7 @@ import (
 
 	"raftsim/internal/fault"
 	"raftsim/internal/linux/fileop"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Injected disk errors. They are wrapped in an [io/fs.PathError].
@@ -51,7 +51,7 @@ func (f Fate) String() string {
 
 // SetDisk changes a node's disk settings, even if the node is down. Syncs in flight keep their completion times, and
 // succeed or fail according to the settings at completion. It returns false if the node does not exist.
-func (w *World) SetDisk(id raft.NodeID, c Disk) bool {
+func (w *World) SetDisk(id raftdef.NodeID, c Disk) bool {
 	n := w.node(id)
 	if n == nil {
 		return w.reject(fault.Disk, id)
@@ -109,7 +109,7 @@ func flag(b bool) uint64 {
 }
 
 // Disk returns a node's disk settings, or the zero value if the node does not exist.
-func (w *World) Disk(id raft.NodeID) Disk {
+func (w *World) Disk(id raftdef.NodeID) Disk {
 	if n := w.node(id); n != nil {
 		return n.disk.spec
 	}
@@ -117,7 +117,7 @@ func (w *World) Disk(id raft.NodeID) Disk {
 }
 
 // DiskFaults returns the number of failed operations on a node's disk.
-func (w *World) DiskFaults(id raft.NodeID) uint64 {
+func (w *World) DiskFaults(id raftdef.NodeID) uint64 {
 	if n := w.node(id); n != nil {
 		return n.disk.faults
 	}
@@ -125,7 +125,7 @@ func (w *World) DiskFaults(id raft.NodeID) uint64 {
 }
 
 // Files returns the file names visible to a node, or nil if the node does not exist.
-func (w *World) Files(id raft.NodeID) []string {
+func (w *World) Files(id raftdef.NodeID) []string {
 	n := w.node(id)
 	if n == nil {
 		return nil
@@ -175,7 +175,7 @@ func (d *disk) burn() {
 
 // Rot flips one random durable bit in the node's files whose names end in suffix. The process sees the corruption at
 // its next boot. It returns false if there is no such node or data.
-func (w *World) Rot(id raft.NodeID, suffix string) bool {
+func (w *World) Rot(id raftdef.NodeID, suffix string) bool {
 	n := w.node(id)
 	if n == nil {
 		return w.reject("rot", id)
@@ -208,7 +208,7 @@ func (w *World) Rot(id raft.NodeID, suffix string) bool {
 	return true
 }
 
-func (w *World) markRot(id raft.NodeID) {
+func (w *World) markRot(id raftdef.NodeID) {
 	e := Event{Kind: EventRot, Node: id}
 	w.mark(e)
 	w.recordOnce("disk", &e)
@@ -271,7 +271,7 @@ func (w *World) gaveUp(n *node, why error, rotten bool) bool {
 }
 
 // GaveUp returns the error with which a node halted or refused to boot after a disk fault. Otherwise it returns nil.
-func (w *World) GaveUp(id raft.NodeID) error {
+func (w *World) GaveUp(id raftdef.NodeID) error {
 	if n := w.node(id); n != nil && n.process == nil {
 		return n.gaveUp
 	}

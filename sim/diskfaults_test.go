@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 	"raftsim/sim"
 )
@@ -285,7 +285,7 @@ func newHalting(t *testing.T) *halting {
 		}
 	}
 	h.actors = append(h.actors, a)
-	h.AddNode(func(_ raft.NodeID, env sim.Env) (sim.Process, error) {
+	h.AddNode(func(_ raftdef.NodeID, env sim.Env) (sim.Process, error) {
 		a.env = env
 		return a, h.refuse
 	})
@@ -385,9 +385,9 @@ func TestFaultsOfDisksAreTracedAndInTheFingerprint(t *testing.T) {
 func TestWhoGivesUpIsLookedAtOnceMore(t *testing.T) {
 	touched := 0
 	h := newHalting(t)
-	c := sim.Config{Disk: sim.Disk{FailSyncs: true}, Hooks: sim.Hooks{Touched: func(raft.NodeID) { touched++ }}}
+	c := sim.Config{Disk: sim.Disk{FailSyncs: true}, Hooks: sim.Hooks{Touched: func(raftdef.NodeID) { touched++ }}}
 	h.World = sim.New(c)
-	h.AddNode(func(_ raft.NodeID, env sim.Env) (sim.Process, error) {
+	h.AddNode(func(_ raftdef.NodeID, env sim.Env) (sim.Process, error) {
 		h.actor(1).env = env
 		env.FS().SyncDir(1)
 		return h.actor(1), nil

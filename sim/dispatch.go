@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // begin makes what is about to happen the event under way.
@@ -112,7 +112,7 @@ func (w *World) fire(n *node, at time.Duration, t TimerID, cause EventID, forced
 	}
 	w.running = n.id
 	n.process.Timer(t)
-	w.running = raft.None
+	w.running = raftdef.None
 	w.after(n)
 }
 

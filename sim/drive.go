@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/fault"
 	"raftsim/internal/linux/drive"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 )
 
@@ -14,7 +14,7 @@ import (
 
 // PowerFailure lists the changes to a program's files that one crash undid.
 type PowerFailure struct {
-	Node raft.NodeID
+	Node raftdef.NodeID
 	// Event is the crash, and At its time.
 	Event EventID
 	At    time.Duration
@@ -29,7 +29,7 @@ func (w *World) PowerFailures() []PowerFailure { return w.powerFailures }
 func (w *World) KeepDrives() { w.keepDrives = true }
 
 // Drive returns the storage of a node's WASI or native program, or nil if the node has not run one.
-func (w *World) Drive(id raft.NodeID) *drive.Drive {
+func (w *World) Drive(id raftdef.NodeID) *drive.Drive {
 	if n := w.node(id); n != nil {
 		return n.disk.drive
 	}

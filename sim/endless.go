@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // A world has to end, and in bounded memory, whatever its processes do. So it is looked at every now and then, at a cost that no event notices.
@@ -70,13 +70,13 @@ func (w *World) busiestSender() string {
 	}
 	type source struct {
 		name string
-		from raft.NodeID
+		from raftdef.NodeID
 	}
 	counts := map[source]int{}
 	var top source
 	for i := range w.packets.items {
 		if p := &w.packets.items[i]; !free[i] {
-			s := source{p.message.Name(), raft.NodeID(p.from)}
+			s := source{p.message.Name(), raftdef.NodeID(p.from)}
 			counts[s]++
 			if counts[s] > counts[top] {
 				top = s

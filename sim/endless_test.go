@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -23,7 +23,7 @@ func TestAWorldThatGetsNowhereEnds(t *testing.T) {
 			s.RunUntil(time.Hour)
 		}
 		require.Equal(t, sim.FailureEndless, s.Failure().Kind)
-		require.Equal(t, raft.None, s.Failure().Node)
+		require.Equal(t, raftdef.None, s.Failure().Node)
 		require.ErrorContains(t, s.Failure(), "events happened within 1ms")
 		require.Less(t, s.Event(), sim.EventID(3000))
 	}

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 )
 
@@ -49,7 +49,7 @@ const (
 	EventMend
 	// EventHeal: every cut and partition is undone.
 	EventHeal
-	// EventLink: the link from From to Node changes, or all clients' links when both are raft.None.
+	// EventLink: the link from From to Node changes, or all clients' links when both are raftdef.None.
 	EventLink
 	// EventTransfer: Node is asked to hand leadership to From.
 	EventTransfer
@@ -115,8 +115,8 @@ type Event struct {
 	At   time.Duration
 	Kind EventKind
 
-	Node    raft.NodeID
-	From    raft.NodeID
+	Node    raftdef.NodeID
+	From    raftdef.NodeID
 	Client  ClientID
 	Timer   TimerID
 	Forced  bool
@@ -136,7 +136,7 @@ type Event struct {
 	Timers   Timers
 	Err      error
 	// Groups is set for EventPartition.
-	Groups [][]raft.NodeID
+	Groups [][]raftdef.NodeID
 	// Link is set for EventLink.
 	Link Link
 
@@ -218,14 +218,14 @@ func (e *Event) what() string {
 	case EventCut:
 		return fmt.Sprintf("link from %s to %s is cut", end(e.From), end(e.Node))
 	case EventMend:
-		if e.Node == raft.None && e.From == raft.None {
+		if e.Node == raftdef.None && e.From == raftdef.None {
 			return "a cut is undone"
 		}
 		return fmt.Sprintf("link from %s to %s is mended", end(e.From), end(e.Node))
 	case EventHeal:
 		return "network heals"
 	case EventLink:
-		if e.Node == raft.None {
+		if e.Node == raftdef.None {
 			return "clients' links change"
 		}
 		return fmt.Sprintf("link from %v to %v changes", e.From, e.Node)
@@ -234,8 +234,8 @@ func (e *Event) what() string {
 }
 
 // end names an end of a link.
-func end(id raft.NodeID) string {
-	if id == raft.None {
+func end(id raftdef.NodeID) string {
+	if id == raftdef.None {
 		return "clients"
 	}
 	return id.String()

@@ -4,14 +4,14 @@ import (
 	"fmt"
 	"time"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 	"raftsim/sim"
 )
 
 // claim announces the node that the sender believes is the leader.
-type claim struct{ leader raft.NodeID }
+type claim struct{ leader raftdef.NodeID }
 
 func (claim) Name() string { return "Claim" }
 func (claim) Size() int    { return 8 }
@@ -20,8 +20,8 @@ func (claim) Release()     {}
 // bully implements bully election: the reachable node with the highest ID leads.
 type bully struct {
 	env    sim.Env
-	id     raft.NodeID
-	leader raft.NodeID
+	id     raftdef.NodeID
+	leader raftdef.NodeID
 	heard  time.Duration
 }
 
@@ -30,7 +30,7 @@ func (b *bully) Timer(sim.TimerID) {
 	if now-b.heard > 50*time.Millisecond {
 		b.leader = b.id
 	}
-	for to := raft.NodeID(1); to <= 3; to++ {
+	for to := raftdef.NodeID(1); to <= 3; to++ {
 		if b.leader == b.id && to != b.id {
 			b.env.Send(to, claim{b.id})
 		}
@@ -38,7 +38,7 @@ func (b *bully) Timer(sim.TimerID) {
 	b.env.SetTimer(0, now+20*time.Millisecond)
 }
 
-func (b *bully) Receive(from raft.NodeID, m sim.Message) {
+func (b *bully) Receive(from raftdef.NodeID, m sim.Message) {
 	if leader := m.(claim).leader; leader >= b.id {
 		b.leader, b.heard = leader, b.env.Now()
 	}
@@ -54,7 +54,7 @@ func ExampleWorld() {
 		Link: sim.Link{Latency: sim.Range{Min: time.Millisecond, Max: 5 * time.Millisecond}, Loss: 50_000},
 	})
 	for range 3 {
-		w.AddNode(func(id raft.NodeID, env sim.Env) (sim.Process, error) {
+		w.AddNode(func(id raftdef.NodeID, env sim.Env) (sim.Process, error) {
 			env.SetTimer(0, env.Now())
 			return &bully{env: env, id: id, heard: env.Now()}, nil
 		})

@@ -8,8 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/raft/wal"
 	"raftsim/sim"
@@ -26,10 +27,10 @@ type lone struct {
 
 func newLone(seed uint64) *lone {
 	l := &lone{World: sim.New(sim.Config{Seed: seed, Disk: steadyDisk()})}
-	l.AddNode(func(id raft.NodeID, env sim.Env) (sim.Process, error) {
-		p, err := replica.New(replica.Options{
-			Cluster: 1, Voters: []raft.NodeID{1}, SegmentBytes: 512,
-			Timeouts: raft.Timeouts{ElectionMin: 20 * ms, ElectionMax: 40 * ms, Heartbeat: 10 * ms},
+	l.AddNode(func(id raftdef.NodeID, env sim.Env) (sim.Process, error) {
+		p, err := replica.New(nodeenv.Options{
+			Cluster: 1, Voters: []raftdef.NodeID{1}, SegmentBytes: 512,
+			Timeouts: raftdef.Timeouts{ElectionMin: 20 * ms, ElectionMax: 40 * ms, Heartbeat: 10 * ms},
 		})(id, env)
 		l.replica, _ = p.(*replica.Replica)
 		return p, err
@@ -38,7 +39,7 @@ func newLone(seed uint64) *lone {
 	return l
 }
 
-func (l *lone) Answered(_ raft.NodeID, r *sim.Response) {
+func (l *lone) Answered(_ raftdef.NodeID, r *sim.Response) {
 	if r.Status == kv.OK {
 		l.acked = append(l.acked, r.Seq)
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // FailureKind classifies a [Failure].
@@ -46,8 +46,8 @@ func (k FailureKind) String() string {
 // Failure describes why a simulation ended early.
 type Failure struct {
 	Kind FailureKind
-	// Node is the node whose code failed, raft.None for FailureTestbed and FailureEndless.
-	Node raft.NodeID
+	// Node is the node whose code failed, raftdef.None for FailureTestbed and FailureEndless.
+	Node raftdef.NodeID
 	// Event is the event being handled, 0 when there was none, and At its time.
 	Event EventID
 	At    time.Duration

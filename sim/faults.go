@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // CutID names one cut or one partition, so that it can be undone without touching others.
@@ -14,7 +14,7 @@ type CutID uint64
 // cut is a cut of one direction, or a partition when groups is set.
 type cut struct {
 	id       CutID
-	from, to raft.NodeID
+	from, to raftdef.NodeID
 	// groups holds each node's group, by its place; nodes that it does not reach are in group 0.
 	groups []uint8
 	// hold says that what is kept back is delivered later.
@@ -23,13 +23,13 @@ type cut struct {
 	names string
 	// match, if not nil, selects the only messages that a hold keeps back.
 	match func(Message) bool
-	// clients says that it parts clients from nodes: the end that is raft.None is all of them.
+	// clients says that it parts clients from nodes: the end that is raftdef.None is all of them.
 	clients bool
 	// fault is the entry of the record that the cut belongs to.
 	fault *fault.Fault
 }
 
-func (c *cut) parts(from, to raft.NodeID) bool {
+func (c *cut) parts(from, to raftdef.NodeID) bool {
 	switch {
 	case c.clients:
 		return false // these are links between nodes
@@ -39,8 +39,8 @@ func (c *cut) parts(from, to raft.NodeID) bool {
 	return c.group(from) != c.group(to)
 }
 
-func (c *cut) group(id raft.NodeID) uint8 {
-	if id > raft.NodeID(len(c.groups)) {
+func (c *cut) group(id raftdef.NodeID) uint8 {
+	if id > raftdef.NodeID(len(c.groups)) {
 		return 0
 	}
 	return c.groups[id-1]
@@ -49,7 +49,7 @@ func (c *cut) group(id raft.NodeID) uint8 {
 // Partition blocks all messages between the groups, including those in flight. Unlisted nodes and nodes added later
 // form one more group. A node listed twice belongs to its first group, and unknown nodes are ignored. Clients are
 // unaffected. Partitions and cuts accumulate.
-func (w *World) Partition(groups [][]raft.NodeID) CutID {
+func (w *World) Partition(groups [][]raftdef.NodeID) CutID {
 	c := cut{groups: make([]uint8, len(w.nodes))}
 	for g, group := range groups {
 		for _, id := range group {
@@ -71,25 +71,25 @@ func (w *World) Partition(groups [][]raft.NodeID) CutID {
 
 // Cut blocks messages from one node to another, including those in flight. The reverse direction is unaffected. Cuts of
 // one link accumulate.
-func (w *World) Cut(from, to raft.NodeID) CutID {
+func (w *World) Cut(from, to raftdef.NodeID) CutID {
 	return w.impede(cut{from: from, to: to})
 }
 
 // CutSome is like [World.Cut] but affects only messages in a space-separated list of names.
-func (w *World) CutSome(from, to raft.NodeID, names string) CutID {
+func (w *World) CutSome(from, to raftdef.NodeID, names string) CutID {
 	return w.impede(cut{from: from, to: to, names: names})
 }
 
-// CutClients blocks client traffic, including messages in flight: requests to a node if from is [raft.None], and
+// CutClients blocks client traffic, including messages in flight: requests to a node if from is [raftdef.None], and
 // responses from a node if to is.
-func (w *World) CutClients(from, to raft.NodeID) CutID {
+func (w *World) CutClients(from, to raftdef.NodeID) CutID {
 	return w.impede(cut{from: from, to: to, clients: true})
 }
 
-// Impeded reports whether a partition, cut or hold affects any message from one node to another. [raft.None] stands
+// Impeded reports whether a partition, cut or hold affects any message from one node to another. [raftdef.None] stands
 // for the clients.
-func (w *World) Impeded(from, to raft.NodeID) bool {
-	if from == raft.None || to == raft.None {
+func (w *World) Impeded(from, to raftdef.NodeID) bool {
+	if from == raftdef.None || to == raftdef.None {
 		return slices.ContainsFunc(w.clientCuts, func(c *cut) bool { return c.from == from && c.to == to })
 	}
 	l := w.existingLink(from, to)
@@ -98,8 +98,8 @@ func (w *World) Impeded(from, to raft.NodeID) bool {
 
 // Intercept is like [World.Impeded], for a caller that carries a packet itself and drops it if the result is true. The
 // link's cuts and holds then count as [World.Matched].
-func (w *World) Intercept(from, to raft.NodeID) bool {
-	if from == raft.None || to == raft.None {
+func (w *World) Intercept(from, to raftdef.NodeID) bool {
+	if from == raftdef.None || to == raftdef.None {
 		return w.cutsClients(from, to)
 	}
 	if l := w.existingLink(from, to); l != nil && l.filter != nil {
@@ -117,8 +117,8 @@ func (w *World) Intercept(from, to raft.NodeID) bool {
 // a partition.
 func (w *World) Matched(id CutID) bool { return id-1 < CutID(len(w.matched)) && w.matched[id-1] }
 
-// cutsClients reports whether a cut separates the clients, which are raft.None, from a node. It marks all that do.
-func (w *World) cutsClients(from, to raft.NodeID) (found bool) {
+// cutsClients reports whether a cut separates the clients, which are raftdef.None, from a node. It marks all that do.
+func (w *World) cutsClients(from, to raftdef.NodeID) (found bool) {
 	for _, c := range w.clientCuts {
 		if c.from == from && c.to == to {
 			w.hit(c)
@@ -152,7 +152,7 @@ func (w *World) Undo(id CutID) bool {
 }
 
 // Mend undoes every cut from one node to another; partitions stay. It returns false when there is none.
-func (w *World) Mend(from, to raft.NodeID) bool {
+func (w *World) Mend(from, to raftdef.NodeID) bool {
 	mended := false
 	for i := len(w.cuts) - 1; i >= 0; i-- {
 		if c := w.cuts[i]; c.groups == nil && !c.hold && c.from == from && c.to == to {
@@ -203,7 +203,7 @@ func (w *World) hit(c *cut) {
 }
 
 // hitPartitions credits the partitions that separate two nodes with a dropped message.
-func (w *World) hitPartitions(from, to raft.NodeID) {
+func (w *World) hitPartitions(from, to raftdef.NodeID) {
 	for _, c := range w.partitions {
 		if c.parts(from, to) {
 			c.fault.Effects++
@@ -251,9 +251,9 @@ func (w *World) eachLink(c *cut, visit func(*link)) {
 		}
 		return
 	}
-	last := raft.NodeID(len(w.nodes))
-	for from := raft.NodeID(1); from <= last; from++ {
-		for to := raft.NodeID(1); to <= last; to++ {
+	last := raftdef.NodeID(len(w.nodes))
+	for from := raftdef.NodeID(1); from <= last; from++ {
+		for to := raftdef.NodeID(1); to <= last; to++ {
 			if c.parts(from, to) {
 				visit(w.between(from, to))
 			}
@@ -263,8 +263,8 @@ func (w *World) eachLink(c *cut, visit func(*link)) {
 
 // severNewest applies a cut to the links of a node that has come after it.
 func (w *World) severNewest(c *cut) {
-	id := raft.NodeID(len(w.nodes))
-	for other := raft.NodeID(1); other < id; other++ {
+	id := raftdef.NodeID(len(w.nodes))
+	for other := raftdef.NodeID(1); other < id; other++ {
 		if c.parts(other, id) {
 			w.between(other, id).attach(c)
 		}
@@ -276,7 +276,7 @@ func (w *World) severNewest(c *cut) {
 
 // SetLink changes a link's settings for future messages. Messages in flight keep their arrival times and are not
 // overtaken. It returns false if the link does not exist.
-func (w *World) SetLink(from, to raft.NodeID, l Link) bool {
+func (w *World) SetLink(from, to raftdef.NodeID, l Link) bool {
 	if w.node(from) == nil || w.node(to) == nil || from == to {
 		return w.reject(fault.Network, min(from, to))
 	}
@@ -300,12 +300,12 @@ func (w *World) SetClientLink(l Link) {
 }
 
 // LayerLink names the faults behind the latest settings of a link, or of the client links if both ends are
-// [raft.None]. The layers also decide the chances of the messages that they select, because a [Link] has only one
+// [raftdef.None]. The layers also decide the chances of the messages that they select, because a [Link] has only one
 // selection. The simulation retains them until the next settings.
-func (w *World) LayerLink(from, to raft.NodeID, layers *fault.Layers) {
+func (w *World) LayerLink(from, to raftdef.NodeID, layers *fault.Layers) {
 	if l := w.existingLink(from, to); l != nil {
 		l.manner = l.layered(layers)
-	} else if from == raft.None && to == raft.None {
+	} else if from == raftdef.None && to == raftdef.None {
 		w.layeredClients = w.manner(w.config.ClientLink).layered(layers)
 		w.eachClientLink(func(l *link) { l.manner = w.layeredClients })
 	}

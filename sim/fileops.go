@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/fault"
 	"raftsim/internal/linux/fileop"
 	"raftsim/internal/util/printable"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var errDiskRead = errors.New("the disk failed to read")
@@ -20,7 +20,7 @@ var errDiskRead = errors.New("the disk failed to read")
 //
 // After an error, the node may halt or refuse to boot; see [World.GaveUp]. A read-only disk stays so until the
 // node stops.
-func (w *World) WatchFiles(id raft.NodeID, decide func(fileop.Op) fileop.Outcome) {
+func (w *World) WatchFiles(id raftdef.NodeID, decide func(fileop.Op) fileop.Outcome) {
 	if n := w.node(id); n != nil {
 		n.disk.watcher = decide
 		_, n.disk.watcherOrigin = w.faults.Acting()
@@ -30,7 +30,7 @@ func (w *World) WatchFiles(id raft.NodeID, decide func(fileop.Op) fileop.Outcome
 
 // FileError is an operation that a function of [World.WatchFiles] has made fail.
 type FileError struct {
-	Node raft.NodeID
+	Node raftdef.NodeID
 	// Event is the event in which the node started the operation.
 	Event EventID
 	Op    fileop.Op
@@ -93,7 +93,7 @@ func (d *disk) decide(op fileop.Op) fileop.Outcome {
 func (d *disk) recordFileError(op fileop.Op) {
 	id := d.node.id
 	d.node.world.faults.Add(&fault.Fault{
-		Origin: d.watcherOrigin, Kind: "disk", Nodes: []raft.NodeID{id}, Effects: 1, File: &op,
+		Origin: d.watcherOrigin, Kind: "disk", Nodes: []raftdef.NodeID{id}, Effects: 1, File: &op,
 		Text: fmt.Sprintf("%v's %v of %s fails", id, op.Kind, printable.Text(op.Path)),
 	})
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestReleaseExaminesOnlyItsOwnLink(t *testing.T) {
@@ -16,12 +16,12 @@ func TestReleaseExaminesOnlyItsOwnLink(t *testing.T) {
 	}
 	var holds []CutID
 	examined := 0
-	for to := raft.NodeID(2); to <= nodes; to++ {
+	for to := raftdef.NodeID(2); to <= nodes; to++ {
 		holds = append(holds, w.HoldIf(1, to, func(Message) bool {
 			examined++
 			return true
 		}))
-		w.node(1).Send(to, &raft.Message{Kind: raft.MsgTimeoutNow})
+		w.node(1).Send(to, &raftdef.Message{Kind: raftdef.MsgTimeoutNow})
 	}
 	unused := w.Hold(2, 1)
 	w.RunUntil(1)
@@ -38,11 +38,11 @@ func TestOnlyTrafficMatchesACut(t *testing.T) {
 	w.AddAbsent(nil)
 	w.AddAbsent(nil)
 	selective := w.CutSome(1, 2, "RequestVote")
-	for from, id := range []CutID{raft.None: w.CutClients(raft.None, 2), 1: w.Cut(1, 2)} {
-		require.True(t, w.Impeded(raft.NodeID(from), 2))
-		require.False(t, w.Intercept(2, raft.NodeID(from)))
+	for from, id := range []CutID{raftdef.None: w.CutClients(raftdef.None, 2), 1: w.Cut(1, 2)} {
+		require.True(t, w.Impeded(raftdef.NodeID(from), 2))
+		require.False(t, w.Intercept(2, raftdef.NodeID(from)))
 		require.False(t, w.Matched(id))
-		require.True(t, w.Intercept(raft.NodeID(from), 2))
+		require.True(t, w.Intercept(raftdef.NodeID(from), 2))
 		require.True(t, w.Matched(id))
 	}
 	require.False(t, w.Matched(selective))

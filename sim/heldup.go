@@ -4,13 +4,13 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // HeldUp returns the time until which past faults may still delay the given nodes: through messages queued on a slow
 // link, syncs queued on a slow disk, stalled threads, delayed timers, or clocks that were set back. The time is in the
 // past if no delay remains. Unknown nodes are ignored.
-func (w *World) HeldUp(ids []raft.NodeID) time.Duration {
+func (w *World) HeldUp(ids []raftdef.NodeID) time.Duration {
 	until := w.faults.StalledUntil(ids)
 	for _, id := range ids {
 		n := w.node(id)
@@ -39,7 +39,7 @@ func (n *node) left(until time.Duration) time.Duration {
 
 // Wake fires the node's timers that a backward clock jump has delayed, as if they used a monotonic clock. It returns
 // false if there are none.
-func (w *World) Wake(id raft.NodeID) bool {
+func (w *World) Wake(id raftdef.NodeID) bool {
 	n := w.node(id)
 	if n == nil || n.behind <= w.now {
 		return false

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -45,7 +45,7 @@ func TestWhatHasEndedHoldsNodesUpUntilItsTime(t *testing.T) {
 		}, 2 * time.Minute},
 		"a slow clock set back, and slow no more": {func(s *stage) {
 			s.SetClock(1, sim.Clock{Jump: -time.Minute, Drift: -500_000})
-			require.Equal(t, 2*time.Minute, s.HeldUp([]raft.NodeID{1}))
+			require.Equal(t, 2*time.Minute, s.HeldUp([]raftdef.NodeID{1}))
 			s.RunUntil(time.Minute) // half of it is over
 			s.SetClock(1, sim.Clock{Drift: -500_000})
 		}, 2 * time.Minute},
@@ -54,7 +54,7 @@ func TestWhatHasEndedHoldsNodesUpUntilItsTime(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := newStage(t, 3, sim.Config{})
 			c.cause(s)
-			require.Equal(t, c.until, s.HeldUp([]raft.NodeID{1, 2, 99}))
+			require.Equal(t, c.until, s.HeldUp([]raftdef.NodeID{1, 2, 99}))
 		})
 	}
 }

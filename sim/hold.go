@@ -3,29 +3,29 @@ package sim
 import (
 	"slices"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Hold queues messages from one node to another, including those in flight, until [World.Undo] delivers them together
 // and in order. Loss still applies, and the reverse direction is unaffected. [World.Heal] and [World.Mend] do not
 // release a hold.
-func (w *World) Hold(from, to raft.NodeID) CutID {
+func (w *World) Hold(from, to raftdef.NodeID) CutID {
 	return w.impede(cut{from: from, to: to, hold: true})
 }
 
 // HoldSome is like [World.Hold] but affects only messages in a space-separated list of names.
-func (w *World) HoldSome(from, to raft.NodeID, names string) CutID {
+func (w *World) HoldSome(from, to raftdef.NodeID, names string) CutID {
 	return w.impede(cut{from: from, to: to, hold: true, names: names})
 }
 
 // HoldIf is like [World.Hold] but affects only the messages for which match returns true. match may be called several
 // times for one message, and must give the same answer.
-func (w *World) HoldIf(from, to raft.NodeID, match func(Message) bool) CutID {
+func (w *World) HoldIf(from, to raftdef.NodeID, match func(Message) bool) CutID {
 	return w.impede(cut{from: from, to: to, hold: true, match: match})
 }
 
 // Held returns the total number of messages held from one node to another.
-func (w *World) Held(from, to raft.NodeID) uint64 {
+func (w *World) Held(from, to raftdef.NodeID) uint64 {
 	if w.node(from) == nil || w.node(to) == nil || from == to {
 		return 0
 	}
@@ -33,7 +33,7 @@ func (w *World) Held(from, to raft.NodeID) uint64 {
 }
 
 // LoseHeld drops those messages held from one node to another for which match returns true. Call it within an event.
-func (w *World) LoseHeld(from, to raft.NodeID, match func(Message) bool) {
+func (w *World) LoseHeld(from, to raftdef.NodeID, match func(Message) bool) {
 	l := w.existingLink(from, to)
 	if l == nil || l.filter == nil {
 		return
@@ -50,7 +50,7 @@ func (w *World) LoseHeld(from, to raft.NodeID, match func(Message) bool) {
 }
 
 // SendAs sends a message in a node's name, as a firewall does when it resets a connection. Call it within an event.
-func (w *World) SendAs(from, to raft.NodeID, m Message) {
+func (w *World) SendAs(from, to raftdef.NodeID, m Message) {
 	if n := w.node(from); n != nil {
 		n.Send(to, m)
 	}

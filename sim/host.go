@@ -3,14 +3,14 @@ package sim
 import (
 	"time"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // Host is a simulated client. It reaches nodes over the client links.
 type Host interface {
 	// Answered handles a response, and must not retain it.
-	Answered(from raft.NodeID, r *Response)
+	Answered(from raftdef.NodeID, r *Response)
 	// Wake is called at the time set with [World.WakeAt].
 	Wake()
 }
@@ -40,7 +40,7 @@ type request struct {
 type answer struct {
 	response Response
 	cause    EventID
-	from     raft.NodeID
+	from     raftdef.NodeID
 	copies   uint8
 }
 
@@ -60,7 +60,7 @@ func (w *World) AddHost(p Host) ClientID {
 }
 
 // link returns the links to and from a node, which must be there.
-func (h *host) link(w *World, to raft.NodeID) *hostLink {
+func (h *host) link(w *World, to raftdef.NodeID) *hostLink {
 	if len(h.links) < len(w.nodes) {
 		h.links = append(h.links, make([]*hostLink, len(w.nodes)-len(h.links))...)
 	}
@@ -103,7 +103,7 @@ func (w *World) WakeAt(c ClientID, at time.Duration) {
 
 // Request sends a client's request to a node over their link. r is copied. A request that finds its node
 // down is lost.
-func (w *World) Request(c ClientID, to raft.NodeID, r *kv.Request) {
+func (w *World) Request(c ClientID, to raftdef.NodeID, r *kv.Request) {
 	h := w.host(c)
 	if h == nil {
 		return
@@ -113,7 +113,7 @@ func (w *World) Request(c ClientID, to raft.NodeID, r *kv.Request) {
 		w.loseRequest(r, c, to, DropNowhere, w.cause)
 		return
 	}
-	if w.cutsClients(raft.None, to) {
+	if w.cutsClients(raftdef.None, to) {
 		w.loseRequest(r, c, to, DropCut, w.cause)
 		return
 	}
@@ -137,7 +137,7 @@ const clientOverhead = 48
 // serve hands a request to a process.
 func (w *World) serve(e queued) {
 	n := w.nodes[e.id()-1]
-	if w.cutsClients(raft.None, n.id) {
+	if w.cutsClients(raftdef.None, n.id) {
 		w.beginVain(e.at)
 		w.dropRequest(e.ref(), n.id, DropCut)
 		return
@@ -164,7 +164,7 @@ func (w *World) serve(e queued) {
 	}
 	w.running = n.id
 	n.process.Request(client, &r.request)
-	w.running = raft.None
+	w.running = raftdef.None
 	w.freeRequest(e.ref())
 	w.after(n)
 }
@@ -177,7 +177,7 @@ func (w *World) freeRequest(ref uint32) {
 	w.requests.drop(ref)
 }
 
-func (w *World) dropRequest(ref uint32, to raft.NodeID, why Drop) {
+func (w *World) dropRequest(ref uint32, to raftdef.NodeID, why Drop) {
 	r := w.requests.at(ref)
 	w.loseRequest(&r.request, r.client, to, why, r.cause)
 	w.freeRequest(ref)
@@ -186,8 +186,8 @@ func (w *World) dropRequest(ref uint32, to raft.NodeID, why Drop) {
 // loseRequest tells of a request that does not arrive.
 //
 //go:noinline
-func (w *World) loseRequest(r *kv.Request, from ClientID, to raft.NodeID, why Drop, cause EventID) {
-	if e := w.dropped(raft.None, to, from, why, cause); e != nil {
+func (w *World) loseRequest(r *kv.Request, from ClientID, to raftdef.NodeID, why Drop, cause EventID) {
+	if e := w.dropped(raftdef.None, to, from, why, cause); e != nil {
 		e.Request = r
 		w.show()
 	}
@@ -196,8 +196,8 @@ func (w *World) loseRequest(r *kv.Request, from ClientID, to raft.NodeID, why Dr
 // loseResponse tells of a response that does not arrive.
 //
 //go:noinline
-func (w *World) loseResponse(r *Response, from raft.NodeID, to ClientID, why Drop, cause EventID) {
-	if e := w.dropped(from, raft.None, to, why, cause); e != nil {
+func (w *World) loseResponse(r *Response, from raftdef.NodeID, to ClientID, why Drop, cause EventID) {
+	if e := w.dropped(from, raftdef.None, to, why, cause); e != nil {
 		e.Response = r
 		w.show()
 	}
@@ -209,7 +209,7 @@ func (n *node) Answer(client ClientID, r *Response) {
 	w.counters.Answers++
 	if w.hooks.Answered != nil {
 		running := w.running
-		w.running = raft.None
+		w.running = raftdef.None
 		w.hooks.Answered(n.id, client, r)
 		w.running = running
 	}
@@ -218,7 +218,7 @@ func (n *node) Answer(client ClientID, r *Response) {
 		w.loseResponse(r, n.id, client, DropNowhere, w.cause)
 		return
 	}
-	if w.cutsClients(n.id, raft.None) {
+	if w.cutsClients(n.id, raftdef.None) {
 		w.loseResponse(r, n.id, client, DropCut, w.cause)
 		return
 	}
@@ -240,7 +240,7 @@ func (n *node) Answer(client ClientID, r *Response) {
 func (w *World) answered(e queued) {
 	h := w.hosts[e.id()-1]
 	a := w.answers.at(e.ref())
-	if w.cutsClients(a.from, raft.None) {
+	if w.cutsClients(a.from, raftdef.None) {
 		w.beginVain(e.at)
 		w.loseResponse(&a.response, a.from, h.id, DropCut, a.cause)
 		w.freeAnswer(e.ref())

@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 	"raftsim/sim"
 )
@@ -27,14 +27,14 @@ func (m *note) Release()     { m.released++ }
 // actor is a process whose every move is a function, nil for none.
 type actor struct {
 	env      sim.Env
-	received func(from raft.NodeID, m sim.Message)
+	received func(from raftdef.NodeID, m sim.Message)
 	timer    func(t sim.TimerID)
 	synced   func(t wal.SyncTicket, err error)
 	request  func(c sim.ClientID, r *kv.Request)
 	timeouts func(t sim.Timeouts)
 }
 
-func (a *actor) Receive(from raft.NodeID, m sim.Message) {
+func (a *actor) Receive(from raftdef.NodeID, m sim.Message) {
 	if a.received != nil {
 		a.received(from, m)
 	}
@@ -83,28 +83,28 @@ func newStage(t *testing.T, nodes int, c sim.Config) *stage {
 	return s
 }
 
-func (s *stage) add() raft.NodeID {
+func (s *stage) add() raftdef.NodeID {
 	a := &actor{}
 	s.actors = append(s.actors, a)
-	return s.AddNode(func(_ raft.NodeID, env sim.Env) (sim.Process, error) {
+	return s.AddNode(func(_ raftdef.NodeID, env sim.Env) (sim.Process, error) {
 		a.env = env
 		return a, nil
 	})
 }
 
-func (s *stage) actor(id raft.NodeID) *actor { return s.actors[id-1] }
+func (s *stage) actor(id raftdef.NodeID) *actor { return s.actors[id-1] }
 
 // say has a node send a new note.
-func (s *stage) say(from, to raft.NodeID) {
+func (s *stage) say(from, to raftdef.NodeID) {
 	m := &note{n: len(s.notes)}
 	s.notes = append(s.notes, m)
 	s.actor(from).env.Send(to, m)
 }
 
 // heard records the notes that a node receives.
-func (s *stage) heard(id raft.NodeID) *[]int {
+func (s *stage) heard(id raftdef.NodeID) *[]int {
 	var list []int
-	s.actor(id).received = func(_ raft.NodeID, m sim.Message) { list = append(list, m.(*note).n) }
+	s.actor(id).received = func(_ raftdef.NodeID, m sim.Message) { list = append(list, m.(*note).n) }
 	return &list
 }
 
@@ -127,7 +127,7 @@ type client struct {
 	wake    func()
 }
 
-func (c *client) Answered(_ raft.NodeID, r *sim.Response) { c.answers = append(c.answers, *r) }
+func (c *client) Answered(_ raftdef.NodeID, r *sim.Response) { c.answers = append(c.answers, *r) }
 
 func (c *client) Wake() {
 	c.wakes++

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 	"raftsim/sim"
 )
@@ -79,7 +79,7 @@ func TestFurnishedBytesStayAsTheyWere(t *testing.T) {
 	for _, grows := range []bool{true, false} {
 		d := newDisker(t, 1)
 		var disk wal.FS
-		id := d.AddAbsent(func(_ raft.NodeID, env sim.Env) (sim.Process, error) {
+		id := d.AddAbsent(func(_ raftdef.NodeID, env sim.Env) (sim.Process, error) {
 			disk = env.FS()
 			return &actor{}, nil
 		})

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // link is one direction between two nodes, or between a client and a node.
@@ -231,21 +231,21 @@ func transmission(size int, bandwidth uint64) time.Duration {
 }
 
 // Exists says whether there is a node of that name, running or not.
-func (n *node) Exists(id raft.NodeID) bool { return id-1 < raft.NodeID(len(n.world.nodes)) }
+func (n *node) Exists(id raftdef.NodeID) bool { return id-1 < raftdef.NodeID(len(n.world.nodes)) }
 
 // Send implements [Env]. What is sent to the sender itself or to nobody is dropped.
-func (n *node) Send(to raft.NodeID, m Message) {
+func (n *node) Send(to raftdef.NodeID, m Message) {
 	w := n.world
 	size := m.Size()
 	w.counters.Messages++
 	w.counters.Bytes += uint64(size)
 	if w.hooks.Sent != nil {
 		running := w.running
-		w.running = raft.None
+		w.running = raftdef.None
 		w.hooks.Sent(n.id, to, m)
 		w.running = running
 	}
-	if to-1 >= raft.NodeID(len(w.nodes)) || to == n.id {
+	if to-1 >= raftdef.NodeID(len(w.nodes)) || to == n.id {
 		w.dropMessage(m, n.id, to, DropNowhere, w.cause, true)
 		return
 	}
@@ -282,12 +282,12 @@ func (w *World) arrive(e queued) {
 
 // passes says whether no hold and no cut keeps a message from arriving.
 func (w *World) passes(e queued, n *node, p *packet) bool {
-	l := w.between(raft.NodeID(p.from), n.id)
+	l := w.between(raftdef.NodeID(p.from), n.id)
 	if w.hold(l, e, p.message) {
 		return false
 	}
 	if l.filter != nil && w.matches(l.filter, p.message, false) || l.severed != 0 {
-		w.hitPartitions(raft.NodeID(p.from), n.id)
+		w.hitPartitions(raftdef.NodeID(p.from), n.id)
 		w.beginVain(e.at)
 		w.dropPacket(e.ref(), n.id, DropCut)
 		return false
@@ -306,7 +306,7 @@ func (w *World) deliver(e queued, n *node, p *packet) {
 		n.held = append(n.held, queued{what: queuedArrived.of(e.id(), e.ref())})
 		return
 	}
-	m, from, cause := p.message, raft.NodeID(p.from), p.cause
+	m, from, cause := p.message, raftdef.NodeID(p.from), p.cause
 	w.begin(e.at, word(EventMessage, e.id(), uint16(from), p.size), cause)
 	if w.hooks.Trace != nil {
 		e := w.trace(EventMessage, cause)
@@ -327,7 +327,7 @@ func (w *World) deliver(e queued, n *node, p *packet) {
 		m.Release()
 		w.packets.drop(e.ref())
 	}
-	w.running = raft.None
+	w.running = raftdef.None
 	w.after(n)
 }
 
@@ -335,7 +335,7 @@ func (w *World) deliver(e queued, n *node, p *packet) {
 func (n *node) LastDelivery() bool { return n.lastDelivery }
 
 // dropPacket loses a copy of a message that was on its way.
-func (w *World) dropPacket(ref uint32, to raft.NodeID, why Drop) {
+func (w *World) dropPacket(ref uint32, to raftdef.NodeID, why Drop) {
 	p := w.packets.at(ref)
 	last := p.copies == 1
 	if last {
@@ -343,13 +343,13 @@ func (w *World) dropPacket(ref uint32, to raft.NodeID, why Drop) {
 	} else {
 		p.copies--
 	}
-	w.dropMessage(p.message, raft.NodeID(p.from), to, why, p.cause, last)
+	w.dropMessage(p.message, raftdef.NodeID(p.from), to, why, p.cause, last)
 }
 
 // dropMessage loses a copy of a message.
 //
 //go:noinline
-func (w *World) dropMessage(m Message, from, to raft.NodeID, why Drop, cause EventID, last bool) {
+func (w *World) dropMessage(m Message, from, to raftdef.NodeID, why Drop, cause EventID, last bool) {
 	if e := w.dropped(from, to, 0, why, cause); e != nil {
 		e.Message = m
 		w.show()
@@ -361,7 +361,7 @@ func (w *World) dropMessage(m Message, from, to raft.NodeID, why Drop, cause Eve
 
 // dropped counts what does not arrive. It is part of the event under way. Where there is a hook to tell of it, dropped returns
 // the event, begun by trace, and else nil.
-func (w *World) dropped(from, to raft.NodeID, c ClientID, why Drop, cause EventID) *Event {
+func (w *World) dropped(from, to raftdef.NodeID, c ClientID, why Drop, cause EventID) *Event {
 	switch why {
 	case DropCut:
 		w.counters.Cut++
@@ -378,12 +378,12 @@ func (w *World) dropped(from, to raft.NodeID, c ClientID, why Drop, cause EventI
 }
 
 // between returns the link between two nodes, which must be there.
-func (w *World) between(from, to raft.NodeID) *link {
+func (w *World) between(from, to raftdef.NodeID) *link {
 	return &w.links[int(from-1)*w.stride+int(to-1)]
 }
 
 // existingLink returns the link between two nodes, or nil if there is none.
-func (w *World) existingLink(from, to raft.NodeID) *link {
+func (w *World) existingLink(from, to raftdef.NodeID) *link {
 	if w.node(from) == nil || w.node(to) == nil || from == to {
 		return nil
 	}
@@ -401,8 +401,8 @@ func (w *World) growLinks() {
 		}
 		w.links, w.stride = links, stride
 	}
-	id, m := raft.NodeID(count), w.manner(w.config.Link)
-	for other := raft.NodeID(1); other < id; other++ {
+	id, m := raftdef.NodeID(count), w.manner(w.config.Link)
+	for other := raftdef.NodeID(1); other < id; other++ {
 		*w.between(other, id) = w.linkDraws.link(ofLink.of(uint64(other), uint64(id)), m)
 		*w.between(id, other) = w.linkDraws.link(ofLink.of(uint64(id), uint64(other)), m)
 	}
@@ -412,7 +412,7 @@ func (w *World) growLinks() {
 }
 
 // Link returns the settings of a link, ignoring cuts, or the zero value if it does not exist.
-func (w *World) Link(from, to raft.NodeID) Link {
+func (w *World) Link(from, to raftdef.NodeID) Link {
 	if w.node(from) == nil || w.node(to) == nil {
 		return Link{}
 	}
@@ -420,12 +420,12 @@ func (w *World) Link(from, to raft.NodeID) Link {
 }
 
 // Connected reports whether no cut or partition blocks the link. It ignores whether the nodes are up.
-func (w *World) Connected(from, to raft.NodeID) bool {
+func (w *World) Connected(from, to raftdef.NodeID) bool {
 	return w.node(from) != nil && w.node(to) != nil && from != to && w.between(from, to).severed == 0
 }
 
 // Holding reports whether a hold keeps back all messages from one node to the other.
-func (w *World) Holding(from, to raft.NodeID) bool {
+func (w *World) Holding(from, to raftdef.NodeID) bool {
 	l := w.existingLink(from, to)
 	return l != nil && l.filter != nil && slices.ContainsFunc(l.filter.cuts, func(c *cut) bool {
 		return c.hold && c.names == "" && c.match == nil

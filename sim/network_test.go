@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -17,8 +17,8 @@ func TestMessagesTakeTheLatencyOfTheirLinkAndKeepItsOrder(t *testing.T) {
 	s := newStage(t, 2, c)
 	var seen []int
 	var at []time.Duration
-	s.actor(2).received = func(from raft.NodeID, m sim.Message) {
-		require.Equal(t, raft.NodeID(1), from)
+	s.actor(2).received = func(from raftdef.NodeID, m sim.Message) {
+		require.Equal(t, raftdef.NodeID(1), from)
 		seen = append(seen, m.(*note).n)
 		at = append(at, s.Now())
 	}
@@ -150,24 +150,24 @@ func TestACutIsOneWayAndTakesWhatIsOnItsWay(t *testing.T) {
 func TestAPartitionPartsGroupsAndUndoingItLeavesOtherCuts(t *testing.T) {
 	s := newStage(t, 5, sim.Config{Link: steady(ms)})
 	cut := s.Cut(1, 2)
-	first := s.Partition([][]raft.NodeID{{1, 2}, {3}})
-	second := s.Partition([][]raft.NodeID{{3}})
-	connected := func() (pairs [][2]raft.NodeID) {
-		for a := raft.NodeID(1); a <= 5; a++ {
+	first := s.Partition([][]raftdef.NodeID{{1, 2}, {3}})
+	second := s.Partition([][]raftdef.NodeID{{3}})
+	connected := func() (pairs [][2]raftdef.NodeID) {
+		for a := raftdef.NodeID(1); a <= 5; a++ {
 			for b := a + 1; b <= 5; b++ {
 				if s.Connected(a, b) && s.Connected(b, a) {
-					pairs = append(pairs, [2]raft.NodeID{a, b})
+					pairs = append(pairs, [2]raftdef.NodeID{a, b})
 				}
 			}
 		}
 		return pairs
 	}
-	require.Equal(t, [][2]raft.NodeID{{4, 5}}, connected(), "unnamed nodes are a group; 1 and 2 are one but for the cut")
+	require.Equal(t, [][2]raftdef.NodeID{{4, 5}}, connected(), "unnamed nodes are a group; 1 and 2 are one but for the cut")
 	require.True(t, s.Connected(2, 1))
 
 	require.True(t, s.Undo(first))
 	require.False(t, s.Undo(first))
-	require.Equal(t, [][2]raft.NodeID{{1, 4}, {1, 5}, {2, 4}, {2, 5}, {4, 5}}, connected(), "n3 stays apart by the second partition")
+	require.Equal(t, [][2]raftdef.NodeID{{1, 4}, {1, 5}, {2, 4}, {2, 5}, {4, 5}}, connected(), "n3 stays apart by the second partition")
 	require.True(t, s.Undo(second))
 	require.False(t, s.Connected(1, 2), "the cut was made by someone else")
 	require.True(t, s.Undo(cut))
@@ -177,7 +177,7 @@ func TestAPartitionPartsGroupsAndUndoingItLeavesOtherCuts(t *testing.T) {
 func TestHealUndoesEveryCut(t *testing.T) {
 	s := newStage(t, 3, sim.Config{})
 	require.False(t, s.Heal())
-	s.Partition([][]raft.NodeID{{1}, {2}, {3}})
+	s.Partition([][]raftdef.NodeID{{1}, {2}, {3}})
 	s.Cut(1, 2)
 	s.Cut(1, 2)
 	require.True(t, s.Heal())
@@ -186,7 +186,7 @@ func TestHealUndoesEveryCut(t *testing.T) {
 
 func TestANodeThatComesDuringAPartitionJoinsTheUnnamed(t *testing.T) {
 	s := newStage(t, 3, sim.Config{})
-	s.Partition([][]raft.NodeID{{1, 2}})
+	s.Partition([][]raftdef.NodeID{{1, 2}})
 	id := s.add()
 	s.RunUntil(1)
 	require.True(t, s.Connected(3, id))
@@ -196,7 +196,7 @@ func TestANodeThatComesDuringAPartitionJoinsTheUnnamed(t *testing.T) {
 	for s.Nodes() < sim.MaxNodes {
 		s.add()
 	}
-	require.Equal(t, raft.None, s.add())
+	require.Equal(t, raftdef.None, s.add())
 	require.False(t, s.Connected(1, sim.MaxNodes))
 	s.Heal()
 	require.True(t, s.Connected(1, sim.MaxNodes))
@@ -236,7 +236,7 @@ func TestClientsTalkOverTheirOwnLinks(t *testing.T) {
 		require.Equal(t, id, from)
 		s.actor(2).env.Answer(from, &sim.Response{Session: r.Session, Seq: r.Seq, Status: kv.OK})
 	}
-	s.Partition([][]raft.NodeID{{1}, {2}})
+	s.Partition([][]raftdef.NodeID{{1}, {2}})
 	r := kv.Request{Session: 4, Seq: 9}
 	s.Request(id, 2, &r)
 	r.Seq = 0 // It was copied.
@@ -279,7 +279,7 @@ func TestEveryCopyOfARequestAndOfItsAnswerIsWhole(t *testing.T) {
 func TestAMessageOutlivesWhatItsFirstCopySetsOff(t *testing.T) {
 	s := newStage(t, 2, sim.Config{Link: steady(ms)})
 	s.SetLink(1, 2, sim.Link{Duplicate: sim.Certain})
-	s.actor(2).received = func(raft.NodeID, sim.Message) {
+	s.actor(2).received = func(raftdef.NodeID, sim.Message) {
 		for range 100 {
 			s.say(2, 1)
 		}
@@ -308,16 +308,16 @@ func TestEveryMessageIsReleasedOnceUnderAllFaultsAtOnce(t *testing.T) {
 			Latency: sim.Range{Max: 20 * ms}, Loss: 100_000, Duplicate: 200_000, Reorder: 200_000,
 		}})
 		for _, a := range s.actors {
-			a.received = func(_ raft.NodeID, m sim.Message) { require.Zero(t, m.(*note).released) }
+			a.received = func(_ raftdef.NodeID, m sim.Message) { require.Zero(t, m.(*note).released) }
 		}
 		for i := range 400 {
 			s.At(time.Duration(i)*ms, func() {
-				for id := raft.NodeID(1); id <= 4; id++ {
+				for id := raftdef.NodeID(1); id <= 4; id++ {
 					if s.Up(id) && !s.Paused(id) {
-						s.say(id, raft.NodeID(1+s.Draw("to", 5)))
+						s.say(id, raftdef.NodeID(1+s.Draw("to", 5)))
 					}
 				}
-				id := raft.NodeID(1 + s.Draw("victim", 4))
+				id := raftdef.NodeID(1 + s.Draw("victim", 4))
 				switch s.Draw("fault", 12) {
 				case 0:
 					s.Crash(id)
@@ -328,7 +328,7 @@ func TestEveryMessageIsReleasedOnceUnderAllFaultsAtOnce(t *testing.T) {
 				case 4, 5:
 					s.Resume(id)
 				case 6:
-					s.Partition([][]raft.NodeID{{id}})
+					s.Partition([][]raftdef.NodeID{{id}})
 				case 7:
 					s.Heal()
 				case 8:
@@ -337,7 +337,7 @@ func TestEveryMessageIsReleasedOnceUnderAllFaultsAtOnce(t *testing.T) {
 			})
 		}
 		s.RunUntil(time.Second)
-		for id := raft.NodeID(1); id <= 4; id++ {
+		for id := raftdef.NodeID(1); id <= 4; id++ {
 			s.Resume(id)
 		}
 		s.RunUntil(2 * time.Second)

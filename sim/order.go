@@ -4,15 +4,15 @@ import (
 	"time"
 
 	"raftsim/internal/fault"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // order is what a process is to be asked from outside, as an event of its own.
 type order struct {
 	kind      EventKind
 	timeouts  Timeouts
-	successor raft.NodeID
+	successor raftdef.NodeID
 	change    *Change
 	life      uint32
 	cause     EventID
@@ -22,9 +22,9 @@ type order struct {
 
 // FireTimer forces a node's timer to fire at the current time, whether or not it is set. It returns false if the node
 // is down or the timer ID is invalid.
-func (w *World) FireTimer(id raft.NodeID, t TimerID) bool {
+func (w *World) FireTimer(id raftdef.NodeID, t TimerID) bool {
 	n := w.node(id)
-	if n == nil || n.process == nil || t >= replica.Timers {
+	if n == nil || n.process == nil || t >= nodeenv.Timers {
 		return w.reject("timeout", id)
 	}
 	w.recordOnce("timeout", &Event{Kind: EventTimer, Node: id, Timer: t, Forced: true})
@@ -39,7 +39,7 @@ func (w *World) fireTimer(n *node, t TimerID) {
 
 // SetTimeouts delivers new timeouts to a process at the current time. They do not survive a crash. It returns false if
 // the node is down or not [Tunable].
-func (w *World) SetTimeouts(id raft.NodeID, t Timeouts) bool {
+func (w *World) SetTimeouts(id raftdef.NodeID, t Timeouts) bool {
 	if !can[Tunable](w, id) {
 		return w.reject(fault.Timeouts, id)
 	}
@@ -51,7 +51,7 @@ func (w *World) SetTimeouts(id raft.NodeID, t Timeouts) bool {
 
 // Transfer asks a node's process to hand leadership to another, as an event at the current time. It returns false
 // when the node is not up, its process is not [Transferable], or there is no such successor.
-func (w *World) Transfer(id, to raft.NodeID) bool {
+func (w *World) Transfer(id, to raftdef.NodeID) bool {
 	if !can[Transferable](w, id) || w.node(to) == nil {
 		return w.reject("transfer", min(id, to))
 	}
@@ -60,7 +60,7 @@ func (w *World) Transfer(id, to raft.NodeID) bool {
 
 // Reconfigure requests a membership change at the current time, and retains change. It returns false if the node is
 // down or not [Reconfigurable].
-func (w *World) Reconfigure(id raft.NodeID, change *Change) bool {
+func (w *World) Reconfigure(id raftdef.NodeID, change *Change) bool {
 	if !can[Reconfigurable](w, id) {
 		return false
 	}
@@ -69,7 +69,7 @@ func (w *World) Reconfigure(id raft.NodeID, change *Change) bool {
 
 // Compact asks a node's process to take a snapshot, as an event at the current time. It returns false
 // when the node is not up or its process is not [Compactable].
-func (w *World) Compact(id raft.NodeID) bool {
+func (w *World) Compact(id raftdef.NodeID) bool {
 	if !can[Compactable](w, id) {
 		return w.reject("snapshot", id)
 	}
@@ -77,7 +77,7 @@ func (w *World) Compact(id raft.NodeID) bool {
 }
 
 // can says whether a node is up and its process takes such orders.
-func can[T any](w *World, id raft.NodeID) bool {
+func can[T any](w *World, id raftdef.NodeID) bool {
 	n := w.node(id)
 	if n == nil {
 		return false
@@ -86,7 +86,7 @@ func can[T any](w *World, id raft.NodeID) bool {
 	return ok
 }
 
-func (w *World) order(id raft.NodeID, o order) bool {
+func (w *World) order(id raftdef.NodeID, o order) bool {
 	o.life, o.cause, o.request = w.node(id).life, w.cause, w.request()
 	w.queue.push(w.now, queuedOrder.of(uint16(id), w.orders.put(o)))
 	return true
@@ -132,14 +132,14 @@ func (w *World) obey(e queued) {
 	case EventCompact:
 		o.request.Answer(n.id, n.process.(Compactable).Compact())
 	}
-	w.running = raft.None
+	w.running = raftdef.None
 	w.after(n)
 }
 
 func (w *World) beginOrder(at time.Duration, n *node, o *order) {
 	w.begin(at, word(o.kind, uint16(n.id), uint16(o.successor), 0), o.cause)
 	if o.kind == EventReconfigure {
-		for _, ids := range [...][]raft.NodeID{o.change.Join, o.change.Learn, o.change.Remove} {
+		for _, ids := range [...][]raftdef.NodeID{o.change.Join, o.change.Learn, o.change.Remove} {
 			w.Mix(uint64(len(ids)))
 			for _, id := range ids {
 				w.Mix(uint64(id))

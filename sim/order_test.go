@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -30,9 +30,9 @@ func (m *member) Compact() error {
 func TestAProcessIsAskedForAChangeAndForASnapshotAsEventsOfTheirOwn(t *testing.T) {
 	w := sim.New(sim.Config{})
 	m := &member{}
-	w.AddNode(func(raft.NodeID, sim.Env) (sim.Process, error) { return m, nil })
+	w.AddNode(func(raftdef.NodeID, sim.Env) (sim.Process, error) { return m, nil })
 	w.RunUntil(0)
-	change := &sim.Change{Join: []raft.NodeID{2}, Remove: []raft.NodeID{1}}
+	change := &sim.Change{Join: []raftdef.NodeID{2}, Remove: []raftdef.NodeID{1}}
 	require.True(t, w.Reconfigure(1, change))
 	require.True(t, w.Compact(1))
 	before := w.Event()
@@ -54,7 +54,7 @@ func TestWhoCannotBeAskedIsNot(t *testing.T) {
 func TestAnOrderDiesWithTheProcessItWasFor(t *testing.T) {
 	w := sim.New(sim.Config{})
 	m := &member{}
-	w.AddNode(func(raft.NodeID, sim.Env) (sim.Process, error) { return m, nil })
+	w.AddNode(func(raftdef.NodeID, sim.Env) (sim.Process, error) { return m, nil })
 	w.RunUntil(0)
 	require.True(t, w.Compact(1))
 	require.True(t, w.Crash(1))
@@ -66,7 +66,7 @@ func TestAnOrderDiesWithTheProcessItWasFor(t *testing.T) {
 func TestAnOrderWaitsForAPausedProcess(t *testing.T) {
 	w := sim.New(sim.Config{})
 	m := &member{}
-	w.AddNode(func(raft.NodeID, sim.Env) (sim.Process, error) { return m, nil })
+	w.AddNode(func(raftdef.NodeID, sim.Env) (sim.Process, error) { return m, nil })
 	w.RunUntil(0)
 	require.True(t, w.Pause(1))
 	require.True(t, w.Compact(1))
@@ -80,13 +80,13 @@ func TestAnOrderWaitsForAPausedProcess(t *testing.T) {
 func TestOrdersThatDifferGiveDifferentFingerprints(t *testing.T) {
 	print := func(c sim.Change) uint64 {
 		w := sim.New(sim.Config{})
-		w.AddNode(func(raft.NodeID, sim.Env) (sim.Process, error) { return &member{}, nil })
+		w.AddNode(func(raftdef.NodeID, sim.Env) (sim.Process, error) { return &member{}, nil })
 		w.RunUntil(0)
 		require.True(t, w.Reconfigure(1, &c))
 		w.RunUntil(time.Second)
 		return w.Fingerprint()
 	}
-	n1, n2 := []raft.NodeID{1}, []raft.NodeID{2}
+	n1, n2 := []raftdef.NodeID{1}, []raftdef.NodeID{2}
 	prints := map[uint64]bool{
 		print(sim.Change{Join: n1}): true, print(sim.Change{Join: n2}): true,
 		print(sim.Change{Remove: n1}): true, print(sim.Change{Learn: n1}): true,
@@ -97,7 +97,7 @@ func TestOrdersThatDifferGiveDifferentFingerprints(t *testing.T) {
 func TestANodeThatIsAbsentComesWhenItIsStarted(t *testing.T) {
 	s := newStage(t, 1, sim.Config{})
 	booted := 0
-	id := s.AddAbsent(func(raft.NodeID, sim.Env) (sim.Process, error) {
+	id := s.AddAbsent(func(raftdef.NodeID, sim.Env) (sim.Process, error) {
 		booted++
 		return &actor{}, nil
 	})

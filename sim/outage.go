@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file takes nodes down, pauses them, and brings them back.
@@ -12,7 +12,7 @@ import (
 // Crash simulates a power failure: the node loses its memory and a random part of its unsynced data. Messages in flight
 // are unaffected, but are dropped if they arrive while it is down. It returns false if the node is already down or does
 // not exist. It cancels a pending restart from [Disk].Crashes.
-func (w *World) Crash(id raft.NodeID) bool {
+func (w *World) Crash(id raftdef.NodeID) bool {
 	n := w.node(id)
 	if n == nil || n.boots == 0 && !n.booting {
 		return w.reject("crash", id)
@@ -36,7 +36,7 @@ func (w *World) crash(n *node) bool {
 
 // Restart schedules a boot of a stopped node at the current time, and ends the faults that keep it down. It
 // returns false if the node is up, is already scheduled to boot, or does not exist.
-func (w *World) Restart(id raft.NodeID) bool {
+func (w *World) Restart(id raftdef.NodeID) bool {
 	if n := w.node(id); n != nil && n.process == nil {
 		w.faults.Restarted(id)
 	}
@@ -45,7 +45,7 @@ func (w *World) Restart(id raft.NodeID) bool {
 
 // Revive is like [World.Restart], as a supervisor would do it: if a fault keeps the node down, it returns false, and
 // the node boots when the last such fault ends.
-func (w *World) Revive(id raft.NodeID) bool {
+func (w *World) Revive(id raftdef.NodeID) bool {
 	n := w.node(id)
 	if n == nil || n.process != nil || n.booting || w.faults.Defer(id, fault.Down) {
 		return false
@@ -57,7 +57,7 @@ func (w *World) Revive(id raft.NodeID) bool {
 
 // Wipe erases the disk of a node, which crashes if it is up and is not restarted. It returns false if the node does not
 // exist or has never booted.
-func (w *World) Wipe(id raft.NodeID) bool {
+func (w *World) Wipe(id raftdef.NodeID) bool {
 	n := w.node(id)
 	if n == nil || n.boots == 0 && !n.booting {
 		return w.reject("wipe", id)
@@ -77,7 +77,7 @@ func (w *World) Wipe(id raft.NodeID) bool {
 
 // Pause suspends a node, like a long VM pause. Its messages and timers are queued. It returns false if the node is down
 // or already paused.
-func (w *World) Pause(id raft.NodeID) bool {
+func (w *World) Pause(id raftdef.NodeID) bool {
 	n := w.node(id)
 	if n == nil {
 		return w.reject("pause", id)
@@ -103,7 +103,7 @@ func (w *World) pause(n *node) {
 
 // Resume ends a pause. Queued events are handled at the current time, in order, before new ones. It returns false if
 // the node is not paused.
-func (w *World) Resume(id raft.NodeID) bool {
+func (w *World) Resume(id raftdef.NodeID) bool {
 	n := w.node(id)
 	if n == nil || !n.paused {
 		return false

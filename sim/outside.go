@@ -3,13 +3,13 @@ package sim
 import (
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Enter runs f as an event of a node that mirrors an external process. It runs even if the node is paused, because the
 // external action has already happened. A simulation that uses Enter is not deterministic. It returns false if the node
 // is down or the simulation has stopped, and panics if called during an event.
-func (w *World) Enter(id raft.NodeID, f func()) bool {
+func (w *World) Enter(id raftdef.NodeID, f func()) bool {
 	n := w.node(id)
 	if w.stopped || n == nil || n.process == nil {
 		return false
@@ -24,7 +24,7 @@ func (w *World) Enter(id raft.NodeID, f func()) bool {
 	}
 	w.running = id
 	f()
-	w.running = raft.None
+	w.running = raftdef.None
 	w.after(n)
 	return true
 }

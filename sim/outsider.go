@@ -3,7 +3,7 @@ package sim
 import (
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file supports native hosts that are no node, such as proxies. As in native.go, callers reach the methods through
@@ -23,7 +23,7 @@ func (n *node) Outsider(number int) Env {
 
 type outsider struct{ *node }
 
-// Log reports the line under an ID that no node has. [raft.None] would mark it as a note of the scenario.
+// Log reports the line under an ID that no node has. [raftdef.None] would mark it as a note of the scenario.
 func (o outsider) Log(line string) {
 	if log := o.world.hooks.Log; log != nil {
 		log(MaxNodes+1, line)
@@ -33,16 +33,16 @@ func (o outsider) Log(line string) {
 // outsiderRoute identifies one direction between an outsider and a node, or between it and the other outsiders.
 type outsiderRoute struct {
 	number   int
-	from, to raft.NodeID
+	from, to raftdef.NodeID
 }
 
 // CarryOutside returns the times at which the copies of a packet arrive, which a client link carries between the
-// numbered outsider and a node. [raft.None] stands for the outsider's end. It ignores cuts.
-func (n *node) CarryOutside(number int, from, to raft.NodeID, size int) []time.Duration {
+// numbered outsider and a node. [raftdef.None] stands for the outsider's end. It ignores cuts.
+func (n *node) CarryOutside(number int, from, to raftdef.NodeID, size int) []time.Duration {
 	w := n.world
 	l := n.Shared(outsiderRoute{number, from, to}, func() any {
 		o := ofRequests.of(outsiderOwner(number), uint64(to))
-		if from != raft.None {
+		if from != raftdef.None {
 			o = ofAnswers.of(uint64(from), outsiderOwner(number))
 		}
 		return new(w.linkDraws.link(o, w.clientManner()))

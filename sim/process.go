@@ -6,15 +6,15 @@ import (
 	"time"
 
 	"raftsim/internal/fault"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 )
 
 // node is a place for a process: what outlives a crash, and the Env of the process that runs.
 type node struct {
 	world *World
-	id    raft.NodeID
+	id    raftdef.NodeID
 	start Boot
 	// process is nil while the node is down.
 	process Process
@@ -41,7 +41,7 @@ type node struct {
 	skews  Timers
 	// heldUp is until when late timers hold the node up, behind until when a clock that was set back may.
 	heldUp, behind time.Duration
-	timers         [replica.Timers]alarm
+	timers         [nodeenv.Timers]alarm
 	// held are events that wait for the end of a pause.
 	held    []queued
 	disk    disk
@@ -86,7 +86,7 @@ func (n *node) Log(line string) {
 		return
 	}
 	running := w.running
-	w.running = raft.None
+	w.running = raftdef.None
 	w.hooks.Log(n.id, line)
 	w.running = running
 }
@@ -138,7 +138,7 @@ func (w *World) boot(n *node) {
 	n.disk.booting = true
 	w.running = n.id
 	p, err := n.start(n.id, n)
-	w.running = raft.None
+	w.running = raftdef.None
 	n.disk.booting = false
 	halted := err == nil && n.halted
 	if halted {

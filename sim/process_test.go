@@ -7,14 +7,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 	"raftsim/sim"
 )
 
 // ticks records when a node's timers fire.
-func (s *stage) ticks(id raft.NodeID) *[]time.Duration {
+func (s *stage) ticks(id raftdef.NodeID) *[]time.Duration {
 	var list []time.Duration
 	s.actor(id).timer = func(sim.TimerID) { list = append(list, s.Now()) }
 	return &list
@@ -142,7 +142,7 @@ func TestAPausedNodeHandlesEverythingInOrderOnceItResumes(t *testing.T) {
 	var seen []string
 	at := func(what string) { seen = append(seen, what+" "+s.Now().String()) }
 	a := s.actor(2)
-	a.received = func(raft.NodeID, sim.Message) { at("message") }
+	a.received = func(raftdef.NodeID, sim.Message) { at("message") }
 	a.timer = func(sim.TimerID) { at("timer") }
 	a.synced = func(wal.SyncTicket, error) { at("synced") }
 	a.request = func(sim.ClientID, *kv.Request) { at("request") }
@@ -205,7 +205,7 @@ func TestACrashLosesWhatAPausedNodeHasNotHandled(t *testing.T) {
 
 func TestFaultsThatHaveNothingToDoSaySo(t *testing.T) {
 	s := newStage(t, 1, sim.Config{})
-	for _, id := range []raft.NodeID{0, 2, 1 << 40} {
+	for _, id := range []raftdef.NodeID{0, 2, 1 << 40} {
 		require.False(t, s.Crash(id))
 		require.False(t, s.Restart(id))
 		require.False(t, s.Pause(id))
@@ -217,7 +217,7 @@ func TestFaultsThatHaveNothingToDoSaySo(t *testing.T) {
 		require.False(t, s.Up(id))
 		require.Zero(t, s.Boots(id))
 		s.Cut(id, 1)
-		s.Partition([][]raft.NodeID{{id}, {1}, {1}, nil})
+		s.Partition([][]raftdef.NodeID{{id}, {1}, {1}, nil})
 	}
 	require.False(t, s.SetLink(1, 1, sim.Link{}))
 	require.False(t, s.Restart(1), "it is up")
@@ -233,14 +233,14 @@ func TestFaultsThatHaveNothingToDoSaySo(t *testing.T) {
 
 func TestAPanicInAProcessEndsTheWorldAndIsNamed(t *testing.T) {
 	s := newStage(t, 2, sim.Config{Link: steady(ms)})
-	s.actor(2).received = func(raft.NodeID, sim.Message) { panic("out of range") }
+	s.actor(2).received = func(raftdef.NodeID, sim.Message) { panic("out of range") }
 	s.say(1, 2)
 	s.At(10*ms, func() { t.Error("the world has ended") })
 	s.RunUntil(time.Second)
 	f := s.Failure()
 	require.NotNil(t, f)
 	require.Equal(t, sim.FailurePanic, f.Kind)
-	require.Equal(t, raft.NodeID(2), f.Node)
+	require.Equal(t, raftdef.NodeID(2), f.Node)
 	require.Equal(t, s.Event(), f.Event)
 	require.Equal(t, ms, f.At)
 	require.Equal(t, "out of range", f.Value)
@@ -259,19 +259,19 @@ func TestAPanicInAHookAScriptOrAClientIsTheTestbeds(t *testing.T) {
 			return s
 		},
 		"sent": func() *stage {
-			s := newStage(t, 2, sim.Config{Hooks: sim.Hooks{Sent: func(_, _ raft.NodeID, _ sim.Message) { boom() }}})
+			s := newStage(t, 2, sim.Config{Hooks: sim.Hooks{Sent: func(_, _ raftdef.NodeID, _ sim.Message) { boom() }}})
 			s.actor(1).timer = func(sim.TimerID) { s.say(1, 2) }
 			s.FireTimer(1, 0)
 			return s
 		},
 		"log": func() *stage {
-			s := newStage(t, 2, sim.Config{Hooks: sim.Hooks{Log: func(raft.NodeID, string) { boom() }}})
+			s := newStage(t, 2, sim.Config{Hooks: sim.Hooks{Log: func(raftdef.NodeID, string) { boom() }}})
 			s.actor(1).timer = func(sim.TimerID) { s.actor(1).env.Log("line") }
 			s.FireTimer(1, 0)
 			return s
 		},
 		"touched": func() *stage {
-			return newStage(t, 2, sim.Config{Hooks: sim.Hooks{Touched: func(raft.NodeID) { boom() }}})
+			return newStage(t, 2, sim.Config{Hooks: sim.Hooks{Touched: func(raftdef.NodeID) { boom() }}})
 		},
 		"client": func() *stage {
 			s := newStage(t, 2, sim.Config{})
@@ -290,15 +290,15 @@ func TestAPanicInAHookAScriptOrAClientIsTheTestbeds(t *testing.T) {
 			s.RunUntil(ms)
 			require.NotNil(t, s.Failure())
 			require.Equal(t, sim.FailureTestbed, s.Failure().Kind)
-			require.Equal(t, raft.None, s.Failure().Node)
+			require.Equal(t, raftdef.None, s.Failure().Node)
 		})
 	}
 }
 
 func TestAPanicAfterAHookIsTheProcesss(t *testing.T) {
 	s := newStage(t, 2, sim.Config{Hooks: sim.Hooks{
-		Sent: func(_, _ raft.NodeID, _ sim.Message) {},
-		Log:  func(raft.NodeID, string) {},
+		Sent: func(_, _ raftdef.NodeID, _ sim.Message) {},
+		Log:  func(raftdef.NodeID, string) {},
 	}})
 	s.actor(1).timer = func(sim.TimerID) {
 		s.say(1, 2)
@@ -308,15 +308,15 @@ func TestAPanicAfterAHookIsTheProcesss(t *testing.T) {
 	s.FireTimer(1, 0)
 	require.False(t, s.Step())
 	require.Equal(t, sim.FailurePanic, s.Failure().Kind)
-	require.Equal(t, raft.NodeID(1), s.Failure().Node)
+	require.Equal(t, raftdef.NodeID(1), s.Failure().Node)
 }
 
 func TestAHaltEndsTheProcessAndTheWorldAfterTheEvent(t *testing.T) {
 	cause := errors.New("the log is damaged")
 	stopped := 0
-	s := newStage(t, 2, sim.Config{Hooks: sim.Hooks{Stopped: func(id raft.NodeID) {
+	s := newStage(t, 2, sim.Config{Hooks: sim.Hooks{Stopped: func(id raftdef.NodeID) {
 		stopped++
-		require.Equal(t, raft.NodeID(1), id)
+		require.Equal(t, raftdef.NodeID(1), id)
 	}}})
 	s.actor(1).timer = func(sim.TimerID) {
 		s.actor(1).env.Halt(cause)
@@ -334,10 +334,10 @@ func TestAHaltEndsTheProcessAndTheWorldAfterTheEvent(t *testing.T) {
 func TestABootThatFailsEndsTheWorld(t *testing.T) {
 	cause := errors.New("the disk is bad")
 	boots := map[string]sim.Boot{
-		"error":   func(raft.NodeID, sim.Env) (sim.Process, error) { return nil, cause },
-		"nothing": func(raft.NodeID, sim.Env) (sim.Process, error) { return nil, nil },
-		"halt":    func(_ raft.NodeID, env sim.Env) (sim.Process, error) { env.Halt(nil); return &actor{}, nil },
-		"panic":   func(raft.NodeID, sim.Env) (sim.Process, error) { panic(cause) },
+		"error":   func(raftdef.NodeID, sim.Env) (sim.Process, error) { return nil, cause },
+		"nothing": func(raftdef.NodeID, sim.Env) (sim.Process, error) { return nil, nil },
+		"halt":    func(_ raftdef.NodeID, env sim.Env) (sim.Process, error) { env.Halt(nil); return &actor{}, nil },
+		"panic":   func(raftdef.NodeID, sim.Env) (sim.Process, error) { panic(cause) },
 	}
 	kinds := map[string]sim.FailureKind{
 		"error": sim.FailureBoot, "nothing": sim.FailureBoot, "halt": sim.FailureHalt, "panic": sim.FailurePanic,

@@ -2,7 +2,7 @@ package sim
 
 import (
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file attributes each change that a caller makes to an entry of the fault record.
@@ -21,8 +21,8 @@ func (w *World) claim(kind string, e *Event) (f *fault.Fault, opened bool) {
 	if origin != fault.Baseline {
 		f.Text = e.what()
 	}
-	for _, id := range [...]raft.NodeID{e.From, e.Node} {
-		if id != raft.None {
+	for _, id := range [...]raftdef.NodeID{e.From, e.Node} {
+		if id != raftdef.None {
 			f.Nodes = append(f.Nodes, id)
 		}
 	}
@@ -74,7 +74,7 @@ func (w *World) combine(kind string, e *Event) {
 }
 
 // reject records a fault of Go code that has no node to act on, and returns false.
-func (w *World) reject(kind string, id raft.NodeID) bool {
+func (w *World) reject(kind string, id raftdef.NodeID) bool {
 	if w.byCode() {
 		reason := id.String() + " was not in a state to be affected"
 		if w.node(id) == nil {

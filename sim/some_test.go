@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -17,7 +17,7 @@ func TestBandwidthQueuesMessagesUp(t *testing.T) {
 	l.Bandwidth = 1000 // a note has 10 bytes
 	s := newStage(t, 2, sim.Config{Seed: 1, Link: l})
 	var at []time.Duration
-	s.actor(2).received = func(raft.NodeID, sim.Message) { at = append(at, s.Now()) }
+	s.actor(2).received = func(raftdef.NodeID, sim.Message) { at = append(at, s.Now()) }
 	for range 3 {
 		s.say(1, 2)
 	}
@@ -85,7 +85,7 @@ func TestSomeMessagesAreKeptBack(t *testing.T) {
 func TestClientsAreCutOffFromANode(t *testing.T) {
 	s := newStage(t, 2, sim.Config{Seed: 1, ClientLink: steady(ms)})
 	asked := 0
-	for id := raft.NodeID(1); id <= 2; id++ {
+	for id := raftdef.NodeID(1); id <= 2; id++ {
 		a := s.actor(id)
 		a.request = func(c sim.ClientID, r *kv.Request) {
 			asked++
@@ -94,18 +94,18 @@ func TestClientsAreCutOffFromANode(t *testing.T) {
 	}
 	c := &client{}
 	id := s.AddHost(c)
-	ask := func(to raft.NodeID) (reached, answered bool) {
+	ask := func(to raftdef.NodeID) (reached, answered bool) {
 		a, b := asked, len(c.answers)
 		s.Request(id, to, &kv.Request{Seq: 1})
 		s.RunUntil(s.Now() + 10*ms)
 		return asked > a, len(c.answers) > b
 	}
 	require.Equal(t, [2]bool{true, true}, both(ask(1)))
-	up := s.CutClients(raft.None, 1)
+	up := s.CutClients(raftdef.None, 1)
 	require.Equal(t, [2]bool{false, false}, both(ask(1)))
 	require.Equal(t, [2]bool{true, true}, both(ask(2)), "the other node is reached")
 	require.True(t, s.Undo(up))
-	s.CutClients(1, raft.None)
+	s.CutClients(1, raftdef.None)
 	require.Equal(t, [2]bool{true, false}, both(ask(1)), "it hears them, and they do not hear it")
 	require.True(t, s.Heal())
 	require.Equal(t, [2]bool{true, true}, both(ask(1)))

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -16,7 +16,7 @@ type bouncer struct {
 	env sim.Env
 }
 
-func (b bouncer) Receive(from raft.NodeID, m sim.Message) { b.env.Send(from, m) }
+func (b bouncer) Receive(from raftdef.NodeID, m sim.Message) { b.env.Send(from, m) }
 
 type bounce struct{}
 
@@ -28,7 +28,7 @@ func TestMessageStormEndsAtTheSameEvent(t *testing.T) {
 	run := func(progress func()) sim.EventID {
 		w := sim.New(sim.Config{Link: sim.Link{Latency: sim.Range{Min: time.Millisecond, Max: time.Millisecond}}})
 		for range 2 {
-			w.AddNode(func(id raft.NodeID, env sim.Env) (sim.Process, error) {
+			w.AddNode(func(id raftdef.NodeID, env sim.Env) (sim.Process, error) {
 				env.Send(3-id, bounce{})
 				return bouncer{env: env}, nil
 			})

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Timers configures a node's timer jitter, which is sampled each time a timer is set.
@@ -20,7 +20,7 @@ func (t Timers) String() string {
 }
 
 // SetTimers changes the jitter of timers that a node sets from now on. It returns false if the node does not exist.
-func (w *World) SetTimers(id raft.NodeID, t Timers) bool {
+func (w *World) SetTimers(id raftdef.NodeID, t Timers) bool {
 	n := w.node(id)
 	if n == nil {
 		return w.reject(fault.Timers, id)

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Unsynced reports whether a crash of the node could lose a write or a directory change.
-func (w *World) Unsynced(id raft.NodeID) bool {
+func (w *World) Unsynced(id raftdef.NodeID) bool {
 	n := w.node(id)
 	if n == nil {
 		return false
@@ -20,7 +20,7 @@ func (w *World) Unsynced(id raft.NodeID) bool {
 }
 
 // SyncedAt returns the latest start time of the node's completed file syncs. No later write can be durable.
-func (w *World) SyncedAt(id raft.NodeID) time.Duration {
+func (w *World) SyncedAt(id raftdef.NodeID) time.Duration {
 	if n := w.node(id); n != nil {
 		return n.disk.syncedAt
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // MaxNodes and MaxHosts limit the nodes and clients in a simulation.
@@ -22,8 +22,8 @@ type World struct {
 	// event numbers the events so far. cause is the one under way, 0 between events.
 	event, cause EventID
 	print        fingerprint
-	// running is the node whose code runs, raft.None when none does.
-	running raft.NodeID
+	// running is the node whose code runs, raftdef.None when none does.
+	running raftdef.NodeID
 	stopped bool
 	// keepDrives is set by [World.KeepDrives].
 	keepDrives bool
@@ -94,9 +94,9 @@ func New(c Config) *World {
 	return w
 }
 
-// AddNode adds a node, n1 first, then n2 and so on, and returns its id, or raft.None when there
+// AddNode adds a node, n1 first, then n2 and so on, and returns its id, or raftdef.None when there
 // are [MaxNodes] already. It boots at the current time, as an event of its own.
-func (w *World) AddNode(boot Boot) raft.NodeID {
+func (w *World) AddNode(boot Boot) raftdef.NodeID {
 	id := w.AddAbsent(boot)
 	if n := w.node(id); n != nil {
 		w.scheduleBoot(n)
@@ -105,11 +105,11 @@ func (w *World) AddNode(boot Boot) raft.NodeID {
 }
 
 // AddAbsent is like [World.AddNode], but the node stays down until [World.Restart] boots it.
-func (w *World) AddAbsent(boot Boot) raft.NodeID {
+func (w *World) AddAbsent(boot Boot) raftdef.NodeID {
 	if len(w.nodes) == MaxNodes {
-		return raft.None
+		return raftdef.None
 	}
-	id := raft.NodeID(len(w.nodes) + 1)
+	id := raftdef.NodeID(len(w.nodes) + 1)
 	n := &node{world: w, id: id, start: boot, streams: streams{seed: w.config.Seed, owner: ofNode.of(uint64(id), 0)}}
 	n.clock.plain = true
 	n.disk.init(n, w.config.Disk)
@@ -181,12 +181,12 @@ func (w *World) enter() {
 func (w *World) leave() {
 	if v := recover(); v != nil {
 		kind := FailurePanic
-		if w.running == raft.None {
+		if w.running == raftdef.None {
 			kind = FailureTestbed
 		}
 		w.fail(Failure{Kind: kind, Node: w.running, Value: v, Stack: string(debug.Stack())})
 	}
-	w.running = raft.None
+	w.running = raftdef.None
 	w.inside = false
 	w.cause = 0
 }
@@ -234,27 +234,27 @@ func (w *World) Draw(purpose string, n uint64) uint64 { return w.streams.draw(pu
 func (w *World) Nodes() int { return len(w.nodes) }
 
 // Process returns the process of a node that is up, else nil.
-func (w *World) Process(id raft.NodeID) Process {
+func (w *World) Process(id raftdef.NodeID) Process {
 	if n := w.node(id); n != nil {
 		return n.process
 	}
 	return nil
 }
 
-// Running returns the node whose code is executing, or [raft.None].
-func (w *World) Running() raft.NodeID { return w.running }
+// Running returns the node whose code is executing, or [raftdef.None].
+func (w *World) Running() raftdef.NodeID { return w.running }
 
 // Up reports whether a node is running or paused.
-func (w *World) Up(id raft.NodeID) bool { return w.Process(id) != nil }
+func (w *World) Up(id raftdef.NodeID) bool { return w.Process(id) != nil }
 
 // Paused reports whether a node is paused.
-func (w *World) Paused(id raft.NodeID) bool {
+func (w *World) Paused(id raftdef.NodeID) bool {
 	n := w.node(id)
 	return n != nil && n.paused
 }
 
 // Boots returns the number of a node's boot attempts.
-func (w *World) Boots(id raft.NodeID) uint32 {
+func (w *World) Boots(id raftdef.NodeID) uint32 {
 	if n := w.node(id); n != nil {
 		return n.boots
 	}
@@ -262,8 +262,8 @@ func (w *World) Boots(id raft.NodeID) uint32 {
 }
 
 // node returns nil when there is no such node.
-func (w *World) node(id raft.NodeID) *node {
-	if id == raft.None || id > raft.NodeID(len(w.nodes)) {
+func (w *World) node(id raftdef.NodeID) *node {
+	if id == raftdef.None || id > raftdef.NodeID(len(w.nodes)) {
 		return nil
 	}
 	return w.nodes[id-1]

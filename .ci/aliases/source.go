@@ -6,6 +6,7 @@ import (
 	"go/ast"
 	"go/format"
 	"go/token"
+	"go/types"
 	"maps"
 	"path"
 	"slices"
@@ -95,6 +96,10 @@ func (p *aliasPackage) addFunc(file *ast.File, fn *ast.FuncDecl) error {
 			}
 			arguments = append(arguments, name.Name)
 		}
+		if p.isRunOptions(field.Type) {
+			p.imports["builtin"] = module + "internal/builtin"
+			arguments[len(arguments)-1] = "builtin.AsDefault(" + arguments[len(arguments)-1] + ")"
+		}
 		if _, variadic := field.Type.(*ast.Ellipsis); variadic {
 			arguments[len(arguments)-1] += "..."
 		}
@@ -112,6 +117,12 @@ func (p *aliasPackage) addFunc(file *ast.File, fn *ast.FuncDecl) error {
 	}
 	p.declarations[fn.Name.Name] = fmt.Sprintf("%s { %s }", &signature, body)
 	return nil
+}
+
+// isRunOptions reports whether a type is the options of a run, whose zero value means the built-in Raft.
+func (p *aliasPackage) isRunOptions(t ast.Expr) bool {
+	name := types.ExprString(t)
+	return name == "judge.Options" || name == "Options" && p.imports[target] == module+"internal/engine/verdict"
 }
 
 // addImports adds the imports of file that a signature refers to.

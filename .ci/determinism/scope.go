@@ -102,6 +102,7 @@ var product = scope{
 		{path: "internal/linux/rootfs", sealed: true},
 		{path: "internal/linux/kernel", platform: true},
 		{path: "internal/model"},
+		{path: "internal/builtin"},
 		{path: "internal/generate"},
 		{path: "internal/engine"},
 		{path: "internal/hosts"},
@@ -113,6 +114,7 @@ var product = scope{
 	exempt: []exemption{
 		{"raft/server/", "the real Env: wall clock, goroutines, files"},
 		{"raft/raftpb/", "generated; only the real Env uses it"},
+		{"internal/builtin/traced/", "repeats a run with probes"},
 		{"checker/formats/", "reads histories from files, around worlds"},
 		{"internal/campaign/triage/", "groups and repeats runs after they have ended"},
 		{"internal/campaign/assess/", "plans runs and sums up their results, outside any run"},

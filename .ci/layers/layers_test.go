@@ -41,6 +41,10 @@ var layers = []string{
 	"internal/cli",
 	"internal/campaign",
 	"scenarios",
+	"internal/builtin",
+	"raft/server",
+	"raft/replica",
+	"raft",
 	"internal/explain",
 	"internal/hosts/lab",
 	"internal/hosts/server/project",
@@ -62,13 +66,19 @@ var layers = []string{
 	"internal/generate",
 	"scenarios/subject",
 	"internal/model",
-	"raft/server",
 	"sim",
 	"internal/fault",
 	"internal/wire",
 	"checker",
 	"internal/failure",
-	"raft",
+	"raft/raftpb",
+	"raft/nodeenv",
+	"raft/kv",
+	"raft/snapshot",
+	"raft/wal",
+	"raft/raftdef",
+	"raft/quorum",
+	"raft/internal",
 	"internal/linux",
 	"internal/util",
 }
@@ -111,6 +121,12 @@ func isAlias(tree fs.FS, pkg string) bool {
 	return err == nil && strings.HasPrefix(pkg, "scenarios/")
 }
 
+// leavesRaft reports whether a file of the built-in Raft imports the testbed, which raftd would then link.
+func leavesRaft(file, imported string) bool {
+	layer := layerOf(imported)
+	return strings.HasPrefix(file, "raft/") && layer > layerOf("raft") && layer < layerOf("raft/raftpb")
+}
+
 // violations describes the forbidden imports in a tree.
 func violations(t *testing.T, tree fs.FS) (found []string) {
 	names, err := sourceFiles(tree)
@@ -130,7 +146,7 @@ func violations(t *testing.T, tree fs.FS) (found []string) {
 			imported, err := strconv.Unquote(spec.Path.Value)
 			require.NoError(t, err)
 			pkg, ours := strings.CutPrefix(imported, "raftsim/")
-			if ours && (layerOf(pkg) < from || isAlias(tree, pkg)) {
+			if ours && (layerOf(pkg) < from || isAlias(tree, pkg) || leavesRaft(name, pkg)) {
 				found = append(found, fmt.Sprintf("%s may not import %s", name, pkg))
 			}
 		}
@@ -151,12 +167,19 @@ func TestForbiddenImportsAreFound(t *testing.T) {
 		"cmd/raftsim/a.go may not import scenarios/judge",
 		"internal/engine/verdict/a.go may not import internal/hosts/native",
 		"internal/other/a.go is in no layer",
+		"raft/server/a.go may not import sim",
+		"sim/a.go may not import raft",
+		"sim/b.go may not import raft/replica",
 	}, violations(t, fstest.MapFS{
 		"checker/a_windows.go":         importing("sim"),
 		"cmd/raftsim/a.go":             importing("scenarios/judge"),
 		"internal/engine/verdict/a.go": importing("internal/hosts/native"),
 		"internal/hosts/native/a.go":   importing("internal/engine/workload"),
 		"internal/other/a.go":          importing("raft"),
+		"raft/server/a.go":             importing("sim"),
+		"sim/a.go":                     importing("raft"),
+		"sim/b.go":                     importing("raft/replica"),
+		"sim/c.go":                     importing("raft/raftdef"),
 		"scenarios/judge/aliases.go":   importing("internal/engine/verdict"),
 	}))
 }

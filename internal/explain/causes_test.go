@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/tier"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -33,11 +33,11 @@ timeline:
 `
 
 // ignoresSnapshots has nodes that drop every snapshot, so that the leader keeps sending it.
-var ignoresSnapshots = scenariotest.Breaking(scenariotest.Broken{OnReceive: func(b *scenariotest.Broken, m *raft.Message) bool {
-	if m.Kind == raft.MsgInstallSnapshot {
+var ignoresSnapshots = scenariotest.Breaking(scenariotest.Broken{OnReceive: func(b *scenariotest.Broken, m *raftdef.Message) bool {
+	if m.Kind == raftdef.MsgInstallSnapshot {
 		b.Env.Log("cannot restore the snapshot")
 	}
-	return m.Kind == raft.MsgInstallSnapshot
+	return m.Kind == raftdef.MsgInstallSnapshot
 }})
 
 // mentions maps an action to the words that identify it in an explanation.

@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/util/printable"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -62,7 +62,7 @@ const killedOnly = "if the processes are only killed, so that no write is lost, 
 // timing, so a failure that vanishes is put down to them only if they fit it.
 func describeComparison(c verdict.Comparison, fit bool) string {
 	switch {
-	case c.Same != nil && verdict.Culprit(c.Same) == raft.None:
+	case c.Same != nil && verdict.Culprit(c.Same) == raftdef.None:
 		return "this seed still fails " + c.Same.Property
 	case c.Same != nil:
 		return fmt.Sprintf("%v still fails %s in the same way: the lost changes are not the cause",

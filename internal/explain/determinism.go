@@ -8,7 +8,7 @@ import (
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -85,7 +85,7 @@ type eventOutput struct {
 	byEvent map[sim.EventID][]string
 }
 
-func (o *eventOutput) add(_ time.Duration, _ raft.NodeID, line string) {
+func (o *eventOutput) add(_ time.Duration, _ raftdef.NodeID, line string) {
 	o.pending = append(o.pending, line)
 }
 

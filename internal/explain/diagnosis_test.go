@@ -8,7 +8,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/explain/narrative"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -90,7 +90,7 @@ func TestDriftBeyondTheBoundIsOutsideTheFaultModel(t *testing.T) {
 		require.Contains(t, r.Detail, "outside the fault model ("+drift+"): ")
 		d := f.Again(&r, scenarios.Options{}).Explain().Diagnosis
 		require.Contains(t, d.Text, drift)
-		require.NotEqual(t, raft.None, d.Node)
+		require.NotEqual(t, raftdef.None, d.Node)
 		require.Equal(t, d.Node, d.Action.Node)
 		require.NotZero(t, d.Trigger.Event)
 	}

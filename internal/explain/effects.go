@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -45,7 +45,7 @@ func Effects(o verdict.Options, run func(verdict.Options) verdict.Result, event 
 			all = append(all, fmt.Sprintf("%v finds a log on its disk that ends at %s", t.ID, words.Place(now.LastIndex, now.LastTerm)))
 		}
 		if now.Event == at && now.Up && was.Up {
-			for _, change := range words.Changes(&was.Status, &now.Status, raft.None) {
+			for _, change := range words.Changes(&was.Status, &now.Status, raftdef.None) {
 				all = append(all, named(t.ID, change))
 			}
 			if now.Applied != was.Applied {
@@ -60,7 +60,7 @@ func Effects(o verdict.Options, run func(verdict.Options) verdict.Result, event 
 		case !from[e.Cause] || e.ID == event:
 		case e.Kind == recording.Sync:
 			from[e.ID], saved[e.ID] = true, true
-		case e.Kind == recording.Answer || e.From != raft.None && e.Kind != recording.Lost:
+		case e.Kind == recording.Answer || e.From != raftdef.None && e.Kind != recording.Lost:
 			text := r.Texts.Text(e.Text)
 			if saved[e.Cause] {
 				text += afterSync
@@ -91,7 +91,7 @@ func inside(run *verdict.Run) []string {
 const afterSync = " after a disk sync"
 
 // named has a change of a node say whose it is.
-func named(id raft.NodeID, change string) string {
+func named(id raftdef.NodeID, change string) string {
 	if rest, ok := strings.CutPrefix(change, "its log "); ok {
 		return id.String() + "'s log " + rest
 	}

@@ -11,8 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -21,21 +22,21 @@ import (
 // generous is n3, which votes for everyone who asks.
 type generous struct {
 	*replica.Replica
-	env replica.Env
+	env nodeenv.Env
 }
 
-func (g generous) Receive(from raft.NodeID, m sim.Message) {
+func (g generous) Receive(from raftdef.NodeID, m sim.Message) {
 	g.Replica.Receive(from, m)
-	if ask, ok := m.(*raft.Message); ok && ask.Kind == raft.MsgRequestVote && ask.To == 3 {
-		g.env.Send(from, &raft.Message{
-			Kind: raft.MsgVoteReply, From: ask.To, To: from, Term: ask.Term, Cluster: ask.Cluster, Incarnation: g.Core().Incarnation(),
-			VoteReply: raft.VoteReply{Granted: true, Candidate: ask.Incarnation},
+	if ask, ok := m.(*raftdef.Message); ok && ask.Kind == raftdef.MsgRequestVote && ask.To == 3 {
+		g.env.Send(from, &raftdef.Message{
+			Kind: raftdef.MsgVoteReply, From: ask.To, To: from, Term: ask.Term, Cluster: ask.Cluster, Incarnation: g.Core().Incarnation(),
+			VoteReply: raftdef.VoteReply{Granted: true, Candidate: ask.Incarnation},
 		})
 	}
 }
 
 func generously() scenarios.Options {
-	return scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	return scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		p, err := replica.New(o)(id, env)
 		r, _ := p.(*replica.Replica)
 		return generous{r, env}, err
@@ -70,7 +71,7 @@ func TestAnExplanationHasWhatLedToIt(t *testing.T) {
 	require.NoError(t, err)
 	res := f.Run(1, generously())
 	require.Equal(t, "election-safety", res.Property)
-	require.Equal(t, []raft.Role{raft.Leader, raft.Leader}, res.Roles)
+	require.Equal(t, []raftdef.Role{raftdef.Leader, raftdef.Leader}, res.Roles)
 	x := f.Explain(1, generously())
 	require.Equal(t, []string{
 		"the scenario fires n1's election timer: n1 becomes candidate in term 1, votes for itself",
@@ -108,9 +109,9 @@ func TestAnExplanationIsAPageAtMost(t *testing.T) {
 
 // Long values are cut: the lines are to be read.
 func TestAnExplanationDoesNotShowWholeValues(t *testing.T) {
-	lying := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
+	lying := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
 		if q.Op == kv.Get {
-			b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: kv.Result{Value: strings.Repeat("x", 5000)}})
+			b.Env.Answer(c, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: kv.Result{Value: strings.Repeat("x", 5000)}})
 		}
 		return q.Op == kv.Get
 	}})

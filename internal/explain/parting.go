@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"raftsim/internal/engine/verdict"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -61,7 +61,7 @@ func Steps(o verdict.Options, run func(verdict.Options) verdict.Result, to uint6
 	return append(all, Step{Cause: to, What: what.Sum64()})
 }
 
-func entriesOf(m *raft.Message) []raft.Entry { return m.Append.Entries }
+func entriesOf(m *raftdef.Message) []raftdef.Entry { return m.Append.Entries }
 
 // PartFrom supplies the steps of the same run on the unmutated core, so that explanations can show the first
 // divergence.

@@ -8,15 +8,15 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
 	"raftsim/scenarios"
 )
 
 func TestWrongReadOfTheProbeIsExplainedWithItsWrite(t *testing.T) {
 	o := scenariotest.Breaking(scenariotest.Broken{
-		OnRequest: func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
+		OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
 			if q.Op == kv.Get {
-				b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK})
+				b.Env.Answer(c, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK})
 			}
 			return q.Op == kv.Get
 		},

@@ -19,7 +19,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -261,7 +261,7 @@ func (p *Replay) Violated() bool {
 }
 
 // headlineIndex returns the entry that a failure's headline is about, or 0. kind may be nil.
-func headlineIndex(kind *failure.Kind, f *failure.Fields) raft.Index {
+func headlineIndex(kind *failure.Kind, f *failure.Fields) raftdef.Index {
 	if kind != nil && strings.Contains(kind.Summary, "{other_index}") && !strings.Contains(kind.Summary, "{index}") {
 		return f.OtherIndex
 	}

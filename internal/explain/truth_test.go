@@ -15,7 +15,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -59,7 +59,7 @@ func verifyClaims(r *scenarios.Run, text string, seen map[string]int) (wrong []s
 		for _, m := range regexp.MustCompile(c.pattern).FindAllStringSubmatch(text, -1) {
 			seen[c.pattern]++
 			id, err := strconv.Atoi(m[1])
-			if actual := fmt.Sprint(c.actual(r.Watch().Node(raft.NodeID(id)))); err != nil || actual != fmt.Sprint(m[2:]) {
+			if actual := fmt.Sprint(c.actual(r.Watch().Node(raftdef.NodeID(id)))); err != nil || actual != fmt.Sprint(m[2:]) {
 				wrong = append(wrong, fmt.Sprintf("%q: the node has %s", m[0], actual))
 			}
 		}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // sample returns fields that all have different values.
@@ -21,8 +21,8 @@ func sample() Fields {
 			*field = fmt.Sprint("text", i)
 		case *time.Duration:
 			*field = time.Duration(i) * time.Second
-		case *[]raft.NodeID:
-			*field = []raft.NodeID{1, raft.NodeID(i)}
+		case *[]raftdef.NodeID:
+			*field = []raftdef.NodeID{1, raftdef.NodeID(i)}
 		case *[]uint64, *[]string, *StallClass, *Storage:
 		default:
 			v.Field(i).SetUint(uint64(i + 1))
@@ -65,7 +65,7 @@ func TestRecognizeInvertsMessage(t *testing.T) {
 }
 
 func TestHeadlines(t *testing.T) {
-	ids := func(list ...raft.NodeID) []raft.NodeID { return list }
+	ids := func(list ...raftdef.NodeID) []raftdef.NodeID { return list }
 	for want, got := range map[string]string{
 		"n1 promotes n4 without removing n2 and n3": PartialSwap.Headline(Fields{Node: 1, Added: ids(4), Voters: ids(2, 3)}),
 		"n1 removes n2 without promoting n4":        PartialSwap.Headline(Fields{Node: 1, Removed: ids(2), Group: ids(4)}),

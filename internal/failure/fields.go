@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Fields holds the facts of one failure. Each kind sets the fields that apply, and the rest are zero.
@@ -17,29 +17,29 @@ import (
 // {voters:and} as "n1, n2 and n3". {key:q} quotes a string.
 type Fields struct {
 	// Node is the node that did wrong or is stuck. Peer and Other are further nodes that the message names.
-	Node  raft.NodeID `json:"node,omitzero"`
-	Peer  raft.NodeID `json:"peer,omitzero"`
-	Other raft.NodeID `json:"other,omitzero"`
+	Node  raftdef.NodeID `json:"node,omitzero"`
+	Peer  raftdef.NodeID `json:"peer,omitzero"`
+	Other raftdef.NodeID `json:"other,omitzero"`
 	// Voters is a configuration or quorum, Group the nodes that voted, acknowledged or answered. Added and Removed are
 	// the difference between two configurations.
-	Voters  []raft.NodeID `json:"voters,omitempty"`
-	Group   []raft.NodeID `json:"group,omitempty"`
-	Added   []raft.NodeID `json:"added,omitempty"`
-	Removed []raft.NodeID `json:"removed,omitempty"`
+	Voters  []raftdef.NodeID `json:"voters,omitempty"`
+	Group   []raftdef.NodeID `json:"group,omitempty"`
+	Added   []raftdef.NodeID `json:"added,omitempty"`
+	Removed []raftdef.NodeID `json:"removed,omitempty"`
 
 	// Term is Node's term, and EntryTerm the term of the entry at Index. The Other fields are what they conflict with.
-	Term           raft.Term `json:"term,omitzero"`
-	OtherTerm      raft.Term `json:"other_term,omitzero"`
-	EntryTerm      raft.Term `json:"entry_term,omitzero"`
-	OtherEntryTerm raft.Term `json:"other_entry_term,omitzero"`
+	Term           raftdef.Term `json:"term,omitzero"`
+	OtherTerm      raftdef.Term `json:"other_term,omitzero"`
+	EntryTerm      raftdef.Term `json:"entry_term,omitzero"`
+	OtherEntryTerm raftdef.Term `json:"other_entry_term,omitzero"`
 
 	// Index is the entry that the failure is about. Last is the end of a log or range.
-	Index      raft.Index `json:"index,omitzero"`
-	OtherIndex raft.Index `json:"other_index,omitzero"`
-	Last       raft.Index `json:"last,omitzero"`
-	OtherLast  raft.Index `json:"other_last,omitzero"`
-	Commit     raft.Index `json:"commit,omitzero"`
-	Applied    raft.Index `json:"applied,omitzero"`
+	Index      raftdef.Index `json:"index,omitzero"`
+	OtherIndex raftdef.Index `json:"other_index,omitzero"`
+	Last       raftdef.Index `json:"last,omitzero"`
+	OtherLast  raftdef.Index `json:"other_last,omitzero"`
+	Commit     raftdef.Index `json:"commit,omitzero"`
+	Applied    raftdef.Index `json:"applied,omitzero"`
 
 	// Count and Bytes are measured, and Limit and ByteLimit are their bounds or totals.
 	Count     uint64 `json:"count,omitzero"`
@@ -62,8 +62,8 @@ type Fields struct {
 	Events []uint64 `json:"events,omitempty"`
 
 	// Stall is the class of a stall, and Leader the node that leads during it, if any.
-	Stall  StallClass  `json:"stall,omitzero"`
-	Leader raft.NodeID `json:"leader,omitzero"`
+	Stall  StallClass     `json:"stall,omitzero"`
+	Leader raftdef.NodeID `json:"leader,omitzero"`
 
 	// RaftGroup names the Raft group, if the subject has several and the failure is not in the primary one.
 	RaftGroup string `json:"raft_group,omitzero"`
@@ -89,9 +89,9 @@ type Fields struct {
 
 	// Joiner is a node that was meant to join, and whose own cluster explains the failure. JoinerSign says how that
 	// cluster has shown, in the event JoinerEvent.
-	Joiner      raft.NodeID `json:"joiner,omitzero"`
-	JoinerEvent uint64      `json:"joiner_event,omitzero"`
-	JoinerSign  string      `json:"joiner_sign,omitzero"`
+	Joiner      raftdef.NodeID `json:"joiner,omitzero"`
+	JoinerEvent uint64         `json:"joiner_event,omitzero"`
+	JoinerSign  string         `json:"joiner_sign,omitzero"`
 	// LibraryBug is the ID of the known bug of the subject's Raft library that the failure is, or "". It is part of the
 	// failure's group. LibraryEvidence says what in the run shows that, or else which bug it only resembles.
 	LibraryBug      string `json:"library_bug,omitzero"`
@@ -142,7 +142,7 @@ func (f *Fields) format(placeholder string, prose bool) string {
 		return "{" + placeholder + "}"
 	}
 	switch v := field.Interface().(type) {
-	case []raft.NodeID:
+	case []raftdef.NodeID:
 		if prose || strings.HasSuffix(placeholder, ":and") {
 			return List(v)
 		}
@@ -160,7 +160,7 @@ func (f *Fields) format(placeholder string, prose bool) string {
 }
 
 // List joins nodes as "n1, n2 and n3".
-func List(ids []raft.NodeID) string {
+func List(ids []raftdef.NodeID) string {
 	var b strings.Builder
 	for i, id := range ids {
 		switch {
@@ -176,26 +176,26 @@ func List(ids []raft.NodeID) string {
 }
 
 // Involved returns nodes, or else f.Node if it is set.
-func (f *Fields) Involved(nodes []raft.NodeID) []raft.NodeID {
-	if len(nodes) == 0 && f.Node != raft.None {
-		return []raft.NodeID{f.Node}
+func (f *Fields) Involved(nodes []raftdef.NodeID) []raftdef.NodeID {
+	if len(nodes) == 0 && f.Node != raftdef.None {
+		return []raftdef.NodeID{f.Node}
 	}
 	return nodes
 }
 
 // Without returns the nodes of a list that are not in another.
-func Without(list, others []raft.NodeID) []raft.NodeID {
-	return slices.DeleteFunc(slices.Clone(list), func(id raft.NodeID) bool { return slices.Contains(others, id) })
+func Without(list, others []raftdef.NodeID) []raftdef.NodeID {
+	return slices.DeleteFunc(slices.Clone(list), func(id raftdef.NodeID) bool { return slices.Contains(others, id) })
 }
 
 // Indexes returns the log positions that the failure names, the most relevant first.
-func (f *Fields) Indexes() []raft.Index {
-	all := []raft.Index{f.Index, f.OtherIndex, f.Commit, f.Applied, f.Last, f.OtherLast}
-	return slices.DeleteFunc(all, func(i raft.Index) bool { return i == 0 })
+func (f *Fields) Indexes() []raftdef.Index {
+	all := []raftdef.Index{f.Index, f.OtherIndex, f.Commit, f.Applied, f.Last, f.OtherLast}
+	return slices.DeleteFunc(all, func(i raftdef.Index) bool { return i == 0 })
 }
 
 // Named returns the nodes that the failure names, in order.
-func (f *Fields) Named() []raft.NodeID {
-	all := slices.Concat([]raft.NodeID{f.Node, f.Peer, f.Other}, f.Voters, f.Group, f.Added, f.Removed)
-	return slices.Compact(slices.Sorted(slices.Values(Without(all, []raft.NodeID{raft.None}))))
+func (f *Fields) Named() []raftdef.NodeID {
+	all := slices.Concat([]raftdef.NodeID{f.Node, f.Peer, f.Other}, f.Voters, f.Group, f.Added, f.Removed)
+	return slices.Compact(slices.Sorted(slices.Values(Without(all, []raftdef.NodeID{raftdef.None}))))
 }

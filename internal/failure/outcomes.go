@@ -3,7 +3,7 @@ package failure
 import (
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 const (
@@ -162,7 +162,7 @@ func misplaced(f *Fields) string {
 		return "The members are not the expected ones"
 	}
 	var parts []string
-	say := func(list []raft.NodeID, one, several string) {
+	say := func(list []raftdef.NodeID, one, several string) {
 		if len(list) == 1 {
 			parts = append(parts, List(list)+" "+one)
 		} else if len(list) > 1 {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // maxRecognized bounds the length of a message that Recognize tries, because the search backtracks.
@@ -86,11 +86,11 @@ func parse(field reflect.Value, placeholder, text string) bool {
 		}
 	case *time.Duration:
 		*v, err = time.ParseDuration(text)
-	case *raft.NodeID:
+	case *raftdef.NodeID:
 		return parseNode(v, text)
-	case *[]raft.NodeID:
+	case *[]raftdef.NodeID:
 		names := strings.Fields(strings.ReplaceAll(strings.ReplaceAll(text, " and ", " "), ",", ""))
-		*v = make([]raft.NodeID, len(names))
+		*v = make([]raftdef.NodeID, len(names))
 		for i, name := range names {
 			if !parseNode(&(*v)[i], name) {
 				return false
@@ -106,10 +106,10 @@ func parse(field reflect.Value, placeholder, text string) bool {
 	return err == nil
 }
 
-func parseNode(id *raft.NodeID, text string) bool {
+func parseNode(id *raftdef.NodeID, text string) bool {
 	n, err := strconv.ParseUint(strings.TrimPrefix(text, "n"), 10, 8)
-	if *id = raft.NodeID(n); err != nil {
-		*id = raft.None
+	if *id = raftdef.NodeID(n); err != nil {
+		*id = raftdef.None
 	}
 	return id.String() == text
 }

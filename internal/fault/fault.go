@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"raftsim/internal/linux/fileop"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Origin identifies the injector of a fault.
@@ -57,8 +57,8 @@ type Moment struct {
 	Between bool
 }
 
-// Link is one direction between two nodes. [raft.None] stands for the clients.
-type Link struct{ From, To raft.NodeID }
+// Link is one direction between two nodes. [raftdef.None] stands for the clients.
+type Link struct{ From, To raftdef.NodeID }
 
 // Fault is one entry of the record.
 type Fault struct {
@@ -72,7 +72,7 @@ type Fault struct {
 	// Entry is the index of a timeline entry.
 	Entry int
 	// Nodes lists the targeted nodes, and Links the links on which messages are cut or held.
-	Nodes []raft.NodeID
+	Nodes []raftdef.NodeID
 	Links []Link
 	// Selective is set if the fault applies to only some of the messages on its links.
 	Selective bool
@@ -137,7 +137,7 @@ func (f *Fault) Noteworthy() bool {
 func (f *Fault) Steers() bool { return f.Origin.Test() && f.Kind == "clock" && f.Lasts() }
 
 // Answer records a node's answer to a request. It does nothing unless f is one, and f may be nil.
-func (f *Fault) Answer(id raft.NodeID, refusal error) {
+func (f *Fault) Answer(id raftdef.NodeID, refusal error) {
 	switch {
 	case f == nil || !f.Request:
 	case refusal == nil:

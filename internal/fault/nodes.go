@@ -3,7 +3,7 @@ package fault
 import (
 	"slices"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Condition is a state in which a fault keeps a node.
@@ -18,7 +18,7 @@ const (
 // grip is one fault's claim on one node.
 type grip struct {
 	fault     *Fault
-	node      raft.NodeID
+	node      raftdef.NodeID
 	condition Condition
 	// due is set if the node would run but for the faults, so that the last of them has to bring it back. A node that
 	// has stopped by itself stays down.
@@ -26,7 +26,7 @@ type grip struct {
 }
 
 // Keep records that an open fault keeps a node in a condition. caused reports that the fault has brought it about.
-func (r *Record) Keep(f *Fault, id raft.NodeID, c Condition, caused bool) {
+func (r *Record) Keep(f *Fault, id raftdef.NodeID, c Condition, caused bool) {
 	if caused {
 		f.Effects++
 	}
@@ -36,7 +36,7 @@ func (r *Record) Keep(f *Fault, id raft.NodeID, c Condition, caused bool) {
 
 // Defer reports whether any fault keeps a node in a condition. If so, the node's return has to wait for the end of
 // those faults, which counts as their effect.
-func (r *Record) Defer(id raft.NodeID, c Condition) (kept bool) {
+func (r *Record) Defer(id raftdef.NodeID, c Condition) (kept bool) {
 	for i := range r.grips {
 		g := &r.grips[i]
 		if g.node != id || g.condition != c {
@@ -51,12 +51,12 @@ func (r *Record) Defer(id raft.NodeID, c Condition) (kept bool) {
 }
 
 // Keeps reports whether any fault keeps a node in a condition.
-func (r *Record) Keeps(id raft.NodeID, c Condition) bool {
+func (r *Record) Keeps(id raftdef.NodeID, c Condition) bool {
 	return slices.ContainsFunc(r.grips, func(g grip) bool { return g.node == id && g.condition == c })
 }
 
 // Release ends one fault's claim on a node, and reports whether the caller has to bring the node back now.
-func (r *Record) Release(f *Fault, id raft.NodeID) bool {
+func (r *Record) Release(f *Fault, id raftdef.NodeID) bool {
 	i := slices.IndexFunc(r.grips, func(g grip) bool { return g.fault == f && g.node == id })
 	if i < 0 {
 		return false
@@ -69,25 +69,25 @@ func (r *Record) Release(f *Fault, id raft.NodeID) bool {
 
 // Restarted ends the faults that keep a node down, because an explicit restart overrides them. It is also the only way
 // to end a pause without a planned end.
-func (r *Record) Restarted(id raft.NodeID) {
+func (r *Record) Restarted(id raftdef.NodeID) {
 	r.drop(id, func(g *grip) bool { return g.condition == Down || !g.fault.Bounded })
 }
 
 // Resumed ends all pauses of a node.
-func (r *Record) Resumed(id raft.NodeID) {
+func (r *Record) Resumed(id raftdef.NodeID) {
 	r.drop(id, func(g *grip) bool { return g.condition == Paused })
 }
 
 // Wiped ends the faults that would keep a node down or paused for good, because a new machine replaces it.
-func (r *Record) Wiped(id raft.NodeID) { r.drop(id, func(g *grip) bool { return !g.fault.Bounded }) }
+func (r *Record) Wiped(id raftdef.NodeID) { r.drop(id, func(g *grip) bool { return !g.fault.Bounded }) }
 
 // Stopped records the end of a node's process. A pause also applies to the next one.
-func (r *Record) Stopped(id raft.NodeID) {
+func (r *Record) Stopped(id raftdef.NodeID) {
 	r.endStalls(id)
 	r.Occur(id, Stop)
 }
 
-func (r *Record) drop(id raft.NodeID, selected func(*grip) bool) {
+func (r *Record) drop(id raftdef.NodeID, selected func(*grip) bool) {
 	r.grips = slices.DeleteFunc(r.grips, func(g grip) bool {
 		ends := g.node == id && selected(&g)
 		if ends {

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/linux/fileop"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Occasion is a set of events at a node. A setting has no effect until one of the events that it governs occurs: a slow
@@ -47,13 +47,13 @@ func (r *Record) Await(f *Fault, o Occasion) {
 }
 
 // Occur reports an occasion at a node.
-func (r *Record) Occur(id raft.NodeID, o Occasion) {
+func (r *Record) Occur(id raftdef.NodeID, o Occasion) {
 	if len(r.awaiting) > 0 {
 		r.occur(id, o)
 	}
 }
 
-func (r *Record) occur(id raft.NodeID, o Occasion) {
+func (r *Record) occur(id raftdef.NodeID, o Occasion) {
 	r.awaiting = slices.DeleteFunc(r.awaiting, func(f *Fault) bool {
 		if f.awaits&o != 0 && slices.Contains(f.Nodes, id) {
 			f.awaits &^= o

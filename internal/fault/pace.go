@@ -3,19 +3,19 @@ package fault
 import (
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Pace is a change that affects a node's timers. Unlike an entry of the record, it is reported at the moment at which
 // it takes effect.
 type Pace struct {
-	Node   raft.NodeID
+	Node   raftdef.NodeID
 	Change Change
 	// The constants of [Change] say which of these fields they use.
 	By       time.Duration
 	Drift    int64
-	Peer     raft.NodeID
-	Timeouts raft.Timeouts
+	Peer     raftdef.NodeID
+	Timeouts raftdef.Timeouts
 }
 
 // Change is the kind of a [Pace].

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // clocked returns a record whose time is read from a variable.
@@ -57,7 +57,7 @@ func TestChangedSince(t *testing.T) {
 	now = 2 * time.Second
 	r.Restarted(1)
 	require.True(t, r.ChangedSince(time.Second))
-	r.Open(&Fault{Kind: SyncStall, Nodes: []raft.NodeID{2}, Effects: 1})
+	r.Open(&Fault{Kind: SyncStall, Nodes: []raftdef.NodeID{2}, Effects: 1})
 	require.True(t, r.ChangedSince(time.Hour), "the node cannot advance")
 }
 

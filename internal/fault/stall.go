@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/util/printable"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Stall is the place at which one thread waits while its node's other threads run.
@@ -45,7 +45,7 @@ func (r *Record) LastStall() *Fault {
 
 // Stalled returns for how long, from a time until now, a thread of a node has been stalled. The thread may hold a lock
 // that the whole node needs, so no deadline of the node may count that time.
-func (r *Record) Stalled(id raft.NodeID, since time.Duration) (total time.Duration) {
+func (r *Record) Stalled(id raftdef.NodeID, since time.Duration) (total time.Duration) {
 	now := r.Now().At
 	for _, f := range r.stalls { // in the order of their starts, so advancing since merges the overlaps
 		if from, to := max(since, f.Start.At), min(now, f.End.At); f.Nodes[0] == id && from < to {
@@ -56,7 +56,7 @@ func (r *Record) Stalled(id raft.NodeID, since time.Duration) (total time.Durati
 }
 
 // StalledUntil returns the end of the last stall of some nodes, or 0.
-func (r *Record) StalledUntil(ids []raft.NodeID) (until time.Duration) {
+func (r *Record) StalledUntil(ids []raftdef.NodeID) (until time.Duration) {
 	for _, f := range r.stalls {
 		if slices.Contains(ids, f.Nodes[0]) {
 			until = max(until, f.End.At)
@@ -66,7 +66,7 @@ func (r *Record) StalledUntil(ids []raft.NodeID) (until time.Duration) {
 }
 
 // endStalls cuts short the stalls of a node whose process has ended.
-func (r *Record) endStalls(id raft.NodeID) {
+func (r *Record) endStalls(id raftdef.NodeID) {
 	for _, f := range r.stalls {
 		if now := r.Now(); f.Nodes[0] == id && now.At < f.End.At {
 			f.End = now

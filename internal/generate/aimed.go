@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Aimed generates a scenario whose faults react to the cluster. nodes is the initial cluster size, or 0 to pick one.
@@ -102,7 +102,7 @@ type chain struct {
 type theme struct {
 	provoke  func(*chain)
 	faults   []func(*chain)
-	messages []raft.MessageKind
+	messages []raftdef.MessageKind
 }
 
 // episode runs up to three steps.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // allFaults are the faults that a step waits out.
@@ -128,7 +128,7 @@ func (c *chain) holdAcross() {
 }
 
 // withhold delays the target's requests of one kind, or the replies to it, until the next critical event.
-func (c *chain) withhold(kind raft.MessageKind) {
+func (c *chain) withhold(kind raftdef.MessageKind) {
 	hold := script.Hold{From: c.target(), To: others, Messages: []string{kind.String()}}
 	if kind.Reply() {
 		hold.From, hold.To = all, c.target()

@@ -4,20 +4,20 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var allThemes = []theme{
 	{
 		(*chain).duringElection,
 		[]func(*chain){(*chain).crashTarget, (*chain).depose, (*chain).delayLinks, (*chain).isolateTarget},
-		[]raft.MessageKind{raft.MsgRequestVote, raft.MsgVoteReply, raft.MsgPreVoteReply},
+		[]raftdef.MessageKind{raftdef.MsgRequestVote, raftdef.MsgVoteReply, raftdef.MsgPreVoteReply},
 	},
 	{(*chain).beforeSync, []func(*chain){(*chain).crashTarget}, replication},
 	{
 		(*chain).duringRead,
 		[]func(*chain){(*chain).pauseTarget, (*chain).delayLinks, (*chain).isolateTarget},
-		[]raft.MessageKind{raft.MsgAppendReply},
+		[]raftdef.MessageKind{raftdef.MsgAppendReply},
 	},
 	{
 		(*chain).duringWrite,
@@ -27,7 +27,7 @@ var allThemes = []theme{
 	{
 		(*chain).duringTransfer,
 		[]func(*chain){(*chain).depose, (*chain).isolateTarget, (*chain).delayLinks},
-		[]raft.MessageKind{raft.MsgTimeoutNow},
+		[]raftdef.MessageKind{raftdef.MsgTimeoutNow},
 	},
 	{(*chain).duringSnapshot, []func(*chain){(*chain).churn, (*chain).churn, (*chain).crashTarget}, replication},
 	{
@@ -38,7 +38,7 @@ var allThemes = []theme{
 	{(*chain).duringRecovery, []func(*chain){(*chain).crashTarget, (*chain).churn}, replication},
 }
 
-var replication = []raft.MessageKind{raft.MsgAppendEntries, raft.MsgAppendReply}
+var replication = []raftdef.MessageKind{raftdef.MsgAppendEntries, raftdef.MsgAppendReply}
 
 // promote tries to make the target the leader. Losing the leader is the only way that works with every subject.
 func (c *chain) promote() {

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // hold has messages wait: those of one link, of all from a node, or of all to it.
@@ -27,9 +27,9 @@ func (w *world) hold(d dice) {
 }
 
 // kinds are those of which one alone may wait.
-var kinds = []raft.MessageKind{
-	raft.MsgAppendEntries, raft.MsgAppendReply, raft.MsgRequestVote, raft.MsgVoteReply, raft.MsgRequestPreVote, raft.MsgPreVoteReply,
-	raft.MsgReadIndex, raft.MsgReadIndexReply, raft.MsgInstallSnapshot, raft.MsgInstallReply,
+var kinds = []raftdef.MessageKind{
+	raftdef.MsgAppendEntries, raftdef.MsgAppendReply, raftdef.MsgRequestVote, raftdef.MsgVoteReply, raftdef.MsgRequestPreVote, raftdef.MsgPreVoteReply,
+	raftdef.MsgReadIndex, raftdef.MsgReadIndexReply, raftdef.MsgInstallSnapshot, raftdef.MsgInstallReply,
 }
 
 // tooLate has a successor hear that it is to stand for election once its leader has given that up and leads on, while nothing reaches
@@ -42,7 +42,7 @@ func (w *world) tooLate(d dice) {
 	if end >= w.s.Duration {
 		return
 	}
-	w.add(script.Trigger{Kind: script.During, From: begin, To: end}, script.Hold{From: leader, To: all, Messages: []string{raft.MsgTimeoutNow.String()}})
+	w.add(script.Trigger{Kind: script.During, From: begin, To: end}, script.Hold{From: leader, To: all, Messages: []string{raftdef.MsgTimeoutNow.String()}})
 	w.add(script.Trigger{Kind: script.At, From: begin}, script.Transfer{To: script.Selector{Kind: script.SelFollower}})
 	cut := max(end-d.time(0, 5*time.Millisecond), begin)
 	w.add(script.Trigger{Kind: script.During, From: cut, To: min(cut+d.time(50*time.Millisecond, 600*time.Millisecond), w.s.Duration)}, script.Cut{From: followers, To: leader})

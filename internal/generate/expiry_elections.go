@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // The activities that test the election timer, in each role and after each change of role.
@@ -31,13 +31,13 @@ func (t *tour) silence() {
 // loseElection withholds one kind of message of an election or a pre-vote, until its candidates time out.
 func (t *tour) loseElection() {
 	old, node := t.choose(leader), t.choose(follower)
-	kind := one(t.d, raft.MsgVoteReply, raft.MsgRequestVote)
+	kind := one(t.d, raftdef.MsgVoteReply, raftdef.MsgRequestVote)
 	preVote := t.s.Cluster.PreVote && t.d.chance(40)
 	if preVote {
-		kind = one(t.d, raft.MsgPreVoteReply, raft.MsgRequestPreVote)
+		kind = one(t.d, raftdef.MsgPreVoteReply, raftdef.MsgRequestPreVote)
 	}
 	t.block(all, all, kind)
-	t.block(old, others, raft.MsgAppendEntries)
+	t.block(old, others, raftdef.MsgAppendEntries)
 	if preVote {
 		t.wait(t.election)
 	} else {
@@ -49,7 +49,7 @@ func (t *tour) loseElection() {
 // voteLate lets a node vote when its own timer has nearly run out, and then keeps the outcome from it.
 func (t *tour) voteLate() {
 	t.pick(leader)
-	t.block(all, all, raft.MsgAppendEntries)
+	t.block(all, all, raftdef.MsgAppendEntries)
 	event := one(t.d, script.EventVote, script.EventVote, script.EventStepDown, script.EventElected)
 	node := t.expect(event, all, t.shortest+t.roundTrip)
 	if t.d.chance(50) {

@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // The activities that test the timers of a leader.
@@ -62,7 +62,7 @@ func (t *tour) starve(node script.Selector) {
 	case 0:
 		t.block(all, node)
 	case 1:
-		t.block(all, node, raft.MsgAppendReply)
+		t.block(all, node, raftdef.MsgAppendReply)
 		if t.d.chance(50) { // it hears only candidates
 			t.block(node, others)
 		}
@@ -81,7 +81,7 @@ func (t *tour) outliveLease() {
 	old, lease := t.choose(leader), max(t.s.Cluster.Lease, t.shortest)
 	if t.canTransfer() && t.d.chance(15) { // the order to campaign arrives after the transfer has been aborted
 		successor := t.choose(follower)
-		t.keep(script.Hold{From: old, To: successor, Messages: []string{raft.MsgTimeoutNow.String()}})
+		t.keep(script.Hold{From: old, To: successor, Messages: []string{raftdef.MsgTimeoutNow.String()}})
 		t.do(script.Transfer{To: successor})
 		t.wait(t.election + 2*t.heartbeat + t.upTo(t.shortest))
 		t.concealSuccessor(old)
@@ -117,7 +117,7 @@ func (t *tour) stallTransfer() {
 	old, successor := t.choose(leader), t.choose(follower)
 	switch t.d.below(6) {
 	case 0, 1:
-		t.block(old, successor, raft.MsgTimeoutNow)
+		t.block(old, successor, raftdef.MsgTimeoutNow)
 	case 2:
 		t.remove(successor)
 	case 3:
@@ -125,7 +125,7 @@ func (t *tour) stallTransfer() {
 		t.requests(3, 0)
 		t.wait(2 * t.roundTrip)
 	case 4:
-		t.block(successor, others, raft.MsgRequestVote)
+		t.block(successor, others, raftdef.MsgRequestVote)
 	default:
 		t.block(all, old)
 	}
@@ -155,15 +155,15 @@ func (t *tour) retryAppend() {
 	if t.d.chance(40) && t.survivesLoss() {
 		node := t.lag(4)
 		t.release()
-		t.block(node, old, raft.MsgAppendReply)
+		t.block(node, old, raftdef.MsgAppendReply)
 		t.expire(node, t.election)
 		return
 	}
 	nodes := one(t.d, follower, all)
 	if t.d.chance(50) {
-		t.block(old, nodes, raft.MsgAppendEntries)
+		t.block(old, nodes, raftdef.MsgAppendEntries)
 	} else {
-		t.block(nodes, old, raft.MsgAppendReply)
+		t.block(nodes, old, raftdef.MsgAppendReply)
 	}
 	t.requests(3, 0)
 	t.expire(old, t.heartbeat)
@@ -187,12 +187,12 @@ func (t *tour) retrySnapshot() {
 	t.wait(t.roundTrip)
 	t.release()
 	if t.d.chance(35) {
-		t.block(all, node, raft.MsgInstallSnapshot)
+		t.block(all, node, raftdef.MsgInstallSnapshot)
 	} else {
 		t.expect(script.EventSnapshotReceived, node, t.heartbeat+t.roundTrip)
-		t.block(node, others, raft.MsgInstallReply, raft.MsgAppendReply)
+		t.block(node, others, raftdef.MsgInstallReply, raftdef.MsgAppendReply)
 		if t.d.chance(50) {
-			t.block(all, node, raft.MsgAppendEntries)
+			t.block(all, node, raftdef.MsgAppendEntries)
 		}
 	}
 	t.expire(one(t.d, old, node), one(t.d, t.heartbeat, t.shortest, t.election))
@@ -247,7 +247,7 @@ func (t *tour) stallRequest() {
 	case 0:
 		t.block(node, others)
 	case 1:
-		t.block(all, all, raft.MsgReadIndexReply, raft.MsgAppendReply)
+		t.block(all, all, raftdef.MsgReadIndexReply, raftdef.MsgAppendReply)
 	default:
 		t.keep(script.Hold{From: all, To: old})
 	}

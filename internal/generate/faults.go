@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // fault is a class of faults: in how many worlds of a hundred it is on, and how often at most it happens in one.
@@ -71,7 +71,7 @@ func (w *world) some(d dice) script.Selector {
 }
 
 func named(number int) script.Selector {
-	return script.Selector{Kind: script.SelNode, Node: raft.NodeID(number)}
+	return script.Selector{Kind: script.SelNode, Node: raftdef.NodeID(number)}
 }
 
 func list(of ...script.Selector) script.Selector {

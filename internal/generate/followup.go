@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
 // Clue locates a warning in the run of a scenario from [Expiries] or [Walk].
 type Clue struct {
 	Code string
-	Node raft.NodeID
+	Node raftdef.NodeID
 	At   time.Duration
 	// entries is the length of the timeline up to the last entry that had taken effect by then.
 	entries int
@@ -61,7 +61,7 @@ func FollowUp(
 	t := tourOf(w, &Setup{Fixed: []string{"cluster", "clients"}, Subject: under, Faults: faults})
 	t.rewind(clue)
 	suspect := all
-	if clue.Node != raft.None {
+	if clue.Node != raftdef.None {
 		suspect = named(int(clue.Node))
 	}
 	t.pick(suspect)

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // A meeting is a fault that comes while something is under way, which chance alone would seldom bring about.
@@ -194,9 +194,9 @@ func (w *world) oldLeader(d dice) {
 
 // earlierLife has answers to a node wait, of one kind alone, while it crashes and comes back: they reach another life than has asked.
 func (w *world) earlierLife(d dice) {
-	who, kinds := named(d.between(1, w.s.Cluster.Nodes)), []raft.MessageKind{raft.MsgAppendReply, raft.MsgVoteReply, raft.MsgPreVoteReply, raft.MsgInstallReply}
+	who, kinds := named(d.between(1, w.s.Cluster.Nodes)), []raftdef.MessageKind{raftdef.MsgAppendReply, raftdef.MsgVoteReply, raftdef.MsgPreVoteReply, raftdef.MsgInstallReply}
 	if w.s.Cluster.Reads != script.ReadsLog && d.chance(70) {
-		kinds = []raft.MessageKind{raft.MsgReadIndexReply}
+		kinds = []raftdef.MessageKind{raftdef.MsgReadIndexReply}
 	}
 	at := d.time(w.s.Duration/10, w.s.Duration/2)
 	for range d.between(1, 3) {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // mostJoiners is how many nodes come new to a world, at most.
@@ -125,7 +125,7 @@ func (w *world) wipe(d dice) {
 
 // namesake has something that a node said before it was wiped arrive when another node of its name has joined, which is then asked to join once more.
 func (w *world) namesake(d dice, who script.Selector, wiped script.Trigger, joins time.Duration) {
-	said := []raft.MessageKind{raft.MsgVoteReply, raft.MsgReadIndex, raft.MsgInstallReply, raft.MsgPreVoteReply}
+	said := []raftdef.MessageKind{raftdef.MsgVoteReply, raftdef.MsgReadIndex, raftdef.MsgInstallReply, raftdef.MsgPreVoteReply}
 	late := script.Trigger{Kind: script.During, From: max(wiped.From-d.time(10*time.Millisecond, 500*time.Millisecond), 0)}
 	if late.To = joins + d.time(200*time.Millisecond, 2*time.Second); late.To >= w.s.Duration {
 		return
@@ -148,16 +148,16 @@ func (w *world) twoLives(d dice) {
 	at := func(t time.Duration) script.Trigger {
 		return script.Trigger{Kind: script.At, From: min(t, w.s.Duration)}
 	}
-	said := one(d, raft.MsgVoteReply, raft.MsgReadIndex, raft.MsgInstallReply, raft.MsgPreVoteReply, raft.MsgRequestVote, raft.MsgAppendReply)
+	said := one(d, raftdef.MsgVoteReply, raftdef.MsgReadIndex, raftdef.MsgInstallReply, raftdef.MsgPreVoteReply, raftdef.MsgRequestVote, raftdef.MsgAppendReply)
 	if w.s.Cluster.Reads != script.ReadsLog && d.chance(50) {
-		said, w.s.Clients.ReadsAnywhere = raft.MsgReadIndex, true
+		said, w.s.Clients.ReadsAnywhere = raftdef.MsgReadIndex, true
 	}
 	h := script.Hold{From: who, To: all, Messages: []string{said.String()}}
-	if said != raft.MsgAppendReply && d.chance(40) {
+	if said != raftdef.MsgAppendReply && d.chance(40) {
 		h.From, h.To = h.To, h.From
 	}
 	ends := late
-	if said == raft.MsgAppendReply { // without which the new node would not get to join
+	if said == raftdef.MsgAppendReply { // without which the new node would not get to join
 		ends = wiped + d.time(time.Millisecond, late-wiped)
 	}
 	w.add(script.Trigger{Kind: script.During, From: max(wiped-d.time(5*time.Millisecond, 300*time.Millisecond), 0), To: ends}, h)

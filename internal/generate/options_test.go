@@ -9,8 +9,8 @@ import (
 	"raftsim/internal/generate"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -20,7 +20,7 @@ func TestMixedOptionsAreSafeAndFitted(t *testing.T) {
 	server := &subject.Subject{Name: "server", Declared: &capability.Set{Options: capability.Options{
 		"pre_vote": {}, capability.OtherOptions: {Reason: "unused"},
 	}}}
-	server.Boot = func(raft.NodeID, replica.Env, replica.Options) (replica.Process, error) { return nil, nil }
+	server.Boot = func(raftdef.NodeID, nodeenv.Env, nodeenv.Options) (nodeenv.Process, error) { return nil, nil }
 	seen, later := map[string]bool{}, false
 	for seed := range uint64(worlds) {
 		require.False(t, slices.ContainsFunc(generate.World(seed).Timeline, configures), "saved results need seed %d", seed)

@@ -10,7 +10,7 @@ import (
 
 	"raftsim/internal/generate"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -91,7 +91,7 @@ func TestAScheduleSwapsMembers(t *testing.T) {
 		timeline := generate.Faults(append(before, 25, target, 100, argument)).Timeline
 		return timeline[len(timeline)-1].Action.(script.Join)
 	}
-	node := func(id raft.NodeID) script.Selector { return script.Selector{Kind: script.SelNode, Node: id} }
+	node := func(id raftdef.NodeID) script.Selector { return script.Selector{Kind: script.SelNode, Node: id} }
 	n2, leader := node(2), script.Selector{Kind: script.SelLeader}
 	require.Equal(t, script.Join{Nodes: node(6)}, join(0, 0, five...))
 	require.Equal(t, script.Join{Nodes: node(7), InsteadOf: &n2}, join(1, 2+4*1, five...))

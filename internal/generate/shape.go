@@ -4,7 +4,7 @@ import (
 	"raftsim/internal/generate/effect"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/shape"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // shapedShare is the percentage of the scenarios of [Swarm] that have an odd node.
@@ -20,7 +20,7 @@ func withShape(s *script.Scenario, seed uint64) *script.Scenario {
 	if !d.chance(30) {
 		from &^= shape.OneWay
 	}
-	s.Shape = shape.Odd{Node: raft.NodeID(d.between(1, s.Cluster.Nodes)), Traits: shape.Draw(from, d.below)}
+	s.Shape = shape.Odd{Node: raftdef.NodeID(d.between(1, s.Cluster.Nodes)), Traits: shape.Draw(from, d.below)}
 	return s
 }
 
@@ -28,5 +28,5 @@ func withShape(s *script.Scenario, seed uint64) *script.Scenario {
 func (f *fitter) fitShape() {
 	odd := &f.s.Shape
 	*odd = odd.Without(^effect.Traits(f.under, f.s, f.faults, odd.Traits))
-	odd.Node = min(odd.Node, raft.NodeID(f.s.Cluster.Nodes))
+	odd.Node = min(odd.Node, raftdef.NodeID(f.s.Cluster.Nodes))
 }

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/generate/knobs"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -162,7 +162,7 @@ func (t *tour) release() {
 }
 
 // block delays or drops messages until [tour.release]. If the subject's messages have no names, it affects all kinds.
-func (t *tour) block(from, to script.Selector, kinds ...raft.MessageKind) {
+func (t *tour) block(from, to script.Selector, kinds ...raftdef.MessageKind) {
 	var names []string
 	for _, kind := range kinds {
 		if t.setup.Subject.Has(subject.NamedRPCs) {

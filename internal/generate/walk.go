@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -113,7 +113,7 @@ func (t *tour) winElection() {
 		t.expect(script.EventElected, node, 3*t.roundTrip)
 		return
 	}
-	t.block(old, others, raft.MsgAppendEntries)
+	t.block(old, others, raftdef.MsgAppendEntries)
 	t.wait(t.roundTrip)
 	if t.clocksAreFree() && t.d.chance(75) {
 		t.wait(one(t.d, 0, t.shortest-t.heartbeat)) // followers may ignore candidates for that long
@@ -125,8 +125,8 @@ func (t *tour) winElection() {
 
 // splitVote delivers the requests of several candidates together.
 func (t *tour) splitVote() {
-	t.block(t.choose(leader), others, raft.MsgAppendEntries)
-	t.keep(script.Hold{From: all, To: all, Messages: []string{raft.MsgRequestVote.String()}})
+	t.block(t.choose(leader), others, raftdef.MsgAppendEntries)
+	t.keep(script.Hold{From: all, To: all, Messages: []string{raftdef.MsgRequestVote.String()}})
 	t.expect(script.EventCampaign, all, t.shortest)
 	t.expect(script.EventCampaign, all, t.shortest/2)
 	t.wait(t.upTo(t.roundTrip))
@@ -177,7 +177,7 @@ func (t *tour) installSnapshot() {
 	t.release()
 	t.expect(script.EventSnapshotReceived, node, t.shortest/2)
 	if t.d.chance(30) {
-		kind := one(t.d, raft.MsgInstallSnapshot, raft.MsgInstallReply)
+		kind := one(t.d, raftdef.MsgInstallSnapshot, raftdef.MsgInstallReply)
 		t.keep(script.Hold{From: all, To: all, Messages: []string{kind.String()}})
 	}
 }

@@ -2,33 +2,33 @@ package wire
 
 import (
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Convert describes an RPC with every field that a decoder could find in it. It reports false for other messages.
-func Convert(m *raft.Message, showsMembers bool) (Message, bool) {
+func Convert(m *raftdef.Message, showsMembers bool) (Message, bool) {
 	if m == nil {
 		return Message{}, false
 	}
 	w := Message{Has: HasTerm, Term: int64(m.Term)}
-	position := func(kind Kind, index raft.Index, term raft.Term) {
+	position := func(kind Kind, index raftdef.Index, term raftdef.Term) {
 		w.Kind, w.Index, w.LogTerm = kind, int64(index), int64(term)
 		w.Has |= HasIndex | HasLogTerm
 	}
 	reply := func(kind Kind, ok bool) { w.Kind, w.OK, w.Has = kind, ok, w.Has|HasOK }
 	switch m.Kind {
-	case raft.MsgRequestVote:
+	case raftdef.MsgRequestVote:
 		position(Vote, m.RequestVote.LastIndex, m.RequestVote.LastTerm)
-	case raft.MsgVoteReply:
+	case raftdef.MsgVoteReply:
 		reply(VoteReply, m.VoteReply.Granted)
-	case raft.MsgRequestPreVote:
+	case raftdef.MsgRequestPreVote:
 		position(PreVote, m.PreVote.LastIndex, m.PreVote.LastTerm)
 		w.Term = int64(m.PreVote.Campaign)
-	case raft.MsgPreVoteReply:
+	case raftdef.MsgPreVoteReply:
 		reply(PreVoteReply, m.PreVoteReply.Granted)
-	case raft.MsgTimeoutNow:
+	case raftdef.MsgTimeoutNow:
 		w.Kind = TimeoutNow
-	case raft.MsgAppendEntries:
+	case raftdef.MsgAppendEntries:
 		a := &m.Append
 		position(Append, a.PrevIndex, a.PrevTerm)
 		w.Commit, w.Entries = int64(a.Commit), entries(a.Entries, showsMembers)
@@ -36,7 +36,7 @@ func Convert(m *raft.Message, showsMembers bool) (Message, bool) {
 		if a.PrevIndex == 0 && len(a.Entries) == 0 { // the form that adapters give to a separate heartbeat
 			w.Kind, w.Has = Heartbeat, HasTerm|HasCommit
 		}
-	case raft.MsgAppendReply:
+	case raftdef.MsgAppendReply:
 		r := &m.AppendReply
 		reply(AppendReply, r.Success)
 		w.Index, w.Has = int64(max(r.Match, r.PrevIndex)), w.Has|HasIndex
@@ -48,14 +48,14 @@ func Convert(m *raft.Message, showsMembers bool) (Message, bool) {
 		case r.HintIndex > 0:
 			w.LastIndex, w.Has = int64(r.HintIndex), w.Has|HasLastIndex
 		}
-	case raft.MsgInstallSnapshot:
+	case raftdef.MsgInstallSnapshot:
 		s := &m.Install
 		position(Snapshot, s.Index, s.Term)
 		w.Partial = s.Offset+uint64(len(s.Data)) < s.Size
 		if showsMembers && s.Configuration != nil {
 			w.Members = MembersOf(s.Configuration)
 		}
-	case raft.MsgInstallReply:
+	case raftdef.MsgInstallReply:
 		reply(SnapshotReply, m.InstallReply.Done)
 		w.Index, w.Has = int64(m.InstallReply.Index), w.Has|HasIndex
 	default:
@@ -64,16 +64,16 @@ func Convert(m *raft.Message, showsMembers bool) (Message, bool) {
 	return w, true
 }
 
-func entries(from []raft.Entry, showsMembers bool) []Entry {
+func entries(from []raftdef.Entry, showsMembers bool) []Entry {
 	list := make([]Entry, len(from))
 	for i, e := range from {
 		list[i] = Entry{
 			Has: HasIndex | HasTerm | HasDigest, Index: int64(e.Index), Term: int64(e.Term),
 			Digest: Digest(e.Data), Command: new(record.String(string(e.Data))),
-			Configuration: e.Kind == raft.EntryConfiguration,
+			Configuration: e.Kind == raftdef.EntryConfiguration,
 		}
 		if list[i].Configuration && showsMembers {
-			if c, err := raft.DecodeConfiguration(e.Data); err == nil {
+			if c, err := raftdef.DecodeConfiguration(e.Data); err == nil {
 				list[i].Members = MembersOf(&c)
 			}
 		}
@@ -82,7 +82,7 @@ func entries(from []raft.Entry, showsMembers bool) []Entry {
 }
 
 // MembersOf returns the voters of a configuration of the built-in Raft.
-func MembersOf(c *raft.Configuration) *Members {
+func MembersOf(c *raftdef.Configuration) *Members {
 	var m Members
 	for _, v := range c.Voters {
 		m.Voters = append(m.Voters, v.ID)

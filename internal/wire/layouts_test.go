@@ -21,23 +21,23 @@ import (
 	"raftsim/internal/wire/check"
 	"raftsim/internal/wire/framing"
 	"raftsim/internal/wire/mapping"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // rpc is a request and its outcome. An append has at most one entry, whose command is not empty.
 type rpc struct {
 	vote                         bool
-	from, to                     raft.NodeID
+	from, to                     raftdef.NodeID
 	term, index, logTerm, commit int
 	command                      string
 	ok                           bool
 }
 
-func vote(from, to raft.NodeID, term, index, logTerm int, ok bool) rpc {
+func vote(from, to raftdef.NodeID, term, index, logTerm int, ok bool) rpc {
 	return rpc{vote: true, from: from, to: to, term: term, index: index, logTerm: logTerm, ok: ok}
 }
 
-func push(from, to raft.NodeID, term, index, logTerm, commit int, command string, ok bool) rpc {
+func push(from, to raftdef.NodeID, term, index, logTerm, commit int, command string, ok bool) rpc {
 	return rpc{false, from, to, term, index, logTerm, commit, command, ok}
 }
 
@@ -206,7 +206,7 @@ func grpcBytes(t *testing.T, path string, message []byte) []byte {
 // run encodes each RPC on a connection of its own, and returns the messages that the mapper finds in the bytes.
 func (l layout) run(t *testing.T, schema *framing.Schema, m *mapping.Mapper, script []rpc) (all []*wire.Message) {
 	var id uint64
-	call := func(from, to raft.NodeID, name string, texts ...string) {
+	call := func(from, to raftdef.NodeID, name string, texts ...string) {
 		conn := framing.NewConn(map[bool]*framing.Schema{false: schema}[l.undescribed])
 		id++
 		for dir, text := range texts {
@@ -275,7 +275,7 @@ func TestLayouts(t *testing.T) {
 				var codes []string
 				c := check.New(check.Config{
 					Voters: 3, Dialect: v.Dialect(),
-					Report: func(k *failure.Kind, _ failure.Fields, _ ...raft.NodeID) { codes = append(codes, k.Code) },
+					Report: func(k *failure.Kind, _ failure.Fields, _ ...raftdef.NodeID) { codes = append(codes, k.Code) },
 				})
 				for i, m := range l.run(t, schema, v.NewMapper(), append(healthy[:len(healthy):len(healthy)], ending...)) {
 					require.Equal(t, l.group, m.Group)

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Kind is the type of a message.
@@ -43,7 +43,7 @@ var kindNames = [Kinds]string{
 	"AppendEntriesReply", "Heartbeat", "HeartbeatReply", "InstallSnapshot", "InstallSnapshotReply", "TimeoutNow",
 }
 
-// String returns the RPC's name, as [raft.MessageKind] spells it.
+// String returns the RPC's name, as [raftdef.MessageKind] spells it.
 func (k Kind) String() string {
 	if k >= Kinds {
 		k = 0
@@ -81,7 +81,7 @@ func (f Fields) All(want Fields) bool { return f&want == want }
 type Message struct {
 	Kind Kind
 	// From and To are the nodes at the ends of the connection, whatever IDs the message contains.
-	From, To raft.NodeID
+	From, To raftdef.NodeID
 	// Group names the Raft group, if the messages or their ports tell groups apart. Replica is the sender's ID within
 	// the group, or 0.
 	Group   string
@@ -158,7 +158,7 @@ type Entry struct {
 
 // Members lists the voters of a configuration. Outgoing is the old voter set of a joint configuration.
 type Members struct {
-	Voters, Outgoing []raft.NodeID
+	Voters, Outgoing []raftdef.NodeID
 }
 
 // Digest hashes a command for [Entry].

@@ -1,6 +1,6 @@
 package wire
 
-import "raftsim/raft"
+import "raftsim/raft/raftdef"
 
 // RemarkKind is the source of a [Remark].
 type RemarkKind uint8
@@ -17,7 +17,7 @@ const (
 // Remark is an event at a node beside Raft's messages. It helps to attribute a failure, and no check depends on it.
 type Remark struct {
 	Kind RemarkKind
-	Node raft.NodeID
+	Node raftdef.NodeID
 	Text string
 }
 

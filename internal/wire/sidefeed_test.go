@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/wire/check"
 	"raftsim/internal/wire/mapping"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestEntriesMayArriveInAnotherRPC(t *testing.T) {
@@ -18,7 +18,7 @@ func TestEntriesMayArriveInAnotherRPC(t *testing.T) {
 		mapper := mapping.New(mapping.Options{})
 		checker := check.New(check.Config{
 			Voters: 3, Dialect: &wire.Dialect{},
-			Report: func(k *failure.Kind, _ failure.Fields, _ ...raft.NodeID) { codes = append(codes, k.Code) },
+			Report: func(k *failure.Kind, _ failure.Fields, _ ...raftdef.NodeID) { codes = append(codes, k.Code) },
 		})
 		var event uint64
 		exchange := func(link mapping.Link, method, request, reply string) {

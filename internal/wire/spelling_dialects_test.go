@@ -8,7 +8,7 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file generates spellings of Raft's messages.
@@ -82,15 +82,15 @@ func generateSpelling(random *rand.Rand) *spelling {
 	return s
 }
 
-func (s *spelling) id(node raft.NodeID) string {
+func (s *spelling) id(node raftdef.NodeID) string {
 	if s.firstID < 0 {
 		return fmt.Sprintf(`"n%d"`, int(node))
 	}
 	return fmt.Sprint(int(node) - 1 + s.firstID)
 }
 
-func nodeOfName(name string) raft.NodeID {
-	return raft.NodeID(slices.Index([]string{"n1", "n2", "n3"}, name) + 1)
+func nodeOfName(name string) raftdef.NodeID {
+	return raftdef.NodeID(slices.Index([]string{"n1", "n2", "n3"}, name) + 1)
 }
 
 // write returns the request and the reply of an exchange.
@@ -112,7 +112,7 @@ func (s *spelling) write(e *exchange, clock int) (records [2]record.Record, err 
 	if !e.ok {
 		outcome, hint = r.no, e.answerer.last()+1
 	}
-	values := strings.NewReplacer("ASKER", s.id(q.From), "SELF", s.id(q.To), "NONE", s.id(raft.None),
+	values := strings.NewReplacer("ASKER", s.id(q.From), "SELF", s.id(q.To), "NONE", s.id(raftdef.None),
 		"VOTE", s.id(e.answerer.vote), "TERM", fmt.Sprint(q.Term), "INDEX", fmt.Sprint(q.Index),
 		"LAST", fmt.Sprint(e.answerer.last()), "HINT", fmt.Sprint(hint), "CLOCK", fmt.Sprint(clock))
 	for i, fields := range []string{

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file records runs of a small Raft with at most one bug. Its calls are synchronous, and may be lost.
@@ -27,12 +27,12 @@ type exchange struct {
 	ok      bool
 	// answerer is the state of the request's receiver afterwards.
 	answerer  modelNode
-	restarted raft.NodeID
+	restarted raftdef.NodeID
 }
 
 type modelNode struct {
 	term, commit int64
-	vote         raft.NodeID
+	vote         raftdef.NodeID
 	leads        bool
 	// log holds the terms of the entries, after a dummy entry.
 	log []int64
@@ -42,7 +42,7 @@ func (n *modelNode) last() int64 { return int64(len(n.log) - 1) }
 
 func (n *modelNode) observe(term int64) {
 	if term > n.term {
-		n.term, n.vote, n.leads = term, raft.None, false
+		n.term, n.vote, n.leads = term, raftdef.None, false
 	}
 }
 
@@ -65,7 +65,9 @@ func newRecordedRun(seed uint64, bug string) *recordedRun {
 	return r
 }
 
-func (r *recordedRun) anyNode() raft.NodeID { return raft.NodeID(1 + r.random.IntN(recordedNodes)) }
+func (r *recordedRun) anyNode() raftdef.NodeID {
+	return raftdef.NodeID(1 + r.random.IntN(recordedNodes))
+}
 
 // recordStartup records a start-up check: an election, writes, an idle period and further elections.
 func recordStartup(seed uint64) *recordedRun {
@@ -77,7 +79,7 @@ func recordStartup(seed uint64) *recordedRun {
 	} else {
 		r.campaign(leader, nil)
 	}
-	leader = raft.NodeID(slices.IndexFunc(r.nodes[:], func(n modelNode) bool { return n.leads }))
+	leader = raftdef.NodeID(slices.IndexFunc(r.nodes[:], func(n modelNode) bool { return n.leads }))
 	for _, entries := range []int{1, 1, 1, 0} {
 		r.replicate(leader, entries)
 	}
@@ -85,7 +87,7 @@ func recordStartup(seed uint64) *recordedRun {
 	r.replicate(leader, 0)
 	r.settled = len(r.exchanges)
 	for range recordedNodes {
-		leader = (leader+raft.NodeID(r.random.IntN(2)))%recordedNodes + 1
+		leader = (leader+raftdef.NodeID(r.random.IntN(2)))%recordedNodes + 1
 		r.campaign(leader, nil)
 		r.replicate(leader, 0)
 	}
@@ -109,12 +111,12 @@ func recordFaults(seed uint64, bug string) *recordedRun {
 	return r
 }
 
-func (r *recordedRun) restart(id raft.NodeID) {
+func (r *recordedRun) restart(id raftdef.NodeID) {
 	n := &r.nodes[id]
 	n.leads, n.commit = false, 0
 	switch r.bug {
 	case unsavedVote:
-		n.vote = raft.None
+		n.vote = raftdef.None
 	case unsavedLog:
 		n.log = n.log[:max(n.last(), 1)]
 	}
@@ -122,8 +124,8 @@ func (r *recordedRun) restart(id raft.NodeID) {
 }
 
 // reached returns the peers that a broadcast reaches.
-func (r *recordedRun) reached(from raft.NodeID) (peers []raft.NodeID) {
-	for id := raft.NodeID(1); id <= recordedNodes; id++ {
+func (r *recordedRun) reached(from raftdef.NodeID) (peers []raftdef.NodeID) {
+	for id := raftdef.NodeID(1); id <= recordedNodes; id++ {
 		if id != from && (!r.lossy || r.random.IntN(2) == 0) {
 			peers = append(peers, id)
 		}
@@ -132,7 +134,7 @@ func (r *recordedRun) reached(from raft.NodeID) (peers []raft.NodeID) {
 }
 
 // campaign runs an election. meanwhile, if set, runs before the requests leave.
-func (r *recordedRun) campaign(id raft.NodeID, meanwhile func()) {
+func (r *recordedRun) campaign(id raftdef.NodeID, meanwhile func()) {
 	n := &r.nodes[id]
 	n.term, n.vote, n.leads = n.term+1, id, false
 	q := wire.Message{Kind: wire.Vote, From: id, Term: n.term, Index: n.last(), LogTerm: n.log[n.last()]}
@@ -148,7 +150,7 @@ func (r *recordedRun) campaign(id raft.NodeID, meanwhile func()) {
 }
 
 // replicate adds entries to a leader's log, and brings the peers that it reaches up to date.
-func (r *recordedRun) replicate(id raft.NodeID, entries int) {
+func (r *recordedRun) replicate(id raftdef.NodeID, entries int) {
 	n := &r.nodes[id]
 	end := n.last()
 	n.log = append(n.log, slices.Repeat([]int64{n.term}, entries)...)
@@ -178,7 +180,7 @@ func (r *recordedRun) call(q wire.Message) (ok bool) {
 	case q.Term < n.term:
 	case q.Kind == wire.Vote:
 		behind := q.LogTerm < n.log[n.last()] || q.LogTerm == n.log[n.last()] && q.Index < n.last()
-		if n.vote == raft.None && (!behind || r.bug == noLogComparison) {
+		if n.vote == raftdef.None && (!behind || r.bug == noLogComparison) {
 			n.vote, ok = q.From, true
 		}
 	case q.Index <= n.last() && (n.log[q.Index] == q.LogTerm || r.bug == noPreviousTerm):

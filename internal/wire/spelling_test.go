@@ -14,7 +14,7 @@ import (
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
 	"raftsim/internal/wire/mapping"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var (
@@ -64,7 +64,7 @@ func (s *spelling) learn(t *testing.T, startup *recordedRun) (*mapping.Vocabular
 // misread, and that a dialect which declares an outcome recognizes every yes, because the rules wait for that.
 func (s *spelling) verdict(t *testing.T, v *mapping.Vocabulary, run *recordedRun) (code string, untested wire.Habits) {
 	mapper, dialect := v.NewMapper(), v.Dialect()
-	report := func(k *failure.Kind, _ failure.Fields, _ ...raft.NodeID) {
+	report := func(k *failure.Kind, _ failure.Fields, _ ...raftdef.NodeID) {
 		if code == "" {
 			code = k.Code
 		}
@@ -72,7 +72,7 @@ func (s *spelling) verdict(t *testing.T, v *mapping.Vocabulary, run *recordedRun
 	checker := check.New(check.Config{Voters: recordedNodes, Dialect: dialect, Report: report})
 	for i := 0; i < len(run.exchanges) && code == ""; i++ {
 		e, event := &run.exchanges[i], uint64(i+1)
-		if e.restarted != raft.None {
+		if e.restarted != raftdef.None {
 			checker.Restarted(event, e.restarted)
 			continue
 		}

@@ -1,6 +1,6 @@
 package wire
 
-import "raftsim/raft"
+import "raftsim/raft/raftdef"
 
 // Source is a process whose messages can be decoded. The engine calls WireTap once after each boot.
 type Source interface {
@@ -13,7 +13,7 @@ type Source interface {
 type Observer interface {
 	Sent(m *Message)
 	Delivered(m *Message)
-	Restarted(id raft.NodeID)
+	Restarted(id raftdef.NodeID)
 	Off(reason string)
 }
 
@@ -102,11 +102,11 @@ func (t *Tap) Failed(request *Message, text string) {
 
 // SkipObserver is an [Observer] that also hears of traffic that may have been a Raft message.
 type SkipObserver interface {
-	Skipped(from, to raft.NodeID, clause string)
+	Skipped(from, to raftdef.NodeID, clause string)
 }
 
 // Skipped reports such traffic. The checks go on, but the absence of a message no longer proves anything.
-func (t *Tap) Skipped(from, to raft.NodeID, clause string) {
+func (t *Tap) Skipped(from, to raftdef.NodeID, clause string) {
 	if o, ok := t.observer.(SkipObserver); ok {
 		o.Skipped(from, to, clause)
 	}
@@ -124,7 +124,7 @@ func (t *Tap) Interrupted() bool {
 }
 
 // Restarted reports that a node's program has ended while its host stays up. The engine sees crashes by itself.
-func (t *Tap) Restarted(id raft.NodeID) {
+func (t *Tap) Restarted(id raftdef.NodeID) {
 	switch {
 	case t == nil:
 	case t.observer == nil:

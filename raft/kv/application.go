@@ -4,14 +4,14 @@ import (
 	"encoding/binary"
 	"errors"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Application is a state machine that shares a [Store]'s log, sessions and snapshots. The store passes it the value of
 // each [Execute] request once, however often a client retries. To test one, see Application in package subject.
 type Application interface {
 	// Apply executes the command at a log index and returns its result. It must not modify or retain the command.
-	Apply(index raft.Index, command []byte) (result []byte)
+	Apply(index raftdef.Index, command []byte) (result []byte)
 	// Snapshot serializes the state, and Restore replaces the state with a snapshot, which it must not retain.
 	Snapshot() []byte
 	Restore(snapshot []byte) error

@@ -6,14 +6,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // journal appends each command to its state, and returns the state.
 type journal struct{ text string }
 
-func (j *journal) Apply(_ raft.Index, command []byte) []byte {
+func (j *journal) Apply(_ raftdef.Index, command []byte) []byte {
 	j.text += string(command)
 	return []byte(j.text)
 }

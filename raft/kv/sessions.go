@@ -3,7 +3,7 @@ package kv
 import (
 	"errors"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Time is a replicated timestamp in milliseconds (Raft dissertation §6.3). Each command carries its leader's timestamp,
@@ -31,7 +31,7 @@ type session struct {
 	// seen is textHash(result.Value), 0 when nobody has asked for it yet.
 	seen uint64
 	// index is of the last command of the session, whatever came of it, and used is the store's time then.
-	index raft.Index
+	index raftdef.Index
 	used  Time
 	// mark is this session's part of the digest.
 	mark uint64

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Raft dissertation §6.3: sessions, and how they expire.
@@ -200,8 +200,8 @@ func TestReplicasAgreeAboutExpiryWhateverTheClocksOfTheLeadersDo(t *testing.T) {
 				b = next
 			}
 			before := a.Time()
-			took1, err1 := a.Apply(raft.Index(i+1), data)
-			took2, err2 := b.Apply(raft.Index(i+1), data)
+			took1, err1 := a.Apply(raftdef.Index(i+1), data)
+			took2, err2 := b.Apply(raftdef.Index(i+1), data)
 			require.Equal(t, []any{took1, err1}, []any{took2, err2})
 			require.Equal(t, a.ids(), b.ids())
 			require.GreaterOrEqual(t, a.Time(), before)
@@ -225,7 +225,7 @@ func TestNoLogHasAnOperationTakeEffectTwice(t *testing.T) {
 		}
 		seen := map[operation]bool{}
 		for i, data := range randomLog(seed, 600) {
-			took, err := s.Apply(raft.Index(i+1), data)
+			took, err := s.Apply(raftdef.Index(i+1), data)
 			if err != nil || took.Repeat || took.Session == 0 {
 				continue
 			}

@@ -9,7 +9,7 @@ import (
 	"math/bits"
 	"slices"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // A snapshot is all that a store holds:
@@ -204,7 +204,7 @@ func (s *Store) restore(data []byte) error {
 		return err
 	}
 	r = reader{data: data, at: 1}
-	next := Store{applied: raft.Index(r.number()), time: Time(r.number()), expired: r.byte() == 1, appended: s.appended}
+	next := Store{applied: raftdef.Index(r.number()), time: Time(r.number()), expired: r.byte() == 1, appended: s.appended}
 	next.restoreKeys(&r)
 	if err := next.restoreSessions(&r); err != nil {
 		return err
@@ -242,7 +242,7 @@ func (s *Store) restoreSessions(r *reader) error {
 		c := s.admit(r.session(), &room[0])
 		room = room[1:]
 		// Each is used at the index and the time that were then, and so comes into its place.
-		s.applied += raft.Index(r.number())
+		s.applied += raftdef.Index(r.number())
 		s.time += Time(r.number())
 		s.use(c)
 		c.seq = r.number()
@@ -318,8 +318,8 @@ func (r *reader) check() error {
 		return fmt.Errorf("kv: snapshot has version %d, want %d", v, snapshotVersion)
 	}
 	at := r.at
-	applied, now := raft.Index(r.number()), Time(r.number())
-	if applied >= raft.Index(FirstOpened) {
+	applied, now := raftdef.Index(r.number()), Time(r.number())
+	if applied >= raftdef.Index(FirstOpened) {
 		r.refuse(at, "an index out of range")
 	}
 	r.bool()
@@ -355,15 +355,15 @@ func (r *reader) checkKeys() {
 	}
 }
 
-func (r *reader) checkSessions(applied raft.Index, now Time) {
-	var index raft.Index
+func (r *reader) checkSessions(applied raftdef.Index, now Time) {
+	var index raftdef.Index
 	var used Time
 	n := r.number()
 	for k := uint64(0); k < n && r.fault == nil; k++ {
 		idAt := r.at
 		id := r.session()
 		at := r.at
-		later := raft.Index(r.number())
+		later := raftdef.Index(r.number())
 		if later == 0 || later > applied-index {
 			r.refuse(at, "a session last used at an unapplied index")
 		}

@@ -10,14 +10,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // filled is a store that applied the first n commands of a random log.
 func filled(t testing.TB, seed uint64, n int) *Store {
 	s := NewStore()
 	for i, data := range randomLog(seed, n) {
-		_, _ = s.Apply(raft.Index(i+1), data) // stale ones are among them
+		_, _ = s.Apply(raftdef.Index(i+1), data) // stale ones are among them
 	}
 	require.Equal(t, s.recount(), s.Digest())
 	return s
@@ -34,8 +34,8 @@ func TestAStoreRestoredFromASnapshotIsTheOneItIsOf(t *testing.T) {
 		require.Equal(t, data, b.Snapshot())
 		require.Equal(t, a.Digest(), b.Digest())
 		for i := 200; i < len(log); i++ {
-			took1, err1 := a.Apply(raft.Index(i+1), log[i])
-			took2, err2 := b.Apply(raft.Index(i+1), log[i])
+			took1, err1 := a.Apply(raftdef.Index(i+1), log[i])
+			took2, err2 := b.Apply(raftdef.Index(i+1), log[i])
 			require.Equal(t, []any{took1, err1}, []any{took2, err2})
 		}
 		require.Equal(t, a.Bytes(), b.Bytes())
@@ -87,7 +87,7 @@ func TestSnapshotsDoNotDependOnHowTheStoreCameToHoldWhatItHolds(t *testing.T) {
 	build := func() []byte {
 		s := NewStore()
 		for i, k := range keys {
-			_, err := s.Apply(raft.Index(i+1), Encode(nil, &Request{Session: 1, Seq: uint64(i + 1), Op: Put, Key: fmt.Sprint("k", k), Value: "v"}, 9))
+			_, err := s.Apply(raftdef.Index(i+1), Encode(nil, &Request{Session: 1, Seq: uint64(i + 1), Op: Put, Key: fmt.Sprint("k", k), Value: "v"}, 9))
 			require.NoError(t, err)
 		}
 		return s.Snapshot()
@@ -311,7 +311,7 @@ func million() *Store {
 	var data []byte
 	for i := range many {
 		data = Encode(data[:0], &Request{Session: 1, Seq: uint64(i + 1), Op: Put, Key: fmt.Sprint("key-", i), Value: "sixteen bytes ok"}, 9)
-		if _, err := s.Apply(raft.Index(i+1), data); err != nil {
+		if _, err := s.Apply(raftdef.Index(i+1), data); err != nil {
 			panic(err)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // ErrStale is returned if the session has already applied a later command. The stale command has no effect, and its
@@ -26,7 +26,7 @@ type Store struct {
 	// sessions are in a list too, in the order they were last used in.
 	sessions       map[SessionID]*session
 	oldest, newest *session
-	applied        raft.Index
+	applied        raftdef.Index
 	time           Time
 	// recentKeys and recentSessions are some of those used lately, to be found without a map: by the last byte of the key, and the last bits
 	// of the session.
@@ -39,7 +39,7 @@ type Store struct {
 	// sum is the sum of the marks of all keys and sessions, as they were when somebody last asked for it: after the command at index
 	// summed. fresh are the keys that were written since then.
 	sum    uint64
-	summed raft.Index
+	summed raftdef.Index
 	fresh  []*value
 	// application is nil unless one was attached.
 	application Application
@@ -96,14 +96,14 @@ type Effect struct {
 //
 // It is an error if the index does not increase or data is malformed. Errors change no key and are identical on all
 // replicas. Apply does not retain data.
-func (s *Store) Apply(index raft.Index, data []byte) (Effect, error) {
+func (s *Store) Apply(index raftdef.Index, data []byte) (Effect, error) {
 	var took Effect
 	err := s.ApplyTo(&took, index, data)
 	return took, err
 }
 
 // ApplyTo is like [Store.Apply] but writes the Effect to took, which must be zero.
-func (s *Store) ApplyTo(took *Effect, index raft.Index, data []byte) error {
+func (s *Store) ApplyTo(took *Effect, index raftdef.Index, data []byte) error {
 	if index <= s.applied {
 		return fmt.Errorf("kv: index %d is applied already, the store is at %d", index, s.applied)
 	}

@@ -8,14 +8,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // machine applies requests one after the other, as a log would.
 type machine struct {
 	t     *testing.T
 	store *Store
-	index raft.Index
+	index raftdef.Index
 	now   Time // of the leader
 }
 
@@ -182,7 +182,7 @@ func TestApplyRefusesWhatItMustNotTake(t *testing.T) {
 	before, digest := s.Bytes(), s.Digest()
 
 	again := Encode(nil, &Request{Session: 1, Seq: 2, Op: Put, Key: "x", Value: "b"}, 9)
-	for _, index := range []raft.Index{0, 4, 5} {
+	for _, index := range []raftdef.Index{0, 4, 5} {
 		_, err = s.Apply(index, again)
 		require.ErrorContains(t, err, fmt.Sprintf("index %d is applied already, the store is at 5", index))
 	}
@@ -245,8 +245,8 @@ func TestReplicasOfOneLogAgreeByteForByte(t *testing.T) {
 		log := randomLog(seed, 300)
 		a, b := NewStore(), NewStore()
 		for i, data := range log {
-			took1, err1 := a.Apply(raft.Index(i+1), data)
-			took2, err2 := b.Apply(raft.Index(i+1), data)
+			took1, err1 := a.Apply(raftdef.Index(i+1), data)
+			took2, err2 := b.Apply(raftdef.Index(i+1), data)
 			require.Equal(t, []any{took1, err1}, []any{took2, err2})
 			require.Equal(t, a.recount(), a.Digest())
 			if i%17 == 0 { // seldom, since what has changed in between adds up
@@ -264,7 +264,7 @@ func TestBytesAndDigestTellStoresApartByWhatTheyHold(t *testing.T) {
 		s := NewStore()
 		for i, k := range order {
 			r := Request{Session: 9, Seq: uint64(i + 1), Op: Put, Key: fmt.Sprint("k", k), Value: fmt.Sprint("v", k)}
-			_, err := s.Apply(raft.Index(i+1), Encode(nil, &r, 9))
+			_, err := s.Apply(raftdef.Index(i+1), Encode(nil, &r, 9))
 			require.NoError(t, err)
 		}
 		for session := range SessionID(4) {
@@ -275,7 +275,7 @@ func TestBytesAndDigestTellStoresApartByWhatTheyHold(t *testing.T) {
 		change(s)
 		return s
 	}
-	apply := func(s *Store, i raft.Index, r Request, now Time) {
+	apply := func(s *Store, i raftdef.Index, r Request, now Time) {
 		_, err := s.Apply(i, Encode(nil, &r, now))
 		require.NoError(t, err)
 	}
@@ -328,7 +328,7 @@ func TestAPutOnAKnownKeyAllocatesItsValueAlone(t *testing.T) {
 	step := func() {
 		r.Seq++
 		data = Encode(data[:0], &r, Time(r.Seq))
-		_, err := s.Apply(raft.Index(r.Seq), data)
+		_, err := s.Apply(raftdef.Index(r.Seq), data)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -350,7 +350,7 @@ func benchmarkApply(b *testing.B, op Op, text string) {
 	for b.Loop() {
 		r.Seq++
 		data = Encode(data[:0], &r, Time(r.Seq))
-		if _, err := s.Apply(raft.Index(r.Seq), data); err != nil {
+		if _, err := s.Apply(raftdef.Index(r.Seq), data); err != nil {
 			b.Fatal(err)
 		}
 		r.Op, r.Value = op, text

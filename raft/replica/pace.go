@@ -6,14 +6,6 @@ import (
 	"raftsim/raft"
 )
 
-// Paceable is a Process whose state machine a simulation can slow down.
-type Paceable interface {
-	// PaceApply makes the state machine apply one entry at a time, each after the time that cost returns, while
-	// consensus continues. A nil cost restores full speed. PaceApply only arms a timer, so it may be called between
-	// events.
-	PaceApply(cost func() time.Duration)
-}
-
 // pace is the state of a slowed state machine.
 type pace struct {
 	// cost is nil at full speed.

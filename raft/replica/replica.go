@@ -11,69 +11,6 @@ import (
 	"raftsim/raft/wal"
 )
 
-// Options configures a replica.
-type Options struct {
-	// Cluster is an arbitrary cluster ID.
-	Cluster uint64
-	// Voters lists the initial voters when bootstrapping a cluster. Leave it empty for a node that joins, or rejoins
-	// after losing its disk. It is ignored unless the disk is empty.
-	Voters   []raft.NodeID
-	Timeouts raft.Timeouts
-	// PreVote and CheckQuorum are as in [raft.Config].
-	PreVote, CheckQuorum bool
-	// ReadIndex serves gets with the ReadIndex protocol instead of through the log, on followers too (Raft dissertation
-	// §6.4).
-	ReadIndex bool
-	// Lease and ClockDriftPPM are as in [raft.Config]. A lease needs ReadIndex and CheckQuorum.
-	Lease         time.Duration
-	ClockDriftPPM uint64
-	// MaxInflight, MaxInflightBytes, MaxChunkBytes and MaxUncommittedBytes are as in [raft.Config].
-	MaxInflight, MaxInflightBytes, MaxChunkBytes, MaxUncommittedBytes int
-	// MaxAppendBytes, MaxEntries and MaxReads are as in [raft.Config], too.
-	MaxAppendBytes, MaxEntries, MaxReads int
-	// BatchDelay is how long a leader may hold new entries to send them together; see Linger in [raft.Config].
-	// 0 means [DefaultBatchDelay], and [NoBatching] turns batching off.
-	BatchDelay time.Duration
-	// MaxApply is the approximate limit on entries applied per event. It keeps a node responsive while it replays a
-	// long log. The default is 4096.
-	MaxApply int
-	// SnapshotEvery is the number of applied entries between snapshots; 0 disables them. SnapshotKeep is the number of
-	// entries kept before the snapshot for lagging followers.
-	SnapshotEvery, SnapshotKeep int
-	// SnapshotWriteBytes is how much of a snapshot is written between two syncs; 0 is 4 MiB.
-	SnapshotWriteBytes int
-	// SessionTTL is the idle time after which a session expires, measured in [kv.Time]; 0 means never. MaxSessions
-	// limits the number of sessions; 0 means no limit. Above the limit, the least recently used eighth is dropped. The
-	// leader's settings apply.
-	SessionTTL  time.Duration
-	MaxSessions int
-	// MaxAppended overrides [kv.MaxAppended] in tests. It must be equal on all nodes.
-	MaxAppended int
-	// Application, if not nil, is called at each boot for the state machine that executes [kv.Execute] requests. It must
-	// be set on all nodes or on none.
-	Application func() kv.Application
-	// SegmentBytes is the approximate size of a log segment; 0 selects the default.
-	SegmentBytes int64
-	// Memory lets simulations reuse allocations. It may be nil.
-	Memory *Memory
-	// Applied, if not nil, is called for each applied entry.
-	Applied func(node raft.NodeID, a Applied)
-	// Incarnation, if not 0, replaces the random incarnation of a joining node, so that [raft.Change].Direct can name
-	// it before it starts. It must differ for each disk that the node ID has had.
-	Incarnation raft.Incarnation
-}
-
-// Applied describes an applied entry.
-type Applied struct {
-	Entry *raft.Entry
-	// Session and Seq identify the client request. They are 0 if the entry opens or expires sessions, belongs to an
-	// expired session, or is not a command.
-	Session kv.SessionID
-	Seq     uint64
-	// Repeat reports whether the request was a duplicate and was not executed again.
-	Repeat bool
-}
-
 // Replica is a complete node, driven by an [Env]: the core, its write-ahead log and the key-value store.
 type Replica struct {
 	id    raft.NodeID
@@ -121,10 +58,10 @@ func New(o Options) Boot {
 }
 
 func boot(id raft.NodeID, env Env, o Options) (Process, error) {
-	if err := o.validateSessions(); err != nil {
+	if err := validateSessions(&o); err != nil {
 		return nil, err
 	}
-	if err := o.bounds(); err != nil {
+	if err := bounds(&o); err != nil {
 		return nil, err
 	}
 	r := &Replica{id: id, env: env, opts: o, store: kv.NewStore(), election: raft.Never, heartbeat: raft.Never}
@@ -151,12 +88,12 @@ func boot(id raft.NodeID, env Env, o Options) (Process, error) {
 		Linger: max(cmp.Or(o.BatchDelay, DefaultBatchDelay), 0), MaxUncommittedBytes: o.MaxUncommittedBytes,
 		MaxAppendBytes: o.MaxAppendBytes, MaxEntries: o.MaxEntries, MaxReads: o.MaxReads,
 		Draw:   func(n uint64) uint64 { return env.Draw("election-timeout", n) },
-		Memory: o.Memory.forCore(), DirectVoter: o.Incarnation != 0,
+		Memory: buffersOf(o.Memory).core, DirectVoter: o.Incarnation != 0,
 	}, raft.Restored{Birth: found.Birth, HardState: found.HardState, Snapshot: latest, Entries: found.Entries}, env.Now())
 	if err != nil {
 		return nil, err
 	}
-	o.Memory.read(found.Entries)
+	buffersOf(o.Memory).recycle(found.Entries)
 	if o.ReadIndex {
 		r.reads.name(env)
 	}
@@ -175,7 +112,7 @@ const (
 )
 
 // bounds fills in the bounds that are the replica's own where they were left 0, and checks them.
-func (o *Options) bounds() error {
+func bounds(o *Options) error {
 	if o.MaxApply < 0 || o.SnapshotWriteBytes < 0 {
 		return fmt.Errorf("replica: the apply limit (%d entries) and snapshot write size (%d bytes) cannot be negative",
 			o.MaxApply, o.SnapshotWriteBytes)

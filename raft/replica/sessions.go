@@ -59,7 +59,7 @@ func (r *Replica) expiryDue(now kv.Time) (e kv.Expiry) {
 }
 
 // validateSessions tells what is wrong with the options that are about sessions.
-func (o *Options) validateSessions() error {
+func validateSessions(o *Options) error {
 	switch {
 	case o.SessionTTL < 0:
 		return fmt.Errorf("replica: session TTL is %v, want a positive duration, or 0 for no expiry", o.SessionTTL)

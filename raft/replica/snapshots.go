@@ -26,7 +26,7 @@ func (r *Replica) openSnapshots() (*raft.Snapshot, error) {
 
 // openLog opens the log, and has a new one begin with what this node is born as.
 func (r *Replica) openLog(latest *raft.Snapshot) (wal.Recovered, error) {
-	o := wal.Options{SegmentBytes: r.opts.SegmentBytes, Room: r.opts.Memory.room()}
+	o := wal.Options{SegmentBytes: r.opts.SegmentBytes, Room: buffersOf(r.opts.Memory).recovered}
 	birth, why := r.birth()
 	if why == nil {
 		o.Birth = birth

@@ -9,13 +9,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 )
 
-var born = raft.Birth{Cluster: 7, Incarnation: raft.FirstIncarnation, Configuration: members(1, 2, 3)}
+var born = raftdef.Birth{Cluster: 7, Incarnation: raftdef.FirstIncarnation, Configuration: members(1, 2, 3)}
 
-func members(ids ...raft.NodeID) raft.Configuration {
-	c, err := raft.NewConfiguration(ids)
+func members(ids ...raftdef.NodeID) raftdef.Configuration {
+	c, err := raftdef.NewConfiguration(ids)
 	if err != nil {
 		panic(err)
 	}
@@ -30,25 +31,25 @@ type node struct {
 	snaps        *Store
 	segmentBytes int64
 
-	ticket raft.Ticket
+	ticket raftdef.Ticket
 	saves  []save // oldest first
 	// entries are the log as it is, from index 1 on, or from after the leader's snapshot.
-	first   raft.Index
-	entries []raft.Entry
-	offered map[raft.Index]*raft.Snapshot
-	own     map[raft.Index]bool
-	durable *raft.Snapshot // the newest
+	first   raftdef.Index
+	entries []raftdef.Entry
+	offered map[raftdef.Index]*raftdef.Snapshot
+	own     map[raftdef.Index]bool
+	durable *raftdef.Snapshot // the newest
 }
 
 // save is what becomes durable with a ticket.
 type save struct {
-	ticket raft.Ticket
-	hard   raft.HardState
-	first  raft.Index // of entries
-	log    []raft.Entry
+	ticket raftdef.Ticket
+	hard   raftdef.HardState
+	first  raftdef.Index // of entries
+	log    []raftdef.Entry
 }
 
-func boot(t testing.TB, d *disk, segmentBytes int64) (*node, *raft.Snapshot, wal.Recovered) {
+func boot(t testing.TB, d *disk, segmentBytes int64) (*node, *raftdef.Snapshot, wal.Recovered) {
 	t.Helper()
 	snaps, latest, err := Open(d)
 	require.NoError(t, err)
@@ -60,14 +61,14 @@ func boot(t testing.TB, d *disk, segmentBytes int64) (*node, *raft.Snapshot, wal
 	require.NoError(t, err)
 	n := &node{t: t, disk: d, log: log, snaps: snaps, segmentBytes: segmentBytes, first: found.Base + 1, entries: found.Entries,
 		saves: []save{{0, found.HardState, found.Base + 1, found.Entries}}, durable: latest,
-		offered: map[raft.Index]*raft.Snapshot{}, own: map[raft.Index]bool{}}
+		offered: map[raftdef.Index]*raftdef.Snapshot{}, own: map[raftdef.Index]bool{}}
 	if latest != nil {
 		n.offered[latest.Index] = latest
 	}
 	return n, latest, found
 }
 
-func (n *node) save(hard *raft.HardState, entries ...raft.Entry) {
+func (n *node) save(hard *raftdef.HardState, entries ...raftdef.Entry) {
 	n.t.Helper()
 	n.ticket++
 	s := save{ticket: n.ticket, hard: n.saves[len(n.saves)-1].hard}
@@ -82,19 +83,19 @@ func (n *node) save(hard *raft.HardState, entries ...raft.Entry) {
 	require.NoError(n.t, n.log.Save(hard, entries, n.ticket))
 }
 
-func snapshotOf(i raft.Index, term raft.Term) *raft.Snapshot {
-	return &raft.Snapshot{Index: i, Term: term, Configuration: members(1, 2, 3), Data: []byte(fmt.Sprintf("all there is as of entry %d", i))}
+func snapshotOf(i raftdef.Index, term raftdef.Term) *raftdef.Snapshot {
+	return &raftdef.Snapshot{Index: i, Term: term, Configuration: members(1, 2, 3), Data: []byte(fmt.Sprintf("all there is as of entry %d", i))}
 }
 
 // snapshot begins to write one of the node's own.
-func (n *node) snapshot(i raft.Index) {
+func (n *node) snapshot(i raftdef.Index) {
 	n.t.Helper()
 	n.own[i] = true
 	n.offer(snapshotOf(i, n.entries[i-n.first].Term))
 }
 
 // offer begins to write one, of a leader's when it is not the node's own.
-func (n *node) offer(s *raft.Snapshot) {
+func (n *node) offer(s *raftdef.Snapshot) {
 	n.t.Helper()
 	require.GreaterOrEqual(n.t, n.kept().hard.Term, s.Term, "the term has to be durable first")
 	n.offered[s.Index] = s
@@ -161,7 +162,7 @@ func (n *node) check(left *disk) {
 	for _, s := range left.list() {
 		require.NotContains(n.t, s, ".tmp")
 	}
-	at := raft.Index(0)
+	at := raftdef.Index(0)
 	if n.durable != nil {
 		require.NotNil(n.t, latest)
 		require.GreaterOrEqual(n.t, latest.Index, n.durable.Index)
@@ -179,7 +180,7 @@ func (n *node) check(left *disk) {
 			break // so that all of it was a deposed leader's
 		}
 		// What the snapshot does not stand for is in the log, as it was or as a later Save had it.
-		i := kept.first + raft.Index(k)
+		i := kept.first + raftdef.Index(k)
 		if i <= at {
 			continue
 		}
@@ -189,15 +190,15 @@ func (n *node) check(left *disk) {
 			return i >= s.first && int(i-s.first) < len(s.log) && s.log[i-s.first].Term == e.Term
 		}), "entry %d", i)
 	}
-	core, err := raft.New(raft.Config{ID: 1, Timeouts: raft.Timeouts{ElectionMin: time.Second, ElectionMax: time.Second, Heartbeat: time.Second},
+	core, err := raft.New(raft.Config{ID: 1, Timeouts: raftdef.Timeouts{ElectionMin: time.Second, ElectionMax: time.Second, Heartbeat: time.Second},
 		Draw: func(uint64) uint64 { return 0 }}, raft.Restored{Birth: found.Birth, HardState: found.HardState, Snapshot: latest, Entries: found.Entries}, 0)
 	require.NoError(n.t, err)
 	require.Equal(n.t, at, core.Status().Applied)
 
 	// It goes on: with an entry more, and a snapshot of that.
-	last := next.first + raft.Index(len(next.entries))
+	last := next.first + raftdef.Index(len(next.entries))
 	term := found.HardState.Term + 1
-	next.save(&raft.HardState{Term: term}, raft.Entry{Index: last, Term: term}, raft.Entry{Index: last + 1, Term: term})
+	next.save(&raftdef.HardState{Term: term}, raftdef.Entry{Index: last, Term: term}, raftdef.Entry{Index: last + 1, Term: term})
 	next.endAll()
 	next.snapshot(last + 1)
 	next.endAll()
@@ -207,10 +208,10 @@ func (n *node) check(left *disk) {
 	require.Equal(n.t, term, found.HardState.Term)
 }
 
-func entries(from, to raft.Index, term raft.Term) []raft.Entry {
-	var list []raft.Entry
+func entries(from, to raftdef.Index, term raftdef.Term) []raftdef.Entry {
+	var list []raftdef.Entry
 	for i := from; i <= to; i++ {
-		list = append(list, raft.Entry{Index: i, Term: term, Kind: raft.EntryCommand, Data: []byte("command")})
+		list = append(list, raftdef.Entry{Index: i, Term: term, Kind: raftdef.EntryCommand, Data: []byte("command")})
 	}
 	return list
 }
@@ -219,7 +220,7 @@ func entries(from, to raft.Index, term raft.Term) []raft.Entry {
 var life = []func(*node){
 	(*node).endLog,
 	(*node).endLog,
-	func(n *node) { n.save(&raft.HardState{Term: 1, Vote: 1}, entries(1, 3, 1)...) },
+	func(n *node) { n.save(&raftdef.HardState{Term: 1, Vote: 1}, entries(1, 3, 1)...) },
 	(*node).endAll,
 	func(n *node) { n.snapshot(2) },
 	func(n *node) { n.save(nil, entries(4, 4, 1)...) }, // while the snapshot is on its way
@@ -235,17 +236,17 @@ var life = []func(*node){
 	(*node).endLog,
 	(*node).endLog,
 	(*node).endAll,
-	func(n *node) { n.save(&raft.HardState{Term: 2}) },
+	func(n *node) { n.save(&raftdef.HardState{Term: 2}) },
 	(*node).endAll,
 	func(n *node) { n.save(nil, entries(6, 7, 2)...) }, // in the place of one
 	func(n *node) { n.offer(snapshotOf(9, 2)) },
 	(*node).endSnapshot,
 	(*node).endSnapshot, // the leader's takes the log's place, while that writes what is over
-	func(n *node) { n.save(&raft.HardState{Term: 3, Vote: 2}, entries(10, 11, 2)...) },
+	func(n *node) { n.save(&raftdef.HardState{Term: 3, Vote: 2}, entries(10, 11, 2)...) },
 	(*node).endLog,
 	(*node).endLog,
 	(*node).endAll,
-	func(n *node) { n.save(&raft.HardState{Term: 4}, entries(12, 12, 3)...) },
+	func(n *node) { n.save(&raftdef.HardState{Term: 4}, entries(12, 12, 3)...) },
 	(*node).endAll,
 	func(n *node) { n.offer(snapshotOf(11, 4)) }, // the log has entry 11, but another
 	(*node).endSnapshot,

@@ -7,7 +7,7 @@ import (
 	"hash/crc32"
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 )
 
@@ -25,7 +25,7 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-func fileName(i raft.Index) string { return wal.Numbered(uint64(i), suffix) }
+func fileName(i raftdef.Index) string { return wal.Numbered(uint64(i), suffix) }
 
 // isName says whether a name is that of a snapshot: its index in 20 digits.
 func isName(name string) bool {
@@ -34,7 +34,7 @@ func isName(name string) bool {
 }
 
 // encodeHead returns all of the file that comes before the state machine's data.
-func encodeHead(s *raft.Snapshot) []byte {
+func encodeHead(s *raftdef.Snapshot) []byte {
 	b := s.Configuration.Encode(make([]byte, headerBytes, headerBytes+usualConfiguration))
 	config := b[headerBytes:]
 	copy(b, magic)
@@ -60,7 +60,7 @@ func (v versionError) Error() string {
 }
 
 // decode reads a file back; the snapshot's data is the file's. The error says what is wrong with it.
-func decode(b []byte) (*raft.Snapshot, error) {
+func decode(b []byte) (*raftdef.Snapshot, error) {
 	le := binary.LittleEndian
 	switch {
 	case len(b) < headerBytes:
@@ -84,9 +84,9 @@ func decode(b []byte) (*raft.Snapshot, error) {
 	case crc32.Checksum(data, castagnoli) != le.Uint32(b[48:]):
 		return nil, errors.New("its data's checksum is wrong")
 	}
-	s := &raft.Snapshot{Index: raft.Index(le.Uint64(b[16:])), Term: raft.Term(le.Uint64(b[24:])), Data: data}
+	s := &raftdef.Snapshot{Index: raftdef.Index(le.Uint64(b[16:])), Term: raftdef.Term(le.Uint64(b[24:])), Data: data}
 	var err error
-	if s.Configuration, err = raft.DecodeConfiguration(config); err != nil {
+	if s.Configuration, err = raftdef.DecodeConfiguration(config); err != nil {
 		return nil, err
 	}
 	return s, nil

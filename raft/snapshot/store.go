@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 )
 
@@ -30,7 +30,7 @@ func (e *DamagedError) Error() string {
 // unaffected, and the caller may try again.
 type FailedError struct {
 	// Snapshot is the one that failed.
-	Snapshot *raft.Snapshot
+	Snapshot *raftdef.Snapshot
 	// Err is the underlying disk error.
 	Err error
 }
@@ -43,10 +43,10 @@ func (e *FailedError) Unwrap() error { return e.Err }
 type Store struct {
 	fs wal.FS
 	// durable is the index of the newest durable snapshot, 0 for none, and files are the names of all there are.
-	durable raft.Index
+	durable raftdef.Index
 	files   []string
 	// writing is on its way to the disk, nil when nothing is; next waits for that.
-	writing, next *raft.Snapshot
+	writing, next *raftdef.Snapshot
 	file          wal.File
 	name          string // the file's, as long as it is written
 	appended      int    // bytes of its data that are in the file
@@ -59,7 +59,7 @@ type Store struct {
 
 // Read returns the newest snapshot in a directory, or nil, without modifying anything. A corrupt snapshot returns a
 // [*DamagedError].
-func Read(fs wal.FS) (*raft.Snapshot, error) {
+func Read(fs wal.FS) (*raftdef.Snapshot, error) {
 	names, err := fs.List()
 	if err != nil {
 		return nil, fmt.Errorf("snapshot: the directory could not be listed: check the disk: %w", err)
@@ -77,7 +77,7 @@ func Read(fs wal.FS) (*raft.Snapshot, error) {
 }
 
 // readFile reads a snapshot.
-func readFile(fs wal.FS, name string) (*raft.Snapshot, error) {
+func readFile(fs wal.FS, name string) (*raftdef.Snapshot, error) {
 	data, err := fs.ReadFile(name)
 	if err != nil {
 		return nil, fmt.Errorf("snapshot: %s could not be read: check the disk: %w", name, err)
@@ -98,7 +98,7 @@ func readFile(fs wal.FS, name string) (*raft.Snapshot, error) {
 // Open returns a Store and the newest snapshot in the directory, or nil. It removes partial snapshots, and ignores
 // files that do not end in .snap or .snap.tmp. A corrupt snapshot returns a [*DamagedError]. The Store never reads
 // again.
-func Open(fs wal.FS) (*Store, *raft.Snapshot, error) {
+func Open(fs wal.FS) (*Store, *raftdef.Snapshot, error) {
 	names, err := fs.List()
 	if err != nil {
 		return nil, nil, fmt.Errorf("snapshot: the directory could not be listed: check the disk: %w", err)
@@ -132,7 +132,7 @@ func Open(fs wal.FS) (*Store, *raft.Snapshot, error) {
 // Save starts writing a snapshot; [Store.Synced] returns it once it is durable. If a write is in progress, the snapshot
 // is queued, replacing any older queued one. A snapshot no newer than the durable or in-progress one is ignored. Save
 // retains snap without copying it. The error is a [*FailedError].
-func (s *Store) Save(snap *raft.Snapshot) error {
+func (s *Store) Save(snap *raftdef.Snapshot) error {
 	switch {
 	case snap.Index <= s.durable:
 		return nil
@@ -148,7 +148,7 @@ func (s *Store) Save(snap *raft.Snapshot) error {
 func (s *Store) Busy() bool { return s.writing != nil }
 
 // Latest is the index of the newest durable snapshot, 0 for none.
-func (s *Store) Latest() raft.Index { return s.durable }
+func (s *Store) Latest() raftdef.Index { return s.durable }
 
 // chunkBytes is how much data is appended between two syncs. An FS that has to copy it, or to wait for room, does so for no
 // more at a time, however large the snapshot is.
@@ -161,7 +161,7 @@ func (s *Store) WriteBytes(n int) {
 	}
 }
 
-func (s *Store) start(snap *raft.Snapshot) error {
+func (s *Store) start(snap *raftdef.Snapshot) error {
 	s.writing, s.appended, s.renamed = snap, 0, false
 	s.name = wal.Numbered(uint64(snap.Index), unfinished)
 	var err error
@@ -196,7 +196,7 @@ func (s *Store) cannotWrite(err error) error {
 
 // Synced records that a sync completed, or failed with err, and returns the snapshot that became durable, or nil. It
 // ignores unknown tickets. The error is a [*FailedError]; if a queued snapshot fails too, it describes that one.
-func (s *Store) Synced(t wal.SyncTicket, err error) (*raft.Snapshot, error) {
+func (s *Store) Synced(t wal.SyncTicket, err error) (*raftdef.Snapshot, error) {
 	if t == 0 || t != s.flying {
 		return nil, nil
 	}

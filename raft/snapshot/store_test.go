@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 )
 
@@ -24,9 +24,9 @@ func ready(t *testing.T) (*Store, *disk) {
 }
 
 // sync ends syncs until none is left, and returns the snapshots that became durable by them.
-func sync(t *testing.T, s *Store, d *disk) []raft.Index {
+func sync(t *testing.T, s *Store, d *disk) []raftdef.Index {
 	t.Helper()
-	var done []raft.Index
+	var done []raftdef.Index
 	for len(d.flying) > 0 {
 		snap, err := s.Synced(d.end(0), nil)
 		require.NoError(t, err)
@@ -45,7 +45,7 @@ const (
 // TestFormat holds the bytes to be those that snapshots already written have.
 func TestFormat(t *testing.T) {
 	s, d := ready(t)
-	require.NoError(t, s.Save(&raft.Snapshot{Index: 9, Term: 2, Configuration: members(1, 2), Data: []byte("k=v")}))
+	require.NoError(t, s.Save(&raftdef.Snapshot{Index: 9, Term: 2, Configuration: members(1, 2), Data: []byte("k=v")}))
 	sync(t, s, d)
 	var rows []string
 	for row := range strings.SplitSeq(strings.TrimSpace(hex.Dump(d.find(nine).data)), "\n") {
@@ -76,7 +76,7 @@ func TestASnapshotHasItsNameOnceItIsDurable(t *testing.T) {
 	require.Same(t, snap, got)
 	require.Empty(t, d.took())
 	require.False(t, s.Busy())
-	require.Equal(t, raft.Index(9), s.Latest())
+	require.Equal(t, raftdef.Index(9), s.Latest())
 
 	_, latest, err := Open(d.clone())
 	require.NoError(t, err)
@@ -86,17 +86,17 @@ func TestASnapshotHasItsNameOnceItIsDurable(t *testing.T) {
 func TestTheOlderSnapshotIsRemovedOnceTheNewerIsDurable(t *testing.T) {
 	s, d := ready(t)
 	require.NoError(t, s.Save(snapshotOf(2, 1)))
-	require.Equal(t, []raft.Index{2}, sync(t, s, d))
+	require.Equal(t, []raftdef.Index{2}, sync(t, s, d))
 	require.NoError(t, s.Save(snapshotOf(9, 2)))
 	_, err := s.Synced(d.end(0), nil)
 	require.NoError(t, err)
 	require.Equal(t, []string{two, nine}, d.list())
-	require.Equal(t, []raft.Index{9}, sync(t, s, d))
+	require.Equal(t, []raftdef.Index{9}, sync(t, s, d))
 	require.Equal(t, []string{nine}, d.list())
 }
 
 // saved puts snapshots of these entries on a disk, side by side as a crash may leave them.
-func saved(t *testing.T, d *disk, entries ...raft.Index) {
+func saved(t *testing.T, d *disk, entries ...raftdef.Index) {
 	t.Helper()
 	for _, i := range entries {
 		s, _ := ready(t)
@@ -115,11 +115,11 @@ func TestWhatACrashLeftIsRemoved(t *testing.T) {
 	s, latest, err := Open(d)
 	require.NoError(t, err)
 	require.Equal(t, snapshotOf(9, 1), latest)
-	require.Equal(t, raft.Index(9), s.Latest())
+	require.Equal(t, raftdef.Index(9), s.Latest())
 	require.Equal(t, []string{"00000000000000000001.wal", nine}, d.list(), "names of others are none of its business")
 
 	require.NoError(t, s.Save(snapshotOf(11, 1)))
-	require.Equal(t, []raft.Index{11}, sync(t, s, d))
+	require.Equal(t, []raftdef.Index{11}, sync(t, s, d))
 	require.Equal(t, []string{"00000000000000000001.wal", "00000000000000000011.snap"}, d.list())
 }
 
@@ -148,18 +148,18 @@ func TestReadFindsTheNewestAndAltersNothing(t *testing.T) {
 
 func TestALaterSnapshotWaitsAndTakesThePlaceOfOneThatWaits(t *testing.T) {
 	s, d := ready(t)
-	for _, i := range []raft.Index{2, 2, 5, 3, 9, 7, 9} {
+	for _, i := range []raftdef.Index{2, 2, 5, 3, 9, 7, 9} {
 		require.NoError(t, s.Save(snapshotOf(i, 1)))
 	}
 	require.Len(t, d.flying, 1, "one at a time")
-	require.Equal(t, []raft.Index{2, 9}, sync(t, s, d))
+	require.Equal(t, []raftdef.Index{2, 9}, sync(t, s, d))
 	require.NoError(t, s.Save(snapshotOf(9, 1)))
 	require.NoError(t, s.Save(snapshotOf(8, 1)))
 	require.False(t, s.Busy(), "what the newest stands for is there")
 
 	require.NoError(t, s.Save(snapshotOf(20, 1)))
 	require.NoError(t, s.Save(snapshotOf(15, 1)))
-	require.Equal(t, []raft.Index{20}, sync(t, s, d), "nor is what the one on its way stands for written")
+	require.Equal(t, []raftdef.Index{20}, sync(t, s, d), "nor is what the one on its way stands for written")
 }
 
 // However large a snapshot is, the disk is handed a bounded part of it at a time.
@@ -194,7 +194,7 @@ func TestTicketsOfOthersChangeNothing(t *testing.T) {
 		_, err := s.Synced(ticket, errDisk)
 		require.NoError(t, err)
 	}
-	require.Equal(t, []raft.Index{9}, sync(t, s, d))
+	require.Equal(t, []raftdef.Index{9}, sync(t, s, d))
 }
 
 // TestDamageIsRefused flips every bit of a snapshot, cuts it anywhere and adds to it.
@@ -247,7 +247,7 @@ func TestDamageSaysWhatIsWrong(t *testing.T) {
 		b[at] ^= 1
 		return b
 	}
-	nobody := slices.Concat(encodeHead(&raft.Snapshot{Index: 9, Term: 2, Data: []byte("x")}), []byte("x"))
+	nobody := slices.Concat(encodeHead(&raftdef.Snapshot{Index: 9, Term: 2, Data: []byte("x")}), []byte("x"))
 	for says, b := range map[string][]byte{
 		"it has 55 bytes, fewer than a header":               good[:55],
 		"it does not begin like a snapshot":                  flipped(0),
@@ -305,7 +305,7 @@ func TestASnapshotThatCannotBeWrittenIsDropped(t *testing.T) {
 				if call == []string{"", "first sync", "second sync"}[k] {
 					fails = errDisk
 				}
-				var done *raft.Snapshot
+				var done *raftdef.Snapshot
 				done, err = s.Synced(d.end(0), fails)
 				require.Nil(t, done)
 			}
@@ -313,15 +313,15 @@ func TestASnapshotThatCannotBeWrittenIsDropped(t *testing.T) {
 			require.ErrorContains(t, err, says)
 			var failed *FailedError
 			require.ErrorAs(t, err, &failed)
-			require.Equal(t, raft.Index(9), failed.Snapshot.Index)
+			require.Equal(t, raftdef.Index(9), failed.Snapshot.Index)
 			require.False(t, s.Busy())
-			require.Equal(t, raft.Index(2), s.Latest())
+			require.Equal(t, raftdef.Index(2), s.Latest())
 			names, err := d.List()
 			require.NoError(t, err)
 			require.Equal(t, []string{two}, names)
 			d.failing = ""
 			require.NoError(t, s.Save(snapshotOf(11, 2)))
-			require.Equal(t, []raft.Index{11}, sync(t, s, d))
+			require.Equal(t, []raftdef.Index{11}, sync(t, s, d))
 		})
 	}
 }
@@ -339,12 +339,12 @@ func TestTheNextSnapshotAfterOneThatFailed(t *testing.T) {
 		var failed *FailedError
 		require.ErrorAs(t, err, &failed)
 		if both {
-			require.Equal(t, raft.Index(11), failed.Snapshot.Index)
+			require.Equal(t, raftdef.Index(11), failed.Snapshot.Index)
 			require.False(t, s.Busy())
 			continue
 		}
-		require.Equal(t, raft.Index(9), failed.Snapshot.Index)
-		require.Equal(t, []raft.Index{11}, sync(t, s, d))
+		require.Equal(t, raftdef.Index(9), failed.Snapshot.Index)
+		require.Equal(t, []raftdef.Index{11}, sync(t, s, d))
 	}
 }
 
@@ -355,10 +355,10 @@ func TestAnOlderSnapshotThatStays(t *testing.T) {
 	sync(t, s, d)
 	d.failing = "remove " + two
 	require.NoError(t, s.Save(snapshotOf(9, 2)))
-	require.Equal(t, []raft.Index{9}, sync(t, s, d))
+	require.Equal(t, []raftdef.Index{9}, sync(t, s, d))
 	d.failing = ""
 	require.NoError(t, s.Save(snapshotOf(11, 2)))
-	require.Equal(t, []raft.Index{11}, sync(t, s, d))
+	require.Equal(t, []raftdef.Index{11}, sync(t, s, d))
 	names, err := d.List()
 	require.NoError(t, err)
 	require.Equal(t, []string{fileName(11)}, names)

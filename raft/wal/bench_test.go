@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // BenchmarkSave saves one entry at a time on a disk that costs nothing, with so many Saves between two syncs' ends.
@@ -21,8 +21,8 @@ func BenchmarkSave(b *testing.B) {
 					b.Fatal(err)
 				}
 				fs.endAll(b, l)
-				entries := []raft.Entry{{Index: 1, Term: 1, Data: make([]byte, size)}}
-				ticket := raft.Ticket(1)
+				entries := []raftdef.Entry{{Index: 1, Term: 1, Data: make([]byte, size)}}
+				ticket := raftdef.Ticket(1)
 				b.ReportAllocs()
 				for b.Loop() {
 					ticket++
@@ -30,7 +30,7 @@ func BenchmarkSave(b *testing.B) {
 						b.Fatal(err)
 					}
 					entries[0].Index++
-					if ticket%raft.Ticket(group) == 0 {
+					if ticket%raftdef.Ticket(group) == 0 {
 						fs.endAll(b, l)
 					}
 				}
@@ -42,9 +42,9 @@ func BenchmarkSave(b *testing.B) {
 // BenchmarkOpen reads a log of 10,000 entries; it reports bytes per second of log.
 func BenchmarkOpen(b *testing.B) {
 	n, _ := boot(b, diskOf(), Options{})
-	entries := make([]raft.Entry, 10_000)
+	entries := make([]raftdef.Entry, 10_000)
 	for i := range entries {
-		entries[i] = raft.Entry{Index: raft.Index(i + 1), Term: 1, Data: make([]byte, 64)}
+		entries[i] = raftdef.Entry{Index: raftdef.Index(i + 1), Term: 1, Data: make([]byte, 64)}
 	}
 	if err := n.log.Save(hard(1, 1), entries, 1); err != nil {
 		b.Fatal(err)

@@ -4,22 +4,22 @@ import (
 	"fmt"
 	"slices"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // base is the last entry that is no longer in a log, because a snapshot stands for it; the zero value when all are there.
 type base struct {
-	index raft.Index
-	term  raft.Term
+	index raftdef.Index
+	term  raftdef.Term
 }
 
 // segmentEntries is a segment, and the highest index that those before it, and with it, were ever given.
 type segmentEntries struct {
 	number          uint64
-	before, highest raft.Index
+	before, highest raftdef.Index
 }
 
-func segmentAfter(n uint64, before raft.Index) segmentEntries {
+func segmentAfter(n uint64, before raftdef.Index) segmentEntries {
 	return segmentEntries{number: n, before: before, highest: before}
 }
 
@@ -28,7 +28,7 @@ const headRoom = 1 << 20
 
 // Compact discards the entries up to the given index and term, which a durable snapshot must cover (Raft paper §7).
 // Obsolete segments are removed once the compaction record is durable. An index that is already compacted is ignored.
-func (l *Log) Compact(index raft.Index, term raft.Term) error {
+func (l *Log) Compact(index raftdef.Index, term raftdef.Term) error {
 	if l.err != nil || index <= l.base.index {
 		return l.err
 	}
@@ -49,7 +49,7 @@ func (l *Log) Compact(index raft.Index, term raft.Term) error {
 
 // Rebase replaces the whole log with a durable snapshot that ends at the given index and term. The caller must then
 // call Save, which makes the change durable.
-func (l *Log) Rebase(index raft.Index, term raft.Term) error {
+func (l *Log) Rebase(index raftdef.Index, term raftdef.Term) error {
 	if l.err != nil {
 		return l.err
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // long is a node with entries 1 to 6 of term 1, two in each of the segments 1 to 3, and nothing in flight.
@@ -46,7 +46,7 @@ func TestSegmentsThatNobodyNeedsAreRemovedOnceTheBaseIsDurable(t *testing.T) {
 
 	next := n.found(n.disk.clone())
 	require.Equal(t, base{4, 1}, next.base)
-	require.Equal(t, []raft.Entry{entry(5, 1, "e"), entry(6, 1, "f")}, next.entries)
+	require.Equal(t, []raftdef.Entry{entry(5, 1, "e"), entry(6, 1, "f")}, next.entries)
 }
 
 func TestCompactWithinASegmentRemovesNothing(t *testing.T) {
@@ -91,7 +91,7 @@ func TestRebaseIsDurableWithTheNextSave(t *testing.T) {
 	n := long(t)
 	require.NoError(t, n.log.Rebase(9, 1))
 	require.Empty(t, n.disk.took())
-	require.NoError(t, n.log.Save(nil, []raft.Entry{entry(10, 1, "j")}, n.ticket()+1))
+	require.NoError(t, n.log.Save(nil, []raftdef.Entry{entry(10, 1, "j")}, n.ticket()+1))
 	require.Equal(t, "append 256 to 5", n.disk.took()[2])
 	for len(n.disk.flying) > 0 {
 		_, err := n.log.Synced(n.disk.end(0), nil)
@@ -100,10 +100,10 @@ func TestRebaseIsDurableWithTheNextSave(t *testing.T) {
 	require.Equal(t, []string{"5"}, n.disk.left())
 	_, r, err := Open(n.disk.clone(), Options{SnapshotIndex: 9, SnapshotTerm: 1})
 	require.NoError(t, err)
-	require.Equal(t, raft.Index(9), r.Base)
-	require.Equal(t, raft.Term(1), r.BaseTerm)
-	require.Equal(t, []raft.Entry{entry(10, 1, "j")}, r.Entries)
-	require.Equal(t, raft.HardState{Term: 1, Vote: 1}, r.HardState)
+	require.Equal(t, raftdef.Index(9), r.Base)
+	require.Equal(t, raftdef.Term(1), r.BaseTerm)
+	require.Equal(t, []raftdef.Entry{entry(10, 1, "j")}, r.Entries)
+	require.Equal(t, raftdef.HardState{Term: 1, Vote: 1}, r.HardState)
 	require.Equal(t, born, r.Birth)
 }
 
@@ -115,7 +115,7 @@ func TestCompactAndRebaseRefuse(t *testing.T) {
 		"compaction refused: the base goes from entry 4 of term 1 to entry 5 of term 0":     func(l *Log) error { return l.Compact(5, 0) },
 		"snapshot refused: the base, entry 9, is of term 2, and the hard state of term 1":   func(l *Log) error { return l.Rebase(9, 2) },
 		"snapshot refused: the base goes back from entry 4 to entry 3":                      func(l *Log) error { return l.Rebase(3, 1) },
-		"save refused: entry 4 is one that the snapshot of entry 4 stands for":              func(l *Log) error { return l.Save(nil, []raft.Entry{entry(4, 1, "")}, 99) },
+		"save refused: entry 4 is one that the snapshot of entry 4 stands for":              func(l *Log) error { return l.Save(nil, []raftdef.Entry{entry(4, 1, "")}, 99) },
 	} {
 		t.Run(says, func(t *testing.T) {
 			n := long(t)
@@ -169,8 +169,8 @@ func TestALogThatDoesNotGoWithTheSnapshotIsRefused(t *testing.T) {
 	n.endAll()
 	for _, c := range []struct {
 		what  string
-		index raft.Index
-		term  raft.Term
+		index raftdef.Index
+		term  raftdef.Term
 		says  string
 	}{
 		{"none", 0, 0, "the log begins after entry 4, and the newest snapshot covers entries up to 0 only"},
@@ -206,7 +206,7 @@ func TestASnapshotAheadOfTheLogTakesItsPlace(t *testing.T) {
 	}{
 		"ahead":             {base{9, 2}, held{hard: *hard(2, 0), base: base{9, 2}}},
 		"another entry":     {base{3, 2}, held{hard: *hard(2, 0), base: base{3, 2}}},
-		"an entry it holds": {base{3, 1}, held{hard: *hard(2, 0), entries: []raft.Entry{entry(1, 1, "a"), entry(2, 1, "b"), entry(3, 1, "c"), entry(4, 1, "d"), entry(5, 1, "e"), entry(6, 1, "f")}}},
+		"an entry it holds": {base{3, 1}, held{hard: *hard(2, 0), entries: []raftdef.Entry{entry(1, 1, "a"), entry(2, 1, "b"), entry(3, 1, "c"), entry(4, 1, "d"), entry(5, 1, "e"), entry(6, 1, "f")}}},
 	} {
 		t.Run(what, func(t *testing.T) {
 			n := long(t)
@@ -250,7 +250,7 @@ func TestTheBirthIsTheFirstThingALogSays(t *testing.T) {
 // Logs did not always say what their node was born as.
 func TestALogWithoutABirthIsOfANodeItsClusterBeganWith(t *testing.T) {
 	n, _ := boot(t, diskOf(), Options{SegmentBytes: 100})
-	for i := range raft.Index(3) {
+	for i := range raftdef.Index(3) {
 		n.save(hard(n.hard.Term+1, 1), entry(i+1, n.hard.Term+1, ""))
 		n.endAll()
 	}
@@ -278,7 +278,7 @@ func TestALogWithoutABirthIsNotThatOfANodeWhichJoined(t *testing.T) {
 	n, _ := boot(t, diskOf(), Options{})
 	n.save(hard(1, 1))
 	n.endAll()
-	_, _, err := Open(n.disk.clone(), Options{Birth: raft.Birth{Cluster: 7, Incarnation: 99}})
+	_, _, err := Open(n.disk.clone(), Options{Birth: raftdef.Birth{Cluster: 7, Incarnation: 99}})
 	require.ErrorContains(t, err, "the log has no bootstrap record")
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // step is one thing that happens to a node.
@@ -104,7 +104,7 @@ var compactions = []struct {
 	}},
 }
 
-var born = raft.Birth{Cluster: 7, Incarnation: 3, Configuration: raft.Configuration{Voters: []raft.Member{{ID: 1, Incarnation: 3}}}}
+var born = raftdef.Birth{Cluster: 7, Incarnation: 3, Configuration: raftdef.Configuration{Voters: []raftdef.Member{{ID: 1, Incarnation: 3}}}}
 
 // TestCrashWithSnapshots crashes at every point of histories with snapshots, in every way, names that come back among them.
 func TestCrashWithSnapshots(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // disk is a folder in memory that knows what of it is durable, so that a test can crash it in every way
@@ -318,7 +318,7 @@ func (d *disk) combine(ways [][][]byte, chosen [][]byte, do func(*disk)) {
 // state is what a log says: a hard state and entries, as comparable bytes.
 type state string
 
-func stateOf(hs raft.HardState, entries []raft.Entry) state {
+func stateOf(hs raftdef.HardState, entries []raftdef.Entry) state {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "term %d vote %s:", hs.Term, hs.Vote)
 	for _, e := range entries {

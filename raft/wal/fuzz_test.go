@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // FuzzOpen reads any bytes as a log of one or two segments, which begins with the one that the first says it is. With reseal the
@@ -74,7 +74,7 @@ func FuzzOpen(f *testing.F) {
 			require.Equal(t, err, again)
 			return
 		}
-		last := raft.Entry{Index: r.Base, Term: r.BaseTerm}
+		last := raftdef.Entry{Index: r.Base, Term: r.BaseTerm}
 		for _, e := range r.Entries {
 			require.Equal(t, last.Index+1, e.Index)
 			require.GreaterOrEqual(t, e.Term, last.Term)
@@ -97,7 +97,7 @@ func lastBase(d *disk, first uint64) (last base, ok bool) {
 	for i, f := range d.files {
 		for at := 0; at < len(f.data); at += alignment {
 			if h, sound := readHeader(f.data[at:], place{first + uint64(i), int64(at)}); sound && h.kind == frameBase {
-				last, ok = base{raft.Index(h.a), raft.Term(h.b)}, true
+				last, ok = base{raftdef.Index(h.a), raftdef.Term(h.b)}, true
 			}
 		}
 	}
@@ -144,7 +144,7 @@ func FuzzSaveCrash(f *testing.F) {
 		for steps := 0; len(ops) > 0 && steps < 200; steps++ {
 			switch next() % 10 {
 			case 0: // a new term
-				n.save(hard(n.hard.Term+1, raft.NodeID(next()%3)))
+				n.save(hard(n.hard.Term+1, raftdef.NodeID(next()%3)))
 			case 1: // a vote and an entry at once
 				n.save(hard(n.hard.Term+1, 1), fuzzEntry(n, int(n.last())+1, next()))
 			case 2: // an entry
@@ -181,12 +181,12 @@ func FuzzSaveCrash(f *testing.F) {
 			case 8: // a snapshot of its own
 				if k := len(n.entries); k > 0 && n.entries[0].Term > 0 {
 					if at := next() % k; n.ripe(n.entries[at].Term) {
-						n.snapshotAt(n.base.index + 1 + raft.Index(at))
+						n.snapshotAt(n.base.index + 1 + raftdef.Index(at))
 					}
 				}
 			case 9: // a leader's, that goes further, or elsewhere
 				// Entries of one index and term are the same, and so are all before them (Raft paper §5.3).
-				if i := max(n.base.index, n.last()-min(n.last(), 2)) + 1 + raft.Index(next()%5); n.hard.Term > 0 && n.ripe(n.hard.Term) &&
+				if i := max(n.base.index, n.last()-min(n.last(), 2)) + 1 + raftdef.Index(next()%5); n.hard.Term > 0 && n.ripe(n.hard.Term) &&
 					(i > n.last() || n.hard.Term > n.lastTerm()) {
 					n.install(i, n.hard.Term)
 				}
@@ -202,8 +202,8 @@ func FuzzSaveCrash(f *testing.F) {
 	})
 }
 
-func fuzzEntry(n *node, index, data int) raft.Entry {
-	e := raft.Entry{Index: raft.Index(index), Term: n.hard.Term, Kind: raft.EntryKind(data % 3)}
+func fuzzEntry(n *node, index, data int) raftdef.Entry {
+	e := raftdef.Entry{Index: raftdef.Index(index), Term: n.hard.Term, Kind: raftdef.EntryKind(data % 3)}
 	for i := range data {
 		e.Data = append(e.Data, byte(i*data))
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // node is a log on a disk, and a model of what it was told.
@@ -30,9 +30,9 @@ type node struct {
 
 // held is what a log holds.
 type held struct {
-	hard    raft.HardState
+	hard    raftdef.HardState
 	base    base
-	entries []raft.Entry
+	entries []raftdef.Entry
 }
 
 func heldBy(r *Recovered) held {
@@ -40,11 +40,11 @@ func heldBy(r *Recovered) held {
 }
 
 // at is where the entry of that index is, or would be.
-func (h *held) at(i raft.Index) int { return int(i) - int(h.base.index) - 1 }
+func (h *held) at(i raftdef.Index) int { return int(i) - int(h.base.index) - 1 }
 
-func (h *held) last() raft.Index { return h.base.index + raft.Index(len(h.entries)) }
+func (h *held) last() raftdef.Index { return h.base.index + raftdef.Index(len(h.entries)) }
 
-func (h *held) lastTerm() raft.Term {
+func (h *held) lastTerm() raftdef.Term {
 	if k := len(h.entries); k > 0 {
 		return h.entries[k-1].Term
 	}
@@ -66,7 +66,7 @@ func (h held) state() state {
 
 // ticketState says that once the ticket is durable so is the state of that number.
 type ticketState struct {
-	ticket raft.Ticket
+	ticket raftdef.Ticket
 	state  int
 }
 
@@ -80,10 +80,10 @@ func boot(t testing.TB, d *disk, o Options) (*node, Recovered) {
 }
 
 // ripe says whether a snapshot of that term may be written: the term has to be durable first.
-func (n *node) ripe(t raft.Term) bool { return n.states[n.durable].hard.Term >= t }
+func (n *node) ripe(t raftdef.Term) bool { return n.states[n.durable].hard.Term >= t }
 
 // snapshotAt has a snapshot of the node's own be durable, and the log compacted.
-func (n *node) snapshotAt(i raft.Index) {
+func (n *node) snapshotAt(i raftdef.Index) {
 	n.t.Helper()
 	at := n.at(i)
 	require.True(n.t, n.ripe(n.entries[at].Term))
@@ -95,7 +95,7 @@ func (n *node) snapshotAt(i raft.Index) {
 }
 
 // install has a leader's snapshot be durable, and take the place of the log.
-func (n *node) install(i raft.Index, t raft.Term) {
+func (n *node) install(i raftdef.Index, t raftdef.Term) {
 	n.t.Helper()
 	require.True(n.t, n.ripe(t))
 	n.snapshot = base{i, t}
@@ -106,7 +106,7 @@ func (n *node) install(i raft.Index, t raft.Term) {
 }
 
 // ticket is the latest asked for.
-func (n *node) ticket() raft.Ticket {
+func (n *node) ticket() raftdef.Ticket {
 	if len(n.asked) == 0 {
 		return 0
 	}
@@ -114,7 +114,7 @@ func (n *node) ticket() raft.Ticket {
 }
 
 // save saves with the next ticket, and has the model do the same record by record.
-func (n *node) save(hs *raft.HardState, entries ...raft.Entry) {
+func (n *node) save(hs *raftdef.HardState, entries ...raftdef.Entry) {
 	n.t.Helper()
 	t := n.ticket() + 1
 	if hs != nil {
@@ -157,7 +157,7 @@ func (n *node) endAll() {
 }
 
 // settle takes the log at its word that a ticket is durable.
-func (n *node) settle(durable raft.Ticket) {
+func (n *node) settle(durable raftdef.Ticket) {
 	for _, a := range n.asked {
 		if a.ticket <= durable {
 			n.durable = a.state
@@ -200,12 +200,12 @@ func (n *node) had(r *Recovered) bool {
 	return slices.ContainsFunc(n.states, func(h held) bool { return h.state() == found.state() })
 }
 
-func hard(term raft.Term, vote raft.NodeID) *raft.HardState {
-	return &raft.HardState{Term: term, Vote: vote}
+func hard(term raftdef.Term, vote raftdef.NodeID) *raftdef.HardState {
+	return &raftdef.HardState{Term: term, Vote: vote}
 }
 
-func entry(index raft.Index, term raft.Term, data string) raft.Entry {
-	e := raft.Entry{Index: index, Term: term, Kind: raft.EntryCommand}
+func entry(index raftdef.Index, term raftdef.Term, data string) raftdef.Entry {
+	e := raftdef.Entry{Index: index, Term: term, Kind: raftdef.EntryCommand}
 	if data != "" {
 		e.Data = []byte(data)
 	}

@@ -3,7 +3,7 @@ package wal
 import (
 	"fmt"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // DefaultSegmentBytes is the default size at which the log starts a new segment.
@@ -22,13 +22,13 @@ type Options struct {
 	// may grow past it by that much.
 	SegmentBytes int64
 	// Birth is the bootstrap record to write to an empty log. It is not written if its incarnation is 0.
-	Birth raft.Birth
+	Birth raftdef.Birth
 	// SnapshotIndex and SnapshotTerm identify the last entry of the newest snapshot on disk, or are 0. A hard state
 	// with at least that term must have been durable before the snapshot was written.
-	SnapshotIndex raft.Index
-	SnapshotTerm  raft.Term
+	SnapshotIndex raftdef.Index
+	SnapshotTerm  raftdef.Term
 	// Room is an optional buffer for [Recovered].Entries.
-	Room []raft.Entry
+	Room []raftdef.Entry
 }
 
 // Log stores a node's persistent state (Raft paper Figure 2). It never blocks and starts no goroutine. The owner of the
@@ -55,22 +55,22 @@ type Log struct {
 
 	// What is in flight; 0 is nothing.
 	fileSync, dirSync SyncTicket
-	flying            raft.Ticket // durable once they have ended
+	flying            raftdef.Ticket // durable once they have ended
 	lastSync          SyncTicket
 
-	asked   raft.Ticket // by the latest Save
-	durable raft.Ticket
+	asked   raftdef.Ticket // by the latest Save
+	durable raftdef.Ticket
 
-	birth     raft.Birth
-	hard      raft.HardState
+	birth     raftdef.Birth
+	hard      raftdef.HardState
 	base      base
-	lastIndex raft.Index
-	lastTerm  raft.Term // of the entry at lastIndex
+	lastIndex raftdef.Index
+	lastTerm  raftdef.Term // of the entry at lastIndex
 
 	// segments are those on the disk, the present one last.
 	segments []segmentEntries
 	// flyingBase is what base was when the batch in flight left.
-	flyingBase raft.Index
+	flyingBase raftdef.Index
 
 	notes Noter // nil where there is no room for notes
 	noted [NoteBytes]byte
@@ -87,7 +87,7 @@ type Log struct {
 // Save rejects a decreasing term, a second vote in one term, an entry with a term above the hard state's, an index gap,
 // and data over 64 MiB. The caller must ensure that the entry before the first replaced entry does not have a higher
 // term.
-func (l *Log) Save(hs *raft.HardState, entries []raft.Entry, t raft.Ticket) error {
+func (l *Log) Save(hs *raftdef.HardState, entries []raftdef.Entry, t raftdef.Ticket) error {
 	if l.err != nil {
 		return l.err
 	}
@@ -123,7 +123,7 @@ func (l *Log) Save(hs *raft.HardState, entries []raft.Entry, t raft.Ticket) erro
 
 // Synced records that a sync completed, or failed with err, and returns [Log.Durable]. It ignores unknown tickets, and
 // starts the next sync if records are buffered.
-func (l *Log) Synced(t SyncTicket, err error) (durable raft.Ticket, e error) {
+func (l *Log) Synced(t SyncTicket, err error) (durable raftdef.Ticket, e error) {
 	if l.err != nil {
 		return l.durable, l.err
 	}
@@ -160,10 +160,10 @@ func (l *Log) Synced(t SyncTicket, err error) (durable raft.Ticket, e error) {
 
 // Durable returns the highest ticket up to which all saves are durable, or 0 if none has completed since Open.
 // Recovered data is already durable.
-func (l *Log) Durable() raft.Ticket { return l.durable }
+func (l *Log) Durable() raftdef.Ticket { return l.durable }
 
 // ride makes a ticket that asks for nothing durable with what was asked before it.
-func (l *Log) ride(t raft.Ticket) {
+func (l *Log) ride(t raftdef.Ticket) {
 	switch {
 	case len(l.buf) > 0: // with the next batch, which takes the latest ticket asked
 	case l.idle():
@@ -195,7 +195,7 @@ func (l *Log) writeHead() {
 	if l.birth.Incarnation != 0 {
 		l.writeBirth()
 	}
-	if l.hard != (raft.HardState{}) {
+	if l.hard != (raftdef.HardState{}) {
 		l.writeHardState()
 	}
 	if l.base.index != 0 {
@@ -295,7 +295,7 @@ func (l *Log) flyingSegment() uint64 {
 }
 
 // check says what is wrong with a Save.
-func (l *Log) check(hs *raft.HardState, entries []raft.Entry, t raft.Ticket) error {
+func (l *Log) check(hs *raftdef.HardState, entries []raftdef.Entry, t raftdef.Ticket) error {
 	if t <= l.asked {
 		return fmt.Errorf("wal: save with ticket %d after ticket %d: tickets must grow", t, l.asked)
 	}

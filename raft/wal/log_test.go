@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // quiet is a node whose first save is durable already: its segment exists and nothing is in flight.
@@ -34,7 +34,7 @@ func TestASegmentCountsOnceItsBytesAndItsNameAreDurable(t *testing.T) {
 		n.endSync(first)
 		require.Zero(t, n.log.Durable())
 		n.endSync(0)
-		require.Equal(t, raft.Ticket(1), n.log.Durable())
+		require.Equal(t, raftdef.Ticket(1), n.log.Durable())
 	}
 }
 
@@ -43,7 +43,7 @@ func TestASaveWithNothingInFlightIsSyncedAtOnce(t *testing.T) {
 	n.save(nil, entry(1, 1, "x"))
 	require.Equal(t, []string{"append 48 to 1", "sync 1 (3)"}, n.disk.took())
 	n.endSync(0)
-	require.Equal(t, raft.Ticket(2), n.log.Durable())
+	require.Equal(t, raftdef.Ticket(2), n.log.Durable())
 	require.Empty(t, n.disk.took())
 }
 
@@ -55,10 +55,10 @@ func TestSavesDuringASyncShareTheNext(t *testing.T) {
 	n.save(hard(2, 0), entry(3, 1, ""))
 	require.Empty(t, n.disk.took(), "one sync at a time")
 	n.endSync(0)
-	require.Equal(t, raft.Ticket(2), n.log.Durable())
+	require.Equal(t, raftdef.Ticket(2), n.log.Durable())
 	require.Equal(t, []string{"append 128 to 1", "sync 1 (4)"}, n.disk.took(), "the next starts when the first ends")
 	n.endSync(0)
-	require.Equal(t, raft.Ticket(4), n.log.Durable())
+	require.Equal(t, raftdef.Ticket(4), n.log.Durable())
 }
 
 func TestTheNextSegmentWaitsForThePrevious(t *testing.T) {
@@ -69,9 +69,9 @@ func TestTheNextSegmentWaitsForThePrevious(t *testing.T) {
 	n.endSync(0)
 	require.Equal(t, []string{"create 2", "close 1", "append 160 to 2", "sync 2 (4)", "sync folder (5)"}, n.disk.took())
 	n.endSync(0)
-	require.Equal(t, raft.Ticket(2), n.log.Durable(), "the name 2 may still be lost")
+	require.Equal(t, raftdef.Ticket(2), n.log.Durable(), "the name 2 may still be lost")
 	n.endSync(0)
-	require.Equal(t, raft.Ticket(3), n.log.Durable())
+	require.Equal(t, raftdef.Ticket(3), n.log.Durable())
 
 	next := n.found(diskOf(n.disk.contents()...))
 	require.Equal(t, n.state(), next.state())
@@ -82,19 +82,19 @@ func TestTheNextSegmentWaitsForThePrevious(t *testing.T) {
 func TestASaveOfNothingIsDurableWithWhatWasAskedBefore(t *testing.T) {
 	n := quiet(t, Options{})
 	n.save(nil)
-	require.Equal(t, raft.Ticket(2), n.log.Durable(), "nothing is in flight")
+	require.Equal(t, raftdef.Ticket(2), n.log.Durable(), "nothing is in flight")
 	n.save(hard(2, 0))
 	n.save(nil)
-	require.Equal(t, raft.Ticket(2), n.log.Durable())
+	require.Equal(t, raftdef.Ticket(2), n.log.Durable())
 	n.endSync(0)
-	require.Equal(t, raft.Ticket(4), n.log.Durable(), "it had nothing to add to the sync in flight")
+	require.Equal(t, raftdef.Ticket(4), n.log.Durable(), "it had nothing to add to the sync in flight")
 	n.save(hard(3, 0))
 	n.save(hard(4, 0))
 	n.save(nil)
 	n.endSync(0)
-	require.Equal(t, raft.Ticket(5), n.log.Durable())
+	require.Equal(t, raftdef.Ticket(5), n.log.Durable())
 	n.endSync(0)
-	require.Equal(t, raft.Ticket(7), n.log.Durable())
+	require.Equal(t, raftdef.Ticket(7), n.log.Durable())
 	require.Equal(t, 0, len(n.disk.flying))
 }
 
@@ -111,7 +111,7 @@ func TestSavesWaitForACut(t *testing.T) {
 	require.Equal(t, []string{"append 40 to 1", "sync 1 (2)"}, n.disk.took())
 	require.Zero(t, n.log.Durable())
 	n.endSync(0)
-	require.Equal(t, raft.Ticket(1), n.log.Durable())
+	require.Equal(t, raftdef.Ticket(1), n.log.Durable())
 }
 
 func TestTicketsOfOthersChangeNothing(t *testing.T) {
@@ -120,10 +120,10 @@ func TestTicketsOfOthersChangeNothing(t *testing.T) {
 	for _, ticket := range []SyncTicket{0, 1, 2, 4, 1 << 63} {
 		d, err := n.log.Synced(ticket, errDisk)
 		require.NoError(t, err)
-		require.Equal(t, raft.Ticket(1), d)
+		require.Equal(t, raftdef.Ticket(1), d)
 	}
 	n.endSync(0)
-	require.Equal(t, raft.Ticket(2), n.log.Durable())
+	require.Equal(t, raftdef.Ticket(2), n.log.Durable())
 }
 
 // TestAFailureIsFinal has each call fail once. Nothing counts as durable from then on, and nothing is tried again.
@@ -140,13 +140,13 @@ func TestAFailureIsFinal(t *testing.T) {
 			return err
 		}, "00000000000000000001.wal could not be synced"},
 		{"sync of a file, while the next segment waits", func(n *node) error {
-			require.NoError(n.t, n.log.Save(nil, []raft.Entry{entry(1, 1, "fills the segment")}, 2))
+			require.NoError(n.t, n.log.Save(nil, []raftdef.Entry{entry(1, 1, "fills the segment")}, 2))
 			require.NoError(n.t, n.log.Save(hard(3, 0), nil, 3))
 			_, err := n.log.Synced(n.disk.flying[0].ticket, errDisk)
 			return err
 		}, "00000000000000000001.wal could not be synced"},
 		{"sync of the folder", func(n *node) error {
-			require.NoError(n.t, n.log.Save(nil, []raft.Entry{entry(1, 1, "fills the segment")}, 2))
+			require.NoError(n.t, n.log.Save(nil, []raftdef.Entry{entry(1, 1, "fills the segment")}, 2))
 			n.endSync(0)
 			require.NoError(n.t, n.log.Save(hard(3, 0), nil, 3))
 			_, err := n.log.Synced(n.disk.flying[1].ticket, errDisk)
@@ -164,13 +164,13 @@ func TestAFailureIsFinal(t *testing.T) {
 			return err
 		}, "00000000000000000002.wal could not be written"},
 		{"create", func(n *node) error {
-			require.NoError(n.t, n.log.Save(nil, []raft.Entry{entry(1, 1, "fills the segment")}, 2))
+			require.NoError(n.t, n.log.Save(nil, []raftdef.Entry{entry(1, 1, "fills the segment")}, 2))
 			n.endSync(0)
 			n.disk.failing = "create"
 			return n.log.Save(hard(2, 0), nil, 3)
 		}, "00000000000000000002.wal could not be created"},
 		{"close", func(n *node) error {
-			require.NoError(n.t, n.log.Save(nil, []raft.Entry{entry(1, 1, "fills the segment")}, 2))
+			require.NoError(n.t, n.log.Save(nil, []raftdef.Entry{entry(1, 1, "fills the segment")}, 2))
 			n.endSync(0)
 			n.disk.failing = "close"
 			return n.log.Save(hard(2, 0), nil, 3)
@@ -199,31 +199,31 @@ func TestAFailureIsFinal(t *testing.T) {
 
 // TestSaveRefuses what Open would not accept.
 func TestSaveRefuses(t *testing.T) {
-	huge := raft.Entry{Index: 4, Term: 3, Data: make([]byte, maxDataBytes+1)}
-	full := raft.Entry{Term: 3, Data: huge.Data[:maxDataBytes]}
-	segmentful := make([]raft.Entry, maxSegmentBytes/maxDataBytes)
+	huge := raftdef.Entry{Index: 4, Term: 3, Data: make([]byte, maxDataBytes+1)}
+	full := raftdef.Entry{Term: 3, Data: huge.Data[:maxDataBytes]}
+	segmentful := make([]raftdef.Entry, maxSegmentBytes/maxDataBytes)
 	for i := range segmentful {
 		segmentful[i] = full
-		segmentful[i].Index = raft.Index(4 + i)
+		segmentful[i].Index = raftdef.Index(4 + i)
 	}
 	for _, c := range []struct {
 		name    string
-		hard    *raft.HardState
-		entries []raft.Entry
-		ticket  raft.Ticket
+		hard    *raftdef.HardState
+		entries []raftdef.Entry
+		ticket  raftdef.Ticket
 		says    string
 	}{
 		{"a ticket twice", nil, nil, 1, "ticket 1 after ticket 1: tickets must grow"},
 		{"a term that goes back", hard(2, 2), nil, 2, "the term goes back from 3 to 2"},
 		{"a second vote", hard(3, 1), nil, 2, "the vote in term 3 changes from n2 to n1"},
 		{"a vote taken back", hard(3, 0), nil, 2, "the vote in term 3 changes from n2 to none"},
-		{"a gap after the last entry", nil, []raft.Entry{entry(5, 3, "")}, 2, "entry 5 does not follow entry 3"},
-		{"a gap between entries", nil, []raft.Entry{entry(2, 3, ""), entry(4, 3, "")}, 2, "entry 4 does not follow entry 2"},
-		{"entry 0", nil, []raft.Entry{entry(0, 3, "")}, 2, "entry 0 does not follow"},
-		{"an entry of an older term", nil, []raft.Entry{entry(4, 1, "")}, 2, "entry 4 is of term 1, the one before it of term 2"},
-		{"entries whose terms go back", nil, []raft.Entry{entry(2, 2, ""), entry(3, 1, "")}, 2, "entry 3 is of term 1, the one before it of term 2"},
-		{"an entry of a term to come", nil, []raft.Entry{entry(4, 4, "")}, 2, "entry 4 is of term 4, above the hard state's term 3"},
-		{"too much data", nil, []raft.Entry{huge}, 2, "entry 4 has 67108865 bytes of data, more than 67108864"},
+		{"a gap after the last entry", nil, []raftdef.Entry{entry(5, 3, "")}, 2, "entry 5 does not follow entry 3"},
+		{"a gap between entries", nil, []raftdef.Entry{entry(2, 3, ""), entry(4, 3, "")}, 2, "entry 4 does not follow entry 2"},
+		{"entry 0", nil, []raftdef.Entry{entry(0, 3, "")}, 2, "entry 0 does not follow"},
+		{"an entry of an older term", nil, []raftdef.Entry{entry(4, 1, "")}, 2, "entry 4 is of term 1, the one before it of term 2"},
+		{"entries whose terms go back", nil, []raftdef.Entry{entry(2, 2, ""), entry(3, 1, "")}, 2, "entry 3 is of term 1, the one before it of term 2"},
+		{"an entry of a term to come", nil, []raftdef.Entry{entry(4, 4, "")}, 2, "entry 4 is of term 4, above the hard state's term 3"},
+		{"too much data", nil, []raftdef.Entry{huge}, 2, "entry 4 has 67108865 bytes of data, more than 67108864"},
 		{"too much at once", nil, segmentful, 2, "more than a segment can hold"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -251,9 +251,9 @@ func TestSaveKeepsNothing(t *testing.T) {
 	n := quiet(t, Options{})
 	n.save(nil, entry(1, 1, "in flight"))
 	hs, data := hard(2, 0), []byte("waits")
-	entries := []raft.Entry{{Index: 2, Term: 2, Data: data}}
+	entries := []raftdef.Entry{{Index: 2, Term: 2, Data: data}}
 	require.NoError(t, n.log.Save(hs, entries, 3))
-	want := stateOf(*hs, []raft.Entry{entry(1, 1, "in flight"), {Index: 2, Term: 2, Data: []byte("waits")}})
+	want := stateOf(*hs, []raftdef.Entry{entry(1, 1, "in flight"), {Index: 2, Term: 2, Data: []byte("waits")}})
 	hs.Term, entries[0].Index = 7, 7
 	copy(data, "XXXXX")
 	for len(n.disk.flying) > 0 {
@@ -276,7 +276,7 @@ func TestDataFoundCannotBeAppendedTo(t *testing.T) {
 
 func TestABurstDoesNotKeepItsBuffer(t *testing.T) {
 	n := quiet(t, Options{})
-	n.save(nil, raft.Entry{Index: 1, Term: 1, Data: make([]byte, maxIdleBuffer+1)})
+	n.save(nil, raftdef.Entry{Index: 1, Term: 1, Data: make([]byte, maxIdleBuffer+1)})
 	require.Zero(t, cap(n.log.buf))
 	n.endAll()
 	n.save(nil, entry(2, 1, "x"))
@@ -289,8 +289,8 @@ func TestSaveAllocatesNothing(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, l.Save(hard(1, 1), nil, 1))
 	fs.endAll(t, l)
-	entries := []raft.Entry{entry(1, 1, "sixteen bytes ..")}
-	ticket := raft.Ticket(1)
+	entries := []raftdef.Entry{entry(1, 1, "sixteen bytes ..")}
+	ticket := raftdef.Ticket(1)
 	require.Zero(t, testing.AllocsPerRun(1000, func() {
 		for range 3 {
 			ticket++

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // noted is a disk with a log of three segments, the newest of which holds several batches, and a note.
@@ -14,7 +14,7 @@ func noted(t *testing.T) *disk {
 	t.Helper()
 	n, _ := boot(t, &disk{}, Options{SegmentBytes: 300})
 	n.save(hard(1, 1))
-	for i := range raft.Index(12) {
+	for i := range raftdef.Index(12) {
 		n.save(nil, entry(i+1, 1, "some data"))
 		n.endAll()
 	}

@@ -6,20 +6,20 @@ import (
 	"strconv"
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Recovered is the state that [Open] read from disk.
 type Recovered struct {
 	// Birth is the bootstrap record, or [Options].Birth if the log was empty.
-	Birth raft.Birth
+	Birth raftdef.Birth
 	// HardState is the latest one saved; zero when there is none.
-	HardState raft.HardState
+	HardState raftdef.HardState
 	// Base and BaseTerm identify the last compacted entry, or are 0.
-	Base     raft.Index
-	BaseTerm raft.Term
+	Base     raftdef.Index
+	BaseTerm raftdef.Term
 	// Entries is the contiguous log after Base. Entry data aliases the file contents and must not be modified.
-	Entries []raft.Entry
+	Entries []raftdef.Entry
 	// Torn describes the truncated tail, or is nil.
 	Torn *Torn
 }
@@ -185,7 +185,7 @@ func (l *Log) goOn(r *replay, o *Options) error {
 func (l *Log) complete(said said) {
 	before := !said.before && l.segment > 1
 	birth := !said.birth && l.birth.Incarnation != 0
-	hard := !said.hard && l.hard != (raft.HardState{})
+	hard := !said.hard && l.hard != (raftdef.HardState{})
 	base := !said.base && l.base.index != 0
 	if !before && !birth && !hard && !base {
 		return

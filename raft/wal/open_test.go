@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // frame is one frame of a hand-made segment. Its mark, unless set, is that of a batch of its own.
@@ -50,8 +50,8 @@ func TestOpenRecoversWhatReadFinds(t *testing.T) {
 		segment(2, segmentFrame(2, 200), hardFrame(3, 0), entryFrame(2, 3), hardFrame(3, 2)),
 	)
 	want := Recovered{
-		HardState: raft.HardState{Term: 3, Vote: 2},
-		Entries:   []raft.Entry{entry(1, 1, ""), entry(2, 3, "")},
+		HardState: raftdef.HardState{Term: 3, Vote: 2},
+		Entries:   []raftdef.Entry{entry(1, 1, ""), entry(2, 3, "")},
 	}
 	found, err := Read(d, Options{})
 	require.NoError(t, err)
@@ -146,7 +146,7 @@ func TestOpenRefusesAnotherVersion(t *testing.T) {
 
 func TestOpenRefusesAMissingSegment(t *testing.T) {
 	n, _ := boot(t, diskOf(), Options{SegmentBytes: 1, Birth: born})
-	for i := range raft.Index(5) {
+	for i := range raftdef.Index(5) {
 		n.save(hard(n.hard.Term+1, 0), entry(i+1, n.hard.Term+1, ""))
 		n.endAll()
 	}
@@ -213,7 +213,7 @@ func TestATailThatLooksLikeFrames(t *testing.T) {
 	_, r, err := Open(diskOf(whole), Options{})
 	require.NoError(t, err)
 	require.Equal(t, int64(80), r.Torn.Offset)
-	require.Equal(t, raft.HardState{Term: 1, Vote: 1}, r.HardState)
+	require.Equal(t, raftdef.HardState{Term: 1, Vote: 1}, r.HardState)
 }
 
 // TestATornBatchLeavesItsBeginning: records in order, of which the first ones survive.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // replay rebuilds what a log holds from its segments, in order. Those before the first it reads were removed.
@@ -15,13 +15,13 @@ type replay struct {
 	base base
 	// entries are what was found of the log, without a gap, in front of which entries may be missing that the base
 	// has to stand for in the end.
-	entries []raft.Entry
+	entries []raftdef.Entry
 
 	first uint64 // the segment read first
 	// known says that it is known what the segments before the first were given: nothing, or some segment has said so. gone is
 	// the highest index that, as that one says, they were given and those that are left before it were not.
 	known bool
-	gone  raft.Index
+	gone  raftdef.Index
 
 	segment  uint64
 	size     int64 // of the segment, up to where it is good
@@ -101,15 +101,15 @@ func (r *replay) apply(h header, data []byte) error {
 	case frameSegment:
 		return r.applySegment(h)
 	case frameHardState:
-		return r.applyHardState(raft.HardState{Term: raft.Term(h.a), Vote: raft.NodeID(h.b)}, h.sub)
+		return r.applyHardState(raftdef.HardState{Term: raftdef.Term(h.a), Vote: raftdef.NodeID(h.b)}, h.sub)
 	case frameEntry:
-		return r.applyEntry(raft.Entry{Index: raft.Index(h.a), Term: raft.Term(h.b), Kind: raft.EntryKind(h.sub), Data: data})
+		return r.applyEntry(raftdef.Entry{Index: raftdef.Index(h.a), Term: raftdef.Term(h.b), Kind: raftdef.EntryKind(h.sub), Data: data})
 	case frameBirth:
 		return r.applyBirth(h, data)
 	case frameBefore:
 		return r.applyBefore(h)
 	case frameBase:
-		return r.applyBase(base{raft.Index(h.a), raft.Term(h.b)}, h.sub)
+		return r.applyBase(base{raftdef.Index(h.a), raftdef.Term(h.b)}, h.sub)
 	}
 	return r.corrupt(fmt.Sprintf("a frame of kind %d is unknown to this version", h.kind))
 }
@@ -132,7 +132,7 @@ func (r *replay) applySegment(h header) error {
 	return nil
 }
 
-func (r *replay) applyHardState(hs raft.HardState, sub uint8) error {
+func (r *replay) applyHardState(hs raftdef.HardState, sub uint8) error {
 	if sub != 0 {
 		return r.corrupt("the frame's reserved bytes are not zero")
 	}
@@ -144,14 +144,14 @@ func (r *replay) applyHardState(hs raft.HardState, sub uint8) error {
 }
 
 // highest is the highest index that the log was ever given.
-func (r *replay) highest() raft.Index {
+func (r *replay) highest() raftdef.Index {
 	if n := len(r.segments); n > 0 {
 		return r.segments[n-1].highest
 	}
 	return 0
 }
 
-func (r *replay) reached(i raft.Index) {
+func (r *replay) reached(i raftdef.Index) {
 	s := &r.segments[len(r.segments)-1]
 	s.highest = max(s.highest, i)
 }
@@ -159,7 +159,7 @@ func (r *replay) reached(i raft.Index) {
 // applyBefore learns what was in segments that are gone. The first one left need not say it, and then holds no more than
 // a crash left of how it began.
 func (r *replay) applyBefore(h header) error {
-	before := raft.Index(h.a)
+	before := raftdef.Index(h.a)
 	s := &r.segments[len(r.segments)-1]
 	switch {
 	case h.sub != 0 || h.b != 0:
@@ -176,9 +176,9 @@ func (r *replay) applyBefore(h header) error {
 
 // applyBirth holds every segment to be of the same node.
 func (r *replay) applyBirth(h header, data []byte) error {
-	b := raft.Birth{Cluster: h.a, Incarnation: raft.Incarnation(h.b)}
+	b := raftdef.Birth{Cluster: h.a, Incarnation: raftdef.Incarnation(h.b)}
 	var err error
-	if b.Configuration, err = raft.DecodeConfiguration(data); err != nil && !errors.Is(err, raft.ErrNoVoters) {
+	if b.Configuration, err = raftdef.DecodeConfiguration(data); err != nil && !errors.Is(err, raftdef.ErrNoVoters) {
 		return r.corrupt(err.Error())
 	}
 	was := &r.out.Birth
@@ -209,7 +209,7 @@ func (r *replay) applyBase(to base, stays uint8) error {
 	}
 	drop := 0
 	if n := len(r.entries); n > 0 && r.entries[0].Index <= to.index {
-		drop = int(min(raft.Index(n), to.index-r.entries[0].Index+1))
+		drop = int(min(raftdef.Index(n), to.index-r.entries[0].Index+1))
 		if e := &r.entries[drop-1]; e.Index == to.index && e.Term != to.term {
 			return r.corrupt(fmt.Sprintf("the base is entry %d of term %d, and in the log it is of term %d", to.index, to.term, e.Term))
 		}
@@ -222,12 +222,12 @@ func (r *replay) applyBase(to base, stays uint8) error {
 }
 
 // applyEntry puts an entry in its place; those there and after it are replaced.
-func (r *replay) applyEntry(e raft.Entry) error {
+func (r *replay) applyEntry(e raftdef.Entry) error {
 	last, lastTerm := r.base.index, r.base.term
 	keep := len(r.entries)
 	switch {
 	case keep > 0 && e.Index > r.entries[0].Index:
-		keep = int(min(raft.Index(keep), e.Index-r.entries[0].Index))
+		keep = int(min(raftdef.Index(keep), e.Index-r.entries[0].Index))
 		last, lastTerm = r.entries[keep-1].Index, r.entries[keep-1].Term
 	case e.Index > 0 && e.Index <= last:
 		return r.corrupt(fmt.Sprintf("entry %d is one that the snapshot of entry %d stands for", e.Index, last))
@@ -253,7 +253,7 @@ func (r *replay) holds(b base) bool {
 	switch {
 	case b.index <= r.base.index:
 		return b == r.base
-	case b.index-r.base.index > raft.Index(len(r.entries)):
+	case b.index-r.base.index > raftdef.Index(len(r.entries)):
 		return false
 	}
 	return r.entries[b.index-r.base.index-1].Term == b.term
@@ -271,7 +271,7 @@ func (r *replay) end(o *Options) error {
 		return &CorruptError{File: segmentName(r.first), Reason: fmt.Sprintf("entries %d to %d are missing", r.base.index+1, r.entries[0].Index-1)}
 	}
 	// A log that holds something and does not say whose it is was written before logs did, by one of those its cluster began with.
-	if used := out.HardState != (raft.HardState{}) || len(r.entries) > 0; used && out.Birth.Incarnation == 0 &&
+	if used := out.HardState != (raftdef.HardState{}) || len(r.entries) > 0; used && out.Birth.Incarnation == 0 &&
 		o.Birth.Incarnation != 0 && !o.Birth.Configuration.Known() {
 		return r.corrupt("the log has no bootstrap record, so it does not belong to a node that joined")
 	}

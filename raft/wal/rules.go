@@ -3,7 +3,7 @@ package wal
 import (
 	"fmt"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // What a log may hold. Save refuses what breaks these, so a log that does was not written by Save, and Open
@@ -11,11 +11,11 @@ import (
 
 // checkHardState holds one hard state to be what a node may go to from another (Raft paper Figure 2: the term
 // never decreases, and there is one vote in a term).
-func checkHardState(from, to raft.HardState) string {
+func checkHardState(from, to raftdef.HardState) string {
 	switch {
 	case to.Term < from.Term:
 		return fmt.Sprintf("the term goes back from %d to %d", from.Term, to.Term)
-	case to.Term == from.Term && from.Vote != raft.None && to.Vote != from.Vote:
+	case to.Term == from.Term && from.Vote != raftdef.None && to.Vote != from.Vote:
 		return fmt.Sprintf("the vote in term %d changes from %s to %s", to.Term, from.Vote, to.Vote)
 	}
 	return ""
@@ -23,7 +23,7 @@ func checkHardState(from, to raft.HardState) string {
 
 // checkEntry holds an entry to follow the one at last, which is of lastTerm, not to be of a term
 // that the node had not reached, and to be of a kind there is.
-func checkEntry(last raft.Index, lastTerm, current raft.Term, e *raft.Entry) string {
+func checkEntry(last raftdef.Index, lastTerm, current raftdef.Term, e *raftdef.Entry) string {
 	switch {
 	case e.Index == 0 || e.Index != last+1:
 		return fmt.Sprintf("entry %d does not follow entry %d", e.Index, last)
@@ -31,14 +31,14 @@ func checkEntry(last raft.Index, lastTerm, current raft.Term, e *raft.Entry) str
 		return fmt.Sprintf("entry %d is of term %d, the one before it of term %d", e.Index, e.Term, lastTerm)
 	case e.Term > current:
 		return fmt.Sprintf("entry %d is of term %d, above the hard state's term %d", e.Index, e.Term, current)
-	case e.Kind > raft.EntryConfiguration:
+	case e.Kind > raftdef.EntryConfiguration:
 		return fmt.Sprintf("entry %d is of kind %d, which this version does not know", e.Index, e.Kind)
 	}
 	return ""
 }
 
 // checkBase holds a base to be beyond the one there is, and not of a term that the node had not reached.
-func checkBase(from, to base, current raft.Term) string {
+func checkBase(from, to base, current raftdef.Term) string {
 	switch {
 	case to.index < from.index || to.index == 0:
 		return fmt.Sprintf("the base goes back from entry %d to entry %d", from.index, to.index)

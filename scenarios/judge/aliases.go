@@ -7,6 +7,7 @@ package judge
 
 import (
 	bufio "bufio"
+	builtin "raftsim/internal/builtin"
 	impl "raftsim/internal/engine/verdict"
 	script "raftsim/internal/model/script"
 	sim "raftsim/sim"
@@ -41,7 +42,7 @@ type Result = impl.Result
 type Run = impl.Run
 
 func Scenario(path string, sc *script.Scenario, seed uint64, o Options, memory *sim.Memory) (res Result) {
-	return impl.Scenario(path, sc, seed, o, memory)
+	return impl.Scenario(path, sc, seed, builtin.AsDefault(o), memory)
 }
 
 const SometimesCheck = impl.SometimesCheck

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
@@ -26,7 +26,7 @@ func restartScenario(t *testing.T) scenarios.File {
 // silentCommit sets Commit only once it exceeds a threshold.
 type silentCommit struct {
 	*small.Raft
-	threshold raft.Index
+	threshold raftdef.Index
 }
 
 func (s silentCommit) Ready(out *subject.Ready[*small.Message]) bool {

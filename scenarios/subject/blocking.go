@@ -3,7 +3,7 @@ package subject
 import (
 	"errors"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // blocked reports whether a blocking host is waiting for a write.
@@ -15,7 +15,7 @@ func (n *node) blocked() bool { return n.stalled != nil }
 func (n *node) stall(o *Output) {
 	n.stalled = o
 	early := *o
-	if o.Role == raft.Leader && o.Commit > n.synced {
+	if o.Role == raftdef.Leader && o.Commit > n.synced {
 		early.Commit = n.now.Commit
 	}
 	n.show(&early)
@@ -32,7 +32,7 @@ func (n *node) resume() error {
 
 // electedEarly reports whether a blocked node has elected itself, as a sole voter does, and is still writing its vote.
 func (n *node) electedEarly() bool {
-	return n.blocked() && n.now.Role == raft.Leader && n.durable != n.hard
+	return n.blocked() && n.now.Role == raftdef.Leader && n.durable != n.hard
 }
 
 // gateInputs tells the simulator whether to hold back the node's messages, requests and timers.

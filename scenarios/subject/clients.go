@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // clients are the requests that a node has taken and not answered yet.
@@ -23,13 +23,13 @@ type clients struct {
 	clock kv.Clock
 	// expiring is until when no expiry of sessions is proposed again.
 	expiring time.Duration
-	answer   replica.Response // scratch
+	answer   nodeenv.Response // scratch
 }
 
 // client waits for an answer.
 type client struct {
 	name    uint64
-	id      replica.ClientID
+	id      nodeenv.ClientID
 	session kv.SessionID
 	seq     uint64
 	// key is that of a read that writes no entry.
@@ -39,7 +39,7 @@ type client struct {
 	retryIn int
 }
 
-func (c *clients) begin(env replica.Env) {
+func (c *clients) begin(env nodeenv.Env) {
 	c.last = env.Draw("request-name", 1<<62) + uint64(max(env.Now(), 0))
 }
 
@@ -66,8 +66,8 @@ func (c *clients) wait(w client, patience time.Duration) {
 // A command in the log is the name of its request, of so many bytes, and what the state machine reads.
 const nameBytes = 8
 
-// Request implements [replica.Process].
-func (n *node) Request(from replica.ClientID, q *kv.Request) {
+// Request implements [nodeenv.Process].
+func (n *node) Request(from nodeenv.ClientID, q *kv.Request) {
 	c := client{name: n.clients.last + 1, id: from, session: q.Session, seq: q.Seq, key: q.Key, asked: n.env.Now()}
 	if q.Validate() != nil {
 		n.reply(&c, kv.Invalid)
@@ -76,7 +76,7 @@ func (n *node) Request(from replica.ClientID, q *kv.Request) {
 	if n.opts.ReadIndex && q.Op == kv.Get && n.can.Reader != nil {
 		n.readIndex(&c)
 	} else {
-		if n.now.Role != raft.Leader {
+		if n.now.Role != raftdef.Leader {
 			n.reply(&c, kv.NotLeader)
 			return
 		}
@@ -136,12 +136,12 @@ type expiring interface {
 }
 
 // execute has the state machine take in a committed entry, and answers who waits for it.
-func (n *node) execute(e *raft.Entry) error {
-	told := replica.Applied{Entry: e}
+func (n *node) execute(e *raftdef.Entry) error {
+	told := nodeenv.Applied{Entry: e}
 	var effect kv.Effect
 	var err error
 	name := uint64(0)
-	if e.Kind == raft.EntryCommand && len(e.Data) > nameBytes {
+	if e.Kind == raftdef.EntryCommand && len(e.Data) > nameBytes {
 		name = binary.LittleEndian.Uint64(e.Data)
 		effect, err = n.machine.Apply(e.Index, e.Data[nameBytes:])
 		told.Session, told.Seq, told.Repeat = effect.Session, effect.Seq, effect.Repeat
@@ -190,7 +190,7 @@ func (n *node) serveReads() {
 // expireSessions has a leader propose that sessions expire which have not been used for long. It is called with every tick.
 func (n *node) expireSessions() {
 	ttl, now := n.opts.SessionTTL, n.env.Now()
-	if ttl == 0 || n.now.Role != raft.Leader || now < n.clients.expiring {
+	if ttl == 0 || n.now.Role != raftdef.Leader || now < n.clients.expiring {
 		return
 	}
 	s, ok := n.machine.(expiring)
@@ -208,11 +208,11 @@ func (n *node) expireSessions() {
 }
 
 // roleChanged tells everybody who waits that a node which leads no longer cannot say what becomes of the request.
-func (n *node) roleChanged(was raft.Role) {
+func (n *node) roleChanged(was raftdef.Role) {
 	if n.env.Logging() && n.now.Role != was {
 		n.env.Log(n.id.String() + " becomes " + n.now.Role.String())
 	}
-	if was != raft.Leader || n.now.Role == raft.Leader {
+	if was != raftdef.Leader || n.now.Role == raftdef.Leader {
 		return
 	}
 	waiting := n.clients.waiting
@@ -229,6 +229,6 @@ func (n *node) respond(c *client, s kv.Status, r kv.Result, opened kv.SessionID)
 		return
 	}
 	a := &n.clients.answer
-	*a = replica.Response{Session: c.session, Seq: c.seq, Status: s, Result: r, Opened: opened, Leader: n.now.Leader}
+	*a = nodeenv.Response{Session: c.session, Seq: c.seq, Status: s, Result: r, Opened: opened, Leader: n.now.Leader}
 	n.env.Answer(c.id, a)
 }

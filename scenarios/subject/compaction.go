@@ -3,17 +3,17 @@ package subject
 import (
 	"errors"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // compacting is what there is to know about a node's own snapshots.
 type compacting struct {
 	// last is the index of the latest snapshot that was begun or received, and base up to where the log may go once it is durable.
-	last, base raft.Index
+	last, base raftdef.Index
 	// advanced is the applied index of the last completed Ready. The core may still read the entries after it.
-	advanced raft.Index
+	advanced raftdef.Index
 	// received is the index of the last snapshot from a leader. The core has already dropped the entries up to it.
-	received raft.Index
+	received raftdef.Index
 }
 
 // snapshot returns a snapshot of the applied state.
@@ -40,7 +40,7 @@ func (n *node) Compact() error {
 		return errNotDurable
 	}
 	c := &n.compacts
-	c.last, c.base = i, max(n.log.base, i-min(i, raft.Index(n.opts.SnapshotKeep)))
+	c.last, c.base = i, max(n.log.base, i-min(i, raftdef.Index(n.opts.SnapshotKeep)))
 	if err := n.disk.Compact(n.snapshot(), c.base, n.log.term(c.base)); err != nil {
 		n.halt(err)
 		return err
@@ -62,7 +62,7 @@ func (n *node) tendSnapshots() {
 		n.log.compact(c.base)
 		n.fresh(Anything)
 	}
-	if every := raft.Index(n.opts.SnapshotEvery); every > 0 && n.can.Compacter != nil && n.now.Applied >= c.last+every {
+	if every := raftdef.Index(n.opts.SnapshotEvery); every > 0 && n.can.Compacter != nil && n.now.Applied >= c.last+every {
 		_ = n.Compact() // if not now, then later
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // The sentences of the contract of [Core], as its documentation has them.
@@ -85,7 +85,7 @@ func (n *node) honours(o *Output) error {
 			return breach(entriesFollow, "entry %d is already compacted into the snapshot at index %d", e.Index, n.log.base)
 		case e.Term > o.Term:
 			return breach(entriesOfTerm, "entry %d has term %d, but the node is in term %d", e.Index, e.Term, o.Term)
-		case e.Kind == raft.EntryNoop && len(e.Data) > 0:
+		case e.Kind == raftdef.EntryNoop && len(e.Data) > 0:
 			return breach(kindsTold, "entry %d has %d bytes of data but Kind %v", e.Index, len(e.Data), e.Kind)
 		}
 		end = e.Index
@@ -121,7 +121,7 @@ func (n *node) names(o *Output) error {
 }
 
 // applies checks an entry of Committed against the contract.
-func (n *node) applies(e *raft.Entry) error {
+func (n *node) applies(e *raftdef.Entry) error {
 	var err error
 	switch {
 	case e.Index != n.now.Applied+1:

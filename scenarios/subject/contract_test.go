@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
@@ -21,7 +21,7 @@ type spoiled struct {
 
 func (s *spoiled) Ready(r *subject.Ready[*small.Message]) bool {
 	more := s.Raft.Ready(r)
-	if more && r.Role == raft.Leader && len(r.Committed) > 0 {
+	if more && r.Role == raftdef.Leader && len(r.Committed) > 0 {
 		if s.ready++; s.ready > 10 {
 			s.spoil(r)
 		}
@@ -46,7 +46,7 @@ func playSpoiled(t *testing.T, spoil func(*subject.Ready[*small.Message]), alway
 func TestNodesThatDoNotExist(t *testing.T) {
 	type ready = *subject.Ready[*small.Message]
 	for says, spoil := range map[string]func(ready){
-		"n1 sends AppendEntries to node 7": func(r ready) { r.SendNow(7, &small.Message{RPC: subject.RPC{Kind: raft.MsgAppendEntries}}) },
+		"n1 sends AppendEntries to node 7": func(r ready) { r.SendNow(7, &small.Message{RPC: subject.RPC{Kind: raftdef.MsgAppendEntries}}) },
 		"it follows node 7":                func(r ready) { r.Leader = 7 },
 		"it votes for node 7":              func(r ready) { r.Term, r.Vote = r.Term+1, 7 },
 		"it has node 7 among its members":  func(r ready) { r.Members = &subject.Members{Voters: []uint64{1, 2, 7}} },
@@ -64,19 +64,19 @@ func TestBrokenContracts(t *testing.T) {
 			r.Term--
 		},
 		"Entries are consecutive and leave no gap after the end of the log.": func(r ready) {
-			r.Entries = []raft.Entry{{Index: 1000, Term: r.Term}}
+			r.Entries = []raftdef.Entry{{Index: 1000, Term: r.Term}}
 		},
 		"An entry's term is at most the node's term.": func(r ready) {
-			r.Entries = []raft.Entry{{Index: r.Commit + 1, Term: r.Term + 1}}
+			r.Entries = []raftdef.Entry{{Index: r.Commit + 1, Term: r.Term + 1}}
 		},
 		"An entry with data has the Kind EntryCommand or EntryConfiguration.": func(r ready) {
-			r.Entries = []raft.Entry{{Index: r.Commit + 1, Term: r.Term, Data: []byte("x")}}
+			r.Entries = []raftdef.Entry{{Index: r.Commit + 1, Term: r.Term, Data: []byte("x")}}
 		},
 		"The commit index never decreases and never exceeds the last index.": func(r ready) {
 			r.Commit += 1000
 		},
 		"Committed entries match the log, come once and in order, and stop at the commit index.": func(r ready) {
-			r.Committed = append([]raft.Entry{}, r.Committed[len(r.Committed)-1], r.Committed[0])
+			r.Committed = append([]raftdef.Entry{}, r.Committed[len(r.Committed)-1], r.Committed[0])
 		},
 		"A received snapshot is ahead of the commit index.": func(r ready) {
 			r.Snapshot = &subject.Snapshot{Index: 1}

@@ -2,35 +2,34 @@ package subject
 
 import (
 	"raftsim/checker"
-	"raftsim/raft"
+	"raftsim/internal/model/inspect"
 	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
-
-// cored is a process around the shipped core: the shipped replica, or what embeds it.
-type cored interface{ Core() *raft.Core }
 
 // stored is a process with the shipped store.
 type stored interface{ Store() *kv.Store }
 
 // coreView looks at the shipped core. Nearly all that such a node shows is how far its log has come, so little else is looked at.
 type coreView struct {
-	*raft.Core
+	inspect.Core
 	store *kv.Store
 	// changed is the lowest index that was written since the news before, 0 for none.
-	changed raft.Index
+	changed raftdef.Index
 	parts   parts
 }
 
-func newCoreView(p cored) *coreView {
-	v := &coreView{Core: p.Core()}
+func newCoreView(p nodeenv.Process, core inspect.Core) *coreView {
+	v := &coreView{Core: core}
 	if s, ok := p.(stored); ok {
 		v.store = s.Store()
 	}
 	return v
 }
 
-func (v *coreView) Shows() Shown                { return ShowsAll }
-func (v *coreView) Leader() (raft.NodeID, bool) { return v.Core.Leader(), true }
+func (v *coreView) Shows() Shown                   { return ShowsAll }
+func (v *coreView) Leader() (raftdef.NodeID, bool) { return v.Core.Leader(), true }
 
 func (v *coreView) Store() (uint64, func() []byte) {
 	if v.store == nil {
@@ -39,7 +38,7 @@ func (v *coreView) Store() (uint64, func() []byte) {
 	return v.store.Digest(), v.store.Bytes
 }
 
-func (v *coreView) News(s *raft.Status, o *checker.Observation) News {
+func (v *coreView) News(s *raftdef.Status, o *checker.Observation) News {
 	v.changed = v.TakeChanged()
 	switch {
 	case v.changed == 0 && v.Still(s):
@@ -50,7 +49,7 @@ func (v *coreView) News(s *raft.Status, o *checker.Observation) News {
 	return Progress
 }
 
-func (v *coreView) Show(news News, s *raft.Status, o *checker.Observation) {
+func (v *coreView) Show(news News, s *raftdef.Status, o *checker.Observation) {
 	if news == Anything {
 		v.all(s, o)
 	} else {
@@ -67,7 +66,7 @@ func (v *coreView) Show(news News, s *raft.Status, o *checker.Observation) {
 
 // all sets o field by field: a struct made elsewhere and copied there would be copied in wider words than it was written in, which
 // makes the processor wait.
-func (v *coreView) all(s *raft.Status, o *checker.Observation) {
+func (v *coreView) all(s *raftdef.Status, o *checker.Observation) {
 	v.StatusTo(s)
 	o.Incarnation = v.Core.Incarnation()
 	o.Role, o.Term, o.Vote = s.Role, s.Term, s.Vote

@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/snapshot"
 	"raftsim/raft/wal"
 )
@@ -18,21 +18,21 @@ type disk struct {
 	// queue has the writes that wait for a leader's snapshot, which comes first in it, to be durable.
 	queue []Write
 	// installing is that snapshot in the form that it is written in, and written says that this has begun.
-	installing *raft.Snapshot
+	installing *raftdef.Snapshot
 	written    bool
-	durable    raft.Ticket
+	durable    raftdef.Ticket
 	// own is the index of the latest snapshot of the node's own; base and baseTerm are of the last entry that may go once that is durable.
-	own, base raft.Index
-	baseTerm  raft.Term
+	own, base raftdef.Index
+	baseTerm  raftdef.Term
 
-	entries []raft.Entry // scratch, and what they hold
+	entries []raftdef.Entry // scratch, and what they hold
 	data    []byte
 }
 
 // OpenDisk opens the default storage of a [Stepped] node.
-func OpenDisk(fs wal.FS, birth raft.Birth) (Storage, *Found, error) {
+func OpenDisk(fs wal.FS, birth raftdef.Birth) (Storage, *Found, error) {
 	d := &disk{}
-	var latest *raft.Snapshot
+	var latest *raftdef.Snapshot
 	var err error
 	if d.snaps, latest, err = snapshot.Open(fs); err != nil {
 		return nil, nil, err
@@ -55,13 +55,13 @@ func OpenDisk(fs wal.FS, birth raft.Birth) (Storage, *Found, error) {
 		if n <= 0 {
 			return nil, nil, fmt.Errorf("subject: entry %d on the disk does not begin with a commit index", e.Index)
 		}
-		found.Commit = max(found.Commit, raft.Index(commit))
+		found.Commit = max(found.Commit, raftdef.Index(commit))
 		if e.Index > o.SnapshotIndex {
 			e.Data = e.Data[n:]
 			found.Entries = append(found.Entries, e)
 		}
 	}
-	found.Commit = min(max(found.Commit, o.SnapshotIndex), max(o.SnapshotIndex, r.Base+raft.Index(len(r.Entries))))
+	found.Commit = min(max(found.Commit, o.SnapshotIndex), max(o.SnapshotIndex, r.Base+raftdef.Index(len(r.Entries))))
 	return d, found, nil
 }
 
@@ -71,7 +71,7 @@ func (d *disk) Save(w *Write) error {
 		return d.write(w)
 	}
 	kept := *w
-	kept.Entries = append([]raft.Entry(nil), w.Entries...)
+	kept.Entries = append([]raftdef.Entry(nil), w.Entries...)
 	d.queue = append(d.queue, kept)
 	if len(d.queue) > 1 {
 		return nil
@@ -81,8 +81,8 @@ func (d *disk) Save(w *Write) error {
 
 // Each write has two tickets of the log: the second is for the write, the first for the term that a snapshot is of, which has to be
 // durable before the snapshot is written.
-func first(t raft.Ticket) raft.Ticket  { return 2*t - 1 }
-func second(t raft.Ticket) raft.Ticket { return 2 * t }
+func first(t raftdef.Ticket) raftdef.Ticket  { return 2*t - 1 }
+func second(t raftdef.Ticket) raftdef.Ticket { return 2 * t }
 
 // write hands a write to the log.
 func (d *disk) write(w *Write) error {
@@ -96,11 +96,11 @@ func (d *disk) write(w *Write) error {
 	return d.log.Save(w.hard(), d.entries, second(w.Ticket))
 }
 
-func (w *Write) hard() *raft.HardState {
+func (w *Write) hard() *raftdef.HardState {
 	if !w.Hard {
 		return nil
 	}
-	return &raft.HardState{Term: w.Term, Vote: raft.NodeID(w.Vote)}
+	return &raftdef.HardState{Term: w.Term, Vote: raftdef.NodeID(w.Vote)}
 }
 
 // install begins with the write that is first in the queue, which has a snapshot.
@@ -114,7 +114,7 @@ func (d *disk) install() error {
 }
 
 // writeInstalling begins to write the leader's snapshot once the log is durable up to its first ticket.
-func (d *disk) writeInstalling(done raft.Ticket) error {
+func (d *disk) writeInstalling(done raftdef.Ticket) error {
 	if d.installing == nil || d.written || done < first(d.queue[0].Ticket) {
 		return nil
 	}
@@ -123,7 +123,7 @@ func (d *disk) writeInstalling(done raft.Ticket) error {
 }
 
 // Compact implements [Storage]. While a leader's snapshot is on its way it does nothing.
-func (d *disk) Compact(s *Snapshot, to raft.Index, term raft.Term) error {
+func (d *disk) Compact(s *Snapshot, to raftdef.Index, term raftdef.Term) error {
 	if len(d.queue) > 0 {
 		return nil
 	}
@@ -132,10 +132,10 @@ func (d *disk) Compact(s *Snapshot, to raft.Index, term raft.Term) error {
 }
 
 // Latest implements [Storage].
-func (d *disk) Latest() raft.Index { return d.snaps.Latest() }
+func (d *disk) Latest() raftdef.Index { return d.snaps.Latest() }
 
 // Synced implements [Storage].
-func (d *disk) Synced(t wal.SyncTicket, err error) (raft.Ticket, error) {
+func (d *disk) Synced(t wal.SyncTicket, err error) (raftdef.Ticket, error) {
 	if t >= snapshot.FirstTicket {
 		s, err := d.snaps.Synced(t, err)
 		if err != nil || s == nil {
@@ -152,7 +152,7 @@ func (d *disk) Synced(t wal.SyncTicket, err error) (raft.Ticket, error) {
 }
 
 // snapshotDurable goes on with what has waited for a snapshot.
-func (d *disk) snapshotDurable(s *raft.Snapshot) (raft.Ticket, error) {
+func (d *disk) snapshotDurable(s *raftdef.Snapshot) (raftdef.Ticket, error) {
 	if d.installing == nil {
 		if s.Index < d.own {
 			return d.durable, nil // a later one is on its way, and base is for that

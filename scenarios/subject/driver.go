@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"raftsim/internal/util/deepcopy"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // stepper is a core without its type of message.
@@ -85,22 +85,22 @@ type sent struct {
 
 // envelope is a message on its way.
 type envelope interface {
-	replica.Message
+	nodeenv.Message
 	to() *address
 	// Meaning implements [Meaningful].
-	Meaning() *raft.Message
+	Meaning() *raftdef.Message
 }
 
 // address is what a message carries beside what the core says.
 type address struct {
 	receiver uint64
-	meaning  raft.Message
+	meaning  raftdef.Message
 }
 
 func (a *address) to() *address { return a }
 
 // Meaning implements [Meaningful].
-func (a *address) Meaning() *raft.Message {
+func (a *address) Meaning() *raftdef.Message {
 	if a.meaning.Kind == 0 {
 		return nil
 	}
@@ -143,7 +143,7 @@ func (p *pool[M]) get(m M) *packet[M] {
 	return &packet[M]{m: m, pool: p}
 }
 
-// Name implements [replica.Message].
+// Name implements [nodeenv.Message].
 func (p *packet[M]) Name() string {
 	if p.meaning.Kind != 0 {
 		return p.meaning.Name()
@@ -154,7 +154,7 @@ func (p *packet[M]) Name() string {
 	return fmt.Sprintf("%T", p.m)
 }
 
-// Size implements [replica.Message].
+// Size implements [nodeenv.Message].
 func (p *packet[M]) Size() int {
 	if m, ok := any(p.m).(interface{ Size() int }); ok {
 		return m.Size()
@@ -168,7 +168,7 @@ func (p *packet[M]) Sized() bool {
 	return ok || p.meaning.Kind != 0
 }
 
-// Release implements [replica.Message].
+// Release implements [nodeenv.Message].
 func (p *packet[M]) Release() {
 	var none M
 	p.m, p.address = none, address{}

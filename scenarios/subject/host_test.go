@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
@@ -98,7 +98,7 @@ func (e *exclusive) Ready(r *smallReady) bool {
 	return e.writing
 }
 
-func (e *exclusive) Persisted(durable raft.Index) {
+func (e *exclusive) Persisted(durable raftdef.Index) {
 	e.writing = false
 	e.Raft.Persisted(durable)
 }
@@ -161,7 +161,7 @@ func TestCampaignSkipsLeadersAndNonMembers(t *testing.T) {
 type secretive struct{ *small.Raft }
 
 func (s secretive) Explain(m *small.Message, rpc *subject.RPC) {
-	if m.Kind != raft.MsgRequestVote {
+	if m.Kind != raftdef.MsgRequestVote {
 		s.Raft.Explain(m, rpc)
 	}
 }
@@ -178,13 +178,13 @@ type retaining struct {
 	silent
 	host *subject.Host
 	// snapshots holds the leader's snapshots by index.
-	snapshots map[raft.Index]*subject.Snapshot
+	snapshots map[raftdef.Index]*subject.Snapshot
 	taken     *int
 }
 
 func (c retaining) Ready(r *smallReady) bool {
 	more := c.silent.Ready(r)
-	if r.Role == raft.Leader {
+	if r.Role == raftdef.Leader {
 		s := c.host.Snapshot()
 		c.snapshots[s.Index] = s
 		return more
@@ -200,7 +200,7 @@ func (c retaining) Ready(r *smallReady) bool {
 }
 
 func TestRetainedEntriesSurviveCrashes(t *testing.T) {
-	snapshots := map[raft.Index]*subject.Snapshot{}
+	snapshots := map[raftdef.Index]*subject.Snapshot{}
 	taken := 0
 	o := wrapped(smallStepped{}, func(r *small.Raft, h *subject.Host) smallCore {
 		assert.Nil(t, h.Found.Snapshot, "the log on disk must not be replaced")
@@ -214,8 +214,8 @@ func TestRetainedEntriesSurviveCrashes(t *testing.T) {
 // advancing, like etcd's RawNode, only counts entries as applied once their Ready is complete.
 type advancing struct {
 	*small.Raft
-	pending     []raft.Index
-	applied     raft.Index
+	pending     []raftdef.Index
+	applied     raftdef.Index
 	compactions *int
 }
 
@@ -227,13 +227,13 @@ func (a *advancing) Ready(r *smallReady) bool {
 	return more
 }
 
-func (a *advancing) Persisted(durable raft.Index) {
+func (a *advancing) Persisted(durable raftdef.Index) {
 	a.applied = a.pending[0]
 	a.pending = a.pending[1:]
 	a.Raft.Persisted(durable)
 }
 
-func (a *advancing) Compact(to raft.Index) error {
+func (a *advancing) Compact(to raftdef.Index) error {
 	*a.compactions++
 	if to > a.applied {
 		return errors.New("compacted entries that are still needed")

@@ -1,6 +1,6 @@
 package subject
 
-import "raftsim/raft/replica"
+import "raftsim/raft/nodeenv"
 
 // Limited is a process that implements optional replica interfaces without supporting all of them.
 type Limited interface {
@@ -10,20 +10,20 @@ type Limited interface {
 
 // Cannot returns the reason a process does not support a scenario action, or "". Failures that follow from an
 // unsupported action are not violations.
-func Cannot(p replica.Process, action string) string {
+func Cannot(p nodeenv.Process, action string) string {
 	if l, ok := p.(Limited); ok {
 		return l.Cannot(action)
 	}
 	able, why := true, ""
 	switch action {
 	case "join", "remove":
-		_, able = p.(replica.Reconfigurable)
+		_, able = p.(nodeenv.Reconfigurable)
 		why = "its members cannot change"
 	case "transfer":
-		_, able = p.(replica.Transferable)
+		_, able = p.(nodeenv.Transferable)
 		why = "it does not support leadership transfer"
 	case "snapshot":
-		_, able = p.(replica.Compactable)
+		_, able = p.(nodeenv.Compactable)
 		why = "it takes no snapshots"
 	}
 	if able {

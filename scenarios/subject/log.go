@@ -2,27 +2,27 @@ package subject
 
 import (
 	"raftsim/internal/model/logdiff"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // log is a node's log as its core has it, on the disk or not: the entries after base.
 type log struct {
-	base     raft.Index
-	baseTerm raft.Term
-	tail     []raft.Entry
+	base     raftdef.Index
+	baseTerm raftdef.Term
+	tail     []raftdef.Entry
 	// changed is the lowest index written since that was last asked, 0 for none.
-	changed raft.Index
+	changed raftdef.Index
 	// memory backs tail. It may be nil.
-	memory *replica.Memory
+	memory *nodeenv.Memory
 }
 
-func (l *log) last() raft.Index { return l.base + raft.Index(len(l.tail)) }
+func (l *log) last() raftdef.Index { return l.base + raftdef.Index(len(l.tail)) }
 
-func (l *log) lastTerm() raft.Term { return l.term(l.last()) }
+func (l *log) lastTerm() raftdef.Term { return l.term(l.last()) }
 
 // term is that of the entry at an index, 0 outside of the log.
-func (l *log) term(i raft.Index) raft.Term {
+func (l *log) term(i raftdef.Index) raftdef.Term {
 	switch {
 	case i == l.base:
 		return l.baseTerm
@@ -33,7 +33,7 @@ func (l *log) term(i raft.Index) raft.Term {
 }
 
 // entries returns those from lo to hi, as far as they are there. What it returns stays as it is.
-func (l *log) entries(lo, hi raft.Index) []raft.Entry {
+func (l *log) entries(lo, hi raftdef.Index) []raftdef.Entry {
 	lo, hi = max(lo, l.base+1), min(hi, l.last())
 	if lo > hi {
 		return nil
@@ -48,9 +48,9 @@ func (l *log) stored() logdiff.Log { return logdiff.Log{Base: l.base, Entries: l
 const minLogGrowth = 16
 
 // write replaces the log from the first of the entries on.
-func (l *log) write(entries []raft.Entry) {
+func (l *log) write(entries []raftdef.Entry) {
 	first := entries[0].Index
-	if keep := first - l.base - 1; keep < raft.Index(len(l.tail)) {
+	if keep := first - l.base - 1; keep < raftdef.Index(len(l.tail)) {
 		l.tail = l.tail[:keep:keep] // others may still look at what is cut off
 	}
 	if len(l.tail)+len(entries) > cap(l.tail) {
@@ -60,19 +60,19 @@ func (l *log) write(entries []raft.Entry) {
 	l.note(first)
 }
 
-func (l *log) note(i raft.Index) {
+func (l *log) note(i raftdef.Index) {
 	if l.changed == 0 || i < l.changed {
 		l.changed = i
 	}
 }
 
 // restart has the log begin after a snapshot, and nothing else.
-func (l *log) restart(i raft.Index, t raft.Term) {
+func (l *log) restart(i raftdef.Index, t raftdef.Term) {
 	l.base, l.baseTerm, l.tail, l.changed = i, t, nil, i+1
 }
 
 // compact drops the entries up to an index.
-func (l *log) compact(to raft.Index) {
+func (l *log) compact(to raftdef.Index) {
 	t := l.term(to)
 	l.tail = l.tail[to-l.base:] // the next growth leaves the dropped entries behind
 	l.base, l.baseTerm = to, t

@@ -6,14 +6,14 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // membership is the host's state for driving membership changes.
 type membership struct {
 	// ids maps the name of a joining node to its current ID.
-	ids map[raft.NodeID]uint64
+	ids map[raftdef.NodeID]uint64
 	// retired holds the IDs that this node has seen leave the cluster.
 	retired []uint64
 	round   round
@@ -23,7 +23,7 @@ type membership struct {
 // was committed at its start.
 type round struct {
 	learner uint64
-	to      raft.Index
+	to      raftdef.Index
 	begun   time.Duration
 	number  int
 }
@@ -39,9 +39,9 @@ var (
 
 // Introduce tells the node which incarnation of a name is about to join, as an operator would. 0 means that no
 // incarnation is ready.
-func (n *node) Introduce(name raft.NodeID, incarnation raft.Incarnation) {
+func (n *node) Introduce(name raftdef.NodeID, incarnation raftdef.Incarnation) {
 	if n.membership.ids == nil {
-		n.membership.ids = map[raft.NodeID]uint64{}
+		n.membership.ids = map[raftdef.NodeID]uint64{}
 	}
 	if incarnation == 0 {
 		delete(n.membership.ids, name)
@@ -50,14 +50,14 @@ func (n *node) Introduce(name raft.NodeID, incarnation raft.Incarnation) {
 	n.membership.ids[name] = idOf(name, incarnation)
 }
 
-// Reconfigure implements [replica.Reconfigurable]. It takes one step towards the change, and the caller repeats the
+// Reconfigure implements [nodeenv.Reconfigurable]. It takes one step towards the change, and the caller repeats the
 // request until the whole change is committed.
-func (n *node) Reconfigure(c *replica.Change) error {
+func (n *node) Reconfigure(c *nodeenv.Change) error {
 	switch {
 	case n.can.Changer == nil:
 		return errNoChanger
-	case n.now.Role != raft.Leader:
-		return raft.ErrNotLeader
+	case n.now.Role != raftdef.Leader:
+		return raftdef.ErrNotLeader
 	case len(n.members.Outgoing) > 0:
 		return errJoint
 	}
@@ -79,9 +79,9 @@ func (n *node) Reconfigure(c *replica.Change) error {
 
 // nextChanges plans the next step. Replaced incarnations leave first, so no configuration lists a name twice. New nodes
 // then join as learners. Promotions, direct voters, demotions and removals come last, together.
-func (n *node) nextChanges(c *replica.Change) ([]MemberChange, error) {
+func (n *node) nextChanges(c *nodeenv.Change) ([]MemberChange, error) {
 	direct := func(id uint64) bool {
-		return slices.ContainsFunc(c.Direct, func(m raft.Member) bool { return m.ID == nameOf(id) })
+		return slices.ContainsFunc(c.Direct, func(m raftdef.Member) bool { return m.ID == nameOf(id) })
 	}
 	var additions, rest []MemberChange
 	for _, name := range slices.Concat(c.Join, c.Learn) {
@@ -152,7 +152,7 @@ func (n *node) caughtUp(id uint64) bool {
 }
 
 // configured records the membership that is in force from an index on.
-func (n *node) configured(m *Members, at raft.Index) {
+func (n *node) configured(m *Members, at raftdef.Index) {
 	for _, list := range n.members.lists() {
 		for _, id := range *list {
 			if m.standing(id) == Stranger {

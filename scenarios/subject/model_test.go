@@ -11,7 +11,8 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -27,12 +28,12 @@ func load(t *testing.T, name string) scenarios.File {
 
 // slowSubject is the built-in Raft with fixed timeouts and no optional features.
 func slowSubject() *subject.Subject {
-	timeouts := replica.Timeouts{ElectionMin: 2 * time.Second, ElectionMax: 4 * time.Second, Heartbeat: time.Second / 2}
+	timeouts := nodeenv.Timeouts{ElectionMin: 2 * time.Second, ElectionMax: 4 * time.Second, Heartbeat: time.Second / 2}
 	return &subject.Subject{
 		Name:   "slow",
 		Lacks:  subject.Features(),
 		Timing: subject.Timing{ElectionMin: timeouts.ElectionMin, Heartbeat: timeouts.Heartbeat},
-		Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 			o.Timeouts = timeouts
 			return replica.New(o)(id, env)
 		},

@@ -6,12 +6,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
-func boot(raft.NodeID, replica.Env, replica.Options) (replica.Process, error) { return nil, nil }
+func boot(raftdef.NodeID, nodeenv.Env, nodeenv.Options) (nodeenv.Process, error) { return nil, nil }
 
 // A file is for the subject that it names, in any version; one that names none is for the Raft that ships.
 func TestPlays(t *testing.T) {

@@ -8,22 +8,22 @@ import (
 	"strconv"
 	"time"
 
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 )
 
 // Timers of a node. A scenario's `timeout` action fires the first.
 const (
-	timerCampaign = replica.TimerElection
-	timerTick     = replica.TimerHeartbeat
+	timerCampaign = nodeenv.TimerElection
+	timerTick     = nodeenv.TimerHeartbeat
 )
 
 // node is a stepped core with all that makes it a node.
 type node struct {
-	id    raft.NodeID
-	env   replica.Env
-	opts  replica.Options
+	id    raftdef.NodeID
+	env   nodeenv.Env
+	opts  nodeenv.Options
 	host  Host
 	core  stepper
 	can   abilities
@@ -37,22 +37,22 @@ type node struct {
 
 	// hard is what was last given to the disk, and saved the commit index that went with it.
 	hard    hard
-	saved   raft.Index
+	saved   raftdef.Index
 	members Members
-	config  *raft.Configuration
+	config  *raftdef.Configuration
 
 	writes []batch // not durable yet, oldest first
-	ticket raft.Ticket
+	ticket raftdef.Ticket
 	// write is reused for every call of Save, and spare holds the message lists of finished batches.
 	write   Write
 	spare   [][]sent
 	stalled *Output // the Ready that a blocking host is writing, or nil
 	durable hard
-	synced  raft.Index // up to where the log, as it stands, is on the disk
+	synced  raftdef.Index // up to where the log, as it stands, is on the disk
 	// installs is how many snapshots have taken the place of the log.
 	installs int
 
-	now      raft.Status
+	now      raftdef.Status
 	news     News
 	look     looking
 	compacts compacting
@@ -60,7 +60,7 @@ type node struct {
 
 	clients    clients
 	membership membership
-	refusals   map[raft.NodeID]string
+	refusals   map[raftdef.NodeID]string
 	halted     bool
 }
 
@@ -70,16 +70,16 @@ type style struct {
 }
 
 var (
-	_ replica.Process        = (*node)(nil)
-	_ replica.Tunable        = (*node)(nil)
-	_ replica.Transferable   = (*node)(nil)
-	_ replica.Reconfigurable = (*node)(nil)
-	_ replica.Compactable    = (*node)(nil)
+	_ nodeenv.Process        = (*node)(nil)
+	_ nodeenv.Tunable        = (*node)(nil)
+	_ nodeenv.Transferable   = (*node)(nil)
+	_ nodeenv.Reconfigurable = (*node)(nil)
+	_ nodeenv.Compactable    = (*node)(nil)
 	_ View                   = (*node)(nil)
 )
 
 type hard struct {
-	Term raft.Term
+	Term raftdef.Term
 	Vote uint64
 }
 
@@ -95,15 +95,15 @@ type abilities struct {
 
 // batch is what a Ready asked for and waits for the disk.
 type batch struct {
-	ticket raft.Ticket
+	ticket raftdef.Ticket
 	hard   hard
 	// last is up to where the log is on the disk then; it goes down with what is cut off meanwhile.
-	last     raft.Index
+	last     raftdef.Index
 	snapshot bool
 	// installs is how many snapshots had taken the place of the log by then.
 	installs int
 	// applied is the last index that the core had handed out to be applied.
-	applied raft.Index
+	applied raftdef.Index
 	// own says that the core has not asked for this write.
 	own      bool
 	messages []sent
@@ -111,11 +111,11 @@ type batch struct {
 
 const defaultElectionTicks = 10
 
-func newNode(id raft.NodeID, env replica.Env, o replica.Options, electionTicks int) *node {
+func newNode(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options, electionTicks int) *node {
 	if electionTicks == 0 {
 		electionTicks = defaultElectionTicks
 	}
-	n := &node{id: id, env: env, opts: o, log: log{memory: o.Memory}, refusals: map[raft.NodeID]string{}}
+	n := &node{id: id, env: env, opts: o, log: log{memory: o.Memory}, refusals: map[raftdef.NodeID]string{}}
 	n.tick = o.Timeouts.ElectionMin / time.Duration(electionTicks)
 	n.host = Host{node: n, Options: o, ElectionTicks: electionTicks}
 	n.host.MaxInflight = cmp.Or(o.MaxInflight, 512)
@@ -124,7 +124,7 @@ func newNode(id raft.NodeID, env replica.Env, o replica.Options, electionTicks i
 }
 
 // open reads the disk.
-func (n *node) open(storage func(wal.FS, raft.Birth) (Storage, *Found, error), machine func() Machine) error {
+func (n *node) open(storage func(wal.FS, raftdef.Birth) (Storage, *Found, error), machine func() Machine) error {
 	if storage == nil {
 		storage = OpenDisk
 	}
@@ -164,15 +164,15 @@ func (n *node) open(storage func(wal.FS, raft.Birth) (Storage, *Found, error), m
 }
 
 // birth is what the node is if its disk is empty: one of those the cluster begins with, or somebody whom nobody has heard of.
-func (n *node) birth() raft.Birth {
-	b := raft.Birth{Cluster: n.opts.Cluster, Incarnation: raft.FirstIncarnation}
+func (n *node) birth() raftdef.Birth {
+	b := raftdef.Birth{Cluster: n.opts.Cluster, Incarnation: raftdef.FirstIncarnation}
 	if len(n.opts.Voters) == 0 {
-		b.Incarnation += 1 + raft.Incarnation(n.env.Draw("incarnation", 1<<40))
+		b.Incarnation += 1 + raftdef.Incarnation(n.env.Draw("incarnation", 1<<40))
 		b.Incarnation = cmp.Or(n.opts.Incarnation, b.Incarnation)
 		return b
 	}
 	for _, id := range n.opts.Voters {
-		b.Configuration.Voters = append(b.Configuration.Voters, raft.Member{ID: id, Incarnation: raft.FirstIncarnation})
+		b.Configuration.Voters = append(b.Configuration.Voters, raftdef.Member{ID: id, Incarnation: raftdef.FirstIncarnation})
 	}
 	return b
 }
@@ -195,8 +195,8 @@ func (n *node) start(s stepper, core any) {
 	n.act()
 }
 
-// Timer implements [replica.Process].
-func (n *node) Timer(t replica.TimerID) {
+// Timer implements [nodeenv.Process].
+func (n *node) Timer(t nodeenv.TimerID) {
 	switch t {
 	case timerTick:
 		n.env.SetTimer(timerTick, n.env.Now()+n.tick)
@@ -204,20 +204,20 @@ func (n *node) Timer(t replica.TimerID) {
 		n.saveCommit()
 		n.expireSessions()
 		n.retryReads()
-	case replica.TimerApply:
+	case nodeenv.TimerApply:
 		if err := n.finishApply(); err != nil {
 			n.halt(err)
 		}
 	case timerCampaign:
-		if n.now.Role != raft.Leader && n.members.votes(n.host.ID) { // no other node has an election timer
+		if n.now.Role != raftdef.Leader && n.members.votes(n.host.ID) { // no other node has an election timer
 			n.refused(n.id, "Campaign", n.core.Campaign())
 		}
 	}
 	n.act()
 }
 
-// Receive implements [replica.Process].
-func (n *node) Receive(from raft.NodeID, m replica.Message) {
+// Receive implements [nodeenv.Process].
+func (n *node) Receive(from raftdef.NodeID, m nodeenv.Message) {
 	e, ok := m.(envelope)
 	if !ok || e.to().receiver != n.host.ID {
 		return // not a core's message, or addressed to an earlier incarnation
@@ -231,11 +231,11 @@ func (n *node) Receive(from raft.NodeID, m replica.Message) {
 func (n *node) shared(e envelope) bool {
 	env, ok := n.env.(interface{ LastDelivery() bool })
 	m := &e.to().meaning
-	return !ok || !env.LastDelivery() || len(m.Append.Entries) > 0 || m.Kind == raft.MsgInstallSnapshot
+	return !ok || !env.LastDelivery() || len(m.Append.Entries) > 0 || m.Kind == raftdef.MsgInstallSnapshot
 }
 
 // step hands a message to the core. Its name may be expensive to compute, so that is left to the error path.
-func (n *node) step(from raft.NodeID, m envelope, shared bool) {
+func (n *node) step(from raftdef.NodeID, m envelope, shared bool) {
 	if err := n.core.step(m, shared); err != nil {
 		n.refused(from, m.Name(), err)
 	} else if len(n.refusals) > 0 {
@@ -244,7 +244,7 @@ func (n *node) step(from raft.NodeID, m envelope, shared bool) {
 }
 
 // refused logs why a core does not do what it was asked for, once until there is something else to say.
-func (n *node) refused(from raft.NodeID, what string, err error) {
+func (n *node) refused(from raftdef.NodeID, what string, err error) {
 	switch {
 	case err == nil:
 		if len(n.refusals) > 0 {
@@ -256,21 +256,21 @@ func (n *node) refused(from raft.NodeID, what string, err error) {
 	}
 }
 
-// SetTimeouts implements [replica.Tunable]: ticks get longer or shorter, of which there are as many as before.
-func (n *node) SetTimeouts(t replica.Timeouts) {
+// SetTimeouts implements [nodeenv.Tunable]: ticks get longer or shorter, of which there are as many as before.
+func (n *node) SetTimeouts(t nodeenv.Timeouts) {
 	if t.ElectionMin > 0 {
 		n.tick = t.ElectionMin / time.Duration(n.host.ElectionTicks)
 		n.env.SetTimer(timerTick, n.env.Now()+n.tick)
 	}
 }
 
-// TransferLeadership implements [replica.Transferable].
-func (n *node) TransferLeadership(to raft.NodeID) error {
+// TransferLeadership implements [nodeenv.Transferable].
+func (n *node) TransferLeadership(to raftdef.NodeID) error {
 	switch {
 	case n.can.Transferer == nil:
 		return errors.New("the core does not implement TransferLeader")
-	case n.now.Role != raft.Leader:
-		return raft.ErrNotLeader
+	case n.now.Role != raftdef.Leader:
+		return raftdef.ErrNotLeader
 	case n.members.standing(n.members.named(to)) != Voter:
 		return fmt.Errorf("cannot transfer leadership to %s, which is not a voter", to)
 	}
@@ -341,7 +341,7 @@ func (n *node) take(o *Output) error {
 		}
 	}
 	b.installs = n.installs
-	b.applied = n.now.Applied + raft.Index(len(n.pace.backlog)+len(o.Committed))
+	b.applied = n.now.Applied + raftdef.Index(len(n.pace.backlog)+len(o.Committed))
 	entries := n.log.stored().Lacks(o.Entries)
 	if len(entries) > 0 {
 		n.append(entries)
@@ -404,7 +404,7 @@ func (n *node) deliver(o *Output) error {
 }
 
 // append takes in what the core has appended.
-func (n *node) append(entries []raft.Entry) {
+func (n *node) append(entries []raftdef.Entry) {
 	same := entries[0].Index - 1 // up to where the log stays as it is
 	if n.log.stored().Has(&entries[0]) {
 		same++
@@ -445,7 +445,7 @@ func (n *node) persisted(b *batch) {
 	}
 }
 
-// Synced implements [replica.Process].
+// Synced implements [nodeenv.Process].
 func (n *node) Synced(t wal.SyncTicket, err error) {
 	durable, err := n.disk.Synced(t, err)
 	if err != nil {
@@ -501,7 +501,7 @@ func (n *node) sendAll(list []sent) error {
 		}
 		n.core.explain(s.m)
 		to := nameOf(s.to)
-		if to == n.id && n.Incarnation() != raft.FirstIncarnation {
+		if to == n.id && n.Incarnation() != raftdef.FirstIncarnation {
 			s.m.Release() // for an earlier incarnation of this node, whose request may have been forwarded here
 			continue
 		}
@@ -512,7 +512,7 @@ func (n *node) sendAll(list []sent) error {
 		a.receiver = s.to
 		if m := &a.meaning; m.Kind != 0 {
 			m.From, m.To, m.Incarnation, m.Cluster = n.id, to, n.Incarnation(), n.opts.Cluster
-			if m.Kind == raft.MsgVoteReply {
+			if m.Kind == raftdef.MsgVoteReply {
 				m.VoteReply.Candidate = incarnationOf(s.to)
 			}
 		}
@@ -522,9 +522,9 @@ func (n *node) sendAll(list []sent) error {
 }
 
 // exists says whether there is a node of that name, as far as can be told.
-func (n *node) exists(id raft.NodeID) bool {
-	e, tells := n.env.(interface{ Exists(raft.NodeID) bool })
-	return id != raft.None && (!tells || e.Exists(id))
+func (n *node) exists(id raftdef.NodeID) bool {
+	e, tells := n.env.(interface{ Exists(raftdef.NodeID) bool })
+	return id != raftdef.None && (!tells || e.Exists(id))
 }
 
 // install replaces the log and the state machine with a leader's snapshot.
@@ -557,7 +557,7 @@ func (n *node) fastForward(s *Snapshot) error {
 }
 
 // apply has the state machine take in an entry.
-func (n *node) apply(e *raft.Entry) error {
+func (n *node) apply(e *raftdef.Entry) error {
 	if err := n.applies(e); err != nil {
 		return err
 	}

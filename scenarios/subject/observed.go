@@ -2,24 +2,24 @@ package subject
 
 import (
 	"raftsim/checker"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // observed looks at a process by its observations alone, and keeps what they said.
 type observed struct {
-	process replica.Process
+	process nodeenv.Process
 	last    struct {
-		config      *raft.Configuration
-		incarnation raft.Incarnation
+		config      *raftdef.Configuration
+		incarnation raftdef.Incarnation
 	}
 	// log has index, term and kind of the entries after base.
-	log    []raft.Entry
-	base   raft.Index
+	log    []raftdef.Entry
+	base   raftdef.Index
 	looked bool
 }
 
-func newObserved(p Observer) *observed { return &observed{process: p.(replica.Process)} }
+func newObserved(p Observer) *observed { return &observed{process: p.(nodeenv.Process)} }
 
 // Shows asks the process where it can tell.
 func (v *observed) Shows() Shown {
@@ -34,17 +34,17 @@ func (v *observed) Shows() Shown {
 	return ShowsAll
 }
 
-func (v *observed) Leader() (raft.NodeID, bool) {
+func (v *observed) Leader() (raftdef.NodeID, bool) {
 	p, ok := v.process.(Led)
 	if !ok {
-		return raft.None, false
+		return raftdef.None, false
 	}
 	m, maybe := v.process.(MaybeLed)
 	return p.Leader(), !maybe || m.TellsLeader()
 }
 
-func (v *observed) Configuration() *raft.Configuration { return v.last.config }
-func (v *observed) Incarnation() raft.Incarnation      { return v.last.incarnation }
+func (v *observed) Configuration() *raftdef.Configuration { return v.last.config }
+func (v *observed) Incarnation() raftdef.Incarnation      { return v.last.incarnation }
 
 func (v *observed) Store() (uint64, func() []byte) {
 	if p, ok := v.process.(Digested); ok {
@@ -53,22 +53,22 @@ func (v *observed) Store() (uint64, func() []byte) {
 	return 0, nil
 }
 
-func (v *observed) Entries(lo, hi raft.Index) []raft.Entry {
-	lo, hi = max(lo, v.base+1), min(hi, v.base+raft.Index(len(v.log)))
+func (v *observed) Entries(lo, hi raftdef.Index) []raftdef.Entry {
+	lo, hi = max(lo, v.base+1), min(hi, v.base+raftdef.Index(len(v.log)))
 	if lo > hi {
 		return nil
 	}
 	return v.log[lo-v.base-1 : hi-v.base]
 }
 
-func (v *observed) News(*raft.Status, *checker.Observation) News {
+func (v *observed) News(*raftdef.Status, *checker.Observation) News {
 	if v.Shows() == ShowsNothing {
 		return Nothing
 	}
 	return Anything
 }
 
-func (v *observed) Show(_ News, s *raft.Status, o *checker.Observation) {
+func (v *observed) Show(_ News, s *raftdef.Status, o *checker.Observation) {
 	*o = checker.Observation{Node: o.Node, Boot: o.Boot}
 	v.process.(Observer).Observe(o)
 	if !v.looked && o.LastIndex == o.Base {
@@ -77,11 +77,11 @@ func (v *observed) Show(_ News, s *raft.Status, o *checker.Observation) {
 	v.looked = true
 	v.last.config, v.last.incarnation = o.Configuration, o.Incarnation
 	v.takeLog(o)
-	*s = raft.Status{
+	*s = raftdef.Status{
 		ID: o.Node, Role: o.Role, Term: o.Term, Vote: o.Vote, Base: o.Base, BaseTerm: o.BaseTerm, LastIndex: o.LastIndex,
 		LastTerm: o.BaseTerm, ConfigurationIndex: o.ConfigurationIndex,
 		Commit: o.Commit, Applied: o.Applied, DurableIndex: o.DurableIndex,
-		DurableHard: raft.HardState{Term: o.DurableTerm, Vote: o.DurableVote},
+		DurableHard: raftdef.HardState{Term: o.DurableTerm, Vote: o.DurableVote},
 	}
 	if k := len(v.log); k > 0 {
 		s.LastTerm = v.log[k-1].Term
@@ -95,7 +95,7 @@ func (v *observed) Show(_ News, s *raft.Status, o *checker.Observation) {
 // takeLog brings the log up to date. An observation that contradicts itself is for the checker to judge; the log is then what can be
 // made of it.
 func (v *observed) takeLog(o *checker.Observation) {
-	end := v.base + raft.Index(len(v.log))
+	end := v.base + raftdef.Index(len(v.log))
 	switch {
 	case o.Base >= end || o.Base < v.base:
 		v.log = v.log[:0]
@@ -106,12 +106,12 @@ func (v *observed) takeLog(o *checker.Observation) {
 	if o.Changed == 0 {
 		return
 	}
-	if keep := max(o.Changed, o.Base+1) - o.Base - 1; keep < raft.Index(len(v.log)) {
+	if keep := max(o.Changed, o.Base+1) - o.Base - 1; keep < raftdef.Index(len(v.log)) {
 		v.log = v.log[:keep]
 	}
 	for i := range o.Suffix {
 		e := &o.Suffix[i]
-		v.log = append(v.log, raft.Entry{Index: e.Index, Term: e.Term, Kind: e.Kind})
+		v.log = append(v.log, raftdef.Entry{Index: e.Index, Term: e.Term, Kind: e.Kind})
 	}
 }
 
@@ -127,29 +127,29 @@ func rolesOnly(o *checker.Observation) {
 }
 
 // parts joins the parts of a log that its memory holds in several places.
-type parts []raft.Entry
+type parts []raftdef.Entry
 
 // join returns the entries from one index to another in one piece, which is good until the next call.
 func (p *parts) join(log interface {
-	Entries(lo, hi raft.Index) []raft.Entry
-}, from, to raft.Index) []raft.Entry {
+	Entries(lo, hi raftdef.Index) []raftdef.Entry
+}, from, to raftdef.Index) []raftdef.Entry {
 	if from > to {
 		return nil
 	}
 	part := log.Entries(from, to)
-	if raft.Index(len(part)) == to-from+1 {
+	if raftdef.Index(len(part)) == to-from+1 {
 		return part
 	}
 	*p = (*p)[:0]
 	for len(part) > 0 {
 		*p = append(*p, part...)
-		part = log.Entries(from+raft.Index(len(*p)), to)
+		part = log.Entries(from+raftdef.Index(len(*p)), to)
 	}
 	return *p
 }
 
 // Join returns the available log entries in an index range as one slice.
-func Join(v View, from, to raft.Index) []raft.Entry {
+func Join(v View, from, to raftdef.Index) []raftdef.Entry {
 	var p parts
 	return p.join(v, from, to)
 }

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // Applier is a [Core] that learns how far a slow state machine has got. While [Host.AppliesLate] reports true, it may
@@ -13,7 +13,7 @@ import (
 type Applier interface {
 	// Applied is called in order for each entry that was applied after its Ready. It is not called for the entries that
 	// a later [Output].Snapshot replaces. It returns the new configuration if the entry has changed it, or else nil.
-	Applied(index raft.Index) (*Members, error)
+	Applied(index raftdef.Index) (*Members, error)
 }
 
 // AppliesLate reports whether the entries that the current Ready commits will wait for a slow state machine.
@@ -23,7 +23,7 @@ func (h *Host) AppliesLate() bool { return h.node.pace.late() }
 type pace struct {
 	// cost is nil at full speed.
 	cost    func() time.Duration
-	backlog []raft.Entry
+	backlog []raftdef.Entry
 	// changes lists the membership changes that the core has made, and that the state machine has yet to reach.
 	changes []queuedChange
 	// busy reports whether the timer is running for the first entry of the backlog.
@@ -33,16 +33,16 @@ type pace struct {
 // queuedChange covers the entries of a Ready from its first membership change to its last. The core has not reported
 // the members in between, so these entries are applied in one step, and no snapshot ends among them.
 type queuedChange struct {
-	first, last raft.Index
+	first, last raftdef.Index
 	before      Members
 }
 
 func (p *pace) late() bool { return p.cost != nil || len(p.backlog) > 0 }
 
-// PaceApply implements [replica.Paceable].
+// PaceApply implements [nodeenv.Paceable].
 func (n *node) PaceApply(cost func() time.Duration) {
 	n.pace.cost, n.pace.busy = cost, false
-	n.env.SetTimer(replica.TimerApply, n.env.Now())
+	n.env.SetTimer(nodeenv.TimerApply, n.env.Now())
 }
 
 // appliedMembers returns the members as of the applied index, which is what a snapshot must have.
@@ -68,9 +68,9 @@ func (n *node) applyCommitted(o *Output) error {
 
 // queueChange records that some entries at the end of the backlog change the members. If their kinds do not say which,
 // it may be any of them.
-func (n *node) queueChange(entries []raft.Entry) {
+func (n *node) queueChange(entries []raftdef.Entry) {
 	p := &n.pace
-	isCommand := func(e raft.Entry) bool { return e.Kind != raft.EntryConfiguration }
+	isCommand := func(e raftdef.Entry) bool { return e.Kind != raftdef.EntryConfiguration }
 	if changes := slices.DeleteFunc(slices.Clone(entries), isCommand); len(changes) > 0 {
 		entries = changes
 	} else if len(entries) == 0 {
@@ -79,7 +79,7 @@ func (n *node) queueChange(entries []raft.Entry) {
 	p.changes = append(p.changes, queuedChange{entries[0].Index, entries[len(entries)-1].Index, n.members})
 }
 
-func (n *node) applyAll(entries []raft.Entry) error {
+func (n *node) applyAll(entries []raftdef.Entry) error {
 	for k := range entries {
 		if err := n.apply(&entries[k]); err != nil {
 			return err
@@ -105,7 +105,7 @@ func (n *node) applyNext() error {
 	return nil
 }
 
-func (n *node) reportApplied(index raft.Index) error {
+func (n *node) reportApplied(index raftdef.Index) error {
 	if n.can.Applier == nil {
 		return nil
 	}
@@ -130,12 +130,12 @@ func (n *node) continueApply() error {
 	}
 	if !p.busy && len(p.backlog) > 0 {
 		p.busy = true
-		n.env.SetTimer(replica.TimerApply, n.env.Now()+p.cost())
+		n.env.SetTimer(nodeenv.TimerApply, n.env.Now()+p.cost())
 	}
 	return nil
 }
 
-// finishApply handles [replica.TimerApply].
+// finishApply handles [nodeenv.TimerApply].
 func (n *node) finishApply() error {
 	if n.pace.busy {
 		n.pace.busy = false

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"time"
 
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -15,16 +15,16 @@ var errProbed = errors.New("the core was only created to inspect its methods")
 // unimplemented creates one core in a scratch simulation and returns the features that it has no methods for. If New
 // fails or panics, the first real run reports that.
 func (s Stepped[M]) unimplemented() []string {
-	options := replica.Options{
+	options := nodeenv.Options{
 		Cluster: 1,
-		Voters:  []raft.NodeID{1, 2, 3},
-		Timeouts: replica.Timeouts{
+		Voters:  []raftdef.NodeID{1, 2, 3},
+		Timeouts: nodeenv.Timeouts{
 			ElectionMin: 150 * time.Millisecond, ElectionMax: 300 * time.Millisecond, Heartbeat: 50 * time.Millisecond,
 		},
 	}
 	var missing []string
 	world := sim.New(sim.Config{})
-	world.AddNode(func(id raft.NodeID, env replica.Env) (replica.Process, error) {
+	world.AddNode(func(id raftdef.NodeID, env nodeenv.Env) (nodeenv.Process, error) {
 		n := newNode(id, env, options, s.ElectionTicks)
 		if err := n.open(s.Storage, s.Machine); err != nil {
 			return nil, err

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
@@ -23,7 +23,7 @@ func (r repetitive) Ready(out *subject.Ready[*small.Message]) bool {
 	if !r.Raft.Ready(out) {
 		return false
 	}
-	end := raft.Index(math.MaxUint64)
+	end := raftdef.Index(math.MaxUint64)
 	if len(out.Entries) > 0 {
 		end = out.Entries[0].Index - 1
 	}

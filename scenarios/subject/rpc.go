@@ -1,21 +1,21 @@
 package subject
 
-import "raftsim/raft"
+import "raftsim/raft/raftdef"
 
 // RPC describes a message in the terms of the Raft paper. Fields that do not apply to its Kind are ignored.
 type RPC struct {
 	// Kind is 0 if the message is not a Raft RPC.
-	Kind raft.MessageKind
+	Kind raftdef.MessageKind
 	// Term is the message's term. In a pre-vote request or a granted reply, it is the term in which the candidate would
 	// campaign.
-	Term raft.Term
+	Term raftdef.Term
 	// Index and LogTerm identify the candidate's last entry in vote requests, the entry before Entries in
 	// AppendEntries, and the last covered entry in InstallSnapshot. In AppendEntriesReply, Index is the match index.
-	Index   raft.Index
-	LogTerm raft.Term
+	Index   raftdef.Index
+	LogTerm raftdef.Term
 	// Entries and Commit, the leader's commit index, apply to AppendEntries.
-	Entries []raft.Entry
-	Commit  raft.Index
+	Entries []raftdef.Entry
+	Commit  raftdef.Index
 	// Refused marks a reply that denies a vote or rejects an append.
 	Refused bool
 	// Transfer marks a RequestVote caused by a leadership transfer.
@@ -25,28 +25,28 @@ type RPC struct {
 }
 
 // message fills in m.
-func (r *RPC) message(m *raft.Message) {
+func (r *RPC) message(m *raftdef.Message) {
 	if r.Index == 0 {
 		r.LogTerm = 0 // whatever the core calls the term of no entry
 	}
 	m.Kind, m.Term = r.Kind, r.Term
 	switch r.Kind {
-	case raft.MsgRequestVote:
-		m.RequestVote = raft.RequestVote{LastIndex: r.Index, LastTerm: r.LogTerm, Transfer: r.Transfer}
-	case raft.MsgVoteReply:
+	case raftdef.MsgRequestVote:
+		m.RequestVote = raftdef.RequestVote{LastIndex: r.Index, LastTerm: r.LogTerm, Transfer: r.Transfer}
+	case raftdef.MsgVoteReply:
 		m.VoteReply.Granted = !r.Refused
-	case raft.MsgRequestPreVote:
+	case raftdef.MsgRequestPreVote:
 		m.Term--
-		m.PreVote = raft.PreVote{Campaign: r.Term, LastIndex: r.Index, LastTerm: r.LogTerm}
-	case raft.MsgPreVoteReply:
+		m.PreVote = raftdef.PreVote{Campaign: r.Term, LastIndex: r.Index, LastTerm: r.LogTerm}
+	case raftdef.MsgPreVoteReply:
 		if m.PreVoteReply.Granted = !r.Refused; !r.Refused {
 			m.Term--
 		}
-	case raft.MsgAppendEntries:
-		m.Append = raft.AppendEntries{PrevIndex: r.Index, PrevTerm: r.LogTerm, Commit: r.Commit, Entries: r.Entries}
-	case raft.MsgAppendReply:
-		m.AppendReply = raft.AppendReply{Success: !r.Refused, Match: r.Index}
-	case raft.MsgInstallSnapshot:
-		m.Install = raft.InstallSnapshot{Index: r.Index, Term: r.LogTerm, Data: r.Snapshot}
+	case raftdef.MsgAppendEntries:
+		m.Append = raftdef.AppendEntries{PrevIndex: r.Index, PrevTerm: r.LogTerm, Commit: r.Commit, Entries: r.Entries}
+	case raftdef.MsgAppendReply:
+		m.AppendReply = raftdef.AppendReply{Success: !r.Refused, Match: r.Index}
+	case raftdef.MsgInstallSnapshot:
+		m.Install = raftdef.InstallSnapshot{Index: r.Index, Term: r.LogTerm, Data: r.Snapshot}
 	}
 }

@@ -2,7 +2,7 @@ package subject
 
 import (
 	"raftsim/checker"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // looking is what a node shows while it writes a leader's snapshot: its log and what has come of it are as they were until the snapshot is
@@ -11,10 +11,10 @@ type looking struct {
 	// installing is how many snapshots are on their way to the disk.
 	installing int
 	log        log
-	config     *raft.Configuration
-	now        raft.Status
+	config     *raftdef.Configuration
+	now        raftdef.Status
 	// synced is up to where that log is on the disk, and installs tells it from those after it.
-	synced   raft.Index
+	synced   raftdef.Index
 	installs int
 }
 
@@ -31,7 +31,7 @@ func (n *node) show(o *Output) {
 	s := &n.now
 	if s.Role != o.Role || s.Term != o.Term || uint64(s.Vote) != o.Vote {
 		was := s.Role
-		s.Role, s.Term, s.Vote = o.Role, o.Term, raft.NodeID(o.Vote)
+		s.Role, s.Term, s.Vote = o.Role, o.Term, raftdef.NodeID(o.Vote)
 		n.fresh(Anything)
 		n.drawTimeout()
 		n.roleChanged(was)
@@ -53,20 +53,20 @@ func (n *node) drawTimeout() {
 func (n *node) fresh(news News) { n.news = max(n.news, news) }
 
 // News implements [View].
-func (n *node) News(*raft.Status, *checker.Observation) News {
+func (n *node) News(*raftdef.Status, *checker.Observation) News {
 	news := n.news
 	n.news = Nothing
 	return news
 }
 
 // Show implements [View].
-func (n *node) Show(news News, s *raft.Status, o *checker.Observation) {
+func (n *node) Show(news News, s *raftdef.Status, o *checker.Observation) {
 	if news == Anything {
 		s.ID, s.Role, s.Term, s.Vote, s.Leader = n.id, n.now.Role, n.now.Term, nameOf(uint64(n.now.Vote)), n.now.Leader
 		if n.electedEarly() {
-			s.Role, s.Leader = raft.Candidate, raft.None
+			s.Role, s.Leader = raftdef.Candidate, raftdef.None
 		}
-		s.DurableHard = raft.HardState{Term: n.durable.Term, Vote: nameOf(n.durable.Vote)}
+		s.DurableHard = raftdef.HardState{Term: n.durable.Term, Vote: nameOf(n.durable.Vote)}
 		o.Incarnation, o.Role, o.Term, o.Vote = n.Incarnation(), s.Role, s.Term, s.Vote
 		o.DurableTerm, o.DurableVote = s.DurableHard.Term, s.DurableHard.Vote
 		o.ReadsUntold, o.InForceWhenApplied = true, true
@@ -93,13 +93,13 @@ func (n *node) Show(news News, s *raft.Status, o *checker.Observation) {
 }
 
 // Leader implements [View].
-func (n *node) Leader() (raft.NodeID, bool) { return n.now.Leader, true }
+func (n *node) Leader() (raftdef.NodeID, bool) { return n.now.Leader, true }
 
 // Shows implements [View].
 func (n *node) Shows() Shown { return ShowsAll }
 
 // Configuration implements [View].
-func (n *node) Configuration() *raft.Configuration {
+func (n *node) Configuration() *raftdef.Configuration {
 	if n.look.installing > 0 {
 		return n.look.config
 	}
@@ -107,10 +107,10 @@ func (n *node) Configuration() *raft.Configuration {
 }
 
 // Incarnation implements [View].
-func (n *node) Incarnation() raft.Incarnation { return incarnationOf(n.host.ID) }
+func (n *node) Incarnation() raftdef.Incarnation { return incarnationOf(n.host.ID) }
 
 // Entries implements [View].
-func (n *node) Entries(lo, hi raft.Index) []raft.Entry {
+func (n *node) Entries(lo, hi raftdef.Index) []raftdef.Entry {
 	if n.look.installing > 0 {
 		return n.look.log.entries(lo, hi)
 	}

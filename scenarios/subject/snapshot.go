@@ -4,13 +4,13 @@ import (
 	"encoding/binary"
 	"errors"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Snapshot replaces the log up to an index.
 type Snapshot struct {
-	Index raft.Index
-	Term  raft.Term
+	Index raftdef.Index
+	Term  raftdef.Term
 	// Members is the membership at Index.
 	Members
 	// Data is the serialized state machine.
@@ -49,8 +49,8 @@ func DecodeSnapshot(b []byte) (*Snapshot, error) {
 		b = b[n:]
 		return v
 	}
-	s := &Snapshot{Index: raft.Index(number()), Term: raft.Term(number())}
-	s.Members.Since = raft.Index(number())
+	s := &Snapshot{Index: raftdef.Index(number()), Term: raftdef.Term(number())}
+	s.Members.Since = raftdef.Index(number())
 	for _, list := range s.Members.lists() {
 		for k := number(); k > 0 && len(b) > 0; k-- {
 			*list = append(*list, number())
@@ -64,6 +64,6 @@ func DecodeSnapshot(b []byte) (*Snapshot, error) {
 }
 
 // file is the snapshot as package snapshot keeps it. The configuration of package raft that such a file has to have says nothing.
-func (s *Snapshot) file() *raft.Snapshot {
-	return &raft.Snapshot{Index: s.Index, Term: s.Term, Data: s.Encode(), Configuration: raft.Configuration{Voters: []raft.Member{{ID: 1, Incarnation: 1}}}}
+func (s *Snapshot) file() *raftdef.Snapshot {
+	return &raftdef.Snapshot{Index: s.Index, Term: s.Term, Data: s.Encode(), Configuration: raftdef.Configuration{Voters: []raftdef.Member{{ID: 1, Incarnation: 1}}}}
 }

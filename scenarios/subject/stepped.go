@@ -5,8 +5,8 @@ import (
 	// determinism: the cached value depends only on the type of the core
 	"sync"
 
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 )
 
@@ -34,7 +34,7 @@ type Stepped[M any] struct {
 	Options []string
 
 	// Storage opens the node's durable state. It defaults to [OpenDisk].
-	Storage func(fs wal.FS, birth raft.Birth) (Storage, *Found, error)
+	Storage func(fs wal.FS, birth raftdef.Birth) (Storage, *Found, error)
 	// Machine creates an empty key-value state machine; see [kv.Decode] for its commands. It defaults to [kv.NewStore].
 	Machine func() Machine
 
@@ -93,7 +93,7 @@ type Cloner[M any] interface {
 type Persister interface {
 	// Persisted is called once for each Ready that returned true, in order, after its writes are durable. durable is
 	// the last durable index of the current log.
-	Persisted(durable raft.Index)
+	Persisted(durable raftdef.Index)
 }
 
 // Reader is a [Core] that supports ReadIndex (Raft dissertation §6.4). Without it, reads go through the log.
@@ -112,7 +112,7 @@ type Changer interface {
 	// ChangeMembers proposes the changes together at the leader. The core sets [Output].Members when they take effect.
 	ChangeMembers(changes []MemberChange) error
 	// Match returns the leader's match index for a member.
-	Match(member uint64) raft.Index
+	Match(member uint64) raftdef.Index
 }
 
 // MemberChange assigns a new membership status to a node.
@@ -134,7 +134,7 @@ const (
 // Compacter is a [Core] that supports log compaction and snapshot installation.
 type Compacter interface {
 	// Compact discards the entries up to an index, which a snapshot covers.
-	Compact(to raft.Index) error
+	Compact(to raftdef.Index) error
 }
 
 // Explainer is a [Core] that maps its messages to Raft RPCs. This enables the tests of most rules, the
@@ -158,7 +158,7 @@ type Host struct {
 	// ElectionTicks is the minimum election timeout, and HeartbeatTicks the shorter heartbeat interval, both in ticks.
 	ElectionTicks, HeartbeatTicks int
 	// Options holds the scenario's cluster settings. A core uses the ones it supports.
-	replica.Options
+	nodeenv.Options
 
 	node *node
 }
@@ -192,7 +192,7 @@ func (h *Host) Log(line string) { h.node.env.Log(line) }
 func (h *Host) Snapshot() *Snapshot { return h.node.snapshot() }
 
 // Entries returns the available log entries from lo through hi. They must not be modified.
-func (h *Host) Entries(lo, hi raft.Index) []raft.Entry { return h.node.log.entries(lo, hi) }
+func (h *Host) Entries(lo, hi raftdef.Index) []raftdef.Entry { return h.node.log.entries(lo, hi) }
 
 // Members is a cluster configuration.
 type Members struct {
@@ -200,7 +200,7 @@ type Members struct {
 	// outgoing voters that will become learners.
 	Voters, Outgoing, Learners, Demoted []uint64
 	// Since is the index of the configuration's entry.
-	Since raft.Index
+	Since raftdef.Index
 }
 
 // Ready is the work that a core hands to its host. Role, Leader, Term, Vote and Commit keep their values between calls.
@@ -211,24 +211,24 @@ type Ready[M any] struct {
 
 // Output is the part of [Ready] that does not depend on the core's type of message.
 type Output struct {
-	Role raft.Role
+	Role raftdef.Role
 	// Leader is the known leader, or 0.
 	Leader uint64
 	// Term and Vote are written to the disk when they change, before or together with Entries.
-	Term raft.Term
+	Term raftdef.Term
 	Vote uint64
 	// Commit is the commit index. A core that resumes from Found.Commit need not set it until it changes.
-	Commit raft.Index
+	Commit raftdef.Index
 
 	// Entries must be persisted, and replace the log from their first index on. Entries that are already stored are not
 	// rewritten.
-	Entries []raft.Entry
+	Entries []raftdef.Entry
 	// Snapshot, if not nil, is a snapshot from the leader that replaces the log and the state machine. Entries follow
 	// it.
 	// A core that keeps the entries after the snapshot lists them in Entries again.
 	Snapshot *Snapshot
 	// Committed are entries for the state machine to apply.
-	Committed []raft.Entry
+	Committed []raftdef.Entry
 	// Members, if not nil, is the new configuration that an entry in Committed produced.
 	Members *Members
 	// Reads holds the results of ReadIndex calls.
@@ -240,11 +240,11 @@ type Output struct {
 }
 
 // Entries converts a core's entries for use in an [Output].
-func Entries[E any](list []E, entry func(E) raft.Entry) []raft.Entry {
+func Entries[E any](list []E, entry func(E) raftdef.Entry) []raftdef.Entry {
 	if len(list) == 0 {
 		return nil
 	}
-	all := make([]raft.Entry, len(list))
+	all := make([]raftdef.Entry, len(list))
 	for k, e := range list {
 		all[k] = entry(e)
 	}
@@ -253,7 +253,7 @@ func Entries[E any](list []E, entry func(E) raft.Entry) []raft.Entry {
 
 // Read is a read that may be served once Index is applied.
 type Read struct {
-	Index   raft.Index
+	Index   raftdef.Index
 	Context []byte
 }
 
@@ -279,10 +279,10 @@ func (s Stepped[M]) Subject() *Subject {
 	return under
 }
 
-type bootFunc = func(raft.NodeID, replica.Env, replica.Options) (replica.Process, error)
+type bootFunc = func(raftdef.NodeID, nodeenv.Env, nodeenv.Options) (nodeenv.Process, error)
 
 func (s Stepped[M]) booter(under *Subject) bootFunc {
-	return func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	return func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		n := newNode(id, env, o, s.ElectionTicks)
 		n.style = style{
 			blocking:      s.Blocking,
@@ -295,7 +295,7 @@ func (s Stepped[M]) booter(under *Subject) bootFunc {
 	}
 }
 
-func (s Stepped[M]) boot(n *node) (replica.Process, error) {
+func (s Stepped[M]) boot(n *node) (nodeenv.Process, error) {
 	if err := n.open(s.Storage, s.Machine); err != nil {
 		return nil, err
 	}

@@ -1,7 +1,7 @@
 package subject
 
 import (
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 )
 
@@ -12,38 +12,38 @@ type Storage interface {
 	Save(w *Write) error
 	// Compact starts persisting a local snapshot. Once it is durable, entries up to the given index and term may be
 	// discarded.
-	Compact(s *Snapshot, to raft.Index, term raft.Term) error
+	Compact(s *Snapshot, to raftdef.Index, term raftdef.Term) error
 	// Latest is the index of the latest durable snapshot, 0 for none.
-	Latest() raft.Index
+	Latest() raftdef.Index
 	// Synced handles the completion or failure of a sync, and returns the highest durable ticket.
-	Synced(t wal.SyncTicket, err error) (durable raft.Ticket, e error)
+	Synced(t wal.SyncTicket, err error) (durable raftdef.Ticket, e error)
 }
 
 // Write is a batch of state to persist.
 type Write struct {
-	Ticket raft.Ticket
+	Ticket raftdef.Ticket
 	// Term, Vote and Commit are the current values. The stored Commit may lag.
-	Term   raft.Term
+	Term   raftdef.Term
 	Vote   uint64
-	Commit raft.Index
+	Commit raftdef.Index
 	// Hard reports whether Term or Vote has changed.
 	Hard bool
 	// Snapshot, if not nil, replaces the whole log before Entries are appended.
 	Snapshot *Snapshot
 	// Entries replace the log from their first index on.
-	Entries []raft.Entry
+	Entries []raftdef.Entry
 }
 
 // Found is the state recovered from disk.
 type Found struct {
 	// Born is the node's bootstrap record.
-	Born   raft.Birth
-	Term   raft.Term
+	Born   raftdef.Birth
+	Term   raftdef.Term
 	Vote   uint64
-	Commit raft.Index
+	Commit raftdef.Index
 	// Snapshot is the latest, nil for none. Entries come after it.
 	Snapshot *Snapshot
-	Entries  []raft.Entry
+	Entries  []raftdef.Entry
 }
 
 // ReadDurable reads a file and makes sure that its contents are durable. After a failed sync, a plain read may return

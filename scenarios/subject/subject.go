@@ -4,7 +4,7 @@
 // types, [StateMachine] and [Turn]; see docs/state-machine.md. All others are for testing a Raft.
 //
 // To test your own Raft, wrap a single-threaded core in [Stepped]; see docs/go-core.md. In general, a [Subject] boots
-// nodes that implement [replica.Process]. Optional interfaces enable more checks:
+// nodes that implement [nodeenv.Process]. Optional interfaces enable more checks:
 //
 //   - [Observer] exposes role, term, vote, log and durable state, which the invariants and coverage need. [Partial]
 //     exposes less.
@@ -21,8 +21,8 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/statemachine"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // Subject is a Raft under test.
@@ -34,7 +34,7 @@ type Subject struct {
 	Version string
 	// Boot starts a node from its disk. The options hold the initial voters (none for a joining node) and the current
 	// timeouts. The node may call the options' Applied for each applied entry.
-	Boot func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error)
+	Boot func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error)
 	// Plain declares that the subject does not deduplicate requests. Its clients retry only requests that definitely
 	// failed, and use only get, put, and cas on existing keys.
 	Plain bool
@@ -74,7 +74,7 @@ type Subject struct {
 	application *statemachine.Spec
 }
 
-// Ticks reports whether nodes are driven by a single tick timer, [replica.TimerHeartbeat].
+// Ticks reports whether nodes are driven by a single tick timer, [nodeenv.TimerHeartbeat].
 func (s *Subject) Ticks() bool { return s != nil && s.stepped }
 
 // ConfirmsReads reports whether the subject is a [Stepped] core that implements [Reader].
@@ -106,9 +106,9 @@ type Partial interface {
 	Shows() Shown
 }
 
-// Led is a process that reports its known leader, or [raft.None].
+// Led is a process that reports its known leader, or [raftdef.None].
 type Led interface {
-	Leader() raft.NodeID
+	Leader() raftdef.NodeID
 }
 
 // MaybeLed is a [Led] process that does not always report a leader.
@@ -124,10 +124,10 @@ type Digested interface {
 
 // Meaningful is a message that maps to a Raft RPC.
 type Meaningful interface {
-	replica.Message
+	nodeenv.Message
 	// Meaning returns the equivalent RPC, with From, To and Incarnation set, or nil if there is none. The result is not
 	// modified.
-	Meaning() *raft.Message
+	Meaning() *raftdef.Message
 }
 
 // Sized is a message that reports whether its Size is accurate. Other messages are assumed to be accurate.
@@ -136,9 +136,9 @@ type Sized interface {
 }
 
 // MeaningOf returns the Raft RPC equivalent to a message, or nil if it is unknown.
-func MeaningOf(m replica.Message) *raft.Message {
+func MeaningOf(m nodeenv.Message) *raftdef.Message {
 	switch m := m.(type) {
-	case *raft.Message:
+	case *raftdef.Message:
 		return m
 	case Meaningful:
 		return m.Meaning()

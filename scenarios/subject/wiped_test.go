@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
@@ -28,7 +28,7 @@ func newSilent(h *subject.Host) (subject.Core[*small.Message], error) {
 type fixed struct{}
 
 func (fixed) ChangeMembers([]subject.MemberChange) error { return errors.New("not now") }
-func (fixed) Match(uint64) raft.Index                    { return 0 }
+func (fixed) Match(uint64) raftdef.Index                 { return 0 }
 
 // n2 has saved an entry and said so, and loses its disk while the answer is on its way. The leader counts that answer, as it has to, and nobody
 // is accused: neither the leader, who commits what one disk has, nor the next node called n2, which does not know what was promised.

@@ -13,7 +13,7 @@ import (
 
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/tier"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -87,10 +87,10 @@ func TestOutsider(t *testing.T) {
 	t.Run("fixed", func(t *testing.T) { Retest(t, counterSubject(), "failures") })
 	t.Run("script", func(t *testing.T) {
 		Scenario(t, "duration: 3s\nseeds: 1..3", scenarios.Options{Script: func(r *scenarios.Run) {
-			var isolated raft.NodeID
+			var isolated raftdef.NodeID
 			r.At(time.Second, func() {
 				isolated = r.Leader()
-				r.World().Partition([][]raft.NodeID{{isolated}})
+				r.World().Partition([][]raftdef.NodeID{{isolated}})
 			})
 			r.OnEnd(func() {
 				if keeps := os.Getenv(example) == "broken"; keeps != (r.Leader() == isolated) {

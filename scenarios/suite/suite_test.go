@@ -16,7 +16,8 @@ import (
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -28,11 +29,11 @@ const example = "RAFTSIM_EXAMPLE"
 
 // examples are Rafts under test: a sound one, and one whose nodes panic when they are asked for something.
 func examples() *subject.Subject {
-	s := &subject.Subject{Name: "example", Version: "v1", Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	s := &subject.Subject{Name: "example", Version: "v1", Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		return replica.New(o)(id, env)
 	}}
 	if os.Getenv(example) == "broken" {
-		s.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		s.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 			p, err := replica.New(o)(id, env)
 			return impatient{p}, err
 		}
@@ -40,19 +41,19 @@ func examples() *subject.Subject {
 	switch os.Getenv(example) {
 	case "opaque":
 		s.Declared = &capability.Set{Have: capability.Costly}
-		s.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		s.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 			p, err := replica.New(o)(id, env)
-			return struct{ replica.Process }{p}, err
+			return struct{ nodeenv.Process }{p}, err
 		}
 	case "stuck":
-		s.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		s.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 			if id == 5 {
 				time.Sleep(time.Hour)
 			}
 			return replica.New(o)(id, env)
 		}
 	case "asserting":
-		s.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		s.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 			kind := &failure.Kind{Check: script.Assertion, Code: id.String(), Detail: "{node} has booted"}
 			env.(interface{ World() *sim.World }).World().Report(kind, failure.Fields{Node: id})
 			return replica.New(o)(id, env)
@@ -61,10 +62,10 @@ func examples() *subject.Subject {
 	return s
 }
 
-type impatient struct{ replica.Process }
+type impatient struct{ nodeenv.Process }
 
-func (p impatient) Timer(t replica.TimerID) {
-	if t == replica.TimerElection {
+func (p impatient) Timer(t nodeenv.TimerID) {
+	if t == nodeenv.TimerElection {
 		panic("out of patience")
 	}
 	p.Process.Timer(t)

@@ -6,6 +6,7 @@
 package tell
 
 import (
+	builtin "raftsim/internal/builtin"
 	judge "raftsim/internal/engine/verdict"
 	impl "raftsim/internal/explain"
 	script "raftsim/internal/model/script"
@@ -13,13 +14,13 @@ import (
 )
 
 func Again(sc *script.Scenario, o judge.Options, run func(judge.Options) judge.Result, r *judge.Result) *Replay {
-	return impl.Again(sc, o, run, r)
+	return impl.Again(sc, builtin.AsDefault(o), run, r)
 }
 
 type Chance = impl.Chance
 
 func CheckDeterminism(o judge.Options, run func(judge.Options) judge.Result) *Difference {
-	return impl.CheckDeterminism(o, run)
+	return impl.CheckDeterminism(builtin.AsDefault(o), run)
 }
 
 type Difference = impl.Difference
@@ -27,7 +28,7 @@ type Difference = impl.Difference
 type Divergence = impl.Divergence
 
 func Effects(o judge.Options, run func(judge.Options) judge.Result, event uint64) []string {
-	return impl.Effects(o, run, event)
+	return impl.Effects(builtin.AsDefault(o), run, event)
 }
 
 var ErrNoTrace = impl.ErrNoTrace
@@ -49,7 +50,7 @@ type Replay = impl.Replay
 type Step = impl.Step
 
 func Steps(o judge.Options, run func(judge.Options) judge.Result, to uint64) []Step {
-	return impl.Steps(o, run, to)
+	return impl.Steps(builtin.AsDefault(o), run, to)
 }
 
 type Trace = impl.Trace

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/model/library"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -237,7 +237,7 @@ func BrokenRule(r *scenarios.Result) *rule.Rule {
 	if r.Property == "" || r.Verdict != scenarios.Violation && r.Verdict != KnownFailure {
 		return nil
 	}
-	if r.Fields.Joiner != raft.None {
+	if r.Fields.Joiner != raftdef.None {
 		return nil // the rules assume one cluster, and this node has led another
 	}
 	tested := testedRule(r)

@@ -19,7 +19,8 @@ import (
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/tier"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -27,7 +28,7 @@ import (
 
 // costlyRaft returns the built-in Raft as a subject that gets the default run of a server.
 func costlyRaft() *subject.Subject {
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		return replica.New(o)(id, env)
 	}
 	under := &subject.Subject{Name: "costly", Boot: boot}

@@ -6,17 +6,18 @@ import (
 	"time"
 
 	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // lockstep is the core alone: three cores, messages delivered at once and in order, writes durable
 // at once, and a hash chain for a state machine.
 type lockstep struct {
 	cores []*raft.Core
-	queue []*raft.Message
+	queue []*raftdef.Message
 	sums  []uint64
 	count []uint64
 	// compact is when each drops the beginning of its log.
-	compact []raft.Index
+	compact []raftdef.Index
 	slab    []byte
 	next    uint64
 	// delivered counts messages.
@@ -30,12 +31,12 @@ const (
 )
 
 func newLockstep() (*lockstep, error) {
-	l := &lockstep{sums: make([]uint64, 3), count: make([]uint64, 3), compact: []raft.Index{2 * lockstepKeeps, 2 * lockstepKeeps, 2 * lockstepKeeps}}
-	voters := []raft.NodeID{1, 2, 3}
+	l := &lockstep{sums: make([]uint64, 3), count: make([]uint64, 3), compact: []raftdef.Index{2 * lockstepKeeps, 2 * lockstepKeeps, 2 * lockstepKeeps}}
+	voters := []raftdef.NodeID{1, 2, 3}
 	for _, id := range voters {
 		c, err := raft.New(raft.Config{
 			ID: id, Voters: voters,
-			Timeouts: raft.Timeouts{ElectionMin: electionMin, ElectionMax: electionMax, Heartbeat: heartbeat},
+			Timeouts: raftdef.Timeouts{ElectionMin: electionMin, ElectionMax: electionMax, Heartbeat: heartbeat},
 			Draw:     func(uint64) uint64 { return 0 },
 		}, raft.Restored{}, 0)
 		if err != nil {
@@ -46,7 +47,7 @@ func newLockstep() (*lockstep, error) {
 	l.cores[0].ElectionTimeout(electionMin)
 	l.drain(0)
 	l.pump()
-	if l.cores[0].Role() != raft.Leader {
+	if l.cores[0].Role() != raftdef.Leader {
 		return nil, errors.New("n1 did not become leader")
 	}
 	return l, nil

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -96,7 +96,7 @@ func runLoad(nodes int, batchDelay time.Duration) func(*meter) error {
 type proposer struct {
 	world    *sim.World
 	id       sim.ClientID
-	leader   raft.NodeID
+	leader   raftdef.NodeID
 	request  kv.Request
 	answered uint64
 	refused  uint64
@@ -125,13 +125,13 @@ func (p *proposer) Wake() {
 }
 
 // Answered implements sim.Host.
-func (p *proposer) Answered(from raft.NodeID, a *sim.Response) {
+func (p *proposer) Answered(from raftdef.NodeID, a *sim.Response) {
 	if a.Status == kv.OK {
 		p.answered++
 		return
 	}
 	p.refused++
-	if a.Leader != raft.None {
+	if a.Leader != raftdef.None {
 		p.leader = a.Leader
 	}
 }

@@ -1,7 +1,7 @@
 package live
 
 import (
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/server/port"
 )
 
@@ -24,7 +24,7 @@ func reserve(n int) (addresses, error) {
 	return a, nil
 }
 
-func (a addresses) of(id raft.NodeID) string { return a[id-1].address }
+func (a addresses) of(id raftdef.NodeID) string { return a[id-1].address }
 
 func (a addresses) release() {
 	for _, one := range a {

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Image is the node's container image, built by `make image`.
@@ -108,16 +108,16 @@ func (c *containers) composed(ctx context.Context, args ...string) error {
 
 func (c *containers) relay() (listen, host string) { return c.listen, c.host }
 
-func (c *containers) address(id raft.NodeID) string { return c.addresses.of(id) }
+func (c *containers) address(id raftdef.NodeID) string { return c.addresses.of(id) }
 
 // name is that of a node's container.
-func (c *containers) name(id raft.NodeID) string { return c.project + "-" + id.String() }
+func (c *containers) name(id raftdef.NodeID) string { return c.project + "-" + id.String() }
 
 // prepare writes the Compose file and has the containers made, of those as well that come later.
-func (c *containers) prepare(args func(raft.NodeID) []string) error {
+func (c *containers) prepare(args func(raftdef.NodeID) []string) error {
 	services := make(map[string]any)
 	for k := range c.addresses {
-		id := raft.NodeID(k + 1)
+		id := raftdef.NodeID(k + 1)
 		services[id.String()] = map[string]any{
 			"image": Image, "container_name": c.name(id), "command": append(args(id), "--insecure"),
 			"read_only": true, "cap_drop": []string{"ALL"}, "security_opt": []string{"no-new-privileges:true"},
@@ -142,12 +142,12 @@ func (c *containers) prepare(args func(raft.NodeID) []string) error {
 	return nil
 }
 
-func (c *containers) start(id raft.NodeID) error {
+func (c *containers) start(id raftdef.NodeID) error {
 	_, err := c.docker("start", c.name(id))
 	return err
 }
 
-func (c *containers) kill(id raft.NodeID) error {
+func (c *containers) kill(id raftdef.NodeID) error {
 	_, err := c.docker("kill", c.name(id))
 	if err != nil && c.ended(id, 0) {
 		return nil // by itself
@@ -155,18 +155,18 @@ func (c *containers) kill(id raft.NodeID) error {
 	return err
 }
 
-func (c *containers) pause(id raft.NodeID) error {
+func (c *containers) pause(id raftdef.NodeID) error {
 	_, err := c.docker("pause", c.name(id))
 	return err
 }
 
-func (c *containers) resume(id raft.NodeID) error {
+func (c *containers) resume(id raftdef.NodeID) error {
 	_, err := c.docker("unpause", c.name(id))
 	return err
 }
 
 // wipe makes the container anew: its volume goes with it.
-func (c *containers) wipe(id raft.NodeID) error {
+func (c *containers) wipe(id raftdef.NodeID) error {
 	c.keepLog(c.ctx, id)
 	if _, err := c.docker("rm", "--force", "--volumes", c.name(id)); err != nil {
 		return err
@@ -174,7 +174,7 @@ func (c *containers) wipe(id raft.NodeID) error {
 	return c.composed(c.ctx, "up", "--no-start", id.String())
 }
 
-func (c *containers) ended(id raft.NodeID, within time.Duration) bool {
+func (c *containers) ended(id raftdef.NodeID, within time.Duration) bool {
 	for until := time.Now().Add(within); ; time.Sleep(50 * time.Millisecond) {
 		running, err := c.docker("inspect", "--format", "{{.State.Running}}", c.name(id))
 		if err == nil && running == "false" {
@@ -186,7 +186,7 @@ func (c *containers) ended(id raft.NodeID, within time.Duration) bool {
 	}
 }
 
-func (c *containers) lastWords(id raft.NodeID) string {
+func (c *containers) lastWords(id raftdef.NodeID) string {
 	cmd := exec.CommandContext(c.ctx, "docker", "logs", "--tail", "1", c.name(id))
 	var said bytes.Buffer
 	cmd.Stderr = &said
@@ -195,7 +195,7 @@ func (c *containers) lastWords(id raft.NodeID) string {
 }
 
 // keepLog adds what a node has logged to a file.
-func (c *containers) keepLog(ctx context.Context, id raft.NodeID) {
+func (c *containers) keepLog(ctx context.Context, id raftdef.NodeID) {
 	f, err := appendTo(filepath.Join(c.dir, id.String()+".log"))
 	if err != nil {
 		return
@@ -214,7 +214,7 @@ func (c *containers) close() {
 	defer cancel()
 	if _, err := os.Stat(c.file); err == nil {
 		for k := range c.addresses {
-			c.keepLog(ctx, raft.NodeID(k+1))
+			c.keepLog(ctx, raftdef.NodeID(k+1))
 		}
 		_ = c.composed(ctx, "kill")
 		_ = c.composed(ctx, "down", "--volumes", "--timeout", "0")

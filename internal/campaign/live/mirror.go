@@ -4,20 +4,20 @@ import (
 	"fmt"
 
 	"raftsim/checker"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/raftpb"
 )
 
 // mirror is what a real node has shown of itself: a [scenarios.Mirror], the methods of a process apart.
 type mirror struct {
 	shown       bool
-	status      raft.Status
-	incarnation raft.Incarnation
-	config      *raft.Configuration
+	status      raftdef.Status
+	incarnation raftdef.Incarnation
+	config      *raftdef.Configuration
 	digest      uint64
 	// log has the entries after status.Base. changed is the lowest index that was written since it was last observed, 0 for none.
-	log     []raft.Entry
-	changed raft.Index
+	log     []raftdef.Entry
+	changed raftdef.Index
 }
 
 // take takes in a sight. The error says why it contradicts itself or those before.
@@ -32,51 +32,51 @@ func (m *mirror) take(s *raftpb.Sight) error {
 	if m.config == nil {
 		return fmt.Errorf("the first state report has no membership")
 	}
-	base, last, changed := raft.Index(s.Base), raft.Index(s.LastIndex), raft.Index(s.Changed)
+	base, last, changed := raftdef.Index(s.Base), raftdef.Index(s.LastIndex), raftdef.Index(s.Changed)
 	if err := m.move(base, last, changed, s.Entries); err != nil {
 		return err
 	}
 	m.shown = true
-	m.incarnation, m.digest = raft.Incarnation(s.Incarnation), s.Digest
-	term := raft.Term(s.BaseTerm)
+	m.incarnation, m.digest = raftdef.Incarnation(s.Incarnation), s.Digest
+	term := raftdef.Term(s.BaseTerm)
 	if n := len(m.log); n > 0 {
 		term = m.log[n-1].Term
 	}
-	m.status = raft.Status{
-		ID: m.status.ID, Role: raft.Role(s.Role), Term: raft.Term(s.Term), Vote: raft.NodeID(s.Vote), Leader: raft.NodeID(s.Leader),
-		Base: base, BaseTerm: raft.Term(s.BaseTerm), LastIndex: last, LastTerm: term,
-		Commit: raft.Index(s.Commit), Applied: raft.Index(s.Applied), ConfigurationIndex: raft.Index(s.ConfigurationIndex),
-		DurableIndex: raft.Index(s.DurableIndex), DurableHard: raft.HardState{Term: raft.Term(s.DurableTerm), Vote: raft.NodeID(s.DurableVote)},
+	m.status = raftdef.Status{
+		ID: m.status.ID, Role: raftdef.Role(s.Role), Term: raftdef.Term(s.Term), Vote: raftdef.NodeID(s.Vote), Leader: raftdef.NodeID(s.Leader),
+		Base: base, BaseTerm: raftdef.Term(s.BaseTerm), LastIndex: last, LastTerm: term,
+		Commit: raftdef.Index(s.Commit), Applied: raftdef.Index(s.Applied), ConfigurationIndex: raftdef.Index(s.ConfigurationIndex),
+		DurableIndex: raftdef.Index(s.DurableIndex), DurableHard: raftdef.HardState{Term: raftdef.Term(s.DurableTerm), Vote: raftdef.NodeID(s.DurableVote)},
 	}
 	return nil
 }
 
 // move brings the log to where it begins now, and puts entries in their place.
-func (m *mirror) move(base, last, changed raft.Index, entries []*raftpb.Entry) error {
+func (m *mirror) move(base, last, changed raftdef.Index, entries []*raftpb.Entry) error {
 	was := m.status.Base
 	switch {
 	case base < was:
 		return fmt.Errorf("the log's base index is %d, but was %d before", base, was)
-	case base-was >= raft.Index(len(m.log)):
+	case base-was >= raftdef.Index(len(m.log)):
 		m.log = nil
 	default:
 		m.log = m.log[base-was:]
 	}
-	end := base + raft.Index(len(m.log))
+	end := base + raftdef.Index(len(m.log))
 	if changed == 0 {
 		if end != last {
 			return fmt.Errorf("the log ends at %d, but at %d according to earlier reports", last, end)
 		}
 		return nil
 	}
-	if changed <= base || changed > end+1 || changed+raft.Index(len(entries)) != last+1 {
+	if changed <= base || changed > end+1 || changed+raftdef.Index(len(entries)) != last+1 {
 		return fmt.Errorf("got %d entries from index %d for a log spanning %d to %d, known up to %d",
 			len(entries), changed, base, last, end)
 	}
 	m.log = m.log[:changed-base-1]
 	for k, e := range entries {
-		m.log = append(m.log, raft.Entry{
-			Index: changed + raft.Index(k), Term: raft.Term(e.GetTerm()), Kind: raft.EntryKind(e.GetKind()), Data: e.GetData(),
+		m.log = append(m.log, raftdef.Entry{
+			Index: changed + raftdef.Index(k), Term: raftdef.Term(e.GetTerm()), Kind: raftdef.EntryKind(e.GetKind()), Data: e.GetData(),
 		})
 	}
 	if m.changed == 0 || changed < m.changed {
@@ -86,25 +86,25 @@ func (m *mirror) move(base, last, changed raft.Index, entries []*raftpb.Entry) e
 }
 
 // readConfiguration reads one that may be of nobody.
-func readConfiguration(data []byte) (*raft.Configuration, error) {
-	nobody := &raft.Configuration{}
+func readConfiguration(data []byte) (*raftdef.Configuration, error) {
+	nobody := &raftdef.Configuration{}
 	if string(data) == string(nobody.Encode(nil)) {
 		return nobody, nil
 	}
-	c, err := raft.DecodeConfiguration(data)
+	c, err := raftdef.DecodeConfiguration(data)
 	return &c, err
 }
 
 // Shown implements [scenarios.Mirror], and so do the others.
-func (m *mirror) Shown() bool                        { return m.shown }
-func (m *mirror) Digest() uint64                     { return m.digest }
-func (m *mirror) Status() raft.Status                { return m.status }
-func (m *mirror) Configuration() *raft.Configuration { return m.config }
-func (m *mirror) Incarnation() raft.Incarnation      { return m.incarnation }
-func (m *mirror) Leader() raft.NodeID                { return m.status.Leader }
+func (m *mirror) Shown() bool                           { return m.shown }
+func (m *mirror) Digest() uint64                        { return m.digest }
+func (m *mirror) Status() raftdef.Status                { return m.status }
+func (m *mirror) Configuration() *raftdef.Configuration { return m.config }
+func (m *mirror) Incarnation() raftdef.Incarnation      { return m.incarnation }
+func (m *mirror) Leader() raftdef.NodeID                { return m.status.Leader }
 
 // Entries returns those of the log from lo to hi.
-func (m *mirror) Entries(lo, hi raft.Index) []raft.Entry {
+func (m *mirror) Entries(lo, hi raftdef.Index) []raftdef.Entry {
 	base := m.status.Base
 	lo, hi = max(lo, base+1), min(hi, m.status.LastIndex)
 	if lo > hi {

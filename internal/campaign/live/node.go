@@ -10,10 +10,10 @@ import (
 	"google.golang.org/grpc"
 
 	"raftsim/checker"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/raftpb"
-	"raftsim/raft/replica"
 	"raftsim/raft/server"
 	"raftsim/raft/wal"
 	"raftsim/scenarios"
@@ -23,11 +23,11 @@ import (
 type node struct {
 	mirror
 	p    *play
-	id   raft.NodeID
-	env  replica.Env
+	id   raftdef.NodeID
+	env  nodeenv.Env
 	life uint32
 	// applied is told what the store takes in.
-	applied func(raft.NodeID, replica.Applied)
+	applied func(raftdef.NodeID, nodeenv.Applied)
 
 	// ctx ends once the real node has been killed, and with it all goroutines. A node that is not in play.nodes any more has come to its
 	// end in the world before.
@@ -47,8 +47,8 @@ type node struct {
 
 // way is who sends to a node: a node and which of its name.
 type way struct {
-	from        raft.NodeID
-	incarnation raft.Incarnation
+	from        raftdef.NodeID
+	incarnation raftdef.Incarnation
 }
 
 // held is something the real node did before sight asOf or right after it, to be done in the world after that.
@@ -58,16 +58,16 @@ type held struct {
 }
 
 var (
-	_ replica.Process        = (*node)(nil)
-	_ replica.Tunable        = (*node)(nil)
-	_ replica.Transferable   = (*node)(nil)
-	_ replica.Reconfigurable = (*node)(nil)
-	_ replica.Compactable    = (*node)(nil)
+	_ nodeenv.Process        = (*node)(nil)
+	_ nodeenv.Tunable        = (*node)(nil)
+	_ nodeenv.Transferable   = (*node)(nil)
+	_ nodeenv.Reconfigurable = (*node)(nil)
+	_ nodeenv.Compactable    = (*node)(nil)
 	_ scenarios.Mirror       = (*node)(nil)
 )
 
 // boot starts the real node and attaches to it.
-func (p *play) boot(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+func (p *play) boot(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 	p.lives[id]++
 	n := &node{p: p, id: id, env: env, life: p.lives[id], applied: o.Applied, ways: make(map[way]*queue[*raftpb.Message])}
 	n.status.ID = id
@@ -78,7 +78,7 @@ func (p *play) boot(id raft.NodeID, env replica.Env, o replica.Options) (replica
 		p.ready[id] = false
 		close(n.started)
 	} else {
-		p.do(id, "started", func(id raft.NodeID) error {
+		p.do(id, "started", func(id raftdef.NodeID) error {
 			defer close(n.started)
 			return p.machines.start(id)
 		})
@@ -155,8 +155,8 @@ func (n *node) see(s *raftpb.Sight) {
 	}
 	n.p.world.Enter(n.id, func() {
 		for _, e := range s.Effects {
-			entry := raft.Entry{Index: raft.Index(e.Index), Term: raft.Term(e.GetEntry().GetTerm()), Kind: raft.EntryKind(e.GetEntry().GetKind()), Data: e.GetEntry().GetData()}
-			n.applied(n.id, replica.Applied{Entry: &entry, Session: kv.SessionID(e.Session), Seq: e.Seq, Repeat: e.Repeat})
+			entry := raftdef.Entry{Index: raftdef.Index(e.Index), Term: raftdef.Term(e.GetEntry().GetTerm()), Kind: raftdef.EntryKind(e.GetEntry().GetKind()), Data: e.GetEntry().GetData()}
+			n.applied(n.id, nodeenv.Applied{Entry: &entry, Session: kv.SessionID(e.Session), Seq: e.Seq, Repeat: e.Repeat})
 		}
 		if err := n.take(s); err != nil {
 			n.p.fail(fmt.Errorf("%v sent an inconsistent state report: %w", n.id, err))
@@ -189,9 +189,9 @@ func (n *node) release() {
 	n.held = still
 }
 
-// Receive implements [replica.Process]: the message goes to the real node.
-func (n *node) Receive(from raft.NodeID, m replica.Message) {
-	rm := m.(*raft.Message)
+// Receive implements [nodeenv.Process]: the message goes to the real node.
+func (n *node) Receive(from raftdef.NodeID, m nodeenv.Message) {
+	rm := m.(*raftdef.Message)
 	w := way{from, rm.Incarnation}
 	q := n.ways[w]
 	if q == nil {
@@ -203,20 +203,20 @@ func (n *node) Receive(from raft.NodeID, m replica.Message) {
 	q.put(server.ToWire(rm))
 }
 
-// Timer implements [replica.Process]: only the scenario fires any.
-func (n *node) Timer(t replica.TimerID) {
+// Timer implements [nodeenv.Process]: only the scenario fires any.
+func (n *node) Timer(t nodeenv.TimerID) {
 	name := raftpb.TimerName_TIMER_NAME_ELECTION
-	if t == replica.TimerHeartbeat {
+	if t == nodeenv.TimerHeartbeat {
 		name = raftpb.TimerName_TIMER_NAME_HEARTBEAT
 	}
 	n.order(&raftpb.Order{What: &raftpb.Order_Timer{Timer: &raftpb.Timer{Name: name}}})
 }
 
-// Synced implements [replica.Process]. Nothing is written to the disk of the world.
+// Synced implements [nodeenv.Process]. Nothing is written to the disk of the world.
 func (n *node) Synced(wal.SyncTicket, error) {}
 
-// Request implements [replica.Process]: the request goes to the real node. What it does not answer is lost.
-func (n *node) Request(client replica.ClientID, r *kv.Request) {
+// Request implements [nodeenv.Process]: the request goes to the real node. What it does not answer is lost.
+func (n *node) Request(client nodeenv.ClientID, r *kv.Request) {
 	request := &raftpb.Request{
 		Session: uint64(r.Session), Seq: r.Seq, Op: raftpb.Op(r.Op), Key: []byte(r.Key), Value: []byte(r.Value), Expect: []byte(r.Expect),
 	}
@@ -225,9 +225,9 @@ func (n *node) Request(client replica.ClientID, r *kv.Request) {
 		if err != nil {
 			return
 		}
-		a := replica.Response{
+		a := nodeenv.Response{
 			Session: kv.SessionID(got.Session), Seq: got.Seq, Status: statusOf(got), Opened: kv.SessionID(got.Opened),
-			Leader: raft.NodeID(got.Leader), Result: kv.Result{Value: string(got.Value), Swapped: got.Swapped},
+			Leader: raftdef.NodeID(got.Leader), Result: kv.Result{Value: string(got.Value), Swapped: got.Swapped},
 		}
 		asOf := got.AsOf
 		if asOf == 0 {
@@ -263,21 +263,21 @@ func statusOf(r *raftpb.Response) kv.Status {
 
 func (n *node) order(o *raftpb.Order) { n.orders.put(o) }
 
-// SetTimeouts implements [replica.Tunable].
-func (n *node) SetTimeouts(t replica.Timeouts) {
+// SetTimeouts implements [nodeenv.Tunable].
+func (n *node) SetTimeouts(t nodeenv.Timeouts) {
 	n.order(&raftpb.Order{What: &raftpb.Order_Timeouts{Timeouts: &raftpb.Timeouts{
 		ElectionMin: int64(n.p.real(t.ElectionMin)), ElectionMax: int64(n.p.real(t.ElectionMax)), Heartbeat: int64(n.p.real(t.Heartbeat)),
 	}}})
 }
 
-// TransferLeadership implements [replica.Transferable].
-func (n *node) TransferLeadership(to raft.NodeID) error {
+// TransferLeadership implements [nodeenv.Transferable].
+func (n *node) TransferLeadership(to raftdef.NodeID) error {
 	n.order(&raftpb.Order{What: &raftpb.Order_Transfer{Transfer: uint64(to)}})
 	return nil
 }
 
-// Reconfigure implements [replica.Reconfigurable]. All nodes are where the relay is.
-func (n *node) Reconfigure(change *replica.Change) error {
+// Reconfigure implements [nodeenv.Reconfigurable]. All nodes are where the relay is.
+func (n *node) Reconfigure(change *nodeenv.Change) error {
 	r := &raftpb.ChangeMembersRequest{}
 	for _, id := range change.Join {
 		r.Add = append(r.Add, &raftpb.Newcomer{Id: uint64(id), Address: n.p.relay.address})
@@ -292,7 +292,7 @@ func (n *node) Reconfigure(change *replica.Change) error {
 	return nil
 }
 
-// Compact implements [replica.Compactable].
+// Compact implements [nodeenv.Compactable].
 func (n *node) Compact() error {
 	n.order(&raftpb.Order{What: &raftpb.Order_Snapshot{Snapshot: &raftpb.SnapshotRequest{}}})
 	return nil

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -76,7 +76,7 @@ type play struct {
 	relay    *relay
 	world    *sim.World
 	// timeouts are those that nodes are started with, in the scenario's time; slow is how many times as long they really are.
-	timeouts raft.Timeouts
+	timeouts raftdef.Timeouts
 	slow     time.Duration
 	// nodes are the lives there are now, lives counts them, ready says who was started before the run began; all by NodeID.
 	nodes []*node
@@ -100,18 +100,18 @@ type machines interface {
 	// relay is where the relay is to listen, and the host by which nodes reach it.
 	relay() (listen, host string)
 	// prepare is told, before any node is started, how each is.
-	prepare(args func(raft.NodeID) []string) error
+	prepare(args func(raftdef.NodeID) []string) error
 	// address is where this process reaches a node.
-	address(raft.NodeID) string
+	address(raftdef.NodeID) string
 	// start starts a node that was not started or was killed. Its folder outlives it, and is erased by wipe.
-	start(raft.NodeID) error
-	kill(raft.NodeID) error
-	pause(raft.NodeID) error
-	resume(raft.NodeID) error
-	wipe(raft.NodeID) error
+	start(raftdef.NodeID) error
+	kill(raftdef.NodeID) error
+	pause(raftdef.NodeID) error
+	resume(raftdef.NodeID) error
+	wipe(raftdef.NodeID) error
 	// ended waits for a node to end by itself, and says whether it did. lastWords is why.
-	ended(id raft.NodeID, within time.Duration) bool
-	lastWords(raft.NodeID) string
+	ended(id raftdef.NodeID, within time.Duration) bool
+	lastWords(raftdef.NodeID) string
 	// close kills all.
 	close()
 }
@@ -124,7 +124,7 @@ func newPlay(ctx context.Context, sc *script.Scenario, o Options) (*play, error)
 	p := &play{
 		scenario: sc, nodes: make([]*node, names+1), lives: make([]uint32, names+1), ready: make([]bool, names+1),
 		deeds: make([]queue[func() error], names+1), slow: time.Duration(max(o.Slow, 1)),
-		timeouts: raft.Timeouts{
+		timeouts: raftdef.Timeouts{
 			ElectionMin: sc.Cluster.ElectionTimeout.Min, ElectionMax: sc.Cluster.ElectionTimeout.Max, Heartbeat: sc.Cluster.Heartbeat,
 		},
 	}
@@ -161,12 +161,12 @@ func (p *play) open(o Options) error {
 	if err := p.machines.prepare(p.args); err != nil {
 		return err
 	}
-	for id := raft.NodeID(1); int(id) <= p.scenario.Cluster.Nodes; id++ {
+	for id := raftdef.NodeID(1); int(id) <= p.scenario.Cluster.Nodes; id++ {
 		if err := p.machines.start(id); err != nil {
 			return fmt.Errorf("%v cannot be started: %w", id, err)
 		}
 	}
-	for id := raft.NodeID(1); int(id) <= p.scenario.Cluster.Nodes; id++ {
+	for id := raftdef.NodeID(1); int(id) <= p.scenario.Cluster.Nodes; id++ {
 		if err := p.await(id); err != nil {
 			return err
 		}
@@ -208,7 +208,7 @@ func (p *play) toil(q *queue[func() error]) {
 }
 
 // do has something done to a node's machine.
-func (p *play) do(id raft.NodeID, what string, f func(raft.NodeID) error) {
+func (p *play) do(id raftdef.NodeID, what string, f func(raftdef.NodeID) error) {
 	done := p.canary.delays.begin(time.Now())
 	p.deeds[id].put(func() error {
 		err := f(id)
@@ -271,7 +271,7 @@ func (p *play) trace(e *sim.Event) {
 	case sim.EventCrash:
 		n := p.nodes[e.Node]
 		p.nodes[e.Node] = nil
-		p.do(e.Node, "killed", func(id raft.NodeID) error {
+		p.do(e.Node, "killed", func(id raftdef.NodeID) error {
 			if n != nil {
 				defer n.cancel() // not before, since a node that is left by its test ends by itself
 			}
@@ -287,7 +287,7 @@ func (p *play) trace(e *sim.Event) {
 }
 
 // note writes a line of the scenario down.
-func (p *play) note(at time.Duration, _ raft.NodeID, line string) {
+func (p *play) note(at time.Duration, _ raftdef.NodeID, line string) {
 	fmt.Fprintf(p.told, "%v %s\n", at, line)
 }
 

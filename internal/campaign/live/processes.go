@@ -8,14 +8,14 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // processes are nodes that are processes of this machine, on loopback.
 type processes struct {
 	raftd     string
 	dir       string
-	args      func(raft.NodeID) []string
+	args      func(raftdef.NodeID) []string
 	addresses addresses
 	running   []*process // by NodeID
 }
@@ -36,16 +36,16 @@ func newProcesses(raftd, dir string, names int) (*processes, error) {
 
 func (p *processes) relay() (listen, host string) { return "127.0.0.1:0", "127.0.0.1" }
 
-func (p *processes) prepare(args func(raft.NodeID) []string) error {
+func (p *processes) prepare(args func(raftdef.NodeID) []string) error {
 	p.args = args
 	return nil
 }
 
-func (p *processes) address(id raft.NodeID) string { return p.addresses.of(id) }
+func (p *processes) address(id raftdef.NodeID) string { return p.addresses.of(id) }
 
-func (p *processes) data(id raft.NodeID) string { return filepath.Join(p.dir, id.String()) }
+func (p *processes) data(id raftdef.NodeID) string { return filepath.Join(p.dir, id.String()) }
 
-func (p *processes) start(id raft.NodeID) error {
+func (p *processes) start(id raftdef.NodeID) error {
 	cmd := exec.Command(p.raftd, append(p.args(id), "--listen", p.address(id), "--data", p.data(id))...)
 	cmd.Env = withoutSettings(os.Environ())
 	apart(cmd)
@@ -85,7 +85,7 @@ func appendTo(path string) (*os.File, error) {
 	return os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o666)
 }
 
-func (p *processes) signal(id raft.NodeID, s os.Signal) error {
+func (p *processes) signal(id raftdef.NodeID, s os.Signal) error {
 	if n := p.running[id]; n != nil {
 		if err := n.cmd.Process.Signal(s); err != nil && !errors.Is(err, os.ErrProcessDone) {
 			return err
@@ -94,7 +94,7 @@ func (p *processes) signal(id raft.NodeID, s os.Signal) error {
 	return nil
 }
 
-func (p *processes) kill(id raft.NodeID) error {
+func (p *processes) kill(id raftdef.NodeID) error {
 	n := p.running[id]
 	if n == nil {
 		return nil
@@ -105,11 +105,11 @@ func (p *processes) kill(id raft.NodeID) error {
 	return err
 }
 
-func (p *processes) pause(id raft.NodeID) error  { return p.signal(id, stop) }
-func (p *processes) resume(id raft.NodeID) error { return p.signal(id, goOn) }
-func (p *processes) wipe(id raft.NodeID) error   { return os.RemoveAll(p.data(id)) }
+func (p *processes) pause(id raftdef.NodeID) error  { return p.signal(id, stop) }
+func (p *processes) resume(id raftdef.NodeID) error { return p.signal(id, goOn) }
+func (p *processes) wipe(id raftdef.NodeID) error   { return os.RemoveAll(p.data(id)) }
 
-func (p *processes) ended(id raft.NodeID, within time.Duration) bool {
+func (p *processes) ended(id raftdef.NodeID, within time.Duration) bool {
 	n := p.running[id]
 	if n == nil {
 		return true
@@ -127,7 +127,7 @@ func (p *processes) ended(id raft.NodeID, within time.Duration) bool {
 	}
 }
 
-func (p *processes) lastWords(id raft.NodeID) string {
+func (p *processes) lastWords(id raftdef.NodeID) string {
 	text, _ := os.ReadFile(p.data(id) + ".err")
 	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
 	return lines[len(lines)-1]
@@ -135,7 +135,7 @@ func (p *processes) lastWords(id raft.NodeID) string {
 
 func (p *processes) close() {
 	for id := range p.running {
-		_ = p.kill(raft.NodeID(id))
+		_ = p.kill(raftdef.NodeID(id))
 	}
 	p.addresses.release()
 }

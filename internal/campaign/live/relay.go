@@ -9,7 +9,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/raftpb"
 	"raftsim/raft/server"
 )
@@ -51,13 +51,13 @@ func (r *relay) Deliver(in grpc.ClientStreamingServer[raftpb.Parcel, raftpb.Rece
 		return err
 	}
 	h := first.GetHello()
-	from, to := raft.NodeID(h.GetFrom()), raft.NodeID(h.GetTo())
-	if names := raft.NodeID(len(r.p.nodes) - 1); from-1 >= names || to-1 >= names || from == to {
+	from, to := raftdef.NodeID(h.GetFrom()), raftdef.NodeID(h.GetTo())
+	if names := raftdef.NodeID(len(r.p.nodes) - 1); from-1 >= names || to-1 >= names || from == to {
 		return status.Errorf(codes.InvalidArgument, "no route from %v to %v", from, to)
 	}
 	for w := first; ; {
 		if len(w.Messages) > 0 {
-			asOf, messages := w.AsOf, make([]raft.Message, len(w.Messages))
+			asOf, messages := w.AsOf, make([]raftdef.Message, len(w.Messages))
 			for k := range w.Messages {
 				if err := server.FromWire(h, w.Messages[k], &messages[k]); err != nil {
 					r.p.later(func() { r.p.fail(fmt.Errorf("%v sent %v a malformed message: %w", from, to, err)) })

@@ -13,12 +13,12 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/server"
 )
 
 // args are what the node is told on its command line, where it runs apart.
-func (p *play) args(id raft.NodeID) []string {
+func (p *play) args(id raftdef.NodeID) []string {
 	c := &p.scenario.Cluster
 	var peers []string
 	for k := 1; k <= c.Nodes; k++ {
@@ -61,7 +61,7 @@ func (p *play) args(id raft.NodeID) []string {
 const startPatience = 30 * time.Second
 
 // await waits until a node listens.
-func (p *play) await(id raft.NodeID) error {
+func (p *play) await(id raftdef.NodeID) error {
 	conn, err := p.dial(id)
 	if err != nil {
 		return err
@@ -92,7 +92,7 @@ func (p *play) await(id raft.NodeID) error {
 }
 
 // dial is a connection to a node, which is made when it is used, again and again until it can be.
-func (p *play) dial(id raft.NodeID) (*grpc.ClientConn, error) {
+func (p *play) dial(id raftdef.NodeID) (*grpc.ClientConn, error) {
 	return grpc.NewClient("passthrough:///"+p.machines.address(id),
 		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithDisableServiceConfig(),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(1<<31-1), grpc.MaxCallSendMsgSize(server.MaxMessage)),

@@ -54,7 +54,7 @@ func Applies(s *subject.Subject) bool {
 
 // BuiltIn returns the smallest program that runs the built-in Raft, in a source tree of raftsim.
 func BuiltIn(dir string, edits map[string][]byte) Target {
-	return Target{Dir: dir, Package: "raftsim/internal/explain/gotrace/builtin", BuiltIn: true, Edits: edits}
+	return Target{Dir: dir, Package: "raftsim/internal/builtin/traced", BuiltIn: true, Edits: edits}
 }
 
 // Self returns the running program, which tests a subject. On the main goroutine, it also finds the source outside the

@@ -10,7 +10,8 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 )
@@ -42,7 +43,7 @@ func panicFailure(t *testing.T, scenario string) *Finding {
 
 // panicsInOneOf makes n1 panic at its first boot in about one run of n.
 func panicsInOneOf(n uint64) scenarios.Options {
-	return scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	return scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		if id == 1 && env.Now() == 0 && env.Draw("bug", n) == n-1 {
 			panic("bug")
 		}
@@ -118,7 +119,7 @@ func TestEveryExampleMustPass(t *testing.T) {
 		f.Examples = append(f.Examples, f.Examples[0])
 	}
 	f.Examples[minRuns].File = scenariotest.Parse(t, failover+"cluster: {nodes: 4}\n")
-	o := scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	o := scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		if id == 4 {
 			panic("bug")
 		}

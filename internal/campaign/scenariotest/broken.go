@@ -1,8 +1,9 @@
 package scenariotest
 
 import (
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 )
@@ -10,30 +11,30 @@ import (
 // Broken is a replica that does something else where a test says so. What its methods do not override is the replica's.
 type Broken struct {
 	*replica.Replica
-	ID  raft.NodeID
-	Env replica.Env
+	ID  raftdef.NodeID
+	Env nodeenv.Env
 
 	// OnRequest and OnReceive return true when they have dealt with it.
-	OnRequest func(*Broken, replica.ClientID, *kv.Request) bool
-	OnReceive func(*Broken, *raft.Message) bool
+	OnRequest func(*Broken, nodeenv.ClientID, *kv.Request) bool
+	OnReceive func(*Broken, *raftdef.Message) bool
 	OnTimer   func(*Broken)
 	// Shows is the store that it shows in place of its own.
 	Shows *kv.Store
 }
 
-func (b *Broken) Request(c replica.ClientID, q *kv.Request) {
+func (b *Broken) Request(c nodeenv.ClientID, q *kv.Request) {
 	if b.OnRequest == nil || !b.OnRequest(b, c, q) {
 		b.Replica.Request(c, q)
 	}
 }
 
-func (b *Broken) Receive(from raft.NodeID, m replica.Message) {
-	if b.OnReceive == nil || !b.OnReceive(b, m.(*raft.Message)) {
+func (b *Broken) Receive(from raftdef.NodeID, m nodeenv.Message) {
+	if b.OnReceive == nil || !b.OnReceive(b, m.(*raftdef.Message)) {
 		b.Replica.Receive(from, m)
 	}
 }
 
-func (b *Broken) Timer(t replica.TimerID) {
+func (b *Broken) Timer(t nodeenv.TimerID) {
 	if b.OnTimer != nil {
 		b.OnTimer(b)
 	}
@@ -49,7 +50,7 @@ func (b *Broken) Store() *kv.Store {
 
 // Breaking returns options under which every node is broken in one way.
 func Breaking(how Broken) scenarios.Options {
-	return scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	return scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		p, err := replica.New(o)(id, env)
 		if err != nil {
 			return nil, err
@@ -61,4 +62,4 @@ func Breaking(how Broken) scenarios.Options {
 }
 
 // Deaf has nodes that never hear that anybody has an entry, so that nothing is committed.
-var Deaf = Breaking(Broken{OnReceive: func(_ *Broken, m *raft.Message) bool { return m.Kind == raft.MsgAppendReply }})
+var Deaf = Breaking(Broken{OnReceive: func(_ *Broken, m *raftdef.Message) bool { return m.Kind == raftdef.MsgAppendReply }})

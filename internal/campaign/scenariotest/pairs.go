@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
@@ -24,7 +24,7 @@ type PairAction struct {
 	Text string
 	// applies reports whether the fault applies to a node with at least that strength. It is nil for an action without
 	// a window.
-	applies func(s *pairRun, id raft.NodeID, level int) bool
+	applies func(s *pairRun, id raftdef.NodeID, level int) bool
 	// ends lists the verbs whose windows the action is documented to end.
 	ends string
 }
@@ -35,15 +35,15 @@ func (a PairAction) Verb() string { return a.Text[:strings.IndexByte(a.Text, ':'
 const (
 	percent = 10_000
 	// bystander is the peer whose links to the target are inspected.
-	bystander = raft.NodeID(3)
+	bystander = raftdef.NodeID(3)
 )
 
 func pairActions() []PairAction {
-	down := func(s *pairRun, id raft.NodeID, _ int) bool { return !s.world.Up(id) }
-	idle := func(s *pairRun, id raft.NodeID, _ int) bool { return !s.world.Up(id) || s.world.Paused(id) }
-	cut := func(s *pairRun, id raft.NodeID, _ int) bool { return !s.world.Connected(id, bystander) }
-	link := func(holds func(l sim.Link, level int) bool) func(*pairRun, raft.NodeID, int) bool {
-		return func(s *pairRun, id raft.NodeID, level int) bool { return holds(s.world.Link(id, bystander), level) }
+	down := func(s *pairRun, id raftdef.NodeID, _ int) bool { return !s.world.Up(id) }
+	idle := func(s *pairRun, id raftdef.NodeID, _ int) bool { return !s.world.Up(id) || s.world.Paused(id) }
+	cut := func(s *pairRun, id raftdef.NodeID, _ int) bool { return !s.world.Connected(id, bystander) }
+	link := func(holds func(l sim.Link, level int) bool) func(*pairRun, raftdef.NodeID, int) bool {
+		return func(s *pairRun, id raftdef.NodeID, level int) bool { return holds(s.world.Link(id, bystander), level) }
 	}
 	tens := func(level int) time.Duration { return time.Duration(level) * 10 * time.Millisecond }
 	return []PairAction{
@@ -54,7 +54,7 @@ func pairActions() []PairAction {
 		{Text: "pause: NODE", applies: idle},
 		{Text: "partition: [[NODE], rest]", applies: cut},
 		{Text: "cut: {from: NODE}", applies: cut},
-		{Text: "hold: {from: NODE}", applies: func(s *pairRun, id raft.NodeID, _ int) bool {
+		{Text: "hold: {from: NODE}", applies: func(s *pairRun, id raftdef.NodeID, _ int) bool {
 			return s.world.Holding(id, bystander)
 		}},
 		{Text: "network: {loss: LEVEL%}, on: NODE", applies: link(func(l sim.Link, level int) bool {
@@ -69,26 +69,26 @@ func pairActions() []PairAction {
 		{Text: "network: {latency: LEVEL0ms}, on: NODE", applies: link(func(l sim.Link, level int) bool {
 			return l.Latency.Min >= tens(level)
 		})},
-		{Text: "timeouts: {election: LEVELs..10s}, on: NODE", applies: func(s *pairRun, id raft.NodeID, _ int) bool {
+		{Text: "timeouts: {election: LEVELs..10s}, on: NODE", applies: func(s *pairRun, id raftdef.NodeID, _ int) bool {
 			return s.run.Timeouts(id).ElectionMax == 10*time.Second
 		}},
-		{Text: "timers: {late: LEVEL0ms}, on: NODE", applies: func(s *pairRun, id raft.NodeID, level int) bool {
+		{Text: "timers: {late: LEVEL0ms}, on: NODE", applies: func(s *pairRun, id raftdef.NodeID, level int) bool {
 			return s.timers[id].Late.Max >= tens(level)
 		}},
-		{Text: "clock: {drift: LEVEL%}, on: NODE", applies: func(s *pairRun, id raft.NodeID, level int) bool {
+		{Text: "clock: {drift: LEVEL%}, on: NODE", applies: func(s *pairRun, id raftdef.NodeID, level int) bool {
 			return s.drifts[id] >= int64(level*percent)
 		}},
-		{Text: "disk: {sync: LEVEL0ms}, on: NODE", applies: func(s *pairRun, id raft.NodeID, level int) bool {
+		{Text: "disk: {sync: LEVEL0ms}, on: NODE", applies: func(s *pairRun, id raftdef.NodeID, level int) bool {
 			return s.world.Disk(id).SyncLatency.Min >= tens(level)
 		}},
-		{Text: "disk: {crash: LEVEL00}, on: NODE", applies: func(s *pairRun, id raft.NodeID, level int) bool {
+		{Text: "disk: {crash: LEVEL00}, on: NODE", applies: func(s *pairRun, id raftdef.NodeID, level int) bool {
 			crashes := int(s.world.Disk(id).Crashes)
 			return crashes > 0 && crashes <= level*100
 		}},
-		{Text: "disk: full, on: NODE", applies: func(s *pairRun, id raft.NodeID, _ int) bool {
+		{Text: "disk: full, on: NODE", applies: func(s *pairRun, id raftdef.NodeID, _ int) bool {
 			return s.world.Disk(id).Full
 		}},
-		{Text: "apply: LEVEL0ms, on: NODE", applies: func(s *pairRun, id raft.NodeID, _ int) bool {
+		{Text: "apply: LEVEL0ms, on: NODE", applies: func(s *pairRun, id raftdef.NodeID, _ int) bool {
 			// The simulation does not know this setting, which the timeline derives from these faults.
 			return slices.ContainsFunc(s.world.Faults().Settings(), func(f *fault.Fault) bool {
 				return f.Kind == "apply" && slices.Contains(f.Nodes, id)
@@ -149,7 +149,7 @@ const (
 	pairGrid = 200 * time.Millisecond
 	// pairStart leaves time for an election, and pairEnd follows every window.
 	pairStart, pairEnd = 8 * pairGrid, 18 * pairGrid
-	pairTarget         = raft.NodeID(2)
+	pairTarget         = raftdef.NodeID(2)
 )
 
 func newPairEntry(a PairAction, random *sim.Stream) pairEntry {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -66,8 +66,8 @@ func bound(sc *script.Scenario, e *script.Entry, st *scenarios.Started) (script.
 		b.Trigger.From = st.At
 	}
 	b.Trigger.Until = ""
-	if st.Asked != raft.None {
-		b.OnceAt = new(nodes([]raft.NodeID{st.Asked}))
+	if st.Asked != raftdef.None {
+		b.OnceAt = new(nodes([]raftdef.NodeID{st.Asked}))
 	}
 	if st.EndedEarly > 0 && b.Trigger.Kind == script.During {
 		b.Trigger.To = min(max(st.EndedEarly+time.Nanosecond, b.Trigger.From+time.Microsecond), b.Trigger.To)
@@ -116,9 +116,9 @@ func bound(sc *script.Scenario, e *script.Entry, st *scenarios.Started) (script.
 	}
 }
 
-// nodes returns a selector for a non-empty list of nodes, in which [raft.None] stands for the clients.
-func nodes(ids []raft.NodeID) script.Selector {
-	if slices.Contains(ids, raft.None) {
+// nodes returns a selector for a non-empty list of nodes, in which [raftdef.None] stands for the clients.
+func nodes(ids []raftdef.NodeID) script.Selector {
+	if slices.Contains(ids, raftdef.None) {
 		return script.Selector{Kind: script.SelClients}
 	}
 	if len(ids) == 1 {
@@ -132,14 +132,14 @@ func nodes(ids []raft.NodeID) script.Selector {
 }
 
 // named is the inverse of nodes. It returns false for a selector that picks by role or at random.
-func named(sel script.Selector) ([]raft.NodeID, bool) {
+func named(sel script.Selector) ([]raftdef.NodeID, bool) {
 	switch sel.Kind {
 	case script.SelClients:
-		return []raft.NodeID{raft.None}, true
+		return []raftdef.NodeID{raftdef.None}, true
 	case script.SelNode:
-		return []raft.NodeID{sel.Node}, true
+		return []raftdef.NodeID{sel.Node}, true
 	case script.SelList:
-		var ids []raft.NodeID
+		var ids []raftdef.NodeID
 		for _, one := range sel.List {
 			if one.Kind != script.SelNode {
 				return nil, false
@@ -183,7 +183,7 @@ func withEnds(a script.Action, from, to script.Selector) script.Action {
 }
 
 // withNodes is an action for these nodes, where it is for one group of them and says so itself.
-func withNodes(a script.Action, ids []raft.NodeID) script.Action {
+func withNodes(a script.Action, ids []raftdef.NodeID) script.Action {
 	switch a := a.(type) {
 	case script.Crash:
 		a.Nodes = nodes(ids)
@@ -226,7 +226,7 @@ func withNodes(a script.Action, ids []raft.NodeID) script.Action {
 }
 
 // nodesOf are the nodes that an action names for itself, nil where it is not for one group of named nodes.
-func nodesOf(a script.Action) []raft.NodeID {
+func nodesOf(a script.Action) []raftdef.NodeID {
 	ids, _ := named(selectorOf(a))
 	return ids
 }

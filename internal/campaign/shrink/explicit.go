@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/lists"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -94,7 +94,7 @@ func (s *shrinker) explicitTimers() {
 	}
 	for i := 0; i < len(w.timers); {
 		at := w.timers[i].at
-		var ids []raft.NodeID
+		var ids []raftdef.NodeID
 		for ; i < len(w.timers) && w.timers[i].at == at; i++ {
 			ids = lists.AppendNew(ids, w.timers[i].node)
 		}
@@ -115,12 +115,12 @@ func (s *shrinker) explicitLosses() {
 	c.Network.Loss = 0
 	const moment = 10 * time.Microsecond
 	for _, l := range w.lost {
-		if l.from == raft.None || l.to == raft.None || l.at+moment > c.Duration {
+		if l.from == raftdef.None || l.to == raftdef.None || l.at+moment > c.Duration {
 			continue
 		}
 		c.Timeline = append(c.Timeline, script.Entry{
 			Trigger: script.Trigger{Kind: script.During, From: l.at, To: l.at + moment},
-			Action:  script.Cut{From: nodes([]raft.NodeID{l.from}), To: nodes([]raft.NodeID{l.to})},
+			Action:  script.Cut{From: nodes([]raftdef.NodeID{l.from}), To: nodes([]raftdef.NodeID{l.to})},
 		})
 	}
 	sortTimeline(c.Timeline)

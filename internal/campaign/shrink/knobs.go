@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // dropKnobs returns the knobs that the failure does not need to their defaults.
@@ -21,7 +21,7 @@ func (s *shrinker) dropKnobs() {
 }
 
 // knobsWithout returns the knobs as they are after one node has been removed from the scenario.
-func knobsWithout(knobs script.Knobs, id raft.NodeID) (rest script.Knobs) {
+func knobsWithout(knobs script.Knobs, id raftdef.NodeID) (rest script.Knobs) {
 	for _, k := range knobs {
 		if k.Node != id {
 			k.Node -= after(k.Node, id)

@@ -9,20 +9,20 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // A violation that needs the clients to have stopped cannot be moved into the scenario's duration.
 func TestViolationWhileSettlingIsShrunk(t *testing.T) {
 	var lastRequest time.Duration
 	idle := scenariotest.Breaking(scenariotest.Broken{
-		OnRequest: func(b *scenariotest.Broken, _ replica.ClientID, _ *kv.Request) bool {
+		OnRequest: func(b *scenariotest.Broken, _ nodeenv.ClientID, _ *kv.Request) bool {
 			lastRequest = b.Env.Now()
 			return false
 		},
-		OnReceive: func(b *scenariotest.Broken, _ *raft.Message) bool {
+		OnReceive: func(b *scenariotest.Broken, _ *raftdef.Message) bool {
 			if b.Core().Status().Commit > 10 && b.Env.Now() > lastRequest+time.Second {
 				panic("idle")
 			}

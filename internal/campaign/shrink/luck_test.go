@@ -10,7 +10,8 @@ import (
 
 	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/util/tier"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 )
@@ -25,16 +26,16 @@ type luck struct {
 // many: after any change it is another one.
 type unlucky struct {
 	*replica.Replica
-	env replica.Env
+	env nodeenv.Env
 	run *luck
 	of  uint32
 	// after is when.
 	after time.Duration
 }
 
-func (u unlucky) Receive(from raft.NodeID, m replica.Message) {
+func (u unlucky) Receive(from raftdef.NodeID, m nodeenv.Message) {
 	u.run.number = u.run.number*16777619 + uint32(u.env.Now())
-	if !u.run.tried && u.env.Now() > u.after && u.Core().Role() == raft.Follower {
+	if !u.run.tried && u.env.Now() > u.after && u.Core().Role() == raftdef.Follower {
 		u.run.tried = true
 		if u.run.number>>8%u.of == 7 {
 			panic("out of luck")
@@ -45,7 +46,7 @@ func (u unlucky) Receive(from raft.NodeID, m replica.Message) {
 
 func withoutLuck(of uint32, after time.Duration) scenarios.Options {
 	run := &luck{}
-	return scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	return scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		if id == 1 {
 			*run = luck{} // nobody restarts: this is a run of its own
 		}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // dropNodes takes nodes out of the cluster, two at once before one, since a majority of five is as far above half as one of
@@ -14,7 +14,7 @@ func (s *shrinker) dropNodes() {
 	s.spare = 2
 	for again := true; again && !s.spent(); {
 		again = false
-		n := raft.NodeID(s.now.Scenario.Cluster.Names)
+		n := raftdef.NodeID(s.now.Scenario.Cluster.Names)
 		for a := n; a > 1 && !again; a-- {
 			for b := a - 1; b >= 1 && !again && n > 3; b-- {
 				again = s.dropNode(a, b)
@@ -28,7 +28,7 @@ func (s *shrinker) dropNodes() {
 }
 
 // dropNode tries to do without nodes, given the highest first.
-func (s *shrinker) dropNode(ids ...raft.NodeID) bool {
+func (s *shrinker) dropNode(ids ...raftdef.NodeID) bool {
 	c := s.changed()
 	for _, id := range ids {
 		if c = withoutNode(c, id); c == nil {
@@ -40,7 +40,7 @@ func (s *shrinker) dropNode(ids ...raft.NodeID) bool {
 
 // withoutNode is a scenario without a node. Those behind it move up. It returns nil where nobody would be left, or where the
 // scenario means nodes other than by their names.
-func withoutNode(sc *script.Scenario, id raft.NodeID) *script.Scenario {
+func withoutNode(sc *script.Scenario, id raftdef.NodeID) *script.Scenario {
 	c := clone(sc)
 	if int(id) <= c.Cluster.Nodes {
 		if c.Cluster.Nodes--; c.Cluster.Nodes == 0 {
@@ -84,7 +84,7 @@ func withoutNode(sc *script.Scenario, id raft.NodeID) *script.Scenario {
 			c.Expect[i].Want = l
 		}
 		if m, ok := c.Expect[i].Want.(script.Members); ok {
-			if slices.Equal(m.Nodes, []raft.NodeID{id}) {
+			if slices.Equal(m.Nodes, []raftdef.NodeID{id}) {
 				return nil
 			}
 			m.Nodes, m.Learners = renumber(m.Nodes, id), renumber(m.Learners, id)
@@ -95,7 +95,7 @@ func withoutNode(sc *script.Scenario, id raft.NodeID) *script.Scenario {
 }
 
 // after is 1 when n comes after id.
-func after(n, id raft.NodeID) raft.NodeID {
+func after(n, id raftdef.NodeID) raftdef.NodeID {
 	if n > id {
 		return 1
 	}
@@ -103,7 +103,7 @@ func after(n, id raft.NodeID) raft.NodeID {
 }
 
 // selectorWithout takes a node out of a selector. gone says that nobody is left, ok is false when it does not name its nodes.
-func selectorWithout(sel script.Selector, id raft.NodeID) (left script.Selector, gone, ok bool) {
+func selectorWithout(sel script.Selector, id raftdef.NodeID) (left script.Selector, gone, ok bool) {
 	ids, ok := named(sel)
 	if !ok {
 		return sel, false, sel.Kind == script.SelAwaited
@@ -115,7 +115,7 @@ func selectorWithout(sel script.Selector, id raft.NodeID) (left script.Selector,
 	return nodes(rest), false, true
 }
 
-func actionWithout(a script.Action, id raft.NodeID) (left script.Action, gone, ok bool) {
+func actionWithout(a script.Action, id raftdef.NodeID) (left script.Action, gone, ok bool) {
 	if script.GoesWithOn(a) {
 		return a, false, true // on names them
 	}
@@ -170,8 +170,8 @@ func actionWithout(a script.Action, id raft.NodeID) (left script.Action, gone, o
 }
 
 // renumber returns a list of nodes as it is after one node has been removed from the scenario.
-func renumber(ids []raft.NodeID, removed raft.NodeID) []raft.NodeID {
-	var rest []raft.NodeID
+func renumber(ids []raftdef.NodeID, removed raftdef.NodeID) []raftdef.NodeID {
+	var rest []raftdef.NodeID
 	for _, n := range ids {
 		if n != removed {
 			rest = append(rest, n-after(n, removed))
@@ -181,7 +181,7 @@ func renumber(ids []raft.NodeID, removed raft.NodeID) []raft.NodeID {
 }
 
 // topologyWithout returns a copy of a topology without a node, or nil if no link rule remains.
-func topologyWithout(t *script.Topology, id raft.NodeID) *script.Topology {
+func topologyWithout(t *script.Topology, id raftdef.NodeID) *script.Topology {
 	if t == nil {
 		return nil
 	}

@@ -14,9 +14,9 @@ import (
 	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/tier"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -66,16 +66,16 @@ func TestShrinkingKeepsTheCause(t *testing.T) {
 	}
 	noise := []string{"snapshot: n2", "burst: 3", "clock: {drift: 1%}, on: n3", "disk: {sync: 1ms..2ms}, on: n2"}
 	// A leader that ignores rejections never repairs the log of its predecessor.
-	neverRepairs := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(_ *scenariotest.Broken, m *raft.Message) bool {
-		return m.Kind == raft.MsgAppendReply && !m.AppendReply.Success
+	neverRepairs := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(_ *scenariotest.Broken, m *raftdef.Message) bool {
+		return m.Kind == raftdef.MsgAppendReply && !m.AppendReply.Success
 	}})
 	// A leader that answers reads from its own store serves stale ones once it has been replaced.
-	readsLocally := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
-		if q.Op != kv.Get || b.Core().Role() != raft.Leader {
+	readsLocally := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
+		if q.Op != kv.Get || b.Core().Role() != raftdef.Leader {
 			return false
 		}
 		value := b.Store().Get(q.Key)
-		b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: kv.Result{Value: value}})
+		b.Env.Answer(c, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: kv.Result{Value: value}})
 		return true
 	}})
 	for _, test := range []struct {

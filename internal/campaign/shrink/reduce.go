@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // without takes away as much as it can of n things, in ever smaller parts, the last first (delta debugging: Zeller and Hildebrandt,
@@ -79,7 +79,7 @@ func (s *shrinker) dropPicked(i int) {
 		s.dropEnds(i)
 		return
 	}
-	on := func() []raft.NodeID { ids, _ := named(entry().On); return ids }
+	on := func() []raftdef.NodeID { ids, _ := named(entry().On); return ids }
 	for k := len(on()) - 1; k >= 0; k-- {
 		if ids := on(); len(ids) > 1 && k < len(ids) {
 			change(func(e *script.Entry) { e.On = nodes(slices.Delete(slices.Clone(ids), k, k+1)) })
@@ -89,7 +89,7 @@ func (s *shrinker) dropPicked(i int) {
 
 // dropEnds takes nodes out of the ends of a cut or hold, if the entry is one.
 func (s *shrinker) dropEnds(i int) {
-	ends := func() (ids [2][]raft.NodeID) {
+	ends := func() (ids [2][]raftdef.NodeID) {
 		from, to, _ := endsOf(s.now.Scenario.Timeline[i].Action)
 		ids[0], _ = named(from)
 		ids[1], _ = named(to)

@@ -3,7 +3,7 @@ package shrink
 import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/shape"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // plainShape removes the traits of the odd node that the failure does not need, and then its role.
@@ -23,7 +23,7 @@ func (s *shrinker) plainShape() {
 }
 
 // shapeWithout returns the odd node as it is after one node has been removed from the scenario.
-func shapeWithout(odd shape.Odd, removed raft.NodeID) shape.Odd {
+func shapeWithout(odd shape.Odd, removed raftdef.NodeID) shape.Odd {
 	if odd.Node == removed {
 		return shape.Odd{}
 	}

@@ -12,7 +12,8 @@ import (
 
 	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 )
@@ -86,7 +87,7 @@ func certified(t *testing.T, m *shrink.Minimum, o scenarios.Options) scenarios.F
 	return f
 }
 
-func sorted(roles []raft.Role) []raft.Role {
+func sorted(roles []raftdef.Role) []raftdef.Role {
 	roles = slices.Clone(roles)
 	slices.Sort(roles)
 	return roles
@@ -138,7 +139,7 @@ func TestARunThatPassesIsNotShrunk(t *testing.T) {
 
 // What shows only once the run has settled is shrunk, too.
 func TestAFailureOfTheEndIsShrunk(t *testing.T) {
-	silent := scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	silent := scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		p, err := replica.New(o)(id, env)
 		r, _ := p.(*replica.Replica)
 		return unhurried{r}, err
@@ -154,8 +155,8 @@ func TestAFailureOfTheEndIsShrunk(t *testing.T) {
 // unhurried never stands for election.
 type unhurried struct{ *replica.Replica }
 
-func (u unhurried) Timer(t replica.TimerID) {
-	if t != replica.TimerElection {
+func (u unhurried) Timer(t nodeenv.TimerID) {
+	if t != nodeenv.TimerElection {
 		u.Replica.Timer(t)
 	}
 }
@@ -170,17 +171,17 @@ func TestAFaultOfTheTestbedIsNotShrunk(t *testing.T) {
 // deserter panics as it becomes a candidate of a late term.
 type deserter struct{ *replica.Replica }
 
-func (d deserter) Timer(t replica.TimerID) {
+func (d deserter) Timer(t nodeenv.TimerID) {
 	d.Replica.Timer(t)
 	switch s := d.Core().Status(); {
-	case t != replica.TimerElection:
-	case s.Role == raft.Candidate && s.Term >= 4:
+	case t != nodeenv.TimerElection:
+	case s.Role == raftdef.Candidate && s.Term >= 4:
 		panic("candidate gives up")
 	}
 }
 
 func deserting() scenarios.Options {
-	return scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	return scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		p, err := replica.New(o)(id, env)
 		r, _ := p.(*replica.Replica)
 		return deserter{r}, err
@@ -192,7 +193,7 @@ func TestWhatFailsStaysTheSame(t *testing.T) {
 	m, err := shrink.Shrink(parse(t, strings.Replace(noisy, "minority, minority, rest", "minority, rest", 1)), 2, shrink.Options{Run: deserting()})
 	require.NoError(t, err)
 	require.Equal(t, script.NoPanic, m.Result.Property)
-	require.Equal(t, []raft.Role{raft.Follower}, m.Result.Roles, "what it was when the event began")
+	require.Equal(t, []raftdef.Role{raftdef.Follower}, m.Result.Roles, "what it was when the event began")
 	require.Contains(t, m.Result.Detail, "candidate gives up")
 	require.LessOrEqual(t, len(m.Scenario.Timeline), 4, string(m.Format()))
 	certified(t, m, deserting())

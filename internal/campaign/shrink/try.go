@@ -8,8 +8,8 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/signature"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -18,7 +18,7 @@ import (
 const shrunkPath = "shrunk.yaml"
 
 // electionTimer is the timer that makes a candidate.
-const electionTimer = replica.TimerElection
+const electionTimer = nodeenv.TimerElection
 
 // sign is what identifies a failure while it is shrunk.
 type sign struct {
@@ -277,13 +277,13 @@ type watched struct {
 // firing is an election timer that fired by itself.
 type firing struct {
 	at   time.Duration
-	node raft.NodeID
+	node raftdef.NodeID
 }
 
 // loss is a message between nodes that the network lost.
 type loss struct {
 	at       time.Duration
-	from, to raft.NodeID
+	from, to raftdef.NodeID
 }
 
 // watch plays the scenario so far again and notes what it did.

@@ -3,6 +3,7 @@ package triage
 import (
 	"context"
 
+	"raftsim/internal/builtin"
 	"raftsim/internal/engine/verdict"
 	"raftsim/scenarios"
 )
@@ -16,7 +17,7 @@ func (s *Sampler) CompareLosses(ctx context.Context, f scenarios.File, r *scenar
 	if !Failed(r) {
 		return
 	}
-	options := s.Options
+	options := builtin.AsDefault(s.Options)
 	options.Canceled = ctx.Err
 	for i, one := range r.Split() {
 		suspect := one.Verdict == scenarios.Violation && one.Finding != nil && len(one.LostFiles) > 0

@@ -7,7 +7,8 @@ import (
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
@@ -30,7 +31,7 @@ func TestRunPrintsOneLinePerCase(t *testing.T) {
 
 func TestFailedCaseSaysWhatToTryNext(t *testing.T) {
 	inFolder(t, nil)
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		if env.(interface{ World() *sim.World }).World().Boots(id) > 1 {
 			panic("cannot restart")
 		}

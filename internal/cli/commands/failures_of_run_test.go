@@ -10,7 +10,8 @@ import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
@@ -33,7 +34,7 @@ expect: [history: linearizable]
 
 // asserting fails one assertion at every boot and another at every restart, and returns wrong values to clients.
 func asserting() *subject.Subject {
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		world := env.(interface{ World() *sim.World }).World()
 		report := func(id string) {
 			kind := &failure.Kind{Check: script.Assertion, Code: strings.TrimPrefix(id, "assertion/"), Detail: "{text}"}

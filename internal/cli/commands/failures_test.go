@@ -11,14 +11,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/cli/console"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
 )
 
 // twoBugs has a common and a rare panic. Both have the same message.
 func twoBugs() *subject.Subject {
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		if n := env.Draw("bug", 100); id == 1 && n < 20 {
 			panic(fmt.Sprint("bad index ", n))
 		} else if id == 1 && n < 90 {
@@ -82,7 +83,7 @@ func TestKnownFailureHidesNoOther(t *testing.T) {
 // flaky uses a different election timeout at every boot.
 func flaky() *subject.Subject {
 	var boots atomic.Int32
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		for range boots.Add(1) {
 			env.Draw("election-timeout", 2)
 		}

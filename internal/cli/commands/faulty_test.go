@@ -6,37 +6,38 @@ import (
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/replay"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 )
 
 // booting makes options that put another process under test: what wrap makes of a shipped replica.
-func booting(wrap func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error)) scenarios.Options {
+func booting(wrap func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error)) scenarios.Options {
 	return scenarios.Options{Boot: wrap}
 }
 
 // panics is a replica that panics when its election timer fires.
-type panics struct{ replica.Process }
+type panics struct{ nodeenv.Process }
 
-func (p panics) Timer(t replica.TimerID) {
-	if t == replica.TimerElection {
+func (p panics) Timer(t nodeenv.TimerID) {
+	if t == nodeenv.TimerElection {
 		panic("out of patience")
 	}
 	p.Process.Timer(t)
 }
 
 func panicking() scenarios.Options {
-	return booting(func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	return booting(func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		p, err := replica.New(o)(id, env)
 		return panics{p}, err
 	})
 }
 
 // liar is an Env that answers clients with values that nobody wrote.
-type liar struct{ replica.Env }
+type liar struct{ nodeenv.Env }
 
-func (l liar) Answer(client replica.ClientID, r *replica.Response) {
+func (l liar) Answer(client nodeenv.ClientID, r *nodeenv.Response) {
 	if r.Result.Value != "" {
 		r.Result.Value += " or so"
 	}
@@ -44,7 +45,7 @@ func (l liar) Answer(client replica.ClientID, r *replica.Response) {
 }
 
 func lying() scenarios.Options {
-	return booting(func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	return booting(func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		return replica.New(o)(id, liar{env})
 	})
 }
@@ -52,7 +53,7 @@ func lying() scenarios.Options {
 // fickle boots a cluster of three that draws once more in every run but the first.
 func fickle() scenarios.Options {
 	var boots atomic.Int32
-	return booting(func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	return booting(func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		if boots.Add(1) > 3 {
 			env.Draw("election-timeout", 2)
 		}

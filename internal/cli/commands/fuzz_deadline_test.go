@@ -11,7 +11,8 @@ import (
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/cli/console"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 )
@@ -20,20 +21,20 @@ import (
 // interrupts, so with two workers seed 2 has finished by then.
 func slowFirstRun(t *testing.T, ctx context.Context, interrupt func()) scenarios.Options {
 	// A node cannot see its seed, but it can recognize a random draw.
-	identify := func(env replica.Env) uint64 {
+	identify := func(env nodeenv.Env) uint64 {
 		return env.(interface{ Draw(string, uint64) uint64 }).Draw("identify", 1<<60)
 	}
 	file, err := scenarios.Parse("calm.yaml", []byte(calm))
 	require.NoError(t, err)
 	seeds := map[uint64]uint64{}
 	for _, seed := range []uint64{1, 3} {
-		record := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		record := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 			seeds[identify(env)] = seed
 			return replica.New(o)(id, env)
 		}
 		file.Run(seed, scenarios.Options{Boot: record})
 	}
-	return scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	return scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		switch seed := seeds[identify(env)]; {
 		case id != 1:
 		case seed == 1:

@@ -12,7 +12,8 @@ import (
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/cli/console"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 )
@@ -46,7 +47,9 @@ func TestFuzzPrintsAWorld(t *testing.T) {
 // What fails is grouped, and each failure has the commands that replay and shrink it.
 func TestFuzzTellsFailuresByKind(t *testing.T) {
 	inFolder(t, nil)
-	refuse := func(raft.NodeID, replica.Env, replica.Options) (replica.Process, error) { return nil, errors.New("no") }
+	refuse := func(raftdef.NodeID, nodeenv.Env, nodeenv.Options) (nodeenv.Process, error) {
+		return nil, errors.New("no")
+	}
 	f := fuzzFlags{details: true, strategy: fuzz.Swarm, now: time.Now, options: scenarios.Options{Boot: refuse}}
 	f.count.Value, f.out.Value, f.out.Given = 8, "r.jsonl", true
 	got := running(t.Context(), func(ctx context.Context, s console.Streams) error { return fuzzWorlds(ctx, s, f) })
@@ -94,7 +97,7 @@ func TestFuzzBeginsNoFileForNothing(t *testing.T) {
 // What was found is told even where the hunt cannot go on.
 func TestFuzzTellsWhatItFoundBeforeItFailed(t *testing.T) {
 	inFolder(t, map[string]string{"corpus/kept-0003.yaml.part/x": ""}) // a folder where a file is to be
-	twice := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	twice := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		if names, err := env.FS().List(); err != nil || len(names) > 0 {
 			return nil, errors.New("once is enough")
 		}

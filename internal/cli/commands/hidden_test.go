@@ -9,7 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/cli/console"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 )
@@ -52,7 +53,7 @@ func TestFuzzReportsUncheckedLiveness(t *testing.T) {
 func TestTimeLimitCompletesTheRunInProgress(t *testing.T) {
 	const limit = 200 * time.Millisecond
 	slow, started := mine("v1"), false
-	slow.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	slow.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		if !started {
 			started = true
 			time.Sleep(2 * limit)

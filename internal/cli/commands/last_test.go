@@ -10,7 +10,7 @@ import (
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
@@ -34,7 +34,7 @@ func TestFromFailureToRegressionTest(t *testing.T) {
 	}
 	require.Regexp(t, `\nreplay: +raftsim replay (?s:.*)run --last has the rest`, remembering(t, buggy, 1, "run --first"))
 
-	idle := costlySubject(func(raft.NodeID, *sim.World) { t.Error("a node has booted") })
+	idle := costlySubject(func(raftdef.NodeID, *sim.World) { t.Error("a node has booted") })
 	require.Contains(t, remembering(t, idle, 1, "run --last"), "- check: no-panic")
 	require.Contains(t, remembering(t, idle, 1, "run --last --json"), `"assessment"`)
 	require.Contains(t, remembering(t, idle, 2, "run --last --seed 1"), "remove --seed")

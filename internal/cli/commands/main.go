@@ -10,6 +10,7 @@ import (
 	"os/signal"
 	"time"
 
+	"raftsim/internal/builtin"
 	"raftsim/internal/campaign/recall"
 	"raftsim/internal/campaign/worker/subprocess"
 	"raftsim/internal/cli/console"
@@ -40,7 +41,7 @@ func Main(ext console.Extension, under ...*subject.Subject) {
 		s.Sayf("raftsim: %v\n", err)
 		os.Exit(console.ExitUsage)
 	}
-	gotrace.Serve(s.RunOptions())
+	gotrace.Serve(builtin.AsDefault(s.RunOptions()))
 	s.Extension, s.ResultDir = ext, recall.Dir()
 	if ext.Serve != nil {
 		if code, served := ext.Serve(ctx, s); served {

@@ -9,7 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/cli/console"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
@@ -17,7 +18,7 @@ import (
 
 // haltsAtRestarts returns a subject whose node n2 refuses its first restart, at which the others panic.
 func haltsAtRestarts() *subject.Subject {
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		restarted := env.(interface{ World() *sim.World }).World().Boots(id) == 2
 		if restarted && id == 2 {
 			return nil, errors.New("early trouble")

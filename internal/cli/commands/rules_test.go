@@ -12,7 +12,8 @@ import (
 	"raftsim/internal/cli/render"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
@@ -47,7 +48,7 @@ func TestRunPrintsOneLinePerRule(t *testing.T) {
 
 func TestFailureThatBreaksNoRuleFailsTheRun(t *testing.T) {
 	inFolder(t, nil)
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		world := env.(interface{ World() *sim.World }).World()
 		if world.Boots(id) > 1 {
 			panic("cannot restart")

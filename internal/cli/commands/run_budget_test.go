@@ -8,14 +8,15 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
 )
 
 func TestDefaultRunEndsAtItsLimit(t *testing.T) {
 	inFolder(t, nil)
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		return replica.New(o)(id, env)
 	}
 	costly := &subject.Subject{Name: "costly", Boot: boot}

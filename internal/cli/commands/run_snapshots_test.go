@@ -5,8 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -23,7 +23,7 @@ func (m mapMemo) Store(name string, value []byte) error {
 func compactingSubject(every int) *subject.Subject {
 	under := correctSubject()
 	boot := under.Boot
-	under.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	under.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		o.SnapshotEvery = every
 		return boot(id, env, o)
 	}

@@ -16,7 +16,8 @@ import (
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/tier"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -25,8 +26,8 @@ import (
 
 // costlySubject returns the built-in Raft as a subject that gets the default run of a server. before is called at
 // each boot.
-func costlySubject(before func(id raft.NodeID, world *sim.World)) *subject.Subject {
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+func costlySubject(before func(id raftdef.NodeID, world *sim.World)) *subject.Subject {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		before(id, env.(interface{ World() *sim.World }).World())
 		return replica.New(o)(id, env)
 	}
@@ -37,10 +38,10 @@ func costlySubject(before func(id raft.NodeID, world *sim.World)) *subject.Subje
 	return under
 }
 
-func correctSubject() *subject.Subject { return costlySubject(func(raft.NodeID, *sim.World) {}) }
+func correctSubject() *subject.Subject { return costlySubject(func(raftdef.NodeID, *sim.World) {}) }
 
 func unrestartableSubject() *subject.Subject {
-	return costlySubject(func(id raft.NodeID, world *sim.World) {
+	return costlySubject(func(id raftdef.NodeID, world *sim.World) {
 		if world.Boots(id) > 1 {
 			panic("cannot restart")
 		}
@@ -106,7 +107,7 @@ func TestOnlyNewFailuresSkipLaterStages(t *testing.T) {
 
 func TestFailedFaultFreeRunEndsTheDefaultRun(t *testing.T) {
 	inFolder(t, nil)
-	got := mysim(t, costlySubject(func(_ raft.NodeID, world *sim.World) {
+	got := mysim(t, costlySubject(func(_ raftdef.NodeID, world *sim.World) {
 		if world.Now() < time.Second {
 			panic("cannot start")
 		}

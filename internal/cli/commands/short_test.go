@@ -17,7 +17,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	wirecheck "raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -58,7 +58,7 @@ func TestWhatCannotExistIsNoGap(t *testing.T) {
 
 func TestResultWithManyBugsFitsAScreen(t *testing.T) {
 	inFolder(t, nil)
-	under := costlySubject(func(id raft.NodeID, world *sim.World) {
+	under := costlySubject(func(id raftdef.NodeID, world *sim.World) {
 		if world.Boots(id) > 1 {
 			panic(fmt.Sprintf("bug%c %s", 'a'+rune(world.Event()%26), strings.Repeat("with a long message ", 8)))
 		}

@@ -14,7 +14,8 @@ import (
 	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/util/abandon"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -24,7 +25,7 @@ import (
 func stuckAfter(t *testing.T, runs int64) *subject.Subject {
 	var started atomic.Int64
 	under := mine("v1")
-	under.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	under.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		if id == 1 && started.Add(1) > runs {
 			<-t.Context().Done()
 		}

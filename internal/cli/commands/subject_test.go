@@ -11,7 +11,8 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/cli/console"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
 )
@@ -27,7 +28,7 @@ func mysim(t *testing.T, under *subject.Subject, args ...string) said {
 
 // mine is a Raft that passes, and broken one that panics.
 func mine(version string) *subject.Subject {
-	return &subject.Subject{Name: "mine", Version: version, Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	return &subject.Subject{Name: "mine", Version: version, Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		return replica.New(o)(id, env)
 	}}
 }

@@ -9,16 +9,17 @@ import (
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
 )
 
 // opaque is the built-in Raft behind a process that shows no state.
 func opaque() *subject.Subject {
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		p, err := replica.New(o)(id, env)
-		return struct{ replica.Process }{p}, err
+		return struct{ nodeenv.Process }{p}, err
 	}
 	return &subject.Subject{Name: "opaque", Boot: boot}
 }
@@ -122,7 +123,7 @@ func TestGuessedLeaderIsReported(t *testing.T) {
 
 func TestCostlyRunsStopIfTheFirstCannotRun(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": calm})
-	boot := func(_ raft.NodeID, env replica.Env, _ replica.Options) (replica.Process, error) {
+	boot := func(_ raftdef.NodeID, env nodeenv.Env, _ nodeenv.Options) (nodeenv.Process, error) {
 		err := errors.New("endless loop")
 		env.(interface{ Abort(error, string) }).Abort(err, "")
 		return nil, err
@@ -138,9 +139,9 @@ func TestKnownFailureHidesNoUncheckableExpectation(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + expect})
 	under := asserting()
 	boot := under.Boot
-	under.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	under.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		p, err := boot(id, env, o)
-		return struct{ replica.Process }{p}, err
+		return struct{ nodeenv.Process }{p}, err
 	}
 	const known = "- {check: assertion, code: \"it's #1: a boot\"}\n"
 	writeKnown(t, known)

@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -33,13 +33,13 @@ type Outline struct {
 	Omitted int
 
 	now     time.Duration
-	terms   map[raft.NodeID]raft.Term // the last term that each node led
-	members *raft.Configuration
+	terms   map[raftdef.NodeID]raftdef.Term // the last term that each node led
+	members *raftdef.Configuration
 }
 
 // Listen returns options that collect the timeline. It replaces Each and AtEnd.
 func (t *Outline) Listen(o verdict.Options) verdict.Options {
-	t.terms = map[raft.NodeID]raft.Term{}
+	t.terms = map[raftdef.NodeID]raftdef.Term{}
 	o.Each, o.AtEnd = t.event, t.end
 	return o
 }
@@ -72,7 +72,7 @@ func (t *Outline) event(r *verdict.Run, e *sim.Event) {
 // observe records the elections and membership changes of the previous event.
 func (t *Outline) observe(r *verdict.Run) {
 	for _, n := range r.Watch().Nodes() {
-		if n.Seen.Role == raft.Leader && n.Seen.Term != t.terms[n.ID] {
+		if n.Seen.Role == raftdef.Leader && n.Seen.Term != t.terms[n.ID] {
 			t.terms[n.ID] = n.Seen.Term
 			if r.Watch().TermsUnknown() {
 				t.addf("%v is taken for the leader, by its log", n.ID)

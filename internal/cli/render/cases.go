@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/cmdline"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -115,8 +115,8 @@ func (t *Table) printNextSteps(s console.Streams, m *mutant.Flag) {
 
 // printLegend relates the first nodes to their services, if the subject names any.
 func printLegend(s console.Streams, indent string, count int) {
-	var nodes []raft.NodeID
-	for id := range raft.NodeID(count) {
+	var nodes []raftdef.NodeID
+	for id := range raftdef.NodeID(count) {
 		nodes = append(nodes, id+1)
 	}
 	cluster := s.Subject.Capabilities().Cluster

@@ -19,7 +19,7 @@ import (
 	"raftsim/internal/linux/source"
 	"raftsim/internal/util/clihelp"
 	"raftsim/internal/util/cmdline"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -65,7 +65,7 @@ func (f *replayFlags) checkCore() error {
 type coreDump struct {
 	*replayFlags
 	s    console.Streams
-	node raft.NodeID
+	node raftdef.NodeID
 	run  *scenarios.Run
 	// done is set once the file has been attempted, with the result err.
 	done bool
@@ -81,12 +81,12 @@ type coreDump struct {
 func (f *replayFlags) writeCore(s console.Streams, file scenarios.File, seed uint64) error {
 	d := &coreDump{replayFlags: f, s: s}
 	cluster := s.Subject.Capabilities().Cluster
-	for id := raft.NodeID(1); id <= sim.MaxNodes; id++ {
+	for id := raftdef.NodeID(1); id <= sim.MaxNodes; id++ {
 		if id.String() == f.core.node || cluster.Name(id) == f.core.node {
 			d.node = id
 		}
 	}
-	if d.node == raft.None {
+	if d.node == raftdef.None {
 		return fmt.Errorf("--core: there is no node %s; name one as in n1=%s", clihelp.Quoted(f.core.node), f.core.file.Value)
 	}
 	o := f.options
@@ -129,7 +129,7 @@ func (d *coreDump) atEnd(*scenarios.Run) {
 }
 
 func (d *coreDump) observe(node int, p source.Program) source.Listener {
-	if !d.core.line.Given || raft.NodeID(node) != d.node {
+	if !d.core.line.Given || raftdef.NodeID(node) != d.node {
 		return nil
 	}
 	var line source.Line
@@ -163,7 +163,7 @@ func (d *coreDump) take() {
 
 func (d *coreDump) write() error {
 	nodes, ok := d.run.World().Resource().(interface {
-		Snapshot(raft.NodeID) (*source.Snapshot, error)
+		Snapshot(raftdef.NodeID) (*source.Snapshot, error)
 	})
 	if !ok {
 		return source.ErrNoProcess

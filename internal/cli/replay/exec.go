@@ -9,7 +9,7 @@ import (
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/model/operator"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -92,8 +92,8 @@ func execAll(s console.Streams, r *scenarios.Run, requests []execRequest) error 
 }
 
 // execTargets returns the nodes that a name, leader or all stands for. A node with one service also has its name.
-func execTargets(r *scenarios.Run, target string) ([]raft.NodeID, error) {
-	var nodes []raft.NodeID
+func execTargets(r *scenarios.Run, target string) ([]raftdef.NodeID, error) {
+	var nodes []raftdef.NodeID
 	for _, n := range r.Watch().Nodes() {
 		if target == n.ID.String() || target == "leader" && n.ID == r.Watch().Leader() ||
 			target == "all" && n.Up && !r.World().Paused(n.ID) {
@@ -116,7 +116,7 @@ func execTargets(r *scenarios.Run, target string) ([]raft.NodeID, error) {
 }
 
 // execOn runs a command to its end, and returns its exit code.
-func execOn(s console.Streams, r *scenarios.Run, id raft.NodeID, command string) (int, error) {
+func execOn(s console.Streams, r *scenarios.Run, id raftdef.NodeID, command string) (int, error) {
 	w := r.World()
 	server, up := w.Process(id).(operator.Server)
 	if !up || w.Paused(id) {

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/where"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -51,17 +51,17 @@ type sectionRecord struct {
 type logRecord struct {
 	AtS float64 `json:"at_s"`
 	// Node is 0 for the scenario's own lines.
-	Node raft.NodeID `json:"node"`
-	Text string      `json:"text"`
+	Node raftdef.NodeID `json:"node"`
+	Text string         `json:"text"`
 }
 
 type eventRecord struct {
-	Event uint64      `json:"event"`
-	AtS   float64     `json:"at_s"`
-	Cause uint64      `json:"cause,omitempty"`
-	Node  raft.NodeID `json:"node,omitempty"`
-	From  raft.NodeID `json:"from,omitempty"`
-	Text  string      `json:"text"`
+	Event uint64         `json:"event"`
+	AtS   float64        `json:"at_s"`
+	Cause uint64         `json:"cause,omitempty"`
+	Node  raftdef.NodeID `json:"node,omitempty"`
+	From  raftdef.NodeID `json:"from,omitempty"`
+	Text  string         `json:"text"`
 }
 
 type stateRecord struct {
@@ -88,7 +88,7 @@ func newExplanationRecord(x *scenarios.Explanation) *explanationRecord {
 // collect returns options that store what --log, --trace, --at and --event would print.
 func (d *replayDetails) collect(f *replayFlags, o scenarios.Options) scenarios.Options {
 	if f.log.wanted() {
-		o.Log = func(at time.Duration, id raft.NodeID, line string) {
+		o.Log = func(at time.Duration, id raftdef.NodeID, line string) {
 			if f.log.all || !strings.Contains(line, appends) {
 				d.Log = append(d.Log, logRecord{at.Seconds(), id, line})
 			}

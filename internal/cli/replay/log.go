@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/timers"
 	"raftsim/internal/util/phrase"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -92,7 +92,7 @@ type logger struct {
 // appends is in the line of a node that sends entries or a heartbeat.
 const appends = " sends RPC AppendEntries "
 
-func (l *logger) line(at time.Duration, id raft.NodeID, line string) {
+func (l *logger) line(at time.Duration, id raftdef.NodeID, line string) {
 	if !l.all && strings.Contains(line, appends) {
 		l.many++
 		return
@@ -110,9 +110,9 @@ func (l *logger) fold() {
 }
 
 // logColor is that of a line: by the role that a node takes, or for what the scenario does.
-func logColor(id raft.NodeID, line string) string {
+func logColor(id raftdef.NodeID, line string) string {
 	switch {
-	case id == raft.None:
+	case id == raftdef.None:
 		return console.Magenta
 	case strings.Contains(line, " becomes leader"):
 		return console.Green

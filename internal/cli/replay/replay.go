@@ -23,7 +23,7 @@ import (
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/phrase"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -331,8 +331,8 @@ func (f *replayFlags) where() string {
 }
 
 // logLine tells lines of the scenario itself from those of nodes, which are printed as they were logged.
-func logLine(id raft.NodeID, line string) string {
-	if id == raft.None {
+func logLine(id raftdef.NodeID, line string) string {
+	if id == raftdef.None {
 		return "scenario: " + line
 	}
 	return line

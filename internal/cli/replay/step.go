@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"raftsim/internal/cli/console"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -112,7 +112,7 @@ func (st *stepper) show() {
 			lines = append(lines, e.String())
 		}
 	}
-	o.Log = func(_ time.Duration, id raft.NodeID, line string) {
+	o.Log = func(_ time.Duration, id raftdef.NodeID, line string) {
 		if current == st.at {
 			lines = append(lines, "    "+logLine(id, line))
 		}
@@ -148,7 +148,7 @@ func (st *stepper) search() uint64 {
 	}
 	o := st.o
 	o.Trace = func(e *sim.Event) { current = uint64(e.ID); has(e.String()) }
-	o.Log = func(_ time.Duration, id raft.NodeID, line string) { has(logLine(id, line)) }
+	o.Log = func(_ time.Duration, id raftdef.NodeID, line string) { has(logLine(id, line)) }
 	st.file.Run(st.seed, o)
 	return found
 }

@@ -9,7 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -50,7 +51,7 @@ func TestMissedDeadlineDoesNotTruncateOutages(t *testing.T) {
 
 func TestStretchedScenarioIsAnnounced(t *testing.T) {
 	server := &subject.Subject{Name: "store", Server: true}
-	server.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	server.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		return replica.New(o)(id, env)
 	}
 	require.Contains(t, strings.Join(runSweep(t, "basic-election", 1).Ignored(server), ""), "5 times slower")

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // name is a kind of activity. A catch-up becomes a repair with its first rejection, and then perhaps a snapshot.
@@ -51,7 +51,7 @@ func (a *attempt) advance(now time.Duration) { a.advanced, a.steps = now, a.step
 
 // unobstructed updates the time since which nothing has obstructed an activity among some nodes, and reports whether
 // that time has come.
-func (m *Monitor) unobstructed(a *attempt, nodes ...raft.NodeID) bool {
+func (m *Monitor) unobstructed(a *attempt, nodes ...raftdef.NodeID) bool {
 	m.sampleSoon()
 	c := m.calmAmong(nodes)
 	a.since, a.retried = max(a.since, c.since), max(a.retried, c.retried)

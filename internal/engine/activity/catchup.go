@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // A catch-up keeps failing after this many setbacks in a row, over at least this many election timeouts.
@@ -14,7 +14,7 @@ type follower struct {
 	catchUp
 	exchange Exchange
 	// has is the end of the follower's copy of a leader's log, as of the last sample.
-	has raft.Index
+	has raftdef.Index
 }
 
 // catchUp is the replication to a follower within one leadership.
@@ -22,12 +22,12 @@ type catchUp struct {
 	attempt
 	name name
 	// goal is the entry that the follower was due at the last sample before the attempt.
-	goal raft.Index
+	goal raftdef.Index
 	// lowest is the lowest previous index that it has rejected, if searching is set.
-	lowest    raft.Index
+	lowest    raftdef.Index
 	searching bool
 	// snapshot is the index of the latest snapshot that was sent to its end.
-	snapshot raft.Index
+	snapshot raftdef.Index
 	// stepped and failed record the messages since the last sample.
 	stepped, failed bool
 	// setbacks counts the samples with only failures, from failingSince on. Many messages may be in flight, so a count of
@@ -38,7 +38,7 @@ type catchUp struct {
 
 // rejected notes a rejection. The search for a matching entry advances while it moves back through the entries that the
 // follower has not acknowledged.
-func (c *catchUp) rejected(prev, acknowledged raft.Index) {
+func (c *catchUp) rejected(prev, acknowledged raftdef.Index) {
 	c.name = max(c.name, repairName)
 	if (!c.searching || prev < c.lowest) && prev > acknowledged {
 		c.lowest, c.searching, c.stepped = prev, true, true
@@ -49,14 +49,14 @@ func (c *catchUp) rejected(prev, acknowledged raft.Index) {
 
 // sentSnapshot notes a part of a snapshot. Once a whole one has been sent, any other is a retry, until the follower's
 // log grows.
-func (c *catchUp) sentSnapshot(index raft.Index, partial bool) {
+func (c *catchUp) sentSnapshot(index raftdef.Index, partial bool) {
 	c.name, c.stepped = snapshotName, c.stepped || c.snapshot == 0 || partial && index > c.snapshot
 	if !partial {
 		c.snapshot = max(index, 1)
 	}
 }
 
-func (m *Monitor) sampleFollower(id raft.NodeID) {
+func (m *Monitor) sampleFollower(id raftdef.NodeID) {
 	f, now := &m.followers[id], m.world.Now()
 	if id == m.leader {
 		f.exchange = Exchange{}

@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/util/lists"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // stableTime is how long a server may wait for its members to be stable before it accepts a change.
@@ -16,15 +16,15 @@ const stableTime = 10 * time.Second
 // request, so the attempt lasts only while requests are repeated.
 type change struct {
 	attempt
-	first raft.Change
+	first raftdef.Change
 	// joining lists the nodes that are to be members, and leaving those that are not to vote.
-	joining, leaving []raft.NodeID
+	joining, leaving []raftdef.NodeID
 	// touched is the latest request or commit, or 0.
 	touched time.Duration
 }
 
 // ChangeRequested is called for each request for a membership change, also a repeated one.
-func (m *Monitor) ChangeRequested(request *raft.Change) {
+func (m *Monitor) ChangeRequested(request *raftdef.Change) {
 	c := &m.change
 	if !m.changing() {
 		*c = change{attempt: m.begin(), first: *request}
@@ -55,11 +55,11 @@ func (m *Monitor) sampleChange() {
 		nodes = lists.AppendNew(nodes, v.ID)
 	}
 	// A leader may insist on a transfer before it leaves, and not every Raft demotes voters.
-	optional := func(id raft.NodeID) bool {
+	optional := func(id raftdef.NodeID) bool {
 		return id == m.leader || members.Voter(id) && slices.Contains(c.joining, id)
 	}
 	c.since = max(c.since, m.ledSince)
-	if m.leader == raft.None || slices.ContainsFunc(c.leaving, optional) || m.transfers.current.to != raft.None {
+	if m.leader == raftdef.None || slices.ContainsFunc(c.leaving, optional) || m.transfers.current.to != raftdef.None {
 		c.since = m.world.Now()
 	}
 	var slack time.Duration

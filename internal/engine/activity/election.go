@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Elections fail by chance, so they get these further timeouts. Without PreVote, a candidate whose log is too short
@@ -15,7 +15,7 @@ const splitVoteTimeouts, absentVoterTimeouts = 6, 40
 
 func (m *Monitor) sampleElection() {
 	a := &m.election
-	if m.leader != raft.None {
+	if m.leader != raftdef.None {
 		m.complete(a, electionName)
 		return
 	}
@@ -33,7 +33,7 @@ func (m *Monitor) sampleElection() {
 		return
 	}
 	slack := m.timeouts(splitVoteTimeouts)
-	absent := func(v raft.Member) bool { return !m.world.Up(v.ID) }
+	absent := func(v raftdef.Member) bool { return !m.world.Up(v.ID) }
 	if !m.timing.PreVote && slices.ContainsFunc(m.cluster.Members().Voters, absent) {
 		slack = m.timeouts(absentVoterTimeouts)
 	}
@@ -43,7 +43,7 @@ func (m *Monitor) sampleElection() {
 }
 
 // timeoutsSpread reports whether the first candidate's request usually arrives before another node times out.
-func (m *Monitor) timeoutsSpread(nodes []raft.NodeID) bool {
+func (m *Monitor) timeoutsSpread(nodes []raftdef.NodeID) bool {
 	spread := m.timing.ElectionMax - m.timing.ElectionMin
 	for _, from := range nodes {
 		for _, to := range nodes {

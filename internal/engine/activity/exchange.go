@@ -7,14 +7,14 @@ import (
 	"time"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Exchange sums up the rejections and snapshots of a follower since its log last grew. It outlasts a term, because
 // a follower that takes no entries may be the reason why leaders change.
 type Exchange struct {
 	// Leader is the other end of the latest of these messages, which was sent at the time At.
-	Leader, Follower raft.NodeID
+	Leader, Follower raftdef.NodeID
 	At               time.Duration
 	// Rejections counts the rejected appends, from first to Last.
 	Rejections  int
@@ -22,7 +22,7 @@ type Exchange struct {
 	// snapshots counts the whole snapshots that were sent, of which the latest ends at snapshot. accepted and refused
 	// count the replies.
 	snapshots, accepted, refused int
-	snapshot                     raft.Index
+	snapshot                     raftdef.Index
 	// shared is set if another leader has had a part in the exchange.
 	shared bool
 	// inARow counts its messages since the follower has last accepted entries.
@@ -32,20 +32,20 @@ type Exchange struct {
 // Rejection describes a rejected append, as far as the messages show it. Unknown numbers are 0.
 type Rejection struct {
 	// Prev and PrevTerm identify the entry before those of the append, if Placed is set.
-	Prev     raft.Index
-	PrevTerm raft.Term
+	Prev     raftdef.Index
+	PrevTerm raftdef.Term
 	Placed   bool
 	// Hint is the follower's last index, or the highest at which its log may match.
-	Hint raft.Index
+	Hint raftdef.Index
 	// Term is that of the append, and OwnTerm the follower's.
-	Term, OwnTerm raft.Term
+	Term, OwnTerm raftdef.Term
 }
 
 // repetitions is the number of messages from which an exchange repeats.
 const repetitions = 4
 
 // Exchange returns the exchange of a follower.
-func (m *Monitor) Exchange(id raft.NodeID) *Exchange { return &m.followers[id].exchange }
+func (m *Monitor) Exchange(id raftdef.NodeID) *Exchange { return &m.followers[id].exchange }
 
 // RepeatsAfter reports whether the exchange repeats, and has continued after a time.
 func (e *Exchange) RepeatsAfter(t time.Duration) bool {
@@ -57,7 +57,7 @@ func (e *Exchange) Unbroken() bool { return e.inARow >= repetitions }
 
 // Sent notes a message. Appends and their acknowledgements may be left out. acknowledged is an index up to which the
 // sender's log is known to match its leader's.
-func (m *Monitor) Sent(w *wire.Message, acknowledged raft.Index) {
+func (m *Monitor) Sent(w *wire.Message, acknowledged raftdef.Index) {
 	t, refuses := &m.transfers.current, w.Has.All(wire.HasOK) && !w.OK
 	switch {
 	case w.Kind == wire.TimeoutNow:
@@ -70,7 +70,7 @@ func (m *Monitor) Sent(w *wire.Message, acknowledged raft.Index) {
 	case w.Kind == wire.AppendReply && (w.Request == nil || len(w.Request.Entries) > 0):
 		m.Exchange(w.From).inARow = 0
 	case w.Kind == wire.Snapshot:
-		index := raft.Index(max(w.Index, 0))
+		index := raftdef.Index(max(w.Index, 0))
 		if w.From == m.leader {
 			m.followers[w.To].sentSnapshot(index, w.Partial)
 		}
@@ -83,23 +83,23 @@ func (m *Monitor) Sent(w *wire.Message, acknowledged raft.Index) {
 	}
 }
 
-func (m *Monitor) continueExchange(leader, follower raft.NodeID) *Exchange {
+func (m *Monitor) continueExchange(leader, follower raftdef.NodeID) *Exchange {
 	e := m.Exchange(follower)
-	e.shared = e.shared || e.Leader != raft.None && e.Leader != leader
+	e.shared = e.shared || e.Leader != raftdef.None && e.Leader != leader
 	e.Leader, e.Follower, e.At = leader, follower, m.world.Now()
 	e.inARow++
 	return e
 }
 
-func (m *Monitor) noteRejection(reply *wire.Message, acknowledged raft.Index) {
+func (m *Monitor) noteRejection(reply *wire.Message, acknowledged raftdef.Index) {
 	placed := cmp.Or(reply.Request, reply)
 	r := Rejection{
-		Prev: raft.Index(max(placed.Index, 0)), Hint: raft.Index(max(reply.LastIndex, 0)),
-		OwnTerm: raft.Term(max(reply.Term, 0)),
+		Prev: raftdef.Index(max(placed.Index, 0)), Hint: raftdef.Index(max(reply.LastIndex, 0)),
+		OwnTerm: raftdef.Term(max(reply.Term, 0)),
 		Placed:  placed.Has.All(wire.HasIndex) && (placed.Index > 0 || placed.Index == 0 && placed != reply),
 	}
 	if q := reply.Request; q != nil {
-		r.Term, r.PrevTerm = raft.Term(max(q.Term, 0)), raft.Term(max(q.LogTerm, 0))
+		r.Term, r.PrevTerm = raftdef.Term(max(q.Term, 0)), raftdef.Term(max(q.LogTerm, 0))
 	}
 	if reply.To != m.leader || r.Term != 0 && r.Term != m.term {
 		return // an outdated append has to be rejected

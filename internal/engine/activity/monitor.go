@@ -12,31 +12,31 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
 // Cluster is the observed state of a run.
 type Cluster interface {
-	// Leader returns the leader of the highest term, or [raft.None]. known is false if roles are hidden.
-	Leader() (id raft.NodeID, term raft.Term, known bool)
+	// Leader returns the leader of the highest term, or [raftdef.None]. known is false if roles are hidden.
+	Leader() (id raftdef.NodeID, term raftdef.Term, known bool)
 	// Members returns the committed configuration.
-	Members() *raft.Configuration
+	Members() *raftdef.Configuration
 	// Intact reports whether a node has the disk with which it first started, and BootedAt returns its latest start.
-	Intact(id raft.NodeID) bool
-	BootedAt(id raft.NodeID) time.Duration
+	Intact(id raftdef.NodeID) bool
+	BootedAt(id raftdef.NodeID) time.Duration
 	// Replicated returns how much of a leader's log a follower has, and how much it is due. Both are 0 if the run does
 	// not show that, or if the node is no member.
-	Replicated(leader, follower raft.NodeID) (has, due raft.Index)
+	Replicated(leader, follower raftdef.NodeID) (has, due raftdef.Index)
 	// Electable reports whether the nodes are a quorum of voters, by the configuration of each of them.
-	Electable(nodes []raft.NodeID) bool
+	Electable(nodes []raftdef.NodeID) bool
 	// Warn receives a finding.
 	Warn(*failure.Kind, failure.Fields)
 }
 
 // Timing is the subject's time scale.
 type Timing struct {
-	raft.Timeouts
+	raftdef.Timeouts
 	// Startup is the time that a process needs to start.
 	Startup time.Duration
 	// Connects is set if the nodes keep connections, which back off after a fault.
@@ -54,8 +54,8 @@ type Monitor struct {
 	timing  Timing
 
 	// leader has led term since ledSince, as of the last sample.
-	leader   raft.NodeID
-	term     raft.Term
+	leader   raftdef.NodeID
+	term     raftdef.Term
 	ledSince time.Duration
 
 	// clocks and followers are indexed by ID.
@@ -67,7 +67,7 @@ type Monitor struct {
 	// quiet holds, by name, the time of the slowest activity that was completed without a warning.
 	quiet [names]time.Duration
 	// scratch backs the result of [Monitor.running].
-	scratch []raft.NodeID
+	scratch []raftdef.NodeID
 }
 
 // New returns a monitor for the nodes 1 to size.
@@ -98,7 +98,7 @@ func (m *Monitor) Sample() {
 	}
 	m.sampleElection()
 	m.sampleTransfer()
-	for id := raft.NodeID(1); leader != raft.None && int(id) < len(m.followers); id++ {
+	for id := raftdef.NodeID(1); leader != raftdef.None && int(id) < len(m.followers); id++ {
 		m.sampleFollower(id)
 	}
 	m.sampleChange()
@@ -109,9 +109,9 @@ func (m *Monitor) sampleSoon() { m.due = min(m.due, m.world.Now()+m.timing.Heart
 func (m *Monitor) timeouts(n int) time.Duration { return time.Duration(n) * m.timing.ElectionMax }
 
 // running returns the nodes that are up. The result is valid until the next call.
-func (m *Monitor) running() []raft.NodeID {
+func (m *Monitor) running() []raftdef.NodeID {
 	m.scratch = m.scratch[:0]
-	for id := raft.NodeID(1); int(id) < len(m.followers); id++ {
+	for id := raftdef.NodeID(1); int(id) < len(m.followers); id++ {
 		if m.world.Up(id) {
 			m.scratch = append(m.scratch, id)
 		}

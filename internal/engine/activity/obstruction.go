@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // calm describes the latest obstruction among some nodes. Both times may be in the future.
@@ -28,7 +28,7 @@ type clock struct {
 }
 
 // ClockSet is called when a clock is stepped, or gets another drift.
-func (m *Monitor) ClockSet(id raft.NodeID, step time.Duration, drift int64) {
+func (m *Monitor) ClockSet(id raftdef.NodeID, step time.Duration, drift int64) {
 	c := &m.clocks[id]
 	if step != 0 || c.drifts {
 		c.disturbed = max(c.disturbed, m.world.Now()) + max(-step, 0)
@@ -37,7 +37,7 @@ func (m *Monitor) ClockSet(id raft.NodeID, step time.Duration, drift int64) {
 }
 
 // calmAmong considers the nodes themselves and the links between them. Faults elsewhere obstruct nothing.
-func (m *Monitor) calmAmong(nodes []raft.NodeID) (c calm) {
+func (m *Monitor) calmAmong(nodes []raftdef.NodeID) (c calm) {
 	now := m.world.Now()
 	if !m.healthy(nodes) {
 		return calm{since: now}
@@ -64,7 +64,7 @@ func (m *Monitor) calmAmong(nodes []raft.NodeID) (c calm) {
 }
 
 // healthy covers the state that the record of faults lacks, such as the scenario's own network.
-func (m *Monitor) healthy(nodes []raft.NodeID) bool {
+func (m *Monitor) healthy(nodes []raftdef.NodeID) bool {
 	w := m.world
 	for _, from := range nodes {
 		if !w.Up(from) || w.Paused(from) || w.Damaged(from) || !m.cluster.Intact(from) || m.clocks[from].drifts {
@@ -80,13 +80,13 @@ func (m *Monitor) healthy(nodes []raft.NodeID) bool {
 }
 
 // reliable reports whether a link delivers every message well within an election timeout.
-func (m *Monitor) reliable(from, to raft.NodeID) bool {
+func (m *Monitor) reliable(from, to raftdef.NodeID) bool {
 	l := m.world.Link(from, to)
 	return max(l.Loss, l.Some.Loss, l.Tail.Chance) == 0 && l.Bandwidth == 0 &&
 		8*l.Latency.Max <= m.timing.ElectionMin
 }
 
-func obstructs(f *fault.Fault, nodes []raft.NodeID) bool {
+func obstructs(f *fault.Fault, nodes []raftdef.NodeID) bool {
 	switch f.Kind {
 	case fault.Activity, "await", "burst", "snapshot", "transfer", "join", "remove", "heal": // work, or a fault's end
 		return false
@@ -97,7 +97,7 @@ func obstructs(f *fault.Fault, nodes []raft.NodeID) bool {
 			return false
 		}
 	}
-	among := func(id raft.NodeID) bool { return slices.Contains(nodes, id) }
+	among := func(id raftdef.NodeID) bool { return slices.Contains(nodes, id) }
 	if len(f.Links) > 0 {
 		return slices.ContainsFunc(f.Links, func(l fault.Link) bool { return among(l.From) && among(l.To) })
 	}

@@ -4,13 +4,13 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // transfer is a request for a leadership transfer. The zero value is none.
 type transfer struct {
-	from, to raft.NodeID
-	term     raft.Term
+	from, to raftdef.NodeID
+	term     raftdef.Term
 	at       time.Duration
 	event    uint64
 	// obstructed is set if the transfer has a reason to fail.
@@ -31,7 +31,7 @@ type transfers struct {
 }
 
 // TransferRequested is called when a node has been given a request, and has not refused it at once.
-func (m *Monitor) TransferRequested(from, to raft.NodeID) {
+func (m *Monitor) TransferRequested(from, to raftdef.NodeID) {
 	m.Sample()
 	all, now := &m.transfers, m.world.Now()
 	all.current = transfer{from: from, to: to, term: m.term, at: now, event: uint64(m.world.Event())}
@@ -45,12 +45,12 @@ func (m *Monitor) TransferRequested(from, to raft.NodeID) {
 
 func (m *Monitor) sampleTransfer() {
 	all, t := &m.transfers, &m.transfers.current
-	if t.to == raft.None {
+	if t.to == raftdef.None {
 		return
 	}
 	m.sampleSoon()
 	t.obstructed = t.obstructed || m.transferObstructed(t)
-	replaced := m.leader != raft.None && m.term > t.term
+	replaced := m.leader != raftdef.None && m.term > t.term
 	switch {
 	case replaced && m.leader == t.to && m.term == t.term+1: // a later term is that of an ordinary election
 		all.succeeded++
@@ -63,7 +63,7 @@ func (m *Monitor) sampleTransfer() {
 	}
 	*t = transfer{}
 	// A lone failure has nothing to be compared with.
-	if last := all.lastFailed; last.to != raft.None && all.failed+all.succeeded > 1 {
+	if last := all.lastFailed; last.to != raftdef.None && all.failed+all.succeeded > 1 {
 		all.lastFailed = transfer{}
 		f := failure.Fields{
 			Node: last.from, Peer: last.to, Term: last.term, From: rounded(last.at), To: m.world.Now(),

@@ -14,7 +14,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/statemachine"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -49,12 +49,12 @@ type Run struct {
 // entry is a command in the log or a query, with the reference's result.
 type entry struct {
 	// index is that of the latest command, for a query.
-	index           raft.Index
+	index           raftdef.Index
 	command, result string
 	query           bool
 	client          sim.ClientID
 	// node was the first to apply it, in an event and at a time.
-	node  raft.NodeID
+	node  raftdef.NodeID
 	event uint64
 	at    time.Duration
 }

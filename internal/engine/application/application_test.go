@@ -15,8 +15,9 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/campaign/shrink"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -222,11 +223,11 @@ func TestDigestReplacesUnorderedSnapshots(t *testing.T) {
 
 // lyingEnv changes the results on their way to the clients.
 type lyingEnv struct {
-	replica.Env
+	nodeenv.Env
 	result string
 }
 
-func (e lyingEnv) Answer(client replica.ClientID, r *replica.Response) {
+func (e lyingEnv) Answer(client nodeenv.ClientID, r *nodeenv.Response) {
 	if r.Status == kv.OK && r.Result.Value == "1" {
 		r.Result.Value = e.result
 	}
@@ -235,7 +236,7 @@ func (e lyingEnv) Answer(client replica.ClientID, r *replica.Response) {
 
 func TestResultsThatClientsReceiveAreChecked(t *testing.T) {
 	o := scenarios.Options{Subject: poolApp(correct).Subject()}
-	o.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	o.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		return replica.New(o)(id, lyingEnv{env, "0"})
 	}
 	f := scenariotest.Parse(t, "duration: 1s\nclients: {count: 8, rate: 2000/s}")

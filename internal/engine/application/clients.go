@@ -10,8 +10,8 @@ import (
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/model/statemachine"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -134,7 +134,7 @@ func (r *Run) Return(id sim.ClientID, result string) {
 }
 
 // Placed records the request of an entry that the first node has just applied.
-func (r *Run) Placed(index raft.Index, session kv.SessionID, seq uint64) {
+func (r *Run) Placed(index raftdef.Index, session kv.SessionID, seq uint64) {
 	i, ok := r.requests[request{session, seq}]
 	if last := len(r.log) - 1; ok && last >= 0 && r.log[last].index == index {
 		r.calls[i].position, r.log[last].client = last+1, r.calls[i].client

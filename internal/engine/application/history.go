@@ -14,7 +14,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/statemachine"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -33,7 +33,7 @@ func (r *Run) checkLog() bool {
 	found.At = r.world.Now()
 	if found.Code == failure.WrongResult.Code {
 		e := &entries[at]
-		found.At, found.Nodes = e.at, []raft.NodeID{e.node}
+		found.At, found.Nodes = e.at, []raftdef.NodeID{e.node}
 		found.Fields.Node, found.Fields.Index, found.Fields.Events = e.node, e.index, []uint64{e.event}
 		found.Fields.OtherText = r.recent(entries[:at+1])
 	}
@@ -141,7 +141,7 @@ func (r *Run) History() func(io.Writer) error {
 		Command any            `json:"command"`
 		Query   bool           `json:"query,omitempty"`
 		Result  any            `json:"result,omitempty"`
-		Index   raft.Index     `json:"index,omitempty"`
+		Index   raftdef.Index  `json:"index,omitempty"`
 		Call    time.Duration  `json:"call"`
 		Return  *time.Duration `json:"return,omitempty"`
 	}

@@ -6,14 +6,14 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/model/statemachine"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // replica is one node's machine, for one boot.
 type replica struct {
 	run     *Run
-	node    raft.NodeID
+	node    raftdef.NodeID
 	machine statemachine.Machine
 	// applied counts the commands that the state reflects.
 	applied int
@@ -27,7 +27,7 @@ type replica struct {
 }
 
 // Boot returns the machine of a node that is booting. It must be called within that node's event.
-func (r *Run) Boot(node raft.NodeID) kv.Application {
+func (r *Run) Boot(node raftdef.NodeID) kv.Application {
 	if r.reference == nil {
 		r.reference = new(r.spec.New())
 	}
@@ -43,13 +43,13 @@ func (p *replica) record(op statemachine.Op, command string) {
 	p.steps = append(p.steps, statemachine.Step{Op: op, Command: command})
 }
 
-func (p *replica) newEntry(index raft.Index, command, result string) entry {
+func (p *replica) newEntry(index raftdef.Index, command, result string) entry {
 	w := p.run.world
 	return entry{index: index, command: command, result: result, node: p.node, event: uint64(w.Event()), at: w.Now()}
 }
 
 // Apply implements [kv.Application].
-func (p *replica) Apply(index raft.Index, data []byte) []byte {
+func (p *replica) Apply(index raftdef.Index, data []byte) []byte {
 	r, command, position := p.run, string(data), p.applied
 	p.applied++
 	p.record(statemachine.Apply, command)
@@ -92,7 +92,7 @@ func (p *replica) AnswerRead(key string) (result string) {
 }
 
 // lastIndex returns the index of the replica's latest command, or 0.
-func (p *replica) lastIndex() raft.Index {
+func (p *replica) lastIndex() raftdef.Index {
 	if p.applied == 0 {
 		return 0
 	}
@@ -148,6 +148,6 @@ func (p *replica) differs(text string) {
 		found.Fields = failure.Formerly(found.Fields, failure.RestoredMachineDiffers)
 	}
 	found.Fields.Node, found.Fields.Index = p.node, p.lastIndex()
-	found.Nodes, found.Event = []raft.NodeID{p.node}, uint64(r.world.Event())
+	found.Nodes, found.Event = []raftdef.NodeID{p.node}, uint64(r.world.Event())
 	r.report(found)
 }

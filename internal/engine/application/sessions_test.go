@@ -21,8 +21,9 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/engine/verdict"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -304,16 +305,16 @@ func TestMachinesWithGoroutinesAreClosed(t *testing.T) {
 // localReader answers reads from its own state, without asking Raft.
 type localReader struct {
 	*replica.Replica
-	env replica.Env
+	env nodeenv.Env
 }
 
-func (l localReader) Request(client replica.ClientID, q *kv.Request) {
+func (l localReader) Request(client nodeenv.ClientID, q *kv.Request) {
 	if q.Op != kv.Get || !strings.HasPrefix(q.Key, "query") {
 		l.Replica.Request(client, q)
 		return
 	}
 	result := kv.Result{Value: l.Store().Get(q.Key)}
-	l.env.Answer(client, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: result})
+	l.env.Answer(client, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: result})
 }
 
 func TestQueriesUseTheReadPaths(t *testing.T) {
@@ -325,7 +326,7 @@ func TestQueriesUseTheReadPaths(t *testing.T) {
 		require.NotContains(t, r.Exemptions, "no-queries")
 	}
 	o.Unwatched = []string{"refinement"}
-	o.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	o.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		p, err := replica.New(o)(id, env)
 		if err != nil {
 			return nil, err

@@ -15,7 +15,8 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
 )
@@ -90,7 +91,7 @@ func TestCanceledSurveyIsRepeated(t *testing.T) {
 	caps, boots := builtIn.Capabilities(), 0
 	caps.Have |= capability.Costly
 	under := &subject.Subject{Name: "costly", Declared: &caps}
-	under.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	under.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		boots++
 		return replica.New(o)(id, env)
 	}

@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Fail reports a violation. One that rests on silence needs a wait that has lasted its whole time; see [snapshotLoop].
@@ -23,18 +23,18 @@ func (d *Driver) Fail(kind *failure.Kind, f failure.Fields) {
 
 // RequireWrite reports whether a connected majority serves a write. If it does not, although it has followed f.Node in
 // one term throughout, that is a failure of a kind, with the term and the duration added to f.
-func (d *Driver) RequireWrite(group []raft.NodeID, kind *failure.Kind, f failure.Fields) bool {
+func (d *Driver) RequireWrite(group []raftdef.NodeID, kind *failure.Kind, f failure.Fields) bool {
 	began, term := d.world.Now(), d.trace.Node(f.Node).Term
 	for d.world.Now()-began < d.Timeouts(SilenceTimeouts) {
 		if d.over || d.unsettled || len(group) == 0 {
 			return false
 		}
-		if d.Commit(group, 1) != raft.None {
+		if d.Commit(group, 1) != raftdef.None {
 			return true
 		}
 	}
 	if d.Leader() == f.Node && d.trace.Node(f.Node).Term == term && d.Followed(f.Node, group) {
-		f.Term, f.Duration = raft.Term(term), (d.world.Now() - began).Round(time.Second)
+		f.Term, f.Duration = raftdef.Term(term), (d.world.Now() - began).Round(time.Second)
 		d.FailAfterWait(kind, f)
 	}
 	return false

@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/engine/nodeset"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -27,14 +27,14 @@ const (
 // Paces reports whether the test may change clocks.
 func (d *Driver) Paces() bool { return d.Allows(subject.FaultClock) && d.cluster.Lease == 0 }
 
-func (d *Driver) SetClock(id raft.NodeID, to sim.Clock) {
+func (d *Driver) SetClock(id raftdef.NodeID, to sim.Clock) {
 	d.trace.SetClock(id, to)
 	d.world.SetClock(id, to)
 }
 
 // Pace sets the drift of some clocks, if that is allowed, and returns the nodes whose drift has changed.
 // [EvenClock] is a node's usual pace, which its shape may change.
-func (d *Driver) Pace(drift int64, ids ...raft.NodeID) (changed []raft.NodeID) {
+func (d *Driver) Pace(drift int64, ids ...raftdef.NodeID) (changed []raftdef.NodeID) {
 	for _, id := range ids {
 		drift := cmp.Or(drift, d.Play.OddDrift(id))
 		if !d.over && d.Paces() && d.trace.Drift(id) != drift {
@@ -46,7 +46,7 @@ func (d *Driver) Pace(drift int64, ids ...raft.NodeID) (changed []raft.NodeID) {
 }
 
 // Crawl all but stops some clocks.
-func (d *Driver) Crawl(ids ...raft.NodeID) {
+func (d *Driver) Crawl(ids ...raftdef.NodeID) {
 	if changed := d.Pace(CrawlingClock, ids...); len(changed) == 1 {
 		d.Note("the clock of %v almost stops", changed[0])
 	} else if len(changed) > 1 {
@@ -55,16 +55,18 @@ func (d *Driver) Crawl(ids ...raft.NodeID) {
 }
 
 // RunFor lets some clocks run at their normal pace for a time, and then crawl.
-func (d *Driver) RunFor(limit time.Duration, ids ...raft.NodeID) {
+func (d *Driver) RunFor(limit time.Duration, ids ...raftdef.NodeID) {
 	d.Pace(EvenClock, ids...)
 	d.Wait(limit)
 	d.Crawl(ids...)
 }
 
 // Expire steps a node's clock forward, beyond any usual deadline of its requests and clients.
-func (d *Driver) Expire(id raft.NodeID) { d.JumpClock(id, max(30*time.Second, d.Timeouts(Patience))) }
+func (d *Driver) Expire(id raftdef.NodeID) {
+	d.JumpClock(id, max(30*time.Second, d.Timeouts(Patience)))
+}
 
-func (d *Driver) JumpClock(id raft.NodeID, jump time.Duration) {
+func (d *Driver) JumpClock(id raftdef.NodeID, jump time.Duration) {
 	if d.over || !d.Paces() {
 		return
 	}
@@ -73,9 +75,9 @@ func (d *Driver) JumpClock(id raft.NodeID, jump time.Duration) {
 	d.Inject(f, func() { d.SetClock(id, sim.Clock{Drift: d.trace.Drift(id), Jump: jump}) })
 }
 
-// Favor makes a node's election timer fire first. raft.None returns all clocks to their pace.
-func (d *Driver) Favor(id raft.NodeID) {
-	if id == raft.None {
+// Favor makes a node's election timer fire first. raftdef.None returns all clocks to their pace.
+func (d *Driver) Favor(id raftdef.NodeID) {
+	if id == raftdef.None {
 		if len(d.Pace(EvenClock, d.Voters()...)) > 0 {
 			d.Note("all clocks run at their normal pace")
 		}

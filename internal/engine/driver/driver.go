@@ -19,7 +19,7 @@ import (
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -214,7 +214,7 @@ func (d *Driver) Await(from trace.Mark, limit time.Duration, match func(*trace.E
 }
 
 // Voters returns the voters in order.
-func (d *Driver) Voters() (ids []raft.NodeID) {
+func (d *Driver) Voters() (ids []raftdef.NodeID) {
 	for _, n := range d.watch.Nodes() {
 		if d.watch.Members.Voter(n.ID) && (d.group == nil || slices.Contains(d.group.Voters, n.ID)) {
 			ids = append(ids, n.ID)
@@ -224,14 +224,14 @@ func (d *Driver) Voters() (ids []raft.NodeID) {
 }
 
 // Running returns the voters that are up, and whose files are intact.
-func (d *Driver) Running() []raft.NodeID {
-	return slices.DeleteFunc(d.Voters(), func(id raft.NodeID) bool { return !d.world.Up(id) || d.world.Damaged(id) })
+func (d *Driver) Running() []raftdef.NodeID {
+	return slices.DeleteFunc(d.Voters(), func(id raftdef.NodeID) bool { return !d.world.Up(id) || d.world.Damaged(id) })
 }
 
 func (d *Driver) Majority() int { return len(d.Voters())/2 + 1 }
 
 // Others returns the voters except some, starting at one that the seed picks.
-func (d *Driver) Others(except ...raft.NodeID) []raft.NodeID {
+func (d *Driver) Others(except ...raftdef.NodeID) []raftdef.NodeID {
 	ids := nodeset.Without(d.Voters(), except...)
 	if len(ids) == 0 {
 		return nil

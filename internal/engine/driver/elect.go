@@ -8,28 +8,28 @@ import (
 	"raftsim/internal/engine/nodeset"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
 // This file decides who leads. [Driver.steer] is the only routine that makes a node win an election.
 
 // Lead makes a voter the leader of a healed cluster, and reports whether it succeeded.
-func (d *Driver) Lead(id raft.NodeID) bool {
+func (d *Driver) Lead(id raftdef.NodeID) bool {
 	d.Wait(0) // for the boots of nodes that have just been restarted
-	return d.LeadWith(id, func() raft.NodeID {
+	return d.LeadWith(id, func() raftdef.NodeID {
 		d.EndFaults()
 		return d.Commit(d.Running(), 1)
 	})
 }
 
 // LeadWith is like [Driver.Lead]. converge ends all faults, and returns the node that has then served a write.
-func (d *Driver) LeadWith(id raft.NodeID, converge func() raft.NodeID) bool {
+func (d *Driver) LeadWith(id raftdef.NodeID, converge func() raftdef.NodeID) bool {
 	leader := d.Leader()
-	if leader == id || leader == raft.None || len(d.holds) > 0 || !d.trace.Node(leader).Leading() {
+	if leader == id || leader == raftdef.None || len(d.holds) > 0 || !d.trace.Node(leader).Leading() {
 		leader = converge()
 	}
-	for try := 0; try < 2*Attempts && leader != id && leader != raft.None; try++ {
+	for try := 0; try < 2*Attempts && leader != id && leader != raftdef.None; try++ {
 		d.Until(d.Timeouts(1), func() bool { return d.trace.Acknowledged(id, d.trace.Node(leader).Led) })
 		group := nodeset.Without(d.Running(), leader)
 		switch {
@@ -52,11 +52,13 @@ func (d *Driver) LeadWith(id raft.NodeID, converge func() raft.NodeID) bool {
 }
 
 // Elect makes a node the leader of a connected majority in a new term, and reports whether it succeeded.
-func (d *Driver) Elect(id raft.NodeID, group []raft.NodeID) bool { return d.elect(id, group, false) }
+func (d *Driver) Elect(id raftdef.NodeID, group []raftdef.NodeID) bool {
+	return d.elect(id, group, false)
+}
 
-func (d *Driver) elect(id raft.NodeID, group []raft.NodeID, mutesRivals bool) bool {
+func (d *Driver) elect(id raftdef.NodeID, group []raftdef.NodeID, mutesRivals bool) bool {
 	if !d.ReadsMessages() {
-		d.steer(id, group, false, func(limit time.Duration) bool { return d.LeaderAmong(group, limit) != raft.None })
+		d.steer(id, group, false, func(limit time.Duration) bool { return d.LeaderAmong(group, limit) != raftdef.None })
 		return d.Leader() == id
 	}
 	term := d.trace.Node(id).Term
@@ -67,12 +69,12 @@ func (d *Driver) elect(id raft.NodeID, group []raft.NodeID, mutesRivals bool) bo
 }
 
 // CampaignUntil is like [Driver.Elect], but stops at an event. It returns that event or nil.
-func (d *Driver) CampaignUntil(id raft.NodeID, group []raft.NodeID, ends func(*trace.Event) bool) *trace.Event {
+func (d *Driver) CampaignUntil(id raftdef.NodeID, group []raftdef.NodeID, ends func(*trace.Event) bool) *trace.Event {
 	return d.campaignUntil(id, group, false, ends)
 }
 
 func (d *Driver) campaignUntil(
-	id raft.NodeID, group []raft.NodeID, mutesRivals bool, ends func(*trace.Event) bool,
+	id raftdef.NodeID, group []raftdef.NodeID, mutesRivals bool, ends func(*trace.Event) bool,
 ) (end *trace.Event) {
 	from := d.trace.Mark()
 	d.steer(id, group, mutesRivals, func(limit time.Duration) bool {
@@ -84,9 +86,9 @@ func (d *Driver) campaignUntil(
 
 // steer gives one candidate in a connected majority the first election, by the clocks and by holding the requests of
 // its rivals. await runs the simulation until the election has ended or for a time, and reports the former.
-func (d *Driver) steer(id raft.NodeID, group []raft.NodeID, mutesRivals bool, await func(time.Duration) bool) {
+func (d *Driver) steer(id raftdef.NodeID, group []raftdef.NodeID, mutesRivals bool, await func(time.Duration) bool) {
 	rivals := nodeset.Without(group, id)
-	defer d.Favor(raft.None)
+	defer d.Favor(raftdef.None)
 	if d.ReadsMessages() && (mutesRivals || !d.Paces()) {
 		defer d.Release(d.Hold("vote requests", rivals, group, trace.Kinds(wire.Vote)))
 	}
@@ -109,8 +111,8 @@ func (d *Driver) steer(id raft.NodeID, group []raft.NodeID, mutesRivals bool, aw
 
 // stopTimers all but stops the clock of each voter at its shortest election timeout. A voter may ignore candidates
 // until then, and campaigns soon after. It reports whether the election has ended meanwhile.
-func (d *Driver) stopTimers(voters []raft.NodeID, await func(time.Duration) bool) bool {
-	longestSilent := func(a, b raft.NodeID) int { return cmp.Compare(d.trace.Silence(b), d.trace.Silence(a)) }
+func (d *Driver) stopTimers(voters []raftdef.NodeID, await func(time.Duration) bool) bool {
+	longestSilent := func(a, b raftdef.NodeID) int { return cmp.Compare(d.trace.Silence(b), d.trace.Silence(a)) }
 	for _, id := range slices.SortedStableFunc(slices.Values(voters), longestSilent) {
 		if await(max(d.cluster.ElectionTimeout.Min+time.Millisecond-d.trace.Silence(id), 0)) {
 			return true

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -40,7 +40,7 @@ type Env struct {
 	// Preceded sets a clause about the latest fault, which the failures from now on mention. "" removes it.
 	Preceded func(clause string)
 	// PrecededByCrash is like Preceded, but only for the failures that a node's lost changes can explain.
-	PrecededByCrash func(id raft.NodeID, clause string)
+	PrecededByCrash func(id raftdef.NodeID, clause string)
 	// Interrupting sets a further clause, about the trial in progress.
 	Interrupting func(clause string)
 	// HurryOddNode gives a slow odd node its full speed, and reports whether there was one.

@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -29,7 +29,7 @@ type Hold struct {
 }
 
 // Open starts a fault of the test in the run's record, and logs it.
-func (d *Driver) Open(kind, text string, nodes ...raft.NodeID) *fault.Fault {
+func (d *Driver) Open(kind, text string, nodes ...raftdef.NodeID) *fault.Fault {
 	d.Note("%s", text)
 	record := d.world.Faults()
 	_, origin := record.Acting()
@@ -44,7 +44,7 @@ func (d *Driver) Inject(f *fault.Fault, change func()) {
 
 // holdLinks holds the selected messages on some links. A nil selector stands for all of Raft's messages. If messages
 // cannot be read, it holds all packets.
-func (d *Driver) holdLinks(text string, links func(from, to raft.NodeID) bool, selected trace.Selector) *Hold {
+func (d *Driver) holdLinks(text string, links func(from, to raftdef.NodeID) bool, selected trace.Selector) *Hold {
 	h := &Hold{}
 	if d.over {
 		return h
@@ -72,15 +72,15 @@ func (d *Driver) holdLinks(text string, links func(from, to raft.NodeID) bool, s
 }
 
 // Hold holds the selected messages from some nodes to others. what names those messages.
-func (d *Driver) Hold(what string, from, to []raft.NodeID, selected trace.Selector) *Hold {
-	links := func(a, b raft.NodeID) bool { return slices.Contains(from, a) && slices.Contains(to, b) }
+func (d *Driver) Hold(what string, from, to []raftdef.NodeID, selected trace.Selector) *Hold {
+	links := func(a, b raftdef.NodeID) bool { return slices.Contains(from, a) && slices.Contains(to, b) }
 	return d.holdLinks(fmt.Sprintf("%s from %s to %s are held", what, failure.List(from), failure.List(to)), links,
 		selected)
 }
 
 // HoldPackets holds the matching packets on a link, whether or not they carry Raft's messages. what names those
 // packets. A nil match stands for all of them, including handshakes.
-func (d *Driver) HoldPackets(what string, from, to raft.NodeID, match func(sim.Message) bool) *Hold {
+func (d *Driver) HoldPackets(what string, from, to raftdef.NodeID, match func(sim.Message) bool) *Hold {
 	h := &Hold{}
 	if d.over {
 		return h
@@ -124,7 +124,7 @@ func (d *Driver) undo(holds ...*Hold) {
 }
 
 // Split holds all messages except those within a group, in place of the previous split. A node in no group is alone.
-func (d *Driver) Split(groups ...[]raft.NodeID) { d.SplitFor(nil, groups...) }
+func (d *Driver) Split(groups ...[]raftdef.NodeID) { d.SplitFor(nil, groups...) }
 
 func (d *Driver) IsolateAll() { d.Split() }
 
@@ -132,16 +132,16 @@ func (d *Driver) IsolateAll() { d.Split() }
 func (d *Driver) Only(passes ...trace.Selector) {
 	const text = "all messages are held, except those of the next step"
 	previous := d.partition
-	d.partition = d.holdLinks(text, func(_, _ raft.NodeID) bool { return true }, func(m *wire.Message) bool {
+	d.partition = d.holdLinks(text, func(_, _ raftdef.NodeID) bool { return true }, func(m *wire.Message) bool {
 		return !slices.ContainsFunc(passes, func(pass trace.Selector) bool { return pass(m) })
 	})
 	d.undo(previous)
 }
 
 // SplitFor is like split, but holds only the selected messages.
-func (d *Driver) SplitFor(selected trace.Selector, groups ...[]raft.NodeID) {
-	apart := func(from, to raft.NodeID) bool {
-		return !slices.ContainsFunc(groups, func(g []raft.NodeID) bool {
+func (d *Driver) SplitFor(selected trace.Selector, groups ...[]raftdef.NodeID) {
+	apart := func(from, to raftdef.NodeID) bool {
+		return !slices.ContainsFunc(groups, func(g []raftdef.NodeID) bool {
 			return slices.Contains(g, from) && slices.Contains(g, to)
 		})
 	}
@@ -151,13 +151,13 @@ func (d *Driver) SplitFor(selected trace.Selector, groups ...[]raft.NodeID) {
 }
 
 // describeSplit names the nodes that a split isolates, or else its groups. It leaves out the nodes that have never run.
-func (d *Driver) describeSplit(selective bool, groups [][]raft.NodeID) string {
+func (d *Driver) describeSplit(selective bool, groups [][]raftdef.NodeID) string {
 	messages := "messages"
 	if selective {
 		messages = "some messages"
 	}
 	var connected []string
-	var alone []raft.NodeID
+	var alone []raftdef.NodeID
 	for _, n := range d.watch.Nodes() {
 		if n.Boot > 0 {
 			alone = append(alone, n.ID)
@@ -178,7 +178,7 @@ func (d *Driver) describeSplit(selective bool, groups [][]raft.NodeID) string {
 }
 
 // Pause freezes a node, if that is allowed. A frozen node does not cancel its requests or start another election.
-func (d *Driver) Pause(id raft.NodeID) {
+func (d *Driver) Pause(id raftdef.NodeID) {
 	if d.over || !d.Allows(subject.FaultPause) {
 		return
 	}
@@ -186,7 +186,7 @@ func (d *Driver) Pause(id raft.NodeID) {
 	d.watch.UpdateRoles()
 }
 
-func (d *Driver) Resume(ids ...raft.NodeID) {
+func (d *Driver) Resume(ids ...raftdef.NodeID) {
 	for _, id := range ids {
 		if !d.over && d.world.Paused(id) {
 			d.world.Resume(id)
@@ -196,7 +196,7 @@ func (d *Driver) Resume(ids ...raft.NodeID) {
 }
 
 // Crash cuts the power of nodes, which lose all writes that they have not synced.
-func (d *Driver) Crash(ids ...raft.NodeID) {
+func (d *Driver) Crash(ids ...raftdef.NodeID) {
 	if d.over || len(ids) == 0 {
 		return
 	}
@@ -208,7 +208,7 @@ func (d *Driver) Crash(ids ...raft.NodeID) {
 	})
 }
 
-func (d *Driver) Restart(ids ...raft.NodeID) {
+func (d *Driver) Restart(ids ...raftdef.NodeID) {
 	d.Wait(Outage)
 	for _, id := range ids {
 		if !d.over {
@@ -222,7 +222,7 @@ func (d *Driver) Restart(ids ...raft.NodeID) {
 }
 
 // Duplicate makes a link deliver every message twice, if that is allowed, and returns a function that undoes it.
-func (d *Driver) Duplicate(from, to raft.NodeID) (undo func()) {
+func (d *Driver) Duplicate(from, to raftdef.NodeID) (undo func()) {
 	if d.over || !d.Allows(subject.FaultDuplicate) {
 		return func() {}
 	}
@@ -237,7 +237,7 @@ func (d *Driver) Duplicate(from, to raft.NodeID) (undo func()) {
 
 // SlowDisk makes each sync of a node take longer than a round trip, if that is allowed, and returns a function that
 // undoes it. A message that does not wait for its sync is then answered before the sync ends.
-func (d *Driver) SlowDisk(id raft.NodeID) (undo func()) {
+func (d *Driver) SlowDisk(id raftdef.NodeID) (undo func()) {
 	if d.over || !d.Allows(subject.FaultSlowDisk) {
 		return func() {}
 	}
@@ -254,7 +254,7 @@ func (d *Driver) EndFaults() {
 	}
 	d.undo(d.holds...)
 	d.holds, d.partition = nil, nil
-	d.Favor(raft.None)
+	d.Favor(raftdef.None)
 	d.Resume(d.Participants()...)
 	quietNonMembers(d)
 }

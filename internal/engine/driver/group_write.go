@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/engine/nodeset"
 	"raftsim/internal/engine/trace"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // writeOutcome is what a write within a group has shown.
@@ -45,7 +45,7 @@ func (w GroupWrite) NoticesCommit() bool {
 }
 
 // WriteWithin writes at a leader whose messages reach only a group, and then ends all faults.
-func (d *Driver) WriteWithin(leader raft.NodeID, group []raft.NodeID, limit time.Duration) GroupWrite {
+func (d *Driver) WriteWithin(leader raftdef.NodeID, group []raftdef.NodeID, limit time.Duration) GroupWrite {
 	from, base := d.trace.Mark(), d.trace.Node(leader).Led
 	if d.Leader() != leader {
 		return GroupWrite{}
@@ -54,7 +54,7 @@ func (d *Driver) WriteWithin(leader raft.NodeID, group []raft.NodeID, limit time
 	d.Split(group)
 	d.Crawl(nodeset.Without(d.Voters(), group...)...)
 	succeeded := d.Finish(limit, d.Put(leader)) > 0
-	lacks := func(id raft.NodeID) bool {
+	lacks := func(id raftdef.NodeID) bool {
 		acked := d.trace.Node(id).Acked
 		// A leader may keep uncommitted entries from its learners, and then cannot count them.
 		offered := d.trace.First(from, func(e *trace.Event) bool {

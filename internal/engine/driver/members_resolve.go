@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file finds out whether membership changes have taken effect. Once the requests have ended and a leader has
@@ -45,9 +45,9 @@ func (d *Driver) ResolveMembers() bool {
 // awaitReportedMembers waits until a leader reports a committed configuration from which it takes no further step.
 func awaitReportedMembers(d *Driver, _ int) bool {
 	leader := d.Commit(d.Participants(), 1)
-	return leader != raft.None && d.Until(d.Timeouts(Patience/3), func() bool {
+	return leader != raftdef.None && d.Until(d.Timeouts(Patience/3), func() bool {
 		n, c := d.watch.Node(leader), d.watch.Members.Configuration
-		promoted := func(m raft.Member) bool { return m.Promote && d.world.Up(m.ID) }
+		promoted := func(m raftdef.Member) bool { return m.Promote && d.world.Up(m.ID) }
 		return n.Up && n.Seen.Commit == n.Seen.LastIndex && n.Seen.ConfigurationIndex <= n.Seen.Commit && !c.Joint() &&
 			!slices.ContainsFunc(c.Learners, promoted)
 	})
@@ -64,12 +64,12 @@ func resolveDoubts(d *Driver, try int) bool {
 		return true
 	}
 	if try == 1 { // a removed node may have disrupted the first attempt
-		mute(d, slices.DeleteFunc(d.Voters(), func(id raft.NodeID) bool { return !d.Play.InDoubt(id) }))
+		mute(d, slices.DeleteFunc(d.Voters(), func(id raftdef.NodeID) bool { return !d.Play.InDoubt(id) }))
 	}
 	leader := d.Commit(d.Participants(), 2) // a joint configuration ends with a second entry
 	for _, r := range d.members.changes {
 		doubts := d.Play.Doubts()
-		if leader == raft.None || !slices.Contains(doubts, r.Change) || !d.ReadsMessages() || !d.CanWrite() {
+		if leader == raftdef.None || !slices.Contains(doubts, r.Change) || !d.ReadsMessages() || !d.CanWrite() {
 			continue
 		}
 		// A server may never answer a request whose entry was replaced.
@@ -84,14 +84,14 @@ func resolveDoubts(d *Driver, try int) bool {
 		}
 	}
 	for _, r := range d.Play.Doubts() {
-		if leader != raft.None && d.Play.InDoubt(r.Target) {
+		if leader != raftdef.None && d.Play.InDoubt(r.Target) {
 			repeatRequest(d, r)
 		}
 	}
 	return settled()
 }
 
-func resolveAs(d *Driver, leader raft.NodeID, r *timeline.Request, took bool) {
+func resolveAs(d *Driver, leader raftdef.NodeID, r *timeline.Request, took bool) {
 	if d.over || !slices.Contains(d.Play.Doubts(), r) {
 		return
 	}
@@ -106,7 +106,7 @@ func resolveAs(d *Driver, leader raft.NodeID, r *timeline.Request, took bool) {
 
 func repeatRequest(d *Driver, r *timeline.Request) {
 	leader := d.Commit(d.Participants(), 1)
-	if leader == raft.None || d.over {
+	if leader == raftdef.None || d.over {
 		return
 	}
 	d.Note("nothing shows the outcome of the request about %v, so it is repeated", r.Target)
@@ -116,7 +116,7 @@ func repeatRequest(d *Driver, r *timeline.Request) {
 }
 
 // mayStillGainVote reports whether a leader is preparing a node that does not vote yet.
-func mayStillGainVote(d *Driver, leader raft.NodeID, r *timeline.Request) bool {
+func mayStillGainVote(d *Driver, leader raftdef.NodeID, r *timeline.Request) bool {
 	from := d.trace.Mark()
 	if r.Before == operator.Learner && !d.Followed(leader, nodeset.Just(r.Target)) {
 		return true
@@ -129,7 +129,7 @@ func mayStillGainVote(d *Driver, leader raft.NodeID, r *timeline.Request) bool {
 
 // effectInLog looks at the configuration entries that have been sent since a request. If a leader's log has none of
 // them, the request has had no effect. Otherwise the last one decides, if it names its voters.
-func effectInLog(d *Driver, leader raft.NodeID, r *Request) (took, known bool) {
+func effectInLog(d *Driver, leader raftdef.NodeID, r *Request) (took, known bool) {
 	var kept *wire.Entry
 	replaced, end := false, d.trace.Node(leader).Led
 	for _, e := range d.trace.Since(r.From, func(e *trace.Event) bool { return !e.Delivered }) {
@@ -163,7 +163,7 @@ func changesVote(r *timeline.Request) bool {
 }
 
 // effectOnQuorum has a leader write within a group that is a quorum only with, or only without, the target's vote.
-func effectOnQuorum(d *Driver, leader raft.NodeID, r *timeline.Request) (took, known bool) {
+func effectOnQuorum(d *Driver, leader raftdef.NodeID, r *timeline.Request) (took, known bool) {
 	if !changesVote(r) || !d.AnswersShowCommits() {
 		return false, false
 	}

@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -77,12 +77,12 @@ type membership struct {
 	changes []*Request
 	// muted holds the vote requests of the nodes in silenced, or is nil.
 	muted    *Hold
-	silenced []raft.NodeID
+	silenced []raftdef.NodeID
 }
 
 // Ask asks a node once for an operation, and does not wait. A server that joins again gets an empty disk, unless it is
 // declared to tolerate the reuse of its ID.
-func (d *Driver) Ask(op Operation, at, target raft.NodeID) *Request {
+func (d *Driver) Ask(op Operation, at, target raftdef.NodeID) *Request {
 	return d.ask(op, at, target, d.WipesJoiners())
 }
 
@@ -92,13 +92,13 @@ func (d *Driver) WipesJoiners() bool {
 }
 
 // AskToResume asks for the join of a node that has never been a member, and leaves its disk alone.
-func (d *Driver) AskToResume(at, target raft.NodeID) *Request {
+func (d *Driver) AskToResume(at, target raftdef.NodeID) *Request {
 	return d.ask(OpJoin, at, target, false)
 }
 
-func (d *Driver) ask(op Operation, at, target raft.NodeID, wipes bool) *Request {
+func (d *Driver) ask(op Operation, at, target raftdef.NodeID, wipes bool) *Request {
 	r := &Request{Confirmed: func() bool { return false }, From: d.trace.Mark()}
-	if d.over || at == raft.None || target == raft.None || !d.world.Up(at) {
+	if d.over || at == raftdef.None || target == raftdef.None || !d.world.Up(at) {
 		return r
 	}
 	goal, verb, wish := operator.Voter, "join", "make %v a voter"
@@ -137,25 +137,25 @@ func (d *Driver) ask(op Operation, at, target raft.NodeID, wipes bool) *Request 
 func (d *Driver) Changes() []*Request { return d.members.changes }
 
 // Wipe erases the disk of a non-member.
-func (d *Driver) Wipe(id raft.NodeID) {
+func (d *Driver) Wipe(id raftdef.NodeID) {
 	if !d.over && !d.watch.Node(id).Blank {
 		d.Inject(d.Open("wipe", fmt.Sprintf("the disk of %v is erased", id), id), func() { d.Play.Wipe(id) })
 		d.trace.Forget(id)
 	}
 }
 
-// Spare returns a node that has never run and can join, or raft.None; see [script.Recruiter].
-func (d *Driver) Spare() raft.NodeID {
+// Spare returns a node that has never run and can join, or raftdef.None; see [script.Recruiter].
+func (d *Driver) Spare() raftdef.NodeID {
 	for _, n := range d.watch.Nodes() {
 		if int(n.ID) > d.cluster.Nodes && n.Boot == 0 && !d.Play.AskedAbout(n.ID) && d.watch.Members.Find(n.ID) == nil {
 			return n.ID
 		}
 	}
-	return raft.None
+	return raftdef.None
 }
 
 // Participants returns the voters, and all other nodes that a request has started or removed.
-func (d *Driver) Participants() []raft.NodeID {
+func (d *Driver) Participants() []raftdef.NodeID {
 	ids := d.Voters()
 	for _, n := range d.watch.Nodes() {
 		if n.Boot > 0 && d.Play.AskedAbout(n.ID) && !slices.Contains(ids, n.ID) {
@@ -166,8 +166,8 @@ func (d *Driver) Participants() []raft.NodeID {
 }
 
 // nonMembers returns the participants that are certainly no members: removed nodes, and nodes that were not added.
-func nonMembers(d *Driver) []raft.NodeID {
-	return slices.DeleteFunc(d.Participants(), func(id raft.NodeID) bool {
+func nonMembers(d *Driver) []raftdef.NodeID {
+	return slices.DeleteFunc(d.Participants(), func(id raftdef.NodeID) bool {
 		return d.watch.Members.Find(id) != nil || d.Play.InDoubt(id) ||
 			slices.ContainsFunc(d.watch.Nodes(), func(n *observe.Node) bool {
 				c := n.Configuration()
@@ -177,14 +177,14 @@ func nonMembers(d *Driver) []raft.NodeID {
 }
 
 // mute holds the vote requests of some nodes, in place of those that were held before.
-func mute(d *Driver, ids []raft.NodeID) {
+func mute(d *Driver, ids []raftdef.NodeID) {
 	if slices.Equal(ids, d.members.silenced) {
 		return
 	}
 	previous := d.members.muted
 	d.members.muted, d.members.silenced = nil, ids
 	if len(ids) > 0 && !d.over {
-		links := func(from, _ raft.NodeID) bool { return slices.Contains(ids, from) }
+		links := func(from, _ raftdef.NodeID) bool { return slices.Contains(ids, from) }
 		d.members.muted = d.holdLinks("vote requests from "+failure.List(ids)+" are held", links, trace.Kinds(wire.Vote))
 		d.holds = d.holds[:len(d.holds)-1] // it outlasts the faults
 	}

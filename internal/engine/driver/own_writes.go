@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file tests a subject that has no client with the entries that its leader appends by itself.
@@ -26,7 +26,7 @@ type ownWrites struct {
 // ownWrite succeeds when its node announces, in the same term, that the entry is committed.
 type ownWrite struct {
 	*workload.Call
-	node  raft.NodeID
+	node  raftdef.NodeID
 	entry trace.Position
 	// unread is the first event that has not been looked at.
 	unread trace.Mark
@@ -48,7 +48,7 @@ func (d *Driver) FindWrites(r *rule.Rule) bool {
 		return true
 	}
 	var grown []time.Duration
-	if leader := d.Settle(); leader != raft.None {
+	if leader := d.Settle(); leader != raftdef.None {
 		for range 2 {
 			if d.Await(d.trace.Mark(), max(ownWriteWindow, d.Timeouts(4)), func(e *trace.Event) bool {
 				return e.SentBy(leader, wire.Append) && len(e.Entries) > 0 && e.Term == e.Node.Led.Term &&
@@ -76,7 +76,7 @@ func (w *ownWrites) delay(entries int) time.Duration {
 }
 
 // expect returns the call for a node's next entry that no other call stands for.
-func (w *ownWrites) expect(t *trace.Trace, id raft.NodeID) *workload.Call {
+func (w *ownWrites) expect(t *trace.Trace, id raftdef.NodeID) *workload.Call {
 	entry := t.Node(id).Led
 	for _, c := range w.calls {
 		if c.node == id && c.entry.Term == entry.Term {

@@ -4,7 +4,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file drives one secondary group of a subject with several Raft groups.
@@ -18,7 +18,7 @@ type secondary struct {
 	// keys lists the keys whose writes were seen to append to the group's log.
 	keys []int
 	// leader has sent the latest message of a leader, in the given term and boot.
-	leader raft.NodeID
+	leader raftdef.NodeID
 	term   int64
 	boot   uint32
 }
@@ -55,7 +55,7 @@ func (d *Driver) Group() *observe.Group {
 // findKeys gives the driver of a secondary group the clients, and reports whether any of their writes reach the group.
 func (d *Driver) findKeys(primary *Driver) bool {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return false
 	}
 	d.clients = primary.clients
@@ -75,15 +75,15 @@ func (d *Driver) findKeys(primary *Driver) bool {
 	return len(d.group.keys) > 0
 }
 
-// Leader returns the running leader of the group under test, or raft.None.
-func (d *Driver) Leader() raft.NodeID {
+// Leader returns the running leader of the group under test, or raftdef.None.
+func (d *Driver) Leader() raftdef.NodeID {
 	g := d.group
 	switch {
 	case g == nil:
 		return d.watch.Leader()
-	case g.leader == raft.None, !d.world.Up(g.leader), d.world.Paused(g.leader), d.world.Boots(g.leader) != g.boot,
+	case g.leader == raftdef.None, !d.world.Up(g.leader), d.world.Paused(g.leader), d.world.Boots(g.leader) != g.boot,
 		d.trace.Node(g.leader).Term > g.term:
-		return raft.None
+		return raftdef.None
 	}
 	return g.leader
 }

@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/engine/nodeset"
 	"raftsim/internal/model/shape"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -22,8 +22,10 @@ func (d *Driver) Cast(role shape.Role) bool {
 	if role != shape.Leader {
 		wanted = nodeset.Without(d.Voters(), odd)[0]
 	}
-	fits := func(leader raft.NodeID) bool { return leader != raft.None && (leader == odd) == (role == shape.Leader) }
-	if fits(leader) || leader != raft.None && !d.watch.Hidden() && d.Lead(wanted) && fits(d.Settle()) {
+	fits := func(leader raftdef.NodeID) bool {
+		return leader != raftdef.None && (leader == odd) == (role == shape.Leader)
+	}
+	if fits(leader) || leader != raftdef.None && !d.watch.Hidden() && d.Lead(wanted) && fits(d.Settle()) {
 		return true
 	}
 	d.Missed(fmt.Sprintf("%v did not become the %s", odd, role))
@@ -31,7 +33,7 @@ func (d *Driver) Cast(role shape.Role) bool {
 }
 
 // byRole moves the odd node to the place of its role in a list. Tests act on the first of [Driver.Others].
-func (d *Driver) byRole(ids []raft.NodeID) []raft.NodeID {
+func (d *Driver) byRole(ids []raftdef.NodeID) []raftdef.NodeID {
 	switch odd := d.Play.Odd(); {
 	case !slices.Contains(ids, odd.Node):
 	case odd.Role == shape.Target:

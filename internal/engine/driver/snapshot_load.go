@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -52,7 +52,7 @@ func LoadGap(caps capability.Set, load script.SnapshotLoad) capability.Gap {
 
 // RequestSnapshots asks nodes for a snapshot, as an operator would. ended reports whether all have answered. A node may
 // refuse, so only its files or messages show a snapshot.
-func (d *Driver) RequestSnapshots(ids ...raft.NodeID) (ended func() bool) {
+func (d *Driver) RequestSnapshots(ids ...raftdef.NodeID) (ended func() bool) {
 	pending, actions := 0, d.Watch().Capabilities().Operator
 	for _, id := range ids {
 		switch server, operated := d.World().Process(id).(operator.Server); {

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -25,14 +25,14 @@ const (
 )
 
 // Settle ends all faults, waits for a leader that all running nodes follow, and has it commit a write if there are
-// clients. It returns the leader, or raft.None.
-func (d *Driver) Settle() raft.NodeID {
+// clients. It returns the leader, or raftdef.None.
+func (d *Driver) Settle() raftdef.NodeID {
 	d.EndFaults()
 	from := d.trace.Mark()
 	d.Wait(0) // for restarted nodes to boot, because one of them may win the next election
 	for range 3 {
 		leader := d.Commit(d.Running(), 1)
-		if leader == raft.None {
+		if leader == raftdef.None {
 			break
 		}
 		followed := d.Followed(leader, d.Running())
@@ -40,7 +40,7 @@ func (d *Driver) Settle() raft.NodeID {
 		// a removal that the timeline requested has committed
 		if len(d.Voters()) < 3 && len(d.members.changes) == 0 {
 			d.Missed(TooSmall)
-			return raft.None
+			return raftdef.None
 		}
 		if followed && d.Leader() == leader {
 			d.Play.NoteReplicated(d.Running())
@@ -51,11 +51,11 @@ func (d *Driver) Settle() raft.NodeID {
 	d.UpdateHabits()
 	d.CheckHeartbeats(d.trace.Since(from, d.trace.Wins))
 	d.Missed("no leader lasted long enough")
-	return raft.None
+	return raftdef.None
 }
 
 // Followed waits until a group's nodes have accepted a leader's messages, and have its log.
-func (d *Driver) Followed(leader raft.NodeID, group []raft.NodeID) bool {
+func (d *Driver) Followed(leader raftdef.NodeID, group []raftdef.NodeID) bool {
 	if !d.ReadsMessages() {
 		d.Wait(d.Heartbeats(2))
 		return !d.over
@@ -78,16 +78,16 @@ func (d *Driver) ShowsLogs() bool {
 	return d.watch.Capabilities().HasAny(capability.WireLogs | capability.RPCs)
 }
 
-// LeaderAmong waits until the cluster's latest leader is in a group, and returns it or raft.None.
-func (d *Driver) LeaderAmong(group []raft.NodeID, limit time.Duration) raft.NodeID {
+// LeaderAmong waits until the cluster's latest leader is in a group, and returns it or raftdef.None.
+func (d *Driver) LeaderAmong(group []raftdef.NodeID, limit time.Duration) raftdef.NodeID {
 	if d.Until(limit, func() bool { return slices.Contains(group, d.Leader()) }) {
 		return d.Leader()
 	}
-	return raft.None
+	return raftdef.None
 }
 
 // Put starts a write of a new key at a node.
-func (d *Driver) Put(id raft.NodeID) *workload.Call {
+func (d *Driver) Put(id raftdef.NodeID) *workload.Call {
 	d.nextKey++
 	if g := d.group; g != nil && len(g.keys) > 0 {
 		return d.PutKey(id, g.keys[d.nextKey%len(g.keys)])
@@ -95,7 +95,7 @@ func (d *Driver) Put(id raft.NodeID) *workload.Call {
 	return d.PutKey(id, d.nextKey)
 }
 
-func (d *Driver) PutKey(id raft.NodeID, key int) *workload.Call {
+func (d *Driver) PutKey(id raftdef.NodeID, key int) *workload.Call {
 	if !d.over && d.ownWrites != nil {
 		return d.ownWrites.expect(d.trace, id)
 	}
@@ -128,13 +128,13 @@ func Pending(calls []*workload.Call) (count int) {
 	return count
 }
 
-// Commit has a connected group commit some writes, and returns the node that acknowledged the last one, or raft.None.
+// Commit has a connected group commit some writes, and returns the node that acknowledged the last one, or raftdef.None.
 // Without clients, it only waits for a leader.
-func (d *Driver) Commit(group []raft.NodeID, writes int) raft.NodeID {
+func (d *Driver) Commit(group []raftdef.NodeID, writes int) raftdef.NodeID {
 	return d.CommitWith(group, writes, d.Put)
 }
 
-func (d *Driver) CommitWith(group []raft.NodeID, writes int, put func(raft.NodeID) *workload.Call) raft.NodeID {
+func (d *Driver) CommitWith(group []raftdef.NodeID, writes int, put func(raftdef.NodeID) *workload.Call) raftdef.NodeID {
 	end := d.world.Now() + d.Timeouts(Patience) + d.BootTime() + d.ownWrites.delay(writes)
 	if d.clients == nil && d.ownWrites == nil {
 		return d.LeaderAmong(group, end-d.world.Now())
@@ -144,7 +144,7 @@ func (d *Driver) CommitWith(group []raft.NodeID, writes int, put func(raft.NodeI
 		if !d.watch.Hidden() {
 			target = d.LeaderAmong(group, end-d.world.Now())
 		}
-		if target == raft.None {
+		if target == raftdef.None {
 			break
 		}
 		if d.Finish(d.Timeouts(2), put(target)) == 0 {
@@ -157,12 +157,12 @@ func (d *Driver) CommitWith(group []raft.NodeID, writes int, put func(raft.NodeI
 		}
 		try--
 	}
-	return raft.None
+	return raftdef.None
 }
 
 // StartWrites starts writes at a leader, and waits until it has sent the first of them or a heartbeat was due. It
 // returns the calls, and the end of the leader's log before them.
-func (d *Driver) StartWrites(leader raft.NodeID, writes int) (calls []*workload.Call, base trace.Position) {
+func (d *Driver) StartWrites(leader raftdef.NodeID, writes int) (calls []*workload.Call, base trace.Position) {
 	base = d.trace.Node(leader).Led
 	for range writes {
 		calls = append(calls, d.Put(leader))
@@ -172,7 +172,7 @@ func (d *Driver) StartWrites(leader raft.NodeID, writes int) (calls []*workload.
 }
 
 // Stop takes a node out by the strongest fault that is allowed, and returns a function that brings it back.
-func (d *Driver) Stop(id raft.NodeID) (undo func()) {
+func (d *Driver) Stop(id raftdef.NodeID) (undo func()) {
 	switch {
 	case d.Allows(subject.FaultCrash):
 		d.Crash(id)
@@ -187,14 +187,14 @@ func (d *Driver) Stop(id raft.NodeID) (undo func()) {
 
 // Listen waits until isolated nodes have campaigned, which shows their terms and logs. It returns how many did. A node
 // whose log is visible anyway counts at once, and one that never campaigns costs a few timeouts.
-func (d *Driver) Listen(ids []raft.NodeID) int { return len(d.ShowLogs(ids, d.Timeouts(3))) }
+func (d *Driver) Listen(ids []raftdef.NodeID) int { return len(d.ShowLogs(ids, d.Timeouts(3))) }
 
-func (d *Driver) ListenAfterBoot(ids []raft.NodeID) int {
+func (d *Driver) ListenAfterBoot(ids []raftdef.NodeID) int {
 	return len(d.ShowLogs(ids, d.Timeouts(3)+d.BootTime()))
 }
 
 // ShowLogs waits for the nodes to campaign, and returns those whose logs have become visible.
-func (d *Driver) ShowLogs(ids []raft.NodeID, limit time.Duration) (shown []raft.NodeID) {
+func (d *Driver) ShowLogs(ids []raftdef.NodeID, limit time.Duration) (shown []raftdef.NodeID) {
 	from, silent := d.trace.Mark(), slices.Clone(ids)
 	if len(silent) > 0 {
 		d.Await(from, limit, func(e *trace.Event) bool {
@@ -268,7 +268,7 @@ func (d *Driver) readBack() {
 		return
 	}
 	keys, counters := firstKeys(d.clients.UsedKeys()), firstKeys(d.clients.UsedCounters())
-	led := func() bool { return d.watch.Leader() != raft.None }
+	led := func() bool { return d.watch.Leader() != raftdef.None }
 	outcome, width := KeysUnread, Readers
 	for idle := 0; idle < readRounds && len(keys)+len(counters) > 0; idle++ {
 		if len(d.Running()) < d.Majority() || !led() && (d.watch.Hidden() || !d.Until(d.Timeouts(Patience), led)) {
@@ -313,11 +313,11 @@ func (d *Driver) ReadKeys() bool {
 // readEach reads keys in batches, and returns those that it could not read. It gives up, and reports that, once a
 // whole batch has gone unanswered.
 func readEach(
-	d *Driver, keys []int, width int, get func(raft.NodeID, int, time.Duration) *workload.Call,
+	d *Driver, keys []int, width int, get func(raftdef.NodeID, int, time.Duration) *workload.Call,
 ) (unread []int, answered bool) {
 	for len(keys) > 0 {
 		leader, batch := d.watch.Leader(), keys[:min(len(keys), width)]
-		if leader == raft.None || d.over {
+		if leader == raftdef.None || d.over {
 			return append(unread, keys...), false
 		}
 		var calls []*workload.Call
@@ -338,7 +338,7 @@ func readEach(
 }
 
 // Fill makes some writes, and reports whether the leader kept serving them.
-func (d *Driver) Fill(leader raft.NodeID, writes int) bool {
+func (d *Driver) Fill(leader raftdef.NodeID, writes int) bool {
 	for ; writes > 0; writes -= FillBatch {
 		var calls []*workload.Call
 		for range min(FillBatch, writes) {
@@ -352,7 +352,7 @@ func (d *Driver) Fill(leader raft.NodeID, writes int) bool {
 }
 
 // CrashAndListen cuts the power of nodes, restarts them in isolation, and returns how many show their state.
-func (d *Driver) CrashAndListen(ids ...raft.NodeID) int {
+func (d *Driver) CrashAndListen(ids ...raftdef.NodeID) int {
 	d.Crash(ids...)
 	d.Split(nodeset.Without(d.Voters(), ids...))
 	d.Restart(ids...)
@@ -365,12 +365,12 @@ const Attempts = 3
 // ContestedKey is the key that is overwritten and read.
 const ContestedKey = 0
 
-// Overwrite has a connected group write the contested key, and returns the node that acknowledged it, or raft.None.
-func (d *Driver) Overwrite(group []raft.NodeID) raft.NodeID {
-	return d.CommitWith(group, 1, func(id raft.NodeID) *workload.Call { return d.PutKey(id, ContestedKey) })
+// Overwrite has a connected group write the contested key, and returns the node that acknowledged it, or raftdef.None.
+func (d *Driver) Overwrite(group []raftdef.NodeID) raftdef.NodeID {
+	return d.CommitWith(group, 1, func(id raftdef.NodeID) *workload.Call { return d.PutKey(id, ContestedKey) })
 }
 
-func (d *Driver) ReadContested(id raft.NodeID) *workload.Call {
+func (d *Driver) ReadContested(id raftdef.NodeID) *workload.Call {
 	d.readUnchecked = !d.clients.RequiresFreshRead(id) && !d.world.Paused(id) // a paused leader leads when it resumes
 	return d.clients.Get(id, ContestedKey, d.Timeouts(2))
 }

@@ -4,7 +4,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var writeNeverVisible = failure.Define(failure.Kind{
@@ -19,7 +19,7 @@ var writeNeverVisible = failure.Define(failure.Kind{
 // such reads, so a state machine that has stopped would pass every other check.
 func (d *Driver) checkVisibility() {
 	leader := d.watch.Leader()
-	if d.over || d.clients == nil || leader == raft.None || d.ChecksReads() || d.AnsweredEarly() ||
+	if d.over || d.clients == nil || leader == raftdef.None || d.ChecksReads() || d.AnsweredEarly() ||
 		!d.watch.Capabilities().Has(capability.Reads) {
 		return
 	}

@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -46,7 +46,7 @@ type sweepActivity struct {
 	reads bool
 	// again, if set, requires a node to repeat the activity after a failed sync. It applies to the leader if
 	// againAtLeader is set, and otherwise to the target.
-	again         func(*driver.Driver, raft.NodeID)
+	again         func(*driver.Driver, raftdef.NodeID)
 	againAtLeader bool
 }
 
@@ -106,7 +106,7 @@ func (a *sweepActivity) gap(under *subject.Subject, caps capability.Set, want sc
 
 // followedSince returns a condition that holds once a node has accepted the whole log of the current leader. If no
 // message shows that, the time for it stands in.
-func (x *sweepTrial) followedSince(id raft.NodeID) func() bool {
+func (x *sweepTrial) followedSince(id raftdef.NodeID) func() bool {
 	d, from, enough := x.d, x.d.Trace().Mark(), x.d.World().Now()+x.d.Timeouts(1)+x.d.BootTime()
 	caughtUp := false
 	return func() bool {
@@ -114,7 +114,7 @@ func (x *sweepTrial) followedSince(id raft.NodeID) func() bool {
 			return d.World().Now() >= enough
 		}
 		leader := d.Leader()
-		if leader == raft.None || leader == id {
+		if leader == raftdef.None || leader == id {
 			return leader == id
 		}
 		end := d.Trace().Node(leader).Led
@@ -155,7 +155,7 @@ func startElection(x *sweepTrial) func() bool {
 		if !slices.Contains(rest, leader) {
 			return false
 		}
-		return !d.ReadsMessages() || slices.ContainsFunc(rest, func(id raft.NodeID) bool {
+		return !d.ReadsMessages() || slices.ContainsFunc(rest, func(id raftdef.NodeID) bool {
 			return d.Trace().Node(id).Heard && d.Trace().Node(id).Term == d.Trace().Node(leader).Term
 		})
 	}
@@ -204,7 +204,7 @@ func prepareRepair(x *sweepTrial) bool {
 	d.StartWrites(old, min(max(x.Backlog, 1), driver.MaxWaitingWrites))
 	x.steerSuccessor(rest)
 	x.leader, x.target = d.Overwrite(rest), old
-	if x.Backlog > 0 && x.leader != raft.None && d.Allows(subject.FaultCrash) {
+	if x.Backlog > 0 && x.leader != raftdef.None && d.Allows(subject.FaultCrash) {
 		// The successor knows where the conflict begins. The leader after it has to search.
 		d.Crash(x.leader, old)
 		d.Restart(x.leader)
@@ -212,7 +212,7 @@ func prepareRepair(x *sweepTrial) bool {
 		x.steerSuccessor(rest)
 		x.leader = d.Commit(rest, 1)
 	}
-	return x.leader != raft.None && x.fill(x.Backlog/2)
+	return x.leader != raftdef.None && x.fill(x.Backlog/2)
 }
 
 // startReturn brings the target back, and is completed once it has the leader's log.
@@ -266,7 +266,7 @@ func prepareSnapshot(x *sweepTrial) bool {
 	}
 	d.AwaitSnapshotTimer()
 	x.leader = d.Commit(d.Running(), 1)
-	return x.leader != raft.None
+	return x.leader != raftdef.None
 }
 
 func startSnapshot(x *sweepTrial) func() bool {
@@ -320,7 +320,7 @@ func ofLeader(a sweepActivity) sweepActivity {
 
 func prepareJoin(x *sweepTrial) bool {
 	x.target = x.d.Spare()
-	return x.target != raft.None && x.fill(x.Backlog)
+	return x.target != raftdef.None && x.fill(x.Backlog)
 }
 
 func preparePromotion(x *sweepTrial) bool {

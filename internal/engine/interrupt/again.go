@@ -19,7 +19,7 @@ import (
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -33,10 +33,10 @@ const operatorPatience = 23 * time.Second
 type operatorRequest struct {
 	*driver.Request
 	op    driver.Operation
-	about raft.NodeID
+	about raftdef.NodeID
 	// at is the time of the request, and term that of the leader then.
 	at   time.Duration
-	term raft.Term
+	term raftdef.Term
 	// closed is set once the request need not be repeated.
 	closed bool
 }
@@ -101,7 +101,7 @@ func finishRequest(x *sweepTrial) {
 	end := d.World().Now() + max(d.Timeouts(driver.SilenceTimeouts), operatorPatience)
 	for try := 0; !d.Over() && (try < trace.Repetitions || d.World().Now() < end); try++ {
 		leader, about := d.Commit(d.Participants(), 1), asked.about
-		if leader == raft.None {
+		if leader == raftdef.None {
 			d.Recover()
 			x.missed("no leader could be asked again")
 			x.abandoned = true
@@ -154,7 +154,7 @@ func (x *sweepTrial) resumeJoin() (stuck bool) {
 }
 
 // repeatAt makes the activity's request at a leader, and reports whether it was completed.
-func (x *sweepTrial) repeatAt(leader, about raft.NodeID) bool {
+func (x *sweepTrial) repeatAt(leader, about raftdef.NodeID) bool {
 	d, op := x.d, x.asked.op
 	d.Ask(op, leader, about)
 	reached := func() bool {
@@ -168,7 +168,7 @@ func (x *sweepTrial) repeatAt(leader, about raft.NodeID) bool {
 	if op != driver.OpTransfer && (!x.resolveMembers() || !reached()) {
 		return false
 	}
-	if d.Commit(d.Running(), 1) == raft.None {
+	if d.Commit(d.Running(), 1) == raftdef.None {
 		d.Recover()
 	}
 	return true
@@ -231,10 +231,10 @@ func workAgain(x *sweepTrial, done func() bool) {
 
 // rejoinOrExit waits until a node has a new entry or exits. Otherwise the progress check decides, and names the stall.
 // That check cannot come first, because it allows no exit.
-func rejoinOrExit(d *driver.Driver, id raft.NodeID) {
+func rejoinOrExit(d *driver.Driver, id raftdef.NodeID) {
 	end := d.World().Now() + max(d.Timeouts(driver.SilenceTimeouts), operatorPatience)
 	for !d.Over() && !d.CutShort() && d.World().Up(id) && d.World().Now() < end {
-		if leader := d.Commit(d.Running(), 1); leader != raft.None && d.Followed(leader, d.Running()) {
+		if leader := d.Commit(d.Running(), 1); leader != raftdef.None && d.Followed(leader, d.Running()) {
 			return
 		}
 		d.Wait(d.Heartbeats(1))
@@ -245,7 +245,7 @@ func rejoinOrExit(d *driver.Driver, id raft.NodeID) {
 }
 
 // writeAgain requires a node that keeps leading to serve or refuse a write.
-func writeAgain(d *driver.Driver, id raft.NodeID) {
+func writeAgain(d *driver.Driver, id raftdef.NodeID) {
 	leads := func(e *trace.Event) bool { return e.Leads(id) }
 	if keepsIgnoring(d, id, func() *workload.Call { return d.Put(id) }) &&
 		d.Await(d.Trace().Mark(), d.Heartbeats(2), leads) != nil {
@@ -256,7 +256,7 @@ func writeAgain(d *driver.Driver, id raft.NodeID) {
 
 // compactAgain repeats the load until a node compacts its log. A round counts against the node only if it has stored
 // all entries, and the same signs have shown a compaction at every other voter.
-func compactAgain(d *driver.Driver, id raft.NodeID) {
+func compactAgain(d *driver.Driver, id raftdef.NodeID) {
 	const longestBackoff = time.Hour
 	d.Wait(d.Timeouts(2))
 	own := probe.WatchCompaction(d, id)
@@ -287,7 +287,7 @@ func compactAgain(d *driver.Driver, id raft.NodeID) {
 func othersCompactAlone(d *driver.Driver, own *probe.CompactionWatch) bool {
 	inService := func() bool {
 		leader := d.Commit(d.Running(), 1)
-		return leader != raft.None && d.World().Up(own.Node()) && d.ShowsLogs() && d.Followed(leader, d.Voters())
+		return leader != raftdef.None && d.World().Up(own.Node()) && d.ShowsLogs() && d.Followed(leader, d.Voters())
 	}
 	if !inService() {
 		return false
@@ -301,7 +301,7 @@ func othersCompactAlone(d *driver.Driver, own *probe.CompactionWatch) bool {
 		return own.Poll()
 	}
 	for leader, writes := d.Leader(), 0; writes < d.SnapshotWrites(); writes += driver.FillBatch {
-		if leader == raft.None || !d.Fill(leader, driver.FillBatch) || compacted() {
+		if leader == raftdef.None || !d.Fill(leader, driver.FillBatch) || compacted() {
 			return false
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -33,9 +33,9 @@ type sweepFault struct {
 }
 
 func sweepFaults() []sweepFault {
-	leader := func(x *sweepTrial) []raft.NodeID { return nodeset.Just(x.leader) }
-	target := func(x *sweepTrial) []raft.NodeID { return nodeset.Just(x.target) }
-	both := func(x *sweepTrial) []raft.NodeID { return []raft.NodeID{x.leader, x.target} }
+	leader := func(x *sweepTrial) []raftdef.NodeID { return nodeset.Just(x.leader) }
+	target := func(x *sweepTrial) []raftdef.NodeID { return nodeset.Just(x.target) }
+	both := func(x *sweepTrial) []raftdef.NodeID { return []raftdef.NodeID{x.leader, x.target} }
 	targetIsolation := func(name string) sweepFault {
 		f := isolation(name, target)
 		f.isolatesOnlyTarget = true
@@ -58,7 +58,7 @@ func sweepFaults() []sweepFault {
 		},
 		{
 			name: interruption.OvertakeRestart, kind: subject.FaultCrash, inject: delayRelay, follow: restartBeforeReply,
-			fits: func(_ *sweepTrial, s *step) bool { return s.relayTo != raft.None },
+			fits: func(_ *sweepTrial, s *step) bool { return s.relayTo != raftdef.None },
 		},
 		fileError(interruption.FileError, fileop.Fail, 0),
 		fileError(interruption.ShortWrite, fileop.Short, 0),
@@ -106,29 +106,29 @@ func (x *sweepTrial) faultsAt(s *step) (names []string) {
 }
 
 // isolation cuts some nodes off from the others, with the step's message in flight between the two sides.
-func isolation(name string, choose func(*sweepTrial) []raft.NodeID) sweepFault {
+func isolation(name string, choose func(*sweepTrial) []raftdef.NodeID) sweepFault {
 	return sweepFault{
 		name: name, kind: subject.FaultDelay,
 		fits: func(x *sweepTrial, s *step) bool {
 			side, m := choose(x), s.message
 			crosses := m != nil && slices.Contains(side, m.From) != slices.Contains(side, m.To)
-			return !slices.Contains(side, raft.None) && (s.actor == raft.None || crosses)
+			return !slices.Contains(side, raftdef.None) && (s.actor == raftdef.None || crosses)
 		},
 		inject: func(x *sweepTrial, _ *step) { x.isolate(choose(x)...) },
 	}
 }
 
-func (x *sweepTrial) isolate(ids ...raft.NodeID) {
+func (x *sweepTrial) isolate(ids ...raftdef.NodeID) {
 	x.victim, x.isolated = ids[0], ids
 	x.d.Split(ids, nodeset.Without(x.nodes(), ids...))
 }
 
 // powerCut crashes some nodes and restarts them at once, so that they meet the rest of the activity.
-func powerCut(name string, choose func(*sweepTrial) []raft.NodeID) sweepFault {
+func powerCut(name string, choose func(*sweepTrial) []raftdef.NodeID) sweepFault {
 	return sweepFault{
 		name: name, kind: subject.FaultCrash, outcome: fileop.Yield,
 		fits: func(x *sweepTrial, s *step) bool {
-			if s.lock != nil || s.relayTo != raft.None {
+			if s.lock != nil || s.relayTo != raftdef.None {
 				return false
 			}
 			ids := choose(x)
@@ -136,7 +136,7 @@ func powerCut(name string, choose func(*sweepTrial) []raft.NodeID) sweepFault {
 				return len(ids) == 1 && ids[0] == s.actor && s.file.Kind == fileop.Sync
 			}
 			receives := s.message != nil && slices.Contains(ids, s.message.To)
-			return ids[0] != raft.None && (s.name == interruption.End || slices.Contains(ids, s.actor) || receives)
+			return ids[0] != raftdef.None && (s.name == interruption.End || slices.Contains(ids, s.actor) || receives)
 		},
 		inject: func(x *sweepTrial, _ *step) {
 			if ids := choose(x); len(ids) == 1 {
@@ -163,7 +163,7 @@ func delayMessage(x *sweepTrial, s *step) {
 // message when they heal the cluster.
 func deliverAfterElection(x *sweepTrial, done func() bool) {
 	x.until(x.d.Heartbeats(3), done)
-	if leader, receiver := x.d.Leader(), x.victim; leader != raft.None {
+	if leader, receiver := x.d.Leader(), x.victim; leader != raftdef.None {
 		x.isolate(leader)
 		x.victim = receiver
 	}
@@ -206,7 +206,7 @@ func relyOnActor(x *sweepTrial, s *step) {
 	d := x.d
 	noteDiskError(x, s)
 	spare := nodeset.Without(d.Voters(), x.leader, x.target)
-	if !d.IsSplit() && x.leader != raft.None && d.ReadsMessages() && len(spare) > 0 {
+	if !d.IsSplit() && x.leader != raftdef.None && d.ReadsMessages() && len(spare) > 0 {
 		spare = spare[:min(len(spare), len(d.Voters())-d.Majority())]
 		d.Hold("entries", nodeset.Just(x.leader), spare, func(m *wire.Message) bool { return len(m.Entries) > 0 })
 	}

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -29,7 +29,7 @@ func ignores(d *driver.Driver, call *workload.Call) bool {
 
 // keepsIgnoring reports whether requests are ignored for as long as a connection may back off, while a node keeps
 // leading all others in one term.
-func keepsIgnoring(d *driver.Driver, leader raft.NodeID, request func() *workload.Call) bool {
+func keepsIgnoring(d *driver.Driver, leader raftdef.NodeID, request func() *workload.Call) bool {
 	term, end := d.Watch().Node(leader).Seen.Term, d.World().Now()+d.Timeouts(driver.SilenceTimeouts)
 	for !d.Over() && ignores(d, request()) && d.Leader() == leader && d.Watch().Node(leader).Seen.Term == term {
 		if d.World().Now() >= end {
@@ -50,7 +50,7 @@ var followerIgnoresReads = failure.Define(failure.Kind{
 func readAtIdleFollower(x *sweepTrial) {
 	d, leader := x.d, x.d.Leader()
 	followers := nodeset.Without(d.Running(), leader)
-	if leader == raft.None || len(followers) == 0 || !d.Watch().Capabilities().Has(capability.FreshReads) {
+	if leader == raftdef.None || len(followers) == 0 || !d.Watch().Capabilities().Has(capability.FreshReads) {
 		return
 	}
 	id := followers[max(slices.Index(followers, x.target), 0)]
@@ -81,7 +81,7 @@ func (x *sweepTrial) comparesFollowers() bool {
 // design, so it is a failure only if another follower answers, and this one does as a follower after a restart.
 func askEachFollower(x *sweepTrial) {
 	d, leader := x.d, x.d.Leader()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	followers := nodeset.Without(d.Running(), leader)

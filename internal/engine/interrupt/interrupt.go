@@ -18,7 +18,7 @@ import (
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/shape"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -28,7 +28,7 @@ type sweepTrial struct {
 	interruption.Report
 	activity sweepActivity
 	// leader and target are the participants of the activity.
-	leader, target raft.NodeID
+	leader, target raftdef.NodeID
 	steps          stepRecorder
 
 	// asked is the operator's request, and relayed a client's request at the target. Each may be nil.
@@ -41,7 +41,7 @@ type sweepTrial struct {
 
 	// unsent counts the writes that are still to be made at writer, and writing holds those in flight.
 	unsent  int
-	writer  raft.NodeID
+	writer  raftdef.NodeID
 	writing []*workload.Call
 
 	// fault is nil in a run that records the steps. hit is the step at which it was injected, or nil.
@@ -49,8 +49,8 @@ type sweepTrial struct {
 	hit   *step
 	hitAt trace.Mark
 	// victim is the node that the fault was aimed at, and isolated lists those that it has cut off.
-	victim   raft.NodeID
-	isolated []raft.NodeID
+	victim   raftdef.NodeID
+	isolated []raftdef.NodeID
 	// probed is set by the current probe once it has reached its check.
 	probed bool
 	// abandoned is set once the remaining probes would show nothing.
@@ -171,7 +171,7 @@ func (x *sweepTrial) prepare(a sweepActivity) bool {
 		return false
 	}
 	x.leader = d.Settle()
-	if x.leader == raft.None {
+	if x.leader == raftdef.None {
 		return false
 	}
 	x.target = d.Others(x.leader)[0]
@@ -211,7 +211,7 @@ func (x *sweepTrial) perform(a sweepActivity) (completed bool) {
 }
 
 func (x *sweepTrial) participants() string {
-	if x.leader == raft.None {
+	if x.leader == raftdef.None {
 		return fmt.Sprintf("target %v", x.target)
 	}
 	return fmt.Sprintf("leader %v, target %v", x.leader, x.target)
@@ -238,7 +238,7 @@ func (x *sweepTrial) inject(s *step) {
 }
 
 // write has some writes made at a node while the trial waits.
-func (x *sweepTrial) write(id raft.NodeID, writes int) { x.writer, x.unsent = id, x.unsent+writes }
+func (x *sweepTrial) write(id raftdef.NodeID, writes int) { x.writer, x.unsent = id, x.unsent+writes }
 
 func (x *sweepTrial) written() bool { return x.unsent == 0 && driver.Pending(x.writing) == 0 }
 
@@ -275,7 +275,7 @@ func (x *sweepTrial) fill(writes int) bool {
 }
 
 // nodes returns all nodes of the run, whether or not they are members.
-func (x *sweepTrial) nodes() (ids []raft.NodeID) {
+func (x *sweepTrial) nodes() (ids []raftdef.NodeID) {
 	for _, n := range x.d.Watch().Nodes() {
 		ids = append(ids, n.ID)
 	}
@@ -283,13 +283,13 @@ func (x *sweepTrial) nodes() (ids []raft.NodeID) {
 }
 
 // up returns those of some nodes that are running.
-func (x *sweepTrial) up(ids []raft.NodeID) []raft.NodeID {
-	return slices.DeleteFunc(slices.Clone(ids), func(id raft.NodeID) bool { return !x.d.World().Up(id) })
+func (x *sweepTrial) up(ids []raftdef.NodeID) []raftdef.NodeID {
+	return slices.DeleteFunc(slices.Clone(ids), func(id raftdef.NodeID) bool { return !x.d.World().Up(id) })
 }
 
 // restartAll starts the nodes that are down, as a supervisor would.
 func (x *sweepTrial) restartAll() {
-	down := slices.DeleteFunc(x.nodes(), func(id raft.NodeID) bool {
+	down := slices.DeleteFunc(x.nodes(), func(id raftdef.NodeID) bool {
 		return x.d.World().Up(id) || x.d.World().Boots(id) == 0
 	})
 	if len(down) > 0 {

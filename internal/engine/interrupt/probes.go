@@ -16,7 +16,7 @@ import (
 	"raftsim/internal/model/shape"
 	"raftsim/internal/util/lists"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -127,7 +127,7 @@ func useBothSides(x *sweepTrial) {
 		x.probed = true
 		return
 	}
-	contest := func(writer raft.NodeID, readers []raft.NodeID) bool {
+	contest := func(writer raftdef.NodeID, readers []raftdef.NodeID) bool {
 		if d.Finish(d.Heartbeats(2), d.PutKey(writer, driver.ContestedKey)) == 0 {
 			return false
 		}
@@ -189,7 +189,7 @@ func serveWithoutTarget(x *sweepTrial) {
 func startSecondActivity(x *sweepTrial) {
 	d, leader := x.d, x.d.Leader()
 	others := nodeset.Without(d.Voters(), nodeset.With(x.isolated, leader)...)
-	if leader == raft.None || leader == x.leader || len(others) == 0 {
+	if leader == raftdef.None || leader == x.leader || len(others) == 0 {
 		x.missed("no other leader was elected during the fault")
 		return
 	}
@@ -215,7 +215,7 @@ func startSecondActivity(x *sweepTrial) {
 // writeOn puts further records behind the one that a node has failed to save.
 func writeOn(x *sweepTrial) {
 	d := x.d
-	for i := 0; i < 2 && d.Leader() != raft.None && d.World().Up(x.victim); i++ {
+	for i := 0; i < 2 && d.Leader() != raftdef.None && d.World().Up(x.victim); i++ {
 		d.Finish(d.Heartbeats(2), d.Put(d.Leader()))
 		x.probed = true
 	}
@@ -257,7 +257,7 @@ var needsTraffic = failure.Define(failure.Kind{
 // further traffic is seen to release it, under the same leader.
 func sendLoneRequests(x *sweepTrial) {
 	d, leader := x.d, x.d.Leader()
-	if d.Clients() == nil || leader == raft.None || d.Watch().Hidden() {
+	if d.Clients() == nil || leader == raftdef.None || d.Watch().Hidden() {
 		return
 	}
 	term := d.Watch().Node(leader).Seen.Term
@@ -311,7 +311,7 @@ func restartUnderVictim(x *sweepTrial) {
 }
 
 // inspectLeaders adds the outcome of [probe.InspectLeaders] to the trial.
-func (x *sweepTrial) inspectLeaders(order []raft.NodeID) {
+func (x *sweepTrial) inspectLeaders(order []raftdef.NodeID) {
 	found := probe.InspectLeaders(x.d, order, x.suspect())
 	x.missed(found.Missed)
 	x.probed = found.Inspected > 0
@@ -320,7 +320,7 @@ func (x *sweepTrial) inspectLeaders(order []raft.NodeID) {
 }
 
 // suspect returns the voter that the activity and the fault have affected most.
-func (x *sweepTrial) suspect() raft.NodeID {
-	affected := x.d.Watch().Members.Voters([]raft.NodeID{x.victim, x.target, x.leader})
+func (x *sweepTrial) suspect() raftdef.NodeID {
+	affected := x.d.Watch().Members.Voters([]raftdef.NodeID{x.victim, x.target, x.leader})
 	return slices.Concat(affected, x.d.Voters())[0]
 }

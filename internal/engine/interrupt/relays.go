@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -15,7 +15,7 @@ import (
 // reply. They are not decoded, so a fault delays all packets of their link for a moment.
 
 // onPacket makes steps of the first such packet in each direction, while a client waits at the target.
-func (r *stepRecorder) onPacket(from, to raft.NodeID, packet sim.Message) {
+func (r *stepRecorder) onPacket(from, to raftdef.NodeID, packet sim.Message) {
 	x := r.x
 	if x.relayed == nil || x.relayed.Done || !x.d.ReadsMessages() || !x.d.Trace().Relays(from, to, packet) {
 		return
@@ -40,7 +40,7 @@ type packetBatch struct {
 }
 
 // collect starts a batch. It leaves out the packets of some earlier ones.
-func collect(d *driver.Driver, from, to raft.NodeID, earlier ...*packetBatch) *packetBatch {
+func collect(d *driver.Driver, from, to raftdef.NodeID, earlier ...*packetBatch) *packetBatch {
 	b := &packetBatch{packets: map[trace.PacketKey]bool{}}
 	b.Hold = d.HoldPackets("the next packets", from, to, func(packet sim.Message) bool {
 		key, ok := trace.KeyOf(to, packet)
@@ -95,7 +95,7 @@ func overtakeReply(x *sweepTrial, _ func() bool) {
 	x.delayed.closed, replies.closed = true, true
 	collect(d, x.leader, x.target, x.delayed, replies)
 	collect(d, x.target, x.leader)
-	if d.Overwrite(nodeset.Without(d.Voters(), x.target)) == raft.None || d.Over() {
+	if d.Overwrite(nodeset.Without(d.Voters(), x.target)) == raftdef.None || d.Over() {
 		x.missed("no write overtook the reply")
 		return
 	}

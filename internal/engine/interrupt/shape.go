@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/shape"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file runs an activity with an odd node.
@@ -23,7 +23,7 @@ func (x *sweepTrial) cast() bool {
 }
 
 // steerSuccessor has a group without a leader elect one that leaves the odd node in its role.
-func (x *sweepTrial) steerSuccessor(group []raft.NodeID) {
+func (x *sweepTrial) steerSuccessor(group []raftdef.NodeID) {
 	odd := x.d.Play.Odd()
 	if odd.Role != shape.Leader && odd.Role != shape.Follower {
 		return
@@ -65,7 +65,7 @@ func (x *sweepTrial) endDisruption(began time.Duration) {
 	const writes = 6
 	d := x.d
 	if d.Play.ActiveTraits().Has(shape.OneWay) {
-		for i := 0; i < writes && d.Leader() != raft.None; i++ {
+		for i := 0; i < writes && d.Leader() != raftdef.None; i++ {
 			d.Finish(d.Heartbeats(1), d.Put(d.Leader()))
 			d.Wait(d.Heartbeats(1))
 		}

@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -63,7 +63,7 @@ func (r *stepRecorder) endLocks() {
 	}
 }
 
-func (r *stepRecorder) watchLocks(id raft.NodeID) {
+func (r *stepRecorder) watchLocks(id raftdef.NodeID) {
 	if r.locks.active {
 		r.x.d.WatchLocks(id, func(lock operator.Lock) time.Duration { return r.onLock(id, lock) })
 	}
@@ -78,7 +78,7 @@ func (r *stepRecorder) noteDelivery(m *wire.Message) {
 	}
 }
 
-func (r *stepRecorder) onLock(id raft.NodeID, lock operator.Lock) time.Duration {
+func (r *stepRecorder) onLock(id raftdef.NodeID, lock operator.Lock) time.Duration {
 	x, node, now := r.x, &r.locks.nodes[id], r.x.d.World().Now()
 	s := &step{name: r.part(id) + interruption.LockVerb, actor: id, lock: &lockStep{}}
 	if lock.Function != "" {
@@ -104,7 +104,7 @@ func (r *stepRecorder) onLock(id raft.NodeID, lock operator.Lock) time.Duration 
 }
 
 // beginStall records a stall that starts in the current event, and returns its length.
-func (x *sweepTrial) beginStall(id raft.NodeID, kind string, s fault.Stall) time.Duration {
+func (x *sweepTrial) beginStall(id raftdef.NodeID, kind string, s fault.Stall) time.Duration {
 	length := x.d.Timeouts(stallTimeouts)
 	x.d.BeginStall(id, kind, s, length).Origin = fault.Interruption
 	return length
@@ -117,7 +117,7 @@ func canStall(_ *sweepTrial, s *step) bool {
 // deposeDuringStall isolates the leader or candidate for which the stalled thread is working.
 func deposeDuringStall(x *sweepTrial, s *step) {
 	x.steps.endLocks()
-	var sender raft.NodeID
+	var sender raftdef.NodeID
 	if request := x.steps.locks.nodes[s.actor].request; request != nil {
 		sender = request.From
 	}
@@ -128,11 +128,11 @@ func deposeDuringStall(x *sweepTrial, s *step) {
 // outlastStall has another leader commit a write and reach all nodes, before the thread continues.
 func outlastStall(x *sweepTrial, _ func() bool) {
 	d, stall := x.d, x.d.World().Faults().LastStall()
-	var term raft.Term
+	var term raftdef.Term
 	for _, node := range d.Watch().Nodes() {
 		term = max(term, node.Seen.Term)
 	}
-	succeeded := func() bool { return d.Leader() != raft.None && d.Watch().Node(d.Leader()).Seen.Term > term }
+	succeeded := func() bool { return d.Leader() != raftdef.None && d.Watch().Node(d.Leader()).Seen.Term > term }
 	if d.Until(max(0, stall.End.At-d.World().Now()-d.Heartbeats(3)), succeeded) && d.Clients() != nil {
 		d.Finish(d.Heartbeats(2), d.PutKey(d.Leader(), driver.ContestedKey), d.Put(d.Leader()))
 	}

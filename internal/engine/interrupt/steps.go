@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/linux/fileop"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -23,8 +23,8 @@ import (
 type step struct {
 	// kind is the name without the number of the occurrence.
 	name, kind string
-	// actor is raft.None for the start and the end.
-	actor   raft.NodeID
+	// actor is raftdef.None for the start and the end.
+	actor   raftdef.NodeID
 	message *wire.Message
 	file    *fileop.Op
 	lock    *lockStep
@@ -36,7 +36,7 @@ type step struct {
 	// booting is set if the actor of a file operation has neither led nor followed since its restart.
 	booting bool
 	// relayTo is the receiver of a message that is not Raft's own.
-	relayTo raft.NodeID
+	relayTo raftdef.NodeID
 	// faults lists those that apply. Only a run without a fault fills it in.
 	faults []string
 }
@@ -54,7 +54,7 @@ type stepRecorder struct {
 	// largest is the most entries that one message to the target has had.
 	largest int
 	// candidates, if set, lists the nodes of which the first to act becomes the target.
-	candidates []raft.NodeID
+	candidates []raftdef.NodeID
 	// relayEnds is the connection on which the target has asked the leader.
 	relayEnds [2]netip.AddrPort
 	// named is each node's latest change of a directory.
@@ -101,7 +101,7 @@ func (r *stepRecorder) reach(s *step) {
 	}
 }
 
-func (r *stepRecorder) part(id raft.NodeID) string {
+func (r *stepRecorder) part(id raftdef.NodeID) string {
 	switch id {
 	case r.x.target:
 		return "target"
@@ -120,7 +120,7 @@ func (r *stepRecorder) onMessage(e *trace.Event) {
 		}
 		return
 	}
-	if x.leader == raft.None && e.Campaigns(e.From) && e.From != x.target { // the cluster is forming
+	if x.leader == raftdef.None && e.Campaigns(e.From) && e.From != x.target { // the cluster is forming
 		x.leader = e.From
 	}
 	if e.Campaigns(e.From) && slices.Contains(r.candidates, e.From) {
@@ -200,7 +200,7 @@ func acknowledgesMore(e *trace.Event) bool {
 	return acked.Index > 0 && trace.Later(e.Node.Acked, acked) != e.Node.Acked
 }
 
-func (r *stepRecorder) onFile(id raft.NodeID, op fileop.Op) fileop.Outcome {
+func (r *stepRecorder) onFile(id raftdef.NodeID, op fileop.Op) fileop.Outcome {
 	x := r.x
 	if slices.Contains(r.candidates, id) && x.d.Trace().Silence(id) > x.d.Heartbeats(1) {
 		x.target, r.candidates = id, nil // it saves its vote before it sends a request
@@ -262,7 +262,7 @@ func (r *stepRecorder) distinct() (steps []interruption.Step) {
 		if s.lock != nil && !s.lock.first {
 			continue
 		}
-		if s.relayTo != raft.None && !r.x.relayed.OK { // the target has refused, so the packet had another purpose
+		if s.relayTo != raftdef.None && !r.x.relayed.OK { // the target has refused, so the packet had another purpose
 			continue
 		}
 		seen[s.kind]++
@@ -276,7 +276,7 @@ func (r *stepRecorder) distinct() (steps []interruption.Step) {
 			steps = append(steps, interruption.Step{
 				Name: s.name, Site: s.site, Typical: r.typical(s, newSite), Faults: s.faults, Message: s.noun,
 				Repeated: slices.Contains(repeatedNouns, s.noun), Lock: s.lock != nil, Relayed: s.relayTo == r.x.leader &&
-					s.relayTo != raft.None,
+					s.relayTo != raftdef.None,
 				LockSite: s.lockSite, Opens: s.file != nil && (s.file.Kind == fileop.Open || s.file.Kind == fileop.List),
 			})
 		}

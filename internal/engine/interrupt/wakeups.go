@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/operator"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file looks for lost wake-ups. A thread that is signaled just before it waits sleeps until the next signal, which
@@ -33,7 +33,7 @@ func (x *sweepTrial) delaysThreads() bool {
 // lone request, an unserved write is a failure only if a further write is seen to release it.
 func overlapWrites(x *sweepTrial) {
 	d, leader := x.d, x.d.Leader()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	term := d.Watch().Node(leader).Seen.Term

@@ -4,16 +4,18 @@ package nodeset
 import (
 	"slices"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Without returns a copy of a list that lacks some nodes.
-func Without(ids []raft.NodeID, except ...raft.NodeID) []raft.NodeID {
-	return slices.DeleteFunc(slices.Clone(ids), func(id raft.NodeID) bool { return slices.Contains(except, id) })
+func Without(ids []raftdef.NodeID, except ...raftdef.NodeID) []raftdef.NodeID {
+	return slices.DeleteFunc(slices.Clone(ids), func(id raftdef.NodeID) bool { return slices.Contains(except, id) })
 }
 
 // With returns a copy of a list with further nodes.
-func With(ids []raft.NodeID, more ...raft.NodeID) []raft.NodeID { return slices.Concat(ids, more) }
+func With(ids []raftdef.NodeID, more ...raftdef.NodeID) []raftdef.NodeID {
+	return slices.Concat(ids, more)
+}
 
 // Just returns the list of one node.
-func Just(id raft.NodeID) []raft.NodeID { return []raft.NodeID{id} }
+func Just(id raftdef.NodeID) []raftdef.NodeID { return []raftdef.NodeID{id} }

@@ -3,7 +3,7 @@ package observe
 import (
 	"slices"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // abstraction tells [Options].Abstract of every abstract state that a run comes to: what a cluster looks like to somebody who
@@ -14,13 +14,13 @@ type abstraction struct {
 	// terms are, by NodeID, where each term of the node's log begins, as far as anybody can still doubt it.
 	terms [][]termRun
 	words []uint64 // scratch
-	ranks []raft.Term
+	ranks []raftdef.Term
 }
 
 // termRun is a part of a log of one term.
 type termRun struct {
-	term  raft.Term
-	first raft.Index
+	term  raftdef.Term
+	first raftdef.Index
 }
 
 func (a *abstraction) init(w *Watch) {
@@ -57,14 +57,14 @@ func (a *abstraction) changed() {
 	if a.terms == nil {
 		return
 	}
-	var top raft.Status
+	var top raftdef.Status
 	a.ranks = a.ranks[:0]
 	for i := range a.w.nodes[1:] {
 		n := &a.w.nodes[i+1].Seen
 		top.LastIndex, top.Commit = max(top.LastIndex, n.LastIndex), max(top.Commit, n.Commit)
 		a.ranks = append(a.ranks, n.Term, n.LastTerm)
 	}
-	if leader := a.w.Leader(); leader != raft.None {
+	if leader := a.w.Leader(); leader != raftdef.None {
 		top.LastIndex = a.w.nodes[leader].Seen.LastIndex
 	}
 	slices.Sort(a.ranks)
@@ -85,7 +85,7 @@ func (a *abstraction) changed() {
 }
 
 // word is what a node adds to the abstract state.
-func (a *abstraction) word(n *Node, top *raft.Status) uint64 {
+func (a *abstraction) word(n *Node, top *raftdef.Status) uint64 {
 	s, w := &n.Seen, uint64(0)
 	put := func(v, values uint64) { w = w*values + min(v, values-1) }
 	switch {
@@ -108,13 +108,13 @@ func (a *abstraction) word(n *Node, top *raft.Status) uint64 {
 }
 
 // rank is how many terms that any node has are above this one.
-func (a *abstraction) rank(t raft.Term) uint64 {
+func (a *abstraction) rank(t raftdef.Term) uint64 {
 	k, _ := slices.BinarySearch(a.ranks, t)
 	return uint64(len(a.ranks) - 1 - k)
 }
 
 // lag tells how far an index is behind another in steps that grow, and those ahead of it from those behind.
-func lag(of, is raft.Index) uint64 {
+func lag(of, is raftdef.Index) uint64 {
 	switch {
 	case is == of:
 		return 0

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -19,7 +19,7 @@ type activityView struct{ w *Watch }
 func (w *Watch) watchActivities() {
 	c, caps := &w.Scenario.Cluster, w.Subject.Capabilities()
 	w.activities = activity.New(w.world, activityView{w}, len(w.all), activity.Timing{
-		Timeouts: raft.Timeouts{
+		Timeouts: raftdef.Timeouts{
 			ElectionMin: c.ElectionTimeout.Min, ElectionMax: c.ElectionTimeout.Max, Heartbeat: c.Heartbeat,
 		},
 		Startup:  max(caps.Startup, c.Lease), // a node may wait for its last lease to end
@@ -29,32 +29,32 @@ func (w *Watch) watchActivities() {
 }
 
 // noteRareMessage shows the activities a message that is neither an append nor its acknowledgement.
-func (w *Watch) noteRareMessage(n *Node, to raft.NodeID, rm *raft.Message) {
+func (w *Watch) noteRareMessage(n *Node, to raftdef.NodeID, rm *raftdef.Message) {
 	if m, ok := wire.Convert(rm, false); ok && w.wire == nil && int(to) < len(w.nodes) {
 		m.From, m.To = n.ID, to
 		w.activities.Sent(&m, n.Seen.Commit)
 	}
 }
 
-func (v activityView) Leader() (raft.NodeID, raft.Term, bool) {
+func (v activityView) Leader() (raftdef.NodeID, raftdef.Term, bool) {
 	if v.w.Hidden() {
-		return raft.None, 0, false
+		return raftdef.None, 0, false
 	}
 	id := v.w.Leader()
 	return id, v.w.nodes[id].Seen.Term, true
 }
 
-func (v activityView) Members() *raft.Configuration { return v.w.Members.Configuration }
+func (v activityView) Members() *raftdef.Configuration { return v.w.Members.Configuration }
 
-func (v activityView) Intact(id raft.NodeID) bool {
+func (v activityView) Intact(id raftdef.NodeID) bool {
 	n := &v.w.nodes[id]
 	return !n.Wiped && !n.PutBack && !n.reborn
 }
 
-func (v activityView) BootedAt(id raft.NodeID) time.Duration { return v.w.nodes[id].BootedAt }
+func (v activityView) BootedAt(id raftdef.NodeID) time.Duration { return v.w.nodes[id].BootedAt }
 
 // Replicated requires only committed entries of a learner, and of any follower until the leader has added one.
-func (v activityView) Replicated(leader, follower raft.NodeID) (has, due raft.Index) {
+func (v activityView) Replicated(leader, follower raftdef.NodeID) (has, due raftdef.Index) {
 	w := v.w
 	l, f := &w.nodes[leader], &w.nodes[follower]
 	members := l.Configuration()
@@ -77,7 +77,7 @@ func (v activityView) Replicated(leader, follower raft.NodeID) (has, due raft.In
 	return has, due
 }
 
-func (v activityView) replicatedOnWire(leader, follower raft.NodeID) (has, due raft.Index) {
+func (v activityView) replicatedOnWire(leader, follower raftdef.NodeID) (has, due raftdef.Index) {
 	w := v.w
 	led, ok := w.Wire(leader)
 	if !ok || !led.IndexesKnown || !v.wireComplete() || w.promises.removals[follower] {
@@ -102,7 +102,7 @@ func (v activityView) wireComplete() bool {
 }
 
 // Electable is false while a node runs that is no member, or has other members: it may disrupt elections.
-func (v activityView) Electable(nodes []raft.NodeID) bool {
+func (v activityView) Electable(nodes []raftdef.NodeID) bool {
 	w := v.w
 	if w.wire != nil && (len(nodes) < 2 || !v.wireComplete()) {
 		return false
@@ -117,11 +117,11 @@ func (v activityView) Electable(nodes []raft.NodeID) bool {
 			return false
 		}
 	}
-	return w.Members.Quorum(func(m raft.Member) bool { return slices.Contains(nodes, m.ID) })
+	return w.Members.Quorum(func(m raftdef.Member) bool { return slices.Contains(nodes, m.ID) })
 }
 
-func sameVoters(a, b *raft.Configuration) bool {
-	same := func(x, y raft.Member) bool { return x.ID == y.ID }
+func sameVoters(a, b *raftdef.Configuration) bool {
+	same := func(x, y raftdef.Member) bool { return x.ID == y.ID }
 	return slices.EqualFunc(a.Voters, b.Voters, same) && slices.EqualFunc(a.Outgoing, b.Outgoing, same)
 }
 
@@ -132,7 +132,7 @@ func (v activityView) Warn(k *failure.Kind, f failure.Fields) {
 }
 
 // entryTerm returns the term of an entry of a node that shows its log, or 0 if it has no such entry.
-func entryTerm(n *Node, i raft.Index) raft.Term {
+func entryTerm(n *Node, i raftdef.Index) raftdef.Term {
 	if i == n.Seen.Base {
 		return n.Seen.BaseTerm
 	}

@@ -3,19 +3,19 @@ package observe
 import (
 	"slices"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
 // ChangeObserver follows requested membership changes; see [check.Checker.ChangeRequested]. A [Mirror] that implements
 // it gets these calls in place of MembersChanging.
 type ChangeObserver interface {
-	ChangeRequested(id raft.NodeID, votes bool)
-	ChangeCommitted(id raft.NodeID, votes bool, by raft.NodeID)
+	ChangeRequested(id raftdef.NodeID, votes bool)
+	ChangeCommitted(id raftdef.NodeID, votes bool, by raftdef.NodeID)
 }
 
 // eachVote calls f for each node of a change, with whether the node is to vote.
-func (w *Watch) eachVote(change *raft.Change, f func(id raft.NodeID, votes bool)) {
+func (w *Watch) eachVote(change *raftdef.Change, f func(id raftdef.NodeID, votes bool)) {
 	for _, id := range slices.Concat(change.Join, change.Learn) {
 		f(id, slices.Contains(change.Join, id) || !w.Subject.Has(subject.Learners))
 	}
@@ -25,7 +25,7 @@ func (w *Watch) eachVote(change *raft.Change, f func(id raft.NodeID, votes bool)
 }
 
 // ChangeRequested records that a membership change is about to be requested.
-func (w *Watch) ChangeRequested(change *raft.Change) {
+func (w *Watch) ChangeRequested(change *raftdef.Change) {
 	w.activities.ChangeRequested(change)
 	// Such a subject decides by itself which nodes vote, or in which groups.
 	if w.wire != nil && (w.wire.hasGroups || w.Subject.Capabilities().MaxVoters > 0) {
@@ -44,9 +44,9 @@ func (w *Watch) ChangeRequested(change *raft.Change) {
 }
 
 // ChangeCommitted records that [Watch].Members has a requested change.
-func (w *Watch) ChangeCommitted(change *raft.Change) {
+func (w *Watch) ChangeCommitted(change *raftdef.Change) {
 	w.activities.ChangeCommitted()
-	w.eachVote(change, func(id raft.NodeID, votes bool) {
+	w.eachVote(change, func(id raftdef.NodeID, votes bool) {
 		if o, ok := w.Mirror.(ChangeObserver); ok {
 			o.ChangeCommitted(id, votes, w.membersFrom)
 		}

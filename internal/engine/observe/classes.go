@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // standing is how a node came to stand for election.
@@ -45,57 +45,57 @@ type classes struct {
 	toldIn  uint64
 	// askedIn is the term of the latest vote request that found it in an earlier term, and heardAt the time of the
 	// latest decoded message from a leader.
-	askedIn raft.Term
+	askedIn raftdef.Term
 	heardAt time.Duration
 	// refusals counts the places, each below the one before, at which it refused entries in term refusedIn since it took
 	// any; refusedAt is the last.
 	refusals  int
-	refusedAt raft.Index
-	refusedIn raft.Term
+	refusedAt raftdef.Index
+	refusedIn raftdef.Term
 	// sentBy sent it entries in one message up to sentTo last.
-	sentBy raft.NodeID
-	sentTo raft.Index
+	sentBy raftdef.NodeID
+	sentTo raftdef.Index
 	// arriving is the index of the latest snapshot a part of which has come.
-	arriving raft.Index
+	arriving raftdef.Index
 	// joint says that its configuration is.
 	joint bool
 }
 
 // fired is told that the scenario fires a node's election timer.
-func (s *states) fired(id raft.NodeID) { s.w.nodes[id].classes.firedAt = s.w.world.Now() + 1 }
+func (s *states) fired(id raftdef.NodeID) { s.w.nodes[id].classes.firedAt = s.w.world.Now() + 1 }
 
 // told is told of a message that a node is about to handle.
-func (s *states) told(to raft.NodeID, m *raft.Message) {
+func (s *states) told(to raftdef.NodeID, m *raftdef.Message) {
 	switch m.Kind {
-	case raft.MsgRequestVote:
+	case raftdef.MsgRequestVote:
 		s.asked(to, m.Term)
-	case raft.MsgTimeoutNow:
+	case raftdef.MsgTimeoutNow:
 		s.w.nodes[to].classes.toldIn = uint64(s.w.world.Event())
-	case raft.MsgInstallSnapshot:
+	case raftdef.MsgInstallSnapshot:
 		s.w.nodes[to].classes.arriving = m.Install.Index
 		s.w.begins(script.SnapshotParts)
 	}
 }
 
 // stood is told of a node whose role or term is another than it was.
-func (s *states) stood(n *Node, was *raft.Status) {
+func (s *states) stood(n *Node, was *raftdef.Status) {
 	c, now := &n.classes, &n.Seen
-	if was.Role == raft.Leader && now.Role == raft.Follower && now.Term == was.Term && n.Configuration() != nil && n.Configuration().Voter(n.ID) {
+	if was.Role == raftdef.Leader && now.Role == raftdef.Follower && now.Term == was.Term && n.Configuration() != nil && n.Configuration().Voter(n.ID) {
 		s.reach(stateQuorumLost)
 	}
-	if was.Role == raft.Candidate && c.handed && now.Role != raft.Leader {
+	if was.Role == raftdef.Candidate && c.handed && now.Role != raftdef.Leader {
 		s.reach(stateTransferInVain)
 	}
 	switch now.Role {
-	case raft.Follower:
-		if was.Role == raft.PreCandidate {
+	case raftdef.Follower:
+		if was.Role == raftdef.PreCandidate {
 			s.reach(statePreVoteInVain)
 		}
 		c.standing = standing{}
-	case raft.PreCandidate:
+	case raftdef.PreCandidate:
 		c.standing = standing{forced: c.firedAt == s.w.world.Now()+1}
-	case raft.Candidate:
-		asked := was.Role == raft.PreCandidate
+	case raftdef.Candidate:
+		asked := was.Role == raftdef.PreCandidate
 		c.standing = standing{
 			asked: asked, handed: c.toldIn == uint64(s.w.world.Event()),
 			forced: asked && c.forced || c.firedAt == s.w.world.Now()+1,
@@ -103,7 +103,7 @@ func (s *states) stood(n *Node, was *raft.Status) {
 		if now.Term == s.w.Term {
 			s.rivals.add(c.askedIn == now.Term)
 		}
-	case raft.Leader:
+	case raftdef.Leader:
 		if now.Term == s.w.Term && s.rivals.several() {
 			s.reach(stateElectionDisputed)
 		} else if now.Term == s.w.Term {
@@ -123,11 +123,11 @@ func (s *states) stood(n *Node, was *raft.Status) {
 }
 
 // sent is told of a message that leaves a node. To may be nobody's name.
-func (s *states) sent(from, to raft.NodeID, m *raft.Message) {
+func (s *states) sent(from, to raftdef.NodeID, m *raftdef.Message) {
 	switch m.Kind {
-	case raft.MsgTimeoutNow:
+	case raftdef.MsgTimeoutNow:
 		s.w.begins(script.Transfers)
-	case raft.MsgAppendEntries:
+	case raftdef.MsgAppendEntries:
 		if int(to) >= len(s.w.nodes) {
 			return
 		}
@@ -143,7 +143,7 @@ func (s *states) sent(from, to raft.NodeID, m *raft.Message) {
 			// good, or it would stand before them, and yet the next do not follow.
 			s.reach(stateWindowFull)
 		}
-	case raft.MsgAppendReply:
+	case raftdef.MsgAppendReply:
 		c := &s.w.nodes[from].classes
 		if !m.AppendReply.Success {
 			s.refused(&s.w.nodes[from], to, m)
@@ -159,7 +159,7 @@ func (s *states) sent(from, to raft.NodeID, m *raft.Message) {
 }
 
 // refused counts a refusal, unless it is of what an old leader sent or of what was refused before.
-func (s *states) refused(n *Node, to raft.NodeID, m *raft.Message) {
+func (s *states) refused(n *Node, to raftdef.NodeID, m *raftdef.Message) {
 	if n.View == nil {
 		return
 	}
@@ -191,15 +191,15 @@ func (s *states) crashed(n *Node) {
 	if n.fresh {
 		return // nobody has seen what it was
 	}
-	now, leads := &n.Seen, n.Seen.Role == raft.Leader && n.Seen.Term == s.w.Term
-	hard := raft.HardState{Term: now.Term, Vote: now.Vote}
+	now, leads := &n.Seen, n.Seen.Role == raftdef.Leader && n.Seen.Term == s.w.Term
+	hard := raftdef.HardState{Term: now.Term, Vote: now.Vote}
 	switch {
 	case now.LastIndex > now.DurableIndex:
 		s.reach(stateCrashWithUnsynced)
 	case now.DurableHard == hard && now.Commit == now.LastIndex && now.Applied == now.LastIndex:
 		s.reach(stateCrashWhenIdle)
 	}
-	if now.Vote != raft.None && now.DurableHard != hard {
+	if now.Vote != raftdef.None && now.DurableHard != hard {
 		s.reach(stateCrashBeforeVoteSynced)
 	}
 	if n.classes.arriving > now.Commit {
@@ -208,10 +208,10 @@ func (s *states) crashed(n *Node) {
 	if leads && now.LastIndex > now.Commit {
 		s.reach(stateLeaderCrashedUncommitted)
 	}
-	if now.Role == raft.Candidate {
+	if now.Role == raftdef.Candidate {
 		s.reach(stateCandidateCrashed)
 	}
-	if !s.w.Members.Quorum(func(v raft.Member) bool { return v.ID != n.ID && s.w.nodes[v.ID].Up }) {
+	if !s.w.Members.Quorum(func(v raftdef.Member) bool { return v.ID != n.ID && s.w.nodes[v.ID].Up }) {
 		s.reach(stateQuorumDown)
 	}
 	if !slices.ContainsFunc(s.w.nodes, func(o Node) bool { return o.Up && o.ID != n.ID }) {
@@ -220,7 +220,7 @@ func (s *states) crashed(n *Node) {
 }
 
 // reconfigured compares a configuration that was committed with the one before.
-func (s *states) reconfigured(was *raft.Configuration) {
+func (s *states) reconfigured(was *raftdef.Configuration) {
 	now := s.w.Members.Configuration
 	changed := 0
 	for _, v := range now.Voters {
@@ -252,7 +252,7 @@ func (s *states) reconfigured(was *raft.Configuration) {
 }
 
 // memberships follows the configuration in force at a node, committed or not.
-func (s *states) memberships(n *Node, was *raft.Status) {
+func (s *states) memberships(n *Node, was *raftdef.Status) {
 	g := n.Configuration()
 	if g == nil {
 		return
@@ -267,7 +267,7 @@ func (s *states) memberships(n *Node, was *raft.Status) {
 }
 
 // read is told that a node has answered a get that was asked for the first time at a time.
-func (s *states) read(from raft.NodeID, asked time.Duration) {
+func (s *states) read(from raftdef.NodeID, asked time.Duration) {
 	c := s.w.nodes[from].Options
 	switch {
 	case c.Reads == script.ReadsLog:
@@ -299,10 +299,10 @@ func (w *Watch) States() StateSet { return w.states.reached }
 func (w *Watch) LinksChanged() { w.states.linksChanged() }
 
 // TimerFired records a forced election timeout.
-func (w *Watch) TimerFired(id raft.NodeID) { w.states.fired(id) }
+func (w *Watch) TimerFired(id raftdef.NodeID) { w.states.fired(id) }
 
 // ReadServed records that a node served a get first requested at the given time.
-func (w *Watch) ReadServed(from raft.NodeID, asked time.Duration) { w.states.read(from, asked) }
+func (w *Watch) ReadServed(from raftdef.NodeID, asked time.Duration) { w.states.read(from, asked) }
 
 // ReadRefused records that a non-leader rejected a request.
 func (w *Watch) ReadRefused(op kv.Op) { w.states.turnedAway(op) }

@@ -6,7 +6,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/util/deepcopy"
 	"raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // RecordWire starts a recording of the wire checks of a secondary group, or of the primary one if group is nil. It
@@ -42,7 +42,7 @@ func (w *Watch) EntryTerm(leaderTerm, index int64) int64 {
 
 // CopyState returns an independent copy of the state checker, a node's latest report without its changes to the log,
 // and the next moment.
-func (w *Watch) CopyState(id raft.NodeID) (*checker.Checker, checker.Observation, checker.Moment) {
+func (w *Watch) CopyState(id raftdef.NodeID) (*checker.Checker, checker.Observation, checker.Moment) {
 	copied, report, next := w.check, w.nodes[id].shown, w.moment()
 	deepcopy.Detach(new(deepcopy.Copier), &copied)
 	report.Changed, report.Suffix = 0, nil

@@ -5,12 +5,12 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // lastAppend is a node's most recent append, until the node reports it as durable.
 type lastAppend struct {
-	index raft.Index
+	index raftdef.Index
 	at    time.Duration
 }
 

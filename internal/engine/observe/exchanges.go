@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/internal/engine/activity"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -12,7 +12,7 @@ import (
 const recentTimeouts = 20
 
 // Repeating returns the exchange that keeps a running follower from catching up, or nil.
-func Repeating(w *Watch, id raft.NodeID) *activity.Exchange {
+func Repeating(w *Watch, id raftdef.NodeID) *activity.Exchange {
 	e := w.activities.Exchange(id)
 	if !w.nodes[id].Up || !e.RepeatsAfter(w.world.Now()-recentTimeouts*w.Scenario.Cluster.ElectionTimeout.Max) {
 		return nil
@@ -26,14 +26,14 @@ func Repeating(w *Watch, id raft.NodeID) *activity.Exchange {
 }
 
 // exchanges returns the value of [Finding].Exchanges.
-func (w *Watch) exchanges() (lines map[raft.NodeID]string) {
+func (w *Watch) exchanges() (lines map[raftdef.NodeID]string) {
 	for _, n := range w.all {
 		e := Repeating(w, n.ID)
 		if e == nil {
 			continue
 		}
 		if lines == nil {
-			lines = map[raft.NodeID]string{}
+			lines = map[raftdef.NodeID]string{}
 		}
 		lines[n.ID] = e.Describe(w.whyRejected(n, e))
 	}
@@ -63,7 +63,7 @@ func (w *Watch) whyRejected(n *Node, e *activity.Exchange) string {
 	return ""
 }
 
-func compareEntry(n, leader *Node, i raft.Index) string {
+func compareEntry(n, leader *Node, i raftdef.Index) string {
 	switch {
 	case i > n.Seen.LastIndex:
 		return fmt.Sprintf(": its log ends at entry %d", n.Seen.LastIndex)
@@ -75,18 +75,18 @@ func compareEntry(n, leader *Node, i raft.Index) string {
 	return compareTerms(entryTerm(n, i), entryTerm(leader, i))
 }
 
-func (w *Watch) compareOnWire(id raft.NodeID, r activity.Rejection) string {
+func (w *Watch) compareOnWire(id raftdef.NodeID, r activity.Rejection) string {
 	n := &w.wire.nodes[id]
 	if r.Prev > n.last {
 		return fmt.Sprintf(": its messages show a log only up to entry %d", n.last)
 	}
-	if own := raft.Term(w.wire.check.EntryTerm(int64(n.logTerm), int64(r.Prev))); own != 0 && r.PrevTerm != 0 {
+	if own := raftdef.Term(w.wire.check.EntryTerm(int64(n.logTerm), int64(r.Prev))); own != 0 && r.PrevTerm != 0 {
 		return compareTerms(own, r.PrevTerm)
 	}
 	return ""
 }
 
-func compareTerms(own, leaders raft.Term) string {
+func compareTerms(own, leaders raftdef.Term) string {
 	if own == leaders {
 		return fmt.Sprintf(", although its own entry there has the same term, %d", own)
 	}

@@ -6,7 +6,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Kind classifies a finding.
@@ -31,7 +31,7 @@ type Finding struct {
 	Fields failure.Fields
 	// Detail is a one-line description, and Nodes lists the nodes involved.
 	Detail string
-	Nodes  []raft.NodeID
+	Nodes  []raftdef.NodeID
 	// Event is 0 if the failure was detected after the run.
 	Event uint64
 	At    time.Duration
@@ -42,7 +42,7 @@ type Finding struct {
 	// Warning is set if the finding fails only a run that selects it.
 	Warning bool `json:",omitempty"`
 	// Exchanges describes, for each follower that is stuck during a stall, what it is sent and how it answers.
-	Exchanges map[raft.NodeID]string `json:",omitempty"`
+	Exchanges map[raftdef.NodeID]string `json:",omitempty"`
 }
 
 // Finding returns the failure that has ended the run, or nil.
@@ -83,7 +83,7 @@ func (w *Watch) Judges(property string) bool {
 }
 
 // Fail records a violation at the current event and stops the simulation. The nodes involved default to f.Node.
-func (w *Watch) Fail(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
+func (w *Watch) Fail(k *failure.Kind, f failure.Fields, nodes ...raftdef.NodeID) {
 	w.fail(failure.FromOutcome, k, f, nodes)
 }
 
@@ -109,11 +109,11 @@ func (w *Watch) reported(k *failure.Kind, f failure.Fields) {
 	}
 }
 
-func (w *Watch) fail(origin failure.Origin, k *failure.Kind, f failure.Fields, nodes []raft.NodeID) {
+func (w *Watch) fail(origin failure.Origin, k *failure.Kind, f failure.Fields, nodes []raftdef.NodeID) {
 	w.Found(w.newFinding(origin, k, f, nodes))
 }
 
-func (w *Watch) newFinding(origin failure.Origin, k *failure.Kind, f failure.Fields, nodes []raft.NodeID) Finding {
+func (w *Watch) newFinding(origin failure.Origin, k *failure.Kind, f failure.Fields, nodes []raftdef.NodeID) Finding {
 	m := w.moment()
 	return Finding{
 		Property: k.Check, Code: k.Code, Fields: f, Detail: k.Message(f), Nodes: f.Involved(nodes), Event: m.Event, At: m.At,
@@ -122,7 +122,7 @@ func (w *Watch) newFinding(origin failure.Origin, k *failure.Kind, f failure.Fie
 }
 
 // Violated records a violation without a code at the current event and stops the simulation.
-func (w *Watch) Violated(property, detail string, nodes ...raft.NodeID) {
+func (w *Watch) Violated(property, detail string, nodes ...raftdef.NodeID) {
 	m := w.moment()
 	w.Found(Finding{Property: property, Detail: detail, Nodes: nodes, Event: m.Event, At: m.At})
 }

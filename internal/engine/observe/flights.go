@@ -4,28 +4,28 @@ import (
 	"slices"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // flights are the messages with entries on their way to a node, each of which follows the one before. Where one does not follow, its sender has begun
 // anew.
 type flights struct {
-	by      raft.NodeID
-	term    raft.Term
-	changed raft.Index // the configuration of the sender
+	by      raftdef.NodeID
+	term    raftdef.Term
+	changed raftdef.Index // the configuration of the sender
 	list    []flight
 	bytes   int
 }
 
 type flight struct {
-	last  raft.Index
+	last  raftdef.Index
 	bytes int
 }
 
 func (f *flights) clear() { f.list, f.bytes = f.list[:0], 0 }
 
 // sends judges a message with entries that leaves a leader.
-func (p *promises) sends(from *Node, to raft.NodeID, m *raft.Message) {
+func (p *promises) sends(from *Node, to raftdef.NodeID, m *raftdef.Message) {
 	if !p.exact {
 		return
 	}
@@ -38,7 +38,7 @@ func (p *promises) sends(from *Node, to raft.NodeID, m *raft.Message) {
 }
 
 // learner says whether a node is a learner, by what is committed and by what the sender goes by.
-func (p *promises) learner(from *Node, to raft.NodeID) bool {
+func (p *promises) learner(from *Node, to raftdef.NodeID) bool {
 	if len(p.w.Members.Configuration.Learners) == 0 || MemberOf(p.w.Members.Configuration.Learners, to) == nil {
 		return false
 	}
@@ -47,7 +47,7 @@ func (p *promises) learner(from *Node, to raft.NodeID) bool {
 }
 
 // fits judges how much a message has, and how much is on its way with it.
-func (p *promises) fits(from *Node, to raft.NodeID, m *raft.Message) {
+func (p *promises) fits(from *Node, to raftdef.NodeID, m *raftdef.Message) {
 	c, f := from.Options, &p.w.nodes[to].flights
 	entries, size := m.Append.Entries, 0
 	for k := range entries {
@@ -70,12 +70,12 @@ func (p *promises) fits(from *Node, to raft.NodeID, m *raft.Message) {
 }
 
 // answered is told of a message that a node is about to handle: what it acknowledges is not on its way any more.
-func (p *promises) answered(m *raft.Message) {
+func (p *promises) answered(m *raftdef.Message) {
 	if int(m.From) >= len(p.w.nodes) {
 		return
 	}
 	f := &p.w.nodes[m.From].flights
-	if m.Kind != raft.MsgAppendReply || !m.AppendReply.Success {
+	if m.Kind != raftdef.MsgAppendReply || !m.AppendReply.Success {
 		f.clear() // its sender may begin anew
 		return
 	}

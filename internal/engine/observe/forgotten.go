@@ -3,14 +3,14 @@ package observe
 import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // acked is up to where a node has told the leader of a term that it has the log, and in which boot it came back without that.
 type acked struct {
-	to    raft.NodeID
-	term  raft.Term
-	index raft.Index
+	to    raftdef.NodeID
+	term  raftdef.Term
+	index raftdef.Index
 	boot  uint32
 }
 
@@ -37,9 +37,9 @@ func putsBack(s *script.Scenario) bool {
 }
 
 // acknowledges is told of a message that a node is about to handle: its leader may count on what it says.
-func (p *promises) acknowledges(to raft.NodeID, m *raft.Message) {
+func (p *promises) acknowledges(to raftdef.NodeID, m *raftdef.Message) {
 	leader := &p.w.nodes[to].Seen
-	if r := &m.AppendReply; m.Kind == raft.MsgAppendReply && r.Success && leader.Role == raft.Leader && leader.Term == m.Term {
+	if r := &m.AppendReply; m.Kind == raftdef.MsgAppendReply && r.Success && leader.Role == raftdef.Leader && leader.Term == m.Term {
 		a := &p.w.nodes[m.From].acked
 		if a.to != to || a.term != m.Term {
 			*a = acked{to: to, term: m.Term}
@@ -68,7 +68,7 @@ func (p *promises) comesBack(n *Node) {
 func (p *promises) counted(n *Node) {
 	f := &n.forgot
 	if leader := &p.w.nodes[f.to].Seen; f.index != 0 && n.Up && n.Boot == f.boot && n.Seen.LastIndex >= f.index && n.Seen.Base < f.index &&
-		p.w.nodes[f.to].Up && leader.Role == raft.Leader && leader.Term == f.term {
+		p.w.nodes[f.to].Up && leader.Role == raftdef.Leader && leader.Term == f.term {
 		p.w.Fail(rollbackUnnoticed, failure.Fields{Node: n.ID, Index: f.index, Peer: f.to})
 	}
 }

@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -83,18 +83,18 @@ func (v *GroupView) note(m *wire.Message, delivered bool) {
 	}
 }
 
-func (v *GroupView) restarted(id raft.NodeID) {
+func (v *GroupView) restarted(id raftdef.NodeID) {
 	if v != nil {
 		v.shadow.wire.nodes[id].restart()
 	}
 }
 
 // State returns a node's status in the group, and the last entries of its log.
-func (v *GroupView) State(id raft.NodeID) (raft.Status, []raft.Entry) {
+func (v *GroupView) State(id raftdef.NodeID) (raftdef.Status, []raftdef.Entry) {
 	state := &v.shadow.wire.nodes[id]
-	s := raft.Status{ID: id, LastIndex: state.last, LastTerm: state.lastTerm, Commit: state.commit}
+	s := raftdef.Status{ID: id, LastIndex: state.last, LastTerm: state.lastTerm, Commit: state.commit}
 	state.showRole(&s)
-	s.Role = cmp.Or(s.Role, raft.Follower)
+	s.Role = cmp.Or(s.Role, raftdef.Follower)
 	return s, v.shadow.wireTail(id)
 }
 
@@ -116,11 +116,11 @@ func (w *Watch) groupsUnjudged(invariant string) []string {
 // GroupLeaders is a process that knows the leaders of all Raft groups in its cluster.
 type GroupLeaders interface {
 	// GroupLeader returns the latest leader of a secondary group, or reports that the name is the primary group's.
-	GroupLeader(name string) (leader raft.NodeID, primary bool)
+	GroupLeader(name string) (leader raftdef.NodeID, primary bool)
 }
 
-// LeaderOf returns the running leader of a Raft group, or [raft.None]. Without a name, it is [Watch.Leader].
-func (w *Watch) LeaderOf(group string) raft.NodeID {
+// LeaderOf returns the running leader of a Raft group, or [raftdef.None]. Without a name, it is [Watch.Leader].
+func (w *Watch) LeaderOf(group string) raftdef.NodeID {
 	if group == "" {
 		return w.Leader()
 	}
@@ -135,9 +135,9 @@ func (w *Watch) LeaderOf(group string) raft.NodeID {
 		switch id, primary := source.GroupLeader(group); {
 		case primary:
 			return w.Leader()
-		case id != raft.None && w.nodes[id].Up && !w.world.Paused(id):
+		case id != raftdef.None && w.nodes[id].Up && !w.world.Paused(id):
 			return id
 		}
 	}
-	return raft.None
+	return raftdef.None
 }

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -19,14 +19,14 @@ type hidden struct {
 	meaningful, meaningless, stored bool
 	// unsized says that a message has not told how long it is.
 	unsized bool
-	serves  raft.NodeID
+	serves  raftdef.NodeID
 	// writes says, by client, whether its last request was a write.
 	writes map[sim.ClientID]bool
 	// waiting says that clients have asked for writes since one was last carried out, and unserved since when.
 	waiting  bool
 	unserved time.Duration
 	// lastWrite is when each node last received a write.
-	lastWrite map[raft.NodeID]time.Duration
+	lastWrite map[raftdef.NodeID]time.Duration
 }
 
 // Meaningful reports whether any message so far mapped to a Raft RPC.
@@ -50,10 +50,10 @@ func (h *hidden) sees(v subject.View) {
 }
 
 // asked takes in a client's request.
-func (h *hidden) asked(to raft.NodeID, c sim.ClientID, q *kv.Request, now time.Duration) {
+func (h *hidden) asked(to raftdef.NodeID, c sim.ClientID, q *kv.Request, now time.Duration) {
 	if h.writes == nil {
 		h.writes = map[sim.ClientID]bool{}
-		h.lastWrite = map[raft.NodeID]time.Duration{}
+		h.lastWrite = map[raftdef.NodeID]time.Duration{}
 	}
 	h.writes[c] = q.Op != kv.Get
 	if h.writes[c] {
@@ -65,7 +65,7 @@ func (h *hidden) asked(to raft.NodeID, c sim.ClientID, q *kv.Request, now time.D
 }
 
 // serving takes in who has answered a client.
-func (w *Watch) serving(from raft.NodeID, c sim.ClientID) {
+func (w *Watch) serving(from raftdef.NodeID, c sim.ClientID) {
 	h := &w.hidden
 	if !h.writes[c] {
 		return
@@ -90,11 +90,11 @@ func (w *Watch) AllAskedSince(t time.Duration) bool {
 }
 
 // hiddenLeader is who has answered a client's write last, if it runs.
-func (w *Watch) hiddenLeader() raft.NodeID {
-	if id := w.hidden.serves; id != raft.None && w.nodes[id].Up && !w.world.Paused(id) {
+func (w *Watch) hiddenLeader() raftdef.NodeID {
+	if id := w.hidden.serves; id != raftdef.None && w.nodes[id].Up && !w.world.Paused(id) {
 		return id
 	}
-	return raft.None
+	return raftdef.None
 }
 
 // Unjudged returns those of the given properties that the run cannot check, wholly or in part, each as "name: reason".
@@ -119,9 +119,9 @@ func (w *Watch) Unjudged(properties []string) []string {
 func (w *Watch) Tells(m script.Metric) bool { return !w.Capabilities().Metric(m).Open() }
 
 // Role returns a node's role. If roles are not exposed, it infers leader or follower.
-func (w *Watch) Role(n *Node) raft.Role {
+func (w *Watch) Role(n *Node) raftdef.Role {
 	if w.Hidden() && w.hiddenLeader() == n.ID {
-		return raft.Leader
+		return raftdef.Leader
 	}
 	return n.Seen.Role
 }

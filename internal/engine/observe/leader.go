@@ -3,7 +3,7 @@ package observe
 import (
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // leadership is whether a majority follows a leader now, whether one ever did, and until when.
@@ -16,7 +16,7 @@ type leadership struct {
 func (w *Watch) Led() bool { return w.leadership.now }
 
 // LedSince reports whether a node has been a leader without interruption since a time.
-func (w *Watch) LedSince(id raft.NodeID, since time.Duration) bool {
+func (w *Watch) LedSince(id raftdef.NodeID, since time.Duration) bool {
 	return w.nodes[id].led.always(since)
 }
 
@@ -28,16 +28,16 @@ func (w *Watch) LastLed() (at time.Duration, ok bool) {
 	return w.leadership.until, w.leadership.ever
 }
 
-// Leader returns the running member that leads the highest term, or [raft.None]. If roles are not exposed, it returns
+// Leader returns the running member that leads the highest term, or [raftdef.None]. If roles are not exposed, it returns
 // the node that acknowledges writes.
-func (w *Watch) Leader() raft.NodeID {
+func (w *Watch) Leader() raftdef.NodeID {
 	if w.Hidden() {
 		return w.hiddenLeader()
 	}
-	best := raft.None
-	var term raft.Term
+	best := raftdef.None
+	var term raftdef.Term
 	for _, n := range w.all {
-		if n.Up && n.Seen.Role == raft.Leader && n.Seen.Term > term && !w.world.Paused(n.ID) && w.member(n) {
+		if n.Up && n.Seen.Role == raftdef.Leader && n.Seen.Term > term && !w.world.Paused(n.ID) && w.member(n) {
 			best, term = n.ID, n.Seen.Term
 		}
 	}
@@ -47,11 +47,11 @@ func (w *Watch) Leader() raft.NodeID {
 // followed says whether a majority follows a leader: it is up and in the leader's term.
 func (w *Watch) followed() bool {
 	leader := w.Leader()
-	if leader == raft.None || w.Hidden() {
-		return leader != raft.None // who does not lead with success carries out nothing
+	if leader == raftdef.None || w.Hidden() {
+		return leader != raftdef.None // who does not lead with success carries out nothing
 	}
 	term := w.nodes[leader].Seen.Term
-	return w.Members.Quorum(func(v raft.Member) bool {
+	return w.Members.Quorum(func(v raftdef.Member) bool {
 		n := &w.nodes[v.ID]
 		return n.Up && n.Seen.Term == term && n.Is(v)
 	})

@@ -4,14 +4,14 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/library"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Remarked implements [wire.RemarkObserver].
 func (ww *wireWatch) Remarked(r wire.Remark) { library.Note(ww.witness, r) }
 
 // Stranded reports whether a known bug of the subject's library keeps a node from ever catching up.
-func (w *Watch) Stranded(id raft.NodeID) bool { return w.wireShows() && w.wire.witness.Stranded(id) }
+func (w *Watch) Stranded(id raftdef.NodeID) bool { return w.wireShows() && w.wire.witness.Stranded(id) }
 
 // LibraryBug returns the known bug of the subject's Raft library that a finding is, with the evidence, or "".
 func (w *Watch) LibraryBug(f *Finding) (id, evidence string) {
@@ -31,7 +31,7 @@ func LibraryEffect(w *Watch, f *Finding) (e library.Effect, ok bool) {
 
 func fieldsWithNode(f *Finding) *failure.Fields {
 	fields := f.Fields
-	if fields.Node == raft.None && len(f.Nodes) == 1 {
+	if fields.Node == raftdef.None && len(f.Nodes) == 1 {
 		fields.Node = f.Nodes[0]
 	}
 	return &fields

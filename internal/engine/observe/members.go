@@ -3,18 +3,18 @@ package observe
 import (
 	"slices"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Members is the committed cluster membership.
 type Members struct {
 	// Configuration is the latest committed configuration, and Index the index of its entry.
-	Configuration *raft.Configuration
-	Index         raft.Index
+	Configuration *raftdef.Configuration
+	Index         raftdef.Index
 }
 
 // configured records a configuration that a node has committed.
-func (w *Watch) configured(n *Node, config *raft.Configuration, index raft.Index) {
+func (w *Watch) configured(n *Node, config *raftdef.Configuration, index raftdef.Index) {
 	if index <= w.Members.Index || !config.Known() {
 		return
 	}
@@ -30,11 +30,11 @@ func (w *Watch) configured(n *Node, config *raft.Configuration, index raft.Index
 
 // Quorum reports whether the nodes for which have returns true form a majority, of both voter sets if the configuration
 // is joint.
-func (m *Members) Quorum(have func(raft.Member) bool) bool { return QuorumOf(m.Configuration, have) }
+func (m *Members) Quorum(have func(raftdef.Member) bool) bool { return QuorumOf(m.Configuration, have) }
 
 // QuorumOf is [Members.Quorum] for any configuration.
-func QuorumOf(c *raft.Configuration, have func(raft.Member) bool) bool {
-	for _, voters := range [...][]raft.Member{c.Voters, c.Outgoing} {
+func QuorumOf(c *raftdef.Configuration, have func(raftdef.Member) bool) bool {
+	for _, voters := range [...][]raftdef.Member{c.Voters, c.Outgoing} {
 		yes := 0
 		for _, v := range voters {
 			if have(v) {
@@ -52,11 +52,11 @@ func QuorumOf(c *raft.Configuration, have func(raft.Member) bool) bool {
 func (m *Members) Majority() int { return len(m.Configuration.Voters)/2 + 1 }
 
 // Voter reports whether the ID belongs to a voter.
-func (m *Members) Voter(id raft.NodeID) bool { return m.Configuration.Voter(id) }
+func (m *Members) Voter(id raftdef.NodeID) bool { return m.Configuration.Voter(id) }
 
 // Voters returns those of the nodes that are voters.
-func (m *Members) Voters(ids []raft.NodeID) []raft.NodeID {
-	var list []raft.NodeID
+func (m *Members) Voters(ids []raftdef.NodeID) []raftdef.NodeID {
+	var list []raftdef.NodeID
 	for _, id := range ids {
 		if m.Voter(id) {
 			list = append(list, id)
@@ -66,8 +66,8 @@ func (m *Members) Voters(ids []raft.NodeID) []raft.NodeID {
 }
 
 // Find returns the member of that name, nil when there is none.
-func (m *Members) Find(id raft.NodeID) *raft.Member {
-	for _, list := range [...][]raft.Member{m.Configuration.Voters, m.Configuration.Outgoing, m.Configuration.Learners} {
+func (m *Members) Find(id raftdef.NodeID) *raftdef.Member {
+	for _, list := range [...][]raftdef.Member{m.Configuration.Voters, m.Configuration.Outgoing, m.Configuration.Learners} {
 		if v := MemberOf(list, id); v != nil {
 			return v
 		}
@@ -76,15 +76,15 @@ func (m *Members) Find(id raft.NodeID) *raft.Member {
 }
 
 // MemberOf returns the member of that name in a list, nil when there is none.
-func MemberOf(list []raft.Member, id raft.NodeID) *raft.Member {
-	if k := slices.IndexFunc(list, func(m raft.Member) bool { return m.ID == id }); k >= 0 {
+func MemberOf(list []raftdef.Member, id raftdef.NodeID) *raftdef.Member {
+	if k := slices.IndexFunc(list, func(m raftdef.Member) bool { return m.ID == id }); k >= 0 {
 		return &list[k]
 	}
 	return nil
 }
 
 // Runs reports whether a member is up, is not paused and has the member's incarnation.
-func (w *Watch) Runs(v raft.Member) bool {
+func (w *Watch) Runs(v raftdef.Member) bool {
 	n := &w.nodes[v.ID]
 	return n.Up && !w.world.Paused(v.ID) && n.Is(v)
 }
@@ -100,8 +100,8 @@ func (w *Watch) member(n *Node) bool {
 }
 
 // Strangers returns the members that were wiped and restarted, but have not rejoined.
-func (w *Watch) Strangers() []raft.NodeID {
-	var list []raft.NodeID
+func (w *Watch) Strangers() []raftdef.NodeID {
+	var list []raftdef.NodeID
 	for _, v := range w.Members.Configuration.Voters {
 		if n := &w.nodes[v.ID]; n.Up && !n.Is(v) {
 			list = append(list, v.ID)
@@ -123,8 +123,8 @@ func (w *Watch) Running() []*Node {
 
 // Quorate reports whether some running voter is connected to a running majority.
 func (w *Watch) Quorate() bool {
-	return slices.ContainsFunc(w.Members.Configuration.Voters, func(v raft.Member) bool {
-		return w.Runs(v) && w.Members.Quorum(func(o raft.Member) bool {
+	return slices.ContainsFunc(w.Members.Configuration.Voters, func(v raftdef.Member) bool {
+		return w.Runs(v) && w.Members.Quorum(func(o raftdef.Member) bool {
 			return w.Runs(o) && (v.ID == o.ID || w.world.Connected(v.ID, o.ID) && w.world.Connected(o.ID, v.ID))
 		})
 	})

@@ -3,8 +3,8 @@ package observe
 import (
 	"raftsim/checker"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -13,26 +13,26 @@ import (
 // one, or entries, which often go to every follower. A message that says the same was judged already, when the node was what it still is. The zero
 // value is like no message.
 type said struct {
-	kind        raft.MessageKind
-	to          raft.NodeID // of an answer
-	term        raft.Term
-	incarnation raft.Incarnation
-	index       raft.Index
-	logTerm     raft.Term
-	commit      raft.Index
+	kind        raftdef.MessageKind
+	to          raftdef.NodeID // of an answer
+	term        raftdef.Term
+	incarnation raftdef.Incarnation
+	index       raftdef.Index
+	logTerm     raftdef.Term
+	commit      raftdef.Index
 	round       uint64
 	// end and endTerm are of the last of so many entries.
 	entries int
-	end     raft.Index
-	endTerm raft.Term
+	end     raftdef.Index
+	endTerm raftdef.Term
 }
 
 // again says whether a message says nothing but what was said.
-func (s *said) again(to raft.NodeID, m *raft.Message) bool {
+func (s *said) again(to raftdef.NodeID, m *raftdef.Message) bool {
 	if m.Kind != s.kind || m.Term != s.term || m.Incarnation != s.incarnation {
 		return false
 	}
-	if m.Kind == raft.MsgAppendReply {
+	if m.Kind == raftdef.MsgAppendReply {
 		r := &m.AppendReply
 		return r.Success && r.Match == s.index && to == s.to && r.Round == s.round
 	}
@@ -55,12 +55,12 @@ func (s *said) forget() {
 }
 
 // take notes a message that was found good, if its like can come often: what again looks at of its kind.
-func (s *said) take(to raft.NodeID, m *raft.Message, last raft.Index) {
+func (s *said) take(to raftdef.NodeID, m *raftdef.Message, last raftdef.Index) {
 	p, r := &m.Append, &m.AppendReply
 	switch {
-	case m.Kind == raft.MsgAppendReply && r.Success:
+	case m.Kind == raftdef.MsgAppendReply && r.Success:
 		s.kind, s.to, s.term, s.incarnation, s.index, s.round, s.entries = m.Kind, to, m.Term, m.Incarnation, r.Match, r.Round, 0
-	case m.Kind == raft.MsgAppendEntries && (len(p.Entries) > 0 || p.PrevIndex == last):
+	case m.Kind == raftdef.MsgAppendEntries && (len(p.Entries) > 0 || p.PrevIndex == last):
 		s.kind, s.term, s.incarnation, s.index = m.Kind, m.Term, m.Incarnation, p.PrevIndex
 		s.logTerm, s.commit, s.round = p.PrevTerm, p.Commit, p.Round
 		if s.entries = len(p.Entries); s.entries > 0 {
@@ -75,8 +75,8 @@ func (s *said) take(to raft.NodeID, m *raft.Message, last raft.Index) {
 // received tells the checker of a message that a node is about to handle, unless it is no news.
 //
 //go:noinline
-func (w *Watch) received() func(to, from raft.NodeID, m sim.Message) {
-	return func(to, from raft.NodeID, m sim.Message) {
+func (w *Watch) received() func(to, from raftdef.NodeID, m sim.Message) {
+	return func(to, from raftdef.NodeID, m sim.Message) {
 		if w.Mirror != nil {
 			w.Mirror.Received(to, from, m)
 		}
@@ -104,8 +104,8 @@ func (w *Watch) received() func(to, from raft.NodeID, m sim.Message) {
 // sent tells the checker of messages that leave a node, and of what they promise, unless the last one said the same.
 //
 //go:noinline
-func (w *Watch) sent() func(from, to raft.NodeID, m sim.Message) {
-	return func(from, to raft.NodeID, m sim.Message) {
+func (w *Watch) sent() func(from, to raftdef.NodeID, m sim.Message) {
+	return func(from, to raftdef.NodeID, m sim.Message) {
 		if w.Mirror != nil {
 			w.Mirror.Sent(from, to, m)
 		}
@@ -131,10 +131,10 @@ func (w *Watch) sent() func(from, to raft.NodeID, m sim.Message) {
 }
 
 // judgeSent has a message judged that leaves a node.
-func (w *Watch) judgeSent(n *Node, to raft.NodeID, rm *raft.Message) {
+func (w *Watch) judgeSent(n *Node, to raftdef.NodeID, rm *raftdef.Message) {
 	w.hidden.meaningful = true
-	if w.onReply != nil && (rm.Kind == raft.MsgAppendReply || rm.Kind == raft.MsgVoteReply ||
-		rm.Kind == raft.MsgPreVoteReply) {
+	if w.onReply != nil && (rm.Kind == raftdef.MsgAppendReply || rm.Kind == raftdef.MsgVoteReply ||
+		rm.Kind == raftdef.MsgPreVoteReply) {
 		w.onReply(isPositive(rm))
 	}
 	if n.Shows() == subject.ShowsNothing {
@@ -145,33 +145,33 @@ func (w *Watch) judgeSent(n *Node, to raft.NodeID, rm *raft.Message) {
 		w.broken(v)
 	}
 	w.states.sent(from, to, rm)
-	if rm.Kind != raft.MsgAppendEntries && !isPositive(rm) {
+	if rm.Kind != raftdef.MsgAppendEntries && !isPositive(rm) {
 		w.noteRareMessage(n, to, rm)
 	}
-	if rm.Kind != raft.MsgAppendEntries && rm.Kind != raft.MsgAppendReply {
+	if rm.Kind != raftdef.MsgAppendEntries && rm.Kind != raftdef.MsgAppendReply {
 		w.promises.sent(n, to, rm)
 	}
 	switch {
-	case rm.Kind == raft.MsgAppendEntries: // most are
-	case rm.Kind == raft.MsgAppendReply:
+	case rm.Kind == raftdef.MsgAppendEntries: // most are
+	case rm.Kind == raftdef.MsgAppendReply:
 		if rm.AppendReply.Success {
 			w.promised(at, from, rm, checker.EntryPromise, to, rm.AppendReply.Match)
 		}
-	case rm.Kind == raft.MsgRequestVote:
+	case rm.Kind == raftdef.MsgRequestVote:
 		w.promised(at, from, rm, checker.VotePromise, from, 0) // a candidate votes for itself
-	case rm.Kind == raft.MsgVoteReply && rm.VoteReply.Granted:
+	case rm.Kind == raftdef.MsgVoteReply && rm.VoteReply.Granted:
 		w.promised(at, from, rm, checker.VotePromise, to, 0)
-	case rm.Kind == raft.MsgInstallReply && rm.InstallReply.Done:
+	case rm.Kind == raftdef.MsgInstallReply && rm.InstallReply.Done:
 		w.promised(at, from, rm, checker.EntryPromise, to, rm.InstallReply.Index)
 	}
 	n.said.take(to, rm, n.Seen.LastIndex)
-	if rm.Kind != raft.MsgAppendEntries && w.check.Owes(from) {
+	if rm.Kind != raftdef.MsgAppendEntries && w.check.Owes(from) {
 		n.said = said{} // the next look at the node has to see to that first
 	}
 }
 
 // promised tells the checker of what a message promises.
-func (w *Watch) promised(at checker.Moment, from raft.NodeID, m *raft.Message, kind checker.PromiseKind, to raft.NodeID, i raft.Index) {
+func (w *Watch) promised(at checker.Moment, from raftdef.NodeID, m *raftdef.Message, kind checker.PromiseKind, to raftdef.NodeID, i raftdef.Index) {
 	if kind == checker.EntryPromise && w.nodes[from].Seen.Term > m.Term {
 		return // the message comes late: in a later term what it promised may rightly be gone
 	}
@@ -182,7 +182,7 @@ func (w *Watch) promised(at checker.Moment, from raft.NodeID, m *raft.Message, k
 }
 
 // requested tells the checker of a read that a client asks for.
-func (w *Watch) requested(to raft.NodeID, c sim.ClientID, q *kv.Request) {
+func (w *Watch) requested(to raftdef.NodeID, c sim.ClientID, q *kv.Request) {
 	if w.hidden.shown == subject.ShowsNothing {
 		w.hidden.asked(to, c, q, w.world.Now())
 	}
@@ -194,10 +194,10 @@ func (w *Watch) requested(to raft.NodeID, c sim.ClientID, q *kv.Request) {
 }
 
 // answered tells the checker that a request was carried out.
-func (w *Watch) answered(from raft.NodeID, c sim.ClientID, a *sim.Response) {
+func (w *Watch) answered(from raftdef.NodeID, c sim.ClientID, a *sim.Response) {
 	if w.hidden.shown == subject.ShowsNothing && (a.Status == kv.OK || a.Status == kv.Refused) {
 		leader := from
-		if a.Leader != raft.None && int(a.Leader) < len(w.nodes) {
+		if a.Leader != raftdef.None && int(a.Leader) < len(w.nodes) {
 			leader = a.Leader // the reply was relayed
 		}
 		w.serving(leader, c)
@@ -213,6 +213,6 @@ func (w *Watch) answered(from raft.NodeID, c sim.ClientID, a *sim.Response) {
 // OnReply reports each reply to a vote, pre-vote or append when it is sent, apart from repeated acknowledgements.
 func OnReply(w *Watch, report func(positive bool)) { w.onReply = report }
 
-func isPositive(m *raft.Message) bool {
+func isPositive(m *raftdef.Message) bool {
 	return m.AppendReply.Success || m.VoteReply.Granted || m.PreVoteReply.Granted
 }

@@ -6,13 +6,13 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/engine/timers"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
 // Node is the observed state of a node.
 type Node struct {
-	ID raft.NodeID
+	ID raftdef.NodeID
 	// View observes the process. It is nil if the node is down or exposes no state.
 	View subject.View
 	Up   bool
@@ -30,19 +30,19 @@ type Node struct {
 	// Options are those of the latest boot, or the cluster's before the first.
 	Options *script.Cluster
 	// Seen is the state after the last event that touched the node. After a crash it stays as it was.
-	Seen raft.Status
+	Seen raftdef.Status
 
 	// incarnation is that of the latest boot, 0 where the process does not tell.
-	incarnation raft.Incarnation
+	incarnation raftdef.Incarnation
 	// mostKept is the highest snapshot_keep of any boot. A lower value applies only from the next snapshot on.
-	mostKept raft.Index
+	mostKept raftdef.Index
 	// fresh says that the process has not been looked at since it booted.
 	fresh bool
 	// writing says that its log was not all on its disk before the last event that changed the node.
 	writing bool
 	// took is the last entry that its state machine was given since it booted, gap one before which something was missing; flights is what is on
 	// its way to it.
-	took, gap raft.Index
+	took, gap raftdef.Index
 	flights   flights
 	// tookIn is the event in which it was given the last, tookThen how many it was given then.
 	tookIn   uint64
@@ -61,7 +61,7 @@ type Node struct {
 	election election
 	// timers is nil unless the node's state is monitored. timeouts are those that the node was last given.
 	timers   *timers.Node
-	timeouts raft.Timeouts
+	timeouts raftdef.Timeouts
 	// reborn is set once the node has booted with another incarnation.
 	reborn bool
 	// shipping is the snapshot that it is being sent.
@@ -73,7 +73,7 @@ type Node struct {
 
 // BootsWith records the options of a boot that is about to begin.
 func (n *Node) BootsWith(options *script.Cluster) {
-	n.Options, n.mostKept = options, max(n.mostKept, raft.Index(options.SnapshotKeep))
+	n.Options, n.mostKept = options, max(n.mostKept, raftdef.Index(options.SnapshotKeep))
 }
 
 // Shows returns the amount of state that the node currently exposes.
@@ -85,7 +85,7 @@ func (n *Node) Shows() subject.Shown {
 }
 
 // Configuration returns the node's active configuration, or nil if it is down or does not report one.
-func (n *Node) Configuration() *raft.Configuration {
+func (n *Node) Configuration() *raftdef.Configuration {
 	if n.View == nil {
 		return nil
 	}
@@ -93,12 +93,12 @@ func (n *Node) Configuration() *raft.Configuration {
 }
 
 // Is reports whether the running node has the member's incarnation.
-func (n *Node) Is(v raft.Member) bool {
+func (n *Node) Is(v raftdef.Member) bool {
 	return n.View == nil || v.Incarnation == 0 || n.View.Incarnation() == 0 || n.View.Incarnation() == v.Incarnation
 }
 
 // Keeps reports whether the node, up or down, still has the disk with which it became that member.
-func (n *Node) Keeps(v raft.Member) bool {
+func (n *Node) Keeps(v raftdef.Member) bool {
 	switch {
 	case n.Boot == 0 || n.Blank || n.PutBack:
 		return false

@@ -3,32 +3,32 @@ package observe
 import (
 	"fmt"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // NodeReport is a [NodeView] for JSON. It omits the state that the subject does not show.
 type NodeReport struct {
-	Node   raft.NodeID `json:"node"`
-	Up     bool        `json:"up"`
-	Paused bool        `json:"paused"`
-	Boots  uint32      `json:"boots"`
+	Node   raftdef.NodeID `json:"node"`
+	Up     bool           `json:"up"`
+	Paused bool           `json:"paused"`
+	Boots  uint32         `json:"boots"`
 
-	Role string     `json:"role,omitempty"`
-	Term *raft.Term `json:"term,omitempty"`
+	Role string        `json:"role,omitempty"`
+	Term *raftdef.Term `json:"term,omitempty"`
 	// Vote and Leader are 0 for no node.
-	Vote      *raft.NodeID `json:"vote,omitempty"`
-	Leader    *raft.NodeID `json:"leader,omitempty"`
-	LastIndex *raft.Index  `json:"last_index,omitempty"`
-	LastTerm  *raft.Term   `json:"last_term,omitempty"`
-	Commit    *raft.Index  `json:"commit,omitempty"`
+	Vote      *raftdef.NodeID `json:"vote,omitempty"`
+	Leader    *raftdef.NodeID `json:"leader,omitempty"`
+	LastIndex *raftdef.Index  `json:"last_index,omitempty"`
+	LastTerm  *raftdef.Term   `json:"last_term,omitempty"`
+	Commit    *raftdef.Index  `json:"commit,omitempty"`
 	// FromWire reports that the state is inferred from the node's messages.
 	FromWire bool `json:"from_wire,omitempty"`
 
-	Applied       *raft.Index `json:"applied,omitempty"`
-	DurableIndex  *raft.Index `json:"durable_index,omitempty"`
-	SnapshotIndex *raft.Index `json:"snapshot_index,omitempty"`
-	Members       string      `json:"members,omitempty"`
-	Digest        string      `json:"digest,omitempty"`
+	Applied       *raftdef.Index `json:"applied,omitempty"`
+	DurableIndex  *raftdef.Index `json:"durable_index,omitempty"`
+	SnapshotIndex *raftdef.Index `json:"snapshot_index,omitempty"`
+	Members       string         `json:"members,omitempty"`
+	Digest        string         `json:"digest,omitempty"`
 	// Text is the view as a terminal shows it.
 	Text string `json:"text"`
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -15,15 +15,15 @@ const tailEntries = 8
 
 // NodeView is a printable copy of one node's state.
 type NodeView struct {
-	ID         raft.NodeID
+	ID         raftdef.NodeID
 	Up, Paused bool
 	// Boots counts the node's boots. If the node is down, the following fields hold its last state.
 	Boots uint32
-	raft.Status
+	raftdef.Status
 	// Members is the configuration in force at the node, "" when it is down.
 	Members string
 	// Tail are the last entries of its log, oldest first; empty when it is down.
-	Tail []raft.Entry
+	Tail []raftdef.Entry
 	// Digest is the hash of the store, or 0 if the node is down or does not report it.
 	Digest uint64
 
@@ -96,7 +96,7 @@ func (v NodeView) String() string {
 		b.WriteString("\n    tail")
 		for _, e := range v.Tail {
 			fmt.Fprintf(&b, "  %d:t%d", e.Index, e.Term)
-			if e.Kind == raft.EntryNoop {
+			if e.Kind == raftdef.EntryNoop {
 				b.WriteString(" no-op")
 			}
 		}

@@ -3,12 +3,12 @@ package observe
 import (
 	"raftsim/checker"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
 // booted looks at the process that just started.
-func (w *Watch) booted(id raft.NodeID) {
+func (w *Watch) booted(id raftdef.NodeID) {
 	n := &w.nodes[id]
 	n.BootedAt = w.world.Now()
 	n.View = subject.Look(w.world.Process(id))
@@ -22,14 +22,14 @@ func (w *Watch) booted(id raft.NodeID) {
 	}
 	w.states.booted(n)
 	w.promises.booted(n)
-	n.Seen, n.said = raft.Status{ID: id}, said{}
+	n.Seen, n.said = raftdef.Status{ID: id}, said{}
 	n.shown = checker.Observation{Node: id, Boot: n.Boot}
 	w.hidden.sees(n.View)
 	w.tapWire(id)
 }
 
 // stopped takes in that a node crashed or halted.
-func (w *Watch) stopped(id raft.NodeID) {
+func (w *Watch) stopped(id raftdef.NodeID) {
 	n := &w.nodes[id]
 	if why := w.world.GaveUp(id); why != nil {
 		w.Note("%v gives up because of its disk: %v", id, why)
@@ -61,8 +61,8 @@ func (w *Watch) stopped(id raft.NodeID) {
 // touched shows a node to the checker after every event that may have changed it.
 //
 //go:noinline
-func (w *Watch) touched() func(id raft.NodeID) {
-	return func(id raft.NodeID) {
+func (w *Watch) touched() func(id raftdef.NodeID) {
+	return func(id raftdef.NodeID) {
 		if n := &w.nodes[id]; n.View != nil {
 			w.look(n)
 		}
@@ -115,7 +115,7 @@ func (w *Watch) look(n *Node) {
 }
 
 // judge has the checker judge n.shown, and takes in what it means for the run.
-func (w *Watch) judge(n *Node, was *raft.Status) {
+func (w *Watch) judge(n *Node, was *raftdef.Status) {
 	s := &n.Seen
 	n.said.forget()
 	if n.forgot.index != 0 && n.fresh {
@@ -148,8 +148,8 @@ func (w *Watch) judge(n *Node, was *raft.Status) {
 }
 
 // roleChanged records that a node has a new role or term.
-func (w *Watch) roleChanged(n *Node, was *raft.Status) {
-	if n.Seen.Role == raft.Leader && w.member(n) && n.Seen.Term >= was.Term { // an earlier term corrects a guess
+func (w *Watch) roleChanged(n *Node, was *raftdef.Status) {
+	if n.Seen.Role == raftdef.Leader && w.member(n) && n.Seen.Term >= was.Term { // an earlier term corrects a guess
 		w.Elections++
 		w.activities.Elected()
 	}
@@ -158,7 +158,7 @@ func (w *Watch) roleChanged(n *Node, was *raft.Status) {
 }
 
 // judgeProgress is judge for a node that is as it was but for how far its log has come, which ended at last.
-func (w *Watch) judgeProgress(n *Node, last raft.Index) {
+func (w *Watch) judgeProgress(n *Node, last raftdef.Index) {
 	n.said.forget()
 	if v := w.check.ObserveProgress(w.moment(), &n.shown); v != nil {
 		w.broken(v)
@@ -171,7 +171,7 @@ func (w *Watch) judgeProgress(n *Node, last raft.Index) {
 }
 
 // progressed takes in how far a node's log has come, which ended at last.
-func (w *Watch) progressed(n *Node, last raft.Index) {
+func (w *Watch) progressed(n *Node, last raftdef.Index) {
 	s, o := &n.Seen, &n.shown
 	if w.Abstract != nil {
 		w.abstract.logChanged(n)
@@ -203,5 +203,5 @@ func (w *Watch) progressed(n *Node, last raft.Index) {
 
 // administered is a view without a log, which knows the members from the commands that changed them.
 type administered interface {
-	ConfirmedMembers() (members *raft.Configuration, changes raft.Index)
+	ConfirmedMembers() (members *raftdef.Configuration, changes raftdef.Index)
 }

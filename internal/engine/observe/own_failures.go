@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file keeps the failures of raftsim and of decoders from being reported as the subject's.
@@ -44,17 +44,17 @@ func (ww *wireWatch) refutation(f *Finding) string {
 	case onWire && check.NeedsVoters(f.Property, f.Code):
 		return ww.skipped[f.Fields.Node]
 	case onWire && check.NeedsLogs(f.Property, f.Code), !onWire && slices.Contains(availability, f.Property):
-		return ww.skipped[raft.None]
+		return ww.skipped[raftdef.None]
 	}
 	return ""
 }
 
 // Skipped implements [wire.SkipObserver].
-func (ww *wireWatch) Skipped(from, to raft.NodeID, clause string) {
+func (ww *wireWatch) Skipped(from, to raftdef.NodeID, clause string) {
 	if ww.skipped == nil {
-		ww.skipped = map[raft.NodeID]string{}
+		ww.skipped = map[raftdef.NodeID]string{}
 	}
-	for _, id := range []raft.NodeID{raft.None, from, to} {
+	for _, id := range []raftdef.NodeID{raftdef.None, from, to} {
 		if ww.skipped[id] == "" {
 			ww.skipped[id] = fmt.Sprintf("at %v, %s", ww.w.world.Now().Round(time.Millisecond), clause)
 		}

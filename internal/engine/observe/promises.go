@@ -5,9 +5,9 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -25,7 +25,7 @@ type promises struct {
 	limits
 
 	// joins, learners and removals hold the nodes for which such a membership change was requested.
-	joins, learners, removals map[raft.NodeID]bool
+	joins, learners, removals map[raftdef.NodeID]bool
 	// accepted counts the deliveries of each write, less the rejections. It is nil if writes are not tracked.
 	accepted map[requestID]int
 	// preVoted reports whether any node has sent a PreVote request.
@@ -39,7 +39,7 @@ type requestID struct {
 
 func (p *promises) init(w *Watch) {
 	p.w, p.on = w, (w.Promises || w.Subject != nil) && w.Judges(script.Promises)
-	p.joins, p.learners, p.removals = map[raft.NodeID]bool{}, map[raft.NodeID]bool{}, map[raft.NodeID]bool{}
+	p.joins, p.learners, p.removals = map[raftdef.NodeID]bool{}, map[raftdef.NodeID]bool{}, map[raftdef.NodeID]bool{}
 	if !p.on {
 		return
 	}
@@ -72,7 +72,7 @@ func (p *promises) observed(n *Node) {
 	if t := n.timers; t != nil && t.Due(p.w.world.Now()) {
 		t.Check()
 	}
-	if p.leads && n.Seen.Role == raft.Leader {
+	if p.leads && n.Seen.Role == raftdef.Leader {
 		p.checkTenure(n)
 	}
 	if !p.exact && p.checks[partPreVote] {
@@ -81,7 +81,7 @@ func (p *promises) observed(n *Node) {
 }
 
 // received is called before a node handles a message. m is nil if the message maps to no RPC.
-func (p *promises) received(n *Node, from raft.NodeID, m *raft.Message) {
+func (p *promises) received(n *Node, from raftdef.NodeID, m *raftdef.Message) {
 	if m == nil {
 		return
 	}
@@ -97,20 +97,20 @@ func (p *promises) received(n *Node, from raft.NodeID, m *raft.Message) {
 }
 
 // sent checks a message other than an append or its reply.
-func (p *promises) sent(n *Node, to raft.NodeID, m *raft.Message) {
+func (p *promises) sent(n *Node, to raftdef.NodeID, m *raftdef.Message) {
 	if !p.on || int(to) >= len(p.w.nodes) {
 		return
 	}
 	switch {
-	case m.Kind == raft.MsgRequestPreVote:
+	case m.Kind == raftdef.MsgRequestPreVote:
 		p.notePreVoteRound(n, &m.PreVote)
-	case m.Kind == raft.MsgRequestVote && n.Options.PreVote && p.applies(partPreVote):
+	case m.Kind == raftdef.MsgRequestVote && n.Options.PreVote && p.applies(partPreVote):
 		p.checkCampaign(n, m)
-	case m.Kind == raft.MsgPreVoteReply && m.PreVoteReply.Granted && p.sticky(n):
+	case m.Kind == raftdef.MsgPreVoteReply && m.PreVoteReply.Granted && p.sticky(n):
 		p.checkGrant(n, to)
-	case m.Kind == raft.MsgTimeoutNow && p.applies(partTransfer):
+	case m.Kind == raftdef.MsgTimeoutNow && p.applies(partTransfer):
 		p.checkTransfer(n, &p.w.nodes[to], m.Term)
-	case m.Kind == raft.MsgInstallSnapshot && p.exact:
+	case m.Kind == raftdef.MsgInstallSnapshot && p.exact:
 		p.ships(n, to, m)
 	}
 }
@@ -133,7 +133,7 @@ func (p *promises) requested(n *Node, q *kv.Request) {
 
 // rejected handles a response which says that the request had no effect. The built-in Raft must say so in the event
 // that delivers the request, unless it has reads that leave no entry, which it can abandon at any time.
-func (p *promises) rejected(n *Node, a *replica.Response) {
+func (p *promises) rejected(n *Node, a *nodeenv.Response) {
 	if n.timers != nil {
 		n.timers.Refused()
 	}
@@ -147,7 +147,7 @@ func (p *promises) rejected(n *Node, a *replica.Response) {
 }
 
 // applied is called once for each entry, when the first node applies it. Some node must have accepted its request.
-func (p *promises) applied(node raft.NodeID, a *replica.Applied) {
+func (p *promises) applied(node raftdef.NodeID, a *nodeenv.Applied) {
 	if p.sessions != nil {
 		p.checkSessions(node, a)
 	}
@@ -163,8 +163,8 @@ func (p *promises) applied(node raft.NodeID, a *replica.Applied) {
 }
 
 // Asked records a requested membership change.
-func (w *Watch) Asked(change *replica.Change) {
-	record := func(requested map[raft.NodeID]bool, ids []raft.NodeID) {
+func (w *Watch) Asked(change *nodeenv.Change) {
+	record := func(requested map[raftdef.NodeID]bool, ids []raftdef.NodeID) {
 		for _, id := range ids {
 			requested[id] = true
 		}
@@ -176,7 +176,7 @@ func (w *Watch) Asked(change *replica.Change) {
 
 // checkMembers checks that every difference between two committed configurations was requested. Another Raft may take
 // intermediate steps: demote a voter that is removed or has a new disk, or remove such a node before adding it again.
-func (p *promises) checkMembers(was, now *raft.Configuration) {
+func (p *promises) checkMembers(was, now *raftdef.Configuration) {
 	if !p.applies(partMembership) {
 		return
 	}
@@ -205,6 +205,6 @@ func (p *promises) checkMembers(was, now *raft.Configuration) {
 }
 
 // hasVote reports whether a node is in either voter set.
-func hasVote(c *raft.Configuration, id raft.NodeID) bool {
+func hasVote(c *raftdef.Configuration, id raftdef.NodeID) bool {
 	return MemberOf(c.Voters, id) != nil || MemberOf(c.Outgoing, id) != nil
 }

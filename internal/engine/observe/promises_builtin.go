@@ -9,9 +9,9 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // limits holds the state of the promises that only the built-in Raft makes: the bounds of its options, session expiry,
@@ -39,7 +39,7 @@ func (l *limits) init(s *script.Scenario) {
 }
 
 // took is told of every entry that a state machine takes in.
-func (p *promises) took(n *Node, a *replica.Applied) {
+func (p *promises) took(n *Node, a *nodeenv.Applied) {
 	if most := n.Options.MaxApply; p.exact && most > 0 {
 		if event := uint64(p.w.world.Event()); n.tookIn != event {
 			n.tookIn, n.tookThen = event, 0
@@ -75,9 +75,9 @@ func (p *promises) complete(n *Node) {
 }
 
 // Awaited returns a caught-up learner that is waiting for promotion, or None.
-func (w *Watch) Awaited() raft.NodeID {
+func (w *Watch) Awaited() raftdef.NodeID {
 	if !w.promises.exact || !w.Led() {
-		return raft.None
+		return raftdef.None
 	}
 	leader := w.Node(w.Leader())
 	if g := leader.Configuration(); g != nil {
@@ -87,12 +87,12 @@ func (w *Watch) Awaited() raft.NodeID {
 			}
 		}
 	}
-	return raft.None
+	return raftdef.None
 }
 
 // Promotes checks that caught-up learners were promoted, once the cluster has had enough time.
 func (w *Watch) Promotes() {
-	if id := w.Awaited(); id != raft.None {
+	if id := w.Awaited(); id != raftdef.None {
 		w.Fail(learnerNotPromoted, failure.Fields{Node: id})
 	}
 }
@@ -108,9 +108,9 @@ type sessionTimes struct {
 }
 
 // checkSessions checks the log's clock and the expiry of sessions when an entry is first applied.
-func (p *promises) checkSessions(id raft.NodeID, a *replica.Applied) {
+func (p *promises) checkSessions(id raftdef.NodeID, a *nodeenv.Applied) {
 	s := p.sessions
-	if a.Entry.Kind != raft.EntryCommand {
+	if a.Entry.Kind != raftdef.EntryCommand {
 		return
 	}
 	c, err := kv.Decode(a.Entry.Data)
@@ -138,7 +138,7 @@ func (p *promises) checkSessions(id raft.NodeID, a *replica.Applied) {
 }
 
 // expires judges a leader's wish that sessions expire.
-func (p *promises) expires(id raft.NodeID, c *kv.Command) {
+func (p *promises) expires(id raftdef.NodeID, c *kv.Command) {
 	s, cluster, e := p.sessions, &p.w.Scenario.Cluster, &c.Expiry
 	ttl := kv.Time(cluster.SessionTTL / time.Millisecond)
 	switch least := uint64(cluster.MaxSessions - cluster.MaxSessions/8); {
@@ -177,8 +177,8 @@ func (p *promises) settled() {
 func (p *promises) takes(n *Node) {
 	s, most := &n.Seen, n.Options.MaxUncommittedBytes
 	suffix := n.shown.Suffix
-	if !p.backlog || most == 0 || s.Role != raft.Leader || len(suffix) == 0 ||
-		suffix[len(suffix)-1].Kind != raft.EntryCommand || s.LastIndex-s.Commit < 2 {
+	if !p.backlog || most == 0 || s.Role != raftdef.Leader || len(suffix) == 0 ||
+		suffix[len(suffix)-1].Kind != raftdef.EntryCommand || s.LastIndex-s.Commit < 2 {
 		return
 	}
 	size := 0
@@ -190,7 +190,7 @@ func (p *promises) takes(n *Node) {
 		for k := range part {
 			size += part[k].Size()
 		}
-		i += raft.Index(len(part))
+		i += raftdef.Index(len(part))
 	}
 	if size > most {
 		p.w.Fail(backlogTooLarge, failure.Fields{Node: n.ID, Bytes: uint64(size), ByteLimit: uint64(most)})
@@ -199,12 +199,12 @@ func (p *promises) takes(n *Node) {
 
 // refusals are why a change of members that means something may not be made: now, or by this node.
 var refusals = []error{
-	raft.ErrNotLeader, raft.ErrTransferring, raft.ErrTooEarly, raft.ErrChangeInFlight, raft.ErrNoVoters,
+	raftdef.ErrNotLeader, raftdef.ErrTransferring, raftdef.ErrTooEarly, raftdef.ErrChangeInFlight, raftdef.ErrNoVoters,
 }
 
 // refuses judges a node that does not make a change it was asked for.
-func (p *promises) refuses(id raft.NodeID, change *replica.Change, err error) {
-	var nonsense *raft.ChangeError
+func (p *promises) refuses(id raftdef.NodeID, change *nodeenv.Change, err error) {
+	var nonsense *raftdef.ChangeError
 	valid := slices.ContainsFunc(refusals, func(e error) bool { return errors.Is(err, e) })
 	if p.exact && !valid && !errors.As(err, &nonsense) {
 		p.w.Fail(changeRefused, failure.Fields{Node: id, Text: change.String(), Reason: err.Error()})

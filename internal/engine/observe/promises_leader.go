@@ -5,14 +5,14 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
 // tenure is a period in which a node leads one term with one configuration.
 type tenure struct {
-	term   raft.Term
-	config raft.Index
+	term   raftdef.Term
+	config raftdef.Index
 	// removed is when the leader was first seen to have committed its own removal, or 0.
 	removed time.Duration
 	// votes is set once the leader is known to be a voter for the whole tenure.
@@ -53,7 +53,7 @@ func (p *promises) checkTenure(n *Node) {
 }
 
 // configuration returns a node's own configuration, or else the committed one.
-func (p *promises) configuration(n *Node) *raft.Configuration {
+func (p *promises) configuration(n *Node) *raftdef.Configuration {
 	if c := n.Configuration(); c != nil {
 		return c
 	}
@@ -79,7 +79,7 @@ func (p *promises) overstays(n *Node) bool {
 
 // checkTransfer checks that a leader brings its successor up to date before TimeoutNow (Raft dissertation §3.10). The
 // leader cannot know of entries that the successor has lost with its disk or to a later leader.
-func (p *promises) checkTransfer(leader, target *Node, term raft.Term) {
+func (p *promises) checkTransfer(leader, target *Node, term raftdef.Term) {
 	own, other := &leader.Seen, &target.Seen
 	if own.Term != term || other.Term > term || target.Wiped || target.PutBack {
 		return

@@ -2,21 +2,21 @@ package observe
 
 import (
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // shipping is the snapshot that a node is being sent.
 type shipping struct {
-	by      raft.NodeID
-	term    raft.Term
-	changed raft.Index // the configuration of the sender
-	boot    uint32     // of the node
-	index   raft.Index
+	by      raftdef.NodeID
+	term    raftdef.Term
+	changed raftdef.Index // the configuration of the sender
+	boot    uint32        // of the node
+	index   raftdef.Index
 }
 
 // ships judges a part of a snapshot that leaves a leader: it finishes what it has begun to send, though there be a later one by then. If it
 // did not, a node that needs long for a snapshot would never have a whole one.
-func (p *promises) ships(from *Node, to raft.NodeID, m *raft.Message) {
+func (p *promises) ships(from *Node, to raftdef.NodeID, m *raftdef.Message) {
 	n := &p.w.nodes[to]
 	n.flights.clear() // what it is sent next begins anew
 	if most, size := from.Options.SnapshotChunk, len(m.Install.Data); most > 0 && size > most {
@@ -36,7 +36,7 @@ func (p *promises) ships(from *Node, to raft.NodeID, m *raft.Message) {
 }
 
 // snapshotted is a node that tells which snapshot is on its disk: the shipped replica.
-type snapshotted interface{ LatestSnapshot() raft.Index }
+type snapshotted interface{ LatestSnapshot() raftdef.Index }
 
 // compacts judges a node once the run is over: its log holds no more of what its snapshot stands for than the cluster has it keep.
 func (p *promises) compacts(n *Node) {

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file tells split votes from the elections that CheckQuorum has blocked.
@@ -27,7 +27,7 @@ func (r rivals) several() bool { return r.timely+r.late > 1 }
 func (r rivals) raced() bool { return r.timely > 1 || r.late > 1 }
 
 // asked records that a node handles a vote request. If it stays in an earlier term, it has ignored the request.
-func (s *states) asked(id raft.NodeID, term raft.Term) {
+func (s *states) asked(id raftdef.NodeID, term raftdef.Term) {
 	if n := &s.w.nodes[id]; n.Seen.Term < term {
 		n.classes.askedIn = term
 	}
@@ -41,7 +41,7 @@ func (s *states) delivered(m *wire.Message) {
 	case m.Kind.FromLeader():
 		c.heardAt = now
 	case m.Kind == wire.Vote && c.timerRuns(now, s.w.Scenario.Cluster.ElectionTimeout.Min):
-		s.asked(m.To, raft.Term(m.Term))
+		s.asked(m.To, raftdef.Term(m.Term))
 	}
 }
 

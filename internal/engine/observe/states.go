@@ -2,7 +2,7 @@ package observe
 
 import (
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -143,10 +143,10 @@ type past struct {
 	minority bool
 	// inherited is the last entry of earlier terms that the node, which leads, had and that was not known to be
 	// committed when it was elected; 0 for none.
-	inherited raft.Index
+	inherited raftdef.Index
 	// missed is what was committed when the node went down, known what was when it came back; equal when nothing
 	// was committed meanwhile.
-	missed, known raft.Index
+	missed, known raftdef.Index
 }
 
 func (s *states) reach(st state) { s.reached[st/64] |= 1 << (st % 64) }
@@ -200,25 +200,25 @@ func (s *states) committed() {
 }
 
 // roleChanged is told of a node whose role or term is another than it was.
-func (s *states) roleChanged(n *Node, was *raft.Status) {
+func (s *states) roleChanged(n *Node, was *raftdef.Status) {
 	now := &n.Seen
-	n.led.take(now.Role == raft.Leader, s.w.world.Now())
-	if was.Role == raft.Leader && now.Term > was.Term {
+	n.led.take(now.Role == raftdef.Leader, s.w.world.Now())
+	if was.Role == raftdef.Leader && now.Term > was.Term {
 		s.reach(stateTermChanges)
-		if n.past.minority && now.Role == raft.Follower {
+		if n.past.minority && now.Role == raftdef.Follower {
 			s.reach(stateMinorityLeaderStepsDown)
 		}
 	}
-	if was.Role == raft.Leader && now.Role == raft.Follower && now.Term == was.Term && !votes(n) {
+	if was.Role == raftdef.Leader && now.Role == raftdef.Follower && now.Term == was.Term && !votes(n) {
 		s.reach(stateLeaderRemoved)
 	}
 	n.past.minority, n.past.inherited = false, 0
 	s.stood(n, was)
 	switch now.Role {
-	case raft.Candidate:
+	case raftdef.Candidate:
 		s.w.begins(script.Candidacies)
 		s.candidate = s.candidate || now.Term == s.w.Term
-	case raft.Leader:
+	case raftdef.Leader:
 		s.reach(stateLeaderElected)
 		if n.Wiped || int(n.ID) > s.w.Scenario.Cluster.Nodes {
 			s.reach(stateJoinerLeads)
@@ -255,7 +255,7 @@ func (s *states) compareLogs(leader *Node) {
 	if leader.View == nil {
 		return
 	}
-	var first raft.Term // of an entry that no leader's log has
+	var first raftdef.Term // of an entry that no leader's log has
 	for _, n := range s.w.all {
 		if n == leader || n.View == nil {
 			continue
@@ -283,7 +283,7 @@ func (s *states) compareLogs(leader *Node) {
 }
 
 // termAt is the term of an entry that the log has.
-func termAt(v subject.View, i raft.Index) raft.Term {
+func termAt(v subject.View, i raftdef.Index) raftdef.Term {
 	if e := v.Entries(i, i); len(e) == 1 {
 		return e[0].Term
 	}
@@ -314,7 +314,7 @@ func (s *states) booted(n *Node) {
 }
 
 func (s *states) stopped(n *Node) {
-	if n.Seen.Role == raft.Leader && n.Seen.Term == s.w.Term {
+	if n.Seen.Role == raftdef.Leader && n.Seen.Term == s.w.Term {
 		s.reach(stateLeaderCrashed)
 	}
 	s.crashed(n)
@@ -338,7 +338,7 @@ func (s *states) linksChanged() {
 	s.parted = false
 	for a := range s.w.nodes[1:] {
 		for b := range a {
-			from, to := raft.NodeID(a+1), raft.NodeID(b+1)
+			from, to := raftdef.NodeID(a+1), raftdef.NodeID(b+1)
 			if !s.w.Members.Voter(from) || !s.w.Members.Voter(to) {
 				continue
 			}
@@ -346,27 +346,27 @@ func (s *states) linksChanged() {
 		}
 	}
 	for i := range s.w.nodes[1:] {
-		if n := &s.w.nodes[i+1]; n.Up && n.Seen.Role == raft.Leader && s.reachable(n.ID) < s.w.Members.Majority() {
+		if n := &s.w.nodes[i+1]; n.Up && n.Seen.Role == raftdef.Leader && s.reachable(n.ID) < s.w.Members.Majority() {
 			n.past.minority = true
 		}
 	}
 }
 
 // membersChanged is told after another configuration was committed than was.
-func (s *states) membersChanged(was *raft.Configuration) {
+func (s *states) membersChanged(was *raftdef.Configuration) {
 	s.reconfigured(was)
 	for _, v := range s.w.Members.Configuration.Voters {
 		if MemberOf(was.Learners, v.ID) != nil {
 			s.reach(stateLearnerPromoted)
 		}
-		if n := &s.w.nodes[v.ID]; n.Wiped && int(v.ID) <= s.w.Scenario.Cluster.Nodes && v.Incarnation != raft.FirstIncarnation {
+		if n := &s.w.nodes[v.ID]; n.Wiped && int(v.ID) <= s.w.Scenario.Cluster.Nodes && v.Incarnation != raftdef.FirstIncarnation {
 			s.reach(stateWipedNodeReturns)
 		}
 	}
 }
 
 // logMoved is told of a node whose log begins elsewhere than it did, or whose configuration is another.
-func (s *states) logMoved(n *Node, was *raft.Status) {
+func (s *states) logMoved(n *Node, was *raftdef.Status) {
 	if n.fresh {
 		return // as read from disk
 	}
@@ -377,7 +377,7 @@ func (s *states) logMoved(n *Node, was *raft.Status) {
 	case now.Base > was.Base:
 		s.reach(stateLogCompacted)
 	}
-	if now.Role == raft.Leader && now.ConfigurationIndex > was.ConfigurationIndex {
+	if now.Role == raftdef.Leader && now.ConfigurationIndex > was.ConfigurationIndex {
 		s.w.begins(script.Configurations)
 	}
 	if now.ConfigurationIndex < was.ConfigurationIndex {
@@ -387,13 +387,13 @@ func (s *states) logMoved(n *Node, was *raft.Status) {
 }
 
 // reachable counts the voters that a node can talk with, itself included.
-func (s *states) reachable(id raft.NodeID) int {
+func (s *states) reachable(id raftdef.NodeID) int {
 	k := 0
 	if s.w.Members.Voter(id) {
 		k++
 	}
 	for i := range s.w.nodes[1:] {
-		other := raft.NodeID(i + 1)
+		other := raftdef.NodeID(i + 1)
 		if other != id && s.w.Members.Voter(other) && s.w.world.Connected(id, other) && s.w.world.Connected(other, id) {
 			k++
 		}

@@ -4,13 +4,13 @@ import (
 	"time"
 
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
 // Stall is an injected wait of one thread, during which its node's other threads run.
 type Stall struct {
-	Node raft.NodeID
+	Node raftdef.NodeID
 	// Path is the file that the thread is syncing. If it is "", the thread is about to acquire a mutex in Function,
 	// which is "" for a stripped program.
 	Path, Function string

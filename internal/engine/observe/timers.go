@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -50,7 +50,7 @@ func (w *Watch) watchTimers() {
 }
 
 // BootTimeouts records the timeouts of a boot that is about to begin.
-func BootTimeouts(n *Node, t raft.Timeouts) { n.timeouts = t }
+func BootTimeouts(n *Node, t raftdef.Timeouts) { n.timeouts = t }
 
 func (w *Watch) timerSettings(n *Node) timers.Settings {
 	s := timers.Settings{
@@ -66,7 +66,7 @@ func (w *Watch) timerSettings(n *Node) timers.Settings {
 		s.Startup = w.Subject.Timing.Startup
 	}
 	if ticker, ok := w.world.Process(n.ID).(interface {
-		TimerBounds() (raft.Timeouts, time.Duration)
+		TimerBounds() (raftdef.Timeouts, time.Duration)
 	}); ok {
 		s.Timeouts, s.Tick = ticker.TimerBounds()
 	}
@@ -86,7 +86,7 @@ func (w *Watch) paced(p fault.Pace) {
 	case fault.TransferAccepted:
 		w.activities.TransferRequested(p.Node, p.Peer)
 	case fault.TimeoutsSet:
-		set = raft.Timeouts{
+		set = raftdef.Timeouts{
 			ElectionMin: cmp.Or(set.ElectionMin, was.ElectionMin), ElectionMax: cmp.Or(set.ElectionMax, was.ElectionMax),
 			Heartbeat: cmp.Or(set.Heartbeat, was.Heartbeat),
 		}
@@ -130,7 +130,7 @@ func TimerExemptions(w *Watch) (exemptions []string) {
 	if slices.ContainsFunc(w.timers, func(t *timerWatch) bool { return t.Suspended() && t.reliable() }) {
 		exemptions = append(exemptions, "timers-suspended")
 	}
-	if t := w.wireTimers; t != nil && w.wireShows() && (!t.reliable() || t.Members(raft.None) == nil) {
+	if t := w.wireTimers; t != nil && w.wireShows() && (!t.reliable() || t.Members(raftdef.None) == nil) {
 		exemptions = append(exemptions, "timers-hidden")
 	}
 	return exemptions
@@ -143,7 +143,7 @@ func (t *timerWatch) reliable() bool {
 }
 
 // Members implements [timers.Cluster]. Messages do not show which configuration a node has once it has changed.
-func (t *timerWatch) Members(id raft.NodeID) *raft.Configuration {
+func (t *timerWatch) Members(id raftdef.NodeID) *raftdef.Configuration {
 	w, p := t.w, &t.w.promises
 	if t.wire && (!w.wire.check.QuorumsChecked() || len(p.joins)+len(p.learners)+len(p.removals) > 0 ||
 		w.nodes[id].Wiped || w.Subject.Declared != nil && w.Subject.Declared.MaxVoters > 0) {
@@ -153,15 +153,15 @@ func (t *timerWatch) Members(id raft.NodeID) *raft.Configuration {
 }
 
 // Quorum implements [timers.Cluster].
-func (t *timerWatch) Quorum(id raft.NodeID, selected func(raft.NodeID) bool) bool {
-	return QuorumOf(t.w.promises.configuration(&t.w.nodes[id]), func(m raft.Member) bool { return selected(m.ID) })
+func (t *timerWatch) Quorum(id raftdef.NodeID, selected func(raftdef.NodeID) bool) bool {
+	return QuorumOf(t.w.promises.configuration(&t.w.nodes[id]), func(m raftdef.Member) bool { return selected(m.ID) })
 }
 
 // Intact implements [timers.Cluster]. A node that crashes before its first sync also comes back as another member.
-func (t *timerWatch) Intact(id raft.NodeID) bool { return activityView{t.w}.Intact(id) }
+func (t *timerWatch) Intact(id raftdef.NodeID) bool { return activityView{t.w}.Intact(id) }
 
 // Status implements [timers.Cluster].
-func (t *timerWatch) Status(id raft.NodeID) raft.Status { return t.w.Status(&t.w.nodes[id]) }
+func (t *timerWatch) Status(id raftdef.NodeID) raftdef.Status { return t.w.Status(&t.w.nodes[id]) }
 
 // Breach implements [timers.Cluster].
 func (t *timerWatch) Breach(k *failure.Kind, f failure.Fields) {

@@ -12,8 +12,8 @@ import (
 	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -30,7 +30,7 @@ type Config struct {
 	// Blind disables all checks.
 	Blind bool
 	// Log receives descriptions of scenario actions.
-	Log func(at time.Duration, id raft.NodeID, line string)
+	Log func(at time.Duration, id raftdef.NodeID, line string)
 	// Abstract receives a hash whenever the abstract cluster state changes.
 	Abstract func(state uint64)
 	// Thorough disables the fast paths, so that tests can compare them with the full checks.
@@ -60,11 +60,11 @@ type Watch struct {
 	Config
 	Members Members
 	// Commit is the highest commit index of any node, Term the highest term, Elections how many members were elected to lead.
-	Commit    raft.Index
-	Term      raft.Term
+	Commit    raftdef.Index
+	Term      raftdef.Term
 	Elections uint64
 	// MembersTerm is the highest term that a member has reached.
-	MembersTerm raft.Term
+	MembersTerm raftdef.Term
 	// LongestLog is the most entries that any node's log has held.
 	LongestLog uint64
 	// After is called after every event that touched a node, unless it is nil.
@@ -90,7 +90,7 @@ type Watch struct {
 	states     states
 	abstract   abstraction
 	finding    *Finding
-	applied    raft.Index
+	applied    raftdef.Index
 	promises   promises
 	timers     []*timerWatch
 	wireTimers *timerWatch
@@ -107,7 +107,7 @@ type Watch struct {
 	begun    [script.Gets - script.Candidacies + 1]time.Duration
 
 	// membersFrom is the node that has shown Members. formed is nil unless the formation of the cluster is awaited.
-	membersFrom raft.NodeID
+	membersFrom raftdef.NodeID
 	formed      func() bool
 }
 
@@ -117,8 +117,8 @@ func New(c Config) (*Watch, error) {
 	w := &Watch{Config: c, nodes: make([]Node, script.AllNodes(c.Scenario)+1)}
 	for i := range w.nodes[1:] {
 		n := &w.nodes[i+1]
-		n.ID = raft.NodeID(i + 1)
-		n.Options, n.mostKept = cluster, raft.Index(cluster.SnapshotKeep)
+		n.ID = raftdef.NodeID(i + 1)
+		n.Options, n.mostKept = cluster, raftdef.Index(cluster.SnapshotKeep)
 		w.all = append(w.all, n)
 	}
 	var err error
@@ -128,11 +128,11 @@ func New(c Config) (*Watch, error) {
 	if cluster.Reads == script.ReadsLease {
 		w.check.Leases(shortest(cluster.Lease, cluster.ClockDrift))
 	}
-	voters := make([]raft.NodeID, cluster.Nodes)
+	voters := make([]raftdef.NodeID, cluster.Nodes)
 	for i := range voters {
-		voters[i] = raft.NodeID(i + 1)
+		voters[i] = raftdef.NodeID(i + 1)
 	}
-	config, err := raft.NewConfiguration(voters)
+	config, err := raftdef.NewConfiguration(voters)
 	if err != nil {
 		return nil, err
 	}
@@ -170,7 +170,7 @@ func (w *Watch) Hooks() sim.Hooks {
 }
 
 // Node returns a node by its name, which must be one of the scenario's.
-func (w *Watch) Node(id raft.NodeID) *Node { return &w.nodes[id] }
+func (w *Watch) Node(id raftdef.NodeID) *Node { return &w.nodes[id] }
 
 // Nodes returns all nodes, n1 first, those included that have not joined yet.
 func (w *Watch) Nodes() []*Node { return w.all }
@@ -214,7 +214,7 @@ func (w *Watch) JustBegan(m script.Metric) bool {
 }
 
 // Applied records an applied entry, and reports whether this is the first node to apply that index.
-func (w *Watch) Applied(id raft.NodeID, a replica.Applied) bool {
+func (w *Watch) Applied(id raftdef.NodeID, a nodeenv.Applied) bool {
 	if v := w.check.Applied(w.moment(), id, a.Entry, a.Session, a.Seq, !a.Repeat); v != nil {
 		w.broken(v)
 	}
@@ -231,7 +231,7 @@ func (w *Watch) Applied(id raft.NodeID, a replica.Applied) bool {
 }
 
 // Wiped records that a node's disk was erased.
-func (w *Watch) Wiped(id raft.NodeID) {
+func (w *Watch) Wiped(id raftdef.NodeID) {
 	n := &w.nodes[id]
 	n.Wiped, n.Blank = true, true
 	w.check.Wiped(w.moment(), id)
@@ -239,7 +239,7 @@ func (w *Watch) Wiped(id raft.NodeID) {
 }
 
 // PutBack records that a node's disk was rolled back, so it may lack acknowledged state.
-func (w *Watch) PutBack(id raft.NodeID) {
+func (w *Watch) PutBack(id raftdef.NodeID) {
 	w.nodes[id].PutBack = true
 	w.promises.forgets(&w.nodes[id])
 	w.check.PutBack(w.moment(), id)
@@ -247,12 +247,12 @@ func (w *Watch) PutBack(id raft.NodeID) {
 }
 
 // ClockSet records a clock jump, which may end the node's lease early.
-func (w *Watch) ClockSet(id raft.NodeID) { w.check.ClockSet(id) }
+func (w *Watch) ClockSet(id raftdef.NodeID) { w.check.ClockSet(id) }
 
 // Note logs a line of the scenario itself.
 func (w *Watch) Note(format string, args ...any) {
 	if w.Log != nil {
-		w.Log(w.world.Now(), raft.None, fmt.Sprintf(format, args...))
+		w.Log(w.world.Now(), raftdef.None, fmt.Sprintf(format, args...))
 	}
 }
 

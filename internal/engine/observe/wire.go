@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/model/shape"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -32,7 +32,7 @@ type wireWatch struct {
 	// leadsRoles is set once the wire has replaced the guess that the node which acknowledges writes is the leader.
 	leadsRoles bool
 	// commit is the highest commit index announced.
-	commit raft.Index
+	commit raftdef.Index
 	// preVotes is set once a pre-vote has been requested.
 	preVotes bool
 	// snapshots counts the snapshot messages of the primary group.
@@ -42,12 +42,12 @@ type wireWatch struct {
 	// sideFed is set once a message has had [wire.Message].SideFed.
 	sideFed bool
 	// skipped describes, for each node, its first traffic that a decoder may have failed to recognize. That of any node
-	// is under raft.None.
-	skipped map[raft.NodeID]string
+	// is under raftdef.None.
+	skipped map[raftdef.NodeID]string
 }
 
 // tapWire starts observing the messages of a process that has just booted, if they are decoded.
-func (w *Watch) tapWire(id raft.NodeID) {
+func (w *Watch) tapWire(id raftdef.NodeID) {
 	source, ok := w.world.Process(id).(wire.Source)
 	if !ok {
 		return
@@ -76,7 +76,7 @@ func (w *Watch) tapWire(id raft.NodeID) {
 	tap.Attach(w.wire)
 }
 
-func (ww *wireWatch) report(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
+func (ww *wireWatch) report(k *failure.Kind, f failure.Fields, nodes ...raftdef.NodeID) {
 	wasNamed := func(check string) bool {
 		return failure.WasNamed(&f, check) && !ww.w.Subject.Capabilities().Waives(check)
 	}
@@ -97,7 +97,7 @@ func (ww *wireWatch) checks(k *failure.Kind) bool {
 }
 
 // DiskFailed records a disk error that the scenario's timeline does not announce.
-func DiskFailed(w *Watch, id raft.NodeID) {
+func DiskFailed(w *Watch, id raftdef.NodeID) {
 	if w.wire != nil {
 		check.DiskFailed(w.wire.check, id)
 		w.wire.groups.DiskFailed(id)
@@ -106,7 +106,7 @@ func DiskFailed(w *Watch, id raft.NodeID) {
 
 // observes reports whether decoding is on and the message passes between two nodes of the scenario.
 func (ww *wireWatch) observes(m *wire.Message) bool {
-	known := func(id raft.NodeID) bool { return id != raft.None && id < raft.NodeID(len(ww.nodes)) }
+	known := func(id raftdef.NodeID) bool { return id != raftdef.None && id < raftdef.NodeID(len(ww.nodes)) }
 	return ww.off == "" && known(m.From) && known(m.To) && m.From != m.To
 }
 
@@ -165,7 +165,7 @@ func (ww *wireWatch) Failed(request *wire.Message, text string) {
 }
 
 // Restarted implements [wire.Observer].
-func (ww *wireWatch) Restarted(id raft.NodeID) {
+func (ww *wireWatch) Restarted(id raftdef.NodeID) {
 	ww.witness.Restarted(id)
 	ww.check.Restarted(uint64(ww.w.world.Event()), id)
 	ww.groups.Restarted(uint64(ww.w.world.Event()), id)
@@ -192,7 +192,7 @@ func (ww *wireWatch) Off(reason string) {
 func (ww *wireWatch) Interrupted() bool { return ww.w.Canceled != nil && ww.w.Canceled() }
 
 // erased records that a node has lost its disk, or some of its writes, through a fault that Raft does not survive.
-func (w *Watch) erased(id raft.NodeID) {
+func (w *Watch) erased(id raftdef.NodeID) {
 	if w.Mirror != nil {
 		w.Mirror.Erased(id)
 	}

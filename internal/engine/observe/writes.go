@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Writing records that a client is about to put a unique value.
@@ -15,8 +15,8 @@ func (w *Watch) Writing(value string) {
 }
 
 // Written records that a node has acknowledged a put, or the node to which it has redirected the request.
-func (w *Watch) Written(node raft.NodeID, value string) {
-	if server, ok := w.world.Process(node).(interface{ RedirectedWrite(string) raft.NodeID }); ok {
+func (w *Watch) Written(node raftdef.NodeID, value string) {
+	if server, ok := w.world.Process(node).(interface{ RedirectedWrite(string) raftdef.NodeID }); ok {
 		node = cmp.Or(server.RedirectedWrite(value), node)
 	}
 	if w.wireShows() && !w.Capabilities().WritesOnlyAccepted {

@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // maxBackoff is the longest pause of TCP, and of common RPC libraries, between attempts to reach a node.
@@ -36,7 +36,7 @@ func (r *Replicas) PlanAbsence(load script.SnapshotLoad) *Absence {
 }
 
 // Run keeps a node away during the load, and reports whether it has caught up afterwards.
-func (a *Absence) Run(absent raft.NodeID) bool {
+func (a *Absence) Run(absent raftdef.NodeID) bool {
 	d := a.d
 	if a.fillers == nil {
 		a.fillers = a.newKeys(MaxWriters)
@@ -81,7 +81,7 @@ func (a *Absence) Opaque() bool { return a.back.opaque }
 func (a *Absence) TookSnapshot() bool { return a.syncs.tookSnapshot() }
 
 // HasSnapshot reports whether a node has saved a snapshot. The sender may have made its own only for the transfer.
-func (a *Absence) HasSnapshot(id raft.NodeID) bool {
+func (a *Absence) HasSnapshot(id raftdef.NodeID) bool {
 	return a.syncs.nodes[id].tookSnapshot || a.back.installed && id == a.back.node
 }
 
@@ -96,7 +96,7 @@ func (a *Absence) CoversDeletion() bool {
 func (a *Absence) InstalledOverlaps() bool { return a.back.overlapped }
 
 // SavedOverlaps reports the same of a node's own latest snapshot.
-func (a *Absence) SavedOverlaps(id raft.NodeID) bool { return a.syncs.overlapsLatest(id) }
+func (a *Absence) SavedOverlaps(id raftdef.NodeID) bool { return a.syncs.overlapsLatest(id) }
 
 // WritesWaited reports whether no sync of a snapshot lets writes pass, and some were waiting during the installed one.
 func (a *Absence) WritesWaited() bool {
@@ -124,7 +124,7 @@ func (a *Absence) WhyNoSnapshot() string {
 
 // catchUp follows a node that returns after an absence.
 type catchUp struct {
-	node raft.NodeID
+	node raftdef.NodeID
 	next trace.Mark
 	// received is the highest index that appends can have brought it to.
 	received int64
@@ -133,7 +133,7 @@ type catchUp struct {
 	// installed is set once the node has acknowledged entries that no append brought. That also shows a snapshot that
 	// travels outside Raft's messages. index is the end of the snapshot, or a lower bound.
 	installed bool
-	sender    raft.NodeID
+	sender    raftdef.NodeID
 	index     int64
 	// resumedAfter is the previous index of the first entries that the node has accepted since, or 0. Further snapshots
 	// have brought it there.

@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -68,7 +68,7 @@ func MissingQuorum(d *driver.Driver) string {
 func listenToGroups(d *driver.Driver, limit time.Duration, listen func()) {
 	type voter struct {
 		group string
-		id    raft.NodeID
+		id    raftdef.NodeID
 	}
 	silent, end := map[voter]bool{}, d.World().Now()+limit
 	for _, g := range d.Watch().Groups() {

@@ -8,8 +8,8 @@ import (
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -29,13 +29,13 @@ const (
 type bulkLoad struct {
 	script.SnapshotLoad
 	r     *Replicas
-	group []raft.NodeID
+	group []raftdef.NodeID
 	syncs *snapshotSyncs
 	// fillers has a key for each writer, and edits the changes that are still to be spread among the waves.
 	fillers []item
 	edits   []change
 	// writer is the node that acknowledged the latest wave, and width the size of the next.
-	writer         raft.NodeID
+	writer         raftdef.NodeID
 	width, written int
 	workLimit      int64
 	// problem says why the load has ended early, or is "".
@@ -88,7 +88,7 @@ func (l *bulkLoad) outOfReach(began int64) bool {
 }
 
 // run makes the writes on slow disks, and then requests snapshots or lets the idle time pass.
-func (l *bulkLoad) run(group []raft.NodeID) {
+func (l *bulkLoad) run(group []raftdef.NodeID) {
 	d := l.r.d
 	l.group, l.indexes.after = group, logEnd(d)
 	d.Note("%s follow", describeWrites(l.SnapshotLoad))
@@ -126,7 +126,7 @@ func (l *bulkLoad) idle() {
 	d.PauseAll(l.Idle)
 	l.syncs.stallFor(d.Timeouts(driver.Patience)) // an election comes before the next write
 	d.Resume(d.Voters()...)
-	l.writer = raft.None
+	l.writer = raftdef.None
 }
 
 // linger writes now and then for a few timeouts, and without a break while a snapshot is being written.
@@ -147,7 +147,7 @@ func (l *bulkLoad) linger() {
 func (l *bulkLoad) wave(writes, edits int) bool {
 	r, d := l.r, l.r.d
 	for end := d.World().Now() + d.Timeouts(2*driver.Patience); d.World().Now() < end && !d.Over() && !l.exhausted(); {
-		if l.writer == raft.None {
+		if l.writer == raftdef.None {
 			l.writer, _ = r.mark(l.group)
 			continue
 		}
@@ -161,7 +161,7 @@ func (l *bulkLoad) wave(writes, edits int) bool {
 		}
 		began, before := d.World().Now(), logEnd(d)
 		if d.Finish(d.Timeouts(2), calls...) < len(calls) {
-			l.writer, l.width = raft.None, max(l.width/2, 1)
+			l.writer, l.width = raftdef.None, max(l.width/2, 1)
 			writes = min(writes, l.width)
 			continue
 		}

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file finds out whether a load leads to a snapshot.
@@ -41,7 +41,7 @@ func TryLoad(env driver.Env, want script.Rule) Sighting {
 	r := NewReplicas(d)
 	a := r.PlanAbsence(want.Load)
 	leader := r.Converge()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return Sighting{}
 	}
 	a.Run(leader)

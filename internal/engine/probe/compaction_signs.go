@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/linux/drive"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // minShrink is the number of bytes that a file must lose to show a compaction. A cleared vote takes fewer.
@@ -17,8 +17,8 @@ const minShrink = 64
 // crossed does not show it: only leaders may compact, or only a timer. The log must not be truncated meanwhile.
 type CompactionWatch struct {
 	d     *driver.Driver
-	id    raft.NodeID
-	base  raft.Index
+	id    raftdef.NodeID
+	base  raftdef.Index
 	files map[string]fileState
 	seen  bool
 }
@@ -30,7 +30,7 @@ type fileState struct {
 	steady bool
 }
 
-func WatchCompaction(d *driver.Driver, id raft.NodeID) *CompactionWatch {
+func WatchCompaction(d *driver.Driver, id raftdef.NodeID) *CompactionWatch {
 	return &CompactionWatch{d: d, id: id, base: d.Watch().Node(id).Seen.Base, files: listFiles(d.World().Drive(id), nil)}
 }
 
@@ -58,7 +58,7 @@ func (w *CompactionWatch) Poll() bool {
 }
 
 // Node returns the watched node.
-func (w *CompactionWatch) Node() raft.NodeID { return w.id }
+func (w *CompactionWatch) Node() raftdef.NodeID { return w.id }
 
 // Seen returns the result of the latest poll.
 func (w *CompactionWatch) Seen() bool { return w.seen }
@@ -77,7 +77,7 @@ func showsCompaction(before, after map[string]fileState) bool {
 }
 
 // Fill is [driver.Driver.Fill] with polls, and with the request for a snapshot that the load may need.
-func (w *CompactionWatch) Fill(leader raft.NodeID, writes int) {
+func (w *CompactionWatch) Fill(leader raftdef.NodeID, writes int) {
 	for ; writes > 0 && w.d.Fill(leader, min(writes, driver.FillBatch)); writes -= driver.FillBatch {
 		w.Poll()
 	}

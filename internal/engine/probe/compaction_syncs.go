@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/fault"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/util/printable"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -97,7 +97,7 @@ func namedLikeSnapshot(name string) bool {
 }
 
 // stalls reports whether the sync of a node's file has to wait.
-func (s *snapshotSyncs) stalls(id raft.NodeID, file string) bool {
+func (s *snapshotSyncs) stalls(id raftdef.NodeID, file string) bool {
 	d, n := s.d, &s.nodes[id]
 	isNew := !s.familiar[file]
 	named := namedLikeSnapshot(path.Base(file)) || isNew && namedLikeSnapshot(file)
@@ -130,7 +130,7 @@ func (s *snapshotSyncs) stalls(id raft.NodeID, file string) bool {
 
 // releaseIfBlocking ends a stall once it has stopped the writes. The evidence is that no wave ends for twice as long as
 // a wave takes otherwise. A subject that is merely slow does not block, and its snapshot must still meet the writes.
-func (s *snapshotSyncs) releaseIfBlocking(id raft.NodeID, current *stall) {
+func (s *snapshotSyncs) releaseIfBlocking(id raftdef.NodeID, current *stall) {
 	world := s.d.World()
 	deadline := max(current.since, s.lastWave) + max(s.limit, 2*s.waveTime)
 	switch {
@@ -154,7 +154,7 @@ func (s *snapshotSyncs) stallFor(limit time.Duration) {
 	}
 }
 
-func (s *snapshotSyncs) release(id raft.NodeID) {
+func (s *snapshotSyncs) release(id raftdef.NodeID) {
 	d, n := s.d, &s.nodes[id]
 	if n.stall != nil {
 		d.World().Faults().Close(n.stall.fault)
@@ -196,17 +196,17 @@ func (s *snapshotSyncs) wrote(began time.Duration) {
 
 // overlapsFrom reports whether writes were applied while a node saved the snapshot of an index, or a later one. A new
 // file with another name may be a segment of the log, so it counts only if no file is named like a snapshot.
-func (s *snapshotSyncs) overlapsFrom(id raft.NodeID, index int64) bool {
+func (s *snapshotSyncs) overlapsFrom(id raftdef.NodeID, index int64) bool {
 	return s.overlap(id).began >= index
 }
 
 // overlapsLatest is like overlapsFrom, for the snapshot from which the node would restart.
-func (s *snapshotSyncs) overlapsLatest(id raft.NodeID) bool {
+func (s *snapshotSyncs) overlapsLatest(id raftdef.NodeID) bool {
 	o := s.overlap(id)
 	return o.stalled && !o.superseded
 }
 
-func (s *snapshotSyncs) overlap(id raft.NodeID) *overlap {
+func (s *snapshotSyncs) overlap(id raftdef.NodeID) *overlap {
 	n := &s.nodes[id]
 	return n.overlapOf(n.named.stalled || s.tookSnapshot())
 }

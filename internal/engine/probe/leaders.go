@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file makes the nodes lead in turn, because a node's wrong state often shows only then.
@@ -23,7 +23,7 @@ type inspection struct {
 	Inspected int
 }
 
-func (x *inspection) checkFollowers(d *driver.Driver, leader raft.NodeID) {
+func (x *inspection) checkFollowers(d *driver.Driver, leader raftdef.NodeID) {
 	complete, _ := CheckFollowers(d, leader)
 	x.ShowedMembers = x.ShowedMembers || complete
 }
@@ -44,7 +44,7 @@ func sample(items []item) (chosen []item) {
 
 // InspectLeaders makes some nodes lead in turn, reads keys at each, and sees whom it replicates to. It reads every key
 // at the suspect, and a sample at the others. If only a comparison can show a wrong value, all nodes serve every key.
-func InspectLeaders(d *driver.Driver, order []raft.NodeID, suspect raft.NodeID) (x inspection) {
+func InspectLeaders(d *driver.Driver, order []raftdef.NodeID, suspect raftdef.NodeID) (x inspection) {
 	if d.Clients() == nil {
 		x.electInTurn(d, order)
 		return x
@@ -84,7 +84,7 @@ func InspectLeaders(d *driver.Driver, order []raft.NodeID, suspect raft.NodeID) 
 
 // inspect makes a node the leader if anything shows who leads, and reads the keys there. If that fails, the progress
 // check looks for the cause.
-func (x *inspection) inspect(r *Replicas, id raft.NodeID) *view {
+func (x *inspection) inspect(r *Replicas, id raftdef.NodeID) *view {
 	d, v, from := r.d, &view{node: id}, r.d.Trace().Mark()
 	reads := d.Watch().Capabilities().Has(capability.Reads) && len(r.compared) > 0
 	for range 2 {
@@ -92,7 +92,7 @@ func (x *inspection) inspect(r *Replicas, id raft.NodeID) *view {
 		if reads && (d.ChecksReads() && v.own || r.awaitMarker(id)) {
 			v.readings = r.read(id, r.compared)
 		}
-		if d.Watch().Hidden() && r.Converge() != raft.None || v.own && (!reads || v.readings != nil) {
+		if d.Watch().Hidden() && r.Converge() != raftdef.None || v.own && (!reads || v.readings != nil) {
 			x.Inspected++
 			return v
 		}
@@ -105,12 +105,12 @@ func (x *inspection) inspect(r *Replicas, id raft.NodeID) *view {
 		CheckVoterCampaigns(d, from, id)
 	}
 	x.Missed = cmp.Or(x.Missed, fmt.Sprintf("%v did not lead and serve the reads", id))
-	x.Abandoned = r.Converge() == raft.None
+	x.Abandoned = r.Converge() == raftdef.None
 	return v
 }
 
 // electInTurn stands in for [InspectLeaders] if there is no client.
-func (x *inspection) electInTurn(d *driver.Driver, order []raft.NodeID) {
+func (x *inspection) electInTurn(d *driver.Driver, order []raftdef.NodeID) {
 	for i, id := range order {
 		if slices.Contains(order[:i], id) || !slices.Contains(d.Running(), id) {
 			continue

@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file makes a leader show its configuration: by the nodes to which it sends, and by the groups within which it
@@ -46,7 +46,7 @@ var (
 // CheckFollowers checks a leader of a healed cluster against the certain members. It may cost the node its leadership.
 // It reports whether all parts of the check have taken place, and returns the write that it has confined to a minority,
 // or the zero value.
-func CheckFollowers(d *driver.Driver, leader raft.NodeID) (complete bool, minority driver.GroupWrite) {
+func CheckFollowers(d *driver.Driver, leader raftdef.NodeID) (complete bool, minority driver.GroupWrite) {
 	if len(d.Play.Doubts()) > 0 || !d.ReadsMessages() || d.Watch().Capabilities().MaxVoters > 0 ||
 		!checkReplication(d, leader) {
 		return false, minority
@@ -60,15 +60,15 @@ func CheckFollowers(d *driver.Driver, leader raft.NodeID) (complete bool, minori
 	return minority.Outcome() == driver.WriteStored, minority
 }
 
-func LeaderFields(d *driver.Driver, leader raft.NodeID, group []raft.NodeID) failure.Fields {
+func LeaderFields(d *driver.Driver, leader raftdef.NodeID, group []raftdef.NodeID) failure.Fields {
 	return failure.Fields{
-		Node: leader, Term: raft.Term(d.Trace().Node(leader).Led.Term), Voters: d.Voters(),
+		Node: leader, Term: raftdef.Term(d.Trace().Node(leader).Led.Term), Voters: d.Voters(),
 		Group: slices.Sorted(slices.Values(group)),
 	}
 }
 
 // runningMembers is [driver.Driver.Running] with the learners.
-func runningMembers(d *driver.Driver) (ids []raft.NodeID) {
+func runningMembers(d *driver.Driver) (ids []raftdef.NodeID) {
 	for _, n := range d.Watch().Running() {
 		if !d.World().Damaged(n.ID) {
 			ids = append(ids, n.ID)
@@ -79,10 +79,10 @@ func runningMembers(d *driver.Driver) (ids []raft.NodeID) {
 
 // CheckVoterCampaigns requires a voter that has not campaigned since a mark to do so in isolation. An initial node
 // may be configured never to lead, so it must have campaigned before.
-func CheckVoterCampaigns(d *driver.Driver, from trace.Mark, id raft.NodeID) {
+func CheckVoterCampaigns(d *driver.Driver, from trace.Mark, id raftdef.NodeID) {
 	campaigns := func(e *trace.Event) bool { return e.Campaigns(id) || e.Leads(id) }
 	able := d.Trace().Node(id).Ran || int(id) > d.Cluster().Nodes
-	if !able || d.Trace().First(from, campaigns) != nil || d.Settle() == raft.None || !slices.Contains(d.Running(), id) {
+	if !able || d.Trace().First(from, campaigns) != nil || d.Settle() == raftdef.None || !slices.Contains(d.Running(), id) {
 		return
 	}
 	d.Split(nodeset.Without(d.Voters(), id))
@@ -94,10 +94,10 @@ func CheckVoterCampaigns(d *driver.Driver, from trace.Mark, id raft.NodeID) {
 
 // checkReplication waits until a leader has sent a request to every running member, and they have caught up. An ignored
 // member campaigns, so a leader that is deposed meanwhile is elected again. It owes nothing to a node that has left.
-func checkReplication(d *driver.Driver, leader raft.NodeID) bool {
+func checkReplication(d *driver.Driver, leader raftdef.NodeID) bool {
 	members := nodeset.Without(runningMembers(d), leader)
 	silent, from, began := slices.Clone(members), d.Trace().Mark(), d.World().Now()
-	left := func(id raft.NodeID) bool { return d.Watch().Members.Find(id) == nil }
+	left := func(id raftdef.NodeID) bool { return d.Watch().Members.Find(id) == nil }
 	reached := func() bool {
 		for _, e := range d.Trace().Since(from, func(e *trace.Event) bool { return e.Leads(leader) }) {
 			silent = nodeset.Without(silent, e.To)
@@ -117,7 +117,7 @@ func checkReplication(d *driver.Driver, leader raft.NodeID) bool {
 			d.FailAfterWait(MemberIgnored, f)
 			return false
 		}
-		down := func(id raft.NodeID) bool { return !left(id) && !d.World().Up(id) }
+		down := func(id raftdef.NodeID) bool { return !left(id) && !d.World().Up(id) }
 		if !d.Lead(leader) || slices.ContainsFunc(silent, down) {
 			return false
 		}
@@ -131,8 +131,8 @@ func checkReplication(d *driver.Driver, leader raft.NodeID) bool {
 
 // byChange returns the other running voters. Those that requests were about come first, because a wrong configuration
 // is likely to lack them.
-func byChange(d *driver.Driver, leader raft.NodeID) []raft.NodeID {
-	latest := func(id raft.NodeID) (place int) {
+func byChange(d *driver.Driver, leader raftdef.NodeID) []raftdef.NodeID {
+	latest := func(id raftdef.NodeID) (place int) {
 		for i, r := range d.Changes() {
 			if r.Change.Target == id {
 				place = i + 1
@@ -141,12 +141,12 @@ func byChange(d *driver.Driver, leader raft.NodeID) []raft.NodeID {
 		return place
 	}
 	ids := nodeset.Without(d.Running(), leader)
-	slices.SortStableFunc(ids, func(a, b raft.NodeID) int { return cmp.Compare(latest(b), latest(a)) })
+	slices.SortStableFunc(ids, func(a, b raftdef.NodeID) int { return cmp.Compare(latest(b), latest(a)) })
 	return ids
 }
 
 // checkMajoritySuffices requires a leader to commit with a bare majority of the voters.
-func checkMajoritySuffices(d *driver.Driver, leader raft.NodeID) bool {
+func checkMajoritySuffices(d *driver.Driver, leader raftdef.NodeID) bool {
 	others := byChange(d, leader)
 	if len(others)+1 < d.Majority() {
 		return false
@@ -171,7 +171,7 @@ func checkMajoritySuffices(d *driver.Driver, leader raft.NodeID) bool {
 
 // checkMinorityFails requires that a leader does not commit with one voter less than a majority, whatever the learners
 // and removed nodes acknowledge. The wait is short, so that the leader usually survives it.
-func checkMinorityFails(d *driver.Driver, leader raft.NodeID) driver.GroupWrite {
+func checkMinorityFails(d *driver.Driver, leader raftdef.NodeID) driver.GroupWrite {
 	others := byChange(d, leader)
 	began := d.World().Now()
 	if d.Majority() < 2 || len(others)+2 < d.Majority() || d.Finish(d.Timeouts(2), d.Put(leader)) == 0 {

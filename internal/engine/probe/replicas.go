@@ -7,8 +7,8 @@ import (
 	"raftsim/internal/engine/nodeset"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -103,7 +103,7 @@ func changes(op kv.Op, items ...[]item) (all []change) {
 }
 
 // start sends a write to a node.
-func (r *Replicas) start(id raft.NodeID, c change) (call *workload.Call) {
+func (r *Replicas) start(id raftdef.NodeID, c change) (call *workload.Call) {
 	clients, timeout := r.d.Clients(), r.d.Timeouts(driver.Patience)
 	switch {
 	case r.d.Over():
@@ -129,16 +129,16 @@ func (r *Replicas) mayStillChange(it item) bool {
 	return slices.Contains(r.inherited, it) || slices.ContainsFunc(r.calls[it], unknown)
 }
 
-// mark has a connected group commit a write of the marker. It returns the node that acknowledged it, or raft.None, and
+// mark has a connected group commit a write of the marker. It returns the node that acknowledged it, or raftdef.None, and
 // the value.
-func (r *Replicas) mark(group []raft.NodeID) (leader raft.NodeID, value string) {
+func (r *Replicas) mark(group []raftdef.NodeID) (leader raftdef.NodeID, value string) {
 	var latest *workload.Call
-	leader = r.d.CommitWith(group, 1, func(id raft.NodeID) *workload.Call {
+	leader = r.d.CommitWith(group, 1, func(id raftdef.NodeID) *workload.Call {
 		latest = r.start(id, change{item: r.marker, op: kv.Put})
 		return latest
 	})
-	if leader == raft.None {
-		return raft.None, ""
+	if leader == raftdef.None {
+		return raftdef.None, ""
 	}
 	return leader, latest.Value
 }
@@ -148,7 +148,7 @@ func (r *Replicas) write(pending ...change) bool {
 	d := r.d
 	for range driver.Attempts {
 		leader, _ := r.mark(d.Running())
-		if leader == raft.None {
+		if leader == raftdef.None {
 			break
 		}
 		var failed []change
@@ -175,7 +175,7 @@ func (r *Replicas) write(pending ...change) bool {
 
 // Populate writes the initial data, and reports whether that succeeded.
 func (r *Replicas) Populate() bool {
-	if r.d.Watch().Capabilities().Has(capability.Digests) && r.Converge() != raft.None {
+	if r.d.Watch().Capabilities().Has(capability.Digests) && r.Converge() != raftdef.None {
 		r.earlyDigest, _ = r.d.CompareDigests()
 	}
 	if !r.write(slices.Concat(changes(kv.Put, r.steady, r.changed, r.deleted, r.recent), r.repeatable)...) {
@@ -218,7 +218,7 @@ func (r *Replicas) Enlarge(keys, size int) bool {
 func (r *Replicas) ShowsRepetition() bool { return len(r.repeatable) > 0 }
 
 // recovered records how a node has rebuilt its state.
-func (r *Replicas) recovered(id raft.NodeID, how string) {
+func (r *Replicas) recovered(id raftdef.NodeID, how string) {
 	const kept = 2 // a bad snapshot may show only after the restart that follows it
 	all := append(r.recoveries[id], how)
 	r.recoveries[id], r.unverified[id] = all[max(len(all)-kept, 0):], true
@@ -227,10 +227,10 @@ func (r *Replicas) recovered(id raft.NodeID, how string) {
 // RestartAll restarts every node after some writes, and compares the replicas. One node goes last, so that each node
 // is compared with one that has not just restarted. how describes a node's restart. It returns the nodes that were
 // restarted and compared.
-func (r *Replicas) RestartAll(last raft.NodeID, how func(raft.NodeID) string) (compared []raft.NodeID) {
+func (r *Replicas) RestartAll(last raftdef.NodeID, how func(raftdef.NodeID) string) (compared []raftdef.NodeID) {
 	d := r.d
-	for _, ids := range [][]raft.NodeID{nodeset.Without(d.Running(), last), nodeset.Just(last)} {
-		if !r.write(slices.Concat(changes(kv.Put, r.recent), r.repeatable)...) || r.Converge() == raft.None {
+	for _, ids := range [][]raftdef.NodeID{nodeset.Without(d.Running(), last), nodeset.Just(last)} {
+		if !r.write(slices.Concat(changes(kv.Put, r.recent), r.repeatable)...) || r.Converge() == raftdef.None {
 			break
 		}
 		d.Wait(d.Heartbeats(2)) // for the followers to learn the commit index, which some of them store
@@ -240,7 +240,7 @@ func (r *Replicas) RestartAll(last raft.NodeID, how func(raft.NodeID) string) (c
 		for _, id := range ids {
 			r.recovered(id, how(id))
 		}
-		seen := r.Compare(raft.None)
+		seen := r.Compare(raftdef.None)
 		for _, id := range ids {
 			if slices.Contains(seen, id) {
 				compared = append(compared, id)
@@ -250,13 +250,13 @@ func (r *Replicas) RestartAll(last raft.NodeID, how func(raft.NodeID) string) (c
 	return compared
 }
 
-// Converge ends all faults, and waits for a leader whose log the running nodes have. It returns that, or raft.None.
-func (r *Replicas) Converge() raft.NodeID {
+// Converge ends all faults, and waits for a leader whose log the running nodes have. It returns that, or raftdef.None.
+func (r *Replicas) Converge() raftdef.NodeID {
 	d := r.d
 	d.EndFaults()
 	for range driver.Attempts {
 		leader, _ := r.mark(d.Running())
-		if leader == raft.None {
+		if leader == raftdef.None {
 			break
 		}
 		if d.Followed(leader, d.Running()) && (d.Watch().Hidden() || d.Leader() == leader) {
@@ -264,7 +264,7 @@ func (r *Replicas) Converge() raft.NodeID {
 		}
 	}
 	d.Missed("no leader had all nodes as followers")
-	return raft.None
+	return raftdef.None
 }
 
 // CheckProgress requires the cluster to work.

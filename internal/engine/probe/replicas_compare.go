@@ -13,8 +13,8 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // This file compares replicas through the client. A follower may pass a read on to the leader, so each node leads in
@@ -36,18 +36,18 @@ func (g reading) attribute(name string) (value string, found bool) {
 
 // view holds the readings of some items at one node, in the order of the items.
 type view struct {
-	node     raft.NodeID
+	node     raftdef.NodeID
 	readings []reading
 	// own is set if the node was the leader throughout, so that the data is its own.
 	own bool
 }
 
 // Compare reads every item at every running node, and compares the digests if there are any. A difference fails the
-// run. The node last, which may be raft.None, is read last. It returns the nodes whose own data was compared.
-func (r *Replicas) Compare(last raft.NodeID) (compared []raft.NodeID) {
+// run. The node last, which may be raftdef.None, is read last. It returns the nodes whose own data was compared.
+func (r *Replicas) Compare(last raftdef.NodeID) (compared []raftdef.NodeID) {
 	d := r.d
 	leader := r.Converge()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return nil
 	}
 	d.Note("the replicas are compared")
@@ -119,8 +119,8 @@ func doubledValue(value string) string { return value + value }
 
 // order puts the nodes that have not recovered since the last comparison first, because the first node is the
 // reference. Otherwise it starts with the leader, which saves an election.
-func (r *Replicas) order(leader, last raft.NodeID) []raft.NodeID {
-	rank := func(id raft.NodeID) int {
+func (r *Replicas) order(leader, last raftdef.NodeID) []raftdef.NodeID {
+	rank := func(id raftdef.NodeID) int {
 		switch {
 		case id == last:
 			return 3
@@ -131,10 +131,10 @@ func (r *Replicas) order(leader, last raft.NodeID) []raft.NodeID {
 		}
 		return 0
 	}
-	return slices.SortedStableFunc(slices.Values(r.d.Running()), func(a, b raft.NodeID) int { return rank(a) - rank(b) })
+	return slices.SortedStableFunc(slices.Values(r.d.Running()), func(a, b raftdef.NodeID) int { return rank(a) - rank(b) })
 }
 
-func (r *Replicas) compareReads(ids []raft.NodeID) (compared []raft.NodeID) {
+func (r *Replicas) compareReads(ids []raftdef.NodeID) (compared []raftdef.NodeID) {
 	var reference *view
 	for _, id := range ids {
 		v := r.visit(id, r.compared)
@@ -229,7 +229,7 @@ func (r *Replicas) report(f failure.Fields) {
 }
 
 // origin says how a node got its state, and reports whether that took a restart or a snapshot.
-func (r *Replicas) origin(id raft.NodeID) (how string, recovered bool) {
+func (r *Replicas) origin(id raftdef.NodeID) (how string, recovered bool) {
 	switch d := r.d; {
 	case len(r.recoveries[id]) > 0:
 		return strings.Join(r.recoveries[id], " and later "), true
@@ -244,7 +244,7 @@ func (r *Replicas) origin(id raft.NodeID) (how string, recovered bool) {
 }
 
 // visit makes a node the leader if it can, and reads some items there. It returns nil if the node does not serve them.
-func (r *Replicas) visit(id raft.NodeID, items []item) *view {
+func (r *Replicas) visit(id raftdef.NodeID, items []item) *view {
 	d := r.d
 	for try := 0; try < 2 && !d.Over(); try++ {
 		v := &view{node: id, own: r.lead(id)}
@@ -268,7 +268,7 @@ func (r *Replicas) visit(id raft.NodeID, items []item) *view {
 }
 
 // lead makes a node the leader of the whole cluster, and reports whether it succeeded.
-func (r *Replicas) lead(id raft.NodeID) bool {
+func (r *Replicas) lead(id raftdef.NodeID) bool {
 	d := r.d
 	if d.Watch().Hidden() {
 		d.Advise(d.Watch().Capabilities().Leader().Remedy)
@@ -283,10 +283,10 @@ func (r *Replicas) lead(id raft.NodeID) bool {
 }
 
 // awaitMarker waits until a node returns a new write, and so has applied all earlier ones. It reports whether it did.
-func (r *Replicas) awaitMarker(id raft.NodeID) bool {
+func (r *Replicas) awaitMarker(id raftdef.NodeID) bool {
 	d := r.d
 	leader, value := r.mark(d.Running())
-	for try := 0; try < driver.Patience && leader != raft.None && !d.Over(); try++ {
+	for try := 0; try < driver.Patience && leader != raftdef.None && !d.Over(); try++ {
 		got := r.read(id, []item{r.marker})
 		if got == nil {
 			return false
@@ -300,7 +300,7 @@ func (r *Replicas) awaitMarker(id raft.NodeID) bool {
 }
 
 // read reads items at a node. It returns nil unless every read succeeds within a few attempts.
-func (r *Replicas) read(id raft.NodeID, items []item) (readings []reading) {
+func (r *Replicas) read(id raftdef.NodeID, items []item) (readings []reading) {
 	for batch := range slices.Chunk(items, 2*driver.Readers) {
 		var got []reading
 		for try := 0; try < driver.Attempts && got == nil && !r.d.Over(); try++ {
@@ -315,7 +315,7 @@ func (r *Replicas) read(id raft.NodeID, items []item) (readings []reading) {
 	return readings
 }
 
-func (r *Replicas) readOnce(id raft.NodeID, items []item) (readings []reading) {
+func (r *Replicas) readOnce(id raftdef.NodeID, items []item) (readings []reading) {
 	d := r.d
 	var calls []*workload.Call
 	for _, it := range items {
@@ -351,7 +351,7 @@ func findVersions(r *Replicas) (names []string) {
 	// Each round has the readings of both items just after a write of the first, and again later.
 	var rounds [][]reading
 	leader, _ := r.mark(d.Running())
-	for round := 0; round < writes && leader != raft.None; round++ {
+	for round := 0; round < writes && leader != raftdef.None; round++ {
 		if !r.write(change{item: items[0], op: kv.Put}) || !r.awaitMarker(leader) {
 			return nil
 		}

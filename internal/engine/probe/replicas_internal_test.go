@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -96,7 +96,7 @@ func TestDelayedLogSegmentIsNoDelayedSnapshot(t *testing.T) {
 func TestOnlyTheRestoredSnapshotMustOverlap(t *testing.T) {
 	s, syncs := trace.New(sim.New(sim.Config{})), &snapshotSyncs{}
 	syncs.nodes[1].named = overlap{stalled: true, began: 20, ended: 26}
-	installs := func(from raft.NodeID, index int64) bool {
+	installs := func(from raftdef.NodeID, index int64) bool {
 		s.Add(&wire.Message{Kind: wire.Snapshot, From: from, To: 3, Has: wire.HasIndex, Index: index}, true)
 		return (&catchUp{node: 3, sent: s.Events(0)[0], sender: from}).restoredOverlap(s, syncs)
 	}

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -55,7 +55,7 @@ func SnapshotTransfer(env driver.Env, want script.Audit) (limitedTo int) {
 
 // fill makes some writes, for as long as they are served. Once they have passed the usual thresholds of a server under
 // test, it stops if the remaining ones would exceed the limit at the cost of the latest.
-func (l *transferLoad) fill(leader raft.NodeID, writes int) {
+func (l *transferLoad) fill(leader raftdef.NodeID, writes int) {
 	const sample, usualThreshold = 48, 250
 	for l.written < writes && !l.limited {
 		began, count := l.d.Play.Work(), min(writes-l.written, sample)
@@ -75,7 +75,7 @@ func (l *transferLoad) fill(leader raft.NodeID, writes int) {
 func missWrites(load *transferLoad, writes int) *trace.Event {
 	d := load.d
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return nil
 	}
 	from, follower := d.Trace().Mark(), d.Others(leader)[0]

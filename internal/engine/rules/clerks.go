@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file has the steps for a subject with clerks. Its host checks the handlers and the snapshots in every run, but
@@ -24,7 +24,7 @@ func replaceWaitingEntries(d *situation.Tester) {
 	// slack covers the coarse clock of the check. The clerks that each node starts with may have added entries too.
 	const slack, replacements = 2 * time.Second, 8
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	if !hostChecked(d, old, failure.HandlerStuck) {
@@ -35,7 +35,7 @@ func replaceWaitingEntries(d *situation.Tester) {
 	outwait := func() bool {
 		d.Wait(capability.HandlerLimit + slack)
 		defer d.Wait(d.Heartbeats(2))
-		return d.Commit(d.Running(), 1) != raft.None
+		return d.Commit(d.Running(), 1) != raftdef.None
 	}
 	// The harness has delayed a handler after its Start. The end of the term may release one that has missed its entry.
 	if !outwait() || d.Leader() != old {
@@ -45,10 +45,10 @@ func replaceWaitingEntries(d *situation.Tester) {
 	d.StartWrites(old, 1)
 	d.ReadContested(old)
 	leader := d.Commit(rest, 1)
-	if leader == raft.None || !d.Fill(leader, replacements) {
+	if leader == raftdef.None || !d.Fill(leader, replacements) {
 		return
 	}
-	if d.Settle() != raft.None && outwait() {
+	if d.Settle() != raftdef.None && outwait() {
 		d.Saw(replacedRequest, 1)
 	}
 }
@@ -58,7 +58,7 @@ func (t *snapshotTest) overwriteOneKey(d *situation.Tester) {
 	const writes = 300
 	leader := t.Converge()
 	for range writes {
-		if leader == raft.None || d.Finish(d.Timeouts(2), d.PutKey(leader, driver.ContestedKey)) == 0 {
+		if leader == raftdef.None || d.Finish(d.Timeouts(2), d.PutKey(leader, driver.ContestedKey)) == 0 {
 			return
 		}
 	}
@@ -70,7 +70,7 @@ func (t *snapshotTest) overwriteOneKey(d *situation.Tester) {
 }
 
 // hostChecked reports whether the host of a running node has applied its check for a failure.
-func hostChecked(d *situation.Tester, id raft.NodeID, kind *failure.Kind) bool {
+func hostChecked(d *situation.Tester, id raftdef.NodeID, kind *failure.Kind) bool {
 	host, ok := d.World().Process(id).(operator.Monitored)
 	return ok && host.Checked(kind.Code) > 0
 }

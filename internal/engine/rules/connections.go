@@ -6,7 +6,7 @@ import (
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/engine/trace"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -18,7 +18,7 @@ import (
 const tcpTimeout = 16 * time.Minute
 
 // holdDuring holds the packets that reach a node from another while wait runs, except those that open a connection.
-func holdDuring(d *situation.Tester, what string, from, to raft.NodeID, wait func()) *driver.Hold {
+func holdDuring(d *situation.Tester, what string, from, to raftdef.NodeID, wait func()) *driver.Hold {
 	held, collecting := map[trace.PacketKey]bool{}, true
 	h := d.HoldPackets(what, from, to, func(packet sim.Message) bool {
 		key, identifiable := trace.KeyOf(to, packet)
@@ -35,7 +35,7 @@ func holdDuring(d *situation.Tester, what string, from, to raft.NodeID, wait fun
 // breakConnection holds the packets in flight from one node to another, and steps the sender's clock beyond TCP's
 // timeout. It returns a function that delivers those packets. The ones that the jump causes cancel the calls, and the
 // sender would answer an acknowledgement with a reset, so both kinds stay held.
-func breakConnection(d *situation.Tester, from, to raft.NodeID) (deliver func()) {
+func breakConnection(d *situation.Tester, from, to raftdef.NodeID) (deliver func()) {
 	inFlight := holdDuring(d, "the packets in flight", from, to, func() { d.Wait(d.Moment()) })
 	holdDuring(d, "the packets that end their connection", from, to, func() {
 		d.JumpClock(from, tcpTimeout)

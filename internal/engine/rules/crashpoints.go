@@ -15,7 +15,7 @@ import (
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file repeats an activity of a node, and cuts the node's power at the first disk state that has not been tried.
@@ -46,7 +46,7 @@ type crashTest struct {
 
 // attempt is one repetition of an activity.
 type attempt struct {
-	victim raft.NodeID
+	victim raftdef.NodeID
 	// armed is set while the victim's power may fail, and disarm ends that.
 	armed  bool
 	disarm func()
@@ -122,7 +122,7 @@ func (x *crashTest) exhaust(name string, activity func() bool) bool {
 
 // arm slows a node's disk, so that a message which does not wait for its sync is answered before the sync ends, and
 // offers the last moment of each sync to the explorer.
-func (x *crashTest) arm(victim raft.NodeID) {
+func (x *crashTest) arm(victim raftdef.NodeID) {
 	d := x.d
 	disk, undo, active := d.World().Drive(victim), d.SlowDisk(victim), true
 	x.attempt = attempt{victim: victim, armed: true, guaranteed: func() bool { return false }}
@@ -207,12 +207,12 @@ func (x *crashTest) verify() {
 		return
 	}
 	leader := x.rejoin()
-	if leader != raft.None && x.hit.Torn() {
+	if leader != raftdef.None && x.hit.Torn() {
 		// A torn record that is not removed hides the records after it, which only the next start shows.
 		d.CrashAndListen(victim)
 		leader = x.rejoin()
 	}
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	if served := x.readAt(victim, leader); !served && shown == nil {
@@ -225,24 +225,24 @@ func (x *crashTest) verify() {
 }
 
 // rejoin ends all faults, and returns a leader that all nodes follow. If there is none, the progress check says why.
-func (x *crashTest) rejoin() raft.NodeID {
+func (x *crashTest) rejoin() raftdef.NodeID {
 	d := x.d
 	d.EndFaults()
 	d.Wait(d.Heartbeats(1)) // a write would wait in vain at a leader that is about to be deposed
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		d.Recover()
 		leader = d.Settle()
 	}
-	x.broken = leader == raft.None || len(d.Running()) < len(d.Voters())
+	x.broken = leader == raftdef.None || len(d.Running()) < len(d.Voters())
 	if x.broken {
-		return raft.None
+		return raftdef.None
 	}
 	return leader
 }
 
 // readAt makes a node the leader and reads keys of all ages from it. It reports whether the node served them.
-func (x *crashTest) readAt(id, leader raft.NodeID) bool {
+func (x *crashTest) readAt(id, leader raftdef.NodeID) bool {
 	d, group := x.d, x.d.Voters()
 	if !d.ChecksReads() {
 		return false

@@ -6,14 +6,14 @@ import (
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/engine/workload"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // divergence is a cluster whose former leader is isolated with entries that the others have replaced.
 type divergence struct {
-	old, leader raft.NodeID
+	old, leader raftdef.NodeID
 	// rest lists all nodes but old.
-	rest []raft.NodeID
+	rest []raftdef.NodeID
 	// base is the end of the common log, and calls are the writes that wait at old.
 	base  trace.Position
 	calls []*workload.Call
@@ -22,9 +22,9 @@ type divergence struct {
 // diverge isolates the leader with some writes, and has the other nodes commit others. It returns nil if that fails.
 // The old leader's clock crawls, so that it still leads, and its clients and requests are still waiting.
 func diverge(
-	d *situation.Tester, old raft.NodeID, committed int, steps ...func(*situation.Tester, *divergence),
+	d *situation.Tester, old raftdef.NodeID, committed int, steps ...func(*situation.Tester, *divergence),
 ) *divergence {
-	if old == raft.None {
+	if old == raftdef.None {
 		return nil
 	}
 	v := &divergence{old: old, rest: d.Others(old)}
@@ -36,7 +36,7 @@ func diverge(
 	}
 	d.Crawl(old)
 	v.leader = d.Commit(v.rest, committed)
-	if v.leader == raft.None || !d.Followed(v.leader, v.rest) {
+	if v.leader == raftdef.None || !d.Followed(v.leader, v.rest) {
 		d.Missed("no leader took over from the isolated one")
 		return nil
 	}
@@ -57,7 +57,7 @@ func lengthen(d *situation.Tester, v *divergence) {
 }
 
 // outgrow has a leader commit a write without one node, and reports whether it did. That node's clock is left alone.
-func outgrow(d *situation.Tester, leader, behind raft.NodeID) bool {
+func outgrow(d *situation.Tester, leader, behind raftdef.NodeID) bool {
 	group := nodeset.Without(d.Voters(), behind)
 	d.Split(group)
 	d.Pace(driver.EvenClock, group...)

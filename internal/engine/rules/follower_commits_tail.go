@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file tests that a follower commits only entries that are known to match (Raft paper Figure 2, AppendEntries 5).
@@ -40,7 +40,7 @@ func commitBesideConflict(d *situation.Tester) {
 // append and that end. common is the number of further entries in the common log.
 func offerShortAppend(d *situation.Tester, common int, restart bool) (replacing *trace.Event, base int64) {
 	first := d.Settle()
-	if first != raft.None && common > 0 {
+	if first != raftdef.None && common > 0 {
 		d.Fill(first, common)
 		first = d.Settle()
 	}
@@ -94,7 +94,7 @@ func offerShortAppend(d *situation.Tester, common int, restart bool) (replacing 
 
 // shortAppend returns the first append since a mark that a node has accepted, that ends within the common log, and
 // whose commit index is beyond that. It returns nil if there is none.
-func shortAppend(t *trace.Trace, from trace.Mark, id raft.NodeID, base int64) *trace.Event {
+func shortAppend(t *trace.Trace, from trace.Mark, id raftdef.NodeID, base int64) *trace.Event {
 	return t.First(from, func(e *trace.Event) bool {
 		if !e.Delivered || e.To != id || !e.Kind.FromLeader() || e.End() > base || e.Commit <= base {
 			return false

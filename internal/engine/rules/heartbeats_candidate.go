@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file tests that a candidate follows the winner of its own term, which no higher term forces it to do.
@@ -37,7 +37,7 @@ func defeatCandidate(d *situation.Tester) {
 		ignored += campaigns
 		if ignored >= trace.Repetitions {
 			d.Fail(candidateIgnoresWinner, failure.Fields{
-				Node: loser, Peer: won.From, Term: raft.Term(won.Term), Count: uint64(ignored),
+				Node: loser, Peer: won.From, Term: raftdef.Term(won.Term), Count: uint64(ignored),
 			})
 		}
 	}
@@ -45,7 +45,7 @@ func defeatCandidate(d *situation.Tester) {
 
 // needlessRounds returns how often a loser campaigns while it hears from the winner. If it stays quiet instead, that
 // counts as the situation.
-func needlessRounds(d *situation.Tester, won *trace.Event, loser raft.NodeID) (rounds int) {
+func needlessRounds(d *situation.Tester, won *trace.Event, loser raftdef.NodeID) (rounds int) {
 	from := d.Trace().Mark()
 	for ; rounds < trace.Repetitions; rounds++ {
 		// A pre-vote may belong to the previous round, or have waited for a connection.
@@ -72,11 +72,11 @@ func needlessRounds(d *situation.Tester, won *trace.Event, loser raft.NodeID) (r
 }
 
 // winContest has two nodes campaign in one term. It returns the winner's first message, or nil, and the loser.
-func winContest(d *situation.Tester) (won *trace.Event, loser raft.NodeID) {
+func winContest(d *situation.Tester) (won *trace.Event, loser raftdef.NodeID) {
 	old := d.Settle()
 	v := contest{}.open(d, old)
 	if v == nil {
-		return nil, raft.None
+		return nil, raftdef.None
 	}
 	v.Depose(d, old)
 	return v.Win(d, v.Candidates[0], nodeset.Without(d.Voters(), v.Candidates...)), v.Candidates[1]

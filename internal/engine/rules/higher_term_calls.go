@@ -6,7 +6,7 @@ import (
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -38,7 +38,7 @@ func (b blockedCalls) run(d *situation.Tester) {
 		return
 	}
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	term, peers := d.Trace().Node(old).Term, nodeset.Without(d.Voters(), old)
@@ -53,7 +53,7 @@ func (b blockedCalls) run(d *situation.Tester) {
 		d.Elect(peers[0], peers)
 		d.Crawl(old)
 	}
-	if d.Commit(peers, 1) == raft.None {
+	if d.Commit(peers, 1) == raftdef.None {
 		return
 	}
 	d.Split(d.Voters())
@@ -74,7 +74,7 @@ func (b blockedCalls) run(d *situation.Tester) {
 }
 
 // block makes a leader's next calls to some peers wait.
-func (b blockedCalls) block(d *situation.Tester, leader raft.NodeID, peers []raft.NodeID) (holds []*driver.Hold) {
+func (b blockedCalls) block(d *situation.Tester, leader raftdef.NodeID, peers []raftdef.NodeID) (holds []*driver.Hold) {
 	if !b.dialing {
 		term := d.Trace().Node(leader).Term
 		replies := func(m *wire.Message) bool { return answersLeader(m, term) }

@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file tests that a node adopts the term of a vote request that it refuses. A node that hears from a leader may
@@ -23,7 +23,7 @@ var voterIgnoresTerm = failure.Define(failure.Kind{
 // askLeaderless has a candidate with a stale log ask a node whose own election timer has fired.
 func askLeaderless(d *situation.Tester) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	v := situation.OpenElection(d, leader, d.Others(leader), 1)
@@ -69,7 +69,7 @@ func checkAdoptedRequest(d *situation.Tester, request *trace.Event) {
 	case shown == nil:
 	case missesTerm(request, before, shown):
 		d.Fail(voterIgnoresTerm, failure.Fields{
-			Node: voter, Peer: request.From, Term: raft.Term(shown.Term), OtherTerm: raft.Term(request.Term),
+			Node: voter, Peer: request.From, Term: raftdef.Term(shown.Term), OtherTerm: raftdef.Term(request.Term),
 			Name: shown.Kind.String(),
 		})
 	default:

@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -35,9 +35,9 @@ func votesDuringTimeout(d *situation.Tester) {
 }
 
 // loneCandidate opens an election, and returns it with the former leader. v is nil if that fails.
-func loneCandidate(d *situation.Tester) (v *situation.Election, old raft.NodeID) {
+func loneCandidate(d *situation.Tester) (v *situation.Election, old raftdef.NodeID) {
 	old = d.Settle()
-	if old != raft.None {
+	if old != raftdef.None {
 		v = situation.OpenElection(d, old, d.Others(old), 1)
 	}
 	if v != nil {

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file tests the quorum of CheckQuorum (Raft dissertation §6.2) at its boundary. CheckQuorum is optional, so the
@@ -34,7 +34,7 @@ func leadMinority(d *situation.Tester) {
 		return
 	}
 	leader := d.Settle()
-	if leader == raft.None || !stepsDownAlone(d, leader) || !d.Lead(leader) || d.Settle() != leader {
+	if leader == raftdef.None || !stepsDownAlone(d, leader) || !d.Lead(leader) || d.Settle() != leader {
 		return
 	}
 	followers, base := d.Others(leader), d.Trace().Node(leader).Led
@@ -56,7 +56,7 @@ func leadMinority(d *situation.Tester) {
 	})
 	if followed != nil {
 		d.FailAfterWait(minorityKeepsLeader, failure.Fields{
-			Node: leader, Peer: loyal[0], Term: raft.Term(term), Text: failure.List(loyal), Duration: bound,
+			Node: leader, Peer: loyal[0], Term: raftdef.Term(term), Text: failure.List(loyal), Duration: bound,
 			Events: []uint64{followed.ID},
 		})
 	}
@@ -64,7 +64,7 @@ func leadMinority(d *situation.Tester) {
 
 // stepsDownAlone isolates a leader, and reports whether it campaigns. Silence would not show that it has stepped down,
 // because its senders may wait for replies.
-func stepsDownAlone(d *situation.Tester, leader raft.NodeID) bool {
+func stepsDownAlone(d *situation.Tester, leader raftdef.NodeID) bool {
 	d.IsolateAll()
 	d.Crawl(d.Others(leader)...)
 	campaigns := func(e *trace.Event) bool { return e.Campaigns(leader) }

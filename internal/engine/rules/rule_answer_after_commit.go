@@ -5,7 +5,7 @@ import (
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ = situation.Define(170, replacedWrites, rule.Rule{
@@ -31,7 +31,7 @@ func replacedWrites(d *situation.Tester) {
 		d.Missed(reason)
 		return
 	}
-	if d.Settle() != raft.None && !d.ChecksWrites() {
+	if d.Settle() != raftdef.None && !d.ChecksWrites() {
 		d.Evidence.Checkable, d.Evidence.Remedy = false, "add a linearizable read to the client"
 		d.Missed(d.Watch().WritesGap() + ", and the client cannot read the written values")
 		return
@@ -57,7 +57,7 @@ func replaceWaitingWrites(d *situation.Tester) {
 	d.Finish(d.Heartbeats(driver.StaleWrites), v.calls...)
 	d.EndFaults()
 	d.Finish(d.Timeouts(1), v.calls...)
-	if appended && waiting == len(v.calls) && d.Settle() != raft.None {
+	if appended && waiting == len(v.calls) && d.Settle() != raftdef.None {
 		countCheckedWrites(d, writeReplaced, waiting)
 	}
 }
@@ -73,7 +73,7 @@ func expireWaitingWrites(d *situation.Tester) {
 		}
 		d.Finish(d.Heartbeats(2), v.calls...)
 	})
-	if v != nil && waited && v.appended(d) && d.Settle() != raft.None {
+	if v != nil && waited && v.appended(d) && d.Settle() != raftdef.None {
 		countCheckedWrites(d, writeExpired, 1)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // The activities during which the power fails. Each counts once all its distinct disk states have been tried.
@@ -50,10 +50,10 @@ func exploreCrashPoints(d *situation.Tester) {
 		return
 	}
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
-	if slices.ContainsFunc(d.Voters(), func(id raft.NodeID) bool { return d.World().Drive(id) == nil }) {
+	if slices.ContainsFunc(d.Voters(), func(id raftdef.NodeID) bool { return d.World().Drive(id) == nil }) {
 		d.Evidence.Checkable = false
 		d.Missed("the nodes are not programs with files")
 		return
@@ -95,7 +95,7 @@ func (x *crashTest) exploreCompactions() {
 func (x *crashTest) compact(atLeader bool) (finished, compacted bool) {
 	d := x.d
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return false, false
 	}
 	victim := leader
@@ -125,7 +125,7 @@ func (x *crashTest) sendsSnapshot() bool {
 		return false
 	}
 	follower := x.fallBehind()
-	if follower == raft.None {
+	if follower == raftdef.None {
 		d.Missed("the leader did not serve the writes")
 		return false
 	}
@@ -142,7 +142,7 @@ func (x *crashTest) sendsSnapshot() bool {
 func (x *crashTest) appendEntries() bool {
 	d := x.d
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return false
 	}
 	x.arm(d.Others(leader)[0])
@@ -157,7 +157,7 @@ func (x *crashTest) appendEntries() bool {
 }
 
 // write makes some writes at once, and reports whether the victim has stored them and still has its power.
-func (x *crashTest) write(leader raft.NodeID, writes int) bool {
+func (x *crashTest) write(leader raftdef.NodeID, writes int) bool {
 	d := x.d
 	if !d.Fill(leader, writes) {
 		return false
@@ -174,7 +174,7 @@ func (x *crashTest) write(leader raft.NodeID, writes int) bool {
 func (x *crashTest) propose() bool {
 	d := x.d
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return false
 	}
 	term, lacking := d.Trace().Node(leader).Term, d.Others(leader)[d.Majority()-1:]
@@ -202,7 +202,7 @@ func (x *crashTest) propose() bool {
 func (x *crashTest) election(winnerFails bool) bool {
 	d := x.d
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return false
 	}
 	from, rest := d.Trace().Mark(), d.Others(old)
@@ -225,9 +225,9 @@ func (x *crashTest) election(winnerFails bool) bool {
 }
 
 // askAgain restarts a voter together with a rival that has missed the election, and so campaigns in the same term.
-func askAgain(d *situation.Tester, voter, rival raft.NodeID) {
+func askAgain(d *situation.Tester, voter, rival raftdef.NodeID) {
 	d.Crash(rival) // it still believes that it is the leader
-	d.Split([]raft.NodeID{voter, rival})
+	d.Split([]raftdef.NodeID{voter, rival})
 	from := d.Trace().Mark()
 	d.Favor(rival)
 	d.Restart(voter, rival)
@@ -258,7 +258,7 @@ func (x *crashTest) truncate() bool {
 func (x *crashTest) start() bool {
 	d := x.d
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return false
 	}
 	victim := d.Others(leader)[0]
@@ -276,19 +276,19 @@ func (x *crashTest) start() bool {
 }
 
 // fallBehind cuts the power of a follower during the load that leads to a snapshot. It returns that node,
-// or raft.None.
-func (x *crashTest) fallBehind() raft.NodeID {
+// or raftdef.None.
+func (x *crashTest) fallBehind() raftdef.NodeID {
 	d, writes := x.d, x.d.SnapshotWrites()
 	leader := d.Settle()
-	if leader == raft.None {
-		return raft.None
+	if leader == raftdef.None {
+		return raftdef.None
 	}
 	follower, base := d.Others(leader)[0], d.Trace().Node(leader).Led
 	d.Crash(follower)
 	d.AwaitAbsence()
 	if !d.Fill(leader, writes) {
 		d.Restart(follower)
-		return raft.None
+		return raftdef.None
 	}
 	// A leader that answers early may not have sent the entries yet, and a snapshot may be taken in the background.
 	d.Until(d.Heartbeats(2), func() bool { return d.Trace().Node(leader).Led.Index-base.Index >= int64(writes) })
@@ -299,7 +299,7 @@ func (x *crashTest) fallBehind() raft.NodeID {
 }
 
 // awaitSnapshot waits until a follower that fell behind is sent a snapshot, which it returns, or has caught up.
-func (x *crashTest) awaitSnapshot(from trace.Mark, follower raft.NodeID) *trace.Event {
+func (x *crashTest) awaitSnapshot(from trace.Mark, follower raftdef.NodeID) *trace.Event {
 	first := x.d.Await(from, x.d.Timeouts(driver.Patience)+x.d.BootTime(), func(e *trace.Event) bool {
 		return e.Kind == wire.Snapshot && e.To == follower || e.From == follower && e.Acknowledges() >= x.missedUpTo
 	})
@@ -315,7 +315,7 @@ func (x *crashTest) install() bool {
 	if !x.lacksSnapshot {
 		follower = x.fallBehind()
 	}
-	if follower == raft.None {
+	if follower == raftdef.None {
 		return false
 	}
 	x.lacksSnapshot = false

@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -43,7 +43,7 @@ func crashAfterAppend(d *situation.Tester) {
 // crashAppender cuts the power of a follower as it acknowledges an entry.
 func crashAppender(d *situation.Tester) {
 	leader := d.Settle()
-	if leader != raft.None {
+	if leader != raftdef.None {
 		crashAtAcknowledgement(d, leader, d.Others(leader)[0], 1)
 	}
 }
@@ -52,14 +52,14 @@ func crashAppender(d *situation.Tester) {
 // still syncing.
 func crashDuringSync(d *situation.Tester) {
 	leader := d.Settle()
-	if leader != raft.None {
+	if leader != raftdef.None {
 		follower := d.Others(leader)[0]
 		defer d.SlowDisk(follower)()
 		crashAtAcknowledgement(d, leader, follower, 2)
 	}
 }
 
-func crashAtAcknowledgement(d *situation.Tester, leader, follower raft.NodeID, writes int) {
+func crashAtAcknowledgement(d *situation.Tester, leader, follower raftdef.NodeID, writes int) {
 	from, base := d.Trace().Mark(), d.Trace().Node(leader).Led
 	for range writes {
 		d.Put(leader)
@@ -73,7 +73,7 @@ func crashAtAcknowledgement(d *situation.Tester, leader, follower raft.NodeID, w
 }
 
 // countKeptLog cuts the power of a node, and counts a situation if it then shows that it has kept its last entry.
-func countKeptLog(d *situation.Tester, what string, id raft.NodeID) {
+func countKeptLog(d *situation.Tester, what string, id raftdef.NodeID) {
 	from := d.Trace().Mark()
 	switch {
 	case d.CrashAndListen(id) == 0:
@@ -85,7 +85,7 @@ func countKeptLog(d *situation.Tester, what string, id raft.NodeID) {
 }
 
 // hidesLoss reports whether the log end that a node has shown since a mark also fits the loss of its last entry.
-func hidesLoss(d *situation.Tester, from trace.Mark, id raft.NodeID) bool {
+func hidesLoss(d *situation.Tester, from trace.Mark, id raftdef.NodeID) bool {
 	request := d.Trace().LogShown(from, id)
 	return d.Watch().LastIndexInexact() && request != nil && request.Index <= request.Node.Acked.Index
 }
@@ -102,7 +102,7 @@ func crashAfterTruncation(d *situation.Tester) {
 // without it then elect a leader with its vote.
 func crashLeader(d *situation.Tester) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	term, lacking := d.Trace().Node(leader).Term, d.Others(leader)[d.Majority()-1:]
@@ -121,10 +121,10 @@ func crashLeader(d *situation.Tester) {
 	group := nodeset.With(lacking, leader)
 	d.Split(group)
 	d.Restart(leader)
-	d.Favor(raft.None)
+	d.Favor(raftdef.None)
 	if len(group) < d.Majority() {
 		d.Moot("in an even cluster, every majority includes a follower with the entry", leaderCopy)
-	} else if d.Commit(group, 1) != raft.None {
+	} else if d.Commit(group, 1) != raftdef.None {
 		d.SawAt(announced, leaderCopy, 1)
 	}
 }

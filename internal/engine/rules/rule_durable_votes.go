@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/linux/fileop"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -52,7 +52,7 @@ func crashAfterVote(d *situation.Tester) {
 }
 
 // restartAndSettle starts the nodes that an earlier trial has left down.
-func restartAndSettle(d *situation.Tester) raft.NodeID {
+func restartAndSettle(d *situation.Tester) raftdef.NodeID {
 	d.Restart(d.Voters()...)
 	return d.Settle()
 }
@@ -62,7 +62,7 @@ func restartAndSettle(d *situation.Tester) raft.NodeID {
 // first.
 func restartAndAsk(d *situation.Tester, what string, deposed bool) {
 	old := restartAndSettle(d)
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	from := d.Trace().Mark()
@@ -143,7 +143,7 @@ func restartAndAsk(d *situation.Tester, what string, deposed bool) {
 }
 
 // rewriteFiles has a node compact its log, if it can be asked to, and boot. Either may replace the file with its vote.
-func rewriteFiles(d *situation.Tester, id raft.NodeID) {
+func rewriteFiles(d *situation.Tester, id raftdef.NodeID) {
 	d.IsolateAll()
 	d.Pace(driver.SlowClock, id)
 	if actions := d.Watch().Capabilities().Operator; actions != nil && actions.Snapshot != "" {
@@ -157,7 +157,7 @@ func rewriteFiles(d *situation.Tester, id raft.NodeID) {
 
 // awaitProgram waits for the first file operation of a node that has just been restarted. Its program starts some time
 // after the boot, and its timers count from then.
-func awaitProgram(d *situation.Tester, id raft.NodeID) {
+func awaitProgram(d *situation.Tester, id raftdef.NodeID) {
 	if d.World().Drive(id) == nil {
 		return
 	}
@@ -174,7 +174,7 @@ func awaitProgram(d *situation.Tester, id raft.NodeID) {
 
 // electWithoutRival opens an election with one candidate, and returns a second node that will campaign in the same term
 // when the test lets it. That node is down, or has pre-votes whose delivery is held.
-func electWithoutRival(d *situation.Tester, old raft.NodeID) (v *situation.Election, rival raft.NodeID) {
+func electWithoutRival(d *situation.Tester, old raftdef.NodeID) (v *situation.Election, rival raftdef.NodeID) {
 	from, followers := d.Trace().Mark(), d.Others(old)
 	if !d.PreVotes() {
 		d.Crash(followers[0])
@@ -182,11 +182,11 @@ func electWithoutRival(d *situation.Tester, old raft.NodeID) (v *situation.Elect
 	}
 	ids := situation.ReadyVoters(d, old, followers, 2)
 	if ids == nil {
-		return nil, raft.None
+		return nil, raftdef.None
 	}
 	first := situation.TimeOut(d, ids, 2)
 	if first == nil {
-		return nil, raft.None
+		return nil, raftdef.None
 	}
 	d.Only(func(m *wire.Message) bool { return m.Kind == wire.PreVote && m.From == first[1] && m.To != old })
 	d.RunFor(d.Moment(), followers...)
@@ -197,7 +197,7 @@ func electWithoutRival(d *situation.Tester, old raft.NodeID) (v *situation.Elect
 // least two ahead, so that a node which forgets it campaigns in an earlier one.
 func crashAfterNewTerm(d *situation.Tester) {
 	old := restartAndSettle(d)
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	term, rest := d.Trace().Node(old).Term, d.Others(old)
@@ -207,7 +207,7 @@ func crashAfterNewTerm(d *situation.Tester) {
 		return e.Kind == wire.Vote && e.Term > term+1
 	})
 	d.Release(votes)
-	if d.LeaderAmong(rest, d.Timeouts(driver.Patience)) == raft.None {
+	if d.LeaderAmong(rest, d.Timeouts(driver.Patience)) == raftdef.None {
 		return
 	}
 	from := d.Trace().Mark()
@@ -230,7 +230,7 @@ func crashAfterNewTerm(d *situation.Tester) {
 // its own vote before saving it, it then campaigns in the same term again.
 func crashAfterWinning(d *situation.Tester) {
 	old := restartAndSettle(d)
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	rest := d.Others(old)

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ = situation.Define(60, earlierTerms, rule.Rule{
@@ -54,7 +54,7 @@ func earlierTerms(d *situation.Tester) {
 // appendAtWinner delivers the leader's entry to its successor, before that has committed an entry that would conflict.
 func appendAtWinner(d *situation.Tester) {
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	v := situation.OpenElection(d, old, d.Others(old), 1)
@@ -83,7 +83,7 @@ func appendAtWinner(d *situation.Tester) {
 // appendAfterVote delivers the leader's entry to a node that has just voted in the next term. Its log still matches.
 func appendAfterVote(d *situation.Tester) {
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	from, v := d.Trace().Mark(), situation.OpenElection(d, old, d.Others(old), 1)
@@ -119,7 +119,7 @@ func appendAfterSuccessor(d *situation.Tester) {
 // request of the term in between then reaches it.
 func outdatedVoteRequest(d *situation.Tester) {
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	from, v := d.Trace().Mark(), situation.OpenElection(d, old, d.Others(old), 2)
@@ -147,7 +147,7 @@ func outdatedVoteRequest(d *situation.Tester) {
 	for _, e := range d.Trace().Since(asked, func(e *trace.Event) bool { return e.DeliveredTo(old, wire.Vote) }) {
 		if reply := d.Trace().Reply(e); reply != nil && grantsOutdated(d.Trace(), e, reply) && !d.Over() {
 			d.Fail(check.GrantedEarlierTerm, failure.Fields{
-				Node: old, Peer: late, Term: raft.Term(e.Term), OtherTerm: raft.Term(reply.Term),
+				Node: old, Peer: late, Term: raftdef.Term(e.Term), OtherTerm: raftdef.Term(reply.Term),
 			})
 		}
 	}
@@ -162,7 +162,7 @@ func checkOutdatedAppends(d *situation.Tester, from trace.Mark) {
 		accepts := func(reply *trace.Event) bool { return answers(reply, e) && acceptsOutdated(d.Trace(), e, reply) }
 		if !d.Over() && d.Trace().First(e.Place, accepts) != nil {
 			d.Fail(acceptedEarlierTerm, failure.Fields{
-				Node: e.To, Peer: e.From, Term: raft.Term(e.Term), OtherTerm: raft.Term(e.Node.Term),
+				Node: e.To, Peer: e.From, Term: raftdef.Term(e.Term), OtherTerm: raftdef.Term(e.Node.Term),
 			})
 		}
 	}
@@ -215,7 +215,7 @@ func outdatedMessage(t *trace.Trace, e *trace.Event) string {
 	case e.Term >= n.Term || n.Vote == e.To:
 	case n.Heard:
 		return outdatedAtFollower
-	case n.Vote != raft.None:
+	case n.Vote != raftdef.None:
 		return outdatedAtVoter
 	}
 	return ""

@@ -14,7 +14,7 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -71,8 +71,8 @@ func failOver(d *situation.Tester) {
 }
 
 // serves reports whether a connected majority commits in good time. If not, the progress check gives the verdict.
-func serves(d *situation.Tester, group []raft.NodeID) bool {
-	if d.Commit(group, 1) != raft.None {
+func serves(d *situation.Tester, group []raftdef.NodeID) bool {
+	if d.Commit(group, 1) != raftdef.None {
 		return true
 	}
 	d.EndFaults()
@@ -82,25 +82,25 @@ func serves(d *situation.Tester, group []raft.NodeID) bool {
 
 func stopFollowers(d *situation.Tester) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	for _, id := range d.Others(leader) {
 		undo := d.Stop(id)
 		served := serves(d, nodeset.Without(d.Voters(), id))
 		undo()
-		if !served || d.Settle() == raft.None {
+		if !served || d.Settle() == raftdef.None {
 			return
 		}
 	}
 	d.Saw(withoutFollower, 1)
 }
 
-// stopLeader requires the other nodes to replace the leader. It returns the node that it has stopped, or raft.None.
-func stopLeader(d *situation.Tester) raft.NodeID {
+// stopLeader requires the other nodes to replace the leader. It returns the node that it has stopped, or raftdef.None.
+func stopLeader(d *situation.Tester) raftdef.NodeID {
 	leader := d.Settle()
-	if leader == raft.None {
-		return raft.None
+	if leader == raftdef.None {
+		return raftdef.None
 	}
 	from, bound := d.Trace().Mark(), d.Timeouts(driver.SilenceTimeouts)
 	defer d.Stop(leader)()
@@ -124,7 +124,7 @@ func stopLeader(d *situation.Tester) raft.NodeID {
 // splitVotes leaves a bare majority whose nodes are all candidates of one term, so that one has to campaign again.
 func splitVotes(d *situation.Tester) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	v := situation.OpenElection(d, leader, d.Others(leader), d.Majority())
@@ -139,8 +139,8 @@ func splitVotes(d *situation.Tester) {
 		defer d.Stop(id)()
 	}
 	d.Split(v.Candidates)
-	d.Favor(raft.None)
-	if d.Commit(v.Candidates, 1) != raft.None {
+	d.Favor(raftdef.None)
+	if d.Commit(v.Candidates, 1) != raftdef.None {
 		d.Saw(afterSplitVote, 1)
 	} else if d.Allows(subject.FaultCrash) {
 		d.CheckProgress()
@@ -152,7 +152,7 @@ func splitVotes(d *situation.Tester) {
 // campaigns. etcd's does so for each higher term, so that is a warning, unless no leader emerges with even clocks.
 func raceStaleCandidate(d *situation.Tester, deposed bool) {
 	leader, stale := leaveBehind(d)
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	eligible := d.Others(leader, stale)
@@ -179,7 +179,7 @@ func raceStaleCandidate(d *situation.Tester, deposed bool) {
 	})
 	starved := campaigned == nil && len(asked) >= trace.Repetitions && d.Paces() &&
 		(!deposed || steppedDown(d.Trace(), from, leader))
-	d.Favor(raft.None)
+	d.Favor(raftdef.None)
 	if deposed && campaigned == nil && !starved {
 		return // the leader ignores candidates, or has not heard of this one
 	}
@@ -191,7 +191,7 @@ func raceStaleCandidate(d *situation.Tester, deposed bool) {
 	if starved && !d.Over() && d.Evidence.Warning == "" {
 		last := asked[len(asked)-1]
 		f := failure.Fields{
-			Node: last.To, Peer: stale, Term: raft.Term(last.Term), Name: last.Kind.String(), Count: uint64(len(asked)),
+			Node: last.To, Peer: stale, Term: raftdef.Term(last.Term), Name: last.Kind.String(), Count: uint64(len(asked)),
 			Events: []uint64{last.ID},
 		}
 		d.Warn(timers.RestartedByRefusal, f, fmt.Sprintf("%v restarts its election timer for %s, so a stale candidate "+
@@ -203,7 +203,7 @@ func raceStaleCandidate(d *situation.Tester, deposed bool) {
 
 // steppedDown reports whether a leader has entered a candidate's term since a mark, and has fallen silent. The refusal
 // alone does not show that, because it may repeat the request's term.
-func steppedDown(t *trace.Trace, from trace.Mark, leader raft.NodeID) bool {
+func steppedDown(t *trace.Trace, from trace.Mark, leader raftdef.NodeID) bool {
 	asked := t.Since(from, func(e *trace.Event) bool {
 		return e.DeliveredTo(leader, wire.Vote) && situation.Adopted(t, e)
 	})

@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ = situation.Define(125, followerCommits, rule.Rule{
@@ -51,7 +51,7 @@ func followerCommits(d *situation.Tester) {
 // electFollower replaces the leader by a follower whose own entries reach one node less than a majority.
 func electFollower(d *situation.Tester) {
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	// A second write follows, because a leader may announce a commit only with its next entry.
@@ -78,15 +78,15 @@ func electFollower(d *situation.Tester) {
 		d.SawTested(commitShown, noticesForgottenCommit(d.Trace(), from, successor, committed.Index))
 	case forgotten != nil:
 		d.Fail(commitNotLearned, failure.Fields{
-			Node: successor, Term: raft.Term(forgotten.Term), Index: raft.Index(committed.Index),
-			OtherIndex: raft.Index(forgotten.Commit),
+			Node: successor, Term: raftdef.Term(forgotten.Term), Index: raftdef.Index(committed.Index),
+			OtherIndex: raftdef.Index(forgotten.Commit),
 		})
 	}
 }
 
 // noticesForgottenCommit lowers the commit index in a new leader's messages. In a cluster of three, the first
 // acknowledgement of a no-op commits it, so the test allows none. The wrong index then only prevents a count.
-func noticesForgottenCommit(t *trace.Trace, from trace.Mark, leader raft.NodeID, index int64) bool {
+func noticesForgottenCommit(t *trace.Trace, from trace.Mark, leader raftdef.NodeID, index int64) bool {
 	forged := t.Altered(from, func(m *wire.Message) { m.Commit = min(m.Commit, index-1) })
 	_, proof := inheritedCommit(forged, 0, leader, index)
 	acknowledges := func(e *trace.Event) bool { return e.DeliveredTo(leader, wire.AppendReply) && e.OK }
@@ -97,9 +97,9 @@ func noticesForgottenCommit(t *trace.Trace, from trace.Mark, leader raft.NodeID,
 // it returns an append that proves it has not learned the index, or nil. A leader may limit the commit index to the
 // receiver's match index, so only an append that follows the receiver's acknowledgement is a proof.
 func inheritedCommit(
-	t *trace.Trace, from trace.Mark, leader raft.NodeID, index int64,
+	t *trace.Trace, from trace.Mark, leader raftdef.NodeID, index int64,
 ) (learned bool, proof *trace.Event) {
-	matched := map[raft.NodeID]*trace.Event{}
+	matched := map[raftdef.NodeID]*trace.Event{}
 	for _, e := range t.Events(from) {
 		switch reply := matched[e.To]; {
 		case e.DeliveredTo(leader, wire.AppendReply) && e.OK && e.Node.Leading() && matched[e.From] == nil:

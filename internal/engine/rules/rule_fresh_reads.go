@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -68,7 +68,7 @@ func staleReads(d *situation.Tester) {
 func readAtDeposed(d *situation.Tester, paused bool) {
 	d.Settle()
 	old := d.Overwrite(d.Running())
-	if old == raft.None {
+	if old == raftdef.None {
 		d.Missed("no write was acknowledged")
 		return
 	}
@@ -77,7 +77,7 @@ func readAtDeposed(d *situation.Tester, paused bool) {
 	if paused {
 		d.Pause(old)
 	}
-	if d.Overwrite(rest) == raft.None || d.Over() {
+	if d.Overwrite(rest) == raftdef.None || d.Over() {
 		d.Missed("no leader took over from the isolated one")
 		return
 	}
@@ -96,13 +96,13 @@ func readAtDeposed(d *situation.Tester, paused bool) {
 
 func readAtFollower(d *situation.Tester) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	follower := d.Others(leader)[0]
 	rest := nodeset.Without(d.Voters(), follower)
 	d.Split(rest)
-	if d.Overwrite(rest) != raft.None && !d.Over() {
+	if d.Overwrite(rest) != raftdef.None && !d.Over() {
 		d.Finish(d.Heartbeats(4), d.ReadContested(follower))
 		d.Saw(atIsolatedFollower, 1)
 	}
@@ -112,7 +112,7 @@ func readAtFollower(d *situation.Tester) {
 // Its heartbeats pass, so that it can confirm its leadership.
 func readAtNewLeader(d *situation.Tester) {
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	rest, base := d.Others(old), d.Trace().Node(old).Led
@@ -146,7 +146,7 @@ func readDuringFirstRepair(d *situation.Tester) {
 		return
 	}
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	rest, base := d.Others(old), d.Trace().Node(old).Led
@@ -172,7 +172,7 @@ func readDuringFirstRepair(d *situation.Tester) {
 func readWithLateReplies(d *situation.Tester, duringRead bool) {
 	d.Settle()
 	old := d.Overwrite(d.Running())
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	term, rest := d.Trace().Node(old).Term, d.Others(old)
@@ -188,7 +188,7 @@ func readWithLateReplies(d *situation.Tester, duringRead bool) {
 		d.Wait(max(d.Cluster().ElectionTimeout.Min-d.Heartbeats(1), 0))
 		d.Release(replies)
 	}
-	if d.Overwrite(rest) == raft.None || d.Over() {
+	if d.Overwrite(rest) == raftdef.None || d.Over() {
 		return
 	}
 	call := d.ReadContested(old)

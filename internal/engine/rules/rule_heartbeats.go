@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ = situation.Define(70, electionTimers, rule.Rule{
@@ -99,7 +99,7 @@ func electionTimers(d *situation.Tester) {
 // reelectLeader has a deposed leader win again, and leaves it idle. Its first leadership may have stopped a timer or a
 // thread that only its start-up creates.
 func reelectLeader(d *situation.Tester) {
-	var id raft.NodeID
+	var id raftdef.NodeID
 	trial := func(d *situation.Tester) {
 		var silent []*trace.Event
 		for len(silent) < trace.Repetitions {
@@ -126,14 +126,14 @@ func reelectLeader(d *situation.Tester) {
 
 // winAgain has a former leader win an election, after another node has led. It ends all faults, and returns the winning
 // vote or nil.
-func winAgain(d *situation.Tester, id, leader raft.NodeID) *trace.Event {
-	if leader == id && id != raft.None {
+func winAgain(d *situation.Tester, id, leader raftdef.NodeID) *trace.Event {
+	if leader == id && id != raftdef.None {
 		rest := d.Others(id)
 		d.Split(rest)
 		d.LeaderAmong(rest, d.Timeouts(driver.Patience))
 		leader = d.Settle()
 	}
-	if leader == raft.None || leader == id {
+	if leader == raftdef.None || leader == id {
 		return nil
 	}
 	group := nodeset.Without(d.Voters(), leader)
@@ -149,7 +149,7 @@ func winAgain(d *situation.Tester, id, leader raft.NodeID) *trace.Event {
 // voteWithAgedTimer has the first follower that times out ask another, whose timer has run just as long.
 func voteWithAgedTimer(d *situation.Tester) (reply *trace.Event, age time.Duration) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return nil, 0
 	}
 	v := situation.Campaign(d, d.Trace().Mark(), situation.TimeOut(d, d.Others(leader), 1))
@@ -169,7 +169,7 @@ func voteWithAgedTimer(d *situation.Tester) (reply *trace.Event, age time.Durati
 // rejectWithAgedTimer delays a new leader's appends to a follower that lacks their previous entry.
 func rejectWithAgedTimer(d *situation.Tester) (reply *trace.Event, age time.Duration) {
 	old, short := leaveBehind(d)
-	if old == raft.None {
+	if old == raftdef.None {
 		return nil, 0
 	}
 	group, leader := nodeset.Without(d.Voters(), old), d.Others(old, short)[0]
@@ -217,7 +217,7 @@ func idleLeader(d *situation.Tester) {
 	for range 2 {
 		from := d.Trace().Mark()
 		leader := d.LeaderAmong(d.Voters(), d.Timeouts(driver.Patience))
-		if leader == raft.None {
+		if leader == raftdef.None {
 			d.Missed("no leader was elected")
 			return
 		}
@@ -261,20 +261,20 @@ func quietTimeout(t *trace.Trace, e *trace.Event) string {
 }
 
 // contact returns a node and its peer, if an event shows that node that a heartbeat was accepted. Otherwise it returns
-// raft.None.
-type contact func(*trace.Event) (id, peer raft.NodeID)
+// raftdef.None.
+type contact func(*trace.Event) (id, peer raftdef.NodeID)
 
-func followerContact(e *trace.Event) (id, peer raft.NodeID) {
+func followerContact(e *trace.Event) (id, peer raftdef.NodeID) {
 	if !e.Follows(e.From) {
-		return raft.None, raft.None
+		return raftdef.None, raftdef.None
 	}
 	return e.From, e.To
 }
 
-func leaderContact(e *trace.Event) (id, peer raft.NodeID) {
+func leaderContact(e *trace.Event) (id, peer raftdef.NodeID) {
 	accepted := e.DeliveredTo(e.To, wire.HeartbeatReply) || e.DeliveredTo(e.To, wire.AppendReply) && e.OK
 	if !accepted || !e.Node.Leading() || trace.RequestTerm(e.Message) != e.Node.Term {
-		return raft.None, raft.None
+		return raftdef.None, raftdef.None
 	}
 	return e.To, e.From
 }
@@ -299,12 +299,12 @@ func noticesEarlyCampaign(d *situation.Tester, campaign *trace.Event) bool {
 // needlessCampaigns describes the elections that began less than a heartbeat after the candidate's latest contact. An
 // election that the leader has asked for is a transfer.
 func needlessCampaigns(t *trace.Trace, events []*trace.Event, contactIn contact) (found []failure.Fields) {
-	latest, asked := map[raft.NodeID]*trace.Event{}, map[raft.NodeID]bool{}
+	latest, asked := map[raftdef.NodeID]*trace.Event{}, map[raftdef.NodeID]bool{}
 	for _, e := range events {
 		id, _ := contactIn(e)
 		last := latest[e.From]
 		switch {
-		case id != raft.None:
+		case id != raftdef.None:
 			latest[id] = e
 		case e.DeliveredTo(e.To, wire.TimeoutNow):
 			asked[e.To] = true
@@ -317,7 +317,7 @@ func needlessCampaigns(t *trace.Trace, events []*trace.Event, contactIn contact)
 			fresh := e.Term > term || e.Kind == wire.PreVote && e.Term == term && !preVotesForNextTerm(t)
 			if _, peer := contactIn(last); fresh && silence <= t.Habits.Heartbeat {
 				found = append(found, failure.Fields{
-					Node: e.From, Peer: peer, Term: raft.Term(term), Count: trace.Repetitions,
+					Node: e.From, Peer: peer, Term: raftdef.Term(term), Count: trace.Repetitions,
 					Text: silence.Round(time.Millisecond).String(),
 				})
 			}

@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -117,20 +117,20 @@ func higherTerm(t *trace.Trace, e *trace.Event) string {
 }
 
 // replaceLeader isolates a leader, which keeps leading, until another one has committed a write. It returns both, or
-// raft.None.
-func replaceLeader(d *situation.Tester) (old, leader raft.NodeID) {
+// raftdef.None.
+func replaceLeader(d *situation.Tester) (old, leader raftdef.NodeID) {
 	old = d.Settle()
-	if old == raft.None {
-		return raft.None, raft.None
+	if old == raftdef.None {
+		return raftdef.None, raftdef.None
 	}
 	d.Wait(d.Timeouts(1)) // its election timer may fire while it leads, and must then be started again
 	rest := d.Others(old)
 	d.Split(rest)
 	d.Crawl(old)
 	leader = d.Commit(rest, 1)
-	if leader == raft.None || !d.Followed(leader, rest) {
+	if leader == raftdef.None || !d.Followed(leader, rest) {
 		d.Missed("no leader took over from the isolated one")
-		return raft.None, raft.None
+		return raftdef.None, raftdef.None
 	}
 	d.Pace(driver.EvenClock, old)
 	return old, leader
@@ -138,11 +138,11 @@ func replaceLeader(d *situation.Tester) (old, leader raft.NodeID) {
 
 func deposeByReply(d *situation.Tester) {
 	old, leader := replaceLeader(d)
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	from, term, peer := d.Trace().Mark(), d.Trace().Node(old).Term, d.Others(old, leader)[0]
-	d.Split(nodeset.Without(d.Voters(), old), []raft.NodeID{old, peer})
+	d.Split(nodeset.Without(d.Voters(), old), []raftdef.NodeID{old, peer})
 	d.Wait(max(d.Heartbeats(2*trace.Repetitions), d.Cluster().ElectionTimeout.Min/2))
 	checkAdopts(d, leaderIgnoresTerm, from, func(e *trace.Event) bool {
 		return e.Leads(old) && e.To == peer && e.Term == term
@@ -156,7 +156,7 @@ func deposeByReply(d *situation.Tester) {
 // leader must step down although it refuses. A leader that adopts the term and leads on has no votes in it.
 func deposeByRequest(d *situation.Tester, behind bool) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	v := situation.OpenElection(d, leader, d.Others(leader), 1)
@@ -196,7 +196,7 @@ func deposeByRequest(d *situation.Tester, behind bool) {
 
 // followerIgnores delivers a candidate's held request to a follower that hears from its leader, and reports whether
 // the follower stays in its term. That shows a design; a leader that alone ignores candidates may lack a term check.
-func followerIgnores(d *situation.Tester, leader, candidate raft.NodeID) bool {
+func followerIgnores(d *situation.Tester, leader, candidate raftdef.NodeID) bool {
 	from, follower := d.Trace().Mark(), nodeset.Without(d.Voters(), leader, candidate)[0]
 	d.Only(trace.Within(nodeset.Without(d.Voters(), candidate)...), situation.RequestsOf(candidate, follower),
 		situation.PreVotesOf(candidate))
@@ -214,13 +214,13 @@ func followerIgnores(d *situation.Tester, leader, candidate raft.NodeID) bool {
 // step down then acts in its successor's term, or answers in its own.
 func deposeByAppend(d *situation.Tester) {
 	old, leader := replaceLeader(d)
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	from, rest := d.Trace().Mark(), nodeset.Without(d.Voters(), old)
 	d.Hold("appends", nodeset.Just(old), rest, trace.FromLeader)
 	requests := d.Hold("vote requests", rest, nodeset.Just(old), trace.Kinds(wire.Vote, wire.PreVote))
-	d.Split(rest, []raft.NodeID{old, leader})
+	d.Split(rest, []raftdef.NodeID{old, leader})
 	if d.Await(from, d.Heartbeats(2), func(e *trace.Event) bool { return e.Deposes(old, 0) }) == nil {
 		d.Release(requests) // the appends are queued behind them
 		d.Wait(d.Heartbeats(1))
@@ -237,7 +237,7 @@ func deposeByAppend(d *situation.Tester) {
 // showsAdoptedTerm isolates a leader that has been deposed since a mark, and reports whether it campaigns. A write
 // comes first, which it replicates if it has kept its role. If it has accepted appends, its replies may carry any term,
 // but its next election must be beyond theirs.
-func showsAdoptedTerm(d *situation.Tester, from trace.Mark, id raft.NodeID) bool {
+func showsAdoptedTerm(d *situation.Tester, from trace.Mark, id raftdef.NodeID) bool {
 	followed := d.Trace().First(from, func(e *trace.Event) bool { return e.Follows(id) && e.Request != nil })
 	isolated := d.Trace().Mark()
 	d.Split(nodeset.Without(d.Voters(), id))
@@ -268,7 +268,7 @@ func showsAdoptedTerm(d *situation.Tester, from trace.Mark, id raft.NodeID) bool
 	first := d.Trace().First(0, func(e *trace.Event) bool { return e.SentBy(id, request.Kind) && e.Term == request.Term })
 	if first.Place >= isolated && request.Node.Clock-request.Node.Contact >= d.Cluster().Heartbeat {
 		d.Fail(followerIgnoresTerm, failure.Fields{
-			Node: id, Peer: followed.To, Term: raft.Term(request.Term), OtherTerm: raft.Term(followed.Request.Term),
+			Node: id, Peer: followed.To, Term: raftdef.Term(request.Term), OtherTerm: raftdef.Term(followed.Request.Term),
 		})
 	}
 	return true
@@ -278,12 +278,12 @@ func showsAdoptedTerm(d *situation.Tester, from trace.Mark, id raft.NodeID) bool
 // arrived. A leader that checks its role before it builds an append, and not while it does, then mixes the two terms.
 func deposeWhilePaused(d *situation.Tester) {
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	from, term := d.Trace().Mark(), d.Trace().Node(old).Term
 	d.Pause(old)
-	if d.Commit(d.Others(old), 1) != raft.None {
+	if d.Commit(d.Others(old), 1) != raftdef.None {
 		resumeDeposed(d, from, old, term)
 	}
 }
@@ -292,18 +292,18 @@ func deposeWhilePaused(d *situation.Tester) {
 // waiting for a lock or a disk.
 func pauseWhileDeposed(d *situation.Tester) {
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	term, rest := d.Trace().Node(old).Term, d.Others(old)
 	d.Split(rest)
 	leader := d.Commit(rest, 1)
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	from := d.Trace().Mark()
 	d.Hold("appends", nodeset.Just(old), rest, trace.FromLeader)
-	d.Split(rest, []raft.NodeID{old, leader})
+	d.Split(rest, []raftdef.NodeID{old, leader})
 	if d.Await(from, d.Heartbeats(1), func(e *trace.Event) bool { return e.Deposes(old, term) }) == nil {
 		return
 	}
@@ -313,7 +313,7 @@ func pauseWhileDeposed(d *situation.Tester) {
 }
 
 // resumeDeposed resumes the paused leader of a term once its heartbeat is due.
-func resumeDeposed(d *situation.Tester, from trace.Mark, old raft.NodeID, term int64) {
+func resumeDeposed(d *situation.Tester, from trace.Mark, old raftdef.NodeID, term int64) {
 	d.Wait(d.Heartbeats(1))
 	d.Resume(old)
 	d.Wait(d.Heartbeats(1))
@@ -325,7 +325,7 @@ func resumeDeposed(d *situation.Tester, from trace.Mark, old raft.NodeID, term i
 // outpaceCandidate lets one node campaign alone until it is several terms ahead, and then lets another one ask it.
 func outpaceCandidate(d *situation.Tester) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	followers := d.Others(leader)
@@ -339,7 +339,7 @@ func outpaceCandidate(d *situation.Tester) {
 		return
 	}
 	from := d.Trace().Mark()
-	d.Split([]raft.NodeID{ahead, candidate})
+	d.Split([]raftdef.NodeID{ahead, candidate})
 	d.Favor(candidate)
 	asks := func(e *trace.Event) bool { return e.SentBy(candidate, wire.Vote) && e.To == ahead }
 	d.Await(from, d.Timeouts(2*trace.Repetitions+2), func(e *trace.Event) bool {
@@ -404,7 +404,7 @@ func ignoredReplies(d *situation.Tester, events []*trace.Event, request func(*tr
 			pending = e
 			if ignored >= trace.Repetitions {
 				return &failure.Fields{
-					Node: e.From, Peer: reply.From, Term: raft.Term(e.Term), OtherTerm: raft.Term(reply.Term),
+					Node: e.From, Peer: reply.From, Term: raftdef.Term(e.Term), OtherTerm: raftdef.Term(reply.Term),
 					Count: uint64(ignored),
 				}
 			}

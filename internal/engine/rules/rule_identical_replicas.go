@@ -6,7 +6,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 const (
@@ -34,7 +34,7 @@ func compareReplicas(d *situation.Tester) {
 	if r == nil || !r.Populate() || !r.Edit() {
 		return
 	}
-	if len(r.Compare(raft.None)) == len(d.Voters()) {
+	if len(r.Compare(raftdef.None)) == len(d.Voters()) {
 		d.SawTested(replicasCompared, r.Notices(probe.LostChangedKeys))
 	}
 	if d.MayRestart(restartsCompared) && len(r.RestartAll(d.Others()[0], restartedFromFiles)) == len(d.Voters()) {
@@ -43,7 +43,7 @@ func compareReplicas(d *situation.Tester) {
 	r.CheckProgress()
 }
 
-func restartedFromFiles(raft.NodeID) string { return "restarted from its files" }
+func restartedFromFiles(raftdef.NodeID) string { return "restarted from its files" }
 
 // newReplicas returns nil, and records the reason, if the nodes' data cannot be seen.
 func newReplicas(d *situation.Tester) *probe.Replicas {

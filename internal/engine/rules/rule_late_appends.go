@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ = situation.Define(90, lateAppends, rule.Rule{
@@ -74,7 +74,7 @@ func lateAppends(d *situation.Tester) {
 // delayAppend holds one append to a follower while the others commit more entries.
 func delayAppend(d *situation.Tester, what string, way lateness) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	from, follower := d.Trace().Mark(), d.Others(leader)[0]
@@ -143,7 +143,7 @@ func delayAppend(d *situation.Tester, what string, way lateness) {
 // repeatAppends holds the replies, so that the leader sends its entries again.
 func repeatAppends(d *situation.Tester) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	from, followers := d.Trace().Mark(), d.Others(leader)
@@ -161,7 +161,7 @@ func repeatAppends(d *situation.Tester) {
 
 // lateAppend classifies the appends that a follower handled after it had acknowledged their entries. One is late if it
 // ends before those, and no append that follows it can restore them.
-func lateAppend(follower raft.NodeID) situation.Classifier {
+func lateAppend(follower raftdef.NodeID) situation.Classifier {
 	return func(t *trace.Trace, e *trace.Event) string {
 		if !e.DeliveredTo(follower, wire.Append) || !e.Has.All(wire.HasIndex) || !t.Handled(e) {
 			return ""

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ = situation.Define(110, lateReplies, rule.Rule{
@@ -63,7 +63,7 @@ func lateReplies(d *situation.Tester) {
 func repeatRejections(d *situation.Tester) {
 	const longestLog = 16
 	old, short := leaveBehind(d)
-	if old == raft.None || d.Clients() == nil {
+	if old == raftdef.None || d.Clients() == nil {
 		return
 	}
 	from, group, leader := d.Trace().Mark(), nodeset.Without(d.Voters(), old), d.Others(old, short)[0]
@@ -93,7 +93,7 @@ func repeatRejections(d *situation.Tester) {
 // serves one client at a time can finish its write and append the next one, which reaches no node.
 func delayReplies(d *situation.Tester, what string) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	from, followers, base := d.Trace().Mark(), d.Others(leader), d.Trace().Node(leader).Led
@@ -180,13 +180,13 @@ func lateReply(t *trace.Trace, e *trace.Event) string {
 
 func returnToStaleFollower(d *situation.Tester) {
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	followers := d.Others(old)
 	stale, rest := followers[0], followers[1:]
 	// The follower acknowledges entries that cannot commit. Its replies to the later ones stay in flight.
-	d.Split([]raft.NodeID{old, stale})
+	d.Split([]raftdef.NodeID{old, stale})
 	d.Crawl(rest...)
 	v := &divergence{old: old}
 	v.calls, v.base = d.StartWrites(old, 2*driver.StaleWrites)
@@ -204,7 +204,7 @@ func returnToStaleFollower(d *situation.Tester) {
 	leader := d.Commit(rest, 1)
 	group := nodeset.With(rest, old)
 	d.Split(group)
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	d.RunFor(d.Heartbeats(1), old)
@@ -218,7 +218,7 @@ func returnToStaleFollower(d *situation.Tester) {
 		return
 	}
 	from := d.Trace().Mark()
-	d.Split(nodeset.With(nodeset.Without(group, old)[:d.Majority()-2], old), []raft.NodeID{old, stale})
+	d.Split(nodeset.With(nodeset.Without(group, old)[:d.Majority()-2], old), []raftdef.NodeID{old, stale})
 	d.Hold("appends", nodeset.Just(old), nodeset.Just(stale), trace.FromLeader)
 	d.Crawl(followers...)
 	d.Pace(driver.SlowClock, old) // with CheckQuorum, it must not step down yet
@@ -248,7 +248,7 @@ func staleAcknowledgement(t *trace.Trace, e *trace.Event) string {
 		!t.ShowsCommit(e.To, e) {
 		return ""
 	}
-	copies, kept := map[raft.NodeID]bool{e.To: true}, false
+	copies, kept := map[raftdef.NodeID]bool{e.To: true}, false
 	for _, r := range t.Since(0, func(r *trace.Event) bool { return r.Delivered && r.To == e.To }) {
 		if r.Acknowledges() >= led.Index && trace.RequestTerm(r.Message) == led.Term {
 			copies[r.From] = true

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ = situation.Define(30, lateVotes, rule.Rule{
@@ -35,7 +35,7 @@ func lateVotes(d *situation.Tester) {
 
 // collectVotes has just enough nodes grant a candidate's request of a term, and holds the votes. It returns those
 // nodes, or nil.
-func collectVotes(d *situation.Tester, v *situation.Election, term int64, old raft.NodeID) []raft.NodeID {
+func collectVotes(d *situation.Tester, v *situation.Election, term int64, old raftdef.NodeID) []raftdef.NodeID {
 	from, candidate := d.Trace().Mark(), v.Candidates[0]
 	voters := nodeset.With(nodeset.Without(d.Voters(), nodeset.With(v.Candidates, old)...), old)[:d.Majority()-1]
 	v.Deliver(d, func(m *wire.Message) bool { return situation.RequestsOf(candidate, voters...)(m) && m.Term <= term },
@@ -50,7 +50,7 @@ func collectVotes(d *situation.Tester, v *situation.Election, term int64, old ra
 }
 
 // votesUpTo selects the votes for a candidate up to a term.
-func votesUpTo(candidate raft.NodeID, term int64) trace.Selector {
+func votesUpTo(candidate raftdef.NodeID, term int64) trace.Selector {
 	return func(m *wire.Message) bool {
 		return m.Kind == wire.VoteReply && m.To == candidate && trace.RequestTerm(m) <= term
 	}
@@ -121,7 +121,7 @@ func releaseIntoHiddenElection(d *situation.Tester, v *situation.Election, term 
 
 // lostElection reports whether a candidate is known not to lead. Its silence does not show that if it makes calls,
 // because its heartbeats may wait for an unanswered one. It must then campaign again.
-func lostElection(d *situation.Tester, id raft.NodeID) bool {
+func lostElection(d *situation.Tester, id raftdef.NodeID) bool {
 	term := d.Trace().Node(id).Term
 	return !d.Trace().Paired || d.Await(d.Trace().Mark(), d.Timeouts(driver.Patience), func(e *trace.Event) bool {
 		return e.SentBy(id, wire.PreVote) || e.SentBy(id, wire.Vote) && e.Term > term
@@ -131,7 +131,7 @@ func lostElection(d *situation.Tester, id raft.NodeID) bool {
 // votesAfterHigherTerm holds a candidate's votes until it has answered its rival in the next term.
 func votesAfterHigherTerm(d *situation.Tester) {
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	from, v := d.Trace().Mark(), situation.OpenElection(d, old, d.Others(old), 2)

@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ = situation.Define(100, minorityEntry, rule.Rule{
@@ -30,7 +30,7 @@ func minorityEntry(d *situation.Tester) {
 // heartbeats, and then nothing.
 func replicateToMinority(d *situation.Tester) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	from, followers, base := d.Trace().Mark(), d.Others(leader), d.Trace().Node(leader).Led
@@ -61,7 +61,7 @@ func minorityCopy(t *trace.Trace, e *trace.Event) string {
 	if !e.SentBy(e.From, wire.Append) || e.Term != e.Node.Led.Term || e.End() <= e.Node.Led.Index {
 		return ""
 	}
-	last, copies := e, map[raft.NodeID]bool{e.From: true}
+	last, copies := e, map[raftdef.NodeID]bool{e.From: true}
 	for _, r := range t.Events(e.Place) {
 		if r.Delivered && r.To == e.From && trace.RequestTerm(r.Message) == e.Term && r.Acknowledges() >= e.End() &&
 			!copies[r.From] {

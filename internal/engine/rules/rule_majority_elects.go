@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ = situation.Define(20, minorityElection, rule.Rule{
@@ -55,7 +55,7 @@ func repeatsRequest(t *trace.Trace) bool {
 // way to other voters, whose votes of later terms must not be added to theirs.
 func campaignInMinority(d *situation.Tester) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	from, followers, half := d.Trace().Mark(), d.Others(leader), len(d.Voters())/2
@@ -93,7 +93,7 @@ func campaignInMinority(d *situation.Tester) {
 // answerLate delivers too few votes shortly before their election ends. A repeated request may be waiting for them.
 func answerLate(d *situation.Tester) {
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	from, v := d.Trace().Mark(), situation.OpenElection(d, old, d.Others(old), 1)
@@ -111,7 +111,7 @@ func answerLate(d *situation.Tester) {
 // campaignAgainstRival gives a candidate one vote less than it needs, and a refusal.
 func campaignAgainstRival(d *situation.Tester) {
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	from, v := d.Trace().Mark(), situation.OpenElection(d, old, d.Others(old), 2)
@@ -132,7 +132,7 @@ func minorityVote(t *trace.Trace, e *trace.Event) string {
 		return ""
 	}
 	answers := func(r *trace.Event) bool { return r.DeliveredTo(id, wire.VoteReply) && r.Term == n.Term }
-	voters := map[raft.NodeID]bool{}
+	voters := map[raftdef.NodeID]bool{}
 	for _, r := range t.Events(0)[:e.Place] {
 		if answers(r) && r.OK {
 			voters[r.From] = true

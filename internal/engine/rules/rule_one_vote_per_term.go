@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -150,7 +150,7 @@ func (c contest) run(d *situation.Tester) {
 	if situation.BeginsWithEntry(d, led.Place, v.Term) && !d.UsesOwnWrites() {
 		d.Moot(situation.WinnerHasNewerLog, atWinner)
 	}
-	announce := func(ids ...raft.NodeID) {
+	announce := func(ids ...raftdef.NodeID) {
 		v.Deliver(d, func(m *wire.Message) bool { return appends(m) && slices.Contains(ids, m.To) }, ids...)
 		if c.lapse {
 			d.RunFor(situation.LapseTime(d), ids...)
@@ -178,8 +178,8 @@ func (c contest) run(d *situation.Tester) {
 }
 
 // open starts the election. To be ahead, the old leader takes a write in isolation and restarts as a follower.
-func (c contest) open(d *situation.Tester, old raft.NodeID) *situation.Election {
-	if old == raft.None {
+func (c contest) open(d *situation.Tester, old raftdef.NodeID) *situation.Election {
+	if old == raftdef.None {
 		return nil
 	}
 	followers := d.Others(old)
@@ -197,7 +197,7 @@ func (c contest) open(d *situation.Tester, old raft.NodeID) *situation.Election 
 	d.Crash(old)
 	d.Restart(old)
 	d.Wait(d.BootTime())
-	return situation.OpenElection(d, raft.None, append([]raft.NodeID{old}, followers[:1+c.extra]...), 2+c.extra)
+	return situation.OpenElection(d, raftdef.None, append([]raftdef.NodeID{old}, followers[:1+c.extra]...), 2+c.extra)
 }
 
 // The histories of a node that has voted in a term, and is then asked by another candidate.
@@ -215,7 +215,7 @@ const (
 // secondRequest classifies a vote request that its receiver can refuse only because it has already voted.
 func secondRequest(t *trace.Trace, e *trace.Event) string {
 	n := &e.Node
-	voted := e.Term == n.Term && n.Vote != raft.None && n.Vote != e.From
+	voted := e.Term == n.Term && n.Vote != raftdef.None && n.Vote != e.From
 	if e.Kind != wire.Vote || !voted || !t.Handled(e) || !situation.UpToDate(t, e) {
 		return ""
 	}

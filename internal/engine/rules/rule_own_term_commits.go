@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -53,7 +53,7 @@ func mixesTerms(e *trace.Event) bool {
 // copyInherited reports whether the leader was elected again with its uncommitted writes.
 func copyInherited(d *situation.Tester, writes int) bool {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return false
 	}
 	group := nodeset.With(d.Others(leader)[:d.Majority()-1], leader)
@@ -63,7 +63,7 @@ func copyInherited(d *situation.Tester, writes int) bool {
 	// The entry must not be accepted in its own term. Followers that campaign leave that term. With PreVote they do not,
 	// so the leader restarts, and the old appends stay in their dead connections.
 	left := func() bool {
-		return !slices.ContainsFunc(nodeset.Without(group, leader), func(id raft.NodeID) bool {
+		return !slices.ContainsFunc(nodeset.Without(group, leader), func(id raftdef.NodeID) bool {
 			return d.Trace().Node(id).Term <= base.Term
 		})
 	}

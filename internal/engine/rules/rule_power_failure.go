@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ = situation.Define(150, outageAfterWrite, rule.Rule{
@@ -34,7 +34,7 @@ func outageAfterWrite(d *situation.Tester) {
 // cutPower cuts the power of all nodes as a write is acknowledged, and counts a situation if a loss would have shown.
 func cutPower(d *situation.Tester, what string) {
 	leader := d.Settle()
-	if leader == raft.None || d.Commit(d.Running(), 2) == raft.None {
+	if leader == raftdef.None || d.Commit(d.Running(), 2) == raftdef.None {
 		d.SetUnsettled(true)
 		d.Missed("no write was acknowledged")
 		return
@@ -45,7 +45,7 @@ func cutPower(d *situation.Tester, what string) {
 	if running := d.Running(); d.ReadsMessages() {
 		from := d.Trace().Mark()
 		checked = d.CrashAndListen(running...) == len(running) && d.ShowsLogs() &&
-			!slices.ContainsFunc(running, func(id raft.NodeID) bool { return hidesLoss(d, from, id) })
+			!slices.ContainsFunc(running, func(id raftdef.NodeID) bool { return hidesLoss(d, from, id) })
 		if checked {
 			shown = d.Trace().LogShown(from, nodeset.Without(running, leader)[0])
 		}
@@ -54,7 +54,7 @@ func cutPower(d *situation.Tester, what string) {
 		d.Restart(d.Voters()...)
 	}
 	d.Recover() // it reads the keys before any write can replace a lost one
-	if checked || d.Watch().Leader() != raft.None && d.ChecksWrites() {
+	if checked || d.Watch().Leader() != raftdef.None && d.ChecksWrites() {
 		d.SawAt(shown, what, 1)
 	}
 }

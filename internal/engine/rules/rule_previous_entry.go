@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ = situation.Define(80, mismatchedAppends, rule.Rule{
@@ -60,7 +60,7 @@ func mismatchedAppends(d *situation.Tester) {
 func raiseTerms(d *situation.Tester) {
 	const laterEntries, highestTerm = 4 * driver.StaleWrites, 40
 	leader := d.Settle()
-	if leader == raft.None || d.PreVotes() {
+	if leader == raftdef.None || d.PreVotes() {
 		return
 	}
 	follower, goal := d.Others(leader)[0], d.Trace().Node(leader).Led.Index+laterEntries
@@ -80,7 +80,7 @@ func raiseTerms(d *situation.Tester) {
 // second then has a later term at the previous index, so a follower that compares the terms by order accepts.
 func appendAfterLaterTerm(d *situation.Tester) {
 	first := d.Settle()
-	if first == raft.None {
+	if first == raftdef.None {
 		return
 	}
 	rest := d.Others(first)
@@ -127,7 +127,7 @@ func appendAfterLaterTerm(d *situation.Tester) {
 
 func appendBeyondLog(d *situation.Tester) {
 	leader, short := leaveBehind(d)
-	if leader == raft.None || d.Commit(nodeset.Without(d.Voters(), short), 1) != leader {
+	if leader == raftdef.None || d.Commit(nodeset.Without(d.Voters(), short), 1) != leader {
 		return
 	}
 	if from := d.Trace().Mark(); appendTo(d, short, leader) {
@@ -159,12 +159,12 @@ func dismissClients(d *situation.Tester, v *divergence) {
 
 // appendTo replaces the leader by one that writes to a lagging node, and reports whether it did. That node then shows
 // its log.
-func appendTo(d *situation.Tester, lagging, leader raft.NodeID) bool {
+func appendTo(d *situation.Tester, lagging, leader raftdef.NodeID) bool {
 	group := nodeset.Without(d.Voters(), leader)
 	d.Split(group)
 	d.Elect(nodeset.Without(group, lagging)[0], group)
 	successor := d.Commit(nodeset.Without(group, lagging), 1)
-	if successor == raft.None {
+	if successor == raftdef.None {
 		return false
 	}
 	d.Followed(successor, group)
@@ -175,7 +175,7 @@ func appendTo(d *situation.Tester, lagging, leader raft.NodeID) bool {
 
 // mismatch classifies the appends that a node can refuse only because of the previous entry. If base is not zero, the
 // node has led that term, and its entries after base have been replaced.
-func mismatch(id raft.NodeID, base trace.Position) situation.Classifier {
+func mismatch(id raftdef.NodeID, base trace.Position) situation.Classifier {
 	return func(t *trace.Trace, e *trace.Event) string {
 		end := e.Node.End()
 		switch {
@@ -221,7 +221,7 @@ func replaceSuffix(d *situation.Tester) {
 }
 
 // readAsLeader counts a situation if a repaired node serves reads.
-func readAsLeader(d *situation.Tester, id raft.NodeID) {
+func readAsLeader(d *situation.Tester, id raftdef.NodeID) {
 	if servesReads(d, id) {
 		d.Saw(repairedState, 1)
 	}
@@ -229,12 +229,12 @@ func readAsLeader(d *situation.Tester, id raft.NodeID) {
 
 // servesReads elects a node, reads every key there, and reports whether it answered. A follower that has applied
 // entries which were then replaced shows that only in its answers.
-func servesReads(d *situation.Tester, id raft.NodeID) bool {
+func servesReads(d *situation.Tester, id raftdef.NodeID) bool {
 	if d.Clients() == nil || d.Group() != nil || !d.ChecksReads() {
 		return false
 	}
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return false
 	}
 	if leader != id {

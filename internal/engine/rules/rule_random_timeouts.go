@@ -15,7 +15,7 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -89,7 +89,7 @@ func compareFollowers(d *situation.Tester) {
 			d.SetUnsettled(false)
 			leader = d.Settle()
 		}
-		if leader == raft.None {
+		if leader == raftdef.None {
 			return
 		}
 		from, followers := d.Trace().Mark(), d.Others(leader)
@@ -116,7 +116,7 @@ func compareFollowers(d *situation.Tester) {
 // still differ between nodes, and usually elect a leader, so they are a warning.
 func compareElections(d *situation.Tester) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	v := situation.OpenElection(d, leader, d.Others(leader), 1)
@@ -172,7 +172,7 @@ func compareElections(d *situation.Tester) {
 }
 
 // hidesElections reports whether a candidate's requests to a peer have skipped a term since a mark.
-func hidesElections(t *trace.Trace, from trace.Mark, id, peer raft.NodeID) bool {
+func hidesElections(t *trace.Trace, from trace.Mark, id, peer raftdef.NodeID) bool {
 	requests := t.Since(from, func(e *trace.Event) bool { return e.SentBy(id, wire.Vote) && e.To == peer })
 	for i := 1; i < len(requests); i++ {
 		if requests[i].Term > requests[i-1].Term+1 {
@@ -183,7 +183,7 @@ func hidesElections(t *trace.Trace, from trace.Mark, id, peer raft.NodeID) bool 
 }
 
 // electionGaps returns the intervals between a node's elections after a term, by its requests to one peer.
-func electionGaps(t *trace.Trace, from trace.Mark, id, peer raft.NodeID, term int64) (gaps []time.Duration) {
+func electionGaps(t *trace.Trace, from trace.Mark, id, peer raftdef.NodeID, term int64) (gaps []time.Duration) {
 	var last *trace.Event
 	for _, e := range t.Since(from, func(e *trace.Event) bool { return e.Campaigns(id) && e.To == peer }) {
 		if e.Kind == wire.Vote && (e.Term == term || last != nil && (e.Term == last.Term || last.Kind == wire.PreVote)) {
@@ -200,7 +200,7 @@ func electionGaps(t *trace.Trace, from trace.Mark, id, peer raft.NodeID, term in
 // measureFailover stops the leader, and returns a clause that says how long the others took to commit, or "".
 func measureFailover(d *situation.Tester) string {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return ""
 	}
 	began := d.World().Now()

@@ -10,8 +10,8 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -101,12 +101,12 @@ func (t *snapshotTest) futile(what, reason, remedy string) {
 }
 
 // cycle keeps one node away during the load, and then restarts all nodes. It reports whether a snapshot was installed.
-func (t *snapshotTest) cycle(absent raft.NodeID) bool {
+func (t *snapshotTest) cycle(absent raftdef.NodeID) bool {
 	d, a := t.d, t.PlanAbsence(t.load)
 	a.Restarts = t.restarts
 	// The node leads last. So it has served reads of the old state, and its successor has no entries in flight to it.
 	t.Compare(absent)
-	if t.Converge() == raft.None {
+	if t.Converge() == raftdef.None {
 		return false
 	}
 	switch caughtUp := a.Run(absent); {
@@ -147,11 +147,11 @@ func (t *snapshotTest) missedSnapshot(reason string) {
 }
 
 // checkRecoveries compares the replicas after a node has caught up, and after each node has restarted.
-func (t *snapshotTest) checkRecoveries(a *probe.Absence, absent raft.NodeID) {
+func (t *snapshotTest) checkRecoveries(a *probe.Absence, absent raftdef.NodeID) {
 	d, restored, overlapped := t.d, 0, false
 	a.CompareLoad()
 	if a.Installed() || a.Opaque() {
-		compared := slices.Contains(t.Compare(raft.None), absent)
+		compared := slices.Contains(t.Compare(raftdef.None), absent)
 		if compared && a.Installed() {
 			restored++
 			overlapped = a.InstalledOverlaps()
@@ -162,7 +162,7 @@ func (t *snapshotTest) checkRecoveries(a *probe.Absence, absent raft.NodeID) {
 		}
 	}
 	if d.Allows(subject.FaultCrash) {
-		how := func(id raft.NodeID) string {
+		how := func(id raftdef.NodeID) string {
 			if a.HasSnapshot(id) {
 				return "restarted from its snapshot and log"
 			}

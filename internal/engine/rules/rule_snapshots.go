@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ = situation.Define(160, outdatedSnapshots, rule.Rule{
@@ -66,7 +66,7 @@ const (
 // own log. It reports whether the leader sent a snapshot.
 func lateSnapshot(d *situation.Tester) bool {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return false
 	}
 	follower, base := d.Others(leader)[0], d.Trace().Node(leader).Led
@@ -134,7 +134,7 @@ func staysBehind(d *situation.Tester) bool {
 	d.EndFaults()
 	r := probe.NewReplicas(d.Driver)
 	a, leader := r.PlanAbsence(d.Load), r.Converge()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return false
 	}
 	a.Run(leader) // its successor has no entries in flight to it
@@ -151,7 +151,7 @@ func staysBehind(d *situation.Tester) bool {
 // leaders go back only after a rejection, so if reorder is set, a heartbeat overtakes the entries.
 func snapshotBelowUncommitted(d *situation.Tester, reorder bool) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	followers := d.Others(leader)
@@ -202,7 +202,7 @@ func snapshotBelowUncommitted(d *situation.Tester, reorder bool) {
 
 // countOutdatedSnapshots makes a follower show its log, and counts the snapshots that ended below it. A node that
 // installs an old snapshot may keep the entries after it, so that bug shows only if it has compacted them.
-func countOutdatedSnapshots(d *situation.Tester, from trace.Mark, follower raft.NodeID, compacted bool) {
+func countOutdatedSnapshots(d *situation.Tester, from trace.Mark, follower raftdef.NodeID, compacted bool) {
 	d.Split(nodeset.Without(d.Voters(), follower))
 	if d.Listen(nodeset.Just(follower)) > 0 {
 		d.Tally(from, func(t *trace.Trace, e *trace.Event) string {

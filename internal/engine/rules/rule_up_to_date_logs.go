@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -52,7 +52,7 @@ func outdatedCandidates(d *situation.Tester) {
 func askOutgrown(d *situation.Tester) {
 	defer d.BeginTrial(shorterLog)()
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	from, v := d.Trace().Mark(), situation.OpenElection(d, leader, d.Others(leader), 1)
@@ -70,23 +70,23 @@ func askOutgrown(d *situation.Tester) {
 	d.Tally(from, outdatedRequest(shorterLog, shorter))
 }
 
-// leaveBehind isolates a follower, and commits a write without it. It returns the leader and that node, or raft.None.
-func leaveBehind(d *situation.Tester) (leader, short raft.NodeID) {
+// leaveBehind isolates a follower, and commits a write without it. It returns the leader and that node, or raftdef.None.
+func leaveBehind(d *situation.Tester) (leader, short raftdef.NodeID) {
 	leader = d.Settle()
-	if leader == raft.None {
-		return raft.None, raft.None
+	if leader == raftdef.None {
+		return raftdef.None, raftdef.None
 	}
 	short = d.Others(leader)[0]
 	d.Crawl(short)
 	if !outgrow(d, leader, short) {
-		return raft.None, raft.None
+		return raftdef.None, raftdef.None
 	}
 	return leader, short
 }
 
 func askWithShorterLog(d *situation.Tester) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	short := d.Others(leader)[0]
@@ -106,7 +106,7 @@ func askWithShorterLog(d *situation.Tester) {
 // askRestarted asks a voter that knows the end of its log only from its disk.
 func askRestarted(d *situation.Tester) {
 	leader, short := leaveBehind(d)
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	voters := nodeset.Without(d.Voters(), leader, short)
@@ -134,7 +134,7 @@ func askCompacted(d *situation.Tester) {
 		return
 	}
 	leader, short := leaveBehind(d)
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	group := d.Voters()
@@ -153,7 +153,7 @@ func askCompacted(d *situation.Tester) {
 }
 
 // compactVoters is [writeUntilCompacted], and records why no node has compacted its log.
-func compactVoters(d *situation.Tester, leader raft.NodeID, ids []raft.NodeID) []raft.NodeID {
+func compactVoters(d *situation.Tester, leader raftdef.NodeID, ids []raftdef.NodeID) []raftdef.NodeID {
 	compacted, served := writeUntilCompacted(d, leader, ids)
 	switch {
 	case len(compacted) > 0 || !served:
@@ -166,8 +166,8 @@ func compactVoters(d *situation.Tester, leader raft.NodeID, ids []raft.NodeID) [
 }
 
 // writeUntilCompacted makes one write at a time, and returns the first of some nodes to compact after one.
-func writeUntilCompacted(d *situation.Tester, leader raft.NodeID, ids []raft.NodeID) (_ []raft.NodeID, served bool) {
-	var compacted []raft.NodeID
+func writeUntilCompacted(d *situation.Tester, leader raftdef.NodeID, ids []raftdef.NodeID) (_ []raftdef.NodeID, served bool) {
+	var compacted []raftdef.NodeID
 	var watches []*probe.CompactionWatch
 	for _, id := range ids {
 		watches = append(watches, probe.WatchCompaction(d.Driver, id))
@@ -221,7 +221,7 @@ func askWithLongerLog(d *situation.Tester) {
 }
 
 // askInVain connects a candidate with a group, and counts its requests.
-func askInVain(d *situation.Tester, candidate raft.NodeID, group []raft.NodeID, classify situation.Classifier) {
+func askInVain(d *situation.Tester, candidate raftdef.NodeID, group []raftdef.NodeID, classify situation.Classifier) {
 	from := d.Trace().Mark()
 	d.Favor(candidate)
 	d.Split(group)
@@ -231,7 +231,7 @@ func askInVain(d *situation.Tester, candidate raft.NodeID, group []raft.NodeID, 
 	// Followers may ignore candidates until their leader has been silent for a timeout, by their slowed clocks.
 	d.Wait(d.Timeouts(5))
 	d.Tally(from, classify)
-	d.Favor(raft.None)
+	d.Favor(raftdef.None)
 }
 
 // shorter reports whether a candidate's log is a proper prefix of the receiver's.
@@ -251,7 +251,7 @@ func outdatedRequest(what string, outdated func(*trace.Trace, *trace.Event) bool
 			return ""
 		}
 		// Some pre-votes carry the candidate's current term instead of the next one.
-		free := e.Term > e.Node.Term || e.Term == e.Node.Term && (e.Kind == wire.PreVote || e.Node.Vote == raft.None)
+		free := e.Term > e.Node.Term || e.Term == e.Node.Term && (e.Kind == wire.PreVote || e.Node.Vote == raftdef.None)
 		if free && (situation.Adopted(t, e) || t.Lapsed(e)) {
 			return what
 		}

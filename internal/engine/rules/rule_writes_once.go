@@ -15,8 +15,8 @@ import (
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 const (
@@ -80,7 +80,7 @@ func unacknowledgedWrites(d *situation.Tester) {
 // and reports true if the next leader has committed that write, and its key was read after the old leader's return.
 func deposeDuring(d *situation.Tester, op kv.Op, what string) bool {
 	old := d.Settle()
-	if old == raft.None || d.Over() {
+	if old == raftdef.None || d.Over() {
 		return false
 	}
 	// The other writes have just left this key. A new counter has no earlier increment of unknown outcome.
@@ -96,8 +96,8 @@ func deposeDuring(d *situation.Tester, op kv.Op, what string) bool {
 	if what == deposedForwarded {
 		at = rest[0]
 	}
-	read := func(leader raft.NodeID) *workload.Call {
-		if leader == raft.None || d.Over() {
+	read := func(leader raftdef.NodeID) *workload.Call {
+		if leader == raftdef.None || d.Over() {
 			return &workload.Call{}
 		}
 		call := get(leader, key, d.Timeouts(2))

@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -56,12 +56,12 @@ func (t *snapshotTest) reachChunks() bool {
 			return false
 		}
 		leader, follower := t.outrunFollower()
-		if leader == raft.None {
+		if leader == raftdef.None {
 			return false
 		}
 		from := d.Trace().Mark()
 		d.Restart(follower)
-		if t.Converge() == raft.None {
+		if t.Converge() == raftdef.None {
 			t.CheckProgress()
 			return false
 		}
@@ -98,7 +98,7 @@ func (t *snapshotTest) restartReceiver(chunk *trace.Event) bool {
 }
 
 // fill makes the writes that lead to a snapshot, and reports whether the leader has served them.
-func (t *snapshotTest) fill(leader raft.NodeID) bool {
+func (t *snapshotTest) fill(leader raftdef.NodeID) bool {
 	d := t.d
 	if !t.enlarged {
 		return d.Fill(leader, t.load.Writes)
@@ -111,12 +111,12 @@ func (t *snapshotTest) fill(leader raft.NodeID) bool {
 	return true
 }
 
-// outrunFollower crashes a follower, and writes until it needs a snapshot. leader is raft.None if there is none.
-func (t *snapshotTest) outrunFollower() (leader, follower raft.NodeID) {
+// outrunFollower crashes a follower, and writes until it needs a snapshot. leader is raftdef.None if there is none.
+func (t *snapshotTest) outrunFollower() (leader, follower raftdef.NodeID) {
 	d := t.d
 	leader = t.Converge()
-	if leader == raft.None {
-		return raft.None, raft.None
+	if leader == raftdef.None {
+		return raftdef.None, raftdef.None
 	}
 	follower = d.Others(leader)[0]
 	d.Crash(follower)
@@ -131,7 +131,7 @@ func (t *snapshotTest) outrunFollower() (leader, follower raft.NodeID) {
 func (t *snapshotTest) interruptTransfer(what string, disturb func(chunk *trace.Event) bool) {
 	d := t.d
 	leader, follower := t.outrunFollower()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	from, chunks := d.Trace().Mark(), 0
@@ -150,7 +150,7 @@ func (t *snapshotTest) interruptTransfer(what string, disturb func(chunk *trace.
 	}
 	d.Hold("replies", nodeset.Just(follower), nodeset.Just(leader), trace.Kinds(wire.SnapshotReply))
 	d.Crawl(follower)
-	if disturb(second) && t.Converge() != raft.None && slices.Contains(t.Compare(follower), follower) {
+	if disturb(second) && t.Converge() != raftdef.None && slices.Contains(t.Compare(follower), follower) {
 		d.SawTested(what, t.Notices(probe.LostOldKeys))
 	}
 }

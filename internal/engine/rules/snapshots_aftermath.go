@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -27,7 +27,7 @@ func (t *snapshotTest) restartAtSnapshot() {
 		return
 	}
 	leader := t.Converge()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	defer d.EndFaults()
@@ -50,7 +50,7 @@ func (t *snapshotTest) restartAtSnapshot() {
 		d.Elect(compacted[0], d.Voters())
 	}
 	t.CheckProgress()
-	if len(t.Compare(raft.None)) > 0 {
+	if len(t.Compare(raftdef.None)) > 0 {
 		d.Saw(restartWithEmptyLog, len(compacted))
 	}
 }
@@ -59,7 +59,7 @@ func (t *snapshotTest) restartAtSnapshot() {
 // same term. The winner's first entry would make it refuse the rival for its log.
 func askAfterInstall(d *situation.Tester) {
 	old := restartAndSettle(d)
-	if old == raft.None || len(d.Voters()) != 3 {
+	if old == raftdef.None || len(d.Voters()) != 3 {
 		return
 	}
 	voter := d.Others(old)[0]
@@ -79,7 +79,7 @@ func askAfterInstall(d *situation.Tester) {
 	awaitProgram(d, voter) // or else it would refuse the connections of the candidates
 	d.Wait(d.BootTime() + d.Moment())
 	d.Restart(candidates...)
-	v := situation.OpenElection(d, raft.None, candidates, 2)
+	v := situation.OpenElection(d, raftdef.None, candidates, 2)
 	if v == nil {
 		return
 	}
@@ -106,7 +106,7 @@ func askAfterInstall(d *situation.Tester) {
 
 // installOnly lets a new leader back up until a follower has its snapshot, and reports whether it got that far. Any
 // later messages of the leader stay held.
-func installOnly(d *situation.Tester, v *situation.Election, led *trace.Event, follower raft.NodeID) bool {
+func installOnly(d *situation.Tester, v *situation.Election, led *trace.Event, follower raftdef.NodeID) bool {
 	leader := led.From
 	d.Only(v.Background, func(m *wire.Message) bool { return m.Kind.FromLeader() && m.From == leader && m.To == follower })
 	d.Pace(driver.EvenClock, leader, follower)

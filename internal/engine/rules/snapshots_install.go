@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file tests steps 1 and 7 of InstallSnapshot (Raft paper Figure 13). The follower's next campaign shows the
@@ -32,7 +32,7 @@ var (
 
 // compactWithout has a leader compact its log while a follower is down. It restarts the follower with its snapshots
 // held, and returns the last chunk of the first of them, or nil. If the leader waits for each chunk, that is nil too.
-func compactWithout(d *situation.Tester, leader, follower raft.NodeID) (*trace.Event, *driver.Hold) {
+func compactWithout(d *situation.Tester, leader, follower raftdef.NodeID) (*trace.Event, *driver.Hold) {
 	d.AwaitAbsence()
 	d.Fill(leader, d.SnapshotWrites())
 	d.Wait(d.Heartbeats(2))
@@ -48,7 +48,7 @@ func compactWithout(d *situation.Tester, leader, follower raft.NodeID) (*trace.E
 }
 
 // showLog isolates a node, and returns the request in which it shows the end of its log, or nil.
-func showLog(d *situation.Tester, id raft.NodeID) *trace.Event {
+func showLog(d *situation.Tester, id raftdef.NodeID) *trace.Event {
 	from := d.Trace().Mark()
 	d.Split(nodeset.Without(d.Voters(), id))
 	d.Pace(driver.EvenClock, id)
@@ -59,7 +59,7 @@ func showLog(d *situation.Tester, id raft.NodeID) *trace.Event {
 // snapshotOfEarlierTerm holds a snapshot until its receiver has entered the next term.
 func snapshotOfEarlierTerm(d *situation.Tester) {
 	leader := restartAndSettle(d)
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	follower := d.Others(leader)[0]
@@ -105,8 +105,8 @@ func snapshotOfEarlierTerm(d *situation.Tester) {
 	case shown == nil || late.Node.End().Index+1 >= snapshot.Index: // a last index may be too high by one
 	case reaches(shown):
 		d.Fail(installedEarlierTerm, failure.Fields{
-			Node: follower, Peer: leader, Index: raft.Index(snapshot.Index), Term: raft.Term(late.Term),
-			OtherTerm: raft.Term(late.Node.Term),
+			Node: follower, Peer: leader, Index: raftdef.Index(snapshot.Index), Term: raftdef.Term(late.Term),
+			OtherTerm: raftdef.Term(late.Node.Term),
 		})
 	default:
 		d.SawTested(outdatedTermSnapshot, shown.Has.All(wire.HasIndex))
@@ -163,8 +163,8 @@ func snapshotOverConflict(d *situation.Tester) {
 	case shown == nil:
 	case keeps(shown):
 		d.Fail(keptConflict, failure.Fields{
-			Node: v.old, Peer: snapshot.From, Index: raft.Index(snapshot.Index), OtherIndex: raft.Index(shown.Index),
-			OtherEntryTerm: raft.Term(shown.LogTerm),
+			Node: v.old, Peer: snapshot.From, Index: raftdef.Index(snapshot.Index), OtherIndex: raftdef.Index(shown.Index),
+			OtherEntryTerm: raftdef.Term(shown.LogTerm),
 		})
 	default:
 		d.SawTested(snapshotOverTail, keeps(shown.Altered(func(m *wire.Message) { m.LogTerm = tail.Term })))

@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/model/shape"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 const snapshotBelowApplied = "snapshot(s) reached a follower that had applied later entries without compacting them"
@@ -31,7 +31,7 @@ func tryOvertakenSnapshot(d *situation.Tester) {
 func overtakeSnapshot(d *situation.Tester, reorder bool) {
 	odd := d.Play.Odd()
 	leader, follower := d.Settle(), nodeset.Just(odd.Node)
-	if leader == raft.None || leader == odd.Node {
+	if leader == raftdef.None || leader == odd.Node {
 		return
 	}
 	replies, from := trace.Kinds(wire.AppendReply), d.Trace().Mark()

@@ -12,8 +12,8 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -43,11 +43,11 @@ func stallAroundSnapshots(d *situation.Tester) {
 func snapshotOverStalledEntries(d *situation.Tester, lead int) {
 	const stall, beforeBatch = time.Hour, 3
 	leader := restartAndSettle(d)
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	follower := d.Others(leader)[0]
-	machine, ok := d.World().Process(follower).(replica.Paceable)
+	machine, ok := d.World().Process(follower).(nodeenv.Paceable)
 	if !ok {
 		return
 	}
@@ -78,14 +78,14 @@ func snapshotOverStalledEntries(d *situation.Tester, lead int) {
 	machine.PaceApply(func() time.Duration { return d.Cluster().Heartbeat / 4 })
 	d.Wait(d.Timeouts(1))
 	d.Play.RestoreApply(follower)
-	if arrived && d.Settle() != raft.None {
+	if arrived && d.Settle() != raftdef.None {
 		checked := slices.Contains(d.Subject.Capabilities().Monitored, failure.AppliedOutOfOrder.Check)
 		d.SawTested(snapshotDuringStall, checked)
 	}
 }
 
 // sendOnlySnapshots keeps entries from a follower until a snapshot has reached it, and reports whether one has.
-func sendOnlySnapshots(d *situation.Tester, leader, follower raft.NodeID) bool {
+func sendOnlySnapshots(d *situation.Tester, leader, follower raftdef.NodeID) bool {
 	from := d.Trace().Mark()
 	d.Hold("appends", d.Voters(), nodeset.Just(follower), trace.Kinds(wire.Append))
 	d.Crawl(follower)

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file tests whether one message restarts its receiver's election timer. The timer is aged first, and the time
@@ -79,7 +79,7 @@ func checkTimerRestarts(d *situation.Tester, row timerRow, shortest time.Duratio
 		early++
 		if early == trace.Repetitions {
 			d.Fail(row.broken, failure.Fields{
-				Node: id, Peer: reply.To, Term: raft.Term(trace.RequestTerm(reply.Message)), Count: trace.Repetitions,
+				Node: id, Peer: reply.To, Term: raftdef.Term(trace.RequestTerm(reply.Message)), Count: trace.Repetitions,
 				Duration: silence.Round(time.Millisecond),
 			})
 			return measured

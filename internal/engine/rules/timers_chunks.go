@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file tests that a follower does not time out between the chunks of a snapshot (Raft paper §7). Otherwise it
@@ -34,7 +34,7 @@ func (t *snapshotTest) outlastTimeout(d *situation.Tester) {
 			return
 		}
 		early = failure.Fields{
-			Node: chunk.To, Peer: chunk.From, Term: raft.Term(chunk.Term), Count: trace.Repetitions,
+			Node: chunk.To, Peer: chunk.From, Term: raftdef.Term(chunk.Term), Count: trace.Repetitions,
 			Duration: (campaign.Node.Clock - chunk.Node.Clock).Round(time.Millisecond),
 		}
 	}
@@ -46,7 +46,7 @@ func (t *snapshotTest) outlastTimeout(d *situation.Tester) {
 func (t *snapshotTest) transferSlowly(row timerRow) (chunk, campaign *trace.Event) {
 	d := t.d
 	leader, follower := t.outrunFollower()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return nil, nil
 	}
 	from, shortest, passed := d.Trace().Mark(), timeoutFloor(d), map[*wire.Message]bool{}

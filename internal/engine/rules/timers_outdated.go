@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file tests the messages that must not postpone an election. A deposed leader that gets no replies keeps sending
@@ -38,7 +38,7 @@ var electionPostponed = failure.Define(failure.Kind{
 type outdatedStream struct {
 	d        *situation.Tester
 	row      timerRow
-	from, to raft.NodeID
+	from, to raftdef.NodeID
 	// start is the follower's state at the mark began.
 	began    trace.Mark
 	start    trace.Node
@@ -55,7 +55,7 @@ type outdatedStream struct {
 // appendToLeaderless moves a voter into the next term, and then lets it hear only from the old leader.
 func appendToLeaderless(d *situation.Tester) {
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	v := situation.OpenElection(d, old, d.Others(old), 1)
@@ -72,7 +72,7 @@ func appendToLeaderless(d *situation.Tester) {
 // streamOutdated runs a stream until the follower campaigns, the leader stops, or many timeouts have passed. The
 // follower's clock waits for each message, so a timer that they restart never fires, however slow the sender is. It
 // returns nil if the nodes are not in those roles.
-func streamOutdated(d *situation.Tester, kind wire.Kind, from, to raft.NodeID) *outdatedStream {
+func streamOutdated(d *situation.Tester, kind wire.Kind, from, to raftdef.NodeID) *outdatedStream {
 	t := d.Trace()
 	s := &outdatedStream{
 		d: d, row: timerRowFor(mustNotPostpone, kind), from: from, to: to, began: t.Mark(), start: *t.Refresh(to),
@@ -166,7 +166,7 @@ func (s *outdatedStream) reportStarvation(handled []*trace.Event) {
 		d.Saw(s.row.situation, 1)
 		last := handled[len(handled)-1]
 		f := failure.Fields{
-			Node: s.to, Peer: s.from, Term: raft.Term(last.Term), Name: last.Kind.String(), Count: uint64(len(handled)),
+			Node: s.to, Peer: s.from, Term: raftdef.Term(last.Term), Name: last.Kind.String(), Count: uint64(len(handled)),
 			Events: []uint64{last.ID},
 		}
 		d.Warn(timers.RestartedByMessage, f, fmt.Sprintf("%v restarts its election timer for %s; a deposed "+
@@ -175,7 +175,7 @@ func (s *outdatedStream) reportStarvation(handled []*trace.Event) {
 		return
 	}
 	d.FailAfterWait(s.row.broken, failure.Fields{
-		Node: s.to, Peer: s.from, Term: raft.Term(handled[0].Term), OtherTerm: raft.Term(s.start.Term),
+		Node: s.to, Peer: s.from, Term: raftdef.Term(handled[0].Term), OtherTerm: raftdef.Term(s.start.Term),
 		Text: s.row.message, Count: uint64(len(handled)), Duration: silence,
 	})
 }

@@ -12,8 +12,8 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // This file has the controls. A situation ends in an answer of the subject, and a correct answer shows something only
@@ -173,7 +173,7 @@ var LostOwnCopy = OnWire("leader-completeness", func(f *Forgery, announced *trac
 })
 
 // CheckMembers runs [probe.CheckFollowers], and keeps the evidence for its control.
-func CheckMembers(d *Tester, leader raft.NodeID) (complete bool) {
+func CheckMembers(d *Tester, leader raftdef.NodeID) (complete bool) {
 	complete, d.minorityWrite = probe.CheckFollowers(d.Driver, leader)
 	return complete
 }

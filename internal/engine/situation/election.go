@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/engine/nodeset"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file stops an election at its start, so that a test can deliver each vote request after a history of its choice.
@@ -16,14 +16,14 @@ import (
 // Election is a term whose candidates have sent their requests. All messages are held, and all clocks crawl.
 type Election struct {
 	Term       int64
-	Candidates []raft.NodeID
+	Candidates []raftdef.NodeID
 	// Background selects the messages that cannot affect the votes. A test lets them pass, because a request may be
 	// queued behind them on one connection.
 	Background trace.Selector
 }
 
 // TimeOut isolates all nodes until the election timers of count of some have fired, and returns those, or nil.
-func TimeOut(d *Tester, ids []raft.NodeID, count int) (first []raft.NodeID) {
+func TimeOut(d *Tester, ids []raftdef.NodeID, count int) (first []raftdef.NodeID) {
 	from := d.Trace().Mark()
 	d.IsolateAll()
 	d.Crawl(nodeset.Without(d.Voters(), ids...)...)
@@ -47,13 +47,13 @@ func TimeOut(d *Tester, ids []raft.NodeID, count int) (first []raft.NodeID) {
 // ReadyVoters prepares the followers from which count of some nodes will need pre-votes, and returns the nodes that are
 // left to campaign, or nil. A follower may refuse pre-votes until its own timer has fired. So those timers fire first,
 // one at a time, while the other nodes still refuse.
-func ReadyVoters(d *Tester, leader raft.NodeID, ids []raft.NodeID, count int) []raft.NodeID {
+func ReadyVoters(d *Tester, leader raftdef.NodeID, ids []raftdef.NodeID, count int) []raftdef.NodeID {
 	if !d.PreVotes() || d.grantsEarly {
 		return ids
 	}
 	spare, needed := nodeset.With(nodeset.Without(d.Running(), nodeset.With(ids, leader)...), ids[count:]...),
 		d.Majority()-count
-	if leader == raft.None { // one of the candidates may refuse the others
+	if leader == raftdef.None { // one of the candidates may refuse the others
 		needed++
 	}
 	for _, id := range spare[:max(0, min(needed, len(spare)))] {
@@ -73,7 +73,7 @@ func ReadyVoters(d *Tester, leader raft.NodeID, ids []raft.NodeID, count int) []
 }
 
 // PreVotesOf selects the pre-vote requests of some nodes, and the replies.
-func PreVotesOf(ids ...raft.NodeID) trace.Selector {
+func PreVotesOf(ids ...raftdef.NodeID) trace.Selector {
 	return func(m *wire.Message) bool {
 		return m.Kind == wire.PreVote && slices.Contains(ids, m.From) ||
 			m.Kind == wire.PreVoteReply && slices.Contains(ids, m.To)
@@ -81,7 +81,7 @@ func PreVotesOf(ids ...raft.NodeID) trace.Selector {
 }
 
 // VotesOf selects a candidate's requests to some nodes, and their replies.
-func VotesOf(candidate raft.NodeID, voters ...raft.NodeID) trace.Selector {
+func VotesOf(candidate raftdef.NodeID, voters ...raftdef.NodeID) trace.Selector {
 	return func(m *wire.Message) bool {
 		return RequestsOf(candidate, voters...)(m) ||
 			m.Kind == wire.VoteReply && m.To == candidate && slices.Contains(voters, m.From)
@@ -89,14 +89,14 @@ func VotesOf(candidate raft.NodeID, voters ...raft.NodeID) trace.Selector {
 }
 
 // RequestsOf selects a candidate's requests to some nodes.
-func RequestsOf(candidate raft.NodeID, voters ...raft.NodeID) trace.Selector {
+func RequestsOf(candidate raftdef.NodeID, voters ...raftdef.NodeID) trace.Selector {
 	return func(m *wire.Message) bool {
 		return m.Kind == wire.Vote && m.From == candidate && slices.Contains(voters, m.To)
 	}
 }
 
-// OpenElection makes count of some nodes campaign in one term, or returns nil. leader may be raft.None.
-func OpenElection(d *Tester, leader raft.NodeID, ids []raft.NodeID, count int) *Election {
+// OpenElection makes count of some nodes campaign in one term, or returns nil. leader may be raftdef.None.
+func OpenElection(d *Tester, leader raftdef.NodeID, ids []raftdef.NodeID, count int) *Election {
 	from := d.Trace().Mark()
 	ids = ReadyVoters(d, leader, ids, count)
 	if ids == nil {
@@ -107,18 +107,18 @@ func OpenElection(d *Tester, leader raft.NodeID, ids []raft.NodeID, count int) *
 
 // Campaign takes nodes whose timers have fired since a mark through their pre-votes. These are released together,
 // because a candidate refuses pre-votes for its own term. It returns nil unless they all campaign in one term.
-func Campaign(d *Tester, from trace.Mark, candidates []raft.NodeID) *Election {
+func Campaign(d *Tester, from trace.Mark, candidates []raftdef.NodeID) *Election {
 	if len(candidates) == 0 {
 		return nil
 	}
-	requests := func(id raft.NodeID) []*trace.Event {
+	requests := func(id raftdef.NodeID) []*trace.Event {
 		return d.Trace().Since(from, func(e *trace.Event) bool { return e.SentBy(id, wire.Vote) })
 	}
 	if d.PreVotes() {
 		d.Only(PreVotesOf(candidates...), trace.Kinds(wire.AppendReply, wire.HeartbeatReply))
 		d.Pace(driver.EvenClock, d.Voters()...)
 		d.Until(d.Heartbeats(1), func() bool {
-			return !slices.ContainsFunc(candidates, func(id raft.NodeID) bool { return len(requests(id)) == 0 })
+			return !slices.ContainsFunc(candidates, func(id raftdef.NodeID) bool { return len(requests(id)) == 0 })
 		})
 		d.Crawl(d.Voters()...)
 		d.IsolateAll()
@@ -143,14 +143,14 @@ func Campaign(d *Tester, from trace.Mark, candidates []raft.NodeID) *Election {
 }
 
 // Deliver lets some messages pass for a moment, in which their receivers' clocks run, in case a handler needs a timer.
-func (v *Election) Deliver(d *Tester, selected trace.Selector, receivers ...raft.NodeID) {
+func (v *Election) Deliver(d *Tester, selected trace.Selector, receivers ...raftdef.NodeID) {
 	d.Only(v.Background, selected)
 	d.RunFor(d.Moment(), receivers...)
 }
 
 // Depose lets the old leader learn the election's term from a reply, because it may ignore candidates until then. If
 // the reply is queued behind a vote request, the leader has to step down by itself.
-func (v *Election) Depose(d *Tester, old raft.NodeID) {
+func (v *Election) Depose(d *Tester, old raftdef.NodeID) {
 	from := d.Trace().Mark()
 	d.Only(v.Background)
 	d.RunFor(d.Heartbeats(1), old)
@@ -171,7 +171,7 @@ func (v *Election) Depose(d *Tester, old raft.NodeID) {
 }
 
 // Outlast waits until an isolated leader with CheckQuorum has stepped down.
-func Outlast(d *Tester, leader raft.NodeID) {
+func Outlast(d *Tester, leader raftdef.NodeID) {
 	d.Pace(driver.EvenClock, leader)
 	for end := d.World().Now() + d.Timeouts(3); d.World().Now() < end; {
 		if d.Await(d.Trace().Mark(), d.Heartbeats(2), func(e *trace.Event) bool { return e.Leads(leader) }) == nil {
@@ -181,7 +181,7 @@ func Outlast(d *Tester, leader raft.NodeID) {
 }
 
 // Win delivers a candidate's requests to some voters, and returns its first message as a leader, which is held, or nil.
-func (v *Election) Win(d *Tester, winner raft.NodeID, voters []raft.NodeID) *trace.Event {
+func (v *Election) Win(d *Tester, winner raftdef.NodeID, voters []raftdef.NodeID) *trace.Event {
 	from := d.Trace().Mark()
 	d.Only(v.Background, VotesOf(winner, voters...))
 	d.Pace(driver.EvenClock, nodeset.With(voters, winner)...)
@@ -191,7 +191,7 @@ func (v *Election) Win(d *Tester, winner raft.NodeID, voters []raft.NodeID) *tra
 }
 
 // WonBy selects the messages that show a node to have won the election.
-func (v *Election) WonBy(id raft.NodeID) func(*trace.Event) bool {
+func (v *Election) WonBy(id raftdef.NodeID) func(*trace.Event) bool {
 	return func(e *trace.Event) bool { return e.Leads(id) && e.Term == v.Term }
 }
 

@@ -6,7 +6,7 @@ import (
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -20,7 +20,7 @@ type Forgery struct {
 
 func (f *Forgery) rewind(inputs int) {
 	f.checker = f.trace.Recording.Rewind(inputs)
-	f.checker.Report = func(k *failure.Kind, _ failure.Fields, _ ...raft.NodeID) { f.fired = append(f.fired, k) }
+	f.checker.Report = func(k *failure.Kind, _ failure.Fields, _ ...raftdef.NodeID) { f.fired = append(f.fired, k) }
 }
 
 func (f *Forgery) before(e *trace.Event) { f.rewind(e.Inputs) }
@@ -53,7 +53,7 @@ func (f *Forgery) succeed(request *wire.Message, term int64) {
 }
 
 // announce has a node act as the leader of a term.
-func (f *Forgery) announce(id raft.NodeID, term, commit int64) {
+func (f *Forgery) announce(id raftdef.NodeID, term, commit int64) {
 	fields := &f.checker.Dialect.Fields
 	has := (fields[wire.Append] | fields[wire.Heartbeat]) & (wire.HasTerm | wire.HasCommit)
 	f.checker.Sent(0, &wire.Message{Kind: wire.Heartbeat, From: id, Has: has, Term: term, Commit: commit})
@@ -158,8 +158,8 @@ func (f *Forgery) loseTerm(e *trace.Event) {
 // answerEarly has the latest leader acknowledge a write whose entry it has only sent.
 func (f *Forgery) answerEarly(*trace.Event) {
 	const value = "c0-0" // no client has the number 0
-	leader, end := raft.None, trace.Position{}
-	for id := range raft.NodeID(sim.MaxNodes + 1) {
+	leader, end := raftdef.None, trace.Position{}
+	for id := range raftdef.NodeID(sim.MaxNodes + 1) {
 		if led := f.trace.Node(id).Led; trace.Later(end, led) != end {
 			leader, end = id, led
 		}

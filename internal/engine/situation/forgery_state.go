@@ -4,7 +4,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // stateForgery gives one wrong step of a node to a copy of the state checker, as it is at the end of a trial.
@@ -14,7 +14,7 @@ type stateForgery struct {
 	checker *checker.Checker
 	at      checker.Moment
 	// unusedTerm is higher than the term of every node.
-	unusedTerm raft.Term
+	unusedTerm raftdef.Term
 	// showsVotes is set if the subject identifies its messages. Otherwise the checker would not hear of a vote.
 	showsVotes bool
 }
@@ -65,11 +65,11 @@ func (f *stateForgery) take(step misstep) *failure.Kind {
 	return failure.Lookup(v.Property, v.Code)
 }
 
-func (f *stateForgery) enter(role raft.Role, term raft.Term, vote raft.NodeID) {
+func (f *stateForgery) enter(role raftdef.Role, term raftdef.Term, vote raftdef.NodeID) {
 	f.Role, f.Term, f.DurableTerm, f.Vote, f.DurableVote = role, term, term, vote, vote
 }
 
-func (f *stateForgery) sendVote(candidate raft.NodeID) {
+func (f *stateForgery) sendVote(candidate raftdef.NodeID) {
 	if f.showsVotes {
 		// The checker keeps a violation, and returns it for the report that follows.
 		_ = f.checker.Promised(f.at, checker.Promise{
@@ -79,33 +79,33 @@ func (f *stateForgery) sendVote(candidate raft.NodeID) {
 }
 
 // write makes a new entry the durable end of the log.
-func (f *stateForgery) write(index raft.Index, term raft.Term) {
+func (f *stateForgery) write(index raftdef.Index, term raftdef.Term) {
 	f.Changed, f.LastIndex, f.DurableIndex = index, index, index
-	f.Suffix = []raft.Entry{{Index: index, Term: term, Kind: raft.EntryCommand, Data: []byte("forged")}}
+	f.Suffix = []raftdef.Entry{{Index: index, Term: term, Kind: raftdef.EntryCommand, Data: []byte("forged")}}
 }
 
 func voteTwice(f *stateForgery) {
-	if f.Vote != raft.None {
+	if f.Vote != raftdef.None {
 		f.sendVote(f.Vote%2 + 1) // n1 or n2, whichever it has not voted for
 	}
 }
 
 func leadAlone(f *stateForgery) {
-	f.enter(raft.Leader, f.unusedTerm, f.Node)
+	f.enter(raftdef.Leader, f.unusedTerm, f.Node)
 	f.sendVote(f.Node)
 }
 
-func leaveTerm(f *stateForgery) { f.enter(raft.Follower, max(f.Term, 1)-1, raft.None) }
+func leaveTerm(f *stateForgery) { f.enter(raftdef.Follower, max(f.Term, 1)-1, raftdef.None) }
 
 func restartWithoutLog(f *stateForgery) {
 	f.Boot++
-	f.Role, f.Changed = raft.Follower, 1
+	f.Role, f.Changed = raftdef.Follower, 1
 	f.Base, f.BaseTerm, f.LastIndex, f.DurableIndex, f.Commit, f.Applied = 0, 0, 0, 0, 0, 0
 }
 
 func leadWithoutLog(f *stateForgery) {
 	restartWithoutLog(f)
-	f.enter(raft.Leader, f.unusedTerm, f.Node)
+	f.enter(raftdef.Leader, f.unusedTerm, f.Node)
 }
 
 func commitAlone(f *stateForgery) {
@@ -117,7 +117,7 @@ func rewriteEntry(f *stateForgery) { f.write(f.Commit, f.checker.CommittedTerm(f
 
 // appendUnasked has a follower take an entry that the leader of its term has not sent.
 func appendUnasked(f *stateForgery) {
-	if f.Role != raft.Leader {
+	if f.Role != raftdef.Leader {
 		f.write(f.LastIndex+1, f.checker.CommittedTerm(f.Commit))
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // checkedStory returns a story with wire checks, in which n1 leads term 1, and has committed two entries with n2.
@@ -25,7 +25,7 @@ func checkedStory(t *testing.T, paired bool) *drivertest.Story {
 	if !paired {
 		dialect.Fields[wire.AppendReply] |= wire.HasIndex
 	}
-	report := func(k *failure.Kind, _ failure.Fields, _ ...raft.NodeID) { t.Errorf("the story has %s", k.Code) }
+	report := func(k *failure.Kind, _ failure.Fields, _ ...raftdef.NodeID) { t.Errorf("the story has %s", k.Code) }
 	s.Checker = check.New(check.Config{Voters: 3, Dialect: dialect, Report: report})
 	s.Recording = s.Checker.Record()
 	s.Deliver(s.Answer(s.Vote(1, 2, 1, trace.Position{}), true))
@@ -165,17 +165,17 @@ func follower(t *testing.T, properties ...string) *stateForgery {
 	c, err := checker.New(3, properties)
 	require.NoError(t, err)
 	f := &stateForgery{checker: c, unusedTerm: 2, showsVotes: true}
-	for _, id := range []raft.NodeID{1, 2} {
+	for _, id := range []raftdef.NodeID{1, 2} {
 		f.Observation = checker.Observation{
-			Node: id, Boot: 1, Term: 1, DurableTerm: 1, Vote: 1, DurableVote: 1, Commit: raft.Index(id - 1),
-			LastIndex: 1, DurableIndex: 1, Changed: 1, Suffix: []raft.Entry{{Index: 1, Term: 1, Kind: raft.EntryCommand}},
+			Node: id, Boot: 1, Term: 1, DurableTerm: 1, Vote: 1, DurableVote: 1, Commit: raftdef.Index(id - 1),
+			LastIndex: 1, DurableIndex: 1, Changed: 1, Suffix: []raftdef.Entry{{Index: 1, Term: 1, Kind: raftdef.EntryCommand}},
 		}
 		require.Nil(t, c.Observe(f.at, &f.Observation))
 	}
 	for _, kind := range []checker.PromiseKind{checker.VotePromise, checker.EntryPromise} {
 		require.Nil(t, c.Promised(f.at, checker.Promise{Kind: kind, Node: 2, To: 1, Term: 1, Index: 1}))
 	}
-	c.Received(f.at, &raft.Message{Kind: raft.MsgAppendEntries, From: 1, To: 2, Term: 1})
+	c.Received(f.at, &raftdef.Message{Kind: raftdef.MsgAppendEntries, From: 1, To: 2, Term: 1})
 	f.Changed, f.Suffix = 0, nil
 	return f
 }

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/engine/probe"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -173,7 +173,7 @@ func (d *Tester) ExplainMissing() {
 		return
 	}
 	d.Restart(d.Voters()...)
-	if d.Settle() == raft.None {
+	if d.Settle() == raftdef.None {
 		return
 	}
 	d.IsolateAll()

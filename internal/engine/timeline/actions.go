@@ -6,8 +6,8 @@ import (
 
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -41,7 +41,7 @@ func (t *timeline) act(e *entry) {
 		t.join(e, &a)
 	case script.Remove:
 		t.p.Watch.Note("line %d: remove %v", e.Position.Line, e.nodes)
-		t.p.membership.want(e, replica.Change{Remove: e.nodes})
+		t.p.membership.want(e, nodeenv.Change{Remove: e.nodes})
 	case script.Run:
 		t.run(e, a.Name)
 	case script.Stop:
@@ -87,7 +87,7 @@ func (t *timeline) act(e *entry) {
 	case script.Hold:
 		e.fault.Selective, e.fault.Futile = len(a.Messages) > 0, "no message was held"
 		if names := strings.Join(a.Messages, " "); names != "" {
-			t.eachLink(e, func(from, to raft.NodeID) sim.CutID { return w.HoldSome(from, to, names) })
+			t.eachLink(e, func(from, to raftdef.NodeID) sim.CutID { return w.HoldSome(from, to, names) })
 		} else {
 			t.eachLink(e, w.Hold)
 		}
@@ -199,7 +199,7 @@ func (t *timeline) cut(e *entry, a *script.Cut) {
 		to = "clients"
 		t.eachLink(e, w.CutClients)
 	case names != "":
-		t.eachLink(e, func(from, to raft.NodeID) sim.CutID { return w.CutSome(from, to, names) })
+		t.eachLink(e, func(from, to raftdef.NodeID) sim.CutID { return w.CutSome(from, to, names) })
 	default:
 		t.eachLink(e, w.Cut)
 	}
@@ -219,7 +219,7 @@ func messages(names []string) string {
 }
 
 // eachLink cuts or holds every link between the ends of an entry.
-func (t *timeline) eachLink(e *entry, part func(from, to raft.NodeID) sim.CutID) {
+func (t *timeline) eachLink(e *entry, part func(from, to raftdef.NodeID) sim.CutID) {
 	for _, from := range e.groups[0] {
 		for _, to := range e.groups[1] {
 			if from != to {

@@ -2,7 +2,7 @@ package timeline
 
 import (
 	"raftsim/internal/engine/workload"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
 )
 
 // ownClients is the workload that the subject brings for its own API.
@@ -16,7 +16,7 @@ type ownClients struct {
 func (p *Play) API() workload.APIClients { return p.own.clients }
 
 // joinAPI adds a process that has just booted to the subject's own workload.
-func (p *Play) joinAPI(process replica.Process) {
+func (p *Play) joinAPI(process nodeenv.Process) {
 	if host, ok := process.(workload.APIHost); ok && len(p.own.activities) > 0 {
 		p.own.clients = host.JoinAPI(p.workloadEnv(), p.own.activities)
 	}

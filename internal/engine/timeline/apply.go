@@ -6,14 +6,14 @@ import (
 	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/shape"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
 // slowApply returns the time that a node currently takes to apply one entry, and the faults behind it. The timeline's
 // entries end with its duration, because the final checks would otherwise have to wait for a backlog of any length.
-func (t *timeline) slowApply(id raft.NodeID) (cost sim.Range, faults []*fault.Fault) {
+func (t *timeline) slowApply(id raftdef.NodeID) (cost sim.Range, faults []*fault.Fault) {
 	if odd := &t.p.odd; odd.has(id, shape.AppliesSlowly) {
 		cost, faults = sim.Range{Max: odd.Apply}, []*fault.Fault{odd.entry(shape.AppliesSlowly)}
 	}
@@ -27,14 +27,14 @@ func (t *timeline) slowApply(id raft.NodeID) (cost sim.Range, faults []*fault.Fa
 }
 
 // applyTime returns the time that a node currently takes to apply one entry.
-func (p *Play) applyTime(id raft.NodeID) sim.Range {
+func (p *Play) applyTime(id raftdef.NodeID) sim.Range {
 	cost, _ := p.timeline.slowApply(id)
 	return cost
 }
 
 // paceApply passes the current apply time to a process, which may be nil.
-func (p *Play) paceApply(id raft.NodeID, process replica.Process) {
-	paceable, ok := process.(replica.Paceable)
+func (p *Play) paceApply(id raftdef.NodeID, process nodeenv.Process) {
+	paceable, ok := process.(nodeenv.Paceable)
 	if !ok {
 		return
 	}
@@ -52,7 +52,7 @@ func (p *Play) paceApply(id raft.NodeID, process replica.Process) {
 }
 
 // RestoreApply undoes a test's own change to the speed of a node's state machine.
-func (p *Play) RestoreApply(id raft.NodeID) { p.paceApply(id, p.World.Process(id)) }
+func (p *Play) RestoreApply(id raftdef.NodeID) { p.paceApply(id, p.World.Process(id)) }
 
 // setApply updates the nodes of an `apply` entry that starts or ends.
 func (t *timeline) setApply(e *entry) {
@@ -69,9 +69,9 @@ func (p *Play) endSlowApply() {
 }
 
 // cannotPace returns the reason why a process does not support an `apply` action, or "".
-func cannotPace(process replica.Process, a script.Action) string {
+func cannotPace(process nodeenv.Process, a script.Action) string {
 	_, asked := a.(script.SetApply)
-	if _, able := process.(replica.Paceable); asked && !able {
+	if _, able := process.(nodeenv.Paceable); asked && !able {
 		return "its state machine cannot be slowed down"
 	}
 	return ""

@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // awaits is the state of a timeline's await entries.
@@ -13,7 +13,7 @@ type awaits struct {
 	// armed lists the entries that are waiting for their event.
 	armed []*entry
 	// nodes maps the name of each completed await to its node.
-	nodes map[string]raft.NodeID
+	nodes map[string]raftdef.NodeID
 	// listening is set once assertions are being reported.
 	listening bool
 }
@@ -29,7 +29,7 @@ func (e *entry) selfLink() bool {
 }
 
 // randomNode picks one of the nodes of an await.
-func (t *timeline) randomNode(e *entry) raft.NodeID {
+func (t *timeline) randomNode(e *entry) raftdef.NodeID {
 	nodes := t.p.bind(e.site(), anyNode).born(slices.Clone(e.nodes))
 	if len(nodes) == 0 {
 		nodes = e.nodes
@@ -63,12 +63,12 @@ func (t *timeline) arm(e *entry, a script.Await) {
 }
 
 // observe completes the awaits that match an event.
-func (t *timeline) observe(event script.Event, id raft.NodeID) {
+func (t *timeline) observe(event script.Event, id raftdef.NodeID) {
 	t.observeOccurrence(operator.Occurrence{Event: event}, id)
 }
 
 // observeOccurrence completes the awaits that match an event, and reports whether there were any.
-func (t *timeline) observeOccurrence(o operator.Occurrence, id raft.NodeID) (completed bool) {
+func (t *timeline) observeOccurrence(o operator.Occurrence, id raftdef.NodeID) (completed bool) {
 	for i := 0; i < len(t.awaits.armed); i++ {
 		if e := t.awaits.armed[i]; slices.Contains(e.nodes, id) && e.awaited(o) && e.counts(id) {
 			t.reach(e, o, id)
@@ -80,13 +80,13 @@ func (t *timeline) observeOccurrence(o operator.Occurrence, id raft.NodeID) (com
 }
 
 // counts counts an awaited event at a node, and reports whether it has now happened often enough.
-func (e *entry) counts(id raft.NodeID) bool {
+func (e *entry) counts(id raftdef.NodeID) bool {
 	e.occurred[id]++
 	return e.occurred[id] >= e.Action.(script.Await).Count
 }
 
 // reach completes an await whose event has happened.
-func (t *timeline) reach(e *entry, o operator.Occurrence, id raft.NodeID) {
+func (t *timeline) reach(e *entry, o operator.Occurrence, id raftdef.NodeID) {
 	t.awaits.armed = slices.DeleteFunc(t.awaits.armed, func(other *entry) bool { return other == e })
 	if o.Event.Inside() {
 		e.occurrence = o.String()
@@ -98,7 +98,7 @@ func (t *timeline) reach(e *entry, o operator.Occurrence, id raft.NodeID) {
 
 // complete schedules everything that depends on an await. Nothing runs immediately, because the node may be in the
 // middle of an event.
-func (t *timeline) complete(await *entry, id raft.NodeID) {
+func (t *timeline) complete(await *entry, id raftdef.NodeID) {
 	name, w := await.Action.(script.Await).Name, t.p.World
 	t.awaits.nodes[name] = id
 	moment := ""
@@ -130,5 +130,5 @@ func (p *Play) Observed() (names []string) {
 	return names
 }
 
-// AwaitedNode returns the node at which an await has completed, or [raft.None].
-func (p *Play) AwaitedNode(name string) raft.NodeID { return p.timeline.awaits.nodes[name] }
+// AwaitedNode returns the node at which an await has completed, or [raftdef.None].
+func (p *Play) AwaitedNode(name string) raftdef.NodeID { return p.timeline.awaits.nodes[name] }

@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // aim is the state of an await for the deadlines of one node.
@@ -16,7 +16,7 @@ type aim struct {
 }
 
 // followDeadlines updates the awaits for a node's deadlines, which any event of the node may have moved.
-func (t *timeline) followDeadlines(id raft.NodeID) {
+func (t *timeline) followDeadlines(id raftdef.NodeID) {
 	for _, e := range t.awaits.armed {
 		if e.aims != nil && slices.Contains(e.nodes, id) {
 			t.aimAtDeadline(e, id)
@@ -26,7 +26,7 @@ func (t *timeline) followDeadlines(id raft.NodeID) {
 
 // aimAtDeadline schedules an await's event ahead of a node's next deadline. A deadline that is nearer than the await's
 // lead time is skipped, which also leaves out the short sleeps of a language's runtime.
-func (t *timeline) aimAtDeadline(e *entry, id raft.NodeID) {
+func (t *timeline) aimAtDeadline(e *entry, id raftdef.NodeID) {
 	w, a, lead := t.p.World, &e.aims[id], e.Action.(script.Await).Before
 	due, found := w.NextDeadline(id, max(w.Now()+lead, a.counted+1))
 	if !found {

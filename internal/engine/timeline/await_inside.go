@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/glob"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func awaitsInside(e script.Entry) bool {
@@ -41,12 +41,12 @@ func (t *timeline) listenToAssertions() {
 	t.awaits.listening = true
 	ledger.Listen(func(e *assertion.Event) {
 		o := operator.Occurrence{Event: script.EventAssertion, Text: e.Message}
-		if e.Node != raft.None {
+		if e.Node != raftdef.None {
 			t.observeInside(o, e.Node)
 			return
 		}
 		for _, await := range slices.Clone(t.awaits.armed) {
-			if await.awaited(o) && await.counts(raft.None) {
+			if await.awaited(o) && await.counts(raftdef.None) {
 				t.reach(await, o, t.randomNode(await))
 			}
 		}
@@ -55,7 +55,7 @@ func (t *timeline) listenToAssertions() {
 
 // observeInside completes the awaits that match an event inside a server. The entries that follow them without a delay
 // take effect before the server's next system call.
-func (t *timeline) observeInside(o operator.Occurrence, id raft.NodeID) {
+func (t *timeline) observeInside(o operator.Occurrence, id raftdef.NodeID) {
 	if !t.observeOccurrence(o, id) {
 		return
 	}

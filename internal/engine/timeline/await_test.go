@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -28,7 +28,7 @@ func TestAwaitFiresAtTheEvent(t *testing.T) {
 	const ms = time.Millisecond
 	for _, c := range []struct {
 		event, nodes, cause string
-		node                raft.NodeID
+		node                raftdef.NodeID
 		from, to            time.Duration
 	}{
 		{"campaign", "all", "", 1, 10 * ms, 10 * ms},

@@ -7,9 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -23,17 +23,17 @@ type operation struct {
 // A node that is busy did nothing. The same operation is asked of it again, after a while, and takes effect once.
 func TestBusy(t *testing.T) {
 	refused := map[operation]int{}
-	o := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
+	o := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
 		name := operation{q.Session, q.Seq}
-		if b.Core().Role() != raft.Leader || q.Seq%3 != 0 || refused[name] == 3 {
+		if b.Core().Role() != raftdef.Leader || q.Seq%3 != 0 || refused[name] == 3 {
 			return false
 		}
 		refused[name]++
-		b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.Busy, Leader: b.ID})
+		b.Env.Answer(c, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.Busy, Leader: b.ID})
 		return true
 	}})
 	type ask struct {
-		node raft.NodeID
+		node raftdef.NodeID
 		at   time.Duration
 	}
 	asked := map[operation][]ask{}
@@ -70,13 +70,13 @@ func TestExpiredIsUnknown(t *testing.T) {
 duration: 4s
 clients: {count: 3, rate: 30/s, keys: 1, mix: {get: 50%, append: 50%}}
 expect: {history: linearizable}
-`, scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
-		if b.Core().Role() != raft.Leader || q.Op != kv.Append || q.Seq%4 != 0 {
+`, scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
+		if b.Core().Role() != raftdef.Leader || q.Op != kv.Append || q.Seq%4 != 0 {
 			return false
 		}
 		expired[operation{q.Session, q.Seq}] = true
 		b.Replica.Request(c, q) // it does, some time later
-		b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.Expired, Leader: b.ID})
+		b.Env.Answer(c, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.Expired, Leader: b.ID})
 		return true
 	}}))
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
@@ -132,10 +132,10 @@ expect:
 // The answer to an opening may come again when the client is at a later one. Were it taken for the answer to that, the client
 // would begin again in a session that it has used, and be told of operations of then.
 func TestOpeningsAreToldApart(t *testing.T) {
-	first := map[sim.ClientID]replica.Response{}
+	first := map[sim.ClientID]nodeenv.Response{}
 	late := 0
-	o := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
-		if earlier, ok := first[c]; ok && q.Op == kv.Open && b.Core().Role() == raft.Leader {
+	o := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
+		if earlier, ok := first[c]; ok && q.Op == kv.Open && b.Core().Role() == raftdef.Leader {
 			late++
 			b.Env.Answer(c, &earlier)
 		}

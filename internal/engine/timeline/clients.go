@@ -5,8 +5,8 @@ import (
 	"raftsim/internal/engine/application"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -25,7 +25,7 @@ func (p *Play) workloadEnv() workload.Env {
 	return workload.Env{
 		Scenario: p.Scenario, Capabilities: p.caps, World: p.World, Watch: p.Watch, Meter: &p.meter,
 		Delivers: p.delivers, Served: p.noteContacts, Ready: p.Ready, Application: p.application,
-		AppliesSlowly: func(id raft.NodeID) bool { return p.applyTime(id).Max > 0 },
+		AppliesSlowly: func(id raftdef.NodeID) bool { return p.applyTime(id).Max > 0 },
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
 	"raftsim/internal/model/template"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -28,15 +28,15 @@ func (p *Play) startTimeline() {
 func (p *Play) FaultFreeLinks() {
 	longest := min(p.Scenario.Network.Latency.Max, localLatency)
 	link := sim.Link{Latency: sim.Range{Min: min(p.Scenario.Network.Latency.Min, longest/2), Max: longest}}
-	p.resetLinks(func(_, _ raft.NodeID) (sim.Link, *fault.Layers) { return link, nil })
+	p.resetLinks(func(_, _ raftdef.NodeID) (sim.Link, *fault.Layers) { return link, nil })
 }
 
 const localLatency = time.Millisecond
 
 // resetLinks is like [Play.setBaseLinks], and includes the clients' links.
-func (p *Play) resetLinks(settings func(from, to raft.NodeID) (sim.Link, *fault.Layers)) {
+func (p *Play) resetLinks(settings func(from, to raftdef.NodeID) (sim.Link, *fault.Layers)) {
 	p.setBaseLinks(settings)
-	p.World.Faults().As(fault.Baseline, func() { p.setClientLink(settings(raft.None, raft.None)) })
+	p.World.Faults().As(fault.Baseline, func() { p.setClientLink(settings(raftdef.None, raftdef.None)) })
 }
 
 // Commands returns the runner of the subject's workload commands, or nil if it has none.

@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // configureFirstBoots starts the entries that set the nodes' first options. Their own events follow the first boots.
@@ -29,7 +29,7 @@ func (t *timeline) configure(e *entry) {
 func (t *timeline) hasConfigured(e *entry) bool { return slices.Contains(t.configured, e.fault.Entry) }
 
 // bootOptions returns the options with which a node boots now, and credits the entries that have changed them.
-func (t *timeline) bootOptions(id raft.NodeID) *script.Cluster {
+func (t *timeline) bootOptions(id raftdef.NodeID) *script.Cluster {
 	options := t.p.odd.options(id, &t.p.Scenario.Cluster)
 	for _, i := range t.configured {
 		e := &t.entries[i]
@@ -40,13 +40,13 @@ func (t *timeline) bootOptions(id raft.NodeID) *script.Cluster {
 		if changed != *options {
 			e.fault.Effects++
 		}
-		e.unbooted = slices.DeleteFunc(e.unbooted, func(other raft.NodeID) bool { return other == id })
+		e.unbooted = slices.DeleteFunc(e.unbooted, func(other raftdef.NodeID) bool { return other == id })
 		options = &changed
 	}
 	return options
 }
 
 // notRebooted is the reason given for options that some of their nodes never applied.
-func notRebooted(ids []raft.NodeID) string {
+func notRebooted(ids []raftdef.NodeID) string {
 	return "options apply at a boot, and " + failure.List(ids) + " did not restart afterwards"
 }

@@ -7,7 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -15,7 +16,7 @@ import (
 
 func TestOptionsApplyFromTheNextBoot(t *testing.T) {
 	var boots []string
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		boots = append(boots, fmt.Sprint(id, " ", o.PreVote, " ", o.MaxEntries))
 		return replica.New(o)(id, env)
 	}
@@ -48,7 +49,7 @@ timeline:
   - {during: 1s..4s, partition: [n1, n2, n3]}`
 	for _, ignored := range []bool{false, true} {
 		under := &subject.Subject{Name: "mixed"}
-		under.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		under.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 			if ignored { // n2 asks for pre-votes, which shows that the subject has them, and n1 does not
 				o.PreVote = id == 2
 			}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -27,7 +27,7 @@ type contact struct {
 // Unsettled reports whether a node is a real server that may have an empty log, or other members than raftsim assumes.
 // A server's state is hidden, so it counts as settled once it has been in contact with a working cluster for a
 // heartbeat interval since the last membership change, or has caught up with a write since then.
-func (p *Play) Unsettled(id raft.NodeID) bool {
+func (p *Play) Unsettled(id raftdef.NodeID) bool {
 	c := p.contacts.spans[id]
 	changing := p.Changing() || len(p.Doubts()) > 0
 	settled := c.replicated || c.last-c.first >= p.Scenario.Cluster.Heartbeat
@@ -35,7 +35,7 @@ func (p *Play) Unsettled(id raft.NodeID) bool {
 }
 
 // NoteReplicated records that some nodes have caught up with the latest write, if there has been one.
-func (p *Play) NoteReplicated(ids []raft.NodeID) {
+func (p *Play) NoteReplicated(ids []raftdef.NodeID) {
 	for _, id := range ids {
 		c := &p.contacts.spans[id]
 		c.replicated = c.first > 0
@@ -43,7 +43,7 @@ func (p *Play) NoteReplicated(ids []raft.NodeID) {
 }
 
 // noteContacts records the servers that are in contact with a node that has just answered a client.
-func (p *Play) noteContacts(answering raft.NodeID, write bool) {
+func (p *Play) noteContacts(answering raftdef.NodeID, write bool) {
 	if !p.caps.Has(capability.OwnMembership) || p.contacts.reconfigured && !write {
 		return
 	}

@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/linux/fileop"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -87,7 +87,7 @@ func (t *timeline) setDisks(e *entry) {
 // mendDisks ends a `disk` entry, and restarts the nodes that may have halted because of it. A node halts again if its
 // disk is corrupt, or if another fault affects it.
 func (t *timeline) mendDisks(e *entry) {
-	improved := slices.DeleteFunc(slices.Clone(e.nodes), func(id raft.NodeID) bool {
+	improved := slices.DeleteFunc(slices.Clone(e.nodes), func(id raftdef.NodeID) bool {
 		was, is := t.p.World.Disk(id), t.p.Disk(id)
 		same := was.Full == is.Full && was.FailSyncs == is.FailSyncs && was.Errors == is.Errors
 		return is.Failing() && (same || e.fault.Effects == 0)

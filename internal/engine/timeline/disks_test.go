@@ -9,7 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -145,7 +146,7 @@ func TestRotOfASnapshotNeedsASnapshot(t *testing.T) {
 func TestWhoGivesUpWithoutCauseHasFailed(t *testing.T) {
 	f := scenariotest.Parse(t, "duration: 3s\ntimeline:\n  - {during: 1s..2s, disk: {sync: 5ms}}\n  - {during: 1s..2s, crash: n1}\n")
 	boots := 0
-	r := f.Run(1, scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	r := f.Run(1, scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		if id == 1 {
 			if boots++; boots == 2 {
 				return nil, errors.New("not today")

@@ -2,8 +2,8 @@ package timeline
 
 import (
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -14,7 +14,7 @@ type detector struct {
 	// inner are the hooks that the detector wraps.
 	inner sim.Hooks
 	// last is each node's state after its previous event. It has no ID until the node is first seen after a boot.
-	last []raft.Status
+	last []raftdef.Status
 	// snapshots counts the decoded snapshot messages that have been reported for each node.
 	snapshots [sim.MaxNodes + 1]uint64
 	// writing records whether each client's latest request is a write.
@@ -23,7 +23,7 @@ type detector struct {
 
 // detectEvents returns hooks that call the given ones and then report events to the timeline.
 func (p *Play) detectEvents(hooks sim.Hooks) sim.Hooks {
-	d := &detector{p: p, inner: hooks, last: make([]raft.Status, len(p.Watch.Nodes())+1), writing: map[sim.ClientID]bool{}}
+	d := &detector{p: p, inner: hooks, last: make([]raftdef.Status, len(p.Watch.Nodes())+1), writing: map[sim.ClientID]bool{}}
 	hooks.Booted = d.booted
 	hooks.Touched = d.touched
 	hooks.Sent = d.sent
@@ -35,19 +35,19 @@ func (p *Play) detectEvents(hooks sim.Hooks) sim.Hooks {
 
 func (d *detector) armed() bool { return len(d.p.timeline.awaits.armed) > 0 }
 
-func (d *detector) report(event script.Event, id raft.NodeID, happened bool) {
+func (d *detector) report(event script.Event, id raftdef.NodeID, happened bool) {
 	if happened {
 		d.p.timeline.observe(event, id)
 	}
 }
 
-func (d *detector) booted(id raft.NodeID) {
+func (d *detector) booted(id raftdef.NodeID) {
 	d.inner.Booted(id)
-	d.last[id] = raft.Status{}
+	d.last[id] = raftdef.Status{}
 	d.report(script.EventBoot, id, true)
 }
 
-func (d *detector) touched(id raft.NodeID) {
+func (d *detector) touched(id raftdef.NodeID) {
 	node := d.p.Watch.Node(id)
 	truncations := node.Truncations
 	d.inner.Touched(id)
@@ -57,10 +57,10 @@ func (d *detector) touched(id raft.NodeID) {
 	if d.armed() && was.ID == id {
 		newRole := now.Role != was.Role || now.Term != was.Term
 		newVote := now.Vote != was.Vote || now.Term != was.Term
-		d.report(script.EventCampaign, id, newRole && now.Role == raft.Candidate)
-		d.report(script.EventVote, id, newVote && now.Vote != raft.None && now.Vote != id)
-		d.report(script.EventElected, id, newRole && now.Role == raft.Leader)
-		d.report(script.EventStepDown, id, newRole && was.Role == raft.Leader)
+		d.report(script.EventCampaign, id, newRole && now.Role == raftdef.Candidate)
+		d.report(script.EventVote, id, newVote && now.Vote != raftdef.None && now.Vote != id)
+		d.report(script.EventElected, id, newRole && now.Role == raftdef.Leader)
+		d.report(script.EventStepDown, id, newRole && was.Role == raftdef.Leader)
 		d.report(script.EventCommit, id, now.Commit > was.Commit)
 		d.report(script.EventTruncate, id, node.Truncations > truncations)
 		d.report(script.EventCompact, id, now.Base > was.Base)
@@ -74,29 +74,29 @@ func (d *detector) touched(id raft.NodeID) {
 	}
 }
 
-func (d *detector) sent(from, to raft.NodeID, m sim.Message) {
+func (d *detector) sent(from, to raftdef.NodeID, m sim.Message) {
 	d.inner.Sent(from, to, m)
 	d.report(script.EventUnsyncedSend, from, d.armed() && d.p.World.Unsynced(from))
 }
 
-func (d *detector) received(to, from raft.NodeID, m sim.Message) {
+func (d *detector) received(to, from raftdef.NodeID, m sim.Message) {
 	d.inner.Received(to, from, m)
 	if !d.armed() {
 		return
 	}
 	rpc := subject.MeaningOf(m)
-	d.report(script.EventRead, to, rpc != nil && rpc.Kind == raft.MsgReadIndex)
-	d.report(script.EventSnapshotReceived, to, name(m) == raft.MsgInstallSnapshot.String())
+	d.report(script.EventRead, to, rpc != nil && rpc.Kind == raftdef.MsgReadIndex)
+	d.report(script.EventSnapshotReceived, to, name(m) == raftdef.MsgInstallSnapshot.String())
 }
 
-func (d *detector) requested(to raft.NodeID, from sim.ClientID, q *kv.Request) {
+func (d *detector) requested(to raftdef.NodeID, from sim.ClientID, q *kv.Request) {
 	d.inner.Requested(to, from, q)
 	d.writing[from] = q.Op != kv.Get && q.Op != kv.Open
 	d.report(script.EventRead, to, q.Op == kv.Get)
 	d.report(script.EventWrite, to, d.writing[from])
 }
 
-func (d *detector) answered(from raft.NodeID, to sim.ClientID, r *sim.Response) {
+func (d *detector) answered(from raftdef.NodeID, to sim.ClientID, r *sim.Response) {
 	d.inner.Answered(from, to, r)
 	if d.armed() && r.Status == kv.OK {
 		d.report(script.EventWriteAck, from, d.writing[to])

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // NotComeTo is the reason given for a timeline entry that was not due before the run ended.
@@ -102,7 +102,7 @@ func countedAs(action script.Action) string {
 // lack says what was missing for an entry to have tried anything, "" when it has. Quiet is that it need not
 // have led to an answer.
 func (p *Play) lack(e *entry, quiet bool) string {
-	if after := e.Trigger.After; after != "" && p.timeline.closed && p.timeline.awaits.nodes[after] == raft.None {
+	if after := e.Trigger.After; after != "" && p.timeline.closed && p.timeline.awaits.nodes[after] == raftdef.None {
 		return fmt.Sprintf("the await %s did not complete", after)
 	}
 	if a, ok := e.Action.(script.Await); ok && a.Event.Inside() && p.caps.Event(a.Event).Open() {

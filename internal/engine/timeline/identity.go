@@ -4,15 +4,16 @@ import (
 	"slices"
 
 	"raftsim/internal/fault"
+	"raftsim/internal/model/inspect"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
 // introducible is a process that must be told the identity of a node before it can add that node.
 type introducible interface {
-	Introduce(name raft.NodeID, incarnation raft.Incarnation)
+	Introduce(name raftdef.NodeID, incarnation raftdef.Incarnation)
 }
 
 // noteMembers records the incarnations that are members now, if the subject must not see their IDs reused.
@@ -30,7 +31,7 @@ func (m *membership) noteMembers() {
 
 // identify does an operator's work before a join. It wipes a node whose ID has been retired, and tells the leader the
 // identity of every other joining node.
-func (m *membership) identify(leader raft.NodeID, change *replica.Change) {
+func (m *membership) identify(leader raftdef.NodeID, change *nodeenv.Change) {
 	target, ok := m.p.World.Process(leader).(introducible)
 	if !ok {
 		return
@@ -43,7 +44,7 @@ func (m *membership) identify(leader raft.NodeID, change *replica.Change) {
 		switch {
 		case incarnation == 0:
 			target.Introduce(id, 0)
-		case m.retired(raft.Member{ID: id, Incarnation: incarnation}):
+		case m.retired(raftdef.Member{ID: id, Incarnation: incarnation}):
 			target.Introduce(id, 0)
 			m.p.Watch.Note("%v was removed, so it is wiped and joins under a new ID", id)
 			m.p.replaceMachine(id)
@@ -54,7 +55,7 @@ func (m *membership) identify(leader raft.NodeID, change *replica.Change) {
 }
 
 // replaceMachine wipes a node and boots it, unless a fault keeps it down. That is a part of its join, and no fault.
-func (p *Play) replaceMachine(id raft.NodeID) {
+func (p *Play) replaceMachine(id raftdef.NodeID) {
 	faults := p.World.Faults()
 	wipe := faults.Open(&fault.Fault{Origin: fault.Baseline})
 	faults.Apply(wipe, func() { p.timeline.wipe(id) })
@@ -63,22 +64,22 @@ func (p *Play) replaceMachine(id raft.NodeID) {
 }
 
 // retired reports whether an incarnation was a member and its removal is committed.
-func (m *membership) retired(member raft.Member) bool {
-	return m.members().Find(member.ID) == nil && slices.ContainsFunc(m.admitted, func(old raft.Member) bool {
+func (m *membership) retired(member raftdef.Member) bool {
+	return m.members().Find(member.ID) == nil && slices.ContainsFunc(m.admitted, func(old raftdef.Member) bool {
 		return old.ID == member.ID && old.Incarnation == member.Incarnation
 	})
 }
 
 // assigned returns the incarnation of a node that may be added without ever contacting the leader. As an operator
 // would, the timeline chooses it in advance. It is 0 for any other node, which picks its own.
-func (m *membership) assigned(id raft.NodeID) raft.Incarnation {
+func (m *membership) assigned(id raftdef.NodeID) raftdef.Incarnation {
 	names := func(s script.Selector) bool { return s.Node == id || s.Kind == script.SelAwaited } // it may be any node
 	for i := range m.p.Scenario.Timeline {
 		j, ok := m.p.Scenario.Timeline[i].Action.(script.Join)
 		if !ok || !j.Direct && !j.Down || !names(j.Nodes) && !slices.ContainsFunc(j.Nodes.List, names) {
 			continue
 		}
-		incarnation := raft.FirstIncarnation + raft.Incarnation(m.wipes[id])
+		incarnation := raftdef.FirstIncarnation + raftdef.Incarnation(m.wipes[id])
 		if int(id) > m.p.Scenario.Cluster.Nodes {
 			incarnation++ // the first one denotes an initial member
 		}
@@ -92,15 +93,14 @@ func (m *membership) nameDirectVoters(w *wanted) {
 	if j, _ := w.entry.Action.(script.Join); j.Direct {
 		w.change.Direct = nil
 		for _, id := range w.change.Join {
-			w.change.Direct = append(w.change.Direct, raft.Member{ID: id, Incarnation: m.assigned(id)})
+			w.change.Direct = append(w.change.Direct, raftdef.Member{ID: id, Incarnation: m.assigned(id)})
 		}
 	}
 }
 
 // cannotJoinDirectly returns the reason why a process would ignore `catch_up: false`, or "".
-func (p *Play) cannotJoinDirectly(process replica.Process, a script.Action) string {
-	switch process.(type) {
-	case *replica.Replica, introducible:
+func (p *Play) cannotJoinDirectly(process nodeenv.Process, a script.Action) string {
+	if _, ok := process.(introducible); ok || inspect.CoreOf(process) != nil {
 		return ""
 	}
 	if j, _ := a.(script.Join); j.Direct && p.subject.Has(subject.Learners) {

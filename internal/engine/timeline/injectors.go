@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -43,8 +43,8 @@ func (t *timeline) combine(slot fault.Slot) {
 			p.World.SetClock(id, sim.Clock{Drift: p.Drift(id)})
 		case slot.Kind == fault.Timers:
 			p.World.SetTimers(id, p.Timers(id))
-		case id == raft.None:
-			p.setClientLink(p.layeredLink(raft.None, raft.None))
+		case id == raftdef.None:
+			p.setClientLink(p.layeredLink(raftdef.None, raftdef.None))
 		default:
 			link, layers := p.layeredLink(slot.From, id)
 			p.World.SetLink(slot.From, id, link)
@@ -57,13 +57,13 @@ func (t *timeline) combine(slot fault.Slot) {
 func HealLinks(p *Play, link sim.Link) { p.timeline.healedLink = link }
 
 // ChangeDisk makes a test's open fault change the settings of a disk, and returns the function that ends the fault.
-func ChangeDisk(p *Play, f *fault.Fault, id raft.NodeID, change func(*sim.Disk)) (end func()) {
+func ChangeDisk(p *Play, f *fault.Fault, id raftdef.NodeID, change func(*sim.Disk)) (end func()) {
 	return changeSetting(p, f, nodeSlot(fault.Disk, id), change,
 		func() sim.Disk { return p.Disk(id) }, func(d sim.Disk) { p.World.SetDisk(id, d) })
 }
 
 // ChangeLink is [ChangeDisk] for a link between nodes.
-func ChangeLink(p *Play, f *fault.Fault, from, to raft.NodeID, change func(*sim.Link)) (end func()) {
+func ChangeLink(p *Play, f *fault.Fault, from, to raftdef.NodeID, change func(*sim.Link)) (end func()) {
 	base := func() sim.Link {
 		if !p.timeline.healed[from] || !p.timeline.healed[to] {
 			return p.Link(from, to)
@@ -102,7 +102,7 @@ func changeSetting[T comparable](
 }
 
 // CrashWith crashes a node, and decides the fate of its unsynced writes for this crash alone.
-func CrashWith(p *Play, id raft.NodeID, fate sim.Fate) {
+func CrashWith(p *Play, id raftdef.NodeID, fate sim.Fate) {
 	record := p.timeline.faults
 	// The setting is part of the caller's crash, so it gets no entry of its own.
 	end := ChangeDisk(p, record.Open(&fault.Fault{Origin: fault.Baseline}), id, func(d *sim.Disk) { d.Unsynced = fate })

@@ -4,13 +4,13 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Leadership says how far a cluster has got towards having a leader.
 type Leadership struct {
 	// Leader is the result of [Play.ReachableLeader].
-	Leader raft.NodeID
+	Leader raftdef.NodeID
 	// Connected reports whether a running node reaches a quorum, and Campaigned whether such a node has campaigned since
 	// the cluster last had a leader or lacked a quorum.
 	Connected, Campaigned bool
@@ -58,14 +58,14 @@ func (p *Play) LeadershipBefore(t time.Duration) Leadership { return p.leadershi
 // KeepLeaderships retains every later change.
 func (p *Play) KeepLeaderships() { p.leaderships.keepAll = true }
 
-func (p *Play) leadership(leader raft.NodeID) Leadership {
-	l := Leadership{Leader: leader, Connected: leader != raft.None || p.QuorumConnected(), since: p.World.Now()}
-	if leader != raft.None || !l.Connected {
+func (p *Play) leadership(leader raftdef.NodeID) Leadership {
+	l := Leadership{Leader: leader, Connected: leader != raftdef.None || p.QuorumConnected(), since: p.World.Now()}
+	if leader != raftdef.None || !l.Connected {
 		return l
 	}
 	l.Campaigned = p.leaderships.at(l.since).Campaigned
 	for _, n := range p.Watch.Running() {
-		campaigns := n.Seen.Role == raft.Candidate || n.Seen.Role == raft.PreCandidate
+		campaigns := n.Seen.Role == raftdef.Candidate || n.Seen.Role == raftdef.PreCandidate
 		l.Campaigned = l.Campaigned || campaigns && p.reachesQuorum(n)
 	}
 	return l

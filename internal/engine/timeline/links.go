@@ -7,21 +7,21 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/shape"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
 // Link returns the current settings of a link: the scenario's network, then its link rules, then the active timeline
-// entries. The clients' links have [raft.None] at both ends; only entries for all nodes change them. If several
+// entries. The clients' links have [raftdef.None] at both ends; only entries for all nodes change them. If several
 // selections of messages have chances of their own, Some is the one that loses or reorders most.
-func (p *Play) Link(from, to raft.NodeID) sim.Link {
+func (p *Play) Link(from, to raftdef.NodeID) sim.Link {
 	link, _ := p.layeredLink(from, to)
 	return link
 }
 
 // layeredLink is like [Play.Link], and also returns the layers behind the settings. They are nil if only the scenario's
 // network applies.
-func (p *Play) layeredLink(from, to raft.NodeID) (sim.Link, *fault.Layers) {
+func (p *Play) layeredLink(from, to raftdef.NodeID) (sim.Link, *fault.Layers) {
 	b := linkBuilder{link: BaseLink(p.Scenario.Network), network: &p.Scenario.Network}
 	for _, rule := range p.linkRules() {
 		if rule.Covers(from, to) {
@@ -44,7 +44,7 @@ func (p *Play) layeredLink(from, to raft.NodeID) (sim.Link, *fault.Layers) {
 	return b.finish()
 }
 
-func linkSlot(from, to raft.NodeID) fault.Slot {
+func linkSlot(from, to raftdef.NodeID) fault.Slot {
 	return fault.Slot{Kind: fault.Network, Link: fault.Link{From: from, To: to}}
 }
 
@@ -204,7 +204,7 @@ func (p *Play) linkRules() []script.LinkRule {
 func namesMessages(rule script.LinkRule) bool { return rule.Change.Some.Messages != "" }
 
 // setBaseLinks gives the links between nodes settings that are no fault.
-func (p *Play) setBaseLinks(settings func(from, to raft.NodeID) (sim.Link, *fault.Layers)) {
+func (p *Play) setBaseLinks(settings func(from, to raftdef.NodeID) (sim.Link, *fault.Layers)) {
 	p.World.Faults().As(fault.Baseline, func() {
 		for from, to := range p.links {
 			link, layers := settings(from, to)
@@ -219,7 +219,7 @@ func (p *Play) setBaseLinks(settings func(from, to raft.NodeID) (sim.Link, *faul
 }
 
 // links yields the ends of every link between nodes.
-func (p *Play) links(yield func(from, to raft.NodeID) bool) {
+func (p *Play) links(yield func(from, to raftdef.NodeID) bool) {
 	for _, from := range p.Watch.Nodes() {
 		for _, to := range p.Watch.Nodes() {
 			if from != to && !yield(from.ID, to.ID) {
@@ -266,7 +266,7 @@ func (t *timeline) setLinks(e *entry) {
 		w.LayerLink(from, to, layers)
 	}
 	if len(e.nodes) == len(p.Watch.Nodes()) {
-		p.setClientLink(p.layeredLink(raft.None, raft.None))
+		p.setClientLink(p.layeredLink(raftdef.None, raftdef.None))
 	}
 }
 
@@ -276,7 +276,7 @@ func (p *Play) setClientLink(link sim.Link, layers *fault.Layers) {
 		layers.Shares[fault.Duplicate] = nil
 	}
 	p.World.SetClientLink(p.clientLink(link))
-	p.World.LayerLink(raft.None, raft.None, layers)
+	p.World.LayerLink(raftdef.None, raftdef.None, layers)
 }
 
 func (t *timeline) changesSomeLinks(f *fault.Fault) bool {
@@ -289,7 +289,7 @@ func (t *timeline) changesSomeLinks(f *fault.Fault) bool {
 }
 
 // changesLink reports whether a started `network` entry applies to a link.
-func (t *timeline) changesLink(e *entry, from, to raft.NodeID) bool {
+func (t *timeline) changesLink(e *entry, from, to raftdef.NodeID) bool {
 	if e.groups != nil {
 		return slices.Contains(e.groups[0], from) && slices.Contains(e.groups[1], to)
 	}

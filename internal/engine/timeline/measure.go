@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/engine/measure"
 	"raftsim/internal/engine/observe"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -26,18 +26,18 @@ func (p *Play) AfterEvent(f func()) {
 }
 
 // ReachableLeader returns the leader if a quorum is in its term and can exchange messages with it, and otherwise
-// [raft.None]. A partitioned leader stops counting at once, although no node has noticed yet.
-func (p *Play) ReachableLeader() raft.NodeID {
+// [raftdef.None]. A partitioned leader stops counting at once, although no node has noticed yet.
+func (p *Play) ReachableLeader() raftdef.NodeID {
 	w := p.Watch
 	leader := w.Leader()
-	if !w.Led() || leader == raft.None {
-		return raft.None
+	if !w.Led() || leader == raftdef.None {
+		return raftdef.None
 	}
-	follows := func(v raft.Member) bool {
+	follows := func(v raftdef.Member) bool {
 		return w.Runs(v) && w.Node(v.ID).Seen.Term <= w.Node(leader).Seen.Term && p.talk(leader, v.ID)
 	}
 	if !w.Members.Quorum(follows) {
-		return raft.None
+		return raftdef.None
 	}
 	return leader
 }
@@ -46,19 +46,19 @@ func (p *Play) ReachableLeader() raft.NodeID {
 func (p *Play) QuorumConnected() bool { return slices.ContainsFunc(p.Watch.Running(), p.reachesQuorum) }
 
 func (p *Play) reachesQuorum(n *observe.Node) bool {
-	return p.Watch.Members.Quorum(func(v raft.Member) bool { return p.Watch.Runs(v) && p.talk(n.ID, v.ID) })
+	return p.Watch.Members.Quorum(func(v raftdef.Member) bool { return p.Watch.Runs(v) && p.talk(n.ID, v.ID) })
 }
 
-func (p *Play) talk(a, b raft.NodeID) bool { return a == b || p.delivers(a, b) && p.delivers(b, a) }
+func (p *Play) talk(a, b raftdef.NodeID) bool { return a == b || p.delivers(a, b) && p.delivers(b, a) }
 
-func (p *Play) delivers(from, to raft.NodeID) bool {
+func (p *Play) delivers(from, to raftdef.NodeID) bool {
 	return p.World.Connected(from, to) && !p.World.Holding(from, to) && p.World.Link(from, to).Loss < sim.Certain
 }
 
 // measureLeader is called whenever the result of ReachableLeader may have changed.
 func (p *Play) measureLeader() {
 	leader := p.ReachableLeader()
-	p.meter.Leader(p.World.Now(), leader != raft.None)
+	p.meter.Leader(p.World.Now(), leader != raftdef.None)
 	p.measureUnforced()
 	p.leaderships.add(p.leadership(leader))
 }

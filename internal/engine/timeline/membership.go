@@ -5,8 +5,8 @@ import (
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -21,7 +21,7 @@ type membership struct {
 	// asking says that the leader will be asked again.
 	asking bool
 	// admitted holds every incarnation that has been a member; see noteMembers.
-	admitted []raft.Member
+	admitted []raftdef.Member
 	// wipes counts the wipes of each node.
 	wipes [sim.MaxNodes + 1]uint32
 }
@@ -29,7 +29,7 @@ type membership struct {
 // wanted is a change that is not committed yet.
 type wanted struct {
 	entry  *entry
-	change replica.Change
+	change nodeenv.Change
 }
 
 func (m *membership) members() *observe.Members { return &m.p.Watch.Members }
@@ -37,13 +37,13 @@ func (m *membership) members() *observe.Members { return &m.p.Watch.Members }
 // want has the leader asked for a change, until it is committed. What an earlier entry wants of the same nodes is void, and
 // nobody leaves for those who are not to join any more. To have somebody join again is no change of mind: who is to leave for it
 // still is, as it is when a leader has begun with it.
-func (m *membership) want(e *entry, change replica.Change) {
+func (m *membership) want(e *entry, change nodeenv.Change) {
 	m.p.Watch.Asked(&change)
 	m.p.Watch.ChangeRequested(&change) // a new node may ask by itself
 	m.noteMembers()
 	for _, id := range slices.Concat(change.Join, change.Learn, change.Remove) {
 		m.abandonRequests(id)
-		other := func(k raft.NodeID) bool { return k == id }
+		other := func(k raftdef.NodeID) bool { return k == id }
 		for _, w := range m.wanted {
 			if len(w.change.Remove) > 0 && slices.Contains(w.change.Join, id) && slices.Contains(change.Join, id) {
 				continue
@@ -69,7 +69,7 @@ func (m *membership) ask() {
 	if m.asking || len(m.wanted) == 0 {
 		return
 	}
-	if leader := m.p.Watch.Leader(); leader != raft.None {
+	if leader := m.p.Watch.Leader(); leader != raftdef.None {
 		for _, w := range m.wanted {
 			m.nameDirectVoters(w)
 			m.identify(leader, &w.change)
@@ -109,7 +109,7 @@ func (m *membership) settle() {
 }
 
 // done says whether a change is committed. Who is to join must be a member with the disk it has now.
-func (m *membership) done(change *replica.Change) bool {
+func (m *membership) done(change *nodeenv.Change) bool {
 	if m.members().Configuration.Joint() {
 		return false
 	}
@@ -128,7 +128,7 @@ func (m *membership) done(change *replica.Change) bool {
 }
 
 // wipedAndDown reports whether a voter has lost its disk and is not running, so that no leader can know of the loss.
-func (m *membership) wipedAndDown(id raft.NodeID) bool {
+func (m *membership) wipedAndDown(id raftdef.NodeID) bool {
 	v, n := observe.MemberOf(m.members().Configuration.Voters, id), m.p.Watch.Node(id)
 	return v != nil && n.Wiped && !n.Up && !n.Keeps(*v) && v.Incarnation != m.assigned(id)
 }
@@ -136,15 +136,15 @@ func (m *membership) wipedAndDown(id raft.NodeID) bool {
 // unpromoted reports whether all nodes of a join as voters are members, and some of them only learners.
 func (m *membership) unpromoted(e *entry) bool {
 	j, ok := e.Action.(script.Join)
-	absent := func(id raft.NodeID) bool { return m.members().Find(id) == nil }
+	absent := func(id raftdef.NodeID) bool { return m.members().Find(id) == nil }
 	return ok && !j.Learner && !slices.ContainsFunc(e.nodes, absent) && len(m.members().Voters(e.nodes)) < len(e.nodes)
 }
 
 // coming says whether the leader of the day goes by a configuration, committed or not, that has a node in it. Without a leader
 // it may be.
-func (m *membership) coming(id raft.NodeID) bool {
+func (m *membership) coming(id raftdef.NodeID) bool {
 	leader := m.p.Watch.Leader()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return true
 	}
 	g := m.p.Watch.Node(leader).Configuration()
@@ -163,9 +163,9 @@ func (t *timeline) join(e *entry, a *script.Join) {
 			t.p.World.Revive(id)
 		}
 	}
-	change := replica.Change{Join: e.nodes}
+	change := nodeenv.Change{Join: e.nodes}
 	if a.Learner {
-		change = replica.Change{Learn: e.nodes}
+		change = nodeenv.Change{Learn: e.nodes}
 	}
 	if a.InsteadOf != nil {
 		change.Remove = e.groups[0]
@@ -174,7 +174,7 @@ func (t *timeline) join(e *entry, a *script.Join) {
 }
 
 // wipe crashes a node and erases its disk. It comes back as a node that nobody knows.
-func (t *timeline) wipe(id raft.NodeID) bool {
+func (t *timeline) wipe(id raftdef.NodeID) bool {
 	if !t.p.World.Wipe(id) {
 		return false
 	}
@@ -183,7 +183,7 @@ func (t *timeline) wipe(id raft.NodeID) bool {
 }
 
 // wiped records that a node has lost its identity.
-func (t *timeline) wiped(id raft.NodeID) {
+func (t *timeline) wiped(id raftdef.NodeID) {
 	t.p.membership.wipes[id]++
 	t.p.Watch.Wiped(id)
 	t.p.contacts.spans[id] = contact{}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/model/operator"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // move brings a node back at a new address. The leader is asked until it accepts the address, even after the scenario's
@@ -12,7 +12,7 @@ import (
 type move struct {
 	t  *timeline
 	e  *entry
-	id raft.NodeID
+	id raftdef.NodeID
 	// asked is the boot whose command is running, or nil. accepted is set once a command has succeeded.
 	asked    operator.Mover
 	accepted bool
@@ -29,7 +29,7 @@ func (t *timeline) move(e *entry) {
 }
 
 // unmoved returns the nodes that are still waiting for an entry to move them.
-func (p *Play) unmoved(e *entry) (ids []raft.NodeID) {
+func (p *Play) unmoved(e *entry) (ids []raftdef.NodeID) {
 	for _, m := range p.membership.moves {
 		if m.e == e && !m.accepted {
 			ids = append(ids, m.id)
@@ -100,7 +100,7 @@ func (m *move) relocate(via operator.Mover) {
 
 // Kill ends the programs of a server, so that its peers see their connections close, and takes the node down without
 // the loss of a write. It reports whether the node was up.
-func (p *Play) Kill(id raft.NodeID) bool {
+func (p *Play) Kill(id raftdef.NodeID) bool {
 	if server := p.server(id); server != nil {
 		server.Kill(0)
 	}

@@ -11,8 +11,8 @@ import (
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/glob"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // operated is what the timeline has done to one real server.
@@ -24,13 +24,13 @@ type operated struct {
 }
 
 // server returns the process of a node that is up and is a real server, or nil.
-func (p *Play) server(id raft.NodeID) operator.Server {
+func (p *Play) server(id raftdef.NodeID) operator.Server {
 	s, _ := p.World.Process(id).(operator.Server)
 	return s
 }
 
 // prepareServer is called for each process that boots.
-func (t *timeline) prepareServer(id raft.NodeID, process replica.Process) {
+func (t *timeline) prepareServer(id raftdef.NodeID, process nodeenv.Process) {
 	server, ok := process.(operator.Server)
 	if !ok {
 		return
@@ -100,7 +100,7 @@ func (t *timeline) upgrade(e *entry, a script.Upgrade) {
 }
 
 // beginStop asks a server to shut down, and reports whether it was up. The node goes down when the server has exited.
-func (t *timeline) beginStop(id raft.NodeID, grace time.Duration) bool {
+func (t *timeline) beginStop(id raftdef.NodeID, grace time.Duration) bool {
 	server, o, w := t.p.server(id), &t.servers[id], t.p.World
 	if server == nil {
 		return false
@@ -127,7 +127,7 @@ func (t *timeline) beginStop(id raft.NodeID, grace time.Duration) bool {
 	return true
 }
 
-func (t *timeline) stopping(id raft.NodeID) bool {
+func (t *timeline) stopping(id raftdef.NodeID) bool {
 	return t.servers != nil && t.servers[id].stopping != nil && t.servers[id].stopping == t.p.server(id)
 }
 

@@ -6,7 +6,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file has the entries that keep nodes down or paused. The record decides when a node returns: after the last of
@@ -38,7 +38,7 @@ func (t *timeline) restartNodes(e *entry) {
 
 // revive boots a node that is down, or that is shutting down once it has, unless a fault keeps it down. It reports
 // whether a boot is to follow.
-func (t *timeline) revive(id raft.NodeID) bool {
+func (t *timeline) revive(id raftdef.NodeID) bool {
 	if t.stopping(id) {
 		t.servers[id].restart = true
 		return true
@@ -47,7 +47,7 @@ func (t *timeline) revive(id raft.NodeID) bool {
 }
 
 // endOutage brings back a node that no other fault keeps down.
-func (t *timeline) endOutage(e *entry, id raft.NodeID) {
+func (t *timeline) endOutage(e *entry, id raftdef.NodeID) {
 	if t.faults.Release(&e.fault, id) {
 		t.revive(id)
 	} else if t.faults.Keeps(id, fault.Down) {
@@ -56,7 +56,7 @@ func (t *timeline) endOutage(e *entry, id raft.NodeID) {
 }
 
 // endPause resumes a node that no other fault keeps paused.
-func (t *timeline) endPause(e *entry, id raft.NodeID) {
+func (t *timeline) endPause(e *entry, id raftdef.NodeID) {
 	if t.faults.Release(&e.fault, id) {
 		t.p.World.Resume(id)
 	} else if t.faults.Keeps(id, fault.Paused) {

@@ -9,7 +9,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -124,7 +124,7 @@ func TestFaultsFromGoCodeAreRecorded(t *testing.T) {
 	r := scenariotest.Play(t, "duration: 3s\ntimeline: [{during: 2s..2200ms, crash: n2}]", scenarios.Options{
 		Start: func(w *sim.World) {
 			world = w
-			w.At(time.Second, func() { w.Partition([][]raft.NodeID{{1}}) })
+			w.At(time.Second, func() { w.Partition([][]raftdef.NodeID{{1}}) })
 			w.At(1500*time.Millisecond, func() { w.Heal() })
 		},
 	})

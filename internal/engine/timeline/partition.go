@@ -5,20 +5,20 @@ import (
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // bindPartition resolves the groups of a partition. The unselected nodes form one more group.
 func (t *timeline) bindPartition(e *entry, groups []script.Selector) bool {
 	b := t.p.bind(e.site(), anyNode)
 	e.groups = e.groups[:0]
-	shared := map[string][]raft.NodeID{}
+	shared := map[string][]raftdef.NodeID{}
 	for _, selector := range groups {
 		parts := selector.List
 		if selector.Kind != script.SelList {
 			parts = []script.Selector{selector}
 		}
-		var group []raft.NodeID
+		var group []raftdef.NodeID
 		for _, part := range parts {
 			nodes, ok := shared[part.String()]
 			if !ok {
@@ -28,7 +28,7 @@ func (t *timeline) bindPartition(e *entry, groups []script.Selector) bool {
 				return false
 			}
 			if part.Kind == script.SelNode { // a role may have selected it already
-				shared[part.String()] = []raft.NodeID{part.Node}
+				shared[part.String()] = []raftdef.NodeID{part.Node}
 			} else if part.Shareable() {
 				shared[part.String()] = nodes
 			}
@@ -66,12 +66,12 @@ func (t *timeline) partition(e *entry) {
 	}
 	e.leftQuorum = slices.ContainsFunc(nodes, func(n *observe.Node) bool {
 		reached := reachedFrom(n.ID, e.groups)
-		return t.p.Watch.Members.Quorum(func(v raft.Member) bool { return slices.Contains(reached, v.ID) })
+		return t.p.Watch.Members.Quorum(func(v raftdef.Member) bool { return slices.Contains(reached, v.ID) })
 	})
 }
 
 // reachedFrom returns the nodes that share a group with a node.
-func reachedFrom(id raft.NodeID, groups [][]raft.NodeID) (reached []raft.NodeID) {
+func reachedFrom(id raftdef.NodeID, groups [][]raftdef.NodeID) (reached []raftdef.NodeID) {
 	for _, group := range groups {
 		if slices.Contains(group, id) {
 			reached = append(reached, group...)

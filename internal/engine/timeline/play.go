@@ -15,9 +15,9 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/shape"
 	"raftsim/internal/model/template"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -27,7 +27,7 @@ type Config struct {
 	Scenario *script.Scenario
 	Seed     uint64
 	// Boot starts a node from its disk.
-	Boot func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error)
+	Boot func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error)
 	// Plain is as in [subject.Subject].
 	Plain bool
 	// Watch configures observation. New fills in Scenario and the callbacks that Play implements.
@@ -50,7 +50,7 @@ type Play struct {
 	World    *sim.World
 	Watch    *observe.Watch
 
-	boot       func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error)
+	boot       func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error)
 	subject    *subject.Subject
 	caps       capability.Set
 	happened   func(verb string)
@@ -113,14 +113,14 @@ func New(c Config) (*Play, error) {
 		hooks = p.detectEvents(hooks)
 	}
 	booted := hooks.Booted
-	hooks.Booted = func(id raft.NodeID) {
+	hooks.Booted = func(id raftdef.NodeID) {
 		booted(id)
 		p.measureUnforced()
 		p.leaderships.add(p.Leadership()) // a boot can complete a quorum without changing any role
 	}
 	hooks.Trace = c.Trace
 	if c.Watch.Log != nil {
-		hooks.Log = func(id raft.NodeID, line string) { c.Watch.Log(p.World.Now(), id, line) }
+		hooks.Log = func(id raftdef.NodeID, line string) { c.Watch.Log(p.World.Now(), id, line) }
 	}
 	link := BaseLink(c.Scenario.Network)
 	p.World = sim.New(sim.Config{
@@ -163,7 +163,7 @@ func (p *Play) Close() {
 }
 
 // start boots a node's process. One that joins, or whose disk was wiped, is born without knowing the cluster.
-func (p *Play) start(id raft.NodeID, env replica.Env) (replica.Process, error) {
+func (p *Play) start(id raftdef.NodeID, env nodeenv.Env) (nodeenv.Process, error) {
 	options := p.timeline.bootOptions(id)
 	p.Watch.Node(id).BootsWith(options)
 	o := p.options(options)
@@ -184,7 +184,7 @@ func (p *Play) start(id raft.NodeID, env replica.Env) (replica.Process, error) {
 		p.paceApply(id, process)
 	}
 	if node, ok := process.(operator.Forming); ok {
-		if p.formation == nil && p.caps.Cluster.Founder != raft.None && p.caps.MaxVoters == 0 {
+		if p.formation == nil && p.caps.Cluster.Founder != raftdef.None && p.caps.MaxVoters == 0 {
 			p.Watch.AwaitFormation(node.Formation().Formed)
 		}
 		p.formation = node.Formation()
@@ -199,8 +199,8 @@ func (p *Play) start(id raft.NodeID, env replica.Env) (replica.Process, error) {
 const clusterID = 1
 
 // options converts a scenario's options, for a node with which the cluster begins.
-func (p *Play) options(c *script.Cluster) replica.Options {
-	o := replica.Options{
+func (p *Play) options(c *script.Cluster) nodeenv.Options {
+	o := nodeenv.Options{
 		Cluster: clusterID, Applied: p.applied, PreVote: c.PreVote, CheckQuorum: c.CheckQuorum,
 		ReadIndex: c.Reads != script.ReadsLog, Lease: c.Lease, ClockDriftPPM: uint64(c.ClockDrift),
 		SnapshotEvery: c.SnapshotEvery, SnapshotKeep: c.SnapshotKeep, MaxChunkBytes: c.SnapshotChunk,
@@ -209,15 +209,15 @@ func (p *Play) options(c *script.Cluster) replica.Options {
 		MaxAppendBytes: c.MaxAppendBytes, MaxEntries: c.MaxEntries, MaxApply: c.MaxApply, MaxReads: c.MaxReads,
 		MaxSessions: c.MaxSessions, SnapshotWriteBytes: c.SnapshotWrite, MaxAppended: c.MaxAppended, Memory: p.memory,
 	}
-	o.Voters = make([]raft.NodeID, 0, c.Nodes)
-	for id := raft.NodeID(1); int(id) <= c.Nodes; id++ {
+	o.Voters = make([]raftdef.NodeID, 0, c.Nodes)
+	for id := raftdef.NodeID(1); int(id) <= c.Nodes; id++ {
 		o.Voters = append(o.Voters, id)
 	}
 	return o
 }
 
 // applied is told of every entry that a node's state machine takes in.
-func (p *Play) applied(id raft.NodeID, a replica.Applied) {
+func (p *Play) applied(id raftdef.NodeID, a nodeenv.Applied) {
 	if p.Watch.Applied(id, a) {
 		p.clients.Applied(a)
 	}

@@ -7,20 +7,20 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
 // idleLeaderReads makes a leader without pending writes serve reads from its own store.
-var idleLeaderReads = scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
+var idleLeaderReads = scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
 	status := b.Core().Status()
-	if q.Op != kv.Get || status.Role != raft.Leader || status.Applied != status.LastIndex {
+	if q.Op != kv.Get || status.Role != raftdef.Leader || status.Applied != status.LastIndex {
 		return false
 	}
 	result := kv.Result{Value: b.Store().Get(q.Key)}
-	b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: result})
+	b.Env.Answer(c, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: result})
 	return true
 }})
 
@@ -76,7 +76,7 @@ timeline:
 func TestProbesWriteOnlyTheirOwnKey(t *testing.T) {
 	written := map[string]bool{}
 	scenariotest.Play(t, fmt.Sprintf(probed, "{during: 1s..2s, apply: 1ms}"), scenariotest.Breaking(scenariotest.Broken{
-		OnRequest: func(_ *scenariotest.Broken, _ replica.ClientID, q *kv.Request) bool {
+		OnRequest: func(_ *scenariotest.Broken, _ nodeenv.ClientID, q *kv.Request) bool {
 			if q.Op == kv.Put {
 				written[q.Key] = true
 			}

@@ -2,7 +2,7 @@ package timeline
 
 import (
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -18,7 +18,7 @@ func (p *Play) endRemovedLeaders() {
 	}
 	p.World.At(p.World.Now()+removedLeaderTimeouts*p.Scenario.Cluster.ElectionTimeout.Max, func() {
 		for _, n := range p.Watch.Nodes() {
-			if !n.Up || n.Seen.Role != raft.Leader || p.Watch.Members.Find(n.ID) != nil || p.InDoubt(n.ID) {
+			if !n.Up || n.Seen.Role != raftdef.Leader || p.Watch.Members.Find(n.ID) != nil || p.InDoubt(n.ID) {
 				continue
 			}
 			p.Watch.Note("%v still leads after its removal, so it is stopped as its operator would stop it", n.ID)

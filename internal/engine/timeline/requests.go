@@ -7,8 +7,8 @@ import (
 	"raftsim/internal/fault"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -16,7 +16,7 @@ import (
 
 // Request is a membership change that one node has been asked for once.
 type Request struct {
-	At, Target raft.NodeID
+	At, Target raftdef.NodeID
 	// Goal is the standing that Target is to have. Step is the one that the latest request was for, and Before the one
 	// that Target had then. A voter joins as a learner first, if the subject has learners.
 	Goal, Step, Before operator.Standing
@@ -34,7 +34,7 @@ type Request struct {
 }
 
 // Ask starts a joining node, and asks a node once to give it a standing. Nothing is asked of a node that is down.
-func (p *Play) Ask(at, target raft.NodeID, goal operator.Standing) *Request {
+func (p *Play) Ask(at, target raftdef.NodeID, goal operator.Standing) *Request {
 	r := &Request{At: at, Target: target, Goal: goal, p: p, boot: p.World.Boots(at)}
 	r.fault, _ = p.World.Faults().Acting()
 	if r.fault != nil {
@@ -57,7 +57,7 @@ func (p *Play) Ask(at, target raft.NodeID, goal operator.Standing) *Request {
 		p.World.Faults().Wiped(target) // the wipe was for this join
 		p.World.Revive(target)
 	}
-	p.membership.identify(at, &replica.Change{Join: []raft.NodeID{target}}) // it may renew the node's ID
+	p.membership.identify(at, &nodeenv.Change{Join: []raftdef.NodeID{target}}) // it may renew the node's ID
 	r.inFlight = true
 	p.World.At(p.World.Now()+1, func() { r.take(step) }) // after the boot, which gives the node its identity
 	return r
@@ -82,14 +82,14 @@ func (r *Request) standing() operator.Standing {
 }
 
 // change returns the current step.
-func (r *Request) change() *replica.Change {
-	switch ids := []raft.NodeID{r.Target}; r.Step {
+func (r *Request) change() *nodeenv.Change {
+	switch ids := []raftdef.NodeID{r.Target}; r.Step {
 	case operator.Voter:
-		return &replica.Change{Join: ids}
+		return &nodeenv.Change{Join: ids}
 	case operator.Learner:
-		return &replica.Change{Learn: ids}
+		return &nodeenv.Change{Learn: ids}
 	default:
-		return &replica.Change{Remove: ids}
+		return &nodeenv.Change{Remove: ids}
 	}
 }
 
@@ -157,7 +157,7 @@ func (r *Request) end(as operator.Standing) {
 
 // promoteAt asks for the promotion one heartbeat after the learner has reached an index, so that the leader knows it.
 // If nothing shows the learner's log, the time since it was added stands in.
-func (r *Request) promoteAt(index raft.Index, added time.Duration) {
+func (r *Request) promoteAt(index raftdef.Index, added time.Duration) {
 	p, cluster := r.p, &r.p.Scenario.Cluster
 	caughtUp := p.World.Now() >= added+p.caps.Startup+2*cluster.ElectionTimeout.Max
 	if n := p.Watch.Node(r.Target); !r.administered {
@@ -177,7 +177,7 @@ func (r *Request) promoteAt(index raft.Index, added time.Duration) {
 }
 
 // Resolve records the standing that the cluster has shown for the node of a request in doubt. via is a running node.
-func (r *Request) Resolve(via raft.NodeID, as operator.Standing) {
+func (r *Request) Resolve(via raftdef.NodeID, as operator.Standing) {
 	if server, ok := r.p.World.Process(via).(operator.Administrator); ok {
 		server.Resolve(r.Target, as)
 		r.end(as)
@@ -195,12 +195,12 @@ func (p *Play) Doubts() (doubts []*Request) {
 }
 
 // InDoubt reports whether one of the [Play.Doubts] is about a node.
-func (p *Play) InDoubt(id raft.NodeID) bool {
+func (p *Play) InDoubt(id raftdef.NodeID) bool {
 	return slices.ContainsFunc(p.Doubts(), func(r *Request) bool { return r.Target == id })
 }
 
 // abandonRequests keeps the requests about a node from taking further steps.
-func (m *membership) abandonRequests(id raft.NodeID) {
+func (m *membership) abandonRequests(id raftdef.NodeID) {
 	for _, r := range m.requests {
 		r.abandoned = r.abandoned || r.Target == id
 	}
@@ -208,7 +208,7 @@ func (m *membership) abandonRequests(id raft.NodeID) {
 
 // settleDoubts reports whether the confirmed members can show that a retried change is done. A server first repeats an
 // unconfirmed request about one of the change's nodes, and its success ends the doubt about that node.
-func (m *membership) settleDoubts(change *replica.Change) bool {
+func (m *membership) settleDoubts(change *nodeenv.Change) bool {
 	certain := true
 	for _, id := range slices.Concat(change.Join, change.Learn, change.Remove) {
 		doubts := slices.DeleteFunc(m.p.Doubts(), func(r *Request) bool { return r.Target != id })
@@ -228,12 +228,12 @@ func (m *membership) settleDoubts(change *replica.Change) bool {
 }
 
 // AskedAbout reports whether a node has been the target of [Play.Ask].
-func (p *Play) AskedAbout(id raft.NodeID) bool {
+func (p *Play) AskedAbout(id raftdef.NodeID) bool {
 	return slices.ContainsFunc(p.membership.requests, func(r *Request) bool { return r.Target == id })
 }
 
 // Wipe crashes a node and erases its disk.
-func (p *Play) Wipe(id raft.NodeID) { p.timeline.wipe(id) }
+func (p *Play) Wipe(id raftdef.NodeID) { p.timeline.wipe(id) }
 
 // bindAsked picks the node at which an entry makes its request, if it has once_at.
 func (t *timeline) bindAsked(e *entry) bool {

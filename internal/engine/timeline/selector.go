@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // eligible says whom an action can be for.
@@ -40,13 +40,13 @@ func (p *Play) bind(site string, from eligible) *binding {
 
 // group returns the nodes a selector picks, in order. It returns false when a part of it matches nobody. `rest`
 // and `all` match whoever there is.
-func (b *binding) group(s *script.Selector) ([]raft.NodeID, bool) {
+func (b *binding) group(s *script.Selector) ([]raftdef.NodeID, bool) {
 	group, ok := b.pick(nil, s)
 	slices.Sort(group)
 	return group, ok
 }
 
-func (b *binding) pick(group []raft.NodeID, s *script.Selector) ([]raft.NodeID, bool) {
+func (b *binding) pick(group []raftdef.NodeID, s *script.Selector) ([]raftdef.NodeID, bool) {
 	nodes := len(b.p.Watch.Nodes())
 	switch s.Kind {
 	case script.SelList:
@@ -66,17 +66,17 @@ func (b *binding) pick(group []raft.NodeID, s *script.Selector) ([]raft.NodeID, 
 		}
 		return group, false
 	case script.SelLeader:
-		if id := b.p.Watch.LeaderOf(s.Name); id != raft.None && !b.picked[id] {
+		if id := b.p.Watch.LeaderOf(s.Name); id != raftdef.None && !b.picked[id] {
 			b.p.guessedLeader = b.p.guessedLeader || b.p.Watch.Hidden()
 			return b.take(group, id), true
 		}
 		return group, false
 	case script.SelFollower:
-		return b.some(group, s, b.role(raft.Follower), 1)
+		return b.some(group, s, b.role(raftdef.Follower), 1)
 	case script.SelCandidate:
-		return b.some(group, s, b.role(raft.Candidate), 1)
+		return b.some(group, s, b.role(raftdef.Candidate), 1)
 	case script.SelFollowers:
-		return b.some(group, s, b.role(raft.Follower), nodes)
+		return b.some(group, s, b.role(raftdef.Follower), nodes)
 	case script.SelMajority:
 		return b.some(group, s, b.p.Watch.Members.Voters(b.free()), b.p.Watch.Members.Majority())
 	case script.SelMinority:
@@ -100,7 +100,7 @@ func (b *binding) pick(group []raft.NodeID, s *script.Selector) ([]raft.NodeID, 
 	return group, false
 }
 
-func (b *binding) take(group []raft.NodeID, id raft.NodeID) []raft.NodeID {
+func (b *binding) take(group []raftdef.NodeID, id raftdef.NodeID) []raftdef.NodeID {
 	if b.picked[id] {
 		return group
 	}
@@ -109,7 +109,7 @@ func (b *binding) take(group []raft.NodeID, id raft.NodeID) []raft.NodeID {
 }
 
 // some takes k of the nodes, drawn, or all when there are no more.
-func (b *binding) some(group []raft.NodeID, s *script.Selector, from []raft.NodeID, k int) ([]raft.NodeID, bool) {
+func (b *binding) some(group []raftdef.NodeID, s *script.Selector, from []raftdef.NodeID, k int) ([]raftdef.NodeID, bool) {
 	k = min(k, len(from))
 	if k == 0 {
 		return group, false
@@ -126,8 +126,8 @@ func (b *binding) some(group []raft.NodeID, s *script.Selector, from []raft.Node
 }
 
 // role returns the nodes that run, are in a role and are not picked yet.
-func (b *binding) role(role raft.Role) []raft.NodeID {
-	var ids []raft.NodeID
+func (b *binding) role(role raftdef.Role) []raftdef.NodeID {
+	var ids []raftdef.NodeID
 	for _, n := range b.p.Watch.Nodes() {
 		if n.Up && b.p.Watch.Role(n) == role && !b.picked[n.ID] && !b.p.World.Paused(n.ID) {
 			ids = append(ids, n.ID)
@@ -137,8 +137,8 @@ func (b *binding) role(role raft.Role) []raft.NodeID {
 }
 
 // free returns the nodes that the action can be for and that are not picked yet.
-func (b *binding) free() []raft.NodeID {
-	var ids []raft.NodeID
+func (b *binding) free() []raftdef.NodeID {
+	var ids []raftdef.NodeID
 	for _, n := range b.p.Watch.Nodes() {
 		born := b.p.World.Boots(n.ID) > 0
 		needsUp := b.from == upNode || b.from == keptNode
@@ -151,23 +151,23 @@ func (b *binding) free() []raft.NodeID {
 }
 
 // born drops those that have never booted, who are to join one day.
-func (b *binding) born(ids []raft.NodeID) []raft.NodeID {
-	return slices.DeleteFunc(ids, func(id raft.NodeID) bool { return int(id) > b.p.Scenario.Cluster.Nodes && b.p.World.Boots(id) == 0 })
+func (b *binding) born(ids []raftdef.NodeID) []raftdef.NodeID {
+	return slices.DeleteFunc(ids, func(id raftdef.NodeID) bool { return int(id) > b.p.Scenario.Cluster.Nodes && b.p.World.Boots(id) == 0 })
 }
 
 // allLearners returns the learners that the action can apply to, and that are not picked yet.
-func (b *binding) allLearners() []raft.NodeID {
-	return slices.DeleteFunc(b.free(), func(id raft.NodeID) bool {
+func (b *binding) allLearners() []raftdef.NodeID {
+	return slices.DeleteFunc(b.free(), func(id raftdef.NodeID) bool {
 		return observe.MemberOf(b.p.Watch.Members.Configuration.Learners, id) == nil
 	})
 }
 
 // learners returns the running learners that are not picked yet, or for a restart those that are down.
-func (b *binding) learners() []raft.NodeID {
+func (b *binding) learners() []raftdef.NodeID {
 	if b.from == downNode {
 		return b.allLearners()
 	}
-	var ids []raft.NodeID
+	var ids []raftdef.NodeID
 	for _, l := range b.p.Watch.Members.Configuration.Learners {
 		if b.p.Watch.Runs(l) && !b.picked[l.ID] {
 			ids = append(ids, l.ID)

@@ -7,8 +7,8 @@ import (
 
 	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -73,12 +73,12 @@ func (t *timeline) layers(slot fault.Slot) iter.Seq2[*fault.Fault, *entry] {
 	}
 }
 
-func nodeSlot(kind string, id raft.NodeID) fault.Slot {
+func nodeSlot(kind string, id raftdef.NodeID) fault.Slot {
 	return fault.Slot{Kind: kind, Link: fault.Link{To: id}}
 }
 
 // derive applies the open faults to a node's setting. add applies an entry with an action of type A.
-func derive[A script.Action, T comparable](t *timeline, kind string, id raft.NodeID, now *T, add func(*entry, A)) {
+func derive[A script.Action, T comparable](t *timeline, kind string, id raftdef.NodeID, now *T, add func(*entry, A)) {
 	for f, e := range t.layers(nodeSlot(kind, id)) {
 		if e == nil {
 			*now = fault.Overlay(f, *now)
@@ -104,7 +104,7 @@ func entriesOf[A script.Action](t *timeline) iter.Seq2[*entry, A] {
 }
 
 // settingsOf yields the open entries with an action of type A for a node.
-func settingsOf[A script.Action](t *timeline, id raft.NodeID) iter.Seq2[*entry, A] {
+func settingsOf[A script.Action](t *timeline, id raftdef.NodeID) iter.Seq2[*entry, A] {
 	return func(yield func(*entry, A) bool) {
 		for e, a := range entriesOf[A](t) {
 			if slices.Contains(e.nodes, id) && !yield(e, a) {
@@ -127,7 +127,7 @@ func (t *timeline) beginSetting(e *entry) {
 
 // beginTimeouts opens a `timeouts` entry. A process that cannot change its timeouts gets them when it boots.
 func (t *timeline) beginTimeouts(e *entry) {
-	fixed := func(id raft.NodeID) bool {
+	fixed := func(id raftdef.NodeID) bool {
 		_, tunable := t.p.World.Process(id).(sim.Tunable)
 		return !tunable
 	}
@@ -141,9 +141,9 @@ func (t *timeline) beginTimeouts(e *entry) {
 }
 
 // Timeouts returns a node's current timeouts, including timeline overrides.
-func (p *Play) Timeouts(id raft.NodeID) replica.Timeouts {
+func (p *Play) Timeouts(id raftdef.NodeID) nodeenv.Timeouts {
 	c := &p.Scenario.Cluster
-	now := replica.Timeouts{
+	now := nodeenv.Timeouts{
 		ElectionMin: c.ElectionTimeout.Min, ElectionMax: c.ElectionTimeout.Max, Heartbeat: c.Heartbeat,
 	}
 	derive(&p.timeline, fault.Timeouts, id, &now, func(_ *entry, a script.SetTimeouts) {
@@ -164,7 +164,7 @@ func (t *timeline) setTimeouts(e *entry) {
 }
 
 // Timers returns a node's current timer jitter.
-func (p *Play) Timers(id raft.NodeID) (now sim.Timers) {
+func (p *Play) Timers(id raftdef.NodeID) (now sim.Timers) {
 	derive(&p.timeline, fault.Timers, id, &now, func(e *entry, a script.SetTimers) {
 		if a.Late != nil {
 			now.Late, _ = overlay(e, now.Late, sim.Range(*a.Late), sim.Range{}, longer)
@@ -183,7 +183,7 @@ func (t *timeline) setTimers(e *entry) {
 }
 
 // Drift returns a node's current clock drift in parts per million.
-func (p *Play) Drift(id raft.NodeID) (drift int64) {
+func (p *Play) Drift(id raftdef.NodeID) (drift int64) {
 	now := sim.Clock{Drift: p.OddDrift(id)}
 	derive(&p.timeline, fault.Clock, id, &now, func(e *entry, a script.SetClock) {
 		if a.Drift != nil {
@@ -194,7 +194,7 @@ func (p *Play) Drift(id raft.NodeID) (drift int64) {
 }
 
 // offset returns how far ahead of true time the open entries set a node's clock.
-func (p *Play) offset(id raft.NodeID) (offset time.Duration) {
+func (p *Play) offset(id raftdef.NodeID) (offset time.Duration) {
 	for _, a := range settingsOf[script.SetClock](&p.timeline, id) {
 		if a.Offset != nil {
 			offset = *a.Offset
@@ -217,7 +217,7 @@ func (t *timeline) setClocks(e *entry, jump time.Duration, toOffset bool) {
 }
 
 // Disk returns a node's current disk settings, including timeline overrides.
-func (p *Play) Disk(id raft.NodeID) sim.Disk {
+func (p *Play) Disk(id raftdef.NodeID) sim.Disk {
 	now := p.odd.disk(id)
 	derive(&p.timeline, fault.Disk, id, &now, func(e *entry, a script.SetDisk) {
 		if a.Sync != nil {
@@ -241,7 +241,7 @@ func (p *Play) Disk(id raft.NodeID) sim.Disk {
 
 // Healed cancels all current and future overrides of a node's Timeouts, Timers, Drift and Disk. The caller applies the
 // result to the simulation.
-func (p *Play) Healed(id raft.NodeID) {
+func (p *Play) Healed(id raftdef.NodeID) {
 	p.timeline.healed[id] = true
 	for _, f := range slices.Clone(p.timeline.faults.Settings()) {
 		if f.Slot.To == id && f.Slot.Kind != fault.Network && !f.Origin.Test() {

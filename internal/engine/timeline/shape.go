@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/shape"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -61,7 +61,7 @@ func (p *Play) Odd() shape.Odd { return p.odd.Odd }
 func (p *Play) ActiveTraits() shape.Traits { return p.odd.active }
 
 // has reports whether a node currently has a trait.
-func (o *oddNode) has(id raft.NodeID, trait shape.Traits) bool {
+func (o *oddNode) has(id raftdef.NodeID, trait shape.Traits) bool {
 	return o.active.Has(trait) && id == o.Node
 }
 
@@ -79,7 +79,7 @@ func (o *oddNode) entry(trait shape.Traits) *fault.Fault {
 func (p *Play) BeginTraits(some shape.Traits) {
 	o, record := &p.odd, p.World.Faults()
 	for _, row := range (some & o.Traits &^ o.active &^ shape.Compaction).Rows() {
-		f := &fault.Fault{Origin: fault.Shape, Kind: row.Name, Text: o.describe(row.Trait), Nodes: []raft.NodeID{o.Node}}
+		f := &fault.Fault{Origin: fault.Shape, Kind: row.Name, Text: o.describe(row.Trait), Nodes: []raftdef.NodeID{o.Node}}
 		p.Watch.Note("%s", f.Text)
 		o.active |= row.Trait
 		o.entries = append(o.entries, traitEntry{row.Trait, record.Open(f)})
@@ -172,7 +172,7 @@ func (p *Play) updateOneWay(trait shape.Traits) {
 	o, w := &p.odd, p.World
 	names := script.MessageNames()
 	if trait == shape.LosesReplies {
-		names = []string{raft.MsgAppendReply.String(), raft.MsgInstallReply.String()}
+		names = []string{raftdef.MsgAppendReply.String(), raftdef.MsgInstallReply.String()}
 	}
 	for from, to := range p.links {
 		switch {
@@ -192,7 +192,7 @@ func (p *Play) updateOneWay(trait shape.Traits) {
 }
 
 // options returns a node's options before any entry of the timeline.
-func (o *oddNode) options(id raft.NodeID, usual *script.Cluster) *script.Cluster {
+func (o *oddNode) options(id raftdef.NodeID, usual *script.Cluster) *script.Cluster {
 	if id != o.Node || !o.Traits.Has(shape.Compaction) {
 		return usual
 	}
@@ -205,7 +205,7 @@ func (o *oddNode) options(id raft.NodeID, usual *script.Cluster) *script.Cluster
 }
 
 // disk returns a node's disk before any entry of the timeline.
-func (o *oddNode) disk(id raft.NodeID) sim.Disk {
+func (o *oddNode) disk(id raftdef.NodeID) sim.Disk {
 	disk := BaseDisk()
 	if o.has(id, shape.SyncsSlowly) {
 		disk.SyncLatency = sim.Range{Min: o.Sync / 2, Max: o.Sync}
@@ -214,7 +214,7 @@ func (o *oddNode) disk(id raft.NodeID) sim.Disk {
 }
 
 // OddDrift returns the drift that the shape currently gives a node's clock.
-func (p *Play) OddDrift(id raft.NodeID) int64 {
+func (p *Play) OddDrift(id raftdef.NodeID) int64 {
 	switch {
 	case p.odd.has(id, shape.TimesOutEarly):
 		return p.odd.FastDrift
@@ -225,7 +225,7 @@ func (p *Play) OddDrift(id raft.NodeID) int64 {
 }
 
 // OddLatency adds the shape's current delay to the latency of a link from a node.
-func (p *Play) OddLatency(from raft.NodeID, latency sim.Range) sim.Range {
+func (p *Play) OddLatency(from raftdef.NodeID, latency sim.Range) sim.Range {
 	if p.odd.has(from, shape.RepliesLate) {
 		return sim.Range{Min: latency.Min + p.odd.Delay, Max: latency.Max + p.odd.Delay}
 	}

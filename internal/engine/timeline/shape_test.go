@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/shape"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -25,22 +25,22 @@ expect: [{always: safety}, {replicas: identical}]
 %s`
 
 func TestEachTraitSetsOneNodeApart(t *testing.T) {
-	differs := map[shape.Traits]func(w *sim.World, usual, odd raft.Status) bool{
-		shape.CompactsEarly: func(_ *sim.World, usual, odd raft.Status) bool { return odd.Base > 0 && usual.Applied < 100 },
-		shape.CompactsLate:  func(_ *sim.World, usual, odd raft.Status) bool { return usual.Base > odd.Base+150 },
-		shape.AppliesSlowly: func(w *sim.World, _, odd raft.Status) bool { return odd.Commit > odd.Applied+100 },
-		shape.SyncsSlowly: func(w *sim.World, _, _ raft.Status) bool {
+	differs := map[shape.Traits]func(w *sim.World, usual, odd raftdef.Status) bool{
+		shape.CompactsEarly: func(_ *sim.World, usual, odd raftdef.Status) bool { return odd.Base > 0 && usual.Applied < 100 },
+		shape.CompactsLate:  func(_ *sim.World, usual, odd raftdef.Status) bool { return usual.Base > odd.Base+150 },
+		shape.AppliesSlowly: func(w *sim.World, _, odd raftdef.Status) bool { return odd.Commit > odd.Applied+100 },
+		shape.SyncsSlowly: func(w *sim.World, _, _ raftdef.Status) bool {
 			return w.Disk(3).SyncLatency.Min > w.Disk(1).SyncLatency.Max
 		},
-		shape.RepliesLate: func(w *sim.World, _, _ raft.Status) bool {
+		shape.RepliesLate: func(w *sim.World, _, _ raftdef.Status) bool {
 			return w.Now() > 2*time.Second && w.Link(3, 1).Latency.Min > w.Link(1, 3).Latency.Max
 		},
-		shape.TimesOutEarly: func(w *sim.World, _, _ raft.Status) bool { return w.Clock(3) > w.Clock(1)+time.Second },
-		shape.TimesOutLate:  func(w *sim.World, _, _ raft.Status) bool { return w.Clock(3) < w.Clock(1)-time.Second },
-		shape.LosesReplies: func(w *sim.World, _, odd raft.Status) bool {
+		shape.TimesOutEarly: func(w *sim.World, _, _ raftdef.Status) bool { return w.Clock(3) > w.Clock(1)+time.Second },
+		shape.TimesOutLate:  func(w *sim.World, _, _ raftdef.Status) bool { return w.Clock(3) < w.Clock(1)-time.Second },
+		shape.LosesReplies: func(w *sim.World, _, odd raftdef.Status) bool {
 			return odd.Term > 0 && w.Held(3, 1)+w.Held(3, 2) > 30
 		},
-		shape.HearsNothing: func(w *sim.World, _, odd raft.Status) bool { return odd.Term == 0 && w.Now() > 3*time.Second },
+		shape.HearsNothing: func(w *sim.World, _, odd raftdef.Status) bool { return odd.Term == 0 && w.Now() > 3*time.Second },
 	}
 	for _, row := range shape.Table() {
 		for _, key := range []string{"", "shape: {traits: " + row.Name + "}"} {
@@ -92,7 +92,7 @@ func TestSlowNodeExcusesNoLastingStall(t *testing.T) {
 	for _, lasting := range []bool{false, true} {
 		var world *sim.World
 		stalled := false
-		o := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(b *scenariotest.Broken, m *raft.Message) bool {
+		o := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(b *scenariotest.Broken, m *raftdef.Message) bool {
 			stalled = stalled && lasting || world.Disk(3) != world.Disk(1)
 			return stalled && b.ID == 3 && len(m.Append.Entries) > 0
 		}})

@@ -4,7 +4,7 @@ import (
 	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/glob"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // stallsFiles reports whether an entry stalls the syncs of a server's files.
@@ -14,7 +14,7 @@ func stallsFiles(e script.Entry) bool {
 }
 
 // stalls reports whether a sync of a node's file has to wait now, and counts that for the entries that stall it.
-func (t *timeline) stalls(id raft.NodeID, path string) (stalled bool) {
+func (t *timeline) stalls(id raftdef.NodeID, path string) (stalled bool) {
 	for e, a := range settingsOf[script.SetDisk](t, id) {
 		if a.Stall != "" && glob.Match(a.Stall, path) {
 			e.fault.Act(fault.SyncWaits)

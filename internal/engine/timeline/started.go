@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Started records when a timeline entry started and which nodes it selected.
@@ -18,12 +18,12 @@ type Started struct {
 	// restart may end a window early.
 	Event, EndEvent uint64
 	// Nodes lists the selected nodes. Groups holds a partition's groups or the two ends of a cut.
-	Nodes  []raft.NodeID
-	Groups [][]raft.NodeID
-	// Asked is the node that once_at has selected, or [raft.None].
-	Asked raft.NodeID `json:",omitzero"`
+	Nodes  []raftdef.NodeID
+	Groups [][]raftdef.NodeID
+	// Asked is the node that once_at has selected, or [raftdef.None].
+	Asked raftdef.NodeID `json:",omitzero"`
 	// Kept lists the nodes that another fault still kept down or paused when the entry ended.
-	Kept []raft.NodeID `json:",omitzero"`
+	Kept []raftdef.NodeID `json:",omitzero"`
 	// Files lists the paths of a server's files in which the entry has flipped a bit.
 	Files []string
 	// After describes the event inside a server that the entry has followed, as in "n1 syncs /node/wal", or is "".

@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -62,14 +62,14 @@ type entry struct {
 	// endedEarly is when `until` ended it, or 0.
 	endedEarly time.Duration
 	// nodes are those it changed, or all whom it concerns where it concerns links; groups a partition's.
-	nodes  []raft.NodeID
-	asked  raft.NodeID // with once_at
-	groups [][]raft.NodeID
+	nodes  []raftdef.NodeID
+	asked  raftdef.NodeID // with once_at
+	groups [][]raftdef.NodeID
 	cuts   []sim.CutID
 	// termBefore is the highest term when a transfer was requested.
-	termBefore raft.Term
+	termBefore raftdef.Term
 	// kept lists the nodes that another fault still kept down or paused when the entry ended.
-	kept []raft.NodeID
+	kept []raftdef.NodeID
 	// beyond says why the Raft under test cannot do it, "" when it can.
 	beyond string
 	// lacksMethod is set if that is because a stepped core has no method for the action.
@@ -94,7 +94,7 @@ type entry struct {
 	// firstBoot is set for a configure that has preceded the first boots.
 	firstBoot bool
 	// unbooted lists the nodes that have yet to boot with the options of a configure.
-	unbooted []raft.NodeID
+	unbooted []raftdef.NodeID
 	// files lists the files in which a rot has flipped a bit.
 	files []string
 }
@@ -102,7 +102,7 @@ type entry struct {
 func (t *timeline) init(p *Play) {
 	t.p, t.faults = p, p.World.Faults()
 	t.faults.OnSetting = t.combine
-	t.awaits.nodes = map[string]raft.NodeID{}
+	t.awaits.nodes = map[string]raftdef.NodeID{}
 	t.entries = make([]entry, len(p.Scenario.Timeline))
 	for i := range t.entries {
 		e := &t.entries[i]
@@ -299,7 +299,7 @@ func (t *timeline) bind(e *entry) bool {
 		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.Nodes)
 	case script.Transfer:
 		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.To)
-		ok = ok && (e.OnceAt != nil || t.p.Watch.Leader() != raft.None)
+		ok = ok && (e.OnceAt != nil || t.p.Watch.Leader() != raftdef.None)
 	case script.SetNetwork:
 		if a.From != nil {
 			return t.bindCut(e, a.From, a.To)
@@ -349,7 +349,7 @@ func (t *timeline) bindJoin(e *entry, a *script.Join) bool {
 	}
 	b.from = bornNode // and none of those who join
 	leave, ok := b.group(a.InsteadOf)
-	e.groups = [][]raft.NodeID{leave}
+	e.groups = [][]raftdef.NodeID{leave}
 	return ok
 }
 
@@ -361,7 +361,7 @@ func (t *timeline) bindCut(e *entry, fromWhom, toWhom *script.Selector) bool {
 	b := t.p.bind(e.site(), anyNode)
 	if fromWhom.Kind == script.SelRest {
 		to, ok := b.group(toWhom)
-		e.groups = [][]raft.NodeID{b.free(), to}
+		e.groups = [][]raftdef.NodeID{b.free(), to}
 		return ok
 	}
 	from, ok := b.group(fromWhom)
@@ -372,20 +372,20 @@ func (t *timeline) bindCut(e *entry, fromWhom, toWhom *script.Selector) bool {
 		b = t.p.bind(e.site()+", to", anyNode)
 	}
 	to, ok := b.group(toWhom)
-	e.groups = [][]raft.NodeID{from, to}
+	e.groups = [][]raftdef.NodeID{from, to}
 	return ok
 }
 
-// bindClientCut picks the nodes at one end; the clients at the other are [raft.None].
+// bindClientCut picks the nodes at one end; the clients at the other are [raftdef.None].
 func (t *timeline) bindClientCut(e *entry, fromWhom, toWhom *script.Selector) bool {
-	clients := []raft.NodeID{raft.None}
+	clients := []raftdef.NodeID{raftdef.None}
 	if fromWhom.Kind == script.SelClients {
 		to, ok := t.p.bind(e.site(), anyNode).group(toWhom)
-		e.groups = [][]raft.NodeID{clients, to}
+		e.groups = [][]raftdef.NodeID{clients, to}
 		return ok
 	}
 	from, ok := t.p.bind(e.site(), anyNode).group(fromWhom)
-	e.groups = [][]raft.NodeID{from, clients}
+	e.groups = [][]raftdef.NodeID{from, clients}
 	return ok
 }
 

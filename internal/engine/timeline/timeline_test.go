@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -155,7 +155,7 @@ timeline:
   - {during: 1s..3s, network: {loss: 2%}, on: [n1, n2]}
 `, scenarios.Options{StopAt: at, Start: func(w *sim.World) {
 			w.At(at, func() {
-				for _, l := range [][2]raft.NodeID{{1, 2}, {2, 3}, {3, 4 - 2}} {
+				for _, l := range [][2]raftdef.NodeID{{1, 2}, {2, 3}, {3, 4 - 2}} {
 					k := w.Link(l[0], l[1])
 					links = append(links, fmt.Sprintf("%v: n%d→n%d %v %d", at, l[0], l[1], k.Latency.Max, k.Loss))
 				}
@@ -230,7 +230,7 @@ expect: {always: safety}
 // Draws differ from seed to seed, and cover everybody.
 func TestRandomSelector(t *testing.T) {
 	f := scenariotest.Parse(t, "duration: 2s\ntimeline: [{at: 100ms, pause: random(1)}]")
-	seen := map[raft.NodeID]int{}
+	seen := map[raftdef.NodeID]int{}
 	for seed := range uint64(60) {
 		f.Run(seed, scenarios.Options{Trace: func(e *sim.Event) {
 			if e.Kind == sim.EventPause {
@@ -238,7 +238,7 @@ func TestRandomSelector(t *testing.T) {
 			}
 		}})
 	}
-	for id := raft.NodeID(1); id <= 3; id++ {
+	for id := raftdef.NodeID(1); id <= 3; id++ {
 		require.Greater(t, seen[id], 8, "%v", id)
 	}
 }
@@ -293,7 +293,7 @@ timeline: [{at: 1s, pause: leader}, {at: 1001ms, pause: leader}]
 
 // A milestone starts its entry once, as soon as it is reached.
 func TestMilestone(t *testing.T) {
-	var commit raft.Index
+	var commit raftdef.Index
 	lines, r := faults(t, `
 duration: 3s
 timeline:

@@ -1,15 +1,15 @@
 package timeline
 
 import (
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // fireTimeouts fires the election timers of an entry's nodes, and counts those that can start an election.
 func (t *timeline) fireTimeouts(e *entry) {
 	p := t.p
 	for _, id := range e.nodes {
-		if !p.World.FireTimer(id, replica.TimerElection) {
+		if !p.World.FireTimer(id, nodeenv.TimerElection) {
 			continue
 		}
 		p.Watch.TimerFired(id)
@@ -19,7 +19,7 @@ func (t *timeline) fireTimeouts(e *entry) {
 		switch {
 		case p.Watch.Hidden():
 			e.fault.Effects++
-		case n.Seen.Role == raft.Leader:
+		case n.Seen.Role == raftdef.Leader:
 			e.fault.Futile = "a leader has no election timer"
 		case !p.Watch.Members.Voter(id) && (own == nil || !own.Voter(id)):
 			e.fault.Futile = "a node without a vote has no election timer"

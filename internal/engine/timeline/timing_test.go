@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
@@ -37,8 +37,8 @@ timeline:
   - {during: 1s..2s, network: {latency: 50ms}}
   - {at: 1s, network: {latency: 3ms, from: n1, to: region(eu)}}
 `, 1, scenarios.Options{AtEnd: func(r *scenarios.Run) {
-		for from := range raft.NodeID(4) {
-			for to := range raft.NodeID(4) {
+		for from := range raftdef.NodeID(4) {
+			for to := range raftdef.NodeID(4) {
 				if from != to {
 					got[from][to] = r.World().Link(from+1, to+1).Latency.Max.Milliseconds()
 				}

@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // unforcedOutages finds the longest period without a leader in which no fault hindered an election. Its length depends
@@ -45,7 +45,7 @@ func (p *Play) measureUnforced() {
 // freeToElect reports whether the nodes that can reach any other node form a quorum, and are free of faults.
 func (p *Play) freeToElect() bool {
 	running := p.Watch.Running()
-	present := make([]raft.NodeID, 0, len(running))
+	present := make([]raftdef.NodeID, 0, len(running))
 	for _, n := range running {
 		linked := func(o *observe.Node) bool { return o != n && (p.delivers(n.ID, o.ID) || p.delivers(o.ID, n.ID)) }
 		if len(running) == 1 || slices.ContainsFunc(running, linked) {
@@ -53,15 +53,15 @@ func (p *Play) freeToElect() bool {
 		}
 	}
 	for i, a := range present {
-		if slices.ContainsFunc(present[:i], func(b raft.NodeID) bool { return !p.talk(a, b) }) {
+		if slices.ContainsFunc(present[:i], func(b raftdef.NodeID) bool { return !p.talk(a, b) }) {
 			return false
 		}
 	}
-	isPresent := func(id raft.NodeID) bool { return slices.Contains(present, id) }
+	isPresent := func(id raftdef.NodeID) bool { return slices.Contains(present, id) }
 	inside := func(l fault.Link) bool { return isPresent(l.From) && isPresent(l.To) }
 	blocks := func(f *fault.Fault) bool { return f.Open() && slices.ContainsFunc(f.Links, inside) }
 	slows := func(f *fault.Fault) bool { return len(f.Nodes) == 0 || slices.ContainsFunc(f.Nodes, isPresent) }
 	faults := p.World.Faults()
-	return p.Watch.Members.Quorum(func(v raft.Member) bool { return p.Watch.Runs(v) && isPresent(v.ID) }) &&
+	return p.Watch.Members.Quorum(func(v raftdef.Member) bool { return p.Watch.Runs(v) && isPresent(v.ID) }) &&
 		!slices.ContainsFunc(faults.All(), blocks) && !slices.ContainsFunc(faults.Settings(), slows)
 }

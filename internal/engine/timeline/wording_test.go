@@ -8,7 +8,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -41,7 +41,7 @@ func TestLinkWordings(t *testing.T) {
 		var blocked []string
 		record := func(w *sim.World) {
 			links := ""
-			for i := range raft.NodeID(9) {
+			for i := range raftdef.NodeID(9) {
 				if from, to := 1+i/3, 1+i%3; w.Impeded(from, to) || from != to && w.Link(from, to).Loss > 0 {
 					links += from.String() + to.String() + " "
 				}

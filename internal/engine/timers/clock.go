@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // clock measures a node's own time. Stamps hold virtual time, which is cheaper to take.
@@ -69,7 +69,7 @@ func (c *clock) awake(at time.Duration) time.Duration {
 	from := c.read(at)
 	to := from
 	for _, w := range c.waits {
-		if w.from <= to && to < w.to && w.to != raft.Never {
+		if w.from <= to && to < w.to && w.to != raftdef.Never {
 			to = w.to
 		}
 	}
@@ -78,7 +78,7 @@ func (c *clock) awake(at time.Duration) time.Duration {
 
 func (c *clock) setWaiting(now time.Duration, waiting bool) {
 	last := len(c.waits) - 1
-	switch open := last >= 0 && c.waits[last].to == raft.Never; {
+	switch open := last >= 0 && c.waits[last].to == raftdef.Never; {
 	case open && !waiting:
 		c.waits[last].to = c.read(now)
 	case !open && waiting:
@@ -86,7 +86,7 @@ func (c *clock) setWaiting(now time.Duration, waiting bool) {
 			c.waits[maxWaits/2].from = c.waits[0].from
 			c.waits = slices.Delete(c.waits, 0, maxWaits/2)
 		}
-		c.waits = append(c.waits, wait{c.read(now), raft.Never})
+		c.waits = append(c.waits, wait{c.read(now), raftdef.Never})
 	}
 }
 
@@ -149,5 +149,5 @@ func (n *Node) Pace(p fault.Pace) {
 func (n *Node) suspend(length time.Duration) {
 	now := n.m.world.Now()
 	n.clock.resumes = max(n.clock.resumes, n.clock.read(now)) + length
-	n.ripe, n.following, n.m.suspended = now, raft.None, true
+	n.ripe, n.following, n.m.suspended = now, raftdef.None, true
 }

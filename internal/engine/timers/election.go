@@ -6,14 +6,14 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // election is the election timer of a follower or a candidate (Raft paper Figure 2).
 type election struct {
 	// following is the leader whose append is the latest restart, or None. Its next one within promptAppend only moves
 	// must.
-	following    raft.NodeID
+	following    raftdef.NodeID
 	promptAppend time.Duration
 	// must is the latest required restart, or zero, and may the latest optional one.
 	must, may Stamp
@@ -23,7 +23,7 @@ type election struct {
 	// it has shown.
 	ripe, campaigned time.Duration
 	// urged is the term of the latest TimeoutNow. forced is set from a forced timeout until the next restart.
-	urged  raft.Term
+	urged  raftdef.Term
 	forced bool
 	// unpaired is set if must rests on a reply that may answer an earlier request.
 	unpaired bool
@@ -32,14 +32,14 @@ type election struct {
 	alone, wasAlone solitude
 	// reported is the restart whose overdue timer has been reported, and votedIn the term of the last vote on the wire.
 	reported Stamp
-	votedIn  raft.Term
+	votedIn  raftdef.Term
 	streak   streak
 }
 
 // request is a message that restarts the timer if its receiver accepts it.
 type request struct {
 	Stamp
-	term raft.Term
+	term raftdef.Term
 	call uint64
 }
 
@@ -53,7 +53,7 @@ type suspects struct {
 type suspect struct {
 	Stamp
 	kind wire.Kind
-	term raft.Term
+	term raftdef.Term
 	// refused is set once the node has refused a request for its vote or pre-vote.
 	refused bool
 }
@@ -69,7 +69,7 @@ func (n *Node) restarted() Stamp {
 }
 
 func (n *Node) mayRestart(s Stamp) {
-	if n.role != raft.Leader {
+	if n.role != raftdef.Leader {
 		n.checkOverdue()
 		n.checkPostponed(false)
 		n.closeElection(Restarted)
@@ -80,7 +80,7 @@ func (n *Node) mayRestart(s Stamp) {
 	if s.Cause == GrantedVote {
 		n.lease.renewed = s
 	}
-	n.may, n.following, n.suspects = s, raft.None, suspects{kinds: n.suspects.kinds[:0]}
+	n.may, n.following, n.suspects = s, raftdef.None, suspects{kinds: n.suspects.kinds[:0]}
 }
 
 // mustRestart records a required restart, which happened at s or since.
@@ -102,7 +102,7 @@ func (n *Node) require(s Stamp) {
 }
 
 // heardLeader handles a message from the leader of the node's term or a later one.
-func (n *Node) heardLeader(from raft.NodeID, m message) {
+func (n *Node) heardLeader(from raftdef.NodeID, m message) {
 	s := n.stamp(Append, from)
 	if m.kind == wire.Snapshot {
 		s.Cause = Snapshot
@@ -111,7 +111,7 @@ func (n *Node) heardLeader(from raft.NodeID, m message) {
 	n.lease.renewed = s
 	switch q := &n.peers[from].append; {
 	case m.kind == wire.Snapshot && !n.exact(): // heartbeats may restart the timer in its place
-	case n.role == raft.Follower && n.leader == from && m.term == n.term && n.m.declared && n.m.cluster.Intact(n.id):
+	case n.role == raftdef.Follower && n.leader == from && m.term == n.term && n.m.declared && n.m.cluster.Intact(n.id):
 		n.require(s)
 		*q = request{}
 		if s.Cause == Append {
@@ -123,7 +123,7 @@ func (n *Node) heardLeader(from raft.NodeID, m message) {
 }
 
 // answeredLeader handles the reply that shows that the node has handled a leader's message.
-func (n *Node) answeredLeader(to raft.NodeID, m message) {
+func (n *Node) answeredLeader(to raftdef.NodeID, m message) {
 	q := &n.peers[to].append
 	if q.Cause == 0 || q.call != m.call && m.call != 0 {
 		return
@@ -140,7 +140,7 @@ func (n *Node) answeredLeader(to raft.NodeID, m message) {
 	*q = request{}
 }
 
-func (n *Node) answeredCandidate(to raft.NodeID, m message) {
+func (n *Node) answeredCandidate(to raftdef.NodeID, m message) {
 	q := &n.peers[to].vote
 	switch s := &n.suspects.last; {
 	case !m.ok:
@@ -160,13 +160,13 @@ func (n *Node) answeredCandidate(to raft.NodeID, m message) {
 }
 
 // suspect notes a message that should not restart the timer, so that a late election can be traced to it.
-func (n *Node) suspect(from raft.NodeID, m message) {
-	if n.role == raft.Leader {
+func (n *Node) suspect(from raftdef.NodeID, m message) {
+	if n.role == raftdef.Leader {
 		return
 	}
 	n.checkOverdue()
 	all := &n.suspects
-	all.last, n.following = suspect{Stamp: n.stamp(OtherMessage, from), kind: m.kind, term: m.term}, raft.None
+	all.last, n.following = suspect{Stamp: n.stamp(OtherMessage, from), kind: m.kind, term: m.term}, raftdef.None
 	for i := range all.kinds {
 		if all.kinds[i].kind == m.kind {
 			all.kinds[i] = all.last
@@ -177,13 +177,13 @@ func (n *Node) suspect(from raft.NodeID, m message) {
 }
 
 // usesPreVote reports whether the node's next election may follow pre-votes instead of a timeout.
-func (n *Node) usesPreVote(role raft.Role) bool {
-	return role == raft.PreCandidate || !n.exact() && (n.m.preVotes || n.settings.PreVote)
+func (n *Node) usesPreVote(role raftdef.Role) bool {
+	return role == raftdef.PreCandidate || !n.exact() && (n.m.preVotes || n.settings.PreVote)
 }
 
 // wonPreVotes handles an election that no timeout has caused. It may share its timeout with the pre-votes.
 func (n *Node) wonPreVotes() {
-	s := n.stamp(Campaigned, raft.None)
+	s := n.stamp(Campaigned, raftdef.None)
 	n.mayRestart(s)
 	n.streak = streak{}
 	if n.exact() {
@@ -193,13 +193,13 @@ func (n *Node) wonPreVotes() {
 
 // sentPreVote handles a request for a pre-vote. Further rounds change neither role nor term, so nothing else shows
 // them. Another Raft may repeat a request within a round, or send it long after the round has begun.
-func (n *Node) sentPreVote(to raft.NodeID) {
-	first := n.role == raft.Follower && n.campaigned < n.must.At
+func (n *Node) sentPreVote(to raftdef.NodeID) {
+	first := n.role == raftdef.Follower && n.campaigned < n.must.At
 	if n.m.evidence == Wire && first {
 		dial := n.limits.lag + handshakeTrips*2*n.m.world.Link(n.id, to).Latency.Max
 		first = !n.peers[to].calling && n.ran(n.ripe) > dial && !n.obstructed(to, n.must.At, n.must.At)
 	}
-	if n.role != raft.Leader {
+	if n.role != raftdef.Leader {
 		n.campaign(first || n.exact())
 	}
 }
@@ -207,7 +207,7 @@ func (n *Node) sentPreVote(to raft.NodeID) {
 // campaign handles the start of an election or of a round of pre-votes. timedOut is false if it may have another cause
 // than the timer.
 func (n *Node) campaign(timedOut bool) {
-	now := n.stamp(Campaigned, raft.None)
+	now := n.stamp(Campaigned, raftdef.None)
 	if n.may.Cause == Campaigned && n.may.Event == now.Event { // another sign of the same campaign
 		return
 	}
@@ -241,7 +241,7 @@ func (n *Node) checkEarly() {
 	case n.must.Cause == 0 || elapsed >= timeouts*n.limits.shortest:
 		return
 	case !certain || n.ripe > 0 && n.ran(n.ripe) <= n.limits.queueing:
-	case !n.exact() && n.m.cluster.Quorum(n.id, func(id raft.NodeID) bool { return id == n.id }):
+	case !n.exact() && n.m.cluster.Quorum(n.id, func(id raftdef.NodeID) bool { return id == n.id }):
 	case n.unpaired && n.obstructed(n.must.Peer, n.must.At, n.must.At):
 	default:
 		f := n.facts(n.must, elapsed, n.settings.ElectionMin)
@@ -265,7 +265,7 @@ func (n *Node) overdue(since Stamp) (ran time.Duration, late bool) {
 		ran -= n.settings.Startup
 	}
 	// A program's candidate may wait for its calls before it campaigns again.
-	waits := n.m.evidence == Wire && !n.m.declared && (n.role != raft.Follower || n.campaigned >= n.must.At)
+	waits := n.m.evidence == Wire && !n.m.declared && (n.role != raftdef.Follower || n.campaigned >= n.must.At)
 	return ran, ran > n.limits.longest && !waits
 }
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file consults the record of faults, which is too slow for every event, once a timer appears to be wrong.
@@ -61,12 +61,12 @@ func (n *Node) Exceeds(since, limit time.Duration) bool {
 }
 
 // obstructed reports whether messages between the node and a peer may have been lost or delayed in a period.
-func (n *Node) obstructed(peer raft.NodeID, from, to time.Duration) bool {
+func (n *Node) obstructed(peer raftdef.NodeID, from, to time.Duration) bool {
 	return n.faultBetween(peer, from, to, true)
 }
 
 // faultBetween is [Node.obstructed], which allows for the recovery from an earlier fault only if asked to.
-func (n *Node) faultBetween(peer raft.NodeID, from, to time.Duration, recovery bool) bool {
+func (n *Node) faultBetween(peer raftdef.NodeID, from, to time.Duration, recovery bool) bool {
 	w := n.m.world
 	for _, l := range [...]fault.Link{{From: n.id, To: peer}, {From: peer, To: n.id}} {
 		link := w.Link(l.From, l.To)
@@ -75,7 +75,7 @@ func (n *Node) faultBetween(peer raft.NodeID, from, to time.Duration, recovery b
 			return true
 		}
 	}
-	isEnd := func(id raft.NodeID) bool { return id == n.id || id == peer }
+	isEnd := func(id raftdef.NodeID) bool { return id == n.id || id == peer }
 	return slices.ContainsFunc(w.Faults().All(), func(f *fault.Fault) bool {
 		end := f.End.At
 		if recovery {

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // leadership is the state of a leader's timers.
@@ -17,10 +17,10 @@ type leadership struct {
 	deposed bool
 	// elected is the start of the leadership, and tenure the latest event after which all peers get a full timeout.
 	elected, tenure Stamp
-	configured      raft.Index
+	configured      raftdef.Index
 	// window is the start of the period over which appends are counted, and log the leader's state then.
 	window Stamp
-	log    raft.Status
+	log    raftdef.Status
 	// ledAt is its latest message on the wire, and steadySince the first after which they have had no long gap.
 	ledAt, steadySince time.Duration
 }
@@ -34,7 +34,7 @@ type peer struct {
 	appends, entries int
 	// neglected is the start of the windows in which the peer's log has ended at last, and it was sent no entry.
 	neglected Stamp
-	last      raft.Index
+	last      raftdef.Index
 	// calling is set while a request to the peer is unanswered.
 	calling bool
 	// append and vote are the peer's requests that await their replies.
@@ -43,19 +43,19 @@ type peer struct {
 
 func (n *Node) lead() {
 	n.leads, n.must, n.streak = n.term, Stamp{}, streak{}
-	n.elected = n.stamp(Elected, raft.None)
+	n.elected = n.stamp(Elected, raftdef.None)
 	n.beginTenure(Elected)
 	n.window, n.busy, n.deposed = n.elected, true, false
 	for id := range n.peers {
 		p := &n.peers[id]
 		p.neglected = Stamp{}
 		if p.sent < n.elected.At {
-			p.sent = -raft.Never / 2
+			p.sent = -raftdef.Never / 2
 		}
 	}
 }
 
-func (n *Node) leaderReceived(from raft.NodeID, m message) {
+func (n *Node) leaderReceived(from raftdef.NodeID, m message) {
 	p, reply := &n.peers[from], answersLeader(m.kind) && m.term == n.term
 	if reply {
 		p.heard = n.m.world.Now()
@@ -65,12 +65,12 @@ func (n *Node) leaderReceived(from raft.NodeID, m message) {
 	n.busy = n.busy || !reply || !m.ok || m.kind == wire.SnapshotReply
 }
 
-func (n *Node) leaderSent(to raft.NodeID, m message) {
+func (n *Node) leaderSent(to raftdef.NodeID, m message) {
 	p := &n.peers[to]
 	if m.kind != 0 && m.term < n.term {
 		return
 	}
-	if n.role == raft.Leader {
+	if n.role == raftdef.Leader {
 		n.checkSilence(to)
 		n.recordHeartbeat(to)
 	}
@@ -79,7 +79,7 @@ func (n *Node) leaderSent(to raft.NodeID, m message) {
 	if m.payload || m.kind == 0 {
 		p.entries++
 	}
-	if n.m.evidence == Wire && n.role == raft.Leader { // only a message shows that it still leads
+	if n.m.evidence == Wire && n.role == raftdef.Leader { // only a message shows that it still leads
 		if p.sent-n.ledAt > n.limits.silence {
 			n.steadySince = p.sent
 		}
@@ -89,19 +89,19 @@ func (n *Node) leaderSent(to raft.NodeID, m message) {
 			since := n.peers[id].sent
 			// A message that has waited for its connection may be from a leadership that has ended.
 			if since >= n.elected.At && p.sent-since > n.promptBeat && !n.obstructed(to, since, p.sent) {
-				n.checkSilence(raft.NodeID(id))
+				n.checkSilence(raftdef.NodeID(id))
 			}
 		}
 	}
 }
 
 // owesHeartbeats reports whether a leader must keep a peer from timing out.
-func (n *Node) owesHeartbeats(to raft.NodeID) bool {
+func (n *Node) owesHeartbeats(to raftdef.NodeID) bool {
 	return to != n.id && n.members != nil && (n.members.Voter(to) || n.exact() && n.members.Member(to))
 }
 
 // checkSilence checks that a leader contacts a peer at once, and then in every heartbeat interval (Figure 2).
-func (n *Node) checkSilence(to raft.NodeID) {
+func (n *Node) checkSilence(to raftdef.NodeID) {
 	p := &n.peers[to]
 	since, kind, limit := Stamp{At: p.sent, Cause: SentAppend, Peer: to}, HeartbeatLate, n.limits.silence
 	if p.sent < n.tenure.At {
@@ -127,7 +127,7 @@ func (n *Node) sweepPeers() {
 	// The wire does not show every client that makes a leader send.
 	idle := n.m.evidence != Wire && !n.busy && log.LastIndex == n.log.LastIndex && n.log.Commit == log.LastIndex
 	for id := range n.peers {
-		to, p := raft.NodeID(id), &n.peers[id]
+		to, p := raftdef.NodeID(id), &n.peers[id]
 		if n.owesHeartbeats(to) && (n.m.evidence != Wire || n.m.declared) {
 			if n.m.evidence != Wire {
 				n.checkSilence(to)
@@ -143,7 +143,7 @@ func (n *Node) sweepPeers() {
 }
 
 // checkRate checks that an idle leader waits for its heartbeat timer.
-func (n *Node) checkRate(to raft.NodeID) {
+func (n *Node) checkRate(to raftdef.NodeID) {
 	elapsed, certain := n.Elapsed(n.window.At)
 	most := int(elapsed/max(n.settings.Heartbeat, 1)) + 3
 	if !n.exact() { // a separate heartbeat may be followed by an empty append
@@ -160,11 +160,11 @@ func (n *Node) checkRate(to raft.NodeID) {
 const retryTimeouts = 3
 
 // checkRetry checks that a leader sends entries to a peer that answers and lacks committed ones (Raft paper §5.5).
-func (n *Node) checkRetry(to raft.NodeID) {
+func (n *Node) checkRetry(to raftdef.NodeID) {
 	p, last, now := &n.peers[to], n.m.cluster.Status(to).LastIndex, n.m.world.Now()
 	stuck := p.entries == 0 && last == p.last && last < n.log.Commit && p.heard > n.window.At && n.window.Cause == 0 &&
 		n.m.cluster.Intact(to) && !n.obstructed(to, n.window.At, now) &&
-		n.m.world.HeldUp([]raft.NodeID{n.id, to}) < now+n.settings.ElectionMin
+		n.m.world.HeldUp([]raftdef.NodeID{n.id, to}) < now+n.settings.ElectionMin
 	p.last = last
 	switch {
 	case !stuck:

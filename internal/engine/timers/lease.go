@@ -3,7 +3,7 @@ package timers
 import (
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -27,12 +27,12 @@ func (n *Node) noteLeaderContact() {
 }
 
 // asked handles a request for a vote or a pre-vote.
-func (n *Node) asked(from raft.NodeID, m message) {
+func (n *Node) asked(from raftdef.NodeID, m message) {
 	n.checkLeaseOverrun()
 	n.noteLeaderContact()
 	c, l := n.m.cluster, &n.lease
 	l.premature = nil
-	if n.m.evidence > State || m.term <= n.term || n.role == raft.Leader || !n.voter || !n.members.Voter(from) ||
+	if n.m.evidence > State || m.term <= n.term || n.role == raftdef.Leader || !n.voter || !n.members.Voter(from) ||
 		!c.Intact(n.id) || !c.Intact(from) {
 		return
 	}
@@ -42,7 +42,7 @@ func (n *Node) asked(from raft.NodeID, m message) {
 	}
 	own, ran := c.Status(n.id), n.ran(l.renewed.At)
 	elapsed, certain := n.Elapsed(n.must.At)
-	led := n.role == raft.Follower && n.must.Cause == Append && n.must.Peer == n.leader && from != n.leader
+	led := n.role == raftdef.Follower && n.must.Cause == Append && n.must.Peer == n.leader && from != n.leader
 	upToDate := m.lastTerm > own.LastTerm || m.lastTerm == own.LastTerm && m.last >= own.LastIndex
 	switch {
 	case m.kind == wire.Vote && !m.transfer && n.settings.CheckQuorum && led && certain && elapsed < shortest &&
@@ -61,9 +61,9 @@ func (n *Node) asked(from raft.NodeID, m message) {
 }
 
 // leaseEnds is called before the node changes its role or term.
-func (n *Node) leaseEnds(role raft.Role, term raft.Term) {
+func (n *Node) leaseEnds(role raftdef.Role, term raftdef.Term) {
 	l := &n.lease
-	if f := l.premature; f != nil && l.prematureIn == n.m.world.Event() && f.OtherTerm == term && role == raft.Follower {
+	if f := l.premature; f != nil && l.prematureIn == n.m.world.Event() && f.OtherTerm == term && role == raftdef.Follower {
 		n.breach(VoteDespiteLeader, *f)
 	}
 	n.checkLeaseOverrun()

@@ -3,12 +3,12 @@ package timers
 import (
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Settings are a node's timeouts and options.
 type Settings struct {
-	raft.Timeouts
+	raftdef.Timeouts
 	// Tick is the resolution of the timers, or 0 if it is unknown.
 	Tick time.Duration
 	// Lease is 0 without lease reads. Startup is the time that the node needs before its first election.

@@ -4,20 +4,20 @@ import (
 	"time"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // message is the part of an RPC that matters to timers. Its kind is 0 if the RPC is unknown.
 type message struct {
 	kind wire.Kind
 	// term is, for a pre-vote request, the term in which the sender would campaign.
-	term raft.Term
+	term raftdef.Term
 	// ok is set for a grant or an acceptance, payload for entries or a snapshot, and transfer for a vote request that a
 	// leader has asked for.
 	ok, payload, transfer bool
 	// last and lastTerm end a candidate's log.
-	last     raft.Index
-	lastTerm raft.Term
+	last     raftdef.Index
+	lastTerm raftdef.Term
 	// call identifies a request, also in its reply. It is 0 if the transport does not pair them.
 	call uint64
 }
@@ -25,31 +25,31 @@ type message struct {
 // otherRPC is the kind of a message that is known to restart no timer.
 const otherRPC = wire.Kinds
 
-func fromRPC(m *raft.Message) message {
+func fromRPC(m *raftdef.Message) message {
 	if m == nil {
 		return message{}
 	}
 	out := message{kind: otherRPC, term: m.Term}
 	switch m.Kind {
-	case raft.MsgAppendEntries:
+	case raftdef.MsgAppendEntries:
 		out.kind, out.payload = wire.Append, len(m.Append.Entries) > 0
-	case raft.MsgAppendReply:
+	case raftdef.MsgAppendReply:
 		out.kind, out.ok = wire.AppendReply, m.AppendReply.Success
-	case raft.MsgRequestVote:
+	case raftdef.MsgRequestVote:
 		q := &m.RequestVote
 		out.kind, out.last, out.lastTerm, out.transfer = wire.Vote, q.LastIndex, q.LastTerm, q.Transfer
-	case raft.MsgVoteReply:
+	case raftdef.MsgVoteReply:
 		out.kind, out.ok = wire.VoteReply, m.VoteReply.Granted
-	case raft.MsgRequestPreVote:
+	case raftdef.MsgRequestPreVote:
 		q := &m.PreVote
 		out.kind, out.last, out.lastTerm, out.term = wire.PreVote, q.LastIndex, q.LastTerm, q.Campaign
-	case raft.MsgPreVoteReply:
+	case raftdef.MsgPreVoteReply:
 		out.kind, out.ok = wire.PreVoteReply, m.PreVoteReply.Granted
-	case raft.MsgInstallSnapshot:
+	case raftdef.MsgInstallSnapshot:
 		out.kind, out.payload = wire.Snapshot, true
-	case raft.MsgInstallReply:
+	case raftdef.MsgInstallReply:
 		out.kind, out.ok = wire.SnapshotReply, true
-	case raft.MsgTimeoutNow:
+	case raftdef.MsgTimeoutNow:
 		out.kind = wire.TimeoutNow
 	}
 	return out
@@ -61,12 +61,12 @@ func answersLeader(k wire.Kind) bool {
 
 // ReceivedUsual handles the next append from a node's leader, or an acknowledgement, and reports whether m is one.
 // Nearly all messages are, so it is small enough to be inlined. Any other must be passed to [Node.Received].
-func (n *Node) ReceivedUsual(from raft.NodeID, m *raft.Message, now time.Duration, event uint64) bool {
+func (n *Node) ReceivedUsual(from raftdef.NodeID, m *raftdef.Message, now time.Duration, event uint64) bool {
 	if m.Term == n.leads && m.AppendReply.Success {
 		n.peers[from].heard = now
 		return true
 	}
-	if from == n.following && m.Kind == raft.MsgAppendEntries && m.Term == n.term && now-n.must.At < n.promptAppend {
+	if from == n.following && m.Kind == raftdef.MsgAppendEntries && m.Term == n.term && now-n.must.At < n.promptAppend {
 		n.must.At, n.must.Event = now, event
 		return true
 	}
@@ -74,12 +74,12 @@ func (n *Node) ReceivedUsual(from raft.NodeID, m *raft.Message, now time.Duratio
 }
 
 // SentUsual is like [Node.ReceivedUsual], for [Node.Sent].
-func (n *Node) SentUsual(to raft.NodeID, m *raft.Message, now time.Duration) bool {
-	if m.Kind == raft.MsgAppendReply {
+func (n *Node) SentUsual(to raftdef.NodeID, m *raftdef.Message, now time.Duration) bool {
+	if m.Kind == raftdef.MsgAppendReply {
 		return n.following == to
 	}
 	p := &n.peers[to]
-	if m.Kind == raft.MsgAppendEntries && m.Term == n.leads && now < p.sent+n.promptBeat {
+	if m.Kind == raftdef.MsgAppendEntries && m.Term == n.leads && now < p.sent+n.promptBeat {
 		p.sent = now
 		p.appends++
 		p.entries += len(m.Append.Entries)
@@ -89,16 +89,16 @@ func (n *Node) SentUsual(to raft.NodeID, m *raft.Message, now time.Duration) boo
 }
 
 // Received is called before a node handles a message, which is nil if its RPC is unknown.
-func (n *Node) Received(from raft.NodeID, m *raft.Message) { n.received(from, fromRPC(m)) }
+func (n *Node) Received(from raftdef.NodeID, m *raftdef.Message) { n.received(from, fromRPC(m)) }
 
 // Sent is called when a node sends a message, which is nil if its RPC is unknown.
-func (n *Node) Sent(to raft.NodeID, m *raft.Message) { n.sent(to, fromRPC(m)) }
+func (n *Node) Sent(to raftdef.NodeID, m *raftdef.Message) { n.sent(to, fromRPC(m)) }
 
-func (n *Node) received(from raft.NodeID, m message) {
+func (n *Node) received(from raftdef.NodeID, m message) {
 	if !n.up {
 		return
 	}
-	if n.role == raft.Leader {
+	if n.role == raftdef.Leader {
 		n.leaderReceived(from, m)
 	}
 	switch {
@@ -121,10 +121,10 @@ func (n *Node) received(from raft.NodeID, m message) {
 	}
 }
 
-func (n *Node) sent(to raft.NodeID, m message) {
+func (n *Node) sent(to raftdef.NodeID, m message) {
 	switch {
 	case !n.up:
-	case m.kind == 0 && n.role != raft.Leader: // it may be a pre-vote
+	case m.kind == 0 && n.role != raftdef.Leader: // it may be a pre-vote
 		n.mayRestart(n.stamp(OtherMessage, to))
 		n.peers[to].sent = n.may.At
 	case m.kind == 0 || m.kind.FromLeader():

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -30,13 +30,13 @@ const (
 // Cluster answers the questions that arise when a timer appears to be wrong.
 type Cluster interface {
 	// Members returns the configuration by which a node acts, or nil if that is unknown.
-	Members(id raft.NodeID) *raft.Configuration
+	Members(id raftdef.NodeID) *raftdef.Configuration
 	// Quorum reports whether the selected nodes are a quorum of a node's configuration.
-	Quorum(id raft.NodeID, selected func(raft.NodeID) bool) bool
+	Quorum(id raftdef.NodeID, selected func(raftdef.NodeID) bool) bool
 	// Intact reports whether a node has never lost its disk. Otherwise, its peers may take it for another node.
-	Intact(id raft.NodeID) bool
+	Intact(id raftdef.NodeID) bool
 	// Status returns a node's log, as far as it is known.
-	Status(id raft.NodeID) raft.Status
+	Status(id raftdef.NodeID) raftdef.Status
 	// Breach receives a deviation.
 	Breach(*failure.Kind, failure.Fields)
 }
@@ -64,22 +64,22 @@ type Monitor struct {
 type Node struct {
 	// due is the earliest time at which [Node.Check] has work.
 	due  time.Duration
-	term raft.Term
+	term raftdef.Term
 	// leads is term while the node is a leader, and otherwise [noTerm].
-	leads raft.Term
+	leads raftdef.Term
 	// peers is indexed by ID.
 	peers []peer
 	election
 	leadership
 
 	m            *Monitor
-	id           raft.NodeID
-	role         raft.Role
-	vote, leader raft.NodeID
+	id           raftdef.NodeID
+	role         raftdef.Role
+	vote, leader raftdef.NodeID
 	// up is set from the first sign of life after a boot.
 	up, voter bool
-	members   *raft.Configuration
-	base      raft.Index
+	members   *raftdef.Configuration
+	base      raftdef.Index
 	settings  Settings
 	limits    limits
 	clock     clock
@@ -89,7 +89,7 @@ type Node struct {
 	closedAt time.Duration
 }
 
-const noTerm = ^raft.Term(0)
+const noTerm = ^raftdef.Term(0)
 
 // New returns a monitor for the nodes 1 to size.
 func New(w *sim.World, c Cluster, size int, e Evidence, declared bool) *Monitor {
@@ -97,14 +97,14 @@ func New(w *sim.World, c Cluster, size int, e Evidence, declared bool) *Monitor 
 	peers := make([]peer, len(m.nodes)*len(m.nodes))
 	for id := range m.nodes {
 		n := &m.nodes[id]
-		n.m, n.id, n.leads, n.peers = m, raft.NodeID(id), noTerm, peers[id*len(m.nodes):][:len(m.nodes)]
+		n.m, n.id, n.leads, n.peers = m, raftdef.NodeID(id), noTerm, peers[id*len(m.nodes):][:len(m.nodes)]
 		n.clock.resumes = -1
 	}
 	return m
 }
 
 // Node returns the monitor of one node.
-func (m *Monitor) Node(id raft.NodeID) *Node { return &m.nodes[id] }
+func (m *Monitor) Node(id raftdef.NodeID) *Node { return &m.nodes[id] }
 
 // Suspended reports whether a fault has suspended a check.
 func (m *Monitor) Suspended() bool { return m.suspended }
@@ -117,7 +117,7 @@ func (m *Monitor) Sweep() {
 		period = max(period, 2*n.settings.ElectionMax)
 		switch {
 		case !n.up || m.evidence == Reports:
-		case n.role == raft.Leader:
+		case n.role == raftdef.Leader:
 			n.sweepPeers()
 		default:
 			n.checkOverdue()
@@ -131,7 +131,7 @@ func (m *Monitor) Sweep() {
 func (m *Monitor) End() {
 	m.Sweep()
 	for i := range m.nodes {
-		if n := &m.nodes[i]; n.up && n.role != raft.Leader {
+		if n := &m.nodes[i]; n.up && n.role != raftdef.Leader {
 			n.checkPostponed(false)
 		}
 	}
@@ -146,12 +146,12 @@ func (n *Node) Boot(s Settings) {
 
 // Stop ends the timers of a process that has crashed.
 func (n *Node) Stop() {
-	if n.up && n.role != raft.Leader {
+	if n.up && n.role != raftdef.Leader {
 		n.checkOverdue()
 		n.checkPostponed(false)
 		n.closeElection(Stopped)
 	}
-	n.up, n.leads, n.following = false, noTerm, raft.None
+	n.up, n.leads, n.following = false, noTerm, raftdef.None
 	n.clock.setWaiting(n.m.world.Now(), false)
 }
 
@@ -164,14 +164,14 @@ func (n *Node) Check() {
 		n.m.Sweep()
 	}
 	n.due = n.m.sweepAt
-	if n.up && n.role == raft.Leader && n.m.evidence != Wire {
+	if n.up && n.role == raftdef.Leader && n.m.evidence != Wire {
 		n.checkQuorum()
 		n.checkAcceptedWrite()
 	}
 }
 
 // Shows passes on the state of a node after a change. voter reports whether it may campaign.
-func (n *Node) Shows(s *raft.Status, voter bool) {
+func (n *Node) Shows(s *raftdef.Status, voter bool) {
 	members := n.m.cluster.Members(n.id)
 	reconfigured := members != n.members && (n.m.evidence != Reports || s.ConfigurationIndex != n.configured)
 	if !n.up {
@@ -180,17 +180,17 @@ func (n *Node) Shows(s *raft.Status, voter bool) {
 	}
 	// Another Raft may put an election off until it has applied a configuration or a snapshot.
 	if voter != n.voter || !n.exact() && (reconfigured || s.Base != n.base) {
-		n.mayRestart(n.stamp(Reconfigured, raft.None))
+		n.mayRestart(n.stamp(Reconfigured, raftdef.None))
 	}
-	voted := s.Vote != raft.None && s.Vote != n.id && (s.Vote != n.vote || s.Term != n.term)
+	voted := s.Vote != raftdef.None && s.Vote != n.id && (s.Vote != n.vote || s.Term != n.term)
 	n.voter, n.members, n.base, n.configured = voter, members, s.Base, s.ConfigurationIndex
 	n.vote, n.leader = s.Vote, s.Leader
-	if reconfigured && n.role == raft.Leader {
+	if reconfigured && n.role == raftdef.Leader {
 		n.beginTenure(Reconfigured)
 		n.endTransfer()
 	}
 	n.enter(s.Role, s.Term)
-	if voted && s.Role == raft.Follower {
+	if voted && s.Role == raftdef.Follower {
 		n.mustRestart(n.stamp(GrantedVote, s.Vote))
 	}
 }
@@ -198,7 +198,7 @@ func (n *Node) Shows(s *raft.Status, voter bool) {
 // start handles the first sign of life. A Raft may shorten its first timeout in order to form a cluster quickly.
 func (n *Node) start() {
 	n.up = true
-	n.may = n.stamp(Booted, raft.None)
+	n.may = n.stamp(Booted, raftdef.None)
 	n.lease.renewed = n.may
 	if n.exact() {
 		n.must = n.may
@@ -206,37 +206,37 @@ func (n *Node) start() {
 }
 
 // enter handles a change of the role or the term.
-func (n *Node) enter(role raft.Role, term raft.Term) {
+func (n *Node) enter(role raftdef.Role, term raftdef.Term) {
 	was, newTerm := n.role, term != n.term
 	if role == was && !newTerm {
 		return
 	}
-	n.following = raft.None
+	n.following = raftdef.None
 	n.leaseEnds(role, term)
-	if was == raft.Leader {
-		n.stepDown(!newTerm || role == raft.Candidate)
+	if was == raftdef.Leader {
+		n.stepDown(!newTerm || role == raftdef.Candidate)
 	}
 	switch {
-	case role == raft.Leader:
+	case role == raftdef.Leader:
 		n.closeElection(Stopped)
-	case role == raft.PreCandidate:
-		n.campaign(was != raft.PreCandidate)
-	case role == raft.Candidate && n.usesPreVote(was):
+	case role == raftdef.PreCandidate:
+		n.campaign(was != raftdef.PreCandidate)
+	case role == raftdef.Candidate && n.usesPreVote(was):
 		n.wonPreVotes()
-	case role == raft.Candidate:
+	case role == raftdef.Candidate:
 		n.campaign(true)
-	case was != raft.Follower && was != raft.Leader:
-		n.mayRestart(n.stamp(BecameFollower, raft.None))
+	case was != raftdef.Follower && was != raftdef.Leader:
+		n.mayRestart(n.stamp(BecameFollower, raftdef.None))
 	}
 	n.role, n.term = role, term
-	if role == raft.Leader {
+	if role == raftdef.Leader {
 		n.lead()
 	}
 }
 
 func (n *Node) exact() bool { return n.m.evidence == Exact }
 
-func (n *Node) stamp(why Cause, peer raft.NodeID) Stamp {
+func (n *Node) stamp(why Cause, peer raftdef.NodeID) Stamp {
 	return Stamp{At: n.m.world.Now(), Event: uint64(n.m.world.Event()), Cause: why, Peer: peer}
 }
 

@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -22,18 +22,18 @@ type bench struct {
 	*timers.Node
 	monitor *timers.Monitor
 	world   *sim.World
-	members raft.Configuration
-	status  [4]raft.Status
+	members raftdef.Configuration
+	status  [4]raftdef.Status
 	codes   []string
 	calls   uint64
 }
 
-func (b *bench) Members(raft.NodeID) *raft.Configuration { return &b.members }
-func (b *bench) Intact(raft.NodeID) bool                 { return true }
-func (b *bench) Status(id raft.NodeID) raft.Status       { return b.status[id] }
+func (b *bench) Members(raftdef.NodeID) *raftdef.Configuration { return &b.members }
+func (b *bench) Intact(raftdef.NodeID) bool                    { return true }
+func (b *bench) Status(id raftdef.NodeID) raftdef.Status       { return b.status[id] }
 
-func (b *bench) Quorum(_ raft.NodeID, selected func(raft.NodeID) bool) bool {
-	return len(slices.DeleteFunc([]raft.NodeID{1, 2, 3}, selected)) <= 1
+func (b *bench) Quorum(_ raftdef.NodeID, selected func(raftdef.NodeID) bool) bool {
+	return len(slices.DeleteFunc([]raftdef.NodeID{1, 2, 3}, selected)) <= 1
 }
 
 func (b *bench) Breach(k *failure.Kind, f failure.Fields) {
@@ -43,17 +43,17 @@ func (b *bench) Breach(k *failure.Kind, f failure.Fields) {
 }
 
 func newBench(t *testing.T, e timers.Evidence) *bench {
-	members, err := raft.NewConfiguration([]raft.NodeID{1, 2, 3})
+	members, err := raftdef.NewConfiguration([]raftdef.NodeID{1, 2, 3})
 	require.NoError(t, err)
 	b := &bench{world: sim.New(sim.Config{}), members: members}
 	b.monitor = timers.New(b.world, b, 3, e, e == timers.Exact)
 	b.Node = b.monitor.Node(1)
 	b.Boot(timers.Settings{
-		Timeouts:    raft.Timeouts{ElectionMin: 150 * ms, ElectionMax: 300 * ms, Heartbeat: 50 * ms},
+		Timeouts:    raftdef.Timeouts{ElectionMin: 150 * ms, ElectionMax: 300 * ms, Heartbeat: 50 * ms},
 		CheckQuorum: e == timers.Exact, StepDown: 500 * ms,
 	})
 	if e != timers.Wire {
-		b.becomes(raft.Follower, 1, raft.None, 2)
+		b.becomes(raftdef.Follower, 1, raftdef.None, 2)
 	}
 	return b
 }
@@ -69,16 +69,16 @@ func (b *bench) after(d time.Duration) *bench {
 	return b
 }
 
-func (b *bench) becomes(role raft.Role, term raft.Term, vote, leader raft.NodeID) {
+func (b *bench) becomes(role raftdef.Role, term raftdef.Term, vote, leader raftdef.NodeID) {
 	s := &b.status[1]
 	s.Role, s.Term, s.Vote, s.Leader = role, term, vote, leader
 	b.Shows(s, true)
 }
 
-func (b *bench) campaigns() { b.becomes(raft.Candidate, b.status[1].Term+1, 1, raft.None) }
+func (b *bench) campaigns() { b.becomes(raftdef.Candidate, b.status[1].Term+1, 1, raftdef.None) }
 
-func (b *bench) receives(from raft.NodeID, kind raft.MessageKind, term raft.Term) {
-	m := &raft.Message{Kind: kind, Term: term, AppendReply: raft.AppendReply{Success: kind == raft.MsgAppendReply}}
+func (b *bench) receives(from raftdef.NodeID, kind raftdef.MessageKind, term raftdef.Term) {
+	m := &raftdef.Message{Kind: kind, Term: term, AppendReply: raftdef.AppendReply{Success: kind == raftdef.MsgAppendReply}}
 	usual := b.ReceivedUsual(from, m, b.world.Now(), uint64(b.world.Event()))
 	if !usual {
 		b.Received(from, m)
@@ -86,8 +86,8 @@ func (b *bench) receives(from raft.NodeID, kind raft.MessageKind, term raft.Term
 }
 
 func (b *bench) beats() {
-	m := &raft.Message{Kind: raft.MsgAppendEntries, Term: b.status[1].Term}
-	for _, to := range []raft.NodeID{2, 3} {
+	m := &raftdef.Message{Kind: raftdef.MsgAppendEntries, Term: b.status[1].Term}
+	for _, to := range []raftdef.NodeID{2, 3} {
 		usual := b.SentUsual(to, m, b.world.Now())
 		if !usual {
 			b.Sent(to, m)
@@ -97,15 +97,15 @@ func (b *bench) beats() {
 
 func (b *bench) wins() {
 	b.after(200 * ms).campaigns()
-	b.after(ms).becomes(raft.Leader, 2, 1, 1)
+	b.after(ms).becomes(raftdef.Leader, 2, 1, 1)
 }
 
 // leads sends heartbeats for a time, which some peers answer at once.
-func (b *bench) leads(length, interval time.Duration, answering ...raft.NodeID) {
+func (b *bench) leads(length, interval time.Duration, answering ...raftdef.NodeID) {
 	for ; length > 0; length -= interval {
 		b.beats()
 		for _, id := range answering {
-			b.receives(id, raft.MsgAppendReply, 2)
+			b.receives(id, raftdef.MsgAppendReply, 2)
 		}
 		b.after(min(interval, length))
 	}
@@ -134,13 +134,13 @@ func campaignAfter(prepare func(*bench)) func(*bench, time.Duration) {
 
 func heartbeats(b *bench) {
 	for range 9 {
-		b.after(50*ms).receives(2, raft.MsgAppendEntries, 1)
+		b.after(50*ms).receives(2, raftdef.MsgAppendEntries, 1)
 	}
 }
 
 func paced(p fault.Pace) func(*bench) { return func(b *bench) { b.after(ms).Pace(p) } }
 
-func postponedBy(kind raft.MessageKind) func(*bench, time.Duration) {
+func postponedBy(kind raftdef.MessageKind) func(*bench, time.Duration) {
 	return campaignAfter(func(b *bench) {
 		b.after(200 * ms).campaigns()
 		b.after(140*ms).receives(3, kind, 1)
@@ -165,7 +165,7 @@ var limits = []struct {
 	{"append", "election-early", timers.Exact, 150 * ms, 149 * ms, campaignAfter(heartbeats)},
 	{"append", "election-late", timers.Exact, 300 * ms, 301 * ms, campaignAfter(heartbeats)},
 	{"vote", "election-early", timers.Exact, 150 * ms, 149 * ms, campaignAfter(func(b *bench) {
-		b.after(100*ms).becomes(raft.Follower, 2, 3, raft.None)
+		b.after(100*ms).becomes(raftdef.Follower, 2, 3, raftdef.None)
 	})},
 	{"no event", "election-late", timers.Exact, 300 * ms, 301 * ms, func(b *bench, d time.Duration) { b.after(d) }},
 	{"slow clock", "election-early", timers.Exact, 300 * ms, 296 * ms,
@@ -184,13 +184,13 @@ var limits = []struct {
 		b.campaigns()
 		b.after(200 * ms).campaigns()
 	})},
-	{"refusal", "timer-restarted-by-refused-vote", timers.Exact, 160 * ms, 161 * ms, postponedBy(raft.MsgRequestVote)},
+	{"refusal", "timer-restarted-by-refused-vote", timers.Exact, 160 * ms, 161 * ms, postponedBy(raftdef.MsgRequestVote)},
 	{"stale append", "timer-restarted-without-leader", timers.Exact, 160 * ms, 161 * ms,
-		postponedBy(raft.MsgAppendEntries)},
-	{"innocent append", "election-late", timers.Exact, 160 * ms, 301 * ms, postponedBy(raft.MsgAppendEntries)},
+		postponedBy(raftdef.MsgAppendEntries)},
+	{"innocent append", "election-late", timers.Exact, 160 * ms, 301 * ms, postponedBy(raftdef.MsgAppendEntries)},
 	{"starved", "election-late", timers.Exact, 100 * ms, 101 * ms, func(b *bench, d time.Duration) {
 		for range 3 {
-			b.after(d).receives(3, raft.MsgAppendEntries, 0)
+			b.after(d).receives(3, raftdef.MsgAppendEntries, 0)
 		}
 	}},
 	{"slow sync", "election-late", timers.State, 1600 * ms, 1700 * ms,
@@ -230,16 +230,16 @@ var limits = []struct {
 		b.wins()
 		b.leads(time.Second, 50*ms, 2)
 		b.leads(d, 50*ms)
-		b.becomes(raft.Follower, 2, 1, raft.None)
+		b.becomes(raftdef.Follower, 2, 1, raftdef.None)
 	}},
 	{"lease", "vote-despite-leader", timers.Exact, 150 * ms, 149 * ms, func(b *bench, d time.Duration) {
 		heartbeats(b)
-		b.after(d).receives(3, raft.MsgRequestVote, 2)
-		b.becomes(raft.Follower, 2, 3, raft.None)
+		b.after(d).receives(3, raftdef.MsgRequestVote, 2)
+		b.becomes(raftdef.Follower, 2, 3, raftdef.None)
 	}},
 	{"lease", "lease-overrun", timers.Exact, 150 * ms, 151 * ms, func(b *bench, d time.Duration) {
 		heartbeats(b)
-		b.after(d).receives(3, raft.MsgRequestVote, 2)
+		b.after(d).receives(3, raftdef.MsgRequestVote, 2)
 		b.after(ms)
 	}},
 	{"transfer", "transfer-not-aborted", timers.Exact, 375 * ms, 376 * ms, func(b *bench, d time.Duration) {

@@ -3,17 +3,17 @@ package timers
 import (
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file checks when a leader steps down for lack of a quorum (Raft dissertation §6.2).
 
-func (n *Node) beginTenure(why Cause) { n.tenure, n.due = n.stamp(why, raft.None), 0 }
+func (n *Node) beginTenure(why Cause) { n.tenure, n.due = n.stamp(why, raftdef.None), 0 }
 
 // quorumContact returns the latest moment since which a quorum has been heard, or else the start of the tenure. With
 // anyMessage, not only replies count.
 func (n *Node) quorumContact(anyMessage bool) Stamp {
-	heard := func(id raft.NodeID) time.Duration {
+	heard := func(id raftdef.NodeID) time.Duration {
 		switch p := &n.peers[id]; {
 		case id == n.id:
 			return n.m.world.Now()
@@ -25,8 +25,8 @@ func (n *Node) quorumContact(anyMessage bool) Stamp {
 	}
 	latest := n.tenure
 	for id := range n.peers {
-		at := heard(raft.NodeID(id))
-		if at > latest.At && n.m.cluster.Quorum(n.id, func(other raft.NodeID) bool { return heard(other) >= at }) {
+		at := heard(raftdef.NodeID(id))
+		if at > latest.At && n.m.cluster.Quorum(n.id, func(other raftdef.NodeID) bool { return heard(other) >= at }) {
 			latest = Stamp{At: at, Cause: HeardQuorum}
 		}
 	}
@@ -57,7 +57,7 @@ func (n *Node) checkQuorum() {
 func (n *Node) stepDown(byTimer bool) {
 	if n.m.evidence != Wire {
 		for id := range n.peers {
-			n.checkSilence(raft.NodeID(id))
+			n.checkSilence(raftdef.NodeID(id))
 		}
 		if byTimer {
 			n.checkEarlyStepDown()
@@ -65,7 +65,7 @@ func (n *Node) stepDown(byTimer bool) {
 	}
 	n.endTransfer()
 	n.leads, n.suspects = noTerm, suspects{}
-	n.may = n.stamp(SteppedDown, raft.None)
+	n.may = n.stamp(SteppedDown, raftdef.None)
 	n.lease.renewed = n.may
 	if n.exact() {
 		n.require(n.may)
@@ -85,7 +85,7 @@ func (n *Node) checkEarlyStepDown() {
 		certain = certain && n.ran(since.At) > n.limits.lag
 	}
 	for id := range n.peers[1:] { // the replies of a node with a new disk do not count
-		certain = certain && n.m.cluster.Intact(raft.NodeID(id+1))
+		certain = certain && n.m.cluster.Intact(raftdef.NodeID(id+1))
 	}
 	settled := since.Cause == Elected || n.tenure.Cause == Elected || n.ran(n.tenure.At) > n.limits.longest
 	if certain && settled && n.voter && elapsed < shortest {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file checks that election timeouts are random (Raft paper §5.2). It counts evidence in bits: with b bits, random
@@ -43,7 +43,7 @@ func (n *Node) sample() {
 	if known && n.exact() && since == n.must {
 		n.compareDraws(since, timeout)
 	}
-	if known && since.Cause == Campaigned && (n.exact() || n.role == raft.Candidate) {
+	if known && since.Cause == Campaigned && (n.exact() || n.role == raftdef.Candidate) {
 		n.extendStreak(since, timeout)
 	} else {
 		n.streak = streak{}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Cause is an event that restarts a timer, or may do so.
@@ -43,7 +43,7 @@ type Stamp struct {
 	At    time.Duration
 	Event uint64
 	Cause Cause
-	Peer  raft.NodeID
+	Peer  raftdef.NodeID
 }
 
 // String returns a noun phrase, such as "an append from n1".
@@ -80,7 +80,7 @@ const (
 
 // Span is one run of a timer.
 type Span struct {
-	Node  raft.NodeID
+	Node  raftdef.NodeID
 	Timer Timer
 	// Start is the last event at which Raft lets the timer restart. The node's own timer is not visible.
 	Start Stamp
@@ -122,7 +122,7 @@ func (m *Monitor) Record(record func(Span)) {
 // Flush records the election timers that are still running.
 func (m *Monitor) Flush() {
 	for i := range m.nodes {
-		if n := &m.nodes[i]; n.up && n.role != raft.Leader {
+		if n := &m.nodes[i]; n.up && n.role != raftdef.Leader {
 			n.closeElection(Running)
 		}
 	}
@@ -144,7 +144,7 @@ func (n *Node) closeElection(how Ending) {
 }
 
 // recordHeartbeat records a leader's silence toward a peer that has lasted a heartbeat interval.
-func (n *Node) recordHeartbeat(to raft.NodeID) {
+func (n *Node) recordHeartbeat(to raftdef.NodeID) {
 	since, interval := Stamp{At: n.peers[to].sent, Cause: SentAppend, Peer: to}, n.settings.Heartbeat
 	if n.m.record == nil || since.At < n.elected.At || n.closedAt == n.m.world.Now() {
 		return

@@ -1,7 +1,7 @@
 package timers
 
 import (
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -14,13 +14,13 @@ type transfer struct {
 	mayAbort, ended bool
 	// write is the event of the latest write request, and last the end of the log before it.
 	write sim.EventID
-	last  raft.Index
+	last  raftdef.Index
 	// requested is the event of the latest request for a transfer. Its messages belong to the new transfer.
 	requested sim.EventID
 }
 
-func (n *Node) beginTransfer(to raft.NodeID) {
-	if n.role != raft.Leader || n.m.evidence == Wire {
+func (n *Node) beginTransfer(to raftdef.NodeID) {
+	if n.role != raftdef.Leader || n.m.evidence == Wire {
 		return
 	}
 	// Another Raft may join a request to the transfer in progress, and may use one timer for transfers and quorum checks.
@@ -42,7 +42,7 @@ func (n *Node) endTransfer() {
 }
 
 // Requested is called before a node handles a client's request.
-func (n *Node) Requested(write bool, last raft.Index) {
+func (n *Node) Requested(write bool, last raftdef.Index) {
 	n.busy = true
 	if t := &n.transfer; write && t.began.Cause != 0 {
 		t.write, t.last, n.due = n.m.world.Event(), last, 0
@@ -64,7 +64,7 @@ func (n *Node) Refused() {
 func (n *Node) checkTransfer(acts string) {
 	began := n.transfer.began
 	ran := n.ran(began.At)
-	if began.Cause != 0 && n.role == raft.Leader && n.transfer.requested != n.m.world.Event() &&
+	if began.Cause != 0 && n.role == raftdef.Leader && n.transfer.requested != n.m.world.Event() &&
 		ran > n.limits.longest+n.limits.silence {
 		f := n.facts(began, ran, n.settings.ElectionMax)
 		f.OtherText = acts

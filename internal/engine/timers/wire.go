@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file derives roles and terms from decoded messages. The term is the highest that the node has sent, so the real
@@ -12,7 +12,7 @@ import (
 
 func fromWire(m *wire.Message) message {
 	out := message{
-		kind: m.Kind, term: raft.Term(max(m.Term, 0)), call: m.Arrival,
+		kind: m.Kind, term: raftdef.Term(max(m.Term, 0)), call: m.Arrival,
 		ok:      m.OK || answersLeader(m.Kind) && !m.Has.All(wire.HasOK),
 		payload: len(m.Entries) > 0 || m.Kind == wire.Snapshot,
 	}
@@ -22,7 +22,7 @@ func fromWire(m *wire.Message) message {
 	if q := m.Request; q != nil {
 		out.call = q.Arrival
 		if out.ok {
-			out.term = max(out.term, raft.Term(max(q.Term, 0)))
+			out.term = max(out.term, raftdef.Term(max(q.Term, 0)))
 		}
 	}
 	return out
@@ -47,22 +47,22 @@ func (n *Node) Wrote(w *wire.Message) {
 	}
 	members := n.m.cluster.Members(n.id)
 	if voter := members != nil && members.Voter(n.id); voter != n.voter {
-		n.mayRestart(n.stamp(Reconfigured, raft.None))
+		n.mayRestart(n.stamp(Reconfigured, raftdef.None))
 		n.voter = voter
 	}
 	n.members = members
 	n.countCampaigns(w, m)
 	switch {
-	case m.kind == wire.PreVote && n.role == raft.Leader:
-		n.enter(raft.Follower, n.term)
+	case m.kind == wire.PreVote && n.role == raftdef.Leader:
+		n.enter(raftdef.Follower, n.term)
 	case m.kind == wire.PreVote || m.kind == wire.PreVoteReply || m.term < n.term:
 	case m.kind.FromLeader():
-		n.enter(raft.Leader, m.term)
+		n.enter(raftdef.Leader, m.term)
 	case m.kind == wire.Vote && m.term > n.term:
 		n.m.votes = n.m.votes || n.urged == 0
-		n.enter(raft.Candidate, m.term)
-	case m.term > n.term || answersLeader(m.kind) && m.ok && n.role != raft.Leader:
-		n.enter(raft.Follower, m.term)
+		n.enter(raftdef.Candidate, m.term)
+	case m.term > n.term || answersLeader(m.kind) && m.ok && n.role != raftdef.Leader:
+		n.enter(raftdef.Follower, m.term)
 	}
 	n.sent(w.To, m)
 	if !m.kind.IsReply() {
@@ -73,7 +73,7 @@ func (n *Node) Wrote(w *wire.Message) {
 // wouldShowCampaign reports whether a request of the node would have appeared on the wire in the whole of a period.
 func (n *Node) wouldShowCampaign(since Stamp) bool {
 	for id := range n.peers {
-		peer := raft.NodeID(id)
+		peer := raftdef.NodeID(id)
 		if peer != n.id && n.members.Voter(peer) && n.m.nodes[id].up && !n.peers[id].calling &&
 			!n.obstructed(peer, since.At, n.m.world.Now()) {
 			return true
@@ -87,21 +87,21 @@ func (n *Node) wouldShowCampaign(since Stamp) bool {
 type solitude struct {
 	since Stamp
 	// term is at most the node's term at the start, and length the time for which its timer has run by the end.
-	term        raft.Term
+	term        raftdef.Term
 	end, length time.Duration
 	// lastCall is the last request that arrived before the end.
 	lastCall uint64
 }
 
 // noteArrival ends the current solitude, and keeps it until a reply shows the node's term if it was a long one.
-func (n *Node) noteArrival(from raft.NodeID, m message) {
+func (n *Node) noteArrival(from raftdef.NodeID, m message) {
 	s := n.alone
 	if ran := n.ran(s.since.At); s.since.Cause != 0 && n.voter && ran > n.limits.longest {
 		s.end, s.length = n.m.world.Now(), ran
 		n.wasAlone = s
 	}
 	n.alone = solitude{}
-	if n.up && n.role == raft.Follower && (m.kind == wire.Append || m.kind == wire.Heartbeat) && m.term == n.term {
+	if n.up && n.role == raftdef.Follower && (m.kind == wire.Append || m.kind == wire.Heartbeat) && m.term == n.term {
 		n.alone = solitude{since: n.stamp(Append, from), term: n.term, lastCall: m.call}
 	}
 }
@@ -114,7 +114,7 @@ func (n *Node) countCampaigns(w *wire.Message, m message) {
 		return
 	}
 	n.wasAlone = solitude{}
-	if !n.m.votes || n.usesPreVote(n.role) || m.term < s.term || m.term-s.term >= raft.Term(s.length/n.limits.longest) {
+	if !n.m.votes || n.usesPreVote(n.role) || m.term < s.term || m.term-s.term >= raftdef.Term(s.length/n.limits.longest) {
 		return
 	}
 	f := n.facts(s.since, s.length, n.settings.ElectionMax)
@@ -127,7 +127,7 @@ func (n *Node) countCampaigns(w *wire.Message, m message) {
 }
 
 // silenceProven reports whether a leader's messages to a peer would have appeared on the wire since its last one.
-func (n *Node) silenceProven(to raft.NodeID) bool {
+func (n *Node) silenceProven(to raftdef.NodeID) bool {
 	p, now := &n.peers[to], n.m.world.Now()
 	if p.calling || p.sent < n.elected.At || n.deposed || n.ran(max(p.heard, p.contact)) <= n.limits.silence {
 		return false // it may wait for a reply, or have stepped down

@@ -6,7 +6,7 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -35,7 +35,7 @@ type Node struct {
 	Told int64
 
 	// In term, the node has voted for vote, has led (won), has answered another leader (heard), and has restarted.
-	Vote                  raft.NodeID
+	Vote                  raftdef.NodeID
 	Won, Heard, Restarted bool
 	// Ran is set once it has campaigned or led in any term of the trace.
 	Ran bool
@@ -56,7 +56,7 @@ func (n Node) End() Position { return Later(n.Acked, n.Led) }
 func (n Node) Leading() bool { return n.Won && !n.Restarted && !n.TimedOut }
 
 // Refresh brings a node's clock and boot up to date.
-func (t *Trace) Refresh(id raft.NodeID) *Node {
+func (t *Trace) Refresh(id raftdef.NodeID) *Node {
 	n := &t.nodes[id]
 	n.Clock = t.clocks[id].read(t.world.Now())
 	if boot := t.world.Boots(id); boot != n.boot {
@@ -74,7 +74,7 @@ func (n *Node) receive(m *wire.Message) {
 
 func (n *Node) send(m *wire.Message) {
 	if term, ok := check.SenderTerm(m); ok && term > n.Term {
-		n.Term, n.Vote, n.Won, n.Heard, n.Restarted = term, raft.None, false, false, false
+		n.Term, n.Vote, n.Won, n.Heard, n.Restarted = term, raftdef.None, false, false, false
 	}
 	if index := check.Acknowledged(m); index > 0 {
 		n.Acked = Later(n.Acked, Position{RequestTerm(m), index})
@@ -113,7 +113,7 @@ func (t *Trace) Lapsed(request *Event) bool {
 
 // LogShown returns a node's first request since a mark that shows the present end of its log, or nil. A pre-vote must
 // follow a silence, because it may have been built before the node's latest acknowledgement.
-func (t *Trace) LogShown(from Mark, id raft.NodeID) *Event {
+func (t *Trace) LogShown(from Mark, id raftdef.NodeID) *Event {
 	return t.First(from, func(e *Event) bool {
 		quiet := !e.Node.Contacted || e.Node.Clock-e.Node.Contact >= t.Habits.Timeout.Min/2
 		return e.SentBy(id, wire.Vote) || e.SentBy(id, wire.PreVote) && quiet
@@ -135,7 +135,7 @@ func (t *Trace) CompletesMajority(reply *Event, match func(*Event) bool) bool {
 	if !reply.Delivered || !match(reply) {
 		return false
 	}
-	senders := map[raft.NodeID]bool{}
+	senders := map[raftdef.NodeID]bool{}
 	for _, e := range t.events[:reply.Place] {
 		if e.Delivered && e.To == reply.To && e.Node.Term == reply.Node.Term && match(e) {
 			senders[e.From] = true
@@ -173,34 +173,34 @@ func (t *Trace) IgnoredCandidate(grace time.Duration) bool {
 
 // ShowsCommit reports whether a wrong commit at a leader would have shown since an event: in its state, or in a later
 // message with a commit index.
-func (t *Trace) ShowsCommit(leader raft.NodeID, after *Event) bool {
+func (t *Trace) ShowsCommit(leader raftdef.NodeID, after *Event) bool {
 	return t.Habits.ReportsCommit || t.First(after.Place+1, func(e *Event) bool {
 		return e.Leads(leader) && e.Term == after.Node.Term && e.Has.All(wire.HasCommit)
 	}) != nil
 }
 
 // Node returns a node's history as of its latest message or [Trace.Refresh].
-func (t *Trace) Node(id raft.NodeID) Node { return t.nodes[id] }
+func (t *Trace) Node(id raftdef.NodeID) Node { return t.nodes[id] }
 
 // Silence returns the time on a node's own clock since its boot, or its latest message from or as a leader.
-func (t *Trace) Silence(id raft.NodeID) time.Duration {
+func (t *Trace) Silence(id raftdef.NodeID) time.Duration {
 	n := t.Refresh(id)
 	return n.Clock - n.Contact
 }
 
 // Forget erases the history of a node whose disk has been wiped.
-func (t *Trace) Forget(id raft.NodeID) { t.nodes[id] = Node{} }
+func (t *Trace) Forget(id raftdef.NodeID) { t.nodes[id] = Node{} }
 
 // SetClock records a change of a node's clock.
-func (t *Trace) SetClock(id raft.NodeID, to sim.Clock) {
+func (t *Trace) SetClock(id raftdef.NodeID, to sim.Clock) {
 	c, now := &t.clocks[id], t.world.Now()
 	*c = localClock{c.read(now) + to.Jump, now, to.Drift}
 }
 
 // Drift returns the drift of a node's clock, in parts per million.
-func (t *Trace) Drift(id raft.NodeID) int64 { return t.clocks[id].drift }
+func (t *Trace) Drift(id raftdef.NodeID) int64 { return t.clocks[id].drift }
 
 // Acknowledged reports whether a node has acknowledged a leader's log up to a position.
-func (t *Trace) Acknowledged(id raft.NodeID, end Position) bool {
+func (t *Trace) Acknowledged(id raftdef.NodeID, end Position) bool {
 	return Later(t.nodes[id].Acked, end) == t.nodes[id].Acked
 }

@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file finds the leaderships that have ended because their leaders sent nothing.
@@ -29,7 +29,7 @@ func (t *Trace) SilentEnd(won *Event) *failure.Fields {
 			if t.world.Boots(id) != won.Node.boot || e.Kind == wire.Vote && e.Term <= term {
 				continue
 			}
-			return &failure.Fields{Node: id, Peer: e.From, Term: raft.Term(term), Duration: silence.Round(time.Millisecond)}
+			return &failure.Fields{Node: id, Peer: e.From, Term: raftdef.Term(term), Duration: silence.Round(time.Millisecond)}
 		}
 	}
 	return nil

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // recentEvents is the number of latest events that a trace always keeps. Only a bulk load produces more.
@@ -39,7 +39,7 @@ func releaseCommands(m *wire.Message) {
 // stream identifies routine events that differ only in their times and log indexes.
 type stream struct {
 	kind                  wire.Kind
-	from, to              raft.NodeID
+	from, to              raftdef.NodeID
 	group                 string
 	term, nodeTerm        int64
 	boot                  uint32

@@ -8,13 +8,13 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/linux/kernel/netstack"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
 
 // MessagesIn returns Raft's messages in a packet. They are the values that the trace has recorded for it.
-func (t *Trace) MessagesIn(from, to raft.NodeID, packet sim.Message) []*wire.Message {
+func (t *Trace) MessagesIn(from, to raftdef.NodeID, packet sim.Message) []*wire.Message {
 	if carrier, ok := packet.(wire.GroupCarrier); ok && t.Groups != nil {
 		return slices.DeleteFunc(slices.Clone(carrier.GroupMessages()), func(m *wire.Message) bool {
 			return !t.Groups(m.Group)
@@ -29,7 +29,7 @@ func (t *Trace) MessagesIn(from, to raft.NodeID, packet sim.Message) []*wire.Mes
 	return convert(from, to, packet)
 }
 
-func convert(from, to raft.NodeID, packet sim.Message) []*wire.Message {
+func convert(from, to raftdef.NodeID, packet sim.Message) []*wire.Message {
 	m, ok := wire.Convert(subject.MeaningOf(packet), false)
 	if !ok {
 		return nil
@@ -40,12 +40,12 @@ func convert(from, to raft.NodeID, packet sim.Message) []*wire.Message {
 
 // PacketKey identifies a packet in flight.
 type PacketKey struct {
-	to     raft.NodeID
+	to     raftdef.NodeID
 	packet sim.Message
 }
 
 // KeyOf reports false for a packet that has no identity.
-func KeyOf(to raft.NodeID, packet sim.Message) (PacketKey, bool) {
+func KeyOf(to raftdef.NodeID, packet sim.Message) (PacketKey, bool) {
 	return PacketKey{to, packet}, reflect.TypeOf(packet).Kind() == reflect.Pointer
 }
 
@@ -58,7 +58,7 @@ type converter struct {
 	decoded bool
 }
 
-func (c converter) add(from, to raft.NodeID, packet sim.Message, delivered bool) {
+func (c converter) add(from, to raftdef.NodeID, packet sim.Message, delivered bool) {
 	if c.decoded {
 		return
 	}
@@ -69,7 +69,7 @@ func (c converter) add(from, to raft.NodeID, packet sim.Message, delivered bool)
 	}
 }
 
-func (c converter) Sent(from, to raft.NodeID, m sim.Message) {
+func (c converter) Sent(from, to raftdef.NodeID, m sim.Message) {
 	if key, ok := KeyOf(to, m); ok && !c.decoded {
 		c.trace.converted[key] = convert(from, to, m) // packets are reused
 	}
@@ -82,20 +82,20 @@ func (c converter) Sent(from, to raft.NodeID, m sim.Message) {
 	}
 }
 
-func (c converter) Received(to, from raft.NodeID, m sim.Message) {
+func (c converter) Received(to, from raftdef.NodeID, m sim.Message) {
 	c.add(from, to, m, true)
 	if c.next != nil {
 		c.next.Received(to, from, m)
 	}
 }
 
-func (c converter) Stopped(id raft.NodeID) {
+func (c converter) Stopped(id raftdef.NodeID) {
 	if c.next != nil {
 		c.next.Stopped(id)
 	}
 }
 
-func (c converter) Erased(id raft.NodeID) {
+func (c converter) Erased(id raftdef.NodeID) {
 	if c.next != nil {
 		c.next.Erased(id)
 	}
@@ -107,7 +107,7 @@ func (c converter) MembersChanging() {
 	}
 }
 
-func (c converter) ChangeRequested(id raft.NodeID, votes bool) {
+func (c converter) ChangeRequested(id raftdef.NodeID, votes bool) {
 	if next, ok := c.next.(observe.ChangeObserver); ok {
 		next.ChangeRequested(id, votes)
 	} else {
@@ -115,7 +115,7 @@ func (c converter) ChangeRequested(id raft.NodeID, votes bool) {
 	}
 }
 
-func (c converter) ChangeCommitted(id raft.NodeID, votes bool, by raft.NodeID) {
+func (c converter) ChangeCommitted(id raftdef.NodeID, votes bool, by raftdef.NodeID) {
 	if next, ok := c.next.(observe.ChangeObserver); ok {
 		next.ChangeCommitted(id, votes, by)
 	}
@@ -130,7 +130,7 @@ type Segment interface {
 }
 
 // Relays reports whether a packet has data, but none of Raft's own messages.
-func (t *Trace) Relays(from, to raft.NodeID, packet sim.Message) bool {
+func (t *Trace) Relays(from, to raftdef.NodeID, packet sim.Message) bool {
 	if p, ok := packet.(Segment); ok && !p.HasData() {
 		return false
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Selector selects messages. It must depend on the message alone.
@@ -24,7 +24,7 @@ func ExceptPreVotes(m *wire.Message) bool {
 }
 
 // Within selects the messages between the nodes of a group.
-func Within(group ...raft.NodeID) Selector {
+func Within(group ...raftdef.NodeID) Selector {
 	return func(m *wire.Message) bool { return slices.Contains(group, m.From) && slices.Contains(group, m.To) }
 }
 

@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -29,7 +29,7 @@ type Event struct {
 }
 
 // Actor returns the node whose state the event holds.
-func (e *Event) Actor() raft.NodeID {
+func (e *Event) Actor() raftdef.NodeID {
 	if e.Delivered {
 		return e.To
 	}
@@ -46,7 +46,7 @@ type Position struct{ Term, Index int64 }
 type simulation interface {
 	Event() sim.EventID
 	Now() time.Duration
-	Boots(raft.NodeID) uint32
+	Boots(raftdef.NodeID) uint32
 }
 
 // Trace records the messages between nodes, from the wire or else from what the messages say about themselves.
@@ -64,7 +64,7 @@ type Trace struct {
 	// Observer, if set, is called with each new event.
 	Observer func(*Event)
 	// PacketObserver, if set, is called with each packet that a node sends.
-	PacketObserver func(from, to raft.NodeID, packet sim.Message)
+	PacketObserver func(from, to raftdef.NodeID, packet sim.Message)
 	// Recording is nil unless a rule is being tested on decoded messages.
 	Recording *check.Recording
 	// Groups selects the Raft groups whose messages can be held. If it is nil, that is the primary group alone.
@@ -229,31 +229,31 @@ func (t *Trace) SentSoFar(from Mark, match Selector) Selector {
 }
 
 // SentBy and deliveredTo report whether the event is such a message of a node.
-func (e *Event) SentBy(id raft.NodeID, kind wire.Kind) bool {
+func (e *Event) SentBy(id raftdef.NodeID, kind wire.Kind) bool {
 	return !e.Delivered && e.From == id && e.Kind == kind
 }
 
-func (e *Event) DeliveredTo(id raft.NodeID, kind wire.Kind) bool {
+func (e *Event) DeliveredTo(id raftdef.NodeID, kind wire.Kind) bool {
 	return e.Delivered && e.To == id && e.Kind == kind
 }
 
 // Campaigns reports whether a node sends a request for a vote or a pre-vote.
-func (e *Event) Campaigns(id raft.NodeID) bool {
+func (e *Event) Campaigns(id raftdef.NodeID) bool {
 	return e.SentBy(id, wire.Vote) || e.SentBy(id, wire.PreVote)
 }
 
 // Leads reports whether a node sends a message that only a leader sends.
-func (e *Event) Leads(id raft.NodeID) bool {
+func (e *Event) Leads(id raftdef.NodeID) bool {
 	return !e.Delivered && e.From == id && e.Kind.FromLeader()
 }
 
 // Deposes reports whether a later leader's message reaches the leader of a term.
-func (e *Event) Deposes(id raft.NodeID, term int64) bool {
+func (e *Event) Deposes(id raftdef.NodeID, term int64) bool {
 	return e.Delivered && e.To == id && e.Kind.FromLeader() && e.Term > term
 }
 
 // Follows reports whether a node accepts an append or a heartbeat.
-func (e *Event) Follows(id raft.NodeID) bool {
+func (e *Event) Follows(id raftdef.NodeID) bool {
 	return e.SentBy(id, wire.HeartbeatReply) || e.SentBy(id, wire.AppendReply) && (e.OK || !e.Has.All(wire.HasOK))
 }
 

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -150,12 +150,12 @@ func sameFailure(a, b *observe.Finding) bool {
 	return a.Kind == b.Kind && a.Property == b.Property && a.Code == b.Code && Culprit(a) == Culprit(b)
 }
 
-// Culprit returns the node that did wrong, or [raft.None] if the failure is the cluster's.
-func Culprit(f *observe.Finding) raft.NodeID {
+// Culprit returns the node that did wrong, or [raftdef.None] if the failure is the cluster's.
+func Culprit(f *observe.Finding) raftdef.NodeID {
 	switch {
 	case f.Origin == failure.FromOutcome && f.Property != script.NoPanic:
-		return raft.None
-	case f.Fields.Node == raft.None && len(f.Nodes) == 1:
+		return raftdef.None
+	case f.Fields.Node == raftdef.None && len(f.Nodes) == 1:
 		return f.Nodes[0]
 	}
 	return f.Fields.Node
@@ -168,7 +168,7 @@ func (r *Run) lostFiles(f *observe.Finding) []string {
 		return nil
 	}
 	crashes := slices.DeleteFunc(slices.Clone(r.play.World.PowerFailures()), func(p sim.PowerFailure) bool {
-		return node != raft.None && node != p.Node
+		return node != raftdef.None && node != p.Node
 	})
 	return affectedFiles(crashes)
 }
@@ -197,23 +197,23 @@ func affectedFiles(crashes []sim.PowerFailure) []string {
 }
 
 // mayHaveLostState reports whether lost state can explain a failure. It also returns the node that must have lost it,
-// or [raft.None] for any node.
-func (r *Run) mayHaveLostState(f *observe.Finding) (raft.NodeID, bool) {
+// or [raftdef.None] for any node.
+func (r *Run) mayHaveLostState(f *observe.Finding) (raftdef.NodeID, bool) {
 	switch kind := failure.Lookup(f.Property, f.Code); {
 	case f.Property == script.NoPanic:
 		id := Culprit(f)
-		known := id != raft.None && int(id) <= len(r.watch.Nodes())
+		known := id != raftdef.None && int(id) <= len(r.watch.Nodes())
 		return id, known && (kind == failure.NoBoot || r.recovering(id, f.At))
 	case kind != nil && kind.Forgets():
 		return Culprit(f), true
 	case kind != nil && kind.About&failure.Disk != 0:
-		return raft.None, true
+		return raftdef.None, true
 	}
-	return raft.None, f.Property == script.Linearizability || f.Property == script.Progress
+	return raftdef.None, f.Property == script.Linearizability || f.Property == script.Progress
 }
 
 // recovering reports whether a node has restarted so recently that it may still be reading its state or rejoining.
-func (r *Run) recovering(id raft.NodeID, at time.Duration) bool {
+func (r *Run) recovering(id raftdef.NodeID, at time.Duration) bool {
 	const timeouts = 3
 	return at-r.watch.Node(id).BootedAt <= r.startup()+timeouts*r.scenario.Cluster.ElectionTimeout.Max
 }

@@ -7,10 +7,10 @@ import (
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
-func onWire(k *failure.Kind, node raft.NodeID) *observe.Finding {
+func onWire(k *failure.Kind, node raftdef.NodeID) *observe.Finding {
 	return &observe.Finding{Property: k.Check, Code: k.Code, Origin: failure.FromWire, Fields: failure.Fields{Node: node}}
 }
 

@@ -14,7 +14,7 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/signature"
 	wirecheck "raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -228,7 +228,7 @@ func (c *continuation) invalidatedBy(f *observe.Finding) string {
 
 // passedLoop reports whether the run has continued after the snapshot loop of a node. Such a loop is expensive to
 // simulate, and no further stall would be reported, so the checks do not wait for it to end.
-func (c *continuation) passedLoop(id raft.NodeID) bool {
+func (c *continuation) passedLoop(id raftdef.NodeID) bool {
 	return c.looped[id] && c.suspension.cause() != ""
 }
 
@@ -282,7 +282,7 @@ func (c *continuation) exited(f *sim.Failure) bool {
 	return true
 }
 
-func (c *continuation) restart(id raft.NodeID) {
+func (c *continuation) restart(id raftdef.NodeID) {
 	if c.restarts[id] == maxRestarts {
 		return
 	}

@@ -12,7 +12,8 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -71,9 +72,9 @@ func TestExpectedViolationHidesNoOtherFailure(t *testing.T) {
 }
 
 // lyingEnv answers reads with values that no client wrote.
-type lyingEnv struct{ replica.Env }
+type lyingEnv struct{ nodeenv.Env }
 
-func (l lyingEnv) Answer(client replica.ClientID, r *replica.Response) {
+func (l lyingEnv) Answer(client nodeenv.ClientID, r *nodeenv.Response) {
 	if r.Result.Value != "" {
 		r.Result.Value += "?"
 	}
@@ -82,7 +83,7 @@ func (l lyingEnv) Answer(client replica.ClientID, r *replica.Response) {
 
 func TestRunContinuesAfterAKnownExit(t *testing.T) {
 	boots := 0
-	o := scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	o := scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		if id == 1 {
 			boots++
 			return nil, errors.New("bad file")
@@ -118,7 +119,7 @@ func TestKnownExitHidesNoOtherExit(t *testing.T) {
 	} {
 		next := c.first
 		o := scenarios.Options{Continue: []string{script.NoPanic}}
-		o.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		o.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 			if id != 1 {
 				return replica.New(o)(id, env)
 			}
@@ -141,7 +142,7 @@ func TestKnownStallInvalidatesOnlyAvailability(t *testing.T) {
 }
 
 func TestKnownPanicStillChecksTheHistorySoFar(t *testing.T) {
-	o := scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	o := scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		if env.(interface{ World() *sim.World }).World().Boots(id) > 1 {
 			panic("restarted")
 		}
@@ -156,7 +157,7 @@ func TestFailureListsTheFaultsThatATestHasInjectedBeforeIt(t *testing.T) {
 	for refusedBoot, crashed := range map[int]bool{1: false, 2: true} {
 		boots := 0
 		o := scenarios.Options{Continue: []string{"no-panic/boot-refused"}}
-		o.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		o.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 			if id == 1 {
 				boots++
 			}

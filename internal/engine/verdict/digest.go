@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 const (
@@ -33,7 +33,7 @@ type digestCheck struct {
 
 // digested is one boot of a replica, and the digests that it has reported.
 type digested struct {
-	id     raft.NodeID
+	id     raftdef.NodeID
 	server operator.Server
 	// required is set if the replica has to catch up.
 	required, pending bool
@@ -190,7 +190,7 @@ func (c *digestCheck) conclude() {
 	if a, b := findPair(required, func(a, b *digested) bool {
 		return a.steady(long) && len(b.seen) > 0 && a.latest().Index < b.latest().Index
 	}); a != nil {
-		applied, ahead := raft.Index(a.latest().Index), raft.Index(b.latest().Index)
+		applied, ahead := raftdef.Index(a.latest().Index), raftdef.Index(b.latest().Index)
 		r.miss(failure.ReplicaBehind, failure.Fields{Node: a.id, Applied: applied, Peer: b.id, Index: ahead}, b.id, a.id)
 		return
 	}

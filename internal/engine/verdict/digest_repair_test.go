@@ -10,8 +10,8 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -44,7 +44,7 @@ func TestDigestsAwaitOnlyARepairThatAdvances(t *testing.T) {
 			return []exchange{{wire.Append, 100 - step*int64(min(now, repairTime)/time.Second), repaired}}
 		}, func(time.Duration, *wire.Message) {})
 		boot := o.Subject.Boot
-		o.Subject.Boot = func(id raft.NodeID, env replica.Env, options replica.Options) (replica.Process, error) {
+		o.Subject.Boot = func(id raftdef.NodeID, env nodeenv.Env, options nodeenv.Options) (nodeenv.Process, error) {
 			p, err := boot(id, env, options)
 			node, _ := p.(dubbed)
 			server := digesting{dubbed: node, digest: operator.Digest{Indexed: true, Index: 21, Hash: "a"}}

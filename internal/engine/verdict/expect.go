@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // expectations are what a scenario expects of every run, beside the invariants, which the
@@ -368,13 +368,13 @@ func (r *Run) replicaBehind(ahead, behind *observe.Node) {
 		ahead, behind = behind, ahead
 	}
 	// Only the leader's log explains why a node is behind: another follower may have compacted more or less of its own.
-	if id := r.watch.Leader(); id != raft.None && r.watch.Node(id).Seen.Applied > behind.Seen.Applied {
+	if id := r.watch.Leader(); id != raftdef.None && r.watch.Node(id).Seen.Applied > behind.Seen.Applied {
 		ahead = r.watch.Node(id)
 	}
 	f := failure.Fields{Node: behind.ID, Applied: behind.Seen.Applied, Peer: ahead.ID, Index: ahead.Seen.Applied}
 	f.Last = behind.Seen.LastIndex
 	kind := cmp.Or(lateReplicas[whyBehind(behind, ahead)], failure.ReplicaBehind)
-	if id := r.watch.Leader(); id != raft.None {
+	if id := r.watch.Leader(); id != raftdef.None {
 		leader := r.watch.Node(id)
 		if lockedOut := r.whyLockedOut(behind, leader); lockedOut != nil {
 			f = failure.Formerly(f, kind)

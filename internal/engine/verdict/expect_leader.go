@@ -6,7 +6,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // exemptRecentLeader names the passes of `leader: elected` at a moment that shows no leader.
@@ -27,7 +27,7 @@ func (x *expectations) leaderElected(by script.Deadline) {
 		return
 	}
 	if ever && until == r.Now() && !cutOff { // a fault that starts at the deadline does not precede it
-		if by.End && r.play.ReachableLeader() == raft.None {
+		if by.End && r.play.ReachableLeader() == raftdef.None {
 			r.progress.exempt(exemptRecentLeader)
 		}
 		x.met()
@@ -39,7 +39,7 @@ func (x *expectations) leaderElected(by script.Deadline) {
 		return
 	}
 	switch leader := r.watch.Leader(); {
-	case leader != raft.None:
+	case leader != raftdef.None:
 		r.miss(failure.LeaderIgnored, failure.Fields{Node: leader, Term: r.watch.Node(leader).Seen.Term})
 	case ever:
 		r.miss(failure.LeaderLost, failure.Fields{From: until})
@@ -54,7 +54,7 @@ func (x *expectations) leaderCutOff(by script.Deadline, lately time.Duration) bo
 	play, now := x.r.play, x.r.Now()
 	switch {
 	case !by.End:
-		return play.ReachableLeader() == raft.None && play.LeadershipBefore(now).Leader == raft.None
+		return play.ReachableLeader() == raftdef.None && play.LeadershipBefore(now).Leader == raftdef.None
 	case !play.QuorumConnected():
 		return play.Meter().LeaderlessBefore(max(now-lately, x.r.scenario.Duration))
 	}
@@ -64,7 +64,7 @@ func (x *expectations) leaderCutOff(by script.Deadline, lately time.Duration) bo
 // staysCutOff reports whether the nodes are in the term of a leader that reaches no quorum, and do not replace it.
 func (x *expectations) staysCutOff() bool {
 	r := x.r
-	return r.watch.Led() && r.play.ReachableLeader() == raft.None &&
+	return r.watch.Led() && r.play.ReachableLeader() == raftdef.None &&
 		(!r.play.QuorumConnected() || x.liveness == nil && !r.progress.awaitLeader())
 }
 
@@ -77,7 +77,7 @@ func (x *expectations) leaderServes(lately time.Duration) {
 		r.lacksEvidence(script.LeaderPresent, "its nodes do not report their roles, and clients did not try every node")
 	case waiting && since < recently:
 		r.miss(failure.NoWrite, failure.Fields{From: since})
-	case r.watch.Leader() == raft.None:
+	case r.watch.Leader() == raftdef.None:
 		r.lacksEvidence(script.LeaderPresent, "its nodes do not report their roles, and no write identified a leader")
 	case waiting && since < r.Now()-r.scenario.Clients.Timeout:
 		r.progress.exempt(exemptRecentLeader)
@@ -93,7 +93,7 @@ type leaderWithin struct {
 	// happened says that the action has happened: the last time at `at`, when the highest term was base.
 	happened bool
 	at       time.Duration
-	base     raft.Term
+	base     raftdef.Term
 	// elected is set once a majority has entered a leader's term since, and met once such a leader has reached a quorum.
 	elected, met bool
 }
@@ -120,7 +120,7 @@ func (x *expectations) noLeader(want script.NoLeader) {
 		case now < want.From || now >= want.To:
 		case w.Hidden():
 			x.r.cannotTell(script.LeaderPresent, noRoles)
-		case w.Led() || want.SteppedDown && leader != raft.None:
+		case w.Led() || want.SteppedDown && leader != raftdef.None:
 			x.r.miss(kind, failure.Fields{Node: leader, Term: w.Node(leader).Seen.Term, From: want.From, To: want.To})
 		case want.SteppedDown && !w.Capabilities().Has(capability.Indexes):
 			x.r.cannotTell(script.LeaderPresent, "its nodes do not report when they step down")
@@ -135,23 +135,23 @@ func (x *expectations) noLeader(want script.NoLeader) {
 	x.at(want.From, check)
 	x.onLeader = append(x.onLeader, x.bind(check))
 	x.at(max(want.From, want.To-1), func() { // before the end of a fault with the same window
-		if x.claimant() != raft.None && !w.Led() {
+		if x.claimant() != raftdef.None && !w.Led() {
 			x.warnf("leader: none holds, but at %v a node without a quorum still believes that it leads; "+
 				"leader: stepped-down forbids that too", want.To)
 		}
 	})
 }
 
-// claimant returns a running node that reports being the leader, or [raft.None]. Messages and log lines do not show
+// claimant returns a running node that reports being the leader, or [raftdef.None]. Messages and log lines do not show
 // when a leader steps down.
-func (x *expectations) claimant() raft.NodeID {
+func (x *expectations) claimant() raftdef.NodeID {
 	for _, n := range x.r.watch.Nodes() {
-		if n.Up && !x.r.play.World.Paused(n.ID) && n.Seen.Role == raft.Leader &&
+		if n.Up && !x.r.play.World.Paused(n.ID) && n.Seen.Role == raftdef.Leader &&
 			x.r.watch.Capabilities().Has(capability.Indexes) {
 			return n.ID
 		}
 	}
-	return raft.None
+	return raftdef.None
 }
 
 // led is called whenever a majority comes to follow a leader.
@@ -167,13 +167,13 @@ func (x *expectations) led() {
 
 // observe is called after every event. Votes in flight can elect a leader whose voters are paused or cut off.
 func (l *leaderWithin) observe(r *Run) {
-	l.met = l.met || l.elected && l.within(r) && r.play.ReachableLeader() != raft.None
+	l.met = l.met || l.elected && l.within(r) && r.play.ReachableLeader() != raftdef.None
 }
 
 // within says whether the leader's term is near enough.
 func (l *leaderWithin) within(r *Run) bool {
 	leader := r.watch.Leader()
-	return leader != raft.None && uint64(r.watch.Node(leader).Seen.Term-min(l.base, r.watch.Node(leader).Seen.Term)) <= l.Terms
+	return leader != raftdef.None && uint64(r.watch.Node(leader).Seen.Term-min(l.base, r.watch.Node(leader).Seen.Term)) <= l.Terms
 }
 
 // leaderWithin judges the terms that were needed. Where the leader never lost its majority, none were.

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // members checks the committed voters and learners, and that no joint change is in progress.
@@ -46,7 +46,7 @@ const exemptMembersAnswered exemption = "members-as-answered"
 // changedMembers reports whether the timeline has asked for a join or a removal.
 func (r *Run) changedMembers() bool { return r.play.TookEffect("join") || r.play.TookEffect("remove") }
 
-func idsOf(members []raft.Member) (ids []raft.NodeID) {
+func idsOf(members []raftdef.Member) (ids []raftdef.NodeID) {
 	for _, m := range members {
 		ids = append(ids, m.ID)
 	}
@@ -56,9 +56,9 @@ func idsOf(members []raft.Member) (ids []raft.NodeID) {
 // requestedMembers returns the membership that results from the joins and removals that have started.
 func (r *Run) requestedMembers() (m script.Members) {
 	for id := range r.scenario.Cluster.Nodes {
-		m.Nodes = append(m.Nodes, raft.NodeID(id+1))
+		m.Nodes = append(m.Nodes, raftdef.NodeID(id+1))
 	}
-	remove := func(ids []raft.NodeID) {
+	remove := func(ids []raftdef.NodeID) {
 		m.Nodes, m.Learners = failure.Without(m.Nodes, ids), failure.Without(m.Learners, ids)
 	}
 	started := r.play.Started()

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/engine/measure"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 const noRoles = "its nodes do not report their roles"
@@ -35,9 +35,9 @@ func (x *expectations) leaderIs(named *script.LeaderIs) {
 	switch leader := r.play.ReachableLeader(); {
 	case r.watch.Hidden():
 		r.cannotTell(script.LeaderPresent, noRoles)
-	case want == raft.None:
+	case want == raftdef.None:
 		r.lacksEvidence(script.LeaderPresent, "the await "+named.Await+" had not completed, so it names no leader")
-	case leader == raft.None:
+	case leader == raftdef.None:
 		r.miss(failure.NamedLeaderMissing, failure.Fields{Node: want})
 	case leader != want:
 		term := r.watch.Node(leader).Seen.Term

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/engine/measure"
 	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -21,10 +21,10 @@ type ending struct {
 	noQuorum, clientsCut bool
 	// faulty is set if some other fault lasts that may keep the cluster from serving.
 	faulty bool
-	// leader is the leader that reaches a quorum, or [raft.None]. backlog is the entry that has to commit next, or the
+	// leader is the leader that reaches a quorum, or [raftdef.None]. backlog is the entry that has to commit next, or the
 	// last one of that leader.
-	leader  raft.NodeID
-	backlog raft.Index
+	leader  raftdef.NodeID
+	backlog raftdef.Index
 	// beforeHealing has the checks that cannot wait for `liveness`, whose healing would hide the cause of a failure.
 	beforeHealing []func()
 }
@@ -36,7 +36,7 @@ func (x *expectations) noteEnding() {
 	}
 	r := x.r
 	booting := slices.ContainsFunc(r.play.World.Faults().All(), func(f *fault.Fault) bool {
-		down := func(id raft.NodeID) bool { return !r.play.World.Up(id) }
+		down := func(id raftdef.NodeID) bool { return !r.play.World.Up(id) }
 		return f.Origin == fault.Timeline && r.scenario.Timeline[f.Entry].Trigger.For > 0 && f.End.At == r.Now() &&
 			slices.ContainsFunc(f.Nodes, down)
 	})
@@ -46,7 +46,7 @@ func (x *expectations) noteEnding() {
 	x.ending.clientsCut = !booting && len(slices.DeleteFunc(slices.Clone(p.nodes), r.cutsClients)) == 0
 	x.ending.faulty = p.clientObstacle() == exemptFault
 	x.ending.leader, x.ending.backlog = r.play.ReachableLeader(), r.watch.Commit+1
-	if id := x.ending.leader; id != raft.None {
+	if id := x.ending.leader; id != raftdef.None {
 		x.ending.backlog = max(x.ending.backlog, r.watch.Node(id).Seen.LastIndex)
 	}
 	for _, check := range x.ending.beforeHealing {
@@ -65,9 +65,9 @@ func (b *bound) failIfEndless() {
 }
 
 // cutsClients reports whether no request to a node can be answered.
-func (r *Run) cutsClients(id raft.NodeID) bool {
+func (r *Run) cutsClients(id raftdef.NodeID) bool {
 	w := r.play.World
-	return w.Impeded(raft.None, id) || w.Impeded(id, raft.None) || r.play.Link(raft.None, raft.None).Loss >= sim.Certain
+	return w.Impeded(raftdef.None, id) || w.Impeded(id, raftdef.None) || r.play.Link(raftdef.None, raftdef.None).Loss >= sim.Certain
 }
 
 // unfinished reports whether an outage or a request in progress could still take the measurement above a limit.
@@ -93,7 +93,7 @@ func (b *bound) unfinished(i int) bool {
 func (b *bound) nextFault() (time.Duration, bool) {
 	play := b.x.r.play
 	stopping := []string{"crash", "stop", "wipe", "pause", "partition", "cut", "hold", fault.Disk}
-	ofClients := func(l fault.Link) bool { return l.From == raft.None || l.To == raft.None }
+	ofClients := func(l fault.Link) bool { return l.From == raftdef.None || l.To == raftdef.None }
 	for _, f := range play.World.Faults().All() {
 		switch at := f.Start.At; {
 		case f.Origin != fault.Timeline && f.Origin != fault.Code:
@@ -114,7 +114,7 @@ func (b *bound) nextFault() (time.Duration, bool) {
 // forward requests, so there a cut from the leader counts only once the clients are overdue.
 func (b *bound) clientsStayCut() bool {
 	r, end := b.x.r, b.x.ending
-	return end.clientsCut || end.leader != raft.None && end.leader == r.play.ReachableLeader() &&
+	return end.clientsCut || end.leader != raftdef.None && end.leader == r.play.ReachableLeader() &&
 		r.cutsClients(end.leader) && (r.builtInPromises() || r.measure().Down)
 }
 

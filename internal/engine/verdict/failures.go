@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
 	wirecheck "raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Failure is one of a run's failures. Its fields have the meaning that they have in [Result].
@@ -19,8 +19,8 @@ type Failure struct {
 	Code             string
 	Fields           failure.Fields
 	Finding          *observe.Finding
-	Nodes            []raft.NodeID
-	Roles            []raft.Role
+	Nodes            []raftdef.NodeID
+	Roles            []raftdef.Role
 	Event            uint64
 	At               time.Duration
 	Stack            string
@@ -77,7 +77,7 @@ func (r *Run) newFailure(f *observe.Finding, earlier []Failure) Failure {
 	}
 	one.Faults, one.Requested = r.play.Faults(), r.requested()
 	for _, id := range f.Nodes {
-		role := raft.Follower // of a node that does not exist
+		role := raftdef.Follower // of a node that does not exist
 		if int(id) <= len(r.watch.Nodes()) {
 			role = r.watch.Node(id).Seen.Role
 		}

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestPrematureAnswerIsAnEffectOfItsCommit(t *testing.T) {
@@ -14,7 +14,7 @@ func TestPrematureAnswerIsAnEffectOfItsCommit(t *testing.T) {
 		ID: "answer", Property: "committed-entries", Code: "answered-before-commit",
 		Fields: failure.Fields{Node: 2, Index: 6},
 	}
-	remaining := func(code string, node raft.NodeID, index raft.Index) []Failure {
+	remaining := func(code string, node raftdef.NodeID, index raftdef.Index) []Failure {
 		later := Failure{ID: "later", Property: answer.Property, Code: code, After: []string{answer.ID}}
 		later.Fields = failure.Fields{Node: node, Index: index}
 		return withoutEffects([]Failure{answer, later})

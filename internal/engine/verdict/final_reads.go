@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -113,7 +113,7 @@ func (r *Run) readAll(reads []workload.FinalRead) (unread []workload.FinalRead) 
 		}
 		// Another node may forward a read if the clients cannot reach the leader, or if it is not known.
 		node := r.play.ReachableLeader()
-		if node == raft.None || r.watch.Hidden() && failures > 0 || r.cutsClients(node) {
+		if node == raftdef.None || r.watch.Hidden() && failures > 0 || r.cutsClients(node) {
 			node = p.nodes[failures%len(p.nodes)]
 		}
 		size := min(batch, len(reads))
@@ -132,7 +132,7 @@ func (r *Run) readAll(reads []workload.FinalRead) (unread []workload.FinalRead) 
 
 // readBatch makes one attempt at each read, and returns those that were not answered in time.
 func (r *Run) readBatch(
-	reads []workload.FinalRead, node raft.NodeID, timeout time.Duration,
+	reads []workload.FinalRead, node raftdef.NodeID, timeout time.Duration,
 ) (failed []workload.FinalRead) {
 	calls := make([]*workload.Call, len(reads))
 	for i, read := range reads {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -47,7 +47,7 @@ func excusedBy(exemptions []string) string {
 // services returns the names of each node's services, or nil if the subject has none.
 func (r *Run) services() (names []string) {
 	if cluster := r.opts.Subject.Capabilities().Cluster; len(cluster.Services) > 0 {
-		for id := range raft.NodeID(r.scenario.Cluster.Names) {
+		for id := range raftdef.NodeID(r.scenario.Cluster.Names) {
 			names = append(names, cluster.Name(id+1))
 		}
 	}

@@ -10,8 +10,8 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -69,7 +69,7 @@ func finding(k *failure.Kind, f failure.Fields) observe.Finding {
 }
 
 // miss records an unmet expectation. It is a violation unless the scenario needs a feature that the subject lacks.
-func (r *Run) miss(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
+func (r *Run) miss(k *failure.Kind, f failure.Fields, nodes ...raftdef.NodeID) {
 	if why := r.beyond(); why != "" {
 		r.cannotTell(k.Check, why)
 		return

@@ -5,8 +5,8 @@ import (
 
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/operator"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // This file passes a scenario's knobs to the servers, and accounts for them in the result.
@@ -21,12 +21,12 @@ func (r *Run) hasKnobs() bool {
 }
 
 // bootWithKnobs is like [Run.boot], and gives the nodes the scenario's knobs.
-func (r *Run) bootWithKnobs() func(raft.NodeID, replica.Env, replica.Options) (replica.Process, error) {
+func (r *Run) bootWithKnobs() func(raftdef.NodeID, nodeenv.Env, nodeenv.Options) (nodeenv.Process, error) {
 	boot := r.boot()
 	if !r.hasKnobs() {
 		return boot
 	}
-	return func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	return func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		operator.SetKnobs(env.(operator.Store), r.scenario.Knobs)
 		return boot(id, env, o)
 	}
@@ -43,9 +43,9 @@ func (r *Run) settleKnobs() {
 		}
 	}
 	for _, k := range r.scenario.Knobs {
-		received := func(id raft.NodeID) bool {
+		received := func(id raftdef.NodeID) bool {
 			value, _ := r.scenario.Knobs.Value(k.Name, id)
-			return (k.Node == raft.None || k.Node == id) && value == k.Value && r.play.World.Boots(id) > 0
+			return (k.Node == raftdef.None || k.Node == id) && value == k.Value && r.play.World.Boots(id) > 0
 		}
 		o := r.effect(knobEffect, ": "+k.String())
 		if slices.ContainsFunc(r.opts.Subject.Capabilities().Knob(k.Name).Nodes, received) {

@@ -11,8 +11,9 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/obligation"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -108,8 +109,8 @@ duration: 3s
 timeline: [{at: 1s, partition: [[leader], rest]}]
 expect: {liveness: {within: 5s}}` + scenariotest.Writers
 	requireAllPass(t, healed(t, 16, text, scenarios.Options{}))
-	never := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(_ *scenariotest.Broken, m *raft.Message) bool {
-		return m.Kind == raft.MsgAppendReply && !m.AppendReply.Success
+	never := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(_ *scenariotest.Broken, m *raftdef.Message) bool {
+		return m.Kind == raftdef.MsgAppendReply && !m.AppendReply.Success
 	}})
 	n, detail := stuck(t, healed(t, 16, text, never))
 	require.Greater(t, n, 2)
@@ -125,7 +126,7 @@ cluster: {nodes: 5, pre_vote: true, check_quorum: true}
 timeline: [{at: 1s, timeouts: {election: 5ms..20ms, heartbeat: 4ms}}]
 expect: {liveness: {within: 3s}}`
 	requireAllPass(t, healed(t, 5, text, scenarios.Options{}))
-	unprotected := scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	unprotected := scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		o.PreVote, o.CheckQuorum = false, false
 		return replica.New(o)(id, env)
 	}}
@@ -135,15 +136,15 @@ expect: {liveness: {within: 3s}}`
 
 // A cluster that agrees with itself but answers no client has not finished.
 func TestACoreThatAnswersNobodyIsStuck(t *testing.T) {
-	deaf := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(_ *scenariotest.Broken, _ replica.ClientID, q *kv.Request) bool { return q.Op == kv.Get }})
+	deaf := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(_ *scenariotest.Broken, _ nodeenv.ClientID, q *kv.Request) bool { return q.Op == kv.Get }})
 	r := scenariotest.Play(t, "duration: 1s\nexpect: {liveness: {within: 2s}}", deaf)
 	scenariotest.RequireViolation(t, r, "progress",
 		"was healed but did not recover within 2s: a new client got no answer: its read did not complete")
 	require.Equal(t, 3*time.Second, r.Virtual)
 
-	liar := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
+	liar := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
 		if q.Op == kv.Get {
-			b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK})
+			b.Env.Answer(c, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK})
 		}
 		return q.Op == kv.Get
 	}})
@@ -175,7 +176,7 @@ expect: {liveness: %s}`
 	require.Equal(t, slow, failed, "an explicit limit is never extended")
 
 	calls := 0
-	trickle := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(b *scenariotest.Broken, m *raft.Message) bool {
+	trickle := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(b *scenariotest.Broken, m *raftdef.Message) bool {
 		calls++
 		return b.Env.Now() > 10*time.Second && len(m.Append.Entries) > 0 && calls%7 != 0
 	}})
@@ -195,8 +196,8 @@ timeline:
 cluster: {nodes: 3, check_quorum: true}
 expect: {liveness: core}`
 	requireAllPass(t, healed(t, 12, text, scenarios.Options{}))
-	ignoresNewcomer := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(_ *scenariotest.Broken, m *raft.Message) bool {
-		return m.Kind == raft.MsgRequestVote && m.From == 4 && m.To == 3
+	ignoresNewcomer := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(_ *scenariotest.Broken, m *raftdef.Message) bool {
+		return m.Kind == raftdef.MsgRequestVote && m.From == 4 && m.To == 3
 	}})
 	failed, detail := stuck(t, healed(t, 12, text, ignoresNewcomer))
 	require.Positive(t, failed)
@@ -210,7 +211,7 @@ func TestTheCoreHasItsTime(t *testing.T) {
 	r := scenariotest.Play(t, fmt.Sprintf(text, "core"), scenarios.Options{})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Less(t, r.Virtual, 5*time.Second, "a run ends when the core has finished")
-	deaf := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(_ *scenariotest.Broken, m *raft.Message) bool { return m.Kind == raft.MsgVoteReply }})
+	deaf := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(_ *scenariotest.Broken, m *raftdef.Message) bool { return m.Kind == raftdef.MsgVoteReply }})
 	scenariotest.RequireViolation(t, scenariotest.Play(t, fmt.Sprintf(text, "core"), deaf), "progress", "within 51.2s: there is no leader")
 }
 

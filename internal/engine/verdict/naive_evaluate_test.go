@@ -7,8 +7,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -40,23 +40,23 @@ func (r *recording) evaluate(want script.Want) truth {
 	switch w := want.(type) {
 	case script.LeaderElected:
 		if w.By.End { // an election may still be to come
-			return agreed(r.last().leader() != raft.None, r.mayGetLeader())
+			return agreed(r.last().leader() != raftdef.None, r.mayGetLeader())
 		}
-		return agreed(r.at(w.By.At).leader() != raft.None, r.at(w.By.At-1).leader() != raft.None)
+		return agreed(r.at(w.By.At).leader() != raftdef.None, r.at(w.By.At-1).leader() != raftdef.None)
 	case script.LeaderIs:
 		return agreed(r.always(w.By, w.From, w.To, func(f *frame) bool { return f.leader() == w.Node }))
 	case script.NoLeader:
 		return agreed(r.always(script.Deadline{}, w.From, w.To, func(f *frame) bool {
 			return !slices.ContainsFunc(f.nodes, func(l scenarios.NodeView) bool {
 				inTerm := func(n scenarios.NodeView) bool { return n.Up && n.Term == l.Term }
-				return runs(l) && l.Role == raft.Leader && (w.SteppedDown || f.majority(inTerm))
+				return runs(l) && l.Role == raftdef.Leader && (w.SteppedDown || f.majority(inTerm))
 			})
 		}))
 	case script.LeaderWithin:
 		return r.leaderWithin(w)
 	case script.Members:
 		return agreed(r.always(w.By, 0, 0, func(f *frame) bool {
-			is := func(m raft.Member, id raft.NodeID) bool { return m.ID == id }
+			is := func(m raftdef.Member, id raftdef.NodeID) bool { return m.ID == id }
 			voters := w.Nodes == nil || !f.members.Joint() && slices.EqualFunc(f.members.Voters, w.Nodes, is)
 			return voters && slices.EqualFunc(f.members.Learners, w.Learners, is)
 		}))
@@ -81,9 +81,9 @@ func (r *recording) evaluate(want script.Want) truth {
 func (r *recording) mayGetLeader() bool {
 	recently := r.scenario.Duration - 4*r.scenario.Cluster.ElectionTimeout.Max
 	changed := slices.ContainsFunc(r.frames, func(f frame) bool {
-		return f.at > recently && (f.leader() != raft.None || !f.connected() || f.delivers != r.last().delivers)
+		return f.at > recently && (f.leader() != raftdef.None || !f.connected() || f.delivers != r.last().delivers)
 	})
-	return r.last().connected() && changed || r.at(r.scenario.Duration-1).leader() != raft.None
+	return r.last().connected() && changed || r.at(r.scenario.Duration-1).leader() != raftdef.None
 }
 
 func compare[T cmp.Ordered](a T, op script.CompareOp, b T) bool {
@@ -103,10 +103,10 @@ func (r *recording) leaderWithin(w script.LeaderWithin) truth {
 	}
 	led := func(f frame) bool {
 		l := f.leader()
-		return l != raft.None && uint64(f.nodes[l-1].Term) <= r.frames[from].counts[script.Terms]+w.Terms
+		return l != raftdef.None && uint64(f.nodes[l-1].Term) <= r.frames[from].counts[script.Terms]+w.Terms
 	}
 	// A leader from before the action counts only if it lasts.
-	pending := r.last().leader() == raft.None && r.mayGetLeader()
+	pending := r.last().leader() == raftdef.None && r.mayGetLeader()
 	return agreed(pending || slices.ContainsFunc(r.frames[from:], led), led(*r.last()))
 }
 
@@ -131,7 +131,7 @@ type span struct{ start, end time.Duration }
 // timing evaluates a bound. Where the recording leaves a doubt, worst chooses the longer outage.
 func (r *recording) timing(w *script.Timing, worst bool) bool {
 	outages, first := r.leaderless(worst), forever
-	if i := slices.IndexFunc(r.frames, func(f frame) bool { return f.leader() != raft.None }); i >= 0 {
+	if i := slices.IndexFunc(r.frames, func(f frame) bool { return f.leader() != raftdef.None }); i >= 0 {
 		first = r.frames[i].at
 	}
 	window := span{w.From, w.To}
@@ -187,9 +187,9 @@ func (r *recording) leaderless(worst bool) (outages []span) {
 	led, lost := false, time.Duration(0)
 	for i := range r.frames {
 		switch f := &r.frames[i]; {
-		case f.leader() != raft.None && !led:
+		case f.leader() != raftdef.None && !led:
 			led, outages = true, append(outages, span{lost, f.at})
-		case f.leader() == raft.None && led && f.at <= r.scenario.Duration:
+		case f.leader() == raftdef.None && led && f.at <= r.scenario.Duration:
 			led, lost = false, f.at
 		}
 	}
@@ -205,7 +205,7 @@ func (r *recording) leaderless(worst bool) (outages []span) {
 // waitEnd returns the end of a wait that is unfinished when the clients stop.
 func (r *recording) waitEnd(worst bool) time.Duration {
 	f := r.last()
-	if !f.connected() || !slices.Contains(f.delivers[0][:], true) || worst && f.leader() == raft.None {
+	if !f.connected() || !slices.Contains(f.delivers[0][:], true) || worst && f.leader() == raftdef.None {
 		return forever
 	}
 	return r.scenario.Duration

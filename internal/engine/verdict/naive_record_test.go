@@ -6,8 +6,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -31,8 +31,8 @@ type frame struct {
 	// delivers is indexed by node ID, and 0 stands for the clients.
 	delivers [recordedNodes + 1][recordedNodes + 1]bool
 	// members is the latest configuration that a node has known to be committed.
-	members      *raft.Configuration
-	membersIndex raft.Index
+	members      *raftdef.Configuration
+	membersIndex raftdef.Index
 	// counts holds each total so far. For a count that the state cannot show exactly, it is an upper bound.
 	counts [script.SplitVotes + 1]uint64
 }
@@ -56,7 +56,7 @@ func (f *frame) countEvent(e *sim.Event) {
 	switch {
 	case e.Kind == sim.EventRequest && e.Request.Op == kv.Get:
 		f.counts[script.Gets]++
-	case e.Kind == sim.EventMessage && e.Message.Name() == raft.MsgInstallSnapshot.String():
+	case e.Kind == sim.EventMessage && e.Message.Name() == raftdef.MsgInstallSnapshot.String():
 		f.counts[script.SnapshotParts]++
 	}
 }
@@ -70,7 +70,7 @@ func (f *frame) update(r *scenarios.Run) {
 		for _, to := range f.nodes {
 			f.delivers[n.ID][to.ID] = n.ID == to.ID || !w.Impeded(n.ID, to.ID) && w.Link(n.ID, to.ID).Loss < sim.Certain
 		}
-		f.delivers[0][n.ID] = !w.Impeded(raft.None, n.ID)
+		f.delivers[0][n.ID] = !w.Impeded(raftdef.None, n.ID)
 		if c := r.Watch().Node(n.ID).Configuration(); n.Up && c.Known() && n.ConfigurationIndex <= n.Commit &&
 			(f.members == nil || n.ConfigurationIndex > f.membersIndex) {
 			f.members, f.membersIndex = c, n.ConfigurationIndex
@@ -89,10 +89,10 @@ func (f *frame) countChanges(was, n *scenarios.NodeView) {
 	}
 	raise := func(m script.Metric, to uint64) { f.counts[m] = max(f.counts[m], to) }
 	changed := n.Role != was.Role || n.Term != was.Term
-	count(script.Elections, changed && n.Role == raft.Leader)
-	count(script.Candidacies, changed && n.Role == raft.Candidate)
+	count(script.Elections, changed && n.Role == raftdef.Leader)
+	count(script.Candidacies, changed && n.Role == raftdef.Candidate)
 	count(script.Restarts, n.Boots > max(was.Boots, 1))
-	count(script.Configurations, n.Role == raft.Leader && n.ConfigurationIndex > was.ConfigurationIndex)
+	count(script.Configurations, n.Role == raftdef.Leader && n.ConfigurationIndex > was.ConfigurationIndex)
 	count(script.SplitVotes, uint64(n.Term) > f.counts[script.Terms])
 	count(script.Overwrites, n.LastTerm != was.LastTerm)
 	raise(script.Commits, uint64(n.Commit))
@@ -103,8 +103,8 @@ func (f *frame) countChanges(was, n *scenarios.NodeView) {
 func runs(n scenarios.NodeView) bool { return n.Up && !n.Paused }
 
 func (f *frame) majority(counts func(scenarios.NodeView) bool) bool {
-	of := func(voters []raft.Member) bool {
-		others := slices.DeleteFunc(slices.Clone(voters), func(v raft.Member) bool { return counts(f.nodes[v.ID-1]) })
+	of := func(voters []raftdef.Member) bool {
+		others := slices.DeleteFunc(slices.Clone(voters), func(v raftdef.Member) bool { return counts(f.nodes[v.ID-1]) })
 		return len(voters) == 0 || 2*len(others) < len(voters)
 	}
 	return f.members != nil && of(f.members.Voters) && of(f.members.Outgoing)
@@ -115,13 +115,13 @@ func (f *frame) talks(a, b scenarios.NodeView) bool {
 }
 
 // leader returns the leader that a quorum follows: it runs, is in the leader's term, and exchanges messages with it.
-func (f *frame) leader() raft.NodeID {
+func (f *frame) leader() raftdef.NodeID {
 	for _, l := range f.nodes {
-		if l.Role == raft.Leader && f.majority(func(n scenarios.NodeView) bool { return f.talks(l, n) && n.Term == l.Term }) {
+		if l.Role == raftdef.Leader && f.majority(func(n scenarios.NodeView) bool { return f.talks(l, n) && n.Term == l.Term }) {
 			return l.ID
 		}
 	}
-	return raft.None
+	return raftdef.None
 }
 
 func (f *frame) connected() bool {

@@ -9,22 +9,22 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
 
 // withTap returns the options for tapped nodes that ignore a message if a function with access to the tap says so.
-func withTap(ignore func(*wire.Tap, *raft.Message) bool) scenarios.Options {
+func withTap(ignore func(*wire.Tap, *raftdef.Message) bool) scenarios.Options {
 	var world *sim.World
-	o := onTheWire(func(m *raft.Message) bool { return ignore(world.Process(m.To).(wire.Source).WireTap(), m) })
+	o := onTheWire(func(m *raftdef.Message) bool { return ignore(world.Process(m.To).(wire.Source).WireTap(), m) })
 	o.Start = func(w *sim.World) { world = w }
 	return o
 }
 
 func TestPanicBelongsToTheCodeThatRaisedIt(t *testing.T) {
 	const scenario = "duration: 2s\nclients: {count: 0}"
-	r := scenariotest.Play(t, scenario, withTap(func(tap *wire.Tap, _ *raft.Message) bool {
+	r := scenariotest.Play(t, scenario, withTap(func(tap *wire.Tap, _ *raftdef.Message) bool {
 		tap.Sent(nil)
 		return false
 	}))
@@ -34,15 +34,15 @@ func TestPanicBelongsToTheCodeThatRaisedIt(t *testing.T) {
 	for have, want := range map[capability.Capability]scenarios.Verdict{
 		0: scenarios.Violation, capability.Sandboxed: scenarios.Error,
 	} {
-		o := onTheWire(func(*raft.Message) bool { panic("elsewhere") })
+		o := onTheWire(func(*raftdef.Message) bool { panic("elsewhere") })
 		o.Subject.Declared.Have |= have
 		require.Equal(t, want, scenariotest.Play(t, scenario, o).Verdict)
 	}
 }
 
 func TestSkippedTrafficGivesNoViolationByAbsence(t *testing.T) {
-	for lost, want := range map[raft.MessageKind]scenarios.Verdict{0: scenarios.Pass, raft.MsgVoteReply: scenarios.Error} {
-		r := scenariotest.Play(t, "duration: 2s\nclients: {count: 0}", withTap(func(tap *wire.Tap, m *raft.Message) bool {
+	for lost, want := range map[raftdef.MessageKind]scenarios.Verdict{0: scenarios.Pass, raftdef.MsgVoteReply: scenarios.Error} {
+		r := scenariotest.Play(t, "duration: 2s\nclients: {count: 0}", withTap(func(tap *wire.Tap, m *raftdef.Message) bool {
 			tap.Skipped(m.From, m.To, "d.star began to return None")
 			return m.Kind == lost
 		}))
@@ -52,8 +52,8 @@ func TestSkippedTrafficGivesNoViolationByAbsence(t *testing.T) {
 }
 
 func TestSkippedTrafficOfOtherNodesCompletesNoMajority(t *testing.T) {
-	for receiver, want := range map[raft.NodeID]string{1: "error", 2: "election-safety/minority-leader"} {
-		r := scenariotest.Play(t, "duration: 2s\nclients: {count: 0}", withTap(func(tap *wire.Tap, _ *raft.Message) bool {
+	for receiver, want := range map[raftdef.NodeID]string{1: "error", 2: "election-safety/minority-leader"} {
+		r := scenariotest.Play(t, "duration: 2s\nclients: {count: 0}", withTap(func(tap *wire.Tap, _ *raftdef.Message) bool {
 			tap.Skipped(3, receiver, "d.star began to return None")
 			tap.Sent(&wire.Message{Kind: wire.Heartbeat, From: 1, To: 2, Has: wire.HasTerm, Term: 50})
 			return false

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"raftsim/internal/util/printable"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // notePOSIX says so if a violation follows a power failure that only the POSIX disk rules allow. It names
@@ -25,10 +25,10 @@ func (r *Run) notePOSIX(f *Failure) {
 // noteReplacement says so if a node's latest loss includes data that ext4 would have saved with a rename. If the
 // failure accuses a node, only that node's loss counts.
 func (r *Run) noteReplacement(f *Failure) {
-	seen, accused := map[raft.NodeID]bool{}, Culprit(f.Finding)
+	seen, accused := map[raftdef.NodeID]bool{}, Culprit(f.Finding)
 	for _, crash := range slices.Backward(r.play.World.PowerFailures()) {
 		for _, lost := range crash.Lost {
-			if lost.Replacing && !seen[crash.Node] && (accused == raft.None || accused == crash.Node) {
+			if lost.Replacing && !seen[crash.Node] && (accused == raftdef.None || accused == crash.Node) {
 				f.Detail += fmt.Sprintf("; %v kept a rename over %s but lost the new file's unsynced data, which ext4 "+
 					"prevents by default (auto_da_alloc) and other file systems may not", crash.Node, printable.Text(lost.Path))
 				return

@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/shape"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -30,7 +30,7 @@ import (
 type progress struct {
 	r *Run
 	// nodes are the members that must make progress, in order. in marks, by ID, the nodes that count for their quorum.
-	nodes []raft.NodeID
+	nodes []raftdef.NodeID
 	in    []bool
 	// healed reports whether the check has healed the nodes.
 	healed bool
@@ -48,7 +48,7 @@ type progress struct {
 	// livelock describes the packets that have made the check fail before its bound, or is "".
 	livelock string
 	// term and elections are the run's totals when the second half of the wait began.
-	term      raft.Term
+	term      raftdef.Term
 	elections uint64
 	// target is the entry that followers must acknowledge, if the evidence is from the wire.
 	target target
@@ -303,7 +303,7 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 // lostRepeatsTime returns the time that the new client needs to repeat the workload's requests over a lossy link, or 0.
 // Each lost message costs it a whole attempt, which can be far longer than a round.
 func (p *progress) lostRepeatsTime() time.Duration {
-	link := p.r.play.Link(raft.None, raft.None)
+	link := p.r.play.Link(raftdef.None, raftdef.None)
 	if p.healed {
 		link = p.link()
 	}
@@ -334,7 +334,7 @@ func (p *progress) noteHalfway(end time.Duration) {
 }
 
 // latency returns the longest latency that the scenario sets between some nodes.
-func (p *progress) latency(nodes []raft.NodeID) time.Duration {
+func (p *progress) latency(nodes []raftdef.NodeID) time.Duration {
 	longest := p.r.scenario.Network.Latency.Max
 	for _, from := range nodes {
 		for _, to := range nodes {
@@ -346,7 +346,7 @@ func (p *progress) latency(nodes []raft.NodeID) time.Duration {
 }
 
 // round returns the length of a round among some nodes.
-func (p *progress) round(nodes []raft.NodeID, latency time.Duration) time.Duration {
+func (p *progress) round(nodes []raftdef.NodeID, latency time.Duration) time.Duration {
 	r := p.r
 	timeout := max(r.scenario.Cluster.ElectionTimeout.Max, r.scenario.Cluster.Lease)
 	for _, id := range nodes {
@@ -356,9 +356,9 @@ func (p *progress) round(nodes []raft.NodeID, latency time.Duration) time.Durati
 }
 
 // shortestLog returns the lowest last index among the nodes that are still members.
-func (p *progress) shortestLog() raft.Index {
+func (p *progress) shortestLog() raftdef.Index {
 	leader := p.leader()
-	shortest := raft.Index(math.MaxUint64)
+	shortest := raftdef.Index(math.MaxUint64)
 	for _, id := range p.nodes {
 		if leader == nil || !left(id, leader) {
 			shortest = min(shortest, p.lastIndex(id))

@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // blame corrects the node that a stall names. A stall is the first thing that is missing at one instant, at which a
@@ -83,7 +83,7 @@ func (p *progress) repeatingStall(s stall) stall {
 	return s
 }
 
-func (p *progress) repeats(id raft.NodeID) bool {
+func (p *progress) repeats(id raftdef.NodeID) bool {
 	e := observe.Repeating(p.r.watch, id)
 	return e != nil && e.RepeatsAfter(p.begun)
 }

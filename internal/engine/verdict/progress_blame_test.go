@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/model/library"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -30,7 +30,7 @@ func TestStallNamesTheFollowerWhoseExchangeRepeats(t *testing.T) {
 	}
 	r := run(false)
 	requireStall(t, r, "follower-rejects")
-	require.Equal(t, raft.NodeID(3), r.Fields.Node)
+	require.Equal(t, raftdef.NodeID(3), r.Fields.Node)
 	require.Len(t, r.Finding.Exchanges, 1)
 	require.Regexp(t, `n3 rejected \d+ appends from n1, the last after entry 30: .* entry 25`, r.Finding.Exchanges[3])
 
@@ -81,7 +81,7 @@ func TestLibraryBugAtOneFollowerHidesNoOtherStall(t *testing.T) {
 		})
 		r := scenariotest.Play(t, threeNodes+shape, o)
 		requireStall(t, r, "not-following")
-		require.Equal(t, raft.NodeID(2), r.Fields.Node)
+		require.Equal(t, raftdef.NodeID(2), r.Fields.Node)
 		require.Empty(t, r.Fields.LibraryBug)
 		return r
 	}
@@ -90,7 +90,7 @@ func TestLibraryBugAtOneFollowerHidesNoOtherStall(t *testing.T) {
 }
 
 func TestFollowerWithHiddenPositionIsNotBlamedOnceItAccepts(t *testing.T) {
-	for accepts, want := range map[bool]raft.NodeID{true: 2, false: 3} {
+	for accepts, want := range map[bool]raftdef.NodeID{true: 2, false: 3} {
 		o := besideSilence(func(time.Duration) []exchange {
 			return []exchange{{wire.Append, 30, false}, {wire.Append, 24, accepts}}
 		})
@@ -124,6 +124,6 @@ func TestLabelledStallYieldsToALaterFollower(t *testing.T) {
 	r := run(true)
 	require.Equal(t, "hashicorp/entry-after-snapshot", r.Fields.LibraryBug, r.Line())
 	r = run(false)
-	require.Equal(t, raft.NodeID(3), r.Fields.Node, r.Line())
+	require.Equal(t, raftdef.NodeID(3), r.Fields.Node, r.Line())
 	require.Empty(t, r.Fields.LibraryBug)
 }

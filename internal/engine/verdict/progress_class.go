@@ -5,19 +5,19 @@ import (
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
-// classify returns the class of a stall, and the leader under which it has occurred or [raft.None]. A code does not
+// classify returns the class of a stall, and the leader under which it has occurred or [raftdef.None]. A code does not
 // determine either: a follower's conflict may be why there is no leader, and never-worked replaces any code.
-func (p *progress) classify(s stall) (failure.StallClass, raft.NodeID) {
+func (p *progress) classify(s stall) (failure.StallClass, raftdef.NodeID) {
 	switch s.kind {
 	case stuckDown:
-		return failure.StallNodeDown, raft.None
+		return failure.StallNodeDown, raftdef.None
 	case stuckNoCampaign:
-		return failure.StallNoCampaign, raft.None
+		return failure.StallNoCampaign, raftdef.None
 	case stuckNoWinner, stuckRemoved, stuckLearner, stuckUnknown, stuckStaleLeader:
-		return failure.StallNoWinner, raft.None
+		return failure.StallNoWinner, raftdef.None
 	case stuckDeposed, stuckMixed:
 		return failure.StallTermIgnored, s.fields.Peer
 	case stuckUncommitted, stuckJoint:
@@ -25,15 +25,15 @@ func (p *progress) classify(s stall) (failure.StallClass, raft.NodeID) {
 	}
 	switch leader := p.leader(); {
 	case s.symptom == noLeader:
-		return failure.StallUnstable, raft.None
-	case s.fields.Node != raft.None:
+		return failure.StallUnstable, raftdef.None
+	case s.fields.Node != raftdef.None:
 		return failure.StallBehind, s.fields.Peer
 	case p.onWire():
 		return failure.StallUnserved, p.wireLeader()
 	case leader != nil:
 		return failure.StallUnserved, leader.ID
 	}
-	return failure.StallUnserved, raft.None
+	return failure.StallUnserved, raftdef.None
 }
 
 // classifyFinding completes an availability failure whose check has given it no class, such as a missed deadline.
@@ -49,7 +49,7 @@ func (r *Run) classifyFinding(found *observe.Finding) {
 		f.Stall = failure.StallUnserved
 	case l.Campaigned:
 		f.Stall = failure.StallNoWinner
-	case l.Leader == raft.None:
+	case l.Leader == raftdef.None:
 		f.Stall = failure.StallNoCampaign
 	case kind == failure.Lag || kind.Check == script.ReplicasAgree && f.Applied < f.Index:
 		f.Stall, f.Leader = failure.StallBehind, l.Leader

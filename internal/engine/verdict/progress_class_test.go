@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -26,6 +26,6 @@ func TestMissedDeadlineHasTheClassOfItsOwnPeriod(t *testing.T) {
 	} {
 		r := scenariotest.Play(t, "duration: 5s\n"+text, scenarios.Options{})
 		require.Equal(t, want, r.Fields.Stall, "%s\n%s", text, r.Line())
-		require.Equal(t, want == failure.StallUnderLeader, r.Fields.Leader != raft.None, text)
+		require.Equal(t, want == failure.StallUnderLeader, r.Fields.Leader != raftdef.None, text)
 	}
 }

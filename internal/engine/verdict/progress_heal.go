@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -68,7 +68,7 @@ func (p *progress) choose(all bool) bool {
 		})
 		return false
 	}
-	var able, lost []raft.NodeID
+	var able, lost []raftdef.NodeID
 	for _, n := range r.watch.Nodes() {
 		switch v := r.watch.Members.Find(n.ID); {
 		case v == nil || !r.watch.Members.Voter(n.ID):
@@ -170,7 +170,7 @@ func (p *progress) restore() {
 			}
 		}
 	}
-	if r.play.Link(raft.None, raft.None) != link {
+	if r.play.Link(raftdef.None, raftdef.None) != link {
 		w.SetClientLink(link)
 	}
 	r.watch.LinksChanged()
@@ -181,7 +181,7 @@ func (p *progress) restore() {
 func (p *progress) isolate() {
 	r, w := p.r, p.r.play.World
 	p.reconnect()
-	type link struct{ from, to raft.NodeID }
+	type link struct{ from, to raftdef.NodeID }
 	var severed, added []link
 	for _, a := range r.watch.Nodes() {
 		for _, b := range r.watch.Nodes() {
@@ -223,7 +223,7 @@ func (p *progress) reconnect() {
 
 // tolerates reports whether a quorum has to tolerate the messages of an outside node that hears nothing from it. Such
 // a node deposes every leader unless it keeps time and has PreVote and CheckQuorum (Raft dissertation §4.2.3, §9.6).
-func (p *progress) tolerates(id raft.NodeID) bool {
+func (p *progress) tolerates(id raftdef.NodeID) bool {
 	r, c := p.r, &p.r.scenario.Cluster
 	drift := r.play.Drift(id)
 	latest := r.play.Timeouts(id).ElectionMax + r.play.Timers(id).Late.Max

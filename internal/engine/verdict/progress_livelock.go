@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Servers that retry without a delay make the bound of the progress check too expensive to wait for. Their host reports
@@ -33,7 +33,7 @@ type storm struct {
 // stormState has all that would change if the packets were of use. A leader's search for a follower's last matching
 // entry may take one round trip for each entry, and lowers rejected.
 type stormState struct {
-	last, rejected, commit raft.Index
+	last, rejected, commit raftdef.Index
 	answered               uint64
 }
 

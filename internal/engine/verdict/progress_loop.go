@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 const (
@@ -47,7 +47,7 @@ func (p *progress) snapshotStall(f failure.Fields) stall {
 // lacksSnapshot reports whether a node is held up by the last snapshot that has reached it. It is not if it has shown
 // those entries in any term, if it has accepted the snapshot in a reply without an index, or if its leader has returned
 // to appends.
-func (p *progress) lacksSnapshot(id raft.NodeID) bool {
+func (p *progress) lacksSnapshot(id raftdef.NodeID) bool {
 	w, log := p.wire(id), p.r.watch.Status(p.r.watch.Node(id))
 	s := w.Snapshot
 	has := max(w.Acked, log.Commit) >= s.Index || log.LastIndex >= s.Index && s.Term > 0 && log.LastTerm >= s.Term
@@ -55,12 +55,12 @@ func (p *progress) lacksSnapshot(id raft.NodeID) bool {
 }
 
 // stillLoops reports whether a node is in a snapshot loop that the run has already found.
-func (p *progress) stillLoops(id raft.NodeID) bool {
+func (p *progress) stillLoops(id raftdef.NodeID) bool {
 	return p.r.continuation.passedLoop(id) && p.wire(id).Snapshot.Repeats >= resentSnapshots
 }
 
 // rejects reports whether the current stall is that of a follower which meets a condition and does not catch up.
-func (p *progress) rejects(meets func(raft.NodeID) bool) bool {
+func (p *progress) rejects(meets func(raftdef.NodeID) bool) bool {
 	s := p.stall()
 	return (s.kind == stuckRejecting || s.kind == stuckBehind) && meets(s.fields.Node)
 }
@@ -76,9 +76,9 @@ type loopWatch struct {
 }
 
 type loopState struct {
-	node             raft.NodeID
-	term             raft.Term
-	snapshot, commit raft.Index
+	node             raftdef.NodeID
+	term             raftdef.Term
+	snapshot, commit raftdef.Index
 }
 
 // endless reports whether waiting any longer would only repeat the loop.

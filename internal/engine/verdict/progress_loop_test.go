@@ -13,7 +13,8 @@ import (
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -28,7 +29,7 @@ type dubbed struct {
 
 func (p dubbed) WireTap() *wire.Tap { return p.tap }
 
-func (dubbed) Receive(raft.NodeID, replica.Message) {}
+func (dubbed) Receive(raftdef.NodeID, nodeenv.Message) {}
 
 // exchange is a request of the leader n1, and whether n2 accepts it.
 type exchange struct {
@@ -58,7 +59,7 @@ func exchanging(next func(now time.Duration) []exchange, edit func(time.Duration
 		wire.Snapshot: position, wire.SnapshotReply: outcome,
 	}
 	tap := wire.NewTap(&wire.Dialect{Fields: fields, Paired: true, Joins: true})
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		p, err := replica.New(o)(id, env)
 		r, _ := p.(*replica.Replica)
 		return dubbed{closed{r}, tap}, err
@@ -112,7 +113,7 @@ func TestKnownSnapshotLoopIsNotAwaitedAgain(t *testing.T) {
 			{Indexed: true, Index: 21, Hash: thirdHash},
 		}
 		boot := o.Subject.Boot
-		o.Subject.Boot = func(id raft.NodeID, env replica.Env, options replica.Options) (replica.Process, error) {
+		o.Subject.Boot = func(id raftdef.NodeID, env nodeenv.Env, options nodeenv.Options) (nodeenv.Process, error) {
 			p, err := boot(id, env, options)
 			node, _ := p.(dubbed)
 			return digesting{dubbed: node, digest: digests[id-1]}, err

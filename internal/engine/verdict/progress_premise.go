@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -37,11 +37,11 @@ func (p *progress) selectRunning() {
 }
 
 // healthy returns the nodes that count for the quorum.
-func (p *progress) healthy() []raft.NodeID {
-	var ids []raft.NodeID
+func (p *progress) healthy() []raftdef.NodeID {
+	var ids []raftdef.NodeID
 	for id, in := range p.in {
 		if in {
-			ids = append(ids, raft.NodeID(id))
+			ids = append(ids, raftdef.NodeID(id))
 		}
 	}
 	return ids
@@ -49,8 +49,8 @@ func (p *progress) healthy() []raft.NodeID {
 
 // quorum reports whether the healthy nodes that have their data are a quorum of a configuration. If the subject lets
 // only some members vote, the missing ones must be a minority of those.
-func (p *progress) quorum(c *raft.Configuration) bool {
-	present := func(v raft.Member) bool { return p.in[v.ID] && p.r.watch.Node(v.ID).Keeps(v) }
+func (p *progress) quorum(c *raftdef.Configuration) bool {
+	present := func(v raftdef.Member) bool { return p.in[v.ID] && p.r.watch.Node(v.ID).Keeps(v) }
 	if most := p.r.opts.Subject.Capabilities().MaxVoters; most > 0 && most < len(c.Voters) {
 		return len(slices.DeleteFunc(slices.Clone(c.Voters), present)) <= (most-1)/2
 	}
@@ -87,14 +87,14 @@ func (p *progress) obstacle() exemption {
 // clientObstacle is like obstacle, for a check that includes a new client.
 func (p *progress) clientObstacle() exemption {
 	r := p.r
-	cut := func(id raft.NodeID) bool {
-		return r.play.World.Impeded(raft.None, id) || r.play.World.Impeded(id, raft.None)
+	cut := func(id raftdef.NodeID) bool {
+		return r.play.World.Impeded(raftdef.None, id) || r.play.World.Impeded(id, raftdef.None)
 	}
-	absent := func(v raft.Member) bool { return !p.in[v.ID] }
+	absent := func(v raftdef.Member) bool { return !p.in[v.ID] }
 	switch e := p.obstacle(); {
 	case e != "":
 		return e
-	case lossy(r.play.Link(raft.None, raft.None)) || slices.ContainsFunc(p.nodes, cut):
+	case lossy(r.play.Link(raftdef.None, raftdef.None)) || slices.ContainsFunc(p.nodes, cut):
 		return exemptFault
 	case slices.ContainsFunc(r.watch.Members.Configuration.Voters, absent) && p.unsettled():
 		return exemptNoQuorum
@@ -106,7 +106,7 @@ func lossy(l sim.Link) bool { return max(l.Loss, l.Reorder, l.Some.Loss, l.Some.
 
 // timely reports whether a node's timeouts allow for its link to another: a heartbeat must be answered before the
 // election timer fires, and timers must be far enough apart for one candidate to be ahead (Raft paper §5.2).
-func (p *progress) timely(from, to raft.NodeID) bool {
+func (p *progress) timely(from, to raftdef.NodeID) bool {
 	run := p.r.play
 	t, link, sync := run.Timeouts(from), run.World.Link(from, to), run.Disk(from).SyncLatency.Max
 	latency := link.Latency.Max
@@ -127,7 +127,7 @@ func (p *progress) missingQuorum() (exemption, string) {
 	best := p.mostUpToDate(p.nodes)
 	// A node must vote for a voter with a better log, even if it does not know it (Raft dissertation §4.1).
 	electable := best.Configuration() != nil && best.Configuration().Voter(best.ID)
-	last := raft.Index(0)
+	last := raftdef.Index(0)
 	for _, id := range p.nodes {
 		n := w.Node(id)
 		c := n.Configuration()
@@ -148,9 +148,9 @@ func (p *progress) missingQuorum() (exemption, string) {
 }
 
 // mostUpToDate returns the node whose log the others have to vote for.
-func (p *progress) mostUpToDate(ids []raft.NodeID) *observe.Node {
+func (p *progress) mostUpToDate(ids []raftdef.NodeID) *observe.Node {
 	w := p.r.watch
-	return w.Node(slices.MaxFunc(ids, func(a, b raft.NodeID) int { return compareLogs(w.Node(a), w.Node(b)) }))
+	return w.Node(slices.MaxFunc(ids, func(a, b raftdef.NodeID) int { return compareLogs(w.Node(a), w.Node(b)) }))
 }
 
 func compareLogs(a, b *observe.Node) int {
@@ -162,7 +162,7 @@ func compareLogs(a, b *observe.Node) int {
 func (p *progress) unsettled() bool {
 	r := p.r
 	clients := r.play.Workload().Counts().Started > 0
-	return slices.ContainsFunc(p.nodes, func(id raft.NodeID) bool {
+	return slices.ContainsFunc(p.nodes, func(id raftdef.NodeID) bool {
 		if !r.play.Unsettled(id) || r.watch.Node(id).Shows() == subject.ShowsAll {
 			return false
 		}

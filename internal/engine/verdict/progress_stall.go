@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -195,10 +195,10 @@ func (p *progress) stall() stall {
 
 // possibleLeaders returns the nodes, and the damaged nodes that still run among them. Nothing is required of a damaged
 // node, but while it leads, the others have no reason to elect another.
-func (p *progress) possibleLeaders() []raft.NodeID {
+func (p *progress) possibleLeaders() []raftdef.NodeID {
 	ids, w := slices.Clip(p.nodes), p.r.play.World
 	for _, n := range p.r.watch.Running() {
-		reaches := func(id raft.NodeID) bool { return !w.Impeded(n.ID, id) && !w.Impeded(id, n.ID) }
+		reaches := func(id raftdef.NodeID) bool { return !w.Impeded(n.ID, id) && !w.Impeded(id, n.ID) }
 		if !p.healed && w.Damaged(n.ID) && slices.ContainsFunc(p.nodes, reaches) {
 			ids = append(ids, n.ID)
 		}
@@ -211,7 +211,7 @@ func (p *progress) leader() *observe.Node {
 	var best *observe.Node
 	for _, id := range p.possibleLeaders() {
 		n := p.r.watch.Node(id)
-		if n.Up && n.Seen.Role == raft.Leader && (best == nil || n.Seen.Term > best.Seen.Term) {
+		if n.Up && n.Seen.Role == raftdef.Leader && (best == nil || n.Seen.Term > best.Seen.Term) {
 			best = n
 		}
 	}
@@ -219,7 +219,7 @@ func (p *progress) leader() *observe.Node {
 }
 
 // left reports whether a node is no member for its leader, which then sends it nothing.
-func left(id raft.NodeID, leader *observe.Node) bool {
+func left(id raftdef.NodeID, leader *observe.Node) bool {
 	c := leader.Configuration()
 	return c != nil && !c.Member(id)
 }
@@ -330,8 +330,8 @@ func (p *progress) whyNoLeader() stall {
 	campaigns := w.Term > p.term
 	for _, id := range ids {
 		seen := &w.Node(id).Seen
-		campaigns = campaigns || seen.Role != raft.Follower
-		if s.kind == nil && seen.Role != raft.Follower && seen.Leader != raft.None && seen.Leader != id {
+		campaigns = campaigns || seen.Role != raftdef.Follower
+		if s.kind == nil && seen.Role != raftdef.Follower && seen.Leader != raftdef.None && seen.Leader != id {
 			s = stall{kind: stuckStaleLeader, fields: failure.Fields{Node: id, Peer: seen.Leader}}
 		}
 	}
@@ -344,7 +344,7 @@ func (p *progress) whyNoLeader() stall {
 
 // whyUnelectable returns the configuration that stands in the way of a node's election, if any.
 func (p *progress) whyUnelectable(n *observe.Node) stall {
-	excludes := func(id raft.NodeID) bool {
+	excludes := func(id raftdef.NodeID) bool {
 		c := p.r.watch.Node(id).Configuration()
 		return c != nil && !c.Voter(n.ID)
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // commitWatch detects a leader that does not commit an entry of its term, although every node has acknowledged it. The
@@ -12,15 +12,15 @@ import (
 // new client repeats its write.
 type commitWatch struct {
 	// term is 0 unless such an entry has been seen, at the time since and with the commit index commit.
-	term   raft.Term
-	commit raft.Index
+	term   raftdef.Term
+	commit raftdef.Index
 	since  time.Duration
 }
 
 // expired reports whether the commit index has stood still for the whole bound.
 func (c *commitWatch) expired(p *progress) bool {
 	leader, now := p.r.watch.Leader(), p.r.Now()
-	if want := p.r.expect.liveness; want != nil && want.Within != 0 || !p.onWire() || leader == raft.None {
+	if want := p.r.expect.liveness; want != nil && want.Within != 0 || !p.onWire() || leader == raftdef.None {
 		return false
 	}
 	led := p.wire(leader)
@@ -29,7 +29,7 @@ func (c *commitWatch) expired(p *progress) bool {
 		return c.term != 0 && led.AnnouncedAt-c.since >= progressRounds*p.round(p.nodes, p.latency(p.nodes))
 	}
 	*c = commitWatch{}
-	lags := func(id raft.NodeID) bool {
+	lags := func(id raftdef.NodeID) bool {
 		return id != leader && (p.wire(id).Term != led.Term || p.wire(id).Acked < led.Last)
 	}
 	// A decoded commit index may be one too low.

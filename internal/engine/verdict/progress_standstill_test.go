@@ -9,7 +9,8 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -22,7 +23,7 @@ func runCommits(t *testing.T, commit func(now time.Duration) int64) scenarios.Re
 	const outcome = wire.HasTerm | wire.HasOK
 	fields := [wire.Kinds]wire.Fields{wire.Append: request, wire.AppendReply: outcome}
 	tap := wire.NewTap(&wire.Dialect{Fields: fields, Paired: true, Joins: true})
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		p, err := replica.New(o)(id, env)
 		r, _ := p.(*replica.Replica)
 		return dubbed{closed{r}, tap}, err

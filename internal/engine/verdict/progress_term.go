@@ -3,7 +3,7 @@ package verdict
 import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -31,7 +31,7 @@ func lockedOutReplica(code, why string) *failure.Kind {
 // that the leader has had a whole election to learn of it.
 func (r *Run) whyLockedOut(n, leader *observe.Node) *failure.Kind {
 	w := r.play.World
-	works := func(from, to raft.NodeID) bool { return !w.Impeded(from, to) && !lossy(w.Link(from, to)) }
+	works := func(from, to raftdef.NodeID) bool { return !w.Impeded(from, to) && !lossy(w.Link(from, to)) }
 	if n.Seen.Term < leader.Seen.Term+2 || w.Paused(leader.ID) || !works(n.ID, leader.ID) || !works(leader.ID, n.ID) {
 		return nil
 	}

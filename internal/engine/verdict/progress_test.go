@@ -9,9 +9,9 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -24,10 +24,10 @@ func requireStall(t *testing.T, r scenarios.Result, code string) {
 
 // stopsServing returns nodes that ignore or reject one kind of request after a second.
 func stopsServing(op kv.Op, reject bool) scenarios.Options {
-	return scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
+	return scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
 		broken := q.Op == op && b.Env.Now() > time.Second
 		if broken && reject {
-			b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.Busy})
+			b.Env.Answer(c, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.Busy})
 		}
 		return broken
 	}})
@@ -48,10 +48,10 @@ func TestProgressRepeatsTheWorkloadsRequests(t *testing.T) {
 	const text = "duration: 3s\n" +
 		"clients: {count: 2, rate: 20/s, timeout: 200ms, keys: 4, value_size: 64B, mix: {put: 50%, append: 50%}}\n"
 	rejecting := func(until time.Duration, rejects func(*kv.Request) bool) scenarios.Options {
-		onRequest := func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
+		onRequest := func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
 			broken := b.Env.Now() > time.Second && b.Env.Now() < until && rejects(q)
 			if broken {
-				b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.Busy})
+				b.Env.Answer(c, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.Busy})
 			}
 			return broken
 		}
@@ -89,13 +89,13 @@ func TestLostLastRequestIsNoOutage(t *testing.T) {
 }
 
 func TestStallCodesSayWhy(t *testing.T) {
-	drop := func(unwanted func(*scenariotest.Broken, *raft.Message) bool) scenarios.Options {
+	drop := func(unwanted func(*scenariotest.Broken, *raftdef.Message) bool) scenarios.Options {
 		return scenariotest.Breaking(scenariotest.Broken{OnReceive: unwanted})
 	}
-	kind := func(k raft.MessageKind) scenarios.Options {
-		return drop(func(_ *scenariotest.Broken, m *raft.Message) bool { return m.Kind == k })
+	kind := func(k raftdef.MessageKind) scenarios.Options {
+		return drop(func(_ *scenariotest.Broken, m *raftdef.Message) bool { return m.Kind == k })
 	}
-	noEntries := drop(func(b *scenariotest.Broken, m *raft.Message) bool {
+	noEntries := drop(func(b *scenariotest.Broken, m *raftdef.Message) bool {
 		return b.ID == 3 && b.Env.Now() > time.Second && len(m.Append.Entries) > 0
 	})
 	const led = scenariotest.Writers + "\ntimeline: [{at: 0s, timeout: n1}"
@@ -103,12 +103,12 @@ func TestStallCodesSayWhy(t *testing.T) {
 		code, text string
 		options    scenarios.Options
 	}{
-		{"no-winner", "", kind(raft.MsgVoteReply)},
+		{"no-winner", "", kind(raftdef.MsgVoteReply)},
 		{"not-committed", "", scenariotest.Deaf},
 		{"leaders-step-down", "cluster: {check_quorum: true}", scenariotest.Deaf},
 		{"follower-behind", led + "]", noEntries},
 		{"follower-needs-snapshot", led + ", {during: 500ms..1s, crash: n3}, {at: 900ms, snapshot: n1}]" +
-			"\ncluster: {pre_vote: true, snapshot_keep: 0}", kind(raft.MsgInstallSnapshot)},
+			"\ncluster: {pre_vote: true, snapshot_keep: 0}", kind(raftdef.MsgInstallSnapshot)},
 	} {
 		t.Run(test.code, func(t *testing.T) {
 			requireStall(t, scenariotest.Play(t, "duration: 2s\n"+test.text, test.options), test.code)
@@ -153,7 +153,7 @@ func TestHiddenClusterIsHealedToConfirmAnOutage(t *testing.T) {
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Contains(t, r.Exemptions, "all-healed")
 
-	neverAgain := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	neverAgain := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		if env.Now() > 0 {
 			o.Timeouts.ElectionMin, o.Timeouts.ElectionMax = time.Hour, time.Hour
 		}
@@ -183,7 +183,7 @@ func TestLostRepeatsAreNoStall(t *testing.T) {
 	}
 	require.NotZero(t, extended)
 
-	ignoresKey := scenariotest.Broken{OnRequest: func(_ *scenariotest.Broken, _ replica.ClientID, q *kv.Request) bool {
+	ignoresKey := scenariotest.Broken{OnRequest: func(_ *scenariotest.Broken, _ nodeenv.ClientID, q *kv.Request) bool {
 		return q.Op == kv.Put && q.Key != "probe"
 	}}
 	requireStall(t, f.Run(1, scenariotest.Breaking(ignoresKey)), "write-unanswered")

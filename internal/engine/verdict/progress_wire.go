@@ -7,16 +7,16 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
 // target is the end of a leader's log when it was first seen to lead during a wait. Followers must reach that entry,
 // because the end itself may keep moving.
 type target struct {
-	term      raft.Term
-	index     raft.Index
-	entryTerm raft.Term
+	term      raftdef.Term
+	index     raftdef.Index
+	entryTerm raftdef.Term
 }
 
 // onWire reports whether messages are the best evidence of progress. A sole voter sends none.
@@ -29,23 +29,23 @@ func (p *progress) onWire() bool {
 	return ok
 }
 
-func (p *progress) wire(id raft.NodeID) observe.WireState {
+func (p *progress) wire(id raftdef.NodeID) observe.WireState {
 	s, _ := p.r.watch.Wire(id)
 	return s
 }
 
 // lastIndex returns the end of a node's log, as far as it is known.
-func (p *progress) lastIndex(id raft.NodeID) raft.Index {
+func (p *progress) lastIndex(id raftdef.NodeID) raftdef.Index {
 	s := p.wire(id)
 	return max(p.r.watch.Node(id).Seen.LastIndex, s.Last, s.Acked)
 }
 
 // wireLeader returns the node that has sent messages as the leader of the highest term since the wait began, or
-// [raft.None].
-func (p *progress) wireLeader() raft.NodeID {
-	leader := raft.None
+// [raftdef.None].
+func (p *progress) wireLeader() raftdef.NodeID {
+	leader := raftdef.None
 	for _, id := range p.possibleLeaders() {
-		if s := p.wire(id); s.LedAt > p.begun && (leader == raft.None || s.Term > p.wire(leader).Term) {
+		if s := p.wire(id); s.LedAt > p.begun && (leader == raftdef.None || s.Term > p.wire(leader).Term) {
 			leader = id
 		}
 	}
@@ -56,9 +56,9 @@ func (p *progress) wireLeader() raft.NodeID {
 // to the end of its log.
 func (p *progress) wireStall() stall {
 	leader := p.wireLeader()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		kind := stuckNoCampaign
-		campaigns := func(id raft.NodeID) bool { return p.wire(id).CampaignedAt > p.begun }
+		campaigns := func(id raftdef.NodeID) bool { return p.wire(id).CampaignedAt > p.begun }
 		if slices.ContainsFunc(p.possibleLeaders(), campaigns) {
 			kind = stuckNoWinner
 		}
@@ -95,7 +95,7 @@ func (p *progress) wireStall() stall {
 }
 
 // followerStall is the part of [progress.wireStall] for one node. f describes the leader.
-func (p *progress) followerStall(id raft.NodeID, f failure.Fields) stall {
+func (p *progress) followerStall(id raftdef.NodeID, f failure.Fields) stall {
 	led := p.wire(f.Peer)
 	s := p.wire(id)
 	f.Node, f.Last = id, s.Acked
@@ -139,7 +139,7 @@ func (p *progress) appendStall(f failure.Fields, behind bool) stall {
 
 // silence returns the symptom of a node that has not answered the leader of a term during a wait. One that has accepted
 // that leader before may well still follow it.
-func silence(s observe.WireState, term raft.Term) string {
+func silence(s observe.WireState, term raftdef.Term) string {
 	switch {
 	case s.Term != term || s.AckedAt <= s.CampaignedAt:
 		return notFollowing
@@ -169,7 +169,7 @@ const slowBacklogRounds = 4
 type slowBacklog struct {
 	p *progress
 	// shortest is the shortest log's end, done its sum with the commit index, and limit the longest wait.
-	shortest, done raft.Index
+	shortest, done raftdef.Index
 	limit          time.Duration
 	// previous holds each node's state at the last look, by ID.
 	previous [sim.MaxNodes + 1]observe.WireState

@@ -9,8 +9,9 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -20,17 +21,17 @@ import (
 type tapped struct {
 	closed
 	tap    *wire.Tap
-	ignore func(*raft.Message) bool
+	ignore func(*raftdef.Message) bool
 }
 
 // decoded is a message together with its form on the wire.
 type decoded struct {
-	replica.Message
+	nodeenv.Message
 	wire *wire.Message
 }
 
 type tappedEnv struct {
-	replica.Env
+	nodeenv.Env
 	tap *wire.Tap
 	// announce, if not nil, returns the commit index that the wire shows. -1 turns an append into a bare heartbeat.
 	announce func(now time.Duration, commit int64) int64
@@ -38,27 +39,27 @@ type tappedEnv struct {
 
 func (p tapped) WireTap() *wire.Tap { return p.tap }
 
-func (p tapped) Receive(from raft.NodeID, m replica.Message) {
-	if d := m.(decoded); !p.ignore(d.Message.(*raft.Message)) {
+func (p tapped) Receive(from raftdef.NodeID, m nodeenv.Message) {
+	if d := m.(decoded); !p.ignore(d.Message.(*raftdef.Message)) {
 		p.tap.Delivered(d.wire)
 		p.r.Receive(from, d.Message)
 	}
 }
 
-func (e tappedEnv) Send(to raft.NodeID, message replica.Message) {
-	m := message.(*raft.Message)
+func (e tappedEnv) Send(to raftdef.NodeID, message nodeenv.Message) {
+	m := message.(*raftdef.Message)
 	w := &wire.Message{From: m.From, To: to, Term: int64(m.Term)}
 	switch a := &m.Append; m.Kind {
-	case raft.MsgRequestVote:
+	case raftdef.MsgRequestVote:
 		w.Kind, w.Index, w.LogTerm = wire.Vote, int64(m.RequestVote.LastIndex), int64(m.RequestVote.LastTerm)
-	case raft.MsgVoteReply:
+	case raftdef.MsgVoteReply:
 		w.Kind, w.OK = wire.VoteReply, m.VoteReply.Granted
-	case raft.MsgAppendEntries:
+	case raftdef.MsgAppendEntries:
 		w.Kind, w.Index, w.LogTerm, w.Commit = wire.Append, int64(a.PrevIndex), int64(a.PrevTerm), int64(a.Commit)
 		for _, entry := range a.Entries {
 			w.Entries = append(w.Entries, wire.Entry{Has: wire.HasTerm, Term: int64(entry.Term)})
 		}
-	case raft.MsgAppendReply:
+	case raftdef.MsgAppendReply:
 		w.Kind, w.OK, w.Index = wire.AppendReply, m.AppendReply.Success, int64(m.AppendReply.Match)
 		if !w.OK {
 			w.Index = int64(m.AppendReply.PrevIndex)
@@ -77,17 +78,17 @@ func (e tappedEnv) Send(to raft.NodeID, message replica.Message) {
 }
 
 // onTheWire returns the options for one run of tapped nodes, which ignore some messages.
-func onTheWire(ignore func(*raft.Message) bool) scenarios.Options {
+func onTheWire(ignore func(*raftdef.Message) bool) scenarios.Options {
 	return announcing(ignore, nil)
 }
 
-func announcing(ignore func(*raft.Message) bool, announce func(time.Duration, int64) int64) scenarios.Options {
+func announcing(ignore func(*raftdef.Message) bool, announce func(time.Duration, int64) int64) scenarios.Options {
 	const position = wire.HasTerm | wire.HasIndex | wire.HasLogTerm
 	tap := wire.NewTap(&wire.Dialect{EntryFields: wire.HasTerm, Fields: [wire.Kinds]wire.Fields{
 		wire.Vote: position, wire.VoteReply: wire.HasTerm | wire.HasOK,
 		wire.Append: position | wire.HasCommit | wire.HasEntries, wire.AppendReply: wire.HasTerm | wire.HasOK | wire.HasIndex,
 	}})
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		p, err := replica.New(o)(id, tappedEnv{env, tap, announce})
 		r, _ := p.(*replica.Replica)
 		return tapped{closed{r}, tap, ignore}, err
@@ -103,23 +104,23 @@ cluster: {nodes: 5}
 network: {loss: 5%}
 timeline: [{during: 500ms..1s, crash: leader}, {during: 1500ms..2500ms, partition: [[leader], rest]}]
 `
-	toN2 := func(m *raft.Message) bool { return m.To == 2 && m.Kind == raft.MsgAppendEntries }
+	toN2 := func(m *raftdef.Message) bool { return m.To == 2 && m.Kind == raftdef.MsgAppendEntries }
 	for _, expect := range []string{"", "expect: {liveness: core}"} {
 		for seed := range uint64(20) {
-			r := scenariotest.Parse(t, churn+expect).Run(seed, onTheWire(func(*raft.Message) bool { return false }))
+			r := scenariotest.Parse(t, churn+expect).Run(seed, onTheWire(func(*raftdef.Message) bool { return false }))
 			require.Equal(t, scenarios.Pass, r.Verdict, "seed %d: %s", seed, r.Line())
 			require.NotContains(t, r.Exemptions, "logs-hidden")
 		}
-		for code, ignore := range map[string]func(*raft.Message) bool{
-			"no-winner": func(m *raft.Message) bool { return m.Kind == raft.MsgVoteReply },
-			"follower-behind": func(m *raft.Message) bool {
+		for code, ignore := range map[string]func(*raftdef.Message) bool{
+			"no-winner": func(m *raftdef.Message) bool { return m.Kind == raftdef.MsgVoteReply },
+			"follower-behind": func(m *raftdef.Message) bool {
 				if toN2(m) && m.Term > 1 {
-					m.Append = raft.AppendEntries{PrevIndex: 1, PrevTerm: 1}
+					m.Append = raftdef.AppendEntries{PrevIndex: 1, PrevTerm: 1}
 				}
 				return false
 			},
-			"not-committed": func(m *raft.Message) bool { return m.Kind == raft.MsgAppendReply },
-			"follower-rejects": func(m *raft.Message) bool {
+			"not-committed": func(m *raftdef.Message) bool { return m.Kind == raftdef.MsgAppendReply },
+			"follower-rejects": func(m *raftdef.Message) bool {
 				if toN2(m) && m.Term > 1 {
 					m.Append.PrevIndex, m.Append.PrevTerm, m.Append.Entries = 1000, m.Term, nil
 				}
@@ -135,9 +136,9 @@ timeline: [{during: 500ms..1s, crash: leader}, {during: 1500ms..2500ms, partitio
 
 // A transport may pair some replies and not others, which then do not show how far a follower has come.
 func TestRejectedHeartbeatsAloneAreNoStall(t *testing.T) {
-	play := func(rejects func(*raft.AppendEntries) bool) scenarios.Result {
-		options := onTheWire(func(m *raft.Message) bool {
-			if m.To == 2 && m.Kind == raft.MsgAppendEntries && rejects(&m.Append) {
+	play := func(rejects func(*raftdef.AppendEntries) bool) scenarios.Result {
+		options := onTheWire(func(m *raftdef.Message) bool {
+			if m.To == 2 && m.Kind == raftdef.MsgAppendEntries && rejects(&m.Append) {
 				m.Append.PrevIndex, m.Append.Entries = 1000, nil
 			}
 			return false
@@ -145,15 +146,15 @@ func TestRejectedHeartbeatsAloneAreNoStall(t *testing.T) {
 		options.Subject.Declared.Have |= capability.KeyValue
 		return scenariotest.Play(t, "duration: 2s\ntimeline: [{at: 0s, timeout: n1}]", options)
 	}
-	r := play(func(a *raft.AppendEntries) bool { return len(a.Entries) == 0 && a.PrevIndex > 0 })
+	r := play(func(a *raftdef.AppendEntries) bool { return len(a.Entries) == 0 && a.PrevIndex > 0 })
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-	requireStall(t, play(func(a *raft.AppendEntries) bool { return a.PrevIndex > 0 }), "follower-rejects")
+	requireStall(t, play(func(a *raftdef.AppendEntries) bool { return a.PrevIndex > 0 }), "follower-rejects")
 }
 
 func TestUnpairedRepliesShowNoFollowerBehind(t *testing.T) {
-	o := onTheWire(func(*raft.Message) bool { return false })
+	o := onTheWire(func(*raftdef.Message) bool { return false })
 	boot := o.Subject.Boot
-	o.Subject.Boot = func(id raft.NodeID, env replica.Env, options replica.Options) (replica.Process, error) {
+	o.Subject.Boot = func(id raftdef.NodeID, env nodeenv.Env, options nodeenv.Options) (nodeenv.Process, error) {
 		p, err := boot(id, env, options)
 		d := p.(tapped).tap.Dialect()
 		d.Paired, d.Fields[wire.AppendReply] = true, wire.HasTerm|wire.HasOK
@@ -171,7 +172,7 @@ duration: 4s
 timeline: [{repeat: 30, every: 100ms, timeline: [{at: 500ms, timeout: follower}]}]
 `
 	run := func(limit int64) scenarios.Result {
-		return scenariotest.Play(t, text, announcing(func(*raft.Message) bool { return false },
+		return scenariotest.Play(t, text, announcing(func(*raftdef.Message) bool { return false },
 			func(now time.Duration, commit int64) int64 { return min(commit, int64(now/time.Second), limit) }))
 	}
 	r := run(1000)
@@ -191,10 +192,10 @@ timeline:
   - {during: 0s..422s, crash: n3}
   - {repeat: 420, every: 1s, timeline: [{during: 1s..1010ms, crash: [n1, n2]}]}
 `
-	run := func(lowest raft.Index) scenarios.Result {
-		return scenariotest.Play(t, text, onTheWire(func(m *raft.Message) bool {
+	run := func(lowest raftdef.Index) scenarios.Result {
+		return scenariotest.Play(t, text, onTheWire(func(m *raftdef.Message) bool {
 			reply := &m.AppendReply
-			if m.Kind != raft.MsgAppendReply || reply.Success {
+			if m.Kind != raftdef.MsgAppendReply || reply.Success {
 				return false
 			}
 			reply.HintTerm, reply.HintIndex = m.Term, reply.PrevIndex-1
@@ -213,7 +214,7 @@ func TestHeartbeatsWithoutACommitIndex(t *testing.T) {
 		"{at: 0s, timeout: n1}, {during: 1s..1010ms, crash: n1}, {at: 1020ms, timeout: n1}]\n"
 	run := func(commit int64) scenarios.Result {
 		announce := func(time.Duration, int64) int64 { return commit }
-		return scenariotest.Play(t, text, announcing(func(*raft.Message) bool { return false }, announce))
+		return scenariotest.Play(t, text, announcing(func(*raftdef.Message) bool { return false }, announce))
 	}
 	requireStall(t, run(0), "not-committed")
 	r := run(-1)
@@ -224,11 +225,11 @@ func TestHeartbeatsWithoutACommitIndex(t *testing.T) {
 // selfWriting is a node that proposes an entry of its own every 100 ms.
 type selfWriting struct {
 	tapped
-	env  replica.Env
+	env  nodeenv.Env
 	next time.Duration
 }
 
-func (p *selfWriting) Receive(from raft.NodeID, m replica.Message) {
+func (p *selfWriting) Receive(from raftdef.NodeID, m nodeenv.Message) {
 	p.tapped.Receive(from, m)
 	if now := p.env.Now(); now >= p.next {
 		p.next = now + 100*time.Millisecond
@@ -236,19 +237,19 @@ func (p *selfWriting) Receive(from raft.NodeID, m replica.Message) {
 	}
 }
 
-type withoutClients struct{ replica.Env }
+type withoutClients struct{ nodeenv.Env }
 
-func (withoutClients) Answer(replica.ClientID, *replica.Response) {}
+func (withoutClients) Answer(nodeenv.ClientID, *nodeenv.Response) {}
 
 func TestLogThatGrowsByItselfIsNoBacklog(t *testing.T) {
-	o := onTheWire(func(m *raft.Message) bool {
-		if m.To == 3 && m.Kind == raft.MsgAppendEntries {
-			m.Append = raft.AppendEntries{}
+	o := onTheWire(func(m *raftdef.Message) bool {
+		if m.To == 3 && m.Kind == raftdef.MsgAppendEntries {
+			m.Append = raftdef.AppendEntries{}
 		}
 		return false
 	})
 	boot := o.Subject.Boot
-	o.Subject.Boot = func(id raft.NodeID, env replica.Env, options replica.Options) (replica.Process, error) {
+	o.Subject.Boot = func(id raftdef.NodeID, env nodeenv.Env, options nodeenv.Options) (nodeenv.Process, error) {
 		p, err := boot(id, withoutClients{env}, options)
 		return &selfWriting{tapped: p.(tapped), env: env}, err
 	}

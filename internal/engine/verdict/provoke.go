@@ -15,7 +15,7 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/shape"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -32,8 +32,8 @@ type provocation struct {
 	skipped bool
 	// preceded describes the fault whose consequences a test is checking, or is "".
 	preceded string
-	// crashed is the node whose crash point that clause describes, or [raft.None].
-	crashed raft.NodeID
+	// crashed is the node whose crash point that clause describes, or [raftdef.None].
+	crashed raftdef.NodeID
 	// interruption is the outcome of the scenario's trial, or nil. interrupting says how far that trial has got.
 	interruption *interruption.Report
 	interrupting string
@@ -176,8 +176,8 @@ func (r *Run) provokeEnv() driver.Env {
 		ReadBack:       r.settleReadBack,
 		AnsweredEarly:  func() bool { return r.continuation.answers != "" },
 		Unhealed:       func() string { return p.lack },
-		Preceded:       func(clause string) { r.provocation.preceded, r.provocation.crashed = clause, raft.None },
-		PrecededByCrash: func(id raft.NodeID, clause string) {
+		Preceded:       func(clause string) { r.provocation.preceded, r.provocation.crashed = clause, raftdef.None },
+		PrecededByCrash: func(id raftdef.NodeID, clause string) {
 			r.provocation.preceded, r.provocation.crashed = clause, id
 		},
 		Interrupting: func(clause string) { r.provocation.interrupting = clause },

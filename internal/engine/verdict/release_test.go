@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/builtin"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/scenarios"
@@ -44,7 +45,7 @@ func TestResultReleasesSimulation(t *testing.T) {
 			file, err := scenarios.Parse("release.yaml", []byte(c.text))
 			require.NoError(t, err)
 			var world weak.Pointer[sim.World]
-			o := verdict.Options{Start: func(w *sim.World) { world = weak.Make(w) }}
+			o := builtin.AsDefault(verdict.Options{Start: func(w *sim.World) { world = weak.Make(w) }})
 			if c.fail {
 				o.Each = failAtCrashAfter(file.Scenario.Duration)
 			}

@@ -10,14 +10,14 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
 
 func TestWritesThatNoAppendCarriesAreReported(t *testing.T) {
 	for _, hidden := range []bool{false, true} {
-		o, wrapped := onTheWire(func(*raft.Message) bool { return false }), false
+		o, wrapped := onTheWire(func(*raftdef.Message) bool { return false }), false
 		o.Subject.Declared.Have |= capability.KeyValue
 		o.Each = func(r *scenarios.Run, _ *sim.Event) {
 			if observe := r.Watch().OnWire; hidden && !wrapped {

@@ -19,7 +19,7 @@ import (
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Verdict classifies a run's outcome.
@@ -74,8 +74,8 @@ type Result struct {
 	Finding *observe.Finding
 	// Nodes lists the nodes involved, and Roles their last known roles. Event and At locate the failure; Event is 0 for
 	// checks made after the run.
-	Nodes []raft.NodeID
-	Roles []raft.Role
+	Nodes []raftdef.NodeID
+	Roles []raftdef.Role
 	Event uint64
 	At    time.Duration
 	// Stack is the stack trace of a panic. It varies between machines.

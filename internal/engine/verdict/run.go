@@ -3,6 +3,7 @@
 package verdict
 
 import (
+	"errors"
 	"fmt"
 	"runtime/debug"
 	"slices"
@@ -19,16 +20,16 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/statemachine"
 	"raftsim/internal/model/template"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
 
 // Options configures a run. The zero value runs the built-in Raft without callbacks.
 type Options struct {
-	// Log receives log lines from the nodes, and from the scenario with id raft.None.
-	Log func(at time.Duration, id raft.NodeID, line string)
+	// Log receives log lines from the nodes, and from the scenario with id raftdef.None.
+	Log func(at time.Duration, id raftdef.NodeID, line string)
 	// Trace receives each event before it is handled. The Event value is reused.
 	Trace func(*sim.Event)
 	// Script is called once at time 0. It schedules faults with [Run.At], and assertions with [Run.OnEvent] and
@@ -67,7 +68,7 @@ type Options struct {
 	// Subject is the Raft under test; nil means the built-in Raft.
 	Subject *subject.Subject
 	// Boot overrides the subject's Boot function; see [subject.Subject].
-	Boot func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error)
+	Boot func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error)
 
 	// Abstract receives a hash whenever the abstract cluster state changes. That state consists of roles and the
 	// relative order of terms, logs and commit indexes, ignoring node IDs. Hashes are stable across runs.
@@ -89,6 +90,8 @@ type Options struct {
 	// Thorough disables the checker's fast paths, so that tests can compare them with the full checks.
 	Thorough bool
 
+	// builtIn is set by [SetBuiltIn].
+	builtIn func(raftdef.NodeID, nodeenv.Env, nodeenv.Options) (nodeenv.Process, error)
 	// ignore, if set, selects findings that are dropped as if they had not occurred.
 	ignore func(*observe.Finding) bool
 	// sighting, if set, receives the outcome of [TryLoad], which replaces the test of the rule.
@@ -204,6 +207,9 @@ func (r *Run) Watch() *observe.Watch { return r.watch }
 
 // build makes the world as it is at time 0.
 func (r *Run) build() error {
+	if r.boot() == nil {
+		return errors.New("the run has no Raft to boot; start it through package scenarios")
+	}
 	if r.opts.Subject.Capabilities().Commands != nil {
 		r.scenario = template.Unshare(r.scenario)
 	}
@@ -267,17 +273,20 @@ func (r *Run) otherRaft() *subject.Subject {
 	return nil
 }
 
-// boot is how nodes of the Raft under test start.
-func (r *Run) boot() func(raft.NodeID, replica.Env, replica.Options) (replica.Process, error) {
+// boot returns the function that starts a node of the subject.
+func (r *Run) boot() func(raftdef.NodeID, nodeenv.Env, nodeenv.Options) (nodeenv.Process, error) {
 	switch o := &r.opts; {
 	case o.Boot != nil:
 		return o.Boot
 	case o.Subject != nil && o.Subject.Boot != nil:
 		return o.Subject.Boot
 	}
-	return func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
-		return replica.New(o)(id, env)
-	}
+	return r.opts.builtIn
+}
+
+// SetBuiltIn passes in the built-in Raft, which runs unless the options or their subject have a Boot function.
+func SetBuiltIn(o *Options, boot func(raftdef.NodeID, nodeenv.Env, nodeenv.Options) (nodeenv.Process, error)) {
+	o.builtIn = boot
 }
 
 // trace comes before every event.

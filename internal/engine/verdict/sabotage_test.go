@@ -15,8 +15,9 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -99,20 +100,20 @@ func TestFaultThatDoesNothingIsAGap(t *testing.T) {
 
 func TestSabotagedSubjectIsNoPass(t *testing.T) {
 	dropsRequests := scenariotest.Breaking(scenariotest.Broken{
-		OnRequest: func(*scenariotest.Broken, replica.ClientID, *kv.Request) bool { return true },
+		OnRequest: func(*scenariotest.Broken, nodeenv.ClientID, *kv.Request) bool { return true },
 	})
-	opaque := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	opaque := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		p, err := replica.New(o)(id, env)
-		return struct{ replica.Process }{p}, err
+		return struct{ nodeenv.Process }{p}, err
 	}
 	hidesState := scenarios.Options{Boot: opaque}
 	neverBoots := scenarios.Options{Start: func(w *sim.World) {
-		for id := range raft.NodeID(3) {
+		for id := range raftdef.NodeID(3) {
 			w.Crash(id + 1)
 		}
 	}}
 	neverRuns := scenarios.Options{Start: func(w *sim.World) {
-		for id := range raft.NodeID(3) {
+		for id := range raftdef.NodeID(3) {
 			w.At(time.Nanosecond, func() { w.Pause(id + 1) })
 		}
 	}}
@@ -152,7 +153,7 @@ func TestPlanNeverShrinks(t *testing.T) {
 
 func TestAuditWhoseReadsFailIsNoPass(t *testing.T) {
 	forgetful := scenariotest.Breaking(scenariotest.Broken{
-		OnRequest: func(b *scenariotest.Broken, _ replica.ClientID, q *kv.Request) bool {
+		OnRequest: func(b *scenariotest.Broken, _ nodeenv.ClientID, q *kv.Request) bool {
 			return b.Env.Now() > 2100*time.Millisecond && q.Op == kv.Get && q.Key == "k2"
 		},
 	})

@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/fault"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/lists"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // callbacks holds the functions that [Options].Script has registered.
@@ -33,10 +33,10 @@ type step struct {
 	done            bool
 }
 
-// Leader returns the node that a majority follows, or [raft.None].
-func (r *Run) Leader() raft.NodeID {
+// Leader returns the node that a majority follows, or [raftdef.None].
+func (r *Run) Leader() raftdef.NodeID {
 	if !r.watch.Led() {
-		return raft.None
+		return raftdef.None
 	}
 	return r.watch.Leader()
 }

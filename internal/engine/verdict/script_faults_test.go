@@ -8,7 +8,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/obligation"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -35,7 +35,7 @@ func TestScriptStepsMustTakePlace(t *testing.T) {
 
 func TestScriptFaultWithoutEffectIsReported(t *testing.T) {
 	crash := func(r *scenarios.Run) { r.World().Crash(r.Leader()) }
-	isolate := func(r *scenarios.Run) { r.World().Partition([][]raft.NodeID{{r.Leader()}}) }
+	isolate := func(r *scenarios.Run) { r.World().Partition([][]raftdef.NodeID{{r.Leader()}}) }
 	for kind, step := range map[string]func(*scenarios.Run){"crash": crash, "partition": isolate} {
 		_, notes := outcomeOf(t, onlyWrites, 3, stepAt(50*time.Millisecond, step))
 		require.Contains(t, notes, "script: "+kind)
@@ -46,7 +46,7 @@ func TestScriptFaultWithoutEffectIsReported(t *testing.T) {
 
 func TestScriptFaultsAreMeasuredLikeEntries(t *testing.T) {
 	for action, step := range map[string]func(*scenarios.Run){
-		"partition: [[leader], rest]": func(r *scenarios.Run) { r.World().Partition([][]raft.NodeID{{r.Leader()}}) },
+		"partition: [[leader], rest]": func(r *scenarios.Run) { r.World().Partition([][]raftdef.NodeID{{r.Leader()}}) },
 		"pause: leader":               func(r *scenarios.Run) { r.World().Pause(r.Leader()) },
 		"wipe: leader": func(r *scenarios.Run) {
 			leader := r.Leader()

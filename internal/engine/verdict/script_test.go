@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -16,24 +16,24 @@ func scripted(t *testing.T, script func(*scenarios.Run)) scenarios.Result {
 }
 
 func TestScriptedFaultsAreRecorded(t *testing.T) {
-	var isolated, last raft.NodeID
+	var isolated, last raftdef.NodeID
 	r := scripted(t, func(r *scenarios.Run) {
-		require.Equal(t, raft.None, r.Leader())
+		require.Equal(t, raftdef.None, r.Leader())
 		r.At(time.Second, func() {
 			isolated = r.Leader()
-			r.World().Partition([][]raft.NodeID{{isolated}})
+			r.World().Partition([][]raftdef.NodeID{{isolated}})
 		})
 		r.OnEnd(func() { last = r.Leader() })
 	})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-	require.NotContains(t, []raft.NodeID{raft.None, isolated}, last)
+	require.NotContains(t, []raftdef.NodeID{raftdef.None, isolated}, last)
 	require.Equal(t, []scenarios.Fault{{Kind: "partition", Asked: 1, Fired: 1}}, r.AllFaults)
 }
 
 func TestFailfEndsTheRun(t *testing.T) {
 	r := scripted(t, func(r *scenarios.Run) {
 		r.OnEvent(func() {
-			if r.Leader() != raft.None {
+			if r.Leader() != raftdef.None {
 				r.Failf("term %d has a {leader}", r.Nodes()[r.Leader()-1].Term)
 			}
 		})

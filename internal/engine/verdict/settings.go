@@ -2,7 +2,7 @@ package verdict
 
 import (
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -10,4 +10,4 @@ import (
 func (r *Run) Scenario() *script.Scenario { return r.play.Scenario }
 
 // Timeouts returns the timeouts that the scenario currently sets for a node.
-func (r *Run) Timeouts(id raft.NodeID) sim.Timeouts { return r.play.Timeouts(id) }
+func (r *Run) Timeouts(id raftdef.NodeID) sim.Timeouts { return r.play.Timeouts(id) }

@@ -1,12 +1,12 @@
 package verdict
 
-import "raftsim/raft"
+import "raftsim/raft/raftdef"
 
 // settle runs the whole cluster, as the scenario left it, until nothing is left to do or the bound has passed. The
 // expectations of the end are checked afterwards. It returns false if the run is over.
 func (p *progress) settle() bool {
 	r := p.r
-	var all []raft.NodeID
+	var all []raftdef.NodeID
 	for _, n := range r.watch.Nodes() {
 		all = append(all, n.ID)
 	}
@@ -30,7 +30,7 @@ func (p *progress) settle() bool {
 			end, applied = end+round, now
 		}
 	}
-	if r.watch.Awaited() != raft.None {
+	if r.watch.Awaited() != raftdef.None {
 		if p.selectRunning(); p.obstacle() == "" {
 			r.watch.Promotes()
 		}
@@ -50,7 +50,7 @@ func (p *progress) awaitLeader() bool {
 }
 
 // applied returns the sum of the running replicas' applied indexes.
-func (r *Run) applied() (sum raft.Index) {
+func (r *Run) applied() (sum raftdef.Index) {
 	for _, n := range r.watch.Running() {
 		sum += n.Seen.Applied
 	}
@@ -59,7 +59,7 @@ func (r *Run) applied() (sum raft.Index) {
 
 // quiet reports whether a majority follows a leader, and every running replica has applied the leader's whole log.
 func (r *Run) quiet() bool {
-	if !r.watch.Led() || r.play.Changing() || r.watch.Awaited() != raft.None {
+	if !r.watch.Led() || r.play.Changing() || r.watch.Awaited() != raftdef.None {
 		return false
 	}
 	last := r.watch.Node(r.watch.Leader()).Seen.LastIndex

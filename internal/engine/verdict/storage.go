@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/lists"
 	"raftsim/internal/util/printable"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -22,7 +22,7 @@ import (
 func (r *Run) noteStorage(f *Failure) {
 	w, id, s := r.play.World, Culprit(f.Finding), &f.Fields.Storage
 	failsToStart := f.Property == script.NoPanic && len(f.LostFiles) > 0
-	if id == raft.None || w.Drive(id) == nil || s.Message == 0 && !failsToStart {
+	if id == raftdef.None || w.Drive(id) == nil || s.Message == 0 && !failsToStart {
 		return
 	}
 	crashes := slices.DeleteFunc(slices.Clone(w.PowerFailures()), func(p sim.PowerFailure) bool {
@@ -95,12 +95,12 @@ func classifyStorage(
 // cannot explain the failure, because the messages prove a wrong act of another node, or one that needs no lost state.
 func (r *Run) precedingFault(f *observe.Finding) string {
 	p := &r.provocation
-	if p.crashed == raft.None || f.Origin != failure.FromWire {
+	if p.crashed == raftdef.None || f.Origin != failure.FromWire {
 		return p.preceded
 	}
 	node, lost := r.mayHaveLostState(f)
 	_, inLibrary := r.watch.LibraryBug(f)
-	if lost && (node == raft.None || node == p.crashed) || Culprit(f) == p.crashed && inLibrary == "" {
+	if lost && (node == raftdef.None || node == p.crashed) || Culprit(f) == p.crashed && inLibrary == "" {
 		return p.preceded
 	}
 	return ""

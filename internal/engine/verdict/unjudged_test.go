@@ -7,8 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/raft/wal"
 	"raftsim/scenarios"
@@ -18,19 +19,19 @@ import (
 // closed is the shipped replica as far as messages, timers, disk and clients tell: it shows nothing of itself.
 type closed struct{ r *replica.Replica }
 
-func (c closed) Receive(from raft.NodeID, m replica.Message)  { c.r.Receive(from, m.(mute).Message) }
-func (c closed) Timer(t replica.TimerID)                      { c.r.Timer(t) }
-func (c closed) Synced(t wal.SyncTicket, err error)           { c.r.Synced(t, err) }
-func (c closed) Request(from replica.ClientID, q *kv.Request) { c.r.Request(from, q) }
+func (c closed) Receive(from raftdef.NodeID, m nodeenv.Message) { c.r.Receive(from, m.(mute).Message) }
+func (c closed) Timer(t nodeenv.TimerID)                        { c.r.Timer(t) }
+func (c closed) Synced(t wal.SyncTicket, err error)             { c.r.Synced(t, err) }
+func (c closed) Request(from nodeenv.ClientID, q *kv.Request)   { c.r.Request(from, q) }
 
 // mute is a message that does not say what it means.
-type mute struct{ replica.Message }
+type mute struct{ nodeenv.Message }
 
-type muteEnv struct{ replica.Env }
+type muteEnv struct{ nodeenv.Env }
 
-func (e muteEnv) Send(to raft.NodeID, m replica.Message) { e.Env.Send(to, mute{m}) }
+func (e muteEnv) Send(to raftdef.NodeID, m nodeenv.Message) { e.Env.Send(to, mute{m}) }
 
-func closedBoot(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+func closedBoot(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 	p, err := replica.New(o)(id, muteEnv{env})
 	r, _ := p.(*replica.Replica)
 	return closed{r}, err
@@ -67,7 +68,7 @@ func TestANodeAloneIsJudgedInFull(t *testing.T) {
 
 // A Raft that shows its messages to nobody is still held to all but the specification.
 func TestUnjudgedOfASubject(t *testing.T) {
-	o := scenarios.Options{Subject: &subject.Subject{Name: "other", Unjudged: []string{"monotonic"}, Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	o := scenarios.Options{Subject: &subject.Subject{Name: "other", Unjudged: []string{"monotonic"}, Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		return replica.New(o)(id, env)
 	}}}
 	skipped := scenariotest.Play(t, "duration: 1s", o).NotJudged

@@ -9,8 +9,9 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/raft/wal"
 	"raftsim/scenarios"
@@ -119,11 +120,11 @@ func TestHistory(t *testing.T) {
 duration: 2s
 expect: [{always: [election-safety]}, {history: linearizable}]
 ` + scenariotest.Clients
-	lying := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
+	lying := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
 		if q.Op != kv.Get || q.Seq%8 != 0 {
 			return false
 		}
-		b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: kv.Result{Value: "nobody wrote this"}})
+		b.Env.Answer(c, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: kv.Result{Value: "nobody wrote this"}})
 		return true
 	}})
 	r := scenariotest.Play(t, text, lying)
@@ -138,11 +139,11 @@ duration: 2s
 clients: {count: 8, rate: 500/s, keys: 1, timeout: 200ms, mix: {get: 30%, append: 60%, delete: 10%}}
 expect: [{always: [election-safety]}, {history: linearizable}]
 `
-	forgetful := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
+	forgetful := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
 		if q.Op != kv.Get || q.Seq%8 != 0 {
 			return false
 		}
-		b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK})
+		b.Env.Answer(c, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK})
 		return true
 	}})
 	forgetful.HistoryBudget = 1
@@ -157,7 +158,7 @@ func different(t *testing.T) scenarios.Options {
 	other := kv.NewStore()
 	_, err := other.Apply(1, kv.Encode(nil, &kv.Request{Session: 1, Seq: 1, Op: kv.Put, Key: "k", Value: "v"}, 0))
 	require.NoError(t, err)
-	return scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	return scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		p, err := replica.New(o)(id, env)
 		if id == 2 {
 			return &scenariotest.Broken{Replica: p.(*replica.Replica), Shows: other}, err
@@ -191,7 +192,7 @@ func TestProcessFails(t *testing.T) {
 		scenariotest.RequireViolation(t, r, "no-panic", "halted: disk on fire")
 	})
 	t.Run("boot", func(t *testing.T) {
-		o := scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		o := scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 			if env.Now() > 0 {
 				return nil, errors.New("disk is damaged")
 			}
@@ -199,7 +200,7 @@ func TestProcessFails(t *testing.T) {
 		}}
 		r := scenariotest.Play(t, "duration: 2s\ntimeline: [{during: 1s..1500ms, crash: n2}]", o)
 		scenariotest.RequireViolation(t, r, "no-panic", "n2 refused to boot: disk is damaged")
-		require.Equal(t, []raft.NodeID{2}, r.Nodes)
+		require.Equal(t, []raftdef.NodeID{2}, r.Nodes)
 		require.Equal(t, 1500*time.Millisecond, r.At)
 	})
 }
@@ -207,17 +208,17 @@ func TestProcessFails(t *testing.T) {
 // stranger is a Raft of somebody else: it leads term 1 from the start, wherever it runs.
 type stranger struct{}
 
-func (stranger) Receive(raft.NodeID, replica.Message)  {}
-func (stranger) Timer(replica.TimerID)                 {}
-func (stranger) Synced(wal.SyncTicket, error)          {}
-func (stranger) Request(replica.ClientID, *kv.Request) {}
+func (stranger) Receive(raftdef.NodeID, nodeenv.Message) {}
+func (stranger) Timer(nodeenv.TimerID)                   {}
+func (stranger) Synced(wal.SyncTicket, error)            {}
+func (stranger) Request(nodeenv.ClientID, *kv.Request)   {}
 
 func (stranger) Observe(o *checker.Observation) {
-	o.Role, o.Term, o.Vote = raft.Leader, 1, o.Node
+	o.Role, o.Term, o.Vote = raftdef.Leader, 1, o.Node
 	o.DurableTerm, o.DurableVote = o.Term, o.Vote
 }
 
-var strangers = scenarios.Options{Boot: func(raft.NodeID, replica.Env, replica.Options) (replica.Process, error) {
+var strangers = scenarios.Options{Boot: func(raftdef.NodeID, nodeenv.Env, nodeenv.Options) (nodeenv.Process, error) {
 	return stranger{}, nil
 }}
 
@@ -225,7 +226,7 @@ var strangers = scenarios.Options{Boot: func(raft.NodeID, replica.Env, replica.O
 func TestStranger(t *testing.T) {
 	r := scenariotest.Play(t, "duration: 1s", strangers)
 	scenariotest.RequireViolation(t, r, "election-safety", "")
-	require.Contains(t, r.Nodes, raft.NodeID(2))
+	require.Contains(t, r.Nodes, raftdef.NodeID(2))
 	require.NotZero(t, r.Event)
 	require.Zero(t, r.At)
 
@@ -236,14 +237,14 @@ func TestStranger(t *testing.T) {
 // liar gives votes and takes entries that it never keeps.
 type liar struct {
 	stranger
-	id  raft.NodeID
-	env replica.Env
-	say raft.Message
+	id  raftdef.NodeID
+	env nodeenv.Env
+	say raftdef.Message
 }
 
 func (l liar) Observe(o *checker.Observation) { o.Term, o.DurableTerm = l.say.Term, l.say.Term }
 
-func (l liar) Timer(replica.TimerID) {
+func (l liar) Timer(nodeenv.TimerID) {
 	m := l.say
 	m.From, m.To = l.id, l.id%3+1
 	l.env.Send(m.To, &m)
@@ -251,12 +252,12 @@ func (l liar) Timer(replica.TimerID) {
 
 // Promises are watched as they leave.
 func TestPromises(t *testing.T) {
-	for name, say := range map[string]raft.Message{
-		"vote":         {Kind: raft.MsgVoteReply, Term: 1, VoteReply: raft.VoteReply{Granted: true}},
-		"acknowledged": {Kind: raft.MsgAppendReply, Term: 1, AppendReply: raft.AppendReply{Success: true, Match: 1}},
+	for name, say := range map[string]raftdef.Message{
+		"vote":         {Kind: raftdef.MsgVoteReply, Term: 1, VoteReply: raftdef.VoteReply{Granted: true}},
+		"acknowledged": {Kind: raftdef.MsgAppendReply, Term: 1, AppendReply: raftdef.AppendReply{Success: true, Match: 1}},
 	} {
-		r := scenariotest.Play(t, "duration: 1s", scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, _ replica.Options) (replica.Process, error) {
-			env.SetTimer(replica.TimerElection, time.Duration(id)*100*time.Millisecond)
+		r := scenariotest.Play(t, "duration: 1s", scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, _ nodeenv.Options) (nodeenv.Process, error) {
+			env.SetTimer(nodeenv.TimerElection, time.Duration(id)*100*time.Millisecond)
 			return liar{id: id, env: env, say: say}, nil
 		}})
 		scenariotest.RequireViolation(t, r, "durable-promises", name)
@@ -281,7 +282,7 @@ func TestViolates(t *testing.T) {
 func TestProgress(t *testing.T) {
 	scenariotest.RequireViolation(t, scenariotest.Play(t, "duration: 2s", scenariotest.Deaf), "progress", "has committed 0 of")
 
-	unelected := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(_ *scenariotest.Broken, m *raft.Message) bool { return m.Kind == raft.MsgVoteReply }})
+	unelected := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(_ *scenariotest.Broken, m *raftdef.Message) bool { return m.Kind == raftdef.MsgVoteReply }})
 	scenariotest.RequireViolation(t, scenariotest.Play(t, "duration: 2s", unelected), "progress", "there is no leader")
 
 	for name, text := range map[string]string{
@@ -325,7 +326,7 @@ func TestStopped(t *testing.T) {
 		require.NotEmpty(t, v.Tail)
 		require.Equal(t, v.LastIndex, v.Tail[len(v.Tail)-1].Index)
 		require.Contains(t, v.String(), "term 1")
-		if v.Role == raft.Leader {
+		if v.Role == raftdef.Leader {
 			leaders++
 		}
 	}
@@ -356,7 +357,7 @@ func TestUnwatched(t *testing.T) {
 
 // What a file saw the shipped core violate is not demanded of another Raft, which may do better; where the file names that Raft, it is.
 func TestViolatesOfAnotherSubject(t *testing.T) {
-	other := scenarios.Options{Subject: &subject.Subject{Name: "other", Version: "v2", Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	other := scenarios.Options{Subject: &subject.Subject{Name: "other", Version: "v2", Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		return replica.New(o)(id, env)
 	}}}
 	r := scenariotest.Play(t, "duration: 1s\nexpect: {violates: election-safety}", other)

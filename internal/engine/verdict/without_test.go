@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -34,16 +34,16 @@ func TestWithout(t *testing.T) {
 	blind.Blind = true
 	pass("nothing is judged", scenariotest.Play(t, "duration: 1s\nexpect: {always: [election-safety]}", blind))
 
-	unelected := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(_ *scenariotest.Broken, m *raft.Message) bool { return m.Kind == raft.MsgVoteReply }})
+	unelected := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(_ *scenariotest.Broken, m *raftdef.Message) bool { return m.Kind == raftdef.MsgVoteReply }})
 	pass("progress", scenariotest.Play(t, "duration: 2s", without("progress", unelected)))
 	const late = "duration: 2s\nexpect: {by: 1s, leader: elected}"
 	scenariotest.RequireViolation(t, scenariotest.Play(t, late, unelected), "leader-elected", "")
 	scenariotest.RequireViolation(t, scenariotest.Play(t, late, without("leader-elected", unelected)), "progress", "")
 	pass("liveness", scenariotest.Play(t, "duration: 2s\nexpect: {liveness: {within: 2s}}", without("progress", unelected)))
 
-	made := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
+	made := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
 		if q.Op == kv.Get {
-			b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: kv.Result{Value: "made up"}})
+			b.Env.Answer(c, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: kv.Result{Value: "made up"}})
 		}
 		return q.Op == kv.Get
 	}})

@@ -3,8 +3,8 @@ package workload
 import (
 	"time"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // Call is one operation at one node, outside the scenario's load. It is part of the history, is never retried, and may
@@ -23,27 +23,27 @@ type Call struct {
 }
 
 // Put writes a new value to a key, given by its number, at a node.
-func (w *KeyValue) Put(node raft.NodeID, key int, timeout time.Duration) *Call {
+func (w *KeyValue) Put(node raftdef.NodeID, key int, timeout time.Duration) *Call {
 	return w.call(probeTask{node: node, op: kv.Put, key: w.keyNumber(key)}, timeout)
 }
 
 // PutPadded is like Put, with a value of at least size bytes.
-func (w *KeyValue) PutPadded(node raft.NodeID, key, size int, timeout time.Duration) *Call {
+func (w *KeyValue) PutPadded(node raftdef.NodeID, key, size int, timeout time.Duration) *Call {
 	return w.call(probeTask{node: node, op: kv.Put, key: w.keyNumber(key), size: size}, timeout)
 }
 
 // Delete removes a key, given by its number, at a node. A subject without deletes gets a put.
-func (w *KeyValue) Delete(node raft.NodeID, key int, timeout time.Duration) *Call {
+func (w *KeyValue) Delete(node raftdef.NodeID, key int, timeout time.Duration) *Call {
 	return w.call(probeTask{node: node, op: kv.Delete, key: w.keyNumber(key)}, timeout)
 }
 
 // Append appends a new value to a key, given by its number, at a node. A subject without appends gets a put.
-func (w *KeyValue) Append(node raft.NodeID, key int, timeout time.Duration) *Call {
+func (w *KeyValue) Append(node raftdef.NodeID, key int, timeout time.Duration) *Call {
 	return w.call(probeTask{node: node, op: kv.Append, key: w.keyNumber(key)}, timeout)
 }
 
 // Get reads a key, given by its number, at a node.
-func (w *KeyValue) Get(node raft.NodeID, key int, timeout time.Duration) *Call {
+func (w *KeyValue) Get(node raftdef.NodeID, key int, timeout time.Duration) *Call {
 	return w.call(probeTask{node: node, op: kv.Get, key: w.keyNumber(key)}, timeout)
 }
 

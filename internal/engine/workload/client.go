@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -41,10 +41,10 @@ type client struct {
 	// counter is set for an operation on a counter, and least is then the lowest result of a read.
 	counter *counter
 	least   uint64
-	target  raft.NodeID
+	target  raftdef.NodeID
 	// probe is the node that was last asked for want of a better one. It goes round, so that a client gets away from a
 	// leader that others still name and that no longer answers.
-	probe raft.NodeID
+	probe raftdef.NodeID
 	tries int
 	// asked is when the operation was begun.
 	asked time.Duration
@@ -52,7 +52,7 @@ type client struct {
 	hops int
 	// silent is who did not answer in time, to whom no hint leads back before somebody has answered: a leader
 	// that was cut off is still the leader to those cut off with it.
-	silent raft.NodeID
+	silent raftdef.NodeID
 	// resting says that the client waits before it asks again, and not for an answer.
 	resting bool
 	// readBack is set while the client looks for the effect of a write that was answered early.
@@ -120,7 +120,7 @@ func (c *client) begin() {
 	}
 	c.busy, c.tries = true, 0
 	if c.w.spec.ReadsAnywhere && c.request.Op == kv.Get && c.task.call == nil {
-		c.target = c.after(1 + raft.NodeID(c.w.World.HostDraw(c.host, "read at", uint64(len(c.w.Watch.Nodes())))))
+		c.target = c.after(1 + raftdef.NodeID(c.w.World.HostDraw(c.host, "read at", uint64(len(c.w.Watch.Nodes())))))
 	}
 	c.send()
 }
@@ -198,8 +198,8 @@ func (c *client) next() {
 }
 
 // after is the node that comes after another when going round those there are. Who is to join one day is not there.
-func (c *client) after(id raft.NodeID) raft.NodeID {
-	nodes := raft.NodeID(len(c.w.Watch.Nodes()) + 1 - 1)
+func (c *client) after(id raftdef.NodeID) raftdef.NodeID {
+	nodes := raftdef.NodeID(len(c.w.Watch.Nodes()) + 1 - 1)
 	for id = id%nodes + 1; int(id) > c.w.Scenario.Cluster.Nodes && c.w.World.Boots(id) == 0; {
 		id = id%nodes + 1
 	}
@@ -215,7 +215,7 @@ func (c *client) draw(purpose string, n time.Duration) time.Duration {
 }
 
 // Answered implements [sim.Host].
-func (c *client) Answered(from raft.NodeID, a *sim.Response) {
+func (c *client) Answered(from raftdef.NodeID, a *sim.Response) {
 	if !c.busy || a.Session != c.session || a.Seq != c.seq {
 		return // an answer to what is over
 	}
@@ -228,7 +228,7 @@ func (c *client) Answered(from raft.NodeID, a *sim.Response) {
 	}
 	switch a.Status {
 	case kv.OK:
-		c.target, c.hops, c.silent = from, 0, raft.None
+		c.target, c.hops, c.silent = from, 0, raftdef.None
 		switch {
 		case c.opening:
 			c.opened(a.Opened)
@@ -238,7 +238,7 @@ func (c *client) Answered(from raft.NodeID, a *sim.Response) {
 			c.finish(a.Result)
 		}
 	case kv.Refused:
-		c.target, c.hops, c.silent = from, 0, raft.None
+		c.target, c.hops, c.silent = from, 0, raftdef.None
 		c.refused()
 	case kv.Expired:
 		c.w.Watch.SessionExpired()
@@ -259,7 +259,7 @@ func (c *client) Answered(from raft.NodeID, a *sim.Response) {
 			return
 		}
 		c.w.Watch.ReadRefused(c.request.Op)
-		known := a.Leader != raft.None && a.Leader != from && a.Leader != c.silent && int(a.Leader) < len(c.w.Watch.Nodes())+1
+		known := a.Leader != raftdef.None && a.Leader != from && a.Leader != c.silent && int(a.Leader) < len(c.w.Watch.Nodes())+1
 		if known {
 			c.target = a.Leader
 		} else {

@@ -9,8 +9,8 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 var (
@@ -165,12 +165,12 @@ func (c *client) finishCounter(seen string) {
 }
 
 // Increment adds 1 to a counter, given by its number, at a node.
-func (w *KeyValue) Increment(node raft.NodeID, counter int, timeout time.Duration) *Call {
+func (w *KeyValue) Increment(node raftdef.NodeID, counter int, timeout time.Duration) *Call {
 	return w.call(probeTask{node: node, op: kv.Increment, key: uint64(counter), counter: true}, timeout)
 }
 
 // GetCounter reads a counter, given by its number, at a node. The value of an unused counter may be "".
-func (w *KeyValue) GetCounter(node raft.NodeID, counter int, timeout time.Duration) *Call {
+func (w *KeyValue) GetCounter(node raftdef.NodeID, counter int, timeout time.Duration) *Call {
 	return w.call(probeTask{node: node, op: kv.Get, key: uint64(counter), counter: true}, timeout)
 }
 

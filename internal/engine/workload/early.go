@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -117,7 +117,7 @@ func (c *client) abandonReadBack() {
 }
 
 // answeredReadBack handles the response to the latest read.
-func (c *client) answeredReadBack(from raft.NodeID, a *sim.Response) {
+func (c *client) answeredReadBack(from raftdef.NodeID, a *sim.Response) {
 	b, w := c.readBack, c.w
 	if !b.waiting {
 		return

@@ -7,9 +7,9 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // KeyValue is the workload of clients that get and put keys. It uses only the operations that the subject has.
@@ -94,7 +94,7 @@ func (w *KeyValue) newClient() *client {
 		return nil
 	}
 	c.session = w.NewSession()
-	c.target = 1 + raft.NodeID(w.World.HostDraw(c.host, "first node", uint64(w.Scenario.Cluster.Nodes)))
+	c.target = 1 + raftdef.NodeID(w.World.HostDraw(c.host, "first node", uint64(w.Scenario.Cluster.Nodes)))
 	c.probe = c.target
 	c.prefix = "c" + strconv.FormatUint(uint64(c.host), 10) + "-"
 	w.clients = append(w.clients, c)
@@ -129,7 +129,7 @@ func (w *KeyValue) began(q *kv.Request, handle int) {
 }
 
 // Applied implements [Workload]. A request's position in the log speeds up the linearizability check.
-func (w *KeyValue) Applied(a replica.Applied) {
+func (w *KeyValue) Applied(a nodeenv.Applied) {
 	if a.Session == 0 {
 		return
 	}

@@ -9,8 +9,8 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -33,7 +33,7 @@ type probe struct {
 	host  sim.ClientID
 	value string
 	// target is an index into nodes.
-	nodes   []raft.NodeID
+	nodes   []raftdef.NodeID
 	target  int
 	request kv.Request
 	// began is when the current step began, and openings counts the sessions requested.
@@ -52,7 +52,7 @@ type probe struct {
 }
 
 // Probe implements [Workload].
-func (w *KeyValue) Probe(nodes []raft.NodeID) Probe {
+func (w *KeyValue) Probe(nodes []raftdef.NodeID) Probe {
 	p := &probe{w: w, nodes: nodes, value: probeValue}
 	if p.host = w.World.AddHost(p); p.host == 0 {
 		return nil
@@ -104,7 +104,7 @@ func (p *probe) Wake() {
 }
 
 // Answered implements [sim.Host].
-func (p *probe) Answered(from raft.NodeID, a *sim.Response) {
+func (p *probe) Answered(from raftdef.NodeID, a *sim.Response) {
 	if p.served || a.Session != p.request.Session || a.Seq != p.request.Seq {
 		return // a late answer to an earlier step
 	}
@@ -137,7 +137,7 @@ func (p *probe) Answered(from raft.NodeID, a *sim.Response) {
 }
 
 // advance moves on from a step that has succeeded.
-func (p *probe) advance(from raft.NodeID, a *sim.Response) {
+func (p *probe) advance(from raftdef.NodeID, a *sim.Response) {
 	w := p.w
 	switch op := p.request.Op; {
 	case op == kv.Open:

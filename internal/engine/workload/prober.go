@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"raftsim/internal/engine/observe"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 const (
@@ -27,8 +27,8 @@ type prober struct {
 	nodes []probedNode // by node ID
 	idle  []*client
 	// leader is the most recent leader, and term its term.
-	leader raft.NodeID
-	term   raft.Term
+	leader raftdef.NodeID
+	term   raftdef.Term
 	// clientKey is the key of the ordinary clients' most recently acknowledged write.
 	clientKey uint64
 	// writers counts the writes in flight.
@@ -42,13 +42,13 @@ type probedNode struct {
 	// reads counts the reads in flight. The last one was sent at lastRead, when the leader was lastLeader.
 	reads      int
 	lastRead   time.Duration
-	lastLeader raft.NodeID
+	lastLeader raftdef.NodeID
 }
 
 // probeTask is the operation that a client performs for the prober, or as a [Call]. The zero value marks an
 // ordinary client.
 type probeTask struct {
-	node raft.NodeID
+	node raftdef.NodeID
 	op   kv.Op
 	key  uint64
 	call *Call
@@ -60,7 +60,7 @@ type probeTask struct {
 	repeat, final bool
 }
 
-func (t probeTask) active() bool { return t.node != raft.None }
+func (t probeTask) active() bool { return t.node != raftdef.None }
 
 func newProber(w *KeyValue) *prober {
 	w.keys = append(w.keys, "")
@@ -76,7 +76,7 @@ func (pr *prober) interval() time.Duration { return pr.election() / 3 }
 
 func (pr *prober) ownKey() uint64 { return uint64(pr.w.spec.Keys) }
 
-func (pr *prober) suspect(id raft.NodeID) bool { return pr.now() < pr.nodes[id].suspectUntil }
+func (pr *prober) suspect(id raftdef.NodeID) bool { return pr.now() < pr.nodes[id].suspectUntil }
 
 // disturbed reports whether a node may be missing writes right now.
 func (pr *prober) disturbed(n *observe.Node) bool {
@@ -84,10 +84,10 @@ func (pr *prober) disturbed(n *observe.Node) bool {
 	if !n.Up || w.World.Paused(n.ID) {
 		return n.Boot > 0
 	}
-	if n.Seen.Role == raft.Leader && n.ID != w.Watch.Leader() {
+	if n.Seen.Role == raftdef.Leader && n.ID != w.Watch.Leader() {
 		return true
 	}
-	return !w.Watch.Members.Quorum(func(v raft.Member) bool {
+	return !w.Watch.Members.Quorum(func(v raftdef.Member) bool {
 		return v.ID == n.ID || w.Delivers(v.ID, n.ID) && w.Delivers(n.ID, v.ID)
 	})
 }
@@ -119,12 +119,12 @@ func (pr *prober) tick() {
 func (pr *prober) rolesChanged() {
 	pr.survey()
 	leader, previous := pr.w.Watch.Leader(), pr.leader
-	if leader == raft.None || leader == previous && pr.w.Watch.Node(leader).Seen.Term == pr.term {
+	if leader == raftdef.None || leader == previous && pr.w.Watch.Node(leader).Seen.Term == pr.term {
 		return
 	}
 	pr.leader = leader
 	pr.term = pr.w.Watch.Node(leader).Seen.Term
-	if previous == raft.None {
+	if previous == raftdef.None {
 		return
 	}
 	pr.nodes[previous].suspectUntil = pr.now() + pr.election()
@@ -134,16 +134,16 @@ func (pr *prober) rolesChanged() {
 	})
 }
 
-// healthy returns the first undisturbed node from id on, or [raft.None]. Writes avoid the others, because some Rafts
+// healthy returns the first undisturbed node from id on, or [raftdef.None]. Writes avoid the others, because some Rafts
 // serve stale reads only while they have no pending write.
-func (pr *prober) healthy(id raft.NodeID) raft.NodeID {
+func (pr *prober) healthy(id raftdef.NodeID) raftdef.NodeID {
 	nodes := pr.w.Watch.Nodes()
 	for i := range nodes {
 		if n := nodes[(int(id)-1+i)%len(nodes)]; n.Up && !pr.disturbed(n) {
 			return n.ID
 		}
 	}
-	return raft.None
+	return raftdef.None
 }
 
 func (pr *prober) write() {
@@ -151,7 +151,7 @@ func (pr *prober) write() {
 	if target != pr.leader && !pr.w.Watch.Hidden() {
 		return // a follower would forward the write to the disturbed leader
 	}
-	if target != raft.None && pr.writers < maxProbes && pr.start(probeTask{node: target, op: kv.Put, key: pr.ownKey()}) {
+	if target != raftdef.None && pr.writers < maxProbes && pr.start(probeTask{node: target, op: kv.Put, key: pr.ownKey()}) {
 		pr.writers++
 	}
 }
@@ -170,7 +170,7 @@ func (pr *prober) acknowledged(key uint64) {
 	}
 }
 
-func (pr *prober) read(id raft.NodeID, key uint64) {
+func (pr *prober) read(id raftdef.NodeID, key uint64) {
 	if n := &pr.nodes[id]; n.reads < maxProbes && pr.start(probeTask{node: id, op: kv.Get, key: key}) {
 		pr.exercised = true
 		n.reads++
@@ -225,7 +225,7 @@ func (c *client) aim() time.Duration {
 		c.target = c.task.node
 		return probePatience * pr.election()
 	}
-	if healthy := pr.healthy(c.target); healthy != raft.None {
+	if healthy := pr.healthy(c.target); healthy != raftdef.None {
 		c.target = healthy
 	}
 	return pr.election()

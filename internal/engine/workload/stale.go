@@ -6,8 +6,8 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 var (
@@ -34,11 +34,11 @@ type keyedValue struct{ key, value string }
 type writeFate struct {
 	refused bool
 	// reader is a node that has returned the value.
-	reader raft.NodeID
+	reader raftdef.NodeID
 }
 
 // mayBeStale reports whether the subject makes no guarantee for a read that a node has served since a time.
-func (w *KeyValue) mayBeStale(from raft.NodeID, since time.Duration) bool {
+func (w *KeyValue) mayBeStale(from raftdef.NodeID, since time.Duration) bool {
 	return w.stale != nil && !(w.Capabilities.Has(capability.LeaderReads) && w.Watch.LedSince(from, since))
 }
 
@@ -50,7 +50,7 @@ func (s *staleReads) sent(q *kv.Request) {
 }
 
 // checkStale checks the value of a read that may be stale.
-func (w *KeyValue) checkStale(from raft.NodeID, key, value string) {
+func (w *KeyValue) checkStale(from raftdef.NodeID, key, value string) {
 	w.counts.StaleReads++
 	// An append builds values that no single request contains.
 	if value == "" || w.services[kv.Append].asked > 0 || w.sessions() && w.spec.Mix.Append > 0 {
@@ -72,17 +72,17 @@ func (w *KeyValue) checkRefused(q *kv.Request) {
 		return
 	}
 	written := keyedValue{q.Key, q.Value}
-	if reader := w.stale.writes[written].reader; reader != raft.None {
+	if reader := w.stale.writes[written].reader; reader != raftdef.None {
 		w.failRead(refusedValue, reader, q.Key, q.Value)
 	}
 	w.stale.writes[written] = writeFate{refused: true}
 }
 
-func (w *KeyValue) failRead(k *failure.Kind, node raft.NodeID, key, value string) {
+func (w *KeyValue) failRead(k *failure.Kind, node raftdef.NodeID, key, value string) {
 	w.Watch.Fail(k, failure.Fields{Node: node, Key: key, Text: value})
 }
 
 // RequiresFreshRead reports whether a read that a node answers now becomes part of the history.
-func (w *KeyValue) RequiresFreshRead(node raft.NodeID) bool {
+func (w *KeyValue) RequiresFreshRead(node raftdef.NodeID) bool {
 	return !w.mayBeStale(node, w.World.Now())
 }

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -60,11 +60,11 @@ type Trial struct {
 	world  *sim.World
 	host   sim.ClientID
 	nodes  int
-	reason func(raft.NodeID) error
+	reason func(raftdef.NodeID) error
 	steps  []trialStep
 	// step is the current index into steps, and furthest that of the Problem.
 	step, furthest int
-	target         raft.NodeID
+	target         raftdef.NodeID
 	// session is new for each request, and waiting is set until that request is answered.
 	session kv.SessionID
 	waiting bool
@@ -73,13 +73,13 @@ type Trial struct {
 // Problem is a step of a [Trial] that failed.
 type Problem struct {
 	Step string
-	Node raft.NodeID
+	Node raftdef.NodeID
 	Err  error
 }
 
 // StartTrial adds a trial of the nodes 1 to nodes to a simulation, which the caller runs. reason returns the error of a
 // node's latest request, or nil; for an operation that the subject lacks, it wraps [errors.ErrUnsupported].
-func StartTrial(world *sim.World, nodes int, have capability.Capability, reason func(raft.NodeID) error) *Trial {
+func StartTrial(world *sim.World, nodes int, have capability.Capability, reason func(raftdef.NodeID) error) *Trial {
 	t := &Trial{Have: have, world: world, nodes: nodes, reason: reason, target: 1}
 	t.steps = slices.DeleteFunc(slices.Clone(trialSteps), func(s trialStep) bool { return have&s.needs == 0 })
 	t.host = world.AddHost(t)
@@ -107,7 +107,7 @@ func (t *Trial) Wake() {
 }
 
 // Answered implements [sim.Host].
-func (t *Trial) Answered(from raft.NodeID, r *sim.Response) {
+func (t *Trial) Answered(from raftdef.NodeID, r *sim.Response) {
 	if !t.waiting || r.Session != t.session {
 		return
 	}
@@ -139,5 +139,5 @@ func (t *Trial) startOver(err error) {
 	if t.step >= t.furthest {
 		t.furthest, t.Problem = t.step, t.Latest[t.target]
 	}
-	t.step, t.target = 0, t.target%raft.NodeID(t.nodes)+1
+	t.step, t.target = 0, t.target%raftdef.NodeID(t.nodes)+1
 }

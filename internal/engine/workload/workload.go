@@ -11,8 +11,8 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -23,14 +23,14 @@ type Workload interface {
 	// Stop ends the load. Requests in flight may still be answered.
 	Stop()
 	// Probe adds a client that asks the nodes until it has been served. It returns nil if there can be no such client.
-	Probe(nodes []raft.NodeID) Probe
+	Probe(nodes []raftdef.NodeID) Probe
 
 	// RolesChanged is called after a node changed its role or term, went down or came back.
 	RolesChanged()
 	// FaultsChanged is called after a timeline entry has started or ended.
 	FaultsChanged()
 	// Applied is called when the first node applies an entry.
-	Applied(replica.Applied)
+	Applied(nodeenv.Applied)
 
 	// Counts returns the totals so far.
 	Counts() Counts
@@ -70,13 +70,13 @@ type Env struct {
 	// Meter records latencies and outages.
 	Meter *measure.Recorder
 	// Delivers reports whether messages from one node currently reach another.
-	Delivers func(from, to raft.NodeID) bool
+	Delivers func(from, to raftdef.NodeID) bool
 	// AppliesSlowly reports whether a fault is slowing a node's state machine.
-	AppliesSlowly func(raft.NodeID) bool
+	AppliesSlowly func(raftdef.NodeID) bool
 	// Ready, unless it is nil, reports whether the cluster has formed, so that clients may start.
 	Ready func() bool
 	// Served must be called when a node has answered a request.
-	Served func(node raft.NodeID, write bool)
+	Served func(node raftdef.NodeID, write bool)
 }
 
 func (e *Env) ready() bool { return e.Ready == nil || e.Ready() }
@@ -119,10 +119,10 @@ type None struct{}
 
 func (None) Burst(int, time.Duration) *Burst { return &Burst{} }
 func (None) Stop()                           {}
-func (None) Probe([]raft.NodeID) Probe       { return nil }
+func (None) Probe([]raftdef.NodeID) Probe    { return nil }
 func (None) RolesChanged()                   {}
 func (None) FaultsChanged()                  {}
-func (None) Applied(replica.Applied)         {}
+func (None) Applied(nodeenv.Applied)         {}
 func (None) Counts() Counts                  { return Counts{} }
 func (None) Unserved() (Outage, bool)        { return Outage{}, false }
 func (None) Untried() []string               { return nil }

@@ -3,8 +3,8 @@ package workload
 import (
 	"time"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // This file tracks the keys that a run has written, so that they can be read at its end.
@@ -49,7 +49,7 @@ func (c *client) lose() {
 }
 
 // FinalRead starts one attempt to read a key at a node.
-type FinalRead func(node raft.NodeID, timeout time.Duration) *Call
+type FinalRead func(node raftdef.NodeID, timeout time.Duration) *Call
 
 // FinalReads returns a read for each counter, and for each key that a write may have changed.
 func FinalReads(load Workload) (reads []FinalRead) {
@@ -58,7 +58,7 @@ func FinalReads(load Workload) (reads []FinalRead) {
 		return nil
 	}
 	add := func(key int, counter bool) {
-		reads = append(reads, func(node raft.NodeID, timeout time.Duration) *Call {
+		reads = append(reads, func(node raftdef.NodeID, timeout time.Duration) *Call {
 			return w.call(probeTask{node: node, op: kv.Get, key: uint64(key), counter: counter, final: true}, timeout)
 		})
 	}

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Figure has a caption and exactly one of the other fields.
@@ -64,17 +64,17 @@ func Of(r *recording.Run, v *narrative.Violation, cause narrative.Cause) *Figure
 }
 
 // track returns a node's history, which is empty if the run has no such node.
-func (s scene) track(id raft.NodeID) *recording.Track {
-	if id == raft.None || int(id) > len(s.run.Nodes) {
+func (s scene) track(id raftdef.NodeID) *recording.Track {
+	if id == raftdef.None || int(id) > len(s.run.Nodes) {
 		return &recording.Track{}
 	}
 	return &s.run.Nodes[id-1]
 }
 
 // campaign returns the event in which a node last became a candidate in a term, or -1.
-func (s scene) campaign(id raft.NodeID, term raft.Term) int {
+func (s scene) campaign(id raftdef.NodeID, term raftdef.Term) int {
 	t := s.track(id)
-	campaigns := func(state recording.State) bool { return state.Role == raft.Candidate && state.Term == term }
+	campaigns := func(state recording.State) bool { return state.Role == raftdef.Candidate && state.Term == term }
 	for k := t.Index(s.at); k >= 0; k-- {
 		if campaigns(t.States[k]) && !campaigns(t.Before(k)) {
 			return t.States[k].Event

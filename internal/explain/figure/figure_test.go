@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -38,15 +38,15 @@ func TestTemplatesFitTheirFailures(t *testing.T) {
 }
 
 func TestTwoLeadersShowOnlyTheVotesOfTheirTerm(t *testing.T) {
-	vote := func(from, to raft.NodeID, term raft.Term, rpc raft.MessageKind) recording.Event {
+	vote := func(from, to raftdef.NodeID, term raftdef.Term, rpc raftdef.MessageKind) recording.Event {
 		return recording.Event{Kind: recording.Vote, RPC: rpc, From: from, Node: to, Term: term}
 	}
 	r := &recording.Run{Events: []recording.Event{
-		vote(3, 1, 2, raft.MsgVoteReply), vote(3, 2, 2, raft.MsgVoteReply),
-		vote(2, 1, 1, raft.MsgVoteReply), vote(1, 2, 2, raft.MsgPreVoteReply),
+		vote(3, 1, 2, raftdef.MsgVoteReply), vote(3, 2, 2, raftdef.MsgVoteReply),
+		vote(2, 1, 1, raftdef.MsgVoteReply), vote(1, 2, 2, raftdef.MsgPreVoteReply),
 	}}
-	for id := range raft.NodeID(3) {
-		state := recording.State{Up: true, Status: raft.Status{Role: raft.Candidate, Term: 2}}
+	for id := range raftdef.NodeID(3) {
+		state := recording.State{Up: true, Status: raftdef.Status{Role: raftdef.Candidate, Term: 2}}
 		r.Nodes = append(r.Nodes, recording.Track{ID: id + 1, States: []recording.State{state}})
 	}
 	fields := failure.Fields{Node: 1, Peer: 2, Term: 2}
@@ -61,8 +61,8 @@ func TestTwoLeadersShowOnlyTheVotesOfTheirTerm(t *testing.T) {
 }
 
 func TestReportedLogBeforeAndAfterATruncation(t *testing.T) {
-	state := func(event int, last raft.Index) recording.State {
-		status := raft.Status{Base: 1, LastIndex: last}
+	state := func(event int, last raftdef.Index) recording.State {
+		status := raftdef.Status{Base: 1, LastIndex: last}
 		return recording.State{Event: event, Up: true, Shows: subject.ShowsAll, Status: status}
 	}
 	r := &recording.Run{Events: []recording.Event{{ID: 1}, {ID: 2}}, Nodes: []recording.Track{{

@@ -10,8 +10,8 @@ import (
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // History is a few operations on one key. Its columns are their calls and returns in order, counted from 1.
@@ -90,7 +90,7 @@ func outcome(o *checker.Operation) string {
 
 func (s scene) answer(o *checker.Operation) string {
 	e := &s.run.Events[s.run.When(o.Client, o.Return, recording.Answer)]
-	if e.Kind != recording.Answer || uint64(e.Client) != o.Client || e.At != o.Return || e.Answerer() == raft.None {
+	if e.Kind != recording.Answer || uint64(e.Client) != o.Client || e.At != o.Return || e.Answerer() == raftdef.None {
 		return "answered at " + clock(o.Return)
 	}
 	return fmt.Sprintf("%v answers at %s", e.Answerer(), clock(o.Return))

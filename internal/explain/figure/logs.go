@@ -6,18 +6,18 @@ import (
 	"slices"
 
 	"raftsim/internal/explain/recording"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Logs is some logs, aligned by index. The last row is the one that is wrong at Index.
 type Logs struct {
-	Index raft.Index
+	Index raftdef.Index
 	Rows  []LogRow
 }
 
 // LogRow is a part of one node's log after the event with an ID.
 type LogRow struct {
-	Node  raft.NodeID
+	Node  raftdef.NodeID
 	Event uint64
 	Label string
 	Cells []Cell
@@ -25,9 +25,9 @@ type LogRow struct {
 
 // Cell is one index of a log.
 type Cell struct {
-	Index raft.Index
+	Index raftdef.Index
 	// Term is 0 unless the entry is Shown or Inferred.
-	Term     raft.Term
+	Term     raftdef.Term
 	Evidence Evidence
 	// Wrong marks the entry that the failure is about, and others whose term differs from that in the first row.
 	Wrong bool
@@ -55,7 +55,7 @@ func (l *Logs) Has(e Evidence) bool {
 
 // view selects the log of a node after an event.
 type view struct {
-	node  raft.NodeID
+	node  raftdef.NodeID
 	event int
 	label string
 }
@@ -63,15 +63,15 @@ type view struct {
 // comparison describes the figure of a failure about one entry.
 type comparison struct {
 	caption string
-	index   func(scene) raft.Index
+	index   func(scene) raftdef.Index
 	// views returns the logs to draw, or nil if the run does not show them.
-	views func(scene, raft.Index) []view
+	views func(scene, raftdef.Index) []view
 	// lacks is set if the failure proves that the last log does not have the entry of the first.
 	lacks bool
 }
 
-func index(s scene) raft.Index      { return cmp.Or(s.Index, s.Last) }
-func otherIndex(s scene) raft.Index { return s.OtherIndex }
+func index(s scene) raftdef.Index      { return cmp.Or(s.Index, s.Last) }
+func otherIndex(s scene) raftdef.Index { return s.OtherIndex }
 
 var (
 	lostEntry   = comparison{"{node} reports entry {index}, then contradicts that", index, scene.beforeAndAfter, true}
@@ -144,7 +144,7 @@ var comparisons = map[string]comparison{
 }
 
 // now returns a node's log at the failure.
-func (s scene) now(id raft.NodeID) view {
+func (s scene) now(id raftdef.NodeID) view {
 	state := s.track(id).At(s.at)
 	if !state.Up {
 		return view{id, s.at, "down"}
@@ -153,15 +153,15 @@ func (s scene) now(id raft.NodeID) view {
 }
 
 // peerAndNode compares the node with the peer that the failure names, or else with its leader.
-func (s scene) peerAndNode(raft.Index) []view {
+func (s scene) peerAndNode(raftdef.Index) []view {
 	peer := cmp.Or(s.Peer, s.track(s.Node).At(s.at).Leader)
-	if peer == raft.None || peer == s.Node {
+	if peer == raftdef.None || peer == s.Node {
 		return nil
 	}
 	t := s.track(peer)
 	// A leader may have been deposed, and changed its log, while its append was in flight.
 	for k, until := t.Index(s.at), s.at; k >= 0; k-- {
-		if state := &t.States[k]; state.Up && state.Role == raft.Leader && state.Term == s.Term {
+		if state := &t.States[k]; state.Up && state.Role == raftdef.Leader && state.Term == s.Term {
 			return []view{{peer, until, fmt.Sprintf("leader, term %d", s.Term)}, s.now(s.Node)}
 		}
 		until = t.States[k].Event - 1
@@ -169,7 +169,7 @@ func (s scene) peerAndNode(raft.Index) []view {
 	return []view{s.now(peer), s.now(s.Node)}
 }
 
-func (s scene) dissenterAndNode(i raft.Index) []view {
+func (s scene) dissenterAndNode(i raftdef.Index) []view {
 	for k := range s.run.Nodes {
 		t := &s.run.Nodes[k]
 		if t.ID != s.Node && t.KnownLog(s.at).At(i).Term == s.OtherEntryTerm {
@@ -181,7 +181,7 @@ func (s scene) dissenterAndNode(i raft.Index) []view {
 
 // beforeAndAfter compares the node's log with its log at the message that the failure cites, or else with the latest
 // one that had the entry.
-func (s scene) beforeAndAfter(i raft.Index) []view {
+func (s scene) beforeAndAfter(i raftdef.Index) []view {
 	t, before := s.track(s.Node), -1
 	if len(s.Events) > 0 {
 		before = s.run.Place(s.Events[0])
@@ -202,7 +202,7 @@ func (s scene) beforeAndAfter(i raft.Index) []view {
 }
 
 // lastCrash returns the event of a node's latest crash, or -1.
-func (s scene) lastCrash(id raft.NodeID) int {
+func (s scene) lastCrash(id raftdef.NodeID) int {
 	t := s.track(id)
 	for k := t.Index(s.at); k > 0; k-- {
 		if !t.States[k].Up && t.States[k-1].Up {
@@ -213,30 +213,32 @@ func (s scene) lastCrash(id raft.NodeID) int {
 }
 
 // candidate returns the log with which a node has campaigned in the failure's term.
-func (s scene) candidate(id raft.NodeID) view {
+func (s scene) candidate(id raftdef.NodeID) view {
 	if event := s.campaign(id, s.Term); event >= 0 {
 		return view{id, event, fmt.Sprintf("candidate, term %d", s.Term)}
 	}
 	return s.now(id)
 }
 
-func (s scene) voterAndCandidate(raft.Index) []view {
+func (s scene) voterAndCandidate(raftdef.Index) []view {
 	return []view{{s.Node, s.at, "voter"}, s.candidate(s.Peer)}
 }
 
-func (s scene) restartedVoter(raft.Index) []view {
+func (s scene) restartedVoter(raftdef.Index) []view {
 	if crash := s.lastCrash(s.Node); crash >= 0 {
 		return []view{{s.Node, crash, "before the restart"}, s.candidate(s.Peer)}
 	}
 	return nil
 }
 
-func (s scene) committerAndWinner(i raft.Index) []view { return s.committerAnd(i, s.candidate(s.Node)) }
+func (s scene) committerAndWinner(i raftdef.Index) []view {
+	return s.committerAnd(i, s.candidate(s.Node))
+}
 
-func (s scene) committerAndNode(i raft.Index) []view { return s.committerAnd(i, s.now(s.Node)) }
+func (s scene) committerAndNode(i raftdef.Index) []view { return s.committerAnd(i, s.now(s.Node)) }
 
 // committerAnd compares a log with that of the first node to commit an index.
-func (s scene) committerAnd(i raft.Index, other view) (views []view) {
+func (s scene) committerAnd(i raftdef.Index, other view) (views []view) {
 	first := s.at
 	for n := range s.run.Nodes {
 		t := &s.run.Nodes[n]
@@ -250,13 +252,13 @@ func (s scene) committerAnd(i raft.Index, other view) (views []view) {
 }
 
 // all returns the node's log after those of some others. The highest terms at the index come first.
-func (s scene) all(i raft.Index) (views []view) {
+func (s scene) all(i raftdef.Index) (views []view) {
 	for k := range s.run.Nodes {
 		if t := &s.run.Nodes[k]; t.ID != s.Node && t.Index(s.at) >= 0 {
 			views = append(views, s.now(t.ID))
 		}
 	}
-	term := func(v view) raft.Term { return s.track(v.node).KnownLog(v.event).At(i).Term }
+	term := func(v view) raftdef.Term { return s.track(v.node).KnownLog(v.event).At(i).Term }
 	slices.SortStableFunc(views, func(a, b view) int { return cmp.Compare(term(b), term(a)) })
 	return append(views[:min(len(views), maxRows-1)], s.now(s.Node))
 }
@@ -301,7 +303,7 @@ func (s scene) logs(c comparison) *Figure {
 
 // markLacking records that the first cell is not the entry of a term. If that refutes an inference, the later
 // inferences fall with it.
-func markLacking(cells []Cell, term raft.Term) {
+func markLacking(cells []Cell, term raftdef.Term) {
 	if cells[0].Evidence == Inferred && cells[0].Term == term {
 		for k, c := range cells {
 			if c.Evidence == Inferred {
@@ -314,7 +316,7 @@ func markLacking(cells []Cell, term raft.Term) {
 	}
 }
 
-func cellOf(log recording.KnownLog, i raft.Index) Cell {
+func cellOf(log recording.KnownLog, i raftdef.Index) Cell {
 	span := log.At(i)
 	c := Cell{Index: i, Term: span.Term, Evidence: Shown}
 	switch {

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Quorum is the support for one decision.
@@ -22,7 +22,7 @@ type Quorum struct {
 
 // Seat is one node in a quorum.
 type Seat struct {
-	Node raft.NodeID
+	Node raftdef.NodeID
 	// Supports reports that the node has voted or acknowledged, and Twice that it has done so for a rival too.
 	Supports, Twice bool
 	// Outside is "learner" or "no voter" for a node that does not count, and otherwise "".
@@ -68,10 +68,10 @@ const earlyAnswer = "committed-entries/answered-before-commit"
 // nil if they are a majority, or if the messages do not show them.
 func (s scene) acknowledgements() *Figure {
 	leader := s.track(s.Node).At(s.at)
-	if leader.Role != raft.Leader {
+	if leader.Role != raftdef.Leader {
 		return nil
 	}
-	holders := []raft.NodeID{s.Node}
+	holders := []raftdef.NodeID{s.Node}
 	for _, t := range s.run.Traffic {
 		if t.Event > s.at || t.Kind != wire.AppendReply || !t.Delivered || t.To != s.Node || t.Rejected {
 			continue
@@ -91,7 +91,7 @@ func (s scene) acknowledgements() *Figure {
 }
 
 // quorum gives a seat to every voter and every node that has run. It counts the support in each set of voters.
-func (s scene) quorum(title string, support []raft.NodeID, sets ...[]raft.NodeID) Quorum {
+func (s scene) quorum(title string, support []raftdef.NodeID, sets ...[]raftdef.NodeID) Quorum {
 	q := Quorum{Title: title}
 	for i := range s.run.Nodes {
 		t := &s.run.Nodes[i]
@@ -121,10 +121,10 @@ func (s scene) quorum(title string, support []raft.NodeID, sets ...[]raft.NodeID
 }
 
 // election shows the votes of one term that have reached each candidate.
-func (s scene) election(caption string, term raft.Term, candidates ...raft.NodeID) *Figure {
-	f, cast := &Figure{Caption: s.Prose(caption)}, map[raft.NodeID]int{}
+func (s scene) election(caption string, term raftdef.Term, candidates ...raftdef.NodeID) *Figure {
+	f, cast := &Figure{Caption: s.Prose(caption)}, map[raftdef.NodeID]int{}
 	for _, id := range candidates {
-		var votes []raft.NodeID
+		var votes []raftdef.NodeID
 		began := s.campaign(id, term)
 		if began >= 0 {
 			votes = append(votes, id)
@@ -133,7 +133,7 @@ func (s scene) election(caption string, term raft.Term, candidates ...raft.NodeI
 		}
 		for i := range s.at + 1 {
 			e := &s.run.Events[i]
-			granted := e.Kind == recording.Vote && e.RPC == raft.MsgVoteReply && e.Node == id && e.Term == term
+			granted := e.Kind == recording.Vote && e.RPC == raftdef.MsgVoteReply && e.Node == id && e.Term == term
 			if granted && !slices.Contains(votes, e.From) {
 				votes = append(votes, e.From)
 			}
@@ -143,7 +143,7 @@ func (s scene) election(caption string, term raft.Term, candidates ...raft.NodeI
 		}
 		f.Quorums = append(f.Quorums, s.quorum("votes for "+id.String(), votes, s.run.Voters(began)...))
 	}
-	if !slices.ContainsFunc(s.run.Events, func(e recording.Event) bool { return e.RPC == raft.MsgVoteReply }) {
+	if !slices.ContainsFunc(s.run.Events, func(e recording.Event) bool { return e.RPC == raftdef.MsgVoteReply }) {
 		return nil // the subject's votes are not visible
 	}
 	for _, q := range f.Quorums {
@@ -156,7 +156,7 @@ func (s scene) election(caption string, term raft.Term, candidates ...raft.NodeI
 
 // change shows the voters before and after a membership change.
 func (s scene) change() *Figure {
-	voters := func(title string, ids []raft.NodeID) Quorum {
+	voters := func(title string, ids []raftdef.NodeID) Quorum {
 		q := s.quorum(title, ids, ids)
 		q.Count = fmt.Sprintf("any %d decide", len(ids)/2+1)
 		return q

@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/goprobe"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -34,7 +34,7 @@ type Request struct {
 // Span holds the probes' reports for one node in one event.
 type Span struct {
 	Event uint64
-	Node  raft.NodeID
+	Node  raftdef.NodeID
 	Words []goprobe.Word
 }
 
@@ -58,7 +58,7 @@ func Record(q *Request, sc *script.Scenario, o verdict.Options) *Trace {
 		words int
 	)
 	l := &goprobe.Listener{Report: func(w goprobe.Word) {
-		if world == nil || world.Running() == raft.None || event > q.Until { // the checks call the core's accessors too
+		if world == nil || world.Running() == raftdef.None || event > q.Until { // the checks call the core's accessors too
 			return
 		}
 		if n := len(t.Spans); n == 0 || t.Spans[n-1].Event != event || t.Spans[n-1].Node != world.Running() {

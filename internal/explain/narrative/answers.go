@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // A node that answers a client too early either does not wait for the commit, or wrongly takes the entry for committed.
@@ -29,12 +29,12 @@ func prematureAnswer(f *finder, v *Violation) Diagnosis {
 	}
 	var why, rule string
 	switch now, term := f.Nodes[id-1].At(v.at), f.Nodes[id-1].Term(index, v.at); {
-	case term != 0 && term != traffic[k].Term && now.Role == raft.Leader:
+	case term != 0 && term != traffic[k].Term && now.Role == raftdef.Leader:
 		// It was deposed and elected again, so the acknowledgements of that index are for another entry.
 		why = fmt.Sprintf("an entry of term %d had replaced that entry of term %d in its log", term, traffic[k].Term)
 		f.claim(some{kinds: leading, to: id, delivered: true, since: first})
 		rule = words.Replaced
-	case now.Role == raft.Leader:
+	case now.Role == raftdef.Leader:
 		why, rule = leaderKnew(f, &now, index, traffic[k].Term, v.at)
 	default:
 		f.claim(some{kinds: appendReplies, from: id, says: saysYes, since: first})
@@ -43,12 +43,12 @@ func prematureAnswer(f *finder, v *Violation) Diagnosis {
 	return Diagnosis{Text: why, Rule: rule, addsRule: true}
 }
 
-func covers(a recording.Append, index raft.Index) bool { return a.Prev < index && index <= a.End }
+func covers(a recording.Append, index raftdef.Index) bool { return a.Prev < index && index <= a.End }
 
 // leaderKnew counts the acknowledgements of an entry that had reached a leader, and names the last one that did not
 // cover it.
-func leaderKnew(f *finder, leader *recording.State, index raft.Index, entryTerm raft.Term, at int) (why, rule string) {
-	holders := []raft.NodeID{leader.ID}
+func leaderKnew(f *finder, leader *recording.State, index raftdef.Index, entryTerm raftdef.Term, at int) (why, rule string) {
+	holders := []raftdef.NodeID{leader.ID}
 	var other *recording.Transmission
 	for i, t := range f.trafficUpTo(at) {
 		if t.Kind != wire.AppendReply || !t.Delivered || t.To != leader.ID || t.Rejected {
@@ -88,7 +88,7 @@ func leaderKnew(f *finder, leader *recording.State, index raft.Index, entryTerm 
 
 // followerKnew looks at the appends that a deposed leader had accepted since it created an entry.
 func followerKnew(
-	f *finder, id raft.NodeID, index raft.Index, entryTerm raft.Term, traffic []recording.Transmission,
+	f *finder, id raftdef.NodeID, index raftdef.Index, entryTerm raftdef.Term, traffic []recording.Transmission,
 ) (why, rule string) {
 	for _, t := range traffic {
 		a := t.Append

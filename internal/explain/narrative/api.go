@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // apiViolation shows the event in which a client saw a broken guarantee of a server's API, and the latest snapshot that
@@ -17,7 +17,7 @@ func apiViolation(f *finder, v *Violation) int {
 	}
 	f.add(at, itself)
 	f.note(at, "the violation is detected; --log lists the requests, responses and watch events")
-	for _, id := range []raft.NodeID{v.Fields.Node, v.Fields.Peer} {
+	for _, id := range []raftdef.NodeID{v.Fields.Node, v.Fields.Peer} {
 		f.add(f.lastEvent(-1, at-1, func(e *event) bool { return e.Kind == recording.Snapshot && e.Node == id }), cause)
 	}
 	return at
@@ -37,7 +37,7 @@ func assertion(f *finder, v *Violation, x *Explanation) Diagnosis {
 		return Diagnosis{}
 	}
 	v.at = f.Place(v.Event)
-	if v.Fields.Node == raft.None { // the message that last woke its host says nothing about the assertion
+	if v.Fields.Node == raftdef.None { // the message that last woke its host says nothing about the assertion
 		f.add(v.at, itself)
 		return Diagnosis{}
 	}

@@ -13,14 +13,14 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/util/accident"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file finds RPCs that fail, go unanswered or are rejected again and again, in the decoded messages.
 
 // route is the election requests, or else the leader's requests, from one node to another.
 type route struct {
-	from, to raft.NodeID
+	from, to raftdef.NodeID
 	election bool
 }
 
@@ -152,7 +152,7 @@ var goFrame = regexp.MustCompile(`^\s*(\S+\.go:\d+)`)
 
 // survivedPanic returns a clause about the first panic that a node logged between two events without exiting, or "".
 // Such a panic often leaves a lock held.
-func survivedPanic(q query, id raft.NodeID, from, at int) string {
+func survivedPanic(q query, id raftdef.NodeID, from, at int) string {
 	clause, unwound := "", false
 	for _, l := range q.Output {
 		if l.Node != id || l.Event < from || l.Event > at {
@@ -189,7 +189,7 @@ func failingCalls(q query, at int) (lines []string) {
 func openCalls(q query, timeout time.Duration, at int) (lines []string) {
 	for _, c := range q.callsUpTo(at) {
 		caller := q.Nodes[c.from-1].At(at)
-		if c.open && caller.Runs() && caller.Role != raft.Follower && c.latest.Term == caller.Term &&
+		if c.open && caller.Runs() && caller.Role != raftdef.Follower && c.latest.Term == caller.Term &&
 			q.Events[at+1].At-c.latest.At > timeout && len(lines) < maxRepeats {
 			lines = append(lines, fmt.Sprintf("%v's %v call to %v at %s has not returned",
 				c.from, c.latest.Kind, c.to, words.Duration(c.latest.At)))
@@ -200,7 +200,7 @@ func openCalls(q query, timeout time.Duration, at int) (lines []string) {
 
 // blockedCaller describes a node that has sent no request for most of a stall, after a call that never returned. It
 // returns "" for any other node, and for one that has been seen to call without waiting for the previous reply.
-func blockedCaller(f *finder, id raft.NodeID, timeout time.Duration, since, at int) string {
+func blockedCaller(f *finder, id raftdef.NodeID, timeout time.Duration, since, at int) string {
 	var latest, open *recording.Transmission
 	concurrent := map[bool]bool{} // by route.election
 	for _, c := range f.callsUpTo(at) {
@@ -247,7 +247,7 @@ func blockedCandidates(f *finder, v *Violation) Diagnosis {
 // unreplicated diagnoses a leader whose appends do not bring a follower forward.
 func unreplicated(f *finder, v *Violation) Diagnosis {
 	leader, behind := v.leader, v.behind
-	if behind != raft.None && !slices.Contains(f.reachable(leader, v.at), behind) {
+	if behind != raftdef.None && !slices.Contains(f.reachable(leader, v.at), behind) {
 		f.claim(unreachable{leader, behind})
 		return stalled(SlowLeader, fmt.Sprintf("the leader %v cannot reach %v", leader, behind), "")
 	}
@@ -296,8 +296,8 @@ func unreplicated(f *finder, v *Violation) Diagnosis {
 }
 
 // sharedID returns the candidate ID that two nodes have both put into their vote requests of a term, or "".
-func sharedID(q query, a, b raft.NodeID, term raft.Term) string {
-	ids := map[raft.NodeID]string{}
+func sharedID(q query, a, b raftdef.NodeID, term raftdef.Term) string {
+	ids := map[raftdef.NodeID]string{}
 	for i := range q.Traffic {
 		if t := &q.Traffic[i]; t.Kind == wire.Vote && t.Term == term {
 			ids[t.From] = t.CandidateID

@@ -9,7 +9,7 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // withTraffic returns a run of two nodes with one event per second, in each of which each returns the messages.
@@ -80,14 +80,14 @@ func TestBlockedCallerNeedsAnOpenCall(t *testing.T) {
 		return map[int][]recording.Transmission{1: answered, 2: call(wire.Vote)}[second]
 	})
 	require.Empty(t, openCalls(f.query, time.Second, 30), "a follower waits for no reply")
-	f.Nodes[0].States[0].Role = raft.Candidate
+	f.Nodes[0].States[0].Role = raftdef.Candidate
 	require.Equal(t, []string{"n1's RequestVote call to n2 at 2s has not returned"}, openCalls(f.query, time.Second, 30))
 }
 
 func TestSharedCandidateID(t *testing.T) {
 	f := withTraffic(0, func(int) (all []recording.Transmission) {
 		for i, id := range []string{"0", "0", "c"} {
-			all = append(all, recording.Transmission{Kind: wire.Vote, From: raft.NodeID(i + 1), Term: 7, CandidateID: id})
+			all = append(all, recording.Transmission{Kind: wire.Vote, From: raftdef.NodeID(i + 1), Term: 7, CandidateID: id})
 		}
 		return all
 	})
@@ -96,7 +96,7 @@ func TestSharedCandidateID(t *testing.T) {
 }
 
 func TestLateAppendIsAStepOfADeletion(t *testing.T) {
-	appendUpTo := func(end raft.Index) []recording.Transmission {
+	appendUpTo := func(end raftdef.Index) []recording.Transmission {
 		messages := call(wire.Append, recording.Transmission{})
 		for i := range messages {
 			messages[i].Append = recording.Append{Term: 1, Prev: 1, End: end}

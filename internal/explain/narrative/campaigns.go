@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file finds the reasons, other than split votes, why campaigns produce no lasting leader.
@@ -77,7 +77,7 @@ func unstableLeaders(f *finder, v *Violation) Diagnosis {
 func endings(q query, leaders []recording.State, timeout time.Duration, at int) (silent, hasty int) {
 	traffic := q.trafficUpTo(at)
 	for _, l := range leaders {
-		sent, heard := time.Duration(0), map[raft.NodeID]time.Duration{}
+		sent, heard := time.Duration(0), map[raftdef.NodeID]time.Duration{}
 		for i := len(q.trafficUpTo(l.Event - 1)); i < len(traffic); i++ {
 			t := &traffic[i]
 			if own := t.Kind.FromLeader() && t.From == l.ID && t.Term == l.Term; own && t.Delivered {
@@ -101,7 +101,7 @@ func endings(q query, leaders []recording.State, timeout time.Duration, at int) 
 
 // rejecter describes a node that has rejected many appends and accepted none between two events, or returns "".
 func rejecter(f *finder, since, at int) string {
-	rejected, accepted := map[raft.NodeID]int{}, map[raft.NodeID]bool{}
+	rejected, accepted := map[raftdef.NodeID]int{}, map[raftdef.NodeID]bool{}
 	for i := since + 1; i <= at; i++ {
 		switch e := &f.Events[i]; e.Kind {
 		case recording.Refusal:
@@ -121,11 +121,11 @@ func rejecter(f *finder, since, at int) string {
 }
 
 // votesReceived returns the events in which votes for its term reached a candidate, the first from each voter.
-func votesReceived(q query, c *recording.State, at int) (events []int, voters []raft.NodeID) {
-	voters = []raft.NodeID{c.ID}
+func votesReceived(q query, c *recording.State, at int) (events []int, voters []raftdef.NodeID) {
+	voters = []raftdef.NodeID{c.ID}
 	for i := c.Event + 1; i <= at && q.Nodes[c.ID-1].At(i).Term == c.Term; i++ {
 		e := &q.Events[i]
-		granted := e.Kind == recording.Vote && e.RPC == raft.MsgVoteReply && e.Node == c.ID && e.Term == c.Term
+		granted := e.Kind == recording.Vote && e.RPC == raftdef.MsgVoteReply && e.Node == c.ID && e.Term == c.Term
 		if granted && !slices.Contains(voters, e.From) {
 			events, voters = append(events, i), append(voters, e.From)
 		}
@@ -141,7 +141,7 @@ func unusedMajority(f *finder, v *Violation) Diagnosis {
 		terms  int
 		last   recording.State
 		events []int
-		voters []raft.NodeID
+		voters []raftdef.NodeID
 	)
 	all := f.elections(v.since, v.at)
 	for _, e := range all {
@@ -174,7 +174,7 @@ func missingVoter(f *finder, v *Violation) Diagnosis {
 			continue
 		}
 		var why string
-		useful := slices.DeleteFunc(f.reachable(id, v.at), func(voter raft.NodeID) bool {
+		useful := slices.DeleteFunc(f.reachable(id, v.at), func(voter raftdef.NodeID) bool {
 			reason := whyNoVote(f, id, voter, asked, routes, v.since, v.at)
 			why = cmp.Or(why, reason)
 			return reason != ""
@@ -188,7 +188,7 @@ func missingVoter(f *finder, v *Violation) Diagnosis {
 }
 
 // askedBy returns the nodes that a candidate has asked for votes or pre-votes, if it has done so many times.
-func askedBy(q query, id raft.NodeID, since, at int) (asked []raft.NodeID) {
+func askedBy(q query, id raftdef.NodeID, since, at int) (asked []raftdef.NodeID) {
 	for _, t := range q.trafficUpTo(at)[len(q.trafficUpTo(since)):] {
 		if t.From == id && !t.Delivered && (t.Kind == wire.Vote || t.Kind == wire.PreVote) {
 			asked = append(asked, t.To)
@@ -201,7 +201,7 @@ func askedBy(q query, id raft.NodeID, since, at int) (asked []raft.NodeID) {
 	return slices.Compact(asked)
 }
 
-func whyNoVote(f *finder, id, voter raft.NodeID, asked []raft.NodeID, routes []*calls, since, at int) string {
+func whyNoVote(f *finder, id, voter raftdef.NodeID, asked []raftdef.NodeID, routes []*calls, since, at int) string {
 	if voter == id || !slices.Contains(slices.Concat(f.Voters(at)...), voter) {
 		return ""
 	}
@@ -224,16 +224,16 @@ func whyNoVote(f *finder, id, voter raft.NodeID, asked []raft.NodeID, routes []*
 
 // refusedVotes diagnoses a voter that rejects, in term after term, the only candidate, whose log is as new as its own.
 func refusedVotes(f *finder, v *Violation) Diagnosis {
-	refusals, last := map[raft.NodeID]int{}, map[raft.NodeID]int{}
+	refusals, last := map[raftdef.NodeID]int{}, map[raftdef.NodeID]int{}
 	for _, e := range f.elections(v.since, v.at) {
 		if e.won || len(e.candidates) != 1 {
 			continue
 		}
 		c := &e.candidates[0]
-		var counted []raft.NodeID
+		var counted []raftdef.NodeID
 		for i := c.Event + 1; i <= v.at && f.Nodes[c.ID-1].At(i).Term == c.Term; i++ {
 			r := &f.Events[i]
-			if r.Kind != recording.NoVote || r.RPC != raft.MsgVoteReply || r.Node != c.ID || r.Term != c.Term {
+			if r.Kind != recording.NoVote || r.RPC != raftdef.MsgVoteReply || r.Node != c.ID || r.Term != c.Term {
 				continue
 			}
 			// A node that has campaigned since its last append has shown the end of its log.
@@ -277,7 +277,7 @@ func unled(f *finder, v *Violation) Diagnosis {
 	if v.Property != script.Progress || len(v.Fields.Voters) == 0 {
 		return Diagnosis{}
 	}
-	stood := map[raft.Term][]int{}
+	stood := map[raftdef.Term][]int{}
 	var silent, deposed []int
 	for i := v.at; i >= 0 && f.Events[i].At > v.Fields.From; i-- {
 		e := &f.Events[i]
@@ -286,11 +286,11 @@ func unled(f *finder, v *Violation) Diagnosis {
 		}
 		now, was := f.Nodes[e.Node-1].At(i), f.Nodes[e.Node-1].At(i-1)
 		switch {
-		case now.Event == i && now.Role == raft.Candidate && (was.Role != raft.Candidate || was.Term != now.Term):
+		case now.Event == i && now.Role == raftdef.Candidate && (was.Role != raftdef.Candidate || was.Term != now.Term):
 			stood[now.Term] = append(stood[now.Term], i)
-		case e.Kind == recording.ElectionTimer && now.Event != i && now.Role == raft.Follower:
+		case e.Kind == recording.ElectionTimer && now.Event != i && now.Role == raftdef.Follower:
 			silent = append(silent, i)
-		case now.Event == i && now.Term > was.Term && e.From != raft.None && !slices.Contains(v.Fields.Voters, e.From):
+		case now.Event == i && now.Term > was.Term && e.From != raftdef.None && !slices.Contains(v.Fields.Voters, e.From):
 			deposed = append(deposed, i)
 		}
 	}
@@ -327,7 +327,7 @@ func unled(f *finder, v *Violation) Diagnosis {
 }
 
 // jumps adds the last jump of a node's clock, and reports whether there was one.
-func jumps(f *finder, id raft.NodeID, at int) bool {
+func jumps(f *finder, id raftdef.NodeID, at int) bool {
 	for _, a := range slices.Backward(f.actionsUpTo(at)) {
 		c, _ := a.Scripted().(script.SetClock)
 		jumped := c.Jump != 0 || a.Fault != nil && a.Fault.Kind == "clock" && !a.Fault.Lasts()

@@ -6,7 +6,7 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file follows an event back to its causes.
@@ -68,7 +68,7 @@ func isSilentStep(q query, i int) bool {
 // handedOver returns the transfer request that led to a TimeoutNow message, or -1 for any other message.
 func handedOver(q query, i int) int {
 	e := &q.Events[i]
-	if e.RPC != raft.MsgTimeoutNow {
+	if e.RPC != raftdef.MsgTimeoutNow {
 		return -1
 	}
 	for _, a := range slices.Backward(q.actionsUpTo(i - 1)) {

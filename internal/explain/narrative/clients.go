@@ -10,8 +10,8 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -281,7 +281,7 @@ func staleRead(f *finder, v *Violation, d *Diagnosis) bool {
 func readerRole(f *finder, v *Violation) (d Diagnosis) {
 	read, _, answer := missedWrite(f.query, v)
 	e := &f.Events[answer]
-	if read == nil || e.Kind != recording.Answer || e.From == raft.None {
+	if read == nil || e.Kind != recording.Answer || e.From == raftdef.None {
 		return d
 	}
 	id, at := e.Answerer(), max(f.CausedBy(answer), 0)
@@ -293,10 +293,10 @@ func readerRole(f *finder, v *Violation) (d Diagnosis) {
 		text = fmt.Sprintf("%v answered, and its role is unknown", id)
 	case f.TermsUnknown:
 		text = fmt.Sprintf("%v answered, and is taken for a %v by the logs", id, s.Role)
-	case leader != raft.None && leader != id:
+	case leader != raftdef.None && leader != id:
 		f.claim(hasRole{f.Nodes[leader-1].At(at), at})
 		text += fmt.Sprintf(" while %v led term %d", leader, f.Nodes[leader-1].At(at).Term)
-		if s.Role == raft.Leader && read.Op == kv.Get && v.kind.Rule == "" {
+		if s.Role == raftdef.Leader && read.Op == kv.Get && v.kind.Rule == "" {
 			d.Rule = failure.RuleConfirmRead
 		}
 	}

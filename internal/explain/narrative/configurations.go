@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file finds the causes that lie in a node's configuration. That is not visible, so each cause states whom the
@@ -17,7 +17,7 @@ import (
 
 // countsVoters reports whether a wrong configuration can lead to a failure.
 func countsVoters(v *Violation) bool {
-	return v.Fields.Node != raft.None && slices.Contains([]string{
+	return v.Fields.Node != raftdef.None && slices.Contains([]string{
 		failure.RuleKnowMembers, failure.RuleOnlyVotersCount, failure.RuleMajorityVotes, failure.RuleMajorityCopies,
 		failure.RuleAnswerCommitted,
 	}, v.kind.Rule)
@@ -31,10 +31,10 @@ var configurationCauses = []proposer{
 
 // completedByNonVoters returns the latest replies of non-voters, if a leader and the senders of some replies are as
 // many as a majority only with them.
-func completedByNonVoters(q query, leader raft.NodeID, replies []recording.Transmission, at int) (
+func completedByNonVoters(q query, leader raftdef.NodeID, replies []recording.Transmission, at int) (
 	outside []recording.Transmission,
 ) {
-	sets, senders := q.Voters(at), []raft.NodeID{leader}
+	sets, senders := q.Voters(at), []raftdef.NodeID{leader}
 	if len(sets) != 1 {
 		return nil
 	}
@@ -55,7 +55,7 @@ func completedByNonVoters(q query, leader raft.NodeID, replies []recording.Trans
 
 // citeNonVoters adds replies to the steps and the facts, and names their senders.
 func citeNonVoters(f *finder, replies []recording.Transmission) string {
-	var ids []raft.NodeID
+	var ids []raftdef.NodeID
 	for _, t := range replies {
 		f.add(t.Event, itself)
 		f.claim(some{kinds: []wire.Kind{t.Kind}, from: t.From, to: t.To, says: saysYes, delivered: true})
@@ -86,7 +86,7 @@ func countedNonVoter(f *finder, v *Violation) Diagnosis {
 
 // unaddressed returns the running voters to which a node has sent no request in its present term. No request is sent
 // without a connection, so it leaves out those that were down, and all if a scenario's action may have cut a link.
-func unaddressed(f *finder, v *Violation) (ids []raft.NodeID) {
+func unaddressed(f *finder, v *Violation) (ids []raftdef.NodeID) {
 	id := v.Fields.Node
 	requests := messages{kinds: slices.Concat(voteRequests, leading), from: id, term: f.Nodes[id-1].At(v.at).Term}
 	sent := requests.find(f.query, v, true)
@@ -153,10 +153,10 @@ func missedChange(f *finder, v *Violation) Diagnosis {
 }
 
 // readAtDeposed returns a proposer of the clause that says what had preceded a stale read at a deposed leader.
-func readAtDeposed(clause func(f *finder, id raft.NodeID, term raft.Term, at int) Diagnosis) proposer {
+func readAtDeposed(clause func(f *finder, id raftdef.NodeID, term raftdef.Term, at int) Diagnosis) proposer {
 	return proposer{find: func(f *finder, v *Violation) Diagnosis {
 		read, _, answer := missedWrite(f.query, v)
-		if read == nil || f.Events[answer].Answerer() == raft.None {
+		if read == nil || f.Events[answer].Answerer() == raftdef.None {
 			return Diagnosis{}
 		}
 		reader := f.Nodes[f.Events[answer].Answerer()-1].At(max(f.CausedBy(answer), 0))
@@ -165,12 +165,12 @@ func readAtDeposed(clause func(f *finder, id raft.NodeID, term raft.Term, at int
 }
 
 // nonVoterClause names the non-voters that have kept answering a leader after a majority of the voters had stopped.
-func nonVoterClause(f *finder, id raft.NodeID, term raft.Term, at int) Diagnosis {
+func nonVoterClause(f *finder, id raftdef.NodeID, term raftdef.Term, at int) Diagnosis {
 	replies := slices.DeleteFunc(slices.Clone(f.trafficUpTo(at)), func(t recording.Transmission) bool {
 		follows := t.Kind == wire.AppendReply || t.Kind == wire.HeartbeatReply
 		return !follows || !t.Delivered || t.To != id || t.Term != term || !succeeds(t)
 	})
-	senders := []raft.NodeID{id}
+	senders := []raftdef.NodeID{id}
 	for i, t := range slices.Backward(replies) {
 		senders = append(senders, t.From)
 		if !f.majority(senders, at) {
@@ -188,8 +188,8 @@ func nonVoterClause(f *finder, id raft.NodeID, term raft.Term, at int) Diagnosis
 }
 
 // restartedVoterClause names a follower that has restarted between its last reply to a leader and a later vote.
-func restartedVoterClause(f *finder, id raft.NodeID, term raft.Term, at int) Diagnosis {
-	answered, successor := map[raft.NodeID]recording.Transmission{}, f.leader(at)
+func restartedVoterClause(f *finder, id raftdef.NodeID, term raftdef.Term, at int) Diagnosis {
+	answered, successor := map[raftdef.NodeID]recording.Transmission{}, f.leader(at)
 	for _, t := range f.trafficUpTo(at) {
 		last, followed := answered[t.From]
 		switch {

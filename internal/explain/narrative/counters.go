@@ -10,8 +10,8 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // This file explains a read that shows a request to have taken effect twice, or a counter that is too low. These
@@ -155,7 +155,7 @@ func retried(f *finder, request int, first, second recording.Command) Diagnosis 
 // which the leader sent the entry. If the node had to connect first, that is the start of the connection.
 func passedOn(q query, c recording.Command) int {
 	found := c.Event
-	for i := c.Event; i >= 0 && q.Events[i].Node != raft.None; i = q.CausedBy(i) {
+	for i := c.Event; i >= 0 && q.Events[i].Node != raftdef.None; i = q.CausedBy(i) {
 		e := &q.Events[i]
 		if e.Node != c.From {
 			found = i
@@ -170,7 +170,7 @@ func passedOn(q query, c recording.Command) int {
 // recoveredCounter diagnoses a wrong count at a node that has rebuilt its state since it last returned the counter.
 func recoveredCounter(f *finder, v *Violation) Diagnosis {
 	id, entries := f.Events[v.at].Answerer(), len(entriesOf(f.query, v))
-	if id == raft.None || v.Code == incrementRepeated && uint64(entries) >= v.Fields.Count {
+	if id == raftdef.None || v.Code == incrementRepeated && uint64(entries) >= v.Fields.Count {
 		return Diagnosis{} // the log accounts for the count
 	}
 	since := f.lastAnswer(v.Fields.Key, v.at-1, func(e *event, request *kv.Request) bool {

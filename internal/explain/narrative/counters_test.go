@@ -10,8 +10,8 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // counterRun writes a run in which n1 leads, and one client uses counter1.
@@ -32,7 +32,7 @@ func (r counterRun) answers(written bool) {
 	r.add(recording.Event{Kind: recording.Answer, From: 1, Client: 1, Written: written})
 }
 
-func (r counterRun) sends(index raft.Index, term raft.Term, command string) {
+func (r counterRun) sends(index raftdef.Index, term raftdef.Term, command string) {
 	r.Commands = append(r.Commands, recording.Command{
 		Event: r.add(recording.Event{Kind: recording.Sync, Node: 1}), From: 1, Index: index, Term: term,
 		Value: new(record.String(command)),
@@ -80,8 +80,8 @@ func TestCausesOfAWrongCount(t *testing.T) {
 			r.answers(false)
 		}, ""},
 	} {
-		boot := happens{kind: recording.Boot, node: 1, now: []raft.Status{follower(1, 1, 1, 1)}}
-		r := counterRun{decodedRun(boot, n1Becomes(raft.Leader, 1, 1))}
+		boot := happens{kind: recording.Boot, node: 1, now: []raftdef.Status{follower(1, 1, 1, 1)}}
+		r := counterRun{decodedRun(boot, n1Becomes(raftdef.Leader, 1, 1))}
 		r.asks(kv.Increment)
 		r.sends(5, 1, "inc counter1")
 		r.answers(true)

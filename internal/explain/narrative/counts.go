@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // occurrences adds every event of a wrong count, if there are few, and diagnoses nodes that campaign too early.
@@ -48,7 +48,7 @@ func occurrences(f *finder, v *Violation) Diagnosis {
 // impatient says whether whoever became candidate or leader at an event had stood for election earlier than it may after a message of its leader.
 func impatient(f *finder, i int, patience time.Duration) bool {
 	id := f.Events[i].Node
-	if id == raft.None || int(id) > len(f.Nodes) {
+	if id == raftdef.None || int(id) > len(f.Nodes) {
 		return false
 	}
 	stood := f.stood(id, f.Nodes[id-1].At(i).Term, i)
@@ -75,16 +75,16 @@ func stranded(f *finder, at int) string {
 			latest[e.Client] = i
 		}
 	}
-	from, leader := raft.None, f.leader(at)
+	from, leader := raftdef.None, f.leader(at)
 	asked := slices.Sorted(maps.Values(latest))
 	for _, i := range asked {
 		e := &f.Events[i]
-		if e.Kind != recording.Request || e.Node == leader || from != raft.None && from != e.Node {
+		if e.Kind != recording.Request || e.Node == leader || from != raftdef.None && from != e.Node {
 			return ""
 		}
 		from = e.Node
 	}
-	if from == raft.None || leader == raft.None {
+	if from == raftdef.None || leader == raftdef.None {
 		return ""
 	}
 	for _, i := range asked[:min(len(asked), 3)] {
@@ -98,12 +98,12 @@ func stranded(f *finder, at int) string {
 func counts(q query, metric string, i int) bool {
 	return slices.ContainsFunc(q.Nodes, func(t recording.Track) bool {
 		now, was := t.At(i), t.At(i-1)
-		becomes := func(role raft.Role) bool { return now.Role == role && (was.Role != role || was.Term != now.Term) }
+		becomes := func(role raftdef.Role) bool { return now.Role == role && (was.Role != role || was.Term != now.Term) }
 		switch metric {
 		case script.Elections.String():
-			return becomes(raft.Leader)
+			return becomes(raftdef.Leader)
 		case script.Candidacies.String():
-			return becomes(raft.Candidate)
+			return becomes(raftdef.Candidate)
 		case script.Terms.String():
 			return now.Term > was.Term && !q.anyNode(i-1, func(s recording.State) bool { return s.Term >= now.Term })
 		case script.Commits.String():

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file finds causes for nodes whose state shows only in their messages. Such a node reacts to a message in a later
@@ -27,11 +27,11 @@ func unearnedLeadership(f *finder, v *Violation) (d Diagnosis) {
 	for previous > 0 && t.At(previous-1).Term == t.At(stood-1).Term {
 		previous--
 	}
-	copies := map[raft.NodeID]int{}
+	copies := map[raftdef.NodeID]int{}
 	for i := max(previous, 0); i <= v.at; i++ {
 		e := &f.Events[i]
 		switch {
-		case e.Kind != recording.Vote || e.RPC != raft.MsgVoteReply || e.Node != id:
+		case e.Kind != recording.Vote || e.RPC != raftdef.MsgVoteReply || e.Node != id:
 		case e.Term == term:
 			copies[e.From]++
 			if n := copies[e.From]; n > 1 {
@@ -54,7 +54,7 @@ func ledWithoutAsking(f *finder, v *Violation) Diagnosis {
 	if v.is(failure.TwoLeaders) {
 		id = v.Fields.Peer
 	}
-	if id == raft.None || !f.Nodes[id-1].At(v.at).Decoded || f.stood(id, term, v.at) >= 0 {
+	if id == raftdef.None || !f.Nodes[id-1].At(v.at).Decoded || f.stood(id, term, v.at) >= 0 {
 		return Diagnosis{}
 	}
 	d := because("%v had sent no RequestVote in that term", id)
@@ -90,7 +90,7 @@ func rareElections(f *finder, v *Violation) Diagnosis {
 	for _, c := range last.candidates {
 		f.follow(c.Event, cause)
 	}
-	if id := repeatsRequest(f.query, last.term, v.since, v.at); id != raft.None {
+	if id := repeatsRequest(f.query, last.term, v.since, v.at); id != raftdef.None {
 		f.claim(none{kinds: voteRequests, from: id, term: last.term + 1})
 		why := fmt.Sprintf("%v keeps asking for votes in term %d instead of starting a new term", id, last.term)
 		return stalled(NoCampaign, why, words.Retries)
@@ -101,19 +101,19 @@ func rareElections(f *finder, v *Violation) Diagnosis {
 	return stalled(NoCampaign, why, words.Retries)
 }
 
-// repeatsRequest returns a candidate that has asked one voter many times in a term, or [raft.None].
-func repeatsRequest(q query, term raft.Term, since, at int) raft.NodeID {
+// repeatsRequest returns a candidate that has asked one voter many times in a term, or [raftdef.None].
+func repeatsRequest(q query, term raftdef.Term, since, at int) raftdef.NodeID {
 	const many = 10
-	requests := map[[2]raft.NodeID]int{}
+	requests := map[[2]raftdef.NodeID]int{}
 	for i := since + 1; i <= at; i++ {
-		if e := &q.Events[i]; e.Kind == recording.AskVote && e.RPC == raft.MsgRequestVote && e.Term == term {
-			link := [2]raft.NodeID{e.From, e.Node}
+		if e := &q.Events[i]; e.Kind == recording.AskVote && e.RPC == raftdef.MsgRequestVote && e.Term == term {
+			link := [2]raftdef.NodeID{e.From, e.Node}
 			if requests[link]++; requests[link] == many {
 				return e.From
 			}
 		}
 	}
-	return raft.None
+	return raftdef.None
 }
 
 // betweenVotes adds what can make a node vote twice in a term: candidates with the same ID, or an append between the
@@ -134,10 +134,10 @@ func betweenVotes(f *finder, v *Violation) Diagnosis {
 	}
 	for i := range v.at {
 		e := &f.Events[i]
-		if e.Node != id || e.RPC != raft.MsgAppendEntries || e.Term != term || !e.Kind.Sent() {
+		if e.Node != id || e.RPC != raftdef.MsgAppendEntries || e.Term != term || !e.Kind.Sent() {
 			continue
 		}
-		if s := t.At(i); s.Decoded && s.Term == term && s.Vote != raft.None {
+		if s := t.At(i); s.Decoded && s.Term == term && s.Vote != raftdef.None {
 			f.add(i, cause)
 			f.note(i, fmt.Sprintf("this append reaches %v between its two votes", id))
 			d := Diagnosis{Damage: f.moment(i)}
@@ -154,8 +154,8 @@ func betweenVotes(f *finder, v *Violation) Diagnosis {
 
 // passiveRejecters describes the nodes that keep rejecting candidates but never campaign themselves, or returns "".
 // Their messages do not show why: a deposed leader may hold entries that it never sent.
-func passiveRejecters(f *finder, connected []raft.NodeID, since, at int) string {
-	rejections := map[raft.NodeID]int{}
+func passiveRejecters(f *finder, connected []raftdef.NodeID, since, at int) string {
+	rejections := map[raftdef.NodeID]int{}
 	for i := since + 1; i <= at; i++ {
 		if e := &f.Events[i]; e.Kind == recording.NoVote {
 			rejections[e.From]++
@@ -165,7 +165,7 @@ func passiveRejecters(f *finder, connected []raft.NodeID, since, at int) string 
 	for _, id := range connected {
 		t := &f.Nodes[id-1]
 		if now := t.At(at); now.Decoded && rejections[id] >= often && !f.campaigned(id, since, at) {
-			f.claim(idle{[]raft.NodeID{id}, since},
+			f.claim(idle{[]raftdef.NodeID{id}, since},
 				atLeast{rejections[id], messages{kinds: ballotReplies, from: id, delivered: true, since: since}})
 			name := id.String()
 			if led := f.lastLed(t, now.Term, at); led != 0 {
@@ -182,7 +182,7 @@ func passiveRejecters(f *finder, connected []raft.NodeID, since, at int) string 
 // entries of a later term, or returns "". what names the request.
 func answeredAfterOverwrite(f *finder, answer int, what string) string {
 	e := &f.Events[answer]
-	if e.Kind != recording.Answer || e.Answerer() == raft.None {
+	if e.Kind != recording.Answer || e.Answerer() == raftdef.None {
 		return ""
 	}
 	asked := f.asked(answer)
@@ -190,7 +190,7 @@ func answeredAfterOverwrite(f *finder, answer int, what string) string {
 		return ""
 	}
 	then, now := f.Nodes[e.Answerer()-1].At(asked), f.Nodes[e.Answerer()-1].At(answer)
-	if !now.Decoded || then.Role != raft.Leader || now.Role == raft.Leader || now.LastTerm <= then.Term {
+	if !now.Decoded || then.Role != raftdef.Leader || now.Role == raftdef.Leader || now.LastTerm <= then.Term {
 		return ""
 	}
 	f.claim(hasLed{then.ID, then.Term}, some{kinds: leading, to: then.ID, delivered: true, since: asked, until: answer})

@@ -10,8 +10,8 @@ import (
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // decodedRun is a recorded run whose states come from messages.
@@ -25,14 +25,14 @@ func decodedRun(events ...happens) *recording.Run {
 	return r
 }
 
-func n1Becomes(role raft.Role, term, lastTerm raft.Term) happens {
-	return happens{kind: recording.Timer, node: 1, now: []raft.Status{as(role, follower(1, term, 1, lastTerm))}}
+func n1Becomes(role raftdef.Role, term, lastTerm raftdef.Term) happens {
+	return happens{kind: recording.Timer, node: 1, now: []raftdef.Status{as(role, follower(1, term, 1, lastTerm))}}
 }
 
 func TestMinorityLeaderOnTheWire(t *testing.T) {
-	vote := happens{kind: recording.Vote, node: 1, from: 2, message: recording.Event{RPC: raft.MsgVoteReply, Term: 2}}
-	asks := func(term raft.Term) happens { return n1Becomes(raft.Candidate, term, 1) }
-	leads := func(term raft.Term) happens { return n1Becomes(raft.Leader, term, 1) }
+	vote := happens{kind: recording.Vote, node: 1, from: 2, message: recording.Event{RPC: raftdef.MsgVoteReply, Term: 2}}
+	asks := func(term raftdef.Term) happens { return n1Becomes(raftdef.Candidate, term, 1) }
+	leads := func(term raftdef.Term) happens { return n1Becomes(raftdef.Leader, term, 1) }
 	again := vote
 	again.message.Term = 3
 	atOnce := leads(3)
@@ -56,11 +56,11 @@ func TestMinorityLeaderOnTheWire(t *testing.T) {
 }
 
 func TestAppendBetweenTwoVotesIsAStep(t *testing.T) {
-	voted := func(candidate raft.NodeID) happens {
-		return happens{kind: recording.Timer, node: 1, now: []raft.Status{{ID: 1, Term: 2, Vote: candidate}}}
+	voted := func(candidate raftdef.NodeID) happens {
+		return happens{kind: recording.Timer, node: 1, now: []raftdef.Status{{ID: 1, Term: 2, Vote: candidate}}}
 	}
 	heartbeat := happens{kind: recording.Heartbeat, node: 1, from: 2}
-	heartbeat.message = recording.Event{RPC: raft.MsgAppendEntries, Term: 2}
+	heartbeat.message = recording.Event{RPC: raftdef.MsgAppendEntries, Term: 2}
 	x := narrative.Explain(decodedRun(voted(2), heartbeat, voted(3)), &narrative.Violation{
 		Property: failure.TwoVotes.Check, Code: failure.TwoVotes.Code, Event: 3, Fields: failure.Fields{Node: 1, Term: 2},
 	})
@@ -70,10 +70,10 @@ func TestAppendBetweenTwoVotesIsAStep(t *testing.T) {
 func TestReadAnsweredAfterItsEntryWasReplaced(t *testing.T) {
 	const ms = time.Millisecond
 	r := decodedRun(
-		n1Becomes(raft.Leader, 1, 1),
+		n1Becomes(raftdef.Leader, 1, 1),
 		happens{kind: recording.Answer, from: 2},
 		happens{kind: recording.Request, node: 1},
-		n1Becomes(raft.Follower, 2, 2),
+		n1Becomes(raftdef.Follower, 2, 2),
 		happens{kind: recording.Answer, from: 1})
 	r.Events[1].Client, r.Events[2].Client, r.Events[4].Client = 1, 2, 2
 	x := narrative.Explain(r, &narrative.Violation{Property: "linearizability", Contradicting: []checker.Operation{

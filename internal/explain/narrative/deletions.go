@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file adds the circumstances in which a running node lost an entry that it had acknowledged.
@@ -28,7 +28,7 @@ func earlierConflict(f *finder, v *Violation) Diagnosis {
 		f.claim(some{kinds: appendReplies, from: id, term: v.Fields.Term, says: saysYes, reaching: index})
 		text := fmt.Sprintf("%v lacks entry %d, which it acknowledged in term %d after %s (paper §5.3)",
 			id, index, v.Fields.Term, past)
-		if now := f.Nodes[id-1].At(v.at); now.Role == raft.Candidate && now.LastIndex > index {
+		if now := f.Nodes[id-1].At(v.at); now.Role == raftdef.Candidate && now.LastIndex > index {
 			// It may have the entry, followed by older ones that it should have deleted.
 			text = fmt.Sprintf("%v's log ends at %s, although it acknowledged entry %d in term %d after %s (paper §5.3)",
 				id, words.Place(now.LastIndex, now.LastTerm), index, v.Fields.Term, past)
@@ -39,7 +39,7 @@ func earlierConflict(f *finder, v *Violation) Diagnosis {
 }
 
 // conflictingPast says how a node can have had another entry at an index before it acknowledged one, or returns "".
-func conflictingPast(q query, t *recording.Track, index raft.Index, acknowledged int) string {
+func conflictingPast(q query, t *recording.Track, index raftdef.Index, acknowledged int) string {
 	has := t.Term(index, acknowledged)
 	for _, s := range slices.Backward(t.States[:t.Index(acknowledged-1)+1]) {
 		had := t.Term(index, s.Event)
@@ -48,7 +48,7 @@ func conflictingPast(q query, t *recording.Track, index raft.Index, acknowledged
 			return fmt.Sprintf("holding an entry of term %d at that index", had)
 		case s.LastIndex >= index:
 			return ""
-		case s.Role == raft.Leader && s.Term < has && s.LastIndex == index-1: // it may not have sent its last entry
+		case s.Role == raftdef.Leader && s.Term < has && s.LastIndex == index-1: // it may not have sent its last entry
 			return fmt.Sprintf("leading term %d with a log that reached index %d or beyond", s.Term, s.LastIndex)
 		}
 	}
@@ -89,7 +89,7 @@ func snapshotSince(f *finder, v *Violation) Diagnosis {
 	}
 	held := f.Place(slices.Min(v.Fields.Events))
 	for i := v.at; held >= 0 && i > held; i-- {
-		if e := &f.Events[i]; e.RPC == raft.MsgInstallSnapshot && e.Kind.Sent() && e.Node == v.Fields.Node {
+		if e := &f.Events[i]; e.RPC == raftdef.MsgInstallSnapshot && e.Kind.Sent() && e.Node == v.Fields.Node {
 			f.add(i, cause)
 			f.claim(some{kinds: snapshots, from: e.From, to: e.Node, delivered: true, since: held})
 			text := fmt.Sprintf("a snapshot from %v reached it after it had acknowledged that entry", e.From)
@@ -123,7 +123,7 @@ func truncatingSnapshot(f *finder, v *Violation) Diagnosis {
 	was, now := f.Nodes[id-1].At(v.at-1), f.Nodes[id-1].At(v.at)
 	compacted := f.lastChange(id, v.at-1, func(was, is state) bool { return is.Base != was.Base })
 	arrival := f.lastEvent(compacted, v.at, func(e *event) bool {
-		return e.RPC == raft.MsgInstallSnapshot && e.Kind.Sent() && e.Node == id
+		return e.RPC == raftdef.MsgInstallSnapshot && e.Kind.Sent() && e.Node == id
 	})
 	if arrival < 0 || now.Base == was.Base || now.LastIndex != now.Base {
 		return Diagnosis{}

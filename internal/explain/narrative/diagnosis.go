@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Diagnosis is the cause of a failure, with its evidence. The parts that the run does not show are zero.
@@ -29,10 +29,10 @@ type Diagnosis struct {
 	Evidence []uint64 `json:"evidence,omitempty"`
 	// Node is the accused node. It received the message or request Trigger, and did wrong in Action, which may be the
 	// same event. Damage is an earlier step on which the failure depends, such as an append that truncated the log.
-	Node    raft.NodeID `json:"node,omitzero"`
-	Trigger Moment      `json:"trigger,omitzero"`
-	Action  Moment      `json:"action,omitzero"`
-	Damage  Moment      `json:"damage,omitzero"`
+	Node    raftdef.NodeID `json:"node,omitzero"`
+	Trigger Moment         `json:"trigger,omitzero"`
+	Action  Moment         `json:"action,omitzero"`
+	Damage  Moment         `json:"damage,omitzero"`
 
 	lossesFit bool
 	// remedy is the usual fix of a cause in the node's files, and lost describes the changes that matter to it.
@@ -44,9 +44,9 @@ type Diagnosis struct {
 
 // Moment is an event at a node.
 type Moment struct {
-	Event uint64        `json:"event"`
-	At    time.Duration `json:"at_ns"`
-	Node  raft.NodeID   `json:"node"`
+	Event uint64         `json:"event"`
+	At    time.Duration  `json:"at_ns"`
+	Node  raftdef.NodeID `json:"node"`
 }
 
 // proposer is a row of a table of causes. find adds its evidence to the steps and claims its facts, or returns the zero
@@ -137,7 +137,7 @@ func differs(v *Violation) bool {
 		(!v.unavailable() || v.is(failure.DigestsNeverAgree))
 }
 
-func led(v *Violation) bool        { return v.leader != raft.None }
+func led(v *Violation) bool        { return v.leader != raftdef.None }
 func leaderless(v *Violation) bool { return !led(v) }
 
 // diagnose is the one place that chooses among causes. The first proposal wins, and later ones supply only the parts
@@ -230,7 +230,7 @@ func locate(q query, v *Violation, d Diagnosis) Diagnosis {
 		d.Trigger, d.Action, d.Damage = q.moment(triggerOf(q, at)), d.Damage, Moment{}
 		return d
 	}
-	if d.Node = cmp.Or(d.Node, v.Fields.Node); d.Node == raft.None && len(v.Nodes) == 1 {
+	if d.Node = cmp.Or(d.Node, v.Fields.Node); d.Node == raftdef.None && len(v.Nodes) == 1 {
 		d.Node = v.Nodes[0]
 	}
 	if _, read, _ := contradiction(v); len(v.Contradicting) > 0 {
@@ -245,7 +245,7 @@ func locate(q query, v *Violation, d Diagnosis) Diagnosis {
 		at = accepted // the later message has only revealed it
 	}
 	trigger := -1
-	if e := &q.Events[at]; e.Kind == recording.Answer && e.Redirected != raft.None {
+	if e := &q.Events[at]; e.Kind == recording.Answer && e.Redirected != raftdef.None {
 		return d // the run does not show when the request reached that node
 	} else if e.Kind == recording.Answer && e.From == d.Node {
 		trigger = q.asked(at)

@@ -12,8 +12,8 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/wire"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -29,7 +29,7 @@ func scripted(traffic sent) *finder {
 		f.Events[i].ID, f.Events[i].Text = uint64(100+i), f.Texts.Phrase("an event")
 	}
 	for i := range f.Nodes {
-		s := recording.State{Up: true, Decoded: true, Shows: subject.ShowsNothing, Status: raft.Status{ID: f.Nodes[i].ID}}
+		s := recording.State{Up: true, Decoded: true, Shows: subject.ShowsNothing, Status: raftdef.Status{ID: f.Nodes[i].ID}}
 		f.Nodes[i].States = []recording.State{s}
 	}
 	return f
@@ -70,23 +70,23 @@ func TestTriggerIsTheRequestThatWasAnswered(t *testing.T) {
 }
 
 func TestRepliesAreBlamedOnlyIfTheyCompleteAMajority(t *testing.T) {
-	reply := func(from raft.NodeID, term raft.Term, end raft.Index) sent {
+	reply := func(from raftdef.NodeID, term raftdef.Term, end raftdef.Index) sent {
 		a := recording.Append{Term: term, End: end}
 		return sent{4: {{Kind: wire.AppendReply, From: from, To: 1, Delivered: true, Append: a}}}
 	}
 	unpaired := sent{4: {{Kind: wire.AppendReply, From: 3, To: 1, Delivered: true, Term: 1, Match: 9}}}
 	for _, c := range []struct {
 		traffic sent
-		group   []raft.NodeID
+		group   []raftdef.NodeID
 		want    string
 	}{
-		{reply(3, 2, 9), []raft.NodeID{1, 2}, "it had also received late replies from n3, to appends of term 2"},
-		{reply(3, 4, 7), []raft.NodeID{1, 2}, "the replies from n3 covered its log only up to index 7"},
-		{unpaired, []raft.NodeID{1, 2}, "it had also received late replies from n3, to appends of term 1"},
-		{reply(3, 2, 9), []raft.NodeID{1}, ""},
-		{reply(2, 2, 9), []raft.NodeID{1, 2}, ""},
+		{reply(3, 2, 9), []raftdef.NodeID{1, 2}, "it had also received late replies from n3, to appends of term 2"},
+		{reply(3, 4, 7), []raftdef.NodeID{1, 2}, "the replies from n3 covered its log only up to index 7"},
+		{unpaired, []raftdef.NodeID{1, 2}, "it had also received late replies from n3, to appends of term 1"},
+		{reply(3, 2, 9), []raftdef.NodeID{1}, ""},
+		{reply(2, 2, 9), []raftdef.NodeID{1, 2}, ""},
 	} {
-		fields := failure.Fields{Node: 1, Term: 4, Index: 8, Group: c.group, Voters: []raft.NodeID{1, 2, 3, 4, 5}}
+		fields := failure.Fields{Node: 1, Term: 4, Index: 8, Group: c.group, Voters: []raftdef.NodeID{1, 2, 3, 4, 5}}
 		d := miscountedReplies(scripted(c.traffic), &Violation{Fields: fields, at: 9})
 		require.Equal(t, c.want, d.Text)
 		require.Equal(t, c.want != "", d.Damage.Event == 104)
@@ -105,7 +105,7 @@ func missedRead(f *finder) *Violation {
 }
 
 func TestWrongReadNamesTheSnapshotSinceTheWrite(t *testing.T) {
-	install := func(event int, to raft.NodeID, rejected bool) sent {
+	install := func(event int, to raftdef.NodeID, rejected bool) sent {
 		return sent{event: {
 			{Kind: wire.Snapshot, From: 3 - to, To: to, Delivered: true},
 			{Kind: wire.SnapshotReply, From: to, To: 3 - to, Rejected: rejected},
@@ -131,7 +131,7 @@ func TestWrongReadNamesTheSnapshotSinceTheWrite(t *testing.T) {
 
 	d = explain(install(5, 2, false), func(f *finder, _ *Violation) { f.Events[9].Redirected = 2 })
 	require.Equal(t, "n2 installed a snapshot from n1 at 5s", d.Text)
-	require.Equal(t, raft.NodeID(2), d.Node)
+	require.Equal(t, raftdef.NodeID(2), d.Node)
 
 	seenLater := func(_ *finder, v *Violation) {
 		v.After = []checker.Operation{{Call: time.Minute, Op: kv.Get, Key: "k", Result: kv.Result{Value: "a"}}}
@@ -165,7 +165,7 @@ func TestUnpromisedLossIsNoCause(t *testing.T) {
 }
 
 func TestAnswerForAReplacedEntryIsNoEarlyCommit(t *testing.T) {
-	for term, want := range map[raft.Term]string{
+	for term, want := range map[raftdef.Term]string{
 		1: "a majority had the entry, but it is of term 1, and n1 leads term 3",
 		2: "an entry of term 2 had replaced that entry of term 1 in its log",
 	} {
@@ -174,7 +174,7 @@ func TestAnswerForAReplacedEntryIsNoEarlyCommit(t *testing.T) {
 			8: {{Kind: wire.AppendReply, From: 2, To: 1, Delivered: true, Append: recording.Append{Term: 3, End: 3}}},
 		})
 		n1 := &f.Nodes[0]
-		n1.States[0].Role, n1.States[0].Term = raft.Leader, 3
+		n1.States[0].Role, n1.States[0].Term = raftdef.Leader, 3
 		n1.Logs = []recording.LogChange{{Event: 5, From: 2, Runs: []recording.Terms{{First: 2, Term: term}}}}
 		v := &Violation{Fields: failure.Fields{Node: 1, Index: 2, Events: []uint64{102}}, at: 9, kind: &failure.Kind{}}
 		require.Equal(t, want, prematureAnswer(f, v).Text)

@@ -8,13 +8,13 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
 // election is a term in which nodes campaigned.
 type election struct {
-	term raft.Term
+	term raftdef.Term
 	// candidates are the states in which nodes became candidates, in event order.
 	candidates []recording.State
 	won        bool
@@ -28,7 +28,7 @@ func (q query) elections(since, at int) []election {
 		for k := t.Index(at); k >= 0 && t.States[k].Event > since; k-- {
 			was, is := t.Before(k), t.States[k]
 			// Some subjects report a PreVote round as a candidacy in their current term.
-			campaigns := is.Role == raft.Candidate && is.Term > was.Term
+			campaigns := is.Role == raftdef.Candidate && is.Term > was.Term
 			if campaigns || wins(was, is) {
 				changes = append(changes, is)
 			}
@@ -42,7 +42,7 @@ func (q query) elections(since, at int) []election {
 		if len(all) == 0 || all[len(all)-1].term != s.Term {
 			all = append(all, election{term: s.Term})
 		}
-		if e := &all[len(all)-1]; s.Role == raft.Leader {
+		if e := &all[len(all)-1]; s.Role == raftdef.Leader {
 			e.won = true
 		} else {
 			e.candidates = append(e.candidates, s)
@@ -52,7 +52,7 @@ func (q query) elections(since, at int) []election {
 }
 
 // finalState returns a node's last state, up to an event, before it moved beyond a term.
-func finalState(q query, id raft.NodeID, term raft.Term, at int) recording.State {
+func finalState(q query, id raftdef.NodeID, term raftdef.Term, at int) recording.State {
 	t := &q.Nodes[id-1]
 	k := t.Index(at)
 	for k >= 0 && t.States[k].Term > term {
@@ -62,8 +62,8 @@ func finalState(q query, id raft.NodeID, term raft.Term, at int) recording.State
 }
 
 // supporters returns the nodes that had voted for a candidate in its term by an event, including the candidate.
-func (q query) supporters(c *recording.State, at int) []raft.NodeID {
-	var ids []raft.NodeID
+func (q query) supporters(c *recording.State, at int) []raftdef.NodeID {
+	var ids []raftdef.NodeID
 	for n := range q.Nodes {
 		if s := finalState(q, q.Nodes[n].ID, c.Term, at); s.ID == c.ID || s.Term == c.Term && s.Vote == c.ID {
 			ids = append(ids, s.ID)
@@ -84,7 +84,7 @@ func isSplit(q query, e *election, at int) bool {
 		possible := q.supporters(c, at)
 		for _, id := range q.reachable(c.ID, at) {
 			s := q.Nodes[id-1].At(at)
-			undecided := s.Term < c.Term || s.Term == c.Term && s.Vote == raft.None && s.Role != raft.Candidate
+			undecided := s.Term < c.Term || s.Term == c.Term && s.Vote == raftdef.None && s.Role != raftdef.Candidate
 			if undecided && !newer(&s, c) {
 				possible = append(possible, id)
 			}
@@ -140,7 +140,7 @@ func splitVotes(f *finder, since, at int) Diagnosis {
 		return Diagnosis{}
 	}
 	e := splits[len(splits)-1]
-	var ids []raft.NodeID
+	var ids []raftdef.NodeID
 	for _, c := range e.candidates {
 		ids = append(ids, c.ID)
 		f.follow(c.Event, cause)
@@ -158,8 +158,8 @@ func splitVotes(f *finder, since, at int) Diagnosis {
 
 // Split is a split vote.
 type Split struct {
-	Term       raft.Term
-	Candidates []raft.NodeID
+	Term       raftdef.Term
+	Candidates []raftdef.NodeID
 }
 
 // Splits returns all split votes of a run.
@@ -183,7 +183,7 @@ func Splits(r *recording.Run) []Split {
 func addBallots(f *finder, c *recording.State, at int) {
 	for i := c.Event + 1; i <= at; i++ {
 		e := &f.Events[i]
-		if e.Kind != recording.AskVote || e.RPC != raft.MsgRequestVote || e.From != c.ID || e.Term != c.Term {
+		if e.Kind != recording.AskVote || e.RPC != raftdef.MsgRequestVote || e.From != c.ID || e.Term != c.Term {
 			continue
 		}
 		f.add(i, cause)
@@ -198,7 +198,7 @@ func newer(a, b *recording.State) bool {
 // outdated reports whether an event is a vote or pre-vote request from a node whose log is behind the voter's.
 func (q query) outdated(i int) bool {
 	e := &q.Events[i]
-	if e.Kind != recording.AskVote || e.RPC == raft.MsgTimeoutNow || q.CausedBy(i) < 0 {
+	if e.Kind != recording.AskVote || e.RPC == raftdef.MsgTimeoutNow || q.CausedBy(i) < 0 {
 		return false
 	}
 	voter, candidate := q.Nodes[e.Node-1].At(i), q.Nodes[e.From-1].At(q.CausedBy(i))
@@ -213,7 +213,7 @@ func noteBallot(f *finder, i int) {
 		return
 	}
 	voter := f.Nodes[e.Node-1].At(i)
-	voted := e.RPC == raft.MsgRequestVote && voter.Term == e.Term && voter.Vote != raft.None
+	voted := e.RPC == raftdef.MsgRequestVote && voter.Term == e.Term && voter.Vote != raftdef.None
 	switch ignored, withheld := whyIgnored(f.query, i), whyWithheld(f.query, i); {
 	case withheld != "" && voter.Shows != subject.ShowsAll: // messages show no motive
 		f.note(i, fmt.Sprintf("%v gives no pre-vote; %s", e.Node, withheld))
@@ -238,10 +238,10 @@ func noteBallot(f *finder, i int) {
 
 // staleCandidates explains a stall in which only nodes that cannot win have campaigned.
 func staleCandidates(f *finder, v *Violation) Diagnosis {
-	var stale, passive []raft.NodeID
+	var stale, passive []raftdef.NodeID
 	for _, id := range f.connected(v.at) {
 		s := f.Nodes[id-1].At(v.at)
-		willing := slices.DeleteFunc(f.reachable(id, v.at), func(voter raft.NodeID) bool {
+		willing := slices.DeleteFunc(f.reachable(id, v.at), func(voter raftdef.NodeID) bool {
 			other := f.Nodes[voter-1].At(v.at)
 			return newer(&other, &s)
 		})
@@ -257,7 +257,7 @@ func staleCandidates(f *finder, v *Violation) Diagnosis {
 	if len(stale) == 0 {
 		return Diagnosis{}
 	}
-	var voters []raft.NodeID
+	var voters []raftdef.NodeID
 	for i := v.since + 1; i <= v.at; i++ {
 		if e := &f.Events[i]; f.outdated(i) && slices.Contains(stale, e.From) && !slices.Contains(voters, e.Node) {
 			voters = append(voters, e.Node)
@@ -281,7 +281,7 @@ func staleCandidates(f *finder, v *Violation) Diagnosis {
 }
 
 // idleNodes says that nodes have not campaigned, and names any election timeouts that the scenario changed.
-func idleNodes(q query, ids []raft.NodeID, at int) string {
+func idleNodes(q query, ids []raftdef.NodeID, at int) string {
 	var changed []string
 	for _, id := range ids {
 		if s := q.spell(recording.Timeouts, id, at); s != nil {
@@ -289,7 +289,7 @@ func idleNodes(q query, ids []raft.NodeID, at int) string {
 		}
 	}
 	text := words.List(ids) + " did not start an election"
-	if slices.ContainsFunc(ids, func(id raft.NodeID) bool { return q.Nodes[id-1].At(at).Shows != subject.ShowsAll }) {
+	if slices.ContainsFunc(ids, func(id raftdef.NodeID) bool { return q.Nodes[id-1].At(at).Shows != subject.ShowsAll }) {
 		text = words.List(ids) + " reported no new election"
 	}
 	if len(changed) > 0 {
@@ -309,7 +309,7 @@ func idleQuorum(f *finder, v *Violation) Diagnosis {
 	}
 	for _, id := range nodes {
 		since = max(since, f.lastChange(id, v.at, func(_, is state) bool {
-			return is.Role == raft.Candidate || is.Role == raft.PreCandidate
+			return is.Role == raftdef.Candidate || is.Role == raftdef.PreCandidate
 		}))
 		for _, t := range (messages{kinds: campaigning, from: id, since: since}).find(f.query, v, false) {
 			since = t.Event
@@ -327,7 +327,7 @@ func idleQuorum(f *finder, v *Violation) Diagnosis {
 // noWinner explains a stall in which no node has campaigned, or no campaign has succeeded yet.
 func noWinner(f *finder, v *Violation) Diagnosis {
 	connected := f.connected(v.at)
-	passive := func(id raft.NodeID) bool { return !f.campaigned(id, v.since, v.at) }
+	passive := func(id raftdef.NodeID) bool { return !f.campaigned(id, v.since, v.at) }
 	tried := slices.DeleteFunc(slices.Clone(connected), passive)
 	if len(tried) == 0 {
 		f.claim(idle{connected, v.since})
@@ -339,7 +339,7 @@ func noWinner(f *finder, v *Violation) Diagnosis {
 			f.follow(c.Event, cause)
 		}
 		if e.won {
-			f.claim(hasLed{raft.None, e.term})
+			f.claim(hasLed{raftdef.None, e.term})
 			return stalled(NoWinner, fmt.Sprintf("the leader of term %d did not last", e.term), "")
 		}
 	}
@@ -366,7 +366,7 @@ func noWinner(f *finder, v *Violation) Diagnosis {
 func reelection(f *finder, v *Violation) Diagnosis {
 	t := &f.Nodes[v.Fields.Node-1]
 	for _, s := range t.States {
-		if s.Event < v.at && s.Role == raft.Leader && s.Term == v.Fields.Term {
+		if s.Event < v.at && s.Role == raftdef.Leader && s.Term == v.Fields.Term {
 			f.elected(t.ID, s.Event, cause)
 			f.add(s.Event, itself)
 			if f.restarted(t.ID, s.Event, v.at) {
@@ -381,10 +381,10 @@ func reelection(f *finder, v *Violation) Diagnosis {
 
 // decodedVotes adds the vote requests and votes of a term that were decoded from the wire. Such a node is seen to lead
 // only when it sends entries, so the votes are not among the causes of that event.
-func decodedVotes(f *finder, term raft.Term, at int) {
+func decodedVotes(f *finder, term raftdef.Term, at int) {
 	for i := at; i >= 0; i-- {
 		e := &f.Events[i]
-		ballot := e.RPC == raft.MsgRequestVote || e.RPC == raft.MsgVoteReply
+		ballot := e.RPC == raftdef.MsgRequestVote || e.RPC == raftdef.MsgVoteReply
 		if ballot && e.Kind.Sent() && e.Term == term && f.Nodes[e.Node-1].At(i).Decoded {
 			f.follow(i, cause)
 		}

@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -34,10 +34,10 @@ func journey(f *finder, v *Violation) (d Diagnosis) {
 		d.Rule = words.Follows
 	}
 	sent := f.CausedBy(i)
-	if !e.Kind.Sent() || e.From == raft.None || sent < 0 {
+	if !e.Kind.Sent() || e.From == raftdef.None || sent < 0 {
 		return d
 	}
-	if e.Kind == recording.Vote && e.RPC == raft.MsgVoteReply && 0 < e.Term && e.Term < f.Nodes[e.Node-1].At(i-1).Term {
+	if e.Kind == recording.Vote && e.RPC == raftdef.MsgVoteReply && 0 < e.Term && e.Term < f.Nodes[e.Node-1].At(i-1).Term {
 		f.claim(some{kinds: voteReplies, from: e.From, to: e.Node, says: saysYes, delivered: true, since: i})
 		d.Text = fmt.Sprintf("%v counts a vote from term %d", e.Node, e.Term)
 	}
@@ -78,7 +78,7 @@ func (f *finder) restart(boot int) {
 }
 
 // restarted adds a node's last start after one event and up to another, and reports whether there was one.
-func (f *finder) restarted(id raft.NodeID, after, at int) bool {
+func (f *finder) restarted(id raftdef.NodeID, after, at int) bool {
 	boot := f.lastBoot(id, after, at)
 	if boot >= 0 {
 		f.restart(boot)
@@ -118,7 +118,7 @@ func round(f *finder, v *Violation) Diagnosis {
 }
 
 // overwrittenRead describes a node that answers a request from the entry that replaced it, or returns "".
-func overwrittenRead(f *finder, id raft.NodeID, request, at int) string {
+func overwrittenRead(f *finder, id raftdef.NodeID, request, at int) string {
 	t := &f.Nodes[id-1]
 	was, then, now := t.At(request-1), t.At(request), t.At(at)
 	i := then.LastIndex
@@ -169,8 +169,8 @@ func misfit(f *finder, i int) bool {
 // lease adds the last message of a leader that a majority acknowledged, and the clock faults in force.
 func lease(f *finder, v *Violation) Diagnosis {
 	id := v.Fields.Node
-	asked := map[raft.NodeID]bool{} // whose last answer was found
-	first, there := v.at, 0         // first is when the leader asked the earliest of these
+	asked := map[raftdef.NodeID]bool{} // whose last answer was found
+	first, there := v.at, 0            // first is when the leader asked the earliest of these
 	for n := range f.Nodes {
 		if f.Nodes[n].At(v.at).Event >= 0 {
 			there++
@@ -178,7 +178,7 @@ func lease(f *finder, v *Violation) Diagnosis {
 	}
 	for i := v.at; i >= 0 && len(asked) < there/2; i-- {
 		e := &f.Events[i]
-		if e.Node != id || e.From == raft.None || e.Kind != recording.Reply && e.Kind != recording.Refusal {
+		if e.Node != id || e.From == raftdef.None || e.Kind != recording.Reply && e.Kind != recording.Refusal {
 			continue
 		}
 		if asked[e.From] {
@@ -258,7 +258,7 @@ func obeys(f *finder, v *Violation) Diagnosis {
 	if e.Term == 0 || e.Term >= now.Term {
 		return Diagnosis{}
 	}
-	if now.Role == raft.Leader {
+	if now.Role == raftdef.Leader {
 		is = "leads"
 	}
 	f.claim(accepted{v.at}, hasRole{now, v.at - 1})
@@ -274,7 +274,7 @@ func obeys(f *finder, v *Violation) Diagnosis {
 // overwrites describes a leader that sends a different entry because it has just replaced its own.
 func overwrites(f *finder, v *Violation) Diagnosis {
 	was, now, facts := f.Nodes[v.Fields.Node-1].At(v.at-1), f.Nodes[v.Fields.Node-1].At(v.at), &v.Fields
-	if facts.EntryTerm != facts.Term || now.Event != v.at || now.Role != raft.Leader || was.LastIndex < facts.Index {
+	if facts.EntryTerm != facts.Term || now.Event != v.at || now.Role != raftdef.Leader || was.LastIndex < facts.Index {
 		return Diagnosis{}
 	}
 	f.claim(hasRole{now, v.at})
@@ -317,7 +317,7 @@ func twice(f *finder, v *Violation) Diagnosis {
 }
 
 // unsaved says that entries got lost which a node had counted as saved.
-func unsaved(id raft.NodeID, was, is *recording.State) string {
+func unsaved(id raftdef.NodeID, was, is *recording.State) string {
 	text := id.String() + " has lost " + words.Entries(is.LastIndex+1, was.LastIndex)
 	if last := min(was.DurableIndex, was.LastIndex); last > is.LastIndex {
 		text += fmt.Sprintf(" after reporting %s as synced", words.Entries(is.LastIndex+1, last))
@@ -326,7 +326,7 @@ func unsaved(id raft.NodeID, was, is *recording.State) string {
 }
 
 // saved adds the event in which a node reported an entry as synced that its disk has since lost.
-func saved(f *finder, t *recording.Track, i raft.Index, boot int) {
+func saved(f *finder, t *recording.Track, i raftdef.Index, boot int) {
 	k := f.lastChange(t.ID, boot-1, func(was, is state) bool { return was.DurableIndex < i && i <= is.DurableIndex })
 	f.add(k, cause)
 	if k >= 0 && f.Events[k].Kind == recording.Sync && f.CausedBy(k) >= 0 && t.At(f.CausedBy(k)).LastIndex < i {

@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // happens is an event of a run that is made up. Its id is its place from 1 on, and it is a millisecond after the one before.
@@ -18,22 +18,22 @@ type happens struct {
 	// message holds the data of a message.
 	message    recording.Event
 	kind       recording.Kind
-	node, from raft.NodeID
+	node, from raftdef.NodeID
 	cause      uint64
 	number     uint64
 	text       string
 	// now is what nodes are after it, down who is not up any more.
-	now  []raft.Status
-	down raft.NodeID
+	now  []raftdef.Status
+	down raftdef.NodeID
 }
 
 // recorded is a run of three nodes.
 func recorded(events ...happens) *recording.Run {
 	r := &recording.Run{Texts: recording.NewTexts(), Last: uint64(len(events))}
-	for id := raft.NodeID(1); id <= 3; id++ {
+	for id := raftdef.NodeID(1); id <= 3; id++ {
 		r.Nodes = append(r.Nodes, recording.Track{ID: id})
 	}
-	state := func(i int, up bool, s raft.Status) {
+	state := func(i int, up bool, s raftdef.Status) {
 		t := &r.Nodes[s.ID-1]
 		t.States = append(t.States, recording.State{Event: i, Up: up, Status: s})
 		if s.LastIndex > 0 {
@@ -49,38 +49,38 @@ func recorded(events ...happens) *recording.Run {
 		for _, s := range e.now {
 			state(i, true, s)
 		}
-		if e.down != raft.None {
+		if e.down != raftdef.None {
 			state(i, false, r.Nodes[e.down-1].At(i-1).Status)
 		}
 	}
 	return r
 }
 
-func follower(id raft.NodeID, term raft.Term, last raft.Index, lastTerm raft.Term) raft.Status {
-	return raft.Status{ID: id, Term: term, LastIndex: last, LastTerm: lastTerm, DurableIndex: last}
+func follower(id raftdef.NodeID, term raftdef.Term, last raftdef.Index, lastTerm raftdef.Term) raftdef.Status {
+	return raftdef.Status{ID: id, Term: term, LastIndex: last, LastTerm: lastTerm, DurableIndex: last}
 }
 
-func as(role raft.Role, s raft.Status) raft.Status {
+func as(role raftdef.Role, s raftdef.Status) raftdef.Status {
 	s.Role = role
 	return s
 }
 
 // What made the difference is said at once: a message from another time, a restart, a disk that lags behind.
 func TestASummaryHasWhatMadeTheDifference(t *testing.T) {
-	start := happens{kind: recording.Boot, node: 1, text: "n1 starts", now: []raft.Status{follower(1, 1, 5, 1), follower(2, 1, 5, 1), follower(3, 1, 5, 1)}}
-	stands := func(term raft.Term) happens {
-		return happens{kind: recording.ElectionTimer, node: 1, text: "n1's election timer runs out", now: []raft.Status{as(raft.Candidate, follower(1, term, 5, 1))}}
+	start := happens{kind: recording.Boot, node: 1, text: "n1 starts", now: []raftdef.Status{follower(1, 1, 5, 1), follower(2, 1, 5, 1), follower(3, 1, 5, 1)}}
+	stands := func(term raftdef.Term) happens {
+		return happens{kind: recording.ElectionTimer, node: 1, text: "n1's election timer runs out", now: []raftdef.Status{as(raftdef.Candidate, follower(1, term, 5, 1))}}
 	}
 	asks := happens{kind: recording.AskVote, node: 2, from: 1, cause: 2, text: "n1 asks n2 for its vote in term 2, with a log that ends at index 5 of term 1"}
 	vote := happens{kind: recording.Vote, node: 1, from: 2, cause: 3, text: "n1 gets the vote of n2 in term 2"}
-	vote.message = recording.Event{RPC: raft.MsgVoteReply, Term: 2}
-	wins := func(h happens, term raft.Term) happens {
-		h.now = []raft.Status{as(raft.Leader, follower(1, term, 6, term))}
+	vote.message = recording.Event{RPC: raftdef.MsgVoteReply, Term: 2}
+	wins := func(h happens, term raftdef.Term) happens {
+		h.now = []raftdef.Status{as(raftdef.Leader, follower(1, term, 6, term))}
 		return h
 	}
 	heartbeat := func(term, number uint64) happens {
 		h := happens{kind: recording.Heartbeat, node: 2, from: 1, cause: 2, number: number}
-		h.message.Term = raft.Term(term)
+		h.message.Term = raftdef.Term(term)
 		return h
 	}
 	entries := happens{kind: recording.Entries, node: 2, from: 1, cause: 1, text: "n2 receives entry 9 after index 8 of term 1 from n1, leader of term 1"}
@@ -103,7 +103,7 @@ func TestASummaryHasWhatMadeTheDifference(t *testing.T) {
 		{
 			"refinement", "n2 acknowledges index 5 in term 3, but is only known to match the leader up to 0: " +
 				"HandleAppendEntriesRequest is not enabled",
-			recorded(start, happens{kind: recording.ElectionTimer, node: 2, text: "n2's election timer runs out", now: []raft.Status{as(raft.Candidate, follower(2, 3, 5, 1))}}, heartbeat(1, 0)),
+			recorded(start, happens{kind: recording.ElectionTimer, node: 2, text: "n2's election timer runs out", now: []raftdef.Status{as(raftdef.Candidate, follower(2, 3, 5, 1))}}, heartbeat(1, 0)),
 			"n2 is in term 3 but accepts a message from n1, leader of term 1; " +
 				"it acknowledges the entries up to 5 (paper §5.1)", "messages from an earlier term are rejected",
 		},
@@ -117,7 +117,7 @@ func TestASummaryHasWhatMadeTheDifference(t *testing.T) {
 			"refinement", "n2 votes for n3 in term 2, but is bound by a lease for another 31.234567ms: it has confirmed " +
 				"round 7 of n1: HandleRequestVoteRequest is not enabled",
 			recorded(start, start, heartbeat(1, 7), happens{kind: recording.Crash, node: 2, text: "n2 crashes", down: 2},
-				happens{kind: recording.Boot, node: 2, text: "n2 starts", now: []raft.Status{follower(2, 1, 5, 1)}},
+				happens{kind: recording.Boot, node: 2, text: "n2 starts", now: []raftdef.Status{follower(2, 1, 5, 1)}},
 				happens{kind: recording.AskVote, node: 2, from: 3, cause: 1, text: "n3 asks n2 for its vote in term 2"}),
 			"n2 votes for n3 in term 2 while the lease it granted to n1 has 31ms left; " +
 				"n2 has restarted since then and forgotten the lease (dissertation §6.4.1; HandleRequestVoteRequest)",
@@ -125,28 +125,28 @@ func TestASummaryHasWhatMadeTheDifference(t *testing.T) {
 		},
 		{
 			"refinement", "n2 votes for n3 in term 2 without a vote request: HandleRequestVoteRequest is not enabled",
-			recorded(happens{kind: recording.Boot, node: 2, text: "n2 starts", now: []raft.Status{{ID: 2, Term: 1, Vote: 3}}},
-				happens{kind: recording.AskVote, node: 2, from: 1, text: "n1 asks n2 for its vote in term 2", now: []raft.Status{{ID: 2, Term: 2, Vote: 3}}}),
+			recorded(happens{kind: recording.Boot, node: 2, text: "n2 starts", now: []raftdef.Status{{ID: 2, Term: 1, Vote: 3}}},
+				happens{kind: recording.AskVote, node: 2, from: 1, text: "n1 asks n2 for its vote in term 2", now: []raftdef.Status{{ID: 2, Term: 2, Vote: 3}}}),
 			"n2 carries its vote for n3 from term 1 over into term 2 (paper §5.2)", "clears its vote",
 		},
 		{
 			"refinement", "n1, leader of term 2, commits index 6 with 1 copies of 3, on [n2] of [n1 n2 n3]: " +
 				"AdvanceCommitIndex is not enabled",
-			recorded(start, stands(2), happens{kind: recording.Reply, node: 1, from: 2, text: "n1 hears that n2 has its log up to index 6", now: []raft.Status{
-				{ID: 1, Role: raft.Leader, Term: 2, LastIndex: 6, LastTerm: 2, DurableIndex: 5, Commit: 6}}}),
+			recorded(start, stands(2), happens{kind: recording.Reply, node: 1, from: 2, text: "n1 hears that n2 has its log up to index 6", now: []raftdef.Status{
+				{ID: 1, Role: raftdef.Leader, Term: 2, LastIndex: 6, LastTerm: 2, DurableIndex: 5, Commit: 6}}}),
 			"n1 commits entry 6, which only 1 of the 3 voters have on disk: n2; n1 counts itself, " +
 				"but has synced its log only up to index 5 (paper §5.3; AdvanceCommitIndex)", "more than half of the voters",
 		},
 		{
 			"refinement", "n1 sends n2 an entry of term 2 at index 5 in term 2, and has one of term 1 there: AppendEntries is not enabled",
-			recorded(start, stands(2), happens{kind: recording.Vote, node: 1, from: 2, text: "n1 gets the vote of n2 in term 2", now: []raft.Status{as(raft.Leader, follower(1, 2, 5, 2))}}),
+			recorded(start, stands(2), happens{kind: recording.Vote, node: 1, from: 2, text: "n1 gets the vote of n2 in term 2", now: []raftdef.Status{as(raftdef.Leader, follower(1, 2, 5, 2))}}),
 			"n1, leader of term 2, overwrites its own entry 5 of term 1 (paper §5.3, Leader Append-Only)", "only appends",
 		},
 		{"no-panic", "n2 panicked: out of range", recorded(start, entries), "n2 panicked: out of range",
 			"rejects entries unless its log has the preceding entry"},
 	} {
 		x.run.Events[len(x.run.Events)-1].ID = 99
-		v := narrative.Violation{Property: x.property, Detail: x.detail, Nodes: []raft.NodeID{1}, Event: 99}
+		v := narrative.Violation{Property: x.property, Detail: x.detail, Nodes: []raftdef.NodeID{1}, Event: 99}
 		told := narrative.Explain(x.run, &v)
 		require.Equal(t, x.says, told.Summary)
 		require.Contains(t, told.Rule, x.asks)
@@ -161,7 +161,7 @@ func TestAStandstillIsExplained(t *testing.T) {
 		return &narrative.Violation{Property: kind.Check, Code: kind.Code, Detail: detail, Fields: f}
 	}
 	noCommits := ledByN1(failure.StallUnderLeader, "0 commits from 1s to 2s, expected commits >= 1")
-	leads := happens{kind: recording.Boot, node: 1, text: "n1 starts", now: []raft.Status{as(raft.Leader, follower(1, 2, 9, 2)), follower(2, 2, 3, 1), follower(3, 2, 9, 2)}}
+	leads := happens{kind: recording.Boot, node: 1, text: "n1 starts", now: []raftdef.Status{as(raftdef.Leader, follower(1, 2, 9, 2)), follower(2, 2, 3, 1), follower(3, 2, 9, 2)}}
 	events := []happens{leads}
 	for i := range 10 {
 		events = append(events,
@@ -184,7 +184,7 @@ func TestAStandstillIsExplained(t *testing.T) {
 	require.Equal(t, "There were 0 commits from 1s to 2s instead of at least 1, "+
 		"because most entries that n1 sends to its followers are lost, while its heartbeats arrive", x.Summary)
 
-	leads.now = []raft.Status{as(raft.Leader, follower(1, 3, 9, 2)), follower(2, 3, 9, 2)}
+	leads.now = []raftdef.Status{as(raftdef.Leader, follower(1, 3, 9, 2)), follower(2, 3, 9, 2)}
 	x = narrative.Explain(recorded(leads, leads), noCommits)
 	require.Equal(t, "There were 0 commits from 1s to 2s instead of at least 1, "+
 		"because n1 leads term 3 and has no entry of that term in its log", x.Summary)
@@ -192,7 +192,7 @@ func TestAStandstillIsExplained(t *testing.T) {
 }
 
 func TestMessageStormIsACauseOfItsOwn(t *testing.T) {
-	start := happens{kind: recording.Boot, node: 1, text: "n1 starts", now: []raft.Status{follower(1, 1, 5, 1)}}
+	start := happens{kind: recording.Boot, node: 1, text: "n1 starts", now: []raftdef.Status{follower(1, 1, 5, 1)}}
 	x := narrative.Explain(recorded(start), &narrative.Violation{Property: "progress", Code: "message-storm"})
 	require.Equal(t, narrative.MessageStorm, x.Cause)
 	require.Contains(t, x.Summary, "message storm")

@@ -4,12 +4,12 @@ import (
 	"maps"
 	"slices"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // AddExchanges adds the exchanges that repeated at the end of a stall, by follower. If no cause has been found, the
 // summary gets that of the node which the failure names.
-func AddExchanges(x *Explanation, named raft.NodeID, exchanges map[raft.NodeID]string) {
+func AddExchanges(x *Explanation, named raftdef.NodeID, exchanges map[raftdef.NodeID]string) {
 	var lines []string
 	for _, id := range slices.Sorted(maps.Keys(exchanges)) {
 		lines = append(lines, exchanges[id])

@@ -15,7 +15,7 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Violation describes the failure to explain.
@@ -25,7 +25,7 @@ type Violation struct {
 	Code   string
 	Fields failure.Fields
 	// Nodes lists the nodes involved. Event is where the violation was detected, or 0 if that was after the run.
-	Nodes []raft.NodeID
+	Nodes []raftdef.NodeID
 	Event uint64
 	// At is the time of detection; for a check over a window, the window's end.
 	At time.Duration
@@ -55,7 +55,7 @@ type Violation struct {
 	// at is the place of the last event that can have mattered. A stall began after since.
 	since, at int
 	// leader is the leader that a majority follows at the end of a stall, and behind the node that lags, if any.
-	leader, behind raft.NodeID
+	leader, behind raftdef.NodeID
 	// unled is set once it is known that there is no such leader.
 	unled bool
 }

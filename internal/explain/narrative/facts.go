@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -37,13 +37,13 @@ type nobodyLeads struct{}
 // refuted looks for a node whose appends of one term a majority has accepted in each of the last timeouts.
 func (nobodyLeads) refuted(q query, v *Violation) bool {
 	type leadership struct {
-		node raft.NodeID
-		term raft.Term
+		node raftdef.NodeID
+		term raftdef.Term
 	}
 	var leaders []leadership
-	var followers [silentTimeouts]map[leadership][]raft.NodeID
+	var followers [silentTimeouts]map[leadership][]raftdef.NodeID
 	for i := range followers {
-		followers[i] = map[leadership][]raft.NodeID{}
+		followers[i] = map[leadership][]raftdef.NodeID{}
 	}
 	for _, t := range slices.Backward(q.trafficUpTo(v.at)) {
 		age := q.Events[v.at].At - t.At
@@ -56,7 +56,7 @@ func (nobodyLeads) refuted(q query, v *Violation) bool {
 		}
 	}
 	return slices.ContainsFunc(slices.Compact(leaders), func(l leadership) bool {
-		return !slices.ContainsFunc(followers[:], func(period map[leadership][]raft.NodeID) bool {
+		return !slices.ContainsFunc(followers[:], func(period map[leadership][]raftdef.NodeID) bool {
 			return len(period[l]) == 0 || !q.majority(append(period[l], l.node), v.at)
 		})
 	})
@@ -64,10 +64,10 @@ func (nobodyLeads) refuted(q query, v *Violation) bool {
 
 func succeeds(reply recording.Transmission) bool { return !reply.Rejected && reply.Error == "" }
 
-// hasLed states that a node, or any for [raft.None], has led a term.
+// hasLed states that a node, or any for [raftdef.None], has led a term.
 type hasLed struct {
-	node raft.NodeID
-	term raft.Term
+	node raftdef.NodeID
+	term raftdef.Term
 }
 
 // refuted requires a message of that leader, unless the nodes report their roles.
@@ -85,7 +85,7 @@ type hasRole struct {
 // refuted checks a leader by its messages. Any other role is refuted if the node went on leading the same or an earlier
 // term for longer than a message can wait inside it. A higher term in a reply only should have deposed it.
 func (h hasRole) refuted(q query, v *Violation) bool {
-	if h.Role == raft.Leader {
+	if h.Role == raftdef.Leader {
 		return hasLed{h.ID, h.Term}.refuted(q, v)
 	}
 	before := messages{kinds: leading, from: h.ID, until: max(h.at, 1)}.find(q, v, true)
@@ -108,7 +108,7 @@ func (d disconnected) refuted(q query, v *Violation) bool {
 }
 
 // unreachable states that a leader cannot exchange messages with a node at the end of a stall.
-type unreachable struct{ leader, node raft.NodeID }
+type unreachable struct{ leader, node raftdef.NodeID }
 
 // refuted looks for a reply since the last of the scenario's actions, and after those in flight have arrived.
 func (u unreachable) refuted(q query, v *Violation) bool {
@@ -125,7 +125,7 @@ func (u unreachable) refuted(q query, v *Violation) bool {
 
 // rebooted states that a node has started after one event and up to another.
 type rebooted struct {
-	node         raft.NodeID
+	node         raftdef.NodeID
 	after, until int
 }
 
@@ -142,7 +142,7 @@ type occurred struct {
 func (o occurred) refuted(q query, _ *Violation) bool { return q.Events[o.event].Kind != o.kind }
 
 // reported states something that no message can show, such as an applied index. The node must have reported it.
-type reported struct{ node raft.NodeID }
+type reported struct{ node raftdef.NodeID }
 
 func (r reported) refuted(q query, v *Violation) bool {
 	return q.Nodes[r.node-1].At(v.at).Shows == subject.ShowsNothing
@@ -179,18 +179,18 @@ func (f *finder) propose(row proposer, v *Violation) Diagnosis {
 
 // acknowledgedBy returns the highest index of which a majority's acknowledgements have reached a leader in its term,
 // or 0, and the reply that completed that majority.
-func acknowledgedBy(q query, leader *recording.State, at int) (index raft.Index, reply recording.Transmission) {
-	var match [sim.MaxNodes + 1]raft.Index
+func acknowledgedBy(q query, leader *recording.State, at int) (index raftdef.Index, reply recording.Transmission) {
+	var match [sim.MaxNodes + 1]raftdef.Index
 	for _, t := range acknowledgementsTo(q, leader.ID, -1, at) {
 		if t.Append.Term != leader.Term || t.Append.End <= max(match[t.From], index) {
 			continue
 		}
 		match[t.From] = t.Append.End
 		for _, end := range match {
-			holders := []raft.NodeID{leader.ID}
+			holders := []raftdef.NodeID{leader.ID}
 			for id, has := range match {
 				if end > index && has >= end {
-					holders = append(holders, raft.NodeID(id))
+					holders = append(holders, raftdef.NodeID(id))
 				}
 			}
 			if end > index && q.majority(holders, at) {

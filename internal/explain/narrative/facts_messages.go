@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file has the facts about single messages. They hold in a run without decoded messages, whose nodes report their
@@ -37,12 +37,12 @@ var (
 // messages selects recorded messages. A zero field matches any.
 type messages struct {
 	kinds    []wire.Kind
-	from, to raft.NodeID
+	from, to raftdef.NodeID
 	// term is that of a request, or of the append that a reply is paired with.
-	term raft.Term
+	term raftdef.Term
 	says answer
 	// reaching is an index up to which an append, or its acknowledgement, covers the log.
-	reaching raft.Index
+	reaching raftdef.Index
 	// delivered selects arrivals instead of sendings.
 	delivered bool
 	// since and until are events that bound the period. until defaults to the failure.
@@ -60,7 +60,7 @@ func (m *messages) match(t *recording.Transmission) bool {
 		term = t.Append.Term
 	}
 	return t.Delivered == m.delivered && (m.kinds == nil || slices.Contains(m.kinds, t.Kind)) &&
-		(m.from == raft.None || m.from == t.From) && (m.to == raft.None || m.to == t.To) &&
+		(m.from == raftdef.None || m.from == t.From) && (m.to == raftdef.None || m.to == t.To) &&
 		(m.term == 0 || m.term == term) && (m.says == anyAnswer || m.says == says) &&
 		max(t.Append.End, t.Match) >= m.reaching
 }
@@ -119,7 +119,7 @@ type quorum struct {
 
 func (s quorum) refuted(q query, v *Violation) bool {
 	s.replies.delivered, s.replies.says = true, saysYes
-	nodes := []raft.NodeID{s.replies.to}
+	nodes := []raftdef.NodeID{s.replies.to}
 	for _, t := range s.replies.find(q, v, s.reached) {
 		nodes = append(nodes, t.From)
 	}
@@ -141,12 +141,12 @@ func lostElection(q query, c *recording.State, at int) fact {
 
 // idle states that nodes have not campaigned since an event.
 type idle struct {
-	nodes []raft.NodeID
+	nodes []raftdef.NodeID
 	since int
 }
 
 func (s idle) refuted(q query, v *Violation) bool {
-	return slices.ContainsFunc(s.nodes, func(id raft.NodeID) bool {
+	return slices.ContainsFunc(s.nodes, func(id raftdef.NodeID) bool {
 		return none{kinds: campaigning, from: id, since: s.since}.refuted(q, v)
 	})
 }

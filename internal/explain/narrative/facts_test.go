@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -64,8 +64,8 @@ func TestFactsAreCheckedAgainstTheRun(t *testing.T) {
 	})
 	f.Events[4].Kind, f.Events[4].Node = recording.Boot, 2
 	f.Nodes[1].States[0].Up, f.Nodes[1].States[0].Shows = false, subject.ShowsAll
-	n1 := func(role raft.Role, term raft.Term) state {
-		return state{Status: raft.Status{ID: 1, Role: role, Term: term}}
+	n1 := func(role raftdef.Role, term raftdef.Term) state {
+		return state{Status: raftdef.Status{ID: 1, Role: role, Term: term}}
 	}
 	for name, c := range map[string]struct{ holds, refuted fact }{
 		"sender":       {some{kinds: leading, from: 1}, some{kinds: leading, from: 2}},
@@ -78,16 +78,16 @@ func TestFactsAreCheckedAgainstTheRun(t *testing.T) {
 		"no reply":     {noReplyTo(&f.Traffic[4]), noReplyTo(&f.Traffic[2])},
 		"majority":     {quorum{true, messages{to: 1, reaching: 5}}, quorum{true, messages{to: 1, reaching: 6}}},
 		"no majority":  {quorum{false, messages{to: 1, reaching: 6}}, quorum{false, messages{to: 1, reaching: 5}}},
-		"idle":         {idle{[]raft.NodeID{2}, 0}, idle{[]raft.NodeID{2, 1}, 0}},
-		"leader":       {hasRole{n1(raft.Leader, 2), 5}, hasRole{n1(raft.Leader, 3), 5}},
-		"follower":     {hasRole{n1(raft.Follower, 3), 5}, hasRole{n1(raft.Follower, 3), 4}},
+		"idle":         {idle{[]raftdef.NodeID{2}, 0}, idle{[]raftdef.NodeID{2, 1}, 0}},
+		"leader":       {hasRole{n1(raftdef.Leader, 2), 5}, hasRole{n1(raftdef.Leader, 3), 5}},
+		"follower":     {hasRole{n1(raftdef.Follower, 3), 5}, hasRole{n1(raftdef.Follower, 3), 4}},
 		"disconnected": {disconnected{5, 10}, disconnected{0, 10}},
 		"unreachable":  {unreachable{2, 1}, unreachable{1, 2}},
 		"restart":      {rebooted{2, 3, 4}, rebooted{2, 4, 9}},
 		"event":        {occurred{4, recording.Boot}, occurred{5, recording.Boot}},
 		"report":       {reported{2}, reported{1}},
 		"election": {
-			lostElection(f.query, new(n1(raft.Candidate, 1)), 10), lostElection(f.query, new(n1(raft.Candidate, 2)), 10),
+			lostElection(f.query, new(n1(raftdef.Candidate, 1)), 10), lostElection(f.query, new(n1(raftdef.Candidate, 2)), 10),
 		},
 	} {
 		v := &Violation{Patience: time.Second, at: 10}
@@ -103,7 +103,7 @@ func TestStallKeepsTheClassOfItsVerdict(t *testing.T) {
 			return call(wire.Append, recording.Transmission{Error: "bad"})
 		})
 		for i := range f.Nodes {
-			f.Nodes[i].States = []state{{Up: true, Decoded: true, Status: raft.Status{ID: f.Nodes[i].ID}}}
+			f.Nodes[i].States = []state{{Up: true, Decoded: true, Status: raftdef.Status{ID: f.Nodes[i].ID}}}
 		}
 		return f.diagnoseStall(&Violation{Property: "progress", Fields: fields, Patience: time.Second, at: 30})
 	}

@@ -12,7 +12,7 @@ import (
 	injection "raftsim/internal/fault"
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -174,7 +174,7 @@ func addCrashes(f *finder, after, before int) {
 }
 
 // addLossesOf adds every restart before an event in which a node lost one of the given entries.
-func addLossesOf(f *finder, about []raft.Index, at int) {
+func addLossesOf(f *finder, about []raftdef.Index, at int) {
 	for n := range f.Nodes {
 		if len(about) > 0 {
 			f.losses(&f.Nodes[n], at, about)
@@ -253,7 +253,7 @@ func describeLosses(lost []drive.Loss) []string {
 
 // lostChanges lists, by node and file, the changes that power failures undid up to an event. If there are too many, it
 // prefers those of the nodes that the failure names, and then the latest. Their crashes become steps.
-func lostChanges(f *finder, end int, named []raft.NodeID) (lines []string) {
+func lostChanges(f *finder, end int, named []raftdef.NodeID) (lines []string) {
 	const mostCrashes, mostLines = 5, 20
 	var preferred, others []int
 	for i, p := range slices.Backward(f.PowerFailures) {

@@ -6,13 +6,13 @@ import (
 
 	"raftsim/internal/linux/fileop"
 	"raftsim/internal/util/printable"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
 // survivedFileError returns an injected error that a node has carried on from, or nil. It is a read in the boot of the
 // event at, which shows a loss, or another operation in the boot of the guarantee at the event shown, and before it.
-func survivedFileError(q query, id raft.NodeID, shown, at int) *sim.FileError {
+func survivedFileError(q query, id raftdef.NodeID, shown, at int) *sim.FileError {
 	for _, e := range slices.Backward(q.FileErrors) {
 		precedes := func(acted int) bool {
 			boot := max(q.lastBoot(id, -1, acted), 0)

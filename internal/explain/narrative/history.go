@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -13,8 +13,8 @@ import (
 
 // accused adds the events that gave a node its role, its vote and its entries at the given indexes, and the faults
 // and elections that it missed.
-func (f *finder) accused(id raft.NodeID, at int, indexes []raft.Index) {
-	if id == raft.None || int(id) > len(f.Nodes) {
+func (f *finder) accused(id raftdef.NodeID, at int, indexes []raftdef.Index) {
+	if id == raftdef.None || int(id) > len(f.Nodes) {
 		return
 	}
 	t := &f.Nodes[id-1]
@@ -26,12 +26,12 @@ func (f *finder) accused(id raft.NodeID, at int, indexes []raft.Index) {
 			role = true
 			f.follow(is.Event, cause)
 		}
-		if !vote && f.ballots && (was.Vote != is.Vote || was.Term != is.Term) && is.Vote != raft.None {
+		if !vote && f.ballots && (was.Vote != is.Vote || was.Term != is.Term) && is.Vote != raftdef.None {
 			vote = true
 			f.follow(is.Event, cause)
 		}
 	}
-	if now.Role == raft.Leader {
+	if now.Role == raftdef.Leader {
 		f.leadership(id, at)
 	}
 	for _, i := range indexes {
@@ -54,15 +54,15 @@ func (f *finder) cluster(at int) bool {
 		case !now.Up || now.Paused:
 			f.fell(t.ID, at)
 			continue
-		case now.Role == raft.Leader:
+		case now.Role == raftdef.Leader:
 			f.leadership(t.ID, at)
 			f.deposed(t.ID, at)
-		case now.Role == raft.Candidate:
+		case now.Role == raftdef.Candidate:
 			f.follow(f.stood(t.ID, now.Term, at), cause)
 		}
 		f.spells(t.ID, at)
 	}
-	s := f.spell(recording.NoMajority, raft.None, at)
+	s := f.spell(recording.NoMajority, raftdef.None, at)
 	if s != nil {
 		f.add(s.From, cause)
 		f.note(s.From, "from now on "+s.Text)
@@ -74,7 +74,7 @@ func (f *finder) cluster(at int) bool {
 const unreached = "no node could reach a majority"
 
 // entry adds the events in which a node received and committed its entry at an index.
-func (f *finder) entry(t *recording.Track, i raft.Index, at int) {
+func (f *finder) entry(t *recording.Track, i raftdef.Index, at int) {
 	got, committed := false, false
 	for k := t.Index(at); k >= 0 && !(got && committed); k-- {
 		was, is := t.Before(k), &t.States[k]
@@ -92,8 +92,8 @@ func (f *finder) entry(t *recording.Track, i raft.Index, at int) {
 }
 
 // leadership adds the latest election that a node won up to an event.
-func (f *finder) leadership(id raft.NodeID, at int) {
-	if id == raft.None || int(id) > len(f.Nodes) {
+func (f *finder) leadership(id raftdef.NodeID, at int) {
+	if id == raftdef.None || int(id) > len(f.Nodes) {
 		return
 	}
 	if leads := f.lastChange(id, at, wins); leads >= 0 {
@@ -102,7 +102,7 @@ func (f *finder) leadership(id raft.NodeID, at int) {
 }
 
 // elected adds the election that made a node leader in the event leads.
-func (f *finder) elected(id raft.NodeID, leads int, w weight) {
+func (f *finder) elected(id raftdef.NodeID, leads int, w weight) {
 	if was, ok := f.steps[leads]; ok && was <= w && leads != 0 {
 		return
 	}
@@ -125,10 +125,10 @@ func (f *finder) elected(id raft.NodeID, leads int, w weight) {
 }
 
 // unheard adds the faults that kept a node from hearing its leader before its election timer fired.
-func (f *finder) unheard(id raft.NodeID, at int) {
+func (f *finder) unheard(id raftdef.NodeID, at int) {
 	f.spells(id, at)
 	leader := f.Nodes[id-1].At(at - 1).Leader
-	if leader == raft.None || leader == id || int(leader) > len(f.Nodes) {
+	if leader == raftdef.None || leader == id || int(leader) > len(f.Nodes) {
 		return
 	}
 	f.fell(leader, at)
@@ -136,7 +136,7 @@ func (f *finder) unheard(id raft.NodeID, at int) {
 }
 
 // fell adds the crash or pause of a node that is not running at an event.
-func (f *finder) fell(id raft.NodeID, at int) {
+func (f *finder) fell(id raftdef.NodeID, at int) {
 	t := &f.Nodes[id-1]
 	runs := func(s recording.State) bool { return s.Up && !s.Paused }
 	k := t.Index(at)
@@ -151,7 +151,7 @@ func (f *finder) fell(id raft.NodeID, at int) {
 }
 
 // spells adds the faults of a node's clock, disk and links that are in effect at an event.
-func (f *finder) spells(id raft.NodeID, at int) {
+func (f *finder) spells(id raftdef.NodeID, at int) {
 	for i := range f.Spells {
 		if s := &f.Spells[i]; s.Node == id && s.Holds(at) {
 			f.add(origin(f.query, s), cause)
@@ -160,13 +160,13 @@ func (f *finder) spells(id raft.NodeID, at int) {
 }
 
 // losses adds the latest restart that shortened a node's log. If about lists indexes, one of them must have been lost.
-func (f *finder) losses(t *recording.Track, at int, about []raft.Index) {
+func (f *finder) losses(t *recording.Track, at int, about []raftdef.Index) {
 	for k := t.Index(at); k > 0 && f.memory; k-- {
 		was, is := t.Before(k), &t.States[k]
 		if is.LastIndex >= was.LastIndex || f.Events[is.Event].Kind != recording.Boot || is.Shows != subject.ShowsAll {
 			continue
 		}
-		lost := func(i raft.Index) bool { return is.LastIndex < i && i <= was.LastIndex }
+		lost := func(i raftdef.Index) bool { return is.LastIndex < i && i <= was.LastIndex }
 		if len(about) > 0 && !slices.ContainsFunc(about, lost) {
 			continue
 		}
@@ -180,18 +180,18 @@ func (f *finder) losses(t *recording.Track, at int, about []raft.Index) {
 }
 
 // deposed adds the election of the latest term's leader, if a node still believes that it leads an earlier term.
-func (f *finder) deposed(id raft.NodeID, at int) {
+func (f *finder) deposed(id raftdef.NodeID, at int) {
 	now := f.Nodes[id-1].At(at)
-	if now.Role != raft.Leader || !now.Up || f.TermsUnknown {
+	if now.Role != raftdef.Leader || !now.Up || f.TermsUnknown {
 		return
 	}
-	leader, term := raft.None, now.Term
+	leader, term := raftdef.None, now.Term
 	for _, t := range f.Nodes {
 		if led := t.At(f.lastChange(t.ID, at, wins)).Term; led > term {
 			leader, term = t.ID, led
 		}
 	}
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	f.leadership(leader, at)

@@ -2,13 +2,13 @@ package narrative
 
 import (
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // blameJoiner replaces a diagnosis if the run has traced the failure to a node's own cluster. The node at which the
 // failure has shown may be correct, so none of its steps is accused.
 func blameJoiner(f *finder, v *Violation, d Diagnosis) Diagnosis {
-	if v.Fields.Joiner == raft.None {
+	if v.Fields.Joiner == raftdef.None {
 		return d
 	}
 	own := f.diagnose(v, []proposer{{ownClusterName, nil, ownCluster}})

@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/printable"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -21,14 +21,14 @@ import (
 // change was made before the acknowledgement that depended on it, and the failure needs the loss.
 
 // lostBefore reports whether a crash between two events undid a change that had been made by a time. id selects a
-// node, unless it is [raft.None]. Only a halt can be put down to a change on which no acknowledgement rests.
-func lostBefore(q query, v *Violation, id raft.NodeID, made time.Duration, after, at int) bool {
+// node, unless it is [raftdef.None]. Only a halt can be put down to a change on which no acknowledgement rests.
+func lostBefore(q query, v *Violation, id raftdef.NodeID, made time.Duration, after, at int) bool {
 	for _, p := range q.PowerFailures {
 		between := uint64(p.Event) >= q.Events[after].ID && uint64(p.Event) <= q.Events[at].ID
 		early := func(l drive.Loss) bool {
 			return l.At <= made && (v.Property == script.NoPanic || promised(q, &p, l.At))
 		}
-		if between && (id == raft.None || id == p.Node) && slices.ContainsFunc(p.Lost, early) {
+		if between && (id == raftdef.None || id == p.Node) && slices.ContainsFunc(p.Lost, early) {
 			return !v.LossesIrrelevant && !v.LossesUntested
 		}
 	}
@@ -66,7 +66,7 @@ func majorityRestarted(q query, after, at int) bool {
 // lostWrite diagnoses a read that misses a write, after a majority restarted and lost changes that preceded it.
 func lostWrite(f *finder, v *Violation) Diagnosis {
 	read, known, answer := missedWrite(f.query, v)
-	if read == nil || !lostBefore(f.query, v, raft.None, f.Events[known].At, known, answer) {
+	if read == nil || !lostBefore(f.query, v, raftdef.None, f.Events[known].At, known, answer) {
 		return Diagnosis{}
 	}
 	d := Diagnosis{lossesFit: true}
@@ -91,7 +91,7 @@ func restartedMajority(f *finder, v *Violation) Diagnosis {
 // program that halts, which is often in recovery, it adds the latest restart.
 func forgottenState(f *finder, v *Violation) Diagnosis {
 	id, at, shown := v.Fields.Node, v.at, lastPromise(f.query, v, v.at)
-	if v.Property == script.NoPanic && len(v.Nodes) == 1 && int(v.Nodes[0]) <= len(f.Nodes) && v.Nodes[0] != raft.None {
+	if v.Property == script.NoPanic && len(v.Nodes) == 1 && int(v.Nodes[0]) <= len(f.Nodes) && v.Nodes[0] != raftdef.None {
 		if t := &f.Nodes[v.Nodes[0]-1]; len(t.States) > 0 && t.At(at).Shows != subject.ShowsAll {
 			f.restarted(t.ID, t.States[0].Event, at)
 		}
@@ -104,7 +104,7 @@ func forgottenState(f *finder, v *Violation) Diagnosis {
 	case !v.about(failure.Disk):
 		return Diagnosis{}
 	case !v.kind.Forgets() || shown < 0 || !f.decoded(at):
-		return Diagnosis{lossesFit: lostBefore(f.query, v, raft.None, f.Events[at].At, 0, at)}
+		return Diagnosis{lossesFit: lostBefore(f.query, v, raftdef.None, f.Events[at].At, 0, at)}
 	case v.Code == "entry-forgotten" && snapshotHadNoEffect(f.query, &v.Fields, shown, at):
 		d.Text = v.Fields.Prose("even before the restart, it kept accepting a snapshot and rejecting the append after " +
 			"entry {index}")
@@ -143,7 +143,7 @@ func forgottenState(f *finder, v *Violation) Diagnosis {
 }
 
 // blameFile names the lost changes of v.LostFile, if that is set, and their remedy.
-func blameFile(f *finder, v *Violation, id raft.NodeID, d Diagnosis) Diagnosis {
+func blameFile(f *finder, v *Violation, id raftdef.NodeID, d Diagnosis) Diagnosis {
 	s := &v.Fields.Storage
 	for _, p := range f.PowerFailures {
 		lost := slices.DeleteFunc(slices.Clone(p.Lost), func(l drive.Loss) bool { return l.Path != v.LostFile })
@@ -173,7 +173,7 @@ func blameFile(f *finder, v *Violation, id raft.NodeID, d Diagnosis) Diagnosis {
 }
 
 // addTear adds a node's last power failure before an event that has lost a write, and the start after it.
-func addTear(f *finder, id raft.NodeID, before int) {
+func addTear(f *finder, id raftdef.NodeID, before int) {
 	for _, p := range slices.Backward(f.PowerFailures) {
 		if crash := f.PlaceOfCrash(&p); p.Node == id && crash < before && slices.ContainsFunc(p.Lost, drive.Loss.OnData) {
 			f.add(crash, itself)
@@ -211,7 +211,7 @@ const ruleDiskErrors = "in Raft, a node that cannot save its state must not act 
 	"it should exit; a panic in a request handler does not end the process"
 
 // failingDisk returns the disk fault that was making a node's writes or syncs fail at an event, or nil.
-func failingDisk(q query, id raft.NodeID, at int) *recording.Spell {
+func failingDisk(q query, id raftdef.NodeID, at int) *recording.Spell {
 	for i := range q.Spells {
 		if s := &q.Spells[i]; s.Errors && s.Node == id && s.Holds(at) {
 			return s

@@ -12,8 +12,8 @@ import (
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/linux/drive"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -52,7 +52,7 @@ func TestLossesOfTheFailedNodeAreNotCrowdedOut(t *testing.T) {
 	r.PowerFailures = []sim.PowerFailure{
 		{Node: 1, Event: 1, At: time.Second, Lost: many[:1]}, {Node: 2, Event: 2, At: 2 * time.Second, Lost: many},
 	}
-	x := narrative.Explain(r, &narrative.Violation{Property: "no-panic", Code: "halt", Event: 3, Nodes: []raft.NodeID{1}})
+	x := narrative.Explain(r, &narrative.Violation{Property: "no-panic", Code: "halt", Event: 3, Nodes: []raftdef.NodeID{1}})
 	require.Len(t, x.Lost, 21)
 	require.Equal(t, []string{"not shown: 6 changes", "at 1s, n1 lost the creation of /0, made at 1ms"}, x.Lost[:2])
 	require.Equal(t, "at 2s, n2 lost the creation of /0, made at 1ms", x.Lost[20])
@@ -61,7 +61,7 @@ func TestLossesOfTheFailedNodeAreNotCrowdedOut(t *testing.T) {
 func TestSyncIsNamedOnlyIfAnAcknowledgedChangeWasLost(t *testing.T) {
 	const ms = time.Millisecond
 	for made, want := range map[time.Duration]bool{0: false, ms: true, 3 * ms: false} {
-		up := []raft.Status{{ID: 1}, {ID: 2}, {ID: 3}}
+		up := []raftdef.Status{{ID: 1}, {ID: 2}, {ID: 3}}
 		r := recorded(
 			happens{kind: recording.Timer, node: 1, now: up},
 			happens{kind: recording.Answer, from: 1},

@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file adds the membership changes and transfers that a failure is about.
@@ -49,9 +49,9 @@ func addOperations(f *finder, v *Violation, d Diagnosis) Diagnosis {
 }
 
 // handoverClause names a leader's successor. A TimeoutNow that has not arrived explains nothing.
-func handoverClause(f *finder, id raft.NodeID, term raft.Term, at int) Diagnosis {
+func handoverClause(f *finder, id raftdef.NodeID, term raftdef.Term, at int) Diagnosis {
 	heir := addHandover(f, id, term, at)
-	if heir == raft.None {
+	if heir == raftdef.None {
 		return Diagnosis{}
 	}
 	f.claim(some{kinds: []wire.Kind{wire.TimeoutNow}, from: id, to: heir, term: term, delivered: true, until: at})
@@ -66,7 +66,7 @@ type changeHistory struct {
 	arrived, installed, replaced int
 }
 
-func historyOfChanges(q query, id raft.NodeID, at int) changeHistory {
+func historyOfChanges(q query, id raftdef.NodeID, at int) changeHistory {
 	h := changeHistory{nil, -1, -1, -1}
 	for _, t := range q.trafficUpTo(at) {
 		known := slices.IndexFunc(h.changes, func(c recording.Transmission) bool { return c.Change == t.Change })
@@ -92,9 +92,9 @@ func replacesChange(t, change recording.Transmission) bool {
 
 // addChanges adds the latest configuration entries, the arrival or replacement of the last one at a node, and the
 // snapshot and the restart of that node since.
-func addChanges(f *finder, id raft.NodeID, at int) {
+func addChanges(f *finder, id raftdef.NodeID, at int) {
 	h := historyOfChanges(f.query, id, at)
-	if len(h.changes) == 0 || id == raft.None {
+	if len(h.changes) == 0 || id == raftdef.None {
 		return
 	}
 	for _, t := range h.changes[max(len(h.changes)-maxChangesShown, 0):] {
@@ -111,9 +111,9 @@ func addChanges(f *finder, id raft.NodeID, at int) {
 	}
 }
 
-// addHandover adds a node's last TimeoutNow and its arrival, and returns the successor, or raft.None. A term of 0
+// addHandover adds a node's last TimeoutNow and its arrival, and returns the successor, or raftdef.None. A term of 0
 // matches any.
-func addHandover(f *finder, id raft.NodeID, term raft.Term, at int) raft.NodeID {
+func addHandover(f *finder, id raftdef.NodeID, term raftdef.Term, at int) raftdef.NodeID {
 	for _, t := range slices.Backward(f.trafficUpTo(at)) {
 		if t.Kind != wire.TimeoutNow || t.From != id || term != 0 && t.Term != term {
 			continue
@@ -123,5 +123,5 @@ func addHandover(f *finder, id raft.NodeID, term raft.Term, at int) raft.NodeID 
 			return t.To
 		}
 	}
-	return raft.None
+	return raftdef.None
 }

@@ -6,20 +6,20 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file finds the pre-votes that a node withholds while it has a leader (Raft dissertation §9.6).
 
 func isPreVoteRequest(e *event) bool {
-	return e.Kind == recording.AskVote && e.RPC == raft.MsgRequestPreVote
+	return e.Kind == recording.AskVote && e.RPC == raftdef.MsgRequestPreVote
 }
 
 // preVoteReply returns the event that delivered the reply to a pre-vote request, or -1 if none arrived in its round.
 func preVoteReply(q query, request int) int {
 	r := &q.Events[request]
 	for i := request + 1; i < len(q.Events) && q.Events[i].At-r.At < q.Scenario.Cluster.ElectionTimeout.Min/2; i++ {
-		if e := &q.Events[i]; e.RPC == raft.MsgPreVoteReply && e.Node == r.From && e.From == r.Node {
+		if e := &q.Events[i]; e.RPC == raftdef.MsgPreVoteReply && e.Node == r.From && e.From == r.Node {
 			return i
 		}
 	}
@@ -51,7 +51,7 @@ func whyWithheld(q query, i int) string {
 // pre-votes. A voter whose leader was heard again was right to refuse, and does not count.
 func withheldPreVotes(q query, first, at int) (withheld []int) {
 	candidate := q.Events[first].From
-	granted, sticky := []raft.NodeID{candidate}, []raft.NodeID(nil)
+	granted, sticky := []raftdef.NodeID{candidate}, []raftdef.NodeID(nil)
 	for i := first; i <= at && q.Events[i].At-q.Events[first].At < q.Scenario.Cluster.ElectionTimeout.Min/2; i++ {
 		e := &q.Events[i]
 		if !isPreVoteRequest(e) || e.From != candidate || slices.Contains(sticky, e.Node) {
@@ -102,7 +102,7 @@ func wonPreVote(q query, request int) bool {
 	r := &q.Events[request]
 	t := &q.Nodes[r.From-1]
 	return slices.ContainsFunc(t.States[max(t.Index(request), 0):], func(s recording.State) bool {
-		return (s.Role == raft.Candidate || s.Role == raft.Leader) &&
+		return (s.Role == raftdef.Candidate || s.Role == raftdef.Leader) &&
 			q.Events[s.Event].At-r.At < q.Scenario.Cluster.ElectionTimeout.Min/2
 	})
 }

@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // query answers questions about a recorded run, and changes nothing.
@@ -29,7 +29,7 @@ func (q query) lastEvent(after, at int, meets func(*event) bool) int {
 }
 
 // lastChange returns the last event up to at that changed a node's state in a given way, or -1.
-func (q query) lastChange(id raft.NodeID, at int, changed func(was, is state) bool) int {
+func (q query) lastChange(id raftdef.NodeID, at int, changed func(was, is state) bool) int {
 	t := &q.Nodes[id-1]
 	for k := t.Index(at); k >= 0; k-- {
 		if changed(t.Before(k), t.States[k]) {
@@ -40,12 +40,12 @@ func (q query) lastChange(id raft.NodeID, at int, changed func(was, is state) bo
 }
 
 // lastBoot returns a node's last start after one event and up to another, or -1.
-func (q query) lastBoot(id raft.NodeID, after, at int) int {
+func (q query) lastBoot(id raftdef.NodeID, after, at int) int {
 	return q.lastEvent(after, at, func(e *event) bool { return e.Kind == recording.Boot && e.Node == id })
 }
 
 func wins(was, is state) bool {
-	return is.Role == raft.Leader && (was.Role != is.Role || was.Term != is.Term)
+	return is.Role == raftdef.Leader && (was.Role != is.Role || was.Term != is.Term)
 }
 func stops(was, is state) bool { return was.Up && !is.Up }
 func isAppend(e *event) bool   { return e.Kind == recording.Heartbeat || e.Kind == recording.Entries }
@@ -78,11 +78,11 @@ func (q query) until(t time.Duration, at int) int {
 
 func (q query) timeOf(i int) string { return words.Duration(q.Events[i].At) }
 
-// leader is the node that leads the latest term at an event, [raft.None] where none does.
-func (q query) leader(at int) raft.NodeID {
-	leader, term := raft.None, raft.Term(0)
+// leader is the node that leads the latest term at an event, [raftdef.None] where none does.
+func (q query) leader(at int) raftdef.NodeID {
+	leader, term := raftdef.None, raftdef.Term(0)
 	for i := range q.Nodes {
-		if now := q.Nodes[i].At(at); now.Runs() && now.Role == raft.Leader && now.Term > term {
+		if now := q.Nodes[i].At(at); now.Runs() && now.Role == raftdef.Leader && now.Term > term {
 			leader, term = now.ID, now.Term
 		}
 	}
@@ -90,7 +90,7 @@ func (q query) leader(at int) raft.NodeID {
 }
 
 // spell returns the condition of a kind that affects a node at an event, or nil.
-func (q query) spell(kind recording.SpellKind, id raft.NodeID, at int) *recording.Spell {
+func (q query) spell(kind recording.SpellKind, id raftdef.NodeID, at int) *recording.Spell {
 	for i := range q.Spells {
 		if s := &q.Spells[i]; s.Kind == kind && s.Node == id && s.Holds(at) {
 			return s
@@ -100,8 +100,8 @@ func (q query) spell(kind recording.SpellKind, id raft.NodeID, at int) *recordin
 }
 
 // reachable returns the running nodes that are connected to a node in both directions, including itself.
-func (q query) reachable(id raft.NodeID, at int) []raft.NodeID {
-	var ids []raft.NodeID
+func (q query) reachable(id raftdef.NodeID, at int) []raftdef.NodeID {
+	var ids []raftdef.NodeID
 	cut, held := q.spell(recording.CutOff, id, at), q.held(id, at)
 	for n := range q.Nodes {
 		if s := q.Nodes[n].At(at); s.Runs() && (cut == nil || !cut.Separates(s.ID)) && !slices.Contains(held, s.ID) {
@@ -112,8 +112,8 @@ func (q query) reachable(id raft.NodeID, at int) []raft.NodeID {
 }
 
 // held returns the nodes to or from which all of a node's messages are held back at an event.
-func (q query) held(id raft.NodeID, at int) []raft.NodeID {
-	var peers []raft.NodeID
+func (q query) held(id raftdef.NodeID, at int) []raftdef.NodeID {
+	var peers []raftdef.NodeID
 	for _, a := range q.actionsUpTo(at) {
 		if a.To >= 0 && a.To <= at {
 			continue
@@ -130,7 +130,7 @@ func (q query) held(id raft.NodeID, at int) []raft.NodeID {
 }
 
 // majority reports whether nodes include a majority of each voter set in force at an event.
-func (q query) majority(ids []raft.NodeID, at int) bool {
+func (q query) majority(ids []raftdef.NodeID, at int) bool {
 	for _, voters := range q.Voters(at) {
 		if 2*len(failure.Without(voters, ids)) >= len(voters) {
 			return false
@@ -139,13 +139,13 @@ func (q query) majority(ids []raft.NodeID, at int) bool {
 	return true
 }
 
-func (q query) reachesMajority(id raft.NodeID, at int) bool {
+func (q query) reachesMajority(id raftdef.NodeID, at int) bool {
 	return q.majority(q.reachable(id, at), at)
 }
 
 // connected returns the running voters that can reach a majority at an event.
-func (q query) connected(at int) []raft.NodeID {
-	var ids []raft.NodeID
+func (q query) connected(at int) []raftdef.NodeID {
+	var ids []raftdef.NodeID
 	voters := slices.Concat(q.Voters(at)...)
 	for n := range q.Nodes {
 		if s := q.Nodes[n].At(at); s.Runs() && slices.Contains(voters, s.ID) && q.reachesMajority(s.ID, at) {
@@ -169,10 +169,10 @@ func (q query) trafficUpTo(at int) []recording.Transmission {
 }
 
 // campaigned reports whether a node started an election or a PreVote round after one event and up to another.
-func (q query) campaigned(id raft.NodeID, since, at int) bool {
+func (q query) campaigned(id raftdef.NodeID, since, at int) bool {
 	t := &q.Nodes[id-1]
 	for k := t.Index(at); k >= 0; k-- {
-		if s := &t.States[k]; s.Up && (s.Role == raft.Candidate || s.Role == raft.PreCandidate) {
+		if s := &t.States[k]; s.Up && (s.Role == raftdef.Candidate || s.Role == raftdef.PreCandidate) {
 			return true
 		} else if s.Event <= since {
 			break
@@ -182,10 +182,10 @@ func (q query) campaigned(id raft.NodeID, since, at int) bool {
 }
 
 // stood returns the event in which a node became a candidate in a term, or -1 if that was not recorded.
-func (q query) stood(id raft.NodeID, term raft.Term, before int) int {
+func (q query) stood(id raftdef.NodeID, term raftdef.Term, before int) int {
 	t := &q.Nodes[id-1]
 	for k := t.Index(before); k >= 0 && t.States[k].Term == term; k-- {
-		if was := t.Before(k); t.States[k].Role == raft.Candidate && (was.Role != raft.Candidate || was.Term != term) {
+		if was := t.Before(k); t.States[k].Role == raftdef.Candidate && (was.Role != raftdef.Candidate || was.Term != term) {
 			return t.States[k].Event
 		}
 	}
@@ -193,7 +193,7 @@ func (q query) stood(id raft.NodeID, term raft.Term, before int) int {
 }
 
 // lastLed returns the latest term below limit that a node has led up to an event, or 0.
-func (q query) lastLed(t *recording.Track, limit raft.Term, at int) raft.Term {
+func (q query) lastLed(t *recording.Track, limit raftdef.Term, at int) raftdef.Term {
 	return t.At(q.lastChange(t.ID, at, func(was, is state) bool { return wins(was, is) && is.Term < limit })).Term
 }
 
@@ -208,7 +208,7 @@ func (q query) asked(answer int) int {
 // stands reports whether a node became a candidate or a leader in an event.
 func (q query) stands(i int) bool {
 	return q.anyNode(i, func(now recording.State) bool {
-		campaigns := now.Role == raft.Candidate || now.Role == raft.Leader
+		campaigns := now.Role == raftdef.Candidate || now.Role == raftdef.Leader
 		return now.Event == i && campaigns && now.Role != q.Nodes[now.ID-1].At(i-1).Role
 	})
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file separates a node that answers a read before it has a write from one whose state will never have it. A
@@ -14,12 +14,12 @@ import (
 // latest term and has committed an entry of its own since, or it learned of the commit an election timeout ago.
 func caughtUp(q query, v *Violation, written, answer int) bool {
 	id := q.Events[answer].Answerer()
-	if id == raft.None || q.Events[answer].Client == 0 {
+	if id == raftdef.None || q.Events[answer].Client == 0 {
 		return false
 	}
 	// The write's entry is at this index or before it.
-	var index raft.Index
-	if leader := q.leader(written); leader != raft.None {
+	var index raftdef.Index
+	if leader := q.leader(written); leader != raftdef.None {
 		index = q.Nodes[leader-1].At(written).LastIndex
 	}
 	if index == 0 {
@@ -60,7 +60,7 @@ func restartedReader(f *finder, v *Violation) Diagnosis {
 
 // replacedSince returns the first entry that a node had before a boot and has replaced since, and the event in which
 // that showed. The index is 0 if there is none.
-func replacedSince(q query, id raft.NodeID, boot, at int) (index raft.Index, term raft.Term, event int) {
+func replacedSince(q query, id raftdef.NodeID, boot, at int) (index raftdef.Index, term raftdef.Term, event int) {
 	t := &q.Nodes[id-1]
 	before := t.KnownLog(boot)
 	for _, later := range t.WireLogs {

@@ -11,12 +11,12 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
 // rejectedAppend returns an append of term 3, and its rejection in replyTerm.
-func rejectedAppend(prev raft.Index, prevTerm, replyTerm raft.Term) []recording.Transmission {
+func rejectedAppend(prev raftdef.Index, prevTerm, replyTerm raftdef.Term) []recording.Transmission {
 	messages := call(wire.Append, recording.Transmission{Rejected: true, Term: replyTerm})
 	for i := range messages {
 		messages[i].Append = recording.Append{Term: 3, Prev: prev, PrevTerm: prevTerm, End: prev + 1}
@@ -27,7 +27,7 @@ func rejectedAppend(prev raft.Index, prevTerm, replyTerm raft.Term) []recording.
 func TestLeaderAtTheStartOfItsLogIsNotToldToBackUp(t *testing.T) {
 	rule := func(messages []recording.Transmission) string {
 		f := withTraffic(30, func(int) []recording.Transmission { return messages })
-		f.Nodes[1].States = []recording.State{{Up: true, Decoded: true, Status: raft.Status{ID: 2}}}
+		f.Nodes[1].States = []recording.State{{Up: true, Decoded: true, Status: raftdef.Status{ID: 2}}}
 		return unreplicated(f, &Violation{leader: 1, behind: 2, at: 30, Patience: time.Second}).Rule
 	}
 	require.Equal(t, words.AcceptsStart, rule(rejectedAppend(0, 0, 3)))

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"raftsim/internal/explain/recording"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // maxRepeats limits the repeating events, and separately the repeating log lines, in an explanation.
@@ -60,7 +60,7 @@ func repeats(q query, since, at int) []string {
 		report(len(g), g[0], g[len(g)-1], q.Sentence(g[len(g)-1]))
 	}
 	for _, g := range recurring(0, len(q.Output)-1, func(i int) string {
-		if l := &q.Output[i]; l.Event > since && l.Event <= at && l.Node != raft.None {
+		if l := &q.Output[i]; l.Event > since && l.Event <= at && l.Node != raftdef.None {
 			return l.Node.String() + digits.ReplaceAllString(l.Text, "")
 		}
 		return ""
@@ -95,7 +95,7 @@ func notable(q query, i int) bool {
 		return q.stands(i) || q.Nodes[e.Node-1].At(i).Term > q.Nodes[e.Node-1].At(i-1).Term
 	case recording.Lost:
 		// Losses to a node that is known to be down or cut off add nothing.
-		return e.From != raft.None && !(len(q.Traffic) > 0 && e.Packet()) &&
+		return e.From != raftdef.None && !(len(q.Traffic) > 0 && e.Packet()) &&
 			slices.Contains(q.reachable(e.From, i), e.Node)
 	}
 	return false
@@ -110,7 +110,7 @@ var (
 func startsSnapshot(q query, i int) bool {
 	e := &q.Events[i]
 	if e.Kind == recording.Snapshot {
-		return e.RPC == raft.MsgInstallSnapshot && e.Number == 0
+		return e.RPC == raftdef.MsgInstallSnapshot && e.Number == 0
 	}
 	return e.Kind == recording.Message && snapshotName.MatchString(e.Name) && !replyName.MatchString(e.Name)
 }
@@ -125,7 +125,7 @@ func snapshotLoop(f *finder, v *Violation) Diagnosis {
 	}) {
 		first, last := g[0], g[len(g)-1]
 		e := &f.Events[last]
-		if len(g) <= few || !f.ongoing(first, last, v.at) || v.behind != raft.None && v.behind != e.Node {
+		if len(g) <= few || !f.ongoing(first, last, v.at) || v.behind != raftdef.None && v.behind != e.Node {
 			continue
 		}
 		f.claim(occurred{last, e.Kind})

@@ -8,15 +8,15 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // This file finds the replies that a leader had received when it committed an entry or served a read.
 
 // acknowledgementsTo returns the successful replies to appends that reached a node after one event and up to another.
 // If a reply is not paired with its append, its own term and match index stand in for those of the append.
-func acknowledgementsTo(q query, id raft.NodeID, after, at int) (replies []recording.Transmission) {
+func acknowledgementsTo(q query, id raftdef.NodeID, after, at int) (replies []recording.Transmission) {
 	for _, t := range q.trafficUpTo(at) {
 		if t.Event <= after || t.Kind != wire.AppendReply || !t.Delivered || t.To != id || t.Rejected {
 			continue
@@ -46,7 +46,7 @@ func miscountedReplies(f *finder, v *Violation) Diagnosis {
 	}
 	const shown = 4
 	for _, replies := range [][]recording.Transmission{late, short} {
-		var from []raft.NodeID
+		var from []raftdef.NodeID
 		for _, t := range replies {
 			from = append(from, t.From)
 		}
@@ -86,15 +86,15 @@ func deposedReader(f *finder, v *Violation) Diagnosis {
 func earlyReader(f *finder, v *Violation) Diagnosis {
 	read, written, answer := missedWrite(f.query, v)
 	e := &f.Events[answer]
-	if read == nil || read.Op != kv.Get || e.Kind != recording.Answer || e.Answerer() == raft.None {
+	if read == nil || read.Op != kv.Get || e.Kind != recording.Answer || e.Answerer() == raftdef.None {
 		return Diagnosis{}
 	}
 	s := f.Nodes[e.Answerer()-1].At(answer)
 	stood := f.stood(s.ID, s.Term, answer)
-	if !s.Decoded || s.Role != raft.Leader || stood < written {
+	if !s.Decoded || s.Role != raftdef.Leader || stood < written {
 		return Diagnosis{}
 	}
-	inherited, holders := f.Nodes[s.ID-1].At(stood).LastIndex, []raft.NodeID{s.ID}
+	inherited, holders := f.Nodes[s.ID-1].At(stood).LastIndex, []raftdef.NodeID{s.ID}
 	for _, t := range acknowledgementsTo(f.query, s.ID, stood, answer) {
 		if t.Append.Term == 0 { // the reply does not show what it acknowledges
 			return Diagnosis{}

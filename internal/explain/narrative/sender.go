@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -24,7 +24,7 @@ const (
 
 // sinceLastGain returns the messages between a leader and a follower up to an event, since the follower last got a
 // snapshot or acknowledged entries. A reply that is not paired with its append counts as such an acknowledgement.
-func sinceLastGain(q query, leader, follower raft.NodeID, at int) (exchange []*recording.Transmission) {
+func sinceLastGain(q query, leader, follower raftdef.NodeID, at int) (exchange []*recording.Transmission) {
 	for i, t := range slices.Backward(q.trafficUpTo(at)) {
 		if routeOf(&t) != (route{from: leader, to: follower}) {
 			continue
@@ -43,7 +43,7 @@ func sinceLastGain(q query, leader, follower raft.NodeID, at int) (exchange []*r
 // fits no log.
 func unusableAppends(f *finder, v *Violation) Diagnosis {
 	leader, behind := v.leader, v.behind
-	if behind == raft.None {
+	if behind == raftdef.None {
 		return Diagnosis{}
 	}
 	exchange, now := sinceLastGain(f.query, leader, behind, v.at), f.Nodes[leader-1].At(v.at)
@@ -132,7 +132,7 @@ func compactedPrevious(f *finder, v *Violation) Diagnosis {
 // previous entry and the append has none.
 func termlessTrigger(f *finder, v *Violation) Diagnosis {
 	e, sent := &f.Events[v.at], f.CausedBy(v.at)
-	if !isAppend(e) || e.PrevIndex == 0 || e.PrevTerm != 0 || sent < 0 || e.From == raft.None {
+	if !isAppend(e) || e.PrevIndex == 0 || e.PrevTerm != 0 || sent < 0 || e.From == raftdef.None {
 		return Diagnosis{}
 	}
 	sender := &f.Nodes[e.From-1]
@@ -170,7 +170,7 @@ func lastContact(f *finder, v *Violation) Diagnosis {
 		{kinds: leading, from: v.Fields.Peer, to: v.Fields.Node, term: v.Fields.Term, delivered: true},
 		{kinds: appendReplies, from: v.Fields.Node, to: v.Fields.Peer, term: v.Fields.Term},
 	} {
-		if found := m.find(f.query, v, true); len(found) > 0 && v.Fields.Peer != raft.None {
+		if found := m.find(f.query, v, true); len(found) > 0 && v.Fields.Peer != raftdef.None {
 			f.add(found[len(found)-1].Event, itself)
 		}
 	}

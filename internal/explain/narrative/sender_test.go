@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -27,13 +27,13 @@ func TestLeaderIsAccusedOfUnusableAppends(t *testing.T) {
 	diagnose := func(messages []recording.Transmission) Diagnosis {
 		f := withTraffic(30, func(int) []recording.Transmission { return messages })
 		f.Traffic = append([]recording.Transmission{late}, f.Traffic...)
-		f.Nodes[0].States = []recording.State{{Up: true, Status: raft.Status{ID: 1, Term: 3, Commit: 9}}}
+		f.Nodes[0].States = []recording.State{{Up: true, Status: raftdef.Status{ID: 1, Term: 3, Commit: 9}}}
 		return f.propose(proposer{find: unusableAppends}, &Violation{leader: 1, behind: 2, at: 30})
 	}
 	negative := wire.Flaw{Kind: wire.BeforeStart, Previous: -1}
 	d := diagnose(exchange(recording.Append{}, negative, true))
 	require.Regexp(t, "previous index -1.* late rejection of its append of term 1", d.Text)
-	require.Equal(t, raft.NodeID(1), d.Node)
+	require.Equal(t, raftdef.NodeID(1), d.Node)
 	require.Contains(t, diagnose(exchange(recording.Append{Term: 3}, wire.Flaw{}, false)).Text, "neither entries nor")
 
 	require.Zero(t, diagnose(exchange(recording.Append{}, negative, false)), "the follower ignores the position")
@@ -56,15 +56,15 @@ func TestReaderThatKnowsTheCommitIsNotMerelyStale(t *testing.T) {
 		f := withTraffic(answer, func(int) []recording.Transmission { return nil })
 		f.Events[answer].From, f.Events[answer].Client = 2, 1
 		f.Nodes[0].States = []recording.State{
-			{Up: true, Status: raft.Status{ID: 1, Role: raft.Leader, Term: 1, LastIndex: 5}},
+			{Up: true, Status: raftdef.Status{ID: 1, Role: raftdef.Leader, Term: 1, LastIndex: 5}},
 		}
-		f.Nodes[1].States = []recording.State{{Event: learned, Up: true, Status: raft.Status{ID: 2, Commit: 5}}}
+		f.Nodes[1].States = []recording.State{{Event: learned, Up: true, Status: raftdef.Status{ID: 2, Commit: 5}}}
 		require.Equal(t, want, caughtUp(f.query, &Violation{Patience: 2 * time.Second}, written, answer))
 	}
 }
 
 func TestEntryReplacedAfterARestart(t *testing.T) {
-	for term, want := range map[raft.Term]raft.Index{1: 0, 2: 4} {
+	for term, want := range map[raftdef.Term]raftdef.Index{1: 0, 2: 4} {
 		q := query{&recording.Run{Nodes: []recording.Track{{WireLogs: []recording.KnownLog{
 			{Event: 1, Spans: []recording.Span{{First: 1, Last: 6, Term: 1}}},
 			{Event: 5, Spans: []recording.Span{{First: 1, Last: 3, Term: 1}, {First: 4, Last: 7, Term: term}}},
@@ -75,7 +75,7 @@ func TestEntryReplacedAfterARestart(t *testing.T) {
 }
 
 // withStates returns a run of four events, in which n1 changes its state at the first and at the last.
-func withStates(first, last raft.Status, events ...event) *finder {
+func withStates(first, last raftdef.Status, events ...event) *finder {
 	for i := range events {
 		events[i].ID = uint64(i + 1)
 	}
@@ -86,26 +86,26 @@ func withStates(first, last raft.Status, events ...event) *finder {
 }
 
 func TestPanicAtAnAppendWithoutATermAccusesItsSender(t *testing.T) {
-	for term, want := range map[raft.Term]raft.NodeID{0: 1, 2: raft.None} {
+	for term, want := range map[raftdef.Term]raftdef.NodeID{0: 1, 2: raftdef.None} {
 		arrival := event{Kind: recording.Heartbeat, Cause: 2, Node: 2, From: 1, PrevIndex: 3, PrevTerm: term}
-		f := withStates(raft.Status{}, raft.Status{}, event{}, event{}, event{}, arrival)
+		f := withStates(raftdef.Status{}, raftdef.Status{}, event{}, event{}, event{}, arrival)
 		f.Nodes[0].Logs = []recording.LogChange{{From: 1, Runs: []recording.Terms{{First: 1, Term: 2}}}}
 		require.Equal(t, want, termlessTrigger(f, &Violation{at: 3}).Node)
 	}
 }
 
 func TestSnapshotIsNamedOnlyIfTheLogEndsAtIt(t *testing.T) {
-	arrival := event{Kind: recording.Snapshot, RPC: raft.MsgInstallSnapshot, Node: 1, From: 2}
-	for base, want := range map[raft.Index]uint64{0: 0, 7: 0, 8: 2} {
-		f := withStates(raft.Status{LastIndex: 9}, raft.Status{LastIndex: 8, Base: base}, event{}, arrival, event{}, event{})
+	arrival := event{Kind: recording.Snapshot, RPC: raftdef.MsgInstallSnapshot, Node: 1, From: 2}
+	for base, want := range map[raftdef.Index]uint64{0: 0, 7: 0, 8: 2} {
+		f := withStates(raftdef.Status{LastIndex: 9}, raftdef.Status{LastIndex: 8, Base: base}, event{}, arrival, event{}, event{})
 		require.Equal(t, want, truncatingSnapshot(f, &Violation{at: 3, Fields: failure.Fields{Node: 1}}).Damage.Event)
 	}
 }
 
 func TestLastTermThatChangesInARestart(t *testing.T) {
 	boot := event{Kind: recording.Boot, Node: 1}
-	for last, want := range map[raft.Index]uint64{40: 3, 41: 0} {
-		f := withStates(raft.Status{}, raft.Status{}, boot, event{}, boot, event{})
+	for last, want := range map[raftdef.Index]uint64{40: 3, 41: 0} {
+		f := withStates(raftdef.Status{}, raftdef.Status{}, boot, event{}, boot, event{})
 		f.Nodes[0].States[0].Decoded = true
 		f.Nodes[0].WireLogs = []recording.KnownLog{{Spans: []recording.Span{{First: 1, Last: 40, Term: 1}}}}
 		v := &Violation{at: 3, Fields: failure.Fields{Node: 1, Last: last, EntryTerm: 40}}

@@ -8,7 +8,7 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -20,7 +20,7 @@ func TestSilentLeaderIsNotBlamedOnItsUnansweredVoteRequest(t *testing.T) {
 		}[second]
 	})
 	f.Nodes[0].States = []recording.State{
-		{Up: true, Decoded: true, Shows: subject.ShowsNothing, Status: raft.Status{ID: 1, Role: raft.Leader, Term: 1}},
+		{Up: true, Decoded: true, Shows: subject.ShowsNothing, Status: raftdef.Status{ID: 1, Role: raftdef.Leader, Term: 1}},
 	}
 	f.Output = []recording.Line{{Event: 4, Node: 1, Text: "cannot save"}, {Event: 5, Node: 1, Text: "raftsim: put"}}
 	require.Equal(t, "n1, the last leader, has sent no Raft message since 3s",

@@ -10,13 +10,13 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file finds the snapshots from which a node got its state.
 
 // installed returns the last snapshot that a node has received and then acknowledged up to an event, or nil.
-func installed(q query, id raft.NodeID, at int) *recording.Transmission {
+func installed(q query, id raftdef.NodeID, at int) *recording.Transmission {
 	acknowledged := false
 	for i, t := range slices.Backward(q.trafficUpTo(at)) {
 		switch {
@@ -31,7 +31,7 @@ func installed(q query, id raft.NodeID, at int) *recording.Transmission {
 
 // stateOrigin adds the last snapshot that a node installed after an event, and the last one that it restored from its
 // disk since. It returns a clause about them, or "", and the event in which the first of them took effect.
-func stateOrigin(f *finder, id raft.NodeID, after, at int) (clause string, first int) {
+func stateOrigin(f *finder, id raftdef.NodeID, after, at int) (clause string, first int) {
 	var parts []string
 	first = -1
 	if t := installed(f.query, id, at); t != nil && t.Event > after {
@@ -66,8 +66,8 @@ func stateOrigin(f *finder, id raft.NodeID, after, at int) (clause string, first
 // replicaOrigins says how each of two replicas that differ got its state, if either used a snapshot.
 func replicaOrigins(f *finder, v *Violation) (d Diagnosis) {
 	var clauses []string
-	for _, id := range []raft.NodeID{v.Fields.Node, v.Fields.Peer} {
-		if id == raft.None {
+	for _, id := range []raftdef.NodeID{v.Fields.Node, v.Fields.Peer} {
+		if id == raftdef.None {
 			continue
 		}
 		if clause, event := stateOrigin(f, id, -1, v.at); clause != "" {
@@ -94,7 +94,7 @@ func restoredReader(f *finder, v *Violation) Diagnosis {
 		return Diagnosis{}
 	}
 	e := &f.Events[answer]
-	if e.Kind != recording.Answer || e.Answerer() == raft.None {
+	if e.Kind != recording.Answer || e.Answerer() == raftdef.None {
 		return Diagnosis{}
 	}
 	clause, first := stateOrigin(f, e.Answerer(), written, answer)

@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -59,7 +59,7 @@ func stallPeriod(q query, v *Violation, end int) (since, at int) {
 	case v.is(failure.TooManyTerms):
 		return q.until(max(v.Fields.From, 1), at), at
 	}
-	if behind := v.laggard(); behind != raft.None {
+	if behind := v.laggard(); behind != raftdef.None {
 		return advanced(q, behind, behind, at), at
 	}
 	return lastProgress(q, at), at
@@ -69,14 +69,14 @@ func stallPeriod(q query, v *Violation, end int) (since, at int) {
 // commits, it returns the last acknowledged write, or else the last election won.
 func lastProgress(q query, at int) int {
 	var committed, elected int
-	highest := raft.Index(0)
+	highest := raftdef.Index(0)
 	for n := range q.Nodes {
 		t := &q.Nodes[n]
 		for k, s := range t.States[:t.Index(at)+1] {
 			if s.Commit > highest || s.Commit == highest && s.Event < committed {
 				highest, committed = s.Commit, s.Event
 			}
-			if s.Role == raft.Leader && t.Before(k).Role != raft.Leader {
+			if s.Role == raftdef.Leader && t.Before(k).Role != raftdef.Leader {
 				elected = max(elected, s.Event)
 			}
 		}
@@ -90,12 +90,12 @@ func lastProgress(q query, at int) int {
 	return elected
 }
 
-// laggard returns the node that a violation reports as being behind, or [raft.None].
-func (v *Violation) laggard() raft.NodeID {
+// laggard returns the node that a violation reports as being behind, or [raftdef.None].
+func (v *Violation) laggard() raftdef.NodeID {
 	if class := v.Fields.Stall; class == failure.StallBehind || class == failure.StallTermIgnored {
 		return v.Fields.Node
 	}
-	return raft.None
+	return raftdef.None
 }
 
 // otherRequest is the cause of an unexpected membership in a cluster that has done all that was asked of it.
@@ -125,7 +125,7 @@ func noMajority(f *finder, v *Violation) Diagnosis {
 		return Diagnosis{}
 	}
 	why, since := unreached, v.at
-	if s := f.spell(recording.NoMajority, raft.None, v.at); s != nil {
+	if s := f.spell(recording.NoMajority, raftdef.None, v.at); s != nil {
 		since = s.From
 		if v.Property == script.TimingHolds {
 			why += " after " + f.timeOf(since)
@@ -171,7 +171,7 @@ func lateElection(f *finder, v *Violation) Diagnosis {
 		return Diagnosis{}
 	}
 	late := f.Events[v.at].At-f.Events[before.at].At < f.Events[before.at].At-f.Events[v.since].At
-	if v.behind != raft.None || !late && !v.is(failure.TooManyTerms) {
+	if v.behind != raftdef.None || !late && !v.is(failure.TooManyTerms) {
 		return Diagnosis{}
 	}
 	if d := dominantSplits(f, &before); d.Class != "" {
@@ -188,7 +188,7 @@ func slowLeader(f *finder, v *Violation) Diagnosis {
 		return Diagnosis{Name: "slow-apply", Class: SlowApply, Text: s.ID.String() + " is slow to apply committed entries"}
 	}
 	reached := f.reachable(v.leader, v.at)
-	healthy := slices.DeleteFunc(slices.Clone(reached), func(id raft.NodeID) bool {
+	healthy := slices.DeleteFunc(slices.Clone(reached), func(id raftdef.NodeID) bool {
 		s := f.Nodes[id-1].At(v.at)
 		return s.DurableIndex < s.LastIndex && f.spell(recording.BadDisk, id, v.at) != nil
 	})
@@ -200,7 +200,7 @@ func slowLeader(f *finder, v *Violation) Diagnosis {
 		why := "commits were waiting for disk syncs on " + words.List(failure.Without(reached, healthy))
 		return Diagnosis{Name: "slow-disk", Class: SlowDisk, Text: why}
 	}
-	if (v.Property == script.CountsHold || v.Property == script.TimingHolds) && v.behind == raft.None {
+	if (v.Property == script.CountsHold || v.Property == script.TimingHolds) && v.behind == raftdef.None {
 		return stalled(SlowLeader, stranded(f, v.at), "")
 	}
 	return Diagnosis{Class: SlowLeader}

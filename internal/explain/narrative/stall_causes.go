@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // The verdict classifies a stall, and names its leader and the node that lags. This file only lists the causes that can
@@ -85,7 +85,7 @@ func refinementOf(v *Violation) refinement {
 			{"term-not-adopted", nil, only(ignoredTerm)},
 		}}
 	}
-	if v.Fields.Leader == raft.None {
+	if v.Fields.Leader == raftdef.None {
 		return refinement{[]Cause{Unexplained, SnapshotLoop}, []proposer{
 			{"snapshot-loop", nil, snapshotLoop}, {"roles-hidden", nil, only(Unexplained)},
 		}}

@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -21,7 +21,7 @@ func standstill(f *finder, v *Violation) Diagnosis {
 	now := t.At(v.at)
 	start := advanced(f.query, leader, behind, v.at)
 	f.leadership(leader, v.at)
-	if behind == raft.None && now.LastTerm != now.Term && now.Shows == subject.ShowsAll {
+	if behind == raftdef.None && now.LastTerm != now.Term && now.Shows == subject.ShowsAll {
 		f.claim(reported{leader})
 		why := fmt.Sprintf("%v leads term %d and has no entry of that term in its log", leader, now.Term)
 		return stalled(SlowLeader, why, words.NoOp)
@@ -30,7 +30,7 @@ func standstill(f *finder, v *Violation) Diagnosis {
 	arrived, heartbeats := 0, 0
 	for i := start + 1; i <= v.at; i++ {
 		switch e := &f.Events[i]; {
-		case behind != raft.None && e.Node != behind && e.From != behind:
+		case behind != raftdef.None && e.Node != behind && e.From != behind:
 		case e.Kind == recording.Lost && e.From == leader && e.Entries > 0 &&
 			slices.Contains(f.reachable(leader, i), e.Node):
 			lost = append(lost, i)
@@ -43,7 +43,7 @@ func standstill(f *finder, v *Violation) Diagnosis {
 		}
 	}
 	to := "its followers"
-	if behind != raft.None {
+	if behind != raftdef.None {
 		to = behind.String()
 	}
 	switch {
@@ -54,7 +54,7 @@ func standstill(f *finder, v *Violation) Diagnosis {
 		f.claim(occurred{lost[0], recording.Lost}, some{kinds: appends, from: leader, delivered: true, since: start})
 		why := fmt.Sprintf("most entries that %v sends to %s are lost, while its heartbeats arrive", leader, to)
 		return stalled(SlowLeader, why, "")
-	case behind != raft.None && len(refused) > few && 2*len(refused) > arrived:
+	case behind != raftdef.None && len(refused) > few && 2*len(refused) > arrived:
 		f.claim(atLeast{len(refused), messages{kinds: appendReplies, from: behind, to: leader, says: saysNo}})
 		refusedInARow(f, leader, behind, refused)
 		if lowest := searchEnd(f.query, leader, behind, refused); lowest > 0 {
@@ -71,7 +71,7 @@ func standstill(f *finder, v *Violation) Diagnosis {
 
 // searchEnd returns the lowest previous index of a leader's appends during a series of rejections. It returns 0 if the
 // leader was still moving back in the second half of the series.
-func searchEnd(q query, leader, behind raft.NodeID, refused []int) (lowest raft.Index) {
+func searchEnd(q query, leader, behind raftdef.NodeID, refused []int) (lowest raftdef.Index) {
 	reached := 0
 	for i := refused[0]; i <= refused[len(refused)-1]; i++ {
 		e := &q.Events[i]
@@ -89,7 +89,7 @@ func searchEnd(q query, leader, behind raft.NodeID, refused []int) (lowest raft.
 const few = 8
 
 // refusedInARow has told the first and the last of many refusals, which say how a leader looks for the place where two logs agree.
-func refusedInARow(f *finder, leader, behind raft.NodeID, refused []int) {
+func refusedInARow(f *finder, leader, behind raftdef.NodeID, refused []int) {
 	first, last := refused[0], refused[len(refused)-1]
 	f.add(first, cause)
 	f.add(f.CausedBy(first), cause)
@@ -98,9 +98,9 @@ func refusedInARow(f *finder, leader, behind raft.NodeID, refused []int) {
 }
 
 // advanced is the place at which the leader last learned that more is committed, or a node that is behind had last got further; 0 where it never did.
-func advanced(q query, leader, behind raft.NodeID, at int) int {
+func advanced(q query, leader, behind raftdef.NodeID, at int) int {
 	return max(0, q.lastChange(cmp.Or(behind, leader), at, func(was, is state) bool {
-		advances := is.Commit > was.Commit || behind != raft.None && is.Applied > was.Applied
+		advances := is.Commit > was.Commit || behind != raftdef.None && is.Applied > was.Applied
 		return was.Event >= 0 && (advances || is.Up && !was.Up)
 	}))
 }

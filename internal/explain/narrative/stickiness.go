@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -18,7 +18,7 @@ import (
 // that it did: it must have stayed in an earlier term, and have had a leader within an election timeout.
 func whyIgnored(q query, i int) string {
 	e := &q.Events[i]
-	if e.Kind != recording.AskVote || e.RPC != raft.MsgRequestVote || q.Scenario == nil {
+	if e.Kind != recording.AskVote || e.RPC != raftdef.MsgRequestVote || q.Scenario == nil {
 		return ""
 	}
 	voter, timeout := q.Nodes[e.Node-1].At(i), q.Scenario.Cluster.ElectionTimeout
@@ -28,7 +28,7 @@ func whyIgnored(q query, i int) string {
 	// A node that does not report each step may react later, so its next change must be slow, or its own campaign.
 	t := &q.Nodes[e.Node-1]
 	for _, s := range t.States[t.Index(i)+1:] {
-		if voter.Shows == subject.ShowsAll || q.Events[s.Event].At-e.At > timeout.Min || s.Role == raft.Candidate {
+		if voter.Shows == subject.ShowsAll || q.Events[s.Event].At-e.At > timeout.Min || s.Role == raftdef.Candidate {
 			break
 		}
 		if !s.Runs() || s.Term >= e.Term {
@@ -38,7 +38,7 @@ func whyIgnored(q query, i int) string {
 	if voter.Shows != subject.ShowsAll && (!voter.Decoded || q.Events[len(q.Events)-1].At-e.At < timeout.Min/2) {
 		return ""
 	}
-	if voter.Role == raft.Leader {
+	if voter.Role == raftdef.Leader {
 		return "it still led term " + fmt.Sprint(voter.Term)
 	}
 	return heardLeader(q, i, timeout.Max)
@@ -111,7 +111,7 @@ func stickyVoters(f *finder, since, at int) Diagnosis {
 
 // citeVoters adds the requests that voters did not grant, and returns those voters and their reason.
 func citeVoters(f *finder, requests []int, why func(query, int) string) (voters, reason string) {
-	var ids []raft.NodeID
+	var ids []raftdef.NodeID
 	for _, i := range requests {
 		f.add(i, itself)
 		ids = append(ids, f.Events[i].Node)

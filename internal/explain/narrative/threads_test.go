@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestStallIsBlamedOnlyForAFailureRightAfterIt(t *testing.T) {
@@ -29,11 +29,11 @@ func TestStallIsBlamedOnlyForAFailureRightAfterIt(t *testing.T) {
 		for i := range f.Events {
 			f.Events[i].Node, f.Events[i].Kind = 1, recording.Wake
 		}
-		f.Nodes[0].States = append(f.Nodes[0].States, recording.State{Event: 3, Status: raft.Status{Term: 2}})
+		f.Nodes[0].States = append(f.Nodes[0].States, recording.State{Event: 3, Status: raftdef.Status{Term: 2}})
 		f.Stall = &observe.Stall{
 			Node: 1, Event: 101, Length: 4 * time.Second, End: 5 * time.Second, QuietUntil: 7 * time.Second,
 		}
-		v := &Violation{Nodes: []raft.NodeID{1}, at: 6}
+		v := &Violation{Nodes: []raftdef.NodeID{1}, at: 6}
 		c.change(f, v)
 		d := addThreadStall(f, v, Diagnosis{Rule: "another rule"})
 		require.Equal(t, c.blamed, d.Rule == RuleCheckUnderLock, name)

@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // wrongTimer explains a timer that has fired at the wrong time, by the events that the monitor has cited. The last of
@@ -43,7 +43,7 @@ func wrongTimer(f *finder, v *Violation) Diagnosis {
 // timerLines describes the latest runs of the timers that matter to a failure: those of the accused node, or the last
 // of each node if there is no leader.
 func timerLines(q query, v *Violation) (lines []string) {
-	left := map[raft.NodeID]int{}
+	left := map[raftdef.NodeID]int{}
 	switch {
 	case v.about(failure.Timers):
 		left[v.Fields.Node] = 3

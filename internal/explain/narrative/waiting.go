@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -23,7 +23,7 @@ func waits(q query, timeout time.Duration, at int) []string {
 		if s.Event < 0 {
 			continue
 		}
-		unstarted = failure.Without(unstarted, []raft.NodeID{s.ID})
+		unstarted = failure.Without(unstarted, []raftdef.NodeID{s.ID})
 		activity := activityOf(q, &s, at)
 		if last := lastBeforeSilence(q, s.ID, timeout, at); last != nil {
 			activity = describeSilence(q, &s, last, at)
@@ -63,28 +63,28 @@ func activityOf(q query, s *recording.State, at int) string {
 	text := fmt.Sprintf("is a %v in term %d", s.Role, s.Term)
 	leader := q.leader(at)
 	switch {
-	case s.Role == raft.Candidate && s.Vote == s.ID && len(q.supporters(s, at)) == 1:
+	case s.Role == raftdef.Candidate && s.Vote == s.ID && len(q.supporters(s, at)) == 1:
 		return text + " and waits for a majority of votes; it has only its own"
-	case s.Role == raft.Candidate && s.Vote == s.ID:
+	case s.Role == raftdef.Candidate && s.Vote == s.ID:
 		return text + " and waits for a majority of votes; " + words.List(q.supporters(s, at)) + " voted for it"
-	case s.Role == raft.Candidate:
+	case s.Role == raftdef.Candidate:
 		return text + " and waits for a majority of votes"
-	case s.Role == raft.PreCandidate:
+	case s.Role == raftdef.PreCandidate:
 		return text + " and waits for a majority of pre-votes"
-	case s.Role == raft.Leader && s.Commit < s.LastIndex && 0 < s.LastTerm && s.LastTerm < s.Term:
+	case s.Role == raftdef.Leader && s.Commit < s.LastIndex && 0 < s.LastTerm && s.LastTerm < s.Term:
 		return text + " and has no entry of that term, without which it cannot commit " +
 			words.Entries(s.Commit+1, s.LastIndex)
-	case s.Role == raft.Leader && s.Commit < s.LastIndex:
+	case s.Role == raftdef.Leader && s.Commit < s.LastIndex:
 		if acknowledged, _ := acknowledgedBy(q, s, at); acknowledged > s.Commit {
 			return fmt.Sprintf("%s and has announced commit index %d; a majority has acknowledged entry %d",
 				text, s.Commit, acknowledged)
 		}
 		return text + " and waits for a majority to acknowledge " + words.Entries(s.Commit+1, s.LastIndex)
-	case s.Role != raft.Leader && (leader == raft.None || q.Nodes[leader-1].At(at).Term < s.Term):
+	case s.Role != raftdef.Leader && (leader == raftdef.None || q.Nodes[leader-1].At(at).Term < s.Term):
 		return text + " and waits for a leader"
 	case s.Applied < s.Commit && s.Shows == subject.ShowsAll:
 		return text + " and has yet to apply " + words.Entries(s.Applied+1, s.Commit)
-	case s.Role == raft.Leader:
+	case s.Role == raftdef.Leader:
 		return text
 	}
 	switch l := q.Nodes[leader-1].At(at); {
@@ -98,14 +98,14 @@ func activityOf(q query, s *recording.State, at int) string {
 
 // unanswered describes the clients whose latest request has no reply at an event.
 func unanswered(q query, at int) string {
-	asked := map[uint16]raft.NodeID{}
+	asked := map[uint16]raftdef.NodeID{}
 	for i := 0; i <= at; i++ {
 		switch e := &q.Events[i]; {
 		case e.Kind == recording.Gap:
 			clear(asked)
 		case e.Kind == recording.Answer:
 			delete(asked, e.Client)
-		case e.Client != 0 && e.Node != raft.None && (e.Kind == recording.Request || e.Kind == recording.Lost):
+		case e.Client != 0 && e.Node != raftdef.None && (e.Kind == recording.Request || e.Kind == recording.Lost):
 			asked[e.Client] = e.Node
 		}
 	}
@@ -122,9 +122,9 @@ const silentTimeouts = 5
 
 // lastBeforeSilence returns the last message of a running leader or candidate that has long sent none, or nil. If only
 // messages show its role, that role is out of date.
-func lastBeforeSilence(q query, id raft.NodeID, timeout time.Duration, at int) *recording.Transmission {
+func lastBeforeSilence(q query, id raftdef.NodeID, timeout time.Duration, at int) *recording.Transmission {
 	s := q.Nodes[id-1].At(at)
-	if timeout == 0 || !s.Runs() || !s.Decoded || s.Shows != subject.ShowsNothing || s.Role == raft.Follower {
+	if timeout == 0 || !s.Runs() || !s.Decoded || s.Shows != subject.ShowsNothing || s.Role == raftdef.Follower {
 		return nil
 	}
 	for i, t := range slices.Backward(q.trafficUpTo(at)) {

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Action is a timeline entry that started during the run, or another fault that has had an effect.
@@ -20,9 +20,9 @@ type Action struct {
 	From, To int
 	Text     string
 	// Nodes are the nodes that its selector picked.
-	Nodes []raft.NodeID
+	Nodes []raftdef.NodeID
 	// Groups are the sides of a partition, or the senders and receivers of an action on links.
-	Groups [][]raft.NodeID
+	Groups [][]raftdef.NodeID
 	// Held lists the links on which it holds back all messages.
 	Held []fault.Link
 }

@@ -6,16 +6,16 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Command is a log entry whose contents are decoded, as a leader first sent it.
 type Command struct {
 	Event int
-	From  raft.NodeID
-	Index raft.Index
+	From  raftdef.NodeID
+	Index raftdef.Index
 	// Term is the entry's term, or that of the append if the entries have none.
-	Term  raft.Term
+	Term  raftdef.Term
 	Value *record.Value
 }
 
@@ -40,7 +40,7 @@ func (r *Recorder) keepCommands(m *wire.Message) {
 		}
 		r.commands[id] = true
 		r.Commands = append(r.Commands, Command{
-			Event: r.main, From: m.From, Index: raft.Index(id.index), Term: raft.Term(cmp.Or(e.Term, m.Term)),
+			Event: r.main, From: m.From, Index: raftdef.Index(id.index), Term: raftdef.Term(cmp.Or(e.Term, m.Term)),
 			Value: e.Command,
 		})
 	}

@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/explain/words"
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file copies the run's record of faults into the recording, whatever their origin.
@@ -59,7 +59,7 @@ func (r *Recorder) placeOf(m fault.Moment) int {
 
 // addSpells shows a fault in the lanes of the nodes that it affects, unless their states or other spells do.
 func (r *Recorder) addSpells(f *fault.Fault, from, to int) {
-	add := func(id raft.NodeID, text string) {
+	add := func(id raftdef.NodeID, text string) {
 		r.Spells = append(r.Spells, Spell{Kind: Impeded, Node: id, From: from, To: to, Text: text})
 	}
 	switch {
@@ -78,8 +78,8 @@ func (r *Recorder) addSpells(f *fault.Fault, from, to int) {
 
 // describeLinks says what a hold or a selective cut does to a node's messages, or returns "". It leaves out the nodes
 // that have never run.
-func (r *Recorder) describeLinks(f *fault.Fault, id raft.NodeID) string {
-	var both, in, out []raft.NodeID
+func (r *Recorder) describeLinks(f *fault.Fault, id raftdef.NodeID) string {
+	var both, in, out []raftdef.NodeID
 	w := r.run.World()
 	for i := range r.Nodes {
 		peer := r.Nodes[i].ID
@@ -96,7 +96,7 @@ func (r *Recorder) describeLinks(f *fault.Fault, id raft.NodeID) string {
 		}
 	}
 	var parts []string
-	for i, peers := range [][]raft.NodeID{both, in, out} {
+	for i, peers := range [][]raftdef.NodeID{both, in, out} {
 		if len(peers) > 0 {
 			parts = append(parts, []string{"to and from ", "from ", "to "}[i]+words.List(peers))
 		}

@@ -3,8 +3,8 @@ package recording
 import (
 	"strings"
 
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -54,7 +54,7 @@ func kindOf(e *sim.Event) Kind {
 	case sim.EventScript:
 		return Script
 	case sim.EventTimer:
-		if e.Timer == replica.TimerElection {
+		if e.Timer == nodeenv.TimerElection {
 			return ElectionTimer
 		}
 		return Timer
@@ -80,23 +80,23 @@ func kindOfMessage(sent sim.Message) Kind {
 		return Message
 	}
 	switch m.Kind {
-	case raft.MsgRequestVote, raft.MsgRequestPreVote, raft.MsgTimeoutNow:
+	case raftdef.MsgRequestVote, raftdef.MsgRequestPreVote, raftdef.MsgTimeoutNow:
 		return AskVote
-	case raft.MsgVoteReply:
+	case raftdef.MsgVoteReply:
 		return votes(m.VoteReply.Granted)
-	case raft.MsgPreVoteReply:
+	case raftdef.MsgPreVoteReply:
 		return votes(m.PreVoteReply.Granted)
-	case raft.MsgAppendEntries:
+	case raftdef.MsgAppendEntries:
 		if len(m.Append.Entries) == 0 {
 			return Heartbeat
 		}
 		return Entries
-	case raft.MsgAppendReply:
+	case raftdef.MsgAppendReply:
 		if m.AppendReply.Success {
 			return Reply
 		}
 		return Refusal
-	case raft.MsgInstallSnapshot, raft.MsgInstallReply:
+	case raftdef.MsgInstallSnapshot, raftdef.MsgInstallReply:
 		return Snapshot
 	}
 	return Message
@@ -113,14 +113,14 @@ func (e *Event) describe(sent sim.Message) {
 	}
 	e.RPC, e.Term = m.Kind, m.Term
 	switch m.Kind {
-	case raft.MsgAppendEntries:
+	case raftdef.MsgAppendEntries:
 		a := &m.Append
 		e.Number, e.PrevIndex, e.PrevTerm, e.Entries = a.Round, a.PrevIndex, a.PrevTerm, len(a.Entries)
-	case raft.MsgAppendReply:
+	case raftdef.MsgAppendReply:
 		e.Number = m.AppendReply.Round
-	case raft.MsgInstallSnapshot:
+	case raftdef.MsgInstallSnapshot:
 		e.Number = uint64(m.Install.Offset)
-	case raft.MsgReadIndex, raft.MsgReadIndexReply:
+	case raftdef.MsgReadIndex, raftdef.MsgReadIndexReply:
 		e.Number = m.Read.ID
 	}
 }

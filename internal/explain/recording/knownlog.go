@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sort"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -14,21 +14,21 @@ type KnownLog struct {
 	// Spans are sorted and disjoint. Nothing is known of the entries between them.
 	Spans []Span
 	// Base is the last index that the node has reported as compacted.
-	Base raft.Index
+	Base raftdef.Index
 	// Complete reports that the log has no entry after Last.
 	Complete bool
 }
 
 // Span is a range of entries of one term, which is 0 if unknown.
 type Span struct {
-	First, Last raft.Index
-	Term        raft.Term
+	First, Last raftdef.Index
+	Term        raftdef.Term
 	// Inferred marks entries that the node has only acknowledged, or that it may have changed since it sent them.
 	Inferred bool
 }
 
 // Last returns the highest index that the log is known to have reached.
-func (l KnownLog) Last() raft.Index {
+func (l KnownLog) Last() raftdef.Index {
 	if len(l.Spans) == 0 {
 		return l.Base
 	}
@@ -36,7 +36,7 @@ func (l KnownLog) Last() raft.Index {
 }
 
 // At returns the span of an index, or the zero Span.
-func (l KnownLog) At(i raft.Index) Span {
+func (l KnownLog) At(i raftdef.Index) Span {
 	for _, s := range l.Spans {
 		if s.First <= i && i <= s.Last {
 			return s

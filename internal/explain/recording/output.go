@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -13,8 +13,8 @@ import (
 type Line struct {
 	// Event is the index of the event during which the node logged it.
 	Event int
-	// Node is [raft.None] for a host that is no node. Text then starts with its name.
-	Node raft.NodeID
+	// Node is [raftdef.None] for a host that is no node. Text then starts with its name.
+	Node raftdef.NodeID
 	Text string
 }
 
@@ -25,7 +25,7 @@ const (
 )
 
 // output records a line that a node logged during the current event.
-func (r *Recorder) output(id raft.NodeID, text string) {
+func (r *Recorder) output(id raftdef.NodeID, text string) {
 	text = strings.TrimPrefix(text, id.String()+" ")
 	if id <= sim.MaxNodes && reportsRestore(text) {
 		r.Restores = append(r.Restores, Line{r.main, id, text})
@@ -39,7 +39,7 @@ func (r *Recorder) output(id raft.NodeID, text string) {
 		r.OmittedLines += maxLines / 4
 	}
 	if id > sim.MaxNodes {
-		id = raft.None
+		id = raftdef.None
 	}
 	if len(text) > maxLineBytes {
 		text = strings.ToValidUTF8(text[:maxLineBytes], "") + "…"

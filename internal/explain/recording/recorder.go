@@ -11,9 +11,9 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -40,9 +40,9 @@ type Recorder struct {
 	// narrated reports that the notes describe the current record better than its parts, because a test has logged them.
 	narrated bool
 	// cuts are the links that were cut in the event under way: whom each node does not reach any more.
-	cuts map[raft.NodeID][]raft.NodeID
+	cuts map[raftdef.NodeID][]raftdef.NodeID
 	// reset lists the nodes whose clocks have returned to normal speed in the current event.
-	reset []raft.NodeID
+	reset []raftdef.NodeID
 	// linked says that the event under way changed who can talk with whom.
 	linked bool
 	// commands holds the entries that are in Commands.
@@ -50,7 +50,7 @@ type Recorder struct {
 	// asked is the latest request of each client.
 	asked map[sim.ClientID]asked
 	// members is the index of the entry that the cluster's members are of.
-	members raft.Index
+	members raftdef.Index
 	// ticks says that nodes have one timer for everything.
 	ticks bool
 	// external is true for subjects other than the built-in Raft, and tuned once a node has accepted new timeouts.
@@ -200,7 +200,7 @@ func (r *Recorder) keeps(e *sim.Event) bool {
 	case sim.EventSync, sim.EventWake, sim.EventRequest, sim.EventAnswer:
 		return false
 	case sim.EventTimer:
-		return e.Timer == replica.TimerElection
+		return e.Timer == nodeenv.TimerElection
 	case sim.EventMessage:
 		return kindOf(e).Election()
 	}
@@ -213,9 +213,9 @@ func (r *Recorder) add(e *sim.Event) {
 		text = words.Answer(e, q.op)
 	} else if e.Kind == sim.EventRequest && q.again {
 		text = words.Again(text)
-	} else if r.ticks && e.Kind == sim.EventTimer && e.Timer == replica.TimerHeartbeat {
+	} else if r.ticks && e.Kind == sim.EventTimer && e.Timer == nodeenv.TimerHeartbeat {
 		text = words.Tick(e.Node)
-	} else if r.external && e.Kind == sim.EventTimer && e.Timer == replica.TimerHeartbeat {
+	} else if r.external && e.Kind == sim.EventTimer && e.Timer == nodeenv.TimerHeartbeat {
 		text = e.Node.String() + "'s timer fires" // programs use this timer for all of theirs
 	}
 	added := Event{
@@ -249,12 +249,12 @@ func (r *Recorder) part(e *sim.Event) {
 		r.linked = true
 		if e.Kind == sim.EventCut {
 			if r.cuts == nil {
-				r.cuts = map[raft.NodeID][]raft.NodeID{}
+				r.cuts = map[raftdef.NodeID][]raftdef.NodeID{}
 			}
 			r.cuts[e.From] = append(r.cuts[e.From], e.Node)
 			return
 		}
-		if e.Kind == sim.EventMend && e.Node == raft.None {
+		if e.Kind == sim.EventMend && e.Node == raftdef.None {
 			return // the scenario says what ends
 		}
 	case sim.EventClock:
@@ -291,9 +291,9 @@ func (r *Recorder) part(e *sim.Event) {
 // livenessNote starts the lines that the liveness check logs.
 const livenessNote = "liveness: "
 
-// log receives the nodes' log lines, and the scenario's, for which id is raft.None.
-func (r *Recorder) log(at time.Duration, id raft.NodeID, line string) {
-	if id != raft.None {
+// log receives the nodes' log lines, and the scenario's, for which id is raftdef.None.
+func (r *Recorder) log(at time.Duration, id raftdef.NodeID, line string) {
+	if id != raftdef.None {
 		if r.external {
 			r.output(id, line)
 		}
@@ -368,7 +368,7 @@ func (r *Recorder) look() {
 			t.look(n, decoding, paused, r.main)
 		}
 		t.keepWireLog(r.main)
-		if t.Now.Role == raft.Leader && t.Now.LastIndex > had && ran {
+		if t.Now.Role == raftdef.Leader && t.Now.LastIndex > had && ran {
 			r.adds(n, had+1)
 		}
 		others = others || ran != t.Now.Runs()

@@ -13,8 +13,8 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -66,18 +66,18 @@ type Event struct {
 	ID, Cause uint64
 	At        time.Duration
 	Kind      Kind
-	Node      raft.NodeID
-	From      raft.NodeID
+	Node      raftdef.NodeID
+	From      raftdef.NodeID
 	Client    uint16
 	Text      Phrase
 	// Number is a heartbeat round, a read's ID or a snapshot chunk's offset, and 0 for other events.
 	Number uint64
 	// RPC and Term describe a message whose meaning is known, and are 0 otherwise.
-	RPC  raft.MessageKind
-	Term raft.Term
+	RPC  raftdef.MessageKind
+	Term raftdef.Term
 	// PrevIndex and PrevTerm identify the entry before those of an AppendEntries, and Entries counts them.
-	PrevIndex raft.Index
-	PrevTerm  raft.Term
+	PrevIndex raftdef.Index
+	PrevTerm  raftdef.Term
 	Entries   int
 	// Name is a message's name. Segment reports that it is an ordinary TCP or UDP packet.
 	Name    string
@@ -86,7 +86,7 @@ type Event struct {
 	Request *kv.Request
 	Written bool
 	// Redirected is the node that gave an answer, if From redirected the request to it.
-	Redirected raft.NodeID
+	Redirected raftdef.NodeID
 	// Grants reports that the node sent a vote, a pre-vote or an acknowledgement during the event, and Refuses that it
 	// sent a refusal of one. Either may never arrive. Both are false for decoded messages; see [Run].Traffic.
 	Grants, Refuses bool
@@ -104,7 +104,7 @@ type Event struct {
 }
 
 // Answerer returns the node that gave an answer, after any redirects.
-func (e *Event) Answerer() raft.NodeID { return cmp.Or(e.Redirected, e.From) }
+func (e *Event) Answerer() raftdef.NodeID { return cmp.Or(e.Redirected, e.From) }
 
 // Routine reports whether a message is part of normal operation although its kind is not known: a TCP segment, or a
 // decoded acknowledgement.
@@ -113,19 +113,19 @@ func (e *Event) Routine() bool { return e.Segment || e.spelled && e.Kind == Mess
 // membership holds the cluster's voter sets from an event on.
 type membership struct {
 	event    int
-	voters   [][]raft.NodeID
-	learners []raft.NodeID
+	voters   [][]raftdef.NodeID
+	learners []raftdef.NodeID
 }
 
 // WasLearner reports whether a node has been a learner up to an event.
-func (r *Run) WasLearner(id raft.NodeID, event int) bool {
+func (r *Run) WasLearner(id raftdef.NodeID, event int) bool {
 	return slices.ContainsFunc(r.memberships, func(m membership) bool {
 		return m.event <= event && slices.Contains(m.learners, id)
 	})
 }
 
 // Voters returns the cluster's voter sets after an event: two during a joint configuration, otherwise one.
-func (r *Run) Voters(event int) [][]raft.NodeID {
+func (r *Run) Voters(event int) [][]raftdef.NodeID {
 	for _, m := range slices.Backward(r.memberships) {
 		if m.event <= event {
 			return m.voters
@@ -135,7 +135,7 @@ func (r *Run) Voters(event int) [][]raft.NodeID {
 }
 
 // Learners returns the cluster's learners after an event.
-func (r *Run) Learners(event int) []raft.NodeID {
+func (r *Run) Learners(event int) []raftdef.NodeID {
 	for _, m := range slices.Backward(r.memberships) {
 		if m.event <= event {
 			return m.learners
@@ -220,7 +220,7 @@ func (r *Run) When(client uint64, at time.Duration, k Kind) int {
 
 // RequestOf returns the index of the event, up to a limit, that appended a client's request to a log, or -1 if it was
 // not recorded.
-func (r *Run) RequestOf(i raft.Index, upTo int) int {
+func (r *Run) RequestOf(i raftdef.Index, upTo int) int {
 	for k := upTo; k >= 0; k-- {
 		e := &r.Events[k]
 		if e.Kind != Request || int(e.Node) > len(r.Nodes) {
@@ -238,7 +238,7 @@ func (r *Run) RequestOf(i raft.Index, upTo int) int {
 func (r *Run) Sentence(i int) string {
 	e := &r.Events[i]
 	text := r.Texts.Text(e.Text)
-	about := raft.None
+	about := raftdef.None
 	if rest, ok := strings.CutPrefix(text, e.Node.String()); ok && (rest == "" || rest[0] < '0' || rest[0] > '9') {
 		about = e.Node
 	}
@@ -251,7 +251,7 @@ func (r *Run) Sentence(i int) string {
 		}
 		switch was, is := t.Before(k), &t.States[k]; {
 		case !is.Up || !was.Up:
-		case r.TermsUnknown && is.Role != raft.Follower && (is.Role != was.Role || is.Term != was.Term):
+		case r.TermsUnknown && is.Role != raftdef.Follower && (is.Role != was.Role || is.Term != was.Term):
 			changes = append(changes, fmt.Sprintf("%v is taken for a %v, by its log", is.ID, is.Role))
 		case !r.TermsUnknown:
 			if e.rejects && is.Decoded { // it was only told of that commit index
@@ -267,11 +267,11 @@ func (r *Run) Sentence(i int) string {
 }
 
 // describeChanges describes how a running node's state has changed. Messages show some changes only later.
-func describeChanges(was State, is *State, about raft.NodeID) []string {
+func describeChanges(was State, is *State, about raftdef.NodeID) []string {
 	switch {
 	case is.Decoded && is.Term == 0 && was.Term > 0:
 		return []string{is.ID.String() + "'s process ends"}
-	case is.Decoded && is.Role == raft.Candidate && is.LastIndex < was.LastIndex:
+	case is.Decoded && is.Role == raftdef.Candidate && is.LastIndex < was.LastIndex:
 		was.LastIndex, was.LastTerm = is.LastIndex, is.LastTerm
 		shorter := fmt.Sprintf("its log now ends at index %d", is.LastIndex)
 		if is.LastIndex == 0 {

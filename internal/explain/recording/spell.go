@@ -6,14 +6,14 @@ import (
 	"strings"
 
 	"raftsim/internal/explain/words"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Spell is an interval during which a condition, such as a fault, holds.
 type Spell struct {
 	Kind SpellKind
-	// Node is the affected node, or [raft.None] for a scenario-wide condition.
-	Node raft.NodeID
+	// Node is the affected node, or [raftdef.None] for a scenario-wide condition.
+	Node raftdef.NodeID
 	// From and To are event indexes. To is -1 while the interval is open.
 	From, To int
 	Text     string
@@ -21,7 +21,7 @@ type Spell struct {
 	Errors        bool
 	earlierErrors uint64
 	// peers are the nodes affected by a CutOff spell. The pointer keeps Spell comparable.
-	peers *[]raft.NodeID
+	peers *[]raftdef.NodeID
 }
 
 // Holds reports whether the interval contains an event.
@@ -45,7 +45,7 @@ const (
 )
 
 // lasts ends a node's open spell of a kind, and begins a new one unless text is "".
-func (r *Recorder) lasts(k SpellKind, id raft.NodeID, text string, peers ...raft.NodeID) {
+func (r *Recorder) lasts(k SpellKind, id raftdef.NodeID, text string, peers ...raftdef.NodeID) {
 	at := r.main
 	for i := len(r.Spells) - 1; i >= 0; i-- {
 		s := &r.Spells[i]
@@ -77,10 +77,10 @@ func (r *Recorder) noteErrors(s *Spell) {
 func (r *Recorder) links() {
 	w := r.run.World()
 	for i := range r.Nodes {
-		id := raft.NodeID(i + 1)
-		var cut, deaf, mute []raft.NodeID
+		id := raftdef.NodeID(i + 1)
+		var cut, deaf, mute []raftdef.NodeID
 		for k := range r.Nodes {
-			other := raft.NodeID(k + 1)
+			other := raftdef.NodeID(k + 1)
 			if other == id || w.Boots(other) == 0 {
 				continue
 			}
@@ -117,14 +117,14 @@ func (r *Recorder) majority() {
 			continue
 		}
 		reached := 0
-		if watch.Members.Quorum(func(m raft.Member) bool {
+		if watch.Members.Quorum(func(m raftdef.Member) bool {
 			reaches := m.ID == v.ID || watch.Runs(m) && w.Connected(v.ID, m.ID) && w.Connected(m.ID, v.ID)
 			if reaches {
 				reached++
 			}
 			return reaches
 		}) {
-			r.lasts(NoMajority, raft.None, "")
+			r.lasts(NoMajority, raftdef.None, "")
 			return
 		}
 		most = max(most, reached)
@@ -133,7 +133,7 @@ func (r *Recorder) majority() {
 	if len(config.Outgoing) == 0 { // else it takes two
 		text += fmt.Sprintf(" (at most %d of %d voters)", most, len(config.Voters))
 	}
-	r.lasts(NoMajority, raft.None, text)
+	r.lasts(NoMajority, raftdef.None, text)
 }
 
 // timeouts records the election timeouts that differ from the cluster's.
@@ -151,8 +151,8 @@ func (r *Recorder) timeouts() {
 // voters records the cluster's current voter sets.
 func (r *Recorder) voters() {
 	m, config := membership{event: r.main}, r.run.Watch().Members.Configuration
-	for _, set := range [][]raft.Member{config.Voters, config.Outgoing} {
-		var ids []raft.NodeID
+	for _, set := range [][]raftdef.Member{config.Voters, config.Outgoing} {
+		var ids []raftdef.NodeID
 		for _, v := range set {
 			ids = append(ids, v.ID)
 		}
@@ -167,6 +167,6 @@ func (r *Recorder) voters() {
 }
 
 // Separates reports whether a [CutOff] spell cuts its node's link with a peer, in either direction.
-func (s *Spell) Separates(peer raft.NodeID) bool {
+func (s *Spell) Separates(peer raftdef.NodeID) bool {
 	return s.peers != nil && slices.Contains(*s.peers, peer)
 }

@@ -5,13 +5,13 @@ import (
 	"sort"
 
 	"raftsim/internal/engine/observe"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
 // Track is the history of one node's state.
 type Track struct {
-	ID raft.NodeID
+	ID raftdef.NodeID
 	// Now is the state after the last recorded event, and States lists every state change.
 	Now    State
 	States []State
@@ -34,7 +34,7 @@ type State struct {
 	Shows subject.Shown
 	// Decoded reports that its messages supply the role, term, vote, log and commit index that it does not report.
 	Decoded bool
-	raft.Status
+	raftdef.Status
 }
 
 // Runs reports whether the node is up and not paused.
@@ -42,14 +42,14 @@ func (s *State) Runs() bool { return s.Up && !s.Paused }
 
 // Terms is a part of a log in which all entries are of one term.
 type Terms struct {
-	First raft.Index
-	Term  raft.Term
+	First raftdef.Index
+	Term  raftdef.Term
 }
 
 // LogChange records that an event replaced the log from an index on.
 type LogChange struct {
 	Event int
-	From  raft.Index
+	From  raftdef.Index
 	Runs  []Terms
 }
 
@@ -58,7 +58,7 @@ func (t *Track) Before(k int) State {
 	if k > 0 {
 		return t.States[k-1]
 	}
-	return State{Event: -1, Status: raft.Status{ID: t.ID}}
+	return State{Event: -1, Status: raftdef.Status{ID: t.ID}}
 }
 
 // At returns the node's state after an event.
@@ -70,7 +70,7 @@ func (t *Track) Index(event int) int {
 }
 
 // Term returns the term of a log entry after an event, or 0 if unknown.
-func (t *Track) Term(i raft.Index, event int) raft.Term {
+func (t *Track) Term(i raftdef.Index, event int) raftdef.Term {
 	for k := len(t.Logs) - 1; k >= 0; k-- {
 		c := &t.Logs[k]
 		if c.Event > event || c.From > i {
@@ -86,8 +86,8 @@ func (t *Track) Term(i raft.Index, event int) raft.Term {
 	return 0
 }
 
-func newTrack(id raft.NodeID) Track {
-	return Track{ID: id, Now: State{Event: -1, Status: raft.Status{ID: id}}}
+func newTrack(id raftdef.NodeID) Track {
+	return Track{ID: id, Now: State{Event: -1, Status: raftdef.Status{ID: id}}}
 }
 
 // look records the state of the node after an event. decoding is nil unless its messages are decoded.
@@ -116,7 +116,7 @@ func (t *Track) look(n *observe.Node, decoding *observe.Watch, paused bool, even
 const deep = 64
 
 // lookAtLog takes in what the log consists of.
-func (t *Track) lookAtLog(v subject.View, s *raft.Status, event int) {
+func (t *Track) lookAtLog(v subject.View, s *raftdef.Status, event int) {
 	was := &t.Now.Status
 	if s.LastIndex == was.LastIndex && s.LastTerm == was.LastTerm && s.Base == was.Base || s.LastIndex == 0 {
 		return
@@ -144,13 +144,13 @@ func (t *Track) lookAtLog(v subject.View, s *raft.Status, event int) {
 				now = append(now, Terms{part[k].Index, part[k].Term})
 			}
 		}
-		i += raft.Index(len(part))
+		i += raftdef.Index(len(part))
 	}
 	t.replace(from, now, event)
 }
 
 // replace has the log consist of other parts from an index on.
-func (t *Track) replace(from raft.Index, now []Terms, event int) {
+func (t *Track) replace(from raftdef.Index, now []Terms, event int) {
 	kept := slices.IndexFunc(t.Runs, func(r Terms) bool { return r.First >= from })
 	if kept < 0 {
 		kept = len(t.Runs)
@@ -166,7 +166,7 @@ func (t *Track) replace(from raft.Index, now []Terms, event int) {
 }
 
 // same says whether all entries from an index on are of the log's last term.
-func (t *Track) same(v subject.View, s *raft.Status, from raft.Index) bool {
+func (t *Track) same(v subject.View, s *raftdef.Status, from raftdef.Index) bool {
 	first := v.Entries(from, from)
 	return len(first) == 1 && first[0].Term == s.LastTerm
 }

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -18,8 +18,8 @@ type Transmission struct {
 	Event    int
 	At       time.Duration
 	Kind     wire.Kind
-	From, To raft.NodeID
-	Term     raft.Term
+	From, To raftdef.NodeID
+	Term     raftdef.Term
 	// Append describes an append, or the append that a reply is paired with.
 	Append Append
 	// Flaw is that of the same append.
@@ -27,7 +27,7 @@ type Transmission struct {
 	// Change is the last configuration entry in an append, or zero.
 	Change Change
 	// Match is the index in a reply to an append, or 0.
-	Match raft.Index
+	Match raftdef.Index
 	// Delivered is false for the sending. Rejected marks a reply that says no.
 	Delivered, Rejected bool
 	// HasCommit is set if the message has a commit index.
@@ -40,8 +40,8 @@ type Transmission struct {
 
 // Append holds the numbers of an AppendEntries. Its entries follow Prev and end at End.
 type Append struct {
-	Term, PrevTerm    raft.Term
-	Prev, End, Commit raft.Index
+	Term, PrevTerm    raftdef.Term
+	Prev, End, Commit raftdef.Index
 }
 
 func appendOf(m *wire.Message) Append {
@@ -52,31 +52,31 @@ func appendOf(m *wire.Message) Append {
 		return Append{}
 	}
 	return Append{
-		Term: raft.Term(m.Term), PrevTerm: raft.Term(m.LogTerm),
-		Prev: raft.Index(m.Index), End: raft.Index(m.End()), Commit: raft.Index(m.Commit),
+		Term: raftdef.Term(m.Term), PrevTerm: raftdef.Term(m.LogTerm),
+		Prev: raftdef.Index(m.Index), End: raftdef.Index(m.End()), Commit: raftdef.Index(m.Commit),
 	}
 }
 
 // Change identifies a configuration entry.
 type Change struct {
-	Index raft.Index
-	Term  raft.Term
+	Index raftdef.Index
+	Term  raftdef.Term
 }
 
 func changeOf(m *wire.Message) (last Change) {
 	for _, e := range m.Entries {
 		if e.Configuration && e.Index > 0 {
-			last = Change{raft.Index(e.Index), raft.Term(e.Term)}
+			last = Change{raftdef.Index(e.Index), raftdef.Term(e.Term)}
 		}
 	}
 	return last
 }
 
-func matchOf(m *wire.Message) raft.Index {
+func matchOf(m *wire.Message) raftdef.Index {
 	if m.Kind != wire.AppendReply || !m.Has.All(wire.HasIndex) {
 		return 0
 	}
-	return raft.Index(max(m.Index, 0))
+	return raftdef.Index(max(m.Index, 0))
 }
 
 func (r *Recorder) transmitted(m *wire.Message, delivered bool) {
@@ -84,7 +84,7 @@ func (r *Recorder) transmitted(m *wire.Message, delivered bool) {
 		r.keepCommands(m)
 	}
 	r.Traffic = append(r.Traffic, Transmission{
-		Event: r.main, At: r.now, Kind: m.Kind, From: m.From, To: m.To, Term: raft.Term(m.Term),
+		Event: r.main, At: r.now, Kind: m.Kind, From: m.From, To: m.To, Term: raftdef.Term(m.Term),
 		Change: changeOf(m), Append: appendOf(m), Delivered: delivered, Rejected: m.Has.All(wire.HasOK) && !m.OK,
 		CandidateID: m.CandidateID, Match: matchOf(m), HasCommit: m.Has.All(wire.HasCommit),
 		Flaw: cmp.Or(m.Request, m).Flaw,
@@ -119,12 +119,12 @@ func (r *Recorder) keepResponse(e *sim.Event) {
 // followRedirect attributes an answer to the server that gave it, if its node has redirected the request.
 func (r *Recorder) followRedirect(e *sim.Event, answer *Event) {
 	server, ok := r.run.World().Process(e.From).(interface {
-		RedirectedTo(client sim.ClientID, seq uint64) raft.NodeID
+		RedirectedTo(client sim.ClientID, seq uint64) raftdef.NodeID
 	})
 	if !ok {
 		return
 	}
-	if answer.Redirected = server.RedirectedTo(e.Client, e.Response.Seq); answer.Redirected != raft.None {
+	if answer.Redirected = server.RedirectedTo(e.Client, e.Response.Seq); answer.Redirected != raftdef.None {
 		final := *e
 		final.From = answer.Redirected
 		answer.Text = r.Texts.Phrase(fmt.Sprintf("after a redirect from %v, %s", e.From,

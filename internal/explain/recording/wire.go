@@ -9,18 +9,18 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
 
 // decoded presents a message that was decoded from a connection like one of the built-in Raft.
-type decoded struct{ m raft.Message }
+type decoded struct{ m raftdef.Message }
 
-func (d *decoded) Meaning() *raft.Message { return &d.m }
-func (d *decoded) Name() string           { return d.m.Name() }
-func (d *decoded) Size() int              { return 0 }
-func (d *decoded) Release()               {}
+func (d *decoded) Meaning() *raftdef.Message { return &d.m }
+func (d *decoded) Name() string              { return d.m.Name() }
+func (d *decoded) Size() int                 { return 0 }
+func (d *decoded) Release()                  {}
 
 // spelled presents a decoded message by its fields, where the built-in Raft has no equivalent.
 type spelled struct{ m *wire.Message }
@@ -38,39 +38,39 @@ func (s spelled) details() string {
 
 // decode translates a wire message.
 func decode(w *wire.Message) sim.Message {
-	m := raft.Message{From: w.From, To: w.To, Term: raft.Term(w.Term)}
-	index, logTerm := raft.Index(w.Index), raft.Term(w.LogTerm)
+	m := raftdef.Message{From: w.From, To: w.To, Term: raftdef.Term(w.Term)}
+	index, logTerm := raftdef.Index(w.Index), raftdef.Term(w.LogTerm)
 	asked := cmp.Or(w.Request, &wire.Message{})
 	if w.Kind.IsReply() && (!w.Has.All(wire.HasTerm) || w.OK && w.Request != nil) {
-		m.Term = raft.Term(asked.Term) // some servers reply with the term that they had before the request
+		m.Term = raftdef.Term(asked.Term) // some servers reply with the term that they had before the request
 	}
 	switch w.Kind {
 	case wire.Vote:
-		m.Kind, m.RequestVote.LastIndex, m.RequestVote.LastTerm = raft.MsgRequestVote, index, logTerm
+		m.Kind, m.RequestVote.LastIndex, m.RequestVote.LastTerm = raftdef.MsgRequestVote, index, logTerm
 	case wire.VoteReply:
-		m.Kind, m.VoteReply.Granted = raft.MsgVoteReply, w.OK
+		m.Kind, m.VoteReply.Granted = raftdef.MsgVoteReply, w.OK
 	case wire.PreVote:
-		m.Kind, m.PreVote.Campaign = raft.MsgRequestPreVote, m.Term
+		m.Kind, m.PreVote.Campaign = raftdef.MsgRequestPreVote, m.Term
 	case wire.PreVoteReply:
-		m.Kind, m.PreVoteReply.Granted = raft.MsgPreVoteReply, w.OK
+		m.Kind, m.PreVoteReply.Granted = raftdef.MsgPreVoteReply, w.OK
 	case wire.Append, wire.Heartbeat:
-		m.Kind, m.Append.PrevIndex, m.Append.PrevTerm = raft.MsgAppendEntries, index, logTerm
-		m.Append.Commit = raft.Index(w.Commit)
+		m.Kind, m.Append.PrevIndex, m.Append.PrevTerm = raftdef.MsgAppendEntries, index, logTerm
+		m.Append.Commit = raftdef.Index(w.Commit)
 		for i, e := range w.Entries {
-			m.Append.Entries = append(m.Append.Entries, raft.Entry{Index: index + raft.Index(i+1), Term: raft.Term(e.Term)})
+			m.Append.Entries = append(m.Append.Entries, raftdef.Entry{Index: index + raftdef.Index(i+1), Term: raftdef.Term(e.Term)})
 		}
 	case wire.AppendReply:
-		m.Kind, m.AppendReply.Success = raft.MsgAppendReply, w.OK
+		m.Kind, m.AppendReply.Success = raftdef.MsgAppendReply, w.OK
 		m.AppendReply.Match, m.AppendReply.PrevIndex = index, index
 		if w.Request != nil {
-			m.AppendReply.Match, m.AppendReply.PrevIndex = raft.Index(asked.End()), raft.Index(asked.Index)
+			m.AppendReply.Match, m.AppendReply.PrevIndex = raftdef.Index(asked.End()), raftdef.Index(asked.Index)
 		} else if !w.Has.All(wire.HasIndex) {
 			return spelled{w}
 		}
 	case wire.Snapshot:
-		m.Kind, m.Install.Index = raft.MsgInstallSnapshot, index
+		m.Kind, m.Install.Index = raftdef.MsgInstallSnapshot, index
 	case wire.TimeoutNow:
-		m.Kind = raft.MsgTimeoutNow
+		m.Kind = raftdef.MsgTimeoutNow
 	default:
 		return spelled{w}
 	}
@@ -163,7 +163,7 @@ func (t *Track) lookAtGroup(view *observe.GroupView, n *observe.Node, paused boo
 	t.Now, t.States = next, append(t.States, next)
 }
 
-func (t *Track) lookAtTail(tail []raft.Entry, event int) {
+func (t *Track) lookAtTail(tail []raftdef.Entry, event int) {
 	var runs []Terms
 	for _, e := range tail {
 		if len(runs) == 0 || runs[len(runs)-1].Term != e.Term {
@@ -177,7 +177,7 @@ func (t *Track) lookAtTail(tail []raft.Entry, event int) {
 }
 
 // withUnknownTerms marks the entries between the old end of a log and the first run, whose terms no message has shown.
-func withUnknownTerms(last raft.Index, runs []Terms) []Terms {
+func withUnknownTerms(last raftdef.Index, runs []Terms) []Terms {
 	if runs[0].First <= last+1 {
 		return runs
 	}

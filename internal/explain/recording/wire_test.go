@@ -9,12 +9,12 @@ import (
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestWireMessagesReadLikeRaftMessages(t *testing.T) {
 	r := NewRecorder(Keep{})
-	event := func(node raft.NodeID) {
+	event := func(node raftdef.NodeID) {
 		r.current, r.main, r.open = r.current+1, len(r.Events), true
 		r.Events = append(r.Events, Event{ID: r.current, Kind: Message, Node: node})
 	}
@@ -43,7 +43,7 @@ func TestWireMessagesReadLikeRaftMessages(t *testing.T) {
 func TestEachCommandIsRecordedOnce(t *testing.T) {
 	r := NewRecorder(Keep{})
 	entry := func(term int64) wire.Entry { return wire.Entry{Term: term, Command: &record.Value{}} }
-	send := func(from raft.NodeID, term int64, entries ...wire.Entry) {
+	send := func(from raftdef.NodeID, term int64, entries ...wire.Entry) {
 		m := &wire.Message{Kind: wire.Append, From: from, Has: wire.HasIndex, Term: term, Index: 4, Entries: entries}
 		r.transmitted(m, false)
 	}
@@ -68,7 +68,7 @@ func TestEntriesThatNoMessageShowedHaveNoTerm(t *testing.T) {
 	track := newTrack(1)
 	track.replace(1, withUnknownTerms(0, []Terms{{1, 1}}), 0)
 	track.replace(3, withUnknownTerms(2, []Terms{{4, 2}}), 1)
-	require.Equal(t, []raft.Term{1, 0, 2}, []raft.Term{track.Term(2, 1), track.Term(3, 1), track.Term(4, 1)})
+	require.Equal(t, []raftdef.Term{1, 0, 2}, []raftdef.Term{track.Term(2, 1), track.Term(3, 1), track.Term(4, 1)})
 }
 
 func TestLossesOfTemporaryFilesAreOmitted(t *testing.T) {

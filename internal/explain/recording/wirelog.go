@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // wireLog follows one node's log through its messages.
@@ -27,12 +27,12 @@ type wireLog struct {
 const (
 	maxSpans   = 64
 	maxOffered = 256
-	endOfLog   = raft.Index(math.MaxInt64)
+	endOfLog   = raftdef.Index(math.MaxInt64)
 )
 
 // sent takes a message of the node. exact reports whether a vote request's last index can be trusted.
 func (l *wireLog) sent(m *wire.Message, exact bool) {
-	outdated, index := m.Term < l.term, raft.Index(m.Index)
+	outdated, index := m.Term < l.term, raftdef.Index(m.Index)
 	if m.Kind != wire.PreVote && m.Kind != wire.PreVoteReply { // these may name a future term
 		l.term = max(l.term, m.Term)
 	}
@@ -42,12 +42,12 @@ func (l *wireLog) sent(m *wire.Message, exact bool) {
 		l.acknowledged(m)
 	case outdated || !m.Has.All(wire.HasIndex):
 	case m.Kind == wire.Append:
-		l.put(Span{First: index, Last: index, Term: raft.Term(m.LogTerm)})
+		l.put(Span{First: index, Last: index, Term: raftdef.Term(m.LogTerm)})
 		l.putEntries(m, m.End(), false)
 		l.led, l.Complete = m.Term, false // a leader appends without telling
 	case (m.Kind == wire.Vote && m.Term > l.led || m.Kind == wire.PreVote) && exact:
 		l.forget(index+1, endOfLog)
-		l.put(Span{First: index, Last: index, Term: raft.Term(m.LogTerm)})
+		l.put(Span{First: index, Last: index, Term: raftdef.Term(m.LogTerm)})
 		l.Complete = true
 	}
 }
@@ -58,7 +58,7 @@ func (l *wireLog) delivered(m *wire.Message) {
 		l.Complete = l.Complete && !m.OK // it may lead now
 	case wire.Snapshot:
 		l.doubt()
-		l.forget(1, raft.Index(m.Index))
+		l.forget(1, raftdef.Index(m.Index))
 	case wire.Append:
 		l.doubt()
 		l.term, l.led = max(l.term, m.Term), max(l.led, m.Term)
@@ -86,7 +86,7 @@ func (l *wireLog) acknowledged(reply *wire.Message) {
 func (l *wireLog) putEntries(m *wire.Message, upTo int64, inferred bool) {
 	for k, e := range m.Entries {
 		if i := m.Index + 1 + int64(k); i <= upTo {
-			l.put(Span{raft.Index(i), raft.Index(i), raft.Term(e.Term), inferred})
+			l.put(Span{raftdef.Index(i), raftdef.Index(i), raftdef.Term(e.Term), inferred})
 		}
 	}
 }
@@ -110,7 +110,7 @@ func (l *wireLog) put(entry Span) {
 }
 
 // forget makes a range of entries unknown.
-func (l *wireLog) forget(first, last raft.Index) {
+func (l *wireLog) forget(first, last raftdef.Index) {
 	var spans []Span
 	for _, s := range l.Spans {
 		if s.First < first {

@@ -10,8 +10,8 @@ import (
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -72,14 +72,14 @@ type jsSpell struct {
 
 // jsSplit is one candidate of a split vote.
 type jsSplit struct {
-	Node raft.NodeID `json:"node"`
-	Term raft.Term   `json:"term"`
+	Node raftdef.NodeID `json:"node"`
+	Term raftdef.Term   `json:"term"`
 }
 
 type jsLine struct {
-	Event int         `json:"event"`
-	Node  raft.NodeID `json:"node"`
-	Text  string      `json:"text"`
+	Event int            `json:"event"`
+	Node  raftdef.NodeID `json:"node"`
+	Text  string         `json:"text"`
 }
 
 type jsStep struct {
@@ -108,12 +108,12 @@ func encode(r *recording.Run, p *Page, told []step) ([]byte, error) {
 		}
 		from := e.From
 		if len(r.Traffic) > 0 && e.Kind == recording.Message && e.Packet() {
-			from = raft.None // beside the arrows of decoded messages, a packet's would look like a message
+			from = raftdef.None // beside the arrows of decoded messages, a packet's would look like a message
 		}
 		d.Kind, d.Node = append(d.Kind, int(e.Kind)), append(d.Node, int(e.Node))
 		d.From, d.Client = append(d.From, int(from)), append(d.Client, e.Client)
 		d.Cause = append(d.Cause, cause)
-		if e.RPC == raft.MsgRequestPreVote || e.RPC == raft.MsgPreVoteReply {
+		if e.RPC == raftdef.MsgRequestPreVote || e.RPC == raftdef.MsgPreVoteReply {
 			d.PreVotes = append(d.PreVotes, i)
 		}
 		d.Pattern = append(d.Pattern, e.Text.Pattern)

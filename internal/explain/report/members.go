@@ -4,15 +4,15 @@ import (
 	"slices"
 
 	"raftsim/internal/explain/recording"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // jsStanding is a period in which a node is not simply a voter. To is -1 if it lasts to the end.
 type jsStanding struct {
-	Node raft.NodeID `json:"node"`
-	From int         `json:"from"`
-	To   int         `json:"to"`
-	Text string      `json:"text"`
+	Node raftdef.NodeID `json:"node"`
+	From int            `json:"from"`
+	To   int            `json:"to"`
+	Text string         `json:"text"`
 }
 
 // standings returns these periods for each node, from its first boot on.
@@ -39,7 +39,7 @@ func standings(r *recording.Run) (all []jsStanding) {
 }
 
 // standing names a node's place in the committed configuration, or returns "" for a voter.
-func standing(r *recording.Run, id raft.NodeID, event int) string {
+func standing(r *recording.Run, id raftdef.NodeID, event int) string {
 	sets := r.Voters(event)
 	if len(sets) == 0 {
 		return ""

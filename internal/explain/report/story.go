@@ -6,7 +6,7 @@ import (
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // mostSteps is how many steps a page tells of a run that nothing is wrong with.
@@ -89,9 +89,9 @@ func firstWrite(r *recording.Run, after int, why map[int]bool) {
 func elections(r *recording.Run) []int {
 	var all []int
 	for n := range r.Nodes {
-		was := raft.Follower
+		was := raftdef.Follower
 		for _, s := range r.Nodes[n].States {
-			if s.Role == raft.Leader && was != raft.Leader {
+			if s.Role == raftdef.Leader && was != raftdef.Leader {
 				all = append(all, s.Event)
 			}
 			was = s.Role

@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -19,10 +19,10 @@ func TestHeaderAgreesWithTheTerminal(t *testing.T) {
 	// Wrong reads among many concurrent appends exhaust the smallest budget.
 	const crowd = "duration: 1s\nclients: {count: 8, rate: 500/s, keys: 1, mix: {get: 30%, append: 60%, delete: 10%}}\n" +
 		"expect: [{always: [election-safety]}, {history: linearizable}]"
-	undecided := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
+	undecided := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c nodeenv.ClientID, q *kv.Request) bool {
 		wrong := q.Op == kv.Get && q.Seq%8 == 0
 		if wrong {
-			b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK})
+			b.Env.Answer(c, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK})
 		}
 		return wrong
 	}})
@@ -64,7 +64,7 @@ timeline:
   - {at: 1200ms, crash: leader}
   - {at: 1500ms, timeout: followers}
 `)
-	logging := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(b *scenariotest.Broken, m *raft.Message) bool {
+	logging := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(b *scenariotest.Broken, m *raftdef.Message) bool {
 		b.Env.Log("<b>handling</b> " + m.Name())
 		return false
 	}})

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file chooses the state that a failure is about, and finds its last assignments in the history.
@@ -97,7 +97,7 @@ func isIndexed(field string) bool {
 		func(v variable) bool { return v.has(field) }) || mentions(field, []string{"index", "idx"}) > 0
 }
 
-func (q *inquiry) addAssignments(node raft.NodeID, until uint64, count int, wanted func(field string) bool) {
+func (q *inquiry) addAssignments(node raftdef.NodeID, until uint64, count int, wanted func(field string) bool) {
 	assigns := func(r *record) bool { return slices.ContainsFunc(r.stored, wanted) }
 	for _, h := range q.history.latest(node, until, count, assigns) {
 		line := h.line(q.finder)

@@ -6,14 +6,14 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
-var wireKinds = map[raft.MessageKind]wire.Kind{
-	raft.MsgRequestVote: wire.Vote, raft.MsgVoteReply: wire.VoteReply,
-	raft.MsgRequestPreVote: wire.PreVote, raft.MsgPreVoteReply: wire.PreVoteReply,
-	raft.MsgAppendEntries: wire.Append, raft.MsgAppendReply: wire.AppendReply,
-	raft.MsgInstallSnapshot: wire.Snapshot, raft.MsgInstallReply: wire.SnapshotReply,
+var wireKinds = map[raftdef.MessageKind]wire.Kind{
+	raftdef.MsgRequestVote: wire.Vote, raftdef.MsgVoteReply: wire.VoteReply,
+	raftdef.MsgRequestPreVote: wire.PreVote, raftdef.MsgPreVoteReply: wire.PreVoteReply,
+	raftdef.MsgAppendEntries: wire.Append, raftdef.MsgAppendReply: wire.AppendReply,
+	raftdef.MsgInstallSnapshot: wire.Snapshot, raftdef.MsgInstallReply: wire.SnapshotReply,
 }
 
 // eventSteps returns the steps of in-process nodes, which finish their work within each event.
@@ -35,7 +35,7 @@ func eventSteps(r *recording.Run) *steps {
 		}
 		one := &step{node: e.Node, first: i, last: i}
 		switch {
-		case e.Node == raft.None:
+		case e.Node == raftdef.None:
 			continue
 		case e.Kind.Sent() && t.Kind != 0:
 			one.kind, one.transmission = kind{handling, t.Kind}, t

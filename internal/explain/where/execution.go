@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/explain/gotrace"
 	"raftsim/internal/linux/source"
 	"raftsim/internal/util/goprobe"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -28,7 +28,7 @@ type visit struct {
 // span holds the visits of one node in one event, from first to before end.
 type span struct {
 	event      uint64
-	node       raft.NodeID
+	node       raftdef.NodeID
 	first, end int32
 }
 
@@ -135,11 +135,11 @@ func (x *execution) syntaxOf(site int32) syntax {
 	return readAt(x.texts[x.table.Sites[site].File], int(x.Sites[site].Line))
 }
 
-// spansOf returns the spans of a node in a range of events. For [raft.None], it returns those of all nodes.
-func (x *execution) spansOf(node raft.NodeID, first, last uint64) (found []*span) {
+// spansOf returns the spans of a node in a range of events. For [raftdef.None], it returns those of all nodes.
+func (x *execution) spansOf(node raftdef.NodeID, first, last uint64) (found []*span) {
 	i, _ := slices.BinarySearchFunc(x.spans, first, func(s span, id uint64) int { return cmp.Compare(s.event, id) })
 	for ; i < len(x.spans) && x.spans[i].event <= last; i++ {
-		if node == raft.None || x.spans[i].node == node {
+		if node == raftdef.None || x.spans[i].node == node {
 			found = append(found, &x.spans[i])
 		}
 	}
@@ -147,7 +147,7 @@ func (x *execution) spansOf(node raft.NodeID, first, last uint64) (found []*span
 }
 
 // lastVisit returns a node's last visit to a site before another visit.
-func (x *execution) lastVisit(node raft.NodeID, site, before int32) int32 {
+func (x *execution) lastVisit(node raftdef.NodeID, site, before int32) int32 {
 	if x.bySite[node] == nil {
 		return -1
 	}
@@ -159,7 +159,7 @@ func (x *execution) lastVisit(node raft.NodeID, site, before int32) int32 {
 }
 
 // lastVisits is like lastVisit for several sites, and returns the latest first.
-func (x *execution) lastVisits(node raft.NodeID, sites []int32, before int32) (found []int32) {
+func (x *execution) lastVisits(node raftdef.NodeID, sites []int32, before int32) (found []int32) {
 	for _, site := range sites {
 		if at := x.lastVisit(node, site, before); at >= 0 {
 			found = append(found, at)

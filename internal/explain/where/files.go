@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/linux/fileop"
 	"raftsim/internal/util/printable"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file finds the file operations that failed, or that a power failure undid.
@@ -31,7 +31,7 @@ type fileTarget struct {
 	event uint64
 }
 
-func (t *fileTarget) text(node raft.NodeID) string {
+func (t *fileTarget) text(node raftdef.NodeID) string {
 	name := printable.Text(t.path)
 	if t.failed {
 		return fmt.Sprintf("%v's %v of %s failed", node, t.kind, name)
@@ -94,7 +94,7 @@ func likeliestFirst(lost []drive.Loss) []drive.Loss {
 	})
 }
 
-func (s *steps) fileStep(node raft.NodeID, event int, target *fileTarget) *step {
+func (s *steps) fileStep(node raftdef.NodeID, event int, target *fileTarget) *step {
 	one := s.leadingTo(node, event)
 	target.event = s.Events[event].ID
 	one.last = max(event, s.around(node, event).last) // a sync, or the handling of the error, would follow

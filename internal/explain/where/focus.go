@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file chooses the steps of a failure. A node often reveals a decision long after it has made it, so the step of
@@ -18,7 +18,7 @@ import (
 // ofFailure returns the step of the wrong action, and the earlier ones that it depends on.
 func (s *steps) ofFailure(d *narrative.Diagnosis, r *verdict.Result, about *topic) []*step {
 	event := s.Place(d.Action.Event)
-	if event < 0 || d.Action.Node == raft.None || about.restarts && d.Damage.Node != raft.None {
+	if event < 0 || d.Action.Node == raftdef.None || about.restarts && d.Damage.Node != raftdef.None {
 		return s.ofStall(d, &r.Fields, about)
 	}
 	node, trigger := d.Action.Node, s.Place(d.Trigger.Event)
@@ -27,7 +27,7 @@ func (s *steps) ofFailure(d *narrative.Diagnosis, r *verdict.Result, about *topi
 		s.around(node, event),
 	)
 	var earlier *step
-	if damage := s.Place(d.Damage.Event); damage >= 0 && d.Damage.Node != raft.None {
+	if damage := s.Place(d.Damage.Event); damage >= 0 && d.Damage.Node != raftdef.None {
 		earlier = s.around(d.Damage.Node, damage)
 		earlier.decisive = true
 	} else if about.decided != nil {
@@ -122,7 +122,7 @@ func highestTerm(s *steps, action *step, _ []uint64) (found *step) {
 
 // ignoredTerm returns the step in which the node should have adopted a term. A rule reports that failure after a wait,
 // so the run's last event may be any node's.
-func ignoredTerm(s *steps, node raft.NodeID, end int) []*step {
+func ignoredTerm(s *steps, node raftdef.NodeID, end int) []*step {
 	if received := highestTerm(s, &step{node: node, last: end}, nil); received != nil {
 		return []*step{received}
 	}
@@ -136,7 +136,7 @@ func (s *steps) ofStall(d *narrative.Diagnosis, f *failure.Fields, about *topic)
 	if f.Stall == failure.StallBehind { // the diagnosis may accuse the leader
 		node = cmp.Or(f.Node, node)
 	}
-	if damage := s.Place(d.Damage.Event); damage >= 0 && d.Damage.Node != raft.None {
+	if damage := s.Place(d.Damage.Event); damage >= 0 && d.Damage.Node != raftdef.None {
 		return []*step{s.around(d.Damage.Node, damage)}
 	}
 	if about.stalled != nil {
@@ -146,7 +146,7 @@ func (s *steps) ofStall(d *narrative.Diagnosis, f *failure.Fields, about *topic)
 	}
 	for _, id := range slices.Backward(d.Evidence) {
 		event := s.Place(id)
-		delivery := s.latest(raft.None, event, func(o *step) bool { return o.first == event && o.activity == handling })
+		delivery := s.latest(raftdef.None, event, func(o *step) bool { return o.first == event && o.activity == handling })
 		if delivery != nil {
 			return s.exchange(delivery)
 		}
@@ -159,7 +159,7 @@ func (s *steps) ofStall(d *narrative.Diagnosis, f *failure.Fields, about *topic)
 }
 
 // lastWin returns the step in which a node last received a vote.
-func lastWin(s *steps, node raft.NodeID, end int) []*step {
+func lastWin(s *steps, node raftdef.NodeID, end int) []*step {
 	if won := lastHandled(wire.VoteReply)(s, &step{node: node, last: end}, nil); won != nil {
 		return []*step{won}
 	}
@@ -167,8 +167,8 @@ func lastWin(s *steps, node raft.NodeID, end int) []*step {
 }
 
 // lastProgress returns the step in which a leader last learned that a follower has new entries.
-func lastProgress(s *steps, _ raft.NodeID, end int) []*step {
-	last := s.latest(raft.None, end, func(o *step) bool {
+func lastProgress(s *steps, _ raftdef.NodeID, end int) []*step {
+	last := s.latest(raftdef.None, end, func(o *step) bool {
 		t := o.transmission
 		return o.kind == kind{handling, wire.AppendReply} && !t.Rejected && (s.single || t.Append.End > t.Append.Prev)
 	})
@@ -179,9 +179,9 @@ func lastProgress(s *steps, _ raft.NodeID, end int) []*step {
 }
 
 // lastCommit returns the latest step in which an append raised a node's commit index, so that it applied entries.
-func lastCommit(s *steps, node raft.NodeID, end int) []*step {
+func lastCommit(s *steps, node raftdef.NodeID, end int) []*step {
 	var found []*step
-	var commit raft.Index
+	var commit raftdef.Index
 	for _, o := range s.all {
 		if o.node == node && o.first <= end && o.kind == (kind{handling, wire.Append}) &&
 			o.transmission.Append.Commit > commit {
@@ -216,8 +216,8 @@ func (s *steps) exchange(one *step) []*step {
 }
 
 // lastRefusal returns a function that finds the node's last rejection of a request, and the sender's reaction.
-func lastRefusal(message wire.Kind) func(*steps, raft.NodeID, int) []*step {
-	return func(s *steps, node raft.NodeID, end int) []*step {
+func lastRefusal(message wire.Kind) func(*steps, raftdef.NodeID, int) []*step {
+	return func(s *steps, node raftdef.NodeID, end int) []*step {
 		// The reaction to the very last one may not be part of the run.
 		end = s.lastUntil(s.Events[end].At - longestSilentStep)
 		refusal := s.latest(node, end, func(o *step) bool {
@@ -231,8 +231,8 @@ func lastRefusal(message wire.Kind) func(*steps, raft.NodeID, int) []*step {
 }
 
 // lastOutdated returns the node's last handling of a request from a term before the highest that it had seen.
-func lastOutdated(s *steps, node raft.NodeID, end int) (found []*step) {
-	var highest raft.Term
+func lastOutdated(s *steps, node raftdef.NodeID, end int) (found []*step) {
+	var highest raftdef.Term
 	for _, o := range s.all {
 		if o.node != node || o.first > end || o.transmission == nil || o.message == wire.PreVote {
 			continue
@@ -246,7 +246,7 @@ func lastOutdated(s *steps, node raft.NodeID, end int) (found []*step) {
 }
 
 // lastAcceptedAppend returns the step in which a node last accepted an append, and so learned a commit index.
-func lastAcceptedAppend(s *steps, node raft.NodeID, end int) []*step {
+func lastAcceptedAppend(s *steps, node raftdef.NodeID, end int) []*step {
 	accepted := s.latest(node, end, func(o *step) bool {
 		return o.kind == kind{handling, wire.Append} && o.reply != nil && !o.reply.Rejected
 	})
@@ -258,8 +258,8 @@ func lastAcceptedAppend(s *steps, node raft.NodeID, end int) []*step {
 
 // campaignAfter returns a function that finds the node's last campaign, and its handling of the message before it that
 // should have restarted its timer, if any.
-func campaignAfter(kinds ...wire.Kind) func(*steps, raft.NodeID, int) []*step {
-	return func(s *steps, node raft.NodeID, end int) []*step {
+func campaignAfter(kinds ...wire.Kind) func(*steps, raftdef.NodeID, int) []*step {
+	return func(s *steps, node raftdef.NodeID, end int) []*step {
 		campaign := s.latest(node, end, (*step).isCampaign)
 		if campaign == nil {
 			return nil
@@ -278,8 +278,8 @@ func campaignAfter(kinds ...wire.Kind) func(*steps, raft.NodeID, int) []*step {
 
 // missedCampaign returns the last two election timeouts of a node that runs at the end: the named one, or else the
 // one that has gone longest without a campaign.
-func missedCampaign(s *steps, named raft.NodeID, end int) []*step {
-	node, campaigned := raft.None, map[raft.NodeID]int{}
+func missedCampaign(s *steps, named raftdef.NodeID, end int) []*step {
+	node, campaigned := raftdef.None, map[raftdef.NodeID]int{}
 	for _, o := range s.all {
 		if o.isCampaign() {
 			campaigned[o.node] = o.first
@@ -287,11 +287,11 @@ func missedCampaign(s *steps, named raft.NodeID, end int) []*step {
 	}
 	campaigned[named] = -1
 	for i := range s.Nodes {
-		if t := &s.Nodes[i]; new(t.At(end)).Runs() && (node == raft.None || campaigned[t.ID] < campaigned[node]) {
+		if t := &s.Nodes[i]; new(t.At(end)).Runs() && (node == raftdef.None || campaigned[t.ID] < campaigned[node]) {
 			node = t.ID
 		}
 	}
-	if node == raft.None {
+	if node == raftdef.None {
 		return nil
 	}
 	first := s.lastUntil(s.Events[end].At-2*s.Scenario.Cluster.ElectionTimeout.Max) + 1

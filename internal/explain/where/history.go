@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/linux/source"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // A node may act on a field that it assigned long before, in a step that no message points to, such as a timer. This
@@ -49,14 +49,14 @@ type nodeHistory struct {
 type history struct {
 	finder *source.Finder
 	locks  bool
-	nodes  map[raft.NodeID]*nodeHistory
+	nodes  map[raftdef.NodeID]*nodeHistory
 	// ran holds the lines that have run at any of those nodes.
 	ran map[source.Line]bool
 }
 
 // watch returns the history of the nodes of some steps, and its windows.
 func (s *steps) watch(focus []*step, finder *source.Finder) (*history, []*window) {
-	h := &history{finder: finder, nodes: map[raft.NodeID]*nodeHistory{}, ran: map[source.Line]bool{}}
+	h := &history{finder: finder, nodes: map[raftdef.NodeID]*nodeHistory{}, ran: map[source.Line]bool{}}
 	var windows []*window
 	for _, one := range focus {
 		if h.nodes[one.node] != nil {
@@ -129,13 +129,13 @@ func (h *history) siteOf(node *nodeHistory, at *hit) *watchedSite {
 }
 
 // assigns reports whether a node has assigned a field with one of a variable's usual names.
-func (h *history) assigns(node raft.NodeID, v variable) bool {
+func (h *history) assigns(node raftdef.NodeID, v variable) bool {
 	return slices.ContainsFunc(h.nodes[node].records, func(r record) bool { return slices.ContainsFunc(r.stored, v.has) })
 }
 
 // latest returns the last records up to an event that satisfy a condition, the last one first. Records with equal lines
 // count once, unless the line is in a setter and their callers differ.
-func (h *history) latest(node raft.NodeID, until uint64, count int, wanted func(*record) bool) (found []hit) {
+func (h *history) latest(node raftdef.NodeID, until uint64, count int, wanted func(*record) bool) (found []hit) {
 	seen := map[[2]source.Line]bool{}
 	for _, r := range slices.Backward(h.nodes[node].records) {
 		if len(found) == count {

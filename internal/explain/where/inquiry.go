@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/linux/source"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // passage is a step with its lines.
@@ -50,7 +50,7 @@ type inquiry struct {
 	history     *history
 	// afterStall is set if the diagnosis blames a thread that acted on what it had read before a stall.
 	afterStall bool
-	operations map[raft.NodeID][]operation
+	operations map[raftdef.NodeID][]operation
 	// holding is the passage in which the mutex stuck was last acquired, or nil.
 	holding      *passage
 	stuck        mutex
@@ -76,7 +76,7 @@ func (q *inquiry) passageWith(wanted func(*passage) bool) *passage {
 }
 
 // passageAt returns the passage that contains an event. If there is none, it adds one with a predicate as its title.
-func (q *inquiry) passageAt(node raft.NodeID, id uint64, predicate string) *passage {
+func (q *inquiry) passageAt(node raftdef.NodeID, id uint64, predicate string) *passage {
 	contains := func(p *passage) bool { return p.Node == node && p.FirstEvent <= id && id <= p.LastEvent }
 	if p := q.passageWith(contains); p != nil {
 		return p

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file finds the goroutine that holds the mutex of a blocked node. A dump of all stacks cannot: the holder may
@@ -66,7 +66,7 @@ func stuckMutexBy(records []record, owners bool) (stuck mutex, first, last uint6
 
 // findLockHolder adds a passage for the last acquisition of a stuck mutex, and reports whether there is one.
 func (q *inquiry) findLockHolder() bool {
-	var nodes []raft.NodeID
+	var nodes []raftdef.NodeID
 	for _, p := range q.passages {
 		nodes = append(nodes, p.Node)
 	}

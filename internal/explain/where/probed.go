@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/explain/gotrace"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file answers an inquiry about an in-process Go subject. Its probes report every statement, so one repetition
@@ -129,7 +129,7 @@ func (p *probed) findFacts(headline string) {
 
 // lastAssignment returns a node's last visit to some sites. If a caller's package has only copied the value in the same
 // event, it returns the original.
-func (p *probed) lastAssignment(node raft.NodeID, sites []int32, before int32) int32 {
+func (p *probed) lastAssignment(node raftdef.NodeID, sites []int32, before int32) int32 {
 	visits := p.lastVisits(node, sites, before)
 	if len(visits) == 0 {
 		return -1
@@ -210,10 +210,10 @@ func (s *steps) ofEvent(of *span) *step {
 	return &step{node: of.node, first: s.lastUpTo(of.event), last: s.lastUpTo(of.event)}
 }
 
-// accused returns the node of the first step in focus, or [raft.None].
-func (p *probed) accused() raft.NodeID {
+// accused returns the node of the first step in focus, or [raftdef.None].
+func (p *probed) accused() raftdef.NodeID {
 	if len(p.passages) == 0 {
-		return raft.None
+		return raftdef.None
 	}
 	return p.passages[0].Node
 }

@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/linux/source"
 	"raftsim/internal/util/goprobe"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file ranks the sites of a trace, to fill the space that the facts leave. The choice claims nothing.
@@ -54,7 +54,7 @@ func (p *probed) rank(text string, events []uint64) (found []candidate) {
 	}
 	var cited []*span
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(events))) {
-		cited = append(cited, p.spansOf(raft.None, id, id)...)
+		cited = append(cited, p.spansOf(raftdef.None, id, id)...)
 	}
 	p.addWording(all, text)
 	p.addRarity(all, cited)

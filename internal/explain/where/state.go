@@ -5,14 +5,14 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // An in-process node reports its state after each event. This file uses that to find the fields that hold the state,
 // whatever their names: such a field is assigned when the state changes, and seldom otherwise.
 
 // reported returns the part of a status that belongs to a variable, or 0.
-func (v variable) reported(s *raft.Status) uint64 {
+func (v variable) reported(s *raftdef.Status) uint64 {
 	switch v {
 	case voteState:
 		return uint64(s.Vote)

@@ -8,7 +8,7 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file divides a recording into the steps of its nodes. A program works on a message over several events, for
@@ -46,7 +46,7 @@ type kind struct {
 // step is a span of recorded events at a node.
 type step struct {
 	kind
-	node        raft.NodeID
+	node        raftdef.NodeID
 	first, last int
 	// message is the one that is handled or sent. reply is the node's answer to it, or nil.
 	transmission, reply *recording.Transmission
@@ -167,7 +167,7 @@ func (s *steps) addRequestsAndBoots() {
 
 // endSilentSteps ends each step without a reply before the node's next input.
 func (s *steps) endSilentSteps() {
-	next := map[raft.NodeID]int{}
+	next := map[raftdef.NodeID]int{}
 	for _, one := range slices.Backward(s.all) {
 		if begun := s.Events[one.first].At; one.last < 0 {
 			one.last = s.lastUntil(begun + longestSilentStep)
@@ -185,7 +185,7 @@ func (s *steps) endSilentSteps() {
 
 // addSends adds the requests that a node sends outside its other steps. A campaign always gets a step.
 func (s *steps) addSends() {
-	inputs, busyUntil, campaigned := s.all, map[raft.NodeID]int{}, map[raft.NodeID]raft.Term{}
+	inputs, busyUntil, campaigned := s.all, map[raftdef.NodeID]int{}, map[raftdef.NodeID]raftdef.Term{}
 	for i := range s.Traffic {
 		t := &s.Traffic[i]
 		if t.Delivered || t.Kind.IsReply() || !s.recorded(t) {
@@ -229,13 +229,13 @@ func (s *steps) lastUpTo(id uint64) int {
 }
 
 // boots reports whether a node is starting in the event with an ID.
-func (s *steps) boots(node raft.NodeID, id uint64) bool {
+func (s *steps) boots(node raftdef.NodeID, id uint64) bool {
 	event := s.lastUpTo(id)
 	return s.latest(node, event, func(o *step) bool { return o.activity == booting && o.contains(event) }) != nil
 }
 
 // leadingTo returns the part of a node's step that ends with an event.
-func (s *steps) leadingTo(node raft.NodeID, event int) *step {
+func (s *steps) leadingTo(node raftdef.NodeID, event int) *step {
 	return &step{kind: kind{activity: leading}, node: node, first: s.around(node, event).first, last: event}
 }
 
@@ -249,14 +249,14 @@ func (s *steps) extendBack(one *step, length time.Duration) *step {
 }
 
 // firstAt and lastAt narrow a span to the events of a node.
-func (s *steps) firstAt(node raft.NodeID, first, last int) int {
+func (s *steps) firstAt(node raftdef.NodeID, first, last int) int {
 	for first < last && s.Events[first].Node != node {
 		first++
 	}
 	return first
 }
 
-func (s *steps) lastAt(node raft.NodeID, first, last int) int {
+func (s *steps) lastAt(node raftdef.NodeID, first, last int) int {
 	for last > first && s.Events[last].Node != node {
 		last--
 	}
@@ -264,10 +264,10 @@ func (s *steps) lastAt(node raft.NodeID, first, last int) int {
 }
 
 // latest returns the last step of a node that begins no later than an event and satisfies a condition, or nil. For
-// [raft.None], any node will do.
-func (s *steps) latest(node raft.NodeID, event int, wanted func(*step) bool) *step {
+// [raftdef.None], any node will do.
+func (s *steps) latest(node raftdef.NodeID, event int, wanted func(*step) bool) *step {
 	for _, one := range slices.Backward(s.all) {
-		if one.first <= event && (one.node == node || node == raft.None) && wanted(one) {
+		if one.first <= event && (one.node == node || node == raftdef.None) && wanted(one) {
 			return one
 		}
 	}
@@ -287,7 +287,7 @@ func (s *steps) otherInputs(one *step) (ids []uint64) {
 }
 
 // around returns the node's step that an event belongs to. If there is none, it makes one up that ends there.
-func (s *steps) around(node raft.NodeID, event int) *step {
+func (s *steps) around(node raftdef.NodeID, event int) *step {
 	first := event
 	if !s.single {
 		first = s.firstAt(node, s.lastUntil(s.Events[event].At-longestSilentStep)+1, event)

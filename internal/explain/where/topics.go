@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // topic says where to look for the code behind some rules. It only guides the choice of steps and lines.
@@ -46,8 +46,8 @@ type topic struct {
 	decided func(s *steps, action *step, evidence []uint64) *step
 	// revealsLater means that the earlier step matters more than the action. recovers means that a restart lies between.
 	revealsLater, recovers bool
-	// stalled, if set, finds the steps of a failure without a wrong action. The node may be [raft.None].
-	stalled func(s *steps, node raft.NodeID, end int) []*step
+	// stalled, if set, finds the steps of a failure without a wrong action. The node may be [raftdef.None].
+	stalled func(s *steps, node raftdef.NodeID, end int) []*step
 }
 
 // The usual names of a node's fields.

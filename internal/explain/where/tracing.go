@@ -10,8 +10,8 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/linux/fileop"
 	"raftsim/internal/linux/source"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -19,7 +19,7 @@ import (
 // Observed returns a subject whose native programs report to an observer.
 func Observed(under *subject.Subject, o source.Observer) *subject.Subject {
 	observed, boot := *under, under.Boot
-	observed.Boot = func(id raft.NodeID, env replica.Env, options replica.Options) (replica.Process, error) {
+	observed.Boot = func(id raftdef.NodeID, env nodeenv.Env, options nodeenv.Options) (nodeenv.Process, error) {
 		if store, ok := env.(source.Store); ok {
 			source.Attach(store, o)
 		}
@@ -98,7 +98,7 @@ func (b both) finished(event uint64) bool { return b[0].finished(event) && b[1].
 
 // nodeTrace is the state of one node.
 type nodeTrace struct {
-	id   raft.NodeID
+	id   raftdef.NodeID
 	open []*window
 	// round rises when a window opens, and in the event after rearm has been set. The traps are then set again.
 	round uint64
@@ -123,7 +123,7 @@ type tracing struct {
 	// hasLibrary is set once a program has used a Raft library, and withLibrary if its lines are traced.
 	hasLibrary, withLibrary bool
 	// operations holds the file operations within windows. It is nil if none can matter.
-	operations map[raft.NodeID][]operation
+	operations map[raftdef.NodeID][]operation
 }
 
 // repeat runs again with some windows. mismatch is the reason why the hits cannot be used, or "".
@@ -132,7 +132,7 @@ func (r *Run) repeat(windows []*window, c collector, withLibrary bool) (t *traci
 	slices.SortStableFunc(t.ahead, func(a, b *window) int { return cmp.Compare(a.firstID, b.firstID) })
 	if slices.ContainsFunc(windows, func(w *window) bool { return w.file != nil }) ||
 		slices.ContainsFunc(r.Recording.Spells, func(s recording.Spell) bool { return s.Errors }) {
-		t.operations = map[raft.NodeID][]operation{}
+		t.operations = map[raftdef.NodeID][]operation{}
 	}
 	recorder := recording.NewRecorder(recording.Keep{From: 1, To: 1})
 	recorder.Group = r.Result.Fields.RaftGroup
@@ -194,7 +194,7 @@ func (t *tracing) observe(node int, p source.Program) source.Listener {
 	n.hasLines, t.python = true, t.python || p.Table.Language == source.Python
 	t.hasLibrary = t.hasLibrary || p.Table.HasLibrary
 	l := &listener{tracing: t, node: n, table: p.Table}
-	n.id, n.listeners = raft.NodeID(node), append(n.listeners, l)
+	n.id, n.listeners = raftdef.NodeID(node), append(n.listeners, l)
 	if t.operations != nil && t.world != nil && t.world.Drive(n.id) != nil {
 		t.world.Drive(n.id).Observe(func(op fileop.Op, outcome fileop.Outcome) {
 			if at, ok := n.current(); ok {

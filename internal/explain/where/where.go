@@ -17,7 +17,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/linux/source"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Report holds the source lines of a failure or an event.
@@ -35,7 +35,7 @@ type Report struct {
 
 // Step is the work of one node on one message, request or timer.
 type Step struct {
-	Node raft.NodeID `json:"node"`
+	Node raftdef.NodeID `json:"node"`
 	// Text says what the node did, such as "n2 handled AppendEntries from n1".
 	Text       string `json:"text"`
 	FirstEvent uint64 `json:"first_event"`
@@ -168,7 +168,7 @@ func (r *Run) OfFailure(d *narrative.Diagnosis) *Report {
 	q := r.newInquiry()
 	all, about := q.all, topicOfFailure(r.Result, d)
 	blocked := failure.Lookup(r.Result.Property, r.Result.Code) == failure.CallBlocked
-	all.stalled = blocked || d.Action.Node == raft.None
+	all.stalled = blocked || d.Action.Node == raftdef.None
 	focus := all.ofFailure(d, r.Result, about)
 	if about.symptom != nil && all.decidedBeforeRequest(d, focus) {
 		about = about.symptom
@@ -221,7 +221,7 @@ func (r *Run) OfEvent(id uint64) *Report {
 	if e := &r.Recording.Events[event]; e.Kind == recording.Answer {
 		node = e.From
 	}
-	if node == raft.None || int(node) > len(r.Recording.Nodes) {
+	if node == raftdef.None || int(node) > len(r.Recording.Nodes) {
 		return &Report{Missing: fmt.Sprintf("no node runs in event %d: %s", id, r.Recording.Sentence(event))}
 	}
 	q := r.newInquiry()

@@ -15,7 +15,7 @@ import (
 	"raftsim/internal/linux/source"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -146,7 +146,7 @@ func TestRunThatDiffersIsNotUsed(t *testing.T) {
 	require.Contains(t, r.OfEvent(1).Text(true), "no source lines, because the run differs")
 
 	later, other := vote, vote
-	later.At, other.Term = time.Microsecond, raft.Term(4)
+	later.At, other.Term = time.Microsecond, raftdef.Term(4)
 	require.True(t, sameMessages([]recording.Transmission{vote}, []recording.Transmission{later}))
 	require.False(t, sameMessages([]recording.Transmission{vote}, []recording.Transmission{other}))
 	require.False(t, sameMessages(nil, nil))
@@ -179,7 +179,7 @@ func TestRestoreOutranksTheEntriesAppliedBesideIt(t *testing.T) {
 }
 
 func TestEntriesAreAppliedWhenTheCommitIndexRises(t *testing.T) {
-	commits := func(index raft.Index) recording.Transmission {
+	commits := func(index raftdef.Index) recording.Transmission {
 		return recording.Transmission{
 			Kind: wire.Append, From: 1, To: 2, Delivered: true, Append: recording.Append{Commit: index},
 		}

@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/phrase"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Action describes a timeline entry that has started, naming the nodes that its selectors picked.
@@ -31,7 +31,7 @@ func Moment(e *script.Entry, s *timeline.Started) string {
 
 func action(e *script.Entry, s *timeline.Started) string {
 	nodes := endpoints(s.Nodes...)
-	if s.Asked != raft.None {
+	if s.Asked != raftdef.None {
 		return s.Asked.String() + " is asked once to " + request(e.Action, nodes)
 	}
 	switch a := e.Action.(type) {
@@ -143,18 +143,18 @@ func join(a script.Join, s *timeline.Started) string {
 	return "the cluster is asked to let " + nodes + " join"
 }
 
-func traffic(rpcs []string, ends [][]raft.NodeID) string {
+func traffic(rpcs []string, ends [][]raftdef.NodeID) string {
 	what := strings.TrimSpace(strings.Join(rpcs, ", ") + " messages")
 	from, to := withoutSole(ends[0], ends[1]), withoutSole(ends[1], ends[0])
 	return fmt.Sprintf("%s from %s to %s", what, endpoints(from...), endpoints(to...))
 }
 
 // withoutSole omits from a list the only node at the other end, which sends itself nothing.
-func withoutSole(ids, other []raft.NodeID) []raft.NodeID {
+func withoutSole(ids, other []raftdef.NodeID) []raftdef.NodeID {
 	if len(other) != 1 || len(ids) == 1 {
 		return ids
 	}
-	return slices.DeleteFunc(slices.Clone(ids), func(id raft.NodeID) bool { return id == other[0] })
+	return slices.DeleteFunc(slices.Clone(ids), func(id raftdef.NodeID) bool { return id == other[0] })
 }
 
 func timeouts(a script.SetTimeouts, nodes string) string {
@@ -184,12 +184,12 @@ func LinkRule(l *script.LinkRule) string {
 	return fmt.Sprintf("%s between %s and %s", values, l.From.Name, l.To.Name)
 }
 
-// endpoints lists nodes, where [raft.None] stands for the clients.
-func endpoints(ids ...raft.NodeID) string {
+// endpoints lists nodes, where [raftdef.None] stands for the clients.
+func endpoints(ids ...raftdef.NodeID) string {
 	switch {
 	case len(ids) == 0:
 		return "no node"
-	case slices.Contains(ids, raft.None):
+	case slices.Contains(ids, raftdef.None):
 		return "the clients"
 	}
 	return List(slices.Sorted(slices.Values(ids)))

@@ -3,11 +3,11 @@ package words
 import (
 	"fmt"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Changes describes a node's state changes as clauses. who is the sentence's subject; other nodes are named.
-func Changes(was, now *raft.Status, who raft.NodeID) []string {
+func Changes(was, now *raftdef.Status, who raftdef.NodeID) []string {
 	var all []string
 	// The first part names the node, unless the sentence has.
 	say := func(format string, args ...any) {
@@ -19,18 +19,18 @@ func Changes(was, now *raft.Status, who raft.NodeID) []string {
 	}
 	switch {
 	case now.Role == was.Role && now.Term == was.Term:
-	case now.Role == raft.Follower && was.Role != raft.Follower:
+	case now.Role == raftdef.Follower && was.Role != raftdef.Follower:
 		say("steps down in term %d", now.Term)
-	case now.Role == raft.Follower:
+	case now.Role == raftdef.Follower:
 		say("moves to term %d", now.Term)
-	case now.Role == raft.Leader:
+	case now.Role == raftdef.Leader:
 		say("becomes leader of term %d", now.Term)
-	case now.Role == raft.PreCandidate:
+	case now.Role == raftdef.PreCandidate:
 		say("starts a PreVote round")
 	default:
 		say("becomes %v in term %d", now.Role, now.Term)
 	}
-	if now.Vote != raft.None && (now.Vote != was.Vote || now.Term != was.Term) {
+	if now.Vote != raftdef.None && (now.Vote != was.Vote || now.Term != was.Term) {
 		if now.Vote == now.ID {
 			say("votes for itself")
 		} else {
@@ -63,7 +63,7 @@ func Changes(was, now *raft.Status, who raft.NodeID) []string {
 }
 
 // Unaware describes a node that still believes it is the leader after another was elected.
-func Unaware(id, leader raft.NodeID, term raft.Term) string {
+func Unaware(id, leader raftdef.NodeID, term raftdef.Term) string {
 	return fmt.Sprintf("%v still believes it is the leader, although %v was elected in term %d", id, leader, term)
 }
 

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -54,7 +54,7 @@ func Event(e *sim.Event) string {
 	case sim.EventCut:
 		return fmt.Sprintf("the link from %s to %s is cut", endpoints(e.From), endpoints(e.Node))
 	case sim.EventMend:
-		if e.Node == raft.None {
+		if e.Node == raftdef.None {
 			return "a network fault ends"
 		}
 		return fmt.Sprintf("the link from %s to %v is restored", endpoints(e.From), e.Node)
@@ -95,20 +95,20 @@ const HandOver = "is asked to transfer leadership to"
 
 func timer(e *sim.Event) string {
 	name := "heartbeat timer"
-	if e.Timer == replica.TimerElection {
+	if e.Timer == nodeenv.TimerElection {
 		name = "election timer"
 	}
 	switch {
 	case e.Forced:
 		return fmt.Sprintf("the scenario fires %v's %s", e.Node, name)
-	case e.Timer == replica.TimerElection:
+	case e.Timer == nodeenv.TimerElection:
 		return fmt.Sprintf("%v's election timer fires", e.Node)
 	}
 	return fmt.Sprintf("%v's %s fires", e.Node, name)
 }
 
 // Tick describes the timer event of a tick-driven core.
-func Tick(node raft.NodeID) string { return node.String() + ticks }
+func Tick(node raftdef.NodeID) string { return node.String() + ticks }
 
 const ticks = " ticks"
 
@@ -127,31 +127,31 @@ func Standing(event, change string) string {
 }
 
 // received says what a message tells a node.
-func received(to, from raft.NodeID, sent sim.Message) string {
+func received(to, from raftdef.NodeID, sent sim.Message) string {
 	m := subject.MeaningOf(sent)
 	if m == nil {
 		return fmt.Sprintf("%v receives %s from %v", to, sent.Name(), from)
 	}
 	switch m.Kind {
-	case raft.MsgRequestVote:
+	case raftdef.MsgRequestVote:
 		if m.RequestVote.LastIndex == 0 {
 			return fmt.Sprintf("%v receives RequestVote from %v for term %d (no last entry)", to, from, m.Term)
 		}
 		return fmt.Sprintf("%v receives RequestVote from %v for term %d (last entry: %s)", to, from, m.Term,
 			Place(m.RequestVote.LastIndex, m.RequestVote.LastTerm))
-	case raft.MsgVoteReply:
+	case raftdef.MsgVoteReply:
 		if m.VoteReply.Granted {
 			return fmt.Sprintf("%v receives a vote from %v in term %d", to, from, m.Term)
 		}
 		return fmt.Sprintf("%v receives a vote rejection from %v in term %d", to, from, m.Term)
-	case raft.MsgRequestPreVote:
+	case raftdef.MsgRequestPreVote:
 		return fmt.Sprintf("%v receives PreVote from %v for term %d", to, from, m.PreVote.Campaign)
-	case raft.MsgPreVoteReply:
+	case raftdef.MsgPreVoteReply:
 		if m.PreVoteReply.Granted {
 			return fmt.Sprintf("%v receives a pre-vote from %v", to, from)
 		}
 		return fmt.Sprintf("%v receives a pre-vote rejection from %v", to, from)
-	case raft.MsgAppendEntries:
+	case raftdef.MsgAppendEntries:
 		a := &m.Append
 		if len(a.Entries) == 0 {
 			return fmt.Sprintf("%v receives a heartbeat from %v, leader of term %d, with commit index %d",
@@ -162,7 +162,7 @@ func received(to, from raft.NodeID, sent sim.Message) string {
 			return fmt.Sprintf("%v receives %s from %v, leader of term %d", to, what, from, m.Term)
 		}
 		return fmt.Sprintf("%v receives %s after %s from %v, leader of term %d", to, what, Place(a.PrevIndex, a.PrevTerm), from, m.Term)
-	case raft.MsgAppendReply:
+	case raftdef.MsgAppendReply:
 		if m.AppendReply.Success {
 			return fmt.Sprintf("%v receives an acknowledgement from %v up to index %d", to, from, m.AppendReply.Match)
 		}
@@ -172,21 +172,21 @@ func received(to, from raft.NodeID, sent sim.Message) string {
 		}
 		return fmt.Sprintf("%v learns that %v's log does not match at index %d and may match up to %d",
 			to, from, m.AppendReply.PrevIndex, m.AppendReply.HintIndex)
-	case raft.MsgInstallSnapshot:
+	case raftdef.MsgInstallSnapshot:
 		return fmt.Sprintf("%v receives InstallSnapshot from %v (last entry: index %d)", to, from, m.Install.Index)
-	case raft.MsgInstallReply:
+	case raftdef.MsgInstallReply:
 		if m.InstallReply.Done {
 			return fmt.Sprintf("%v learns that %v has the snapshot up to index %d", to, from, m.InstallReply.Index)
 		}
 		return fmt.Sprintf("%v receives a snapshot reply from %v", to, from)
-	case raft.MsgReadIndex:
+	case raftdef.MsgReadIndex:
 		return fmt.Sprintf("%v asks %v for a read index", from, to)
-	case raft.MsgReadIndexReply:
+	case raftdef.MsgReadIndexReply:
 		if m.Read.Index == 0 {
 			return fmt.Sprintf("%v learns that %v cannot provide a read index", to, from)
 		}
 		return fmt.Sprintf("%v receives read index %d from %v", to, m.Read.Index, from)
-	case raft.MsgTimeoutNow:
+	case raftdef.MsgTimeoutNow:
 		return fmt.Sprintf("%v receives TimeoutNow from %v, leader of term %d", to, from, m.Term)
 	}
 	return fmt.Sprintf("%v receives %s of term %d from %v", to, m.Name(), m.Term, from)
@@ -217,7 +217,7 @@ func answered(e *sim.Event) string {
 		}
 		return fmt.Sprintf("%v answers client %d: done", e.From, e.Client)
 	case kv.NotLeader:
-		if a.Leader != raft.None {
+		if a.Leader != raftdef.None {
 			return fmt.Sprintf("%v redirects client %d to %v", e.From, e.Client, a.Leader)
 		}
 		return fmt.Sprintf("%v tells client %d that it is not the leader", e.From, e.Client)
@@ -252,19 +252,19 @@ func Message(sent sim.Message) string {
 		return sent.Name()
 	}
 	switch m.Kind {
-	case raft.MsgRequestVote:
+	case raftdef.MsgRequestVote:
 		return "RequestVote"
-	case raft.MsgVoteReply:
+	case raftdef.MsgVoteReply:
 		if m.VoteReply.Granted {
 			return "a vote"
 		}
 		return "a vote rejection"
-	case raft.MsgAppendEntries:
+	case raftdef.MsgAppendEntries:
 		if n := len(m.Append.Entries); n > 0 {
 			return Entries(m.Append.Entries[0].Index, m.Append.Entries[n-1].Index)
 		}
 		return "a heartbeat"
-	case raft.MsgAppendReply:
+	case raftdef.MsgAppendReply:
 		return "an acknowledgement"
 	}
 	return m.Name()
@@ -307,7 +307,7 @@ func Value(v string) string {
 }
 
 // Place formats an entry's index and term. A term of 0 is unknown.
-func Place(i raft.Index, t raft.Term) string {
+func Place(i raftdef.Index, t raftdef.Term) string {
 	switch {
 	case i == 0:
 		return "nothing"
@@ -318,7 +318,7 @@ func Place(i raft.Index, t raft.Term) string {
 }
 
 // Entries names the entries from one index to another.
-func Entries(first, last raft.Index) string {
+func Entries(first, last raftdef.Index) string {
 	if first == last {
 		return fmt.Sprintf("entry %d", first)
 	}
@@ -341,7 +341,7 @@ func List[T fmt.Stringer](all []T) string {
 }
 
 // Groups formats the groups of a partition.
-func Groups(groups [][]raft.NodeID) string {
+func Groups(groups [][]raftdef.NodeID) string {
 	var all []string
 	for _, g := range groups {
 		all = append(all, List(g))
@@ -350,7 +350,7 @@ func Groups(groups [][]raft.NodeID) string {
 }
 
 // Clock describes a clock change.
-func Clock(id raft.NodeID, c sim.Clock) string {
+func Clock(id raftdef.NodeID, c sim.Clock) string {
 	var parts []string
 	switch {
 	case c.Jump > 0:
@@ -371,7 +371,7 @@ func Clock(id raft.NodeID, c sim.Clock) string {
 }
 
 // NormalClocks describes clocks that return to normal speed together, in at most one part.
-func NormalClocks(ids []raft.NodeID) []string {
+func NormalClocks(ids []raftdef.NodeID) []string {
 	switch len(ids) {
 	case 0:
 		return nil
@@ -390,7 +390,7 @@ func share(ppm, percent int64) string {
 }
 
 // disk lists the faults of a node's disk.
-func disk(id raft.NodeID, d sim.Disk) string {
+func disk(id raftdef.NodeID, d sim.Disk) string {
 	var faults []string
 	for _, f := range []struct {
 		active bool

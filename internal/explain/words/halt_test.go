@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -19,7 +19,7 @@ func TestHaltByACheckIsNotCalledACrash(t *testing.T) {
 	} {
 		var last string
 		w := sim.New(sim.Config{Hooks: sim.Hooks{Trace: func(e *sim.Event) { last = Event(e) }}})
-		w.AddNode(func(_ raft.NodeID, env sim.Env) (sim.Process, error) {
+		w.AddNode(func(_ raftdef.NodeID, env sim.Env) (sim.Process, error) {
 			env.Halt(reason)
 			return nil, reason
 		})

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -31,7 +31,7 @@ func Link(l sim.Link) string {
 }
 
 // Cuts describes blocked links, given each node's unreachable peers. Nodes with the same peers are grouped.
-func Cuts(links map[raft.NodeID][]raft.NodeID) []string {
+func Cuts(links map[raftdef.NodeID][]raftdef.NodeID) []string {
 	var all []string
 	told := map[string]bool{}
 	for _, from := range slices.Sorted(maps.Keys(links)) {
@@ -40,7 +40,7 @@ func Cuts(links map[raft.NodeID][]raft.NodeID) []string {
 			continue
 		}
 		told[to] = true
-		var like []raft.NodeID
+		var like []raftdef.NodeID
 		for _, other := range slices.Sorted(maps.Keys(links)) {
 			if List(links[other]) == to {
 				like = append(like, other)

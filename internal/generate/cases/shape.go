@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/shape"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -75,7 +75,7 @@ func (c *Case) size() int {
 
 // addOddNode gives a scenario the traits of its case. The odd node is the last, or the one that joins as the target.
 func (w *writer) addOddNode(c *Case, s *script.Scenario) {
-	odd := shape.Odd{Node: raft.NodeID(s.Cluster.Nodes), Traits: c.Shape.Traits, Role: c.Shape.Role}
+	odd := shape.Odd{Node: raftdef.NodeID(s.Cluster.Nodes), Traits: c.Shape.Traits, Role: c.Shape.Role}
 	if c.AllShapes() {
 		supported := effect.Traits(w.under, s, w.faults, shape.All&^shape.OneWay)
 		odd.Traits = shape.Draw(supported, func(n int) int { return int(w.random.Below(uint64(n))) })

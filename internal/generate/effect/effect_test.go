@@ -11,7 +11,8 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -28,12 +29,12 @@ func stepped() *subject.Subject {
 func adapter() *subject.Subject {
 	return &subject.Subject{
 		Name: "adapter", Options: []string{"max_inflight"}, Lacks: []string{subject.LeaseReads},
-		Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
-			p, err := replica.New(replica.Options{
+		Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
+			p, err := replica.New(nodeenv.Options{
 				Cluster: o.Cluster, Voters: o.Voters, Timeouts: o.Timeouts, PreVote: o.PreVote, CheckQuorum: o.CheckQuorum,
 				MaxInflight: o.MaxInflight,
 			})(id, env)
-			return struct{ replica.Process }{p}, err
+			return struct{ nodeenv.Process }{p}, err
 		},
 	}
 }

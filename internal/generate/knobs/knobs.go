@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -20,9 +20,9 @@ func Vary(all []capability.Knob, nodes int, seed uint64, site string) (chosen sc
 	if len(all) == 0 {
 		return nil
 	}
-	random, odd := sim.NewStream(seed, "knobs of "+site), raft.None
+	random, odd := sim.NewStream(seed, "knobs of "+site), raftdef.None
 	if random.Below(3) == 2 {
-		odd = raft.NodeID(1 + random.Below(uint64(nodes)))
+		odd = raftdef.NodeID(1 + random.Below(uint64(nodes)))
 	}
 	for len(chosen) == 0 {
 		for _, k := range all {

@@ -6,13 +6,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestVaryFavorsNewCodeAndStaysLegal(t *testing.T) {
 	all := []capability.Knob{
-		{Name: "batch", Values: []string{"64", "1", "9"}, Favored: []string{"1"}, Same: true, Nodes: []raft.NodeID{1, 2, 3}},
-		{Name: "segment", Values: []string{"big", "small"}, Nodes: []raft.NodeID{1, 2}},
+		{Name: "batch", Values: []string{"64", "1", "9"}, Favored: []string{"1"}, Same: true, Nodes: []raftdef.NodeID{1, 2, 3}},
+		{Name: "segment", Values: []string{"big", "small"}, Nodes: []raftdef.NodeID{1, 2}},
 	}
 	caps, counts := capability.Set{Operator: &capability.Operator{Knobs: all}}, map[string]int{}
 	for seed := range uint64(2000) {

@@ -2,7 +2,7 @@ package etcd
 
 import (
 	"raftsim/internal/hosts/etcd/api"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 const (
@@ -18,7 +18,7 @@ const (
 // backlogState is the progress of the entries that are written while a member cannot receive them.
 type backlogState struct {
 	// absent is that member, and missed the number of entries since it has been out of reach.
-	absent          raft.NodeID
+	absent          raftdef.NodeID
 	missed          int
 	sent, completed int
 	// writer is the client whose batch is in flight, or nil.
@@ -26,9 +26,9 @@ type backlogState struct {
 }
 
 // unreachable reports whether a member that has run before gets no messages from this one.
-func (c *client) unreachable(id raft.NodeID) bool {
+func (c *client) unreachable(id raftdef.NodeID) bool {
 	w := c.env.World
-	return id != raft.None && id != c.Node && c.clients[id] != nil &&
+	return id != raftdef.None && id != c.Node && c.clients[id] != nil &&
 		(!w.Up(id) || w.Paused(id) || !c.env.Delivers(c.Node, id))
 }
 
@@ -40,8 +40,8 @@ func (c *client) buildBacklog() {
 		return
 	}
 	if !c.unreachable(b.absent) {
-		b.absent, b.missed = raft.None, 0
-		for id := raft.NodeID(1); int(id) <= c.env.World.Nodes() && b.absent == raft.None; id++ {
+		b.absent, b.missed = raftdef.None, 0
+		for id := raftdef.NodeID(1); int(id) <= c.env.World.Nodes() && b.absent == raftdef.None; id++ {
 			if c.unreachable(id) {
 				b.absent = id
 			}

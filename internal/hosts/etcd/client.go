@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/hosts/etcd/api"
 	"raftsim/internal/hosts/etcd/check"
 	"raftsim/internal/hosts/serverclient"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 const (
@@ -25,7 +25,7 @@ const (
 
 // Member is one boot of a member's host.
 type Member struct {
-	Node    raft.NodeID
+	Node    raftdef.NodeID
 	Host    serverclient.Host
 	Address netip.AddrPort
 	// Log adds a line to the node's log. It is nil if the run has none.

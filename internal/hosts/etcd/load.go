@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/hosts/etcd/api"
 	"raftsim/internal/hosts/etcd/check"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -117,7 +117,7 @@ func one[T any](d dice, of ...T) T { return of[d.below(int64(len(of)))] }
 func (l *Load) learn(o *check.Op) {
 	r := &o.Response
 	l.revision, l.term = max(l.revision, r.Revision), max(l.term, r.Term)
-	if leader := l.env.Watch.Leader(); leader != raft.None {
+	if leader := l.env.Watch.Leader(); leader != raftdef.None {
 		l.term = max(l.term, uint64(l.env.Watch.Node(leader).Seen.Term))
 	}
 	o.Outdated, o.ByLeader = r.Term < l.term, l.env.Watch.Leader() == o.Node

@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // compactionLimit is the time for which a service may leave an oversized log alone while it applies entries.
@@ -17,7 +17,7 @@ const compactionLimit = 2 * time.Second
 const snapshotLimit = 500
 
 // checkService checks a line about the solution's own servers and clerks.
-func (m *monitor) checkService(node raft.NodeID, line report, faults *fault.Record) *failure.Error {
+func (m *monitor) checkService(node raftdef.NodeID, line report, faults *fault.Record) *failure.Error {
 	var (
 		id, text string
 		number   uint64

@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
 	"raftsim/internal/hosts/server"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // monitor checks the apply channels and clerks of one run, from the lines that report in _guest/main.go prints. The
@@ -19,13 +19,13 @@ type monitor struct {
 	// first holds the first command that any node has applied at each index.
 	first map[int64]application
 	// waiting holds the goroutines that a node has listed before it reports a blocked call.
-	waiting map[raft.NodeID][]string
+	waiting map[raftdef.NodeID][]string
 	// erased holds the nodes that have saved an empty snapshot over another.
-	erased map[raft.NodeID]bool
+	erased map[raftdef.NodeID]bool
 	// restored holds the index of the snapshot that a node has applied since its last entry, or 0.
-	restored map[raft.NodeID]raft.Index
+	restored map[raftdef.NodeID]raftdef.Index
 	// leaders holds the node whose GetState has claimed each term.
-	leaders  map[raft.Term]raft.NodeID
+	leaders  map[raftdef.Term]raftdef.NodeID
 	versions *versions
 }
 
@@ -33,14 +33,14 @@ type monitor struct {
 const callLimit = 4 * time.Second
 
 type application struct {
-	node    raft.NodeID
+	node    raftdef.NodeID
 	command string
 }
 
 func newMonitor() server.Monitor {
 	m := &monitor{
-		first: map[int64]application{}, waiting: map[raft.NodeID][]string{}, erased: map[raft.NodeID]bool{},
-		restored: map[raft.NodeID]raft.Index{}, leaders: map[raft.Term]raft.NodeID{}, versions: newVersions(),
+		first: map[int64]application{}, waiting: map[raftdef.NodeID][]string{}, erased: map[raftdef.NodeID]bool{},
+		restored: map[raftdef.NodeID]raftdef.Index{}, leaders: map[raftdef.Term]raftdef.NodeID{}, versions: newVersions(),
 	}
 	return m.check
 }
@@ -58,7 +58,7 @@ func (r report) matches(format string, values ...any) bool {
 	return err == nil
 }
 
-func (m *monitor) check(node raft.NodeID, line string, faults *fault.Record) error {
+func (m *monitor) check(node raftdef.NodeID, line string, faults *fault.Record) error {
 	line, ok := strings.CutPrefix(line, "[lab] ")
 	if !ok {
 		return nil
@@ -80,13 +80,13 @@ func (m *monitor) check(node raft.NodeID, line string, faults *fault.Record) err
 
 // unstalled returns the part of the latest milliseconds for which no thread of a node was stalled. The harness cannot
 // see a stall. It repeats its reports, so a failure is found once the rest is long enough.
-func unstalled(node raft.NodeID, milliseconds int64, faults *fault.Record) time.Duration {
+func unstalled(node raftdef.NodeID, milliseconds int64, faults *fault.Record) time.Duration {
 	period := time.Duration(milliseconds) * time.Millisecond
 	return period - faults.Stalled(node, faults.Now().At-period)
 }
 
 // checkRaft checks a line about the apply channel or about a call into the Raft.
-func (m *monitor) checkRaft(node raft.NodeID, line report, faults *fault.Record) *failure.Error {
+func (m *monitor) checkRaft(node raftdef.NodeID, line report, faults *fault.Record) *failure.Error {
 	var (
 		index, claimed, previous, amount int64
 		text                             string
@@ -107,7 +107,7 @@ func (m *monitor) checkRaft(node raft.NodeID, line report, faults *fault.Record)
 		}
 		delete(m.restored, node)
 	case line.matches("restored snapshot %d with index %d after %d", &index, &claimed, &previous):
-		m.restored[node] = raft.Index(max(index, 0))
+		m.restored[node] = raftdef.Index(max(index, 0))
 		if index != claimed {
 			e.Kind = failure.SnapshotMislabeled
 		} else if index < previous {
@@ -138,7 +138,7 @@ func (m *monitor) checkRaft(node raft.NodeID, line report, faults *fault.Record)
 	if e.Kind == nil {
 		return nil
 	}
-	unsigned := func(i int64) raft.Index { return raft.Index(max(i, 0)) }
+	unsigned := func(i int64) raftdef.Index { return raftdef.Index(max(i, 0)) }
 	e.Fields.Index, e.Fields.OtherIndex, e.Fields.Applied = unsigned(index), unsigned(claimed), unsigned(previous)
 	return e
 }

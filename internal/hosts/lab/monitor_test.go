@@ -9,7 +9,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -70,7 +70,7 @@ func TestEntryAfterASnapshotNamesIt(t *testing.T) {
 func TestStalledTimeIsNotBlockedTime(t *testing.T) {
 	const s = time.Second
 	for name, c := range map[string]struct {
-		node         raft.NodeID
+		node         raftdef.NodeID
 		now, blocked time.Duration
 		fails        bool
 	}{
@@ -83,7 +83,7 @@ func TestStalledTimeIsNotBlockedTime(t *testing.T) {
 	} {
 		w := sim.New(sim.Config{})
 		w.RunUntil(10 * s)
-		w.Faults().AddStall(&fault.Fault{Nodes: []raft.NodeID{1}, Stall: &fault.Stall{}}, 6*s)
+		w.Faults().AddStall(&fault.Fault{Nodes: []raftdef.NodeID{1}, Stall: &fault.Stall{}}, 6*s)
 		w.RunUntil(c.now)
 		line := fmt.Sprintf("[lab] blocked in Start for %d ms", c.blocked.Milliseconds())
 		require.Equal(t, c.fails, newMonitor()(c.node, line, w.Faults()) != nil, name)

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // versions checks that the history of a store with versioned puts is linearizable.
@@ -34,7 +34,7 @@ type step struct {
 
 // clerkCall is a Get or a Put.
 type clerkCall struct {
-	node       raft.NodeID
+	node       raftdef.NodeID
 	key, value string
 	version    uint64
 	// reached is that of the key's history when the call began.
@@ -65,7 +65,7 @@ func (s *step) explained() bool {
 	})
 }
 
-func (v *versions) beginGet(id string, node raft.NodeID, key string) *clerkCall {
+func (v *versions) beginGet(id string, node raftdef.NodeID, key string) *clerkCall {
 	if v.keys[key] == nil {
 		v.keys[key] = &keyHistory{steps: map[uint64]*step{}}
 	}
@@ -73,7 +73,7 @@ func (v *versions) beginGet(id string, node raft.NodeID, key string) *clerkCall 
 	return v.calls[id]
 }
 
-func (v *versions) beginPut(id string, node raft.NodeID, key, value string, version uint64) {
+func (v *versions) beginPut(id string, node raftdef.NodeID, key, value string, version uint64) {
 	c := v.beginGet(id, node, key)
 	c.value, c.version = value, version
 	s := v.keys[key].step(version)

@@ -9,13 +9,13 @@ import (
 
 	"raftsim/internal/model/capability"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
 )
 
 // Clients translates client operations to and from lin-kv messages. All nodes of a simulation share one Clients,
 // because any node may reply to a request, even after a restart. The zero value is ready to use.
 type Clients struct {
-	lastID  map[replica.ClientID]uint64
+	lastID  map[nodeenv.ClientID]uint64
 	pending map[requestID]kv.Request
 	values  values
 	// otherKeys are the keys not named like k3, in order of first use.
@@ -26,12 +26,12 @@ type Clients struct {
 }
 
 type requestID struct {
-	client replica.ClientID
+	client nodeenv.ClientID
 	id     uint64
 }
 
 // SharedClients returns the Clients of the simulation that env belongs to.
-func SharedClients(env replica.Env) *Clients {
+func SharedClients(env nodeenv.Env) *Clients {
 	type key struct{}
 	if sim, ok := env.(interface{ Shared(any, func() any) any }); ok {
 		return sim.Shared(key{}, func() any { return &Clients{} }).(*Clients)
@@ -40,7 +40,7 @@ func SharedClients(env replica.Env) *Clients {
 }
 
 // Request returns the line that asks the program named dest to perform q, or nil if lin-kv has no such operation.
-func (c *Clients) Request(from replica.ClientID, dest string, q *kv.Request) []byte {
+func (c *Clients) Request(from nodeenv.ClientID, dest string, q *kv.Request) []byte {
 	var body []byte
 	switch key := c.key(q.Key); q.Op {
 	case kv.Get:
@@ -57,7 +57,7 @@ func (c *Clients) Request(from replica.ClientID, dest string, q *kv.Request) []b
 	}
 	if c.pending == nil {
 		c.pending = map[requestID]kv.Request{}
-		c.lastID = map[replica.ClientID]uint64{}
+		c.lastID = map[nodeenv.ClientID]uint64{}
 	}
 	c.requests++
 	c.lastID[from]++
@@ -130,7 +130,7 @@ func requestType(op kv.Op) string {
 
 // Reply decodes the body, a valid JSON object, of a message to a client. It returns nil for a message that answers no
 // pending request, which Maelstrom ignores, and an error for a reply of the wrong type.
-func (c *Clients) Reply(to replica.ClientID, body []byte) (*replica.Response, error) {
+func (c *Clients) Reply(to nodeenv.ClientID, body []byte) (*nodeenv.Response, error) {
 	a, err := readAnswer(body)
 	if a.To == nil {
 		return nil, nil
@@ -141,7 +141,7 @@ func (c *Clients) Reply(to replica.ClientID, body []byte) (*replica.Response, er
 		return nil, nil
 	}
 	delete(c.pending, id)
-	r := &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK}
+	r := &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK}
 	switch request := requestType(q.Op); {
 	case a.Type == "error":
 		r.Status = c.errorStatus(&q, string(a.Code))

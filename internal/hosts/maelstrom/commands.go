@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // Commands extend Maelstrom's protocol, so a program only receives those of the features it supports. They have no
@@ -14,16 +14,16 @@ import (
 // Cannot implements [raftsim/scenarios/subject.Limited].
 func (n *Node) Cannot(action string) string { return n.config.Profile.cannot(action) }
 
-// TransferLeadership implements [replica.Transferable].
-func (n *Node) TransferLeadership(to raft.NodeID) error {
+// TransferLeadership implements [nodeenv.Transferable].
+func (n *Node) TransferLeadership(to raftdef.NodeID) error {
 	return n.command("transfer", fmt.Sprintf(`{"type":"transfer","target":%q}`, n.name(to)))
 }
 
-// Compact implements [replica.Compactable].
+// Compact implements [nodeenv.Compactable].
 func (n *Node) Compact() error { return n.command("snapshot", `{"type":"snapshot"}`) }
 
-// Reconfigure implements [replica.Reconfigurable].
-func (n *Node) Reconfigure(c *replica.Change) error {
+// Reconfigure implements [nodeenv.Reconfigurable].
+func (n *Node) Reconfigure(c *nodeenv.Change) error {
 	return n.command("join", fmt.Sprintf(`{"type":"reconfigure","join":%s,"learn":%s,"remove":%s}`,
 		n.names(c.Join), n.names(c.Learn), n.names(c.Remove)))
 }
@@ -36,7 +36,7 @@ func (n *Node) command(action, body string) error {
 	return nil
 }
 
-func timeoutFields(t replica.Timeouts) string {
+func timeoutFields(t nodeenv.Timeouts) string {
 	return fmt.Sprintf(`"election_timeout":[%d,%d],"heartbeat":%d`,
 		t.ElectionMin.Milliseconds(), t.ElectionMax.Milliseconds(), max(t.Heartbeat.Milliseconds(), 1))
 }

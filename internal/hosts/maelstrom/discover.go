@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -64,7 +64,7 @@ func runTrial(profile Profile, start Start, seed uint64) (declared []string, fai
 	if _, ok := t.write(); !ok {
 		return nil, 0
 	}
-	for id := raft.NodeID(1); id <= trialNodes && failover < trialSlow; id++ {
+	for id := raftdef.NodeID(1); id <= trialNodes && failover < trialSlow; id++ {
 		t.world.Pause(id)
 		waited, ok := t.write()
 		if !ok {
@@ -79,12 +79,12 @@ func runTrial(profile Profile, start Start, seed uint64) (declared []string, fai
 func newTrial(profile Profile, start Start, seed uint64) *trial {
 	link := sim.Link{Latency: sim.Range{Min: time.Millisecond, Max: 2 * time.Millisecond}}
 	t := &trial{world: sim.New(sim.Config{Seed: seed, Link: link, ClientLink: link})}
-	options := replica.Options{
-		Timeouts: replica.Timeouts{ElectionMin: trialTimeout, ElectionMax: 2 * trialTimeout, Heartbeat: trialTimeout / 3},
+	options := nodeenv.Options{
+		Timeouts: nodeenv.Timeouts{ElectionMin: trialTimeout, ElectionMax: 2 * trialTimeout, Heartbeat: trialTimeout / 3},
 	}
-	for id := raft.NodeID(1); id <= trialNodes; id++ {
+	for id := raftdef.NodeID(1); id <= trialNodes; id++ {
 		options.Voters = append(options.Voters, id)
-		t.world.AddNode(func(id raft.NodeID, env replica.Env) (replica.Process, error) {
+		t.world.AddNode(func(id raftdef.NodeID, env nodeenv.Env) (nodeenv.Process, error) {
 			p, err := start(Config{ID: id, Env: env, Options: options, Profile: profile})
 			if err == nil {
 				t.nodes = append(t.nodes, p.protocol())
@@ -108,7 +108,7 @@ func (t *trial) write() (waited time.Duration, ok bool) {
 	t.round++
 	t.written = false
 	for ; waited < trialLimit; waited += trialInterval {
-		for id := raft.NodeID(1); id <= trialNodes; id++ {
+		for id := raftdef.NodeID(1); id <= trialNodes; id++ {
 			if !t.world.Paused(id) {
 				t.world.Request(t.client, id, &kv.Request{Seq: t.round, Op: kv.Put, Key: "k1", Value: "trial"})
 			}
@@ -124,6 +124,6 @@ func (t *trial) write() (waited time.Duration, ok bool) {
 func (*trial) Wake() {}
 
 // Answered implements [sim.Host].
-func (t *trial) Answered(_ raft.NodeID, r *sim.Response) {
+func (t *trial) Answered(_ raftdef.NodeID, r *sim.Response) {
 	t.written = t.written || r.Status == kv.OK && r.Seq == t.round
 }

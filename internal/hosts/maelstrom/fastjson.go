@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file is a fast path for compact JSON: no white space between tokens, and no escapes in names and short strings.
@@ -67,14 +67,14 @@ func fill(to any, value []byte) (ok bool) {
 		*f, ok = plainText(value)
 	case *json.RawMessage:
 		*f, ok = value, true
-	case *raft.Term:
+	case *raftdef.Term:
 		n, ok = number(value)
-		*f = raft.Term(n)
-	case *raft.Index:
+		*f = raftdef.Term(n)
+	case *raftdef.Index:
 		n, ok = number(value)
-		*f = raft.Index(n)
-	case **raft.Index:
-		*f = new(raft.Index)
+		*f = raftdef.Index(n)
+	case **raftdef.Index:
+		*f = new(raftdef.Index)
 		ok = fill(*f, value)
 	case **uint64:
 		n, ok = number(value)

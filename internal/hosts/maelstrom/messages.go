@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 const (
@@ -33,12 +33,12 @@ type message struct {
 	decoded []*wire.Message
 }
 
-var _ replica.Message = (*message)(nil)
+var _ nodeenv.Message = (*message)(nil)
 
 // WireMessages returns the Raft messages in the line, which must not be modified.
 func (m *message) WireMessages() []*wire.Message { return m.decoded }
 
-// Name implements [replica.Message]. It returns the type field of the body.
+// Name implements [nodeenv.Message]. It returns the type field of the body.
 func (m *message) Name() string {
 	if m.name == "" {
 		m.name = "message"
@@ -50,10 +50,10 @@ func (m *message) Name() string {
 	return m.name
 }
 
-// Size implements [replica.Message].
+// Size implements [nodeenv.Message].
 func (m *message) Size() int { return len(m.line) }
 
-// Release implements [replica.Message].
+// Release implements [nodeenv.Message].
 func (m *message) Release() {}
 
 // forwardsRequest reports whether the message passes on a client request. These are never duplicated: Raft tolerates
@@ -78,7 +78,7 @@ func (n *Node) route(line []byte) error {
 			"a message is a JSON object with src, dest and body, and logs go to stderr", short(line))
 	}
 	_, srcKind := address(m.Src)
-	if srcKind != 'c' && n.nodeID(m.Src) == raft.None {
+	if srcKind != 'c' && n.nodeID(m.Src) == raftdef.None {
 		return fmt.Errorf("the program sent a message with src %q, which is not a node or client: %s", m.Src, short(line))
 	}
 	client, destKind := address(m.Dest)
@@ -88,10 +88,10 @@ func (n *Node) route(line []byte) error {
 	case m.Dest == initiator:
 		return n.initReply(m.Body)
 	case destKind == 'c':
-		return n.reply(replica.ClientID(client), m.Body)
+		return n.reply(nodeenv.ClientID(client), m.Body)
 	case to == n.config.ID:
 		enqueue(&n.stdin, n.clients.line(m.Src, m.Dest, m.Body))
-	case to != raft.None:
+	case to != raftdef.None:
 		n.admitPeers()
 		n.guessLeader(n.config.ID, m.Body)
 		return n.send(to, &message{line: n.clients.line(m.Src, m.Dest, m.Body), fromClient: srcKind == 'c'})
@@ -109,7 +109,7 @@ func (n *Node) route(line []byte) error {
 // pass requests around for the rest of the run, which is harmless but takes minutes to simulate.
 const maxHops = 16
 
-func (n *Node) send(to raft.NodeID, m *message) error {
+func (n *Node) send(to raftdef.NodeID, m *message) error {
 	if bytes.Contains(m.line, []byte(`"key"`)) && slices.Contains([]string{"read", "write", "cas"}, m.Name()) {
 		m.hops = n.hops + 1
 	}
@@ -124,7 +124,7 @@ func (n *Node) send(to raft.NodeID, m *message) error {
 
 // guessLeader notes the sender of a message that looks like AppendEntries. Without state reports, a follower that
 // relays replies would otherwise be taken for the leader.
-func (n *Node) guessLeader(from raft.NodeID, message []byte) {
+func (n *Node) guessLeader(from raftdef.NodeID, message []byte) {
 	if n.state.reported || from == n.replicator {
 		return
 	}
@@ -135,7 +135,7 @@ func (n *Node) guessLeader(from raft.NodeID, message []byte) {
 	}
 }
 
-func (n *Node) reply(to replica.ClientID, body []byte) error {
+func (n *Node) reply(to nodeenv.ClientID, body []byte) error {
 	r, err := n.clients.Reply(to, body)
 	if r != nil {
 		r.Leader = n.state.leader
@@ -159,25 +159,25 @@ func address(name string) (number int, kind byte) {
 	return int(n), name[0]
 }
 
-// nodeID returns the node that the program knows by this name, or [raft.None].
-func (n *Node) nodeID(name string) raft.NodeID {
+// nodeID returns the node that the program knows by this name, or [raftdef.None].
+func (n *Node) nodeID(name string) raftdef.NodeID {
 	number, kind := address(name)
 	if n.config.Profile.ZeroBased {
 		number++
 	}
-	id := raft.NodeID(number)
+	id := raftdef.NodeID(number)
 	if kind != 'n' || int(id) != number {
-		return raft.None
+		return raftdef.None
 	}
-	sim, ok := n.config.Env.(interface{ Exists(raft.NodeID) bool })
+	sim, ok := n.config.Env.(interface{ Exists(raftdef.NodeID) bool })
 	if ok && sim.Exists(id) || slices.Contains(n.config.Options.Voters, id) {
 		return id
 	}
-	return raft.None
+	return raftdef.None
 }
 
 // name is the inverse of nodeID.
-func (n *Node) name(id raft.NodeID) string {
+func (n *Node) name(id raftdef.NodeID) string {
 	if n.config.Profile.ZeroBased {
 		id--
 	}
@@ -185,7 +185,7 @@ func (n *Node) name(id raft.NodeID) string {
 }
 
 // names returns a JSON array of node names.
-func (n *Node) names(ids []raft.NodeID) string {
+func (n *Node) names(ids []raftdef.NodeID) string {
 	quoted := make([]string, len(ids))
 	for i, id := range ids {
 		quoted[i] = strconv.Quote(n.name(id))

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"time"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // TimerInit is the timer that a Node reserves. When it fires, the host calls [Node.InitTimer].
-const TimerInit replica.TimerID = 3
+const TimerInit nodeenv.TimerID = 3
 
 const (
 	// initTimeout is how long a program may take to reply to init, as in Maelstrom.
@@ -24,9 +24,9 @@ const (
 
 // Config describes one boot of a node.
 type Config struct {
-	ID      raft.NodeID
-	Env     replica.Env
-	Options replica.Options
+	ID      raftdef.NodeID
+	Env     nodeenv.Env
+	Options nodeenv.Options
 	Profile Profile
 	// Wake is called when an event has added input. It is not called from [NewNode] or [Node.Stdout], which can add
 	// input too.
@@ -38,7 +38,7 @@ type Config struct {
 	decoder *decoder
 }
 
-// Node is the protocol side of one running program. A host embeds it in its [replica.Process], adds Timer and Synced,
+// Node is the protocol side of one running program. A host embeds it in its [nodeenv.Process], adds Timer and Synced,
 // and connects the program's streams to ReadStdin, Stdout and Stderr.
 type Node struct {
 	config  Config
@@ -57,7 +57,7 @@ type Node struct {
 	initialized, peersAdmitted   bool
 	initWaited                   time.Duration
 	// replicator is the sender of the latest AppendEntries that this node sent or received.
-	replicator raft.NodeID
+	replicator raftdef.NodeID
 	// hops is the hop count of the latest request, which is taken to be the one that the program forwards next.
 	hops int
 	// declared are the features listed in init_ok.
@@ -129,8 +129,8 @@ func (n *Node) admitPeers() {
 	}
 }
 
-// Receive implements [replica.Process].
-func (n *Node) Receive(from raft.NodeID, received replica.Message) {
+// Receive implements [nodeenv.Process].
+func (n *Node) Receive(from raftdef.NodeID, received nodeenv.Message) {
 	m, ok := received.(*message)
 	if !ok || m.delivered && m.forwardsRequest() {
 		return
@@ -149,11 +149,11 @@ func (n *Node) Receive(from raft.NodeID, received replica.Message) {
 	n.wake()
 }
 
-// Request implements [replica.Process].
-func (n *Node) Request(from replica.ClientID, q *kv.Request) {
+// Request implements [nodeenv.Process].
+func (n *Node) Request(from nodeenv.ClientID, q *kv.Request) {
 	line := n.clients.Request(from, n.name(n.config.ID), q)
 	if line == nil {
-		n.config.Env.Answer(from, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.Invalid})
+		n.config.Env.Answer(from, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.Invalid})
 		return
 	}
 	if q.Value != "" && n.config.Env.Logging() {

@@ -9,35 +9,35 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/checker"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
 // testEnv records the output of all nodes of a cluster.
 type testEnv struct {
-	replica.Env
+	nodeenv.Env
 	clients Clients
-	sent    []replica.Message
-	answers []replica.Response
+	sent    []nodeenv.Message
+	answers []nodeenv.Response
 }
 
 func (*testEnv) Now() time.Duration                               { return 0 }
-func (*testEnv) SetTimer(replica.TimerID, time.Duration)          {}
-func (*testEnv) StopTimer(replica.TimerID)                        {}
+func (*testEnv) SetTimer(nodeenv.TimerID, time.Duration)          {}
+func (*testEnv) StopTimer(nodeenv.TimerID)                        {}
 func (*testEnv) Logging() bool                                    { return false }
 func (e *testEnv) Shared(any, func() any) any                     { return &e.clients }
-func (e *testEnv) Send(_ raft.NodeID, m replica.Message)          { e.sent = append(e.sent, m) }
-func (e *testEnv) Answer(_ replica.ClientID, r *replica.Response) { e.answers = append(e.answers, *r) }
+func (e *testEnv) Send(_ raftdef.NodeID, m nodeenv.Message)       { e.sent = append(e.sent, m) }
+func (e *testEnv) Answer(_ nodeenv.ClientID, r *nodeenv.Response) { e.answers = append(e.answers, *r) }
 
-func (e *testEnv) boot(id raft.NodeID, p Profile) *Node {
-	options := replica.Options{Voters: []raft.NodeID{1, 2, 3}}
+func (e *testEnv) boot(id raftdef.NodeID, p Profile) *Node {
+	options := nodeenv.Options{Voters: []raftdef.NodeID{1, 2, 3}}
 	return NewNode(Config{ID: id, Env: e, Options: options, Profile: p, Wake: func() {}})
 }
 
 // ready returns a node that has completed init.
-func (e *testEnv) ready(t *testing.T, id raft.NodeID, features ...string) *Node {
+func (e *testEnv) ready(t *testing.T, id raftdef.NodeID, features ...string) *Node {
 	n := e.boot(id, Profile{Features: features})
 	input(n)
 	say(t, n, "c0", `"type":"init_ok","in_reply_to":1`)
@@ -86,7 +86,7 @@ func TestForwardedRequestIsDeliveredOnceAndAnsweredByAnyNode(t *testing.T) {
 	require.Empty(t, e.answers)
 	say(t, n2, "c1", `"type":"write_ok","in_reply_to":1`)
 	say(t, n1, "c1", `"type":"error","code":11,"in_reply_to":1`)
-	require.Equal(t, []replica.Response{{Session: 4, Seq: 5, Status: kv.OK}}, e.answers)
+	require.Equal(t, []nodeenv.Response{{Session: 4, Seq: 5, Status: kv.OK}}, e.answers)
 }
 
 func TestRelayedReplyNamesTheLeader(t *testing.T) {
@@ -182,7 +182,7 @@ func TestCommandsNeedTheirFeature(t *testing.T) {
 	require.Error(t, n.Compact())
 	require.Error(t, n.TransferLeadership(2))
 	require.Empty(t, input(n))
-	require.NoError(t, n.Reconfigure(&replica.Change{Remove: []raft.NodeID{3}}))
+	require.NoError(t, n.Reconfigure(&nodeenv.Change{Remove: []raftdef.NodeID{3}}))
 	require.Contains(t, input(n), `{"type":"reconfigure","join":[],"learn":[],"remove":["n3"]}`)
 }
 
@@ -194,16 +194,16 @@ func TestStateReports(t *testing.T) {
 		return o
 	}
 	first := report(`"commit":1,"log":[{"term":1},{"term":1,"members":{"voters":["n2","n1"]}}]`)
-	require.Equal(t, []raft.NodeID{1, 2}, first.Configuration.IDs(nil))
+	require.Equal(t, []raftdef.NodeID{1, 2}, first.Configuration.IDs(nil))
 
 	o := report(`"commit":1,"compacted":1,"after":1,"log":[{"term":2},{"term":2}]`)
-	require.Equal(t, []raft.NodeID{1, 2, 3}, o.Configuration.IDs(nil), "truncation reverts the configuration")
+	require.Equal(t, []raftdef.NodeID{1, 2, 3}, o.Configuration.IDs(nil), "truncation reverts the configuration")
 	require.EqualValues(t, 1, o.Base)
 	require.EqualValues(t, 1, first.Suffix[1].Term, "an earlier observation keeps its entries")
 
 	o = report(`"after":2,"after_term":3,"after_members":{"voters":["n3"]},"log":[]`)
-	require.Equal(t, []raft.Index{2, 2, 2}, []raft.Index{o.Base, o.LastIndex, o.Commit}, "a conflicting snapshot")
-	require.Equal(t, []raft.NodeID{3}, o.Configuration.IDs(nil))
+	require.Equal(t, []raftdef.Index{2, 2, 2}, []raftdef.Index{o.Base, o.LastIndex, o.Commit}, "a conflicting snapshot")
+	require.Equal(t, []raftdef.NodeID{3}, o.Configuration.IDs(nil))
 }
 
 func TestExitReason(t *testing.T) {

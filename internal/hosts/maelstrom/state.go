@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -16,46 +16,46 @@ import (
 type state struct {
 	reported, hasLog, namesLeader bool
 
-	role            raft.Role
-	term            raft.Term
-	vote, leader    raft.NodeID
-	commit, applied raft.Index
+	role            raftdef.Role
+	term            raftdef.Term
+	vote, leader    raftdef.NodeID
+	commit, applied raftdef.Index
 	// base is the last entry covered by a snapshot, and log holds the entries after it.
-	base raft.Entry
-	log  []raft.Entry
+	base raftdef.Entry
+	log  []raftdef.Entry
 	// changed is the first index written since the last observation, or 0.
-	changed raft.Index
+	changed raftdef.Index
 	// compacted is the index to which base advances once an observation has shown it committed.
-	compacted, observedCommit raft.Index
+	compacted, observedCommit raftdef.Index
 	// configs holds the configuration at base, followed by those in the log.
 	configs []indexedConfig
 }
 
 type indexedConfig struct {
-	index  raft.Index
-	config *raft.Configuration
+	index  raftdef.Index
+	config *raftdef.Configuration
 }
 
 // stateReport is the body of a message to [Testbed].
 type stateReport struct {
 	Type         string
 	Role         string
-	Term         raft.Term
+	Term         raftdef.Term
 	Vote, Leader string
-	Commit       raft.Index
-	Applied      *raft.Index
+	Commit       raftdef.Index
+	Applied      *raftdef.Index
 	// Log replaces the entries after index After. If the log has no entry After of term AfterTerm, a snapshot with
 	// the configuration AfterMembers has replaced the log.
-	After        raft.Index
-	AfterTerm    raft.Term        `json:"after_term"`
+	After        raftdef.Index
+	AfterTerm    raftdef.Term     `json:"after_term"`
 	AfterMembers *reportedMembers `json:"after_members"`
 	Log          *[]reportedEntry
 	// Compacted is the last index that the node has dropped from its log.
-	Compacted raft.Index
+	Compacted raftdef.Index
 }
 
 type reportedEntry struct {
-	Term    raft.Term
+	Term    raftdef.Term
 	Data    json.RawMessage
 	Members *reportedMembers
 }
@@ -65,21 +65,21 @@ type reportedMembers struct{ Voters, Outgoing, Learners []string }
 // maxIndex keeps index arithmetic from overflowing.
 const maxIndex = 1 << 62
 
-var roles = map[string]raft.Role{"follower": raft.Follower, "candidate": raft.Candidate, "leader": raft.Leader}
+var roles = map[string]raftdef.Role{"follower": raftdef.Follower, "candidate": raftdef.Candidate, "leader": raftdef.Leader}
 
-func (s *state) init(voters []raft.NodeID) {
-	initial := &raft.Configuration{}
+func (s *state) init(voters []raftdef.NodeID) {
+	initial := &raftdef.Configuration{}
 	for _, id := range voters {
-		initial.Voters = append(initial.Voters, raft.Member{ID: id, Incarnation: raft.FirstIncarnation})
+		initial.Voters = append(initial.Voters, raftdef.Member{ID: id, Incarnation: raftdef.FirstIncarnation})
 	}
 	s.configs = []indexedConfig{{0, initial}}
 	s.changed = 1
 }
 
-func (s *state) last() raft.Index { return s.base.Index + raft.Index(len(s.log)) }
+func (s *state) last() raftdef.Index { return s.base.Index + raftdef.Index(len(s.log)) }
 
 // entry returns the entry at an index after base.
-func (s *state) entry(i raft.Index) *raft.Entry { return &s.log[i-s.base.Index-1] }
+func (s *state) entry(i raftdef.Index) *raftdef.Entry { return &s.log[i-s.base.Index-1] }
 
 func (n *Node) report(body []byte) error {
 	m, err := readState(body)
@@ -98,7 +98,7 @@ func (n *Node) applyReport(m *stateReport) error {
 		return errors.New(`want type "state" and role "follower", "candidate" or "leader"`)
 	}
 	for _, name := range []string{m.Vote, m.Leader} {
-		if name != "" && n.nodeID(name) == raft.None {
+		if name != "" && n.nodeID(name) == raftdef.None {
 			return fmt.Errorf("%q is not a node", name)
 		}
 	}
@@ -106,7 +106,7 @@ func (n *Node) applyReport(m *stateReport) error {
 	s.reported = true
 	s.role, s.term = role, m.Term
 	s.vote, s.leader = n.nodeID(m.Vote), n.nodeID(m.Leader)
-	s.namesLeader = s.namesLeader || s.leader != raft.None
+	s.namesLeader = s.namesLeader || s.leader != raftdef.None
 	if m.Log != nil {
 		if err := n.applyLog(m); err != nil {
 			return err
@@ -146,13 +146,13 @@ func (n *Node) applyLog(m *stateReport) error {
 		s.changed = m.After + 1
 	}
 	for _, e := range *m.Log {
-		entry := raft.Entry{Index: s.last() + 1, Term: e.Term, Kind: raft.EntryCommand, Data: e.Data}
+		entry := raftdef.Entry{Index: s.last() + 1, Term: e.Term, Kind: raftdef.EntryCommand, Data: e.Data}
 		if e.Members != nil {
 			config, err := n.configuration(e.Members)
 			if err != nil {
 				return err
 			}
-			entry.Kind, entry.Data = raft.EntryConfiguration, config.Encode(nil)
+			entry.Kind, entry.Data = raftdef.EntryConfiguration, config.Encode(nil)
 			s.configs = append(s.configs, indexedConfig{entry.Index, config})
 		}
 		s.log = append(s.log, entry)
@@ -174,26 +174,26 @@ func (n *Node) applySnapshot(m *stateReport) error {
 		return errors.New("with the membership feature, a snapshot needs after_members")
 	}
 	s.configs = []indexedConfig{base}
-	s.base = raft.Entry{Index: m.After, Term: m.AfterTerm}
+	s.base = raftdef.Entry{Index: m.After, Term: m.AfterTerm}
 	s.log = nil
 	s.compacted = 0
 	s.changed = m.After + 1
 	return nil
 }
 
-func (n *Node) configuration(m *reportedMembers) (*raft.Configuration, error) {
-	var lists [3][]raft.Member
+func (n *Node) configuration(m *reportedMembers) (*raftdef.Configuration, error) {
+	var lists [3][]raftdef.Member
 	for i, names := range [][]string{m.Voters, m.Outgoing, m.Learners} {
 		for _, name := range names {
 			id := n.nodeID(name)
-			if id == raft.None {
+			if id == raftdef.None {
 				return nil, fmt.Errorf("%q is not a node", name)
 			}
-			lists[i] = append(lists[i], raft.Member{ID: id, Incarnation: raft.FirstIncarnation})
+			lists[i] = append(lists[i], raftdef.Member{ID: id, Incarnation: raftdef.FirstIncarnation})
 		}
-		slices.SortFunc(lists[i], func(a, b raft.Member) int { return cmp.Compare(a.ID, b.ID) })
+		slices.SortFunc(lists[i], func(a, b raftdef.Member) int { return cmp.Compare(a.ID, b.ID) })
 	}
-	return &raft.Configuration{Voters: lists[0], Outgoing: lists[1], Learners: lists[2]}, nil
+	return &raftdef.Configuration{Voters: lists[0], Outgoing: lists[1], Learners: lists[2]}, nil
 }
 
 // Shows implements [subject.Partial].
@@ -208,7 +208,7 @@ func (n *Node) Shows() subject.Shown {
 }
 
 // Leader implements [subject.Led].
-func (n *Node) Leader() raft.NodeID { return n.state.leader }
+func (n *Node) Leader() raftdef.NodeID { return n.state.leader }
 
 // TellsLeader implements [subject.MaybeLed].
 func (n *Node) TellsLeader() bool { return n.state.namesLeader }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // A program needs about a thousand times more CPU per message than a stepped core, so the simulator's own storm check
@@ -18,13 +18,13 @@ const (
 // traffic counts the messages that a node has sent in the current second of its clock.
 type traffic struct {
 	second time.Duration
-	sent   map[raft.NodeID]int
+	sent   map[raftdef.NodeID]int
 }
 
-func (n *Node) checkStorm(to raft.NodeID, m *message) error {
+func (n *Node) checkStorm(to raftdef.NodeID, m *message) error {
 	t := &n.traffic
 	if second := n.config.Env.Now().Truncate(time.Second); t.sent == nil || second != t.second {
-		*t = traffic{second, map[raft.NodeID]int{}}
+		*t = traffic{second, map[raftdef.NodeID]int{}}
 	}
 	t.sent[to]++
 	if t.sent[to] > stormMessages+stormPerRequest*n.clients.requests {

@@ -4,16 +4,16 @@ import (
 	"slices"
 
 	"raftsim/internal/linux/kernel/vfs"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 	"raftsim/scenarios/subject"
 )
 
 // Process is a running program. Hosts implement it by embedding a [*Node].
 type Process interface {
-	replica.Process
+	nodeenv.Process
 	protocol() *Node
 }
 
@@ -41,7 +41,7 @@ func Subject(name, version string, profile Profile, start Start) *subject.Subjec
 		s.Excludes = append(s.Excludes, subject.FaultCrash, subject.FaultDiskError)
 	}
 	protocol := learnProtocol(profile, start)
-	s.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	s.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		if o.Voters == nil && !profile.has(subject.Membership) {
 			return nonMember{&profile}, nil
 		}
@@ -59,8 +59,8 @@ func Subject(name, version string, profile Profile, start Start) *subject.Subjec
 // nonMember stands in for a node outside the cluster when the program cannot add members.
 type nonMember struct{ profile *Profile }
 
-func (nonMember) Receive(raft.NodeID, replica.Message)  {}
-func (nonMember) Timer(replica.TimerID)                 {}
-func (nonMember) Synced(wal.SyncTicket, error)          {}
-func (nonMember) Request(replica.ClientID, *kv.Request) {}
-func (m nonMember) Cannot(action string) string         { return m.profile.cannot(action) }
+func (nonMember) Receive(raftdef.NodeID, nodeenv.Message) {}
+func (nonMember) Timer(nodeenv.TimerID)                   {}
+func (nonMember) Synced(wal.SyncTicket, error)            {}
+func (nonMember) Request(nodeenv.ClientID, *kv.Request)   {}
+func (m nonMember) Cannot(action string) string           { return m.profile.cannot(action) }

@@ -14,7 +14,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/maelstrom"
 	"raftsim/internal/model/script"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
 	"raftsim/raft/wal"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -31,7 +31,7 @@ type message struct {
 type program struct {
 	*maelstrom.Node
 	t         *testing.T
-	env       replica.Env
+	env       nodeenv.Env
 	store     map[any]any
 	intercept interceptor
 }
@@ -39,7 +39,7 @@ type program struct {
 // interceptor returns a reply to a client request, or nil to have it served normally.
 type interceptor func(p *program, m message) object
 
-func (*program) Timer(replica.TimerID)        {}
+func (*program) Timer(nodeenv.TimerID)        {}
 func (*program) Synced(wal.SyncTicket, error) {}
 
 func (p *program) run() {

@@ -6,8 +6,8 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/mapping"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -61,7 +61,7 @@ func learnProtocol(profile Profile, start Start) *protocol {
 // of a boolean. Each round replaces the leader, and of more elections than nodes, one node must win two.
 func (t *trial) testCodes(mapper *mapping.Mapper) {
 	for turn := 0; turn < trialNodes*trialNodes && mapper.NeedsAnotherLeader(); turn++ {
-		id := raft.NodeID(turn%trialNodes + 1)
+		id := raftdef.NodeID(turn%trialNodes + 1)
 		mapper.MarkFault()
 		t.world.Pause(id)
 		if _, ok := t.write(); !ok {
@@ -88,7 +88,7 @@ func (p *protocol) declare(s *subject.Subject) {
 }
 
 // decoderFor returns the decoder that the nodes of a run share, or nil.
-func (p *protocol) decoderFor(env replica.Env) *decoder {
+func (p *protocol) decoderFor(env nodeenv.Env) *decoder {
 	sim, ok := env.(interface{ Shared(any, func() any) any })
 	if p == nil || !ok {
 		return nil
@@ -107,7 +107,7 @@ func (n *Node) WireTap() *wire.Tap {
 }
 
 // sent decodes a message that leaves a node.
-func (d *decoder) sent(from, to raft.NodeID, m *message) {
+func (d *decoder) sent(from, to raftdef.NodeID, m *message) {
 	if d == nil || d.failed || m.fromClient {
 		return
 	}

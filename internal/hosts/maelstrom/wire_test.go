@@ -11,7 +11,7 @@ import (
 
 	"raftsim/internal/hosts/maelstrom"
 	"raftsim/internal/util/tier"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
 	"raftsim/raft/wal"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -59,7 +59,7 @@ type paperRaft struct {
 	*maelstrom.Node
 	*stable
 	t   *testing.T
-	env replica.Env
+	env nodeenv.Env
 	bug string
 
 	name        string
@@ -90,7 +90,7 @@ func (r *paperRaft) resetTimer() {
 	if !r.leads {
 		wait = time.Duration(150+r.env.Draw("election", 150)) * time.Millisecond
 	}
-	r.env.SetTimer(replica.TimerElection, r.env.Now()+wait)
+	r.env.SetTimer(nodeenv.TimerElection, r.env.Now()+wait)
 }
 
 func (r *paperRaft) enter(term int) {
@@ -98,7 +98,7 @@ func (r *paperRaft) enter(term int) {
 	r.sent, r.waiting = map[int]object{}, map[int]func(){}
 }
 
-func (r *paperRaft) Timer(replica.TimerID) {
+func (r *paperRaft) Timer(nodeenv.TimerID) {
 	if !r.leads {
 		r.enter(r.term + 1)
 		r.vote, r.votes = r.name, map[string]bool{r.name: true}
@@ -200,7 +200,7 @@ func (r *paperRaft) countVote(from string) {
 		r.next[p] = len(r.log)
 	}
 	r.log = append(r.log, entry{Term: r.term})
-	r.Timer(replica.TimerElection)
+	r.Timer(nodeenv.TimerElection)
 }
 
 func (r *paperRaft) countAck(from string, request object, m *rpc) {

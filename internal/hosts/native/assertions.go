@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/model/assertion"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -20,7 +20,7 @@ const (
 // bootReporting boots a host whose programs report their assertions to a ledger. Its variables override the user's,
 // because assertions in another file would be lost. warn is called if a program closes the file within a message.
 func bootReporting(
-	m *kernel.Machine, env kernel.Env, c kernel.Config, l *assertion.Ledger, node raft.NodeID, warn func(string),
+	m *kernel.Machine, env kernel.Env, c kernel.Config, l *assertion.Ledger, node raftdef.NodeID, warn func(string),
 ) (*kernel.Host, error) {
 	library, err := voidstar()
 	if err != nil {

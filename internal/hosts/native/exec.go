@@ -16,7 +16,7 @@ import (
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/model/assertion"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -97,7 +97,7 @@ func (c *Command) run(
 	config.Consulted = c.programs.consult
 	config.Busy = func(loop kernel.BusyLoop) { o.Warning = cmp.Or(o.Warning, loop.String()) }
 	config.Unrecognized = func(warning string) { o.Warning = cmp.Or(o.Warning, warning) }
-	host, err := bootReporting(machine, env, config, &ledger, raft.None, func(text string) { o.Warning = text })
+	host, err := bootReporting(machine, env, config, &ledger, raftdef.None, func(text string) { o.Warning = text })
 	if err != nil {
 		return o, err
 	}

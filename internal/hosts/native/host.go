@@ -12,14 +12,14 @@ import (
 
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/util/activity"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 	"raftsim/sim"
 )
 
 // wakeTimer drives the kernel. Timer 0 stays free, because scenarios fire it to force an election.
-const wakeTimer replica.TimerID = 1
+const wakeTimer nodeenv.TimerID = 1
 
 const (
 	restartDelay = 10 * time.Millisecond
@@ -30,19 +30,19 @@ const (
 func stalls() kernel.Stalls { return kernel.Stalls{OneIn: 500, Max: 2 * time.Millisecond} }
 
 // Host is one boot of a simulated computer. A subject embeds a node's main host, and adds Request to obtain a
-// [replica.Process]. [Host.AddHost] and [Host.NewService] create the other kinds.
+// [nodeenv.Process]. [Host.AddHost] and [Host.NewService] create the other kinds.
 type Host struct {
-	// ID is [raft.None] for a service.
-	ID raft.NodeID
+	// ID is [raftdef.None] for a service.
+	ID raftdef.NodeID
 	// Name is empty for a node's main host.
 	Name       string
 	Env        Env
 	Kernel     *kernel.Host
 	simulation *simulation
 	// Label, if set, wraps each packet for another node. The receiving process must unwrap it for [Host.Receive].
-	Label func(*kernel.Packet) replica.Message
+	Label func(*kernel.Packet) nodeenv.Message
 	// Locate, if set, replaces [NodeAt].
-	Locate func(netip.Addr) raft.NodeID
+	Locate func(netip.Addr) raftdef.NodeID
 	// Stalls, if set, reports whether the syncs of a file have to wait for [Host.ResumeSyncs].
 	Stalls  func(path string) bool
 	stalled []stalledSync
@@ -69,7 +69,7 @@ type Host struct {
 }
 
 // Boot powers a node on and loads its disk.
-func Boot(id raft.NodeID, env replica.Env, programs *Programs) (*Host, error) {
+func Boot(id raftdef.NodeID, env nodeenv.Env, programs *Programs) (*Host, error) {
 	h, err := NewHost(id, env)
 	if err != nil {
 		return nil, err
@@ -78,7 +78,7 @@ func Boot(id raft.NodeID, env replica.Env, programs *Programs) (*Host, error) {
 }
 
 // NewHost returns a host without a kernel. [Host.PowerOn] completes it.
-func NewHost(id raft.NodeID, nodeEnv replica.Env) (*Host, error) {
+func NewHost(id raftdef.NodeID, nodeEnv nodeenv.Env) (*Host, error) {
 	env, ok := nodeEnv.(Env)
 	if !ok {
 		return nil, errors.New("native programs run only in the simulator")
@@ -96,7 +96,7 @@ func NewHost(id raft.NodeID, nodeEnv replica.Env) (*Host, error) {
 // PowerOn boots the kernel, whose configuration configure may change, and loads the disk.
 func (h *Host) PowerOn(programs *Programs, configure func(*kernel.Config)) (err error) {
 	names := map[string]netip.Addr{}
-	for other := raft.NodeID(1); int(other) <= h.Env.World().Nodes(); other++ {
+	for other := raftdef.NodeID(1); int(other) <= h.Env.World().Nodes(); other++ {
 		names[other.String()] = Addr(other)
 	}
 	config := kernel.Config{
@@ -140,8 +140,8 @@ func (h *Host) String() string {
 	return h.ID.String() + " " + h.Name
 }
 
-// Receive implements [replica.Process].
-func (h *Host) Receive(_ raft.NodeID, m replica.Message) {
+// Receive implements [nodeenv.Process].
+func (h *Host) Receive(_ raftdef.NodeID, m nodeenv.Message) {
 	if p, ok := m.(*kernel.Packet); ok {
 		h.group.deliver(p)
 	}
@@ -154,8 +154,8 @@ func (h *Host) Pristine() bool {
 	return w.Boots(h.ID) == 1 && w.DiskFaults(h.ID) == 0 && !h.group.contacted
 }
 
-// Timer implements [replica.Process].
-func (h *Host) Timer(replica.TimerID) { h.group.wake() }
+// Timer implements [nodeenv.Process].
+func (h *Host) Timer(nodeenv.TimerID) { h.group.wake() }
 
 // NextDeadline lets [sim.World.NextDeadline] see the timeouts of the threads on all hosts of the node.
 func (h *Host) NextDeadline(notBefore time.Duration) (time.Duration, bool) {
@@ -171,7 +171,7 @@ func (h *Host) NextDeadline(notBefore time.Duration) (time.Duration, bool) {
 // TimerName names the host's only timer in traces. It serves all threads and TCP connections.
 func (*Host) TimerName() string { return "kernel timer" }
 
-// Synced implements [replica.Process].
+// Synced implements [nodeenv.Process].
 func (h *Host) Synced(ticket wal.SyncTicket, err error) { h.group.synced(ticket, err) }
 
 // afterRun adds the guests' output to the fingerprint, so that two runs differ from the first differing byte on.

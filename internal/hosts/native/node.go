@@ -8,8 +8,8 @@ import (
 	"raftsim/internal/hosts/maelstrom"
 	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/kernel"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -93,14 +93,14 @@ func (n *node) exited(err *ExitError) {
 	n.Crashed(err)
 }
 
-// Receive implements [replica.Process]. The host takes packets, and the protocol takes messages.
-func (n *node) Receive(from raft.NodeID, m replica.Message) {
+// Receive implements [nodeenv.Process]. The host takes packets, and the protocol takes messages.
+func (n *node) Receive(from raftdef.NodeID, m nodeenv.Message) {
 	n.Host.Receive(from, m)
 	n.Node.Receive(from, m)
 }
 
-// Timer implements [replica.Process].
-func (n *node) Timer(t replica.TimerID) {
+// Timer implements [nodeenv.Process].
+func (n *node) Timer(t nodeenv.TimerID) {
 	switch t {
 	case wakeTimer:
 		n.Host.Timer(t)

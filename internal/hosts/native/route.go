@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"raftsim/internal/linux/kernel"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // maxUnreachable bounds [Host.Unreachable].
@@ -23,7 +23,7 @@ func (h *Host) NewService(name string) *Host {
 }
 
 // IsService reports whether the host belongs to no node.
-func (h *Host) IsService() bool { return h.ID == raft.None }
+func (h *Host) IsService() bool { return h.ID == raftdef.None }
 
 // ServiceRequests counts the packets with data that the services of the simulation have sent to its nodes.
 func (h *Host) ServiceRequests() int64 { return h.simulation.serviceRequests }
@@ -31,12 +31,12 @@ func (h *Host) ServiceRequests() int64 { return h.simulation.serviceRequests }
 // Unreachable lists the first addresses that the host has sent to, although no host of the simulation has them.
 func (h *Host) Unreachable() []netip.AddrPort { return slices.Clone(h.unreachable) }
 
-// NodeAt is the inverse of [Addr]. It returns [raft.None] for any other address.
-func NodeAt(addr netip.Addr) raft.NodeID {
-	if id := raft.NodeID(addr.As16()[15]); addr == Addr(id) {
+// NodeAt is the inverse of [Addr]. It returns [raftdef.None] for any other address.
+func NodeAt(addr netip.Addr) raftdef.NodeID {
+	if id := raftdef.NodeID(addr.As16()[15]); addr == Addr(id) {
 		return id
 	}
-	return raft.None
+	return raftdef.None
 }
 
 // send routes a packet for another host.
@@ -46,7 +46,7 @@ func (h *Host) send(p *kernel.Packet) {
 		locate = NodeAt
 	}
 	switch to := locate(addr); {
-	case to == raft.None || int(to) > h.Env.World().Nodes():
+	case to == raftdef.None || int(to) > h.Env.World().Nodes():
 		h.sendToService(p)
 	case to == h.ID:
 		h.group.post(p)
@@ -68,7 +68,7 @@ func (h *Host) sendToService(p *kernel.Packet) {
 		if h.IsService() {
 			number = h.number
 		}
-		h.carry(p, number, raft.None, func() *Host { return service })
+		h.carry(p, number, raftdef.None, func() *Host { return service })
 		return
 	}
 	if len(h.unreachable) < maxUnreachable && !slices.Contains(h.unreachable, p.To) {
@@ -77,7 +77,7 @@ func (h *Host) sendToService(p *kernel.Packet) {
 }
 
 // carry sends a packet over a link of the numbered service. receiver returns the latest boot of the destination.
-func (h *Host) carry(p *kernel.Packet, number int, to raft.NodeID, receiver func() *Host) {
+func (h *Host) carry(p *kernel.Packet, number int, to raftdef.NodeID, receiver func() *Host) {
 	w := h.Env.World()
 	if w.Intercept(h.ID, to) {
 		return

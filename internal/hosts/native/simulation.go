@@ -15,14 +15,14 @@ import (
 
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/model/assertion"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
 // Env is the simulator's environment of a node, with its extensions for native programs.
 type Env interface {
-	replica.Env
+	nodeenv.Env
 	kernel.Disk
 	World() *sim.World
 	SetResource(io.Closer)
@@ -30,19 +30,19 @@ type Env interface {
 	Shared(key any, create func() any) any
 	Wipes() int
 	Outsider(number int) sim.Env
-	CarryOutside(number int, from, to raft.NodeID, size int) []time.Duration
+	CarryOutside(number int, from, to raftdef.NodeID, size int) []time.Duration
 }
 
 // simulation is the state that all native nodes of one run share. The world closes it.
 type simulation struct {
 	machine *kernel.Machine
 	// hosts holds the latest boot of each node's main host.
-	hosts    map[raft.NodeID]*Host
+	hosts    map[raftdef.NodeID]*Host
 	services []*Host
 	// serviceRequests counts the packets with data that services have sent to nodes.
 	serviceRequests int64
-	// warnings holds those of each node's boots, and under [raft.None] those of the services.
-	warnings   map[raft.NodeID][]string
+	// warnings holds those of each node's boots, and under [raftdef.None] those of the services.
+	warnings   map[raftdef.NodeID][]string
 	assertions assertion.Ledger
 }
 
@@ -68,7 +68,7 @@ func simulationOf(env Env) (*simulation, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &simulation{machine: machine, hosts: map[raft.NodeID]*Host{}, warnings: map[raft.NodeID][]string{}}
+	s := &simulation{machine: machine, hosts: map[raftdef.NodeID]*Host{}, warnings: map[raftdef.NodeID][]string{}}
 	s.reportAssertions(env.World())
 	env.SetResource(s)
 	return s, nil
@@ -107,7 +107,7 @@ func (s *simulation) export(h *Host, dir string) error {
 }
 
 // Addr returns the default address of a node: 127.0.1.1 for n1, and so on.
-func Addr(id raft.NodeID) netip.Addr { return netip.AddrFrom4([4]byte{127, 0, 1, byte(id)}) }
+func Addr(id raftdef.NodeID) netip.Addr { return netip.AddrFrom4([4]byte{127, 0, 1, byte(id)}) }
 
 // Probe checks that native programs can run here. The notice, if any, describes a restriction of this machine.
 func Probe() (notice string, err error) {

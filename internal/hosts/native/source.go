@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"raftsim/internal/linux/source"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // observer returns the [kernel.Config.Observer] of a node's host. Services are not observed.
@@ -17,7 +17,7 @@ func (h *Host) observer() func(source.Program) source.Listener {
 }
 
 // Snapshot describes a node's process for a core file. The simulation must have an observer, and must not continue.
-func (s *simulation) Snapshot(id raft.NodeID) (*source.Snapshot, error) {
+func (s *simulation) Snapshot(id raftdef.NodeID) (*source.Snapshot, error) {
 	if main := s.hosts[id]; main != nil && !main.closed {
 		for _, h := range main.group.running() {
 			if snapshot, err := h.Kernel.Snapshot(); !errors.Is(err, source.ErrNoProcess) {

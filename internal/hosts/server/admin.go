@@ -14,8 +14,8 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 const (
@@ -39,8 +39,8 @@ func (n *node) admitted() bool {
 	return m.joinedAs == m.disk && m.status != absent && m.status != addingLearner
 }
 
-// Reconfigure implements [replica.Reconfigurable]. It takes one step, and the timeline calls it until all are done.
-func (n *node) Reconfigure(change *replica.Change) error {
+// Reconfigure implements [nodeenv.Reconfigurable]. It takes one step, and the timeline calls it until all are done.
+func (n *node) Reconfigure(change *nodeenv.Change) error {
 	if n.changing {
 		return nil
 	}
@@ -80,8 +80,8 @@ func (n *node) Reconfigure(change *replica.Change) error {
 	return nil
 }
 
-// TransferLeadership implements [replica.Transferable].
-func (n *node) TransferLeadership(to raft.NodeID) error {
+// TransferLeadership implements [nodeenv.Transferable].
+func (n *node) TransferLeadership(to raftdef.NodeID) error {
 	n.remarkTransfer()
 	n.administer(transferLeadership, n.cluster.member(to), func(error) {})
 	return nil

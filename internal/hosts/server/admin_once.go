@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"raftsim/internal/model/operator"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ operator.Administrator = (*node)(nil)
@@ -12,7 +12,7 @@ var _ operator.Administrator = (*node)(nil)
 var errLastVoter = errors.New("the change would leave no voter")
 
 // Change implements [operator.Administrator].
-func (n *node) Change(id raft.NodeID, to operator.Standing, done func(error)) {
+func (n *node) Change(id raftdef.NodeID, to operator.Standing, done func(error)) {
 	c := n.cluster
 	m, op, pending := c.member(id), addMember, addingVoter
 	switch {
@@ -41,7 +41,7 @@ func (n *node) Change(id raft.NodeID, to operator.Standing, done func(error)) {
 }
 
 // Resolve implements [operator.Administrator].
-func (n *node) Resolve(id raft.NodeID, as operator.Standing) {
+func (n *node) Resolve(id raftdef.NodeID, as operator.Standing) {
 	m := n.cluster.member(id)
 	m.status = [...]status{operator.NonMember: absent, operator.Learner: learner, operator.Voter: voter}[as]
 	n.cluster.confirm(m)

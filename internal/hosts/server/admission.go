@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"raftsim/internal/hosts/serverfile"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -16,14 +16,14 @@ const admissionPoll = 50 * time.Millisecond
 // JoinPlan says how a cluster forms. The zero value is for nodes that know their members from the start.
 type JoinPlan struct {
 	// Founder is the node that the others join.
-	Founder raft.NodeID
+	Founder raftdef.NodeID
 	// LateNodes makes the other nodes wait for the founder's election, and start one at a time. LateServices names the
 	// services that start after them. Delay is the least time that the founder is given.
 	LateNodes    bool
 	LateServices []string
 	Delay        time.Duration
 	// AddFrom, unless it is 0, is the first node that raftsim adds.
-	AddFrom raft.NodeID
+	AddFrom raftdef.NodeID
 	// LikeJoiners is set if the nodes that the file does not describe start like the joiners that it does.
 	LikeJoiners bool
 	// ByItself is set if a new node asks to join when it starts.
@@ -37,14 +37,14 @@ type JoinPlan struct {
 }
 
 // Grows reports whether the cluster forms by joining.
-func (p *JoinPlan) Grows() bool { return p.Founder != raft.None }
+func (p *JoinPlan) Grows() bool { return p.Founder != raftdef.None }
 
 // staged reports whether the cluster of the start-up check waits for the founder's election.
 func (p *JoinPlan) staged() bool { return p.LateNodes || p.LateServices != nil || p.AddFrom == 1 }
 
 // Adds reports whether raftsim adds a node.
-func (p *JoinPlan) Adds(id raft.NodeID) bool {
-	return p.AddFrom != raft.None && id >= p.AddFrom && id != p.Founder
+func (p *JoinPlan) Adds(id raftdef.NodeID) bool {
+	return p.AddFrom != raftdef.None && id >= p.AddFrom && id != p.Founder
 }
 
 // admission forms the initial cluster as an operator would: it waits for the founder, and brings in one node at a
@@ -79,7 +79,7 @@ func (a *admission) booted() {
 	}
 }
 
-func (a *admission) manages(id raft.NodeID) bool {
+func (a *admission) manages(id raftdef.NodeID) bool {
 	return id != a.plan.Founder && (a.plan.LateNodes || a.founderLate || a.plan.Adds(id))
 }
 
@@ -93,13 +93,13 @@ func (a *admission) holds(h *host) bool {
 }
 
 // pending reports whether a node has yet to be promoted.
-func (a *admission) pending(id raft.NodeID) bool {
+func (a *admission) pending(id raftdef.NodeID) bool {
 	return a.plan.Adds(id) && a.formation.server.file.Members.Promote != nil && a.nodes[id].promotedAt == 0
 }
 
 // members returns those of the initial nodes that an operator would list for a node's start.
-func (a *admission) members(initial []raft.NodeID, self raft.NodeID) []raft.NodeID {
-	return slices.DeleteFunc(slices.Clone(initial), func(id raft.NodeID) bool {
+func (a *admission) members(initial []raftdef.NodeID, self raftdef.NodeID) []raftdef.NodeID {
+	return slices.DeleteFunc(slices.Clone(initial), func(id raftdef.NodeID) bool {
 		return a.plan.Adds(id) && (id > self || !a.plan.Adds(self)) && a.nodes[id].startedAt == 0
 	})
 }
@@ -145,7 +145,7 @@ func (a *admission) advance(n *node) bool {
 	case !a.plan.Adds(n.id):
 		e.startedAt = cmp.Or(e.startedAt, now)
 		return f.joined(n.id) || now >= e.startedAt+a.election()
-	case e.startedAt == 0 && f.initial(func(id raft.NodeID) bool { return !a.manages(id) && a.awaits(id) }) != nil:
+	case e.startedAt == 0 && f.initial(func(id raftdef.NodeID) bool { return !a.manages(id) && a.awaits(id) }) != nil:
 	case e.startedAt == 0 && commands.Promote != nil && e.addedAt == 0:
 		a.ask(n, addMember, &e.addedAt)
 	case e.startedAt == 0:
@@ -162,7 +162,7 @@ func (a *admission) advance(n *node) bool {
 }
 
 // awaits reports whether a node is running, and has yet to join.
-func (a *admission) awaits(id raft.NodeID) bool {
+func (a *admission) awaits(id raftdef.NodeID) bool {
 	return id != a.plan.Founder && !a.formation.cluster.nodes[id].down && !a.formation.joined(id)
 }
 
@@ -186,8 +186,8 @@ func (a *admission) ask(n *node, op memberOperation, succeededAt *time.Duration)
 }
 
 // Joiners returns the nodes of the start-up check other than the founder.
-func (p *JoinPlan) Joiners(f *serverfile.File) (ids []raft.NodeID) {
-	for id := raft.NodeID(1); int(id) <= f.StartupNodes(); id++ {
+func (p *JoinPlan) Joiners(f *serverfile.File) (ids []raftdef.NodeID) {
+	for id := raftdef.NodeID(1); int(id) <= f.StartupNodes(); id++ {
 		if id != p.Founder {
 			ids = append(ids, id)
 		}

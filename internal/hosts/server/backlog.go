@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"raftsim/internal/hosts/native"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 )
 
@@ -24,8 +24,8 @@ type backlog struct {
 }
 
 type peerPackets struct {
-	from    raft.NodeID
-	packets []replica.Message
+	from    raftdef.NodeID
+	packets []nodeenv.Message
 }
 
 // ResumedAt is called by the simulator at the end of a pause, before it delivers the waiting input.
@@ -39,7 +39,7 @@ func (b *backlog) deferRequest(send func()) {
 	b.machine.Kernel.After(time.Duration(b.machine.Env.Draw("backlog request", uint64(backlogSpread))), send)
 }
 
-func (b *backlog) deferPacket(from raft.NodeID, packet replica.Message) {
+func (b *backlog) deferPacket(from raftdef.NodeID, packet nodeenv.Message) {
 	if b.peers == nil {
 		delay := time.Duration(b.machine.Env.Draw("backlog packets", uint64(2*backlogSpread)))
 		b.machine.Kernel.After(delay, func() { b.due = true })
@@ -66,7 +66,7 @@ func (b *backlog) deliver() {
 	}
 }
 
-// Synced implements [replica.Process]. Like any event, it may run the timer that makes the backlog due.
+// Synced implements [nodeenv.Process]. Like any event, it may run the timer that makes the backlog due.
 func (n *node) Synced(ticket wal.SyncTicket, err error) {
 	n.machine.Synced(ticket, err)
 	n.backlog.deliver()

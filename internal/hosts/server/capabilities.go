@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 const decodeRemedy = "see the bytes with `raftsim wire SERVER-FILE`, and describe them under wire in that file"
@@ -87,7 +87,7 @@ func (s *server) shape() capability.Cluster {
 	if plan.Fixed {
 		c.Size = s.file.StartupNodes()
 	}
-	for id := raft.NodeID(1); int(id) <= s.file.Layout.MaxNodes(); id++ {
+	for id := raftdef.NodeID(1); int(id) <= s.file.Layout.MaxNodes(); id++ {
 		for _, host := range s.file.Layout.Hosts(id) {
 			if host.Service != nil {
 				c.Services = append(c.Services, capability.Service{Name: host.Name, Node: id})

@@ -11,8 +11,8 @@ import (
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -44,11 +44,11 @@ func (s status) target() status {
 }
 
 type member struct {
-	id raft.NodeID
+	id raftdef.NodeID
 	// status may be pending. settled is the last one that was not.
 	status, settled status
 	// joinedAs identifies the disk with which the node was added, and disk the one it has now.
-	joinedAs, disk raft.Incarnation
+	joinedAs, disk raftdef.Incarnation
 	// captured outlives an attempt, because a repeated removal can no longer look the member up.
 	captured serverfile.Vars
 	// askedOnce is set if the command of the pending change is not repeated.
@@ -59,7 +59,7 @@ type member struct {
 	participated bool
 	// startedAs identifies the disk with which the server has had its first start, and firstFiles counts the files that
 	// the disk had before. gaveUp is set once the server has exited by itself.
-	startedAs  raft.Incarnation
+	startedAs  raftdef.Incarnation
 	firstFiles int
 	gaveUp     bool
 	// moved is set while the node has its second address. announced, if valid, replaces {member_ip}.
@@ -72,19 +72,19 @@ type cluster struct {
 	members  [sim.MaxNodes]member
 	founders int
 	// confirmed excludes the pending change, and proposed includes it. changes counts the versions of confirmed.
-	confirmed, proposed *raft.Configuration
-	changes             raft.Index
+	confirmed, proposed *raftdef.Configuration
+	changes             raftdef.Index
 	hadSoleVoter        bool
 
 	// latestTerm is the highest term for which a node has logged that it leads, and latestLeader is that node.
-	latestTerm   raft.Term
-	latestLeader raft.NodeID
+	latestTerm   raftdef.Term
+	latestLeader raftdef.NodeID
 	// claimants holds the boots that have logged that they lead, and no other role since, in the order of those lines.
 	claimants []*node
 	// unledSince is the first acknowledged write since latestLeader has stopped, or 0.
 	unledSince time.Duration
 	// matched records the role patterns that have matched a line.
-	matched map[raft.Role]bool
+	matched map[raftdef.Role]bool
 	// loggedGroups holds the leaders of the secondary groups in the log.
 	loggedGroups loggedGroups
 	// requests counts the client requests that have reached a node.
@@ -105,13 +105,13 @@ type cluster struct {
 	listeners map[uint16]netip.Addr
 	records   map[*serverfile.Placement]*hostRecord
 	// firstOptions are those of the first node that booted.
-	firstOptions replica.Options
+	firstOptions nodeenv.Options
 	formation    formation
 	admission    admission
 	knobs        script.Knobs
 }
 
-func (c *cluster) elected(id raft.NodeID, term raft.Term) {
+func (c *cluster) elected(id raftdef.NodeID, term raftdef.Term) {
 	if term >= c.latestTerm {
 		c.latestTerm, c.latestLeader, c.unledSince = term, id, 0
 	}
@@ -124,11 +124,11 @@ func (c *cluster) number() int64 {
 
 func newCluster() *cluster {
 	c := &cluster{
-		matched: map[raft.Role]bool{}, listeners: map[uint16]netip.Addr{}, records: map[*serverfile.Placement]*hostRecord{},
+		matched: map[raftdef.Role]bool{}, listeners: map[uint16]netip.Addr{}, records: map[*serverfile.Placement]*hostRecord{},
 		checked: map[Checked]int{},
 	}
 	for i := range c.members {
-		c.members[i] = member{id: raft.NodeID(i + 1), disk: raft.FirstIncarnation}
+		c.members[i] = member{id: raftdef.NodeID(i + 1), disk: raftdef.FirstIncarnation}
 	}
 	c.updateConfigurations()
 	return c
@@ -138,7 +138,7 @@ func newCluster() *cluster {
 type decoderSource func(c *cluster, nodes int) (*tap.Decoder, *wire.Tap)
 
 // clusterOf returns the cluster of a run. Only the first boot, which creates it, needs more than env.
-func clusterOf(s *server, env native.Env, o replica.Options, source decoderSource) *cluster {
+func clusterOf(s *server, env native.Env, o nodeenv.Options, source decoderSource) *cluster {
 	type key struct{}
 	return env.Shared(key{}, func() any {
 		c := newCluster()
@@ -150,10 +150,10 @@ func clusterOf(s *server, env native.Env, o replica.Options, source decoderSourc
 	}).(*cluster)
 }
 
-func (c *cluster) member(id raft.NodeID) *member { return &c.members[id-1] }
+func (c *cluster) member(id raftdef.NodeID) *member { return &c.members[id-1] }
 
 // booted records a boot. founders is nil for a node that joins.
-func (c *cluster) booted(id raft.NodeID, disk raft.Incarnation, founders []raft.NodeID) {
+func (c *cluster) booted(id raftdef.NodeID, disk raftdef.Incarnation, founders []raftdef.NodeID) {
 	c.member(id).disk = disk
 	if c.founders > 0 {
 		return
@@ -161,17 +161,17 @@ func (c *cluster) booted(id raft.NodeID, disk raft.Incarnation, founders []raft.
 	c.founders = len(founders)
 	for _, founder := range founders {
 		m := c.member(founder)
-		m.status, m.settled, m.joinedAs = voter, voter, raft.FirstIncarnation
+		m.status, m.settled, m.joinedAs = voter, voter, raftdef.FirstIncarnation
 	}
 	c.updateConfigurations()
 }
 
 // registered returns the members, including one that is being added.
-func (c *cluster) registered() []raft.NodeID { return c.proposed.IDs(nil) }
+func (c *cluster) registered() []raftdef.NodeID { return c.proposed.IDs(nil) }
 
 // begin marks the next step towards a change as pending and returns its member, or nil if nothing is left to do.
 // adding is the status in which the server file's add puts a node.
-func (c *cluster) begin(change *raft.Change, adding status) *member {
+func (c *cluster) begin(change *raftdef.Change, adding status) *member {
 	m, next := c.nextStep(change, adding)
 	if m == nil || next == removing && m.settled == voter && len(c.confirmed.Voters) == 1 {
 		return nil
@@ -191,7 +191,7 @@ func (c *cluster) propose(m *member, next status) {
 	c.updateConfigurations()
 }
 
-func (c *cluster) nextStep(change *raft.Change, adding status) (*member, status) {
+func (c *cluster) nextStep(change *raftdef.Change, adding status) (*member, status) {
 	for i := range c.members {
 		switch m := &c.members[i]; {
 		case m.status == promoting && (slices.Contains(change.Remove, m.id) || m.joinedAs != m.disk):
@@ -218,7 +218,7 @@ func (c *cluster) nextStep(change *raft.Change, adding status) (*member, status)
 	return nil, absent
 }
 
-func names(change *raft.Change, id raft.NodeID) bool {
+func names(change *raftdef.Change, id raftdef.NodeID) bool {
 	return slices.Contains(slices.Concat(change.Join, change.Learn, change.Remove), id)
 }
 
@@ -231,7 +231,7 @@ func (c *cluster) confirm(m *member) {
 }
 
 func (c *cluster) updateConfigurations() {
-	c.confirmed, c.proposed = &raft.Configuration{}, &raft.Configuration{}
+	c.confirmed, c.proposed = &raftdef.Configuration{}, &raftdef.Configuration{}
 	for i := range c.members {
 		m := &c.members[i]
 		m.addTo(c.confirmed, m.settled)
@@ -240,8 +240,8 @@ func (c *cluster) updateConfigurations() {
 	c.hadSoleVoter = c.hadSoleVoter || len(c.proposed.Voters) == 1
 }
 
-func (m *member) addTo(config *raft.Configuration, as status) {
-	switch entry := (raft.Member{ID: m.id, Incarnation: m.joinedAs}); as {
+func (m *member) addTo(config *raftdef.Configuration, as status) {
+	switch entry := (raftdef.Member{ID: m.id, Incarnation: m.joinedAs}); as {
 	case voter:
 		config.Voters = append(config.Voters, entry)
 	case learner:

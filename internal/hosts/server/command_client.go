@@ -14,7 +14,7 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/kernel"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
 )
 
 // Error codes of Maelstrom's protocol.
@@ -33,7 +33,7 @@ type commandClient struct {
 	process *kernel.Process
 	partial []byte
 	// pending holds the unanswered requests by sender. Each request has a sender of its own.
-	pending map[replica.ClientID]func(serverclient.Reply)
+	pending map[nodeenv.ClientID]func(serverclient.Reply)
 }
 
 // Do implements [serverclient.Client].
@@ -53,7 +53,7 @@ func (c *commandClient) launch() bool {
 		output.Add(line)
 		c.node.machine.Log("client: " + line)
 	}}
-	c.pending, c.partial = map[replica.ClientID]func(serverclient.Reply){}, nil
+	c.pending, c.partial = map[nodeenv.ClientID]func(serverclient.Reply){}, nil
 	c.process = c.node.main.start(kernel.Command{
 		Args:  serverfile.ExpandAll(c.node.file.Client.Command, c.node.main.vars()),
 		Stdin: true, Stdout: c.stdout, Stderr: stderr.Add,
@@ -62,7 +62,7 @@ func (c *commandClient) launch() bool {
 			c.process = nil
 			err := &native.ExitError{Program: "the client", Exit: exit, Output: output}
 			for _, sender := range slices.Sorted(maps.Keys(c.pending)) {
-				c.pending[sender](serverclient.Reply{Response: replica.Response{Status: kv.Unknown}, Err: err})
+				c.pending[sender](serverclient.Reply{Response: nodeenv.Response{Status: kv.Unknown}, Err: err})
 			}
 		},
 	})
@@ -102,7 +102,7 @@ func (c *commandClient) reply(line []byte) error {
 	if err := json.Unmarshal(line, &message); err != nil {
 		return err
 	}
-	var sender replica.ClientID
+	var sender nodeenv.ClientID
 	if _, err := fmt.Sscanf(message.Dest, "c%d", &sender); err != nil {
 		return fmt.Errorf("dest is %q instead of the request's src", message.Dest)
 	}

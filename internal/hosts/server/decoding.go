@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/mapping"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // newDecoder returns the decoder of a run, and the tap to which it reports. Both are nil if nothing is decoded.
@@ -34,7 +34,7 @@ func (s *server) newDecoder(c *cluster, nodes int) (*tap.Decoder, *wire.Tap) {
 // decoderConfig returns the settings that runs and trials share. cluster is called only once a node has booted.
 func (s *server) decoderConfig(cluster func() *cluster) tap.Config {
 	options := mapping.Options{Fields: s.file.Wire.FieldNames(), Values: s.file.Wire.FieldValues()}
-	options.Node = func(name string) raft.NodeID { return cmp.Or(s.nodeNamed(name), s.nodeAtLocalhost(cluster(), name)) }
+	options.Node = func(name string) raftdef.NodeID { return cmp.Or(s.nodeNamed(name), s.nodeAtLocalhost(cluster(), name)) }
 	options.Route, options.Routes = s.groupRouter(), maps.Clone(s.found.ProtoRoutes)
 	options.DefersSnapshots = s.desc.generated != nil && s.desc.generated.defersSnapshots
 	if first := s.file.Wire.FirstIndex.Text; first != "" {
@@ -48,31 +48,31 @@ func (s *server) decoderConfig(cluster func() *cluster) tap.Config {
 	}
 }
 
-// nodeNamed returns the node that a message means by a name or an address, or [raft.None].
-func (s *server) nodeNamed(name string) raft.NodeID {
+// nodeNamed returns the node that a message means by a name or an address, or [raftdef.None].
+func (s *server) nodeNamed(name string) raftdef.NodeID {
 	host, _, _ := strings.Cut(name, ":")
-	if addr, err := netip.ParseAddr(host); err == nil && s.file.Layout.NodeAt(addr) != raft.None {
+	if addr, err := netip.ParseAddr(host); err == nil && s.file.Layout.NodeAt(addr) != raftdef.None {
 		return s.file.Layout.NodeAt(addr)
 	}
 	if p := s.file.Layout.Named(host); p != nil {
 		return p.Node
 	}
-	for id := raft.NodeID(1); s.file.Peer != nil && int(id) <= s.file.Layout.MaxNodes(); id++ {
+	for id := raftdef.NodeID(1); s.file.Peer != nil && int(id) <= s.file.Layout.MaxNodes(); id++ {
 		p := s.file.Layout.Main(id)
 		moved := p.SecondAddr.IsValid() && s.file.Peer.Expand(p.Moved().Identity()) == name
 		if moved || s.file.Peer.Expand(s.identity(id)) == name {
 			return id
 		}
 	}
-	return raft.None
+	return raftdef.None
 }
 
-// nodeAtLocalhost returns the node that an address of a shared localhost means, or [raft.None].
-func (s *server) nodeAtLocalhost(c *cluster, address string) raft.NodeID {
+// nodeAtLocalhost returns the node that an address of a shared localhost means, or [raftdef.None].
+func (s *server) nodeAtLocalhost(c *cluster, address string) raftdef.NodeID {
 	host, digits, _ := strings.Cut(address, ":")
 	port, err := strconv.ParseUint(digits, 10, 16)
 	if err != nil || host != "localhost" && host != "127.0.0.1" && host != "" || !s.file.SharesLocalhost() {
-		return raft.None
+		return raftdef.None
 	}
 	for _, n := range c.nodes {
 		if n != nil && !n.down && slices.Contains(n.listening(), uint16(port)) {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"raftsim/internal/hosts/native"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 const (
@@ -90,13 +90,13 @@ func (n *node) coveredByPolicy(d *daemon, err *native.ExitError) bool {
 
 // participates reports whether the node has shown a sign of running Raft since its latest start.
 func (n *node) participates() bool {
-	return n.servedSinceStart || n.state().role != raft.Follower || n.cluster.rolesOnWire() && n.state().term > 0
+	return n.servedSinceStart || n.state().role != raftdef.Follower || n.cluster.rolesOnWire() && n.state().term > 0
 }
 
 // clusterIntact reports whether all other members are listening, and no cut or hold separates them from the node.
 func (n *node) clusterIntact() bool {
 	w := n.env.World()
-	return !slices.ContainsFunc(n.cluster.registered(), func(id raft.NodeID) bool {
+	return !slices.ContainsFunc(n.cluster.registered(), func(id raftdef.NodeID) bool {
 		other := n.cluster.nodes[id]
 		return id != n.id && (other == nil || other.down || w.Paused(id) || !other.serves() ||
 			w.Impeded(id, n.id) || w.Impeded(n.id, id))
@@ -115,7 +115,7 @@ func (n *node) listening() []uint16 {
 // forgetState discards what is known about the node's volatile state, once one of its daemons has ended.
 func (n *node) forgetState() {
 	n.noteParticipation()
-	n.logged.role, n.servedSinceStart = raft.Follower, false
+	n.logged.role, n.servedSinceStart = raftdef.Follower, false
 	if d := n.cluster.decoder; d != nil {
 		d.Exited(n.id)
 		n.cluster.tap.Restarted(n.id)

@@ -11,8 +11,8 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -38,23 +38,23 @@ type formation struct {
 	nodes   [sim.MaxNodes + 1]arrival
 	// firstLeader sent the first message of a leader. elects is set if a vote request came before it, which shows that
 	// the nodes have known each other from the start.
-	firstLeader raft.NodeID
+	firstLeader raftdef.NodeID
 	elects      bool
 	// latestLeader is the latest leader that has reached another node.
-	latestLeader raft.NodeID
+	latestLeader raftdef.NodeID
 	formed       bool
 }
 
 // arrival is the way of a node into the cluster. Times are 0 until the event.
 type arrival struct {
 	// root is the same for all nodes that leaders' messages have connected, and leader the latest of those leaders.
-	root, leader raft.NodeID
+	root, leader raftdef.NodeID
 	// reachedAt is when the node was first connected so, and ackedAt when it first accepted entries.
 	reachedAt, ackedAt time.Duration
 	// spoke is set once the node has sent or received one of Raft's messages.
 	spoke bool
 	// asked is the node to which it has sent a packet before it had received any from a node.
-	asked    raft.NodeID
+	asked    raftdef.NodeID
 	received bool
 	// bursts counts the arrivals of data, of which earlyBursts preceded Raft's messages.
 	bursts, earlyBursts   int
@@ -76,7 +76,7 @@ func (f *formation) sent(m *wire.Message) {
 	a.spoke = true
 	switch {
 	case m.Kind == wire.Vote || m.Kind == wire.PreVote:
-		f.elects = f.elects || f.firstLeader == raft.None
+		f.elects = f.elects || f.firstLeader == raftdef.None
 	case m.Kind.FromLeader():
 		f.firstLeader = cmp.Or(f.firstLeader, m.From)
 	case m.Kind == wire.AppendReply && m.OK, m.Kind == wire.SnapshotReply:
@@ -101,16 +101,16 @@ func (f *formation) delivered(m *wire.Message) {
 	from.reachedAt, from.ackedAt = cmp.Or(from.reachedAt, now), cmp.Or(from.ackedAt, now)
 	to.root, to.reachedAt = from.root, now
 	for i := range f.nodes {
-		if merged != raft.None && f.nodes[i].root == merged {
+		if merged != raftdef.None && f.nodes[i].root == merged {
 			f.nodes[i].root = from.root
 		}
 	}
 }
 
-// packet records the arrival of a packet. from is [raft.None] for a service.
-func (f *formation) packet(from, to raft.NodeID, hasData bool) {
+// packet records the arrival of a packet. from is [raftdef.None] for a service.
+func (f *formation) packet(from, to raftdef.NodeID, hasData bool) {
 	a, now := &f.nodes[to], f.world.Now()
-	if sender := &f.nodes[from]; from != raft.None {
+	if sender := &f.nodes[from]; from != raftdef.None {
 		a.received = true
 		if !sender.received {
 			sender.asked = cmp.Or(sender.asked, to)
@@ -120,7 +120,7 @@ func (f *formation) packet(from, to raft.NodeID, hasData bool) {
 		return
 	}
 	a.lastData = now
-	if from == raft.None && f.server.file.Nodes != nil { // a script may poll nodes that it has yet to add
+	if from == raftdef.None && f.server.file.Nodes != nil { // a script may poll nodes that it has yet to add
 		return
 	}
 	if a.bursts == 0 || now-a.lastBurst >= burstGap {
@@ -132,12 +132,12 @@ func (f *formation) packet(from, to raft.NodeID, hasData bool) {
 }
 
 // rejoins discards the evidence that a node is a member, when it is added again.
-func (f *formation) rejoins(id raft.NodeID) {
+func (f *formation) rejoins(id raftdef.NodeID) {
 	f.nodes[id] = arrival{}
 }
 
 // exited discards the traffic of a node that has not joined, because the attempts of a crash loop are not steady.
-func (f *formation) exited(id raft.NodeID) {
+func (f *formation) exited(id raftdef.NodeID) {
 	if a := &f.nodes[id]; a.bursts < steadyBursts {
 		a.bursts = 0
 	}
@@ -146,11 +146,11 @@ func (f *formation) exited(id raft.NodeID) {
 // onWire reports whether the absence of Raft's messages means anything.
 func (f *formation) onWire() bool {
 	d := f.cluster.decoder
-	return d != nil && d.Trouble() == "" && (f.server.found.Protocol != nil || f.firstLeader != raft.None)
+	return d != nil && d.Trouble() == "" && (f.server.found.Protocol != nil || f.firstLeader != raftdef.None)
 }
 
 // logged looks for a leadership that no vote can have preceded.
-func (f *formation) logged(id raft.NodeID, line string) {
+func (f *formation) logged(id raftdef.NodeID, line string) {
 	a := &f.nodes[id]
 	if a.spoke || a.own != nil || a.bursts > 0 && !f.onWire() {
 		return
@@ -163,7 +163,7 @@ func (f *formation) logged(id raft.NodeID, line string) {
 
 // served records the success of a request that reached a node at a time. If no data has arrived since, the node has
 // neither forwarded the request nor waited for a follower.
-func (f *formation) served(id raft.NodeID, q *kv.Request, begun time.Duration) {
+func (f *formation) served(id raftdef.NodeID, q *kv.Request, begun time.Duration) {
 	a := &f.nodes[id]
 	if a.spoke || a.lastData >= begun || a.bursts >= steadyBursts && !f.onWire() {
 		return
@@ -171,7 +171,7 @@ func (f *formation) served(id raft.NodeID, q *kv.Request, begun time.Duration) {
 	if a.own == nil && q.Op == kv.Put {
 		f.ledAlone(a, "it acknowledged a write alone")
 	}
-	silent := f.initial(func(other raft.NodeID) bool { return other != id && f.nodes[other].bursts == 0 })
+	silent := f.initial(func(other raftdef.NodeID) bool { return other != id && f.nodes[other].bursts == 0 })
 	if q.Op == kv.Put && silent != nil && f.server.checked && !f.server.found.Joins.Grows() && !f.onWire() {
 		f.cluster.nodes[id].machine.Warn("it acknowledged a write alone, before the cluster had formed; if the nodes " +
 			"join each other, set members.form, so that the clients wait")
@@ -189,38 +189,38 @@ func (f *formation) ledAlone(a *arrival, sign string) {
 }
 
 // founder returns the node that the others join, or the likeliest one.
-func (f *formation) founder() raft.NodeID {
-	if id := cmp.Or(f.server.found.Joins.Founder, f.firstLeader); id != raft.None {
+func (f *formation) founder() raftdef.NodeID {
+	if id := cmp.Or(f.server.found.Joins.Founder, f.firstLeader); id != raftdef.None {
 		return id
 	}
 	for _, a := range f.nodes {
-		if a.asked != raft.None && f.nodes[a.asked].asked == raft.None {
+		if a.asked != raftdef.None && f.nodes[a.asked].asked == raftdef.None {
 			return a.asked
 		}
 	}
 	if id := slices.IndexFunc(f.nodes[:], func(a arrival) bool { return a.own != nil }); id > 0 {
-		return raft.NodeID(id)
+		return raftdef.NodeID(id)
 	}
 	return f.server.file.LikelyFounder
 }
 
 // reached reports whether a node has been part of the founder's cluster. Without Raft's messages, or for a spare node
 // that gets none, steady traffic has to do.
-func (f *formation) reached(id raft.NodeID) bool {
+func (f *formation) reached(id raftdef.NodeID) bool {
 	a := &f.nodes[id]
-	return a.root != raft.None && a.root == cmp.Or(f.nodes[f.founder()].root, a.root) ||
+	return a.root != raftdef.None && a.root == cmp.Or(f.nodes[f.founder()].root, a.root) ||
 		a.bursts >= steadyBursts && (!f.onWire() || f.server.file.Voters > 0)
 }
 
 // joined reports whether a node has been reached, and has had the time to become a voter.
-func (f *formation) joined(id raft.NodeID) bool {
+func (f *formation) joined(id raftdef.NodeID) bool {
 	a, now := &f.nodes[id], f.world.Now()
 	return f.reached(id) && (a.ackedAt > 0 && now >= a.ackedAt+joinSettle || now >= a.reachedAt+JoinCatchUp)
 }
 
 // initial returns the nodes with which the run begins, as far as they have booted, that meet a condition.
-func (f *formation) initial(meets func(raft.NodeID) bool) (ids []raft.NodeID) {
-	for id := raft.NodeID(1); int(id) <= f.cluster.founders; id++ {
+func (f *formation) initial(meets func(raftdef.NodeID) bool) (ids []raftdef.NodeID) {
+	for id := raftdef.NodeID(1); int(id) <= f.cluster.founders; id++ {
 		if n := f.cluster.nodes[id]; n != nil && !n.joins() && f.cluster.member(id).status == voter && meets(id) {
 			ids = append(ids, id)
 		}
@@ -229,20 +229,20 @@ func (f *formation) initial(meets func(raft.NodeID) bool) (ids []raft.NodeID) {
 }
 
 // outsiders returns the initial nodes that the founder's cluster has not reached.
-func (f *formation) outsiders() []raft.NodeID {
-	return f.initial(func(id raft.NodeID) bool { return id != f.founder() && !f.reached(id) })
+func (f *formation) outsiders() []raftdef.NodeID {
+	return f.initial(func(id raftdef.NodeID) bool { return id != f.founder() && !f.reached(id) })
 }
 
 // missing returns the outsiders, and the initial nodes that have yet to be promoted.
-func (f *formation) missing() []raft.NodeID {
-	return f.initial(func(id raft.NodeID) bool {
+func (f *formation) missing() []raftdef.NodeID {
+	return f.initial(func(id raftdef.NodeID) bool {
 		return id != f.founder() && (!f.reached(id) || f.cluster.admission.pending(id))
 	})
 }
 
 // complete reports whether all initial nodes have joined.
 func (f *formation) complete() bool {
-	return f.initial(func(id raft.NodeID) bool {
+	return f.initial(func(id raftdef.NodeID) bool {
 		return id != f.founder() && (!f.joined(id) || f.cluster.admission.pending(id))
 	}) == nil
 }
@@ -264,20 +264,20 @@ func (f *formation) Separation() string {
 // describe says who leads whom.
 func (f *formation) describe() string {
 	var parts []string
-	for _, id := range f.initial(func(raft.NodeID) bool { return true }) {
+	for _, id := range f.initial(func(raftdef.NodeID) bool { return true }) {
 		a := &f.nodes[id]
-		followers := f.initial(func(other raft.NodeID) bool { return other != id && f.nodes[other].leader == id })
+		followers := f.initial(func(other raftdef.NodeID) bool { return other != id && f.nodes[other].leader == id })
 		switch {
 		case followers != nil:
 			parts = append(parts, fmt.Sprintf("%v leads %s", id, failure.List(followers)))
-		case a.leader != raft.None && f.cluster.admission.pending(id):
+		case a.leader != raftdef.None && f.cluster.admission.pending(id):
 			parts = append(parts, fmt.Sprintf("%v has not been promoted", id))
-		case a.leader != raft.None:
+		case a.leader != raftdef.None:
 		case a.own != nil:
 			parts = append(parts, fmt.Sprintf("%v leads only itself", id))
 		case f.reached(id):
 			parts = append(parts, fmt.Sprintf("%v exchanges data that shows no leader", id))
-		case a.asked != raft.None:
+		case a.asked != raftdef.None:
 			parts = append(parts, fmt.Sprintf("%v has contacted %v, but has heard from no leader", id, a.asked))
 		default:
 			parts = append(parts, fmt.Sprintf("%v has heard from no leader", id))
@@ -287,7 +287,7 @@ func (f *formation) describe() string {
 }
 
 // OwnCluster implements [operator.Formation].
-func (f *formation) OwnCluster(id raft.NodeID) *operator.OwnCluster {
+func (f *formation) OwnCluster(id raftdef.NodeID) *operator.OwnCluster {
 	own := f.nodes[id].own
 	if own == nil || !f.cluster.nodes[id].joins() && (!f.server.found.Joins.Grows() || id == f.founder()) {
 		return nil
@@ -297,4 +297,4 @@ func (f *formation) OwnCluster(id raft.NodeID) *operator.OwnCluster {
 }
 
 // RestartAdvice implements [operator.Formation].
-func (f *formation) RestartAdvice(id raft.NodeID) string { return f.nodes[id].restartAdvice }
+func (f *formation) RestartAdvice(id raftdef.NodeID) string { return f.nodes[id].restartAdvice }

@@ -16,7 +16,7 @@ import (
 	"raftsim/internal/linux/image/imagetest"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/util/tier"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -229,7 +229,7 @@ clients: {count: 8, rate: 2/s, keys: 1}
 timeline: [{at: 8s, join: n4}, {during: 12s..16s, crash: n1}]
 expect: [{history: linearizable}]`, o)
 		require.Equal(t, "linearizability", r.Property, r.Line())
-		require.Equal(t, raft.NodeID(4), r.Fields.Joiner, r.Line())
+		require.Equal(t, raftdef.NodeID(4), r.Fields.Joiner, r.Line())
 	})
 }
 

@@ -7,12 +7,12 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
 	"raftsim/internal/model/operator"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Monitor checks the output of all nodes in one run, line by line. A [*failure.Error] halts the node, a [Warning]
 // is added to the result, a [Checked] is counted, and any other error aborts the run. faults is the run's record.
-type Monitor func(node raft.NodeID, line string, faults *fault.Record) error
+type Monitor func(node raftdef.NodeID, line string, faults *fault.Record) error
 
 // Warning is a finding of a [Monitor] that does not fail the run.
 type Warning string

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/group"
 	"raftsim/internal/wire/mapping"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file handles servers that run several Raft groups.
@@ -34,12 +34,12 @@ type loggedGroups struct {
 	router  *group.Router
 	leaders tap.Leaders
 	// winners holds the leader of each group and term.
-	winners map[groupTerm]raft.NodeID
+	winners map[groupTerm]raftdef.NodeID
 }
 
 type groupTerm struct {
 	name string
-	term raft.Term
+	term raftdef.Term
 }
 
 // logsSecondary handles a line that has matched a role pattern, if it is about a secondary group. The group is the one
@@ -47,13 +47,13 @@ type groupTerm struct {
 func (n *node) logsSecondary(d *daemon, captured string, now state) bool {
 	name, groups := cmp.Or(captured, d.name, MainProcess), &n.cluster.loggedGroups
 	if logged := n.server.loggedLeader; logged != nil {
-		if now.role == raft.Leader {
+		if now.role == raftdef.Leader {
 			logged(name)
 		}
 		return false
 	}
 	if groups.router == nil {
-		groups.router, groups.winners = &group.Router{Plan: n.server.found.Groups.Log}, map[groupTerm]raft.NodeID{}
+		groups.router, groups.winners = &group.Router{Plan: n.server.found.Groups.Log}, map[groupTerm]raftdef.NodeID{}
 	}
 	primary := groups.router.Primary
 	runsPrimary := primary == MainProcess && d.host.spec.Command != nil || d.host.spec.Processes[primary] != nil
@@ -61,12 +61,12 @@ func (n *node) logsSecondary(d *daemon, captured string, now state) bool {
 		groups.leaders.SetPrimary(name)
 		return false
 	}
-	if now.role != raft.Leader {
+	if now.role != raftdef.Leader {
 		return true
 	}
 	groups.leaders.Elected(name, n.id, now.term)
 	key := groupTerm{name, now.term}
-	if other := groups.winners[key]; other != raft.None && other != n.id && n.file.Log.HasTerms() &&
+	if other := groups.winners[key]; other != raftdef.None && other != n.id && n.file.Log.HasTerms() &&
 		!n.cluster.rolesOnWire() {
 		n.env.World().Report(failure.TwoLeaders, failure.Fields{Node: other, Peer: n.id, Term: now.term, RaftGroup: name})
 	}
@@ -81,7 +81,7 @@ func (s *server) logsMixGroups() bool {
 }
 
 // GroupLeader implements [observe.GroupLeaders].
-func (n *node) GroupLeader(name string) (leader raft.NodeID, primary bool) {
+func (n *node) GroupLeader(name string) (leader raftdef.NodeID, primary bool) {
 	leaders := &n.cluster.loggedGroups.leaders
 	if n.cluster.rolesOnWire() {
 		leaders = n.cluster.decoder.Leaders()

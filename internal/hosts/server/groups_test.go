@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/util/tier"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -59,7 +59,7 @@ func TestRulesAndAuditInSecondaryGroup(t *testing.T) {
 	require.Contains(t, r.Rules[0].Counts(), "in group 7100")
 
 	var view *observe.GroupView
-	candidates := map[raft.NodeID]bool{}
+	candidates := map[raftdef.NodeID]bool{}
 	correct.Observe = func(run *verdict.Run) {
 		if view == nil && run.Now() > 2*time.Second {
 			view = run.Watch().ViewGroup("7100", func(m *wire.Message, _ bool) {
@@ -99,7 +99,7 @@ expect: [{always: election-safety}]
 `
 	var log []string
 	o := open(t, file(strings.Replace(loggingGroups, "ROGUE", "9", 1)))
-	o.Log = func(_ time.Duration, _ raft.NodeID, line string) { log = append(log, line) }
+	o.Log = func(_ time.Duration, _ raftdef.NodeID, line string) { log = append(log, line) }
 	r := scenariotest.Play(t, scenario, o)
 	require.NotEqual(t, "election-safety", r.Property, r.Line())
 	require.Regexp(t, `pause \[n2\]`, strings.Join(log, "\n"))

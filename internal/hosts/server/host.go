@@ -14,7 +14,7 @@ import (
 	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/kernel"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // host is one boot of a simulated computer: one of a node's hosts, or a service.
@@ -152,7 +152,9 @@ func settings(templates map[string]serverfile.Template, vars serverfile.Vars) []
 }
 
 // identity returns the placeholders of a node's main host that do not depend on the scenario.
-func (s *server) identity(id raft.NodeID) serverfile.Vars { return s.file.Layout.Main(id).Identity() }
+func (s *server) identity(id raftdef.NodeID) serverfile.Vars {
+	return s.file.Layout.Main(id).Identity()
+}
 
 // vars returns the values of the host's placeholders. A service sees the founding members and the first settings.
 func (h *host) vars() serverfile.Vars {
@@ -163,7 +165,7 @@ func (h *host) vars() serverfile.Vars {
 	members, timeouts := o.Voters, acceptable(o.Timeouts)
 	if members == nil {
 		members = h.cluster.registered()
-	} else if h.server.found.Joins.AddFrom != raft.None {
+	} else if h.server.found.Joins.AddFrom != raftdef.None {
 		members = h.cluster.admission.members(members, h.machine.ID)
 	}
 	var peers, others []string

@@ -14,7 +14,7 @@ import (
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/util/tier"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -76,7 +76,7 @@ func (l *transcript) once(t *testing.T, pattern string) time.Duration {
 func runLogged(t *testing.T, o scenarios.Options, duration, timeline string) (scenarios.Result, *transcript) {
 	t.Helper()
 	log := &transcript{}
-	o.Log = func(at time.Duration, _ raft.NodeID, line string) {
+	o.Log = func(at time.Duration, _ raftdef.NodeID, line string) {
 		log.lines, log.times = append(log.lines, line), append(log.times, at)
 	}
 	text := "duration: " + duration + "\ncluster: {nodes: 3}\n"

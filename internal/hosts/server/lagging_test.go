@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/tier"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestStartupCheckDistinguishesLagFromDivergence(t *testing.T) {
@@ -30,7 +30,7 @@ func TestStartupCheckDistinguishesLagFromDivergence(t *testing.T) {
 
 	generated := project.Generated{
 		Name: "generated", Text: []byte(lagging), Dir: filepath.Dir(file(lagging)),
-		NewMonitor: func() server.Monitor { return func(raft.NodeID, string, *fault.Record) error { return nil } },
+		NewMonitor: func() server.Monitor { return func(raftdef.NodeID, string, *fault.Record) error { return nil } },
 	}
 	under, notes, err := generated.Open(t.Context())
 	require.NoError(t, err)

@@ -7,14 +7,14 @@ import (
 
 	"raftsim/internal/model/library"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // recognizeLibrary returns the Raft library that the nodes embed, or nil.
 func (s *server) recognizeLibrary() *library.Library {
 	programs := []string{s.desc.programs.Main()}
 	for _, p := range s.file.Layout.Descriptions() {
-		if p.Root != nil && p.Node != raft.None {
+		if p.Root != nil && p.Node != raftdef.None {
 			programs = append(programs, ProgramsOf(p)...)
 		}
 	}

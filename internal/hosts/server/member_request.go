@@ -9,8 +9,8 @@ import (
 
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverfile"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // MemberRequest is a guessed member command. It is sent as the write of a client, so it can have any protocol.
@@ -28,12 +28,14 @@ type PerNode []string
 var decimal = regexp.MustCompile(`\d+`)
 
 // of returns the value for a node. For one beyond the list, it continues each number in the last two values.
-func (p PerNode) of(layout *serverfile.Layout, id raft.NodeID) string {
-	last := raft.NodeID(len(p))
+func (p PerNode) of(layout *serverfile.Layout, id raftdef.NodeID) string {
+	last := raftdef.NodeID(len(p))
 	if id <= last {
 		return p[id-1]
 	}
-	masked := func(id raft.NodeID) string { return strings.ReplaceAll(p[id-1], layout.Main(id).Addr.String(), "{ip}") }
+	masked := func(id raftdef.NodeID) string {
+		return strings.ReplaceAll(p[id-1], layout.Main(id).Addr.String(), "{ip}")
+	}
 	before := decimal.FindAllString(masked(last-1), -1)
 	value := decimal.ReplaceAllStringFunc(masked(last), func(digits string) string {
 		if len(before) == 0 {
@@ -51,7 +53,7 @@ func (p PerNode) of(layout *serverfile.Layout, id raft.NodeID) string {
 }
 
 // ClientFor returns the JSON of the request's client for a member.
-func (r *MemberRequest) ClientFor(layout *serverfile.Layout, id raft.NodeID) string {
+func (r *MemberRequest) ClientFor(layout *serverfile.Layout, id raftdef.NodeID) string {
 	return serverclient.Member{
 		ID: r.ID.of(layout, id), Address: r.Address.of(layout, id), IP: layout.Main(id).Addr.String(),
 		APIPort: r.Port.of(layout, id),
@@ -59,7 +61,7 @@ func (r *MemberRequest) ClientFor(layout *serverfile.Layout, id raft.NodeID) str
 }
 
 // send sends the request for a member to a node.
-func (r *MemberRequest) send(n *node, id raft.NodeID, done func(serverclient.Reply)) {
+func (r *MemberRequest) send(n *node, id raftdef.NodeID, done func(serverclient.Reply)) {
 	s, err := n.server.withOnlyClient(r.ClientFor(n.file.Layout, id))
 	if err != nil {
 		done(serverclient.Reply{Err: fmt.Errorf("%w: %w", serverclient.ErrUnsupported, err)})

@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ operator.Mover = (*node)(nil)
@@ -26,7 +26,7 @@ func (s *server) moves() capability.Moves {
 }
 
 // placement returns a node's main host at its current address.
-func (c *cluster) placement(layout *serverfile.Layout, id raft.NodeID) *serverfile.Placement {
+func (c *cluster) placement(layout *serverfile.Layout, id raftdef.NodeID) *serverfile.Placement {
 	if c.member(id).moved {
 		return layout.Main(id).Moved()
 	}
@@ -35,7 +35,7 @@ func (c *cluster) placement(layout *serverfile.Layout, id raft.NodeID) *serverfi
 
 // peer returns another node's main host for {peers}. A founder keeps the list with which the cluster began, so that
 // only its own data can give it a new address.
-func (h *host) peer(id raft.NodeID) *serverfile.Placement {
+func (h *host) peer(id raftdef.NodeID) *serverfile.Placement {
 	if h.node != nil && (id == h.node.id || h.node.joins()) {
 		return h.cluster.placement(h.file.Layout, id)
 	}
@@ -43,7 +43,7 @@ func (h *host) peer(id raft.NodeID) *serverfile.Placement {
 }
 
 // AnnounceMove implements [operator.Mover].
-func (n *node) AnnounceMove(id raft.NodeID, done func(error)) {
+func (n *node) AnnounceMove(id raftdef.NodeID, done func(error)) {
 	steps := n.file.Members.Move
 	if !n.file.Members.CanMove() {
 		steps = n.file.Members.Add
@@ -63,7 +63,7 @@ func (n *node) AnnounceMove(id raft.NodeID, done func(error)) {
 }
 
 // Relocate implements [operator.Mover].
-func (n *node) Relocate(id raft.NodeID) {
+func (n *node) Relocate(id raftdef.NodeID) {
 	m, p := n.cluster.member(id), n.cluster.placement(n.file.Layout, id)
 	m.moved = !m.moved
 	n.machine.Log(fmt.Sprintf("raftsim: %v moves from %v to %v", id, p.Addr, p.SecondAddr))

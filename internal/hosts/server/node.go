@@ -9,8 +9,8 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -26,7 +26,7 @@ const (
 // node is one boot of a node's hosts, with its client.
 type node struct {
 	pace    applyPace
-	id      raft.NodeID
+	id      raftdef.NodeID
 	env     native.Env
 	server  *server
 	file    *serverfile.File
@@ -35,7 +35,7 @@ type node struct {
 	main    *host
 	machine *native.Host
 	hosts   []*host
-	options replica.Options
+	options nodeenv.Options
 
 	// retiming is set while the daemons are being killed for new timeouts.
 	retiming bool
@@ -48,11 +48,11 @@ type node struct {
 	// logged is the state according to the server's log, and observed the state that the checker has seen.
 	logged          state
 	observed        *state
-	observedChanges raft.Index
+	observedChanges raftdef.Index
 	// heardTerm is the highest logged term whose leader has sent the node a packet.
-	heardTerm raft.Term
+	heardTerm raftdef.Term
 	// delayed holds the packets that wait while an election is being forced. It is nil otherwise.
-	delayed     []replica.Message
+	delayed     []nodeenv.Message
 	delayOver   bool
 	cancelDelay func()
 	backlog     backlog
@@ -64,7 +64,7 @@ type node struct {
 	observer func(operator.Occurrence)
 }
 
-func (s *server) boot(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+func (s *server) boot(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 	n, err := s.bootNode(id, env, o, s.newDecoder)
 	if err != nil {
 		return nil, err
@@ -72,7 +72,7 @@ func (s *server) boot(id raft.NodeID, env replica.Env, o replica.Options) (repli
 	return n, nil
 }
 
-func (s *server) bootNode(id raft.NodeID, env replica.Env, o replica.Options, source decoderSource) (*node, error) {
+func (s *server) bootNode(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options, source decoderSource) (*node, error) {
 	machine, err := native.NewHost(id, env)
 	if err != nil {
 		return nil, err
@@ -84,11 +84,11 @@ func (s *server) bootNode(id raft.NodeID, env replica.Env, o replica.Options, so
 	}
 	c := clusterOf(s, machine.Env, o, source)
 	n := &node{id: id, env: machine.Env, server: s, file: s.file, cluster: c, machine: machine, options: o}
-	n.logged, n.gateway, n.backlog = state{role: raft.Follower}, gateway{node: n}, backlog{machine: machine}
+	n.logged, n.gateway, n.backlog = state{role: raftdef.Follower}, gateway{node: n}, backlog{machine: machine}
 	if s.file.Disk.Text == "posix" {
 		machine.Env.Drive().POSIX = true
 	}
-	c.booted(id, raft.FirstIncarnation+raft.Incarnation(machine.Env.Wipes()), o.Voters)
+	c.booted(id, raftdef.FirstIncarnation+raftdef.Incarnation(machine.Env.Wipes()), o.Voters)
 	for _, spec := range s.file.Layout.Hosts(id) {
 		if spec.IsMain() {
 			spec = c.placement(s.file.Layout, id)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"raftsim/internal/util/printable"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file explains what the hosts of the start-up check have run into.
@@ -196,7 +196,7 @@ func (d *TrialCluster) hostAt(addr netip.Addr) *host {
 
 // SilentNode returns a node that has started but listens on no TCP port, or nil.
 func (d *TrialCluster) SilentNode() *Node {
-	for id := raft.NodeID(1); int(id) <= d.file.StartupNodes(); id++ {
+	for id := raftdef.NodeID(1); int(id) <= d.file.StartupNodes(); id++ {
 		if n := d.cluster.nodes[id]; !n.serves() && !d.cluster.admission.holds(n.main) {
 			return d.nodes[id]
 		}

@@ -14,7 +14,7 @@ import (
 	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/tier"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -39,7 +39,9 @@ digest: [{url: "http://{ip}:7000/digest", capture: '(?P<index>\d+) (?P<hash>\w+)
 func operate(t *testing.T, o scenarios.Options, timeline ...string) (scenarios.Result, string) {
 	t.Helper()
 	var log strings.Builder
-	o.Log = func(at time.Duration, _ raft.NodeID, line string) { fmt.Fprintf(&log, "%.1f %s\n", at.Seconds(), line) }
+	o.Log = func(at time.Duration, _ raftdef.NodeID, line string) {
+		fmt.Fprintf(&log, "%.1f %s\n", at.Seconds(), line)
+	}
 	return scenariotest.Play(t, fmt.Sprintf(`
 duration: 4s
 clients: {count: 2, rate: 12/s, keys: 12}

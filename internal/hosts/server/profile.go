@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -62,7 +62,7 @@ type Profile struct {
 	// Apart is set for nodes that are not expected to join each other.
 	Apart bool
 	// Soloists lists the nodes that have led a cluster of their own before joining.
-	Soloists []raft.NodeID
+	Soloists []raftdef.NodeID
 	// Summary describes the findings to the user.
 	Summary []string
 	// Details lists the lines of Summary that call for no action.

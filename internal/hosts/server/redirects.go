@@ -5,31 +5,31 @@ import (
 
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/model/operator"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // A node's gateway follows redirects, so the simulation sees its answer where another server has given it. This file
 // keeps that server, so that failures and explanations name it.
 
-// redirectTarget returns the other node that has sent a response, or [raft.None].
-func (g *gateway) redirectTarget(r *serverclient.Response) raft.NodeID {
+// redirectTarget returns the other node that has sent a response, or [raftdef.None].
+func (g *gateway) redirectTarget(r *serverclient.Response) raftdef.NodeID {
 	if r == nil || !r.Redirected.IsValid() {
-		return raft.None
+		return raftdef.None
 	}
 	if id := g.node.server.file.Layout.NodeAt(r.Redirected); id != g.node.id {
 		return id
 	}
-	return raft.None
+	return raftdef.None
 }
 
 // followRedirects returns the observer of one request's redirects.
-func (g *gateway) followRedirects(client replica.ClientID, q *kv.Request) serverclient.RedirectFunc {
+func (g *gateway) followRedirects(client nodeenv.ClientID, q *kv.Request) serverclient.RedirectFunc {
 	n, from := g.node, g.node.id
 	return func(status int, address netip.Addr) {
 		to := n.server.file.Layout.NodeAt(address)
-		if n.env.Logging() && to != raft.None && from != raft.None {
+		if n.env.Logging() && to != raftdef.None && from != raftdef.None {
 			n.cluster.redirects = append(n.cluster.redirects, operator.Redirect{
 				Event: uint64(n.env.World().Event()), From: from, To: to, Client: uint64(client), Seq: q.Seq, Status: status,
 			})
@@ -40,7 +40,7 @@ func (g *gateway) followRedirects(client replica.ClientID, q *kv.Request) server
 		case to == n.id:
 			delete(g.redirected, q.Value)
 		case g.redirected == nil:
-			g.redirected = map[string]raft.NodeID{q.Value: to}
+			g.redirected = map[string]raftdef.NodeID{q.Value: to}
 		default:
 			g.redirected[q.Value] = to
 		}
@@ -53,12 +53,12 @@ var _ operator.Redirecting = (*node)(nil)
 func (n *node) Redirects() []operator.Redirect { return n.cluster.redirects }
 
 // RedirectedWrite implements [operator.Redirecting].
-func (n *node) RedirectedWrite(value string) raft.NodeID { return n.gateway.redirected[value] }
+func (n *node) RedirectedWrite(value string) raftdef.NodeID { return n.gateway.redirected[value] }
 
-// RedirectedTo returns the other node that has answered a client's latest request in a logged run, or [raft.None].
-func (n *node) RedirectedTo(client replica.ClientID, seq uint64) raft.NodeID {
+// RedirectedTo returns the other node that has answered a client's latest request in a logged run, or [raftdef.None].
+func (n *node) RedirectedTo(client nodeenv.ClientID, seq uint64) raftdef.NodeID {
 	if r := n.gateway.responses[client]; r.seq == seq {
 		return n.gateway.redirectTarget(r.raw)
 	}
-	return raft.None
+	return raftdef.None
 }

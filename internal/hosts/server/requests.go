@@ -10,9 +10,9 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/util/printable"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // gateway is a node's client, which passes requests to the server.
@@ -25,18 +25,18 @@ type gateway struct {
 	// lastError is the reason for the latest failed request.
 	lastError error
 	// redirected holds, for each written value whose request followed a redirect, the last target.
-	redirected map[string]raft.NodeID
+	redirected map[string]raftdef.NodeID
 	// responses is kept only in runs that are logged.
-	responses map[replica.ClientID]response
+	responses map[nodeenv.ClientID]response
 	// reads holds the response to the latest successful read of each key.
 	reads map[string]*serverclient.Response
 }
 
-// Request implements [replica.Process]. The request has already crossed the simulated network, so a client on the
+// Request implements [nodeenv.Process]. The request has already crossed the simulated network, so a client on the
 // node's own host passes it to the server.
-func (n *node) Request(from replica.ClientID, q *kv.Request) {
+func (n *node) Request(from nodeenv.ClientID, q *kv.Request) {
 	if !n.server.checked && !n.cluster.formation.Formed() { // the clients of a scenario wait by themselves
-		n.env.Answer(from, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.NotLeader})
+		n.env.Answer(from, &nodeenv.Response{Session: q.Session, Seq: q.Seq, Status: kv.NotLeader})
 		return
 	}
 	n.cluster.requests++
@@ -47,7 +47,7 @@ func (n *node) Request(from replica.ClientID, q *kv.Request) {
 	}
 }
 
-func (g *gateway) send(from replica.ClientID, q kv.Request) {
+func (g *gateway) send(from nodeenv.ClientID, q kv.Request) {
 	g.transport.OnRedirect = g.followRedirects(from, &q)
 	defer func() { g.transport.OnRedirect = nil }()
 	g.do(q, func(reply serverclient.Reply) {
@@ -95,18 +95,18 @@ type response struct {
 	raw *serverclient.Response
 }
 
-func (g *gateway) keepResponse(client replica.ClientID, seq uint64, raw *serverclient.Response) {
+func (g *gateway) keepResponse(client nodeenv.ClientID, seq uint64, raw *serverclient.Response) {
 	if !g.node.env.Logging() {
 		return
 	}
 	if g.responses == nil {
-		g.responses = map[replica.ClientID]response{}
+		g.responses = map[nodeenv.ClientID]response{}
 	}
 	g.responses[client] = response{seq, raw}
 }
 
 // RawResponse returns the status and body of the response to a client's latest request, or "". Explanations quote it.
-func (n *node) RawResponse(client replica.ClientID, seq uint64) string {
+func (n *node) RawResponse(client nodeenv.ClientID, seq uint64) string {
 	if r := n.gateway.responses[client]; r.raw != nil && r.seq == seq {
 		return printable.Line(r.raw.String())
 	}

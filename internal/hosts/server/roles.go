@@ -9,15 +9,15 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/hosts/serverfile"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
 // state is the part of a node's Raft state that its log reveals.
 type state struct {
-	role raft.Role
-	term raft.Term
+	role raftdef.Role
+	term raftdef.Term
 }
 
 var _ subject.View = (*node)(nil)
@@ -27,9 +27,9 @@ func (n *node) matchRole(d *daemon, line string) {
 	n.server.noteUnknownSetting(line)
 	log := &n.file.Log
 	for _, p := range []struct {
-		role raft.Role
+		role raftdef.Role
 		*serverfile.Pattern
-	}{{raft.Leader, log.Leader}, {raft.Follower, log.Follower}, {raft.Candidate, log.Candidate}} {
+	}{{raftdef.Leader, log.Leader}, {raftdef.Follower, log.Follower}, {raftdef.Candidate, log.Candidate}} {
 		if p.Pattern == nil {
 			continue
 		}
@@ -43,8 +43,8 @@ func (n *node) matchRole(d *daemon, line string) {
 			if err != nil {
 				n.machine.Abort(fmt.Errorf("line %d of the server file captured %q as the term", p.Line, match[group]))
 			}
-			term = raft.Term(number)
-		} else if p.role == raft.Leader && n.logged != (state{raft.Leader, term}) {
+			term = raftdef.Term(number)
+		} else if p.role == raftdef.Leader && n.logged != (state{raftdef.Leader, term}) {
 			term++ // without terms in the log, elections are numbered instead
 		}
 		n.cluster.matched[p.role] = true
@@ -57,7 +57,7 @@ func (n *node) matchRole(d *daemon, line string) {
 		}
 		n.logged = state{p.role, term}
 		n.cluster.claimants = slices.DeleteFunc(n.cluster.claimants, func(other *node) bool { return other.id == n.id })
-		if p.role == raft.Leader {
+		if p.role == raftdef.Leader {
 			n.cluster.claimants = append(n.cluster.claimants, n)
 			n.cluster.elected(n.id, term)
 		}
@@ -86,18 +86,18 @@ func (c *cluster) reviseLeader(q *kv.Request, begun time.Duration) {
 	earlier.machine.Warn(fmt.Sprintf("it and %v both claimed to lead, and writes went on without %[1]v, so the roles "+
 		`are a guess; capture (?P<term>\d+) in log.leader, or set log.follower`, latest.id))
 	c.claimants = c.claimants[:len(c.claimants)-1]
-	earlier.logged = state{raft.Leader, c.latestTerm + 1}
+	earlier.logged = state{raftdef.Leader, c.latestTerm + 1}
 	c.elected(earlier.id, earlier.logged.term)
 }
 
 // News implements [subject.View].
-func (n *node) News(*raft.Status, *checker.Observation) subject.News {
+func (n *node) News(*raftdef.Status, *checker.Observation) subject.News {
 	shown := n.Shows() != subject.ShowsNothing
 	if n.observed == nil || shown && *n.observed != n.logged || n.observedChanges != n.cluster.changes {
 		return subject.Anything
 	}
 	if n.superseded() {
-		if n.logged = (state{raft.Follower, n.cluster.latestTerm}); shown {
+		if n.logged = (state{raftdef.Follower, n.cluster.latestTerm}); shown {
 			return subject.Anything
 		}
 	}
@@ -109,9 +109,9 @@ func (n *node) News(*raft.Status, *checker.Observation) subject.News {
 func (n *node) superseded() bool {
 	log, latest := &n.file.Log, n.cluster.latestTerm
 	switch {
-	case n.logged.role == raft.Candidate && log.HasTerms():
+	case n.logged.role == raftdef.Candidate && log.HasTerms():
 		return n.logged.term <= latest
-	case n.logged.role == raft.Leader && log.Follower != nil:
+	case n.logged.role == raftdef.Leader && log.Follower != nil:
 		return n.logged.term < n.heardTerm
 	}
 	return n.logged.term < latest
@@ -132,11 +132,11 @@ func (c *cluster) rolesOnWire() bool {
 }
 
 // Show implements [subject.View].
-func (n *node) Show(_ subject.News, s *raft.Status, o *checker.Observation) {
-	now := state{role: raft.Follower}
+func (n *node) Show(_ subject.News, s *raftdef.Status, o *checker.Observation) {
+	now := state{role: raftdef.Follower}
 	if n.Shows() != subject.ShowsNothing { // otherwise the engine fills in the status from the wire
 		now = n.logged
-		*s = raft.Status{ID: n.id, Role: now.role, Term: now.term}
+		*s = raftdef.Status{ID: n.id, Role: now.role, Term: now.term}
 	}
 	*o = checker.Observation{Node: o.Node, Boot: o.Boot, Role: now.role, Term: now.term}
 	if n.observed == nil {
@@ -144,7 +144,7 @@ func (n *node) Show(_ subject.News, s *raft.Status, o *checker.Observation) {
 	}
 	if len(n.Configuration().Voters) == 1 || len(n.cluster.confirmed.Voters) == 1 {
 		// A sole voter logs its victory before the term is durable, and may win the same term again after a crash.
-		o.Role = raft.Follower
+		o.Role = raftdef.Follower
 	}
 	n.observed, n.observedChanges = &now, n.cluster.changes
 }
@@ -158,20 +158,20 @@ func (n *node) Shows() subject.Shown {
 }
 
 // Configuration implements [subject.View]. It includes a change that may or may not have taken effect.
-func (n *node) Configuration() *raft.Configuration { return n.cluster.proposed }
+func (n *node) Configuration() *raftdef.Configuration { return n.cluster.proposed }
 
 // Incarnation implements [subject.View].
-func (n *node) Incarnation() raft.Incarnation {
-	return raft.FirstIncarnation + raft.Incarnation(n.env.Wipes())
+func (n *node) Incarnation() raftdef.Incarnation {
+	return raftdef.FirstIncarnation + raftdef.Incarnation(n.env.Wipes())
 }
 
 // ConfirmedMembers returns the members according to the successful member commands, and the number of changes.
-func (n *node) ConfirmedMembers() (*raft.Configuration, raft.Index) {
+func (n *node) ConfirmedMembers() (*raftdef.Configuration, raftdef.Index) {
 	return n.cluster.confirmed, n.cluster.changes
 }
 
 // A server does not reveal the rest of [subject.View].
 
-func (*node) Leader() (raft.NodeID, bool)          { return raft.None, false }
-func (*node) Entries(_, _ raft.Index) []raft.Entry { return nil }
-func (*node) Store() (uint64, func() []byte)       { return 0, nil }
+func (*node) Leader() (raftdef.NodeID, bool)             { return raftdef.None, false }
+func (*node) Entries(_, _ raftdef.Index) []raftdef.Entry { return nil }
+func (*node) Store() (uint64, func() []byte)             { return 0, nil }

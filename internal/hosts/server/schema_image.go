@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/linux/rootfs"
 	"raftsim/internal/util/sourcetree"
 	"raftsim/internal/wire/framing"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // maxImagePrograms bounds the programs of one image that are searched for descriptors, because each is read whole.
@@ -22,7 +22,7 @@ const maxImagePrograms = 4
 func (s *Description) discoverInImages() error {
 	var programs, protos []string
 	for _, p := range s.file.Layout.Descriptions() {
-		if p.Root == nil || p.Node == raft.None {
+		if p.Root == nil || p.Node == raftdef.None {
 			continue
 		}
 		programs = append(programs, ProgramsOf(p)...)

@@ -16,7 +16,7 @@ import (
 	"raftsim/internal/hosts/server/project"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -187,7 +187,7 @@ expect: [{history: linearizable}]
 	t.Run("logs and the data of a crashed node", func(t *testing.T) {
 		o, dir, log := open(t, file(httpStore)), t.TempDir(), ""
 		o.StopAt = 2200 * time.Millisecond
-		o.Log = func(_ time.Duration, _ raft.NodeID, line string) { log += line + "\n" }
+		o.Log = func(_ time.Duration, _ raftdef.NodeID, line string) { log += line + "\n" }
 		o.AtEnd = func(r *scenarios.Run) {
 			require.NoError(t, r.World().Resource().(interface{ SaveData(string) error }).SaveData(dir))
 			require.Regexp(t, `^n1  down, was leader  term \d+  boot 1$`, r.Nodes()[0].String())

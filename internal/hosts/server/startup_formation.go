@@ -9,20 +9,20 @@ import (
 	"time"
 
 	"raftsim/internal/hosts/serverfile"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file decides whether the nodes of a start-up check are one cluster. A client cannot tell: one node serves it.
 
 // Separation describes a trial whose nodes have not formed one cluster.
 type Separation struct {
-	Founder raft.NodeID
+	Founder raftdef.NodeID
 	// Asked is set if a node outside the cluster has tried to reach another.
 	Asked bool
 	// Scripts names the services that may be meant to add the nodes.
 	Scripts []string
 	// Soloists lists the other nodes that have led a cluster of their own.
-	Soloists []raft.NodeID
+	Soloists []raftdef.NodeID
 	// Certain is set unless the nodes may never have been meant to join, and Serves if the client has worked.
 	Certain, Serves bool
 	// Ended is set if a node has exited or does not listen, so that no request can add it.
@@ -52,7 +52,7 @@ func (u *TrialCluster) AwaitsMembers() bool {
 // expectsJoins reports whether there is evidence of a Raft that each node has to be part of.
 func (u *TrialCluster) expectsJoins() bool {
 	f, members := u.formation(), &u.file.Members
-	return u.found.Joins.Grows() || f.firstLeader != raft.None || members.Add != nil || members.FirstStartArgs != nil ||
+	return u.found.Joins.Grows() || f.firstLeader != raftdef.None || members.Add != nil || members.FirstStartArgs != nil ||
 		u.linksLibrary() || u.writtenApart() && f.nodes[f.founder()].own != nil
 }
 
@@ -60,12 +60,12 @@ func (u *TrialCluster) expectsJoins() bool {
 // nodes that log a leadership may also be a violation, which is for the scenarios to report.
 func (u *TrialCluster) writtenApart() bool {
 	f := u.formation()
-	return slices.ContainsFunc(u.soloists(), func(id raft.NodeID) bool { return len(f.nodes[id].own.Keys) > 0 })
+	return slices.ContainsFunc(u.soloists(), func(id raftdef.NodeID) bool { return len(f.nodes[id].own.Keys) > 0 })
 }
 
-func (u *TrialCluster) soloists() []raft.NodeID {
+func (u *TrialCluster) soloists() []raftdef.NodeID {
 	f := u.formation()
-	return f.initial(func(id raft.NodeID) bool { return id != f.founder() && f.nodes[id].own != nil })
+	return f.initial(func(id raftdef.NodeID) bool { return id != f.founder() && f.nodes[id].own != nil })
 }
 
 // Separation returns nil if the nodes are one cluster, or have known their members from the start. serves says that the
@@ -87,7 +87,7 @@ func (u *TrialCluster) Separation(serves, stuck bool) *Separation {
 		})
 	}
 	for _, id := range missing {
-		s.Asked = s.Asked || f.nodes[id].asked != raft.None || len(u.cluster.nodes[id].machine.Kernel.Refused()) > 0
+		s.Asked = s.Asked || f.nodes[id].asked != raftdef.None || len(u.cluster.nodes[id].machine.Kernel.Refused()) > 0
 	}
 	for _, h := range u.hosts() {
 		needed := h.awaited(serverfile.Started) || h.awaited(serverfile.Healthy) || h.awaited(serverfile.Completed)
@@ -102,15 +102,15 @@ func (u *TrialCluster) Separation(serves, stuck bool) *Separation {
 // another way, the result is the separation and an error.
 func (u *TrialCluster) RecordFormation(servedAt time.Duration) (*Separation, error) {
 	f, plan := u.formation(), &u.found.Joins
-	late := f.initial(func(id raft.NodeID) bool { return f.nodes[id].firstBurst > servedAt })
-	if !u.mayJoin() || u.file.StartupNodes() == 1 || !plan.Grows() && f.firstLeader == raft.None && late == nil {
+	late := f.initial(func(id raftdef.NodeID) bool { return f.nodes[id].firstBurst > servedAt })
+	if !u.mayJoin() || u.file.StartupNodes() == 1 || !plan.Grows() && f.firstLeader == raftdef.None && late == nil {
 		return nil, nil
 	}
 	if !plan.Grows() && u.writtenApart() {
 		return &Separation{Founder: f.founder(), Soloists: u.soloists(), Joined: true},
 			errors.New("the client has written to a node before it had joined")
 	}
-	if u.file.Members.Form.Text != "" && !f.elects && f.firstLeader != raft.None && f.firstLeader != plan.Founder {
+	if u.file.Members.Form.Text != "" && !f.elects && f.firstLeader != raftdef.None && f.firstLeader != plan.Founder {
 		return &Separation{Founder: f.firstLeader}, fmt.Errorf(
 			"%v was started first, but %v has founded the cluster; remove members.form", plan.Founder, f.firstLeader)
 	}
@@ -148,9 +148,9 @@ func (u *TrialCluster) FitJoins() {
 // would not have been elected yet.
 func (u *TrialCluster) wonRace() bool {
 	f := u.formation()
-	return u.found.Joins.Grows() && f.initial(func(id raft.NodeID) bool {
+	return u.found.Joins.Grows() && f.initial(func(id raftdef.NodeID) bool {
 		a := &f.nodes[id]
-		return id != f.founder() && a.asked != raft.None && a.earlyBursts <= 1 &&
+		return id != f.founder() && a.asked != raftdef.None && a.earlyBursts <= 1 &&
 			a.reachedAt > u.found.Timing.ElectionMin && a.reachedAt < u.found.Timing.ElectionMax+joinSettle
 	}) != nil
 }
@@ -165,18 +165,20 @@ func (u *TrialCluster) Admitted() bool { return u.cluster.admission.finished }
 func (u *TrialCluster) Election() time.Duration { return u.cluster.admission.election() }
 
 // Outsiders returns the initial nodes that the founder's cluster has not reached.
-func (u *TrialCluster) Outsiders() []raft.NodeID { return u.formation().outsiders() }
+func (u *TrialCluster) Outsiders() []raftdef.NodeID { return u.formation().outsiders() }
 
 // Reached reports whether a node has been part of the founder's cluster.
-func (u *TrialCluster) Reached(id raft.NodeID) bool { return u.formation().reached(id) }
+func (u *TrialCluster) Reached(id raftdef.NodeID) bool { return u.formation().reached(id) }
 
 // Joined reports whether Raft's messages show that a node has been reached, and has had the time to become a voter.
-func (u *TrialCluster) Joined(id raft.NodeID) bool {
+func (u *TrialCluster) Joined(id raftdef.NodeID) bool {
 	return u.formation().onWire() && u.formation().joined(id)
 }
 
 // Asked reports whether a node has contacted another before it had received any packet from a node.
-func (u *TrialCluster) Asked(id raft.NodeID) bool { return u.formation().nodes[id].asked != raft.None }
+func (u *TrialCluster) Asked(id raftdef.NodeID) bool {
+	return u.formation().nodes[id].asked != raftdef.None
+}
 
 // Unformed says who leads whom, and which requests to join have failed. suspect is the node whose output may explain
 // that, or nil.

@@ -6,8 +6,8 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/linux/kernel"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // Two servers that retry without a delay can cost hours of CPU time before a scenario's deadline passes. Such a storm
@@ -33,7 +33,7 @@ type traffic struct {
 }
 
 // add counts a packet. If that completes a storm, it returns the storm's packets, and otherwise 0.
-func (t *traffic) add(now time.Duration, requests int64, timeouts raft.Timeouts) (packets int64) {
+func (t *traffic) add(now time.Duration, requests int64, timeouts raftdef.Timeouts) (packets int64) {
 	if t.packets == 0 {
 		t.since, t.requests = now, requests
 	}
@@ -56,7 +56,7 @@ func (t *traffic) add(now time.Duration, requests int64, timeouts raft.Timeouts)
 
 // checkStorm reports each storm to the progress check, which ends the run if they prove a livelock. Otherwise the
 // servers work or might yet recover, so giving up is an error and no violation.
-func (n *node) checkStorm(from raft.NodeID, m replica.Message) {
+func (n *node) checkStorm(from raftdef.NodeID, m nodeenv.Message) {
 	if p, ok := m.(*kernel.Packet); !ok || len(p.Data) == 0 || len(p.Data) >= stormPacketSize {
 		return
 	}

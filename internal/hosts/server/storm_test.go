@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestStormDetection(t *testing.T) {
@@ -22,7 +22,7 @@ func TestStormDetection(t *testing.T) {
 		"short burst":     {ms / 10, time.Second, time.Second, false},
 	} {
 		var link traffic
-		timeouts, storm := raft.Timeouts{ElectionMax: 9 * time.Second, Heartbeat: c.heartbeat}, false
+		timeouts, storm := raftdef.Timeouts{ElectionMax: 9 * time.Second, Heartbeat: c.heartbeat}, false
 		for now := time.Duration(0); now < 3*stormPackets*c.packet && !storm; now += c.packet {
 			storm = link.add(now, int64(now/c.request), timeouts) > 0
 		}

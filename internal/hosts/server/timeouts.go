@@ -7,8 +7,8 @@ import (
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/server/tap"
 	"raftsim/internal/linux/kernel"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // raftsim cannot reach into a server's timers. This file produces the same effects from outside.
@@ -17,17 +17,17 @@ import (
 const minElection = 10 * time.Millisecond
 
 // acceptable adjusts timeouts that servers refuse to start with.
-func acceptable(t raft.Timeouts) raft.Timeouts {
+func acceptable(t raftdef.Timeouts) raftdef.Timeouts {
 	t.ElectionMin = max(t.ElectionMin, minElection)
 	t.ElectionMax = max(t.ElectionMax, t.ElectionMin)
 	t.Heartbeat = min(t.Heartbeat, t.ElectionMin-time.Millisecond)
 	return t
 }
 
-// SetTimeouts implements [replica.Tunable]. It kills the server and starts it with the new timeouts.
-func (n *node) SetTimeouts(t replica.Timeouts) {
+// SetTimeouts implements [nodeenv.Tunable]. It kills the server and starts it with the new timeouts.
+func (n *node) SetTimeouts(t nodeenv.Timeouts) {
 	old := n.options.Timeouts
-	n.options.Timeouts = raft.Timeouts{
+	n.options.Timeouts = raftdef.Timeouts{
 		ElectionMin: cmp.Or(t.ElectionMin, old.ElectionMin), ElectionMax: cmp.Or(t.ElectionMax, old.ElectionMax),
 		Heartbeat: cmp.Or(t.Heartbeat, old.Heartbeat),
 	}
@@ -41,11 +41,11 @@ func (n *node) SetTimeouts(t replica.Timeouts) {
 	}
 }
 
-// Timer implements [replica.Process]. To force an election, it delays incoming packets until the server's own timer
+// Timer implements [nodeenv.Process]. To force an election, it delays incoming packets until the server's own timer
 // has expired.
-func (n *node) Timer(t replica.TimerID) {
-	if t == replica.TimerElection && n.delayed == nil && n.state().role != raft.Leader {
-		n.delayed = []replica.Message{}
+func (n *node) Timer(t nodeenv.TimerID) {
+	if t == nodeenv.TimerElection && n.delayed == nil && n.state().role != raftdef.Leader {
+		n.delayed = []nodeenv.Message{}
 		n.delayOver = false
 		n.cancelDelay = n.machine.Kernel.After(n.options.Timeouts.ElectionMax, func() { n.delayOver = true })
 	}
@@ -55,7 +55,7 @@ func (n *node) Timer(t replica.TimerID) {
 	if n.delayed != nil && (n.delayOver || n.state() != before) {
 		n.cancelDelay()
 		for _, packet := range n.delayed {
-			n.machine.Receive(raft.None, packet)
+			n.machine.Receive(raftdef.None, packet)
 		}
 		n.delayed = nil
 	}
@@ -64,8 +64,8 @@ func (n *node) Timer(t replica.TimerID) {
 // TimerName names the timer in traces. Saved traces are compared line by line, so the name must not change.
 func (n *node) TimerName() string { return n.machine.TimerName() }
 
-// Receive implements [replica.Process].
-func (n *node) Receive(from raft.NodeID, packet replica.Message) {
+// Receive implements [nodeenv.Process].
+func (n *node) Receive(from raftdef.NodeID, packet nodeenv.Message) {
 	if c, ok := packet.(tap.Carrier); ok {
 		packet = c.Unlabelled()
 	}

@@ -11,9 +11,9 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -24,7 +24,7 @@ type TrialOptions struct {
 	Hooks       tap.Hooks
 	Interrupted func() bool
 	// OnReply receives each reply to the server's own client.
-	OnReply func(raft.NodeID, kv.Request, serverclient.Reply)
+	OnReply func(raftdef.NodeID, kv.Request, serverclient.Reply)
 	// OnLoggedLeader, if set, receives the group of each line that matches log.leader. All lines then count as the
 	// primary group's. MixGroups does the same for messages.
 	OnLoggedLeader func(group string)
@@ -41,7 +41,7 @@ type TrialCluster struct {
 	file    *serverfile.File
 	found   *Profile
 	decoder *tap.Decoder
-	replied func(raft.NodeID, kv.Request, serverclient.Reply)
+	replied func(raftdef.NodeID, kv.Request, serverclient.Reply)
 	// linksLibrary reports whether the nodes embed a known Raft library.
 	linksLibrary func() bool
 	// world and cluster are nil until the first boot.
@@ -71,7 +71,7 @@ func (s *Description) NewTrialCluster(assumed Profile, o TrialOptions) (*TrialCl
 }
 
 // Boot boots a node.
-func (d *TrialCluster) Boot(id raft.NodeID, env sim.Env, o replica.Options) (sim.Process, error) {
+func (d *TrialCluster) Boot(id raftdef.NodeID, env sim.Env, o nodeenv.Options) (sim.Process, error) {
 	n, err := d.server.bootNode(id, env, o, func(*cluster, int) (*tap.Decoder, *wire.Tap) { return d.decoder, nil })
 	if err != nil {
 		return nil, err
@@ -83,7 +83,7 @@ func (d *TrialCluster) Boot(id raft.NodeID, env sim.Env, o replica.Options) (sim
 }
 
 // Node returns the latest boot of a node, or nil.
-func (d *TrialCluster) Node(id raft.NodeID) *Node { return d.nodes[id] }
+func (d *TrialCluster) Node(id raftdef.NodeID) *Node { return d.nodes[id] }
 
 // File returns the server file, as the assumed profile corrects it.
 func (d *TrialCluster) File() *serverfile.File { return d.file }
@@ -104,7 +104,7 @@ func (d *TrialCluster) Number() int64 { return d.cluster.number() }
 func (d *TrialCluster) Requests() int64 { return d.cluster.requests }
 
 // Logged reports whether the log pattern of a role has matched a line.
-func (d *TrialCluster) Logged(role raft.Role) bool { return d.cluster.matched[role] }
+func (d *TrialCluster) Logged(role raftdef.Role) bool { return d.cluster.matched[role] }
 
 // Skips reports whether the server file rules out a fault.
 func (d *TrialCluster) Skips(fault subject.Fault) bool { return d.server.skips(fault) }
@@ -147,7 +147,7 @@ func (d *TrialCluster) Hosts() (all []Host) {
 type Node struct {
 	operator.Server
 	Host
-	ID   raft.NodeID
+	ID   raftdef.NodeID
 	node *node
 }
 
@@ -193,6 +193,6 @@ func (n *Node) Sender(c *Client, port int) func(kv.Request, func(serverclient.Re
 }
 
 // Ask sends the node a request about a member.
-func (n *Node) Ask(r *MemberRequest, member raft.NodeID, done func(serverclient.Reply)) {
+func (n *Node) Ask(r *MemberRequest, member raftdef.NodeID, done func(serverclient.Reply)) {
 	r.send(n.node, member, done)
 }

@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/kernel/vfs"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // nodesDir is where workload commands find the stored files of each node's hosts, as /nodes/n1/node and so on.
@@ -23,7 +23,7 @@ func (h *host) mountViews() {
 		return
 	}
 	for _, p := range h.placements() {
-		if p.Node != raft.None {
+		if p.Node != raftdef.None {
 			h.mountView(serverfile.View{Source: p, Dir: "/", Path: path.Join(nodesDir, p.Name)})
 		}
 	}

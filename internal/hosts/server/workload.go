@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/model/template"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
 	"raftsim/sim"
 )
 
@@ -18,7 +18,7 @@ type commandHosts struct {
 }
 
 func (s *Description) commandHosts(w *sim.World) template.Hosts {
-	return commandHosts{s.file, clusterOf(nil, native.EnvOf(w), replica.Options{}, nil)}
+	return commandHosts{s.file, clusterOf(nil, native.EnvOf(w), nodeenv.Options{}, nil)}
 }
 
 // Listening implements [template.Hosts].

@@ -19,7 +19,7 @@ import (
 	"raftsim/internal/model/assertion"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/tier"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -189,7 +189,7 @@ workload: {commands: tests, views: ["n1:/node/sub:/mnt/one"]}
 		})
 		r := scenariotest.Play(t, strings.Replace(powerFailure, "crash: all", "crash: n1", 1), o)
 		scenariotest.RequireViolation(t, r, script.Assertion, `always "first boot" is false on n1`)
-		require.Equal(t, []raft.NodeID{1}, r.Nodes)
+		require.Equal(t, []raftdef.NodeID{1}, r.Nodes)
 		require.Equal(t, assertion.Held, statuses(r)["recreated"])
 	})
 }

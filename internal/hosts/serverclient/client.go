@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
 )
 
 // Host is the simulated machine that a client runs on. It never invokes a callback from within one of its methods.
@@ -39,7 +39,7 @@ type Client interface {
 
 // Reply is the outcome of a request. The caller fills in Session and Seq.
 type Reply struct {
-	replica.Response
+	nodeenv.Response
 	// Err is the reason for a status other than kv.OK or kv.Refused.
 	Err error
 	// Raw is the server's response, for the clients that a server file describes.
@@ -58,12 +58,12 @@ var ErrUnsupported = fmt.Errorf("the client: %w", errors.ErrUnsupported)
 const maxResponse = 16 << 20
 
 func succeeded(result kv.Result) Reply {
-	return Reply{Response: replica.Response{Status: kv.OK, Result: result}}
+	return Reply{Response: nodeenv.Response{Status: kv.OK, Result: result}}
 }
 
 // rejected is the reply for a request that certainly had no effect, so that the workload may retry it elsewhere.
 func rejected(err error) Reply {
-	return Reply{Response: replica.Response{Status: kv.NotLeader}, Err: err}
+	return Reply{Response: nodeenv.Response{Status: kv.NotLeader}, Err: err}
 }
 
 // failed is the reply for any other error. The outcome is unknown unless the request was never sent.
@@ -71,5 +71,5 @@ func failed(err error) Reply {
 	if errors.Is(err, ErrNotSent) {
 		return rejected(err)
 	}
-	return Reply{Response: replica.Response{Status: kv.Unknown}, Err: err}
+	return Reply{Response: nodeenv.Response{Status: kv.Unknown}, Err: err}
 }

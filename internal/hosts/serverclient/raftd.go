@@ -6,10 +6,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/raftpb"
-	"raftsim/raft/replica"
 )
 
 // Raftd calls raftd's KV service. It passes sessions through, so retries and all five operations are tested.
@@ -46,8 +46,8 @@ func decodeRaftd(message []byte) Reply {
 	if err := proto.Unmarshal(message, &r); err != nil {
 		return failed(err)
 	}
-	reply := Reply{Response: replica.Response{
-		Status: kv.Status(r.Status), Opened: kv.SessionID(r.Opened), Leader: raft.NodeID(r.Leader),
+	reply := Reply{Response: nodeenv.Response{
+		Status: kv.Status(r.Status), Opened: kv.SessionID(r.Opened), Leader: raftdef.NodeID(r.Leader),
 		Result: kv.Result{Value: string(r.Value), Swapped: r.Swapped, Refused: r.Refused},
 	}}
 	if r.Refused {

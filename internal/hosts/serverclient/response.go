@@ -17,7 +17,7 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/model/capability"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
 )
 
 // Response is a complete HTTP response, a line, or the outcome of a call. The body of a call's response is its message
@@ -141,10 +141,10 @@ func (in *Interpreter) interpret(op operation, r Response) Reply {
 	case op.Read != nil && op.Read.Missing.Matches(r.Status, r.Body):
 		return succeeded(kv.Result{})
 	case op.Missing.Matches(r.Status, r.Body):
-		return Reply{Response: replica.Response{Status: kv.Refused}}
+		return Reply{Response: nodeenv.Response{Status: kv.Refused}}
 	case op.CAS != nil && op.CAS.Mismatch.Matches(r.Status, r.Body):
 		if op.CAS.Value.Text == "" {
-			return Reply{Response: replica.Response{Status: kv.Refused}}
+			return Reply{Response: nodeenv.Response{Status: kv.Refused}}
 		}
 		return extract(&op.CAS.Extract, op.vars, r.Body)
 	case in.Spec.IsDefinite(r.Status, r.Body):

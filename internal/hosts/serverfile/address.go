@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // loopbackSubnet is the default. Programs accept its addresses for clusters without TLS, and n1 has 127.0.1.1 in it.
@@ -130,7 +130,7 @@ func (l *Layout) spareAddr() (netip.Addr, bool) {
 func (l *Layout) truncate(nodes int) {
 	l.nodes = l.nodes[:nodes]
 	// determinism: the predicate has no state
-	maps.DeleteFunc(l.byAddr, func(_ netip.Addr, p *Placement) bool { return p.Node > raft.NodeID(nodes) })
+	maps.DeleteFunc(l.byAddr, func(_ netip.Addr, p *Placement) bool { return p.Node > raftdef.NodeID(nodes) })
 }
 
 // hostGateway is the value in extra_hosts that stands for [Layout.Gateway].

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -39,7 +39,7 @@ type File struct {
 	// Layout is derived from the other fields.
 	Layout *Layout
 	// LikelyFounder is the node that bootstraps, as far as the command lines show. Only a trial can confirm it.
-	LikelyFounder raft.NodeID
+	LikelyFounder raftdef.NodeID
 	// Variables holds the values that references to variables have brought into the file.
 	Variables []string
 

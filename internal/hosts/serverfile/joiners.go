@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -24,9 +24,9 @@ var (
 
 // likelyFounder returns the only node whose entry has a setting to bootstrap, or the only one whose entry has none to
 // join, or else n1.
-func (f *File) likelyFounder() raft.NodeID {
-	var bootstrap, stay []raft.NodeID
-	for id := raft.NodeID(1); int(id) <= min(f.StartupNodes(), sim.MaxNodes); id++ {
+func (f *File) likelyFounder() raftdef.NodeID {
+	var bootstrap, stay []raftdef.NodeID
+	for id := raftdef.NodeID(1); int(id) <= min(f.StartupNodes(), sim.MaxNodes); id++ {
 		n := f.Nodes[id.String()]
 		if n != nil && n.enables(bootstrapSetting) {
 			bootstrap = append(bootstrap, id)
@@ -63,7 +63,7 @@ func (h *Host) enables(setting *regexp.Regexp) bool {
 
 // WithJoinersLike returns a copy of the file in which the nodes without an entry under nodes start like two that have
 // one. It returns nil unless those two start alike, which shows that their entries hold nothing of a node's identity.
-func (f *File) WithJoinersLike(a, b raft.NodeID) *File {
+func (f *File) WithJoinersLike(a, b raftdef.NodeID) *File {
 	x, y := f.Nodes[a.String()], f.Nodes[b.String()]
 	sameText := func(s, t Template) bool { return s.Text == t.Text }
 	if x == nil || y == nil || !slices.EqualFunc(x.launchTemplates(), y.launchTemplates(), sameText) ||

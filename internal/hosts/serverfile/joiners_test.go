@@ -5,11 +5,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestLikelyFounder(t *testing.T) {
-	for nodes, want := range map[string]raft.NodeID{
+	for nodes, want := range map[string]raftdef.NodeID{
 		`{n3: {args: [-bootstrap]}}`:                                        3,
 		`{n1: {env: {BOOTSTRAP: "false"}}, n2: {env: {BOOTSTRAP: "true"}}}`: 2,
 		`{n1: {args: [--join, n2]}, n3: {first_start_args: [--join=n2]}}`:   2,

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // maxKnobValues bounds the values of all knobs together, because the start-up check boots a cluster for each.
@@ -22,8 +22,8 @@ type Knob struct {
 // KnobNames returns the sorted names of the knobs.
 func (f *File) KnobNames() []string { return slices.Sorted(maps.Keys(f.Knobs)) }
 
-// KnobVars returns the values of the knobs' placeholders for a node, or for a service if id is [raft.None].
-func (f *File) KnobVars(settings script.Knobs, id raft.NodeID) Vars {
+// KnobVars returns the values of the knobs' placeholders for a node, or for a service if id is [raftdef.None].
+func (f *File) KnobVars(settings script.Knobs, id raftdef.NodeID) Vars {
 	vars := Vars{}
 	for _, name := range f.KnobNames() {
 		vars[name] = f.Knobs[name].Values[0].Text
@@ -35,13 +35,13 @@ func (f *File) KnobVars(settings script.Knobs, id raft.NodeID) Vars {
 }
 
 // Receivers returns the nodes that are started with a knob's placeholder.
-func (f *File) Receivers(knob string) (ids []raft.NodeID) {
+func (f *File) Receivers(knob string) (ids []raftdef.NodeID) {
 	uses := func(t Template) bool { return t.Uses(knob) }
 	receives := map[*Host]bool{}
 	for _, p := range f.Layout.Descriptions() {
 		receives[p.Host] = slices.ContainsFunc(p.launchTemplates(), uses)
 	}
-	for id := raft.NodeID(1); int(id) <= f.Layout.MaxNodes(); id++ {
+	for id := raftdef.NodeID(1); int(id) <= f.Layout.MaxNodes(); id++ {
 		if slices.ContainsFunc(f.Layout.Hosts(id), func(p *Placement) bool { return receives[p.Host] }) {
 			ids = append(ids, id)
 		}

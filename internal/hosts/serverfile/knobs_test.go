@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func parseWith(more string) (*serverfile.File, error) {
@@ -20,7 +20,7 @@ func TestKnobValues(t *testing.T) {
 	settings := script.Knobs{{Name: "a", Node: 2, Value: "2"}}
 	require.Equal(t, serverfile.Vars{"a": "1", "b": "x"}, f.KnobVars(settings, 1))
 	require.Equal(t, serverfile.Vars{"a": "2", "b": "x"}, f.KnobVars(settings, 2))
-	require.Equal(t, []raft.NodeID{2}, f.Receivers("a"))
+	require.Equal(t, []raftdef.NodeID{2}, f.Receivers("a"))
 }
 
 func TestInvalidKnobs(t *testing.T) {
@@ -40,7 +40,7 @@ func TestMoveNeedsNodesThatOnlyTheirAddressesReach(t *testing.T) {
 	require.NoError(t, err)
 	moved := f.Layout.Main(2).Moved()
 	require.NotEqual(t, f.Layout.Main(2).Addr, moved.Addr)
-	require.Equal(t, raft.NodeID(2), f.Layout.NodeAt(moved.Addr))
+	require.Equal(t, raftdef.NodeID(2), f.Layout.NodeAt(moved.Addr))
 	for _, more := range []string{
 		"peer: '{name}:7000'", "args: ['{name}:7000']", "args: ['127.0.1.{id}']", "ip: '10.5.0.{id+10}'",
 		"services: {proxy: {command: [proxy]}}", "localhost: shared",

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"raftsim/internal/linux/kernel"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -19,8 +19,8 @@ const GatewayName = "host.docker.internal"
 type Placement struct {
 	// Host has the node's overrides applied. Nodes without overrides share it.
 	*Host
-	// Node is [raft.None] for a host that is no node.
-	Node raft.NodeID
+	// Node is [raftdef.None] for a host that is no node.
+	Node raftdef.NodeID
 	// Key is the host's key in hosts or services. It is empty for a node's main host.
 	Key string
 	// Name is the value of service. The default is n1 for a main host, n1-KEY for a further one, and else the key.
@@ -34,12 +34,12 @@ type Placement struct {
 }
 
 // IsMain reports whether the host is the main host of a node.
-func (p *Placement) IsMain() bool { return p.Node != raft.None && p.Key == "" }
+func (p *Placement) IsMain() bool { return p.Node != raftdef.None && p.Key == "" }
 
 // Identity returns the placeholders that do not depend on the scenario.
 func (p *Placement) Identity() Vars {
 	vars := Vars{"name": p.Name, "service": p.Name, "ip": p.Addr.String(), "dir": kernel.DataDir, "here": p.here()}
-	if p.Node != raft.None {
+	if p.Node != raftdef.None {
 		vars["name"], vars["id"] = p.Node.String(), strconv.Itoa(int(p.Node))
 	}
 	if p.Port != nil {
@@ -76,15 +76,15 @@ type Layout struct {
 func (l *Layout) MaxNodes() int { return len(l.nodes) }
 
 // Hosts returns the hosts of a node, the main one first, or nil if the node is beyond [Layout.MaxNodes].
-func (l *Layout) Hosts(id raft.NodeID) []*Placement {
-	if id == raft.None || int(id) > len(l.nodes) {
+func (l *Layout) Hosts(id raftdef.NodeID) []*Placement {
+	if id == raftdef.None || int(id) > len(l.nodes) {
 		return nil
 	}
 	return l.nodes[id-1]
 }
 
 // Main returns the main host of a node up to [Layout.MaxNodes].
-func (l *Layout) Main(id raft.NodeID) *Placement { return l.nodes[id-1][0] }
+func (l *Layout) Main(id raftdef.NodeID) *Placement { return l.nodes[id-1][0] }
 
 // All returns the hosts of the first nodes, and then the services.
 func (l *Layout) All(nodes int) []*Placement {
@@ -94,12 +94,12 @@ func (l *Layout) All(nodes int) []*Placement {
 // At returns the host with an address, or nil.
 func (l *Layout) At(addr netip.Addr) *Placement { return l.byAddr[addr] }
 
-// NodeAt returns the node to which an address belongs, or [raft.None].
-func (l *Layout) NodeAt(addr netip.Addr) raft.NodeID {
+// NodeAt returns the node to which an address belongs, or [raftdef.None].
+func (l *Layout) NodeAt(addr netip.Addr) raftdef.NodeID {
 	if p := l.byAddr[addr]; p != nil {
 		return p.Node
 	}
-	return raft.None
+	return raftdef.None
 }
 
 // Named returns the host with a service name, host name or node name, or nil.
@@ -136,7 +136,7 @@ func (f *File) place() *Layout {
 	for _, key := range slices.Sorted(maps.Keys(f.Hosts)) {
 		common[key] = merged(f.Hosts[key], nil)
 	}
-	for id := raft.NodeID(1); int(id) <= min(cmp.Or(f.Size, sim.MaxNodes), sim.MaxNodes); id++ {
+	for id := raftdef.NodeID(1); int(id) <= min(cmp.Or(f.Size, sim.MaxNodes), sim.MaxNodes); id++ {
 		hosts := maps.Clone(common)
 		if o := f.Nodes[id.String()]; o != nil {
 			hosts[""] = merged(&f.Host, &o.Host)
@@ -151,16 +151,16 @@ func (f *File) place() *Layout {
 		l.nodes = append(l.nodes, placed)
 	}
 	for _, key := range slices.Sorted(maps.Keys(f.Services)) {
-		l.Services = append(l.Services, newPlacement(merged(f.Services[key], nil), raft.None, key))
+		l.Services = append(l.Services, newPlacement(merged(f.Services[key], nil), raftdef.None, key))
 	}
 	return l
 }
 
-func newPlacement(h *Host, id raft.NodeID, key string) *Placement {
+func newPlacement(h *Host, id raftdef.NodeID, key string) *Placement {
 	p := &Placement{Host: h, Node: id, Key: key, Name: key}
 	if p.IsMain() {
 		p.Name = id.String()
-	} else if id != raft.None {
+	} else if id != raftdef.None {
 		p.Name = id.String() + "-" + key
 	}
 	if h.Service != nil {

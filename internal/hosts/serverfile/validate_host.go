@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"raftsim/internal/linux/kernel"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -196,7 +196,7 @@ func (v validator) assignNames(l *Layout) {
 			l.byName[name] = p
 		}
 	}
-	for id := raft.NodeID(1); int(id) <= l.MaxNodes(); id++ {
+	for id := raftdef.NodeID(1); int(id) <= l.MaxNodes(); id++ {
 		l.byName[id.String()] = cmp.Or(l.byName[id.String()], l.Main(id))
 	}
 }

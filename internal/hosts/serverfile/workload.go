@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // WorkloadHost names the host that runs the commands of workload.commands.
@@ -78,7 +78,7 @@ func (l *Layout) View(entry Text) (View, bool) {
 		return View{}, false
 	}
 	v := View{l.Named(parts[0]), path.Clean(parts[1]), path.Clean(parts[2])}
-	return v, v.Source != nil && v.Source.Node != raft.None && v.Path != "/"
+	return v, v.Source != nil && v.Source.Node != raftdef.None && v.Path != "/"
 }
 
 func (v validator) views(l *Layout) {

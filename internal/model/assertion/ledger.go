@@ -10,7 +10,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // The limits of one run. The SDKs report each outcome of an assertion once per process, so they stay far below these.
@@ -25,9 +25,9 @@ const (
 
 // Origin is the host on which a program runs.
 type Origin struct {
-	// Host is its name, or "" if there is only one. Node is [raft.None] if it belongs to no node.
+	// Host is its name, or "" if there is only one. Node is [raftdef.None] if it belongs to no node.
 	Host string
-	Node raft.NodeID
+	Node raftdef.NodeID
 	// Command is the workload command to which the program belongs, or nil.
 	Command Job
 }

@@ -13,8 +13,8 @@ import (
 	"raftsim/internal/model/template"
 	// determinism: only the progress line reads the meter
 	"raftsim/internal/util/activity"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 )
 
 // Capability is a set of flags.
@@ -173,7 +173,7 @@ type Set struct {
 	// Application is the user's state machine on the built-in Raft, or nil.
 	Application *statemachine.Spec
 	// BlockingBoot, if not nil, starts a node whose core, unlike the subject's, is not called during a write.
-	BlockingBoot func(raft.NodeID, replica.Env, replica.Options) (replica.Process, error)
+	BlockingBoot func(raftdef.NodeID, nodeenv.Env, nodeenv.Options) (nodeenv.Process, error)
 	// Operator is set if the subject has the capability Operated.
 	Operator *Operator
 	// Activities are the parts of the workload that the subject brings for its own API, if it has one.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Cluster describes the surroundings that a subject fixes for itself. The zero value fixes nothing.
@@ -21,8 +21,8 @@ type Cluster struct {
 	ClockDrift *script.PPM
 	// Warmup is how much longer than an election the cluster took to start working without faults.
 	Warmup time.Duration
-	// Founder is the node that the others join, or [raft.None] if all know their members from the start.
-	Founder raft.NodeID
+	// Founder is the node that the others join, or [raftdef.None] if all know their members from the start.
+	Founder raftdef.NodeID
 	// Forming and PerJoin are the fixed part of [Cluster.FormedBy], and the part for each node.
 	Forming, PerJoin time.Duration
 	// Members restricts the membership changes of a subject that has some.
@@ -35,7 +35,7 @@ type Cluster struct {
 // Service is a named host of a node.
 type Service struct {
 	Name string
-	Node raft.NodeID
+	Node raftdef.NodeID
 }
 
 // FormedBy returns when a number of nodes have usually joined each other, or 0 if they need not.
@@ -52,7 +52,7 @@ func (c *Cluster) FitLatency(d time.Duration) time.Duration {
 }
 
 // Name returns the names of a node's services, joined by "+", or "" if it has none besides its own.
-func (c *Cluster) Name(id raft.NodeID) string {
+func (c *Cluster) Name(id raftdef.NodeID) string {
 	var names []string
 	for _, s := range c.Services {
 		if s.Node == id && s.Name != id.String() {
@@ -63,7 +63,7 @@ func (c *Cluster) Name(id raft.NodeID) string {
 }
 
 // Legend relates nodes to their services, as in "n1 is db-a, n3 is db-c". It is "" if none of them has a name.
-func (c *Cluster) Legend(nodes []raft.NodeID) string {
+func (c *Cluster) Legend(nodes []raftdef.NodeID) string {
 	var parts []string
 	for _, id := range nodes {
 		if name := c.Name(id); name != "" && name != id.String() {

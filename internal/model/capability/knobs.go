@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Knob is a setting of a server that runs may vary.
@@ -19,7 +19,7 @@ type Knob struct {
 	// Same is set if all nodes must have the same value.
 	Same bool
 	// Nodes lists the nodes that receive the knob, in order.
-	Nodes []raft.NodeID
+	Nodes []raftdef.NodeID
 }
 
 // Knobs returns the subject's knobs, sorted by name.
@@ -61,7 +61,7 @@ func (s Set) CheckKnobs(settings script.Knobs) error {
 		case !slices.Contains(k.Values, setting.Value):
 			return fmt.Errorf("knobs: %q is not a value of %s; use one of %q, or add it to the server file",
 				setting.Value, k.Name, k.Values)
-		case k.Same && setting.Node != raft.None:
+		case k.Same && setting.Node != raftdef.None:
 			return fmt.Errorf("knobs: %s has same: true in the server file, so %v cannot have its own value; "+
 				"give one for all nodes", k.Name, setting.Node)
 		}

@@ -4,14 +4,14 @@ import (
 	"slices"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Effect is the period in which a library's bug can keep a cluster from making progress.
 type Effect struct {
 	w *Witness
-	// Node must replicate an entry after the message since. If it is [raft.None], any node may.
-	Node  raft.NodeID
+	// Node must replicate an entry after the message since. If it is [raftdef.None], any node may.
+	Node  raftdef.NodeID
 	since uint64
 	// harmless is set if the bug cannot stall a cluster at all.
 	harmless bool
@@ -28,6 +28,6 @@ func EffectOf(w *Witness, check, code string, f *failure.Fields) (e Effect, ok b
 
 // Over reports whether the cluster has recovered from the bug, so that a stall from now on has another cause.
 func (e Effect) Over() bool {
-	recovered := func(id raft.NodeID) bool { return e.w.node(id).replicated > e.since }
-	return e.harmless || recovered(e.Node) || e.Node == raft.None && slices.ContainsFunc(e.w.ids(), recovered)
+	recovered := func(id raftdef.NodeID) bool { return e.w.node(id).replicated > e.since }
+	return e.harmless || recovered(e.Node) || e.Node == raftdef.None && slices.ContainsFunc(e.w.ids(), recovered)
 }

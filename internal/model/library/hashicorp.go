@@ -8,7 +8,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var hashicorp = Library{
@@ -109,14 +109,14 @@ func heartbeatRace(w *Witness, id string, f *failure.Fields) (string, bool) {
 	switch id {
 	case "monotonic/answered-in-earlier-term":
 		n := w.node(f.Node)
-		for _, pair := range [][2]raft.Term{{f.Term, f.OtherTerm}, {f.OtherTerm, f.Term}} {
+		for _, pair := range [][2]raftdef.Term{{f.Term, f.OtherTerm}, {f.OtherTerm, f.Term}} {
 			if n.term(int64(pair[0])).heartbeats.overlaps(n.term(int64(pair[1])).entering) {
 				return fmt.Sprintf("%v handled a heartbeat of term %d while it was entering term %d, without a restart",
 					f.Node, pair[0], pair[1]), true
 			}
 		}
 	case "election-safety/" + failure.TwoLeaders.Code, "election-safety/" + failure.MinorityLeader.Code:
-		for _, leader := range []raft.NodeID{f.Node, f.Peer} {
+		for _, leader := range []raftdef.NodeID{f.Node, f.Peer} {
 			n := w.node(leader)
 			// The race is with the end of an election. A leader that is already replicating has fixed its term.
 			t := n.term(int64(f.Term))
@@ -192,10 +192,10 @@ func rejectionTimer(w *Witness, id string, f *failure.Fields) (string, bool) {
 }
 
 // stuckFollowers returns the nodes whose failure to catch up could explain a failure.
-func stuckFollowers(w *Witness, id string, f *failure.Fields) []raft.NodeID {
+func stuckFollowers(w *Witness, id string, f *failure.Fields) []raftdef.NodeID {
 	switch {
 	case strings.HasPrefix(id, "progress/follower-"), id == "replicas-identical/"+failure.ReplicaBehind.Code:
-		return []raft.NodeID{f.Node}
+		return []raftdef.NodeID{f.Node}
 	case id == "progress/"+failure.MessageStorm.Code:
 		return w.ids()
 	}
@@ -232,7 +232,7 @@ func conflictingEntries(w *Witness, id string, f *failure.Fields) (string, bool)
 	}
 	followers, needed := stuckFollowers(w, id, f), repeated
 	if id == "leader-completeness/vote-for-stale-log" && int64(f.Index) == w.node(f.Node).snapshot.index {
-		followers, needed = []raft.NodeID{f.Node}, 1
+		followers, needed = []raftdef.NodeID{f.Node}, 1
 	}
 	for _, follower := range followers {
 		n := w.node(follower)
@@ -284,7 +284,7 @@ func leavingNode(w *Witness, id string, f *failure.Fields) (string, bool) {
 }
 
 // electors returns the nodes whose rejections of candidates could explain a failure.
-func electors(w *Witness, id string, f *failure.Fields) []raft.NodeID {
+func electors(w *Witness, id string, f *failure.Fields) []raftdef.NodeID {
 	switch {
 	case id != "progress/no-winner":
 		return nil

@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestRecognize(t *testing.T) {
@@ -75,18 +75,18 @@ func sends(m wire.Message) step {
 	return func(w *Witness) { w.Sent(&m) }
 }
 
-func receives(from raft.NodeID, m wire.Message) step {
+func receives(from raftdef.NodeID, m wire.Message) step {
 	m.From, m.To = from, 1
 	return func(w *Witness) { w.Delivered(&m) }
 }
 
 // replies answers a request in its term. last is n1's last index.
-func replies(from raft.NodeID, q wire.Message, ok bool, last int64) step {
+func replies(from raftdef.NodeID, q wire.Message, ok bool, last int64) step {
 	q.From, q.To = from, 1
 	return sends(wire.Message{Kind: q.Kind + 1, Term: q.Term, OK: ok, LastIndex: last, Request: &q})
 }
 
-func handles(from raft.NodeID, q wire.Message, ok bool, last int64) step {
+func handles(from raftdef.NodeID, q wire.Message, ok bool, last int64) step {
 	return all(receives(from, q), replies(from, q, ok, last))
 }
 

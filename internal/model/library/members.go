@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // configuration is the latest set of voters that a node has sent or acknowledged. It comes from the messages, so a
@@ -12,14 +12,14 @@ import (
 type configuration struct {
 	// position is the term and index of its entry or snapshot.
 	position [2]int64
-	voters   []raft.NodeID
+	voters   []raftdef.NodeID
 }
 
 func (c configuration) before(other configuration) bool {
 	return slices.Compare(c.position[:], other.position[:]) < 0
 }
 
-func (c configuration) has(id raft.NodeID) bool { return slices.Contains(c.voters, id) }
+func (c configuration) has(id raftdef.NodeID) bool { return slices.Contains(c.voters, id) }
 
 // adopt takes over the latest configuration in a leader's message.
 func (c *configuration) adopt(m *wire.Message) {

@@ -8,7 +8,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // requireBug requires that some runs are or resemble a bug, and that their near misses do not.
@@ -45,8 +45,8 @@ func TestWitnessIgnoresWhatItCannotAttribute(t *testing.T) {
 	requireBug(t, "deposed-leader", "monotonic/sent-entry-from-later-term", f, nil, run)
 
 	w := hashicorp.NewWitness(3)
-	require.Equal(t, []raft.NodeID{1, 2, 3}, w.ids())
-	for _, id := range []raft.NodeID{raft.None, 4, 5} {
+	require.Equal(t, []raftdef.NodeID{1, 2, 3}, w.ids())
+	for _, id := range []raftdef.NodeID{raftdef.None, 4, 5} {
 		w.Sent(&wire.Message{Kind: wire.Vote, From: id, Term: 1})
 		require.Zero(t, *w.node(id))
 	}

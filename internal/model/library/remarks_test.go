@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func remarks(kind wire.RemarkKind, text string) step {
@@ -93,7 +93,7 @@ func TestKeptConflictIsLabelledInItsRule(t *testing.T) {
 }
 
 func TestVetoNeedsDifferentConfigurations(t *testing.T) {
-	learns := func(id raft.NodeID, index int64, voters ...raft.NodeID) step {
+	learns := func(id raftdef.NodeID, index int64, voters ...raftdef.NodeID) step {
 		q := appendOf(2, index-1, 0)
 		q.Entries[0] = wire.Entry{Index: index, Term: 2, Members: &wire.Members{Voters: voters}}
 		return func(w *Witness) {
@@ -104,13 +104,13 @@ func TestVetoNeedsDifferentConfigurations(t *testing.T) {
 	poll := message(wire.PreVote, 3, 5, 2)
 	refuses, elected := thrice(handles(3, poll, false, 0)), sends(appendOf(9, 9, 0))
 	missed := all(learns(1, 1, 1, 2), learns(3, 5, 1, 2, 3))
-	bareQuorum := failure.Fields{Voters: []raft.NodeID{1, 3}}
-	requireLabel(t, "unknown-candidate", id, failure.Fields{Voters: []raft.NodeID{1, 2, 3}}, nil, all(missed, refuses))
+	bareQuorum := failure.Fields{Voters: []raftdef.NodeID{1, 3}}
+	requireLabel(t, "unknown-candidate", id, failure.Fields{Voters: []raftdef.NodeID{1, 2, 3}}, nil, all(missed, refuses))
 	requireLabel(t, "unknown-candidate", id, bareQuorum, []step{all(missed, refuses)},
 		all(missed, learns(1, 5, 1, 2, 3), restart, refuses), all(missed, refuses, elected),
 		all(missed, refuses, handles(3, poll, true, 0)), all(missed, thrice(outdated(poll, 0))),
 		all(missed, learns(1, 6, 1, 2), refuses))
-	requireLabel(t, "unknown-candidate", id, failure.Fields{Voters: []raft.NodeID{2, 3}}, nil, all(missed, refuses))
+	requireLabel(t, "unknown-candidate", id, failure.Fields{Voters: []raftdef.NodeID{2, 3}}, nil, all(missed, refuses))
 
 	leaving := all(learns(3, 5, 1, 2, 3), learns(1, 6, 2, 3))
 	requireLabel(t, "leaving-node", id, bareQuorum, []step{all(leaving, refuses)},

@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestVoteRequestAloneShowsConflictingEntries(t *testing.T) {
@@ -20,7 +20,7 @@ func TestVoteRequestAloneShowsConflictingEntries(t *testing.T) {
 
 func TestRejectedFirstEntryIsProvenOnlyAtTheNodeThatCompactsEarly(t *testing.T) {
 	rejects := handles(2, appendOf(3, 0, 5), false, 12)
-	for compactor, want := range map[raft.NodeID]string{0: "", 1: "hashicorp/entry-after-snapshot", 2: ""} {
+	for compactor, want := range map[raftdef.NodeID]string{0: "", 1: "hashicorp/entry-after-snapshot", 2: ""} {
 		stuck := all(func(w *Witness) { w.CompactsEarly(compactor) }, accepts(12, 3), rejects, rejects, rejects)
 		bug, text := matchIn("v1.7.3", stuck, "progress/follower-rejects", failure.Fields{})
 		require.Equal(t, want, bug)

@@ -8,7 +8,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Witness keeps the facts of one run that tell a library's bugs from an application's. It needs replies that are paired
@@ -19,14 +19,14 @@ type Witness struct {
 	nodes       []node
 	now         uint64
 	lateCommits []lateCommit
-	// compactor is the node that raftsim has configured to compact its log before the others, or raft.None.
-	compactor raft.NodeID
+	// compactor is the node that raftsim has configured to compact its log before the others, or raftdef.None.
+	compactor raftdef.NodeID
 	// logsCompactions is set once a node's output has shown a compaction.
 	logsCompactions bool
 }
 
 // CompactsEarly records that a node is configured to compact its log before the others. w may be nil.
-func (w *Witness) CompactsEarly(id raft.NodeID) {
+func (w *Witness) CompactsEarly(id raftdef.NodeID) {
 	if w != nil {
 		w.compactor = id
 	}
@@ -34,14 +34,14 @@ func (w *Witness) CompactsEarly(id raft.NodeID) {
 
 // Stranded reports whether a node is the one that compacts early, and keeps rejecting the leader's whole log. The
 // leader can back up no further, so waiting cannot help. w may be nil.
-func (w *Witness) Stranded(id raft.NodeID) bool {
-	return w != nil && id != raft.None && id == w.compactor && w.node(id).rejectedFirst >= repeated
+func (w *Witness) Stranded(id raftdef.NodeID) bool {
+	return w != nil && id != raftdef.None && id == w.compactor && w.node(id).rejectedFirst >= repeated
 }
 
 // lateCommit is a commit index that a node announced in a term after it had entries of a later one. before is the
 // highest index that it had announced until then.
 type lateCommit struct {
-	node                       raft.NodeID
+	node                       raftdef.NodeID
 	term, later, before, index int64
 }
 
@@ -103,7 +103,7 @@ type boot struct {
 
 type vote struct {
 	term      int64
-	candidate raft.NodeID
+	candidate raftdef.NodeID
 }
 
 // term is a node's part in a term.
@@ -196,16 +196,16 @@ func (w *Witness) match(check, code string, f *failure.Fields) (bug *Bug, text s
 }
 
 // node returns an empty record for an ID that is not a node's.
-func (w *Witness) node(id raft.NodeID) *node {
-	if id == raft.None || int(id) >= len(w.nodes) {
+func (w *Witness) node(id raftdef.NodeID) *node {
+	if id == raftdef.None || int(id) >= len(w.nodes) {
 		return &node{}
 	}
 	return &w.nodes[id]
 }
 
-func (w *Witness) ids() (ids []raft.NodeID) {
+func (w *Witness) ids() (ids []raftdef.NodeID) {
 	for id := 1; id < len(w.nodes); id++ {
-		ids = append(ids, raft.NodeID(id))
+		ids = append(ids, raftdef.NodeID(id))
 	}
 	return ids
 }
@@ -221,7 +221,7 @@ func (n *node) term(number int64) *term {
 }
 
 // Restarted records that a node's process has ended.
-func (w *Witness) Restarted(id raft.NodeID) {
+func (w *Witness) Restarted(id raftdef.NodeID) {
 	if w != nil {
 		n := w.node(id)
 		if n.terms != nil { // one exit may be reported more than once

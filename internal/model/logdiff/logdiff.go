@@ -4,19 +4,19 @@ package logdiff
 import (
 	"bytes"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Log holds the entries that follow the index Base.
 type Log struct {
-	Base    raft.Index
-	Entries []raft.Entry
+	Base    raftdef.Index
+	Entries []raftdef.Entry
 }
 
-func (l Log) last() raft.Index { return l.Base + raft.Index(len(l.Entries)) }
+func (l Log) last() raftdef.Index { return l.Base + raftdef.Index(len(l.Entries)) }
 
 // Has reports whether the log holds an identical entry.
-func (l Log) Has(e *raft.Entry) bool {
+func (l Log) Has(e *raftdef.Entry) bool {
 	if e.Index <= l.Base || e.Index > l.last() {
 		return false
 	}
@@ -26,7 +26,7 @@ func (l Log) Has(e *raft.Entry) bool {
 
 // Lacks returns the suffix of entries that must be written for the log to end with them. It starts at the first entry
 // that differs. If none differs and the log is longer, it is the last entry, whose rewrite truncates the log.
-func (l Log) Lacks(entries []raft.Entry) []raft.Entry {
+func (l Log) Lacks(entries []raftdef.Entry) []raftdef.Entry {
 	for k := range entries {
 		if !l.Has(&entries[k]) {
 			return entries[k:]

@@ -5,26 +5,26 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestLacksStartsAtTheFirstDifference(t *testing.T) {
-	entry := func(i raft.Index, term raft.Term, data string) raft.Entry {
-		return raft.Entry{Index: i, Term: term, Kind: raft.EntryCommand, Data: []byte(data)}
+	entry := func(i raftdef.Index, term raftdef.Term, data string) raftdef.Entry {
+		return raftdef.Entry{Index: i, Term: term, Kind: raftdef.EntryCommand, Data: []byte(data)}
 	}
 	a, b, c := entry(3, 1, "a"), entry(4, 1, "b"), entry(5, 2, "c")
-	l := Log{Base: 2, Entries: []raft.Entry{a, b, c}}
+	l := Log{Base: 2, Entries: []raftdef.Entry{a, b, c}}
 	noop := a
-	noop.Kind = raft.EntryNoop
-	for _, x := range []struct{ entries, lacks []raft.Entry }{
+	noop.Kind = raftdef.EntryNoop
+	for _, x := range []struct{ entries, lacks []raftdef.Entry }{
 		{nil, nil},
-		{[]raft.Entry{a, b, c}, nil},
-		{[]raft.Entry{c}, nil},
-		{[]raft.Entry{b, c, entry(6, 2, "d")}, []raft.Entry{entry(6, 2, "d")}},
-		{[]raft.Entry{a, entry(4, 2, "b"), c}, []raft.Entry{entry(4, 2, "b"), c}},
-		{[]raft.Entry{a, entry(4, 1, "x")}, []raft.Entry{entry(4, 1, "x")}},
-		{[]raft.Entry{noop}, []raft.Entry{noop}},
-		{[]raft.Entry{a, b}, []raft.Entry{b}},
+		{[]raftdef.Entry{a, b, c}, nil},
+		{[]raftdef.Entry{c}, nil},
+		{[]raftdef.Entry{b, c, entry(6, 2, "d")}, []raftdef.Entry{entry(6, 2, "d")}},
+		{[]raftdef.Entry{a, entry(4, 2, "b"), c}, []raftdef.Entry{entry(4, 2, "b"), c}},
+		{[]raftdef.Entry{a, entry(4, 1, "x")}, []raftdef.Entry{entry(4, 1, "x")}},
+		{[]raftdef.Entry{noop}, []raftdef.Entry{noop}},
+		{[]raftdef.Entry{a, b}, []raftdef.Entry{b}},
 	} {
 		require.Equal(t, x.lacks, l.Lacks(x.entries))
 	}

@@ -1,6 +1,6 @@
 package operator
 
-import "raftsim/raft"
+import "raftsim/raft/raftdef"
 
 // Forming is a node of a cluster that may form by joining.
 type Forming interface {
@@ -16,9 +16,9 @@ type Formation interface {
 	// Separation says who leads whom if an initial node has started but has never become a voter, or is "".
 	Separation() string
 	// OwnCluster returns the evidence that a node which was meant to join has led a cluster of its own, or nil.
-	OwnCluster(raft.NodeID) *OwnCluster
+	OwnCluster(raftdef.NodeID) *OwnCluster
 	// RestartAdvice returns advice for a node that has just refused to start again, or "".
-	RestartAdvice(raft.NodeID) string
+	RestartAdvice(raftdef.NodeID) string
 }
 
 // OwnCluster is the leadership of a node before it has exchanged any of Raft's messages.

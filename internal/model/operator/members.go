@@ -1,6 +1,6 @@
 package operator
 
-import "raftsim/raft"
+import "raftsim/raft/raftdef"
 
 // Standing is a node's part in a configuration.
 type Standing uint8
@@ -13,7 +13,7 @@ const (
 )
 
 // StandingIn returns a node's standing in a configuration.
-func StandingIn(c *raft.Configuration, id raft.NodeID) Standing {
+func StandingIn(c *raftdef.Configuration, id raftdef.NodeID) Standing {
 	switch {
 	case c.Voter(id):
 		return Voter
@@ -27,7 +27,7 @@ func StandingIn(c *raft.Configuration, id raft.NodeID) Standing {
 type Administrator interface {
 	// Change runs, once, the member command that gives a node a standing, even while another change is pending. A success
 	// is recorded. After an error, or if the server goes down first, the change stays pending.
-	Change(id raft.NodeID, to Standing, done func(error))
+	Change(id raftdef.NodeID, to Standing, done func(error))
 	// Resolve ends a node's pending change with the standing that the cluster has shown.
-	Resolve(id raft.NodeID, as Standing)
+	Resolve(id raftdef.NodeID, as Standing)
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Area is a part of Raft.
@@ -164,7 +164,7 @@ func BrokenBy(check, code string, f *failure.Fields, tested *Rule) *Rule {
 	if (kind == failure.MinorityLeader || kind == failure.TwoLeaders) && f.OtherTerm != 0 {
 		return Named(HigherTerm)
 	}
-	if kind == failure.LeadsWithoutCampaign && f.Name == raft.Leader.String() {
+	if kind == failure.LeadsWithoutCampaign && f.Name == raftdef.Leader.String() {
 		return Named(HigherTerm)
 	}
 	if f.Storage.Class == failure.KeptConflict && f.LibraryBug == "" {

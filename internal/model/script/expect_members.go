@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func (r *reader) members(f fields, n *node) (Want, bool) {
@@ -24,12 +24,12 @@ func (r *reader) learners(f fields, n *node) (Want, bool) {
 }
 
 // nodeList reads the name of a node or a list of names, and returns them sorted.
-func (r *reader) nodeList(n *node) ([]raft.NodeID, bool) {
+func (r *reader) nodeList(n *node) ([]raftdef.NodeID, bool) {
 	items, ok := []*node{n}, true
 	if n.kind != scalar {
 		items, ok = r.list(n, "nodes")
 	}
-	var ids []raft.NodeID
+	var ids []raftdef.NodeID
 	for _, item := range items {
 		id, known := r.namedNode(item, "a node like n1")
 		switch {
@@ -78,7 +78,7 @@ func (r *reader) mergeMembers() {
 			continue
 		}
 		m.Nodes, m.Learners = append(m.Nodes, other.Nodes...), append(m.Learners, other.Learners...)
-		m.Nodes = slices.DeleteFunc(m.Nodes, func(id raft.NodeID) bool { return slices.Contains(m.Learners, id) })
+		m.Nodes = slices.DeleteFunc(m.Nodes, func(id raftdef.NodeID) bool { return slices.Contains(m.Learners, id) })
 		if len(m.Nodes) == 0 {
 			r.at(e.Position, "every member is a learner; add the voters to members")
 		}
@@ -91,7 +91,7 @@ func (r *reader) mergeMembers() {
 func (m Members) String() string { return "{" + join(m.keys()) + "}" }
 
 func (m Members) keys() []string {
-	format := func(ids []raft.NodeID) string { return strings.ReplaceAll(fmt.Sprint(ids), " ", ", ") }
+	format := func(ids []raftdef.NodeID) string { return strings.ReplaceAll(fmt.Sprint(ids), " ", ", ") }
 	var keys []string
 	if len(m.Nodes) > 0 {
 		keys = append(keys, "members: "+format(m.Nodes))

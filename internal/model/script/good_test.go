@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 const (
@@ -40,7 +40,7 @@ func pos(line, column int) script.Position { return script.Position{Line: line, 
 
 func sel(kind script.SelectorKind) script.Selector { return script.Selector{Kind: kind} }
 
-func node(id raft.NodeID) script.Selector { return script.Selector{Kind: script.SelNode, Node: id} }
+func node(id raftdef.NodeID) script.Selector { return script.Selector{Kind: script.SelNode, Node: id} }
 
 func list(of ...script.Selector) script.Selector {
 	return script.Selector{Kind: script.SelList, List: of}
@@ -190,8 +190,8 @@ func TestExpectations(t *testing.T) {
 		"{by: end, leader: elected}":                          script.LeaderElected{By: end},
 		"{by: 20s, leader: elected}":                          script.LeaderElected{By: script.Deadline{At: 20 * s}},
 		"{leader: elected, within: {terms: 10}, of: timeout}": script.LeaderWithin{Terms: 10, Of: "timeout"},
-		"{by: 3s, members: [n3, n1]}":                         script.Members{By: script.Deadline{At: 3 * s}, Nodes: []raft.NodeID{1, 3}},
-		"{members: [n2]}":                                     script.Members{By: end, Nodes: []raft.NodeID{2}},
+		"{by: 3s, members: [n3, n1]}":                         script.Members{By: script.Deadline{At: 3 * s}, Nodes: []raftdef.NodeID{1, 3}},
+		"{members: [n2]}":                                     script.Members{By: end, Nodes: []raftdef.NodeID{2}},
 		"{replicas: identical}":                               script.ReplicasIdentical{},
 		"{by: end, replicas: identical}":                      script.ReplicasIdentical{},
 		"{sometimes: split-vote}":                             script.Sometimes{States: []string{"split-vote"}},

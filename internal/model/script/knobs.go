@@ -7,14 +7,14 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Knob sets one of the knobs that a server file lists, for a whole run.
 type Knob struct {
 	Name string
-	// Node is the node that gets the value, or [raft.None] for every node without a value of its own.
-	Node  raft.NodeID
+	// Node is the node that gets the value, or [raftdef.None] for every node without a value of its own.
+	Node  raftdef.NodeID
 	Value string
 }
 
@@ -35,12 +35,12 @@ var knobName = regexp.MustCompile(knobNamePattern)
 func IsKnobName(name string) bool { return knobName.MatchString(name) }
 
 // Value returns a node's value of a knob, and reports whether it is set.
-func (all Knobs) Value(name string, id raft.NodeID) (value string, set bool) {
+func (all Knobs) Value(name string, id raftdef.NodeID) (value string, set bool) {
 	for _, k := range all {
 		if k.Name == name && k.Node == id {
 			return k.Value, true
 		}
-		if k.Name == name && k.Node == raft.None {
+		if k.Name == name && k.Node == raftdef.None {
 			value, set = k.Value, true
 		}
 	}
@@ -50,7 +50,7 @@ func (all Knobs) Value(name string, id raft.NodeID) (value string, set bool) {
 // String returns NAME=VALUE, or NODE.NAME=VALUE. The value is escaped as in a URL.
 func (k Knob) String() string {
 	text := k.Name + "=" + url.QueryEscape(k.Value)
-	if k.Node != raft.None {
+	if k.Node != raftdef.None {
 		text = k.Node.String() + "." + text
 	}
 	return text
@@ -141,14 +141,14 @@ func (all Knobs) lines() (lines []string) {
 		}
 		var values []string
 		for _, other := range all[i:] {
-			if other.Name == k.Name && other.Node == raft.None {
+			if other.Name == k.Name && other.Node == raftdef.None {
 				values = append(values, "all: "+word(other.Value))
 			} else if other.Name == k.Name {
 				values = append(values, other.Node.String()+": "+word(other.Value))
 			}
 		}
 		value := "{" + strings.Join(values, ", ") + "}"
-		if len(values) == 1 && k.Node == raft.None {
+		if len(values) == 1 && k.Node == raftdef.None {
 			value = word(k.Value)
 		}
 		lines = append(lines, word(k.Name)+": "+value)

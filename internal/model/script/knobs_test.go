@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func readKnobs(text string) (*script.Scenario, error) {
@@ -16,7 +16,7 @@ func readKnobs(text string) (*script.Scenario, error) {
 func TestKnobsRoundTrip(t *testing.T) {
 	s, err := readKnobs(`{batch: {n2: 1, all: 010}, mode: "a,b:c d", sync: true, empty: ""}`)
 	require.NoError(t, err)
-	for id, want := range map[raft.NodeID]string{1: "010", 2: "1"} {
+	for id, want := range map[raftdef.NodeID]string{1: "010", 2: "1"} {
 		value, _ := s.Knobs.Value("batch", id)
 		require.Equal(t, want, value)
 	}

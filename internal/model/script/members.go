@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"raftsim/internal/model/rule"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // findJoiners finds the nodes that the timeline has join, before anything is read that may name them. What is wrong with
 // an entry is told when it is read.
 func (r *reader) findJoiners(n *node) {
-	r.joining = map[raft.NodeID]bool{}
+	r.joining = map[raftdef.NodeID]bool{}
 	if n != nil {
 		r.findJoinersIn(n.items)
 	}
@@ -60,7 +60,7 @@ func (r *reader) findJoinersIn(items []*node) {
 					}
 				}
 				for _, name := range append([]*node{v}, v.items...) {
-					if id, ok := nodeNumber(name.text); ok && id > raft.NodeID(r.to.Cluster.Nodes) {
+					if id, ok := nodeNumber(name.text); ok && id > raftdef.NodeID(r.to.Cluster.Nodes) {
 						r.joining[id] = true
 					}
 				}
@@ -70,13 +70,13 @@ func (r *reader) findJoinersIn(items []*node) {
 }
 
 // nodeNumber reads a name from n1 to n99.
-func nodeNumber(s string) (raft.NodeID, bool) {
+func nodeNumber(s string) (raftdef.NodeID, bool) {
 	digits, named := strings.CutPrefix(s, "n")
 	if !named || !decimal(digits) {
 		return 0, false
 	}
 	v, err := strconv.Atoi(digits)
-	return raft.NodeID(v), err == nil && v >= 1 && v <= mostNodes
+	return raftdef.NodeID(v), err == nil && v >= 1 && v <= mostNodes
 }
 
 var (
@@ -228,13 +228,13 @@ func (r *reader) signed(n *node, read func(*node) (int64, bool)) (int64, bool) {
 }
 
 // knows says whether a node of that number is there from the start or joins.
-func (r *reader) knows(id raft.NodeID) bool {
-	return id >= 1 && id <= raft.NodeID(r.to.Cluster.Nodes) || r.joining[id]
+func (r *reader) knows(id raftdef.NodeID) bool {
+	return id >= 1 && id <= raftdef.NodeID(r.to.Cluster.Nodes) || r.joining[id]
 }
 
 // joiners lists those who join, in order, for messages: "", or ", and n6, n7 that join".
 func (r *reader) joiners() string {
-	var ids []raft.NodeID
+	var ids []raftdef.NodeID
 	for id := range r.joining {
 		ids = append(ids, id)
 	}

@@ -4,14 +4,14 @@ import (
 	"fmt"
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // MessageNames returns the RPC names that `messages` accepts. They also apply to subjects that map their messages to
 // Raft RPCs.
 func MessageNames() []string {
 	var names []string
-	for k := raft.MsgRequestVote; k <= raft.MsgInstallReply; k++ {
+	for k := raftdef.MsgRequestVote; k <= raftdef.MsgInstallReply; k++ {
 		names = append(names, k.String())
 	}
 	return names

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Tail gives latency a long tail: a share of the messages is delayed further. The zero value delays none.
@@ -25,7 +25,7 @@ type Topology struct {
 // Region is a named group of nodes. A node is in at most one region.
 type Region struct {
 	Name  string
-	Nodes []raft.NodeID
+	Nodes []raftdef.NodeID
 }
 
 // LinkRule changes the links between two regions. A single node is a region with that node's name.
@@ -37,7 +37,7 @@ type LinkRule struct {
 }
 
 // Covers reports whether the rule applies to messages from one node to another.
-func (l *LinkRule) Covers(from, to raft.NodeID) bool {
+func (l *LinkRule) Covers(from, to raftdef.NodeID) bool {
 	a, b := l.From.Nodes, l.To.Nodes
 	return slices.Contains(a, from) && slices.Contains(b, to) ||
 		!l.OneWay && slices.Contains(a, to) && slices.Contains(b, from)
@@ -90,7 +90,7 @@ func (r *reader) regions(n *node) []Region {
 		return nil
 	}
 	var all []Region
-	home := map[raft.NodeID]string{}
+	home := map[raftdef.NodeID]string{}
 	for _, p := range n.pairs {
 		if _, isNode := nodeNumber(p.key); isNode || !kebab.MatchString(p.key) || len(p.key) > mostName {
 			r.at(p.pos, "%s is not a region name like us-east: use lowercase letters, digits and hyphens, "+
@@ -120,10 +120,10 @@ func (r *reader) regions(n *node) []Region {
 }
 
 // namedNode reads the name of an existing node. want describes the accepted values for errors.
-func (r *reader) namedNode(n *node, want string) (raft.NodeID, bool) {
+func (r *reader) namedNode(n *node, want string) (raftdef.NodeID, bool) {
 	s, ok := r.scalar(n, want)
 	if !ok {
-		return raft.None, false
+		return raftdef.None, false
 	}
 	id, ok, isNode := r.node(n, s)
 	if !isNode {
@@ -175,7 +175,7 @@ func (r *reader) linkEnd(n *node) Region {
 	}
 	if _, isNode := nodeNumber(s); isNode {
 		id, _, _ := r.node(n, s)
-		return Region{Name: s, Nodes: []raft.NodeID{id}}
+		return Region{Name: s, Nodes: []raftdef.NodeID{id}}
 	}
 	if n.is == boolean {
 		r.on(n, "write %s in quotes", visible(s))

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"raftsim/internal/util/yamlfile"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Lowest timeouts: a timer that fires more often is a run that never ends.
@@ -65,7 +65,7 @@ type reader struct {
 	// verbs are the actions of the timeline.
 	verbs map[string]bool
 	// joining are the nodes beyond the first that the timeline has join.
-	joining map[raft.NodeID]bool
+	joining map[raftdef.NodeID]bool
 	// full says that the timeline has too many entries.
 	full bool
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Roster is what a subject adds to the language of scenario files. The zero value adds nothing.
@@ -14,11 +14,11 @@ type Roster struct {
 	Size int
 	// Services maps further names to nodes. A file may write each as it is, or as service(NAME) if it is also a
 	// selector or has the form n1.
-	Services map[string]raft.NodeID
+	Services map[string]raftdef.NodeID
 }
 
 // service reads the name of a service. isNode is false if s is none.
-func (r *reader) service(n *node, s string) (id raft.NodeID, ok, isNode bool) {
+func (r *reader) service(n *node, s string) (id raftdef.NodeID, ok, isNode bool) {
 	name, explicit := strings.CutPrefix(s, "service(")
 	if explicit = explicit && strings.HasSuffix(name, ")"); explicit {
 		s = strings.TrimSuffix(name, ")")

@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/linux/fileop"
 	"raftsim/internal/model/shape"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Scenario is a validated scenario: defaults are filled in, every window lies within the duration, and every node
@@ -378,7 +378,7 @@ const (
 type Selector struct {
 	Kind  SelectorKind
 	Count int
-	Node  raft.NodeID
+	Node  raftdef.NodeID
 	List  []Selector
 	Name  string
 }
@@ -477,8 +477,8 @@ type (
 	// learners are checked.
 	Members struct {
 		By       Deadline
-		Nodes    []raft.NodeID
-		Learners []raft.NodeID
+		Nodes    []raftdef.NodeID
+		Learners []raftdef.NodeID
 	}
 	// ReplicasIdentical: at the end, the running members have applied the same entries and have the same state.
 	ReplicasIdentical struct{}

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // selectorWords are the selectors that are one word.
@@ -173,7 +173,7 @@ func (r *reader) insteadOfSelector(s string) string {
 }
 
 // node reads the name of a node or of its service. isNode is false when s does not look like one.
-func (r *reader) node(n *node, s string) (id raft.NodeID, ok, isNode bool) {
+func (r *reader) node(n *node, s string) (id raftdef.NodeID, ok, isNode bool) {
 	digits, named := strings.CutPrefix(s, "n")
 	if !named || !decimal(digits) {
 		return r.service(n, s)

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"raftsim/internal/model/shape"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var shapeKeys = []string{"node", "traits", "as"}
@@ -37,7 +37,7 @@ func (r *reader) shape(n *node) {
 		return
 	}
 	odd := &r.to.Shape
-	odd.Node = raft.NodeID(r.to.Cluster.Nodes)
+	odd.Node = raftdef.NodeID(r.to.Cluster.Nodes)
 	if n := f.get("node"); n != nil {
 		odd.Node = r.oddNode(n)
 	}
@@ -51,7 +51,7 @@ func (r *reader) shape(n *node) {
 	}
 }
 
-func (r *reader) oddNode(n *node) raft.NodeID {
+func (r *reader) oddNode(n *node) raftdef.NodeID {
 	if id, ok := nodeNumber(n.text); ok && int(id) > r.to.Cluster.Names && int(id) <= AllNodes(r.to) {
 		return id
 	}

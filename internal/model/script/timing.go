@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Measure names a quantity that a run measures. All but [Abandoned] are durations.
@@ -72,7 +72,7 @@ type Timing struct {
 
 // LeaderIs expects a majority to follow a particular node: throughout From..To, or at By if To is 0.
 type LeaderIs struct {
-	Node     raft.NodeID
+	Node     raftdef.NodeID
 	By       Deadline
 	From, To time.Duration
 	// Await, if set, replaces Node with the node at which the [Await] of this name has completed.
@@ -197,7 +197,7 @@ func (r *reader) deadlineOrWindow(f fields) (by Deadline, window DurationRange, 
 
 // leaderIs reads `leader: n2` or `leader: node(NAME)`.
 func (r *reader) leaderIs(f fields, n *node) (Want, bool) {
-	var id raft.NodeID
+	var id raftdef.NodeID
 	awaited, ok := r.awaitedSelector(n, n.text)
 	if ok {
 		r.checkAwaitUses()

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Traits is a set of ways in which the odd node differs.
@@ -98,7 +98,7 @@ func Roles() []string { return []string{string(Leader), string(Target), string(F
 
 // Odd is the odd node of a scenario. In the zero value, all nodes are equal.
 type Odd struct {
-	Node   raft.NodeID
+	Node   raftdef.NodeID
 	Traits Traits
 	Role   Role
 }

@@ -3,7 +3,7 @@ package check
 import (
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file checks that a follower acknowledges only a log that it can have (Raft paper §5.3, the consistency check).
@@ -67,7 +67,7 @@ func (c *Checker) checkOffered(n *node, t *term, m *wire.Message) bool {
 		return true
 	}
 	c.report(ackedUnsent, failure.Fields{
-		Node: n.id, Peer: m.To, Term: raft.Term(t.number), Index: raft.Index(m.Index), Last: raft.Index(offered),
+		Node: n.id, Peer: m.To, Term: raftdef.Term(t.number), Index: raftdef.Index(m.Index), Last: raftdef.Index(offered),
 	}, n.id, m.To)
 	return false
 }
@@ -90,8 +90,8 @@ func (c *Checker) checkReceived(n *node, t *term, m *wire.Message, floor, index 
 	}
 	if missing.lo != 0 {
 		c.report(acceptedMismatch, failure.Fields{
-			Node: n.id, Peer: t.leader, Term: raft.Term(t.number), Index: raft.Index(index),
-			OtherIndex: raft.Index(missing.lo), OtherEntryTerm: raft.Term(missing.term),
+			Node: n.id, Peer: t.leader, Term: raftdef.Term(t.number), Index: raftdef.Index(index),
+			OtherIndex: raftdef.Index(missing.lo), OtherEntryTerm: raftdef.Term(missing.term),
 			Events: []uint64{missing.event, n.inbox.event},
 		}, n.id, t.leader)
 	}
@@ -100,5 +100,5 @@ func (c *Checker) checkReceived(n *node, t *term, m *wire.Message, floor, index 
 // mayHaveLed reports whether the node can be the author of a term's entries. A leader may never have sent a message.
 func (c *Checker) mayHaveLed(n *node, number int64) bool {
 	t := c.terms.find(number)
-	return t == nil || t.disputed || t.leader == raft.None || t.leader == n.id
+	return t == nil || t.disputed || t.leader == raftdef.None || t.leader == n.id
 }

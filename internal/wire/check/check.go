@@ -17,7 +17,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Config describes the cluster under observation.
@@ -30,7 +30,7 @@ type Config struct {
 	// Now, if set, returns the virtual time. It only dates the evidence.
 	Now func() time.Duration
 	// Report receives each violation and the nodes involved. Checking continues afterwards.
-	Report func(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID)
+	Report func(k *failure.Kind, f failure.Fields, nodes ...raftdef.NodeID)
 	// Warn, if set, receives a [VoteForLeader]. Otherwise that is a violation like any second vote.
 	Warn func(k *failure.Kind, f failure.Fields)
 }
@@ -42,7 +42,7 @@ type Checker struct {
 	// event is the simulation's current event. clock numbers the observations, several of which may share an event.
 	event, clock uint64
 
-	nodes   map[raft.NodeID]*node
+	nodes   map[raftdef.NodeID]*node
 	terms   terms
 	entries entries
 	// committed is the known part of the log that leaders have announced as committed.
@@ -61,7 +61,7 @@ type Checker struct {
 
 // New returns a Checker for a cluster that has sent no messages yet.
 func New(c Config) *Checker {
-	return &Checker{Config: c, nodes: map[raft.NodeID]*node{}, members: newMembers(c.Voters)}
+	return &Checker{Config: c, nodes: map[raftdef.NodeID]*node{}, members: newMembers(c.Voters)}
 }
 
 // Sent checks a message that a node has written during the given event.
@@ -117,7 +117,7 @@ func (c *Checker) Delivered(event uint64, m *wire.Message) {
 }
 
 // Restarted records that a node's program has ended. Its later messages come from a new process.
-func (c *Checker) Restarted(event uint64, id raft.NodeID) {
+func (c *Checker) Restarted(event uint64, id raftdef.NodeID) {
 	c.recording.add(func(c *Checker) { c.Restarted(event, id) })
 	c.node(id).restart(event)
 	if c.Dialect.Volatile {
@@ -127,7 +127,7 @@ func (c *Checker) Restarted(event uint64, id raft.NodeID) {
 
 // Erased records that a node's disk was wiped or rolled back, which releases the node from its earlier votes and
 // acknowledgements. The rules about the cluster as a whole still apply.
-func (c *Checker) Erased(id raft.NodeID) {
+func (c *Checker) Erased(id raftdef.NodeID) {
 	c.recording.add(func(c *Checker) { c.Erased(id) })
 	c.node(id).erase()
 }
@@ -140,7 +140,7 @@ func (c *Checker) EntryTerm(leaderTerm, index int64) int64 {
 	return 0
 }
 
-func (c *Checker) node(id raft.NodeID) *node {
+func (c *Checker) node(id raftdef.NodeID) *node {
 	n := c.nodes[id]
 	if n == nil {
 		n = &node{id: id}
@@ -186,7 +186,7 @@ func (c *Checker) mark(n *node, term int64) mark {
 }
 
 // report adds the current event to the evidence.
-func (c *Checker) report(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
+func (c *Checker) report(k *failure.Kind, f failure.Fields, nodes ...raftdef.NodeID) {
 	f.Events = evidence(append(f.Events, c.event))
 	c.Report(k, f, nodes...)
 }

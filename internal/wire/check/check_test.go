@@ -8,7 +8,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // cluster plays a hand-written exchange among three nodes. Each report is one event.
@@ -30,7 +30,7 @@ func fullDialect() *wire.Dialect {
 func newCluster() *cluster {
 	c := &cluster{}
 	c.Checker = New(Config{Voters: 3, Dialect: fullDialect()})
-	c.Report = func(k *failure.Kind, f failure.Fields, _ ...raft.NodeID) {
+	c.Report = func(k *failure.Kind, f failure.Fields, _ ...raftdef.NodeID) {
 		c.codes, c.fields = append(c.codes, k.Code), append(c.fields, f)
 	}
 	return c
@@ -50,19 +50,19 @@ func (c *cluster) pass(m *wire.Message) *wire.Message {
 	return m
 }
 
-func (c *cluster) restart(id raft.NodeID) {
+func (c *cluster) restart(id raftdef.NodeID) {
 	c.now++
 	c.Restarted(c.now, id)
 }
 
 const located = wire.HasTerm | wire.HasIndex | wire.HasLogTerm
 
-func ask(from, to raft.NodeID, term, last, lastTerm int64) *wire.Message {
+func ask(from, to raftdef.NodeID, term, last, lastTerm int64) *wire.Message {
 	return &wire.Message{Kind: wire.Vote, From: from, To: to, Has: located, Term: term, Index: last, LogTerm: lastTerm}
 }
 
 // appends builds an append with one entry for each of terms.
-func appends(from, to raft.NodeID, term, prev, prevTerm, commit int64, terms ...int64) *wire.Message {
+func appends(from, to raftdef.NodeID, term, prev, prevTerm, commit int64, terms ...int64) *wire.Message {
 	m := &wire.Message{
 		Kind: wire.Append, From: from, To: to, Has: located | wire.HasCommit | wire.HasEntries,
 		Term: term, Index: prev, LogTerm: prevTerm, Commit: commit,
@@ -213,12 +213,12 @@ func TestRules(t *testing.T) {
 			c.replicated()
 			joint := appends(1, 2, 1, 2, 1, 2, 1)
 			joint.Entries[0].Configuration = true
-			joint.Entries[0].Members = &wire.Members{Voters: []raft.NodeID{1, 4, 5}, Outgoing: []raft.NodeID{1, 2, 3}}
+			joint.Entries[0].Members = &wire.Members{Voters: []raftdef.NodeID{1, 4, 5}, Outgoing: []raftdef.NodeID{1, 2, 3}}
 			if c.granted(joint); !bug {
 				c.granted(appends(1, 4, 1, 0, 0, 2, 1, 1, 1))
 			}
 			final := appends(1, 2, 1, 3, 1, 3, 1)
-			final.Entries[0].Configuration, final.Entries[0].Members = true, &wire.Members{Voters: []raft.NodeID{1, 2}}
+			final.Entries[0].Configuration, final.Entries[0].Members = true, &wire.Members{Voters: []raftdef.NodeID{1, 2}}
 			c.send(final)
 		}},
 		{"figure 8", "earlier-term", func(c *cluster, bug bool) {
@@ -286,7 +286,7 @@ func TestRules(t *testing.T) {
 			c.replicated()
 			DiskFailed(c.Checker, 2)
 			c.restart(2)
-			DiskFailed(c.Checker, raft.NodeID(pick(bug, 3, 2)))
+			DiskFailed(c.Checker, raftdef.NodeID(pick(bug, 3, 2)))
 			c.send(answer(c.pass(appends(1, 2, 1, 2, 1, 2, 1)), false))
 		}},
 		{"rejection that may be due to the term", "entry-forgotten", func(c *cluster, bug bool) {
@@ -384,7 +384,7 @@ func TestArbitraryMessagesDoNotPanic(t *testing.T) {
 		c := newCluster()
 		var previous *wire.Message
 		for range 100 {
-			m := appends(raft.NodeID(1+r.IntN(4)), raft.NodeID(1+r.IntN(4)), number(), number(), number(), number(),
+			m := appends(raftdef.NodeID(1+r.IntN(4)), raftdef.NodeID(1+r.IntN(4)), number(), number(), number(), number(),
 				[]int64{number(), number()}[:r.IntN(3)]...)
 			m.Kind, m.Has, m.OK = wire.Kind(r.IntN(int(wire.Kinds))), wire.Fields(r.Uint32()|r.Uint32()), r.IntN(3) > 0
 			if m.Kind.IsReply() && r.IntN(2) == 0 {
@@ -411,7 +411,7 @@ func TestSnapshotDoesNotRenewItsConfiguration(t *testing.T) {
 	snapshot := func(index int64) *wire.Message {
 		return &wire.Message{
 			Kind: wire.Snapshot, From: 1, To: 3, Has: located, Term: 1, Index: index, LogTerm: 1,
-			Members: &wire.Members{Voters: []raft.NodeID{1, 2, 3, 4}},
+			Members: &wire.Members{Voters: []raftdef.NodeID{1, 2, 3, 4}},
 		}
 	}
 	c.noteMembers(snapshot(2))

@@ -3,7 +3,7 @@ package check
 import (
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file checks that a commit index rests on a majority's acknowledgements of an entry of the leader's own term
@@ -42,8 +42,8 @@ func (c *Checker) countAck(m *wire.Message) {
 }
 
 // holds returns a function that reports whether the leader of t may take a node to have an entry.
-func (t *term) holds(index int64) func(raft.NodeID) bool {
-	return func(id raft.NodeID) bool { return id == t.leader || t.peer(id).match >= index }
+func (t *term) holds(index int64) func(raftdef.NodeID) bool {
+	return func(id raftdef.NodeID) bool { return id == t.leader || t.peer(id).match >= index }
 }
 
 // justify raises the justified index to index, if the leader of t may commit it, and then to any lower match index.
@@ -83,7 +83,7 @@ func (c *Checker) mayCommit(t *term, index int64) bool {
 	if term := t.log.termAt(index); term == 0 || term == t.number {
 		return true
 	}
-	if _, alone := c.quorum(t, index, func(id raft.NodeID) bool { return id == t.leader }); alone {
+	if _, alone := c.quorum(t, index, func(id raftdef.NodeID) bool { return id == t.leader }); alone {
 		return true
 	}
 	return c.unanimous(t, index, holds)
@@ -105,7 +105,7 @@ func (c *Checker) announces(t *term, index int64) {
 // turn earlier acknowledgements into a quorum.
 func (c *Checker) recount(t *term, index int64) {
 	for i := 0; index > t.justified && i < len(c.terms.list) && c.terms.list[i].number <= t.number; i++ {
-		if earlier := c.terms.list[i]; earlier.leader != raft.None {
+		if earlier := c.terms.list[i]; earlier.leader != raftdef.None {
 			c.justify(earlier, unbounded)
 		}
 	}
@@ -135,7 +135,7 @@ func (c *Checker) checkCommit(t *term, index int64) {
 		c.noteOwnCopy(t, index)
 		return
 	}
-	f := failure.Fields{Node: t.leader, Term: raft.Term(t.number), Index: raft.Index(index)}
+	f := failure.Fields{Node: t.leader, Term: raftdef.Term(t.number), Index: raftdef.Index(index)}
 	f.Events = []uint64{t.elected}
 	voters, ok := c.quorum(t, index, holds)
 	if ok && voters == nil {
@@ -144,7 +144,7 @@ func (c *Checker) checkCommit(t *term, index int64) {
 	for _, id := range voters {
 		f.Events = append(f.Events, t.peer(id).matched)
 	}
-	if f.EntryTerm = raft.Term(t.log.termAt(index)); ok {
+	if f.EntryTerm = raftdef.Term(t.log.termAt(index)); ok {
 		c.report(failure.CommittedEarlierTerm, f)
 		return
 	}
@@ -158,7 +158,7 @@ func (c *Checker) noteOwnCopy(t *term, index int64) {
 	if t.log.termAt(index) != t.number || !c.commitsNeedAcks() {
 		return
 	}
-	if _, ok := c.quorum(t, index, func(id raft.NodeID) bool { return t.peer(id).match >= index }); !ok {
+	if _, ok := c.quorum(t, index, func(id raftdef.NodeID) bool { return t.peer(id).match >= index }); !ok {
 		n := c.node(t.leader)
 		n.hold(holding{mark: c.mark(n, t.number), index: index})
 	}

@@ -3,7 +3,7 @@ package check
 import (
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file checks that no later leader lacks or replaces a committed entry (Raft paper §5.4.3). The order in which
@@ -98,13 +98,13 @@ func (c *Checker) reportReplaced(t *term, s span, x clash) {
 // checkReceivedCommitted checks a leader whose vote requests do not show its log. A node that leads for the first time
 // has only the entries that were delivered to it.
 func (c *Checker) checkReceivedCommitted(t *term) {
-	if t.leader == raft.None || t.disputed || c.membersVary() || !has(c.Dialect, needsAcks|contents) {
+	if t.leader == raftdef.None || t.disputed || c.membersVary() || !has(c.Dialect, needsAcks|contents) {
 		return
 	}
 	n, index := c.node(t.leader), t.inherited.index
 	if n.firstLed == t.number && n.led == t.number && index > max(n.inbox.reach, n.inbox.floor, c.Dialect.Bootstrap) {
 		c.report(electedWithout, failure.Fields{
-			Node: t.leader, Term: raft.Term(t.number), Index: raft.Index(index), OtherTerm: raft.Term(t.inherited.term),
+			Node: t.leader, Term: raftdef.Term(t.number), Index: raftdef.Index(index), OtherTerm: raftdef.Term(t.inherited.term),
 			Events: append(c.election(t, t.leader), t.inherited.event, t.elected),
 		})
 	}
@@ -118,8 +118,8 @@ func (c *Checker) checkElectedWithCommitted(t *term) {
 		return
 	}
 	c.report(electedShort, failure.Fields{
-		Node: t.leader, Term: raft.Term(t.number), Last: raft.Index(t.campaign.last.index),
-		Index: raft.Index(t.inherited.index), OtherTerm: raft.Term(t.inherited.term),
+		Node: t.leader, Term: raftdef.Term(t.number), Last: raftdef.Index(t.campaign.last.index),
+		Index: raftdef.Index(t.inherited.index), OtherTerm: raftdef.Term(t.inherited.term),
 		Events: append(c.election(t, t.leader), t.inherited.event, t.elected),
 	})
 }
@@ -133,7 +133,7 @@ func (c *Checker) checkCommittedCommand(t *term, index int64, e entry) {
 		c.entries.add(key, entry{e.digest, t.leader, t.commit.event})
 	case found && index <= max(t.commit.index, t.inherited.index) && committed.digest != e.digest:
 		c.report(committedCommandReplaced, failure.Fields{
-			Node: t.leader, Peer: committed.sender, Term: raft.Term(t.number), Index: raft.Index(index),
+			Node: t.leader, Peer: committed.sender, Term: raftdef.Term(t.number), Index: raftdef.Index(index),
 			Events: []uint64{committed.event, e.event},
 		}, t.leader, committed.sender)
 	}

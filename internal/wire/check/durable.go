@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file checks that a node keeps the entries that it has acknowledged (Raft paper §5.3, Figure 2).
@@ -101,7 +101,7 @@ func (c *Checker) rejectionProvesLoss(n *node, m *wire.Message, term, prev int64
 }
 
 // DiskFailed records that a file operation of a node has failed. It may then refuse entries until it restarts.
-func DiskFailed(c *Checker, id raft.NodeID) {
+func DiskFailed(c *Checker, id raftdef.NodeID) {
 	c.recording.add(func(c *Checker) { DiskFailed(c, id) })
 	c.node(id).diskFailed = true
 }
@@ -126,8 +126,8 @@ func (c *Checker) reportLost(n *node, h holding, index int64, in wire.Kind, last
 			"conflicting entries of term %d", n.id, h.index, h.snapshot, last.term)
 	}
 	c.report(kind, failure.Fields{
-		Node: n.id, Term: raft.Term(h.term), Index: raft.Index(index), Name: in.String(), Events: events,
-		OtherEntryTerm: raft.Term(c.conflictAt(n, h, index)), Storage: storage,
+		Node: n.id, Term: raftdef.Term(h.term), Index: raftdef.Index(index), Name: in.String(), Events: events,
+		OtherEntryTerm: raftdef.Term(c.conflictAt(n, h, index)), Storage: storage,
 	})
 }
 

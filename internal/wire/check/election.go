@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file checks that a term has one leader, elected by a majority (Raft paper §5.2).
@@ -71,11 +71,11 @@ func (c *Checker) checkLeader(n *node, t *term) bool {
 	switch {
 	case t.disputed || t.leader == n.id:
 		return !t.disputed
-	case t.leader != raft.None:
+	case t.leader != raftdef.None:
 		t.disputed = true
 		events := slices.Concat([]uint64{t.elected}, c.election(t, t.leader), c.election(t, n.id))
 		c.report(failure.TwoLeaders, failure.Fields{
-			Node: t.leader, Peer: n.id, Term: raft.Term(t.number), OtherTerm: n.ledOnFrom(t), Events: events,
+			Node: t.leader, Peer: n.id, Term: raftdef.Term(t.number), OtherTerm: n.ledOnFrom(t), Events: events,
 		}, t.leader, n.id)
 		return false
 	}
@@ -107,11 +107,11 @@ func (c *Checker) checkMajority(t *term) {
 		last = t.campaign.last.index
 	}
 	supporters := t.peer(t.leader).supporters
-	voted := func(id raft.NodeID) bool { return id == t.leader || slices.Contains(supporters, id) }
+	voted := func(id raftdef.NodeID) bool { return id == t.leader || slices.Contains(supporters, id) }
 	if voters, ok := c.quorum(t, last, voted); !ok {
 		group := those(voters, voted)
 		c.report(failure.MinorityLeader, failure.Fields{
-			Node: t.leader, Term: raft.Term(t.number), Voters: voters, Group: group,
+			Node: t.leader, Term: raftdef.Term(t.number), Voters: voters, Group: group,
 			Count: uint64(len(group)), Limit: uint64(len(voters)), Events: c.election(t, t.leader),
 			OtherTerm: c.node(t.leader).ledOnFrom(t),
 		})
@@ -120,15 +120,15 @@ func (c *Checker) checkMajority(t *term) {
 
 // ledOnFrom returns the earlier term that a node has led, if it has not campaigned since and now leads t. Otherwise it
 // returns 0.
-func (n *node) ledOnFrom(t *term) raft.Term {
+func (n *node) ledOnFrom(t *term) raftdef.Term {
 	if n.campaigned < t.number && n.campaigned == n.won {
-		return raft.Term(n.won)
+		return raftdef.Term(n.won)
 	}
 	return 0
 }
 
 // election returns the events in which a candidate asked for votes and in which its supporters granted them.
-func (c *Checker) election(t *term, candidate raft.NodeID) []uint64 {
+func (c *Checker) election(t *term, candidate raftdef.NodeID) []uint64 {
 	var events []uint64
 	p := t.peer(candidate)
 	if p.campaign != nil {

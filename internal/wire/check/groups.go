@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Groups checks Raft groups of which nothing is known in advance: each has a [Checker] from its first message on, and
@@ -25,8 +25,8 @@ type group struct {
 	// led is set by a leader's first message, and grown if no node had asked for votes before that.
 	led, grown bool
 	// unconfirmed lists the nodes that have replied to a leader without being known as voters.
-	unconfirmed []raft.NodeID
-	replicas    map[raft.NodeID]uint64
+	unconfirmed []raftdef.NodeID
+	replicas    map[raftdef.NodeID]uint64
 }
 
 // NewGroups returns a checker for any number of groups. It ignores c.Voters, and reports each violation with its group.
@@ -38,14 +38,14 @@ func (gs *Groups) group(name string) *group {
 	}
 	dialect := *gs.config.Dialect
 	dialect.Bootstrap = 0
-	report := func(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
+	report := func(k *failure.Kind, f failure.Fields, nodes ...raftdef.NodeID) {
 		f.RaftGroup = name
 		gs.config.Report(k, f, nodes...)
 	}
 	g := &group{
 		Checker:  New(Config{Dialect: &dialect, FaultyDisks: gs.config.FaultyDisks, Report: report}),
 		name:     name,
-		replicas: map[raft.NodeID]uint64{},
+		replicas: map[raftdef.NodeID]uint64{},
 	}
 	if gs.membersChanging {
 		g.MembersChanging()
@@ -58,7 +58,7 @@ func (gs *Groups) group(name string) *group {
 type Group struct {
 	Name string
 	// Voters is sorted, and must not be modified.
-	Voters   []raft.NodeID
+	Voters   []raftdef.NodeID
 	PreVotes bool
 	// MembersVary means that there may be other voters, so that the rules about majorities are not tested.
 	MembersVary bool
@@ -79,7 +79,7 @@ func (gs *Groups) List() (list []Group) {
 func (gs *Groups) Checker(name string) *Checker { return gs.group(name).Checker }
 
 // DiskFailed is the function of that name for every group. A later group may refuse entries at any node.
-func (gs *Groups) DiskFailed(id raft.NodeID) {
+func (gs *Groups) DiskFailed(id raftdef.NodeID) {
 	gs.config.FaultyDisks = true
 	for _, g := range gs.all {
 		DiskFailed(g.Checker, id)
@@ -128,10 +128,10 @@ func (g *group) noteVoters(m *wire.Message) {
 	voters := &g.members.seen[0].Voters
 	switch {
 	case m.Kind == wire.Vote || m.Kind == wire.PreVote:
-		for _, id := range [2]raft.NodeID{m.From, m.To} {
+		for _, id := range [2]raftdef.NodeID{m.From, m.To} {
 			if i, known := slices.BinarySearch(*voters, id); !known {
 				*voters = slices.Insert(slices.Clone(*voters), i, id) // a report may hold the old list
-				g.unconfirmed = slices.DeleteFunc(g.unconfirmed, func(other raft.NodeID) bool { return other == id })
+				g.unconfirmed = slices.DeleteFunc(g.unconfirmed, func(other raftdef.NodeID) bool { return other == id })
 			}
 		}
 	case !slices.Contains(*voters, m.From) && !slices.Contains(g.unconfirmed, m.From):
@@ -143,14 +143,14 @@ func (g *group) noteVoters(m *wire.Message) {
 func (gs *Groups) Delivered(event uint64, m *wire.Message) { gs.group(m.Group).Delivered(event, m) }
 
 // Restarted is [Checker.Restarted] for all groups.
-func (gs *Groups) Restarted(event uint64, id raft.NodeID) {
+func (gs *Groups) Restarted(event uint64, id raftdef.NodeID) {
 	for _, g := range gs.all {
 		g.Restarted(event, id)
 	}
 }
 
 // Erased is [Checker.Erased] for all groups.
-func (gs *Groups) Erased(id raft.NodeID) {
+func (gs *Groups) Erased(id raftdef.NodeID) {
 	for _, g := range gs.all {
 		g.Erased(id)
 	}

@@ -10,7 +10,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 const (
@@ -31,7 +31,7 @@ func newGroupTraffic() *groupTraffic {
 	d.Fields[wire.Vote], d.Fields[wire.VoteReply] = groupPosition, groupOutcome
 	d.Fields[wire.Append], d.Fields[wire.AppendReply] = groupAppend, groupOutcome|wire.HasIndex
 	g := &groupTraffic{}
-	g.Groups = NewGroups(Config{Dialect: d, Report: func(k *failure.Kind, f failure.Fields, _ ...raft.NodeID) {
+	g.Groups = NewGroups(Config{Dialect: d, Report: func(k *failure.Kind, f failure.Fields, _ ...raftdef.NodeID) {
 		g.violations = append(g.violations, f.RaftGroup+": "+k.Code)
 	}})
 	return g
@@ -44,7 +44,7 @@ func (g *groupTraffic) send(m wire.Message) {
 }
 
 // elect asks the voters in term 6. The first of them grants its vote.
-func (g *groupTraffic) elect(name string, start int64, leader raft.NodeID, voters ...raft.NodeID) {
+func (g *groupTraffic) elect(name string, start int64, leader raftdef.NodeID, voters ...raftdef.NodeID) {
 	for _, to := range voters {
 		g.send(wire.Message{
 			Kind: wire.Vote, Group: name, From: leader, To: to, Has: groupPosition, Term: 6, Index: start, LogTerm: 5,
@@ -56,7 +56,7 @@ func (g *groupTraffic) elect(name string, start int64, leader raft.NodeID, voter
 }
 
 // replicate commits the entry at prev, and has one follower accept the next.
-func (g *groupTraffic) replicate(name string, prev, prevTerm int64, leader, follower raft.NodeID) {
+func (g *groupTraffic) replicate(name string, prev, prevTerm int64, leader, follower raftdef.NodeID) {
 	g.send(wire.Message{
 		Kind: wire.Append, Group: name, From: leader, To: follower, Has: groupAppend, Term: 6, Index: prev,
 		LogTerm: prevTerm, Commit: prev, Entries: []wire.Entry{{Has: wire.HasTerm, Term: 6, Index: prev + 1}},
@@ -104,7 +104,7 @@ func TestGroupCountsTheVotersThatAnEntryShows(t *testing.T) {
 		g.replicate("a", 7, 6, 1, 2) // two nodes were a majority before the change
 		return g
 	}
-	four := []raft.NodeID{1, 2, 3, 4}
+	four := []raftdef.NodeID{1, 2, 3, 4}
 	g := reconfigured(&wire.Members{Voters: four})
 	require.Equal(t, []string{"a: not-acknowledged"}, g.violations)
 	require.True(t, g.List()[0].MembersVary, "n4 has not been asked for a vote")
@@ -140,8 +140,8 @@ func TestGroupsAppearAndVanish(t *testing.T) {
 	g.replicate("c", 40, 5, 2, 5)
 	require.Empty(t, g.violations)
 	require.Equal(t, []Group{
-		{Name: "a", Voters: []raft.NodeID{1, 2, 3}}, {Name: "b", MembersVary: true},
-		{Name: "c", Voters: []raft.NodeID{2, 4, 5}},
+		{Name: "a", Voters: []raftdef.NodeID{1, 2, 3}}, {Name: "b", MembersVary: true},
+		{Name: "c", Voters: []raftdef.NodeID{2, 4, 5}},
 	}, g.List())
 
 	g.replicate("b", 702, 6, 5, 2)

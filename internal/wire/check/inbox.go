@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // maxRanges bounds the ranges of received entries per node.
@@ -29,7 +29,7 @@ type inbox struct {
 	// event is the latest delivery of entries.
 	event uint64
 	// firstTerm is the lowest term that each leader has delivered in this boot.
-	firstTerm map[raft.NodeID]int64
+	firstTerm map[raftdef.NodeID]int64
 }
 
 func (in *inbox) restart() {
@@ -98,7 +98,7 @@ func (c *Checker) receives(n *node, m *wire.Message) {
 		return
 	}
 	if in.firstTerm == nil {
-		in.firstTerm = map[raft.NodeID]int64{}
+		in.firstTerm = map[raftdef.NodeID]int64{}
 	}
 	if first, ok := in.firstTerm[m.From]; !ok || m.Term < first {
 		in.firstTerm[m.From] = m.Term

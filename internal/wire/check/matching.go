@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file reconstructs each leader's log, and checks Log Matching and Leader Append-Only (Raft paper §5.3).
@@ -51,7 +51,7 @@ const (
 
 type entry struct {
 	digest uint64
-	sender raft.NodeID
+	sender raftdef.NodeID
 	event  uint64
 }
 
@@ -154,8 +154,8 @@ func (c *Checker) learn(t *term, s span) bool {
 // fields describes a clash with a span of the log of t's leader.
 func (x clash) fields(t *term, s span) failure.Fields {
 	return failure.Fields{
-		Node: t.leader, Term: raft.Term(t.number), Index: raft.Index(x.index), EntryTerm: raft.Term(s.term),
-		OtherIndex: raft.Index(x.otherIndex), OtherEntryTerm: raft.Term(x.other.term),
+		Node: t.leader, Term: raftdef.Term(t.number), Index: raftdef.Index(x.index), EntryTerm: raftdef.Term(s.term),
+		OtherIndex: raftdef.Index(x.otherIndex), OtherEntryTerm: raftdef.Term(x.other.term),
 		Events: []uint64{x.other.event, s.event},
 	}
 }
@@ -176,11 +176,11 @@ func (c *Checker) checkDigest(t *term, e *wire.Entry) {
 	case old.digest == e.Digest:
 	case e.Term == 0 || e.Term == t.number:
 		c.report(commandChanged, failure.Fields{
-			Node: t.leader, Term: raft.Term(t.number), Index: raft.Index(e.Index), Events: []uint64{old.event},
+			Node: t.leader, Term: raftdef.Term(t.number), Index: raftdef.Index(e.Index), Events: []uint64{old.event},
 		})
 	default:
 		c.report(failure.EntriesDiffer, failure.Fields{
-			Node: t.leader, Peer: old.sender, Index: raft.Index(e.Index), EntryTerm: raft.Term(e.Term),
+			Node: t.leader, Peer: old.sender, Index: raftdef.Index(e.Index), EntryTerm: raftdef.Term(e.Term),
 			Events: []uint64{old.event},
 		}, t.leader, old.sender)
 	}

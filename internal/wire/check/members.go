@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // maxConfigurations bounds the configurations that are remembered.
@@ -36,7 +36,7 @@ type members struct {
 
 func newMembers(voters int) members {
 	var initial configuration
-	for id := range raft.NodeID(voters) {
+	for id := range raftdef.NodeID(voters) {
 		initial.Voters = append(initial.Voters, id+1)
 	}
 	return members{seen: []configuration{initial}}
@@ -112,7 +112,7 @@ func (ms *members) add(at position, m *wire.Members, inSnapshot bool) {
 
 // quorum reports whether the nodes for which counts is true may be a quorum for the leader of t, while its log reaches
 // at least index. Otherwise it also returns the voters of which they are not a majority.
-func (c *Checker) quorum(t *term, index int64, counts func(raft.NodeID) bool) (voters []raft.NodeID, ok bool) {
+func (c *Checker) quorum(t *term, index int64, counts func(raftdef.NodeID) bool) (voters []raftdef.NodeID, ok bool) {
 	if c.followsRequests() {
 		voters, ok = c.requestedQuorum(t, index, counts)
 		if !ok || !c.decodesMembers() {
@@ -123,8 +123,8 @@ func (c *Checker) quorum(t *term, index int64, counts func(raft.NodeID) bool) (v
 }
 
 // unanimous reports whether all voters count, in a configuration that the leader of t may use for an index.
-func (c *Checker) unanimous(t *term, index int64, counts func(raft.NodeID) bool) bool {
-	all := func(voters []raft.NodeID) bool { return count(voters, counts) == len(voters) }
+func (c *Checker) unanimous(t *term, index int64, counts func(raftdef.NodeID) bool) bool {
+	all := func(voters []raftdef.NodeID) bool { return count(voters, counts) == len(voters) }
 	if c.followsRequests() && !c.decodesMembers() {
 		return all(c.requestedVoters(t, index, counts))
 	}
@@ -149,7 +149,7 @@ func (c *Checker) latestConfiguration(t *term, index int64) (latest int64) {
 // The leader uses the latest configuration in its log. That is one of those seen, or follows a committed one and has
 // not been sent yet. Such a change adds or removes one voter, or enters or leaves a joint configuration, so its quorum
 // still includes half of the voters before it.
-func (c *Checker) decodedQuorum(t *term, index int64, counts func(raft.NodeID) bool) (voters []raft.NodeID, ok bool) {
+func (c *Checker) decodedQuorum(t *term, index int64, counts func(raftdef.NodeID) bool) (voters []raftdef.NodeID, ok bool) {
 	// The leader cannot have left a joint configuration of its own before it has committed that.
 	latest, limit := c.latestConfiguration(t, index), int64(unbounded)
 	for _, g := range c.members.seen[1:] {
@@ -181,7 +181,7 @@ func (c *Checker) decodedQuorum(t *term, index int64, counts func(raft.NodeID) b
 	return voters, false
 }
 
-func count(ids []raft.NodeID, counts func(raft.NodeID) bool) int {
+func count(ids []raftdef.NodeID, counts func(raftdef.NodeID) bool) int {
 	yes := 0
 	for _, id := range ids {
 		if counts(id) {
@@ -191,6 +191,6 @@ func count(ids []raft.NodeID, counts func(raft.NodeID) bool) int {
 	return yes
 }
 
-func those(ids []raft.NodeID, counts func(raft.NodeID) bool) []raft.NodeID {
-	return slices.DeleteFunc(slices.Clone(ids), func(id raft.NodeID) bool { return !counts(id) })
+func those(ids []raftdef.NodeID, counts func(raftdef.NodeID) bool) []raftdef.NodeID {
+	return slices.DeleteFunc(slices.Clone(ids), func(id raftdef.NodeID) bool { return !counts(id) })
 }

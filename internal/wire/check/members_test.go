@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // joining returns a cluster that n1 has founded alone, with its configuration at index 1.
@@ -17,7 +17,7 @@ func joining(showsMembers bool) *cluster {
 }
 
 // reconfigure has n1 append a configuration after prev, n2 acknowledge it, and n1 announce its commit.
-func (c *cluster) reconfigure(prev int64, voters ...raft.NodeID) {
+func (c *cluster) reconfigure(prev int64, voters ...raftdef.NodeID) {
 	m := appends(1, 2, 1, prev, 1, prev, 1)
 	m.Entries[0].Configuration = true
 	if c.Dialect.ShowsMembers {

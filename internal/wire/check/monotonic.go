@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file checks that a node never returns to an earlier term, also across a restart (Raft paper §5.1, Figure 2).
@@ -67,8 +67,8 @@ func (c *Checker) checkEntryTerms(m *wire.Message) bool {
 		return true
 	}
 	c.report(laterEntry, failure.Fields{
-		Node: m.From, Peer: m.To, Term: raft.Term(m.Term), Name: m.Kind.String(),
-		Index: raft.Index(latest.index), EntryTerm: raft.Term(latest.term),
+		Node: m.From, Peer: m.To, Term: raftdef.Term(m.Term), Name: m.Kind.String(),
+		Index: raftdef.Index(latest.index), EntryTerm: raftdef.Term(latest.term),
 	}, m.From)
 	return false
 }
@@ -82,7 +82,7 @@ func (c *Checker) refusesOutdated(n *node, m *wire.Message, term int64) bool {
 	latest := n.shown[len(n.shown)-1]
 	if m.Term == 0 && latest.term > term && n.precedes(latest, m) {
 		c.report(refusedWithoutTerm, failure.Fields{
-			Node: n.id, Peer: m.To, Term: raft.Term(term), OtherTerm: raft.Term(latest.term), Events: []uint64{latest.event},
+			Node: n.id, Peer: m.To, Term: raftdef.Term(term), OtherTerm: raftdef.Term(latest.term), Events: []uint64{latest.event},
 		}, n.id, m.To)
 	}
 	// Without its term, the reply may come from a later one that the node has not shown yet.
@@ -94,16 +94,16 @@ func (c *Checker) checkTerm(n *node, m *wire.Message) {
 	if !ok {
 		return
 	}
-	f := failure.Fields{Node: n.id, Peer: m.To, Term: raft.Term(term), Name: m.Kind.String()}
+	f := failure.Fields{Node: n.id, Peer: m.To, Term: raftdef.Term(term), Name: m.Kind.String()}
 	mayEcho := m.Kind.IsReply() && m.Request == nil && !succeeded(m)
 	repeatsElection := m.Kind == wire.Vote && term == n.led && term == n.promised.term
 	if p := n.promised; (term < p.term || repeatsElection) && p.boot < n.boot && !mayEcho {
 		lost := f
-		lost.OtherTerm, lost.Events, lost.Storage = raft.Term(p.term), []uint64{p.event, n.restarted}, p.forgotten()
+		lost.OtherTerm, lost.Events, lost.Storage = raftdef.Term(p.term), []uint64{p.event, n.restarted}, p.forgotten()
 		c.report(termForgotten, lost)
 	}
 	if i := slices.IndexFunc(n.shown, func(s mark) bool { return s.term > term && n.precedes(s, m) }); i >= 0 {
-		f.OtherTerm, f.Events = raft.Term(n.shown[i].term), []uint64{n.shown[i].event}
+		f.OtherTerm, f.Events = raftdef.Term(n.shown[i].term), []uint64{n.shown[i].event}
 		c.report(staleTerm, f, n.id, m.To)
 	}
 	if last := len(n.shown) - 1; !mayEcho && (last < 0 || term > n.shown[last].term) {

@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // maxHistory bounds the terms and the acknowledgements that are remembered per node.
@@ -39,7 +39,7 @@ type holding struct {
 
 // node holds what the messages show about one node.
 type node struct {
-	id raft.NodeID
+	id raftdef.NodeID
 	// boot counts restarts, the latest in the event restarted. disk counts wipes and rollbacks.
 	boot, disk int
 	restarted  uint64

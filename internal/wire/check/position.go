@@ -3,7 +3,7 @@ package check
 import (
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file checks the position in an append against its own entries and against its sender's earlier messages. A
@@ -42,7 +42,7 @@ type fieldUse struct {
 func (c *Checker) checkPosition(m *wire.Message) {
 	switch use := &c.fieldUse; {
 	case m.Flaw.Kind == wire.Gap && use.entryIndex:
-		c.report(entriesSkipped, failure.Fields{Node: m.From, Peer: m.To, Term: raft.Term(m.Term), Text: m.Flaw.String()})
+		c.report(entriesSkipped, failure.Fields{Node: m.From, Peer: m.To, Term: raftdef.Term(m.Term), Text: m.Flaw.String()})
 	case m.Kind == wire.Append && m.Flaw.Kind == 0 && m.Index > 0:
 		use.entryIndex = use.entryIndex || len(m.Entries) > 0 && m.Entries[0].Has.All(wire.HasIndex)
 		use.previousTerm = use.previousTerm || m.LogTerm > 0
@@ -68,8 +68,8 @@ func (c *Checker) blamesSender(t *term, m *wire.Message, prev int64) bool {
 		return false
 	}
 	c.report(previousTermMissing, failure.Fields{
-		Node: t.leader, Peer: m.From, Term: raft.Term(t.number), Index: raft.Index(prev),
-		EntryTerm: raft.Term(known.term), Text: flaw.String(),
+		Node: t.leader, Peer: m.From, Term: raftdef.Term(t.number), Index: raftdef.Index(prev),
+		EntryTerm: raftdef.Term(known.term), Text: flaw.String(),
 	})
 	return true
 }

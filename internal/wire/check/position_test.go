@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // numbered returns an append of term 1 whose entries carry their own indexes.
@@ -49,13 +49,13 @@ func TestRejectionIsBlamedOnTheFirstWrongAct(t *testing.T) {
 		// accepted and rejected are the previous terms of two appends, between which the follower restarts.
 		accepted, rejected, prev int64
 		code                     string
-		accused                  raft.NodeID
+		accused                  raftdef.NodeID
 	}{
 		"term 0":         {1, 0, 2, previousTermMissing.Code, 1},
 		"term -1":        {1, -1, 2, previousTermMissing.Code, 1},
 		"right term":     {1, 1, 2, entryForgotten.Code, 2},
 		"placeholder":    {0, 0, 2, entryForgotten.Code, 2},
-		"beyond its log": {1, 0, 3, "", raft.None},
+		"beyond its log": {1, 0, 3, "", raftdef.None},
 	} {
 		c := newCluster()
 		c.replicated()

@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // checkPreVote holds a request for a pre-vote to its sender's guarantees from before a restart.
@@ -13,7 +13,7 @@ func (c *Checker) checkPreVote(n *node, m *wire.Message) {
 	// The request carries the sender's term or the next one, depending on the implementation.
 	if p := n.promised; m.Term > 0 && m.Term < p.term && p.boot < n.boot {
 		c.report(termForgotten, failure.Fields{
-			Node: n.id, Peer: m.To, Term: raft.Term(m.Term), OtherTerm: raft.Term(p.term), Name: m.Kind.String(),
+			Node: n.id, Peer: m.To, Term: raftdef.Term(m.Term), OtherTerm: raftdef.Term(p.term), Name: m.Kind.String(),
 			Events: []uint64{p.event, n.restarted},
 		})
 	}

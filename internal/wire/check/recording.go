@@ -3,7 +3,7 @@ package check
 import (
 	"raftsim/internal/failure"
 	"raftsim/internal/util/deepcopy"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Recording holds a checker's state at one moment and its inputs since. It shows what the checker would have reported
@@ -46,7 +46,7 @@ func (r *Recording) add(input func(*Checker)) {
 func (c *Checker) clone() *Checker {
 	copied := *c
 	copied.recording, copied.writes = nil, writes{}
-	copied.Report = func(*failure.Kind, failure.Fields, ...raft.NodeID) {}
+	copied.Report = func(*failure.Kind, failure.Fields, ...raftdef.NodeID) {}
 	copied.Warn = nil
 	deepcopy.Detach(new(deepcopy.Copier), &copied)
 	copied.Dialect = c.Dialect // it may still be learning

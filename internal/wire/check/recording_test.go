@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestRewoundCopyHasTheStateOfItsMoment(t *testing.T) {
@@ -16,7 +16,7 @@ func TestRewoundCopyHasTheStateOfItsMoment(t *testing.T) {
 	recording := c.Record()
 	campaign := func(inputs int) (codes []string) {
 		copied := recording.Rewind(inputs)
-		copied.Report = func(k *failure.Kind, _ failure.Fields, _ ...raft.NodeID) { codes = append(codes, k.Code) }
+		copied.Report = func(k *failure.Kind, _ failure.Fields, _ ...raftdef.NodeID) { codes = append(codes, k.Code) }
 		copied.Sent(0, ask(2, 3, 2, 2, 1))
 		return codes
 	}

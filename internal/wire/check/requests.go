@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file derives a leader's possible voters from the changes that have been requested, so that quorums can be
@@ -24,7 +24,7 @@ const maxChanges = 64
 
 // change is a request to give a node a vote, or to leave it without one.
 type change struct {
-	node  raft.NodeID
+	node  raftdef.NodeID
 	votes bool
 	// through is 0 until the change is confirmed, and then an index at or beyond its entries.
 	through int64
@@ -53,7 +53,7 @@ type awareness struct {
 }
 
 // ChangeRequested records that a node is to get a vote, or to have none. The call must precede the request.
-func (c *Checker) ChangeRequested(id raft.NodeID, votes bool) {
+func (c *Checker) ChangeRequested(id raftdef.NodeID, votes bool) {
 	c.recording.add(func(c *Checker) { c.ChangeRequested(id, votes) })
 	c.members.changing, c.members.requested = true, true
 	r, open := &c.requests, change{node: id, votes: votes}
@@ -65,8 +65,8 @@ func (c *Checker) ChangeRequested(id raft.NodeID, votes bool) {
 	r.incomplete = len(sure) < 2 || len(r.changes) > maxChanges
 }
 
-// ChangeCommitted records that a node, which may be raft.None, has confirmed a requested change as committed.
-func (c *Checker) ChangeCommitted(id raft.NodeID, votes bool, by raft.NodeID) {
+// ChangeCommitted records that a node, which may be raftdef.None, has confirmed a requested change as committed.
+func (c *Checker) ChangeCommitted(id raftdef.NodeID, votes bool, by raftdef.NodeID) {
 	c.recording.add(func(c *Checker) { c.ChangeCommitted(id, votes, by) })
 	r := &c.requests
 	i := slices.Index(r.changes, change{node: id, votes: votes})
@@ -151,7 +151,7 @@ func (c *Checker) completeFormation() {
 	if f.through == 0 || f.from > 0 || !c.members.hidden || c.Voters < 3 {
 		return
 	}
-	for id := range raft.NodeID(c.Voters) {
+	for id := range raftdef.NodeID(c.Voters) {
 		if c.node(id+1).aware.commit < f.through {
 			return
 		}
@@ -163,12 +163,12 @@ func (c *Checker) completeFormation() {
 }
 
 // possibleVoters returns the nodes that certainly vote, and those that may, if some confirmed changes are in force.
-func (c *Checker) possibleVoters(inForce func(*change) bool) (sure, maybe []raft.NodeID) {
-	last := raft.NodeID(c.Voters)
+func (c *Checker) possibleVoters(inForce func(*change) bool) (sure, maybe []raftdef.NodeID) {
+	last := raftdef.NodeID(c.Voters)
 	for _, ch := range c.requests.changes {
 		last = max(last, ch.node)
 	}
-	for id := raft.NodeID(1); id <= last; id++ {
+	for id := raftdef.NodeID(1); id <= last; id++ {
 		votes, doubt := int(id) <= c.Voters, false
 		// An open request may take effect after any confirmed one. A voter that joins again may leave first.
 		mayJoin, mayLeave := false, false
@@ -194,7 +194,7 @@ func (c *Checker) possibleVoters(inForce func(*change) bool) (sure, maybe []raft
 
 // requestedVoters returns, of the configurations that the leader of t may use for an index, the one in which the nodes
 // that count come closest to a majority.
-func (c *Checker) requestedVoters(t *term, index int64, counts func(raft.NodeID) bool) []raft.NodeID {
+func (c *Checker) requestedVoters(t *term, index int64, counts func(raftdef.NodeID) bool) []raftdef.NodeID {
 	sure, maybe := c.possibleVoters(func(ch *change) bool { return t.uses(ch, index) })
 	return slices.Sorted(slices.Values(append(sure, those(maybe, counts)...)))
 }
@@ -205,7 +205,7 @@ func (t *term) uses(ch *change, index int64) bool {
 }
 
 // requestedQuorum is [Checker.quorum] by the requests alone.
-func (c *Checker) requestedQuorum(t *term, index int64, counts func(raft.NodeID) bool) ([]raft.NodeID, bool) {
+func (c *Checker) requestedQuorum(t *term, index int64, counts func(raftdef.NodeID) bool) ([]raftdef.NodeID, bool) {
 	voters, f := c.requestedVoters(t, index, counts), &c.requests.formation
 	yes := count(voters, counts)
 	if c.Dialect.Joins && !t.uses(f, index) {

@@ -5,11 +5,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // commitWith has a leader replicate the entry after prev to some nodes, and announce its commit.
-func (c *cluster) commitWith(leader raft.NodeID, term, prev int64, marked bool, followers ...raft.NodeID) {
+func (c *cluster) commitWith(leader raftdef.NodeID, term, prev int64, marked bool, followers ...raftdef.NodeID) {
 	for _, id := range followers {
 		m := appends(leader, id, term, 0, 0, prev, make([]int64, prev+1)...)
 		for i := range m.Entries {
@@ -22,7 +22,7 @@ func (c *cluster) commitWith(leader raft.NodeID, term, prev int64, marked bool, 
 }
 
 // changed returns a cluster whose leader n1 has committed a requested change, which does not decode, at index 3.
-func changed(id raft.NodeID, votes, confirmed bool) *cluster {
+func changed(id raftdef.NodeID, votes, confirmed bool) *cluster {
 	c := newCluster()
 	c.replicated()
 	c.ChangeRequested(id, votes)
@@ -36,20 +36,20 @@ func changed(id raft.NodeID, votes, confirmed bool) *cluster {
 
 func TestCommitsAfterAHiddenChange(t *testing.T) {
 	for name, test := range map[string]struct {
-		id               raft.NodeID
+		id               raftdef.NodeID
 		votes, confirmed bool
-		followers        []raft.NodeID
+		followers        []raftdef.NodeID
 		fails            bool
 	}{
-		"old majority during a join":    {4, true, false, []raft.NodeID{2}, false},
-		"only the joiner":               {4, true, false, []raft.NodeID{4}, true},
-		"old majority after a join":     {4, true, true, []raft.NodeID{2}, true},
-		"new majority after a join":     {4, true, true, []raft.NodeID{2, 4}, false},
-		"learner":                       {4, false, true, []raft.NodeID{4}, true},
-		"majority beside a learner":     {4, false, true, []raft.NodeID{2}, false},
-		"node that may be removed":      {3, false, false, []raft.NodeID{3}, false},
-		"removed node":                  {3, false, true, []raft.NodeID{3}, true},
-		"removed leader and one of two": {1, false, true, []raft.NodeID{3}, true},
+		"old majority during a join":    {4, true, false, []raftdef.NodeID{2}, false},
+		"only the joiner":               {4, true, false, []raftdef.NodeID{4}, true},
+		"old majority after a join":     {4, true, true, []raftdef.NodeID{2}, true},
+		"new majority after a join":     {4, true, true, []raftdef.NodeID{2, 4}, false},
+		"learner":                       {4, false, true, []raftdef.NodeID{4}, true},
+		"majority beside a learner":     {4, false, true, []raftdef.NodeID{2}, false},
+		"node that may be removed":      {3, false, false, []raftdef.NodeID{3}, false},
+		"removed node":                  {3, false, true, []raftdef.NodeID{3}, true},
+		"removed leader and one of two": {1, false, true, []raftdef.NodeID{3}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := changed(test.id, test.votes, test.confirmed)

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // maxTerms bounds the terms that are remembered.
@@ -14,11 +14,11 @@ const maxTerms = 1024
 // term holds what the messages show about one term.
 type term struct {
 	number int64
-	peers  map[raft.NodeID]*peer
+	peers  map[raftdef.NodeID]*peer
 
 	// leader is the first node that acted as leader, in the event elected. If another did too, the term is disputed,
 	// and its log is unknown.
-	leader   raft.NodeID
+	leader   raftdef.NodeID
 	elected  uint64
 	disputed bool
 	// campaign is the vote request with which the leader won, or nil if that is unknown.
@@ -42,7 +42,7 @@ type peer struct {
 	vote     vote
 	campaign *campaign
 	// supporters are the nodes whose votes may have reached this node.
-	supporters []raft.NodeID
+	supporters []raftdef.NodeID
 
 	// reached is set once an append or snapshot of the term has been delivered, and offered is their highest extent.
 	reached bool
@@ -59,7 +59,7 @@ type peer struct {
 	termlessIndex int64
 }
 
-func (t *term) peer(id raft.NodeID) *peer {
+func (t *term) peer(id raftdef.NodeID) *peer {
 	p := t.peers[id]
 	if p == nil {
 		p = &peer{}
@@ -98,7 +98,7 @@ func (ts *terms) get(number int64) *term {
 	if number < ts.floor {
 		return nil
 	}
-	t := &term{number: number, peers: map[raft.NodeID]*peer{}}
+	t := &term{number: number, peers: map[raftdef.NodeID]*peer{}}
 	if i > 0 {
 		before := ts.list[i-1]
 		t.justified, t.inherited = before.justified, before.inherited

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file checks that a node votes only for a candidate whose log is as up to date as its own (Raft paper §5.4.1).
@@ -42,7 +42,7 @@ var (
 
 // checkUpToDate checks a vote in t for a candidate whose log ends at last. The voter's holdings of earlier terms
 // precede the vote, whenever they were sent.
-func (c *Checker) checkUpToDate(n *node, t *term, candidate raft.NodeID, last position) {
+func (c *Checker) checkUpToDate(n *node, t *term, candidate raftdef.NodeID, last position) {
 	h, held, ok := c.ahead(n, last, t.number, t.number)
 	if !ok {
 		return
@@ -52,9 +52,9 @@ func (c *Checker) checkUpToDate(n *node, t *term, candidate raft.NodeID, last po
 		kind, events = staleCandidateAfterRestart, append(events, n.restarted)
 	}
 	c.report(kind, failure.Fields{
-		Node: n.id, Peer: candidate, Term: raft.Term(t.number), Events: events,
-		Index: raft.Index(held.index), EntryTerm: raft.Term(held.term),
-		Last: raft.Index(last.index), OtherEntryTerm: raft.Term(last.term),
+		Node: n.id, Peer: candidate, Term: raftdef.Term(t.number), Events: events,
+		Index: raftdef.Index(held.index), EntryTerm: raftdef.Term(held.term),
+		Last: raftdef.Index(last.index), OtherEntryTerm: raftdef.Term(last.term),
 	}, n.id, candidate)
 }
 
@@ -72,8 +72,8 @@ func (c *Checker) checkBlindVote(n *node, t *term, candidate *node) {
 		held := c.retained(n, h, t.number)
 		if held.term == h.term && held.index > max(in.reach, in.floor, c.Dialect.Bootstrap, t.inherited.index) {
 			c.report(blindVote, failure.Fields{
-				Node: n.id, Peer: candidate.id, Term: raft.Term(t.number), Index: raft.Index(held.index),
-				EntryTerm: raft.Term(held.term), Events: []uint64{h.event, t.peer(candidate.id).campaign.event},
+				Node: n.id, Peer: candidate.id, Term: raftdef.Term(t.number), Index: raftdef.Index(held.index),
+				EntryTerm: raftdef.Term(held.term), Events: []uint64{h.event, t.peer(candidate.id).campaign.event},
 			}, n.id, candidate.id)
 			return
 		}
@@ -102,7 +102,7 @@ func (c *Checker) checkClaim(n *node, t *term, last position) {
 	}
 	if impossible || n.inbox.missing(span{term: last.term, lo: last.index, hi: last.index}) != 0 {
 		c.report(claimedUnreceived, failure.Fields{
-			Node: n.id, Term: raft.Term(t.number), Last: raft.Index(last.index), EntryTerm: raft.Term(last.term),
+			Node: n.id, Term: raftdef.Term(t.number), Last: raftdef.Index(last.index), EntryTerm: raftdef.Term(last.term),
 			Events: []uint64{n.inbox.event},
 		})
 	}

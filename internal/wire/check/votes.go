@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file checks that a node votes once per term, also across a restart (Raft paper §5.2, Figure 2).
@@ -33,7 +33,7 @@ const RivalNodes = 5
 
 // vote is a node's latest vote in a term.
 type vote struct {
-	candidate  raft.NodeID
+	candidate  raftdef.NodeID
 	boot, disk int
 	// durable is false for a candidate's own vote until it leads: a request may leave before that vote is written.
 	durable bool
@@ -65,7 +65,7 @@ func (c *Checker) grants(n *node, m *wire.Message) {
 			was = voteForgotten
 		}
 		c.report(GrantedEarlierTerm, failure.Formerly(failure.Fields{
-			Node: n.id, Peer: m.To, Term: raft.Term(number), OtherTerm: raft.Term(m.Term),
+			Node: n.id, Peer: m.To, Term: raftdef.Term(number), OtherTerm: raftdef.Term(m.Term),
 			Events: slices.Concat(v.events, c.election(t, m.To)),
 		}, was), n.id, m.To)
 	} else {
@@ -85,10 +85,10 @@ func (c *Checker) grants(n *node, m *wire.Message) {
 
 // binds reports whether the node has cast the vote and must still remember it.
 func (v *vote) binds(n *node) bool {
-	return v.candidate != raft.None && v.disk == n.disk && (v.durable || v.boot == n.boot)
+	return v.candidate != raftdef.None && v.disk == n.disk && (v.durable || v.boot == n.boot)
 }
 
-func (c *Checker) checkVote(n *node, t *term, candidate raft.NodeID, durable bool) {
+func (c *Checker) checkVote(n *node, t *term, candidate raftdef.NodeID, durable bool) {
 	v := &t.peer(n.id).vote
 	binding := v.binds(n)
 	if binding && v.candidate == candidate {
@@ -104,7 +104,7 @@ func (c *Checker) checkVote(n *node, t *term, candidate raft.NodeID, durable boo
 			kind, events, storage = voteForgotten, append(events, n.restarted), v.sent.forgotten()
 		}
 		f := failure.Fields{
-			Node: n.id, Peer: v.candidate, Other: candidate, Term: raft.Term(t.number), Events: events, Storage: storage,
+			Node: n.id, Peer: v.candidate, Other: candidate, Term: raftdef.Term(t.number), Events: events, Storage: storage,
 		}
 		knownLeader := t.leader == candidate && !t.disputed && candidate != n.id && t.peer(n.id).reached
 		if knownLeader && kind == failure.TwoVotes && c.Warn != nil {

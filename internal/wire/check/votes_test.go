@@ -6,14 +6,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestOnlyASecondVoteForTheKnownLeaderIsAWarning(t *testing.T) {
 	heartbeat := func(c *cluster) { c.granted(appends(1, 3, 1, 0, 0, 0)) }
 	for name, test := range map[string]struct {
 		before func(*cluster)
-		asks   raft.NodeID
+		asks   raftdef.NodeID
 		want   []string
 	}{
 		"known leader":   {heartbeat, 1, []string{"second-vote-for-leader"}},
@@ -37,7 +37,7 @@ func TestOnlyASecondVoteForTheKnownLeaderIsAWarning(t *testing.T) {
 
 func TestSecondVoteFromALaterTermIsAnOutdatedGrant(t *testing.T) {
 	for name, test := range map[string]struct {
-		voter raft.NodeID
+		voter raftdef.NodeID
 		term  int64
 		want  []string
 	}{

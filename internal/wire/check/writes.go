@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file checks that an acknowledged write is committed, and stays so (Raft paper §5.3, §8). Every written value is
@@ -48,7 +48,7 @@ type write struct {
 	// early is set if the write began while a leader may have been committing alone.
 	early bool
 	// node is the node that acknowledged it, in the event answered. justified was then the highest committable index.
-	node      raft.NodeID
+	node      raftdef.NodeID
 	answered  uint64
 	justified int64
 }
@@ -82,7 +82,7 @@ func (c *Checker) Writing(value string) {
 }
 
 // Written checks a write that a node has acknowledged during the given event.
-func (c *Checker) Written(event uint64, node raft.NodeID, value string) {
+func (c *Checker) Written(event uint64, node raftdef.NodeID, value string) {
 	w := c.writes.byValue[strings.TrimRight(value, ".")]
 	if w == nil || w.early || !c.countsCopies() {
 		c.writes.skipped = c.writes.skipped || w != nil
@@ -189,7 +189,7 @@ func (c *Checker) reportWrite(kind *failure.Kind, w *write) {
 	if len(w.copies) == 0 {
 		f.Count = c.writes.visible
 	} else {
-		f.Index, f.Events = raft.Index(w.copies[0].index), append(f.Events, w.copies[0].event)
+		f.Index, f.Events = raftdef.Index(w.copies[0].index), append(f.Events, w.copies[0].event)
 	}
 	if kind == answeredEarly { // the count tells a bug from a design that never waits
 		for _, earlier := range c.writes.acknowledged {
@@ -246,7 +246,7 @@ func (c *Checker) addCopy(w *write, at entryCopy) {
 	if slices.ContainsFunc(w.copies, func(e entryCopy) bool { return e.position == at.position }) {
 		return
 	}
-	if w.node != raft.None && len(w.copies) > 0 && at.index > w.justified {
+	if w.node != raftdef.None && len(w.copies) > 0 && at.index > w.justified {
 		return // a later entry only mentions the value, as a compare-and-swap does
 	}
 	if len(w.copies) == maxCopies { // a forgotten copy may be the committed one
@@ -254,7 +254,7 @@ func (c *Checker) addCopy(w *write, at entryCopy) {
 		return
 	}
 	w.copies, c.writes.found = append(w.copies, at), true
-	if len(w.copies) == 1 && w.node != raft.None && c.countsCopies() {
+	if len(w.copies) == 1 && w.node != raftdef.None && c.countsCopies() {
 		c.checkAnswer(w)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // maxCensus bounds the messages that a census keeps.
@@ -19,9 +19,9 @@ type Census struct{ messages []observation }
 
 type observation struct {
 	kind                wire.Kind
-	from, to            raft.NodeID
+	from, to            raftdef.NodeID
 	port                uint16
-	listener            raft.NodeID
+	listener            raftdef.NodeID
 	field               string
 	term, commit, end   int64
 	accepted, ambiguous bool
@@ -29,7 +29,7 @@ type observation struct {
 }
 
 // Add records a message on a connection to a listener's port. request is the number of client requests so far.
-func (c *Census) Add(m *wire.Message, listener raft.NodeID, port uint16, request int64) {
+func (c *Census) Add(m *wire.Message, listener raftdef.NodeID, port uint16, request int64) {
 	if len(c.messages) == maxCensus {
 		return
 	}
@@ -89,7 +89,7 @@ func (c *Census) Plan() (Plan, error) {
 
 // Nodes returns the number of nodes that have taken part in a group of the plan.
 func (c *Census) Nodes(p *Plan, name string) int {
-	nodes := map[raft.NodeID]bool{}
+	nodes := map[raftdef.NodeID]bool{}
 	for _, o := range c.split(p)[name] {
 		nodes[o.from], nodes[o.to] = true, true
 	}
@@ -139,7 +139,7 @@ func (c *Census) findDefault(p *Plan) {
 // node's address, and a port that lacks the appends or the votes of the others carries a part of one group's messages.
 func (c *Census) portsAreGroups() bool {
 	type traffic struct {
-		listener               raft.NodeID
+		listener               raftdef.NodeID
 		shared, votes, appends bool
 	}
 	ports, voting := map[uint16]traffic{}, false
@@ -162,7 +162,7 @@ func (c *Census) portsAreGroups() bool {
 // fieldNamesSender reports whether each node's requests have a value of their own in the field, although the nodes
 // behave as one group.
 func (c *Census) fieldNamesSender(p *Plan) bool {
-	senders, values := map[string]raft.NodeID{}, map[raft.NodeID]string{}
+	senders, values := map[string]raftdef.NodeID{}, map[raftdef.NodeID]string{}
 	for _, o := range c.messages {
 		field := o.fieldIn(p)
 		if o.kind.IsReply() || field == "" {

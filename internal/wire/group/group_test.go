@@ -6,14 +6,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // raftRun describes one leader's election and heartbeats.
 type raftRun struct {
 	field        string
 	port         uint16
-	leader       raft.NodeID
+	leader       raftdef.NodeID
 	term, commit int64
 	// writes makes each round add an entry, deaf makes the leader ignore other leaders, and portPerNode adds each
 	// listener's ID to the port.
@@ -25,7 +25,7 @@ func census(runs ...raftRun) *Census {
 	var c Census
 	for round := range int64(10) {
 		for _, r := range runs {
-			for peer := raft.NodeID(1); peer <= 3; peer++ {
+			for peer := raftdef.NodeID(1); peer <= 3; peer++ {
 				request := wire.Message{Kind: wire.Append, From: r.leader, To: peer, Term: r.term, Group: r.field}
 				request.Commit = r.commit
 				if round == 0 {
@@ -120,7 +120,7 @@ func TestRouter(t *testing.T) {
 func TestReelectionInALargeClusterIsOneGroup(t *testing.T) {
 	var c Census
 	for term := int64(1); term <= 2; term++ {
-		for peer := raft.NodeID(2); peer <= 7; peer++ {
+		for peer := raftdef.NodeID(2); peer <= 7; peer++ {
 			c.Add(&wire.Message{Kind: wire.Vote, From: 1, To: peer, Term: term}, peer, 1, 0)
 			c.Add(&wire.Message{Kind: wire.AppendReply, From: peer, To: 1, Term: term, OK: true}, peer, 1, 0)
 		}

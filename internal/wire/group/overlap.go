@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file recognizes several groups in messages that were taken for those of one. A bug in one group must remain a
@@ -15,7 +15,7 @@ const minAlternations = 4
 
 // leadership is a node's term as a candidate or a leader.
 type leadership struct {
-	node raft.NodeID
+	node raftdef.NodeID
 	term int64
 }
 
@@ -23,7 +23,7 @@ type leadership struct {
 func overlap(messages []observation) string {
 	type link struct {
 		leadership
-		peer raft.NodeID
+		peer raftdef.NodeID
 	}
 	type heartbeat struct {
 		link
@@ -31,14 +31,14 @@ func overlap(messages []observation) string {
 	}
 	// A change is counted per pair of nodes, because one ordinary election changes the leadership of every follower.
 	type change struct {
-		pair     [2]raft.NodeID
+		pair     [2]raftdef.NodeID
 		from, to leadership
 	}
 	type commits struct{ last, low, drops int64 }
 	campaigned, votes := map[leadership]bool{}, map[link]int{}
 	// followed holds the leadership that each node has last accepted from each other node.
-	followed, returns := map[[2]raft.NodeID]leadership{}, map[change]int{}
-	lastOfPair, announced := map[[2]raft.NodeID]leadership{}, map[heartbeat]commits{}
+	followed, returns := map[[2]raftdef.NodeID]leadership{}, map[change]int{}
+	lastOfPair, announced := map[[2]raftdef.NodeID]leadership{}, map[heartbeat]commits{}
 	for _, o := range messages {
 		own, answered := leadership{o.from, o.term}, leadership{o.to, o.term}
 		switch {
@@ -61,9 +61,9 @@ func overlap(messages []observation) string {
 			announced[key] = c
 		case (o.kind == wire.AppendReply || o.kind == wire.HeartbeatReply) && o.accepted && campaigned[answered]:
 			// Either two nodes follow each other, or one node follows another in two terms.
-			pair, direction := [2]raft.NodeID{min(o.from, o.to), max(o.from, o.to)}, [2]raft.NodeID{o.from, o.to}
+			pair, direction := [2]raftdef.NodeID{min(o.from, o.to), max(o.from, o.to)}, [2]raftdef.NodeID{o.from, o.to}
 			for i, previous := range [2]leadership{lastOfPair[pair], followed[direction]} {
-				if previous.node == raft.None || previous == answered || i == 0 && previous.node == answered.node {
+				if previous.node == raftdef.None || previous == answered || i == 0 && previous.node == answered.node {
 					continue
 				}
 				key := change{pair, previous, answered}

@@ -3,7 +3,7 @@ package mapping
 import (
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file maps the protocols whose fields are known exactly.
@@ -99,7 +99,7 @@ func raftdMessage(name string, v record.Value) *wire.Message {
 				Has: wire.HasTerm | wire.HasDigest, Term: f.Get("term").Int, Digest: typedDigest(f.Get("kind"), f.Get("data")),
 				Command: new(f.Get("data")),
 			}
-			if f.Get("kind").Int == int64(raft.EntryConfiguration) {
+			if f.Get("kind").Int == int64(raftdef.EntryConfiguration) {
 				e.Configuration, e.Members = true, raftdMembers(f.Get("data"))
 			}
 			m.Entries = append(m.Entries, e)
@@ -127,7 +127,7 @@ func raftdMessage(name string, v record.Value) *wire.Message {
 }
 
 func raftdMembers(encoded record.Value) *wire.Members {
-	c, err := raft.DecodeConfiguration([]byte(encoded.Text))
+	c, err := raftdef.DecodeConfiguration([]byte(encoded.Text))
 	if err != nil || !c.Known() {
 		return nil
 	}
@@ -206,7 +206,7 @@ func (m *Mapper) hashicorpMembers(configuration record.Value) *wire.Members {
 			continue
 		}
 		id := m.node(server.Get("Address").Text)
-		if id == raft.None {
+		if id == raftdef.None {
 			return nil
 		}
 		members.Voters = append(members.Voters, id)

@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // calls pairs replies with requests, where the pairing is certain.
@@ -31,7 +31,7 @@ type stream struct {
 }
 
 type idKey struct {
-	from, to raft.NodeID
+	from, to raftdef.NodeID
 	group    string
 	id       uint64
 }

@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file reads an outcome that only the request or the start-up check explains: the ID of the chosen candidate, or
@@ -123,7 +123,7 @@ func (x *extraction) explain(v record.Value, request *wire.Message) []explanatio
 	}
 	if !isNumber {
 		node := x.mapper.node(v.Text)
-		if node == raft.None {
+		if node == raftdef.None {
 			return all
 		}
 		n = int64(node)

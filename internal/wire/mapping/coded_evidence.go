@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file learns the codes that mean yes from the effects of replies. Under one leader, an echo of its ID or term
@@ -137,7 +137,7 @@ func constants(codes []code, words []string) (found []code) {
 
 // variety counts the different receivers, terms and senders of replies.
 func (s *sample) variety(replies []codedReply) (leaders, terms, followers int) {
-	to, in, from := map[raft.NodeID]bool{}, map[int64]bool{}, map[raft.NodeID]bool{}
+	to, in, from := map[raftdef.NodeID]bool{}, map[int64]bool{}, map[raftdef.NodeID]bool{}
 	for _, r := range replies {
 		m := &s.messages[r.at]
 		to[m.To], in[m.Term], from[m.From] = true, true, true
@@ -176,7 +176,7 @@ func answersInTerm(m *wire.Message, kind wire.Kind) bool {
 // term, because that reply may have been the only grant.
 func electing(messages []wire.Message) []bool {
 	type candidacy struct {
-		node raft.NodeID
+		node raftdef.NodeID
 		term int64
 	}
 	campaigned, began := map[candidacy]bool{}, map[candidacy]int{}
@@ -207,7 +207,7 @@ func electing(messages []wire.Message) []bool {
 // in a settled cluster, only its leader counts, and that need not have sent the follower another append.
 func advancing(messages []wire.Message, settled bool) []bool {
 	type replication struct {
-		leader, follower raft.NodeID
+		leader, follower raftdef.NodeID
 		term             int64
 	}
 	// lowest holds the lowest previous index of the later appends, and latest their highest term.

@@ -11,7 +11,7 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func voteCall(reply string) []string {
@@ -91,7 +91,7 @@ func (r leadership) feed(t *testing.T, m *Mapper, grant, ack string) (replies []
 		`"CandidateId":2`, fmt.Sprint(`"CandidateId":`, r.leader+1), "LEADER", fmt.Sprint(r.leader+1),
 		"FOLLOWER", fmt.Sprint(r.follower+1), "COUNTER", fmt.Sprint(r.term+10))
 	grant, ack = `"Term":1,`+grant, `"Term":1,`+ack
-	link := Link{Conn: 1, From: raft.NodeID(r.leader), To: raft.NodeID(r.follower)}
+	link := Link{Conn: 1, From: raftdef.NodeID(r.leader), To: raftdef.NodeID(r.follower)}
 	for _, line := range slices.Concat(voteCall(grant), appendCall(0, `{"Term":1}`, ack), appendCall(1, "", ack)) {
 		parts := strings.SplitN(values.Replace(line), " ", 3)
 		body, err := record.ParseJSON([]byte(parts[2]))

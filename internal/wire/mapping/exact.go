@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file maps the records of a decoder that declares itself exact. No name is guessed and no numbering is learned,
@@ -175,10 +175,10 @@ func (m *Mapper) readExactEntry(e *wire.Entry, v record.Value) error {
 }
 
 // exactVoters returns the nodes that a list names, sorted.
-func (m *Mapper) exactVoters(names []record.Field) ([]raft.NodeID, error) {
-	voters := make([]raft.NodeID, len(names))
+func (m *Mapper) exactVoters(names []record.Field) ([]raftdef.NodeID, error) {
+	voters := make([]raftdef.NodeID, len(names))
 	for i, name := range names {
-		if voters[i] = m.node(name.Text); name.Kind != record.Text || voters[i] == raft.None {
+		if voters[i] = m.node(name.Text); name.Kind != record.Text || voters[i] == raftdef.None {
 			return nil, fmt.Errorf("has an entry with the voter %s, which is not a node's name or address", name.Format())
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // habits is how an implementation numbers its log. What looks like a habit may be a bug, so the numbering comes from a
@@ -126,7 +126,7 @@ func allVoteFirst(messages []wire.Message) bool {
 	if first < 0 {
 		return false
 	}
-	voters := map[raft.NodeID]bool{}
+	voters := map[raftdef.NodeID]bool{}
 	for i := range messages {
 		if m := &messages[i]; m.Kind == wire.Vote && m.Term <= messages[first].Term {
 			voters[m.From], voters[m.To] = true, true
@@ -193,7 +193,7 @@ func (h *habits) learnLastIndex(s *sample, empty, last int64) {
 // votesMissTheirLogs reports whether candidates with entries were seen, and none named the end of the appends that it
 // had sent or been sent. An empty log hides that habit, as in max(len(log)-1, 0) beside a previous index that counts.
 func (h *habits) votesMissTheirLogs(s *sample) bool {
-	ends := map[raft.NodeID]int64{}
+	ends := map[raftdef.NodeID]int64{}
 	missed := false
 	for i := range s.messages {
 		switch m := &s.messages[i]; {
@@ -327,7 +327,7 @@ func (h *habits) learnWholeLog(vote *wire.Message, appends []*wire.Message, empt
 // consistent reports whether each leader sent one entry per position, if the entries follow the given index.
 func consistent(appends []*wire.Message, previous func(*wire.Message) int64) bool {
 	type position struct {
-		leader      raft.NodeID
+		leader      raftdef.NodeID
 		term, index int64
 	}
 	sent := map[position]wire.Entry{}
@@ -399,7 +399,7 @@ func (h *habits) learnCommit(s *sample, empty, last int64) {
 // ends fit several numberings, so the one of the settled cluster is tried first.
 func (h *habits) learnMatch(s *sample, appends []*wire.Message, last int64) {
 	type end struct {
-		follower raft.NodeID
+		follower raftdef.NodeID
 		index    int64
 	}
 	ends := map[end]bool{}

@@ -10,7 +10,7 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Options configure a [Mapper].
@@ -24,9 +24,9 @@ type Options struct {
 	// receipt.
 	DefersSnapshots bool
 	// Node returns the node with a name or an address as messages give it, such as n2 or 127.0.1.2:7000, or
-	// [raft.None]. It resolves the members of a configuration, and senders that the connection does not identify. It
+	// [raftdef.None]. It resolves the members of a configuration, and senders that the connection does not identify. It
 	// may be nil.
-	Node func(name string) raft.NodeID
+	Node func(name string) raftdef.NodeID
 	// Route, if set, assigns each message to its group. Habits are learned from the primary group alone.
 	Route func(Link, *wire.Message) error
 	// Routes gives the protobuf message of each URL that names none, as far as earlier runs have shown it. OnRoute, if
@@ -39,8 +39,8 @@ type Options struct {
 type Link struct {
 	// Conn identifies the connection within a run.
 	Conn uint64
-	// From wrote the record. If it is [raft.None], the message's ID field names the sender.
-	From, To raft.NodeID
+	// From wrote the record. If it is [raftdef.None], the message's ID field names the sender.
+	From, To raftdef.NodeID
 	// Port is the port to which the connection was made.
 	Port uint16
 }
@@ -57,7 +57,7 @@ type Mapper struct {
 	sample *sample
 	habits habits
 	// sideFed lists the nodes for which [wire.Message.SideFed] holds.
-	sideFed []raft.NodeID
+	sideFed []raftdef.NodeID
 	// fragments holds the unfinished messages. writesZeros is set once an append has had its last field, which is zero.
 	fragments   []fragment
 	writesZeros bool
@@ -124,7 +124,7 @@ func (m *Mapper) Map(link Link, r *record.Record) ([]*wire.Message, error) {
 	if message != nil {
 		messages = []*wire.Message{message}
 	}
-	if len(messages) > 0 && (link.From == raft.None || link.To == raft.None) {
+	if len(messages) > 0 && (link.From == raftdef.None || link.To == raftdef.None) {
 		return nil, fmt.Errorf("neither the connection nor an ID field identifies the nodes of a %v", messages[0].Kind)
 	}
 	for _, message := range messages {
@@ -145,7 +145,7 @@ func (m *Mapper) Map(link Link, r *record.Record) ([]*wire.Message, error) {
 }
 
 // MapJSON maps a line of Maelstrom's protocol.
-func (m *Mapper) MapJSON(from, to raft.NodeID, line []byte) ([]*wire.Message, error) {
+func (m *Mapper) MapJSON(from, to raftdef.NodeID, line []byte) ([]*wire.Message, error) {
 	envelope, err := record.ParseJSON(line)
 	if err != nil {
 		return nil, fmt.Errorf("cannot decode a message from %v: %w", from, err)
@@ -177,9 +177,9 @@ func (m *Mapper) undecoded(link Link, r *record.Record) error {
 	return nil
 }
 
-func (m *Mapper) node(name string) raft.NodeID {
+func (m *Mapper) node(name string) raftdef.NodeID {
 	if m.options.Node == nil {
-		return raft.None
+		return raftdef.None
 	}
 	return m.options.Node(name)
 }

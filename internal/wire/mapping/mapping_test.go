@@ -9,7 +9,7 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // feed maps lines of the form "> METHOD JSON" for a record from n1, the client, to n2, and "< METHOD JSON" for the
@@ -219,11 +219,11 @@ func TestOnlyUndecodedRaftMessagesAreErrors(t *testing.T) {
 }
 
 func TestSenderFromIDField(t *testing.T) {
-	m := New(Options{Node: func(name string) raft.NodeID { return map[string]raft.NodeID{"c": 3}[name] }})
-	messages, err := m.MapJSON(raft.None, 2, []byte(`{"body":{"type":"request_vote","term":1,"candidate_id":"c"}}`))
+	m := New(Options{Node: func(name string) raftdef.NodeID { return map[string]raftdef.NodeID{"c": 3}[name] }})
+	messages, err := m.MapJSON(raftdef.None, 2, []byte(`{"body":{"type":"request_vote","term":1,"candidate_id":"c"}}`))
 	require.NoError(t, err)
 	require.EqualValues(t, 3, messages[0].From)
-	_, err = m.MapJSON(raft.None, 2, []byte(`{"body":{"type":"request_vote","term":1,"candidate_id":"d"}}`))
+	_, err = m.MapJSON(raftdef.None, 2, []byte(`{"body":{"type":"request_vote","term":1,"candidate_id":"d"}}`))
 	require.Error(t, err)
 }
 
@@ -233,7 +233,7 @@ func FuzzMapper(f *testing.F) {
 	f.Fuzz(func(t *testing.T, lines string) {
 		m := New(Options{})
 		for i, line := range strings.Split(lines, "\n") {
-			messages, err := m.MapJSON(raft.NodeID(1+i%2), raft.NodeID(2-i%2), []byte(`{"body":`+line+"}"))
+			messages, err := m.MapJSON(raftdef.NodeID(1+i%2), raftdef.NodeID(2-i%2), []byte(`{"body":`+line+"}"))
 			if err == nil && len(messages) > 0 && messages[0].Request != nil {
 				require.Equal(t, messages[0].Request.Kind+1, messages[0].Kind)
 			}

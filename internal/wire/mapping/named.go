@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // namedMessage maps a record of an unknown implementation by the names of its method and fields. It fills in a sender
@@ -15,7 +15,7 @@ import (
 func (m *Mapper) namedMessage(link *Link, r *record.Record, all fields) *wire.Message {
 	label, named := m.label(r, all)
 	all = m.within(all, named)
-	if link.From == raft.None {
+	if link.From == raftdef.None {
 		link.From = m.sender(all)
 	}
 	groupName := m.groupIn(all)
@@ -93,7 +93,7 @@ func (m *Mapper) findRequest(
 	return m.calls.answerByID(link, groupName, digest(echo.value), acceptedTerm), id
 }
 
-func (m *Mapper) sender(all fields) raft.NodeID {
+func (m *Mapper) sender(all fields) raftdef.NodeID {
 	names := senderNames
 	if !m.shapeOf(all).outcome {
 		names = slices.Concat(m.names[candidateID], m.names[leaderID], senderNames)
@@ -101,7 +101,7 @@ func (m *Mapper) sender(all fields) raft.NodeID {
 	if f := all.find(names, isScalar); f != nil {
 		return m.node(scalarText(f.value))
 	}
-	return raft.None
+	return raftdef.None
 }
 
 // extraction reads the fields of one message.

@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/util/lists"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file tests whether a field can mean what wire.fields says. A counter that is taken for `success`, for example,
@@ -129,9 +129,9 @@ func laterTerm(messages []*wire.Message) bool {
 
 // drift describes a number that keeps changing on one link, or returns "". A single change may be a late update.
 func drift(messages []*wire.Message, number func(*wire.Message) int64) string {
-	seen := map[[2]raft.NodeID][]int64{}
+	seen := map[[2]raftdef.NodeID][]int64{}
 	for _, m := range messages {
-		link := [2]raft.NodeID{m.From, m.To}
+		link := [2]raftdef.NodeID{m.From, m.To}
 		seen[link] = lists.AppendNew(seen[link], number(m))
 		if values := seen[link]; len(values) > 2 {
 			return fmt.Sprintf("it keeps changing in an idle cluster: %d, %d, %d", values[0], values[1], values[2])

@@ -8,7 +8,7 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func FuzzAnyReplyToAnyRequest(f *testing.F) {
@@ -33,7 +33,7 @@ func FuzzAnyReplyToAnyRequest(f *testing.F) {
 					if err != nil {
 						return
 					}
-					link := Link{Conn: 1, From: raft.NodeID(1 + i), To: raft.NodeID(2 - i)}
+					link := Link{Conn: 1, From: raftdef.NodeID(1 + i), To: raftdef.NodeID(2 - i)}
 					messages, err := m.Map(link, &record.Record{Protocol: protocol, Method: label, Reply: i == 1, Body: body})
 					require.True(t, err == nil || messages == nil)
 					for _, got := range messages {

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestUnmatchedFields(t *testing.T) {
@@ -70,12 +70,12 @@ func TestFirstSnapshotTestsItsFields(t *testing.T) {
 
 func TestRecordsOfInexactDecoders(t *testing.T) {
 	r := record.Record{Protocol: "own", Scripted: true}
-	m := New(Options{Node: func(name string) raft.NodeID { return map[string]raft.NodeID{"n1": 1, "n2": 2}[name] }})
+	m := New(Options{Node: func(name string) raftdef.NodeID { return map[string]raftdef.NodeID{"n1": 1, "n2": 2}[name] }})
 	require.ErrorContains(t, mapJSON(t, m, r, `{"type":"RequestVote","trem":1}`), "RequestVote has no term")
 	const withVoter = `{"type":"AppendEntries","term":1,"entries":[{"term":1,"voters":["n2","VOTER"]}]}`
 	require.ErrorContains(t, mapJSON(t, m, r, withVoter), `has an entry with the voter "VOTER"`)
 	require.NoError(t, mapJSON(t, m, r, strings.Replace(withVoter, "VOTER", "n1", 1)))
-	require.Equal(t, []raft.NodeID{1, 2}, m.sample.messages[0].Entries[0].Members.Voters)
+	require.Equal(t, []raftdef.NodeID{1, 2}, m.sample.messages[0].Entries[0].Members.Voters)
 }
 
 func TestValueIgnoresCase(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"raftsim/internal/util/lists"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // noteSideFeed remembers a node that is sent log entries outside AppendEntries. Many course projects let a follower
@@ -18,7 +18,7 @@ func (m *Mapper) noteSideFeed(link Link, r *record.Record, messages []*wire.Mess
 	}
 }
 
-func (m *Mapper) markSideFed(node raft.NodeID) {
+func (m *Mapper) markSideFed(node raftdef.NodeID) {
 	m.sideFed = lists.AppendNew(m.sideFed, node)
 }
 

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/util/printable"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // observed summarizes the messages that a mapper has seen. A copy shares nothing that changes.
@@ -48,7 +48,7 @@ type observedKind struct {
 	// namesGroup is set once a message has had a group of its own. For zeroMeansNo, see [extraction].
 	namesGroup, zeroMeansNo bool
 	// sender is the node that sent the latest message.
-	sender         raft.NodeID
+	sender         raftdef.NodeID
 	severalSenders bool
 }
 
@@ -82,7 +82,7 @@ func (o *observed) message(protocol record.Protocol, m *wire.Message) {
 	o.protocol = protocol
 	k := &o.kinds[m.Kind]
 	k.seen, k.paired = true, k.paired || m.Request != nil
-	k.sender, k.severalSenders = m.From, k.severalSenders || k.sender != raft.None && k.sender != m.From
+	k.sender, k.severalSenders = m.From, k.severalSenders || k.sender != raftdef.None && k.sender != m.From
 	o.votesAfterEntries = o.votesAfterEntries || m.Kind == wire.Vote && o.hasEntries
 	for _, e := range m.Entries {
 		o.hasEntries = true

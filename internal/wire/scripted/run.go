@@ -8,7 +8,7 @@ import (
 
 	"raftsim/internal/wire/framing"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Run is the state of the decoders in one simulation. It is not safe for concurrent use.
@@ -37,7 +37,7 @@ func (r *Run) InterruptWhen(interrupted func() bool) { r.budget.interrupted = in
 func (r *Run) Used(decoder int) bool { return r.used[decoder] }
 
 // Protocols returns the decoders for a new connection from a client to a server's port.
-func (r *Run) Protocols(client, server raft.NodeID, port uint16) []framing.Custom {
+func (r *Run) Protocols(client, server raftdef.NodeID, port uint16) []framing.Custom {
 	all := make([]framing.Custom, len(r.decoders))
 	for i, d := range r.decoders {
 		var streams *[2]stream
@@ -141,7 +141,7 @@ func (d *Decoder) records(result starlark.Value, fromServer bool) ([]record.Reco
 type stream struct {
 	reader
 	sender, receiver           starlark.Value
-	from, to                   raft.NodeID
+	from, to                   raftdef.NodeID
 	fromClient                 bool
 	port                       uint16
 	state, connection, cluster *starlark.Dict
@@ -156,7 +156,7 @@ type stream struct {
 	hadMessage bool
 }
 
-func (s *stream) setEnds(sender, receiver raft.NodeID, fromClient bool) {
+func (s *stream) setEnds(sender, receiver raftdef.NodeID, fromClient bool) {
 	s.sender, s.receiver = starlark.String(sender.String()), starlark.String(receiver.String())
 	s.from, s.to = sender, receiver
 	s.fromClient, s.open, s.state = fromClient, true, new(starlark.Dict)

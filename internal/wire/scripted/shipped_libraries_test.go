@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func ovsdbFrame(method, fields string) string {
@@ -35,7 +35,7 @@ func TestOVSDB(t *testing.T) {
 	frame := ovsdbFrame("append_request",
 		request+`,"leader_commit":4,"log":[{"term":2,"servers":{"b":"tcp:n2","a":"ssl:n1"}}]`)
 	m := l.expect(t, 1, frame, "AppendEntries term 2 prev 5:t1 1 entry commit 4")[0]
-	require.Equal(t, []raft.NodeID{1, 2}, m.Entries[0].Members.Voters)
+	require.Equal(t, []raftdef.NodeID{1, 2}, m.Entries[0].Members.Voters)
 
 	l.reconnect()
 	records, err := l.conn.Feed(0, []byte(`{"method":"hello_request","params":[1]}`))

@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/framing"
 	"raftsim/internal/wire/mapping"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // link is a connection from n1 to n2 that the shipped decoders are offered.
@@ -24,7 +24,7 @@ type link struct {
 func newLink(t testing.TB) *link {
 	decoders, err := Shipped()
 	require.NoError(t, err)
-	node := func(name string) raft.NodeID { return map[string]raft.NodeID{"n1": 1, "n2": 2}[name] }
+	node := func(name string) raftdef.NodeID { return map[string]raftdef.NodeID{"n1": 1, "n2": 2}[name] }
 	l := &link{run: NewRun(decoders, nil), mapper: mapping.Learned{}.NewMapper(mapping.Options{Node: node})}
 	l.reconnect()
 	return l
@@ -35,7 +35,7 @@ func (l *link) reconnect() {
 	l.conn.Offer(l.run.Protocols(1, 2, 7000))
 }
 
-func (l *link) write(from raft.NodeID, data string) (all []*wire.Message, err error) {
+func (l *link) write(from raftdef.NodeID, data string) (all []*wire.Message, err error) {
 	records, err := l.conn.Feed(framing.Direction(from-1), []byte(data))
 	for i := range records {
 		messages, err := l.mapper.Map(mapping.Link{Conn: 1, From: from, To: 3 - from}, &records[i])
@@ -48,7 +48,7 @@ func (l *link) write(from raft.NodeID, data string) (all []*wire.Message, err er
 }
 
 // expect writes a frame byte by byte, and compares the messages in it.
-func (l *link) expect(t *testing.T, from raft.NodeID, frame string, want ...string) (all []*wire.Message) {
+func (l *link) expect(t *testing.T, from raftdef.NodeID, frame string, want ...string) (all []*wire.Message) {
 	t.Helper()
 	var got []string
 	for i := range len(frame) {
@@ -86,7 +86,7 @@ func TestNATS(t *testing.T) {
 		snapshot = "\x02\x00\x01\x00\x00\x00\x06\x01\x00\x00\x00\x02"
 	)
 	for _, step := range []struct {
-		from                 raft.NodeID
+		from                 raftdef.NodeID
 		subjects, body, want string
 	}{
 		{1, "$SYS $NRG.V.g $NRG.R.v", le(2, 1, 5) + id, "RequestVote term 2 last 5:t1"},
@@ -142,11 +142,11 @@ func TestNATSVoters(t *testing.T) {
 	l, entry := start("2.15.3")
 	require.False(t, entry(1, 1, peerState).Configuration)
 	l.expect(t, 2, reply, "AppendEntriesReply term 1 accepted match 1")
-	require.Equal(t, []raft.NodeID{1, 2}, entry(1, 2, "\x03"+follower).Members.Voters)
-	require.Equal(t, []raft.NodeID{2}, entry(1, 3, "\x04"+leader).Members.Voters)
-	require.Equal(t, []raft.NodeID{1, 2}, entry(1, 2, "\x03"+follower).Members.Voters, "an entry that is sent again")
+	require.Equal(t, []raftdef.NodeID{1, 2}, entry(1, 2, "\x03"+follower).Members.Voters)
+	require.Equal(t, []raftdef.NodeID{2}, entry(1, 3, "\x04"+leader).Members.Voters)
+	require.Equal(t, []raftdef.NodeID{1, 2}, entry(1, 2, "\x03"+follower).Members.Voters, "an entry that is sent again")
 	shrunk := "\x02" + le32(2) + le32(2) + leader + follower + "\x00\x00"
-	require.Equal(t, []raft.NodeID{1, 2}, entry(3, 9, shrunk).Members.Voters)
+	require.Equal(t, []raftdef.NodeID{1, 2}, entry(3, 9, shrunk).Members.Voters)
 	requireUnknown(entry(1, 4, "\x03"+silent))
 	requireUnknown(entry(2, 6, "\x03"+follower)) // the first entry of the term was not sent
 
@@ -375,7 +375,7 @@ func BenchmarkNATS(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		for i, frame := range frames {
-			if _, err := l.write(raft.NodeID(1+i), frame); err != nil {
+			if _, err := l.write(raftdef.NodeID(1+i), frame); err != nil {
 				b.Fatal(err)
 			}
 		}

@@ -9,7 +9,7 @@ import (
 
 	"go.starlark.net/starlark"
 
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // usualMessages is the number of messages at the start of a run that show which traffic a decoder usually skips.
@@ -18,7 +18,7 @@ const usualMessages = 16
 // skips notices when a user's decoder returns None for a new kind of unit. None stands for traffic which is not Raft's,
 // but it is also the result for a message that the decoder has no branch for.
 type skips struct {
-	notify   func(from, to raft.NodeID, clause string)
+	notify   func(from, to raftdef.NodeID, clause string)
 	messages int
 	usual    []skip
 }
@@ -31,7 +31,7 @@ type skip struct {
 }
 
 // OnSkip sets the function that is told of each None for a kind of unit that had none at the start of the run.
-func (r *Run) OnSkip(notify func(from, to raft.NodeID, clause string)) { r.skips.notify = notify }
+func (r *Run) OnSkip(notify func(from, to raftdef.NodeID, clause string)) { r.skips.notify = notify }
 
 // note takes the result of one call of decode, which has read a unit and found some messages in it.
 func (k *skips) note(d *Decoder, s *stream, unit []byte, result starlark.Value, messages int) {

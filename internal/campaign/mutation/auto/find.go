@@ -21,7 +21,7 @@ type Woven struct {
 
 // Packages lists the packages mutated by default: the core and the rest of a node.
 func Packages() []string {
-	return []string{"raft", "raft/wal", "raft/kv", "raft/snapshot", "raft/replica"}
+	return []string{"raft", "raft/raftdef", "raft/wal", "raft/kv", "raft/snapshot", "raft/replica"}
 }
 
 // Find returns the changes for the packages in the given directories.

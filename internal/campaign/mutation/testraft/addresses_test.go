@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/util/tier"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -51,7 +51,7 @@ func TestMoveInAScenario(t *testing.T) {
 	t.Parallel()
 	o := withFlags(t, extendedServer(t, namedServer, ""))
 	var log strings.Builder
-	o.Log = func(_ time.Duration, _ raft.NodeID, line string) { log.WriteString(line + "\n") }
+	o.Log = func(_ time.Duration, _ raftdef.NodeID, line string) { log.WriteString(line + "\n") }
 	r := scenariotest.Play(t, `
 duration: 12s
 clients: {count: 1, rate: 2/s}

@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/explain/figure"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/util/tier"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject/server"
 )
@@ -77,7 +77,7 @@ func TestDrawnLogsMatchTheFiles(t *testing.T) {
 
 // savedLog returns the index of the snapshot and the later entries' terms in a node's file, at the moment of a row.
 func savedLog(t *testing.T, f scenarios.File, seed uint64, o scenarios.Options,
-	row figure.LogRow) (raft.Index, map[raft.Index]raft.Term) {
+	row figure.LogRow) (raftdef.Index, map[raftdef.Index]raftdef.Term) {
 	dir := t.TempDir()
 	o.StopAtEvent = row.Event
 	o.AtEnd = func(r *scenarios.Run) {
@@ -86,15 +86,15 @@ func savedLog(t *testing.T, f scenarios.File, seed uint64, o scenarios.Options,
 	f.Run(seed, o)
 	require.DirExists(t, filepath.Join(dir, row.Node.String()))
 	var log struct {
-		Snapshot struct{ Index raft.Index }
-		Entries  []struct{ Term raft.Term }
+		Snapshot struct{ Index raftdef.Index }
+		Entries  []struct{ Term raftdef.Term }
 	}
 	if text, err := os.ReadFile(filepath.Join(dir, row.Node.String(), "log.json")); err == nil && json.Valid(text) {
 		require.NoError(t, json.Unmarshal(text, &log))
 	}
-	terms := map[raft.Index]raft.Term{}
+	terms := map[raftdef.Index]raftdef.Term{}
 	for k, e := range log.Entries {
-		terms[log.Snapshot.Index+1+raft.Index(k)] = e.Term
+		terms[log.Snapshot.Index+1+raftdef.Index(k)] = e.Term
 	}
 	return log.Snapshot.Index, terms
 }

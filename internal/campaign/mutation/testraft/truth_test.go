@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/util/tier"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject/server"
 )
@@ -72,7 +72,7 @@ func TestTwoBugsGetNoThirdCause(t *testing.T) {
 					require.True(t, slices.Contains(bugs, first.bug) || slices.Contains(bugs, second), "false cause: %s", cause)
 				}
 			}
-			if r.Fields.Leader != raft.None {
+			if r.Fields.Leader != raftdef.None {
 				require.NotRegexp(t, `no leader|no new election|cannot win|enough votes`, x.Summary)
 			} else if r.Fields.Stall != "" {
 				require.NotEqual(t, narrative.SlowLeader, x.Cause)

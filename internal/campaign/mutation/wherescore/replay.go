@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftsim/internal/builtin"
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/campaign/rebuild"
 	"raftsim/internal/explain"
@@ -64,7 +65,7 @@ func replay(ctx context.Context, c *mutation.Checkout, name string) error {
 			return nil, nil, err
 		}
 		program, _, err := raftOf(c.Root, edits).Instrument(ctx)
-		return program, gotrace.Record(&q, sc, o), err
+		return program, gotrace.Record(&q, sc, builtin.AsDefault(o)), err
 	})
 	x := again.Explain()
 	report := again.Where(&x)

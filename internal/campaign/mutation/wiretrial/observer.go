@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -56,7 +56,7 @@ func newObserver(world *sim.World, s *script.Scenario, t Trial) *observer {
 	return o
 }
 
-func (o *observer) report(k *failure.Kind, f failure.Fields, _ ...raft.NodeID) {
+func (o *observer) report(k *failure.Kind, f failure.Fields, _ ...raftdef.NodeID) {
 	if o.outcome.Violation == "" {
 		o.outcome.Violation = fmt.Sprintf("%s/%s: %s (events %v)", k.Check, k.Code, k.Message(f), f.Events)
 		o.world.Stop()
@@ -75,7 +75,7 @@ func (o *observer) flush(now func(*packet) bool) {
 	})
 }
 
-func (o *observer) Sent(from, to raft.NodeID, m sim.Message) {
+func (o *observer) Sent(from, to raftdef.NodeID, m sim.Message) {
 	complete, ok := wire.Convert(subject.MeaningOf(m), o.style.dialect.ShowsMembers)
 	if !ok {
 		delete(o.inFlight, m)
@@ -93,7 +93,7 @@ func (o *observer) Sent(from, to raft.NodeID, m sim.Message) {
 	o.flush(func(*packet) bool { return false })
 }
 
-func (o *observer) Received(to, _ raft.NodeID, m sim.Message) {
+func (o *observer) Received(to, _ raftdef.NodeID, m sim.Message) {
 	p := o.inFlight[m]
 	if p == nil {
 		return
@@ -130,20 +130,20 @@ func (o *observer) requestOf(reply *wire.Message) *wire.Message {
 	return nil
 }
 
-func (o *observer) Stopped(id raft.NodeID) {
+func (o *observer) Stopped(id raftdef.NodeID) {
 	o.flush(func(p *packet) bool { return p.complete.From == id })
 	o.requests[id] = nil
 	o.checker.Restarted(o.event(), id)
 }
 
-func (o *observer) Erased(id raft.NodeID) { o.checker.Erased(id) }
-func (o *observer) MembersChanging()      { o.checker.MembersChanging() }
+func (o *observer) Erased(id raftdef.NodeID) { o.checker.Erased(id) }
+func (o *observer) MembersChanging()         { o.checker.MembersChanging() }
 
-func (o *observer) ChangeRequested(id raft.NodeID, votes bool) {
+func (o *observer) ChangeRequested(id raftdef.NodeID, votes bool) {
 	o.outcome.Changes = true
 	o.checker.ChangeRequested(id, votes)
 }
 
-func (o *observer) ChangeCommitted(id raft.NodeID, votes bool, by raft.NodeID) {
+func (o *observer) ChangeCommitted(id raftdef.NodeID, votes bool, by raftdef.NodeID) {
 	o.checker.ChangeCommitted(id, votes, by)
 }

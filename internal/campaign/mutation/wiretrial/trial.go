@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/builtin"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate"
 	"raftsim/internal/generate/cases"
@@ -107,7 +108,7 @@ func (t Trial) Run(seed uint64) (Outcome, error) {
 			r.Watch().Mirror = o
 		}
 	}
-	result := verdict.Scenario("generated", scenario, seed, options, nil)
+	result := verdict.Scenario("generated", scenario, seed, builtin.AsDefault(options), nil)
 	if o == nil || o.outcome.Violation == "" && result.Verdict == verdict.Error {
 		return Outcome{}, fmt.Errorf("seed %d: %s\n%s", seed, result.Detail, result.Stack)
 	}

@@ -11,7 +11,8 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/signature"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -146,7 +147,7 @@ func TestPlayedElsewhere(t *testing.T) {
 
 // asserting fails an assertion as n1 and n2 boot, and calls fault, if it is set, 100 ms into the run.
 func asserting(fault func()) *subject.Subject {
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		world := env.(interface{ World() *sim.World }).World()
 		if id < 3 {
 			kind := &failure.Kind{Check: script.Assertion, Code: id.String(), Detail: "{node} has booted"}

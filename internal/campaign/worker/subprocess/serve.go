@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/builtin"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
@@ -76,7 +77,7 @@ func (s *server) run(q question) (answer, error) {
 	s.jobs <- func() {
 		s.memory.Reset() // the previous result has been sent
 		start := time.Now()
-		result := verdict.Scenario(f.Path, f.For(under, q.Seed), q.Seed, o, &s.memory)
+		result := verdict.Scenario(f.Path, f.For(under, q.Seed), q.Seed, builtin.AsDefault(o), &s.memory)
 		result.Wall = time.Since(start)
 		done <- result
 	}

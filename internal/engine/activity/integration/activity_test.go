@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -26,15 +26,15 @@ timeline:
 type node = scenariotest.Broken
 
 // brokenFor returns nodes that mishandle messages from 3s on, for some time.
-func brokenFor(length time.Duration, swallows func(*node, *raft.Message) bool) scenarios.Options {
-	return scenariotest.Breaking(node{OnReceive: func(n *node, m *raft.Message) bool {
+func brokenFor(length time.Duration, swallows func(*node, *raftdef.Message) bool) scenarios.Options {
+	return scenariotest.Breaking(node{OnReceive: func(n *node, m *raftdef.Message) bool {
 		since := n.Env.Now() - 3*time.Second
 		return since >= 0 && since < length && swallows(n, m)
 	}})
 }
 
-func ignores(kind raft.MessageKind) func(*node, *raft.Message) bool {
-	return func(_ *node, m *raft.Message) bool { return m.Kind == kind }
+func ignores(kind raftdef.MessageKind) func(*node, *raftdef.Message) bool {
+	return func(_ *node, m *raftdef.Message) bool { return m.Kind == kind }
 }
 
 // requireWarning requires passes with exactly one warning, or with none if code is "". It returns its explanation.
@@ -62,7 +62,7 @@ func requireWarning(t *testing.T, code, timeline string, o scenarios.Options) st
 func TestCatchUpIsComparedWithAnEarlierOne(t *testing.T) {
 	const earlier = "  - {during: 1s..2s, hold: {from: n1, to: n3}}\n"
 	deafFor := func(length time.Duration) scenarios.Options {
-		return brokenFor(length, func(n *node, _ *raft.Message) bool { return n.ID == 3 })
+		return brokenFor(length, func(n *node, _ *raftdef.Message) bool { return n.ID == 3 })
 	}
 	text := requireWarning(t, "catch-up-slow", earlier, deafFor(2500*time.Millisecond))
 	require.Regexp(t, "catch-up of n3.*earlier ones took", text)
@@ -78,8 +78,8 @@ func TestCatchUpIsComparedWithAnEarlierOne(t *testing.T) {
 
 func TestRepairThatKeepsFailing(t *testing.T) {
 	const timeline = "  - {during: 2s..3s, crash: n3}"
-	ignoresRejections := func(_ *node, m *raft.Message) bool {
-		return m.Kind == raft.MsgAppendReply && !m.AppendReply.Success
+	ignoresRejections := func(_ *node, m *raftdef.Message) bool {
+		return m.Kind == raftdef.MsgAppendReply && !m.AppendReply.Success
 	}
 	text := requireWarning(t, "catch-up-keeps-failing", timeline, brokenFor(2*time.Second, ignoresRejections))
 	require.Regexp(t, `n3 rejected \d+ appends from n1, the last after entry \d+: its log ends at entry \d+`, text)
@@ -93,30 +93,30 @@ func TestRepairThatKeepsFailing(t *testing.T) {
 
 func TestSlowSnapshotTransfer(t *testing.T) {
 	const timeline = "  - {during: 2s..3s, crash: n3}\n  - {at: 2900ms, snapshot: n1}"
-	text := requireWarning(t, "catch-up-slow", timeline, brokenFor(5*time.Second, ignores(raft.MsgInstallSnapshot)))
+	text := requireWarning(t, "catch-up-slow", timeline, brokenFor(5*time.Second, ignores(raftdef.MsgInstallSnapshot)))
 	require.Contains(t, text, "snapshot transfer of n3")
-	requireWarning(t, "", timeline, brokenFor(400*time.Millisecond, ignores(raft.MsgInstallSnapshot)))
+	requireWarning(t, "", timeline, brokenFor(400*time.Millisecond, ignores(raftdef.MsgInstallSnapshot)))
 }
 
 func TestSlowElection(t *testing.T) {
 	const crash = "  - {during: 3s..9s, crash: n1}\n"
-	long := brokenFor(6*time.Second, ignores(raft.MsgVoteReply))
+	long := brokenFor(6*time.Second, ignores(raftdef.MsgVoteReply))
 	require.Contains(t, requireWarning(t, "election-slow", crash, long), "election among")
 	requireWarning(t, "", crash+"  - {during: 3s..9s, crash: n2}", long)
-	requireWarning(t, "", crash, brokenFor(time.Second, ignores(raft.MsgVoteReply)))
+	requireWarning(t, "", crash, brokenFor(time.Second, ignores(raftdef.MsgVoteReply)))
 }
 
 func TestFailedTransfer(t *testing.T) {
 	const first, second = "  - {at: 2s, transfer: n2}\n", "  - {at: 4s, transfer: n3}\n"
-	o := brokenFor(time.Hour, ignores(raft.MsgTimeoutNow))
+	o := brokenFor(time.Hour, ignores(raftdef.MsgTimeoutNow))
 	require.Contains(t, requireWarning(t, "transfer-fails", first+second, o), "n3 is sent TimeoutNow and asks for no vote")
 	requireWarning(t, "", second, o)
 	requireWarning(t, "", first+second+"  - {during: 4001ms..4100ms, pause: n3}", o)
 	requireWarning(t, "", first+second, scenarios.Options{})
 
 	// Only n3 can win, and only at its second attempt.
-	o = brokenFor(time.Hour, func(n *node, m *raft.Message) bool {
-		return m.Kind == raft.MsgVoteReply && m.Term == 3 || m.Kind == raft.MsgPreVoteReply && n.ID != 3
+	o = brokenFor(time.Hour, func(n *node, m *raftdef.Message) bool {
+		return m.Kind == raftdef.MsgVoteReply && m.Term == 3 || m.Kind == raftdef.MsgPreVoteReply && n.ID != 3
 	})
 	require.Contains(t, requireWarning(t, "transfer-fails", first+second, o), "does not win the next term")
 }
@@ -124,7 +124,7 @@ func TestFailedTransfer(t *testing.T) {
 // reluctant ignores membership changes before 7s.
 type reluctant struct{ *node }
 
-func (n reluctant) Reconfigure(c *replica.Change) error {
+func (n reluctant) Reconfigure(c *nodeenv.Change) error {
 	if n.Env.Now() < 7*time.Second {
 		return nil
 	}
@@ -132,7 +132,7 @@ func (n reluctant) Reconfigure(c *replica.Change) error {
 }
 
 func TestSlowMembershipChange(t *testing.T) {
-	o := scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	o := scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		p, err := scenariotest.Breaking(node{}).Boot(id, env, o)
 		n, _ := p.(*node)
 		return reluctant{n}, err

@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -27,7 +27,7 @@ type Story struct {
 
 func (s *Story) Now() time.Duration { return s.Time }
 
-func (s *Story) Boots(id raft.NodeID) uint32 { return s.Reboots[id] + 1 }
+func (s *Story) Boots(id raftdef.NodeID) uint32 { return s.Reboots[id] + 1 }
 
 // Event returns 0, because a story has no events.
 func (s *Story) Event() sim.EventID { return 0 }
@@ -56,7 +56,7 @@ func (s *Story) Deliver(m *wire.Message) *wire.Message {
 	return m
 }
 
-func (s *Story) Vote(from, to raft.NodeID, term int64, last trace.Position) *wire.Message {
+func (s *Story) Vote(from, to raftdef.NodeID, term int64, last trace.Position) *wire.Message {
 	return s.Send(&wire.Message{
 		Kind: wire.Vote, From: from, To: to, Term: term, Index: last.Index, LogTerm: last.Term,
 		Has: wire.HasTerm | wire.HasIndex | wire.HasLogTerm,
@@ -64,7 +64,7 @@ func (s *Story) Vote(from, to raft.NodeID, term int64, last trace.Position) *wir
 }
 
 // Entries sends an append with one entry for each of the terms.
-func (s *Story) Entries(from, to raft.NodeID, term, prev int64, terms ...int64) *wire.Message {
+func (s *Story) Entries(from, to raftdef.NodeID, term, prev int64, terms ...int64) *wire.Message {
 	m := &wire.Message{
 		Kind: wire.Append, From: from, To: to, Term: term, Index: prev, Has: wire.HasTerm | wire.HasIndex | wire.HasCommit,
 	}
@@ -85,7 +85,7 @@ func (s *Story) Answer(q *wire.Message, ok bool) *wire.Message {
 
 func (s *Story) Latest() *trace.Event { return s.Events(0)[len(s.Events(0))-1] }
 
-func (s *Story) PreVote(from, to raft.NodeID, term int64, last trace.Position) *wire.Message {
+func (s *Story) PreVote(from, to raftdef.NodeID, term int64, last trace.Position) *wire.Message {
 	return s.Send(&wire.Message{
 		Kind: wire.PreVote, From: from, To: to, Term: term, Index: last.Index, LogTerm: last.Term,
 		Has: wire.HasTerm | wire.HasIndex | wire.HasLogTerm,

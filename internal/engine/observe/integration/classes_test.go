@@ -9,9 +9,9 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -163,8 +163,8 @@ cluster: {reads: index}
 network: {latency: 20ms..40ms}
 clients: {count: 6, rate: 50/s, mix: {get: 100%}}
 timeline: [{repeat: 10, every: 500ms, timeline: [{at: 700ms, timeout: followers}]}]`)
-	leadersOnly := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, _ replica.ClientID, q *kv.Request) bool {
-		return q.Op == kv.Get && b.Core().Role() != raft.Leader
+	leadersOnly := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, _ nodeenv.ClientID, q *kv.Request) bool {
+		return q.Op == kv.Get && b.Core().Role() != raftdef.Leader
 	}})
 	leaders := 0
 	for seed := range uint64(20) {

@@ -7,7 +7,8 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -38,7 +39,7 @@ func TestSkippedPromisesAreNamed(t *testing.T) {
 }
 
 func TestCheckQuorumAppliesToProcesses(t *testing.T) {
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		o.CheckQuorum = false
 		return replica.New(o)(id, env)
 	}

@@ -6,7 +6,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -19,7 +20,7 @@ const (
 
 // slowTimers returns a Raft whose election timeouts are five times the configured ones.
 func slowTimers() *subject.Subject {
-	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		o.Timeouts.ElectionMin *= 5
 		o.Timeouts.ElectionMax *= 5
 		return replica.New(o)(id, env)

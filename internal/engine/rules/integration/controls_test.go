@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/rule"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -35,8 +35,8 @@ func TestOutdatedAppendIsCheckedWithoutRefinement(t *testing.T) {
 	e := run(t, "rules/"+rule.EarlierTerm, 1, scenarios.Options{Without: "refinement"}).Rules[0]
 	require.Equal(t, rule.Held, e.Outcome(), e.String())
 
-	o := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(b *scenariotest.Broken, m *raft.Message) bool {
-		if s := b.Core().Status(); m.Kind == raft.MsgAppendEntries && s.Role == raft.Follower {
+	o := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(b *scenariotest.Broken, m *raftdef.Message) bool {
+		if s := b.Core().Status(); m.Kind == raftdef.MsgAppendEntries && s.Role == raftdef.Follower {
 			m.Term = max(m.Term, s.Term)
 		}
 		return false

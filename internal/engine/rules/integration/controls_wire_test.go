@@ -8,7 +8,8 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -22,24 +23,24 @@ type tapped struct {
 
 func (p tapped) WireTap() *wire.Tap { return p.tap }
 
-func (p tapped) Receive(from raft.NodeID, m replica.Message) {
+func (p tapped) Receive(from raftdef.NodeID, m nodeenv.Message) {
 	p.tap.Delivered(onWire(m))
 	p.Replica.Receive(from, m)
 }
 
-func onWire(message replica.Message) *wire.Message {
-	m := message.(*raft.Message)
+func onWire(message nodeenv.Message) *wire.Message {
+	m := message.(*raftdef.Message)
 	converted, _ := wire.Convert(m, false) // elections and appends always convert
 	converted.From, converted.To = m.From, m.To
 	return &converted
 }
 
 type tappedEnv struct {
-	replica.Env
+	nodeenv.Env
 	tap *wire.Tap
 }
 
-func (e tappedEnv) Send(to raft.NodeID, m replica.Message) {
+func (e tappedEnv) Send(to raftdef.NodeID, m nodeenv.Message) {
 	e.tap.Sent(onWire(m))
 	e.Env.Send(to, m)
 }
@@ -63,7 +64,7 @@ func TestStateReplacesTheWireOnlyWithLogs(t *testing.T) {
 		tap := wire.NewTap(dialect)
 		caps := &capability.Set{Have: c.have, WireRules: map[string]capability.Gap{"minority-leader": {}}}
 		under := &subject.Subject{Name: "tapped", Declared: caps}
-		under.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		under.Boot = func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 			p, err := replica.New(o)(id, tappedEnv{env, tap})
 			r, _ := p.(*replica.Replica)
 			return tapped{r, tap}, err
@@ -76,14 +77,14 @@ func TestStateReplacesTheWireOnlyWithLogs(t *testing.T) {
 // loyal is a node whose timers stop while it follows a leader.
 type loyal struct{ *replica.Replica }
 
-func (p loyal) Timer(id replica.TimerID) {
-	if s := p.Core().Status(); s.Role != raft.Follower || s.Leader == raft.None {
+func (p loyal) Timer(id nodeenv.TimerID) {
+	if s := p.Core().Status(); s.Role != raftdef.Follower || s.Leader == raftdef.None {
 		p.Replica.Timer(id)
 	}
 }
 
 func TestMissingFailoverEndsTheTrials(t *testing.T) {
-	o := scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	o := scenarios.Options{Boot: func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error) {
 		p, err := replica.New(o)(id, env)
 		r, _ := p.(*replica.Replica)
 		return loyal{r}, err

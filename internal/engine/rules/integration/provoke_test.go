@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/rule"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
@@ -76,7 +76,7 @@ func TestAuditRestartsEveryNodeAndReadsEveryKey(t *testing.T) {
 	var boots []uint32
 	o := scenarios.Options{AtEnd: func(r *scenarios.Run) {
 		boots = nil
-		for id := range raft.NodeID(3) {
+		for id := range raftdef.NodeID(3) {
 			boots = append(boots, r.World().Boots(id+1))
 		}
 	}}

@@ -7,9 +7,9 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/rule"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -18,27 +18,27 @@ import (
 func retrying(op kv.Op, keepsSession bool) scenarios.Options {
 	type request struct {
 		kv.Request
-		client replica.ClientID
-		term   raft.Term
+		client nodeenv.ClientID
+		term   raftdef.Term
 	}
 	var retry *request
-	latest := map[raft.NodeID]*request{}
+	latest := map[raftdef.NodeID]*request{}
 	return scenariotest.Breaking(scenariotest.Broken{
-		OnRequest: func(b *scenariotest.Broken, client replica.ClientID, q *kv.Request) bool {
+		OnRequest: func(b *scenariotest.Broken, client nodeenv.ClientID, q *kv.Request) bool {
 			latest[b.ID] = nil
 			if q.Op == op {
 				latest[b.ID] = &request{*q, client, b.Core().Status().Term}
 			}
 			return false
 		},
-		OnReceive: func(b *scenariotest.Broken, m *raft.Message) bool {
-			if q := latest[b.ID]; q != nil && b.Core().Status().Role == raft.Leader && m.Term > q.term {
+		OnReceive: func(b *scenariotest.Broken, m *raftdef.Message) bool {
+			if q := latest[b.ID]; q != nil && b.Core().Status().Role == raftdef.Leader && m.Term > q.term {
 				retry, latest[b.ID] = q, nil
 			}
 			return false
 		},
 		OnTimer: func(b *scenariotest.Broken) {
-			if retry == nil || b.Core().Status().Role != raft.Leader || b.Core().Status().Term == retry.term {
+			if retry == nil || b.Core().Status().Role != raftdef.Leader || b.Core().Status().Term == retry.term {
 				return
 			}
 			if !keepsSession {

@@ -10,15 +10,15 @@ import (
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 func TestSuccessorLosesOnlyByGroundlessRefusals(t *testing.T) {
-	voters := []raft.NodeID{1, 2, 3, 4}
-	ask := func(s *drivertest.Story, id raft.NodeID) *wire.Message { return s.Vote(2, id, 2, trace.Position{}) }
+	voters := []raftdef.NodeID{1, 2, 3, 4}
+	ask := func(s *drivertest.Story, id raftdef.NodeID) *wire.Message { return s.Vote(2, id, 2, trace.Position{}) }
 	for name, c := range map[string]struct {
 		last func(*drivertest.Story)
-		want []raft.NodeID
+		want []raftdef.NodeID
 	}{
 		"refused":     {func(s *drivertest.Story) { s.Answer(ask(s, 4), false) }, voters[2:]},
 		"granted":     {func(s *drivertest.Story) { s.Answer(ask(s, 4), true) }, nil},

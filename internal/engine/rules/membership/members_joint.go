@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -66,12 +66,12 @@ func marksJoint(f record.Field) bool {
 // the new voters, but not of the old ones, so they must neither commit nor elect.
 func confineJointChange(d *situation.Tester) {
 	leader := resize(d, 4, duringJointChange)
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	others, from, base := d.Others(leader), d.Trace().Mark(), d.Trace().Node(leader).Led
 	follower := others[0]
-	f := probe.LeaderFields(d.Driver, leader, []raft.NodeID{leader, follower})
+	f := probe.LeaderFields(d.Driver, leader, []raftdef.NodeID{leader, follower})
 	confine(d, leader, follower)
 	write := removeConfined(d, leader, follower, others[1])
 	change := configurationSince(d, from, leader, base.Index)
@@ -82,7 +82,7 @@ func confineJointChange(d *situation.Tester) {
 		d.Moot("the entry that removes one node is not joint", duringJointChange)
 		return
 	}
-	f.Index = raft.Index(change.Index)
+	f.Index = raftdef.Index(change.Index)
 	// A single-server change may list the previous voters too. But then no entry follows that drops them, and it does
 	// not wait for them.
 	switch next := configurationSince(d, from, leader, change.Index); {
@@ -93,14 +93,14 @@ func confineJointChange(d *situation.Tester) {
 	case write.Outcome() == driver.WriteStored && next == nil:
 		d.SawTested(duringJointChange, write.NoticesCommit())
 		if won := electInPair(d, leader, follower); won != nil {
-			f.Node, f.Term = won.From, raft.Term(won.Term)
+			f.Node, f.Term = won.From, raftdef.Term(won.Term)
 			d.Fail(electedWithoutOld, f)
 		}
 	}
 }
 
 // electInPair restarts a confined leader, and returns the first message of a later leader among the two, or nil.
-func electInPair(d *situation.Tester, leader, follower raft.NodeID) *trace.Event {
+func electInPair(d *situation.Tester, leader, follower raftdef.NodeID) *trace.Event {
 	if !d.Allows(subject.FaultCrash) {
 		return nil
 	}

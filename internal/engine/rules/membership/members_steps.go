@@ -14,7 +14,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -63,20 +63,20 @@ func supports(d *situation.Tester, op driver.Operation, whats ...string) bool {
 }
 
 // settleMembers is [driver.Driver.Settle] after changes whose outcomes may be unknown. It restarts the voters.
-func settleMembers(d *situation.Tester) raft.NodeID {
+func settleMembers(d *situation.Tester) raftdef.NodeID {
 	d.Restart(d.Voters()...)
 	d.Wait(0)
 	if !d.ResolveMembers() {
 		d.SetUnsettled(true)
-		return raft.None
+		return raftdef.None
 	}
 	return d.Settle()
 }
 
 // perform asks a leader for an operation, and reports whether it has completed. A leader may refuse for a moment, so
 // the request is repeated.
-func perform(d *situation.Tester, op driver.Operation, leader, target raft.NodeID) bool {
-	for i := 0; i < driver.Attempts && target != raft.None && d.Leader() == leader; i++ {
+func perform(d *situation.Tester, op driver.Operation, leader, target raftdef.NodeID) bool {
+	for i := 0; i < driver.Attempts && target != raftdef.None && d.Leader() == leader; i++ {
 		if d.Until(d.Timeouts(driver.Patience/2)+d.BootTime(), d.Ask(op, leader, target).Confirmed) {
 			return true
 		}
@@ -84,33 +84,33 @@ func perform(d *situation.Tester, op driver.Operation, leader, target raft.NodeI
 	return false
 }
 
-// resize adds or removes voters until there are a number of them, and returns the settled leader, or raft.None.
-func resize(d *situation.Tester, voters int, whats ...string) raft.NodeID {
+// resize adds or removes voters until there are a number of them, and returns the settled leader, or raftdef.None.
+func resize(d *situation.Tester, voters int, whats ...string) raftdef.NodeID {
 	leader := settleMembers(d)
-	for leader != raft.None && len(d.Voters()) != voters {
+	for leader != raftdef.None && len(d.Voters()) != voters {
 		op, target := driver.OpJoin, d.Spare()
 		if len(d.Voters()) > voters {
 			op, target = driver.OpRemove, slices.Max(nodeset.Without(d.Voters(), leader))
 		}
 		if !supports(d, op, whats...) || !perform(d, op, leader, target) {
-			return raft.None
+			return raftdef.None
 		}
 		leader = settleMembers(d)
 	}
 	return leader
 }
 
-// learnerOf returns a learner that has caught up with a leader, or raft.None. It adds one if there is none.
-func learnerOf(d *situation.Tester, leader raft.NodeID) raft.NodeID {
+// learnerOf returns a learner that has caught up with a leader, or raftdef.None. It adds one if there is none.
+func learnerOf(d *situation.Tester, leader raftdef.NodeID) raftdef.NodeID {
 	id := d.Spare()
 	learners := d.Watch().Members.Configuration.Learners
-	if i := slices.IndexFunc(learners, func(m raft.Member) bool { return d.Play.AskedAbout(m.ID) }); i >= 0 {
+	if i := slices.IndexFunc(learners, func(m raftdef.Member) bool { return d.Play.AskedAbout(m.ID) }); i >= 0 {
 		id = learners[i].ID
-	} else if leader == raft.None || !perform(d, driver.OpLearn, leader, id) {
-		return raft.None
+	} else if leader == raftdef.None || !perform(d, driver.OpLearn, leader, id) {
+		return raftdef.None
 	}
-	if leader == raft.None || !d.Followed(leader, nodeset.With(d.Voters(), id)) {
-		return raft.None
+	if leader == raftdef.None || !d.Followed(leader, nodeset.With(d.Voters(), id)) {
+		return raftdef.None
 	}
 	return id
 }
@@ -127,9 +127,9 @@ func limitedToThree(d *situation.Tester, whats ...string) bool {
 }
 
 // changeVoters adds a voter if it can, and otherwise removes one that is not spared. It reports whether it did.
-func changeVoters(d *situation.Tester, leader raft.NodeID, spared ...raft.NodeID) bool {
+func changeVoters(d *situation.Tester, leader raftdef.NodeID, spared ...raftdef.NodeID) bool {
 	caps := d.Watch().Capabilities()
-	if !driver.OperationGap(d.Subject, caps, driver.OpJoin).Open() && d.Spare() != raft.None {
+	if !driver.OperationGap(d.Subject, caps, driver.OpJoin).Open() && d.Spare() != raftdef.None {
 		return perform(d, driver.OpJoin, leader, d.Spare())
 	}
 	rest := nodeset.Without(d.Voters(), nodeset.With(spared, leader)...)
@@ -141,7 +141,7 @@ func changeVoters(d *situation.Tester, leader raft.NodeID, spared ...raft.NodeID
 func awaitHandling(d *situation.Tester, r *driver.Request) { d.Until(d.Heartbeats(1), r.Confirmed) }
 
 // configurationSince returns the first configuration entry beyond an index that a node has sent since a mark, or nil.
-func configurationSince(d *situation.Tester, from trace.Mark, id raft.NodeID, index int64) *wire.Entry {
+func configurationSince(d *situation.Tester, from trace.Mark, id raftdef.NodeID, index int64) *wire.Entry {
 	for _, e := range d.Trace().Since(from, func(e *trace.Event) bool { return e.Leads(id) }) {
 		if i := slices.IndexFunc(e.Entries, func(x wire.Entry) bool { return x.Configuration && x.Index > index }); i >= 0 {
 			return &e.Entries[i]
@@ -151,13 +151,13 @@ func configurationSince(d *situation.Tester, from trace.Mark, id raft.NodeID, in
 }
 
 // installedSince reports whether a snapshot has reached a node since a mark.
-func installedSince(d *situation.Tester, from trace.Mark, id raft.NodeID) bool {
+func installedSince(d *situation.Tester, from trace.Mark, id raftdef.NodeID) bool {
 	return d.Trace().First(from, func(e *trace.Event) bool { return e.DeliveredTo(id, wire.Snapshot) }) != nil
 }
 
 // showMembers has a node lead, checks its configuration, and counts a situation. history describes how the node has got
 // that configuration. A snapshot that reaches the node first replaces that history.
-func showMembers(d *situation.Tester, id raft.NodeID, history, what string) {
+func showMembers(d *situation.Tester, id raftdef.NodeID, history, what string) {
 	from := d.Trace().Mark()
 	defer mentionHistory(d, id, history)()
 	if !d.Lead(id) {
@@ -168,7 +168,7 @@ func showMembers(d *situation.Tester, id raft.NodeID, history, what string) {
 }
 
 // mentionHistory adds a node's history to the failures until end is called.
-func mentionHistory(d *situation.Tester, id raft.NodeID, history string) (end func()) {
+func mentionHistory(d *situation.Tester, id raftdef.NodeID, history string) (end func()) {
 	set := func(clause string) {
 		if !d.Over() {
 			d.Preceded(clause)

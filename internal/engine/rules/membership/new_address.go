@@ -14,7 +14,7 @@ import (
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file brings members back at new addresses. The leader stays the same, because a new one connects afresh.
@@ -91,7 +91,7 @@ func moveMember(d *situation.Tester) {
 }
 
 // announce asks for a move until the leader accepts it, and otherwise returns the last error.
-func announce(d *situation.Tester, leader operator.Mover, id raft.NodeID) (err error) {
+func announce(d *situation.Tester, leader operator.Mover, id raftdef.NodeID) (err error) {
 	limit := d.Timeouts(driver.Patience)
 	for i := 0; i < driver.Attempts && !d.Over(); i++ {
 		answered := false
@@ -105,7 +105,7 @@ func announce(d *situation.Tester, leader operator.Mover, id raft.NodeID) (err e
 	return err
 }
 
-func relocate(d *situation.Tester, via operator.Mover, id raft.NodeID) {
+func relocate(d *situation.Tester, via operator.Mover, id raftdef.NodeID) {
 	if d.Over() {
 		return
 	}
@@ -118,7 +118,7 @@ func relocate(d *situation.Tester, via operator.Mover, id raft.NodeID) {
 
 // reachesNewAddress requires a message of a leader to arrive at a node. Nothing is delivered at the old address, so any
 // delivery shows the new one. The node's vote requests are held, or else an election would repair the bug.
-func reachesNewAddress(d *situation.Tester, from trace.Mark, leader, id raft.NodeID) bool {
+func reachesNewAddress(d *situation.Tester, from trace.Mark, leader, id raftdef.NodeID) bool {
 	if !d.Subject.Capabilities().Moves().ByItself { // or else those requests may be its announcement
 		defer d.Release(d.Hold("vote requests", nodeset.Just(id), nodeset.Without(d.Voters(), id), trace.Kinds(wire.Vote)))
 	}

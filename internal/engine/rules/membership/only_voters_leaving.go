@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file tests the elections of a node that is leaving the cluster: it must campaign until its removal is committed
@@ -25,7 +25,7 @@ var leavingNodeAbstains = failure.Define(failure.Kind{
 // two others need its vote, which it refuses for their logs. They are a majority of the new voters, so it can win.
 func electLeavingNode(d *situation.Tester) {
 	old := resize(d, 4, leavingCandidate)
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	voters, base := d.Voters(), d.Trace().Node(old).Led
@@ -43,7 +43,7 @@ func electLeavingNode(d *situation.Tester) {
 	d.Crash(old)
 	d.Split(group)
 	d.Restart(old)
-	d.Favor(raft.None)
+	d.Favor(raftdef.None)
 	from, bound := d.Trace().Mark(), d.Timeouts(driver.SilenceTimeouts)
 	campaigns := func(e *trace.Event) bool { return e.Campaigns(old) }
 	acted := d.Await(from, bound+d.BootTime(), func(e *trace.Event) bool {
@@ -65,11 +65,11 @@ func electLeavingNode(d *situation.Tester) {
 // the disruption that follows, so that is a warning.
 func timeOutRemovedNode(d *situation.Tester) {
 	voters := 4 // so that three remain for a later test
-	if d.Spare() == raft.None {
+	if d.Spare() == raftdef.None {
 		voters = 3
 	}
 	leader := resize(d, voters, removedCandidate)
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	removed := d.Others(leader)[0]

@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -60,12 +60,12 @@ func outliveLeases(d *situation.Tester) {
 	}
 }
 
-// leaseHolder returns a settled leader that has just written and read the contested key, or raft.None.
-func leaseHolder(d *situation.Tester) raft.NodeID {
+// leaseHolder returns a settled leader that has just written and read the contested key, or raftdef.None.
+func leaseHolder(d *situation.Tester) raftdef.NodeID {
 	leader := d.Settle()
-	if leader == raft.None || d.Overwrite(d.Running()) != leader || d.Over() ||
+	if leader == raftdef.None || d.Overwrite(d.Running()) != leader || d.Over() ||
 		d.Finish(d.Timeouts(1), d.ReadContested(leader)) == 0 || !d.Followed(leader, d.Running()) {
-		return raft.None
+		return raftdef.None
 	}
 	return leader
 }
@@ -74,7 +74,7 @@ func leaseHolder(d *situation.Tester) raft.NodeID {
 // from them again.
 func confirmsEachRead(d *situation.Tester) bool {
 	leader := leaseHolder(d)
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return false
 	}
 	d.Wait(d.Moment())
@@ -87,8 +87,8 @@ func confirmsEachRead(d *situation.Tester) bool {
 
 // readAtReplaced has the other nodes overwrite the key, and reads it at the isolated leader. It returns the time of the
 // read, or 0.
-func readAtReplaced(d *situation.Tester, old raft.NodeID) time.Duration {
-	if d.Overwrite(nodeset.Without(d.Voters(), old)) == raft.None || d.Over() {
+func readAtReplaced(d *situation.Tester, old raftdef.NodeID) time.Duration {
+	if d.Overwrite(nodeset.Without(d.Voters(), old)) == raftdef.None || d.Over() {
 		return 0
 	}
 	at := d.World().Now()
@@ -100,7 +100,7 @@ func readAtReplaced(d *situation.Tester, old raft.NodeID) time.Duration {
 // readAfterElection isolates a leader just after a read. Its lease must end before the followers' timers fire.
 func readAfterElection(d *situation.Tester) {
 	old := leaseHolder(d)
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	d.Split(nodeset.Without(d.Voters(), old))
@@ -112,7 +112,7 @@ func readAfterElection(d *situation.Tester) {
 // readAfterTransfer lets a successor win after a delay, without the leader's knowledge.
 func readAfterTransfer(d *situation.Tester, delay time.Duration, what string) {
 	old := leaseHolder(d)
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	rest, from, term := d.Others(old), d.Trace().Mark(), d.Trace().Node(old).Term
@@ -136,7 +136,7 @@ func readAfterTransfer(d *situation.Tester, delay time.Duration, what string) {
 
 // slowSuccessor is like [driver.Driver.Pace], but also applies where leases are declared, because a candidate holds
 // none.
-func slowSuccessor(d *situation.Tester, id raft.NodeID, drift int64) {
+func slowSuccessor(d *situation.Tester, id raftdef.NodeID, drift int64) {
 	if !d.Over() && d.Allows(subject.FaultClock) && d.Trace().Drift(id) != drift {
 		d.SetClock(id, sim.Clock{Drift: drift})
 	}
@@ -146,7 +146,7 @@ func slowSuccessor(d *situation.Tester, id raft.NodeID, drift int64) {
 // lease that counts from their arrival then lasts until the read.
 func readAmidSlowReplies(d *situation.Tester) {
 	old := leaseHolder(d)
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	rest, from, gap := d.Others(old), d.Trace().Mark(), d.Cluster().ElectionTimeout.Min/2
@@ -162,7 +162,7 @@ func readAmidSlowReplies(d *situation.Tester) {
 	// deliverNext passes the oldest reply of as many followers as the leader needs, and returns a delivery or nil.
 	deliverNext := func() (delivery *trace.Event) {
 		for delivery == nil && len(replies) > 0 {
-			var senders []raft.NodeID
+			var senders []raftdef.NodeID
 			replies = slices.DeleteFunc(replies, func(e *trace.Event) bool {
 				if len(senders) < needed && !slices.Contains(senders, e.From) {
 					senders, released[e.Message] = append(senders, e.From), true
@@ -194,7 +194,7 @@ func readAmidSlowReplies(d *situation.Tester) {
 // readAfterVoterRestart has a candidate ask the followers on which a lease rests, just after their restart.
 func readAfterVoterRestart(d *situation.Tester) {
 	old := leaseHolder(d)
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	rest := d.Others(old)

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -58,7 +58,7 @@ func membersFromLogs(d *situation.Tester) {
 // restartAfterRemoval leaves two voters, and restarts the first unless it has compacted its log.
 func restartAfterRemoval(d *situation.Tester, compacted func() bool) {
 	id := d.Voters()[0]
-	if resize(d, 2, changeAtBoot) == raft.None || compacted() {
+	if resize(d, 2, changeAtBoot) == raftdef.None || compacted() {
 		return
 	}
 	d.Crash(id)
@@ -69,7 +69,7 @@ func restartAfterRemoval(d *situation.Tester, compacted func() bool) {
 // catchUpOnChange changes the voters while one follower is down, and then restarts another.
 func catchUpOnChange(d *situation.Tester) {
 	leader := settleMembers(d)
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	others, from := d.Others(leader), d.Trace().Mark()
@@ -94,16 +94,16 @@ func catchUpOnChange(d *situation.Tester) {
 	}
 }
 
-// latestJoiner returns the last voter that has joined, or raft.None.
-func latestJoiner(d *situation.Tester) raft.NodeID {
+// latestJoiner returns the last voter that has joined, or raftdef.None.
+func latestJoiner(d *situation.Tester) raftdef.NodeID {
 	if voters := d.Voters(); int(voters[len(voters)-1]) > d.Cluster().Nodes {
 		return voters[len(voters)-1]
 	}
-	return raft.None
+	return raftdef.None
 }
 
 func restartJoiner(d *situation.Tester) {
-	if settleMembers(d) == raft.None || latestJoiner(d) == raft.None {
+	if settleMembers(d) == raftdef.None || latestJoiner(d) == raftdef.None {
 		return
 	}
 	id := latestJoiner(d)
@@ -115,7 +115,7 @@ func restartJoiner(d *situation.Tester) {
 // truncateChange asks an isolated leader for a removal, whose entry its successor replaces.
 func truncateChange(d *situation.Tester) {
 	old := settleMembers(d)
-	if old == raft.None || len(d.Voters()) < 3 {
+	if old == raftdef.None || len(d.Voters()) < 3 {
 		return
 	}
 	rest, base := d.Others(old), d.Trace().Node(old).Led
@@ -135,25 +135,25 @@ func discardChange(d *situation.Tester, removal *driver.Request) bool {
 	d.Split(rest)
 	// The successor reaches the old leader before it can commit and compact, or it might send a snapshot instead.
 	acks := d.Hold("replies", rest, rest, trace.Kinds(wire.AppendReply))
-	if next := d.LeaderAmong(rest, d.Timeouts(driver.Patience)); next != raft.None {
-		d.Split(rest, []raft.NodeID{next, old})
+	if next := d.LeaderAmong(rest, d.Timeouts(driver.Patience)); next != raftdef.None {
+		d.Split(rest, []raftdef.NodeID{next, old})
 		d.Until(d.Heartbeats(1), func() bool { return d.Trace().Node(old).Acked == d.Trace().Node(next).Led })
 		d.Wait(d.Moment()) // for that acknowledgement to arrive
 	}
 	d.Release(acks)
 	leader := d.Commit(rest, 1)
-	return leader != raft.None && d.Followed(leader, rest) && settleMembers(d) != raft.None &&
+	return leader != raftdef.None && d.Followed(leader, rest) && settleMembers(d) != raftdef.None &&
 		d.Watch().Members.Voter(target) && !installedSince(d, removal.From, old)
 }
 
-// removeJoiner has another node remove the latest joiner. The leader is raft.None if that has failed.
-func removeJoiner(d *situation.Tester) (leader, id raft.NodeID) {
+// removeJoiner has another node remove the latest joiner. The leader is raftdef.None if that has failed.
+func removeJoiner(d *situation.Tester) (leader, id raftdef.NodeID) {
 	leader, id = settleMembers(d), latestJoiner(d)
-	if leader == id && id != raft.None && d.Lead(d.Voters()[0]) {
+	if leader == id && id != raftdef.None && d.Lead(d.Voters()[0]) {
 		leader = d.Leader()
 	}
-	if leader == raft.None || leader == id || !perform(d, driver.OpRemove, leader, id) {
-		return raft.None, id
+	if leader == raftdef.None || leader == id || !perform(d, driver.OpRemove, leader, id) {
+		return raftdef.None, id
 	}
 	return leader, id
 }
@@ -161,7 +161,7 @@ func removeJoiner(d *situation.Tester) (leader, id raft.NodeID) {
 // joinAgain removes a node and adds it with an empty disk. The leader must forget how far it had come.
 func joinAgain(d *situation.Tester) {
 	leader, id := removeJoiner(d)
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	term := d.Trace().Node(leader).Led.Term

@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ = situation.Define(225, membersFromSnapshots, rule.Rule{
@@ -73,7 +73,7 @@ func membersFromSnapshots(d *situation.Tester) {
 // compactRemoval leaves two voters, and restarts the leader once it has compacted its log.
 func compactRemoval(d *situation.Tester) {
 	leader := resize(d, 2, compactedAtBoot)
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	compaction := probe.WatchCompaction(d.Driver, leader)
@@ -88,7 +88,7 @@ func compactRemoval(d *situation.Tester) {
 
 // addLearner gives the next snapshot a learner, which must stay one. remove makes room for later joins. Only the first
 // attempt gets one, because the others need the spare nodes.
-func addLearner(d *situation.Tester, leader raft.NodeID) (remove func()) {
+func addLearner(d *situation.Tester, leader raftdef.NodeID) (remove func()) {
 	id := d.Spare()
 	added := int(id) <= d.Cluster().Nodes+2 && supports(d, driver.OpLearn) && perform(d, driver.OpLearn, leader, id)
 	receivers := func() int { return d.Evidence.Count(changeInstalled) + d.Evidence.Count(installedAtBoot) }
@@ -108,7 +108,7 @@ func addLearner(d *situation.Tester, leader raft.NodeID) (remove func()) {
 // to expire.
 func installChange(d *situation.Tester, drain bool) (overtaken bool) {
 	leader := settleMembers(d)
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return false
 	}
 	late := d.Others(leader)[0]
@@ -128,7 +128,7 @@ func installChange(d *situation.Tester, drain bool) (overtaken bool) {
 		d.Wait(d.Timeouts(driver.Patience))
 	}
 	from := d.Trace().Mark()
-	if settleMembers(d) == raft.None {
+	if settleMembers(d) == raftdef.None {
 		return false
 	}
 	installed := d.Trace().First(from, func(e *trace.Event) bool {
@@ -162,7 +162,7 @@ func installChange(d *situation.Tester, drain bool) (overtaken bool) {
 
 // approachCompaction counts the writes between two compactions of a leader, and then makes one less. It reports whether
 // it got that far.
-func approachCompaction(d *situation.Tester, leader raft.NodeID) bool {
+func approachCompaction(d *situation.Tester, leader raftdef.NodeID) bool {
 	period := 0
 	for range 2 {
 		compaction := probe.WatchCompaction(d.Driver, leader)
@@ -182,7 +182,7 @@ func approachCompaction(d *situation.Tester, leader raft.NodeID) bool {
 // enough, as it must be for a leader that has one append in flight.
 func compactDuringChange(d *situation.Tester, approach bool) {
 	old := settleMembers(d)
-	if old == raft.None || len(d.Voters()) < 3 {
+	if old == raftdef.None || len(d.Voters()) < 3 {
 		return
 	}
 	writes := d.SnapshotWrites()

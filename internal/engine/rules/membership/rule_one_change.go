@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ = situation.Define(230, overlappingChanges, rule.Rule{
@@ -61,14 +61,14 @@ func overlappingChanges(d *situation.Tester) {
 }
 
 // confine lets a leader reach only one follower. Its clock slows down, so that it outlasts a few requests.
-func confine(d *situation.Tester, leader, follower raft.NodeID) {
-	d.Split(slices.Compact([]raft.NodeID{leader, follower}))
+func confine(d *situation.Tester, leader, follower raftdef.NodeID) {
+	d.Split(slices.Compact([]raftdef.NodeID{leader, follower}))
 	d.Crawl(nodeset.Without(d.Voters(), leader, follower)...)
 	d.Pace(driver.SlowClock, leader, follower)
 }
 
 // electConfined elects a node whose entries reach only one follower, and reports whether that has accepted them.
-func electConfined(d *situation.Tester, id, follower, old raft.NodeID) bool {
+func electConfined(d *situation.Tester, id, follower, old raftdef.NodeID) bool {
 	rest := nodeset.Without(d.Voters(), old)
 	d.Hold("appends", nodeset.Just(id), nodeset.Without(d.Voters(), id, follower), trace.FromLeader)
 	d.Split(rest)
@@ -80,7 +80,7 @@ func electConfined(d *situation.Tester, id, follower, old raft.NodeID) bool {
 }
 
 // removeConfined asks a confined leader for a removal, and then for a write. A leader alone is its own follower.
-func removeConfined(d *situation.Tester, leader, follower, target raft.NodeID) driver.GroupWrite {
+func removeConfined(d *situation.Tester, leader, follower, target raftdef.NodeID) driver.GroupWrite {
 	term := d.Trace().Node(leader).Led.Term
 	awaitHandling(d, d.Ask(driver.OpRemove, leader, target))
 	from, call := d.Trace().Mark(), d.Put(leader)
@@ -104,7 +104,7 @@ func removeTwo(d *situation.Tester) {
 		size = 3
 	}
 	leader := resize(d, size, duringOwnChange, duringInheritedChange)
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	others, voters, from, base := d.Others(leader), d.Voters(), d.Trace().Mark(), d.Trace().Node(leader).Led
@@ -118,22 +118,22 @@ func removeTwo(d *situation.Tester) {
 		return
 	}
 	marked := configurationSince(d, from, leader, base.Index) != nil
-	sentTo := func(id raft.NodeID) bool {
+	sentTo := func(id raftdef.NodeID) bool {
 		entry := func(e *trace.Event) bool { return e.Leads(leader) && e.To == id && e.End() > base.Index }
 		return d.Trace().First(from, entry) != nil
 	}
 	// A leader that has already dropped the first node uses a change as soon as it has appended it.
 	d.Wait(d.Moment())
 	atOnce := sentTo(second) && !sentTo(first)
-	askSecond := func(at, follower raft.NodeID, what string) {
+	askSecond := func(at, follower raftdef.NodeID, what string) {
 		from, end := d.Trace().Mark(), d.Trace().Node(at).Led
 		write := removeConfined(d, at, follower, second)
 		entries := entriesAfter(d.Trace(), from, at, end.Index)
 		switch {
 		case write.Outcome() == driver.WriteCommitted || marked && addsChange(entries):
 			d.Fail(changesOverlap, failure.Fields{
-				Node: at, Peer: second, Other: first, Term: raft.Term(end.Term), Voters: voters,
-				Group: slices.Compact(slices.Sorted(slices.Values([]raft.NodeID{at, follower}))),
+				Node: at, Peer: second, Other: first, Term: raftdef.Term(end.Term), Voters: voters,
+				Group: slices.Compact(slices.Sorted(slices.Values([]raftdef.NodeID{at, follower}))),
 			})
 		case write.Handled && (marked || atOnce):
 			d.SawTested(what, atOnce && write.NoticesCommit() || marked && addsChange(withChange(entries, end.Index)))
@@ -148,7 +148,7 @@ func removeTwo(d *situation.Tester) {
 }
 
 // entriesAfter returns the entries beyond an index that a leader has sent since a mark.
-func entriesAfter(t *trace.Trace, from trace.Mark, leader raft.NodeID, index int64) (entries []wire.Entry) {
+func entriesAfter(t *trace.Trace, from trace.Mark, leader raftdef.NodeID, index int64) (entries []wire.Entry) {
 	for _, e := range t.Since(from, func(e *trace.Event) bool { return e.Leads(leader) }) {
 		entries = append(entries, e.Entries...)
 	}
@@ -168,7 +168,7 @@ func addsChange(entries []wire.Entry) bool {
 // effect when it is applied, is safe at this point, and commits nothing.
 func removeAtNewLeader(d *situation.Tester) {
 	old := resize(d, 4, beforeFirstCommit)
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	others := d.Others(old)

@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ = situation.Define(210, countNonVoters, rule.Rule{
@@ -107,7 +107,7 @@ func countNonVoters(d *situation.Tester) {
 
 func writeBesideLearner(d *situation.Tester) {
 	leader := settleMembers(d)
-	if learnerOf(d, leader) != raft.None && situation.CheckMembers(d, leader) {
+	if learnerOf(d, leader) != raftdef.None && situation.CheckMembers(d, leader) {
 		d.Saw(besideLearner, 1)
 	}
 }
@@ -120,13 +120,13 @@ func readBesideLearner(d *situation.Tester) {
 	}
 	old := resize(d, len(d.Voters())|1, readWithLearner)
 	learner := learnerOf(d, old)
-	if learner == raft.None || d.Overwrite(d.Voters()) != old {
+	if learner == raftdef.None || d.Overwrite(d.Voters()) != old {
 		return
 	}
 	others := d.Others(old)
 	rest := others[d.Majority()-2:]
 	d.Split(nodeset.With(others[:d.Majority()-2], old, learner), rest)
-	if d.Overwrite(rest) != raft.None && !d.Over() {
+	if d.Overwrite(rest) != raftdef.None && !d.Over() {
 		d.Finish(d.Heartbeats(2), d.ReadContested(old))
 		d.CheckHistory()
 		d.Saw(readWithLearner, 1)
@@ -137,7 +137,7 @@ func readBesideLearner(d *situation.Tester) {
 func electBesideLearner(d *situation.Tester) {
 	leader := settleMembers(d)
 	learner := learnerOf(d, leader)
-	if learner == raft.None {
+	if learner == raftdef.None {
 		return
 	}
 	v := situation.OpenElection(d, leader, d.Others(leader), 1)
@@ -149,7 +149,7 @@ func electBesideLearner(d *situation.Tester) {
 	d.RunFor(d.Timeouts(1), learner) // after that, it does not protect the leader
 	if v.Win(d, candidate, asked) != nil {
 		f := probe.LeaderFields(d.Driver, candidate, nodeset.With(asked, candidate))
-		f.Term, f.Peer = raft.Term(v.Term), learner
+		f.Term, f.Peer = raftdef.Term(v.Term), learner
 		d.Fail(wrongElectorate, f)
 		return
 	}
@@ -166,7 +166,7 @@ func electBesideLearner(d *situation.Tester) {
 func timeOutLearner(d *situation.Tester) {
 	leader := settleMembers(d)
 	learner := learnerOf(d, leader)
-	if learner == raft.None {
+	if learner == raftdef.None {
 		return
 	}
 	d.Split(d.Voters())
@@ -203,7 +203,7 @@ func transferToLearner(d *situation.Tester) {
 	}
 	leader := settleMembers(d)
 	learner := learnerOf(d, leader)
-	if learner == raft.None {
+	if learner == raftdef.None {
 		return
 	}
 	end, transfer := d.Trace().Node(leader).Led, d.Ask(driver.OpTransfer, leader, learner)
@@ -216,7 +216,7 @@ func transferToLearner(d *situation.Tester) {
 	default:
 		defer mentionHistory(d, learner, "was named as the successor in a transfer")()
 		f := probe.LeaderFields(d.Driver, learner, nil)
-		f.Term = raft.Term(led.Term)
+		f.Term = raftdef.Term(led.Term)
 		d.Fail(learnerLeads, f)
 	}
 }
@@ -225,7 +225,7 @@ func transferToLearner(d *situation.Tester) {
 func electWithUnawareVoter(d *situation.Tester) {
 	leader := resize(d, 3, unawareVoter)
 	learner := learnerOf(d, leader)
-	if learner == raft.None {
+	if learner == raftdef.None {
 		return
 	}
 	withhold := func(after int64) *driver.Hold {
@@ -248,7 +248,7 @@ func electWithUnawareVoter(d *situation.Tester) {
 	}
 	from, group := d.Trace().Mark(), nodeset.Without(d.Voters(), leader)
 	d.Split(group)
-	if d.LeaderAmong(group, d.Timeouts(driver.SilenceTimeouts)) != raft.None {
+	if d.LeaderAmong(group, d.Timeouts(driver.SilenceTimeouts)) != raftdef.None {
 		// A refusal matters only if the winner had this vote. The election would then have been repeated.
 		events := d.Trace().Events(from)
 		wrong := slices.Repeat(withRefusals(events, learner), trace.Repetitions)
@@ -263,7 +263,7 @@ func electWithUnawareVoter(d *situation.Tester) {
 }
 
 // requestsInVain returns how often a node was asked for a vote or a pre-vote, or 0 if it has granted a vote.
-func requestsInVain(events []*trace.Event, id raft.NodeID) (asked int) {
+func requestsInVain(events []*trace.Event, id raftdef.NodeID) (asked int) {
 	for _, e := range events {
 		switch {
 		case e.From == id && e.Grants():
@@ -278,7 +278,7 @@ func requestsInVain(events []*trace.Event, id raft.NodeID) (asked int) {
 // checkGrownCluster checks the leader of a cluster whose majority a join has raised.
 func checkGrownCluster(d *situation.Tester) {
 	leader := resize(d, d.Cluster().Nodes/2*2+2, afterJoin)
-	if leader != raft.None && situation.CheckMembers(d, leader) {
+	if leader != raftdef.None && situation.CheckMembers(d, leader) {
 		d.Saw(afterJoin, 1)
 	}
 }
@@ -287,11 +287,11 @@ func checkGrownCluster(d *situation.Tester) {
 // neither configuration, unless the leader counts itself toward the new one.
 func removeLeader(d *situation.Tester) {
 	old := resize(d, 4, duringOwnRemoval, leaderRemoved, afterRemoval)
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	follower, from, base := d.Others(old)[0], d.Trace().Mark(), d.Trace().Node(old).Led
-	f := probe.LeaderFields(d.Driver, old, []raft.NodeID{old, follower})
+	f := probe.LeaderFields(d.Driver, old, []raftdef.NodeID{old, follower})
 	confine(d, old, follower)
 	removal := d.Ask(driver.OpRemove, old, old)
 	stored := d.Until(d.Heartbeats(4), func() bool { return d.Trace().Node(follower).Acked.Index > base.Index })
@@ -311,25 +311,25 @@ func removeLeader(d *situation.Tester) {
 // removeLeaderOfThree injects no fault, because the leader and one follower would be a majority of the old voters.
 func removeLeaderOfThree(d *situation.Tester) {
 	old := settleMembers(d)
-	if old != raft.None && len(d.Voters()) == 3 {
+	if old != raftdef.None && len(d.Voters()) == 3 {
 		awaitReplacement(d, old, d.Ask(driver.OpRemove, old, old))
 	}
 }
 
 // awaitReplacement requires a leader to step down after its removal, and checks the next one. If the subject waives
 // the first, the leader is stopped as its operator would stop it.
-func awaitReplacement(d *situation.Tester, old raft.NodeID, removal *driver.Request) {
+func awaitReplacement(d *situation.Tester, old raftdef.NodeID, removal *driver.Request) {
 	stays := func(e *trace.Event) bool { return e.Leads(old) }
 	d.Until(d.Timeouts(1), removal.Confirmed)
 	if !d.ResolveMembers() || d.Watch().Members.Voter(old) {
 		return
 	}
 	waived := d.Watch().Capabilities().Waives(capability.PromiseRemovedLeader)
-	if waived && d.LeaderAmong(d.Voters(), d.Timeouts(2)) == raft.None {
+	if waived && d.LeaderAmong(d.Voters(), d.Timeouts(2)) == raftdef.None {
 		d.Stop(old)
 	}
 	leader := d.LeaderAmong(d.Voters(), d.Timeouts(driver.SilenceTimeouts))
-	if leader == raft.None {
+	if leader == raftdef.None {
 		if !waived && d.Await(d.Trace().Mark(), d.Timeouts(1), stays) != nil {
 			f := probe.LeaderFields(d.Driver, old, nil)
 			f.Duration = d.Timeouts(driver.SilenceTimeouts)

@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 var _ = situation.Define(240, disturbTransfers, rule.Rule{
@@ -79,7 +79,7 @@ func disturbTransfers(d *situation.Tester) {
 }
 
 // lagBehind commits a write without a follower, which gets all other messages. It returns the hold, or nil.
-func lagBehind(d *situation.Tester, leader, id raft.NodeID) *driver.Hold {
+func lagBehind(d *situation.Tester, leader, id raftdef.NodeID) *driver.Hold {
 	base := d.Trace().Node(leader).Led
 	d.Crawl(id)
 	entries := d.Hold("new entries", nodeset.Just(leader), nodeset.Just(id), func(m *wire.Message) bool {
@@ -92,7 +92,7 @@ func lagBehind(d *situation.Tester, leader, id raft.NodeID) *driver.Hold {
 }
 
 // prompted reports whether an event is a node's campaign, and too early for its election timer.
-func prompted(d *situation.Tester, e *trace.Event, id raft.NodeID) bool {
+func prompted(d *situation.Tester, e *trace.Event, id raftdef.NodeID) bool {
 	return e.Campaigns(id) && e.Node.Contacted && e.Node.Clock-e.Node.Contact < d.Cluster().ElectionTimeout.Min/2
 }
 
@@ -100,7 +100,7 @@ func prompted(d *situation.Tester, e *trace.Event, id raft.NodeID) bool {
 // the short log fails: a leader may send TimeoutNow at once, if its successor then waits for the last entry.
 func transferAndReturn(d *situation.Tester) {
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	heir := d.Others(old)[0]
@@ -112,7 +112,7 @@ func transferAndReturn(d *situation.Tester) {
 	campaigns := func(e *trace.Event) bool { return prompted(d, e, heir) }
 	if d.Wanted(toLaggard) {
 		if d.Await(transfer.From, d.Cluster().ElectionTimeout.Min/3, campaigns) != nil {
-			f := failure.Fields{Node: old, Peer: heir, Term: raft.Term(end.Term), Index: raft.Index(end.Index)}
+			f := failure.Fields{Node: old, Peer: heir, Term: raftdef.Term(end.Term), Index: raftdef.Index(end.Index)}
 			d.Fail(successorLags, f)
 			return
 		}
@@ -141,13 +141,13 @@ func transferAndReturn(d *situation.Tester) {
 }
 
 // resumesWrites requires a connected majority to serve a write, after its leader was asked for a transfer in a term.
-func resumesWrites(d *situation.Tester, leader, heir raft.NodeID, asked int64, group []raft.NodeID) bool {
-	return d.RequireWrite(group, transferBlocks, failure.Fields{Node: leader, Peer: heir, OtherTerm: raft.Term(asked)})
+func resumesWrites(d *situation.Tester, leader, heir raftdef.NodeID, asked int64, group []raftdef.NodeID) bool {
+	return d.RequireWrite(group, transferBlocks, failure.Fields{Node: leader, Peer: heir, OtherTerm: raftdef.Term(asked)})
 }
 
 func transferToAbsent(d *situation.Tester) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	heir := d.Others(leader)[0]
@@ -165,7 +165,7 @@ func transferToAbsent(d *situation.Tester) {
 // stallSuccessor transfers the leadership, and isolates the successor with its vote requests. Its clock crawls, so that
 // the election stays open. If mute is set, the leader does not get the reply to its TimeoutNow either, which is not
 // decoded but may carry the new term. It reports whether the successor has campaigned.
-func stallSuccessor(d *situation.Tester, leader, heir raft.NodeID, mute bool) bool {
+func stallSuccessor(d *situation.Tester, leader, heir raftdef.NodeID, mute bool) bool {
 	rest := nodeset.Without(d.Voters(), heir)
 	defer d.Release(d.Hold("vote requests", nodeset.Just(heir), rest, trace.Kinds(wire.Vote)))
 	transfer := d.Ask(driver.OpTransfer, leader, heir)
@@ -185,7 +185,7 @@ func stallSuccessor(d *situation.Tester, leader, heir raft.NodeID, mute bool) bo
 // delaySuccessor holds a successor's vote requests until the leader has given up and committed another entry.
 func delaySuccessor(d *situation.Tester) {
 	leader := d.Settle()
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return
 	}
 	heir, term := d.Others(leader)[0], d.Trace().Node(leader).Term
@@ -212,7 +212,7 @@ func delaySuccessor(d *situation.Tester) {
 // delayTimeoutNow delivers a TimeoutNow to a node that follows a later leader.
 func delayTimeoutNow(d *situation.Tester) {
 	old := d.Settle()
-	if old == raft.None {
+	if old == raftdef.None {
 		return
 	}
 	rest := d.Others(old)
@@ -234,7 +234,7 @@ func delayTimeoutNow(d *situation.Tester) {
 	}
 	if d.Await(late.Place, d.Heartbeats(1), func(e *trace.Event) bool { return prompted(d, e, heir) }) != nil {
 		d.Fail(staleTimeoutNow, failure.Fields{
-			Node: heir, Peer: old, Term: raft.Term(late.Node.Term), OtherTerm: raft.Term(late.Term),
+			Node: heir, Peer: old, Term: raftdef.Term(late.Node.Term), OtherTerm: raftdef.Term(late.Term),
 		})
 		return
 	}

@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file passes the leadership to every voter of a fault-free cluster.
@@ -34,7 +34,7 @@ func transferToEach(d *situation.Tester) {
 	waiting, losses := voters, 0
 	for i := 0; i < len(voters)+2*trace.Repetitions && len(waiting) > 0 && d.Wanted(everyVoterLed); i++ {
 		old := d.Settle()
-		if old == raft.None {
+		if old == raftdef.None {
 			break
 		}
 		heir, term := nodeset.Without(nodeset.With(waiting, voters...), old)[0], d.Trace().Node(old).Term
@@ -56,7 +56,7 @@ func transferToEach(d *situation.Tester) {
 		}
 		if losses == trace.Repetitions {
 			d.FailAfterWait(successorRefused, failure.Fields{
-				Node: heir, Peer: old, OtherTerm: raft.Term(term), Count: trace.Repetitions, Group: blocking, Voters: voters,
+				Node: heir, Peer: old, OtherTerm: raftdef.Term(term), Count: trace.Repetitions, Group: blocking, Voters: voters,
 			})
 			return
 		}
@@ -72,7 +72,7 @@ func transferToEach(d *situation.Tester) {
 
 // promptSuccessor asks for a transfer, and returns the events of the successor's election, or nil if it did not
 // campaign at once. They end before the followers' leases do, if the network allows.
-func promptSuccessor(d *situation.Tester, old, heir raft.NodeID) []*trace.Event {
+func promptSuccessor(d *situation.Tester, old, heir raftdef.NodeID) []*trace.Event {
 	transfer := d.Ask(driver.OpTransfer, old, heir)
 	began := d.Await(transfer.From, d.Timeouts(2), func(e *trace.Event) bool { return prompted(d, e, heir) })
 	if began == nil {
@@ -88,13 +88,13 @@ func promptSuccessor(d *situation.Tester, old, heir raft.NodeID) []*trace.Event 
 // blockingVoters returns the voters that have handled a candidate's latest request, had no newer log, and did not grant
 // it. It returns nil if the other voters are a majority, or if a rival has campaigned.
 func blockingVoters(
-	t *trace.Trace, events []*trace.Event, candidate raft.NodeID, voters []raft.NodeID,
-) (ids []raft.NodeID) {
+	t *trace.Trace, events []*trace.Event, candidate raftdef.NodeID, voters []raftdef.NodeID,
+) (ids []raftdef.NodeID) {
 	kind := wire.PreVote
 	if slices.ContainsFunc(events, func(e *trace.Event) bool { return e.SentBy(candidate, wire.Vote) }) {
 		kind = wire.Vote
 	}
-	var granted []raft.NodeID
+	var granted []raftdef.NodeID
 	for _, e := range events {
 		switch {
 		case e.From != candidate && e.Campaigns(e.From):

@@ -8,7 +8,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/explain/recording"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -22,7 +22,7 @@ func recordRun(t *testing.T, f scenarios.File, o scenarios.Options) *recording.R
 }
 
 // holdsOf returns the spells that show holds in a node's lane.
-func holdsOf(r *recording.Run, id raft.NodeID) (spells []recording.Spell) {
+func holdsOf(r *recording.Run, id raftdef.NodeID) (spells []recording.Spell) {
 	for _, s := range r.Spells {
 		if s.Kind == recording.Impeded && s.Node == id {
 			spells = append(spells, s)
@@ -35,7 +35,7 @@ func TestHoldReachesTheLanesWhoeverInjectsIt(t *testing.T) {
 	const from, to = time.Second, 1500 * time.Millisecond
 	scripted := scenariotest.Parse(t, "duration: 2s\ntimeline: [{during: 1s..1500ms, hold: {from: all, to: n1}}]")
 	inCode := scenarios.Options{Start: func(w *sim.World) {
-		for _, peer := range []raft.NodeID{2, 3} {
+		for _, peer := range []raftdef.NodeID{2, 3} {
 			w.At(from, func() {
 				hold := w.Hold(peer, 1)
 				w.At(to, func() { w.Undo(hold) })

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/explain/recording"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
@@ -69,7 +69,7 @@ func TestTheTermsAreThoseOfTheLogs(t *testing.T) {
 			if !n.Up {
 				continue
 			}
-			var want []raft.Term
+			var want []raftdef.Term
 			for _, e := range n.Tail {
 				want = append(want, e.Term)
 			}
@@ -79,10 +79,10 @@ func TestTheTermsAreThoseOfTheLogs(t *testing.T) {
 }
 
 // terms are those of the last entries of a node's log.
-func terms(t *recording.Track, many int) []raft.Term {
-	var all []raft.Term
-	for i := t.Now.LastIndex - raft.Index(many) + 1; i <= t.Now.LastIndex; i++ {
-		term := raft.Term(0)
+func terms(t *recording.Track, many int) []raftdef.Term {
+	var all []raftdef.Term
+	for i := t.Now.LastIndex - raftdef.Index(many) + 1; i <= t.Now.LastIndex; i++ {
+		term := raftdef.Term(0)
 		for _, run := range t.Runs {
 			if run.First <= i {
 				term = run.Term

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"raftsim/internal/failure"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Violation is a guarantee that did not hold.
@@ -66,7 +66,7 @@ type finding struct {
 }
 
 // found describes a violation that a client of a node could see at a moment.
-func found(kind *failure.Kind, node raft.NodeID, at Moment, revision int64, format string, args ...any) *finding {
+func found(kind *failure.Kind, node raftdef.NodeID, at Moment, revision int64, format string, args ...any) *finding {
 	fields := failure.Fields{Node: node, To: at.At, Count: uint64(revision), Text: fmt.Sprintf(format, args...)}
 	fields.Events = []uint64{at.Event}
 	return &finding{Violation{kind, fields}, at}

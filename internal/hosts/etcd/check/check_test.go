@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/hosts/etcd/api"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 const keyA, keyB = "api/a", "api/b"
@@ -29,20 +29,20 @@ func (r *recording) tick() Moment {
 func (r *recording) wait(d time.Duration) { r.now.At += d }
 
 // lose records a request without a response.
-func (r *recording) lose(node raft.NodeID, request api.Request) *Op {
+func (r *recording) lose(node raftdef.NodeID, request api.Request) *Op {
 	o := &Op{Node: node, Request: request, Call: r.tick()}
 	r.Ops = append(r.Ops, o)
 	return o
 }
 
-func (r *recording) answer(node raft.NodeID, request api.Request, revision int64, response api.Response) *Op {
+func (r *recording) answer(node raftdef.NodeID, request api.Request, revision int64, response api.Response) *Op {
 	o := r.lose(node, request)
 	response.Header = api.Header{Revision: revision, Term: 2}
 	o.Outcome, o.Response, o.Return, o.ByLeader = Succeeded, response, r.tick(), node == 1
 	return o
 }
 
-func (r *recording) reject(node raft.NodeID, request api.Request, why api.Rejection) {
+func (r *recording) reject(node raftdef.NodeID, request api.Request, why api.Rejection) {
 	o := r.lose(node, request)
 	o.Outcome, o.Rejection, o.Return = Rejected, why, r.tick()
 }
@@ -67,7 +67,7 @@ func (r *recording) keepAlive(ttl int64) *Op {
 	return r.answer(1, &api.KeepAlive{ID: 7}, 2, api.Response{TTL: ttl})
 }
 
-func (r *recording) watch(node raft.NodeID, request api.Watch) *Watch {
+func (r *recording) watch(node raftdef.NodeID, request api.Watch) *Watch {
 	w := &Watch{Watch: request, Node: node}
 	r.Watches = append(r.Watches, w)
 	r.message(w, api.WatchResponse{Created: true, Header: api.Header{Revision: 1}})
@@ -93,7 +93,7 @@ func (r *recording) progress(w *Watch, revision int64) {
 }
 
 // record adds a member's watch of all keys with the events.
-func (r *recording) record(node raft.NodeID, events ...api.Event) {
+func (r *recording) record(node raftdef.NodeID, events ...api.Event) {
 	r.deliver(r.watch(node, api.Watch{Span: api.AllKeys(), Start: 1}), events...)
 }
 

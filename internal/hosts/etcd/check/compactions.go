@@ -5,7 +5,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/hosts/etcd/api"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // compactions holds the evidence about the compaction revision, which never decreases. Anyone may compact, so the
@@ -24,7 +24,7 @@ type claim struct {
 	what func() string
 }
 
-func (c *compactions) claim(kind *failure.Kind, revision int64, node raft.NodeID, at Moment, what func() string) {
+func (c *compactions) claim(kind *failure.Kind, revision int64, node raftdef.NodeID, at Moment, what func() string) {
 	c.claims = append(c.claims, claim{sighting{revision, node, at}, kind, what})
 }
 

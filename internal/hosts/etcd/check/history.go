@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"raftsim/internal/hosts/etcd/api"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Keys returns the span that only the recorded clients write. Their requests stay within it.
@@ -46,7 +46,7 @@ const (
 
 // Op is a request with its result. Every put has a value that no other put has.
 type Op struct {
-	Node         raft.NodeID
+	Node         raftdef.NodeID
 	Request      api.Request
 	Call, Return Moment
 	Outcome      Outcome
@@ -71,7 +71,7 @@ type Message struct {
 // Watch is a watch with its responses, from the one that confirms its creation.
 type Watch struct {
 	api.Watch
-	Node     raft.NodeID
+	Node     raftdef.NodeID
 	Messages []Message
 	// ProgressAsked is the stream's first progress request after the request for this watch.
 	ProgressAsked Moment

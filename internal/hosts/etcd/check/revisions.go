@@ -9,12 +9,12 @@ import (
 	"strings"
 
 	"raftsim/internal/hosts/etcd/api"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // account is one member's account of a revision: the events on a watch of all keys, or an acknowledged write.
 type account struct {
-	node   raft.NodeID
+	node   raftdef.NodeID
 	at     Moment
 	events []api.Event
 	op     *Op
@@ -71,7 +71,7 @@ type revision struct {
 // sighting proves that a revision existed at a moment.
 type sighting struct {
 	revision int64
-	node     raft.NodeID
+	node     raftdef.NodeID
 	at       Moment
 }
 

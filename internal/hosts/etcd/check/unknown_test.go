@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/hosts/etcd/api"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // server is a correct store whose clients learn only a part of what happens. It shares the model with the checks, so it
@@ -95,7 +95,7 @@ func (s *server) commit(changes []api.Event) {
 }
 
 func (s *server) act() {
-	request, node := s.request(), raft.NodeID(1+s.random.IntN(3))
+	request, node := s.request(), raftdef.NodeID(1+s.random.IntN(3))
 	switch {
 	case s.chance(8): // the watch breaks, and a compaction may keep the next one from resuming
 		if s.recorder = nil; s.chance(100 - s.unreliable) {

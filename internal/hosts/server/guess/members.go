@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/hosts/server/trial"
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // SlowElection is the time that a founder is given if the assumed timeouts were not enough.
@@ -32,7 +32,7 @@ type memberSearch struct {
 	nodes   int
 	// trial is nil if the next guess needs a new cluster. target is the member that requests name.
 	trial  *trial.Trial
-	target raft.NodeID
+	target raftdef.NodeID
 	// doubt describes the first request that has taken effect and then failed its test.
 	doubt string
 }
@@ -167,18 +167,18 @@ func (m *memberSearch) prepare() bool {
 		return t.Cluster().Admitted() && t.World().Now() > m.assumed.Joins.Took && t.Cluster().SilentNode() == nil
 	})
 	if ready && m.op == serverclient.AddMember {
-		m.target = slices.Max(append(t.Cluster().Outsiders(), raft.None))
+		m.target = slices.Max(append(t.Cluster().Outsiders(), raftdef.None))
 	} else if ready {
-		m.target = m.follower(raft.None)
+		m.target = m.follower(raftdef.None)
 	}
-	if !ready || m.target == raft.None {
+	if !ready || m.target == raftdef.None {
 		m.discard()
 	}
 	return m.trial != nil
 }
 
 // follower returns the next node after the leader, except one.
-func (m *memberSearch) follower(except raft.NodeID) raft.NodeID {
+func (m *memberSearch) follower(except raftdef.NodeID) raftdef.NodeID {
 	nodes := m.trial.Size()
 	id := m.leader().ID%nodes + 1
 	if id == except {
@@ -193,7 +193,7 @@ type memberExchange struct {
 	waited bool
 }
 
-func (m *memberSearch) call(r *server.MemberRequest, id raft.NodeID) *memberExchange {
+func (m *memberSearch) call(r *server.MemberRequest, id raftdef.NodeID) *memberExchange {
 	t, leader, begun := m.trial, m.leader(), m.trial.World().Now()
 	e := &memberExchange{Exchange: t.Ask(leader, r, id)}
 	t.Within(t.Cluster().Election(), e.Answered)
@@ -202,7 +202,7 @@ func (m *memberSearch) call(r *server.MemberRequest, id raft.NodeID) *memberExch
 }
 
 // works tests the effect of a request that the node asked has just accepted for the target.
-func (m *memberSearch) works(r *server.MemberRequest, asked raft.NodeID) bool {
+func (m *memberSearch) works(r *server.MemberRequest, asked raftdef.NodeID) bool {
 	switch m.op {
 	case serverclient.AddMember:
 		return m.added(r)
@@ -249,7 +249,7 @@ func (m *memberSearch) removed(r *server.MemberRequest) bool {
 	if !m.prepare() {
 		return false
 	}
-	m.trial.World().Partition([][]raft.NodeID{{m.leader().ID}})
+	m.trial.World().Partition([][]raftdef.NodeID{{m.leader().ID}})
 	if m.call(r, m.target).Accepted() {
 		return m.reject(r, "a leader without its peers also answers it with success, before any commit")
 	}
@@ -257,7 +257,7 @@ func (m *memberSearch) removed(r *server.MemberRequest) bool {
 }
 
 // transferred reports whether the leadership goes to each node that is named. asked had it at first.
-func (m *memberSearch) transferred(r *server.MemberRequest, asked raft.NodeID) bool {
+func (m *memberSearch) transferred(r *server.MemberRequest, asked raftdef.NodeID) bool {
 	t, target := m.trial, m.target
 	for i := range transferRepeats {
 		switch {
@@ -268,7 +268,7 @@ func (m *memberSearch) transferred(r *server.MemberRequest, asked raft.NodeID) b
 			return m.reject(r, "not always to the node that it names")
 		}
 		t.RunFor(t.ReplicationTime())
-		target = m.follower(raft.None)
+		target = m.follower(raftdef.None)
 		m.call(r, target)
 	}
 	return true

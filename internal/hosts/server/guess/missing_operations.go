@@ -11,8 +11,8 @@ import (
 	"raftsim/internal/hosts/server/trial"
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverfile"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // This file looks for the operations that a client lacks. A guess must have the right effect, and must not be weaker
@@ -253,8 +253,8 @@ type isolatedAnswers struct {
 func (o *operationTrial) isolate() (all []isolatedAnswers) {
 	t := o.trial
 	ids := append(o.followers(), o.writer)
-	if leader := t.Leader(); leader != raft.None {
-		ids = []raft.NodeID{leader%t.Size() + 1, raft.None}
+	if leader := t.Leader(); leader != raftdef.None {
+		ids = []raftdef.NodeID{leader%t.Size() + 1, raftdef.None}
 	}
 	for _, id := range ids {
 		key := o.newKey(kv.Get)
@@ -268,7 +268,7 @@ func (o *operationTrial) isolate() (all []isolatedAnswers) {
 		}
 		id = cmp.Or(id, t.Leader())
 		a := isolatedAnswers{follower: id != t.Leader(), accepted: map[serverfile.OperationName]bool{}}
-		cut := t.World().Partition([][]raft.NodeID{{id}})
+		cut := t.World().Partition([][]raftdef.NodeID{{id}})
 		names := []serverfile.OperationName{
 			serverfile.OpRead, serverfile.OpCounter, serverfile.OpWrite, serverfile.OpDelete, serverfile.OpAppend,
 			serverfile.OpIncrement,
@@ -359,7 +359,7 @@ func (o *operationTrial) revive(found *server.Profile) bool {
 		return false
 	}
 	o.trial.Close()
-	o.trial, o.writer = t, raft.None
+	o.trial, o.writer = t, raftdef.None
 	if !t.AwaitService(operationsPhase) {
 		return false
 	}

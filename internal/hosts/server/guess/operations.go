@@ -13,8 +13,8 @@ import (
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // optional is an operation that shows the bugs of a state machine, and that a client need not have.
@@ -47,7 +47,7 @@ type operationTrial struct {
 	// client includes the guesses that have passed their tests.
 	client *server.Client
 	// writer is the node that last took a write.
-	writer raft.NodeID
+	writer raftdef.NodeID
 	// doubts describes, for each operation, the first guess that has taken effect and then failed its test.
 	doubts map[serverfile.OperationName]string
 	// doubtfulRead is that guess for the read, or nil.
@@ -121,7 +121,7 @@ type afterEffect struct{ error }
 
 func (a afterEffect) Unwrap() error { return a.error }
 
-func (o *operationTrial) start(s *server.Client, id raft.NodeID, op kv.Op, key string) *trial.Exchange {
+func (o *operationTrial) start(s *server.Client, id raftdef.NodeID, op kv.Op, key string) *trial.Exchange {
 	id = cmp.Or(id, o.trial.Leader(), 1) // there is no writer before the first write
 	q := kv.Request{Op: op, Key: key}
 	if op == kv.Put || op == kv.Append {
@@ -130,7 +130,7 @@ func (o *operationTrial) start(s *server.Client, id raft.NodeID, op kv.Op, key s
 	return o.trial.Start(s, o.trial.Cluster().Node(id), 0, q)
 }
 
-func (o *operationTrial) call(s *server.Client, id raft.NodeID, op kv.Op, key string) *trial.Exchange {
+func (o *operationTrial) call(s *server.Client, id raftdef.NodeID, op kv.Op, key string) *trial.Exchange {
 	e := o.start(s, id, op, key)
 	o.trial.Within(max(trial.RequestTimeout, o.trial.ReplicationTime()), e.Answered)
 	return e
@@ -182,7 +182,7 @@ func (o *operationTrial) expect(s *server.Client, key, want string) error {
 }
 
 // change sends an operation to a node, and verifies its effect on a key that holds a value. It returns the new value.
-func (o *operationTrial) change(s *server.Client, id raft.NodeID, op kv.Op, key, value string) (string, error) {
+func (o *operationTrial) change(s *server.Client, id raftdef.NodeID, op kv.Op, key, value string) (string, error) {
 	e := o.call(s, id, op, key)
 	switch {
 	case !e.Accepted():
@@ -222,7 +222,7 @@ func (o *operationTrial) verify(s *server.Client, op kv.Op) error {
 	if op == kv.Increment {
 		bystander, untouched = o.newKey(op), "0"
 	}
-	for i, id := range append([]raft.NodeID{o.writer, o.writer}, o.followers()...) {
+	for i, id := range append([]raftdef.NodeID{o.writer, o.writer}, o.followers()...) {
 		if op == kv.Delete || op == kv.Append && i == 1 {
 			if value, err = o.put(key); err != nil {
 				return err
@@ -246,8 +246,8 @@ func (o *operationTrial) verify(s *server.Client, op kv.Op) error {
 }
 
 // followers returns the nodes other than the writer.
-func (o *operationTrial) followers() (ids []raft.NodeID) {
-	for id := raft.NodeID(1); id <= o.trial.Size(); id++ {
+func (o *operationTrial) followers() (ids []raftdef.NodeID) {
+	for id := raftdef.NodeID(1); id <= o.trial.Size(); id++ {
 		if id != o.writer {
 			ids = append(ids, id)
 		}

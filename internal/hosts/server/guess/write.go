@@ -15,8 +15,8 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // Without a client, the log stays empty, and a pass says nothing about replication. So a trial tries likely requests
@@ -52,7 +52,7 @@ type WriteSearch struct {
 type position struct{ index, term int64 }
 
 type nodePort struct {
-	node raft.NodeID
+	node raftdef.NodeID
 	port uint16
 }
 
@@ -102,7 +102,7 @@ func NewWriteSearch(t *trial.Trial, routes *serverclient.Routes) (_ *WriteSearch
 }
 
 // observe sees each message before the trial does.
-func (w *WriteSearch) observe(m *wire.Message, listener raft.NodeID, port uint16) {
+func (w *WriteSearch) observe(m *wire.Message, listener raftdef.NodeID, port uint16) {
 	w.raftPorts[nodePort{listener, port}] = true
 	for i, e := range m.Entries {
 		isNew := !w.trial.HasSeen(m, i)

@@ -24,7 +24,7 @@ import (
 	"raftsim/internal/linux/image"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire/framing"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -301,7 +301,7 @@ func (d *derivation) distantProtos() []any {
 func (d *derivation) summary() []string {
 	var nodes []string
 	for i, containers := range d.found.Nodes {
-		name, id := strings.Join(containers, " + "), raft.NodeID(i+1).String()
+		name, id := strings.Join(containers, " + "), raftdef.NodeID(i+1).String()
 		if name != id {
 			name += " (" + id + ")"
 		}

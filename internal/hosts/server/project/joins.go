@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"raftsim/internal/hosts/server/trial"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Containers that have yet to join each other send none of Raft's messages, so the survey cannot recognize them. It
@@ -48,7 +48,7 @@ func (d *derivation) formProposed(ctx context.Context, unrecognized error) error
 	under, _, err := d.open(ctx)
 	failed, ok := errors.AsType[*trial.Error](err)
 	switch {
-	case err == nil && under.Capabilities().Cluster.Founder != raft.None:
+	case err == nil && under.Capabilities().Cluster.Founder != raftdef.None:
 		return nil
 	case ok && failed.Separation != nil && failed.Separation.Certain && !failed.Separation.Ended:
 		return err

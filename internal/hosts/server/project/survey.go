@@ -16,7 +16,7 @@ import (
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/util/printable"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Durations of the survey, in virtual time.
@@ -40,7 +40,7 @@ type projectSurvey struct {
 	dialed map[netip.AddrPort]bool
 	// firstMessage, firstLeader and lastNews are 0 until the event. News is the first Raft message on a link.
 	firstMessage, firstLeader, lastNews time.Duration
-	relays                              map[raft.NodeID]*relay
+	relays                              map[raftdef.NodeID]*relay
 	// routes holds possible writes, of which requests were seen in the traffic.
 	routes   *serverclient.Routes
 	requests int
@@ -80,7 +80,7 @@ func runSurvey(
 ) (surveyResult, error) {
 	v := &projectSurvey{
 		trial: d, project: p, names: names, dialed: map[netip.AddrPort]bool{},
-		relays: map[raft.NodeID]*relay{}, private: p.PrivateValues(),
+		relays: map[raftdef.NodeID]*relay{}, private: p.PrivateValues(),
 		traffic: compose.Traffic{
 			Votes: map[compose.Link]bool{}, Appends: map[compose.Link]bool{}, Connections: map[compose.Link]bool{},
 		},
@@ -121,15 +121,15 @@ func runSurvey(
 	return result, err
 }
 
-func (v *projectSurvey) link(from, to raft.NodeID) compose.Link {
+func (v *projectSurvey) link(from, to raftdef.NodeID) compose.Link {
 	return compose.Link{From: v.names[from-1], To: v.names[to-1]}
 }
 
 func (v *projectSurvey) nodeCalled(name string) *server.Node {
-	return v.trial.Cluster().Node(raft.NodeID(slices.Index(v.names, name) + 1))
+	return v.trial.Cluster().Node(raftdef.NodeID(slices.Index(v.names, name) + 1))
 }
 
-func (v *projectSurvey) opened(from, to raft.NodeID, address netip.AddrPort) {
+func (v *projectSurvey) opened(from, to raftdef.NodeID, address netip.AddrPort) {
 	v.traffic.Connections[v.link(from, to)], v.dialed[address] = true, true
 }
 
@@ -155,8 +155,8 @@ func (v *projectSurvey) Delivered(m *wire.Message) {
 	v.relayAt(m.To).received[relayed(m)] = true
 }
 
-func (v *projectSurvey) Restarted(raft.NodeID) {}
-func (v *projectSurvey) Off(string)            {}
+func (v *projectSurvey) Restarted(raftdef.NodeID) {}
+func (v *projectSurvey) Off(string)               {}
 
 // relay tells a proxy from a node: all its requests repeat those that it has received.
 type relay struct {
@@ -164,7 +164,7 @@ type relay struct {
 	votes, appends, original bool
 }
 
-func (v *projectSurvey) relayAt(id raft.NodeID) *relay {
+func (v *projectSurvey) relayAt(id raftdef.NodeID) *relay {
 	if v.relays[id] == nil {
 		v.relays[id] = &relay{received: map[string]bool{}}
 	}
@@ -333,7 +333,7 @@ func (v *projectSurvey) explainNoRaft() error {
 // stopped returns the error of a survey that has ended early. The numbers of its nodes mean nothing to the user.
 func (v *projectSurvey) stopped() error {
 	f := v.trial.World().Failure()
-	if f == nil || v.trial.Cluster().Hosts() == nil || f.Node == raft.None || errors.Unwrap(f.Err) == nil {
+	if f == nil || v.trial.Cluster().Hosts() == nil || f.Node == raftdef.None || errors.Unwrap(f.Err) == nil {
 		return v.trial.Failure()
 	}
 	name := v.names[f.Node-1]

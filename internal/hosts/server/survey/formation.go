@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/hosts/server/trial"
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverfile"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // largestRuleCluster is the most nodes that the test of a rule asks for.
@@ -202,7 +202,7 @@ func (s *survey) completeJoins(found server.Profile) (server.Profile, error) {
 	return found, s.ctx.Err()
 }
 
-func eachOf(ids []raft.NodeID) string {
+func eachOf(ids []raftdef.NodeID) string {
 	if len(ids) == 1 {
 		return ids[0].String()
 	}
@@ -212,7 +212,7 @@ func eachOf(ids []raft.NodeID) string {
 func describeJoins(p *server.JoinPlan) string {
 	how := "the other nodes join it"
 	switch {
-	case p.AddFrom != raft.None:
+	case p.AddFrom != raftdef.None:
 		how = "raftsim adds the other nodes"
 	case p.LateNodes:
 		how = "raftsim starts the other nodes after its election, because an earlier join fails"
@@ -227,14 +227,14 @@ func describeJoins(p *server.JoinPlan) string {
 // planGrowth finds a way to form the larger clusters that some rules need, or else fixes the size.
 func (s *survey) planGrowth(found *server.Profile) {
 	base, file := found.Joins, s.desc.File()
-	next, joiners := raft.NodeID(file.StartupNodes()+1), base.Joiners(file)
+	next, joiners := raftdef.NodeID(file.StartupNodes()+1), base.Joiners(file)
 	if int(next) > file.Layout.MaxNodes() {
 		found.Joins.Fixed = true
 		return
 	}
 	base.LikeJoiners = file.Members.JoinArgs == nil && file.WithJoinersLike(joiners[0], joiners[1]) != nil
 	err := s.tryGrowth(found, base)
-	if err != nil && base.AddFrom == raft.None {
+	if err != nil && base.AddFrom == raftdef.None {
 		if assumed := *found; file.Members.Add == nil {
 			assumed.Joins = base
 			base.Add = s.guessMember(found, assumed, serverclient.AddMember, int(next))

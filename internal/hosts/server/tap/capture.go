@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/util/printable"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // CaptureOptions bound the output of a [Capture].
@@ -105,7 +105,7 @@ func (c *Capture) failed(out kernel.Stream, err error) {
 // Finish shows the bytes that have given no record, which a decoder may still be waiting to complete, and then the
 // fields that were recognized or are missing. It returns the whole text.
 func (c *Capture) Finish() string {
-	c.decoder.abandonReadBy(raft.None)
+	c.decoder.abandonReadBy(raftdef.None)
 	for _, out := range c.order {
 		if s := c.streams[out]; len(s.pending) > 0 {
 			lines := []string{"no record by the end of the run"}

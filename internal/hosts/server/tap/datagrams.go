@@ -9,7 +9,7 @@ import (
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/framing"
 	"raftsim/internal/wire/mapping"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // firstEphemeralPort is the lowest port that Linux gives to a socket that is not bound.
@@ -19,7 +19,7 @@ const firstEphemeralPort = 32768
 func (d *Decoder) SentDatagram(p *kernel.Packet) any {
 	d.retryWaiting()
 	link := mapping.Link{From: d.config.Layout.NodeAt(p.From.Addr()), To: d.config.Layout.NodeAt(p.To.Addr())}
-	if d.off || link.From == link.To || link.To == raft.None {
+	if d.off || link.From == link.To || link.To == raftdef.None {
 		return nil
 	}
 	d.lastID++

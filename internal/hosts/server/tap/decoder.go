@@ -18,8 +18,8 @@ import (
 	"raftsim/internal/wire/mapping"
 	"raftsim/internal/wire/record"
 	"raftsim/internal/wire/scripted"
-	"raftsim/raft"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -53,9 +53,9 @@ type Config struct {
 type Hooks struct {
 	Observer wire.Observer
 	// OnOpen, if set, is called for each connection that is decoded.
-	OnOpen func(from, to raft.NodeID, address netip.AddrPort)
+	OnOpen func(from, to raftdef.NodeID, address netip.AddrPort)
 	// OnMessage, if set, receives each message with the address to which its connection was made.
-	OnMessage func(m *wire.Message, listener raft.NodeID, port uint16)
+	OnMessage func(m *wire.Message, listener raftdef.NodeID, port uint16)
 	// OnOutdated, if set, is called with [record.Record.Outdated], and OnUnmapped with each record that is not Raft's.
 	OnOutdated func(path string)
 	OnUnmapped func(mapping.Link, *record.Record)
@@ -127,18 +127,18 @@ func (d *Decoder) Trouble() string {
 }
 
 // State returns a node's role and term, as far as its messages show them.
-func (d *Decoder) State(id raft.NodeID) (raft.Role, raft.Term) {
+func (d *Decoder) State(id raftdef.NodeID) (raftdef.Role, raftdef.Term) {
 	return d.states[id].role, d.states[id].term
 }
 
 // Exited notes that a node's program has ended.
-func (d *Decoder) Exited(id raft.NodeID) {
+func (d *Decoder) Exited(id raftdef.NodeID) {
 	d.stopping(id)
 	d.states[id] = state{}
 }
 
 // Crash calls closeHosts, which closes the hosts of a node. If powerless is set, its peers see no end of its streams.
-func (d *Decoder) Crash(id raft.NodeID, powerless bool, closeHosts func() error) error {
+func (d *Decoder) Crash(id raftdef.NodeID, powerless bool, closeHosts func() error) error {
 	d.stopping(id)
 	d.keyLog.detach(id)
 	d.powerless = powerless
@@ -207,7 +207,7 @@ func dialed(s kernel.Stream) kernel.Stream {
 // Opened implements [kernel.Tap]. Connections with a service, or between the hosts of one node, are not decoded.
 func (d *Decoder) Opened(out kernel.Stream) {
 	from, to := d.config.Layout.NodeAt(out.From.Addr()), d.config.Layout.NodeAt(out.To.Addr())
-	if out.Dialed && !d.off && from != to && to != raft.None {
+	if out.Dialed && !d.off && from != to && to != raftdef.None {
 		d.lastID++
 		c := &connection{id: d.lastID, dialed: out, framer: framing.NewConn(d.config.Schema)}
 		d.connections[out] = c
@@ -359,29 +359,29 @@ func (d *Decoder) turnOff(link mapping.Link, err error) {
 
 // state is the part of a node's Raft state that its messages reveal.
 type state struct {
-	role raft.Role
-	term raft.Term
+	role raftdef.Role
+	term raftdef.Term
 }
 
 // sent updates the state of a message's sender. A message may have been built long before, so terms only grow.
 func (s *state) sent(m *wire.Message) {
-	switch term := raft.Term(max(m.Term, 0)); {
+	switch term := raftdef.Term(max(m.Term, 0)); {
 	case m.Kind == wire.PreVote && term > s.term:
-		s.role = raft.Candidate
+		s.role = raftdef.Candidate
 	case m.Kind == wire.Vote && term > s.term:
-		*s = state{raft.Candidate, term}
+		*s = state{raftdef.Candidate, term}
 	case m.Kind.FromLeader() && term >= s.term:
-		*s = state{raft.Leader, term}
+		*s = state{raftdef.Leader, term}
 	case m.Kind.IsReply() && m.Kind != wire.PreVoteReply && term > s.term:
-		*s = state{raft.Follower, term}
+		*s = state{raftdef.Follower, term}
 	}
 }
 
 // received updates the state of a message's receiver.
 func (s *state) received(m *wire.Message) {
-	term := raft.Term(max(m.Term, 0))
+	term := raftdef.Term(max(m.Term, 0))
 	if deposes := m.Kind.FromLeader() || m.Kind == wire.AppendReply; deposes && term > s.term {
-		*s = state{raft.Follower, term}
+		*s = state{raftdef.Follower, term}
 	}
 }
 
@@ -407,7 +407,7 @@ type labelled struct {
 
 // Label names a packet after its messages of the primary group. Retransmissions get the same name, so a fault that
 // holds or drops the messages of that name stalls their connection.
-func (d *Decoder) Label(p *kernel.Packet) replica.Message {
+func (d *Decoder) Label(p *kernel.Packet) nodeenv.Message {
 	all := d.messagesIn(p)
 	primary, isSecondary := all, func(m *wire.Message) bool { return m.Secondary }
 	if slices.ContainsFunc(all, isSecondary) {

@@ -11,7 +11,7 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 const voteRequest = `{"type": "RequestVote", "term": 3, "candidate_id": "n1"}` + "\n"
@@ -21,7 +21,7 @@ type events []string
 
 func (e *events) Sent(m *wire.Message)      { *e = append(*e, "sent "+m.Kind.String()) }
 func (e *events) Delivered(m *wire.Message) { *e = append(*e, "delivered "+m.Kind.String()) }
-func (e *events) Restarted(raft.NodeID)     {}
+func (e *events) Restarted(raftdef.NodeID)  {}
 func (e *events) Off(string)                { *e = append(*e, "off") }
 
 // link is a decoder of two nodes.
@@ -37,7 +37,7 @@ func newLink(t *testing.T, p *tap.Protocol) *link {
 	require.NoError(t, err)
 	l, ignore := &link{layout: f.Layout}, func(*wire.Message) {}
 	config := tap.Config{Layout: f.Layout, Protocol: p, OnSent: ignore, OnDelivered: ignore}
-	config.Mapping.Node = func(string) raft.NodeID { return raft.None }
+	config.Mapping.Node = func(string) raftdef.NodeID { return raftdef.None }
 	l.Decoder = tap.New(config, tap.Hooks{Observer: &l.events})
 	return l
 }
@@ -68,8 +68,8 @@ func TestStateEndsWithTheProgram(t *testing.T) {
 	l := newLink(t, nil)
 	l.send(7000, voteRequest)
 	role, term := l.State(1)
-	require.Equal(t, raft.Candidate, role)
-	require.Equal(t, raft.Term(3), term)
+	require.Equal(t, raftdef.Candidate, role)
+	require.Equal(t, raftdef.Term(3), term)
 	l.Exited(1)
 	_, term = l.State(1)
 	require.Zero(t, term)

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Leaders holds the latest leader of each secondary group.
@@ -14,15 +14,15 @@ type Leaders struct {
 }
 
 type groupLeader struct {
-	node raft.NodeID
-	term raft.Term
+	node raftdef.NodeID
+	term raftdef.Term
 }
 
 // SetPrimary names the primary group.
 func (l *Leaders) SetPrimary(name string) { l.primary = name }
 
 // Of returns the latest leader of a secondary group, and reports whether the group is the primary instead.
-func (l *Leaders) Of(name string) (leader raft.NodeID, primary bool) {
+func (l *Leaders) Of(name string) (leader raftdef.NodeID, primary bool) {
 	return l.latest[name].node, name == l.primary
 }
 
@@ -30,7 +30,7 @@ func (l *Leaders) Of(name string) (leader raft.NodeID, primary bool) {
 func (d *Decoder) Leaders() *Leaders { return &d.leaders }
 
 // Elected records the leader of a group, unless a later term is known.
-func (l *Leaders) Elected(name string, node raft.NodeID, term raft.Term) {
+func (l *Leaders) Elected(name string, node raftdef.NodeID, term raftdef.Term) {
 	if l.latest == nil {
 		l.latest = map[string]groupLeader{}
 	}
@@ -51,11 +51,11 @@ func (d *Decoder) sent(m *wire.Message) {
 	if o, ok := d.Observer.(wire.GroupObserver); ok {
 		o.SentInGroup(m)
 	}
-	switch term, old := raft.Term(max(m.Term, 0)), d.leaders.latest[m.Group]; {
+	switch term, old := raftdef.Term(max(m.Term, 0)), d.leaders.latest[m.Group]; {
 	case m.Kind.FromLeader():
 		d.leaders.Elected(m.Group, m.From, term)
 	case m.From == old.node && term > old.term && m.Kind != wire.PreVote && m.Kind != wire.PreVoteReply:
-		d.leaders.Elected(m.Group, raft.None, term)
+		d.leaders.Elected(m.Group, raftdef.None, term)
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/util/printable"
 	"raftsim/internal/wire/framing"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // keyLog holds the TLS session secrets of one run. They come from the memory of Go programs and from wire.keylog, and
@@ -84,7 +84,7 @@ func (k *keyLog) add(label string, clientRandom, secret []byte) {
 }
 
 // detach forgets the files of a node that is about to lose its power. A nil keyLog does nothing.
-func (k *keyLog) detach(id raft.NodeID) {
+func (k *keyLog) detach(id raftdef.NodeID) {
 	if k == nil {
 		return
 	}

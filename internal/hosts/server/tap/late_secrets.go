@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/wire/framing"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // A secret may reach wire.keylog after the records that need it: Node appends to the file asynchronously, and a side
@@ -77,12 +77,12 @@ func (d *Decoder) retry(c *connection, dir framing.Direction) {
 }
 
 // abandonReadBy abandons the connections from which a node has read records that still wait. It must precede the
-// report of the node's next message. With [raft.None], it applies to every node.
-func (d *Decoder) abandonReadBy(node raft.NodeID) {
+// report of the node's next message. With [raftdef.None], it applies to every node.
+func (d *Decoder) abandonReadBy(node raftdef.NodeID) {
 	for _, c := range slices.Clone(d.waiting) {
 		for _, dir := range []framing.Direction{framing.FromClient, framing.FromServer} {
 			_, read := c.undecrypted(dir)
-			if read && (node == raft.None || d.link(c, dir).To == node) && slices.Contains(d.waiting, c) {
+			if read && (node == raftdef.None || d.link(c, dir).To == node) && slices.Contains(d.waiting, c) {
 				d.abandon(c, d.keyLog.missing(c.dialed))
 			}
 		}
@@ -97,7 +97,7 @@ func (d *Decoder) abandon(c *connection, reason error) {
 }
 
 // stopping notes that a node's program is about to end, or has just ended.
-func (d *Decoder) stopping(node raft.NodeID) {
+func (d *Decoder) stopping(node raftdef.NodeID) {
 	d.retryWaiting()
 	for _, c := range d.waiting {
 		for dir := range c.late.outlived {

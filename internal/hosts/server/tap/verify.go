@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/wire/framing"
 	"raftsim/internal/wire/mapping"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // Undecoded returns the reason why the messages so far cannot be checked, or nil if they can.
@@ -50,7 +50,7 @@ func (d *Decoder) SawForeign() bool { return len(d.foreign) > 0 }
 // Verify returns an error unless the messages have been decoded, and notes the settings that had no effect.
 func (d *Decoder) Verify(spec *serverfile.Wire) (notes []string, err error) {
 	if d.Undecoded() != nil {
-		d.abandonReadBy(raft.None)
+		d.abandonReadBy(raftdef.None)
 	}
 	undecrypted := d.missingSecrets()
 	if err := d.Undecoded(); err != nil || undecrypted != nil && !d.keyLog.usedFile {

@@ -11,7 +11,7 @@ import (
 
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/server"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -97,7 +97,7 @@ func (d *Trial) obstacles() string { return d.cluster.Obstacles() + d.watchdog.r
 
 // earlyHint returns "" once the cluster has shown a sign of working.
 func (d *Trial) earlyHint() string {
-	if d.stopwatch.leader != raft.None || d.servedAt > 0 {
+	if d.stopwatch.leader != raftdef.None || d.servedAt > 0 {
 		return ""
 	}
 	return d.cluster.EarlyHint()
@@ -120,7 +120,7 @@ func (d *Trial) Failure() error {
 // nodes, a wrong address or argument is as likely.
 func (d *Trial) blameCrash(f *sim.Failure) string {
 	exit, ok := errors.AsType[*native.ExitError](f.Err)
-	crashed := ok && f.Kind != sim.FailureTestbed && f.Node != raft.None && (exit.Panicked() || exit.Accidental())
+	crashed := ok && f.Kind != sim.FailureTestbed && f.Node != raftdef.None && (exit.Panicked() || exit.Accidental())
 	if !crashed || !d.stopwatch.followed(0) {
 		return ""
 	}
@@ -133,7 +133,7 @@ func ExplainFailure(f *sim.Failure) (output string, cause error) {
 	if crash, ok := f.Err.(interface{ Stack() string }); ok {
 		cause, output = fmt.Errorf("%v: %w", f.Node, f.Err), crash.Stack()
 	}
-	if f.Node == raft.None {
+	if f.Node == raftdef.None {
 		return lastOutput("the service", output), cause
 	}
 	return lastOutput(f.Node.String(), output), cause

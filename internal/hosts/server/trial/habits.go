@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -70,7 +70,7 @@ func (u *Trial) testCommitNumbering() {
 		return
 	}
 	var holds []sim.CutID
-	for id := raft.NodeID(1); id <= w.nodes; id++ {
+	for id := raftdef.NodeID(1); id <= w.nodes; id++ {
 		if id != w.leader {
 			holds = append(holds, u.world.HoldSome(id, w.leader, wire.AppendReply.String()))
 		}
@@ -116,7 +116,7 @@ func (u *Trial) replaceLeader() bool {
 	leader := w.leader
 	u.decoder.Mapper().MarkFault()
 	var cuts []sim.CutID
-	for id := raft.NodeID(1); id <= w.nodes; id++ {
+	for id := raftdef.NodeID(1); id <= w.nodes; id++ {
 		if id != leader {
 			cuts = append(cuts, u.world.Cut(leader, id), u.world.Cut(id, leader))
 		}

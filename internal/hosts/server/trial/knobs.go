@@ -16,8 +16,8 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // This file boots a cluster with each value of each knob. A value that the server rejects would otherwise look like a
@@ -99,7 +99,7 @@ func oddNode(file *serverfile.File) (knobs script.Knobs) {
 		declared := file.Knobs[name]
 		k := script.Knob{Name: name, Value: declared.Values[len(declared.Values)-1].Text}
 		if !declared.Same {
-			k.Node = raft.NodeID(file.StartupNodes())
+			k.Node = raftdef.NodeID(file.StartupNodes())
 		}
 		knobs = append(knobs, k)
 	}
@@ -201,8 +201,8 @@ func (u *Trial) writeBursts() {
 		return
 	}
 	target := u.cluster.Node(u.exchanges[len(u.exchanges)-1].node)
-	send, lagging := target.Sender(u.cluster.Client(), 0), raft.None
-	for id := raft.NodeID(1); id <= u.Size() && u.Size() >= 3; id++ {
+	send, lagging := target.Sender(u.cluster.Client(), 0), raftdef.None
+	for id := raftdef.NodeID(1); id <= u.Size() && u.Size() >= 3; id++ {
 		if id != target.ID && id != u.stopwatch.leader {
 			lagging = id
 		}

@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/glob"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -27,17 +27,17 @@ type landmarks struct {
 	phase  capability.Phase
 	action string
 	// only, if set, is the one node whose events belong to the phase.
-	only   raft.NodeID
+	only   raftdef.NodeID
 	marks  []capability.Landmark
 	counts [][sim.MaxNodes + 1]int // parallel to marks
 }
 
-func (l *landmarks) enter(phase capability.Phase, action string, only raft.NodeID) {
+func (l *landmarks) enter(phase capability.Phase, action string, only raftdef.NodeID) {
 	l.phase, l.action, l.only = phase, action, only
 }
 
-func (l *landmarks) add(id raft.NodeID, o operator.Occurrence) {
-	if l.phase == "" || l.only != raft.None && l.only != id {
+func (l *landmarks) add(id raftdef.NodeID, o operator.Occurrence) {
+	if l.phase == "" || l.only != raftdef.None && l.only != id {
 		return
 	}
 	mark := capability.Landmark{Phase: l.phase, Action: l.action, Event: o.Event}

@@ -7,7 +7,7 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -23,7 +23,7 @@ func (d *Trial) Sent(m *wire.Message) {
 }
 
 func (d *Trial) Delivered(m *wire.Message) { d.stopwatch.delivered(m, d.world.Now()) }
-func (d *Trial) Restarted(raft.NodeID)     {}
+func (d *Trial) Restarted(raftdef.NodeID)  {}
 func (d *Trial) Off(string)                {}
 
 func (d *Trial) undecoded() error { return d.decoder.Undecoded() }

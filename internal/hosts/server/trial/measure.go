@@ -6,7 +6,7 @@ import (
 
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -24,9 +24,9 @@ const (
 
 // stopwatch times the messages of the start-up check.
 type stopwatch struct {
-	nodes raft.NodeID
+	nodes raftdef.NodeID
 	// leader leads term, the highest that has had a leader.
-	leader raft.NodeID
+	leader raftdef.NodeID
 	term   int64
 	// heard is when each node last received a leader's message, and campaigned when it last asked for a vote.
 	heard, campaigned [sim.MaxNodes + 1]time.Duration
@@ -64,14 +64,14 @@ func (w *stopwatch) delivered(m *wire.Message, now time.Duration) {
 	}
 }
 
-// Leader returns the leader of the highest term that has had one, or [raft.None].
-func (d *Trial) Leader() raft.NodeID { return d.stopwatch.leader }
+// Leader returns the leader of the highest term that has had one, or [raftdef.None].
+func (d *Trial) Leader() raftdef.NodeID { return d.stopwatch.leader }
 
 // LastBeat returns when a leader last sent a node a message.
-func (d *Trial) LastBeat(id raft.NodeID) time.Duration { return d.stopwatch.beat[id] }
+func (d *Trial) LastBeat(id raftdef.NodeID) time.Duration { return d.stopwatch.beat[id] }
 
 // LastCampaign returns when a node last asked for a vote.
-func (d *Trial) LastCampaign(id raft.NodeID) time.Duration { return d.stopwatch.campaigned[id] }
+func (d *Trial) LastCampaign(id raftdef.NodeID) time.Duration { return d.stopwatch.campaigned[id] }
 
 // AwaitFollowers waits until all followers have heard from a leader after a time, and reports whether they have.
 func (d *Trial) AwaitFollowers(after time.Duration) bool {
@@ -102,8 +102,8 @@ func (d *Trial) MeasureHeartbeat() time.Duration {
 func (u *Trial) measureElections(count int, heartbeat time.Duration) []time.Duration {
 	var samples []time.Duration
 	w := &u.stopwatch
-	attempts, previous := 0, raft.None
-	for follower := raft.NodeID(1); attempts < count; follower = follower%w.nodes + 1 {
+	attempts, previous := 0, raftdef.None
+	for follower := raftdef.NodeID(1); attempts < count; follower = follower%w.nodes + 1 {
 		healed := u.world.Now()
 		if !u.await(func() bool { return w.followed(max(healed, w.lastCampaign)) }) {
 			break
@@ -121,7 +121,7 @@ func (u *Trial) measureElections(count int, heartbeat time.Duration) []time.Dura
 		}
 		// A node that campaigns between two heartbeats was not waiting for this leader. Nor was the previous
 		// candidate if its link is intact: in hashicorp/raft, a pre-vote can follow the leader's return.
-		candidate := raft.NodeID(slices.Index(w.campaigned[:], w.lastCampaign))
+		candidate := raftdef.NodeID(slices.Index(w.campaigned[:], w.lastCampaign))
 		continues := candidate == previous && candidate != follower
 		if silence := w.silence[candidate]; w.lastCampaign > start && silence > heartbeat && !continues {
 			samples = append(samples, silence)
@@ -134,7 +134,7 @@ func (u *Trial) measureElections(count int, heartbeat time.Duration) []time.Dura
 
 // followed reports whether all followers have heard from a leader after the given time.
 func (w *stopwatch) followed(after time.Duration) bool {
-	for id := raft.NodeID(1); id <= w.nodes; id++ {
+	for id := raftdef.NodeID(1); id <= w.nodes; id++ {
 		if id != w.leader && w.heard[id] <= after {
 			return false
 		}

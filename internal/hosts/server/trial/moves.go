@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
@@ -37,10 +37,10 @@ func GuessMove(ctx context.Context, d *server.Description, found server.Profile)
 // then leads and commits, the configuration has the new address, and the moved node is still one of three voters.
 func (u *Trial) addMoves() bool {
 	leader := u.stopwatch.leader
-	if leader == raft.None {
+	if leader == raftdef.None {
 		return false
 	}
-	id := raft.NodeID(3)
+	id := raftdef.NodeID(3)
 	if id == leader {
 		id--
 	}

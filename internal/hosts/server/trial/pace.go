@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/hosts/server"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -61,7 +61,7 @@ func (u *Trial) electsWith(latency time.Duration) (elected, ok bool) {
 	}
 	old, usual := w.leader, u.world.Link(1, 2)
 	u.setLinks(sim.Link{Latency: sim.Range{Min: latency, Max: latency}})
-	cut := u.world.Partition([][]raft.NodeID{{old}})
+	cut := u.world.Partition([][]raftdef.NodeID{{old}})
 	u.Within(probeRounds*u.found.Timing.ElectionMax, func() bool { return w.leader != old })
 	u.world.Undo(cut)
 	u.setLinks(usual)
@@ -69,8 +69,8 @@ func (u *Trial) electsWith(latency time.Duration) (elected, ok bool) {
 }
 
 func (u *Trial) setLinks(link sim.Link) {
-	for from := raft.NodeID(1); from <= u.stopwatch.nodes; from++ {
-		for to := raft.NodeID(1); to <= u.stopwatch.nodes; to++ {
+	for from := raftdef.NodeID(1); from <= u.stopwatch.nodes; from++ {
+		for to := raftdef.NodeID(1); to <= u.stopwatch.nodes; to++ {
 			if from != to {
 				u.world.SetLink(from, to, link)
 			}

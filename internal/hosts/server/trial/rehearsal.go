@@ -12,7 +12,7 @@ import (
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/glob"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -43,7 +43,7 @@ type rehearsal struct {
 // rehearse returns an error if one of the operator's keys does not work.
 func (u *Trial) rehearse() error {
 	r := &rehearsal{trial: u}
-	for id := raft.NodeID(1); int(id) <= u.file.StartupNodes(); id++ {
+	for id := raftdef.NodeID(1); int(id) <= u.file.StartupNodes(); id++ {
 		r.observe(u.cluster.Node(id))
 	}
 	r.observeAssertions()
@@ -90,7 +90,7 @@ func (r *rehearsal) ledger() *assertion.Ledger {
 
 func (r *rehearsal) observeAssertions() {
 	r.ledger().Listen(func(e *assertion.Event) {
-		if e.Node != raft.None {
+		if e.Node != raftdef.None {
 			r.landmarks.add(e.Node, operator.Occurrence{Event: script.EventAssertion, Text: e.Message})
 		}
 	})
@@ -98,7 +98,7 @@ func (r *rehearsal) observeAssertions() {
 
 // addUnreachedAssertions adds the assertions that the programs have declared, which often mark their rare paths.
 func (r *rehearsal) addUnreachedAssertions() {
-	r.landmarks.enter(capability.PhaseServing, "", raft.None)
+	r.landmarks.enter(capability.PhaseServing, "", raftdef.None)
 	for _, tally := range r.ledger().Summary().Tallies {
 		if tally.Reached == 0 && tally.Type != assertion.Unreachable {
 			r.landmarks.add(1, operator.Occurrence{Event: script.EventAssertion, Text: tally.Message})
@@ -111,7 +111,7 @@ func (r *rehearsal) addUnreachedAssertions() {
 func (r *rehearsal) noteUnmatchedRot() {
 	for _, pattern := range r.trial.file.Rot {
 		matched := false
-		for id := raft.NodeID(1); int(id) <= r.trial.file.StartupNodes(); id++ {
+		for id := raftdef.NodeID(1); int(id) <= r.trial.file.StartupNodes(); id++ {
 			r.trial.world.RotFile(id, func(name string) bool {
 				matched = matched || glob.Match(pattern.Text, name)
 				return false // damage nothing
@@ -137,10 +137,10 @@ func (r *rehearsal) write() bool {
 
 // serve records the landmarks of a few writes, and reports whether they succeeded.
 func (r *rehearsal) serve() bool {
-	r.landmarks.enter(capability.PhaseServing, "", raft.None)
+	r.landmarks.enter(capability.PhaseServing, "", raftdef.None)
 	served := r.write()
 	r.trial.RunFor(StartupPoll)
-	r.landmarks.enter("", "", raft.None)
+	r.landmarks.enter("", "", raftdef.None)
 	return served
 }
 
@@ -149,7 +149,7 @@ func (r *rehearsal) tryAction(name string) error {
 	err := errors.New("it did not end")
 	nodes, limit := r.trial.file.StartupNodes(), time.Duration(len(r.trial.file.Actions[name])+1)*server.CommandTimeout
 	for attempt := 0; attempt < 2*nodes && r.trial.RunFor(time.Duration(attempt)*StartupPoll); attempt++ {
-		id, earlier, ended := raft.NodeID(1+attempt%nodes), r.landmarks, false
+		id, earlier, ended := raftdef.NodeID(1+attempt%nodes), r.landmarks, false
 		r.landmarks.enter(capability.PhaseAction, name, id)
 		r.trial.cluster.Node(id).Run(name, func(outcome error) { err, ended = outcome, true })
 		if r.trial.Within(limit, func() bool { return ended }) && err == nil && r.trial.RunFor(actionAftermath) {
@@ -191,7 +191,7 @@ func (r *rehearsal) compareDigests() (err error) {
 	for attempt := range digestAttempts {
 		var digests []operator.Digest
 		err = nil
-		for id := raft.NodeID(1); int(id) <= r.trial.file.StartupNodes() && err == nil; id++ {
+		for id := raftdef.NodeID(1); int(id) <= r.trial.file.StartupNodes() && err == nil; id++ {
 			ended := false
 			r.trial.cluster.Node(id).Digest(func(digest operator.Digest, failure error) {
 				if digests, ended = append(digests, digest), true; failure != nil {
@@ -244,7 +244,7 @@ func (r *rehearsal) tryRestart() error {
 	if c := r.trial.cluster; c.Skips(subject.FaultCrash) || r.trial.file.Upgrade == nil && c.Skips(subject.FaultStop) {
 		return nil
 	}
-	id := raft.NodeID(r.trial.file.StartupNodes())
+	id := raftdef.NodeID(r.trial.file.StartupNodes())
 	if id == r.trial.stopwatch.leader && id > 1 {
 		id--
 	}

@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // SlowStart is the time to the first leader beyond which the start-up check needs the key startup. That key makes every
@@ -83,7 +83,7 @@ func (u *Trial) awaited() string {
 		return "waiting for a listener"
 	case u.servedAt > 0 || !u.cluster.Formed():
 		return "waiting for the nodes to join"
-	case u.stopwatch.leader == raft.None && u.undecoded() == nil || !u.file.Client.Present():
+	case u.stopwatch.leader == raftdef.None && u.undecoded() == nil || !u.file.Client.Present():
 		return "waiting for a leader"
 	}
 	return "trying the client"
@@ -172,7 +172,7 @@ func (u *Trial) diagnose(n *server.Node) error {
 	switch {
 	case !u.client.Done():
 		return u.trialProblem(n.Listening())
-	case u.file.Log.Leader != nil && !u.cluster.Logged(raft.Leader):
+	case u.file.Log.Leader != nil && !u.cluster.Logged(raftdef.Leader):
 		return fmt.Errorf("no output matches log.leader (line %d)", u.file.Log.Leader.Line)
 	case !u.file.Client.Present() && u.file.Log.Leader == nil && u.undecoded() != nil && !u.desc.HasWorkload():
 		return fmt.Errorf("there is nothing to check: the file has no client, workload or log.leader, and %w",
@@ -199,7 +199,7 @@ func (u *Trial) finish() error {
 		return err
 	}
 	// Some servers log a role only when they lose another, which takes a fault.
-	if p := u.file.Log.Follower; p != nil && !u.cluster.Logged(raft.Follower) {
+	if p := u.file.Log.Follower; p != nil && !u.cluster.Logged(raftdef.Follower) {
 		u.found.Notef("log.follower (line %d) matched no output without faults", p.Line)
 	}
 	if err := u.learn(); err != nil {

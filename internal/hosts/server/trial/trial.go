@@ -17,9 +17,9 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/group"
-	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -67,7 +67,7 @@ type Trial struct {
 	exchanges []*Exchange
 	log       startupLog
 	// options are those of the next boot. booting and booted, if set, are called before and after each boot.
-	options replica.Options
+	options nodeenv.Options
 	booting func(source.Store)
 	booted  func(*server.Node)
 }
@@ -102,14 +102,14 @@ func New(ctx context.Context, desc *server.Description, assumed server.Profile, 
 	link := sim.Link{Latency: latency}
 	d.world = sim.New(sim.Config{
 		Seed: 1, Link: link, ClientLink: link, Disk: sim.Disk{SyncLatency: latency},
-		Hooks: sim.Hooks{Log: func(id raft.NodeID, line string) {
+		Hooks: sim.Hooks{Log: func(id raftdef.NodeID, line string) {
 			d.log.add(d.world.Now(), line)
 			d.watchdog.noteLine(id, line)
 		}},
 	})
-	d.stopwatch.nodes = raft.NodeID(cmp.Or(o.Nodes, d.file.StartupNodes()))
-	d.options = replica.Options{
-		Timeouts: raft.Timeouts{ElectionMin: time.Second / 2, ElectionMax: time.Second, Heartbeat: time.Second / 10},
+	d.stopwatch.nodes = raftdef.NodeID(cmp.Or(o.Nodes, d.file.StartupNodes()))
+	d.options = nodeenv.Options{
+		Timeouts: raftdef.Timeouts{ElectionMin: time.Second / 2, ElectionMax: time.Second, Heartbeat: time.Second / 10},
 	}
 	for range d.stopwatch.nodes {
 		d.options.Voters = append(d.options.Voters, d.world.AddNode(d.bootTrialNode))
@@ -125,15 +125,15 @@ func (d *Trial) clusterOptions(o Options) server.TrialOptions {
 			OnOutdated: func(path string) { d.found.OutdatedProto = cmp.Or(d.found.OutdatedProto, path) },
 		},
 		Interrupted: func() bool { return d.ctx.Err() != nil },
-		OnReply: func(id raft.NodeID, q kv.Request, reply serverclient.Reply) {
-			d.exchanges = append(d.exchanges, &Exchange{id, q, reply, d.stopwatch.leader == raft.None && d.decoder != nil})
+		OnReply: func(id raftdef.NodeID, q kv.Request, reply serverclient.Reply) {
+			d.exchanges = append(d.exchanges, &Exchange{id, q, reply, d.stopwatch.leader == raftdef.None && d.decoder != nil})
 		},
 		AnyExit: o.AnyExit, MixGroups: o.MixGroups || o.Census != nil,
 	}
 	if c := o.Census; c != nil {
 		c.Logged = map[string]bool{}
 		options.OnLoggedLeader = func(group string) { c.Logged[group] = true }
-		options.Hooks.OnMessage = func(m *wire.Message, listener raft.NodeID, port uint16) {
+		options.Hooks.OnMessage = func(m *wire.Message, listener raftdef.NodeID, port uint16) {
 			c.Messages.Add(m, listener, port, d.cluster.Requests())
 		}
 	}
@@ -147,7 +147,7 @@ func (d *Trial) World() *sim.World { return d.world }
 func (d *Trial) Cluster() *server.TrialCluster { return d.cluster }
 
 // Size returns the number of nodes, which is also the last ID.
-func (d *Trial) Size() raft.NodeID { return d.stopwatch.nodes }
+func (d *Trial) Size() raftdef.NodeID { return d.stopwatch.nodes }
 
 // Nodes returns the latest boots of n1, n2 and so on.
 func (d *Trial) Nodes() (all []*server.Node) {
@@ -173,7 +173,7 @@ func (d *Trial) SetPhase(name string) {
 	d.desc.Programs().Meter.SetPhase(name)
 }
 
-func (d *Trial) bootTrialNode(id raft.NodeID, env sim.Env) (sim.Process, error) {
+func (d *Trial) bootTrialNode(id raftdef.NodeID, env sim.Env) (sim.Process, error) {
 	if d.booting != nil {
 		d.booting(env.(source.Store))
 	}
@@ -186,7 +186,7 @@ func (d *Trial) bootTrialNode(id raft.NodeID, env sim.Env) (sim.Process, error) 
 
 // startTrial starts a client that sends each of the operations once.
 func (d *Trial) startTrial(operations capability.Capability) *workload.Trial {
-	lastError := func(id raft.NodeID) error { return d.cluster.Node(id).LastError() }
+	lastError := func(id raftdef.NodeID) error { return d.cluster.Node(id).LastError() }
 	return workload.StartTrial(d.world, d.file.StartupNodes(), operations, lastError)
 }
 

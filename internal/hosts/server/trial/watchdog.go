@@ -11,7 +11,7 @@ import (
 
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/linux/kernel"
-	"raftsim/raft"
+	"raftsim/raft/raftdef"
 )
 
 // This file ends a start-up that only repeats itself. Its deadline is in virtual time, which a program that loops
@@ -52,18 +52,18 @@ type watchdog struct {
 
 // lineShape is a node's log line without its numbers and identifiers.
 type lineShape struct {
-	node raft.NodeID
+	node raftdef.NodeID
 	text string
 }
 
 type repeatedLine struct {
-	node   raft.NodeID
+	node   raftdef.NodeID
 	latest string
 	count  int
 }
 
 // noteLine counts a line of the log.
-func (w *watchdog) noteLine(id raft.NodeID, line string) {
+func (w *watchdog) noteLine(id raftdef.NodeID, line string) {
 	const maxShape = 200
 	if strings.Contains(line, " raftsim: ") {
 		return
@@ -102,7 +102,7 @@ func (w *watchdog) noteMilestones() {
 	for _, h := range w.trial.cluster.Hosts() {
 		count += len(h.Machine.Kernel.Listening())
 	}
-	if w.trial.stopwatch.leader != raft.None {
+	if w.trial.stopwatch.leader != raftdef.None {
 		count++
 	}
 	const trialRequests = 10
@@ -144,7 +144,7 @@ func (w *watchdog) busyHost() *server.Host {
 
 // busiestNode returns the node that is most likely to explain a trial that does not advance.
 func (w *watchdog) busiestNode() *server.Node {
-	if h := w.busyHost(); h != nil && h.Spec.Node != raft.None {
+	if h := w.busyHost(); h != nil && h.Spec.Node != raftdef.None {
 		return w.trial.cluster.Node(h.Spec.Node)
 	}
 	if r := w.mostRepeated; r != nil {
@@ -158,7 +158,7 @@ func (w *watchdog) repetitions() string {
 	text := ""
 	if r := w.mostRepeated; r != nil && r.count >= minRepeats {
 		source, line, _ := strings.Cut(r.latest, " ")
-		if r.node != raft.None && source == r.node.String() {
+		if r.node != raftdef.None && source == r.node.String() {
 			source = w.trial.cluster.Node(r.node).Spec.Name
 		}
 		text += fmt.Sprintf("\n%s has logged %d lines like: %.200s", strings.TrimSuffix(source, ":"), r.count, line)

@@ -11,8 +11,8 @@ import (
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/model/capability"
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 )
 
 // This file tests the client's idea of success. Many servers answer "not the leader" with status 200. Taken for an
@@ -31,7 +31,7 @@ const (
 
 // Exchange is a request of a trial and its reply.
 type Exchange struct {
-	node    raft.NodeID
+	node    raftdef.NodeID
 	Request kv.Request
 	serverclient.Reply
 	// leaderless is set if no leader had sent a message when the reply came.
@@ -42,7 +42,7 @@ type Exchange struct {
 func (e *Exchange) Accepted() bool { return e.Err == nil }
 
 // request starts a request of the server's own client at a node.
-func (d *Trial) request(id raft.NodeID, q kv.Request) *Exchange {
+func (d *Trial) request(id raftdef.NodeID, q kv.Request) *Exchange {
 	q.Session = 1 << 20 // beyond those of the trial's client
 	return d.Start(d.cluster.Client(), d.cluster.Node(id), 0, q)
 }
@@ -58,7 +58,7 @@ func (d *Trial) Start(c *server.Client, n *server.Node, port int, q kv.Request) 
 }
 
 // Ask is like [Trial.Start], for a request about a member.
-func (d *Trial) Ask(n *server.Node, r *server.MemberRequest, member raft.NodeID) *Exchange {
+func (d *Trial) Ask(n *server.Node, r *server.MemberRequest, member raftdef.NodeID) *Exchange {
 	e := &Exchange{node: n.ID, Reply: serverclient.Reply{Err: errNoResponse}}
 	d.world.At(d.world.Now(), func() { n.Ask(r, member, func(reply serverclient.Reply) { e.Reply = reply }) })
 	return e
@@ -70,7 +70,7 @@ var errNoResponse = errors.New("no response")
 func (e *Exchange) Answered() bool { return !errors.Is(e.Err, errNoResponse) }
 
 // call makes a request at a node, and waits for the reply.
-func (d *Trial) call(id raft.NodeID, q kv.Request) *Exchange {
+func (d *Trial) call(id raftdef.NodeID, q kv.Request) *Exchange {
 	e := d.request(id, q)
 	d.Within(max(RequestTimeout, 2*d.heartbeat), e.Answered)
 	return e
@@ -91,7 +91,7 @@ func (u *Trial) interpretsResponses() bool {
 func (u *Trial) writeEarly(previous *Exchange) {
 	u.world.At(u.world.Now()+earlyWriteInterval, func() {
 		switch {
-		case u.stopwatch.leader != raft.None || u.client.Done():
+		case u.stopwatch.leader != raftdef.None || u.client.Done():
 		case previous != nil && previous.Answered() && !errors.Is(previous.Err, serverclient.ErrNotSent):
 		case previous != nil && !previous.Answered(), u.cluster.Node(1) == nil, len(u.cluster.Node(1).Listening()) == 0:
 			u.writeEarly(previous)
@@ -104,7 +104,7 @@ func (u *Trial) writeEarly(previous *Exchange) {
 // writeCheck compares the successes that the client reports with their effects.
 type writeCheck struct {
 	trial  *Trial
-	leader raft.NodeID
+	leader raftdef.NodeID
 	// successes holds the leader's responses by operation.
 	successes map[kv.Op][]*serverclient.Response
 	// latest is the value that the last effective write has stored.
@@ -117,7 +117,7 @@ type writeCheck struct {
 // success, unless it only writes: it then learns the refusal, because no history depends on its having found them all.
 func (u *Trial) checkWrites() error {
 	c := &writeCheck{trial: u, leader: u.writer(), successes: map[kv.Op][]*serverclient.Response{}}
-	if c.leader == raft.None || !c.tryLeader() || !u.interpretsResponses() {
+	if c.leader == raftdef.None || !c.tryLeader() || !u.interpretsResponses() {
 		return nil
 	}
 	c.noteOnlyAccepted()
@@ -127,7 +127,7 @@ func (u *Trial) checkWrites() error {
 			c.doubtful = append(c.doubtful, e)
 		}
 	}
-	for id := raft.NodeID(1); int(id) <= u.file.StartupNodes(); id++ {
+	for id := raftdef.NodeID(1); int(id) <= u.file.StartupNodes(); id++ {
 		if id != c.leader {
 			c.tryFollower(id)
 		}
@@ -138,17 +138,17 @@ func (u *Trial) checkWrites() error {
 	return c.conclude()
 }
 
-// writer returns the node that is known to take writes, or [raft.None].
-func (u *Trial) writer() raft.NodeID {
+// writer returns the node that is known to take writes, or [raftdef.None].
+func (u *Trial) writer() raftdef.NodeID {
 	switch {
 	case !u.interpretsResponses() && u.file.Client.Command == nil:
-		return raft.None
+		return raftdef.None
 	case u.undecoded() == nil:
 		return u.stopwatch.leader
 	case u.client.Have&capability.Reads != 0:
 		return u.exchanges[len(u.exchanges)-1].node // it has completed the trial
 	}
-	return raft.None
+	return raftdef.None
 }
 
 // tryLeader collects responses that mean success, and reports whether each write had a visible effect.
@@ -199,7 +199,7 @@ func (c *writeCheck) keep(e *Exchange) {
 }
 
 // tryFollower sends a follower each operation. One that forwards its requests gives no cause for doubt.
-func (c *writeCheck) tryFollower(id raft.NodeID) {
+func (c *writeCheck) tryFollower(id raftdef.NodeID) {
 	e, effective := c.change(id, c.trial.NewWrite())
 	if e.Accepted() && !effective {
 		c.doubtful = append(c.doubtful, e)
@@ -218,7 +218,7 @@ func (c *writeCheck) tryFollower(id raft.NodeID) {
 
 // change sends a write or a cas, and reports whether the client has accepted the response and the request has had an
 // effect: a new entry on the wire, or a value that the leader returns. A leader may answer before either happens.
-func (c *writeCheck) change(id raft.NodeID, q kv.Request) (e *Exchange, effective bool) {
+func (c *writeCheck) change(id raftdef.NodeID, q kv.Request) (e *Exchange, effective bool) {
 	quiet := c.trial.awaitQuietLog()
 	before := len(c.trial.entries)
 	e = c.trial.call(id, q)

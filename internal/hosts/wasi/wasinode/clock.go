@@ -3,7 +3,7 @@ package wasinode
 import (
 	"time"
 
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
 )
 
 const (
@@ -18,7 +18,7 @@ const (
 
 // clock is what a program sees of its node's clock: one that goes back only where it tells the time of day.
 type clock struct {
-	env replica.Env
+	env nodeenv.Env
 	// spent is how long the program has worked since the node's clock showed since.
 	since, spent time.Duration
 	// back is how far the node's clock has been set back.

@@ -9,13 +9,13 @@ import (
 	protocol "raftsim/internal/hosts/maelstrom"
 	"raftsim/internal/hosts/wasi"
 	"raftsim/internal/util/accident"
-	"raftsim/raft/replica"
+	"raftsim/raft/nodeenv"
 	"raftsim/raft/wal"
 )
 
 // Timer 0 is the election timer, which scenarios can force, so a program does not use it.
 const (
-	timerWake replica.TimerID = 1 + iota // ends a sleep
+	timerWake nodeenv.TimerID = 1 + iota // ends a sleep
 	timerHeld                            // ends a stall
 )
 
@@ -41,7 +41,7 @@ const (
 // node runs a program as a coroutine, which yields to the simulation whenever it has to wait.
 type node struct {
 	*protocol.Node
-	env replica.Env
+	env nodeenv.Env
 
 	next  func() (doing, bool)
 	stop  func()
@@ -151,8 +151,8 @@ func (n *node) inputArrived() {
 	}
 }
 
-// Timer implements [replica.Process].
-func (p *process) Timer(t replica.TimerID) {
+// Timer implements [nodeenv.Process].
+func (p *process) Timer(t nodeenv.TimerID) {
 	switch {
 	case t == timerWake && p.now == waiting:
 		p.woken = true
@@ -166,7 +166,7 @@ func (p *process) Timer(t replica.TimerID) {
 	}
 }
 
-// Synced implements [replica.Process].
+// Synced implements [nodeenv.Process].
 func (p *process) Synced(t wal.SyncTicket, err error) {
 	p.synced[t] = err
 	if p.now == syncing && t == p.ticket {

@@ -1,10 +1,10 @@
-package replica
+package nodeenv
 
 import (
 	"time"
 
-	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
 	"raftsim/raft/wal"
 )
 
@@ -15,7 +15,7 @@ type Env interface {
 	Now() time.Duration
 	// Send sends a message, which may be lost, delayed, duplicated or reordered. The Env takes ownership, and calls
 	// Release once when no copy remains.
-	Send(to raft.NodeID, m Message)
+	Send(to raftdef.NodeID, m Message)
 	// SetTimer sets or resets a timer to a deadline on the node's clock. A deadline in the past fires immediately, as a
 	// separate event.
 	SetTimer(t TimerID, at time.Duration)
@@ -42,7 +42,7 @@ type Env interface {
 type Process interface {
 	// Receive handles a message. The message is shared: do not modify it or retain it after the call. Data that it
 	// points to may be retained but not modified.
-	Receive(from raft.NodeID, m Message)
+	Receive(from raftdef.NodeID, m Message)
 	// Timer handles a timer. The process must act on it even if it fires early, late or by force.
 	Timer(t TimerID)
 	// Synced handles the completion of a sync, which failed if err is not nil.
@@ -52,7 +52,7 @@ type Process interface {
 }
 
 // Boot starts a process from its disk. A process may read the disk only while booting.
-type Boot func(id raft.NodeID, env Env) (Process, error)
+type Boot func(id raftdef.NodeID, env Env) (Process, error)
 
 // Tunable is a Process whose timeouts can be changed while it runs.
 type Tunable interface {
@@ -63,7 +63,7 @@ type Tunable interface {
 // Transferable is a Process that supports leadership transfer.
 type Transferable interface {
 	// TransferLeadership starts a transfer to another node. A nil error does not guarantee that the transfer succeeds.
-	TransferLeadership(to raft.NodeID) error
+	TransferLeadership(to raftdef.NodeID) error
 }
 
 // Reconfigurable is a Process that supports membership changes.
@@ -74,7 +74,7 @@ type Reconfigurable interface {
 }
 
 // Change is a set of membership changes requested together.
-type Change = raft.Change
+type Change = raftdef.Change
 
 // Compactable is a Process that can be asked for a snapshot.
 type Compactable interface {
@@ -82,8 +82,16 @@ type Compactable interface {
 	Compact() error
 }
 
+// Paceable is a Process whose state machine a simulation can slow down.
+type Paceable interface {
+	// PaceApply makes the state machine apply one entry at a time, each after the time that cost returns, while
+	// consensus continues. A nil cost restores full speed. PaceApply only arms a timer, so it may be called between
+	// events.
+	PaceApply(cost func() time.Duration)
+}
+
 // Timeouts holds a node's timer settings. A zero field leaves that setting unchanged.
-type Timeouts = raft.Timeouts
+type Timeouts = raftdef.Timeouts
 
 // Message is a message between processes.
 type Message interface {
@@ -121,6 +129,6 @@ type Response struct {
 	Result kv.Result
 	// Opened is the session that a [kv.Open] opened, when Status is kv.OK.
 	Opened kv.SessionID
-	// Leader is the leader known to the node, or raft.None.
-	Leader raft.NodeID
+	// Leader is the leader known to the node, or raftdef.None.
+	Leader raftdef.NodeID
 }

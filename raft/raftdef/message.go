@@ -1,8 +1,10 @@
-package raft
+package raftdef
 
 import (
 	"strconv"
 	"time"
+
+	"raftsim/raft/internal/private"
 )
 
 // MessageKind selects the body of a [Message].
@@ -73,7 +75,7 @@ type Message struct {
 	Cluster     uint64
 	Incarnation Incarnation
 
-	pool *messagePool // among what is looked at of every message, and the bodies that nearly all have come next
+	pool // shares a cache line with the header; the most common bodies follow
 
 	AppendReply AppendReply
 	Append      AppendEntries
@@ -177,7 +179,7 @@ type InstallSnapshot struct {
 	Term  Term
 	// Configuration is the membership at Index. It is immutable.
 	Configuration *Configuration
-	// Size is the snapshot's total size in bytes, at least 1, and Sum is its [Checksum].
+	// Size is the snapshot's total size in bytes, at least 1, and Sum is its [raftsim/raft.Checksum].
 	Size uint64
 	Sum  uint64
 	// Offset is the position of Data within the snapshot.
@@ -217,45 +219,10 @@ const messageOverhead = 48
 // Release returns the message to its core's pool. Call it at most once, on that core's goroutine, after the last use.
 // Omitting the call only costs an allocation.
 func (m *Message) Release() {
-	if p := m.pool; p != nil {
-		p.put(m)
+	if p := private.Value(m.pool); p != nil {
+		p.Put(m)
 	}
 }
 
-// messagePool is a core's store of messages that came back.
-type messagePool struct {
-	free []*Message
-	// blank is a message of the core's that says nothing.
-	blank  Message
-	memory *Memory
-}
-
-func (p *messagePool) get() *Message {
-	if n := len(p.free); n > 0 {
-		m := p.free[n-1]
-		p.free = p.free[:n-1]
-		return m
-	}
-	m := p.memory.message()
-	*m = p.blank
-	return m
-}
-
-// put empties the message, so that a message from get says nothing but whose it is.
-func (p *messagePool) put(m *Message) {
-	switch m.Kind { // only its own body was ever filled
-	case MsgAppendEntries:
-		a := &m.Append
-		a.PrevIndex, a.PrevTerm, a.Commit, a.Round, a.Acknowledged = 0, 0, 0, 0, 0
-		if a.Entries != nil {
-			a.Entries = nil
-		}
-		m.Kind = 0
-	case MsgAppendReply:
-		m.AppendReply = AppendReply{}
-		m.Kind = 0
-	default:
-		*m = p.blank
-	}
-	p.free = append(p.free, m)
-}
+// pool takes a message back when it is released. It is unset unless the built-in core made the message.
+type pool = private.Field[interface{ Put(*Message) }]

@@ -1,0 +1,43 @@
+// Package inspect finds the built-in Raft's core in a process, without importing that Raft.
+package inspect
+
+import (
+	"reflect"
+
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
+)
+
+// Core is the part of [raftsim/raft.Core] through which the testbed observes a node.
+type Core interface {
+	Leader() raftdef.NodeID
+	Configuration() *raftdef.Configuration
+	Incarnation() raftdef.Incarnation
+	Entries(lo, hi raftdef.Index) []raftdef.Entry
+	Role() raftdef.Role
+	Term() raftdef.Term
+	Applied() raftdef.Index
+	Status() raftdef.Status
+	StatusTo(*raftdef.Status)
+	ProgressTo(*raftdef.Status)
+	Still(*raftdef.Status) bool
+	Steady(*raftdef.Status) bool
+	TakeChanged() raftdef.Index
+}
+
+// CoreOf returns the core of a process with the method Core() *raft.Core, such as the built-in replica or a type that
+// embeds it, or else nil. It uses reflection because a type assertion would have to name the method's result.
+func CoreOf(p nodeenv.Process) Core {
+	if p == nil {
+		return nil
+	}
+	method := reflect.ValueOf(p).MethodByName("Core")
+	if !method.IsValid() {
+		return nil
+	}
+	if t := method.Type(); t.NumIn() != 0 || t.NumOut() != 1 || !t.Out(0).Implements(reflect.TypeFor[Core]()) {
+		return nil
+	}
+	core, _ := reflect.TypeAssert[Core](method.Call(nil)[0])
+	return core
+}

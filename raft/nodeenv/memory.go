@@ -1,0 +1,45 @@
+package nodeenv
+
+import (
+	"raftsim/internal/util/arena"
+	"raftsim/raft/internal/private"
+	"raftsim/raft/raftdef"
+)
+
+// Memory lets many short simulations, one after the other, use the same memory for their replicas and disks. Use it from one goroutine. The
+// zero value is ready, and a nil Memory leaves everything to the garbage collector.
+type Memory struct {
+	builtIn
+	files arena.Arena[byte]
+	// entries backs the logs of cores other than the built-in one.
+	entries arena.Arena[raftdef.Entry]
+}
+
+// builtIn holds the buffers of the built-in Raft, once one of its nodes has booted.
+type builtIn = private.Field[interface{ Reset() }]
+
+// Reset prepares the memory for the next simulation. It invalidates all data from the previous one, except client
+// responses.
+func (m *Memory) Reset() {
+	if buffers := private.Value(m.builtIn); buffers != nil {
+		buffers.Reset()
+	}
+	m.files.Reset()
+	m.entries.Reset()
+}
+
+// File returns an empty file buffer with capacity for n bytes.
+func (m *Memory) File(n int) []byte {
+	if m == nil {
+		return make([]byte, 0, n)
+	}
+	return m.files.Make(n)
+}
+
+// Entries returns an empty log buffer with capacity for n entries.
+func (m *Memory) Entries(n int) []raftdef.Entry {
+	if m == nil {
+		return make([]raftdef.Entry, 0, n)
+	}
+	return m.entries.Make(n)
+}

@@ -1,0 +1,71 @@
+package nodeenv
+
+import (
+	"time"
+
+	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
+)
+
+// Options configures a replica.
+type Options struct {
+	// Cluster is an arbitrary cluster ID.
+	Cluster uint64
+	// Voters lists the initial voters when bootstrapping a cluster. Leave it empty for a node that joins, or rejoins
+	// after losing its disk. It is ignored unless the disk is empty.
+	Voters   []raftdef.NodeID
+	Timeouts raftdef.Timeouts
+	// PreVote and CheckQuorum are as in [raftsim/raft.Config].
+	PreVote, CheckQuorum bool
+	// ReadIndex serves gets with the ReadIndex protocol instead of through the log, on followers too (Raft dissertation
+	// §6.4).
+	ReadIndex bool
+	// Lease and ClockDriftPPM are as in [raftsim/raft.Config]. A lease needs ReadIndex and CheckQuorum.
+	Lease         time.Duration
+	ClockDriftPPM uint64
+	// MaxInflight, MaxInflightBytes, MaxChunkBytes and MaxUncommittedBytes are as in [raftsim/raft.Config].
+	MaxInflight, MaxInflightBytes, MaxChunkBytes, MaxUncommittedBytes int
+	// MaxAppendBytes, MaxEntries and MaxReads are as in [raftsim/raft.Config], too.
+	MaxAppendBytes, MaxEntries, MaxReads int
+	// BatchDelay is how long a leader may hold new entries to send them together; see Linger in [raftsim/raft.Config].
+	// 0 means [raftsim/raft/replica.DefaultBatchDelay], and [raftsim/raft/replica.NoBatching] turns batching off.
+	BatchDelay time.Duration
+	// MaxApply is the approximate limit on entries applied per event. It keeps a node responsive while it replays a
+	// long log. The default is 4096.
+	MaxApply int
+	// SnapshotEvery is the number of applied entries between snapshots; 0 disables them. SnapshotKeep is the number of
+	// entries kept before the snapshot for lagging followers.
+	SnapshotEvery, SnapshotKeep int
+	// SnapshotWriteBytes is how much of a snapshot is written between two syncs; 0 is 4 MiB.
+	SnapshotWriteBytes int
+	// SessionTTL is the idle time after which a session expires, measured in [kv.Time]; 0 means never. MaxSessions
+	// limits the number of sessions; 0 means no limit. Above the limit, the least recently used eighth is dropped. The
+	// leader's settings apply.
+	SessionTTL  time.Duration
+	MaxSessions int
+	// MaxAppended overrides [kv.MaxAppended] in tests. It must be equal on all nodes.
+	MaxAppended int
+	// Application, if not nil, is called at each boot for the state machine that executes [kv.Execute] requests. It must
+	// be set on all nodes or on none.
+	Application func() kv.Application
+	// SegmentBytes is the approximate size of a log segment; 0 selects the default.
+	SegmentBytes int64
+	// Memory lets simulations reuse allocations. It may be nil.
+	Memory *Memory
+	// Applied, if not nil, is called for each applied entry.
+	Applied func(node raftdef.NodeID, a Applied)
+	// Incarnation, if not 0, replaces the random incarnation of a joining node, so that [raftdef.Change].Direct can name
+	// it before it starts. It must differ for each disk that the node ID has had.
+	Incarnation raftdef.Incarnation
+}
+
+// Applied describes an applied entry.
+type Applied struct {
+	Entry *raftdef.Entry
+	// Session and Seq identify the client request. They are 0 if the entry opens or expires sessions, belongs to an
+	// expired session, or is not a command.
+	Session kv.SessionID
+	Seq     uint64
+	// Repeat reports whether the request was a duplicate and was not executed again.
+	Repeat bool
+}
