@@ -27,8 +27,14 @@ var Source = sync.OnceValue(func() string {
 	return name
 })
 
-// tells says whether the version that a build knows is that of one source only.
+// tells reports whether the version of a build identifies all of its source.
 func tells(info *debug.BuildInfo) bool {
+	for _, dep := range info.Deps {
+		// A directory that replaces a module, such as the Raft under test, may lie outside the repository.
+		if r := dep.Replace; r != nil && (r.Version == "" || r.Version == "(devel)") {
+			return false
+		}
+	}
 	revision := false
 	for _, kv := range info.Settings {
 		switch {
