@@ -250,6 +250,9 @@ func (c *Campaign) end(ctx context.Context, seedsRemain bool) {
 	c.Report.Totals = totals
 	c.Report.Assertions.Add(c.Log.Assertions())
 	interrupted := seedsRemain && (ctx.Err() != nil && !c.found || c.err != nil)
+	if totals.Next == totals.First && totals.Runs > unsaved {
+		interrupted = true // otherwise another build's known failures would make a pass
+	}
 	ended := Done
 	// merge --known may accept the failure that --first stopped at.
 	if interrupted || unsaved > 0 || seedsRemain && c.found {

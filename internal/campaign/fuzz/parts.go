@@ -1,6 +1,7 @@
 package fuzz
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,6 +17,8 @@ type part struct {
 	// worlds is how many were played, open that there are more to play.
 	worlds uint64
 	open   bool
+	// skipped is the distance from the first seed of the shard to that of its latest build.
+	skipped uint64
 }
 
 // newPart says which part a file is; a file whose shard cannot be read is none.
@@ -25,7 +28,13 @@ func newPart(path string, r *recorded) (part, error) {
 		return part{}, fmt.Errorf("%s: shard %q: %w", path, r.header.Shard, err)
 	}
 	recordsEnd := r.header.Ends || r.totals.Source != "" // a file of the first release does once it is resumed
-	p := part{path, r.header, r.header.From, shard, r.totals.Next, recordsEnd && r.totals.Ended != Done}
+	p := part{
+		path: path, hunt: r.header, from: r.header.From, shard: shard, worlds: r.totals.Next - r.totals.First,
+		open: recordsEnd && r.totals.Ended != Done, skipped: r.totals.First * shard.Total,
+	}
+	if r.totals.First > 0 {
+		p.hunt.Source = cmp.Or(r.totals.Source, r.header.Source)
+	}
 	p.hunt.From, p.hunt.Shard, p.hunt.Ends = 0, "", false
 	return p, nil
 }
@@ -35,7 +44,7 @@ func (p *part) shared(o *part) (uint64, bool) {
 	if p.hunt != o.hunt || p.hunt.Strategy == Guided || p.worlds == 0 || o.worlds == 0 {
 		return 0, false
 	}
-	a, b := p.from+p.shard.Index, o.from+o.shard.Index
+	a, b := p.from+p.shard.Index+p.skipped, o.from+o.shard.Index+o.skipped
 	if a > b {
 		p, o, a, b = o, p, b, a
 	}

@@ -136,6 +136,8 @@ type Totals struct {
 	RunS     float64 `json:"run_s"`
 	// Source identifies the build that resumed the campaign, if it is not the header's.
 	Source string `json:"source,omitempty"`
+	// First is the index at which that build started. Of the runs before it, only the failures count.
+	First uint64 `json:"first,omitempty"`
 }
 
 // Ways in which a campaign ends.
@@ -152,6 +154,8 @@ type line struct {
 	Parts []textParts `json:"parts,omitempty"`
 	// Plan accompanies some totals, and the last. It has the obligations of all runs so far. Older files have none.
 	Plan *triage.Account `json:"plan,omitempty"`
+	// NewBuild accompanies the first totals of another build. The plan and the assertions before it no longer count.
+	NewBuild bool `json:"new_build,omitempty"`
 	// Assertions are the outcomes of one run.
 	Assertions assertion.Summary `json:"assertions,omitzero"`
 }
@@ -168,6 +172,10 @@ type Log struct {
 	account   *triage.Account
 	accounted uint64
 	err       error
+	// replaced is the build whose passes [Resume] has dropped, or "".
+	replaced string
+	// afterFailures is the index after the last failure of the resumed file.
+	afterFailures uint64
 }
 
 // Create creates a results file. It fails if the file exists.
@@ -185,7 +193,8 @@ func Create(path string, h Header) (*Log, error) {
 }
 
 // Resume opens a results file to continue its campaign, or creates it if it does not exist. It refuses a file with a
-// different format, subject, strategy, first seed, shard, mutant or node count, but accepts one from another build.
+// different format, subject, strategy, first seed, shard, mutant or node count. Of another build's runs, only the
+// failures still count.
 // It truncates the file after the last totals; any failure recorded after them will be found again.
 func Resume(path string, h Header) (*Log, error) {
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
@@ -210,6 +219,10 @@ func Resume(path string, h Header) (*Log, error) {
 	l.totals.Ended, l.totals.Source = "", ""
 	if r.header.Source != h.Source {
 		l.totals.Source = h.Source
+	}
+	l.afterFailures = r.afterFailures
+	if last := cmp.Or(r.totals.Source, r.header.Source); last != h.Source {
+		l.dropPasses(last)
 	}
 	return l, nil
 }
@@ -427,6 +440,8 @@ type recorded struct {
 	totals     Totals
 	assertions assertion.Summary
 	account    triage.Account
+	// afterFailures is the index after the last failure.
+	afterFailures uint64
 	// sound is where the last line of totals ends.
 	sound int64
 	// unterminated is set if that line lacks its line end.
@@ -497,7 +512,11 @@ func read(path string, from io.Reader, each func(*Failure)) (*recorded, error) {
 			r.assertions.Add(assertions)
 			assertions = assertion.Summary{}
 			for i := range since {
+				r.afterFailures = max(r.afterFailures, since[i].Place+1)
 				each(&since[i])
+			}
+			if l.NewBuild {
+				r.account, r.assertions = triage.Account{}, assertion.Summary{}
 			}
 			r.totals, r.sound, since = *l.Totals, at, since[:0]
 			r.unterminated = unterminated
