@@ -10,15 +10,24 @@ import (
 
 // Ignored returns a warning for each key that the user has written or [File.Set], and that cannot take effect with a
 // subject. For a [FuzzAround] generator, it also names the expectations that the variations leave out. Every run's
-// Result has these among its Warnings.
+// Result has the former among its Warnings, and the latter among its Obligations.
 func (f File) Ignored(under *subject.Subject) []string {
+	warnings, unused := f.ignored(under)
+	return append(warnings, unused.Lines...)
+}
+
+// ignored separates the keys that cannot take effect with a subject from those that a generator leaves out.
+func (f File) ignored(under *subject.Subject) (warnings []string, unused effect.Unused) {
 	if f.tailored != nil {
-		return f.tailored.ignored(under)
+		if base := f.tailored.base; base != nil {
+			return base.Ignored(under), effect.Replaced(under, base.sourcePath(), base.written)
+		}
+		return nil, unused
 	}
 	if base := f.around; base != nil {
-		return append(base.Ignored(under), effect.Dropped(under, base.sourcePath(), base.written, f.deadlines)...)
+		return base.Ignored(under), effect.Dropped(under, base.sourcePath(), base.written, f.deadlines)
 	}
-	return effect.Ignored(under, f.sourcePath(), f.written)
+	return effect.Ignored(under, f.sourcePath(), f.written), unused
 }
 
 // sourcePath is the path of the text to which the lines of the written keys refer.
@@ -29,9 +38,15 @@ func (f File) sourcePath() string {
 	return f.Path
 }
 
-// warnIgnored adds the file's warnings to a result. One from a worker process may have them already.
+// warnIgnored adds the file's ignored keys to a result. A result from a worker process may have them already.
 func (f File) warnIgnored(r *Result, under *subject.Subject) {
-	for _, warning := range f.Ignored(under) {
+	warnings, unused := f.ignored(under)
+	for _, gap := range unused.Gaps {
+		if r.Obligations != nil { // otherwise the run was not made
+			r.Obligations.Of(gap.Kind, gap.Name).Miss(gap.Reason, gap.Remedy)
+		}
+	}
+	for _, warning := range warnings {
 		if !slices.Contains(r.Warnings, warning) {
 			r.Warnings = append(slices.Clip(r.Warnings), warning)
 		}

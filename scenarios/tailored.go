@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"raftsim/internal/generate"
-	"raftsim/internal/generate/effect"
 	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
@@ -40,14 +39,6 @@ func (t *tailored) scenario(under *subject.Subject, seed uint64, faults generate
 		u.Base = t.base.For(under, seed)
 	}
 	return t.generate(seed, u)
-}
-
-// ignored returns a warning for each key of the user's that the generated scenarios lack, or the subject ignores.
-func (t *tailored) ignored(under *subject.Subject) []string {
-	if t.base == nil {
-		return nil
-	}
-	return append(t.base.Ignored(under), effect.Replaced(under, t.base.sourcePath(), t.base.written)...)
 }
 
 // asClusterOf returns the generator that a prefix names, on the cluster, the network and the clients of f.

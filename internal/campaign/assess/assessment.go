@@ -5,8 +5,10 @@
 package assess
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/internal/campaign/triage"
@@ -121,9 +123,19 @@ func (a *Assessment) addRow(t Test, name string) *Row {
 	if f.Draw != nil {
 		r.Case, r.Account.Generated = cases.At(f.Path), true
 	}
+	r.Account.BuiltIn = isBuiltIn(f)
 	a.Rows = append(a.Rows, r)
 	a.index[f.Path], a.files[f.Path] = r, f
 	return r
+}
+
+// isBuiltIn reports whether a file has the path and the text of a built-in scenario.
+func isBuiltIn(f scenarios.File) bool {
+	if f.Draw != nil || !strings.HasPrefix(f.Path, "scenarios/") {
+		return false
+	}
+	shipped, err := scenarios.Load(f.Short())
+	return err == nil && bytes.Equal(shipped.Source, f.Source)
 }
 
 // FileOf returns the scenario of a run. That of its row differs if the run is a trial or a variant.

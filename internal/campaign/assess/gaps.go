@@ -4,92 +4,71 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"raftsim/internal/campaign/triage"
-	"raftsim/internal/engine/probe"
 	"raftsim/internal/engine/verdict"
-	"raftsim/internal/failure"
-	"raftsim/internal/generate/cases"
-	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
-	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
-	"raftsim/internal/util/cmdline"
-	"raftsim/internal/util/lists"
-	"raftsim/scenarios/subject"
 )
 
-// This file selects the gaps of a pass that matter to the user, and orders them. The rows have all the others.
+// This file builds the list of gaps that every output renders. It drops none: a gap that should not be shown gets a
+// [triage.HidingRule].
 
-// Gap is something that the runs have not tested.
-type Gap struct {
-	What []string
-	// Why may be empty. Remedy is a change that closes the gap, and Command a command that may.
-	Why, Remedy string
-	Command     cmdline.Command
-	// Part names the first situation that a rule lacks. It is empty if the gap is about several tests.
-	Part string
+type gapList struct{ triage.Gaps }
+
+// add appends a gap, hidden by the first of the rules that is not empty.
+func (l *gapList) add(g triage.Gap, rules ...triage.HidingRule) {
+	g.HiddenBy = cmp.Or(g.HiddenBy, cmp.Or(rules...))
+	l.Gaps = append(l.Gaps, g)
 }
 
-type gapList []Gap
-
-// add merges a gap into an earlier one that the same step closes.
-func (l *gapList) add(what string, g Gap) {
-	for i := range *l {
-		own := &(*l)[i]
-		if own.Remedy == g.Remedy && own.Command == g.Command && own.Why == g.Why {
-			own.What, own.Part = lists.AppendNew(own.What, what), ""
-			return
-		}
-	}
-	g.What = []string{what}
-	*l = append(*l, g)
+// shows reports whether the short result has a gap with this title.
+func (l *gapList) shows(what string) bool {
+	return slices.ContainsFunc(l.Gaps, func(g triage.Gap) bool { return g.HiddenBy == "" && g.Brief.What == what })
 }
 
-func (l gapList) has(what string) bool {
-	return slices.ContainsFunc(l, func(g Gap) bool { return slices.Contains(g.What, what) })
+// advises reports whether the short result has a gap with this remedy.
+func (l *gapList) advises(remedy string) bool {
+	return remedy != "" &&
+		slices.ContainsFunc(l.Gaps, func(g triage.Gap) bool { return g.HiddenBy == "" && g.Remedy == remedy })
 }
 
-// advises reports whether an earlier, larger gap has a remedy already.
-func (l gapList) advises(remedy string) bool {
-	return remedy != "" && slices.ContainsFunc(l, func(g Gap) bool { return g.Remedy == remedy })
-}
-
-// Gaps lists what the runs have not tested, the largest gap first. It leaves out what cannot exist for the subject, and
-// the single situations of a rule that no seed or setting can bring about.
-func (r *Runner) Gaps() []Gap {
+// Gaps lists everything that the runs have not tested, the largest gap first.
+func (r *Runner) Gaps() triage.Gaps {
 	var l gapList
-	if gap := r.UncheckedReads(); gap != nil && r.Default {
-		l.add(readTopic, Gap{Why: "a stale read or a lost write can go unnoticed", Remedy: gap.Remedy})
+	if r.Default {
+		r.addAreas(&l)
 	}
-	caps := r.subject().Capabilities()
-	for _, part := range r.Unimplemented {
-		if r.Default && slices.Contains(caps.Uncallable, part) {
-			l.add(TopicOf(string(part)), Gap{Why: "the interface differs from the lab's"})
-		} else if r.Default {
-			l.add(TopicOf(string(part)), Gap{Why: "not implemented yet"})
-		}
-	}
-	for _, row := range r.Rows {
-		r.addAbsentTest(&l, row)
-	}
-	r.addSkippedStages(&l)
-	r.addScenarioGaps(&l)
-	l.addMissingChecks(r.Account(), !r.OnlyCases())
-	l.addWeakenedChecks(r.Account())
+	r.addAbsentTests(&l)
+	r.addSteps(&l)
+	all := r.Account()
+	minorChecks := l.addChecks(all, !r.OnlyCases())
 	if !slices.ContainsFunc(r.Rows, (*Row).mayHaveClients) {
-		l.add("client reads and writes", Gap{Remedy: "add clients: {count: 2, rate: 20/s}"})
+		l.add(triage.NewGap(triage.AreaGap, "client reads and writes", "", "add clients: {count: 2, rate: 20/s}"))
 	}
-	r.addOmissions(&l)
-	for _, row := range r.Rows {
-		r.addPartialTest(&l, row)
+	if r.Default {
+		r.addOmissions(&l)
 	}
-	if locks := r.lockSites(); locks != nil && locks.Stalled < locks.Found && r.Effort != Thorough {
-		what := fmt.Sprintf("thread races at %d of the %d places that take a lock", locks.Found-locks.Stalled, locks.Found)
-		l.add(what, Gap{Remedy: "add --effort thorough"})
-	}
-	return l
+	r.addPartialTests(&l)
+	r.addCode(&l)
+	return slices.Concat(l.Gaps, minorChecks, all.ExemptionGaps())
+}
+
+// ScenarioGaps is like [Runner.Gaps], for scenarios that the caller has run itself.
+func (a *Assessment) ScenarioGaps() triage.Gaps {
+	var l gapList
+	a.addSteps(&l)
+	return WithChecks(l.Gaps, a.Account())
+}
+
+// GapsOfCampaign is like [Runner.Gaps], for the runs of a fuzz campaign or a retest.
+func GapsOfCampaign(all *triage.Account) triage.Gaps { return WithChecks(all.StepGaps(nil), all) }
+
+// WithChecks returns the gaps of some scenarios, followed by the skipped checks and the exemptions of all their runs.
+func WithChecks(steps triage.Gaps, all *triage.Account) triage.Gaps {
+	l := gapList{slices.Clip(steps)}
+	minorChecks := l.addChecks(all, !all.Generated)
+	return slices.Concat(l.Gaps, minorChecks, all.ExemptionGaps())
 }
 
 func (r *Row) mayHaveClients() bool {
@@ -97,174 +76,93 @@ func (r *Row) mayHaveClients() bool {
 		slices.Contains(r.Account.Checked(), script.Linearizability)
 }
 
-// excludes reports whether the subject is declared not to have what a row tests.
-func (r *Runner) excludes(row *Row) bool {
-	caps := r.subject().Capabilities()
-	if row.IsActivity() && row.Line().Outcome == rule.NotCheckable {
-		return true // Omissions has the operations that the user can add
+// addAreas adds the parts of Raft that a default run could not reach.
+func (r *Runner) addAreas(l *gapList) {
+	if gap := r.UncheckedReads(); gap != nil {
+		l.add(triage.NewGap(triage.AreaGap, readTopic, "a stale read or a lost write can go unnoticed", gap.Remedy))
 	}
-	return row.IsRule() && caps.Unfinished(row.Case.Rule).Open() ||
-		row.topic() == snapshotTopic && !r.subject().Survives(subject.FaultSnapshot)
-}
-
-// addAbsentTest adds a test that has not taken place at all, or its topic if no other test of that has.
-func (r *Runner) addAbsentTest(l *gapList, row *Row) {
-	if row.Case == nil || row.Runs == 0 || row.tookPlace() || row.Line().State != obligation.NotShown ||
-		r.Default && r.excludes(row) || l.has(row.topic()) || row.Named && r.Decide().Outcome != obligation.Pass {
-		return
-	}
-	line, what := row.Line(), row.topic()
-	if what == "" || slices.ContainsFunc(r.Rules(), func(x *Row) bool { return x.topic() == what && x.tookPlace() }) {
-		what = row.title()
-	}
-	g := Gap{Why: line.Text, Remedy: line.Remedy}
-	switch caps := r.subject().Capabilities(); {
-	case g.Remedy == "":
-	case g.Remedy == caps.Need(capability.Reads).Remedy && l.has(readTopic):
-		return
-	case g.Remedy == probe.SnapshotRemedy(caps) && what == snapshotTopic:
-		g.Why = "none was sent"
-	}
-	if g.Remedy == "" && (row.IsRule() && row.NeedsMoreSeeds() || row.Case.Basic()) {
-		g.Command = moreSeeds(row.File.Path)
-	}
-	l.add(what, g)
-}
-
-func moreSeeds(path string) cmdline.Command {
-	return cmdline.Command{Verb: "run", Scenario: path, Seeds: cmdline.FirstSeeds(20)}
-}
-
-func (r *Runner) addSkippedStages(l *gapList) {
-	if slices.ContainsFunc(r.Rows, func(row *Row) bool { return row.Skipped == TooLittleEffort }) {
-		const what = "random faults, faults at each step of an operation, and the other long tests"
-		l.add(what, Gap{Remedy: "use --effort normal"})
-	}
-}
-
-// addScenarioGaps adds the parts of the user's scenarios that had no effect.
-func (r *Runner) addScenarioGaps(l *gapList) {
-	for _, row := range r.Rows {
-		if row.Case != nil {
-			continue
+	for _, part := range r.Unimplemented {
+		reason := "not implemented yet"
+		if slices.Contains(r.subject().Capabilities().Uncallable, part) {
+			reason = "the interface differs from the lab's"
 		}
-		prefix := ""
-		if len(r.Rows) > 1 {
-			prefix = row.Name + ", "
-		}
-		l.addUnexercised(prefix, &row.Account)
-		for _, state := range row.States {
-			if state.Excuse != "" {
-				l.add(prefix+"the state "+state.State, Gap{Why: "no run reached it"})
+		l.add(triage.NewGap(triage.AreaGap, TopicOf(string(part)), reason, ""))
+	}
+}
+
+// addSteps adds the parts of each scenario that had no effect, and the states that it did not reach.
+func (a *Assessment) addSteps(l *gapList) {
+	for _, row := range a.Rows {
+		for _, g := range append(row.Account.StepGaps(nil), row.StateGaps()...) {
+			g.Scenario = row.Name
+			if len(a.Rows) > 1 {
+				g.Brief.What = row.Name + ", " + g.Brief.What
 			}
+			l.add(g, triage.BuiltInStep.If(row.Case != nil))
 		}
 	}
 }
 
-// GapsOfCampaign is like [Runner.Gaps], for the runs of a fuzz campaign.
-func GapsOfCampaign(all *triage.Account) []Gap {
-	var l gapList
-	l.addUnexercised("", all)
-	l.addMissingChecks(all, !all.Generated)
-	l.addWeakenedChecks(all)
-	return l
-}
+// ListChecks is the step in a short result for the checks that share a line.
+const ListChecks = "--unchecked has more"
 
-func (l *gapList) addUnexercised(prefix string, a *triage.Account) {
-	for _, u := range a.Unexercised(nil) {
-		if u.Missed < a.Passed {
-			u.Title += fmt.Sprintf(" in %d of %d runs", u.Missed, a.Passed)
-		}
-		l.add(prefix+u.Title, Gap{Why: u.Reason, Remedy: u.Remedy})
+// addChecks adds the skipped checks of safety and linearizability, and the expectations if the scenarios are written.
+// It returns the other skipped checks, which belong at the end of the list and share a line of the short result.
+func (l *gapList) addChecks(all *triage.Account, written bool) (minor triage.Gaps) {
+	major := append(slices.Clone(figure3), script.Linearizability, script.Progress)
+	if slices.Contains(all.Checked(), "log-matching") { // messages never show the applied entries
+		major = slices.DeleteFunc(major, func(name string) bool { return name == "state-machine-safety" })
 	}
-}
-
-// addMissingChecks adds the main checks that no run could make, and the expectations of written scenarios.
-func (l *gapList) addMissingChecks(all *triage.Account, written bool) {
-	checked := all.Checked()
 	for _, c := range all.Counts {
 		if c.Kind == obligation.Effect && c.Name == verdict.StateChanges && c.Shown == 0 && !l.advises(c.Remedy) {
-			l.add(c.Name, Gap{Why: c.Reason, Remedy: c.Remedy})
+			l.add(triage.NewGap(triage.AreaGap, c.Name, c.Reason, c.Remedy))
 		}
-		if c.Check == "state-machine-safety" && slices.Contains(checked, "log-matching") {
-			continue // messages never show the applied entries, so no setting of a server closes this gap
-		}
-		major := slices.Contains(figure3, c.Check) || c.Check == script.Linearizability && !l.has(readTopic)
-		asked := c.Kind == obligation.Expectation && written
-		if (major || asked) && c.Missed > 0 && !slices.Contains(checked, c.Check) &&
-			!(c.Check == script.Linearizability && l.advises(c.Remedy)) {
-			l.add(cmp.Or(c.Check, c.Name), Gap{Why: c.Reason, Remedy: c.Remedy})
+		if c.Kind == obligation.Expectation && written {
+			major = append(major, c.Check)
 		}
 	}
-}
-
-// addWeakenedChecks adds the exemptions that can hide a bug in every run: the guesses about the subject, and its
-// waivers. It adds some others if most runs have had them.
-func (l *gapList) addWeakenedChecks(all *triage.Account) {
-	for _, caveat := range failure.Caveats() {
-		i := slices.IndexFunc(all.Counts, func(c obligation.Count) bool {
-			return c.Kind == obligation.Exemption && c.Name == caveat.Name
-		})
-		if i < 0 {
+	for _, g := range all.CheckGaps() {
+		if !slices.Contains(major, g.Name) {
+			g.Brief = triage.Brief{What: g.Name, Part: g.Reason, Remedy: ListChecks}
+			minor = append(minor, g)
 			continue
 		}
-		runs := all.Counts[i].Runs()
-		if slices.Contains(failure.Exemptions(), caveat) || slices.Contains(lastingLimits, caveat.Name) ||
-			slices.Contains(commonLimits, caveat.Name) && 2*runs > all.Runs {
-			l.add(fmt.Sprintf("%d of %s %s (%s)", runs, countRuns(all.Runs), caveat.Effect, caveat.Name), Gap{
-				Command: cmdline.Command{Verb: "docs", Scenario: caveat.Name},
+		covered := g.Name == script.Linearizability && l.shows(readTopic) ||
+			slices.ContainsFunc(l.Gaps, func(other triage.Gap) bool {
+				return other.Kind != triage.CheckGap && other.HiddenBy == "" && other.Remedy == g.Remedy &&
+					(g.Name == script.Linearizability || other.Reason == g.Reason)
 			})
-		}
+		l.add(g, triage.InLargerGap.If(covered))
 	}
+	return minor
 }
-
-var (
-	lastingLimits = []string{
-		"waived", "stale-reads", "writes-only-accepted", "several-groups", "unstable-snapshots", "unordered-snapshots",
-		"no-model", "clock-limited",
-	}
-	commonLimits = []string{"no-quorum", "data-lost", "fault-in-effect", "tight-timeouts", "leader-guessed"}
-)
 
 func (r *Runner) addOmissions(l *gapList) {
-	if !r.Default {
-		return
-	}
 	for _, o := range r.Omissions() {
 		for _, what := range o.What {
-			if !slices.Contains(o.minor, what) {
-				l.add(what, Gap{Remedy: o.Remedy})
-			}
+			l.add(triage.NewGap(triage.OmissionGap, what, "", o.Remedy), o.hiddenBy[what])
 		}
 	}
 }
 
-// addPartialTest adds a rule that lacks a situation which a setting or another seed can bring about. A test that the
-// user has named is added in any case.
-func (r *Runner) addPartialTest(l *gapList, row *Row) {
-	if row.Case == nil || !row.tookPlace() {
-		return
+// addCode adds the locks at which no thread has stalled, and the functions that no run has called.
+func (r *Runner) addCode(l *gapList) {
+	if locks := r.lockSites(); locks != nil && locks.Stalled < locks.Found {
+		what := fmt.Sprintf("thread races at %d of the %d places that take a lock", locks.Found-locks.Stalled, locks.Found)
+		l.add(triage.NewGap(triage.AreaGap, what, "", r.moreEffort()))
 	}
-	switch line := row.Line(); {
-	case !line.Incomplete() || line.warned || line.State != obligation.NotShown || l.advises(line.Remedy):
-	case row.Named:
-		l.add("a part of "+row.title(), Gap{Why: line.Text, Remedy: line.Remedy})
-	case line.Remedy != "":
-		if line.Remedy != probe.SnapshotRemedy(r.subject().Capabilities()) || r.subject().Survives(subject.FaultSnapshot) {
-			l.add("a part of "+row.title(), Gap{Remedy: line.Remedy, Part: row.missingPart()})
+	if functions := r.Functions(); functions != nil {
+		for _, name := range functions.NeverRan {
+			l.add(triage.NewGap(triage.CodeGap, name, "this code never ran", ""),
+				triage.UnrelatedCode.If(!SuggestsRaft(name)), triage.InLargerGap.If(len(r.Unimplemented) > 0))
 		}
-	case row.IsRule() && row.NeedsMoreSeeds():
-		path := cases.RuleGroup
-		if row.stage != nil {
-			path = row.File.Path
-		}
-		l.add("a part of "+row.title(), Gap{Command: moreSeeds(path), Part: row.missingPart()})
 	}
 }
 
-func (r *Row) missingPart() string {
-	if missing := r.Evidence.Missing(); len(missing) > 0 {
-		return "no " + strings.ReplaceAll(missing[0].What, "(s)", "s")
+// moreEffort returns the advice to raise the effort, or "" at the highest.
+func (r *Runner) moreEffort() string {
+	if r.Effort == Thorough {
+		return ""
 	}
-	return ""
+	return "add --effort thorough"
 }

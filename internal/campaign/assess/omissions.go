@@ -2,12 +2,10 @@ package assess
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
-	"raftsim/internal/explain/where"
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/generate/cases"
-	"raftsim/internal/linux/source"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/rule"
@@ -20,8 +18,8 @@ import (
 type Omission struct {
 	What   []string `json:"what"`
 	Remedy string   `json:"remedy"`
-	// minor lists the items that lie outside Raft or cannot exist for the subject, or that fuzzing covers.
-	minor []string
+	// hiddenBy has the rule of each item that the short result leaves out.
+	hiddenBy map[string]triage.HidingRule
 }
 
 // activity is something that a cluster goes through in production.
@@ -65,14 +63,15 @@ func (r *Runner) Omissions() (all []Omission) {
 			remedy = cmp.Or(r.subject().Capabilities().Moves().Any().Remedy, "use move in a scenario")
 		}
 		outside := a.fault == subject.FaultUpgrade || a.fault == subject.FaultStop || a.fault == subject.FaultCorruption
-		all = addOmission(all, a.name, remedy, outside || remedy == useFuzz || !r.subject().Survives(a.fault))
+		all = addOmission(all, a.name, remedy, cmp.Or(
+			triage.BeyondDefaultRun.If(outside || remedy == useFuzz), triage.RuledOut.If(!r.subject().Survives(a.fault))))
 	}
 	stalled := func(f scenarios.Fault) bool { return f.Kind == interruption.ThreadStalls && f.Fired > 0 }
 	caps := r.subject().Capabilities()
 	if caps.Has(capability.OpaqueEvents) && !caps.Has(capability.Harnessed) &&
 		!slices.ContainsFunc(r.Summary.Faults, stalled) {
 		const remedy = "for a Go server, raftsim go build"
-		all = addOmission(all, "thread races", remedy, r.Effort == Quick) // it leaves the stalls out
+		all = addOmission(all, "thread races", remedy, triage.BeyondDefaultRun.If(r.Effort == Quick))
 	}
 	for _, b := range caps.Beyond {
 		all = append(all, Omission{What: []string{b.What}, Remedy: b.Remedy})
@@ -84,21 +83,26 @@ func (r *Runner) Omissions() (all []Omission) {
 func (r *Runner) omittedRules() (all []Omission) {
 	for _, x := range rule.All() {
 		if gap := laterRuleGap(r.subject(), &x); x.Later && gap.Open() {
-			all = addOmission(all, cases.RuleGroup+"/"+x.Name, cmp.Or(gap.Remedy, gap.Reason), x.Name == rule.CrashRecovery)
+			all = addOmission(all, cases.RuleGroup+"/"+x.Name, cmp.Or(gap.Remedy, gap.Reason),
+				triage.RuledOut.If(x.Name == rule.CrashRecovery))
 		}
 	}
 	return all
 }
 
-func addOmission(all []Omission, what, remedy string, minor bool) []Omission {
+func addOmission(all []Omission, what, remedy string, hiddenBy triage.HidingRule) []Omission {
 	i := slices.IndexFunc(all, func(o Omission) bool { return o.Remedy == remedy })
 	if i < 0 {
 		i, all = len(all), append(all, Omission{Remedy: remedy})
 	}
 	all[i].What = append(all[i].What, what)
-	if minor {
-		all[i].minor = append(all[i].minor, what)
+	if hiddenBy == "" {
+		return all
 	}
+	if all[i].hiddenBy == nil {
+		all[i].hiddenBy = map[string]triage.HidingRule{}
+	}
+	all[i].hiddenBy[what] = hiddenBy
 	return all
 }
 
@@ -126,46 +130,3 @@ func (r *Runner) remedyFor(f subject.Fault) string {
 }
 
 const useFuzz = "use fuzz"
-
-// maxCoveredSites bounds the programs whose functions are followed. Every start of a process pays for the lines that
-// have not run yet, and a large program has many that never will.
-const maxCoveredSites = 20_000
-
-// Functions lists the user's functions that no run has called.
-type Functions struct {
-	Total    int      `json:"total"`
-	NeverRan []string `json:"never_ran"`
-}
-
-// WatchFunctions makes the runs record which of the user's functions they call, which changes no run. It returns a
-// function for the result, which is nil unless a program is small and has source lines.
-func (r *Runner) WatchFunctions() func() *Functions {
-	var coverage source.Coverage
-	r.Sweep.Run.Subject = where.Observed(r.subject(), func(node int, p source.Program) source.Listener {
-		if p.Table == nil || len(p.Table.Sites) > maxCoveredSites {
-			return nil
-		}
-		return coverage.Observe(node, p)
-	})
-	return func() *Functions {
-		profile, err := coverage.Profile(&source.Finder{})
-		if err != nil || profile == nil { // --cover gives the reason
-			return nil
-		}
-		return functionsOf(profile)
-	}
-}
-
-func functionsOf(profile *source.Profile) *Functions {
-	all := &Functions{NeverRan: []string{}}
-	for _, name := range slices.Sorted(maps.Keys(profile.Files)) {
-		file := profile.Files[name]
-		for _, f := range file.SortedFunctions() {
-			all.Total++
-			if !file.Functions[f] {
-				all.NeverRan = append(all.NeverRan, f.Name)
-			}
-		}
-	}
-	return all
-}

@@ -128,10 +128,14 @@ func (r *Row) idleOption() *obligation.Count {
 // ruleIsMoot reports whether the user has waived the row's rule, or runs have shown that none of its situations matter.
 func (r *Row) ruleIsMoot() bool {
 	e := &r.Evidence
-	waived := slices.ContainsFunc(r.Account.Counts, func(c obligation.Count) bool {
+	return e.Total() == 0 && (r.ruleIsWaived() || len(e.Required) > 0 && len(e.Missing()) == 0)
+}
+
+// ruleIsWaived reports whether the user has turned off a check or a fault that the row's rule needs.
+func (r *Row) ruleIsWaived() bool {
+	return slices.ContainsFunc(r.Account.Counts, func(c obligation.Count) bool {
 		return c.Kind == obligation.Rule && c.Waived
 	})
-	return e.Total() == 0 && (waived || len(e.Required) > 0 && len(e.Missing()) == 0)
 }
 
 // Untested returns the reason why a row is a case that took place in none of its passing runs, or "".

@@ -118,7 +118,7 @@ func (r *Runner) execute(ctx context.Context, at place, file scenarios.File, see
 	o.Canceled = ctx.Err
 	run := func() scenarios.Result {
 		result := scenarios.Result{Verdict: scenarios.Stopped}
-		r.queue.do(ctx, at, func() { result = file.Run(seed, o) })
+		r.queue.do(ctx, at, func() { result = r.runWatched(file, seed, o) })
 		if result.Verdict == scenarios.Pass {
 			result.History = nil
 		}
@@ -157,7 +157,7 @@ func (r *Runner) shareWorkers(ctx context.Context) (end func()) {
 // scout returns a runner for one stage. It has rows of its own, and no sampler. The runner meets any error again.
 func (r *Runner) scout(rank int) *Runner {
 	s := &Runner{
-		Request: r.Request, Assessment: New(nil, r.Known), Observer: Each(nil),
+		Request: r.Request, Assessment: New(nil, r.Known), Observer: Each(nil), lines: r.lines,
 		History: History{Trials: slices.Clone(r.History.Trials)}, queue: r.queue, stage: r.order[rank], rank: rank,
 	}
 	for _, row := range r.rowsOf(s.stage) {

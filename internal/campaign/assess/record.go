@@ -14,6 +14,8 @@ type Record struct {
 	// NotTested and Functions say what a default run has left out.
 	NotTested []Omission `json:"not_tested,omitempty"`
 	Functions *Functions `json:"functions,omitempty"`
+	// Rules is set for a default run.
+	Rules RuleCount `json:"rules,omitzero"`
 	// Locks is nil unless an interrupted activity has reached a lock.
 	Locks *LockSites `json:"lock_sites,omitempty"`
 }

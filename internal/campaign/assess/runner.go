@@ -29,6 +29,8 @@ type Runner struct {
 	// failedStages lists the stages with a new failure, in order.
 	failedStages []*stage
 	sampler      *triage.Sampler
+	// lines is nil unless the calls of the user's functions are recorded.
+	lines *lineWatch
 	// total counts the runs that are planned.
 	total uint64
 	// swept lists the jobs of all sweeps so far.
@@ -267,6 +269,9 @@ func (r *Runner) sweep(ctx context.Context, all ...work) {
 func (r *Runner) record(run scenarios.Result) {
 	counted := r.Add(&run)
 	r.noteRun(counted)
+	if r.lines != nil {
+		r.lines.count(RunID{run.File, run.Seed})
+	}
 	r.addToSummary(&run)
 	if r.costly() { // only its stages have limits
 		r.calls += cmp.Or(run.Work, estimatedCalls(r.subject(), run.Virtual)) // a run that has crashed reports no work

@@ -101,6 +101,9 @@ func LaterTests(under *subject.Subject) (tests []Test, err error) {
 func (r *Runner) runSnapshots(ctx context.Context, rows ...*Row) {
 	row := rows[1]
 	r.sweepRows(ctx, rows[0])
+	if r.lines != nil && r.proceeds(ctx) {
+		r.snapshotLoad(ctx) // otherwise the survey's lines would count for the next run, unless a scout came first
+	}
 	r.sweepRows(ctx, row)
 	if e := &row.Evidence; e.Count(rule.SnapshotOverState) > 0 && e.NeedsMoreSeeds() && r.proceeds(ctx) &&
 		r.snapshotLoad(ctx).Writes < cases.RepeatableWrites {

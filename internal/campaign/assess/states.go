@@ -57,14 +57,16 @@ func (r *Row) Unreached() (failing []scenarios.Unreached) {
 	return failing
 }
 
-// StateNotes describes the other states that were not reached.
-func (r *Row) StateNotes() (lines []string) {
+// StateGaps lists the unreached states that fail nothing.
+func (r *Row) StateGaps() (gaps triage.Gaps) {
 	for _, state := range r.States {
 		if state.Excuse != "" {
-			lines = append(lines, state.Excuse)
+			g := triage.NewGap(triage.StateGap, state.State, state.Excuse, "")
+			g.Brief = triage.Brief{What: "the state " + state.State, Why: "no run reached it"}
+			gaps = append(gaps, g)
 		}
 	}
-	return lines
+	return gaps
 }
 
 // Unreached returns the states that fail any row.

@@ -73,7 +73,13 @@ func TopicOf(name string) string {
 }
 
 // tookPlace reports whether a row's test has taken place, at least in part.
-func (r *Row) tookPlace() bool { return r.Runs > 0 && (r.Case == nil || !r.Line().absent) }
+func (r *Row) tookPlace() bool {
+	if r.Runs == 0 || r.Case == nil {
+		return r.Runs > 0
+	}
+	line := r.Line()
+	return !line.absent && line.Outcome != NotRun // an activity may have been recorded, but never interrupted
+}
 
 func (r *Row) title() string {
 	switch {

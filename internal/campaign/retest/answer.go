@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/lists"
@@ -35,6 +36,9 @@ type Result struct {
 	Known, Other uint64
 	// NotExercised describes the parts of a scenario file that had no effect, as raftsim run does.
 	NotExercised []string
+	// Steps has those parts as gaps, and Account covers every run. [Gaps] combines them.
+	Steps   triage.Gaps
+	Account triage.Account
 	// Warnings are those that raftsim run gives for a scenario file.
 	Warnings []string
 	// Reason says why the result is inconclusive, or why it still fails although none of its own runs has failed.
@@ -95,12 +99,26 @@ func combine(results []Result) Result {
 	})
 	all.Needed, all.Runs, all.Provoked, all.Caveats, all.Examples = 0, 0, 0, nil, results
 	all.Known, all.Other, all.NotExercised = 0, 0, nil
+	all.Steps, all.Account = nil, triage.Account{}
 	for _, r := range results {
+		all.Steps = append(all.Steps, r.Steps...)
+		all.Account.Merge(&r.Account)
 		all.Known, all.Other = all.Known+r.Known, all.Other+r.Other
 		all.Needed, all.Runs, all.Provoked = all.Needed+r.Needed, all.Runs+r.Runs, all.Provoked+r.Provoked
 		all.Caveats = lists.AppendNew(all.Caveats, r.Caveats...)
 	}
 	return all
+}
+
+// Gaps lists what the runs of some answers have not tested.
+func Gaps(results ...Result) triage.Gaps {
+	var steps triage.Gaps
+	var all triage.Account
+	for i := range results {
+		steps = append(steps, results[i].Steps...)
+		all.Merge(&results[i].Account)
+	}
+	return assess.WithChecks(steps, &all)
 }
 
 // Decide returns the outcome of a command or a Go test with some answers. more holds the caller's own obligations, and
@@ -173,10 +191,14 @@ func (t *trial) describeShortage() string {
 
 func (t *trial) conclude() Result {
 	r, e := t.result, t.example
-	r.Warnings = t.describeOtherSteps()
+	r.Warnings, r.Account = t.describeOtherSteps(), t.all
 	d := obligation.Decide(obligation.Runs{Passed: r.Runs - t.recurred, Violations: t.recurred}, t.demands())
 	if e.Listed != nil && d.Outcome != obligation.Violation {
 		r.NotExercised = append(t.account.Effects(nil), r.NotExercised...)
+		for _, g := range t.account.StepGaps(nil) {
+			g.Scenario, g.Brief.What = e.File.Path, e.File.Path+", "+g.Brief.What
+			r.Steps = append(slices.Clip(r.Steps), g)
+		}
 		r.Warnings = append(t.account.Warnings(), r.Warnings...)
 	}
 	switch d.Outcome {

@@ -67,7 +67,8 @@ func TestFixedBuildIsGone(t *testing.T) {
 	f := panicFailure(t, failover)
 	for _, workers := range []int{1, 3} {
 		r := Run(t.Context(), f, Options{Workers: workers})
-		require.Equal(t, Result{Outcome: Gone, Needed: 29, Runs: 29, Provoked: 29}, r)
+		require.Equal(t, Result{Outcome: Gone, Needed: 29, Runs: 29, Provoked: 29, Account: r.Account}, r)
+		require.EqualValues(t, 29, r.Account.Passed)
 	}
 }
 
@@ -127,7 +128,8 @@ func TestEveryExampleMustPass(t *testing.T) {
 	}}
 	r := Run(t.Context(), f, Options{Run: o})
 	require.Equal(t, StillFails, r.Outcome)
-	require.Equal(t, Result{Outcome: Gone, Needed: minRuns, Runs: minRuns, Provoked: minRuns}, r.Examples[0])
+	gone := r.Examples[0]
+	require.Equal(t, Result{Outcome: Gone, Needed: minRuns, Runs: minRuns, Provoked: minRuns, Account: gone.Account}, gone)
 	require.Equal(t, StillFails, r.Examples[minRuns].Outcome)
 }
 

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
+	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/lists"
@@ -59,6 +60,8 @@ type trial struct {
 	missing string
 	// account covers the runs of a written scenario: with its own seeds, if those are required.
 	account triage.Account
+	// all covers every run.
+	all triage.Account
 	// ended is set once further runs cannot change the outcome.
 	ended bool
 	// interrupted is the example's interruption, if it has one. extraRuns counts the runs of [trial.tryOtherSteps],
@@ -154,7 +157,8 @@ func freshSeeds(used script.Seeds, count uint64) script.Seeds {
 
 // checkStates applies the `sometimes` states that the listed seeds have not reached, which fail raftsim run.
 func (t *trial) checkStates(row *assess.Row) {
-	t.result.NotExercised = append(t.result.NotExercised, row.StateNotes()...)
+	t.result.NotExercised = append(t.result.NotExercised, row.StateGaps().Lines()...)
+	t.result.Steps = append(t.result.Steps, row.StateGaps()...)
 	for _, u := range row.Unreached() {
 		switch f := t.finding; {
 		case t.ended:
@@ -257,6 +261,7 @@ func (t *trial) add(r *scenarios.Result) {
 	if written && t.example.proves() && (isListed || t.example.Listed == nil) {
 		t.account.Add(r)
 	}
+	t.all.AddPlan(r, obligation.WithoutLines(r.Obligations))
 	failures, counts := violationsOf(r), true
 	for _, w := range triage.Warnings(r) {
 		if w.ID == t.finding.ID() { // the user retests this warning

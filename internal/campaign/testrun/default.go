@@ -31,6 +31,9 @@ func (r *Runner) Default(t *testing.T) {
 		t.Log(text)
 	})
 	conclude(t, campaign.Decide())
+	if n := campaign.CountRules(); n.TooFew() && !t.Failed() {
+		t.Run("enough-rules", func(t *testing.T) { t.Skipf("%v: most rules; %v", obligation.NotShown, n) })
+	}
 	if gap := campaign.UncheckedReads(); gap != nil && !t.Failed() {
 		t.Run("reads", func(t *testing.T) { t.Skipf("%s: %s\n%s", assess.NoReads, gap.Reason, gap.Remedy) })
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -26,10 +25,13 @@ func (c *Config) Render(
 		logf = func(string, ...any) {}
 	}
 	a := campaign.Account()
-	notes := slices.Concat([]string{a.MachineSummary(), a.Summary(), a.Exemptions()},
-		a.Skipped(), a.Warnings(), a.Effects(nil))
-	for _, row := range campaign.Rows {
-		notes = append(notes, row.StateNotes()...)
+	notes := append([]string{a.MachineSummary(), a.Summary()}, a.Warnings()...)
+	for _, g := range campaign.Gaps().In(triage.TestView) {
+		if g.Scenario != "" && len(campaign.Rows) > 1 {
+			notes = append(notes, g.Scenario+": "+g.String())
+		} else {
+			notes = append(notes, g.String())
+		}
 	}
 	for _, line := range append(notes, campaign.Assertions.Lines()...) {
 		if line != "" {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftsim/internal/campaign/retest"
+	"raftsim/internal/campaign/triage"
 )
 
 // Retest gives each saved failure a subtest, which fails unless the failure is gone. Any run can refute the fix of
@@ -27,7 +28,8 @@ func (r *Runner) Retest(t *testing.T, saved []retest.Finding) {
 }
 
 func (r *Runner) reportRetest(t *testing.T, saved *retest.Finding, result retest.Result) {
-	for _, line := range slices.Concat(result.Warnings, result.NotExercised, result.Caveats) {
+	gaps := retest.Gaps(result).In(triage.TestView)
+	for _, line := range slices.Concat(result.Warnings, gaps.Lines(), result.Caveats) {
 		t.Log(line)
 	}
 	switch {

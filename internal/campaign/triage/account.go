@@ -23,6 +23,8 @@ type Account struct {
 	obligation.Tally
 	// Generated is set if each run has another scenario, so that the runs share no timeline entries.
 	Generated bool `json:"generated,omitempty"`
+	// BuiltIn is set for a built-in scenario, whose seeds suffice for steps that rarely have an effect.
+	BuiltIn bool `json:"-"`
 	// Warned counts the runs by warning.
 	Warned map[string]uint64 `json:"warnings,omitempty"`
 	// Machine sums up the tests of a user's state machine.
@@ -76,36 +78,51 @@ func (a *Account) Merge(other *Account) {
 	}
 }
 
-// skippedCheck is a check, or a part of one, that some runs have left out.
-type skippedCheck struct {
-	state obligation.State
-	text  string
-	runs  uint64
-}
+// isCheck reports whether an obligation is a check or a part of one.
+func isCheck(c *obligation.Count) bool { return c.Check != "" || c.Kind == obligation.Part }
 
-func (a *Account) skippedChecks() (all []skippedCheck) {
+// CheckGaps lists the checks, and the parts of checks, that some runs have left out.
+func (a *Account) CheckGaps() (all Gaps) {
+	checked := a.Checked()
+	// absent holds the checks that no run has made. A part exists only in the runs that leave it out.
+	absent := map[string]bool{}
 	for i := range a.Counts {
 		c := &a.Counts[i]
-		one := skippedCheck{state: obligation.NotShown, runs: c.Missed}
+		g := NewGap(CheckGap, cmp.Or(c.Check, c.Name), c.Reason, c.Remedy)
+		g.Missed = c.Missed
 		if c.Missed == 0 && (c.Waived || c.Kind == obligation.Part) {
-			one = skippedCheck{state: obligation.NotApplicable, runs: c.NotApplicable}
+			g.State, g.Missed, g.HiddenBy = obligation.NotApplicable, c.NotApplicable, RuledOut
 		}
-		if one.runs == 0 || c.Check == "" && c.Kind != obligation.Part {
+		if c.Name == "promises/built-in" { // only the built-in Raft makes these guarantees
+			g.HiddenBy = RuledOut
+		}
+		if g.Missed == 0 || !isCheck(c) {
 			continue
 		}
-		name, step := cmp.Or(c.Check, c.Name), c.Remedy
-		if step == "" && one.state == obligation.NotShown {
-			topic, _, _ := strings.Cut(name, "/")
-			step = "raftsim docs " + topic + " says what it needs"
+		if c.Check != "" && c.Shown+c.Failed == 0 && !slices.Contains(checked, c.Check) {
+			absent[g.Name] = true
 		}
-		one.text = name + ": " + withStep(c.Reason, step)
-		if k := slices.IndexFunc(all, func(other skippedCheck) bool { return other.text == one.text }); k >= 0 {
-			all[k].runs = min(all[k].runs+one.runs, a.Runs)
+		if g.Remedy == "" && g.State == obligation.NotShown {
+			topic, _, _ := strings.Cut(g.Name, "/")
+			g.Remedy = "raftsim docs " + topic + " says what it needs"
+		}
+		k := slices.IndexFunc(all, func(other Gap) bool { return other.Brief == g.Brief && other.State == g.State })
+		if k >= 0 {
+			all[k].Missed = min(all[k].Missed+g.Missed, a.Runs)
 		} else {
-			all = append(all, one)
+			all = append(all, g)
 		}
 	}
-	slices.SortStableFunc(all, func(x, y skippedCheck) int { return cmp.Compare(x.text, y.text) })
+	for i, g := range all {
+		g.HiddenBy = cmp.Or(g.HiddenBy, MostlyChecked.If(2*g.Missed <= a.Runs && !absent[g.Name]))
+		all[i] = g.counted(g.Missed, a.Runs)
+		if absent[g.Name] { // a count would suggest that the other runs have made the check
+			all[i].Brief = g.Brief
+		}
+	}
+	slices.SortStableFunc(all, func(x, y Gap) int {
+		return cmp.Or(cmp.Compare(x.Name, y.Name), cmp.Compare(x.Reason, y.Reason))
+	})
 	return all
 }
 
@@ -128,13 +145,13 @@ func (a *Account) Checked() (checked []string) {
 
 // Summary names the checks that were made and counts the rest. It returns "" if nothing was left out.
 func (a *Account) Summary() string {
-	skipped := a.skippedChecks()
+	skipped := a.CheckGaps()
 	if len(skipped) == 0 {
 		return ""
 	}
 	text := "checked: " + cmp.Or(strings.Join(a.Checked(), ", "), "nothing")
 	for _, state := range []obligation.State{obligation.NotShown, obligation.NotApplicable} {
-		others := slices.DeleteFunc(slices.Clone(skipped), func(c skippedCheck) bool { return c.state != state })
+		others := skipped.Where(func(g Gap) bool { return g.State == state })
 		if len(others) > 0 {
 			text += fmt.Sprintf("; %v: %d more", state, len(others))
 		}
@@ -142,44 +159,21 @@ func (a *Account) Summary() string {
 	return text
 }
 
-// Skipped lists the checks that were left out, each with its reason and a step.
-func (a *Account) Skipped() (lines []string) {
-	for _, c := range a.skippedChecks() {
-		if c.runs < a.Runs {
-			lines = append(lines, fmt.Sprintf("%v in %d of %d runs: %s", c.state, c.runs, a.Runs, c.text))
-		} else {
-			lines = append(lines, c.state.String()+": "+c.text)
-		}
-	}
-	return lines
-}
-
-func (a *Account) exemptions() (all []*obligation.Count) {
-	for i := range a.Counts {
-		if c := &a.Counts[i]; c.Kind == obligation.Exemption {
-			all = append(all, c)
-		}
-	}
-	slices.SortFunc(all, func(x, y *obligation.Count) int { return cmp.Compare(x.Name, y.Name) })
-	return all
-}
-
-// Exemptions says in how many runs each premise, gap in the evidence or exemption limited a check, one to a line. It
-// returns "" if none did.
-func (a *Account) Exemptions() string {
-	var lines []string
+// ExemptionGaps lists every premise, lack of evidence and guess that has limited a check, by name.
+func (a *Account) ExemptionGaps() (all Gaps) {
 	caveats := failure.Caveats()
-	for _, e := range a.exemptions() {
-		runs, effect := fmt.Sprintf("%d of %d runs", e.Runs(), a.Runs), "had a check weakened"
-		if a.Runs == 1 {
-			runs = "this run"
+	for _, c := range a.Counts {
+		if c.Kind != obligation.Exemption {
+			continue
 		}
-		if i := slices.IndexFunc(caveats, func(c failure.Caveat) bool { return c.Name == e.Name }); i >= 0 {
-			effect = caveats[i].Effect
+		reason := "had a check weakened" // another release has saved the name
+		if i := slices.IndexFunc(caveats, func(known failure.Caveat) bool { return known.Name == c.Name }); i >= 0 {
+			reason = caveats[i].Effect
 		}
-		lines = append(lines, fmt.Sprintf("%s %s (%s)", runs, effect, e.Name))
+		all = append(all, NewGap(ExemptionGap, c.Name, reason, "").counted(c.Runs(), a.Runs))
 	}
-	return strings.Join(lines, "\n")
+	slices.SortFunc(all, func(x, y Gap) int { return cmp.Compare(x.Name, y.Name) })
+	return all
 }
 
 // Warnings lists the warnings, each with the number of runs that gave it.

@@ -21,7 +21,7 @@ import (
 const (
 	// mostTopics bounds the lines about one file.
 	mostTopics = 5
-	// An event is listed if it occurred in at most one of so many runs.
+	// A step of a built-in scenario is listed if it had an effect in at most one of so many runs.
 	rarely = 20
 	// A membership change is listed if it was left undone in one of so many runs, because a pass may rest on that.
 	often = 5
@@ -34,28 +34,33 @@ type topic struct {
 	key            obligation.Key
 	reason, remedy string
 	missed         uint64
+	lacksMethod    bool
 }
 
-// Unexercised is a part of a scenario that had no effect in some runs.
-type Unexercised struct {
-	// Remedy is "" if the user cannot change the scenario.
-	Title, Reason, Remedy string
-	Missed                uint64
-}
-
-// Unexercised lists the events that no run, or hardly any, has shown. skip, if not nil, selects gaps that the caller
-// describes itself.
-func (a *Account) Unexercised(skip func(*obligation.Count) bool) (all []Unexercised) {
+// StepGaps lists the missed obligations other than checks and exemptions. skip, if not nil, is asked about each that
+// no rule hides, and leaves it out by returning true.
+func (a *Account) StepGaps(skip func(*obligation.Count) bool) Gaps {
+	var hidden Gaps
 	var topics []topic
 	rounds, seeds := map[topic][]string{}, map[topic]uint64{}
 	tails, all := a.unfinishedRepeats()
 	for i := range a.Counts {
 		c := &a.Counts[i]
+		switch {
+		case missesStep(c) && !a.lists(c):
+			g := NewGap(StepGap, c.Title(""), c.Reason, c.Remedy).counted(c.Missed, a.Passed)
+			g.HiddenBy = a.hidingRule(c)
+			hidden = append(hidden, g)
+		case c.Kind == obligation.Situation && !a.Generated && c.NotApplicable == c.Runs():
+			g := NewGap(StepGap, c.Title(""), c.Reason, "") // for example by the size of the scenario's cluster
+			g.State, g.HiddenBy = obligation.NotApplicable, RuledOut
+			hidden = append(hidden, g)
+		}
 		first, cutShort := tails[c.Line]
 		if !a.lists(c) || skip != nil && skip(c) || cutShort && c.Round >= first {
 			continue
 		}
-		t := topic{c.Key, c.Reason, c.Remedy, c.Missed}
+		t := topic{c.Key, c.Reason, c.Remedy, c.Missed, c.LacksMethod}
 		t.key.Round = min(c.Round, 1)
 		topics, seeds[t] = lists.AppendNew(topics, t), cmp.Or(seeds[t], c.Seed)
 		if c.Round > 0 {
@@ -67,9 +72,16 @@ func (a *Account) Unexercised(skip func(*obligation.Count) bool) (all []Unexerci
 		if a.Generated && t.key.Kind == obligation.Effect && !concernsSubject(t.key) {
 			step = ""
 		}
-		all = append(all, Unexercised{t.key.Title(listRounds(rounds[t])), t.reason, step, t.missed})
+		g := NewGap(StepGap, t.key.Title(listRounds(rounds[t])), t.reason, step).counted(t.missed, a.Passed)
+		if t.lacksMethod {
+			g.Action = t.key.Name
+		}
+		if t.key.Kind == obligation.Unused { // it depends on no run
+			g = NewGap(StepGap, t.key.Name, t.reason, t.remedy)
+		}
+		all = append(all, g)
 	}
-	return all
+	return append(all, hidden...)
 }
 
 // concernsSubject reports whether a gap's remedy changes the subject's description, and not the scenario.
@@ -80,7 +92,7 @@ func concernsSubject(k obligation.Key) bool {
 
 // unfinishedRepeats finds the repeated entries whose last rounds have all had no effect, as when a run ends before
 // them. It returns the first such round by line, and one gap for the lines that have fared alike.
-func (a *Account) unfinishedRepeats() (tails map[int]int, gaps []Unexercised) {
+func (a *Account) unfinishedRepeats() (tails map[int]int, gaps Gaps) {
 	type progress struct{ done, rounds int }
 	entries, counts := map[int]progress{}, map[obligation.Key]*obligation.Count{}
 	for i := range a.Counts {
@@ -105,29 +117,22 @@ func (a *Account) unfinishedRepeats() (tails map[int]int, gaps []Unexercised) {
 		tails[line] = p.done
 		if p == previous {
 			lines = append(lines, strconv.Itoa(line))
-			gaps[len(gaps)-1].Title = "lines " + phrase.And(lines)
+			last := &gaps[len(gaps)-1]
+			*last = NewGap(StepGap, "lines "+phrase.And(lines), last.Reason, last.Remedy).counted(last.Missed, a.Passed)
 			continue
 		}
 		previous, lines = p, []string{strconv.Itoa(line)}
-		gaps = append(gaps, Unexercised{
-			Title: "line " + lines[0], Missed: first.Missed, Remedy: "raise duration, or repeat fewer rounds",
-			Reason: fmt.Sprintf("only %d of %d rounds took place; in the next, %s", p.done, p.rounds, first.Reason),
-		})
+		reason := fmt.Sprintf("only %d of %d rounds took place; in the next, %s", p.done, p.rounds, first.Reason)
+		g := NewGap(StepGap, "line "+lines[0], reason, "raise duration, or repeat fewer rounds")
+		gaps = append(gaps, g.counted(first.Missed, a.Passed))
 	}
 	return tails, gaps
 }
 
-// Effects describes the first few gaps of [Account.Unexercised].
-func (a *Account) Effects(skip func(*obligation.Count) bool) (lines []string) {
-	topics := a.Unexercised(skip)
-	for _, t := range topics[:min(len(topics), mostTopics)] {
-		lines = append(lines, a.label(t.Missed)+": "+t.Title+": "+withStep(t.Reason, t.Remedy))
-	}
-	for i := range a.Counts { // the scenario's own choices, such as its size, may have ruled a situation out
-		if c := &a.Counts[i]; c.Kind == obligation.Situation && !a.Generated && c.NotApplicable == c.Runs() {
-			lines = append(lines, obligation.NotApplicable.String()+": "+c.Describe())
-		}
-	}
+// Effects describes the first few gaps of [Account.StepGaps], and counts the others.
+func (a *Account) Effects(skip func(*obligation.Count) bool) []string {
+	topics := a.StepGaps(skip).In(DetailedView)
+	lines := topics[:min(len(topics), mostTopics)].Lines()
 	if more := len(topics) - mostTopics; more > 0 {
 		lines = append(lines, fmt.Sprintf("%v: %d more (--json lists them)", obligation.NotShown, more))
 	}
@@ -137,41 +142,48 @@ func (a *Account) Effects(skip func(*obligation.Count) bool) (lines []string) {
 // ReplayStep is the step for a gap without a remedy of its own.
 func ReplayStep(seed uint64) string { return fmt.Sprintf("replay seed %d with --log to see why", seed) }
 
-// lists reports whether an obligation was missed so often that a pass says little about it.
-func (a *Account) lists(c *obligation.Count) bool {
+// missesStep reports whether an obligation belongs in [Account.StepGaps]. The states under `sometimes` and the demands
+// on a command do not, because they are settled for all runs together.
+func missesStep(c *obligation.Count) bool {
 	switch {
-	case c.Missed == 0:
+	case c.Missed == 0, c.Kind == obligation.Exemption, c.Kind == obligation.Sometimes, c.Kind == obligation.Command:
 		return false
-	case c.Kind == obligation.Situation:
-		return !a.Generated && c.Shown+c.NotApplicable == 0
-	case c.Varies && c.Need != obligation.Optional && c.Shown > 0:
-		return !a.Generated // the user has asked for it, and only some runs had the evidence
-	case c.Kind == obligation.Rule || c.Kind == obligation.Activity:
-		return !a.Generated && c.Shown == 0
-	case c.Kind != obligation.Effect:
-		return false
-	case c.Name == noeffect.Recovery:
+	case c.Kind == obligation.Rule, c.Kind == obligation.Activity:
 		return true
-	case slices.Contains([]string{noeffect.Liveness, noeffect.History, noeffect.Replication}, c.Name):
-		return 2*c.Missed > a.Passed // the whole check had nothing to examine
-	case (verdict.IsShape(c.Key) || verdict.IsKnob(c.Key)) && c.Missed == a.Passed:
-		return true // every run had it, so the name of a generator may have asked for it
-	case a.Generated:
-		return c.Shown == 0 && c.Missed >= generatedTries && !c.Incidental
-	case c.Reason == timeline.Unchanged || c.Reason == timeline.Unpromoted:
-		return c.Missed*often >= a.Passed
 	}
-	return (a.Passed-c.Missed)*rarely <= a.Passed
+	return !isCheck(c) || lackedEvidence(c)
 }
 
-func (a *Account) label(missed uint64) string {
+// lackedEvidence reports whether the user has asked for a check for which only some runs had the evidence.
+func lackedEvidence(c *obligation.Count) bool {
+	return c.Varies && c.Need != obligation.Optional && c.Shown > 0
+}
+
+// lists reports whether a step was missed, and no rule hides that.
+func (a *Account) lists(c *obligation.Count) bool { return missesStep(c) && a.hidingRule(c) == "" }
+
+// hidingRule returns the rule that hides a missed step, or "".
+func (a *Account) hidingRule(c *obligation.Count) HidingRule {
+	usuallyShown := ShownByOtherRuns.If(2*c.Missed <= a.Passed)
 	switch {
-	case a.Passed == 1:
-		return obligation.NotShown.String()
-	case missed == a.Passed:
-		return fmt.Sprintf("%v in any of the %d runs that passed", obligation.NotShown, a.Passed)
+	case c.Kind == obligation.Unused, c.Name == noeffect.Recovery:
+		return ""
+	case c.Kind != obligation.Situation && lackedEvidence(c):
+		return GeneratedStep.If(a.Generated)
+	case c.Kind != obligation.Effect:
+		return cmp.Or(ShownByOtherRuns.If(c.Shown+c.NotApplicable > 0), GeneratedStep.If(a.Generated))
+	case slices.Contains([]string{noeffect.Liveness, noeffect.History, noeffect.Replication}, c.Name):
+		return usuallyShown // the whole check had nothing to examine
+	case (verdict.IsShape(c.Key) || verdict.IsKnob(c.Key)) && c.Missed == a.Passed:
+		return "" // every run had it, so the name of a generator may have asked for it
+	case a.Generated:
+		return GeneratedStep.If(c.Shown > 0 || c.Missed < generatedTries || c.Incidental)
+	case c.Reason == timeline.Unchanged || c.Reason == timeline.Unpromoted:
+		return ShownByOtherRuns.If(c.Missed*often < a.Passed)
+	case a.BuiltIn:
+		return ShownByOtherRuns.If((a.Passed-c.Missed)*rarely > a.Passed)
 	}
-	return fmt.Sprintf("%v in %d of the %d runs that passed", obligation.NotShown, missed, a.Passed)
+	return usuallyShown
 }
 
 func listRounds(numbers []string) string {

@@ -24,7 +24,7 @@ func TestSummaryNamesTheChecksAndCountsTheRest(t *testing.T) {
 	var a Account
 	a.Add(passedWith(check("progress", obligation.Shown, "")))
 	require.Empty(t, a.Summary())
-	require.Empty(t, a.Exemptions())
+	require.Empty(t, a.Gaps())
 	noLog := check("refinement", obligation.NotShown, "no log")
 	waived := check("monotonic", obligation.NotApplicable, "waived")
 	waived.Waived, noLog.Remedy = true, "report it"
@@ -36,8 +36,9 @@ func TestSummaryNamesTheChecksAndCountsTheRest(t *testing.T) {
 		"not tested in 1 of 3 runs: counts: no terms (raftsim docs counts says what it needs)",
 		"not applicable in 1 of 3 runs: monotonic: waived",
 		"not tested in 2 of 3 runs: refinement: no log (report it)",
-	}, a.Skipped())
-	require.Equal(t, "1 of 3 runs had all nodes healed instead of a bare quorum (all-healed)", a.Exemptions())
+	}, a.CheckGaps().Lines())
+	require.Equal(t, []string{"1 of 3 runs had all nodes healed instead of a bare quorum (all-healed)"},
+		a.ExemptionGaps().Lines())
 }
 
 func TestEffectsThatRunsHaveNotShown(t *testing.T) {
@@ -61,7 +62,8 @@ func TestEffectsThatRunsHaveNotShown(t *testing.T) {
 		lines(false, runs(3, crash), runs(1, missed("crash", 5, 0, "another reason"))))
 	require.Equal(t, "not tested in 19 of the 20 runs that passed: line 5: crash: no match (step)",
 		lines(false, runs(19, crash), runs(1)))
-	require.Empty(t, lines(false, runs(18, crash), runs(2)), "one run in ten is enough")
+	require.Contains(t, lines(false, runs(11, crash), runs(9)), "11 of the 20 runs")
+	require.Empty(t, lines(false, runs(10, crash), runs(10)), "half of the runs are enough")
 	require.Contains(t, lines(false, runs(3, join), runs(7)), "3 of the 10 runs", "a pass may rest on a missing member")
 	failed := &scenarios.Result{Verdict: scenarios.Violation, Obligations: obligation.Plan{crash}}
 	require.Empty(t, lines(false, []*scenarios.Result{failed}), "a failure ends a run early")
@@ -84,9 +86,10 @@ func TestEffectsThatRunsHaveNotShown(t *testing.T) {
 }
 
 func TestGeneratedScenarioGetsNoAdviceToEditIt(t *testing.T) {
-	for generated, want := range map[bool][]Unexercised{
-		false: {{"crash", "x", "move it", 20}, {"n1", "wiped", "add a join", 20}},
-		true:  {{"crash", "x", "", 20}},
+	gap := func(name, reason, remedy string) Gap { return NewGap(StepGap, name, reason, remedy).counted(20, 20) }
+	for generated, want := range map[bool]Gaps{
+		false: {gap("crash", "x", "move it"), gap("n1", "wiped", "add a join")},
+		true:  {gap("crash", "x", "")},
 	} {
 		var plan obligation.Plan
 		plan.Of(obligation.Effect, "crash").Miss("x", "move it")
@@ -96,6 +99,6 @@ func TestGeneratedScenarioGetsNoAdviceToEditIt(t *testing.T) {
 		for range 20 {
 			a.Add(&scenarios.Result{Verdict: scenarios.Pass, Obligations: plan})
 		}
-		require.Equal(t, want, a.Unexercised(nil))
+		require.Equal(t, want, a.Gaps().In(TestView))
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/option"
@@ -220,7 +221,7 @@ func uncoveredFunctions(p *source.Profile) (found []uncoveredFunction, others ui
 		for _, f := range file.SortedFunctions() {
 			switch {
 			case file.Functions[f]:
-			case render.SuggestsRaft(f.Name):
+			case assess.SuggestsRaft(f.Name):
 				place := fmt.Sprintf("%s:%d", path.Base(name), f.Line)
 				found = append(found, uncoveredFunction{place, f.Name, 100 * ran / max(all, 1)})
 			default:

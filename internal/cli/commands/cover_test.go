@@ -34,7 +34,7 @@ func TestMergeUnitesCoverage(t *testing.T) {
 
 	results := filepath.Join(dir, "r.jsonl")
 	require.NoError(t, os.WriteFile(results, nil, 0o600))
-	rest, files, err := mergeInputs(s, []string{dir}, f.cover)
+	rest, files, err := mergeInputs(s, []string{dir}, f.cover, "")
 	require.NoError(t, err)
 	require.Equal(t, []string{results}, rest)
 	require.Equal(t, []string{votes, appends}, files, "the earlier output is left out")

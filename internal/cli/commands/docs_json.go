@@ -77,7 +77,7 @@ var runFields = fieldTable("json-run", "The JSON of a run, from run, fuzz and re
 	{"replay", "The command that replays the run."},
 	{"assessment", "In the last record of a command that tests rules: lines, the outcome of each case, rule and " +
 		"stage. A gap is partly, not provoked, not checkable, not tested or not run. " +
-		"A default run adds not_tested and functions, which say what it left out."},
+		"A default run adds not_tested and functions, which say what it left out, and counts the rules."},
 	{"rules", "The rules that this run tested or broke: name, outcome, situations, missing, detail and remedy. " +
 		"An outcome is never known or not run."},
 	{"interruption", "The activity, backlog, step and fault of an interrupted run, and whether it was tested. " +
@@ -85,6 +85,8 @@ var runFields = fieldTable("json-run", "The JSON of a run, from run, fuzz and re
 	{"checked, not_checked", "The checks that were made and skipped, if any was skipped."},
 	{"not_exercised, exemptions, warnings", "Faults and settings without effect, weakened checks, and suspicious events."},
 	{"gaps", "The obligations that the run has not shown: kind, name, line, state, required, reason and remedy."},
+	{"all_gaps", "In the last record of run, unless a check failed: the gaps of all runs together. " +
+		"hidden_by names a rule of hidden-gaps."},
 	{"unmet", "In the last record: the gaps that some run had to close, which make the command inconclusive."},
 	{"unreached", "In the last record: each sometimes state that no seed reached, which fails the command."},
 	{"assertions", "The tallies of assertions and workload commands."},
@@ -108,7 +110,7 @@ var retestFields = fieldTable("json-retest", "The JSON of retest, for each failu
 	{"before, assumed_one_in", "The old build's failed runs and all its runs; the assumed rate, if those are too few."},
 	{"build", "The build that failed, if it is known."},
 	{"needed, runs, provoked", "The runs that would show a fix, those made, and the passes in which the situation arose."},
-	{"known, not_exercised", "The number of runs with a known failure; the parts of a scenario without effect."},
+	{"known, not_exercised, all_gaps", "The runs with a known failure; the steps without effect; the gaps, as for run."},
 	{"warnings", "The warnings for a scenario's own seeds."},
 	{"detail, replay", "The run that failed, if any."},
 	{"next, kept", "The command to run after an inconclusive answer; the files that --keep has written."},

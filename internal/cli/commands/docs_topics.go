@@ -3,6 +3,7 @@ package commands
 import (
 	"strconv"
 
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/reference"
 	"raftsim/internal/model/script"
@@ -33,6 +34,7 @@ func Topics() []reference.Topic {
 		topic("the five cases of a default run", reference.Cases()),
 		topic("the activities that a default run interrupts", reference.Interruptions()),
 		topic("the headings and phrases of results and reports", reference.Labels()),
+		topic("the gaps that a short result leaves out", hiddenGaps()),
 		{Name: "json", About: "the fields that --json prints", Tables: []reference.Table{
 			runFields, replayFields, retestFields,
 		}},
@@ -61,7 +63,8 @@ func outcomes() reference.Table {
 			{"FAIL", "A check failed. A failure counts for the rule that it breaks, whichever scenario found it."},
 			{"known", "Every failure on this line is accepted by --known."},
 			{"pass", "Nothing failed. The lines above say what was tested, and what was not."},
-			{"incomplete", "Nothing failed, but reads, replication, durability or a lab part were not tested. Exit code 0."},
+			{"incomplete", "Nothing failed, but reads, replication, durability, a lab part or most rules were not " +
+				"tested. Exit code 0."},
 			{"inconclusive", "Nothing failed, but a required test did not take place."},
 			{"error", "A run could not be executed, which says nothing about the subject."},
 		},
@@ -92,4 +95,19 @@ func exitCodes() reference.Table {
 			row(console.ExitUnfinished, "fuzz was interrupted before it found a failure, or merge lacks a shard.", ""),
 		},
 	}
+}
+
+// hiddenGaps lists the rules by which a result leaves a gap out.
+func hiddenGaps() reference.Table {
+	t := reference.Table{
+		Name: "hidden-gaps", Title: "A result shows every gap unless one of these rules hides it.",
+		Header: []string{"rule", "meaning", "still shown by"},
+	}
+	views := map[triage.View]string{
+		triage.DetailedView: "--details", triage.TestView: "JUnit and go test -v", triage.RunView: "the run's JSON",
+	}
+	for _, h := range triage.HidingRules() {
+		t.Rows = append(t.Rows, []string{string(h.Rule), h.Meaning, views[h.FirstView]})
+	}
+	return t
 }

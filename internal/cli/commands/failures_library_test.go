@@ -13,7 +13,7 @@ import (
 
 func TestLibraryBugsComeLastAndCanBeAccepted(t *testing.T) {
 	inFolder(t, nil)
-	first := mysim(t, twoBugs(), "fuzz", "--count", "30", "--out", "r.jsonl")
+	first := mysim(t, twoBugs(), "fuzz", "--details", "--count", "30", "--out", "r.jsonl")
 	require.Equal(t, console.ExitViolation, first.code, first.err)
 	sites := regexp.MustCompile(`(?m)^no-panic \(panic\) at (.*): \d+ runs$`).FindAllStringSubmatch(first.out, -1)
 	require.Len(t, sites, 2)
@@ -32,7 +32,7 @@ func TestLibraryBugsComeLastAndCanBeAccepted(t *testing.T) {
 		require.NoError(t, os.WriteFile("r.jsonl", []byte(strings.Join(lines, "\n")), 0o666))
 	}
 	attribute(rare)
-	got := mysim(t, twoBugs(), "merge", "r.jsonl")
+	got := mysim(t, twoBugs(), "merge", "r.jsonl", "--details")
 	require.Equal(t, console.ExitViolation, got.code, got.err)
 	own, inLibrary, found := strings.Cut(got.out, "In the Raft library")
 	require.True(t, found, got.out)
@@ -40,6 +40,8 @@ func TestLibraryBugsComeLastAndCanBeAccepted(t *testing.T) {
 	require.NotContains(t, own, rare)
 	require.Contains(t, inLibrary, "docs/bugs/hashicorp-raft.md#a-follower-goes-back-to-an-older-snapshot")
 	require.Equal(t, console.ExitViolation, mysim(t, twoBugs(), "merge", "r.jsonl", "--known", "library").code)
+
+	require.Contains(t, mysim(t, twoBugs(), "merge", "r.jsonl").out, "This bug is in the Raft library")
 
 	attribute(common)
 	require.Equal(t, console.ExitViolation, mysim(t, twoBugs(), "merge", "r.jsonl").code)

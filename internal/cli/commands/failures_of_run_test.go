@@ -81,7 +81,9 @@ func TestEveryFailureOfARunIsReported(t *testing.T) {
 
 func TestKnownFailureInEveryRunHidesNoLaterOne(t *testing.T) {
 	inFolder(t, map[string]string{"r.yaml": restarts})
-	lines := []string{"run r.yaml --seeds 1..2 --details", "fuzz r.yaml --count 2 --resume r.jsonl", "merge r.jsonl"}
+	lines := []string{
+		"run r.yaml --seeds 1..2 --details", "fuzz r.yaml --count 2 --resume r.jsonl --details", "merge r.jsonl --details",
+	}
 	for _, line := range lines {
 		args := strings.Fields(line + " --known known.yaml --junit r.xml")
 		writeKnown(t, `- {check: assertion, code: "it's #1: a boot"}`+"\n", "- {check: assertion, code: a restart}\n")
@@ -123,7 +125,7 @@ func TestShrinkAndTraceFollowTheSelectedFailure(t *testing.T) {
 
 func TestFaultsAfterAFailureAreCounted(t *testing.T) {
 	inFolder(t, map[string]string{"r.yaml": restarts})
-	for _, line := range []string{"run r.yaml --seed 1 --details", "fuzz r.yaml --count 1"} {
+	for _, line := range []string{"run r.yaml --seed 1 --details", "fuzz r.yaml --count 1 --details"} {
 		require.Contains(t, mysim(t, asserting(), strings.Fields(line)...).out, "injected 1 crash", line)
 	}
 }

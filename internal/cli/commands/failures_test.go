@@ -40,7 +40,8 @@ func writeKnown(t *testing.T, entries ...string) {
 func TestKnownFailureHidesNoOther(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm})
 	for _, line := range []string{
-		"run calm.yaml --seeds 1..30 --details", "fuzz --count 30", "fuzz --count 30 --resume r.jsonl", "merge r.jsonl",
+		"run calm.yaml --seeds 1..30 --details", "fuzz --count 30 --details", "fuzz --count 30 --resume r.jsonl --details",
+		"merge r.jsonl --details",
 	} {
 		t.Run(line, func(t *testing.T) {
 			args := strings.Fields(line + " --known known.yaml --junit r.xml")
@@ -94,7 +95,9 @@ func flaky() *subject.Subject {
 
 func TestNondeterminismIsReported(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm, "failing.yaml": calm + "  - commits: '> 9999'\n"})
-	for _, line := range []string{"run calm.yaml --details", "fuzz --count 2", "run failing.yaml --seed 1 --details"} {
+	for _, line := range []string{
+		"run calm.yaml --details", "fuzz --count 2 --details", "run failing.yaml --seed 1 --details",
+	} {
 		got := mysim(t, flaky(), strings.Fields(line)...)
 		require.Equal(t, console.ExitViolation, got.code, line)
 		require.Regexp(t,

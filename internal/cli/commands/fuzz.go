@@ -72,8 +72,8 @@ func fuzzCommand(s console.Streams) *cobra.Command {
 
 Each seed generates a cluster, a network, clients and a schedule of faults. The campaign runs until
 --time, --count or --first ends it, or until Ctrl-C. Failures are grouped by cause, rarest first.
-Each group shows its shortest run, with the commands that replay and shrink it, and the entry that
-accepts it in a --known file.
+Each group shows its shortest run, with the commands that replay and shrink it. --details adds the
+entry that accepts it in a --known file.
 
 --strategy selects the generator. The default, swarm, mixes aimed, random and walks. walks
 takes one busy cluster through many elections, snapshots and restarts. aimed injects faults
@@ -98,7 +98,7 @@ leaves some out. --faults replaces the list, and also accepts rollback, lying-sy
 reused-id, which are outside Raft's fault model.
 
 --out writes results, including the failing scenarios, to a JSON Lines file as they arrive.
---resume continues such a file after an interruption.
+--resume continues such a file after an interruption. The passes of another build do not count.
 
 --shard 2/8 runs the second of eight shards. Without it, the shard is read from RAFTSIM_SHARD_INDEX
 (from 0) and RAFTSIM_SHARD_TOTAL, or from the variables of Slurm, Kubernetes, Bazel or a CI system,
@@ -142,7 +142,7 @@ which raftsim docs shards lists. raftsim merge combines the results of all shard
 	option.AddFile(cmd, &f.corpus, "corpus", "corpus directory for --strategy guided")
 	f.corpus.Kind = "dir"
 	cmd.Flags().BoolVar(&f.states, "states", false, "count the abstract states reached (always on for guided)")
-	cmd.Flags().BoolVar(&f.details, "details", false, "also print every check, and the limits of each")
+	cmd.Flags().BoolVar(&f.details, "details", false, "print every failure and gap, and the entries for --known")
 	cmd.Flags().BoolVar(&f.coverage, "coverage", false,
 		"list the faults that never overlapped an election, transfer or snapshot")
 	option.AddOptional(cmd, &f.workers, "workers", "n", option.ReadCount(mostWorkers),
@@ -316,7 +316,7 @@ func (f *fuzzFlags) open(o *fuzz.Options) (*fuzz.Log, error) {
 		if err != nil {
 			return nil, err
 		}
-		o.Start = log.Totals().Next
+		fuzz.Continue(log, o)
 		return log, nil
 	case f.out.Given:
 		return fuzz.Create(f.out.Value, h)

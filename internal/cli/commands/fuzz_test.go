@@ -58,7 +58,7 @@ func TestFuzzTellsFailuresByKind(t *testing.T) {
 	require.Contains(t, got.out, "  replay: raftsim replay fuzz --seed ")
 	require.Contains(t, got.out, "  shrink: raftsim shrink fuzz --seed ")
 	require.Equal(t, 1, strings.Count(got.out, "replay: "))
-	groups, _, _ := strings.Cut(raftsim(t, "merge", "r.jsonl").out, "1 file: ")
+	groups, _, _ := strings.Cut(raftsim(t, "merge", "r.jsonl", "--details").out, "  not tested: ")
 	require.Contains(t, groups, "replay: ")
 	require.Contains(t, got.out, groups)
 

@@ -33,7 +33,7 @@ func TestMissedExpectationDoesNotHideAStaleRead(t *testing.T) {
 
 func TestKnownFailureLimitedToAReadMode(t *testing.T) {
 	inFolder(t, map[string]string{"a.yaml": staleReads(t)})
-	got := raftsim(t, "fuzz", "a.yaml", "--count", "8", "--out", "a.jsonl")
+	got := raftsim(t, "fuzz", "a.yaml", "--count", "8", "--out", "a.jsonl", "--details")
 	entries := knownEntry.FindAllString(got.out, -1)
 	require.NotEmpty(t, entries, got)
 	for mode, want := range map[string]int{"lease": console.ExitPass, "index": console.ExitViolation} {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 
@@ -23,10 +24,11 @@ import (
 
 // mergeFlags are those of `raftsim merge`.
 type mergeFlags struct {
-	out   option.Optional[string]
-	known option.Optional[string]
-	junit option.Optional[string]
-	cover option.Optional[string]
+	out     option.Optional[string]
+	known   option.Optional[string]
+	junit   option.Optional[string]
+	cover   option.Optional[string]
+	details bool
 	// argsBeforeCover counts the arguments that precede --cover.
 	argsBeforeCover int
 }
@@ -56,6 +58,7 @@ the exit code is the same as for raftsim fuzz.`,
 	option.AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
 	option.AddFile(cmd, &f.cover, "cover",
 		"merge the shards' coverage files, which are among the arguments, into this file")
+	cmd.Flags().BoolVar(&f.details, "details", false, "print every failure and gap, and the entries for --known")
 	readPath := f.cover.Read
 	f.cover.Read = func(text string) (string, error) {
 		f.argsBeforeCover = cmd.Flags().NArg()
@@ -65,7 +68,7 @@ the exit code is the same as for raftsim fuzz.`,
 }
 
 func merge(ctx context.Context, s console.Streams, args []string, f *mergeFlags) error {
-	paths, coverage, err := mergeInputs(s, args, f.cover)
+	paths, coverage, err := mergeInputs(s, args, f.cover, f.out.Value)
 	if err != nil {
 		return err
 	}
@@ -100,10 +103,7 @@ func merge(ctx context.Context, s console.Streams, args []string, f *mergeFlags)
 	}
 	all.Revisit(ctx, s, s.RunOptions())
 	out := s.ForReport(false)
-	all.Print(out)
 	unfinished := len(all.Missing)+len(all.Unfinished) > 0
-	code := all.Conclude(out, phrase.Count(uint64(all.Files), "file")+": "+phrase.Count(all.Runs, "run"), unfinished)
-	printGaps(out, &all.Report)
 	if f.out.Given {
 		err = userfile.Write(f.out.Value, func(w io.Writer) error { return writeFindings(w, &all.Report) })
 	}
@@ -113,11 +113,26 @@ func merge(ctx context.Context, s console.Streams, args []string, f *mergeFlags)
 	if profile != nil && err == nil {
 		err = writeCoverage(out, profile, f.cover.Value)
 	}
-	return cmp.Or(err, console.End(code))
+	return cmp.Or(err, console.End(printMerged(out, all, unfinished, f.details)))
 }
 
-// printGaps lists the shards that are missing or unfinished, and warns of mixed builds.
-func printGaps(s console.Streams, r *fuzz.Report) {
+// printMerged prints the result, and returns the exit code.
+func printMerged(s console.Streams, all *render.Failures, unfinished, details bool) console.Exit {
+	runs := phrase.Count(uint64(all.Files), "file") + ": " + phrase.Count(all.Runs, "run")
+	if !details {
+		all.PrintShort(s)
+		printShards(s, &all.Report)
+		return all.ConcludeShort(s, render.Ending{Runs: runs, Unfinished: unfinished})
+	}
+	s.Unchecked = new(true) // merge has no such flag
+	all.Print(s)
+	code := all.Conclude(s, runs, unfinished)
+	printShards(s, &all.Report)
+	return code
+}
+
+// printShards lists the shards that are missing or unfinished, and warns of mixed builds.
+func printShards(s console.Streams, r *fuzz.Report) {
 	for _, shards := range r.Missing {
 		s.Sayf("missing: shard %s\n", shards)
 	}
@@ -137,9 +152,10 @@ func printGaps(s console.Streams, r *fuzz.Report) {
 const mostUnfinished = 5
 
 // mergeInputs separates the results files from the coverage files, among the arguments and in their directories. It
-// searches for coverage only if there is a file to merge it into, and leaves that file out.
+// searches for coverage only if there is a file to merge it into, and leaves that file out. It also leaves out the
+// empty file that an earlier merge without failures has written to out.
 func mergeInputs(
-	s console.Streams, args []string, cover option.Optional[string],
+	s console.Streams, args []string, cover option.Optional[string], out string,
 ) (results, coverage []string, err error) {
 	wanted := []userfile.Kind{userfile.Results}
 	if cover.Given {
@@ -153,7 +169,9 @@ func mergeInputs(
 				return nil, nil, err
 			}
 			s.SaySkipped(found)
-			paths = slices.DeleteFunc(found.Paths, func(path string) bool { return userfile.Same(path, cover.Value) })
+			paths = slices.DeleteFunc(found.Paths, func(path string) bool {
+				return userfile.Same(path, cover.Value) || userfile.Same(path, out) && isEmptyFile(path)
+			})
 		}
 		before := len(results)
 		for _, path := range paths {
@@ -171,6 +189,11 @@ func mergeInputs(
 		}
 	}
 	return results, coverage, nil
+}
+
+func isEmptyFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Size() == 0
 }
 
 // finding is a kind of failure as merge --out writes it.

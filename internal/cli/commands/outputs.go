@@ -66,7 +66,7 @@ func inputsOf(cmd *cobra.Command, args []string) (inputs []string) {
 			}
 		case "merge":
 			if found, err := userfile.Outputs(arg, userfile.Results); err == nil {
-				inputs = append(inputs, found.Paths...)
+				inputs = append(inputs, slices.DeleteFunc(found.Paths, isEmptyFile)...) // a pass leaves --out empty
 			}
 		default:
 			if found, err := userfile.Scenarios(arg); err == nil {

@@ -42,7 +42,7 @@ func TestReleasedFilesOfTheBuiltInRaft(t *testing.T) {
 
 func TestReleasedFilesOfAServer(t *testing.T) {
 	inReleasedData(t)
-	got := raftsim(t, "merge", "nats.jsonl")
+	got := raftsim(t, "merge", "nats.jsonl", "--details")
 	require.Equal(t, console.ExitViolation, got.code, got.err)
 	require.Contains(t, got.out, "durable-promises (term-forgotten): 1 run\n  in group _meta_, n1 took part in term 6")
 	require.Contains(t, got.out, "power failures lost unsynced changes to /node/jetstream/")

@@ -123,6 +123,7 @@ type retestRecord struct {
 	Warnings     []string       `json:"warnings,omitempty"`
 	Next         string         `json:"next,omitempty"`
 	Kept         []string       `json:"kept,omitempty"`
+	AllGaps      triage.Gaps    `json:"all_gaps,omitempty"`
 
 	Scenarios []retestScenarioRecord `json:"scenarios,omitempty"`
 }
@@ -159,6 +160,7 @@ func (f *retestFlags) print(
 			Failure: retestName(saved), Outcome: r.Outcome, Before: saved.Rate, AssumedOneIn: r.AssumedOneIn,
 			Needed: r.Needed, Runs: r.Runs, Provoked: r.Provoked, Reason: r.Reason, Caveats: r.Caveats, Build: saved.Build,
 			Known: r.Known, NotExercised: r.NotExercised, Warnings: r.Warnings, Next: s.ForOthers(next), Kept: kept,
+			AllGaps: retest.Gaps(*r).In(triage.DetailedView),
 		}
 		for i, e := range r.Examples {
 			one := retestScenarioRecord{
@@ -192,7 +194,7 @@ func (f *retestFlags) print(
 	case retest.Inconclusive:
 		s.Printf("%s: %s\n  %s\n", s.Paint(console.Yellow, string(r.Outcome)), title, r.Reason)
 	}
-	for _, line := range slices.Concat(r.Warnings, r.NotExercised) {
+	for _, line := range r.Warnings {
 		s.Printf("  %s\n", line)
 	}
 	if r.Outcome != retest.Gone && saved.Runs == nil { // a finding of the last result has a single answer

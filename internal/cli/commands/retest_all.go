@@ -1,11 +1,13 @@
 package commands
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/internal/campaign/recall"
 	"raftsim/internal/campaign/retest"
@@ -13,6 +15,7 @@ import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/load"
 	"raftsim/internal/cli/mutant"
+	"raftsim/internal/cli/render"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/cmdline"
@@ -196,7 +199,7 @@ func (r *retester) remember() obligation.Obligation {
 	return demand
 }
 
-// printTotals prints the totals and the next steps.
+// printTotals prints the gaps, the next steps and the verdict.
 func (r *retester) printTotals(ctx context.Context, d obligation.Decision) {
 	out, counts := r.s.ForReport(r.f.json), map[retest.Outcome]int{}
 	for i := range r.results {
@@ -206,21 +209,40 @@ func (r *retester) printTotals(ctx context.Context, d obligation.Decision) {
 		out.Printf("repeated only the saved seeds of %s that an earlier build fixed; --failure retests one in full\n",
 			phrase.Count(closed, "failure"))
 	}
-	if len(r.results) > 1 || len(r.results) == 1 && r.costly() {
-		cost := ""
-		if r.costly() {
-			cost = fmt.Sprintf(" (%s)", r.progress.Took(ctx.Err() != nil))
-		}
-		out.Printf("\n%s: %d gone, %d still failing, %d inconclusive%s\n", phrase.Count(len(r.results), "failure"),
-			counts[retest.Gone], counts[retest.StillFails], counts[retest.Inconclusive], cost)
+	if len(r.results) == 0 {
+		return
 	}
+	var items bytes.Buffer
+	r.printItems(out.Into(&items), d)
+	if items.Len() > 0 {
+		out.Printf("\n%s", items.String())
+	}
+	out.Printf("\n")
+	var answers []string
+	for _, outcome := range []retest.Outcome{retest.Gone, retest.StillFails, retest.Inconclusive} {
+		word := string(outcome)
+		if outcome == retest.StillFails {
+			word = "still failing"
+		}
+		if counts[outcome] > 0 {
+			answers = append(answers, fmt.Sprintf("%d %s", counts[outcome], word))
+		}
+	}
+	totals := ": retested " + phrase.Count(len(r.results), "failure") + ": " + strings.Join(answers, ", ")
+	render.PrintVerdict(out, d.Outcome, totals, r.progress.Took(ctx.Err() != nil))
+}
+
+func (r *retester) printItems(s console.Streams, d obligation.Decision) {
+	unrefuted := slices.DeleteFunc(slices.Clone(r.results), func(x retest.Result) bool { return x.Failed != nil })
+	render.PrintGaps(s, &r.f.mutant, retest.Gaps(unrefuted...), obligation.Decision{}, "--json")
 	if r.kept > 0 {
-		out.Printf("run the regression tests: %s\n", out.ForUser(cmdline.Command{Verb: "run", Scenario: r.f.keep.Value}))
+		command := s.ForUser(cmdline.Command{Verb: "run", Scenario: r.f.keep.Value})
+		render.PrintCommand(s, "next", "run the regression tests: "+command)
 	}
 	if d.Outcome == obligation.Pass && r.updates != nil && r.costly() {
 		if !r.f.keep.Given {
-			out.Printf("save regression tests: add --keep DIR\n")
+			render.PrintItem(s, "next", "save regression tests: add --keep DIR")
 		}
-		out.Printf("look for the next bug: %s\n", out.ForUser(cmdline.Command{Verb: "run"}))
+		render.PrintCommand(s, "test more", s.ForUser(cmdline.Command{Verb: "run"}))
 	}
 }

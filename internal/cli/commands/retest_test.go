@@ -41,16 +41,21 @@ func TestRetestReadsEverySavedForm(t *testing.T) {
 			require.Equal(t, console.ExitViolation, got.code, got.err)
 			require.Contains(t, got.out, "still fails: no-panic")
 			_, command, _ := strings.Cut(got.out, "replay: go run ./cmd/mysim ")
+			command, rest, _ := strings.Cut(command, "\n")
+			require.Regexp(t, `\nFAIL: retested 1 failure: 1 still failing .*\n$`, rest)
 			require.Contains(t, mysim(t, broken(), strings.Fields(command)...).out, "out of patience")
 
 			got = mysim(t, mine("v2"), args...)
 			require.Equal(t, console.ExitPass, got.code, got.out+got.err)
 			require.Contains(t, got.out, "gone: no-panic")
+			require.Regexp(t, `\nPASS: retested 1 failure: 1 gone .*\n$`, got.out)
 		})
 	}
 
 	var record retestRecord
 	require.NoError(t, json.Unmarshal([]byte(mysim(t, mine("v2"), "retest", "records.jsonl", "--json").out), &record))
+	require.Len(t, record.AllGaps, 3, "the parts of promises that need the built-in Raft")
+	record.AllGaps = nil
 	require.Equal(t, retestRecord{
 		Failure: "no-panic/panic", Outcome: retest.Gone, Before: retest.Rate{Failed: 4, Runs: 4},
 		Needed: 10, Runs: 10, Provoked: 10, Build: "mine v1",

@@ -180,12 +180,11 @@ func run(ctx context.Context, s console.Streams, paths []string, f runFlags) err
 		}
 		return checkDeterminism(ctx, s, jobs, total, &f)
 	}
-	var functions func() *assess.Functions
 	if f.byDefault && !f.covered && where.Unavailable(&f.options) == nil {
-		functions = campaign.WatchFunctions()
+		campaign.WatchFunctions()
 	}
 	f.recall(s, campaign)
-	r.Start(functions)
+	r.Start()
 	err = campaign.Run(ctx)
 	r.Finish()
 	if err != nil {

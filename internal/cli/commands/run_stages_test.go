@@ -78,7 +78,7 @@ func TestPassEndsWithGeneratedRuns(t *testing.T) {
 
 func TestSeedSelectsTheGeneratedRuns(t *testing.T) {
 	inFolder(t, nil)
-	require.NotContains(t, mysim(t, correctSubject(), "run", "--seed", "3", "--json").out, `"fuzz-`)
+	require.NotContains(t, mysim(t, correctSubject(), "run", "--seed", "3", "--json").out, `"scenario":"fuzz-`)
 	got := mysim(t, correctSubject(), "run", "--seed", "3", "--effort", "normal", "--json")
 	require.Equal(t, 20+16, strings.Count(got.out, `"scenario":"fuzz-`))
 	require.Contains(t, got.out, `"scenario":"fuzz-walks-33"`)

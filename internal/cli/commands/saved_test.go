@@ -31,7 +31,11 @@ func TestResultsAndCorporaOfEarlierReleases(t *testing.T) {
 			got = raftsim(t, "fuzz", "--seed", "130094140", "--count", "4", "--resume", "results.jsonl")
 			require.Equal(t, code, got.code, got.err)
 			require.Contains(t, got.err, "was started by another build")
-			require.Regexp(t, `1 file: 4 runs, .*\nthese results come from several`, raftsim(t, "merge", "results.jsonl").out)
+			want := "4 runs, .*all passed"
+			if code == console.ExitViolation {
+				want = "5 runs, .*4 passed, 1 failed"
+			}
+			require.Regexp(t, `these results come from several(?s:.*)1 file: `+want, raftsim(t, "merge", "results.jsonl").out)
 
 			ctx, interrupt := context.WithCancel(t.Context())
 			interrupt()

@@ -34,7 +34,7 @@ func requireShort(t *testing.T, out string, most int) string {
 func TestShortPassSaysWhatWasTested(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm, "idle.yaml": "name: idle\nduration: 1s\nseeds: 1\n"})
 	got := mysim(t, correctSubject(), "run", "--effort", "quick")
-	require.Regexp(t, `^PASS \(\d+ runs in `, requireShort(t, got.out, 12))
+	require.Regexp(t, `^PASS \(\d+ of \d+ rules tested; \d+ runs in `, requireShort(t, got.out, 12))
 	require.Regexp(t, `^tested: +elections, log replication, crash recovery`, got.out)
 	require.Regexp(t, `\nnot tested: .*--effort normal`, got.out)
 
@@ -159,8 +159,8 @@ func TestReplayExplainsAWarningWithoutFailing(t *testing.T) {
 
 func TestShortCampaignEndsWithItsVerdict(t *testing.T) {
 	inFolder(t, nil)
-	require.Regexp(t, `^PASS: 20 runs `, requireShort(t, raftsim(t, "fuzz", "--count", "20").out, 6))
-	require.Regexp(t, `\nFAIL: 2 runs .*\n$`, mysim(t, broken(), "fuzz", "--count", "2").out)
+	require.Regexp(t, `^PASS \(20 runs `, requireShort(t, raftsim(t, "fuzz", "--count", "20").out, 6))
+	require.Regexp(t, `\nFAIL: no-panic/panic \(2 runs .*\n$`, mysim(t, broken(), "fuzz", "--count", "2").out)
 }
 
 func TestCampaignAndMergePrintAWarningOnce(t *testing.T) {

@@ -100,7 +100,7 @@ func TestInterruptedSweepIsNoPass(t *testing.T) {
 
 func TestSweepNamesTheGapOfOneCombination(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": calm +
-		"timeline: [{during: 0s..300ms, cut: {from: n1, to: all, messages: [RequestPreVote]}}]\n"})
+		"timeline: [{during: 0s..300ms, cut: {from: all, to: all, messages: [RequestPreVote]}}]\n"})
 	out := exits(t, console.ExitPass, "sweep x.yaml --seeds 1..20 --vary cluster.pre_vote=false,true")
 	require.Regexp(t, `cluster.pre_vote=false: not tested in any .*: cut: `, out)
 	require.NotContains(t, out, "cluster.pre_vote=true: not tested")

@@ -96,7 +96,7 @@ func TestFuzzChecksDeadlinesOnRequest(t *testing.T) {
 		"loose.yaml":   fmt.Sprintf(head, "leader", `{downtime: "< 1900ms"}`),
 		"vacuous.yaml": fmt.Sprintf(head, "candidate", `{during: 2500ms..3s, failover: "< 1s"}`),
 	})
-	require.Contains(t, exits(t, console.ExitPass, "fuzz tight.yaml --count 3"), "(--deadlines checks it)")
+	require.Contains(t, exits(t, console.ExitPass, "fuzz tight.yaml --count 3"), "--deadlines checks it")
 	out := exits(t, console.ExitViolation, "fuzz tight.yaml --count 3 --deadlines")
 	require.Contains(t, out, "replay fuzz-deadlines:tight.yaml --seed")
 	exits(t, console.ExitViolation, "replay fuzz-deadlines:tight.yaml --seed 1")
@@ -117,12 +117,12 @@ func TestMergeSaysWhatFuzzSaid(t *testing.T) {
 		return before[:strings.LastIndex(before, "\n")+1]
 	}
 	whole := notes(exits(t, console.ExitPass, "fuzz --details x.yaml --count 6"))
-	require.Contains(t, whole, "warning in 6 of 6 runs")
+	require.Contains(t, whole, "not tested: x.yaml:7: expect.downtime is not checked")
 	require.Contains(t, whole, "not tested in any of the 6 runs that passed: line 6: stop")
 	exits(t, console.ExitPass, "fuzz --details x.yaml --count 3 --shard 1/2 --out a.jsonl")
 	exits(t, console.ExitPass, "fuzz --details x.yaml --count 2 --shard 2/2 --resume b.jsonl")
 	exits(t, console.ExitPass, "fuzz --details x.yaml --count 3 --shard 2/2 --resume b.jsonl")
-	require.Equal(t, whole, notes(exits(t, console.ExitPass, "merge a.jsonl b.jsonl")))
+	require.Equal(t, whole, notes(exits(t, console.ExitPass, "merge --details a.jsonl b.jsonl")))
 }
 
 // Each row asks for a test that cannot take place, or has a failure behind a known one.
@@ -177,7 +177,9 @@ func TestMergeNamesWhatItsFilesLeaveOut(t *testing.T) {
 		"known.yaml": "- {check: counts, code: too-many, reason: commits, scenario: x}",
 	})
 	exits(t, console.ExitViolation, "fuzz x.yaml --deadlines --count 3 --out a.jsonl")
-	require.Contains(t, exits(t, console.ExitPass, "merge a.jsonl --known known.yaml"), "not tested in 3 runs: the checks")
+	require.Contains(t, exits(t, console.ExitPass, "merge a.jsonl --known known.yaml"), "the rest of 3 earlier runs")
+	require.Contains(t, exits(t, console.ExitPass, "merge a.jsonl --known known.yaml --details"),
+		"not tested in 3 runs: the checks")
 
 	exits(t, console.ExitPass, "fuzz --count 2 --shard 1/2 --out b.jsonl")
 	exits(t, console.ExitNothingRan, "fuzz --time 1ns --shard 2/2 --out c.jsonl")

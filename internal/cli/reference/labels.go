@@ -55,6 +55,7 @@ func Labels() Table {
 			{"warning", "Your Raft departs from the paper without failing a check, or a setting had no effect. The " +
 				"exit code is unaffected."},
 			{"tested", "The parts of Raft, or the scenarios, whose tests took place and found no failure."},
+			{"limits", "Every exemption that has limited a check, with its number of runs."},
 			{"required", "A test that you asked for did not take place, so the result is inconclusive."},
 			{"found by, also fails", "The scenario and seed of a failure, and the further failures of that run."},
 			{"look closer", "The ways to see more of a failed run, or to reduce its scenario."},
@@ -65,11 +66,13 @@ func Labels() Table {
 			{"crash points, disk state, site", "The stage that cuts the power between file operations. A site is such " +
 				"an operation, and a disk state is one content of the files that the power failure can leave."},
 			{"limit of system calls", "The bound on a stage's work. It is a count, so that all machines agree."},
-			{"injected", "The faults that took effect, in all runs together. --coverage also counts joins and transfers."},
+			{"injected", "The faults that took effect, in all runs together. --coverage counts every kind."},
 			{"removals, graceful stop, operator action", "The effects of the actions remove, stop and run."},
 			{"disk fault, corrupt files, damaged file, wiped disk", "The effects of the actions disk, disk.rot and wipe."},
 			{"clock fault, forced timeout, timer fault", "The effects of the actions clock, timeout and timers."},
 			{"cut link, message hold, link change", "The effects of the actions cut, hold and network."},
+			{"timeout change, setting change", "The effects of the actions timeouts and configure."},
+			{"leadership transfer, forced snapshot", "The effects of the actions transfer and snapshot."},
 			{"slow state machine", "The effect of the action apply."},
 			{"isolate-leader, isolate-target, isolate-both", "At a step of an interrupted activity, the leader, the other " +
 				"node of the activity, or both are cut off."},

@@ -51,7 +51,7 @@ func Describe(s console.Streams, file scenarios.File, r *scenarios.Result, isGen
 	early := printRunGaps(s, file, r, isGenerated)
 	var account triage.Account
 	account.Add(r)
-	printChecks(s, &account)
+	printChecks(s, &account, account.Gaps())
 	printAssertions(s, &r.Assertions)
 	if early > 0 {
 		s.Printf("  the run ended with %s of the timeline still to come\n", phrase.Entries(early))

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
@@ -279,14 +280,14 @@ func (all *Failures) Conclude(s console.Streams, runs string, unfinished bool) c
 		if len(accounts) > 1 {
 			s.Printf("%s:\n", cmp.Or(a.Scenario, "generated scenarios"))
 		}
-		printChecks(s, &a.Account)
-		for _, line := range a.Effects(nil) {
+		gaps := assess.GapsOfCampaign(&a.Account).In(triage.DetailedView)
+		printChecks(s, &a.Account, gaps)
+		for _, line := range gaps.Of(triage.StepGap, triage.AreaGap).Lines() {
 			s.Printf("%s\n", line)
 		}
 	}
-	if ended := all.endedAtKnown(); ended > 0 {
-		s.Printf("%v in %s: the checks after a known failure, which ended the run (pass --known to fuzz too)\n",
-			obligation.NotShown, phrase.Count(ended, "run"))
+	for _, g := range endedAtKnown(&all.Report) {
+		s.Printf("%v in %s: %s (%s)\n", g.State, phrase.Count(g.Missed, "run"), g.Name, g.Remedy)
 	}
 	printAssertions(s, &all.Assertions)
 	warnings := campaignAccount(&all.Report).NewWarnings()
@@ -299,14 +300,36 @@ func (all *Failures) Conclude(s console.Streams, runs string, unfinished bool) c
 	return console.ExitOf(d)
 }
 
-// endedAtKnown counts the saved runs that have ended at a failure which only this command accepts.
-func (all *Failures) endedAtKnown() (runs uint64) {
-	for i := range all.Groups {
-		if g := &all.Groups[i]; g.Known != 0 && g.Failures[0].Path != "" && len(g.Failures[0].Continue) == 0 {
-			runs += g.Count
+// campaignGaps lists the gaps of all campaigns of a report.
+func campaignGaps(r *fuzz.Report) triage.Gaps {
+	// The steps of different scenarios may have the same lines, so only their checks are merged.
+	all, accounts := endedAtKnown(r), fuzz.Accounts(r)
+	for _, a := range accounts {
+		for _, g := range a.StepGaps(nil) {
+			if len(accounts) > 1 && a.Scenario != "" {
+				g.Brief.What = a.Scenario + ", " + g.Brief.What
+			}
+			all = append(all, g)
 		}
 	}
-	return runs
+	return assess.WithChecks(all, campaignAccount(r))
+}
+
+// endedAtKnown returns a gap if saved runs have ended at a failure which only this command accepts.
+func endedAtKnown(r *fuzz.Report) triage.Gaps {
+	const name = "the checks after a known failure, which ended the run"
+	gap := triage.NewGap(triage.AreaGap, name, "", "pass --known to fuzz too")
+	for i := range r.Groups {
+		if g := &r.Groups[i]; g.Known != 0 && g.Failures[0].Path != "" && len(g.Failures[0].Continue) == 0 {
+			gap.Missed += g.Count
+		}
+	}
+	if gap.Missed == 0 {
+		return nil
+	}
+	gap.Runs = r.Runs
+	gap.Brief.What = "the rest of " + phrase.Count(gap.Missed, "earlier run") + ", which a known failure ended"
+	return triage.Gaps{gap}
 }
 
 func decideCampaign(r *fuzz.Report, unfinished bool) obligation.Decision {

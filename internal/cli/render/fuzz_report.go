@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/phrase"
@@ -39,7 +40,7 @@ func ObserveFuzz(
 	c.progress.Runs = c.before
 	c.failed.Subject = SubjectName(s.Subject)
 	if c.progress.Runs > 0 {
-		header, err := fuzz.ReadFailures(path, func(f *fuzz.Failure) {
+		_, err := fuzz.ReadFailures(path, func(f *fuzz.Failure) {
 			if known, _ := c.failed.add(f); !known {
 				c.newFailures++
 			}
@@ -48,9 +49,9 @@ func ObserveFuzz(
 			return nil, err
 		}
 		s.Sayf("resuming %s after %s\n", path, phrase.Count(c.progress.Runs, "run"))
-		if header.Source != console.Source() {
-			s.Sayf("%s was started by another build, %s; its runs still count but are not repeated\n", path, header.Source)
-		}
+	}
+	if build := fuzz.ReplacedBuild(campaign.Log); build != "" {
+		s.Sayf("%s was started by another build, %s; its failures still count, but its passes do not\n", path, build)
 	}
 	c.begun = c.campaign.Now()
 	c.pulse = s.Pulse(c.text)
@@ -129,11 +130,14 @@ func (c *Fuzzer) Report(o *fuzz.Outcome) error {
 	c.failed.Revisit(c.running, c.s, c.campaign.Options.Run)
 	c.remember()
 	if c.f.JUnit != "" {
-		err := WriteJUnit(c.f.JUnit, c.s, "fuzz "+c.campaign.Options.Strategy, &c.failed.Report, interrupted)
+		err := WriteJUnit(c.f.JUnit, c.s, "fuzz "+c.campaign.Options.Strategy, &c.failed.Report, interrupted,
+			c.snapshotGap(o)...)
 		unwritten = errors.Join(unwritten, err)
 	}
 	out := c.s.ForReport(c.f.JSON)
-	if !c.f.JSON {
+	if !c.f.wantsDetails(c.s) {
+		c.failed.PrintShort(out)
+	} else if !c.f.JSON {
 		c.failed.Print(out)
 	}
 	if !interrupted && len(o.Abandoned) > 0 {
@@ -167,7 +171,7 @@ func (c *Fuzzer) conclude(out console.Streams, o *fuzz.Outcome, runs string) con
 	code := c.failed.Conclude(out, runs, o.Interrupted)
 	if c.progress.Runs > c.before {
 		out.Printf("%s\n", whatWentWrong(o.Faults))
-		c.printSnapshots(out, o.WithSnapshots)
+		c.printSnapshots(out, o)
 	}
 	if c.f.Coverage || c.campaign.Options.Strategy == fuzz.Swarm && c.progress.Runs-c.before >= runsToMiss {
 		printMeetings(out, o.Meetings, c.f.Coverage)
@@ -175,15 +179,25 @@ func (c *Fuzzer) conclude(out console.Streams, o *fuzz.Outcome, runs string) con
 	return code
 }
 
+func (c *Fuzzer) seesSnapshots() bool {
+	return c.s.Subject.Capabilities().Has(capability.Operated | capability.WireElections)
+}
+
+// snapshotGap returns a gap if a server has sent no snapshot in the runs of this command.
+func (c *Fuzzer) snapshotGap(o *fuzz.Outcome) triage.Gaps {
+	if !c.seesSnapshots() || o.WithSnapshots > 0 || c.progress.Runs == c.before {
+		return nil
+	}
+	const remedy = "if the server takes them, fuzz for longer or lower its threshold"
+	reason := "no snapshot was sent in " + phrase.Count(c.progress.Runs-c.before, "run")
+	return triage.Gaps{triage.NewGap(triage.AreaGap, "snapshots", reason, remedy)}
+}
+
 // printSnapshots reports a campaign in which a server sent no snapshot. --coverage counts the runs that sent one.
-func (c *Fuzzer) printSnapshots(s console.Streams, withSnapshots uint64) {
-	runs := phrase.Count(c.progress.Runs-c.before, "run")
-	switch {
-	case !s.Subject.Capabilities().Has(capability.Operated | capability.WireElections):
-	case withSnapshots == 0:
-		s.Sayf("no snapshot was sent in %s, so snapshots are untested; if the server takes them, "+
-			"fuzz for longer or lower its threshold\n", runs)
-	case c.f.Coverage:
-		s.Sayf("a snapshot was sent in %d of %s\n", withSnapshots, runs)
+func (c *Fuzzer) printSnapshots(s console.Streams, o *fuzz.Outcome) {
+	if gaps := c.snapshotGap(o); gaps != nil {
+		s.Sayf("%v\n", gaps[0])
+	} else if c.f.Coverage && c.seesSnapshots() {
+		s.Sayf("a snapshot was sent in %d of %s\n", o.WithSnapshots, phrase.Count(c.progress.Runs-c.before, "run"))
 	}
 }

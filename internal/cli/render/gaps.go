@@ -18,35 +18,39 @@ import (
 
 // This file prints the obligations that runs have not shown.
 
-// lacksMethod reports whether an action needed a method that the subject's core does not have.
-func lacksMethod(c *obligation.Count) bool {
-	return c.LacksMethod && c.Missed > 0
+// printDetailedGaps prints the gaps of the scenarios and of the checks, and the assertions.
+func (t *Table) printDetailedGaps(s console.Streams, gaps triage.Gaps) {
+	for _, g := range gaps.In(triage.DetailedView) {
+		switch {
+		case g.Kind == triage.StateGap: // its text has the file
+			s.Sayf("%v\n", g)
+		case g.Kind == triage.StepGap && g.Action == "", g.Kind == triage.TestGap && !t.hasLine(g.Scenario):
+			s.Sayf("%s: %v\n", g.Scenario, g)
+		}
+	}
+	printLacks(s, gaps)
+	printChecks(s, t.Account(), gaps)
+	printAssertions(s, &t.Assertions)
+}
+
+// hasLine reports whether [Table.printResults] prints the outcome of a test.
+func (t *Table) hasLine(name string) bool {
+	return t.OnlyCases() || slices.ContainsFunc(t.Rules(), func(r *assess.Row) bool { return r.Name == name })
 }
 
 // printLacks prints, for each method that the subject lacks, the actions that needed it.
-func (t *Table) printLacks(s console.Streams) {
-	actions, files := map[string][]string{}, map[string][]*assess.Row{}
-	for _, r := range t.Rows {
-		for i := range r.Account.Counts {
-			if c := &r.Account.Counts[i]; lacksMethod(c) {
-				actions[c.Reason], files[c.Reason] = lists.AppendNew(actions[c.Reason], c.Name), lists.AppendNew(files[c.Reason], r)
-			}
+func printLacks(s console.Streams, gaps triage.Gaps) {
+	actions, files := map[string][]string{}, map[string][]string{}
+	for _, g := range gaps {
+		if g.Action != "" {
+			actions[g.Reason] = lists.AppendNew(actions[g.Reason], g.Action)
+			files[g.Reason] = lists.AppendNew(files[g.Reason], g.Scenario)
 		}
 	}
 	for _, why := range slices.Sorted(maps.Keys(actions)) {
 		slices.Sort(actions[why])
 		s.Sayf("%v with %v: %s, in %s that passed: %s (add that method)\n", obligation.NotShown,
 			s.Subject, strings.Join(actions[why], ", "), phrase.Count(len(files[why]), "scenario"), why)
-	}
-}
-
-// printEffects lists the events of a row's scenario that no run, or hardly any, has shown.
-func (t *Table) printEffects(s console.Streams, r *assess.Row) {
-	for _, line := range r.Account.Effects(lacksMethod) {
-		s.Sayf("%s: %s\n", r.Name, line)
-	}
-	for _, line := range r.StateNotes() {
-		s.Sayf("%s\n", line)
 	}
 }
 
@@ -76,6 +80,8 @@ func printRunGaps(s console.Streams, file scenarios.File, r *scenarios.Result, i
 		case !o.IsGap() || o.Check != "":
 		case r.Verdict == scenarios.Violation && file.Draw != nil && o.Kind == obligation.Effect && o.Line == 0:
 			// The user has not chosen this workload, and its gaps do not weaken a failure.
+		case o.Kind == obligation.Unused:
+			s.Printf("  %v\n", triage.NewGap(triage.StepGap, o.Name, o.Reason, o.Remedy))
 		case o.Kind == obligation.Sometimes:
 			if passed && userfile.KindOf(file.Path) == userfile.Scenario {
 				s.Printf("  %s\n", triage.Unconfirmed(scenarios.Unreached{File: file, State: o.Name}))
@@ -117,29 +123,22 @@ func describeUnmet(d obligation.Decision) (lines []string) {
 	return lines
 }
 
-// printChecks names the checks that were made if others were left out, and counts the exemptions.
-func printChecks(s console.Streams, a *triage.Account) {
+// printChecks names the checks that were made if others were left out, and prints the warnings and exemptions.
+func printChecks(s console.Streams, a *triage.Account, gaps triage.Gaps) {
 	if line := a.MachineSummary(); line != "" {
 		s.Printf("%s\n", line)
 	}
 	switch summary := a.Summary(); {
 	case summary == "":
 	case s.ListsUnchecked():
-		s.Printf("%s\n%s\n", console.WrapLines(summary), phrase.Indented(strings.Join(a.Skipped(), "\n")))
+		s.Printf("%s\n%s\n", console.WrapLines(summary),
+			phrase.Indented(strings.Join(gaps.Of(triage.CheckGap).Lines(), "\n")))
 	case s.Unchecked != nil:
 		s.Printf("%s\n", console.WrapLines(summary+" (--unchecked lists them)"))
 	default:
 		s.Printf("%s\n", console.WrapLines(summary))
 	}
-	printCaveats(s, a)
-}
-
-// printCaveats prints the warnings, and counts the exemptions.
-func printCaveats(s console.Streams, a *triage.Account) {
-	for _, line := range a.Warnings() {
-		s.Printf("%s\n", line)
-	}
-	if line := a.Exemptions(); line != "" {
+	for _, line := range append(a.Warnings(), gaps.Of(triage.ExemptionGap).Lines()...) {
 		s.Printf("%s\n", line)
 	}
 }

@@ -64,3 +64,8 @@ func verdictWord(s console.Streams, outcome obligation.Outcome) string {
 	}
 	return s.Paint(console.Yellow, "INCONCLUSIVE")
 }
+
+// PrintVerdict prints the last line of a short result. why follows the verdict without a separator.
+func PrintVerdict(s console.Streams, outcome obligation.Outcome, why, totals string) {
+	s.Printf("%s%s (%s)\n", verdictWord(s, outcome), why, totals)
+}

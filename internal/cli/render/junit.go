@@ -37,7 +37,7 @@ type junitSuite struct {
 	Skipped  int         `xml:"skipped,attr"`
 	Time     string      `xml:"time,attr"`
 	Cases    []junitCase `xml:"testcase"`
-	// Output lists the checks that were skipped or weakened.
+	// Output lists the gaps of all runs together.
 	Output string `xml:"system-out,omitempty"`
 	// Warnings names the settings without effect, and the departures from Raft that fail no check.
 	Warnings string `xml:"system-err,omitempty"`
@@ -142,20 +142,21 @@ func (u *junitSuite) addSkipped(skipped map[string][]string) {
 	}
 }
 
-// limitsOf lists the skipped checks and the exemptions.
-func limitsOf(checks *triage.Account) []string {
-	if exemptions := checks.Exemptions(); exemptions != "" {
-		return append(checks.Skipped(), exemptions)
-	}
-	return checks.Skipped()
+// gapsText lists the gaps of a scenario, or for "" those of all runs together.
+func gapsText(gaps triage.Gaps, scenario string) string {
+	own := gaps.Where(func(g triage.Gap) bool { return g.Scenario == scenario })
+	return strings.Join(own.In(triage.TestView).Lines(), "\n")
 }
 
 // WriteJUnit writes the result of a fuzz campaign: one case for the runs that passed, and one per group of failures.
-// Known failures are skipped cases.
-func WriteJUnit(path string, s console.Streams, name string, r *fuzz.Report, unfinished bool) error {
-	var warnings, notes []string
+// Known failures are skipped cases. more holds the gaps that the report does not record.
+func WriteJUnit(
+	path string, s console.Streams, name string, r *fuzz.Report, unfinished bool, more ...triage.Gap,
+) error {
+	var warnings []string
+	notes := append(campaignGaps(r), more...).In(triage.TestView).Lines()
 	for _, a := range fuzz.Accounts(r) {
-		warnings, notes = append(warnings, a.Warnings()...), slices.Concat(notes, a.Effects(nil), limitsOf(&a.Account))
+		warnings = append(warnings, a.Warnings()...)
 	}
 	warnings = append(warnings, warningLines(campaignAccount(r).NewWarnings())...)
 	name = s.Called() + " " + name
@@ -188,12 +189,12 @@ func WriteJUnit(path string, s console.Streams, name string, r *fuzz.Report, unf
 	return u.write(path)
 }
 
-// junit is what a sweep came to: a case for each scenario.
-func (t *Table) junit(s console.Streams, m *mutant.Flag) *junitSuite {
+// junit returns a suite with a case for each scenario.
+func (t *Table) junit(s console.Streams, m *mutant.Flag, gaps triage.Gaps) *junitSuite {
 	account := t.Account()
 	warnings := append(account.Warnings(), warningLines(withCommands(s, m, account.NewWarnings()))...)
 	u := &junitSuite{Name: s.Called() + " run", Warnings: strings.Join(warnings, "\n")}
-	u.Output = strings.Join(limitsOf(account), "\n")
+	u.Output = gapsText(gaps, "")
 	var total float64
 	for _, r := range t.Rows {
 		if r.Runs == 0 {
@@ -205,7 +206,7 @@ func (t *Table) junit(s console.Streams, m *mutant.Flag) *junitSuite {
 		}
 		total += r.Wall.Seconds()
 		c := junitCase{Class: u.Name, Name: r.Name, Time: seconds(r.Wall.Seconds())}
-		c.Output = strings.Join(append(r.Account.Effects(nil), r.StateNotes()...), "\n")
+		c.Output = gapsText(gaps, r.Name)
 		text, worst := strings.Join(t.notesOf(r).failures, ""), r.Worst()
 		for _, missed := range r.Unreached() {
 			worst = scenarios.Violation
@@ -226,7 +227,7 @@ func (t *Table) junit(s console.Streams, m *mutant.Flag) *junitSuite {
 				&junitFault{Message: phrase.Count(known, "known failure") + " in " + phrase.Count(r.Runs, "run")})
 		} else if reason := r.Untested(); reason != "" {
 			c.Skipped = &junitFault{Message: obligation.NotShown.String() + ": " + reason}
-		} else if r.Case != nil && r.Line().Incomplete() {
+		} else if r.Case != nil && (r.Line().Incomplete() || r.Line().Outcome == assess.NotRun) {
 			c.Skipped = &junitFault{Message: r.Line().Label() + ": " + r.Line().Text}
 		}
 		if r.IsRule() {

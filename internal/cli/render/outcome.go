@@ -22,6 +22,12 @@ const warningCount scenarios.Verdict = "warnings"
 func printOutcome(
 	s console.Streams, runs string, virtual time.Duration, n map[scenarios.Verdict]uint64, outcome obligation.Outcome,
 ) {
+	s.Printf("%s\n", describeOutcome(s, runs, virtual, n, outcome))
+}
+
+func describeOutcome(
+	s console.Streams, runs string, virtual time.Duration, n map[scenarios.Verdict]uint64, outcome obligation.Outcome,
+) string {
 	var parts []string
 	for _, part := range []struct {
 		verdict      scenarios.Verdict
@@ -45,8 +51,7 @@ func printOutcome(
 	allPassed := len(parts) == 1 && n[scenarios.Pass] > 0
 	switch {
 	case len(parts) == 0:
-		s.Printf("%s\n", runs)
-		return
+		return runs
 	case allPassed && outcome == obligation.Inconclusive:
 		parts[0] = s.Paint(console.Yellow, "inconclusive, no failure so far")
 	case allPassed && outcome != obligation.Pass:
@@ -57,10 +62,10 @@ func printOutcome(
 	if n[warningCount] > 0 {
 		parts = append(parts, s.Paint(console.Yellow, "with "+phrase.Count(n[warningCount], "warning")))
 	}
-	s.Printf("%s, %s of cluster time: %s\n", runs, console.Roughly(virtual), strings.Join(parts, ", "))
+	return fmt.Sprintf("%s, %s of cluster time: %s", runs, console.Roughly(virtual), strings.Join(parts, ", "))
 }
 
-// wentWrong are the kinds of faults in the words of a summary, the worst first. Others are changes rather than faults.
+// wentWrong has the words for each kind of fault or change in a summary, the most disruptive first.
 var wentWrong = []struct{ kind, one, several string }{
 	{"crash", "crash", "crashes"},
 	{"wipe", "wiped disk", "wiped disks"},
@@ -72,6 +77,10 @@ var wentWrong = []struct{ kind, one, several string }{
 	{"partition", "partition", "partitions"},
 	{"cut", "cut link", "cut links"},
 	{"pause", "pause", "pauses"},
+	{"timeouts", "timeout change", "timeout changes"},
+	{"join", "join", "joins"},
+	{"remove", "removal", "removals"},
+	{"transfer", "leadership transfer", "leadership transfers"},
 	{"run", "operator action", "operator actions"},
 	{"clock", "clock fault", "clock faults"},
 	{"message lost", "lost message", "lost messages"},
@@ -83,11 +92,16 @@ var wentWrong = []struct{ kind, one, several string }{
 	{"thread-stall", "thread stall", "thread stalls"},
 	{"network", "link change", "link changes"},
 	{"apply", "slow state machine", "slow state machines"},
+	{"configure", "setting change", "setting changes"},
+	{"snapshot", "forced snapshot", "forced snapshots"},
 }
 
 // whatWentWrong says in one line what the runs of a sweep had to cope with.
-func whatWentWrong(faults []scenarios.Fault) string {
-	text := FaultWords(faults, 4)
+func whatWentWrong(faults []scenarios.Fault) string { return describeFaults(faults, 4) }
+
+// describeFaults lists at most so many kinds of the faults that took effect.
+func describeFaults(faults []scenarios.Fault, most int) string {
+	text := FaultWords(faults, most)
 	switch {
 	case text == "":
 		return "no faults were injected"

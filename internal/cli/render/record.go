@@ -83,6 +83,8 @@ type Record struct {
 	Unreached []unreachedRecord `json:"unreached,omitempty"`
 	// Unmet is set in the last record too. Each item was required of some run, and makes the command inconclusive.
 	Unmet []assess.ObligationRecord `json:"unmet,omitempty"`
+	// AllGaps is set in the last record of run, unless a check has failed. It has the gaps of all runs together.
+	AllGaps triage.Gaps `json:"all_gaps,omitempty"`
 	sweep.RunJSON
 }
 

@@ -33,7 +33,7 @@ func (r *Runner) Report(skipped map[string][]string) error {
 		r.printShort(out, interrupted, decision)
 	}
 	if f.JUnit != "" {
-		suite := t.junit(r.s, f.Mutant)
+		suite := t.junit(r.s, f.Mutant, r.gaps)
 		suite.addSkipped(skipped)
 		if interrupted {
 			suite.addUnfinished(r.progress.Took(true))
@@ -51,10 +51,10 @@ func (r *Runner) print(out console.Streams, interrupted bool, d obligation.Decis
 		r.failed.Print(out)
 		t.printResults(out)
 	}
-	t.PrintUntold(out)
+	t.printDetailedGaps(out, r.gaps)
 	PrintWarnings(out, f.Mutant, t.Account())
 	if !t.AnyFailed() && !interrupted {
-		printOmissions(out, r.assessment)
+		printOmissions(out, r.gaps, r.assessment)
 	}
 	hasRules := len(t.Rules()) > 0
 	if !hasRules {

@@ -20,7 +20,7 @@ type Runner struct {
 	ctx context.Context
 	s   console.Streams
 	f   Outputs
-	// options repeat a run, without recording its functions.
+	// options repeat a run.
 	options scenarios.Options
 
 	campaign *assess.Runner
@@ -30,8 +30,8 @@ type Runner struct {
 	// latest is the record that --json has not printed yet, because the last one carries the results of the
 	// command as a whole.
 	latest *Record
-	// functions is nil unless the calls of the user's functions are recorded. assessment is set after the last run.
-	functions  func() *assess.Functions
+	// gaps and assessment are set after the last run.
+	gaps       triage.Gaps
 	assessment *assess.Record
 	// unwritten holds the errors of writing reports.
 	unwritten error
@@ -50,10 +50,8 @@ func ObserveRun(ctx context.Context, s console.Streams, campaign *assess.Runner,
 	return r
 }
 
-// Start starts the progress line. functions is nil unless the calls of the user's functions are recorded.
-func (r *Runner) Start(functions func() *assess.Functions) {
-	r.functions, r.progress = functions, console.NewProgress(r.s, 0)
-}
+// Start starts the progress line.
+func (r *Runner) Start() { r.progress = console.NewProgress(r.s, 0) }
 
 func (r *Runner) Planned(o assess.Outlook) {
 	r.planned = max(r.planned, o.Runs)
@@ -120,12 +118,14 @@ func (r *Runner) Finish() {
 	if r.campaign.Default {
 		r.assessment.NotTested = r.campaign.Omissions()
 	}
-	if r.functions != nil {
-		r.assessment.Functions = r.functions()
-	}
+	r.assessment.Functions, r.assessment.Rules = r.campaign.Functions(), r.campaign.CountRules()
+	r.gaps, r.table.ruleCount = r.campaign.Gaps(), r.assessment.Rules
 	if r.latest != nil {
 		if slices.ContainsFunc(r.table.Rows, (*assess.Row).IsRule) {
 			r.latest.Assessment = r.assessment
+		}
+		if r.table.Verdicts[scenarios.Violation] == 0 { // a violation causes most gaps
+			r.latest.AllGaps = r.gaps.In(triage.DetailedView)
 		}
 		r.latest.Unmet = assess.GapRecords(r.campaign.Decide().Unmet)
 		for _, u := range r.campaign.Unreached() {

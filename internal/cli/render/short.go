@@ -2,8 +2,6 @@ package render
 
 import (
 	"bytes"
-	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -11,7 +9,6 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
-	"raftsim/internal/cli/mutant"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/cmdline"
@@ -22,8 +19,8 @@ import (
 // This file prints the default result of `raftsim run`. A pass says what was tested and what was not, and a failure
 // what to fix. The verdict is the last line, and no sentence is cut off.
 
-// maxGaps bounds the gaps that are described, and maxTested the tests that are named.
-const maxGaps, maxTested = 4, 12
+// maxTested bounds the tests that are named, and maxFaults the kinds of faults.
+const maxTested, maxFaults = 12, 8
 
 func (r *Runner) printShort(s console.Streams, interrupted bool, d obligation.Decision) {
 	t, account := r.table, r.table.Account()
@@ -44,7 +41,7 @@ func (r *Runner) printShort(s console.Streams, interrupted bool, d obligation.De
 	PrintWarnings(list, r.f.Mutant, account)
 	printNotices(list, account, d)
 	if clean && !interrupted {
-		r.printGaps(list, d)
+		PrintGaps(list, r.f.Mutant, r.gaps, d, "--details")
 	}
 	if d.Outcome == obligation.Pass && r.campaign.Default {
 		PrintCommand(list, "test more", s.ForUser(r.f.Mutant.With(cmdline.Command{Verb: "fuzz"}.With("--time", "5m"))))
@@ -81,7 +78,7 @@ func (r *Runner) printTested(s console.Streams) {
 	}
 	text := phrase.And(names)
 	if faults := r.campaign.Summary.Faults; !r.table.OnlyCases() { // the user has chosen them
-		text += "; " + whatWentWrong(faults)
+		text += "; " + describeFaults(faults, maxFaults)
 	}
 	PrintItem(s, "tested", builtInPrefix(s)+text)
 	var held []string
@@ -128,48 +125,6 @@ func (r *Runner) printKnown(s console.Streams) {
 	}
 }
 
-func (r *Runner) printGaps(s console.Streams, d obligation.Decision) {
-	gaps := r.campaign.Gaps()
-	if f := r.assessment.Functions; f != nil && len(r.table.Unimplemented) == 0 {
-		names := slices.DeleteFunc(slices.Clone(f.NeverRan), func(name string) bool { return !SuggestsRaft(name) })
-		if len(names) > 0 {
-			gaps = append(gaps, assess.Gap{What: names, Why: "this code never ran"})
-		}
-	}
-	printGaps(s, r.f.Mutant, gaps, d)
-}
-
-func printGaps(s console.Streams, m *mutant.Flag, gaps []assess.Gap, d obligation.Decision) {
-	gaps = slices.DeleteFunc(gaps, func(g assess.Gap) bool { // the required ones are printed already
-		return d.Unmet.Has(func(o obligation.Obligation) bool { return o.Reason == g.Why })
-	})
-	for i, g := range gaps {
-		if i == maxGaps && len(gaps) > maxGaps+1 {
-			PrintItem(s, "not tested", fmt.Sprintf("%d more, which --details lists", len(gaps)-i))
-			break
-		}
-		text := firstFew(g.What)
-		if why := cmp.Or(g.Why, g.Part); why != "" {
-			text += ": " + why
-		}
-		remedy := s.InProse(g.Remedy)
-		step := cmp.Or(remedy, s.ForUser(g.Command))
-		if g.Command.Verb == "run" {
-			step = "try more seeds: " + s.ForUser(m.With(g.Command))
-		}
-		if both := text + " (" + step + ")"; step != "" && !strings.Contains(step, "\n") &&
-			console.ColumnsOf(both) <= console.ScreenColumns-labelColumns {
-			text, step = both, ""
-		}
-		PrintItem(s, "not tested", text)
-		if step != "" && remedy != "" {
-			printWithBlock(s, "", remedy)
-		} else if step != "" {
-			PrintCommand(s, "", step)
-		}
-	}
-}
-
 // printWithBlock prints prose whose further lines are to be pasted, and so keep their own indentation.
 func printWithBlock(s console.Streams, label, text string) {
 	first, block, _ := strings.Cut(text, "\n")
@@ -211,6 +166,8 @@ func (r *Runner) printVerdict(s console.Streams, bugs []assess.Bug, interrupted 
 		word, why = s.Paint(console.Yellow, "INCOMPLETE"), ": no failure, but "+assess.NoReads
 	case len(untested) > 0:
 		word, why = s.Paint(console.Yellow, "INCOMPLETE"), ": no failure, but no test of "+phrase.And(untested)
+	case t.ruleCount.TooFew():
+		word, why = s.Paint(console.Yellow, "INCOMPLETE"), ": no failure, but "+assess.TooFewRules
 	case t.Verdicts[assess.KnownFailure] > 0:
 		why = ", apart from known failures"
 	}
@@ -221,6 +178,9 @@ func (r *Runner) printVerdict(s console.Streams, bugs []assess.Bug, interrupted 
 	took := r.progress.Took(interrupted)
 	if !interrupted && slices.ContainsFunc(t.Rows, (*assess.Row).EndedByFailure) {
 		took = "stopped after " + phrase.Count(r.campaign.Summary.Runs, "run")
+	}
+	if t.ruleCount.Applicable > 0 && len(bugs) == 0 {
+		took = t.ruleCount.String() + "; " + took
 	}
 	s.Printf("%s%s%s (%s; %s)\n", word, withWarnings(countWarnings(t.Account())), why, took, rest)
 }

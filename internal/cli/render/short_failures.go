@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
 	"raftsim/internal/model/signature"
 	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/lists"
@@ -68,11 +69,7 @@ func (r *Runner) printBug(s console.Streams, bug *assess.Bug, first bool) nextSt
 		s.Printf("  steps that fail without Raft, for suite.Steps:\n%s\n", phrase.Indented(phrase.Indented(steps)))
 	}
 	r.failed.printNotes(s, g, "  ")
-	if run.Fields.LibraryBug != "" {
-		printBelow(s, "This bug is in the Raft library, not in your code ("+r.failed.libraryHint()+").")
-	} else if entry := strings.Join(r.failed.entriesFor(g), ""); r.failed.hasFile() && entry != "" {
-		s.Printf("  to accept it, add to %s:\n%s", r.failed.Accepted.Path, entry)
-	}
+	r.failed.printHowToAccept(s, &run.Fields, r.failed.entriesFor(g))
 	if run.Property == scenarios.ExpectedViolation {
 		return nextStep{label: "try seeds", command: cmdline.SearchCommand(m.Replay(run))}
 	}
@@ -84,6 +81,15 @@ func (r *Runner) printBug(s console.Streams, bug *assess.Bug, first bool) nextSt
 		check = cmdline.Command{Verb: check.Verb}
 	}
 	return nextStep{label: afterFix, command: check, run: fmt.Sprintf("%s, seed %d", m.Replay(run).Scenario, run.Seed)}
+}
+
+// printHowToAccept says how to make a bug known, if it is a library's or if the user has a known file.
+func (all *Failures) printHowToAccept(s console.Streams, fields *failure.Fields, entries []string) {
+	if fields.LibraryBug != "" {
+		printBelow(s, "This bug is in the Raft library, not in your code ("+all.libraryHint()+").")
+	} else if entry := strings.Join(entries, ""); all.hasFile() && entry != "" {
+		s.Printf("  to accept it, add to %s:\n%s", all.Accepted.Path, entry)
+	}
 }
 
 const afterFix = "after a fix"

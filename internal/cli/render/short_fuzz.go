@@ -1,44 +1,134 @@
 package render
 
 import (
+	"bytes"
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/explain/words"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/lists"
 	"raftsim/internal/util/phrase"
+	"raftsim/scenarios"
 )
 
-// concludeShort ends the default report of `raftsim fuzz` with its gaps and its verdict, and returns the exit code.
-func (c *Fuzzer) concludeShort(s console.Streams, o *fuzz.Outcome, runs string) console.Exit {
-	report := &c.failed.Report
-	account, d := campaignAccount(report), decideCampaign(report, o.Interrupted)
-	checks := assess.Properties(account)
+// This file prints the default result of `raftsim fuzz` and `raftsim merge`, in the layout of `raftsim run`.
+
+// PrintShort describes the first bugs, and gives every other one a line. Repeating a campaign may take hours, so each
+// bug keeps its replay command.
+func (all *Failures) PrintShort(s console.Streams) {
+	bugs := all.Bugs()
+	for i := range bugs {
+		if i < maxBugs {
+			all.printShortBug(s, &bugs[i])
+			continue
+		}
+		g := bugs[i].Groups[0]
+		PrintCommand(s, "also fails", fmt.Sprintf("%s: %s", nameOfGroup(g), s.Stored(fuzz.ReplayOf(&g.Failures[0]))))
+	}
+}
+
+func (all *Failures) printShortBug(s console.Streams, bug *fuzz.Bug) {
+	g, lost := bug.Groups[0], ""
+	example := &g.Failures[0]
+	if len(bug.LostFiles) > 0 {
+		lost = describeLostFiles(bug.LostFiles)
+	}
+	finding := words.Rounded(cmp.Or(fuzz.SymptomOf(example).Detail, example.Line))
+	PrintFinding(s, console.VerdictColor(scenarios.Verdict(g.Verdict)), finding, words.Sentence(bug.Rule), lost)
+	PrintOrigin(s, &scenarios.Result{Stack: example.Stack, Fields: example.Fields})
+	printBelow(s, all.advice(s, g)...)
+	var symptoms, entries []string
+	for _, one := range bug.Groups {
+		symptoms = append(symptoms, one.Title()+": "+phrase.Count(one.Count, "run"))
+		entries = lists.AppendNew(entries, all.entriesFor(one)...)
+	}
+	printBelow(s, firstFew(symptoms))
+	all.printNotes(s, g, "  ")
+	all.printHowToAccept(s, &example.Fields, entries)
+	s.Printf("  replay: %s\n", s.Stored(fuzz.ReplayOf(example)))
+	if example.Shrink != "" && g.Verdict == string(scenarios.Violation) {
+		s.Printf("  shrink: %s\n", s.Stored(fuzz.ShrinkOf(example)))
+	}
+	s.Printf("\n")
+}
+
+func nameOfGroup(g *fuzz.Group) string {
+	return nameOf(&scenarios.Result{Property: g.Property, Code: g.Code})
+}
+
+// Ending is what a command adds to the short result of its campaigns.
+type Ending struct {
+	// Runs says how much was run, such as "20 runs".
+	Runs       string
+	Unfinished bool
+	// Faults and Gaps describe the runs that the command has made itself.
+	Faults string
+	Gaps   triage.Gaps
+}
+
+// ConcludeShort prints what the campaigns have tested, their gaps and the verdict, and returns the exit code.
+func (all *Failures) ConcludeShort(s console.Streams, e Ending) console.Exit {
+	account, d, bugs := campaignAccount(&all.Report), decideCampaign(&all.Report, e.Unfinished), all.Bugs()
+	var items bytes.Buffer
+	list := s.Into(&items)
+	clean := d.Outcome != obligation.Violation
+	if clean && account.Runs > 0 { // the files of early releases have no account
+		all.printTested(list, account, e.Faults)
+	}
+	printAssertions(list, &all.Assertions)
+	if all.Accepted != nil {
+		all.printKnown(list)
+	}
+	printWarnings(list, account.NewWarnings())
+	printNotices(list, account, d)
+	if clean {
+		PrintGaps(list, nil, slices.Concat(e.Gaps, campaignGaps(&all.Report)), d, "--details")
+	}
+	if items.Len() > 0 || len(bugs) > maxBugs {
+		s.Printf("%s\n", items.String())
+	}
+	why, verdicts := withWarnings(countWarnings(account)), verdictsOf(&all.Report)
+	if len(bugs) > 0 {
+		why += ": " + nameOfGroup(bugs[0].Groups[0])
+	} else if d.Outcome == obligation.Pass && verdicts[assess.KnownFailure] > 0 {
+		why += ", apart from known failures"
+	}
+	if len(bugs) > 1 {
+		why += " and " + phrase.Count(len(bugs)-1, "other failure")
+	}
+	totals := describeOutcome(s, e.Runs, time.Duration(all.VirtualS*float64(time.Second)), verdicts, d.Outcome)
+	PrintVerdict(s, d.Outcome, why, totals+"; --details has the rest")
+	return console.ExitOf(d)
+}
+
+func (all *Failures) printTested(s console.Streams, account *triage.Account, faults string) {
+	checks, prefix := assess.Properties(account), ""
 	if slices.Contains(account.Checked(), script.Linearizability) {
 		checks = append(checks, script.Linearizability)
 	}
-	PrintItem(s, "tested", builtInPrefix(s)+cmp.Or(phrase.And(checks), "no property of Raft"))
-	if machine := account.MachineSummary(); machine != "" {
-		PrintItem(s, "", machine)
+	if all.Subject == "" { // merge also reads the results of other subjects
+		prefix = builtInPrefix(s)
 	}
+	PrintItem(s, "tested", prefix+cmp.Or(phrase.And(checks), "no property of Raft"))
+	for _, text := range []string{account.MachineSummary(), faults} {
+		if text != "" {
+			PrintItem(s, "", text)
+		}
+	}
+}
+
+func (c *Fuzzer) concludeShort(s console.Streams, o *fuzz.Outcome, runs string) console.Exit {
+	e := Ending{Runs: runs, Unfinished: o.Interrupted, Gaps: c.snapshotGap(o)}
 	if c.progress.Runs > c.before {
-		PrintItem(s, "", whatWentWrong(o.Faults))
-		c.printSnapshots(s, o.WithSnapshots)
+		e.Faults = whatWentWrong(o.Faults)
 	}
-	printAssertions(s, &report.Assertions)
-	printWarnings(s, account.NewWarnings())
-	printNotices(s, account, d)
-	if d.Outcome != obligation.Violation {
-		printGaps(s, c.f.Mutant, assess.GapsOfCampaign(account), d)
-	}
-	if ended := c.failed.endedAtKnown(); ended > 0 {
-		PrintItem(s, "not tested", "the rest of "+phrase.Count(ended, "earlier run")+", which a known failure ended")
-	}
-	s.Printf("\n%s%s: ", verdictWord(s, d.Outcome), withWarnings(countWarnings(account)))
-	printOutcome(s, runs, time.Duration(report.VirtualS*float64(time.Second)), verdictsOf(report), d.Outcome)
-	return console.ExitOf(d)
+	return c.failed.ConcludeShort(s, e)
 }

@@ -33,6 +33,9 @@ func ConcludeReplay(
 	PrintRunWarnings(list, r, m, explained)
 	if r.Verdict == scenarios.Pass && r.Property == "" && explained == "" {
 		printRunGaps(list, run.File, r, run.Generated())
+		var account triage.Account
+		account.Add(r)
+		printLimits(list, account.ExemptionGaps())
 		printAssertions(list, &r.Assertions)
 	}
 	for _, line := range describeUnmet(d) {

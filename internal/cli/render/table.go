@@ -28,6 +28,8 @@ type Table struct {
 	remembered bool
 	// unread is the gap of a default run that has checked no read, or nil.
 	unread *obligation.Obligation
+	// ruleCount is set for a default run.
+	ruleCount assess.RuleCount
 }
 
 type rowNotes struct {
@@ -175,20 +177,7 @@ func ToTheLeft(names []string) func(string) string {
 }
 
 // PrintUntold prints the obligations that the runs have not shown, the exemptions and the assertions.
-func (t *Table) PrintUntold(s console.Streams) {
-	for _, r := range t.Rows {
-		if !t.OnlyCases() && !r.IsRule() { // their lines say what matters
-			t.printEffects(s, r)
-		}
-	}
-	t.printLacks(s)
-	if len(t.Rules()) == 0 || s.ListsUnchecked() {
-		printChecks(s, t.Account())
-	} else {
-		printCaveats(s, t.Account()) // the lines of the rules say what was checked
-	}
-	printAssertions(s, &t.Assertions)
-}
+func (t *Table) PrintUntold(s console.Streams) { t.printDetailedGaps(s, t.ScenarioGaps()) }
 
 // printAssertions lists the outcome of every assertion and workload command.
 func printAssertions(s console.Streams, all *assertion.Summary) {

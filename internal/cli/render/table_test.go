@@ -29,7 +29,7 @@ func TestListOfChecksIsWrapped(t *testing.T) {
 	checks.Add(&scenarios.Result{Obligations: plan})
 	require.Greater(t, console.ColumnsOf(checks.Summary()), console.ScreenColumns)
 	var out strings.Builder
-	printChecks(console.Streams{Out: &out, Unchecked: new(false)}, &checks)
+	printChecks(console.Streams{Out: &out, Unchecked: new(false)}, &checks, checks.Gaps())
 	for line := range strings.SplitSeq(out.String(), "\n") {
 		require.LessOrEqual(t, console.ColumnsOf(line), console.ScreenColumns)
 	}
@@ -79,8 +79,8 @@ func TestMissingMethodsAreToldOnce(t *testing.T) {
 		return obligation.Obligation{Key: key, Reason: "its core has no " + method, LacksMethod: true}
 	}
 	table := NewTable(nil)
-	for range 2 {
-		r := &assess.Row{}
+	for i := range 2 {
+		r := &assess.Row{Name: strconv.Itoa(i)}
 		for range 2 {
 			r.Account.Add(&scenarios.Result{Verdict: scenarios.Pass, Obligations: obligation.Plan{
 				lacks(5, "join", "ChangeMembers"), lacks(7, "join", "ChangeMembers"), lacks(8, "remove", "ChangeMembers"),
@@ -116,6 +116,6 @@ func TestCoverageSeparatesInvisibleStates(t *testing.T) {
 func TestFunctionsOfRaftAreNamedFirst(t *testing.T) {
 	var out strings.Builder
 	functions := &assess.Functions{Total: 9, NeverRan: []string{"a", "b", "c", "onTimeoutNow"}}
-	printOmissions(console.Streams{Out: &out}, &assess.Record{Functions: functions})
+	printOmissions(console.Streams{Out: &out}, nil, &assess.Record{Functions: functions})
 	require.Contains(t, out.String(), "never ran: 4 of 9 functions, such as onTimeoutNow, a, b (")
 }

@@ -54,7 +54,7 @@ expect:
 func assessed(f scenarios.File, seed uint64, o scenarios.Options) (obligation.Outcome, []string) {
 	a, r := assess.New(assess.TestsOf(f), nil), f.Run(seed, o)
 	a.Add(&r)
-	gaps := slices.Concat(a.Account().Skipped(), a.Account().Effects(nil))
+	gaps := slices.Concat(a.Account().CheckGaps().Lines(), a.Account().Effects(nil))
 	if r.Property != "" {
 		gaps = append(gaps, r.Line())
 	}

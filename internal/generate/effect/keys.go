@@ -15,10 +15,10 @@ func Ignored(under *subject.Subject, file string, keys []script.Key) []string {
 	return warnings(file, keys, "has no effect", func(key script.Key) capability.Gap { return keyGap(under, key) })
 }
 
-// Dropped returns a warning for each expectation of a file that its fuzzed variations do not check. deadlines says
-// whether they keep those of a single run.
-func Dropped(under *subject.Subject, file string, keys []script.Key, deadlines bool) []string {
-	return warnings(file, keys, "is not checked", func(key script.Key) capability.Gap {
+// Dropped returns the expectations of a file that its fuzzed variations do not check. deadlines says whether they
+// keep those of a single run.
+func Dropped(under *subject.Subject, file string, keys []script.Key, deadlines bool) Unused {
+	return unused(file, keys, "not checked", func(key script.Key) capability.Gap {
 		switch {
 		case key.Path == "expect.sometimes" || key.Path == "expect.violates":
 			return capability.Gap{Reason: "it describes the file's own seeds", Remedy: "raftsim run checks it"}
@@ -31,9 +31,9 @@ func Dropped(under *subject.Subject, file string, keys []script.Key, deadlines b
 	})
 }
 
-// Replaced returns a warning for each part of a file that a generator leaves out when it takes the file's cluster.
-func Replaced(under *subject.Subject, file string, keys []script.Key) []string {
-	return warnings(file, keys, "is not used", func(key script.Key) capability.Gap {
+// Replaced returns the parts of a file that a generator leaves out when it takes the file's cluster.
+func Replaced(under *subject.Subject, file string, keys []script.Key) Unused {
+	return unused(file, keys, "not used", func(key script.Key) capability.Gap {
 		if key.Path != "timeline" && key.Path != "cluster.late" && !droppedByFuzz(under, key) ||
 			key.Path == "expect.replicas" {
 			return capability.Gap{}

@@ -51,6 +51,8 @@ const (
 	Activity  Kind = "activity"
 	// Probe is a means of observation: the decoder, the audit, or a step that makes the nodes show their state.
 	Probe Kind = "probe"
+	// Unused is a part of the user's file that a generator leaves out by design.
+	Unused Kind = "unused"
 	// Exemption is a named limit of a check.
 	Exemption Kind = "exemption"
 	// Command is a demand on all runs of a command together.

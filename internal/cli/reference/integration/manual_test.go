@@ -22,6 +22,7 @@ var update = flag.Bool("update", false, "rewrite the generated tables of the man
 // onlyInTerminal lists the topics for which the manual refers to raftsim docs.
 var onlyInTerminal = []string{
 	"codes", "states", "rules", "rule-situations", "exemptions", "json", "cases", "interruptions", "labels", "shapes",
+	"hidden-gaps",
 }
 
 func TestManualIsCurrent(t *testing.T) {
