@@ -8,12 +8,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"syscall"
 	"time"
 
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/fault"
 	"raftsim/internal/generate"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
@@ -164,7 +164,7 @@ func (c *Campaign) account(r *scenarios.Result) {
 
 // isInjected reports whether an action has disturbed the cluster. Waiting for an event and sending requests do not.
 func isInjected(f scenarios.Fault) bool {
-	return f.Fired > 0 && f.Kind != "burst" && !strings.HasPrefix(f.Kind, "await")
+	return f.Fired > 0 && !fault.PropertiesOf(f.Kind).Passive
 }
 
 // unordered records a canceled run, or a run that finished behind one.

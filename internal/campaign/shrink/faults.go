@@ -4,15 +4,13 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/fault"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
 
 // A kind of fault is named by the verb of its action. The scenario's own lossy network counts as networkKind.
 const networkKind = "network"
-
-// notFaults are the verbs that add load, end a fault or only wait.
-var notFaults = []string{"burst", "heal", "restart", "await"}
 
 // causeSeeds is the most seeds that are tried to see whether a failure can do without a kind of fault.
 const causeSeeds = 30
@@ -24,8 +22,8 @@ func faultKinds(sc *script.Scenario) []string {
 		kinds = append(kinds, networkKind)
 	}
 	for _, e := range sc.Timeline {
-		if verb := e.Action.Verb(); !slices.Contains(notFaults, verb) {
-			kinds = append(kinds, verb)
+		if p := fault.PropertiesOf(e.Action.Verb()); !p.Passive && !p.Repairs {
+			kinds = append(kinds, e.Action.Verb())
 		}
 	}
 	slices.Sort(kinds)

@@ -49,7 +49,7 @@ func (m *Monitor) calmAmong(nodes []raftdef.NodeID) (c calm) {
 		c.since = max(c.since, m.cluster.BootedAt(id)+m.timing.Startup, m.clocks[id].disturbed)
 	}
 	for _, f := range m.world.Faults().All() {
-		backsOff := m.timing.Connects || f.Kind == fault.Disk
+		backsOff := m.timing.Connects || fault.PropertiesOf(f.Kind).BacksOff
 		switch {
 		case !f.Open() && f.End.At <= c.since && !backsOff, !obstructs(f, nodes):
 			continue
@@ -87,15 +87,9 @@ func (m *Monitor) reliable(from, to raftdef.NodeID) bool {
 }
 
 func obstructs(f *fault.Fault, nodes []raftdef.NodeID) bool {
-	switch f.Kind {
-	case fault.Activity, "await", "burst", "snapshot", "transfer", "join", "remove", "heal": // work, or a fault's end
+	scope := fault.PropertiesOf(f.Kind).Obstruction
+	if scope == fault.ObstructsNothing || scope == fault.ObstructsLinks && len(f.Links) == 0 {
 		return false
-	case fault.Clock: // see [Monitor.ClockSet]
-		return false
-	case "partition":
-		if len(f.Links) == 0 {
-			return false
-		}
 	}
 	among := func(id raftdef.NodeID) bool { return slices.Contains(nodes, id) }
 	if len(f.Links) > 0 {

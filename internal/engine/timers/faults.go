@@ -10,15 +10,6 @@ import (
 
 // This file consults the record of faults, which is too slow for every event, once a timer appears to be wrong.
 
-var (
-	// networkFaults delay messages, but no timer.
-	networkFaults = []string{"partition", "cut", "hold", "heal", "loss", fault.Network}
-	// pacedFaults have no effect on a timer beyond the one that the clock accounts for.
-	pacedFaults = []string{"crash", "restart", "pause", fault.Clock, fault.Timers, fault.Timeouts}
-	// requests may make any node of a program campaign or step down, through messages that are not Raft's.
-	requests = []string{"transfer", "join", "remove", "stop", "upgrade", "run", "move", "wipe"}
-)
-
 // reconnectTime is added to twice the length of an outage, to cover the backoff of TCP and of RPC libraries.
 const reconnectTime = 2 * time.Second
 
@@ -33,13 +24,16 @@ func (n *Node) calmSince(stops bool) (since time.Duration) {
 	}
 	for _, f := range n.m.world.Faults().All() {
 		disturbs := slices.Contains(f.Nodes, n.id)
-		switch {
-		case f.Kind == "timeout", f.Kind == "stop" && !stops: // a program's timeout is forced by holding its messages
-			disturbs = disturbs && n.m.evidence == Wire
-		case slices.Contains(requests, f.Kind):
-			disturbs = n.m.evidence == Wire
-		case slices.Contains(networkFaults, f.Kind), slices.Contains(pacedFaults, f.Kind):
+		switch fault.PropertiesOf(f.Kind).Timers {
+		case fault.DelaysTimers:
+		case fault.KeepsTimers:
 			disturbs = false
+		case fault.ForcesTimer:
+			disturbs = disturbs && n.m.evidence == Wire
+		case fault.ShutsDown:
+			disturbs = (disturbs || stops) && n.m.evidence == Wire
+		case fault.MayCauseElection:
+			disturbs = n.m.evidence == Wire
 		}
 		if disturbs && f.Open() {
 			return n.m.world.Now() + 1

@@ -92,7 +92,6 @@ func (b *bound) unfinished(i int) bool {
 // clients that were already cut off for good.
 func (b *bound) nextFault() (time.Duration, bool) {
 	play := b.x.r.play
-	stopping := []string{"crash", "stop", "wipe", "pause", "partition", "cut", "hold", fault.Disk}
 	ofClients := func(l fault.Link) bool { return l.From == raftdef.None || l.To == raftdef.None }
 	for _, f := range play.World.Faults().All() {
 		switch at := f.Start.At; {
@@ -103,7 +102,7 @@ func (b *bound) nextFault() (time.Duration, bool) {
 				return 0, false
 			}
 		case !play.LeadershipBefore(at).Connected:
-		case slices.Contains(stopping, f.Kind) || !play.LeadershipBefore(at+1).Connected:
+		case fault.PropertiesOf(f.Kind).Stops || !play.LeadershipBefore(at+1).Connected:
 			return at, true
 		}
 	}
