@@ -321,15 +321,14 @@ func (n *node) takeMatch(m *raftdef.Message, i raftdef.Index) {
 // and does not retain the message.
 func (c *Checker) Sent(at Moment, m *raftdef.Message) *Violation {
 	n := c.node(m.From)
-	if n != nil && m.Kind == raftdef.MsgAppendReply && m.AppendReply.Success {
-		n.replied.raise(m.Term, m.AppendReply.Match)
+	if n != nil {
+		c.recordSent(n, at, m)
 	}
 	if c.first != nil || n == nil || !c.told {
 		return c.first
 	}
 	switch m.Kind {
 	case raftdef.MsgAppendEntries:
-		n.round = max(n.round, m.Append.Round)
 		return c.report(at, c.sendsEntries(n, m))
 	case raftdef.MsgAppendReply:
 		if r := &m.AppendReply; r.Success && (r.Match > n.verified.index || m.Term != n.verified.term) && !n.mayAcknowledge(m.Term, r.Match) {
@@ -345,12 +344,23 @@ func (c *Checker) Sent(at Moment, m *raftdef.Message) *Violation {
 		n.claim(m.Term, 0)
 	case raftdef.MsgRequestVote:
 		return c.report(at, c.asksForVote(n, m, n.heard.in(at.Event)))
-	case raftdef.MsgReadIndex:
-		c.ask(n, at, m)
 	case raftdef.MsgReadIndexReply:
 		n.tell(at, m)
 	}
 	return nil
+}
+
+// recordSent records the facts that justify later steps. It does not wait for the first delivery, as the checks do,
+// because a node may have sent any number of messages by then.
+func (c *Checker) recordSent(n *node, at Moment, m *raftdef.Message) {
+	switch {
+	case m.Kind == raftdef.MsgAppendEntries:
+		n.round = max(n.round, m.Append.Round)
+	case m.Kind == raftdef.MsgAppendReply && m.AppendReply.Success:
+		n.replied.raise(m.Term, m.AppendReply.Match)
+	case m.Kind == raftdef.MsgReadIndex && c.checks(refinement):
+		c.ask(n, at, m)
+	}
 }
 
 // mayAcknowledge says whether a node may tell a term's leader that it has its log up to an index, though the leader has not sent that: it is

@@ -24,6 +24,8 @@ type limits struct {
 	sizes, inflight, backlog bool
 	// copies reports whether the scenario rolls disks back in a way that the leader can detect.
 	copies bool
+	// largestAppend is the most entries that any node may send in one message.
+	largestAppend int
 }
 
 func (l *limits) init(s *script.Scenario) {
@@ -36,6 +38,12 @@ func (l *limits) init(s *script.Scenario) {
 	l.sizes = l.inflight || s.Anywhere(func(c *script.Cluster) bool { return c.MaxAppendBytes > 0 || c.MaxEntries > 0 })
 	l.backlog = s.Anywhere(func(c *script.Cluster) bool { return c.MaxUncommittedBytes > 0 })
 	l.copies = putsBack(s)
+	l.largestAppend = batchSize(c)
+	for i := range s.Timeline {
+		if a, ok := s.Timeline[i].Action.(script.Configure); ok {
+			l.largestAppend = max(l.largestAppend, batchSize(new(a.Apply(*c))))
+		}
+	}
 }
 
 // took is told of every entry that a state machine takes in.
@@ -44,7 +52,7 @@ func (p *promises) took(n *Node, a *nodeenv.Applied) {
 		if event := uint64(p.w.world.Event()); n.tookIn != event {
 			n.tookIn, n.tookThen = event, 0
 		}
-		if n.tookThen++; n.tookThen > most+2*piece(n) {
+		if n.tookThen++; n.tookThen > most+p.applySlack(n) {
 			p.w.Fail(applyBatchTooLarge, failure.Fields{Node: n.ID, Count: uint64(n.tookThen), Limit: uint64(most)})
 		}
 	}
@@ -54,8 +62,16 @@ func (p *promises) took(n *Node, a *nodeenv.Applied) {
 	n.took = a.Entry.Index
 }
 
-// piece is how many entries an Output has at most, by which a bound on what is applied may be passed.
-func piece(n *Node) int { return cmp.Or(n.Options.MaxEntries, 1024) }
+// batchSize returns the most entries that a node sends, writes or applies in one step.
+func batchSize(c *script.Cluster) int { return cmp.Or(c.MaxEntries, 1024) }
+
+// applySlack returns the entries by which a node may exceed max_apply. It yields only after a step without a write, and
+// needs several steps to write an append from a leader with larger batches.
+func (l *limits) applySlack(n *Node) int {
+	own := batchSize(n.Options)
+	writes := (l.largestAppend + own - 1) / own
+	return (writes + 1) * own
+}
 
 // complete judges after an event that changed a node whether its state machine was given all that counts as applied.
 func (p *promises) complete(n *Node) {

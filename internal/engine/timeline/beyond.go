@@ -27,7 +27,10 @@ const UnnamedMessages = "its messages do not identify their RPC"
 func (p *Play) SelectsUnnamedMessages() bool {
 	// A program with this feature uses the names of the RPCs as its message types.
 	declared := !p.caps.Has(capability.Sessions) && p.caps.Features.Has(subject.NamedRPCs)
-	return !declared && !p.Watch.Meaningful() && p.names()
+	if declared || p.caps.Has(capability.Internals) || p.World.Counters().Messages == 0 {
+		return false // a run without messages does not show that they lack names
+	}
+	return !p.Watch.Meaningful() && p.names()
 }
 
 // names says whether the scenario has picked out messages by their RPC.
