@@ -91,7 +91,7 @@ func movedWant(want script.Want, move func(time.Duration) time.Duration) script.
 		w.By.At = move(w.By.At)
 		return w
 	case script.NoLeader:
-		w.From, w.To = move(w.From), move(w.To)
+		w.By.At, w.From, w.To = move(w.By.At), move(w.From), move(w.To)
 		return w
 	case script.Lag:
 		w.By.At, w.From, w.To = move(w.By.At), move(w.From), move(w.To)

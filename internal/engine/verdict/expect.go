@@ -75,7 +75,7 @@ func (x *expectations) add(want script.Want) {
 		x.by(want.By, func() { x.leaderElected(want.By) })
 	case script.NoLeader:
 		x.noLeader(want)
-		x.requireActivity(script.LeaderPresent, want.From, want.To)
+		x.requireActivity(script.LeaderPresent, want.From, max(want.To, want.By.At))
 	case script.Lag:
 		x.lag(want)
 	case script.LeaderIs:

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"time"
 
 	"raftsim/internal/failure"
@@ -108,7 +109,7 @@ func (x *expectations) happened(verb string) {
 	}
 }
 
-// noLeader schedules the checks of a window without a leader.
+// noLeader schedules the checks of a moment or a window without a leader.
 func (x *expectations) noLeader(want script.NoLeader) {
 	w := x.r.watch
 	check := func() {
@@ -116,30 +117,39 @@ func (x *expectations) noLeader(want script.NoLeader) {
 		if w.Led() {
 			kind, leader = failure.UnwantedLeader, w.Leader()
 		}
-		switch now := x.r.Now(); {
-		case now < want.From || now >= want.To:
+		now, from, to := x.r.Now(), want.From, want.To
+		if want.To == 0 {
+			from, to = now, now
+		}
+		switch {
+		case want.To != 0 && (now < from || now >= to):
 		case w.Hidden():
 			x.r.cannotTell(script.LeaderPresent, noRoles)
 		case w.Led() || want.SteppedDown && leader != raftdef.None:
-			x.r.miss(kind, failure.Fields{Node: leader, Term: w.Node(leader).Seen.Term, From: want.From, To: want.To})
+			x.r.miss(kind, failure.Fields{Node: leader, Term: w.Node(leader).Seen.Term, From: from, To: to})
 		case want.SteppedDown && !w.Capabilities().Has(capability.Indexes):
 			x.r.cannotTell(script.LeaderPresent, "its nodes do not report when they step down")
 		default:
 			x.met()
 		}
 	}
-	if want.SteppedDown {
-		x.byOrDuring(script.Deadline{}, want.From, want.To, check)
-		return
-	}
-	x.at(want.From, check)
-	x.onLeader = append(x.onLeader, x.bind(check))
-	x.at(max(want.From, want.To-1), func() { // before the end of a fault with the same window
+	warn := func() {
 		if x.claimant() != raftdef.None && !w.Led() {
 			x.warnf("leader: none holds, but at %v a node without a quorum still believes that it leads; "+
-				"leader: stepped-down forbids that too", want.To)
+				"leader: stepped-down forbids that too", cmp.Or(script.Deadline{At: want.To}, want.By))
 		}
-	})
+	}
+	switch {
+	case want.SteppedDown:
+		x.byOrDuring(want.By, want.From, want.To, check)
+	case want.To == 0:
+		x.by(want.By, check)
+		x.by(want.By, warn)
+	default:
+		x.at(want.From, check)
+		x.onLeader = append(x.onLeader, x.bind(check))
+		x.at(max(want.From, want.To-1), warn) // before the end of a fault with the same window
+	}
 }
 
 // claimant returns a running node that reports being the leader, or [raftdef.None]. Messages and log lines do not show

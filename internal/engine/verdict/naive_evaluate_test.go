@@ -46,7 +46,7 @@ func (r *recording) evaluate(want script.Want) truth {
 	case script.LeaderIs:
 		return agreed(r.always(w.By, w.From, w.To, func(f *frame) bool { return f.leader() == w.Node }))
 	case script.NoLeader:
-		return agreed(r.always(script.Deadline{}, w.From, w.To, func(f *frame) bool {
+		return agreed(r.always(w.By, w.From, w.To, func(f *frame) bool {
 			return !slices.ContainsFunc(f.nodes, func(l scenarios.NodeView) bool {
 				inTerm := func(n scenarios.NodeView) bool { return n.Up && n.Term == l.Term }
 				return runs(l) && l.Role == raftdef.Leader && (w.SteppedDown || f.majority(inTerm))

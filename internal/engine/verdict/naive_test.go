@@ -45,6 +45,9 @@ func (g generator) scenario() (text, verb string) {
 	if g.IntN(3) == 0 {
 		text += fmt.Sprintf("- {at: %s, %s}\n", g.moment(), g.pick("join: n4|join: {nodes: n4, as: learner}|timeout: n2"))
 	}
+	if g.IntN(6) == 0 {
+		text += "- {repeat: 2, every: " + g.pick("500ms|1s") + ", timeline: [{at: 700ms, transfer: follower}]}\n"
+	}
 	for range 1 + g.IntN(3) {
 		action := g.pick("crash: leader|crash: follower|crash: [leader, follower]|crash: followers|pause: leader|" +
 			"pause: followers|partition: [[leader], rest]|partition: [[follower], rest]|partition: [n1, n2, n3]|" +
@@ -61,11 +64,12 @@ func (g generator) expectations(verb string, onlyWrites bool) []string {
 	when := func() string { return g.pick(by() + "|" + g.window()) }
 	limit := func() string { return `"` + g.pick("< 200ms|< 500ms|<= 1s|< 2s|< 1h|>= 50ms|> 90ms") + `"` }
 	items := []string{
-		"leader: elected, " + by(), "leader: n1, " + when(), "leader: none, " + g.window(),
-		"leader: stepped-down, " + g.window(), "within: {terms: " + g.pick("1|3") + "}, leader: elected, of: " + verb,
+		"leader: elected, " + by(), "leader: n1, " + when(), "leader: none, " + when(),
+		"leader: stepped-down, " + when(), "within: {terms: " + g.pick("1|3") + "}, leader: elected, of: " + verb,
 		"members: [n1, n2, n3], " + by(), "learners: none, " + by(), "replicas: identical",
 		`lag: "< ` + g.pick("2|5|20") + `", ` + when(), "first_leader: " + limit(),
 		`abandoned: "` + g.pick("<= 0|< 3|>= 1") + `", ` + when(),
+		"latency: {" + g.pick("p50|p90|p95|p99|p99.9|max") + ": " + limit() + "}, subject: raftsim, " + when(),
 	}
 	for key := range strings.FieldsSeq("failover leaderless downtime latency latency_p50 latency_p99 latency_max") {
 		if key != "downtime" || onlyWrites {

@@ -237,20 +237,19 @@ func (r *reader) leader(f fields, n *node) (Want, bool) {
 	return w, ok && sound
 }
 
-// noLeader reads `leader: none` or `leader: stepped-down`, and its window.
+// noLeader reads `leader: none` or `leader: stepped-down`, with a deadline or a window.
 func (r *reader) noLeader(f fields, n *node, none bool) (Want, bool) {
-	during := f.get("during")
-	others := f.among([]string{"by", "within", "of"})
+	others := f.among([]string{"within", "of"})
 	switch {
 	case !none:
 		r.on(n, `elected is checked at one moment; use by, or expect leaderless: "<= 0s" during the window`)
-	case during == nil:
-		r.on(n, "%s requires a window, as in during: 6s..15s", n.text)
+	case f.get("during") == nil && f.get("by") == nil:
+		r.on(n, "%s requires a time, as in during: 6s..15s or by: 6s", n.text)
 	case len(others) > 0:
-		r.at(others[0].pos, "%s cannot be used with leader: %s; use during", others[0].key, n.text)
+		r.at(others[0].pos, "%s cannot be used with leader: %s; use by or during", others[0].key, n.text)
 	default:
-		w, ok := r.windowWithin(during)
-		return NoLeader{From: w.Min, To: w.Max, SteppedDown: n.text == steppedDown}, ok
+		by, w, ok := r.deadlineOrWindow(f)
+		return NoLeader{By: by, From: w.Min, To: w.Max, SteppedDown: n.text == steppedDown}, ok
 	}
 	return nil, false
 }

@@ -435,7 +435,7 @@ func (w *writer) expectation(want Want) {
 		w.key(2, "- by", want.By.String())
 		w.line(4, "leader: elected")
 	case NoLeader:
-		w.key(2, "- during", want.From.String()+".."+want.To.String())
+		w.deadlineOrWindow(want.By, want.From, want.To)
 		if want.SteppedDown {
 			w.key(4, "leader", steppedDown)
 		} else {

@@ -67,7 +67,7 @@ func expectationSchema() *jsonschema.Schema {
 		property{"history", "The client history is checked by default. linearizable also requires that the check is " +
 			"conclusive, and unchecked turns it off.", oneWord("linearizable", "unchecked")},
 		property{"leader", "elected: a majority follows a leader. A node, or node(NAME): a majority follows " +
-			"that node. none: no leader has a majority in its term at any time in the window. stepped-down: no " +
+			"that node. none: no leader has a majority in its term. stepped-down: no " +
 			"running node believes that it leads.",
 			anyOf(oneWord("elected", "none", steppedDown), matching(nodePattern), matching(awaitedPattern))},
 		property{"liveness",

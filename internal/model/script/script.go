@@ -454,6 +454,8 @@ type (
 		From, To time.Duration
 		// SteppedDown also forbids a running node that believes it is the leader without a majority.
 		SteppedDown bool
+		// By is the one moment that is checked if To is 0.
+		By Deadline
 	}
 	// Lag: by the deadline, the number of committed entries that each running member has not applied satisfies the
 	// comparison.

@@ -54,8 +54,10 @@ func visitTimes(s *script.Scenario, visit func(*time.Duration)) {
 			each(&want.By.At)
 			e.Want = want
 		case script.NoLeader:
-			visit(&want.From)
-			visit(&want.To)
+			if want.To != 0 {
+				visit(&want.From)
+			}
+			each(&want.By.At, &want.To)
 			e.Want = want
 		case script.LeaderIs:
 			each(&want.By.At, &want.From, &want.To)
