@@ -1,6 +1,7 @@
 package shrink
 
 import (
+	"errors"
 	"slices"
 	"time"
 
@@ -55,6 +56,25 @@ func (s *shrinker) newGuard() *guard {
 		}
 	}
 	return g
+}
+
+// missingEvents are the failures of an expectation that needs something to happen, such as an outage or a join.
+var missingEvents = []*failure.Kind{
+	failure.BelowMinimum, failure.TooFew, failure.TooLittleProgress, failure.UnwantedLeader, failure.NotSteppedDown,
+	failure.OtherLeader, failure.WrongMembers, failure.WrongLearners,
+}
+
+// checkShrinkable returns an error if the failure would shrink to a run in which nothing happens. Only a control that
+// meets the expectation prevents that: the same scenario without its faults, or with a correct Raft.
+func (s *shrinker) checkShrinkable() error {
+	kind := failure.Lookup(s.want.property, s.want.code)
+	missing := slices.Contains(missingEvents, kind) ||
+		kind == failure.TooMany && s.result.Fields.Name == script.NotEqual.String()
+	if !missing || s.o.Sound != nil || s.guard.faultless != nil {
+		return nil
+	}
+	return errors.New("the run misses its expectation without its faults too, so shrinking would only remove " +
+		"the events that the expectation asks for; use replay to see what happened instead")
 }
 
 // keepOnly removes all timeline entries except those with the given verbs.

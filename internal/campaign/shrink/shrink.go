@@ -92,7 +92,7 @@ type Minimum struct {
 var ErrPasses = errors.New("the run passes, so there is nothing to shrink")
 
 // Shrink minimizes the failure of a scenario with a seed. It returns [ErrPasses] if the run passes, and also rejects
-// inconclusive runs and internal errors.
+// inconclusive runs, internal errors, and a missed lower bound that an empty scenario would miss too.
 func Shrink(f scenarios.File, seed uint64, o Options) (*Minimum, error) {
 	if o.Run.Subject.Capabilities().Has(capability.Costly) {
 		// determinism: the number of early runs changes no result
@@ -214,7 +214,7 @@ func (s *shrinker) begin(f scenarios.File) error {
 	for _, c := range candidates {
 		if s.try(c) {
 			s.guard = s.newGuard()
-			return nil
+			return s.checkShrinkable()
 		}
 	}
 	if s.spent() {

@@ -1,6 +1,7 @@
 package shrink_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -224,4 +225,20 @@ func TestInconclusiveRunIsNotCalledAPass(t *testing.T) {
 	_, err = shrink.Shrink(f, 1, shrink.Options{})
 	require.NotErrorIs(t, err, shrink.ErrPasses)
 	require.ErrorContains(t, err, "cannot check")
+}
+
+func TestExpectationOfAnEventDoesNotShrinkToAnEmptyRun(t *testing.T) {
+	const outage = "name: outage\nduration: 3s\nclients: {count: 1}\ntimeline: [{during: 1s..2s, crash: %s}]\nexpect: {%s}"
+	for _, expect := range []string{
+		`downtime: ">= 2s"`, `terms: ">= 50"`, `elections: ">= 9"`, `transfers: "!= 0"`, "members: [n1, n2]",
+		"during: 1s..2s, leader: none", "by: 3s, leader: stepped-down",
+	} {
+		_, err := shrink.Shrink(parse(t, fmt.Sprintf(outage, "leader", expect)), 1, shrink.Options{Runs: 50})
+		require.ErrorContains(t, err, "without its faults too", expect)
+	}
+	for expect, entries := range map[string]int{`during: 1200ms..2s, commits: ">= 1"`: 1, `rpcs: "< 3"`: 0} {
+		m, err := shrink.Shrink(parse(t, fmt.Sprintf(outage, "all", expect)), 1, shrink.Options{Runs: 100})
+		require.NoError(t, err, expect)
+		require.Len(t, m.Scenario.Timeline, entries, expect)
+	}
 }

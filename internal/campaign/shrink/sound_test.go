@@ -30,12 +30,8 @@ expect:
 
 // What fails whatever the core shows nothing of the fault: without clients nothing is committed by any.
 func TestWhatFailsWhateverTheCoreIsNotKept(t *testing.T) {
-	alone, err := shrink.Shrink(parse(t, busy), 1, shrink.Options{Run: scenariotest.Deaf})
-	require.NoError(t, err)
-	require.Equal(t, script.CountsHold, alone.Result.Property)
-	require.Zero(t, alone.Scenario.Clients.Count)
-	require.False(t, alone.Sound)
-	require.Empty(t, alone.Scenario.About, "it is not true any more")
+	_, err := shrink.Shrink(parse(t, busy), 1, shrink.Options{Run: scenariotest.Deaf})
+	require.ErrorContains(t, err, "without its faults too")
 
 	asked := 0
 	sound := func(text []byte, seed uint64) (bool, error) {
@@ -45,6 +41,8 @@ func TestWhatFailsWhateverTheCoreIsNotKept(t *testing.T) {
 	m, err := shrink.Shrink(parse(t, busy), 1, shrink.Options{Run: scenariotest.Deaf, Sound: sound})
 	require.NoError(t, err)
 	require.NotZero(t, asked)
+	require.Equal(t, script.CountsHold, m.Result.Property)
+	require.Empty(t, m.Scenario.About, "it is not true any more")
 	require.True(t, m.Sound)
 	require.Contains(t, string(m.Format()), "# The unmutated Raft passes it.\n")
 	require.NotZero(t, m.Scenario.Clients.Count)
