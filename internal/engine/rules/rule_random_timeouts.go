@@ -58,6 +58,7 @@ func randomTimeouts(d *situation.Tester) {
 		d.Cannot("the scenario sets an almost fixed timeout", followerTimeouts, candidateTimeouts)
 		return
 	}
+	repeatSplitVotes(d)
 	compareFollowers(d)
 	d.Try(compareElections, "no isolated candidate campaigned often enough", candidateTimeouts)
 }

@@ -22,13 +22,13 @@ func (r *Run) checkSize() error {
 	return nil
 }
 
-// latencyWarnings warns if the scenario's network is too slow for the subject's RPC deadlines.
+// latencyWarnings warns if the scenario's network is too slow for the subject's RPC or election timeouts.
 func (r *Run) latencyWarnings() []string {
 	cluster, latency := r.opts.Subject.Capabilities().Cluster, r.scenario.Network.Latency.Max
 	if cluster.FitLatency(latency) == latency {
 		return nil
 	}
-	return []string{fmt.Sprintf("a latency of %v may exceed the RPC deadlines of %s; set network.latency to at most %v",
+	return []string{fmt.Sprintf("a latency of %v may exceed the timeouts of %s; set network.latency to at most %v",
 		latency, r.opts.Subject.Name, cluster.MaxLatency)}
 }
 

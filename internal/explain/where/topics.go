@@ -102,7 +102,7 @@ var topics = []topic{
 	},
 	{
 		rules: []string{failure.RuleLeaderHasNoTimer, words.Random},
-		codes: []string{"timeouts-not-random", "campaigns-without-waiting"},
+		codes: []string{"timeouts-not-random", "votes-keep-splitting", "campaigns-without-waiting"},
 		state: timerFields, names: slices.Concat(timerFields, []string{"rand"}), stalled: campaignAfter(),
 		watched: []variable{termState},
 	},

@@ -27,6 +27,7 @@ func TestCases(t *testing.T) {
 	t.Run("without a client or member commands, and with fixed timeouts", func(t *testing.T) {
 		o := open(t, file(named))
 		require.Zero(t, o.Subject.Capabilities().Cluster.Warmup)
+		require.Zero(t, o.Subject.Capabilities().Cluster.SplitLatency)
 		var missed []string
 		for _, path := range cases.Paths() {
 			r := runCase(t, path, o)
@@ -40,9 +41,19 @@ func TestCases(t *testing.T) {
 		require.Equal(t, []string{"late joiner", "log inconsistency"}, missed)
 	})
 	t.Run("a short RPC deadline limits the latency", func(t *testing.T) {
-		limit := open(t, file(named), "-bug=impatient").Subject.Capabilities().Cluster.MaxLatency
-		require.Positive(t, limit)
-		require.Less(t, limit, 10*time.Millisecond)
+		cluster := open(t, file(named), "-bug=impatient").Subject.Capabilities().Cluster
+		require.Positive(t, cluster.MaxLatency)
+		require.Less(t, cluster.MaxLatency, 10*time.Millisecond)
+		require.Zero(t, cluster.SplitLatency)
+	})
+	t.Run("split votes are reported instead of avoided", func(t *testing.T) {
+		o := open(t, file(named), "-bug=seeded-by-second")
+		cluster := o.Subject.Capabilities().Cluster
+		require.Positive(t, cluster.SplitLatency)
+		require.Equal(t, cluster.SplitLatency, cluster.FitLatency(cluster.SplitLatency))
+		o.Failure = "progress/votes-keep-splitting"
+		r := runCase(t, "rules/random-timeouts", o)
+		require.Equal(t, o.Failure, r.ID, r.Line())
 	})
 	t.Run("faults wait for a slow start", func(t *testing.T) {
 		r := runCase(t, "cases/leader-failure", open(t, file(named), "-bug=sleepy"))

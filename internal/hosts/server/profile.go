@@ -51,6 +51,10 @@ type Profile struct {
 	UnknownSettings []string
 	// Ready is when the cluster first worked, and MaxLatency is [capability.Cluster].MaxLatency.
 	Ready, MaxLatency time.Duration
+	// SplitLatency is [capability.Cluster].SplitLatency.
+	SplitLatency time.Duration
+	// Unstable is the part of Ready in which a complete cluster kept losing its leaders. Scenarios do not wait for it.
+	Unstable time.Duration
 	// BootCalls and CallsPerSecond are those of [capability.Cluster].
 	BootCalls, CallsPerSecond int64
 	// PollsClock is set if a program has polled the clock in the start-up check.

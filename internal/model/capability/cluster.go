@@ -9,14 +9,20 @@ import (
 	"raftsim/raft/raftdef"
 )
 
+// RepeatedSplits is the number of split votes in one election that random timeouts do not explain on a fast network.
+const RepeatedSplits = 8
+
 // Cluster describes the surroundings that a subject fixes for itself. The zero value fixes nothing.
 type Cluster struct {
 	// Size is the number of nodes, or 0 if a scenario may choose it.
 	Size int
 	// Services lists the names that the subject's own files give to the hosts of its nodes, ordered by node.
 	Services []Service
-	// MaxLatency is the longest one-way latency that the subject's RPC deadlines allow for, or 0 if none is known.
+	// MaxLatency is the longest one-way latency that the subject's timeouts allow for, or 0 if none is known.
 	MaxLatency time.Duration
+	// SplitLatency is a latency far below the election timeout at which the start-up check has seen [RepeatedSplits]
+	// split votes in one election, or 0.
+	SplitLatency time.Duration
 	// ClockDrift is the most drift that the subject's own leases allow for, or nil if it declares none.
 	ClockDrift *script.PPM
 	// Warmup is how much longer than an election the cluster took to start working without faults.

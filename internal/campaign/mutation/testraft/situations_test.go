@@ -167,6 +167,7 @@ func TestCountedSituationRevealsItsBug(t *testing.T) {
 			under, err := server.Open(file, "-bug="+bug, "-quirk="+habit)
 			if err != nil && bug == "leader-times-out" { // its terms may be too short for the start-up check
 				require.ErrorContains(t, err, "no leader lasts")
+				require.NotContains(t, err.Error(), "read.missing")
 				return
 			}
 			require.NoError(t, err)

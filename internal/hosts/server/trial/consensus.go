@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/internal/wire"
+	"raftsim/raft/raftdef"
 )
 
 const (
@@ -27,9 +28,18 @@ type consensus struct {
 	leaderTerm int64
 	// withEntries counts the appends that carry entries, and accepted and rejected the replies to any append.
 	withEntries, accepted, rejected int
+	// candidate is the first node that asked for a vote in candidateTerm, the highest term with such a request.
+	candidate     raftdef.NodeID
+	candidateTerm int64
+	// splits counts the terms with several candidates and no leader, and splitTerm is the highest.
+	splits    int
+	splitTerm int64
+	// isolated is a node whose vote requests reach no other node, or [raftdef.None].
+	isolated raftdef.NodeID
 }
 
 func (c *consensus) sent(m *wire.Message) {
+	c.countSplits(m)
 	switch {
 	case m.Kind == wire.Vote || m.Kind == wire.PreVote:
 		if c.requests == 0 {
@@ -58,6 +68,18 @@ func (c *consensus) sent(m *wire.Message) {
 		c.accepted++
 	case m.Kind == wire.AppendReply:
 		c.rejected++
+	}
+}
+
+func (c *consensus) countSplits(m *wire.Message) {
+	switch {
+	case m.Kind.FromLeader() && m.Term == c.splitTerm && m.Term > c.leaderTerm: // one of the rivals has won
+		c.splits--
+	case m.Kind != wire.Vote || m.From == c.isolated || m.Term <= max(c.leaderTerm, c.splitTerm):
+	case m.Term > c.candidateTerm:
+		c.candidate, c.candidateTerm = m.From, m.Term
+	case m.Term == c.candidateTerm && m.From != c.candidate:
+		c.splits, c.splitTerm = c.splits+1, m.Term
 	}
 }
 

@@ -47,6 +47,7 @@ func (u *Trial) start() error {
 		if err := (requestedDecoding{u}).failure(); err != nil {
 			return err
 		}
+		u.noteInstability(u.world.Now())
 		u.learnMissing()
 		u.learnEarlyAnswer()
 		n := u.suspect()
@@ -126,11 +127,10 @@ func (u *Trial) learnMissing() {
 	u.cluster.SetMissing(response.Reason)
 }
 
-// trialProblem explains why the trial has not finished.
-func (u *Trial) trialProblem(ports []uint16) error {
+// trialProblem explains why the trial has not finished, given the suspect's ports and its incomplete reply.
+func (u *Trial) trialProblem(ports []uint16, unfinished []byte) error {
 	p := u.problem()
 	err := fmt.Errorf("a %s still fails: %w", p.Step, p.Err)
-	unfinished := u.suspect().Unfinished()
 	value, isValue := errors.AsType[*workload.WrongValueError](err)
 	switch {
 	case p.Err == nil:
@@ -140,6 +140,8 @@ func (u *Trial) trialProblem(ports []uint16) error {
 			unfinished)
 	case errors.Is(err, serverclient.ErrNotSent):
 		return fmt.Errorf("%w; the server listens on ports %v", err, ports)
+	case u.consensus.leaders >= unstableLeaders && !isValue: // a deposed leader refuses requests, whatever the file says
+		return err
 	case p.Step == "write" && u.unknownAnswer(p.Err) != nil:
 		return fmt.Errorf("%w; client.unknown matches that response; if it accepts the write without promising a "+
 			"commit, set client: {writes: early} instead", err)
@@ -171,7 +173,7 @@ func missingSetting(c *serverfile.Client) string {
 func (u *Trial) diagnose(n *server.Node) error {
 	switch {
 	case !u.client.Done():
-		return u.trialProblem(n.Listening())
+		return u.trialProblem(n.Listening(), n.Unfinished())
 	case u.file.Log.Leader != nil && !u.cluster.Logged(raftdef.Leader):
 		return fmt.Errorf("no output matches log.leader (line %d)", u.file.Log.Leader.Line)
 	case !u.file.Client.Present() && u.file.Log.Leader == nil && u.undecoded() != nil && !u.desc.HasWorkload():

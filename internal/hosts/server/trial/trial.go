@@ -57,6 +57,9 @@ type Trial struct {
 	client *workload.Trial
 	// servedAt is when the cluster first worked, or 0.
 	servedAt time.Duration
+	// followedAt is when all nodes had first heard from a leader, or 0. earlyLeaders counts the leaders until then.
+	followedAt   time.Duration
+	earlyLeaders int
 	// earlyWrites is set if a client that only writes was served before the nodes had sent a Raft message.
 	earlyWrites bool
 	// writes counts the writes at the leader that are known to have had an effect.

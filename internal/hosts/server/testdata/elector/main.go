@@ -94,7 +94,13 @@ func (e *elector) save() {
 	check(dir.Close())
 }
 
-func (e *elector) resetTimer() { e.deadline = time.Now().Add(election + rand.N(election)) }
+func (e *elector) resetTimer() {
+	extra := rand.N(election)
+	if *bug == "seeded-by-second" {
+		extra = time.Duration(rand.New(rand.NewPCG(uint64(time.Now().Unix()), 0)).Int64N(int64(election)))
+	}
+	e.deadline = time.Now().Add(election + extra)
+}
 
 func (e *elector) run() {
 	for ; ; time.Sleep(5 * time.Millisecond) {

@@ -1,0 +1,58 @@
+package trial
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/wire"
+)
+
+func TestSplitNeedsConnectedRivalsAndNoWinner(t *testing.T) {
+	c := consensus{isolated: 3}
+	for i, step := range []struct {
+		wire.Message
+		splits int
+	}{
+		{wire.Message{Kind: wire.Vote, From: 1, Term: 1}, 0},
+		{wire.Message{Kind: wire.Vote, From: 1, Term: 1}, 0},
+		{wire.Message{Kind: wire.Vote, From: 3, Term: 1}, 0},
+		{wire.Message{Kind: wire.PreVote, From: 2, Term: 1}, 0},
+		{wire.Message{Kind: wire.Vote, From: 2, Term: 1}, 1},
+		{wire.Message{Kind: wire.Vote, From: 2, Term: 1}, 1},
+		{wire.Message{Kind: wire.Vote, From: 2, Term: 2}, 1},
+		{wire.Message{Kind: wire.Vote, From: 1, Term: 2}, 2},
+		{wire.Message{Kind: wire.Append, From: 1, Term: 2}, 1},
+		{wire.Message{Kind: wire.Append, From: 1, Term: 2}, 1},
+	} {
+		c.sent(&step.Message)
+		require.Equal(t, step.splits, c.splits, "step %d", i)
+	}
+}
+
+func TestWarmupExcludesLeadersThatDoNotLast(t *testing.T) {
+	u := &Trial{found: &server.Profile{}, stopwatch: stopwatch{nodes: 2, leader: 1}}
+	u.noteInstability(time.Second)
+	u.consensus.leaders, u.stopwatch.heard[2] = 9, 2*time.Second // the last node has started late
+	u.noteInstability(2 * time.Second)
+	u.consensus.leaders += unstableLeaders - 1
+	u.noteInstability(5 * time.Second)
+	require.Zero(t, u.found.Unstable)
+	u.consensus.leaders++
+	u.noteInstability(9 * time.Second)
+	require.Equal(t, 7*time.Second, u.found.Unstable)
+}
+
+func TestRefusalByDeposedLeaderGetsNoAdviceOnTheFile(t *testing.T) {
+	u := &Trial{file: &serverfile.File{}, client: &workload.Trial{}}
+	u.file.Client.Lines = &serverfile.Lines{}
+	u.client.Problem = workload.Problem{Step: workload.ReadOfMissingKey, Node: 1, Err: &serverclient.ResponseError{}}
+	require.ErrorContains(t, u.trialProblem(nil, nil), "client.line.missing")
+	u.consensus.leaders = unstableLeaders
+	require.NotContains(t, u.trialProblem(nil, nil).Error(), "client.line.missing")
+}
