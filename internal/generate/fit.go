@@ -22,6 +22,7 @@ func Fit(s *script.Scenario, seed uint64, under *subject.Subject, faults Selecti
 		return s
 	}
 	f := fitter{world: world{seed: seed, kind: "fit", s: clone(s)}, under: under, faults: faults}
+	f.fitRareKeys()
 	f.fitCluster()
 	f.fitNetwork()
 	f.fitTimeline()
@@ -75,9 +76,6 @@ func (f *fitter) fitCluster() {
 
 func (f *fitter) fitNetwork() {
 	n := &f.s.Network
-	if f.forbids(subject.FaultDelay) {
-		n.Tail = script.Tail{}
-	}
 	if f.forbids(subject.FaultLoss) {
 		n.Loss = 0
 	}
@@ -245,6 +243,8 @@ func selectors(action script.Action) []script.Selector {
 	case script.Transfer:
 		return []script.Selector{a.To}
 	case script.Crash:
+		return []script.Selector{a.Nodes}
+	case script.Restart:
 		return []script.Selector{a.Nodes}
 	case script.Pause:
 		return []script.Selector{a.Nodes}

@@ -1,6 +1,7 @@
 package generate_test
 
 import (
+	"maps"
 	"slices"
 	"testing"
 
@@ -46,6 +47,6 @@ func TestMixedOptionsAreSafeAndFitted(t *testing.T) {
 			}
 		}
 	}
-	require.Equal(t, map[string]bool{"pre_vote": true, "check_quorum": true, "reads": true, "snapshot_every": true}, seen)
+	require.ElementsMatch(t, script.NodeOptions(), slices.Collect(maps.Keys(seen)))
 	require.True(t, later)
 }

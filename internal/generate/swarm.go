@@ -11,17 +11,21 @@ const (
 	// Every seed that walkEvery divides is a walk, which costs as much as several other runs. The number is a prime, so
 	// that shards get equal shares, and exceeds the 20 seeds of a default run with normal effort.
 	walkEvery = 23
+	// rareEvery is a similar prime for the scenarios of [rareKeys].
+	rareEvery = 29
 	// aimedShare is the percentage of the other seeds for which [Swarm] aims its faults.
 	aimedShare = 50
 )
 
 // Swarm is the default generator. Each seed selects [Aimed], [WorldOf] or [Walk], since each finds bugs that the others
-// miss. nodes is the initial cluster size, or 0 to pick one.
+// miss. A few add rarely used keys. nodes is the initial cluster size, or 0 to pick one.
 func Swarm(seed uint64, nodes int) *script.Scenario {
 	var s *script.Scenario
 	switch {
 	case seed > 0 && seed%walkEvery == 0:
 		s = Walk(seed, usualTiming(nodes))
+	case seed > 0 && seed%rareEvery == 0:
+		s = rareKeys(seed, nodes)
 	case roll(seed, "generator").chance(aimedShare):
 		s = Aimed(seed, nodes)
 	default:

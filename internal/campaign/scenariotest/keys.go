@@ -27,7 +27,7 @@ import (
 // lists the keys that reach the subject, but that cannot change its runs.
 func CheckKeys(t *testing.T, under *subject.Subject, pattern string, unused ...string) {
 	examples := keyExamples()
-	for _, path := range schemaKeys(t) {
+	for _, path := range SchemaKeys(t) {
 		require.NotEmpty(t, examples[path], "add an example of %s to keyExamples", path)
 	}
 	selected := regexp.MustCompile(pattern)
@@ -127,8 +127,8 @@ func outcome(t *testing.T, r *scenarios.Result) string {
 		history.String())
 }
 
-// schemaKeys returns the paths, as in [script.Key], of the keys that have no keys within.
-func schemaKeys(t *testing.T) []string {
+// SchemaKeys returns the paths, as in [script.Key], of the keys that have no keys within.
+func SchemaKeys(t *testing.T) []string {
 	var root jsonschema.Schema
 	require.NoError(t, json.Unmarshal(script.Schema(), &root))
 	paths := map[string]bool{}

@@ -117,7 +117,7 @@ var notActions = strings.Fields("at during when after delay for until on once_at
 // over. It fails if an action of the scenario language is in no pair.
 func CheckPairs(t *testing.T, under *subject.Subject, rounds int, selected func(a, b PairAction) bool) {
 	actions := pairActions()
-	for _, path := range schemaKeys(t) {
+	for _, path := range SchemaKeys(t) {
 		verb, found := strings.CutPrefix(path, "timeline.")
 		if found && !strings.Contains(verb, ".") && !slices.Contains(notActions, verb) {
 			known := slices.ContainsFunc(actions, func(a PairAction) bool { return a.Verb() == verb })

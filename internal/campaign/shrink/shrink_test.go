@@ -228,7 +228,8 @@ func TestInconclusiveRunIsNotCalledAPass(t *testing.T) {
 }
 
 func TestExpectationOfAnEventDoesNotShrinkToAnEmptyRun(t *testing.T) {
-	const outage = "name: outage\nduration: 3s\nclients: {count: 1}\ntimeline: [{during: 1s..2s, crash: %s}]\nexpect: {%s}"
+	const outage = "name: outage\nduration: 3s\nclients: {count: 1}\n" +
+		"timeline: [{during: 1s..2s, crash: %s}]\nexpect: {%s}"
 	for _, expect := range []string{
 		`downtime: ">= 2s"`, `terms: ">= 50"`, `elections: ">= 9"`, `transfers: "!= 0"`, "members: [n1, n2]",
 		"during: 1s..2s, leader: none", "by: 3s, leader: stepped-down",

@@ -5,7 +5,7 @@ func Strategies() Table {
 	return Table{
 		Name: "strategies", Title: "Strategies of raftsim fuzz.", Header: []string{"`--strategy`", "scenarios"},
 		Rows: [][]string{
-			{"swarm", "The default: aimed and random in equal shares, and a walk for every 23rd seed."},
+			{"swarm", "The default: half aimed, half random. Every 23rd seed is a walk, and every 29th has rare keys."},
 			{"aimed", "Chains of faults that react to the cluster, with clients that probe for stale reads."},
 			{"random", "A random subset of the faults in each run, to reach rare combinations."},
 			{"priority", "Up to six delays, cuts, pauses, crashes or early timeouts in an otherwise fault-free run."},

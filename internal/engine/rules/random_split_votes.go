@@ -44,7 +44,7 @@ func repeatSplitVotes(d *situation.Tester) {
 		}
 		last := rounds[len(rounds)-1]
 		f := failure.Fields{Node: last[0].From, Peer: last[1].From, Count: uint64(len(rounds)), Duration: latency}
-		d.Warn(votesSplit, f, votesSplit.Message(f))
+		d.Warn(votesSplit, f, fmt.Sprintf("the vote split in %d terms of one failover", len(rounds)))
 		return
 	}
 }
@@ -52,6 +52,7 @@ func repeatSplitVotes(d *situation.Tester) {
 // failOverSlowly isolates the leader, and slows the other links until it has a successor. It returns the split votes.
 func failOverSlowly(d *situation.Tester, leader raftdef.NodeID, latency time.Duration) [][2]*trace.Event {
 	from, rest := d.Trace().Mark(), d.Others(leader)
+	slow := func(l *sim.Link) { l.Latency = sim.Range{Min: latency, Max: latency} }
 	for _, a := range rest {
 		for _, b := range rest {
 			if a == b {
@@ -59,7 +60,7 @@ func failOverSlowly(d *situation.Tester, leader raftdef.NodeID, latency time.Dur
 			}
 			f := d.Open(fault.Network, fmt.Sprintf("messages from %v to %v take %v", a, b, latency), a, b)
 			f.Effects++
-			end := timeline.ChangeLink(d.Play, f, a, b, func(l *sim.Link) { l.Latency = sim.Range{Min: latency, Max: latency} })
+			end := timeline.ChangeLink(d.Play, f, a, b, slow)
 			defer end()
 		}
 	}

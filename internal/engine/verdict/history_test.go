@@ -94,14 +94,16 @@ func TestOutcomesAndNotes(t *testing.T) {
 		"lone leader at a moment":  {idle + alone + "expect: {by: 2s, leader: none}", pass, "still believes"},
 		"leader at a moment":       {idle + "expect: {by: 2s, leader: none}", fail, "unexpected-leader"},
 		"reads while one node grows to two": {
-			busy + "cluster: {nodes: 1, reads: index}\ntimeline: [{at: 1s, join: {nodes: n2, catch_up: false}}]", pass, "",
+			busy + "cluster: {nodes: 1, reads: index}\ntimeline: [{at: 1s, join: {nodes: n2, catch_up: false}}]",
+			pass, "",
 		},
 		"leader with larger batches": {
 			busy + "cluster: {nodes: 1, max_entries: 1, max_apply: 1}\n" +
 				"timeline: [{at: 0s, configure: {max_entries: 20}, on: n1}, {at: 2s, join: n2}]", pass, "",
 		},
 		"selected RPCs in a run without messages": {
-			idle + "cluster: {nodes: 1}\nnetwork: {loss: 1%, messages: RequestVote}\nexpect: {elections: 0}", fail, "too-many",
+			idle + "cluster: {nodes: 1}\nnetwork: {loss: 1%, messages: RequestVote}\nexpect: {elections: 0}",
+			fail, "too-many",
 		},
 		"leader cut off at the end": {
 			idle + "timeline: [{at: 3900ms, partition: [[leader], rest]}]\n" + `expect: {failover: "< 2s"}`, pass, "",

@@ -189,7 +189,8 @@ func (u *Trial) whyNoService() error {
 		return fmt.Errorf("%v is not listening%s", n.ID, outputOf(n))
 	}
 	if !u.client.Done() {
-		return fmt.Errorf("%w%s", u.trialProblem(u.suspect().Listening(), u.suspect().Unfinished()), outputOf(u.suspect()))
+		n := u.suspect()
+		return fmt.Errorf("%w%s", u.trialProblem(n.Listening(), n.Unfinished()), outputOf(n))
 	}
 	return errors.New("no leader is followed by all other nodes")
 }
