@@ -3,6 +3,7 @@ package verdict
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
@@ -30,6 +31,16 @@ func (r *Run) latencyWarnings() []string {
 	}
 	return []string{fmt.Sprintf("a latency of %v may exceed the timeouts of %s; set network.latency to at most %v",
 		latency, r.opts.Subject.Name, cluster.MaxLatency)}
+}
+
+// splitVoteWarnings repeats a finding of the start-up check in a fuzz campaign, which runs no rule to report it.
+func (r *Run) splitVoteWarnings() []string {
+	latency := r.opts.Subject.Capabilities().Cluster.SplitLatency
+	if latency == 0 || !strings.HasPrefix(r.scenario.Generator(), "fuzz") {
+		return nil
+	}
+	return []string{fmt.Sprintf("votes kept splitting in the start-up check, with %v of latency; "+
+		"run rules/random-timeouts to repeat that", latency)}
 }
 
 // Excused returns the exemption under which the cluster did not have to make progress at the end, or "".

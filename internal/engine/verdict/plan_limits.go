@@ -84,5 +84,6 @@ func (r *Run) warnings() (all []string) {
 	if host, ok := r.play.World.Resource().(interface{ Warnings() []string }); ok {
 		all = host.Warnings()
 	}
-	return slices.Concat(all, r.latencyWarnings(), r.formationWarnings(), r.expect.warnings, r.applicationWarnings())
+	return slices.Concat(all, r.latencyWarnings(), r.splitVoteWarnings(), r.formationWarnings(), r.expect.warnings,
+		r.applicationWarnings())
 }

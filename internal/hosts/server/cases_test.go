@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -51,6 +52,8 @@ func TestCases(t *testing.T) {
 		cluster := o.Subject.Capabilities().Cluster
 		require.Positive(t, cluster.SplitLatency)
 		require.Equal(t, cluster.SplitLatency, cluster.FitLatency(cluster.SplitLatency))
+		fuzzed := scenariotest.Play(t, "duration: 1s\norigin: fuzz", o)
+		require.Contains(t, strings.Join(fuzzed.Warnings, "\n"), "votes kept splitting")
 		o.Failure = "progress/votes-keep-splitting"
 		r := runCase(t, "rules/random-timeouts", o)
 		require.Equal(t, o.Failure, r.ID, r.Line())
