@@ -2,6 +2,7 @@ package generate
 
 import (
 	"slices"
+	"time"
 
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
@@ -29,6 +30,7 @@ func Fit(s *script.Scenario, seed uint64, under *subject.Subject, faults Selecti
 	f.addStorageFaults()
 	f.fitTraits()
 	f.s = faultmodel.Stretch(f.s, under)
+	fitLatency(f.s)
 	if under.Capabilities().Has(capability.Costly) {
 		f.s = limitCrashLoops(f.s)
 	}
@@ -84,6 +86,18 @@ func (f *fitter) fitNetwork() {
 	}
 	if f.forbids(subject.FaultReorder) {
 		n.Reorder = 0
+	}
+}
+
+// fitLatency lowers a generated latency that is too long for the timeouts, which may be the subject's own. Healing
+// keeps the latency, so it has to allow elections.
+func fitLatency(s *script.Scenario) {
+	const syncs = 3 * time.Millisecond // two, and a margin
+	timeout, latency := s.Cluster.ElectionTimeout, &s.Network.Latency
+	limit := min(timeout.Min-s.Cluster.Heartbeat-syncs, timeout.Max-timeout.Min) / 2
+	if limit > 0 && latency.Max > limit {
+		longest := max((limit / 2).Truncate(time.Microsecond), time.Microsecond)
+		*latency = span(min(latency.Min, longest), longest)
 	}
 }
 

@@ -106,6 +106,9 @@ func (u *Setup) chooseTiming(w *world) {
 	}
 	slowest = max(caps.Cluster.FitLatency(slowest).Truncate(10*time.Microsecond), 10*time.Microsecond)
 	choose(u, "network.latency", &w.s.Network.Latency, span(one(d, slowest/10, slowest/2, slowest), slowest))
+	if u.free("network.latency") {
+		fitLatency(w.s)
+	}
 	if u.free("network") && d.chance(15) {
 		n := &w.s.Network
 		*one(d, &n.Loss, &n.Duplicate, &n.Reorder) = percent(3)

@@ -8,9 +8,30 @@ import (
 
 	"raftsim/internal/generate"
 	"raftsim/internal/model/script"
+	"raftsim/scenarios/subject"
 )
 
 const worlds = 1000
+
+func TestGeneratedNetworksAllowElections(t *testing.T) {
+	const ms = time.Millisecond
+	for _, under := range []*subject.Subject{
+		nil,
+		{Name: "narrow", Timing: subject.Timing{ElectionMin: 300 * ms, ElectionMax: 320 * ms}},
+		{Name: "rare heartbeats", Timing: subject.Timing{ElectionMin: 120 * ms, Heartbeat: 100 * ms}},
+	} {
+		for seed := range uint64(60) {
+			for _, s := range []*script.Scenario{
+				generate.Fit(generate.World(seed), seed, under, generate.Selection{}),
+				generate.Expiries(seed, generate.Setup{Subject: under}),
+			} {
+				timeout, roundTrip := s.Cluster.ElectionTimeout, 2*s.Network.Latency.Max
+				require.Less(t, s.Cluster.Heartbeat+roundTrip+2*ms, timeout.Min, s.Name)
+				require.LessOrEqual(t, roundTrip, timeout.Max-timeout.Min, s.Name)
+			}
+		}
+	}
+}
 
 // What was drawn is a sound scenario: written as a file it is read back as it was, places in the file included.
 func TestADrawnWorldIsAFile(t *testing.T) {
