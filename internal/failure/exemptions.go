@@ -21,22 +21,26 @@ func Premises() []Caveat {
 			"Progress requires a quorum that has its data. A server that may have an empty log also needs a peer with " +
 				"a damaged file."},
 		{"fault-in-effect", "ended with a fault in effect, so progress was not required",
-			"Progress requires healthy links, clocks and disks. Expect liveness to heal them first."},
+			"Progress requires a quorum with healthy links, clocks and disks, whose elections no faulty node disturbs. " +
+				"Expect liveness to heal them first."},
 		{"tight-timeouts", "had timeouts too tight for an election, so progress was not required",
-			"Progress requires timeouts that leave time for an election."},
+			"A stall shows no bug if the timeouts are too tight for the latency. With liveness, the run is inconclusive."},
 		{"timers-suspended", "altered a node's timers, which were not checked for that time",
 			"A timer must be on time unless a fault forces or delays it, steps its clock, or slows its node."},
 		{"timers-hidden", "had voters or messages that the wire does not show, so timers were checked only in part",
 			"A timer can be late only at a known voter, and only if all messages that may restart it are decoded."},
 		{"all-healed", "had all nodes healed instead of a bare quorum",
 			"Liveness heals all nodes if a server may have an empty log, or have missed a membership change."},
-		{"links-improved", "had links improved before progress was checked",
-			"Liveness heals links beyond the scenario's network, if that is too slow or lossy for an election."},
+		{"links-improved", "had the network's loss lowered before progress was checked",
+			"Healing lowers the loss and reordering of the scenario's network to 20%. Its latency and bandwidth stay."},
 		{"outsiders-muted", "had the nodes outside the healed quorum cut off",
 			"Liveness cuts off the nodes outside the quorum, if they lack PreVote or CheckQuorum, or do not keep " +
 				"time."},
 		{"no-pre-vote", "got extra time to elect a leader without PreVote",
 			"The bound of progress is four times as long without PreVote."},
+		{"slow-elections", "got extra time to elect a leader on a slow network",
+			"A healed quorum whose elections keep failing gets 400 more rounds, if the latency exceeds a quarter of the " +
+				"range of timeouts, or of the time between a heartbeat and the shortest timeout."},
 		{"backlog", "got extra time to replicate",
 			"The bound grows by a round trip and a heartbeat per replicated entry, up to tenfold. On the wire it also " +
 				"grows while, every four rounds, an entry is replicated or committed, or a leader's search for a match " +

@@ -45,8 +45,8 @@ func TestKnownFailureLimitedToAReadMode(t *testing.T) {
 
 func TestFuzzReportsUncheckedLiveness(t *testing.T) {
 	inFolder(t, map[string]string{"a.yaml": "name: a\nduration: 1s\ncluster: {election_timeout: 150ms..150ms}\n"})
-	require.Contains(t, raftsim(t, "fuzz", "--details", "a.yaml", "--count", "3").out,
-		"of the 3 runs that passed: liveness: ")
+	require.Contains(t, exits(t, console.ExitInconclusive, "fuzz --details a.yaml --count 10"),
+		"cannot check progress: with election_timeout 150ms and latency")
 	require.NotContains(t, raftsim(t, "fuzz", "--details", "basic-election", "--count", "3").out, "not tested")
 }
 

@@ -53,9 +53,6 @@ func (t *timeline) combine(slot fault.Slot) {
 	})
 }
 
-// HealLinks sets the link that applies between [Play.Healed] nodes. The caller applies it to the simulation.
-func HealLinks(p *Play, link sim.Link) { p.timeline.healedLink = link }
-
 // ChangeDisk makes a test's open fault change the settings of a disk, and returns the function that ends the fault.
 func ChangeDisk(p *Play, f *fault.Fault, id raftdef.NodeID, change func(*sim.Disk)) (end func()) {
 	return changeSetting(p, f, nodeSlot(fault.Disk, id), change,
@@ -68,9 +65,7 @@ func ChangeLink(p *Play, f *fault.Fault, from, to raftdef.NodeID, change func(*s
 		if !p.timeline.healed[from] || !p.timeline.healed[to] {
 			return p.Link(from, to)
 		}
-		link := p.timeline.healedLink
-		link.Latency = p.OddLatency(from, link.Latency)
-		return link
+		return HealedLink(p, from, to)
 	}
 	return changeSetting(p, f, linkSlot(from, to), change, base, func(l sim.Link) { p.World.SetLink(from, to, l) })
 }

@@ -22,12 +22,7 @@ func (p *Play) Link(from, to raftdef.NodeID) sim.Link {
 // layeredLink is like [Play.Link], and also returns the layers behind the settings. They are nil if only the scenario's
 // network applies.
 func (p *Play) layeredLink(from, to raftdef.NodeID) (sim.Link, *fault.Layers) {
-	b := linkBuilder{link: BaseLink(p.Scenario.Network), network: &p.Scenario.Network}
-	for _, rule := range p.linkRules() {
-		if rule.Covers(from, to) {
-			b.addRule(&rule.Change)
-		}
-	}
+	b := p.configuredLink(from, to)
 	base := b.link
 	for f, e := range p.timeline.layers(linkSlot(from, to)) {
 		if e == nil {
@@ -42,6 +37,17 @@ func (p *Play) layeredLink(from, to raftdef.NodeID) (sim.Link, *fault.Layers) {
 		b.latency = append(b.latency, p.odd.entry(shape.RepliesLate))
 	}
 	return b.finish()
+}
+
+// configuredLink applies the scenario's link rules to its network.
+func (p *Play) configuredLink(from, to raftdef.NodeID) linkBuilder {
+	b := linkBuilder{link: BaseLink(p.Scenario.Network), network: &p.Scenario.Network}
+	for _, rule := range p.linkRules() {
+		if rule.Covers(from, to) {
+			b.addRule(&rule.Change)
+		}
+	}
+	return b
 }
 
 func linkSlot(from, to raftdef.NodeID) fault.Slot {

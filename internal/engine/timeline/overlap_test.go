@@ -165,5 +165,5 @@ cluster: {election_timeout: 150ms..151ms}
 clients: {count: 2}
 timeline: [{at: 0s, timeout: n1}]
 expect: [{interrupt: write, step: end, fault: crash-all}]`, scenarios.Options{})
-	require.Contains(t, r.Interruption.Reason, "election timeouts of 150ms to 151ms are too close together")
+	require.Regexp(t, "election_timeout 150ms..151ms .* are too close together", r.Interruption.Reason)
 }

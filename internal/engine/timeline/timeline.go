@@ -32,8 +32,6 @@ type timeline struct {
 	configured []int
 	// healed are the nodes for which no change is in force any more; see [liveness].
 	healed []bool
-	// healedLink replaces the entries for the links between such nodes.
-	healedLink sim.Link
 	// beyond is why the nodes cannot do something that was asked of them, "" for nothing; see [Play.Beyond].
 	beyond string
 	awaits awaits

@@ -173,10 +173,11 @@ timeline:
 expect: {history: linearizable}
 `, scenarios.Options{})
 	require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())
-	require.Len(t, r.NotExercised, 3)
+	require.Len(t, r.NotExercised, 4)
 	require.Equal(t, "line 6: burst: none of its requests was answered", r.NotExercised[0])
 	require.Contains(t, r.NotExercised[1], "clients: none of ")
-	require.Contains(t, r.NotExercised[2], "history: no operation completed")
+	require.Contains(t, r.NotExercised[2], "a working cluster: no leader")
+	require.Contains(t, r.NotExercised[3], "history: no operation completed")
 }
 
 // scenarioOperations returns a run's history without the final reads.

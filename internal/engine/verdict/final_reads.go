@@ -20,7 +20,7 @@ const (
 	// maxFinalReads bounds the keys that are read, and finalReaders the reads in flight.
 	maxFinalReads = 1000
 	finalReaders  = 16
-	// readRounds is how many rounds of the progress check may pass without an answer, once the history has a read.
+	// readRounds is how many rounds of the progress check may pass without an answer before the cluster is healed.
 	readRounds = 4
 )
 
@@ -37,13 +37,14 @@ func (r *Run) needsFinalReads() bool {
 	if commands := r.play.Commands(); commands != nil && commands.HasLast() {
 		return false // that command may destroy data
 	}
-	if len(r.provocation.wants) > 0 && !r.external() && (r.onlyTestsRule() || r.hasReadAWrite()) {
+	tests := &r.provocation
+	if len(tests.wants) > 0 && !r.external() && (r.onlyTestsRule() || r.readsOfWrites() > tests.earlierReads) {
 		return false // those tests end with their own reads
 	}
 	return r.play.Answered() > 0 && r.continuation.suspension.cause() == "" && r.continuation.answers == ""
 }
 
-func (r *Run) hasReadAWrite() bool { return r.play.Workload().Counts().ReadsOfWrites > 0 }
+func (r *Run) readsOfWrites() uint64 { return r.play.Workload().Counts().ReadsOfWrites }
 
 // readWrittenKeys makes the final reads, and reports whether any was answered.
 func (r *Run) readWrittenKeys() bool {
@@ -61,9 +62,12 @@ func (r *Run) readWrittenKeys() bool {
 	}
 	r.watch.Note("the scenario has ended, and the written keys are read")
 	reads := all[:min(len(all), maxFinalReads)]
-	unread := r.readAll(reads)
-	if len(unread) == len(reads) && !r.over() && !r.hasReadAWrite() && r.healForReads() {
-		unread = r.readAll(unread)
+	unread := r.readAll(reads, readRounds)
+	r.finishProgress() // healing would hide a stall
+	// An earlier read says nothing about a later fault, so every key is still due.
+	if len(unread) > 0 && !r.over() && r.continuation.suspension.cause() == "" {
+		r.healForReads()
+		unread = r.readAll(unread, progressRounds)
 	}
 	switch o := r.effect(noeffect.History, FinalReads); {
 	case len(unread) > 0:
@@ -80,19 +84,19 @@ func (r *Run) forgetsInRestarts() bool {
 	return !r.opts.Subject.Survives(subject.FaultCrash) || r.diskless()
 }
 
-// healForReads ends the faults of all voters, and reports whether it has. A restart could expose damage that the
-// subject does not claim to survive, so the cluster stays as it is after such faults.
-func (r *Run) healForReads() bool {
-	p := &progress{r: r}
-	if p.maxLatency() < 1 || len(r.outsideModel()) > 0 || r.forgetsInRestarts() {
-		return false
+// healForReads ends the faults of all voters. A restart could expose damage that the subject does not claim to survive,
+// so the cluster stays as it is after such faults.
+func (r *Run) healForReads() {
+	if len(r.outsideModel()) > 0 || r.forgetsInRestarts() {
+		return
 	}
-	r.watch.Note("no key could be read, so the faults of all voters end")
-	return p.healVoters()
+	r.watch.Note("some keys could not be read, so the faults of all voters end")
+	(&progress{r: r}).healVoters()
 }
 
-// readAll repeats some reads until they are answered, and returns the rest once the cluster stays silent for too long.
-func (r *Run) readAll(reads []workload.FinalRead) (unread []workload.FinalRead) {
+// readAll repeats some reads until they are answered, and returns the rest once the cluster has been silent for some
+// rounds. A history that has no read of a write yet gets the whole bound of progress.
+func (r *Run) readAll(reads []workload.FinalRead, patience time.Duration) (unread []workload.FinalRead) {
 	if !r.play.QuorumConnected() {
 		return reads
 	}
@@ -105,8 +109,8 @@ func (r *Run) readAll(reads []workload.FinalRead) (unread []workload.FinalRead) 
 	batch, answeredAt := finalReaders, r.Now()+r.startup()
 	for failures := 0; len(reads) > 0 && !r.over(); {
 		rounds := time.Duration(progressRounds)
-		if r.hasReadAWrite() {
-			rounds = readRounds
+		if r.readsOfWrites() > 0 {
+			rounds = patience
 		}
 		if r.Now() > answeredAt+rounds*round {
 			break

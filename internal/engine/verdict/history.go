@@ -53,7 +53,7 @@ func (r *Run) finishHistory() {
 	if r.over() {
 		r.ended = false
 	} else if grown || r.history == nil && r.hasClients() {
-		r.checkHistory(false)
+		r.checkHistory(r.expect.history)
 	}
 	r.endsInFinalReads = r.over() || len(r.continuation.passed) > earlier
 }

@@ -12,6 +12,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/raft/kv"
@@ -78,8 +79,8 @@ func TestOutcomesAndNotes(t *testing.T) {
 		"unreadable, asked":      {onlyWrites + "timeline: [{at: 1s, wipe: all}]\n" + asked, unsure, "no read was checked"},
 		"never answered":         {busy + lost + `expect: {latency: "< 2s"}`, fail, "never-served"},
 		"never answered, healed": {busy + lost + `expect: {abandoned: 0, liveness: core}`, fail, "never-served"},
-		"median unaffected":      {busy + lost + `expect: {latency_p50: "< 2s"}`, pass, "final reads"},
-		"fault after the window": {busy + lost + `expect: {during: 1s..3s, downtime: "< 1s"}`, pass, "final reads"},
+		"median unaffected":      {busy + lost + `expect: {latency_p50: "< 2s"}`, pass, ""},
+		"fault after the window": {busy + lost + `expect: {during: 1s..3s, downtime: "< 1s"}`, pass, ""},
 		"clipped":                {outage + `expect: {during: 1s..2s, failover: "< 500ms"}`, pass, "was clipped at 2s"},
 		"limit fills the window": {outage + `expect: {during: 1s..2s, failover: "< 1s"}`, fail, "failover"},
 		"lone leader":            {idle + alone + "expect: {during: 2s..4s, leader: none}", pass, "still believes"},
@@ -181,6 +182,36 @@ func TestFinalReadsShowLostWrites(t *testing.T) {
 		require.Equal(t, "linearizability/wrong-read", r.ID, text)
 		require.EqualValues(t, last, r.Events, "a failure's events include the final reads")
 	}
+}
+
+// emptyFinalAnswers is emptyAnswers for the final reads alone.
+func emptyFinalAnswers(r *scenarios.Run, e *sim.Event) {
+	if _, concluded := verdict.Concluded(r); concluded {
+		emptyAnswers(e)
+	}
+}
+
+func TestFinalReadsFollowTheLastFault(t *testing.T) {
+	for _, fault := range []string{
+		"crash: all", "pause: all", "partition: [[n1], [n2], [n3]]", "cut: {from: clients, to: all}", "disk: full",
+	} {
+		text := "duration: 2s\nclients: {count: 2, mix: {get: 50%, put: 50%}}\ntimeline: [{at: 1900ms, " + fault + "}]"
+		require.Equal(t, scenarios.Pass, scenariotest.Play(t, text, scenarios.Options{}).Verdict, fault)
+		r := scenariotest.Play(t, text, scenarios.Options{Each: emptyFinalAnswers})
+		require.Equal(t, "linearizability/wrong-read", r.ID, fault)
+	}
+}
+
+func TestUndecidedFinalReadsAreAGapUnlessAskedFor(t *testing.T) {
+	// Deletes whose outcome is unknown may explain the empty answers, so the check has to search.
+	const text = "duration: 1s\nclients: {count: 20, rate: 100/s, keys: 1, mix: {put: 70%, delete: 30%}}\n" +
+		"timeline: [{at: 900ms, crash: all}]\n"
+	const asked = text + "expect: {history: linearizable}"
+	o := scenarios.Options{HistoryBudget: 1, Each: emptyFinalAnswers}
+	requireAllPass(t, healed(t, 5, asked, scenarios.Options{HistoryBudget: 1}))
+	requireAllPass(t, healed(t, 5, text, o))
+	undecided := func(r scenarios.Result) bool { return r.Verdict == scenarios.Inconclusive }
+	require.True(t, slices.ContainsFunc(healed(t, 5, asked, o), undecided))
 }
 
 func TestFinalReadsCountForNothingElse(t *testing.T) {

@@ -278,7 +278,8 @@ func TestWhatNoCoreCanDoIsProven(t *testing.T) {
 		"timers are alike": {
 			"cluster: {election_timeout: 150ms}", "too close together for one candidate to get ahead"},
 		"timers leave no room": {
-			"cluster: {election_timeout: 51ms..100ms, heartbeat: 50ms}", "leave no time for a round trip"},
+			"cluster: {election_timeout: 51ms..100ms, heartbeat: 50ms}\nnetwork: {latency: 60ms}",
+			"leave no time for a round trip"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := scenariotest.Play(t, "duration: 2s\n"+c.text+"\nexpect: {liveness: core}"+scenariotest.Writers, scenarios.Options{})

@@ -164,6 +164,7 @@ func (r *Run) settlePlan(found []Failure) {
 		}
 	} else {
 		r.conclude()
+		r.settleWorkingCluster()
 		r.settleHistory()
 		r.settleAssertions()
 		r.settleAPI()

@@ -22,9 +22,10 @@ import (
 //	its log, every member in it has caught up with that leader, and it serves a new client. That client also repeats
 //	the requests of the scenario's clients that have failed without a fault.
 //
-// Healthy means running and connected, with clocks, disks and links that let an election finish. With `liveness`, the
-// check heals a random quorum and leaves the other nodes broken. Otherwise it applies to the nodes that the scenario
-// left running. The bound is [progressRounds] rounds, counted from when no ended fault delays anything.
+// Healthy means running and connected, with clocks, disks and links that no fault keeps from finishing an election.
+// With `liveness`, the check heals a random quorum and leaves the other nodes broken. Otherwise it applies to the nodes
+// that the scenario left healthy. The bound is [progressRounds] rounds, counted from when no ended fault delays
+// anything.
 //
 // A result names each part of the premise, the healing and the bound that came into play; see [exemption].
 type progress struct {
@@ -32,6 +33,14 @@ type progress struct {
 	// nodes are the members that must make progress, in order. in marks, by ID, the nodes that count for their quorum.
 	nodes []raftdef.NodeID
 	in    []bool
+	// outsiders are the running nodes that a lasting fault keeps out of the quorum.
+	outsiders []raftdef.NodeID
+	// hindrance is the exemption for a stall of the nodes' elections, or "" if nothing hinders them.
+	hindrance exemption
+	// pending is set while [progress.checkQuorum] is due.
+	pending bool
+	// leaderless is set if the scenario has ended without any sign of a leader.
+	leaderless bool
 	// healed reports whether the check has healed the nodes.
 	healed bool
 	// idle is set if the nodes must make progress without a new client.
@@ -79,13 +88,13 @@ const (
 
 	exemptNoQuorum exemption = "no-quorum"       // too few voters run, by some node's configuration
 	exemptDataLost exemption = "data-lost"       // too few voters have their data
-	exemptFault    exemption = "fault-in-effect" // the scenario left a link, clock or disk faulty
+	exemptFault    exemption = "fault-in-effect" // a lasting fault reaches every quorum
 	exemptTimeouts exemption = "tight-timeouts"  // the timeouts leave no time for an election
 
 	// The healing that establishes the premise, beyond a quorum's own faults.
 
 	exemptAllHealed exemption = "all-healed"      // hidden logs may leave a bare quorum in doubt
-	exemptLinks     exemption = "links-improved"  // the scenario's own network was too slow or lossy
+	exemptLinks     exemption = "links-improved"  // the scenario's own network was too lossy
 	exemptMuted     exemption = "outsiders-muted" // Raft does not tolerate the other nodes' messages
 	// A server may stop after a disk error, but its runtime has ended only one thread.
 	exemptAborted exemption = "hung-after-disk-fault"
@@ -95,6 +104,8 @@ const (
 	exemptNoPreVote exemption = "no-pre-vote"  // nodes that cannot win disrupt elections
 	exemptBacklog   exemption = "backlog"      // entries were still being replicated
 	exemptLossy     exemption = "lossy-client" // the new client's repeated requests may have been lost
+
+	exemptSlowElections exemption = "slow-elections" // the settings make split votes common
 
 	// Missing evidence: a part of the outcome cannot be seen.
 
@@ -110,10 +121,10 @@ const (
 	// noPreVoteFactor extends the bound of a bare quorum without PreVote. Nodes whose logs are too short to win then
 	// take the votes of term after term: with three of four such nodes, about one election in ten succeeds.
 	noPreVoteFactor = 4
-	// maxExtensions limits the additional time for a backlog, in bounds.
+	// maxExtensions limits the additional time for a backlog or for slow elections, in bounds.
 	maxExtensions = 10
 	// maxLoss and maxDrift are the limits of a healthy link and clock, in parts per million.
-	maxLoss  = 200_000
+	maxLoss  = timeline.MaxLoss
 	maxDrift = 50_000
 )
 
@@ -139,6 +150,7 @@ func (p *progress) shortfall() string {
 // quorum again and settle. It returns false if the run is over.
 func (p *progress) checkLiveness(want *script.Liveness) bool {
 	r := p.r
+	p.noteLeaderless()
 	serving := p.onlyOverdue()
 	if symptom, _ := p.outage(); symptom != "" {
 		p.selectRunning()
@@ -172,16 +184,20 @@ func (p *progress) led() bool {
 }
 
 // checkState applies the rule to the running nodes, without a client. They have until the end of the time that they
-// had to settle. It returns false if the run is over.
+// had to settle. If only a quorum of them meets the premise, the check stays pending. It returns false if the run is
+// over.
 func (p *progress) checkState() bool {
 	if p.r.watch.Finding() != nil {
 		return false
 	}
-	if p.selectRunning(); len(p.nodes) > 0 && p.stall().kind == nil {
-		p.held = true
+	p.selectRunning()
+	e := p.obstacle()
+	p.pending = e != "" && p.selectQuorum()
+	p.held = len(p.nodes) > 0 && p.stall().kind == nil
+	if p.held || p.pending {
 		return true
 	}
-	if e := p.obstacle(); e != "" {
+	if e != "" {
 		p.exempt(e)
 		return true
 	}
@@ -192,18 +208,37 @@ func (p *progress) checkState() bool {
 // run. The scenario's clients stand in for the new client unless their last requests failed.
 func (p *progress) checkRunning() {
 	r := p.r
-	if r.expect.liveness != nil || !p.checkState() {
+	if r.expect.liveness != nil {
+		return
+	}
+	p.noteLeaderless()
+	if !p.checkState() {
+		return
+	}
+	// A request could end the stall of an idle quorum, so this wait precedes the new client and the final reads.
+	if p.pending && !p.held && p.hindrance == "" && !p.checkFromNow(0, false) {
 		return
 	}
 	var never bool
-	if p.symptom, never = p.outage(); p.symptom == "" {
+	p.symptom, never = p.outage()
+	needsClient := p.symptom != "" && (never || !r.watch.Capabilities().Has(capability.Logs))
+	if p.pending {
+		if !needsClient && len(r.provocation.wants) == 0 && r.play.Commands() == nil {
+			return // no test heals the cluster, so the rest can follow the scenario's totals; see [Run.finishProgress]
+		}
+		if !p.checkQuorum() || p.lack != "" || p.probe != nil && p.probe.Done() {
+			return
+		}
+		p.selectRunning()
+	}
+	if p.symptom == "" {
 		return
 	}
 	switch e := p.clientObstacle(); {
 	case e == "":
 		serving := p.onlyOverdue()
 		p.serving = p.checkService(0) && serving
-	case never || !r.watch.Capabilities().Has(capability.Logs):
+	case needsClient:
 		// Nothing else would show that such a subject works at all.
 		if p.checkHealed(true, 0); p.lack != "" {
 			r.cannotTell(script.Progress, p.symptom+", and the scenario leaves no working quorum")
@@ -213,12 +248,26 @@ func (p *progress) checkRunning() {
 	}
 }
 
+// finishProgress completes a pending check. Like the final reads, its events count in no total of a pass.
+func (r *Run) finishProgress() {
+	if !r.progress.pending || !r.ended || r.over() {
+		return
+	}
+	r.conclude()
+	earlier := len(r.continuation.passed)
+	r.ended = r.progress.checkQuorum()
+	r.endsInFinalReads = r.endsInFinalReads || !r.ended || len(r.continuation.passed) > earlier
+}
+
 // checkService applies the rule from now on, with a new client. limit replaces the bound unless it is 0. It returns
 // false if the run is over.
-func (p *progress) checkService(limit time.Duration) bool {
+func (p *progress) checkService(limit time.Duration) bool { return p.checkFromNow(limit, !p.idle) }
+
+// checkFromNow is checkService with or without the client.
+func (p *progress) checkFromNow(limit time.Duration, client bool) bool {
 	r := p.r
 	r.freezeMeasurements()
-	latency := p.link().Latency.Max
+	latency := delayOf(p.slowestLink())
 	if !p.healed {
 		latency = p.latency(p.nodes)
 	}
@@ -233,25 +282,26 @@ func (p *progress) checkService(limit time.Duration) bool {
 	p.begun, p.target = r.Now(), target{}
 	delay := max(r.play.World.HeldUp(p.nodes)-p.begun, 0) + r.startup()
 	p.within = delay + factor*bound
-	if !p.idle {
+	if client {
 		p.probe = r.play.Workload().Probe(p.nodes)
+		workload.AllowLatency(p.probe, delayOf(p.slowestLink()))
 		if p.symptom != "" || p.unexplained {
 			workload.ConfirmOutage(p.probe)
 		}
 	}
-	if p.probe == nil {
+	if client && p.probe == nil {
 		p.exempt(exemptNoClient)
 	}
 	if !r.watch.Capabilities().Has(capability.Logs) && !(p.onWire() && p.wire(p.nodes[0]).IndexesKnown) {
 		p.exempt(exemptHidden)
 	}
 	ok := p.await(perEntry, maxExtensions*factor*bound)
-	if slices.Contains(p.exemptions, string(exemptLossy)) {
+	if slices.Contains(p.exemptions, string(exemptLossy)) || slices.Contains(p.exemptions, string(exemptSlowElections)) {
 		return ok // the time beyond the bound is accounted for
 	}
-	if took := r.Now() - p.begun - delay; ok && p.lack == "" && took > factor*bound {
+	if took := r.Now() - p.begun - delay; ok && p.held && took > factor*bound {
 		p.exempt(exemptBacklog)
-	} else if ok && p.lack == "" && took > bound {
+	} else if ok && p.held && took > bound {
 		p.exempt(exemptNoPreVote)
 	}
 	return ok
@@ -265,6 +315,7 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 	shortest, slow, loop, commits := p.shortestLog(), p.newSlowBacklog(), loopWatch{}, commitWatch{}
 	mayExtend := perEntry > 0 // a scenario's own bound is final
 	var skipped time.Duration // the part of the bound that a loop has made pointless
+	elections, slowElections := electionWatch{since: r.Now()}, p.slowElectionsTime()
 	for t := r.Now(); t < p.begun+p.within; {
 		p.noteHalfway(p.begun + p.within)
 		if t = min(t+p.interval(), p.begun+p.within); !r.playUntil(t) {
@@ -275,6 +326,9 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 			return true
 		}
 		p.testRejectedHeartbeats()
+		if p.hindrance != "" || slowElections > 0 {
+			elections.look(p)
+		}
 		if now := p.shortestLog(); now > shortest {
 			p.within = min(p.within+time.Duration(now-shortest)*perEntry, limit)
 			shortest = now
@@ -283,6 +337,10 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 		if extra := p.lostRepeatsTime(); extra > 0 && mayExtend && t == p.begun+p.within {
 			p.within, limit, mayExtend = p.within+extra, limit+extra, false
 			p.exempt(exemptLossy)
+		}
+		if slowElections > 0 && perEntry > 0 && t == p.begun+p.within && !elections.settled(p) {
+			p.within, limit, slowElections = p.within+slowElections, limit+slowElections, 0
+			p.exempt(exemptSlowElections)
 		}
 		if loop.endless(p) || commits.expired(p) {
 			skipped, p.within = p.begun+p.within-t, t-p.begun
@@ -296,7 +354,15 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 		p.begun, p.within = r.Now(), p.within+skipped
 		return p.await(perEntry, limit-p.within)
 	}
-	p.fail(p.stall())
+	switch s := p.stall(); {
+	case !p.hindered(s, &elections):
+		p.fail(s)
+	case p.hindrance == exemptTimeouts:
+		p.blameSettings(s)
+	default:
+		p.held = false
+		p.exempt(p.hindrance)
+	}
 	return r.watch.Finding() == nil
 }
 
@@ -305,7 +371,7 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 func (p *progress) lostRepeatsTime() time.Duration {
 	link := p.r.play.Link(raftdef.None, raftdef.None)
 	if p.healed {
-		link = p.link()
+		link = timeline.HealedLink(p.r.play, raftdef.None, raftdef.None)
 	}
 	repeater, repeats := p.probe.(workload.Repeater)
 	if !repeats || link.Loss == 0 {
@@ -329,7 +395,7 @@ func (p *progress) giveUp(e exemption, why string) {
 // noteHalfway records the totals that tell, at the end of a wait, what was still happening in its second half.
 func (p *progress) noteHalfway(end time.Duration) {
 	if w := p.r.watch; p.r.Now() <= (p.begun+end)/2 {
-		p.term, p.elections = w.Term, w.Elections
+		p.term, p.elections = p.highestTerm(), w.Elections
 	}
 }
 

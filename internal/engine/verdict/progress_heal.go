@@ -9,7 +9,6 @@ import (
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
-	"raftsim/internal/model/capability"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
@@ -56,18 +55,6 @@ func (p *progress) checkHealed(all bool, limit time.Duration) bool {
 // choose picks the voters to heal, and reports whether they are a quorum.
 func (p *progress) choose(all bool) bool {
 	r := p.r
-	if c := &r.scenario.Cluster; p.maxLatency() < 1 {
-		why := fmt.Sprintf("with heartbeats every %v leave no time for a round trip", c.Heartbeat)
-		if c.ElectionTimeout.Max-c.ElectionTimeout.Min <= 4*timeline.SyncMax {
-			why = "are too close together for one candidate to get ahead; widen election_timeout"
-		}
-		p.giveUp(exemptTimeouts, fmt.Sprintf("election timeouts of %v to %v %s",
-			c.ElectionTimeout.Min, c.ElectionTimeout.Max, why))
-		r.cannotCheck(script.Progress, capability.Gap{
-			Reason: "the timeouts leave no time for a round trip", Remedy: "widen election_timeout",
-		})
-		return false
-	}
 	var able, lost []raftdef.NodeID
 	for _, n := range r.watch.Nodes() {
 		switch v := r.watch.Members.Find(n.ID); {
@@ -112,37 +99,17 @@ func (p *progress) suffices() bool {
 	})
 }
 
-// maxLatency returns the longest latency of a healed link. It is half of what [progress.timely] accepts.
-func (p *progress) maxLatency() time.Duration {
-	c := &p.r.scenario.Cluster
-	spread := c.ElectionTimeout.Max - c.ElectionTimeout.Min
-	cluster := p.r.opts.Subject.Capabilities().Cluster
-	return cluster.FitLatency(min(c.ElectionTimeout.Min-c.Heartbeat-2*timeline.SyncMax, spread-4*timeline.SyncMax) / 4)
-}
-
-// link returns a healed link: the scenario's network, within the limits of a healthy one.
-func (p *progress) link() sim.Link {
-	link := timeline.BaseLink(p.r.scenario.Network)
-	link.Loss, link.Reorder = min(link.Loss, maxLoss), min(link.Reorder, maxLoss)
-	link.Some.Loss, link.Some.Reorder = min(link.Some.Loss, maxLoss), min(link.Some.Reorder, maxLoss)
-	link.Tail = sim.Tail{}
-	link.Latency.Max = min(link.Latency.Max, max(p.maxLatency(), 1))
-	link.Latency.Min = min(link.Latency.Min, link.Latency.Max)
-	return link
-}
-
 // heal makes the chosen nodes and the links between them healthy, and nothing else.
 func (p *progress) heal() { p.r.play.World.Faults().As(fault.Baseline, p.restore) }
 
 func (p *progress) restore() {
-	r, w, link := p.r, p.r.play.World, p.link()
+	r, w := p.r, p.r.play.World
 	r.play.ForgetChanges() // a membership change in progress is for the quorum to finish
-	p.healed = true
-	timeline.HealLinks(r.play, link)
-	p.isolate()
-	if link != timeline.BaseLink(r.scenario.Network) {
-		p.exempt(exemptLinks)
+	p.healed, p.outsiders, p.hindrance = true, nil, ""
+	if p.tightSettings() != "" {
+		p.hindrance = exemptTimeouts
 	}
+	p.isolate()
 	for _, id := range p.nodes {
 		drift, timeouts := r.play.Drift(id), r.play.Timeouts(id)
 		disk, timers := r.play.Disk(id), r.play.Timers(id)
@@ -162,19 +129,30 @@ func (p *progress) restore() {
 		if now := r.play.Timeouts(id); now != timeouts {
 			w.SetTimeouts(id, now)
 		}
-		outbound := link
-		outbound.Latency = r.play.OddLatency(id, link.Latency)
 		for _, other := range p.nodes {
-			if other != id && w.Link(id, other) != outbound {
-				w.SetLink(id, other, outbound)
+			if other == id {
+				continue
+			}
+			link := p.healLink(id, other)
+			if w.Link(id, other) != link {
+				w.SetLink(id, other, link)
 			}
 		}
 	}
+	link := p.healLink(raftdef.None, raftdef.None)
 	if r.play.Link(raftdef.None, raftdef.None) != link {
 		w.SetClientLink(link)
 	}
 	r.watch.LinksChanged()
 	r.watch.UpdateRoles()
+}
+
+// healLink returns the settings of a healed link, and records if it loses fewer messages than the scenario's network.
+func (p *progress) healLink(from, to raftdef.NodeID) sim.Link {
+	if lossy(timeline.ConfiguredLink(p.r.play, from, to)) {
+		p.exempt(exemptLinks)
+	}
+	return timeline.HealedLink(p.r.play, from, to)
 }
 
 // isolate connects the chosen nodes, and keeps their messages from the others, so that those cannot help.

@@ -18,6 +18,7 @@ import (
 func (p *progress) selectRunning() {
 	w := p.r.watch
 	p.nodes, p.in = nil, make([]bool, len(w.Nodes())+1)
+	p.outsiders, p.hindrance = nil, ""
 	for _, n := range w.Running() {
 		if p.r.play.World.Damaged(n.ID) {
 			continue // it may refuse to serve, or exit at any time
@@ -59,41 +60,62 @@ func (p *progress) quorum(c *raftdef.Configuration) bool {
 
 // obstacle returns the reason why the running nodes do not meet the premise of the rule, or "".
 func (p *progress) obstacle() exemption {
-	r, ids := p.r, p.healthy()
-	if len(p.nodes) == 0 || !p.quorum(r.watch.Members.Configuration) {
-		return exemptNoQuorum
-	}
-	if e, _ := p.missingQuorum(); e != "" {
+	if e := p.lacksQuorum(); e != "" {
 		return e
 	}
+	ids := p.healthy()
 	for _, a := range ids {
-		disk, drift := r.play.Disk(a), r.play.Drift(a)
-		if disk.Failing() || disk.Crashes > 0 || r.play.Timers(a).Early.Max > 0 ||
-			max(drift, -drift) > maxDrift {
+		if p.faulty(a) {
 			return exemptFault
 		}
 		for _, b := range ids {
-			if a != b && (r.play.World.Impeded(a, b) || lossy(r.play.World.Link(a, b))) {
-				return exemptFault
-			}
-			if a != b && !p.timely(a, b) {
-				return exemptTimeouts
+			if e := p.linkObstacle(a, b); e != "" {
+				return e
 			}
 		}
 	}
 	return ""
 }
 
+// lacksQuorum returns the reason why the nodes are no quorum that has its data, or "".
+func (p *progress) lacksQuorum() exemption {
+	if len(p.nodes) == 0 || !p.quorum(p.r.watch.Members.Configuration) {
+		return exemptNoQuorum
+	}
+	e, _ := p.missingQuorum()
+	return e
+}
+
+// faulty reports whether a node has an unhealthy disk or clock.
+func (p *progress) faulty(id raftdef.NodeID) bool {
+	run := p.r.play
+	disk, drift := run.Disk(id), run.Drift(id)
+	return disk.Failing() || disk.Crashes > 0 || run.Timers(id).Early.Max > 0 || max(drift, -drift) > maxDrift
+}
+
+// linkObstacle is like obstacle, for one link.
+func (p *progress) linkObstacle(from, to raftdef.NodeID) exemption {
+	switch w := p.r.play.World; {
+	case from == to:
+	case w.Impeded(from, to) || lossy(w.Link(from, to)):
+		return exemptFault
+	case !p.timely(from, to):
+		return exemptTimeouts
+	}
+	return ""
+}
+
 // clientObstacle is like obstacle, for a check that includes a new client.
-func (p *progress) clientObstacle() exemption {
+func (p *progress) clientObstacle() exemption { return cmp.Or(p.obstacle(), p.serviceObstacle()) }
+
+// serviceObstacle returns the reason why healthy nodes may be unable to serve a client, or "".
+func (p *progress) serviceObstacle() exemption {
 	r := p.r
 	cut := func(id raftdef.NodeID) bool {
 		return r.play.World.Impeded(raftdef.None, id) || r.play.World.Impeded(id, raftdef.None)
 	}
 	absent := func(v raftdef.Member) bool { return !p.in[v.ID] }
-	switch e := p.obstacle(); {
-	case e != "":
-		return e
+	switch {
 	case lossy(r.play.Link(raftdef.None, raftdef.None)) || slices.ContainsFunc(p.nodes, cut):
 		return exemptFault
 	case slices.ContainsFunc(r.watch.Members.Configuration.Voters, absent) && p.unsettled():
@@ -113,8 +135,8 @@ func (p *progress) timely(from, to raftdef.NodeID) bool {
 	if link.Loss+link.Tail.Chance > maxLoss { // otherwise a late message is no worse than a lost one
 		latency += link.Tail.Delay.Max
 	}
-	if cluster := p.r.opts.Subject.Capabilities().Cluster; cluster.FitLatency(latency) < latency {
-		return false // its RPCs may time out
+	if p.exceedsDeadlines(latency) {
+		return false
 	}
 	// A candidate may sync its own vote before it asks for others, so a slow disk counts like latency.
 	spread, announce := t.ElectionMax-t.ElectionMin, latency+max(sync-timeline.SyncMax, 0)

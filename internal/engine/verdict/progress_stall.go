@@ -126,12 +126,14 @@ func (p *progress) fail(s stall) {
 	case p.symptom != "" && f.Name != "":
 		f.Text = clientStalls[f.Name].symptom
 		f.OtherText = p.symptom + f.Expand(", and a new client was not served within {bound}: ")
-		if p.healed || r.watch.Hidden() {
+		if p.healed || r.watch.Hidden() && len(p.outsiders) == 0 {
 			f.OtherText = p.symptom + f.Expand(", and a new client was not served within {bound} of healing all faults: ")
 		}
 	case p.healed:
 		f.Voters = p.nodes
 		f.OtherText = f.Expand("the quorum {voters:and} was healed but did not recover within {bound}: ")
+	case len(p.outsiders) > 0:
+		f.OtherText = "the quorum " + failure.List(p.nodes) + f.Expand(" was healthy and connected for {bound}, but ")
 	default:
 		f.Duration = r.Now() - max(r.scenario.Duration, p.faultsEnded)
 		f.OtherText = f.Expand("{duration} after the last fault ended, ")
@@ -327,7 +329,7 @@ func (p *progress) whyNoLeader() stall {
 			}
 		}
 	}
-	campaigns := w.Term > p.term
+	campaigns := p.highestTerm() > p.term
 	for _, id := range ids {
 		seen := &w.Node(id).Seen
 		campaigns = campaigns || seen.Role != raftdef.Follower

@@ -120,11 +120,11 @@ func TestExemptionsAreNamed(t *testing.T) {
 	const liveness = "\nexpect: {liveness: core}"
 	for _, test := range []struct{ name, text string }{
 		{"no-quorum", "timeline: [{at: 1s, crash: [n1, n2]}]"},
-		{"fault-in-effect", "timeline: [{at: 1s, partition: [[n1], rest]}]"},
-		{"fault-in-effect", "timeline: [{at: 1s, cut: {from: all, to: follower, messages: [AppendEntries]}}]"},
+		{"fault-in-effect", "timeline: [{at: 1s, partition: [[n1], [n2], [n3]]}]"},
+		{"fault-in-effect", "timeline: [{at: 1s, cut: {from: all, to: all, messages: [AppendEntries]}}]"},
 		{"fault-in-effect", "timeline: [{at: 1s, cut: {from: clients, to: all}}]"},
 		{"tight-timeouts", "timeline: [{at: 1s, network: {latency: 1s}}]"},
-		{"tight-timeouts", "cluster: {election_timeout: 150ms}" + liveness},
+		{"tight-timeouts", "cluster: {election_timeout: 150ms}"},
 		{"data-lost", "timeline: [{at: 1s, wipe: [n1, n2]}]" + liveness},
 		{"links-improved", "network: {loss: 30%}" + liveness},
 		{"outsiders-muted", liveness},

@@ -26,6 +26,8 @@ type provocation struct {
 	evidence []rule.Evidence
 	// auditAt is when the audit began, or 0.
 	auditAt time.Duration
+	// earlierReads counts the reads of a write before the first of those tests.
+	earlierReads uint64
 	// writesLimitedTo is the result of the audit's [probe.SnapshotTransfer].
 	writesLimitedTo int
 	// skipped is set if the run did not take place, because its rule cannot be tested.
@@ -83,6 +85,7 @@ func (r *Run) provoke() {
 		return
 	}
 	r.freezeMeasurements()
+	p.earlierReads = r.readsOfWrites()
 	r.history = nil // the history grows, and must be checked again even if a failure ends the run
 	for _, want := range p.wants {
 		if r.over() {
@@ -170,7 +173,7 @@ func (r *Run) provokeEnv() driver.Env {
 	// The scenario's own progress check has ended, and its outcome must stay as it is.
 	p := &progress{r: r}
 	return driver.Env{
-		Play: r.play, Subject: r.opts.Subject, RunUntil: r.playUntil, Heal: p.healVoters,
+		Play: r.play, Subject: r.opts.Subject, RunUntil: r.playUntil, Heal: p.healForTest,
 		CompareDigests: r.compareDigestsNow,
 		HurryOddNode:   r.hurryOddNode,
 		ReadBack:       r.settleReadBack,
@@ -202,7 +205,21 @@ func (p *progress) checkRecovery() bool {
 		return true
 	}
 	p.selectRunning()
-	return p.clientObstacle() != "" || p.checkService(0)
+	e := p.clientObstacle()
+	if e == exemptTimeouts && p.healed && p.selectQuorum() {
+		e = p.serviceObstacle()
+	}
+	return e != "" || p.checkService(0)
+}
+
+// healForTest is healVoters for a test that has to bring about elections.
+func (p *progress) healForTest() bool {
+	if p.easyLatency() > 0 {
+		return p.healVoters()
+	}
+	p.giveUp(exemptTimeouts, p.tightSettings())
+	p.r.cannotCheck(script.Progress, capability.Gap{Reason: p.lack, Remedy: settingsRemedy})
+	return false
 }
 
 // healVoters heals all voters that have their data, and reports whether they are a quorum.

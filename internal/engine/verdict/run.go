@@ -354,6 +354,7 @@ func (r *Run) toEnd() {
 	}
 	r.endScript()
 	r.finishHistory()
+	r.finishProgress()
 	r.checkHistorySoFar()
 }
 

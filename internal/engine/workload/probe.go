@@ -49,6 +49,8 @@ type probe struct {
 	attempt *Call
 	// missed is set once a read has missed a write that was answered early.
 	missed bool
+	// latency is the longest delay of a message.
+	latency time.Duration
 }
 
 // Probe implements [Workload].
@@ -76,6 +78,13 @@ func ConfirmOutage(started Probe) {
 		for _, s := range p.w.failing() {
 			p.repeats = append(p.repeats, s.lastFailed)
 		}
+	}
+}
+
+// AllowLatency gives the repeated requests of a new probe, which may be nil, the time that a latency requires.
+func AllowLatency(started Probe, latency time.Duration) {
+	if p, ok := started.(*probe); ok {
+		p.latency = latency
 	}
 }
 
@@ -190,12 +199,13 @@ func (p *probe) repeat() {
 
 var _ Repeater = (*probe)(nil)
 
-// RepeatTimeout implements [Repeater]. It is the longest election timeout, or the clients' timeout if that is longer.
+// RepeatTimeout implements [Repeater]. It is the longest of the election timeout, the clients' timeout and the three
+// round trips of a forwarded request.
 func (p *probe) RepeatTimeout() time.Duration {
 	if !p.served || len(p.repeats) == 0 {
 		return 0
 	}
-	return max(p.w.spec.Timeout, p.w.Scenario.Cluster.ElectionTimeout.Max)
+	return max(p.w.spec.Timeout, p.w.Scenario.Cluster.ElectionTimeout.Max, 6*p.latency)
 }
 
 // Done implements [Probe].

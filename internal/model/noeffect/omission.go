@@ -11,6 +11,8 @@ const (
 	Liveness    = "liveness"
 	Recovery    = "recovery"
 	Replication = "replication"
+	// WorkingCluster is missed by a run whose cluster has never worked, or is stuck because of its settings.
+	WorkingCluster = "a working cluster"
 )
 
 // Unanswered is the reason for a burst that got no reply.

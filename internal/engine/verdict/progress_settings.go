@@ -1,0 +1,161 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/script"
+	"raftsim/raft/raftdef"
+	"raftsim/sim"
+)
+
+// This file deals with latencies and timeouts that hinder elections. They are settings, so healing keeps them. A
+// cluster may work in spite of them, so they matter only once it has been run and has stalled.
+
+const settingsRemedy = "raise and widen election_timeout, or lower the latency"
+
+func delayOf(l sim.Link) time.Duration { return l.Latency.Max + l.Tail.Delay.Max }
+
+// slowestLink returns the configured link with the longest delay among the nodes and their clients.
+func (p *progress) slowestLink() sim.Link {
+	slowest := timeline.BaseLink(p.r.scenario.Network)
+	if p.r.scenario.Network.Topology == nil {
+		return slowest
+	}
+	for _, from := range p.nodes {
+		for _, to := range p.nodes {
+			if link := timeline.ConfiguredLink(p.r.play, from, to); from != to && delayOf(link) > delayOf(slowest) {
+				slowest = link
+			}
+		}
+	}
+	return slowest
+}
+
+// easyLatency returns the longest latency at which split votes are rare. It is about half of what [progress.timely]
+// accepts, and is not positive if the timeouts are too tight for any network.
+func (p *progress) easyLatency() time.Duration {
+	c := &p.r.scenario.Cluster
+	spread := c.ElectionTimeout.Max - c.ElectionTimeout.Min
+	return min(c.ElectionTimeout.Min-c.Heartbeat-2*timeline.SyncMax, spread-4*timeline.SyncMax) / 4
+}
+
+// tightSettings names the settings that may keep the nodes from electing or keeping a leader, or returns "".
+func (p *progress) tightSettings() string {
+	c, link := &p.r.scenario.Cluster, p.slowestLink()
+	timeout, delay, why := c.ElectionTimeout, delayOf(link), ""
+	switch spread := timeout.Max - timeout.Min; {
+	case c.Heartbeat+2*delay+2*timeline.SyncMax >= timeout.Min:
+		why = fmt.Sprintf("the timeouts leave no time for a round trip after a heartbeat of %v", c.Heartbeat)
+	case spread < 2*delay || p.easyLatency() < 1:
+		why = "the timeouts are too close together for one candidate to get ahead"
+	case p.exceedsDeadlines(delay):
+		why = "the subject's RPCs may time out"
+	default:
+		return ""
+	}
+	latency := script.DurationRange(link.Latency).String()
+	if link.Tail.Chance > 0 {
+		latency += fmt.Sprintf(" plus a tail of %v", script.DurationRange(link.Tail.Delay))
+	}
+	return fmt.Sprintf("with election_timeout %v and latency %s, %s", timeout, latency, why)
+}
+
+// exceedsDeadlines reports whether the subject's RPCs may time out at a latency.
+func (p *progress) exceedsDeadlines(latency time.Duration) bool {
+	cluster := p.r.opts.Subject.Capabilities().Cluster
+	return cluster.FitLatency(latency) < latency
+}
+
+// asConfigured reports whether no fault changes the timing of a node, or of its link to another.
+func (p *progress) asConfigured(from, to raftdef.NodeID) bool {
+	run, c := p.r.play, &p.r.scenario.Cluster
+	t, link, own := run.Timeouts(from), run.World.Link(from, to), timeline.ConfiguredLink(run, from, to)
+	return link.Latency == own.Latency && link.Tail == own.Tail && t.Heartbeat == c.Heartbeat &&
+		t.ElectionMin == c.ElectionTimeout.Min && t.ElectionMax == c.ElectionTimeout.Max &&
+		run.Timers(from).Late.Max == 0 && run.Disk(from).SyncLatency.Max <= timeline.SyncMax
+}
+
+// slowElectionsTime returns the further time that healed nodes get if their settings make split votes common, or 0.
+func (p *progress) slowElectionsTime() time.Duration {
+	link := p.slowestLink()
+	delay := delayOf(link)
+	futile := 2*link.Latency.Min >= p.r.scenario.Cluster.ElectionTimeout.Max // every vote arrives too late
+	if !p.healed || delay <= p.easyLatency() || futile {
+		return 0
+	}
+	return maxExtensions * progressRounds * p.round(p.nodes, delay)
+}
+
+// blameSettings records a stall that the settings may account for. A run that has asked for progress is inconclusive,
+// even if it is generated, because a generator's own settings allow elections.
+func (p *progress) blameSettings(s stall) {
+	r := p.r
+	why := fmt.Sprintf("%s; after %v, %s", p.tightSettings(), p.within.Round(time.Millisecond), s.fields.Expand(s.symptom))
+	p.held = false
+	p.giveUp(exemptTimeouts, why)
+	if r.expect.liveness != nil {
+		r.cannotCheck(script.Progress, capability.Gap{Reason: why, Remedy: settingsRemedy})
+		r.check(script.Progress).Need = obligation.Always
+	}
+}
+
+// noteLeaderless records whether the cluster has yet to show any sign of a leader. It precedes all healing.
+func (p *progress) noteLeaderless() {
+	r := p.r
+	_, led := r.watch.LastLed()
+	p.leaderless = !led && r.play.Answered() == 0 && (!r.watch.Hidden() || r.play.Workload().Counts().Started > 0)
+}
+
+// settleWorkingCluster records that a written scenario has passed without a cluster that works.
+func (r *Run) settleWorkingCluster() {
+	p := &r.progress
+	if r.scenario.Generator() != "" || slices.ContainsFunc(r.scenario.Expect, r.expectsNoProgress) {
+		return
+	}
+	reason, remedy := "no leader was elected, and no request was answered", "reduce the faults, or end them earlier"
+	switch asked := r.expect.liveness != nil; {
+	case p.leaderless && slices.Contains(p.exemptions, string(exemptLinks)):
+		remedy = "lower the network's loss"
+	case asked:
+		return
+	case p.lack != "" && !p.hopeless:
+		reason, remedy = p.lack, settingsRemedy
+	case !p.leaderless:
+		return
+	case p.tightSettings() != "":
+		reason, remedy = reason+"; "+p.tightSettings(), settingsRemedy
+	}
+	o := r.effect(noeffect.WorkingCluster, "")
+	o.Incidental = true
+	o.Miss(reason, remedy)
+}
+
+// expectsNoProgress reports whether an expectation says that the cluster does not work at all. A window that follows a
+// fault, or that ends early, implies that it works at other times.
+func (r *Run) expectsNoProgress(e script.Expectation) bool {
+	throughout := func(from, to time.Duration) bool {
+		precedes := func(e script.Entry) bool { return e.Trigger.From > 0 && e.Trigger.From <= from }
+		return (to == 0 || to >= r.scenario.Duration) && !slices.ContainsFunc(r.scenario.Timeline, precedes)
+	}
+	if !r.applies(&e) {
+		return false
+	}
+	switch want := e.Want.(type) {
+	case script.Violates:
+		return true
+	case script.NoLeader:
+		return throughout(want.From, want.To)
+	case script.Counts:
+		return throughout(want.From, want.To) && slices.ContainsFunc(want.Comparisons, func(c script.Comparison) bool {
+			// A stable leader needs no election after the first.
+			return (c.Metric == script.Commits || c.Metric == script.Elections && want.From == 0) && c.Holds(0) && !c.Holds(1)
+		})
+	}
+	return false
+}

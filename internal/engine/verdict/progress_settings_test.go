@@ -1,0 +1,121 @@
+package verdict_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/script"
+	"raftsim/raft/kv"
+	"raftsim/raft/raftdef"
+	"raftsim/scenarios"
+	"raftsim/sim"
+)
+
+const askProgress = "\nexpect: {liveness: core}"
+
+func TestHealingKeepsTheSettings(t *testing.T) {
+	const text = `duration: 1s
+cluster: {nodes: 2}
+network:
+  latency: 20ms..30ms
+  tail: {share: 1%, delay: 5ms}
+  links: [{from: n1, to: n2, latency: 35ms, bandwidth: 1MiB/s}]
+timeline: [{at: 500ms, network: {latency: 1s, loss: 90%, bandwidth: 9MiB/s}}]`
+	var before, after [2]sim.Link
+	links := func(w *sim.World) [2]sim.Link { return [2]sim.Link{w.Link(1, 2), w.Link(2, 1)} }
+	r := scenariotest.Play(t, text+askProgress, scenarios.Options{
+		Start: func(w *sim.World) { before = links(w) },
+		AtEnd: func(r *scenarios.Run) { after = links(r.World()) },
+	})
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Equal(t, 35*time.Millisecond, after[0].Latency.Max)
+	require.Equal(t, before, after)
+}
+
+func TestSettingsThatAllowNoElectionAreNamed(t *testing.T) {
+	for settings, names := range map[string]string{
+		"network: {latency: 160ms..200ms}":                            "150ms..300ms and latency 160ms..200ms",
+		"network: {latency: 1ms, tail: {share: 100%, delay: 400ms}}":  "150ms..300ms and latency 1ms plus a tail of 400ms",
+		"cluster: {election_timeout: 200ms}\nnetwork: {latency: 9ms}": "200ms and latency 9ms",
+
+		"cluster: {nodes: 2}\nnetwork: {links: [{from: n1, to: n2, latency: 1s}]}": "150ms..300ms and latency 1s",
+	} {
+		for _, o := range []scenarios.Options{{}, hiding(scenariotest.Breaking(scenariotest.Broken{}))} {
+			text := "duration: 1s\nclients: {count: 1}\n" + settings
+			r := scenariotest.Play(t, "origin: fuzz\n"+text+"\nexpect: {liveness: {within: 3s}}", o)
+			require.Equal(t, scenarios.Inconclusive, r.Verdict, text)
+			require.Contains(t, r.Detail, "election_timeout "+names)
+
+			outcome, notes := outcomeOf(t, text, 1, o)
+			require.Equal(t, obligation.Pass, outcome, notes)
+			require.Contains(t, notes, "a working cluster: with election_timeout "+names)
+		}
+	}
+}
+
+func TestHarshSettingsExcuseOnlyElections(t *testing.T) {
+	for _, expect := range []string{"", askProgress} {
+		text := "duration: 3s\nnetwork: {latency: 60ms}" + scenariotest.Writers + expect
+		for _, r := range healed(t, 5, text, scenarios.Options{}) {
+			require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+			require.Contains(t, r.Checked, script.Progress)
+		}
+		scenariotest.RequireViolation(t, scenariotest.Play(t, text, scenariotest.Deaf), "progress", "has committed 0 of")
+		requireStall(t, scenariotest.Play(t, text, stopsServing(kv.Put, true)), "write-rejected")
+	}
+}
+
+func TestSettingsThatOnlyLookImpossiblePass(t *testing.T) {
+	for _, text := range []string{
+		"cluster: {election_timeout: 51ms..100ms, heartbeat: 50ms}" + scenariotest.Writers,
+		// The new client repeats requests that take longer than any timeout.
+		"network: {latency: 100ms}\nclients: {count: 2, timeout: 200ms}\n" +
+			"timeline: [{at: 0s, timeout: n1}, {at: 700ms, crash: all}]",
+	} {
+		requireAllPass(t, healed(t, 5, "duration: 2s\n"+text+askProgress, scenarios.Options{}))
+	}
+}
+
+func TestSlowElectionsGetMoreTime(t *testing.T) {
+	const crashed = "duration: 1s\ntimeline: [{at: 500ms, crash: all}]" + askProgress
+	const rare = "\ncluster: {nodes: 7, election_timeout: 150ms..158ms, pre_vote: true}\nnetwork: {latency: 15ms}"
+	results := healed(t, 10, crashed+rare, scenarios.Options{})
+	requireAllPass(t, results)
+	require.True(t, slices.ContainsFunc(results, func(r scenarios.Result) bool {
+		return slices.Contains(r.Exemptions, "slow-elections")
+	}))
+
+	r := scenariotest.Play(t, crashed+"\nnetwork: {latency: 30ms}", droppingKind(raftdef.MsgVoteReply))
+	requireStall(t, r, "no-winner")
+	require.Contains(t, r.Exemptions, "slow-elections")
+}
+
+func TestClusterThatNeverWorksIsAGapUnlessExpected(t *testing.T) {
+	const (
+		fixed = "cluster: {election_timeout: 200ms}\nnetwork: {latency: 9ms}\n"
+		crash = "timeline: [{at: 1s, crash: [n1, n2]}]\n"
+	)
+	for text, gap := range map[string]bool{
+		fixed + "expect: {during: 1s..2s, elections: 0}":         true,
+		fixed + crash + "expect: {during: 1s..2s, leader: none}": true,
+		"network: {loss: 100%}":                                  true,
+		"network: {loss: 100%}" + askProgress:                    true,
+		"timeline: [{at: 0s, network: {latency: 1s}}]":           true,
+
+		fixed + "expect: {elections: 0}":                 false,
+		fixed + "expect: {during: 0s..2s, leader: none}": false,
+		fixed + "timeline: [{at: 0s, timeout: n1}]":      false,
+		"timeline: [{at: 0s, crash: all}]" + askProgress: false,
+		crash: false,
+	} {
+		r := scenariotest.Play(t, "duration: 2s\n"+text, scenarios.Options{})
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.Equal(t, gap, r.Obligations.Find(obligation.Effect, noeffect.WorkingCluster) != nil, text)
+	}
+}
