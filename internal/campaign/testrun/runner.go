@@ -109,6 +109,9 @@ func (r *Runner) Run(t *testing.T, test assess.Test) {
 	})
 	row := campaign.Rows[0]
 	conclude(t, row.Decide())
+	if why := campaign.NotWorking(); why != "" && !t.Failed() {
+		t.Skip("incomplete: the cluster did not work: " + why)
+	}
 	if row.Case == nil || t.Failed() {
 		return
 	}

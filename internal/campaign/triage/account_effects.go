@@ -166,7 +166,7 @@ func (a *Account) lists(c *obligation.Count) bool { return missesStep(c) && a.hi
 func (a *Account) hidingRule(c *obligation.Count) HidingRule {
 	usuallyShown := ShownByOtherRuns.If(2*c.Missed <= a.Passed)
 	switch {
-	case c.Kind == obligation.Unused, c.Name == noeffect.Recovery:
+	case c.Kind == obligation.Unused, c.Name == noeffect.Recovery, c.Name == noeffect.WorkingCluster:
 		return ""
 	case c.Kind != obligation.Situation && lackedEvidence(c):
 		return GeneratedStep.If(a.Generated)

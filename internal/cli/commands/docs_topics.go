@@ -63,7 +63,7 @@ func outcomes() reference.Table {
 			{"FAIL", "A check failed. A failure counts for the rule that it breaks, whichever scenario found it."},
 			{"known", "Every failure on this line is accepted by --known."},
 			{"pass", "Nothing failed. The lines above say what was tested, and what was not."},
-			{"incomplete", "Nothing failed, but reads, replication, durability, a lab part or most rules were not " +
+			{"incomplete", "Nothing failed, but progress, reads, replication, durability, a lab part or most rules were not " +
 				"tested. Exit code 0."},
 			{"inconclusive", "Nothing failed, but a required test did not take place."},
 			{"error", "A run could not be executed, which says nothing about the subject."},

@@ -96,14 +96,17 @@ expect: [{history: linearizable}]
 	require.Zero(t, raftsim(t, "run", "--details", "x.yaml", "--known", "known.yaml").code)
 }
 
-func TestLivenessWithoutRoomInTheTimeoutsIsInconclusive(t *testing.T) {
-	inFolder(t, map[string]string{"x.yaml": `name: x
-duration: 1s
-seeds: 1
-cluster: {nodes: 3, election_timeout: 150ms..151ms, heartbeat: 50ms}
-expect: [{liveness: core}]
-`})
-	require.Contains(t, raftsim(t, "run", "x.yaml").out, "cannot check progress: the timeouts leave no time")
+func TestSettingsThatAllowNoElectionAreNoPass(t *testing.T) {
+	const far = "name: x\nduration: 1s\nseeds: 1\nnetwork: {latency: 160ms..200ms}\n"
+	inFolder(t, map[string]string{"x.yaml": far, "asked.yaml": far + "expect: {liveness: core}"})
+	for _, command := range []string{
+		"run asked.yaml", "fuzz x.yaml --seed 1 --count 2", "fuzz x.yaml --strategy timeouts --seed 1 --count 2",
+	} {
+		out := exits(t, console.ExitInconclusive, command)
+		require.Regexp(t, `election_timeout\s+150ms..300ms\s+and\s+latency\s+160ms..200ms`, out, command)
+	}
+	require.Contains(t, exits(t, console.ExitPass, "run x.yaml"), "\nINCOMPLETE")
+	require.Contains(t, exits(t, console.ExitPass, "run x.yaml --details"), "incomplete")
 }
 
 func TestLeaderReadsWithoutRolesAreInconclusive(t *testing.T) {

@@ -61,7 +61,11 @@ func (r *Runner) print(out console.Streams, interrupted bool, d obligation.Decis
 		totals := maps.Clone(t.Totals())
 		totals[unreachedState] = uint64(len(t.Unreached()))
 		totals[warningCount] = uint64(len(t.Account().NewWarnings()))
-		printOutcome(out, took, t.Virtual(), totals, d.Outcome)
+		outcome := d.Outcome
+		if outcome == obligation.Pass && t.NotWorking() != "" {
+			outcome = obligation.Unfinished // only for the wording
+		}
+		printOutcome(out, took, t.Virtual(), totals, outcome)
 	}
 	PrintUnmet(out, d)
 	if f.Coverage {

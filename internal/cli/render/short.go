@@ -162,6 +162,8 @@ func (r *Runner) printVerdict(s console.Streams, bugs []assess.Bug, interrupted 
 		why = ": no failure so far"
 	case d.Outcome != obligation.Pass:
 		why = ": no failure, but a required test did not take place"
+	case t.NotWorking() != "":
+		word, why = s.Paint(console.Yellow, "INCOMPLETE"), ": no failure, but the cluster did not work"
 	case t.unread != nil:
 		word, why = s.Paint(console.Yellow, "INCOMPLETE"), ": no failure, but "+assess.NoReads
 	case len(untested) > 0:
