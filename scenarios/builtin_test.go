@@ -20,12 +20,27 @@ import (
 )
 
 var (
-	knownFile = flag.String("known", "", "count the failures listed in this `file` without failing")
+	knownFile = alias("known", "raftsim.known")
 	oneSeed   = flag.String("seed", "", "run the scenarios with this seed only, such as 173")
-	someSeeds = flag.String("seeds", "", "run the scenarios with these seeds, such as 1..500 or 3,9, instead of their own")
+	someSeeds = alias("seeds", "raftsim.seeds")
 	most      = flag.Uint64("most", 0,
 		"run each scenario's first n seeds, then more until all sometimes states are reached")
 )
+
+// alias gives a flag of package suite a second name.
+func alias(name, of string) flag.Value {
+	f := flag.Lookup(of)
+	flag.Var(f.Value, name, f.Usage)
+	return f.Value
+}
+
+// suiteFlag returns the value of a flag of package suite.
+func suiteFlag(name string) string { return flag.Lookup("raftsim." + name).Value.String() }
+
+func allSeeds() bool { return someSeeds.String() == "all" }
+
+// previewSeeds is the number of seeds of each scenario that decide the order of the scenarios.
+const previewSeeds = 2
 
 // shortSeeds is how many of its seeds a scenario is played with under -short.
 const shortSeeds = 10
@@ -45,37 +60,46 @@ func TestRules(t *testing.T) {
 	runner := newRunner(t)
 	runner.Digest = &raftFailures
 	for _, path := range cases.AllRulePaths() {
-		t.Run(cases.At(path).Name, func(t *testing.T) {
+		runner.RunBuiltIn(t, cases.At(path).Name, func(t *testing.T) assess.Test {
 			f, err := scenarios.LoadFor(nil, path)
 			require.NoError(t, err)
 			job := assess.Test{File: f, Seeds: askedSeeds(t)}
 			switch {
 			case job.Seeds != nil:
+			case allSeeds():
+				job.Seeds = f.Scenario.Seeds
 			case testing.Short():
 				job.Seeds = f.Scenario.Seeds.First(shortRuleSeeds)
 			default:
 				job.Seeds = f.Scenario.Seeds.First(ruleSeeds)
 			}
-			runner.Run(t, job)
+			return job
 		})
 	}
+	runner.CheckSelection(t, true)
 }
 
 // TestStages runs the other stages of raftsim run, with a sample of the interruptions.
 func TestStages(t *testing.T) {
-	if !raftFailures.Empty() {
-		t.Skip("a rule has failed")
-	}
+	effort, err := assess.ParseEffort(cmp.Or(suiteFlag("effort"), string(assess.Quick)))
+	require.NoError(t, err)
 	runner := newRunner(t)
-	runner.Digest, runner.Effort = &raftFailures, assess.Quick
+	runner.Digest, runner.Effort = &raftFailures, effort
 	runner.Stages(t, askedSeeds(t))
+	runner.CheckSelection(t, true)
 }
 
 func newRunner(t *testing.T) *testrun.Runner {
-	known, err := triage.LoadTestKnown(*knownFile)
+	known, err := triage.LoadTestKnown(knownFile.String())
 	require.NoError(t, err)
-	replays := *oneSeed != ""
-	return testrun.New(t, testrun.Config{Known: known, Commands: commands, Root: "..", Explain: replays, Source: replays})
+	if suiteFlag("only") != "" {
+		t.Fatal("-raftsim.only is for suite.Default; here, use -run TestScenarios/NAME")
+	}
+	replays := askedSeeds(t).Len() == 1
+	return testrun.New(t, testrun.Config{
+		Known: known, Commands: commands, Root: "..", Explain: replays, Source: replays,
+		Shrink: suiteFlag("shrink") == "true",
+	})
 }
 
 // stopIfRaftFailed leaves out the remaining tests after a failure of the built-in Raft. They test raftsim itself and
@@ -94,8 +118,11 @@ func TestScenarios(t *testing.T) {
 	require.NotEmpty(t, files)
 	defer stopIfRaftFailed(t)
 	runner := newRunner(t)
+	if !raftFailures.Empty() { // otherwise a failure of the user's file need not be a bug of the Raft
+		runner.Digest = &raftFailures
+	}
 	for _, name := range usersFiles(t, files) {
-		t.Run(strings.TrimSuffix(name, ".yaml"), func(t *testing.T) {
+		runner.Subtest(t, strings.TrimSuffix(name, ".yaml"), func(t *testing.T) {
 			f, err := scenarios.Load(filepath.FromSlash(name))
 			if err != nil {
 				t.Fatalf("%v\nevery YAML file under scenarios/ runs as a scenario, unless scenarios/%s lists it", err, notRun)
@@ -105,15 +132,16 @@ func TestScenarios(t *testing.T) {
 		})
 	}
 	runner.Digest = &raftFailures
+	if askedSeeds(t) == nil {
+		files = runner.FailingFirst(t, files, previewSeeds)
+	}
 	for _, f := range files {
-		t.Run(f.Short(), func(t *testing.T) {
-			if raftFailures.Enough() {
-				t.Skip("Raft has failed many tests already")
-			}
-			untilReached := *most > 0 && *oneSeed+*someSeeds == ""
-			runner.Run(t, assess.Test{File: f, Seeds: seeds(t, f), UntilReached: untilReached})
+		runner.RunBuiltIn(t, f.Short(), func(t *testing.T) assess.Test {
+			untilReached := *most > 0 && askedSeeds(t) == nil && !allSeeds()
+			return assess.Test{File: f, Seeds: seeds(t, f), UntilReached: untilReached}
 		})
 	}
+	runner.CheckSelection(t, true)
 }
 
 // usersFiles returns the YAML files under this directory that are not the project's, with forward slashes.
@@ -122,7 +150,7 @@ func usersFiles(t *testing.T, builtIn []scenarios.File) (names []string) {
 	for _, f := range builtIn {
 		ours[f.Short()+".yaml"] = true
 	}
-	found, err := userfile.Scenarios(".", *knownFile)
+	found, err := userfile.Scenarios(".", knownFile.String())
 	require.NoError(t, err)
 	for _, note := range found.Notes {
 		t.Log(note)
@@ -137,8 +165,8 @@ func usersFiles(t *testing.T, builtIn []scenarios.File) (names []string) {
 
 // askedSeeds returns the seeds of -seed or -seeds, or nil.
 func askedSeeds(t *testing.T) script.Seeds {
-	text := cmp.Or(*oneSeed, *someSeeds)
-	if text == "" {
+	text := cmp.Or(*oneSeed, someSeeds.String())
+	if text == "" || text == "all" {
 		return nil
 	}
 	s, err := script.ParseSeeds(text)
@@ -149,7 +177,7 @@ func askedSeeds(t *testing.T) script.Seeds {
 // seeds returns the seeds for a built-in scenario, or nil for the file's own.
 func seeds(t *testing.T, f scenarios.File) script.Seeds {
 	switch asked := askedSeeds(t); {
-	case asked != nil:
+	case asked != nil || allSeeds():
 		return asked
 	case testing.Short():
 		return f.Scenario.Seeds.First(shortSeeds)

@@ -97,7 +97,7 @@ func TestGeneratedScenariosKeepAFixedCluster(t *testing.T) {
 	}
 }
 
-func TestScenariosNameServices(t *testing.T) {
+func TestServicesAreNamedInScenarios(t *testing.T) {
 	load := func(timeline string) (scenarios.File, error) {
 		path := filepath.Join(t.TempDir(), "s.yaml")
 		require.NoError(t, os.WriteFile(path, []byte("name: s\nduration: 2s\ntimeline: ["+timeline+"]\n"), 0o666))

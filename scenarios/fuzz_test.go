@@ -23,11 +23,8 @@ func TestMain(m *testing.M) {
 	}
 	code := m.Run()
 	if !raftFailures.Empty() {
-		fmt.Print("\n", raftFailures.Summary())
-		if raftFailures.Enough() {
-			fmt.Println("After that many failures, the remaining scenarios were skipped; -v runs them all.")
-		}
-		fmt.Println("The tests after TestScenarios need a correct Raft, and run once it passes.")
+		fmt.Print("\n", raftFailures.Skipped(),
+			"The tests after TestScenarios need a correct Raft, and run once it passes.\n", raftFailures.Summary())
 	}
 	os.Exit(code)
 }

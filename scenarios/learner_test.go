@@ -42,18 +42,20 @@ func TestEditOfRaftLeadsToTheBug(t *testing.T) {
 			}
 			out := fail("..", "go test ./scenarios -short")
 			require.Regexp(t, `^--- FAIL: Test(Rules|Scenarios) `, out)
-			require.Less(t, strings.Count(out, "\n"), 150, "one bug must not flood the terminal")
+			require.Less(t, strings.Count(out, "\n"), 40, "one bug must fit a screen: %s", out)
+			require.Contains(t, out, "were skipped; -v runs them all")
 			require.NotContains(t, strings.ToLower(out), "fingerprint")
 			require.NotContains(t, out, "replay: raftsim ", "an installed raftsim lacks the edit")
 
-			summary := regexp.MustCompile(`Start with .*\n  (.*) \(t=.*\n  broken rule: (.*)\n  replay: (.*)\n`).
-				FindStringSubmatch(out)
+			summary := regexp.MustCompile(`Start with (\S+) in .*\n  replay: (.*)\n`).FindStringSubmatch(out)
 			require.NotNil(t, summary, out)
-			check, _, _ := strings.Cut(summary[1], ": ")
-			rule, replay := summary[2], summary[3]
+			code, replay := summary[1], summary[2]
+			reports := regexp.MustCompile(code+`: (.*) \(t=.*\n +broken rule: (.*)\n`).FindAllStringSubmatch(out, -1)
+			require.Len(t, reports, 1, out)
+			detail, rule := reports[0][1], reports[0][2]
 			require.Contains(t, rule, c.rule)
-			require.Contains(t, fail("..", replay), "\nFAIL: "+check+"/")
-			require.Contains(t, strings.Join(strings.Fields(fail("../raft", replay+" --details")), " "), summary[1])
+			require.Contains(t, fail("..", replay), "\nFAIL: "+code)
+			require.Contains(t, strings.Join(strings.Fields(fail("../raft", replay+" --details")), " "), detail)
 		})
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/rebuild"
 )
 
 const (
@@ -87,6 +89,30 @@ func TestUsersFilesGetTheVerdictOfRun(t *testing.T) {
 			require.Contains(t, out, c.want)
 		})
 	}
+}
+
+func TestGoTestRunsWhatWasAsked(t *testing.T) {
+	t.Setenv(rebuild.Variable, "off")
+	for args, want := range map[string]string{
+		"-test.run=TestScenarios/mine/seed=906":   "--- FAIL: TestScenarios/mine/seed=906 ",
+		"-test.run=TestScenarios/mine/seed=5..7":  "3 of 3 runs failed",
+		"-raftsim.seeds=906":                      "--- FAIL: TestScenarios/mine/seed=906 ",
+		"-seeds=906":                              "--- FAIL: TestScenarios/mine/seed=906 ",
+		"-seeds=all":                              ": leader-elected/",
+		"-raftsim.known=missing.yaml":             "missing.yaml",
+		"-raftsim.only=mine":                      "use -run",
+		"-raftsim.shrink":                         "minimal.yaml",
+		"-test.artifacts":                         "artifacts: [",
+		"-test.run=TestScenarios/mine.yaml":       "did you mean TestScenarios/mine?",
+		"-test.run=TestRules/no-such-rule-at-all": "there is no subtest no-such-rule-at-all",
+	} {
+		out, passed := goTest(t, map[string]string{"mine.yaml": fails}, args)
+		require.False(t, passed, args)
+		require.Contains(t, out, want, args)
+	}
+	out, passed := goTest(t, map[string]string{"mine.yaml": passes}, "-test.run=TestScenarios/mine/seed=906", "-test.v")
+	require.True(t, passed, out)
+	require.Contains(t, out, "--- PASS: TestScenarios/mine/seed=906 ")
 }
 
 func TestFailuresBeforeTheTimeoutAreReported(t *testing.T) {

@@ -115,7 +115,7 @@ func TestScriptedFailurePrintsACommandThatRepeatsIt(t *testing.T) {
 
 	out, err = inTest(t, "broken", nil, "-test.run=TestOutsider/script")
 	require.Error(t, err)
-	line := regexp.MustCompile(`assertion: n\d leads after n\d \(t=.*`).FindString(out)
+	line := regexp.MustCompile(`assertion/test-failed: n\d leads after n\d \(t=.*`).FindString(out)
 	require.NotEmpty(t, line, out)
 	require.Regexp(t, `what led to it:\n(.*\n)*.*partition`, out)
 
@@ -169,6 +169,11 @@ func TestScenarioWithoutCommandsIsNoPass(t *testing.T) {
 
 func TestBrokenApplicationIsExplainedOnce(t *testing.T) {
 	out, err := inTest(t, "broken", nil, "-test.run=TestOutsider/suite/mit/3d", "-raftsim.seeds=1")
+	require.Error(t, err)
+	require.Equal(t, 1, strings.Count(out, "suite.Steps("), out)
+	require.Contains(t, out, "were skipped; -v runs them all")
+
+	out, err = inTest(t, "broken", nil, "-test.run=TestOutsider/suite/mit/3d", "-raftsim.seeds=1", "-test.v")
 	require.Error(t, err)
 	require.Equal(t, 1, strings.Count(out, "suite.Steps("), out)
 	require.Contains(t, out, "different-after-restore, as in TestOutsider/suite/")

@@ -88,7 +88,7 @@ func runSuite(t *testing.T, under *subject.Subject, effort assess.Effort, folder
 			runGenerated(t, runner, path, path, asked)
 		}
 		runner.Conclude(t)
-		t.Run("later-stages", func(t *testing.T) {
+		runner.Subtest(t, "later-stages", func(t *testing.T) {
 			t.Skip("not tested: snapshots, crash points, walks, interruptions and generated runs; suite.Default has them")
 		})
 	default:
@@ -108,7 +108,7 @@ func runSuite(t *testing.T, under *subject.Subject, effort assess.Effort, folder
 		t.Log(note)
 	}
 	for _, path := range own.Paths {
-		t.Run(strings.TrimSuffix(filepath.ToSlash(path), filepath.Ext(path)), func(t *testing.T) {
+		runner.Subtest(t, strings.TrimSuffix(filepath.ToSlash(path), filepath.Ext(path)), func(t *testing.T) {
 			f, err := scenarios.LoadFor(under, path)
 			if err != nil {
 				t.Fatal(err)
@@ -121,11 +121,12 @@ func runSuite(t *testing.T, under *subject.Subject, effort assess.Effort, folder
 		})
 	}
 	runner.SummarizeMachine(t)
+	runner.CheckSelection(t, false)
 }
 
 // runGenerated runs a case or a rule in a subtest.
 func runGenerated(t *testing.T, runner *testrun.Runner, name, path string, asked script.Seeds) {
-	t.Run(name, func(t *testing.T) {
+	runner.Subtest(t, name, func(t *testing.T) {
 		f, err := scenarios.LoadFor(runner.Subject, path)
 		if err != nil {
 			t.Fatal(err)
@@ -136,11 +137,12 @@ func runGenerated(t *testing.T, runner *testrun.Runner, name, path string, asked
 
 func runBuiltIn(t *testing.T, runner *testrun.Runner, asked script.Seeds, usual uint64) {
 	for _, f := range testrun.BuiltIn(t) {
-		if runner.Digest != nil && runner.Digest.Enough() {
-			t.Log("the remaining built-in scenarios were not run; -v runs them all")
-			return
-		}
-		t.Run(f.Short(), func(t *testing.T) { runner.Run(t, assess.Test{File: f, Seeds: seedsOf(f, asked, usual)}) })
+		runner.RunBuiltIn(t, f.Short(), func(*testing.T) assess.Test {
+			return assess.Test{File: f, Seeds: seedsOf(f, asked, usual)}
+		})
+	}
+	if note := runner.Digest.Skipped(); note != "" {
+		t.Log(note)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/rebuild"
 	"raftsim/internal/campaign/worker"
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/cases"
@@ -107,17 +108,32 @@ func TestRun(t *testing.T) {
 	}
 }
 
+func TestRunFollowsTheSelection(t *testing.T) {
+	t.Setenv(rebuild.Variable, "off")
+	out, err := inTest(t, "broken", nil, "-test.run=TestExample/basic-election/seed=906")
+	require.Error(t, err)
+	require.Contains(t, out, "--- FAIL: TestExample/basic-election/seed=906 ")
+	require.Contains(t, out, "1 of 1 runs failed")
+
+	out, err = inTest(t, "sound", nil, "-test.run=TestExample/basic-electoin")
+	require.Error(t, err)
+	require.Contains(t, out, "did you mean TestExample/basic-election?")
+
+	out, err = inTest(t, "sound", nil, "-test.run=TestExample/a-subtest-of-the-user")
+	require.NoError(t, err, out)
+}
+
 // A failure says what was wrong, what led to it, and how to have it again.
 func TestAFailure(t *testing.T) {
 	out, err := inTest(t, "broken", map[string]string{Folder + "/mine.yaml": own}, "-test.run=TestExample/testdata")
 	require.Error(t, err)
 	require.Contains(t, out, "--- FAIL: TestExample/testdata/scenarios/mine/seed=1 ")
-	require.Contains(t, out, "no-panic: ")
+	require.Contains(t, out, "no-panic/panic: ")
 	require.Contains(t, out, "  again: go test raftsim/scenarios/suite "+
 		"-run '^TestExample$/^testdata$/^scenarios$/^mine$' -raftsim.seeds 1\n")
 	require.Contains(t, out, "what led to it:\n")
 	require.Contains(t, out, "4 of 4 runs failed with this cause")
-	require.Contains(t, out, "artifacts (kept with -artifacts): ")
+	require.NotContains(t, out, "artifacts", "go test deletes them")
 
 	out, err = inTest(t, "broken", map[string]string{Folder + "/mine.yaml": own}, "-test.run=^TestExample$/^testdata$/^scenarios$/^mine$", "-raftsim.seeds=3")
 	require.Error(t, err)
@@ -225,10 +241,10 @@ func TestEveryFailureOfARunIsReported(t *testing.T) {
 		out, err := inTest(t, "asserting", files, "-test.run="+test)
 		require.Error(t, err, out)
 		require.Contains(t, out, "known (testdata/known.yaml:1)")
-		require.Contains(t, out, "assertion: n2 has booted")
-		require.Contains(t, out, "assertion: n3 has booted")
+		require.Contains(t, out, "assertion/n2: n2 has booted")
+		require.Contains(t, out, "assertion/n3: n3 has booted")
 		require.NotContains(t, out, "possibly the cause")
-		require.NotContains(t, out, "assertion: n1 has booted")
+		require.NotContains(t, out, "assertion/n1: n1 has booted")
 	}
 }
 

@@ -59,7 +59,7 @@ func (r *Runner) Stages(t *testing.T, seeds script.Seeds) {
 		case testing.Short():
 			test.Seeds = test.Seeds.First(caseSeeds)
 		}
-		t.Run(test.File.Path, func(t *testing.T) { r.Run(t, test) })
+		r.RunBuiltIn(t, test.File.Path, func(*testing.T) assess.Test { return test })
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"raftsim/internal/campaign/assess"
@@ -17,59 +18,91 @@ type Digest struct {
 	// kinds is in order of appearance.
 	kinds []*failureKind
 	tests map[string]bool
+	// laterRuns counts the runs since the first failed test, and skipped the tests that were left out.
+	laterRuns uint64
+	skipped   int
 }
 
-const enoughTests = 10
+// If the first failure names no bug, the search for one that does ends after this many failed tests or further runs.
+const (
+	enoughTests = 3
+	enoughRuns  = 1000
+)
 
-// failureKind holds the failures with one check and code.
+// failureKind holds the failures with one check and code, or with one broken rule.
 type failureKind struct {
-	check, code string
-	// test is the first test that had such a failure, and text describes that failure with its commands.
-	test, text string
-	namesBug   bool
+	check, code, rule string
+	// test is the first test that had such a failure, and replay is the line with its command.
+	test, replay string
+	// cause has the lines that name the bug, if only the explanation does.
+	cause    string
+	namesBug bool
 }
 
-// add records a failure of a test. It returns the earlier test that had the same kind of failure, or "".
+// add records a failure of a test. It returns its kind, and whether that has occurred before.
 // explain repeats the run, so it is called only for a new kind whose code names no rule.
 func (d *Digest) add(
-	test string, r *scenarios.Result, commands string, explain func() scenarios.Explanation,
-) (earlier string) {
+	test string, r *scenarios.Result, replay string, explain func() scenarios.Explanation,
+) (k *failureKind, repeated bool) {
 	if d.tests == nil {
 		d.tests = map[string]bool{}
 	}
 	d.tests[test] = true
-	same := func(k *failureKind) bool { return k.check == r.Property && k.code == r.Code }
-	if i := slices.IndexFunc(d.kinds, same); i >= 0 {
-		return d.kinds[i].test
+	rule := brokenRule(r)
+	same := func(k *failureKind) bool {
+		return k.check == r.Property && k.code == r.Code || rule != "" && k.rule == rule
 	}
-	k := &failureKind{check: r.Property, code: r.Code, test: test, text: describe(r), namesBug: true}
-	if brokenRule(r) == "" && r.Stack == "" {
+	if i := slices.IndexFunc(d.kinds, same); i >= 0 {
+		return d.kinds[i], true
+	}
+	k = &failureKind{check: r.Property, code: r.Code, rule: rule, test: test, replay: replay, namesBug: true}
+	if rule == "" && r.Stack == "" {
 		x := explain()
 		k.namesBug = x.Rule != ""
 		if k.namesBug {
-			k.text += "\n  cause: " + x.Summary + "\n  broken rule: " + x.Rule
+			k.cause = "cause: " + x.Summary + "\n  broken rule: " + x.Rule + "\n"
 		}
 	}
-	k.text += "\n" + commands
+	k.namesBug = k.namesBug && k.check != scenarios.ExpectedViolation
 	d.kinds = append(d.kinds, k)
-	return ""
+	return k, false
 }
 
-// Empty reports whether no test has failed.
-func (d *Digest) Empty() bool { return len(d.kinds) == 0 }
+// count records the runs of a test, before its failures are added.
+func (d *Digest) count(runs uint64) {
+	if !d.Empty() {
+		d.laterRuns += runs
+	}
+}
 
-// Enough reports whether so many tests have failed that more would add nothing. A broken Raft can also make a scenario
-// very slow.
-func (d *Digest) Enough() bool { return len(d.tests) >= enoughTests && !testing.Verbose() }
+// Empty reports whether no test has failed. d may be nil.
+func (d *Digest) Empty() bool { return d == nil || len(d.kinds) == 0 }
 
-// Summary describes the failure to look into first, or returns "" if there is none. That is the earliest one that names
+// Enough reports whether the remaining built-in tests should be skipped. go test prints nothing until they have ended,
+// and a broken Raft can make them very slow. d may be nil.
+func (d *Digest) Enough() bool { return !d.Empty() && d.settled() && !testing.Verbose() }
+
+func (d *Digest) settled() bool {
+	return len(d.tests) >= enoughTests || d.laterRuns >= enoughRuns ||
+		slices.ContainsFunc(d.kinds, func(k *failureKind) bool { return k.namesBug })
+}
+
+// Skipped returns a line that says how to run the tests that were skipped, or "" if there are none. d may be nil.
+func (d *Digest) Skipped() string {
+	if d == nil || d.skipped == 0 {
+		return ""
+	}
+	return fmt.Sprintf("The remaining built-in tests (%d) were skipped; -v runs them all.\n", d.skipped)
+}
+
+// Summary names the failure to look into first, or returns "" if there is none. That is the earliest one that names
 // a broken rule or a line of code. A missed count or deadline is usually a consequence.
 func (d *Digest) Summary() string {
 	if d.Empty() {
 		return ""
 	}
 	rank := func(k *failureKind) int {
-		if k.namesBug && k.check != scenarios.ExpectedViolation {
+		if k.namesBug {
 			return -1
 		}
 		return triage.Remoteness(k.check)
@@ -79,15 +112,19 @@ func (d *Digest) Summary() string {
 	if len(d.tests) > 1 {
 		tests = fmt.Sprintf("%d tests", len(d.tests))
 	}
-	return fmt.Sprintf("Raft failed %s. Start with %s:\n  %s\n", tests, first.test, first.text)
+	return fmt.Sprintf("Raft failed %s. Start with %s in %s:\n%s\n",
+		tests, fullCode(first.check, first.code), first.test, first.replay)
 }
 
-// describe returns a failure's line, followed by the rule that it breaks if that is known.
+func fullCode(check, code string) string { return strings.TrimSuffix(check+"/"+code, "/") }
+
+// describe returns a failure's line with its code, followed by the rule that it breaks if that is known.
 func describe(r *scenarios.Result) string {
+	line := fullCode(r.Property, r.Code) + strings.TrimPrefix(r.Line(), r.Property)
 	if rule := brokenRule(r); rule != "" {
-		return r.Line() + "\n  broken rule: " + rule
+		return line + "\n  broken rule: " + rule
 	}
-	return r.Line()
+	return line
 }
 
 // brokenRule states the rule of Raft that a failure breaks, or returns "".

@@ -18,23 +18,46 @@ func unexplained() scenarios.Explanation { return scenarios.Explanation{} }
 func TestSummaryTakesTheRuleFromTheExplanation(t *testing.T) {
 	var d Digest
 	d.add("first", violation(failure.TooMany, failure.Fields{}), "  replay: first", unexplained)
-	d.add("second", violation(failure.TooFew, failure.Fields{}), "  replay: second", func() scenarios.Explanation {
+	k, _ := d.add("second", violation(failure.TooFew, failure.Fields{}), "replay", func() scenarios.Explanation {
 		return scenarios.Explanation{Summary: "n1 refused", Rule: "a node grants its vote"}
 	})
-	require.Contains(t, d.Summary(), "  cause: n1 refused\n  broken rule: a node grants its vote\n  replay: second\n")
+	require.Equal(t, "cause: n1 refused\n  broken rule: a node grants its vote\n", k.cause)
+	require.Contains(t, d.Summary(), " in second:\nreplay\n")
 }
 
 func TestSummaryStartsWithABrokenRule(t *testing.T) {
 	var d Digest
 	require.Empty(t, d.Summary())
 	count, vote := violation(failure.TooFew, failure.Fields{}), violation(failure.SecondVote, failure.Fields{})
-	require.Empty(t, d.add("first", count, "  replay: first", unexplained))
-	require.Contains(t, d.Summary(), "Raft failed 1 test. Start with first:")
+	d.add("first", count, "  replay: first", unexplained)
+	require.Regexp(t, "^Raft failed 1 test. Start with .*too-few in first:", d.Summary())
+	require.False(t, d.settled())
 
-	require.Empty(t, d.add("second", vote, "  replay: second", unexplained))
-	require.Equal(t, "second", d.add("third", vote, "  replay: third", unexplained))
-	require.Regexp(t, `^Raft failed 3 tests. Start with second:\n.*second-vote.*\n  broken rule: one vote per term .*\n`+
-		`  replay: second\n$`, d.Summary())
+	_, repeated := d.add("second", vote, "  replay: second", unexplained)
+	require.False(t, repeated)
+	require.True(t, d.settled())
+	k, repeated := d.add("third", vote, "  replay: third", unexplained)
+	require.True(t, repeated)
+	require.Equal(t, "second", k.test)
+	require.Regexp(t, `^Raft failed 3 tests. Start with .*/second-vote in second:\n  replay: second\n$`, d.Summary())
+	require.Regexp(t, `^\S+/second-vote: .*\n  broken rule: one vote per term `, describe(vote))
+}
+
+func TestSearchForABrokenRuleEnds(t *testing.T) {
+	count := violation(failure.TooFew, failure.Fields{})
+	var byRuns, byTests Digest
+	byRuns.count(enoughRuns)
+	byRuns.add("first", count, "", unexplained)
+	byRuns.count(enoughRuns - 1)
+	require.False(t, byRuns.settled())
+	byRuns.count(1)
+	require.True(t, byRuns.settled())
+
+	for _, test := range []string{"a", "a", "b", "c"} {
+		require.False(t, byTests.settled())
+		byTests.add(test, count, "", unexplained)
+	}
+	require.True(t, byTests.settled())
 }
 
 func TestBrokenRuleFollowsTheFields(t *testing.T) {

@@ -58,6 +58,8 @@ type Runner struct {
 	all *assess.Assessment
 	// warned lists the IDs of the warnings that have been logged.
 	warned []string
+	// subtests lists the names that were passed to Subtest, including those that -run excludes.
+	subtests []string
 }
 
 // New returns a runner for the subtests of t. It fails t if -timeout leaves no time for some of them.
@@ -88,8 +90,44 @@ func conclude(t *testing.T, d obligation.Decision) {
 }
 
 // Run runs a test, and reports its failures. A case, rule or activity that is not wholly shown is skipped, unless the
-// user has named it and it has not taken place at all.
+// user has named it and it has not taken place at all. Seeds that -run names replace those of the test.
 func (r *Runner) Run(t *testing.T, test assess.Test) {
+	named, whole, err := selectedSeeds(runPatterns(), t.Name())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if named != nil {
+		r.runNamedSeeds(t, assess.Test{File: test.File, Seeds: named, Named: test.Named})
+	}
+	if named == nil || whole {
+		r.run(t, test)
+	}
+}
+
+// runNamedSeeds runs the seeds of -run. A single one is a replay, so its failure is explained in full.
+func (r *Runner) runNamedSeeds(t *testing.T, test assess.Test) {
+	defer func(usual Config) { r.Config = usual }(r.Config)
+	if test.Seeds.Len() == 1 {
+		r.Explain, r.Source = true, true
+	}
+	r.run(t, test)
+	if !t.Failed() { // without a subtest that matches, go test would say that it has run nothing
+		t.Run(fmt.Sprint(seedPrefix, test.Seeds[0].First), func(*testing.T) {})
+	}
+}
+
+// RunBuiltIn runs one of raftsim's own tests in a subtest, unless the digest has enough failures.
+func (r *Runner) RunBuiltIn(t *testing.T, name string, load func(*testing.T) assess.Test) {
+	r.Subtest(t, name, func(t *testing.T) {
+		if r.Digest.Enough() {
+			r.Digest.skipped++
+			t.Skip("an earlier test has failed")
+		}
+		r.Run(t, load(t))
+	})
+}
+
+func (r *Runner) run(t *testing.T, test assess.Test) {
 	r.deadline.skipIfPassed(t)
 	r.checkApplies(t, test.File)
 	if test.File.Scenario.Mutant != "" {
@@ -98,13 +136,21 @@ func (r *Runner) Run(t *testing.T, test assess.Test) {
 	}
 	campaign := r.execute(t, assess.Request{Tests: []assess.Test{test}})
 	r.all.Include(campaign.Assessment)
+	r.Digest.count(campaign.Summary.Runs)
 	r.Render(r.deadline.ctx, t, campaign, func(f *assess.Finding, text string) {
-		t.Fail() // even if -run filters out the subtest
-		if !r.reportRepeat(t, f.File, f.Shortest) {
-			t.Run(fmt.Sprintf("seed=%d", f.Shortest.Seed), func(t *testing.T) {
-				r.report(t, f.File, f.Shortest)
-				t.Log(text)
-			})
+		cause, repeated := r.reportRepeat(t, f.File, f.Shortest)
+		if repeated {
+			return
+		}
+		reported := false
+		report := func(t *testing.T) {
+			reported = true
+			r.report(t, f.File, f.Shortest)
+			t.Log(cause + text)
+		}
+		t.Run(fmt.Sprint(seedPrefix, f.Shortest.Seed), report)
+		if !reported { // -run, -skip or -failfast has excluded the subtest
+			report(t)
 		}
 	})
 	row := campaign.Rows[0]
@@ -158,25 +204,33 @@ func (o observer) Reduced(seeds, usual uint64) {
 	o.t.Logf("the subject is expensive, so each scenario gets %d seeds instead of %d", seeds, usual)
 }
 
-// reportRepeat adds a failure to the digest, if there is one. If an earlier test had the same kind of failure, it
-// prints two lines and returns true. With -artifacts, every failure gets its full report.
-func (r *Runner) reportRepeat(t *testing.T, f scenarios.File, failed *scenarios.Result) bool {
+// reportRepeat adds a failure to the digest, if there is one. If the same bug has been reported, it prints two lines,
+// unless -artifacts asks for every report. Otherwise it returns the lines that the digest adds to the report.
+func (r *Runner) reportRepeat(t *testing.T, f scenarios.File, failed *scenarios.Result) (cause string, repeated bool) {
 	if r.Digest == nil {
-		return false
+		return "", false
 	}
-	commands := r.Commands(t, failed)
-	earlier := r.Digest.add(t.Name(), failed, commands, func() scenarios.Explanation {
-		if r.deadline.passed() {
+	replay, _, _ := strings.Cut(r.Commands(t, failed), "\n")
+	kind, repeated := r.Digest.add(t.Name(), failed, replay, func() scenarios.Explanation {
+		if r.deadline.passed() || failed.Fatal {
 			return scenarios.Explanation{}
 		}
 		return f.Explain(failed.Seed, scenarios.Options{Subject: r.Subject, Failure: failed.Selector})
 	})
-	if keep := flag.Lookup("test.artifacts"); earlier == "" || keep != nil && keep.Value.String() == "true" {
-		return false
+	switch {
+	case repeated && !keepsArtifacts():
+		t.Errorf("%s, as in %s\n%s", failed.ID, kind.test, replay)
+		return "", true
+	case repeated || r.Explain:
+		return "", false
 	}
-	replay, _, _ := strings.Cut(commands, "\n")
-	t.Errorf("%s, as in %s\n%s", failed.ID, earlier, replay)
-	return true
+	return kind.cause, false
+}
+
+// keepsArtifacts reports whether go test keeps the files in a test's ArtifactDir.
+func keepsArtifacts() bool {
+	keep := flag.Lookup("test.artifacts")
+	return keep != nil && keep.Value.String() == "true"
 }
 
 // checkApplies ends the test unless the subject can run the file.
@@ -219,8 +273,11 @@ func (c *Config) Report(t *testing.T, f scenarios.File, failed *scenarios.Result
 		return
 	}
 	stack := failed.Stack
+	if !c.Explain && !testing.Verbose() {
+		stack = signature.ShortStack(stack)
+	}
 	if failed.Fields.Steps != "" {
-		text, stack = text+"\n"+stepsTest(failed.Fields.Steps), signature.ShortStack(stack)
+		text, stack = text+"\n"+stepsTest(failed.Fields.Steps), signature.ShortStack(failed.Stack)
 	} else if c.Explain {
 		if x := f.Explain(failed.Seed, o); len(x.Lines) > 0 {
 			text += "\n" + x.Text()
@@ -233,11 +290,13 @@ func (c *Config) Report(t *testing.T, f scenarios.File, failed *scenarios.Result
 	if c.Source {
 		logSourceLines(t, f, failed, o)
 	}
-	paths, err := f.WriteArtifacts(t.ArtifactDir(), failed.Seed, o)
-	if err != nil {
-		t.Error(err)
+	if keepsArtifacts() {
+		paths, err := f.WriteArtifacts(t.ArtifactDir(), failed.Seed, o)
+		if err != nil {
+			t.Error(err)
+		}
+		t.Logf("artifacts: %v", paths)
 	}
-	t.Logf("artifacts (kept with -artifacts): %v", paths)
 	if c.Shrink {
 		shrinkFailure(t, f, failed, o)
 	}

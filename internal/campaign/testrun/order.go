@@ -1,0 +1,52 @@
+package testrun
+
+import (
+	"flag"
+	"slices"
+	"testing"
+
+	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/triage"
+	"raftsim/scenarios"
+)
+
+// FailingFirst tries the first seeds of all scenarios in turn, and moves the first scenario that fails to the front.
+// Otherwise a bug that only a late scenario shows would wait for every seed of the earlier ones. These runs only decide
+// the order; the subtests repeat them.
+func (r *Runner) FailingFirst(t *testing.T, files []scenarios.File, seeds uint64) []scenarios.File {
+	selectsAll := slices.ContainsFunc(runPatterns(), func(p pattern) bool {
+		rest, admits := p.below(t.Name())
+		return admits && len(rest) == 0
+	})
+	if !selectsAll || flag.Lookup("test.skip").Value.String() != "" || testing.Verbose() || r.Digest.Enough() {
+		return files
+	}
+	return r.failingFirst(t, files, seeds)
+}
+
+func (r *Runner) failingFirst(t *testing.T, files []scenarios.File, seeds uint64) []scenarios.File {
+	q := assess.Request{Known: r.Known, First: true, Exact: true}
+	q.Sweep.Run, q.Sweep.Turns = Guarded(t, r.options()), true
+	for _, f := range files {
+		q.Tests = append(q.Tests, assess.Test{File: f, Seeds: f.Scenario.Seeds.First(seeds)})
+	}
+	campaign := assess.NewRunner(q)
+	var failing []string
+	campaign.Observer = observer{t: t, Each: func(_, counted *scenarios.Result) {
+		if triage.Failed(counted) {
+			failing = append(failing, counted.File)
+		}
+	}}
+	if err := campaign.Run(r.deadline.ctx); err != nil {
+		t.Error(err)
+	}
+	var first, rest []scenarios.File
+	for _, f := range files {
+		if slices.Contains(failing, f.Path) {
+			first = append(first, f)
+		} else {
+			rest = append(rest, f)
+		}
+	}
+	return append(first, rest...)
+}
