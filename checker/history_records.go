@@ -40,11 +40,11 @@ func (r *records) at(i int) *record {
 func (r *records) add(rec record) int {
 	last := r.count / piece
 	if last == len(r.pieces) {
-		var next []record
-		if last > 0 {
-			next = make([]record, 0, piece)
+		size := piece
+		if last == 0 { // most histories are short
+			size = min(piece, 64)
 		}
-		r.pieces = append(r.pieces, next)
+		r.pieces = append(r.pieces, make([]record, 0, size))
 	}
 	r.pieces[last] = append(r.pieces[last], rec)
 	r.count++

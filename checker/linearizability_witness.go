@@ -31,7 +31,7 @@ func newWitnessCursor(value string) witnessCursor { return witnessCursor{value, 
 // followWitness extends the verified prefix until it has every item that returned before now, or every item if now is
 // forever. It returns the remaining items, and reports whether the order holds so far.
 func (w *work) followWitness(items []item, c *witnessCursor, now time.Duration) (rest []item, ok bool) {
-	w.order, w.active = w.order[:0], w.active[:0]
+	w.order, w.active = slices.Grow(w.order[:0], len(items)), w.active[:0]
 	for i := range items {
 		switch it := &items[i]; {
 		case it.order != 0:

@@ -61,8 +61,8 @@ func (m *members) place(id NodeID) int {
 // lay lays out a configuration for the node of that name and incarnation.
 func (m *members) lay(config *Configuration, index Index, id NodeID, own Incarnation) {
 	m.config, m.index = config, index
-	m.ids = config.IDs(m.ids[:0])
-	m.kinds, m.incarnations = m.kinds[:0], m.incarnations[:0]
+	m.ids = config.IDs(slices.Grow(m.ids[:0], len(config.Voters)))
+	m.kinds, m.incarnations = slices.Grow(m.kinds[:0], len(m.ids)), slices.Grow(m.incarnations[:0], len(m.ids))
 	m.plain = !config.Joint() && len(config.Learners) == 0
 	for _, v := range m.ids {
 		var is kind

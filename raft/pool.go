@@ -44,6 +44,6 @@ func (p *messagePool) Put(m *Message) {
 
 // setSender makes the pool's messages carry the sender of blank, and return to the pool when they are released.
 func (p *messagePool) setSender(blank Message) {
-	p.blank = blank
+	p.blank, p.free = blank, make([]*Message, 0, 16)
 	*private.Of(&p.blank) = p
 }

@@ -14,22 +14,25 @@ type stored interface{ Store() *kv.Store }
 // coreView looks at the shipped core. Nearly all that such a node shows is how far its log has come, so little else is looked at.
 type coreView struct {
 	inspect.Core
-	store *kv.Store
+	// incarnation is constant, and is read too often for a dynamic call.
+	incarnation raftdef.Incarnation
+	store       *kv.Store
 	// changed is the lowest index that was written since the news before, 0 for none.
 	changed raftdef.Index
 	parts   parts
 }
 
 func newCoreView(p nodeenv.Process, core inspect.Core) *coreView {
-	v := &coreView{Core: core}
+	v := &coreView{Core: core, incarnation: core.Incarnation()}
 	if s, ok := p.(stored); ok {
 		v.store = s.Store()
 	}
 	return v
 }
 
-func (v *coreView) Shows() Shown                   { return ShowsAll }
-func (v *coreView) Leader() (raftdef.NodeID, bool) { return v.Core.Leader(), true }
+func (v *coreView) Shows() Shown                     { return ShowsAll }
+func (v *coreView) Incarnation() raftdef.Incarnation { return v.incarnation }
+func (v *coreView) Leader() (raftdef.NodeID, bool)   { return v.Core.Leader(), true }
 
 func (v *coreView) Store() (uint64, func() []byte) {
 	if v.store == nil {
@@ -43,7 +46,7 @@ func (v *coreView) News(s *raftdef.Status, o *checker.Observation) News {
 	switch {
 	case v.changed == 0 && v.Still(s):
 		return Nothing
-	case !v.Steady(s) || v.Core.Configuration() != o.Configuration || v.Core.Incarnation() != o.Incarnation:
+	case !v.Steady(s) || v.Core.Configuration() != o.Configuration || v.incarnation != o.Incarnation:
 		return Anything
 	}
 	return Progress
@@ -68,7 +71,7 @@ func (v *coreView) Show(news News, s *raftdef.Status, o *checker.Observation) {
 // makes the processor wait.
 func (v *coreView) all(s *raftdef.Status, o *checker.Observation) {
 	v.StatusTo(s)
-	o.Incarnation = v.Core.Incarnation()
+	o.Incarnation = v.incarnation
 	o.Role, o.Term, o.Vote = s.Role, s.Term, s.Vote
 	o.Base, o.BaseTerm, o.LastIndex = s.Base, s.BaseTerm, s.LastIndex
 	o.Configuration, o.ConfigurationIndex = v.Core.Configuration(), s.ConfigurationIndex

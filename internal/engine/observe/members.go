@@ -111,8 +111,10 @@ func (w *Watch) Strangers() []raftdef.NodeID {
 }
 
 // Running returns the members that run, learners included, in order.
-func (w *Watch) Running() []*Node {
-	var list []*Node
+// It is small enough to be inlined, so the list of a usual cluster stays on the caller's stack.
+func (w *Watch) Running() []*Node { return w.appendRunning(make([]*Node, 0, 8)) }
+
+func (w *Watch) appendRunning(list []*Node) []*Node {
 	for _, n := range w.all {
 		if v := w.Members.Find(n.ID); v != nil && w.Runs(*v) {
 			list = append(list, n)

@@ -94,7 +94,11 @@ func (n *Node) Configuration() *raftdef.Configuration {
 
 // Is reports whether the running node has the member's incarnation.
 func (n *Node) Is(v raftdef.Member) bool {
-	return n.View == nil || v.Incarnation == 0 || n.View.Incarnation() == 0 || n.View.Incarnation() == v.Incarnation
+	if n.View == nil || v.Incarnation == 0 {
+		return true
+	}
+	own := n.View.Incarnation()
+	return own == 0 || own == v.Incarnation
 }
 
 // Keeps reports whether the node, up or down, still has the disk with which it became that member.

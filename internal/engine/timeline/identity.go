@@ -100,11 +100,11 @@ func (m *membership) nameDirectVoters(w *wanted) {
 
 // cannotJoinDirectly returns the reason why a process would ignore `catch_up: false`, or "".
 func (p *Play) cannotJoinDirectly(process nodeenv.Process, a script.Action) string {
+	if j, _ := a.(script.Join); !j.Direct || !p.subject.Has(subject.Learners) {
+		return ""
+	}
 	if _, ok := process.(introducible); ok || inspect.CoreOf(process) != nil {
 		return ""
 	}
-	if j, _ := a.(script.Join); j.Direct && p.subject.Has(subject.Learners) {
-		return "it adds every voter as a learner first, so it cannot apply catch_up: false"
-	}
-	return ""
+	return "it adds every voter as a learner first, so it cannot apply catch_up: false"
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/engine/observe"
 	"raftsim/raft/raftdef"
 )
 
@@ -63,10 +64,9 @@ func (p *Play) leadership(leader raftdef.NodeID) Leadership {
 	if leader != raftdef.None || !l.Connected {
 		return l
 	}
-	l.Campaigned = p.leaderships.at(l.since).Campaigned
-	for _, n := range p.Watch.Running() {
-		campaigns := n.Seen.Role == raftdef.Candidate || n.Seen.Role == raftdef.PreCandidate
-		l.Campaigned = l.Campaigned || campaigns && p.reachesQuorum(n)
+	campaigns := func(n *observe.Node) bool {
+		return (n.Seen.Role == raftdef.Candidate || n.Seen.Role == raftdef.PreCandidate) && p.reachesQuorum(n)
 	}
+	l.Campaigned = p.leaderships.at(l.since).Campaigned || slices.ContainsFunc(p.Watch.Running(), campaigns)
 	return l
 }

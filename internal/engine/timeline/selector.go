@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"fmt"
 	"slices"
 
 	"raftsim/internal/engine/observe"
@@ -117,7 +116,7 @@ func (b *binding) some(group []raftdef.NodeID, s *script.Selector, from []raftde
 	for i := range k {
 		if rest := len(from) - i; rest > 1 && k < len(from) {
 			// The draw 0 takes the first, so that the calm choice is the same everywhere.
-			j := i + int(b.p.World.Draw(fmt.Sprintf("%s, %v", b.site, *s), uint64(rest)))
+			j := i + int(b.p.World.Draw(b.site+", "+s.String(), uint64(rest)))
 			from[i], from[j] = from[j], from[i]
 		}
 		group = b.take(group, from[i])

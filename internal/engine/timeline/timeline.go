@@ -2,8 +2,8 @@ package timeline
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"raftsim/internal/engine/workload"
@@ -269,7 +269,7 @@ func (t *timeline) end(i int) {
 }
 
 // site names the random draws of an entry.
-func (e *entry) site() string { return fmt.Sprintf("timeline entry %d", e.fault.Entry+1) }
+func (e *entry) site() string { return "timeline entry " + strconv.Itoa(e.fault.Entry+1) }
 
 // bind picks whom the entry is for.
 func (t *timeline) bind(e *entry) bool {

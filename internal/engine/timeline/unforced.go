@@ -16,6 +16,16 @@ type unforcedOutages struct {
 	since time.Duration
 	// start and length describe the longest period that has ended.
 	start, length time.Duration
+	// faults holds those of the first seen faults that were open when last checked.
+	faults []*fault.Fault
+	seen   int
+}
+
+// openFaults returns the open faults. It visits an ended one only once, because a long run has hundreds.
+func (u *unforcedOutages) openFaults(all []*fault.Fault) []*fault.Fault {
+	u.faults = slices.DeleteFunc(append(u.faults, all[u.seen:]...), func(f *fault.Fault) bool { return !f.Open() })
+	u.seen = len(all)
+	return u.faults
 }
 
 func (u *unforcedOutages) set(now time.Duration, open bool) {
@@ -44,24 +54,31 @@ func (p *Play) measureUnforced() {
 
 // freeToElect reports whether the nodes that can reach any other node form a quorum, and are free of faults.
 func (p *Play) freeToElect() bool {
+	faults := p.World.Faults()
+	if slices.ContainsFunc(faults.Settings(), func(f *fault.Fault) bool { return len(f.Nodes) == 0 }) {
+		return false // the fault applies to every node
+	}
 	running := p.Watch.Running()
-	present := make([]raftdef.NodeID, 0, len(running))
+	present := make([]raftdef.NodeID, 0, 8)
 	for _, n := range running {
 		linked := func(o *observe.Node) bool { return o != n && (p.delivers(n.ID, o.ID) || p.delivers(o.ID, n.ID)) }
 		if len(running) == 1 || slices.ContainsFunc(running, linked) {
 			present = append(present, n.ID)
 		}
 	}
+	isPresent := func(id raftdef.NodeID) bool { return slices.Contains(present, id) }
+	inside := func(l fault.Link) bool { return isPresent(l.From) && isPresent(l.To) }
+	blocks := func(f *fault.Fault) bool { return slices.ContainsFunc(f.Links, inside) }
+	slows := func(f *fault.Fault) bool { return slices.ContainsFunc(f.Nodes, isPresent) }
+	if slices.ContainsFunc(faults.Settings(), slows) ||
+		!p.Watch.Members.Quorum(func(v raftdef.Member) bool { return isPresent(v.ID) && p.Watch.Runs(v) }) ||
+		slices.ContainsFunc(p.unforced.openFaults(faults.All()), blocks) {
+		return false
+	}
 	for i, a := range present {
 		if slices.ContainsFunc(present[:i], func(b raftdef.NodeID) bool { return !p.talk(a, b) }) {
 			return false
 		}
 	}
-	isPresent := func(id raftdef.NodeID) bool { return slices.Contains(present, id) }
-	inside := func(l fault.Link) bool { return isPresent(l.From) && isPresent(l.To) }
-	blocks := func(f *fault.Fault) bool { return f.Open() && slices.ContainsFunc(f.Links, inside) }
-	slows := func(f *fault.Fault) bool { return len(f.Nodes) == 0 || slices.ContainsFunc(f.Nodes, isPresent) }
-	faults := p.World.Faults()
-	return p.Watch.Members.Quorum(func(v raftdef.Member) bool { return p.Watch.Runs(v) && isPresent(v.ID) }) &&
-		!slices.ContainsFunc(faults.All(), blocks) && !slices.ContainsFunc(faults.Settings(), slows)
+	return true
 }

@@ -39,6 +39,9 @@ const (
 func (c *clock) read(at time.Duration) time.Duration {
 	for _, r := range slices.Backward(c.rates) {
 		if d, pace := at-r.since, time.Duration(million+r.drift); d >= 0 {
+			if r.drift == 0 {
+				return r.reading + d
+			}
 			return r.reading + d/million*pace + d%million*pace/million
 		}
 	}

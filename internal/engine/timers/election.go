@@ -102,7 +102,7 @@ func (n *Node) require(s Stamp) {
 }
 
 // heardLeader handles a message from the leader of the node's term or a later one.
-func (n *Node) heardLeader(from raftdef.NodeID, m message) {
+func (n *Node) heardLeader(from raftdef.NodeID, m *message) {
 	s := n.stamp(Append, from)
 	if m.kind == wire.Snapshot {
 		s.Cause = Snapshot
@@ -123,7 +123,7 @@ func (n *Node) heardLeader(from raftdef.NodeID, m message) {
 }
 
 // answeredLeader handles the reply that shows that the node has handled a leader's message.
-func (n *Node) answeredLeader(to raftdef.NodeID, m message) {
+func (n *Node) answeredLeader(to raftdef.NodeID, m *message) {
 	q := &n.peers[to].append
 	if q.Cause == 0 || q.call != m.call && m.call != 0 {
 		return
@@ -140,13 +140,13 @@ func (n *Node) answeredLeader(to raftdef.NodeID, m message) {
 	*q = request{}
 }
 
-func (n *Node) answeredCandidate(to raftdef.NodeID, m message) {
+func (n *Node) answeredCandidate(to raftdef.NodeID, m *message) {
 	q := &n.peers[to].vote
 	switch s := &n.suspects.last; {
 	case !m.ok:
 		s.refused = s.refused || s.Peer == to && s.kind+1 == m.kind
 	case m.kind == wire.PreVoteReply:
-		n.lease.unanswered = nil
+		n.lease.unanswered = leaseRequest{}
 		if !n.exact() {
 			n.mayRestart(n.stamp(GrantedPreVote, to))
 		}
@@ -160,7 +160,7 @@ func (n *Node) answeredCandidate(to raftdef.NodeID, m message) {
 }
 
 // suspect notes a message that should not restart the timer, so that a late election can be traced to it.
-func (n *Node) suspect(from raftdef.NodeID, m message) {
+func (n *Node) suspect(from raftdef.NodeID, m *message) {
 	if n.role == raftdef.Leader {
 		return
 	}

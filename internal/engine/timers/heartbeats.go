@@ -55,7 +55,7 @@ func (n *Node) lead() {
 	}
 }
 
-func (n *Node) leaderReceived(from raftdef.NodeID, m message) {
+func (n *Node) leaderReceived(from raftdef.NodeID, m *message) {
 	p, reply := &n.peers[from], answersLeader(m.kind) && m.term == n.term
 	if reply {
 		p.heard = n.m.world.Now()
@@ -65,7 +65,7 @@ func (n *Node) leaderReceived(from raftdef.NodeID, m message) {
 	n.busy = n.busy || !reply || !m.ok || m.kind == wire.SnapshotReply
 }
 
-func (n *Node) leaderSent(to raftdef.NodeID, m message) {
+func (n *Node) leaderSent(to raftdef.NodeID, m *message) {
 	p := &n.peers[to]
 	if m.kind != 0 && m.term < n.term {
 		return

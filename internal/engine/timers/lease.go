@@ -1,10 +1,11 @@
 package timers
 
 import (
+	"time"
+
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
-	"raftsim/sim"
 )
 
 // lease is the period after a leader's message in which a follower supports no candidate (Raft dissertation §4.2.3 and
@@ -13,10 +14,27 @@ type lease struct {
 	// renewed is the last moment at which the lease may have begun, apart from the appends that only move must.
 	renewed Stamp
 	// premature is a vote request that has arrived during the lease, and unanswered a request after its end that the
-	// node had no reason to refuse. Each is nil once the node's response is known.
-	premature, unanswered *failure.Fields
-	// prematureIn is the event that has delivered premature.
-	prematureIn sim.EventID
+	// node had no reason to refuse. Each is zero once the node's response is known.
+	premature, unanswered leaseRequest
+}
+
+// leaseRequest is a vote request whose response may break a rule. Few do, so it is cheaper than a failure's fields.
+type leaseRequest struct {
+	// arrived has the candidate as its Peer, and since is the start of the lease.
+	arrived, since Stamp
+	ran, bound     time.Duration
+	// term is the candidate's. The node's own term stays the same while the request is pending.
+	term     raftdef.Term
+	kind     wire.Kind
+	transfer bool
+}
+
+func (q *leaseRequest) pending() bool { return q.kind != 0 }
+
+func (n *Node) leaseFacts(q *leaseRequest) failure.Fields {
+	f := n.facts(q.since, q.ran, q.bound)
+	f.To, f.Other, f.OtherTerm = q.arrived.At, q.arrived.Peer, q.term
+	return f
 }
 
 // noteLeaderContact is called before must is replaced.
@@ -27,11 +45,11 @@ func (n *Node) noteLeaderContact() {
 }
 
 // asked handles a request for a vote or a pre-vote.
-func (n *Node) asked(from raftdef.NodeID, m message) {
+func (n *Node) asked(from raftdef.NodeID, m *message) {
 	n.checkLeaseOverrun()
 	n.noteLeaderContact()
 	c, l := n.m.cluster, &n.lease
-	l.premature = nil
+	l.premature = leaseRequest{}
 	if n.m.evidence > State || m.term <= n.term || n.role == raftdef.Leader || !n.voter || !n.members.Voter(from) ||
 		!c.Intact(n.id) || !c.Intact(from) {
 		return
@@ -44,36 +62,40 @@ func (n *Node) asked(from raftdef.NodeID, m message) {
 	elapsed, certain := n.Elapsed(n.must.At)
 	led := n.role == raftdef.Follower && n.must.Cause == Append && n.must.Peer == n.leader && from != n.leader
 	upToDate := m.lastTerm > own.LastTerm || m.lastTerm == own.LastTerm && m.last >= own.LastIndex
+	q := leaseRequest{arrived: n.stamp(OtherMessage, from), term: m.term, kind: m.kind, transfer: m.transfer}
 	switch {
 	case m.kind == wire.Vote && !m.transfer && n.settings.CheckQuorum && led && certain && elapsed < shortest &&
 		(n.exact() || n.settings.Lease > 0):
-		l.premature = new(n.facts(n.must, elapsed, n.settings.ElectionMin))
-		l.premature.Other, l.premature.OtherTerm, l.prematureIn = from, m.term, n.m.world.Event()
-	case upToDate && l.unanswered == nil && (ran > longest || m.transfer && n.exact()):
-		f := n.facts(l.renewed, ran, max(n.settings.ElectionMin, n.settings.Lease))
-		f.Other, f.OtherTerm, f.Name = from, m.term, m.kind.String()
-		if m.transfer {
-			f.Name += " for a transfer"
-		}
-		f.Events = append(f.Events, uint64(n.m.world.Event()))
-		l.unanswered = &f
+		q.since, q.ran, q.bound = n.must, elapsed, n.settings.ElectionMin
+		l.premature = q
+	case upToDate && !l.unanswered.pending() && (ran > longest || m.transfer && n.exact()):
+		q.since, q.ran, q.bound = l.renewed, ran, max(n.settings.ElectionMin, n.settings.Lease)
+		l.unanswered = q
 	}
 }
 
 // leaseEnds is called before the node changes its role or term.
 func (n *Node) leaseEnds(role raftdef.Role, term raftdef.Term) {
 	l := &n.lease
-	if f := l.premature; f != nil && l.prematureIn == n.m.world.Event() && f.OtherTerm == term && role == raftdef.Follower {
-		n.breach(VoteDespiteLeader, *f)
+	q := &l.premature
+	if q.pending() && q.arrived.Event == uint64(n.m.world.Event()) && q.term == term && role == raftdef.Follower {
+		n.breach(VoteDespiteLeader, n.leaseFacts(q))
 	}
 	n.checkLeaseOverrun()
-	l.premature, l.unanswered = nil, nil
+	l.premature, l.unanswered = leaseRequest{}, leaseRequest{}
 }
 
 // checkLeaseOverrun reports a request that has had no effect in the time that the node needs to show one.
 func (n *Node) checkLeaseOverrun() {
-	if f := n.lease.unanswered; f != nil && n.ran(f.To) > n.limits.lag {
-		n.lease.unanswered = nil
-		n.breach(LeaseOverrun, *f)
+	q := &n.lease.unanswered
+	if !q.pending() || n.ran(q.arrived.At) <= n.limits.lag {
+		return
 	}
+	f := n.leaseFacts(q)
+	f.Name, f.Events = q.kind.String(), append(f.Events, q.arrived.Event)
+	if q.transfer {
+		f.Name += " for a transfer"
+	}
+	*q = leaseRequest{}
+	n.breach(LeaseOverrun, f)
 }

@@ -25,11 +25,12 @@ type message struct {
 // otherRPC is the kind of a message that is known to restart no timer.
 const otherRPC = wire.Kinds
 
-func fromRPC(m *raftdef.Message) message {
+// fromRPC fills an empty message and returns it. Copying a struct just after writing its bytes would stall the CPU.
+func fromRPC(out *message, m *raftdef.Message) *message {
 	if m == nil {
-		return message{}
+		return out
 	}
-	out := message{kind: otherRPC, term: m.Term}
+	out.kind, out.term = otherRPC, m.Term
 	switch m.Kind {
 	case raftdef.MsgAppendEntries:
 		out.kind, out.payload = wire.Append, len(m.Append.Entries) > 0
@@ -89,12 +90,14 @@ func (n *Node) SentUsual(to raftdef.NodeID, m *raftdef.Message, now time.Duratio
 }
 
 // Received is called before a node handles a message, which is nil if its RPC is unknown.
-func (n *Node) Received(from raftdef.NodeID, m *raftdef.Message) { n.received(from, fromRPC(m)) }
+func (n *Node) Received(from raftdef.NodeID, m *raftdef.Message) {
+	n.received(from, fromRPC(&message{}, m))
+}
 
 // Sent is called when a node sends a message, which is nil if its RPC is unknown.
-func (n *Node) Sent(to raftdef.NodeID, m *raftdef.Message) { n.sent(to, fromRPC(m)) }
+func (n *Node) Sent(to raftdef.NodeID, m *raftdef.Message) { n.sent(to, fromRPC(&message{}, m)) }
 
-func (n *Node) received(from raftdef.NodeID, m message) {
+func (n *Node) received(from raftdef.NodeID, m *message) {
 	if !n.up {
 		return
 	}
@@ -121,7 +124,7 @@ func (n *Node) received(from raftdef.NodeID, m message) {
 	}
 }
 
-func (n *Node) sent(to raftdef.NodeID, m message) {
+func (n *Node) sent(to raftdef.NodeID, m *message) {
 	switch {
 	case !n.up:
 	case m.kind == 0 && n.role != raftdef.Leader: // it may be a pre-vote

@@ -10,8 +10,8 @@ import (
 // This file derives roles and terms from decoded messages. The term is the highest that the node has sent, so the real
 // one may be higher, and a node that counts as a leader may have stepped down in silence.
 
-func fromWire(m *wire.Message) message {
-	out := message{
+func fromWire(m *wire.Message) *message {
+	out := &message{
 		kind: m.Kind, term: raftdef.Term(max(m.Term, 0)), call: m.Arrival,
 		ok:      m.OK || answersLeader(m.Kind) && !m.Has.All(wire.HasOK),
 		payload: len(m.Entries) > 0 || m.Kind == wire.Snapshot,
@@ -94,7 +94,7 @@ type solitude struct {
 }
 
 // noteArrival ends the current solitude, and keeps it until a reply shows the node's term if it was a long one.
-func (n *Node) noteArrival(from raftdef.NodeID, m message) {
+func (n *Node) noteArrival(from raftdef.NodeID, m *message) {
 	s := n.alone
 	if ran := n.ran(s.since.At); s.since.Cause != 0 && n.voter && ran > n.limits.longest {
 		s.end, s.length = n.m.world.Now(), ran
@@ -107,7 +107,7 @@ func (n *Node) noteArrival(from raftdef.NodeID, m message) {
 }
 
 // countCampaigns checks that the term of a reply allows for a campaign in each timeout of the last solitude.
-func (n *Node) countCampaigns(w *wire.Message, m message) {
+func (n *Node) countCampaigns(w *wire.Message, m *message) {
 	s, q := n.wasAlone, w.Request
 	// A refusal in the request's term may only repeat that term.
 	if s.length == 0 || q == nil || q.Arrival <= s.lastCall || !m.ok && w.Term <= q.Term {

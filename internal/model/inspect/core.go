@@ -35,9 +35,12 @@ func CoreOf(p nodeenv.Process) Core {
 	if !method.IsValid() {
 		return nil
 	}
-	if t := method.Type(); t.NumIn() != 0 || t.NumOut() != 1 || !t.Out(0).Implements(reflect.TypeFor[Core]()) {
+	if t := method.Type(); t.NumIn() != 0 || t.NumOut() != 1 || !isCore(t.Out(0)) {
 		return nil
 	}
 	core, _ := reflect.TypeAssert[Core](method.Call(nil)[0])
 	return core
 }
+
+// isCore compares names, which is much faster than comparing method sets.
+func isCore(t reflect.Type) bool { return t.String() == "*raft.Core" }

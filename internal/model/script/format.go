@@ -13,6 +13,7 @@ import (
 // defaults omitted.
 func Format(s *Scenario) []byte {
 	w := &writer{}
+	w.text.Grow(1024 + 64*len(s.Timeline))
 	w.key(0, "name", word(s.Name))
 	if s.About != "" {
 		w.key(0, "about", strconv.Quote(s.About))
@@ -102,13 +103,15 @@ func FormatEntry(e *Entry) string {
 
 type writer struct{ text strings.Builder }
 
-func (w *writer) line(indent int, text string) {
+func (w *writer) line(indent int, parts ...string) {
 	w.text.WriteString(strings.Repeat(" ", indent))
-	w.text.WriteString(text)
+	for _, part := range parts {
+		w.text.WriteString(part)
+	}
 	w.text.WriteByte('\n')
 }
 
-func (w *writer) key(indent int, key, value string) { w.line(indent, key+": "+value) }
+func (w *writer) key(indent int, key, value string) { w.line(indent, key, ": ", value) }
 
 // section writes a mapping, unless it is empty.
 func (w *writer) section(name string, keys []string) {
