@@ -101,10 +101,10 @@ func TestBrokenCommandIsAnError(t *testing.T) {
 
 func TestSlowdownIsMeasuredDespiteOutliers(t *testing.T) {
 	for ratio, worse := range map[float64]bool{0.5: false, 1: false, 1.049: false, 1.051: true} {
-		calls := 0
+		calls := [sides]int{0, 3}
 		f, err := timer(func(_ context.Context, s side) (float64, error) {
-			calls++
-			if calls%7 == 0 {
+			calls[s]++
+			if calls[s]%5 == 0 {
 				return 3, nil
 			}
 			return [sides]float64{1, ratio}[s], nil

@@ -5,9 +5,13 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"os"
 	"os/exec"
+	"regexp"
 	"slices"
+	"sync"
 )
 
 // benchmarks are the workloads of `raftsim bench` that the release has, without the servers of other projects.
@@ -20,15 +24,23 @@ var benchmarks = []string{
 type timer func(context.Context, side) (float64, error)
 
 func speedChecks(_ context.Context, w *workspace) (checks []check, err error) {
+	status, err := os.ReadFile("/proc/self/status")
+	if err != nil {
+		return nil, fmt.Errorf("the comparison of speed needs Linux: %w", err)
+	}
+	cpu := regexp.MustCompile(`Cpus_allowed_list:\s*(\d+)`).FindSubmatch(status)
+	if cpu == nil {
+		return nil, errors.New("/proc/self/status names no CPU on which the benchmarks may run")
+	}
 	for _, name := range benchmarks {
-		checks = append(checks, check{"bench " + name, w.timer(name).compare})
+		checks = append(checks, check{"bench " + name, w.timer(name, string(cpu[1])).compare})
 	}
 	return checks, nil
 }
 
-func (w *workspace) timer(benchmark string) timer {
+func (w *workspace) timer(benchmark, cpu string) timer {
 	return func(ctx context.Context, s side) (float64, error) {
-		cmd := exec.CommandContext(ctx, w.program(s, "raftsim"), "bench", "--json", benchmark)
+		cmd := exec.CommandContext(ctx, "taskset", "-c", cpu, w.program(s, "raftsim"), "bench", "--json", benchmark)
 		var stderr bytes.Buffer
 		cmd.Stderr = &stderr
 		out, err := cmd.Output()
@@ -56,10 +68,11 @@ func secondsPerRun(line []byte) (float64, error) {
 	return seconds, nil
 }
 
-// compare finds the current build worse if it takes over 5% longer in the median pair. The builds take turns to go
-// first. Five pairs suffice only if their median is well below the limit.
+// compare finds the current build worse if it takes over 5% longer in the median pair. Both runs of a pair share one
+// CPU at the same time, because a virtual CPU's speed varies by far more than the limit from one second to the next.
+// Three pairs suffice only if their median is well below the limit.
 func (measure timer) compare(ctx context.Context) (finding, error) {
-	const limit, wellBelow, fewPairs, manyPairs = 1.05, 1.025, 5, 21
+	const limit, wellBelow, fewPairs, manyPairs = 1.05, 1.025, 3, 11
 	var ratios []float64
 	var median float64
 	for pair := range manyPairs {
@@ -67,13 +80,14 @@ func (measure timer) compare(ctx context.Context) (finding, error) {
 			break
 		}
 		var seconds [sides]float64
-		for turn := range sides {
-			s := (side(pair) + turn) % sides
-			taken, err := measure(ctx, s)
-			if err != nil {
-				return finding{}, err
-			}
-			seconds[s] = taken
+		var errs [sides]error
+		var runs sync.WaitGroup
+		for s := range sides {
+			runs.Go(func() { seconds[s], errs[s] = measure(ctx, s) })
+		}
+		runs.Wait()
+		if err := errors.Join(errs[:]...); err != nil {
+			return finding{}, err
 		}
 		ratios = append(ratios, seconds[current]/seconds[released])
 		slices.Sort(ratios)
