@@ -168,6 +168,8 @@ type Core struct {
 	// noticed are nodes that go by a member's name and are not that member.
 	noticed      []stranger
 	transferEnds time.Duration
+
+	inspection
 }
 
 // New returns a follower initialized from the recovered state at time now. A node bootstrapped without a configuration
@@ -192,6 +194,7 @@ func New(cfg Config, found Restored, now time.Duration) (*Core, error) {
 		window:     tracker.Window{Messages: cfg.MaxInflight, Bytes: cfg.MaxInflightBytes},
 		applyLimit: NoApplyLimit,
 	}
+	c.allowInspection()
 	c.pool.setSender(Message{From: c.id, Cluster: birth.Cluster, Incarnation: birth.Incarnation})
 	if c.hard.Term == 0 && c.hard.Vote != None {
 		return nil, fmt.Errorf("raft: restored vote for %v in term 0, which has no election", c.hard.Vote)

@@ -78,7 +78,6 @@ var layers = []string{
 	"raft/wal",
 	"raft/raftdef",
 	"raft/quorum",
-	"raft/internal",
 	"internal/linux",
 	"internal/util",
 }

@@ -4,14 +4,10 @@ package builtin
 
 import (
 	"raftsim/internal/engine/verdict"
-	"raftsim/internal/model/inspect"
-	"raftsim/raft"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
 )
-
-var _ inspect.Core = (*raft.Core)(nil)
 
 // AsDefault returns options that run the built-in Raft unless they name another.
 func AsDefault(o verdict.Options) verdict.Options {

@@ -2,7 +2,7 @@ package nodeenv
 
 import (
 	"raftsim/internal/util/arena"
-	"raftsim/raft/internal/private"
+	"raftsim/internal/util/private"
 	"raftsim/raft/raftdef"
 )
 

@@ -4,7 +4,8 @@ import (
 	"strconv"
 	"time"
 
-	"raftsim/raft/internal/private"
+	"raftsim/internal/util/arena"
+	"raftsim/internal/util/private"
 )
 
 // MessageKind selects the body of a [Message].
@@ -220,9 +221,28 @@ const messageOverhead = 48
 // Omitting the call only costs an allocation.
 func (m *Message) Release() {
 	if p := private.Value(m.pool); p != nil {
-		p.Put(m)
+		m.recycle(p)
 	}
 }
 
 // pool takes a message back when it is released. It is unset unless the built-in core made the message.
-type pool = private.Field[interface{ Put(*Message) }]
+type pool = private.Field[*arena.Pool[Message]]
+
+// recycle resets the message to the pool's blank, and frees it.
+func (m *Message) recycle(p *arena.Pool[Message]) {
+	switch m.Kind { // only its own body was ever filled
+	case MsgAppendEntries:
+		a := &m.Append
+		a.PrevIndex, a.PrevTerm, a.Commit, a.Round, a.Acknowledged = 0, 0, 0, 0, 0
+		if a.Entries != nil {
+			a.Entries = nil
+		}
+		m.Kind = 0
+	case MsgAppendReply:
+		m.AppendReply = AppendReply{}
+		m.Kind = 0
+	default:
+		*m = p.Blank
+	}
+	p.Free = append(p.Free, m)
+}

@@ -1,8 +1,8 @@
 package replica
 
 import (
+	"raftsim/internal/util/private"
 	"raftsim/raft"
-	"raftsim/raft/internal/private"
 )
 
 // buffers is the replicas' part of a [Memory].

@@ -42,11 +42,12 @@ func (v *coreView) Store() (uint64, func() []byte) {
 }
 
 func (v *coreView) News(s *raftdef.Status, o *checker.Observation) News {
-	v.changed = v.TakeChanged()
+	changed, still, steady := v.Changes(s, o.Configuration)
+	v.changed = changed
 	switch {
-	case v.changed == 0 && v.Still(s):
+	case still:
 		return Nothing
-	case !v.Steady(s) || v.Core.Configuration() != o.Configuration || v.incarnation != o.Incarnation:
+	case !steady || v.incarnation != o.Incarnation:
 		return Anything
 	}
 	return Progress

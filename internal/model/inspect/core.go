@@ -4,11 +4,12 @@ package inspect
 import (
 	"reflect"
 
+	"raftsim/internal/util/private"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 )
 
-// Core is the part of [raftsim/raft.Core] through which the testbed observes a node.
+// Core is the view of a [raftsim/raft.Core] through which the testbed observes a node.
 type Core interface {
 	Leader() raftdef.NodeID
 	Configuration() *raftdef.Configuration
@@ -23,6 +24,7 @@ type Core interface {
 	Still(*raftdef.Status) bool
 	Steady(*raftdef.Status) bool
 	TakeChanged() raftdef.Index
+	Changes(*raftdef.Status, *raftdef.Configuration) (changed raftdef.Index, still, steady bool)
 }
 
 // CoreOf returns the core of a process with the method Core() *raft.Core, such as the built-in replica or a type that
@@ -38,7 +40,7 @@ func CoreOf(p nodeenv.Process) Core {
 	if t := method.Type(); t.NumIn() != 0 || t.NumOut() != 1 || !isCore(t.Out(0)) {
 		return nil
 	}
-	core, _ := reflect.TypeAssert[Core](method.Call(nil)[0])
+	core, _ := private.In[any](method.Call(nil)[0].Interface()).(Core)
 	return core
 }
 
