@@ -67,10 +67,8 @@ type queue struct {
 	cells []cell
 	free  uint16
 	// far is a 4-ary heap.
-	far []queued
-	// filled has a bit for each row of the ring with an event in it.
-	filled uint64
-	ring   [rows]row
+	far  []queued
+	ring [rows]row
 }
 
 // row is some slots in a row.
@@ -135,7 +133,6 @@ func (q *queue) place(at time.Duration, seq uint64, what queuedWhat) {
 	c.at, c.seq, c.what, c.next = at, seq, what, *slot
 	*slot = i
 	r.filled |= 1 << (t % rowSlots)
-	q.filled |= 1 << (t / rowSlots % rows)
 }
 
 // grow makes a free cell. It returns false when there are as many as slots can tell apart.
@@ -165,7 +162,11 @@ func (q *queue) next() (time.Duration, bool) {
 
 // first is the first row with an event in it, or one without when there is none in any.
 func (q *queue) first() uint64 {
-	return q.now + uint64(bits.TrailingZeros64(bits.RotateLeft64(q.filled, -int(q.now%rows))))
+	now := q.now
+	for q.ring[now%rows].filled == 0 && now < q.now+rows {
+		now++
+	}
+	return now
 }
 
 // first is the first slot with an event in it.
@@ -191,9 +192,6 @@ func (q *queue) pop(limit time.Duration) (queued, bool) {
 	*slot = c.next
 	if c.next == 0 {
 		r.filled &= r.filled - 1
-		if r.filled == 0 {
-			q.filled &^= 1 << (now % rows)
-		}
 	}
 	c.next = q.free
 	q.free = i

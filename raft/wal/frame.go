@@ -89,8 +89,8 @@ func appendFrame(buf []byte, at place, h *header, data []byte) []byte {
 	}
 	head := (*[headerBytes]byte)(f)
 	binary.LittleEndian.PutUint32(head[4:], sum)
-	// The length and the mark are one store, because the checksum loads them as one word.
-	binary.LittleEndian.PutUint64(head[8:], uint64(uint32(len(data)))|uint64(h.mark/alignment)<<32)
+	binary.LittleEndian.PutUint32(head[8:], uint32(len(data)))
+	binary.LittleEndian.PutUint32(head[12:], uint32(h.mark/alignment))
 	binary.LittleEndian.PutUint64(head[16:], uint64(h.kind)|uint64(h.sub)<<8)
 	binary.LittleEndian.PutUint64(head[24:], h.a)
 	binary.LittleEndian.PutUint64(head[32:], h.b)

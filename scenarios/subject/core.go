@@ -14,6 +14,8 @@ type stored interface{ Store() *kv.Store }
 // coreView looks at the shipped core. Nearly all that such a node shows is how far its log has come, so little else is looked at.
 type coreView struct {
 	inspect.Core
+	// log is Core, converted once.
+	log entryReader
 	// incarnation is constant, and is read too often for a dynamic call.
 	incarnation raftdef.Incarnation
 	store       *kv.Store
@@ -23,7 +25,7 @@ type coreView struct {
 }
 
 func newCoreView(p nodeenv.Process, core inspect.Core) *coreView {
-	v := &coreView{Core: core, incarnation: core.Incarnation()}
+	v := &coreView{Core: core, log: core, incarnation: core.Incarnation()}
 	if s, ok := p.(stored); ok {
 		v.store = s.Store()
 	}
@@ -65,7 +67,7 @@ func (v *coreView) Show(news News, s *raftdef.Status, o *checker.Observation) {
 		return
 	}
 	o.Changed = max(v.changed, o.Base+1) // what was written may have been compacted since
-	o.Suffix = v.parts.join(v.Core, o.Changed, o.LastIndex)
+	o.Suffix = v.parts.join(v.log, o.Changed, o.LastIndex)
 }
 
 // all sets o field by field: a struct made elsewhere and copied there would be copied in wider words than it was written in, which

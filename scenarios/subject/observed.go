@@ -130,9 +130,7 @@ func rolesOnly(o *checker.Observation) {
 type parts []raftdef.Entry
 
 // join returns the entries from one index to another in one piece, which is good until the next call.
-func (p *parts) join(log interface {
-	Entries(lo, hi raftdef.Index) []raftdef.Entry
-}, from, to raftdef.Index) []raftdef.Entry {
+func (p *parts) join(log entryReader, from, to raftdef.Index) []raftdef.Entry {
 	if from > to {
 		return nil
 	}
@@ -152,4 +150,9 @@ func (p *parts) join(log interface {
 func Join(v View, from, to raftdef.Index) []raftdef.Entry {
 	var p parts
 	return p.join(v, from, to)
+}
+
+// entryReader is a log that may return a range of entries in parts.
+type entryReader interface {
+	Entries(lo, hi raftdef.Index) []raftdef.Entry
 }
