@@ -16,6 +16,7 @@ import (
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -96,11 +97,17 @@ func newRunner(t *testing.T) *testrun.Runner {
 		t.Fatal("-raftsim.only is for suite.Default; here, use -run TestScenarios/NAME")
 	}
 	replays := askedSeeds(t).Len() == 1
-	return testrun.New(t, testrun.Config{
+	tier.AllowSourceLines(t)
+	runner := testrun.New(t, testrun.Config{
 		Known: known, Commands: commands, Root: "..", Explain: replays, Source: replays,
 		Shrink: suiteFlag("shrink") == "true",
 	})
+	runner.ShareWith(lastResult, "-seed")
+	return runner
 }
+
+// lastResult is initialized before TestMain turns the cache off for the commands that tests start.
+var lastResult = testrun.NewMemory(func() string { return testrun.BuiltInProgram })
 
 // stopIfRaftFailed leaves out the remaining tests after a failure of the built-in Raft. They test raftsim itself and
 // assume a correct Raft, so their failures would only hide the cause.

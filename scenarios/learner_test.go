@@ -47,13 +47,17 @@ func TestEditOfRaftLeadsToTheBug(t *testing.T) {
 			require.NotContains(t, strings.ToLower(out), "fingerprint")
 			require.NotContains(t, out, "replay: raftsim ", "an installed raftsim lacks the edit")
 
-			summary := regexp.MustCompile(`Start with (\S+) in .*\n  replay: (.*)\n`).FindStringSubmatch(out)
+			summary := regexp.MustCompile(`Start with (\S+) in .*\n  explain: (.*)\n`).FindStringSubmatch(out)
 			require.NotNil(t, summary, out)
-			code, replay := summary[1], summary[2]
+			code, explain := summary[1], summary[2]
+			commands := regexp.MustCompile(regexp.QuoteMeta(explain) + `\n +replay: (.*)\n`).FindStringSubmatch(out)
+			require.NotNil(t, commands, out)
+			replay := commands[1]
 			reports := regexp.MustCompile(code+`: (.*) \(t=.*\n +broken rule: (.*)\n`).FindAllStringSubmatch(out, -1)
 			require.Len(t, reports, 1, out)
 			detail, rule := reports[0][1], reports[0][2]
 			require.Contains(t, rule, c.rule)
+			require.Contains(t, fail("../raft", strings.ReplaceAll(explain, "'", "")), detail)
 			require.Contains(t, fail("..", replay), "\nFAIL: "+code)
 			require.Contains(t, strings.Join(strings.Fields(fail("../raft", replay+" --details")), " "), detail)
 		})

@@ -11,8 +11,10 @@ import (
 // UseProbes gives source lines to the replay of an in-process Go subject.
 func UseProbes(p *Replay, t gotrace.Tracer) { p.tracer = t }
 
-// ServeTrace records the run and exits, if this process is a build with probes that was started for that.
-func ServeTrace(p *Replay) { gotrace.ServeRun(p.scenario, p.result, p.o) }
+// ServeTrace records the run if this process is a build with probes that was started for it; see [gotrace.ServeRun].
+func ServeTrace(p *Replay) (served bool, err error) {
+	return gotrace.ServeRun(p.scenario, p.result, p.o)
+}
 
 // withoutLines returns the report for a subject that has neither traps nor probes, or nil.
 func (p *Replay) withoutLines() *where.Report {

@@ -74,6 +74,7 @@ func runSuite(t *testing.T, under *subject.Subject, effort assess.Effort, folder
 	}
 	runner := testrun.New(t, *configFor(under, loadKnown(t)))
 	runner.Effort = effort
+	runner.ShareWith(testrun.NewMemory(func() string { return programFor(under) }), "-raftsim.seeds")
 	caps := under.Capabilities()
 	switch {
 	case caps.Application != nil: // a bug in a state machine fails most scenarios, and in the same way

@@ -29,11 +29,19 @@ const declarationsFile = "raftsim_probes.go"
 // Overlay holds the files that a build sees instead of those on disk, by their absolute paths.
 type Overlay map[string][]byte
 
+// copies returns the path in a directory at which each file is stored.
+func (o Overlay) copies(dir string) map[string]string {
+	paths := map[string]string{}
+	for i, name := range slices.Sorted(maps.Keys(o)) {
+		paths[name] = filepath.Join(dir, strconv.Itoa(i)+"-"+filepath.Base(name))
+	}
+	return paths
+}
+
 // write stores the files in a directory, and returns the argument of -overlay.
 func (o Overlay) write(dir string) (string, error) {
-	replace := map[string]string{}
-	for i, name := range slices.Sorted(maps.Keys(o)) {
-		replace[name] = filepath.Join(dir, strconv.Itoa(i)+"-"+filepath.Base(name))
+	replace := o.copies(dir)
+	for _, name := range slices.Sorted(maps.Keys(o)) {
 		if err := os.WriteFile(replace[name], o[name], 0o600); err != nil {
 			return "", err
 		}

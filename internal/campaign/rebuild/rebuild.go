@@ -1,5 +1,6 @@
 // Package rebuild builds a copy of the running program in which the subject's code has probes, and gets a trace from
-// it. The probes are an overlay, so no source file changes, and Go's cache makes later builds short.
+// it. The probes are an overlay, so no source file changes, and Go's cache makes later builds short. It also
+// builds the copy that a debugger runs.
 package rebuild
 
 import (
@@ -15,6 +16,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
+	"testing"
 
 	"raftsim/internal/explain/gotrace"
 	"raftsim/internal/model/capability"
@@ -61,17 +63,19 @@ func BuiltIn(dir string, edits map[string][]byte) Target {
 // current directory.
 func Self(s *subject.Subject) Target {
 	caps := s.Capabilities()
-	t := Target{Package: ".", BuiltIn: caps.Has(capability.Internals) && caps.Application == nil}
+	t := Target{Package: ".", Test: testing.Testing(), BuiltIn: caps.Has(capability.Internals) && caps.Application == nil}
 	main := mainfiles.Main()
 	if main != "" {
 		t.Dir = filepath.Dir(main)
 	}
 	if info, ok := debug.ReadBuildInfo(); ok {
-		name, test := strings.CutSuffix(info.Path, ".test")
-		t.Test = test
+		name := info.Path
+		if t.Test {
+			name = strings.TrimSuffix(name, ".test") // the test of a main package lacks the suffix
+		}
 		if name != mainfiles.Package && name != "" {
 			t.Package = name
-		} else if main != "" && !test {
+		} else if main != "" && !t.Test {
 			t.Files = mainfiles.Of(main)
 		}
 	}
@@ -100,16 +104,14 @@ func (t Target) Trace(ctx context.Context, q gotrace.Request) (_ *goprobe.Progra
 	if err != nil {
 		return nil, nil, err
 	}
+	if t.Edits == nil { // a mutant's lines are not those in the working tree
+		FindEdits(ctx, program.Files)
+	}
 	binary, err := t.Build(ctx, work, files)
 	if err != nil {
 		return nil, nil, fmt.Errorf("the build with probes failed: %w", err)
 	}
-	trace, err := gotrace.Ask(work, q, func(env string) error {
-		cmd := exec.CommandContext(ctx, binary, t.Args...)
-		cmd.Env = append(os.Environ(), env)
-		_, err := output(cmd)
-		return err
-	})
+	trace, err := t.ask(ctx, work, binary, q)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil, errors.New("the build with probes did not repeat the run; the test may not be deterministic")
 	} else if err != nil {
@@ -118,14 +120,27 @@ func (t Target) Trace(ctx context.Context, q gotrace.Request) (_ *goprobe.Progra
 	return program, trace, nil
 }
 
+func (t Target) ask(ctx context.Context, work, binary string, q gotrace.Request) (*gotrace.Trace, error) {
+	return gotrace.Ask(work, q, func(env string) error {
+		cmd := exec.CommandContext(ctx, binary, t.Args...)
+		cmd.Env = append(os.Environ(), env)
+		_, err := output(cmd)
+		return err
+	})
+}
+
 // Build compiles the target with an overlay, and returns the path of the executable in the directory work.
 func (t Target) Build(ctx context.Context, work string, files Overlay) (string, error) {
+	return t.build(ctx, work, files, "-ldflags=-s -w")
+}
+
+func (t Target) build(ctx context.Context, work string, files Overlay, flags ...string) (string, error) {
 	overlay, err := files.write(work)
 	if err != nil {
 		return "", err
 	}
 	binary, verb := filepath.Join(work, "probed.exe"), "build"
-	args := []string{"-overlay", overlay, "-o", binary, "-ldflags=-s -w"}
+	args := append([]string{"-overlay", overlay, "-o", binary}, flags...)
 	if t.Test {
 		verb, args = "test", append(args, "-c", "-vet=off")
 	}

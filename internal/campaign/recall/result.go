@@ -130,6 +130,9 @@ func (r *Result) Add(found ...*retest.Finding) {
 	for _, old := range r.Findings {
 		was := &old.Runs[0]
 		i := slices.IndexFunc(found, func(f *retest.Finding) bool {
+			if f.TestedSubject != "" && f.TestedSubject != old.TestedSubject { // the program may ignore f
+				return false
+			}
 			return was.Path == f.Runs[0].Path && (f.HasCause(was.Symptom) || old.HasCause(f.Runs[0].Symptom))
 		})
 		if i < 0 {

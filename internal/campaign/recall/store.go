@@ -57,6 +57,8 @@ type Store struct {
 	path string
 	// legacy is the file of a release that did not resolve symbolic links, or "" if that is path.
 	legacy string
+	// subject is set by [Store.For].
+	subject string
 }
 
 // Open returns the store in a directory, which may be "", for the words that select a subject in the working directory.
@@ -65,6 +67,11 @@ func Open(dir string, subject ...string) Store {
 	if dir == "" || err != nil {
 		return Store{}
 	}
+	return OpenIn(dir, working, subject...)
+}
+
+// OpenIn is like [Open] for another working directory. dir must not be "".
+func OpenIn(dir, working string, subject ...string) Store {
 	file := func(locate func(string) string) string {
 		key := []string{locate(working)}
 		for _, word := range subject {
@@ -105,7 +112,7 @@ func (s Store) Load() *Result {
 		older, newer = newer, older
 	}
 	older.Add(newer.Findings...)
-	newer.Findings = older.Findings
+	newer.Findings = slices.DeleteFunc(older.Findings, s.foreign)
 	return newer
 }
 

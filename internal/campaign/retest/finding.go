@@ -28,6 +28,8 @@ type Finding struct {
 	// Build names the build that failed, if it is known, and Rate says how often.
 	Build string
 	Rate  Rate
+	// TestedSubject is the name of the subject if go test has saved the finding, and otherwise "".
+	TestedSubject string `json:",omitempty"`
 	// Measured is set once Rate is known to be that of one scenario, although other seeds of its name generate others.
 	Measured bool
 	// Steps names the steps that the build had in the interrupted activity, or is nil.

@@ -1,9 +1,11 @@
 package testrun
 
 import (
+	"flag"
 	"fmt"
 	"regexp"
 	"runtime/debug"
+	"slices"
 	"strings"
 
 	"raftsim/internal/engine/verdict"
@@ -32,6 +34,22 @@ func Commands(program, file string, r *scenarios.Result) string {
 		}
 	}
 	return text
+}
+
+// explainCommand returns a line, with its newline, whose command prints the explanation and the source lines of a
+// violation. Go has already compiled the test, so that takes one build, whereas a program's replay takes two. It
+// returns "" for a failure that a repetition cannot explain.
+func explainCommand(subtest, seedFlag string, r *scenarios.Result) string {
+	if verdict.ShrinkCommand(r).Verb == "" {
+		return ""
+	}
+	command := TestCommand(subtest, seedFlag, r.Seed)
+	flag.Visit(func(f *flag.Flag) {
+		if slices.Contains([]string{"known", "raftsim.known", "raftsim.effort"}, f.Name) { // they select the failure
+			command += " -" + f.Name + " " + cmdline.Quote(f.Value.String())
+		}
+	})
+	return "  explain: " + command + "\n"
 }
 
 // TestCommand returns the go test command that repeats a subtest with one seed, which seedFlag selects.

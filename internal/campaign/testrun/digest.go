@@ -101,19 +101,24 @@ func (d *Digest) Summary() string {
 	if d.Empty() {
 		return ""
 	}
-	rank := func(k *failureKind) int {
-		if k.namesBug {
-			return -1
-		}
-		return triage.Remoteness(k.check)
-	}
-	first := slices.MinFunc(d.kinds, func(a, b *failureKind) int { return cmp.Compare(rank(a), rank(b)) })
+	first := d.first()
 	tests := "1 test"
 	if len(d.tests) > 1 {
 		tests = fmt.Sprintf("%d tests", len(d.tests))
 	}
 	return fmt.Sprintf("Raft failed %s. Start with %s in %s:\n%s\n",
 		tests, fullCode(first.check, first.code), first.test, first.replay)
+}
+
+// first returns the failure to look into first. The digest must not be empty.
+func (d *Digest) first() *failureKind {
+	rank := func(k *failureKind) int {
+		if k.namesBug {
+			return -1
+		}
+		return triage.Remoteness(k.check)
+	}
+	return slices.MinFunc(d.kinds, func(a, b *failureKind) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
 func fullCode(check, code string) string { return strings.TrimSuffix(check+"/"+code, "/") }

@@ -60,6 +60,8 @@ type Runner struct {
 	warned []string
 	// subtests lists the names that were passed to Subtest, including those that -run excludes.
 	subtests []string
+	// memory is set by [Runner.ShareWith].
+	memory *Memory
 }
 
 // New returns a runner for the subtests of t. It fails t if -timeout leaves no time for some of them.
@@ -153,6 +155,7 @@ func (r *Runner) run(t *testing.T, test assess.Test) {
 			report(t)
 		}
 	})
+	r.remember(t, campaign)
 	row := campaign.Rows[0]
 	conclude(t, row.Decide())
 	if why := campaign.NotWorking(); why != "" && !t.Failed() {

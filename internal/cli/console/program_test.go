@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/util/buildsum"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios/subject"
 )
@@ -130,5 +131,5 @@ func TestWhichVersionsTellOneSourceFromAnother(t *testing.T) {
 }
 
 func TestSourceEndsWithTheExecutablesSum(t *testing.T) {
-	require.True(t, strings.HasSuffix(Source(), " "+executableSum()), Source())
+	require.True(t, strings.HasSuffix(Source(), " "+buildsum.Executable()), Source())
 }

@@ -1,14 +1,11 @@
 package console
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
-	"io"
-	"os"
 	"runtime/debug"
 	"strings"
 	"sync"
 
+	"raftsim/internal/util/buildsum"
 	"raftsim/internal/util/clihelp"
 )
 
@@ -21,7 +18,7 @@ var Source = sync.OnceValue(func() string {
 	if info, ok := debug.ReadBuildInfo(); ok && tells(info) {
 		return name
 	}
-	if sum := executableSum(); sum != "" {
+	if sum := buildsum.Executable(); sum != "" {
 		name += " " + sum
 	}
 	return name
@@ -59,22 +56,4 @@ func builtFrom(info *debug.BuildInfo) debug.Module {
 		m.Version = "(devel)"
 	}
 	return m
-}
-
-// executableSum is the beginning of the SHA-256 of this program's file, "" when that cannot be read.
-func executableSum() string {
-	path, err := os.Executable()
-	if err != nil {
-		return ""
-	}
-	f, err := os.Open(path)
-	if err != nil {
-		return ""
-	}
-	defer f.Close()
-	h := sha256.New()
-	if _, err := io.Copy(h, f); err != nil {
-		return ""
-	}
-	return hex.EncodeToString(h.Sum(nil)[:6])
 }

@@ -20,7 +20,7 @@ func Memory(s console.Streams) recall.Store {
 	if mutant.Built != "" {
 		return recall.Store{}
 	}
-	return recall.Open(s.ResultDir, append(strings.Fields(s.SubjectFlags), s.Called())...)
+	return recall.Open(s.ResultDir, append(strings.Fields(s.SubjectFlags), s.Called())...).For(s.Subject)
 }
 
 // Build names the build under test. The version of a program is its hash; any other subject is part of this command.

@@ -89,7 +89,8 @@ func (f *sourceFlag) record(s console.Streams, r *scenarios.Replay, x *scenarios
 	if report == nil || f.whole {
 		return report
 	}
-	brief := where.Report{Steps: slices.Clone(report.Steps), Waiting: report.Waiting, Missing: report.Missing}
+	brief := *report
+	brief.Steps = slices.Clone(report.Steps)
 	for i := range brief.Steps {
 		brief.Steps[i].Lines = brief.Steps[i].Shown(false)
 	}

@@ -3,6 +3,7 @@
 package gotrace
 
 import (
+	"cmp"
 	"encoding/gob"
 	"errors"
 	"fmt"
@@ -30,6 +31,22 @@ type Request struct {
 	Unwatched                []string
 	StopAtEvent              uint64
 }
+
+// NewRequest returns the request for a finished run, up to an event.
+func NewRequest(sc *script.Scenario, r *verdict.Result, o *verdict.Options, until uint64) Request {
+	q := Request{
+		Scenario: script.Format(sc), Seed: r.Seed, Fingerprint: r.Fingerprint, Events: r.Events, Until: until,
+		Mutant: o.Mutant, Without: o.Without, Failure: o.Failure, Unwatched: o.Unwatched,
+	}
+	if r.Verdict == verdict.Stopped {
+		q.StopAtEvent = r.Events
+	}
+	return q
+}
+
+// ErrDiffers describes a trace whose fingerprint is not that of its request.
+var ErrDiffers = errors.New("the run differs in a new build; " +
+	"the source has changed since this program was built, or the subject is not deterministic")
 
 // Span holds the probes' reports for one node in one event.
 type Span struct {
@@ -77,7 +94,9 @@ func Record(q *Request, sc *script.Scenario, o verdict.Options) *Trace {
 	o.Each = func(r *verdict.Run, e *sim.Event) {
 		world, event = r.World(), uint64(e.ID)
 		l.Panics.Store(event == q.Events)
+		markEvent(world, event == q.Until)
 	}
+	defer markEvent(nil, false)
 	goprobe.Listen(l)
 	defer goprobe.Listen(nil)
 	t.Fingerprint = verdict.Scenario(sc.Name, sc, q.Seed, o, nil).Fingerprint
@@ -88,17 +107,24 @@ func Record(q *Request, sc *script.Scenario, o verdict.Options) *Trace {
 // streams belong to its other code.
 const dirVariable = "RAFTSIM_TRACE_DIR"
 
-// Ask puts a request in a directory, and returns its trace. run must run the program with one more entry in its
-// environment.
+// Prepare puts a request in a directory, and returns the environment entry that makes a program answer it.
+func Prepare(dir string, q Request) (env string, err error) {
+	return dirVariable + "=" + dir, write(filepath.Join(dir, "request"), q)
+}
+
+// Ask returns the trace for a request. run must run the program with the entry from [Prepare]. Its error matters only
+// without a trace, because a test answers and then fails.
 func Ask(dir string, q Request, run func(env string) error) (*Trace, error) {
-	if err := write(filepath.Join(dir, "request"), q); err != nil {
+	env, err := Prepare(dir, q)
+	if err != nil {
 		return nil, err
 	}
-	if err := run(dirVariable + "=" + dir); err != nil {
-		return nil, err
-	}
+	runErr := run(env)
 	var t Trace
-	return &t, read(filepath.Join(dir, "trace"), &t)
+	if err := read(filepath.Join(dir, "trace"), &t); err != nil {
+		return nil, cmp.Or(runErr, err)
+	}
+	return &t, nil
 }
 
 // Wanted reports whether this process was started by [Ask].
@@ -106,18 +132,26 @@ func Wanted() bool { return os.Getenv(dirVariable) != "" }
 
 // Serve answers the request and exits, if this process was started by [Ask].
 func Serve(o verdict.Options) {
-	serve(func(q *Request) (*Trace, error) {
+	served, err := serve(func(q *Request) (*Trace, error) {
 		sc, err := script.Read("scenario", q.Scenario)
 		if err != nil {
 			return nil, err
 		}
 		return Record(q, sc, o), nil
 	})
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	if served {
+		os.Exit(0)
+	}
 }
 
-// ServeRun is like [Serve], but returns unless the request is for a given run. A test may have several subjects.
-func ServeRun(sc *script.Scenario, r *verdict.Result, o verdict.Options) {
-	serve(func(q *Request) (*Trace, error) {
+// ServeRun answers the request if it is for a given run, and reports whether it is. A test may have several subjects.
+// Unlike [Serve] it returns, so that the test can clean up.
+func ServeRun(sc *script.Scenario, r *verdict.Result, o verdict.Options) (served bool, err error) {
+	return serve(func(q *Request) (*Trace, error) {
 		if q.Seed != r.Seed || q.Fingerprint != r.Fingerprint {
 			return nil, nil
 		}
@@ -125,24 +159,19 @@ func ServeRun(sc *script.Scenario, r *verdict.Result, o verdict.Options) {
 	})
 }
 
-func serve(answer func(*Request) (*Trace, error)) {
+func serve(answer func(*Request) (*Trace, error)) (served bool, err error) {
 	if !Wanted() {
-		return
-	}
-	check := func(err error) {
-		if err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1)
-		}
+		return false, nil
 	}
 	var q Request
-	check(read(filepath.Join(os.Getenv(dirVariable), "request"), &q))
-	t, err := answer(&q)
-	check(err)
-	if t != nil {
-		check(write(filepath.Join(os.Getenv(dirVariable), "trace"), t))
-		os.Exit(0)
+	if err := read(filepath.Join(os.Getenv(dirVariable), "request"), &q); err != nil {
+		return false, err
 	}
+	t, err := answer(&q)
+	if t == nil {
+		return false, err
+	}
+	return true, write(filepath.Join(os.Getenv(dirVariable), "trace"), t)
 }
 
 func write(name string, value any) error {

@@ -6,10 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/gotrace"
 	"raftsim/internal/explain/recording"
-	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
 )
 
@@ -34,21 +32,12 @@ type probedFact struct {
 // probe describes some steps from a trace up to an event, and selects lines if there is a topic. text describes the
 // failure, with its headline on the first line, and cited lists the events of its explanation.
 func (q *inquiry) probe(focus []*step, until uint64, text string, cited []uint64) *Report {
-	r, o := q.Result, &q.Options
-	request := gotrace.Request{
-		Scenario: script.Format(q.Scenario), Seed: r.Seed, Fingerprint: r.Fingerprint, Events: r.Events, Until: until,
-		Mutant: o.Mutant, Without: o.Without, Failure: o.Failure, Unwatched: o.Unwatched,
-	}
-	if r.Verdict == verdict.Stopped {
-		request.StopAtEvent = r.Events
-	}
-	program, trace, err := q.Tracer(request)
+	program, trace, err := q.Tracer(gotrace.NewRequest(q.Scenario, q.Result, &q.Options, until))
 	switch {
 	case err != nil:
 		return &Report{Missing: err.Error()}
-	case trace.Fingerprint != r.Fingerprint:
-		return &Report{Missing: "the run differs in a new build; " +
-			"the source has changed since this program was built, or the subject is not deterministic"}
+	case trace.Fingerprint != q.Result.Fingerprint:
+		return &Report{Missing: gotrace.ErrDiffers.Error()}
 	case len(trace.Spans) == 0:
 		return &Report{Missing: "the nodes ran no code of your module or of a Raft library"}
 	}
@@ -60,12 +49,16 @@ func (q *inquiry) probe(focus []*step, until uint64, text string, cited []uint64
 		p.focus = append(p.focus, p.spansOf(in.Node, in.FirstEvent, in.LastEvent)...)
 	}
 	if q.about == nil {
-		return q.report()
+		return p.markChanged(q.report())
 	}
 	headline, _, _ := strings.Cut(text, "\n")
 	p.findFacts(headline)
-	p.selectVisits(p.rank(text, cited))
-	return q.report()
+	candidates := p.rank(text, cited)
+	changed := p.changedLines(candidates)
+	p.selectVisits(slices.DeleteFunc(candidates, func(c candidate) bool { return c.routine }))
+	report := p.markChanged(q.report())
+	report.Changed = changed
+	return report
 }
 
 // readPath fills in the lines of a passage, and compares them with those of the other steps of its kind.

@@ -44,6 +44,8 @@ type candidate struct {
 	at      int32
 	signals [signals]int
 	score   int
+	// routine marks a line, such as a log statement, that is worth showing only beside an edit.
+	routine bool
 }
 
 // rank returns the sites that have run.
@@ -67,7 +69,7 @@ func (p *probed) rank(text string, events []uint64) (found []candidate) {
 		emptyFunction := s.Kind == goprobe.Entry && strings.HasSuffix(line.code, "{}")
 		switch {
 		case line.logs || line.routine && !emptyFunction:
-			continue
+			c.routine = true
 		case s.Kind == goprobe.Return && !line.emptyExit:
 			c.signals[returns] = 100
 		case s.Kind == goprobe.Statement && len(s.Writes) == 0:

@@ -15,6 +15,8 @@ const maxText = 100
 
 const noFacts = "no line is known to have caused the failure; the following only ran near it"
 
+const changedTitle = "these lines ran in functions that git diff HEAD changes (marked +)"
+
 // Block is a titled part of a report's text.
 type Block struct {
 	Title string
@@ -45,10 +47,15 @@ func (r *Report) Text(whole bool) string {
 	return strings.Join(lines, "\n")
 }
 
-// Blocks returns one block for each step that has lines to show.
+// Blocks returns a block for the changed functions, if any, and one for each step that has lines to show.
 func (r *Report) Blocks(whole bool) (blocks []Block) {
 	names, width, roleWidth := r.fileNames(), 0, 1
-	place := func(l *Line) string { return fmt.Sprintf("%s:%d", names[l.File], l.Number) }
+	place := func(l *Line) string {
+		if l.Changed {
+			return fmt.Sprintf("%s:%d +", names[l.File], l.Number)
+		}
+		return fmt.Sprintf("%s:%d", names[l.File], l.Number)
+	}
 	for _, s := range r.Steps {
 		for _, l := range s.Shown(whole) {
 			width, roleWidth = max(width, utf8.RuneCountInString(place(&l))), max(roleWidth, len(l.Role))
@@ -91,11 +98,35 @@ func (r *Report) Blocks(whole bool) (blocks []Block) {
 	if !whole && roleWidth == 1 {
 		blocks = slices.Insert(blocks, 0, Block{Title: noFacts})
 	}
+	if len(r.Changed) > 0 {
+		blocks = slices.Insert(blocks, 0, r.changedBlock(place))
+	}
 	return blocks
 }
 
-// Legend explains the mark, or is "" if no line that is shown has it.
+func (r *Report) changedBlock(place func(*Line) string) Block {
+	b, width := Block{Title: changedTitle}, 0
+	for _, l := range r.Changed {
+		width = max(width, utf8.RuneCountInString(place(&l.Line)))
+	}
+	for _, l := range r.Changed {
+		b.Lines = append(b.Lines, fmt.Sprintf("  %-*s %-*s  %s  (%v, event %d)",
+			len(IsEdited), l.Role, width, place(&l.Line), l.brief(), l.Node, l.Event))
+	}
+	return b
+}
+
+// Legend explains the marks of the lines that are shown, or is "".
 func (r *Report) Legend(whole bool) string {
+	legend := r.unusualLegend(whole)
+	marked := func(s Step) bool { return slices.ContainsFunc(s.Shown(whole), func(l Line) bool { return l.Changed }) }
+	if len(r.Changed) == 0 && slices.ContainsFunc(r.Steps, marked) { // otherwise a title explains it
+		return strings.TrimPrefix(legend+"; + is in a function that git diff HEAD changes", "; ")
+	}
+	return legend
+}
+
+func (r *Report) unusualLegend(whole bool) string {
 	var counts []string
 	for _, s := range r.Steps {
 		if whole && slices.ContainsFunc(s.Lines, func(l Line) bool { return l.Unusual }) {
@@ -163,6 +194,9 @@ func (l *Line) brief() string {
 // fileNames shortens the paths of the report's files by the directories that all files of the program share.
 func (r *Report) fileNames() map[string]string {
 	var files []string
+	for _, l := range r.Changed {
+		files = append(files, l.File)
+	}
 	for _, s := range r.Steps {
 		for _, l := range slices.Concat(s.Lines, s.shown, s.Stack) {
 			if !slices.Contains(files, l.File) {

@@ -22,6 +22,8 @@ import (
 
 // Report holds the source lines of a failure or an event.
 type Report struct {
+	// Changed holds a few lines that ran in functions with uncommitted edits. Only in-process Go subjects have them.
+	Changed []ChangedLine `json:"changed,omitempty"`
 	// Steps starts with the step of the act.
 	Steps []Step `json:"steps,omitempty"`
 	// Waiting is set for a node that is blocked. It has a line for each distinct stack of its goroutines.
@@ -70,6 +72,8 @@ const (
 	Assigns Role = "set"
 	Calls   Role = "caller"
 	Decides Role = "branch"
+	// IsEdited occurs only in [Report].Changed.
+	IsEdited Role = "edited"
 )
 
 // Line is one execution of a source line.
@@ -88,6 +92,8 @@ type Line struct {
 	Concurrent bool `json:"concurrent,omitempty"`
 	// Unusual marks a line that ran in none of the compared steps. It is never set together with Concurrent.
 	Unusual bool `json:"unusual,omitempty"`
+	// Changed marks a line of a function that git diff HEAD changes.
+	Changed bool `json:"changed,omitempty"`
 	// Selected marks the few lines that are shown by default.
 	Selected bool `json:"selected,omitempty"`
 	// Role is "" for a line that is only known to have run.

@@ -66,9 +66,14 @@ func (w *walker) insert(at token.Pos, format string, args ...any) {
 	w.insertions = append(w.insertions, insertion{w.file.Offset(at), fmt.Sprintf(format, args...)})
 }
 
+func (w *walker) line(at token.Pos) int32 { return int32(w.file.PositionFor(at, false).Line) }
+
 // site adds a site with the uses in a node, except those that belong to other sites.
 func (w *walker) site(kind Kind, node ast.Node) uint32 {
-	s := Site{Kind: kind, Function: w.function, Line: int32(w.file.PositionFor(node.Pos(), false).Line)}
+	s := Site{Kind: kind, Function: w.function, Line: w.line(node.Pos()), LastLine: w.line(node.End())}
+	if loop, ok := node.(*ast.RangeStmt); ok {
+		s.LastLine = w.line(loop.Body.Lbrace)
+	}
 	separate := func(n ast.Node) bool {
 		_, block := n.(*ast.BlockStmt)
 		return block || isLogical(n)
@@ -97,6 +102,7 @@ func (w *walker) site(kind Kind, node ast.Node) uint32 {
 func (w *walker) body(f Function, signature *ast.FuncType, body *ast.BlockStmt) {
 	outer := *w
 	w.function, w.open, w.returning, w.jumping = int32(len(w.Functions)), nil, nil, nil
+	f.Lines = Lines{w.line(signature.Pos()), w.line(body.Rbrace)}
 	w.Functions = append(w.Functions, f)
 	w.insert(body.Lbrace+1, "defer _raftsimLeave(_raftsimAt(%d));", w.site(Entry, signature))
 	w.statements(body.List)

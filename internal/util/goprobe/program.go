@@ -22,12 +22,15 @@ type File struct {
 	// Name starts with the package's import path. Path is absolute.
 	Name, Path string
 	Text       []byte
+	// Edits lists the lines that differ from the last commit, if they are known.
+	Edits []Lines
 }
 
 // Function is a declared function or a function literal.
 type Function struct {
 	Name, Doc string
 	File      int32
+	Lines     Lines
 }
 
 // Kind classifies a site.
@@ -50,6 +53,8 @@ const (
 type Site struct {
 	Kind           Kind
 	Function, Line int32
+	// LastLine ends the statement or expression, without the body of a loop.
+	LastLine int32
 	// Reads and Writes index [Program].Variables.
 	Reads, Writes []int32
 	// Calls holds unqualified names.
