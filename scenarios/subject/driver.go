@@ -168,6 +168,9 @@ func (p *packet[M]) Sized() bool {
 	return ok || p.meaning.Kind != 0
 }
 
+// Payload returns the core's message, for display.
+func (p *packet[M]) Payload() any { return p.m }
+
 // Release implements [nodeenv.Message].
 func (p *packet[M]) Release() {
 	var none M

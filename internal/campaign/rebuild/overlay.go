@@ -29,11 +29,11 @@ const declarationsFile = "raftsim_probes.go"
 // Overlay holds the files that a build sees instead of those on disk, by their absolute paths.
 type Overlay map[string][]byte
 
-// copies returns the path in a directory at which each file is stored.
+// copies returns the path in a directory at which each file is stored. A file keeps its name, for a debugger.
 func (o Overlay) copies(dir string) map[string]string {
 	paths := map[string]string{}
 	for i, name := range slices.Sorted(maps.Keys(o)) {
-		paths[name] = filepath.Join(dir, strconv.Itoa(i)+"-"+filepath.Base(name))
+		paths[name] = filepath.Join(dir, strconv.Itoa(i), filepath.Base(name))
 	}
 	return paths
 }
@@ -42,6 +42,9 @@ func (o Overlay) copies(dir string) map[string]string {
 func (o Overlay) write(dir string) (string, error) {
 	replace := o.copies(dir)
 	for _, name := range slices.Sorted(maps.Keys(o)) {
+		if err := os.MkdirAll(filepath.Dir(replace[name]), 0o700); err != nil {
+			return "", err
+		}
 		if err := os.WriteFile(replace[name], o[name], 0o600); err != nil {
 			return "", err
 		}

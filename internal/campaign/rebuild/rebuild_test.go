@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/rebuild"
+	"raftsim/internal/campaign/recall"
 	"raftsim/internal/util/testcache"
 	"raftsim/internal/util/tier"
 )
@@ -18,6 +19,8 @@ import (
 const coreMain = `package main
 
 import (
+	"os"
+
 	"raftsim/scenarios/cli"
 	"raftsim/scenarios/subject"
 )
@@ -26,18 +29,25 @@ var core = subject.Stepped[*Message]{
 	Name: "mine", New: New, Lacks: []string{subject.PreVote, subject.CheckQuorum, subject.FlowControl},
 }.Subject()
 
-func main() { cli.Main(core) }
+func main() {
+	os.Mkdir("started", 0o700)
+	cli.Main(core)
+}
 `
 
 const coreTest = `package main
 
 import (
+	"os"
 	"testing"
 
 	"raftsim/scenarios/suite"
 )
 
-func TestCore(t *testing.T) { suite.Run(t, core) }
+func TestCore(t *testing.T) {
+	t.Cleanup(func() { os.MkdirTemp(".", "cleaned-") })
+	suite.Run(t, core)
+}
 `
 
 // Any seed elects a leader, which a core with the bug does too early.
@@ -59,6 +69,7 @@ func coreModule(t *testing.T) string {
 	}
 	edit := strings.NewReplacer("package small", "package main", correct, bug, "role", "hat")
 	head := "module mine\nrequire raftsim v0.0.0\nreplace raftsim => " + strconv.Quote(root)
+	t.Setenv(recall.Variable, t.TempDir())
 	dir := t.TempDir()
 	require.NoError(t, os.MkdirAll(filepath.Join(dir, "testdata", "scenarios"), 0o700))
 	for name, text := range map[string]string{
@@ -82,8 +93,15 @@ func run(t *testing.T, dir, env string, code int, args ...string) string {
 	return string(out)
 }
 
-const decidingLines = `(?s)majority.*where: n. handled RequestVoteReply.*branch +raft.go:\d+ +if 3\*len\(r.votes\).*` +
-	`set +raft.go:\d+ +r.hat = hat`
+func editCore(t *testing.T, dir, from, to string) {
+	source := filepath.Join(dir, "raft.go")
+	text, err := os.ReadFile(source)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(source, []byte(strings.Replace(string(text), from, to, 1)), 0o600))
+}
+
+const decidingLines = `(?s)majority.*where: (?:these lines ran .*)?n. handled RequestVoteReply.*` +
+	`branch +raft.go:\d+ \+? +if 3\*len\(r.votes\).*set +raft.go:\d+ +r.hat = hat`
 
 func TestReplayShowsTheLinesOfACore(t *testing.T) {
 	tier.Require(t, tier.CI)
@@ -98,10 +116,9 @@ func TestReplayShowsTheLinesOfACore(t *testing.T) {
 	require.NotContains(t, replay("", "--json"), `"where"`)
 	require.Regexp(t, `(?s)majority.*no source lines, because .* not in PATH`, replay("PATH="))
 
-	source := filepath.Join(dir, "raft.go")
-	text, err := os.ReadFile(source)
-	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(source, []byte(strings.Replace(string(text), bug, correct, 1)), 0o600))
+	t.Run("debug", func(t *testing.T) { testDebug(t, dir) })
+
+	editCore(t, dir, bug, correct)
 	require.Contains(t, replay(rebuild.Variable+"=off", "--source"), "the source has changed")
 	require.NoError(t, os.Remove(filepath.Join(dir, "go.mod")))
 	require.Contains(t, replay(""), "the source of mine cannot be loaded")
@@ -110,13 +127,33 @@ func TestReplayShowsTheLinesOfACore(t *testing.T) {
 func TestGoTestWithOneSeedShowsTheLinesOfACore(t *testing.T) {
 	tier.Require(t, tier.CI)
 	dir := coreModule(t)
+	editCore(t, dir, bug, correct)
+	commitAll(t, dir)
+	editCore(t, dir, correct, bug)
 	run(t, dir, "", 0, "go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-o", "test.exe")
 	test := func(seeds string) string {
 		return run(t, dir, "", 1, filepath.Join(dir, "test.exe"), "-test.run=TestCore/^leader-failure$",
 			"-raftsim.seeds", seeds)
 	}
-	require.Regexp(t, decidingLines, test("1"))
-	require.NotContains(t, test("1..2"), "where:")
+	out := test("1")
+	require.Regexp(t, decidingLines, out)
+	require.Regexp(t, `edited raft.go:\d+ \+ +if 3\*len`, out)
+	require.NotContains(t, out, "explain:")
+	require.NoDirExists(t, filepath.Join(dir, "started"), "the user's main has run")
+	cleaned, err := filepath.Glob(filepath.Join(dir, "cleaned-*"))
+	require.NoError(t, err)
+	require.Len(t, cleaned, 2, "both the test and its copy clean up")
+
+	byName := "-test.run=TestCore/^leader-failure$/seed=777"
+	require.Regexp(t, decidingLines, run(t, dir, "", 1, filepath.Join(dir, "test.exe"), byName))
+
+	out = test("1..2")
+	require.NotContains(t, out, "where:")
+	require.Regexp(t, `explain: go test mine -run \S+ -raftsim.seeds [12]\n`, out)
+	run(t, dir, "", 0, "go", "build", "-ldflags=-s -w", "-o", "mine.exe")
+	program := filepath.Join(dir, "mine.exe")
+	require.Contains(t, run(t, dir, rebuild.Variable+"=off", 1, program, "replay"), "leader-failure")
+	require.Contains(t, run(t, dir, "", 1, program, "retest"), "still fails")
 }
 
 func TestReplayShowsTheLinesOfTheBuiltInRaft(t *testing.T) {

@@ -27,7 +27,7 @@ var flagGroups = map[string][]flagGroup{
 		{commonFlags, "seed open log details"},
 		{"Which run", "failure search mutant"},
 		{"Look inside the run", "at event step trace source odds unchecked"},
-		{"Debug a program", "exec core break save-data strace"},
+		{"Debug a program", "debug exec core break save-data strace"},
 		{"Save the run", "report json history picture"},
 	},
 	"fuzz": {

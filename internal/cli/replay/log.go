@@ -2,6 +2,7 @@ package replay
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"time"
 
@@ -16,13 +17,13 @@ import (
 	"raftsim/sim"
 )
 
-// logFlag is --log of `raftsim replay`, which is given alone, as --log=all or as --log=timers.
+// logFlag is --log of `raftsim replay`, which is given alone or with a value.
 type logFlag struct {
-	folded, all, timers bool
+	folded, all, timers, messages bool
 }
 
 func (f *logFlag) add(cmd *cobra.Command) {
-	cmd.Flags().Var(f, "log", "print the node and scenario logs; =all adds every heartbeat, =timers the timers")
+	cmd.Flags().Var(f, "log", "print the logs; =all adds heartbeats, =messages all message fields, =timers timers")
 	cmd.Flags().Lookup("log").NoOptDefVal = "true"
 }
 
@@ -41,14 +42,30 @@ func (f *logFlag) Set(text string) error {
 		*f = logFlag{all: true}
 	case "timers":
 		*f = logFlag{folded: true, timers: true}
+	case "messages":
+		*f = logFlag{all: true, messages: true}
 	case "true":
 		*f = logFlag{folded: true}
 	case "false":
 		*f = logFlag{}
 	default:
-		return errors.New("want --log, or --log=all for every heartbeat, or --log=timers")
+		return errors.New("want --log, or --log=all for every heartbeat, --log=messages or --log=timers")
 	}
 	return nil
+}
+
+// addMessages makes a run log the fields of each message, if the flag asks for that.
+func (f *logFlag) addMessages(o scenarios.Options) scenarios.Options {
+	if !f.messages {
+		return o
+	}
+	return onMessages(o, func(e *sim.Event, fields string) {
+		fate := "delivered"
+		if e.Kind == sim.EventDrop {
+			fate = "dropped (" + e.Drop.String() + ")"
+		}
+		o.Log(e.At, e.Node, fmt.Sprintf("#%d %s to %s, %s: %s", e.ID, e.From, e.Node, fate, fields))
+	})
 }
 
 // addTimers makes a run log each timer when it ends, if the flag asks for that.

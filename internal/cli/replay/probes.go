@@ -31,14 +31,19 @@ func probeByDefault(
 func useProbes(ctx context.Context, s console.Streams, again *scenarios.Replay, mutant string) {
 	explainer.UseProbes(again.Replay, func(q gotrace.Request) (*goprobe.Program, *gotrace.Trace, error) {
 		defer s.Busy("compiling with probes for source lines (slow once per edit; Ctrl-C skips it)")()
-		target := rebuild.Self(s.Subject)
-		if s.Subject == nil && s.Extension.RaftSource != nil {
-			dir, edits, err := s.Extension.RaftSource(mutant)
-			if err != nil {
-				return nil, nil, err
-			}
-			target = rebuild.BuiltIn(dir, edits)
+		target, err := targetOf(s, mutant)
+		if err != nil {
+			return nil, nil, err
 		}
 		return target.Trace(ctx, q)
 	})
+}
+
+// targetOf returns the smallest program that runs an in-process subject.
+func targetOf(s console.Streams, mutant string) (rebuild.Target, error) {
+	if s.Subject != nil || s.Extension.RaftSource == nil {
+		return rebuild.Self(s.Subject), nil
+	}
+	dir, edits, err := s.Extension.RaftSource(mutant)
+	return rebuild.BuiltIn(dir, edits), err
 }

@@ -34,6 +34,7 @@ type replayFlags struct {
 	log     logFlag
 	trace   bool
 	step    bool
+	debug   bool
 	at      option.Optional[time.Duration]
 	event   option.Optional[uint64]
 	json    bool
@@ -77,6 +78,7 @@ explains the first. --failure selects another one, also one that follows a known
 
 The explanation ends with up to twelve source lines. --source prints all that ran, or with --event
 those of any event. For Go code in this program they take a build, unless RAFTSIM_SOURCE_LINES=off.
+--debug stops Delve in that Go code, at --event or at the failure.
 --core writes a native node's core file, at --at or --event, or at the line that --break names.
 
 --report writes a self-contained HTML page with each node's role, term and log, the messages and
@@ -117,6 +119,7 @@ each branch N times with different random choices, and counts the reruns that fa
 	option.AddFile(cmd, &f.history, "history", "write the client history to this file, for raftsim check")
 	option.AddFile(cmd, &f.picture, "picture", "write an HTML view of a linearizability violation to this file")
 	f.source.add(cmd)
+	cmd.Flags().BoolVar(&f.debug, "debug", false, "stop Delve in a node's Go code, at --event or at the failure")
 	if s.MayBeNative() {
 		f.core.add(cmd)
 		option.AddFile(cmd, &f.data, "save-data",
@@ -138,7 +141,7 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 	case f.step && (f.odds.Given || f.json || !f.summarizes() || f.history.Given || f.picture.Given || f.report.Wanted()):
 		return errors.New("--step is interactive and cannot be combined with other output flags")
 	}
-	if err := errors.Join(f.checkSource(s), f.checkCore()); err != nil {
+	if err := errors.Join(f.checkDebug(s), f.checkSource(s), f.checkCore()); err != nil {
 		return err
 	}
 	commands, err := f.execRequests(s)
@@ -152,6 +155,12 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 	file, seed := run.File, run.Seed
 	f.options = run.With(f.options)
 	f.options.Mutant = mutant.Built
+	if f.debug {
+		if err := f.runDelve(ctx, s, file, seed); err != nil {
+			return fmt.Errorf("--debug: %w", err)
+		}
+		return nil
+	}
 	if f.options.Elsewhere != nil {
 		if r := file.Run(seed, f.options); r.Fatal {
 			return f.replayFatal(s, &run, &r)
@@ -210,7 +219,7 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 	} else if f.summarizes() {
 		o = timeline.Listen(o)
 	}
-	res := file.Run(seed, f.log.addTimers(o))
+	res := file.Run(seed, f.log.addMessages(f.log.addTimers(o)))
 	played()
 	log.fold()
 	again := file.Again(&res, f.options)
@@ -318,7 +327,7 @@ func (f *replayFlags) replayFatal(s console.Streams, run *load.Run, r *scenarios
 	if f.trace {
 		o.Trace = func(e *sim.Event) { s.Printf("%s\n", scenarios.TraceLine(e)) }
 	}
-	run.File.Run(r.Seed, o)
+	run.File.Run(r.Seed, f.log.addMessages(o))
 	return console.Exit(console.ExitViolation)
 }
 

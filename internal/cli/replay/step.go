@@ -100,7 +100,7 @@ func (st *stepper) do(command string) bool {
 	return st.at != before
 }
 
-// show prints the event, what nodes logged during it, and every node's state after it; those that it changed are marked.
+// show prints the event with its message and log lines, and each node's state after it. It marks the changed nodes.
 func (st *stepper) show() {
 	var lines []string
 	var before, after []scenarios.NodeView
@@ -123,7 +123,11 @@ func (st *stepper) show() {
 		}
 	}
 	o.AtEnd = func(r *scenarios.Run) { after = r.Nodes() }
-	st.file.Run(st.seed, o)
+	st.file.Run(st.seed, onMessages(o, func(_ *sim.Event, fields string) {
+		if current == st.at {
+			lines = append(lines, "    "+fields)
+		}
+	}))
 	st.keys.clear(st.s)
 	for _, line := range lines {
 		st.s.Printf("%s\n", line)
@@ -138,7 +142,7 @@ func (st *stepper) show() {
 	st.s.Printf("[%d of %d] %s\n", st.at, st.last, stepHelp)
 }
 
-// search returns the next event that has the text in it, or in what is logged during it; 0 for none.
+// search returns the next event whose description, message or log lines contain the text, or 0.
 func (st *stepper) search() uint64 {
 	found, current := uint64(0), uint64(0)
 	has := func(text string) {
@@ -149,7 +153,7 @@ func (st *stepper) search() uint64 {
 	o := st.o
 	o.Trace = func(e *sim.Event) { current = uint64(e.ID); has(e.String()) }
 	o.Log = func(_ time.Duration, id raftdef.NodeID, line string) { has(logLine(id, line)) }
-	st.file.Run(st.seed, o)
+	st.file.Run(st.seed, onMessages(o, func(_ *sim.Event, fields string) { has(fields) }))
 	return found
 }
 

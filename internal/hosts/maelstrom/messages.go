@@ -53,6 +53,9 @@ func (m *message) Name() string {
 // Size implements [nodeenv.Message].
 func (m *message) Size() int { return len(m.line) }
 
+// Payload returns the message's JSON, for display.
+func (m *message) Payload() any { return string(m.line) }
+
 // Release implements [nodeenv.Message].
 func (m *message) Release() {}
 
