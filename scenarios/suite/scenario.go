@@ -77,11 +77,12 @@ func runScenario(t *testing.T, scenario string, o scenarios.Options, again func(
 		if len(tests) == 1 {
 			runner.Run(t, test)
 		} else {
-			t.Run(test.File.Short(), func(t *testing.T) { runner.Run(t, test) })
+			runner.Subtest(t, test.File.Short(), func(t *testing.T) { runner.Run(t, test) })
 		}
 	}
 	runner.Conclude(t)
 	runner.SummarizeMachine(t)
+	runner.CheckSelection(t, false)
 }
 
 // loadTests returns the tests that a name or a directory stands for.

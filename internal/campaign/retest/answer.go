@@ -194,7 +194,7 @@ func (t *trial) conclude() Result {
 	r.Warnings, r.Account = t.describeOtherSteps(), t.all
 	d := obligation.Decide(obligation.Runs{Passed: r.Runs - t.recurred, Violations: t.recurred}, t.demands())
 	if e.Listed != nil && d.Outcome != obligation.Violation {
-		r.NotExercised = append(t.account.Effects(nil), r.NotExercised...)
+		r.NotExercised = append(t.account.StepGaps(nil).In(triage.DetailedView).Lines(), r.NotExercised...)
 		for _, g := range t.account.StepGaps(nil) {
 			g.Scenario, g.Brief.What = e.File.Path, e.File.Path+", "+g.Brief.What
 			r.Steps = append(slices.Clip(r.Steps), g)

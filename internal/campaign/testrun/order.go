@@ -2,6 +2,7 @@ package testrun
 
 import (
 	"flag"
+	"fmt"
 	"slices"
 	"testing"
 
@@ -21,10 +22,18 @@ func (r *Runner) FailingFirst(t *testing.T, files []scenarios.File, seeds uint64
 	if !selectsAll || flag.Lookup("test.skip").Value.String() != "" || testing.Verbose() || r.Digest.Enough() {
 		return files
 	}
-	return r.failingFirst(t, files, seeds)
+	files, failure := r.failingFirst(t, files, seeds)
+	t.Cleanup(func() {
+		if failure != "" && !t.Failed() {
+			t.Errorf("a failure did not repeat, so the Raft is not deterministic: %s", failure)
+		}
+	})
+	return files
 }
 
-func (r *Runner) failingFirst(t *testing.T, files []scenarios.File, seeds uint64) []scenarios.File {
+func (r *Runner) failingFirst(
+	t *testing.T, files []scenarios.File, seeds uint64,
+) (_ []scenarios.File, failure string) {
 	q := assess.Request{Known: r.Known, First: true, Exact: true}
 	q.Sweep.Run, q.Sweep.Turns = Guarded(t, r.options()), true
 	for _, f := range files {
@@ -33,9 +42,11 @@ func (r *Runner) failingFirst(t *testing.T, files []scenarios.File, seeds uint64
 	campaign := assess.NewRunner(q)
 	var failing []string
 	campaign.Observer = observer{t: t, Each: func(_, counted *scenarios.Result) {
-		if triage.Failed(counted) {
-			failing = append(failing, counted.File)
+		if !triage.Failed(counted) {
+			return
 		}
+		failing = append(failing, counted.File)
+		failure = fmt.Sprintf("%s, seed %d: %s", counted.File, counted.Seed, describe(counted))
 	}}
 	if err := campaign.Run(r.deadline.ctx); err != nil {
 		t.Error(err)
@@ -48,5 +59,5 @@ func (r *Runner) failingFirst(t *testing.T, files []scenarios.File, seeds uint64
 			rest = append(rest, f)
 		}
 	}
-	return append(first, rest...)
+	return append(first, rest...), failure
 }

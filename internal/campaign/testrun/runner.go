@@ -58,8 +58,6 @@ type Runner struct {
 	all *assess.Assessment
 	// warned lists the IDs of the warnings that have been logged.
 	warned []string
-	// subtests lists the names that were passed to Subtest, including those that -run excludes.
-	subtests []string
 	// memory is set by [Runner.ShareWith].
 	memory *Memory
 }

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"raftsim/internal/model/script"
@@ -100,17 +101,30 @@ func selectedSeeds(patterns []pattern, test string) (named script.Seeds, whole b
 	return named, whole, nil
 }
 
+// made maps a test to the names of the subtests that all its runners have made, including those that -run excludes.
+var made sync.Map
+
 // Subtest runs a subtest, and records its name for [Runner.CheckSelection].
 func (r *Runner) Subtest(t *testing.T, name string, run func(*testing.T)) {
-	r.subtests = append(r.subtests, strings.ReplaceAll(name, " ", "_"))
+	names, _ := made.LoadOrStore(t, new([]string))
+	list := names.(*[]string)
+	*list = append(*list, strings.ReplaceAll(name, " ", "_"))
 	t.Run(name, run)
 }
 
 // CheckSelection fails a test if -run names it together with a subtest that it lacks. Unless the runner has made all
 // its subtests, that name may be one of the user's own, so only a near miss counts.
 func (r *Runner) CheckSelection(t *testing.T, madeAll bool) {
+	t.Cleanup(func() { // another runner may still add subtests
+		if names, ok := made.LoadAndDelete(t); ok {
+			checkSelection(t, *names.(*[]string), madeAll)
+		}
+	})
+}
+
+func checkSelection(t *testing.T, names []string, madeAll bool) {
 	for _, p := range runPatterns() {
-		switch missing, nearest := p.missing(t.Name(), r.subtests); {
+		switch missing, nearest := p.missing(t.Name(), names); {
 		case missing == "":
 		case nearest != "":
 			t.Errorf("-run: there is no subtest %s; did you mean %s/%s?", missing, t.Name(), nearest)
@@ -140,5 +154,7 @@ func (p pattern) missing(test string, subtests []string) (name, nearest string) 
 	if slices.Contains(subtests, bare) {
 		return name, regexp.QuoteMeta(bare)
 	}
-	return name, spelling.Nearest(bare, subtests)
+	const typo = 2 // a name that is much longer or shorter is another name
+	unlike := func(s string) bool { return max(len(s)-len(bare), len(bare)-len(s)) > typo }
+	return name, spelling.Nearest(bare, slices.DeleteFunc(slices.Clone(subtests), unlike))
 }

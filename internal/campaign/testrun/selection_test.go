@@ -47,7 +47,8 @@ func TestMissingSubtestsAreNamed(t *testing.T) {
 		"^TestA$/^outgae$":    {"outgae", "outage"},
 		"A/outgae/seed=3":     {"outgae/seed=3", "outage"},
 		"TestA/outage.yaml":   {"outage.yaml", "outage"},
-		"TestA/outage/sed=33": {"outage/sed=33", "outage"},
+		"TestA/outage/sed=33": {"outage/sed=33", ""},
+		"TestA/outage-mine":   {"outage-mine", ""},
 		"TestA/a+b":           {"a+b", `a\+b`},
 		"TestA/unrelated":     {"unrelated", ""},
 	} {
@@ -64,7 +65,9 @@ func TestFailingScenarioMovesToTheFront(t *testing.T) {
 	}
 	a, b, c := parse("a", ""), parse("b", ""), parse("c", `expect: [{elections: "> 99"}]`)
 	order := func(files ...scenarios.File) (names string) {
-		for _, f := range New(t, Config{}).failingFirst(t, files, 2) {
+		ordered, failure := New(t, Config{}).failingFirst(t, files, 2)
+		require.Equal(t, ordered[0].Path == "c", failure != "")
+		for _, f := range ordered {
 			names += f.Path
 		}
 		return names

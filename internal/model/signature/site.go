@@ -42,7 +42,7 @@ var (
 		`|\.(?i:panic|fatal|assert|must)(f|ln)?(\[\.\.\.\])?$`)
 	// harness matches the functions of raftsim that call a subject.
 	harness = regexp.MustCompile(`^raftsim/(sim|scenarios(/subject)?|internal/engine/(timeline|verdict|observe)|` +
-		`internal/engine/application/direct|internal/model/statemachine)\.`)
+		`internal/builtin|internal/engine/application/direct|internal/model/statemachine)\.`)
 )
 
 // Site returns the location of the crash in a Go, Python or Rust stack trace, or "" if it finds none. The site
