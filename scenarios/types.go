@@ -11,8 +11,8 @@ import (
 //
 // # Fields
 //
-//	// Log receives log lines from the nodes, and from the scenario with id raft.None.
-//	Log func(at time.Duration, id raft.NodeID, line string)
+//	// Log receives log lines from the nodes, and from the scenario with id raftdef.None.
+//	Log func(at time.Duration, id raftdef.NodeID, line string)
 //
 //	// Trace receives each event before it is handled. The Event value is reused.
 //	Trace func(*sim.Event)
@@ -69,7 +69,7 @@ import (
 //	Subject *subject.Subject
 //
 //	// Boot overrides the subject's Boot function; see subject.Subject.
-//	Boot func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error)
+//	Boot func(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options) (nodeenv.Process, error)
 //
 //	// Abstract receives a hash whenever the abstract cluster state changes. That state consists of roles and
 //	// the relative order of terms, logs and commit indexes, ignoring node IDs. Hashes are stable across runs.
@@ -119,8 +119,8 @@ type Options = verdict.Options
 //	// ends after the current event. Failures with the same format count as one cause.
 //	Failf(format string, args ...any)
 //
-//	// Leader returns the node that a majority follows, or raft.None.
-//	Leader() raft.NodeID
+//	// Leader returns the node that a majority follows, or raftdef.None.
+//	Leader() raftdef.NodeID
 //
 //	// Nodes returns the current state of every node, starting with n1.
 //	Nodes() []observe.NodeView
@@ -142,7 +142,7 @@ type Options = verdict.Options
 //	Started() []timeline.Started
 //
 //	// Timeouts returns the timeouts that the scenario currently sets for a node.
-//	Timeouts(id raft.NodeID) sim.Timeouts
+//	Timeouts(id raftdef.NodeID) sim.Timeouts
 //
 //	// Watch returns the observed cluster state, for inspection only.
 //	Watch() *observe.Watch
@@ -188,8 +188,8 @@ type Run = verdict.Run
 //
 //	// Nodes lists the nodes involved, and Roles their last known roles. Event and At locate the failure;
 //	// Event is 0 for checks made after the run.
-//	Nodes []raft.NodeID
-//	Roles []raft.Role
+//	Nodes []raftdef.NodeID
+//	Roles []raftdef.Role
 //	Event uint64
 //	At time.Duration
 //
@@ -365,18 +365,18 @@ type Result = verdict.Result
 //
 // # Fields
 //
-//	ID raft.NodeID
+//	ID raftdef.NodeID
 //	Up, Paused bool
 //
 //	// Boots counts the node's boots. If the node is down, the following fields hold its last state.
 //	Boots uint32
-//	raft.Status
+//	raftdef.Status
 //
 //	// Members is the configuration in force at the node, "" when it is down.
 //	Members string
 //
 //	// Tail are the last entries of its log, oldest first; empty when it is down.
-//	Tail []raft.Entry
+//	Tail []raftdef.Entry
 //
 //	// Digest is the hash of the store, or 0 if the node is down or does not report it.
 //	Digest uint64
