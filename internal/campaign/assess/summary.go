@@ -47,10 +47,8 @@ func (a *Assessment) UntestedAreas() (areas []string) {
 // NotWorking says why the cluster of some scenario did not work in most of its passing runs, or returns "".
 func (a *Assessment) NotWorking() string {
 	for _, row := range a.Rows {
-		for _, c := range row.Account.Counts {
-			if c.Kind == obligation.Effect && c.Name == noeffect.WorkingCluster && 2*c.Missed > row.Account.Passed {
-				return c.Reason
-			}
+		if why := row.Account.NotWorking(); why != "" {
+			return why
 		}
 	}
 	return ""

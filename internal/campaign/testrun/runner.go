@@ -157,7 +157,8 @@ func (r *Runner) run(t *testing.T, test assess.Test) {
 	row := campaign.Rows[0]
 	conclude(t, row.Decide())
 	if why := campaign.NotWorking(); why != "" && !t.Failed() {
-		t.Skip("incomplete: the cluster did not work: " + why)
+		// t may be the user's own test, which must continue.
+		t.Run("working-cluster", func(t *testing.T) { t.Skip("incomplete: the cluster did not work: " + why) })
 	}
 	if row.Case == nil || t.Failed() {
 		return

@@ -159,6 +159,16 @@ func lackedEvidence(c *obligation.Count) bool {
 	return c.Varies && c.Need != obligation.Optional && c.Shown > 0
 }
 
+// NotWorking says why the cluster did not work in most of the passing runs, or returns "".
+func (a *Account) NotWorking() string {
+	for i := range a.Counts {
+		if c := &a.Counts[i]; c.Kind == obligation.Effect && c.Name == noeffect.WorkingCluster && 2*c.Missed > a.Passed {
+			return c.Reason
+		}
+	}
+	return ""
+}
+
 // lists reports whether a step was missed, and no rule hides that.
 func (a *Account) lists(c *obligation.Count) bool { return missesStep(c) && a.hidingRule(c) == "" }
 
@@ -166,8 +176,10 @@ func (a *Account) lists(c *obligation.Count) bool { return missesStep(c) && a.hi
 func (a *Account) hidingRule(c *obligation.Count) HidingRule {
 	usuallyShown := ShownByOtherRuns.If(2*c.Missed <= a.Passed)
 	switch {
-	case c.Kind == obligation.Unused, c.Name == noeffect.Recovery, c.Name == noeffect.WorkingCluster:
+	case c.Kind == obligation.Unused, c.Name == noeffect.Recovery:
 		return ""
+	case c.Name == noeffect.WorkingCluster: // our own faults are meant to overwhelm some runs
+		return usuallyShown.If(a.Generated || a.BuiltIn)
 	case c.Kind != obligation.Situation && lackedEvidence(c):
 		return GeneratedStep.If(a.Generated)
 	case c.Kind != obligation.Effect:

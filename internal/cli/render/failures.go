@@ -295,7 +295,11 @@ func (all *Failures) Conclude(s console.Streams, runs string, unfinished bool) c
 	d := decideCampaign(&all.Report, unfinished)
 	totals := verdictsOf(&all.Report)
 	totals[warningCount] = uint64(len(warnings))
-	printOutcome(s, runs, time.Duration(all.VirtualS*float64(time.Second)), totals, d.Outcome)
+	outcome := d.Outcome
+	if outcome == obligation.Pass && all.notWorking() {
+		outcome = obligation.Unfinished // only for the wording
+	}
+	printOutcome(s, runs, time.Duration(all.VirtualS*float64(time.Second)), totals, outcome)
 	PrintUnmet(s, d)
 	return console.ExitOf(d)
 }

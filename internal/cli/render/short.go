@@ -141,6 +141,8 @@ func firstFew(names []string) string {
 	return phrase.And(names)
 }
 
+const notWorking = ": no failure, but the cluster did not work"
+
 func (r *Runner) printVerdict(s console.Streams, bugs []assess.Bug, interrupted bool, d obligation.Decision) {
 	t, word, why := r.table, verdictWord(s, d.Outcome), ""
 	var untested []string
@@ -163,7 +165,7 @@ func (r *Runner) printVerdict(s console.Streams, bugs []assess.Bug, interrupted 
 	case d.Outcome != obligation.Pass:
 		why = ": no failure, but a required test did not take place"
 	case t.NotWorking() != "":
-		word, why = s.Paint(console.Yellow, "INCOMPLETE"), ": no failure, but the cluster did not work"
+		word, why = s.Paint(console.Yellow, "INCOMPLETE"), notWorking
 	case t.unread != nil:
 		word, why = s.Paint(console.Yellow, "INCOMPLETE"), ": no failure, but "+assess.NoReads
 	case len(untested) > 0:

@@ -105,8 +105,22 @@ func (all *Failures) ConcludeShort(s console.Streams, e Ending) console.Exit {
 		why += " and " + phrase.Count(len(bugs)-1, "other failure")
 	}
 	totals := describeOutcome(s, e.Runs, time.Duration(all.VirtualS*float64(time.Second)), verdicts, d.Outcome)
-	PrintVerdict(s, d.Outcome, why, totals+"; --details has the rest")
+	word := verdictWord(s, d.Outcome)
+	if d.Outcome == obligation.Pass && all.notWorking() {
+		word, why = s.Paint(console.Yellow, "INCOMPLETE"), why+notWorking
+	}
+	s.Printf("%s%s (%s; --details has the rest)\n", word, why, totals)
 	return console.ExitOf(d)
+}
+
+// notWorking reports whether the cluster of some campaign did not work.
+func (all *Failures) notWorking() bool {
+	for _, a := range fuzz.Accounts(&all.Report) {
+		if a.Account.NotWorking() != "" {
+			return true
+		}
+	}
+	return false
 }
 
 func (all *Failures) printTested(s console.Streams, account *triage.Account, faults string) {

@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/cli/load"
 	"raftsim/internal/cli/mutant"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
@@ -58,6 +59,8 @@ func ConcludeReplay(
 		outcome += ": " + nameOf(r)
 	case r.Property != "":
 		outcome += ": the scenario expects this failure"
+	case d.Outcome == obligation.Pass && r.Obligations.Find(obligation.Effect, noeffect.WorkingCluster) != nil:
+		outcome = s.Paint(console.Yellow, "INCOMPLETE") + withWarnings(len(r.Warnings)+len(r.Deviations)) + notWorking
 	}
 	s.Printf("\n%s (%s, seed %d; --details has the rest)\n", outcome, r.Scenario, r.Seed)
 }

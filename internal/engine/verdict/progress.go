@@ -39,8 +39,6 @@ type progress struct {
 	hindrance exemption
 	// pending is set while [progress.checkQuorum] is due.
 	pending bool
-	// leaderless is set if the scenario has ended without any sign of a leader.
-	leaderless bool
 	// healed reports whether the check has healed the nodes.
 	healed bool
 	// idle is set if the nodes must make progress without a new client.
@@ -150,7 +148,7 @@ func (p *progress) shortfall() string {
 // quorum again and settle. It returns false if the run is over.
 func (p *progress) checkLiveness(want *script.Liveness) bool {
 	r := p.r
-	p.noteLeaderless()
+	p.r.noteService()
 	serving := p.onlyOverdue()
 	if symptom, _ := p.outage(); symptom != "" {
 		p.selectRunning()
@@ -211,7 +209,7 @@ func (p *progress) checkRunning() {
 	if r.expect.liveness != nil {
 		return
 	}
-	p.noteLeaderless()
+	p.r.noteService()
 	if !p.checkState() {
 		return
 	}

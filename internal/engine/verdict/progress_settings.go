@@ -2,12 +2,10 @@ package verdict
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/model/capability"
-	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
@@ -103,59 +101,4 @@ func (p *progress) blameSettings(s stall) {
 		r.cannotCheck(script.Progress, capability.Gap{Reason: why, Remedy: settingsRemedy})
 		r.check(script.Progress).Need = obligation.Always
 	}
-}
-
-// noteLeaderless records whether the cluster has yet to show any sign of a leader. It precedes all healing.
-func (p *progress) noteLeaderless() {
-	r := p.r
-	_, led := r.watch.LastLed()
-	p.leaderless = !led && r.play.Answered() == 0 && (!r.watch.Hidden() || r.play.Workload().Counts().Started > 0)
-}
-
-// settleWorkingCluster records that a written scenario has passed without a cluster that works.
-func (r *Run) settleWorkingCluster() {
-	p := &r.progress
-	if r.scenario.Generator() != "" || slices.ContainsFunc(r.scenario.Expect, r.expectsNoProgress) {
-		return
-	}
-	reason, remedy := "no leader was elected, and no request was answered", "reduce the faults, or end them earlier"
-	switch asked := r.expect.liveness != nil; {
-	case p.leaderless && slices.Contains(p.exemptions, string(exemptLinks)):
-		remedy = "lower the network's loss"
-	case asked:
-		return
-	case p.lack != "" && !p.hopeless:
-		reason, remedy = p.lack, settingsRemedy
-	case !p.leaderless:
-		return
-	case p.tightSettings() != "":
-		reason, remedy = reason+"; "+p.tightSettings(), settingsRemedy
-	}
-	o := r.effect(noeffect.WorkingCluster, "")
-	o.Incidental = true
-	o.Miss(reason, remedy)
-}
-
-// expectsNoProgress reports whether an expectation says that the cluster does not work at all. A window that follows a
-// fault, or that ends early, implies that it works at other times.
-func (r *Run) expectsNoProgress(e script.Expectation) bool {
-	throughout := func(from, to time.Duration) bool {
-		precedes := func(e script.Entry) bool { return e.Trigger.From > 0 && e.Trigger.From <= from }
-		return (to == 0 || to >= r.scenario.Duration) && !slices.ContainsFunc(r.scenario.Timeline, precedes)
-	}
-	if !r.applies(&e) {
-		return false
-	}
-	switch want := e.Want.(type) {
-	case script.Violates:
-		return true
-	case script.NoLeader:
-		return throughout(want.From, want.To)
-	case script.Counts:
-		return throughout(want.From, want.To) && slices.ContainsFunc(want.Comparisons, func(c script.Comparison) bool {
-			// A stable leader needs no election after the first.
-			return (c.Metric == script.Commits || c.Metric == script.Elections && want.From == 0) && c.Holds(0) && !c.Holds(1)
-		})
-	}
-	return false
 }

@@ -111,7 +111,7 @@ func TestClusterThatNeverWorksIsAGapUnlessExpected(t *testing.T) {
 		fixed + "expect: {elections: 0}":                 false,
 		fixed + "expect: {during: 0s..2s, leader: none}": false,
 		fixed + "timeline: [{at: 0s, timeout: n1}]":      false,
-		"timeline: [{at: 0s, crash: all}]" + askProgress: false,
+		"timeline: [{at: 0s, crash: all}]" + askProgress: true,
 		crash: false,
 	} {
 		r := scenariotest.Play(t, "duration: 2s\n"+text, scenarios.Options{})

@@ -127,6 +127,7 @@ type Run struct {
 	expect   expectations
 	progress progress
 	storms   []storm
+	service  service
 
 	replication replication
 
@@ -250,6 +251,7 @@ func (r *Run) build() error {
 	r.watch = r.play.Watch
 	r.configureApplication()
 	r.progress.r = r
+	r.trackService()
 	r.replication.init(r)
 	if r.expect.r = r; r.play.Commands() == nil { // or else the set-up decides the times first
 		r.expect.init(r)

@@ -11,7 +11,7 @@ const (
 	Liveness    = "liveness"
 	Recovery    = "recovery"
 	Replication = "replication"
-	// WorkingCluster is missed by a run whose cluster has never worked, or is stuck because of its settings.
+	// WorkingCluster is missed by a run whose cluster has not worked, although no check has failed.
 	WorkingCluster = "a working cluster"
 )
 
