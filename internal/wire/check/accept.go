@@ -54,10 +54,12 @@ func (c *Checker) accepts(n *node, m *wire.Message) {
 }
 
 // checkOffered reports whether an unpaired acknowledgement is within what the leader has sent. A follower may also
-// answer a late append with its commit index.
+// answer a late append with its commit index, or acknowledge entries that another RPC has carried.
 func (c *Checker) checkOffered(n *node, t *term, m *wire.Message) bool {
 	var offered int64
 	switch {
+	case m.SideFed && t.leader == m.To:
+		offered = unbounded
 	case t.leader == m.To:
 		offered = t.peer(n.id).offered
 	case t.number < c.node(m.To).led:
