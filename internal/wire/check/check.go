@@ -74,7 +74,7 @@ func (c *Checker) Sent(event uint64, m *wire.Message) {
 	if m.SideFed {
 		n.inbox.floor = unbounded
 	}
-	if m.Request != nil && !m.Has.All(wire.HasOK) {
+	if !m.Has.All(wire.HasOK) {
 		c.noteUnknownOutcome(m)
 	}
 	c.checkTerm(n, m)

@@ -14,11 +14,19 @@ const unbounded = math.MaxInt64
 func succeeded(m *wire.Message) bool { return m.Has.All(wire.HasOK) && m.OK }
 func failed(m *wire.Message) bool    { return m.Has.All(wire.HasOK) && !m.OK }
 
-// noteUnknownOutcome records a paired reply that lacks the outcome which the dialect declares. A start-up check may see
-// no refusal, so it cannot know that their word or number is unknown. A reply of a higher term needs no outcome.
+// noteUnknownOutcome records a reply that lacks the outcome which the dialect declares. A start-up check may see no
+// refusal, so it cannot know that their word or number is unknown. A reply of a higher term than its request needs no
+// outcome. If the request is not known, the receiver's latest one bounds that term.
 func (c *Checker) noteUnknownOutcome(m *wire.Message) {
-	decides := m.Kind == wire.VoteReply || m.Kind == wire.AppendReply
-	if decides && m.Term <= m.Request.Term && c.Dialect.Fields[m.Kind].All(wire.HasOK) {
+	if m.Kind != wire.VoteReply && m.Kind != wire.AppendReply {
+		return
+	}
+	receiver := c.node(m.To)
+	asked := max(receiver.campaigned, receiver.led)
+	if m.Request != nil {
+		asked = m.Request.Term
+	}
+	if m.Term <= asked && c.Dialect.Fields[m.Kind].All(wire.HasOK) {
 		c.untested |= wire.CodedOutcomes
 	}
 }
