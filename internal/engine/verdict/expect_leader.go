@@ -80,7 +80,8 @@ func (x *expectations) leaderServes(lately time.Duration) {
 		r.miss(failure.NoWrite, failure.Fields{From: since})
 	case r.watch.Leader() == raftdef.None:
 		r.lacksEvidence(script.LeaderPresent, "its nodes do not report their roles, and no write identified a leader")
-	case waiting && since < r.Now()-r.scenario.Clients.Timeout:
+	case waiting && since < r.Now()-min(r.scenario.Clients.Timeout, r.scenario.Cluster.ElectionTimeout.Min):
+		// However patient the clients are, an answer older than an election timeout does not show a current leader.
 		r.progress.exempt(exemptRecentLeader)
 		x.met()
 	default:
