@@ -8,8 +8,9 @@ type Caveat struct {
 	Name, Effect, Meaning string
 }
 
-// Caveats returns every caveat. A test of the reference fails if the source uses a name that is not among them.
-func Caveats() []Caveat { return slices.Concat(Premises(), MissingEvidence(), Exemptions()) }
+// Caveats returns every caveat. A test of the reference fails if the source uses a name that is not among them, and
+// each name in use needs a correct and a broken subject in internal/cli/commands/exemptions.
+func Caveats() []Caveat { return slices.Concat(Premises(), MissingEvidence(), Exemptions(), Retired()) }
 
 // Premises returns the conditions that are part of a check's own statement. The first nine are the premise, the
 // healing and the bound of the progress check.
@@ -111,9 +112,6 @@ func MissingEvidence() []Caveat {
 			"Only the commands that the application's ReadOnly selects go through ReadIndex or a lease."},
 		{"unseen-revisions", "skipped responses that depend on a compacted revision",
 			"etcd compacted a revision that no client saw. Responses that depend on it are skipped."},
-		{"api-after-broken-revision", "checked etcd's API only up to a broken revision",
-			"etcd's members disagree about a revision, or a write departs from the model. Only earlier revisions are " +
-				"checked."},
 	}
 }
 
@@ -141,5 +139,13 @@ func Exemptions() []Caveat {
 		{"refusal-code-unknown", "could not tell a refusal from another kind of success",
 			"Replies have a code instead of a boolean, so a node that counts a refusal as a yes may pass. Add a " +
 				"boolean such as VoteGranted or Success."},
+	}
+}
+
+// Retired returns the caveats that no run reports any longer. Saved results may still have them.
+func Retired() []Caveat {
+	return []Caveat{
+		{"api-after-broken-revision", "checked etcd's API only up to a broken revision",
+			"A broken revision of etcd is a failure. The result lists the later revisions as not checked."},
 	}
 }

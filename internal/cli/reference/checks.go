@@ -209,6 +209,8 @@ func Caveats() []Table {
 			failure.MissingEvidence()),
 		table("exemptions", "guess", "Guesses. A result names the untested guesses that weakened a check.",
 			failure.Exemptions()),
+		table("retired-exemptions", "retired name", "Retired names. Only results of earlier releases have them.",
+			failure.Retired()),
 	}
 }
 

@@ -72,7 +72,9 @@ func TestEveryExemptionIsDeclared(t *testing.T) {
 	}
 	var declared []string
 	for _, e := range failure.Caveats() {
-		declared = append(declared, e.Name)
+		if !slices.Contains(failure.Retired(), e) {
+			declared = append(declared, e.Name)
+		}
 	}
 	require.ElementsMatch(t, slices.Collect(maps.Keys(used)), declared, "list them in internal/failure/exemptions.go")
 }

@@ -66,5 +66,8 @@ func (r *Run) settleAPI() {
 	default:
 		r.show(script.API)
 		r.missClients(r.api.Untried...)
+		if r.api.Incomplete != "" {
+			r.addParts([]string{script.API + ": " + r.api.Incomplete})
+		}
 	}
 }

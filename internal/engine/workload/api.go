@@ -35,6 +35,8 @@ type APIResult struct {
 	Verified int
 	// Exemptions names the checks that were weakened, and Untried describes the activities that had no effect.
 	Exemptions, Untried []string
+	// Incomplete names the part of the history that a violation has left unchecked, or is "".
+	Incomplete string
 }
 
 // APIViolation is a guarantee that did not hold. Fields.To is the time at which a client could know.

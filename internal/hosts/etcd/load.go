@@ -146,19 +146,7 @@ func (l *Load) Audit() (done func() bool) {
 // Check implements [workload.APIClients].
 func (l *Load) Check() workload.APIResult {
 	checked := check.Run(&l.history)
-	result := workload.APIResult{Verified: checked.Verified}
-	for _, v := range checked.Violations {
-		result.Violations = append(result.Violations, workload.APIViolation(v))
-	}
-	if l.history.SkewedClocks && l.leaseIDs > 0 {
-		result.Exemptions = append(result.Exemptions, "lease-clocks")
-	}
-	if checked.Skipped > 0 {
-		result.Exemptions = append(result.Exemptions, "unseen-revisions")
-	}
-	if checked.Truncated {
-		result.Exemptions = append(result.Exemptions, "api-after-broken-revision")
-	}
+	result := Report(&l.history, checked)
 	for _, c := range l.auditing {
 		if c.awaitsWatches {
 			result.Untried = append(result.Untried,
@@ -172,4 +160,27 @@ func (l *Load) Check() workload.APIResult {
 	l.env.Watch.Note("etcd: %d requests and %d watches; %d responses verified, %d skipped for unseen revisions",
 		len(l.history.Ops), len(l.history.Watches), checked.Verified, checked.Skipped)
 	return result
+}
+
+// Report converts the result of checking a history, and names the limits of that check.
+func Report(h *check.History, checked check.Result) workload.APIResult {
+	result := workload.APIResult{Verified: checked.Verified}
+	for _, v := range checked.Violations {
+		result.Violations = append(result.Violations, workload.APIViolation(v))
+	}
+	if h.SkewedClocks && slices.ContainsFunc(h.Ops, requestsLease) {
+		result.Exemptions = append(result.Exemptions, "lease-clocks")
+	}
+	if checked.Skipped > 0 {
+		result.Exemptions = append(result.Exemptions, "unseen-revisions")
+	}
+	if checked.Truncated {
+		result.Incomplete = "after a broken revision"
+	}
+	return result
+}
+
+func requestsLease(o *check.Op) bool {
+	_, ok := o.Request.(*api.Grant)
+	return ok
 }

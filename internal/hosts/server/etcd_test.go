@@ -28,6 +28,8 @@ timeline:
 expect: [{history: linearizable}, {replicas: identical}]
 `
 
+const brokenRevision = "api: after a broken revision"
+
 func TestEtcdAPI(t *testing.T) {
 	t.Parallel()
 	tier.Require(t, tier.CI)
@@ -36,7 +38,7 @@ func TestEtcdAPI(t *testing.T) {
 	r := scenariotest.Play(t, everydayUse, o)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Subset(t, r.Checked, []string{script.API, script.ReplicasAgree})
-	require.NotContains(t, r.Exemptions, "api-after-broken-revision")
+	require.NotContains(t, r.NotJudged, brokenRevision)
 	require.Equal(t, r.Fingerprint, scenariotest.Play(t, everydayUse, o).Fingerprint)
 
 	const short = "duration: 2s\ncluster: {nodes: 3, election_timeout: 500ms..1s}\nclients: "
@@ -103,7 +105,7 @@ func TestEtcdBugs(t *testing.T) {
 				for _, one := range r.Split() {
 					codes = slices.DeleteFunc(codes, func(code string) bool { return code == one.Code })
 					if one.Code == "revisions-diverge" {
-						require.Contains(t, r.Exemptions, "api-after-broken-revision")
+						require.Contains(t, r.NotJudged, brokenRevision)
 					}
 				}
 			}
