@@ -290,7 +290,7 @@ func (p *progress) checkFromNow(limit time.Duration, client bool) bool {
 	if client && p.probe == nil {
 		p.exempt(exemptNoClient)
 	}
-	if !r.watch.Capabilities().Has(capability.Logs) && !(p.onWire() && p.wire(p.nodes[0]).IndexesKnown) {
+	if p.logsHidden() {
 		p.exempt(exemptHidden)
 	}
 	ok := p.await(perEntry, maxExtensions*factor*bound)

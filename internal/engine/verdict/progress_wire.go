@@ -34,6 +34,11 @@ func (p *progress) wire(id raftdef.NodeID) observe.WireState {
 	return s
 }
 
+// logsHidden reports whether neither state nor messages show how far the followers have come.
+func (p *progress) logsHidden() bool {
+	return !p.r.watch.Capabilities().Has(capability.Logs) && !(p.onWire() && p.wire(p.nodes[0]).IndexesKnown)
+}
+
 // lastIndex returns the end of a node's log, as far as it is known.
 func (p *progress) lastIndex(id raftdef.NodeID) raftdef.Index {
 	s := p.wire(id)
