@@ -55,6 +55,7 @@ func TestEditOfRaftLeadsToTheBug(t *testing.T) {
 			replay := commands[1]
 			reports := regexp.MustCompile(code+`: (.*) \(t=.*\n +broken rule: (.*)\n`).FindAllStringSubmatch(out, -1)
 			require.Len(t, reports, 1, out)
+			require.Equal(t, 1, strings.Count(out, "broken rule: "), out)
 			detail, rule := reports[0][1], reports[0][2]
 			require.Contains(t, rule, c.rule)
 			require.Contains(t, fail("../raft", strings.ReplaceAll(explain, "'", "")), detail)

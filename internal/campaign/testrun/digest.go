@@ -68,6 +68,11 @@ func (d *Digest) add(
 	return k, false
 }
 
+// namedBugIn reports whether a test has named a bug. Its other failures are probably symptoms of the same one.
+func (d *Digest) namedBugIn(test string) bool {
+	return slices.ContainsFunc(d.kinds, func(k *failureKind) bool { return k.namesBug && k.test == test })
+}
+
 // count records the runs of a test, before its failures are added.
 func (d *Digest) count(runs uint64) {
 	if !d.Empty() {

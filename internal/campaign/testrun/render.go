@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -38,7 +39,14 @@ func (c *Config) Render(
 			logf("%s", line)
 		}
 	}
-	for _, f := range campaign.Causes() {
+	causes := slices.Clone(campaign.Causes())
+	if c.Digest != nil { // the first may be the only one that is described
+		slices.SortStableFunc(causes, func(x, y *assess.Finding) int {
+			closer := cmp.Compare(triage.Remoteness(x.Cause.Check), triage.Remoteness(y.Cause.Check))
+			return cmp.Or(closer, cmp.Compare(y.Runs, x.Runs))
+		})
+	}
+	for _, f := range causes {
 		text := fmt.Sprintf("%d of %d runs failed with this cause", f.Runs, a.Runs)
 		switch e, bug := f.Known, library.Describe(&f.Shortest.Fields); {
 		case e == nil:

@@ -213,6 +213,10 @@ func (r *Runner) reportRepeat(t *testing.T, f scenarios.File, failed *scenarios.
 		return "", false
 	}
 	replay, _, _ := strings.Cut(r.Commands(t, failed), "\n")
+	if r.Digest.namedBugIn(t.Name()) && !r.Explain && !testing.Verbose() && !keepsArtifacts() {
+		t.Errorf("it also fails with %s\n%s", failed.ID, replay)
+		return "", true
+	}
 	kind, repeated := r.Digest.add(t.Name(), failed, replay, func() scenarios.Explanation {
 		if r.deadline.passed() || failed.Fatal {
 			return scenarios.Explanation{}
