@@ -75,6 +75,9 @@ func (f File) require(r *Result, o Options) {
 			}
 		}
 	}
+	if gap := plan.Find(obligation.Effect, noeffect.WorkingCluster); gap != nil && f.shared && f.builtIn() {
+		gap.State, gap.Reason, gap.Remedy = obligation.NotApplicable, "a built-in scenario may end in an outage", ""
+	}
 	verdict.Derive(r)
 	requireChecks(r, o)
 }

@@ -23,7 +23,9 @@ func Fit(s *script.Scenario, seed uint64, under *subject.Subject, faults Selecti
 		return s
 	}
 	f := fitter{world: world{seed: seed, kind: "fit", s: clone(s)}, under: under, faults: faults}
-	f.fitRareKeys()
+	if s.Generator() != "" { // a caller's own settings stay
+		f.fitRareKeys()
+	}
 	f.fitCluster()
 	f.fitNetwork()
 	f.fitTimeline()

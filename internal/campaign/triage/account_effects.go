@@ -179,7 +179,7 @@ func (a *Account) hidingRule(c *obligation.Count) HidingRule {
 	case c.Kind == obligation.Unused, c.Name == noeffect.Recovery:
 		return ""
 	case c.Name == noeffect.WorkingCluster: // our own faults are meant to overwhelm some runs
-		return usuallyShown.If(a.Generated || a.BuiltIn)
+		return usuallyShown.If(a.Generated)
 	case c.Kind != obligation.Situation && lackedEvidence(c):
 		return GeneratedStep.If(a.Generated)
 	case c.Kind != obligation.Effect:

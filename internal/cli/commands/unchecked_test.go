@@ -96,6 +96,14 @@ expect: [{history: linearizable}]
 	require.Zero(t, raftsim(t, "run", "--details", "x.yaml", "--known", "known.yaml").code)
 }
 
+func TestClusterThatServesNothingIsIncompleteEverywhere(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": "name: x\nduration: 3s\nseeds: 1\nclients: {count: 2}\n" +
+		"network: {loss: 100%, messages: [AppendEntries]}\nexpect: {liveness: core}\n"})
+	for _, command := range []string{"run x.yaml", "replay x.yaml --seed 1", "fuzz x.yaml --count 5"} {
+		require.Regexp(t, `\nINCOMPLETE.*did not work`, exits(t, console.ExitPass, command))
+	}
+}
+
 func TestSettingsThatAllowNoElectionAreNoPass(t *testing.T) {
 	const far = "name: x\nduration: 1s\nseeds: 1\nnetwork: {latency: 160ms..200ms}\n"
 	inFolder(t, map[string]string{"x.yaml": far, "asked.yaml": far + "expect: {liveness: core}"})

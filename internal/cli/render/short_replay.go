@@ -52,14 +52,14 @@ func ConcludeReplay(
 		s.Printf("\n%s", items.String())
 	}
 	outcome := verdictWord(s, d.Outcome) + withWarnings(len(r.Warnings)+len(r.Deviations))
-	switch {
+	switch working := r.Obligations.Find(obligation.Effect, noeffect.WorkingCluster); {
 	case r.Verdict == scenarios.Stopped:
 		outcome = s.Paint(console.Yellow, "WARNING") + ": " + explained + ", which fails no test"
 	case r.Verdict != scenarios.Pass:
 		outcome += ": " + nameOf(r)
 	case r.Property != "":
 		outcome += ": the scenario expects this failure"
-	case d.Outcome == obligation.Pass && r.Obligations.Find(obligation.Effect, noeffect.WorkingCluster) != nil:
+	case d.Outcome == obligation.Pass && working != nil && working.IsGap():
 		outcome = s.Paint(console.Yellow, "INCOMPLETE") + withWarnings(len(r.Warnings)+len(r.Deviations)) + notWorking
 	}
 	s.Printf("\n%s (%s, seed %d; --details has the rest)\n", outcome, r.Scenario, r.Seed)

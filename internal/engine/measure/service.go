@@ -19,13 +19,13 @@ func (s *Service) add(start, end time.Duration, answered bool) {
 	}
 }
 
-// TrackService sets the bounds of [Recorder.Service] before the run starts.
+// TrackService sets the bounds of [ServiceOf] before the run starts.
 func (r *Recorder) TrackService(from, patience time.Duration) {
 	r.service = Service{From: from, Patience: patience}
 }
 
-// Service returns the counts so far. A request in flight counts once it is overdue.
-func (r *Recorder) Service(now time.Duration) Service {
+// ServiceOf returns the counts so far. A request in flight counts once it is overdue.
+func ServiceOf(r *Recorder, now time.Duration) Service {
 	s := r.service
 	for _, q := range r.requests {
 		if q.active && now-q.since > s.Patience {

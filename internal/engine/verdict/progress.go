@@ -148,7 +148,7 @@ func (p *progress) shortfall() string {
 // quorum again and settle. It returns false if the run is over.
 func (p *progress) checkLiveness(want *script.Liveness) bool {
 	r := p.r
-	p.r.noteService()
+	r.noteLeaderless()
 	serving := p.onlyOverdue()
 	if symptom, _ := p.outage(); symptom != "" {
 		p.selectRunning()
@@ -209,7 +209,7 @@ func (p *progress) checkRunning() {
 	if r.expect.liveness != nil {
 		return
 	}
-	p.r.noteService()
+	r.noteLeaderless()
 	if !p.checkState() {
 		return
 	}

@@ -65,6 +65,9 @@ func (p *progress) choose(all bool) bool {
 			lost = append(lost, n.ID)
 		}
 	}
+	if !all {
+		able = p.wellLinked(able)
+	}
 	p.nodes, p.in = nil, make([]bool, len(r.watch.Nodes())+1)
 	for k := range able {
 		// The draw 0 takes them in order.

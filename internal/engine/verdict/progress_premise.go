@@ -131,10 +131,7 @@ func lossy(l sim.Link) bool { return max(l.Loss, l.Reorder, l.Some.Loss, l.Some.
 func (p *progress) timely(from, to raftdef.NodeID) bool {
 	run := p.r.play
 	t, link, sync := run.Timeouts(from), run.World.Link(from, to), run.Disk(from).SyncLatency.Max
-	latency := link.Latency.Max
-	if link.Loss+link.Tail.Chance > maxLoss { // otherwise a late message is no worse than a lost one
-		latency += link.Tail.Delay.Max
-	}
+	latency := usualDelay(link)
 	if p.exceedsDeadlines(latency) {
 		return false
 	}

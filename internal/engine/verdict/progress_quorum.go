@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/timeline"
 	"raftsim/internal/model/capability"
 	"raftsim/raft/raftdef"
 	"raftsim/sim"
@@ -51,6 +52,9 @@ func (p *progress) selectQuorum() bool {
 // includes links which are too slow only by their settings.
 func (p *progress) groupOf(first raftdef.NodeID, candidates []raftdef.NodeID, tight bool) []raftdef.NodeID {
 	works := func(from, to raftdef.NodeID) bool {
+		if narrower(p.r.play.World.Link(from, to), timeline.ConfiguredLink(p.r.play, from, to)) {
+			return false // a lasting fault limits its bandwidth
+		}
 		e := p.linkObstacle(from, to)
 		return e == "" || tight && e == exemptTimeouts && p.asConfigured(from, to)
 	}

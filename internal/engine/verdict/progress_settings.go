@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"raftsim/internal/engine/timeline"
@@ -18,6 +19,49 @@ import (
 const settingsRemedy = "raise and widen election_timeout, or lower the latency"
 
 func delayOf(l sim.Link) time.Duration { return l.Latency.Max + l.Tail.Delay.Max }
+
+// usualDelay leaves out a rare tail, because a late message is no worse than a lost one.
+func usualDelay(l sim.Link) time.Duration {
+	if l.Loss+l.Tail.Chance > maxLoss {
+		return delayOf(l)
+	}
+	return l.Latency.Max
+}
+
+// wellLinked returns a quorum among the candidates whose configured links hinder nothing, or else all candidates. A
+// cluster with one remote node works, and the check must not break it by isolating one of the others.
+func (p *progress) wellLinked(candidates []raftdef.NodeID) []raftdef.NodeID {
+	r := p.r
+	if r.scenario.Network.Topology == nil {
+		return candidates
+	}
+	base := timeline.BaseLink(r.scenario.Network)
+	for _, first := range candidates {
+		group := []raftdef.NodeID{first}
+		trial := progress{r: r, in: make([]bool, len(r.watch.Nodes())+1)}
+		trial.in[first] = true
+		for _, id := range candidates {
+			thin := func(other raftdef.NodeID) bool {
+				return narrower(timeline.ConfiguredLink(r.play, id, other), base) ||
+					narrower(timeline.ConfiguredLink(r.play, other, id), base)
+			}
+			trial.nodes = append(slices.Clip(group), id)
+			if id != first && !slices.ContainsFunc(group, thin) && trial.tightSettings() == "" {
+				group, trial.in[id] = trial.nodes, true
+			}
+		}
+		trial.nodes = group
+		if trial.suffices() && !trial.unsettled() {
+			return group
+		}
+	}
+	return candidates
+}
+
+// narrower reports whether a link has less bandwidth than another.
+func narrower(a, b sim.Link) bool {
+	return a.Bandwidth != 0 && (b.Bandwidth == 0 || a.Bandwidth < b.Bandwidth)
+}
 
 // slowestLink returns the configured link with the longest delay among the nodes and their clients.
 func (p *progress) slowestLink() sim.Link {
@@ -46,7 +90,7 @@ func (p *progress) easyLatency() time.Duration {
 // tightSettings names the settings that may keep the nodes from electing or keeping a leader, or returns "".
 func (p *progress) tightSettings() string {
 	c, link := &p.r.scenario.Cluster, p.slowestLink()
-	timeout, delay, why := c.ElectionTimeout, delayOf(link), ""
+	timeout, delay, why := c.ElectionTimeout, usualDelay(link), ""
 	switch spread := timeout.Max - timeout.Min; {
 	case c.Heartbeat+2*delay+2*timeline.SyncMax >= timeout.Min:
 		why = fmt.Sprintf("the timeouts leave no time for a round trip after a heartbeat of %v", c.Heartbeat)

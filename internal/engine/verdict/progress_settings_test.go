@@ -19,6 +19,25 @@ import (
 
 const askProgress = "\nexpect: {liveness: core}"
 
+func TestOnlyRelevantLinksHinderAQuorum(t *testing.T) {
+	const remote = "cluster: {pre_vote: true, check_quorum: true}\n" +
+		"network: {regions: {a: [n1], b: [n2, n3]}, links: [{between: [a, b], "
+	for text, want := range map[string]scenarios.Verdict{
+		remote + "latency: 160ms}]}" + askProgress:    scenarios.Pass,
+		remote + "bandwidth: 1KiB/s}]}" + askProgress: scenarios.Pass,
+
+		"timeline: [{at: 1s, network: {bandwidth: 100B/s}}, {at: 1s, partition: [[leader], rest]}]": scenarios.Pass,
+		"network: {tail: {share: 1%, delay: 600ms}}\nexpect: {liveness: {within: 1ms}}":             scenarios.Violation,
+	} {
+		f, err := scenarios.Parse("a.yaml", []byte("name: a\nduration: 3s\nclients: {count: 2}\n"+text))
+		require.NoError(t, err)
+		for seed := range uint64(10) {
+			r := f.Run(seed+1, scenarios.Options{})
+			require.Equal(t, want, r.Verdict, "%s: %s", text, r.Line())
+		}
+	}
+}
+
 func TestHealingKeepsTheSettings(t *testing.T) {
 	const text = `duration: 1s
 cluster: {nodes: 2}
@@ -104,6 +123,7 @@ func TestClusterThatNeverWorksIsAGapUnlessExpected(t *testing.T) {
 	for text, gap := range map[string]bool{
 		fixed + "expect: {during: 1s..2s, elections: 0}":         true,
 		fixed + crash + "expect: {during: 1s..2s, leader: none}": true,
+		fixed + "expect: {by: 100ms, leader: none}":              true,
 		"network: {loss: 100%}":                                  true,
 		"network: {loss: 100%}" + askProgress:                    true,
 		"timeline: [{at: 0s, network: {latency: 1s}}]":           true,

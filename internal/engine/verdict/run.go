@@ -323,6 +323,7 @@ func (r *Run) toEnd() {
 	if ok {
 		r.play.Close()
 		r.expect.noteEnding()
+		r.noteService()
 		r.unformedAtEnd = !r.play.Ready()
 		ok = !r.over() && r.finishStops() && r.awaitFormation()
 	}

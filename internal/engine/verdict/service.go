@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/engine/measure"
 	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/script"
@@ -34,26 +35,30 @@ func (r *Run) trackService() {
 	r.play.Meter().TrackService(sc.Duration/2, max(sc.Clients.Timeout, 2*sc.Cluster.ElectionTimeout.Max))
 }
 
-// noteService is called at the end of the duration, before any healing.
+// noteService is called at the end of the duration.
 func (r *Run) noteService() {
 	s, w, meter, now := &r.service, r.watch, r.play.Meter(), r.Now()
-	_, led := w.LastLed()
-	s.neverLed = !led && r.play.Answered() == 0 && (!w.Hidden() || r.play.Workload().Counts().Started > 0)
 	s.outage = meter.Stalled(now)
 	if !w.Hidden() {
 		s.outage = max(s.outage, meter.Leaderless(now))
 	}
-	requests, timeout := meter.Service(now), r.scenario.Cluster.ElectionTimeout.Max
+	requests, timeout := measure.ServiceOf(meter, now), r.scenario.Cluster.ElectionTimeout.Max
 	faultFree := len(r.play.World.Faults().All()) == 0
 	switch {
-	case s.neverLed:
-		s.symptom = "no leader was elected, and no request was answered"
 	case requests.Failed > requests.Prompt:
 		s.symptom = fmt.Sprintf("in the scenario's second half, most requests got no answer within %v", requests.Patience)
 	case s.outage > max(now/2, longOutage*timeout):
 		s.symptom = "an outage lasted for the scenario's whole second half"
 	case faultFree && w.Elections >= manyLeaders && now < time.Duration(w.Elections)*shortTenure*timeout:
 		s.symptom = "leaders kept changing, although the timeline has no fault"
+	}
+}
+
+// noteLeaderless is called after the cluster has had time to settle, but before any healing.
+func (r *Run) noteLeaderless() {
+	_, led := r.watch.LastLed()
+	if !led && r.play.Answered() == 0 && (!r.watch.Hidden() || r.play.Workload().Counts().Started > 0) {
+		r.service.neverLed, r.service.symptom = true, "no leader was elected, and no request was answered"
 	}
 }
 
