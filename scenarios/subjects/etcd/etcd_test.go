@@ -131,7 +131,7 @@ func compareLogs(a, b *observe.Node) int {
 
 func TestKnownBugsAreRecognized(t *testing.T) {
 	f := load(t, "testdata/known/removed-leader.yaml")
-	expectKnownBug(t, f, Early, f.Run(48, scenarios.Options{Subject: Early}))
+	expectKnownBug(t, f, Early, f.Run(472, scenarios.Options{Subject: Early}))
 	f = load(t, "testdata/known/sole-voter.yaml")
 	expectKnownBug(t, f, Async, f.Run(2003442, scenarios.Options{Subject: Async}))
 }
