@@ -39,12 +39,12 @@ func (c *Core) changed(now time.Duration, change *Change) (*Configuration, error
 	next := &Configuration{Voters: slices.Clone(was.Voters), Outgoing: was.Outgoing, Learners: slices.Clone(was.Learners)}
 	for _, ids := range [...][]NodeID{change.Join, change.Learn, change.Remove} {
 		if slices.Contains(ids, None) {
-			return nil, &ChangeError{None}
+			return nil, &ChangeError{Node: None}
 		}
 	}
 	for _, id := range change.Join {
 		if slices.Contains(change.Remove, id) || slices.Contains(change.Learn, id) {
-			return nil, &ChangeError{id}
+			return nil, &ChangeError{Node: id}
 		}
 		if v := find(next.Voters, id); v != nil && !c.replaced(now, v) {
 			v.Swap = false
@@ -59,7 +59,7 @@ func (c *Core) changed(now time.Duration, change *Change) (*Configuration, error
 	}
 	for _, id := range change.Learn {
 		if slices.Contains(change.Remove, id) {
-			return nil, &ChangeError{id}
+			return nil, &ChangeError{Node: id}
 		}
 		without(id, &next.Voters)
 		if l := find(next.Learners, id); l != nil {
