@@ -54,7 +54,8 @@ func TestACatchIsWeighedAndShrunk(t *testing.T) {
 
 // Where nothing else sees it, it would have been missed.
 func TestAMutantThatOneCheckAloneSees(t *testing.T) {
-	score := weighed(t, "  - always: [refinement, client-once]\n")
+	// Without the final crash, the check of progress would see the bug too.
+	score := weighed(t, "  - always: [refinement, client-once]\ntimeline: [{at: 1990ms, crash: all}]\n")
 	require.Equal(t, "refinement", score.Without.Property)
 	require.Empty(t, score.Without.Next)
 	require.EqualValues(t, 20, score.Without.Seeds, "more than a hunt needs")
