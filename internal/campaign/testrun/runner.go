@@ -279,7 +279,7 @@ func (c *Config) Report(t *testing.T, f scenarios.File, failed *scenarios.Result
 		return
 	}
 	stack := failed.Stack
-	if !c.Explain && !testing.Verbose() {
+	if (!c.Explain || c.Digest != nil) && !testing.Verbose() {
 		stack = signature.ShortStack(stack)
 	}
 	if failed.Fields.Steps != "" {
