@@ -111,7 +111,7 @@ func checkAgreement(t *testing.T, first, last uint64) {
 }
 
 var neverExercised = regexp.MustCompile(`not tested(?: in any of the \d+ runs that passed)?: ` +
-	`((?:line |clients|history|network|liveness|failover).*) \(.*\)`)
+	`((?:line |clients|history|network|liveness|failover|a working cluster).*) \(.*\)`)
 
 func notesIn(text string) (notes []string) {
 	for _, match := range neverExercised.FindAllStringSubmatch(text, -1) {

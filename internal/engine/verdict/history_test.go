@@ -71,7 +71,7 @@ func TestOutcomesAndNotes(t *testing.T) {
 		"opted out":              {staleReads + "  - history: unchecked", pass, "history: unchecked"},
 		"opted out for another":  {staleReads + "  - {history: unchecked, subject: etcd}", fail, "wrong-read"},
 		"only writes":            {onlyWrites + asked, pass, ""},
-		"only writes, no quorum": {onlyWrites + "timeline: [{at: 1s, crash: all}]\n" + asked, pass, "a working cluster"},
+		"only writes, no quorum": {onlyWrites + "timeline: [{at: 1s, crash: all}]\n" + asked, pass, ""},
 		"one session":            {onlyWrites + "cluster: {max_sessions: 1}\n" + asked, pass, ""},
 		"sparse keys":            {idle + "clients: {count: 2, keys: 1000000}", pass, ""},
 		"only reads":             {idle + "clients: {mix: {get: 100%}}\n" + asked, pass, "no read could see a write"},

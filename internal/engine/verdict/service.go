@@ -44,8 +44,10 @@ func (r *Run) noteService() {
 	}
 	requests, timeout := measure.ServiceOf(meter, now), r.scenario.Cluster.ElectionTimeout.Max
 	faultFree := len(r.play.World.Faults().All()) == 0
+	// In a short scenario, one failover can delay every request of the second half.
+	conclusive := now/2 > 2*requests.Patience || r.play.Answered() == 0
 	switch {
-	case requests.Failed > requests.Prompt:
+	case conclusive && requests.Failed > requests.Prompt:
 		s.symptom = fmt.Sprintf("in the scenario's second half, most requests got no answer within %v", requests.Patience)
 	case s.outage > max(now/2, longOutage*timeout):
 		s.symptom = "an outage lasted for the scenario's whole second half"
