@@ -13,19 +13,17 @@ type stored interface{ Store() *kv.Store }
 
 // coreView looks at the shipped core. Nearly all that such a node shows is how far its log has come, so little else is looked at.
 type coreView struct {
-	inspect.Core
+	inspect.Cursor
 	// log is Core, converted once.
 	log entryReader
 	// incarnation is constant, and is read too often for a dynamic call.
 	incarnation raftdef.Incarnation
 	store       *kv.Store
-	// changed is the lowest index that was written since the news before, 0 for none.
-	changed raftdef.Index
-	parts   parts
+	parts       parts
 }
 
 func newCoreView(p nodeenv.Process, core inspect.Core) *coreView {
-	v := &coreView{Core: core, log: core, incarnation: core.Incarnation()}
+	v := &coreView{Cursor: inspect.Cursor{Core: core}, log: core, incarnation: core.Incarnation()}
 	if s, ok := p.(stored); ok {
 		v.store = s.Store()
 	}
@@ -44,8 +42,7 @@ func (v *coreView) Store() (uint64, func() []byte) {
 }
 
 func (v *coreView) News(s *raftdef.Status, o *checker.Observation) News {
-	changed, still, steady := v.Changes(s, o.Configuration)
-	v.changed = changed
+	still, steady := v.Poll(s, o.Configuration)
 	switch {
 	case still:
 		return Nothing
@@ -62,11 +59,11 @@ func (v *coreView) Show(news News, s *raftdef.Status, o *checker.Observation) {
 		v.ProgressTo(s)
 		o.LastIndex, o.Commit, o.Applied, o.DurableIndex = s.LastIndex, s.Commit, s.Applied, s.DurableIndex
 	}
-	if v.changed == 0 {
+	if v.Changed == 0 {
 		o.Changed, o.Suffix = 0, nil
 		return
 	}
-	o.Changed = max(v.changed, o.Base+1) // what was written may have been compacted since
+	o.Changed = max(v.Changed, o.Base+1) // what was written may have been compacted since
 	o.Suffix = v.parts.join(v.log, o.Changed, o.LastIndex)
 }
 

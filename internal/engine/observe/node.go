@@ -5,6 +5,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/engine/timers"
+	"raftsim/internal/model/inspect"
 	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
@@ -15,7 +16,9 @@ type Node struct {
 	ID raftdef.NodeID
 	// View observes the process. It is nil if the node is down or exposes no state.
 	View subject.View
-	Up   bool
+	// cursor is part of View for the built-in core, and otherwise nil.
+	cursor *inspect.Cursor
+	Up     bool
 	// Boot counts the node's boots, and BootedAt is the time of the latest.
 	Boot     uint32
 	BootedAt time.Duration

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"raftsim/checker"
+	"raftsim/internal/model/inspect"
 	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
@@ -12,6 +13,7 @@ func (w *Watch) booted(id raftdef.NodeID) {
 	n := &w.nodes[id]
 	n.BootedAt = w.world.Now()
 	n.View = subject.Look(w.world.Process(id))
+	n.cursor = inspect.CursorOf(n.View)
 	n.Up, n.Boot, n.fresh, n.Blank = true, w.world.Boots(id), true, false
 	if n.View != nil {
 		n.reborn = n.reborn || n.Boot > 1 && n.incarnation != n.View.Incarnation()
@@ -50,7 +52,7 @@ func (w *Watch) stopped(id raftdef.NodeID) {
 	}
 	w.states.stopped(n)
 	n.said = said{}
-	n.Up, n.View = false, nil
+	n.Up, n.View, n.cursor = false, nil, nil
 	w.check.Down(w.moment(), id)
 	w.UpdateRoles()
 }
@@ -80,7 +82,17 @@ func (w *Watch) touched() func(id raftdef.NodeID) {
 
 // look has the checker judge what is new of a node, if anything is. Nearly always that is how far its log has come.
 func (w *Watch) look(n *Node) {
-	news := n.View.News(&n.Seen, &n.shown)
+	news := subject.Anything
+	if n.cursor == nil || n.fresh { // only the view knows whether it has shown its incarnation
+		news = n.View.News(&n.Seen, &n.shown)
+	} else {
+		switch still, steady := n.cursor.Poll(&n.Seen, n.shown.Configuration); {
+		case still:
+			news = subject.Nothing
+		case steady:
+			news = subject.Progress
+		}
+	}
 	n.writing = n.Seen.DurableIndex < n.Seen.LastIndex
 	switch {
 	case news == subject.Nothing && !w.check.Owes(n.ID):
