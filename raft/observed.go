@@ -18,4 +18,4 @@ func (c observed) Changes(s *Status, config *Configuration) (changed Index, stil
 	return changed, false, c.Steady(s) && c.Configuration() == config
 }
 
-func (c *Core) allowInspection() { *private.Of(c) = observed{c} }
+func (c *Core) allowInspection() { *private.Of(&c.inspection) = observed{c} }
