@@ -178,8 +178,8 @@ func (a *Account) hidingRule(c *obligation.Count) HidingRule {
 	switch {
 	case c.Kind == obligation.Unused, c.Name == noeffect.Recovery:
 		return ""
-	case c.Name == noeffect.WorkingCluster: // our own faults are meant to overwhelm some runs
-		return usuallyShown.If(a.Generated)
+	case c.Name == noeffect.WorkingCluster: // random faults overwhelm a few runs
+		return ShownByOtherRuns.If(c.Missed*often < a.Passed)
 	case c.Kind != obligation.Situation && lackedEvidence(c):
 		return GeneratedStep.If(a.Generated)
 	case c.Kind != obligation.Effect:

@@ -48,7 +48,8 @@ func HidingRules() []Hiding {
 		{GeneratedStep, RunView, "A generated step had an effect in another run, was tried in fewer than ten, or " +
 			"belongs to a test with its own outcome."},
 		{ShownByOtherRuns, RunView, "A situation arose in another run, or a step had an effect in at least half of " +
-			"the runs. A membership change needs more than four in five, and a built-in step more than one in 20."},
+			"the runs. A membership change and a working cluster need more than four in five, " +
+			"and a built-in step more than one in 20."},
 	}
 }
 
