@@ -66,6 +66,9 @@ func (w *World) Partition(groups [][]raftdef.NodeID) CutID {
 	}
 	w.counters.Partitions++
 	c.fault, _ = w.claim("partition", &e)
+	for _, group := range groups {
+		c.fault.Groups = append(c.fault.Groups, slices.Clone(group))
+	}
 	return w.sever(c)
 }
 

@@ -74,6 +74,8 @@ type Fault struct {
 	// Nodes lists the targeted nodes, and Links the links on which messages are cut or held.
 	Nodes []raftdef.NodeID
 	Links []Link
+	// Groups lists the sides of a partition, which has no Links. The other nodes form one more side.
+	Groups [][]raftdef.NodeID
 	// Selective is set if the fault applies to only some of the messages on its links.
 	Selective bool
 	// Bounded is set if the fault has a planned end. Only such a pause outlasts an explicit restart.
