@@ -69,15 +69,34 @@ func (n *node) Reconfigure(change *nodeenv.Change) error {
 	case f.reached(m.id) || joiner == nil || joiner.down || !joiner.serves():
 		return nil
 	}
-	n.changing = true
+	n.changing, n.memberCommand = true, nil
 	pending, changes := m.status, n.cluster.changes
 	n.administer(op, m, func(err error) {
 		n.changing = false
 		if err == nil && !learned && m.status == pending && n.cluster.changes == changes { // no later leader was faster
 			n.cluster.confirm(m)
+			n.cancelSupersededCommands()
 		}
 	})
 	return nil
+}
+
+// cancelSupersededCommands ends the member commands that earlier leaders are still running, as an operator would. Such
+// a command may retry at the new leader and undo a later step, for example by adding a promoted node as a learner.
+func (n *node) cancelSupersededCommands() {
+	w := n.env.World()
+	for _, other := range n.cluster.nodes {
+		if other == nil || !other.changing || other.memberCommand == nil {
+			continue
+		}
+		command := other.memberCommand
+		other.memberCommand = nil
+		w.At(w.Now(), func() {
+			if other.changing && n.cluster.nodes[other.id] == other && w.Up(other.id) {
+				command.Signal(int(syscall.SIGKILL))
+			}
+		})
+	}
 }
 
 // TransferLeadership implements [nodeenv.Transferable].
@@ -105,7 +124,11 @@ func (n *node) administer(op memberOperation, m *member, done func(error)) {
 	}
 	switch {
 	case steps != nil:
-		n.runSteps(steps, m, finished)
+		n.runTrackedSteps(steps, m, func(p *kernel.Process) {
+			if op != transferLeadership {
+				n.memberCommand = p
+			}
+		}, finished)
 	case guess != nil:
 		guess.send(n, m.id, func(reply serverclient.Reply) { finished(reply.Err) })
 	default: // the node asks by itself
@@ -136,6 +159,11 @@ func (h *host) logOutcome(operation string, m *member, err error) {
 
 // runSteps runs the steps in order, up to the first one that fails.
 func (n *node) runSteps(steps []serverfile.Step, m *member, done func(error)) {
+	n.runTrackedSteps(steps, m, func(*kernel.Process) {}, done)
+}
+
+// runTrackedSteps also passes the process of each command to started.
+func (n *node) runTrackedSteps(steps []serverfile.Step, m *member, started func(*kernel.Process), done func(error)) {
 	if len(steps) == 0 {
 		done(nil)
 		return
@@ -150,11 +178,11 @@ func (n *node) runSteps(steps []serverfile.Step, m *member, done func(error)) {
 		} else if err := m.capture(step, vars, output); err != nil {
 			done(err)
 		} else {
-			n.runSteps(steps[1:], m, done)
+			n.runTrackedSteps(steps[1:], m, started, done)
 		}
 	}
 	if step.Command != nil {
-		n.main.runCommand(serverfile.ExpandAll(step.Command, vars), finished)
+		started(n.main.runCommand(serverfile.ExpandAll(step.Command, vars), finished))
 		return
 	}
 	n.gateway.transport.Send(&step.Request, vars, func(r serverclient.Response, err error) {
@@ -166,7 +194,7 @@ func (n *node) runSteps(steps []serverfile.Step, m *member, done func(error)) {
 	})
 }
 
-func (h *host) runCommand(args []string, finished func(ok bool, code int, output []byte)) {
+func (h *host) runCommand(args []string, finished func(ok bool, code int, output []byte)) *kernel.Process {
 	var (
 		output  []byte
 		process *kernel.Process
@@ -178,6 +206,7 @@ func (h *host) runCommand(args []string, finished func(ok bool, code int, output
 		cancel()
 		finished(exit.Code == 0, exit.Code, output)
 	}})
+	return process
 }
 
 // capture stores the named groups of a step's capture pattern. Without a match, earlier values remain.

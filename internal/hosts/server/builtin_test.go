@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -13,6 +14,7 @@ import (
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/util/tier"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -119,6 +121,16 @@ func TestRaftd(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "raftd.yaml")
 	require.NoError(t, os.WriteFile(file, unconfirmed, 0o600))
 	requirePass(t, scenariotest.Play(t, removal, open(t, file)))
+
+	// The slower command of n3 would continue after n1 has promoted n4, and make n4 a learner again.
+	slow := strings.Replace(string(text), "  add:\n", "  add:\n    - command: [/bin/sleep, \"{id}\"]\n", 1)
+	require.NoError(t, os.WriteFile(file, []byte(slow), 0o600))
+	o, added := open(t, file), 0
+	o.Log = func(_ time.Duration, _ raftdef.NodeID, line string) { added += strings.Count(line, "add n4: done") }
+	const overtaken = "duration: 7s\nclients: {count: 1, rate: 10/s}\n" +
+		"timeline: [{at: 1s, transfer: n3}, {at: 2s, join: n4}, {at: 2200ms, transfer: n1}]"
+	requirePass(t, scenariotest.Play(t, overtaken, o))
+	require.Equal(t, 1, added)
 }
 
 // tornRecovery cuts the power again in the first write to the log after a restart.

@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/linux/kernel"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
 	"raftsim/raft/nodeenv"
@@ -59,7 +60,9 @@ type node struct {
 	traffic     [sim.MaxNodes + 1]traffic // by sender
 	// changing is set while a membership command is in progress.
 	changing bool
-	upgraded bool
+	// memberCommand is the process of the latest such command, or nil if it is a request.
+	memberCommand *kernel.Process
+	upgraded      bool
 	// observer, if set, receives the node's log lines and file operations.
 	observer func(operator.Occurrence)
 }
