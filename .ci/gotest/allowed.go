@@ -8,7 +8,11 @@ func allowed(root bool) []allowance {
 			`/scenarios TestRules/`, `not tested: \d+ of \d+ situations`,
 			"the built-in Raft avoids a situation of the rule; the others ran",
 		},
-		{`/scenarios/suite Test(Example|Outsider)$`, `run by other tests`, "other tests run it in a subprocess"},
+		{`/scenarios TestRules/crash-recovery$`, `not programs with files`, "the rule applies only to programs"},
+		{
+			`/scenarios/suite Test(Example|Outsider|StoppingMachine)$`, `run by other tests`,
+			"other tests run it in a subprocess",
+		},
 		{
 			`/subjects/etcd TestShipped/`, `lacks the feature|is outside the fault model`,
 			"the scenario needs a feature or a fault that etcd's Raft does not support",
