@@ -163,7 +163,7 @@ func (w *Watch) Attach(world *sim.World) {
 // Hooks returns the hooks to install in the simulation.
 func (w *Watch) Hooks() sim.Hooks {
 	return sim.Hooks{
-		Touched: w.touched(), Sent: w.sent(), Received: w.received(), Booted: w.booted, Stopped: w.stopped,
+		Touched: w.touched(), Sent: w.watchRetries(w.sent()), Received: w.received(), Booted: w.booted, Stopped: w.stopped,
 		Requested: w.requested, Answered: w.answered, Refused: w.promises.refuses,
 		Exited: w.Exited, Reported: w.reported,
 	}
