@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"time"
 )
 
 // Wanted reports whether this process was started as a worker in this role.
@@ -31,7 +32,21 @@ func (r Role[Request, Reply]) serve(handle func(Request) (Reply, error)) error {
 	if _, err := io.WriteString(out, greeting); err != nil {
 		return err
 	}
-	return Answer(os.Stdin, out, handle)
+	return Answer(untilOrphaned(os.Stdin), out, handle)
+}
+
+// untilOrphaned passes on the requests, and ends the process soon after their end, even in the middle of one. A parent
+// that is killed closes them too.
+func untilOrphaned(requests io.Reader) io.Reader {
+	const grace = time.Second // an idle worker exits by itself
+	r, w := io.Pipe()
+	go func() {
+		_, err := io.Copy(w, requests)
+		w.CloseWithError(err)
+		time.Sleep(grace)
+		os.Exit(1)
+	}()
+	return r
 }
 
 // Answer replies to every request that it reads from in.

@@ -85,3 +85,12 @@ func TestCrashFilter(t *testing.T) {
 	require.Equal(t, "SIGNED off\n", forwarded.String())
 	require.Equal(t, "fatal error: stack overflow\n\ngoroutine 7 [running]:\nmain.f()", f.report())
 }
+
+func TestBusyWorkerEndsWithItsInput(t *testing.T) {
+	t.Parallel()
+	c := newEcho(t)
+	require.NoError(t, c.start())
+	_, err := fmt.Fprintln(c.stdin, `"hang"`)
+	require.NoError(t, err)
+	require.Equal(t, "exit status 1", c.stop().Status, "a worker that finishes its request exits with 0")
+}
