@@ -200,11 +200,21 @@ func (r *Recorder) keeps(e *sim.Event) bool {
 	case sim.EventSync, sim.EventWake, sim.EventRequest, sim.EventAnswer:
 		return false
 	case sim.EventTimer:
-		return e.Timer == nodeenv.TimerElection
+		return e.Timer == nodeenv.TimerElection && r.keepsElections()
 	case sim.EventMessage:
-		return kindOf(e).Election()
+		return kindOf(e).Election() && r.keepsElections()
 	}
 	return true
+}
+
+// maxOutlineEvents bounds the recording outside the events of [Keep]. A large cluster with rapid timeouts has millions
+// of votes.
+const maxOutlineEvents = 50_000
+
+// keepsElections reports whether the recording has space for the events of another election.
+func (r *Recorder) keepsElections() bool {
+	inFull := min(max(r.current, r.keep.From), r.keep.To) - r.keep.From
+	return uint64(len(r.Events)) < maxOutlineEvents+inFull
 }
 
 func (r *Recorder) add(e *sim.Event) {

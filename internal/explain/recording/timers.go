@@ -7,7 +7,7 @@ import "raftsim/internal/engine/timers"
 func Timers(r *Run) []timers.Span { return r.timers }
 
 func (r *Recorder) addTimer(s timers.Span) {
-	if !s.Routine() || r.open && s.Timer == timers.Heartbeat {
+	if !s.Routine() && (r.open || r.keep == Keep{} || r.keepsElections()) || r.open && s.Timer == timers.Heartbeat {
 		r.timers = append(r.timers, s)
 	}
 }
