@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/explain/report"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/activity"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
@@ -75,7 +76,9 @@ type Mirror interface {
 // Run runs the scenario with a seed. A panic in the subject is reported in the Result.
 func (f File) Run(seed uint64, o Options) Result {
 	elapsed := stopwatch()
-	defer o.Subject.Capabilities().Meter.Begin(f.Path, seed)()
+	if meter := verdict.MeterOf(&o); meter != nil {
+		defer activity.Begin(meter, f.identify(o.Subject, seed))()
+	}
 	var res Result
 	if o.Elsewhere != nil && !o.Heard() {
 		source := f.Source
@@ -98,6 +101,15 @@ func (f File) Run(seed uint64, o Options) Result {
 	f.require(&res, o)
 	res.Wall = elapsed()
 	return res
+}
+
+// identify returns what is needed to replay a run.
+func (f File) identify(under *subject.Subject, seed uint64) activity.Run {
+	run := activity.Run{Path: f.Path, Seed: seed}
+	if f.original != nil || f.Source == nil && f.Draw == nil && !f.generated {
+		run.Text = func() []byte { return script.Format(f.For(under, seed)) }
+	}
+	return run
 }
 
 // with plays the scenario with a seed and the options that are yet to come.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate/testname"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/library"
@@ -20,6 +21,8 @@ type Runner struct {
 	Request
 	*Assessment
 	Observer Observer
+	// Violated, if set, is called concurrently with each violation, before the run is repeated or counted.
+	Violated func(*scenarios.Result)
 	// Summary has the Runs, Verdicts, States and Faults of the runs that were counted.
 	Summary scenarios.Summary
 	// History orders the stages of a default run, which updates it. Cleared lists the suspects that have passed.
@@ -234,6 +237,9 @@ func (r *Runner) sweep(ctx context.Context, all ...work) {
 		return r.execute(sweeping, place{rank, index}, file, seed)
 	}
 	o.Verify = func(ctx context.Context, index uint64, file scenarios.File, result *scenarios.Result) {
+		if r.Violated != nil && result.Verdict == scenarios.Violation {
+			r.Violated(result)
+		}
 		if r.sampler != nil && (r.RepeatAll || r.sampler.Selects(before+index, result)) {
 			r.queue.do(ctx, place{rank, index}, func() { r.sampler.Repeat(ctx, file, result) })
 		}
@@ -312,7 +318,7 @@ func (r *Runner) blocks(result *scenarios.Result) bool {
 // checkStop decides whether a result ends the whole command.
 func (r *Runner) checkStop(result *scenarios.Result) {
 	switch {
-	case r.First && result.Verdict == scenarios.Violation:
+	case (r.First || verdict.HangsHere(&r.Sweep.Run, result)) && result.Verdict == scenarios.Violation:
 		r.stop(FailedEarlier)
 	case r.costly() && result.Verdict == scenarios.Error && r.Summary.Runs == 1:
 		r.stop(firstRunFailed) // the other seeds would spend minutes on the same error

@@ -13,6 +13,7 @@ import (
 
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/fault"
 	"raftsim/internal/generate"
 	"raftsim/internal/model/obligation"
@@ -36,6 +37,9 @@ type Campaign struct {
 	First    bool
 	Observer Observer
 	Now      func() time.Time
+	// Violated, if set, is called concurrently with each violation that a name and a seed reproduce, before the run is
+	// repeated.
+	Violated func(*scenarios.Result)
 
 	// running bounds every run, also those that repeat a failure.
 	running   context.Context
@@ -44,7 +48,7 @@ type Campaign struct {
 	outcome   Outcome
 	// err is the write error that ended the campaign.
 	err error
-	// found is set when First has ended the campaign.
+	// found is set when First or a hang has ended the campaign.
 	found bool
 	// unsaved counts, by verdict, the failures that finished behind a canceled run: the results file has no place for
 	// these.
@@ -55,8 +59,8 @@ type Campaign struct {
 type Observer interface {
 	// Describe returns the failure of a run, with the commands that replay and shrink it.
 	Describe(p *Played) *Failure
-	// Failed adds a failure to the report. last is set if the failure ends the campaign.
-	Failed(p *Played, f *Failure, last bool) error
+	// Failed adds a failure to the report.
+	Failed(p *Played, f *Failure) error
 	// Advanced reports that another run has been counted.
 	Advanced(Progress)
 }
@@ -93,6 +97,9 @@ func (c *Campaign) Run(ctx, starting, running context.Context) (*Outcome, error)
 	c.unsaved, c.outcome.Meetings = map[scenarios.Verdict]uint64{}, map[scenarios.Meeting]bool{}
 	sampler := &triage.Sampler{Options: o.Run, Known: c.Known}
 	o.Verify = func(_ context.Context, index uint64, file scenarios.File, r *scenarios.Result) {
+		if c.Violated != nil && r.Verdict == scenarios.Violation && file.Draw != nil {
+			c.Violated(r)
+		}
 		sampler.Verify(running, index, file, r)
 	}
 	o.Run.Canceled, o.Unordered = running.Err, c.unordered
@@ -234,9 +241,9 @@ func (c *Campaign) recordFailure(p *Played) error {
 func (c *Campaign) report(p *Played, failure *Failure) error {
 	if slices.ContainsFunc(failure.Split(), func(one Failure) bool { return c.Known.Match(SymptomOf(&one)) == nil }) {
 		decisive, _ := c.Known.Decisive(&p.Result)
-		c.found = c.First && decisive.Verdict == scenarios.Violation
+		c.found = (c.First || verdict.HangsHere(&c.Options.Run, &p.Result)) && decisive.Verdict == scenarios.Violation
 	}
-	return c.Observer.Failed(p, failure, c.found)
+	return c.Observer.Failed(p, failure)
 }
 
 // end completes the totals and the outcome, and closes the results file.

@@ -1,7 +1,8 @@
-// Package guard keeps the seed of a run whose Go code hangs or exits within go test.
+// Package guard keeps the seed of a run whose Go code hangs or exits in this process.
 //
-// The commands isolate runs in worker processes instead. A test cannot: its subject and its script are closures of a
-// test function, which another process would have to execute from the start.
+// The commands isolate a user's core in worker processes instead. A test cannot: its subject and its script are
+// closures of a test function, which another process would have to execute from the start. The built-in Raft stays in
+// the process too, because its runs are short, and workers would slow them down.
 package guard
 
 import (
@@ -29,11 +30,13 @@ const (
 	lengthyFactor = 6
 )
 
-// Guard supervises the runs of one test.
+// Guard supervises the runs of one test or command.
 type Guard struct {
 	Patience time.Duration
-	// Describe returns the lines that identify and repeat a run, in case it ends the process.
+	// Describe returns the lines that identify and repeat a run, in case it ends the process. It may be nil.
 	Describe func(path string, seed uint64) string
+	// MayBlock is set if callbacks may wait for any time, as for a pager. Only a run that uses a CPU then hangs.
+	MayBlock bool
 
 	hung atomic.Bool
 }
@@ -65,7 +68,9 @@ func (g *Guard) Supervise(
 	path string, seed uint64, o verdict.Options, run func(verdict.Options) verdict.Result,
 ) verdict.Result {
 	interceptLogFatal()
-	defer announce(g.Describe(path, seed))()
+	if g.Describe != nil {
+		defer announce(g.Describe(path, seed))()
+	}
 	var p progress
 	canceled := o.Canceled
 	if canceled == nil {
@@ -127,6 +132,7 @@ func (g *Guard) examine(p *progress, periods int, cpu time.Duration) (_ verdict.
 	stack := stackOfRun(goroutine)
 	switch {
 	case call.Method == "" && !strings.Contains(stack, "sim.(*World).RunUntil"):
+	case g.MayBlock && !runnable(stack):
 	case runnable(stack) && (cpu < g.Patience || call.Lengthy && cpu < lengthyFactor*g.Patience):
 	default:
 		text := fmt.Sprintf("%s has not returned for %v", culprit(call), time.Duration(periods)*g.Patience)

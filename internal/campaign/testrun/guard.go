@@ -10,10 +10,11 @@ import (
 	"raftsim/scenarios"
 )
 
-// Guarded returns options under which a hang or an exit of the user's Go code fails its run.
+// Guarded returns options under which a hang or an exit of a Raft, a state machine or a script fails its run.
 func Guarded(t *testing.T, o scenarios.Options) scenarios.Options {
 	caps := o.Subject.Capabilities()
-	if caps.Application == nil && !o.Subject.Ticks() && (o.Script == nil || caps.Has(capability.Sandboxed)) {
+	scripted := o.Script != nil && !caps.Has(capability.Sandboxed)
+	if !caps.Has(capability.Reference) && caps.Application == nil && !o.Subject.Ticks() && !scripted {
 		return o
 	}
 	command := SubtestCommand(t.Name())

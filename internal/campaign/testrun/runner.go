@@ -188,6 +188,9 @@ func (r *Runner) execute(t *testing.T, q assess.Request) *assess.Runner {
 		}
 		if cause := triage.SymptomOf(counted).Cause(); !seen[cause] {
 			seen[cause] = true
+			if testing.Verbose() && counted.Verdict == scenarios.Violation { // only -v prints before the test has ended
+				t.Logf("found %s in %s, seed %d", counted.ID, counted.Scenario, counted.Seed)
+			}
 			r.deadline.remember(t.Name() + ": " + counted.Line() + "\n" + r.Commands(t, counted))
 		}
 	}}

@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/cli/mutant"
 	"raftsim/internal/explain/gotrace"
 	"raftsim/internal/util/abandon"
+	"raftsim/internal/util/activity"
 	"raftsim/internal/util/collector"
 	"raftsim/scenarios/subject"
 )
@@ -48,6 +49,6 @@ func Main(ext console.Extension, under ...*subject.Subject) {
 			os.Exit(code)
 		}
 	}
-	s.IsProcess = true
+	s.IsProcess, s.Activity = true, new(activity.Meter)
 	os.Exit(Execute(ctx, os.Args[1:], s))
 }

@@ -68,6 +68,7 @@ Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scena
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
+			nameInterruptedRun(s, cmd)
 			return prepare(s, cmd, args)
 		},
 	}

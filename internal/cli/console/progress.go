@@ -51,9 +51,6 @@ func (p *Progress) SetStage(stage, stages int, expected uint64) {
 // Incomplete reports whether a planned run has not been counted.
 func (p *Progress) Incomplete() bool { return p.done < p.total }
 
-// Slow reports whether the command has taken so long that a failure should not wait for the report.
-func (p *Progress) Slow() bool { return time.Since(p.begun) >= PlainEvery }
-
 func (p *Progress) text() string {
 	text := fmt.Sprintf("%d of %s", p.done, phrase.Count(p.total, "run"))
 	if p.stage != "" {

@@ -28,7 +28,7 @@ const (
 	liveEvery = 100 * time.Millisecond
 	// plainFirst and plainEvery are the same for a file or a pipe, where every line stays.
 	plainFirst = 2 * time.Second
-	PlainEvery = 8 * time.Second
+	plainEvery = 8 * time.Second
 	// lineWidth is what fits into a narrow terminal: a line that wraps cannot be rewritten.
 	lineWidth = 79
 )
@@ -62,20 +62,31 @@ func (s Streams) Busy(what string) (done func()) {
 }
 
 func (p *Pulse) beat(quit chan struct{}) {
-	first, every := plainFirst, PlainEvery
+	first, every := plainFirst, plainEvery
 	if p.s.Live {
 		first, every = liveFirst, liveEvery
 	}
 	next := time.NewTimer(first)
 	defer next.Stop()
+	notices := time.NewTicker(liveEvery)
+	defer notices.Stop()
 	for {
 		select {
 		case <-quit:
 			return
+		case <-notices.C:
+			p.Update(p.showNotices)
 		case <-next.C:
 			p.Update(p.show)
 			next.Reset(every)
 		}
+	}
+}
+
+func (p *Pulse) showNotices() {
+	for _, text := range p.s.Activity.TakeNotices() {
+		p.clear()
+		p.s.SayVerbatimf("%s\n", text)
 	}
 }
 

@@ -11,8 +11,11 @@ import (
 	"os"
 	"strings"
 
+	"raftsim/internal/campaign/guard"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/campaign/worker/subprocess"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/util/activity"
 	"raftsim/internal/util/printable"
 	"raftsim/scenarios"
@@ -53,6 +56,18 @@ func Open(under []*subject.Subject) (s Streams, err error) {
 		s.elsewhere = subprocess.New(s.Subject, nil).Play // the players end with this process
 	}
 	return s, err
+}
+
+// RunOptions returns the options that run the subject. The process's own runs appear in its progress lines, and those
+// of the built-in Raft get a watchdog.
+func (s Streams) RunOptions() scenarios.Options {
+	o := s.Program.RunOptions()
+	verdict.SetMeter(&o, s.Activity)
+	if s.IsProcess && o.Elsewhere == nil && s.Subject.Capabilities().Has(capability.Reference) {
+		watchdog := &guard.Guard{Patience: guard.Patience, MayBlock: true}
+		verdict.Supervise(&o, watchdog.Supervise)
+	}
+	return o
 }
 
 // ListsUnchecked reports whether --unchecked is given.

@@ -55,19 +55,22 @@ func newFailure(s console.Streams, p *fuzz.Played, m *mutant.Flag) *fuzz.Failure
 	return fuzz.DescribeFailure(p, func(c cmdline.Command) cmdline.Command { return s.Portable(m.With(c)) })
 }
 
-// add records a failed run. It reports whether all its failures are known, and returns the others that start a group.
-func (all *Failures) add(f *fuzz.Failure) (known bool, first []fuzz.Failure) {
-	unknown := slices.DeleteFunc(f.Split(), func(one fuzz.Failure) bool { return all.Known(&one) != 0 })
-	known = len(unknown) == 0
-	first = slices.DeleteFunc(unknown, func(one fuzz.Failure) bool { return all.GroupOf(&one) != nil })
+// add records a failed run, and reports whether all its failures are known.
+func (all *Failures) add(f *fuzz.Failure) (known bool) {
 	all.Add(f)
-	return known, first
+	return !slices.ContainsFunc(f.Split(), func(one fuzz.Failure) bool { return all.Known(&one) == 0 })
 }
 
-// announce prints failures at once, for commands whose final report may be hours away.
-func announce(s console.Streams, failures []fuzz.Failure) {
-	for i := range failures {
-		s.SayVerbatimf("%s\n  replay: %s\n", failures[i].Line, s.Stored(fuzz.ReplayOf(&failures[i])))
+// announce has the progress line print the first run with each new failure, before that is repeated or explained. It is
+// safe for concurrent use.
+func announce(s console.Streams, f Outputs, known *triage.Known, r *scenarios.Result) {
+	if f.JSON || r.Verdict == scenarios.Pass {
+		return
+	}
+	for _, one := range triage.Failures(r) {
+		if known.Match(triage.SymptomOf(&one)) == nil {
+			s.Activity.Announce(one.ID, one.Line()+"\n  replay: "+s.ForUser(f.Mutant.Replay(&one)))
+		}
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/phrase"
+	"raftsim/scenarios"
 )
 
 // Fuzzer prints the progress and the report of `raftsim fuzz`. It implements [fuzz.Observer].
@@ -37,11 +38,13 @@ func ObserveFuzz(
 ) (*Fuzzer, error) {
 	c := &Fuzzer{s: s, f: f, campaign: campaign, failed: failed, running: running, before: campaign.Log.Totals().Runs}
 	campaign.Observer, campaign.Report, campaign.Known = c, &failed.Report, failed.Accepted
+	campaign.Violated = func(run *scenarios.Result) { announce(s, f, campaign.Known, run) }
 	c.progress.Runs = c.before
 	c.failed.Subject = SubjectName(s.Subject)
 	if c.progress.Runs > 0 {
 		_, err := fuzz.ReadFailures(path, func(f *fuzz.Failure) {
-			if known, _ := c.failed.add(f); !known {
+			known := c.failed.add(f)
+			if !known {
 				c.newFailures++
 			}
 		})
@@ -66,9 +69,10 @@ func (c *Fuzzer) Advanced(p fuzz.Progress) { c.pulse.Update(func() { c.progress 
 func (c *Fuzzer) Describe(p *fuzz.Played) *fuzz.Failure { return newFailure(c.s, p, c.f.Mutant) }
 
 // Failed adds a failure to its group, and writes the outputs that are wanted for each failure.
-func (c *Fuzzer) Failed(p *fuzz.Played, failure *fuzz.Failure, last bool) (err error) {
+func (c *Fuzzer) Failed(p *fuzz.Played, failure *fuzz.Failure) (err error) {
 	f, r := c.f, &p.Result
-	known, first := c.failed.add(failure)
+	known := c.failed.add(failure)
+	announce(c.s, f, c.campaign.Known, r)
 	if f.JSON {
 		c.pulse.Aside(func() { err = c.s.PrintJSON(RecordOf(c.s, p.File, r, f.Mutant, c.failed.Accepted)) })
 	}
@@ -77,9 +81,6 @@ func (c *Fuzzer) Failed(p *fuzz.Played, failure *fuzz.Failure, last bool) (err e
 	}
 	c.pulse.Aside(func() {
 		c.newFailures++
-		if !f.JSON && !last && c.campaign.Now().Sub(c.begun) >= console.PlainEvery {
-			announce(c.s, first)
-		}
 		err = f.writePages(c.running, c.s, p.File, r, c.campaign.Options.Run, c.failed.Accepted)
 	})
 	return err

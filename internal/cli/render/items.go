@@ -31,6 +31,7 @@ func PrintCommand(s console.Streams, label, text string) {
 
 // PrintFinding prints what went wrong, and below it the rule and further notes. It leaves out empty ones.
 func PrintFinding(s console.Streams, color, finding string, notes ...string) {
+	s.Activity.DropNotices()
 	s.Printf("%s\n", s.Paint(color, BreakFinding(finding)))
 	printBelow(s, notes...)
 }

@@ -47,6 +47,7 @@ func ObserveRun(ctx context.Context, s console.Streams, campaign *assess.Runner,
 	r := &Runner{ctx: ctx, s: s, f: f, campaign: campaign, table: tableOf(campaign.Assessment), failed: failed}
 	r.options, campaign.Observer = campaign.Sweep.Run, r
 	r.memory = load.Memory(s)
+	campaign.Violated = func(run *scenarios.Result) { announce(s, f, campaign.Known, run) }
 	return r
 }
 
@@ -69,9 +70,9 @@ func (r *Runner) Reduced(seeds, usual uint64) {
 // Ran prints what should not wait for the report.
 func (r *Runner) Ran(run, counted *scenarios.Result) {
 	s, f, t := r.s, r.f, r.table
-	var first []fuzz.Failure
 	if triage.Failed(run) {
-		_, first = r.failed.add(newFailure(s, &fuzz.Played{Result: *run}, f.Mutant))
+		r.failed.add(newFailure(s, &fuzz.Played{Result: *run}, f.Mutant))
+		announce(s, f, r.campaign.Known, run)
 	}
 	if f.JSON || r.keepsRecords() {
 		r.printLatest()
@@ -91,9 +92,6 @@ func (r *Runner) Ran(run, counted *scenarios.Result) {
 		return
 	}
 	r.progress.Aside(func() {
-		if !f.JSON && !r.campaign.Stopped() && !s.Still && r.progress.Slow() {
-			announce(s, first)
-		}
 		err := f.writePages(r.ctx, s, r.campaign.FileOf(counted), counted, r.options, r.campaign.Known)
 		r.unwritten = errors.Join(r.unwritten, err)
 	})

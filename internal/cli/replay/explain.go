@@ -18,6 +18,7 @@ func explain(s console.Streams, again *scenarios.Replay, r *scenarios.Result) *s
 	done := s.Busy("explaining the failure") // this repeats the run
 	x := again.Draft()
 	done()
+	s.Activity.DropNotices()
 	if len(x.Lines) == 0 {
 		return &x
 	}

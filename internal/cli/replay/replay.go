@@ -222,6 +222,13 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 	res := file.Run(seed, f.log.addMessages(f.log.addTimers(o)))
 	played()
 	log.fold()
+	if res.Fatal {
+		f.log, f.trace = logFlag{}, false // this run has printed them
+		return f.replayFatal(s, &run, &res)
+	}
+	if f.summarizes() && !f.json && outcomeOf(&res).Verdict == scenarios.Violation {
+		s.Activity.Announce(res.ID, res.Line())
+	}
 	again := file.Again(&res, f.options)
 	f.addProbes(ctx, s, again, &res)
 	if f.json || f.summarizes() || f.report.Wanted() {

@@ -35,6 +35,9 @@ const stride = 100
 // step goes through a run from its beginning, or from its violation where there is one.
 func step(s console.Streams, file scenarios.File, seed uint64, o scenarios.Options) error {
 	res := file.Run(seed, o)
+	if res.Fatal {
+		return fmt.Errorf("cannot step through a run that hangs; --trace prints its events: %s", res.Line())
+	}
 	if res.Events == 0 {
 		return fmt.Errorf("the run has no events: %s", res.Line())
 	}

@@ -20,6 +20,7 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/statemachine"
 	"raftsim/internal/model/template"
+	"raftsim/internal/util/activity"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
@@ -99,6 +100,8 @@ type Options struct {
 	// supervisor and calls are set by [Supervise] and [ObserveCalls].
 	supervisor Supervisor
 	calls      func(statemachine.Call)
+	// meter is set by [SetMeter].
+	meter *activity.Meter
 }
 
 // Heard reports whether any option observes or controls the run while it executes.

@@ -25,14 +25,20 @@ type Meter struct {
 	busiest string
 	chosen  time.Time
 	// runs holds the runs in progress, the oldest first.
-	runs []*run
+	runs     []*Run
+	firstRun time.Time
+	notices  notices
 	// hint is the current advice, and taken lists the advice that has been shown.
 	hint  string
 	taken []string
 }
 
-type run struct {
-	name  string
+// Run identifies a run in progress.
+type Run struct {
+	Path string
+	Seed uint64
+	// Text returns the scenario. It is nil if loading Path gives that scenario.
+	Text  func() []byte
 	begun time.Time
 }
 
@@ -97,31 +103,49 @@ func (m *Meter) TakeHint() string {
 
 // Begin records the start of a run. The result must be called at its end.
 func (m *Meter) Begin(scenario string, seed uint64) (end func()) {
+	return Begin(m, Run{Path: scenario, Seed: seed})
+}
+
+// Begin is like [Meter.Begin], for a run whose scenario may have no name.
+func Begin(m *Meter, run Run) (end func()) {
 	if m == nil {
 		return func() {}
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	r := &run{fmt.Sprintf("%s seed %d", scenario, seed), time.Now()}
+	r := new(run)
+	r.begun = time.Now()
+	if m.firstRun.IsZero() {
+		m.firstRun = r.begun
+	}
 	m.runs = append(m.runs, r)
 	return func() {
 		m.mu.Lock()
 		defer m.mu.Unlock()
-		m.runs = slices.DeleteFunc(m.runs, func(other *run) bool { return other == r })
+		m.runs = slices.DeleteFunc(m.runs, func(other *Run) bool { return other == r })
 	}
 }
 
 // Slowest returns the run that has been in progress the longest and its age, or "" and 0.
 func (m *Meter) Slowest() (name string, age time.Duration) {
-	if m == nil {
+	r, running := Oldest(m)
+	if !running {
 		return "", 0
+	}
+	return fmt.Sprintf("%s seed %d", r.Path, r.Seed), time.Since(r.begun)
+}
+
+// Oldest returns the run that has been in progress the longest, if there is any.
+func Oldest(m *Meter) (_ Run, running bool) {
+	if m == nil {
+		return Run{}, false
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if len(m.runs) == 0 {
-		return "", 0
+		return Run{}, false
 	}
-	return m.runs[0].name, time.Since(m.runs[0].begun)
+	return *m.runs[0], true
 }
 
 // Enter records that a host starts to run at a virtual time. The result must be called when it stops.

@@ -1,0 +1,102 @@
+package commands
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"regexp"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/testrun"
+	"raftsim/internal/cli/console"
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/util/abandon"
+	"raftsim/internal/util/activity"
+	"raftsim/raft/nodeenv"
+	"raftsim/raft/raftdef"
+	"raftsim/scenarios"
+)
+
+// sharedBuffer collects the output of a command and of its progress line.
+type sharedBuffer struct {
+	mu   sync.Mutex
+	text bytes.Buffer
+}
+
+func (b *sharedBuffer) Write(p []byte) (int, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.text.Write(p)
+}
+
+// interrupted returns the stderr of a command whose subject is stuck after some runs, and which is then interrupted.
+func interrupted(t *testing.T, line string, runs int64) string {
+	var said sharedBuffer
+	synctest.Test(t, func(t *testing.T) {
+		ctx, interrupt := context.WithCancel(t.Context())
+		defer time.AfterFunc(time.Minute, interrupt).Stop()
+		s := console.Streams{Out: new(sharedBuffer), Err: &said, Activity: new(activity.Meter)}
+		s.Subject = stuckAfter(t, runs)
+		Execute(abandon.After(ctx, abandon.Grace), strings.Fields(line), s)
+	})
+	return said.text.String()
+}
+
+func TestInterruptNamesTheRunInProgress(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": calm})
+	t.Setenv("TMPDIR", t.TempDir())
+	said := interrupted(t, "run x.yaml --seeds 7..9 --workers 1", 1)
+	require.Contains(t, said, "x.yaml seed 8 for ")
+	require.Contains(t, said, "run in progress: raftsim replay x.yaml --seed 8\n")
+	require.Regexp(t, `run in progress: raftsim replay fuzz\S* --seed \d+`, interrupted(t, "fuzz --workers 1", 0))
+
+	said = interrupted(t, "sweep x.yaml --vary cluster.nodes=7,5 --workers 1", 0)
+	saved := regexp.MustCompile(`replay (\S+) --seed`).FindStringSubmatch(said)
+	require.NotNil(t, saved, said)
+	text, err := os.ReadFile(saved[1])
+	require.NoError(t, err)
+	require.Contains(t, string(text), "nodes: 7")
+}
+
+func TestFailureIsPrintedBeforeItIsRepeated(t *testing.T) {
+	inFolder(t, map[string]string{"early.yaml": tooEarly})
+	const line, notice = "run early.yaml --seed 1 --workers 1", "\n  replay: raftsim replay early.yaml --seed 1"
+	require.Contains(t, interrupted(t, line, 1), notice)
+	require.NotContains(t, interrupted(t, line, 100), notice, "a quick command prints only its result")
+}
+
+func TestBuiltInRaftHasAWatchdog(t *testing.T) {
+	file, err := scenarios.Load("basic-election")
+	require.NoError(t, err)
+	command := console.Streams{IsProcess: true}.RunOptions()
+	for _, o := range []scenarios.Options{command, testrun.Guarded(t, scenarios.Options{})} {
+		o.Boot = func(raftdef.NodeID, nodeenv.Env, nodeenv.Options) (p nodeenv.Process, err error) {
+			runtime.Goexit() // like a hang, this never returns, but the watchdog need not wait
+			return p, err
+		}
+		campaign := assess.NewRunner(assess.Request{
+			Tests: []assess.Test{{File: file}}, Sweep: scenarios.SweepOptions{Run: o, Workers: 1},
+		})
+		require.NoError(t, campaign.Run(t.Context()))
+		require.EqualValues(t, 1, campaign.Summary.Runs)
+		require.Equal(t, "no-panic/process-exit", campaign.Leading().Example.ID)
+	}
+}
+
+func TestRecordingOfEndlessElectionsIsBounded(t *testing.T) {
+	file, err := scenarios.Parse("votes.yaml", []byte("name: votes\nduration: 20s\ncluster: {nodes: 15}\n"+
+		"network: {latency: 10ms..15ms}\ntimeline: [{at: 0s, timeouts: {election: 5ms..10ms}}]\n"))
+	require.NoError(t, err)
+	recorder := recording.NewRecorder(recording.Keep{From: 149_000, To: 150_000})
+	file.Run(1, recorder.Listen(scenarios.Options{StopAtEvent: 150_000}))
+	require.Less(t, len(recorder.Events), 60_000)
+	require.Positive(t, recorder.Place(149_500))
+}
