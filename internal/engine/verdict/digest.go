@@ -79,6 +79,7 @@ func (r *Run) compareDigests() (hash string, agreed bool) {
 	limit := bound
 	for pause := p.interval(); !agree(c.replicas); pause = min(2*pause, c.round) {
 		waited := r.Now() - start
+		r.steady.look(p, start)
 		// As in the check of progress, a slow repair of a log is no stall.
 		if p.onWire() && search.searchNarrowed() {
 			limit = min(max(limit, waited+slowBacklogRounds*c.round), (1+maxExtensions)*bound)

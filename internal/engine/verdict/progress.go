@@ -324,6 +324,7 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 			return true
 		}
 		p.testRejectedHeartbeats()
+		r.steady.look(p, p.begun)
 		if p.hindrance != "" || slowElections > 0 {
 			elections.look(p)
 		}

@@ -127,3 +127,16 @@ func TestLabelledStallYieldsToALaterFollower(t *testing.T) {
 	require.Equal(t, raftdef.NodeID(3), r.Fields.Node, r.Line())
 	require.Empty(t, r.Fields.LibraryBug)
 }
+
+func TestFollowerThatHasLongAcceptedAppendsIsNotSaidToReject(t *testing.T) {
+	for until, want := range map[time.Duration]string{time.Second: "rejected an earlier", time.Hour: "n2 rejects the"} {
+		r := runExchanges(t, func(now time.Duration) []exchange {
+			if now < until {
+				return []exchange{{wire.Append, 30, false}}
+			}
+			return []exchange{{wire.Append, 20, true}}
+		})
+		requireStall(t, r, "follower-rejects")
+		require.Contains(t, r.Detail, want)
+	}
+}

@@ -66,6 +66,7 @@ func (r *Run) noteStorm(f failure.Fields) {
 	f.Count, f.Duration = s.packets, (r.Now() - s.since).Round(time.Millisecond)
 	p.begun, p.within = s.since, r.Now()-s.since
 	p.livelock = f.Expand("{peer} has sent {node} {count} packets within {duration}, in a tight loop: ")
+	r.steady.loop, r.steady.looked = s.since, r.Now()
 	p.fail(stalled)
 	r.play.World.Stop()
 }

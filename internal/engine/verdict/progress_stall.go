@@ -25,9 +25,11 @@ const (
 	noAnswer       = "a new client got no answer: "
 	notFollowing   = "{node} does not follow {peer}, which leads term {term}"
 	notAnswering   = "{node} has stopped answering {peer}, which leads term {term}"
-	notContacted   = "{node} no longer hears from {peer}, which leads term {term}"
+	notContacted   = "{node} no longer hears from {peer}, which leads term {term}, in any message that decodes"
 	rejectsAppends = "{node} rejects the appends of {peer}, which leads term {term}"
-	lacksEntries   = "{node} has {last} of the {other_last} entries of leader {peer}, with commit index {commit} and " +
+	rejectedOnce   = "{node} has acknowledged {last} of the {other_last} entries of leader {peer}, and has rejected an " +
+		"earlier append"
+	lacksEntries = "{node} has {last} of the {other_last} entries of leader {peer}, with commit index {commit} and " +
 		"applied index {applied}"
 	uncommitted = "{peer} leads term {term} and has committed {other_index} of {other_last} entries"
 )
@@ -35,6 +37,7 @@ const (
 // releasedSymptoms holds the wordings of earlier releases, which known-failure entries may quote.
 var releasedSymptoms = map[string]string{
 	notAnswering: notFollowing, notContacted: notFollowing, snapshotRefused: snapshotUnanswered,
+	rejectedOnce: rejectsAppends,
 }
 
 // stuck defines a violation of the rule. why, which may be "", adds its cause to the symptom in {text}.

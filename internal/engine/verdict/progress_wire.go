@@ -134,6 +134,8 @@ func (p *progress) appendStall(f failure.Fields, behind bool) stall {
 		return stall{stuckDeposed, notFollowing, f}.formerly(stuckNotFollowing)
 	case s.Term != led.Term || max(s.AckedAt, s.RejectedAt) <= p.begun:
 		return stall{stuckNotFollowing, silence(s, led.Term), f}
+	case s.RejectedAt > p.begun && behind && s.AckedAt-s.RejectedAt > s.RejectedAt-p.begun:
+		return stall{stuckRejecting, rejectedOnce, f} // it has only accepted appends for most of the wait
 	case s.RejectedAt > p.begun && (behind || s.AckedAt <= p.begun && !(p.idle && led.IndexesKnown)):
 		return stall{stuckRejecting, rejectsAppends, f}
 	case behind:

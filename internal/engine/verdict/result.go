@@ -78,6 +78,8 @@ type Result struct {
 	Roles []raftdef.Role
 	Event uint64
 	At    time.Duration
+	// RepeatsFrom is a time from which a stall only repeats itself, or 0 if none is known.
+	RepeatsFrom time.Duration `json:",omitempty"`
 	// Stack is the stack trace of a panic. It varies between machines.
 	Stack string
 	// Fatal reports that the run crashed or hung its process, so it cannot be replayed in this process for an
@@ -246,6 +248,7 @@ func (r *Run) result() Result {
 	}
 	if len(found) > 0 {
 		res.describe(&found[0])
+		res.RepeatsFrom = r.repeatsFrom(&res)
 		res.Others = append(res.Others, found[1:]...)
 	}
 	res.Deviations = r.continuation.deviationsBeside(found)

@@ -94,6 +94,8 @@ type Options struct {
 	builtIn func(raftdef.NodeID, nodeenv.Env, nodeenv.Options) (nodeenv.Process, error)
 	// ignore, if set, selects findings that are dropped as if they had not occurred.
 	ignore func(*observe.Finding) bool
+	// atStop is set by [StopAndCall].
+	atStop func(*Run)
 	// sighting, if set, receives the outcome of [TryLoad], which replaces the test of the rule.
 	sighting *probe.Sighting
 	// supervisor and calls are set by [Supervise] and [ObserveCalls].
@@ -127,6 +129,7 @@ type Run struct {
 	expect   expectations
 	progress progress
 	storms   []storm
+	steady   steadiness
 	service  service
 
 	replication replication
@@ -382,7 +385,9 @@ func (r *Run) playUntil(t time.Duration) bool {
 		}
 		if stop := r.opts.StopAt; stop != 0 && stop < at {
 			r.advance(stop)
-			r.over()
+			if !r.over() && r.opts.atStop != nil {
+				r.opts.atStop(r)
+			}
 			r.brokenOff = true // a test that follows the timeline has no other way to end without a verdict
 			return false
 		}

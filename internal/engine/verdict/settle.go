@@ -25,6 +25,7 @@ func (p *progress) settle() bool {
 			return true
 		}
 		p.noteHalfway(end)
+		r.steady.look(p, p.begun)
 		// A replica may get its log one entry at a time.
 		if now := r.applied(); t > end-round && end < last && now > applied {
 			end, applied = end+round, now

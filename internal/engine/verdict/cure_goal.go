@@ -1,0 +1,189 @@
+package verdict
+
+import (
+	"time"
+
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/model/operator"
+	"raftsim/internal/wire"
+	"raftsim/raft/raftdef"
+	"raftsim/scenarios/subject"
+)
+
+// Goal is the progress that a stalled run lacks. An experiment asks only for that, and not for a pass, because the
+// bug may strike again after a cure.
+type Goal struct {
+	Kind GoalKind
+	// Node is the node that is to catch up.
+	Node raftdef.NodeID
+	// Digest, unless it is 0, is the index that its digest must reach. A server's messages do not show what it applies.
+	Digest uint64
+}
+
+// GoalKind is the type of a [Goal].
+type GoalKind uint8
+
+const (
+	// NoGoal is for a stall whose end a repetition cannot observe.
+	NoGoal GoalKind = iota
+	// CatchUp is reached when a node follows a leader, and has the entries that it lacked.
+	CatchUp
+	// Elect is reached when a majority has followed one leader for [lastingTimeouts].
+	Elect
+	// Commit is reached when the cluster's commit index rises.
+	Commit
+	// Serve is reached when a new client has been served.
+	Serve
+	// Reconfigure is reached when other members are committed, and no change is left.
+	Reconfigure
+	// Calm is like Elect, with no more than [calmMessages] in that time.
+	Calm
+)
+
+const (
+	lastingTimeouts = 3
+	// calmMessages is the number of messages per node and heartbeat interval above which a storm goes on.
+	calmMessages = 20
+)
+
+// goalWatch compares a cluster with its state at the start of an experiment.
+type goalWatch struct {
+	Goal
+	p *progress
+	// The following fields hold the longest log of a leader, the commit index, the index of the members, and the
+	// position of the lagging node, at the start.
+	last, commit, members, had raftdef.Index
+	// accepted is set once the lagging node has accepted a decoded append or heartbeat, and acknowledged is the highest
+	// index in those. The watch's own index would not do, because it outlives the loss of the entries.
+	accepted     bool
+	acknowledged raftdef.Index
+	probe        workload.Probe
+	// digest is the highest index in its digests, which were last requested at askedAt.
+	digest  uint64
+	askedAt time.Duration
+	// busyAt is the last look at which a storm went on, and delivered the number of messages at the previous look.
+	busyAt    time.Duration
+	delivered uint64
+	// excess counts the messages beyond [calmMessages].
+	excess uint64
+}
+
+func newGoalWatch(p *progress, goal Goal) *goalWatch {
+	r, w := p.r, p.r.watch
+	p.begun = r.Now()
+	g := &goalWatch{Goal: goal, p: p, last: w.Commit, commit: w.Commit, members: w.Members.Index, busyAt: p.begun}
+	g.delivered = r.play.World.Counters().Delivered
+	if leader := w.Leader(); leader != raftdef.None {
+		g.last = max(g.last, p.lastIndex(leader))
+	}
+	switch {
+	case goal.Kind == Serve && len(p.nodes) > 0:
+		g.probe = r.play.Workload().Probe(p.nodes)
+		workload.AllowLatency(g.probe, p.latency(p.nodes))
+		workload.ConfirmOutage(g.probe)
+	case goal.Kind == CatchUp && goal.Digest == 0:
+		g.had = w.Node(g.Node).Seen.Applied
+		if p.onWire() {
+			g.had = w.Status(w.Node(g.Node)).LastIndex
+		}
+		w.OnWire = g.noteReply
+	}
+	return g
+}
+
+// noteReply ignores the replies to snapshots, because a node in a snapshot loop confirms each of them.
+func (g *goalWatch) noteReply(m *wire.Message, delivered bool) {
+	if delivered || m.From != g.Node || m.Has.All(wire.HasOK) && !m.OK {
+		return
+	}
+	g.accepted = g.accepted || m.Kind == wire.AppendReply || m.Kind == wire.HeartbeatReply
+	if m.Kind != wire.AppendReply {
+		return
+	}
+	index := m.Index
+	if m.Request != nil && !m.Has.All(wire.HasIndex) {
+		index = m.Request.End()
+	}
+	g.acknowledged = max(g.acknowledged, raftdef.Index(max(index, 0)))
+}
+
+// countMessages is called once per heartbeat interval.
+func (g *goalWatch) countMessages() {
+	calm := g.delivered + calmMessages*uint64(len(g.p.nodes))
+	g.delivered = g.p.r.play.World.Counters().Delivered
+	if g.delivered <= calm {
+		return
+	}
+	g.excess += g.delivered - calm
+	if g.Kind == Calm {
+		g.busyAt = g.p.r.Now()
+	}
+}
+
+func (g *goalWatch) reached() bool {
+	r, w := g.p.r, g.p.r.watch
+	switch g.Kind {
+	case CatchUp:
+		if g.Digest > 0 {
+			g.askForDigest()
+			return g.digest >= g.Digest
+		}
+		return g.caughtUp()
+	case Commit:
+		return w.Commit > g.commit
+	case Serve:
+		return g.probe != nil && g.probe.Done()
+	case Reconfigure:
+		return w.Members.Index != g.members && !w.Members.Configuration.Joint() && !r.play.Changing()
+	}
+	leader, since := g.leader(), r.Now()-lastingTimeouts*r.scenario.Cluster.ElectionTimeout.Max
+	return leader != raftdef.None && since >= g.busyAt && (w.Hidden() || w.LedSince(leader, since))
+}
+
+// leader returns the leader of a connected majority. If only messages show roles, it must still be sending.
+func (g *goalWatch) leader() raftdef.NodeID {
+	r := g.p.r
+	id := r.play.ReachableLeader()
+	recent := max(g.p.begun, r.Now()-r.scenario.Cluster.ElectionTimeout.Max)
+	if id != raftdef.None && g.p.onWire() && g.p.wire(id).LedAt <= recent {
+		return raftdef.None
+	}
+	return id
+}
+
+func (g *goalWatch) askForDigest() {
+	r := g.p.r
+	server, runs := r.play.World.Process(g.Node).(operator.Server)
+	if !runs || r.Now()-g.askedAt < r.scenario.Cluster.ElectionTimeout.Max {
+		return
+	}
+	g.askedAt = r.Now()
+	server.Digest(func(d operator.Digest, err error) {
+		if err == nil { // a stuck or starting server has none, and is asked again
+			g.digest = max(g.digest, d.Index)
+		}
+	})
+}
+
+func (g *goalWatch) caughtUp() bool {
+	p, w, id := g.p, g.p.r.watch, g.leader()
+	if id == raftdef.None || !w.Node(g.Node).Up {
+		return false
+	}
+	target := max(min(g.last, p.lastIndex(id)), g.commit) // a new leader may lack uncommitted entries
+	if p.onWire() {
+		s := p.wire(g.Node)
+		has := g.acknowledged >= target || s.AckedAt > s.RejectedAt && (s.AckUnknown || !s.IndexesKnown)
+		has = has || s.Acked >= target && s.RejectedAt <= p.begun // an idle leader may send no append
+		return id == g.Node || g.accepted && has && s.Term == p.wire(id).Term
+	}
+	n, leader := w.Node(g.Node), w.Node(id)
+	_, named := n.View.Leader()
+	follows := n.Seen.Term == leader.Seen.Term && (!named || n.Seen.Leader == id)
+	matches := n.Seen.Commit >= target || n.Seen.LastIndex >= target && n.Seen.LastTerm == leader.Seen.LastTerm
+	return follows && (n.Shows() != subject.ShowsAll || matches && n.Seen.Applied >= g.commit)
+}
+
+func (g *goalWatch) advanced() bool {
+	return g.Kind == CatchUp && g.Digest == 0 && max(g.acknowledged, g.p.r.watch.Node(g.Node).Seen.Applied) > g.had
+}
