@@ -71,9 +71,22 @@ func (r *Recorder) addSpells(f *fault.Fault, from, to int) {
 		for i := range r.Nodes {
 			if text := r.describeLinks(f, r.Nodes[i].ID); text != "" {
 				add(r.Nodes[i].ID, text)
+				r.Spells[len(r.Spells)-1].peers = new(peersOf(f, r.Nodes[i].ID))
 			}
 		}
 	}
+}
+
+// peersOf returns the other ends of a node's links among those of a fault.
+func peersOf(f *fault.Fault, id raftdef.NodeID) (peers []raftdef.NodeID) {
+	for _, l := range f.Links {
+		if l.From == id {
+			peers = append(peers, l.To)
+		} else if l.To == id {
+			peers = append(peers, l.From)
+		}
+	}
+	return peers
 }
 
 // describeLinks says what a hold or a selective cut does to a node's messages, or returns "". It leaves out the nodes

@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -63,6 +64,11 @@ type Recorder struct {
 	decodes bool
 	// incidental reports that the current event only happens to be the one in which a node writes a decoded message.
 	incidental bool
+	// streams holds the connections if deliveries are kept, and stream is the one that has delivered last.
+	streams map[[2]netip.AddrPort]*stream
+	stream  *stream
+	// lines holds the links that have a bandwidth.
+	lines map[[2]raftdef.NodeID]line
 }
 
 // asked is what tells which request an answer is to, and what it asked for.
@@ -97,6 +103,7 @@ func (r *Recorder) Listen(o verdict.Options) verdict.Options {
 		r.resolveFaults()
 		r.powerFailures()
 		r.keepRedirects()
+		r.keepMemberCommands()
 		r.TermsUnknown = run.Watch().TermsUnknown()
 		r.FileErrors, r.Stall = r.run.World().FileErrors(), observe.StallOf(r.run.World().Faults().LastStall())
 		for i := range r.Spells {
@@ -150,6 +157,8 @@ func (r *Recorder) each(run *verdict.Run, e *sim.Event) {
 		r.gap(e.At)
 		r.main = len(r.Events)
 		r.add(e)
+		r.deliver(e)
+		r.measureQueue(e)
 		return
 	}
 	if r.unrecorded(e.At) {
@@ -243,6 +252,7 @@ func (r *Recorder) part(e *sim.Event) {
 	case sim.EventDrop:
 		if r.open {
 			r.add(e)
+			r.deliver(e)
 		}
 		return
 	case sim.EventPartition, sim.EventCut, sim.EventMend, sim.EventHeal:

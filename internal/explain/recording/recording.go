@@ -56,6 +56,11 @@ type Run struct {
 	// Responses holds a real server's status and body for the index of an [Answer].
 	Responses map[int]string
 
+	deliveries     []Delivery
+	memberCommands []*operator.MemberCommand
+	queue          Queue
+	stoppedAt      time.Duration
+
 	timers      []timers.Span
 	memberships []membership
 	places      map[uint64]int

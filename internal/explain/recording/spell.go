@@ -20,7 +20,7 @@ type Spell struct {
 	// Errors is set if the disk has returned an error during a BadDisk spell. earlierErrors counts those before it.
 	Errors        bool
 	earlierErrors uint64
-	// peers are the nodes affected by a CutOff spell. The pointer keeps Spell comparable.
+	// peers are the nodes at the other ends of the affected links. The pointer keeps Spell comparable.
 	peers *[]raftdef.NodeID
 }
 
@@ -169,4 +169,10 @@ func (r *Recorder) voters() {
 // Separates reports whether a [CutOff] spell cuts its node's link with a peer, in either direction.
 func (s *Spell) Separates(peer raftdef.NodeID) bool {
 	return s.peers != nil && slices.Contains(*s.peers, peer)
+}
+
+// Affects reports whether a spell applies to one of some nodes, or to a link between two of them.
+func Affects(s *Spell, nodes []raftdef.NodeID) bool {
+	onLinks := s.peers != nil && len(*s.peers) > 0
+	return slices.Contains(nodes, s.Node) && (!onLinks || slices.ContainsFunc(nodes, s.Separates))
 }

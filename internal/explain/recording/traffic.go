@@ -140,3 +140,14 @@ func (r *Recorder) keepRedirects() {
 		}
 	}
 }
+
+// MemberCommands returns the commands with which a server was asked for other members.
+func MemberCommands(r *Run) []*operator.MemberCommand { return r.memberCommands }
+
+func (r *Recorder) keepMemberCommands() {
+	for i := range r.Nodes {
+		if server, ok := r.run.World().Process(r.Nodes[i].ID).(operator.CommandLog); ok {
+			r.memberCommands = server.MemberCommands()
+		}
+	}
+}

@@ -60,6 +60,9 @@ func decode(w *wire.Message) sim.Message {
 			m.Append.Entries = append(m.Append.Entries, raftdef.Entry{Index: index + raftdef.Index(i+1), Term: raftdef.Term(e.Term)})
 		}
 	case wire.AppendReply:
+		if !w.OK && !w.Has.All(wire.HasOK) { // it may say yes or no
+			return spelled{w}
+		}
 		m.Kind, m.AppendReply.Success = raftdef.MsgAppendReply, w.OK
 		m.AppendReply.Match, m.AppendReply.PrevIndex = index, index
 		if w.Request != nil {
@@ -126,6 +129,7 @@ func (r *Recorder) wire(w *wire.Message, delivered bool) {
 		return
 	}
 	r.add(e)
+	r.deliverDecoded(w)
 	last := len(r.Events) - 1
 	if text := irregularDelivery(w); text != "" {
 		r.Events[last].Text = r.Texts.Phrase(text)
@@ -196,7 +200,7 @@ func (r *Recorder) written(w *wire.Message) {
 	if w.Kind.IsReply() {
 		text += " to " + w.To.String()
 	}
-	if w.Kind == wire.AppendReply && !w.OK {
+	if w.Kind == wire.AppendReply && w.Has.All(wire.HasOK) && !w.OK {
 		text = fmt.Sprintf("%v rejects entries from %v", w.From, w.To)
 		r.Events[r.main].rejects = true
 	}

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/operator"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 )
@@ -118,7 +119,12 @@ func (n *node) administer(op memberOperation, m *member, done func(error)) {
 	case transferLeadership:
 		steps, guess = commands.Transfer, plan.Transfer
 	}
+	command := &operator.MemberCommand{Operation: string(op), Node: n.id, Target: m.id, Start: n.env.World().Now()}
+	if n.env.Logging() && op != transferLeadership && (steps != nil || guess != nil) {
+		n.cluster.memberCommands = append(n.cluster.memberCommands, command)
+	}
 	finished := func(err error) {
+		command.Returned, command.Err = true, err
 		n.main.logOutcome(string(op), m, err)
 		done(err)
 	}
@@ -135,6 +141,9 @@ func (n *node) administer(op memberOperation, m *member, done func(error)) {
 		done(errors.ErrUnsupported)
 	}
 }
+
+// MemberCommands implements [operator.CommandLog].
+func (n *node) MemberCommands() []*operator.MemberCommand { return n.cluster.memberCommands }
 
 func (s *server) canAdd() bool {
 	return s.file.Members.Add != nil || s.found.Joins.Add != nil || s.found.Joins.ByItself

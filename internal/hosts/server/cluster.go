@@ -89,8 +89,9 @@ type cluster struct {
 	loggedGroups loggedGroups
 	// requests counts the client requests that have reached a node.
 	requests int64
-	// redirects is kept only in runs that are logged.
-	redirects []operator.Redirect
+	// redirects and memberCommands are kept only in runs that are logged.
+	redirects      []operator.Redirect
+	memberCommands []*operator.MemberCommand
 	// lastSender numbers the requests to command clients.
 	lastSender sim.ClientID
 	// lastNumber is the latest value of {number}.
