@@ -34,6 +34,8 @@ type Replay struct {
 	scenario *script.Scenario
 	// compared caches the result of withoutLosses.
 	compared *verdict.Comparison
+	// tried caches the experiments of addExperiments.
+	tried *experiments
 	// timeout is the longest election timeout of the scenario.
 	timeout time.Duration
 	// patience is the shortest.
@@ -81,9 +83,8 @@ const (
 // recording plays the run, at the first call.
 func (p *Replay) recording() *recording.Run {
 	if p.recorded == nil {
-		r := recording.NewRecorder(p.keep())
+		r, o := p.newRecorder()
 		r.Group = p.result.Fields.RaftGroup
-		o := r.Listen(p.o)
 		if p.result.Verdict == verdict.Stopped {
 			o.StopAtEvent = p.result.Events
 		}
@@ -167,6 +168,7 @@ type ExplanationLine = narrative.Step
 // Explain tells what led to the violation. It returns the zero Explanation when nothing was violated.
 func (p *Replay) Explain() Explanation {
 	x := p.explain(p.withoutLosses)
+	p.addExperiments(&x)
 	x.Advice = append(x.Advice, p.blockingAdvice()...)
 	return x
 }
@@ -200,7 +202,8 @@ func (p *Replay) explain(compare func() *verdict.Comparison) Explanation {
 	if compared != nil {
 		fit := told.LossesFit && len(r.LostFiles) > 0
 		told.Lost = concludeLosses(told.Lost, *compared, fit)
-		if fit && compared.Vanished() && compared.File == "" { // it takes the loss of several files
+		// Without a file, it takes the loss of several.
+		if fit && compared.Vanished() && compared.File == "" && narrative.OnsetOf(&told.Diagnosis) == nil {
 			told.Advice = append(told.Advice, "the usual remedy: "+r.Fields.Storage.Class.Remedy())
 		}
 	}

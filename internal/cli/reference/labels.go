@@ -113,7 +113,10 @@ func Labels() Table {
 			{"what led to it", "Up to 36 events before a failure, each with its time, its ID and the state that it changed."},
 			{"state at, what repeats", "If the cluster was stuck, what each node waited for just before that time, " +
 				"and the events that recurred."},
-			{"after comparing runs", "The finding again, refined by repeating the run without some lost writes."},
+			{"onset", "The last progress before a stall, and the writes and replies that have gone missing."},
+			{"experiments", "Whether a stall ends in repetitions of the run that each change one thing."},
+			{"hint", "Where the results of those experiments point. Unlike them, it is no fact."},
+			{"after comparing runs", "The finding again, refined by repeating the run with a change."},
 			{"numbering", "How the indexes in an explanation differ from those in the server's messages."},
 			{"lost in power failures", "The unsynced changes that crashes undid, and whether the run fails without that."},
 			{"activities before the failure", "The labelled steps of the timeline that had begun, necessary or not."},

@@ -29,24 +29,22 @@ func explain(s console.Streams, again *scenarios.Replay, r *scenarios.Result) *s
 	brief.Context = narrative.Context{}
 	brief.Lines = report.MergeRepeats(x.Lines, r.Event)
 	s.Printf("%s\n", strings.TrimPrefix(brief.Text(), x.Summary))
-	if again.ComparesRuns() {
-		x = refine(s, again, &x)
-	}
-	printSections(s, &x.Context)
+	x = refine(s, again, &x)
+	printSections(s, x.Sections())
 	s.Printf("%s omitted; --trace prints all, --step steps through them, --open shows the run in a browser\n",
 		phrase.Count(x.LeftOut, "other event"))
 	return &x
 }
 
-func printSections(s console.Streams, c *narrative.Context) {
-	for _, section := range c.Sections() {
+func printSections(s console.Streams, sections []narrative.Section) {
+	for _, section := range sections {
 		s.Printf("%s:\n  %s\n", section.Title, strings.Join(section.Lines, "\n  "))
 	}
 }
 
 // refine makes the comparisons, and prints the cause and the rule if they differ from those of the draft.
 func refine(s console.Streams, again *scenarios.Replay, draft *scenarios.Explanation) scenarios.Explanation {
-	done := s.Busy("repeating the run without lost writes")
+	done := s.Busy("repeating the run with changes")
 	x := again.Explain()
 	done()
 	var lines []string

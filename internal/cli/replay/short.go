@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/cli/outline"
 	"raftsim/internal/cli/render"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/report"
 	"raftsim/scenarios"
 )
@@ -57,7 +58,7 @@ func (f *replayFlags) printShort(
 	}
 	rest := x.Context
 	rest.Faults, rest.LibraryBug, rest.Advice = nil, nil, nil // the last two are below the finding
-	printSections(s, &rest)
+	printSections(s, rest.Sections())
 	f.source.printShort(s, again, &x)
 	return r.ID
 }
@@ -112,6 +113,7 @@ func Explainer(
 	return func(s console.Streams, file scenarios.File, r *scenarios.Result) (explained, located bool) {
 		again := file.Again(r, o)
 		x := printCause(s, again, r)
+		printSections(s, narrative.StallSections(&x.Context))
 		source := sourceFlag{probed: probeByDefault(ctx, s, again, r, mutant)}
 		return x.Summary != "", x.Summary != "" && source.printShort(s, again, &x)
 	}

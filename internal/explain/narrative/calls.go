@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
@@ -16,7 +15,7 @@ import (
 	"raftsim/raft/raftdef"
 )
 
-// This file finds RPCs that fail, go unanswered or are rejected again and again, in the decoded messages.
+// This file finds RPCs that fail or go unanswered again and again, in the decoded messages.
 
 // route is the election requests, or else the leader's requests, from one node to another.
 type route struct {
@@ -51,12 +50,8 @@ type calls struct {
 	// latest is the last request that was sent, and open is set if no reply or error has followed it.
 	latest *recording.Transmission
 	open   bool
-	// repeated is set if the latest request followed an open one, and overlapped once two were in flight together.
-	repeated, overlapped bool
 	// errors counts RPC errors since the last reply, and ignored the requests delivered since the last of either.
 	errors, ignored streak
-	// rejected counts rejections since the last success, and sameIndex the appends sent since the previous index changed.
-	rejected, sameIndex streak
 }
 
 // callsUpTo returns the state of each route at an event, in the order of their first use.
@@ -89,28 +84,18 @@ func (c *calls) note(t *recording.Transmission) {
 	case !t.Kind.IsReply() && t.Delivered:
 		c.ignored.add(t)
 	case !t.Kind.IsReply():
-		c.latest, c.open, c.repeated = t, true, c.open
-		if t.Kind != wire.Append {
-			return
-		}
-		if c.sameIndex.last != nil && c.sameIndex.last.Append.Prev != t.Append.Prev {
-			c.sameIndex = streak{}
-		}
-		c.sameIndex.add(t)
+		c.latest, c.open = t, true
 	case t.Delivered:
 	case t.Error != "":
 		c.open, c.ignored = false, streak{}
 		c.errors.add(t)
 	default:
-		c.overlapped = c.overlapped || !c.open && c.latest != nil
 		c.open, c.ignored, c.errors = false, streak{}, streak{}
-		if t.Rejected {
-			c.rejected.add(t)
-		} else if t.Kind != wire.HeartbeatReply {
-			c.rejected = streak{}
-		}
 	}
 }
+
+// few is a number of messages that get lost or are refused in any run.
+const few = 8
 
 // persists reports whether a streak is long, and is still going on at an event.
 func persists(q query, s streak, at int) bool {
@@ -196,103 +181,6 @@ func openCalls(q query, timeout time.Duration, at int) (lines []string) {
 		}
 	}
 	return lines
-}
-
-// blockedCaller describes a node that has sent no request for most of a stall, after a call that never returned. It
-// returns "" for any other node, and for one that has been seen to call without waiting for the previous reply.
-func blockedCaller(f *finder, id raftdef.NodeID, timeout time.Duration, since, at int) string {
-	var latest, open *recording.Transmission
-	concurrent := map[bool]bool{} // by route.election
-	for _, c := range f.callsUpTo(at) {
-		if c.from != id || c.latest == nil {
-			continue
-		}
-		if latest == nil || c.latest.At > latest.At {
-			latest = c.latest
-		}
-		if c.open && (open == nil || c.latest.At > open.At) {
-			open = c.latest
-		}
-		concurrent[c.election] = concurrent[c.election] || c.overlapped || c.open && c.repeated
-	}
-	// A candidate that has gone on to lead was not waiting for its vote request.
-	if open == nil || latest.At-open.At > timeout || latest.Kind.FromLeader() && !open.Kind.FromLeader() {
-		return ""
-	}
-	if concurrent[routeOf(open).election] {
-		return ""
-	}
-	silence := f.Events[at+1].At - latest.At
-	if silence < silentTimeouts*timeout || 2*silence < f.Events[at+1].At-f.Events[since].At ||
-		f.lastBoot(id, open.Event, at) >= 0 {
-		return ""
-	}
-	f.claim(noReplyTo(open), noneAfter{latest, messages{kinds: allRequests, from: id}})
-	f.add(open.Event, cause)
-	f.note(open.Event, fmt.Sprintf("the call to %v never returns", open.To))
-	return fmt.Sprintf("%v's %v call to %v at %s never returned, and %[1]v has sent no request for %[5]s",
-		id, open.Kind, open.To, words.Duration(open.At), words.Duration(silence))
-}
-
-// blockedCandidates diagnoses a stall without a leader in which nodes wait for calls instead of campaigning.
-func blockedCandidates(f *finder, v *Violation) Diagnosis {
-	for _, id := range f.connected(v.at) {
-		if why := blockedCaller(f, id, v.Patience, v.since, v.at); why != "" {
-			return stalled(NoCampaign, why, words.Stands)
-		}
-	}
-	return Diagnosis{}
-}
-
-// unreplicated diagnoses a leader whose appends do not bring a follower forward.
-func unreplicated(f *finder, v *Violation) Diagnosis {
-	leader, behind := v.leader, v.behind
-	if behind != raftdef.None && !slices.Contains(f.reachable(leader, v.at), behind) {
-		f.claim(unreachable{leader, behind})
-		return stalled(SlowLeader, fmt.Sprintf("the leader %v cannot reach %v", leader, behind), "")
-	}
-	if why := blockedCaller(f, leader, v.Patience, v.since, v.at); why != "" {
-		return stalled(SlowLeader, why, "")
-	}
-	if last := lastBeforeSilence(f.query, leader, v.Patience, v.at); last != nil {
-		f.claim(noneAfter{last, messages{from: leader}})
-		f.add(last.Event, cause)
-		why := fmt.Sprintf("%v, the last leader, has sent no Raft message since %s", leader, words.Duration(last.At))
-		return stalled(SlowLeader, why, "")
-	}
-	for _, c := range f.callsUpTo(v.at) {
-		if c.election || c.from != leader || c.to != behind {
-			continue
-		}
-		if why := f.claimFailing(c, v.at); why != "" {
-			return stalled(SlowLeader, why, words.BacksUp)
-		}
-		if persists(f.query, c.rejected, v.at) && persists(f.query, c.sameIndex, v.at) {
-			f.claim(atLeast{c.sameIndex.count, messages{kinds: appends, from: leader, to: behind}},
-				noneAfter{c.rejected.first, messages{kinds: appendReplies, from: behind, to: leader, says: saysYes}})
-			f.add(c.sameIndex.last.Event, cause)
-			f.add(c.rejected.last.Event, cause)
-			// The leader cannot back up any further, and the rejection is not due to its term.
-			if a := c.sameIndex.last.Append; a.Prev == 0 && a.PrevTerm == 0 && a.Term == c.rejected.last.Term {
-				why := fmt.Sprintf("%v has backed up to the start of its log, and %v rejects those appends too", leader, behind)
-				return stalled(SlowLeader, why, words.AcceptsStart)
-			}
-			if c.sameIndex.last.Append.Term == 0 && c.sameIndex.last.Append.Prev == 0 { // they show no position
-				return stalled(SlowLeader, fmt.Sprintf("%v has rejected %d appends in a row", behind, c.rejected.count),
-					words.BacksUp)
-			}
-			why := fmt.Sprintf("%v has sent %v %d appends in a row that follow index %d, although %[2]v rejects them",
-				leader, behind, c.sameIndex.count, c.sameIndex.last.Append.Prev)
-			sendsSnapshot := func(t recording.Transmission) bool { return t.Kind == wire.Snapshot && t.To == behind }
-			lacks := f.Nodes[behind-1].At(v.at).LastIndex < c.sameIndex.last.Append.Prev
-			if lacks && !slices.ContainsFunc(f.trafficUpTo(v.at), sendsSnapshot) {
-				f.claim(none{kinds: snapshots, to: behind})
-				return stalled(SlowLeader, why+", and it has sent no snapshot", words.BacksUpOrCompacted)
-			}
-			return stalled(SlowLeader, why, words.BacksUp)
-		}
-	}
-	return Diagnosis{}
 }
 
 // sharedID returns the candidate ID that two nodes have both put into their vote requests of a term, or "".

@@ -1,7 +1,6 @@
 package narrative
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -63,19 +62,8 @@ func TestFailingCalls(t *testing.T) {
 	}
 }
 
-func TestBlockedCallerNeedsAnOpenCall(t *testing.T) {
+func TestOpenCallIsListedOnlyWhileItsCallerWaits(t *testing.T) {
 	answered := call(wire.Vote, recording.Transmission{})
-	blocked := func(last []recording.Transmission) string {
-		f := withTraffic(30, func(second int) []recording.Transmission {
-			return map[int][]recording.Transmission{1: answered, 2: last}[second]
-		})
-		return blockedCaller(f, 1, time.Second, 0, 30)
-	}
-	require.Equal(t, "n1's RequestVote call to n2 at 2s never returned, and n1 has sent no request for 29s",
-		blocked(call(wire.Vote)))
-	require.Empty(t, blocked(answered))
-	require.Empty(t, blocked(slices.Concat(call(wire.Vote), call(wire.Vote))), "the first call did not block the second")
-
 	f := withTraffic(30, func(second int) []recording.Transmission {
 		return map[int][]recording.Transmission{1: answered, 2: call(wire.Vote)}[second]
 	})

@@ -107,6 +107,7 @@ var (
 	}
 	periodCauses = []proposer{
 		{"counted-events", is(failure.TooLittleProgress, failure.TooFew, failure.TooMany), occurrences},
+		{"member-command-fails", is(failure.WrongMembers, failure.WrongLearners), refusedChange},
 		{"snapshot-restored", differs, replicaOrigins},
 		{"timer-not-reset", func(v *Violation) bool { return v.kind.Rule == failure.RuleResetTimer }, lastContact},
 	}
@@ -196,6 +197,7 @@ func (d Diagnosis) sentence(v *Violation) string {
 	switch {
 	case d.Text == "":
 		return headline
+	case d.onset != nil && !v.hasDeadline(): // only an experiment can show why a cluster stays stuck
 	case slices.Contains(lasting, v.Property) && !slices.Contains(circumstantial, d.Name):
 		return headline + ", because " + d.Text
 	}

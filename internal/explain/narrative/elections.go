@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
@@ -275,27 +274,10 @@ func staleCandidates(f *finder, v *Violation) Diagnosis {
 	f.claim(idle{passive, v.since})
 	why := words.List(stale) + " cannot win with an out-of-date log"
 	if len(passive) > 0 {
-		return stalled(StaleLog, why+", and "+idleNodes(f.query, passive, v.at), words.Stands)
+		text, rule := idleNodes(f.query, v, passive)
+		return stalled(StaleLog, why+", and "+text, rule)
 	}
 	return stalled(StaleLog, why, words.UpToDate)
-}
-
-// idleNodes says that nodes have not campaigned, and names any election timeouts that the scenario changed.
-func idleNodes(q query, ids []raftdef.NodeID, at int) string {
-	var changed []string
-	for _, id := range ids {
-		if s := q.spell(recording.Timeouts, id, at); s != nil {
-			changed = append(changed, s.Text)
-		}
-	}
-	text := words.List(ids) + " did not start an election"
-	if slices.ContainsFunc(ids, func(id raftdef.NodeID) bool { return q.Nodes[id-1].At(at).Shows != subject.ShowsAll }) {
-		text = words.List(ids) + " reported no new election"
-	}
-	if len(changed) > 0 {
-		text += " (" + strings.Join(changed, ", ") + ")"
-	}
-	return text
 }
 
 // idleQuorum names the nodes of a stall in which the verdict has seen no campaign, and the last one before that.
@@ -316,12 +298,12 @@ func idleQuorum(f *finder, v *Violation) Diagnosis {
 		}
 	}
 	f.claim(idle{nodes, since})
-	why := idleNodes(f.query, nodes, v.at)
+	why, rule := idleNodes(f.query, v, nodes)
 	if since > v.since {
 		f.follow(since, cause)
-		why += " after " + f.timeOf(since)
+		why += " after the campaign at " + f.timeOf(since)
 	}
-	return stalled(NoCampaign, why, words.Stands)
+	return stalled(NoCampaign, why, rule)
 }
 
 // noWinner explains a stall in which no node has campaigned, or no campaign has succeeded yet.
@@ -331,7 +313,8 @@ func noWinner(f *finder, v *Violation) Diagnosis {
 	tried := slices.DeleteFunc(slices.Clone(connected), passive)
 	if len(tried) == 0 {
 		f.claim(idle{connected, v.since})
-		return stalled(NoCampaign, idleNodes(f.query, connected, v.at), words.Stands)
+		why, rule := idleNodes(f.query, v, connected)
+		return stalled(NoCampaign, why, rule)
 	}
 	all := f.elections(v.since, v.at)
 	for _, e := range all[max(0, len(all)-often):] {
@@ -348,7 +331,7 @@ func noWinner(f *finder, v *Violation) Diagnosis {
 		why := fmt.Sprintf("the first election started only at %s (%v, term %d)", f.timeOf(c.Event), c.ID, c.Term)
 		if f.Events[v.at+1].At-f.Events[c.Event].At < f.Events[c.Event].At-f.Events[v.since].At {
 			f.claim(none{kinds: voteRequests, term: c.Term, until: c.Event})
-			return stalled(NoCampaign, why, words.Stands)
+			return stalled(NoCampaign, why, "")
 		}
 	}
 	if why := passiveRejecters(f, connected, v.since, v.at); why != "" {

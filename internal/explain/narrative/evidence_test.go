@@ -1,7 +1,6 @@
 package narrative_test
 
 import (
-	"fmt"
 	"testing"
 	"time"
 
@@ -9,7 +8,6 @@ import (
 
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
-	"raftsim/internal/failure"
 	"raftsim/raft/raftdef"
 )
 
@@ -151,44 +149,6 @@ func TestASummaryHasWhatMadeTheDifference(t *testing.T) {
 		require.Equal(t, x.says, told.Summary)
 		require.Contains(t, told.Rule, x.asks)
 	}
-}
-
-// Why nothing is committed, or does not get to a node, is found in what became of the leader's messages.
-func TestAStandstillIsExplained(t *testing.T) {
-	ledByN1 := func(class failure.StallClass, detail string) *narrative.Violation {
-		kind, f, _ := failure.Recognize("counts", detail)
-		f.Stall, f.Leader = class, 1
-		return &narrative.Violation{Property: kind.Check, Code: kind.Code, Detail: detail, Fields: f}
-	}
-	noCommits := ledByN1(failure.StallUnderLeader, "0 commits from 1s to 2s, expected commits >= 1")
-	leads := happens{kind: recording.Boot, node: 1, text: "n1 starts", now: []raftdef.Status{as(raftdef.Leader, follower(1, 2, 9, 2)), follower(2, 2, 3, 1), follower(3, 2, 9, 2)}}
-	events := []happens{leads}
-	for i := range 10 {
-		events = append(events,
-			happens{kind: recording.Entries, node: 2, from: 1, cause: 1, text: fmt.Sprintf("n2 receives entry %d after index %d of term 2 from n1, leader of term 2", 9-i%2, 8-i%2)},
-			happens{kind: recording.Refusal, node: 1, from: 2, cause: uint64(2 * (i + 1)), text: "n1 hears that the log of n2 is another at index 8, and may agree up to 8"})
-	}
-	x := narrative.Explain(recorded(events...),
-		ledByN1(failure.StallBehind, "n2 has not applied 7 of 9 committed entries, expected a lag < 5"))
-	require.Equal(t, "n2 has not applied 7 of 9 committed entries, "+
-		"because n2 has rejected n1's entries 10 times while n1 searches for their common prefix", x.Summary)
-	require.Contains(t, x.Rule, "conflict hint")
-
-	events = []happens{leads}
-	for range 10 {
-		events = append(events,
-			happens{kind: recording.Lost, node: 2, from: 1, cause: 1, message: recording.Event{Entries: 1}},
-			happens{kind: recording.Heartbeat, node: 2, from: 1, cause: 1, message: recording.Event{Term: 2}})
-	}
-	x = narrative.Explain(recorded(events...), noCommits)
-	require.Equal(t, "There were 0 commits from 1s to 2s instead of at least 1, "+
-		"because most entries that n1 sends to its followers are lost, while its heartbeats arrive", x.Summary)
-
-	leads.now = []raftdef.Status{as(raftdef.Leader, follower(1, 3, 9, 2)), follower(2, 3, 9, 2)}
-	x = narrative.Explain(recorded(leads, leads), noCommits)
-	require.Equal(t, "There were 0 commits from 1s to 2s instead of at least 1, "+
-		"because n1 leads term 3 and has no entry of that term in its log", x.Summary)
-	require.Contains(t, x.Rule, "appends a no-op entry")
 }
 
 func TestMessageStormIsACauseOfItsOwn(t *testing.T) {

@@ -124,6 +124,7 @@ type Context struct {
 	namesTimer bool
 	// trial lists the steps that repeat the failure of such a machine without Raft.
 	trial []string
+	stall stallContext
 }
 
 // Section is a titled list of sentences.
@@ -139,9 +140,12 @@ func (c *Context) Sections() []Section {
 		{"last output of the command", c.output},
 		{"latest commands, with the results of a machine that was never restored", c.commands},
 		{"steps that fail without Raft, for suite.Steps", c.trial},
+		{"onset", c.stall.facts},
+		c.stall.messages,
 		{"state at " + words.Duration(c.WaitingAt), c.Waiting},
 		{"timers", c.timers},
 		{"what repeats", c.Repeats},
+		c.stall.experiments,
 		{"lost in power failures", c.Lost},
 		{"activities before the failure", c.activities},
 		{"other faults and actions before the failure", c.Faults},
@@ -294,6 +298,9 @@ func expectation(f *finder, v *Violation, x *Explanation) Diagnosis {
 	}
 	f.add(len(f.Events)-1, itself)
 	v.at = len(f.Events) - 2
+	stall := *v
+	since, at := stallPeriod(f.query, v, v.at)
+	stall.since, stall.at = since, at
 	if !v.unavailable() {
 		for _, id := range v.Nodes {
 			f.accused(id, v.at, nil)
@@ -302,22 +309,21 @@ func expectation(f *finder, v *Violation, x *Explanation) Diagnosis {
 			f.cluster(f.until(v.At, v.at))
 		}
 		if activity.Defines(v.kind) {
-			x.Repeats = repeats(f.query, f.until(v.Fields.From, v.at), v.at)
+			x.Repeats = repeats(f.query, f.until(v.Fields.From, v.at), v.at, true)
 		}
-		return f.diagnose(v, periodCauses)
+		d := f.diagnose(v, periodCauses)
+		explainOnset(f, &stall, x, &d)
+		return d
 	}
-	stall := *v
-	since, at := stallPeriod(f.query, v, v.at)
-	stall.since, stall.at = since, at
 	addConditions(f, at)
 	d := f.diagnoseStall(&stall)
 	x.Waiting = append(waits(f.query, v.Patience, at), openCalls(f.query, v.Patience, at)...)
 	if d.Text == "" {
 		x.Waiting = append(x.Waiting, lastResponses(f.query, since, at)...)
 	}
-	x.WaitingAt, x.Repeats = f.Events[at+1].At, repeats(f.query, since, at)
 	d = f.diagnose(v, periodCauses).or(d)
-	d.onset = findOnset(f.query, &stall)
+	explainOnset(f, &stall, x, &d)
+	x.WaitingAt, x.Repeats = f.Events[at+1].At, repeats(f.query, since, at, d.onset == nil)
 	return d
 }
 

@@ -31,7 +31,6 @@ var (
 	appendReplies = []wire.Kind{wire.AppendReply}
 	snapshots     = []wire.Kind{wire.Snapshot}
 	leading       = []wire.Kind{wire.Append, wire.Heartbeat, wire.Snapshot}
-	allRequests   = slices.Concat(campaigning, leading)
 )
 
 // messages selects recorded messages. A zero field matches any.

@@ -3,12 +3,10 @@ package narrative
 import (
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/explain/recording"
-	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
@@ -22,18 +20,6 @@ func rejectedAppend(prev raftdef.Index, prevTerm, replyTerm raftdef.Term) []reco
 		messages[i].Append = recording.Append{Term: 3, Prev: prev, PrevTerm: prevTerm, End: prev + 1}
 	}
 	return messages
-}
-
-func TestLeaderAtTheStartOfItsLogIsNotToldToBackUp(t *testing.T) {
-	rule := func(messages []recording.Transmission) string {
-		f := withTraffic(30, func(int) []recording.Transmission { return messages })
-		f.Nodes[1].States = []recording.State{{Up: true, Decoded: true, Status: raftdef.Status{ID: 2}}}
-		return unreplicated(f, &Violation{leader: 1, behind: 2, at: 30, Patience: time.Second}).Rule
-	}
-	require.Equal(t, words.AcceptsStart, rule(rejectedAppend(0, 0, 3)))
-	require.Contains(t, rule(rejectedAppend(1, 1, 3)), words.BacksUp)
-	require.NotEqual(t, words.AcceptsStart, rule(rejectedAppend(0, 1, 3)))
-	require.NotEqual(t, words.AcceptsStart, rule(rejectedAppend(0, 0, 4)))
 }
 
 func TestIneffectiveSnapshotIsNotBlamedOnAnUnrelatedFileError(t *testing.T) {

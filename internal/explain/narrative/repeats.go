@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/words"
 	"raftsim/raft/raftdef"
 )
 
@@ -43,7 +44,8 @@ func eventKey(q query, i int) string {
 var digits = regexp.MustCompile(`\d+`)
 
 // repeats describes the events and log lines that recur during a stall, except those of a healthy idle cluster.
-func repeats(q query, since, at int) []string {
+// It includes messages only if asked to.
+func repeats(q query, since, at int, messages bool) []string {
 	lines := failingCalls(q, at)
 	report := func(times, first, last int, latest string) {
 		if !q.ongoing(first, last, at) {
@@ -52,7 +54,8 @@ func repeats(q query, since, at int) []string {
 		lines = append(lines, fmt.Sprintf("%d times since %s, most recently: %s", times, q.timeOf(first), latest))
 	}
 	for _, g := range recurring(since+1, at, func(i int) string {
-		if !notable(q, i) {
+		kind := q.Events[i].Kind
+		if !notable(q, i) || !messages && (kind.Sent() || kind == recording.Lost || kind == recording.Timer) {
 			return ""
 		}
 		return eventKey(q, i)
@@ -68,7 +71,18 @@ func repeats(q query, since, at int) []string {
 		l := &q.Output[g[len(g)-1]]
 		report(len(g), q.Output[g[0]].Event, l.Event, fmt.Sprintf("%s: %.200s", sourceOf(l), l.Text))
 	}
+	for i := range lines {
+		lines[i] = q.upToStop() + lines[i]
+	}
 	return lines
+}
+
+// upToStop returns the start of a sentence with a count, if the recording ends before the run does.
+func (q query) upToStop() string {
+	if stop := recording.StoppedAt(q.Run); stop > 0 {
+		return "up to " + words.Duration(stop) + ", "
+	}
+	return ""
 }
 
 // isOwnOutput reports whether a program has written a line. The log also has raftsim's notes on the program.

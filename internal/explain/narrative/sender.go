@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"raftsim/internal/explain/recording"
-	"raftsim/internal/explain/words"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
@@ -19,7 +18,6 @@ const (
 		"replies to its appends of earlier terms (paper Figure 2)"
 	ruleCompactedTerm = "the usual cause is that the leader has compacted that entry. It must keep the term of its " +
 		"snapshot's last entry, and send the snapshot to a follower that needs earlier entries (paper §7)"
-	ruleSendMissing = "in Raft, a leader sends a follower the entries that it lacks (paper §5.3). " + words.Compacted
 )
 
 // sinceLastGain returns the messages between a leader and a follower up to an event, since the follower last got a
@@ -39,51 +37,31 @@ func sinceLastGain(q query, leader, follower raftdef.NodeID, at int) (exchange [
 	return exchange
 }
 
-// unusableAppends diagnoses a leader whose latest appends to a lagging follower are all empty, or have a position that
-// fits no log.
+// unusableAppends diagnoses a leader whose latest appends to a lagging follower have a position that fits no log.
 func unusableAppends(f *finder, v *Violation) Diagnosis {
 	leader, behind := v.leader, v.behind
 	if behind == raftdef.None {
 		return Diagnosis{}
 	}
 	exchange, now := sinceLastGain(f.query, leader, behind, v.at), f.Nodes[leader-1].At(v.at)
-	var sent, rejected, accepted streak
+	var sent, rejected streak
 	for _, t := range exchange {
 		switch {
 		case t.Delivered || t.Error != "":
 		case t.Kind == wire.Append && t.Flaw.Kind != 0 && t.Term == now.Term:
 			sent.add(t)
-			if t.Flaw.Kind != wire.NoTerm || t.Append.End > t.Append.Prev { // it may have entries
-				accepted = streak{}
-			}
 		case t.Kind == wire.Append && t.Append.End > t.Append.Prev:
-			sent, rejected, accepted = streak{}, streak{}, streak{}
+			sent, rejected = streak{}, streak{}
 		case t.Kind == wire.AppendReply && t.Rejected && t.Flaw.Kind != 0 && t.Term <= now.Term:
 			rejected.add(t)
-		case t.Kind == wire.AppendReply && !t.Rejected && t.Append.End < now.Commit:
-			accepted.add(t)
 		}
 	}
-	starved := persists(f.query, accepted, v.at) && f.Nodes[behind-1].At(v.at).LastIndex < now.Commit
-	switch {
-	case sent.count > 0 && persists(f.query, rejected, v.at):
-		f.claim(atLeast{rejected.count, messages{kinds: appendReplies, from: behind, to: leader, says: saysNo}})
-		f.add(rejected.last.Event, cause)
-		return flawedAppends(f, exchange, sent)
-	case starved:
-		f.claim(atLeast{accepted.count, messages{kinds: appendReplies, from: behind, to: leader, says: saysYes}})
-		f.add(accepted.first.Event, cause)
-		why := fmt.Sprintf("%v has sent %v neither entries nor a snapshot since %s, although %[2]v accepts its heartbeats",
-			leader, behind, words.Duration(accepted.first.At))
-		d := stalled(SlowLeader, why, ruleSendMissing)
-		d.Node = leader
-		if t := rejected.first; t != nil {
-			f.add(t.Event, itself)
-			d.Text += fmt.Sprintf(". It had sent %v, which %v rejected", t.Flaw, behind)
-		}
-		return d
+	if sent.count == 0 || !persists(f.query, rejected, v.at) {
+		return Diagnosis{}
 	}
-	return Diagnosis{}
+	f.claim(atLeast{rejected.count, messages{kinds: appendReplies, from: behind, to: leader, says: saysNo}})
+	f.add(rejected.last.Event, cause)
+	return flawedAppends(f, exchange, sent)
 }
 
 // flawedAppends describes a series of appends with a flaw, and the rejection after which it began.

@@ -34,7 +34,6 @@ func TestLeaderIsAccusedOfUnusableAppends(t *testing.T) {
 	d := diagnose(exchange(recording.Append{}, negative, true))
 	require.Regexp(t, "previous index -1.* late rejection of its append of term 1", d.Text)
 	require.Equal(t, raftdef.NodeID(1), d.Node)
-	require.Contains(t, diagnose(exchange(recording.Append{Term: 3}, wire.Flaw{}, false)).Text, "neither entries nor")
 
 	require.Zero(t, diagnose(exchange(recording.Append{}, negative, false)), "the follower ignores the position")
 	require.Zero(t, diagnose(exchange(recording.Append{Term: 3, End: 1}, wire.Flaw{}, true)), "the appends are valid")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/internal/explain/recording"
@@ -49,7 +50,7 @@ func (v *Violation) unavailable() bool {
 // stallPeriod returns the events between which the cluster was stuck, for a check that failed after the event end.
 func stallPeriod(q query, v *Violation, end int) (since, at int) {
 	// A fault that ends at the deadline was in force for the whole time that the check covers.
-	at = q.until(v.At, end)
+	at = q.until(cmp.Or(recording.StoppedAt(q.Run), v.At), end)
 	switch {
 	case v.is(failure.Lag, failure.NamedLeaderMissing): // these can fail in the event that makes them false
 		at = end
@@ -60,7 +61,7 @@ func stallPeriod(q query, v *Violation, end int) (since, at int) {
 		return q.until(max(v.Fields.From, 1), at), at
 	}
 	if behind := v.laggard(); behind != raftdef.None {
-		return advanced(q, behind, behind, at), at
+		return lastAdvance(q, behind, at), at
 	}
 	return lastProgress(q, at), at
 }
@@ -95,6 +96,10 @@ func (v *Violation) laggard() raftdef.NodeID {
 	if class := v.Fields.Stall; class == failure.StallBehind || class == failure.StallTermIgnored {
 		return v.Fields.Node
 	}
+	// A replica that falls behind may also depose its leaders, so that there is none at the moment of the check.
+	if v.Property == script.ReplicasAgree && v.Fields.Applied < v.Fields.Index {
+		return v.Fields.Node
+	}
 	return raftdef.None
 }
 
@@ -108,6 +113,26 @@ func membersAsRequested(f *finder, v *Violation) Diagnosis {
 	}
 	f.claim(fromVerdict{})
 	return stalled(otherRequest, "the timeline has asked for "+v.Fields.Text, "")
+}
+
+// refusedChange quotes the errors of the commands that should have changed the members.
+func refusedChange(f *finder, _ *Violation) Diagnosis {
+	f.claim(fromVerdict{})
+	return Diagnosis{Text: strings.Join(failedCommands(f.query), "; ")}
+}
+
+// unreachableFollower describes a lagging node that a fault keeps from its leader, or at which its calls fail.
+func unreachableFollower(f *finder, v *Violation) Diagnosis {
+	if v.behind != raftdef.None && !slices.Contains(f.reachable(v.leader, v.at), v.behind) {
+		f.claim(unreachable{v.leader, v.behind})
+		return stalled(SlowLeader, fmt.Sprintf("the leader %v cannot reach %v", v.leader, v.behind), "")
+	}
+	for _, c := range f.callsUpTo(v.at) {
+		if c.route == (route{from: v.leader, to: v.behind}) && failing(f.query, c, v.at) != "" {
+			return stalled(SlowLeader, f.upToStop()+f.claimFailing(c, v.at), "")
+		}
+	}
+	return Diagnosis{}
 }
 
 // ignoredTerm is the cause of a node that cannot rejoin, because its term is ahead of its leader's.
@@ -171,7 +196,7 @@ func lateElection(f *finder, v *Violation) Diagnosis {
 		return Diagnosis{}
 	}
 	late := f.Events[v.at].At-f.Events[before.at].At < f.Events[before.at].At-f.Events[v.since].At
-	if v.behind != raftdef.None || !late && !v.is(failure.TooManyTerms) {
+	if v.behind != raftdef.None || !v.hasDeadline() || !late && !v.is(failure.TooManyTerms) {
 		return Diagnosis{}
 	}
 	if d := dominantSplits(f, &before); d.Class != "" {
@@ -185,7 +210,11 @@ func lateElection(f *finder, v *Violation) Diagnosis {
 func slowLeader(f *finder, v *Violation) Diagnosis {
 	if s := f.Nodes[cmp.Or(v.behind, v.leader)-1].At(v.at); s.Applied < s.Commit && s.Shows == subject.ShowsAll {
 		f.claim(reported{s.ID})
-		return Diagnosis{Name: "slow-apply", Class: SlowApply, Text: s.ID.String() + " is slow to apply committed entries"}
+		text := " has not applied all the entries that it knows to be committed"
+		if v.hasDeadline() && impeded(f.query, []raftdef.NodeID{s.ID}, v.at) {
+			text = " is slow to apply committed entries"
+		}
+		return Diagnosis{Name: "slow-apply", Class: SlowApply, Text: s.ID.String() + text}
 	}
 	reached := f.reachable(v.leader, v.at)
 	healthy := slices.DeleteFunc(slices.Clone(reached), func(id raftdef.NodeID) bool {

@@ -5,12 +5,11 @@ import (
 	"slices"
 
 	"raftsim/internal/failure"
-	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
 )
 
-// The verdict classifies a stall, and names its leader and the node that lags. This file only lists the causes that can
-// lie behind each class.
+// The verdict classifies a stall, and names its leader and the node that lags. This file lists the observations that
+// can refine each class. Why a stall lasts is left to experiments.
 
 // refinement holds the causes within one class of stall.
 type refinement struct {
@@ -26,16 +25,12 @@ var (
 	leaderCauses = []proposer{
 		{"not-committed", led, uncommitted},
 		{"unusable-appends", led, unusableAppends},
-		{"not-replicated", led, unreplicated},
-		{"standstill", led, standstill},
+		{"not-replicated", led, unreachableFollower},
 		{"late-election", led, lateElection},
 		{"slow-leader", led, slowLeader},
 	}
 	// timerCauses explain nodes that do not get to campaign, and electionCauses campaigns that fail.
-	timerCauses = []proposer{
-		{"timers-or-disruption", leaderless, unled},
-		{"blocked-candidate", leaderless, blockedCandidates},
-	}
+	timerCauses    = []proposer{{"timers-or-disruption", leaderless, unled}}
 	electionCauses = []proposer{
 		{"majority-unused", leaderless, unusedMajority},
 		{"missing-voter", leaderless, missingVoter},
@@ -48,7 +43,7 @@ var (
 	// stallCauses can lie behind several classes.
 	stallCauses = []proposer{
 		{"members-as-requested", is(failure.WrongMembers, failure.WrongLearners), membersAsRequested},
-		{"message-storm", is(failure.MessageStorm), messageStorm},
+		{"message-storm", is(failure.MessageStorm, failure.MessageFlood), messageStorm},
 		{"snapshot-loop", tooLate, snapshotLoop},
 		{"late-majority", tooLate, lateMajority},
 	}
@@ -60,11 +55,14 @@ var (
 // that includes the time before the recovery.
 func tooLate(v *Violation) bool {
 	class := v.Fields.Stall
-	return v.Property != script.Progress && class != failure.StallNoQuorum && class != failure.StallTermIgnored
+	return v.hasDeadline() && class != failure.StallNoQuorum && class != failure.StallTermIgnored
 }
 
 // refinementOf returns the causes within the class of a stall.
 func refinementOf(v *Violation) refinement {
+	if v.behind != raftdef.None && !led(v) && v.Fields.Stall != failure.StallNoQuorum {
+		return refinement{[]Cause{Unexplained, SnapshotLoop}, loopCauses} // the latest election is not why it lags
+	}
 	switch v.Fields.Stall {
 	case failure.StallNodeDown:
 		return refinement{[]Cause{Unexplained, NoMajority}, []proposer{{"no-majority", nil, noMajority}}}

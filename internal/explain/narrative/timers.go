@@ -47,6 +47,7 @@ func timerLines(q query, v *Violation) (lines []string) {
 	switch {
 	case v.about(failure.Timers):
 		left[v.Fields.Node] = 3
+	case v.laggard() != raftdef.None:
 	case v.Fields.Stall == failure.StallNoCampaign || v.Fields.Stall == failure.StallNoWinner ||
 		v.Fields.Stall == failure.StallUnstable:
 		for i := range q.Nodes {
@@ -54,7 +55,11 @@ func timerLines(q query, v *Violation) (lines []string) {
 		}
 	}
 	for _, s := range slices.Backward(recording.Timers(q.Run)) {
-		unremarkable := s.Routine() || s.Ending == timers.Running && s.End <= s.Latest
+		awaited := v.Fields.Stall == failure.StallNoCampaign || v.Fields.Stall != "" && s.Start.Cause == timers.Booted
+		unremarkable := s.Routine() || s.Ending == timers.Running && s.End <= s.Latest && !awaited
+		// A timer that was replaced in time says nothing about a long stall.
+		replaced := s.Ending == timers.Restarted || s.Ending == timers.Stopped
+		unremarkable = unremarkable || v.Fields.Stall != "" && !v.hasDeadline() && replaced && s.End <= s.Latest
 		if left[s.Node] > 0 && s.Start.At < v.At && !unremarkable {
 			left[s.Node]--
 			lines = append(lines, s.String())

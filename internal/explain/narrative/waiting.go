@@ -79,6 +79,9 @@ func activityOf(q query, s *recording.State, at int) string {
 			return fmt.Sprintf("%s and has announced commit index %d; a majority has acknowledged entry %d",
 				text, s.Commit, acknowledged)
 		}
+		if q.majority(holders(q, s, at), at) { // their acknowledgements may have arrived
+			return text + " and has not committed " + words.Entries(s.Commit+1, s.LastIndex)
+		}
 		return text + " and waits for a majority to acknowledge " + words.Entries(s.Commit+1, s.LastIndex)
 	case s.Role != raftdef.Leader && (leader == raftdef.None || q.Nodes[leader-1].At(at).Term < s.Term):
 		return text + " and waits for a leader"
@@ -90,10 +93,22 @@ func activityOf(q query, s *recording.State, at int) string {
 	switch l := q.Nodes[leader-1].At(at); {
 	case s.LastIndex < l.LastIndex && s.Shows == subject.ShowsAll:
 		return fmt.Sprintf("%s and waits for %s from %v", text, words.Entries(s.LastIndex+1, l.LastIndex), leader)
+	case s.Commit < l.Commit && s.Decoded: // a follower's messages do not show its commit index
+		return fmt.Sprintf("%s and waits to catch up with %v, whose commit index is %d", text, leader, l.Commit)
 	case s.Commit < l.Commit:
 		return fmt.Sprintf("%s and waits to catch up with %v: its commit index is %d of %d", text, leader, s.Commit, l.Commit)
 	}
 	return text
+}
+
+// holders returns the reachable nodes whose logs end with an uncommitted entry of a leader's term.
+func holders(q query, leader *recording.State, at int) (ids []raftdef.NodeID) {
+	for _, id := range q.reachable(leader.ID, at) {
+		if s := q.Nodes[id-1].At(at); s.LastTerm == leader.Term && s.LastIndex > leader.Commit {
+			ids = append(ids, s.ID)
+		}
+	}
+	return ids
 }
 
 // unanswered describes the clients whose latest request has no reply at an event.

@@ -139,7 +139,7 @@ var topics = []topic{
 		decided: lastHandled(wire.VoteReply), stalled: lastWin, revealsLater: true,
 	},
 	{
-		rules:   []string{words.BacksUp, words.Hint, words.BacksUpOrCompacted, words.AcceptsStart},
+		rules:   []string{words.BacksUp},
 		state:   []string{"next", "conflict", "hint", "xterm", "xindex", "xlen"},
 		names:   []string{"next", "conflict", "reject", "success", "match", "error"},
 		stalled: lastRefusal(wire.Append), watched: []variable{nextState}, inputs: true,

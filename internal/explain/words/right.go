@@ -10,7 +10,7 @@ const (
 	Expired = inRaft + "a session detects a client's retries. After it expires, duplicates cannot be detected, " +
 		"so its requests must be rejected (dissertation §6.3)"
 
-	// Hint, NoOp and Replaced apply to causes inferred from the recording.
+	// Hint and NoOp are released names that no explanation uses.
 	Hint = inRaft + "a follower that rejects entries can return a conflict hint, so that the leader finds the " +
 		"matching prefix in a few round trips (paper §5.3)"
 	NoOp = inRaft + "a new leader immediately appends a no-op entry, which also commits the entries of " +
@@ -26,18 +26,12 @@ const (
 		"at least as up to date as its own (paper Figure 2)"
 	BacksUp = inRaft + "a follower answers an append that does not fit its log with a rejection, and the leader " +
 		"then lowers nextIndex and retries (paper §5.3)"
-	AcceptsStart = inRaft + "an append without a previous entry matches every log, also one whose start the follower " +
-		"has compacted (paper §5.3, §7)"
 	Wins = inRaft + "a candidate becomes leader as soon as a majority has voted for it, without waiting for the " +
 		"other replies, and then sends heartbeats at once (paper §5.2)"
 	Sticky = "with check_quorum, a node ignores candidates for an election timeout after it has heard from its " +
 		"leader, so a candidate that times out earlier loses that election (dissertation §4.2.3)"
 	StickyPreVote = "a node gives no pre-vote for an election timeout after it has heard from its leader, so a node " +
 		"that times out earlier must wait for its next timeout (dissertation §9.6)"
-	Compacted = "If the leader has compacted the entries that the follower lacks, it must send a snapshot instead " +
-		"(paper §7)"
-	// BacksUpOrCompacted is for a follower that may lack entries which its leader no longer has.
-	BacksUpOrCompacted = BacksUp + ". " + Compacted
 
 	Conflicts  = inRaft + "a follower replaces an entry that conflicts with the leader's, and deletes all that follow it"
 	Retries    = inRaft + "a candidate whose election times out starts a new one in the next term (paper §5.2)"

@@ -44,7 +44,7 @@ func TestLeadersThatStepDownAreNotASplitVote(t *testing.T) {
 	under, err := server.Open(buildServer(t), "-bug=reject-by-error", "-quirk=checkquorum")
 	require.NoError(t, err)
 	x := scenariotest.Parse(t, laggingQuorum).Explain(1, scenarios.Options{Subject: under})
-	require.Regexp(t, `because \d+ leaders stepped down`, x.Summary, x.Text())
+	require.Regexp(t, `; \d+ leaders stepped down`, x.Summary, x.Text())
 	require.NotRegexp(t, "split vote|SYN|FIN", x.Text())
 }
 

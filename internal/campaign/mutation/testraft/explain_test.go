@@ -51,7 +51,7 @@ var explanations = []explained{
 	{"rejection-keeps-timer", rule.Heartbeats, failure.RuleResetTimer, "after it rejected an append"},
 	{"vote-keeps-timer", rule.Heartbeats, "restarts its election timer when it grants a vote", ""},
 	{"leader-times-out", rule.Heartbeats, "only followers and candidates time out", ""},
-	{"deposed-without-timer", "failover", "", "reported no new election"},
+	{"deposed-without-timer", "failover", "", `(?s)reported no new election.*timers and threads of n\d`},
 
 	{"deposed-keeps-role", rule.HigherTerm, failure.RuleAdoptTerm, ""},
 	{"append-term-ignored", rule.HigherTerm, failure.RuleAdoptTerm, ""},
@@ -71,8 +71,8 @@ var explanations = []explained{
 	{"suffix-kept", rule.PreviousEntry, failure.RuleKeepMatching, ""},
 	{"heartbeat-moves-match", rule.LateReplies, failure.RuleMajorityCopies, ""},
 	{"conflict-kept", rule.PreviousEntry, words.Conflicts, ""},
-	{"no-backtracking", rule.UpToDate, words.BacksUp, "appends in a row that follow index"},
-	{"reject-by-error", rule.UpToDate, words.BacksUp, "log does not match"},
+	{"no-backtracking", rule.UpToDate, "", `(?s)rejected \d+ appends.*the last \d+, .* prev index.*nothing helps`},
+	{"reject-by-error", rule.UpToDate, "", "log does not match"},
 	{"late-reply-moves-match", rule.LateReplies, failure.RuleMajorityCopies, ""},
 	{"replies-add-up", rule.LateReplies, failure.RuleMajorityCopies, ""},
 	{"rejections-add-up", rule.LateReplies, "", "out of range"},
@@ -107,7 +107,6 @@ var explanations = []explained{
 // causes maps each cause that an explanation can state to the bugs for which it is true.
 var causes = map[string][]string{
 	"split vote":            nil,
-	"never returned":        nil,
 	"a snapshot from":       {"snapshot-drops-suffix", "old-snapshot-installed"},
 	"acts as a learner":     nil,
 	"changes are the cause": {"no-file-sync", "no-dir-sync"},
@@ -118,7 +117,6 @@ var causes = map[string][]string{
 	"'s vote from term":                {"old-vote-counted"},
 	"received a majority of the votes": {"all-votes-awaited"},
 	"with an error":                    {"reject-by-error"},
-	"searches for their common prefix": nil,
 	"set `reads:":                      {"local-read", "old-reply-confirms-read"},
 }
 

@@ -56,7 +56,7 @@ func requireWarning(t *testing.T, code, timeline string, o scenarios.Options) st
 	r := f.Run(1, o)
 	require.Equal(t, o.Failure, r.ID)
 	x := f.Again(&r, o).Explain()
-	return fmt.Sprint(x.Summary, x.Repeats)
+	return fmt.Sprint(x.Summary, x.Sections())
 }
 
 func TestCatchUpIsComparedWithAnEarlierOne(t *testing.T) {
@@ -83,7 +83,7 @@ func TestRepairThatKeepsFailing(t *testing.T) {
 	}
 	text := requireWarning(t, "catch-up-keeps-failing", timeline, brokenFor(2*time.Second, ignoresRejections))
 	require.Regexp(t, `n3 rejected \d+ appends from n1, the last after entry \d+: its log ends at entry \d+`, text)
-	require.Contains(t, text, "n1 backs up no further")
+	require.Regexp(t, `n3 to n1: AppendEntriesReply \(no\), \d+ times`, text)
 	requireWarning(t, "", timeline, brokenFor(400*time.Millisecond, ignoresRejections))
 
 	r := scenariotest.Play(t, cluster+timeline, brokenFor(time.Hour, ignoresRejections))

@@ -1,0 +1,244 @@
+package narrative
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/words"
+	"raftsim/internal/util/lists"
+	"raftsim/internal/wire"
+	"raftsim/raft/raftdef"
+)
+
+// This file sums up the messages since the onset of a stall: the first attempts, their retries, and missing replies.
+
+const (
+	// maxSeries limits the lines about messages, and firstSteps the first attempts that become steps.
+	maxSeries, firstSteps = 12, 4
+)
+
+// period is the part of a stall that was recorded without a gap, so that its counts and absences are exact.
+type period struct {
+	*Onset
+	first, last int
+	// end is its last time. A request from before overdue should have been answered by then.
+	end, overdue time.Duration
+	// earlier and during hold the messages before and within it.
+	earlier, during []recording.Delivery
+}
+
+func periodOf(q query, o *Onset, timeout time.Duration) *period {
+	p := &period{Onset: o, first: o.since, last: o.since}
+	for i, start := o.since, o.since; i <= o.at; i++ {
+		if q.Events[i].Kind == recording.Gap {
+			start = i + 1
+		} else if i-start > p.last-p.first {
+			p.first, p.last = start, i
+		}
+	}
+	if p.end = q.Events[p.last].At; p.last == o.at {
+		p.end = o.End + 1
+	}
+	p.overdue = p.end - timeout
+	for _, d := range recording.Deliveries(q.Run) {
+		switch {
+		case d.Event < p.first:
+			p.earlier = append(p.earlier, d)
+		case d.Event <= p.last:
+			p.during = append(p.during, d)
+		}
+	}
+	return p
+}
+
+// concerns reports whether a message is between nodes that should make progress, and involves any lagging node.
+func (p *period) concerns(d *recording.Delivery) bool {
+	if p.Goal.Kind == verdict.CatchUp {
+		return d.From == p.Node || d.To == p.Node
+	}
+	return !d.Lost || slices.Contains(p.Nodes, d.From) && slices.Contains(p.Nodes, d.To)
+}
+
+// series holds one node's messages of one type.
+type series []*recording.Delivery
+
+func (s series) takes(d *recording.Delivery) bool {
+	return s[0].From == d.From && s[0].Name == d.Name && s[0].Lost == d.Lost
+}
+
+// incidental reports whether a series is one that any recovery has: a brief run of stray packets, or the few votes of
+// an election that has succeeded.
+func (p *period) incidental(q query, s series) bool {
+	first, last := &q.Events[s[0].Event], &q.Events[s[len(s)-1].Event]
+	if s[0].Name == recording.Undecoded || s[0].Name == recording.Reset {
+		return len(s) < often || last.At-first.At < p.end-p.overdue && last.At < p.overdue
+	}
+	return p.Leader != raftdef.None && !s[0].Lost && first.Kind.Election() && len(s) <= few
+}
+
+// messages lists each series in the order of their starts. If there are too many, those that end first are left out.
+func (p *period) messages(f *finder) Section {
+	var all []series
+	for i := range p.during {
+		d := &p.during[i]
+		if !p.concerns(d) {
+			continue
+		}
+		if k := slices.IndexFunc(all, func(s series) bool { return s.takes(d) }); k >= 0 {
+			all[k] = append(all[k], d)
+		} else {
+			all = append(all, series{d})
+		}
+	}
+	all = slices.DeleteFunc(all, func(s series) bool { return p.incidental(f.query, s) })
+	slices.SortStableFunc(all, func(a, b series) int { return b[len(b)-1].Event - a[len(a)-1].Event })
+	shown := all[:min(len(all), maxSeries)]
+	slices.SortStableFunc(shown, func(a, b series) int { return a[0].Event - b[0].Event })
+	section := Section{Title: fmt.Sprintf("messages from %s to %s", f.timeOf(p.first), words.Duration(p.end))}
+	if p.Goal.Kind == verdict.CatchUp {
+		section.Title = p.Node.String() + "'s " + section.Title
+	}
+	steps := 0
+	for _, s := range shown {
+		section.Lines = append(section.Lines, s.describe(f.query)...)
+		if len(s) >= often && !s[0].Lost && steps < firstSteps {
+			f.add(s[0].Event, fault)
+			steps++
+		}
+	}
+	if len(all) > len(shown) {
+		section.Lines = append(section.Lines, fmt.Sprintf("not shown: %d more that ended earlier", len(all)-len(shown)))
+	}
+	return section
+}
+
+// describe gives the first message of a series, and how the later ones differ from it.
+func (s series) describe(q query) []string {
+	var receivers []raftdef.NodeID
+	var changes []int
+	for i, d := range s {
+		receivers = lists.AppendNew(receivers, d.To)
+		if i > 0 && d.Fields != s[i-1].Fields {
+			changes = append(changes, i)
+		}
+	}
+	slices.Sort(receivers)
+	first, last := s[0], s[len(s)-1]
+	head := fmt.Sprintf("%v to %s: %s", first.From, words.List(receivers), first.Name)
+	if first.Lost {
+		head += ", dropped"
+	}
+	if len(s) == 1 {
+		return []string{strings.TrimSuffix(fmt.Sprintf("%s, at %s: %s", head, q.timeOf(first.Event), first.Fields), ": ")}
+	}
+	head += fmt.Sprintf(", %d times from %s to %s", len(s), q.timeOf(first.Event), q.timeOf(last.Event))
+	if len(changes) == 0 {
+		return []string{strings.TrimSuffix(head+", always: "+first.Fields, ", always: ")}
+	}
+	lines, final := []string{head, "  first: " + first.Fields}, changes[len(changes)-1]
+	if len(changes) > 1 {
+		lines = append(lines, fmt.Sprintf("  at %s: %s", q.timeOf(s[changes[0]].Event), s[changes[0]].Fields))
+	}
+	if final == len(s)-1 {
+		return append(lines, "  last: "+last.Fields)
+	}
+	return append(lines, fmt.Sprintf("  the last %d, from %s: %s", len(s)-final, q.timeOf(s[final].Event), last.Fields))
+}
+
+// unansweredPeers describes, for each pair of connected nodes, the first request after which nothing has come back.
+func (p *period) unansweredPeers(f *finder) (lines []string) {
+	isReply := func(d recording.Delivery) bool { return d.Reply }
+	if !slices.ContainsFunc(p.earlier, isReply) && !slices.ContainsFunc(p.during, isReply) {
+		return nil // replies may not be decoded
+	}
+	for _, to := range p.Nodes {
+		for _, from := range f.reachable(to, p.last) {
+			open := p.openRequests(from, to)
+			if len(open) == 0 || f.Events[open[0].Event].At > p.overdue || len(lines) == maxRepeats {
+				continue
+			}
+			f.add(open[0].Event, itself)
+			lines = append(lines, fmt.Sprintf("%v gets no reply to its last %s that reached %v, starting at %s with %s: %s",
+				from, words.Count(len(open), "request"), to, f.timeOf(open[0].Event), open[0].Name, open[0].Fields))
+		}
+	}
+	return lines
+}
+
+// openRequests returns the requests that have reached a node since its last message that may be a reply.
+func (p *period) openRequests(from, to raftdef.NodeID) (open series) {
+	for i := range p.during {
+		switch d := &p.during[i]; {
+		case d.From == to && d.To == from && !d.Request:
+			open = nil
+		case d.From == from && d.To == to && d.Request && !d.Lost:
+			open = append(open, d)
+		}
+	}
+	return open
+}
+
+// unansweredClients describes the first request after which a node has answered no client.
+func (p *period) unansweredClients(f *finder) (lines []string) {
+	for _, id := range p.Nodes {
+		first := -1
+		for i := p.last; i >= p.first; i-- {
+			e := &f.Events[i]
+			if e.Client != 0 && e.From == id || e.Kind == recording.Boot && e.Node == id {
+				break
+			}
+			if e.Kind == recording.Request && e.Node == id {
+				first = i
+			}
+		}
+		if first >= 0 && f.Events[first].At <= p.overdue {
+			f.add(first, fault)
+			lines = append(lines, fmt.Sprintf("%v answers no client from %s to %s, starting with: %s",
+				id, f.timeOf(first), words.Duration(p.end), f.Sentence(first)))
+		}
+	}
+	return lines
+}
+
+// absences names the nodes that have fallen silent, and says if no client has asked for anything.
+func (p *period) absences(q query) (lines []string) {
+	for _, id := range p.Nodes {
+		last := p.first
+		for i := range p.during {
+			if d := &p.during[i]; d.From == id {
+				last = d.Event
+			}
+		}
+		if len(p.Nodes) > 1 && len(p.earlier) > 0 && q.Events[last].At < p.overdue-(p.end-p.overdue) {
+			lines = append(lines, fmt.Sprintf("no message of %v arrives anywhere between %s and %s",
+				id, q.timeOf(last), words.Duration(p.end)))
+		}
+	}
+	asked := max(p.first, q.lastEvent(p.first, p.last, func(e *event) bool { return e.Kind == recording.Request }))
+	if p.Leader != raftdef.None && q.Events[asked].At < p.overdue {
+		lines = append(lines, fmt.Sprintf("no client request arrives between %s and %s",
+			q.timeOf(asked), words.Duration(p.end)))
+	}
+	return lines
+}
+
+// earlierSnapshot describes the last snapshot message to a lagging node before the onset, for comparison.
+func (p *period) earlierSnapshot(q query) []string {
+	toNode := func(d recording.Delivery) bool { return d.To == p.Node && !d.Lost && d.Name == wire.Snapshot.String() }
+	for _, d := range slices.Backward(p.earlier) {
+		if p.Goal.Kind != verdict.CatchUp || !toNode(d) {
+			continue
+		}
+		text := fmt.Sprintf("%v has received %s from %v before, at %s (%s)",
+			d.To, d.Name, d.From, q.timeOf(d.Event), d.Fields)
+		if !slices.ContainsFunc(p.during, toNode) {
+			text += fmt.Sprintf("; none is seen from %s to %s", q.timeOf(p.first), words.Duration(p.end))
+		}
+		return []string{text}
+	}
+	return nil
+}
