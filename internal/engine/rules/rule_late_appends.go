@@ -25,6 +25,7 @@ var _ = situation.Define(90, lateAppends, rule.Rule{
 const (
 	lateEntries    = "late append(s) with entries"
 	lateHeartbeat  = "late append(s) without entries"
+	lateSeveral    = "late append(s) with several entries"
 	repeatedAppend = "repeated append(s)"
 	// bursts is how often appends are released together. The follower's scheduler decides their order.
 	bursts = 6
@@ -42,27 +43,36 @@ const (
 	together
 )
 
-// tryLateness delays an append in each way, until its situation has counted.
-func tryLateness(d *situation.Tester, what string) {
+// tryLateness delays an append in each way, until its situation has counted. It returns the last way that it tried.
+func tryLateness(d *situation.Tester, what string) (last lateness) {
 	for _, way := range []lateness{overtaken, overtaken, redialed} {
 		if d.Wanted(what) && (way != redialed || d.Paces()) {
 			delayAppend(d, what, way)
+			last = way
 		}
 	}
+	return last
 }
 
 func lateAppends(d *situation.Tester) {
+	ways := map[string]lateness{}
 	for _, what := range []string{lateEntries, lateHeartbeat} {
 		if what == lateHeartbeat && d.Trace().First(0, func(e *trace.Event) bool { return e.Kind == wire.Heartbeat }) != nil {
 			d.Moot("heartbeats are messages of their own, without a position at which to cut the log", what)
 		}
-		tryLateness(d, what)
+		ways[what] = tryLateness(d, what)
 		for i := 0; i < bursts && d.Wanted(what); i++ {
 			delayAppend(d, what, together)
+			ways[what] = together
 		}
 	}
 	if !d.Unsettled() {
 		repeatAppends(d)
+	}
+	// A follower may handle an append's first entry correctly, and no other. Not every leader sends several at once, so
+	// the rule does not require this situation.
+	if !d.Over() && !d.Unsettled() && d.Evidence.Count(lateEntries) > 0 {
+		delayAppend(d, lateSeveral, ways[lateEntries])
 	}
 	if d.Trace().First(0, func(e *trace.Event) bool { return e.Campaigns(e.From) }) == nil {
 		d.Missed("no follower's messages revealed its log")
@@ -80,13 +90,15 @@ func delayAppend(d *situation.Tester, what string, way lateness) {
 	from, follower := d.Trace().Mark(), d.Others(leader)[0]
 	all := d.Hold("appends", nodeset.Just(leader), nodeset.Just(follower), trace.FromLeader)
 	d.Crawl(follower)
-	withEntries := what != lateHeartbeat
-	if withEntries {
-		d.Finish(d.Heartbeats(2), d.Put(leader))
+	first := provokeAppend(d, what, leader, follower)
+	if first == nil && what == lateSeveral {
+		// A pipelining leader sends each entry alone, until the follower rejects an append because of a gap.
+		gap := d.Hold("earlier appends", nodeset.Just(leader), nodeset.Just(follower),
+			d.Trace().SentSoFar(from, trace.FromLeader))
+		d.Release(all)
+		d.Put(leader)
+		all, first = gap, awaitAppend(d, from, what, leader, follower)
 	}
-	first := d.Await(from, d.Heartbeats(2), func(e *trace.Event) bool {
-		return e.SentBy(leader, wire.Append) && e.To == follower && (len(e.Entries) > 0) == withEntries
-	})
 	if first == nil {
 		return
 	}
@@ -125,8 +137,11 @@ func delayAppend(d *situation.Tester, what string, way lateness) {
 		d.Until(d.Heartbeats(2), func() bool { return d.Trace().Node(follower).Acked != acked })
 	}
 	classify := lateAppend(follower)
-	if what == compactedAppend {
+	switch what {
+	case compactedAppend:
 		classify = appendBelowSnapshot(compaction.Poll(), writes)
+	case lateSeveral:
+		classify = lateAppendOfSeveral(follower)
 	}
 	// No later append may repair the log before the follower has shown it.
 	sent := d.Trace().SentSoFar(from, trace.FromLeader)
@@ -138,6 +153,25 @@ func delayAppend(d *situation.Tester, what string, way lateness) {
 	if d.Listen(nodeset.Just(follower)) > 0 {
 		d.Tally(from, classify)
 	}
+}
+
+// entriesOf is the least number of entries in the append of each situation.
+var entriesOf = map[string]int{lateHeartbeat: 0, lateEntries: 1, compactedAppend: 1, lateSeveral: 2}
+
+// provokeAppend makes the writes for a situation's append. It returns the event that sends it, or nil.
+func provokeAppend(d *situation.Tester, what string, leader, follower raftdef.NodeID) *trace.Event {
+	from := d.Trace().Mark()
+	for range entriesOf[what] {
+		d.Finish(d.Heartbeats(2), d.Put(leader))
+	}
+	return awaitAppend(d, from, what, leader, follower)
+}
+
+func awaitAppend(d *situation.Tester, from trace.Mark, what string, leader, follower raftdef.NodeID) *trace.Event {
+	return d.Await(from, d.Heartbeats(2), func(e *trace.Event) bool {
+		fits := len(e.Entries) >= entriesOf[what] && (what != lateHeartbeat || len(e.Entries) == 0)
+		return e.SentBy(leader, wire.Append) && e.To == follower && fits
+	})
 }
 
 // repeatAppends holds the replies, so that the leader sends its entries again.
@@ -156,6 +190,15 @@ func repeatAppends(d *situation.Tester) {
 	d.Release(replies)
 	if d.Listen(followers[:1]) > 0 {
 		d.Tally(from, lateAppend(followers[0]))
+	}
+}
+
+func lateAppendOfSeveral(follower raftdef.NodeID) situation.Classifier {
+	return func(t *trace.Trace, e *trace.Event) string {
+		if lateAppend(follower)(t, e) == lateEntries && len(e.Entries) > 1 {
+			return lateSeveral
+		}
+		return ""
 	}
 }
 

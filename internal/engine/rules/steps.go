@@ -81,7 +81,7 @@ var steps = map[string][]string{
 	"late-appends": {
 		"n1 leads, and one of its appends to n2 is delayed.",
 		"n2 acknowledges later entries.",
-		"The old append arrives, with or without entries. n2 must not delete the later ones.",
+		"The old append arrives, with no, one or several entries. n2 must not delete the later ones.",
 		"n2 is isolated and campaigns. Its vote request shows where its log ends.",
 	},
 	"majority-commits": {
