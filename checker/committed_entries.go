@@ -153,7 +153,7 @@ func (c *Checker) committedKept(s *step) *Violation {
 	switch {
 	case s.boot && i <= s.was.durable:
 		return s.violated(failure.CommittedLost, facts{Index: i, EntryTerm: s.lost.term})
-	case !s.boot && i <= c.committedBelow(s.o.Term+1):
+	case !s.boot && i <= c.committedBelow(s.truncatedIn()+1):
 		return s.violated(failure.CommittedDropped, facts{Index: i, EntryTerm: s.lost.term})
 	}
 	return nil

@@ -67,6 +67,9 @@ func (c *Checker) appliedChanges(s *step) *Violation {
 	if at > 0 && n.proposed[at-1] > from.index {
 		return nil // it has applied more than one
 	}
+	if from.config != nil && !from.config.Known() {
+		from.config = c.initial // a joiner replays the log from its start
+	}
 	if from.config != nil && !stepsTo(from.config, o.Configuration) {
 		return s.violated(failure.DisjointApplied, changeFacts(from.config, o.Configuration, o.ConfigurationIndex))
 	}

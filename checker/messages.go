@@ -33,6 +33,8 @@ type heard struct {
 	claimedCommit raftdef.Index
 	// owing says that the node has said something, or served a read, that it has still to show to be right.
 	owing bool
+	// batch holds the inputs whose effects the node has yet to show; see [Checker.Batch].
+	batch []batched
 }
 
 // arrival is the message a node received in an event, if any.
@@ -41,7 +43,7 @@ type arrival struct {
 	kind  raftdef.MessageKind
 	from  raftdef.NodeID
 	term  raftdef.Term
-	// index and logTerm are of the last entry of a candidate's log, or of the entry before entries.
+	// index and logTerm are of the last entry of a candidate's log or a snapshot, or of the entry before entries.
 	index   raftdef.Index
 	logTerm raftdef.Term
 	// transfer says that the leader wants the candidate that asks for a vote to follow it; that this is so was judged when it asked.
@@ -49,6 +51,9 @@ type arrival struct {
 	commit   raftdef.Index
 	entries  []raftdef.Entry
 }
+
+// end returns the index of the last entry of an append.
+func (a *arrival) end() raftdef.Index { return a.index + raftdef.Index(len(a.entries)) }
 
 // handsOver says whether it is the word of an earlier term's leader to stand for election in this one, the next: nobody's promise to keep to
 // a leader is against that (Raft dissertation §3.10, §4.2.3). Whose promises are to one of a term before that, and not over, were too
@@ -252,6 +257,7 @@ func (c *Checker) ReceivedNews(at Moment, m *raftdef.Message) {
 			}
 		}
 	case raftdef.MsgInstallSnapshot:
+		a.index, a.logTerm = m.Install.Index, m.Install.Term
 		n.forgetOffers(n.seen.commit)
 		n.offer(m.Install.Index, m.Install.Term)
 	case raftdef.MsgInstallReply:
@@ -289,8 +295,8 @@ func (c *Checker) Knows(m *raftdef.Message) bool {
 
 // verify notes what a follower may acknowledge once it has taken a message's entries.
 func (n *node) verify(a *arrival) {
-	v, end := &n.verified, a.index+raftdef.Index(len(a.entries))
-	if a.term == v.term && end <= v.index || a.term < n.seen.term || !n.follows(a) {
+	v, end := &n.verified, a.end()
+	if a.term == v.term && end <= v.index || a.term < n.seen.term || !n.follows(a) && !n.followsBatch(a) {
 		return
 	}
 	if a.term != v.term {
@@ -305,6 +311,18 @@ func (h *heard) verifiedIn(term raftdef.Term) raftdef.Index {
 		return 0
 	}
 	return h.verified.index
+}
+
+// matchedIn is like verifiedIn, but includes the node's acknowledgements, which outlast a restart.
+func (n *node) matchedIn(term raftdef.Term) raftdef.Index {
+	end := n.verifiedIn(term)
+	if n.acked.term == term {
+		end = max(end, n.acked.index)
+	}
+	if n.replied.term == term {
+		end = max(end, n.replied.index)
+	}
+	return end
 }
 
 // takeMatch notes that a follower has the log of its leader up to an index.
@@ -363,10 +381,12 @@ func (c *Checker) recordSent(n *node, at Moment, m *raftdef.Message) {
 	}
 }
 
-// mayAcknowledge says whether a node may tell a term's leader that it has its log up to an index, though the leader has not sent that: it is
-// committed, or stands in a snapshot that the node was sent. What leaves once the term is over was right in its time.
+// mayAcknowledge reports whether a node may acknowledge an index that no message of the term has verified: the entry
+// is committed, in a prefix of the leader's log, or the end of a snapshot that the node was sent. A reply that leaves
+// after its term was right in its time.
 func (n *node) mayAcknowledge(term raftdef.Term, i raftdef.Index) bool {
-	return i <= max(n.seen.base, n.seen.commit) || term < n.seen.term || slices.ContainsFunc(n.offers, func(o offer) bool { return o.index == i })
+	return i <= max(n.seen.base, n.seen.commit) || term < n.seen.term || i <= n.log.last() && n.hasLeadersLog(term) ||
+		slices.ContainsFunc(n.offers, func(o offer) bool { return o.index == i })
 }
 
 // claim notes what a message says of the node that the node has not shown yet: it has to by the end of the event.
@@ -424,6 +444,9 @@ func (c *Checker) asksForVote(n *node, m *raftdef.Message, a *arrival) *Violatio
 	}
 	if s.term != m.Term {
 		s = standing{m.Term, n.log.last(), n.log.term(n.log.last()), a.handsOver(m.Term)} // it is just standing
+		if slices.ContainsFunc(n.batch, func(in batched) bool { return in.fits && len(in.entries) > 0 }) {
+			s.index, s.logTerm = p.LastIndex, p.LastTerm // its log has yet to show these entries
+		}
 	}
 	switch {
 	case s.index != p.LastIndex || s.logTerm != p.LastTerm:

@@ -61,7 +61,7 @@ func (c *Checker) refinement(s *step) *Violation {
 	var v *Violation
 	if o.Term != was.term || o.Role != was.role || o.Vote != was.vote {
 		v = c.entersTerm(s, a)
-		if v == nil && o.Vote != raftdef.None && o.Vote != s.n.id && (o.Vote != was.vote || o.Term != was.term) {
+		if v == nil && s.votes() {
 			v = c.grantsVote(s, a)
 		}
 		if v == nil && s.elected {
@@ -74,7 +74,13 @@ func (c *Checker) refinement(s *step) *Violation {
 	if v == nil && o.Commit > was.commit {
 		v = c.advancesCommit(s, a)
 	}
-	return v
+	return c.orBatch(s, v)
+}
+
+// votes reports whether the step grants another node a vote.
+func (s *step) votes() bool {
+	o := s.o
+	return o.Vote != raftdef.None && o.Vote != s.n.id && (o.Vote != s.was.vote || o.Term != s.was.term)
 }
 
 // unexplained reports whether the step was caused by a message of unknown meaning.
@@ -216,7 +222,7 @@ func (c *Checker) takesEntries(s *step, a *arrival) *Violation {
 	if s.fork != 0 {
 		first = s.fork
 	}
-	end := a.index + raftdef.Index(len(a.entries))
+	end := a.end()
 	switch {
 	case a.kind != raftdef.MsgAppendEntries:
 		return s.violated(failure.LogChangesUnprompted, facts{Index: first})
@@ -233,11 +239,15 @@ func (c *Checker) takesEntries(s *step, a *arrival) *Violation {
 	}
 	for i := first; i <= end; i++ {
 		sent, e := &a.entries[i-a.index-1], s.entry(i)
-		if e.Term != sent.Term || e.Kind != sent.Kind || !bytes.Equal(e.Data, sent.Data) {
+		if !sameEntry(e, sent) {
 			return s.violated(failure.StoresOtherEntry, facts{Index: i, EntryTerm: e.Term, OtherEntryTerm: sent.Term})
 		}
 	}
 	return nil
+}
+
+func sameEntry(a, b *raftdef.Entry) bool {
+	return a.Term == b.Term && a.Kind == b.Kind && bytes.Equal(a.Data, b.Data)
 }
 
 // lastTerm is the term of the last entry of a node's log.
@@ -261,14 +271,8 @@ func (c *Checker) advancesCommit(s *step, a *arrival) *Violation {
 	if o.Role == raftdef.Leader || was.leads() && was.term == o.Term { // who is no voter any more leads no longer
 		return c.commitsByCounting(s)
 	}
-	sent := a.index + raftdef.Index(len(a.entries))
-	end := max(sent, o.Base, n.verifiedIn(o.Term))
-	if n.acked.term == o.Term {
-		end = max(end, n.acked.index) // over a restart, too
-	}
-	if n.replied.term == o.Term {
-		end = max(end, n.replied.index)
-	}
+	sent := a.end()
+	end := max(sent, o.Base, n.matchedIn(o.Term))
 	switch {
 	case s.renewed && o.Commit <= n.earlierCommit:
 		return nil // an earlier leader announced it while the snapshot was being written

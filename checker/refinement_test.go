@@ -377,11 +377,24 @@ func TestRefinement(t *testing.T) {
 		}, "n2 commits index 2 in term 2, but is only known to match the leader up to 1: HandleAppendEntriesRequest " +
 			"is not enabled"},
 		{"an acknowledgement of what may not be the leader's", func(n []*fake) {
+			n[2].follows(2)
+			n[2].stores(1, 1, 1)
+			n[2].hearsOf(n[1].tells(2, 1, 1, 0))
+			n[2].sends(n[1], n[2].has(2, 2))
+		}, "n2 acknowledges index 2 in term 2, but is only known to match the leader up to 1: " +
+			"HandleAppendEntriesRequest is not enabled"},
+		{"an acknowledgement of a last entry of the leader's term", func(n []*fake) {
 			n[2].follows(1)
 			n[2].stores(1, 1, 1)
 			n[2].hearsOf(n[1].tells(1, 1, 1, 0))
 			n[2].sends(n[1], n[2].has(1, 2))
-		}, "n2 acknowledges index 2 in term 1, but is only known to match the leader up to 1: " +
+		}, ""},
+		{"an acknowledgement beyond that entry", func(n []*fake) {
+			n[2].follows(1)
+			n[2].stores(1, 1, 1)
+			n[2].hearsOf(n[1].tells(1, 1, 1, 0))
+			n[2].sends(n[1], n[2].has(1, 3))
+		}, "n2 acknowledges index 3 in term 1, but is only known to match the leader up to 1: " +
 			"HandleAppendEntriesRequest is not enabled"},
 
 		{"entries of who does not lead", func(n []*fake) {

@@ -120,11 +120,11 @@ func (c *Checker) judgeUsual(s *step) *Violation {
 			v = c.takesEntries(s, a)
 		}
 		if v != nil {
-			return v
+			return c.orBatch(s, v)
 		}
 	}
 	if s.o.Commit > s.was.commit {
-		return c.advancesCommit(s, a)
+		return c.orBatch(s, c.advancesCommit(s, a))
 	}
 	return nil
 }
