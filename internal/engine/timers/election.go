@@ -150,6 +150,8 @@ func (n *Node) answeredCandidate(to raftdef.NodeID, m *message) {
 		if !n.exact() {
 			n.mayRestart(n.stamp(GrantedPreVote, to))
 		}
+	case n.m.evidence == State && m.term < n.term: // a later term in the same batch of inputs hides the vote
+		n.mayRestart(n.stamp(GrantedVote, to))
 	case n.m.evidence != Wire: // the state shows the vote
 	case q.term == m.term && m.term == n.term && m.term > n.votedIn && (m.call == 0 || m.call == q.call):
 		n.mustRestart(q.Stamp)
@@ -208,7 +210,7 @@ func (n *Node) sentPreVote(to raftdef.NodeID) {
 // than the timer.
 func (n *Node) campaign(timedOut bool) {
 	now := n.stamp(Campaigned, raftdef.None)
-	if n.may.Cause == Campaigned && n.may.Event == now.Event { // another sign of the same campaign
+	if n.may.Cause == Campaigned && n.may.Event == now.Event || n.must == now { // another sign of the same campaign
 		return
 	}
 	timedOut = timedOut && (n.urged == 0 || n.urged < n.term) && (n.voter || n.m.evidence == Wire)

@@ -16,6 +16,9 @@ type lease struct {
 	// premature is a vote request that has arrived during the lease, and unanswered a request after its end that the
 	// node had no reason to refuse. Each is zero once the node's response is known.
 	premature, unanswered leaseRequest
+	// superseded is the arrival of the last message that may take the node to a later term despite the lease. In a batch
+	// of inputs, that term shows only with the last one.
+	superseded time.Duration
 }
 
 // leaseRequest is a vote request whose response may break a rule. Few do, so it is cheaper than a failure's fields.
@@ -65,7 +68,7 @@ func (n *Node) asked(from raftdef.NodeID, m *message) {
 	q := leaseRequest{arrived: n.stamp(OtherMessage, from), term: m.term, kind: m.kind, transfer: m.transfer}
 	switch {
 	case m.kind == wire.Vote && !m.transfer && n.settings.CheckQuorum && led && certain && elapsed < shortest &&
-		(n.exact() || n.settings.Lease > 0):
+		(n.exact() || n.settings.Lease > 0 && l.superseded != q.arrived.At):
 		q.since, q.ran, q.bound = n.must, elapsed, n.settings.ElectionMin
 		l.premature = q
 	case upToDate && !l.unanswered.pending() && (ran > longest || m.transfer && n.exact()):

@@ -104,6 +104,9 @@ func (n *Node) received(from raftdef.NodeID, m *message) {
 	if n.role == raftdef.Leader {
 		n.leaderReceived(from, m)
 	}
+	if m.term > n.term && (m.kind != wire.Vote || m.transfer || from == n.leader) {
+		n.lease.superseded = n.m.world.Now()
+	}
 	switch {
 	case m.kind == 0 || m.kind == wire.TimeoutNow: // it may start an election at once
 		n.mayRestart(n.stamp(OtherMessage, from))
