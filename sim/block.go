@@ -4,7 +4,7 @@ package sim
 // as they do during a pause, but completed syncs are still delivered. A crash ends the block.
 func (n *node) Block(blocked bool) {
 	was := n.blocked
-	n.blocked = blocked
+	n.blocked, n.busyEnd = blocked, 0
 	if was != blocked {
 		n.reportSuspension()
 	}

@@ -87,6 +87,8 @@ func (w *World) handle(e queued) {
 		w.script(e)
 	case queuedOrder:
 		w.obey(e)
+	case queuedIdle:
+		w.nodes[e.id()-1].becomeIdle(e)
 	}
 }
 

@@ -302,6 +302,9 @@ func (w *World) deliver(e queued, n *node, p *packet) {
 		w.dropPacket(e.ref(), n.id, DropDown)
 		return
 	}
+	if n.busyFor != nil {
+		n.becomeBusy(e, p.message)
+	}
 	if n.suspended() {
 		n.held = append(n.held, queued{what: queuedArrived.of(e.id(), e.ref())})
 		return

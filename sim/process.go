@@ -18,6 +18,8 @@ type node struct {
 	start Boot
 	// process is nil while the node is down.
 	process Process
+	// busyFor is the argument of DelayInputs, or nil.
+	busyFor func(Message) time.Duration
 	paused  bool
 	// blocked is true while the process waits for its disk; see Block.
 	blocked bool
@@ -47,6 +49,8 @@ type node struct {
 	disk    disk
 	streams streams
 	wipes   int
+	// busyEnd is the seq of the queuedIdle that ends the current block, or 0.
+	busyEnd uint64
 }
 
 var _ Env = (*node)(nil)
@@ -196,7 +200,7 @@ func (w *World) takeDown(n *node, leave func(*disk)) {
 	giveBack(n.process)
 	n.process = nil
 	n.booting, n.paused = false, false
-	n.blocked = false
+	n.blocked, n.busyFor, n.busyEnd = false, nil, 0
 	n.life++
 	n.disarm()
 	for i := range n.held {

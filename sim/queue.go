@@ -42,6 +42,8 @@ const (
 	queuedBoot
 	queuedScript
 	queuedOrder
+	// queuedIdle ends the time for which a node is busy. It is not an event of its own.
+	queuedIdle
 )
 
 const (
@@ -150,14 +152,21 @@ func (q *queue) grow() bool {
 
 // next is when the first event is due, and false when there is none.
 func (q *queue) next() (time.Duration, bool) {
-	at, ok := time.Duration(math.MaxInt64), len(q.far) > 0
-	if ok {
-		at = q.far[0].at
+	if e, ok := q.peek(); ok {
+		return e.at, true
 	}
+	return math.MaxInt64, false
+}
+
+// peek returns the event that pop would take.
+func (q *queue) peek() (e queued, ok bool) {
 	if r := &q.ring[q.first()%rows]; r.filled != 0 {
-		at, ok = min(at, q.cells[*r.first()].at), true
+		e, ok = q.cells[*r.first()].queued, true
 	}
-	return at, ok
+	if len(q.far) > 0 && (!ok || q.far[0].before(&e)) {
+		return q.far[0], true
+	}
+	return e, ok
 }
 
 // first is the first row with an event in it, or one without when there is none in any.
