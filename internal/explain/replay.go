@@ -211,6 +211,7 @@ func (p *Replay) explain(compare func() *verdict.Comparison) Explanation {
 	if r.Finding != nil {
 		narrative.AddExchanges(&told, r.Fields.Node, r.Finding.Exchanges)
 	}
+	told.Advice = append(told.Advice, p.adapterAdvice(&v)...)
 	p.addLibrary(&told, &v)
 	for _, d := range r.Deviations {
 		if k := failure.Lookup(d.Property, d.Code); k != nil && k.About&failure.Timers != 0 && d.At <= r.At {

@@ -13,7 +13,10 @@ type Options struct {
 	Cluster uint64
 	// Voters lists the initial voters when bootstrapping a cluster. Leave it empty for a node that joins, or rejoins
 	// after losing its disk. It is ignored unless the disk is empty.
-	Voters   []raftdef.NodeID
+	Voters []raftdef.NodeID
+	// Founders lists the IDs of the cluster's initial voters, also on a node that joins. They are the members before
+	// the first entry of the log. It is set only for a stepped core.
+	Founders []uint64
 	Timeouts raftdef.Timeouts
 	// PreVote and CheckQuorum are as in [raftsim/raft.Config].
 	PreVote, CheckQuorum bool

@@ -27,7 +27,7 @@ func (s *Subject) Capabilities() capability.Set {
 		c.Have = builtIn
 	case s.stepped:
 		c.Have, c.Hints = c.Have|capability.StateMachine, steppedHints
-		c.BlockingBoot = s.blockingBoot
+		c.BlockingBoot, c.Unbatched = s.blockingBoot, !s.batches
 	}
 	if s.Boot != nil { // whatever was declared, the nodes are not the built-in Raft's
 		c.Have &^= capability.Internals | capability.Reference

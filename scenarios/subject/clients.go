@@ -68,29 +68,37 @@ const nameBytes = 8
 
 // Request implements [nodeenv.Process].
 func (n *node) Request(from nodeenv.ClientID, q *kv.Request) {
+	accepted := n.accept(from, q)
+	if accepted || n.batching.open {
+		n.endInput(nil, false)
+	}
+}
+
+// accept passes a request to the core and returns true, or rejects it.
+func (n *node) accept(from nodeenv.ClientID, q *kv.Request) bool {
 	c := client{name: n.clients.last + 1, id: from, session: q.Session, seq: q.Seq, key: q.Key, asked: n.env.Now()}
 	if q.Validate() != nil {
 		n.reply(&c, kv.Invalid)
-		return
+		return false
 	}
 	if n.opts.ReadIndex && q.Op == kv.Get && n.can.Reader != nil {
 		n.readIndex(&c)
 	} else {
 		if n.now.Role != raftdef.Leader {
 			n.reply(&c, kv.NotLeader)
-			return
+			return false
 		}
 		command := make([]byte, nameBytes, nameBytes+kv.MaxOverhead+len(q.Key)+len(q.Value)+len(q.Expect))
 		binary.LittleEndian.PutUint64(command, c.name)
 		if n.core.Propose(kv.Encode(command, q, n.clock())) != nil {
 			n.reply(&c, kv.Busy)
-			return
+			return false
 		}
 	}
 	const patience = 100 // in longest election timeouts
 	n.clients.last = c.name
 	n.clients.wait(c, patience*n.opts.Timeouts.ElectionMax)
-	n.act()
+	return true
 }
 
 // readIndex asks the core for the index of a read, using the request's name as the context.

@@ -13,6 +13,7 @@ const (
 	readyEnds       = "Ready returns false once nothing is left to do."
 	termsGrow       = "The term never decreases, and a vote never changes within a term."
 	entriesFollow   = "Entries are consecutive and leave no gap after the end of the log."
+	compactedStay   = "An entry that a snapshot covers never changes."
 	entriesOfTerm   = "An entry's term is at most the node's term."
 	kindsTold       = "An entry with data has the Kind EntryCommand or EntryConfiguration."
 	commitGrows     = "The commit index never decreases and never exceeds the last index."
@@ -81,8 +82,6 @@ func (n *node) honours(o *Output) error {
 		switch {
 		case k == 0 && (e.Index == 0 || e.Index > end+1), k > 0 && e.Index != o.Entries[k-1].Index+1:
 			return breach(entriesFollow, "entry %d comes after entry %d", e.Index, end)
-		case k == 0 && o.Snapshot == nil && e.Index <= n.log.base:
-			return breach(entriesFollow, "entry %d is already compacted into the snapshot at index %d", e.Index, n.log.base)
 		case e.Term > o.Term:
 			return breach(entriesOfTerm, "entry %d has term %d, but the node is in term %d", e.Index, e.Term, o.Term)
 		case e.Kind == raftdef.EntryNoop && len(e.Data) > 0:
@@ -95,6 +94,23 @@ func (n *node) honours(o *Output) error {
 	}
 	if o.Commit < n.now.Commit || o.Commit > end {
 		return breach(commitGrows, "commit index went from %d to %d, last index %d", n.now.Commit, o.Commit, end)
+	}
+	return nil
+}
+
+// skipCompacted removes the entries that a snapshot covers from a Ready, as etcd's MemoryStorage does. The snapshot's
+// term is the only evidence left that they are the same entries.
+func (n *node) skipCompacted(o *Output) error {
+	base, term := n.log.base, n.log.baseTerm
+	if o.Snapshot != nil {
+		base = o.Snapshot.Index
+	}
+	for len(o.Entries) > 0 && o.Entries[0].Index != 0 && o.Entries[0].Index <= base {
+		if e := &o.Entries[0]; o.Snapshot == nil && (e.Term > term || e.Index == base && e.Term != term) {
+			return breach(compactedStay, "entry %d is already compacted into the snapshot at index %d, which ends in "+
+				"term %d, but now has term %d", e.Index, base, term, e.Term)
+		}
+		o.Entries = o.Entries[1:]
 	}
 	return nil
 }

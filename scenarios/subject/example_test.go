@@ -11,7 +11,7 @@ import (
 
 // Stepped wraps a core in a complete node, with a disk, a key-value store and clients.
 func ExampleStepped() {
-	underTest := subject.Stepped[*small.Message]{Name: "small", New: small.New}.Subject()
+	underTest := subject.Stepped[*small.Message]{Name: "small", New: small.New, Batches: true}.Subject()
 
 	file, err := scenarios.Load("leader-failure")
 	if err != nil {

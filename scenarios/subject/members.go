@@ -17,6 +17,10 @@ type membership struct {
 	// retired holds the IDs that this node has seen leave the cluster.
 	retired []uint64
 	round   round
+	// joined holds the index since which this node has listed each member, and unsent the indexes of the snapshots that
+	// the core has asked for and not sent yet.
+	joined map[uint64]raftdef.Index
+	unsent []raftdef.Index
 }
 
 // round is one round of a learner's catch-up (Raft dissertation §4.2.1). It ends when the learner has every entry that
@@ -160,6 +164,7 @@ func (n *node) configured(m *Members, at raftdef.Index) {
 			}
 		}
 	}
+	n.noteJoiners(m, at)
 	n.members = *m
 	for _, list := range n.members.lists() {
 		*list = slices.Clone(*list) // the core may update its own lists in place

@@ -57,6 +57,7 @@ type node struct {
 	look     looking
 	compacts compacting
 	pace     pace
+	batching batching
 
 	clients    clients
 	membership membership
@@ -66,7 +67,7 @@ type node struct {
 
 // style holds the options of [Stepped] that change how the host drives its core.
 type style struct {
-	blocking, retryReads, singleChanges, reusesIDs, noLearners bool
+	blocking, batches, retryReads, singleChanges, reusesIDs, noLearners bool
 }
 
 var (
@@ -118,6 +119,7 @@ func newNode(id raftdef.NodeID, env nodeenv.Env, o nodeenv.Options, electionTick
 	n := &node{id: id, env: env, opts: o, log: log{memory: o.Memory}, refusals: map[raftdef.NodeID]string{}}
 	n.tick = o.Timeouts.ElectionMin / time.Duration(electionTicks)
 	n.host = Host{node: n, Options: o, ElectionTicks: electionTicks}
+	n.host.Founders = slices.Clone(o.Founders) // the core may update its members in place
 	n.host.MaxInflight = cmp.Or(o.MaxInflight, 512)
 	n.host.HeartbeatTicks = max(1, min(electionTicks-1, int((o.Timeouts.Heartbeat+n.tick/2)/max(n.tick, 1))))
 	return n
@@ -190,6 +192,7 @@ func (n *node) start(s stepper, core any) {
 	o.Term, o.Vote, o.Commit = n.host.Found.Term, n.hard.Vote, n.now.Commit
 	n.show(o)
 	n.news = Anything
+	n.startBatching()
 	// Nodes do not tick in step, or they would stand for election in step.
 	n.env.SetTimer(timerTick, n.env.Now()+n.tick-time.Duration(n.env.Draw("tick", uint64(max(n.tick, 1)))))
 	n.act()
@@ -204,6 +207,8 @@ func (n *node) Timer(t nodeenv.TimerID) {
 		n.saveCommit()
 		n.expireSessions()
 		n.retryReads()
+		n.endInput(nil, true)
+		return
 	case nodeenv.TimerApply:
 		if err := n.finishApply(); err != nil {
 			n.halt(err)
@@ -218,12 +223,16 @@ func (n *node) Timer(t nodeenv.TimerID) {
 
 // Receive implements [nodeenv.Process].
 func (n *node) Receive(from raftdef.NodeID, m nodeenv.Message) {
-	e, ok := m.(envelope)
-	if !ok || e.to().receiver != n.host.ID {
-		return // not a core's message, or addressed to an earlier incarnation
+	if e, ok := n.addressed(m); ok {
+		n.step(from, e, n.shared(e))
+		n.endInput(&e.to().meaning, false)
 	}
-	n.step(from, e, n.shared(e))
-	n.act()
+}
+
+// addressed reports whether m is a core's message for this incarnation of the node.
+func (n *node) addressed(m nodeenv.Message) (envelope, bool) {
+	e, ok := m.(envelope)
+	return e, ok && e.to().receiver == n.host.ID
 }
 
 // shared reports whether a message is still needed after this delivery: for a duplicate, or by the checker, which
@@ -282,7 +291,7 @@ func (n *node) TransferLeadership(to raftdef.NodeID) error {
 // mostReadies is how often a core may have something to do after one event. Entries, and what is to be applied, come in parts.
 const mostReadies = 100_000
 
-// act does what the core wants done. It ends every event.
+// act does what the core wants done. It ends every event, or every batch of them.
 func (n *node) act() {
 	for k := 0; !n.halted && !n.blocked(); k++ {
 		o := n.core.ready()
@@ -298,6 +307,7 @@ func (n *node) act() {
 			return
 		}
 	}
+	n.resetBatch()
 	if !n.halted {
 		n.serveReads()
 		n.tendSnapshots()
@@ -318,6 +328,9 @@ func (n *node) halt(err error) {
 func (n *node) take(o *Output) error {
 	o.late = n.pace.late()
 	n.recoverCommit(o)
+	if err := n.skipCompacted(o); err != nil {
+		return err
+	}
 	hardChanged := o.Term != n.hard.Term || o.Vote != n.hard.Vote
 	if hardChanged || len(o.Entries) > 0 || o.Snapshot != nil || o.Commit != n.now.Commit {
 		if err := n.honours(o); err != nil {
@@ -509,6 +522,10 @@ func (n *node) sendAll(list []sent) error {
 			return breach(nodesExist, "%s sends %s to node %s", n.id, s.m.Name(), strconv.FormatUint(s.to, 10))
 		}
 		a := s.m.to()
+		if a.meaning.Kind == raftdef.MsgInstallSnapshot && n.discardSnapshot(a.meaning.Install.Index, s.to) {
+			s.m.Release()
+			continue
+		}
 		a.receiver = s.to
 		if m := &a.meaning; m.Kind != 0 {
 			m.From, m.To, m.Incarnation, m.Cluster = n.id, to, n.Incarnation(), n.opts.Cluster

@@ -47,10 +47,14 @@ func (n *node) PaceApply(cost func() time.Duration) {
 
 // appliedMembers returns the members as of the applied index, which is what a snapshot must have.
 func (n *node) appliedMembers() Members {
+	members := n.members
 	if len(n.pace.changes) > 0 {
-		return n.pace.changes[0].before
+		members = n.pace.changes[0].before
 	}
-	return n.members
+	if len(members.Voters) == 0 { // a joiner that replays the log has yet to reach the first change
+		members.Voters = n.opts.Founders
+	}
+	return members
 }
 
 // applyCommitted applies the committed entries of a Ready, or queues them if the state machine is slowed.

@@ -16,8 +16,9 @@ var errProbed = errors.New("the core was only created to inspect its methods")
 // fails or panics, the first real run reports that.
 func (s Stepped[M]) unimplemented() []string {
 	options := nodeenv.Options{
-		Cluster: 1,
-		Voters:  []raftdef.NodeID{1, 2, 3},
+		Cluster:  1,
+		Voters:   []raftdef.NodeID{1, 2, 3},
+		Founders: []uint64{1, 2, 3},
 		Timeouts: nodeenv.Timeouts{
 			ElectionMin: 150 * time.Millisecond, ElectionMax: 300 * time.Millisecond, Heartbeat: 50 * time.Millisecond,
 		},

@@ -2,6 +2,7 @@ package subject_test
 
 import (
 	"math"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -55,5 +56,59 @@ expect:
 	for seed := range uint64(5) {
 		r := scenariotest.Parse(t, file+scenariotest.Writers).Run(seed, scenarios.Options{Subject: under})
 		require.Equal(t, scenarios.Pass, r.Verdict, "seed %d: %s", seed, r.Line())
+	}
+}
+
+// relisting hands out its whole log with every Ready. It adds skew to the term of the last compacted entry.
+type relisting struct {
+	*small.Raft
+	skew      raftdef.Term
+	compacted raftdef.Index
+}
+
+func (r *relisting) Compact(to raftdef.Index) error {
+	r.compacted = to
+	return nil
+}
+
+func (r *relisting) Ready(out *smallReady) bool {
+	more := r.Raft.Ready(out)
+	out.Entries = slices.Clone(*subject.Field[[]raftdef.Entry](r.Raft, "log"))
+	if r.compacted > 0 {
+		out.Entries[r.compacted-1].Term += r.skew
+	}
+	return more
+}
+
+func TestCompactedEntriesMayBeListedAgain(t *testing.T) {
+	run := func(skew raftdef.Term) scenarios.Result {
+		wrap := func(r *small.Raft, _ *subject.Host) smallCore { return &relisting{Raft: r, skew: skew} }
+		const file = "duration: 1s\ncluster: {snapshot_every: 10, snapshot_keep: 2}"
+		return scenariotest.Play(t, file+scenariotest.Writers, adapted(wrap))
+	}
+	r := run(0)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Contains(t, run(1).Detail, "An entry that a snapshot covers never changes.")
+}
+
+// truncating cuts its log after every append of several entries.
+type truncating struct{ *small.Raft }
+
+func (c truncating) Step(m *small.Message) error {
+	log, end := subject.Field[[]raftdef.Entry](c.Raft, "log"), int(m.Index)+len(m.Entries)
+	if len(m.Entries) > 1 && end < len(*log) {
+		*log = slices.Clip((*log)[:m.Index])
+		*subject.Field[raftdef.Index](c.Raft, "written") = m.Index
+	}
+	return c.Raft.Step(m)
+}
+
+func TestLateAppendHasSeveralEntries(t *testing.T) {
+	f := load(t, "rules/late-appends")
+	for seed := range uint64(5) {
+		r := f.Run(seed, adapted(func(r *small.Raft, _ *subject.Host) smallCore { return r }))
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		r = f.Run(seed, adapted(func(r *small.Raft, _ *subject.Host) smallCore { return truncating{r} }))
+		require.Equal(t, scenarios.Violation, r.Verdict, "seed %d", seed)
 	}
 }

@@ -11,6 +11,7 @@ type RPC struct {
 	Term raftdef.Term
 	// Index and LogTerm identify the candidate's last entry in vote requests, the entry before Entries in
 	// AppendEntries, and the last covered entry in InstallSnapshot. In AppendEntriesReply, Index is the match index.
+	// It is 0 in the reply to a heartbeat, unless the leader takes it as a match index.
 	Index   raftdef.Index
 	LogTerm raftdef.Term
 	// Entries and Commit, the leader's commit index, apply to AppendEntries.

@@ -44,6 +44,10 @@ type Stepped[M any] struct {
 	// Blocking models a host that writes in its main loop. After a Ready that writes to disk, no method of the core is
 	// called until the write is durable. Messages and requests queue up, and missed ticks collapse into one.
 	Blocking bool
+	// Batches models a host that drains its queue of messages, ticks and proposals before it calls Ready, as nearly all
+	// hosts do. The seed decides when the host is busy, and where a batch ends. An input that may start or win an
+	// election is the last of its batch. Without Batches, results list batches as not tested.
+	Batches bool
 	// RetryReads models a host that repeats an unanswered ReadIndex call with the same context, every half election
 	// timeout.
 	RetryReads bool
@@ -52,7 +56,7 @@ type Stepped[M any] struct {
 }
 
 // Core is a Raft under test. The host calls one method at a time, and after each it calls Ready until Ready returns
-// false.
+// false. With [Stepped].Batches, several calls of Tick, Step, Propose and ReadIndex may come first.
 //
 // A core that breaks one of these rules is stopped, and the violation quotes the rule:
 //
@@ -60,6 +64,7 @@ type Stepped[M any] struct {
 //   - Ready returns false once nothing is left to do.
 //   - The term never decreases, and a vote never changes within a term.
 //   - Entries are consecutive and leave no gap after the end of the log.
+//   - An entry that a snapshot covers never changes.
 //   - An entry's term is at most the node's term.
 //   - An entry with data has the Kind EntryCommand or EntryConfiguration.
 //   - The commit index never decreases and never exceeds the last index.
@@ -150,7 +155,8 @@ type Host struct {
 	// ID is the core's node ID, such as 2 for n2. After a disk wipe the node gets a new, higher ID, because it has lost
 	// its votes and acknowledged entries.
 	ID uint64
-	// Voters lists the initial voters. It is empty for a node that joins later.
+	// Voters lists the initial voters. It is empty for a node that joins later, which needs Founders if it is to
+	// replay the log from its start.
 	Voters []uint64
 	// Found is the state recovered from disk, and is zero on a new node. A core whose initial term is not 0 must set
 	// Found.Term.
@@ -188,8 +194,9 @@ func (h *Host) Logging() bool { return h.node.env.Logging() }
 // Log writes a line to the node's log.
 func (h *Host) Log(line string) { h.node.env.Log(line) }
 
-// Snapshot returns a snapshot of the applied state, for a leader to send.
-func (h *Host) Snapshot() *Snapshot { return h.node.snapshot() }
+// Snapshot returns a snapshot of the applied state, for a leader to send. The host drops its message if the state
+// machine has yet to apply the change that adds the receiver.
+func (h *Host) Snapshot() *Snapshot { return h.node.snapshotToSend() }
 
 // Entries returns the available log entries from lo through hi. They must not be modified.
 func (h *Host) Entries(lo, hi raftdef.Index) []raftdef.Entry { return h.node.log.entries(lo, hi) }
@@ -220,8 +227,8 @@ type Output struct {
 	// Commit is the commit index. A core that resumes from Found.Commit need not set it until it changes.
 	Commit raftdef.Index
 
-	// Entries must be persisted, and replace the log from their first index on. Entries that are already stored are not
-	// rewritten.
+	// Entries must be persisted, and replace the log from their first index on. Entries that are already stored or
+	// compacted are skipped.
 	Entries []raftdef.Entry
 	// Snapshot, if not nil, is a snapshot from the leader that replaces the log and the state machine. Entries follow
 	// it.
@@ -269,7 +276,7 @@ func (s Stepped[M]) Subject() *Subject {
 	under := &Subject{
 		Name: s.Name, Version: s.Version, Unjudged: s.Unjudged, Lacks: s.Lacks, Options: s.Options,
 		Tolerates: s.Tolerates, Excludes: s.Excludes, ExactTimers: s.ExactTimers,
-		stepped: true, unimplemented: sync.OnceValue(s.unimplemented),
+		stepped: true, batches: s.Batches, unimplemented: sync.OnceValue(s.unimplemented),
 	}
 	under.Boot = s.booter(under)
 	if !s.Blocking {
@@ -286,6 +293,7 @@ func (s Stepped[M]) booter(under *Subject) bootFunc {
 		n := newNode(id, env, o, s.ElectionTicks)
 		n.style = style{
 			blocking:      s.Blocking,
+			batches:       s.Batches,
 			retryReads:    s.RetryReads,
 			singleChanges: s.SingleChanges,
 			reusesIDs:     !under.RenewsIDs(),

@@ -66,6 +66,8 @@ type Subject struct {
 
 	// stepped is true for a [Stepped] core, which has a contract.
 	stepped bool
+	// batches is as in [Stepped].
+	batches bool
 	// unimplemented, if not nil, returns the features whose interfaces a [Stepped] core does not implement.
 	unimplemented func() []string
 	// blockingBoot starts a [Stepped] core with Blocking. It is nil if that is already set.

@@ -13,8 +13,9 @@ func ExampleRun() {
 	var t *testing.T // the test's parameter
 
 	suite.Run(t, subject.Stepped[*small.Message]{
-		Name:  "small",
-		New:   small.New,
-		Lacks: []string{subject.PreVote, subject.CheckQuorum, subject.FlowControl},
+		Name:    "small",
+		New:     small.New,
+		Batches: true,
+		Lacks:   []string{subject.PreVote, subject.CheckQuorum, subject.FlowControl},
 	}.Subject())
 }

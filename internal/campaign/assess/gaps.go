@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
+	"raftsim/scenarios/subject"
 )
 
 // This file builds the list of gaps that every output renders. It drops none: a gap that should not be shown gets a
@@ -49,9 +50,19 @@ func (r *Runner) Gaps() triage.Gaps {
 	if r.Default {
 		r.addOmissions(&l)
 	}
+	l.Gaps = append(l.Gaps, AdapterGaps(r.subject())...)
 	r.addPartialTests(&l)
 	r.addCode(&l)
 	return slices.Concat(l.Gaps, minorChecks, all.ExemptionGaps())
+}
+
+// AdapterGaps lists the behavior of real hosts that a stepped core's adapter has left out.
+func AdapterGaps(under *subject.Subject) triage.Gaps {
+	if !under.Capabilities().Unbatched {
+		return nil
+	}
+	const remedy = "set Batches: true in subject.Stepped"
+	return triage.Gaps{triage.NewGap(triage.AreaGap, "batches of inputs before Ready", "", remedy)}
 }
 
 // ScenarioGaps is like [Runner.Gaps], for scenarios that the caller has run itself.

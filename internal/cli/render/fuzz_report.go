@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
@@ -131,7 +132,7 @@ func (c *Fuzzer) Report(o *fuzz.Outcome) error {
 	c.remember()
 	if c.f.JUnit != "" {
 		err := WriteJUnit(c.f.JUnit, c.s, "fuzz "+c.campaign.Options.Strategy, &c.failed.Report, interrupted,
-			c.snapshotGap(o)...)
+			c.areaGaps(o)...)
 		unwritten = errors.Join(unwritten, err)
 	}
 	out := c.s.ForReport(c.f.JSON)
@@ -171,7 +172,7 @@ func (c *Fuzzer) conclude(out console.Streams, o *fuzz.Outcome, runs string) con
 	code := c.failed.Conclude(out, runs, o.Interrupted)
 	if c.progress.Runs > c.before {
 		out.Printf("%s\n", whatWentWrong(o.Faults))
-		c.printSnapshots(out, o)
+		c.printAreaGaps(out, o)
 	}
 	if c.f.Coverage || c.campaign.Options.Strategy == fuzz.Swarm && c.progress.Runs-c.before >= runsToMiss {
 		printMeetings(out, o.Meetings, c.f.Coverage)
@@ -181,6 +182,11 @@ func (c *Fuzzer) conclude(out console.Streams, o *fuzz.Outcome, runs string) con
 
 func (c *Fuzzer) seesSnapshots() bool {
 	return c.s.Subject.Capabilities().Has(capability.Operated | capability.WireElections)
+}
+
+// areaGaps lists the parts of Raft that no run of this command has reached.
+func (c *Fuzzer) areaGaps(o *fuzz.Outcome) triage.Gaps {
+	return append(c.snapshotGap(o), assess.AdapterGaps(c.s.Subject)...)
 }
 
 // snapshotGap returns a gap if a server has sent no snapshot in the runs of this command.
@@ -193,10 +199,12 @@ func (c *Fuzzer) snapshotGap(o *fuzz.Outcome) triage.Gaps {
 	return triage.Gaps{triage.NewGap(triage.AreaGap, "snapshots", reason, remedy)}
 }
 
-// printSnapshots reports a campaign in which a server sent no snapshot. --coverage counts the runs that sent one.
-func (c *Fuzzer) printSnapshots(s console.Streams, o *fuzz.Outcome) {
-	if gaps := c.snapshotGap(o); gaps != nil {
-		s.Sayf("%v\n", gaps[0])
+// printAreaGaps reports the gaps of areaGaps. --coverage counts the runs that sent a snapshot.
+func (c *Fuzzer) printAreaGaps(s console.Streams, o *fuzz.Outcome) {
+	if gaps := c.areaGaps(o); gaps != nil {
+		for _, g := range gaps {
+			s.Sayf("%v\n", g)
+		}
 	} else if c.f.Coverage && c.seesSnapshots() {
 		s.Sayf("a snapshot was sent in %d of %s\n", o.WithSnapshots, phrase.Count(c.progress.Runs-c.before, "run"))
 	}

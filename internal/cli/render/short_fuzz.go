@@ -140,7 +140,7 @@ func (all *Failures) printTested(s console.Streams, account *triage.Account, fau
 }
 
 func (c *Fuzzer) concludeShort(s console.Streams, o *fuzz.Outcome, runs string) console.Exit {
-	e := Ending{Runs: runs, Unfinished: o.Interrupted, Gaps: c.snapshotGap(o)}
+	e := Ending{Runs: runs, Unfinished: o.Interrupted, Gaps: c.areaGaps(o)}
 	if c.progress.Runs > c.before {
 		e.Faults = whatWentWrong(o.Faults)
 	}

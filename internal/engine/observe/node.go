@@ -18,7 +18,9 @@ type Node struct {
 	View subject.View
 	// cursor is part of View for the built-in core, and otherwise nil.
 	cursor *inspect.Cursor
-	Up     bool
+	// batcher is View for a stepped core, and otherwise nil.
+	batcher inspect.Batcher
+	Up      bool
 	// Boot counts the node's boots, and BootedAt is the time of the latest.
 	Boot     uint32
 	BootedAt time.Duration

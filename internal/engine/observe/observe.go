@@ -14,6 +14,7 @@ func (w *Watch) booted(id raftdef.NodeID) {
 	n.BootedAt = w.world.Now()
 	n.View = subject.Look(w.world.Process(id))
 	n.cursor = inspect.CursorOf(n.View)
+	n.batcher, _ = n.View.(inspect.Batcher)
 	n.Up, n.Boot, n.fresh, n.Blank = true, w.world.Boots(id), true, false
 	if n.View != nil {
 		n.reborn = n.reborn || n.Boot > 1 && n.incarnation != n.View.Incarnation()
@@ -52,7 +53,7 @@ func (w *Watch) stopped(id raftdef.NodeID) {
 	}
 	w.states.stopped(n)
 	n.said = said{}
-	n.Up, n.View, n.cursor = false, nil, nil
+	n.Up, n.View, n.cursor, n.batcher = false, nil, nil, nil
 	w.check.Down(w.moment(), id)
 	w.UpdateRoles()
 }
@@ -65,8 +66,11 @@ func (w *Watch) stopped(id raftdef.NodeID) {
 //go:noinline
 func (w *Watch) touched() func(id raftdef.NodeID) {
 	return func(id raftdef.NodeID) {
-		if n := &w.nodes[id]; n.View != nil {
+		if n := &w.nodes[id]; n.cursor != nil {
 			w.look(n)
+		} else if n.View != nil {
+			w.look(n)
+			w.noteBatch(n)
 		}
 		if w.wire != nil {
 			w.lookAtWire(&w.nodes[id])
@@ -124,6 +128,14 @@ func (w *Watch) look(n *Node) {
 		w.promises.observed(n)
 	}
 	n.fresh = false
+}
+
+// noteBatch tells the checker whether a node has yet to show the effects of the current event.
+func (w *Watch) noteBatch(n *Node) {
+	if n.batcher != nil {
+		open, hidden := n.batcher.InBatch()
+		w.check.Batch(w.moment(), n.ID, open || hidden)
+	}
 }
 
 // judge has the checker judge n.shown, and takes in what it means for the run.

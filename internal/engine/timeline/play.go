@@ -212,6 +212,9 @@ func (p *Play) options(c *script.Cluster) nodeenv.Options {
 	o.Voters = make([]raftdef.NodeID, 0, c.Nodes)
 	for id := raftdef.NodeID(1); int(id) <= c.Nodes; id++ {
 		o.Voters = append(o.Voters, id)
+		if p.subject.Ticks() {
+			o.Founders = append(o.Founders, uint64(id))
+		}
 	}
 	return o
 }

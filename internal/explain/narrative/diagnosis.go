@@ -65,7 +65,7 @@ var eventCauses = []proposer{
 	{"entry-misread", hasCode("claimed-unreceived-entry"), misreadLogEnd},
 	{"conflict-kept-after-snapshot", keepsConflict, keptConflict},
 	{"lost-state", func(v *Violation) bool { return !keepsConflict(v) }, forgottenState},
-	{"earlier-leader-obeyed", nil, obeys},
+	{"earlier-leader-obeyed", singleInput, obeys},
 	{"lease-forgotten", is(failure.CampaignDuringLease, failure.VoteDuringLease), promise},
 	{"restart-between-elections", is(failure.ElectedTwice), reelection},
 	{"lease-expired", is(failure.LeaseReadDeposed, failure.LeaseReadUngranted), lease},

@@ -58,6 +58,8 @@ type Violation struct {
 	leader, behind raftdef.NodeID
 	// unled is set once it is known that there is no such leader.
 	unled bool
+	// endsBatch reports that the failing event shows the effects of several inputs.
+	endsBatch bool
 }
 
 // resolved returns a copy with its kind, which is never nil.
@@ -236,6 +238,7 @@ func Explain(r *recording.Run, v *Violation) (x Explanation) {
 			v.at = i
 			f.follow(i, itself)
 			journey(f, v) // its notes describe the event itself, so they come first
+			addBatch(f, v)
 		}
 		d = invariant(f, v)
 	}

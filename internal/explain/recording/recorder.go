@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/inspect"
 	"raftsim/internal/wire"
 	"raftsim/raft/kv"
 	"raftsim/raft/nodeenv"
@@ -338,7 +339,20 @@ func (r *Recorder) settle() {
 	if !r.open {
 		return // what it did shows with the next event that is written down
 	}
+	r.markBatched()
 	r.look()
+}
+
+// markBatched records if the last event has left a batch of inputs open.
+func (r *Recorder) markBatched() {
+	e := &r.Events[r.main]
+	node, ok := r.run.World().Process(e.Node).(inspect.Batcher)
+	if !ok || e.Batched {
+		return
+	}
+	if open, _ := node.InBatch(); open {
+		e.Batched, e.Text = true, r.Texts.Phrase(r.Texts.Text(e.Text)+" (batched with its next input)")
+	}
 }
 
 // look takes in what the nodes are now.

@@ -92,6 +92,8 @@ type Event struct {
 	Grants, Refuses bool
 	// Expires reports that a leader appended an entry that expires sessions.
 	Expires bool
+	// Batched reports that the node handles a further input before it shows the effects of this one.
+	Batched bool
 
 	// effects reports that Text lists the effects of the event, such as the nodes that crashed.
 	effects bool

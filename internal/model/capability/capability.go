@@ -174,6 +174,8 @@ type Set struct {
 	Application *statemachine.Spec
 	// BlockingBoot, if not nil, starts a node whose core, unlike the subject's, is not called during a write.
 	BlockingBoot func(raftdef.NodeID, nodeenv.Env, nodeenv.Options) (nodeenv.Process, error)
+	// Unbatched is set for a stepped core that is asked for its Ready after every input.
+	Unbatched bool
 	// Operator is set if the subject has the capability Operated.
 	Operator *Operator
 	// Activities are the parts of the workload that the subject brings for its own API, if it has one.

@@ -8,7 +8,8 @@ var (
 	// Sync keeps stepping the core while a Ready is being written, as raft.Node does. The effects of those steps only
 	// appear in the next Ready, so refinement, which matches each effect to its message, cannot be checked.
 	Sync = newSubject("etcd", modeSync, "refinement")
-	// Blocking does nothing else while a Ready is being written, like a single loop around a RawNode.
+	// Blocking does nothing else while a Ready is being written, like a single loop around a RawNode. It then handles
+	// the waiting inputs as a batch.
 	Blocking = newSubject("etcd-blocking", modeBlocking)
 	// Async sets AsyncStorageWrites and holds MsgVote back until the candidate's own vote is durable.
 	Async = newSubject("etcd-async", modeAsync)
@@ -37,6 +38,7 @@ func newSubject(name string, m mode, unchecked ...string) *subject.Subject {
 		Unjudged:    unchecked,
 		Options:     []string{"max_inflight", "max_inflight_bytes", "max_uncommitted_bytes", "max_append_bytes"},
 		Blocking:    m == modeBlocking,
+		Batches:     m == modeBlocking, // the seeds of the documented bugs need the other modes as they are
 		RetryReads:  true,
 		ExactTimers: true,
 	}.Subject()

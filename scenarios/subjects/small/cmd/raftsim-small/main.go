@@ -9,8 +9,9 @@ import (
 
 func main() {
 	cli.Main(subject.Stepped[*small.Message]{
-		Name:  "small",
-		New:   small.New,
-		Lacks: []string{subject.PreVote, subject.CheckQuorum, subject.FlowControl},
+		Name:    "small",
+		New:     small.New,
+		Batches: true,
+		Lacks:   []string{subject.PreVote, subject.CheckQuorum, subject.FlowControl},
 	}.Subject())
 }

@@ -1,0 +1,17 @@
+package narrative
+
+// addBatch adds the other inputs of the batch that the failing event ends, since any of them may be the cause.
+func addBatch(f *finder, v *Violation) {
+	for i := v.at - 1; i >= 0 && f.Events[i].At == f.Events[v.at].At; i-- {
+		switch e := &f.Events[i]; {
+		case e.Batched && e.Node == f.Events[v.at].Node:
+			v.endsBatch = true
+			f.follow(i, itself)
+		case f.Place(e.ID) == i: // other records are parts of an event
+			return
+		}
+	}
+}
+
+// singleInput reports whether the failing event's own input has caused all of its effects.
+func singleInput(v *Violation) bool { return !v.endsBatch }
