@@ -104,7 +104,8 @@ func TestEarlierLeaderOverwritesInBatch(t *testing.T) {
 			member.stores(1, 1, 3)
 		}
 		n[1].shows(func(o *Observation) { o.Commit = 2 })
-		n[4].getsBatch([]*raftdef.Message{n[5].tells(term, 0, 0, 0, 2), n[1].tells(3, 0, 0, 0)}, 1, func(o *Observation) {
+		batch := []*raftdef.Message{n[5].tells(term, 0, 0, 0, 2), n[1].tells(3, 0, 0, 0)}
+		n[4].getsBatch(batch, 1, func(o *Observation) {
 			o.Term = 3
 			n[4].puts(1, 2)
 		})

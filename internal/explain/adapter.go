@@ -13,8 +13,8 @@ const retireAdvice = "if your host shuts a removed node down, or ticks only memb
 var adapterDuties = map[string]string{
 	failure.ConfigsDiffer.Code: "if a node that joined has replayed the log, the adapter must start it with " +
 		"Host.Founders as its members, or bootstrap the cluster from a snapshot as docs/go-core.md does",
-	failure.AcksUnverified.Code: "if this reply answers a heartbeat, and your leader does not take its index as a match " +
-		"index, the adapter's Explain must leave Index at 0",
+	failure.AcksUnverified.Code: "if this reply answers a heartbeat, and your leader does not take its index as " +
+		"a match index, the adapter's Explain must leave Index at 0",
 	failure.CampaignByNonVoter.Code: retireAdvice,
 	"removed-leader-stays":          retireAdvice,
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
@@ -69,7 +70,10 @@ func (o *offering) Step(m *small.Message) error {
 func TestSnapshotListsItsReceiver(t *testing.T) {
 	for _, caches := range []bool{false, true} {
 		arrived := map[bool]int{}
-		o := withMembership(func(c *changing) smallCore { return &offering{changing: c, caches: caches, arrived: arrived} })
+		o := withMembership(func(c *changing) smallCore {
+			assert.Equal(t, []uint64{1, 2, 3}, c.host.Snapshot().Voters, "a joiner's own snapshot needs members too")
+			return &offering{changing: c, caches: caches, arrived: arrived}
+		})
 		r := scenariotest.Play(t, "duration: 2s\ntimeline: [{at: 0s, apply: 300ms, on: all}, {at: 1s, join: n4}]", o)
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 		require.Zero(t, arrived[caches])
