@@ -1,77 +1,87 @@
 package guard
 
 import (
-	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
-
-	"raftsim/internal/campaign/worker"
 )
 
-// No code of a process runs after os.Exit or a fatal error, such as a stack overflow. The witness is therefore a second
-// copy of the program. It is told of each run, and prints those that are unfinished when its input ends.
-const witnessVariable = "RAFTSIM_WITNESS"
+// No code of a process runs after os.Exit or a fatal error, such as a stack overflow. The witness is therefore another
+// process. It is a shell, because a copy of this program would run the user's init functions again.
+//
+// It sleeps until its input ends, and then prints descriptor 3 up to the first empty line. A run thus costs two writes
+// to a file, and never wakes it.
+const witnessScript = `read -r line; while IFS= read -r line && [ -n "$line" ]; do printf '%s\n' "$line"; done <&3 >&2`
 
-// The witness must not get as far as the user's TestMain.
-func init() {
-	if os.Getenv(witnessVariable) == "" {
-		return
-	}
-	if runs := unfinished(os.Stdin); len(runs) > 0 {
-		fmt.Fprintf(os.Stderr, "raftsim: the test process ended with these runs in progress:\n%s\n",
-			strings.Join(runs, "\n"))
-	}
-	syscall.Exit(0) // os.Exit would run the hooks of the race detector and of coverage
+// witness prints the runs that are in progress when this process ends.
+type witness struct {
+	// input must stay reachable, or the GC would close it.
+	input   io.Closer
+	message *os.File
+
+	mu   sync.Mutex
+	runs []string
 }
 
-// notice tells the witness that a run has started or ended.
-type notice struct {
-	Run   string
-	Ended bool
-}
-
-func unfinished(notices io.Reader) (runs []string) {
-	for decoder := json.NewDecoder(notices); ; {
-		var n notice
-		if err := decoder.Decode(&n); err != nil {
-			return runs
-		}
-		if !n.Ended {
-			runs = append(runs, n.Run)
-		} else if i := slices.Index(runs, n.Run); i >= 0 {
-			runs = slices.Delete(runs, i, i+1)
-		}
-	}
-}
-
-// witness returns the input of the witness, which lives as long as this process.
-var witness = sync.OnceValues(func() (io.Writer, error) {
-	cmd := worker.Self()
-	cmd.Env, cmd.Stderr = append(os.Environ(), witnessVariable+"=1"), os.Stderr
-	input, err := cmd.StdinPipe()
+// processWitness starts the witness on first use.
+var processWitness = sync.OnceValues(func() (*witness, error) {
+	shell, err := exec.LookPath("/bin/sh")
 	if err != nil {
 		return nil, err
 	}
-	return input, cmd.Start()
+	message, err := os.CreateTemp("", "raftsim-runs-")
+	if err != nil {
+		return nil, err
+	}
+	if err := os.Remove(message.Name()); err != nil {
+		return nil, errors.Join(err, message.Close())
+	}
+	cmd := exec.Command(shell, "-c", witnessScript)
+	cmd.Stderr, cmd.ExtraFiles = os.Stderr, []*os.File{message}
+	input, err := cmd.StdinPipe()
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err != nil {
+		return nil, errors.Join(err, message.Close())
+	}
+	return &witness{input: input, message: message}, nil
 })
+
+// record adds or removes a run, and rewrites the message.
+func (w *witness) record(run string, inProgress bool) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if inProgress {
+		w.runs = append(w.runs, run)
+	} else if i := slices.Index(w.runs, run); i >= 0 {
+		w.runs = slices.Delete(w.runs, i, i+1)
+	}
+	text := "\n"
+	if len(w.runs) > 0 {
+		text = "raftsim: the test process ended with these runs in progress:\n" + strings.Join(w.runs, "\n") + "\n\n"
+	}
+	_, err := w.message.WriteAt([]byte(text), 0)
+	return err
+}
 
 var warnOnce sync.Once
 
 // announce tells the witness of a run. The result must be called at its end.
 func announce(run string) (end func()) {
-	notify(notice{Run: run})
-	return func() { notify(notice{Run: run, Ended: true}) }
+	notify(run, true)
+	return func() { notify(run, false) }
 }
 
-func notify(n notice) {
-	input, err := witness()
+func notify(run string, inProgress bool) {
+	w, err := processWitness()
 	if err == nil {
-		err = json.NewEncoder(input).Encode(n)
+		err = w.record(run, inProgress)
 	}
 	if err != nil {
 		warnOnce.Do(func() { fmt.Fprintln(os.Stderr, "raftsim: a run that ends the process will lose its seed:", err) })
