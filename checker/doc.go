@@ -1,6 +1,12 @@
 // Package checker checks Raft's safety properties after every event of a run, and the linearizability of the client
 // history at the end.
 //
+// Most callers need one of three entry points, each of which has an example:
+//
+//   - [LinearizableModel] checks a list of [ModelOperation] against a porcupine model of any service.
+//   - [Linearizable] checks the [History] of a key-value store.
+//   - [Checker] takes an [Observation] of a Raft node after each event, and returns any [Violation].
+//
 // # Usage
 //
 // Create one [Checker] per cluster. After every event on a node, pass it that node's [Observation]. Also report
@@ -12,9 +18,6 @@
 //	if v := c.Observe(at, &observation); v != nil {
 //		// v names the property, the nodes and the time
 //	}
-//
-// Record client operations in a [History], and check it with [Linearizable] after the run.
-// [LinearizableModel] checks the history of any other service against a porcupine model.
 //
 // # Design
 //

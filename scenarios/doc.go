@@ -1,6 +1,9 @@
 // Package scenarios runs scenario files. It simulates the cluster, clients and faults that a file describes, checks
 // Raft's invariants after every event, and evaluates the file's expectations.
 //
+// Most callers need four types: a [File] runs with [Options] and gives a [Result], and a script acts on a [Run]. The
+// last three are aliases, whose comments list their fields and methods: use "go doc scenarios.Run", not "Run.At".
+//
 // # Usage
 //
 // [Load] reads a file or a built-in scenario, and [File.Run] runs it with one seed:
@@ -16,7 +19,7 @@
 // The zero [Options] runs the built-in Raft. The common fields are:
 //
 //	Subject              the Raft under test (see package subject)
-//	Script               a Go function that injects faults and makes assertions (see Run)
+//	Script               a Go function that injects faults and makes assertions (see Run, and the example of Options)
 //	Log, Trace           callbacks for log lines and events
 //	Observe, AtEnd       callbacks that inspect the nodes
 //	StopAt, StopAtEvent  end the run early

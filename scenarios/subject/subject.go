@@ -3,8 +3,12 @@
 // To test your own state machine on the built-in Raft, describe it as an [Application]. That takes only two further
 // types, [StateMachine] and [Turn]; see docs/state-machine.md. All others are for testing a Raft.
 //
-// To test your own Raft, wrap a single-threaded core in [Stepped]; see docs/go-core.md. In general, a [Subject] boots
-// nodes that implement [nodeenv.Process]. Optional interfaces enable more checks:
+// To test your own Raft, implement [Core] for a single-threaded core, and describe it as a [Stepped]; see
+// docs/go-core.md. [Changer] adds membership changes. Application, Stepped and Changer each have an example, and
+// package suite runs the resulting [Subject] in go test.
+//
+// A Raft with an event loop of its own needs the remaining types. Its Subject boots nodes that implement
+// [nodeenv.Process], and optional interfaces enable more checks:
 //
 //   - [Observer] exposes role, term, vote, log and durable state, which the invariants and coverage need. [Partial]
 //     exposes less.
