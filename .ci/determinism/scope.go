@@ -94,6 +94,8 @@ var product = scope{
 		{path: "internal/util/lists", sealed: true},
 		{path: "internal/util/phrase", sealed: true},
 		{path: "internal/util/deepcopy"},
+		{path: "internal/util/fakeclock"},
+		{path: "internal/util/sharing"},
 		{path: "internal/util/pages"},
 		{path: "internal/util/abandon"},
 		{path: "internal/util/collector"},

@@ -103,9 +103,9 @@ func MissingEvidence() []Caveat {
 			"Your state machine's snapshots list one state in different orders, so only results can show a wrong " +
 				"order. Sort them, or add a Digest method."},
 		{"clock-limited", "could not move the state machine's clock far, or at all",
-			"Your state machine has a ticker, a goroutine that waits for I/O, or channels but no Application.Close; " +
-				"it uses a sync.Pool of objects with channels, or a worker that all machines share; " +
-				"or Unjudged lists replicas-identical/clock. A dependence on the time may not show."},
+			"Your state machine has a ticker, a goroutine that waits for I/O, or channels that other code may use; " +
+				"or Unjudged lists replicas-identical/clock. A dependence on the time may not show. The result names " +
+				"the cause and its remedy."},
 		{"no-model", "had no model, so a wrong result on which all replicas agree would pass",
 			"The application has no Model. Results are compared only between copies of the state machine."},
 		{"no-queries", "sent its reads to the built-in store, because the state machine had no queries",

@@ -53,8 +53,8 @@ type Application[C, R any] struct {
 	// get it on one replica only, and more than once. It must not change the state. A scenario's reads repeat recent
 	// queries, so a query must stay valid in later states.
 	ReadOnly func(C) bool
-	// Close, if not nil, releases a machine that is no longer needed. A machine with channels or timers is tested under
-	// another clock only if it has this function, because nothing else may then stop its goroutines.
+	// Close, if not nil, releases a machine that is no longer needed, and stops its goroutines. It defaults to the
+	// machine's own method Close() or Close() error, unless New leaves that call to the test, as with t.Cleanup.
 	Close func(StateMachine[C, R])
 }
 
@@ -89,7 +89,8 @@ type Turn[R any] struct {
 	Last *R
 	// Draw returns a random number in [0,n) that the seed decides, or 0 if n is not positive.
 	Draw func(n int) int
-	// Now is the virtual time since the start of the run. Put it into a command that needs a timestamp.
+	// Now is the clients' time since the start of the run. Put it into a command that needs a timestamp, as it is or added
+	// to a fixed date. It follows virtual time, but sometimes jumps ahead by up to 25 hours, so that long leases expire.
 	Now time.Duration
 }
 
@@ -98,13 +99,7 @@ func (a Application[C, R]) Subject() *Subject {
 	spec := &statemachine.Spec{
 		NewClient: a.newClient, Decode: a.decode, Validate: statemachine.Validate[C], Model: a.Model,
 	}
-	spec.New = func() statemachine.Machine {
-		own := a.New()
-		if a.Close == nil && statemachine.HasChannels(own) { // the test may close them outside the clock's bubble
-			spec.NeedsRealClock.Store(true)
-		}
-		return a.wrap(own)
-	}
+	spec.New = func() statemachine.Machine { return a.wrap(a.New()) }
 	spec.Generate = func(client, serial int, last *string, draw func(int) int) (string, error) {
 		return a.newClient()(statemachine.Turn{Client: client, Serial: serial, Last: last, Draw: draw})
 	}
@@ -148,17 +143,26 @@ func (a Application[C, R]) wrap(own StateMachine[C, R]) statemachine.Machine {
 		}
 		return statemachine.Encode(own.Apply(command))
 	}
-	m.Close = func() {}
-	if a.Close != nil {
-		m.Close = func() { a.Close(own) }
-	}
+	origin := statemachine.OriginOf(&m)
+	origin.Value = statemachine.Unwrap(own)
+	m.Close, origin.Closer = a.closer(own)
 	if p, ok := own.(preparer); ok {
 		m.Prepare = p.PrepareSnapshot
 	}
-	if d, ok := own.(Digested); ok {
+	if d, ok := origin.Value.(Digested); ok {
 		m.Digest = d.Digest
 	}
 	return m
+}
+
+func (a Application[C, R]) closer(own StateMachine[C, R]) (func(), statemachine.Closer) {
+	if a.Close != nil {
+		return func() { a.Close(own) }, statemachine.CloseFunction
+	}
+	if method := statemachine.CloseMethodOf(statemachine.Unwrap(own)); method != nil {
+		return method, statemachine.CloseMethod
+	}
+	return func() {}, statemachine.NoCloser
 }
 
 func (a Application[C, R]) newClient() statemachine.Generator {

@@ -56,7 +56,7 @@ func checkSteps(under *subject.Subject, text string) error {
 	}
 	tester := direct.New(caps.Application)
 	tester.RealClock = slices.Contains(caps.Waived, statemachine.ClockCheck)
-	tester.ChooseClockFor(steps)
+	tester.StartWith(steps)
 	f := tester.Verify(steps)
 	if f == nil {
 		f = tester.OnRealClock(tester.Verify, steps)
@@ -66,6 +66,9 @@ func checkSteps(under *subject.Subject, text string) error {
 		found := tester.Finding(f)
 		return errors.New(strings.TrimSpace(found.Detail + "\n" + found.Fields.Steps + "\n" +
 			signature.ShortStack(found.Stack)))
+	case tester.ClockLimited && tester.ClockLimit.Reason != "":
+		return fmt.Errorf("inconclusive: the machine's clock cannot advance that far: %s (%s; or shorten each wait)",
+			tester.ClockLimit.Reason, tester.ClockLimit.Remedy)
 	case tester.ClockLimited:
 		return errors.New("inconclusive: the machine's clock cannot advance that far; shorten or remove each wait")
 	case tester.Unstable && !steps[len(steps)-1].HasCommand():

@@ -114,7 +114,8 @@ func (l *gapList) addChecks(all *triage.Account, written bool) (minor triage.Gap
 		major = slices.DeleteFunc(major, func(name string) bool { return name == "state-machine-safety" })
 	}
 	for _, c := range all.Counts {
-		if c.Kind == obligation.Effect && c.Name == verdict.StateChanges && c.Shown == 0 && !l.advises(c.Remedy) {
+		ofMachine := c.Name == verdict.StateChanges || c.Name == verdict.MachineClock
+		if c.Kind == obligation.Effect && ofMachine && c.Shown == 0 && !l.advises(c.Remedy) {
 			l.add(triage.NewGap(triage.AreaGap, c.Name, c.Reason, c.Remedy))
 		}
 		if c.Kind == obligation.Expectation && written {

@@ -1,6 +1,7 @@
 package testrun
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -16,7 +17,8 @@ func stepsTest(steps string) string {
 }
 
 // SummarizeMachine logs what several subtests together have tested of a state machine. If its state has never changed,
-// a skipped subtest says so.
+// a skipped subtest says so. A limit of the clock test is printed even without -v, because it can hide a whole class of
+// bugs.
 func (r *Runner) SummarizeMachine(t *testing.T) {
 	a := r.all.Account()
 	if a.Machine.Commands == 0 || t.Failed() {
@@ -28,6 +30,9 @@ func (r *Runner) SummarizeMachine(t *testing.T) {
 	for _, c := range a.Counts {
 		if c.Kind == obligation.Effect && c.Name == verdict.StateChanges && c.Shown == 0 {
 			t.Run("state-changes", func(t *testing.T) { t.Skipf("%v: %s (%s)", obligation.NotShown, c.Reason, c.Remedy) })
+		}
+		if c.Kind == obligation.Effect && c.Name == verdict.MachineClock {
+			fmt.Printf("%s: not fully tested: %s: %s (%s)\n", t.Name(), c.Name, c.Reason, c.Remedy)
 		}
 	}
 }

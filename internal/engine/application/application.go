@@ -44,6 +44,8 @@ type Run struct {
 	queries  []int
 	clients  map[sim.ClientID]*client
 	serial   int
+	// skipped is the sum of the jumps in the clients' time.
+	skipped time.Duration
 }
 
 // entry is a command in the log or a query, with the reference's result.

@@ -127,6 +127,21 @@ var sharingHabits = map[string]struct {
 		}
 		return c
 	}},
+	"pool behind its own goroutine": {true, func(*testing.T) codec {
+		pool := sync.Pool{New: func() any { return make(chan int, 1) }}
+		return calling(0, func() {
+			var done sync.WaitGroup
+			done.Go(func() {
+				slot := pool.Get().(chan int)
+				slot <- 1
+				<-slot
+				for range 8 { // the race detector drops one item in four
+					pool.Put(slot)
+				}
+			})
+			done.Wait()
+		})
+	}},
 	"worker with a reply channel": {true, func(t *testing.T) codec {
 		submit := lazyWorker(t)
 		return calling(0, func() {

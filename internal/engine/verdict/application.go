@@ -13,6 +13,9 @@ import (
 // StateChanges names the obligation that commands change the state of the user's state machine.
 const StateChanges = "state changes"
 
+// MachineClock names the obligation that the user's state machine is tested under another clock.
+const MachineClock = "the state machine's clock"
+
 // MachineCounts is the type of [Result].Machine.
 type MachineCounts = struct{ Commands, Queries, Restores, States uint64 }
 
@@ -22,7 +25,7 @@ func (r *Run) configureApplication() {
 		t := application.TesterOf(app)
 		t.Observe, t.Canceled = r.opts.calls, r.pollCanceled
 		t.RealClock = slices.Contains(r.opts.Subject.Unjudged, statemachine.ClockCheck)
-		t.ChooseClock()
+		t.Start()
 	}
 }
 
@@ -43,6 +46,9 @@ func (r *Run) checkApplication() {
 	case calls > 0 && r.watch.Finding() == nil:
 		r.show(script.Linearizability)
 		r.settleMachineStates(app)
+		if limit := application.TesterOf(app).ClockLimit; limit.Reason != "" {
+			r.effect(MachineClock, "").Miss(limit.Reason, limit.Remedy)
+		}
 	case calls > 0, len(r.provocation.wants) > 0, r.watch.UncheckedHistory: // the test of a rule has its own requests
 	case r.hasClients() && r.scenario.Clients.Mix.Get < 1_000_000:
 		r.lacksEvidence(script.Linearizability, "the state machine got no command")

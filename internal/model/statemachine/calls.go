@@ -45,6 +45,7 @@ func Observed(s *Spec, report func(Call)) *Spec {
 	observed.New = func() Machine {
 		var own, m Machine
 		during(Call{Method: "New"}, func() { own = s.New() })
+		m.origin = own.origin
 		m.Apply = func(command string) (result string, err error) {
 			during(Call{Method: "Apply", Command: command}, func() { result, err = own.Apply(command) })
 			return result, err

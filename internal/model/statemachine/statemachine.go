@@ -4,14 +4,11 @@ package statemachine
 import (
 	"fmt"
 	"strings"
-	// determinism: the flag only saves later runs the wait for a clock that cannot advance
+	// determinism: it is the type of a released field, which no run uses
 	"sync/atomic"
 	"time"
 
 	"github.com/anishathalye/porcupine"
-
-	// determinism: it orders the runs after a test that depends on no seed
-	"raftsim/internal/util/fakeclock"
 )
 
 // ClockCheck is the name by which a subject's Unjudged keeps its machines on the real clock.
@@ -36,13 +33,11 @@ type Spec struct {
 	Model porcupine.Model
 	// Err says what is missing from the user's description, or is nil.
 	Err error
-	// NeedsRealClock is set once a machine has kept a fake clock from advancing, or is unsafe under one.
+	// NeedsRealClock has no effect. It remains for released callers.
 	NeedsRealClock atomic.Bool
-	clockChoice    fakeclock.Once
-}
 
-// ChooseClock calls choose for a spec's first run, and makes its other runs wait for that call.
-func ChooseClock(s *Spec, choose func()) { s.clockChoice.Do(choose) }
+	profile profileCache
+}
 
 // Generator returns a client's next command.
 type Generator = func(Turn) (string, error)
@@ -68,6 +63,8 @@ type Machine struct {
 	Prepare func() (persist func() ([]byte, error), err error)
 	// Close releases the machine's resources.
 	Close func()
+
+	origin Origin
 }
 
 // Operation formats a command and its result in the words of the model.

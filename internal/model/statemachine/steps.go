@@ -39,6 +39,8 @@ type Step struct {
 	// Command is the argument of Apply, Query and Miss, and Pause that of Wait.
 	Command string
 	Pause   time.Duration
+	// Brief lets a Wait end after a few of the machine's timers have fired.
+	Brief bool
 	// Result is the reference's result, if it is known. It is not an expectation.
 	Result string
 }

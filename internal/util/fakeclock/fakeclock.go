@@ -4,67 +4,52 @@
 package fakeclock
 
 import (
+	"errors"
+	"math/bits"
 	"runtime"
-	"sync/atomic"
-	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
 )
 
-// Clock starts at midnight UTC on 1 January 2000, and advances only during a sleep.
+// ErrUnavailable means that the Go release or a GODEBUG setting allows no fake clock.
+var ErrUnavailable = errors.New("this Go runtime has no usable fake clock")
+
+// Clock advances only while all goroutines under it wait for each other or for timers.
 type Clock struct {
-	// sleeps is odd during a sleep, and negative once Run has abandoned the function.
-	sleeps atomic.Int64
-	// longest is the longest affordable sleep, or 0 for any.
-	longest time.Duration
+	bubble *bubble
+	// baseline counts the goroutines in the bubble that this package and synctest have started.
+	baseline int
+	watch    stallWatch
 }
 
-// A sleep has stalled if it spans so many polls. Polls, unlike elapsed time, stop while the process is suspended.
-const (
-	pollInterval = 50 * time.Millisecond
-	stalledPolls = 40
-)
-
-// Run calls f in a new goroutine, for which package time uses the fake clock. A panic or [runtime.Goexit] in f
-// continues in the caller.
+// Run calls f in a new goroutine, for which package time uses a fake clock. start must be later than the Unix epoch.
+// A panic or [runtime.Goexit] in f continues in the caller.
 //
-// It returns false if the clock is unavailable, or cannot advance because a goroutine that f has started waits for
-// real I/O. In that case f never continues.
-func Run(f func(*Clock)) bool {
+// Any error but [ErrUnavailable] names a goroutine that keeps [Clock.Sleep] from returning. f then never continues.
+func Run(start time.Time, f func(*Clock)) error {
+	if !available() {
+		return ErrUnavailable
+	}
 	var (
 		clock    Clock
-		started  atomic.Bool
 		returned bool
 		panicked any
 	)
-	done, refused := make(chan struct{}), make(chan struct{})
-	body := func() {
+	done := newSignal()
+	// determinism: the caller only waits for it
+	go inBubble(func() {
 		defer close(done)
 		defer func() { panicked = recover() }()
+		clock.bubble = bubbleOf(newSignal())
+		synctest.Wait() // the runtime must not be reading the time
+		clock.bubble.now, clock.baseline = start.UnixNano(), clock.bubble.goroutines
+		clock.watch.bubbleID = clock.bubble.id
 		f(&clock)
 		returned = true
-	}
-	go func() {
-		defer func() {
-			// synctest also panics if goroutines remain at the end, which is harmless here.
-			if recover() != nil && !started.Load() {
-				close(refused)
-			}
-		}()
-		// The T is only a parent for the bubble's own, which body cannot fail from another goroutine.
-		synctest.Test(new(testing.T), func(*testing.T) {
-			started.Store(true)
-			ended := make(chan struct{})
-			go func() {
-				defer close(ended)
-				body()
-			}()
-			<-ended
-		})
-	}()
-	if !clock.await(done, refused) {
-		return false
+	})
+	if err := clock.watch.await(done); err != nil {
+		return err
 	}
 	if panicked != nil {
 		panic(panicked)
@@ -72,68 +57,88 @@ func Run(f func(*Clock)) bool {
 	if !returned {
 		runtime.Goexit()
 	}
-	return true
+	return nil
 }
 
-// await reports whether done is closed before the clock is refused or stalls.
-func (c *Clock) await(done, refused <-chan struct{}) bool {
-	poll := time.NewTicker(pollInterval)
-	defer poll.Stop()
-	for last, polls := int64(0), 0; ; polls++ {
-		select {
-		case <-done:
-			return true
-		case <-refused:
-			return false
-		case <-poll.C:
-		}
-		if now := c.sleeps.Load(); now != last || now%2 == 0 {
-			last, polls = now, 0
-		}
-		if polls >= stalledPolls && c.sleeps.CompareAndSwap(last, -2) {
-			return false
-		}
-	}
+// inBubble calls f in a new bubble, if the runtime allows one.
+func inBubble(f func()) {
+	// synctest panics if it is unsupported, and if goroutines remain at the end, which is harmless here.
+	defer func() { _ = recover() }()
+	// The T is only a parent for the bubble's own, which f cannot fail from another goroutine.
+	synctest.Test(new(testing.T), func(*testing.T) {
+		ended := newSignal()
+		// determinism: the caller only waits for it
+		go func() {
+			defer close(ended)
+			f()
+		}()
+		<-ended
+	})
 }
 
-// Sleep advances the clock, and reports whether it has done so by all of d. Every tick of a ticker costs real time, so
-// it advances in growing steps, and stops once several in a row have been expensive.
-func (c *Clock) Sleep(d time.Duration) bool {
-	const growth, expensive, inARow = 4, 100 * time.Microsecond, 3
-	if c.longest > 0 {
-		c.sleep(min(d, c.longest))
-		return d <= c.longest
-	}
-	for step, slow := time.Second, 0; d > 0; step = min(step, d/growth+1) * growth {
-		began := realTime()
-		c.sleep(min(step, d))
-		d -= min(step, d)
-		slow++
-		if realTime()-began < expensive<<(slow-1) {
-			slow = 0
+// Sleep advances the clock by at most d. It returns the time that has passed, and how often timers were due in it.
+//
+// A ticker would make a sleep of years endless, so the sleep ends early after a budget of such wake-ups. It then
+// continues to the next power of two in milliseconds: a stopped timer may or may not cause a wake-up, depending on the
+// order of goroutines, and should not change the result.
+func (c *Clock) Sleep(d time.Duration, budget int) (slept time.Duration, wakeups int) {
+	const overdraft = 4 // for a ticker that starts late in the sleep
+	c.step(0)
+	for slept < d && wakeups < overdraft*budget {
+		step := d - slept
+		if next, ok := c.bubble.nextTimer(); ok && next < step {
+			step = max(next, 1)
+			wakeups++
 		}
-		if slow == inARow {
-			c.longest = step / growth / growth
-			break
+		c.step(step)
+		slept += step
+		if wakeups == budget && slept < d/2 {
+			d = min(d, time.Millisecond<<bits.Len64(uint64(slept/time.Millisecond)))
 		}
 	}
-	return d <= 0
+	return slept, wakeups
 }
 
-func (c *Clock) sleep(d time.Duration) {
-	c.sleeps.Add(1)
+// step advances the clock, and waits until the other goroutines have reacted.
+func (c *Clock) step(d time.Duration) {
+	c.watch.begin()
+	// determinism: this is the bubble's clock
 	time.Sleep(d)
-	synctest.Wait() // for the timers that are due now
-	if c.sleeps.Add(1) < 0 {
-		select {} // the caller of Run has moved on
-	}
+	synctest.Wait()
+	c.watch.end()
 }
 
-// realTime reads the system's clock, which package time hides within a bubble.
-func realTime() time.Duration {
-	var now syscall.Timeval
-	if err := syscall.Gettimeofday(&now); err != nil {
-		return 0
-	}
-	return time.Duration(now.Sec)*time.Second + time.Duration(now.Usec)*time.Microsecond
+// HasTimers reports whether any timer is pending. A timer that was stopped may still count.
+func (c *Clock) HasTimers() bool {
+	c.step(0)
+	_, pending := c.bubble.nextTimer()
+	return pending
+}
+
+// HasGoroutines reports whether any goroutine that was started under the clock is blocked, and so has not ended.
+func (c *Clock) HasGoroutines() bool {
+	c.step(0)
+	return c.bubble.goroutines > c.baseline
+}
+
+// Completes reports whether f returns without a panic during a [Clock.Sleep].
+func (c *Clock) Completes(f func(), d time.Duration, budget int) bool {
+	returned := false
+	c.baseline++
+	// determinism: the sleep waits for it
+	go func() {
+		defer func() { returned, c.baseline = recover() == nil, c.baseline-1 }()
+		f()
+	}()
+	c.Sleep(d, budget)
+	return returned
+}
+
+// Keep keeps a value reachable for ever. Its finalizer would run outside the bubble, and might use the channels in it.
+func (*Clock) Keep(value any) {
+	// determinism: it does nothing
+	go func() {
+		<-newSignal()
+		runtime.KeepAlive(value)
+	}()
 }

@@ -52,7 +52,7 @@ type counter struct {
 	used     time.Time
 }
 
-// notifyingCounter has a channel, which ties it to the real clock.
+// notifyingCounter has a channel that its test closes, which ties it to the real clock.
 type notifyingCounter struct {
 	*counter
 	changed chan struct{}
@@ -114,14 +114,16 @@ func (c *counter) Restore(data []byte) error {
 	return nil
 }
 
-func openCounter(_ *testing.T, switches []string) *subject.Subject {
+func openCounter(t *testing.T, switches []string) *subject.Subject {
 	app := subject.Application[int, int]{
 		Name: "counter", Generate: func(t subject.Turn[int]) int { return t.Draw(2) * t.Serial },
 	}
 	app.New = func() subject.StateMachine[int, int] {
 		c := &counter{switches: switches, used: time.Now()}
 		if c.has("has-channel") {
-			return notifyingCounter{c, make(chan struct{})}
+			changed := make(chan struct{})
+			t.Cleanup(func() { close(changed) })
+			return notifyingCounter{c, changed}
 		}
 		return c
 	}

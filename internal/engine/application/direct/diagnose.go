@@ -23,7 +23,7 @@ func (t *Tester) Reproduce(steps []step) *Failure {
 // OnRealClock calls Reproduce or Verify on the system's clock, for steps that have passed on the fake one. Only there
 // does time pass within a call.
 func (t *Tester) OnRealClock(test func([]step) *Failure, steps []step) *Failure {
-	if t.RealClock || t.shared.NeedsRealClock.Load() {
+	if t.RealClock {
 		return nil
 	}
 	defer func(e Evidence) { t.Evidence, t.RealClock = e, false }(t.Evidence)

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"raftsim/internal/model/statemachine"
-	// determinism: it hides the real clock from the user's code
 	"raftsim/internal/util/fakeclock"
 	"raftsim/internal/util/lists"
 )

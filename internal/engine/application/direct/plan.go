@@ -3,10 +3,8 @@ package direct
 import (
 	"iter"
 	"slices"
-	"time"
 
 	"raftsim/internal/model/statemachine"
-	// determinism: it hides the real clock from the user's code
 	"raftsim/internal/util/fakeclock"
 )
 
@@ -16,10 +14,6 @@ const (
 	bytesPerTrial = 1 << 20
 	// probes is the number of earlier queries that are repeated around a restore.
 	probes = 4
-
-	// firstPause passes any date in a command, and laterPause any time to live. Both change every field of a date.
-	laterPause = 9631*time.Hour + 7*time.Minute + 11*time.Second + 123456789
-	firstPause = 101 * laterPause
 )
 
 // Failures tests a run's commands and queries, which are given in order as Apply and Query steps. It yields the
@@ -72,13 +66,13 @@ func (t *Tester) plan(log []step, draw func(int) int) (trials [][]step) {
 		trials = append(trials, interleave(log, draw, max(positions, 2), statemachine.Prepare))
 	}
 	if positions < 2 {
-		return append(trials, interleave(log, draw, 3, wait, restart, install))
+		return append(trials, rationWaits(interleave(withReachableDates(log), draw, 3, wait, restart, install), draw))
 	}
 	return append(trials,
 		interleave(log, draw, positions, snapshot),
 		interleave(log, draw, positions, restart),
 		interleave(log, draw, positions, install),
-		interleave(log, draw, positions, wait, wait, wait, restart))
+		rationWaits(interleave(withReachableDates(log), draw, positions, wait, wait, wait, restart), draw))
 }
 
 // interleave inserts ops into the log in rotation: at the start, and at random positions. Every other position is

@@ -5,35 +5,10 @@ import (
 	"time"
 
 	"raftsim/internal/model/statemachine"
-	// determinism: it hides the real clock from the user's code
-	"raftsim/internal/util/fakeclock"
 )
 
-// A channel, timer or WaitGroup that is created under a fake clock belongs to that clock, and Go ends the process if
-// any other code uses it. This file keeps such objects from being shared. Those that a package creates once are created
-// on the real clock, by a rehearsal of each trial. A machine that keeps sharing new ones gets no fake clock.
-
-// ChooseClock decides whether the machines can have a fake clock. Call it before any other use of a machine. The
-// decision is made once for all runs, from commands that depend on no seed.
-func (t *Tester) ChooseClock() {
-	if t.RealClock {
-		return
-	}
-	statemachine.ChooseClock(t.shared, func() { t.ChooseClockFor(t.sample()) })
-}
-
-// ChooseClockFor makes the decision of [Tester.ChooseClock] from given steps.
-func (t *Tester) ChooseClockFor(steps []step) {
-	if t.RealClock {
-		return
-	}
-	t.rehearse(steps)
-	t.measured = true
-	defer func() { t.measured = false }()
-	if !t.shared.NeedsRealClock.Load() && fakeclock.Shares(func() { t.rehearse(steps) }) {
-		t.shared.NeedsRealClock.Store(true)
-	}
-}
+// A channel or timer that a package creates on first use, as a zstd encoder does, must not belong to a fake clock (see
+// startup.go). Each trial is therefore rehearsed on the real clock.
 
 // sample returns steps with the commands of several clients. It ends at a failure, which the runs report.
 func (t *Tester) sample() (steps []step) {

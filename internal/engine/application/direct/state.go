@@ -18,6 +18,9 @@ import (
 // entries in the same order 7 times out of 8, so this misses a dependence on map order about once in 10^11 tries.
 const repetitions = 200
 
+// longestHeader bounds the bytes that a wrapper may put in front of a snapshot.
+const longestHeader = 64
+
 // state describes a machine.
 type state struct {
 	// content is the machine's digest, or else its uncompressed snapshot.
@@ -38,8 +41,20 @@ func (t *Tester) stateOf(m *statemachine.Machine, withSnapshot bool) (s state) {
 	return s
 }
 
-// decompress returns the content of gzip or zlib data, and any other data as it is.
+// decompress expands gzip or zlib data, which may follow a header. It returns any other data as it is.
 func decompress(data []byte) []byte {
+	for i := range min(len(data), longestHeader+1) {
+		if data[i] != 0x1f && data[i] != 0x78 {
+			continue
+		}
+		if content, ok := expand(data[i:]); ok {
+			return slices.Concat(data[:i], content)
+		}
+	}
+	return data
+}
+
+func expand(data []byte) (content []byte, ok bool) {
 	var r io.Reader
 	var err error
 	source := bytes.NewReader(data)
@@ -50,13 +65,10 @@ func decompress(data []byte) []byte {
 		r, err = zlib.NewReader(source)
 	}
 	if r == nil || err != nil {
-		return data
+		return nil, false
 	}
-	content, err := io.ReadAll(r)
-	if err != nil || source.Len() > 0 {
-		return data
-	}
-	return content
+	content, err = io.ReadAll(r)
+	return content, err == nil && source.Len() == 0
 }
 
 func (t *Tester) count(s state) {
@@ -90,10 +102,13 @@ func (t *Tester) match(a, b state) likeness {
 		return equal
 	case a.digested:
 		return different
-	case statemachine.Equivalent(string(a.content), string(b.content)):
+	}
+	x, y, isJSON := jsonBodies(a.content, b.content)
+	switch {
+	case isJSON && statemachine.Equivalent(string(x), string(y)):
 		return equal
-	case json.Valid(a.content) && json.Valid(b.content):
-		if sortedJSON(a.content) != sortedJSON(b.content) {
+	case isJSON:
+		if sortedJSON(x) != sortedJSON(y) {
 			return different
 		}
 	case unorderedHash(a.content) != unorderedHash(b.content):
@@ -101,6 +116,40 @@ func (t *Tester) match(a, b state) likeness {
 	}
 	t.Reordered = true
 	return reordered
+}
+
+// jsonBodies returns the JSON of two snapshots. It may follow a common header, such as a log index.
+func jsonBodies(a, b []byte) (x, y []byte, ok bool) {
+	if json.Valid(a) && json.Valid(b) {
+		return a, b, true
+	}
+	for i := range min(len(a), len(b), longestHeader+1) {
+		if strings.IndexByte("{[n", a[i]) >= 0 {
+			if x, y := jsonStream(a[i:]), jsonStream(b[i:]); x != nil && y != nil {
+				return x, y, true
+			}
+		}
+		if a[i] != b[i] {
+			break
+		}
+	}
+	return nil, nil, false
+}
+
+// jsonStream returns a sequence of JSON values as one array, or nil for any other data.
+func jsonStream(data []byte) []byte {
+	var values [][]byte
+	for decoder := json.NewDecoder(bytes.NewReader(data)); ; {
+		var value json.RawMessage
+		switch err := decoder.Decode(&value); err {
+		case nil:
+			values = append(values, value)
+		case io.EOF:
+			return fmt.Appendf(nil, "[%s]", bytes.Join(values, []byte(",")))
+		default:
+			return nil
+		}
+	}
 }
 
 // sortedJSON returns a form of valid JSON in which arrays and objects are sorted, and null equals an empty one.
@@ -166,6 +215,8 @@ func (t *Tester) compare(m, reference *statemachine.Machine, frozen bool) string
 		excerpt(got.content, want.content), excerpt(want.content, got.content))
 	if like == reordered {
 		text += " (if the order does not matter, sort the snapshot or add a Digest method)"
+	} else if !json.Valid(got.content) {
+		text += " (if both encode the same state, add a Digest method)"
 	}
 	return text
 }

@@ -8,8 +8,7 @@ package direct
 
 import (
 	"raftsim/internal/model/statemachine"
-	// determinism: it only delays a call of the user's code
-	"raftsim/internal/util/fakeclock"
+	"raftsim/internal/util/sharing"
 )
 
 type step = statemachine.Step
@@ -45,8 +44,11 @@ type Tester struct {
 	log []step
 	// rehearsed holds the steps of the latest rehearsal, which a repeated trial does not need again.
 	rehearsed []step
-	// measured is set during the calls that [fakeclock.Shares] makes.
-	measured bool
+	// starting is set until the start-up check has a result, and measured while this tester makes that check.
+	starting, measured bool
+	// closes is set if a machine's own Close method is called. unclosed holds the calls that await that decision.
+	closes   bool
+	unclosed []func()
 }
 
 // Evidence says what the trials have covered.
@@ -54,8 +56,9 @@ type Evidence struct {
 	Restores uint64
 	// Unstable is set if states could not be compared, and Reordered if they were compared regardless of order.
 	Unstable, Reordered bool
-	// ClockLimited is set if a wait was skipped or shortened.
+	// ClockLimited is set if a wait was skipped or shortened. ClockLimit says why, unless the user has asked for it.
 	ClockLimited bool
+	ClockLimit   statemachine.ClockLimit
 	// ReusesSnapshots is set if a machine has modified the bytes of an earlier snapshot.
 	ReusesSnapshots bool
 	// states maps the hash of each state of a reference to a hash that ignores order.
@@ -66,16 +69,21 @@ type Evidence struct {
 func New(spec *statemachine.Spec) *Tester {
 	t := &Tester{shared: spec, Evidence: Evidence{states: map[uint32]uint64{}}}
 	t.Spec = statemachine.Observed(spec, t.report)
+	create := t.Spec.New
+	t.Spec.New = func() statemachine.Machine { return t.managed(create()) }
 	return t
 }
 
 func (t *Tester) report(c statemachine.Call) {
-	if t.calling.Method != "" && !t.measured {
-		fakeclock.Leave()
+	if t.measured {
+		sharing.Progress()
+	} else {
+		sharing.Yield(func() { t.notify(t.calling) })
 	}
-	if c.Method != "" && !t.measured {
-		fakeclock.Enter()
-	}
+	t.notify(c)
+}
+
+func (t *Tester) notify(c statemachine.Call) {
 	t.calling = c
 	if t.Observe != nil {
 		t.Observe(c)

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"raftsim/internal/model/statemachine"
-	// determinism: it hides the real clock from the user's code
 	"raftsim/internal/util/fakeclock"
 )
 
@@ -51,6 +50,8 @@ type trial struct {
 	// done counts the steps that have begun.
 	done               int
 	reference, replica *statemachine.Machine
+	// retired is the final state of a reference that was closed before the replica started, or nil.
+	retired *state
 	// expected holds the reference's state after some steps. With atEndOnly, it has only the snapshots to install.
 	expected  map[int]state
 	atEndOnly bool
@@ -84,8 +85,18 @@ func (t *Tester) execute(steps []step, atEndOnly bool) (*trial, *Failure) {
 	f, ran := t.onClock(steps, func(clock *fakeclock.Clock) {
 		x.clock = clock
 		x.runReference()
+		if x.retiresReference() {
+			x.retired = new(x.stateOf(x.reference, true))
+			return
+		}
 		x.runReplica()
 	}, &x.reference, &x.replica)
+	if ran && f == nil && x.retired != nil {
+		f, ran = t.onClock(steps, func(clock *fakeclock.Clock) {
+			x.clock, x.reference = clock, nil
+			x.runReplica()
+		}, &x.reference, &x.replica)
+	}
 	if !ran {
 		return t.execute(steps, atEndOnly)
 	}
@@ -108,7 +119,7 @@ func (t *Tester) onClock(
 			}
 		}
 	}
-	if t.RealClock || t.shared.NeedsRealClock.Load() {
+	if t.RealClock {
 		guarded(nil)
 		return f, true
 	}
@@ -116,8 +127,9 @@ func (t *Tester) onClock(
 		t.rehearsed = slices.Clone(steps)
 		t.rehearse(steps)
 	}
-	if !fakeclock.Run(guarded) {
-		t.shared.NeedsRealClock.Store(true)
+	err := fakeclock.Run(startOf(steps), guarded)
+	if err != nil {
+		t.RealClock, t.ClockLimit = true, clockFailure(err)
 		return nil, false
 	}
 	return f, true
@@ -185,7 +197,9 @@ func (x *trial) runReference() {
 			s.Result = x.apply(x.reference, s.Command)
 		case s.Op == statemachine.Install || compares:
 			x.expected[i] = x.stateOf(x.reference, s.Op == statemachine.Install)
-			x.count(x.expected[i])
+			if startOf(x.steps).Equal(startOf(nil)) { // or else a snapshot with a date would count as another state
+				x.count(x.expected[i])
+			}
 		}
 	}
 }
@@ -211,7 +225,7 @@ func (x *trial) runReplica() {
 	if lags {
 		return
 	}
-	if text := x.compare(x.machine(), x.reference, x.clock != nil); text != "" {
+	if text := x.finalDifference(); text != "" {
 		panic(&Failure{Text: "a replica " + text})
 	}
 }
@@ -246,8 +260,7 @@ func (x *trial) perform(s step) {
 	case statemachine.Install:
 		must("Restore", x.machine().Restore(x.expected[x.done-1].snapshot))
 	case statemachine.Wait:
-		complete := x.clock != nil && x.clock.Sleep(s.Pause)
-		x.ClockLimited = x.ClockLimited || !complete
+		x.wait(&x.steps[x.done-1])
 		x.machine() // any further wait passes between New and the first command
 	}
 }
