@@ -24,7 +24,7 @@ type comparison struct {
 }
 
 // planned lists the public packages that the next release adds on purpose.
-var planned = []string{"raftsim/raft/nodeenv", "raftsim/raft/raftdef"}
+var planned = []string{"raftsim/raft/nodeenv", "raftsim/raft/raftdef", "raftsim/scenarios/subjects/hashicorp/fsm"}
 
 func compare(old, now *module, closed bool) *comparison {
 	root, _, _ := strings.Cut(old.path, "/")
