@@ -149,12 +149,14 @@ func (f *sweepFlags) run(ctx context.Context, s console.Streams, plan *sweep.Swe
 	gaps := render.NewTable([]scenarios.File{plan.Base})
 	p := console.NewProgress(s, plan.Total())
 	all := assess.New(nil, nil)
+	var warnings sweep.Warnings
 	var err error
 	for _, c := range plan.Combinations {
 		label := plan.Label(c)
 		err = c.Run(ctx, options, func(r scenarios.Result) {
 			p.Step(label, r.Verdict != scenarios.Pass)
-			r.File = plan.Base.Path
+			warnings.Add(&r)
+			r.File, r.Warnings = plan.Base.Path, nil
 			gaps.Add(&r)
 		})
 		all.Include(c.Assessment)
@@ -170,7 +172,7 @@ func (f *sweepFlags) run(ctx context.Context, s console.Streams, plan *sweep.Swe
 		return err
 	}
 	gaps.PrintUntold(s.ForReport(f.json || f.csv))
-	render.PrintWarnings(s.ForReport(f.json || f.csv), &f.mutant, all.Account())
+	f.printWarnings(s.ForReport(f.json || f.csv), warnings, all)
 	for _, c := range plan.Started() {
 		gaps.PrintGapsOfPart(s.ForReport(f.json || f.csv), c.Title(), c.Assessment.Account())
 	}
@@ -182,6 +184,17 @@ func (f *sweepFlags) run(ctx context.Context, s console.Streams, plan *sweep.Swe
 	decision := all.Decide(obligation.Completed(obligation.Command, !interrupted))
 	render.PrintUnmet(s.ForReport(f.json || f.csv), decision)
 	return console.End(console.ExitOf(decision))
+}
+
+// printWarnings prints each warning with the command that replays its first run.
+func (f *sweepFlags) printWarnings(s console.Streams, warnings sweep.Warnings, all *assess.Assessment) {
+	account := all.Account()
+	for i := range warnings {
+		w := &warnings[i]
+		s.Printf("warning in %d of %d runs: %s\n  replay: %s\n",
+			w.Runs, account.Runs, w.Text, s.ForUser(f.mutant.Replay(&w.Example)))
+	}
+	render.PrintWarnings(s, &f.mutant, account)
 }
 
 // print prints the results of one combination.

@@ -105,3 +105,23 @@ func TestSweepNamesTheGapOfOneCombination(t *testing.T) {
 	require.Regexp(t, `cluster.pre_vote=false: not tested in any .*: cut: `, out)
 	require.NotContains(t, out, "cluster.pre_vote=true: not tested")
 }
+
+func TestSweepSummaryHasDowntimeAndSupportedPercentiles(t *testing.T) {
+	inFolder(t, map[string]string{"a.yaml": leaderCrash})
+	const command = "sweep a.yaml@duration=1.5s --vary cluster.pre_vote=false,true --seeds "
+	require.NotRegexp(t, ` p99`, exits(t, console.ExitPass, command+"1..99"))
+	require.Regexp(t, `mean failover +median +p99 +max +mean downtime +max\n`,
+		exits(t, console.ExitPass, command+"1..100"))
+}
+
+func TestSweepGivesTheSeedOfAWarning(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": `
+name: x
+duration: 4s
+timeline: [{during: 0s..2s, partition: [n1, n2, n3]}]
+expect: {leaderless: "< 1s"}
+`})
+	out := exits(t, console.ExitPass, "sweep x.yaml --seeds 7..8 --vary timeline.0.during=0s..1ms,0s..2s")
+	require.Regexp(t, `warning in 2 of 4 runs: .*\n  replay: .*during=0s..2s'? --seed 7\n`, out)
+	require.Equal(t, 1, strings.Count(out, "warning in"))
+}

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"raftsim/scenarios"
@@ -19,40 +20,72 @@ func (c *Combination) Outcome() string {
 	return text
 }
 
-// Table returns a header and a row of statistics for each metric.
-func (c *Combination) Table() [][]string {
-	rows := [][]string{{"measurement", "mean", "median", "p99", "p99.9", "max", "worst seed"}}
-	for _, d := range c.Distributions {
-		row := []string{d.Metric.Name()}
-		for _, v := range d.statistics() {
-			row = append(row, d.Format(v))
+// unmeasured fills a cell without a value.
+const unmeasured = "-"
+
+// statisticTitles are in the order of [Distribution.statistics]. leastSamples has the runs that each needs: with
+// fewer, a percentile would only repeat the maximum.
+var (
+	statisticTitles = []string{"mean", "median", "p99", "p99.9", "max"}
+	leastSamples    = []int{1, 1, 100, 1000, 1}
+)
+
+// cells formats the statistics that the runs support. d may be nil.
+func (d *Distribution) cells() []string {
+	cells := slices.Repeat([]string{unmeasured}, len(statisticTitles))
+	if d == nil {
+		return cells
+	}
+	for i, v := range d.statistics() {
+		if len(d.samples) >= leastSamples[i] {
+			cells[i] = d.Format(v)
 		}
-		rows = append(rows, append(row, fmt.Sprint(d.WorstSeed())))
+	}
+	return cells
+}
+
+// withoutEmptyColumns removes the columns that have no value below the header.
+func withoutEmptyColumns(rows [][]string) [][]string {
+	for column := len(rows[0]) - 1; column > 0; column-- {
+		if slices.ContainsFunc(rows[1:], func(row []string) bool { return row[column] != unmeasured }) {
+			continue
+		}
+		for i := range rows {
+			rows[i] = slices.Delete(rows[i], column, column+1)
+		}
 	}
 	return rows
 }
 
-// Overview returns a header and a row for each combination, with the main outage metric and the mean election count.
+// Table returns a header and a row of statistics for each metric.
+func (c *Combination) Table() [][]string {
+	rows := [][]string{slices.Concat([]string{"measurement"}, statisticTitles, []string{"worst seed"})}
+	for _, d := range c.Distributions {
+		rows = append(rows, slices.Concat([]string{d.Metric.Name()}, d.cells(), []string{fmt.Sprint(d.WorstSeed())}))
+	}
+	return withoutEmptyColumns(rows)
+}
+
+// Overview returns a header and a row for each combination: the mean election count, the main outage metric, and the
+// downtime that clients have seen.
 func (s *Sweep) Overview() [][]string {
 	started := s.Started()
 	metric := headline(started...)
-	rows := [][]string{{
-		s.keys(), "passed", "unrecovered", "elections",
-		"mean " + metric.Name(), "median", "p99", "p99.9", "max",
-	}}
+	rows := [][]string{slices.Concat(
+		[]string{s.keys(), "passed", "unrecovered", "elections", "mean " + metric.Name()}, statisticTitles[1:],
+		[]string{"mean downtime", "max"},
+	)}
 	for _, c := range started {
-		row := []string{s.Label(c), c.Passed(), fmt.Sprint(c.Unrecovered), "-", "-", "-", "-", "-", "-"}
-		if d := c.Distribution(Elections); d != nil {
-			row[3] = d.Format(d.Mean())
+		downtime := []string{unmeasured}
+		if metric != Downtime {
+			downtime = c.Distribution(Downtime).cells()
 		}
-		if d := c.Distribution(metric); d != nil {
-			for i, v := range d.statistics() {
-				row[4+i] = d.Format(v)
-			}
-		}
-		rows = append(rows, row)
+		rows = append(rows, slices.Concat(
+			[]string{s.Label(c), c.Passed(), fmt.Sprint(c.Unrecovered), c.Distribution(Elections).cells()[0]},
+			c.Distribution(metric).cells(), []string{downtime[0], downtime[len(downtime)-1]},
+		))
 	}
-	return rows
+	return withoutEmptyColumns(rows)
 }
 
 // keys names the values in a [Sweep.Label].
