@@ -53,6 +53,7 @@ func (c *core) applyChange(e entry) (*subject.Members, error) {
 	if err != nil {
 		return nil, fmt.Errorf("decoding the membership change at index %d: %w", get(e.Index), err)
 	}
+	defer c.random.leave(c.random.enter())
 	return fromConfState(c.ApplyConfChange(change), get(e.Index)), nil
 }
 
@@ -83,6 +84,7 @@ func (c *core) Step(m message) error {
 	if len(c.unapplied.changes) > 0 && get(m.Type) == pb.MsgSnap {
 		return nil
 	}
+	defer c.random.leave(c.random.enter())
 	return c.RawNode.Step(m)
 }
 
@@ -96,6 +98,7 @@ func (c *core) Persisted(raft.Index) {
 func (c *core) advance() {
 	if c.writing && c.durable && len(c.unapplied.changes) == 0 {
 		c.writing = false
+		defer c.random.leave(c.random.enter())
 		c.Advance(c.pending)
 	}
 }

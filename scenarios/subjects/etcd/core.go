@@ -10,15 +10,13 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// core is one node. RawNode provides Tick, Campaign, Propose, ReadIndex and TransferLeader.
+// core is one node. RawNode provides Propose and ReadIndex.
 type core struct {
 	*etcd.RawNode
 	host    *subject.Host
 	storage *storage
 	mode    mode
-	// timeout points at the library's election timeout. The library takes it from crypto/rand, so Ready overwrites it
-	// with a value that depends on the seed.
-	timeout *int
+	random  *source
 	// pending is the latest Ready. writing reports whether the next one has to wait for it.
 	pending          etcd.Ready
 	writing, durable bool
@@ -65,17 +63,17 @@ func newCore(host *subject.Host, m mode) (*core, error) {
 	if host.Lease > 0 {
 		config.ReadOnlyOption = etcd.ReadOnlyLeaseBased
 	}
+	random := newSource(host)
+	defer random.leave(random.enter())
 	node, err := etcd.NewRawNode(config)
 	if err != nil {
 		return nil, err
 	}
-	timeout := subject.Field[int](node, "raft", "randomizedElectionTimeout")
-	return &core{RawNode: node, host: host, storage: store, mode: m, timeout: timeout}, nil
+	return &core{RawNode: node, host: host, storage: store, mode: m, random: random}, nil
 }
 
 // Ready implements [subject.Core].
 func (c *core) Ready(out *subject.Ready[message]) bool {
-	*c.timeout = c.host.ElectionTimeout()
 	if c.writing || !c.HasReady() {
 		return false
 	}

@@ -131,7 +131,7 @@ func compareLogs(a, b *observe.Node) int {
 
 func TestKnownBugsAreRecognized(t *testing.T) {
 	f := load(t, "testdata/known/removed-leader.yaml")
-	expectKnownBug(t, f, Early, f.Run(472, scenarios.Options{Subject: Early}))
+	expectKnownBug(t, f, Early, f.Run(781, scenarios.Options{Subject: Early}))
 	f = load(t, "testdata/known/sole-voter.yaml")
 	expectKnownBug(t, f, Async, f.Run(2003442, scenarios.Options{Subject: Async}))
 }
@@ -167,7 +167,7 @@ func TestReorderedAppendsAreAmplified(t *testing.T) {
 	run := func(under *subject.Subject, window int) scenarios.Result {
 		s := *load(t, reorderedAppends).Scenario
 		s.Cluster.MaxInflight = window
-		return scenarios.File{Scenario: &s}.Run(1, scenarios.Options{Subject: under})
+		return scenarios.File{Scenario: &s}.Run(6, scenarios.Options{Subject: under})
 	}
 	for _, under := range safeSubjects {
 		expectPass(t, under, run(under, 16))

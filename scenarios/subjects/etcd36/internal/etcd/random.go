@@ -1,0 +1,1 @@
+../../../etcd/random.go
