@@ -12,15 +12,20 @@ import (
 // elections, which natural timeouts provide too slowly.
 const denseShare = 15
 
+const expiriesName = "fuzz-timeouts"
+
+var forcedTimeouts = activity{"forced-timeouts", (*tour).dense, (*tour).hasPeers}
+
 // Expiries generates a scenario in which timers run out. Each of its activities starts a timer, and withholds the
-// messages that would stop the timer until just before, at, or after its deadline.
+// messages that would stop the timer until just before, at, or after its deadline. The first [Turns] seeds have
+// every activity, and the rules about timers.
 func Expiries(seed uint64, u Setup) *script.Scenario {
-	t := newTour(seed, "fuzz-timeouts", u)
-	forbids := t.fitter.forbids
-	mustForce := forbids(subject.FaultDelay) && forbids(subject.FaultPartition) && forbids(subject.FaultCrash) &&
-		(!forbids(subject.FaultTimeout) || !forbids(subject.FaultPause))
-	if (mustForce || t.roll("dense").chance(denseShare)) && t.hasPeers() {
-		t.perform(activity{name: "forced-timeouts", run: (*tour).dense})
+	if s := inTurn(seed, u); s != nil {
+		return s
+	}
+	t := newTour(seed, expiriesName, u)
+	if (t.mustForce() || t.roll("dense").chance(denseShare)) && t.hasPeers() {
+		t.perform(forcedTimeouts)
 		return t.end()
 	}
 	t.start()
@@ -40,6 +45,13 @@ func Expiries(seed uint64, u Setup) *script.Scenario {
 		t.wait(one(t.d, 0, 0, 0, 0, 0, 0, 4*t.election, 9*t.election)) // a timer that was left running may still fire
 	}
 	return t.end()
+}
+
+// mustForce reports whether the selected faults can make a timer expire only by force.
+func (t *tour) mustForce() bool {
+	forbids := t.fitter.forbids
+	return forbids(subject.FaultDelay) && forbids(subject.FaultPartition) && forbids(subject.FaultCrash) &&
+		(!forbids(subject.FaultTimeout) || !forbids(subject.FaultPause))
 }
 
 // start waits for the first leader. Clocks may differ from the start, as far as leases allow.

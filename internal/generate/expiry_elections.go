@@ -163,6 +163,11 @@ func (t *tour) changeClock() {
 	case !t.clocksAreFree() && !t.hasPeers():
 	case !t.clocksAreFree(): // a follower whose clock goes back only honors a lease for longer
 		t.doFor(0, script.SetClock{Jump: -one(t.d, farBack, t.election)}, script.Selector{Kind: script.SelFollowers})
+	case t.setup.turn != nil && t.aim == aimRepeated: // a deadline on the wall clock is now far away
+		t.doFor(0, script.SetClock{Jump: -farBack}, all)
+	case t.setup.turn != nil && t.aim == aimBeyond: // or has passed, although the leader is alive
+		t.doFor(0, script.SetClock{Jump: 2 * t.election}, all)
+		t.wait(t.shortest)
 	case retimes && t.d.chance(30):
 		t.keep(script.SetTimeouts{Election: new(span(3*t.shortest, 3*t.election))}, nodes)
 		t.wait(t.upTo(t.election))

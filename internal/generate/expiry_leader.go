@@ -31,7 +31,7 @@ var timedActivities = []activity{
 // sendHeartbeats leaves a leader in place, either idle or busy, while one follower may stop answering.
 func (t *tour) sendHeartbeats() {
 	old, length := t.choose(leader), t.election+t.upTo(5*t.election)
-	if t.d.chance(50) && t.survivesLoss() {
+	if (t.d.chance(50) || t.setup.turn != nil && t.aim == aimRepeated) && t.survivesLoss() {
 		t.block(follower, old)
 	}
 	if t.d.chance(50) {

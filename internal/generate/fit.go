@@ -56,6 +56,8 @@ type fitter struct {
 	world
 	under  *subject.Subject
 	faults Selection
+	// keepsOwnTimeouts treats the timeouts at 0s as settings, which no selection of faults removes.
+	keepsOwnTimeouts bool
 }
 
 func (f *fitter) forbids(fault subject.Fault) bool { return !f.faults.Allows(f.under, fault) }
@@ -111,7 +113,7 @@ func (f *fitter) fitTimeline() {
 		if timeout, ok := e.Action.(script.FireTimeout); ok && e.Trigger.After != "" && !f.supports(timeout) {
 			e.Action = script.Transfer{To: timeout.Nodes} // the rest of the chain depends on this election
 		}
-		if f.supports(e.Action) {
+		if f.supports(e.Action) || f.keepsOwnTimeouts && setsOwnTimeouts(e) && f.under.Has(subject.SetTimeouts) {
 			f.s.Timeline = append(f.s.Timeline, e)
 		}
 	}

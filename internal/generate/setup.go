@@ -21,6 +21,9 @@ type Setup struct {
 
 	Subject *subject.Subject
 	Faults  Selection
+
+	// turn is nil if the seed chooses the activities.
+	turn *turn
 }
 
 // free reports whether the generator may choose the values of all the keys.
@@ -48,7 +51,7 @@ func (u *Setup) configure(w *world) {
 		s.Mutant, s.Subject, s.Needs, s.Expect = base.Mutant, base.Subject, base.Needs, timeless(base.Expect)
 		s.Cluster.Late = 0
 		for _, e := range base.Timeline {
-			if e.ConfiguresFirstBoot() {
+			if e.ConfiguresFirstBoot() || setsOwnTimeouts(e) {
 				s.Timeline = append(s.Timeline, e)
 			}
 		}
@@ -58,7 +61,14 @@ func (u *Setup) configure(w *world) {
 	u.chooseTiming(w)
 	u.chooseOptions(w)
 	u.chooseClients(w)
+	u.prepareTurn(w)
 	w.loss = (w.s.Cluster.Nodes - 1) / 2
+}
+
+// setsOwnTimeouts reports whether an entry gives nodes their timeouts from the start, with no end.
+func setsOwnTimeouts(e script.Entry) bool {
+	_, ok := e.Action.(script.SetTimeouts)
+	return ok && e.Trigger.Kind == script.At && e.Trigger.From+e.Trigger.Spread+e.Trigger.For == 0 && e.Trigger.Until == ""
 }
 
 func (u *Setup) chooseSize(w *world) {
@@ -67,7 +77,10 @@ func (u *Setup) chooseSize(w *world) {
 		return
 	}
 	*nodes = one(w.roll("size"), 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 4, 4, 2, 1)
-	if caps.Has(capability.Founders) || caps.Has(capability.Costly) {
+	if caps.Has(capability.Costly) && u.turn != nil && u.turn.alone { // a bare majority shows the most in few runs
+		*nodes = minServers
+	}
+	if caps.Has(capability.Founders) || caps.Has(capability.Costly) || u.turn != nil {
 		*nodes = max(*nodes, minServers)
 	}
 	if caps.Cluster.Size > 0 {
@@ -119,7 +132,10 @@ func (u *Setup) chooseOptions(w *world) {
 	d, c := w.roll("options"), &w.s.Cluster
 	choose(u, "cluster.pre_vote", &c.PreVote, d.chance(50))
 	choose(u, "cluster.reads", &c.Reads, one(d, script.ReadsLog, script.ReadsIndex, script.ReadsLease))
-	choose(u, "cluster.check_quorum", &c.CheckQuorum, d.chance(50) || c.Reads == script.ReadsLease)
+	if u.inTurn(leaseExpiry) {
+		choose(u, "cluster.reads", &c.Reads, script.ReadsLease)
+	}
+	choose(u, "cluster.check_quorum", &c.CheckQuorum, d.chance(50) || c.Reads == script.ReadsLease || u.inTurn(removal))
 	if c.Reads == script.ReadsLease {
 		choose(u, "cluster.lease", &c.Lease, c.ElectionTimeout.Min)
 		choose(u, "cluster.clock_drift", &c.ClockDrift, one(d, script.PPM(1000), percent(10), percent(30)))

@@ -60,11 +60,17 @@ func newTour(seed uint64, kind string, u Setup) *tour {
 
 func tourOf(w *world, u *Setup) *tour {
 	c := &w.s.Cluster
-	return &tour{
+	t := &tour{
 		chain: &chain{world: w, d: w.roll("chain"), election: c.ElectionTimeout.Max, roundTrip: roundTripOf(w.s)},
 		setup: u, fitter: fitter{world: *w, under: u.Subject, faults: u.Faults},
 		shortest: c.ElectionTimeout.Min, heartbeat: c.Heartbeat,
 	}
+	for _, e := range w.s.Timeline {
+		if own, ok := e.Action.(script.SetTimeouts); ok && setsOwnTimeouts(e) && own.Election != nil {
+			t.election = max(t.election, own.Election.Max)
+		}
+	}
+	return t
 }
 
 // startup returns how long a node needs after a boot before its timers run.
@@ -94,6 +100,7 @@ func (t *tour) end() *script.Scenario {
 
 // limitTimes fits the timeline, and sets the duration so that the chain can reach its end.
 func (t *tour) limitTimes() {
+	t.fitter.keepsOwnTimeouts = true
 	t.fitter.fitTimeline()
 	t.s.Duration = min(max(t.length+t.election/2, 100*time.Millisecond).Round(time.Millisecond), longestTime)
 	for i := range t.s.Timeline {
@@ -221,5 +228,6 @@ const mostNames = 99
 
 // canRemove excludes a cluster with options of its own for some nodes, which a removed node might disrupt.
 func (t *tour) canRemove() bool {
-	return t.loss > 0 && t.fitter.supports(script.Remove{}) && !t.s.Timeline[0].ConfiguresFirstBoot()
+	return t.loss > 0 && t.fitter.supports(script.Remove{}) &&
+		!slices.ContainsFunc(t.s.Timeline, func(e script.Entry) bool { return e.ConfiguresFirstBoot() })
 }

@@ -32,7 +32,8 @@ func activitiesOf(t *testing.T, generator func(uint64, generate.Setup) *script.S
 
 func TestExpiriesStartEveryTimedActivity(t *testing.T) {
 	want := "silence lost-election late-vote stale-candidate deposed-leader failover restart stall clock-change " +
-		"heartbeats quorum-check lease transfer append-retry snapshot-retry join removal slow-request forced-timeouts"
+		"heartbeats quorum-check lease transfer append-retry snapshot-retry join removal slow-request forced-timeouts " +
+		"steady-leader failover-series"
 	require.ElementsMatch(t, strings.Fields(want), activitiesOf(t, generate.Expiries, 400))
 }
 

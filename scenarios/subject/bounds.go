@@ -12,3 +12,6 @@ func (n *node) TimerBounds() (t raftdef.Timeouts, tick time.Duration) {
 	t = raftdef.Timeouts{ElectionMin: election * n.tick, ElectionMax: 2 * election * n.tick, Heartbeat: heartbeat * n.tick}
 	return t, n.tick
 }
+
+// DrawsForCore reports whether the core takes its election timeouts from [Host.ElectionTimeout].
+func (n *node) DrawsForCore() bool { return n.timeoutUsed }

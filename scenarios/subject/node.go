@@ -34,6 +34,8 @@ type node struct {
 	log     log
 	tick    time.Duration
 	timeout int // see [Host.ElectionTimeout]
+	// timeoutUsed is set once the core has asked for it.
+	timeoutUsed bool
 
 	// hard is what was last given to the disk, and saved the commit index that went with it.
 	hard    hard

@@ -164,8 +164,12 @@ type Host struct {
 }
 
 // ElectionTimeout returns the current randomized timeout, in [ElectionTicks, 2*ElectionTicks). It is resampled from the
-// seed when the role or term changes.
-func (h *Host) ElectionTimeout() int { return h.node.timeout }
+// seed when the role or term changes. Results then list the randomness of timeouts as not tested; to test it, give the
+// core's own draw its numbers from [Host.Draw].
+func (h *Host) ElectionTimeout() int {
+	h.node.timeoutUsed = true
+	return h.node.timeout
+}
 
 // Start returns the snapshot that precedes the log: the latest on disk, or one at index 0 with the initial voters. It
 // is nil for a node that has yet to join.

@@ -97,6 +97,7 @@ func (c *Campaign) Run(ctx, starting, running context.Context) (*Outcome, error)
 	}
 	o.Run.Canceled, o.Unordered = running.Err, c.unordered
 	err := Run(starting, o, func(p *Played) bool {
+		c.addHarm(p) // a follow-up may replace the run
 		c.followWarnings(starting, p, sampler)
 		sampler.CompareLosses(running, p.File, &p.Result)
 		return c.each(p)

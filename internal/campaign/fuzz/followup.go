@@ -31,7 +31,8 @@ func followUpBudget(caps capability.Set) (perRun, perCode int) {
 // followWarnings follows up on the warnings of a passing run until ctx is done. A follow-up that fails takes the place
 // of the run, so that results files, shards and reports need no second kind of run.
 func (c *Campaign) followWarnings(ctx context.Context, p *Played, sampler *triage.Sampler) {
-	if !TakesCluster(c.Options.Strategy) || p.Result.Verdict != scenarios.Pass {
+	// The test of a rule has no timeline to continue, and looks for the harm itself.
+	if !TakesCluster(c.Options.Strategy) || p.Result.Verdict != scenarios.Pass || len(p.Result.Rules) > 0 {
 		return
 	}
 	for i := range p.Result.Deviations {

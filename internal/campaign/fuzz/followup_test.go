@@ -13,6 +13,9 @@ import (
 func TestFollowUpRepeatsTheRunUpToTheWarning(t *testing.T) {
 	for seed := range uint64(60) {
 		s := generate.Expiries(seed, generate.Setup{})
+		if len(s.Timeline) == 0 { // the test of a rule gets no follow-up
+			continue
+		}
 		clue := generate.Clue{Code: "lease-overrun", Node: 1, At: s.Duration / 2}
 		original := scenarios.File{Scenario: s}
 		original.Run(seed, scenarios.Options{AtEnd: func(r *scenarios.Run) {

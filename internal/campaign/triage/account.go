@@ -31,6 +31,8 @@ type Account struct {
 	Machine verdict.MachineCounts `json:"machine,omitzero"`
 	// Deviations holds the warnings about the subject's Raft, which have a code.
 	Deviations []Warning `json:"deviations,omitempty"`
+	// Harm is nil unless the runs are a campaign of timeout schedules.
+	Harm *Harm `json:"harm,omitempty"`
 }
 
 // Add records a run.
@@ -75,6 +77,10 @@ func (a *Account) Merge(other *Account) {
 	}
 	for _, w := range other.Deviations {
 		a.addWarning(w)
+	}
+	if other.Harm != nil {
+		a.Harm = cmp.Or(a.Harm, &Harm{})
+		a.Harm.merge(other.Harm)
 	}
 }
 

@@ -81,7 +81,7 @@ func (a *Account) StepGaps(skip func(*obligation.Count) bool) Gaps {
 		}
 		all = append(all, g)
 	}
-	return append(all, hidden...)
+	return slices.Concat(a.Harm.gaps(a.Runs), all, hidden)
 }
 
 // concernsSubject reports whether a gap's remedy changes the subject's description, and not the scenario.

@@ -86,7 +86,7 @@ func warnedRuns(t *testing.T, followUps scenarios.Options) scenarios.Options {
 func TestTimeoutFuzzingFollowsUpOnWarnings(t *testing.T) {
 	for want, followUps := range map[string]scenarios.Options{
 		`followed up on promises/election-late: no new violation in 60 further runs`:             {},
-		`(?s)replay follow-up-1.yaml --seed 1.*continued from it failed with no-panic.*1 failed`: panicking(),
+		`(?s)replay follow-up-4.yaml --seed 4.*continued from it failed with no-panic.*1 failed`: panicking(),
 	} {
 		inFolder(t, nil)
 		f := fuzzFlags{strategy: fuzz.Timeouts, now: time.Now, options: warnedRuns(t, followUps)}

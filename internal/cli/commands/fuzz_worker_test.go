@@ -66,10 +66,10 @@ func TestSlurmShards(t *testing.T) {
 func TestScenariosAreSavedBesideResults(t *testing.T) {
 	inFolder(t, map[string]string{"results/part.jsonl": ""})
 	f := fuzzFlags{strategy: fuzz.Timeouts, now: time.Now, options: warnedRuns(t, panicking())}
-	f.count.Value, f.resume.Value, f.resume.Given = 1, "results/part.jsonl", true
+	f.count.Value, f.resume.Value, f.resume.Given = 4, "results/part.jsonl", true
 	got := running(t.Context(), func(ctx context.Context, s console.Streams) error { return fuzzWorlds(ctx, s, f) })
-	require.Contains(t, got.out, "replay results/follow-up-1.yaml --seed 1")
-	require.FileExists(t, "results/follow-up-1.yaml")
+	require.Contains(t, got.out, "replay results/follow-up-4.yaml --seed 4")
+	require.FileExists(t, "results/follow-up-4.yaml")
 	written, err := filepath.Glob("*")
 	require.NoError(t, err)
 	require.Equal(t, []string{"results"}, written)

@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/util/phrase"
 )
 
@@ -18,13 +19,11 @@ func (c *Fuzzer) printWorstOutage(s console.Streams, worst *fuzz.Played) {
 }
 
 func describeOutage(p *fuzz.Played) string {
-	m, cluster := &p.Result.Measurements, p.File.For(p.Subject, p.Result.Seed).Cluster
-	if !m.Roles {
-		return fmt.Sprintf("no write for %v, including the faults (election timeout %v)",
-			m.Downtime.Round(time.Millisecond), cluster.ElectionTimeout)
+	if longest := verdict.Outages(&p.Result).Longest(); longest != nil {
+		return longest.String()
 	}
-	return fmt.Sprintf("a healthy quorum had no leader for %v from t=%.3fs (election timeout %v)",
-		m.Outage.Round(time.Millisecond), m.OutageAt.Seconds(), cluster.ElectionTimeout)
+	return fmt.Sprintf("no write for %v, including the faults (election timeout %v)",
+		p.Result.Measurements.Downtime.Round(time.Millisecond), p.File.For(p.Subject, p.Result.Seed).Cluster.ElectionTimeout)
 }
 
 // printFollowUps shows whether the search could turn each kind of warning into a failure.

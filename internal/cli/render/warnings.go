@@ -28,6 +28,7 @@ func campaignAccount(r *fuzz.Report) *triage.Account {
 	for _, a := range fuzz.Accounts(r) {
 		all.Merge(&a.Account)
 	}
+	all.Deviations = append(all.Deviations, fuzz.HarmWarnings(r, all.Harm)...)
 	return all
 }
 

@@ -236,6 +236,7 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 		return err
 	}
 	if !f.json {
+		f.printOutages(s, &res)
 		f.printOdds(s, again)
 	}
 	if f.history.Given {

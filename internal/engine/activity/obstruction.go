@@ -37,7 +37,10 @@ func (m *Monitor) ClockSet(id raftdef.NodeID, step time.Duration, drift int64) {
 }
 
 // calmAmong considers the nodes themselves and the links between them. Faults elsewhere obstruct nothing.
-func (m *Monitor) calmAmong(nodes []raftdef.NodeID) (c calm) {
+func (m *Monitor) calmAmong(nodes []raftdef.NodeID) calm { return m.calmApartFrom(nodes, nil) }
+
+// calmApartFrom leaves out the harmless faults, unless that function is nil.
+func (m *Monitor) calmApartFrom(nodes []raftdef.NodeID, harmless func(*fault.Fault) bool) (c calm) {
 	now := m.world.Now()
 	if !m.healthy(nodes) {
 		return calm{since: now}
@@ -51,7 +54,7 @@ func (m *Monitor) calmAmong(nodes []raftdef.NodeID) (c calm) {
 	for _, f := range m.world.Faults().All() {
 		backsOff := m.timing.Connects || fault.PropertiesOf(f.Kind).BacksOff
 		switch {
-		case !f.Open() && f.End.At <= c.since && !backsOff, !obstructs(f, nodes):
+		case !f.Open() && f.End.At <= c.since && !backsOff, !obstructs(f, nodes), harmless != nil && harmless(f):
 			continue
 		case f.Open():
 			return calm{since: now}

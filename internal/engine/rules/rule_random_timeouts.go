@@ -7,6 +7,8 @@ import (
 
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/outage"
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/engine/timers"
@@ -104,7 +106,11 @@ func compareFollowers(d *situation.Tester) {
 			silences = append(silences, e.Node.Clock-e.Node.Contact)
 		}
 		if spread(silences) > timerTolerance(d) {
-			d.Saw(followerTimeouts, 1)
+			if observe.HostDraws(d.Watch()) { // the difference is raftsim's own
+				d.CannotUntil(outage.HostDraws, outage.SeedTheDraw, followerTimeouts)
+			} else {
+				d.Saw(followerTimeouts, 1)
+			}
 			return
 		}
 	}

@@ -66,6 +66,7 @@ type Play struct {
 	application *application.Run
 	leaderships leaderships
 	unforced    unforcedOutages
+	outageLog   *outageLog
 	// afterEvent is called after every event of a node, unless it is nil.
 	afterEvent    func()
 	contacts      contacts
@@ -108,6 +109,7 @@ func New(c Config) (*Play, error) {
 	if p.Watch, err = observe.New(o); err != nil {
 		return nil, err
 	}
+	p.outageLog = newOutageLog(p)
 	hooks := p.Watch.Hooks()
 	if slices.ContainsFunc(c.Scenario.Timeline, isAwait) {
 		hooks = p.detectEvents(hooks)

@@ -13,7 +13,7 @@ func (t *timeline) fireTimeouts(e *entry) {
 			continue
 		}
 		p.Watch.TimerFired(id)
-		p.unforced.set(p.World.Now(), false) // a forced timeout can spoil the election in progress
+		p.setUnforced(nil) // a forced timeout can spoil the election in progress
 		n := p.Watch.Node(id)
 		own := n.Configuration()
 		switch {

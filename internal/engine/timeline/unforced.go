@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/engine/activity"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/fault"
 	"raftsim/raft/raftdef"
@@ -19,6 +20,8 @@ type unforcedOutages struct {
 	// faults holds those of the first seen faults that were open when last checked.
 	faults []*fault.Fault
 	seen   int
+	// present backs the result of [Play.freeToElect].
+	present [8]raftdef.NodeID
 }
 
 // openFaults returns the open faults. It visits an ended one only once, because a long run has hundreds.
@@ -49,17 +52,30 @@ func (p *Play) UnforcedOutage() (start, length time.Duration) {
 func (p *Play) measureUnforced() {
 	led, ever := p.meter.Led()
 	started := ever || p.Watch.Term > 1 // a cluster that never elects a leader counts from its second attempt
-	p.unforced.set(p.World.Now(), started && !led && p.freeToElect())
+	var electors []raftdef.NodeID
+	if started && !led {
+		electors = p.freeToElect()
+	}
+	p.setUnforced(electors)
 }
 
-// freeToElect reports whether the nodes that can reach any other node form a quorum, and are free of faults.
-func (p *Play) freeToElect() bool {
+// setUnforced records the nodes that are free to elect a missing leader, or nil.
+func (p *Play) setUnforced(electors []raftdef.NodeID) {
+	p.unforced.set(p.World.Now(), electors != nil)
+	if p.outageLog != nil {
+		p.outageLog.update(electors)
+	}
+}
+
+// freeToElect returns the nodes that can reach any other node, if they form a quorum and are free of faults. The
+// result is valid until the next call.
+func (p *Play) freeToElect() []raftdef.NodeID {
 	faults := p.World.Faults()
 	if slices.ContainsFunc(faults.Settings(), func(f *fault.Fault) bool { return len(f.Nodes) == 0 }) {
-		return false // the fault applies to every node
+		return nil // the fault applies to every node
 	}
 	running := p.Watch.Running()
-	present := make([]raftdef.NodeID, 0, 8)
+	present := p.unforced.present[:0]
 	for _, n := range running {
 		linked := func(o *observe.Node) bool { return o != n && (p.delivers(n.ID, o.ID) || p.delivers(o.ID, n.ID)) }
 		if len(running) == 1 || slices.ContainsFunc(running, linked) {
@@ -69,16 +85,18 @@ func (p *Play) freeToElect() bool {
 	isPresent := func(id raftdef.NodeID) bool { return slices.Contains(present, id) }
 	inside := func(l fault.Link) bool { return isPresent(l.From) && isPresent(l.To) }
 	blocks := func(f *fault.Fault) bool { return slices.ContainsFunc(f.Links, inside) }
-	slows := func(f *fault.Fault) bool { return slices.ContainsFunc(f.Nodes, isPresent) }
+	slows := func(f *fault.Fault) bool {
+		return slices.ContainsFunc(f.Nodes, isPresent) && !activity.InitialTimeouts(f)
+	}
 	if slices.ContainsFunc(faults.Settings(), slows) ||
 		!p.Watch.Members.Quorum(func(v raftdef.Member) bool { return isPresent(v.ID) && p.Watch.Runs(v) }) ||
 		slices.ContainsFunc(p.unforced.openFaults(faults.All()), blocks) {
-		return false
+		return nil
 	}
 	for i, a := range present {
 		if slices.ContainsFunc(present[:i], func(b raftdef.NodeID) bool { return !p.talk(a, b) }) {
-			return false
+			return nil
 		}
 	}
-	return true
+	return present
 }

@@ -3,6 +3,8 @@ package verdict
 import (
 	"time"
 
+	"raftsim/internal/engine/outage"
+	"raftsim/internal/engine/timeline"
 	"raftsim/internal/model/script"
 )
 
@@ -42,6 +44,7 @@ type Measurements struct {
 func (r *Run) freezeMeasurements() {
 	m := r.measure()
 	r.measured = &m
+	r.endOutages()
 	r.play.Meter().Freeze()
 }
 
@@ -75,3 +78,16 @@ func (r *Run) measure() Measurements {
 	m.Down = stalled > clients.Timeout || stalled > 0 && m.NoLeader
 	return m
 }
+
+// endOutages ends the record of a timeout schedule's outages, unless it has ended.
+func (r *Run) endOutages() {
+	if r.outages == nil {
+		r.outages = timeline.EndOutages(r.play)
+	}
+}
+
+// Outages returns the outages of a timeout schedule, or nil for another scenario.
+func Outages(r *Result) *outage.Report { return r.outages }
+
+// SetOutages restores the outages of a result that has been encoded.
+func SetOutages(r *Result, outages *outage.Report) { r.outages = outages }

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/outage"
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/assertion"
@@ -172,6 +173,8 @@ type Result struct {
 	// Linearizability is the outcome of the history check, or nil if it did not run.
 	Linearizability *checker.Outcome
 
+	// outages is nil unless the scenario is a timeout schedule.
+	outages *outage.Report
 	// scripted is set if the run had an [Options].Script, which no command line can repeat.
 	scripted bool
 	// commands, if not nil, writes the history of the user's state machine.
@@ -302,7 +305,8 @@ func (r *Run) countOnce() {
 	res.Commits, res.Elections, res.Term = uint64(w.Commit), w.Elections, uint64(w.Term)
 	res.CommitsUnknown, res.ElectionsUnknown = !w.Tells(script.Commits), !w.Tells(script.Elections)
 	res.Virtual, res.Events, res.Fingerprint = r.Now(), uint64(r.Event()), r.play.World.Fingerprint()
-	res.Measurements = r.measure()
+	r.endOutages()
+	res.Measurements, res.outages = r.measure(), r.outages
 	res.Assertions = r.play.AssertionSummary()
 	res.Observed, res.WritesAccounted = r.play.Observed(), w.AccountsForWrites()
 	res.RPCs, res.Bytes = counters.Messages, counters.Bytes

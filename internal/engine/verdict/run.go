@@ -11,6 +11,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/outage"
 	"raftsim/internal/engine/probe"
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/engine/workload"
@@ -147,6 +148,7 @@ type Run struct {
 	graver *observe.Finding
 	// measured is set once the measurements are final.
 	measured *Measurements
+	outages  *outage.Report
 	// totals holds the scenario's totals once they are final, and concluded is set by [Run.conclude].
 	totals    *Result
 	concluded bool

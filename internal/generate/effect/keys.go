@@ -38,7 +38,7 @@ func Replaced(under *subject.Subject, file string, keys []script.Key) Unused {
 			key.Path == "expect.replicas" {
 			return capability.Gap{}
 		}
-		return capability.Gap{Reason: "the strategy generates its own faults and checks"}
+		return capability.Gap{Reason: "the strategy generates faults and checks, and keeps only configure and timeouts at 0s"}
 	})
 }
 

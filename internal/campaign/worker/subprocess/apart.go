@@ -12,6 +12,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/campaign/worker"
+	"raftsim/internal/engine/outage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
@@ -65,6 +66,7 @@ type answer struct {
 	Result  scenarios.Result
 	History []byte
 	States  []uint64
+	Outages *outage.Report `json:",omitempty"`
 	// Last is set if the run is still stuck in the worker, which must not be used again.
 	Last bool
 }
@@ -92,6 +94,7 @@ func (p *Players) Play(path string, source []byte, seed uint64, o scenarios.Opti
 		return scenarios.Result{File: path, Seed: seed, Verdict: scenarios.Error, Detail: detail}
 	}
 	r := &a.Result
+	verdict.SetOutages(r, a.Outages)
 	r.History = &checker.History{}
 	if len(a.History) > 0 {
 		if h, err := checker.ReadHistory(bytes.NewReader(a.History)); err == nil {

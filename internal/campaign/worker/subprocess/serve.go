@@ -90,6 +90,7 @@ func (s *server) run(q question) (answer, error) {
 			}
 			continue
 		case a.Result = <-done:
+			a.Outages = verdict.Outages(&a.Result)
 		case stuck := <-guard.stuck:
 			a.Last = true
 			a.Result = scenarios.Result{
