@@ -112,7 +112,7 @@ const readTimeout = 5
 
 // retryReads repeats ReadIndex for unanswered reads. It is called on every tick.
 func (n *node) retryReads() {
-	if !n.style.retryReads {
+	if !n.style.retryReads || n.can.Reader == nil { // a retired core may have left reads waiting
 		return
 	}
 	oldest := n.env.Now() - readTimeout*n.opts.Timeouts.ElectionMin

@@ -52,7 +52,7 @@ func (n *node) appliedMembers() Members {
 		members = n.pace.changes[0].before
 	}
 	if len(members.Voters) == 0 { // a joiner that replays the log has yet to reach the first change
-		members.Voters = n.opts.Founders
+		members.Voters = slices.Clone(n.opts.Founders) // all nodes share the options
 	}
 	return members
 }
