@@ -142,7 +142,8 @@ func (c *Checker) durablePromises(s *step) *Violation {
 // promisesSurvive compares what a node found on its disk with what it promised.
 func (c *Checker) promisesSurvive(s *step) *Violation {
 	n, o := s.n, s.o
-	if b := &n.ballot; o.DurableTerm < b.term || o.DurableTerm == b.term && b.term != 0 && o.DurableVote != b.to {
+	b := &n.ballot
+	if o.DurableTerm < b.term || o.DurableTerm == b.term && b.term != 0 && !n.keepsVote(b.term, b.to, o.DurableVote) {
 		return violation(failure.VoteLost,
 			facts{Node: n.id, Peer: b.to, Term: b.term, Text: onDisk(o.DurableTerm, o.DurableVote)})
 	}
@@ -213,11 +214,11 @@ func (c *Checker) settle(n *node) *Violation {
 
 func (c *Checker) voteKept(n *node, p *Promise) *Violation {
 	s := &n.seen
-	if n.ballot.term == p.Term && n.ballot.to != p.To {
+	if n.ballot.term == p.Term && !n.keepsVote(p.Term, n.ballot.to, p.To) {
 		return violation(failure.TwoVotes,
 			facts{Node: n.id, Peer: n.ballot.to, Other: p.To, Term: p.Term}, n.id, n.ballot.to, p.To)
 	}
-	if s.durableTerm > p.Term || s.durableTerm == p.Term && s.durableVote == p.To {
+	if s.durableTerm > p.Term || s.durableTerm == p.Term && n.keepsVote(p.Term, p.To, s.durableVote) {
 		return nil
 	}
 	kind := failure.VoteNotSynced

@@ -6,7 +6,7 @@ import (
 )
 
 // durableState is: a node's term and vote on its disk never go back, and a vote once cast in a term never
-// changes.
+// changes, except to a [leaderVote].
 //
 // It checks the disk over all restarts, and within one boot the vote in memory as well. The disk is never
 // ahead of the node, and where both are in one term they do not hold votes for two.
@@ -21,14 +21,15 @@ func (c *Checker) durableState(s *step) *Violation {
 	switch {
 	case o.DurableTerm < was.durableTerm:
 		return violation(failure.DiskTermFell, facts{Node: id, Term: o.DurableTerm, OtherTerm: was.durableTerm})
-	case o.DurableTerm == was.durableTerm && was.durableVote != raftdef.None && o.DurableVote != was.durableVote:
+	case o.DurableTerm == was.durableTerm && was.durableVote != raftdef.None &&
+		!s.n.keepsVote(o.DurableTerm, was.durableVote, o.DurableVote):
 		return violation(failure.DiskVoteChanged,
 			facts{Node: id, Peer: was.durableVote, Term: was.durableTerm, Text: onDisk(o.DurableTerm, o.DurableVote)})
-	case !s.boot && o.Term == was.term && was.vote != raftdef.None && o.Vote != was.vote:
+	case !s.boot && o.Term == was.term && was.vote != raftdef.None && o.Vote != was.vote && !s.storesLeader:
 		return s.violated(failure.VoteChanged, facts{Peer: was.vote, Other: o.Vote})
 	case o.DurableTerm > o.Term:
 		return s.violated(failure.TermBehindDisk, facts{OtherTerm: o.DurableTerm})
-	case o.DurableTerm == o.Term && o.DurableVote != raftdef.None && o.DurableVote != o.Vote:
+	case o.DurableTerm == o.Term && o.DurableVote != raftdef.None && !s.n.keepsVote(o.Term, o.DurableVote, o.Vote):
 		return s.violated(failure.VoteDiffersFromDisk, facts{Peer: o.Vote, Other: o.DurableVote})
 	}
 	return nil

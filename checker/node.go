@@ -40,6 +40,8 @@ type node struct {
 	votes votes
 	heard
 	reading
+	// leaderVotes outlasts restarts, as the votes on the disk do.
+	leaderVotes map[raftdef.Term]leaderVote
 }
 
 // former is a node whose disk was wiped. What it acknowledged still counts with the leader it told, who may hear it late. log and

@@ -61,6 +61,9 @@ type Observation struct {
 	// ReadsUntold declares that messages do not identify the reads they confirm. Reads are then checked only through
 	// the client history.
 	ReadsUntold bool
+	// FollowsVote reports that the node is a follower whose leader is Vote. If that leader has won the term, it may have
+	// become the vote without a request.
+	FollowsVote bool
 }
 
 // PromiseKind distinguishes votes from log acknowledgements.

@@ -23,6 +23,8 @@ type step struct {
 	wasIncarnation raftdef.Incarnation
 	// elected says that the node was not seen to lead this term before.
 	elected bool
+	// storesLeader reports that the new vote is a [leaderVote].
+	storesLeader bool
 
 	// fork is the lowest index at which the node held an entry that it no longer holds, lost that entry; 0
 	// when the log only grew.
@@ -113,6 +115,9 @@ func (c *Checker) observe(at Moment, n *node, o *Observation) *Violation {
 	c.takeCommit(s)
 	if o.InForceWhenApplied {
 		c.takeApplied(s)
+	}
+	if o.FollowsVote {
+		c.takeLeaderVote(s)
 	}
 	v := c.judge(s)
 

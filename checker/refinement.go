@@ -80,7 +80,8 @@ func (c *Checker) refinement(s *step) *Violation {
 // votes reports whether the step grants another node a vote.
 func (s *step) votes() bool {
 	o := s.o
-	return o.Vote != raftdef.None && o.Vote != s.n.id && (o.Vote != s.was.vote || o.Term != s.was.term)
+	return o.Vote != raftdef.None && o.Vote != s.n.id && (o.Vote != s.was.vote || o.Term != s.was.term) &&
+		!s.storesLeader
 }
 
 // unexplained reports whether the step was caused by a message of unknown meaning.

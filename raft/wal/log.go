@@ -29,6 +29,8 @@ type Options struct {
 	SnapshotTerm  raftdef.Term
 	// Room is an optional buffer for [Recovered].Entries.
 	Room []raftdef.Entry
+	// MutableVote lets the vote change within a term, for a caller that checks such changes itself.
+	MutableVote bool
 }
 
 // Log stores a node's persistent state (Raft paper Figure 2). It never blocks and starts no goroutine. The owner of the
@@ -41,6 +43,7 @@ type Options struct {
 type Log struct {
 	fs           FS
 	segmentBytes int64
+	mutableVote  bool
 
 	// The segment that buf goes to. All before it are durable.
 	segment  uint64
@@ -301,7 +304,7 @@ func (l *Log) check(hs *raftdef.HardState, entries []raftdef.Entry, t raftdef.Ti
 	}
 	hard := l.hard
 	if hs != nil {
-		if why := checkHardState(hard, *hs); why != "" {
+		if why := checkHardState(hard, *hs, l.mutableVote); why != "" {
 			return fmt.Errorf("wal: save refused: %s", why)
 		}
 		hard = *hs

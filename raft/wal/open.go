@@ -79,7 +79,7 @@ func Open(fs FS, o Options) (*Log, Recovered, error) {
 		}
 	}
 	// All is well: from here on things are altered.
-	l := &Log{fs: fs, segmentBytes: o.SegmentBytes, segment: max(last, 1)}
+	l := &Log{fs: fs, segmentBytes: o.SegmentBytes, mutableVote: o.MutableVote, segment: max(last, 1)}
 	l.notes, _ = fs.(Noter)
 	if last == 0 {
 		r.segments = append(r.segments, segmentAfter(1, 0))
@@ -121,6 +121,7 @@ func readAll(fs FS, o *Options) (r replay, last uint64, removed []string, err er
 		return r, 0, nil, err
 	}
 	r.segment, r.entries = max(last, 1), o.Room[:0]
+	r.mutableVote = o.MutableVote
 	for n := first; n <= last && last > 0; n++ {
 		data, err := fs.ReadFile(segmentName(n))
 		if err != nil {

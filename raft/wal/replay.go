@@ -16,6 +16,8 @@ type replay struct {
 	// entries are what was found of the log, without a gap, in front of which entries may be missing that the base
 	// has to stand for in the end.
 	entries []raftdef.Entry
+	// mutableVote is as in [Options].
+	mutableVote bool
 
 	first uint64 // the segment read first
 	// known says that it is known what the segments before the first were given: nothing, or some segment has said so. gone is
@@ -136,7 +138,7 @@ func (r *replay) applyHardState(hs raftdef.HardState, sub uint8) error {
 	if sub != 0 {
 		return r.corrupt("the frame's reserved bytes are not zero")
 	}
-	if why := checkHardState(r.out.HardState, hs); why != "" {
+	if why := checkHardState(r.out.HardState, hs, r.mutableVote); why != "" {
 		return r.corrupt(why)
 	}
 	r.out.HardState, r.said.hard = hs, true

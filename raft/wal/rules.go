@@ -11,11 +11,11 @@ import (
 
 // checkHardState holds one hard state to be what a node may go to from another (Raft paper Figure 2: the term
 // never decreases, and there is one vote in a term).
-func checkHardState(from, to raftdef.HardState) string {
+func checkHardState(from, to raftdef.HardState, mutableVote bool) string {
 	switch {
 	case to.Term < from.Term:
 		return fmt.Sprintf("the term goes back from %d to %d", from.Term, to.Term)
-	case to.Term == from.Term && from.Vote != raftdef.None && to.Vote != from.Vote:
+	case to.Term == from.Term && from.Vote != raftdef.None && to.Vote != from.Vote && !mutableVote:
 		return fmt.Sprintf("the vote in term %d changes from %s to %s", to.Term, from.Vote, to.Vote)
 	}
 	return ""

@@ -66,7 +66,9 @@ func (s *Subject) ended(what string) string {
 
 // honours says whether what a core wants done can be done, and otherwise which sentence of the contract it breaks.
 func (n *node) honours(o *Output) error {
-	if o.Term < n.hard.Term || o.Term == n.hard.Term && n.hard.Vote != 0 && o.Vote != n.hard.Vote {
+	// The checker knows whether this leader has won the term.
+	storesLeader := o.Role == raftdef.Follower && o.Leader != 0 && o.Vote == o.Leader
+	if o.Term < n.hard.Term || o.Term == n.hard.Term && n.hard.Vote != 0 && o.Vote != n.hard.Vote && !storesLeader {
 		return breach(termsGrow, "went from term %d (vote %s) to term %d (vote %s)",
 			n.hard.Term, idName(n.hard.Vote), o.Term, idName(o.Vote))
 	}

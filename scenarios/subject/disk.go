@@ -37,7 +37,7 @@ func OpenDisk(fs wal.FS, birth raftdef.Birth) (Storage, *Found, error) {
 	if d.snaps, latest, err = snapshot.Open(fs); err != nil {
 		return nil, nil, err
 	}
-	o := wal.Options{Birth: birth}
+	o := wal.Options{Birth: birth, MutableVote: true} // a core may store its leader as its vote
 	found := &Found{}
 	if latest != nil {
 		o.SnapshotIndex, o.SnapshotTerm = latest.Index, latest.Term

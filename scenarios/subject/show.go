@@ -70,6 +70,7 @@ func (n *node) Show(news News, s *raftdef.Status, o *checker.Observation) {
 		o.Incarnation, o.Role, o.Term, o.Vote = n.Incarnation(), s.Role, s.Term, s.Vote
 		o.DurableTerm, o.DurableVote = s.DurableHard.Term, s.DurableHard.Vote
 		o.ReadsUntold, o.InForceWhenApplied = true, true
+		o.FollowsVote = s.Role == raftdef.Follower && s.Leader != raftdef.None && s.Leader == s.Vote
 	}
 	l, now, config, synced := &n.log, &n.now, n.config, n.synced
 	if n.look.installing > 0 {

@@ -72,6 +72,8 @@ type Stepped[M any] struct {
 //   - Every node ID refers to an existing node.
 //   - A received snapshot is ahead of the commit index.
 //
+// The one exception is that a follower may store its term's elected leader as its vote.
+//
 // A core may also implement [Persister], [Reader], [Transferer], [Changer], [Compacter], [Applier], [Explainer] and
 // [Cloner]. Built-in scenarios that need a missing interface are skipped.
 type Core[M any] interface {

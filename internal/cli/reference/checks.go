@@ -31,7 +31,7 @@ var checkNotes = map[string]checkNote{
 	"state-machine-safety": {holds: "no two nodes apply different entries at one index"},
 	"committed-entries":    {holds: "a committed entry is durable on a majority, and never lost"},
 	"durable-promises":     {holds: "a vote or entry is durable before it is acknowledged"},
-	"durable-state":        {holds: "the stored term never decreases, nor does its vote change"},
+	"durable-state":        {holds: "the stored term never decreases, and its vote changes only to its leader"},
 	"monotonic":            {holds: "term, commit index and applied index never decrease"},
 	"client-once":          {holds: "a request takes effect at most once"},
 	"configuration-changes": {
