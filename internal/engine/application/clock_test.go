@@ -127,6 +127,15 @@ func TestCloseMethodIsCalled(t *testing.T) {
 	require.Zero(t, open.Load())
 }
 
+func TestCloseOfASharedChannelIsNoFailure(t *testing.T) {
+	tier.Require(t, tier.CI)
+	shutdown := make(chan struct{})
+	r := run(t, faultFree, leasesWith("", func(m withChannel) leaseMachine {
+		return withClose{m, func() { close(shutdown) }}
+	}), 1)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+}
+
 func TestUntestedClockNamesItsCause(t *testing.T) {
 	tier.Require(t, tier.CI)
 	var kept []withClose

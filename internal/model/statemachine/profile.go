@@ -22,7 +22,11 @@ type ClockLimit struct{ Reason, Remedy string }
 type profileCache struct {
 	checking sync.Mutex
 	result   atomic.Pointer[Profile]
+	machines atomic.Int64
 }
+
+// StartupMachines returns the counter of the machines that all runs have created for the start-up check.
+func StartupMachines(s *Spec) *atomic.Int64 { return &s.profile.machines }
 
 // ProfileOf returns a spec's profile, which the first caller's check makes. Any caller that might have to wait for it
 // calls prepare first, so that a machine that hangs does so in every run, and without holding a lock.

@@ -54,15 +54,18 @@ func (a allocations) sum(matches func(site) bool) (total objects) {
 }
 
 // allocate empties every [sync.Pool], and records every allocation during some calls of f.
-func allocate(f func(), calls int) allocations {
-	var before, after map[[32]uintptr]objects
+func allocate(f func(), calls int) (all allocations) {
 	undisturbed(func() {
 		runtime.GC() // a pool keeps its items for two collections
-		before = allocationsSoFar()
-		withoutSampling(f, calls)
-		after = allocationsSoFar()
+		all = allocationsOf(f, calls)
 	})
-	all := allocations{}
+	return all
+}
+
+func allocationsOf(f func(), calls int) allocations {
+	before := allocationsSoFar()
+	withoutSampling(f, calls)
+	after, all := allocationsSoFar(), allocations{}
 	// determinism: the sums do not depend on the order
 	for stack, o := range after {
 		if old := before[stack]; o.made > old.made {

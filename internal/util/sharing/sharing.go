@@ -76,10 +76,11 @@ func pooledElsewhere(f func(), one, many allocations) bool {
 }
 
 // KeptByTest reports whether f registers a cleanup, or adds to a slice or map in a test file that outlives the call.
-// Unlike a new collection, such a one grows in only some of the calls.
-func KeptByTest(f func()) bool {
-	const calls = 32
-	all := allocate(f, calls)
+// Unlike a new collection, such a one grows in only some of the calls. It may have room for about as many items as it
+// holds, so the calls must outnumber the earlier ones.
+func KeptByTest(f func(), earlierCalls int64) bool {
+	calls := max(32, earlierCalls*3/2)
+	all := allocationsOf(f, int(calls))
 	return all.sum(func(s site) bool {
 		grows := s.calls("runtime.growslice", "runtime.mapassign") && strings.HasSuffix(s.file, "_test.go")
 		return s.direct && (s.calls("testing.(*common).Cleanup") || grows && all[s].made%calls != 0)

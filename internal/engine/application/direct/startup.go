@@ -55,6 +55,9 @@ func (t *Tester) adopt(p statemachine.Profile) {
 
 // managed returns a machine whose own Close method is called only once the start-up check allows it.
 func (t *Tester) managed(m statemachine.Machine) statemachine.Machine {
+	if t.starting {
+		statemachine.StartupMachines(t.shared).Add(1)
+	}
 	if release := m.Close; statemachine.OriginOf(&m).Closer == statemachine.CloseMethod {
 		m.Close = func() {
 			if t.closes {
@@ -97,7 +100,7 @@ func (t *Tester) obstacle(steps []step) limit {
 	closable := origin.Closer == statemachine.CloseMethod
 	switch {
 	case origin.Closer == statemachine.CloseFunction:
-	case (atRisk || closable) && sharing.KeptByTest(func() { create() }):
+	case (atRisk || closable) && sharing.KeptByTest(func() { create() }, statemachine.StartupMachines(t.shared).Load()):
 		if atRisk {
 			return limit{
 				Reason: "the test keeps each machine, and may close " + channelIn(field),
@@ -118,6 +121,11 @@ func (t *Tester) obstacle(steps []step) limit {
 func (t *Tester) tryCloseMethod(steps []step, field string) limit {
 	t.closes = true
 	end, err := t.tryClock(steps)
+	if end.closed { // it may have closed something that all machines share, which works only once
+		var second ending
+		second, err = t.tryClock(nil)
+		end.closed, end.goroutinesRemain = second.closed, end.goroutinesRemain || second.goroutinesRemain
+	}
 	t.closes = err == nil && end.closed
 	switch {
 	case err != nil:
