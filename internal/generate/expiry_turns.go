@@ -141,12 +141,18 @@ func (t *tour) performEach(activities []activity) {
 	}
 }
 
+// allowsRule reports whether the subject and the faults allow a rule's test. Its run would otherwise be skipped.
+func (t *tour) allowsRule(r *rule.Rule) bool {
+	caps, forbids := t.setup.Subject.Capabilities(), t.fitter.forbids
+	return !caps.Rule(r).Open() && !caps.Unfinished(r).Open() && !forbids(subject.FaultDelay) &&
+		(r.Needs&rule.Crashes == 0 || !forbids(subject.FaultCrash)) && (r.Needs&rule.Transfers == 0 || t.canTransfer())
+}
+
 // testRule returns the scenario of a rule, on the user's cluster if there is one. It returns nil if the rule cannot be
 // tested there: its steps rely on equal nodes and on prompt, reliable links.
 func (t *tour) testRule(name string) *script.Scenario {
 	u, c := t.setup, cases.At(RuleActivity(name))
-	if u.Subject.Capabilities().Rule(c.Rule).Open() || t.fitter.forbids(subject.FaultDelay) ||
-		c.Rule.Needs&rule.Transfers != 0 && !t.canTransfer() {
+	if !t.allowsRule(c.Rule) {
 		return nil
 	}
 	s := c.Scenario(u.Subject, t.seed, u.Faults)
