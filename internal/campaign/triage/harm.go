@@ -1,6 +1,7 @@
 package triage
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -111,7 +112,10 @@ func (h *Harm) Excessive() (found []Rate) {
 		return nil
 	}
 	limit := 1 / float64(falseWarnings*len(outage.Tests())*outage.Circumstances) // every rate has its own chance
-	for _, r := range h.Rates {
+	byName := func(a, b Rate) int {
+		return cmp.Or(cmp.Compare(a.Test, b.Test), cmp.Compare(a.Circumstance, b.Circumstance))
+	}
+	for _, r := range slices.SortedFunc(slices.Values(h.Rates), byName) { // their order is that of the runs and shards
 		if !slices.Contains(outage.Tests(), r.Test) || !(r.chance() < limit) {
 			continue
 		}
