@@ -107,9 +107,14 @@ func TestDeposedHealthyLeadersAreJudged(t *testing.T) {
 
 func TestTheHostsDrawIsNoTestOfRandomness(t *testing.T) {
 	inFolder(t, nil)
+	asksHost := func(c *retimedCore) error {
+		c.host.ElectionTimeout()
+		c.Raft.Tick()
+		return nil
+	}
 	for _, command := range []string{twoSeries + "--count 1", "run rules/random-timeouts --seed 1 --details"} {
-		require.Contains(t, retimed(t, slowedBy(1))(command), "Host.ElectionTimeout")
-		require.NotContains(t, exits(t, console.ExitPass, command), "Host.ElectionTimeout")
+		require.Contains(t, retimed(t, asksHost)(command), "Host.ElectionTimeout")
+		require.NotContains(t, retimed(t, slowedBy(1))(command), "Host.ElectionTimeout")
 	}
 }
 

@@ -26,6 +26,7 @@ type Raft struct {
 	role        raft.Role
 	leader      uint64
 	ticks       int // since the last heartbeat, or since the leader was heard
+	timeout     int // in ticks
 	votes       []uint64
 	next, match map[uint64]raft.Index // leader only
 
@@ -46,7 +47,12 @@ func New(h *subject.Host) (subject.Core[*Message], error) {
 		news:   true,
 	}
 	r.written = r.last()
+	r.drawTimeout()
 	return r, nil
+}
+
+func (r *Raft) drawTimeout() {
+	r.timeout = r.host.ElectionTicks + int(r.host.Draw("timeout", uint64(r.host.ElectionTicks)))
 }
 
 // Tick is called at regular intervals.
@@ -54,7 +60,7 @@ func (r *Raft) Tick() {
 	r.ticks++
 	if r.role == raft.Leader && r.ticks >= r.host.HeartbeatTicks {
 		r.replicate()
-	} else if r.role != raft.Leader && r.ticks >= r.host.ElectionTimeout() && r.isVoter() {
+	} else if r.role != raft.Leader && r.ticks >= r.timeout && r.isVoter() {
 		r.campaign()
 	}
 }
@@ -251,6 +257,9 @@ func (r *Raft) termAt(i raft.Index) raft.Term {
 }
 
 func (r *Raft) become(role raft.Role, term raft.Term, leader uint64) {
+	if term > r.term || role != r.role {
+		r.drawTimeout()
+	}
 	if term > r.term {
 		r.term = term
 		r.vote = 0
