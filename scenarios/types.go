@@ -193,6 +193,9 @@ type Run = verdict.Run
 //	Event uint64
 //	At time.Duration
 //
+//	// RepeatsFrom is a time from which a stall only repeats itself, or 0 if none is known.
+//	RepeatsFrom time.Duration
+//
 //	// Stack is the stack trace of a panic. It varies between machines.
 //	Stack string
 //
