@@ -12,6 +12,7 @@ import (
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/util/activity"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 	"raftsim/raft/replica"
@@ -65,10 +66,14 @@ func TestFuzzTellsFailuresByKind(t *testing.T) {
 	require.NotContains(t, got.err, "replay: ")
 
 	f.out.Given = false
-	hours := time.Now()
-	f.now = func() time.Time { hours = hours.Add(time.Hour); return hours }
-	got = running(t.Context(), func(ctx context.Context, s console.Streams) error { return fuzzWorlds(ctx, s, f) })
-	require.Equal(t, 1, strings.Count(got.err, "\n  replay: raftsim replay fuzz --seed "), "a long hunt tells at once of what is new")
+	meter := new(activity.Meter) // the runs do not report to it, so it holds back no notice
+	running(t.Context(), func(ctx context.Context, s console.Streams) error {
+		s.Activity = meter
+		return fuzzWorlds(ctx, s, f)
+	})
+	notices := meter.TakeNotices()
+	require.Len(t, notices, 1, "each new failure is announced once")
+	require.Contains(t, notices[0], "\n  replay: raftsim replay fuzz --seed ")
 
 	f.first = true
 	got = running(t.Context(), func(ctx context.Context, s console.Streams) error { return fuzzWorlds(ctx, s, f) })

@@ -69,7 +69,7 @@ func TestInterruptNamesTheRunInProgress(t *testing.T) {
 func TestFailureIsPrintedBeforeItIsRepeated(t *testing.T) {
 	inFolder(t, map[string]string{"early.yaml": tooEarly})
 	const line, notice = "run early.yaml --seed 1 --workers 1", "\n  replay: raftsim replay early.yaml --seed 1"
-	require.Contains(t, interrupted(t, line, 1), notice)
+	require.Regexp(t, "(?m)^a run has failed: .*"+notice, interrupted(t, line, 1))
 	require.NotContains(t, interrupted(t, line, 100), notice, "a quick command prints only its result")
 }
 

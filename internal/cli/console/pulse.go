@@ -86,7 +86,7 @@ func (p *Pulse) beat(quit chan struct{}) {
 func (p *Pulse) showNotices() {
 	for _, text := range p.s.Activity.TakeNotices() {
 		p.clear()
-		p.s.SayVerbatimf("%s\n", text)
+		p.s.SayVerbatimf("a run has failed: %s\n", text)
 	}
 }
 

@@ -409,9 +409,12 @@ func (d *document) command(t *testing.T, where, line, codes string) {
 		require.Contains(t, both.String(), "=== RUN   "+scenario[1], where)
 	}
 	t.Logf("%.1f CPU s: %s", (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds(), line)
-	d.printed += passing.ReplaceAllString(both.String(), "")
+	d.printed += passing.ReplaceAllString(earlyFailure.ReplaceAllString(both.String(), ""), "")
 	d.ran++
 }
+
+// earlyFailure matches the notice that a command prints only if it takes long, and so only on a slow machine.
+var earlyFailure = regexp.MustCompile(`(?m)^a run has failed: .*\n(  replay: .*\n)?`)
 
 // shows says whether a shown text is the printed one, but for blanks within lines and for what "..." leaves out.
 func shows(shown, printed string) bool {
