@@ -26,6 +26,14 @@ func (t trial) helps() bool {
 	return t.Recovered && (t.Cure != verdict.NewElection || t.Elected != raftdef.None)
 }
 
+// fails reports whether the change was made, and the stall has outlasted the observation.
+func (t trial) fails() bool {
+	return t.Tried && !t.Recovered && !t.Advanced && t.Ended == "" && !t.promotes()
+}
+
+// promotes reports whether a node that was to answer as a follower has become the leader instead.
+func (t trial) promotes() bool { return t.Goal.Kind == verdict.AnswerRead && t.Elected == t.Goal.Node }
+
 // experiments holds the repetitions of one failure.
 type experiments struct {
 	// onset is nil for a failure that is no stall.
@@ -77,7 +85,7 @@ func (p *Replay) tryCures(x *experiments) {
 		return
 	}
 	try := func(applies bool, c verdict.Cure, nodes ...raftdef.NodeID) {
-		if applies {
+		if applies && !slices.ContainsFunc(x.trials, func(t trial) bool { return t.Fatal }) {
 			x.trials = append(x.trials, p.try(verdict.Experiment{At: x.control.At, Goal: o.Goal, Cure: c, Nodes: nodes}))
 		}
 	}
@@ -85,7 +93,8 @@ func (p *Replay) tryCures(x *experiments) {
 	led := o.Leader != raftdef.None
 	try(x.control.Limited, verdict.MoreBandwidth)
 	try(x.control.Slow, verdict.LessLatency)
-	try(led && o.Goal.Kind != verdict.Serve, verdict.OneWrite, o.Leader)
+	writes := o.Goal.Kind == verdict.Serve || o.Goal.Kind == verdict.ShowWrite // as the control has done
+	try(led && !writes, verdict.OneWrite, o.Leader)
 	try(led && len(o.Nodes) > 1, verdict.NewElection, o.Leader)
 	for _, id := range o.Nodes {
 		try(id == o.Node || o.Node == raftdef.None && len(o.Nodes) <= maxSingleRestarts, verdict.Restart, id)

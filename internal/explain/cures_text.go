@@ -21,6 +21,8 @@ var goalWords = map[verdict.GoalKind][2]string{
 	verdict.Serve:       {"a new client is served", "a new client is not served"},
 	verdict.Reconfigure: {"the membership change completes", "the membership change does not complete"},
 	verdict.Calm:        {"the cluster calms down under a leader", "the cluster does not calm down under a leader"},
+	verdict.AnswerRead:  {"answers a read as a follower", "answers no read as a follower"},
+	verdict.ShowWrite:   {"a read at the leader returns a new write", "no read at the leader returns a new write"},
 }
 
 func (x *experiments) section() narrative.Section {
@@ -33,9 +35,11 @@ func (x *experiments) section() narrative.Section {
 		s.Lines = append(s.Lines, t.String())
 	}
 	if c := x.unlimited; c != nil {
-		result := "the run fails too"
+		result := "the run ends differently, but does not pass"
 		if x.passesUnlimited() {
 			result = "the run passes"
+		} else if c.Same != nil {
+			result = "the run fails too"
 		}
 		s.Title = "experiments"
 		s.Lines = []string{"unlimited bandwidth from the start: " + result}
@@ -89,6 +93,10 @@ func (t trial) String() string {
 	switch {
 	case !t.Tried:
 		return t.change() + ": not possible with this subject"
+	case t.Fatal:
+		return t.change() + ": " + t.Ended
+	case t.promotes():
+		return fmt.Sprintf("%s: no result, since %v is then the leader", t.change(), t.Elected)
 	case t.Ended != "":
 		return fmt.Sprintf("%s: after %s, %s", t.change(), duration, t.Ended)
 	case t.Recovered:
@@ -96,7 +104,7 @@ func (t trial) String() string {
 	case t.Advanced:
 		result = "advances, but " + result
 	}
-	if t.Goal.Kind == verdict.CatchUp {
+	if t.Goal.Node != raftdef.None {
 		result = t.Goal.Node.String() + " " + result
 	}
 	result += " within " + duration
@@ -146,7 +154,7 @@ func (x *experiments) stateHint() string {
 		return fmt.Sprintf("look at what the leader %v keeps in memory during its term, and at how it updates that", o.Leader)
 	case nodes != nil:
 		return "look at the memory, timers and threads of " + words.List(nodes)
-	case slices.ContainsFunc(x.trials, func(t trial) bool { return !t.Tried || t.Recovered || t.Advanced }):
+	case slices.ContainsFunc(x.trials, func(t trial) bool { return !t.fails() }):
 		return ""
 	}
 	return "nothing helps, so look at what the nodes have stored, and at code that mishandles that state every time"

@@ -17,6 +17,9 @@ func (p *Replay) newRecorder() (*recording.Recorder, verdict.Options) {
 	result, o := p.result, p.o
 	if f := result.Finding; f == nil || !narrative.IsStall(failure.Lookup(f.Property, f.Code)) {
 		r := recording.NewRecorder(p.keep())
+		if f != nil && narrative.IsWait(f.Code) {
+			recording.KeepDeliveries(r)
+		}
 		return r, r.Listen(o)
 	}
 	stop := result.RepeatsFrom

@@ -59,13 +59,17 @@ func Open(under []*subject.Subject) (s Streams, err error) {
 }
 
 // RunOptions returns the options that run the subject. The process's own runs appear in its progress lines, and those
-// of the built-in Raft get a watchdog.
+// of the built-in Raft get a watchdog, as do the experiments on a user's core.
 func (s Streams) RunOptions() scenarios.Options {
 	o := s.Program.RunOptions()
 	verdict.SetMeter(&o, s.Activity)
 	if s.IsProcess && o.Elsewhere == nil && s.Subject.Capabilities().Has(capability.Reference) {
 		watchdog := &guard.Guard{Patience: guard.Patience, MayBlock: true}
 		verdict.Supervise(&o, watchdog.Supervise)
+	}
+	if o.Elsewhere != nil {
+		watchdog := &guard.Guard{Patience: guard.Patience}
+		verdict.SuperviseExperiments(&o, watchdog.Supervise)
 	}
 	return o
 }

@@ -66,11 +66,12 @@ func pursueChange(x *sweepTrial) {
 		x.Unfinished, x.Reason = false, "the request was completed only late, or when it was repeated"
 		return
 	}
+	f := failure.Fields{Node: x.leader, Term: asked.term, Text: x.Activity, From: asked.at, To: d.World().Now()}
 	if d.Clients() == nil || !x.keptLeader() || !d.Fill(x.leader, 1) || !d.Fill(x.leader, 1) {
 		return
 	}
 	if d.Until(d.Heartbeats(3), confirmed) && x.keptLeader() {
-		d.FailAfterWait(needsTraffic, failure.Fields{Node: x.leader, Term: asked.term, Text: x.Activity})
+		d.FailAfterWait(needsTraffic, f)
 	}
 }
 
@@ -91,7 +92,9 @@ func (x *sweepTrial) requestOpen() bool {
 func finishRequest(x *sweepTrial) {
 	d, asked := x.d, x.asked
 	asked.closed = true
+	from := d.World().Now()
 	stuck := x.resumeJoin()
+	to := d.World().Now()
 	if x.probed || x.abandoned {
 		return
 	}
@@ -114,7 +117,7 @@ func finishRequest(x *sweepTrial) {
 		}
 		x.probed = x.repeatAt(leader, about)
 		if x.probed && stuck {
-			observe.Warn(d.Watch(), joinNotResumed, failure.Fields{Node: x.leader, Peer: about})
+			observe.Warn(d.Watch(), joinNotResumed, failure.Fields{Node: x.leader, Peer: about, From: from, To: to})
 		}
 		if x.probed || x.abandoned {
 			return

@@ -56,10 +56,12 @@ func readAtIdleFollower(x *sweepTrial) {
 	id := followers[max(slices.Index(followers, x.target), 0)]
 	read := func() *workload.Call { return d.Clients().Get(id, driver.ContestedKey, d.Timeouts(driver.Patience)) }
 	x.probed = true
-	if keepsIgnoring(d, leader, read) && d.Finish(d.Timeouts(2), d.ReadContested(leader)) > 0 &&
+	f := failure.Fields{Node: id, Peer: leader, Duration: d.Timeouts(driver.SilenceTimeouts), From: d.World().Now()}
+	ignored := keepsIgnoring(d, leader, read)
+	f.To = d.World().Now()
+	if ignored && d.Finish(d.Timeouts(2), d.ReadContested(leader)) > 0 &&
 		!ignores(d, d.Put(id)) && d.Followed(leader, nodeset.Just(id)) {
-		d.FailAfterWait(followerIgnoresReads, failure.Fields{Node: id, Peer: leader,
-			Duration: d.Timeouts(driver.SilenceTimeouts)})
+		d.FailAfterWait(followerIgnoresReads, f)
 	}
 }
 
@@ -84,7 +86,7 @@ func askEachFollower(x *sweepTrial) {
 	if leader == raftdef.None {
 		return
 	}
-	followers := nodeset.Without(d.Running(), leader)
+	followers, asked := nodeset.Without(d.Running(), leader), d.World().Now()
 	var calls []*workload.Call
 	for _, id := range followers {
 		calls = append(calls, d.Put(id))
@@ -102,6 +104,9 @@ func askEachFollower(x *sweepTrial) {
 	if !follows() || !keepsIgnoring(d, leader, write) || !follows() {
 		return
 	}
+	f := failure.Fields{
+		Node: id, Peer: leader, Term: term, Duration: d.Timeouts(driver.SilenceTimeouts), From: asked, To: d.World().Now(),
+	}
 	d.Note("%v answers no client, so it is restarted for comparison", id)
 	d.Crash(id)
 	d.Restart(id)
@@ -110,7 +115,6 @@ func askEachFollower(x *sweepTrial) {
 	// The restart may have caused an election.
 	x.probed = d.Lead(leader) && follows()
 	if x.probed && !ignores(d, write()) {
-		d.FailAfterWait(followerIgnoresClients,
-			failure.Fields{Node: id, Peer: leader, Term: term, Duration: d.Timeouts(driver.SilenceTimeouts)})
+		d.FailAfterWait(followerIgnoresClients, f)
 	}
 }

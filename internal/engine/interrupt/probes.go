@@ -262,24 +262,23 @@ func sendLoneRequests(x *sweepTrial) {
 	}
 	term := d.Watch().Node(leader).Seen.Term
 	stable := func() bool { return !d.Over() && d.Leader() == leader && d.Watch().Node(leader).Seen.Term == term }
-	fail := func(request string) { d.Fail(needsTraffic, failure.Fields{Node: leader, Term: term, Text: request}) }
 	read := func() bool { return d.Finish(d.Timeouts(2), d.ReadContested(leader)) > 0 }
-	served := !d.ChecksReads()
+	served, readAt := !d.ChecksReads(), d.World().Now()
 	for end := d.World().Now() + d.Timeouts(driver.Patience/2); !served && stable() && d.World().Now() < end; {
 		served = read()
 		if !served {
 			d.Wait(d.Heartbeats(2))
 		}
 	}
-	write := d.Put(leader)
+	write, writeAt := d.Put(leader), d.World().Now()
 	d.Finish(d.Timeouts(driver.Patience/2), write)
 	x.probed = stable()
-	switch {
+	switch now := d.World().Now(); {
 	case !stable() || d.CutShort():
 	case write.OK && !served && read():
-		fail("read")
+		d.Fail(needsTraffic, failure.Fields{Node: leader, Term: term, Text: "read", From: readAt, To: writeAt})
 	case !write.Done && d.Finish(d.Heartbeats(2), d.Put(leader), write) > 0 && write.OK && stable():
-		fail("write")
+		d.Fail(needsTraffic, failure.Fields{Node: leader, Term: term, Text: "write", From: writeAt, To: now})
 	}
 }
 

@@ -40,9 +40,10 @@ func overlapWrites(x *sweepTrial) {
 	stable := func() bool { return !d.Over() && d.Leader() == leader && d.Watch().Node(leader).Seen.Term == term }
 	longest := max(min(d.Moment()/2, d.Cluster().Heartbeat/8), 1)
 	end := x.delayLocks(longest)
+	f := failure.Fields{Node: leader, Term: term, Text: "write"}
 	var pair []*workload.Call
 	for i := 0; i < overlapRounds && stable() && driver.Pending(pair) == 0; i++ {
-		pair = []*workload.Call{d.Put(leader)}
+		pair, f.From = []*workload.Call{d.Put(leader)}, d.World().Now()
 		d.Wait(time.Duration(d.World().Draw("gap between writes", uint64(2*longest))))
 		pair = append(pair, d.Put(leader))
 		x.probed = d.Finish(d.Timeouts(overlapTimeouts), pair...) == len(pair) || x.probed
@@ -52,8 +53,9 @@ func overlapWrites(x *sweepTrial) {
 	if driver.Pending(pair) == 0 || !stable() || d.CutShort() {
 		return
 	}
+	f.To = d.World().Now()
 	if d.Finish(d.Heartbeats(2), append(pair, d.Put(leader))...) == len(pair)+1 && stable() {
-		d.FailAfterWait(needsTraffic, failure.Fields{Node: leader, Term: term, Text: "write"})
+		d.FailAfterWait(needsTraffic, f)
 	}
 }
 

@@ -69,6 +69,8 @@ type Outcome struct {
 	// have sent too many messages to go on.
 	Ended   string
 	Flooded bool
+	// Fatal is set if that failure is a hang, which keeps its CPU or its locks. Duration is then unknown.
+	Fatal bool
 	// Limited and Slow report whether [MoreBandwidth] and [LessLatency] would change a link.
 	Limited, Slow bool
 }
@@ -77,13 +79,20 @@ type Outcome struct {
 func StopAndCall(o *Options, at time.Duration, f func(*Run)) { o.StopAt, o.atStop = at, f }
 
 // Try makes an experiment. run repeats the failed run, whose options are o.
-func Try(run func(Options) Result, o Options, x Experiment) (outcome Outcome) {
+func Try(run func(Options) Result, o Options, x Experiment) Outcome {
+	var outcome Outcome
+	if o.supervisor == nil {
+		o.supervisor = o.experimentSupervisor
+	}
 	StopAndCall(&o, x.At, func(r *Run) {
 		// The bug may break other rules on its way, and a loop must be allowed to go on until the cure ends it.
 		r.watch.Blind, r.watch.Storm = true, nil
 		r.play.World.Faults().As(fault.Baseline, func() { outcome = r.experiment(&x) })
 	})
-	run(o)
+	result := run(o)
+	if result.Fatal {
+		return Outcome{Tried: true, Fatal: true, Ended: result.Detail}
+	}
 	return outcome
 }
 

@@ -14,7 +14,7 @@ import (
 // bug may strike again after a cure.
 type Goal struct {
 	Kind GoalKind
-	// Node is the node that is to catch up.
+	// Node is the node that is to catch up, or to answer.
 	Node raftdef.NodeID
 	// Digest, unless it is 0, is the index that its digest must reach. A server's messages do not show what it applies.
 	Digest uint64
@@ -38,6 +38,10 @@ const (
 	Reconfigure
 	// Calm is like Elect, with no more than [calmMessages] in that time.
 	Calm
+	// AnswerRead is reached when a node serves or refuses a read while it follows a lasting leader.
+	AnswerRead
+	// ShowWrite is reached when a read at the leader returns a new write.
+	ShowWrite
 )
 
 const (
@@ -66,6 +70,7 @@ type goalWatch struct {
 	delivered uint64
 	// excess counts the messages beyond [calmMessages].
 	excess uint64
+	calls  goalCalls
 }
 
 func newGoalWatch(p *progress, goal Goal) *goalWatch {
@@ -135,7 +140,16 @@ func (g *goalWatch) reached() bool {
 		return g.probe != nil && g.probe.Done()
 	case Reconfigure:
 		return w.Members.Index != g.members && !w.Members.Configuration.Joint() && !r.play.Changing()
+	case AnswerRead:
+		return g.answersRead()
+	case ShowWrite:
+		return g.showsWrite()
 	}
+	return g.leaderLasts()
+}
+
+func (g *goalWatch) leaderLasts() bool {
+	r, w := g.p.r, g.p.r.watch
 	leader, since := g.leader(), r.Now()-lastingTimeouts*r.scenario.Cluster.ElectionTimeout.Max
 	return leader != raftdef.None && since >= g.busyAt && (w.Hidden() || w.LedSince(leader, since))
 }

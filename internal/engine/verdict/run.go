@@ -95,6 +95,8 @@ type Options struct {
 	builtIn func(raftdef.NodeID, nodeenv.Env, nodeenv.Options) (nodeenv.Process, error)
 	// ignore, if set, selects findings that are dropped as if they had not occurred.
 	ignore func(*observe.Finding) bool
+	// experimentSupervisor is set by [SuperviseExperiments].
+	experimentSupervisor Supervisor
 	// atStop is set by [StopAndCall].
 	atStop func(*Run)
 	// sighting, if set, receives the outcome of [TryLoad], which replaces the test of the rule.

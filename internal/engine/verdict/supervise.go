@@ -13,6 +13,10 @@ type Supervisor func(path string, seed uint64, o Options, run func(Options) Resu
 // Supervise passes every run with these options through a supervisor.
 func Supervise(o *Options, s Supervisor) { o.supervisor = s }
 
+// SuperviseExperiments is like [Supervise], but only for the runs of [Try]. They stay in this process, and execute code
+// that no worker has been seen to survive.
+func SuperviseExperiments(o *Options, s Supervisor) { o.experimentSupervisor = s }
+
 // ObserveCalls makes a run report the start and the return of each call of the user's state machine.
 func ObserveCalls(o *Options, observe func(statemachine.Call)) { o.calls = observe }
 

@@ -242,6 +242,9 @@ func Explain(r *recording.Run, v *Violation) (x Explanation) {
 			journey(f, v) // its notes describe the event itself, so they come first
 		}
 		d = invariant(f, v)
+		if IsWait(v.Code) {
+			explainOnset(f, v, &x, &d)
+		}
 	}
 	d = addOperations(f, v, d)
 	for _, id := range v.Fields.Events {

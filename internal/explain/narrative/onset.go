@@ -51,10 +51,9 @@ var ruleGoals = map[string]verdict.GoalKind{
 	"member-ignored": verdict.CatchUp, "new-address-ignored": verdict.CatchUp,
 	"majority-ignored": verdict.Commit, "membership-change-slow": verdict.Reconfigure,
 	"transfer-blocks-writes": verdict.Serve, "waits-for-minority": verdict.Serve,
-	"stuck-after-disk-error": verdict.Serve, "clerk-stuck": verdict.Serve,
+	"stuck-after-disk-error": verdict.Serve, "write-never-visible": verdict.ShowWrite,
 	"no-failover": verdict.Elect, "voter-never-campaigns": verdict.Elect, "leaving-node-abstains": verdict.Elect,
 	"new-voter-abstains": verdict.Elect, "minority-keeps-leader": verdict.Elect,
-	"write-never-visible": verdict.NoGoal,
 }
 
 // IsStall reports whether failures of a kind, which may be nil, can have an onset.
@@ -84,6 +83,9 @@ func (q query) longestTimeout(v *Violation) time.Duration {
 
 // findOnset returns nil if a failure is no stall, or only a missed deadline after a short pause.
 func findOnset(q query, v *Violation) *Onset {
+	if IsWait(v.Code) {
+		return onsetOfWait(q, v)
+	}
 	if !IsStall(v.kind) || v.Fields.Stall == failure.StallNoQuorum && v.hasDeadline() ||
 		v.Property == script.MembersAgree && v.Fields.OtherText != "" {
 		return nil
@@ -118,9 +120,11 @@ func goalOf(q query, v *Violation) verdict.Goal {
 	kind, ofRule := ruleGoals[v.Code]
 	behind, leader := v.laggard(), v.Fields.Leader
 	switch class := v.Fields.Stall; {
+	case v.Fields.RaftGroup != "": // an experiment would observe another group
+		return verdict.Goal{}
 	case ofRule && kind == verdict.CatchUp:
 		behind = v.Fields.Peer
-	case ofRule, v.Fields.RaftGroup != "", v.is(failure.NoDigest):
+	case ofRule, v.is(failure.NoDigest):
 		return verdict.Goal{Kind: kind}
 	case class == failure.StallNodeDown, class == failure.StallUnstable && v.Fields.Node != raftdef.None:
 		behind = v.Fields.Node

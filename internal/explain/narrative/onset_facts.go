@@ -33,9 +33,9 @@ func explainOnset(f *finder, v *Violation, x *Explanation, d *Diagnosis) {
 	if d.onset = o; o == nil {
 		return
 	}
-	facts := []string{describeProgress(f, o)}
+	facts := []string{describeProgress(f, v, o)}
 	if i := lastDisturbance(f.query, o.at); f.Events[i].At > o.At {
-		facts = append(facts, "the last fault or action starts or ends at "+f.timeOf(i))
+		facts = append(facts, "during the stall, the last fault or action starts or ends at "+f.timeOf(i))
 	}
 	for _, id := range o.Nodes {
 		if o.Goal.Kind == verdict.CatchUp && id != o.Node && id != o.Leader {
@@ -52,7 +52,10 @@ func explainOnset(f *finder, v *Violation, x *Explanation, d *Diagnosis) {
 	x.stall.messages = p.messages(f)
 }
 
-func describeProgress(f *finder, o *Onset) string {
+func describeProgress(f *finder, v *Violation, o *Onset) string {
+	if IsWait(v.Code) {
+		return describeWait(o)
+	}
 	who := "the cluster's last progress"
 	switch o.Goal.Kind {
 	case verdict.CatchUp:

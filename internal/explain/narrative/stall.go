@@ -138,9 +138,13 @@ func unreachableFollower(f *finder, v *Violation) Diagnosis {
 // ignoredTerm is the cause of a node that cannot rejoin, because its term is ahead of its leader's.
 const ignoredTerm Cause = "the leader never adopts a node's later term"
 
-func messageStorm(f *finder, _ *Violation) Diagnosis {
+func messageStorm(f *finder, v *Violation) Diagnosis {
 	f.claim(fromVerdict{})
-	return stalled(MessageStorm, "its nodes are caught in a message storm", "")
+	why := "its nodes are caught in a message storm"
+	if loop, ok := strings.CutPrefix(v.Fields.Text, "; "); ok {
+		why += ": " + loop
+	}
+	return stalled(MessageStorm, why, "")
 }
 
 // noMajority adds the state of the cluster, and diagnoses the lack of a connected majority.

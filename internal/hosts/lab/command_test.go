@@ -97,6 +97,7 @@ func TestBugsAtTheInterface(t *testing.T) {
 				"replay rules/snapshot-recovery --seed 1 --details")
 			require.Regexp(t, c.want, output)
 			require.NotContains(t, output, "_gen.go")
+			require.Equal(t, name == "deadlock", strings.Contains(output, "the check waits for n"), output)
 		})
 	}
 }

@@ -70,12 +70,15 @@ func TestShrinkKeepsOnlyTheTraitsThatMatter(t *testing.T) {
 func TestTraitsHideNoBugs(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
-	for _, c := range []struct{ bug, name, failure string }{
-		{"removal-refused", "interrupt/removal:shape=target,times-out-early", ""},
-		{"promotion-needs-write", "interrupt/promotion:shape=target,times-out-early", "progress/needs-traffic"},
+	for _, c := range []struct{ bug, name, failure, explanation string }{
+		{"removal-refused", "interrupt/removal:shape=target,times-out-early", "", ""},
+		{
+			"promotion-needs-write", "interrupt/promotion:shape=target,times-out-early",
+			"progress/needs-traffic", `(?s)the check waits for n.*no client request arrives`,
+		},
 		{
 			"forwarded-read-hangs", "interrupt/read/end/crash-leader:shape=target,replies-late",
-			"progress/follower-ignores-reads",
+			"progress/follower-ignores-reads", `(?s)the check waits for n.*no change: n\d answers no read`,
 		},
 	} {
 		t.Run(c.bug, func(t *testing.T) {
@@ -89,6 +92,7 @@ func TestTraitsHideNoBugs(t *testing.T) {
 			r := f.Run(1, o)
 			require.Equal(t, c.failure, r.ID, r.Line())
 			require.False(t, r.Interruption.Tested)
+			require.Regexp(t, c.explanation, new(f.Again(&r, o).Explain()).Text())
 		})
 	}
 }

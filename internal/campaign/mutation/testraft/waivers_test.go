@@ -80,16 +80,18 @@ func TestLateAnswersGetNoAdviceToDeclareThemEarly(t *testing.T) {
 func TestStaleReadsMustCatchUp(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
-	run := func(flags ...string) scenarios.Result {
+	run := func(flags ...string) (scenarios.Result, *scenarios.Replay) {
 		o := withFlags(t, extendedServer(t, "server.yaml", "  reads: stale\n"), append(flags, "-bug=local-read")...)
 		f, err := scenarios.LoadFor(o.Subject, "cases/leader-failure")
 		require.NoError(t, err)
-		return f.Run(1, o)
+		r := f.Run(1, o)
+		return r, f.Again(&r, o)
 	}
-	r := run()
+	r, _ := run()
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-	r = run("-option=apply-stops")
+	r, again := run("-option=apply-stops")
 	require.Equal(t, "progress/write-never-visible", r.ID, r.Line())
+	require.Contains(t, new(again.Explain()).Text(), "no change: no read at the leader returns a new write")
 }
 
 func TestEarlyAnswersHideNoOtherBug(t *testing.T) {
