@@ -324,7 +324,7 @@ func (d *document) enterExample(t *testing.T, name string) {
 
 // passing is what tells a waiting reader that something goes on. How much of it there is depends on the machine.
 var passing = regexp.MustCompile(`(?m)^(.* … [0-9]+m?[0-9]*s|[0-9]+ of [0-9]+ runs(, [0-9]+ failed)?` +
-	`(, about [0-9]+ [a-z]+ left[a-z ]*)?(: [a-z0-9-]+)?)\n`)
+	`(, about [0-9]+ [a-z]+ left[a-z ]*)?(: [a-z0-9-]+|: \S+ seed [0-9]+( for \S+)?)?)\n`)
 
 var (
 	sweep        = regexp.MustCompile(`^raftsim run\b`)
