@@ -245,6 +245,9 @@ func Explain(r *recording.Run, v *Violation) (x Explanation) {
 			addBatch(f, v)
 		}
 		d = invariant(f, v)
+		if IsWait(v.Code) {
+			explainOnset(f, v, &x, &d)
+		}
 	}
 	d = addOperations(f, v, d)
 	for _, id := range v.Fields.Events {
