@@ -34,6 +34,7 @@ type Diagnosis struct {
 	Action  Moment         `json:"action,omitzero"`
 	Damage  Moment         `json:"damage,omitzero"`
 
+	onset     *Onset
 	lossesFit bool
 	// remedy is the usual fix of a cause in the node's files, and lost describes the changes that matter to it.
 	remedy string

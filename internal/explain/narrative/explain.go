@@ -316,7 +316,9 @@ func expectation(f *finder, v *Violation, x *Explanation) Diagnosis {
 		x.Waiting = append(x.Waiting, lastResponses(f.query, since, at)...)
 	}
 	x.WaitingAt, x.Repeats = f.Events[at+1].At, repeats(f.query, since, at)
-	return f.diagnose(v, periodCauses).or(d)
+	d = f.diagnose(v, periodCauses).or(d)
+	d.onset = findOnset(f.query, &stall)
+	return d
 }
 
 // summary says in a sentence what went wrong.
