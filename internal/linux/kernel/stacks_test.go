@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -63,4 +64,35 @@ func TestGoStacksIncludeInlinedCallsAndChangeNothing(t *testing.T) {
 		"line inlined:inlined inlinedToo:middle main:first", "line frameless:frameless main:second",
 		"write save:write main:third", "rename save:rename main:third",
 	})
+}
+
+type goroutineListener struct {
+	stackListener
+	list func() []source.Goroutine
+}
+
+func (l *goroutineListener) StartGo(list func() []source.Goroutine) { l.list = list }
+
+func (*goroutineListener) Round() uint64 { return 0 }
+
+func TestGoroutinesOfAStrippedProgram(t *testing.T) {
+	args, out := linesProgram(t, "goroutines.go")
+	l, w := &goroutineListener{}, newWorld(t, 1, kernel.Options{})
+	n := w.add(kernel.Config{
+		Mounts: map[string]string{"/out": out}, Observer: func(source.Program) source.Listener { return l },
+	})
+	n.observed = true
+	n.start(kernel.Command{Args: args})
+	n.awaitOutput("ready")
+	w.sleep(30 * time.Millisecond)
+	inside := map[string]string{}
+	for _, g := range l.list() {
+		inside[source.ShortName(g.Frames[0].Function)] = strings.Join(g.Inside, " ")
+	}
+	require.Contains(t, inside["send"], "runtime.chansend")
+	require.Contains(t, inside["lock"], "SemacquireMutex")
+	require.Regexp(t, `runtime.gopark.*time.Sleep`, inside["main"])
+	require.Contains(t, inside, "spin")
+	require.NotContains(t, inside["spin"], "gopark")
+	require.NotContains(t, inside, "exit")
 }

@@ -162,6 +162,9 @@ func (t *Table) readGo(file io.ReaderAt, image *elf.File, m Machine) error {
 	if module := cmp.Or(image.Section(".go.module"), image.Section(".noptrdata")); err == nil && module != nil {
 		t.stacks.address, t.stacks.module = section.Addr, module.SectionHeader
 	}
+	if variables := image.Section(".bss"); err == nil && variables != nil {
+		t.stacks.variables = variables.SectionHeader
+	}
 	return err
 }
 

@@ -29,8 +29,8 @@ type goStacks struct {
 	*pclntab
 	// base is the link address of the first function, and address that of the line table.
 	base, address uint64
-	// module is the section that contains the runtime's moduledata.
-	module elf.SectionHeader
+	// module is the section that contains the runtime's moduledata, and variables the one with its zeroed pointers.
+	module, variables elf.SectionHeader
 	// known is [goReader].known.
 	known map[uint32]int32
 }
@@ -49,23 +49,35 @@ type Unwinder struct {
 
 // place describes an instruction.
 type place struct {
+	// function is the one that contains it, whether or not that is the user's.
+	function  string
 	frames    []Frame
 	frameless bool
 }
 
 // Stack returns the user's frames, the innermost first. It returns nil for languages other than Go.
 func (u *Unwinder) Stack(r Registers) (stack []Frame) {
-	const maxCalls = 64
-	if u.Table.stacks == nil {
-		return nil
+	if u.prepare() {
+		u.walk(r, func(p place) { stack = append(stack, p.frames...) })
 	}
-	if u.places == nil {
+	return stack
+}
+
+// prepare reports whether the program's stacks can be read.
+func (u *Unwinder) prepare() bool {
+	if u.Table.stacks != nil && u.places == nil {
 		u.places, u.trees = map[uint64]place{}, u.findTrees()
 	}
+	return u.places != nil
+}
+
+// walk visits the calls on a stack, the innermost first.
+func (u *Unwinder) walk(r Registers, visit func(place)) {
+	const maxCalls = 64
 	top := u.placeAt(r.IP)
-	stack = append(stack, top.frames...)
+	visit(top)
 	if top.frameless {
-		stack = append(stack, u.placeAt(r.Return()-1).frames...)
+		visit(u.placeAt(r.Return() - 1))
 	}
 	const pageSize, linkSize = 4096, 16
 	var page [pageSize + linkSize]byte
@@ -78,10 +90,9 @@ func (u *Unwinder) Stack(r Registers) (stack []Frame) {
 			}
 		}
 		link := from(page[:size], pointer-start)
-		stack = append(stack, u.placeAt(numberAt(link, 8, 8)-1).frames...)
+		visit(u.placeAt(numberAt(link, 8, 8) - 1))
 		pointer = numberAt(link, 0, 8)
 	}
-	return stack
 }
 
 func (u *Unwinder) placeAt(address uint64) place {
@@ -102,6 +113,7 @@ func (u *Unwinder) describe(offset uint64) (p place) {
 	}
 	record := g.record(i)
 	offset -= g.entry(i)
+	p.function = g.name(word(record, fieldName))
 	p.frameless = g.valueAt(word(record, fieldFrameSizes), offset) == 0
 	for inlined := true; inlined; {
 		name, parent := g.name(word(record, fieldName)), uint64(0)

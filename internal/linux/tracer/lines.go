@@ -68,6 +68,9 @@ func (p *Process) watchLines(file *os.File, sites *fileSites, bias uint64) {
 			}
 			unwinder := &source.Unwinder{Table: p.lines.table, Bias: bias, Read: p.Read}
 			l.Start(p.lines.table, func() []source.Frame { return p.stack(unwinder) })
+			if l, ok := l.(source.GoroutineListener); ok && lines.table.Language == source.Go {
+				l.StartGo(func() []source.Goroutine { return p.goroutines(unwinder) })
+			}
 		}
 	}
 }
@@ -98,9 +101,24 @@ func (p *Process) stack(unwinder *source.Unwinder) []source.Frame {
 		}
 		regs = p.caller.saved
 	}
-	return unwinder.Stack(source.Registers{
+	return unwinder.Stack(p.stackRegisters(regs))
+}
+
+// goroutines lists those of a stopped process.
+func (p *Process) goroutines(unwinder *source.Unwinder) []source.Goroutine {
+	running := map[uint64]source.Registers{}
+	for _, t := range p.tracer.threads {
+		if t != nil && t.Process == p {
+			running[goroutine(t.saved)] = p.stackRegisters(t.saved)
+		}
+	}
+	return unwinder.Goroutines(running)
+}
+
+func (p *Process) stackRegisters(regs *inproc.Registers) source.Registers {
+	return source.Registers{
 		IP: regs.IP, FramePointer: goFramePointer(regs), Return: func() uint64 { return p.framelessReturn(regs) },
-	})
+	}
 }
 
 // setLineTraps brings the traps up to date before the process runs.
