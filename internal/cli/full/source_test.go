@@ -120,7 +120,7 @@ func TestFromTheExamplesFailureToItsLine(t *testing.T) {
 	_, lines, _ := strings.Cut(got.out, "\nwhere: ")
 	place := regexp.MustCompile(`(replication.go:\d+) +` + regexp.QuoteMeta(check)).FindStringSubmatch(lines)
 	require.NotNil(t, place, got.out)
-	require.LessOrEqual(t, strings.Count(lines, ".go:"), 12)
+	require.LessOrEqual(t, strings.Count(lines, ".go:"), 8)
 	page, err := os.ReadFile("report.html")
 	require.NoError(t, err)
 	require.Contains(t, string(page), "if prev &gt; n.lastIndex() {")

@@ -76,7 +76,7 @@ longer shows its failure, --search N tries seeds 1 to N for a violation of the s
 A run continues after a failed assertion, so it can have several failures. replay lists them and
 explains the first. --failure selects another one, also one that follows a known failure.
 
-The explanation ends with up to twelve source lines. --source prints all that ran, or with --event
+The explanation ends with up to eight source lines. --source prints all that ran, or with --event
 those of any event. For Go code in this program they take a build, unless RAFTSIM_SOURCE_LINES=off.
 --debug stops Delve in that Go code, at --event or at the failure.
 --core writes a native node's core file, at --at or --event, or at the line that --break names.

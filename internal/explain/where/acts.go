@@ -15,10 +15,15 @@ import (
 
 // findActs adds the acts, the one that is nearest to the cause first.
 func (q *inquiry) findActs() {
+	if q.blocked != nil {
+		if found := q.findLockHolder(); !found {
+			q.addBlocked()
+		}
+		return
+	}
 	q.findFileOperations()
 	q.findStalledLock()
 	switch action := q.passages[0]; {
-	case q.findLockHolder():
 	case q.about.crash:
 		q.findCrash(action)
 	case q.about.applies && q.findApplies(action):
@@ -27,6 +32,7 @@ func (q *inquiry) findActs() {
 	case !q.about.application || q.about.general: // otherwise a message in that step is a coincidence
 		q.findMessage(action)
 	}
+	q.findDiscardedFile()
 }
 
 // traceStart precedes the stack in the output of a Go panic.

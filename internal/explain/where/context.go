@@ -25,18 +25,26 @@ func (s *selection) addContext() {
 	s.sliceFacts()
 	var rest []*statement
 	owner := map[*statement]*passage{}
+	top := -1
+	show := func(one *statement) {
+		added := s.show(owner[one], *one.line, "")
+		rank := 2*one.relevance + min(1, mentions(one.in.name, handlerNames(owner[one].of))) // the handler wins a tie
+		if added && rank > top {
+			top, s.mostRelevant = rank, one.line.position()
+		}
+	}
 	for _, p := range s.passages {
 		candidates := s.candidates(p)
-		if len(candidates) > 0 && len(p.shown) == 0 && p.of.activity == handling {
-			s.show(p, *s.best(candidates).line, "")
-		}
 		for _, one := range candidates {
 			rest, owner[one] = append(rest, one), p
+		}
+		if len(candidates) > 0 && len(p.shown) == 0 && p.of.activity == handling {
+			show(s.best(candidates))
 		}
 	}
 	for len(rest) > 0 && len(s.chosen) < maxSelected {
 		best := s.best(rest)
-		s.show(owner[best], *best.line, "")
+		show(best)
 		rest = slices.DeleteFunc(rest, func(o *statement) bool { return o == best })
 	}
 	for _, p := range s.passages {
@@ -55,7 +63,7 @@ func (s *selection) sliceFacts() {
 	for _, f := range slices.Concat(s.acts, s.assignments) {
 		remote := f.role == Assigns && f.in.of.activity == leading && f.in != s.assignments[first].in
 		switch flow := s.flows[f.in]; {
-		case s.reveals(f):
+		case s.reveals(f) || f.role == Assigns && s.isBackground(&f) && f.in.of.activity == leading:
 		case f.message && !s.about.contents || remote || f.role == Replies && s.about.answers:
 			flow.raiseLine(&f.line, namedRelevance)
 		case f.role == Fails || f.role == IsLost:
@@ -87,7 +95,7 @@ func (s *selection) candidates(p *passage) (found []*statement) {
 		}
 	}
 	for _, one := range statements {
-		if one.relevance == 0 && len(s.acts)+len(s.assignments) > 0 {
+		if one.relevance == 0 && (len(s.acts)+len(s.assignments) > 0 || one.influence() == 0) {
 			continue
 		}
 		if decisive || s.answeredBy(p, one.line.Task) {
@@ -143,8 +151,9 @@ func (s *statement) informs(about *topic) bool {
 	if s.follows {
 		return true
 	}
+	trivial := s.emptyExit || s.trivialExit() && len(s.in.callers) > 0 // a handler's end may lack a statement
 	// An early exit stands in for its branch if that has no instructions of its own.
-	if s.line.Concurrent || s.emptyExit && (s.guard() != nil || !s.leavesEarly() && !s.opensBlock()) {
+	if s.line.Concurrent || trivial && (s.guard() != nil || !s.leavesEarly() && !s.opensBlock()) {
 		return false
 	}
 	plumbing := s.relays || s.in.isAccessor(about.names) || transport.MatchString(s.code) || s.checksError

@@ -85,6 +85,27 @@ func (d *dependences) each(at int32, add func(at int32, distance int)) {
 	}
 }
 
+// fieldsRead returns the fields that a visit has read, also through local variables and the results of calls.
+func (d *dependences) fieldsRead(at int32) (fields []int32) {
+	const maxVisits = 12
+	queue := []int32{at}
+	for i := 0; i < min(len(queue), maxVisits); i++ {
+		reads := d.siteAt(queue[i]).Reads
+		isLocal := func(v int32) bool { return !isField(d.Variables[v]) && slices.Contains(reads, v) }
+		fields = append(fields, slices.DeleteFunc(slices.Clone(reads), isLocal)...)
+		d.each(queue[i], func(other int32, _ int) {
+			if other < 0 || slices.Contains(queue, other) {
+				return
+			}
+			if s := d.siteAt(other); s.Kind == goprobe.Return || s.Kind == goprobe.Operand ||
+				slices.ContainsFunc(s.Writes, isLocal) {
+				queue = append(queue, other)
+			}
+		})
+	}
+	return fields
+}
+
 // eachWriter adds the last assignments of a variable, and the branches that have skipped one since. A field gets more
 // than one assignment, because the last may have been to another object or element.
 func (d *dependences) eachWriter(at, variable int32, add func(int32, int)) {

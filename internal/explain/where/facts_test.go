@@ -99,6 +99,7 @@ func newExample(t *testing.T, about *topic, renamed ...string) *example {
 	p := e.add(&step{node: 1})
 	e.node = &nodeTrace{id: 1}
 	e.history, e.node.open = e.all.watch([]*step{p.of}, e.finder)
+	e.history.locks = true
 	e.node.open = append(e.node.open, p.window)
 	return e
 }
@@ -180,18 +181,18 @@ func TestBothSendsOnTheApplyChannelAreShown(t *testing.T) {
 
 func TestHolderOfAStuckMutexMayHaveReturned(t *testing.T) {
 	e := newExample(t, nil)
+	var awaited []string
 	stuck := func() mutex {
-		m, _, _ := stuckMutex(e.history.nodes[1].records)
+		m, _, _ := stuckMutex(e.history.nodes[1].records, awaited)
 		return m
 	}
 	e.run(1, "lock old index")
 	e.run(2, "lock<call")
 	e.run(1, "unlock")
 	e.run(2, "old<call leave<call wake")
-	for task := range uint64(minWaiters) {
-		require.Zero(t, stuck())
-		e.run(3+task, "lock")
-	}
+	e.run(3, "lock")
+	require.Zero(t, stuck(), "no goroutine is known to wait")
+	awaited = []string{"mu"}
 	acquired, last := holderOf(e.passages[0].Lines, stuck())
 	require.Equal(t, []int{2, lineNamed("lock"), lineNamed("leave")}, []int{acquired.Task, acquired.Number, last.Number})
 	e.run(2, "unlock")
@@ -249,11 +250,9 @@ func TestLibraryIsTracedOnlyWhereTheApplicationHasNoPart(t *testing.T) {
 func TestStuckMutexMayShareItsNameWithAnother(t *testing.T) {
 	e := newExample(t, nil)
 	e.run(1, "defer operand block")
-	for task := range uint64(minWaiters) {
-		e.run(2+task, "ask")
-	}
+	e.run(2, "ask")
 	e.run(9, "lock-of-server unlock-of-server")
-	stuck, _, _ := stuckMutex(e.history.nodes[1].records)
+	stuck, _, _ := stuckMutex(e.history.nodes[1].records, []string{"mu"})
 	require.Equal(t, "rf", stuck.owner)
 	_, last := holderOf(e.passages[0].Lines, stuck)
 	require.Equal(t, lineNamed("block"), last.Number)
@@ -279,5 +278,41 @@ func TestAnswersToClientsAreRecognized(t *testing.T) {
 		"}; func writeJSON(w http.ResponseWriter) {": false, "f.Write(record)": false, "json.NewEncoder(file)": false,
 	} {
 		require.Equal(t, want, new(readGoLine(t, text)).answers(), text)
+	}
+}
+
+func TestOperandOfTheConditionIsFollowed(t *testing.T) {
+	facts := func(condition string, assignments int) (all, unrecorded []string) {
+		e := newExample(t, &topic{}, "rf.wake <- true", "rf.busy = true", "rf.free()", condition)
+		e.run(1, strings.Repeat("wake ", assignments)+"free grant")
+		p := e.passages[0]
+		e.acts = []fact{{in: p, line: p.Lines[len(p.Lines)-1], role: Replies}}
+		all = e.facts()
+		require.Regexp(t, `\n> branch .* free  \(in RequestVote\)`, e.report().Text(false))
+		return all, e.followOperands()
+	}
+	all, _ := facts("rf.busy", 1)
+	require.Contains(t, all, "set wake")
+	all, _ = facts("rf.idle", 1)
+	require.NotContains(t, all, "set wake")
+	all, unrecorded := facts("rf.busy", maxRare+1)
+	require.NotContains(t, all, "set wake")
+	require.Equal(t, []string{"busy"}, unrecorded)
+}
+
+func TestOnlySavedFilesAreDiscarded(t *testing.T) {
+	op := func(kind fileop.Kind, path string) operation { return operation{Op: fileop.Op{Kind: kind, Path: path}} }
+	saves := []operation{op(fileop.Write, "/log"), op(fileop.Write, "/tmp"), op(fileop.Rename, "/state")}
+	for path, want := range map[string]bool{"/log": true, "/state": true, "/tmp": false, "/new": false} {
+		require.Equal(t, want, new(op(fileop.Truncate, path)).discardsData(saves, 1), path)
+		require.False(t, new(op(fileop.Write, path)).discardsData(saves, 1), path)
+	}
+}
+
+func TestFileErrorsDoNotExplainElections(t *testing.T) {
+	for kind, want := range map[*failure.Kind]bool{failure.TwoVotes: false, failure.VoteLost: true} {
+		e := newExample(t, ruleTopic(kind.Rule))
+		e.Result.Property, e.Result.Code = kind.Check, kind.Code
+		require.Equal(t, want, e.filesMatter(), kind.Code)
 	}
 }

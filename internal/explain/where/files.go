@@ -13,7 +13,7 @@ import (
 	"raftsim/raft/raftdef"
 )
 
-// This file finds the file operations that failed, or that a power failure undid.
+// This file finds the file operations that failed, that a power failure undid, or that discarded a node's own data.
 
 // operation is a file operation with the user's line that asked for it.
 type operation struct {
@@ -42,6 +42,71 @@ func (t *fileTarget) text(node raftdef.NodeID) string {
 var lostKinds = map[drive.Kind]fileop.Kind{
 	drive.Write: fileop.Write, drive.Resize: fileop.Truncate, drive.Create: fileop.Create, drive.Rename: fileop.Rename,
 	drive.Remove: fileop.Remove,
+}
+
+// filesMatter reports whether a node's files can have led to the failure. They cannot if the failure is about an
+// election or a timer, and about no lost state.
+func (q *inquiry) filesMatter() bool {
+	r := q.Result
+	if q.about.recovers || q.about.crash || r.Fields.Storage.Class != "" || q.Losses != nil && q.Losses.File != "" {
+		return true
+	}
+	kind := failure.Lookup(r.Property, r.Code)
+	if kind != nil && kind.About&(failure.Votes|failure.Timers) != 0 {
+		return kind.About&failure.Disk != 0
+	}
+	elections := []failure.StallClass{failure.StallNoCampaign, failure.StallNoWinner, failure.StallUnstable}
+	return q.blocked == nil && !slices.Contains(elections, r.Fields.Stall)
+}
+
+// findDiscardedFile adds the last operation by which a node that has lost state, or is stuck, cut or removed a file
+// during its latest start. It must have written that file before the start.
+func (q *inquiry) findDiscardedFile() {
+	node, until := q.passages[0].Node, q.passages[0].of.last
+	if onset := q.all.onset; onset != nil {
+		node = cmp.Or(onset.Node, node)
+	} else if !q.about.recovers && !q.about.crash && !q.about.application && !slices.Contains(q.about.watched, logState) {
+		return
+	}
+	boot := q.all.latest(node, until, func(o *step) bool { return o.activity == booting })
+	if boot == nil {
+		return
+	}
+	first, last := q.all.Events[boot.first].ID, q.all.Events[boot.last].ID
+	for _, op := range slices.Backward(q.operations[node]) {
+		if first <= op.at.event && op.at.event <= last && op.discardsData(q.operations[node], first) {
+			in := q.passageAt(node, op.at.event, "")
+			in.Text = fmt.Sprintf("%v started, and removed %s", node, printable.Text(op.Path))
+			if op.Kind == fileop.Truncate {
+				in.Text = fmt.Sprintf("%v started, and truncated %s to %d bytes", node, printable.Text(op.Path), op.Size)
+			}
+			rank := len(q.acts) // it is the main fact only if state is known to be lost
+			if q.about.recovers && rank > 0 && q.acts[0].message {
+				rank = 0
+			}
+			q.acts = slices.Insert(q.acts, rank, fact{in: in, line: op.at.line(q.finder), role: discards, callers: 1})
+			return
+		}
+	}
+}
+
+// discardsData reports whether an operation cuts or removes a file that was saved before the event of a start. A file
+// that has been renamed after its writes is a temporary one.
+func (op *operation) discardsData(all []operation, start uint64) (saved bool) {
+	if op.failed || op.Kind != fileop.Remove && (op.Kind != fileop.Truncate || op.Space == fileop.NeedsBlocks) {
+		return false
+	}
+	written := ""
+	for _, o := range all {
+		switch {
+		case o.at.event >= start:
+		case o.Kind == fileop.Rename && written == op.Path && o.Path != op.Path:
+			return false
+		case o.Kind == fileop.Write || o.Kind == fileop.Rename:
+			written, saved = o.Path, saved || o.Path == op.Path
+		}
+	}
+	return saved
 }
 
 // suspectedLosses returns a function that reports whether a lost change may have caused the failure.

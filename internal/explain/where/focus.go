@@ -56,6 +56,9 @@ func (s *steps) ofFailure(d *narrative.Diagnosis, r *verdict.Result, about *topi
 // A term or a vote is saved when it changes, although later messages show it too.
 func (s *steps) acrossRestart(action, shown *step, termOrVote bool) []*step {
 	boot := s.latest(action.node, action.first, func(o *step) bool { return o.activity == booting })
+	if boot != nil && s.firstBoot(boot.node, s.Events[boot.first].ID) { // it has recovered nothing
+		boot = nil
+	}
 	if boot != nil && termOrVote {
 		shown = cmp.Or(s.latest(action.node, boot.first, func(o *step) bool {
 			return o.message == wire.Vote && (o.activity == sending || o.reply != nil && !o.reply.Rejected)
@@ -131,8 +134,10 @@ func ignoredTerm(s *steps, node raftdef.NodeID, end int) []*step {
 
 // ofStall returns the steps of a failure without a wrong action: the last turn of the exchange that keeps failing.
 func (s *steps) ofStall(d *narrative.Diagnosis, f *failure.Fields, about *topic) []*step {
-	end := len(s.Events) - 1
-	node := d.Node
+	end, node := s.end(), d.Node
+	if s.onset != nil {
+		node = cmp.Or(node, s.onset.Node)
+	}
 	if f.Stall == failure.StallBehind { // the diagnosis may accuse the leader
 		node = cmp.Or(f.Node, node)
 	}
@@ -152,7 +157,7 @@ func (s *steps) ofStall(d *narrative.Diagnosis, f *failure.Fields, about *topic)
 		}
 	}
 	end = s.lastUntil(s.Events[end].At - longestSilentStep)
-	if last := s.latest(d.Node, end, func(o *step) bool { return o.activity == handling }); last != nil {
+	if last := s.latest(node, end, func(o *step) bool { return o.activity == handling }); last != nil {
 		return s.exchange(last)
 	}
 	return nil

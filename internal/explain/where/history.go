@@ -49,7 +49,9 @@ type nodeHistory struct {
 type history struct {
 	finder *source.Finder
 	locks  bool
-	nodes  map[raftdef.NodeID]*nodeHistory
+	// operands is as in [inquiry].
+	operands []string
+	nodes    map[raftdef.NodeID]*nodeHistory
 	// ran holds the lines that have run at any of those nodes.
 	ran map[source.Line]bool
 }
@@ -63,9 +65,9 @@ func (s *steps) watch(focus []*step, finder *source.Finder) (*history, []*window
 			continue
 		}
 		h.nodes[one.node] = &nodeHistory{sites: map[*source.Table][]*watchedSite{}}
-		span := &step{kind: kind{activity: watching}, node: one.node, last: len(s.Events) - 1}
+		span := &step{kind: kind{activity: watching}, node: one.node, last: s.end()}
 		earlier := slices.DeleteFunc(slices.Clone(s.all), func(o *step) bool {
-			return o.node != one.node || o.first > one.first
+			return o.node != one.node || o.first > one.first || s.onset != nil && s.Events[o.first].ID > s.onset.Event
 		})
 		if len(earlier) > watchedSteps {
 			span.first = earlier[len(earlier)-watchedSteps].first
@@ -75,7 +77,6 @@ func (s *steps) watch(focus []*step, finder *source.Finder) (*history, []*window
 		}
 		windows = append(windows, s.windowOf(span))
 	}
-	h.locks = s.stalled
 	return h, windows
 }
 
@@ -122,7 +123,8 @@ func (h *history) siteOf(node *nodeHistory, at *hit) *watchedSite {
 		line := at.table.LineOf(at.site)
 		s := &watchedSite{syntax: readAt(h.finder.Find(at.table, line.File), line.Number)}
 		s.always = slices.ContainsFunc(s.stored, isVariable) || s.sends() || s.applies || s.answers() ||
-			h.locks && s.mutex.field != ""
+			h.locks && s.mutex.field != "" ||
+			slices.ContainsFunc(s.stored, func(field string) bool { return slices.Contains(h.operands, field) })
 		sites[at.site], h.ran[line] = s, true
 	}
 	return sites[at.site]
@@ -135,7 +137,7 @@ func (h *history) assigns(node raftdef.NodeID, v variable) bool {
 
 // latest returns the last records up to an event that satisfy a condition, the last one first. Records with equal lines
 // count once, unless the line is in a setter and their callers differ.
-func (h *history) latest(node raftdef.NodeID, until uint64, count int, wanted func(*record) bool) (found []hit) {
+func (h *history) latest(node raftdef.NodeID, until uint64, count int, wanted func(*record) bool) (found []record) {
 	seen := map[[2]source.Line]bool{}
 	for _, r := range slices.Backward(h.nodes[node].records) {
 		if len(found) == count {
@@ -150,7 +152,7 @@ func (h *history) latest(node raftdef.NodeID, until uint64, count int, wanted fu
 			key[1] = line.caller.position()
 		}
 		if !seen[key] {
-			seen[key], found = true, append(found, r.hit)
+			seen[key], found = true, append(found, r)
 		}
 	}
 	return found

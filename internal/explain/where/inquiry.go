@@ -29,6 +29,9 @@ type fact struct {
 	callers int
 	// message marks the sending of a message to another node.
 	message bool
+	// operand marks the assignment of a field that a deciding condition has read. main marks one that has
+	// changed a vote after it was cast.
+	operand, main bool
 }
 
 // findings is the input of the selection.
@@ -55,6 +58,10 @@ type inquiry struct {
 	holding      *passage
 	stuck        mutex
 	programFiles []string
+	// blocked holds the unusual goroutines of a node at which one blocks or spins.
+	blocked []*group
+	// operands lists the fields whose assignments are recorded however often they run.
+	operands []string
 	// hasLibrary and withLibrary are as in [tracing].
 	hasLibrary, withLibrary bool
 }
@@ -62,7 +69,7 @@ type inquiry struct {
 func (q *inquiry) add(one *step) *passage {
 	w := q.all.windowOf(one)
 	w.repeats = map[siteKey]int{}
-	p := &passage{Step{Node: one.node, Text: one.text(), FirstEvent: w.firstID, LastEvent: w.lastID}, one, w}
+	p := &passage{Step{Node: one.node, Text: q.all.titleOf(one), FirstEvent: w.firstID, LastEvent: w.lastID}, one, w}
 	q.passages = append(q.passages, p)
 	return p
 }
@@ -94,7 +101,7 @@ func (q *inquiry) readPaths(of []*passage, ran map[source.Line]bool, c collector
 	for _, p := range of {
 		windows, paths.lastID = append(windows, p.window), max(paths.lastID, p.LastEvent)
 	}
-	t, mismatch := q.repeat(windows, both{paths, c}, q.withLibrary)
+	t, mismatch := q.repeat(windows, both{paths, c})
 	for _, p := range of {
 		if hits := p.window.hits; mismatch == "" && len(hits) > 0 {
 			q.programFiles = append(q.programFiles, hits[0].table.Files...)
@@ -115,17 +122,13 @@ func (q *inquiry) trace(focus []*step) (missing string) {
 	}
 	if q.about != nil {
 		q.operations, q.hasLibrary = t.operations, t.hasLibrary
-		q.findActs()
-		if !q.withLibrary && q.needsLibrary() {
-			q.withLibrary, q.acts = true, nil
+		if complete := q.findFacts(); !complete {
 			return q.trace(focus)
-		}
-		if q.holding == nil {
-			q.findAssignments()
 		}
 	}
 	described, added := q.passages[:len(focus)], q.passages[len(focus):]
-	if len(added) == 0 && !slices.ContainsFunc(described, func(p *passage) bool { return len(p.Lines) > 0 }) {
+	ran := slices.ContainsFunc(described, func(p *passage) bool { return len(p.Lines) > 0 })
+	if len(added)+len(q.acts) == 0 && !ran {
 		return t.whyEmpty(&described[0].Step)
 	}
 	others := q.all.compare(described)
@@ -141,14 +144,39 @@ func (q *inquiry) trace(focus []*step) (missing string) {
 	return ""
 }
 
+// findFacts reports whether the trace had all that it needs. If not, it has widened the next one.
+func (q *inquiry) findFacts() (complete bool) {
+	q.findActs()
+	if !q.withLibrary && q.needsLibrary() {
+		q.withLibrary = true
+		return false
+	}
+	if q.holding != nil {
+		return true
+	}
+	if unrecorded := q.findAssignments(); len(unrecorded) > 0 && q.operands == nil {
+		q.operands = unrecorded
+		return false
+	}
+	return true
+}
+
+// stopAt returns the ID of the event at which repetitions end, or 0 if they run to the end.
+func (q *inquiry) stopAt() uint64 {
+	if id := q.all.Events[q.all.end()].ID; q.all.omitted > 0 && id < q.Result.Events {
+		return id
+	}
+	return 0
+}
+
 func (q *inquiry) traceFocus(focus []*step, withHistory bool) (t *tracing, mismatch string) {
-	q.passages = nil
+	q.passages, q.acts, q.assignments = nil, nil, nil
 	for _, one := range focus {
 		q.add(one)
 	}
 	var windows []*window
 	q.history, windows = q.all.watch(focus, q.finder)
-	q.history.locks = q.history.locks || q.afterStall
+	q.history.locks, q.history.operands = q.afterStall || q.awaitedMutexes() != nil, q.operands
 	if !withHistory {
 		windows = nil
 	}

@@ -3,16 +3,10 @@ package where
 import (
 	"path"
 	"slices"
-	"time"
-
-	"raftsim/raft/raftdef"
 )
 
 // This file finds the goroutine that holds the mutex of a blocked node. A dump of all stacks cannot: the holder may
 // have returned.
-
-// A mutex counts as stuck if minWaiters tasks have asked for it since its last release, the first minWait ago.
-const minWaiters, minWait = 3, time.Second
 
 // mutex is identified by its package and its field. owner is the variable that has the field, or "" for any.
 type mutex struct{ directory, owner, field string }
@@ -26,16 +20,17 @@ func (s *syntax) mutexIn(file string) mutex {
 	return mutex{path.Dir(file), s.mutex.owner, s.mutex.field}
 }
 
-// stuckMutex returns the mutex that has been stuck longest, and a span of events in which it was last acquired. Methods
-// may name their receiver differently, so owners count only if that finds none: two types may share a field's name.
-func stuckMutex(records []record) (stuck mutex, first, last uint64) {
-	if stuck, first, last = stuckMutexBy(records, false); last != 0 {
+// stuckMutex returns the awaited mutex that has been stuck longest, and the events in which it was last acquired.
+// Methods may name their receiver differently, so owners count only if that finds none: two types may share a field's
+// name.
+func stuckMutex(records []record, awaited []string) (stuck mutex, first, last uint64) {
+	if stuck, first, last = stuckMutexBy(records, awaited, false); last != 0 {
 		return stuck, first, last
 	}
-	return stuckMutexBy(records, true)
+	return stuckMutexBy(records, awaited, true)
 }
 
-func stuckMutexBy(records []record, owners bool) (stuck mutex, first, last uint64) {
+func stuckMutexBy(records []record, awaited []string, owners bool) (stuck mutex, first, last uint64) {
 	const margin = 8 // the holder may have asked for the mutex before other tasks had it
 	uses, released := map[mutex][]record{}, map[mutex]int{}
 	var all []mutex
@@ -44,7 +39,7 @@ func stuckMutexBy(records []record, owners bool) (stuck mutex, first, last uint6
 		if !owners {
 			m.owner = ""
 		}
-		if uses[m] == nil && m.field != "" {
+		if uses[m] == nil && m.field != "" && slices.Contains(awaited, m.field) {
 			all = append(all, m)
 		}
 		uses[m] = append(uses[m], r)
@@ -53,11 +48,8 @@ func stuckMutexBy(records []record, owners bool) (stuck mutex, first, last uint6
 		}
 	}
 	for _, m := range all {
-		waiters, tasks := uses[m][released[m]:], map[uint64]bool{}
-		for _, r := range waiters {
-			tasks[r.task] = true
-		}
-		if len(tasks) >= minWaiters && released[m] > 0 && (last == 0 || waiters[0].event < last) {
+		waiters := uses[m][released[m]:]
+		if len(waiters) > 0 && (last == 0 || waiters[0].event < last) {
 			stuck, first, last = m, uses[m][max(0, released[m]-margin)].event, waiters[0].event
 		}
 	}
@@ -66,23 +58,17 @@ func stuckMutexBy(records []record, owners bool) (stuck mutex, first, last uint6
 
 // findLockHolder adds a passage for the last acquisition of a stuck mutex, and reports whether there is one.
 func (q *inquiry) findLockHolder() bool {
-	var nodes []raftdef.NodeID
-	for _, p := range q.passages {
-		nodes = append(nodes, p.Node)
+	node := q.passages[0].Node
+	m, firstID, lastID := stuckMutex(q.history.nodes[node].records, q.awaitedMutexes())
+	if lastID == 0 {
+		return false
 	}
-	for _, node := range slices.Compact(nodes) {
-		m, firstID, lastID := stuckMutex(q.history.nodes[node].records)
-		first, last, events := q.all.lastUpTo(firstID), q.all.lastUpTo(lastID), q.all.Events
-		if lastID == 0 || events[len(events)-1].At-events[last].At < minWait {
-			continue
-		}
-		last = q.all.lastUntil(events[last].At + longestSilentStep)
-		title := node.String() + " last acquired " + m.field
-		q.holding = q.add(&step{kind: kind{activity: leading}, node: node, first: first, last: last, title: title})
-		q.stuck = m
-		return true
-	}
-	return false
+	first := q.all.lastUpTo(firstID)
+	last := min(q.all.end(), q.all.lastUntil(q.all.Events[q.all.lastUpTo(lastID)].At+longestSilentStep))
+	title := node.String() + " last acquired " + m.field
+	q.holding = q.add(&step{kind: kind{activity: leading}, node: node, first: first, last: last, title: title})
+	q.stuck = m
+	return true
 }
 
 // holderOf returns the line at which a mutex was last acquired in a path, and the last statement that its function then
@@ -133,6 +119,8 @@ func (q *inquiry) addLockHolder() {
 	}
 	if acquired != nil {
 		q.acts = append(q.acts, fact{in: q.holding, line: *acquired, role: Locks})
+	} else {
+		q.addBlocked()
 	}
 }
 

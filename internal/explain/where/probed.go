@@ -32,11 +32,17 @@ type probedFact struct {
 // probe describes some steps from a trace up to an event, and selects lines if there is a topic. text describes the
 // failure, with its headline on the first line, and cited lists the events of its explanation.
 func (q *inquiry) probe(focus []*step, until uint64, text string, cited []uint64) *Report {
-	program, trace, err := q.Tracer(gotrace.NewRequest(q.Scenario, q.Result, &q.Options, until))
+	request, fingerprint := gotrace.NewRequest(q.Scenario, q.Result, &q.Options, until), q.Result.Fingerprint
+	if stop := q.stopAt(); stop > 0 {
+		o := q.Options
+		o.StopAtEvent, request.StopAtEvent = stop, stop
+		fingerprint = q.Repeat(o).Fingerprint
+	}
+	program, trace, err := q.Tracer(request)
 	switch {
 	case err != nil:
 		return &Report{Missing: err.Error()}
-	case trace.Fingerprint != q.Result.Fingerprint:
+	case trace.Fingerprint != fingerprint:
 		return &Report{Missing: gotrace.ErrDiffers.Error()}
 	case len(trace.Spans) == 0:
 		return &Report{Missing: "the nodes ran no code of your module or of a Raft library"}
@@ -52,7 +58,7 @@ func (q *inquiry) probe(focus []*step, until uint64, text string, cited []uint64
 		return p.markChanged(q.report())
 	}
 	headline, _, _ := strings.Cut(text, "\n")
-	p.findFacts(headline)
+	p.findRoles(headline)
 	candidates := p.rank(text, cited)
 	changed := p.changedLines(candidates)
 	p.selectVisits(slices.DeleteFunc(candidates, func(c candidate) bool { return c.routine }))
@@ -91,8 +97,8 @@ func (p *probed) readPath(in *passage) {
 	}
 }
 
-// findFacts adds the statement that panicked, or else the last assignments of the topic's first variable.
-func (p *probed) findFacts(headline string) {
+// findRoles adds the statement that panicked, or else the last assignments of the topic's first variable.
+func (p *probed) findRoles(headline string) {
 	if at := p.panicked; p.about.crash && at >= 0 {
 		for p.caller(at) >= 0 && mentions(p.Functions[p.siteAt(at).Function].Name, panicHelpers) > 0 {
 			at = p.caller(at)
@@ -144,6 +150,30 @@ func (p *probed) decision(at int32) int32 {
 	return -1
 }
 
+// earlierOperands returns the latest assignment, in an earlier event, of a field that the first fact's condition has
+// read. For a leader that counts copies after a second election, it adds the step that should have reset them.
+func (p *probed) earlierOperands() (found []int32) {
+	if len(p.facts) == 0 {
+		return nil
+	}
+	in := p.spanAt(p.facts[0].at)
+	if slices.Contains(p.about.watched, matchState) && p.all.reelected(in.node, in.event) {
+		found = append(found, p.lastAssignment(in.node, p.assignersOf(roleState), in.first))
+	}
+	if branch := p.decision(p.facts[0].at); branch >= 0 {
+		latest := int32(-1)
+		for _, field := range p.fieldsRead(branch) {
+			writers := p.lastVisits(in.node, p.writers[field], branch)
+			if len(writers) > 0 && writers[0] < in.first && !p.incidental(writers[0]) &&
+				len(p.syntaxOf(p.visits[writers[0]].site).stored) > 0 && !slices.Contains(p.siteAt(p.facts[0].at).Writes, field) {
+				latest = max(latest, writers[0])
+			}
+		}
+		found = append(found, latest)
+	}
+	return slices.DeleteFunc(found, func(at int32) bool { return at < 0 })
+}
+
 // selectVisits shows the facts, and then the best candidates. Each passage lists its lines in the order of the run.
 func (p *probed) selectVisits(candidates []candidate) {
 	const maxPassages = 5
@@ -162,6 +192,8 @@ func (p *probed) selectVisits(candidates []candidate) {
 			s.flows[in], used = flowOf(in.Lines), used+1
 		}
 		line := new(p.hit(at).withStack()).line(p.finder)
+		line.Number = p.shownFor(at).Number
+		line.Text = line.file.Line(line.Number)
 		line.Task, line.Depth, line.visit = 1, len(line.stack())-1, at
 		if s.show(in, line, role) && role == Panics {
 			in.setStack(&line)
@@ -176,10 +208,17 @@ func (p *probed) selectVisits(candidates []candidate) {
 			show(branch, Decides)
 		}
 	}
+	for _, at := range p.earlierOperands() {
+		show(at, Assigns)
+	}
+	ranked := slices.Clone(candidates)
 	for len(s.chosen) < maxSelected && len(candidates) > 0 {
 		i := p.best(candidates, s.chosen)
 		show(candidates[i].at, "")
 		candidates = slices.Delete(candidates, i, i+1)
+	}
+	if len(s.chosen) > 0 {
+		s.mark(p.bestShown(ranked, s.chosen))
 	}
 	for _, in := range p.passages {
 		slices.SortFunc(in.shown, func(a, b Line) int { return cmp.Compare(a.visit, b.visit) })

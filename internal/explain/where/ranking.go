@@ -1,6 +1,7 @@
 package where
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -68,8 +69,9 @@ func (p *probed) rank(text string, events []uint64) (found []candidate) {
 		s, line := &p.Sites[site], p.syntaxOf(int32(site))
 		emptyFunction := s.Kind == goprobe.Entry && strings.HasSuffix(line.code, "{}")
 		switch {
-		case line.logs || line.routine && !emptyFunction:
+		case line.logs || line.routine && !emptyFunction || p.incidental(c.at):
 			c.routine = true
+		case delegation.MatchString(line.code) && p.visits[c.at].result >= 0, fieldReturn.MatchString(line.code):
 		case s.Kind == goprobe.Return && !line.emptyExit:
 			c.signals[returns] = 100
 		case s.Kind == goprobe.Statement && len(s.Writes) == 0:
@@ -78,9 +80,73 @@ func (p *probed) rank(text string, events []uint64) (found []candidate) {
 		for signal, strength := range c.signals {
 			c.score += weights[signal] * strength
 		}
+		if line.trivialExit() && !p.isWholeBody(c.at) && !p.endsCase(c.at) { // its condition says more
+			branches := p.branches(c.at)
+			if len(branches) > 0 && int32(site) < p.siteAt(branches[0]).Encloses {
+				found = append(found, candidate{at: branches[0], score: c.score, routine: c.routine})
+			}
+			c.routine = true
+		}
 		found = append(found, c)
 	}
 	return found
+}
+
+// These returns only pass on the result of a call, or some fields.
+var (
+	delegation  = regexp.MustCompile(`^return [\w.]+\([\w., ]*\)$`)
+	fieldReturn = regexp.MustCompile(`^return [\w, ]+\.[\w., ]+$`)
+)
+
+// endsCase reports whether a visit is a trivial return right below a case, which may have no probe of its own.
+func (p *probed) endsCase(at int32) bool {
+	site := p.table.Sites[p.visits[at].site]
+	return new(p.syntaxOf(p.visits[at].site)).trivialExit() &&
+		strings.HasPrefix(codeOf(p.texts[site.File].Line(int(site.Line)-1)), "case ")
+}
+
+// shownFor returns the line that stands for a visit.
+func (p *probed) shownFor(at int32) source.Line {
+	line := p.table.LineOf(int(p.visits[at].site))
+	if p.endsCase(at) {
+		line.Number--
+	}
+	return line
+}
+
+// isWholeBody reports whether a visit is the first in its call.
+func (p *probed) isWholeBody(at int32) bool { return p.visits[at].previous == p.visits[at].entry }
+
+// describers are the methods by which raftsim or a log looks at a value. They decide nothing.
+var describers = []string{"Explain", "Clone", "String", "Name"}
+
+// incidental reports whether a visit only describes a value, or constructs a node in a first start that is not in
+// focus.
+func (p *probed) incidental(at int32) bool {
+	if in := p.spanAt(at); p.all.firstBoot(in.node, in.event) && !slices.Contains(p.focus, in) {
+		return true
+	}
+	for ; at >= 0; at = p.caller(at) {
+		_, method, _ := strings.Cut(p.Functions[p.siteAt(at).Function].Name, ".")
+		if slices.Contains(describers, method) {
+			return true
+		}
+	}
+	return false
+}
+
+// bestShown returns the statement that has panicked, or else the chosen line with the highest score.
+func (p *probed) bestShown(candidates []candidate, chosen []source.Line) source.Line {
+	best, score := chosen[0], 0
+	if len(p.facts) > 0 && p.facts[0].role == Panics {
+		return best
+	}
+	for _, c := range candidates {
+		if line := p.shownFor(c.at); c.score > score && slices.Contains(chosen, line) {
+			best, score = line, c.score
+		}
+	}
+	return best
 }
 
 func (p *probed) addWording(all []candidate, text string) {
@@ -169,16 +235,22 @@ func (p *probed) addSlices(all []candidate) {
 
 // best returns the index of the candidate to show next. A reader sees the neighbors of a line that is shown already.
 func (p *probed) best(candidates []candidate, chosen []source.Line) (best int) {
-	const neighborhood, penalty = 4, 2300
+	const neighborhood, penalty, sameFunction = 4, 2300, 600
 	worth := func(c *candidate) int {
 		at := p.table.LineOf(int(p.visits[c.at].site))
 		near := func(l source.Line) bool {
 			return max(l.Number-at.Number, at.Number-l.Number) <= neighborhood && l.File == at.File
 		}
+		score, function := c.score, p.Functions[p.siteAt(c.at).Function].Lines
 		if slices.ContainsFunc(chosen, near) {
-			return c.score - penalty
+			score -= penalty
 		}
-		return c.score
+		for _, l := range chosen {
+			if l.File == at.File && int(function.First) <= l.Number && l.Number <= int(function.Last) {
+				score -= sameFunction
+			}
+		}
+		return score
 	}
 	for i := range candidates {
 		if worth(&candidates[i]) > worth(&candidates[best]) {

@@ -1,6 +1,7 @@
 package where
 
 import (
+	"cmp"
 	"slices"
 
 	"raftsim/internal/linux/source"
@@ -8,14 +9,16 @@ import (
 
 // A step runs far more lines than fit on a screen. This file shows the facts, and context.go uses the remaining space.
 
-// maxSelected is the number of lines that are shown by default.
-const maxSelected = 12
+// maxSelected is the most lines that are shown by default. Assignments leave minContext of them to context.go.
+const maxSelected, minContext = 8, 2
 
 // selection holds the lines that are shown so far.
 type selection struct {
 	*findings
 	flows  map[*passage]*flow
 	chosen []source.Line
+	// mostRelevant is the best line without a role, if there is one.
+	mostRelevant source.Line
 }
 
 // selectLines fills in the lines that each passage shows by default, and moves the passage of the first act to the top.
@@ -25,7 +28,9 @@ func (f *findings) selectLines() {
 		s.flows[p] = flowOf(p.Lines)
 	}
 	for _, act := range f.acts {
-		s.showFact(act)
+		if !f.reveals(act) || act.role == Replies { // the request that happens to reveal a state is unrelated to it
+			s.showFact(act)
+		}
 		if act.role == Panics {
 			s.showOperands(act)
 		}
@@ -33,17 +38,104 @@ func (f *findings) selectLines() {
 			act.in.setStack(&act.line)
 		}
 	}
-	for i, assignment := range f.assignments {
-		if i == 0 && mentions(assignment.line.Function, handlerNames(assignment.in.of)) == 0 {
-			assignment.callers = 1
-		}
-		s.showFact(assignment)
-	}
+	s.showAssignments()
 	s.showLock()
-	s.addContext()
+	s.fill()
 	if len(f.acts) > 0 {
-		first := f.acts[0].in
-		f.passages = slices.Insert(slices.DeleteFunc(f.passages, func(p *passage) bool { return p == first }), 0, first)
+		first := f.acts[0]
+		if len(s.chosen) == 0 {
+			s.showFact(first)
+		}
+		f.passages = slices.DeleteFunc(f.passages, func(p *passage) bool { return p == first.in })
+		f.passages = slices.Insert(f.passages, 0, first.in)
+	}
+	s.markBest()
+}
+
+// showAssignments shows those of the topic's state, and the reasons for the main fact.
+func (s *selection) showAssignments() {
+	main := s.mainFact()
+	for i := range s.assignments {
+		f := &s.assignments[i]
+		if f == main && !f.main && mentions(f.line.Function, handlerNames(f.in.of)) == 0 {
+			f.callers = 1
+		}
+		if f == main {
+			s.showFact(*f)
+		} else if !f.operand && len(s.chosen) < maxSelected-minContext {
+			s.showAssignment(f)
+		}
+	}
+	if main == nil {
+		return
+	}
+	if condition := s.flows[main.in].conditionOf(main); s.about.turnsOn(condition) {
+		const maxLocals = 2
+		locals := condition.definitions()
+		for _, local := range locals[:min(len(locals), maxLocals)] {
+			s.show(main.in, *local.line, Assigns)
+		}
+	}
+}
+
+func (s *selection) showAssignment(f *fact) {
+	s.show(f.in, f.line, Assigns)
+	s.show(f.in, *f.line.stack()[f.callerDepth()], Calls)
+}
+
+// fill shares the remaining space between the context and the operands. The holder of a mutex needs neither.
+func (s *selection) fill() {
+	if len(s.acts) > 0 && s.acts[0].role == Holds {
+		return
+	}
+	operands := slices.DeleteFunc(slices.Clone(s.assignments), func(f fact) bool { return !f.operand })
+	for i := range operands {
+		if free := maxSelected - len(s.chosen); free > minContext+i || i == 0 && free > 1 {
+			s.showAssignment(&operands[i])
+		}
+	}
+	s.addContext()
+}
+
+// markBest marks the deciding line, or else the most relevant one.
+func (s *selection) markBest() {
+	if len(s.chosen) == 0 {
+		return
+	}
+	best := cmp.Or(s.mostRelevant, s.chosen[0])
+	if line := s.decidingLine(); line != nil && slices.Contains(s.chosen, line.position()) {
+		best = line.position()
+	}
+	s.mark(best)
+}
+
+// decidingLine returns the main fact, or its condition if the fact itself is an ordinary part of Raft, or nil.
+func (s *selection) decidingLine() *Line {
+	main := s.mainFact()
+	if main == nil {
+		return nil
+	}
+	message := main.message || main.role == Replies
+	ordinary := message || main.role == Assigns && !main.main && !s.about.recovers
+	switch condition := s.flows[main.in].conditionOf(main); {
+	case ordinary && s.about.turnsOn(condition):
+		return condition.line
+	case message:
+		return nil
+	case main.role == Assigns && main.line.inSetter():
+		return main.line.stack()[main.callerDepth()]
+	}
+	return &main.line
+}
+
+// mark sets Best in a line that is shown.
+func (s *selection) mark(best source.Line) {
+	for _, p := range s.passages {
+		for _, lines := range [][]Line{p.shown, p.Lines} {
+			for i := range lines {
+				lines[i].Best = lines[i].Selected && lines[i].position() == best
+			}
+		}
 	}
 }
 
@@ -63,7 +155,7 @@ func (s *selection) show(p *passage, line Line, role Role) bool {
 // showLock shows where the critical section of the first fact began, since any check before that line may be outdated.
 func (s *selection) showLock() {
 	facts := slices.DeleteFunc(slices.Concat(s.acts, s.assignments), func(f fact) bool { return f.message })
-	if len(facts) == 0 {
+	if len(facts) == 0 || facts[0].operand || s.about.catchesUp || len(s.chosen) >= maxSelected-minContext {
 		return
 	}
 	f, stack := facts[0], facts[0].line.stack()
@@ -88,25 +180,18 @@ func (s *selection) showLock() {
 
 // showOperands shows the last assignments of the local variables that a fact's line has read.
 func (s *selection) showOperands(f fact) {
-	own := s.flows[f.in].known[f.line.position()]
-	if own == nil || !slices.Contains(own.in.body, own) {
-		return
-	}
-	unknown := slices.DeleteFunc(slices.Clone(own.reads), isField)
-	for _, earlier := range slices.Backward(own.in.body[:slices.Index(own.in.body, own)]) {
-		count := len(unknown)
-		unknown = slices.DeleteFunc(unknown, func(name string) bool { return slices.Contains(earlier.writes, name) })
-		if len(unknown) < count {
+	if own := s.flows[f.in].known[f.line.position()]; own != nil {
+		for _, earlier := range own.definitions() {
 			s.show(f.in, *earlier.line, Assigns)
 		}
 	}
 }
 
 // reveals reports whether a fact is a message that only shows an earlier decision.
-func (s *selection) reveals(f fact) bool {
-	assigned := slices.ContainsFunc(s.assignments, func(o fact) bool { return o.in.of.activity != leading })
-	elsewhere := slices.ContainsFunc(s.passages, func(p *passage) bool { return p != f.in && p.of.decisive })
-	return f.message && !s.about.contents && (assigned && s.about.revealsLater || elsewhere)
+func (f *findings) reveals(act fact) bool {
+	assigned := slices.ContainsFunc(f.assignments, func(o fact) bool { return o.in.of.activity != leading && !o.operand })
+	elsewhere := slices.ContainsFunc(f.passages, func(p *passage) bool { return p != act.in && p.of.decisive })
+	return act.message && !f.about.contents && (assigned && f.about.revealsLater || elsewhere)
 }
 
 // showFact shows a fact's line, its callers and its deciding branch.
@@ -116,19 +201,15 @@ func (s *selection) showFact(f fact) {
 	if !added && f.role != Assigns || s.reveals(f) || s.about.crash && f.role == Assigns {
 		return
 	}
-	stack := f.line.stack()
-	depth := min(f.callers, len(stack)-1)
+	stack, depth := f.line.stack(), f.callerDepth()
 	callers := stack[1 : depth+1]
-	if f.role == Assigns || f.role == Sends { // a chain of setters or wrappers says no more than its caller
-		for depth+1 < len(stack) && stack[depth].inSetter() {
-			depth++
-		}
+	if f.role == Assigns || f.role == Sends {
 		callers = stack[depth : depth+1]
 	}
 	for _, caller := range callers {
 		s.show(f.in, *caller, Calls)
 	}
-	if branch := s.flows[f.in].decision(stack[:min(max(depth, 1)+1, len(stack))]); branch != nil {
+	if branch := s.flows[f.in].conditionOf(&f); branch != nil && f.role != Fails && f.role != IsLost {
 		s.show(f.in, *branch.line, Decides)
 	}
 }

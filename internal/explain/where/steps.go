@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
+	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
@@ -77,6 +79,20 @@ func (s *step) text() string {
 	return cmp.Or(s.title, fmt.Sprintf("%v ran", s.node))
 }
 
+// titleOf does not attribute a step to a client if a peer's data, which may not be decoded, has arrived in it too.
+func (s *steps) titleOf(one *step) string {
+	if one.activity != serving {
+		return one.text()
+	}
+	for _, e := range s.Events[one.first : one.last+1] {
+		hasData := !e.Packet() || e.Segment && !strings.HasPrefix(e.Name, "ACK")
+		if e.Node == one.node && e.Kind.Sent() && e.From != raftdef.None && e.From != e.Node && hasData {
+			return fmt.Sprintf("%v received a client's request and data from %v", one.node, e.From)
+		}
+	}
+	return one.text()
+}
+
 func (s *step) isCampaign() bool {
 	return s.activity == sending && (s.message == wire.Vote || s.message == wire.PreVote)
 }
@@ -105,6 +121,9 @@ type steps struct {
 	stalled bool
 	// single is set if each step is one event.
 	single bool
+	// onset is that of a stall, or nil. omitted counts the events after [steps.end].
+	onset   *narrative.Onset
+	omitted int
 }
 
 func findSteps(r *recording.Run) *steps {
@@ -232,6 +251,31 @@ func (s *steps) lastUpTo(id uint64) int {
 func (s *steps) boots(node raftdef.NodeID, id uint64) bool {
 	event := s.lastUpTo(id)
 	return s.latest(node, event, func(o *step) bool { return o.activity == booting && o.contains(event) }) != nil
+}
+
+// firstBoot reports whether a node is starting for the first time in the event with an ID.
+func (s *steps) firstBoot(node raftdef.NodeID, id uint64) bool {
+	i := slices.IndexFunc(s.all, func(o *step) bool { return o.node == node && o.activity == booting })
+	if i < 0 {
+		return false
+	}
+	// A client's early request ends the step of a program that is still starting.
+	event, boot := s.lastUpTo(id), s.all[i]
+	next := slices.IndexFunc(s.all[i+1:], func(o *step) bool { return o.node == node && o.activity != serving })
+	return boot.contains(event) || !s.single && next >= 0 && event < s.all[i+1+next].first &&
+		s.Events[event].At-s.Events[boot.first].At < longestBoot
+}
+
+// reelected reports whether a node leads at the event with an ID, and has led an earlier term since its start.
+func (s *steps) reelected(node raftdef.NodeID, id uint64) bool {
+	t := &s.Nodes[node-1]
+	k := t.Index(s.lastUpTo(id))
+	for now := t.Before(k + 1); now.Role == raftdef.Leader && k >= 0 && t.States[k].Up; k-- {
+		if t.States[k].Role == raftdef.Leader && t.States[k].Term < now.Term {
+			return true
+		}
+	}
+	return false
 }
 
 // leadingTo returns the part of a node's step that ends with an event.

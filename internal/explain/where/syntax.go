@@ -99,6 +99,12 @@ func (s *syntax) sends() bool { return sendCall.MatchString(s.code) && !s.header
 
 func (s *syntax) answers() bool { return answerCall.MatchString(s.code) && !s.header }
 
+// plainReturn matches the return of constants and local variables.
+var plainReturn = regexp.MustCompile(`^return( -?\w+(, -?\w+)*)?;?$`)
+
+// trivialExit reports whether a line returns without computing anything.
+func (s *syntax) trivialExit() bool { return s.emptyExit || plainReturn.MatchString(s.code) }
+
 func isField(name string) bool { return strings.HasPrefix(name, ".") }
 
 // assigned returns the first field that the line assigns and that has one of some names, or "". A variable that the

@@ -15,6 +15,11 @@ const maxText = 100
 
 const noFacts = "no line is known to have caused the failure; the following only ran near it"
 
+// goWrapper is in the name of the function that the compiler generates for a go statement.
+const goWrapper = ".gowrap"
+
+const bestLegend = "the line marked > ranks first; the bug may be in another, or be a missing statement"
+
 const changedTitle = "these lines ran in functions that git diff HEAD changes (marked +)"
 
 // Block is a titled part of a report's text.
@@ -26,19 +31,12 @@ type Block struct {
 
 // Text formats the report for a terminal, without a final newline. Unless whole is set, it has only the selected lines.
 func (r *Report) Text(whole bool) string {
-	waiting := "the goroutines of the blocked node\n    " + strings.Join(r.Waiting, "\n    ")
-	if len(r.Steps) == 0 && r.Waiting != nil {
-		return "where: " + waiting
-	}
-	if len(r.Steps) == 0 {
+	if len(r.Steps) == 0 && r.Waiting == nil {
 		return "where: no source lines, because " + r.Missing
 	}
 	var lines []string
 	for _, b := range r.Blocks(whole) {
 		lines = append(append(lines, b.Title), b.Lines...)
-	}
-	if r.Waiting != nil {
-		lines = append(lines, waiting)
 	}
 	lines[0] = "where: " + lines[0]
 	if legend := r.Legend(whole); legend != "" {
@@ -47,8 +45,22 @@ func (r *Report) Text(whole bool) string {
 	return strings.Join(lines, "\n")
 }
 
-// Blocks returns a block for the changed functions, if any, and one for each step that has lines to show.
+// Blocks returns a block for the changed functions, for each step that has lines to show, and for the goroutines.
 func (r *Report) Blocks(whole bool) (blocks []Block) {
+	if len(r.Steps) > 0 {
+		blocks = r.stepBlocks(whole)
+	}
+	if r.Waiting != nil {
+		b := Block{Title: r.waitingTitle}
+		for _, line := range r.Waiting {
+			b.Lines = append(b.Lines, "  "+line)
+		}
+		blocks = append(blocks, b)
+	}
+	return blocks
+}
+
+func (r *Report) stepBlocks(whole bool) (blocks []Block) {
 	names, width, roleWidth := r.fileNames(), 0, 1
 	place := func(l *Line) string {
 		if l.Changed {
@@ -82,7 +94,8 @@ func (r *Report) Blocks(whole bool) (blocks []Block) {
 			if whole && l.Unusual {
 				mark = "*"
 			}
-			b.Lines = append(b.Lines, fmt.Sprintf("  %s %-*s  %s%s", mark, width, place(&l), indent, l.brief()))
+			text := fmt.Sprintf("%s %s %-*s  %s%s", l.pointer(whole), mark, width, place(&l), indent, l.brief())
+			b.Lines = append(b.Lines, text+functionNote(lines, k, whole))
 		}
 		if whole && s.Truncated {
 			b.Lines = append(b.Lines, fmt.Sprintf("  (at most %d runs of a line, and %d in all)", maxRepeats, maxHits))
@@ -104,6 +117,24 @@ func (r *Report) Blocks(whole bool) (blocks []Block) {
 	return blocks
 }
 
+// pointer returns the first column of a line.
+func (l *Line) pointer(whole bool) string {
+	if l.Best && !whole {
+		return ">"
+	}
+	return " "
+}
+
+// functionNote names the function of a selected line, unless the line above has done so.
+func functionNote(lines []Line, i int, whole bool) string {
+	l := &lines[i]
+	if whole || l.Path == "" || l.Function == "" || i > 0 && !l.Best && lines[i-1].Function == l.Function {
+		return ""
+	}
+	function, _, _ := strings.Cut(l.Function, goWrapper)
+	return "  (in " + function + ")"
+}
+
 func (r *Report) changedBlock(place func(*Line) string) Block {
 	b, width := Block{Title: changedTitle}, 0
 	for _, l := range r.Changed {
@@ -119,6 +150,10 @@ func (r *Report) changedBlock(place func(*Line) string) Block {
 // Legend explains the marks of the lines that are shown, or is "".
 func (r *Report) Legend(whole bool) string {
 	legend := r.unusualLegend(whole)
+	hasBest := func(s Step) bool { return slices.ContainsFunc(s.shown, func(l Line) bool { return l.Best }) }
+	if !whole && slices.ContainsFunc(r.Steps, hasBest) {
+		legend = bestLegend
+	}
 	marked := func(s Step) bool { return slices.ContainsFunc(s.Shown(whole), func(l Line) bool { return l.Changed }) }
 	if len(r.Changed) == 0 && slices.ContainsFunc(r.Steps, marked) { // otherwise a title explains it
 		return strings.TrimPrefix(legend+"; + is in a function that git diff HEAD changes", "; ")

@@ -37,6 +37,8 @@ type topic struct {
 	application bool
 	// restarts means that only the diagnosis's earlier step matters, because the act is just the firing of a timer.
 	restarts bool
+	// catchesUp means that a follower does not get its leader's entries.
+	catchesUp bool
 	// general marks the topic of the rules that have none of their own.
 	general bool
 	// symptom is the topic of the failure's own rule, if this is the topic of its cause.
@@ -114,7 +116,7 @@ var topics = []topic{
 	{
 		rules: []string{failure.RuleAdoptTerm, failure.RuleTermsGrow}, codes: []string{"sent-entry-from-later-term"},
 		state: slices.Concat(roleFields, []string{"term"}), names: []string{"term", "follower", "stepdown", "lead"},
-		decided: highestTerm, stalled: ignoredTerm, watched: []variable{termState, roleState},
+		decided: highestTerm, stalled: ignoredTerm, watched: []variable{termState, roleState}, revealsLater: true,
 	},
 	{rules: []string{failure.RuleStaleTerm}, state: []string{"term"}, names: []string{".term", "currentterm", "stale"}},
 	{
@@ -142,7 +144,7 @@ var topics = []topic{
 		rules:   []string{words.BacksUp, words.Hint, words.BacksUpOrCompacted, words.AcceptsStart},
 		state:   []string{"next", "conflict", "hint", "xterm", "xindex", "xlen"},
 		names:   []string{"next", "conflict", "reject", "success", "match", "error"},
-		stalled: lastRefusal(wire.Append), watched: []variable{nextState}, inputs: true,
+		stalled: lastRefusal(wire.Append), watched: []variable{nextState}, inputs: true, catchesUp: true,
 	},
 	{
 		rules: []string{failure.RuleMajorityCopies, failure.RuleOwnTerm, words.Commits},
@@ -215,7 +217,9 @@ var topics = []topic{
 // isEffect reports whether a statement is one of those from which the topic's slice starts.
 func (t *topic) isEffect(s *statement) bool {
 	durability := fileOperation.MatchString(s.code) || s.branch && mentions(s.code, t.names) > 0
-	return s.assigned(t.state) != "" || mentions(s.in.name, t.functions) > 0 || t.files && durability
+	fillsMessage := s.continues && len(s.stored) == 0 && !t.contents && !t.catchesUp
+	return s.assigned(t.state) != "" && !fillsMessage ||
+		mentions(s.in.name, t.functions) > 0 || t.files && durability
 }
 
 // skipsEffect reports whether a branch has kept such a statement from running.
@@ -261,7 +265,7 @@ func topicOfFailure(r *verdict.Result, d *narrative.Diagnosis) *topic {
 // topicOf returns the topic of a failure, or a general one. Of several rules, the last is the most specific.
 func topicOf(property, code string, rules []string) *topic {
 	if property == script.NoPanic {
-		return &topic{crash: code != failure.CallBlocked.Code, inputs: true}
+		return &topic{crash: true, inputs: true}
 	}
 	var found *topic
 	for _, rule := range rules {

@@ -127,11 +127,11 @@ type tracing struct {
 }
 
 // repeat runs again with some windows. mismatch is the reason why the hits cannot be used, or "".
-func (r *Run) repeat(windows []*window, c collector, withLibrary bool) (t *tracing, mismatch string) {
-	t = &tracing{collector: c, ahead: slices.Clone(windows), withLibrary: withLibrary}
+func (q *inquiry) repeat(windows []*window, c collector) (t *tracing, mismatch string) {
+	r, stop := q.Run, q.stopAt()
+	t = &tracing{collector: c, ahead: slices.Clone(windows), withLibrary: q.withLibrary}
 	slices.SortStableFunc(t.ahead, func(a, b *window) int { return cmp.Compare(a.firstID, b.firstID) })
-	if slices.ContainsFunc(windows, func(w *window) bool { return w.file != nil }) ||
-		slices.ContainsFunc(r.Recording.Spells, func(s recording.Spell) bool { return s.Errors }) {
+	if q.about != nil && q.filesMatter() {
 		t.operations = map[raftdef.NodeID][]operation{}
 	}
 	recorder := recording.NewRecorder(recording.Keep{From: 1, To: 1})
@@ -143,7 +143,7 @@ func (r *Run) repeat(windows []*window, c collector, withLibrary bool) (t *traci
 		record(run, e)
 		t.world = run.World()
 		t.before(uint64(e.ID))
-		if c.finished(t.event) {
+		if c.finished(t.event) || stop > 0 && t.event > stop {
 			run.World().Stop()
 		}
 	}
@@ -152,12 +152,20 @@ func (r *Run) repeat(windows []*window, c collector, withLibrary bool) (t *traci
 	}
 	switch result := r.Repeat(o); {
 	case result.Fingerprint == r.Result.Fingerprint || c.finished(t.event):
+	case stop > 0 && t.event > stop && startsWith(r.Recording.Traffic, recorder.Traffic, t.python):
 	case !t.python:
 		return t, "the run differs when it is repeated with line traps; the program may not be deterministic"
 	case result.Events != r.Result.Events || !sameMessages(recorder.Traffic, r.Recording.Traffic):
 		return t, "the nodes send other messages when Python traces their lines"
 	}
 	return t, ""
+}
+
+// startsWith compares the messages of a run with those of a shorter repetition. Unless the tracing may change the run,
+// a lack of messages is no reason for doubt. Either recording may have been cut short.
+func startsWith(all, first []recording.Transmission, intrusive bool) bool {
+	count := min(len(all), len(first))
+	return count == 0 && !intrusive || sameMessages(all[:count], first[:count])
 }
 
 // sameMessages ignores times, which a few further system calls shift. Without messages, nothing shows that runs agree.

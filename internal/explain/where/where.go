@@ -26,13 +26,14 @@ type Report struct {
 	Changed []ChangedLine `json:"changed,omitempty"`
 	// Steps starts with the step of the act.
 	Steps []Step `json:"steps,omitempty"`
-	// Waiting is set for a node that is blocked. It has a line for each distinct stack of its goroutines.
+	// Waiting has a line for each group of goroutines that is blocked or spins during a stall.
 	Waiting []string `json:"waiting,omitempty"`
 	// Missing is a clause that says why there are no steps.
 	Missing string `json:"missing,omitempty"`
 
 	// programFiles lists all source files of the programs that ran in the steps.
 	programFiles []string
+	waitingTitle string
 }
 
 // Step is the work of one node on one message, request or timer.
@@ -74,6 +75,11 @@ const (
 	Decides Role = "branch"
 	// IsEdited occurs only in [Report].Changed.
 	IsEdited Role = "edited"
+
+	// isBlocked and spins are the lines of goroutines in a stall. discards truncates or removes a file.
+	isBlocked Role = "blocked"
+	spins     Role = "spin"
+	discards  Role = "file"
 )
 
 // Line is one execution of a source line.
@@ -96,6 +102,8 @@ type Line struct {
 	Changed bool `json:"changed,omitempty"`
 	// Selected marks the few lines that are shown by default.
 	Selected bool `json:"selected,omitempty"`
+	// Best marks the one selected line at which a reader should start. That is a ranking, and no proof.
+	Best bool `json:"best,omitempty"`
 	// Role is "" for a line that is only known to have run.
 	Role Role `json:"role,omitempty"`
 
@@ -167,54 +175,77 @@ func (r *Run) OfFailure(d *narrative.Diagnosis) *Report {
 	switch kind := failure.Lookup(r.Result.Property, r.Result.Code); {
 	case kind == nil || kind.About&failure.Service == 0:
 	case kind == failure.HandlerStuck && r.Result.Stack != "":
-		return &Report{Waiting: []string{r.Result.Stack}} // the handler has run no line since
+		return &Report{Waiting: []string{r.Result.Stack}, waitingTitle: "the stuck handler"} // it has run no line since
 	default:
 		return &Report{Missing: "the failure points to the service or its clerk, and to no step of Raft"}
 	}
 	q := r.newInquiry()
-	all, about := q.all, topicOfFailure(r.Result, d)
-	blocked := failure.Lookup(r.Result.Property, r.Result.Code) == failure.CallBlocked
-	all.stalled = blocked || d.Action.Node == raftdef.None
-	focus := all.ofFailure(d, r.Result, about)
-	if about.symptom != nil && all.decidedBeforeRequest(d, focus) {
-		about = about.symptom
-		focus = all.ofFailure(d, r.Result, about)
-	}
-	if r.Tracer != nil {
+	focus := q.chooseFocus(d)
+	switch {
+	case r.Tracer != nil:
 		until := max(d.Action.Event, r.Result.Event)
-		if all.stalled {
-			until = r.Result.Events
+		if q.all.stalled {
+			until = cmp.Or(q.stopAt(), r.Result.Events)
 		}
-		q.about = about
 		return q.probe(focus, until, strings.Join([]string{d.Headline, d.Text, d.Rule, r.Result.Code}, "\n"), r.Cited)
+	case q.all.onset != nil:
+		return q.ofStuckProgram(d, focus)
 	}
+	return q.ofProgram(d, focus)
+}
+
+// chooseFocus sets the topic of a failure, and returns its steps.
+func (q *inquiry) chooseFocus(d *narrative.Diagnosis) []*step {
+	all, fields := q.all, &q.Result.Fields
+	if onset := q.onsetOf(d); onset != nil {
+		all.endAt(onset, append([]uint64{d.Damage.Event}, fields.Events...)...)
+	}
+	q.about, all.stalled = topicOfFailure(q.Result, d), all.onset != nil || d.Action.Node == raftdef.None
+	if all.onset != nil && fields.Stall == failure.StallBehind && d.Damage.Event == 0 && q.about.catchesUp {
+		if focus, about := all.ofLaggard(); len(focus) > 0 {
+			q.about = cmp.Or(about, q.about)
+			return focus
+		}
+	}
+	focus := all.ofFailure(d, q.Result, q.about)
+	if q.about.symptom != nil && all.decidedBeforeRequest(d, focus) {
+		q.about = q.about.symptom
+		focus = all.ofFailure(d, q.Result, q.about)
+	}
+	return focus
+}
+
+// ofProgram traces the steps of a native program.
+func (q *inquiry) ofProgram(d *narrative.Diagnosis, focus []*step) *Report {
 	if len(focus) == 0 {
 		return &Report{Missing: "the failure points to no step of one node; --source --event ID shows any event"}
 	}
 	q.afterStall = slices.Contains(d.Statements, narrative.RuleCheckUnderLock)
-	q.actionEvent = all.Place(cmp.Or(d.Action.Event, d.Damage.Event))
-	files := all.fileSteps(focus, r.suspectedLosses(about, focus[0]))
-	panicked := about.crash && strings.Contains(r.Result.Stack, traceStart)
-	q.about, q.withLibrary = about, len(files) > 0 || panicked || r.Result.Fields.LibraryBug != ""
-	report := &Report{Missing: q.trace(append(focus, files...))}
+	q.actionEvent = q.all.Place(cmp.Or(d.Action.Event, d.Damage.Event))
+	var files []*step
+	if q.filesMatter() {
+		files = q.all.fileSteps(focus, q.suspectedLosses(q.about, focus[0]))
+	}
+	panicked := q.about.crash && strings.Contains(q.Result.Stack, traceStart)
+	q.withLibrary = len(files) > 0 || panicked || q.Result.Fields.LibraryBug != ""
+	missing := q.trace(append(focus, files...))
 	// The runtime sleeps between a panic and the exit, by the node's own clock, and other steps may begin meanwhile.
 	for _, sleep := range []time.Duration{5 * time.Millisecond, 500 * time.Millisecond} {
 		if panicked && !slices.ContainsFunc(q.acts, func(f fact) bool { return f.role == Panics }) {
-			focus[0], q.acts, q.assignments = all.extendBack(focus[0], sleep), nil, nil
-			report.Missing = q.trace(append(focus, files...))
+			focus[0] = q.all.extendBack(focus[0], sleep)
+			missing = q.trace(append(focus, files...))
 		}
 	}
-	if blocked && len(q.acts) == 0 {
-		report.Missing = "the node is blocked"
+	return q.selected(missing)
+}
+
+// selected returns the report of a trace, given its result.
+func (q *inquiry) selected(missing string) *Report {
+	if missing != "" {
+		return &Report{Missing: missing}
 	}
-	if report.Missing == "" {
-		q.selectLines()
-		report = q.report()
-	}
-	if blocked {
-		report.Waiting = strings.Split(r.Result.Stack, "\n")
-	}
-	return report
+	q.selectLines()
+	return q.report()
 }
 
 // OfEvent returns the lines of the step that an event belongs to.

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/failure"
 	"raftsim/internal/linux/source"
@@ -127,12 +128,12 @@ func TestSelectionPrefersDecisions(t *testing.T) {
 	text := (&Report{Steps: steps}).Text(false)
 	require.Len(t, steps[0].Shown(false), maxSelected)
 	require.NotRegexp(t, `Lock|Unlock|Printf`, text)
-	const title = "\nn1 ran in events 3 to 4 (12 of 30 lines that ran)\n"
+	const title = "\nn1 ran in events 3 to 4 (8 of 22 lines that ran)\n"
 	require.True(t, strings.HasPrefix(text, "where: "+noFacts+title), text)
-	require.True(t, strings.HasSuffix(text, "    raft.go:29  if request.Term < n.term {\n"+
-		"    raft.go:30  n.votedFor = none"), text)
+	require.True(t, strings.HasSuffix(text, "    raft.go:21  if request.Term < n.term {\n"+
+		">   raft.go:22  n.votedFor = none\n"+bestLegend), text)
 	text = (&Report{Steps: steps}).Text(true)
-	require.True(t, strings.HasSuffix(text, "  * raft.go:30  n.votedFor = none\n"+
+	require.True(t, strings.HasSuffix(text, "  * raft.go:22  n.votedFor = none\n"+
 		"* ran here, and in no other step of this kind in the run (9 compared)"), text)
 }
 
@@ -162,8 +163,8 @@ func TestMissingSyncShowsTheFileOperations(t *testing.T) {
 	about := ruleTopic(failure.RuleSyncFirst)
 	selectIn(steps, about, &step{kind: kind{handling, wire.Vote}, decisive: true})
 	text := (&Report{Steps: steps, programFiles: []string{"kv/main.go"}}).Text(false)
-	require.Contains(t, text, " raft/disk.go:13  if err := os.WriteFile(")
-	require.Contains(t, text, " raft/disk.go:14  return os.Rename(")
+	require.Contains(t, text, " raft/disk.go:9   if err := os.WriteFile(")
+	require.Contains(t, text, " raft/disk.go:10  return os.Rename(")
 }
 
 func TestRestoreOutranksTheEntriesAppliedBesideIt(t *testing.T) {
@@ -187,4 +188,25 @@ func TestEntriesAreAppliedWhenTheCommitIndexRises(t *testing.T) {
 	s := findSteps(traffic(commits(4), commits(5), commits(5)))
 	require.Equal(t, []*step{s.all[1]}, lastCommit(s, 2, len(s.Events)))
 	require.Nil(t, lastCommit(s, 1, len(s.Events)))
+}
+
+func TestUndecodedDataIsNoClientsRequest(t *testing.T) {
+	for name, want := range map[string]string{"ACK": "handled a client's request", "DATA 9": "and data from n2"} {
+		s := findSteps(&recording.Run{Events: []recording.Event{
+			{Kind: recording.Request, Node: 1}, {Kind: recording.Message, Node: 1, From: 2, Name: name, Segment: true},
+		}})
+		require.Contains(t, s.titleOf(s.all[0]), want)
+	}
+}
+
+func TestLaggardShowsASnapshotOnlyDuringTheStall(t *testing.T) {
+	all := slices.Repeat([]recording.Transmission{{Kind: wire.Append, From: 1, To: 2, Delivered: true}}, 200)
+	all[100].Kind = wire.Snapshot
+	wanted := map[[2]uint64]wire.Kind{{1, 190}: wire.Snapshot, {1, 90}: wire.Append, {110, 190}: wire.Append}
+	for period, want := range wanted {
+		s := findSteps(traffic(all...))
+		s.endAt(&narrative.Onset{Node: 2, Event: period[0], Settled: period[1]})
+		focus, _ := s.ofLaggard()
+		require.Equal(t, want, focus[0].message, period)
+	}
 }

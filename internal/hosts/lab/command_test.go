@@ -88,8 +88,8 @@ func TestBugsAtTheInterface(t *testing.T) {
 		},
 		"deadlock": {
 			send, "n.mu.Lock()\napplyCh <- m\napplyCh <- ApplyMsg{}\nn.mu.Unlock()",
-			`(?s)where: .*holding +adapter.go:\d+ [^\n]*applyCh <-.*the goroutines of the blocked node` +
-				`.*chan send in \S+ \(adapter.go:\d+\).*Lock in lock .* from Snapshot`,
+			`(?s)where: .*holding +adapter.go:\d+ [^\n]*applyCh <-.*goroutines in all 8 samples` +
+				`.*chan send in \S+ \(adapter.go:\d+\).*mutex in \S*lock .* from \S*Snapshot`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -34,9 +34,9 @@ var whereSample = []string{
 
 // whereFacts holds patterns for the lines with roles.
 var whereFacts = map[string]string{
-	"no-dir-sync":  `^where: a power failure undid the rename .*\n +lost .*os.Rename.*\n +caller .*replaceBytes`,
-	"vote-cleared": `^where: .*\n +reply .*VoteGranted: true(?s:.*)set .*n.votedFor = ""\n +branch .*n.votedFor != ""`,
-	"half-wins":    `^where: .*\n +send .*appendPath.*\n +set .*n.role.*\n +caller .*becomeLeader.*\n +branch .*needed`,
+	"no-dir-sync":  `^where: a power failure undid the rename .*\n> lost .*os.Rename.*\n +caller .*replaceBytes`,
+	"vote-cleared": `^where: .*\n +reply .*VoteGranted: true(?s:.*)> set .*n.votedFor = "".*\n +branch .*n.votedFor != ""`,
+	"half-wins":    `^where: .*\n +set .*n.role.*\n +caller .*becomeLeader.*\n> branch .*needed`,
 }
 
 // faultyLines returns the lines of each bug: those that test its switch, and the branches that the switch turns on.
@@ -143,7 +143,7 @@ func TestWhereShowsTheFaultyLine(t *testing.T) {
 				return found, count
 			}
 			found, count := shows(false)
-			require.LessOrEqual(t, count, 12)
+			require.LessOrEqual(t, count, 8)
 			if tried++; !found {
 				missed = append(missed, want.bug)
 			}
@@ -180,7 +180,7 @@ timeline:
 	o := scenarios.Options{Subject: under}
 	for seed := range nativetest.Seeds(t) {
 		replay := f.Again(new(f.Run(seed, o)), o)
-		require.Regexp(t, `^where: .*\n +failed .*f.Write.*\n +caller .*replaceBytes.*\n +caller .*replaceFile`,
+		require.Regexp(t, `^where: .*\n> failed .*f.Write.*\n +caller .*replaceBytes.*\n +caller .*replaceFile`,
 			replay.Where(new(replay.Explain())).Text(false))
 	}
 }
@@ -194,7 +194,7 @@ func TestWhereBeginsWithTheFailedSync(t *testing.T) {
 	require.NoError(t, err)
 	for seed := range nativetest.Seeds(t) {
 		replay := f.Again(new(f.Run(seed, o)), o)
-		require.Regexp(t, `^where: n.'s sync of /node/journal failed .*\n +failed .*err = f.Sync.*\n +caller `,
+		require.Regexp(t, `^where: n.'s sync of /node/journal failed .*\n> failed .*err = f.Sync.*\n +caller `,
 			replay.Where(new(replay.Explain())).Text(false))
 	}
 }

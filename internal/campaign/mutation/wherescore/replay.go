@@ -28,6 +28,8 @@ type score struct {
 	// Shown and InPath report a line near the edit, by default and with --source. Lines counts the default's lines.
 	Shown, InPath bool
 	Lines         int
+	// Best reports that the marked line is near the edit.
+	Best bool
 }
 
 // raftOf returns the packages of the built-in Raft, with some edits.
@@ -77,6 +79,7 @@ func replay(ctx context.Context, c *mutation.Checkout, name string) error {
 	}
 	for _, step := range report.Steps {
 		s.Shown = s.Shown || slices.ContainsFunc(step.Shown(false), isNear)
+		s.Best = s.Best || slices.ContainsFunc(step.Shown(false), func(l where.Line) bool { return l.Best && isNear(l) })
 		s.InPath = s.InPath || slices.ContainsFunc(step.Shown(true), isNear)
 		s.Lines += len(step.Shown(false))
 	}

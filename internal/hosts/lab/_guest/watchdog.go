@@ -121,6 +121,9 @@ func reportGoroutines(only string) {
 		}
 		if frames != nil && strings.HasPrefix(goroutine, only) {
 			state := strings.FieldsFunc(lines[0], func(r rune) bool { return strings.ContainsRune("[,]", r) })[1]
+			if strings.Contains(goroutine, "raftsimPace") { // the sleep is the harness's
+				state = "spinning"
+			}
 			stacks = append(stacks, strings.Replace(state, "IO wait", "Call", 1)+" in "+strings.Join(frames, " from "))
 		}
 	}

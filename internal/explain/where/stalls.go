@@ -1,0 +1,136 @@
+package where
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/explain/narrative"
+	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
+	"raftsim/internal/wire"
+	"raftsim/raft/raftdef"
+)
+
+// This file directs the inquiry into a stall to the stuck node, and to the time soon after the onset.
+
+// onsetOf returns the onset of a stall or of a lab's blocked call, or nil.
+func (q *inquiry) onsetOf(d *narrative.Diagnosis) *narrative.Onset {
+	r := q.Result
+	if failure.Lookup(r.Property, r.Code) != failure.CallBlocked {
+		return narrative.OnsetOf(d)
+	}
+	const observed = 400 * time.Millisecond // short, because a node that spins is expensive to simulate
+	began := &q.all.Events[max(0, q.all.lastUntil(r.At-r.Fields.Duration))]
+	last := &q.all.Events[min(q.all.lastUntil(r.At-r.Fields.Duration+observed)+1, q.all.end())]
+	return &narrative.Onset{Node: r.Fields.Node, Event: began.ID, At: began.At, Settled: last.ID, SettledAt: last.At}
+}
+
+// endAt drops the steps after a stall is established, unless the failure cites later events.
+func (s *steps) endAt(onset *narrative.Onset, cited ...uint64) {
+	s.onset, s.omitted = onset, len(s.Events)-1-s.lastUpTo(slices.Max(append(cited, onset.Settled)))
+	s.all = slices.DeleteFunc(s.all, func(o *step) bool { return o.last > s.end() })
+}
+
+// end returns the last event that the inquiry covers.
+func (s *steps) end() int { return len(s.Events) - 1 - s.omitted }
+
+// snapshotTopic is for a follower that is sent snapshots, and does not advance.
+var snapshotTopic = topic{
+	state: []string{"next", "match", "snap"}, names: []string{"snap", "included", "next", "match"},
+	watched: []variable{nextState}, inputs: true, catchesUp: true,
+}
+
+// ofLaggard returns the steps of a follower that is not just rejecting appends, and a topic if they need their own.
+// Either the snapshots that it gets have no effect, or its leader does not send it what it lacks.
+func (s *steps) ofLaggard() ([]*step, *topic) {
+	node, since := s.onset.Node, s.lastUpTo(s.onset.Event)
+	end := s.lastUntil(s.Events[s.end()].At - longestSilentStep) // the reaction to a later message is not covered
+	handled := func(message wire.Kind) *step {
+		return s.latest(node, end, func(o *step) bool { return o.first >= since && o.kind == kind{handling, message} })
+	}
+	if snapshot := handled(wire.Snapshot); snapshot != nil {
+		snapshot.decisive = true
+		return append(s.exchange(snapshot), s.lastSending(wire.Snapshot, node, snapshot.first)...), new(snapshotTopic)
+	}
+	if refusal := lastRefusal(wire.Append)(s, node, s.end()); refusal != nil && refusal[0].first >= since {
+		return append(refusal, s.lastSending(wire.Append, node, refusal[0].first)...), nil
+	}
+	if last := handled(wire.Append); last != nil {
+		return append(s.lastSending(wire.Append, node, last.first), s.exchange(last)...), nil
+	}
+	return s.lastSending(wire.Append, node, end), nil
+}
+
+// concernsOtherFollower reports whether the event with an ID delivers an acknowledgement from a node that is not stuck.
+func (s *steps) concernsOtherFollower(id uint64) bool {
+	e := &s.Events[s.lastUpTo(id)]
+	return s.onset != nil && s.onset.Node != s.onset.Leader && e.RPC == raftdef.MsgAppendReply && e.From != s.onset.Node
+}
+
+// lastSending returns the step in which a request was last sent to a node up to an event, or nil.
+func (s *steps) lastSending(message wire.Kind, to raftdef.NodeID, until int) []*step {
+	if sent := s.CausedBy(max(until, 0)); s.single && sent >= 0 && s.Events[until].Node == to &&
+		s.Events[until].Kind.Sent() {
+		return []*step{s.around(s.Events[sent].Node, sent)}
+	}
+	for i := range slices.Backward(s.Traffic) {
+		if t := &s.Traffic[i]; t.Event <= until && t.Kind == message && t.To == to && !t.Delivered && s.recorded(t) {
+			first := s.around(t.From, t.Event).first
+			return []*step{{kind: kind{sending, message}, node: t.From, first: first, last: t.Event, transmission: t}}
+		}
+	}
+	return nil
+}
+
+// ofStuckProgram returns the goroutines of a stall, and the lines of the steps in focus. If a goroutine is blocked or
+// spins, the messages are only its symptoms, so its lines replace theirs.
+func (q *inquiry) ofStuckProgram(d *narrative.Diagnosis, focus []*step) *Report {
+	sampled := q.sampleGoroutines(q.all.onset)
+	groups := sampled.stuckGroups(q.all.onset)
+	report := &Report{}
+	if i := slices.IndexFunc(groups, (*group).blocks); i >= 0 {
+		node, end := groups[i].process.node, q.all.end()
+		q.blocked = slices.DeleteFunc(slices.Clone(groups), func(g *group) bool {
+			return g.process.node != node || g.state == notFound
+		})
+		first := q.all.lastUntil(q.all.Events[end].At-longestSilentStep) + 1
+		stuck := &step{kind: kind{activity: leading}, node: node, first: first, last: end}
+		stuck.title = node.String() + " was stuck"
+		q.about, q.withLibrary = &topic{}, true
+		report = q.selected(q.trace([]*step{stuck}))
+	} else if q.Result.Code != failure.CallBlocked.Code {
+		report = q.ofProgram(d, focus)
+	}
+	if len(report.Steps) == 0 && len(groups) == 0 && q.Result.Code == failure.CallBlocked.Code {
+		return &Report{Waiting: strings.Split(q.Result.Stack, "\n"), waitingTitle: "all goroutines of the blocked node"}
+	}
+	if len(report.Steps) == 0 {
+		report.Missing = cmp.Or(report.Missing, "the node is blocked")
+	}
+	report.Waiting = describeGroups(groups, q.finder)
+	report.waitingTitle = fmt.Sprintf("goroutines in all %d samples from %s to %s, without those of a healthy node",
+		samplesPerPeriod, words.Duration(sampled.from), words.Duration(sampled.to))
+	return report
+}
+
+// addBlocked adds the line of the first goroutine that blocks or spins.
+func (q *inquiry) addBlocked() {
+	g, role := q.blocked[slices.IndexFunc(q.blocked, (*group).blocks)], isBlocked
+	if g.state == spinning {
+		role = spins
+	}
+	q.acts = append(q.acts, fact{in: q.passages[0], line: g.line(q.finder), role: role, callers: 1})
+}
+
+// awaitedMutexes returns the fields of the mutexes for which goroutines are known to wait.
+func (q *inquiry) awaitedMutexes() (fields []string) {
+	for _, g := range q.blocked {
+		if g.state == onMutex {
+			fields = append(fields, new(g.line(q.finder)).read().mutex.field)
+		}
+	}
+	return fields
+}
