@@ -201,7 +201,7 @@ func (p *Replay) explain(compare func() *verdict.Comparison) Explanation {
 		fit := told.LossesFit && len(r.LostFiles) > 0
 		told.Lost = concludeLosses(told.Lost, *compared, fit)
 		if fit && compared.Vanished() && compared.File == "" { // it takes the loss of several files
-			told.Advice = append(told.Advice, "the usual remedy: "+r.Fields.Storage.Class.Remedy())
+			told.Advice = append(told.Advice, "the usual remedy: "+failure.RemedyFor(r.Fields.Storage.Class, v.Persister))
 		}
 	}
 	caps := p.o.Subject.Capabilities()
@@ -232,6 +232,7 @@ func (p *Replay) violation() narrative.Violation {
 		Parted: p.parted, Instead: p.instead, Patience: p.patience,
 	}
 	v.Property, v.Detail = r.Violation()
+	v.Persister = p.o.Subject.Capabilities().Has(capability.Harnessed)
 	if v.Code, v.Fields = r.Code, r.Fields; r.Finding != nil {
 		v.Code = r.Finding.Code
 	}

@@ -118,7 +118,7 @@ var (
 	AckNotSynced = define("durable-promises", "ack-not-synced", Disk, RuleSyncFirst,
 		"{node} acknowledged index {index} in term {term}, but its disk holds the log up to index {last}, and {text}",
 		"{node} acknowledges entry {index}, but its log is on disk only up to index {last} (paper Figure 2)",
-	).summarizedBy(emptyDisk)
+	).summarizedBy(unsyncedPart)
 	AckNoLongerSynced = define("durable-promises", "ack-no-longer-synced", Disk, RuleSyncFirst,
 		"{node} acknowledged index {index} before, but its disk holds the log up to index {last} only",
 		"{node} has acknowledged entry {index}, but its log is on disk only up to index {last} (paper Figure 2)")
@@ -284,7 +284,14 @@ func noCopies(f *Fields) string {
 	return when(f.Count == 0, "{node} commits entry {index}, which none of the {limit} voters has on disk (paper §5.3)")
 }
 
-func emptyDisk(f *Fields) string {
+func noAcknowledgements(f *Fields) string {
+	return when(f.Count == 0, "{node} commits entry {index}, which no voter has acknowledged in term {term} (paper §5.3)")
+}
+
+func unsyncedPart(f *Fields) string {
+	if f.Last >= f.Index {
+		return "{node} acknowledges entry {index} in term {term}, but its disk holds {text} (paper Figure 2)"
+	}
 	return when(f.Last == 0, "{node} acknowledges entry {index} before writing any entry to disk (paper Figure 2)")
 }
 

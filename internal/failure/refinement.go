@@ -138,12 +138,14 @@ var (
 		byCounting)
 	CommitsByMinority = refine("AdvanceCommitIndex", "commit-without-majority", Disk, RuleMajorityCopies,
 		"{node}, leader of term {term}, commits index {index} with {count} copies of {limit}, on [{group}] of [{voters}]",
-		fewCopies,
-	).summarizedBy(noCopies)
+		"{node} commits entry {index}, which only {count} of the {limit} voters have acknowledged in term {term}: "+
+			"{group} (paper §5.3)",
+	).summarizedBy(noAcknowledgements)
 	CommitsByOneSide = refine("AdvanceCommitIndex", "commit-without-joint-majority", Disk, RuleJoint,
 		"{node}, leader of term {term}, commits index {index} with {count} copies of {limit}, on [{group}] of [{voters}], "+
 			"the voters {text} the change in progress",
-		fewJointCopies)
+		"{node} commits entry {index} during a membership change, but only {count} of the {limit} voters {text} the "+
+			"change have acknowledged it in term {term} (paper §6)")
 
 	SendsWrongSnapshot = refine("InstallSnapshot", "wrong-snapshot-sent", 0, RuleSnapshots,
 		"{node} sends {peer} a snapshot of an entry of term {entry_term} at index {index}, where one of term "+

@@ -58,3 +58,11 @@ func (c StorageClass) Remedy() string {
 	return "save and sync the state before replying. To replace it, write and sync a new file, rename that, sync the " +
 		"directory, and only then discard the old state"
 }
+
+// RemedyFor is like [StorageClass.Remedy]. A subject that saves through a harness's persister has no files to sync.
+func RemedyFor(c StorageClass, persister bool) string {
+	if persister && c != KeptConflict {
+		return "pass the state to the persister, and let that call return, before replying or releasing the lock"
+	}
+	return c.Remedy()
+}

@@ -57,8 +57,8 @@ func (s *Subject) WhyLacks(feature string) string {
 	if feature == Learners {
 		detected = Membership
 	}
-	if methods := methodsOf[feature]; methods != "" && s.Ticks() && slices.Contains(s.unimplemented(), detected) {
-		clause += ", which needs " + methods
+	if methods := methodsOf[feature]; methods != "" && s.Ticks() && s.unimplemented().includes(detected) {
+		clause += ", which needs " + methods + s.unimplemented()[detected]
 	}
 	return clause
 }
@@ -76,5 +76,5 @@ func (s *Subject) Has(feature string) bool {
 		caps := s.Capabilities() // a harness can delay the entries that it monitors
 		return caps.Has(capability.StateMachine) || caps.Has(capability.Harnessed) && len(caps.Monitored) > 0
 	}
-	return s.unimplemented == nil || !slices.Contains(s.unimplemented(), feature)
+	return s.unimplemented == nil || !s.unimplemented().includes(feature)
 }

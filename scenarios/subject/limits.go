@@ -39,11 +39,11 @@ const NoMethod = "its core has no "
 func (n *node) Cannot(action string) string {
 	switch {
 	case (action == "join" || action == "remove" || action == "wipe") && n.can.Changer == nil:
-		return NoMethod + "ChangeMembers"
+		return missingMethod[Changer](n.can.core, "ChangeMembers")
 	case action == "transfer" && n.can.Transferer == nil:
-		return NoMethod + "TransferLeader"
+		return missingMethod[Transferer](n.can.core, "TransferLeader")
 	case action == "snapshot" && n.can.Compacter == nil:
-		return NoMethod + "Compact"
+		return missingMethod[Compacter](n.can.core, "Compact")
 	}
 	return ""
 }

@@ -91,6 +91,8 @@ type abilities struct {
 	Changer
 	Compacter
 	Applier
+	// core is the value that was asked for those interfaces.
+	core any
 }
 
 // batch is what a Ready asked for and waits for the disk.
@@ -180,6 +182,7 @@ func (n *node) birth() raftdef.Birth {
 // start goes on with a core.
 func (n *node) start(s stepper, core any) {
 	n.core = s
+	n.can.core = core
 	n.can.Persister, _ = core.(Persister)
 	n.can.Reader, _ = core.(Reader)
 	n.can.Transferer, _ = core.(Transferer)

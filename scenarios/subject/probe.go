@@ -14,7 +14,7 @@ var errProbed = errors.New("the core was only created to inspect its methods")
 
 // unimplemented creates one core in a scratch simulation and returns the features that it has no methods for. If New
 // fails or panics, the first real run reports that.
-func (s Stepped[M]) unimplemented() []string {
+func (s Stepped[M]) unimplemented() missingMethods {
 	options := nodeenv.Options{
 		Cluster: 1,
 		Voters:  []raftdef.NodeID{1, 2, 3},
@@ -22,7 +22,7 @@ func (s Stepped[M]) unimplemented() []string {
 			ElectionMin: 150 * time.Millisecond, ElectionMax: 300 * time.Millisecond, Heartbeat: 50 * time.Millisecond,
 		},
 	}
-	var missing []string
+	missing := missingMethods{}
 	world := sim.New(sim.Config{})
 	world.AddNode(func(id raftdef.NodeID, env nodeenv.Env) (nodeenv.Process, error) {
 		n := newNode(id, env, options, s.ElectionTicks)
@@ -38,27 +38,31 @@ func (s Stepped[M]) unimplemented() []string {
 	})
 	world.RunUntil(0)
 	if s.Blocking {
-		missing = append(missing, GroupCommit)
+		missing[GroupCommit] = ""
 	}
 	return missing
 }
 
-func missingFeatures[M any](core Core[M]) []string {
-	var missing []string
-	if _, ok := core.(Changer); !ok {
-		missing = append(missing, Membership)
-	}
-	if _, ok := core.(Transferer); !ok {
-		missing = append(missing, Transfer)
-	}
-	if _, ok := core.(Compacter); !ok {
-		missing = append(missing, Snapshots)
-	}
-	if _, ok := core.(Explainer[M]); !ok {
-		missing = append(missing, NamedRPCs)
-	}
-	if _, ok := core.(Reader); !ok {
-		missing = append(missing, LeaseReads)
-	}
+// missingMethods maps each feature that a core does not implement to the result of [wrongSignatures].
+type missingMethods map[string]string
+
+func (m missingMethods) includes(feature string) bool {
+	_, ok := m[feature]
+	return ok
+}
+
+func missingFeatures[M any](core Core[M]) missingMethods {
+	missing := missingMethods{}
+	noteMissing[Changer](missing, core, Membership)
+	noteMissing[Transferer](missing, core, Transfer)
+	noteMissing[Compacter](missing, core, Snapshots)
+	noteMissing[Explainer[M]](missing, core, NamedRPCs)
+	noteMissing[Reader](missing, core, LeaseReads)
 	return missing
+}
+
+func noteMissing[I any](missing missingMethods, core any, feature string) {
+	if _, ok := core.(I); !ok {
+		missing[feature] = wrongSignatures[I](core)
+	}
 }

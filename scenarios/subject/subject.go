@@ -16,8 +16,6 @@
 package subject
 
 import (
-	"slices"
-
 	"raftsim/checker"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/statemachine"
@@ -67,7 +65,7 @@ type Subject struct {
 	// stepped is true for a [Stepped] core, which has a contract.
 	stepped bool
 	// unimplemented, if not nil, returns the features whose interfaces a [Stepped] core does not implement.
-	unimplemented func() []string
+	unimplemented func() missingMethods
 	// blockingBoot starts a [Stepped] core with Blocking. It is nil if that is already set.
 	blockingBoot bootFunc
 	// application is set by [Application.Subject].
@@ -79,7 +77,7 @@ func (s *Subject) Ticks() bool { return s != nil && s.stepped }
 
 // ConfirmsReads reports whether the subject is a [Stepped] core that implements [Reader].
 func (s *Subject) ConfirmsReads() bool {
-	return s.Ticks() && !slices.Contains(s.unimplemented(), LeaseReads) // the probe derives that feature from Reader
+	return s.Ticks() && !s.unimplemented().includes(LeaseReads) // the probe derives that feature from Reader
 }
 
 // Observer is a process that exposes its state.

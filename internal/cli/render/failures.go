@@ -172,7 +172,7 @@ func (all *Failures) advice(s console.Streams, g *fuzz.Group) []string {
 	if rule, _ := all.Explain(g); notes == nil {
 		notes = append(library.Resemblance(fields), s.Subject.Capabilities().Library.AdviceFor(rule)...)
 	}
-	return append(notes, all.storageNotes(g)...)
+	return append(notes, all.storageNotes(s, g)...)
 }
 
 // printNotes prints why a group is not known, and the notes on its example.

@@ -6,6 +6,8 @@ import (
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/util/phrase"
 	"raftsim/internal/util/printable"
 )
@@ -34,14 +36,15 @@ func (all *Failures) printBug(s console.Streams, bug *fuzz.Bug) {
 }
 
 // storageNotes says what sets a group apart from others with its code, and how that is usually fixed.
-func (all *Failures) storageNotes(g *fuzz.Group) []string {
+func (all *Failures) storageNotes(s console.Streams, g *fuzz.Group) []string {
 	f := &g.Failures[0].Fields
+	remedy := failure.RemedyFor(f.Storage.Class, s.Subject.Capabilities().Has(capability.Harnessed))
 	switch _, lost := all.Explain(g); {
 	case f.LibraryBug != "" || f.Storage.Class == "":
 	case f.Storage.Evidence != "":
-		return []string{printable.Line(f.Storage.Evidence) + "; the usual remedy: " + f.Storage.Class.Remedy()}
+		return []string{printable.Line(f.Storage.Evidence) + "; the usual remedy: " + remedy}
 	case len(lost) > 0:
-		return []string{"the usual remedy: " + f.Storage.Class.Remedy()}
+		return []string{"the usual remedy: " + remedy}
 	}
 	return nil
 }

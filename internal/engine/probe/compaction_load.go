@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
+	"raftsim/scenarios/subject"
 )
 
 // This file finds out whether a load leads to a snapshot.
@@ -69,7 +70,11 @@ func SnapshotRemedy(caps capability.Set) string {
 		return ""
 	}
 	if caps.Has(capability.StateMachine) && !caps.Has(capability.Internals) {
-		return "if the core takes snapshots, give its adapter the method Compact"
+		if gap := caps.Feature(subject.Snapshots); gap.Open() {
+			return "if the core takes snapshots, enable them in its adapter: " + gap.Reason
+		}
+		return "check that the core sends Host.Snapshot to a follower that needs compacted entries, and that Explain " +
+			"identifies that message"
 	}
 	return fmt.Sprintf("if the server takes snapshots, set its threshold and retained log below %d entries; "+
 		"if not, add snapshot to skip_faults in its server file", rule.FewWrites)

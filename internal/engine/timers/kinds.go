@@ -89,7 +89,9 @@ var (
 	VoteDespiteLeader = define("vote-despite-leader",
 		"{node} enters term {other_term} for the candidate {other} only {duration} after {text}", "", ruleLease)
 	LeaseOverrun = define("lease-overrun",
-		"{node} does not grant a {name} from {other}, whose log is up to date, {duration} after {text}", "", ruleLease)
+		"{node} does not grant a {name} from {other}, whose log is up to date, {duration} after {text}", "",
+		"in Raft, a node adopts a candidate's later term. It may ignore candidates only for the shortest election "+
+			"timeout after it has heard from its leader, and not in a transfer (dissertation §4.2.3)")
 	TransferAbortedEarly = define("transfer-aborted-early",
 		"{node} accepts a write only {duration} after {text}", "", ruleTransfer)
 )

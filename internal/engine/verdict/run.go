@@ -183,6 +183,7 @@ func Scenario(path string, sc *script.Scenario, seed uint64, o Options, memory *
 	defer r.play.World.Close()
 	defer r.guard.release()
 	r.toEnd()
+	observe.LookAfterPanic(r.watch)
 	r.afterEnd()
 	r.closeApplication()
 	return r.result()

@@ -114,6 +114,7 @@ func keptReplacedChange(f *finder, v *Violation) Diagnosis {
 		return Diagnosis{}
 	}
 	change := h.changes[len(h.changes)-1]
+	f.claim(some{kinds: appendReplies, from: id, says: saysYes, since: h.replaced})
 	for _, peer := range ignored { // it knew them before the change
 		f.claim(some{kinds: leading, from: id, to: peer, term: change.Term, until: change.Event})
 	}

@@ -190,3 +190,14 @@ func TestCrashBetweenEventsIsShownInsteadOfThePacketBeforeIt(t *testing.T) {
 	f.follow(f.Place(104), itself)
 	require.Equal(t, map[int]weight{5: itself}, f.steps)
 }
+
+func TestGrantedTermMayNeverHaveBeenAdopted(t *testing.T) {
+	for replyTerm, want := range map[raftdef.Term]string{8: "none of its own messages has carried term 9", 9: ""} {
+		f := scripted(sent{
+			2: {{Kind: wire.Vote, From: 1, To: 2, Term: 9, Delivered: true}},
+			3: {{Kind: wire.VoteReply, From: 2, To: 1, Term: replyTerm}},
+		})
+		v := &Violation{Fields: failure.Fields{Node: 2, OtherTerm: 9, Events: []uint64{103}}, at: 5}
+		require.Equal(t, want, f.propose(proposer{find: termNeverShown}, v).Text)
+	}
+}

@@ -37,13 +37,16 @@ func journey(f *finder, v *Violation) (d Diagnosis) {
 	if !e.Kind.Sent() || e.From == raftdef.None || sent < 0 {
 		return d
 	}
-	if e.Kind == recording.Vote && e.RPC == raftdef.MsgVoteReply && 0 < e.Term && e.Term < f.Nodes[e.Node-1].At(i-1).Term {
+	// Only a victory shows that a vote was counted.
+	counted := e.Kind == recording.Vote && v.about(failure.Votes) && f.lastChange(e.Node, v.at, wins) >= i
+	if counted && e.RPC == raftdef.MsgVoteReply && 0 < e.Term && e.Term < f.Nodes[e.Node-1].At(i-1).Term {
 		f.claim(some{kinds: voteReplies, from: e.From, to: e.Node, says: saysYes, delivered: true, since: i})
 		d.Text = fmt.Sprintf("%v counts a vote from term %d", e.Node, e.Term)
 	}
-	if asked := f.CausedBy(sent); asked >= 0 && f.Events[sent].From == e.Node && f.restarted(e.Node, asked, i-1) {
+	asked := f.CausedBy(sent)
+	if asked >= 0 && isReply(e) && f.Events[sent].From == e.Node && f.restarted(e.Node, asked, i-1) {
 		f.claim(rebooted{e.Node, asked, i})
-		d.Text = fmt.Sprintf("%v accepts a reply to a request that it sent before restarting", e.Node)
+		d.Text = fmt.Sprintf("%v has just received a reply to a request that it sent before restarting", e.Node)
 		return d
 	}
 	overtaken := false
@@ -56,7 +59,8 @@ func journey(f *finder, v *Violation) (d Diagnosis) {
 		case o.Node != e.Node || o.From != e.From || !o.Kind.Sent():
 		case o.Cause == e.Cause && o.Kind == e.Kind && f.Texts.Text(o.Text) == f.Texts.Text(e.Text):
 			f.add(k, cause)
-			if f.note(i, "this message is a duplicate"); e.Kind == recording.Vote {
+			f.note(i, "this message is a duplicate")
+			if counted {
 				f.claim(atLeast{2, messages{kinds: ballotReplies, from: e.From, to: e.Node, delivered: true, since: k}})
 				d.Text = fmt.Sprintf("the vote from %v is duplicated and counted twice", e.From)
 			}
@@ -69,6 +73,13 @@ func journey(f *finder, v *Violation) (d Diagnosis) {
 		f.note(i, fmt.Sprintf("this message was overtaken by later messages from %v", e.From))
 	}
 	return d
+}
+
+func isReply(e *event) bool {
+	return slices.Contains([]raftdef.MessageKind{
+		raftdef.MsgVoteReply, raftdef.MsgPreVoteReply, raftdef.MsgAppendReply, raftdef.MsgInstallReply,
+		raftdef.MsgReadIndexReply,
+	}, e.RPC)
 }
 
 // restart adds a node's start, and the crash before it.
@@ -94,7 +105,7 @@ func promise(f *finder, v *Violation) Diagnosis {
 	f.note(i, fmt.Sprintf("by replying, %v grants %v a lease", id, leader))
 	if i >= 0 && f.restarted(id, i, v.at) {
 		f.claim(rebooted{id, i, v.at})
-		return because("%v has restarted since then and forgotten the lease", id)
+		return because("%v has restarted since then", id)
 	}
 	return Diagnosis{}
 }
@@ -103,7 +114,7 @@ func promise(f *finder, v *Violation) Diagnosis {
 func round(f *finder, v *Violation) Diagnosis {
 	id, leader, number := v.Fields.Node, v.Fields.Peer, v.Fields.Request
 	i := f.lastEvent(-1, v.at, func(e *event) bool {
-		return e.Node == id && e.From == leader && e.Number == number && isAppend(e)
+		return e.Node == id && e.From == leader && e.Number == number && e.Term < v.Fields.Term && isAppend(e)
 	})
 	if i < 0 {
 		return Diagnosis{}
@@ -113,7 +124,7 @@ func round(f *finder, v *Violation) Diagnosis {
 	f.claim(some{kinds: appends, from: leader, to: id, delivered: true, since: i})
 	text := fmt.Sprintf("%v answers a message that %v sent in term %d with term %d and echoes its round %d, "+
 		"which %[2]v may mistake for a current confirmation (dissertation §6.4)",
-		id, leader, f.Nodes[leader-1].At(f.CausedBy(i)).Term, v.Fields.Term, number)
+		id, leader, f.Events[i].Term, v.Fields.Term, number)
 	return Diagnosis{Headline: text}
 }
 
@@ -122,7 +133,7 @@ func overwrittenRead(f *finder, id raftdef.NodeID, request, at int) string {
 	t := &f.Nodes[id-1]
 	was, then, now := t.At(request-1), t.At(request), t.At(at)
 	i := then.LastIndex
-	if then.Event != request || i <= was.LastIndex || now.Commit < i {
+	if then.Event != request || i <= was.LastIndex || now.Commit < i || t.At(at-1).Applied >= i {
 		return ""
 	}
 	if term := t.Term(i, at); term == 0 || term == then.LastTerm {
@@ -207,31 +218,35 @@ func lease(f *finder, v *Violation) Diagnosis {
 	return Diagnosis{}
 }
 
-// members finds the overwritten entry whose configuration a node still uses.
+// members finds the entry of a node's wrong or previous configuration, if the node has since deleted or replaced it.
 func members(f *finder, v *Violation) Diagnosis {
-	t, index := &f.Nodes[v.Fields.Node-1], v.Fields.Index
-	from := t.At(v.at).ConfigurationIndex
-	if from <= index {
-		from = t.At(v.at - 1).ConfigurationIndex
-	}
-	if from <= index {
+	t := &f.Nodes[v.Fields.Node-1]
+	from := t.At(v.at - 1).ConfigurationIndex
+	adopted := f.lastChange(t.ID, v.at-1, func(was, is state) bool { return was.ConfigurationIndex != from })
+	overwritten := t.At(v.at).LastIndex < from || t.Term(from, v.at) != t.Term(from, adopted)
+	if from <= v.Fields.Index || !overwritten || f.Events[v.at].Kind == recording.Boot {
 		return Diagnosis{}
 	}
 	f.claim(reported{t.ID})
-	arrives := func(was, is state) bool { return was.LastIndex < from && from <= is.LastIndex }
-	f.follow(f.lastChange(t.ID, v.at, arrives), cause)
+	f.follow(adopted, cause)
+	if t.At(v.at).ConfigurationIndex != from {
+		return because("entry %d, which held its previous configuration, has been overwritten", from)
+	}
 	return Diagnosis{Headline: fmt.Sprintf("%v still uses the configuration from the overwritten entry %d: "+
-		"the latest configuration in its log is entry %d (dissertation §4.1)", t.ID, from, index)}
+		"the latest configuration in its log is entry %d (dissertation §4.1)", t.ID, from, v.Fields.Index)}
 }
 
-// uncounted finds out whether a leader counts a copy of its own that does not count.
+// uncounted says why a leader's own copy does not count, if that is the only copy that a majority lacks.
 func uncounted(f *finder, v *Violation) Diagnosis {
-	if now := f.Nodes[v.Fields.Node-1].At(v.at); now.Shows == subject.ShowsAll && now.DurableIndex < v.Fields.Index {
-		f.claim(reported{now.ID})
-		return because("%v counts itself, but has synced its log only up to index %d", now.ID, now.DurableIndex)
-	} else if len(v.Fields.Voters) > 0 && !slices.Contains(v.Fields.Voters, v.Fields.Node) {
+	const own = "its own copy would complete a majority, but "
+	switch now := f.Nodes[v.Fields.Node-1].At(v.at); {
+	case f.Nodes[now.ID-1].At(v.at-1).Role == raftdef.Follower, 2*(v.Fields.Count+1) <= v.Fields.Limit:
+	case len(v.Fields.Voters) > 0 && !slices.Contains(v.Fields.Voters, now.ID):
 		f.claim(fromVerdict{})
-		return because("%v counts itself although it is no longer a voter", now.ID)
+		return because(own + "it is not one of those voters")
+	case now.Shows == subject.ShowsAll && now.DurableIndex < v.Fields.Index:
+		f.claim(reported{now.ID})
+		return because(own+"it has synced its log only up to index %d", now.DurableIndex)
 	}
 	return Diagnosis{}
 }
@@ -255,7 +270,7 @@ func obeys(f *finder, v *Violation) Diagnosis {
 		return Diagnosis{}
 	}
 	now, is := f.Nodes[e.Node-1].At(v.at-1), "is in"
-	if e.Term == 0 || e.Term >= now.Term {
+	if e.Term == 0 || e.Term >= now.Term || !e.Grants && v.Fields.Node != e.Node {
 		return Diagnosis{}
 	}
 	if now.Role == raftdef.Leader {
@@ -275,6 +290,9 @@ func obeys(f *finder, v *Violation) Diagnosis {
 func overwrites(f *finder, v *Violation) Diagnosis {
 	was, now, facts := f.Nodes[v.Fields.Node-1].At(v.at-1), f.Nodes[v.Fields.Node-1].At(v.at), &v.Fields
 	if facts.EntryTerm != facts.Term || now.Event != v.at || now.Role != raftdef.Leader || was.LastIndex < facts.Index {
+		return Diagnosis{}
+	}
+	if f.Nodes[now.ID-1].Term(facts.Index, v.at) != facts.EntryTerm { // only the message is wrong
 		return Diagnosis{}
 	}
 	f.claim(hasRole{now, v.at})

@@ -120,7 +120,7 @@ func TestASummaryHasWhatMadeTheDifference(t *testing.T) {
 				happens{kind: recording.Boot, node: 2, text: "n2 starts", now: []raftdef.Status{follower(2, 1, 5, 1)}},
 				happens{kind: recording.AskVote, node: 2, from: 3, cause: 1, text: "n3 asks n2 for its vote in term 2"}),
 			"n2 votes for n3 in term 2 while the lease it granted to n1 has 31ms left; " +
-				"n2 has restarted since then and forgotten the lease (dissertation §6.4.1; HandleRequestVoteRequest)",
+				"n2 has restarted since then (dissertation §6.4.1; HandleRequestVoteRequest)",
 			"until the lease expires",
 		},
 		{
@@ -134,8 +134,9 @@ func TestASummaryHasWhatMadeTheDifference(t *testing.T) {
 				"AdvanceCommitIndex is not enabled",
 			recorded(start, stands(2), happens{kind: recording.Reply, node: 1, from: 2, text: "n1 hears that n2 has its log up to index 6", now: []raftdef.Status{
 				{ID: 1, Role: raftdef.Leader, Term: 2, LastIndex: 6, LastTerm: 2, DurableIndex: 5, Commit: 6}}}),
-			"n1 commits entry 6, which only 1 of the 3 voters have on disk: n2; n1 counts itself, " +
-				"but has synced its log only up to index 5 (paper §5.3; AdvanceCommitIndex)", "more than half of the voters",
+			"n1 commits entry 6, which only 1 of the 3 voters have acknowledged in term 2: n2; " +
+				"its own copy would complete a majority, " +
+				"but it has synced its log only up to index 5 (paper §5.3; AdvanceCommitIndex)", "more than half of the voters",
 		},
 		{
 			"refinement", "n1 sends n2 an entry of term 2 at index 5 in term 2, and has one of term 1 there: AppendEntries is not enabled",

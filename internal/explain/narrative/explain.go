@@ -50,6 +50,8 @@ type Violation struct {
 	// loss a comparison has shown to be necessary, or "".
 	LossesUntested bool
 	LostFile       string
+	// Persister is set if a harness writes and syncs the files, so that the subject only decides when to save.
+	Persister bool
 
 	kind *failure.Kind
 	// at is the place of the last event that can have mattered. A stall began after since.

@@ -98,7 +98,7 @@ func forgottenState(f *finder, v *Violation) Diagnosis {
 		d := Diagnosis{lossesFit: lostBefore(f.query, v, v.Nodes[0], f.Events[at].At, 0, at)}
 		return blameFile(f, v, v.Nodes[0], d)
 	}
-	const neverSaved = ", so that state was never saved, was cleared before the crash, or is not read back"
+	const neverSaved = ", so that state was never saved, has been cleared, or is not read back"
 	d := Diagnosis{Rule: failure.RuleDurable, Damage: f.moment(shown)}
 	switch {
 	case !v.about(failure.Disk):
@@ -121,10 +121,10 @@ func forgottenState(f *finder, v *Violation) Diagnosis {
 	case v.Fields.Storage.Class == failure.AfterFileError:
 		d.Text = v.Fields.Storage.Evidence
 	case v.Fields.Storage.Class == failure.AfterTornWrite && !v.LossesIrrelevant:
-		d.Text, d.remedy = v.Fields.Storage.Evidence, failure.AfterTornWrite.Remedy()
+		d.Text, d.remedy = v.Fields.Storage.Evidence, failure.RemedyFor(failure.AfterTornWrite, v.Persister)
 		addTear(f, id, shown)
 	case lostBefore(f.query, v, id, f.Events[shown].At, shown, at):
-		d.lossesFit, d.Rule = true, failure.RuleSyncFirst
+		d.lossesFit, d.Rule = true, v.syncRule()
 	case !slices.ContainsFunc(f.PowerFailures, func(p sim.PowerFailure) bool {
 		return p.Node == id && f.Events[shown].ID <= uint64(p.Event) && uint64(p.Event) <= f.Events[at].ID
 	}):
@@ -140,6 +140,14 @@ func forgottenState(f *finder, v *Violation) Diagnosis {
 	f.follow(shown, itself)
 	f.restarted(id, shown, at)
 	return d
+}
+
+// syncRule returns the rule for a message that has left before a write was durable.
+func (v *Violation) syncRule() string {
+	if v.Persister {
+		return failure.RuleDurable
+	}
+	return failure.RuleSyncFirst
 }
 
 // blameFile names the lost changes of v.LostFile, if that is set, and their remedy.
@@ -158,7 +166,7 @@ func blameFile(f *finder, v *Violation, id raftdef.NodeID, d Diagnosis) Diagnosi
 		early := slices.DeleteFunc(lost, func(l drive.Loss) bool { return l.At > s.MessageAt })
 		if len(early) > 0 {
 			change, class = early[len(early)-1], failure.UnsyncedName
-			d.lossesFit, d.Rule = true, failure.RuleSyncFirst
+			d.lossesFit, d.Rule = true, v.syncRule()
 		}
 		if len(early) > 0 && change.OnData() || change.Replacing {
 			class = failure.UnsyncedData
@@ -166,7 +174,11 @@ func blameFile(f *finder, v *Violation, id raftdef.NodeID, d Diagnosis) Diagnosi
 			class = failure.AfterTornWrite
 		}
 		f.claim(rebooted{id, f.PlaceOfCrash(&p), v.at})
-		d.Text, d.remedy = "a power failure had undone "+printable.Text(change.String()), class.Remedy()
+		d.Text = "a power failure had undone " + printable.Text(change.String())
+		if v.Persister { // its writes are synchronous, so only one in progress can be lost
+			d.Text = "it had crashed before a call of the persister returned"
+		}
+		d.remedy = failure.RemedyFor(class, v.Persister)
 		break
 	}
 	return d

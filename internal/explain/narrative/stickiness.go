@@ -106,7 +106,11 @@ func stickyVoters(f *finder, since, at int) Diagnosis {
 	if terms > 1 {
 		why += fmt.Sprintf(". That happened in %d terms", terms)
 	}
-	return Diagnosis{Name: "vote-request-ignored", Class: IgnoredRequest, Text: why, Rule: words.Sticky}
+	d := Diagnosis{Name: "vote-request-ignored", Class: IgnoredRequest, Text: why}
+	if checkQuorumLabel(f.query) != "" {
+		d.Rule = words.Sticky
+	}
+	return d
 }
 
 // citeVoters adds the requests that voters did not grant, and returns those voters and their reason.

@@ -18,8 +18,13 @@ var (
 	})
 	staleTerm = failure.Define(failure.Kind{
 		Check: monotonic, Code: "answered-in-earlier-term", Rule: failure.RuleStaleTerm,
-		Detail:  "{node} sent {name} to {peer} in term {term}, but was in term {other_term} before the request arrived",
-		Summary: "{node} answers {peer} in term {term} after it has reached term {other_term} (paper §5.1)",
+		// A node that has granted a request of the later term may never have adopted that term.
+		Detail: "{node} sent {name} to {peer} in term {term}, but took part in term {other_term} before the request arrived",
+		Was: []string{
+			"{node} sent {name} to {peer} in term {term}, but was in term {other_term} before the request arrived",
+		},
+		Summary: "{node} answers {peer} in term {term} after it has sent or accepted a message of term {other_term} " +
+			"(paper §5.1)",
 	})
 	refusedWithoutTerm = failure.Define(failure.Kind{
 		Check: monotonic, Code: "refused-without-term", Rule: failure.RuleStaleTerm,
