@@ -204,7 +204,7 @@ func (p *Replay) explain(compare func() *verdict.Comparison) Explanation {
 		told.Lost = concludeLosses(told.Lost, *compared, fit)
 		// Without a file, it takes the loss of several.
 		if fit && compared.Vanished() && compared.File == "" && narrative.OnsetOf(&told.Diagnosis) == nil {
-			told.Advice = append(told.Advice, "the usual remedy: "+r.Fields.Storage.Class.Remedy())
+			told.Advice = append(told.Advice, "the usual remedy: "+failure.RemedyFor(r.Fields.Storage.Class, v.Persister))
 		}
 	}
 	caps := p.o.Subject.Capabilities()
@@ -236,6 +236,7 @@ func (p *Replay) violation() narrative.Violation {
 		Parted: p.parted, Instead: p.instead, Patience: p.patience,
 	}
 	v.Property, v.Detail = r.Violation()
+	v.Persister = p.o.Subject.Capabilities().Has(capability.Harnessed)
 	if v.Code, v.Fields = r.Code, r.Fields; r.Finding != nil {
 		v.Code = r.Finding.Code
 	}

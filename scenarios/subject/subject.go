@@ -20,8 +20,6 @@
 package subject
 
 import (
-	"slices"
-
 	"raftsim/checker"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/statemachine"
@@ -73,7 +71,7 @@ type Subject struct {
 	// batches is as in [Stepped].
 	batches bool
 	// unimplemented, if not nil, returns the features whose interfaces a [Stepped] core does not implement.
-	unimplemented func() []string
+	unimplemented func() missingMethods
 	// blockingBoot starts a [Stepped] core with Blocking. It is nil if that is already set.
 	blockingBoot bootFunc
 	// application is set by [Application.Subject].
@@ -85,7 +83,7 @@ func (s *Subject) Ticks() bool { return s != nil && s.stepped }
 
 // ConfirmsReads reports whether the subject is a [Stepped] core that implements [Reader].
 func (s *Subject) ConfirmsReads() bool {
-	return s.Ticks() && !slices.Contains(s.unimplemented(), LeaseReads) // the probe derives that feature from Reader
+	return s.Ticks() && !s.unimplemented().includes(LeaseReads) // the probe derives that feature from Reader
 }
 
 // Observer is a process that exposes its state.
