@@ -74,8 +74,15 @@ func scaled(d time.Duration, num, den uint64, up bool) time.Duration {
 	return time.Duration(min(q, most))
 }
 
+// monotonic is a process whose timers use a monotonic clock, so that a backward step changes only its wall clock.
+type monotonic interface {
+	// ClockSetBack follows the step, even during a pause. Armed timers keep the time that they had left.
+	ClockSetBack(by time.Duration)
+}
+
 // SetClock steps a node's clock and sets its drift, even if the node is down. Timers whose deadlines are skipped fire
-// now. It returns false if the node does not exist or the drift is out of range.
+// now. A backward step delays timers, except for a program's monotonic timers and a stepped core's ticks. It returns
+// false if the node does not exist or the drift is out of range.
 func (w *World) SetClock(id raftdef.NodeID, c Clock) bool {
 	n := w.node(id)
 	if n == nil || c.Drift <= -million || c.Drift >= million {
@@ -91,24 +98,37 @@ func (w *World) SetClock(id raftdef.NodeID, c Clock) bool {
 	w.Mix(uint64(c.Drift))
 	w.Mix(uint64(c.Jump))
 	w.counters.ClockChanges++
-	n.reportPace(fault.Pace{Change: fault.ClockSet, By: c.Jump, Drift: c.Drift})
-	k := &n.clock
+	p, ok := n.process.(monotonic)
+	if !ok || c.Jump >= 0 {
+		n.setClock(c, c.Jump)
+		return true
+	}
+	n.setClock(c, 0)
+	n.reportPace(fault.Pace{Change: fault.WallClockSetBack, By: -c.Jump})
+	p.ClockSetBack(-c.Jump)
+	return true
+}
+
+// setClock applies a setting. step is the part of its jump that armed timers follow.
+func (n *node) setClock(c Clock, step time.Duration) {
+	n.reportPace(fault.Pace{Change: fault.ClockSet, By: step, Drift: c.Drift})
+	w, k := n.world, &n.clock
 	if k.plain {
 		for t := range n.timers {
 			k.armed[t] = n.timers[t].armed
 		}
 		k.plain = false
 	}
-	left, behind := n.left(n.heldUp), n.left(n.behind)+max(-c.Jump, 0)
+	left, behind := n.left(n.heldUp), n.left(n.behind)+max(-step, 0)
 	k.base, k.since, k.drift = k.read(w.now)+c.Jump, w.now, c.Drift
 	n.holdUp(left)
 	n.behind = w.now + scaled(behind, million, uint64(million+c.Drift), true)
 	for t := range n.timers {
 		if n.timers[t].armed != never {
-			w.arm(&n.timers[t], k.when(k.armed[t]), queuedTimer.of(uint16(id), uint32(t)))
+			k.armed[t] += c.Jump - step
+			w.arm(&n.timers[t], k.when(k.armed[t]), queuedTimer.of(uint16(n.id), uint32(t)))
 		}
 	}
-	return true
 }
 
 // Clock returns a node's own time, 0 when there is no such node.

@@ -25,8 +25,10 @@ const (
 	// Waits means that the node is paused or blocked, and Runs that it is neither.
 	Waits Change = iota
 	Runs
-	// ClockSet steps the clock By a duration, and sets its Drift.
+	// ClockSet steps the clock of the node's timers By a duration, and sets its Drift.
 	ClockSet
+	// WallClockSetBack steps only the wall clock back By a duration, which delays no correct timer.
+	WallClockSetBack
 	// JitterStarts lets timers fire early, or late By at most a duration, until JitterEnds.
 	JitterStarts
 	JitterEnds

@@ -12,3 +12,6 @@ func (n *node) TimerBounds() (t raftdef.Timeouts, tick time.Duration) {
 	t = raftdef.Timeouts{ElectionMin: election * n.tick, ElectionMax: 2 * election * n.tick, Heartbeat: heartbeat * n.tick}
 	return t, n.tick
 }
+
+// ClockSetBack makes the simulator keep the ticks going after a backward step of the clock, as a [time.Ticker] does.
+func (*node) ClockSetBack(time.Duration) {}

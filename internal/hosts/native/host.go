@@ -168,6 +168,18 @@ func (h *Host) NextDeadline(notBefore time.Duration) (time.Duration, bool) {
 	return next, next != never
 }
 
+// ClockSetBack is called by the simulator after a backward step, which only the wall clocks of the node's hosts follow.
+func (h *Host) ClockSetBack(by time.Duration) {
+	for _, member := range h.group.hosts { // first, because any kernel may arm the shared timer
+		if member.wakeAt != never {
+			member.wakeAt -= by
+		}
+	}
+	for _, member := range h.group.running() {
+		member.Kernel.ClockSetBack(by)
+	}
+}
+
 // TimerName names the host's only timer in traces. It serves all threads and TCP connections.
 func (*Host) TimerName() string { return "kernel timer" }
 

@@ -91,3 +91,6 @@ func (n *node) Receive(from raftdef.NodeID, packet nodeenv.Message) {
 func (n *node) NextDeadline(notBefore time.Duration) (time.Duration, bool) {
 	return n.machine.NextDeadline(notBefore)
 }
+
+// ClockSetBack is called by the simulator after a backward step of the node's clock.
+func (n *node) ClockSetBack(by time.Duration) { n.machine.ClockSetBack(by) }

@@ -80,7 +80,7 @@ func (t *thread) absorbUse(d *description, offer *inproc.Descriptor) {
 	case *timerfd:
 		if offer.Wrote {
 			o.timer.stop()
-			o.count, o.timer.interval = 0, 0
+			o.count, o.canceled, o.timer.interval = 0, false, 0
 			o.timer.arm(time.Duration(offer.Position))
 		}
 	case *openFile:

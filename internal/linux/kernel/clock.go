@@ -17,9 +17,10 @@ const (
 )
 
 func (h *Host) clockOffset(id int) time.Duration {
-	switch id {
-	case unix.CLOCK_REALTIME, unix.CLOCK_REALTIME_COARSE, unix.CLOCK_REALTIME_ALARM, unix.CLOCK_TAI:
+	if isWallClock(id) {
 		return h.wallOffset
+	}
+	switch id {
 	case unix.CLOCK_MONOTONIC, unix.CLOCK_MONOTONIC_COARSE, unix.CLOCK_MONOTONIC_RAW, unix.CLOCK_BOOTTIME,
 		unix.CLOCK_BOOTTIME_ALARM:
 		return uptimeStart
@@ -30,6 +31,12 @@ func (h *Host) clockOffset(id int) time.Duration {
 
 func isCPUClock(id int) bool {
 	return id < 0 || id == unix.CLOCK_PROCESS_CPUTIME_ID || id == unix.CLOCK_THREAD_CPUTIME_ID
+}
+
+// ensureTimers fails the call unless the clock exists and has timers.
+func ensureTimers(id int) {
+	ensure(id <= unix.CLOCK_TAI, unix.EINVAL)
+	ensure(id < unix.CLOCK_MONOTONIC_RAW || id > unix.CLOCK_MONOTONIC_COARSE, unix.ENOTSUP)
 }
 
 func (h *Host) wallTime() time.Duration { return h.now + h.wallOffset }
@@ -108,6 +115,7 @@ func sysNanosleep(t *thread) int64 {
 }
 
 func sysClockNanosleep(t *thread) int64 {
+	ensureTimers(t.arg(0))
 	ensure(t.args[2] != 0, unix.EFAULT)
 	d := t.timeout(t.args[2], time.Nanosecond)
 	if t.args[1]&unix.TIMER_ABSTIME != 0 {

@@ -137,6 +137,7 @@ func TestMonotonicClockNeverGoesBack(t *testing.T) {
 	p.WriteStdin([]byte("."))
 	n.awaitOutput("10 10\n")
 	n.jump -= 7 * time.Second
+	n.ClockSetBack(7 * time.Second)
 	p.WriteStdin([]byte("."))
 	n.awaitOutput("3 10\n")
 	n.StepWallClock(time.Minute)

@@ -47,15 +47,21 @@ func (t *thread) futexKey(addr uint64, private bool) futexKey {
 	return futexKey{t.memory, addr}
 }
 
+// futexOperation returns the operation of a futex call, and the clock of its timeout.
+func (t *thread) futexOperation() (op, clock int) {
+	op = t.arg(1) &^ (futexPrivate | futexRealtime)
+	if t.args[1]&futexRealtime != 0 || op == futexLockPI {
+		return op, unix.CLOCK_REALTIME
+	}
+	return op, unix.CLOCK_MONOTONIC
+}
+
 func sysFutex(t *thread) int64 {
 	h, addr, value3 := t.host, t.args[0], uint32(t.args[5])
 	ensure(addr%4 == 0, unix.EINVAL)
 	private := t.args[1]&futexPrivate != 0
 	key := t.futexKey(addr, private)
-	op, clock := t.arg(1)&^(futexPrivate|futexRealtime), unix.CLOCK_MONOTONIC
-	if t.args[1]&futexRealtime != 0 || op == futexLockPI {
-		clock = unix.CLOCK_REALTIME
-	}
+	op, clock := t.futexOperation()
 	switch op {
 	case futexWait, futexWaitBits:
 		timeout, set := t.timeout(t.args[3], time.Nanosecond), uint32(anyBits)

@@ -31,6 +31,7 @@ type Host struct {
 	bootTime   time.Duration // on the clock of env
 	idle       time.Duration // the part of now in which no thread ran
 	wallOffset time.Duration
+	wallTimers []*intervalTimer // set to absolute times on the wall clock
 	timers     timerHeap
 	lastTimer  uint64
 	requested  time.Duration // the pending Env.SetTimer
@@ -108,9 +109,6 @@ func (h *Host) AwaitsDatagrams() bool { return h.net.AwaitsDatagrams() }
 
 // SetStalls replaces [Config.Stalls].
 func (h *Host) SetStalls(s Stalls) { h.config.Stalls = s }
-
-// StepWallClock moves the wall clock without affecting the monotonic clock or pending timers.
-func (h *Host) StepWallClock(d time.Duration) { h.wallOffset += d }
 
 // Err returns the error that stopped the host, if any. It is always a limit of the simulator or of the real machine,
 // such as a spin loop or excessive memory use.

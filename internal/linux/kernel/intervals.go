@@ -19,6 +19,8 @@ type intervalTimer struct {
 	interval time.Duration
 	expire   func(count uint64)
 	overruns int64
+	// stepped, if set, is called at each step of the wall clock while the timer is among [Host.wallTimers].
+	stepped func()
 }
 
 // timerSetting is an itimerspec or an itimerval.
@@ -26,7 +28,7 @@ type timerSetting struct{ interval, value timeValue }
 
 func (it *intervalTimer) stop() {
 	it.host.cancel(it.next)
-	it.next = nil
+	it.next, it.host.wallTimers = nil, without(it.host.wallTimers, it)
 }
 
 func (it *intervalTimer) arm(at time.Duration) {
@@ -52,13 +54,18 @@ func (it *intervalTimer) set(s timerSetting, unit time.Duration, absolute bool) 
 	old = it.get(unit)
 	value := s.value.duration(unit)
 	it.interval = s.interval.duration(unit)
-	if it.stop(); value == 0 {
-		return old
+	it.stop()
+	h := it.host
+	if absolute && isWallClock(it.clock) {
+		h.wallTimers = append(h.wallTimers, it)
 	}
-	if absolute {
-		value = it.host.until(value, it.clock)
+	switch {
+	case value == 0 || value == never:
+	case absolute: // a time in the past keeps its phase, and counts the intervals since
+		it.arm(value - h.clockOffset(it.clock))
+	default:
+		it.arm(later(h.now, value))
 	}
-	it.arm(later(it.host.now, value))
 	return old
 }
 
@@ -93,6 +100,7 @@ func sysTimerCreate(t *thread) int64 {
 		value               uint64
 		signal, notify, tid int32
 	}
+	ensureTimers(t.arg(0))
 	id := len(t.posixTimers)
 	event := sigevent{value: uint64(id), signal: int32(unix.SIGALRM)}
 	if t.args[1] != 0 {
@@ -140,6 +148,22 @@ func sysTimerDelete(t *thread) int64 {
 type timerfd struct {
 	eventfd
 	timer intervalTimer
+	// canceled is set from a step of the wall clock until a call has reported it; see TFD_TIMER_CANCEL_ON_SET.
+	canceled bool
+}
+
+func (f *timerfd) cancel() {
+	f.canceled = true
+	f.timer.expire(1)
+}
+
+func (f *timerfd) read(n int, peek bool) (message, error) {
+	m, err := f.eventfd.read(n, peek)
+	if err != nil || !f.canceled {
+		return m, err
+	}
+	f.canceled = false
+	return message{}, unix.ECANCELED
 }
 
 func (f *timerfd) poll() uint32              { return f.eventfd.poll() & unix.POLLIN }
@@ -147,7 +171,11 @@ func (*timerfd) write(*message) (int, error) { return 0, unix.EINVAL }
 func (f *timerfd) close()                    { f.timer.stop() }
 
 func sysTimerfdCreate(t *thread) int64 {
-	ensure(!isCPUClock(t.arg(0)) && t.arg(0) < unix.CLOCK_TAI, unix.EINVAL)
+	clocks := []int{
+		unix.CLOCK_REALTIME, unix.CLOCK_MONOTONIC, unix.CLOCK_BOOTTIME, unix.CLOCK_REALTIME_ALARM,
+		unix.CLOCK_BOOTTIME_ALARM,
+	}
+	ensure(slices.Contains(clocks, t.arg(0)), unix.EINVAL)
 	f := &timerfd{}
 	f.timer = intervalTimer{host: t.host, clock: t.arg(0), expire: func(count uint64) {
 		f.count += count
@@ -158,8 +186,15 @@ func sysTimerfdCreate(t *thread) int64 {
 
 func sysTimerfdSettime(t *thread) int64 {
 	f := objectAt[*timerfd](t, 0, unix.EINVAL)
-	f.count = 0
-	return t.settime(&f.timer)
+	const cancelable = unix.TFD_TIMER_ABSTIME | unix.TFD_TIMER_CANCEL_ON_SET
+	ensure(t.arg(1)&^cancelable == 0, unix.EINVAL)
+	result, canceled := t.settime(&f.timer), f.canceled
+	f.count, f.canceled, f.timer.stepped = 0, false, nil
+	if t.arg(1) == cancelable {
+		f.timer.stepped = f.cancel
+		ensure(!canceled, unix.ECANCELED) // the timer is armed nevertheless
+	}
+	return result
 }
 
 func sysTimerfdGettime(t *thread) int64 {

@@ -90,13 +90,7 @@ func (h *Host) enter() (leave func()) {
 		return func() {}
 	}
 	h.running = true
-	outer := h.env.Now() - h.bootTime
-	if back := h.outer - outer; back > 0 {
-		h.bootTime -= back
-		h.wallOffset -= back
-		h.requested = never
-	}
-	h.outer = max(h.outer, outer)
+	h.outer = max(h.outer, h.env.Now()-h.bootTime)
 	h.idle += max(0, h.outer-h.now)
 	h.now = max(h.now, h.outer)
 	return h.leave

@@ -126,9 +126,11 @@ func (t *thread) await(w *wait) int64 {
 	}
 	t.wait = w
 	t.setRunnable(false)
-	t.timer = t.host.at(w.deadline, func() { t.setRunnable(true) })
+	t.armDeadline()
 	return blocked
 }
+
+func (t *thread) armDeadline() { t.timer = t.host.at(t.wait.deadline, func() { t.setRunnable(true) }) }
 
 // step finishes the thread's call, if possible, and runs the thread to its next one.
 func (t *thread) step() {

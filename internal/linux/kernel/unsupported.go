@@ -90,6 +90,9 @@ func (*Host) AwaitsDatagrams() bool { return false }
 // SetStalls replaces [Config.Stalls].
 func (*Host) SetStalls(Stalls) {}
 
+// ClockSetBack reports a backward step of [Env.Now].
+func (*Host) ClockSetBack(time.Duration) {}
+
 // StepWallClock moves the wall clock alone.
 func (*Host) StepWallClock(time.Duration) {}
 

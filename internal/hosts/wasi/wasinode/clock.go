@@ -30,13 +30,13 @@ type clock struct {
 // update takes in that the node's clock has gone on.
 func (c *clock) update() {
 	now := c.env.Now()
-	switch {
-	case now < c.since:
-		c.back += c.since - now
-	default:
-		c.spent = max(c.spent-(now-c.since), 0)
-	}
-	c.since = now
+	c.spent, c.since = max(c.spent-(now-c.since), 0), now
+}
+
+// ClockSetBack is called by the simulator after a backward step, which only the program's wall clock follows.
+func (p *process) ClockSetBack(by time.Duration) {
+	p.clock.since -= by
+	p.clock.back += by
 }
 
 func (c *clock) spend(d time.Duration) {

@@ -73,7 +73,7 @@ type process struct{ *node }
 // boot starts a program and runs it until it first waits.
 func boot(program *wasi.Program, args []string, c protocol.Config) (protocol.Process, error) {
 	n := &node{env: c.Env, synced: map[wal.SyncTicket]error{}}
-	n.clock.env = c.Env
+	n.clock = clock{env: c.Env, since: c.Env.Now(), back: max(-c.Env.Now(), 0)}
 	n.clock.skew = time.Duration(c.Env.Draw("wall clock skew", uint64(time.Millisecond)))
 	files, err := n.loadFiles()
 	if err != nil {
