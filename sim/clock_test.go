@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
 
@@ -96,4 +97,27 @@ func TestAClockGoesOnWhileTheNodeIsDown(t *testing.T) {
 	require.True(t, s.Restart(1))
 	s.RunUntil(2 * time.Second)
 	require.Equal(t, 2200*ms, s.Clock(1))
+}
+
+type monotonicActor struct {
+	actor
+	back time.Duration
+}
+
+func (a *monotonicActor) ClockSetBack(by time.Duration) { a.back += by }
+
+func TestBackwardStepKeepsMonotonicTimers(t *testing.T) {
+	w, a := sim.New(sim.Config{}), &monotonicActor{}
+	var fired time.Duration
+	a.timer = func(sim.TimerID) { fired = w.Now() }
+	id := w.AddNode(func(_ raftdef.NodeID, env sim.Env) (sim.Process, error) {
+		env.SetTimer(0, 100*ms)
+		return a, nil
+	})
+	w.RunUntil(50 * ms)
+	require.True(t, w.SetClock(id, sim.Clock{Jump: -time.Minute, Drift: -500_000}))
+	require.Equal(t, time.Minute, a.back)
+	require.LessOrEqual(t, w.HeldUp([]raftdef.NodeID{id}), w.Now())
+	w.RunUntil(time.Second)
+	require.Equal(t, 150*ms, fired)
 }

@@ -341,7 +341,7 @@ func (d *disk) begin(t wal.SyncTicket, file *file, version, upTo int, err error)
 	}
 	d.last = max(at, d.last)
 	if at-w.now > fault.SlowSync {
-		d.node.reportPace(fault.Pace{Change: fault.SyncsSlowly, By: at - w.now})
+		d.node.reportPace(fault.Pace{Change: fault.Stalls, By: at - w.now})
 	}
 	w.queue.push(at, queuedSync.of(uint16(d.node.id), ref))
 	return s

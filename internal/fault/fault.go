@@ -12,6 +12,7 @@ package fault
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"raftsim/internal/linux/fileop"
@@ -125,6 +126,13 @@ func (f *Fault) Open() bool { return f.state == open }
 
 // Lasts reports whether the fault has a window, rather than a single moment.
 func (f *Fault) Lasts() bool { return f.Open() || f.End != f.Start }
+
+// Separates reports whether the fault is a partition with two nodes on different sides.
+func Separates(f *Fault, a, b raftdef.NodeID) bool {
+	return slices.ContainsFunc(f.Groups, func(side []raftdef.NodeID) bool {
+		return slices.Contains(side, a) != slices.Contains(side, b)
+	})
+}
 
 // Noteworthy reports whether an account of the run has to mention the fault: it has had an effect, or it is what an
 // interruption was about. A hold that is replaced at once has delayed nothing.

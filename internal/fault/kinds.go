@@ -10,8 +10,6 @@ const (
 	DelaysTimers TimerEffect = iota
 	// KeepsTimers affects only messages, or is reported as a [Pace], for which the timer checks account exactly.
 	KeepsTimers
-	// ForcesTimer fires the target's timer. For a program, it does so by holding the target's messages.
-	ForcesTimer
 	// MayCauseElection can make any node of a program campaign or step down, through messages that are not Raft's.
 	MayCauseElection
 	// ShutsDown is MayCauseElection for a graceful stop, in which a leader may hand over.
@@ -68,12 +66,12 @@ var kinds = map[string]Properties{
 	Clock:     {Timers: KeepsTimers, Obstruction: ObstructsNothing},
 	Timers:    {Timers: KeepsTimers},
 	Timeouts:  {Timers: KeepsTimers},
-	"timeout": {Timers: ForcesTimer},
+	"timeout": {Timers: KeepsTimers},
 
 	// Disks, threads and state machines.
 	Disk:           {Timers: DelaysTimers, Stops: true, BacksOff: true},
 	"rot":          {Timers: DelaysTimers},
-	"slow-disk":    {Timers: DelaysTimers},
+	"slow-disk":    {Timers: KeepsTimers},
 	"apply":        {Timers: DelaysTimers},
 	"thread-delay": {Timers: DelaysTimers},
 	ThreadStall:    {Timers: DelaysTimers},
@@ -91,7 +89,7 @@ var kinds = map[string]Properties{
 	// Traits of the odd node.
 	"compacts-early":  {Timers: DelaysTimers},
 	"compacts-late":   {Timers: DelaysTimers},
-	"syncs-slowly":    {Timers: DelaysTimers},
+	"syncs-slowly":    {Timers: KeepsTimers},
 	"applies-slowly":  {Timers: DelaysTimers},
 	"times-out-early": {Timers: DelaysTimers},
 	"times-out-late":  {Timers: DelaysTimers},

@@ -36,8 +36,11 @@ const (
 	TimerForced
 	// TimeoutsSet follows the delivery of new Timeouts.
 	TimeoutsSet
-	// SyncsSlowly starts a sync that takes By, which is longer than [SlowSync].
-	SyncsSlowly
+	// Stalls holds a thread or the state machine By a duration, as does a sync that is longer than [SlowSync].
+	Stalls
+	// Busy means that a program has been working through its syncs for the last By, and Idle that it has caught up.
+	Busy
+	Idle
 	// TransferRequested precedes a request for a leadership transfer. TransferAccepted follows if one to Peer has begun.
 	TransferRequested
 	TransferAccepted
@@ -49,7 +52,13 @@ const SlowSync = 2 * time.Millisecond
 // WatchPace sets the function that receives each [Pace].
 func WatchPace(r *Record, watch func(Pace)) { r.onPace = watch }
 
-// ReportPace is called by the simulator.
+// ReportStall reports a delay that an injector is about to impose on a node, and returns it.
+func ReportStall(r *Record, id raftdef.NodeID, delay time.Duration) time.Duration {
+	ReportPace(r, Pace{Node: id, Change: Stalls, By: delay})
+	return delay
+}
+
+// ReportPace is called by the simulator, and by the hosts of programs.
 func ReportPace(r *Record, p Pace) {
 	if r.onPace != nil {
 		r.onPace(p)

@@ -48,6 +48,11 @@ var harmfulIn = map[string][]activity{
 	"transfer-not-aborted":            {transfer},
 	"transfer-aborted-early":          {transfer},
 	"retry-late":                      {appendRetry, snapshotRetry},
+	"timer-restarted-needlessly":      {staleLog, lostElection},
+	"timer-not-restarted":             {deposedLeader, restart},
+	"reconnect-late":                  {restart, silence},
+	"step-down-late":                  {leaseExpiry, quorumCheck},
+	"transfer-lingers":                {transfer},
 }
 
 // FollowUp returns a scenario that, with the same seed, repeats a run up to a warning. It then makes the cluster depend

@@ -87,11 +87,8 @@ func (m *Monitor) reliable(from, to raftdef.NodeID) bool {
 }
 
 func obstructs(f *fault.Fault, nodes []raftdef.NodeID) bool {
-	for _, side := range f.Groups {
-		apart := func(id raftdef.NodeID) bool { return slices.Contains(side, id) != slices.Contains(side, nodes[0]) }
-		if slices.ContainsFunc(nodes, apart) {
-			return true
-		}
+	if slices.ContainsFunc(nodes, func(id raftdef.NodeID) bool { return fault.Separates(f, nodes[0], id) }) {
+		return true
 	}
 	scope := fault.PropertiesOf(f.Kind).Obstruction
 	if scope == fault.ObstructsNothing || scope == fault.ObstructsLinks && len(f.Links) == 0 {

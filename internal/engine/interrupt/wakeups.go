@@ -6,6 +6,7 @@ import (
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/failure"
+	"raftsim/internal/fault"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/operator"
 	"raftsim/raft/raftdef"
@@ -77,6 +78,9 @@ func (x *sweepTrial) delayLocks(longest time.Duration) (end func()) {
 	})
 	return func() {
 		watch(nil)
+		for _, id := range f.Nodes { // the last delays outlast the fault
+			fault.ReportStall(w.Faults(), id, longest)
+		}
 		w.Faults().Close(f)
 	}
 }

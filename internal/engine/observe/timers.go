@@ -10,6 +10,8 @@ import (
 	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
+	"raftsim/internal/wire/transport"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
@@ -19,6 +21,8 @@ type timerWatch struct {
 	*timers.Monitor
 	w    *Watch
 	wire bool
+	// seesReads is set if the subject is a [transport.Source].
+	seesReads bool
 	// seen lists the kinds that have been reported.
 	seen []*failure.Kind
 }
@@ -46,6 +50,28 @@ func (w *Watch) watchTimers() {
 		for _, n := range w.all {
 			n.timers = state.Node(n.ID)
 		}
+	}
+}
+
+// watchTransport subscribes to the reads and connections of a process that has just booted.
+func (w *Watch) watchTransport(id raftdef.NodeID) {
+	if source, ok := w.world.Process(id).(transport.Source); ok && w.wireTimers != nil {
+		w.wireTimers.seesReads = true
+		source.WatchTransport(w.wireTimers)
+	}
+}
+
+// Read implements [transport.Observer].
+func (t *timerWatch) Read(m *wire.Message) {
+	if t.w.wire.observes(m) {
+		t.Node(m.To).Read(m)
+	}
+}
+
+// PathChanged implements [transport.Observer].
+func (t *timerWatch) PathChanged(from, to raftdef.NodeID, s transport.State, failed bool) {
+	if int(max(from, to)) < len(t.w.nodes) {
+		t.Node(from).PathChanged(to, s, failed)
 	}
 }
 
@@ -167,7 +193,7 @@ func (t *timerWatch) Status(id raftdef.NodeID) raftdef.Status { return t.w.Statu
 func (t *timerWatch) Breach(k *failure.Kind, f failure.Fields) {
 	w, part := t.w, capability.PromiseTimers
 	switch k {
-	case timers.LeaderWithoutQuorum:
+	case timers.LeaderWithoutQuorum, timers.StepDownLate:
 		part = capability.PromiseCheckQuorum
 	case timers.VoteDespiteLeader:
 		part = capability.PromiseStickiness

@@ -73,6 +73,7 @@ func (w *Watch) tapWire(id raftdef.NodeID) {
 			w.wire.check.Warn = w.wire.warn
 		}
 	}
+	w.watchTransport(id)
 	tap.Attach(w.wire)
 }
 
@@ -151,8 +152,8 @@ func (ww *wireWatch) Delivered(m *wire.Message) {
 	ww.check.Delivered(uint64(w.world.Event()), m)
 	w.states.delivered(m)
 	ww.noteDelivered(&ww.nodes[m.To], m)
-	if w.wireTimers != nil {
-		w.wireTimers.Node(m.To).Delivered(m)
+	if t := w.wireTimers; t != nil && !t.seesReads {
+		t.Read(m)
 	}
 }
 
@@ -171,6 +172,9 @@ func (ww *wireWatch) Restarted(id raftdef.NodeID) {
 	ww.groups.Restarted(uint64(ww.w.world.Event()), id)
 	ww.w.groupView.restarted(id)
 	ww.nodes[id].restart()
+	if t := ww.w.wireTimers; t != nil {
+		t.Node(id).Exit()
+	}
 	if ww.check.Dialect.Volatile {
 		ww.nodes[id] = wireNode{}
 	}

@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/failure"
+	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
 	"raftsim/raft/nodeenv"
@@ -75,7 +76,9 @@ func snapshotOverStalledEntries(d *situation.Tester, lead int) {
 		return
 	}
 	d.Note("the state machine of %v continues", follower)
-	machine.PaceApply(func() time.Duration { return d.Cluster().Heartbeat / 4 })
+	machine.PaceApply(func() time.Duration {
+		return fault.ReportStall(d.World().Faults(), follower, d.Cluster().Heartbeat/4)
+	})
 	d.Wait(d.Timeouts(1))
 	d.Play.RestoreApply(follower)
 	if arrived && d.Settle() != raftdef.None {

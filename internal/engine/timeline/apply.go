@@ -47,7 +47,8 @@ func (p *Play) paceApply(id raftdef.NodeID, process nodeenv.Process) {
 	site := "apply time of " + id.String()
 	paceable.PaceApply(func() time.Duration {
 		fault.Credit(faults)
-		return cost.Min + time.Duration(p.World.Draw(site, uint64(cost.Max-cost.Min)+1))
+		delay := cost.Min + time.Duration(p.World.Draw(site, uint64(cost.Max-cost.Min)+1))
+		return fault.ReportStall(p.World.Faults(), id, delay)
 	})
 }
 

@@ -14,13 +14,17 @@ type clock struct {
 	rates []rate
 	// waits lists the latest periods in which the node could not run, by its own time. The last may be open.
 	waits []wait
+	// paused and busy are the reasons for an open wait; see [fault.Waits] and [fault.Busy].
+	paused, busy bool
 	// resumes is the reading up to which a fault has made timers unpredictable. jitter is set while that lasts.
 	resumes time.Duration
 	jitter  bool
 	// delay is the most that the current jitter adds to a timer.
 	delay time.Duration
-	// slowSync is the virtual time at which the latest slow sync ends. It may outlast its fault.
-	slowSync time.Duration
+	// stalledUntil is the virtual time at which the latest slow sync or other stall ends. It may outlast its fault.
+	stalledUntil time.Duration
+	// wallBack is the latest backward step of the wall clock alone, and wallSetAt its virtual time.
+	wallBack, wallSetAt time.Duration
 }
 
 type rate struct {
@@ -79,17 +83,21 @@ func (c *clock) awake(at time.Duration) time.Duration {
 	return c.after(at, to-from)
 }
 
-func (c *clock) setWaiting(now time.Duration, waiting bool) {
-	last := len(c.waits) - 1
+// setWaiting opens or closes a wait at a virtual time, which may have passed.
+func (c *clock) setWaiting(at time.Duration) {
+	last, waiting, reading := len(c.waits)-1, c.paused || c.busy, c.read(at)
 	switch open := last >= 0 && c.waits[last].to == raftdef.Never; {
 	case open && !waiting:
-		c.waits[last].to = c.read(now)
+		c.waits[last].to = reading
 	case !open && waiting:
+		if last >= 0 {
+			reading = max(reading, c.waits[last].to)
+		}
 		if last == maxWaits { // the older half merges into one wait
 			c.waits[maxWaits/2].from = c.waits[0].from
 			c.waits = slices.Delete(c.waits, 0, maxWaits/2)
 		}
-		c.waits = append(c.waits, wait{c.read(now), raftdef.Never})
+		c.waits = append(c.waits, wait{reading, raftdef.Never})
 	}
 }
 
@@ -123,12 +131,18 @@ func (n *Node) Pace(p fault.Pace) {
 	c, now := &n.clock, n.m.world.Now()
 	switch p.Change {
 	case fault.Waits, fault.Runs:
-		c.setWaiting(now, p.Change == fault.Waits)
+		c.paused = p.Change == fault.Waits
+		c.setWaiting(now)
+	case fault.Busy, fault.Idle:
+		c.busy = p.Change == fault.Busy
+		c.setWaiting(now - p.By)
+	case fault.WallClockSetBack:
+		c.wallBack, c.wallSetAt = p.By, now
 	case fault.ClockSet:
 		c.rates = append(c.rates, rate{now, c.read(now), p.Drift})
 		n.setFastPaths()
 		if p.By != 0 {
-			n.suspend(max(-p.By, 0))
+			n.suspend(max(-p.By, 0)) // the simulator itself delays the timers of a process with only one clock
 		}
 	case fault.JitterStarts, fault.JitterEnds:
 		if c.jitter { // a timer keeps the jitter with which it was set
@@ -139,8 +153,8 @@ func (n *Node) Pace(p fault.Pace) {
 	case fault.TimerForced, fault.TimeoutsSet:
 		n.suspend(0)
 		n.forced = p.Change == fault.TimerForced
-	case fault.SyncsSlowly:
-		c.slowSync = max(c.slowSync, now+p.By)
+	case fault.Stalls:
+		c.stalledUntil = max(c.stalledUntil, now+p.By)
 	case fault.TransferRequested:
 		n.transfer.requested = n.m.world.Event()
 	case fault.TransferAccepted:

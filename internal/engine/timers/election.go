@@ -22,6 +22,11 @@ type election struct {
 	// ripe is the last time at which the timer may have fired without showing it yet, and campaigned the last at which
 	// it has shown.
 	ripe, campaigned time.Duration
+	// led is the last time at which the node had a leader, or was one. granted is the last vote that it has read.
+	led     time.Duration
+	granted request
+	// snapshot is the latest one from a leader.
+	snapshot request
 	// urged is the term of the latest TimeoutNow. forced is set from a forced timeout until the next restart.
 	urged  raftdef.Term
 	forced bool
@@ -57,8 +62,6 @@ type suspect struct {
 	// refused is set once the node has refused a request for its vote or pre-vote.
 	refused bool
 }
-
-func (s *suspect) asksForVote() bool { return s.kind == wire.Vote || s.kind == wire.PreVote }
 
 // restarted returns the last moment at which the timer may have restarted.
 func (n *Node) restarted() Stamp {
@@ -108,9 +111,13 @@ func (n *Node) heardLeader(from raftdef.NodeID, m *message) {
 		s.Cause = Snapshot
 	}
 	n.mayRestart(s)
-	n.lease.renewed = s
+	n.lease.renewed, n.led = s, s.At
 	switch q := &n.peers[from].append; {
 	case m.kind == wire.Snapshot && !n.exact(): // heartbeats may restart the timer in its place
+		if n.m.evidence == State && n.m.cluster.Intact(n.id) {
+			n.shouldRestart(s)
+		}
+		n.snapshot = request{s, m.term, m.call}
 	case n.role == raftdef.Follower && n.leader == from && m.term == n.term && n.m.declared && n.m.cluster.Intact(n.id):
 		n.require(s)
 		*q = request{}
@@ -124,6 +131,10 @@ func (n *Node) heardLeader(from raftdef.NodeID, m *message) {
 
 // answeredLeader handles the reply that shows that the node has handled a leader's message.
 func (n *Node) answeredLeader(to raftdef.NodeID, m *message) {
+	if s := n.snapshot; m.call != 0 && m.call == s.call && m.term == s.term {
+		n.mayRestart(n.stamp(Snapshot, to))
+		n.shouldRestart(s.Stamp)
+	}
 	q := &n.peers[to].append
 	if q.Cause == 0 || q.call != m.call && m.call != 0 {
 		return
@@ -132,9 +143,10 @@ func (n *Node) answeredLeader(to raftdef.NodeID, m *message) {
 		if n.m.evidence == Wire { // the handler may have run only now
 			n.mayRestart(n.stamp(q.Cause, to))
 		}
-		if m.ok || n.m.declared {
+		// A rejection on the wire may only repeat the request's term, after a campaign that has not appeared.
+		if m.ok || n.m.declared || n.m.evidence != Wire || n.clearSince(to) <= n.must.At {
 			n.require(q.Stamp)
-			n.unpaired = n.m.evidence == Wire && m.call == 0
+			n.unpaired = n.m.evidence == Wire && m.call == 0 && n.connectedSince(to) >= q.At
 		}
 	}
 	*q = request{}
@@ -142,18 +154,18 @@ func (n *Node) answeredLeader(to raftdef.NodeID, m *message) {
 
 func (n *Node) answeredCandidate(to raftdef.NodeID, m *message) {
 	q := &n.peers[to].vote
-	switch s := &n.suspects.last; {
+	switch {
 	case !m.ok:
-		s.refused = s.refused || s.Peer == to && s.kind+1 == m.kind
+		for i := range n.suspects.kinds {
+			s := &n.suspects.kinds[i]
+			s.refused = s.refused || s.Peer == to && s.kind+1 == m.kind
+		}
 	case m.kind == wire.PreVoteReply:
 		n.lease.unanswered = leaseRequest{}
-		if !n.exact() {
-			n.mayRestart(n.stamp(GrantedPreVote, to))
-		}
 	case n.m.evidence != Wire: // the state shows the vote
 	case q.term == m.term && m.term == n.term && m.term > n.votedIn && (m.call == 0 || m.call == q.call):
 		n.mustRestart(q.Stamp)
-		n.votedIn, n.unpaired = m.term, m.call == 0
+		n.votedIn, n.unpaired = m.term, m.call == 0 && n.connectedSince(to) >= q.At
 	default:
 		n.mayRestart(n.stamp(GrantedVote, to))
 	}
@@ -186,8 +198,9 @@ func (n *Node) wonPreVotes() {
 	s := n.stamp(Campaigned, raftdef.None)
 	n.mayRestart(s)
 	n.streak = streak{}
-	if n.exact() {
-		n.require(s)
+	n.should = Stamp{}
+	if n.m.evidence != Wire {
+		n.shouldRestart(s)
 	}
 }
 
@@ -196,8 +209,10 @@ func (n *Node) wonPreVotes() {
 func (n *Node) sentPreVote(to raftdef.NodeID) {
 	first := n.role == raftdef.Follower && n.campaigned < n.must.At
 	if n.m.evidence == Wire && first {
-		dial := n.limits.lag + handshakeTrips*2*n.m.world.Link(n.id, to).Latency.Max
-		first = !n.peers[to].calling && n.ran(n.ripe) > dial && !n.obstructed(to, n.must.At, n.must.At)
+		first = n.ran(n.ripe) > n.limits.lag+n.handshakeTime(to) && n.clearSince(to) < n.must.At
+	}
+	if n.m.evidence == State {
+		n.checkPoll(to)
 	}
 	if n.role != raftdef.Leader {
 		n.campaign(first || n.exact())
@@ -214,6 +229,7 @@ func (n *Node) campaign(timedOut bool) {
 	timedOut = timedOut && (n.urged == 0 || n.urged < n.term) && (n.voter || n.m.evidence == Wire)
 	n.checkOverdue()
 	if timedOut {
+		n.checkAdvised()
 		n.checkEarly()
 		n.checkPostponed(true)
 		n.sample()
@@ -222,7 +238,7 @@ func (n *Node) campaign(timedOut bool) {
 		n.closeElection(Preceded)
 	}
 	n.mayRestart(now)
-	n.campaigned, n.forced = now.At, false
+	n.campaigned, n.forced, n.should = now.At, false, Stamp{}
 	switch {
 	case !timedOut && !n.exact():
 		n.noteLeaderContact()
@@ -242,7 +258,7 @@ func (n *Node) checkEarly() {
 		return
 	case !certain || n.ripe > 0 && n.ran(n.ripe) <= n.limits.queueing:
 	case !n.exact() && n.m.cluster.Quorum(n.id, func(id raftdef.NodeID) bool { return id == n.id }):
-	case n.unpaired && n.obstructed(n.must.Peer, n.must.At, n.must.At):
+	case n.unpaired:
 	default:
 		f := n.facts(n.must, elapsed, n.settings.ElectionMin)
 		f.OtherText = "campaigns"
@@ -264,9 +280,16 @@ func (n *Node) overdue(since Stamp) (ran time.Duration, late bool) {
 	if since.Cause == Booted {
 		ran -= n.settings.Startup
 	}
-	// A program's candidate may wait for its calls before it campaigns again.
-	waits := n.m.evidence == Wire && !n.m.declared && (n.role != raftdef.Follower || n.campaigned >= n.must.At)
-	return ran, ran > n.limits.longest && !waits
+	return ran, ran > n.limits.longest+n.backoff(since)
+}
+
+// backoff returns the time that a program may add to a timeout after lost elections, unless it declares its bounds. If
+// each timeout is up to twice as long as the last, it exceeds the first by at most twice the time without a leader.
+func (n *Node) backoff(since Stamp) time.Duration {
+	if n.m.evidence != Wire || n.m.declared || n.campaigned < n.led && since.Cause != PathCleared {
+		return 0
+	}
+	return 2 * max(n.clock.read(since.At)-n.clock.read(n.led), n.settings.ElectionMin)
 }
 
 // checkOverdue reports a timer that has not fired, even if every message had restarted it.
@@ -293,22 +316,18 @@ func (n *Node) checkPostponed(fired bool) {
 	var fitting []suspect
 	optional := false
 	for _, s := range n.suspects.kinds {
-		optional = optional || s.asksForVote() && !n.exact() && n.ran(s.At) <= n.limits.longest
+		optional = optional || !s.kind.FromLeader() && !n.exact() && n.ran(s.At) <= n.limits.longest
 		elapsed, certain := n.Elapsed(s.At)
 		if fired && certain && elapsed >= n.limits.shortest && n.ran(s.At) <= n.limits.longest {
 			fitting = append(fitting, s)
 		}
 	}
 	f, kind := n.facts(since, ran, n.settings.ElectionMax), ElectionLate
-	switch blamed := len(fitting) == 1 && n.m.draws.onTime; {
-	case blamed && fitting[0].asksForVote() && !n.exact() && !last.refused:
-		return // its grant may not have been seen
-	case blamed && fitting[0].asksForVote() && (fitting[0].kind == wire.Vote || !n.exact()):
-		kind = RestartedByRefusal
-	case optional:
+	if len(fitting) == 1 && n.m.draws.onTime {
+		kind = n.postponement(&fitting[0])
+	}
+	if kind == nil || optional && (kind == ElectionLate || kind == RestartedByMessage) {
 		return
-	case blamed:
-		kind = RestartedByMessage
 	}
 	if kind == ElectionLate {
 		f.OtherText = fmt.Sprintf("; it last received %v of term %d from %v", last.kind, last.term, last.Peer)
@@ -322,16 +341,37 @@ func (n *Node) checkPostponed(fired bool) {
 	n.reportLate(kind, since, f)
 }
 
-func (n *Node) reportLate(k *failure.Kind, since Stamp, f failure.Fields) {
-	s := n.m.cluster.Status(n.id)
+// postponement returns the deviation of a timer that a suspect has restarted, or nil if there may be none.
+func (n *Node) postponement(s *suspect) *failure.Kind {
 	switch {
-	case n.m.evidence == State && s.Applied < s.Commit: // an unapplied entry may be a membership change
-	case n.m.evidence == Wire && !n.wouldShowCampaign(since):
-		n.reported = since
-	default:
-		reported := n.breachLimit(k, f, n.limits.longest)
-		if reported {
-			n.reported = since
+	case n.exact() && s.kind == wire.Vote, !n.exact() && s.refused:
+		return RestartedByRefusal
+	case n.exact() || s.kind.FromLeader():
+		return RestartedByMessage
+	case s.kind == wire.Vote && n.m.evidence == Wire, n.ran(n.termAt) <= n.limits.longest:
+		return nil // its grant may not have been seen, or a new term may have restarted the timer
+	}
+	return RestartedNeedlessly
+}
+
+func (n *Node) reportLate(k *failure.Kind, since Stamp, f failure.Fields) {
+	if s := n.m.cluster.Status(n.id); n.m.evidence == State && s.Applied < s.Commit {
+		return // an unapplied entry may be a membership change
+	}
+	limit := n.limits.longest + n.backoff(since)
+	if n.m.evidence == Wire {
+		peer, visible := n.clearestPeer()
+		if peer == raftdef.None || visible > since.At && k != ElectionLate {
+			return
 		}
+		if visible > since.At { // an earlier campaign may not have appeared
+			cleared := Stamp{At: visible, Cause: PathCleared, Peer: peer}
+			f, limit = n.facts(cleared, n.ran(visible), n.settings.ElectionMax), n.limits.longest+n.backoff(cleared)
+		}
+		limit += n.dialTime(peer, f.From)
+	}
+	reported := n.breachLimit(k, f, limit)
+	if reported {
+		n.reported = since
 	}
 }

@@ -10,38 +10,41 @@ import (
 
 // This file consults the record of faults, which is too slow for every event, once a timer appears to be wrong.
 
-// reconnectTime is added to twice the length of an outage, to cover the backoff of TCP and of RPC libraries.
-const reconnectTime = 2 * time.Second
-
 // calmSince returns the time since which no fault has slowed the node's disk, threads or state machine, which another
 // Raft's timers may wait for. The time may be in the future. With stops, another node's shutdown counts too.
-func (n *Node) calmSince(stops bool) (since time.Duration) {
-	if n.exact() {
+func (n *Node) calmSince(stops bool) time.Duration {
+	if n.exact() { // it never waits for them
 		return 0
 	}
-	if end := n.clock.slowSync; end > 0 {
-		since = n.clock.awake(end) + n.limits.lag
-	}
+	end := n.clock.stalledUntil
 	for _, f := range n.m.world.Faults().All() {
-		disturbs := slices.Contains(f.Nodes, n.id)
-		switch fault.PropertiesOf(f.Kind).Timers {
-		case fault.DelaysTimers:
-		case fault.KeepsTimers:
-			disturbs = false
-		case fault.ForcesTimer:
-			disturbs = disturbs && n.m.evidence == Wire
-		case fault.ShutsDown:
-			disturbs = (disturbs || stops) && n.m.evidence == Wire
-		case fault.MayCauseElection:
-			disturbs = n.m.evidence == Wire
-		}
-		if disturbs && f.Open() {
+		switch disturbs, lasting := n.disturbedBy(f, stops); {
+		case disturbs && f.Open():
 			return n.m.world.Now() + 1
-		} else if disturbs {
-			since = max(since, f.End.At+n.limits.longest)
+		case disturbs:
+			end = max(end, f.End.At+lasting)
 		}
 	}
-	return since
+	if end == 0 {
+		return 0
+	}
+	return n.clock.awake(end) + n.limits.lag
+}
+
+// disturbedBy reports whether a fault affects the node's timers beyond its [fault.Pace]. An operator's request may also
+// start a transfer, which lasts for up to one timeout (dissertation §3.10).
+func (n *Node) disturbedBy(f *fault.Fault, stops bool) (disturbs bool, lasting time.Duration) {
+	targeted := slices.Contains(f.Nodes, n.id)
+	switch fault.PropertiesOf(f.Kind).Timers {
+	case fault.DelaysTimers:
+		return targeted && (f.Kind != fault.Disk || n.m.world.DiskFaults(n.id) > 0), 0
+	case fault.ShutsDown:
+		return (targeted || stops) && n.m.evidence == Wire, n.limits.longest
+	case fault.MayCauseElection:
+		return n.m.evidence == Wire, n.limits.longest
+	default:
+		return false, 0
+	}
 }
 
 // Exceeds reports whether the node has run undisturbed for longer than a limit since a virtual time.
@@ -54,36 +57,36 @@ func (n *Node) Exceeds(since, limit time.Duration) bool {
 	return exceeds
 }
 
-// obstructed reports whether messages between the node and a peer may have been lost or delayed in a period.
-func (n *Node) obstructed(peer raftdef.NodeID, from, to time.Duration) bool {
-	return n.faultBetween(peer, from, to, true)
-}
-
-// faultBetween is [Node.obstructed], which allows for the recovery from an earlier fault only if asked to.
-func (n *Node) faultBetween(peer raftdef.NodeID, from, to time.Duration, recovery bool) bool {
+// reachableSince returns the time since which no message between the node and a peer can have been lost or delayed.
+func (n *Node) reachableSince(peer raftdef.NodeID) (since time.Duration) {
 	w := n.m.world
 	for _, l := range [...]fault.Link{{From: n.id, To: peer}, {From: peer, To: n.id}} {
 		link := w.Link(l.From, l.To)
 		if link.Loss > 0 || link.Bandwidth > 0 || link.Tail.Chance > 0 || link.Some.Loss > 0 ||
 			4*link.Latency.Max > n.settings.ElectionMin {
-			return true
+			return w.Now()
 		}
 	}
-	isEnd := func(id raftdef.NodeID) bool { return id == n.id || id == peer }
-	return slices.ContainsFunc(w.Faults().All(), func(f *fault.Fault) bool {
-		end := f.End.At
-		if recovery {
-			end += n.settings.ElectionMax
-		}
-		if recovery && n.m.evidence == Wire {
-			end += 2*(f.End.At-f.Start.At) + reconnectTime
-		}
+	for _, f := range w.Faults().All() {
 		switch {
-		case f.Start.At > to, !f.Open() && end < from, f.Kind == fault.Activity:
-			return false
-		case len(f.Links) > 0:
-			return slices.ContainsFunc(f.Links, func(l fault.Link) bool { return isEnd(l.From) && isEnd(l.To) })
+		case !comesBetween(f, n.id, peer):
+		case f.Open():
+			return w.Now()
+		default:
+			since = max(since, f.End.At)
 		}
-		return len(f.Nodes) == 0 || slices.ContainsFunc(f.Nodes, isEnd)
-	})
+	}
+	return since
+}
+
+func comesBetween(f *fault.Fault, a, b raftdef.NodeID) bool {
+	isEnd := func(id raftdef.NodeID) bool { return id == a || id == b }
+	switch kind := fault.PropertiesOf(f.Kind); {
+	case kind.Passive:
+		return false
+	case len(f.Links) > 0 || kind.Obstruction == fault.ObstructsLinks:
+		return fault.Separates(f, a, b) ||
+			slices.ContainsFunc(f.Links, func(l fault.Link) bool { return isEnd(l.From) && isEnd(l.To) })
+	}
+	return len(f.Nodes) == 0 || slices.ContainsFunc(f.Nodes, isEnd)
 }

@@ -3,6 +3,7 @@ package timers
 import (
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
 )
@@ -13,7 +14,7 @@ type leadership struct {
 	promptBeat time.Duration
 	// busy is set if the leader has had a reason other than its timer to send appends in the current window.
 	busy bool
-	// deposed is set once a message of a later term has reached it on the wire.
+	// deposed is set once a message of a later term has reached it on the wire, or it has sent TimeoutNow.
 	deposed bool
 	// elected is the start of the leadership, and tenure the latest event after which all peers get a full timeout.
 	elected, tenure Stamp
@@ -35,8 +36,6 @@ type peer struct {
 	// neglected is the start of the windows in which the peer's log has ended at last, and it was sent no entry.
 	neglected Stamp
 	last      raftdef.Index
-	// calling is set while a request to the peer is unanswered.
-	calling bool
 	// append and vote are the peer's requests that await their replies.
 	append, vote request
 }
@@ -60,7 +59,7 @@ func (n *Node) leaderReceived(from raftdef.NodeID, m *message) {
 	if reply {
 		p.heard = n.m.world.Now()
 	} else {
-		p.contact = n.m.world.Now()
+		p.contact, n.m.unexplained = n.m.world.Now(), n.m.unexplained || m.kind == 0
 	}
 	n.busy = n.busy || !reply || !m.ok || m.kind == wire.SnapshotReply
 }
@@ -71,7 +70,11 @@ func (n *Node) leaderSent(to raftdef.NodeID, m *message) {
 		return
 	}
 	if n.role == raftdef.Leader {
-		n.checkSilence(to)
+		if n.m.evidence == Wire {
+			n.showsLeadership(to)
+		} else {
+			n.checkSilence(to)
+		}
 		n.recordHeartbeat(to)
 	}
 	p.sent = n.m.world.Now()
@@ -79,25 +82,11 @@ func (n *Node) leaderSent(to raftdef.NodeID, m *message) {
 	if m.payload || m.kind == 0 {
 		p.entries++
 	}
-	if n.m.evidence == Wire && n.role == raftdef.Leader { // only a message shows that it still leads
-		if p.sent-n.ledAt > n.limits.silence {
-			n.steadySince = p.sent
-		}
-		n.ledAt = p.sent
-		n.checkQuorum()
-		for id := range n.peers {
-			since := n.peers[id].sent
-			// A message that has waited for its connection may be from a leadership that has ended.
-			if since >= n.elected.At && p.sent-since > n.promptBeat && !n.obstructed(to, since, p.sent) {
-				n.checkSilence(raftdef.NodeID(id))
-			}
-		}
-	}
 }
 
 // owesHeartbeats reports whether a leader must keep a peer from timing out.
 func (n *Node) owesHeartbeats(to raftdef.NodeID) bool {
-	return to != n.id && n.members != nil && (n.members.Voter(to) || n.exact() && n.members.Member(to))
+	return to != n.id && n.members != nil && (n.members.Voter(to) || n.m.evidence != Wire && n.members.Member(to))
 }
 
 // checkSilence checks that a leader contacts a peer at once, and then in every heartbeat interval (Figure 2).
@@ -108,30 +97,44 @@ func (n *Node) checkSilence(to raftdef.NodeID) {
 		since = n.tenure
 	}
 	ran := n.ran(since.At)
-	if since.Cause == Elected && ran <= limit && n.m.evidence != Wire {
+	if since.Cause == Elected && ran <= limit {
 		kind, limit = FirstHeartbeatLate, n.settings.Heartbeat/2+n.limits.lag
 	}
-	switch {
-	case ran <= limit || !n.owesHeartbeats(to):
-	case n.m.evidence == Wire && !n.silenceProven(to):
-	default:
-		f := n.facts(since, ran, n.settings.Heartbeat)
-		f.Peer = to
-		n.breachLimit(kind, f, limit)
+	if ran <= limit || !n.owesHeartbeats(to) {
+		return
+	}
+	if kind == HeartbeatLate && !n.exact() && !n.members.Voter(to) {
+		kind = LearnerHeartbeatLate
+	}
+	n.reportSilence(kind, to, since, limit, "")
+}
+
+func (n *Node) reportSilence(k *failure.Kind, to raftdef.NodeID, since Stamp, limit time.Duration, clause string) {
+	f := n.facts(since, n.ran(since.At), n.settings.Heartbeat)
+	f.Peer, f.OtherText = to, clause
+	n.breachLimit(k, f, limit)
+}
+
+// checkAllSilences checks a leader at a moment when it sends nothing.
+func (n *Node) checkAllSilences() {
+	for id := range n.peers {
+		if n.m.evidence == Wire {
+			n.checkWireSilence(raftdef.NodeID(id), raftdef.None)
+		} else {
+			n.checkSilence(raftdef.NodeID(id))
+		}
 	}
 }
 
 // sweepPeers checks what a leader has sent since the last sweep, and starts the next window.
 func (n *Node) sweepPeers() {
+	n.checkAllSilences()
 	log := n.m.cluster.Status(n.id)
 	// The wire does not show every client that makes a leader send.
 	idle := n.m.evidence != Wire && !n.busy && log.LastIndex == n.log.LastIndex && n.log.Commit == log.LastIndex
 	for id := range n.peers {
 		to, p := raftdef.NodeID(id), &n.peers[id]
-		if n.owesHeartbeats(to) && (n.m.evidence != Wire || n.m.declared) {
-			if n.m.evidence != Wire {
-				n.checkSilence(to)
-			}
+		if n.owesHeartbeats(to) {
 			if idle && p.entries == 0 && p.last == log.LastIndex {
 				n.checkRate(to)
 			}
@@ -147,9 +150,12 @@ func (n *Node) checkRate(to raftdef.NodeID) {
 	elapsed, certain := n.Elapsed(n.window.At)
 	most := int(elapsed/max(n.settings.Heartbeat, 1)) + 3
 	if !n.exact() { // a separate heartbeat may be followed by an empty append
-		most *= 3
+		most *= 2
 	}
-	if sent := n.peers[to].appends; certain && sent > most {
+	// A read that waits for a quorum may be retried, and replies that were held may each cause an append.
+	reachable := func(id raftdef.NodeID) bool { return id == n.id || n.reachableSince(id) < n.window.At }
+	sent := n.peers[to].appends
+	if certain && sent > most && (n.exact() || reachable(to) && n.m.cluster.Quorum(n.id, reachable)) {
 		f := n.facts(n.window, elapsed, n.settings.Heartbeat)
 		f.Peer, f.Count = to, uint64(sent)
 		n.breach(HeartbeatsTooFrequent, f)
@@ -163,7 +169,7 @@ const retryTimeouts = 3
 func (n *Node) checkRetry(to raftdef.NodeID) {
 	p, last, now := &n.peers[to], n.m.cluster.Status(to).LastIndex, n.m.world.Now()
 	stuck := p.entries == 0 && last == p.last && last < n.log.Commit && p.heard > n.window.At && n.window.Cause == 0 &&
-		n.m.cluster.Intact(to) && !n.obstructed(to, n.window.At, now) &&
+		n.m.cluster.Intact(to) && n.reachableSince(to) < n.window.At && !n.mayBackOff(to) &&
 		n.m.world.HeldUp([]raftdef.NodeID{n.id, to}) < now+n.settings.ElectionMin
 	p.last = last
 	switch {

@@ -52,7 +52,8 @@ var (
 	RestartedByMessage = definePostponement("timer-restarted-without-leader",
 		"{node} restarts its election timer on {name} of term {term} from {peer}, which is not its current leader")
 	HeartbeatLate = define("heartbeat-late",
-		"{node}, leader of term {term}, sends {peer} nothing for {duration}, but a heartbeat is due every {bound}", "",
+		"{node}, leader of term {term}, sends {peer} nothing for {duration}, but a heartbeat is due every {bound}"+
+			"{other_text}", "",
 		failure.RuleSendHeartbeats)
 	LeaderWithoutQuorum = define("leader-without-quorum",
 		"{node} still leads term {term}, and no majority of the voters has answered it for {duration}",
@@ -67,6 +68,24 @@ var (
 var (
 	RestartedByRefusal = definePostponement("timer-restarted-by-refused-vote",
 		"{node} restarts its election timer although it does not grant {peer} its vote in term {term}")
+	RestartedNeedlessly = definePostponement("timer-restarted-needlessly",
+		"{node} restarts its election timer on {name} from {peer}, which neither leads it nor gets its vote")
+	NotRestarted = define("timer-not-restarted",
+		"{node} campaigns only {duration} after {text}{other_text}; the election timeout should be at least {bound}", "",
+		"a node waits for a whole election timeout before it campaigns, so that a leader has the time to reach it (§5.2)")
+	LearnerHeartbeatLate = define("learner-heartbeat-late",
+		"{node}, leader of term {term}, sends the learner {peer} nothing for {duration}, but a heartbeat is due every "+
+			"{bound}", "", "a leader's heartbeats tell learners the commit index, and find the entries that they lack")
+	ReconnectLate = define("reconnect-late",
+		"{node}, leader of term {term}, makes no attempt to reach {peer} for {duration} after a failed or slow call, "+
+			"but a heartbeat is due every {bound}", "",
+		"a leader's backoff stays below the election timeout, or else a follower that returns starts an election")
+	StepDownLate = define("step-down-late",
+		"{node} still leads term {term} {duration} after {text}, but its quorum check was due within {bound}", "",
+		"with check_quorum, a leader steps down unless a majority answers its appends in each election timeout "+
+			"(dissertation §6.2)")
+	TransferLingers = define("transfer-lingers",
+		"{node} still {other_text} {duration} after {text}, in a later term or configuration", "", ruleTransfer)
 	TimeoutsRepeat = define("timeouts-repeat",
 		"{node} times out after {duration}, and {count} election timeouts {other_text}", "", failure.RuleRandomTimeouts)
 	TooFewElections = define("too-few-elections",

@@ -54,21 +54,18 @@ func (n *Node) asked(from raftdef.NodeID, m *message) {
 		!c.Intact(n.id) || !c.Intact(from) {
 		return
 	}
-	shortest, longest := n.limits.shortest/2, n.limits.longest
-	if n.exact() {
-		shortest, longest = n.limits.shortest, n.limits.longest-n.settings.ElectionMax+n.settings.ElectionMin
-	}
+	// An adapter may not mark the requests of a transfer.
+	invited := m.transfer || !n.exact() && n.m.nodes[from].urged+1 >= m.term
 	own, ran := c.Status(n.id), n.ran(l.renewed.At)
 	elapsed, certain := n.Elapsed(n.must.At)
 	led := n.role == raftdef.Follower && n.must.Cause == Append && n.must.Peer == n.leader && from != n.leader
 	upToDate := m.lastTerm > own.LastTerm || m.lastTerm == own.LastTerm && m.last >= own.LastIndex
 	q := leaseRequest{arrived: n.stamp(OtherMessage, from), term: m.term, kind: m.kind, transfer: m.transfer}
 	switch {
-	case m.kind == wire.Vote && !m.transfer && n.settings.CheckQuorum && led && certain && elapsed < shortest &&
-		(n.exact() || n.settings.Lease > 0):
+	case m.kind == wire.Vote && !invited && n.settings.CheckQuorum && led && certain && elapsed < n.limits.minLease:
 		q.since, q.ran, q.bound = n.must, elapsed, n.settings.ElectionMin
 		l.premature = q
-	case upToDate && !l.unanswered.pending() && (ran > longest || m.transfer && n.exact()):
+	case upToDate && !l.unanswered.pending() && (ran > n.limits.maxLease || m.transfer):
 		q.since, q.ran, q.bound = l.renewed, ran, max(n.settings.ElectionMin, n.settings.Lease)
 		l.unanswered = q
 	}

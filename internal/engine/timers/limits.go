@@ -26,6 +26,9 @@ type limits struct {
 	lag time.Duration
 	// queueing bounds the time for which a timer that has fired waits behind the handlers of messages.
 	queueing time.Duration
+	// minLease and maxLease bound the periods that last for the shortest election timeout: a follower's loyalty to its
+	// leader, and the interval of a leader's quorum check.
+	minLease, maxLease time.Duration
 }
 
 const (
@@ -62,6 +65,10 @@ func (n *Node) Configure(s Settings) {
 		l.longest += s.Lease
 	}
 	l.shortest, l.longest, l.silence = l.shortest-l.lag, l.longest+l.lag, l.silence+l.lag
+	l.minLease, l.maxLease = l.shortest/2, l.longest // a lease of its own is often half of the election timeout
+	if n.exact() || s.Tick > 0 {
+		l.minLease, l.maxLease = l.shortest, l.longest-s.ElectionMax+s.ElectionMin
+	}
 	l.queueing = l.lag
 	if n.m.evidence == Wire {
 		l.queueing += s.ElectionMin / 5

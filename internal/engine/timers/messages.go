@@ -104,6 +104,9 @@ func (n *Node) received(from raftdef.NodeID, m *message) {
 	if n.role == raftdef.Leader {
 		n.leaderReceived(from, m)
 	}
+	if m.kind == wire.PreVoteReply && from == n.polled.Peer {
+		n.pollAnswered = true
+	}
 	switch {
 	case m.kind == 0 || m.kind == wire.TimeoutNow: // it may start an election at once
 		n.mayRestart(n.stamp(OtherMessage, from))
@@ -117,9 +120,9 @@ func (n *Node) received(from raftdef.NodeID, m *message) {
 		n.asked(from, m)
 		n.suspect(from, m)
 		n.peers[from].vote = request{n.stamp(GrantedVote, from), m.term, m.call}
-	case m.kind.FromLeader() || n.exact():
+	case m.kind.FromLeader() || n.exact() || n.m.evidence == State && m.term <= n.term && from != n.leader:
 		n.suspect(from, m)
-	default: // a reply cannot repeat by itself, so a restart does no harm
+	default: // it may change the node's role or term, or end a call for which a program has waited
 		n.mayRestart(n.stamp(OtherMessage, from))
 	}
 }

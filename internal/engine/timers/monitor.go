@@ -23,7 +23,7 @@ const (
 	State
 	// Reports are the roles that a program reports at its own pace. They serve only the quorum check.
 	Reports
-	// Wire is decoded messages alone. A message may wait for a connection, so silence proves little.
+	// Wire is decoded messages alone. A message may wait for a connection, so silence needs a clear path.
 	Wire
 )
 
@@ -55,9 +55,11 @@ type Monitor struct {
 	// preVotes is set once any node has asked for a pre-vote, and suspended once a fault has suspended a check.
 	preVotes, suspended bool
 	// votes is set once a node has asked for a vote by itself. Until then, nothing shows whether pre-votes come first.
-	votes  bool
-	draws  draws
-	record func(Span)
+	votes bool
+	// unexplained is set once a leader has received a message whose RPC is unknown, and which may be a reply.
+	unexplained bool
+	draws       draws
+	record      func(Span)
 }
 
 // Node monitors one node.
@@ -71,6 +73,7 @@ type Node struct {
 	peers []peer
 	election
 	leadership
+	advised
 
 	m            *Monitor
 	id           raftdef.NodeID
@@ -87,6 +90,10 @@ type Node struct {
 	transfer  transfer
 	// closedAt is the end of the last recorded span.
 	closedAt time.Duration
+	// paths is indexed by ID.
+	paths []path
+	// termAt is the time at which the node has shown its current term.
+	termAt time.Duration
 }
 
 const noTerm = ^raftdef.Term(0)
@@ -99,6 +106,9 @@ func New(w *sim.World, c Cluster, size int, e Evidence, declared bool) *Monitor 
 		n := &m.nodes[id]
 		n.m, n.id, n.leads, n.peers = m, raftdef.NodeID(id), noTerm, peers[id*len(m.nodes):][:len(m.nodes)]
 		n.clock.resumes = -1
+		if e == Wire {
+			n.paths = make([]path, len(m.nodes))
+		}
 	}
 	return m
 }
@@ -140,8 +150,21 @@ func (m *Monitor) End() {
 // Boot starts the timers of a new process.
 func (n *Node) Boot(s Settings) {
 	clear(n.peers)
-	*n = Node{m: n.m, id: n.id, peers: n.peers, clock: n.clock, leads: noTerm}
+	*n = Node{m: n.m, id: n.id, peers: n.peers, paths: n.paths, clock: n.clock, leads: noTerm}
 	n.Configure(s)
+	n.clock.resumes = min(n.clock.resumes, n.clock.read(n.m.world.Now())) // no timer of this process has been delayed
+	for id := range n.paths {
+		n.paths[id].call = gate{}
+	}
+	if n.m.world.Boots(n.id) > 1 { // a Raft may shorten its first timeout in order to form a cluster quickly
+		n.should = n.stamp(Booted, raftdef.None)
+	}
+}
+
+// Exit ends the timers of a program whose host may stay up, and start it again.
+func (n *Node) Exit() {
+	n.Boot(n.settings)
+	n.should = Stamp{}
 }
 
 // Stop ends the timers of a process that has crashed.
@@ -152,7 +175,8 @@ func (n *Node) Stop() {
 		n.closeElection(Stopped)
 	}
 	n.up, n.leads, n.following = false, noTerm, raftdef.None
-	n.clock.setWaiting(n.m.world.Now(), false)
+	n.clock.paused, n.clock.busy = false, false
+	n.clock.setWaiting(n.m.world.Now())
 }
 
 // Due reports whether [Node.Check] must be called after an event on the node.
@@ -181,6 +205,9 @@ func (n *Node) Shows(s *raftdef.Status, voter bool) {
 	// Another Raft may put an election off until it has applied a configuration or a snapshot.
 	if voter != n.voter || !n.exact() && (reconfigured || s.Base != n.base) {
 		n.mayRestart(n.stamp(Reconfigured, raftdef.None))
+		if !n.exact() { // its lease may share the counter of that timer
+			n.lease.renewed = n.may
+		}
 	}
 	voted := s.Vote != raftdef.None && s.Vote != n.id && (s.Vote != n.vote || s.Term != n.term)
 	n.voter, n.members, n.base, n.configured = voter, members, s.Base, s.ConfigurationIndex
@@ -195,11 +222,11 @@ func (n *Node) Shows(s *raftdef.Status, voter bool) {
 	}
 }
 
-// start handles the first sign of life. A Raft may shorten its first timeout in order to form a cluster quickly.
+// start handles the first sign of life.
 func (n *Node) start() {
 	n.up = true
 	n.may = n.stamp(Booted, raftdef.None)
-	n.lease.renewed = n.may
+	n.lease.renewed, n.led = n.may, n.may.At
 	if n.exact() {
 		n.must = n.may
 	}
@@ -211,10 +238,10 @@ func (n *Node) enter(role raftdef.Role, term raftdef.Term) {
 	if role == was && !newTerm {
 		return
 	}
-	n.following = raftdef.None
+	n.following, n.polled, n.pollAnswered = raftdef.None, Stamp{}, false
 	n.leaseEnds(role, term)
 	if was == raftdef.Leader {
-		n.stepDown(!newTerm || role == raftdef.Candidate)
+		n.stepDown(role == raftdef.Candidate || !newTerm && n.m.evidence != Wire)
 	}
 	switch {
 	case role == raftdef.Leader:
@@ -227,6 +254,9 @@ func (n *Node) enter(role raftdef.Role, term raftdef.Term) {
 		n.campaign(true)
 	case was != raftdef.Follower && was != raftdef.Leader:
 		n.mayRestart(n.stamp(BecameFollower, raftdef.None))
+	}
+	if newTerm {
+		n.termAt = n.m.world.Now()
 	}
 	n.role, n.term = role, term
 	if role == raftdef.Leader {
@@ -266,6 +296,9 @@ func (n *Node) breach(k *failure.Kind, f failure.Fields) {
 func (n *Node) breachLimit(k *failure.Kind, f failure.Fields, limit time.Duration) bool {
 	exceeds := n.Exceeds(f.From, limit)
 	if exceeds {
+		if k == ElectionLate || k == HeartbeatLate {
+			f.OtherText += n.circumstances(f.From)
+		}
 		n.report(k, f)
 	}
 	return exceeds

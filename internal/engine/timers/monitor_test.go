@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/fault"
 	"raftsim/internal/wire"
+	"raftsim/internal/wire/transport"
 	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
@@ -115,7 +116,7 @@ func (b *bench) leads(length, interval time.Duration, answering ...raftdef.NodeI
 func (b *bench) accepts() {
 	b.calls++
 	q := &wire.Message{Kind: wire.Append, From: 2, To: 1, Term: 1, Arrival: b.calls}
-	b.Delivered(q)
+	b.Read(q)
 	b.Wrote(&wire.Message{Kind: wire.AppendReply, From: 1, To: 2, Term: 1, OK: true, Request: q})
 }
 
@@ -154,13 +155,15 @@ func transferFor(b *bench, d time.Duration) {
 	b.Requested(true, 0)
 }
 
-// limits has a script for each limit, with a duration on either side of it.
-var limits = []struct {
+// limit is a script with a duration on either side of a limit.
+type limit struct {
 	name, code   string
 	evidence     timers.Evidence
 	right, wrong time.Duration
 	script       func(*bench, time.Duration)
-}{
+}
+
+var limits = []limit{
 	{"boot", "election-early", timers.Exact, 150 * ms, 149 * ms, campaignAfter(func(*bench) {})},
 	{"append", "election-early", timers.Exact, 150 * ms, 149 * ms, campaignAfter(heartbeats)},
 	{"append", "election-late", timers.Exact, 300 * ms, 301 * ms, campaignAfter(heartbeats)},
@@ -194,7 +197,7 @@ var limits = []struct {
 		}
 	}},
 	{"slow sync", "election-late", timers.State, 1600 * ms, 1700 * ms,
-		campaignAfter(paced(fault.Pace{Change: fault.SyncsSlowly, By: time.Second}))},
+		campaignAfter(paced(fault.Pace{Change: fault.Stalls, By: time.Second}))},
 	{"narrow range", "timeouts-repeat", timers.Exact, 10 * ms, time.Microsecond, func(b *bench, d time.Duration) {
 		for i := range time.Duration(12) {
 			b.after(150*ms + i*d).campaigns()
@@ -261,12 +264,12 @@ var limits = []struct {
 		b.after(200 * ms).accepts()
 		b.after(d).Wrote(&wire.Message{Kind: wire.Vote, From: 1, To: 3, Term: 2})
 	}},
-	{"wire", "too-few-elections", timers.Wire, 1800 * ms, 1900 * ms, func(b *bench, d time.Duration) {
+	{"wire", "too-few-elections", timers.Wire, 2400 * ms, 2500 * ms, func(b *bench, d time.Duration) {
 		b.leaderCampaigned()
 		b.accepts()
 		b.after(50 * ms).accepts()
 		q := &wire.Message{Kind: wire.Append, From: 2, To: 1, Term: 1, Arrival: 9}
-		b.after(d).Delivered(q)
+		b.after(d).Read(q)
 		b.Wrote(&wire.Message{Kind: wire.AppendReply, From: 1, To: 2, Term: 3, Has: wire.HasOK, Request: q})
 	}},
 	{"wire", "election-late", timers.Wire, 600 * ms, 620 * ms, func(b *bench, d time.Duration) {
@@ -278,7 +281,7 @@ var limits = []struct {
 }
 
 func TestEachLimit(t *testing.T) {
-	for _, c := range limits {
+	for _, c := range slices.Concat(limits, programLimits, coreLimits) {
 		t.Run(c.code+"/"+c.name, func(t *testing.T) {
 			for _, records := range []bool{false, true} { // recording disables the fast paths
 				run := func(d time.Duration) []string {
@@ -317,13 +320,14 @@ func TestUnchangedTermProvesNothingBeforeAnElection(t *testing.T) {
 func TestDelayedHeartbeatDoesNotProveLeadership(t *testing.T) {
 	for _, cut := range []bool{false, true} {
 		b := newBench(t, timers.Wire)
-		b.Wrote(&wire.Message{Kind: wire.Append, From: 1, To: 3, Term: 1})
-		b.Delivered(&wire.Message{Kind: wire.AppendReply, From: 3, To: 1, Term: 1, OK: true})
+		b.after(ms).Wrote(&wire.Message{Kind: wire.Append, From: 1, To: 3, Term: 1})
+		b.after(200 * ms) // so late that the leader may have lost its quorum
+		b.Read(&wire.Message{Kind: wire.AppendReply, From: 3, To: 1, Term: 1, OK: true})
 		if cut {
-			b.world.Faults().Add(&fault.Fault{Kind: "cut", Links: []fault.Link{{From: 1, To: 2}}})
+			b.PathChanged(2, transport.Waiting, false)
 		}
 		b.after(time.Second).Wrote(&wire.Message{Kind: wire.Append, From: 1, To: 2, Term: 1})
-		require.Equal(t, !cut, slices.Contains(b.codes, "heartbeat-late"))
+		require.Equal(t, !cut, len(b.codes) > 0)
 	}
 }
 

@@ -3,6 +3,7 @@ package timers
 import (
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/raft/raftdef"
 )
 
@@ -38,7 +39,14 @@ func (n *Node) checkQuorum() {
 	if !n.settings.CheckQuorum || n.members == nil {
 		return
 	}
-	since, limit := n.quorumContact(!n.exact()), n.settings.StepDown
+	n.checkContact(LeaderWithoutQuorum, n.quorumContact(!n.exact()), n.settings.StepDown)
+	// Another Raft's failure allows for any policy, so it is warned by the limit of the built-in one.
+	if !n.exact() && !n.m.unexplained && n.m.evidence != Reports {
+		n.checkContact(StepDownLate, n.quorumContact(false), n.limits.maxLease+n.limits.longest+n.settings.Heartbeat)
+	}
+}
+
+func (n *Node) checkContact(k *failure.Kind, since Stamp, limit time.Duration) {
 	left := limit - n.ran(since.At)
 	if left >= 0 {
 		n.due = min(n.due, n.m.world.Now()+n.clock.atLeast(left)+1)
@@ -47,7 +55,11 @@ func (n *Node) checkQuorum() {
 	if n.m.evidence == Wire && n.ran(n.steadySince) <= limit { // after a gap, its messages may be old ones
 		return
 	}
-	reported := n.breachLimit(LeaderWithoutQuorum, n.facts(since, limit, limit), limit)
+	f := n.facts(since, limit, limit)
+	if k == StepDownLate {
+		f.Duration = Rounded(limit - left)
+	}
+	reported := n.breachLimit(k, f, limit)
 	if reported {
 		n.recordSpan(Quorum, since, n.settings.ElectionMin, limit, Overdue)
 	}
@@ -55,20 +67,16 @@ func (n *Node) checkQuorum() {
 
 // stepDown ends a leadership. byTimer is set unless a later term has deposed the leader.
 func (n *Node) stepDown(byTimer bool) {
-	if n.m.evidence != Wire {
-		for id := range n.peers {
-			n.checkSilence(raftdef.NodeID(id))
-		}
-		if byTimer {
-			n.checkEarlyStepDown()
-		}
+	n.checkAllSilences()
+	if byTimer && (n.m.evidence != Wire || n.secure(n.ledAt)) {
+		n.checkEarlyStepDown()
 	}
 	n.endTransfer()
 	n.leads, n.suspects = noTerm, suspects{}
 	n.may = n.stamp(SteppedDown, raftdef.None)
-	n.lease.renewed = n.may
-	if n.exact() {
-		n.require(n.may)
+	n.lease.renewed, n.led = n.may, n.may.At
+	if n.m.evidence != Wire { // the wire shows the end of a leadership only later; see [Node.Read]
+		n.shouldRestart(n.may)
 	}
 }
 
@@ -77,11 +85,10 @@ func (n *Node) checkEarlyStepDown() {
 	if n.members == nil {
 		return
 	}
-	since, shortest := n.quorumContact(false), n.limits.shortest
+	since, shortest := n.quorumContact(false), n.limits.minLease
 	n.recordSpan(Quorum, since, n.settings.ElectionMin, n.settings.StepDown, Fired)
 	elapsed, certain := n.Elapsed(since.At)
 	if !n.exact() {
-		shortest /= 2 // a leader's lease is often half of the election timeout
 		certain = certain && n.ran(since.At) > n.limits.lag
 	}
 	for id := range n.peers[1:] { // the replies of a node with a new disk do not count

@@ -17,7 +17,6 @@ const (
 	Append
 	Snapshot
 	GrantedVote
-	GrantedPreVote
 	Campaigned
 	BecameFollower
 	SteppedDown
@@ -27,14 +26,19 @@ const (
 	SentAppend
 	HeardQuorum
 	BeganTransfer
+	PathCleared
+	AskedPreVote
+	LastLed
 )
 
 var causeNames = [...]string{
 	Booted: "its boot", Append: "an append from %v", Snapshot: "a snapshot from %v", GrantedVote: "its vote for %v",
-	GrantedPreVote: "its pre-vote for %v", Campaigned: "its last campaign", BecameFollower: "its return to follower",
+	Campaigned: "its last campaign", BecameFollower: "its return to follower",
 	SteppedDown: "the end of its leadership", Reconfigured: "a new configuration or snapshot",
 	OtherMessage: "a message exchanged with %v", Elected: "its election", SentAppend: "its last append to %v",
 	HeardQuorum: "replies from a majority", BeganTransfer: "the start of a transfer to %v",
+	PathCleared: "its last attempt to reach %v", AskedPreVote: "a pre-vote that %v has answered",
+	LastLed: "its last message as a leader",
 }
 
 // Stamp is the restart of a timer.
@@ -136,8 +140,8 @@ func (n *Node) closeElection(how Ending) {
 	if how == Fired && n.forced {
 		how = Forced
 	}
-	if n.m.evidence == Wire && n.ran(n.restarted().At) > n.settings.ElectionMax &&
-		(n.members == nil || !n.wouldShowCampaign(n.restarted())) {
+	_, visible := n.clearestPeer()
+	if since := n.restarted().At; n.m.evidence == Wire && n.ran(since) > n.settings.ElectionMax && visible > since {
 		return // it may have fired unseen
 	}
 	n.recordSpan(Election, n.restarted(), n.settings.ElectionMin, n.settings.ElectionMax, how)
@@ -150,7 +154,7 @@ func (n *Node) recordHeartbeat(to raftdef.NodeID) {
 		return
 	}
 	elapsed, _ := n.Elapsed(since.At)
-	delayed := n.m.evidence == Wire && elapsed > interval*3/2 && n.obstructed(to, since.At, n.m.world.Now())
+	delayed := n.m.evidence == Wire && elapsed > interval*3/2 && n.clearSince(to) > since.At
 	if elapsed >= interval-n.limits.lag && !delayed {
 		n.closedAt = n.m.world.Now()
 		n.recordSpan(Heartbeat, since, interval, interval, Fired)

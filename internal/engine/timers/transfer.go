@@ -36,9 +36,6 @@ func (n *Node) endTransfer() {
 		n.recordSpan(Transfer, t.began, n.settings.ElectionMin, n.settings.ElectionMax, Stopped)
 		t.mayAbort, t.ended = true, true
 	}
-	if !n.exact() { // it may have other reasons to refuse a write or to send TimeoutNow from now on
-		n.transfer = transfer{}
-	}
 }
 
 // Requested is called before a node handles a client's request.
@@ -56,9 +53,11 @@ func (n *Node) Refused() {
 	}
 	n.transfer.write = 0
 	if s := n.m.cluster.Status(n.id); s.Applied == s.LastIndex && n.voter { // so no backlog is the reason
-		n.checkTransfer("refuses writes")
+		n.checkTransfer(refusesWrites)
 	}
 }
+
+const refusesWrites = "refuses writes"
 
 // checkTransfer is called when a leader acts as it does only during a transfer.
 func (n *Node) checkTransfer(acts string) {
@@ -69,7 +68,12 @@ func (n *Node) checkTransfer(acts string) {
 		f := n.facts(began, ran, n.settings.ElectionMax)
 		f.OtherText = acts
 		n.recordSpan(Transfer, began, n.settings.ElectionMin, n.settings.ElectionMax, Overdue)
-		n.breach(TransferNotAborted, f)
+		switch {
+		case !n.transfer.ended || n.exact():
+			n.breach(TransferNotAborted, f)
+		case acts == refusesWrites: // another Raft may have begun a transfer by itself
+			n.breach(TransferLingers, f)
+		}
 		n.transfer = transfer{}
 	}
 }

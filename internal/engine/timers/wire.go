@@ -28,14 +28,19 @@ func fromWire(m *wire.Message) *message {
 	return out
 }
 
-// Delivered is called when a decoded message reaches a node.
-func (n *Node) Delivered(w *wire.Message) {
+// Read is called when a node reads a decoded message.
+func (n *Node) Read(w *wire.Message) {
 	m := fromWire(w)
+	if n.role == raftdef.Leader && m.term > n.term && m.kind != wire.PreVote && !n.deposed {
+		n.meetsLaterTerm(m)
+	}
 	if m.kind.IsReply() {
-		n.peers[w.From].calling = false
+		n.setGate(&n.paths[w.From].call, false)
+	}
+	if m.kind == wire.VoteReply && m.ok {
+		n.granted = request{Stamp: n.stamp(Elected, w.From), term: m.term}
 	}
 	n.noteArrival(w.From, m)
-	n.deposed = n.deposed || m.term > n.term
 	n.received(w.From, m)
 }
 
@@ -66,20 +71,12 @@ func (n *Node) Wrote(w *wire.Message) {
 	}
 	n.sent(w.To, m)
 	if !m.kind.IsReply() {
-		n.peers[w.To].calling = true
+		n.setGate(&n.paths[w.To].call, true)
 	}
-}
-
-// wouldShowCampaign reports whether a request of the node would have appeared on the wire in the whole of a period.
-func (n *Node) wouldShowCampaign(since Stamp) bool {
-	for id := range n.peers {
-		peer := raftdef.NodeID(id)
-		if peer != n.id && n.members.Voter(peer) && n.m.nodes[id].up && !n.peers[id].calling &&
-			!n.obstructed(peer, since.At, n.m.world.Now()) {
-			return true
-		}
+	if m.payload {
+		n.paths[w.To].fed = n.m.world.Now()
 	}
-	return false
+	n.deposed = n.deposed || m.kind == wire.TimeoutNow
 }
 
 // solitude is a period in which no message that may restart the election timer has reached a node. Its campaigns may
@@ -114,27 +111,19 @@ func (n *Node) countCampaigns(w *wire.Message, m *message) {
 		return
 	}
 	n.wasAlone = solitude{}
-	if !n.m.votes || n.usesPreVote(n.role) || m.term < s.term || m.term-s.term >= raftdef.Term(s.length/n.limits.longest) {
+	due := int(s.length / n.limits.longest)
+	if !n.m.declared { // each timeout may be twice as long as the last
+		due = log2(time.Duration(due)) + 1
+	}
+	if !n.m.votes || n.usesPreVote(n.role) || m.term < s.term || m.term-s.term >= raftdef.Term(due) {
 		return
 	}
 	f := n.facts(s.since, s.length, n.settings.ElectionMax)
 	f.Count = uint64(m.term - s.term)
 	if f.Count == 0 {
+		f.OtherText = n.circumstances(f.From)
 		n.breach(ElectionLate, f)
 	} else {
 		n.breach(TooFewElections, f)
 	}
-}
-
-// silenceProven reports whether a leader's messages to a peer would have appeared on the wire since its last one.
-func (n *Node) silenceProven(to raftdef.NodeID) bool {
-	p, now := &n.peers[to], n.m.world.Now()
-	if p.calling || p.sent < n.elected.At || n.deposed || n.ran(max(p.heard, p.contact)) <= n.limits.silence {
-		return false // it may wait for a reply, or have stepped down
-	}
-	// A prompt reply shows a working connection, and those of a quorum that the leader had no reason to step down.
-	if p.heard >= p.sent && p.heard-p.sent < n.settings.Heartbeat && n.quorumContact(false).At >= p.sent {
-		return !n.faultBetween(to, p.sent, now, false)
-	}
-	return !n.obstructed(to, p.sent, now)
 }

@@ -23,6 +23,7 @@ type group struct {
 	contacted bool
 	// timerSerial invalidates the earlier timers of a service, which the simulator cannot cancel.
 	timerSerial uint64
+	disk        diskWork
 }
 
 // AddHost returns a further host of the same node, which [Host.PowerOn] completes. The node's events reach it through

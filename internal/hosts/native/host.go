@@ -269,7 +269,9 @@ func (h *Host) busy(loop kernel.BusyLoop) {
 // run lets the kernel handle an event.
 func (h *Host) run(event func()) {
 	leave := h.meter.Enter(h.Title, h.Env.World().Now())
+	h.group.reportDiskWork()
 	event()
+	h.group.trackDiskWork()
 	leave()
 	h.afterRun()
 }

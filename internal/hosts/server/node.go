@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
+	"raftsim/internal/wire/transport"
 	"raftsim/raft/nodeenv"
 	"raftsim/raft/raftdef"
 	"raftsim/sim"
@@ -156,6 +157,13 @@ func (n *node) whenAdmitted(h *host, start func()) {
 
 // WireTap implements [wire.Source].
 func (n *node) WireTap() *wire.Tap { return n.cluster.tap }
+
+// WatchTransport implements [transport.Source].
+func (n *node) WatchTransport(o transport.Observer) {
+	if d := n.cluster.decoder; d != nil {
+		d.WatchTransport(o, n.env.World())
+	}
+}
 
 // Close is a crash.
 func (n *node) Close() error {

@@ -107,6 +107,16 @@ func (h *Host) Listening() []uint16 { return h.net.Listening() }
 // AwaitsDatagrams reports whether a UDP socket accepts datagrams from any sender.
 func (h *Host) AwaitsDatagrams() bool { return h.net.AwaitsDatagrams() }
 
+// Syncing reports whether a sync is in progress.
+func (h *Host) Syncing() bool { return len(h.syncs) > 0 }
+
+// Idle reports whether every thread waits for input, a sync or its own timeout.
+func (h *Host) Idle() bool {
+	return len(h.runnable) == 0 && !slices.ContainsFunc(h.processes, func(p *process) bool {
+		return slices.ContainsFunc(p.threads, func(t *thread) bool { return t.stalled })
+	})
+}
+
 // SetStalls replaces [Config.Stalls].
 func (h *Host) SetStalls(s Stalls) { h.config.Stalls = s }
 

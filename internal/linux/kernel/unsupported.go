@@ -87,6 +87,12 @@ func (*Host) Accepts(netip.AddrPort) bool { return false }
 // AwaitsDatagrams reports whether a UDP socket accepts datagrams from any sender.
 func (*Host) AwaitsDatagrams() bool { return false }
 
+// Syncing reports whether a sync is in progress.
+func (*Host) Syncing() bool { return false }
+
+// Idle reports whether every thread waits.
+func (*Host) Idle() bool { return true }
+
 // SetStalls replaces [Config.Stalls].
 func (*Host) SetStalls(Stalls) {}
 

@@ -28,6 +28,9 @@ func (n *node) resetTimer() {
 		n.timeout = n.electionMin + rand.N(n.electionMax-n.electionMin+1)
 	}
 	n.deadline = time.Now().Add(n.timeout)
+	if wallDeadline.on {
+		n.deadline = n.deadline.Round(0) // drops the monotonic reading
+	}
 	n.timer.Reset(n.timeout)
 }
 

@@ -8,3 +8,5 @@ var (
 
 	preVoteResets = options.add("pre-vote-resets-timer", "every pre-vote request restarts the election timer")
 )
+
+var wallDeadline = options.add("wall-clock-deadline", "a bug: the election deadline is a time on the wall clock")

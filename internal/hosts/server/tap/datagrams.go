@@ -65,6 +65,7 @@ func (d *Decoder) DeliveredDatagram(note any) {
 	if messages, ok := note.([]*wire.Message); ok && !d.off {
 		for _, m := range messages {
 			d.delivered(m)
+			d.paths.heard(m)
 		}
 	}
 }

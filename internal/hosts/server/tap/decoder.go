@@ -94,6 +94,7 @@ type Decoder struct {
 	powerless bool
 	// deadlines holds the deadline of each method that carries Raft's messages, if its calls state one.
 	deadlines map[string]time.Duration
+	paths     paths
 }
 
 // New returns the decoder for one simulation.
@@ -174,9 +175,9 @@ func (c *connection) stream(dir framing.Direction) kernel.Stream {
 	return c.dialed.Reverse()
 }
 
-// stream holds the messages that have been written but not delivered, in order.
+// stream holds the messages that have been written but not read, in order.
 type stream struct {
-	inFlight []span
+	inFlight, unread []span
 	// These are the offsets up to which the bytes have been written, decoded, delivered and read.
 	written, decoded, delivered, read int64
 	// For unconsumed and stalls, see [connection.checkStall].
@@ -206,6 +207,7 @@ func dialed(s kernel.Stream) kernel.Stream {
 
 // Opened implements [kernel.Tap]. Connections with a service, or between the hosts of one node, are not decoded.
 func (d *Decoder) Opened(out kernel.Stream) {
+	d.paths.opened(out)
 	from, to := d.config.Layout.NodeAt(out.From.Addr()), d.config.Layout.NodeAt(out.To.Addr())
 	if out.Dialed && !d.off && from != to && to != raftdef.None {
 		d.lastID++
@@ -222,6 +224,7 @@ func (d *Decoder) Opened(out kernel.Stream) {
 
 // Wrote implements [kernel.Tap].
 func (d *Decoder) Wrote(out kernel.Stream, data []byte) {
+	defer d.paths.wrote(out, len(data))
 	d.retryWaiting()
 	c, dir := d.lookup(out)
 	d.capture.wrote(out, data, c != nil && !c.framer.Failed())
@@ -243,6 +246,7 @@ func (d *Decoder) Wrote(out kernel.Stream, data []byte) {
 
 // Closed implements [kernel.Tap].
 func (d *Decoder) Closed(out kernel.Stream) {
+	defer d.paths.closed(out)
 	d.retryWaiting()
 	c, dir := d.lookup(out)
 	if c == nil {
@@ -307,6 +311,7 @@ func (d *Decoder) report(c *connection, dir framing.Direction, records []record.
 				d.OnMessage(m, d.config.Layout.NodeAt(address.Addr()), link.Port)
 			}
 			d.sent(m)
+			d.paths.sent(out, r.Protocol, m)
 		}
 		s.decoded = r.End
 	}
@@ -319,6 +324,7 @@ func (d *Decoder) report(c *connection, dir framing.Direction, records []record.
 
 // Delivered implements [kernel.Tap].
 func (d *Decoder) Delivered(in kernel.Stream, end int64) {
+	d.paths.delivered(in, end)
 	d.retryWaiting()
 	if c, dir := d.lookup(in); c != nil {
 		c.streams[dir].delivered = end
@@ -326,14 +332,22 @@ func (d *Decoder) Delivered(in kernel.Stream, end int64) {
 	}
 }
 
-// Read implements [kernel.Tap]. A message counts from its delivery, which is never later.
+// Read implements [kernel.Tap].
 func (d *Decoder) Read(in kernel.Stream, end int64) {
-	if len(d.waiting) == 0 {
-		return
-	}
+	d.paths.read(in, end)
 	if c, dir := d.lookup(in); c != nil {
 		c.streams[dir].read = end
+		d.reportReads(&c.streams[dir])
 	}
+}
+
+// reportReads counts a delivered message as read from its first byte on, because a program may leave a trailer unread.
+func (d *Decoder) reportReads(s *stream) {
+	n := 0
+	for ; n < len(s.unread) && min(s.unread[n].start+1, s.unread[n].end) <= s.read; n++ {
+		d.paths.heard(s.unread[n].message)
+	}
+	s.unread = slices.Delete(s.unread, 0, n)
 }
 
 func (d *Decoder) deliver(s *stream) {
@@ -341,7 +355,9 @@ func (d *Decoder) deliver(s *stream) {
 	for ; n < len(s.inFlight) && s.inFlight[n].end <= s.delivered; n++ {
 		d.delivered(s.inFlight[n].message)
 	}
+	s.unread = append(s.unread, s.inFlight[:n]...)
 	s.inFlight = slices.Delete(s.inFlight, 0, n)
+	d.reportReads(s)
 }
 
 func (d *Decoder) turnOff(link mapping.Link, err error) {

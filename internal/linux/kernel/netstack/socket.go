@@ -302,6 +302,7 @@ func (s *Socket) Connect(to netip.AddrPort) error {
 	s.stack.serial++
 	s.connectPending = true
 	s.open(f, synSent, connID{client: s.stack.serial})
+	s.reportDial(DialTap.Dialing)
 	return syscall.EINPROGRESS
 }
 

@@ -34,6 +34,21 @@ type Tap interface {
 	Closed(out Stream)
 }
 
+// DialTap is a [Tap] that also observes attempts to connect, and failures.
+type DialTap interface {
+	// Dialing reports a call of connect. Opened or Ended follows.
+	Dialing(out Stream)
+	// Ended reports that this end is gone: refused, reset, timed out, abandoned or wound down. It may be repeated.
+	Ended(out Stream)
+}
+
+// reportDial calls a method of the stack's tap, if that is a [DialTap] and the peer is another host.
+func (s *Socket) reportDial(report func(DialTap, Stream)) {
+	if tap, ok := s.stack.tap.(DialTap); ok && !s.udp && s.remote.IsValid() && !s.stack.IsLocal(s.remote.Addr()) {
+		report(tap, s.outgoing())
+	}
+}
+
 // DatagramTap is a [Tap] that also observes the UDP datagrams between hosts.
 type DatagramTap interface {
 	// SentDatagram reports a datagram as the program sends it. It returns a note for [Packet.Note], or nil.

@@ -329,6 +329,7 @@ func (s *Socket) reset(err error) {
 }
 
 func (s *Socket) finish(err error) {
+	s.reportDial(DialTap.Ended)
 	s.retryTimer.stop()
 	s.ackTimer.stop()
 	s.keepTimer.stop()

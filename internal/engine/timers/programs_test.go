@@ -1,0 +1,127 @@
+package timers_test
+
+import (
+	"time"
+
+	"raftsim/internal/engine/timers"
+	"raftsim/internal/fault"
+	"raftsim/internal/wire"
+	"raftsim/internal/wire/transport"
+	"raftsim/raft/raftdef"
+)
+
+func (b *bench) writes(kind wire.Kind, to raftdef.NodeID, term int64) {
+	b.Wrote(&wire.Message{Kind: kind, From: 1, To: to, Term: term})
+}
+
+// exchanges writes a request, and reads its reply at once.
+func (b *bench) exchanges(kind wire.Kind, to raftdef.NodeID, term int64) {
+	b.writes(kind, to, term)
+	b.Read(&wire.Message{Kind: kind + 1, From: to, To: 1, Term: term, OK: true})
+}
+
+// serves exchanges heartbeats of term 2 with some peers for a time.
+func (b *bench) serves(length time.Duration, peers ...raftdef.NodeID) {
+	for ; length > 0; length -= 50 * ms {
+		b.after(min(length, 50*ms))
+		for _, id := range peers {
+			b.exchanges(wire.Append, id, 2)
+		}
+	}
+}
+
+// silentAfter lets n1 follow n2 beside n3, and then stay silent after some events.
+func silentAfter(events func(*bench)) func(*bench, time.Duration) {
+	return func(b *bench, d time.Duration) {
+		b.monitor.Node(3).Wrote(&wire.Message{Kind: wire.AppendReply, From: 3, To: 2, Term: 1})
+		b.after(50 * ms).accepts()
+		events(b)
+		b.after(d)
+	}
+}
+
+func reconnects(s transport.State) func(*bench) {
+	return func(b *bench) {
+		b.PathChanged(3, s, true)
+		b.after(time.Second).PathChanged(3, transport.Clear, false)
+	}
+}
+
+func (b *bench) partitions(side ...raftdef.NodeID) *fault.Fault {
+	return b.world.Faults().Open(&fault.Fault{Kind: "partition", Groups: [][]raftdef.NodeID{side}})
+}
+
+// losesThird lets a leader's connection to n3 fail.
+func (b *bench) losesThird(s transport.State) {
+	b.serves(time.Second, 2, 3)
+	b.after(ms).PathChanged(3, s, true)
+}
+
+// With undeclared bounds, a program's election timeout is 65 to 610 ms, and its longest silence 160 ms.
+var programLimits = []limit{
+	{"wall clock set back", "election-late", timers.Wire, 609 * ms, 610 * ms,
+		silentAfter(paced(fault.Pace{Change: fault.WallClockSetBack, By: time.Minute}))},
+	{"partitioned", "election-late", timers.Wire, 610 * ms, 611 * ms, silentAfter(func(b *bench) { b.partitions(1) })},
+	{"waits for another peer", "election-late", timers.Wire, 610 * ms, 611 * ms, silentAfter(func(b *bench) {
+		b.PathChanged(2, transport.Waiting, false)
+	})},
+	{"connects", "election-late", timers.Wire, 2610 * ms, 2611 * ms, silentAfter(reconnects(transport.Waiting))},
+	{"backs off", "election-late", timers.Wire, 2610 * ms, 2611 * ms, silentAfter(reconnects(transport.Disconnected))},
+	{"backlog of syncs", "election-late", timers.Wire, 610 * ms, 611 * ms, silentAfter(func(b *bench) {
+		b.after(20 * ms).Pace(fault.Pace{Change: fault.Busy, By: 20 * ms})
+		b.after(time.Second).Pace(fault.Pace{Change: fault.Idle})
+	})},
+	{"stalled thread", "election-late", timers.Wire, 1620 * ms, 1621 * ms, silentAfter(func(b *bench) {
+		b.world.Faults().AddStall(&fault.Fault{Kind: fault.ThreadStall, Nodes: []raftdef.NodeID{1}}, time.Second)
+	})},
+	{"candidate", "election-late", timers.Wire, 1010 * ms, 1011 * ms, silentAfter(func(b *bench) {
+		b.after(200*ms).writes(wire.Vote, 2, 2)
+		b.exchanges(wire.Vote, 3, 2)
+	})},
+	{"wire", "first-heartbeat-late", timers.Wire, 35 * ms, 36 * ms, func(b *bench, d time.Duration) {
+		b.after(200*ms).exchanges(wire.Vote, 2, 2)
+		b.serves(d, 2, 3)
+		b.after(50*ms).exchanges(wire.PreVote, 3, 2) // it has waited for its connection
+		b.serves(ms, 2, 3)
+	}},
+	{"blocked by one peer", "heartbeat-late", timers.Wire, 160 * ms, 161 * ms, func(b *bench, d time.Duration) {
+		b.serves(time.Second, 2, 3)
+		b.writes(wire.Append, 3, 2)
+		b.after(d).Read(&wire.Message{Kind: wire.Vote, From: 2, To: 1, Term: 3})
+	}},
+	{"may have lost its quorum", "heartbeat-late", timers.Wire, 100 * ms, ms, func(b *bench, d time.Duration) {
+		b.serves(time.Second, 2, 3)
+		b.Pace(fault.Pace{Change: fault.Waits})
+		b.after(d).Pace(fault.Pace{Change: fault.Runs})
+		b.after(time.Second)
+	}},
+	{"partition elsewhere", "reconnect-late", timers.Wire, 310 * ms, 311 * ms, func(b *bench, d time.Duration) {
+		b.partitions(4)
+		b.losesThird(transport.Disconnected)
+		b.serves(d, 2)
+	}},
+	{"partition between", "reconnect-late", timers.Wire, 0, ms, func(b *bench, d time.Duration) {
+		f := b.partitions(3)
+		b.losesThird(transport.Disconnected)
+		b.serves(time.Second, 2)
+		b.world.Faults().Close(f)
+		b.serves(d, 2)
+	}},
+	{"library backs off", "reconnect-late", timers.Wire, 310 * ms, 311 * ms, func(b *bench, d time.Duration) {
+		b.losesThird(transport.Waiting)
+		b.serves(time.Minute, 2)
+		b.PathChanged(3, transport.Clear, false)
+		b.serves(d, 2)
+	}},
+	{"wire", "step-down-early", timers.Wire, 40 * ms, 20 * ms, func(b *bench, d time.Duration) {
+		b.serves(time.Second, 2, 3)
+		b.after(d).writes(wire.Vote, 2, 3)
+	}},
+	{"deposed", "timer-not-restarted", timers.Wire, 65 * ms, 64 * ms, func(b *bench, d time.Duration) {
+		b.serves(time.Second, 2, 3)
+		b.monitor.Node(2).Boot(timers.Settings{Timeouts: raftdef.Timeouts{ElectionMin: 150 * ms}})
+		b.monitor.Node(2).Wrote(&wire.Message{Kind: wire.Append, From: 2, To: 3, Term: 3})
+		b.Read(&wire.Message{Kind: wire.AppendReply, From: 3, To: 1, Term: 3, Has: wire.HasOK})
+		b.after(d).writes(wire.Vote, 2, 4)
+	}},
+}
