@@ -24,6 +24,8 @@ type leadership struct {
 	log    raftdef.Status
 	// ledAt is its latest message on the wire, and steadySince the first after which they have had no long gap.
 	ledAt, steadySince time.Duration
+	// ledIn is the term of that message.
+	ledIn raftdef.Term
 }
 
 // peer records a node's exchanges with another node.

@@ -81,6 +81,7 @@ var programLimits = []limit{
 	{"wire", "first-heartbeat-late", timers.Wire, 35 * ms, 36 * ms, func(b *bench, d time.Duration) {
 		b.after(200*ms).exchanges(wire.Vote, 2, 2)
 		b.serves(d, 2, 3)
+		b.exchanges(wire.Vote, 3, 2)
 		b.after(50*ms).exchanges(wire.PreVote, 3, 2) // it has waited for its connection
 		b.serves(ms, 2, 3)
 	}},

@@ -13,7 +13,8 @@ import (
 // showsLeadership is called before a leader's message to a peer is recorded.
 func (n *Node) showsLeadership(to raftdef.NodeID) {
 	now := n.m.world.Now()
-	if n.ledAt < n.elected.At {
+	if n.ledIn != n.term { // not by n.elected: a delayed pre-vote makes the same leadership appear to begin again
+		n.ledIn = n.term
 		n.checkFirstHeartbeat()
 	}
 	for id := range n.peers {
@@ -39,7 +40,6 @@ func (n *Node) meetsLaterTerm(m *message) {
 // checkFirstHeartbeat measures from the last vote that the leader has read, by which it must have won.
 func (n *Node) checkFirstHeartbeat() {
 	won := n.granted
-	n.granted = request{} // a delayed pre-vote can make the same leadership appear to begin again
 	if won.Cause != 0 && won.term == n.term && n.owesHeartbeats(won.Peer) && n.clearSince(won.Peer) < won.At {
 		limit := n.settings.Heartbeat/2 + n.limits.lag + n.dialTime(won.Peer, won.At)
 		n.reportSilence(FirstHeartbeatLate, won.Peer, won.Stamp, limit, "")
