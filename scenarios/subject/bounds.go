@@ -15,3 +15,6 @@ func (n *node) TimerBounds() (t raftdef.Timeouts, tick time.Duration) {
 
 // DrawsForCore reports whether the core takes its election timeouts from [Host.ElectionTimeout].
 func (n *node) DrawsForCore() bool { return n.timeoutUsed }
+
+// ClockSetBack makes the simulator keep the ticks going after a backward step of the clock, as a [time.Ticker] does.
+func (*node) ClockSetBack(time.Duration) {}

@@ -31,6 +31,7 @@ type Host struct {
 	bootTime   time.Duration // on the clock of env
 	idle       time.Duration // the part of now in which no thread ran
 	wallOffset time.Duration
+	wallTimers []*intervalTimer // set to absolute times on the wall clock
 	timers     timerHeap
 	lastTimer  uint64
 	requested  time.Duration // the pending Env.SetTimer
@@ -106,11 +107,18 @@ func (h *Host) Listening() []uint16 { return h.net.Listening() }
 // AwaitsDatagrams reports whether a UDP socket accepts datagrams from any sender.
 func (h *Host) AwaitsDatagrams() bool { return h.net.AwaitsDatagrams() }
 
+// Syncing reports whether a sync is in progress.
+func (h *Host) Syncing() bool { return len(h.syncs) > 0 }
+
+// Idle reports whether every thread waits for input, a sync or its own timeout.
+func (h *Host) Idle() bool {
+	return len(h.runnable) == 0 && !slices.ContainsFunc(h.processes, func(p *process) bool {
+		return slices.ContainsFunc(p.threads, func(t *thread) bool { return t.stalled })
+	})
+}
+
 // SetStalls replaces [Config.Stalls].
 func (h *Host) SetStalls(s Stalls) { h.config.Stalls = s }
-
-// StepWallClock moves the wall clock without affecting the monotonic clock or pending timers.
-func (h *Host) StepWallClock(d time.Duration) { h.wallOffset += d }
 
 // Err returns the error that stopped the host, if any. It is always a limit of the simulator or of the real machine,
 // such as a spin loop or excessive memory use.

@@ -87,8 +87,17 @@ func (*Host) Accepts(netip.AddrPort) bool { return false }
 // AwaitsDatagrams reports whether a UDP socket accepts datagrams from any sender.
 func (*Host) AwaitsDatagrams() bool { return false }
 
+// Syncing reports whether a sync is in progress.
+func (*Host) Syncing() bool { return false }
+
+// Idle reports whether every thread waits.
+func (*Host) Idle() bool { return true }
+
 // SetStalls replaces [Config.Stalls].
 func (*Host) SetStalls(Stalls) {}
+
+// ClockSetBack reports a backward step of [Env.Now].
+func (*Host) ClockSetBack(time.Duration) {}
 
 // StepWallClock moves the wall clock alone.
 func (*Host) StepWallClock(time.Duration) {}
