@@ -3,7 +3,10 @@ package server
 import (
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"sync"
 
@@ -94,9 +97,25 @@ func (s *Description) discoverSchema(dir string) error {
 
 // addDiscovered adds a .proto file that the server file does not name.
 func (s *Description) addDiscovered(path string) {
-	if err := s.addProto(path); err != nil && s.protoProblem == nil {
+	err := s.addProto(path)
+	if s.protoProblem == nil {
 		s.protoProblem = err // it matters only if a method stays unknown
 	}
+	s.notes = append(s.notes, MissingImport(path, err)...)
+}
+
+var termField = regexp.MustCompile(`(?i)term\s*=`)
+
+// MissingImport returns a note if err is a missing import of a .proto file that may have some of Raft's messages. The
+// other files may describe the rest, so no later error need name it.
+func MissingImport(path string, err error) (notes []string) {
+	if !errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if text, unread := os.ReadFile(path); unread != nil || !termField.Match(text) {
+		return nil
+	}
+	return []string{err.Error() + "; add the imported file if messages are not decoded"}
 }
 
 // maxProtoFiles bounds the .proto files of a directory or image that are compiled.

@@ -41,6 +41,14 @@ type protoRoute struct {
 	request, reply messageType
 	// termless marks a request without a term, which is listed so that its bodies are not taken for another's.
 	termless bool
+	// foreignReply marks a reply that was found by its name in another package.
+	foreignReply bool
+}
+
+// namedReply is a reply, and the [protoRoute].name of its request.
+type namedReply struct {
+	messageType
+	stem string
 }
 
 func (r *protoRoute) paired() bool { return r.reply.MessageDescriptor != nil }
@@ -72,7 +80,7 @@ func hasTerm(m protoreflect.MessageDescriptor, depth int) bool {
 func (s *Schema) addRoutes(file protoreflect.FileDescriptor, source string) {
 	var routes []protoRoute
 	add := func(name string, request, reply protoreflect.MessageDescriptor) {
-		r := protoRoute{name, messageType{request, source}, messageType{reply, source}, !hasTerm(request, 1)}
+		r := protoRoute{name, messageType{request, source}, messageType{reply, source}, !hasTerm(request, 1), false}
 		if request.FullName() != "raftpb.Message" && request.FullName() != "eraftpb.Message" {
 			routes = append(routes, r)
 		}
@@ -85,7 +93,9 @@ func (s *Schema) addRoutes(file protoreflect.FileDescriptor, source string) {
 	messages, replies := file.Messages(), map[string]protoreflect.MessageDescriptor{}
 	for i := range messages.Len() {
 		if name := plainName(messages.Get(i).Name()); replySuffix.MatchString(name) {
-			replies[replySuffix.ReplaceAllString(name, "")] = messages.Get(i)
+			stem := replySuffix.ReplaceAllString(name, "")
+			replies[stem] = messages.Get(i)
+			s.replies = append(s.replies, namedReply{messageType{messages.Get(i), source}, stem})
 		}
 	}
 	for i := range messages.Len() {
@@ -96,6 +106,36 @@ func (s *Schema) addRoutes(file protoreflect.FileDescriptor, source string) {
 	}
 	if slices.ContainsFunc(routes, func(r protoRoute) bool { return !r.termless }) {
 		s.routes = append(s.routes, routes...)
+	}
+	s.pairAcrossFiles()
+}
+
+// pairAcrossFiles gives each request without a reply in its own file the first one of that name, preferably of its
+// own package.
+func (s *Schema) pairAcrossFiles() {
+	for i := range s.routes {
+		r := &s.routes[i]
+		pkg := r.request.FullName().Parent()
+		for _, reply := range s.replies {
+			if r.termless || r.paired() && !r.foreignReply {
+				break
+			}
+			foreign := reply.FullName().Parent() != pkg
+			if reply.stem == r.name && (!foreign || !r.paired() && r.name != "") {
+				r.reply, r.foreignReply = reply.messageType, foreign
+			}
+		}
+	}
+}
+
+// addImportedRoutes adds the messages of the files that a file imports, directly or not. seen holds their names.
+func (s *Schema) addImportedRoutes(file protoreflect.FileDescriptor, pathOf func(string) string, seen map[string]bool) {
+	for i := range file.Imports().Len() {
+		if imported := file.Imports().Get(i); !seen[imported.Path()] {
+			seen[imported.Path()] = true
+			s.addRoutes(imported, pathOf(imported.Path()))
+			s.addImportedRoutes(imported, pathOf, seen)
+		}
 	}
 }
 

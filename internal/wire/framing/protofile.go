@@ -36,6 +36,7 @@ func CompileProto(file string, project func() []string) (*Schema, []byte, error)
 	}
 	s := &Schema{methods: map[string][]definition{}}
 	s.add(files[0], file)
+	s.addImportedRoutes(files[0], r.pathOf, map[string]bool{})
 	return s, r.text(), nil
 }
 

@@ -70,3 +70,19 @@ func TestTrafficDisprovesAnOutdatedCopy(t *testing.T) {
 	require.Empty(t, decode(schema, "\x08\x01").Outdated, "both copies fit")
 	require.Empty(t, decode(schema, "\x18\x01").Outdated, "neither copy fits")
 }
+
+func TestReplyMayBeInAnotherFile(t *testing.T) {
+	protoProject(t, map[string]string{
+		"a.proto":     "message AppendEntriesRequest { uint64 term = 1; uint64 leader_id = 2; }",
+		"b.proto":     "message AppendEntriesResponse { uint64 term = 1; bool success = 2; }",
+		"all.proto":   `import "a.proto"; import "b.proto";`,
+		"other.proto": "package other; message AppendEntriesResponse { uint64 term = 1; bool full = 2; }",
+	})
+	for _, files := range [][]string{{"b.proto", "a.proto"}, {"a.proto", "other.proto", "b.proto"}, {"all.proto"}} {
+		schema, err := LoadProto(files...)
+		require.NoError(t, err)
+		records := postTo(t, schema, "/appendEntries", "\x08\x01\x10\x01", 200, "\x08\x01\x10\x01")
+		require.Len(t, records, 2, files)
+		require.Equal(t, record.Boolean(true), records[1].Body.Get("success"), files)
+	}
+}

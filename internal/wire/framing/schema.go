@@ -16,6 +16,8 @@ type Schema struct {
 	methods map[string][]definition
 	// routes holds the messages that may be sent over plain HTTP.
 	routes []protoRoute
+	// replies holds the messages that are named like a reply, whose request may be in another file.
+	replies []namedReply
 }
 
 // definition is a method, and the path of the file or program that describes it.
@@ -60,11 +62,13 @@ func (s *Schema) Merge(other *Schema) *Schema {
 	for _, source := range []*Schema{s, other} {
 		if source != nil {
 			merged.routes = append(merged.routes, source.routes...)
+			merged.replies = append(merged.replies, source.replies...)
 		}
 		for _, path := range source.Methods() {
 			merged.methods[path] = append(merged.methods[path], source.methods[path]...)
 		}
 	}
+	merged.pairAcrossFiles()
 	return merged
 }
 

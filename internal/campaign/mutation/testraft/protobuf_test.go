@@ -53,6 +53,16 @@ func TestProtobufDoesNotDependOnURLs(t *testing.T) {
 	}
 }
 
+func TestMissingImportIsNamed(t *testing.T) {
+	tier.Require(t, tier.CI)
+	t.Parallel()
+	file := buildServer(t)
+	const proto = `syntax = "proto3"; import "absent.proto"; message VoteRequest { int64 term = 1; }`
+	require.NoError(t, os.WriteFile(filepath.Join(filepath.Dir(file), "peers.proto"), []byte(proto), 0o600))
+	r := runRule(t, withFlags(t, file, "-protobuf=application/x-protobuf").Subject, "late-votes", 1)
+	require.Contains(t, r.Rules[0].Reason, "absent.proto")
+}
+
 func TestProtobufSnapshotAtAnotherURL(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()

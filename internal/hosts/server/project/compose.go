@@ -23,6 +23,7 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/image"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/util/lists"
 	"raftsim/internal/wire/framing"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
@@ -290,6 +291,7 @@ func (d *derivation) distantProtos() []any {
 	for _, path := range all {
 		rel, err := filepath.Rel(d.project.Dir(), path)
 		_, _, invalid := framing.CompileProto(path, func() []string { return all })
+		d.project.Notes = lists.AppendNew(d.project.Notes, server.MissingImport(path, invalid)...)
 		if err == nil && invalid == nil && !slices.Contains(protos, any(rel)) {
 			protos = append(protos, rel)
 		}

@@ -18,6 +18,8 @@ func (d *Decoder) Undecoded() error {
 	switch {
 	case d == nil:
 		return errors.New("the server file says wire: none")
+	case d.trouble != "" && d.config.SchemaProblem != nil:
+		return fmt.Errorf("%s; %w", d.trouble, d.config.SchemaProblem)
 	case d.trouble != "":
 		return errors.New(d.trouble)
 	case d.keyLog.incomplete():
