@@ -14,6 +14,8 @@ type Dialect struct {
 	Shift Shifts
 	// LastIndexInexact means that the shifted last index of a vote request may be too high by one.
 	LastIndexInexact bool
+	// CommitInexact means that no idle cluster has ruled out that the shifted commit index is too low by one.
+	CommitInexact bool `json:",omitempty"`
 	// WholeLog means that an append with entries carries the log from its first entry, whatever its other fields say.
 	WholeLog bool
 	// Bootstrap is the number of entries that a node may hold, and count as committed, before any election.

@@ -25,6 +25,8 @@ var (
 type code struct {
 	Name         string
 	Explanations []explanation
+	// Text is set for a string that is neither empty, a number nor the name of a node.
+	Text bool
 }
 
 // explanation predicts the value of a field from the call that the reply answers.
@@ -58,6 +60,17 @@ func (c code) String() string {
 func (c code) mentions(words []string) bool {
 	name := fold(c.Name)
 	return slices.ContainsFunc(words, func(word string) bool { return strings.HasSuffix(name, word) })
+}
+
+func (c code) isOutcome() bool { return c.mentions(outcomeWords) }
+
+// isStatus accepts a text under any name, because a reply has no other use for one that all nodes share.
+func (c code) isStatus() bool { return c.mentions(statusWords) || c.Text }
+
+// hasText reports whether some codes were certainly set by a handler. Their reply then counts even if it has the term
+// that its sender had before the request.
+func hasText(codes []code) bool {
+	return slices.ContainsFunc(codes, func(c code) bool { return c.Text })
 }
 
 func outcomeRole(kind wire.Kind) role {
@@ -97,7 +110,7 @@ func (x *extraction) codedOutcome(m, request *wire.Message) {
 	case yes == nil:
 	case m.Term > request.Term:
 		m.Has |= wire.HasOK
-	case m.Term == request.Term && len(common(yes, codes)) == len(yes) && decisive(yes, len(codes)):
+	case (m.Term == request.Term || hasText(yes)) && len(common(yes, codes)) == len(yes) && decisive(yes, len(codes)):
 		m.OK, m.Has = true, m.Has|wire.HasOK
 	}
 }
@@ -108,7 +121,9 @@ func (x *extraction) codes(request *wire.Message) (all []code) {
 		identifies := slices.Contains(senderNames, f.key) || slices.Contains(callIDNames, f.key) ||
 			slices.Contains(replyToNames, f.key) || slices.Contains(typeNames, f.key)
 		if f.value.Kind != record.Object && f.name != x.used[term] && !identifies {
-			all = append(all, code{strings.Clone(f.name), x.explain(f.value, request)})
+			c := code{Name: strings.Clone(f.name), Explanations: x.explain(f.value, request)}
+			c.Text = f.value.Kind == record.Text && f.value.Text != "" && len(c.Explanations) == 1
+			all = append(all, c)
 		}
 	}
 	return all
@@ -149,6 +164,6 @@ func common(a, b []code) (both []code) {
 // are all its codes, the receiver itself cannot tell the reply from a yes.
 func decisive(some []code, total int) bool {
 	return slices.ContainsFunc(some, func(c code) bool {
-		return c.from(constant) && (c.mentions(outcomeWords) || c.mentions(statusWords) && len(some) == total)
+		return c.from(constant) && (c.isOutcome() || c.isStatus() && len(some) == total)
 	})
 }

@@ -83,10 +83,10 @@ func (s *sample) codeEvidence(kind wire.Kind, seen *observed) codeEvidence {
 		return codeEvidence{coded: !accepts}
 	}
 	suggested := agreed(first)
-	own := constants(suggested, outcomeWords)
+	own := constants(suggested, code.isOutcome)
 	key := own
 	if key == nil {
-		key = constants(suggested, statusWords)
+		key = constants(suggested, code.isStatus)
 	}
 	// A later reply with another code refutes nothing: it may be a second kind of yes, or a refusal that was outvoted.
 	all = slices.DeleteFunc(all, func(r codedReply) bool { return len(common(key, r.codes)) < len(key) })
@@ -125,11 +125,11 @@ func agreed(replies []codedReply) []code {
 	return codes
 }
 
-// constants returns the constant codes whose names end in one of the words, without their other explanations.
-func constants(codes []code, words []string) (found []code) {
+// constants returns the selected codes that are constant, without their other explanations.
+func constants(codes []code, selected func(code) bool) (found []code) {
 	for _, c := range codes {
-		if c.from(constant) && c.mentions(words) {
-			found = append(found, code{c.Name, c.Explanations[:1]})
+		if c.from(constant) && selected(c) {
+			found = append(found, code{c.Name, c.Explanations[:1], c.Text})
 		}
 	}
 	return found
@@ -140,7 +140,7 @@ func (s *sample) variety(replies []codedReply) (leaders, terms, followers int) {
 	to, in, from := map[raftdef.NodeID]bool{}, map[int64]bool{}, map[raftdef.NodeID]bool{}
 	for _, r := range replies {
 		m := &s.messages[r.at]
-		to[m.To], in[m.Term], from[m.From] = true, true, true
+		to[m.To], in[m.Request.Term], from[m.From] = true, true, true
 	}
 	return len(to), len(in), len(from)
 }
@@ -150,7 +150,7 @@ func (s *sample) variety(replies []codedReply) (leaders, terms, followers int) {
 func (s *sample) effectiveReplies(kind wire.Kind) (first, all []codedReply) {
 	var effective []bool
 	if kind == wire.VoteReply {
-		effective = electing(s.messages)
+		effective = electing(s.withAdoptedTerms())
 	} else {
 		effective = slices.Concat(advancing(s.messages[:s.settled], true), advancing(s.messages[s.settled:], false))
 	}
@@ -160,11 +160,23 @@ func (s *sample) effectiveReplies(kind wire.Kind) (first, all []codedReply) {
 		}
 		all = append(all, r)
 		m := &s.messages[r.at]
-		if kind == wire.VoteReply && m.Term == s.messages[all[0].at].Term || kind == wire.AppendReply && r.at < s.settled {
+		firstTerm := m.Request.Term == s.messages[all[0].at].Request.Term
+		if kind == wire.VoteReply && firstTerm || kind == wire.AppendReply && r.at < s.settled {
 			first = append(first, r)
 		}
 	}
 	return first, all
+}
+
+// withAdoptedTerms returns the messages, with at least the request's term in each reply for which [hasText] holds.
+func (s *sample) withAdoptedTerms() []wire.Message {
+	messages := slices.Clone(s.messages)
+	for _, r := range s.coded {
+		if r.at < len(messages) && hasText(r.codes) {
+			messages[r.at].Term = max(messages[r.at].Term, messages[r.at].Request.Term)
+		}
+	}
+	return messages
 }
 
 func answersInTerm(m *wire.Message, kind wire.Kind) bool {

@@ -61,6 +61,9 @@ func TestCodesAreLearnedFromTheirEffects(t *testing.T) {
 		{`"Err":"OK"`, `"Err":"OK"`, `"Term":1,"Err":"OK","Hint":4`, "unknown", "unknown"},
 		{`"Result":7,"Next":1`, `"Result":7,"Next":3`, `"Term":1,"Result":7,"Next":9`, "true", "true"},
 		{`"Status":0,"Next":1`, `"Status":0,"Next":3`, `"Term":1,"Status":0,"Next":9`, "unknown", "unknown"},
+		{`"Info":"fine"`, `"Info":"fine"`, `"Term":1,"Info":"fine"`, "true", "true"},
+		{`"Info":"fine"`, `"Info":"fine"`, `"Term":0,"Info":"fine"`, "true", "true"},
+		{`"Info":"fine"`, `"Info":"fine"`, `"Term":1,"Info":"late"`, "unknown", "unknown"},
 		{`"Zone":5`, `"Zone":5`, `"Term":1,"Zone":5`, "unknown", "unknown"},
 		{`"Accept":2`, `"Accept":2`, `"Term":1,"Accept":2`, "unknown", "true"}, // 2 is the candidate
 	} {

@@ -27,7 +27,9 @@ type habits struct {
 	// that, if those have been confirmed.
 	coded [wire.Kinds]bool
 	yes   [wire.Kinds][]code
-	notes []string
+	// deniesHeartbeats is set if followers answer an append without entries with a no, even if they accept it.
+	deniesHeartbeats bool
+	notes            []string
 }
 
 // assume adopts a habit that could be a bug.
@@ -46,6 +48,9 @@ func (h *habits) apply(m *wire.Message) {
 	m.Has &^= h.dropped[m.Kind]
 	for i := range m.Entries {
 		m.Entries[i].Has &^= h.droppedFromEntries
+	}
+	if h.deniesHeartbeats && deniesHeartbeat(m) {
+		m.Has &^= wire.HasOK
 	}
 	if h.emptyPrevious {
 		raiseEmptyPrevious(m)
@@ -72,6 +77,7 @@ func learn(s *sample, seen *observed, firstIndex *int64) habits {
 		h.learnBootstrap(s, seen)
 	} else {
 		h.learnUnsetTerms(s)
+		h.learnDeniedHeartbeats(s)
 		h.learnNumbering(s, seen, firstIndex)
 	}
 	for i := range s.messages {
@@ -371,6 +377,7 @@ func (h *habits) learnCommit(s *sample, empty, last int64) {
 	settled := highest > initial && len(pick(s.idlePeriod(), wire.HasCommit, wire.Append, wire.Heartbeat)) > 0
 	const length = "leader_commit is taken to be a length, one above the index of the last committed entry"
 	excess := initial - empty - h.dialect.Bootstrap
+	h.dialect.CommitInexact = excess != 0 && !settled
 	switch {
 	case initial == -1 && empty == 0 && settled && highest == last-1:
 		h.dialect.Shift.Commit++ // an index from 0 beside a previous index that is a length

@@ -23,6 +23,7 @@ func (l Learned) Protocol() record.Protocol { return l.Seen.protocol }
 func (l Learned) NewMapper(options Options) *Mapper {
 	m := New(options)
 	m.seen, m.habits, m.sample = l.Seen, l.Habits, nil
+	m.useGuesses(l.Seen.guessed)
 	return m
 }
 
@@ -32,7 +33,7 @@ func (o *observed) stored() *[]any {
 	return &[]any{
 		&o.protocol, &o.kinds, &o.others, &o.problem, &o.hasEntries, &o.hiddenMembers,
 		&o.raftpb, &o.exact, &o.grouped, &o.votesAfterEntries, &o.ownFields, &o.ownLabels, &o.entryPaths,
-		&o.unknownLabels,
+		&o.unknownLabels, &o.guessed,
 	}
 }
 
@@ -46,7 +47,7 @@ func (k *observedKind) stored() *[]any {
 func (h *habits) stored() *[]any {
 	return &[]any{
 		&h.dialect, &h.dropped, &h.droppedFromEntries, &h.lowestLast, &h.initialCommit, &h.notes, &h.emptyPrevious,
-		&h.coded, &h.yes,
+		&h.coded, &h.yes, &h.deniesHeartbeats,
 	}
 }
 

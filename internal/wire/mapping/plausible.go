@@ -14,7 +14,7 @@ import (
 // would make every run of a healthy cluster fail.
 
 // VerifyFields returns an error if a name in wire.fields makes the settled cluster look broken. It also withdraws the
-// suggestions that would. It needs the period that [Mapper.MarkSettled] has ended, and does nothing without it.
+// suggestions that would, and adopts the certain ones. It does nothing unless [Mapper.MarkSettled] was called.
 func (m *Mapper) VerifyFields() error {
 	if m.sample.settled == 0 {
 		return nil
@@ -29,6 +29,7 @@ func (m *Mapper) VerifyFields() error {
 			return fmt.Errorf("wire.fields takes %s for %s, but then %s; %s", name, key, problem, m.correction(r))
 		}
 	}
+	m.guessFields()
 	for kind := range m.seen.kinds {
 		candidates := &m.seen.kinds[kind].candidates
 		for r := range roles {
@@ -57,6 +58,7 @@ func (m *Mapper) replay(r role, name string) *sample {
 	maps.Copy(options.Fields, m.options.Fields)
 	options.Fields[roleNames[r].key] = name
 	other := New(options)
+	other.useGuesses(m.seen.guessed)
 	for i := range m.sample.records {
 		if i == m.sample.idleRecord {
 			other.MarkIdle()

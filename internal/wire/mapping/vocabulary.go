@@ -35,6 +35,8 @@ type observed struct {
 	ownLabels [wire.Kinds]bool
 	// entryPaths lists the fields of entries, and unknownLabels the methods and types that were not recognized.
 	entryPaths, unknownLabels []string
+	// guessed holds the names that [Mapper.guessFields] has adopted.
+	guessed [roles]string
 }
 
 type observedKind struct {
