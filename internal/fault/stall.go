@@ -13,6 +13,8 @@ type Stall struct {
 	// Path is the file that the thread is syncing. If it is "", the thread is about to acquire a mutex in Function,
 	// which is "" for a stripped program.
 	Path, Function string
+	// Window, if set, replaces "before a lock" as the place in Function.
+	Window string
 	// QuietUntil ends the period after the stall in which the run injects no fault and makes no request.
 	QuietUntil time.Duration
 }
@@ -22,6 +24,8 @@ func (s Stall) String() string {
 	switch {
 	case s.Path != "":
 		return "in a sync of " + printable.Text(s.Path)
+	case s.Window != "":
+		return s.Window + " in " + printable.Text(s.Function)
 	case s.Function != "":
 		return "before a lock in " + printable.Text(s.Function)
 	}

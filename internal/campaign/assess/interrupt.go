@@ -257,7 +257,7 @@ func (s *activitySweep) run(ctx context.Context) {
 	case s.stage != nil && s.costly() && !operated:
 		limit = fixedClusterTrials
 	}
-	trials := interruption.Plan(recordings, second, s.seed, int(limit.at(s.Effort)))
+	trials := s.planTrials(recordings, second, int(limit.at(s.Effort)))
 	for _, t := range trials {
 		s.rowOf(t.Activity).activity.offer(t)
 	}

@@ -38,3 +38,19 @@ func TestEachRemainingLockSiteGetsOneStall(t *testing.T) {
 		{Step: "leader-locks-c", Fault: interruption.Stall, Backlog: 20},
 	}, stallsBeyond([]string{"a"}, []*interruption.Report{loaded, idle}))
 }
+
+func TestSendsAndUnlocksAreStalledDuringAWrite(t *testing.T) {
+	steps := []interruption.Step{
+		{Name: "leader-locks-in-f", LockSite: "a"}, {Name: "leader-unlocks-in-f", LockSite: "b"},
+		{Name: "leader-dispatches-in-f", LockSite: "c"},
+	}
+	recordings := []*interruption.Report{{Steps: steps}, {Steps: steps}}
+	recordings[0].Activity, recordings[1].Activity = interruption.Election, interruption.Write
+	stalls, rest := splitUnguarded(recordings)
+	require.Equal(t, []interruption.Trial{
+		{Activity: interruption.Write, Step: steps[2].Name, Fault: interruption.Stall},
+		{Activity: interruption.Write, Step: steps[1].Name, Fault: interruption.Stall},
+	}, stalls)
+	require.Equal(t, steps[:1], rest[0].Steps)
+	require.Len(t, stallsBeyond(nil, recordings), 1, "only locks add runs")
+}

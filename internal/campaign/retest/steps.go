@@ -76,7 +76,8 @@ func substitutes(saved interruption.Trial, old []string, steps []interruption.St
 	was := interruption.KindOf(saved.Step)
 	for _, s := range steps {
 		kind := interruption.KindOf(s.Name)
-		alike := s.Site != "" && kind.Actor == was.Actor && kind.Verb == was.Verb || s.Lock && stallsAtLock(saved)
+		alike := s.Site != "" && kind.Actor == was.Actor && kind.Verb == was.Verb ||
+			s.Lock && stallsAtLock(saved) && (was.Unguarded() || !kind.Unguarded())
 		if !alike || !slices.Contains(s.Faults, saved.Fault) {
 			continue
 		}
@@ -93,7 +94,8 @@ func substitutes(saved interruption.Trial, old []string, steps []interruption.St
 }
 
 func stallsAtLock(t interruption.Trial) bool {
-	return t.Fault == interruption.Stall && interruption.KindOf(t.Step).Locks()
+	kind := interruption.KindOf(t.Step)
+	return t.Fault == interruption.Stall && (kind.Locks() || kind.Unguarded())
 }
 
 // wholeActivity names the test of every step and fault of the example's activity, or returns "" if it has none.

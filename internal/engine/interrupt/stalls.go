@@ -6,8 +6,10 @@ import (
 	"time"
 
 	"raftsim/internal/engine/driver"
+	"raftsim/internal/engine/workload"
 	"raftsim/internal/fault"
 	"raftsim/internal/linux/fileop"
+	"raftsim/internal/linux/source"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
@@ -15,8 +17,8 @@ import (
 	"raftsim/sim"
 )
 
-// This file makes a step of each place at which a node acquires a mutex, and stalls the thread there until the cluster
-// has moved on to another term. All that the thread has read in an earlier critical section is then out of date.
+// This file makes a step of each place at which a node locks, unlocks or sends, and stalls the thread there until the
+// cluster has moved on to another term. All that the thread has read under a lock is then out of date.
 
 const (
 	// stallTimeouts is the length of a stall, in election timeouts. It leaves time for a split vote.
@@ -25,7 +27,7 @@ const (
 	burstGap = 200 * time.Microsecond
 )
 
-// lockStep describes a step at which a thread is about to acquire a mutex.
+// lockStep describes such a step.
 type lockStep struct {
 	// first is set if no node has reached the site before. The message that leads there has then reached no other node,
 	// so the next leader can contradict it.
@@ -80,7 +82,7 @@ func (r *stepRecorder) noteDelivery(m *wire.Message) {
 
 func (r *stepRecorder) onLock(id raftdef.NodeID, lock operator.Lock) time.Duration {
 	x, node, now := r.x, &r.locks.nodes[id], r.x.d.World().Now()
-	s := &step{name: r.part(id) + interruption.LockVerb, actor: id, lock: &lockStep{}}
+	s := &step{name: r.part(id) + verbOf(lock), actor: id, lock: &lockStep{}}
 	if lock.Function != "" {
 		s.name += "-in-" + fileNoun(lock.Function)
 	}
@@ -90,17 +92,30 @@ func (r *stepRecorder) onLock(id raftdef.NodeID, lock operator.Lock) time.Durati
 		s.site += " for entries"
 	}
 	// Without inlining, one helper may acquire all locks.
-	if now-node.lockedAt < burstGap {
+	if lock.Window == "" && now-node.lockedAt < burstGap {
 		s.site, s.lock.continues = s.site+" after another", true
 	}
 	s.lock.first = !r.locks.sites[s.site]
-	r.locks.sites[s.site], node.lockedAt = true, now
+	r.locks.sites[s.site] = true
+	if lock.Window == "" {
+		node.lockedAt = now
+	}
 	r.reach(s)
 	if x.hit != s {
 		return 0
 	}
 	x.StalledAt = s.lockSite
-	return x.beginStall(id, fault.ThreadStall, fault.Stall{Function: lock.Function})
+	return x.beginStall(id, fault.ThreadStall, fault.Stall{Function: lock.Function, Window: string(lock.Window)})
+}
+
+func verbOf(lock operator.Lock) string {
+	switch lock.Window {
+	case source.AfterUnlock:
+		return interruption.UnlockVerb
+	case source.BeforeSend:
+		return interruption.DispatchVerb
+	}
+	return interruption.LockVerb
 }
 
 // beginStall records a stall that starts in the current event, and returns its length.
@@ -134,7 +149,12 @@ func outlastStall(x *sweepTrial, _ func() bool) {
 	}
 	succeeded := func() bool { return d.Leader() != raftdef.None && d.Watch().Node(d.Leader()).Seen.Term > term }
 	if d.Until(max(0, stall.End.At-d.World().Now()-d.Heartbeats(3)), succeeded) && d.Clients() != nil {
-		d.Finish(d.Heartbeats(2), d.PutKey(d.Leader(), driver.ContestedKey), d.Put(d.Leader()))
+		calls := []*workload.Call{d.PutKey(d.Leader(), driver.ContestedKey)}
+		// A single entry replaces the old one in place. A second may move the log away from a thread that still uses it.
+		if stall.Stall.Window == "" {
+			calls = append(calls, d.Put(d.Leader()))
+		}
+		d.Finish(d.Heartbeats(2), calls...)
 	}
 	d.EndFaults()
 	x.isolated = nil

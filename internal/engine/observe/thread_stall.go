@@ -14,6 +14,8 @@ type Stall struct {
 	// Path is the file that the thread is syncing. If it is "", the thread is about to acquire a mutex in Function,
 	// which is "" for a stripped program.
 	Path, Function string
+	// Window, if set, is another place in Function, such as "after an unlock".
+	Window string `json:",omitempty"`
 	// Event is the event in which the stall began.
 	Event       sim.EventID
 	Length, End time.Duration
@@ -28,6 +30,6 @@ func StallOf(f *fault.Fault) *Stall {
 	}
 	return &Stall{
 		Node: f.Nodes[0], Path: f.Stall.Path, Function: f.Stall.Function, Event: sim.EventID(f.Start.Event),
-		Length: f.End.At - f.Start.At, End: f.End.At, QuietUntil: f.Stall.QuietUntil,
+		Length: f.End.At - f.Start.At, End: f.End.At, QuietUntil: f.Stall.QuietUntil, Window: f.Stall.Window,
 	}
 }

@@ -56,7 +56,7 @@ func findTimerLocks(d *situation.Tester) (locks []operator.Lock) {
 	candidate, first := v.Candidates[0], map[operator.Lock]time.Duration{}
 	d.IsolateAll()
 	d.WatchLocks(candidate, func(lock operator.Lock) time.Duration {
-		if !slices.Contains(locks, lock) {
+		if lock.Window == "" && !slices.Contains(locks, lock) {
 			locks, first[lock] = append(locks, lock), d.World().Now()
 		}
 		return 0

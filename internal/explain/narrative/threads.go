@@ -62,5 +62,5 @@ func resumedThread(f *finder, v *Violation) Diagnosis {
 }
 
 func stallSite(s *observe.Stall) string {
-	return injection.Stall{Path: s.Path, Function: s.Function}.String()
+	return injection.Stall{Path: s.Path, Function: s.Function, Window: s.Window}.String()
 }

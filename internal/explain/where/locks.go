@@ -143,7 +143,7 @@ func (q *inquiry) findStalledLock() {
 		return
 	}
 	stall := q.Recording.Stall
-	if stall.Function == "" || q.history.nodes[stall.Node] == nil {
+	if stall.Function == "" || stall.Window != "" || q.history.nodes[stall.Node] == nil {
 		return
 	}
 	stalls := func(r *record) bool {

@@ -1,9 +1,13 @@
 package lab
 
-import "go/ast"
+import (
+	"go/ast"
 
-// sendHooks returns the call of raftsimSend that is to precede each statement that sends on a channel. It leaves out
-// the channels that cannot be evaluated twice, and the statements before which no other can stand.
+	"raftsim/internal/linux/source"
+)
+
+// sendHooks returns the call of raftsimSend that is to precede each statement that sends on a channel or makes an
+// RPC. It leaves out the channels that cannot be evaluated twice, and the statements before which no other can stand.
 func sendHooks(f *file) map[ast.Node]string {
 	hooks := map[ast.Node]string{}
 	for node := range ast.Preorder(f.File) {
@@ -18,11 +22,28 @@ func sendHooks(f *file) map[ast.Node]string {
 		}
 		for _, statement := range statements {
 			if channel := sentOn(statement); channel != "" {
-				hooks[statement] = "raftsimSend(" + channel + "); "
+				hooks[statement] = source.SendMarker + "(" + channel + "); "
+			} else if callsPeer(statement) {
+				hooks[statement] = source.SendMarker + "(nil); "
 			}
 		}
 	}
 	return hooks
+}
+
+// callsPeer reports whether a statement has a Call(method, args, reply) outside its blocks.
+func callsPeer(statement ast.Stmt) (found bool) {
+	ast.Inspect(statement, func(node ast.Node) bool {
+		switch n := node.(type) {
+		case *ast.BlockStmt, *ast.CaseClause, *ast.CommClause:
+			return false
+		case *ast.CallExpr:
+			method, ok := n.Fun.(*ast.SelectorExpr)
+			found = found || ok && method.Sel.Name == "Call" && len(n.Args) == 3
+		}
+		return true
+	})
+	return found
 }
 
 // sentOn returns the name of the channel of a send, or of the first send in a select, or "".

@@ -57,11 +57,20 @@ func TestStallBetweenCriticalSections(t *testing.T) {
 				n.WatchLocks(decide)
 				return n.run(append([]string{program}, c.args...)...), n.Digest()
 			}
+			if c.file == "race.go" {
+				output, _ := run(func(lock source.Lock) time.Duration {
+					if lock.Window != source.AfterUnlock || !strings.HasSuffix(lock.Function, "propose") {
+						return 0
+					}
+					return 2 * time.Second
+				})
+				require.Equal(t, "checked 1, used 2\n", output, "the mutex is free during a stall after its unlock")
+			}
 			_, unwatched := run(nil)
 			for nth, want := range []string{"checked 1, used 1\n", "checked 2, used 2\n", "checked 1, used 2\n"} {
 				locks := 0
 				output, digest := run(func(lock source.Lock) time.Duration {
-					if !strings.HasSuffix(lock.Function, cmp.Or(c.function, "propose")) {
+					if lock.Window != "" || !strings.HasSuffix(lock.Function, cmp.Or(c.function, "propose")) {
 						return 0
 					}
 					locks++

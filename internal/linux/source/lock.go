@@ -6,13 +6,26 @@ import (
 	"strings"
 )
 
-// Lock is a place at which a program acquires a mutex.
+// Lock is a place at which a program acquires a mutex, or may use data that the mutex no longer guards.
 type Lock struct {
+	Window Window
 	// Function is the short name of the function, or "" if the program is stripped.
 	Function string
 	// Address is the link address, which tells the places of one build apart.
 	Address uint64
 }
+
+// Window says where a thread waits, if that is not before a lock.
+type Window string
+
+// The windows of Go programs.
+const (
+	AfterUnlock Window = "after an unlock"
+	BeforeSend  Window = "before a send"
+)
+
+// SendMarker is the function that a harness calls before each send. It takes at least one word, and returns nothing.
+const SendMarker = "raftsimSend"
 
 // IsMangled reports whether a symbol is a function of C++ or Rust.
 func IsMangled(symbol string) bool {

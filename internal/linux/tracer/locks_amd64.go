@@ -31,6 +31,8 @@ import (
 // maxLockHits is the number of hits after which a trap is removed. A spin loop is recognized only without traps.
 const maxLockHits = 4096
 
+const zeroFlag = 1 << 6
+
 // lockTraps is the state of a process.
 type lockTraps struct {
 	decide func(source.Lock) time.Duration
@@ -44,7 +46,7 @@ type lockTrap struct {
 	hits int
 }
 
-// lockCall is a call that a sleeping goroutine has yet to make.
+// lockCall is a call that a sleeping goroutine has yet to make. Its method is 0 if there is none.
 type lockCall struct {
 	method, mutex uint64
 	stall         time.Duration
@@ -55,7 +57,7 @@ type lockCall struct {
 // clone returns the state of a fork, which only passes the traps that it has inherited.
 func (l lockTraps) clone() lockTraps { return lockTraps{traps: maps.Clone(l.traps)} }
 
-// WatchLocks calls decide whenever the program's own code is about to acquire a mutex. The thread or goroutine stalls
+// WatchLocks calls decide whenever the program's own code reaches a [source.Lock]. The thread or goroutine stalls
 // for the result, if that is positive; see [Stop].Stall. file is the program.
 func (t *Thread) WatchLocks(file *os.File, decide func(source.Lock) time.Duration) {
 	found := &t.sites.locks
@@ -119,16 +121,18 @@ func (t *Thread) passLock() (trapped bool, stall time.Duration) {
 		t.stepOverTrap()
 	case trap.kind == lockGo, trap.kind == lockGoEntry:
 		t.sleepBeforeLock(trap.lockSite, stall)
+	case trap.Window != "":
+		t.sleepInWindow(trap.lockSite, stall)
 	default:
 		return true, stall
 	}
 	return true, 0
 }
 
-// lockOf reports whether the program's own code acquires a mutex at the site that the thread has reached.
+// lockOf reports whether the site that the thread has reached counts as the program's own.
 func (t *Thread) lockOf(site lockSite) (source.Lock, bool) {
-	if site.kind == lockGo || site.kind == lockInline {
-		return site.Lock, site.kind == lockGo || uint8(t.regs.AX) == 0
+	if site.kind == lockGo || site.kind == lockInline || site.Window != "" {
+		return site.Lock, site.kind != lockInline || uint8(t.regs.AX) == 0
 	}
 	var returnAddress uint64
 	if !t.Read(t.regs.SP, Bytes(&returnAddress)) {
@@ -166,7 +170,7 @@ func (t *Thread) stepOverTrap() bool {
 }
 
 func (t *Thread) sleepBeforeLock(site lockSite, d time.Duration) {
-	const zeroFlag, maxSteps = 1 << 6, 256
+	const maxSteps = 256
 	r, method := &t.regs, site.callee+t.bias
 	if site.fastPath != 0 {
 		r.IP, r.Flags = r.IP+site.fastPath, r.Flags&^zeroFlag
@@ -185,31 +189,43 @@ func (t *Thread) sleepBeforeLock(site lockSite, d time.Duration) {
 	if !t.Read(goroutine(r), Bytes(&stack)) || stack.low <= r.AX && r.AX < stack.high {
 		return // no other goroutine can use this mutex
 	}
-	if t.locks.sleepers == nil {
-		t.locks.sleepers = map[uint64]lockCall{}
-	}
 	t.enterDetour(lockCall{method, r.AX, d, t.sites.locks.detour})
 }
 
 // enterDetour makes the goroutine, whose stack is as at the start of a call, enter the next function of its detour.
 func (t *Thread) enterDetour(call lockCall) {
 	r := &t.regs
-	t.locks.sleepers[goroutine(r)] = call
+	t.awaitReturn(call)
+	r.IP, r.AX = call.detour[0].entry+t.bias, uint64(call.stall)
+	t.setRegs(r)
+}
+
+// awaitReturn traps the goroutine where the first function of its detour returns.
+func (t *Thread) awaitReturn(call lockCall) {
+	if t.locks.sleepers == nil {
+		t.locks.sleepers = map[uint64]lockCall{}
+	}
+	t.locks.sleepers[goroutine(&t.regs)] = call
 	for _, exit := range call.detour[0].returns {
 		t.setLockTrap(exit+t.bias, lockSite{kind: detourReturn})
 	}
-	r.IP, r.AX = call.detour[0].entry+t.bias, uint64(call.stall)
-	t.setRegs(r)
 }
 
 // passDetourReturn returns the time for which the thread is to stall.
 func (t *Thread) passDetourReturn() time.Duration {
 	r := &t.regs
-	switch call, stalled := t.locks.sleepers[goroutine(r)]; {
+	call, stalled := t.locks.sleepers[goroutine(r)]
+	stalled = stalled && slices.Contains(call.detour[0].returns, r.IP-t.bias)
+	switch {
 	case stalled && len(call.detour) > 1:
 		call.detour = call.detour[1:]
 		t.enterDetour(call)
-		return call.stall
+		if len(call.detour) < len(t.sites.locks.detour) { // it has left entersyscall
+			return call.stall
+		}
+	case stalled && call.method == 0:
+		delete(t.locks.sleepers, goroutine(r))
+		t.stepOverTrap()
 	case stalled:
 		delete(t.locks.sleepers, goroutine(r))
 		r.IP, r.AX = call.method, call.mutex

@@ -48,6 +48,10 @@ const (
 	lockGo
 	// lockGoEntry is the start of such a method. It counts if the program's own code has called it indirectly.
 	lockGoEntry
+	// windowCall is a call at whose return a goroutine can stall. windowBranch is the branch by which an inlined
+	// Mutex.Unlock skips such a call.
+	windowCall
+	windowBranch
 	// detourReturn is a return instruction of a function of [fileLocks].detour.
 	detourReturn
 )
@@ -57,6 +61,8 @@ type lockSite struct {
 	kind lockKind
 	// callee is the method of a lockGo site. fastPath is the length of its compare-and-swap, or 0 for a call.
 	callee, fastPath uint64
+	// opener is the function that a window site calls.
+	opener detourCall
 }
 
 // fileLocks caches the sites of a program. All addresses are link addresses.
@@ -220,6 +226,7 @@ func (l *fileLocks) addGo(image *elf.File, own *source.Table, anchor uint64, cod
 	for _, site := range own.Sites {
 		if f := table.PCToFunc(site.Address - g.shift); site.Entry && f != nil {
 			l.sites, ownPackages[f.PackageName()] = append(l.sites, g.locksOf(f, l.indirect)...), true
+			l.sites = append(l.sites, g.windowsOf(f)...)
 		}
 	}
 	for i := range table.Funcs {
@@ -300,7 +307,7 @@ func (g goCode) locksOf(f *gosym.Func, indirect map[uint64]source.Lock) (sites [
 	return sites
 }
 
-// precedesInSource reports whether a compare-and-swap comes from Mutex.Lock, which ends with the given call.
+// precedesInSource reports whether an instruction comes from the method of Mutex that ends with the given call.
 func (g goCode) precedesInSource(swap, call uint64) bool {
 	const lockLines = 10
 	file, line, _ := g.table.PCToLine(swap - g.shift)

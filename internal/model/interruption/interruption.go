@@ -132,6 +132,8 @@ const (
 const (
 	// LockVerb follows the node's part in the name of a step at which a thread acquires a mutex.
 	LockVerb = "-locks"
+	// UnlockVerb and DispatchVerb do so where it has released one, and where it is about to send.
+	UnlockVerb, DispatchVerb = "-unlocks", "-dispatches"
 	// ThreadStalls is the kind under which results count the stalls at such steps.
 	ThreadStalls = "thread-stall"
 )
@@ -241,10 +243,10 @@ type Step struct {
 	// Message names the kind of a message that is sent. Repeated is set if a timer would send it again anyway.
 	Message  string `json:"message,omitempty"`
 	Repeated bool   `json:"repeated,omitempty"`
-	// Lock is set if a thread acquires a mutex, and Relayed if the target consults the leader for a client.
+	// Lock is set if the step has a LockSite, and Relayed if the target consults the leader for a client.
 	Lock    bool `json:"lock,omitempty"`
 	Relayed bool `json:"relayed,omitempty"`
-	// LockSite identifies the place in the program at which that mutex is acquired.
+	// LockSite identifies the place in the program at which a thread locks, unlocks or sends.
 	LockSite string `json:"lock_site,omitempty"`
 	// Opens is set if the step opens a file or lists a directory.
 	Opens bool `json:"opens,omitempty"`

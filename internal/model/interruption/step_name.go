@@ -16,3 +16,9 @@ func KindOf(step string) (k StepKind) {
 
 // Locks reports whether a thread acquires a mutex at the step.
 func (k StepKind) Locks() bool { return "-"+k.Verb == LockVerb }
+
+// Unguarded reports whether a thread has just released a mutex at the step, or is about to send.
+func (k StepKind) Unguarded() bool { return k.Dispatches() || "-"+k.Verb == UnlockVerb }
+
+// Dispatches reports whether a thread is about to send at the step.
+func (k StepKind) Dispatches() bool { return "-"+k.Verb == DispatchVerb }

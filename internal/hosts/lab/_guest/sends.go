@@ -10,11 +10,11 @@ import (
 // RaftsimDelaySender is set by the harness before it calls Make.
 var RaftsimDelaySender = func() {}
 
-// raftsimSend precedes each send on a channel.
+// raftsimSend precedes each send on a channel, and with nil each RPC. raftsim can stall a goroutine at its return.
 //
 //go:noinline
 func raftsimSend(channel any) {
-	if raftsimStrings.HasSuffix(raftsimReflect.TypeOf(channel).Elem().String(), ".ApplyMsg") {
+	if channel != nil && raftsimStrings.HasSuffix(raftsimReflect.TypeOf(channel).Elem().String(), ".ApplyMsg") {
 		RaftsimDelaySender()
 	}
 }

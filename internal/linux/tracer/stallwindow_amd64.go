@@ -1,0 +1,79 @@
+//go:build linux
+
+package tracer
+
+import (
+	"cmp"
+	"debug/gosym"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/arch/x86/x86asm"
+
+	"raftsim/internal/linux/source"
+)
+
+// This file stalls a goroutine after an unlock or before a send, where it may still use data that a mutex has guarded.
+//
+// The goroutine enters time.Sleep where the unlock or the marker would return, so the mutex's waiters have been woken.
+// These functions take a word and return nothing, so the caller's frame suits time.Sleep too. An inlined Mutex.Unlock
+// is made to call its slow path, which does nothing if the mutex has no waiters.
+
+// windowsOf returns such sites of a function. After a deferred unlock, the function has nothing left to do.
+func (g goCode) windowsOf(f *gosym.Func) (sites []lockSite) {
+	if strings.Contains(f.Name, ".deferwrap") {
+		return nil
+	}
+	add := func(kind lockKind, window source.Window, address uint64, callee string) {
+		if opener := g.detour(callee); opener != nil {
+			lock := source.Lock{Function: source.ShortName(f.Name), Address: address, Window: window}
+			sites = append(sites, lockSite{Lock: lock, kind: kind, opener: opener[0]})
+		}
+	}
+	var slowCall uint64
+	var unlockSlow string
+	for address, inst := range g.instructions(f) {
+		distance, direct := inst.Args[0].(x86asm.Rel)
+		if inst.Op != x86asm.CALL || !direct {
+			continue
+		}
+		switch name := cmp.Or(g.table.PCToFunc(address+uint64(inst.Len)+uint64(distance)-g.shift), f).Name; {
+		case name == "sync.(*Mutex).Unlock", name == "sync.(*RWMutex).Unlock", name == "sync.(*RWMutex).RUnlock":
+			add(windowCall, source.AfterUnlock, address, name)
+		case strings.HasSuffix(name, "."+source.SendMarker):
+			add(windowCall, source.BeforeSend, address, name)
+		case name == "sync.(*Mutex).unlockSlow", name == "internal/sync.(*Mutex).unlockSlow":
+			slowCall, unlockSlow = address, name
+		}
+	}
+	if slowCall != 0 {
+		for _, branch := range g.unlockBranches(f, slowCall) {
+			add(windowBranch, source.AfterUnlock, branch, unlockSlow)
+		}
+	}
+	return sites
+}
+
+// unlockBranches returns the branch that follows the atomic addition of each inlined Mutex.Unlock.
+func (g goCode) unlockBranches(f *gosym.Func, slowCall uint64) (branches []uint64) {
+	added := false
+	for address, inst := range g.instructions(f) {
+		_, jumps := inst.Args[0].(x86asm.Rel)
+		if added && (inst.Op == x86asm.JE || inst.Op == x86asm.JNE) {
+			branches = append(branches, address)
+		}
+		added = added && !jumps || inst.Op == x86asm.XADD && g.precedesInSource(address, slowCall)
+	}
+	return branches
+}
+
+func (t *Thread) sleepInWindow(site lockSite, d time.Duration) {
+	if site.kind == windowBranch {
+		t.regs.Flags &^= zeroFlag
+		t.setRegs(&t.regs)
+	}
+	if t.stepOverTrap() {
+		t.awaitReturn(lockCall{stall: d, detour: slices.Concat([]detourCall{site.opener}, t.sites.locks.detour)})
+	}
+}
