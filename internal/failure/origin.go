@@ -18,4 +18,6 @@ const (
 	FromAbort
 	// FromTimer is a timer that fires at the wrong time. The run continues, and any harm that follows takes precedence.
 	FromTimer
+	// FromService is a wrong message or result that a Raft has given to its service. The node keeps running.
+	FromService
 )

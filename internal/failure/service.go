@@ -23,7 +23,12 @@ var (
 		"{node} is blocked: {name} has not returned for {duration}", "")
 )
 
-// Error is a failure with which a host halts a node.
+// AtService reports whether a host's failure of this kind has the origin [FromService].
+func AtService(k *Kind) bool {
+	return k.Check == CommandsDiffer.Check || k == TwoClaimLeadership || k == LeadershipDenied
+}
+
+// Error is a failure that a host has found in a node.
 type Error struct {
 	Kind   *Kind
 	Fields Fields

@@ -227,6 +227,7 @@ func (r *Runner) runStage(ctx context.Context) {
 	}
 	r.repeatRules(ctx, rows)
 	r.askWithThirdCandidate(ctx, rows)
+	r.repeatWithoutSnapshots(ctx, rows)
 	r.interruptActivities(ctx)
 	for _, row := range rows {
 		if row.IsShapes() {

@@ -76,10 +76,16 @@ func (d *Driver) Suppresses(kind *failure.Kind, origin failure.Origin) string {
 		return "the check " + kind.Check + " is off"
 	}
 	if earlier := d.DisabledBy(kind, origin); earlier != "" {
+		if d.Failures != nil && d.Failures.Any() {
+			d.suppressed++
+		}
 		return earlier + " failed first and disabled the check " + kind.Check
 	}
 	return ""
 }
+
+// SuppressedByFailures counts the calls of [Driver.Suppresses] that have named one of the [Failures].
+func (d *Driver) SuppressedByFailures() int { return d.suppressed }
 
 // FailAfterWait reports that something has not happened in time, unless a snapshot loop has cut a wait short.
 func (d *Driver) FailAfterWait(kind *failure.Kind, f failure.Fields) {

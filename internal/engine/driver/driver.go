@@ -56,6 +56,7 @@ type Driver struct {
 
 	// readUnchecked is set if the latest read of the contested key was allowed to be stale.
 	readUnchecked bool
+	suppressed    int
 	// shortfall is the first reason why a step has not reached its goal, and the latest advice.
 	shortfall capability.Gap
 }

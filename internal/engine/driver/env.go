@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
@@ -33,8 +34,10 @@ type Env struct {
 	// AnsweredEarly reports whether the run has continued after a premature commit or answer. An acknowledged write
 	// may then be lost without a further bug, so reads show nothing.
 	AnsweredEarly func() bool
-	// DisabledBy returns the ID of an earlier failure after which the run ignores a kind of failure, or "".
+	// DisabledBy returns the ID of an earlier failure that would hide a kind of failure at this moment, or "".
 	DisabledBy func(*failure.Kind, failure.Origin) string
+	// Failures is nil unless a rule is being tested.
+	Failures Failures
 	// CheckHistory checks what the clients have been told so far.
 	CheckHistory func() bool
 	// Preceded sets a clause about the latest fault, which the failures from now on mention. "" removes it.
@@ -50,6 +53,16 @@ type Env struct {
 
 	// Load is the load under which the subject takes snapshots.
 	Load script.SnapshotLoad
+}
+
+// Failures is the run's record of the failures after which the test of a rule has continued.
+type Failures interface {
+	// Track names the evidence that the test collects.
+	Track(*rule.Evidence)
+	// NewTrial records that the cluster has settled, so that no earlier failure is the outcome of the next situation.
+	NewTrial()
+	// Any reports whether there has been such a failure.
+	Any() bool
 }
 
 const TooSmall = "the cluster is too small to keep a majority when one node fails"

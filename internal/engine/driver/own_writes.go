@@ -41,11 +41,16 @@ func MayUseOwnWrites(caps capability.Set, r *rule.Rule) bool {
 		caps.Has(capability.WireLogs|capability.WireCommits)
 }
 
-// FindWrites reports whether a rule has the writes that it needs. Without a client, one leader's log must grow twice,
-// because a single entry may be a no-op.
+// FindWrites reports whether a rule has the writes that it needs.
 func (d *Driver) FindWrites(r *rule.Rule) bool {
-	if !MayUseOwnWrites(d.watch.Capabilities(), r) {
-		return true
+	return !MayUseOwnWrites(d.watch.Capabilities(), r) || d.FindOwnWrites()
+}
+
+// FindOwnWrites reports whether the subject's own entries can stand in for writes. One leader's log must grow twice,
+// because a single entry may be a no-op.
+func (d *Driver) FindOwnWrites() bool {
+	if !d.watch.Capabilities().Has(capability.WireLogs | capability.WireCommits) {
+		return false
 	}
 	var grown []time.Duration
 	if leader := d.Settle(); leader != raftdef.None {

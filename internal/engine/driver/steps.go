@@ -27,6 +27,25 @@ const (
 // Settle ends all faults, waits for a leader that all running nodes follow, and has it commit a write if there are
 // clients. It returns the leader, or raftdef.None.
 func (d *Driver) Settle() raftdef.NodeID {
+	gaveUp := d.unsettled
+	leader := d.settle()
+	if d.Failures == nil {
+		return leader
+	}
+	if d.unsettled && !gaveUp && d.Failures.Any() && !d.CutShort() && d.Allows(subject.FaultCrash) {
+		d.Note("the cluster has not recovered from the failure, so its nodes are restarted")
+		d.unsettled = false
+		d.Crash(d.Running()...)
+		d.Restart(d.Voters()...)
+		leader = d.settle()
+	}
+	if leader != raftdef.None {
+		d.Failures.NewTrial()
+	}
+	return leader
+}
+
+func (d *Driver) settle() raftdef.NodeID {
 	d.EndFaults()
 	from := d.trace.Mark()
 	d.Wait(0) // for restarted nodes to boot, because one of them may win the next election

@@ -102,9 +102,12 @@ func Warn(w *Watch, k *failure.Kind, f failure.Fields) {
 
 // reported receives what a process has detected.
 func (w *Watch) reported(k *failure.Kind, f failure.Fields) {
-	if k != failure.RetryStorm {
+	switch {
+	case failure.AtService(k):
+		w.fail(failure.FromService, k, f, nil)
+	case k != failure.RetryStorm:
 		w.Report(k, f)
-	} else if w.Storm != nil {
+	case w.Storm != nil:
 		w.Storm(f)
 	}
 }

@@ -51,6 +51,9 @@ func Run(env driver.Env, want script.Rule) *rule.Evidence {
 	d := situation.New(driver.New(env, want.Without))
 	defer d.Close()
 	d.Evidence.Rule, d.Evidence.Checkable = want.Name, true
+	if env.Failures != nil {
+		env.Failures.Track(&d.Evidence)
+	}
 	for _, what := range situation.Named(want.Name).Always {
 		d.Evidence.Require(what)
 	}

@@ -151,6 +151,9 @@ func (v *Election) Deliver(d *Tester, selected trace.Selector, receivers ...raft
 // Depose lets the old leader learn the election's term from a reply, because it may ignore candidates until then. If
 // the reply is queued behind a vote request, the leader has to step down by itself.
 func (v *Election) Depose(d *Tester, old raftdef.NodeID) {
+	if d.deposal.costVote(d.Trace()) && !d.Sticky() {
+		return
+	}
 	from := d.Trace().Mark()
 	d.Only(v.Background)
 	d.RunFor(d.Heartbeats(1), old)
@@ -162,12 +165,32 @@ func (v *Election) Depose(d *Tester, old raftdef.NodeID) {
 	if heard != nil && d.Trace().First(from, replies) == nil {
 		d.RunFor(d.Moment(), heard.To, old)
 	}
+	d.deposal = &deposal{old, v.Term, from}
 	told := d.Trace().First(from, func(e *trace.Event) bool { return e.Delivered && replies(e) })
 	if told == nil && d.Sticky() {
 		d.Only()
 		Outlast(d, old)
 		d.Crawl(old)
 	}
+}
+
+// deposal is a leader that was to learn of a term from a reply, after a mark.
+type deposal struct {
+	old  raftdef.NodeID
+	term int64
+	from trace.Mark
+}
+
+// costVote reports whether the leader then refused the first candidate, although its log was up to date. Some keep
+// their old vote when a reply deposes them, or campaign at once. They vote only if the request itself deposes them.
+func (p *deposal) costVote(t *trace.Trace) bool {
+	if p == nil || !t.Paired {
+		return false
+	}
+	request := t.First(p.from, func(e *trace.Event) bool {
+		return e.DeliveredTo(p.old, wire.Vote) && e.Term == p.term && t.Handled(e)
+	})
+	return request != nil && UpToDate(t, request) && !t.Reply(request).OK
 }
 
 // Outlast waits until an isolated leader with CheckQuorum has stepped down.

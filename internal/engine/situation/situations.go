@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/probe"
 	"raftsim/internal/engine/trace"
+	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
@@ -42,11 +43,15 @@ func (d *Tester) SawAt(e *trace.Event, what string, count int) {
 	if d.controls[what] != nil {
 		d.Evidence.Require(what).Arose = true
 	}
-	if d.Over() || d.CutShort() {
+	if d.Over() || d.CutShort() || slices.Contains(d.doubtful, what) {
 		return
 	}
 	if c := d.controls[what]; c != nil && d.Evidence.Count(what) == 0 {
+		suppressed := d.SuppressedByFailures()
 		d.blind[what] = c(d, e)
+		if d.blind[what] != "" && d.SuppressedByFailures() > suppressed {
+			d.doubtful = append(d.doubtful, what)
+		}
 	}
 	if d.blind[what] == "" {
 		d.Evidence.Saw(what, count)
@@ -69,7 +74,7 @@ func (d *Tester) Tally(from trace.Mark, classify Classifier) (total int) {
 func (d *Tester) Wanted(whats ...string) bool {
 	return !d.Over() && !d.Unsettled() && slices.ContainsFunc(whats, func(what string) bool {
 		r := d.Evidence.Require(what)
-		return d.Evidence.Count(what) == 0 && !r.Moot && !r.Futile
+		return d.Evidence.Count(what) == 0 && !r.Moot && !r.Futile && !slices.Contains(d.doubtful, what)
 	})
 }
 
@@ -90,11 +95,22 @@ func (d *Tester) Try(trial func(*Tester), reason string, whats ...string) {
 	defer d.BeginTrial(whats...)()
 	for i := 0; i < driver.Attempts && d.Wanted(whats...); i++ {
 		trial(d)
+		d.doubtAfterExit(whats)
 		if d.Wanted(whats...) {
 			d.ExplainMissing()
 		}
 	}
 	d.MissedBecause(reason, whats...)
+}
+
+// doubtAfterExit gives up the missing situations of a trial in which a node has exited.
+func (d *Tester) doubtAfterExit(whats []string) {
+	exit := d.DisabledBy(failure.Halt, failure.FromExit)
+	for _, what := range whats {
+		if exit != "" && d.Wanted(what) {
+			d.doubtful, d.blind[what] = append(d.doubtful, what), "its trial failed with "+exit
+		}
+	}
 }
 
 // MissedBecause records why some situations have not arisen with this seed.

@@ -20,12 +20,17 @@ type Tester struct {
 	Evidence rule.Evidence
 	// grantsEarly is set once a follower has been seen to grant a pre-vote while it had a leader.
 	grantsEarly bool
+	// deposal is the latest [Election.Depose], or nil.
+	deposal *deposal
 	// minorityWrite is the write that the latest check of the members has confined to a minority, or the zero value.
 	minorityWrite driver.GroupWrite
 
 	// controls has the controls of the rule under test, and blind the latest reason why each has not fired.
 	controls map[string]control
 	blind    map[string]string
+	// doubtful lists the situations in which a failure may have been the wrong answer. A right answer in a later trial
+	// does not make up for that.
+	doubtful []string
 	// noticed is the outcome of a control during [Tester.SawTested].
 	noticed bool
 }

@@ -10,7 +10,6 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/library"
-	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/signature"
 	wirecheck "raftsim/internal/wire/check"
@@ -42,14 +41,16 @@ type continuation struct {
 	// optional is set once the run has continued after a failure that would end it without options.
 	optional bool
 	// The following fields hold the ID of the failure that has invalidated a group of checks, or "".
-	availability, state, logs, answers, commits string
-	restarts                                    [sim.MaxNodes + 1]uint8
+	availability, state, logs, answers, commits, applies string
+	restarts                                             [sim.MaxNodes + 1]uint8
 	// suspension replaces availability for the checks of progress, which can resume. Deadlines and counts cannot.
 	suspension suspension
 	// looped marks the nodes that were found in a snapshot loop, even if an earlier failure kept that unreported.
 	looped [sim.MaxNodes + 1]bool
-	// tested is the rule whose test is in progress, or nil.
-	tested *rule.Rule
+	test   ruleTest
+	// disproved stays empty unless a failure that the options do not tolerate has masked a rule. The run then fails
+	// anyway, so leaving out the possible effects of that failure cannot lead to a pass.
+	disproved premises
 }
 
 // failureKey tells the distinct failures of one run apart, as a file of known failures does.
@@ -116,13 +117,6 @@ func (c *continuation) tolerates(f *observe.Finding) bool {
 	})
 }
 
-// masks reports whether a failure would keep the rule under test from being tested. A leader that commits or answers
-// too early does so at the first write of every test, although its messages stay as informative as before.
-func (c *continuation) masks(f *observe.Finding) bool {
-	return c.tested != nil && c.tested.Area != rule.Clients && wirecheck.BreaksAnswers(f.Property, f.Code) &&
-		f.Origin == failure.FromWire && rule.Broken(f.Property, f.Code, c.tested).Name != c.tested.Name
-}
-
 // continues implements [observe.Config].Continues.
 func (c *continuation) continues(f *observe.Finding) bool {
 	c.r.classifyFinding(f)
@@ -133,8 +127,20 @@ func (c *continuation) continues(f *observe.Finding) bool {
 		return true
 	}
 	if f.Warning || f.Origin == failure.FromTimer {
-		return c.deviates(f)
+		return c.mayBeEffect(f) || c.deviates(f)
 	}
+	if !c.passes(f) {
+		return false
+	}
+	c.noteInTest(f)
+	if c.disproved != 0 && f.Origin == failure.FromWire { // an effect has effects of its own
+		c.disproved |= disproved(f)
+	}
+	return true
+}
+
+// passes reports whether the run continues after a failure, and records it unless it repeats or follows from another.
+func (c *continuation) passes(f *observe.Finding) bool {
 	if f.Property == script.Progress && f.Code == stuckAtSnapshot.Code {
 		c.looped[f.Fields.Node] = true
 	}
@@ -151,12 +157,19 @@ func (c *continuation) continues(f *observe.Finding) bool {
 		}
 		return true
 	}
+	if c.mayBeEffect(f) {
+		c.invalidate(f, c.passed[0].ID)
+		return true
+	}
 	if f.Origin == failure.FromAbort || len(c.passed) == maxFailures || c.selects(failureID(f, c.passed), f.Property) {
 		return false
 	}
 	if f.Origin != failure.FromReport {
-		if !c.tolerates(f) && !c.masks(f) {
-			return false
+		if !c.tolerates(f) {
+			if !c.masks(f) {
+				return false
+			}
+			c.disproved |= disproved(f)
 		}
 		c.optional = true
 	}
@@ -173,7 +186,11 @@ func (c *continuation) continues(f *observe.Finding) bool {
 // invalidate ends the checks whose premises a failure has disproved. A cluster that has lost a node or broken an
 // invariant may be unable to make progress, and a stall would fail most later expectations.
 func (c *continuation) invalidate(f *observe.Finding, id string) {
-	if c.masks(f) {
+	if f.Origin == failure.FromService {
+		c.applies = cmp.Or(c.applies, id)
+		return
+	}
+	if c.masks(f) && wirecheck.BreaksAnswers(f.Property, f.Code) {
 		c.answers = cmp.Or(c.answers, id)
 		if !wirecheck.BreaksCommits(f.Property, f.Code) {
 			return // an early answer leaves the cluster as it is
@@ -207,8 +224,10 @@ func (c *continuation) invalidatedBy(f *observe.Finding) string {
 	kind := failure.Lookup(f.Property, f.Code)
 	switch {
 	case f.Origin == failure.FromReport:
-	case c.answers != "" && (f.Property == script.Linearizability || wirecheck.NeedsAnswers(f.Property, f.Code)):
+	case c.followsEarlyAnswer(f):
 		return c.answers
+	case c.applies != "" && needsApplies(f.Property) && !aboutElections(f):
+		return c.applies
 	case c.commits != "" && (f.Property == script.ReplicasAgree || wirecheck.NeedsCommits(f.Property, f.Code)):
 		return c.commits
 	case f.Origin == failure.FromWire:
@@ -226,19 +245,21 @@ func (c *continuation) invalidatedBy(f *observe.Finding) string {
 	return ""
 }
 
+// followsEarlyAnswer reports whether a finding may be the loss of a write that was acknowledged too early.
+func (c *continuation) followsEarlyAnswer(f *observe.Finding) bool {
+	return c.answers != "" && (f.Property == script.Linearizability || wirecheck.NeedsAnswers(f.Property, f.Code))
+}
+
+// needsApplies reports whether a check relies on the state machines or on their answers.
+func needsApplies(property string) bool {
+	return property == script.Linearizability || property == script.ReplicasAgree ||
+		slices.Contains(availability, property)
+}
+
 // passedLoop reports whether the run has continued after the snapshot loop of a node. Such a loop is expensive to
 // simulate, and no further stall would be reported, so the checks do not wait for it to end.
 func (c *continuation) passedLoop(id raftdef.NodeID) bool {
 	return c.looped[id] && c.suspension.cause() != ""
-}
-
-// endedTest returns the ID of the failure after which a breach of a rule could no longer be seen, or "". A premature
-// commit counts as justified from then on, so it would hide any other.
-func (c *continuation) endedTest(r *rule.Rule) string {
-	if wirecheck.BreaksCommits(r.Check, r.Code) {
-		return cmp.Or(c.state, c.logs, c.commits)
-	}
-	return cmp.Or(c.state, c.logs)
 }
 
 // needsState reports whether a check relies on the checker's model of the nodes, which ends at its first violation.
@@ -251,6 +272,8 @@ func needsState(property string) bool {
 func (c *continuation) incomplete(checked []string) (lines []string) {
 	for _, name := range checked {
 		switch {
+		case c.applies != "" && needsApplies(name):
+			lines = append(lines, name+": after the failure "+c.applies)
 		case checksProgress(name):
 			if id := c.suspension.gap(); id != "" {
 				lines = append(lines, name+": availability after the failure "+id)

@@ -133,7 +133,7 @@ func (r *Run) failures() []Failure {
 	if main < 0 { // a former code neither ends the run nor comes first, because a later failure may have that code today
 		main = slices.IndexFunc(all, func(f Failure) bool { return failure.WasNamed(&f.Fields, r.continuation.selection) })
 	}
-	if main < 0 {
+	if main < 0 && r.continuation.disproved == 0 { // a broken cluster may well exceed a limit
 		main = slices.IndexFunc(all, func(f Failure) bool { return f.Verdict == Error })
 	}
 	if main < 0 && r.graver != nil && len(r.continuation.passed) == 0 {

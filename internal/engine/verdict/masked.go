@@ -34,7 +34,7 @@ func (r *Run) checkHistorySoFar() {
 	default:
 		return
 	}
-	if r.history != nil || !r.watch.Judges(script.Linearizability) {
+	if r.history != nil || c.disproved != 0 || c.applies != "" || !r.watch.Judges(script.Linearizability) {
 		return
 	}
 	out := checker.Linearizable(r.play.History(), r.opts.HistoryBudget)

@@ -8,7 +8,6 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/probe"
 	"raftsim/internal/engine/rules"
-	"raftsim/internal/failure"
 	"raftsim/internal/fault"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/interruption"
@@ -122,20 +121,36 @@ func (r *Run) testRule(want script.Rule) {
 		*r.opts.sighting, r.brokenOff = probe.TryLoad(r.provokeEnv(), want), true
 		return
 	}
-	r.continuation.tested = rule.Named(want.Name)
-	evidence := rules.Run(r.provokeEnv(), want)
-	r.continuation.tested = nil
+	c, env := &r.continuation, r.provokeEnv()
+	c.test.rule, env.Failures = rule.Named(want.Name), &c.test
+	evidence := rules.Run(env, want)
 	for _, name := range evidence.Exemptions {
 		r.progress.exempt(exemption(name))
 	}
-	if failed := r.continuation.endedTest(rule.Named(want.Name)); failed != "" {
-		evidence.Situations, evidence.Remedy = nil, ""
-		evidence.Reason = failed + " failed first and disabled this check"
+	if !r.onlyTestsRule() {
+		c.discredit(evidence)
+		c.test = ruleTest{}
 	}
 	if f := r.watch.Finding(); f != nil && f.Kind == observe.Violated && evidence.Total() == 0 {
 		evidence.Reason = "the run failed first with " + failureID(f, r.continuation.passed)
 	}
 	r.provocation.evidence = append(r.provocation.evidence, *evidence)
+}
+
+// beginSoleTest extends the test of a rule to the whole run, if the scenario has no other purpose. A bug may show in
+// the first election, and a breach in the final checks.
+func (r *Run) beginSoleTest() (end func()) {
+	c, p := &r.continuation, &r.provocation
+	if r.onlyTestsRule() {
+		if want, ok := p.wants[0].(script.Rule); ok {
+			c.test.rule = rule.Named(want.Name)
+		}
+	}
+	return func() {
+		if c.test.rule != nil && len(p.evidence) > 0 {
+			c.discredit(&p.evidence[0])
+		}
+	}
 }
 
 // TryLoad runs the scenario of a rule only to see whether its load leads to a snapshot. The run continues after
@@ -184,9 +199,7 @@ func (r *Run) provokeEnv() driver.Env {
 			r.provocation.preceded, r.provocation.crashed = clause, id
 		},
 		Interrupting: func(clause string) { r.provocation.interrupting = clause },
-		DisabledBy: func(k *failure.Kind, origin failure.Origin) string {
-			return r.continuation.invalidatedBy(&observe.Finding{Property: k.Check, Code: k.Code, Origin: origin})
-		},
+		DisabledBy:   r.continuation.disabledBy,
 		CheckHistory: func() bool {
 			r.checkOutcomes()
 			if !r.over() {

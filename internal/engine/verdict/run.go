@@ -318,6 +318,7 @@ func (r *Run) toEnd() {
 		r.endScript()
 		return
 	}
+	defer r.beginSoleTest()()
 	r.interruptFormation()
 	ok := r.playScenario()
 	if ok {

@@ -82,6 +82,12 @@ func (w *writer) rule(r *rule.Rule) {
 	if r.Name == "writes-once" && w.caps.Has(capability.Clerks) {
 		w.options = fmt.Sprint(", snapshot_every: ", capability.NeverSnapshot) // snapshot-recovery has retries after one
 	}
+	skipsSnapshots := w.under.Survives(subject.FaultSnapshot) && !w.allows(subject.FaultSnapshot)
+	// A snapshot would replace the conflicting tail whose repair that test watches.
+	skipsSnapshots = skipsSnapshots || r.Name == rule.FollowerCommits && !w.caps.Has(capability.Clerks)
+	if skipsSnapshots && w.caps.Has(capability.Harnessed) && r.Needs&rule.Compaction == 0 {
+		w.options = fmt.Sprint(", snapshot_every: ", capability.NeverSnapshot)
+	}
 	w.clients, w.keys, w.end = 0, ruleKeys, w.testStart(r.Area == rule.Membership)
 	if r.Name == rule.CrashRecovery {
 		w.keys = crashKeys

@@ -10,7 +10,7 @@ import (
 	"raftsim/raft/raftdef"
 )
 
-// Monitor checks the output of all nodes in one run, line by line. A [*failure.Error] halts the node, a [Warning]
+// Monitor checks the output of all nodes in one run, line by line. A [*failure.Error] is a violation, a [Warning]
 // is added to the result, a [Checked] is counted, and any other error aborts the run. faults is the run's record.
 type Monitor func(node raftdef.NodeID, line string, faults *fault.Record) error
 
@@ -65,6 +65,8 @@ func (n *node) monitorLine(line string) {
 		n.machine.Warn(err.Error())
 	case !isFailure:
 		n.machine.Abort(err)
+	case n.server.checked && failure.AtService(found.Kind) && found.Goroutines == "":
+		n.env.World().Report(found.Kind, found.Fields)
 	case n.server.checked:
 		n.env.Halt(found)
 	default:

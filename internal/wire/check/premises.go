@@ -21,6 +21,18 @@ func NeedsLogs(check, code string) bool {
 		refusedWithoutTerm, GrantedEarlierTerm)
 }
 
+// IsSecondVote reports whether a violation is a second vote in one term. That alone changes no log.
+func IsSecondVote(check, code string) bool {
+	return isOneOf(check, code, failure.TwoVotes, voteForgotten)
+}
+
+// NeedsElections reports whether a wrong vote or election can break a rule without a further bug. A leader counts as
+// having voted for itself.
+func NeedsElections(check, code string) bool {
+	return IsSecondVote(check, code) || isOneOf(check, code, failure.TwoLeaders) || NeedsCommits(check, code) ||
+		NeedsAnswers(check, code)
+}
+
 // BreaksCommits reports whether a violation is a premature commit, after which a committed entry may be replaced.
 func BreaksCommits(check, code string) bool {
 	return isOneOf(check, code, commitUnacknowledged, failure.CommittedEarlierTerm)

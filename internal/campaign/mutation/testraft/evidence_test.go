@@ -74,8 +74,8 @@ func TestRuleDoesNotHoldOnceItsChecksHaveEnded(t *testing.T) {
 	f, err := scenarios.Load("rules/" + rule.PreviousEntry)
 	require.NoError(t, err)
 	r := f.Run(1, scenarios.Options{Subject: under, Continue: script.Properties()})
-	require.Equal(t, "log-matching/accepted-without-previous failed first and disabled this check",
-		r.Rules[0].String())
+	require.Len(t, r.Rules[0].Situations, 1, "only the append beyond the log precedes the failure")
+	require.Contains(t, r.Rules[0].String(), "log-matching/accepted-without-previous failed first and disabled this check")
 }
 
 func TestLeaderReadsCannotBeCheckedWithoutRoles(t *testing.T) {
