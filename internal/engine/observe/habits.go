@@ -12,3 +12,6 @@ func (w *Watch) UntestedHabits() []string {
 func (w *Watch) LastIndexInexact() bool {
 	return w.wire != nil && w.wire.check.Dialect.LastIndexInexact
 }
+
+// CommitInexact reports whether the commit index in an append may be too low by one.
+func CommitInexact(w *Watch) bool { return w.wire != nil && w.wire.check.Dialect.CommitInexact }

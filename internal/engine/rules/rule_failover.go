@@ -59,7 +59,7 @@ func failOver(d *situation.Tester) {
 		}
 	}
 	d.Try(splitVotes, "no majority campaigned in one term", afterSplitVote)
-	if !d.CanWrite() {
+	if !d.CanWrite() && !d.FindOwnWrites() {
 		d.NeedsWrites(againstStale)
 		return
 	}

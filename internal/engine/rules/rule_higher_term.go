@@ -83,7 +83,7 @@ func higherTerms(d *situation.Tester) {
 		d.Moot("the nodes use PreVote, so none campaigns in a term that its voters have left", candidateToldByReply)
 	}
 	d.Try(outpaceCandidate, unreached, candidateToldByReply)
-	if !d.CanWrite() {
+	if !d.CanWrite() && !d.FindOwnWrites() {
 		d.NeedsWrites(leaderlessToldByStale)
 	}
 	d.Try(askLeaderless, unreached, leaderlessToldByStale)

@@ -28,7 +28,9 @@ const (
 	earlierReply       = "acknowledgement(s) from an earlier term arrived"
 )
 
-// lateReplies delivers acknowledgements after the leader has appended more entries. In a cluster of five, it also has
+const notElectedAgain = "the old leader was not elected again with a shorter log"
+
+// lateReplies delivers acknowledgements after the leader has appended more entries. It also has
 // a leader return in a later term to a follower that acknowledged entries which have since been replaced.
 func lateReplies(d *situation.Tester) {
 	const unseen = "no reply arrived while the leader had a later entry in flight"
@@ -53,9 +55,10 @@ func lateReplies(d *situation.Tester) {
 	}
 	d.Try(func(d *situation.Tester) { delayReplies(d, lateHeartbeatReply) }, unseen, lateHeartbeatReply)
 	if len(d.Voters()) < 5 {
-		d.Cannot("replies from an earlier term need five nodes", earlierMatch, earlierReply)
+		returnWithThreeNodes(d)
+		return
 	}
-	d.Try(returnToStaleFollower, "the old leader was not elected again with a shorter log", earlierMatch, earlierReply)
+	d.Try(returnToStaleFollower, notElectedAgain, earlierMatch, earlierReply)
 }
 
 // repeatRejections gives a new leader more rejections of one index than there are entries before it. A leader that

@@ -16,13 +16,16 @@ var _ = situation.Define(100, minorityEntry, rule.Rule{
 	About: "A leader's entry reaches at most half of the nodes, which acknowledge it repeatedly. A leader with " +
 		"CheckQuorum is left one follower short.",
 	Check: "committed-entries", Code: "not-acknowledged", Statements: []string{failure.RuleMajorityCopies},
-	Failures: []string{"refinement/uncommitted-announced"},
+	Failures: []string{"refinement/uncommitted-announced", "progress/commit-withheld"},
 }, situation.Requires(situation.EarlyCommit, oneCopyShort))
 
 const oneCopyShort = "write(s) stayed one copy short of a majority"
 
 func minorityEntry(d *situation.Tester) {
 	d.Try(replicateToMinority, "the leader did not show its commit index while an entry lacked a majority", oneCopyShort)
+	if d.UsesOwnWrites() {
+		commitLastEntry(d)
+	}
 	leadMinority(d)
 }
 

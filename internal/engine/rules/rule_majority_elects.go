@@ -131,7 +131,9 @@ func minorityVote(t *trace.Trace, e *trace.Event) string {
 	if n.Vote != id || n.Won || n.Heard {
 		return ""
 	}
-	answers := func(r *trace.Event) bool { return r.DeliveredTo(id, wire.VoteReply) && r.Term == n.Term }
+	answers := func(r *trace.Event) bool { // a voter may reply with the term that it had before the request
+		return r.DeliveredTo(id, wire.VoteReply) && max(r.Term, trace.RequestTerm(r.Message)) == n.Term
+	}
 	voters := map[raftdef.NodeID]bool{}
 	for _, r := range t.Events(0)[:e.Place] {
 		if answers(r) && r.OK {

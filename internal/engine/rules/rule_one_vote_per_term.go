@@ -51,6 +51,40 @@ func secondVoteRequest(d *situation.Tester) {
 	}
 	d.Try(contest{announced: true, lapse: d.Sticky()}.run, noContest, atFollower, atLoser)
 	askWithThirdCandidate(d)
+	if d.Trace().Paired && !d.PreVotes() { // one-way messages can be duplicated instead
+		for i := 0; i < driver.Attempts && !d.Unsettled() && d.Evidence.Count(afterRefusal) == 0; i++ {
+			askAfterRefusal(d)
+		}
+	}
+}
+
+// askAfterRefusal has a node that has voted refuse a rival, which then asks again. A refusal must leave the vote as it
+// is. Many candidates ask only once per term, so the first request is that of the rival's previous election.
+func askAfterRefusal(d *situation.Tester) {
+	v := contest{}.open(d, d.Settle())
+	if v == nil {
+		return
+	}
+	for _, id := range v.Candidates {
+		d.Pace(driver.EvenClock, id)
+		d.Until(d.Timeouts(2), func() bool { return d.Trace().Node(id).Term > v.Term })
+		d.Crawl(id)
+	}
+	d.Wait(d.Moment())
+	from, rival, voters := d.Trace().Mark(), v.Candidates[1], nodeset.Without(d.Voters(), v.Candidates...)
+	requests := situation.RequestsOf(rival, voters...)
+	v.Deliver(d, situation.RequestsOf(v.Candidates[0], voters...), voters...)
+	v.Deliver(d, func(m *wire.Message) bool { return requests(m) && m.Term == v.Term }, voters...)
+	v.Deliver(d, requests, voters...)
+	d.Tally(from, func(t *trace.Trace, e *trace.Event) string {
+		refused := func(r *trace.Event) bool {
+			return r.SentBy(e.To, wire.VoteReply) && r.To == rival && !r.OK && r.Place < e.Place
+		}
+		if e.From == rival && secondRequest(t, e) == atVoter && t.First(from, refused) != nil {
+			return afterRefusal
+		}
+		return ""
+	})
 }
 
 // askWithThirdCandidate follows up on a node that has given the winner its second vote; see [check.VoteForLeader].
@@ -208,6 +242,7 @@ const (
 	atLoser           = "rival(s) asked a defeated candidate for its vote"
 	atWinner          = "rival(s) asked the elected leader for its vote"
 	byThird           = "third candidate(s) asked a defeated candidate for its vote"
+	afterRefusal      = "rival(s) asked a voter again after its refusal"
 	atRestartedVoter  = "rival(s) asked a voter again after its restart"
 	atRestartedWinner = "rival(s) asked a restarted leader for its vote"
 )

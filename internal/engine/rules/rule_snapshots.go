@@ -22,7 +22,10 @@ var _ = situation.Define(160, outdatedSnapshots, rule.Rule{
 	Check: "durable-promises", Code: "entry-forgotten",
 	Statements: []string{failure.RuleKeepMatching, failure.RuleDiscardLog},
 	Failures:   []string{"monotonic/snapshot-from-earlier-term"},
-	Symptoms:   []string{situation.ClaimedUnreceived, "no-panic", "state-machine-safety/applied-different"},
+	Symptoms: []string{
+		situation.ClaimedUnreceived, "no-panic", "state-machine-safety/applied-different",
+		"state-machine-safety/snapshot-outdated",
+	},
 },
 	situation.Requires(situation.LostEntry, snapshotBelowCommit, snapshotBelowEnd, compactedAppend),
 	situation.Requires(situation.Tested(installedEarlierTerm), outdatedTermSnapshot),

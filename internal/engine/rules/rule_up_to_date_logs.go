@@ -129,7 +129,10 @@ func askRestarted(d *situation.Tester) {
 // askCompacted asks voters that have appended nothing since their compaction. Such a voter may know the end of its log
 // only from the snapshot.
 func askCompacted(d *situation.Tester) {
-	if !d.Subject.Has(subject.Snapshots) && !d.Watch().Capabilities().HasAny(capability.Costly|capability.OwnFeatures) {
+	caps := d.Watch().Capabilities()
+	lacks := slices.Contains(caps.Unimplemented, capability.PartSnapshots) &&
+		!slices.Contains(caps.Uncallable, capability.PartSnapshots)
+	if lacks || !d.Subject.Has(subject.Snapshots) && !caps.HasAny(capability.Costly|capability.OwnFeatures) {
 		d.Moot("the Raft is declared to have no snapshots", shorterAfterCompaction)
 		return
 	}

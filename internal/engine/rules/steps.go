@@ -12,6 +12,7 @@ var steps = map[string][]string{
 		"The request of n2 then reaches n3, which must refuse it. Neither candidate may vote for the other.",
 		"The test is repeated with the second request arriving after the winner's first append.",
 		"If the defeated candidate then votes for the winner, it must still refuse a third candidate, among five nodes.",
+		"A voter refuses an outdated request of n2, and must then refuse its current one too.",
 	},
 	"majority-elects": {
 		"In a cluster of four, n1 campaigns and reaches only n2.",
@@ -88,6 +89,7 @@ var steps = map[string][]string{
 		"In a cluster of four, the leader n1 appends a write that reaches only n2.",
 		"n3 and n4 first answer heartbeats, and then nothing.",
 		"n2 acknowledges the entry, possibly several times. Two of four copies must not commit it.",
+		"Without a client, an entry on all nodes must commit while the leader's later entries are delayed.",
 	},
 	"late-replies": {
 		"In a cluster of five, the replies of n2 and n3 to the leader n1 are delayed.",

@@ -167,6 +167,9 @@ func (n *node) onVote(request voteRequest) voteReply {
 		n.adoptTerm(request.Term)
 	}
 	n.observeTerm(request.Term)
+	if refusalRecorded.on {
+		defer func() { n.votedFor = request.CandidateID }()
+	}
 	if request.Term < n.term && !staleVoteGranted.on {
 		return voteReply{Term: n.term}
 	}

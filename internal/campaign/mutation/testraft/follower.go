@@ -92,7 +92,9 @@ func (n *node) follow(term int) {
 	if stepBackClearsVote.on && n.role == candidate {
 		n.votedFor = ""
 	}
-	n.stepDown()
+	if n.role != candidate || !loserKeepsRole.on {
+		n.stepDown()
+	}
 	n.leaderSeen = time.Now()
 	if voteCleared.on && n.votedFor != "" {
 		n.votedFor = ""

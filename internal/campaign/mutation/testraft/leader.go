@@ -261,7 +261,9 @@ func (n *node) advanceCommit() {
 		needed = n.size() / 2
 	}
 	for index := n.log.lastIndex(); index > n.commit; index-- {
-		copies, holds := 0, func(peer string) bool { return n.progress[peer].match >= index }
+		copies, holds := 0, func(peer string) bool {
+			return n.progress[peer].match > index || n.progress[peer].match == index && !commitLags.on
+		}
 		if n.counts(n.address, learnerCampaigns) || removedLeaderCounts.on {
 			copies++
 		}
