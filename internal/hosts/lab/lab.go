@@ -100,7 +100,7 @@ func (s *Solution) Open(ctx context.Context, program string) (*subject.Subject, 
 	under, notes, err := project.Generated{
 		Name: name, Text: fmt.Appendf(settings, serverFile, skipped, s.client()),
 		Dir: filepath.Dir(program), NewMonitor: newMonitor,
-		DefersSnapshots: s.tester.offersSnapshots && s.implements(condInstall, 3),
+		DefersSnapshots: s.tester.offersSnapshots && s.implements(condInstall, len(s.tester.offered)),
 	}.Open(ctx)
 	unsent := s.unsentFields(s.own)
 	if err != nil {

@@ -27,6 +27,7 @@ type monitor struct {
 	// leaders holds the node whose GetState has claimed each term.
 	leaders  map[raftdef.Term]raftdef.NodeID
 	versions *versions
+	panics   panicWatch
 }
 
 // callLimit is the time within which a call into the solution must return. The harness reports none before that.
@@ -41,6 +42,7 @@ func newMonitor() server.Monitor {
 	m := &monitor{
 		first: map[int64]application{}, waiting: map[raftdef.NodeID][]string{}, erased: map[raftdef.NodeID]bool{},
 		restored: map[raftdef.NodeID]raftdef.Index{}, leaders: map[raftdef.Term]raftdef.NodeID{}, versions: newVersions(),
+		panics: panicWatch{},
 	}
 	return m.check
 }
@@ -61,7 +63,7 @@ func (r report) matches(format string, values ...any) bool {
 func (m *monitor) check(node raftdef.NodeID, line string, faults *fault.Record) error {
 	line, ok := strings.CutPrefix(line, "[lab] ")
 	if !ok {
-		return nil
+		return m.panics.check(node, line)
 	}
 	if text, ok := strings.CutPrefix(line, "warning: "); ok {
 		return server.Warning(text)

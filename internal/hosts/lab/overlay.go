@@ -65,7 +65,8 @@ func (s *Solution) addHarness(o overlay) error {
 	o.addGenerated(mainDir, "solution.go", fmt.Sprintf(constants, s.module, s.takesSnapshots(),
 		t.readsBeforeMake, t.intCommands, t.offersSnapshots, t.ignoresCovered, t.convertsArguments,
 		server.ApplyPaceFile, server.ApplyPaceSize, server.ApplyPaceRequest,
-		s.watchesService(), capability.NeverSnapshot, capability.HandlerLimit))
+		s.watchesService(), capability.NeverSnapshot, capability.HandlerLimit,
+		t.decodesSaved, strings.Join(t.offered, " ")))
 	type placement struct{ name, dir, pkg string }
 	places := []placement{
 		{"rpc", s.rpcDir, "labrpc"}, {"dispatch", s.rpcDir, "labrpc"},
@@ -108,6 +109,7 @@ const (
 	readsBeforeMake, intCommands, offersSnapshots, ignoresCovered, convertsArguments = %v, %v, %v, %v, %v
 	applyPaceFile, applyPaceSize, applyPaceRequest = %q, %d, %q
 	checksApplies, neverSnapshot, handlerLimit = %v, %d, %d
+	decodesSaved, offeredFields = %v, %q
 )
 `
 
@@ -116,7 +118,7 @@ func (s *Solution) mainFiles() []string {
 	common := []string{"main", "disk", "watchdog", "lag"}
 	switch {
 	case s.service == nil:
-		return append(common, "store", "commands", "claims")
+		return append(common, "store", "commands", "claims", "methods", "snapshots")
 	case s.service.versioned:
 		return append(common, "service", "clerk", "applies", "handlers", "growth", "versions")
 	}

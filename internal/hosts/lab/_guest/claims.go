@@ -20,7 +20,7 @@ func (c *claims) start(n *node, command any) (index int, leads bool) {
 	known, denial := c.term, c.denial
 	c.mu.Unlock()
 	var term int
-	n.calls.run("Start", func() { index, term, leads = n.raft.Start(command) })
+	n.calls.run("Start", func() { index, term, leads = callStart(n.raft, command) })
 	switch {
 	case leads && term == known && denial != "":
 		report("GetState returned %q while leading term %d", denial, term)

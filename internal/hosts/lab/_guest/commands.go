@@ -44,9 +44,8 @@ func encodeCommand(op operation) any {
 		{padding, paddingBits}, {rand.IntN(1 << idBits), idBits},
 	} {
 		if f[0] < 0 || f[0] >= 1<<f[1] {
-			report("limit: %s %s %.20s does not fit into the int that the solution needs as a command; use fewer keys "+
+			unsupported("%s %s %.20s does not fit into the int that the solution needs as a command; use fewer keys "+
 				"or shorter values", op.verb, op.key, op.value)
-			select {}
 		}
 		packed, shift = packed|f[0]<<shift, shift+f[1]
 	}
@@ -55,6 +54,7 @@ func encodeCommand(op operation) any {
 
 // commandText returns a command as a string, or "" for an entry of the solution's own.
 func commandText(command any) string {
+	command = unwrapCommand(command)
 	if text, ok := command.(string); ok && strings.HasPrefix(text, "#") {
 		return text
 	}

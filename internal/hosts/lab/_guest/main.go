@@ -31,8 +31,8 @@ const (
 	notLeader = "not the leader"
 )
 
+// raft leaves out the methods whose types differ between solutions.
 type raft interface {
-	Start(command any) (index, term int, isLeader bool)
 	GetState() (term int, isLeader bool)
 }
 
@@ -132,6 +132,12 @@ var reports = os.NewFile(2, "stderr")
 
 // report prints a line for the monitor in package lab. The first newline ends any partial line of the solution.
 func report(format string, args ...any) { must(fmt.Fprintf(reports, "\n[lab] "+format+"\n", args...)) }
+
+// unsupported ends the run with an error, which is not the solution's failure.
+func unsupported(format string, args ...any) {
+	report("limit: "+format, args...)
+	select {}
+}
 
 func check(err error) {
 	if err != nil {

@@ -67,7 +67,7 @@ func start(n *node) func(operation) string {
 	var receivers []any
 	n.calls.run("StartKVServer", func() { receivers = startServer(n, limit) })
 	for _, receiver := range receivers {
-		if r, ok := receiver.(raft); ok {
+		if r, ok := receiver.(raft); ok && reflect.ValueOf(r).MethodByName("Start").IsValid() {
 			n.raft = r
 		}
 	}

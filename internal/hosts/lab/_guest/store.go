@@ -1,13 +1,9 @@
 package main
 
 import (
-	"bytes"
-	"encoding/gob"
 	"fmt"
 	"hash/crc32"
-	"maps"
 	"reflect"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -16,9 +12,6 @@ import (
 	labrpc "LAB/labrpc"
 	solution "LAB/raft"
 )
-
-// anyIndex is the index of a snapshot that the persister holds, for which no message gives one.
-const anyIndex = -1
 
 // The calls of Make and Start go through reflection or an interface, so this gives a compiler error for other types.
 var _ = func(n *node) { solution.Make(n.peers, n.me, n.persister, nil) }
@@ -33,7 +26,9 @@ type store struct {
 	flushedTerm atomic.Int64
 	// restored is the index of the latest installed snapshot. Only the reader of the apply channel uses it.
 	restored int
-	claims   claims
+	// opaque is set if the persister held a snapshot in an encoding of the solution's own.
+	opaque bool
+	claims claims
 
 	mu      sync.Mutex
 	data    map[string]string
@@ -51,10 +46,11 @@ type request struct {
 // buffer.
 func start(n *node) func(operation) string {
 	s := &store{node: n, made: make(chan struct{}), data: map[string]string{}, waiting: map[string]*request{}}
-	if snapshot := n.persister.ReadSnapshot(); len(snapshot) > 0 && takesSnapshots {
-		s.restore(snapshot, anyIndex)
+	if takesSnapshots {
+		s.restoreSaved()
 	}
 	create := reflect.ValueOf(solution.Make)
+	registerCommands(create.Type().Out(0))
 	channel := create.Type().In(3)
 	if channel.Kind() == reflect.Slice { // the channel itself is the variadic parameter
 		channel = channel.Elem()
@@ -125,12 +121,18 @@ func (s *store) receive(m reflect.Value) {
 	command := commandText(entry)
 	switch {
 	case field(m, "SnapshotValid", false):
-		s.install(field(m, "SnapshotTerm", 0), field(m, "SnapshotIndex", 0), field[[]byte](m, "Snapshot", nil))
+		s.install(m)
 	case !isEntry:
 	case index == 0 && command == "": // the placeholder at the start of the log
 	case ignoresCovered && 0 < index && index <= s.restored: // in flight when the snapshot was installed
+	case s.opaque && s.applied == 0 && index > 1:
+		unsupported("the solution saves snapshots in an encoding of its own, so raftsim cannot restore its store " +
+			"after a restart; save the bytes unchanged, or send the snapshot on the apply channel first")
 	default:
 		report("applied %d after %d: %.80q", index, s.applied, command)
+		if index <= s.applied { // the run may continue, and its other checks need a store that applies an entry once
+			return
+		}
 		if index == 1 && command == "" {
 			report("warning: index 1 holds an entry of the Raft's own, such as a no-op; Raft allows that, but the " +
 				"course's tests expect the first command of Start there")
@@ -138,14 +140,11 @@ func (s *store) receive(m reflect.Value) {
 		s.locked(func() { s.apply(index, command) })
 		if takesSnapshots && index%s.snapshotEvery == 0 {
 			<-s.made
-			s.calls.run("Snapshot", func() { takeSnapshot(s.raft, index, s.encode()) })
+			s.calls.run("Snapshot", func() {
+				callMethod(s.raft, "Snapshot", reflect.ValueOf(index), reflect.ValueOf(s.encode()))
+			})
 		}
 	}
-}
-
-// takeSnapshot ignores any results of Snapshot, as the course's tester does.
-func takeSnapshot(r raft, index int, data []byte) {
-	reflect.ValueOf(r).MethodByName("Snapshot").Call([]reflect.Value{reflect.ValueOf(index), reflect.ValueOf(data)})
 }
 
 func (s *store) apply(index int, command string) {
@@ -172,49 +171,4 @@ func (s *store) apply(index int, command string) {
 			delete(s.waiting, waiting)
 		}
 	}
-}
-
-// encode returns a snapshot. Some solutions decode that of the course's tests, so it also is an index and a list.
-func (s *store) encode() []byte {
-	var pairs []any
-	for _, key := range slices.Sorted(maps.Keys(s.data)) {
-		pairs = append(pairs, key, s.data[key])
-	}
-	var snapshot bytes.Buffer
-	encoder := gob.NewEncoder(&snapshot)
-	check(encoder.Encode(s.applied))
-	check(encoder.Encode(pairs))
-	return snapshot.Bytes()
-}
-
-func (s *store) install(term, index int, snapshot []byte) {
-	accepted := index > 0 || len(snapshot) > 0 // some solutions announce at their start that they have none
-	if accepted && offersSnapshots {
-		<-s.made
-		r := s.raft.(interface{ CondInstallSnapshot(int, int, []byte) bool })
-		s.calls.run("CondInstallSnapshot", func() { accepted = r.CondInstallSnapshot(term, index, snapshot) })
-	}
-	if accepted {
-		s.restore(snapshot, index)
-	}
-}
-
-func (s *store) restore(snapshot []byte, claimed int) {
-	var index int
-	var pairs []any
-	decoder := gob.NewDecoder(bytes.NewReader(snapshot))
-	if decoder.Decode(&index) != nil || decoder.Decode(&pairs) != nil {
-		report("unreadable snapshot of %d bytes", len(snapshot))
-		return
-	}
-	if claimed == anyIndex {
-		claimed = index
-	}
-	report("restored snapshot %d with index %d after %d", index, claimed, s.applied)
-	s.locked(func() {
-		s.applied, s.restored, s.data = index, index, map[string]string{}
-		for pair := range slices.Chunk(pairs, 2) {
-			s.data[pair[0].(string)] = pair[1].(string)
-		}
-	})
 }
