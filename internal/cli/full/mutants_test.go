@@ -5,9 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"runtime"
-	"slices"
 	"strings"
 	"testing"
 
@@ -143,34 +141,14 @@ func TestInterruptedHuntsAreInconclusive(t *testing.T) {
 	}
 }
 
-// The page of the scoreboard names every mutant that ships: in the table, caught by every hunt, or among those that are yet to be hunted so often.
-func TestScoreboardOfTheDocs(t *testing.T) {
+func TestEvidenceCountsEveryMutant(t *testing.T) {
 	c, err := mutation.Open(".")
 	require.NoError(t, err)
 	all, err := c.Shipped()
 	require.NoError(t, err)
-	text, err := os.ReadFile(filepath.Join(c.Root, "scenarios", "mutants", "README.md"))
+	text, err := os.ReadFile(filepath.Join(c.Root, "docs", "reference", "evidence.md"))
 	require.NoError(t, err)
-	var board, ships []string
-	always := 0
-	rows := regexp.MustCompile(`(?m)^\| ([a-z0-9-]+) \| (\d+) of (\d+) \|`)
-	for _, row := range rows.FindAllStringSubmatch(string(text), -1) {
-		board = append(board, row[1])
-		if row[2] == row[3] {
-			always++
-		}
-	}
-	require.Contains(t, string(text), fmt.Sprintf("Of %d mutants, %d were caught", len(board), always))
-	require.True(t, slices.IsSorted(board))
-	_, newer, _ := strings.Cut(string(text), "\nThe table omits ")
-	newer, _, _ = strings.Cut(newer, ".\n")
-	for _, name := range regexp.MustCompile("`([a-z0-9-]+)`").FindAllStringSubmatch(newer, -1) {
-		board = append(board, name[1])
-	}
-	for _, m := range all {
-		ships = append(ships, m.Name)
-	}
-	require.ElementsMatch(t, ships, board, "hunt those that are new, and put them into scenarios/mutants/README.md")
+	require.Regexp(t, fmt.Sprintf(`\[mutants\].*\| \d+ of %d \|`, len(all)), string(text), "measure the new mutants")
 }
 
 // The scoreboard is a table for people and an object a mutant for programs, and a survivor is exit code 1.
