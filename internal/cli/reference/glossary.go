@@ -44,7 +44,12 @@ func FurtherTerms() Table {
 			{"knob", "A server's setting that raftsim varies, such as a segment size. The server file lists its values."},
 			{"activity", "An operation of the cluster that raftsim interrupts, such as a join."},
 			{"step", "An activity is interrupted at its steps: its messages, file operations and locks. " +
-				"The step leader-syncs-wal.2 is the leader's second sync of that file."},
+				"The step leader-syncs-wal.2 is the leader's second sync of that file. " +
+				"In source lines, a step is a node's work on one event. " +
+				"In a state machine's test, it is one action, such as a command or a wait."},
+			{"warning", "A finding that fails no check. Replay it, or accept it with --known."},
+			{"gap", "Something that a result lists as not tested. See also raftsim docs hidden-gaps."},
+			{"walk", "A generated run that takes one busy cluster through many activities."},
 			{"target", "The node that an activity involves besides the leader, such as the one that joins."},
 			{"backlog", "The writes that are pending during an interrupted activity."},
 			{"shape", "An even cluster size, or one odd node that differs from the others for a whole run."},

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -13,6 +14,7 @@ import (
 	"raftsim/internal/cli/commands"
 	"raftsim/internal/cli/full"
 	"raftsim/internal/cli/reference"
+	"raftsim/internal/model/rule"
 )
 
 const root = "../../../.."
@@ -21,12 +23,26 @@ var update = flag.Bool("update", false, "rewrite the generated tables of the man
 
 // onlyInTerminal lists the topics for which the manual refers to raftsim docs.
 var onlyInTerminal = []string{
-	"codes", "states", "rules", "rule-situations", "exemptions", "json", "cases", "interruptions", "labels", "shapes",
-	"hidden-gaps",
+	"codes", "states", "rule-steps", "rule-situations", "exemptions", "json", "cases", "interruptions", "labels",
+	"shapes", "hidden-gaps",
+}
+
+// ruleCounts counts the rules by the stage in which a server gets them.
+func ruleCounts() reference.Table {
+	all, later := rule.All(), 0
+	for _, r := range all {
+		if r.Later {
+			later++
+		}
+	}
+	return reference.Table{
+		Name: "rule-counts", Header: []string{"kind", "rules"},
+		Rows: [][]string{{"basic", strconv.Itoa(len(all) - later)}, {"all", strconv.Itoa(len(all))}},
+	}
 }
 
 func TestManualIsCurrent(t *testing.T) {
-	tables := []reference.Table{bugCounts(t)}
+	tables := []reference.Table{bugCounts(t), ruleCounts()}
 	for _, topic := range append(commands.Topics(), full.Topics()...) {
 		if !slices.Contains(onlyInTerminal, topic.Name) {
 			tables = append(tables, topic.Tables...)
