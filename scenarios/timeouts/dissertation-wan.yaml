@@ -4,7 +4,7 @@
 #
 # The simulated WAN of chapter 9 of Ongaro's dissertation: fresh election timers, instant disks, and one node down from
 # the start. The election time is the first_leader measurement.
-# docs/reference/evidence.md compares it with the published results.
+# scenarios/timeouts/README.md compares it with the published results.
 #
 # Catches: elections that take many rounds although timeouts are ten times the latency.
 name: dissertation-wan

@@ -4,7 +4,7 @@
 #
 # The experiment behind Figure 16 of the Raft paper. The leader crashes at a random point of its heartbeat interval, and
 # two of the four followers have shorter logs and cannot win. A round trip plus a disk write takes about 15 ms.
-# docs/reference/evidence.md compares the failover measurement with the published results.
+# scenarios/timeouts/README.md compares the failover measurement with the published results.
 #
 # Catches: a node with a shorter log that wins, or that keeps the others from winning.
 name: paper-figure-16
