@@ -45,7 +45,7 @@ type peer struct {
 func (n *Node) lead() {
 	n.leads, n.must, n.streak = n.term, Stamp{}, streak{}
 	n.elected = n.stamp(Elected, raftdef.None)
-	n.beginTenure(Elected)
+	n.beginTenure(n.elected)
 	n.window, n.busy, n.deposed = n.elected, true, false
 	for id := range n.peers {
 		p := &n.peers[id]

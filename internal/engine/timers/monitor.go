@@ -213,7 +213,7 @@ func (n *Node) Shows(s *raftdef.Status, voter bool) {
 	n.voter, n.members, n.base, n.configured = voter, members, s.Base, s.ConfigurationIndex
 	n.vote, n.leader = s.Vote, s.Leader
 	if reconfigured && n.role == raftdef.Leader {
-		n.beginTenure(Reconfigured)
+		n.beginTenure(n.stamp(Reconfigured, raftdef.None))
 		n.endTransfer()
 	}
 	n.enter(s.Role, s.Term)

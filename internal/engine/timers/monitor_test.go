@@ -339,3 +339,13 @@ func TestSpanHasRestartDeadlineAndExpiry(t *testing.T) {
 	require.Equal(t, "the election timer of n1 was due 150ms..300ms after an append from n2 (at 450ms), "+
 		"and fired after 212ms", last.String())
 }
+
+func TestQuorumSpanNamesTheTransferTarget(t *testing.T) {
+	b := newBench(t, timers.State)
+	starts := map[timers.Timer]string{}
+	b.monitor.Record(func(s timers.Span) { starts[s.Timer] = s.Start.String() })
+	b.wins()
+	b.after(ms).Pace(fault.Pace{Change: fault.TransferAccepted, Peer: 3})
+	b.after(200 * ms).campaigns()
+	require.Equal(t, "the start of a transfer to n3", starts[timers.Quorum])
+}

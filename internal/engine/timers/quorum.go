@@ -9,7 +9,7 @@ import (
 
 // This file checks when a leader steps down for lack of a quorum (Raft dissertation §6.2).
 
-func (n *Node) beginTenure(why Cause) { n.tenure, n.due = n.stamp(why, raftdef.None), 0 }
+func (n *Node) beginTenure(start Stamp) { n.tenure, n.due = start, 0 }
 
 // quorumContact returns the latest moment since which a quorum has been heard, or else the start of the tenure. With
 // anyMessage, not only replies count.

@@ -27,7 +27,7 @@ func (n *Node) beginTransfer(to raftdef.NodeID) {
 	n.transfer = transfer{began: n.stamp(BeganTransfer, to)}
 	if !n.exact() {
 		n.transfer.mayAbort = to == n.id || n.tenure.Cause != Elected && n.ran(n.tenure.At) <= n.limits.longest
-		n.beginTenure(BeganTransfer)
+		n.beginTenure(n.transfer.began)
 	}
 }
 
