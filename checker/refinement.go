@@ -107,7 +107,7 @@ func (c *Checker) entersTerm(s *step, a *arrival) *Violation {
 	case o.Term < was.term:
 		return s.violated(failure.TermGoesBack, facts{OtherTerm: was.term})
 	case stands && o.Term-1 != was.term && o.Term-1 != a.term:
-		return s.violated(failure.CampaignSkipsTerm, facts{OtherTerm: was.term})
+		return s.skipsTerm(a)
 	case stands && !s.mayStand(n.id):
 		return s.violated(failure.CampaignByNonVoter, facts{})
 	case stands && !s.mayElect() && !a.handsOver(o.Term):
@@ -122,6 +122,15 @@ func (c *Checker) entersTerm(s *step, a *arrival) *Violation {
 		return s.violated(failure.VoteWithdrawn, facts{Peer: was.vote})
 	}
 	return nil
+}
+
+// skipsTerm reports a node that enters a term beyond the next with a vote for itself. A follower that takes the term
+// from a message, and has had that vote before, does not campaign: it has failed to clear the vote.
+func (s *step) skipsTerm(a *arrival) *Violation {
+	if s.o.Role == raftdef.Follower && s.was.vote == s.n.id && a.term == s.o.Term {
+		return s.violated(failure.VoteUnrequested, failure.Formerly(facts{Peer: s.n.id}, failure.CampaignSkipsTerm))
+	}
+	return s.violated(failure.CampaignSkipsTerm, facts{OtherTerm: s.was.term})
 }
 
 // grantsVote is about HandleRequestVoteRequest.

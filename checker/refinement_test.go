@@ -186,6 +186,14 @@ func TestRefinement(t *testing.T) {
 			wordComes(n)
 			n[2].stands(2)
 		}, "n2 campaigns in term 2, but was in term 0: Timeout is not enabled"},
+		{"a follower keeps its own vote in a later term", func(n []*fake) {
+			n[2].stands(1)
+			n[2].gets(n[1].asks(3, 0, 0), 0, func(o *Observation) { o.Role, o.Term = raftdef.Follower, 3 })
+		}, "n2 votes for n2 in term 3 without a vote request: HandleRequestVoteRequest is not enabled"},
+		{"a candidate campaigns in the term of a message", func(n []*fake) {
+			n[2].stands(1)
+			n[2].gets(n[1].asks(3, 0, 0), 0, n[2].standsIn(3))
+		}, "n2 campaigns in term 3, but was in term 1: Timeout is not enabled"},
 		{"a term of nobody", func(n []*fake) {
 			n[2].gets(n[1].asks(2, 0, 0), 0, enters(3))
 		}, "n2 goes from term 0 to term 3 without a message from that term: UpdateTerm is not enabled"},
