@@ -9,6 +9,7 @@ name: learner-becomes-voter-again
 about: A demoted voter can be promoted again.
 duration: 1s
 seeds: 1..200
+needs: demotion
 cluster:
   nodes: 2
 network:

@@ -8,6 +8,7 @@ name: learner-with-a-new-disk
 about: A wiped learner can be promoted.
 duration: 1010ms
 seeds: 1..200
+needs: demotion
 cluster:
   nodes: 2
 network:

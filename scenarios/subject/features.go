@@ -34,13 +34,17 @@ const (
 	GroupCommit = "group_commit"
 	// FlowControl means that a leader does not resend entries that are still in flight.
 	FlowControl = "flow_control"
+	// Demotion means that a voter can become a learner. A [Stepped] core that lacks it is never asked to do that.
+	Demotion = "demotion"
+	// MixedOptions is the action configure, after which nodes differ in options such as pre_vote.
+	MixedOptions = "mixed_options"
 )
 
 // Features returns the names of all optional features.
 func Features() []string {
 	return []string{
 		PreVote, CheckQuorum, LeaseReads, Membership, Learners, Transfer, Snapshots, Campaign, SetTimeouts, NamedRPCs,
-		SlowApply, GroupCommit, FlowControl,
+		SlowApply, GroupCommit, FlowControl, Demotion, MixedOptions,
 	}
 }
 
@@ -72,6 +76,8 @@ func (s *Subject) Has(feature string) bool {
 		return false
 	case feature == Learners:
 		return s.Has(Membership)
+	case feature == Demotion:
+		return s.Has(Learners)
 	case feature == SlowApply:
 		caps := s.Capabilities() // a harness can delay the entries that it monitors
 		return caps.Has(capability.StateMachine) || caps.Has(capability.Harnessed) && len(caps.Monitored) > 0

@@ -104,6 +104,8 @@ func (n *node) nextChanges(c *nodeenv.Change) ([]MemberChange, error) {
 			additions = append(additions, MemberChange{id, Learner})
 		case votes && standing != Voter:
 			rest = append(rest, MemberChange{id, Voter})
+		case !votes && standing == Voter && n.style.noDemotion:
+			return nil, fmt.Errorf("%s stays a voter, because the core lacks the feature %s", name, Demotion)
 		case !votes && standing == Voter:
 			rest = append(rest, MemberChange{id, Learner})
 		}

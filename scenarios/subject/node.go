@@ -69,7 +69,7 @@ type node struct {
 
 // style holds the options of [Stepped] that change how the host drives its core.
 type style struct {
-	blocking, batches, retryReads, singleChanges, reusesIDs, noLearners bool
+	blocking, batches, retryReads, singleChanges, reusesIDs, noLearners, noDemotion bool
 }
 
 var (

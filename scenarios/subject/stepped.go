@@ -117,6 +117,7 @@ type Transferer interface {
 // Changer is a [Core] that supports membership changes. Only a Changer is started on new or wiped nodes.
 type Changer interface {
 	// ChangeMembers proposes the changes together at the leader. The core sets [Output].Members when they take effect.
+	// A change may turn a voter into a learner, unless [Stepped].Lacks lists [Demotion].
 	ChangeMembers(changes []MemberChange) error
 	// Match returns the leader's match index for a member.
 	Match(member uint64) raftdef.Index
@@ -304,6 +305,7 @@ func (s Stepped[M]) booter(under *Subject) bootFunc {
 			singleChanges: s.SingleChanges,
 			reusesIDs:     !under.RenewsIDs(),
 			noLearners:    slices.Contains(under.Lacks, Learners),
+			noDemotion:    slices.Contains(under.Lacks, Demotion),
 		}
 		return s.boot(n)
 	}

@@ -6,10 +6,14 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
+	"raftsim/scenarios/subject"
 )
 
 // configureFirstBoots starts the entries that set the nodes' first options. Their own events follow the first boots.
 func (t *timeline) configureFirstBoots() {
+	if !t.p.subject.Has(subject.MixedOptions) {
+		return
+	}
 	for i := range t.entries {
 		if e := &t.entries[i]; e.ConfiguresFirstBoot() && t.bind(e) {
 			t.configure(e)

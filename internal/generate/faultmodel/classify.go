@@ -101,6 +101,8 @@ func Feature(action script.Action) string {
 		return subject.Campaign
 	case script.SetTimeouts:
 		return subject.SetTimeouts
+	case script.Configure:
+		return subject.MixedOptions
 	case script.Cut:
 		named = len(a.Messages) > 0
 	case script.Hold:

@@ -43,7 +43,11 @@ func CheckFeatures(features []string) error {
 	return nil
 }
 
-func (p *Profile) has(feature string) bool { return slices.Contains(p.Features, feature) }
+// has reports whether the program has a feature. Two need no declaration: demotion comes with learners, and each node
+// receives its own options.
+func (p *Profile) has(feature string) bool {
+	return slices.Contains(p.Features, feature) || feature == subject.Demotion || feature == subject.MixedOptions
+}
 
 // cannot returns the reason why the program cannot perform a scenario action, or "".
 func (p *Profile) cannot(action string) string {

@@ -3,7 +3,7 @@ package script
 // features are the values of `needs`. A test in package subject keeps them equal to subject.Features.
 var features = []string{
 	"pre_vote", "check_quorum", "lease_reads", "membership", "learners", "transfer", "snapshots", "campaign",
-	"set_timeouts", "named_rpcs", "slow_apply", "group_commit", "flow_control",
+	"set_timeouts", "named_rpcs", "slow_apply", "group_commit", "flow_control", "demotion", "mixed_options",
 }
 
 // needs reads one feature or a list of features.
