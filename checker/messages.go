@@ -468,9 +468,21 @@ func (c *Checker) keepsClaims(n *node) *Violation {
 	case term != 0 && c.leaders[term] != n.id:
 		return violation(failure.SendsAsNonLeader, facts{Node: n.id, Term: term})
 	case commit > n.seen.commit:
-		return violation(failure.AnnouncesUncommitted, facts{Node: n.id, Index: commit, Commit: n.seen.commit})
+		return n.announcesTooMuch(commit)
 	}
 	return c.servesReads(n)
+}
+
+// announcesTooMuch reports a message whose commit index exceeds the observed one. A sole voter on a blocking host may
+// commit an entry as it appends it, which is observed only after the sync. Its bug is then the early message, and its
+// own commit index may well equal the announced one.
+func (n *node) announcesTooMuch(commit raftdef.Index) *Violation {
+	f := facts{Node: n.id, Index: commit, Commit: n.seen.commit}
+	alone := n.shown != nil && !n.shown.Joint() && len(n.shown.Voters) == 1 && n.shown.Voter(n.id)
+	if alone && n.seen.durable < commit && commit <= n.seen.last {
+		return violation(failure.AnnouncesUnsynced, failure.Formerly(f, failure.AnnouncesUncommitted))
+	}
+	return violation(failure.AnnouncesUncommitted, f)
 }
 
 // forget is for a node that goes down.

@@ -95,6 +95,9 @@ var (
 	AnnouncesUncommitted = refine("AppendEntries", "uncommitted-announced", 0, RuleCommitFromLeader,
 		"{node} tells others that index {index} is committed, but its commit index is {commit}",
 		"{node} announces commit index {index}, but its own commit index is only {commit} (paper §5.3)")
+	AnnouncesUnsynced = refine("AppendEntries", "unsynced-commit-announced", 0, RuleMajorityCopies,
+		"{node}, the only voter, tells others that index {index} is committed before it has synced that entry",
+		"{node}, the only voter, announces commit index {index} before it has synced that entry (dissertation §10.2.1)")
 
 	LogChangesUnprompted = refine("HandleAppendEntriesRequest", "log-change-without-append", 0, RuleFollowLeader,
 		"{node} changes its log from index {index} on in term {term} without receiving entries",
