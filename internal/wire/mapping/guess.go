@@ -56,6 +56,9 @@ func (m *Mapper) guessFields() {
 		k.fields[g.role], m.seen.guessed[g.role] = names[0], names[0]
 		m.useGuesses(m.seen.guessed)
 	}
+	for _, kind := range codedKinds {
+		m.guessOutcome(kind)
+	}
 }
 
 // holds reports whether a replayed sample is complete, and confirms the guess.
@@ -81,4 +84,75 @@ func (m *Mapper) useGuesses(names [roles]string) {
 	for r, name := range names {
 		m.names[r] = appendNew(m.names[r], fold(name))
 	}
+}
+
+var (
+	consentWords   = regexp.MustCompile(`agree|grant|accept|approv|support|suc`)
+	candidacyWords = regexp.MustCompile(`^(elect(ion)?|campaign|cand(idates?)?|vote|req(uest)?|new|cur(rent)?)+term$`)
+)
+
+// guessOutcome adopts the only boolean of a reply, if its name speaks of consent and the settled leader was told true.
+func (m *Mapper) guessOutcome(kind wire.Kind) {
+	k, r := &m.seen.kinds[kind], outcomeRole(kind)
+	if k.fields[r] != "" || m.options.Fields[roleNames[r].key] != "" {
+		return
+	}
+	guessed := m.seen.guessed
+	booleans := slices.DeleteFunc(slices.Clone(k.candidates[r]), func(name string) bool {
+		guessed[r] = name // unlike a name in wire.fields, this matches no number
+		return len(pick(m.replayWith(m.options, guessed).messages, wire.HasOK, kind)) == 0
+	})
+	if len(booleans) != 1 || !consentWords.MatchString(fold(booleans[0])) {
+		return
+	}
+	guessed[r] = booleans[0]
+	s := m.replayWith(m.options, guessed)
+	if len(s.messages) != len(m.sample.messages) || !s.consents(kind) {
+		return
+	}
+	m.sample.messages, m.sample.coded = s.messages, s.coded
+	k.fields[r], k.zeroMeansNo, m.seen.guessed = guessed[r], true, guessed
+	m.useGuesses(guessed)
+}
+
+// consents reports whether most of the replies to the settled leader in its term say yes. The votes of rival
+// candidates do not count, because they must refuse.
+func (s *sample) consents(kind wire.Kind) bool {
+	idle := pick(s.idlePeriod(), 0, wire.Append, wire.Heartbeat)
+	if len(idle) == 0 || s.contradiction(outcomeRole(kind)) != "" {
+		return false
+	}
+	leader, term, balance := idle[0].From, idle[0].Term, 0
+	votes := pick(s.faultFree(), 0, wire.Vote)
+	for _, m := range pick(s.faultFree(), 0, kind) {
+		campaigns := func(v *wire.Message) bool { return v.From == m.From && v.Term == term }
+		switch {
+		case m.To != leader || m.Request == nil || m.Request.Term != term:
+		case kind == wire.VoteReply && slices.ContainsFunc(votes, campaigns):
+		case m.OK:
+			balance++
+		default:
+			balance--
+		}
+	}
+	return balance > 0
+}
+
+// candidateTerm returns the only term of a vote request whose name speaks of the candidacy alone, or nil. This
+// cannot wait for the idle period, because the first leader would seem not to be elected.
+func (x *extraction) candidateTerm() (found *field) {
+	if x.kind != wire.Vote && x.kind != wire.PreVote {
+		return nil
+	}
+	for i, f := range x.fields {
+		if !candidacyWords.MatchString(f.key) || !isInteger(f.value) ||
+			slices.Contains(x.mapper.names[lastLogTerm], f.key) {
+			continue
+		}
+		if found != nil {
+			return nil
+		}
+		found = &x.fields[i]
+	}
+	return found
 }

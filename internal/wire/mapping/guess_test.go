@@ -38,3 +38,36 @@ func TestDeniedHeartbeatsAreNoRejections(t *testing.T) {
 		require.Equal(t, "false", outcomeOfCall(t, v.NewMapper(), appendCall(1, entry, no)), c)
 	}
 }
+
+func TestUnusualOutcomesNeedTheLeadersConsent(t *testing.T) {
+	for fields, want := range map[string]string{
+		`"IsAgree":true,"Hint":0`:     "true",
+		`"Disagree":false`:            "unknown",
+		`"Alive":true`:                "unknown",
+		`"IsAgree":true,"LogOK":true`: "unknown",
+		`"AgreedIndex":1`:             "unknown",
+	} {
+		m, reply := New(Options{}), `"Term":1,`+fields
+		feed(t, m, record.NetRPC, append(voteCall(reply), appendCall(0, `{"Term":1}`, reply)...)...)
+		m.MarkIdle()
+		feed(t, m, record.NetRPC, appendCall(1, "", reply)...)
+		m.MarkSettled(1)
+		require.NoError(t, m.VerifyFields())
+		v, err := m.Vocabulary()
+		require.NoError(t, err)
+		require.Equal(t, want, outcomeOfCall(t, v.NewMapper(), voteCall(reply)), fields)
+		require.Equal(t, want, outcomeOfCall(t, v.NewMapper(), appendCall(1, "", reply)), fields)
+		for _, kind := range codedKinds {
+			require.Equal(t, want == "true", v.Dialect().Fields[kind].All(wire.HasOK), fields)
+		}
+	}
+}
+
+func TestCandidateTermMustBeUnambiguous(t *testing.T) {
+	for fields, want := range map[string]string{
+		`"ElectionTerm":2`: "RequestVote term 2 last 5:t1", `"ElectionTerm":2,"NewTerm":3`: "", `"TailTerm":1`: "",
+	} {
+		line := `> R.RequestVote {"LogIndex":5,"LogTerm":1,` + fields + "}"
+		require.Equal(t, want, show(feed(t, New(Options{}), record.NetRPC, line)), fields)
+	}
+}

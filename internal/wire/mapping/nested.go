@@ -150,6 +150,8 @@ func (x *extraction) emptyPositions(m *wire.Message) {
 func (x *extraction) byLayout(r role) *field {
 	var names []string
 	switch r {
+	case term:
+		return x.candidateTerm()
 	case prevLogIndex, lastLogIndex, matchIndex:
 		names = []string{"index", "logindex"}
 	case prevLogTerm:

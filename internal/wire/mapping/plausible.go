@@ -57,8 +57,12 @@ func (m *Mapper) replay(r role, name string) *sample {
 	options.Fields = map[string]string{}
 	maps.Copy(options.Fields, m.options.Fields)
 	options.Fields[roleNames[r].key] = name
+	return m.replayWith(options, m.seen.guessed)
+}
+
+func (m *Mapper) replayWith(options Options, guessed [roles]string) *sample {
 	other := New(options)
-	other.useGuesses(m.seen.guessed)
+	other.useGuesses(guessed)
 	for i := range m.sample.records {
 		if i == m.sample.idleRecord {
 			other.MarkIdle()
