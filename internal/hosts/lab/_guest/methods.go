@@ -55,6 +55,9 @@ func wrapCommand(command any, t reflect.Type) reflect.Value {
 	return wrapped
 }
 
+// wrapsCommands is set before Make runs, if Start takes a type of the solution's own.
+var wrapsCommands bool
+
 // registerCommands lets the solution keep its own type in an interface, as its tester or service would.
 func registerCommands(raftType reflect.Type) {
 	start, found := raftType.MethodByName("Start")
@@ -62,12 +65,16 @@ func registerCommands(raftType reflect.Type) {
 		return
 	}
 	if t := start.Type.In(start.Type.NumIn() - 1); t.Kind() != reflect.Interface && t != raftType {
+		wrapsCommands = true
 		gob.Register(reflect.Zero(t).Interface())
 	}
 }
 
 // unwrapCommand undoes wrapCommand. It returns nil for a value that cannot carry a command.
 func unwrapCommand(command any) any {
+	if !wrapsCommands { // the course's tests do not accept a log entry, for example, in place of its command
+		return command
+	}
 	switch place := payload(reflect.ValueOf(command)); {
 	case !place.IsValid():
 		return nil
