@@ -47,6 +47,27 @@ func (s *Solution) isReplaced(t symbol) bool {
 		(t.name == "Persister" || t.dir != s.Dir && (t.name == "Clnt" || t.name == "TesterClnt"))
 }
 
+// persisterParts returns the declarations of the course's persister, and the imports that only they need. Their file
+// cannot be hidden if the student has added methods of the Raft to it.
+func (s *Solution) persisterParts(f *file) map[ast.Node]bool {
+	if !isPersister(f) || filepath.Dir(f.path) != s.persisterDir {
+		return nil
+	}
+	parts, used := map[ast.Node]bool{}, map[string]bool{".": true}
+	for _, decl := range f.Decls {
+		switch names := declared(decl); {
+		case len(names) == 1 && (names[0] == "Persister" || names[0] == "MakePersister"):
+			parts[decl] = true
+		case len(names) > 0:
+			noteUses(used, decl)
+		}
+	}
+	for _, spec := range f.Imports {
+		parts[spec] = !used[s.importName(f, spec)]
+	}
+	return parts
+}
+
 // noteSymbols adds the declarations to which a part of a file may refer.
 func (s *Solution) noteSymbols(used map[symbol]bool, f *file, part ast.Node) {
 	names, dir := map[string]bool{}, filepath.Dir(f.path)

@@ -2,6 +2,7 @@ package lab
 
 import (
 	"errors"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"testing"
@@ -27,6 +28,24 @@ func TestPanicOfTheHarnessIsAnError(t *testing.T) {
 		require.Equal(t, own, err != nil, frame)
 		require.NotErrorAs(t, err, new(*failure.Error))
 	}
+}
+
+func TestRaftMethodsMayShareThePersistersFile(t *testing.T) {
+	const own = "func (rf *Raft) size() string { return fmt.Sprint(rf.persister.RaftStateSize()) }\n"
+	dir := writeCoded(t)
+	writeFiles(t, dir, map[string]string{"raft/persister.go": `package raft
+import ("fmt"; locks "sync")
+type Persister struct{ mu locks.Mutex }
+func MakePersister() *Persister { return nil }
+func (p *Persister) Save() {
+	for {}
+}
+` + own})
+	s, err := Find(dir)
+	require.NoError(t, err)
+	o, err := s.overlay()
+	require.NoError(t, err)
+	require.Equal(t, "package raft\nimport (\"fmt\"; _ \"sync\")\n\n\n\n\n\n"+own, o[filepath.Join(s.Dir, "persister.go")])
 }
 
 // Edits of the solution in testdata/coded.
@@ -68,6 +87,10 @@ func TestHabitsAndBugsHideNoRule(t *testing.T) {
 		require.Contains(t, output, "applied-out-of-order")
 		require.Contains(t, output, "two-votes-across-restart")
 		require.Contains(t, output, "1 of 2 rules held")
+	})
+	t.Run("entry applied in place of its command", func(t *testing.T) {
+		dir := writeCoded(t, "applyCh <- m", "m.Command = struct{ Command any }{m.Command}; applyCh <- m")
+		require.Contains(t, raftsim(t, 2, dir, "run --seed 1 rules/previous-entry"), "another command was applied")
 	})
 	t.Run("entries shared with the log", func(t *testing.T) {
 		if runtime.GOARCH != "amd64" {

@@ -143,7 +143,7 @@ func (s *Solution) addServiceHooks(o overlay) {
 }
 
 // adapt returns a file's text with a module's import paths, with its loops and sends paced, and with hooks in Make and
-// Start if it has a service. Line numbers stay the same.
+// Start if it has a service. It leaves out the course's persister. Line numbers stay the same.
 func (s *Solution) adapt(f *file) string {
 	var text strings.Builder
 	done := f.FileStart
@@ -154,11 +154,18 @@ func (s *Solution) adapt(f *file) string {
 			done = to
 		}
 	}
+	dropped := s.persisterParts(f)
 	for _, spec := range f.Imports {
+		if dropped[spec] {
+			replace(spec.Pos(), spec.Path.Pos(), "_ ")
+		}
 		replace(spec.Path.Pos(), spec.Path.End(), s.moduleImport(f, spec))
 	}
 	hooks := sendHooks(f)
 	for node := range ast.Preorder(f.File) {
+		if dropped[node] {
+			replace(node.Pos(), node.End(), "")
+		}
 		if hook := hooks[node]; hook != "" && filepath.Dir(f.path) == s.Dir {
 			replace(node.Pos(), node.Pos(), hook)
 		}
