@@ -98,10 +98,14 @@ var (
 	HeartbeatsTooFrequent = define("heartbeats-too-frequent",
 		"{node} is idle, and sends {peer} {count} heartbeats in {duration}, but a heartbeat is due every {bound}", "",
 		"an idle leader sends each follower one heartbeat per interval")
-	RetryLate = define("retry-late",
-		"{node} sends {peer} no entry for {duration}, although {peer} answers and has only {last} of {commit} "+
-			"committed entries", "",
-		"in Raft, a leader retries until every follower has its entries (§5.5)")
+	RetryLate = failure.Define(failure.Kind{
+		Check: script.Promises, Code: "retry-late", About: failure.Timers,
+		Detail: "{node} sends {peer} no entry for {duration}, although {peer} answers and has at most {last} of {commit} " +
+			"committed entries",
+		Was: []string{"{node} sends {peer} no entry for {duration}, although {peer} answers and has only {last} of " +
+			"{commit} committed entries"},
+		Rule: "in Raft, a leader retries until every follower has its entries (§5.5)",
+	})
 	StepDownEarly = define("step-down-early",
 		"{node} stops leading term {term} only {duration} after {text}, but the election timeout should be at least {bound}",
 		"", "a leader gives up only after an election timeout without replies from a majority (dissertation §6.2)")

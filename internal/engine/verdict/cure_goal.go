@@ -102,7 +102,7 @@ func (g *goalWatch) noteReply(m *wire.Message, delivered bool) {
 		return
 	}
 	g.accepted = g.accepted || m.Kind == wire.AppendReply || m.Kind == wire.HeartbeatReply
-	if m.Kind != wire.AppendReply {
+	if m.Kind != wire.AppendReply || !m.OK { // a reply whose outcome is not decoded may be a rejection
 		return
 	}
 	index := m.Index

@@ -29,8 +29,8 @@ const (
 	rejectsAppends = "{node} rejects the appends of {peer}, which leads term {term}"
 	rejectedOnce   = "{node} has acknowledged {last} of the {other_last} entries of leader {peer}, and has rejected an " +
 		"earlier append"
-	lacksEntries = "{node} has {last} of the {other_last} entries of leader {peer}, with commit index {commit} and " +
-		"applied index {applied}"
+	lacksEntries = "{node} has {last} entries, with commit index {commit} and applied index {applied}, and leader " +
+		"{peer} has {other_last}"
 	uncommitted = "{peer} leads term {term} and has committed {other_index} of {other_last} entries"
 )
 
@@ -38,6 +38,8 @@ const (
 var releasedSymptoms = map[string]string{
 	notAnswering: notFollowing, notContacted: notFollowing, snapshotRefused: snapshotUnanswered,
 	rejectedOnce: rejectsAppends,
+	lacksEntries: "{node} has {last} of the {other_last} entries of leader {peer}, with commit index {commit} and " +
+		"applied index {applied}",
 }
 
 // stuck defines a violation of the rule. why, which may be "", adds its cause to the symptom in {text}.
@@ -64,11 +66,14 @@ func stuck(code, why, rule string) *failure.Kind {
 // lateReplicas maps the kinds of a follower's stall to those for a replica that has applied too little for that reason.
 var lateReplicas = map[*failure.Kind]*failure.Kind{}
 
-// stuckFollower defines the stall of a follower whose log does not catch up.
-func stuckFollower(code, why string) *failure.Kind {
+// stuckFollower defines the stall of a follower whose log does not catch up. released holds earlier wordings of why.
+func stuckFollower(code, why string, released ...string) *failure.Kind {
 	kind := stuck(code, why, "in Raft, a leader backs up until a follower accepts its entries, or sends it a snapshot")
 	late := *failure.ReplicaBehind
 	late.Code, late.Was, late.Detail = code, []string{late.Detail}, late.Detail+"; "+why
+	for _, was := range released {
+		kind.Was, late.Was = append(kind.Was, kind.Was[0]+"; "+was), append(late.Was, late.Was[0]+"; "+was)
+	}
 	// determinism: the map changes only while the package is initialized
 	lateReplicas[kind] = failure.Define(late)
 	return kind
@@ -97,7 +102,8 @@ var (
 	stuckNotFollowing = stuck("not-following", "", "")
 	stuckRejecting    = stuck("follower-rejects", "", "")
 	stuckNotApplied   = stuck("follower-not-applying", "", "")
-	stuckBehind       = stuckFollower("follower-behind", "the log of {node} stays at entry {last}")
+	stuckBehind       = stuckFollower("follower-behind", "{node} is not seen to accept an append beyond entry {last}",
+		"the log of {node} stays at entry {last}")
 	stuckConflict     = stuckFollower("follower-conflicts", "{node} keeps entries that conflict with those of {peer}")
 	stuckNoSnapshot   = stuckFollower("follower-needs-snapshot", "{node} needs entries that {peer} has compacted")
 	stuckAtSnapshot   = stuckFollower("follower-stuck-at-snapshot", "{node} takes no entry after its snapshot")
