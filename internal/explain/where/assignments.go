@@ -57,7 +57,8 @@ func (q *inquiry) findWatched(v variable) {
 		wanted = func(field string) bool { return len(unknown) > 0 && field == unknown[0] }
 	}
 	q.addAssignments(at.Node, at.LastEvent, count, func(r *record) string {
-		if v == nextState && q.all.concernsOtherFollower(r.event) {
+		if v == nextState && q.all.concernsOtherFollower(r.event) ||
+			v == commitState && q.all.precedesStuckLeadership(at.Node, r.event) {
 			return ""
 		}
 		return storing(wanted)(r)

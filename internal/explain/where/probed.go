@@ -120,7 +120,8 @@ func (p *probed) findRoles(headline string) {
 	}
 	sites, before := p.assignersOf(watched[0]), action.end
 	for i := 0; i < len(watched) && watched[i] == watched[0]; i++ {
-		if at := p.lastAssignment(action.node, sites, before); at >= 0 {
+		at := p.lastAssignment(action.node, sites, before)
+		if at >= 0 && (watched[0] != nextState || !p.all.concernsOtherFollower(p.spanAt(at).event)) {
 			p.facts, before = append(p.facts, probedFact{at, Assigns}), at
 		}
 	}

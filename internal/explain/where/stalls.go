@@ -43,8 +43,14 @@ var snapshotTopic = topic{
 	watched: []variable{nextState}, inputs: true, catchesUp: true,
 }
 
+// applyTopic is for a follower that has its leader's entries, and does not apply them.
+var applyTopic = topic{
+	state: []string{"commit", "applied"}, names: []string{"commit", "appl"},
+	watched: []variable{commitState, appliedState}, application: true,
+}
+
 // ofLaggard returns the steps of a follower that is not just rejecting appends, and a topic if they need their own.
-// Either the snapshots that it gets have no effect, or its leader does not send it what it lacks.
+// It does not apply its entries, the snapshots that it gets have no effect, or it is not sent what it lacks.
 func (s *steps) ofLaggard() ([]*step, *topic) {
 	node, since := s.onset.Node, s.lastUpTo(s.onset.Event)
 	end := s.lastUntil(s.Events[s.end()].At - longestSilentStep) // the reaction to a later message is not covered
@@ -55,19 +61,36 @@ func (s *steps) ofLaggard() ([]*step, *topic) {
 		snapshot.decisive = true
 		return append(s.exchange(snapshot), s.lastSending(wire.Snapshot, node, snapshot.first)...), new(snapshotTopic)
 	}
-	if refusal := lastRefusal(wire.Append)(s, node, s.end()); refusal != nil && refusal[0].first >= since {
+	if digest := s.onset.Goal.Digest; digest > 0 && uint64(s.Nodes[node-1].At(end).LastIndex) >= digest {
+		if committed := lastCommit(s, node, end); committed != nil {
+			return committed, new(applyTopic)
+		}
+	}
+	last, refusal := handled(wire.Append), lastRefusal(wire.Append)(s, node, s.end())
+	if refusal != nil && refusal[0].first >= since &&
+		(last == nil || refusal[0].transmission.Term >= last.transmission.Term) {
 		return append(refusal, s.lastSending(wire.Append, node, refusal[0].first)...), nil
 	}
-	if last := handled(wire.Append); last != nil {
+	if last != nil {
 		return append(s.lastSending(wire.Append, node, last.first), s.exchange(last)...), nil
 	}
 	return s.lastSending(wire.Append, node, end), nil
 }
 
-// concernsOtherFollower reports whether the event with an ID delivers an acknowledgement from a node that is not stuck.
+// concernsOtherFollower reports whether the event with an ID handles an acknowledgement from a node that is not stuck.
 func (s *steps) concernsOtherFollower(id uint64) bool {
-	e := &s.Events[s.lastUpTo(id)]
-	return s.onset != nil && s.onset.Node != s.onset.Leader && e.RPC == raftdef.MsgAppendReply && e.From != s.onset.Node
+	if s.onset == nil || s.onset.Node == s.onset.Leader {
+		return false
+	}
+	event := s.lastUpTo(id)
+	in := s.latest(s.Events[event].Node, event, func(o *step) bool { return o.activity == handling && o.contains(event) })
+	return in != nil && in.message == wire.AppendReply && in.transmission.From != s.onset.Node
+}
+
+// precedesStuckLeadership reports whether a stuck leader was still a follower in the event with an ID.
+func (s *steps) precedesStuckLeadership(node raftdef.NodeID, id uint64) bool {
+	return s.onset != nil && node == s.onset.Node && node == s.onset.Leader &&
+		s.Nodes[node-1].At(s.lastUpTo(id)).Role == raftdef.Follower
 }
 
 // lastSending returns the step in which a request was last sent to a node up to an event, or nil.

@@ -210,3 +210,26 @@ func TestLaggardShowsASnapshotOnlyDuringTheStall(t *testing.T) {
 		require.Equal(t, want, focus[0].message, period)
 	}
 }
+
+func TestLaggardWithAllEntriesShowsItsCommit(t *testing.T) {
+	for last, want := range map[raftdef.Index]bool{8: false, 9: true} {
+		sent := recording.Transmission{Kind: wire.Append, From: 1, To: 2, Delivered: true}
+		sent.Append.Commit = 9
+		s := findSteps(traffic(slices.Repeat([]recording.Transmission{sent}, 200)...))
+		s.Nodes[1].States = []recording.State{{Status: raftdef.Status{LastIndex: last}}}
+		s.endAt(&narrative.Onset{Node: 2, Event: 1, Settled: 190, Goal: verdict.Goal{Digest: 9}})
+		_, about := s.ofLaggard()
+		require.Equal(t, want, about != nil)
+	}
+}
+
+func TestLaggardShowsNoRejectionOfAnEarlierTerm(t *testing.T) {
+	for term, want := range map[raftdef.Term]bool{1: false, 2: true} {
+		all := slices.Repeat([]recording.Transmission{{Kind: wire.Append, From: 1, To: 2, Term: 2, Delivered: true}}, 200)
+		all[0].Term, all[1] = term, recording.Transmission{Kind: wire.AppendReply, From: 2, To: 1, Rejected: true}
+		s := findSteps(traffic(all...))
+		s.endAt(&narrative.Onset{Node: 2, Event: 1, Settled: 190})
+		focus, _ := s.ofLaggard()
+		require.Equal(t, want, focus[0].first == 0)
+	}
+}
