@@ -101,6 +101,7 @@ func (p *Replay) tryCures(x *experiments) {
 	}
 	try(stuck() && led && o.Leader != o.Node, verdict.Restart, o.Leader)
 	try(stuck() && len(o.Nodes) > 1, verdict.Restart, o.Nodes...)
+	try(stuck() && !o.Impeded && len(o.Absent) > 0, verdict.Restart, o.Absent...)
 }
 
 // timed lists the checks that a slow link can make a correct Raft fail.

@@ -150,3 +150,25 @@ func TestCuresApplyToACoreThatCommitsNothing(t *testing.T) {
 		`restart of n1: the commit index rises.*hint: .* leader n1`, x.Text())
 	require.NotContains(t, x.Text(), "waits for a majority")
 }
+
+func TestHintNamesALaterTerm(t *testing.T) {
+	f := scenariotest.Parse(t, strings.Replace(laggingFollower, "pre_vote: true", "pre_vote: false", 1))
+	x := f.Explain(1, scenariotest.Breaking(scenariotest.Broken{
+		OnReceive: func(n *scenariotest.Broken, m *raftdef.Message) bool {
+			return m.From == 3 && m.Term > 1 && n.Core().Status().Term == 1
+		},
+	}))
+	require.Contains(t, x.Text(), "hint: n3 is in a later term than the leader n1")
+}
+
+func TestAbsentVoterIsRestartedLast(t *testing.T) {
+	o := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(n *scenariotest.Broken, m *raftdef.Message) bool {
+		return n.ID != 1 && m.From != 1
+	}})
+	for _, fault := range []string{"crash", "pause"} {
+		f := scenariotest.Parse(t, "duration: 2s\ncluster: {nodes: 3, pre_vote: true}\n"+
+			"timeline: [{at: 0s, timeout: n1}, {at: 1s, "+fault+": n1}]")
+		require.Regexp(t, `(?s)of n2 and n3: no leader.*restart of n1: a leader is.*why a majority needs n1`,
+			new(f.Explain(1, o)).Text())
+	}
+}

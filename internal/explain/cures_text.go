@@ -134,8 +134,25 @@ func (x *experiments) hint() string {
 		return fmt.Sprintf("%v advances without help, so look at how much each round trip achieves", o.Node)
 	case x.helped(verdict.OneWrite):
 		return "look for a step that only a new entry triggers, and that an idle cluster therefore never takes"
+	case len(o.Absent) > 0 && x.helped(verdict.Restart, o.Absent...):
+		return fmt.Sprintf("look at why a majority needs %s: at how nodes are counted, and at calls that wait for a peer",
+			words.List(o.Absent))
+	case x.recoversOnlyAsLeader():
+		return fmt.Sprintf("%v catches up only as the leader, so look at what a follower does differently", o.Node)
+	case o.Ahead && x.helped(verdict.NewElection) && !x.helped(verdict.Restart, o.Node):
+		return fmt.Sprintf("%v is in a later term than the leader %v, so look at how it answers an earlier term, and at "+
+			"how a leader handles that answer", o.Node, o.Leader)
 	}
 	return x.stateHint()
+}
+
+// recoversOnlyAsLeader reports whether only restarts that include other nodes help a lagging node, and it has won an
+// election after each of them.
+func (x *experiments) recoversOnlyAsLeader() bool {
+	o := x.onset
+	otherwise := func(t trial) bool { return t.helps() && (t.Elected != o.Node || t.Cure == verdict.NewElection) }
+	return o.Goal.Kind == verdict.CatchUp && x.helped(verdict.Restart) && !x.helped(verdict.Restart, o.Node) &&
+		!slices.ContainsFunc(x.trials, otherwise)
 }
 
 func (x *experiments) stateHint() string {

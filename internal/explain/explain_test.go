@@ -350,3 +350,10 @@ expect:
 		`because the clients were still waiting for n\d after n\d became leader$`, x.Summary)
 	require.Len(t, slices.DeleteFunc(texts(x), func(s string) bool { return !strings.Contains(s, " asks n") }), 3, "what they wait for")
 }
+
+func TestWrongReadDoesNotReplaceAnotherFailure(t *testing.T) {
+	f := scenariotest.Parse(t, cutOffLeader)
+	r := f.Run(1, scenarios.Options{})
+	r.Finding, r.Property, r.Code, r.Detail, r.Event = nil, "state-machine-safety", "", "an earlier failure", 100
+	require.Contains(t, f.Again(&r, scenarios.Options{}).Explain().Summary, "State Machine Safety")
+}

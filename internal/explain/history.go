@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/model/script"
 	"raftsim/raft/kv"
 )
 
@@ -14,6 +15,9 @@ func (p *Replay) contradicting() []checker.Operation {
 	l := p.result.Linearizability
 	if l == nil || l.Verdict != checker.VerdictNotLinearizable {
 		return nil
+	}
+	if property, _ := p.result.Violation(); property != script.Linearizability && p.result.Event != 0 {
+		return nil // the history is a second failure, and not the one to explain
 	}
 	ops, culprit := l.Contradicting(), l.Culprit()
 	byReturn := func(a, b checker.Operation) int { return cmp.Compare(a.Return, b.Return) }

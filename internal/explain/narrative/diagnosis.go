@@ -66,6 +66,8 @@ var eventCauses = []proposer{
 	{"entry-misread", hasCode("claimed-unreceived-entry"), misreadLogEnd},
 	{"conflict-kept-after-snapshot", keepsConflict, keptConflict},
 	{"vote-unrecorded", is(failure.VoteNotSynced), unrecordedVote},
+	{"entry-not-appended", is(failure.AckNotSynced), unappendedEntry},
+	{"voter-restarted", hasCode("vote-for-stale-log-after-restart"), restartedVoter},
 	{"term-not-shown", hasCode("answered-in-earlier-term"), termNeverShown},
 	{"reply-of-other-term", is(failure.CommitsByMinority, failure.CommitsByOneSide), replyOfOtherTerm},
 	{"lost-state", func(v *Violation) bool { return !keepsConflict(v) }, forgottenState},

@@ -243,3 +243,33 @@ func lastPromise(q query, v *Violation, at int) int {
 	}
 	return promised
 }
+
+// unappendedEntry diagnoses the acknowledgement of an entry that no sync could have saved.
+func unappendedEntry(f *finder, v *Violation) Diagnosis {
+	now := f.Nodes[v.Fields.Node-1].At(v.at)
+	if now.Shows != subject.ShowsAll || now.LastIndex >= v.Fields.Index {
+		return Diagnosis{}
+	}
+	f.claim(reported{now.ID})
+	d := because("it has not written that entry at all: with unsynced entries, its log ends at index %d", now.LastIndex)
+	d.Rule = failure.RuleAckMatching
+	return d
+}
+
+// restartedVoter adds the second reason for a vote against an acknowledged entry, unless the voter has shown since its
+// restart that its log is still as long.
+func restartedVoter(f *finder, v *Violation) Diagnosis {
+	id := v.Fields.Node
+	boot := f.lastBoot(id, -1, v.at)
+	showsLog := func(t recording.Transmission) bool {
+		accepts := t.Kind == wire.AppendReply && succeeds(t) && max(t.Match, t.Append.End) >= v.Fields.Index
+		return t.From == id && t.Event >= boot && !t.Delivered && accepts
+	}
+	if boot < 0 || v.Fields.LibraryBug != "" || slices.ContainsFunc(f.trafficUpTo(v.at), showsLog) {
+		return Diagnosis{}
+	}
+	f.claim(rebooted{id, boot - 1, v.at})
+	d := because("either it has lost that entry, or its vote disregards it")
+	d.Rule, d.addsRule = failure.RuleDurable, true
+	return d
+}

@@ -34,6 +34,10 @@ type Onset struct {
 	// affects them or the links between them, so that a correct Raft might be stuck too.
 	Nodes   []raftdef.NodeID
 	Impeded bool
+	// Absent lists the other voters that are down or paused.
+	Absent []raftdef.NodeID
+	// Ahead reports whether the stuck node is in a later term than the leader.
+	Ahead bool
 
 	// since is the place of Event, and at the last place of the stall.
 	since, at int
@@ -113,7 +117,21 @@ func findOnset(q query, v *Violation) *Onset {
 	}
 	settled := &q.Events[q.until(settlingTime(q, v, o), v.at)]
 	o.Settled, o.SettledAt, o.Impeded = settled.ID, settled.At, impeded(q, o.Nodes, v.at)
+	o.Absent = failure.Without(absentVoters(q, v.at), o.Nodes)
+	o.Ahead = o.Leader != raftdef.None && !q.TermsUnknown &&
+		q.Nodes[o.Node-1].At(v.at).Term > q.Nodes[o.Leader-1].At(v.at).Term
 	return o
+}
+
+// absentVoters returns the voters that have run, and are down or paused at an event.
+func absentVoters(q query, at int) (ids []raftdef.NodeID) {
+	voters := slices.Concat(q.Voters(at)...)
+	for n := range q.Nodes {
+		if s := q.Nodes[n].At(at); !s.Runs() && slices.Contains(voters, s.ID) && q.lastBoot(s.ID, -1, at) >= 0 {
+			ids = append(ids, s.ID)
+		}
+	}
+	return ids
 }
 
 func goalOf(q query, v *Violation) verdict.Goal {

@@ -62,6 +62,8 @@ func describeProgress(f *finder, v *Violation, o *Onset) string {
 		who = o.Node.String() + "'s last progress"
 		if o.Goal.Digest > 0 {
 			who = o.Node.String() + "'s last step towards the index at which its digest stays"
+		} else if t := installed(f.query, o.Node, o.at); t != nil && t.Event > o.since {
+			who += ", unless later snapshots have advanced it,"
 		}
 	case verdict.Reconfigure:
 		who = "the last step of the membership change"
@@ -82,6 +84,8 @@ func describeRole(f *finder, id raftdef.NodeID, o *Onset) string {
 	switch {
 	case won < 0 || max(won, ended) <= o.since || f.TermsUnknown:
 		return ""
+	case ended > won && t.At(ended).Up && t.At(ended).Decoded: // an isolated node changes its role unseen
+		return fmt.Sprintf("%v last leads in term %d, until %s at the latest", id, t.At(won).Term, f.timeOf(ended))
 	case ended > won:
 		return fmt.Sprintf("%v last leads in term %d, until %s: %s", id, t.At(won).Term, f.timeOf(ended), f.Sentence(ended))
 	}

@@ -161,6 +161,10 @@ func (p *period) unansweredPeers(f *finder) (lines []string) {
 			if len(open) == 0 || f.Events[open[0].Event].At > p.overdue || len(lines) == maxRepeats {
 				continue
 			}
+			if p.Leader != raftdef.None && from != p.Leader && isAppend(&f.Events[open[len(open)-1].Event]) &&
+				f.Events[open[len(open)-1].Event].At < p.overdue {
+				continue // a deposed leader that has stopped sending needs no reply
+			}
 			f.add(open[0].Event, itself)
 			lines = append(lines, fmt.Sprintf("%v gets no reply to its last %s that reached %v, starting at %s with %s: %s",
 				from, words.Count(len(open), "request"), to, f.timeOf(open[0].Event), open[0].Name, open[0].Fields))

@@ -6,9 +6,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/linux/drive"
+	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
 	"raftsim/sim"
 )
@@ -54,5 +56,63 @@ func TestLostWritesFitAStallOnlyIfACommittedEntryIsGone(t *testing.T) {
 		text, forgot := describeLoss(f, 2, &Onset{Node: 2, at: 9})
 		require.Contains(t, text, "loses 2 unsynced changes; the oldest, made 4s earlier")
 		require.Equal(t, want, forgot)
+	}
+}
+
+// withStatuses returns a run in which n2 has one state per event.
+func withStatuses(decoded bool, all ...raftdef.Status) *finder {
+	f := withTraffic(len(all), silence)
+	f.Texts, f.Nodes[1].States = recording.NewTexts(), nil
+	for i, s := range all {
+		s.ID, f.Events[i].Text = 2, f.Texts.Phrase("an event")
+		f.Nodes[1].States = append(f.Nodes[1].States, state{Event: i, Up: true, Decoded: decoded, Status: s})
+	}
+	return f
+}
+
+func TestMessagesOnlyBoundTheEndOfALeadership(t *testing.T) {
+	for decoded, want := range map[bool]string{true: "until 2s at the latest", false: "steps down in term 4"} {
+		f := withStatuses(decoded, raftdef.Status{}, raftdef.Status{Role: raftdef.Leader, Term: 1}, raftdef.Status{Term: 4})
+		require.Contains(t, describeRole(f, 2, &Onset{at: 2}), want)
+	}
+}
+
+func TestRecoveredTermIsNoChange(t *testing.T) {
+	sentence := func(term raftdef.Term) string {
+		return withStatuses(true, raftdef.Status{Term: 4}, raftdef.Status{}, raftdef.Status{Term: term}).Sentence(2)
+	}
+	require.NotContains(t, sentence(4), "moves")
+	require.Contains(t, sentence(5), "moves to term 5")
+}
+
+func TestLaterSnapshotsMayBeProgress(t *testing.T) {
+	for since, want := range map[int]string{0: "unless later snapshots", 1: "last progress is at"} {
+		f := withStatuses(true, raftdef.Status{}, raftdef.Status{})
+		f.Traffic = call(wire.Snapshot, recording.Transmission{})
+		f.Traffic[1].Event, f.Traffic[2].Event = 1, 1
+		o := &Onset{Node: 2, Goal: verdict.Goal{Kind: verdict.CatchUp}, since: since, at: 2}
+		require.Contains(t, describeProgress(f, &Violation{}, o), want)
+	}
+}
+
+func TestConflictingLogNeedsMoreThanLaterEntries(t *testing.T) {
+	f := withStatuses(false, raftdef.Status{Role: raftdef.Leader, Term: 3, LastIndex: 9})
+	f.Nodes[1].Logs = []recording.LogChange{{From: 1, Runs: []recording.Terms{{First: 1, Term: 3}}}}
+	for term, want := range map[raftdef.Term]string{2: "conflicts with", 3: "waits for entries 5 to 9"} {
+		s := state{Up: true, Status: raftdef.Status{ID: 1, Term: 3, LastIndex: 4, LastTerm: term}}
+		require.Contains(t, activityOf(f.query, &s, 0), want)
+	}
+}
+
+func TestRestartedVoterMayHaveLostTheEntry(t *testing.T) {
+	for match, lost := range map[raftdef.Index]bool{5: true, 6: false} {
+		f := withTraffic(3, func(int) []recording.Transmission {
+			return call(wire.Append, recording.Transmission{Match: match})
+		})
+		f.Events[1].Kind, f.Events[1].Node = recording.Boot, 2
+		f.Nodes[1].States = []state{{}, {Event: 1, Up: true}}
+		v := &Violation{at: 3}
+		v.Fields.Node, v.Fields.Index = 2, 6
+		require.Equal(t, lost, f.propose(proposer{find: restartedVoter}, v).Text != "")
 	}
 }

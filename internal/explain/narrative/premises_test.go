@@ -61,3 +61,12 @@ func TestOldVoteIsCountedOnlyIfItElects(t *testing.T) {
 	require.Contains(t, summary(raftdef.Leader), "counts a vote")
 	require.NotContains(t, summary(raftdef.Follower), "counts a vote")
 }
+
+func TestAcknowledgementLacksASyncOnlyIfTheEntryIsWritten(t *testing.T) {
+	summary := func(last raftdef.Index) string {
+		s := follower(1, 3, last, 3)
+		return summaryOf(failure.AckNotSynced, failure.Fields{Index: 6, Last: 5}, s, happens{}, s)
+	}
+	require.Contains(t, summary(5), "has not written that entry")
+	require.NotContains(t, summary(6), "has not written")
+}

@@ -91,6 +91,8 @@ func activityOf(q query, s *recording.State, at int) string {
 		return text
 	}
 	switch l := q.Nodes[leader-1].At(at); {
+	case s.Shows == subject.ShowsAll && conflicts(q, s, leader, at):
+		return fmt.Sprintf("%s, and its last entry conflicts with the log of %v", text, leader)
 	case s.LastIndex < l.LastIndex && s.Shows == subject.ShowsAll:
 		return fmt.Sprintf("%s and waits for %s from %v", text, words.Entries(s.LastIndex+1, l.LastIndex), leader)
 	case s.Commit < l.Commit && s.Decoded: // a follower's messages do not show its commit index
@@ -99,6 +101,13 @@ func activityOf(q query, s *recording.State, at int) string {
 		return fmt.Sprintf("%s and waits to catch up with %v: its commit index is %d of %d", text, leader, s.Commit, l.Commit)
 	}
 	return text
+}
+
+// conflicts reports whether a leader is known to have another entry at the end of a node's log.
+func conflicts(q query, s *recording.State, leader raftdef.NodeID, at int) bool {
+	t := &q.Nodes[leader-1]
+	led, term := t.At(at), t.Term(s.LastIndex, at)
+	return led.Base < s.LastIndex && s.LastIndex <= led.LastIndex && term != 0 && term != s.LastTerm
 }
 
 // holders returns the reachable nodes whose logs end with an uncommitted entry of a leader's term.

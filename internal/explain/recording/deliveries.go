@@ -178,19 +178,19 @@ func (d *Delivery) describe(m *raftdef.Message) {
 	case raftdef.MsgAppendEntries:
 		a := &m.Append
 		d.Request, d.Name = true, d.Name+contents(len(a.Entries))
-		l.add(true, "prev index %d, prev term %d", a.PrevIndex, a.PrevTerm)
+		l.add(a.PrevIndex > 0 || len(a.Entries) > 0, "prev index %d, prev term %d", a.PrevIndex, a.PrevTerm)
 		l.add(len(a.Entries) > 0, "entries: %d", len(a.Entries))
 		l.add(true, "commit %d", a.Commit)
 	case raftdef.MsgAppendReply:
 		a := &m.AppendReply
 		d.Reply, d.Name = true, d.Name+outcome(a.Success)
-		l.add(a.Success, "match %d", a.Match)
+		l.add(a.Success && a.Match > 0, "match %d", a.Match)
 		l.add(!a.Success && a.PrevIndex > 0, "to prev index %d", a.PrevIndex)
 		l.add(a.HintIndex > 0, "hint index %d", a.HintIndex)
 		l.add(a.HintTerm > 0, "hint term %d", a.HintTerm)
 	case raftdef.MsgInstallSnapshot:
 		d.Request = true
-		l.add(true, "last index %d", m.Install.Index)
+		l.add(m.Install.Index > 0, "last index %d", m.Install.Index)
 		l.add(m.Install.Term > 0, "last term %d", m.Install.Term)
 		l.add(m.Install.Offset > 0, "offset %d", m.Install.Offset)
 		l.add(len(m.Install.Data) > 0, "%d bytes", len(m.Install.Data))

@@ -264,6 +264,9 @@ func (r *Run) Sentence(i int) string {
 			if e.rejects && is.Decoded { // it was only told of that commit index
 				was.Commit = is.Commit
 			}
+			if is.Decoded && was.Term == 0 && t.hasShown(is.Term, k) { // a restart may have recovered that term
+				was.Term = is.Term
+			}
 			changes = append(changes, describeChanges(was, is, about)...)
 		}
 	}
@@ -271,6 +274,11 @@ func (r *Run) Sentence(i int) string {
 		text = words.Standing(text, changes[0]) + ": " + strings.Join(changes, ", ")
 	}
 	return text
+}
+
+// hasShown reports whether one of a node's first n states has a term.
+func (t *Track) hasShown(term raftdef.Term, n int) bool {
+	return slices.ContainsFunc(t.States[:n], func(s State) bool { return s.Term == term })
 }
 
 // describeChanges describes how a running node's state has changed. Messages show some changes only later.

@@ -173,6 +173,9 @@ func received(to, from raftdef.NodeID, sent sim.Message) string {
 		return fmt.Sprintf("%v learns that %v's log does not match at index %d and may match up to %d",
 			to, from, m.AppendReply.PrevIndex, m.AppendReply.HintIndex)
 	case raftdef.MsgInstallSnapshot:
+		if m.Install.Index == 0 { // it may not be decoded
+			return fmt.Sprintf("%v receives InstallSnapshot from %v", to, from)
+		}
 		return fmt.Sprintf("%v receives InstallSnapshot from %v (last entry: index %d)", to, from, m.Install.Index)
 	case raftdef.MsgInstallReply:
 		if m.InstallReply.Done {

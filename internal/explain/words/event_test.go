@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/raft/raftdef"
 )
 
 // A core that is told of ticks stands for election by its one timer.
@@ -18,4 +20,11 @@ func TestWhichTimerRanOut(t *testing.T) {
 			require.Equal(t, says, Standing(fires, change))
 		}
 	}
+}
+
+func TestUnknownSnapshotIndexIsLeftOut(t *testing.T) {
+	m := &raftdef.Message{Kind: raftdef.MsgInstallSnapshot}
+	require.NotContains(t, received(1, 2, m), "index")
+	m.Install.Index = 7
+	require.Contains(t, received(1, 2, m), "index 7")
 }
