@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/explain/report"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/script"
+	// determinism: no run reads the meter
 	"raftsim/internal/util/activity"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"

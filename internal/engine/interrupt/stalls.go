@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/fault"
 	"raftsim/internal/linux/fileop"
+	// determinism: only constants are used
 	"raftsim/internal/linux/source"
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/operator"

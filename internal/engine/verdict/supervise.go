@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"raftsim/internal/model/statemachine"
+	// determinism: no run reads the meter
 	"raftsim/internal/util/activity"
 )
 
