@@ -158,6 +158,7 @@ func (t *tour) testRule(name string) *script.Scenario {
 	s := c.Scenario(u.Subject, t.seed, u.Faults)
 	if u.Base == nil {
 		s.Name, s.About, s.Origin, s.Seeds = t.s.Name, t.s.About, t.s.Origin, t.s.Seeds
+		s.Cluster.OwnTimeouts = t.s.Cluster.OwnTimeouts
 		return finish(s)
 	}
 	n := &t.s.Network

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/generate/effect"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
@@ -60,6 +61,9 @@ func (u *Setup) configure(w *world) {
 	u.chooseSize(w)
 	u.chooseTiming(w)
 	u.chooseOptions(w)
+	if w.kind == expiriesName && effect.OffersOwnTimeouts(u.Subject) {
+		choose(u, "cluster."+script.OwnTimeouts, &w.s.Cluster.OwnTimeouts, true)
+	}
 	u.chooseClients(w)
 	u.prepareTurn(w)
 	w.loss = (w.s.Cluster.Nodes - 1) / 2

@@ -20,6 +20,9 @@ type Options struct {
 	Timeouts raftdef.Timeouts
 	// PreVote and CheckQuorum are as in [raftsim/raft.Config].
 	PreVote, CheckQuorum bool
+	// OwnTimeouts asks an adapter that usually takes its election timeouts from the host to let its core draw them.
+	// Generated tests of timers set it if the subject lists the option own_timeouts. Other seeds keep their runs.
+	OwnTimeouts bool
 	// ReadIndex serves gets with the ReadIndex protocol instead of through the log, on followers too (Raft dissertation
 	// §6.4).
 	ReadIndex bool

@@ -64,6 +64,7 @@ func addOptions(examples map[string]string) {
 		{"lease", "<<400ms|1ms>>", "reads: lease, check_quorum: true, ", "", ""},
 		{"clock_drift", "<<0%|50%>>", "reads: lease, check_quorum: true, lease: 120ms, ", "", ""},
 		{"disk", "<<posix|linux>>", "", "{during: 2s..4s, disk: {crash: 3}}, " + restart, ""},
+		{"own_timeouts", "<<false|true>>", "", "", ""},
 		{"batch_delay", "<<5ms|0>>", "", "", busy},
 		{"snapshot_every", "<<100000|5>>", "", outage, ""},
 		{"snapshot_keep", "<<1000|0>>", "snapshot_every: 5, ", outage, ""},

@@ -141,6 +141,7 @@ func (s *shrinker) plainCluster() {
 		func(c *script.Cluster) { c.MaxAppended = 0 },
 		func(c *script.Cluster) { c.BatchDelay = 0 },
 		func(c *script.Cluster) { c.POSIXDisks = false },
+		func(c *script.Cluster) { c.OwnTimeouts = false },
 	} {
 		c := s.changed()
 		was := c.Cluster

@@ -64,7 +64,8 @@ func generatedScenarios(t *testing.T) (all []*script.Scenario) {
 		require.NoError(t, err)
 		all = append(all, f.With(1))
 	}
-	return all
+	core := &subject.Subject{Name: "core", Options: []string{script.OwnTimeouts}}
+	return append(all, generate.Expiries(1, generate.Setup{Subject: core}))
 }
 
 // A key that no generated test has is never combined with the others, so its false alarms reach users first.

@@ -67,6 +67,7 @@ func (c *Case) Scenario(under *subject.Subject, seed uint64, faults faultmodel.S
 	s, err := script.Read(c.Path(), []byte(w.text(c)))
 	if err == nil { // positions must refer to the formatted text, which is what reports show
 		w.addOddNode(c, s)
+		s.Cluster.OwnTimeouts = c.Name == "random-timeouts" && effect.OffersOwnTimeouts(under)
 		s, err = script.Read(c.Path(), script.Format(s))
 	}
 	if err != nil {

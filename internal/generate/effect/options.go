@@ -28,6 +28,8 @@ func Option(under *subject.Subject, key string) capability.Gap {
 	switch feature := optionFeatures[key]; {
 	case key == "nodes" || key == "late" || key == "disk": // the simulator applies them
 		return capability.Gap{}
+	case key == script.OwnTimeouts && !OffersOwnTimeouts(under):
+		return capability.Gap{Reason: "the subject has only one way to draw its timeouts"}
 	case caps.Has(capability.Internals):
 		return capability.Gap{}
 	case timeout && under.Timing.Fixed():
@@ -44,6 +46,11 @@ func Option(under *subject.Subject, key string) capability.Gap {
 		return steppedOption(under, key)
 	}
 	return undeclared(key)
+}
+
+// OffersOwnTimeouts reports whether a scenario can choose between the core's random timeouts and raftsim's.
+func OffersOwnTimeouts(under *subject.Subject) bool {
+	return under != nil && slices.Contains(under.Options, script.OwnTimeouts)
 }
 
 // steppedOption covers the options that the host of a stepped core applies itself.
@@ -73,7 +80,7 @@ func undeclared(key string) capability.Gap {
 func optionValue(under *subject.Subject, key, value string) capability.Gap {
 	gap, caps := Option(under, key), under.Capabilities()
 	if caps.Has(capability.Internals) && key != "disk" {
-		return capability.Gap{}
+		return gap
 	}
 	switch key {
 	case "pre_vote", "check_quorum":

@@ -12,11 +12,14 @@ var (
 		"snapshot_every", "snapshot_keep", "snapshot_chunk",
 		"max_inflight", "max_inflight_bytes", "max_uncommitted_bytes", "session_ttl", "segment_bytes",
 		"max_append_bytes", "max_entries", "max_apply", "max_reads", "max_sessions", "snapshot_write", "max_appended",
-		"batch_delay", "disk", "late",
+		"batch_delay", "disk", "late", OwnTimeouts,
 	}
 	readsWords = []string{"log", "index", "lease"}
 	diskWords  = []string{"linux", "posix"}
 )
+
+// OwnTimeouts is the key of [Cluster].OwnTimeouts.
+const OwnTimeouts = "own_timeouts"
 
 // normalDrift is the bound on clocks that leases count with unless a file says otherwise, in parts per million.
 const normalDrift PPM = 1000
@@ -50,6 +53,9 @@ func (r *reader) cluster(n *node) {
 	if n := f.get("disk"); n != nil {
 		word, _ := r.word(n, "set of disk rules", diskWords)
 		c.POSIXDisks = word == "posix"
+	}
+	if n := f.get(OwnTimeouts); n != nil {
+		c.OwnTimeouts = r.yes(n)
 	}
 	r.timing(f)
 	r.reads(f)

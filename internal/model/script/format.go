@@ -134,6 +134,7 @@ func (w *writer) cluster(c *Cluster) {
 		}
 	}
 	add(c.BatchDelay != 0, "batch_delay: %v", max(c.BatchDelay, 0))
+	add(c.OwnTimeouts, "own_timeouts: %v", true)
 	add(c.POSIXDisks, "disk: %v", "posix")
 	add(c.PreVote, "pre_vote: %v", true)
 	add(c.CheckQuorum, "check_quorum: %v", true)

@@ -124,6 +124,8 @@ func clusterSchema() *jsonschema.Schema {
 		property{"disk", "What a power failure may do to a program's files: what ext4, XFS or btrfs can do, or all " +
 			"that POSIX allows. The built-in Raft and stepped cores always get posix.",
 			with(oneWord(diskWords...), "linux")},
+		property{OwnTimeouts, "With the etcd adapters, the library draws its election timeouts instead of raftsim. " +
+			"Timeout fuzzing and rules/random-timeouts set it.", with(yes(), false)},
 		property{"pre_vote", "Enables PreVote: a node checks that it could win before it starts an election.",
 			with(yes(), false)},
 		property{"check_quorum",

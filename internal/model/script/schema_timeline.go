@@ -58,7 +58,8 @@ func actionSchema() *jsonschema.Schema {
 	clock := object("",
 		property{"drift", "How much faster than true time the clocks run; negative is slower.",
 			matching(`^-?` + strings.TrimPrefix(percentPattern, "^"))},
-		property{"jump", "Steps the clocks forward, or back if negative.", matching(`^-?` + timePattern + `$`)},
+		property{"jump", "Steps the clocks forward, or back if negative. " +
+			"A program's monotonic clock follows only forward steps.", matching(`^-?` + timePattern + `$`)},
 		property{"offset", "Sets the clocks ahead of true time, or behind if negative. Excludes jump.",
 			matching(`^-?` + timePattern + `$`)})
 	clock.MinProperties = &least

@@ -93,6 +93,8 @@ type Cluster struct {
 	// POSIXDisks lets a crash do to a program's files whatever POSIX allows, instead of only what ext4, XFS or btrfs
 	// can do.
 	POSIXDisks bool
+	// OwnTimeouts makes an adapter that offers the choice use its core's random timeouts instead of raftsim's.
+	OwnTimeouts bool
 	// Lease is the lease duration for ReadsLease, and ClockDrift the drift bound that it assumes.
 	Lease      time.Duration
 	ClockDrift PPM

@@ -16,7 +16,10 @@ type core struct {
 	host    *subject.Host
 	storage *storage
 	mode    mode
+	// random seeds the library's draw of its election timeout. Unless the scenario sets own_timeouts, Ready overwrites
+	// the result through timeout, because saved failures depend on the host's draws.
 	random  *source
+	timeout *int
 	// pending is the latest Ready. writing reports whether the next one has to wait for it.
 	pending          etcd.Ready
 	writing, durable bool
@@ -69,11 +72,15 @@ func newCore(host *subject.Host, m mode) (*core, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &core{RawNode: node, host: host, storage: store, mode: m, random: random}, nil
+	timeout := subject.Field[int](node, "raft", "randomizedElectionTimeout")
+	return &core{RawNode: node, host: host, storage: store, mode: m, random: random, timeout: timeout}, nil
 }
 
 // Ready implements [subject.Core].
 func (c *core) Ready(out *subject.Ready[message]) bool {
+	if !c.host.OwnTimeouts {
+		*c.timeout = c.host.ElectionTimeout()
+	}
 	if c.writing || !c.HasReady() {
 		return false
 	}

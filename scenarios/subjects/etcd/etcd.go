@@ -32,11 +32,13 @@ func (m mode) async() bool { return m == modeAsync || m == modeEarly }
 
 func newSubject(name string, m mode, unchecked ...string) *subject.Subject {
 	return subject.Stepped[message]{
-		Name:        name,
-		Version:     version,
-		New:         func(host *subject.Host) (subject.Core[message], error) { return newCore(host, m) },
-		Unjudged:    unchecked,
-		Options:     []string{"max_inflight", "max_inflight_bytes", "max_uncommitted_bytes", "max_append_bytes"},
+		Name:     name,
+		Version:  version,
+		New:      func(host *subject.Host) (subject.Core[message], error) { return newCore(host, m) },
+		Unjudged: unchecked,
+		Options: []string{
+			"max_inflight", "max_inflight_bytes", "max_uncommitted_bytes", "max_append_bytes", "own_timeouts",
+		},
 		Blocking:    m == modeBlocking,
 		Batches:     m == modeBlocking, // the seeds of the documented bugs need the other modes as they are
 		RetryReads:  true,

@@ -16,6 +16,18 @@ func TestTheLibrarysOwnDrawIsTested(t *testing.T) {
 	}
 }
 
+func TestTimeoutFuzzingUsesTheLibrarysDraw(t *testing.T) {
+	o := scenarios.Options{Subject: Sync}
+	for seed := range uint64(20) {
+		s := load(t, scenarios.FuzzTimeouts).For(Sync, seed)
+		own := scenarios.File{Scenario: s}.Run(seed, o)
+		s.Cluster.OwnTimeouts = false
+		if hosts := (scenarios.File{Scenario: s}).Run(seed, o); hosts.Fingerprint == own.Fingerprint && s.Cluster.Nodes > 1 {
+			t.Errorf("seed %d: the run is the same with the host's draw", seed)
+		}
+	}
+}
+
 func TestParallelRunsDrawFromTheirOwnSeeds(t *testing.T) {
 	f := load(t, scenarios.FuzzTimeouts)
 	var runs sync.WaitGroup

@@ -1,9 +1,9 @@
-# The leader n3 is partitioned, and the others elect n1 after one election timeout. n3 checks its quorum only once per
+# The leader n3 is partitioned, and the others elect n2 after one election timeout. n3 checks its quorum only once per
 # election timeout, so it takes up to two to notice, and it serves reads until then.
 name: lease-cut-off
 about: A partitioned leader serves a stale lease read after a new leader has acknowledged a write.
 duration: 1s
-seeds: 40
+seeds: 50
 subject: etcd v3.7.0
 cluster:
   nodes: 3

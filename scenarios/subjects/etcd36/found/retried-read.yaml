@@ -2,7 +2,7 @@
 name: retried-read
 about: A late heartbeat response for a retried ReadIndex confirms a later read.
 duration: 2s
-seeds: 1
+seeds: 2
 subject: etcd v3.6.0
 cluster: {nodes: 3, reads: index}
 network: {latency: 5ms}

@@ -1,7 +1,7 @@
 # A generated run in which a removed leader blocks the elections of a larger cluster.
 name: fuzz-48
 duration: 1.263s
-seeds: 781
+seeds: 472
 cluster:
   nodes: 5
   election_timeout: 150ms..190ms
