@@ -134,6 +134,7 @@ func (n *Node) Pace(p fault.Pace) {
 		c.paused = p.Change == fault.Waits
 		c.setWaiting(now)
 	case fault.Busy, fault.Idle:
+		n.noteLongSyncs()
 		c.busy = p.Change == fault.Busy
 		c.setWaiting(now - p.By)
 	case fault.WallClockSetBack:
@@ -159,6 +160,13 @@ func (n *Node) Pace(p fault.Pace) {
 		n.transfer.requested = n.m.world.Event()
 	case fault.TransferAccepted:
 		n.beginTransfer(p.Peer)
+	}
+}
+
+// noteLongSyncs reports an exemption if a program has been syncing for long enough to hide a late timer.
+func (n *Node) noteLongSyncs() {
+	if c := &n.clock; c.busy && !c.paused && c.read(n.m.world.Now())-c.waits[len(c.waits)-1].from > n.limits.silence {
+		n.m.suspended = true
 	}
 }
 

@@ -82,7 +82,7 @@ func (n *Node) reachableSince(peer raftdef.NodeID) (since time.Duration) {
 func comesBetween(f *fault.Fault, a, b raftdef.NodeID) bool {
 	isEnd := func(id raftdef.NodeID) bool { return id == a || id == b }
 	switch kind := fault.PropertiesOf(f.Kind); {
-	case kind.Passive:
+	case kind.Passive, f.Kind == fault.Timeouts && f.Start.At == 0: // a node's first timeouts are its configuration
 		return false
 	case len(f.Links) > 0 || kind.Obstruction == fault.ObstructsLinks:
 		return fault.Separates(f, a, b) ||

@@ -57,8 +57,10 @@ func (n *Node) Configure(s Settings) {
 		}
 	default:
 		// The bounds are measured, or are settings whose meaning the subject chooses. Only a factor of two is certain.
+		// A narrow range may be either end of the usual one, from one timeout to two. The samples of a loop that sleeps
+		// and then checks are sums of two sleeps, and seldom come near its minimum.
 		l.lag = wireLag
-		l.shortest, l.longest = s.ElectionMin/2, 2*max(s.ElectionMax, 2*s.ElectionMin)
+		l.shortest, l.longest = min(s.ElectionMin, s.ElectionMax/2)/2, 2*max(s.ElectionMax, 2*s.ElectionMin)
 		l.silence = max(3*s.Heartbeat, s.ElectionMin)
 	}
 	if s.Lease > s.ElectionMin { // a timer that fires during the lease starts again

@@ -125,6 +125,7 @@ func (m *Monitor) Sweep() {
 	for i := range m.nodes {
 		n := &m.nodes[i]
 		period = max(period, 2*n.settings.ElectionMax)
+		n.noteLongSyncs()
 		switch {
 		case !n.up || m.evidence == Reports:
 		case n.role == raftdef.Leader:

@@ -225,6 +225,12 @@ var limits = []limit{
 		b.status[1].LastIndex, b.status[1].Commit = 5, 5
 		b.leads(d, 50*ms, 2)
 	}},
+	{"timeouts per node", "retry-late", timers.Exact, 900 * ms, 2 * time.Second, func(b *bench, d time.Duration) {
+		b.world.Faults().Open(&fault.Fault{Kind: fault.Timeouts, Nodes: []raftdef.NodeID{2}})
+		b.wins()
+		b.status[1].LastIndex, b.status[1].Commit = 5, 5
+		b.leads(d, 50*ms, 2)
+	}},
 	{"leader", "leader-without-quorum", timers.Exact, 500 * ms, 501 * ms, func(b *bench, d time.Duration) {
 		b.wins()
 		b.leads(d, 50*ms)

@@ -1,7 +1,10 @@
 package timers_test
 
 import (
+	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/engine/timers"
 	"raftsim/internal/fault"
@@ -61,6 +64,13 @@ func (b *bench) losesThird(s transport.State) {
 var programLimits = []limit{
 	{"wall clock set back", "election-late", timers.Wire, 609 * ms, 610 * ms,
 		silentAfter(paced(fault.Pace{Change: fault.WallClockSetBack, By: time.Minute}))},
+	{"narrow measured range", "election-early", timers.Wire, 140 * ms, 139 * ms, func(b *bench, d time.Duration) {
+		b.Configure(timers.Settings{Timeouts: raftdef.Timeouts{ElectionMin: 480 * ms, ElectionMax: 600 * ms}})
+		for range 10 {
+			b.after(50 * ms).accepts()
+		}
+		b.after(d).writes(wire.Vote, 2, 2)
+	}},
 	{"partitioned", "election-late", timers.Wire, 610 * ms, 611 * ms, silentAfter(func(b *bench) { b.partitions(1) })},
 	{"waits for another peer", "election-late", timers.Wire, 610 * ms, 611 * ms, silentAfter(func(b *bench) {
 		b.PathChanged(2, transport.Waiting, false)
@@ -125,4 +135,20 @@ var programLimits = []limit{
 		b.Read(&wire.Message{Kind: wire.AppendReply, From: 3, To: 1, Term: 3, Has: wire.HasOK})
 		b.after(d).writes(wire.Vote, 2, 4)
 	}},
+}
+
+func TestLongSyncsAreAnExemption(t *testing.T) {
+	for length, exempt := range map[time.Duration]bool{160 * ms: false, 161 * ms: true} {
+		for _, ends := range []bool{false, true} {
+			b := newBench(t, timers.Wire)
+			b.after(50 * ms).accepts()
+			b.Pace(fault.Pace{Change: fault.Busy})
+			b.after(length)
+			if ends {
+				b.Pace(fault.Pace{Change: fault.Idle})
+			}
+			b.monitor.End()
+			require.Equal(t, exempt, b.monitor.Suspended(), "%v, ends: %t", length, ends)
+		}
+	}
 }
