@@ -101,6 +101,10 @@ func (r *Rate) chance() float64 {
 	return first / (1 - (n-k)*p/((k+1)*(1-p)))
 }
 
+func (r *Rate) excessive() bool {
+	return r.chance() < 1/float64(falseWarnings*len(outage.Tests())*outage.Circumstances) // each rate has its own chance
+}
+
 func logFactorial(n float64) float64 {
 	log, _ := math.Lgamma(n + 1) // the second result is the sign
 	return log
@@ -111,12 +115,11 @@ func (h *Harm) Excessive() (found []Rate) {
 	if h == nil {
 		return nil
 	}
-	limit := 1 / float64(falseWarnings*len(outage.Tests())*outage.Circumstances) // every rate has its own chance
 	byName := func(a, b Rate) int {
 		return cmp.Or(cmp.Compare(a.Test, b.Test), cmp.Compare(a.Circumstance, b.Circumstance))
 	}
 	for _, r := range slices.SortedFunc(slices.Values(h.Rates), byName) { // their order is that of the runs and shards
-		if !slices.Contains(outage.Tests(), r.Test) || !(r.chance() < limit) {
+		if !slices.Contains(outage.Tests(), r.Test) || !r.excessive() {
 			continue
 		}
 		i := slices.IndexFunc(found, func(other Rate) bool { return other.Test.Kind() == r.Test.Kind() })
@@ -141,8 +144,13 @@ func (r *Rate) Warning() Warning {
 	return Warning{ID: k.Check + "/" + k.Code, Detail: detail, Rule: k.Rule, Runs: r.Runs, Replay: r.Replay}
 }
 
-// leastFailovers is the number of failovers below which even a subject that fails them all may get no warning.
-const leastFailovers = 8
+// CanWarn reports whether a subject that had failed every trial would get the warning of a test.
+func (h *Harm) CanWarn(test outage.Test) bool {
+	return slices.ContainsFunc(h.Rates, func(r Rate) bool {
+		r.Failed = r.Trials
+		return slices.Contains(outage.Tests(), r.Test) && r.Test.Kind() == test.Kind() && r.excessive()
+	})
+}
 
 // gaps lists what a campaign of some runs has left out. h may be nil.
 func (h *Harm) gaps(runs uint64) (gaps Gaps) {
@@ -162,9 +170,12 @@ func (h *Harm) gaps(runs uint64) (gaps Gaps) {
 	if h.HostDraws {
 		gaps = append(gaps, NewGap(AreaGap, "the randomness of timeouts", outage.HostDraws, outage.SeedTheDraw))
 	}
-	if !slices.ContainsFunc(h.Rates, func(r Rate) bool { return r.Test == outage.Slow && r.Trials >= leastFailovers }) {
-		gaps = append(gaps, NewGap(AreaGap, "the length of failovers",
-			"too few were seen among healthy nodes on fast, reliable links", remedy))
+	const tooFew = "too few failovers were seen among healthy nodes on fast, reliable links"
+	switch {
+	case !h.CanWarn(outage.Slow):
+		gaps = append(gaps, NewGap(AreaGap, "the length of failovers", tooFew, remedy))
+	case !h.CanWarn(outage.Split):
+		gaps = append(gaps, NewGap(AreaGap, "the rate of split votes", tooFew, remedy))
 	}
 	return gaps
 }

@@ -58,3 +58,13 @@ func TestWarningNeedsTheStatedChance(t *testing.T) {
 		require.Len(t, (&triage.Harm{Rates: []triage.Rate{rate}}).Excessive(), warnings, failed)
 	}
 }
+
+// All of 15 fair coins show heads once in 32,768 tries, which is more often than the limit.
+func TestTooFewTrialsCannotWarn(t *testing.T) {
+	for trials, enough := range map[uint64]bool{0: false, 15: false, 16: true} {
+		half := int64(trials) * outage.Certain / 2
+		h := triage.Harm{Rates: []triage.Rate{{Test: outage.Slow, Trials: trials, Allowed: half}}}
+		require.Equal(t, enough, h.CanWarn(outage.Slow), trials)
+		require.False(t, h.CanWarn(outage.Split))
+	}
+}
