@@ -194,7 +194,7 @@ func (ch chart) meanCell(c *Combination) cell {
 	if d == nil {
 		return cell{text: "-"}
 	}
-	return cell{d.Mean().Number, d.Format(d.Mean()), d.Format(d.Quantile(990))}
+	return cell{d.Mean().Number, d.Format(d.Mean()), d.cells()[slices.Index(statisticTitles, "p99")]}
 }
 
 // heatMap has a row for each value of the first axis, and a column for each value of the second.
