@@ -156,7 +156,11 @@ func (w *World) RunUntil(t time.Duration) {
 		if !ok {
 			break
 		}
-		w.handle(e)
+		if e.kind() == queuedMessage && len(w.cuts) == 0 { // most events; this saves two calls and an indirect jump
+			w.deliver(e, w.nodes[e.id()-1], w.packets.at(e.ref()))
+		} else {
+			w.handle(e)
+		}
 		if w.event >= w.patience.next {
 			w.look()
 		}

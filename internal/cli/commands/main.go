@@ -8,6 +8,7 @@ import (
 	"context"
 	"os"
 	"os/signal"
+	"runtime"
 	"time"
 
 	"raftsim/internal/builtin"
@@ -29,6 +30,7 @@ const repeatedSignal = 500 * time.Millisecond
 // Main runs the process's command line and exits. Without a subject it tests the built-in Raft.
 func Main(ext console.Extension, under ...*subject.Subject) {
 	collector.Seldom()
+	runtime.MemProfileRate = 0 // package sharing links the heap profiler, and turns it on when it needs it
 	if len(under) == 1 && under[0] != nil && subprocess.Wanted() {
 		subprocess.Serve(under[0])
 	}
