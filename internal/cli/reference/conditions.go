@@ -108,7 +108,7 @@ var conditions = map[string]string{
 	"replicas-identical/behind":    "A node's applied index stays below another's.",
 	"replicas-identical/lasting-difference": "The hashes of two servers stay different, and the digest has no " +
 		"index.",
-	"replicas-identical/no-digest": "The digest's steps keep failing on one node, but succeed on another.",
+	"replicas-identical/no-digest": "The digest's steps fail on one node for at least 10 s, but succeed on another.",
 
 	"workload/command-failed": "A command exits with a code other than 0, or dies of a signal. After " +
 		"a failed first_ command, no other runs.",

@@ -17,6 +17,9 @@ const (
 	// confirmRounds is how long two digests must stay as they are to count as different. The steps of a digest are not
 	// atomic, and a server may apply an entry to its store after it has advanced its index.
 	confirmRounds = 4
+	// firstDigestTime is the least time that a replica gets for its first digest. A server's start-up has retries that do
+	// not shrink with its election timeout: etcd serves no client until it repeats a lost proposal, after over 5 s.
+	firstDigestTime = 10 * time.Second
 	// exemptNotCompared: a replica was left out of the comparison, because it lagged and was not required to catch up.
 	exemptNotCompared exemption = "replica-not-compared"
 )
@@ -87,7 +90,8 @@ func (r *Run) compareDigests() (hash string, agreed bool) {
 		if bound < waited && waited <= limit {
 			p.exempt(exemptBacklog)
 		}
-		if waited > limit || waited > 2*confirmRounds*c.round && agree(c.required()) {
+		overdue := waited > limit && (waited > firstDigestTime || !c.awaitsFirstDigest())
+		if overdue || waited > 2*confirmRounds*c.round && agree(c.required()) {
 			c.conclude()
 			return "", false
 		}
@@ -119,6 +123,10 @@ func (r *Run) showReplicas() {
 
 func (c *digestCheck) required() []*digested {
 	return slices.DeleteFunc(slices.Clone(c.replicas), func(d *digested) bool { return !d.required })
+}
+
+func (c *digestCheck) awaitsFirstDigest() bool {
+	return slices.ContainsFunc(c.replicas, func(d *digested) bool { return d.required && len(d.seen) == 0 })
 }
 
 // agree reports whether there is a digest that all of the replicas have reported, or nothing to compare.

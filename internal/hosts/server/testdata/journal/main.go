@@ -25,6 +25,7 @@ var (
 	version = flag.String("version", "1", "printed at the start")
 	bug     = flag.String("bug", "", "deliberate misbehavior")
 
+	started = time.Now()
 	mu      sync.Mutex
 	journal *os.File
 	// records holds lines of the form "checksum key value".
@@ -147,6 +148,9 @@ func serve(w http.ResponseWriter, r *http.Request) string {
 		return strings.Join(records, "")
 	case key == "/digest" && *bug == "no-digest" && *name == "n3" && len(records) > 20:
 		w.WriteHeader(http.StatusInternalServerError)
+	case key == "/digest" && *bug == "late-digest" && *name == "n3" && len(records) > 20 &&
+		time.Since(started) < 9*time.Second:
+		w.WriteHeader(http.StatusServiceUnavailable)
 	case key == "/digest":
 		return fmt.Sprint(len(records), " ", sum(strings.Join(records, "")))
 	case key == "/compact" && *name != "n1":
