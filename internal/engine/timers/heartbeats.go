@@ -40,6 +40,8 @@ type peer struct {
 	last      raftdef.Index
 	// append and vote are the peer's requests that await their replies.
 	append, vote request
+	// votedIn is the last term in which a program has read the peer's vote.
+	votedIn raftdef.Term
 }
 
 func (n *Node) lead() {

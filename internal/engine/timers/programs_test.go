@@ -86,6 +86,11 @@ var programLimits = []limit{
 	})},
 	{"candidate", "election-late", timers.Wire, 1010 * ms, 1011 * ms, silentAfter(func(b *bench) {
 		b.after(200*ms).writes(wire.Vote, 2, 2)
+		b.writes(wire.Vote, 3, 2)
+		b.Read(&wire.Message{Kind: wire.VoteReply, From: 3, To: 1, Term: 2})
+	})},
+	{"silent winner", "first-heartbeat-late", timers.Wire, 1010 * ms, 1011 * ms, silentAfter(func(b *bench) {
+		b.after(200*ms).writes(wire.Vote, 2, 2)
 		b.exchanges(wire.Vote, 3, 2)
 	})},
 	{"wire", "first-heartbeat-late", timers.Wire, 35 * ms, 36 * ms, func(b *bench, d time.Duration) {

@@ -39,6 +39,7 @@ func (n *Node) Read(w *wire.Message) {
 	}
 	if m.kind == wire.VoteReply && m.ok {
 		n.granted = request{Stamp: n.stamp(Elected, w.From), term: m.term}
+		n.peers[w.From].votedIn = m.term
 	}
 	n.noteArrival(w.From, m)
 	n.received(w.From, m)
@@ -77,6 +78,12 @@ func (n *Node) Wrote(w *wire.Message) {
 		n.paths[w.To].fed = n.m.world.Now()
 	}
 	n.deposed = n.deposed || m.kind == wire.TimeoutNow
+}
+
+// hasWon reports whether a candidate has read the votes of a quorum.
+func (n *Node) hasWon() bool {
+	voted := func(id raftdef.NodeID) bool { return id == n.id || n.peers[id].votedIn == n.term }
+	return n.role == raftdef.Candidate && n.granted.term == n.term && n.m.cluster.Quorum(n.id, voted)
 }
 
 // solitude is a period in which no message that may restart the election timer has reached a node. Its campaigns may
