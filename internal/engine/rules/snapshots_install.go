@@ -33,10 +33,18 @@ var (
 // compactWithout has a leader compact its log while a follower is down. It restarts the follower with its snapshots
 // held, and returns the last chunk of the first of them, or nil. If the leader waits for each chunk, that is nil too.
 func compactWithout(d *situation.Tester, leader, follower raftdef.NodeID) (*trace.Event, *driver.Hold) {
+	compactDuringAbsence(d, leader)
+	return restartForSnapshot(d, follower)
+}
+
+func compactDuringAbsence(d *situation.Tester, leader raftdef.NodeID) {
 	d.AwaitAbsence()
 	d.Fill(leader, d.SnapshotWrites())
 	d.Wait(d.Heartbeats(2))
 	d.AwaitSnapshotTimer()
+}
+
+func restartForSnapshot(d *situation.Tester, follower raftdef.NodeID) (*trace.Event, *driver.Hold) {
 	from := d.Trace().Mark()
 	held := d.Hold("snapshots", d.Voters(), nodeset.Just(follower), func(m *wire.Message) bool {
 		return m.Kind == wire.Snapshot && !m.Partial
@@ -138,8 +146,13 @@ func snapshotOverConflict(d *situation.Tester) {
 		}
 	}
 	d.Crash(v.old)
-	d.EndFaults() // the appends that would repair its log are lost
-	snapshot, held := compactWithout(d, v.leader, v.old)
+	d.EndFaults()
+	compactDuringAbsence(d, v.leader)
+	// The appends that would repair its log are lost, except for those that still wait for a connection.
+	d.Hold("earlier entries", v.rest, nodeset.Just(v.old), func(m *wire.Message) bool {
+		return m.Kind == wire.Append && m.Index <= v.base.Index && len(m.Entries) > 0
+	})
+	snapshot, held := restartForSnapshot(d, v.old)
 	if snapshot == nil {
 		return
 	}
