@@ -79,7 +79,7 @@ func (r *Run) compareDigests() (hash string, agreed bool) {
 	}
 	start := max(r.Now(), w.HeldUp(p.nodes)) + r.startup()
 	bound, search := progressRounds*c.round, p.newSlowBacklog()
-	limit := bound
+	limit, lateStart := bound, time.Duration(0)
 	for pause := p.interval(); !agree(c.replicas); pause = min(2*pause, c.round) {
 		waited := r.Now() - start
 		r.steady.look(p, start)
@@ -90,8 +90,10 @@ func (r *Run) compareDigests() (hash string, agreed bool) {
 		if bound < waited && waited <= limit {
 			p.exempt(exemptBacklog)
 		}
-		overdue := waited > limit && (waited > firstDigestTime || !c.awaitsFirstDigest())
-		if overdue || waited > 2*confirmRounds*c.round && agree(c.required()) {
+		if waited <= firstDigestTime && c.awaitsFirstDigest() { // it may add an entry, which the others then have to show
+			lateStart = waited + 2*confirmRounds*c.round
+		}
+		if waited > max(limit, lateStart) || waited > 2*confirmRounds*c.round && agree(c.required()) {
 			c.conclude()
 			return "", false
 		}

@@ -129,9 +129,9 @@ func TestOperator(t *testing.T) {
 		r, _ := operate(t, open(t, file(strings.Replace(journalFile, "?P<index>", "", 1)), "-bug=diverge"))
 		require.Equal(t, "lasting-difference", r.Code, r.Line())
 
-		hasty := file(strings.Replace(journalFile, "100ms..200ms", "30ms..60ms", 1))
-		r, _ = operate(t, open(t, hasty, "-bug=late-digest"))
+		r, _ = operate(t, with("late-digest"))
 		requireExercised(t, r)
+		require.NotContains(t, r.Exemptions, "replica-not-compared")
 
 		r, _ = operate(t, correct, "{at: 1s, partition: [n3, rest]}")
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())

@@ -20,6 +20,9 @@ import (
 
 const primary = "http://127.0.1.1:7000"
 
+// lateStart is over 40 election timeouts after the end of a test's timeline, but less than 10 s.
+const lateStart = 13500 * time.Millisecond
+
 var (
 	name    = flag.String("name", "", "node name")
 	version = flag.String("version", "1", "printed at the start")
@@ -149,8 +152,15 @@ func serve(w http.ResponseWriter, r *http.Request) string {
 	case key == "/digest" && *bug == "no-digest" && *name == "n3" && len(records) > 20:
 		w.WriteHeader(http.StatusInternalServerError)
 	case key == "/digest" && *bug == "late-digest" && *name == "n3" && len(records) > 20 &&
-		time.Since(started) < 9*time.Second:
+		time.Since(started) < lateStart:
 		w.WriteHeader(http.StatusServiceUnavailable)
+	case key == "/digest" && *bug == "late-digest" && time.Since(started) > lateStart:
+		// The late node adds an entry when it starts to serve, which the others show a little later.
+		index := len(records)
+		if *name == "n3" || time.Since(started) > lateStart+500*time.Millisecond {
+			index++
+		}
+		return fmt.Sprint(index, " ", sum(strings.Join(records, "")))
 	case key == "/digest":
 		return fmt.Sprint(len(records), " ", sum(strings.Join(records, "")))
 	case key == "/compact" && *name != "n1":
