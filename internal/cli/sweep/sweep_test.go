@@ -90,6 +90,14 @@ func TestPlotsAreWellFormed(t *testing.T) {
 	require.Subset(t, names, []string{"failover-cdf", "failover-mean", "failover-heat", "pass_rate-heat"})
 }
 
+func TestHeatMapNeedsEnoughRunsForP99(t *testing.T) {
+	p99 := func(seeds uint64) string {
+		return chart{metric: Elections}.meanCell(runSweep(t, "dissertation-wan", seeds).Combinations[0]).detail
+	}
+	require.Equal(t, unmeasured, p99(99))
+	require.Regexp(t, `^\d+$`, p99(100))
+}
+
 func TestScaleCoversItsRange(t *testing.T) {
 	for _, r := range [][2]float64{{0, 0}, {1, 1}, {0, 0.3}, {0.0004, 12}, {0.03, 3}, {2, 1e4}} {
 		s := newScale(r[0], r[1], 0, 1)
