@@ -371,9 +371,11 @@ func (n *Node) reportLate(k *failure.Kind, since Stamp, f failure.Fields) {
 			f, limit = n.facts(cleared, n.ran(visible), n.settings.ElectionMax), n.limits.longest+n.backoff(cleared)
 		}
 		limit += n.dialTime(peer, f.From)
-		if n.hasWon() { // it may lead in silence, and then has no election timer
+		// A winner has no election timer. Waiting for its heartbeat timer cannot explain so long a silence.
+		if n.hasWon() {
 			won := n.granted.Stamp
-			k, f = FirstHeartbeatLate, n.facts(won, n.ran(won.At), n.settings.Heartbeat)
+			k, f = HeartbeatLate, failure.Formerly(n.facts(won, n.ran(won.At), n.settings.Heartbeat), k)
+			f.Peer = peer
 			limit += max(visible-won.At, 0)
 		}
 	}

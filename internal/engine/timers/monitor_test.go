@@ -26,6 +26,7 @@ type bench struct {
 	members raftdef.Configuration
 	status  [4]raftdef.Status
 	codes   []string
+	former  []string
 	calls   uint64
 }
 
@@ -40,6 +41,7 @@ func (b *bench) Quorum(_ raftdef.NodeID, selected func(raftdef.NodeID) bool) boo
 func (b *bench) Breach(k *failure.Kind, f failure.Fields) {
 	if f.Node == 1 && !slices.Contains(b.codes, k.Code) {
 		b.codes = append(b.codes, k.Code)
+		b.former = append(b.former, f.CodesWas...)
 	}
 }
 

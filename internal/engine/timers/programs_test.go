@@ -43,6 +43,11 @@ func silentAfter(events func(*bench)) func(*bench, time.Duration) {
 	}
 }
 
+func winsElection(b *bench) {
+	b.after(200*ms).writes(wire.Vote, 2, 2)
+	b.exchanges(wire.Vote, 3, 2)
+}
+
 func reconnects(s transport.State) func(*bench) {
 	return func(b *bench) {
 		b.PathChanged(3, s, true)
@@ -89,10 +94,7 @@ var programLimits = []limit{
 		b.writes(wire.Vote, 3, 2)
 		b.Read(&wire.Message{Kind: wire.VoteReply, From: 3, To: 1, Term: 2})
 	})},
-	{"silent winner", "first-heartbeat-late", timers.Wire, 1010 * ms, 1011 * ms, silentAfter(func(b *bench) {
-		b.after(200*ms).writes(wire.Vote, 2, 2)
-		b.exchanges(wire.Vote, 3, 2)
-	})},
+	{"silent winner", "heartbeat-late", timers.Wire, 1010 * ms, 1011 * ms, silentAfter(winsElection)},
 	{"wire", "first-heartbeat-late", timers.Wire, 35 * ms, 36 * ms, func(b *bench, d time.Duration) {
 		b.after(200*ms).exchanges(wire.Vote, 2, 2)
 		b.serves(d, 2, 3)
@@ -156,4 +158,12 @@ func TestLongSyncsAreAnExemption(t *testing.T) {
 			require.Equal(t, exempt, b.monitor.Suspended(), "%v, ends: %t", length, ends)
 		}
 	}
+}
+
+func TestSilentWinnerMatchesItsEarlierCode(t *testing.T) {
+	b := newBench(t, timers.Wire)
+	silentAfter(winsElection)(b, 2*time.Second)
+	b.Check()
+	require.Equal(t, []string{"heartbeat-late"}, b.codes)
+	require.Equal(t, []string{"promises/election-late"}, b.former)
 }
