@@ -7,7 +7,6 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/abi"
 	"raftsim/internal/model/capability"
-	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
 )
@@ -57,17 +56,11 @@ func (s *server) capabilities() *capability.Set {
 	return new(c.WithWire(&wire.Dialect{}))
 }
 
-// waiverNotes names the waivers of the server file, and tells those apart that turn no check off.
+// waiverNotes names the waivers of the server file. Any of them may turn a check off, because rules and timer checks
+// consult them too.
 func waiverNotes(c capability.Set) (notes []string) {
-	waived := c.Waived
-	c.Waived = nil
-	for _, name := range waived {
-		ofRule := name == script.Promises || name == capability.PromiseRemovedLeader || name == capability.PromiseTransfer
-		if ofRule || c.ByState(name) || c.ByWire(name) {
-			notes = append(notes, "waived: "+name)
-		} else {
-			notes = append(notes, "waived: "+name+", which has no effect, because this server is not checked for it")
-		}
+	for _, name := range c.Waived {
+		notes = append(notes, "waived: "+name)
 	}
 	return notes
 }
