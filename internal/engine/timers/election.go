@@ -211,8 +211,9 @@ func (n *Node) wonPreVotes() {
 func (n *Node) sentPreVote(to raftdef.NodeID) {
 	first := n.role == raftdef.Follower && n.campaigned < n.must.At
 	if n.m.evidence == Wire && first {
-		first = n.ran(n.ripe) > n.limits.lag+n.handshakeTime(to) && n.clearSince(to) < n.must.At
+		first = n.ran(n.ripe) > n.limits.lag+n.handshakeTime(to) && n.clearSince(to) < n.must.At && !n.mayHoldPreVote(to)
 	}
+	n.peers[to].preVoted = n.m.world.Now()
 	if n.m.evidence == State {
 		n.checkPoll(to)
 	}

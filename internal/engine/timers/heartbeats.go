@@ -42,6 +42,8 @@ type peer struct {
 	append, vote request
 	// votedIn is the last term in which a program has read the peer's vote.
 	votedIn raftdef.Term
+	// preVoted is the time of the last request for the peer's pre-vote.
+	preVoted time.Duration
 }
 
 func (n *Node) lead() {

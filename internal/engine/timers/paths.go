@@ -74,6 +74,12 @@ func (n *Node) clearSince(to raftdef.NodeID) time.Duration {
 	return max(n.connectedSince(to), n.openSince(&n.paths[to].call))
 }
 
+// mayHoldPreVote reports whether a request of an earlier round of pre-votes may still be queued for a peer. After a
+// failure, a program resumes sending in its own time, even if its RPC library has already reconnected.
+func (n *Node) mayHoldPreVote(to raftdef.NodeID) bool {
+	return n.peers[to].preVoted < min(n.paths[to].failed, n.ripe)
+}
+
 // dialTime bounds the brief waits of a request to a peer since a time: none, or those of a new connection.
 func (n *Node) dialTime(to raftdef.NodeID, since time.Duration) time.Duration {
 	g, now := &n.paths[to].socket, n.m.world.Now()

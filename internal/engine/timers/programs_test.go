@@ -167,3 +167,27 @@ func TestSilentWinnerMatchesItsEarlierCode(t *testing.T) {
 	require.Equal(t, []string{"heartbeat-late"}, b.codes)
 	require.Equal(t, []string{"promises/election-late"}, b.former)
 }
+
+func TestQueuedPreVoteIsNoEarlyElection(t *testing.T) {
+	// n1 loses its leader for a time, follows it again, and then writes a pre-vote just after a heartbeat.
+	codes := func(meanwhile func(*bench)) []string {
+		b := newBench(t, timers.Wire)
+		follow := func() {
+			for range 10 {
+				b.after(50 * ms).accepts()
+			}
+		}
+		follow()
+		meanwhile(b.after(200 * ms))
+		follow()
+		b.after(ms).writes(wire.PreVote, 3, 1)
+		return b.codes
+	}
+	fails := func(b *bench) { b.PathChanged(3, transport.Clear, true) }
+	require.Empty(t, codes(fails))
+	require.Equal(t, []string{"election-early"}, codes(func(*bench) {}), "the connection has lasted")
+	require.Equal(t, []string{"election-early"}, codes(func(b *bench) {
+		fails(b)
+		b.after(ms).exchanges(wire.PreVote, 3, 1)
+	}), "the queued request has appeared")
+}
