@@ -9,13 +9,14 @@ import (
 const slurmTask = "SLURM_ARRAY_TASK_"
 
 // SlurmShard returns the shard of a task of a Slurm job array, and its source as [FindShard] does. Outside an array,
-// the source is "".
+// the source is "". An ID is also ignored if neither a total nor the array's range accompanies it, as in a container.
 //
 // If total is 0, the shard is the task's position in the array. Otherwise the task's ID is the zero-based index, so
 // that an array can repeat some shards of an earlier one.
 func SlurmShard(env func(string) string, total uint64) (s Shard, by string, err error) {
 	id := env(slurmTask + "ID")
-	if id == "" {
+	hasRange := env(slurmTask+"MIN")+env(slurmTask+"MAX")+env(slurmTask+"STEP")+env(slurmTask+"COUNT") != ""
+	if id == "" || total == 0 && !hasRange {
 		return Shard{0, 1}, "", nil
 	}
 	r := runner{name: "Slurm", index: slurmTask + "ID"}

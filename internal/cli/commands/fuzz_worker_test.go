@@ -35,6 +35,8 @@ func TestSlurmShards(t *testing.T) {
 		{name: "list with a step", task: "9,0,9,4,4", shard: "10/10"},
 		{name: "list that resembles a range", task: "5,0,12,4,4", err: "ID=5 is not in the range 0-12:4"},
 		{name: "missing variable", task: "1,,3,1,4", err: "SLURM_ARRAY_TASK_MIN=: want a number"},
+		{name: "lone ID", task: "2,,,,", shard: "1/1"},
+		{name: "lone ID with a total", task: "2,,,,", flags: "--shard-total 4", shard: "3/4"},
 		{name: "own seed", task: "1,0,3,1,4", flags: "--seed 1", shard: "1/1"},
 		{name: "own shard", task: "1,0,3,1,4", flags: "--shard 3/5", shard: "3/5"},
 		{name: "own variables", task: "1,0,3,1,4", flags: "--shard-total 5", ownIndex: "2", shard: "3/5"},
