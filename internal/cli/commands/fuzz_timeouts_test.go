@@ -2,6 +2,7 @@ package commands
 
 import (
 	"context"
+	"encoding/json"
 	"regexp"
 	"strings"
 	"testing"
@@ -62,6 +63,18 @@ func TestTimeoutFuzzingReportsItsWorstOutage(t *testing.T) {
 	found := outage.FindStringSubmatch(got.out)
 	require.NotNil(t, found, got.out)
 	require.Equal(t, console.ExitPass, raftsim(t, strings.Fields(found[1])...).code)
+}
+
+func TestUnusedKeysAreWarningsAndGapsInJSON(t *testing.T) {
+	inFolder(t, map[string]string{"slow.yaml": slowCluster})
+	const want = "slow.yaml:5: timeline is not used"
+	for _, verb := range []string{"run", "replay"} {
+		var record struct{ Warnings, Gaps json.RawMessage }
+		got := raftsim(t, verb, "fuzz-timeouts-on:slow.yaml", "--seed", "20", "--json")
+		require.NoError(t, json.Unmarshal([]byte(got.out), &record))
+		require.Equal(t, 1, strings.Count(string(record.Warnings), want), got.out)
+		require.Contains(t, string(record.Gaps), want)
+	}
 }
 
 // warnedRuns gives every generated run a warning, and runs the follow-ups with some options.

@@ -2,6 +2,7 @@ package render
 
 import (
 	"fmt"
+	"slices"
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/retest"
@@ -15,6 +16,7 @@ import (
 	"raftsim/internal/model/interruption"
 	"raftsim/internal/model/signature"
 	"raftsim/internal/util/cmdline"
+	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -149,6 +151,8 @@ func RecordOf(s console.Streams, file scenarios.File, r *scenarios.Result, m *mu
 	}
 	record := NewRecord(s, &decisive, m.Replay(&decisive))
 	record.Known, record.Situations = accepted, triage.Situations(r)
+	// The keys that a generator leaves out are gaps, but released JSON also has them as warnings.
+	record.Warnings = lists.AppendNew(slices.Clip(record.Warnings), file.Ignored(s.Subject)...)
 	if r.Verdict == scenarios.Violation && file.Source != nil {
 		record.ScenarioText = retest.TextOf(file, s.Subject, r.Seed)
 	}
