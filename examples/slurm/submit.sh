@@ -30,7 +30,7 @@ submit() {
     exit 2
   fi
 
-  # Two tasks must never append to one file. The jobs' name identifies the directory.
+  # A second submission would reset the marks and the report. The jobs' name identifies the directory.
   mkdir -p "$dir"
   local name active logs=${dir//%/%%}
   name=raftsim-$(realpath "$dir" | cksum | cut -d' ' -f1)

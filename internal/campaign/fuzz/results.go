@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"time"
 
@@ -178,41 +177,40 @@ type Log struct {
 	afterFailures uint64
 }
 
-// Create creates a results file. It fails if the file exists.
+// Create creates a results file, and locks it until the log is closed. It fails if the file exists.
 func Create(path string, h Header) (*Log, error) {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
-	if errors.Is(err, fs.ErrExist) {
-		return nil, fmt.Errorf("%s already exists; use --resume to continue it", path)
-	}
+	f, err := createLocked(path)
 	if err != nil {
 		return nil, err
 	}
+	return startLog(f, h)
+}
+
+// startLog writes the header to an empty file.
+func startLog(f *lockedFile, h Header) (*Log, error) {
 	l := newLog(f, h)
 	l.put(l.header)
-	return l, l.Flush()
+	if err := l.Flush(); err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+	return l, nil
 }
 
 // Resume opens a results file to continue its campaign, or creates it if it does not exist. It refuses a file with a
 // different format, subject, strategy, first seed, shard, mutant or node count. Of another build's runs, only the
-// failures still count.
+// failures still count. It locks the file until the log is closed, and fails if the file has another writer.
 // It truncates the file after the last totals; any failure recorded after them will be found again.
 func Resume(path string, h Header) (*Log, error) {
-	f, err := os.OpenFile(path, os.O_RDWR, 0)
-	if errors.Is(err, fs.ErrNotExist) {
-		return Create(path, h)
-	}
+	f, err := openLocked(path, os.O_CREATE)
 	if err != nil {
 		return nil, err
 	}
-	if about, err := f.Stat(); err == nil && about.Mode().IsRegular() && about.Size() == 0 {
-		l := newLog(f, h) // a kill came before the first line
-		l.put(l.header)
-		return l, l.Flush()
+	if f.empty { // the file is new, or a kill came before the first line
+		return startLog(f, h)
 	}
-	r, err := resumed(path, f, h)
+	r, err := resumed(path, f.File, h)
 	if err != nil {
-		f.Close()
-		return nil, err
+		return nil, errors.Join(err, f.Close())
 	}
 	l := newLog(f, h)
 	l.totals, l.assertions, l.account = r.totals, &r.assertions, &r.account
@@ -229,13 +227,6 @@ func Resume(path string, h Header) (*Log, error) {
 
 // resumed reads what is in a file and leaves it where there is to be gone on.
 func resumed(path string, f *os.File, h Header) (*recorded, error) {
-	about, err := f.Stat()
-	if err != nil {
-		return nil, err
-	}
-	if !about.Mode().IsRegular() {
-		return nil, fmt.Errorf("cannot resume %s: not a regular file", path)
-	}
 	r, err := read(path, f, func(*Failure) {})
 	if err != nil {
 		return nil, err

@@ -1,6 +1,9 @@
 package fuzz
 
 import (
+	"io"
+	"math"
+
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/model/assertion"
 )
@@ -15,6 +18,17 @@ func (l *Log) dropPasses(build string) {
 	}
 	l.replaced, l.account, l.assertions = build, &triage.Account{}, &assertion.Summary{}
 	l.put(line{Totals: &l.totals, NewBuild: true})
+}
+
+// ResumedFailures calls each for every failure in the log's file. It reads through the log's descriptor, because SMB
+// refuses any other while the file is locked.
+func ResumedFailures(l *Log, each func(*Failure)) error {
+	file, ok := l.file.(*lockedFile)
+	if !ok {
+		return nil
+	}
+	_, err := read(file.Name(), io.NewSectionReader(file, 0, math.MaxInt64), each)
+	return err
 }
 
 // ReplacedBuild returns the build whose passes [Resume] has dropped, or "".

@@ -92,7 +92,8 @@ func exitCodes() reference.Table {
 			row(console.ExitInconclusive, "A required test did not take place, a check exhausted its budget, or the "+
 				"command was interrupted before anything failed.", "inconclusive"),
 			row(console.ExitNothingRan, "Nothing ran, or a history has no successful operation.", "empty, in check"),
-			row(console.ExitUnfinished, "fuzz was interrupted before it found a failure, or merge lacks a shard.", ""),
+			row(console.ExitUnfinished,
+				"fuzz was interrupted before it found a failure, its results file is in use, or merge lacks a shard.", ""),
 		},
 	}
 }

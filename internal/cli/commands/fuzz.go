@@ -210,6 +210,10 @@ func fuzzWorlds(ctx context.Context, s console.Streams, f fuzzFlags) error {
 		s.SaySkipped(corpus)
 	}
 	log, err := f.open(&o)
+	if errors.Is(err, fuzz.ErrInUse) { // a scheduler starts the shard again after this code
+		s.Sayf("raftsim: %v\n", err)
+		return console.Exit(console.ExitUnfinished)
+	}
 	if err != nil {
 		return err
 	}

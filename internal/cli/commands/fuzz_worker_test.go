@@ -124,3 +124,28 @@ func TestWorkerUnderNohupIgnoresHangup(t *testing.T) {
 	code, output := signalWorker(t, cmd)
 	require.Equal(t, console.ExitPass, code, output)
 }
+
+func TestResultsFileHasOneWriter(t *testing.T) {
+	for _, flag := range []string{"--out", "--resume"} {
+		inFolder(t, nil)
+		first := process(t, "fuzz", "--shard", "1/2", "--workers", "1", "--time", "5m", flag, "r.jsonl")
+		pipe, err := first.StderrPipe()
+		require.NoError(t, err)
+		require.NoError(t, first.Start())
+		line, err := bufio.NewReader(pipe).ReadString('\n')
+		require.NoError(t, err)
+		require.Contains(t, line, "running shard")
+
+		const second = "fuzz --shard 1/2 --count 1 "
+		for _, output := range []string{"--out r.jsonl", "--resume ./r.jsonl"} {
+			require.Contains(t, exits(t, console.ExitUnfinished, second+output), "r.jsonl: another process is writing it")
+		}
+		require.Contains(t, exits(t, console.ExitUnfinished, "merge r.jsonl"), "unfinished: shard 1/2")
+
+		require.NoError(t, first.Process.Kill())
+		require.ErrorAs(t, first.Wait(), new(*exec.ExitError))
+		require.Contains(t, exits(t, console.ExitUsage, second+"--out r.jsonl"), "already exists")
+		exits(t, console.ExitPass, second+"--resume r.jsonl")
+		require.NotContains(t, exits(t, console.ExitUnfinished, "merge r.jsonl"), "unfinished: ")
+	}
+}

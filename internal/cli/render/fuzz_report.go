@@ -43,7 +43,7 @@ func ObserveFuzz(
 	c.progress.Runs = c.before
 	c.failed.Subject = SubjectName(s.Subject)
 	if c.progress.Runs > 0 {
-		_, err := fuzz.ReadFailures(path, func(f *fuzz.Failure) {
+		err := fuzz.ResumedFailures(campaign.Log, func(f *fuzz.Failure) {
 			known := c.failed.add(f)
 			if !known {
 				c.newFailures++
@@ -56,6 +56,9 @@ func ObserveFuzz(
 	}
 	if build := fuzz.ReplacedBuild(campaign.Log); build != "" {
 		s.Sayf("%s was started by another build, %s; its failures still count, but its passes do not\n", path, build)
+	}
+	if err := fuzz.LockError(campaign.Log); err != nil {
+		s.Sayf("warning: cannot lock the results file (%v); make sure that no other process writes it\n", err)
 	}
 	c.begun = c.campaign.Now()
 	c.pulse = s.Pulse(c.text)

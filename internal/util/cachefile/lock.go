@@ -4,6 +4,8 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+
+	"raftsim/internal/util/filelock"
 )
 
 // Locked calls update while no other caller does for the same directory, in any process. The lock file lies beside the
@@ -17,7 +19,7 @@ func Locked(dir string, update func() error) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
-	if err := lock(file); err != nil {
+	if err := filelock.Lock(file); err != nil {
 		return err
 	}
 	return update()
