@@ -28,6 +28,8 @@ type Report struct {
 	// Known, if not nil, returns the number of the known-failure entry that matches a failure, or 0 if none does.
 	Known func(*Failure) int
 
+	// parts describes the merged files.
+	parts []part
 	// accounts has the obligations of the campaigns, one for each scenario that was varied and one for the rest.
 	accounts []*ScenarioAccount
 	// corrections is the difference between Outcomes and Totals, which counts runs by their main failure.
@@ -48,10 +50,13 @@ func Merge(paths []string) (*Report, error) {
 func (r *Report) Read(paths []string) error {
 	work := map[Header]string{}
 	first := ""
-	var parts []part
 	var seeds disjointParts
 	for _, path := range paths {
-		one, err := readFile(path, r.Add)
+		failed := map[string][]uint64{}
+		one, err := readFile(path, func(f *Failure) {
+			failed[f.Source] = append(failed[f.Source], f.Place)
+			r.Add(f)
+		})
 		if err != nil {
 			return err
 		}
@@ -74,10 +79,10 @@ func (r *Report) Read(paths []string) error {
 		if err != nil {
 			return err
 		}
-		if err := seeds.add(&p); err != nil {
+		if err := seeds.add(p.counted(failed)); err != nil {
 			return err
 		}
-		parts = append(parts, p)
+		r.parts = append(r.parts, p)
 		r.Files++
 		r.Sources = append(r.Sources, h.Source, cmp.Or(one.totals.Source, h.Source))
 		r.sum(&one.totals)
@@ -86,8 +91,17 @@ func (r *Report) Read(paths []string) error {
 	}
 	slices.Sort(r.Sources)
 	r.Sources = slices.Compact(r.Sources)
-	r.Missing, r.Unfinished = missing(parts), unfinished(parts)
+	r.Missing, r.Unfinished = missing(r.parts), unfinished(r.parts)
 	return nil
+}
+
+// ShardsByVersion describes the merged shards, by the name and version of their subject.
+func ShardsByVersion(r *Report) map[string][]string {
+	shards := map[string][]string{}
+	for _, p := range r.parts {
+		shards[p.hunt.Subject] = append(shards[p.hunt.Subject], fmt.Sprintf("shard %v (%s)", p.shard, p.path))
+	}
+	return shards
 }
 
 // ScenarioAccount is what the variations of one scenario have shown, or else all generated scenarios.

@@ -3,6 +3,7 @@ package fuzz
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -32,9 +33,7 @@ func newPart(path string, r *recorded) (part, error) {
 		path: path, hunt: r.header, from: r.header.From, shard: shard, worlds: r.totals.Next - r.totals.First,
 		open: recordsEnd && r.totals.Ended != Done, skipped: r.totals.First * shard.Total,
 	}
-	if r.totals.First > 0 {
-		p.hunt.Source = cmp.Or(r.totals.Source, r.header.Source)
-	}
+	p.hunt.Source = cmp.Or(r.totals.Source, r.header.Source)
 	p.hunt.From, p.hunt.Shard, p.hunt.Ends = 0, "", false
 	return p, nil
 }
@@ -68,28 +67,68 @@ func (p *part) shared(o *part) (uint64, bool) {
 	return a + k*step, true
 }
 
-// disjointParts holds parts without a common seed, grouped by campaign. Different shards of one campaign cannot
-// overlap, so they are not compared, and merging them takes linear time.
-type disjointParts [][]*part
+// counted returns the runs that count in p's file: those of p, and each failure that an earlier build has left. failed
+// has the indexes of the file's failures, by build.
+func (p *part) counted(failed map[string][]uint64) []part {
+	all := []part{*p}
+	for _, build := range slices.Sorted(maps.Keys(failed)) {
+		for _, index := range failed[build] {
+			if offset := index * p.shard.Total; offset < p.skipped {
+				run := *p
+				run.hunt.Source, run.skipped, run.worlds = build, offset, 1
+				all = append(all, run)
+			}
+		}
+	}
+	return all
+}
 
-// add returns an error if p shares a seed with another campaign. The caller rejects a repeated shard.
-func (d *disjointParts) add(p *part) error {
-	own := -1
-	for i, shards := range *d {
-		if first := shards[0]; first.from == p.from && first.shard.Total == p.shard.Total && first.hunt == p.hunt {
-			own = i
+// disjointParts holds parts without a common seed, grouped by campaign and build. Different shards of one campaign
+// cannot overlap, so they are not compared, and merging them takes linear time.
+type disjointParts []*partGroup
+
+type partGroup struct {
+	all     []part
+	byShard map[Shard][]part
+}
+
+func (g *partGroup) matches(p *part) bool {
+	first := &g.all[0]
+	return first.from == p.from && first.shard.Total == p.shard.Total && first.hunt == p.hunt
+}
+
+// add adds the parts of one file. It returns an error if the same build has run one of their seeds in another file.
+func (d *disjointParts) add(parts []part) error {
+	for _, p := range parts {
+		if err := d.check(&p); err != nil {
+			return err
+		}
+	}
+	for _, p := range parts {
+		i := slices.IndexFunc(*d, func(g *partGroup) bool { return g.matches(&p) })
+		if i < 0 {
+			i, *d = len(*d), append(*d, &partGroup{byShard: map[Shard][]part{}})
+		}
+		g := (*d)[i]
+		g.all, g.byShard[p.shard] = append(g.all, p), append(g.byShard[p.shard], p)
+	}
+	return nil
+}
+
+func (d *disjointParts) check(p *part) error {
+	for _, g := range *d {
+		others := g.all
+		if g.matches(p) {
+			others = g.byShard[p.shard]
+		} else if others[0].hunt != p.hunt {
 			continue
 		}
-		for _, o := range shards {
-			if seed, both := p.shared(o); both {
+		for _, o := range others {
+			if seed, both := p.shared(&o); both {
 				return fmt.Errorf("%s and %s both contain seed %d, so its run would count twice", o.path, p.path, seed)
 			}
 		}
 	}
-	if own < 0 {
-		own, *d = len(*d), append(*d, nil)
-	}
-	(*d)[own] = append((*d)[own], p)
 	return nil
 }
 

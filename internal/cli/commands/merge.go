@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -131,7 +132,7 @@ func printMerged(s console.Streams, all *render.Failures, unfinished, details bo
 	return code
 }
 
-// printShards lists the shards that are missing or unfinished, and warns of mixed builds.
+// printShards lists the shards that are missing or unfinished, and warns of mixed builds and subjects.
 func printShards(s console.Streams, r *fuzz.Report) {
 	for _, shards := range r.Missing {
 		s.Sayf("missing: shard %s\n", shards)
@@ -145,6 +146,12 @@ func printShards(s console.Streams, r *fuzz.Report) {
 	}
 	if len(r.Sources) > 1 {
 		s.Sayf("these results come from several builds: %s\n", strings.Join(r.Sources, ", "))
+	}
+	if versions := fuzz.ShardsByVersion(r); len(versions) > 1 {
+		s.Sayf("warning: these results come from several versions of the subject, and each run tests only one:\n")
+		for _, version := range slices.Sorted(maps.Keys(versions)) {
+			s.Sayf("  %s: %s\n", version, strings.Join(versions[version], ", "))
+		}
 	}
 }
 
