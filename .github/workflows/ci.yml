@@ -77,3 +77,23 @@ jobs:
       - run: ${{ matrix.command }}
         env:
           RAFTSIM_REQUIRE_NATIVE: "1"
+
+  # The run number gives each night new seeds, and a repeated job the same ones.
+  fuzz:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v6
+      - uses: ./.github/actions/setup
+        with:
+          job: fuzz
+      - run: mkdir results
+      - run: >-
+          go run ./cmd/raftsim fuzz --seed "${GITHUB_RUN_NUMBER}000000000" --time 1h
+          --out results/night.jsonl --reports results
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with:
+          name: fuzz-results
+          path: results

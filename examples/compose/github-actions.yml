@@ -3,7 +3,11 @@
 # If that copy is private, also set the secret RAFTSIM_TOKEN to a token that can read it.
 name: raftsim
 
-on: [push, pull_request]
+on:
+  push:
+  pull_request:
+  schedule:
+    - cron: "17 3 * * *"
 
 permissions:
   contents: read
@@ -11,7 +15,7 @@ permissions:
 jobs:
   raftsim:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6
         with:
@@ -31,8 +35,16 @@ jobs:
         working-directory: project
         run: raftsim run --compose . --build --reports ../results --junit ../cases.xml
       - name: Random faults
+        if: github.event_name != 'schedule'
         working-directory: project
         run: raftsim fuzz --compose . --time 5m --reports ../results --out ../fuzz.jsonl --junit ../fuzz.xml
+      # The run number gives each night new seeds, and a repeated job the same ones.
+      - name: Nightly campaign
+        if: github.event_name == 'schedule'
+        working-directory: project
+        run: >-
+          raftsim fuzz --compose . --seed "${GITHUB_RUN_NUMBER}000000000" --time 1h
+          --reports ../results --out ../fuzz.jsonl --junit ../fuzz.xml
       - uses: actions/upload-artifact@v6
         if: failure()
         with:

@@ -75,6 +75,9 @@ Each seed generates a cluster, a network, clients and a schedule of faults. The 
 Each group shows its shortest run, with the commands that replay and shrink it. --details adds the
 entry that accepts it in a --known file.
 
+Seeds start at 1, so the same command repeats the same runs. The result names its seeds, and the
+command that continues after them. --seed random draws the first seed and prints it.
+
 --strategy selects the generator. The default, swarm, mixes aimed, random and walks. walks
 takes one busy cluster through many elections, snapshots and restarts. aimed injects faults
 right after events such as a vote, a read or an acknowledgement, and reads at nodes that may be
@@ -125,7 +128,7 @@ which raftsim docs shards lists. raftsim merge combines the results of all shard
 		"generator: "+strings.Join(fuzz.Strategies(), ", "))
 	_ = cmd.RegisterFlagCompletionFunc("strategy",
 		cobra.FixedCompletions(fuzz.Strategies(), cobra.ShellCompDirectiveNoFileComp))
-	option.AddOptional(cmd, &f.from, "seed", "seed", option.ReadSeed, "first seed (default 1)")
+	option.AddOptional(cmd, &f.from, "seed", "seed", readFirstSeed, "first seed, or random (default 1)")
 	option.AddOptional(cmd, &f.time, "time", "time", option.ReadTime, "stop after this time, such as 20s or 8h")
 	option.AddOptional(cmd, &f.count, "count", "n", option.ReadCount(mostFuzzed), "stop after this many runs (per shard)")
 	cmd.Flags().BoolVar(&f.first, "first", false, "stop at the first violation that is not known")
@@ -181,9 +184,13 @@ func fuzzWorlds(ctx context.Context, s console.Streams, f fuzzFlags) error {
 		return errors.New("--resume with --strategy guided requires --corpus")
 	case f.nodes.Given && f.strategy == fuzz.Priority:
 		return errors.New("--strategy priority chooses the cluster size; remove --nodes, or use another strategy")
-	case f.print && fuzz.GeneratorName(&o) != "":
-		return printGenerated(s, &o)
 	case f.print:
+		if err := f.settleRandomSeed(s, &o, ""); err != nil {
+			return err
+		}
+		if fuzz.GeneratorName(&o) != "" {
+			return printGenerated(s, &o)
+		}
 		return printWorld(s, &f)
 	}
 	if f.out.Given && f.resume.Given {
@@ -194,6 +201,9 @@ func fuzzWorlds(ctx context.Context, s console.Streams, f fuzzFlags) error {
 	}
 	by, err := f.findShard(&o)
 	if err != nil {
+		return err
+	}
+	if err := f.settleRandomSeed(s, &o, by); err != nil {
 		return err
 	}
 	failed, err := render.NewFailures(f.known.Value)
@@ -242,7 +252,7 @@ func fuzzWorlds(ctx context.Context, s console.Streams, f fuzzFlags) error {
 	if err != nil {
 		return err
 	}
-	return view.Report(outcome)
+	return view.Report(outcome, f.continuation(c, outcome.Interrupted))
 }
 
 // findShard finds out which part of the worlds is played here, and returns who says so.
@@ -290,11 +300,9 @@ func (f *fuzzFlags) choosesSeeds() bool {
 		return f.total.Value == 1
 	case f.from.Given:
 		return true
-	case !userfile.IsRegular(f.resume.Value):
-		return false
 	}
-	header, err := fuzz.ReadFailures(f.resume.Value, func(*fuzz.Failure) {})
-	return err == nil && header.Shard == fuzz.Shard{Total: 1}.String() // fuzz.Resume reports a damaged file
+	header, ok := f.resumedHeader()
+	return ok && header.Shard == fuzz.Shard{Total: 1}.String()
 }
 
 // printWorld prints the scenario of a seed.

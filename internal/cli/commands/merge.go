@@ -120,15 +120,17 @@ func merge(ctx context.Context, s console.Streams, args []string, f *mergeFlags)
 // printMerged prints the result, and returns the exit code.
 func printMerged(s console.Streams, all *render.Failures, unfinished, details bool) console.Exit {
 	runs := phrase.Count(uint64(all.Files), "file") + ": " + phrase.Count(all.Runs, "run")
+	seeds := render.MergedSeeds(&all.Report)
 	if !details {
 		all.PrintShort(s)
 		printShards(s, &all.Report)
-		return all.ConcludeShort(s, render.Ending{Runs: runs, Unfinished: unfinished})
+		return all.ConcludeShort(s, render.Ending{Runs: runs, Seeds: seeds, Unfinished: unfinished})
 	}
 	s.Unchecked = new(true) // merge has no such flag
 	all.Print(s)
 	code := all.Conclude(s, runs, unfinished)
 	printShards(s, &all.Report)
+	seeds.Print(s)
 	return code
 }
 

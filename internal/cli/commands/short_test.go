@@ -159,7 +159,7 @@ func TestReplayExplainsAWarningWithoutFailing(t *testing.T) {
 
 func TestShortCampaignEndsWithItsVerdict(t *testing.T) {
 	inFolder(t, nil)
-	require.Regexp(t, `^PASS \(20 runs `, requireShort(t, raftsim(t, "fuzz", "--count", "20").out, 6))
+	require.Regexp(t, `^PASS \(20 runs `, requireShort(t, raftsim(t, "fuzz", "--count", "20").out, 8))
 	require.Regexp(t, `\nFAIL: no-panic/panic \(2 runs .*\n$`, mysim(t, broken(), "fuzz", "--count", "2").out)
 }
 

@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
@@ -123,8 +124,8 @@ func rateClause(rate float64) string {
 	return fmt.Sprintf(", %.1f runs/h", rate*3600)
 }
 
-// Report prints the report, and returns the command's outcome.
-func (c *Fuzzer) Report(o *fuzz.Outcome) error {
+// Report prints the report, and returns the command's outcome. next is the command that continues the campaign.
+func (c *Fuzzer) Report(o *fuzz.Outcome, next cmdline.Command) error {
 	c.Stop()
 	interrupted, unwritten := o.Interrupted, o.Err
 	runs := fmt.Sprintf("%s in %.1fs%s", phrase.Count(c.progress.Runs, "run"), c.campaign.Now().Sub(c.begun).Seconds(),
@@ -164,7 +165,7 @@ func (c *Fuzzer) Report(o *fuzz.Outcome) error {
 	if c.f.wantsDetails(c.s) {
 		conclude = c.conclude
 	}
-	code := conclude(out, o, runs)
+	code := conclude(out, o, runs, c.seeds(next))
 	if unwritten != nil {
 		return fmt.Errorf("cannot write results: %w", unwritten)
 	}
@@ -172,7 +173,7 @@ func (c *Fuzzer) Report(o *fuzz.Outcome) error {
 }
 
 // conclude ends the whole report, and returns the exit code.
-func (c *Fuzzer) conclude(out console.Streams, o *fuzz.Outcome, runs string) console.Exit {
+func (c *Fuzzer) conclude(out console.Streams, o *fuzz.Outcome, runs string, seeds Seeds) console.Exit {
 	code := c.failed.Conclude(out, runs, o.Interrupted)
 	if c.progress.Runs > c.before {
 		out.Printf("%s\n", whatWentWrong(o.Faults))
@@ -181,6 +182,7 @@ func (c *Fuzzer) conclude(out console.Streams, o *fuzz.Outcome, runs string) con
 	if c.f.Coverage || c.campaign.Options.Strategy == fuzz.Swarm && c.progress.Runs-c.before >= runsToMiss {
 		printMeetings(out, o.Meetings, c.f.Coverage)
 	}
+	seeds.Print(out)
 	return code
 }
 

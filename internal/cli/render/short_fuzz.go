@@ -68,6 +68,7 @@ func nameOfGroup(g *fuzz.Group) string {
 type Ending struct {
 	// Runs says how much was run, such as "20 runs".
 	Runs       string
+	Seeds      Seeds
 	Unfinished bool
 	// Faults and Gaps describe the runs that the command has made itself.
 	Faults string
@@ -92,6 +93,7 @@ func (all *Failures) ConcludeShort(s console.Streams, e Ending) console.Exit {
 	if clean {
 		PrintGaps(list, nil, slices.Concat(e.Gaps, campaignGaps(&all.Report)), d, "--details")
 	}
+	e.Seeds.Print(list)
 	if items.Len() > 0 || len(bugs) > maxBugs {
 		s.Printf("%s\n", items.String())
 	}
@@ -139,8 +141,8 @@ func (all *Failures) printTested(s console.Streams, account *triage.Account, fau
 	}
 }
 
-func (c *Fuzzer) concludeShort(s console.Streams, o *fuzz.Outcome, runs string) console.Exit {
-	e := Ending{Runs: runs, Unfinished: o.Interrupted, Gaps: c.areaGaps(o)}
+func (c *Fuzzer) concludeShort(s console.Streams, o *fuzz.Outcome, runs string, seeds Seeds) console.Exit {
+	e := Ending{Runs: runs, Seeds: seeds, Unfinished: o.Interrupted, Gaps: c.areaGaps(o)}
 	if c.progress.Runs > c.before {
 		e.Faults = whatWentWrong(o.Faults)
 	}
