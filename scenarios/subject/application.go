@@ -152,6 +152,7 @@ func (a Application[C, R]) wrap(own StateMachine[C, R]) statemachine.Machine {
 	if d, ok := origin.Value.(Digested); ok {
 		m.Digest = d.Digest
 	}
+	statemachine.Adapt(&m, own)
 	return m
 }
 

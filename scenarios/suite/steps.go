@@ -29,6 +29,7 @@ import (
 //	query COMMAND   only the replica answers a query
 //	snapshot        the replica takes a snapshot
 //	prepare         the replica calls PrepareSnapshot, and persists it after the commands that follow
+//	batch           an FSM of hashicorp/raft gets the apply steps that follow through ApplyBatch
 //	restart         the replica is replaced by a new machine, which restores its snapshot
 //	miss COMMAND    only the reference executes a command
 //	install         the replica catches up by restoring the reference's snapshot

@@ -66,6 +66,7 @@ func (r *Run) client(id sim.ClientID) *client {
 // that is already a command stays one, because its sender is testing the log.
 func (r *Run) Begin(id sim.ClientID, q *kv.Request) {
 	command, query := r.generate(id)
+	query = query && !statemachine.QueriesLogged(r.spec)
 	r.client(id).generated = len(r.calls)
 	if query {
 		r.queries = append(r.queries, len(r.calls))
@@ -170,5 +171,12 @@ func (r *Run) Executed() (commands, queries uint64) {
 			queries++
 		}
 	}
-	return uint64(len(r.log)), queries
+	for i := range r.log {
+		if statemachine.IsLoggedQuery(r.spec, r.log[i].command) {
+			queries++
+		} else {
+			commands++
+		}
+	}
+	return commands, queries
 }

@@ -75,7 +75,9 @@ func Observed(s *Spec, report func(Call)) *Spec {
 				return digest
 			}
 		}
+		m.library = own.library.observed(during)
 		return m
 	}
+	observed.queriesLogged = s.queriesLogged
 	return &observed
 }

@@ -24,6 +24,8 @@ type Spec struct {
 	Generate func(client, serial int, last *string, draw func(n int) int) (string, error)
 	// ReadOnly reports whether a command is a query. It may be nil.
 	ReadOnly func(command string) bool
+	// queriesLogged is set by [LogQueries].
+	queriesLogged bool
 	// Decode returns the input and output that Model takes.
 	Decode func(command, result string) (input, output any, err error)
 	// Validate checks a command that was written by hand. Raw is set if commands are not JSON.
@@ -61,6 +63,8 @@ type Machine struct {
 	Digest func() uint64
 	// Prepare is nil unless the machine can capture its state now and serialize it later.
 	Prepare func() (persist func() ([]byte, error), err error)
+	// library is zero unless a wrapper for another library has set it.
+	library Library
 	// Close releases the machine's resources.
 	Close func()
 

@@ -23,6 +23,8 @@ const (
 	Snapshot Op = "snapshot"
 	// Prepare captures the replica's state, which is serialized after the commands that follow.
 	Prepare Op = "prepare"
+	// Batch gives the Apply steps that follow it to the replica together.
+	Batch Op = "batch"
 	// Restart replaces the replica with a new machine, restored from the replica's snapshot.
 	Restart Op = "restart"
 	// Miss executes a command on the reference alone. The replica lags until the next Install.
@@ -131,9 +133,9 @@ func (s *Spec) parseStep(line string) (step Step, err error) {
 			return step, errors.New("want a positive duration, as in wait 1h")
 		}
 		rest = ""
-	case Snapshot, Prepare, Restart, Install:
+	case Snapshot, Prepare, Batch, Restart, Install:
 	default:
-		return step, errors.New("want apply, query, snapshot, prepare, restart, miss, install or wait")
+		return step, errors.New("want apply, query, snapshot, prepare, batch, restart, miss, install or wait")
 	}
 	if rest := strings.TrimSpace(rest); err == nil && rest != "" && rest[0] != '#' {
 		err = fmt.Errorf("unexpected %q; start a comment with #", rest)

@@ -154,6 +154,8 @@ func (f *Failure) cause() (kind *failure.Kind, text string) {
 		return failure.RestoredMachineDiffers, text
 	case needs(statemachine.Query):
 		return failure.QueryChangesState, text
+	case needs(statemachine.Batch):
+		return failure.MachineDiffers, "with several entries in one call of ApplyBatch, " + text
 	case needs(statemachine.Snapshot):
 		return failure.MachineDiffers, "after an earlier call of Snapshot, " + text
 	case needs(statemachine.Wait), f.realClock:

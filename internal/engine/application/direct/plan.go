@@ -43,6 +43,7 @@ func (t *Tester) survey(log []step) {
 	t.onClock(slices.Concat([]step{{Op: statemachine.Snapshot}}, log), func(*fakeclock.Clock) {
 		m = new(t.Spec.New())
 		t.prepares = m.Prepare != nil
+		t.batches = statemachine.LibraryOf(m).Batch != nil
 		t.count(t.stateOf(m, false))
 		for i, s := range log {
 			t.apply(m, s.Command)
@@ -58,8 +59,11 @@ func (t *Tester) survey(log []step) {
 func (t *Tester) plan(log []step, draw func(int) int) (trials [][]step) {
 	const snapshot, restart, install, wait = statemachine.Snapshot, statemachine.Restart, statemachine.Install,
 		statemachine.Wait
-	if count(log, statemachine.Query) > 0 {
-		trials = append(trials, log)
+	if steps := t.withLoggedQueries(log); count(steps, statemachine.Query) > 0 {
+		trials = append(trials, steps)
+	}
+	if t.batches {
+		trials = append(trials, interleave(log, draw, mostPositions, statemachine.Batch))
 	}
 	positions := min(mostPositions, bytesPerTrial/(t.largest+1))
 	if t.prepares {

@@ -40,6 +40,10 @@ type Tester struct {
 	unordered bool
 	// prepares is set if the machines have PrepareSnapshot.
 	prepares bool
+	// batches is set if the machines take batches.
+	batches bool
+	// queries is the mode of the trial in progress.
+	queries queryMode
 	// log lists the run's commands, from which shrinking takes replacements.
 	log []step
 	// rehearsed holds the steps of the latest rehearsal, which a repeated trial does not need again.

@@ -59,10 +59,15 @@ type trial struct {
 	suspect bool
 	// prepared is the snapshot that has yet to be persisted, or nil.
 	prepared *prepared
+	// batchFrom is the index of the first Apply step of the open batch, or 0.
+	batchFrom int
 }
 
 // run executes steps, and returns their first failure or nil.
 func (t *Tester) run(steps []step, withModel bool) *Failure {
+	if statemachine.QueriesLogged(t.Spec) && t.queries == unlogged && count(steps, statemachine.Query) > 0 {
+		return t.runLoggedQueries(steps, withModel)
+	}
 	x, f := t.execute(steps, false)
 	if x.suspect {
 		wasUnordered := t.unordered
@@ -195,6 +200,8 @@ func (x *trial) runReference() {
 		switch {
 		case s.Op == statemachine.Apply || s.Op == statemachine.Miss:
 			s.Result = x.apply(x.reference, s.Command)
+		case s.Op == statemachine.Query && x.queries != unlogged:
+			statemachine.LibraryOf(x.reference).Skip()
 		case s.Op == statemachine.Install || compares:
 			x.expected[i] = x.stateOf(x.reference, s.Op == statemachine.Install)
 			if startOf(x.steps).Equal(startOf(nil)) { // or else a snapshot with a date would count as another state
@@ -242,12 +249,11 @@ func (x *trial) machine() *statemachine.Machine {
 func (x *trial) perform(s step) {
 	switch s.Op {
 	case statemachine.Apply:
-		if result := x.apply(x.machine(), s.Command); !statemachine.Equivalent(result, s.Result) {
-			panic(&Failure{Text: fmt.Sprintf("a replica applied %s instead of %s",
-				x.Spec.Operation(s.Command, result), x.Spec.Operation(s.Command, s.Result))})
-		}
+		x.applyOnReplica(s)
+	case statemachine.Batch:
+		x.startBatch()
 	case statemachine.Query:
-		x.apply(x.machine(), s.Command)
+		x.query(s.Command)
 	case statemachine.Snapshot:
 		x.snapshot(x.machine())
 	case statemachine.Prepare:

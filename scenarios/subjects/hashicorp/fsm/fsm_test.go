@@ -41,6 +41,8 @@ func (s *store) Apply(entry *raft.Log) any {
 	switch {
 	case c.Op == "put":
 		s.Versions[c.Key], s.Written = entry.Index, entry.AppendedAt
+	case !exists && c.Op == "get" && s.trait == "get-creates":
+		s.Versions[c.Key] = 0
 	case !exists, s.trait == "expires" && time.Since(s.Written) > time.Hour:
 		return &response{err: errors.New("no such key")}
 	case c.Op == "delete":
@@ -106,6 +108,7 @@ func TestVerdicts(t *testing.T) {
 	for trait, want := range map[string]string{
 		"": "", "gzip": "", "shallow": "different-after-restore", "merges": "different-after-restore",
 		"expires": "nondeterministic-apply", "cancels": "halt", "batching": "panic",
+		"get-creates": "query-changes-state",
 	} {
 		under := Subject(app, func() raft.FSM {
 			s := &store{Versions: map[string]uint64{}, trait: trait, stop: make(chan struct{})}
