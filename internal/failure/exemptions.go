@@ -45,7 +45,7 @@ func Premises() []Caveat {
 		{"backlog", "got extra time to replicate",
 			"The bound grows by a round trip and a heartbeat per replicated entry, up to tenfold. On the wire it also " +
 				"grows while, every four rounds, an entry is replicated or committed, or a leader's search for a match " +
-				"moves back."},
+				"moves back. For a Go core it grows while a repair or a snapshot transfer advances."},
 		{"lossy-client", "got extra time for a client on a lossy link",
 			"If the clients' link loses messages, the new client gets 40 more timeouts to repeat their failed requests."},
 		{"slow-node", "gave its slow node full speed after a missed deadline",

@@ -26,6 +26,11 @@ func (n *node) hide() {
 	n.look.installing++
 }
 
+// PendingLog returns the last entry of the core's log, and reports whether the node still shows an earlier log.
+func (n *node) PendingLog() (last raftdef.Index, term raftdef.Term, pending bool) {
+	return n.log.last(), n.log.lastTerm(), n.look.installing > 0
+}
+
 // show takes in what the core says of itself.
 func (n *node) show(o *Output) {
 	s := &n.now

@@ -140,8 +140,11 @@ func (w *Watch) judgeSent(n *Node, to raftdef.NodeID, rm *raftdef.Message) {
 	if n.Shows() == subject.ShowsNothing {
 		return // what it shows nothing of cannot be held against it
 	}
-	from, at := n.ID, w.moment()
-	if v := w.check.Sent(at, rm); v != nil {
+	from, at, checked := n.ID, w.moment(), rm
+	if rm.Kind == raftdef.MsgRequestVote {
+		checked = n.pendingCampaign.forShownLog(rm)
+	}
+	if v := w.check.Sent(at, checked); v != nil {
 		w.broken(v)
 	}
 	w.states.sent(from, to, rm)

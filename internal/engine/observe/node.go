@@ -74,6 +74,9 @@ type Node struct {
 	// acked is what it has told its leader that it has, forgot what of that an older copy of its disk may lack.
 	acked, forgot acked
 	lastAppend    lastAppend
+
+	pendingCampaign pendingCampaign
+	repair          repair
 }
 
 // BootsWith records the options of a boot that is about to begin.

@@ -177,6 +177,9 @@ func (w *Watch) roleChanged(n *Node, was *raftdef.Status) {
 		w.Elections++
 		w.activities.Elected()
 	}
+	if n.Seen.Role == raftdef.Candidate {
+		n.notePendingCampaign()
+	}
 	w.states.roleChanged(n, was)
 	w.UpdateRoles()
 }

@@ -13,6 +13,8 @@ import (
 
 // A leader that answers a useless reply at once keeps a chain of messages alive, and each heartbeat starts another. The
 // cost of such a run grows with the square of its length, so it cannot wait for the bound of the progress check.
+//
+// Each condition that spares a run has a correct core that needs it, in scenarios/subjects/internal/habits.
 const (
 	// loopCost is the cost from which a loop ends the run. A reply costs replyCost, and an entry that is sent costs 1.
 	loopCost, replyCost = 1 << 20, 32
@@ -32,8 +34,10 @@ type retries struct {
 	has     raftdef.Index
 	// prev is the previous index of the leader's last append, and lowest the lowest one.
 	prev, lowest raftdef.Index
-	// offset is the highest offset of a snapshot's chunk.
-	offset uint64
+	// acked is the index of the follower's latest acknowledgement. reached is the highest acknowledged index from which
+	// the leader has continued since it last backed up.
+	acked, reached raftdef.Index
+	chunks         chunkSet
 	// loaded is set if the leader's last message has carried entries or a snapshot.
 	loaded                                  bool
 	replies, rejections, snapshots, entries uint64
@@ -53,31 +57,42 @@ func (w *Watch) watchRetries(
 		switch rm := subject.MeaningOf(m); {
 		case rm == nil || int(to) >= len(followers):
 		case rm.Kind == raftdef.MsgAppendEntries || rm.Kind == raftdef.MsgInstallSnapshot:
+			w.nodes[to].noteRepair(rm, w.world.Now())
 			w.noteAttempt(&followers[to], from, to, rm)
 		case (rm.Kind == raftdef.MsgAppendReply || rm.Kind == raftdef.MsgInstallReply) && followers[from].leader == to:
+			w.nodes[from].noteRepair(rm, w.world.Now())
 			followers[from].noteReply(rm)
 			w.checkRetries(&followers[from], from)
 		}
 	}
 }
 
-// noteAttempt counts an append or a snapshot. It is a step forward if the leader backs up further than before, sends a
-// later chunk, or moves on after the follower's log has changed.
+// noteAttempt counts an append or a snapshot. It is a step forward if the leader moves on after the follower's log has
+// changed, backs up further than before, continues from a higher acknowledgement, or sends a new chunk.
+//
+// A loop begins only when the replies outnumber their possible causes. Earlier positions say nothing about it: a
+// pipeline runs ahead of an absent follower, and may then back up all the way.
 func (w *Watch) noteAttempt(r *retries, leader, follower raftdef.NodeID, m *raftdef.Message) {
-	prev, offset, isSnapshot := m.Append.PrevIndex, uint64(0), m.Kind == raftdef.MsgInstallSnapshot
+	prev, isSnapshot := m.Append.PrevIndex, m.Kind == raftdef.MsgInstallSnapshot
 	if isSnapshot {
-		prev, offset = m.Install.Index, m.Install.Offset
+		prev = m.Install.Index
 	} else if prev == 0 && len(m.Append.Entries) == 0 { // a heartbeat may have no place in the log
 		r.loaded = false
 		return
 	}
 	has := w.nodes[follower].Seen.LastIndex
+	newChunk := isSnapshot && r.chunks.add(&m.Install)
 	switch {
-	case leader != r.leader || m.Term != r.term || has != r.has && prev != r.prev:
-		*r = retries{leader: leader, term: m.Term, has: has, lowest: prev, offset: offset}
+	case leader != r.leader || m.Term != r.term, has != r.has && prev != r.prev, w.stimulated(r):
+		*r = retries{leader: leader, term: m.Term, has: has, lowest: prev}
 		w.restartCount(r)
-	case prev < r.lowest || offset > r.offset:
-		r.lowest, r.offset = min(r.lowest, prev), max(r.offset, offset)
+	case prev < r.lowest:
+		r.lowest, r.reached = prev, 0
+		w.restartCount(r)
+	case min(prev, r.acked) > r.reached:
+		r.reached = min(prev, r.acked)
+		w.restartCount(r)
+	case newChunk:
 		w.restartCount(r)
 	}
 	r.prev, r.loaded = prev, isSnapshot || len(m.Append.Entries) > 0
@@ -92,6 +107,8 @@ func (r *retries) noteReply(m *raftdef.Message) {
 	rejects := m.Kind == raftdef.MsgAppendReply && !m.AppendReply.Success
 	if rejects {
 		r.rejections++
+	} else if m.Kind == raftdef.MsgAppendReply {
+		r.acked = m.AppendReply.Match
 	}
 	if rejects || r.loaded {
 		r.replies++
@@ -108,18 +125,24 @@ func (w *Watch) stimuli() uint64 {
 	return c.Timers + c.Requests
 }
 
-// checkRetries ends the run if a loop has lasted an election timeout and has become too costly. A follower that still
-// waits for its disk may have a reason to refuse.
+// stimulated reports whether timers and client requests can account for the replies.
+func (w *Watch) stimulated(r *retries) bool { return r.replies < loopRatio*(w.stimuli()-r.stimuli) }
+
+// checkRetries ends the run if a loop has lasted an election timeout and has become too costly. A follower that waits
+// for its disk may have a reason to refuse, so that time does not count.
 func (w *Watch) checkRetries(r *retries, follower raftdef.NodeID) {
-	now, timeout := w.world.Now(), w.Scenario.Cluster.ElectionTimeout.Max
-	if r.replies < loopReplies || r.replies*replyCost+r.entries < loopCost || now-r.since < timeout {
+	if r.replies < loopReplies {
+		return
+	}
+	now, cluster := w.world.Now(), &w.Scenario.Cluster
+	if w.world.HeldUp([]raftdef.NodeID{follower}) > now+cluster.Heartbeat {
+		w.restartCount(r)
+		return
+	}
+	if r.replies*replyCost+r.entries < loopCost || now-r.since < cluster.ElectionTimeout.Max || w.stimulated(r) {
 		return
 	}
 	defer w.restartCount(r)
-	waits := w.world.HeldUp([]raftdef.NodeID{follower}) > now+w.Scenario.Cluster.Heartbeat
-	if waits || r.replies < loopRatio*(w.stimuli()-r.stimuli) {
-		return
-	}
 	f := failure.Fields{
 		Node: follower, Peer: r.leader, Leader: r.leader, Term: r.term,
 		Count: 2 * r.replies, Duration: (now - r.since).Round(time.Millisecond), Text: r.describe(follower),

@@ -30,6 +30,9 @@ func (p *progress) settle() bool {
 		if now := r.applied(); t > end-round && end < last && now > applied {
 			end, applied = end+round, now
 		}
+		if t+p.interval() > end && end < last {
+			end += p.repairTime(all)
+		}
 	}
 	if r.watch.Awaited() != raftdef.None {
 		if p.selectRunning(); p.obstacle() == "" {
