@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -16,11 +17,15 @@ type subject struct {
 	program string
 	// flag selects the Raft, unless the command has it built in.
 	flag string
+	// habits selects the variant of the program habits.
+	habits string
 	// tests are further arguments, separated by spaces.
 	tests string
 }
 
-func (s subject) String() string { return cmp.Or(s.flag, s.program, "built-in") + " " + s.tests }
+func (s subject) String() string {
+	return cmp.Or(s.flag, s.habits, s.program, "built-in") + " " + s.tests
+}
 
 func (w *workspace) runner(under subject) runner {
 	return func(ctx context.Context, s side, from, to uint64) ([]record, error) {
@@ -29,6 +34,7 @@ func (w *workspace) runner(under subject) runner {
 		if under.flag != "" {
 			cmd.Args = append(cmd.Args, under.flag)
 		}
+		cmd.Env = append(cmd.Environ(), "HABITS="+under.habits)
 		return runSeeds(cmd, from+1, to)
 	}
 }
@@ -45,9 +51,31 @@ const (
 		"rules/leases"
 )
 
+// habitsDir is a correct stepped core. Both builds get this tree's copy.
+const habitsDir = "./scenarios/subjects/internal/habits"
+
+func core(habits string) subject { return subject{program: "habits", habits: habits, tests: basic} }
+
+// habitCommands returns the commands that build that core for both sides.
+func (w *workspace) habitCommands() [][]string {
+	commands := [][]string{
+		{"rm", "-rf", filepath.Join(w.sources[released], habitsDir)},
+		{"cp", "-r", "--parents", habitsDir, w.sources[released]},
+	}
+	for s := range sides {
+		commands = append(commands, []string{"go", "-C", w.sources[s], "build", "-o", w.program(s, "habits"), habitsDir})
+	}
+	return commands
+}
+
 var correctSubjects = []subject{
 	{tests: defaultRun},
 	{program: "raftsim-small", tests: basic},
+	core("pipeline,bare-heartbeats,commit-notice,parallel-write,paged-apply,pre-vote,check-quorum"),
+	core("conflict-term,small-appends,chunked-snapshots,vote-retry,votes-for-leader,single-inputs"),
+	core("step-back,whole-tail,ready-batches,volatile-commit,blocking-writes"),
+	core("pipeline,step-back,chunked-snapshots,pre-vote"),
+	core("conflict-term,bare-heartbeats,ready-batches,check-quorum,blocking-writes"),
 	{flag: testRaft, tests: defaultRun},
 	{flag: testRaft + " -quirk=dial-per-call,only-followers-vote,serial-clients,short-deadlines,ask-once", tests: basic},
 	{flag: testRaft + " -quirk=prevote,noop,checkquorum,sticky-leader,fast-backtracking,one-in-flight", tests: basic},

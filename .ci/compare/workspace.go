@@ -68,7 +68,7 @@ func newWorkspace(ctx context.Context, dir, release string) (*workspace, error) 
 		commands = append(commands,
 			[]string{"go", "-C", w.sources[s], "build", "-o", w.program(s, "") + "/", "./cmd/raftsim", small})
 	}
-	for _, args := range commands {
+	for _, args := range append(commands, w.habitCommands()...) {
 		out, err := exec.CommandContext(ctx, args[0], args[1:]...).CombinedOutput()
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w\n%s", strings.Join(args, " "), err, out)

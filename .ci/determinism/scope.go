@@ -140,6 +140,7 @@ var product = scope{
 		{"internal/cli/container/", "runs the command line in a container"},
 		{"internal/cli/full/", "the command line: reads flags and files, and runs worlds"},
 		{"scenarios/subjects/small/cmd/", "a command line, too"},
+		{"scenarios/subjects/internal/habits/main.go", "the command line of a test subject"},
 		{"internal/hosts/compose/", "translates compose files before any run"},
 		{"internal/hosts/lab/", "builds a server before any run; its runs are repeated like those of any other"},
 		{"internal/hosts/native/", "runs real programs; their determinism is checked by repeating runs"},
