@@ -103,7 +103,7 @@ func MissingEvidence() []Caveat {
 			"Your state machine's snapshots list one state in different orders, so only results can show a wrong " +
 				"order. Sort them, or add a Digest method."},
 		{"clock-limited", "could not move the state machine's clock far, or at all",
-			"Your state machine has a ticker, a goroutine that waits for I/O, or channels that other code may use; " +
+			"Your state machine has a ticker; the child process with the fake clock could not start, died or stalled; " +
 				"or Unjudged lists replicas-identical/clock. A dependence on the time may not show. The result names " +
 				"the cause and its remedy."},
 		{"no-model", "had no model, so a wrong result on which all replicas agree would pass",

@@ -25,5 +25,5 @@ import (
 // selects the built-in Raft.
 //
 // Main starts further copies of the program as workers, so that a subject that hangs or exits fails only one run.
-// Code that runs before Main also runs in each worker.
+// Code that runs before Main also runs in each worker, and in the child processes that test a state machine's clock.
 func Main(under *subject.Subject) { commands.Main(console.Extension{}, under) }

@@ -26,7 +26,7 @@ import (
 //
 // Each write of a scenario's clients becomes a command from Generate. Clients retry, and their sessions ensure that a
 // command is applied at most once. After each run, its log is applied to further machines, with snapshots and restores
-// at many positions, and under another clock. A run fails if:
+// at many positions. Before the runs, child processes do the same under other clocks. A run fails if:
 //
 //   - a machine's result or state differs from that of one that applied every command and was never restored;
 //   - Model rejects a result, with the commands in log order or in any order that the clients could have seen;
@@ -54,7 +54,8 @@ type Application[C, R any] struct {
 	// queries, so a query must stay valid in later states.
 	ReadOnly func(C) bool
 	// Close, if not nil, releases a machine that is no longer needed, and stops its goroutines. It defaults to the
-	// machine's own method Close() or Close() error, unless New leaves that call to the test, as with t.Cleanup.
+	// machine's own method Close() or Close() error, if a child process shows that the call harms neither other
+	// machines nor the test, which may close them too.
 	Close func(StateMachine[C, R])
 }
 
@@ -68,8 +69,8 @@ type Application[C, R any] struct {
 //
 //	PrepareSnapshot() (persist func() ([]byte, error), err error)
 //
-// Some machines run in a bubble of [testing/synctest], which supplies their clock. If Go ends the test with an error
-// that names synctest, add "replicas-identical/clock" to the Unjudged of the subject.
+// The child processes run the test or the program again, up to its call of raftsim, with the environment variable
+// RAFTSIM_MACHINE_TRIAL set. To start none, add "replicas-identical/clock" to the Unjudged of the subject.
 type StateMachine[C, R any] interface {
 	// Apply executes a command. Its result and the new state must depend only on the command and the previous state.
 	Apply(command C) R
@@ -89,8 +90,9 @@ type Turn[R any] struct {
 	Last *R
 	// Draw returns a random number in [0,n) that the seed decides, or 0 if n is not positive.
 	Draw func(n int) int
-	// Now is the clients' time since the start of the run. Put it into a command that needs a timestamp, as it is or added
-	// to a fixed date. It follows virtual time, but sometimes jumps ahead by up to 25 hours, so that long leases expire.
+	// Now is the virtual time since the start of the run. Put it into a command that needs a timestamp, as it is or added
+	// to a fixed date. In the trials before the runs, it may start at 33 years and jump ahead by up to 25 hours, so that
+	// long leases expire. The model cannot fail those trials.
 	Now time.Duration
 }
 

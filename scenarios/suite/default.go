@@ -27,8 +27,8 @@ var (
 // a failure's command selects its scenario with -raftsim.only instead. -raftsim.effort is raftsim's --effort.
 func Default(t *testing.T, under *subject.Subject) {
 	t.Helper()
-	if err := under.Check(); err != nil {
-		t.Fatal(err)
+	if !begin(t, under) {
+		return
 	}
 	effort := assess.Normal
 	if testing.Short() {

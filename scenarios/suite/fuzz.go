@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/child"
 	"raftsim/internal/campaign/fuzz/coverage"
 	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/generate"
@@ -31,6 +32,10 @@ func Fuzz(f *testing.F, under *subject.Subject) {
 // FuzzSchedules is [Fuzz] for schedules of one kind, [scenarios.FuzzTimeouts] or [scenarios.FuzzFaults], and with options for every run.
 func FuzzSchedules(f *testing.F, kind string, o scenarios.Options) {
 	f.Helper()
+	child.AttachToTest(f, o.Subject, ownFlags())
+	if child.Active() {
+		f.SkipNow()
+	}
 	known := loadKnown(f)
 	if playerRole.Wanted() {
 		servePlayer(f.Context(), kind, o, known)
@@ -45,9 +50,13 @@ func FuzzSchedules(f *testing.F, kind string, o scenarios.Options) {
 	}
 	doNotMinimize(f)
 	var elsewhere *player
-	if flag.Lookup("test.fuzzworker").Value.String() == "true" && !*unguided {
+	inWorker := flag.Lookup("test.fuzzworker").Value.String() == "true"
+	if inWorker && !*unguided {
 		elsewhere = newPlayer(f.Name())
 		f.Cleanup(elsewhere.Close)
+	}
+	if inWorker {
+		startMachine(f, o.Subject, elsewhere)
 	}
 	f.Fuzz(func(t *testing.T, schedule []byte) {
 		if elsewhere != nil || *unguided {

@@ -22,8 +22,8 @@ import (
 // Keep minimal files outside [Folder]: they expect their violation, so [Run] passes them only until it is fixed.
 func Retest(t *testing.T, under *subject.Subject, paths ...string) {
 	t.Helper()
-	if err := under.Check(); err != nil {
-		t.Fatal(err)
+	if !begin(t, under) {
+		return
 	}
 	known := loadKnown(t)
 	loader := retest.Loader{

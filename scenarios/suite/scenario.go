@@ -46,8 +46,8 @@ const generatedSeeds = 200
 // declared inside Script. Callbacks do not run on the test's goroutine: use the Run's Failf instead of t.Fatal.
 func Scenario(t *testing.T, scenario string, o scenarios.Options) {
 	t.Helper()
-	if err := o.Subject.Check(); err != nil {
-		t.Fatal(err)
+	if !begin(t, o.Subject) {
+		return
 	}
 	runScenario(t, scenario, o, testCommands) // no other program has these options
 }

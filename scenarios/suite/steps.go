@@ -3,11 +3,9 @@ package suite
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
-	"raftsim/internal/engine/application/direct"
 	"raftsim/internal/model/signature"
 	"raftsim/internal/model/statemachine"
 	"raftsim/scenarios/subject"
@@ -38,15 +36,15 @@ import (
 // A command is JSON, or a quoted Go string if its type is string or []byte.
 func Steps(t *testing.T, under *subject.Subject, steps string) {
 	t.Helper()
+	if !begin(t, under) {
+		return
+	}
 	if err := checkSteps(under, steps); err != nil {
 		t.Error(err)
 	}
 }
 
 func checkSteps(under *subject.Subject, text string) error {
-	if err := under.Check(); err != nil {
-		return err
-	}
 	caps := under.Capabilities()
 	if caps.Application == nil {
 		return fmt.Errorf("%v has no state machine of its own; pass the Subject of a subject.Application", under)
@@ -55,25 +53,15 @@ func checkSteps(under *subject.Subject, text string) error {
 	if err != nil {
 		return err
 	}
-	tester := direct.New(caps.Application)
-	tester.RealClock = slices.Contains(caps.Waived, statemachine.ClockCheck)
-	tester.StartWith(steps)
-	f := tester.Verify(steps)
-	if f == nil {
-		f = tester.OnRealClock(tester.Verify, steps)
-	}
+	tester := newTester(under)
+	f, limit := tester.Verify(steps)
 	switch {
 	case f != nil:
 		found := tester.Finding(f)
 		return errors.New(strings.TrimSpace(found.Detail + "\n" + found.Fields.Steps + "\n" +
 			signature.ShortStack(found.Stack)))
-	case tester.ClockLimited && tester.ClockLimit.Reason != "":
-		return fmt.Errorf("inconclusive: the machine's clock cannot advance that far: %s (%s; or shorten each wait)",
-			tester.ClockLimit.Reason, tester.ClockLimit.Remedy)
-	case tester.ClockLimited:
-		return errors.New("inconclusive: the machine's clock cannot advance that far; shorten or remove each wait")
-	case tester.Unstable && !steps[len(steps)-1].HasCommand():
-		return errors.New("inconclusive: the snapshots of one state differ; add a Digest method, or end with a command")
+	case limit.Reason != "":
+		return fmt.Errorf("inconclusive: %s (%s)", limit.Reason, limit.Remedy)
 	}
 	return nil
 }

@@ -60,8 +60,8 @@ const (
 // raftsim run are left out, as the skipped subtest "later-stages" says; [Default] includes them.
 func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	t.Helper()
-	if err := under.Check(); err != nil {
-		t.Fatal(err)
+	if !begin(t, under) {
+		return
 	}
 	runSuite(t, under, effortOr(t, assess.Quick), folders)
 }

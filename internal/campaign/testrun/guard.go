@@ -7,7 +7,6 @@ import (
 	"raftsim/internal/campaign/guard"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
-	"raftsim/internal/model/statemachine"
 	"raftsim/scenarios"
 )
 
@@ -20,11 +19,7 @@ func Guarded(t *testing.T, o scenarios.Options) scenarios.Options {
 	}
 	command := SubtestCommand(t.Name())
 	g := &guard.Guard{Patience: guard.Patience, Describe: func(path string, seed uint64) string {
-		text := fmt.Sprintf("%s, seed %d\n  again: %s -raftsim.seeds %d", path, seed, command, seed)
-		if caps.Application != nil {
-			text += fmt.Sprintf("\n  if the error names synctest, add %q to the subject's Unjudged", statemachine.ClockCheck)
-		}
-		return text
+		return fmt.Sprintf("%s, seed %d\n  again: %s -raftsim.seeds %d", path, seed, command, seed)
 	}}
 	verdict.Supervise(&o, g.Supervise)
 	return o

@@ -87,7 +87,8 @@ func (a *Account) StepGaps(skip func(*obligation.Count) bool) Gaps {
 // concernsSubject reports whether a gap's remedy changes the subject's description, and not the scenario.
 func concernsSubject(k obligation.Key) bool {
 	return k.Name == noeffect.History && k.Detail == "" || k.Name == noeffect.Replication ||
-		k.Name == noeffect.Recovery || verdict.IsShape(k) || verdict.IsKnob(k) || k.Name == verdict.MachineClock
+		k.Name == noeffect.Recovery || verdict.IsShape(k) || verdict.IsKnob(k) || k.Name == verdict.MachineClock ||
+		k.Name == verdict.MachineClose
 }
 
 // unfinishedRepeats finds the repeated entries whose last rounds have all had no effect, as when a run ends before

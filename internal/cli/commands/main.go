@@ -8,10 +8,10 @@ import (
 	"context"
 	"os"
 	"os/signal"
-	"runtime"
 	"time"
 
 	"raftsim/internal/builtin"
+	"raftsim/internal/campaign/child"
 	"raftsim/internal/campaign/recall"
 	"raftsim/internal/campaign/worker/subprocess"
 	"raftsim/internal/cli/console"
@@ -30,7 +30,12 @@ const repeatedSignal = 500 * time.Millisecond
 // Main runs the process's command line and exits. Without a subject it tests the built-in Raft.
 func Main(ext console.Extension, under ...*subject.Subject) {
 	collector.Seldom()
-	runtime.MemProfileRate = 0 // package sharing links the heap profiler, and turns it on when it needs it
+	for _, one := range under {
+		child.AttachToCommand(one)
+	}
+	if child.Active() {
+		os.Exit(0)
+	}
 	if len(under) == 1 && under[0] != nil && subprocess.Wanted() {
 		subprocess.Serve(under[0])
 	}

@@ -37,6 +37,8 @@ type Run struct {
 	diagnoses int
 	// broken is set after a panic or an error, which may have left a mutex locked. No machine is closed then.
 	broken bool
+	// reported is set once the failure of a start-up trial has been reported, and replaced if that has ended the run.
+	reported, replaced bool
 
 	// calls lists the clients' commands and queries. requests finds them, and queries has the indexes of the latter.
 	calls    []call
@@ -44,8 +46,6 @@ type Run struct {
 	queries  []int
 	clients  map[sim.ClientID]*client
 	serial   int
-	// skipped is the sum of the jumps in the clients' time.
-	skipped time.Duration
 }
 
 // entry is a command in the log or a query, with the reference's result.
@@ -81,6 +81,9 @@ func (r *Run) Unstable() bool { return r.tester.Unstable }
 // The budget is that of [checker.LinearizableModel].
 func (r *Run) Check(budget int) {
 	r.tester.Budget = budget
+	if len(r.calls) > 0 && r.failedAtStartup() {
+		return
+	}
 	for f := range r.tester.Failures(r.steps(), r.draw) {
 		r.report(r.tester.Finding(f))
 		if r.watch.Finding() != nil {
@@ -95,6 +98,18 @@ func (r *Run) Check(budget int) {
 	if r.watch.Finding() == nil && r.checkLog() {
 		r.guard(r.checkClients)
 	}
+}
+
+// failedAtStartup reports the failure of a start-up trial, if any, and returns whether it has ended the run. It is
+// called in place of the first command, so that a machine that reads the real clock cannot make the run vary.
+func (r *Run) failedAtStartup() bool {
+	if f := r.tester.Profile.Failure; f != nil && !r.reported {
+		found := r.tester.Finding(f)
+		found.Event = uint64(r.world.Event())
+		r.report(found)
+		r.reported, r.replaced = true, r.watch.Finding() != nil
+	}
+	return r.replaced
 }
 
 // Close releases the machines. It ignores their panics, which the trials report.
@@ -130,7 +145,7 @@ func (r *Run) reproduce(p *replica) *direct.Failure {
 	for f := range r.tester.Failures(r.steps(), r.draw) {
 		return f
 	}
-	return r.tester.OnRealClock(r.tester.Reproduce, p.steps)
+	return nil
 }
 
 // sequence returns the commands and queries in the order in which they took effect.

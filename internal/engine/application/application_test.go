@@ -263,10 +263,10 @@ func TestResultsThatClientsReceiveAreChecked(t *testing.T) {
 }
 
 func TestGeneratorSeesTheClientsLastResult(t *testing.T) {
-	app, serials, frees, sequences := poolApp(correct), 0, 0, 0
+	app, serials, frees := poolApp(correct), 0, 0
 	app.Generate = func(turn subject.Turn[int]) int {
-		if turn.Serial == 1 { // the sample that chooses the clock comes before the run
-			serials, frees, sequences = 0, 0, sequences+1
+		if turn.Serial == 1 { // the samples of the start-up trials come before the run
+			serials, frees = 0, 0
 		}
 		serials++
 		require.Equal(t, serials, turn.Serial)
@@ -284,7 +284,6 @@ func TestGeneratorSeesTheClientsLastResult(t *testing.T) {
 	r := play(t, app, 1)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.NotZero(t, frees)
-	require.Equal(t, 2, sequences)
 }
 
 func TestMistakesInTheDescriptionAreErrors(t *testing.T) {

@@ -112,7 +112,7 @@ func (r *Run) generate(id sim.ClientID) (command string, query bool) {
 		c.generate = r.spec.NewClient()
 	}
 	r.serial++
-	turn := statemachine.Turn{Client: int(id), Serial: r.serial, Now: r.clientTime(id)}
+	turn := statemachine.Turn{Client: int(id), Serial: r.serial, Now: r.world.Now()}
 	turn.Draw = func(n int) int { return int(r.world.HostDraw(id, "command", uint64(max(n, 0)))) }
 	if c.generated >= 0 && r.calls[c.generated].answered {
 		turn.Last = &r.calls[c.generated].result
@@ -126,18 +126,6 @@ func (r *Run) generate(id sim.ClientID) (command string, query bool) {
 		return "", false
 	}
 	return command, r.spec.ReadOnly != nil && r.spec.ReadOnly(command)
-}
-
-// clientTime returns the time for a client's next command. A run lasts seconds, so without jumps no realistic lease
-// would expire. Jumps are rare, so that short leases still span several commands.
-func (r *Run) clientTime(id sim.ClientID) time.Duration {
-	const commandsPerJump = 100
-	const mostSkipped = 20 * 24 * time.Hour // its milliseconds fit an int32
-	jumps := [...]time.Duration{10 * time.Second, time.Minute, 10 * time.Minute, time.Hour, 6 * time.Hour, 25 * time.Hour}
-	if r.world.HostDraw(id, "time jump", commandsPerJump) == commandsPerJump-1 {
-		r.skipped = min(r.skipped+jumps[r.world.HostDraw(id, "time jump size", uint64(len(jumps)))], mostSkipped)
-	}
-	return r.world.Now() + r.skipped
 }
 
 // Return records the result of a client's call in flight.

@@ -3,14 +3,16 @@ package application_test
 import (
 	"encoding/json"
 	"fmt"
-	"runtime"
+	"math/rand/v2"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/anishathalye/porcupine"
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/child"
+	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -57,21 +59,68 @@ func TestClockBugIsCaughtWithAnyEpoch(t *testing.T) {
 	tier.Require(t, tier.CI)
 	for _, year := range []int{1, 1970, 2000, 2024, 2100} {
 		for bug, want := range map[string]string{"": "", "own clock": "nondeterministic-apply"} {
-			r := run(t, faultFree, leases(year, func() leaseMachine { return &lease{bug: bug} }), 1)
-			require.Equal(t, want, r.Code, "%d: %s", year, r.Line())
+			inSubtest(t, fmt.Sprint(year, bug), leases(year, func() leaseMachine { return &lease{bug: bug} }), hasCode(want))
 		}
 	}
 }
 
 func TestLongLeaseExpires(t *testing.T) {
 	under := leases(2024, func() leaseMachine { return &lease{bug: "expiry"} })
-	require.Equal(t, "panic", run(t, "duration: 60s\nclients: {count: 3, rate: 60/s}", under, 1).Code)
+	check := func(t *testing.T, r scenarios.Result) {
+		require.Equal(t, "panic", r.Code, r.Line())
+		require.Contains(t, r.Detail, "Turn.Now had jumped")
+	}
+	check(t, run(t, faultFree, under, 1))
+	inSubtest(t, "children", under, check)
+}
+
+// The model has no expiry, which is right for any run.
+func TestModelNeedNotCoverJumps(t *testing.T) {
+	app := subject.Application[time.Time, bool]{
+		Name: "lease", New: func() leaseMachine { return new(lease) },
+		Generate: func(t subject.Turn[bool]) time.Time { return time.Unix(0, 0).Add(t.Now) },
+		Model: porcupine.Model{
+			Init: func() any { return true }, Step: func(free, _, out any) (bool, any) { return out == free, false },
+		},
+	}
+	r := run(t, "duration: 30s\nclients: {count: 3, rate: 60/s}", withChildren(t, app.Subject()), 1)
+	hasGap("the model rejects a result after Turn.Now has jumped")(t, r)
+}
+
+func TestMachineNeedOnlyServeItsScenarios(t *testing.T) {
+	app := poolApp(func(p *pool) machine { return threeClients{p} })
+	app.Generate, app.Model = func(t subject.Turn[int]) int { return t.Client }, porcupine.Model{}
+	hasGap("ended early.*out of range")(t, run(t, faultFree, withChildren(t, app.Subject()), 1))
+}
+
+type threeClients struct{ *pool }
+
+func (p threeClients) Apply(client int) int { return p.pool.Apply([]int{0, 0, 1, 2}[client]) }
+
+func TestFailedTrialGivesOneResult(t *testing.T) {
+	var lines [2]string
+	for i := range lines {
+		t.Run("", func(t *testing.T) {
+			r := run(t, stormy, withChildren(t, sessionApp("stamps").Subject()), 1)
+			require.Zero(t, r.Machine.Commands)
+			lines[i] = fmt.Sprint(r.Line(), r.Fingerprint, r.Fields.Steps)
+		})
+	}
+	require.Equal(t, lines[0], lines[1])
+}
+
+func TestRunContinuesAfterAKnownTrialFailure(t *testing.T) {
+	o := scenarios.Options{Subject: withChildren(t, sessionApp("expires").Subject())}
+	o.Continue = []string{"replicas-identical/nondeterministic-apply"}
+	r := scenariotest.Parse(t, faultFree).Run(1, o)
+	require.Equal(t, "nondeterministic-apply", r.Code, r.Line())
+	require.NotZero(t, r.Machine.Commands)
+	require.Contains(t, r.Exemptions, "clock-limited")
 }
 
 type withChannel struct {
 	*lease
-	stop    chan struct{}
-	workers *sync.WaitGroup
+	stop chan struct{}
 }
 
 func (m withChannel) ticking() withChannel {
@@ -93,7 +142,7 @@ func (m withChannel) closable() withClose { return withClose{m, func() { close(m
 
 func leasesWith(bug string, wrap func(withChannel) leaseMachine) *subject.Subject {
 	return leases(2024, func() leaseMachine {
-		return wrap(withChannel{&lease{bug: bug}, make(chan struct{}), new(sync.WaitGroup)})
+		return wrap(withChannel{&lease{bug: bug}, make(chan struct{})})
 	})
 }
 
@@ -105,74 +154,97 @@ func TestChannelsDoNotHideAClockBug(t *testing.T) {
 		"Close blocks":         func(m withChannel) leaseMachine { return withClose{m, func() { <-m.stop }} },
 		"Close of nil channel": func(m withChannel) leaseMachine { return withChannel{lease: m.lease}.closable() },
 	} {
-		r := run(t, faultFree, leasesWith("", wrap), 1)
-		require.Equal(t, scenarios.Pass, r.Verdict, "%s: %s", name, r.Line())
-		require.Equal(t, "nondeterministic-apply", run(t, faultFree, leasesWith("own clock", wrap), 1).Code, name)
+		inSubtest(t, name, leasesWith("", wrap), hasCode(""))
+		inSubtest(t, name+" and a bug", leasesWith("own clock", wrap), hasCode("nondeterministic-apply"))
 	}
 }
 
 func TestTickerDoesNotHideAnExpiryAfterAnHour(t *testing.T) {
 	tier.Require(t, tier.CI)
-	under := leasesWith("idle", func(m withChannel) leaseMachine { return m.ticking().closable() })
-	require.Equal(t, "nondeterministic-apply", run(t, faultFree, under, 1).Code)
+	for name, wrap := range map[string]func(withChannel) leaseMachine{
+		"closed": func(m withChannel) leaseMachine { return m.ticking().closable() },
+		"leaked": func(m withChannel) leaseMachine { return m.ticking() },
+	} {
+		inSubtest(t, name, leasesWith("idle", wrap), hasCode("nondeterministic-apply"))
+	}
 }
 
-func TestCloseMethodIsCalled(t *testing.T) {
-	var open atomic.Int64
-	r := run(t, stormy, leasesWith("", func(m withChannel) leaseMachine {
-		open.Add(1)
-		return withClose{m, func() { open.Add(-1) }}
-	}), 1)
-	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-	require.Zero(t, open.Load())
-}
-
-func TestCloseOfASharedChannelIsNoFailure(t *testing.T) {
-	tier.Require(t, tier.CI)
-	shutdown := make(chan struct{})
-	r := run(t, faultFree, leasesWith("", func(m withChannel) leaseMachine {
-		return withClose{m, func() { close(shutdown) }}
-	}), 1)
-	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+func TestHeldClockDoesNotHideADeadline(t *testing.T) {
+	outside := t.Context().Done()
+	under := leasesWith("own clock", func(m withChannel) leaseMachine {
+		go func() { <-outside }()
+		return m
+	})
+	hasCode("nondeterministic-apply")(t, run(t, faultFree, withChildren(t, under), 1))
 }
 
 func TestUntestedClockNamesItsCause(t *testing.T) {
 	tier.Require(t, tier.CI)
-	var kept []withClose
-	var workers sync.WaitGroup
-	outside := t.Context().Done()
+	outside, confirmations := t.Context().Done(), make(chan chan struct{})
+	t.Cleanup(func() { close(confirmations) })
+	go func() {
+		for confirmed := range confirmations {
+			close(confirmed)
+		}
+	}()
+	refuses := func(wrong func(year int) bool) func(withChannel) leaseMachine {
+		return func(m withChannel) leaseMachine {
+			if wrong(time.Now().Year()) {
+				panic("invalid certificate")
+			}
+			return m
+		}
+	}
 	for want, wrap := range map[string]func(withChannel) leaseMachine{
-		"field stop) stays in use": func(m withChannel) leaseMachine {
-			runtime.SetFinalizer(&m, func(m *withChannel) { close(m.stop) })
-			m.ticking()
-			return &m
-		},
-		"field withChannel.stop) stays in use": func(m withChannel) leaseMachine {
-			own := &withClose{m.ticking(), func() {}}
-			runtime.SetFinalizer(own, func(m *withClose) { close(m.stop) })
-			return own
-		},
-		"the test keeps each machine": func(m withChannel) leaseMachine {
-			kept = append(kept, m.ticking().closable())
-			return kept[len(kept)-1]
-		},
-		"WaitGroup in the field workers": func(m withChannel) leaseMachine {
-			m.workers = &workers
-			workers.Go(func() { <-outside })
+		"died: fatal error: .*synctest": func(m withChannel) leaseMachine {
+			confirmations <- m.stop
+			<-time.After(0)
 			return m
 		},
-		"holds the clock back": func(m withChannel) leaseMachine {
+		"a wait .* a goroutine started by .*TestUntestedClock": func(m withChannel) leaseMachine {
 			go func() { <-outside }()
-			return m.lease
+			return m
 		},
-		"a wait ended after 4h39m37s": func(m withChannel) leaseMachine { return m.ticking().closable() },
+		"a wait ended after [2-9]h":                 func(m withChannel) leaseMachine { return m.ticking().closable() },
+		"only under the fake clock.*New panicked":   refuses(func(year int) bool { return year < 2020 }),
+		"only under the fake clock.*invalid certif": refuses(func(year int) bool { return year > 2150 }),
+		"created a .*lease instead of a .*withChannel": func(m withChannel) leaseMachine {
+			if child.Active() {
+				return m.lease
+			}
+			return m
+		},
 	} {
-		r := run(t, faultFree, leasesWith("", wrap), 1)
-		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-		require.Contains(t, r.Exemptions, "clock-limited")
-		require.Contains(t, fmt.Sprint(r.NotExercised), want)
+		inSubtest(t, want, leasesWith("", wrap), func(t *testing.T, r scenarios.Result) {
+			hasGap(want)(t, r)
+			require.Contains(t, r.Exemptions, "clock-limited")
+		})
 	}
-	for _, m := range kept {
-		require.NoError(t, m.Close())
+}
+
+func TestFrozenClockIsNotBlamedOnTheMachine(t *testing.T) {
+	var files sync.Map
+	app := sessionApp("")
+	app.New = func() subject.StateMachine[request, int] {
+		file, _ := files.LoadOrStore(time.Now(), newSessions(""))
+		return file.(*sessions)
 	}
+	hasGap("only under the fake clock.*a replica")(t, run(t, faultFree, withChildren(t, app.Subject()), 1))
+}
+
+// signing adds a key to its results, which each process draws.
+type signing struct{ *sessions }
+
+var processKey = rand.IntN(1 << 40)
+
+func (s signing) Apply(q request) int { return s.sessions.Apply(q) + processKey }
+
+func TestOtherProcessIsNotBlamedOnTheClock(t *testing.T) {
+	app := sessionApp("")
+	app.New = func() subject.StateMachine[request, int] { return signing{newSessions("")} }
+	hasGap("differs even if no time passes")(t, run(t, faultFree, withChildren(t, app.Subject()), 1))
+}
+
+func TestRunWithoutATestNamesTheGap(t *testing.T) {
+	hasGap("only package suite and cli.Main")(t, run(t, faultFree, sessionApp("expires").Subject(), 1))
 }

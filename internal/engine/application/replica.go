@@ -51,6 +51,9 @@ func (p *replica) newEntry(index raftdef.Index, command, result string) entry {
 // Apply implements [kv.Application].
 func (p *replica) Apply(index raftdef.Index, data []byte) []byte {
 	r, command, position := p.run, string(data), p.applied
+	if r.failedAtStartup() {
+		return nil
+	}
 	p.applied++
 	p.record(statemachine.Apply, command)
 	result := r.apply(&p.machine, command)
@@ -68,7 +71,7 @@ func (p *replica) Apply(index raftdef.Index, data []byte) []byte {
 func (p *replica) AnswerRead(key string) (result string) {
 	r := p.run
 	c := r.queryOf(key)
-	if c == nil {
+	if c == nil || r.failedAtStartup() {
 		return ""
 	}
 	p.record(statemachine.Apply, c.command) // if it fails, the reference must answer it too

@@ -19,6 +19,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/child"
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/engine/verdict"
 	"raftsim/raft/kv"
@@ -96,6 +97,8 @@ func (s *sessions) header() string {
 	switch {
 	case s.has("dated"):
 		return fmt.Sprint(time.Now().UnixMilli())
+	case s.has("nanos"):
+		return fmt.Sprint(time.Now().UnixNano())
 	case s.has("nonce"):
 		return fmt.Sprint(rand.Int())
 	case s.has("large"):
@@ -189,6 +192,39 @@ func run(t *testing.T, text string, under *subject.Subject, seed uint64) scenari
 	return scenariotest.Parse(t, text).Run(seed, scenarios.Options{Subject: under})
 }
 
+// withChildren lets a subject start child processes, as package suite does. A test can do so for only one subject.
+func withChildren(t *testing.T, under *subject.Subject) *subject.Subject {
+	child.AttachToTest(t, under, nil)
+	if child.Active() {
+		t.SkipNow()
+	}
+	return under
+}
+
+// inSubtest checks a fault-free run that has had all its start-up trials.
+func inSubtest(t *testing.T, name string, under *subject.Subject, check func(*testing.T, scenarios.Result)) {
+	t.Run(name, func(t *testing.T) {
+		t.Parallel() // a child that stalls only waits
+		check(t, run(t, faultFree, withChildren(t, under), 1))
+	})
+}
+
+// hasCode returns a check for a failure's code, or for a pass if that is "".
+func hasCode(want string) func(*testing.T, scenarios.Result) {
+	return func(t *testing.T, r scenarios.Result) {
+		require.Equal(t, want, r.Code, "%s\n%v", r.Line(), r.NotExercised)
+		require.Equal(t, want == "", r.Verdict == scenarios.Pass, r.Line())
+	}
+}
+
+// hasGap returns a check for a pass with a gap that matches a pattern.
+func hasGap(pattern string) func(*testing.T, scenarios.Result) {
+	return func(t *testing.T, r scenarios.Result) {
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.Regexp(t, pattern, fmt.Sprint(r.NotExercised))
+	}
+}
+
 func TestBugsShrinkWithoutFaultsOrModel(t *testing.T) {
 	const restore, apply = "different-after-restore", "nondeterministic-apply"
 	for traits, want := range map[string]struct{ code, steps string }{
@@ -199,13 +235,15 @@ func TestBugsShrinkWithoutFaultsOrModel(t *testing.T) {
 		"merges":             {restore, "apply miss install"},
 		"merges gob":         {restore, "apply miss install"},
 		"merges dated":       {restore, "apply miss install"},
+		"merges nanos":       {restore, "apply miss install"},
+		"stamps nanos":       {apply, "wait apply"},
 		"derives-last":       {restore, "apply apply restart"},
 		"derives-last nonce": {restore, "apply apply restart apply"},
 		"keeps-cache":        {restore, "(apply )?apply miss install apply"},
 		"nil-map":            {"panic", "restart apply"},
 	} {
 		t.Run(traits, func(t *testing.T) {
-			under := sessionApp(traits).Subject()
+			under := withChildren(t, sessionApp(traits).Subject())
 			for seed := uint64(1); seed <= 3; seed++ {
 				r := run(t, faultFree, under, seed)
 				require.Equal(t, want.code, r.Code, r.Line())
@@ -244,6 +282,28 @@ func TestIncomparableStatesAreAGap(t *testing.T) {
 	require.Contains(t, r.Detail, "Digest")
 }
 
+func TestTimestampsDoNotMakeARunInconclusive(t *testing.T) {
+	r := run(t, faultFree+"expect: [{replicas: identical}]", withChildren(t, sessionApp("nanos").Subject()), 1)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Empty(t, r.NotExercised)
+}
+
+func TestRunTestsItsOwnLog(t *testing.T) {
+	app := sessionApp("derives-last")
+	app.NewClient = func() func(subject.Turn[int]) request {
+		next := newSessionClient()
+		return func(turn subject.Turn[int]) request {
+			if turn.Client <= 5 { // the start-up trials have no other clients
+				return request{Op: "count"}
+			}
+			return next(turn)
+		}
+	}
+	r := run(t, strings.Replace(faultFree, "count: 3", "count: 9", 1), app.Subject(), 1)
+	require.Equal(t, "different-after-restore", r.Code, r.Line())
+	require.NotZero(t, r.Machine.Commands)
+}
+
 func TestUnchangedStateIsAGap(t *testing.T) {
 	app := sessionApp("dated")
 	require.NotContains(t, fmt.Sprint(run(t, faultFree, app.Subject(), 1).NotExercised), verdict.StateChanges)
@@ -258,7 +318,7 @@ func TestUnchangedStateIsAGap(t *testing.T) {
 func TestClockCanBeWaived(t *testing.T) {
 	under := sessionApp("expires").Subject()
 	under.Unjudged = []string{"replicas-identical/clock"}
-	r := run(t, faultFree, under, 1)
+	r := run(t, faultFree, withChildren(t, under), 1)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Contains(t, r.Exemptions, "clock-limited")
 }
@@ -298,7 +358,6 @@ func TestMachinesWithGoroutinesAreClosed(t *testing.T) {
 	app.Close = func(m subject.StateMachine[request, int]) { require.NoError(t, m.(ticking).Close()) }
 	r := run(t, stormy, app.Subject(), 1)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-	require.Contains(t, r.Exemptions, "clock-limited")
 	require.Zero(t, open.Load())
 }
 
@@ -364,16 +423,14 @@ func (s stopwatch) Apply(request) int {
 }
 
 func TestElapsedTimeIsBlamedOnTheClock(t *testing.T) {
-	for perCall, want := range map[bool]string{false: "reads the clock", true: "a clock that stood still"} {
+	for perCall, want := range map[bool]string{false: "reads the clock", true: "and the clock"} {
 		app := sessionApp("")
 		app.New = func() subject.StateMachine[request, int] { return stopwatch{newSessions(""), perCall} }
-		under := app.Subject()
-		for seed := uint64(1); seed <= 8; seed++ {
-			r := run(t, faultFree, under, seed)
+		inSubtest(t, want, app.Subject(), func(t *testing.T, r scenarios.Result) {
 			require.Equal(t, "nondeterministic-apply", r.Code, r.Line())
 			require.Contains(t, r.Detail, want)
 			require.NotEmpty(t, r.Fields.Steps)
-		}
+		})
 	}
 }
 
@@ -395,18 +452,6 @@ func TestPreparedSnapshotMustNotChange(t *testing.T) {
 		require.Equal(t, want == "", r.Verdict == scenarios.Pass, r.Line())
 		require.Equal(t, want, r.Fields.Steps)
 	}
-}
-
-func TestMachineMayBeClosedByItsTest(t *testing.T) {
-	app := sessionApp("")
-	app.New = func() subject.StateMachine[request, int] {
-		m := ticking{newSessions(""), make(chan struct{}), new(atomic.Int64)}
-		t.Cleanup(func() { require.NoError(t, m.Close()) })
-		return m
-	}
-	r := run(t, faultFree, app.Subject(), 1)
-	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-	require.Contains(t, r.Exemptions, "clock-limited")
 }
 
 func TestPanicInCloseIsTheMachines(t *testing.T) {

@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/util/tier"
-	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
 
@@ -48,7 +47,6 @@ func (a *adder) Restore(data []byte) error {
 	return json.Unmarshal(data, &a.sum)
 }
 
-// adders returns a subject whose state is large only in runs, where commands come at irregular times.
 func adders(c codec, expires bool) *subject.Subject {
 	return subject.Application[int, int]{
 		Name:     "adder",
@@ -94,31 +92,28 @@ func lazyWorker(t *testing.T) func(func()) {
 	return func(job func()) { queue() <- job }
 }
 
-var sharingHabits = map[string]struct {
-	realClock bool
-	codec     func(*testing.T) codec
-}{
-	"zstd": {false, zstdCodec},
-	"channel for large snapshots": {false, func(*testing.T) codec {
+var sharingHabits = map[string]func(*testing.T) codec{
+	"zstd": zstdCodec,
+	"channel for large snapshots": func(*testing.T) codec {
 		slots := sync.OnceValue(func() chan int { return make(chan int, 8) })
 		return calling(8, func() { slots() <- 1; <-slots() })
-	}},
-	"timer": {false, func(*testing.T) codec {
+	},
+	"timer": func(*testing.T) codec {
 		timer := sync.OnceValue(func() *time.Timer { return time.NewTimer(time.Hour) })
 		return calling(0, func() { timer().Reset(time.Hour) })
-	}},
-	"own goroutine": {false, func(*testing.T) codec {
+	},
+	"own goroutine": func(*testing.T) codec {
 		return calling(0, func() {
 			done := make(chan int)
 			go close(done)
 			<-done
 		})
-	}},
-	"pool of buffers": {false, func(*testing.T) codec {
+	},
+	"pool of buffers": func(*testing.T) codec {
 		pool := sync.Pool{New: func() any { return new([64]byte) }}
 		return calling(0, func() { pool.Put(pool.Get()) })
-	}},
-	"pool of encoders": {true, func(t *testing.T) codec {
+	},
+	"pool of encoders": func(t *testing.T) codec {
 		c, pool := zstdCodec(t), sync.Pool{New: func() any { return new(zstdCodec(t)) }}
 		c.encode = func(data []byte) []byte {
 			pooled := pool.Get().(*codec)
@@ -126,8 +121,8 @@ var sharingHabits = map[string]struct {
 			return pooled.encode(data)
 		}
 		return c
-	}},
-	"pool behind its own goroutine": {true, func(*testing.T) codec {
+	},
+	"pool behind its own goroutine": func(*testing.T) codec {
 		pool := sync.Pool{New: func() any { return make(chan int, 1) }}
 		return calling(0, func() {
 			var done sync.WaitGroup
@@ -141,23 +136,23 @@ var sharingHabits = map[string]struct {
 			})
 			done.Wait()
 		})
-	}},
-	"worker with a reply channel": {true, func(t *testing.T) codec {
+	},
+	"worker with a reply channel": func(t *testing.T) codec {
 		submit := lazyWorker(t)
 		return calling(0, func() {
 			done := make(chan int)
 			submit(func() { close(done) })
 			<-done
 		})
-	}},
-	"worker with a lasting reply channel": {false, func(t *testing.T) codec {
+	},
+	"worker with a lasting reply channel": func(t *testing.T) codec {
 		submit, done := lazyWorker(t), make(chan int)
 		return calling(0, func() {
 			submit(func() { done <- 1 })
 			<-done
 		})
-	}},
-	"worker with a WaitGroup": {true, func(t *testing.T) codec {
+	},
+	"worker with a WaitGroup": func(t *testing.T) codec {
 		submit := lazyWorker(t)
 		return calling(0, func() {
 			var done sync.WaitGroup
@@ -165,36 +160,13 @@ var sharingHabits = map[string]struct {
 			submit(done.Done)
 			done.Wait()
 		})
-	}},
+	},
 }
 
-func TestSharedObjectsDoNotEndTheProcess(t *testing.T) {
+func TestSharedObjectsNeitherFailNorHideAClockBug(t *testing.T) {
 	tier.Require(t, tier.CI)
 	for name, habit := range sharingHabits {
-		t.Run(name, func(t *testing.T) {
-			under := adders(habit.codec(t), false)
-			var results [3]scenarios.Result
-			var runs sync.WaitGroup
-			for i := range results {
-				runs.Go(func() { results[i] = run(t, faultFree, under, uint64(i+1)) })
-			}
-			runs.Wait()
-			for _, r := range results {
-				require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-				if habit.realClock {
-					require.Contains(t, r.Exemptions, "clock-limited")
-				}
-			}
-		})
-	}
-}
-
-func TestSharedObjectsDoNotHideAClockBug(t *testing.T) {
-	tier.Require(t, tier.CI)
-	for name, habit := range sharingHabits {
-		if !habit.realClock {
-			r := run(t, faultFree, adders(habit.codec(t), true), 1)
-			require.Equal(t, "nondeterministic-apply", r.Code, name)
-		}
+		inSubtest(t, name, adders(habit(t), false), hasCode(""))
+		inSubtest(t, name+" and a bug", adders(habit(t), true), hasCode("nondeterministic-apply"))
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/internal/engine/application"
+	"raftsim/internal/engine/application/direct"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
@@ -16,6 +17,9 @@ const StateChanges = "state changes"
 // MachineClock names the obligation that the user's state machine is tested under another clock.
 const MachineClock = "the state machine's clock"
 
+// MachineClose names the obligation that the Close method of the user's state machine is called.
+const MachineClose = "the state machine's Close"
+
 // MachineCounts is the type of [Result].Machine.
 type MachineCounts = struct{ Commands, Queries, Restores, States uint64 }
 
@@ -24,7 +28,7 @@ func (r *Run) configureApplication() {
 	if app := r.play.Application(); app != nil {
 		t := application.TesterOf(app)
 		t.Observe, t.Canceled = r.opts.calls, r.pollCanceled
-		t.RealClock = slices.Contains(r.opts.Subject.Unjudged, statemachine.ClockCheck)
+		t.Waived = slices.Contains(r.opts.Subject.Unjudged, statemachine.ClockCheck)
 		t.Start()
 	}
 }
@@ -46,9 +50,7 @@ func (r *Run) checkApplication() {
 	case calls > 0 && r.watch.Finding() == nil:
 		r.show(script.Linearizability)
 		r.settleMachineStates(app)
-		if limit := application.TesterOf(app).ClockLimit; limit.Reason != "" {
-			r.effect(MachineClock, "").Miss(limit.Reason, limit.Remedy)
-		}
+		r.settleStartupTrials(application.TesterOf(app))
 	case calls > 0, len(r.provocation.wants) > 0, r.watch.UncheckedHistory: // the test of a rule has its own requests
 	case r.hasClients() && r.scenario.Clients.Mix.Get < 1_000_000:
 		r.lacksEvidence(script.Linearizability, "the state machine got no command")
@@ -59,10 +61,24 @@ func (r *Run) checkApplication() {
 	}
 }
 
+// settleStartupTrials records the gaps of the trials before the runs, unless the user has asked for them.
+func (r *Run) settleStartupTrials(t *direct.Tester) {
+	miss := func(name, detail string, limit direct.Limit) {
+		if limit.Reason != "" {
+			r.effect(name, detail).Miss(limit.Reason, limit.Remedy)
+		}
+	}
+	miss(MachineClock, "jumps", t.Profile.ModelLimit)
+	if !t.Waived {
+		miss(MachineClock, "", t.Profile.ClockLimit)
+		miss(MachineClose, "", t.Profile.CloseLimit)
+	}
+}
+
 // settleMachineStates records whether states were compared, and whether there was more than one to compare.
 func (r *Run) settleMachineStates(app *application.Run) {
 	switch t := application.TesterOf(app); {
-	case app.Unstable():
+	case app.Unstable() && !t.Profile.Compared:
 		r.each(script.ReplicasAgree, func(o *obligation.Obligation) {
 			o.Miss("the state machine's snapshots of one state differ in more than their order",
 				"add the method Digest() uint64, a hash of the state")
@@ -87,7 +103,7 @@ func (r *Run) applicationExemptions() (exemptions []string) {
 	} else if t.Reordered {
 		exemptions = append(exemptions, "unordered-snapshots")
 	}
-	if t.ClockLimited {
+	if t.Profile.ClockLimit.Reason != "" {
 		exemptions = append(exemptions, "clock-limited")
 	}
 	if !t.HasModel() {

@@ -4,7 +4,7 @@ package statemachine
 import (
 	"fmt"
 	"strings"
-	// determinism: it is the type of a released field, which no run uses
+	// determinism: runs share only the result of trials that depend on no seed
 	"sync/atomic"
 	"time"
 
@@ -38,8 +38,11 @@ type Spec struct {
 	// NeedsRealClock has no effect. It remains for released callers.
 	NeedsRealClock atomic.Bool
 
-	profile profileCache
+	shared atomic.Value
 }
+
+// Shared returns the place in which the engine keeps the result of a spec's start-up trials.
+func Shared(s *Spec) *atomic.Value { return &s.shared }
 
 // Generator returns a client's next command.
 type Generator = func(Turn) (string, error)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"raftsim/internal/campaign/child"
 	"raftsim/scenarios/subject"
 )
 
@@ -35,8 +36,10 @@ var applicationPairs = []pair{{
 		{bug: "restore-reverses", exposedIn: plainCounter, fails: wrongRestore},
 	},
 }, {
-	name: "clock-limited", correct: setup{"counter has-channel", leaseReads},
-	twins: []twin{{bug: "expires", exposedIn: plainCounter, fails: "replicas-identical/nondeterministic-apply"}},
+	name: "clock-limited", correct: setup{"counter children certificate", leaseReads},
+	twins: []twin{{
+		bug: "expires", exposedIn: setup{subject: "counter children"}, fails: "replicas-identical/nondeterministic-apply",
+	}},
 }, {
 	name: "no-model", correct: setup{"counter no-model", leaseReads},
 	twins: []twin{{bug: "miscounts", exposedIn: plainCounter, fails: "linearizability/wrong-result"}},
@@ -50,12 +53,6 @@ type counter struct {
 	switches []string
 	items    []string
 	used     time.Time
-}
-
-// notifyingCounter has a channel that its test closes, which ties it to the real clock.
-type notifyingCounter struct {
-	*counter
-	changed chan struct{}
 }
 
 var snapshotsTaken atomic.Int64
@@ -120,10 +117,8 @@ func openCounter(t *testing.T, switches []string) *subject.Subject {
 	}
 	app.New = func() subject.StateMachine[int, int] {
 		c := &counter{switches: switches, used: time.Now()}
-		if c.has("has-channel") {
-			changed := make(chan struct{})
-			t.Cleanup(func() { close(changed) })
-			return notifyingCounter{c, changed}
+		if c.has("certificate") && c.used.Year() < 2020 {
+			panic("the certificate is not valid yet")
 		}
 		return c
 	}
@@ -136,5 +131,9 @@ func openCounter(t *testing.T, switches []string) *subject.Subject {
 			return output == count, count
 		}}
 	}
-	return app.Subject()
+	under := app.Subject()
+	if slices.Contains(switches, "children") {
+		child.AttachToTest(t, under, nil)
+	}
+	return under
 }

@@ -41,9 +41,10 @@ func (x *trial) applyOnReplica(s step) {
 	}
 }
 
-func (x *trial) requireResult(s step, result string) {
+// requireResult ends the trial unless a step's command has had the reference's result.
+func (t *Tester) requireResult(s step, result string) {
 	if !statemachine.Equivalent(result, s.Result) {
 		panic(&Failure{Text: fmt.Sprintf("a replica applied %s instead of %s",
-			x.Spec.Operation(s.Command, result), x.Spec.Operation(s.Command, s.Result))})
+			t.Spec.Operation(s.Command, result), t.Spec.Operation(s.Command, s.Result))})
 	}
 }

@@ -20,32 +20,12 @@ func (t *Tester) Reproduce(steps []step) *Failure {
 	return nil
 }
 
-// OnRealClock calls Reproduce or Verify on the system's clock, for steps that have passed on the fake one. Only there
-// does time pass within a call.
-func (t *Tester) OnRealClock(test func([]step) *Failure, steps []step) *Failure {
-	if t.RealClock {
-		return nil
-	}
-	defer func(e Evidence) { t.Evidence, t.RealClock = e, false }(t.Evidence)
-	t.RealClock = true
-	f := test(steps)
-	if f != nil {
-		f.realClock = true
-	}
-	return f
-}
-
-// Verify repeats saved steps until they fail, also against the model, and returns that failure, or nil.
-func (t *Tester) Verify(steps []step) *Failure {
-	if f := t.repeat(steps, repetitions, true); f != nil {
-		return t.isolate(f)
-	}
-	return nil
-}
-
 func (t *Tester) repeat(steps []step, tries int, withModel bool) *Failure {
 	const leastTries = 4
 	limit := t.work + repeatWork
+	if hasWaits(steps) { // each try takes a process, and the trials without waits have ruled out chance
+		tries = 1
+	}
 	for i := 0; i < tries && (i < leastTries || t.work < limit) && !t.canceled(); i++ {
 		if f := t.run(steps, withModel); f != nil {
 			return f
@@ -116,7 +96,7 @@ func restrict(steps []step, kept []statemachine.Op) (restricted []step) {
 func (t *Tester) Finding(f *Failure) observe.Finding {
 	found := observe.Finding{Detail: f.Text, Stack: f.Stack}
 	found.Fields = failure.Fields{Text: f.Text, Reason: f.Reason, Steps: statemachine.FormatSteps(t.Spec, f.Steps)}
-	if len(f.Steps) == 0 && f.Steps != nil { // New alone has failed
+	if len(f.Steps) == 0 && f.Steps != nil { // New or the final comparison has failed
 		found.Fields.Steps = string(statemachine.Snapshot)
 	}
 	var kind *failure.Kind
@@ -136,6 +116,9 @@ func (t *Tester) Finding(f *Failure) observe.Finding {
 		kind, found.Fields.Text = f.cause()
 		found.Detail = kind.Message(found.Fields)
 	}
+	if f.Note != "" {
+		found.Detail += "; " + f.Note
+	}
 	found.Property, found.Code = kind.Check, kind.Code
 	return found
 }
@@ -146,8 +129,6 @@ func (f *Failure) cause() (kind *failure.Kind, text string) {
 	text = f.Text
 	if needs(statemachine.Wait) {
 		text += "; the machine reads the clock, because it agrees if no time passes"
-	} else if f.realClock {
-		text += "; it agreed under a clock that stood still, so look for time.Now and time.Since"
 	}
 	switch {
 	case needs(statemachine.Restart, statemachine.Install, statemachine.Prepare):
@@ -158,8 +139,10 @@ func (f *Failure) cause() (kind *failure.Kind, text string) {
 		return failure.MachineDiffers, "with several entries in one call of ApplyBatch, " + text
 	case needs(statemachine.Snapshot):
 		return failure.MachineDiffers, "after an earlier call of Snapshot, " + text
-	case needs(statemachine.Wait), f.realClock:
+	case needs(statemachine.Wait):
 		return failure.NondeterministicApply, text
+	case f.FakeClock:
+		return failure.NondeterministicApply, text + "; look for map order, random numbers and shared variables"
 	}
-	return failure.NondeterministicApply, text + "; look for map order, random numbers and shared variables"
+	return failure.NondeterministicApply, text + "; look for map order, random numbers, shared variables and the clock"
 }

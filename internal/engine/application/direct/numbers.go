@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"raftsim/internal/model/statemachine"
-	"raftsim/internal/util/fakeclock"
 	"raftsim/internal/util/lists"
 )
 
@@ -92,7 +91,7 @@ func (t *Tester) renumber(steps []step, labels []string) (renumbered []step, can
 	renumbered = slices.Clone(steps)
 	changed := map[string]string{}
 	var m *statemachine.Machine
-	t.onClock(steps, func(*fakeclock.Clock) { // if it fails, so does the trial
+	t.using(func() { // if it fails, so does the trial
 		m = new(t.Spec.New())
 		for k, s := range steps {
 			parts := split(s.Command)

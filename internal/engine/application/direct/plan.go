@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"raftsim/internal/model/statemachine"
-	"raftsim/internal/util/fakeclock"
 )
 
 const (
@@ -21,7 +20,7 @@ const (
 func (t *Tester) Failures(log []step, draw func(n int) int) iter.Seq[*Failure] {
 	return func(yield func(*Failure) bool) {
 		t.log = log
-		t.survey(log)
+		initial := t.survey(log)
 		for _, steps := range t.plan(log, draw) {
 			if t.canceled() {
 				return
@@ -33,18 +32,24 @@ func (t *Tester) Failures(log []step, draw func(n int) int) iter.Seq[*Failure] {
 				return
 			}
 		}
+		var m *statemachine.Machine
+		t.using(func() {
+			m = new(t.Spec.New())
+			t.dated = t.dated || t.match(t.stateOf(m, false), initial) == different
+		}, &m)
 	}
 }
 
 // survey finds the size of the final snapshot, and samples the states from the first one on until one differs. The
-// trials report any failure.
-func (t *Tester) survey(log []step) {
-	var m *statemachine.Machine
-	t.onClock(slices.Concat([]step{{Op: statemachine.Snapshot}}, log), func(*fakeclock.Clock) {
+// trials report any failure. It returns the initial state.
+func (t *Tester) survey(log []step) (initial state) {
+	var m, unused *statemachine.Machine
+	t.using(func() {
 		m = new(t.Spec.New())
 		t.prepares = m.Prepare != nil
 		t.batches = statemachine.LibraryOf(m).Batch != nil
-		t.count(t.stateOf(m, false))
+		initial = t.stateOf(m, false)
+		t.count(initial)
 		for i, s := range log {
 			t.apply(m, s.Command)
 			if len(t.states) == 1 && (i+1)*t.largest < bytesPerTrial {
@@ -52,13 +57,16 @@ func (t *Tester) survey(log []step) {
 			}
 		}
 		t.count(t.stateOf(m, true))
-	}, &m)
+		unused = new(t.Spec.New())
+		_, _, like, _ := t.statesAtOneTime(unused, m)
+		t.changed = t.changed || like != equal
+	}, &m, &unused)
+	return initial
 }
 
 // plan returns the trials of a log. Each kind of step has its own, because one could repair the damage of another.
 func (t *Tester) plan(log []step, draw func(int) int) (trials [][]step) {
-	const snapshot, restart, install, wait = statemachine.Snapshot, statemachine.Restart, statemachine.Install,
-		statemachine.Wait
+	const snapshot, restart, install = statemachine.Snapshot, statemachine.Restart, statemachine.Install
 	if steps := t.withLoggedQueries(log); count(steps, statemachine.Query) > 0 {
 		trials = append(trials, steps)
 	}
@@ -70,13 +78,12 @@ func (t *Tester) plan(log []step, draw func(int) int) (trials [][]step) {
 		trials = append(trials, interleave(log, draw, max(positions, 2), statemachine.Prepare))
 	}
 	if positions < 2 {
-		return append(trials, rationWaits(interleave(withReachableDates(log), draw, 3, wait, restart, install), draw))
+		return append(trials, interleave(log, draw, 3, snapshot, restart, install))
 	}
 	return append(trials,
 		interleave(log, draw, positions, snapshot),
 		interleave(log, draw, positions, restart),
-		interleave(log, draw, positions, install),
-		rationWaits(interleave(withReachableDates(log), draw, positions, wait, wait, wait, restart), draw))
+		interleave(log, draw, positions, install))
 }
 
 // interleave inserts ops into the log in rotation: at the start, and at random positions. Every other position is

@@ -1,7 +1,5 @@
 package direct
 
-import "bytes"
-
 // prepared is a snapshot in two phases, with an ordinary one of the same state.
 type prepared struct {
 	persist   func() ([]byte, error)
@@ -28,16 +26,8 @@ func (x *trial) persist() {
 	x.prepared = nil
 	data, err := p.persist()
 	must("PrepareSnapshot", err)
-	if bytes.Equal(data, p.immediate) {
-		return
-	}
-	got, want := x.Spec.New(), x.Spec.New()
-	must("Restore", got.Restore(data))
-	must("Restore", want.Restore(p.immediate))
-	text := x.compare(&got, &want, x.clock != nil)
-	got.Close()
-	want.Close()
-	if text != "" {
-		panic(&Failure{Text: "a machine " + text + "; PrepareSnapshot has not kept the state at the time of its call"})
+	if text := x.compareSnapshots(data, p.immediate); text != "" {
+		text = "a machine " + text + "; PrepareSnapshot has not kept the state at the time of its call"
+		panic(&Failure{Text: text, ofState: true})
 	}
 }

@@ -16,6 +16,8 @@ type shrinker struct {
 	commands []string
 	// tries is how often a candidate runs before it counts as a pass.
 	tries int
+	// rejected lists the candidates with waits that were tried in vain. Each try costs a process.
+	rejected [][]step
 }
 
 // fewSteps is the length up to which the quadratic passes are affordable.
@@ -48,8 +50,14 @@ func (s *shrinker) try(steps []step) bool {
 	if slices.ContainsFunc(steps, func(q step) bool { return q.Op == statemachine.Query && !s.Spec.ReadOnly(q.Command) }) {
 		return false
 	}
+	if slices.ContainsFunc(s.rejected, func(other []step) bool { return slices.Equal(steps, other) }) {
+		return false
+	}
 	f := s.repeat(steps, s.tries, s.best.ofModel)
 	if f == nil || !f.resembles(s.best) {
+		if hasWaits(steps) {
+			s.rejected = append(s.rejected, steps)
+		}
 		return false
 	}
 	s.best = f
@@ -77,7 +85,7 @@ func (s *shrinker) tryRemainder(steps []step) bool {
 // noticeChance gives each candidate more tries if the best trial does not always fail, and reports whether it has.
 func (s *shrinker) noticeChance() bool {
 	const samples, tries = 8, 32
-	for i := 0; i < samples && s.tries == 1 && !s.exhausted(); i++ {
+	for i := 0; i < samples && s.tries == 1 && !s.exhausted() && !hasWaits(s.best.Steps); i++ {
 		if f := s.run(s.best.Steps, s.best.ofModel); f == nil || f.Text != s.best.Text {
 			s.tries = tries
 			return true

@@ -1,211 +1,188 @@
 package direct
 
 import (
-	"errors"
-	"time"
+	"cmp"
+	// determinism: it orders the runs after start-up trials that depend on no seed
+	"sync"
+	// determinism: a profile is stored once, before any run uses it
+	"sync/atomic"
 
 	"raftsim/internal/model/statemachine"
-	"raftsim/internal/util/fakeclock"
-	"raftsim/internal/util/sharing"
 )
 
-// The start-up check decides whether the machines can have a fake clock, and whether their Close method is called.
-// A channel, timer or WaitGroup that is created under a fake clock belongs to that clock, and Go ends the process if
-// any other code uses it. A machine that keeps sharing new ones therefore stays on the real clock.
+// Profile is the result of the start-up trials. It depends on no seed, and runs only read it.
+type Profile struct {
+	// Failure is the trial that has failed, or nil.
+	Failure *Failure
+	// ClockLimit says why the clock was not fully tested, ModelLimit why the results after a jump of Turn.Now were
+	// not, and CloseLimit why the machine's own Close method is not called.
+	ClockLimit, ModelLimit, CloseLimit Limit
+	// Compared is set if states were compared under a clock that stood still. states counts them.
+	Compared bool
+	states   uint64
+	closes   bool
+}
 
-type limit = statemachine.ClockLimit
+// startup is the state that all runs of one subject share.
+type startup struct {
+	launch atomic.Pointer[Launcher]
+	// withChildren and alone are the profiles with and without child processes.
+	withChildren, alone atomic.Pointer[Profile]
 
-// Start applies the result of the start-up check. Call it before any other use of a machine. The check is made once
-// for all runs, with commands that depend on no seed.
+	// mu guards answers. No code of the user runs in this process while it is held, so a hang blocks no other run.
+	mu      sync.Mutex
+	answers *answers
+}
+
+// answers holds the findings of the child processes.
+type answers struct {
+	closeLimit Limit
+	closes     bool
+	reference  Reply
+}
+
+func startupOf(spec *statemachine.Spec) *startup {
+	shared := statemachine.Shared(spec)
+	shared.CompareAndSwap(nil, new(startup))
+	return shared.Load().(*startup)
+}
+
+// SetLauncher lets the start-up trials of a state machine use child processes.
+func SetLauncher(spec *statemachine.Spec, launch Launcher) { startupOf(spec).launch.Store(&launch) }
+
+// launcher returns the subject's launcher, and whether the tester may use it. If not, the result says why.
+func (t *Tester) launcher() (_ Launcher, available bool) {
+	limit := Limit{
+		Reason: "only package suite and cli.Main can start the child process that tests it",
+		Remedy: "run the subject with suite.Scenario",
+	}
+	if t.Waived {
+		limit = Limit{Reason: "Unjudged lists " + statemachine.ClockCheck, Remedy: "remove it"}
+	} else if launch := startupOf(t.shared).launch.Load(); launch != nil {
+		return *launch, true
+	}
+	return func(Request, func() bool) (Reply, Limit) { return Reply{}, limit }, false
+}
+
+// Start sets the tester's Profile. Call it before any other use of a machine. The trials are made once for all runs.
 func (t *Tester) Start() {
-	if t.RealClock {
-		return
+	s := startupOf(t.shared)
+	cache, shared := &s.withChildren, s
+	if _, available := t.launcher(); !available {
+		cache, shared = &s.alone, new(startup)
 	}
-	t.starting = true
-	var steps []step
-	prepare := func() {
-		steps = t.sample()
-		t.rehearse(steps)
-	}
-	t.adopt(statemachine.ProfileOf(t.shared, prepare, func() statemachine.Profile { return t.check(steps) }))
-}
-
-// StartWith is like [Tester.Start], but makes its own check with the given steps.
-func (t *Tester) StartWith(steps []step) {
-	if t.RealClock {
-		return
-	}
-	t.starting = true
-	t.rehearse(steps)
-	t.adopt(t.check(steps))
-}
-
-func (t *Tester) adopt(p statemachine.Profile) {
-	t.closes, t.starting = p.Closes, false
-	if p.NoClock != (limit{}) {
-		t.RealClock, t.ClockLimit = true, p.NoClock
-	}
-	if t.closes {
-		for _, release := range t.unclosed {
-			t.Guard(release)
+	if cache.Load() == nil {
+		p := t.profile(shared, nil)
+		if t.canceled() {
+			return
 		}
+		cache.CompareAndSwap(nil, &p)
 	}
-	t.unclosed = nil
+	t.Profile = *cache.Load()
+	t.closes = t.Profile.closes
 }
 
-// managed returns a machine whose own Close method is called only once the start-up check allows it.
-func (t *Tester) managed(m statemachine.Machine) statemachine.Machine {
-	if t.starting {
-		statemachine.StartupMachines(t.shared).Add(1)
+// profile makes the start-up trials, with the given steps or else with samples.
+func (t *Tester) profile(s *startup, steps []step) Profile {
+	// The trials have their own tester, so that the first run has the same evidence as any other.
+	own := New(t.shared)
+	own.Observe, own.Canceled, own.Waived = t.Observe, t.Canceled, t.Waived
+	var first statemachine.Machine
+	if f := own.Guard(func() { first = own.Spec.New() }); f != nil { // the runs report it
+		return Profile{ClockLimit: Limit{Reason: f.Text, Remedy: "fix that first"}}
 	}
-	if release := m.Close; statemachine.OriginOf(&m).Closer == statemachine.CloseMethod {
-		m.Close = func() {
-			if t.closes {
-				release()
-			} else if t.starting {
-				t.unclosed = append(t.unclosed, release)
-			}
-		}
-	}
-	return m
-}
+	a := s.ask(own, statemachine.OriginOf(&first).Closer, steps)
+	own.closes = a.closes
+	own.Guard(first.Close)
 
-func (t *Tester) check(steps []step) (p statemachine.Profile) {
-	sharing.Alone(func() {
-		t.measured = true
-		defer func() { t.measured = false }()
-		t.Guard(func() { p.NoClock = t.obstacle(steps) }) // the runs report a panic
-	})
-	p.Closes = t.closes
+	r := a.reference
+	p := Profile{closes: a.closes, CloseLimit: a.closeLimit, ClockLimit: r.Limit, Compared: r.Compared, states: r.States}
+	if f := r.failure(); f != nil {
+		p.Failure = own.confirm(f)
+		p.ClockLimit = failsInChild(f)
+	}
+	if p.Failure == nil && !r.Compared && steps == nil { // jumps of Turn.Now need no child
+		p.Failure = own.trySamples(&r)
+	}
+	if p.Failure != nil && p.Failure.symptom == unusable { // the runs report a mistake in the test
+		p.Failure = nil
+	}
+	if p.Failure != nil && r.Failure != nil {
+		p.ClockLimit = Limit{Reason: "the trials ended at their first failure", Remedy: "fix it"}
+	}
+	p.ModelLimit = r.ModelLimit
 	return p
 }
 
-// obstacle returns the reason why the machines cannot have a fake clock, if there is one.
-func (t *Tester) obstacle(steps []step) limit {
-	create := func() statemachine.Origin {
-		m := t.Spec.New()
-		m.Close()
-		return *statemachine.OriginOf(&m)
+// ask returns the findings of the child processes, which only the first caller starts.
+func (s *startup) ask(t *Tester, closer statemachine.Closer, steps []step) (a answers) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.answers != nil {
+		return *s.answers
 	}
-	origin := create()
-	if field := statemachine.SharedWaitGroup(origin.Value, create().Value); field != "" {
-		return limit{Reason: "the machines share the WaitGroup in the field " + field, Remedy: "give each its own"}
-	}
-	channels := t.channelsOf(steps)
-	if l := sharedChannels(channels); l != (limit{}) {
-		return l
-	}
-	field := statemachine.ChannelField(origin.Value)
-	atRisk := field != "" || channels.Retained
-	closable := origin.Closer == statemachine.CloseMethod
-	switch {
-	case origin.Closer == statemachine.CloseFunction:
-	case (atRisk || closable) && sharing.KeptByTest(func() { create() }, statemachine.StartupMachines(t.shared).Load()):
-		if atRisk {
-			return limit{
-				Reason: "the test keeps each machine, and may close " + channelIn(field),
-				Remedy: "release machines in Application.Close instead",
-			}
+	launch, _ := t.launcher()
+	q := Request{Task: TryClose, Type: t.machineType, Steps: steps}
+	if closer == statemachine.CloseMethod {
+		r, lost := launch(q, t.canceled)
+		reason := cmp.Or(lost, r.Limit).Reason
+		a.closes = reason == ""
+		if !a.closes {
+			a.closeLimit = Limit{Reason: "it is not called: " + reason, Remedy: "to release machines, set Application.Close"}
 		}
-	case closable:
-		return t.tryCloseMethod(steps, field)
-	case field != "" && channels.Retained:
-		return outlives(field)
 	}
-	_, err := t.tryClock(steps)
-	return clockFailure(err)
+	q.Task, q.Closes = Reference, a.closes
+	r, lost := launch(q, t.canceled)
+	r.Limit = cmp.Or(lost, r.Limit)
+	a.reference = r
+	if !t.canceled() {
+		s.answers = &a
+	}
+	return a
 }
 
-// tryCloseMethod decides whether to call the machines' own Close, and returns any obstacle to the fake clock. A test
-// that was written without that call may create machines whose Close panics or blocks.
-func (t *Tester) tryCloseMethod(steps []step, field string) limit {
-	t.closes = true
-	end, err := t.tryClock(steps)
-	if end.closed { // it may have closed something that all machines share, which works only once
-		var second ending
-		second, err = t.tryClock(nil)
-		end.closed, end.goroutinesRemain = second.closed, end.goroutinesRemain || second.goroutinesRemain
+// confirm returns the failure to report for that of a child, or nil. A clock that stands still can break a correct
+// machine, such as one that names its files by the time, so the steps must also fail on the real clock. There are two
+// exceptions: waits, which have their own control, and states that timestamps make incomparable here.
+func (t *Tester) confirm(f *Failure) *Failure {
+	if hasWaits(f.Steps) {
+		return f
 	}
-	t.closes = err == nil && end.closed
+	here := t.repeat(f.Steps, repetitions, false)
 	switch {
-	case err != nil:
-		return clockFailure(err)
-	case field != "" && end.goroutinesRemain:
-		return outlives(field)
+	case here == nil && !(f.ofState && t.Unstable):
+		return nil
+	case f.symptom == differs && (here == nil || here.symptom == differs):
+		return f // its text has no real time in it
 	}
-	// Close may return objects to a pool. A short life shows that, and measuring is slow.
-	return sharedChannels(t.channelsOf(steps[:min(len(steps), fewSteps)]))
+	here.Note = f.Note
+	return here
 }
 
-func (t *Tester) channelsOf(steps []step) sharing.Channels {
-	return sharing.ChannelsOf(func() { t.rehearse(steps) }, func() { t.rehearse(nil) })
-}
-
-// ending describes a machine some time after the call of its Close.
-type ending struct{ closed, goroutinesRemain bool }
-
-// tryClock takes one machine through its life under the fake clock.
-func (t *Tester) tryClock(steps []step) (ending, error) {
-	var end ending
-	err := fakeclock.Run(startOf(nil), func(clock *fakeclock.Clock) {
-		var m statemachine.Machine
-		f := t.Guard(func() {
-			m = t.Spec.New()
-			clock.Sleep(time.Second, briefWakeups)
-			for _, s := range steps {
-				must(string(s.Op), rehearseStep(&m, s))
-			}
-			clock.Sleep(time.Hour, briefWakeups)
-		})
-		origin := statemachine.OriginOf(&m)
-		if f == nil && (t.closes || origin.Closer != statemachine.CloseMethod) {
-			end.closed = clock.Completes(m.Close, time.Hour, briefWakeups)
-		}
-		end.goroutinesRemain = clock.HasGoroutines()
-		if end.goroutinesRemain {
-			clock.Keep(origin.Value)
-		}
-	})
-	t.Interrupted() // Close may not have returned
-	if err != nil {
-		return ending{}, err
+func failsInChild(f *Failure) Limit {
+	return Limit{
+		Reason: "only under the fake clock of the child process, " + statemachine.Abridge(f.Text),
+		Remedy: "unless that is a bug, let the machine accept any date, and a clock that stands still",
 	}
-	return end, nil
 }
 
-func sharedChannels(c sharing.Channels) limit {
+// answerAsReference makes the start-up trials in a child process.
+func (t *Tester) answerAsReference(steps []step) (r Reply) {
+	var f *Failure
+	if steps == nil {
+		f = t.trySamples(&r)
+	} else if found := t.repeat(withoutWaits(steps), repetitions, false); found != nil {
+		f = t.isolate(found)
+	}
+	r.Compared, r.States = f == nil && !t.Unstable, t.States()
 	switch {
-	case c.Pooled:
-		return limit{
-			Reason: "the machines reuse objects with channels, as from a sync.Pool",
-			Remedy: "give each machine its own in this test",
-		}
-	case c.Handed:
-		return limit{Reason: "the machines wait for a shared goroutine", Remedy: "start one for each machine in this test"}
+	case f != nil:
+	case steps == nil:
+		f = t.tryClock()
+	case hasWaits(steps):
+		f = t.tryWaits(steps, t.isolate)
 	}
-	return limit{}
-}
-
-func outlives(field string) limit {
-	return limit{
-		Reason: channelIn(field) + " stays in use after the machine is dropped",
-		Remedy: "stop its goroutines and timers in a Close method, or in Application.Close",
-	}
-}
-
-func channelIn(field string) string {
-	if field == "" {
-		return "its channels"
-	}
-	return "a channel (see the field " + field + ")"
-}
-
-func clockFailure(err error) limit {
-	switch {
-	case err == nil:
-		return limit{}
-	case errors.Is(err, fakeclock.ErrUnavailable):
-		return limit{Reason: err.Error(), Remedy: "use the Go release of raftsim's go.mod, without GODEBUG=asynctimerchan"}
-	}
-	return limit{Reason: err.Error(), Remedy: "let it wait only for timers, and for channels that the machine creates"}
+	r.setFailure(f)
+	r.Limit = t.clockLimit
+	return r
 }

@@ -185,28 +185,59 @@ func sortedValue(value any) string {
 	return "[" + strings.Join(parts, ",") + "]"
 }
 
-// Compare completes "the machine" with its difference from the reference, or returns "". It runs on the real clock,
-// where a timestamp can hide a difference, so it adds no evidence. Call it within [Tester.Guard].
+// Compare completes "the machine" with its difference from the reference, or returns "". Unlike a trial, it adds no
+// evidence. Call it within [Tester.Guard].
 func (t *Tester) Compare(m, reference *statemachine.Machine) string {
 	defer func(e Evidence) { t.Evidence = e }(t.Evidence)
-	return t.compare(m, reference, false)
+	return t.compare(m, reference)
+}
+
+// compareSnapshots compares the states that two snapshots restore.
+func (t *Tester) compareSnapshots(snapshot, reference []byte) string {
+	if bytes.Equal(snapshot, reference) {
+		return ""
+	}
+	got, want := t.Spec.New(), t.Spec.New()
+	must("Restore", got.Restore(snapshot))
+	must("Restore", want.Restore(reference))
+	text := t.compare(&got, &want)
+	got.Close()
+	want.Close()
+	return text
+}
+
+// statesAtOneTime returns the states of two machines, and their likeness. A timestamp in the snapshots cannot explain a
+// difference if the first machine has the same state before and after the second's. steady is false if it never has.
+func (t *Tester) statesAtOneTime(m, other *statemachine.Machine) (a, b state, like likeness, steady bool) {
+	const tries = 8
+	a = t.stateOf(m, false)
+	for range tries {
+		b = t.stateOf(other, false)
+		like = t.match(a, b)
+		if like == equal || like == reordered && t.unordered {
+			return a, b, like, true
+		}
+		again := t.stateOf(m, false)
+		if t.match(a, again) < like {
+			return a, b, like, true
+		}
+		a = again
+	}
+	return a, b, like, false
 }
 
 // compare reports a difference only if controls show that the snapshots depend on nothing but the state.
-func (t *Tester) compare(m, reference *statemachine.Machine, frozen bool) string {
+func (t *Tester) compare(m, reference *statemachine.Machine) string {
 	if t.Unstable {
 		return ""
 	}
-	got, want := t.stateOf(m, false), t.stateOf(reference, false)
-	like := t.match(got, want)
+	got, want, like, steady := t.statesAtOneTime(m, reference)
 	switch {
 	case like == equal, like == reordered && t.unordered:
 		return ""
-	case got.digested && !t.varies(m, like):
+	case got.digested && steady && !t.varies(m, like):
 		return fmt.Sprintf("has the digest %s instead of %s", got.content, want.content)
-	case !frozen && t.match(t.stateOf(m, false), t.stateOf(reference, false)) < like: // a timestamp has changed
-		return ""
-	case got.digested, t.varies(m, like),
+	case got.digested, !steady, t.varies(m, like),
 		(like == reordered || !json.Valid(got.content)) && t.variesByMachine(want, like):
 		t.Unstable, t.unordered = like == different, true
 		return ""

@@ -1,15 +1,14 @@
 // Package direct tests a user's state machine without Raft.
 //
 // A trial is a list of [statemachine.Step]. It does to a replica only what Raft can do, and requires the results and
-// states of a reference machine. Trials are derived from a run's log (plan.go) and executed under a clock that stands
-// still (trial.go). A failed one is shrunk (shrink.go), and the steps that it cannot do without name the cause
-// (diagnose.go).
+// states of a reference machine. Trials are derived from a log (plan.go) and executed (trial.go). A failed one is
+// shrunk (shrink.go), and the steps that it cannot do without name the cause (diagnose.go).
+//
+// Each run tests its own log on the real clock. Before the first run (startup.go), child processes test generated
+// logs (sample.go) under a fake clock (clock.go), and try the machine's Close method (closing.go).
 package direct
 
-import (
-	"raftsim/internal/model/statemachine"
-	"raftsim/internal/util/sharing"
-)
+import "raftsim/internal/model/statemachine"
 
 type step = statemachine.Step
 
@@ -19,12 +18,14 @@ type Tester struct {
 	Spec *statemachine.Spec
 	// Budget is that of [checker.LinearizableModel].
 	Budget int
-	// RealClock skips every wait, and leaves the machines on the system's clock.
-	RealClock bool
+	// Waived is set if the user has turned the clock test off. No child process starts then.
+	Waived bool
 	// Observe, if not nil, receives the start and the return of each call of the user's code.
 	Observe func(statemachine.Call)
 	// Canceled, if not nil, is polled between trials.
 	Canceled func() bool
+	// Profile is set by [Tester.Start].
+	Profile Profile
 	Evidence
 
 	// shared is the spec of all runs.
@@ -46,13 +47,17 @@ type Tester struct {
 	queries queryMode
 	// log lists the run's commands, from which shrinking takes replacements.
 	log []step
-	// rehearsed holds the steps of the latest rehearsal, which a repeated trial does not need again.
-	rehearsed []step
-	// starting is set until the start-up check has a result, and measured while this tester makes that check.
-	starting, measured bool
-	// closes is set if a machine's own Close method is called. unclosed holds the calls that await that decision.
-	closes   bool
-	unclosed []func()
+	// machineType is the Go type of the first machine.
+	machineType string
+	// closes is set if a machine's own Close method is called. Otherwise, defersClose collects the calls in unclosed.
+	closes, defersClose bool
+	unclosed            []func()
+
+	// host is nil on the real clock.
+	host *Host
+	// clockLimit says why a trial with waits has shown less than it should. childLost ends those trials.
+	clockLimit Limit
+	childLost  bool
 }
 
 // Evidence says what the trials have covered.
@@ -60,13 +65,13 @@ type Evidence struct {
 	Restores uint64
 	// Unstable is set if states could not be compared, and Reordered if they were compared regardless of order.
 	Unstable, Reordered bool
-	// ClockLimited is set if a wait was skipped or shortened. ClockLimit says why, unless the user has asked for it.
-	ClockLimited bool
-	ClockLimit   statemachine.ClockLimit
 	// ReusesSnapshots is set if a machine has modified the bytes of an earlier snapshot.
 	ReusesSnapshots bool
 	// states maps the hash of each state of a reference to a hash that ignores order.
 	states map[uint32]uint64
+	// dated is set if a snapshot depends on the time, so that states counts too many. changed is set if the final state
+	// differs from the initial one nevertheless.
+	dated, changed bool
 }
 
 // New returns a tester. It calls no code of the user yet.
@@ -79,15 +84,6 @@ func New(spec *statemachine.Spec) *Tester {
 }
 
 func (t *Tester) report(c statemachine.Call) {
-	if t.measured {
-		sharing.Progress()
-	} else {
-		sharing.Yield(func() { t.notify(t.calling) })
-	}
-	t.notify(c)
-}
-
-func (t *Tester) notify(c statemachine.Call) {
 	t.calling = c
 	if t.Observe != nil {
 		t.Observe(c)
@@ -103,17 +99,24 @@ func (t *Tester) Interrupted() statemachine.Call {
 
 func (t *Tester) canceled() bool { return t.Canceled != nil && t.Canceled() }
 
-// States returns the number of distinct states that were sampled, or 0 if snapshots do not tell states apart.
-func (e *Evidence) States() uint64 {
-	if e.Unstable {
+// States returns a lower bound for the number of distinct states that were tested, or 0 if snapshots do not tell
+// states apart.
+func (t *Tester) States() uint64 {
+	switch {
+	case (t.Unstable || t.dated) && t.Profile.Compared:
+		return t.Profile.states
+	case t.Unstable:
 		return 0
-	}
-	if !e.Reordered {
-		return uint64(len(e.states))
+	case t.dated && t.changed:
+		return 2
+	case t.dated:
+		return 1
+	case !t.Reordered:
+		return uint64(len(t.states))
 	}
 	distinct := map[uint64]bool{}
 	// determinism: the size of a set does not depend on the order
-	for _, hash := range e.states {
+	for _, hash := range t.states {
 		distinct[hash] = true
 	}
 	return uint64(len(distinct))

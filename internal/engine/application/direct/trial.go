@@ -5,10 +5,8 @@ import (
 	"cmp"
 	"fmt"
 	"runtime/debug"
-	"slices"
 
 	"raftsim/internal/model/statemachine"
-	"raftsim/internal/util/fakeclock"
 )
 
 type symptom int
@@ -33,25 +31,27 @@ type Failure struct {
 	Steps []step
 	// Text says what was seen. Reason and Stack are those of a panic or an error.
 	Text, Reason, Stack string
+	// Note says how the trial's commands differ from a run's, or is "".
+	Note string
+	// FakeClock is set if the trial ran in a child process, where time passes only in waits.
+	FakeClock bool
 
 	symptom symptom
 	// ofModel is set if it takes the model to see the failure.
 	ofModel bool
-	// realClock is set if the steps have passed on the fake clock.
-	realClock bool
+	// ofState is set if a state differs, but no result.
+	ofState bool
 }
 
-// trial is one execution of some steps. The reference runs first and to the end, because the clock cannot go back.
+// trial is one execution of some steps. The reference runs first and to the end.
 type trial struct {
 	*Tester
 	steps []step
-	// clock is nil on the real clock.
-	clock *fakeclock.Clock
+	// apart is set if the replica runs in another process.
+	apart bool
 	// done counts the steps that have begun.
 	done               int
 	reference, replica *statemachine.Machine
-	// retired is the final state of a reference that was closed before the replica started, or nil.
-	retired *state
 	// expected holds the reference's state after some steps. With atEndOnly, it has only the snapshots to install.
 	expected  map[int]state
 	atEndOnly bool
@@ -67,6 +67,9 @@ type trial struct {
 func (t *Tester) run(steps []step, withModel bool) *Failure {
 	if statemachine.QueriesLogged(t.Spec) && t.queries == unlogged && count(steps, statemachine.Query) > 0 {
 		return t.runLoggedQueries(steps, withModel)
+	}
+	if hasWaits(steps) {
+		return t.runApart(steps)
 	}
 	x, f := t.execute(steps, false)
 	if x.suspect {
@@ -86,58 +89,26 @@ func (t *Tester) run(steps []step, withModel bool) *Failure {
 }
 
 func (t *Tester) execute(steps []step, atEndOnly bool) (*trial, *Failure) {
-	x := &trial{Tester: t, steps: slices.Clone(steps), expected: map[int]state{}, atEndOnly: atEndOnly}
-	f, ran := t.onClock(steps, func(clock *fakeclock.Clock) {
-		x.clock = clock
+	x := &trial{Tester: t, steps: append([]step{}, steps...), expected: map[int]state{}, atEndOnly: atEndOnly}
+	f := t.using(func() {
 		x.runReference()
-		if x.retiresReference() {
-			x.retired = new(x.stateOf(x.reference, true))
-			return
-		}
 		x.runReplica()
 	}, &x.reference, &x.replica)
-	if ran && f == nil && x.retired != nil {
-		f, ran = t.onClock(steps, func(clock *fakeclock.Clock) {
-			x.clock, x.reference = clock, nil
-			x.runReplica()
-		}, &x.reference, &x.replica)
-	}
-	if !ran {
-		return t.execute(steps, atEndOnly)
-	}
 	if f != nil {
-		f.Steps = x.steps[:x.done]
+		f.Steps, f.FakeClock = x.steps[:x.done], t.host != nil
 	}
 	return x, f
 }
 
-// onClock calls body on the fake clock, if possible, and then closes its machines. If the clock turns out not to work,
-// ran is false, and later calls use the real one. steps describes the calls of body, for their rehearsal.
-func (t *Tester) onClock(
-	steps []step, body func(*fakeclock.Clock), machines ...**statemachine.Machine,
-) (f *Failure, ran bool) {
-	guarded := func(clock *fakeclock.Clock) {
-		f = t.Guard(func() { body(clock) })
-		for _, m := range machines {
-			if *m != nil && (f == nil || f.symptom != panicked) { // a panic may have left a mutex locked
-				f = cmp.Or(f, t.Guard((*m).Close))
-			}
+// using calls body within [Tester.Guard], and then closes the machines that it has created.
+func (t *Tester) using(body func(), machines ...**statemachine.Machine) *Failure {
+	f := t.Guard(body)
+	for _, m := range machines {
+		if *m != nil && (f == nil || f.symptom != panicked) { // a panic may have left a mutex locked
+			f = cmp.Or(f, t.Guard((*m).Close))
 		}
 	}
-	if t.RealClock {
-		guarded(nil)
-		return f, true
-	}
-	if t.rehearsed == nil || !slices.Equal(steps, t.rehearsed) {
-		t.rehearsed = slices.Clone(steps)
-		t.rehearse(steps)
-	}
-	err := fakeclock.Run(startOf(steps), guarded)
-	if err != nil {
-		t.RealClock, t.ClockLimit = true, clockFailure(err)
-		return nil, false
-	}
-	return f, true
+	return f
 }
 
 // Guard calls the user's code, and returns its panic as a failure. Within it, this package ends a trial by panicking
@@ -196,29 +167,38 @@ func (x *trial) runReference() {
 		s := &x.steps[i]
 		x.done, s.Result = i+1, ""
 		lags = s.Op == statemachine.Miss || lags && s.Op != statemachine.Install
-		compares := (s.Op == statemachine.Restart || s.Op == statemachine.Wait) && !lags && !x.atEndOnly
-		switch {
-		case s.Op == statemachine.Apply || s.Op == statemachine.Miss:
+		if s.Op == statemachine.Apply || s.Op == statemachine.Miss {
 			s.Result = x.apply(x.reference, s.Command)
-		case s.Op == statemachine.Query && x.queries != unlogged:
+		} else if s.Op == statemachine.Query && x.queries != unlogged {
 			statemachine.LibraryOf(x.reference).Skip()
-		case s.Op == statemachine.Install || compares:
-			x.expected[i] = x.stateOf(x.reference, s.Op == statemachine.Install)
-			if startOf(x.steps).Equal(startOf(nil)) { // or else a snapshot with a date would count as another state
-				x.count(x.expected[i])
-			}
+		}
+		if s.Op == statemachine.Install || !lags && !x.atEndOnly && x.comparesAfter(i) {
+			x.expected[i] = x.stateOf(x.reference, s.Op == statemachine.Install || x.apart)
+			x.count(x.expected[i])
 		}
 	}
+}
+
+// comparesAfter reports whether a step is followed by a comparison with the reference's recorded state.
+func (x *trial) comparesAfter(i int) bool {
+	op := x.steps[i].Op
+	return op == statemachine.Restart || op == statemachine.Install || op == statemachine.Wait ||
+		x.apart && i == len(x.steps)-1
+}
+
+// advance takes the replica through a step.
+func (x *trial) advance(i int) {
+	if !x.steps[i].HasCommand() {
+		x.persist()
+	}
+	x.done = i + 1
+	x.perform(x.steps[i])
 }
 
 func (x *trial) runReplica() {
 	lags := false
 	for i, s := range x.steps {
-		if !s.HasCommand() {
-			x.persist()
-		}
-		x.done = i + 1
-		x.perform(s)
+		x.advance(i)
 		lags = s.Op == statemachine.Miss || lags && s.Op != statemachine.Install
 		if want, ok := x.expected[i]; ok && !x.atEndOnly && !x.Unstable && x.done < len(x.steps) {
 			like := x.match(x.stateOf(x.machine(), false), want)
@@ -232,8 +212,8 @@ func (x *trial) runReplica() {
 	if lags {
 		return
 	}
-	if text := x.finalDifference(); text != "" {
-		panic(&Failure{Text: "a replica " + text})
+	if text := x.compare(x.machine(), x.reference); text != "" {
+		panic(&Failure{Text: "a replica " + text, ofState: true})
 	}
 }
 

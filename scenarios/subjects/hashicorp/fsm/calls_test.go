@@ -82,7 +82,8 @@ func TestQuerySteps(t *testing.T) {
 		} {
 			spec := newTally(traits)
 			tester, got := direct.New(spec), ""
-			if f := tester.Verify(must(statemachine.ParseSteps(spec, strings.ReplaceAll(text, ";", "\n")))); f != nil {
+			f, _ := tester.Verify(must(statemachine.ParseSteps(spec, strings.ReplaceAll(text, ";", "\n"))))
+			if f != nil {
 				got = tester.Finding(f).Code
 			}
 			if got != want {

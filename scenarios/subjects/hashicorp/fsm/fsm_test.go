@@ -12,6 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"raftsim/internal/campaign/child"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -118,12 +119,15 @@ func TestVerdicts(t *testing.T) {
 			}
 			return s
 		})
-		for seed := uint64(1); seed <= 2; seed++ {
-			r := f.Run(seed, scenarios.Options{Subject: under})
-			if r.Code != want || want == "" && (r.Verdict != scenarios.Pass || slices.Contains(r.Exemptions, "clock-limited")) {
-				t.Errorf("%q: got %s with %v, want the code %q", trait, r.Line(), r.Exemptions, want)
+		t.Run("store "+trait, func(t *testing.T) {
+			child.AttachToTest(t, under, nil)
+			for seed := uint64(1); seed <= 2 && !child.Active(); seed++ {
+				r := f.Run(seed, scenarios.Options{Subject: under})
+				if r.Code != want || want == "" && (r.Verdict != scenarios.Pass || slices.Contains(r.Exemptions, "clock-limited")) {
+					t.Errorf("got %s with %v, want the code %q", r.Line(), r.Exemptions, want)
+				}
 			}
-		}
+		})
 	}
 }
 
