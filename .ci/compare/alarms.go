@@ -16,7 +16,7 @@ func alarmChecks(_ context.Context, w *workspace) (checks []check, err error) {
 	for _, s := range correctSubjects {
 		checks = append(checks, check{s.String(), w.runner(s).compareAlarms})
 	}
-	return checks, nil
+	return append(checks, w.tableChecks()...), nil
 }
 
 // compareAlarms finds the current build worse if it has an alarm that the release lacks, or tests a rule less. After a

@@ -137,3 +137,17 @@ func TestReportPassesOnlyIfEveryCheckDoes(t *testing.T) {
 	require.ErrorContains(t, only(""), "2 of 3")
 	require.ErrorContains(t, only("typo"), "matches no")
 }
+
+func TestEveryCorrectMachineMustPass(t *testing.T) {
+	const output = "=== RUN   Test\n=== RUN   Test/a\n=== RUN   Test/a/seed=1\n=== RUN   Test/b\n"
+	f, err := compareSubtests(func(_ side, subtest string) (string, bool) { return output, subtest != "b" })
+	require.NoError(t, err)
+	require.Equal(t, finding{text: `2 pass, with 0 gaps; the release fails ["b"]`}, f)
+
+	f, err = compareSubtests(func(s side, _ string) (string, bool) { return output, s == released })
+	require.NoError(t, err)
+	require.True(t, f.worse)
+
+	_, err = compareSubtests(func(side, string) (string, bool) { return "=== RUN   Test\n", true })
+	require.ErrorContains(t, err, "no subtest")
+}

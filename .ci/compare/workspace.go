@@ -68,13 +68,18 @@ func newWorkspace(ctx context.Context, dir, release string) (*workspace, error) 
 		commands = append(commands,
 			[]string{"go", "-C", w.sources[s], "build", "-o", w.program(s, "") + "/", "./cmd/raftsim", small})
 	}
-	for _, args := range append(commands, w.habitCommands()...) {
+	return w, execute(ctx, append(commands, w.habitCommands()...))
+}
+
+// execute runs commands until one fails.
+func execute(ctx context.Context, commands [][]string) error {
+	for _, args := range commands {
 		out, err := exec.CommandContext(ctx, args[0], args[1:]...).CombinedOutput()
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w\n%s", strings.Join(args, " "), err, out)
+			return fmt.Errorf("%s: %w\n%s", strings.Join(args, " "), err, out)
 		}
 	}
-	return w, nil
+	return nil
 }
 
 // program returns the path of a command of one build.
