@@ -25,27 +25,32 @@ var plainCounter = setup{subject: "counter"}
 
 var applicationPairs = []pair{{
 	name: "unstable-snapshots", correct: setup{"counter numbered-snapshots", leaseReads},
+	denied: setup{subject: "counter numbered-snapshots varies-at-restore"}, falseAlarm: wrongRestore,
 	twins: []twin{
 		{bug: "restore-forgets", fails: wrongRestore},
 		{bug: "restore-reverses", exposedIn: plainCounter, fails: wrongRestore},
 	},
 }, {
 	name: "unordered-snapshots", correct: setup{"counter rotated-snapshots", leaseReads},
+	denied: setup{subject: "counter rotated-snapshots varies-at-restore"}, falseAlarm: wrongRestore,
 	twins: []twin{
 		{bug: "restore-forgets", fails: wrongRestore},
 		{bug: "restore-reverses", exposedIn: plainCounter, fails: wrongRestore},
 	},
 }, {
 	name: "clock-limited", correct: setup{"counter children certificate", leaseReads},
+	denied: setup{subject: "counter certificate-invalid-in-runs"}, falseAlarm: "no-panic/panic",
 	twins: []twin{{
 		bug: "expires", exposedIn: setup{subject: "counter children"}, fails: "replicas-identical/nondeterministic-apply",
 	}},
 }, {
 	name: "no-model", correct: setup{"counter no-model", leaseReads},
-	twins: []twin{{bug: "miscounts", exposedIn: plainCounter, fails: "linearizability/wrong-result"}},
+	notAGuard: "there is no model whose verdict could be ignored",
+	twins:     []twin{{bug: "miscounts", exposedIn: plainCounter, fails: "linearizability/wrong-result"}},
 }, {
 	name: "no-queries", correct: setup{"counter no-queries", leaseReads},
-	twins: []twin{{bug: "query-writes", exposedIn: plainCounter, fails: "replicas-identical/query-changes-state"}},
+	notAGuard: "it reports a count of zero, which no check reads",
+	twins:     []twin{{bug: "query-writes", exposedIn: plainCounter, fails: "replicas-identical/query-changes-state"}},
 }}
 
 // counter records each command but the query 0, and returns how many it has recorded.
@@ -53,6 +58,7 @@ type counter struct {
 	switches []string
 	items    []string
 	used     time.Time
+	restores int
 }
 
 var snapshotsTaken atomic.Int64
@@ -78,6 +84,9 @@ func (c *counter) Apply(command int) int {
 // Snapshot writes a header, which Restore ignores, and each item with its position.
 func (c *counter) Snapshot() ([]byte, error) {
 	header, number := "counter", int(snapshotsTaken.Add(1))
+	if c.has("varies-at-restore") { // no control sees this, because repeated snapshots are equal
+		number = c.restores
+	}
 	if c.has("numbered-snapshots") {
 		header += strconv.Itoa(number)
 	}
@@ -92,6 +101,7 @@ func (c *counter) Snapshot() ([]byte, error) {
 }
 
 func (c *counter) Restore(data []byte) error {
+	c.restores++
 	records := strings.Fields(string(data))[1:]
 	c.items = make([]string, len(records))
 	for _, record := range records {
@@ -117,7 +127,7 @@ func openCounter(t *testing.T, switches []string) *subject.Subject {
 	}
 	app.New = func() subject.StateMachine[int, int] {
 		c := &counter{switches: switches, used: time.Now()}
-		if c.has("certificate") && c.used.Year() < 2020 {
+		if c.has("certificate") && c.used.Year() < 2020 || c.has("certificate-invalid-in-runs") {
 			panic("the certificate is not valid yet")
 		}
 		return c

@@ -5,6 +5,8 @@ const (
 		"clients: {count: 4, rate: 40/s, keys: 2, timeout: 100ms, mix: {get: 50%, put: 50%}}\n"
 	isolatedLeader = readsAndWrites + "timeline: [{during: 500ms..1s, partition: [[leader], rest]}]"
 	leaderCrash    = busy + "timeline: [{at: 1s, crash: leader}]"
+	// lateCut leaves no time to notice that the leader is cut off.
+	lateCut = "duration: 2s\ntimeline: [{at: 1990ms, partition: [[leader], rest]}]\n"
 	// patientClient still waits for the old leader when the new one is due.
 	patientClient = `duration: 3s
 clients: {count: 1, rate: 50/s, timeout: 1s, mix: {put: 100%}}
@@ -37,11 +39,13 @@ var clientPairs = []pair{{
 	},
 }, {
 	name: "leader-guessed", correct: setup{"raft opaque", leaderCrash},
-	twins: []twin{{bug: "stops-electing", fails: "progress/"}},
+	notAGuard: "it chooses the target of a fault, which a correct subject survives at any node",
+	twins:     []twin{{bug: "stops-electing", fails: "progress/"}},
 }, {
-	name: "recent-leader", correct: setup{"raft opaque", patientClient},
+	name: "recent-leader", correct: setup{"raft", lateCut + "expect: {leader: elected}"},
+	denied: setup{scenario: lateCut + "expect: {by: 2s, leader: elected}"}, falseAlarm: "leader-elected/",
 	twins: []twin{
-		{bug: "stops-electing", fails: "progress/"},
-		{bug: "elects-late", exposedIn: visible, fails: "leader-elected/"},
+		{setup: setup{"raft opaque", patientClient}, bug: "stops-electing", fails: "progress/"},
+		{setup: setup{"raft opaque", patientClient}, bug: "elects-late", exposedIn: visible, fails: "leader-elected/"},
 	},
 }}

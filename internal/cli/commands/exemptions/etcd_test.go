@@ -29,6 +29,7 @@ var etcdPairs = []pair{{
 	twins: []twin{{bug: "lease-ends-at-once", exposedIn: setup{"etcd", apiLoad}, fails: "api/lease-expires-early"}},
 }, {
 	name: "unseen-revisions", correct: setup{"etcd lost-response", apiLoad},
+	denied: setup{subject: "etcd lost-response concealed-revision"}, falseAlarm: "api/",
 	twins: []twin{{bug: "wrong-version", exposedIn: setup{subject: "etcd"}, fails: "api/"}},
 }}
 
@@ -60,6 +61,8 @@ func newScriptedAPI(switches []string) *scriptedAPI {
 			lifetime = 0
 		case "lost-response":
 			*second = check.Op{Node: second.Node, Request: second.Request, Call: second.Call}
+		case "concealed-revision": // the read has the same keys, but its header shows no gap
+			read.Response.Revision = 2
 		case "wrong-version":
 			read.Response.KVs[0].Version = 1
 		case "revision-reused":

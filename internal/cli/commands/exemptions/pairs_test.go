@@ -31,10 +31,13 @@ type pair struct {
 	// correct must pass, and get the exemption in every run, or in some run if the exemption is for rare bad luck.
 	correct setup
 	rare    bool
-	// denied, if set, keeps the exemption from the same behavior, which must then fail with falseAlarm.
+	// denied keeps the exemption from the same behavior, which must then fail with falseAlarm. It omits a declaration,
+	// fixes a deadline, or conceals the cause of that behavior from raftsim.
 	denied     setup
 	falseAlarm string
-	twins      []twin
+	// notAGuard replaces denied for a name that only reports a gap. It says why no check could fail without the name.
+	notAGuard string
+	twins     []twin
 }
 
 // twin is the pair's correct subject with a bug.
@@ -64,6 +67,20 @@ func TestEveryExemptionHasAPair(t *testing.T) {
 	}
 }
 
+func TestEveryGuardPreventsAFalseAlarm(t *testing.T) {
+	for _, p := range pairs {
+		isGap := slices.ContainsFunc(failure.MissingEvidence(), func(c failure.Caveat) bool { return c.Name == p.name })
+		switch denied := p.denied != (setup{}); {
+		case !denied && p.notAGuard == "":
+			t.Errorf("%s has no correct subject that fails without it: set denied and falseAlarm, or retire it", p.name)
+		case denied && p.notAGuard != "":
+			t.Errorf("%s prevents a false alarm: remove notAGuard", p.name)
+		case !denied && !isGap:
+			t.Errorf("%s is a premise or a guess, so it weakens a check: replace notAGuard with denied", p.name)
+		}
+	}
+}
+
 func TestPairs(t *testing.T) {
 	tier.Require(t, tier.CI)
 	for _, p := range pairs {
@@ -75,10 +92,10 @@ func TestPairs(t *testing.T) {
 				for _, ofRun := range exemptions {
 					require.True(t, p.rare || slices.Contains(ofRun, p.name), "the runs have %v", exemptions)
 				}
-				if p.denied != (setup{}) {
-					p.denied.within(p.correct).requireFailure(t, p.falseAlarm)
-				}
 			})
+			if p.denied != (setup{}) {
+				t.Run("denied", func(t *testing.T) { p.denied.within(p.correct).requireFailure(t, p.falseAlarm) })
+			}
 			for _, broken := range p.twins {
 				t.Run(broken.bug, func(t *testing.T) { broken.verify(t, p) })
 			}
@@ -156,6 +173,7 @@ func (s setup) requireFailure(t *testing.T, id string) {
 	require.NotEmpty(t, failures, "%s passes, with the exemptions %v", s.subject, exemptions)
 	require.Contains(t, id, "/", "name the check that reports %s", failures[0])
 	for _, f := range failures {
+		t.Log(f)
 		require.Regexp(t, "^"+id, f, s.subject)
 	}
 }

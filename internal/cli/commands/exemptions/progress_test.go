@@ -48,12 +48,14 @@ var (
 
 var progressPairs = []pair{{
 	name: "no-quorum", correct: setup{"raft", busy + "timeline: [{at: 1s, crash: [n1, n2]}]"},
+	denied: setup{"raft concealed-loss-of-n1-n2", busy}, falseAlarm: "progress/",
 	twins: []twin{
 		{bug: "stops-committing", exposedIn: faultFree, fails: "progress/"},
 		{setup: faultFree, bug: "followers-halt", fails: "no-panic/halt"},
 	},
 }, {
 	name: "data-lost", correct: setup{"raft", busy + "origin: fuzz\ntimeline: [{at: 1s, wipe: [n1, n2]}]" + liveness},
+	denied: setup{"raft concealed-loss-of-n1-n2", busy + "origin: fuzz" + liveness}, falseAlarm: "progress/",
 	twins: []twin{
 		{bug: "stops-committing", exposedIn: faultFree, fails: "progress/"},
 		{
@@ -63,6 +65,7 @@ var progressPairs = []pair{{
 	},
 }, {
 	name: "fault-in-effect", correct: setup{"raft", busy + "timeline: [{at: 1s, partition: [[n1], [n2], [n3]]}]"},
+	denied: setup{"raft concealed-partition", busy}, falseAlarm: "progress/",
 	twins: []twin{
 		{bug: "stops-committing", exposedIn: faultFree, fails: "progress/"},
 		{
@@ -72,6 +75,7 @@ var progressPairs = []pair{{
 	},
 }, {
 	name: "tight-timeouts", correct: setup{"raft", busy + "timeline: [{at: 1s, network: {latency: 1s}}]"},
+	denied: setup{"raft opaque concealed-latency", busy}, falseAlarm: "progress/",
 	twins: []twin{
 		{bug: "stops-committing", exposedIn: faultFree, fails: "progress/"},
 		{setup: setup{scenario: busy + "network: {latency: 20ms}"}, bug: "timeouts-too-short", fails: "progress/"},
@@ -91,6 +95,7 @@ var progressPairs = []pair{{
 	},
 }, {
 	name: "links-improved", correct: setup{"raft", busy + "network: {loss: 95%}" + liveness},
+	denied: setup{"raft concealed-loss", busy + liveness}, falseAlarm: "progress/",
 	twins: []twin{{bug: "stops-committing", fails: "progress/"}},
 }, {
 	name: "outsiders-muted", correct: setup{"raft", busy + liveness},
@@ -122,12 +127,17 @@ duration: 1s
 cluster: {pre_vote: true}
 clients: {count: 0}
 shape: {traits: applies-slowly, as: target}
-expect: [{always: safety}, {interrupt: write, backlog: 1000}]`},
+expect: [{always: safety}, {interrupt: write, backlog: 3000}]`},
+	denied: setup{subject: "raft state-machine concealed-slowness"}, falseAlarm: "progress/",
 	twins: []twin{{bug: "n3-stops-appending", fails: "progress/"}},
 }, {
-	name: "logs-hidden", correct: setup{"raft opaque", led},
-	twins: []twin{{bug: "n3-stops-appending", exposedIn: visible, fails: "progress/"}},
+	name: "logs-hidden", correct: setup{"wire encoded-replies", led},
+	denied: setup{subject: "wire literal:encoded-replies waives-commits"}, falseAlarm: "progress/not-following",
+	twins: []twin{
+		{setup: setup{subject: "raft opaque"}, bug: "n3-stops-appending", exposedIn: visible, fails: "progress/"},
+	},
 }, {
-	name: "no-client", correct: setup{"wire usual no-client", "duration: 2s" + liveness},
+	name: "no-client", correct: setup{"wire usual has-no-api no-client", "duration: 2s" + liveness},
+	denied: setup{subject: "wire usual has-no-api"}, falseAlarm: "progress/",
 	twins: []twin{{bug: "ignores-writes", exposedIn: usual, fails: "progress/write-unanswered"}},
 }}

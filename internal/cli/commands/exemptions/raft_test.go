@@ -19,7 +19,7 @@ import (
 // onset is when the bugs begin that would otherwise keep a cluster from starting.
 const onset = time.Second
 
-// change is a switch of the built-in Raft. Any field may be nil.
+// change is a switch of the built-in Raft. Any field may be zero.
 type change struct {
 	declare func(*subject.Subject)
 	boot    func(*node, *nodeenv.Options) error
@@ -27,6 +27,9 @@ type change struct {
 	receive func(*node, *raftdef.Message) bool
 	request func(*node, nodeenv.ClientID, *kv.Request) bool
 	send    func(*node, *raftdef.Message)
+	// timerDelay is added to every timer. staysSlow keeps a slow state machine from getting its full speed back.
+	timerDelay time.Duration
+	staysSlow  bool
 }
 
 func lacks(c capability.Capability) change {
@@ -64,6 +67,7 @@ var changes = map[string]change{
 		s.Declared.Have |= capability.ServerFile
 		s.Unjudged = []string{capability.PromiseTimers}
 	}},
+	"waives-commits":  {declare: func(s *subject.Subject) { s.Unjudged = []string{"committed-entries"} }},
 	"waives-promises": {declare: func(s *subject.Subject) { s.Unjudged = []string{"promises"} }},
 
 	"without-pre-vote": configures(func(_ *node, o *nodeenv.Options) { o.PreVote, o.CheckQuorum = false, false }),
@@ -88,6 +92,7 @@ var changes = map[string]change{
 	"empty-log-waits-for-all": ignores(raftdef.MsgRequestVote, func(n *node, _ *raftdef.Message) bool {
 		return n.Core().Status().LastIndex == 0 && len(n.heard) < 2
 	}),
+	"has-no-api": {request: func(*node, nodeenv.ClientID, *kv.Request) bool { return true }},
 	"reads-locally": {request: func(n *node, c nodeenv.ClientID, q *kv.Request) bool {
 		return q.Op == kv.Get && n.answer(c, q, n.Store().Get(q.Key))
 	}},
@@ -194,10 +199,12 @@ type node struct {
 	changes  []change
 	timeouts raftdef.Timeouts
 	booted   time.Duration
-	// announced is the highest commit index that the node has sent before the onset.
+	// announced is the commit index at which a switch holds the node's messages.
 	announced raftdef.Index
 	// heard holds the time of each peer's latest message.
 	heard map[raftdef.NodeID]time.Duration
+	// inbox holds the messages that a concealed fault delays.
+	inbox []delayed
 }
 
 func (n *node) ailing() bool { return n.env.Now() >= onset }
@@ -275,6 +282,9 @@ func openRaft(t *testing.T, switches []string) *subject.Subject {
 func selectChanges(t *testing.T, s *subject.Subject, switches []string) (selected []change) {
 	for _, name := range switches {
 		c, ok := changes[name]
+		if !ok {
+			c, ok = concealedFaults[name]
+		}
 		require.True(t, ok, "unknown switch %s", name)
 		if c.declare != nil {
 			c.declare(s)

@@ -21,6 +21,10 @@ duration: 3s
 cluster: {nodes: 1}
 clients: {count: 2, rate: 10/s}
 timeline: [{during: 1s..2s, disk: {fail: sync}, on: n1}]`
+	manyWrites = `seeds: 1
+duration: 3s
+cluster: {nodes: 1}
+clients: {count: 2, rate: 20/s, mix: {put: 100%}}`
 	compared = `seeds: 1
 duration: 4s
 clients: {count: 2, rate: 8/s, mix: {put: 100%}}
@@ -38,14 +42,18 @@ timeline:
 
 var serverPairs = []pair{{
 	name: "exit-after-disk-fault", correct: setup{"store", failedSync},
+	denied: setup{"store concealed-disk-error", manyWrites}, falseAlarm: "no-panic/",
 	twins: []twin{{bug: "nil", fails: "no-panic/"}},
 }, {
 	name: "hung-after-disk-fault", correct: setup{"store hang-after-panic", failedSync},
+	denied: setup{"store hang-after-concealed-disk-error", manyWrites}, falseAlarm: "(progress|no-panic)/",
 	twins: []twin{{bug: "hang", fails: "progress/"}},
 }, {
 	name: "damaged-files",
 	correct: setup{"journal",
 		compared + `timeline: [{at: 2s, disk: {rot: "log-*"}, on: n3}, {during: 2s..2500ms, stop: n3}]`},
+	denied:     setup{"journal concealed-corruption", compared + "timeline: [{during: 3s..3500ms, stop: n3}]"},
+	falseAlarm: "no-panic/",
 	twins: []twin{
 		{bug: "no-checksum", fails: "replicas-identical/"},
 		{bug: "no-digest", exposedIn: setup{scenario: compared}, fails: "replicas-identical/no-digest"},
@@ -53,12 +61,14 @@ var serverPairs = []pair{{
 }, {
 	name:    "replica-not-compared",
 	correct: setup{"journal", compared + "timeline: [{at: 500ms, partition: [n3, rest]}]"},
+	denied:  setup{"journal concealed-partition", compared}, falseAlarm: "replicas-identical/",
 	twins: []twin{
 		{bug: "diverge", fails: "replicas-identical/different-digest"},
 		{bug: "no-digest", exposedIn: setup{scenario: compared}, fails: "replicas-identical/no-digest"},
 	},
 }, {
 	name: "members-as-answered", correct: setup{"testraft", removal},
+	notAGuard: "it names the source of the members, which are compared with the expectation as usual",
 	twins: []twin{
 		{bug: "quorum-size-fixed", exposedIn: setup{scenario: removal + "  - {at: 5s, crash: n3}"}, fails: "progress/"},
 	},

@@ -2,6 +2,7 @@ package exemptions_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -68,11 +69,19 @@ var spellings = map[string]spelling{
 			body["type"], body["term"], body["leader_id"] = "heartbeat", m.Term, m.From
 		}
 	}),
-	"catch-up-rpc": respells(raftdef.MsgAppendEntries, func(_ *node, m *raftdef.Message, body object) {
-		if a := &m.Append; len(a.Entries) > 0 && a.PrevIndex+1 < a.Commit {
-			clear(body)
-			body["type"], body["missed"] = "catch_up", spellEntries(a.Entries)
+	// These heartbeats say no more than bare ones, but seem to have a commit index.
+	"stale-heartbeats": respells(raftdef.MsgAppendEntries, func(n *node, m *raftdef.Message, body object) {
+		if len(m.Append.Entries) > 0 {
+			n.announced = m.Append.Commit
 		}
+		body["leader_commit"] = n.announced
+	}),
+	"catch-up-rpc":         catchesUp(func(entries []object) any { return entries }),
+	"encoded-catch-up-rpc": catchesUp(func(entries []object) any { return fmt.Sprintf("%x", entries) }),
+	"encoded-replies": respells(raftdef.MsgAppendReply, func(_ *node, _ *raftdef.Message, body object) {
+		data := fmt.Sprintf("%x", fmt.Sprint(body))
+		clear(body)
+		body["type"], body["data"] = "blob", data
 	}),
 	"founding-rpc": func(_ *node, m *raftdef.Message, body object) {
 		if m.Term == 1 && (m.Kind == raftdef.MsgRequestVote || m.Kind == raftdef.MsgVoteReply) {
@@ -85,6 +94,8 @@ var spellings = map[string]spelling{
 		codesRefusal(n, m, body)
 		delete(body, "in_reply_to")
 	}),
+	"two-success-codes":      grantsLaterVotesWith(3),
+	"second-code-as-refusal": grantsLaterVotesWith(0),
 	// The second group has the same elections, and the commands and the early heartbeats that this one leaves out.
 	twoGroups: respells(raftdef.MsgAppendEntries, func(n *node, m *raftdef.Message, body object) {
 		for i, e := range body["entries"].([]object) {
@@ -99,6 +110,25 @@ var spellings = map[string]spelling{
 }
 
 const twoGroups = "two-groups"
+
+func catchesUp(encode func(entries []object) any) spelling {
+	return respells(raftdef.MsgAppendEntries, func(_ *node, m *raftdef.Message, body object) {
+		if a := &m.Append; len(a.Entries) > 0 && a.PrevIndex+1 < a.Commit {
+			clear(body)
+			body["type"], body["missed"] = "catch_up", encode(spellEntries(a.Entries))
+		}
+	})
+}
+
+// grantsLaterVotesWith has a second code for yes, which the fault-free run does not show. raftsim reads 0 as no.
+func grantsLaterVotesWith(code int) spelling {
+	return respells(raftdef.MsgVoteReply, func(n *node, m *raftdef.Message, body object) {
+		codesRefusal(n, m, body)
+		if m.VoteReply.Granted && m.Term > 1 {
+			body["vote_granted"] = code
+		}
+	})
+}
 
 func codesRefusal(_ *node, m *raftdef.Message, body object) {
 	body["vote_granted"] = 2

@@ -9,6 +9,7 @@ const (
 var timerPairs = []pair{{
 	name:    "timers-suspended",
 	correct: setup{"raft exact-timers", failover + "  - {during: 0s..3s, timers: {late: 100ms..200ms}, on: all}"},
+	denied:  setup{"raft exact-timers concealed-late-timers", failover}, falseAlarm: "promises/",
 	twins: []twin{
 		{bug: "timeouts-too-long", exposedIn: setup{scenario: failover}, fails: lateTimer},
 		{
@@ -31,6 +32,7 @@ var timerPairs = []pair{{
 	},
 }, {
 	name: "loyal-to-leader", correct: setup{"raft", higherTerm + "cluster: {check_quorum: true}"},
+	notAGuard: "no check requires a leader to adopt a candidate's term; it only explains an untested situation",
 	twins: []twin{
 		{bug: "leader-ignores-terms", fails: "monotonic/leads-after-higher-term"},
 	},

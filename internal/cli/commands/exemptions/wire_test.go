@@ -72,15 +72,16 @@ var wirePairs = []pair{{
 	twins: []twin{{bug: "commits-on-send", exposedIn: usual, fails: earlyCommit}},
 }, {
 	name: "refusal-code-unknown",
-	correct: setup{"wire refusal-code", `duration: 2s
+	correct: setup{"wire two-success-codes", `duration: 2s
 cluster: {nodes: 5}
 timeline:
   - {during: 0s..100ms, cut: {from: n2, to: [n1, n5]}}
   - {during: 0s..100ms, cut: {from: all, to: n2}}
   - {at: 10ms, timeout: n2}
   - {at: 50ms, timeout: n1}`},
+	denied: setup{subject: "wire second-code-as-refusal"}, falseAlarm: minorityLeader,
 	twins: []twin{
-		{bug: "counts-refusals", exposedIn: usual, fails: minorityLeader},
+		{setup: setup{subject: "wire refusal-code"}, bug: "counts-refusals", exposedIn: usual, fails: minorityLeader},
 		{
 			setup: setup{subject: "wire unpaired-refusal-code"},
 			bug:   "counts-refusals", exposedIn: usual, fails: minorityLeader,
@@ -88,9 +89,11 @@ timeline:
 	},
 }, {
 	name: "commit-hidden", correct: setup{"wire bare-heartbeats write-only", lastWrites},
+	denied: setup{subject: "wire stale-heartbeats write-only"}, falseAlarm: "progress/not-committed",
 	twins: []twin{{bug: "stops-announcing", exposedIn: usual, fails: "progress/not-committed"}},
 }, {
 	name: "entries-by-other-rpc", correct: setup{"wire catch-up-rpc", twoOutages},
+	denied: setup{subject: "wire encoded-catch-up-rpc"}, falseAlarm: "log-matching/",
 	twins: []twin{{bug: "accepts-gaps", exposedIn: usual, fails: gapAccepted}},
 }, {
 	name: "several-groups", correct: setup{"wire two-groups write-only", led},

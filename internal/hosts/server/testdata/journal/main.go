@@ -91,6 +91,10 @@ func shutDown() {
 	if *bug == "buffered" {
 		rewrite()
 	}
+	if *bug == "concealed-corruption" && len(records) > 20 {
+		records[0] = "?" + records[0][1:]
+		rewrite()
+	}
 	os.Exit(1) // as some servers do after a signal
 }
 
@@ -125,6 +129,9 @@ func assert(message string) {
 
 func follow() {
 	for client := (&http.Client{Timeout: time.Second}); ; time.Sleep(200 * time.Millisecond) {
+		if *bug == "concealed-partition" && *name == "n3" && len(records) > 20 {
+			return
+		}
 		response, err := client.Get(primary + "/records")
 		if err != nil {
 			continue

@@ -83,6 +83,7 @@ type store struct {
 	journal *os.File
 	values  map[string]string
 	hung    bool
+	writes  int
 }
 
 func open() *store {
@@ -135,6 +136,10 @@ func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		_, err := fmt.Fprintf(s.journal, "%s=%s\n", r.URL.Path, value)
 		check(err)
+		s.writes++
+		if strings.HasSuffix(*bug, "concealed-disk-error") && s.writes > 40 {
+			check(s.journal.Close()) // Sync then fails without a fault
+		}
 		if *bug == "nil" && s.journal.Sync() != nil {
 			var missing *store
 			go func() { log.Print(missing.values) }() // outside the handler, whose panics net/http recovers
@@ -142,7 +147,7 @@ func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		if strings.HasPrefix(*bug, "hang") && s.journal.Sync() != nil {
 			s.hung = true
-			if *bug == "hang-after-panic" {
+			if strings.HasPrefix(*bug, "hang-after-") {
 				panic("cannot sync")
 			}
 			select {}
