@@ -73,7 +73,7 @@ var bugs = []row{{
 const scenario = `name: restart
 seeds: 1..3
 duration: 2s
-clients: {count: 3, rate: 40/s}
+clients: {count: 3, rate: 100/s}
 cluster: {nodes: 3, reads: index, snapshot_every: 10}
 timeline: [{during: 1s..1.5s, crash: n2}]
 expect: [{always: safety}, {replicas: identical}]`
