@@ -16,6 +16,7 @@ var lineNumber = regexp.MustCompile(`(\.\w+)(:\d+)+`)
 // LastingCause returns the cause of a symptom without the line numbers, which any edit changes.
 func LastingCause(s triage.Symptom) triage.Cause {
 	c := s.Cause()
+	c.Site = signature.WithoutWrapper(c.Site)
 	c.Site, c.Message, c.Reason = signature.WithoutLines(c.Site), "", lineNumber.ReplaceAllString(c.Reason, "$1")
 	if c.Storage.Unsynced() { // a missing sync shows as either class
 		c.Storage = failure.UnsyncedData

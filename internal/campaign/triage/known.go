@@ -112,8 +112,9 @@ func (e *Entry) mismatch(s Symptom) string {
 			return "different faults outside the fault model"
 		}
 	}
-	if e.Site != s.Site && e.Site != signature.WithoutLines(s.Site) {
-		if signature.WithoutLines(e.Site) == signature.WithoutLines(s.Site) {
+	want, got := signature.WithoutWrapper(e.Site), signature.WithoutWrapper(s.Site)
+	if want != got && want != signature.WithoutLines(got) {
+		if signature.WithoutLines(want) == signature.WithoutLines(got) {
 			return "different line numbers; update it if the code has moved"
 		}
 		return "a different site"

@@ -55,6 +55,20 @@ func TestKnownSite(t *testing.T) {
 	require.Contains(t, moved.NearMiss(crash), "known.yaml:1 has the same message but different line numbers")
 }
 
+func TestKnownSiteOfReleasedFSMWrapper(t *testing.T) {
+	k := parse(t, "- check: no-panic\n  message: 'n2 panicked: index 1 is lost'\n"+
+		"  site: kv.(*store).Apply (kv.go:5) from fsm.(*machine[...]).Apply (fsm.go:65)")
+	for site, matches := range map[string]bool{
+		"kv.(*store).Apply (kv.go:5) from fsm.(*machine).deliver (fsm.go:186)": true,
+		"kv.(*store).Apply (kv.go:6) from fsm.(*machine).deliver (fsm.go:186)": false,
+		"kv.(*store).Apply (kv.go:5) from fsm.(*machine).replay (own.go:9)":    false,
+	} {
+		s := crash
+		s.Site = site
+		require.Equal(t, matches, k.Match(s) != nil, site)
+	}
+}
+
 func TestParseKnown(t *testing.T) {
 	for _, empty := range []string{"", "# all fixed\n", "[]", "---\n"} {
 		require.Empty(t, parse(t, empty).Entries)

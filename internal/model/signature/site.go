@@ -134,3 +134,14 @@ var sourceLine = regexp.MustCompile(` \([^()]+:\d+\)`)
 
 // WithoutLines removes the files and line numbers from a site.
 func WithoutLines(site string) string { return sourceLine.ReplaceAllString(site, "") }
+
+var (
+	wrapperType   = strings.NewReplacer("fsm.(*machine[...]).", "fsm.(*machine).", "fsm.typed[...].", "fsm.(*machine).")
+	wrapperCaller = regexp.MustCompile(
+		` from fsm\.(\(\*machine\[\.\.\.\]\)\.|\(\*machine\)\.(deliver|PrepareSnapshot|Restore)|\(\*snapshot\)\.persist).*`)
+)
+
+// WithoutWrapper removes from a site the details of raftsim's wrapper for an FSM, which differ between releases.
+func WithoutWrapper(site string) string {
+	return wrapperType.Replace(wrapperCaller.ReplaceAllString(site, ""))
+}
