@@ -366,8 +366,16 @@ func TestInquiries(t *testing.T) {
 		l.add(inquiry{readName: readName{1, id}, event: id + 1})
 		require.Equal(t, id, l.of(readName{1, id}).event)
 		require.LessOrEqual(t, len(l.all), mostInquiries)
-		require.Len(t, l.places, len(l.all))
+		require.LessOrEqual(t, len(l.places), 2*mostInquiries)
 	}
+	for id := range uint64(3 * mostInquiries) {
+		require.Equal(t, id >= 2*mostInquiries, l.of(readName{1, id}) != nil, id)
+		require.Nil(t, l.of(readName{2, id}))
+	}
+	l = l.emptied()
+	l.add(inquiry{readName: readName{2, 0}})
+	require.NotNil(t, l.of(readName{2, 0}))
+	require.Nil(t, l.of(readName{1, 3*mostInquiries - 1}))
 }
 
 // Where nobody tells what state machines take in, reads may have gone through the log.
