@@ -140,6 +140,11 @@ func votesIn(list []raftdef.Member, m *raftdef.Member) bool {
 func (c *Checker) goesByItsLog(s *step) *Violation {
 	n, o := s.n, s.o
 	want := n.latest()
+	// A node that started without a configuration can get one from a snapshot, and still keep its log from index 1.
+	// Base then does not show the snapshot, but the configuration's index does.
+	if at := o.ConfigurationIndex; want.config == c.nobody && at > 0 && o.Configuration != nil && o.Configuration.Known() {
+		want.config = c.configurationAt(at).config
+	}
 	if o.Configuration == nil || want.config == nil {
 		return nil
 	}

@@ -38,7 +38,24 @@ func TestConfigurationChanges(t *testing.T) {
 		g.Learners = []raftdef.Member{{ID: 6, Promote: true, Swap: true}, {ID: 7, Promote: true, Swap: true}, {ID: 8, Promote: true}}
 		return g
 	}
+	// rejoins has the wiped n5 copy entry 1, and report a configuration from a snapshot of it.
+	rejoins := func(g *raftdef.Configuration, commit raftdef.Index) func([]*fake) {
+		return func(n []*fake) {
+			leads(n)
+			n[5].wiped()
+			n[5].joins(77)
+			n[5].follows(1)
+			n[5].stores(1, 1)
+			n[5].commits(commit)
+			n[5].goesBy(g, 1)
+		}
+	}
 	scripts{
+		{"a wiped node has a snapshot and its whole log", rejoins(five, 1), ""},
+		{"that snapshot has the wrong members", rejoins(four, 1),
+			"n5 uses n1 n2 n3 n4, but its log says n1 n2 n3 n4 n5, by index 0"},
+		{"that snapshot is beyond its commit index", rejoins(five, 0),
+			"n5 uses the configuration at index 1, but the latest in its log is at index 0"},
 		{"two learners come for a voter, after another voter left", func(n []*fake) {
 			leads(n)
 			n[1].configures(swapping())
