@@ -2,14 +2,17 @@ package main
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
+	"google.golang.org/grpc/status"
 
 	"raftsim/raft"
 	"raftsim/raft/raftpb"
@@ -27,14 +30,14 @@ type member struct {
 func memberCommand(s streams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "member COMMAND",
-		Short: "Add, promote and remove members",
-		Long: `Add, promote and remove members. A change is complete when it is committed. New nodes start as
-learners, which replicate the log without voting, and become voters once they have caught up.`,
+		Short: "Add, promote, demote and remove members",
+		Long: `Add, promote, demote and remove members. A change is complete when it is committed. New nodes start
+as learners, which replicate the log without voting, and become voters once they have caught up.`,
 		Example: `  raftd member add n4=127.0.0.1:7104
   raftd member add n5=127.0.0.1:7105 --instead-of n1
   raftd member remove n2`,
 	}
-	cmd.AddCommand(memberAddCommand(s), memberPromoteCommand(s), memberRemoveCommand(s))
+	cmd.AddCommand(memberAddCommand(s), memberPromoteCommand(s), memberDemoteCommand(s), memberRemoveCommand(s))
 	return cmd
 }
 
@@ -47,7 +50,8 @@ func memberAddCommand(s streams) *cobra.Command {
 		Short: "Add nodes to the cluster",
 		Long: `Add nodes and wait until they are voters. A node can be added before it is started, and remains a
 learner until then. To add back a node that lost its disk, give only its name. With --learner, a
-node remains a learner until it is promoted.
+node remains a learner until it is promoted. --learner also demotes a voter, so repeating the
+command after a promotion undoes it.
 
 With --instead-of, the new nodes replace existing members. The old members keep voting, shown as
 "leaving", until all new nodes have caught up; then one configuration change swaps them. To cancel,
@@ -71,11 +75,11 @@ changes and the exit code is 3.`,
 				}
 				r = &raftpb.ChangeMembersRequest{Learn: list}
 			}
-			return changeMembers(cmd.Context(), s, &f, r, !learner && !noWait)
+			return changeMembers(cmd.Context(), s, &f, r, leave, !learner && !noWait)
 		},
 	}
 	f.add(cmd, 30*time.Second)
-	cmd.Flags().BoolVar(&learner, "learner", false, "keep the nodes as learners until they are promoted")
+	cmd.Flags().BoolVar(&learner, "learner", false, "keep the nodes as learners until promoted; demotes a voter")
 	cmd.Flags().BoolVar(&noWait, "no-wait", false, "do not wait until the nodes are voters")
 	cmd.Flags().StringSliceVar(&insteadOf, "instead-of", nil,
 		"members to remove once the new nodes are voters, such as n1,n2")
@@ -95,7 +99,33 @@ func memberPromoteCommand(s streams) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return changeMembers(cmd.Context(), s, &f, &raftpb.ChangeMembersRequest{Add: list}, true)
+			return changeMembers(cmd.Context(), s, &f, &raftpb.ChangeMembersRequest{Add: list}, nil, true)
+		},
+	}
+	f.add(cmd, 30*time.Second)
+	return settled(s, cmd)
+}
+
+func memberDemoteCommand(s streams) *cobra.Command {
+	var f clientFlags
+	cmd := &cobra.Command{
+		Use:   "demote NODE...",
+		Short: "Demote voters to learners",
+		Long: `Demote voters to learners, which replicate the log without voting until they are promoted. A demoted
+leader steps down once the change is committed. If a name is not a member, nothing changes and the
+exit code is 3.`,
+		Example: "  raftd member demote n4",
+		Args:    wantNodes,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			ids, err := leavers(args)
+			if err != nil {
+				return err
+			}
+			list, err := newcomers(args)
+			if err != nil {
+				return err
+			}
+			return changeMembers(cmd.Context(), s, &f, &raftpb.ChangeMembersRequest{Learn: list}, ids, false)
 		},
 	}
 	f.add(cmd, 30*time.Second)
@@ -118,7 +148,7 @@ is 3.`,
 			if err != nil {
 				return err
 			}
-			return changeMembers(cmd.Context(), s, &f, &raftpb.ChangeMembersRequest{Remove: leave}, false)
+			return changeMembers(cmd.Context(), s, &f, &raftpb.ChangeMembersRequest{Remove: leave}, leave, false)
 		},
 	}
 	f.add(cmd, 30*time.Second)
@@ -126,8 +156,9 @@ is 3.`,
 }
 
 // leading is the leader, and what it knows of the cluster; nil when there is none, or when somebody knows of a later term than its own.
-func leading(ctx context.Context, conn *grpc.ClientConn) (*raftpb.NodeStatus, error) {
-	r, err := raftpb.NewAdminClient(conn).Status(ctx, &raftpb.StatusRequest{})
+// Unless it is confirmed, it may have been deposed.
+func leading(ctx context.Context, conn *grpc.ClientConn, confirmed bool) (*raftpb.NodeStatus, error) {
+	r, err := raftpb.NewAdminClient(conn).Status(ctx, &raftpb.StatusRequest{Confirmed: confirmed})
 	if err != nil {
 		return nil, err
 	}
@@ -212,10 +243,12 @@ func newcomers(args []string) ([]*raftpb.Newcomer, error) {
 }
 
 // changeMembers asks for a change, waits for those who are to be voters if asked to, and prints who is a member. It
-// changes nothing when who is to leave is none.
-func changeMembers(ctx context.Context, s streams, f *clientFlags, r *raftpb.ChangeMembersRequest, wait bool) error {
+// changes nothing unless all of existing are members.
+func changeMembers(
+	ctx context.Context, s streams, f *clientFlags, r *raftpb.ChangeMembersRequest, existing []uint64, wait bool,
+) error {
 	return f.with(ctx, func(ctx context.Context, c *client.Client) error {
-		members, unknown, err := change(ctx, s, c, r)
+		members, unknown, err := change(ctx, s, c, r, existing)
 		if err != nil && unknown {
 			return &client.UnknownError{Why: plainError(err, f.timeout)}
 		}
@@ -239,22 +272,18 @@ func changeMembers(ctx context.Context, s streams, f *clientFlags, r *raftpb.Cha
 
 // change makes a change, and returns the members that it has led to once it is committed. Of an error it says whether the change may
 // come to be in spite of it.
-func change(ctx context.Context, s streams, c *client.Client, r *raftpb.ChangeMembersRequest) (members []*raftpb.Member, unknown bool, err error) {
-	asked := false
+func change(
+	ctx context.Context, s streams, c *client.Client, r *raftpb.ChangeMembersRequest, existing []uint64,
+) (members []*raftpb.Member, unknown bool, err error) {
 	err = c.Any(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
-		if len(r.Remove) > 0 && !asked { // once asked for it may be done, and the answer lost: asking again changes nothing then
-			leader, err := leading(ctx, conn)
-			if err != nil {
+		// After a lost answer, a missing member may be the result of this very removal.
+		if len(existing) > 0 && (!unknown || len(r.Remove) == 0) {
+			// A removal can do without the check, but a demotion would add a node that is not a member.
+			err := requireMembers(ctx, s, conn, existing)
+			if err != nil && (!errors.Is(err, errNoLeader) || len(r.Remove) == 0) {
 				return err
 			}
-			if leader != nil {
-				if strangers := those(r.Remove, leader.Members, raftpb.Membership_MEMBERSHIP_NONE); len(strangers) > 0 {
-					s.sayf("raftd: %s: no such member, so nothing was done; see raftd status\n", strings.Join(strangers, ", "))
-					return exit(exitNot)
-				}
-			}
 		}
-		asked = true
 		var at peer.Peer
 		var trailer metadata.MD
 		reply, err := raftpb.NewAdminClient(conn).ChangeMembers(ctx, r, grpc.Peer(&at), grpc.Trailer(&trailer))
@@ -266,6 +295,29 @@ func change(ctx context.Context, s streams, c *client.Client, r *raftpb.ChangeMe
 		return err
 	})
 	return members, unknown, err
+}
+
+var errNoLeader = status.Error(codes.Unavailable, "no leader responds: retry, or see raftd status")
+
+// requireMembers ends the command if one of the nodes is not a member. Only that answer needs a confirmed leader: a
+// change is confirmed by its commit, which may not need the old majority.
+func requireMembers(ctx context.Context, s streams, conn *grpc.ClientConn, ids []uint64) error {
+	var missing []string
+	for _, confirmed := range []bool{false, true} {
+		leader, err := leading(ctx, conn, confirmed)
+		if err != nil {
+			return err
+		}
+		if leader == nil {
+			return errNoLeader
+		}
+		missing = those(ids, leader.Members, raftpb.Membership_MEMBERSHIP_NONE)
+		if len(missing) == 0 {
+			return nil
+		}
+	}
+	s.sayf("raftd: %s: no such member, so nothing was done; see raftd status\n", strings.Join(missing, ", "))
+	return exit(exitNot)
 }
 
 // await waits until those who have come are voters, and returns the members there are then. It only looks: what is committed is not lost,
@@ -285,7 +337,7 @@ func await(ctx context.Context, s streams, c *client.Client, r *raftpb.ChangeMem
 		}
 		var leader *raftpb.NodeStatus
 		if err := c.Any(ctx, func(ctx context.Context, conn *grpc.ClientConn) (err error) {
-			leader, err = leading(ctx, conn)
+			leader, err = leading(ctx, conn, true)
 			return err
 		}); err != nil || leader == nil || leader.Term < term {
 			continue

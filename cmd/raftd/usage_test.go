@@ -36,6 +36,8 @@ func TestWrongCommandLines(t *testing.T) {
 		"member add n4 --learner --instead-of n1":     "--learner cannot be combined with --instead-of",
 		"get k --endpoints http://a:1":                `invalid endpoint "http://a:1": want host:port`,
 		"get k --endpoints a:1,b":                     `invalid endpoint "b": want host:port`,
+		"member demote n1=a:1":                        `invalid node name`,
+		"member demote n1 n1":                         "node n1 is named twice",
 		"member remove n0":                            `invalid node name "n0"`,
 		"transfer n1 n2":                              "raftd transfer takes one node, got 2",
 		"certs --days 0":                              "--days 0: want 1 to 3650",
@@ -155,7 +157,7 @@ func TestWhereTheNodesAreIsAskedFor(t *testing.T) {
 
 func TestHelpOfEveryCommand(t *testing.T) {
 	for _, line := range []string{"", "serve", "get", "put", "append", "cas", "delete", "status", "member", "member add", "member promote",
-		"member remove", "transfer", "snapshot", "health", "recover", "certs", "completion"} {
+		"member demote", "member remove", "transfer", "snapshot", "health", "recover", "certs", "completion"} {
 		got := raftd(t, append([]string{"help"}, strings.Fields(line)...)...)
 		require.Zero(t, got.code, line)
 		require.Contains(t, got.out, "Usage:\n  raftd", line)

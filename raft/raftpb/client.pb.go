@@ -547,7 +547,9 @@ func (x *Responses) GetResponses() []*Response {
 type StatusRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Report only the receiving node instead of all members.
-	Own           bool `protobuf:"varint,1,opt,name=own,proto3" json:"own,omitempty"`
+	Own bool `protobuf:"varint,1,opt,name=own,proto3" json:"own,omitempty"`
+	// A leader responds only once a majority has confirmed its leadership, and its members are committed.
+	Confirmed     bool `protobuf:"varint,2,opt,name=confirmed,proto3" json:"confirmed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -585,6 +587,13 @@ func (*StatusRequest) Descriptor() ([]byte, []int) {
 func (x *StatusRequest) GetOwn() bool {
 	if x != nil {
 		return x.Own
+	}
+	return false
+}
+
+func (x *StatusRequest) GetConfirmed() bool {
+	if x != nil {
+		return x.Confirmed
 	}
 	return false
 }
@@ -1326,9 +1335,10 @@ const file_client_proto_rawDesc = "" +
 	"\x05as_of\x18\v \x01(\x04R\x04asOf\x12\x18\n" +
 	"\arefused\x18\f \x01(\bR\arefused\"?\n" +
 	"\tResponses\x122\n" +
-	"\tresponses\x18\x01 \x03(\v2\x14.raftsim.v1.ResponseR\tresponses\"!\n" +
+	"\tresponses\x18\x01 \x03(\v2\x14.raftsim.v1.ResponseR\tresponses\"?\n" +
 	"\rStatusRequest\x12\x10\n" +
-	"\x03own\x18\x01 \x01(\bR\x03own\"^\n" +
+	"\x03own\x18\x01 \x01(\bR\x03own\x12\x1c\n" +
+	"\tconfirmed\x18\x02 \x01(\bR\tconfirmed\"^\n" +
 	"\vStatusReply\x12,\n" +
 	"\x05nodes\x18\x01 \x03(\v2\x16.raftsim.v1.NodeStatusR\x05nodes\x12!\n" +
 	"\fcluster_name\x18\x02 \x01(\tR\vclusterName\"\xe3\x04\n" +

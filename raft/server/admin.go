@@ -37,13 +37,18 @@ const (
 // Status implements [raftpb.AdminServer].
 func (a adminService) Status(ctx context.Context, r *raftpb.StatusRequest) (*raftpb.StatusReply, error) {
 	own := a.s.ownStatus()
+	if r.GetConfirmed() && own.Role == raft.Leader.String() {
+		if err := a.s.confirmMembers(ctx, raft.Term(own.Term)); err != nil {
+			return nil, err
+		}
+	}
 	out := &raftpb.StatusReply{ClusterName: a.s.cfg.Cluster, Nodes: []*raftpb.NodeStatus{own}}
 	if r.GetOwn() {
 		return out, nil
 	}
 	if v := a.s.view.get(); !v.member(a.s.cfg.ID) && v.Leader != raft.None && v.Leader != a.s.cfg.ID {
 		// It has not been told who the members are, or not for long. The leader knows.
-		if told, err := a.s.statusByLeader(ctx, own); err == nil {
+		if told, err := a.s.statusByLeader(ctx, r, own); err == nil {
 			return told, nil
 		}
 	}
@@ -56,7 +61,7 @@ func (a adminService) Status(ctx context.Context, r *raftpb.StatusRequest) (*raf
 			continue
 		}
 		asked.Go(func() {
-			n, err := a.s.statusOf(ctx, id)
+			n, err := a.s.askStatus(ctx, id, &raftpb.StatusRequest{Own: true, Confirmed: r.GetConfirmed()})
 			if err != nil {
 				cluster, _ := errors.AsType[foreignError](err)
 				n = &raftpb.NodeStatus{Id: m.Id, Address: m.Address, Error: reason(err), ClusterName: string(cluster)}
@@ -88,14 +93,16 @@ func (a adminService) Status(ctx context.Context, r *raftpb.StatusRequest) (*raf
 }
 
 // statusByLeader asks the leader how all nodes are, and adds this one if it is no member.
-func (s *Server) statusByLeader(ctx context.Context, own *raftpb.NodeStatus) (*raftpb.StatusReply, error) {
+func (s *Server) statusByLeader(
+	ctx context.Context, request *raftpb.StatusRequest, own *raftpb.NodeStatus,
+) (*raftpb.StatusReply, error) {
 	conn, err := s.leaderConn(false)
 	if err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*statusPatience)
 	defer cancel()
-	r, err := raftpb.NewAdminClient(conn).Status(s.inCluster(ctx), &raftpb.StatusRequest{})
+	r, err := raftpb.NewAdminClient(conn).Status(s.inCluster(ctx), request)
 	if err == nil && !slices.ContainsFunc(r.Nodes, func(n *raftpb.NodeStatus) bool { return n.Id == own.Id }) {
 		r.Nodes = append(r.Nodes, own)
 		slices.SortFunc(r.Nodes, func(a, b *raftpb.NodeStatus) int { return cmp.Compare(a.Id, b.Id) })
@@ -105,20 +112,26 @@ func (s *Server) statusByLeader(ctx context.Context, own *raftpb.NodeStatus) (*r
 
 // statusOf asks another node how it is.
 func (s *Server) statusOf(ctx context.Context, id raft.NodeID) (*raftpb.NodeStatus, error) {
+	return s.askStatus(ctx, id, &raftpb.StatusRequest{Own: true})
+}
+
+func (s *Server) askStatus(
+	ctx context.Context, id raft.NodeID, request *raftpb.StatusRequest,
+) (*raftpb.NodeStatus, error) {
 	conn, err := s.peer(id).dial()
 	if err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, statusPatience)
 	defer cancel()
-	r, err := raftpb.NewAdminClient(conn).Status(ctx, &raftpb.StatusRequest{Own: true})
+	r, err := raftpb.NewAdminClient(conn).Status(ctx, request)
 	if status.Code(err) == codes.Unavailable {
 		// That may be what came of an attempt a while ago, after which it pauses. The node may be back.
 		conn.ResetConnectBackoff()
 		soon, cancel := context.WithTimeout(ctx, againPatience)
 		conn.WaitForStateChange(soon, connectivity.TransientFailure)
 		cancel()
-		r, err = raftpb.NewAdminClient(conn).Status(ctx, &raftpb.StatusRequest{Own: true})
+		r, err = raftpb.NewAdminClient(conn).Status(ctx, request)
 	}
 	if err != nil {
 		return nil, err
@@ -268,28 +281,32 @@ func (a adminService) ChangeMembers(ctx context.Context, r *raftpb.ChangeMembers
 	if err != nil {
 		return nil, status.Error(codes.InvalidArgument, err.Error())
 	}
+	start := a.s.view.get()
+	if start.booted && start.Role != raft.Leader {
+		return a.passOn(ctx, r)
+	}
 	for _, n := range addresses {
 		if n.Address == "" && a.s.book.address(raft.NodeID(n.Node), 0) == "" {
-			return nil, status.Errorf(codes.InvalidArgument, "the address of node %v is unknown: give %v=HOST:PORT",
-				raft.NodeID(n.Node), raft.NodeID(n.Node))
+			return nil, a.s.refuseChange(ctx, start.Term, status.Errorf(codes.InvalidArgument,
+				"the address of node %v is unknown: give %v=HOST:PORT", raft.NodeID(n.Node), raft.NodeID(n.Node)))
 		}
 	}
 	asked := change.Join
-	if v := a.s.view.get(); v.booted && v.Role != raft.Leader {
-		return a.passOn(ctx, r)
-	}
 	running, silent := a.s.incarnations(ctx, slices.Concat(change.Join, change.Learn))
 	for _, id := range silent { // nothing would be done, though it may have lost its disk
 		if v := a.s.view.get(); slices.Contains(change.Join, id) == v.config.Voter(id) {
-			return nil, status.Errorf(codes.FailedPrecondition,
-				"node %v is already a member but is unreachable, so its data cannot be verified: start it and retry", id)
+			return nil, a.s.refuseChange(ctx, v.Term, status.Errorf(codes.FailedPrecondition,
+				"node %v is already a member but is unreachable, so its data cannot be verified: start it and retry", id))
 		}
 	}
+	begun := false // whether any attempt has appended an entry
 	for {
-		var index raft.Index
+		var before, index raft.Index
 		var term raft.Term
 		err = nil
 		if e := a.s.onLoop(ctx, func() {
+			core := a.s.loop.replica.Core()
+			before, term = core.Status().ConfigurationIndex, core.Term()
 			if r.GetSelf() { // who was made a learner for good stays one, also when its disk is gone
 				change.Join, change.Learn = nil, nil
 				for _, id := range asked {
@@ -305,7 +322,8 @@ func (a adminService) ChangeMembers(ctx context.Context, r *raftpb.ChangeMembers
 				}
 			}
 			if err = a.s.loop.replica.Reconfigure(change); err == nil {
-				index, term = a.s.loop.replica.Core().Status().ConfigurationIndex, a.s.loop.replica.Core().Term()
+				index = core.Status().ConfigurationIndex
+				begun = begun || index != before
 				err = a.s.loop.unnoticed(running)
 			}
 		}); e != nil {
@@ -319,11 +337,20 @@ func (a adminService) ChangeMembers(ctx context.Context, r *raftpb.ChangeMembers
 			if err := a.s.book.learn(addresses); err != nil {
 				return nil, status.Error(codes.Internal, err.Error())
 			}
+			if index == before { // no new entry will show that this node still leads
+				err = a.s.confirmMembers(ctx, term)
+			}
+			if err != nil {
+				if !begun {
+					sayNotBegun(ctx)
+				}
+				return nil, err
+			}
 			return a.committed(ctx, index, term)
 		case errors.Is(err, raft.ErrNotLeader):
 			return a.passOn(ctx, r)
 		case !errors.Is(err, errUnnoticed) && !errors.Is(err, raft.ErrTooEarly) && !errors.Is(err, raft.ErrChangeInFlight) && !errors.Is(err, raft.ErrTransferring):
-			return nil, status.Error(codes.FailedPrecondition, told(err))
+			return nil, a.s.refuseChange(ctx, term, status.Error(codes.FailedPrecondition, told(err)))
 		}
 		select { // it is a matter of time
 		case <-time.After(20 * time.Millisecond):

@@ -124,3 +124,33 @@ func TestWhatIsTriedAgainIsSaidOnce(t *testing.T) {
 	_, after, _ := strings.Cut(said, "does not have n6")
 	require.Contains(t, after, "moves to", "that it was begun in the end is said")
 }
+
+func TestLeaderWithoutAMajorityConfirmsNoMembers(t *testing.T) {
+	nodes := runStableCluster(t, 3, func(c *Config) { c.RequestTimeout = time.Second })
+	leader := leaderOf(t, nodes...)
+	admin := raftpb.NewAdminClient(conn(t, leader))
+	change := func(r *raftpb.ChangeMembersRequest) func() error {
+		return func() error {
+			_, err := admin.ChangeMembers(within(t), r)
+			return err
+		}
+	}
+	requests := []struct {
+		name string
+		ask  func() error
+		want codes.Code
+	}{
+		{"no change", change(&raftpb.ChangeMembersRequest{Remove: []uint64{9}}), codes.OK},
+		{"no voter left", change(&raftpb.ChangeMembersRequest{Remove: []uint64{1, 2, 3}}), codes.FailedPrecondition},
+		{"no address", change(&raftpb.ChangeMembersRequest{Add: []*raftpb.Newcomer{{Id: 9}}}), codes.InvalidArgument},
+	}
+	for _, r := range requests {
+		eventually(t, r.name, func() bool { return status.Code(r.ask()) == r.want })
+	}
+	for _, follower := range others(nodes, leader) {
+		follower.end()
+	}
+	for _, r := range requests {
+		require.Equal(t, codes.Unavailable, status.Code(r.ask()), r.name)
+	}
+}

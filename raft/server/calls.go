@@ -22,6 +22,8 @@ type call struct {
 	// answer takes it, or stream.
 	answer chan *raftpb.Response
 	stream *clientStream
+	// internal marks a request of the server itself, which the metrics leave out.
+	internal bool
 }
 
 // bytes is how large the request is.
@@ -35,22 +37,29 @@ type kvService struct {
 
 // Do implements [raftpb.KVServer].
 func (k kvService) Do(ctx context.Context, w *raftpb.Request) (*raftpb.Response, error) {
-	c := &call{answer: make(chan *raftpb.Response, 1)}
+	c := &call{}
 	if refused := k.s.begin(c, w); refused != nil {
 		return refused, nil
 	}
-	if !k.s.inbox.put(event{call: c, bytes: c.bytes()}) {
+	r, err := k.s.submit(ctx, c)
+	if err == nil && w.Forward && r.Status == raftpb.Status_STATUS_NOT_LEADER {
+		return k.s.forward(ctx, w, r), nil
+	}
+	return r, err
+}
+
+// submit passes a call to the loop, and waits for its answer.
+func (s *Server) submit(ctx context.Context, c *call) (*raftpb.Response, error) {
+	c.answer = make(chan *raftpb.Response, 1)
+	if !s.inbox.put(event{call: c, bytes: c.bytes()}) {
 		return nil, errStopping
 	}
 	select {
 	case r := <-c.answer:
-		if w.Forward && r.Status == raftpb.Status_STATUS_NOT_LEADER {
-			return k.s.forward(ctx, w, r), nil
-		}
 		return r, nil
 	case <-ctx.Done():
 		return nil, status.FromContextError(ctx.Err()).Err()
-	case <-k.s.loop.stopped:
+	case <-s.loop.stopped:
 		return nil, errStopping
 	}
 }

@@ -88,6 +88,9 @@ func newMetrics(s *Server) *metrics {
 func (m *metrics) received(msg *raft.Message) { m.in[msg.Kind].Inc() }
 
 func (m *metrics) answered(c *call, s kv.Status, now time.Duration) {
+	if c.internal {
+		return
+	}
 	if op := int(c.req.Op); op < numOps && int(s) < numStatuses && m.requests[op][s] != nil {
 		m.requests[op][s].Inc()
 	}
