@@ -125,6 +125,7 @@ func TestScenarios(t *testing.T) {
 	require.NotEmpty(t, files)
 	defer stopIfRaftFailed(t)
 	runner := newRunner(t)
+	runner.CrossCheck(t)
 	if !raftFailures.Empty() { // otherwise a failure of the user's file need not be a bug of the Raft
 		runner.Digest = &raftFailures
 	}

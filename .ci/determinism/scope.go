@@ -119,6 +119,7 @@ var product = scope{
 		{"checker/formats/", "reads histories from files, around worlds"},
 		{"internal/campaign/triage/", "groups and repeats runs after they have ended"},
 		{"internal/campaign/assess/", "plans runs and sums up their results, outside any run"},
+		{"internal/campaign/crosscheck/", "checks the histories of finished runs"},
 		{"internal/campaign/recall/", "stores the results of finished runs"},
 		{"internal/campaign/rebuild/", "builds a program with probes, after a run"},
 		{"internal/explain/gotrace/", "exchanges traces with another process; the run's fingerprint is compared"},

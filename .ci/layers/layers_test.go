@@ -28,6 +28,7 @@ var layers = []string{
 	"cmd",
 	"examples",
 	"scenarios/subjects",
+	"checker/formats/compare",
 	"scenarios/cli",
 	"scenarios/suite",
 	"internal/cli/full",

@@ -9,8 +9,6 @@ package main
 import (
 	"flag"
 	"fmt"
-	"hash/maphash"
-	"math"
 	"os"
 	"strings"
 	"time"
@@ -19,9 +17,9 @@ import (
 
 	"raftsim/checker"
 	"raftsim/checker/formats"
+	"raftsim/internal/campaign/crosscheck"
 	"raftsim/internal/util/cputime"
 	"raftsim/internal/util/dirwalk"
-	"raftsim/raft/kv"
 )
 
 func main() {
@@ -100,9 +98,9 @@ func compare(path string, patience time.Duration) (c comparison, err error) {
 	out, initial := h.Check(0)
 	c.own, c.verdict = cputime.Used()-begin, out.Verdict
 
-	ops := operations(h.Operations())
+	ops := crosscheck.Operations(h.Operations())
 	begin = cputime.Used()
-	result := porcupine.CheckOperationsTimeout(model(initial), ops, patience)
+	result := porcupine.CheckOperationsTimeout(crosscheck.Model(initial), ops, patience)
 	c.other = cputime.Used() - begin
 	switch result {
 	case porcupine.Ok:
@@ -113,61 +111,4 @@ func compare(path string, patience time.Duration) (c comparison, err error) {
 		c.porcupine = "no answer"
 	}
 	return c, nil
-}
-
-func operations(ops []checker.Operation) []porcupine.Operation {
-	out := make([]porcupine.Operation, len(ops))
-	for i := range ops {
-		o := &ops[i]
-		out[i] = porcupine.Operation{ClientId: i, Input: o, Call: int64(o.Call), Return: int64(o.Return)}
-		if o.Unknown {
-			out[i].Return = math.MaxInt64
-		}
-	}
-	return out
-}
-
-// model is a map of registers, judged key by key.
-func model(initial string) porcupine.Model {
-	seed := maphash.MakeSeed()
-	return porcupine.Model{
-		Partition: func(ops []porcupine.Operation) [][]porcupine.Operation {
-			places := map[string]int{}
-			var keys [][]porcupine.Operation
-			for _, o := range ops {
-				key := o.Input.(*checker.Operation).Key
-				p, ok := places[key]
-				if !ok {
-					p = len(keys)
-					places[key] = p
-					keys = append(keys, nil)
-				}
-				keys[p] = append(keys[p], o)
-			}
-			return keys
-		},
-		Init: func() any { return initial },
-		Step: func(state, input, _ any) (bool, any) {
-			value, o := state.(string), input.(*checker.Operation)
-			switch o.Op {
-			case kv.Get:
-				return o.Unknown || o.Result.Value == value, state
-			case kv.Put:
-				return true, o.Value
-			case kv.Append:
-				return true, value + o.Value
-			case kv.Delete:
-				return true, ""
-			}
-			holds := value == o.Expect
-			if !o.Unknown && (o.Result.Swapped != holds || !o.Untold && o.Result.Value != value) {
-				return false, state
-			}
-			if holds {
-				return true, o.Value
-			}
-			return true, state
-		},
-		Hash: func(state any) uint64 { return maphash.String(seed, state.(string)) },
-	}
 }

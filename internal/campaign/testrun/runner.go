@@ -60,6 +60,8 @@ type Runner struct {
 	warned []string
 	// memory is set by [Runner.ShareWith].
 	memory *Memory
+	// opinions is set by [Runner.CrossCheck].
+	opinions *opinions
 }
 
 // New returns a runner for the subtests of t. It fails t if -timeout leaves no time for some of them.
@@ -156,6 +158,7 @@ func (r *Runner) run(t *testing.T, test assess.Test) {
 	r.remember(t, campaign)
 	row := campaign.Rows[0]
 	conclude(t, row.Decide())
+	r.crossCheck(t, test)
 	if why := campaign.NotWorking(); why != "" && !t.Failed() {
 		// t may be the user's own test, which must continue.
 		t.Run("working-cluster", func(t *testing.T) { t.Skip("incomplete: the cluster did not work: " + why) })
