@@ -100,7 +100,7 @@ func newRunner(t *testing.T) *testrun.Runner {
 	tier.AllowSourceLines(t)
 	runner := testrun.New(t, testrun.Config{
 		Known: known, Commands: commands, Root: "..", Explain: replays, Source: replays,
-		Shrink: suiteFlag("shrink") == "true",
+		Shrink: suiteFlag("shrink") == "true", AskedSeeds: askedSeeds(t),
 	})
 	runner.ShareWith(lastResult, "-seed")
 	return runner
@@ -141,7 +141,7 @@ func TestScenarios(t *testing.T) {
 	}
 	runner.Digest = &raftFailures
 	if askedSeeds(t) == nil {
-		files = runner.FailingFirst(t, files, previewSeeds)
+		files = runner.FailingFirst(t, files, min(previewSeeds, cmp.Or(*most, previewSeeds)))
 	}
 	for _, f := range files {
 		runner.RunBuiltIn(t, f.Short(), func(t *testing.T) assess.Test {

@@ -96,6 +96,8 @@ func TestGoTestRunsWhatWasAsked(t *testing.T) {
 	for args, want := range map[string]string{
 		"-test.run=TestScenarios/mine/seed=906":   "--- FAIL: TestScenarios/mine/seed=906 ",
 		"-test.run=TestScenarios/mine/seed=5..7":  "3 of 3 runs failed",
+		"-test.run=TestScenarios/^(mine|typo)$":   "there is no subtest typo",
+		"-test.run=Scenarios/mine/seed=1 -seed=9": " --seed 9\n",
 		"-raftsim.seeds=906":                      "--- FAIL: TestScenarios/mine/seed=906 ",
 		"-seeds=906":                              "--- FAIL: TestScenarios/mine/seed=906 ",
 		"-seeds=all":                              ": leader-elected/",
@@ -106,7 +108,7 @@ func TestGoTestRunsWhatWasAsked(t *testing.T) {
 		"-test.run=TestScenarios/mine.yaml":       "did you mean TestScenarios/mine?",
 		"-test.run=TestRules/no-such-rule-at-all": "there is no subtest no-such-rule-at-all",
 	} {
-		out, passed := goTest(t, map[string]string{"mine.yaml": fails}, args)
+		out, passed := goTest(t, map[string]string{"mine.yaml": fails}, strings.Fields(args)...)
 		require.False(t, passed, args)
 		require.Contains(t, out, want, args)
 	}

@@ -154,6 +154,7 @@ func configFor(under *subject.Subject, known *triage.Known) *testrun.Config {
 	replays := err == nil && seeds.Len() == 1
 	return &testrun.Config{
 		Subject: under, Known: known, Commands: commands, Explain: true, Source: replays, Shrink: *shrinkFlag,
+		AskedSeeds: seeds,
 	}
 }
 

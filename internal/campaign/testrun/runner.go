@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
+	"raftsim/internal/model/script"
 	"raftsim/internal/model/signature"
 	"raftsim/internal/util/testcache"
 	"raftsim/scenarios"
@@ -26,6 +27,8 @@ type Config struct {
 	Subject *subject.Subject
 	// Options are given to every run, with Subject.
 	Options scenarios.Options
+	// AskedSeeds holds the seeds of a flag, or nil. -run may select among them, but does not replace them.
+	AskedSeeds script.Seeds
 	// Known may be nil.
 	Known *triage.Known
 	// Commands returns the lines that tell how to repeat a failed run of a test.
@@ -101,7 +104,7 @@ func (r *Runner) Run(t *testing.T, test assess.Test) {
 	if named != nil {
 		r.runNamedSeeds(t, assess.Test{File: test.File, Seeds: named, Named: test.Named})
 	}
-	if named == nil || whole {
+	if named == nil || whole || r.AskedSeeds != nil && !overlap(named, r.AskedSeeds) {
 		r.run(t, test)
 	}
 }

@@ -101,6 +101,18 @@ func selectedSeeds(patterns []pattern, test string) (named script.Seeds, whole b
 	return named, whole, nil
 }
 
+// overlap reports whether two sets have a seed in common.
+func overlap(a, b script.Seeds) bool {
+	for _, x := range a {
+		for _, y := range b {
+			if x.First <= y.Last && y.First <= x.Last {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // made maps a test to the names of the subtests that all its runners have made, including those that -run excludes.
 var made sync.Map
 
@@ -123,7 +135,11 @@ func (r *Runner) CheckSelection(t *testing.T, madeAll bool) {
 }
 
 func checkSelection(t *testing.T, names []string, madeAll bool) {
+	var patterns []pattern
 	for _, p := range runPatterns() {
+		patterns = append(patterns, p.alternatives(t.Name())...)
+	}
+	for _, p := range patterns {
 		switch missing, nearest := p.missing(t.Name(), names); {
 		case missing == "":
 		case nearest != "":
@@ -132,6 +148,31 @@ func checkSelection(t *testing.T, names []string, madeAll bool) {
 			t.Errorf("-run: there is no subtest %s; -run %s -short -v lists them", missing, t.Name())
 		}
 	}
+}
+
+// choice matches a group of alternatives without inner groups or character classes, and any repetition after it.
+var choice = regexp.MustCompile(`\((?:\?:)?([^()[?]*\|[^()[]*)\)([*+?{]?)`)
+
+// alternatives returns a copy of the pattern for each alternative of each group such as (a|b) below a test, so that one
+// name cannot hide another that selects nothing. Without such a group, it returns the pattern itself.
+func (p pattern) alternatives(test string) (all []pattern) {
+	for i := strings.Count(test, "/") + 1; i < len(p); i++ {
+		for _, at := range choice.FindAllStringSubmatchIndex(p[i], -1) {
+			before, names, after := p[i][:at[0]], p[i][at[2]:at[3]], p[i][at[1]:]
+			if at[4] < at[5] || strings.HasSuffix(before, `\`) || strings.Contains(names+"|", `\|`) {
+				continue // the group is repeated or escaped
+			}
+			for name := range strings.SplitSeq(names, "|") {
+				one := slices.Clone(p)
+				one[i] = before + name + after
+				all = append(all, one)
+			}
+		}
+	}
+	if all == nil {
+		return []pattern{p}
+	}
+	return all
 }
 
 // missing returns the name that a pattern has below a test if it selects none of the subtests, and the most similar of

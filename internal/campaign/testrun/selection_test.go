@@ -57,6 +57,28 @@ func TestMissingSubtestsAreNamed(t *testing.T) {
 	}
 }
 
+func TestEachAlternativeMustSelectASubtest(t *testing.T) {
+	for run, want := range map[string][]string{
+		"TestA/^(outage|dir)$":      nil,
+		"TestA/^(outage|typo)$":     {"typo"},
+		"TestA/out(?:age|er)":       {"outer"},
+		"TestA/dir/(file|x|y)":      {"dir/x", "dir/y"},
+		"TestA/(dir|other)/(fi|la)": nil,
+		"TestA/outage(-a|-b)?":      nil,
+		"TestA/(?i:OUTAGE|DIR)":     nil,
+		"TestA/outage/seed=(7|9)":   nil,
+		"Test(A|B)/(outage|of-b)":   nil,
+	} {
+		var missing []string
+		for _, p := range parsePatterns(run)[0].alternatives("TestA") {
+			if name, _ := p.missing("TestA", []string{"outage", "dir/file", "other/last"}); name != "" {
+				missing = append(missing, name)
+			}
+		}
+		require.Equal(t, want, missing, run)
+	}
+}
+
 func TestFailingScenarioMovesToTheFront(t *testing.T) {
 	parse := func(name, more string) scenarios.File {
 		f, err := scenarios.Parse(name, []byte("name: "+name+"\nduration: 1s\n"+more))
