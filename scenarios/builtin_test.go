@@ -109,8 +109,8 @@ func newRunner(t *testing.T) *testrun.Runner {
 // lastResult is initialized before TestMain turns the cache off for the commands that tests start.
 var lastResult = testrun.NewMemory(func() string { return testrun.BuiltInProgram })
 
-// stopIfRaftFailed leaves out the remaining tests after a failure of the built-in Raft. They test raftsim itself and
-// assume a correct Raft, so their failures would only hide the cause.
+// stopIfRaftFailed leaves out the remaining tests after a failure of the built-in Raft. Their failures would only hide
+// the cause.
 func stopIfRaftFailed(t *testing.T) {
 	if !raftFailures.Empty() {
 		require.NoError(t, flag.Set("test.failfast", "true"))
@@ -147,6 +147,32 @@ func TestScenarios(t *testing.T) {
 		runner.RunBuiltIn(t, f.Short(), func(t *testing.T) assess.Test {
 			untilReached := *most > 0 && askedSeeds(t) == nil && !allSeeds()
 			return assess.Test{File: f, Seeds: seeds(t, f), UntilReached: untilReached}
+		})
+	}
+	runner.CheckSelection(t, true)
+}
+
+// TestGenerated runs generated scenarios, which catch more than further seeds of the files do in the same time.
+func TestGenerated(t *testing.T) {
+	defer stopIfRaftFailed(t)
+	runner := newRunner(t)
+	runner.Digest = &raftFailures
+	for _, generator := range []struct {
+		name string
+		runs uint64
+	}{
+		{scenarios.Fuzz, 1200}, {scenarios.FuzzRandom, 600}, {scenarios.FuzzPriority, 600}, {"fuzz-timeouts", 600},
+	} {
+		runner.RunBuiltIn(t, generator.name, func(t *testing.T) assess.Test {
+			f, err := scenarios.Load(generator.name)
+			require.NoError(t, err)
+			seeds := script.Seeds{{First: 1, Last: generator.runs}}
+			if asked := askedSeeds(t); asked != nil {
+				seeds = asked
+			} else if testing.Short() {
+				seeds = seeds.First(shortSeeds)
+			}
+			return assess.Test{File: f, Seeds: seeds}
 		})
 	}
 	runner.CheckSelection(t, true)

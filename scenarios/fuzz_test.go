@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 	code := m.Run()
 	if !raftFailures.Empty() {
 		fmt.Print("\n", raftFailures.Skipped(),
-			"The tests after TestScenarios need a correct Raft, and run once it passes.\n", raftFailures.Summary())
+			"The later tests run once Raft passes these.\n", raftFailures.Summary())
 	}
 	os.Exit(code)
 }

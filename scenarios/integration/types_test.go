@@ -1,4 +1,4 @@
-package scenarios_test
+package integration_test
 
 import (
 	"bytes"
@@ -39,7 +39,7 @@ import (
 		{"verdict", "Options"}, {"verdict", "Run"}, {"verdict", "Result"}, {"observe", "NodeView"},
 	} {
 		b.WriteString("\n")
-		for line := range strings.Lines(describeType(t, "../internal/engine/"+alias.dir, alias.name)) {
+		for line := range strings.Lines(describeType(t, "../../internal/engine/"+alias.dir, alias.name)) {
 			b.WriteString("// " + line)
 		}
 		fmt.Fprintf(&b, "type %s = %s.%[1]s\n", alias.name, alias.dir)
@@ -47,11 +47,11 @@ import (
 	want, err := format.Source([]byte(strings.ReplaceAll(b.String(), "// \t", "//\t")))
 	require.NoError(t, err)
 	if *updateTypes {
-		require.NoError(t, os.WriteFile("types.go", want, 0o666))
+		require.NoError(t, os.WriteFile("../types.go", want, 0o666))
 	}
-	got, err := os.ReadFile("types.go")
+	got, err := os.ReadFile("../types.go")
 	require.NoError(t, err)
-	require.Equal(t, string(want), string(got), "run go generate ./scenarios")
+	require.Equal(t, string(want), string(got), "run go generate ./scenarios/integration")
 }
 
 // describeType returns a struct's comment, followed by its exported fields and methods with theirs.

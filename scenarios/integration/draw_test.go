@@ -1,4 +1,4 @@
-package scenarios_test
+package integration_test
 
 import (
 	"testing"
@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -29,23 +28,6 @@ func TestDrawnScenariosAreFilesToo(t *testing.T) {
 	same := written.Run(2, scenarios.Options{})
 	require.Equal(t, r.Fingerprint, same.Fingerprint)
 	require.Equal(t, r.NotExercised, same.NotExercised)
-}
-
-// The shipped core survives what is drawn. A few seeds here; raftsim fuzz goes on from there.
-func TestDrawnScenariosHold(t *testing.T) {
-	f, err := scenarios.Load(scenarios.Fuzz)
-	require.NoError(t, err)
-	seeds := script.Seeds{{First: 1, Last: 100}}
-	if testing.Short() {
-		seeds = seeds.First(shortSeeds)
-	}
-	sum := scenarios.Sweep(t.Context(), []scenarios.Job{{File: f, Seeds: seeds}}, scenarios.SweepOptions{}, func(r scenarios.Result) {
-		if r.Verdict != scenarios.Pass && r.Verdict != scenarios.Inconclusive {
-			(&testrun.Config{Commands: commands}).Report(t, f, &r, scenarios.Options{})
-		}
-	})
-	require.Equal(t, seeds.Len(), sum.Runs)
-	require.Less(t, sum.Verdicts[scenarios.Inconclusive], sum.Runs/10)
 }
 
 func TestPriorityHasANameOfItsOwn(t *testing.T) {

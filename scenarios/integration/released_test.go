@@ -1,4 +1,4 @@
-package scenarios_test
+package integration_test
 
 import (
 	"os"
@@ -35,7 +35,7 @@ func TestReleasedScenariosPassAsUsersFiles(t *testing.T) {
 	directories := strings.Fields(". bench mit-6.5840 regressions reports timeouts testdata/pinned")
 	seen, ran, changed := map[string]bool{}, map[string]bool{}, map[string]obligation.Outcome{}
 	for _, release := range releases {
-		for line := range strings.Lines(gitOutput(t, "ls-tree", "-r", release)) {
+		for line := range strings.Lines(gitOutput(t, "-C", "..", "ls-tree", "-r", release)) {
 			fields := strings.Fields(line)
 			blob, name := fields[2], fields[3]
 			if seen[blob] || path.Ext(name) != ".yaml" || !slices.Contains(directories, path.Dir(name)) {

@@ -1,4 +1,4 @@
-package scenarios_test
+package integration_test
 
 import (
 	"encoding/json"
@@ -40,7 +40,7 @@ func TestEditOfRaftLeadsToTheBug(t *testing.T) {
 				require.Error(t, err, "%s: %s", command, out)
 				return string(out)
 			}
-			out := fail("..", "go test ./scenarios -short")
+			out := fail("../..", "go test ./scenarios -short")
 			require.Regexp(t, `^--- FAIL: Test(Rules|Scenarios) `, out)
 			require.Less(t, strings.Count(out, "\n"), 40, "one bug must fit a screen: %s", out)
 			require.Contains(t, out, "were skipped; -v runs them all")
@@ -58,9 +58,9 @@ func TestEditOfRaftLeadsToTheBug(t *testing.T) {
 			require.Equal(t, 1, strings.Count(out, "broken rule: "), out)
 			detail, rule := reports[0][1], reports[0][2]
 			require.Contains(t, rule, c.rule)
-			require.Contains(t, fail("../raft", strings.ReplaceAll(explain, "'", "")), detail)
-			require.Contains(t, fail("..", replay), "\nFAIL: "+code)
-			require.Contains(t, strings.Join(strings.Fields(fail("../raft", replay+" --details")), " "), detail)
+			require.Contains(t, fail("../../raft", strings.ReplaceAll(explain, "'", "")), detail)
+			require.Contains(t, fail("../..", replay), "\nFAIL: "+code)
+			require.Contains(t, strings.Join(strings.Fields(fail("../../raft", replay+" --details")), " "), detail)
 		})
 	}
 }
@@ -68,7 +68,7 @@ func TestEditOfRaftLeadsToTheBug(t *testing.T) {
 // editRaft returns the path of an overlay that replaces some text in a file of package raft.
 func editRaft(t *testing.T, file, old, edited string) string {
 	t.Helper()
-	original, err := filepath.Abs(filepath.Join("..", "raft", file))
+	original, err := filepath.Abs(filepath.Join("..", "..", "raft", file))
 	require.NoError(t, err)
 	source, err := os.ReadFile(original)
 	require.NoError(t, err)

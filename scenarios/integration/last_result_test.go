@@ -1,4 +1,4 @@
-package scenarios_test
+package integration_test
 
 import (
 	"os"
@@ -22,9 +22,7 @@ func TestFailuresAreRemembered(t *testing.T) {
 	} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666))
 	}
-	exe, err := os.Executable()
-	require.NoError(t, err)
-	cmd := exec.CommandContext(t.Context(), exe, "-test.run=^TestScenarios$/^mine", "-seeds=5..6")
+	cmd := exec.CommandContext(t.Context(), raftTests(t), "-test.run=^TestScenarios$/^mine", "-seeds=5..6")
 	cmd.Dir = dir
 	out, err := cmd.CombinedOutput()
 	require.Error(t, err)

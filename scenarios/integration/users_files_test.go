@@ -1,4 +1,4 @@
-package scenarios_test
+package integration_test
 
 import (
 	"os"
@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/rebuild"
+	"raftsim/internal/campaign/userfile"
 )
 
 const (
@@ -18,20 +19,18 @@ const (
 	fails  = passes + "timeline: [{at: 0s, crash: [n1, n2]}]\nexpect: [{by: end, leader: elected}]\n"
 )
 
-// goTest runs this binary's TestScenarios in a directory that holds a user's files. It selects those named mine.
+// goTest runs TestScenarios in a directory that holds a user's files. It selects those named mine.
 func goTest(t *testing.T, files map[string]string, args ...string) (out string, passed bool) {
 	t.Helper()
 	dir := t.TempDir()
-	files[notRun] = "mine/listed.yaml\n"
+	files[userfile.NotRun] = "mine/listed.yaml\n"
 	for name, text := range files {
 		path := filepath.Join(dir, name)
 		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o777))
 		require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
 	}
-	exe, err := os.Executable()
-	require.NoError(t, err)
 	args = append([]string{"-test.run=^TestScenarios$/^mine", "-test.short"}, args...)
-	cmd := exec.CommandContext(t.Context(), exe, args...)
+	cmd := exec.CommandContext(t.Context(), raftTests(t), args...)
 	cmd.Dir = dir
 	text, err := cmd.CombinedOutput()
 	require.NotContains(t, string(text), "panic:")
