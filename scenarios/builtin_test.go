@@ -3,6 +3,7 @@ package scenarios_test
 import (
 	"cmp"
 	"flag"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -24,7 +25,7 @@ var (
 	knownFile = alias("known", "raftsim.known")
 	oneSeed   = flag.String("seed", "", "run the scenarios with this seed only, such as 173")
 	someSeeds = alias("seeds", "raftsim.seeds")
-	most      = flag.Uint64("most", 0,
+	most      = flag.Uint64("most", usualSeeds,
 		"run each scenario's first n seeds, then more until all sometimes states are reached")
 )
 
@@ -42,6 +43,9 @@ func allSeeds() bool { return someSeeds.String() == "all" }
 
 // previewSeeds is the number of seeds of each scenario that decide the order of the scenarios.
 const previewSeeds = 2
+
+// usualSeeds is the number of seeds of each built-in scenario. Later seeds catch almost nothing, and CI runs them all.
+const usualSeeds = 50
 
 // shortSeeds is how many of its seeds a scenario is played with under -short.
 const shortSeeds = 10
@@ -75,6 +79,28 @@ func TestRules(t *testing.T) {
 				job.Seeds = f.Scenario.Seeds.First(ruleSeeds)
 			}
 			return job
+		})
+	}
+	runner.CheckSelection(t, true)
+}
+
+// TestRareBugs brings about situations that random faults seldom reach. Each file is named after the mutant that it
+// catches. The files depend on the built-in Raft's storage, so they are not built-in scenarios for other subjects.
+func TestRareBugs(t *testing.T) {
+	listed, err := os.ReadFile(notRun) // any other file in the directory is a user's
+	require.NoError(t, err)
+	runner := newRunner(t)
+	runner.Digest = &raftFailures
+	for path := range strings.FieldsSeq(string(listed)) {
+		name, ok := strings.CutPrefix(path, "testdata/rare/")
+		if !ok {
+			continue
+		}
+		runner.RunBuiltIn(t, strings.TrimSuffix(name, ".yaml"), func(t *testing.T) assess.Test {
+			f, err := scenarios.Load(path)
+			require.NoError(t, err)
+			f.Path = "scenarios/" + path
+			return assess.Test{File: f, Seeds: seeds(t, f)}
 		})
 	}
 	runner.CheckSelection(t, true)
@@ -145,7 +171,7 @@ func TestScenarios(t *testing.T) {
 	}
 	for _, f := range files {
 		runner.RunBuiltIn(t, f.Short(), func(t *testing.T) assess.Test {
-			untilReached := *most > 0 && askedSeeds(t) == nil && !allSeeds()
+			untilReached := *most > 0 && !testing.Short() && askedSeeds(t) == nil && !allSeeds()
 			return assess.Test{File: f, Seeds: seeds(t, f), UntilReached: untilReached}
 		})
 	}

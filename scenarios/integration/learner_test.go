@@ -41,7 +41,7 @@ func TestEditOfRaftLeadsToTheBug(t *testing.T) {
 				return string(out)
 			}
 			out := fail("../..", "go test ./scenarios -short")
-			require.Regexp(t, `^--- FAIL: Test(Rules|Scenarios) `, out)
+			require.Regexp(t, `^--- FAIL: Test(Rules|RareBugs|Scenarios) `, out)
 			require.Less(t, strings.Count(out, "\n"), 40, "one bug must fit a screen: %s", out)
 			require.Contains(t, out, "were skipped; -v runs them all")
 			require.NotContains(t, strings.ToLower(out), "fingerprint")

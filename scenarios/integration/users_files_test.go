@@ -90,6 +90,12 @@ func TestUsersFilesGetTheVerdictOfRun(t *testing.T) {
 	}
 }
 
+func TestUsersFilesKeepAllTheirSeeds(t *testing.T) {
+	files := map[string]string{"mine.yaml": strings.Replace(fails, "1..2", "1..60", 1)}
+	out, _ := goTest(t, files, "-test.short=false")
+	require.Contains(t, out, "60 of 60 runs failed")
+}
+
 func TestGoTestRunsWhatWasAsked(t *testing.T) {
 	t.Setenv(rebuild.Variable, "off")
 	for args, want := range map[string]string{

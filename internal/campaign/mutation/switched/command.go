@@ -15,20 +15,28 @@ func Command(ctx context.Context, c *mutation.Checkout) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	overlay, err := Overlay(c.Root, mutants, func(_ string, text []byte) ([]byte, error) { return text, nil })
+	files, err := Files(c.Root, mutants)
 	if err != nil {
 		return "", err
 	}
-	files := map[string][]byte{
-		"internal/cli/mutant/raftsim_switch.go": fmt.Appendf(nil,
-			"package mutant\nimport \"os\"\nfunc init() { Built = os.Getenv(%q) }\n", Variable),
+	files["internal/cli/mutant/raftsim_switch.go"] = fmt.Appendf(nil,
+		"package mutant\nimport \"os\"\nfunc init() { Built = os.Getenv(%q) }\n", Variable)
+	return c.BuildFiles(ctx, "switched", files)
+}
+
+// Files is like [Overlay] without a rewrite, and has slash-separated paths relative to root.
+func Files(root string, mutants []*mutation.Mutant) (map[string][]byte, error) {
+	overlay, err := Overlay(root, mutants, func(_ string, text []byte) ([]byte, error) { return text, nil })
+	if err != nil {
+		return nil, err
 	}
+	files := map[string][]byte{}
 	for path, text := range overlay {
-		relative, err := filepath.Rel(c.Root, path)
+		relative, err := filepath.Rel(root, path)
 		if err != nil {
-			return "", err
+			return nil, err
 		}
 		files[filepath.ToSlash(relative)] = text
 	}
-	return c.BuildFiles(ctx, "switched", files)
+	return files, nil
 }
