@@ -64,7 +64,7 @@ func (s Streams) RunOptions() scenarios.Options {
 	o := s.Program.RunOptions()
 	verdict.SetMeter(&o, s.Activity)
 	if s.IsProcess && o.Elsewhere == nil && s.Subject.Capabilities().Has(capability.Reference) {
-		watchdog := &guard.Guard{Patience: guard.Patience, MayBlock: true}
+		watchdog := &guard.Guard{Patience: guard.Patience, MayBlock: true, Reuse: true}
 		verdict.Supervise(&o, watchdog.Supervise)
 	}
 	if o.Elsewhere != nil {

@@ -23,7 +23,7 @@ import (
 func TestMain(m *testing.M) {
 	if Wanted() {
 		patience := time.Minute // of processor time: a stack takes some to overflow
-		if strings.HasSuffix(os.Getenv("FAULT"), "loops") {
+		if fault := os.Getenv("FAULT"); strings.HasSuffix(fault, "loops") || strings.HasSuffix(fault, "waits") {
 			patience = time.Second
 		}
 		serveProcess(under(os.Getenv("FAULT")), patience)

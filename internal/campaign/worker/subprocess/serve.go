@@ -9,10 +9,8 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/builtin"
+	"raftsim/internal/campaign/guard"
 	"raftsim/internal/engine/verdict"
-	"raftsim/internal/failure"
-	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
@@ -22,26 +20,19 @@ import (
 func Wanted() bool { return role.Wanted() }
 
 // Serve executes the runs requested on stdin, then exits.
-func Serve(under *subject.Subject) { serveProcess(under, usualPatience) }
+func Serve(under *subject.Subject) { serveProcess(under, guard.Patience) }
 
 func serveProcess(under *subject.Subject, patience time.Duration) {
 	signal.Ignore(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP) // the parent ends the runs in progress
 	debug.SetMaxStack(mostStack)
-	s := &server{under: under, guard: newWatchdog(patience), jobs: make(chan func())}
-	go func() {
-		for job := range s.jobs {
-			job()
-		}
-	}()
+	s := &server{under: under, guard: &guard.Guard{Patience: patience, Worker: true, Reuse: true}}
 	role.Serve(s.run)
 }
 
 // server executes a worker's runs, one at a time.
 type server struct {
-	under *subject.Subject
-	guard *watchdog
-	// jobs feeds one goroutine, whose stack then grows only once.
-	jobs   chan func()
+	under  *subject.Subject
+	guard  *guard.Guard
 	memory sim.Memory
 	// parsed is the scenario of the previous run.
 	parsed scenarios.File
@@ -50,17 +41,15 @@ type server struct {
 // mostStack is how much stack a subject may use: more than any needs, and less than takes long to fill.
 const mostStack = 64 << 20
 
-// run executes the requested run, unless the watchdog finds it stuck.
+// run executes the requested run, unless the guard finds it stuck.
 func (s *server) run(q question) (answer, error) {
-	under, guard := s.under, s.guard
 	f, err := s.file(&q)
 	if err != nil {
 		r := scenarios.Result{File: q.Path, Seed: q.Seed, Verdict: scenarios.Error, Detail: err.Error()}
 		return answer{Result: r}, nil
 	}
-	o := scenarios.Options{Subject: under, Without: q.Without, Unwatched: q.Unwatched, HistoryBudget: q.Budget,
-		Continue: q.Continue, Failure: q.Failure, Advance: guard.advance}
-	verdict.ObserveCalls(&o, guard.observe)
+	o := scenarios.Options{Subject: s.under, Without: q.Without, Unwatched: q.Unwatched, HistoryBudget: q.Budget,
+		Continue: q.Continue, Failure: q.Failure}
 	var a answer
 	if q.States {
 		o.Abstract = func(s uint64) { a.States = append(a.States, s) }
@@ -74,13 +63,7 @@ func (s *server) run(q question) (answer, error) {
 		}
 	}
 	done := make(chan scenarios.Result, 1)
-	s.jobs <- func() {
-		s.memory.Reset() // the previous result has been sent
-		start := time.Now()
-		result := verdict.Scenario(f.Path, f.For(under, q.Seed), q.Seed, builtin.AsDefault(o), &s.memory)
-		result.Wall = time.Since(start)
-		done <- result
-	}
+	go func() { done <- s.runWatched(f, q.Seed, o) }()
 	var earlier []verdict.Failure
 	for {
 		select {
@@ -90,15 +73,9 @@ func (s *server) run(q question) (answer, error) {
 			}
 			continue
 		case a.Result = <-done:
-			a.Outages = verdict.Outages(&a.Result)
-		case stuck := <-guard.stuck:
-			a.Last = true
-			a.Result = scenarios.Result{
-				Scenario: f.With(q.Seed).Name, File: f.Path, Seed: q.Seed,
-				Verdict: scenarios.Violation, Property: script.NoPanic, Fatal: true,
-				Detail: under.Stuck(stuck.took), At: stuck.at, Event: stuck.event, Stack: stuck.stack,
-				Code: failure.Hang.Code, Fields: failure.Fields{Duration: stuck.took, Text: under.Stuck(stuck.took)},
-			}
+		}
+		a.Outages, a.Last = verdict.Outages(&a.Result), a.Result.Fatal
+		if a.Last {
 			addEarlier(&a.Result, earlier)
 		}
 		err = a.packHistory()
