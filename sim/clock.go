@@ -17,6 +17,9 @@ type Clock struct {
 	Drift int64
 	// Jump steps the clock forward, or back if negative.
 	Jump time.Duration
+	// Wall limits a forward jump to the wall clock, as a backward jump always is. It applies to programs and stepped
+	// cores, whose timers are monotonic.
+	Wall bool
 }
 
 // String formats the setting for traces.
@@ -74,20 +77,22 @@ func scaled(d time.Duration, num, den uint64, up bool) time.Duration {
 	return time.Duration(min(q, most))
 }
 
-// monotonic is a process whose timers use a monotonic clock, so that a backward step changes only its wall clock.
+// monotonic is a process whose timers use a monotonic clock, and whose wall clock can step alone.
 type monotonic interface {
-	// ClockSetBack follows the step, even during a pause. Armed timers keep the time that they had left.
-	ClockSetBack(by time.Duration)
+	// WallClockStepped follows the step, even during a pause. Armed timers keep the time that they had left.
+	WallClockStepped(by time.Duration)
 }
 
 // SetClock steps a node's clock and sets its drift, even if the node is down. Timers whose deadlines are skipped fire
-// now. A backward step delays timers, except for a program's monotonic timers and a stepped core's ticks. It returns
-// false if the node does not exist or the drift is out of range.
+// now, and a backward step delays timers. A program's monotonic timers and a stepped core's ticks follow only forward
+// steps without Wall. It returns false if the node does not exist or the drift is out of range.
 func (w *World) SetClock(id raftdef.NodeID, c Clock) bool {
 	n := w.node(id)
 	if n == nil || c.Drift <= -million || c.Drift >= million {
 		return w.reject(fault.Clock, id)
 	}
+	p, ok := n.process.(monotonic)
+	c.Wall = ok && (c.Jump < 0 || c.Jump > 0 && c.Wall)
 	e := Event{Kind: EventClock, Node: id, Clock: c}
 	w.mark(e)
 	recordSetting(w, fault.Clock, &e, c, c, c.Drift != 0)
@@ -98,14 +103,13 @@ func (w *World) SetClock(id raftdef.NodeID, c Clock) bool {
 	w.Mix(uint64(c.Drift))
 	w.Mix(uint64(c.Jump))
 	w.counters.ClockChanges++
-	p, ok := n.process.(monotonic)
-	if !ok || c.Jump >= 0 {
+	if !c.Wall {
 		n.setClock(c, c.Jump)
 		return true
 	}
 	n.setClock(c, 0)
-	n.reportPace(fault.Pace{Change: fault.WallClockSetBack, By: -c.Jump})
-	p.ClockSetBack(-c.Jump)
+	n.reportPace(fault.Pace{Change: fault.WallClockStepped, By: c.Jump})
+	p.WallClockStepped(c.Jump)
 	return true
 }
 

@@ -104,7 +104,25 @@ type monotonicActor struct {
 	back time.Duration
 }
 
-func (a *monotonicActor) ClockSetBack(by time.Duration) { a.back += by }
+func (a *monotonicActor) WallClockStepped(by time.Duration) { a.back -= by }
+
+func TestForwardStepOfWallClockKeepsMonotonicTimers(t *testing.T) {
+	for wall, want := range map[bool]time.Duration{true: 100 * ms, false: 50 * ms} {
+		w, a := sim.New(sim.Config{}), &monotonicActor{}
+		var fired time.Duration
+		a.timer = func(sim.TimerID) { fired = w.Now() }
+		id := w.AddNode(func(_ raftdef.NodeID, env sim.Env) (sim.Process, error) {
+			env.SetTimer(0, 100*ms)
+			return a, nil
+		})
+		w.RunUntil(50 * ms)
+		require.True(t, w.SetClock(id, sim.Clock{Jump: time.Minute, Wall: wall}))
+		require.Equal(t, w.Now()+time.Minute, w.Clock(id))
+		require.Equal(t, wall, a.back == -time.Minute)
+		w.RunUntil(time.Second)
+		require.Equal(t, want, fired)
+	}
+}
 
 func TestBackwardStepKeepsMonotonicTimers(t *testing.T) {
 	w, a := sim.New(sim.Config{}), &monotonicActor{}

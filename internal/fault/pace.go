@@ -27,8 +27,8 @@ const (
 	Runs
 	// ClockSet steps the clock of the node's timers By a duration, and sets its Drift.
 	ClockSet
-	// WallClockSetBack steps only the wall clock back By a duration, which delays no correct timer.
-	WallClockSetBack
+	// WallClockStepped steps only the wall clock By a duration of either sign, which moves no correct timer.
+	WallClockStepped
 	// JitterStarts lets timers fire early, or late By at most a duration, until JitterEnds.
 	JitterStarts
 	JitterEnds

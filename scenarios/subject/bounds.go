@@ -16,5 +16,5 @@ func (n *node) TimerBounds() (t raftdef.Timeouts, tick time.Duration) {
 // DrawsForCore reports whether the core takes its election timeouts from [Host.ElectionTimeout].
 func (n *node) DrawsForCore() bool { return n.timeoutUsed }
 
-// ClockSetBack makes the simulator keep the ticks going after a backward step of the clock, as a [time.Ticker] does.
-func (*node) ClockSetBack(time.Duration) {}
+// WallClockStepped makes the simulator keep the pace of the ticks across such a step, as a [time.Ticker] does.
+func (*node) WallClockStepped(time.Duration) {}

@@ -203,14 +203,15 @@ func (p *Play) offset(id raftdef.NodeID) (offset time.Duration) {
 	return offset
 }
 
-// setClocks gives the clocks of an entry's nodes their current drift. It also steps them by jump, or to their current
-// offset if toOffset is set.
+// setClocks gives the clocks of an entry's nodes their current drift. It also steps them by jump, or steps the wall
+// clocks to their current offset if toOffset is set.
 func (t *timeline) setClocks(e *entry, jump time.Duration, toOffset bool) {
 	for _, id := range e.nodes {
 		if toOffset {
 			jump = t.p.World.Now() + t.p.offset(id) - t.p.World.Clock(id)
 		}
-		if t.p.World.SetClock(id, sim.Clock{Drift: t.p.Drift(id), Jump: jump}) && jump != 0 && e.AltersClocks() {
+		set := t.p.World.SetClock(id, sim.Clock{Drift: t.p.Drift(id), Jump: jump, Wall: toOffset})
+		if set && jump != 0 && e.AltersClocks() {
 			t.p.Watch.ClockSet(id)
 		}
 	}

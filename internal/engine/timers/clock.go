@@ -23,8 +23,8 @@ type clock struct {
 	delay time.Duration
 	// stalledUntil is the virtual time at which the latest slow sync or other stall ends. It may outlast its fault.
 	stalledUntil time.Duration
-	// wallBack is the latest backward step of the wall clock alone, and wallSetAt its virtual time.
-	wallBack, wallSetAt time.Duration
+	// wallStep is the latest step of the wall clock alone, and wallSetAt its virtual time.
+	wallStep, wallSetAt time.Duration
 }
 
 type rate struct {
@@ -137,8 +137,8 @@ func (n *Node) Pace(p fault.Pace) {
 		n.noteLongSyncs()
 		c.busy = p.Change == fault.Busy
 		c.setWaiting(now - p.By)
-	case fault.WallClockSetBack:
-		c.wallBack, c.wallSetAt = p.By, now
+	case fault.WallClockStepped:
+		c.wallStep, c.wallSetAt = p.By, now
 	case fault.ClockSet:
 		c.rates = append(c.rates, rate{now, c.read(now), p.Drift})
 		n.setFastPaths()

@@ -268,6 +268,10 @@ func (n *Node) checkEarly() {
 		if n.expiries > 0 {
 			f.OtherText = fmt.Sprintf("has campaigned %d times only", n.expiries+1)
 		}
+		if c := &n.clock; c.wallStep > 0 && c.wallSetAt >= n.must.At {
+			f.Text += fmt.Sprintf(" (its wall clock was set ahead by %v at %v)",
+				Rounded(c.wallStep), Rounded(c.wallSetAt))
+		}
 		n.breach(ElectionEarly, f)
 	}
 	n.noteLeaderContact()

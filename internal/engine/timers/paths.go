@@ -110,8 +110,8 @@ func (n *Node) clearestPeer() (peer raftdef.NodeID, since time.Duration) {
 
 // circumstances returns a clause with a fact that may help to explain a late timer, or "".
 func (n *Node) circumstances(since time.Duration) string {
-	if c := &n.clock; c.wallBack > 0 && c.wallSetAt+c.wallBack >= since {
-		return "; its wall clock was set back by " + Rounded(c.wallBack).String() + " at " + Rounded(c.wallSetAt).String()
+	if back, at := -n.clock.wallStep, n.clock.wallSetAt; back > 0 && at+back >= since {
+		return "; its wall clock was set back by " + Rounded(back).String() + " at " + Rounded(at).String()
 	}
 	for id := range n.paths {
 		for _, g := range []*gate{&n.paths[id].call, &n.paths[id].socket} {

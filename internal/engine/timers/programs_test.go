@@ -68,7 +68,7 @@ func (b *bench) losesThird(s transport.State) {
 // With undeclared bounds, a program's election timeout is 65 to 610 ms, and its longest silence 160 ms.
 var programLimits = []limit{
 	{"wall clock set back", "election-late", timers.Wire, 609 * ms, 610 * ms,
-		silentAfter(paced(fault.Pace{Change: fault.WallClockSetBack, By: time.Minute}))},
+		silentAfter(paced(fault.Pace{Change: fault.WallClockStepped, By: -time.Minute}))},
 	{"narrow measured range", "election-early", timers.Wire, 140 * ms, 139 * ms, func(b *bench, d time.Duration) {
 		b.Configure(timers.Settings{Timeouts: raftdef.Timeouts{ElectionMin: 480 * ms, ElectionMax: 600 * ms}})
 		for range 10 {

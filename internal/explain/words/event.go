@@ -370,6 +370,9 @@ func Clock(id raftdef.NodeID, c sim.Clock) string {
 	case c.Jump == 0:
 		parts = append(parts, "runs at normal speed")
 	}
+	if c.Wall {
+		return fmt.Sprintf("%v's wall clock %s", id, strings.Join(parts, " and "))
+	}
 	return fmt.Sprintf("%v's clock %s", id, strings.Join(parts, " and "))
 }
 

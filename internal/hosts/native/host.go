@@ -168,15 +168,15 @@ func (h *Host) NextDeadline(notBefore time.Duration) (time.Duration, bool) {
 	return next, next != never
 }
 
-// ClockSetBack is called by the simulator after a backward step, which only the wall clocks of the node's hosts follow.
-func (h *Host) ClockSetBack(by time.Duration) {
+// WallClockStepped is called by the simulator after a step that only the wall clocks of the node's hosts follow.
+func (h *Host) WallClockStepped(by time.Duration) {
 	for _, member := range h.group.hosts { // first, because any kernel may arm the shared timer
 		if member.wakeAt != never {
-			member.wakeAt -= by
+			member.wakeAt += by
 		}
 	}
 	for _, member := range h.group.running() {
-		member.Kernel.ClockSetBack(by)
+		member.Kernel.WallClockStepped(by)
 	}
 }
 
@@ -229,9 +229,18 @@ func (h *Host) Output() string { return h.output.String() }
 // Warn adds a line to the log, and once to the result of the run.
 func (h *Host) Warn(text string) {
 	h.Log("raftsim: " + text)
-	warnings := h.simulation.warnings[h.ID]
-	if text = h.String() + ": " + text; !slices.Contains(warnings, text) && len(warnings) < maxWarnings {
-		h.simulation.warnings[h.ID] = append(warnings, text)
+	h.simulation.warn(h.ID, h.String()+": "+text)
+}
+
+// WarnOfProgram is like [Host.Warn], but names no host, so that the result has one line for all of them.
+func (h *Host) WarnOfProgram(text string) {
+	h.Log("raftsim: " + text)
+	h.simulation.warn(raftdef.None, text)
+}
+
+func (s *simulation) warn(id raftdef.NodeID, text string) {
+	if warnings := s.warnings[id]; !slices.Contains(warnings, text) && len(warnings) < maxWarnings {
+		s.warnings[id] = append(warnings, text)
 	}
 }
 

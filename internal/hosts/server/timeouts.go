@@ -92,5 +92,5 @@ func (n *node) NextDeadline(notBefore time.Duration) (time.Duration, bool) {
 	return n.machine.NextDeadline(notBefore)
 }
 
-// ClockSetBack is called by the simulator after a backward step of the node's clock.
-func (n *node) ClockSetBack(by time.Duration) { n.machine.ClockSetBack(by) }
+// WallClockStepped is called by the simulator after a step of the node's wall clock alone.
+func (n *node) WallClockStepped(by time.Duration) { n.machine.WallClockStepped(by) }

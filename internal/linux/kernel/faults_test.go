@@ -137,10 +137,10 @@ func TestMonotonicClockNeverGoesBack(t *testing.T) {
 	p.WriteStdin([]byte("."))
 	n.awaitOutput("10 10\n")
 	n.jump -= 7 * time.Second
-	n.ClockSetBack(7 * time.Second)
+	n.WallClockStepped(-7 * time.Second)
 	p.WriteStdin([]byte("."))
 	n.awaitOutput("3 10\n")
-	n.StepWallClock(time.Minute)
+	n.stepWallClock(time.Minute)
 	p.WriteStdin([]byte("."))
 	n.awaitOutput("63 10\n")
 	p.Signal(int(unix.SIGTERM))

@@ -49,7 +49,7 @@ type Disk = vfs.Disk
 // Env connects a host to the event loop. No method may block or call back into the host.
 type Env interface {
 	// Now returns the host's clock. All clocks of the guests follow a forward jump. For a backward one, see
-	// [Host.ClockSetBack].
+	// [Host.WallClockStepped].
 	Now() time.Duration
 	// SetTimer requests a call of [Host.Wake] once Now reaches at. It replaces the previous request.
 	SetTimer(at time.Duration)

@@ -96,11 +96,8 @@ func (*Host) Idle() bool { return true }
 // SetStalls replaces [Config.Stalls].
 func (*Host) SetStalls(Stalls) {}
 
-// ClockSetBack reports a backward step of [Env.Now].
-func (*Host) ClockSetBack(time.Duration) {}
-
-// StepWallClock moves the wall clock alone.
-func (*Host) StepWallClock(time.Duration) {}
+// WallClockStepped reports a step of [Env.Now] that only the wall clock follows.
+func (*Host) WallClockStepped(time.Duration) {}
 
 // Err returns the simulator limit that stopped the host, if any.
 func (*Host) Err() error { return ErrUnavailable }

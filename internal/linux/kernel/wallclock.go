@@ -17,15 +17,10 @@ func isWallClock(id int) bool {
 		id == unix.CLOCK_TAI
 }
 
-// ClockSetBack must be called when [Env.Now] has stepped back. Only the wall clock follows. The caller moves the
-// pending request of [Env.SetTimer] back by the same duration.
-func (h *Host) ClockSetBack(by time.Duration) {
-	h.bootTime -= by
-	h.StepWallClock(-by)
-}
-
-// StepWallClock moves the wall clock without affecting the monotonic clock, as clock_settime does.
-func (h *Host) StepWallClock(d time.Duration) {
+// WallClockStepped must be called when [Env.Now] has made a step that only the wall clock is to follow, as after
+// clock_settime. The caller moves the pending request of [Env.SetTimer] by the same duration.
+func (h *Host) WallClockStepped(d time.Duration) {
+	h.bootTime += d
 	defer h.enter()()
 	h.wallOffset += d
 	for _, p := range h.processes {

@@ -42,10 +42,6 @@ func TestStepMovesOnlyAbsoluteWallClockDeadlines(t *testing.T) {
 }
 
 func (n *node) stepWallClock(step time.Duration) {
-	if step > 0 {
-		n.StepWallClock(step)
-		return
-	}
 	n.jump += step
-	n.ClockSetBack(-step)
+	n.WallClockStepped(step)
 }

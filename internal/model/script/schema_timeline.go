@@ -60,7 +60,8 @@ func actionSchema() *jsonschema.Schema {
 			matching(`^-?` + strings.TrimPrefix(percentPattern, "^"))},
 		property{"jump", "Steps the clocks forward, or back if negative. " +
 			"A program's monotonic clock follows only forward steps.", matching(`^-?` + timePattern + `$`)},
-		property{"offset", "Sets the clocks ahead of true time, or behind if negative. Excludes jump.",
+		property{"offset", "Sets the wall clocks ahead of true time, or behind if negative. " +
+			"Monotonic timers do not follow. Excludes jump.",
 			matching(`^-?` + timePattern + `$`)})
 	clock.MinProperties = &least
 	clock.Not = &jsonschema.Schema{Required: []string{"jump", "offset"}}

@@ -34,6 +34,12 @@ func (n *node) resetTimer() {
 	n.timer.Reset(n.timeout)
 }
 
+func (n *node) pollDeadline() {
+	for range time.Tick(10 * time.Millisecond) {
+		n.onTimeout()
+	}
+}
+
 // onTimeout takes the lock itself.
 func (n *node) onTimeout() {
 	n.mu.Lock()

@@ -109,6 +109,14 @@ func start(c config) (*node, error) {
 	}
 	n.timer = time.AfterFunc(c.electionMax, n.onTimeout)
 	n.resetTimer()
+	if pollsDeadline.on {
+		go n.pollDeadline()
+	}
+	if founderLeads.on && n.id == "n1" && n.term == 0 && n.votedFor == "" {
+		n.votedFor = n.id // it must not lead this term again after a restart
+		n.saveTerm()
+		n.becomeLeader()
+	}
 	return n, nil
 }
 

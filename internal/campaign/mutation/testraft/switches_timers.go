@@ -9,4 +9,8 @@ var (
 	preVoteResets = options.add("pre-vote-resets-timer", "every pre-vote request restarts the election timer")
 )
 
-var wallDeadline = options.add("wall-clock-deadline", "a bug: the election deadline is a time on the wall clock")
+var (
+	wallDeadline  = options.add("wall-clock-deadline", "a bug: the election deadline is a time on the wall clock")
+	pollsDeadline = options.add("polls-deadline", "a loop also checks the election deadline every 10 ms")
+	founderLeads  = options.add("founder-leads", "a new n1 leads term 0 without an election")
+)

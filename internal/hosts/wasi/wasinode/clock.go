@@ -21,7 +21,7 @@ type clock struct {
 	env nodeenv.Env
 	// spent is how long the program has worked since the node's clock showed since.
 	since, spent time.Duration
-	// back is how far the node's clock has been set back.
+	// back is how far steps have set the wall clock behind the monotonic clock.
 	back time.Duration
 	// skew offsets the wall clock, so that programs that seed their random numbers from it get different seeds.
 	skew time.Duration
@@ -33,10 +33,10 @@ func (c *clock) update() {
 	c.spent, c.since = max(c.spent-(now-c.since), 0), now
 }
 
-// ClockSetBack is called by the simulator after a backward step, which only the program's wall clock follows.
-func (p *process) ClockSetBack(by time.Duration) {
-	p.clock.since -= by
-	p.clock.back += by
+// WallClockStepped is called by the simulator after a step that only the program's wall clock follows.
+func (p *process) WallClockStepped(by time.Duration) {
+	p.clock.since += by
+	p.clock.back -= by
 }
 
 func (c *clock) spend(d time.Duration) {
