@@ -37,7 +37,8 @@ func (w *Watch) Leader() raftdef.NodeID {
 	best := raftdef.None
 	var term raftdef.Term
 	for _, n := range w.all {
-		if n.Up && n.Seen.Role == raftdef.Leader && n.Seen.Term > term && !w.world.Paused(n.ID) && w.member(n) {
+		later := best == raftdef.None || n.Seen.Term > term // a founder may lead term 0
+		if n.Up && n.Seen.Role == raftdef.Leader && later && !w.world.Paused(n.ID) && w.member(n) {
 			best, term = n.ID, n.Seen.Term
 		}
 	}

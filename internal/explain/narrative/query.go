@@ -82,7 +82,8 @@ func (q query) timeOf(i int) string { return words.Duration(q.Events[i].At) }
 func (q query) leader(at int) raftdef.NodeID {
 	leader, term := raftdef.None, raftdef.Term(0)
 	for i := range q.Nodes {
-		if now := q.Nodes[i].At(at); now.Runs() && now.Role == raftdef.Leader && now.Term > term {
+		now := q.Nodes[i].At(at)
+		if now.Runs() && now.Role == raftdef.Leader && (leader == raftdef.None || now.Term > term) {
 			leader, term = now.ID, now.Term
 		}
 	}
