@@ -28,6 +28,8 @@ type monitor struct {
 	leaders  map[raftdef.Term]raftdef.NodeID
 	versions *versions
 	panics   panicWatch
+	// warnedOfReply is set once any node has reported an old value in a reply.
+	warnedOfReply bool
 }
 
 // callLimit is the time within which a call into the solution must return. The harness reports none before that.
@@ -67,6 +69,12 @@ func (m *monitor) check(node raftdef.NodeID, line string, faults *fault.Record) 
 	}
 	if text, ok := strings.CutPrefix(line, "warning: "); ok {
 		return server.Warning(text)
+	}
+	if text, ok := strings.CutPrefix(line, "old reply: "); ok && !m.warnedOfReply {
+		m.warnedOfReply = true
+		method, field, _ := strings.Cut(text, " ")
+		return server.Warning(fmt.Sprintf("Call(%q) kept an old value in the reply's field %s, because gob does not "+
+			"send a zero; use a new reply for each call", method, field))
 	}
 	if text, ok := strings.CutPrefix(line, "limit: "); ok {
 		return errors.New(text)

@@ -89,3 +89,10 @@ func TestStalledTimeIsNotBlockedTime(t *testing.T) {
 		require.Equal(t, c.fails, newMonitor()(c.node, line, w.Faults()) != nil, name)
 	}
 }
+
+func TestOldReplyIsReportedOnce(t *testing.T) {
+	check, faults := newMonitor(), sim.New(sim.Config{}).Faults()
+	require.ErrorContains(t, check(1, "[lab] old reply: Raft.AppendEntries Success", faults),
+		`Call("Raft.AppendEntries") kept an old value in the reply's field Success`)
+	require.NoError(t, check(2, "[lab] old reply: Raft.RequestVote VoteGranted", faults))
+}

@@ -107,12 +107,18 @@ func TestHarnessAgreesWithTheTester(t *testing.T) {
 
 func TestVariadicMakeAndReusedReply(t *testing.T) {
 	tier.Require(t, tier.CI)
-	dir := layouts["6.5840"].write(t,
+	const line = "run --details --seed 1 rules/power-failure"
+	raftsim, edits := buildCommand(t), []string{
 		"applyCh chan ApplyMsg)", "applyCh applies, options ...bool)",
 		"type Raft struct", "type applies chan<- ApplyMsg\ntype Raft struct",
-		"	if !ends[", "	if p, ok := reply.(*appendReply); ok { p.ConflictIndex = 1 }\n	if !ends[")
-	output := buildCommand(t)(t, 0, dir, "run --details --seed 1 rules/power-failure --details")
-	require.Contains(t, output, `Call("Raft.AppendEntries") kept an old value in the reply's field ConflictIndex`)
+		"	if !ends[", "	if p, ok := reply.(*appendReply); ok { p.ConflictIndex = 1 }\n	if !ends[",
+	}
+	require.NotContains(t, raftsim(t, 0, layouts["6.5840"].write(t, edits...), line), "old value", "no handler sets it")
+
+	edits = append(edits, "*p = r.onAppend(q)", "*p = r.onAppend(q); p.ConflictIndex = min(len(q.Entries), 1)")
+	output := raftsim(t, 0, layouts["6.5840"].write(t, edits...), line)
+	require.Contains(t, output, `runs: Call("Raft.AppendEntries") kept an old value in the reply's field ConflictIndex`)
+	require.Equal(t, 1, strings.Count(output, "old value"))
 }
 
 func TestUnsentFieldsAreNamed(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 // is added to the result, a [Checked] is counted, and any other error aborts the run. faults is the run's record.
 type Monitor func(node raftdef.NodeID, line string, faults *fault.Record) error
 
-// Warning is a finding of a [Monitor] that does not fail the run.
+// Warning is a finding of a [Monitor] that does not fail the run. It concerns the code that all nodes share.
 type Warning string
 
 func (w Warning) Error() string { return string(w) }
@@ -62,7 +62,7 @@ func (n *node) monitorLine(line string) {
 	case isCheck:
 		n.cluster.checked[code]++
 	case errors.As(err, new(Warning)):
-		n.machine.Warn(err.Error())
+		n.machine.WarnOfProgram(err.Error())
 	case !isFailure:
 		n.machine.Abort(err)
 	case n.server.checked && failure.AtService(found.Kind) && found.Goroutines == "":

@@ -68,8 +68,8 @@ func prepare(serviceMethod string) *call {
 	return c
 }
 
-// checked holds the pairs of a method and an argument type that are valid, and warned the methods with a warning.
-var checked, warned sync.Map
+// checked holds the pairs of a method and an argument type that are valid.
+var checked sync.Map
 
 // checkCall runs in the caller, so that a panic shows the line of the call. All nodes have the same handlers.
 func checkCall(method string, args any) {
@@ -83,27 +83,55 @@ func checkCall(method string, args any) {
 	}
 }
 
+// replyField identifies a field of a type of reply.
+type replyField struct {
+	reply reflect.Type
+	index int
+}
+
+// handlerFields lists the fields for which a handler has sent a value. Any other field is the caller's own. It is
+// copied on write, because a lock or a map would change the solution's schedule and random numbers.
+var handlerFields atomic.Pointer[[]replyField]
+
+var warned atomic.Bool
+
 // decodeReply calls decode for a reply. gob leaves out zero values, so a reply that is not new may keep an old value.
 // That happens here too, with a warning.
 func decodeReply(method string, reply any, decode func(any) bool) bool {
 	target := reflect.Indirect(reflect.ValueOf(reply))
-	if target.Kind() != reflect.Struct || target.IsZero() {
+	if target.Kind() != reflect.Struct || !target.CanAddr() {
 		return decode(reply)
 	}
-	sent := reflect.New(target.Type())
-	if !decode(sent.Interface()) {
+	sent, isNew := target, target.IsZero()
+	if !isNew {
+		sent = reflect.New(target.Type()).Elem()
+	}
+	if !decode(sent.Addr().Interface()) {
 		return false
 	}
-	unpack(pack(method, sent.Interface()), new(string), reply)
+	if !isNew {
+		unpack(pack(method, sent.Addr().Interface()), new(string), reply)
+	}
 	for i := range target.NumField() {
-		field := target.Type().Field(i)
-		if !field.IsExported() || target.Field(i).IsZero() || !sent.Elem().Field(i).IsZero() {
-			continue
+		var known []replyField
+		if list := handlerFields.Load(); list != nil {
+			known = *list
 		}
-		if _, again := warned.LoadOrStore(method, true); !again {
-			Report("warning: Call(%q) kept an old value in the reply's field %s, because gob does not send a zero; "+
-				"use a new reply for each call", method, field.Name)
+		field := replyField{target.Type(), i}
+		switch byHandler := slices.Contains(known, field); {
+		case !byHandler && !sent.Field(i).IsZero():
+			extended := append(slices.Clip(known), field)
+			handlerFields.Store(&extended)
+		case byHandler && sent.Field(i).IsZero() && !target.Field(i).IsZero():
+			warnOfOldValue(method, target.Type().Field(i).Name)
 		}
 	}
 	return true
+}
+
+func warnOfOldValue(method, field string) {
+	again := warned.Swap(true)
+	if !again {
+		Report("old reply: %s %s", method, field)
+	}
 }
