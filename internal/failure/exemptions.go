@@ -28,8 +28,9 @@ func Premises() []Caveat {
 			"A stall shows no bug if the timeouts are too tight for the latency. With liveness, the run is inconclusive."},
 		{"timers-suspended", "altered a node's timers, which were not checked for that time",
 			"A timer must be on time unless a fault forces or delays it, steps its clock, or slows its node."},
-		{"timers-hidden", "had voters or messages that the wire does not show, so timers were checked only in part",
-			"A timer can be late only at a known voter, and only if all messages that may restart it are decoded."},
+		{"timers-hidden", "had unknown voters, messages or timeouts, so timers were checked only in part",
+			"A timer can be late only at a known voter, and only if all messages that may restart it are decoded. " +
+				"Its limits need an election timeout that is declared or measured."},
 		{"all-healed", "had all nodes healed instead of a bare quorum",
 			"Liveness heals all nodes if a server may have an empty log, or have missed a membership change."},
 		{"links-improved", "had the network's loss lowered before progress was checked",

@@ -22,7 +22,7 @@ func Activities(w *Watch) *activity.Monitor { return w.activities }
 func PredictsElections(w *Watch) bool {
 	caps := w.Subject.Capabilities()
 	waived := caps.Waives(script.Progress) || caps.Waives(capability.PromiseTimers)
-	return !waived && !w.Hidden() && (w.wireShows() || w.hidden.shown == subject.ShowsAll)
+	return !waived && !w.assumesTimeouts() && !w.Hidden() && (w.wireShows() || w.hidden.shown == subject.ShowsAll)
 }
 
 // ElectionTiming returns the timing of some running nodes. Its delay leaves out the sync.

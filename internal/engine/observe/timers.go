@@ -25,6 +25,8 @@ type timerWatch struct {
 	seesReads bool
 	// seen lists the kinds that have been reported.
 	seen []*failure.Kind
+	// unfounded is set if a warning was dropped because its limit rests on assumed timeouts.
+	unfounded bool
 }
 
 // watchTimers creates the monitors that the subject's evidence allows.
@@ -156,11 +158,17 @@ func TimerExemptions(w *Watch) (exemptions []string) {
 	if slices.ContainsFunc(w.timers, func(t *timerWatch) bool { return t.Suspended() && t.reliable() }) {
 		exemptions = append(exemptions, "timers-suspended")
 	}
-	if t := w.wireTimers; t != nil && w.wireShows() && (!t.reliable() || t.Members(raftdef.None) == nil) {
+	hidden := func(t *timerWatch) bool {
+		return t.unfounded ||
+			t.wire && w.wireShows() && (!t.reliable() || t.Members(raftdef.None) == nil || w.assumesTimeouts())
+	}
+	if slices.ContainsFunc(w.timers, hidden) {
 		exemptions = append(exemptions, "timers-hidden")
 	}
 	return exemptions
 }
+
+func (w *Watch) assumesTimeouts() bool { return w.Subject.Capabilities().Cluster.AssumedTimeouts }
 
 // reliable reports whether the monitor has seen all that can restart a timer.
 func (t *timerWatch) reliable() bool {
@@ -203,6 +211,8 @@ func (t *timerWatch) Breach(k *failure.Kind, f failure.Fields) {
 	}
 	t.seen = append(t.seen, k)
 	switch {
+	case !t.Fails(k) && k != timers.TimeoutsRepeat && w.assumesTimeouts():
+		t.unfounded = true
 	case !t.Fails(k):
 		Warn(w, k, f)
 	case k != timers.LeaderWithoutQuorum:

@@ -74,7 +74,7 @@ func (s *server) shape() capability.Cluster {
 	c.BootCalls, c.CallsPerSecond = s.found.BootCalls, s.found.CallsPerSecond
 	usual := s.found.Timing.Startup + max(usualStart*cmp.Or(s.found.Timing.ElectionMax, time.Second), 2*time.Second)
 	c.Warmup, c.Members = max(s.found.Ready-s.found.Unstable-usual, 0), s.memberLimits()
-	c.SplitLatency = s.found.SplitLatency
+	c.SplitLatency, c.AssumedTimeouts = s.found.SplitLatency, s.found.AssumedTimeouts
 	plan := &s.found.Joins
 	c.Founder, c.PerJoin = plan.Founder, plan.PerNode
 	c.Forming = plan.Took - time.Duration(s.file.StartupNodes())*plan.PerNode

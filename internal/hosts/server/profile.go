@@ -32,6 +32,8 @@ type Profile struct {
 	// WritesOnlyAccepted is that of [capability.Set].
 	WritesOnlyAccepted bool
 	Timing             subject.Timing
+	// AssumedTimeouts is that of [capability.Cluster].
+	AssumedTimeouts bool
 	// Protocol is nil if messages are not decoded, and WireOff then gives the reason.
 	Protocol *tap.Protocol
 	WireOff  string

@@ -23,6 +23,8 @@ type Cluster struct {
 	// SplitLatency is a latency far below the election timeout at which the start-up check has seen [RepeatedSplits]
 	// split votes in one election, or 0.
 	SplitLatency time.Duration
+	// AssumedTimeouts is set if the election timeouts are neither declared nor measured. They then limit no timer.
+	AssumedTimeouts bool
 	// ClockDrift is the most drift that the subject's own leases allow for, or nil if it declares none.
 	ClockDrift *script.PPM
 	// Warmup is how much longer than an election the cluster took to start working without faults.

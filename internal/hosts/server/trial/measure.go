@@ -152,7 +152,7 @@ func (u *Trial) measureTiming() {
 	if u.file.ElectionTimeout != nil {
 		u.measureElections(1, 0)
 	} else if samples := u.measureElections(electionSamples, heartbeat); len(samples) > 0 {
-		u.found.Timing = estimate(u.found.Timing, samples)
+		u.found.Timing, u.found.AssumedTimeouts = estimate(u.found.Timing, samples), false
 		if t := &u.found.Timing; t.ElectionMin <= heartbeat { // no leader would last with such a timeout
 			t.ElectionMin = server.Rounded((heartbeat + slices.Min(samples)) / 2)
 		}
@@ -168,6 +168,7 @@ func (u *Trial) measureTiming() {
 
 func (u *Trial) noteAssumedTimeout() {
 	if !u.file.TakesTimeouts() && u.file.ElectionTimeout == nil {
+		u.found.AssumedTimeouts = true
 		u.found.Notef("assuming an election timeout of %v..%v; set election_timeout if it differs",
 			u.found.Timing.ElectionMin, u.found.Timing.ElectionMax)
 	}
