@@ -31,6 +31,9 @@ func (n *node) PendingLog() (last raftdef.Index, term raftdef.Term, pending bool
 	return n.log.last(), n.log.lastTerm(), n.look.installing > 0
 }
 
+// LogBase returns the index that precedes the core's log.
+func (n *node) LogBase() raftdef.Index { return n.log.base }
+
 // show takes in what the core says of itself.
 func (n *node) show(o *Output) {
 	s := &n.now

@@ -141,8 +141,8 @@ func (w *Watch) judgeSent(n *Node, to raftdef.NodeID, rm *raftdef.Message) {
 		return // what it shows nothing of cannot be held against it
 	}
 	from, at, checked := n.ID, w.moment(), rm
-	if rm.Kind == raftdef.MsgRequestVote {
-		checked = n.pendingCampaign.forShownLog(rm)
+	if n.batcher != nil {
+		checked = n.forShownLog(rm)
 	}
 	if v := w.check.Sent(at, checked); v != nil {
 		w.broken(v)

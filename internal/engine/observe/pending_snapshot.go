@@ -2,13 +2,15 @@ package observe
 
 import "raftsim/raft/raftdef"
 
-// A stepped core shows its old log until a leader's snapshot is durable. If it campaigns meanwhile, its vote requests
-// rightly describe the new log, and leave after that write. The checker knows only the log that it was shown.
+// A stepped core shows its old log until a leader's snapshot is durable. Its messages from that time rightly describe
+// the new log, and leave after that write. The checker knows only the log that it was shown.
 
 // snapshotWriter is the view of such a node.
 type snapshotWriter interface {
 	// PendingLog returns the last entry of the node's own log, and reports whether the node still shows another log.
 	PendingLog() (last raftdef.Index, term raftdef.Term, pending bool)
+	// LogBase returns the index up to which a snapshot has replaced the node's own log.
+	LogBase() raftdef.Index
 }
 
 type logEnd struct {
@@ -33,12 +35,21 @@ func (n *Node) notePendingCampaign() {
 	}
 }
 
-// forShownLog restates a truthful vote request of that campaign for the shown log. Other requests stay as they are.
-func (c *pendingCampaign) forShownLog(m *raftdef.Message) *raftdef.Message {
-	if m.Term != c.term || c.own != (logEnd{m.RequestVote.LastIndex, m.RequestVote.LastTerm}) {
-		return m
+// forShownLog restates a message that is true of the node's own log for the shown log. Others stay as they are.
+func (n *Node) forShownLog(m *raftdef.Message) *raftdef.Message {
+	switch m.Kind {
+	case raftdef.MsgRequestVote:
+		c := &n.pendingCampaign
+		if m.Term == c.term && c.own == (logEnd{m.RequestVote.LastIndex, m.RequestVote.LastTerm}) {
+			m = new(*m)
+			m.RequestVote.LastIndex, m.RequestVote.LastTerm = c.shown.index, c.shown.term
+		}
+	case raftdef.MsgAppendReply: // a node may acknowledge any committed entry
+		v, ok := n.View.(snapshotWriter)
+		if match := m.AppendReply.Match; ok && match > n.Seen.Commit && match < v.LogBase() {
+			m = new(*m)
+			m.AppendReply.Match = n.Seen.Commit
+		}
 	}
-	restated := *m
-	restated.RequestVote.LastIndex, restated.RequestVote.LastTerm = c.shown.index, c.shown.term
-	return &restated
+	return m
 }

@@ -7,7 +7,6 @@ import (
 
 	"raftsim/internal/model/rule"
 	"raftsim/internal/util/tier"
-	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -70,45 +69,4 @@ func TestEveryHabitChangesARun(t *testing.T) {
 func TestUnknownHabitIsAnError(t *testing.T) {
 	_, err := parseHabits("pipeline,typo")
 	require.ErrorContains(t, err, `unknown habit "typo"`)
-}
-
-// overstating claims further entries in a campaign that directly follows a snapshot.
-type overstating struct {
-	*core
-	by raftdef.Index
-}
-
-func (o overstating) Ready(out *subject.Ready[*message]) bool {
-	for _, m := range o.outbox {
-		if m.Kind == raftdef.MsgRequestVote && o.host.ID == 3 && o.base > 0 {
-			m.Index += o.by
-		}
-	}
-	return o.core.Ready(out)
-}
-
-func TestCampaignWhileSnapshotIsWritten(t *testing.T) {
-	file, err := scenarios.Parse("pending.yaml", []byte(`
-name: pending
-duration: 4s
-clients: {count: 1, rate: 20/s}
-timeline:
-  - {at: 0s, timeout: n1}
-  - {during: 500ms..1s, crash: n3}
-  - {at: 900ms, snapshot: [n1, n2]}
-  - {during: 1s..1100ms, disk: {sync: 150ms}, on: n3}
-  - {at: 1100ms, timeout: n3}
-`))
-	require.NoError(t, err)
-	for by, want := range []string{"", "refinement/wrong-log-claimed"} {
-		s := habits(0).stepped()
-		s.New = func(host *subject.Host) (subject.Core[*message], error) {
-			return overstating{newCore(host, 0), raftdef.Index(by)}, nil
-		}
-		for seed := uint64(1); seed <= 3; seed++ {
-			r := file.Run(seed, scenarios.Options{Subject: s.Subject()})
-			require.Equal(t, want, r.ID, r.Line())
-			require.Equal(t, want == "", r.Verdict == scenarios.Pass, r.Line())
-		}
-	}
 }

@@ -1,0 +1,60 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+)
+
+// hasty acts as soon as it has received a snapshot, before that is durable.
+type hasty struct {
+	*core
+	act func(*core)
+}
+
+func (h hasty) Step(m *message) error {
+	err := h.core.Step(m)
+	if h.installed != nil {
+		h.act(h.core)
+	}
+	return err
+}
+
+func TestMessagesWhileSnapshotIsWritten(t *testing.T) {
+	file, err := scenarios.Parse("pending.yaml", []byte(`
+name: pending
+duration: 4s
+clients: {count: 1, rate: 20/s}
+timeline:
+  - {at: 0s, timeout: n1}
+  - {during: 500ms..1s, crash: n3}
+  - {at: 900ms, snapshot: [n1, n2]}
+`))
+	require.NoError(t, err)
+	for name, c := range map[string]struct {
+		act  func(*core)
+		want string
+	}{
+		"campaign": {(*core).campaign, ""},
+		"campaign with a longer log": {func(c *core) {
+			c.campaign()
+			c.outbox[len(c.outbox)-1].Index++
+		}, "refinement/wrong-log-claimed"},
+		"acknowledge a covered entry": {func(c *core) { c.acknowledge(c.base - 1) }, ""},
+		"acknowledge a later entry":   {func(c *core) { c.acknowledge(c.base + 1) }, "refinement/unverified-ack"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := singleInputs.stepped()
+			s.New = func(h *subject.Host) (subject.Core[*message], error) { return hasty{newCore(h, 0), c.act}, nil }
+			s.Unjudged = []string{"promises/timers"}
+			for seed := uint64(1); seed <= 3; seed++ {
+				r := file.Run(seed, scenarios.Options{Subject: s.Subject()})
+				require.Equal(t, c.want, r.ID, r.Line())
+				require.Equal(t, c.want == "", r.Verdict == scenarios.Pass, r.Line())
+			}
+		})
+	}
+}
