@@ -5,7 +5,9 @@ import (
 	"testing"
 
 	"raftsim/internal/campaign/child"
+	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/engine/application/direct"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/statemachine"
 	"raftsim/scenarios/subject"
 )
@@ -15,10 +17,11 @@ import (
 //
 // Those tests start the test binary again, while the first process waits. TestMain must therefore not delete its files,
 // or need its ports or locks. A child has its own temporary directory, and the environment variable
-// RAFTSIM_MACHINE_TRIAL is set in it.
+// RAFTSIM_MACHINE_TRIAL is set in it. Most children exit without returning from m.Run, so they skip any clean-up.
 func AllowChildProcesses() { child.AllowTestMain() }
 
-// begin checks a subject, and reports whether to run it. A child process runs none.
+// begin checks a subject, lets it start child processes, and reports whether to run it. A child runs no subject: it
+// answers its parent here, and usually exits.
 func begin(t *testing.T, under *subject.Subject) bool {
 	t.Helper()
 	if err := under.Check(); err != nil {
@@ -47,5 +50,24 @@ func startMachine(f *testing.F, under *subject.Subject, p *player) {
 	}
 	if _, err := p.play(nil); err != nil {
 		f.Log(err) // the first input repeats it
+	}
+}
+
+// printMachineGaps prints the gaps of a state machine's start-up trials, for a test that has no summary of its runs.
+func printMachineGaps(tb testing.TB, under *subject.Subject) {
+	if under.Capabilities().Application == nil || tb.Failed() {
+		return
+	}
+	tester := newTester(under)
+	tester.Start()
+	if !tester.Waived {
+		printGap(tb.Name(), verdict.MachineClock, tester.Profile.ClockLimit)
+	}
+	printGap(tb.Name(), verdict.MachineClock, tester.Profile.ModelLimit)
+}
+
+func printGap(test, name string, limit direct.Limit) {
+	if limit.Reason != "" {
+		testrun.PrintGap(test, name, limit.Reason, limit.Remedy)
 	}
 }

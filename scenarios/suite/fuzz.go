@@ -57,6 +57,8 @@ func FuzzSchedules(f *testing.F, kind string, o scenarios.Options) {
 	}
 	if inWorker {
 		startMachine(f, o.Subject, elsewhere)
+	} else {
+		defer printMachineGaps(f, o.Subject)
 	}
 	f.Fuzz(func(t *testing.T, schedule []byte) {
 		if elsewhere != nil || *unguided {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/engine/application/direct"
 	"raftsim/internal/model/signature"
 	"raftsim/internal/model/statemachine"
 	"raftsim/scenarios/subject"
@@ -39,12 +40,12 @@ func Steps(t *testing.T, under *subject.Subject, steps string) {
 	if !begin(t, under) {
 		return
 	}
-	if err := checkSteps(under, steps); err != nil {
+	if err := checkSteps(t.Name(), under, steps); err != nil {
 		t.Error(err)
 	}
 }
 
-func checkSteps(under *subject.Subject, text string) error {
+func checkSteps(test string, under *subject.Subject, text string) error {
 	caps := under.Capabilities()
 	if caps.Application == nil {
 		return fmt.Errorf("%v has no state machine of its own; pass the Subject of a subject.Application", under)
@@ -62,6 +63,10 @@ func checkSteps(under *subject.Subject, text string) error {
 			signature.ShortStack(found.Stack)))
 	case limit.Reason != "":
 		return fmt.Errorf("inconclusive: %s (%s)", limit.Reason, limit.Remedy)
+	case tester.Unstable && !tester.Profile.Compared:
+		printGap(test, "the state machine's state", direct.Limit{
+			Reason: "the snapshots of one state differ, so only results were compared", Remedy: "add a Digest method",
+		})
 	}
 	return nil
 }

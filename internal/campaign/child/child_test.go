@@ -153,6 +153,13 @@ func TestEachChildHasItsOwnTemporaryDirectory(t *testing.T) {
 	}
 }
 
+func TestStrayVariableIsAnError(t *testing.T) {
+	t.Setenv(child.Variable, "1")
+	out, code := asUser(t, t.TempDir(), "opt-in bug", "-test.run=TestUser/scenario")
+	require.NotZero(t, code)
+	require.Contains(t, out, "unset it")
+}
+
 func TestPrintedStepsFailUntilFixed(t *testing.T) {
 	out, _ := asUser(t, t.TempDir(), "opt-in 1970 bug", "-test.run=TestUser/scenario")
 	_, steps, _ := strings.Cut(out, "app.Subject(), `")
@@ -184,7 +191,7 @@ func requireSteps(t *testing.T, steps string, outputs map[string]string) {
 
 func TestFuzzTestsTheClock(t *testing.T) {
 	tier.Require(t, tier.CI)
-	for traits, want := range map[string]string{"opt-in bug": clockBug, "opt-in": `PASS`} {
+	for traits, want := range map[string]string{"opt-in bug": clockBug, "opt-in": `PASS`, "bug": "not fully tested"} {
 		dir := t.TempDir()
 		out, _ := asUser(t, dir, traits, "-test.run=^$", "-test.fuzz=FuzzUser", "-test.fuzztime=12x",
 			"-test.parallel=1", "-test.fuzzcachedir="+dir)

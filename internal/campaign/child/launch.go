@@ -71,6 +71,7 @@ func (e entry) ask(q direct.Request, canceled func() bool) (reply, error) {
 		return reply{}, err
 	}
 	exit := await(cmd, dir, canceled)
+	killGroup(cmd.Process.Pid)
 	r, err := read[reply](dir, replyFile)
 	lost := func(what, remedy string) (reply, error) {
 		return reply{Lost: direct.Limit{Reason: what + ": " + lastWords(dir, exit), Remedy: remedy}}, nil
@@ -81,7 +82,7 @@ func (e entry) ask(q direct.Request, canceled func() bool) (reply, error) {
 	case err != nil:
 		return lost("the child process died", sharingRemedy)
 	case exit != nil && q.Task == direct.TryClose:
-		return lost("the rest of the test fails once its machines are closed", "")
+		return lost("the rest of the test fails in the child process that has tried it", "")
 	}
 	return r, nil
 }
@@ -103,9 +104,11 @@ func (e entry) start(dir string, q direct.Request) (*exec.Cmd, error) {
 	cmd := worker.Self(e.args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = initialDirectory, output, output
 	cmd.Env = append(slices.Clone(initialEnvironment), Variable+"="+dir)
+	cmd.Env = append(cmd.Env, "GORACE="+os.Getenv("GORACE")+" atexit_sleep_ms=0") // or else each exit takes a second
 	for _, name := range []string{"TMPDIR", "GOTMPDIR", "TMP", "TEMP"} {
 		cmd.Env = append(cmd.Env, name+"="+temporary)
 	}
+	isolate(cmd)
 	return cmd, cmd.Start()
 }
 

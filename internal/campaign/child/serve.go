@@ -86,16 +86,13 @@ func (e entry) answer(spec *statemachine.Spec, q direct.Request) reply {
 	}
 	poll := time.NewTicker(pollInterval)
 	defer poll.Stop()
-	for began, children := time.Now(), 0; !orphaned(); {
+	for {
 		select {
 		case r := <-done:
 			return r
 		case q := <-requests:
-			children++
-			r := reply{Lost: direct.Limit{Reason: "the child processes take too long", Remedy: "shorten the set-up"}}
-			if children <= leastChildren || time.Since(began) < shrinkTime {
-				r.Reply, r.Lost = e.launch(q, orphaned)
-			}
+			var r reply
+			r.Reply, r.Lost = e.launch(q, func() bool { return false })
 			replies <- r
 		case <-poll.C:
 			if reason := w.poll(); reason != "" {
@@ -103,14 +100,25 @@ func (e entry) answer(spec *statemachine.Spec, q direct.Request) reply {
 			}
 		}
 	}
-	exitOnError(os.RemoveAll(ownDirectory))
-	return reply{}
 }
 
-// The trials and their controls take at most leastChildren processes. Shrinking takes many more, so a slow set-up ends
-// it after shrinkTime.
-const leastChildren, shrinkTime = 16, 30 * time.Second
+func init() {
+	if !Active() {
+		return
+	}
+	if !exists(ownDirectory, outputFile) || !exists(ownDirectory, temporaryDirectory) { // no test would run
+		exitOnError(fmt.Errorf("%s is only for raftsim's own child processes; unset it", Variable))
+	}
+	exitIfOrphaned(os.Getppid())
+}
 
-var parent = os.Getppid()
-
-func orphaned() bool { return os.Getppid() != parent }
+// exitIfOrphaned ends this process soon after its parent. It keeps no goroutine, which a test might report as a leak.
+func exitIfOrphaned(parent int) {
+	if os.Getppid() == parent {
+		time.AfterFunc(pollInterval, func() { exitIfOrphaned(parent) })
+		return
+	}
+	exitOnError(os.RemoveAll(ownDirectory))
+	killGroup(os.Getpid())
+	os.Exit(1)
+}

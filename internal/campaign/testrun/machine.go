@@ -32,7 +32,12 @@ func (r *Runner) SummarizeMachine(t *testing.T) {
 			t.Run("state-changes", func(t *testing.T) { t.Skipf("%v: %s (%s)", obligation.NotShown, c.Reason, c.Remedy) })
 		}
 		if c.Kind == obligation.Effect && c.Name == verdict.MachineClock {
-			fmt.Printf("%s: not fully tested: %s: %s (%s)\n", t.Name(), c.Name, c.Reason, c.Remedy)
+			PrintGap(t.Name(), c.Name, c.Reason, c.Remedy)
 		}
 	}
+}
+
+// PrintGap names a gap of a passing test, even without -v.
+func PrintGap(test, name, reason, remedy string) {
+	fmt.Printf("%s: not fully tested: %s: %s (%s)\n", test, name, reason, remedy)
 }

@@ -2,6 +2,7 @@ package application_test
 
 import (
 	"context"
+	"math"
 	"os"
 	"runtime"
 	"sync/atomic"
@@ -28,10 +29,27 @@ func TestCloseMethodIsCalled(t *testing.T) {
 func TestHarmfulCloseIsNotCalled(t *testing.T) {
 	tier.Require(t, tier.CI)
 	shutdown := make(chan struct{})
+	var users atomic.Int64
 	for want, wrap := range map[string]func(withChannel) leaseMachine{
 		"Close panicked": func(m withChannel) leaseMachine { return withClose{m, func() { close(shutdown) }} },
 		"Close has not":  func(m withChannel) leaseMachine { return withClose{m, func() { <-m.stop }} },
 		"exit status 3":  func(m withChannel) leaseMachine { return withClose{m, func() { os.Exit(3) }} },
+		"never used": func(m withChannel) leaseMachine {
+			return withClose{m, func() {
+				if m.used.IsZero() {
+					panic("never used")
+				}
+			}}
+		},
+		"the log is closed": func(m withChannel) leaseMachine {
+			if users.Add(1) < 0 {
+				panic("the log is closed")
+			}
+			return withClose{m, func() {
+				users.Add(-1)
+				users.CompareAndSwap(0, math.MinInt32)
+			}}
+		},
 		"the rest of the test fails": func(m withChannel) leaseMachine {
 			t.Cleanup(func() { close(m.stop) })
 			return m.closable()

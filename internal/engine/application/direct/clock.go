@@ -50,7 +50,7 @@ func (t *Tester) tryClock() *Failure {
 // tryWaits runs a trial with waits, and returns its reduced failure, or nil. It blames the clock only if the replica's
 // process agrees when no time passes: a correct machine may use a key that each process draws at random.
 func (t *Tester) tryWaits(steps []step, reduce func(*Failure) *Failure) *Failure {
-	const controls = 3
+	const controls = 10 // a key may decide only a few bits
 	f := t.run(steps, false)
 	if f == nil {
 		return nil
@@ -59,7 +59,7 @@ func (t *Tester) tryWaits(steps []step, reduce func(*Failure) *Failure) *Failure
 		return reduce(simpler)
 	}
 	for range controls {
-		other, completed := t.compareApart(withoutWaits(f.Steps))
+		other, completed := t.compareApart(withoutWaits(steps))
 		if other != nil {
 			t.childLost, t.clockLimit = true, Limit{
 				Reason: "a machine in another process differs even if no time passes: " + statemachine.Abridge(other.Text),

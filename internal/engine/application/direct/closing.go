@@ -54,6 +54,18 @@ func (t *Tester) tryClose(steps []step) Limit {
 		for _, release := range append(t.unclosed, before.Close, during.Close, after.Close) {
 			release()
 		}
+		// The last Close may release a counted resource. A node may also stop before its first command.
+		t.Spec.New().Close()
+		restored, last := t.Spec.New(), t.Spec.New()
+		must("Restore", restored.Restore(snapshot))
+		for _, s := range steps {
+			t.requireResult(s, t.apply(&last, s.Command))
+		}
+		if text := t.compareSnapshots(t.snapshot(&last), snapshot); text != "" {
+			panic(&Failure{Text: "a replica " + text})
+		}
+		restored.Close()
+		last.Close()
 	})
 	if f != nil {
 		return Limit{Reason: phase + statemachine.Abridge(f.Text)}

@@ -67,6 +67,7 @@ func (r *Reply) failure() *Failure {
 	}
 	f := *r.Failure
 	f.symptom, f.ofState = r.Symptom, r.OfState
+	f.Steps = append([]step{}, f.Steps...) // an empty list arrives as nil, which would mean that no steps fail
 	return &f
 }
 

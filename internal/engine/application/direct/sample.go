@@ -130,7 +130,7 @@ func (t *Tester) checkJumps(log []step) Limit {
 	}
 	return Limit{
 		Reason: "the model rejects a result after Turn.Now has jumped ahead: " + f.Text,
-		Remedy: "this is a bug if the model covers such long times; to make it fail, multiply Turn.Now in the generator",
+		Remedy: "this is a bug if the model covers such long times; to make it fail, use shorter times in this test",
 	}
 }
 

@@ -14,7 +14,7 @@ func (t *Tester) Verify(steps []step) (*Failure, Limit) {
 	if p.Failure != nil {
 		return p.Failure, Limit{}
 	}
-	t.closes = p.closes
+	t.Profile, t.closes = p, p.closes
 	if f := t.repeat(withoutWaits(steps), repetitions, true); f != nil {
 		return t.isolate(f), Limit{}
 	}

@@ -141,7 +141,7 @@ func (s *startup) ask(t *Tester, closer statemachine.Closer, steps []step) (a an
 	return a
 }
 
-// confirm returns the failure to report for that of a child, or nil. A clock that stands still can break a correct
+// confirm returns the failure to report for a child's failure, or nil. A clock that stands still can break a correct
 // machine, such as one that names its files by the time, so the steps must also fail on the real clock. There are two
 // exceptions: waits, which have their own control, and states that timestamps make incomparable here.
 func (t *Tester) confirm(f *Failure) *Failure {
