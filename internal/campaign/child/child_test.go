@@ -85,17 +85,18 @@ func leases(ownClock bool) *subject.Subject {
 const scenario, clockBug = "name: short\nduration: 1s\nseeds: 1..2\nclients: {count: 2}", "the machine reads the clock"
 
 func TestUser(t *testing.T) {
+	ownData := filepath.Join("data", fmt.Sprint(os.Getpid()))
 	t.Run("scenario (one)", func(t *testing.T) {
 		if has("second") {
 			suite.Scenario(t, scenario, scenarios.Options{Subject: leases(false)})
 		}
 		if has("cleans") {
-			require.NoError(t, os.MkdirAll("data", 0o700))
+			require.NoError(t, os.MkdirAll(ownData, 0o700))
 			defer func() { require.NoError(t, os.RemoveAll("data")) }()
 		}
 		suite.Scenario(t, scenario, scenarios.Options{Subject: leases(has("bug"))})
 		if has("cleans") && os.Getenv(child.Variable) == "" {
-			require.DirExists(t, "data")
+			require.DirExists(t, ownData)
 		}
 	})
 	t.Run("steps", func(t *testing.T) { suite.Steps(t, leases(has("bug")), os.Getenv(stepsVariable)+"\nsnapshot") })
