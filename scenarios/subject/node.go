@@ -562,7 +562,14 @@ func (n *node) install(s *Snapshot) error {
 // Figure 13, step 6). The log then stays on disk, because a crash during a rewrite would lose acknowledged entries.
 func (n *node) retainsSuffix(o *Output) bool {
 	s := o.Snapshot
-	return s != nil && len(o.Entries) > 0 && s.Index < n.log.last() && n.log.term(s.Index) == s.Term
+	if s == nil || s.Index > n.log.last() {
+		return false
+	}
+	keeps := len(o.Entries) > 0
+	if s.Index == n.log.last() { // the suffix is empty
+		keeps = s.Index > n.log.base
+	}
+	return keeps && n.log.term(s.Index) == s.Term
 }
 
 // fastForward replaces the state machine with a leader's snapshot.

@@ -32,6 +32,8 @@ const (
 	parallelWrite
 	// chunkedSnapshots sends a snapshot in chunks of chunkBytes (Figure 13).
 	chunkedSnapshots
+	// installsPrefix installs a snapshot of a prefix of its log, and keeps the entries after it (Figure 13).
+	installsPrefix
 	// volatileCommit forgets the commit index in a restart.
 	volatileCommit
 	// pagedApply hands out at most fewEntries committed entries per Ready.
@@ -52,7 +54,8 @@ const (
 // habitNames is in the order of the constants.
 var habitNames = []string{
 	"conflict-term", "step-back", "small-appends", "whole-tail", "pipeline", "bare-heartbeats",
-	"commit-notice", "ready-batches", "parallel-write", "chunked-snapshots", "volatile-commit", "paged-apply",
+	"commit-notice", "ready-batches", "parallel-write", "chunked-snapshots", "installs-prefix", "volatile-commit",
+	"paged-apply",
 	"vote-retry", "votes-for-leader", "pre-vote", "check-quorum", "blocking-writes", "single-inputs",
 }
 

@@ -29,7 +29,8 @@ func (c *core) sendChunk(f *follower) {
 }
 
 func (c *core) receiveChunk(m *message) error {
-	if c.matches(m.Index, m.LogTerm) {
+	prefix := c.matches(m.Index, m.LogTerm)
+	if prefix && (!c.has(installsPrefix) || m.Index <= c.commit) {
 		c.acknowledge(m.Index)
 		return nil
 	}
@@ -48,7 +49,11 @@ func (c *core) receiveChunk(m *message) error {
 	if err != nil {
 		return err
 	}
-	c.raftLog = raftLog{base: s.Index, baseTerm: s.Term, written: s.Index}
+	log := raftLog{base: s.Index, baseTerm: s.Term, written: s.Index}
+	if prefix {
+		log.entries = c.entries[s.Index-c.base:]
+	}
+	c.raftLog = log
 	c.installed, c.commit, c.applied, c.incoming = s, s.Index, s.Index, transfer{}
 	c.acknowledge(s.Index)
 	return nil

@@ -58,3 +58,28 @@ timeline:
 		})
 	}
 }
+
+// The leader compacts an entry before n3 has acknowledged it, so n3 gets a snapshot that ends at its last entry. The
+// next entry arrives while its disk is still busy.
+func TestSnapshotOfTheWholeLog(t *testing.T) {
+	file, err := scenarios.Parse("whole.yaml", []byte(`
+name: whole
+duration: 8s
+network: {latency: 1ms}
+clients: {rate: 0/s, mix: {put: 100%}}
+timeline:
+  - {at: 0s, timeout: n1}
+  - {during: 500ms..8s, disk: {sync: 100ms}, on: n3}
+  - repeat: 7
+    every: 1007ms
+    timeline:
+      - {at: 600ms, burst: {requests: 1, within: 1ms}}
+      - {at: 620ms, snapshot: n1}
+      - {at: 690ms, burst: {requests: 1, within: 1ms}}
+`))
+	require.NoError(t, err)
+	for seed := uint64(1); seed <= 10; seed++ {
+		r := file.Run(seed, scenarios.Options{Subject: installsPrefix.stepped().Subject()})
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	}
+}
