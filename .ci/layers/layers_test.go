@@ -187,9 +187,9 @@ func TestForbiddenImportsAreFound(t *testing.T) {
 func TestArchitectureListsTheLayersInOrder(t *testing.T) {
 	page, err := os.ReadFile(root + "/ARCHITECTURE.md")
 	require.NoError(t, err)
-	overview, _, _ := strings.Cut(string(page), "\n## ")
+	_, section, _ := strings.Cut(string(page), "\n## Layers\n")
 	var listed []string
-	for _, cell := range regexp.MustCompile("(?m)^\\| `[^|]*").FindAllString(overview, -1) {
+	for _, cell := range regexp.MustCompile("(?m)^\\| `[^|]*").FindAllString(section, -1) {
 		listed = slices.AppendSeq(listed, strings.FieldsFuncSeq(cell, func(r rune) bool {
 			return strings.ContainsRune("|`, ", r)
 		}))
