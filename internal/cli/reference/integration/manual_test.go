@@ -51,6 +51,7 @@ func TestManualIsCurrent(t *testing.T) {
 	pages := []string{
 		"docs/glossary.md", "docs/reference/checks.md", "docs/reference/fuzzing.md", "docs/reference/results.md",
 		"docs/reference/rules.md", "docs/reference/server-file.md", "docs/many-machines.md", bugsPage,
+		"scenarios/mutants/README.md",
 	}
 	for _, page := range pages {
 		had, err := os.ReadFile(path.Join(root, page))
