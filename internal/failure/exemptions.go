@@ -92,7 +92,8 @@ func MissingEvidence() []Caveat {
 			"The nodes do not report their configuration, so members only shows that the changes were confirmed. The " +
 				"rule only-voters tests whom a leader counts."},
 		{"no-client", "had no new client to check progress with",
-			"The subject has no client, or the run has no free client slot."},
+			"The subject has no client, the run has no free client slot, or a lasting fault keeps clients from a " +
+				"leader that needs a write to commit earlier entries."},
 		{"leader-guessed", "used the node that acknowledged writes as a stand-in for the leader",
 			"No roles are visible, so the leader is the node that last acknowledged a write."},
 		{"replica-not-compared", "left a lagging replica out of the comparison",

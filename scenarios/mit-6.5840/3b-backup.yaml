@@ -50,8 +50,14 @@ expect:
   - always: safety
   - history: linearizable
   - during: 500ms..2s
+    commits: ">= 100"
+    elections: ">= 1"
+  - during: 500ms..2s
+    elections: "<= 2"          # n4 or n5 may win just as n3's timer is fired
+  - during: 500ms..2s
     commits: ">= 101"          # and a leader's first entry
     elections: "== 1"
+    subject: raftsim           # Figure 2 does not require a no-op
   - during: 2100ms..2200ms     # n5 finds where the logs of n1 and n2 match, and sends the rest
     rpcs: "<= 48"
   - during: 2s..4s

@@ -35,7 +35,10 @@ expect:
   - always: safety
   - history: linearizable
   - during: 0s..1s             # a leader's first entry, before any command
+    commits: "<= 1"
+  - during: 0s..1s
     commits: "== 1"
+    subject: raftsim           # Figure 2 does not require a no-op
   - during: 1s..1100ms
     commits: "== 1"
   - during: 1100ms..2s
@@ -46,7 +49,11 @@ expect:
     commits: "== 0"
   - during: 3s..3100ms
     commits: "== 1"
+  - during: 3100ms..4s
+    commits: "== 0"
+  - commits: "<= 4"
   - commits: "== 4"
+    subject: raftsim
   - elections: "== 1"
   - by: end
     replicas: identical

@@ -50,11 +50,21 @@ expect:
   - by: 1s
     leader: elected
   - during: 1s..3s
-    commits: "== 5"            # the new leader's first entry, the three once their clients turn to it, one more
+    commits: ">= 4"            # the three once their clients turn to the new leader, and one more
+    elections: "== 1"
+  - during: 1s..3s
+    commits: "<= 5"            # and that leader's no-op
+  - during: 1s..3s
+    commits: "== 5"
+    subject: raftsim           # Figure 2 does not require a no-op
+  - during: 3s..4500ms
+    commits: ">= 1"
     elections: "== 1"
   - during: 3s..4500ms
+    commits: "<= 2"
+  - during: 3s..4500ms
     commits: "== 2"
-    elections: "== 1"
+    subject: raftsim
   - during: 5500ms..6s
     commits: "== 1"
   - by: end

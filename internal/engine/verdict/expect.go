@@ -329,14 +329,19 @@ func (x *expectations) replicasIdentical() {
 	}
 	// A generator cannot know whether the user's timeouts allow an election.
 	excused := x.r.progress.hopeless || x.r.progress.lack != "" && x.r.scenario.Generator() != ""
-	if !excused || x.r.progress.led() {
-		x.r.sameReplicas(nodes)
+	if excused && !x.r.progress.led() || x.r.progress.write.impossible && x.r.runningNodes().needsWrite() {
+		x.r.sameAtEqualIndexes(nodes)
 		return
 	}
+	x.r.sameReplicas(nodes)
+}
+
+// sameAtEqualIndexes compares the replicas that have applied the same number of entries.
+func (r *Run) sameAtEqualIndexes(nodes []*observe.Node) {
 	for k, n := range nodes {
 		alike := func(other *observe.Node) bool { return other.Seen.Applied == n.Seen.Applied }
 		if before := slices.IndexFunc(nodes[:k], alike); before >= 0 {
-			x.r.sameReplicas([]*observe.Node{nodes[before], n})
+			r.sameReplicas([]*observe.Node{nodes[before], n})
 		}
 	}
 }

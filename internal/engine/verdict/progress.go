@@ -59,6 +59,8 @@ type progress struct {
 	elections uint64
 	// target is the entry that followers must acknowledge, if the evidence is from the wire.
 	target target
+	// write stands in for the no-op of a leader that appends none.
+	write idleWrite
 
 	// cuts keep the other nodes from a healed quorum while it is checked.
 	cuts []sim.CutID
@@ -277,7 +279,7 @@ func (p *progress) checkFromNow(limit time.Duration, client bool) bool {
 	} else if !p.preVote() {
 		factor = noPreVoteFactor
 	}
-	p.begun, p.target = r.Now(), target{}
+	p.begun, p.target, p.write = r.Now(), target{}, idleWrite{}
 	delay := max(r.play.World.HeldUp(p.nodes)-p.begun, 0) + r.startup()
 	p.within = delay + factor*bound
 	if client {
@@ -319,9 +321,12 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 		if t = min(t+p.interval(), p.begun+p.within); !r.playUntil(t) {
 			return false
 		}
-		if (p.probe == nil || p.probe.Done()) && p.stall().kind == nil {
-			p.held = true
-			return true
+		if p.probe == nil || p.probe.Done() {
+			p.write.offer(p)
+			if p.stall().kind == nil {
+				p.held = true
+				return true
+			}
 		}
 		p.testRejectedHeartbeats()
 		r.steady.look(p, p.begun)

@@ -48,7 +48,11 @@ func (p *progress) checkHealed(all bool, limit time.Duration) bool {
 			members = append(members, r.watch.Node(id))
 		}
 	}
-	r.sameReplicas(members)
+	if p.write.impossible && p.needsWrite() {
+		r.sameAtEqualIndexes(members)
+	} else {
+		r.sameReplicas(members)
+	}
 	return r.watch.Finding() == nil
 }
 

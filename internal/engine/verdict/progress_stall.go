@@ -255,8 +255,23 @@ func (p *progress) stateStall() stall {
 		s.symptom = noLeader
 		return s
 	}
+	s := p.stallUnder(leader)
+	if s.kind == nil || !p.r.lacksOwnEntry(leader) {
+		return s
+	}
+	if idle := p.laggard(leader, idleLag); idle.kind != nil {
+		return idle.under(leader).formerly(s.kind)
+	}
+	if p.write.impossible {
+		return stall{}
+	}
+	return s
+}
+
+// stallUnder checks that a leader has committed its log, and that its followers have applied exactly that log.
+func (p *progress) stallUnder(leader *observe.Node) stall {
 	led := &leader.Seen
-	s := p.laggard(leader)
+	s := p.laggard(leader, fullLag)
 	switch c := leader.Configuration(); {
 	case led.Commit < led.LastIndex:
 		if s.kind == nil || s.kind == stuckNotApplied {
@@ -266,14 +281,19 @@ func (p *progress) stateStall() stall {
 	case c != nil && c.Joint() && leader.Shows() == subject.ShowsAll:
 		s = stall{kind: stuckJoint, symptom: "{peer} leads term {term} and its configuration is still joint"}
 	}
-	f := &s.fields
+	return s.under(leader)
+}
+
+// under returns the stall with the fields that describe the leader.
+func (s stall) under(leader *observe.Node) stall {
+	f, led := &s.fields, &leader.Seen
 	f.Peer, f.Term, f.OtherIndex, f.OtherLast = leader.ID, led.Term, led.Commit, led.LastIndex
 	return s
 }
 
 // laggard returns the stall of a follower that lacks something that its leader has. One that lacks entries comes
 // first, because it may keep the others from committing.
-func (p *progress) laggard(leader *observe.Node) (first stall) {
+func (p *progress) laggard(leader *observe.Node, lag func(n, leader *observe.Node) *failure.Kind) (first stall) {
 	to := &leader.Seen
 	for _, n := range p.followers(leader) {
 		if n.Shows() == subject.ShowsNothing {
@@ -287,14 +307,22 @@ func (p *progress) laggard(leader *observe.Node) (first stall) {
 			found = found.formerly(stuckNotFollowing)
 		case s.Term != to.Term || named && s.Leader != leader.ID:
 			found.kind, found.symptom = stuckNotFollowing, notFollowing
-		case s.LastIndex != to.LastIndex || s.Commit != to.LastIndex || s.Applied != to.LastIndex:
-			found.kind, found.symptom = whyBehind(n, leader), lacksEntries
+		default:
+			found.kind, found.symptom = lag(n, leader), lacksEntries
 		}
 		if first.kind == nil || first.kind == stuckNotApplied && found.kind != nil && found.kind != stuckNotApplied {
 			first = found
 		}
 	}
 	return first
+}
+
+// fullLag returns the reason why a node has not applied exactly the leader's log, or nil if it has.
+func fullLag(n, leader *observe.Node) *failure.Kind {
+	if s, last := &n.Seen, leader.Seen.LastIndex; s.LastIndex == last && s.Commit == last && s.Applied == last {
+		return nil
+	}
+	return whyBehind(n, leader)
 }
 
 // whyBehind compares the log of a node that does not catch up with that of a node ahead of it.

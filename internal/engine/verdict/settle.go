@@ -12,7 +12,7 @@ func (p *progress) settle() bool {
 	}
 	latency := p.latency(all)
 	round := p.round(all, latency)
-	p.begun = r.Now()
+	p.begun, p.write = r.Now(), idleWrite{}
 	end := max(p.begun, r.play.World.HeldUp(all)) + r.startup() + progressRounds*round
 	last, applied := end+maxExtensions*progressRounds*round, r.applied()
 	// The clients' last requests must arrive before the cluster can be quiet.
@@ -23,6 +23,9 @@ func (p *progress) settle() bool {
 		if r.quiet() {
 			p.within = end - p.begun
 			return true
+		}
+		if id := r.watch.Leader(); id != raftdef.None && r.lacksOwnEntry(r.watch.Node(id)) {
+			p.write.offer(r.runningNodes())
 		}
 		p.noteHalfway(end)
 		r.steady.look(p, p.begun)

@@ -47,6 +47,8 @@ type KeyValue struct {
 	// counters is keyed by number, and usedCounters lists its keys.
 	counters     map[uint64]*counter
 	usedCounters []int
+	// lone is the client of [WriteOnce].
+	lone loneWriter
 }
 
 // sessionAt is an operation of a session: its place in the history.

@@ -49,6 +49,10 @@ const (
 	blockingWrites
 	// singleInputs calls Ready after every input.
 	singleInputs
+	// withoutNoOp appends no entry after an election (Figure 2).
+	withoutNoOp
+	// lazyNoOp appends a no-op only if the new leader has uncommitted entries.
+	lazyNoOp
 )
 
 // habitNames is in the order of the constants.
@@ -57,6 +61,7 @@ var habitNames = []string{
 	"commit-notice", "ready-batches", "parallel-write", "chunked-snapshots", "installs-prefix", "volatile-commit",
 	"paged-apply",
 	"vote-retry", "votes-for-leader", "pre-vote", "check-quorum", "blocking-writes", "single-inputs",
+	"without-no-op", "lazy-no-op",
 }
 
 const (

@@ -30,7 +30,9 @@ func (c *core) lead() {
 			c.followers = append(c.followers, &follower{id: id, next: c.last() + 1})
 		}
 	}
-	c.entries = append(c.entries, raftdef.Entry{Index: c.last() + 1, Term: c.term})
+	if !c.has(withoutNoOp) && (!c.has(lazyNoOp) || c.commit < c.last()) {
+		c.entries = append(c.entries, raftdef.Entry{Index: c.last() + 1, Term: c.term})
+	}
 	c.broadcast()
 }
 
