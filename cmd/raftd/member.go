@@ -275,12 +275,14 @@ func changeMembers(
 func change(
 	ctx context.Context, s streams, c *client.Client, r *raftpb.ChangeMembersRequest, existing []uint64,
 ) (members []*raftpb.Member, unknown bool, err error) {
+	// A removal can do without the check until a name seems to be missing. A demotion would add a non-member.
+	optional := len(r.Remove) > 0
 	err = c.Any(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
 		// After a lost answer, a missing member may be the result of this very removal.
 		if len(existing) > 0 && (!unknown || len(r.Remove) == 0) {
-			// A removal can do without the check, but a demotion would add a node that is not a member.
-			err := requireMembers(ctx, s, conn, existing)
-			if err != nil && (!errors.Is(err, errNoLeader) || len(r.Remove) == 0) {
+			missing, err := requireMembers(ctx, s, conn, existing)
+			optional = optional && len(missing) == 0
+			if err != nil && (!errors.Is(err, errNoLeader) || !optional) {
 				return err
 			}
 		}
@@ -300,24 +302,24 @@ func change(
 var errNoLeader = status.Error(codes.Unavailable, "no leader responds: retry, or see raftd status")
 
 // requireMembers ends the command if one of the nodes is not a member. Only that answer needs a confirmed leader: a
-// change is confirmed by its commit, which may not need the old majority.
-func requireMembers(ctx context.Context, s streams, conn *grpc.ClientConn, ids []uint64) error {
-	var missing []string
+// change is confirmed by its commit, which may not need the old majority. With an error, it returns the names that
+// were last seen missing.
+func requireMembers(ctx context.Context, s streams, conn *grpc.ClientConn, ids []uint64) (missing []string, _ error) {
 	for _, confirmed := range []bool{false, true} {
 		leader, err := leading(ctx, conn, confirmed)
 		if err != nil {
-			return err
+			return missing, err
 		}
 		if leader == nil {
-			return errNoLeader
+			return missing, errNoLeader
 		}
 		missing = those(ids, leader.Members, raftpb.Membership_MEMBERSHIP_NONE)
 		if len(missing) == 0 {
-			return nil
+			return nil, nil
 		}
 	}
 	s.sayf("raftd: %s: no such member, so nothing was done; see raftd status\n", strings.Join(missing, ", "))
-	return exit(exitNot)
+	return missing, exit(exitNot)
 }
 
 // await waits until those who have come are voters, and returns the members there are then. It only looks: what is committed is not lost,

@@ -24,6 +24,9 @@ type told struct {
 	changes int
 	// lost is how many answers are lost, from the first on, although it is done.
 	lost int
+	// leaderless is the number of calls of Status that find no leader once deposed is set, as a confirmation does.
+	leaderless int
+	deposed    bool
 	// idle says that there is nobody to do it.
 	idle   bool
 	states []string // members as in "n1 voter n2 learner"
@@ -44,9 +47,14 @@ func (a *told) members(next bool) []*raftpb.Member {
 }
 
 // Status implements [raftpb.AdminServer].
-func (a *told) Status(context.Context, *raftpb.StatusRequest) (*raftpb.StatusReply, error) {
+func (a *told) Status(_ context.Context, r *raftpb.StatusRequest) (*raftpb.StatusReply, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	a.deposed = a.deposed || r.Confirmed
+	if a.deposed && a.leaderless > 0 {
+		a.leaderless--
+		return &raftpb.StatusReply{}, nil
+	}
 	return &raftpb.StatusReply{Nodes: []*raftpb.NodeStatus{{Id: 1, Reachable: true, Role: "leader", Term: 3, Leader: 1, Commit: 9, LastIndex: 9, Members: a.members(a.changes > 0)}}}, nil
 }
 
@@ -132,4 +140,22 @@ func TestAChangeOfWhichNothingIsKnown(t *testing.T) {
 	got := raftd(t, "member", "add", "n3=host:1", "--endpoints", freeAddress(t))
 	require.Equal(t, exitFailed, got.code)
 	require.Contains(t, got.err, "connection refused")
+}
+
+func TestUnconfirmedMissingMemberStopsARemoval(t *testing.T) {
+	for _, c := range []struct {
+		line          string
+		deposed       bool
+		leaderless    int
+		code, changes int
+	}{
+		{"member remove n2 n9", false, 1, exitNot, 0},
+		{"member remove n2 n9", false, 100, exitFailed, 0},
+		{"member add n3=host:1 --no-wait --instead-of n9", false, 1, exitNot, 0},
+		{"member remove n2", true, 100, exitDone, 1},
+	} {
+		a := &told{deposed: c.deposed, leaderless: c.leaderless, states: []string{"n1 voter n2 voter", "n1 voter"}}
+		require.Equal(t, c.code, a.asked(t, c.line).code, c)
+		require.Equal(t, c.changes, a.changes, c)
+	}
 }
