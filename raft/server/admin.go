@@ -293,8 +293,8 @@ func (a adminService) ChangeMembers(ctx context.Context, r *raftpb.ChangeMembers
 	}
 	asked := change.Join
 	running, silent := a.s.incarnations(ctx, slices.Concat(change.Join, change.Learn))
-	for _, id := range silent { // nothing would be done, though it may have lost its disk
-		if v := a.s.view.get(); slices.Contains(change.Join, id) == v.config.Voter(id) {
+	for _, id := range silent { // a voter would seem to be added, though it may have lost its disk
+		if v := a.s.view.get(); slices.Contains(change.Join, id) && v.config.Voter(id) {
 			return nil, a.s.refuseChange(ctx, v.Term, status.Errorf(codes.FailedPrecondition,
 				"node %v is already a member but is unreachable, so its data cannot be verified: start it and retry", id))
 		}

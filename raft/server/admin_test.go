@@ -154,3 +154,23 @@ func TestLeaderWithoutAMajorityConfirmsNoMembers(t *testing.T) {
 		require.Equal(t, codes.Unavailable, status.Code(r.ask()), r.name)
 	}
 }
+
+func TestDemotionOfAStoppedNodeCanBeRepeated(t *testing.T) {
+	t.Parallel()
+	nodes := runStableCluster(t, 3, nil)
+	leader, stopped := leaderOf(t, nodes...), followerOf(t, nodes...)
+	id := stopped.cfg.ID
+	eventually(t, "the leader has heard of the node", func() bool {
+		v := leader.view.get()
+		return v.heardOf(id)
+	})
+	stopped.end()
+	for range 2 {
+		_, err := raftpb.NewAdminClient(conn(t, leader)).ChangeMembers(within(t),
+			&raftpb.ChangeMembersRequest{Learn: []*raftpb.Newcomer{{Id: uint64(id)}}})
+		require.NoError(t, err)
+		v := leader.view.get()
+		require.False(t, v.config.Voter(id))
+		require.Len(t, v.config.Learners, 1)
+	}
+}
