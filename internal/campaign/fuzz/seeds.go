@@ -67,3 +67,11 @@ func MergedSeeds(r *Report) []SeedRange {
 	})
 	return slices.Compact(ranges)
 }
+
+// MergedShards returns the largest number of shards among the campaigns of a report.
+func MergedShards(r *Report) (total uint64) {
+	for _, p := range r.parts {
+		total = max(total, p.shard.Total)
+	}
+	return total
+}

@@ -66,7 +66,14 @@ func TestMergeNamesItsSeeds(t *testing.T) {
 	exits(t, console.ExitPass, "fuzz --count 2 --shard 1/2 --out a")
 	exits(t, console.ExitPass, "fuzz --count 3 --shard 2/2 --out b")
 	exits(t, console.ExitPass, "fuzz --count 2 --seed 20 --out c")
-	require.Regexp(t, `seeds: +5 of 1\.\.6 and 20\.\.21; .* --seed 22\n`, exits(t, console.ExitPass, "merge c b a"))
+	require.Regexp(t, `seeds: +5 of 1\.\.6 and 20\.\.21; .* --seed 22 `, exits(t, console.ExitPass, "merge c b a"))
+	require.Contains(t, exits(t, console.ExitPass, "merge c"), "--seed 22\n")
+	require.Contains(t, exits(t, console.ExitPass, "merge a b"),
+		"--seed 7 (in Slurm, with --shard-total 2 and --array=0-1)\n")
+
+	t.Setenv("SLURM_ARRAY_TASK_ID", "1")
+	seeds, _ := seedsAndContinuation(t, exits(t, console.ExitPass, "fuzz --count 1 --seed 7 --shard-total 2"))
+	require.Equal(t, "8 (shard 2/2)", seeds)
 }
 
 func TestRandomFirstSeed(t *testing.T) {

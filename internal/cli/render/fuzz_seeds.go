@@ -38,6 +38,9 @@ func MergedSeeds(r *fuzz.Report) Seeds {
 	text := firstFew(texts)
 	if last := ranges[len(ranges)-1].Last; last < math.MaxUint64 {
 		text += fmt.Sprintf("; to continue after them, use --seed %d", last+1)
+		if total := fuzz.MergedShards(r); total > 1 { // --seed alone would give every Slurm task the same seeds
+			text += fmt.Sprintf(" (in Slurm, with --shard-total %d and --array=0-%d)", total, total-1)
+		}
 	}
 	return Seeds{Text: text}
 }
