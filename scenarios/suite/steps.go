@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"raftsim/internal/engine/application/direct"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/signature"
 	"raftsim/internal/model/statemachine"
 	"raftsim/scenarios/subject"
@@ -68,5 +69,6 @@ func checkSteps(test string, under *subject.Subject, text string) error {
 			Reason: "the snapshots of one state differ, so only results were compared", Remedy: "add a Digest method",
 		})
 	}
+	printGap(test, verdict.MachineInitial, tester.InitialLimit)
 	return nil
 }

@@ -125,7 +125,8 @@ func (l *gapList) addChecks(all *triage.Account, written bool) (minor triage.Gap
 		major = slices.DeleteFunc(major, func(name string) bool { return name == "state-machine-safety" })
 	}
 	for _, c := range all.Counts {
-		ofMachine := c.Name == verdict.StateChanges || c.Name == verdict.MachineClock || c.Name == verdict.MachineClose
+		ofMachine := c.Name == verdict.StateChanges || c.Name == verdict.MachineClock || c.Name == verdict.MachineClose ||
+			c.Name == verdict.MachineInitial
 		if c.Kind == obligation.Effect && ofMachine && c.Shown == 0 && !l.advises(c.Remedy) {
 			l.add(triage.NewGap(triage.AreaGap, c.Name, c.Reason, c.Remedy))
 		}

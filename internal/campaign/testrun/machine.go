@@ -17,8 +17,8 @@ func stepsTest(steps string) string {
 }
 
 // SummarizeMachine logs what several subtests together have tested of a state machine. If its state has never changed,
-// a skipped subtest says so. A limit of the clock test is printed even without -v, because it can hide a whole class of
-// bugs.
+// a skipped subtest says so. A gap of the clock or the initial state is printed even without -v, because it can hide a
+// whole class of bugs.
 func (r *Runner) SummarizeMachine(t *testing.T) {
 	a := r.all.Account()
 	if a.Machine.Commands == 0 || t.Failed() {
@@ -31,7 +31,7 @@ func (r *Runner) SummarizeMachine(t *testing.T) {
 		if c.Kind == obligation.Effect && c.Name == verdict.StateChanges && c.Shown == 0 {
 			t.Run("state-changes", func(t *testing.T) { t.Skipf("%v: %s (%s)", obligation.NotShown, c.Reason, c.Remedy) })
 		}
-		if c.Kind == obligation.Effect && c.Name == verdict.MachineClock {
+		if c.Kind == obligation.Effect && (c.Name == verdict.MachineClock || c.Name == verdict.MachineInitial) {
 			PrintGap(t.Name(), c.Name, c.Reason, c.Remedy)
 		}
 	}

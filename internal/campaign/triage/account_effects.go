@@ -88,7 +88,7 @@ func (a *Account) StepGaps(skip func(*obligation.Count) bool) Gaps {
 func concernsSubject(k obligation.Key) bool {
 	return k.Name == noeffect.History && k.Detail == "" || k.Name == noeffect.Replication ||
 		k.Name == noeffect.Recovery || verdict.IsShape(k) || verdict.IsKnob(k) || k.Name == verdict.MachineClock ||
-		k.Name == verdict.MachineClose
+		k.Name == verdict.MachineClose || k.Name == verdict.MachineInitial
 }
 
 // unfinishedRepeats finds the repeated entries whose last rounds have all had no effect, as when a run ends before

@@ -20,6 +20,9 @@ const MachineClock = "the state machine's clock"
 // MachineClose names the obligation that the Close method of the user's state machine is called.
 const MachineClose = "the state machine's Close"
 
+// MachineInitial names the obligation that the initial state of the user's state machine is restored.
+const MachineInitial = "the state machine's initial state"
+
 // MachineCounts is the type of [Result].Machine.
 type MachineCounts = struct{ Commands, Queries, Restores, States uint64 }
 
@@ -50,7 +53,7 @@ func (r *Run) checkApplication() {
 	case calls > 0 && r.watch.Finding() == nil:
 		r.show(script.Linearizability)
 		r.settleMachineStates(app)
-		r.settleStartupTrials(application.TesterOf(app))
+		r.settleTrials(application.TesterOf(app))
 	case calls > 0, len(r.provocation.wants) > 0, r.watch.UncheckedHistory: // the test of a rule has its own requests
 	case r.hasClients() && r.scenario.Clients.Mix.Get < 1_000_000:
 		r.lacksEvidence(script.Linearizability, "the state machine got no command")
@@ -61,13 +64,14 @@ func (r *Run) checkApplication() {
 	}
 }
 
-// settleStartupTrials records the gaps of the trials before the runs, unless the user has asked for them.
-func (r *Run) settleStartupTrials(t *direct.Tester) {
+// settleTrials records the gaps of the trials, unless the user has asked for them.
+func (r *Run) settleTrials(t *direct.Tester) {
 	miss := func(name, detail string, limit direct.Limit) {
 		if limit.Reason != "" {
 			r.effect(name, detail).Miss(limit.Reason, limit.Remedy)
 		}
 	}
+	miss(MachineInitial, "", t.InitialLimit)
 	miss(MachineClock, "jumps", t.Profile.ModelLimit)
 	if !t.Waived {
 		miss(MachineClock, "", t.Profile.ClockLimit)

@@ -8,6 +8,9 @@ type Library struct {
 	// under the index of its latest entry, which no library does. Both are nil unless [QueriesLogged].
 	Skip func()
 	Peek func(query string)
+	// OnRefusal, if not nil, sets the function that receives each error with which the machine refuses to save or restore
+	// its initial state. The wrapper continues without that snapshot.
+	OnRefusal func(report func(error))
 }
 
 // LibraryOf gives access to a machine's further calls, which are no part of the released API.

@@ -67,6 +67,8 @@ type Evidence struct {
 	Unstable, Reordered bool
 	// ReusesSnapshots is set if a machine has modified the bytes of an earlier snapshot.
 	ReusesSnapshots bool
+	// InitialLimit is set if a machine has refused a snapshot of its initial state.
+	InitialLimit Limit
 	// states maps the hash of each state of a reference to a hash that ignores order.
 	states map[uint32]uint64
 	// dated is set if a snapshot depends on the time, so that states counts too many. changed is set if the final state
@@ -79,8 +81,21 @@ func New(spec *statemachine.Spec) *Tester {
 	t := &Tester{shared: spec, Evidence: Evidence{states: map[uint32]uint64{}}}
 	t.Spec = statemachine.Observed(spec, t.report)
 	create := t.Spec.New
-	t.Spec.New = func() statemachine.Machine { return t.managed(create()) }
+	t.Spec.New = func() statemachine.Machine {
+		m := create()
+		if onRefusal := statemachine.LibraryOf(&m).OnRefusal; onRefusal != nil {
+			onRefusal(t.recordRefusal)
+		}
+		return t.managed(m)
+	}
 	return t
+}
+
+func (t *Tester) recordRefusal(err error) {
+	t.InitialLimit = Limit{
+		Reason: "it was not restored, because " + err.Error(),
+		Remedy: "save and restore it too: the library can take a snapshot after only a barrier or a query",
+	}
 }
 
 func (t *Tester) report(c statemachine.Call) {

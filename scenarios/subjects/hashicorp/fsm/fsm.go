@@ -29,14 +29,15 @@ import (
 // any other value, including nil.
 //
 // Persist is also called after further commands, and on another goroutine if Apply waits for it. Some snapshots are
-// released without Persist. None is taken before the FSM's first command or configuration.
+// released without Persist. The initial state is saved and restored too, as after a barrier. If the FSM refuses that
+// with an error and stays unchanged, the result names a gap.
 //
 // The FSM may have the methods Digest and Close of a [subject.StateMachine]. The application's Close receives only a
 // wrapper, so release an FSM in its own method.
 func Subject[C any, F raft.FSM](app subject.Application[C, string], create func() F) *subject.Subject {
 	common := new(shared)
 	app.New = func() subject.StateMachine[C, string] {
-		return typed[C]{&machine{shared: common, fsm: create(), at: afterFirstElection}}
+		return typed[C]{&machine{shared: common, fsm: create(), at: afterFirstElection, refused: func(error) {}}}
 	}
 	s := app.Subject()
 	common.spec = s.Capabilities().Application
@@ -63,6 +64,7 @@ func (t typed[C]) Adapt(outer *statemachine.Machine) {
 	// A command that was written by hand must get the same bytes as through Apply.
 	recode := func(command string) string { return must(statemachine.Encode(must(statemachine.Decode[C](command)))) }
 	library := statemachine.LibraryOf(outer)
+	library.OnRefusal = func(report func(error)) { t.refused = report }
 	library.Skip = t.skip
 	library.Peek = func(query string) { t.peek(recode(query)) }
 	if _, ok := t.fsm.(raft.BatchingFSM); ok {
@@ -92,9 +94,11 @@ type machine struct {
 	at  position
 	// bootstrapped is set once the FSM is past the first configuration.
 	bootstrapped bool
-	// hasState is set once the FSM may be asked for a snapshot. Until then, queries holds its whole log.
+	// hasState is set once the FSM may no longer refuse a snapshot. Until then, queries holds its whole log.
 	hasState bool
 	queries  [][]byte
+	// refused receives the errors that are tolerated in the initial state.
+	refused func(error)
 	// latest is the most recent snapshot that was not discarded, or nil.
 	latest *snapshot
 }

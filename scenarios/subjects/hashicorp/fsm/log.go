@@ -21,8 +21,9 @@ type position struct {
 	sinceApplied uint64
 }
 
-// afterFirstElection follows the configuration of BootstrapCluster and the first leader's no-op.
-var afterFirstElection = position{index: 2, term: 2, sinceApplied: 2}
+// afterFirstElection follows the configuration of BootstrapCluster, the first leader's no-op and a barrier. Unlike the
+// no-op, the barrier lets the library take a snapshot of an FSM that has had no call.
+var afterFirstElection = position{index: 3, term: 2, sinceApplied: 3}
 
 // advance appends a command, sometimes after an entry of the library, and returns the entries that can reach an FSM.
 // A query takes exactly one index, as skip does.

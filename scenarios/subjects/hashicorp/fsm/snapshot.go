@@ -14,16 +14,33 @@ import (
 const (
 	// holdsState: the position, which the library keeps beside a snapshot, and the output of Persist.
 	holdsState = iota
-	// holdsLog: the queries so far. Where the library has no snapshot, a node recovers from the log.
+	// holdsLog: the queries so far. If the FSM has refused the snapshot, a node recovers from the log.
 	holdsLog
 )
 
 func (m *machine) PrepareSnapshot() (func() ([]byte, error), error) {
 	m.bootstrap()
-	if !m.hasState {
-		log, err := json.Marshal(m.queries)
-		return func() ([]byte, error) { return append([]byte{holdsLog}, log...), nil }, err
+	persist, err := m.capture()
+	if m.hasState {
+		return persist, err
 	}
+	queries := m.queries
+	return func() (data []byte, _ error) {
+		if err == nil {
+			data, err = persist()
+		}
+		if err == nil {
+			m.hasState = true
+			return data, nil
+		}
+		m.refused(fmt.Errorf("the snapshot failed: %w", err))
+		log, err := json.Marshal(queries)
+		return append([]byte{holdsLog}, log...), err
+	}, nil
+}
+
+// capture calls the FSM's Snapshot, and returns the function that persists it.
+func (m *machine) capture() (func() ([]byte, error), error) {
 	captured, err := m.fsm.Snapshot()
 	if err != nil {
 		return nil, err
@@ -58,7 +75,26 @@ func (m *machine) Restore(data []byte) error {
 		return err
 	}
 	m.bootstrapped, m.hasState = true, true
-	return m.fsm.Restore(io.NopCloser(bytes.NewReader(state)))
+	err = m.fsm.Restore(io.NopCloser(bytes.NewReader(state)))
+	if err != nil && m.isInitial() && m.matches(data) {
+		// A server that logs no barrier or query before its first write never gets this snapshot.
+		m.refused(fmt.Errorf("the call of Restore failed: %w", err))
+		return nil
+	}
+	return err
+}
+
+// isInitial reports whether the log so far has only queries for the FSM.
+func (m *machine) isInitial() bool {
+	_, batches := m.fsm.(raft.BatchingFSM)
+	_, stores := m.fsm.(raft.ConfigurationStore)
+	return m.at.commands == 0 && !batches && !stores
+}
+
+// matches reports whether the machine is in the state of a snapshot.
+func (m *machine) matches(data []byte) bool {
+	own, err := m.Snapshot()
+	return err == nil && bytes.Equal(own, data)
 }
 
 // replay applies the queries of a log that the machine has not seen yet.

@@ -109,3 +109,14 @@ func (s shallowCopy) Snapshot() (raft.FSMSnapshot, error) { return snapshot{writ
 type merges struct{ *store }
 
 func (s merges) Restore(r io.ReadCloser) error { return json.NewDecoder(r).Decode(&s.state) }
+
+// nilWhenUnused restores a nil map from a snapshot that precedes its first write.
+type nilWhenUnused struct{ needsHeader }
+
+func (s nilWhenUnused) Restore(r io.ReadCloser) error {
+	err := s.store.Restore(r)
+	if s.Index == 0 {
+		s.Values = nil
+	}
+	return err
+}

@@ -42,6 +42,11 @@ func runInLibrary(t *testing.T, r row) string {
 	}
 	s.must(s.BootstrapCluster(raft.Configuration{Servers: []raft.Server{{ID: "a", Address: "a"}}}).Error())
 	<-s.LeaderCh()
+	if !r.writesFirst {
+		s.must(s.Barrier(0).Error())
+		s.must(s.Snapshot().Error())
+		s.restart()
+	}
 	for _, phase := range []func(){s.addMember, s.restart, s.discardSnapshot, s.persistLate, s.restart, s.rollBack} {
 		for serial := range 80 {
 			s.send(app.Generate(subject.Turn[string]{Serial: serial, Draw: s.random.IntN}))()

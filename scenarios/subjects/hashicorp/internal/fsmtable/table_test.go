@@ -20,6 +20,8 @@ type row struct {
 	create func() raft.FSM
 	// blocks is set if Apply waits for an open snapshot.
 	blocks bool
+	// writesFirst is set if the FSM is correct only in a server that takes no snapshot before its first write.
+	writesFirst bool
 	// code and detail describe a bug's failure under the wrapper, and inLibrary is part of its failure under the library.
 	code, detail, inLibrary string
 }
@@ -28,7 +30,7 @@ var correct = []row{
 	{name: "json-map", create: func() raft.FSM { return newStore() }},
 	{name: "skips-replayed", create: func() raft.FSM { return skipsReplayed{newStore()} }},
 	{name: "asserts-order", create: func() raft.FSM { return assertsOrder{newStore()} }},
-	{name: "needs-header", create: func() raft.FSM { return needsHeader{newStore()} }},
+	{name: "needs-header", create: func() raft.FSM { return needsHeader{newStore()} }, writesFirst: true},
 	{name: "reaps-by-index", create: func() raft.FSM { return reapsByIndex{newStore()} }},
 	{name: "stores-members", create: func() raft.FSM { return storesMembers{newStore()} }},
 	{name: "transactions", create: func() raft.FSM { return transactions{newStore()} }},
@@ -64,6 +66,9 @@ var bugs = []row{{
 }, {
 	name: "shallow-copy", create: func() raft.FSM { return shallowCopy{newStore()} },
 	code: afterRestore, detail: "has not kept the state", inLibrary: wrongResponse,
+}, {
+	name: "empty-snapshot", create: func() raft.FSM { return nilWhenUnused{needsHeader{newStore()}} },
+	code: "panic", detail: "nil map", inLibrary: "nil map",
 }, {
 	name: "restore-merges", create: func() raft.FSM { return merges{newStore()} },
 	code: afterRestore, inLibrary: wrongResponse,
