@@ -277,11 +277,20 @@ func plain(expect []script.Expectation) []script.Expectation {
 		case script.ReplicasAgree:
 			all = append(all, script.Expectation{Want: script.ReplicasIdentical{}})
 		}
+		if slices.Contains(checker.Properties(), v.Property) && slices.ContainsFunc(expect, listsInvariants) {
+			all = append(all, script.Expectation{Want: script.Always{Properties: []string{v.Property}}})
+		}
 	}
 	if !always {
 		all = append(all, script.Expectation{Want: script.Always{}})
 	}
 	return all
+}
+
+// listsInvariants reports whether an expectation turns off the invariants that the scenario does not name.
+func listsInvariants(e script.Expectation) bool {
+	always, ok := e.Want.(script.Always)
+	return ok && len(always.Properties) > 0
 }
 
 // expecting are the ways to expect the violation, the shortest first: with every invariant watched, or, where another one would

@@ -36,7 +36,24 @@ func (s *shrinker) dropExpectations() {
 		if _, ok := s.now.Scenario.Expect[k].Want.(script.Violates); ok {
 			continue
 		}
-		s.edit(func(c *script.Scenario) { c.Expect = slices.Delete(c.Expect, k, k+1) })
+		if !s.edit(func(c *script.Scenario) { c.Expect = slices.Delete(c.Expect, k, k+1) }) {
+			s.keepOneCount(k)
+		}
+	}
+}
+
+// keepOneCount reduces an expectation to the count that fails. That hides any later one, which even a correct Raft may
+// miss once the clients are gone.
+func (s *shrinker) keepOneCount(k int) {
+	counts, ok := s.now.Scenario.Expect[k].Want.(script.Counts)
+	if !ok || len(counts.Comparisons) < 2 {
+		return
+	}
+	for _, one := range counts.Comparisons {
+		counts.Comparisons = script.Comparisons{one}
+		if s.edit(func(c *script.Scenario) { c.Expect[k].Want = counts }) {
+			return
+		}
 	}
 }
 
