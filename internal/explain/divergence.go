@@ -1,8 +1,10 @@
 package explain
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
+	"strconv"
 	"strings"
 
 	judge "raftsim/internal/engine/verdict"
@@ -24,39 +26,63 @@ type Divergence struct {
 func (d *Divergence) Error() string { return d.message }
 
 // verdictLine matches the description of a violation, which follows the end of a trace.
-var verdictLine = regexp.MustCompile(`^(?:as expected, )?([a-z][a-z-]*): `)
+var verdictLine = regexp.MustCompile(`^(?:as expected, )?(([a-z][a-z-]*): .*?)(?:, concerns \[.*\])?$`)
 
-// diverged reads the recorded outcome from the rest of the trace.
-func (t *Trace) diverged(event uint64, message string) *Divergence {
-	d := &Divergence{Event: event, message: message}
-	ended := false
+// Ending is the outcome that a trace records.
+type Ending struct {
+	Verdict     judge.Verdict
+	Fingerprint string
+	// Check is "" for a run without a failure. Traces of earlier releases have the failure's Line, but no Code.
+	Check, Code, Line string
+}
+
+// readEnding reads the rest of the trace.
+func (t *Trace) readEnding() (end Ending) {
 	for more := true; more; more = t.next() {
 		line := t.lines.Text()
-		if verdict, ok := strings.CutPrefix(line, traceEnd); ok {
-			ended, d.Passed = true, strings.HasPrefix(verdict, string(judge.Pass))
-		} else if m := verdictLine.FindStringSubmatch(line); ended && m != nil {
-			d.Property, d.Passed = m[1], false
+		if rest, ok := strings.CutPrefix(line, traceEnd); ok {
+			verdict, fingerprint, _ := strings.Cut(rest, ", fingerprint ")
+			end.Verdict, end.Fingerprint = judge.Verdict(verdict), fingerprint
+		}
+		if end.Verdict == "" {
+			continue
+		}
+		if id, err := strconv.Unquote(strings.TrimPrefix(line, traceFailure)); err == nil {
+			end.Check, end.Code, _ = strings.Cut(id, "/")
+			break
+		}
+		if m := verdictLine.FindStringSubmatch(line); m != nil && m[2] != "warning" {
+			end.Line, end.Check = m[1], m[2]
 			break
 		}
 	}
-	return d
+	return end
 }
 
-// RecordedFailure returns the property that the run of a trace violated, or "" if it violated none.
-func RecordedFailure(path string) (string, error) {
+func (t *Trace) diverged(event uint64, message string) *Divergence {
+	end := t.readEnding()
+	passed := end.Verdict == judge.Pass && end.Check == ""
+	return &Divergence{Event: event, Property: end.Check, Passed: passed, message: message}
+}
+
+// ErrNoEnding is the error of [ReadEnding] for a trace that records neither a failure nor a pass.
+var ErrNoEnding = errors.New("the trace does not record a failure; it is truncated, or its run was stopped early")
+
+// ReadEnding returns the outcome of a trace's run.
+func ReadEnding(path string) (Ending, error) {
 	t, err := OpenTrace(path)
 	if err != nil {
-		return "", err
+		return Ending{}, err
 	}
 	defer t.Close()
-	outcome := t.diverged(0, "")
+	end := t.readEnding()
 	if err := t.broken(); err != nil {
-		return "", err
+		return Ending{}, err
 	}
-	if outcome.Property == "" && !outcome.Passed {
-		return "", fmt.Errorf("%s: the trace does not record a failure; it is truncated, or its run was stopped early", path)
+	if end.Check == "" && end.Verdict != judge.Pass {
+		return Ending{}, fmt.Errorf("%s: %w", path, ErrNoEnding)
 	}
-	return outcome.Property, nil
+	return end, nil
 }
 
 // differs reports the first event that is not the recorded one. Either line is empty if that run had ended.

@@ -28,6 +28,7 @@ import (
 //	| name: impatient            the scenario's text
 //	#1 0s n1 boots               a line for each event; see [TraceLine]
 //	end of trace: violation, fingerprint 2740ca7a91ab78b5
+//	failed with "no-panic/halt"  the check and code, if the run has a failure
 //
 // Other lines may stand between those of events, and after the end: they are for people.
 const (
@@ -35,6 +36,8 @@ const (
 	traceHead = traceForm + "1"
 	traceText = "| "
 	traceEnd  = "end of trace: "
+
+	traceFailure = "failed with "
 )
 
 // maxTraceLine bounds a line of a trace.
@@ -99,7 +102,11 @@ func TraceLine(e *sim.Event) string { return strings.ReplaceAll(e.String(), "\n"
 
 // TraceEnd returns a trace's footer.
 func TraceEnd(r *judge.Result) string {
-	return fmt.Sprintf("%s%s, fingerprint %016x", traceEnd, r.Verdict, r.Fingerprint)
+	end := fmt.Sprintf("%s%s, fingerprint %016x", traceEnd, r.Verdict, r.Fingerprint)
+	if r.Property == "" || r.Code == "" {
+		return end
+	}
+	return fmt.Sprintf("%s\n%s%q", end, traceFailure, r.Property+"/"+r.Code)
 }
 
 // Trace is a trace that is being read.

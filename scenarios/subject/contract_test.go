@@ -91,6 +91,6 @@ func TestBrokenContracts(t *testing.T) {
 		require.Equal(t, "no-panic", r.Property)
 		require.Contains(t, r.Detail, `"`+sentence+`"`)
 		require.NotZero(t, r.Event)
-		require.Equal(t, "raftsim replay scenarios/leader-failure.yaml --seed 1", r.Replay())
+		require.Equal(t, "raftsim replay scenarios/leader-failure.yaml --seed 1 --failure "+r.ID, r.Replay())
 	}
 }

@@ -1,6 +1,7 @@
 package suite
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -23,6 +24,23 @@ func again(t *testing.T, r *scenarios.Result, under *subject.Subject) string {
 		return testCommands(t, r)
 	}
 	return testrun.Commands(program, absolute(r.File), r)
+}
+
+// afterFix returns a line that says how to keep a fuzzer's input as a test. The corpus repeats it with one seed, which
+// any edit gives another run.
+func afterFix(r *scenarios.Result, under *subject.Subject) string {
+	if r.Verdict != scenarios.Violation {
+		return ""
+	}
+	step := fmt.Sprintf("pass %q to suite.Retest", r.File)
+	if program := programFor(under); program != "" {
+		dir := Folder
+		if program == testrun.BuiltInProgram {
+			dir = "regressions"
+		}
+		step = testrun.KeepCommand(program, dir, r)
+	}
+	return "\n  after a fix: " + step
 }
 
 // testCommands returns the go test commands that repeat and shrink a run.

@@ -91,7 +91,7 @@ func FuzzSchedules(f *testing.F, kind string, o scenarios.Options) {
 		if config := configFor(o.Subject, known); len(campaign.Findings()) > 0 {
 			config.Render(t.Context(), t, campaign, func(found *assess.Finding, text string) {
 				config.Report(t, file, found.Shortest, o)
-				t.Log(text)
+				t.Log(text + afterFix(found.Shortest, o.Subject))
 			})
 		}
 	})

@@ -159,6 +159,7 @@ func TestKnownFailures(t *testing.T) {
 		require.Error(t, err)
 		require.Contains(t, out, "add this entry to other.yaml")
 	}
+	require.Regexp(t, `after a fix: .*fuzz-faults:`, out)
 }
 
 // Bad input is told, and nothing is played.
@@ -276,6 +277,8 @@ func TestCommandsRunTheFailedSubject(t *testing.T) {
 	r, core := &scenarios.Result{File: "cases/election", Seed: 2}, &subject.Subject{Name: "mine", Boot: examples().Boot}
 	require.Equal(t, "  replay: go run example.com/m/cmd/mysim replay cases/election --seed 2", again(t, r, core))
 	require.Equal(t, "  replay: go run raftsim/cmd/raftsim replay cases/election --seed 2", again(t, r, nil))
+	input := &scenarios.Result{File: "fuzz-faults:0a", Seed: 1, Verdict: scenarios.Violation, Property: "progress"}
+	require.Regexp(t, `mysim retest fuzz-faults:0a --seed 1 --failure progress --keep .*scenarios`, afterFix(input, core))
 	server := &subject.Subject{Declared: &capability.Set{Have: capability.ServerFile}}
 	require.Contains(t, again(t, r, server), "again: go test raftsim/scenarios/suite -run ")
 

@@ -29,7 +29,7 @@ func TestSavedFailureKeepsItsCommandsAsData(t *testing.T) {
 	require.Equal(t, "my.yaml", SymptomOf(&saved).Path)
 	require.Equal(t, "no leader", SymptomOf(&saved).Detail)
 	SetScenario(&saved, "other.yaml")
-	require.Equal(t, "raftsim shrink --node program --seed 3 other.yaml --seed 7", saved.Shrink)
+	require.Equal(t, "raftsim shrink --node program --seed 3 other.yaml --seed 7 --failure progress", saved.Shrink)
 
 	saved.Replay = "mysim replay own.yaml --seed 1"
 	require.Equal(t, "own.yaml", ReplayOf(&saved).Scenario, "a caller's text replaces the value")

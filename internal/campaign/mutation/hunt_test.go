@@ -4,7 +4,6 @@ import (
 	"context"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -47,7 +46,7 @@ func TestWhatTheShippedCoreFailsIsNoCatch(t *testing.T) {
 	score, catches := hunted(t, 2, "  - commits: \">= 1000000\"\n")
 	require.False(t, score.Caught)
 	require.Len(t, score.Alarms, 10)
-	require.True(t, strings.HasSuffix(catches[1].Alarms[0], "--seed 1001"), "the second hunt has seeds of its own: %s", catches[1].Alarms[0])
+	require.Contains(t, catches[1].Alarms[0], "--seed 1001 ", "the second hunt has seeds of its own")
 	require.NotContains(t, catches[0].Alarms[0], "--mutant")
 }
 
@@ -62,7 +61,8 @@ func TestACatchIsPlayedAgainByItsReplayLine(t *testing.T) {
 	score, err := h.Hunt(t.Context(), m)
 	require.NoError(t, err)
 	require.True(t, score.Caught)
-	require.Regexp(t, `^raftsim replay scenarios/bench/chaos-5\.yaml --seed \d+ --mutant quorum-third$`, score.Replay)
+	require.Regexp(t, `^raftsim replay scenarios/bench/chaos-5\.yaml --seed \d+ --failure \S+ --mutant quorum-third$`,
+		score.Replay)
 
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()

@@ -24,24 +24,16 @@ func FindingsOf(report *fuzz.Report) (all []*retest.Finding) {
 		}
 		f := &retest.Finding{Rate: retest.Rate{Failed: min(first.Count, report.Runs), Runs: report.Runs}}
 		for _, g := range bug.Groups { // every symptom comes before any repetition
-			f.AddRuns(savedRun(&g.Failures[0]))
+			f.AddRuns(retest.RunOfFailure(&g.Failures[0]))
 		}
 		for _, g := range bug.Groups {
 			for i := range g.Failures {
-				f.AddRuns(savedRun(&g.Failures[i]))
+				f.AddRuns(retest.RunOfFailure(&g.Failures[i]))
 			}
 		}
 		all = append(all, f)
 	}
 	return all
-}
-
-func savedRun(f *fuzz.Failure) retest.FailedRun {
-	c := fuzz.ReplayOf(f)
-	return retest.FailedRun{
-		RunID: assess.RunID{Path: c.Scenario, Seed: f.Seed}, Selector: c.Failure, Symptom: fuzz.SymptomOf(f),
-		Situations: f.Situations, Events: f.Events, Text: f.Scenario,
-	}
 }
 
 // FindingsOfRuns returns a finding for each bug of the subject in an assessment, with its rate in its own scenario. One

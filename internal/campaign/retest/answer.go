@@ -53,6 +53,8 @@ type Result struct {
 	Failed *scenarios.Result
 	// File is the scenario of Failed.
 	File scenarios.File
+	// Superseded is set if that is a saved text, which its name no longer loads.
+	Superseded bool
 	// Outdated names a scenario whose edit or removal is the reason, or is "".
 	Outdated string
 	// Caveats lists what the passing runs did not test, although it may have hidden the failure.
@@ -191,7 +193,7 @@ func (t *trial) describeShortage() string {
 
 func (t *trial) conclude() Result {
 	r, e := t.result, t.example
-	r.Warnings, r.Account = t.describeOtherSteps(), t.all
+	r.Warnings, r.Account, r.Superseded = t.describeOtherSteps(), t.all, e.superseded
 	d := obligation.Decide(obligation.Runs{Passed: r.Runs - t.recurred, Violations: t.recurred}, t.demands())
 	if e.Listed != nil && d.Outcome != obligation.Violation {
 		r.NotExercised = append(t.account.StepGaps(nil).In(triage.DetailedView).Lines(), r.NotExercised...)

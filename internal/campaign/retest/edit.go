@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/generate/testname"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -15,7 +16,7 @@ import (
 
 // This file compares a finding's saved scenario with the one that its name loads now. The settings under `cluster` and
 // `knobs` configure the subject, so changing them can be a fix. Any other edit can hide the bug, so the saved scenario
-// must then pass too.
+// must then pass too. A generator or a built-in scenario that has changed is no edit: the saved text replaces it.
 
 // TextOf returns the text that a finding saves of a run's scenario.
 func TextOf(file scenarios.File, under *subject.Subject, seed uint64) string {
@@ -24,7 +25,7 @@ func TextOf(file scenarios.File, under *subject.Subject, seed uint64) string {
 
 // scenarioOf leaves a written scenario unfitted, because the subject's timing can change with its build.
 func scenarioOf(file scenarios.File, under *subject.Subject, seed uint64) *script.Scenario {
-	if file.Draw == nil {
+	if file.Draw == nil && file.Source != nil {
 		return file.Scenario
 	}
 	return file.For(under, seed)
@@ -60,10 +61,21 @@ func (e Example) withSaved(run *FailedRun, under *subject.Subject) []Example {
 		return []Example{e}
 	}
 	before, now := saved.Scenario, scenarioOf(e.File, under, run.Seed)
+	// An earlier release saved a schedule without fitting it.
+	if sameBody(before, now) || e.File.Draw == nil && sameBody(before, e.File.Scenario) {
+		return []Example{e}
+	}
+	byRaftsim := suppliedByRaftsim(e.File, under)
 	if base, ok := loadBase(run.Path, under); ok {
 		if original, err := script.Read(run.Path, []byte(run.Base)); err == nil {
 			before, now = original, scenarioOf(base, under, run.Seed)
+			byRaftsim = byRaftsim || sameBody(before, now)
 		}
+	}
+	if byRaftsim {
+		saved.Path = e.File.Path
+		e.File, e.superseded = saved, true
+		return []Example{e}
 	}
 	edit := describeEdit(before, now)
 	if edit == "" {
@@ -77,6 +89,27 @@ func (e Example) withSaved(run *FailedRun, under *subject.Subject) []Example {
 	old := e
 	old.File, old.edit, e.edited = saved, run.Path+" differs from the scenario that failed: "+edit, true
 	return []Example{e, old}
+}
+
+// suppliedByRaftsim reports whether the user cannot have edited a scenario, and its saved text can replace it. The text
+// of a built-in file is not fitted to other subjects.
+func suppliedByRaftsim(file scenarios.File, under *subject.Subject) bool {
+	if file.Draw == nil && file.Source == nil { // a schedule, which may be in a corpus file
+		return true
+	}
+	return !userfile.IsRegular(testname.Of(file.Path).Source) &&
+		(file.Draw != nil || under.Capabilities().Has(capability.Reference))
+}
+
+// sameBody reports whether a parsed scenario has the runs of another.
+func sameBody(parsed, other *script.Scenario) bool { return body(parsed) == body(withDefaults(other)) }
+
+// withDefaults adds the values that the parser supplies.
+func withDefaults(sc *script.Scenario) *script.Scenario {
+	if parsed, err := script.Read(sc.Name, script.Format(sc)); err == nil {
+		return parsed
+	}
+	return sc
 }
 
 // onlySaved returns the example of a run whose scenario no longer loads. Without a saved text, it has no scenario.
@@ -108,9 +141,7 @@ func body(sc *script.Scenario) string {
 
 // describeEdit says how a scenario has changed apart from the subject's settings, or returns "" if it has not.
 func describeEdit(before, now *script.Scenario) string {
-	if parsed, err := script.Read(now.Name, script.Format(now)); err == nil { // the parser has added defaults to before
-		now = parsed
-	}
+	now = withDefaults(now)
 	before = withSettings(before, now)
 	if body(before) == body(now) {
 		return ""

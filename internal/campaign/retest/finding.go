@@ -2,10 +2,12 @@ package retest
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
@@ -57,7 +59,7 @@ type Status struct {
 // FailedRun is a run that has shown a finding.
 type FailedRun struct {
 	assess.RunID
-	// Selector is the --failure that its replay needs, or "".
+	// Selector is the --failure of its replay, or "".
 	Selector   string
 	Symptom    triage.Symptom
 	Situations []string
@@ -65,13 +67,15 @@ type FailedRun struct {
 	// Text is the [TextOf] its scenario, or "" if an earlier release saved the run. If the scenario is a variation, Base
 	// is the text of the original.
 	Text, Base string
+	// Fingerprint is in hexadecimal, or "" if an earlier release saved the run.
+	Fingerprint string `json:",omitempty"`
 }
 
 // RunOf describes the first failure of a run of a file.
 func RunOf(r *scenarios.Result, file scenarios.File, under *subject.Subject) FailedRun {
 	return FailedRun{
 		RunID: assess.IDOf(r), Selector: r.Selector, Symptom: triage.SymptomOf(r), Situations: triage.Situations(r),
-		Events: r.Events, Text: TextOf(file, under, r.Seed),
+		Events: r.Events, Text: TextOf(file, under, r.Seed), Fingerprint: fmt.Sprintf("%016x", r.Fingerprint),
 	}
 }
 
@@ -90,7 +94,8 @@ func (r *FailedRun) ID() string { return (&Finding{Check: r.Symptom.Check, Code:
 
 // Replay returns the command that replays the run.
 func (r *FailedRun) Replay() cmdline.Command {
-	return cmdline.Command{Verb: "replay", Scenario: r.Path, Seeds: cmdline.Seed(r.Seed), Failure: r.Selector}
+	name := cmp.Or(r.Selector, verdict.FailureFlag(r.Symptom.Check, r.Symptom.Code))
+	return cmdline.Command{Verb: "replay", Scenario: r.Path, Seeds: cmdline.Seed(r.Seed), Failure: name}
 }
 
 // Same reports whether two runs have the same scenario, seed and cause.
@@ -164,6 +169,8 @@ type Example struct {
 	// name loads instead. withoutText is set if the scenario may have been edited, but no text was saved.
 	edit                string
 	edited, withoutText bool
+	// superseded is set if File is the saved text, because raftsim now gives its name another scenario.
+	superseded bool
 }
 
 // proves reports whether the example has to show the fix. Any other can only refute it.

@@ -77,6 +77,12 @@ func (t *trial) regressionTests(ctx context.Context) (tests []*script.Scenario, 
 		if err := t.verify(ctx, sc); err != nil {
 			return nil, err
 		}
+		if e.Listed == nil { // only the scenario's own seeds have to reach its states
+			sc.Expect = slices.DeleteFunc(slices.Clone(sc.Expect), func(e script.Expectation) bool {
+				_, isStates := e.Want.(script.Sometimes)
+				return isStates
+			})
+		}
 		tests = append(tests, sc)
 	}
 	return tests, nil
@@ -125,18 +131,6 @@ func (t *trial) enter(file scenarios.File, run *scenarios.Result) {
 	default:
 		l.failed = r.Line()
 	}
-}
-
-// fileToRun returns the trial's scenario, and reports whether it has rewritten it. A minimal file ends its runs early,
-// so if it is to be kept, its regression test runs instead. That has the same events, and then goes on.
-func (t *trial) fileToRun() (file scenarios.File, rewritten bool) {
-	if t.o.Keep && t.file.Scenario.Violates() != "" {
-		text := script.Format(shrink.Passing(t.file.For(t.o.Run.Subject, 0), t.o.Run.Subject))
-		if test, err := scenarios.Parse(t.file.Path, text); err == nil { // otherwise verify reports the error
-			return test, true
-		}
-	}
-	return t.file, false
 }
 
 // verify requires that a test passes, and removes the seeds that are inconclusive. It runs only the seeds that the

@@ -14,21 +14,10 @@ import (
 func (l *Loader) Remembered(stored *Finding) Finding {
 	f, first := *stored, stored.Runs[0]
 	f.Check, f.Code, f.Rate = first.Symptom.Check, first.Symptom.Code, f.Rate.Measured()
-	file, err := l.Scenario(first.Path)
-	if err == nil && varies(file, l.Subject, first.Seed) {
-		file, err = l.Scenario(testname.Of(first.Path).Pinned(first.Seed).String())
-		if !f.Measured {
-			f.Rate = Rate{}
-		}
-	}
-	e := Example{File: file, Seeds: []uint64{first.Seed}, Faults: first.Symptom.Faults, Situations: first.Situations}
-	switch {
-	case err != nil:
-		f.Examples = []Example{e.onlySaved(&first, err)}
-	case f.Check == StateCheck: // any edit that makes a seed reach the state is a fix
-		f.Examples = []Example{e}
-	default:
-		f.Examples = e.withSaved(&first, l.Subject)
+	f.Examples = l.examplesOf(&first)
+	pinned := testname.Of(f.Examples[0].File.Path).Pin != nil && testname.Of(first.Path).Pin == nil
+	if pinned && !f.Measured { // the other runs were of other scenarios
+		f.Rate = Rate{}
 	}
 	if e := &f.Examples[0]; f.Check == StateCheck && e.File.Scenario != nil {
 		e.Seeds, e.Listed, e.Once = nil, e.File.Scenario.Seeds, true
@@ -41,7 +30,26 @@ func (l *Loader) Remembered(stored *Finding) Finding {
 	return f
 }
 
+// examplesOf returns the example of a run of the last result, followed by its saved text if the user has edited that.
+func (l *Loader) examplesOf(run *FailedRun) []Example {
+	file, err := l.Scenario(run.Path)
+	e := (&Record{FailedRun: *run, File: file}).example()
+	if err != nil {
+		return []Example{e.onlySaved(run, err)}
+	}
+	e.File, _ = l.pin(file, run.Seed)
+	if run.Symptom.Check == StateCheck { // any edit that makes a seed reach the state is a fix
+		return []Example{e}
+	}
+	return e.withSaved(run, l.Subject)
+}
+
 func (l *Loader) addRepetition(f *Finding, run *FailedRun) {
+	if e := l.examplesOf(run)[0]; e.superseded && e.File.Path != f.Examples[0].File.Path {
+		e.Once = true
+		f.Examples = append(f.Examples, e)
+		return
+	}
 	if i := slices.IndexFunc(f.Examples, func(e Example) bool { return e.File.Path == run.Path }); i >= 0 {
 		f.Examples[i].Seeds = lists.AppendNew(f.Examples[i].Seeds, run.Seed)
 		return

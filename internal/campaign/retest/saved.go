@@ -18,11 +18,9 @@ import (
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/campaign/userfile"
-	tell "raftsim/internal/explain"
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
-	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
@@ -133,17 +131,11 @@ func (l *Loader) failuresOfCampaigns(paths []string) ([]Finding, error) {
 		one.Rate = Rate{Failed: min(one.Rate.Failed+g.Count, report.Runs), Runs: report.Runs}
 		for _, saved := range g.Failures {
 			one.CodesWas = lists.AppendNew(one.CodesWas, fuzz.SymptomOf(&saved).Fields.CodesWas...)
-			file, err := scenarios.Parse(fmt.Sprintf("%s:%d", saved.Path, saved.Place), []byte(saved.Scenario))
-			if saved.Scenario == "" { // an early release saved only the seed
-				fuzz.UpdateSeedOnly(&saved)
-				file, err = scenarios.LoadFor(l.Subject, cmdline.ScenarioOf(saved.Replay))
-			}
+			record, err := l.OfResults(saved.Path, saved)
 			if err != nil {
 				return nil, err
 			}
-			one.Examples = append(one.Examples, Example{
-				File: file, Seeds: []uint64{saved.Seed}, Faults: saved.Faults, Situations: saved.Situations,
-			})
+			one.Examples = append(one.Examples, record.example())
 		}
 	}
 	return all, nil
@@ -306,13 +298,9 @@ func (l *Loader) failuresOfFile(path string) ([]Finding, error) {
 
 // failureOfScenario returns the violation that a scenario expects, or else a failure that matches any violation.
 func (l *Loader) failureOfScenario(file scenarios.File) Finding {
-	var one Finding
 	seeds := file.Scenario.Seeds
-	for _, e := range file.Scenario.Expect {
-		if v, ok := e.Want.(script.Violates); ok {
-			one.Check, one.Code = v.Property, v.Code
-		}
-	}
+	record := l.OfScenario(file, append(slices.Clip(l.Seeds), seeds[0].First)[0])
+	one := Finding{Check: record.Symptom.Check, Code: record.Symptom.Code}
 	// shrink lists the first seeds only if all of them fail. A single seed was selected for failing.
 	if one.Check != "" && len(seeds) == 1 && seeds[0].First == 1 && seeds.Len() > 1 {
 		one.Rate = Rate{Failed: seeds.Len(), Runs: seeds.Len()}
@@ -325,17 +313,24 @@ func (l *Loader) failureOfScenario(file scenarios.File) Finding {
 		example.Listed = nil // as for run --seed; the default seeds would take far longer than the retest itself
 	}
 	one.Examples = []Example{example}
+	// The scenario that failed has to show the fix. The generator's others can refute it, in case that has changed.
+	if len(l.Seeds) > 0 && record.Fallback.Scenario != nil && cases.At(file.Path) == nil {
+		one.Examples[0].File, example.edited = record.File, true
+		one.Examples = append(one.Examples, example)
+	}
 	return one
 }
 
-// failureOfTrace reads a trace. It records the failed check, so every code of that check matches.
+// failureOfTrace reads a trace. If its code is unknown, every code of its check matches.
 func (l *Loader) failureOfTrace(t *scenarios.Trace) ([]Finding, error) {
 	if _, err := l.Subject.Plays(t.Subject); err != nil {
 		return nil, fmt.Errorf("cannot retest %s: %w", t.File.Path, err)
 	}
-	check, err := tell.RecordedFailure(t.File.Path)
-	if err != nil || check == "" {
+	record, err := l.OfTrace(t)
+	if err != nil || record.ID() == "" {
 		return nil, err
 	}
-	return []Finding{{Check: check, Build: t.Subject, Examples: []Example{{File: t.File, Seeds: []uint64{t.Seed}}}}}, nil
+	s, example := record.Symptom, record.example()
+	example.Seeds = lists.AppendNew(example.Seeds, l.Seeds...)
+	return []Finding{{Check: s.Check, Code: s.Code, Build: t.Subject, Examples: []Example{example}}}, nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/cases"
@@ -63,7 +64,9 @@ func (f *Finding) missing(e *Example, r *scenarios.Result, continued bool) strin
 			return o.Describe()
 		}
 	}
-	if !r.ElectionsUnknown && r.Elections == 0 && f.Check != script.NoPanic && f.Check != verdict.Determinism {
+	// A minimal file may leave no quorum, as when its failure is the election of a minority's leader.
+	allowsLeader := !e.minimal() || r.Excused() == ""
+	if leaderless(r) && allowsLeader && f.Check != script.NoPanic && f.Check != verdict.Determinism {
 		return "no leader was elected"
 	}
 	return e.missingFault(r)
@@ -99,6 +102,9 @@ func (f *Finding) unchecked(r *scenarios.Result, continued bool) string {
 	if f.Check == "" || f.Check == verdict.Determinism {
 		return ""
 	}
+	if f.Check == script.Promises {
+		return f.uncheckedPromise(r)
+	}
 	made := r.Obligations.Has(func(o obligation.Obligation) bool {
 		return o.Check == f.Check && o.Kind != obligation.Probe &&
 			(o.State == obligation.Shown || o.State == obligation.Failed)
@@ -112,12 +118,40 @@ func (f *Finding) unchecked(r *scenarios.Result, continued bool) string {
 			return "not tested: " + cmp.Or(o.Check, o.Name) + ": " + o.Reason
 		}
 	}
-	// A program's assertions and commands are checked whether or not a scenario asks for them.
+	// A program's assertions and commands, and a node's reports, are checked whether or not a scenario asks for that.
 	implicit := (f.Check == script.Assertion || f.Check == script.Workload) && r.Shown&capability.Sandboxed != 0
+	implicit = implicit || f.Check == script.Contradiction && r.Shown&capability.Indexes != 0 && !endedStateChecks(r)
 	if !made && !implicit {
 		return f.Check + " was not checked"
 	}
 	return ""
+}
+
+// uncheckedPromise is [Finding.unchecked] for the promises. Every run checks them without an obligation, and its plan
+// lists the parts that it has left out. A failure without a code may belong to any part, so [Gaps] names those.
+func (f *Finding) uncheckedPromise(r *scenarios.Result) string {
+	part, byWire := observe.PromisePart(f.Code)
+	onWire := (byWire || f.Code == "") && r.Shown&capability.Wire != 0
+	for i := range r.Obligations {
+		o := &r.Obligations[i]
+		if o.Kind == obligation.Part && (o.Name == script.Promises || o.Name == part) && (o.Waived || !onWire) {
+			return "not tested: " + o.Name + ": " + o.Reason
+		}
+	}
+	switch {
+	case endedStateChecks(r):
+		return "another failure ended the check of " + f.Check
+	case !onWire && r.Shown&capability.Indexes == 0:
+		return f.Check + " was not checked"
+	}
+	return ""
+}
+
+// endedStateChecks reports whether a failure has ended the checker's model of the nodes.
+func endedStateChecks(r *scenarios.Result) bool {
+	return slices.ContainsFunc(triage.Failures(r), func(one scenarios.Result) bool {
+		return one.Finding != nil && one.Finding.Origin == failure.FromState
+	})
 }
 
 // missingFault names a fault that the old failure may need and that had no effect in a run, or returns "".
@@ -128,10 +162,11 @@ func (e *Example) missingFault(r *scenarios.Result) string {
 		}
 	}
 	// Every entry of a minimal file is necessary.
-	minimal := e.File.Scenario.Violates() != ""
+	minimal := e.minimal()
 	asked, fired := false, false
 	for _, fault := range r.AllFaults {
 		tried := fault.Fired+fault.Refused > 0 // a fix may be to refuse the request
+		tried = tried || minimal && onlyRequested(fault, r)
 		if fault.Asked > 0 && !tried && (minimal || slices.Contains(e.Faults, fault.Kind)) {
 			return "the fault " + fault.Kind + " had no effect"
 		}

@@ -204,19 +204,17 @@ func (t *trial) request(ctx context.Context, seeds script.Seeds) *assess.Row {
 	if len(seeds) == 0 || t.done() {
 		return nil
 	}
-	file, rewritten := t.fileToRun()
+	file, isExtended := t.file, false
+	if t.o.Keep { // these runs also verify the regression test
+		file, isExtended = t.extended()
+	}
 	return t.execute(ctx, func(r *scenarios.Result) bool {
-		if rewritten && triage.Failed(r) { // the answer and its replay are those of the user's file
-			t.execute(ctx, func(own *scenarios.Result) bool {
-				r = own
-				return true
-			}, assess.Test{File: t.file, Seeds: seedList(r.Seed)})
-		}
+		r = t.decisive(ctx, r, isExtended)
 		if r.Interruption != nil && !t.example.Once {
 			t.interrupted = cmp.Or(t.interrupted, r.Interruption.Trial)
 			r = t.tryOtherSteps(ctx, r)
 		}
-		if ctx.Err() != nil && (rewritten || r.Interruption != nil) { // the further runs are incomplete
+		if ctx.Err() != nil && (t.example.minimal() || r.Interruption != nil) { // the further runs are incomplete
 			return false
 		}
 		t.add(r)
@@ -308,6 +306,7 @@ func (t *trial) add(r *scenarios.Result) {
 		return
 	}
 	t.addEvidence(r)
+	t.noteEarlyEnd(r)
 	t.countSituations(r)
 }
 

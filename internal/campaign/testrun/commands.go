@@ -1,8 +1,10 @@
 package testrun
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"runtime/debug"
 	"slices"
@@ -34,6 +36,19 @@ func Commands(program, file string, r *scenarios.Result) string {
 		}
 	}
 	return text
+}
+
+// KeepCommand returns the command that confirms the fix of a run's failure, and writes its regression test to a
+// directory of the tested package.
+func KeepCommand(program, dir string, r *scenarios.Result) string {
+	if absolute, err := filepath.Abs(dir); err == nil {
+		dir = absolute
+	}
+	c := cmdline.Command{
+		Program: goCommand("run", program), Verb: "retest", Scenario: r.File, Seeds: cmdline.Seed(r.Seed),
+		Failure: cmp.Or(verdict.FailureFlag(r.Property, r.Code), r.Property),
+	}
+	return c.With("--keep", dir).String()
 }
 
 // explainCommand returns a line, with its newline, whose command prints the explanation and the source lines of a

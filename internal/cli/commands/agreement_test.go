@@ -210,8 +210,8 @@ func requireFuzzAgrees(t *testing.T, path string, run said) {
 
 func TestRetestRunsTheSeedsOfTheFile(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": impatient + "seeds: 1..5\n"})
-	require.Contains(t, exits(t, console.ExitViolation, "retest x.yaml"), "replay x.yaml --seed 3\n")
-	require.Contains(t, exits(t, console.ExitViolation, "retest x.yaml --seed 5"), "replay x.yaml --seed 3\n")
+	require.Contains(t, exits(t, console.ExitViolation, "retest x.yaml"), "replay x.yaml --seed 3 --failure")
+	require.Contains(t, exits(t, console.ExitViolation, "retest x.yaml --seed 5"), "replay x.yaml --seed 3 --failure")
 }
 
 func TestRetestCountsKnownFailures(t *testing.T) {

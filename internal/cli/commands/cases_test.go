@@ -42,7 +42,8 @@ func TestFailedCaseSaysWhatToTryNext(t *testing.T) {
 	require.Regexp(t, `\n  no-panic +FAIL  5 runs: no-panic/panic\n`, got.out)
 	require.Regexp(t, `  election +not tested .* audit after it failed in 1 of 1 run: no-panic/panic\n`+
 		`  leader failure +FAIL +1 of 1 run: no-panic/panic\n`, got.out)
-	require.Contains(t, got.out, "see what happened: go run ./cmd/mysim replay cases/election --seed 1 --open\n")
+	require.Contains(t, got.out,
+		"see what happened: go run ./cmd/mysim replay cases/election --seed 1 --failure no-panic/panic --open\n")
 }
 
 func TestRunThatTestsNoCaseIsInconclusive(t *testing.T) {

@@ -103,6 +103,8 @@ var replayFields = fieldTable("json-replay", "The fields that replay adds.", [][
 	{"trace", "With --trace: event, at_s, cause, node, from and text of each event."},
 	{"state", "With --at or --event: the nodes, with the state that the subject shows."},
 	{"odds", "With --odds: reruns, certain_event, description and points."},
+	{"recorded", "If a saved seed has lost its failure: that failure and seed, the number of seeds searched, " +
+		"and whether this run has reproduced it."},
 })
 
 var retestFields = fieldTable("json-retest", "The JSON of retest, for each failure.", [][]string{

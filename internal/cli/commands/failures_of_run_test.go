@@ -73,8 +73,8 @@ func TestEveryFailureOfARunIsReported(t *testing.T) {
 	require.Contains(t, got.out, "--failure linearizability/wrong-read explains it")
 	got = mysim(t, asserting(), "replay", "--details", "r.yaml", "--seed", "1", "--failure", "linearizability")
 	require.Contains(t, got.out, "violation\nlinearizability: ")
-	got = mysim(t, asserting(), "replay", "--details", "r.yaml", "--seed", "1", "--failure", "progress")
-	require.Contains(t, got.err, "seed 1 does not fail progress; its failures: "+bootAssertion)
+	got = mysim(t, asserting(), "replay", "--details", "r.yaml", "--seed", "1", "--failure", "unchecked")
+	require.Contains(t, got.err, "seed 1 does not fail unchecked; its failures: "+bootAssertion)
 	require.Equal(t, console.ExitUsage,
 		mysim(t, asserting(), "replay", "--details", "r.yaml", "--seed", "1", "--failure", "porgress").code)
 }

@@ -240,6 +240,9 @@ func fuzzWorlds(ctx context.Context, s console.Streams, f fuzzFlags) error {
 	if s.Remote == nil && !f.corpus.Given {
 		c.Dir = scenarioDir(cmp.Or(f.resume.Value, f.out.Value))
 	}
+	if s.Remote == nil {
+		failed.ResultsFile = cmp.Or(f.resume.Value, f.out.Value)
+	}
 	view, err := render.ObserveFuzz(running, s, c, failed, f.resume.Value, render.Outputs{
 		JSON: f.json, Coverage: f.coverage, JUnit: f.junit.Value, Reports: &f.reports, Mutant: &f.mutant,
 		Details: f.details,

@@ -2,6 +2,7 @@ package commands
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -38,7 +39,7 @@ func TestFailureAroundAScenarioReplays(t *testing.T) {
 	args := strings.Fields(found.Replay)[1:]
 	require.Equal(t, found.Fingerprint, records(t, raftsim(t, append(args, "--json")...).out)[0].Fingerprint)
 
-	seed := args[len(args)-1]
+	seed := args[slices.Index(args, "--seed")+1]
 	printed := raftsim(t, "fuzz", "lease-beyond-bound", "--print", "--seed", seed).out
 	require.NoError(t, os.WriteFile("printed.yaml", []byte(printed), 0o666))
 	require.Equal(t, found.Fingerprint, records(t, raftsim(t, "run", "printed.yaml", "--json").out)[0].Fingerprint)

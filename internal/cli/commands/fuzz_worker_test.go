@@ -70,7 +70,8 @@ func TestScenariosAreSavedBesideResults(t *testing.T) {
 	f := fuzzFlags{strategy: fuzz.Timeouts, now: time.Now, options: warnedRuns(t, panicking())}
 	f.count.Value, f.resume.Value, f.resume.Given = 4, "results/part.jsonl", true
 	got := running(t.Context(), func(ctx context.Context, s console.Streams) error { return fuzzWorlds(ctx, s, f) })
-	require.Contains(t, got.out, "replay results/follow-up-4.yaml --seed 4")
+	require.Contains(t, got.out, "replay results/part.jsonl:3 --seed 4")
+	require.Contains(t, contentOf(t, "results/part.jsonl"), "replay results/follow-up-4.yaml --seed 4")
 	require.FileExists(t, "results/follow-up-4.yaml")
 	written, err := filepath.Glob("*")
 	require.NoError(t, err)

@@ -105,7 +105,7 @@ func TestResumeTakesNoPassFromAnotherBuild(t *testing.T) {
 	attributeToOldBuild(t, "r.jsonl")
 	require.NotContains(t, resume(buggy, console.ExitNothingRan, "--time 1ns"), "tested:")
 	require.NotContains(t, mysim(t, buggy, "merge", "r.jsonl").out, "tested:")
-	require.Regexp(t, `--seed [123]\n(?s:.*)\(3 runs .*: 3 failed;`, resume(buggy, console.ExitViolation, ""))
+	require.Regexp(t, `--seed [123] (?s:.*)\(3 runs .*: 3 failed;`, resume(buggy, console.ExitViolation, ""))
 
 	attributeToOldBuild(t, "r.jsonl")
 	entry := knownEntry.FindString(mysim(t, buggy, "merge", "r.jsonl", "--details").out)

@@ -64,7 +64,9 @@ func TestRunJUnit(t *testing.T) {
 	require.Nil(t, u.Cases[0].Failure)
 	failed := u.Cases[1].Failure
 	require.Regexp(t, `^\d+ of 200 runs failed: leader-elected: no leader was ever elected`, failed.Message)
-	require.Contains(t, failed.Text, "\n  replay: raftsim replay impatient.yaml --seed 3\n  shrink: raftsim shrink impatient.yaml --seed 3\n")
+	require.Contains(t, failed.Text,
+		"\n  replay: raftsim replay impatient.yaml --seed 3 --failure leader-elected/never-elected\n"+
+			"  shrink: raftsim shrink impatient.yaml --seed 3 --failure leader-elected/never-elected\n")
 	require.Equal(t, 5, strings.Count(failed.Text, "replay: "))
 	require.Contains(t, u.Cases[2].Failure.Text, `no seed reached "leader-crashed"`)
 }

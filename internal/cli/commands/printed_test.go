@@ -12,5 +12,5 @@ func TestReportNamesTheProgram(t *testing.T) {
 	mysim(t, broken(), "replay", "calm.yaml", "--seed", "1", "--report", "run.html")
 	page, err := os.ReadFile("run.html")
 	require.NoError(t, err)
-	require.Contains(t, string(page), "go run ./cmd/mysim replay calm.yaml --seed 1 --step")
+	require.Contains(t, string(page), "go run ./cmd/mysim replay calm.yaml --seed 1 --failure no-panic/panic --step")
 }

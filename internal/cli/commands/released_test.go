@@ -46,7 +46,7 @@ func TestReleasedFilesOfAServer(t *testing.T) {
 	require.Equal(t, console.ExitViolation, got.code, got.err)
 	require.Contains(t, got.out, "durable-promises (term-forgotten): 1 run\n  in group _meta_, n1 took part in term 6")
 	require.Contains(t, got.out, "power failures lost unsynced changes to /node/jetstream/")
-	require.Contains(t, got.out, " replay --server nats nats.jsonl:2 --seed 3\n")
+	require.Contains(t, got.out, " replay --server nats nats.jsonl:2 --seed 3 --failure ")
 
 	got = raftsim(t, "merge", "nats.jsonl", "--known", "known.yaml")
 	require.Equal(t, console.ExitPass, got.code, got.out+got.err)

@@ -25,31 +25,28 @@ func followSearch(t *testing.T, output string) said {
 
 func TestOldTraceThatLostItsFailure(t *testing.T) {
 	const trace = "testdata/1ff3bd4/trace.txt"
-	got := raftsim(t, "replay", "--details", trace)
-	require.Equal(t, console.ExitInconclusive, got.code, "a different run that passes is not a pass")
-	require.Regexp(t, `differs from the trace from event \d+ on`, got.err)
-	require.Contains(t, got.err, "the recorded violation of counts no longer shows with seed 101")
-	require.Contains(t, got.out, "quick-failover  seed 101  pass")
-
-	found := followSearch(t, got.err)
+	found := raftsim(t, "replay", trace)
+	require.Regexp(t, `differs from the trace from event \d+ on`, found.err)
+	require.Contains(t, found.err, "seed 101 no longer shows the recorded counts/too-little-progress")
 	require.Equal(t, console.ExitViolation, found.code)
 	require.Contains(t, found.out, "There were 0 commits")
 	_, verdict, _ := strings.Cut(found.out, ", seed ")
 	seed, _, _ := strings.Cut(verdict, ";")
 	require.Equal(t, found.out, raftsim(t, "replay", trace, "--seed", seed).out)
 
-	require.Contains(t, raftsim(t, "shrink", trace).err, "--search")
+	require.Contains(t, raftsim(t, "shrink", trace).out, "violates: counts")
 	require.Contains(t, raftsim(t, "shrink", trace, "--search", "100").out, "violates: counts")
 }
 
 func TestOldMinimalFileThatLostItsFailure(t *testing.T) {
 	const minimal = "testdata/1ff3bd4/minimal.yaml"
-	for _, command := range []string{"run", "replay"} {
-		got := raftsim(t, command, minimal, "--details")
-		require.Equal(t, console.ExitViolation, got.code)
-		require.Contains(t, got.out+got.err, "no longer shows")
-		require.Contains(t, followSearch(t, got.out+got.err).out, "PASS: the scenario expects this failure")
+	const shown = "PASS: the scenario expects this failure"
+	for _, command := range []string{"run ", "replay --seed 1 "} {
+		out := exits(t, console.ExitViolation, command+minimal+" --details")
+		require.Contains(t, out, "no longer shows")
+		require.Contains(t, followSearch(t, out).out, shown)
 	}
+	require.Regexp(t, shown+`(?s:.*)found it again with seed`, exits(t, console.ExitPass, "replay "+minimal))
 	got := raftsim(t, "replay", "--details", minimal, "--search", "1")
 	require.Equal(t, console.ExitInconclusive, got.code)
 	require.Contains(t, got.err, "no seed of 1 violates linearizability")

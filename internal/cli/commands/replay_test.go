@@ -66,8 +66,8 @@ func TestAFileThatExpectsAViolationIsReplayedWithASeedThatShowsIt(t *testing.T) 
 
 	given = raftsim(t, "replay", "--details", "never.yaml", "--seed", "5")
 	require.Equal(t, 1, given.code)
-	given.err = "never.yaml: no seed of 5,1..2 violates leader-elected; using seed 5\n" + given.err
-	require.Equal(t, given, raftsim(t, "replay", "--details", "never.yaml"))
+	require.Regexp(t, `no seed of 5,1..2 violates leader-elected\n.*\nfound it again with seed 3 `,
+		raftsim(t, "replay", "--details", "never.yaml").err)
 
 	require.Equal(t, raftsim(t, "replay", "only.yaml", "--seed", "4"), raftsim(t, "replay", "only.yaml"))
 }

@@ -16,7 +16,8 @@ func TestReplayWritesAReport(t *testing.T) {
 	require.Equal(t, 1, got.code)
 	require.Contains(t, got.err, "report: failed.html")
 	require.Contains(t, contents(t, "failed.html"), "term 1 ended in a split vote between n1, n2 and n3")
-	require.Contains(t, contents(t, "failed.html"), "raftsim replay impatient.yaml --seed 3 --step")
+	require.Contains(t, contents(t, "failed.html"),
+		"raftsim replay impatient.yaml --seed 3 --failure leader-elected/never-elected --step")
 
 	got = raftsim(t, "replay", "calm.yaml", "--seed", "2", "--report", "passed.html")
 	require.Zero(t, got.code)

@@ -167,12 +167,12 @@ func (f *retestFlags) print(
 				Scenario: saved.Examples[i].File.Path, Outcome: e.Outcome, Runs: e.Runs, Reason: e.Reason,
 			}
 			if e.Failed != nil {
-				one.Replay = s.ForOthers(f.mutant.Replay(e.Failed))
+				one.Replay = s.ForOthers(f.replayCommand(saved, &e))
 			}
 			record.Scenarios = append(record.Scenarios, one)
 		}
 		if r.Failed != nil {
-			record.Detail, record.Replay = r.Failed.Line(), s.ForOthers(f.mutant.Replay(r.Failed))
+			record.Detail, record.Replay = r.Failed.Line(), s.ForOthers(f.replayCommand(saved, r))
 		}
 		return s.PrintJSON(record)
 	}
@@ -201,7 +201,7 @@ func (f *retestFlags) print(
 		printRetestScenarios(s, saved, r.Examples)
 	}
 	if r.Failed != nil {
-		s.Printf("  %s\n  replay: %s\n", r.Failed.Line(), s.ForUser(f.mutant.Replay(r.Failed)))
+		s.Printf("  %s\n  replay: %s\n", r.Failed.Line(), s.ForUser(f.replayCommand(saved, r)))
 	}
 	if r.OverLimit {
 		s.Printf("  a minimal file from shrink fails more often, and needs fewer runs\n")
@@ -216,6 +216,15 @@ func (f *retestFlags) print(
 		s.Printf("  kept: %s\n", path)
 	}
 	return nil
+}
+
+// replayCommand returns the command for an answer's failed run. Only the last result has a superseded scenario.
+func (f *retestFlags) replayCommand(saved *retest.Finding, r *retest.Result) cmdline.Command {
+	c := f.mutant.Replay(r.Failed)
+	if r.Superseded && saved.Runs != nil && c.Failure != "" {
+		c.Scenario, c.Seeds = "", ""
+	}
+	return c
 }
 
 // printEvidence says what the answer gone rests on.

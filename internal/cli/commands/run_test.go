@@ -23,8 +23,8 @@ func TestRun(t *testing.T) {
 	require.Equal(t, 1, got.code)
 	require.Regexp(t, `^leader-elected \(never-elected\) in impatient: 2 runs
   no leader was ever elected \(t=0\.300s, event \d+\)
-  replay: raftsim replay impatient\.yaml --seed 3
-  shrink: raftsim shrink impatient\.yaml --seed 3
+  replay: raftsim replay impatient\.yaml --seed 3 --failure leader-elected/never-elected
+  shrink: raftsim shrink impatient\.yaml --seed 3 --failure leader-elected/never-elected
   other seeds: 4
 
 # To accept a failure as known, add its entry to a file and pass that to --known:
@@ -81,7 +81,7 @@ func TestRunJSON(t *testing.T) {
 	require.Equal(t, "violation", failed.Verdict)
 	require.Equal(t, "leader-elected", failed.Property)
 	require.Equal(t, "no leader was ever elected", failed.Detail)
-	require.Equal(t, "raftsim replay impatient.yaml --seed 3", failed.Replay)
+	require.Equal(t, "raftsim replay impatient.yaml --seed 3 --failure leader-elected/never-elected", failed.Replay)
 	calm := all[5]
 	require.Equal(t, "pass", calm.Verdict)
 	require.Empty(t, calm.Property+calm.Detail)

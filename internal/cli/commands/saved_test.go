@@ -26,7 +26,7 @@ func TestResultsAndCorporaOfEarlierReleases(t *testing.T) {
 			got := raftsim(t, "merge", "results.jsonl")
 			require.Equal(t, code, got.code, got.err)
 			if code == console.ExitViolation {
-				require.Contains(t, got.out, "it saved only the seed, which now passes\n  search other seeds: ")
+				require.Contains(t, got.out, "it saved only the seed, which now passes\n")
 			}
 			got = raftsim(t, "fuzz", "--seed", "130094140", "--count", "4", "--resume", "results.jsonl")
 			require.Equal(t, code, got.code, got.err)
@@ -58,7 +58,7 @@ func TestSavedScenarioOutlivesTheBuild(t *testing.T) {
 	require.NoError(t, os.WriteFile("old.jsonl", bytes.ReplaceAll(text, []byte(console.Source()), []byte("v0")), 0o666))
 
 	got := mysim(t, buggy, "merge", "old.jsonl")
-	require.Contains(t, got.out, " replay old.jsonl:0 --seed 1\n")
+	require.Contains(t, got.out, " replay old.jsonl:0 --seed 1 --failure no-panic/panic\n")
 	require.NotContains(t, got.out, "another build", "the run is unchanged")
 	replayed := records(t, mysim(t, buggy, "replay", "old.jsonl:0", "--seed", "1", "--json").out)[0]
 	require.Equal(t, found.Fingerprint, replayed.Fingerprint)
@@ -67,7 +67,7 @@ func TestSavedScenarioOutlivesTheBuild(t *testing.T) {
 	got = mysim(t, &subject.Subject{Name: "mine", Boot: flaky().Boot}, "merge", "old.jsonl")
 	require.Equal(t, console.ExitViolation, got.code)
 	require.Regexp(t, `found by another build, v0; the run now differs from event \d+ on, and passes\n`, got.out)
-	require.Contains(t, got.out, " run old.jsonl:0 --seeds 1..2000\n")
+	require.Contains(t, got.out, " replay old.jsonl:0 --seed 1 --failure no-panic/panic\n")
 }
 
 func TestMergeDoesNotOverwriteItsInput(t *testing.T) {

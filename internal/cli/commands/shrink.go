@@ -57,9 +57,9 @@ own Raft meets an expectation that yours misses, it still meets it in the result
 The result expects the violation, so raftsim run passes on it while the bug exists. Its header says
 where it came from and often names a small change that makes it pass.
 
-FILE is a scenario, a trace from raftsim replay --trace, a name printed by a fuzzer (such as
-fuzz-timeouts:0101640f) or a file under testdata/fuzz. --seed, --search and --failure work as in
-replay. Without FILE, shrink takes the first failure of the last result.`,
+FILE is a scenario, a trace, a name printed by a fuzzer (such as night.jsonl:9) or a file under
+testdata/fuzz. Without FILE, shrink takes the first failure of the last result. --seed, --search,
+--failure and the search for a saved failure work as in replay.`,
 		Example: `  raftsim shrink my.yaml --seed 173                   print the scenario
   raftsim shrink my.yaml --seed 173 -o minimal.yaml   write it to a file
   raftsim shrink trace.txt -o minimal.yaml`,
@@ -140,31 +140,49 @@ func (f *shrinkFlags) spare() error {
 	return fmt.Errorf("%s exists; use --force to overwrite it", f.out.Value)
 }
 
+// reproduce returns the result of the run to shrink. A signal cancels its runs, and --time abandons them.
+func (f *shrinkFlags) reproduce(
+	searching, signaled context.Context, s console.Streams, run *load.Run,
+) (*scenarios.Result, error) {
+	o := f.options
+	o.Canceled = signaled.Err
+	var result *scenarios.Result
+	var err error
+	finished := abandon.Do(searching, func() {
+		result, err = run.Find(s, &f.mutant, o)
+		if result == nil && err == nil {
+			result = new(run.File.Run(run.Seed, run.With(o)))
+		}
+	})
+	if !finished || signaled.Err() != nil {
+		s.Sayf("%v\n", errNotReproduced)
+		return nil, console.Exit(console.ExitInconclusive)
+	}
+	return result, err
+}
+
 func shrinkRun(ctx context.Context, s console.Streams, path string, f shrinkFlags) error {
 	run, err := f.Resolve(ctx, s, path, &f.mutant, f.options)
 	if err != nil {
 		return err
 	}
-	file, seed := run.File, run.Seed
-	f.options = run.With(f.options)
 	f.options.Mutant = mutant.Built
 	searching, signaled, release := f.limit(ctx)
 	defer release()
-	first := f.options
-	first.Canceled = signaled.Err
-	original, finished := abandon.Call(searching, func() scenarios.Result { return file.Run(seed, first) })
-	if !finished || original.Verdict == scenarios.Stopped {
-		s.Sayf("%v\n", errNotReproduced)
-		return console.Exit(console.ExitInconclusive)
+	original, err := f.reproduce(searching, signaled, s, &run)
+	if err != nil {
+		return err
 	}
+	file, seed := run.File, run.Seed
+	f.options = run.With(f.options)
 	if original.Fatal {
 		return fmt.Errorf("cannot shrink %s with seed %d, because it crashes or hangs the process: %s",
 			file.Path, seed, original.Detail)
 	}
-	if run.LacksFailure(s, &original) {
+	run.ReportLoss(s, original, &f.mutant)
+	if run.LacksSelected(original) {
 		return console.Exit(console.ExitNothingRan)
 	}
-	run.LostFailure(s, &original, &f.mutant)
 	sound, end, err := mutant.AskUnmutated()
 	if err != nil {
 		return err
@@ -192,7 +210,7 @@ func shrinkRun(ctx context.Context, s console.Streams, path string, f shrinkFlag
 		s.Sayf("%v\n", err)
 		return console.Exit(console.ExitInconclusive)
 	}
-	if reason := whyInconclusive(&original); err != nil && reason != "" {
+	if reason := whyInconclusive(original); err != nil && reason != "" {
 		s.Sayf("%s with seed %d: the run is inconclusive, so there is nothing to shrink: %s\n", file.Path, seed, reason)
 		return console.Exit(console.ExitInconclusive)
 	}
@@ -213,7 +231,9 @@ func shrinkRun(ctx context.Context, s console.Streams, path string, f shrinkFlag
 		phrase.Count(m.Scenario.Cluster.Nodes, "node"), phrase.Count(m.Runs, "run"), m.Result.Line())
 	if f.out.Given {
 		m.Result.File = f.out.Value
-		s.SayVerbatimf("  replay: %s\n", s.ForUser(verdict.ReplayCommand(&m.Result))) // the file names its mutant
+		replay := verdict.ReplayCommand(&m.Result) // the file names its mutant
+		replay.Failure = m.Result.ID
+		s.SayVerbatimf("  replay: %s\n", s.ForUser(replay))
 	}
 	if signaled.Err() != nil {
 		s.Sayf("interrupted; this is the smallest scenario so far\n")

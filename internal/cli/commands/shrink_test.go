@@ -18,7 +18,7 @@ func TestShrink(t *testing.T) {
 	require.Zero(t, got.code, got.err)
 	require.Empty(t, got.out)
 	require.Regexp(t, `^0 entries, 3 nodes, after \d+ runs: leader-elected: no leader was ever elected \(t=.*\)
-  replay: raftsim replay minimal.yaml --seed 3
+  replay: raftsim replay minimal.yaml --seed 3 --failure leader-elected/never-elected
 $`, got.err)
 	require.Zero(t, raftsim(t, "run", "minimal.yaml").code)
 
@@ -86,9 +86,7 @@ func TestTheInputOfAGoFuzzTestIsShrunk(t *testing.T) {
 		got = raftsim(t, "run", "--details", name, "--seed", "1")
 		require.Zero(t, got.code, got.err)
 
-		// go test plays with seed 1.
-		require.Equal(t, raftsim(t, "replay", "--details", name, "--seed", "1"), raftsim(t, "replay", "--details", name))
-		got = raftsim(t, "shrink", name)
+		got = raftsim(t, "shrink", name, "--seed", "1")
 		require.Equal(t, 4, got.code)
 		require.Equal(t, name+" with seed 1: the run passes, so there is nothing to shrink\n", got.err)
 	}

@@ -58,13 +58,14 @@ func TestAFailureOfASubject(t *testing.T) {
 	got := mysim(t, broken(), "run", "--details", "calm.yaml", "--seed", "2")
 	require.Equal(t, console.ExitViolation, got.code)
 	require.Contains(t, got.out,
-		"\n  replay: go run ./cmd/mysim replay calm.yaml --seed 2\n  shrink: go run ./cmd/mysim shrink calm.yaml --seed 2\n")
+		"\n  replay: go run ./cmd/mysim replay calm.yaml --seed 2 --failure no-panic/panic\n"+
+			"  shrink: go run ./cmd/mysim shrink calm.yaml --seed 2 --failure no-panic/panic\n")
 
 	got = mysim(t, broken(), "run", "calm.yaml", "--seed", "2", "--json")
 	var r map[string]any
 	require.NoError(t, json.Unmarshal([]byte(got.out), &r))
 	require.Equal(t, "mine v1", r["subject"])
-	require.Equal(t, "go run ./cmd/mysim replay calm.yaml --seed 2", r["replay"])
+	require.Equal(t, "go run ./cmd/mysim replay calm.yaml --seed 2 --failure no-panic/panic", r["replay"])
 
 	trace := mysim(t, broken(), "replay", "calm.yaml", "--seed", "2", "--trace")
 	require.Equal(t, console.ExitViolation, trace.code)
@@ -94,13 +95,13 @@ func TestAFailureOfASubject(t *testing.T) {
 
 	got = mysim(t, broken(), "fuzz", "--count", "3", "--out", "found.jsonl")
 	require.Equal(t, console.ExitViolation, got.code)
-	require.Contains(t, got.out, "  replay: go run ./cmd/mysim replay fuzz --seed ")
+	require.Contains(t, got.out, "  replay: go run ./cmd/mysim replay found.jsonl:")
 	found, err := os.ReadFile("found.jsonl")
 	require.NoError(t, err)
 	require.Contains(t, string(found), `"subject":"mine v1"`)
-	require.Contains(t, string(found), `"replay":"go run ./cmd/mysim replay fuzz --seed 1"`)
+	require.Contains(t, string(found), `"replay":"go run ./cmd/mysim replay fuzz --seed 1 --failure no-panic/panic"`)
 	require.Contains(t, mysim(t, broken(), "merge", "found.jsonl").out,
-		"  replay: go run ./cmd/mysim replay fuzz --seed ")
+		"  replay: go run ./cmd/mysim replay found.jsonl:")
 	require.Contains(t, mysim(t, mine("v2"), "fuzz", "--resume", "found.jsonl").err,
 		`was started with the subject "mine v1", not "mine v2"`)
 }

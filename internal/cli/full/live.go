@@ -186,7 +186,7 @@ func (f *liveFlags) folder() (string, error) {
 // again returns the command that injects the same faults. With real nodes, that is not the same run.
 func (f *liveFlags) again(r *scenarios.Result) cmdline.Command {
 	c := verdict.ReplayCommand(r)
-	c.Verb = "live"
+	c.Verb, c.Failure = "live", ""
 	if f.compose {
 		c = c.With("--compose")
 	}

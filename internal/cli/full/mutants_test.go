@@ -114,7 +114,8 @@ func TestMutantFlag(t *testing.T) {
 	broken, code := run("run", "chaos-5", "--seed", "1", "--json", "--mutant", "quorum-third")
 	require.Equal(t, 1, code)
 	require.Equal(t, "violation", broken.Verdict)
-	require.Equal(t, "raftsim replay scenarios/bench/chaos-5.yaml --seed 1 --mutant quorum-third", broken.Replay)
+	require.Regexp(t, `^raftsim replay scenarios/bench/chaos-5.yaml --seed 1 --failure \S+ --mutant quorum-third$`,
+		broken.Replay)
 	again, code := run(append(strings.Fields(broken.Replay)[1:], "--json")...)
 	require.Equal(t, 1, code)
 	require.Equal(t, broken.Fingerprint, again.Fingerprint)
@@ -163,7 +164,8 @@ func TestMutantsScoreboard(t *testing.T) {
 	got := raftsim(t, "mutants", "quorum-third", harmless, "--hunts", "2", "--most-seeds", "3")
 	require.Equal(t, 1, got.code)
 	require.Regexp(t,
-		`\nquorum-third, first failure: raftsim replay \S+ --seed \d+ --mutant quorum-third\nsurvived: harmless\n$`, got.out)
+		`\nquorum-third, first failure: raftsim replay \S+ --seed \d+ --failure \S+ --mutant quorum-third\n`+
+			`survived: harmless\n$`, got.out)
 	lines := strings.Split(strings.TrimSpace(got.out), "\n")
 	require.Len(t, lines, 5)
 	require.Regexp(t, `^mutant +caught +by +meant for +seeds \(median, range\) +without that check$`, lines[0])

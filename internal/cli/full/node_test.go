@@ -66,8 +66,8 @@ func TestEveryLineNamesTheNode(t *testing.T) {
 	require.NoError(t, os.Link(program, "a node.wasm"))
 	got := raftsim(t, "run", "--details", "--node", "a node.wasm", "crashing.yaml", "--seed", "1")
 	require.Equal(t, console.ExitViolation, got.code, got.err)
-	require.Contains(t, got.out, "replay: raftsim replay --node 'a node.wasm' crashing.yaml --seed 1\n")
-	require.Contains(t, got.out, "shrink: raftsim shrink --node 'a node.wasm' crashing.yaml --seed 1\n")
+	require.Contains(t, got.out, "replay: raftsim replay --node 'a node.wasm' crashing.yaml --seed 1 --failure ")
+	require.Contains(t, got.out, "shrink: raftsim shrink --node 'a node.wasm' crashing.yaml --seed 1 --failure ")
 	got = raftsim(t, "replay", "--details", "--node=a node.wasm", "crashing.yaml", "--seed", "1")
 	require.Equal(t, console.ExitViolation, got.code, got.err)
 	require.Regexp(t, `client \d .* after client \d's write of \S+ was acknowledged; n1 answered.*

@@ -37,8 +37,8 @@ func Saved(s console.Streams, known *triage.Known) *retest.Loader {
 		Subject: s.Subject, Known: known, Notef: s.Sayf,
 		Scenarios: func(path string) ([]scenarios.File, error) { return Scenarios(s, []string{path}) },
 		Scenario: func(path string) (scenarios.File, error) {
-			if file, saved, err := loadSaved(s, path); saved {
-				return file, err
+			if record, saved, err := loadSaved(s, path, ""); saved {
+				return record.File, err
 			}
 			return retest.LoadScenario(s.Subject, path)
 		},
@@ -62,10 +62,7 @@ func (f *Selection) Path(s console.Streams, args []string) (string, error) {
 			ids = append(ids, finding.Runs[0].ID())
 			continue
 		}
-		f.failure = run.Selector
-		if !f.seed.Given && !f.search.Given {
-			f.seed.Value, f.seed.Given, f.remembered = run.Seed, true, true
-		}
+		f.failure, f.remembered = "", run
 		s.SayVerbatimf("the last result has %s in %s --seed %d\n", run.ID(), cmdline.Quote(run.Path), run.Seed)
 		return run.Path, nil
 	}

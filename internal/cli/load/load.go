@@ -7,19 +7,15 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/assess"
-	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/model/script"
-	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
 
@@ -81,8 +77,11 @@ func Tests(s console.Streams, paths []string, otherInputs ...string) ([]assess.T
 
 // loadNamed reads one file, group or directory. It prints any errors, and reports whether there were none.
 func loadNamed(s console.Streams, path string, otherInputs []string) ([]assess.Test, bool) {
-	file, saved, err := loadSaved(s, path)
-	tests, note := assess.TestsOf(file), ""
+	record, saved, err := loadSaved(s, path, "")
+	if saved && err == nil && record.Text == "" {
+		err = fmt.Errorf("%s was saved by a release that kept only the seed; try %s", path, record.Replay())
+	}
+	tests, note := assess.TestsOf(record.File), ""
 	if !saved {
 		tests, note, err = assess.Load(s.Subject, path)
 	}
@@ -179,41 +178,6 @@ func sayBadScenario(s console.Streams, err error) {
 		return
 	}
 	s.Sayf("raftsim: %v\n", err)
-}
-
-// savedName matches the name of a scenario saved in a results file: the file and the run's index, "night.jsonl:172".
-var savedName = regexp.MustCompile(`^(.+):(\d+)$`)
-
-// loadSaved loads the scenario of a failure from a results file. It reports false if name does not have that form.
-func loadSaved(s console.Streams, name string) (scenarios.File, bool, error) {
-	m := savedName.FindStringSubmatch(name)
-	if m == nil || userfile.IsRegular(name) || !userfile.IsRegular(m[1]) {
-		return scenarios.File{}, false, nil
-	}
-	var saved fuzz.Failure
-	header, err := fuzz.ReadFailures(m[1], func(f *fuzz.Failure) {
-		if strconv.FormatUint(f.Place, 10) == m[2] {
-			saved = *f
-		}
-	})
-	switch {
-	case err != nil:
-	case saved.Verdict == "":
-		err = fmt.Errorf("%s has no failure with index %s; raftsim merge %s lists its failures", m[1], m[2],
-			cmdline.Quote(m[1]))
-	case saved.Scenario == "":
-		fuzz.UpdateSeedOnly(&saved)
-		err = fmt.Errorf("%s was saved by a release that kept only the seed; try %s", name, saved.Replay)
-	}
-	if err != nil {
-		return scenarios.File{}, true, err
-	}
-	if _, err := s.Subject.Plays(header.Subject); err != nil {
-		fuzz.SetScenario(&saved, name)
-		return scenarios.File{}, true, fmt.Errorf("cannot run %s: %w; try %s", name, err, saved.Replay)
-	}
-	file, err := scenarios.Parse(name, []byte(saved.Scenario))
-	return file, true, err
 }
 
 // CompleteFiles offers the shipped scenarios and lets the shell offer files.

@@ -5,22 +5,23 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/campaign/retest"
 	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/mutant"
 	"raftsim/internal/cli/option"
-	"raftsim/internal/engine/verdict"
 	tell "raftsim/internal/explain"
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/clihelp"
-	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
 
@@ -33,8 +34,8 @@ type Selection struct {
 	search option.Optional[int]
 	// failure is the ID or the check of one of the run's failures.
 	failure string
-	// remembered is set if the last result has selected the run.
-	remembered bool
+	// remembered is the run that the last result has selected, or nil.
+	remembered *retest.FailedRun
 }
 
 // Add declares --seed, --search and --failure.
@@ -42,22 +43,33 @@ func (f *Selection) Add(cmd *cobra.Command) {
 	option.AddOptional(cmd, &f.seed, "seed", "seed", option.ReadSeed, "seed of the run (default: the file's only seed)")
 	option.AddOptional(cmd, &f.search, "search", "n", option.ReadCount(maxSearch),
 		"search seeds 1 to n for the failure that FILE records")
-	cmd.Flags().StringVar(&f.failure, "failure", "", "continue after other failures until this one: `check[/code]`")
+	cmd.Flags().StringVar(&f.failure, "failure", "",
+		"the failure to show, if necessary with another seed: `check[/code]`")
 }
 
 // Run is a selected run.
 type Run struct {
 	File scenarios.File
 	Seed uint64
+	// Remembered is set if the run failed in the last result.
+	Remembered bool
+	// Recovery is set by [Run.Find] if the recorded seed no longer shows its failure.
+	Recovery *Recovery
+
 	// origin is the scenario's original path if the run comes from a trace.
 	origin string
-	// stale is set if the run comes from a trace that it no longer matches.
-	stale *tell.Divergence
-	// failure and tolerated are the run's [scenarios.Options].Failure and Continue.
-	failure   string
-	tolerated []string
-	// remembered is set if the run failed in the last result.
-	remembered bool
+	// failure and tolerated are the run's [scenarios.Options].Failure and Continue. traced is the Failure of a trace, and
+	// selected is that or the value of --failure.
+	failure, traced, selected string
+	tolerated                 []string
+	// record is the failure to show, or nil if exactly this run is wanted.
+	record *retest.Record
+	// seeds, if not nil, are tried first. With onlySeeds, no others are.
+	seeds     script.Seeds
+	onlySeeds bool
+	// required makes a pass without the failure inconclusive. Scripts rely on exit code 0 for a run of a results file and
+	// for a fuzzer's input, so it is not set for those.
+	required bool
 }
 
 // Generated reports whether the scenario comes from a generator, so that the user has never seen its lines.
@@ -74,19 +86,6 @@ func (r *Run) With(o scenarios.Options) scenarios.Options {
 	return o
 }
 
-// LacksFailure reports whether a complete run does not have the selected failure, and says so.
-func (r *Run) LacksFailure(s console.Streams, res *scenarios.Result) bool {
-	if isSelected(res, r.failure) || res.Verdict == scenarios.Stopped {
-		return false
-	}
-	var ids []string
-	for _, one := range res.Split() {
-		ids = append(ids, one.ID)
-	}
-	s.Sayf("seed %d does not fail %s; its failures: %s\n", r.Seed, r.failure, cmp.Or(strings.Join(ids, ", "), "none"))
-	return true
-}
-
 // RequireCheck rejects a value of --failure that names neither a property nor one of the other checks.
 func RequireCheck(id string, others ...string) error {
 	check, _, _ := strings.Cut(id, "/")
@@ -96,7 +95,8 @@ func RequireCheck(id string, others ...string) error {
 	return nil
 }
 
-// Resolve selects a run from a scenario or a trace. If the file names a mutant, it switches to that build.
+// Resolve selects a run, and the failure that [Run.Find] is to look for. If the file names a mutant, it switches to
+// that build.
 func (f *Selection) Resolve(ctx context.Context, s console.Streams, path string, m *mutant.Flag,
 	o scenarios.Options) (Run, error) {
 	if f.seed.Given && f.search.Given {
@@ -105,7 +105,38 @@ func (f *Selection) Resolve(ctx context.Context, s console.Streams, path string,
 	if err := RequireCheck(f.failure, string(scenarios.Error), failure.CannotCheck.Check); err != nil {
 		return Run{}, err
 	}
-	o.Mutant, o.Failure = mutant.Built, f.failure
+	run, err := f.open(ctx, s, path, m, o)
+	if err != nil {
+		return Run{}, err
+	}
+	console.LeaveSignals()
+	if f.seed.Given && f.seed.Value != run.Seed {
+		run.Seed, run.record, run.required, run.Remembered = f.seed.Value, nil, false, false
+	}
+	run.selected = cmp.Or(f.failure, run.traced)
+	run.failure = run.selected
+	if run.record == nil && (f.failure != "" || f.search.Given) {
+		run.record = new(Saved(s, nil).OfScenario(run.File, run.Seed))
+	}
+	if f.failure != "" {
+		run.record.Selector, run.required = f.failure, true
+	}
+	switch {
+	case f.search.Given:
+		run.seeds, run.onlySeeds = script.Seeds{{First: 1, Last: uint64(f.search.Value)}}, true
+		if run.origin != "" {
+			run.seeds = slices.Insert(run.seeds, 0, script.SeedRange{First: run.Seed, Last: run.Seed})
+		}
+	case run.record != nil && !run.record.Searchable():
+		run.record = nil
+	}
+	return run, nil
+}
+
+// open loads the run of the last result, a trace, a results file or a scenario.
+func (f *Selection) open(
+	ctx context.Context, s console.Streams, path string, m *mutant.Flag, o scenarios.Options,
+) (Run, error) {
 	trace, err := scenarios.OpenTrace(path)
 	if err == nil {
 		defer trace.Close()
@@ -114,125 +145,85 @@ func (f *Selection) Resolve(ctx context.Context, s console.Streams, path string,
 	if !errors.Is(err, scenarios.ErrNoTrace) {
 		return Run{}, err
 	}
+	run, err := f.fromName(s, path)
+	if err != nil {
+		return Run{}, err
+	}
+	return run, m.AsFilesSay(ctx, s, []scenarios.File{run.File})
+}
+
+func (f *Selection) fromName(s console.Streams, path string) (Run, error) {
+	if f.remembered != nil {
+		record, err := Saved(s, nil).OfLastResult(f.remembered)
+		run := Run{File: record.File, Seed: record.Seed, Remembered: true, record: &record, required: true}
+		return run, err
+	}
+	record, saved, err := loadSaved(s, path, f.failure)
+	if saved {
+		return Run{File: record.File, Seed: record.Seed, record: &record}, err
+	}
 	file, err := One(s, path)
 	if err != nil {
 		return Run{}, err
 	}
-	seeds, property := file.Scenario.Seeds, file.Scenario.Violates()
-	if !f.seed.Given && !f.search.Given && seeds.Len() != 1 && property == "" {
+	seeds := file.Scenario.Seeds
+	run := Run{File: file, Seed: seeds[0].First}
+	switch {
+	case f.seed.Given || f.search.Given:
+		return run, nil
+	case seeds.Len() == 1:
+	case file.Scenario.Violates() != "":
+		run.seeds = seeds
+	case !isFuzzerFailure(file):
 		return Run{}, errors.New("--seed is required, because the scenario has several seeds")
 	}
-	if err := m.AsFilesSay(ctx, s, []scenarios.File{file}); err != nil {
-		return Run{}, err
-	}
-	console.LeaveSignals()
-	run := Run{File: file, Seed: seeds[0].First, failure: f.failure, remembered: f.remembered}
-	switch {
-	case f.seed.Given:
-		run.Seed = f.seed.Value
-	case f.search.Given:
-		return f.searchSeeds(s, file, property, o)
-	case seeds.Len() != 1:
-		if !run.find(s, seeds, property, o) {
-			s.Sayf("%s: no seed of %v violates %s; using seed %d\n", file.Path, seeds, property, run.Seed)
-		}
+	if run.seeds != nil || run.expectsFailure(s) || isFuzzerFailure(file) {
+		run.record = new(Saved(s, nil).OfScenario(file, run.Seed))
 	}
 	return run, nil
 }
 
-// find selects the first seed that violates a property, or any property if it is empty. It reports whether one does.
-// A run that cannot be executed also ends the search, so that its error is shown.
-func (r *Run) find(s console.Streams, seeds script.Seeds, property string, o scenarios.Options) bool {
-	done := s.Busy("searching the seeds of " + r.File.Scenario.Name)
-	defer done()
-	for seed := range seeds.All() {
-		res := r.File.Run(seed, o)
-		switch {
-		case res.Verdict == scenarios.Error:
-		case shows(&res, property) && isSelected(&res, o.Failure):
-			done()
-			s.Sayf("%s: seed %d is the first of %v that violates %s\n", r.File.Path, seed, seeds, res.Property)
-		default:
-			continue
-		}
-		r.Seed = seed
-		return true
-	}
-	return false
+// expectsFailure reports whether the scenario expects a violation of this subject. Another may do better than the
+// built-in Raft.
+func (r *Run) expectsFailure(s console.Streams) bool {
+	sc := r.File.Scenario
+	return sc.Violates() != "" && (sc.Subject != "" || s.Subject.Capabilities().Has(capability.Reference))
 }
 
-// shows reports whether a run violated a property, or any property if it is empty.
-func shows(r *scenarios.Result, property string) bool {
-	return r.Property != "" && r.Verdict != scenarios.Inconclusive && isSelected(r, property)
-}
-
-// searchSeeds implements --search.
-func (f *Selection) searchSeeds(s console.Streams, file scenarios.File, property string, o scenarios.Options) (Run,
-	error) {
-	run, seeds := Run{File: file, failure: o.Failure}, script.Seeds{{First: 1, Last: uint64(f.search.Value)}}
-	if run.find(s, seeds, property, o) {
-		return run, nil
-	}
-	s.Sayf("%s: no seed of %v violates %s; the failure is fixed, or needs a longer --search\n",
-		file.Path, seeds, cmp.Or(o.Failure, property, "any property"))
-	return run, console.Exit(console.ExitInconclusive)
+// isFuzzerFailure reports whether a file is an input in the directory in which go test -fuzz saves those that fail.
+func isFuzzerFailure(file scenarios.File) bool {
+	path, err := filepath.Abs(file.Path)
+	return err == nil && file.Source == nil && userfile.IsRegular(path) &&
+		strings.Contains(filepath.ToSlash(path), "/testdata/fuzz/")
 }
 
 // fromTrace selects the run of a trace, and warns if it now differs.
 func (f *Selection) fromTrace(
 	ctx context.Context, s console.Streams, t *scenarios.Trace, m *mutant.Flag, o scenarios.Options,
 ) (Run, error) {
-	run := Run{
-		File: t.File, Seed: t.Seed, origin: t.Source, failure: cmp.Or(f.failure, t.Failure), tolerated: t.Continue,
-	}
-	o = run.With(o)
+	run := Run{File: t.File, Seed: t.Seed, origin: t.Source, traced: t.Failure, tolerated: t.Continue}
 	if err := m.AsTraceSays(ctx, s, t); err != nil {
 		return run, err
 	}
 	console.LeaveSignals()
 	if f.seed.Given && f.seed.Value != t.Seed {
-		run.Seed = f.seed.Value
-		s.Sayf("%s records seed %d; running its scenario with seed %d\n", t.File.Path, t.Seed, run.Seed)
+		s.Sayf("%s records seed %d; running its scenario with seed %d\n", t.File.Path, t.Seed, f.seed.Value)
 		return run, nil
 	}
-	if err := t.Verify(o, console.Source()); !errors.As(err, &run.stale) {
+	o.Mutant = mutant.Built
+	var stale *tell.Divergence
+	if err := t.Verify(o, console.Source()); errors.As(err, &stale) {
+		s.Sayf("%v\n", stale)
+		run.required = !stale.Passed
+	} else if err != nil {
 		return run, err
 	}
-	s.Sayf("%v\n", run.stale)
-	if !f.search.Given {
+	record, err := Saved(s, nil).OfTrace(t)
+	if record.ID() != "" {
+		run.record = &record
+	}
+	if errors.Is(err, tell.ErrNoEnding) {
 		return run, nil
 	}
-	if res := t.File.Run(t.Seed, o); shows(&res, run.stale.Property) {
-		return run, nil
-	}
-	return f.searchSeeds(s, t.File, run.stale.Property, o)
-}
-
-// LostFailure reports whether a run no longer shows the failure that its file records. If so, it says how to find the
-// failure again.
-func (r *Run) LostFailure(s console.Streams, res *scenarios.Result, m *mutant.Flag) bool {
-	if r.remembered && res.Verdict == scenarios.Pass {
-		s.Sayf("this run no longer fails, but any edit gives a seed another run; check the fix with raftsim retest\n")
-		return true
-	}
-	property := r.File.Scenario.Violates()
-	recorded := res.Property == scenarios.ExpectedViolation
-	if r.stale != nil && !r.stale.Passed {
-		property, recorded = r.stale.Property, true
-	}
-	if !recorded || shows(res, property) || res.Verdict == scenarios.Stopped {
-		return false
-	}
-	if property == "" {
-		s.Sayf("the trace does not record how its run ended\n")
-	} else {
-		s.Sayf("the recorded violation of %s no longer shows with seed %d; other seeds may show it\n", property, r.Seed)
-	}
-	s.SayVerbatimf("  search: %s\n", s.ForUser(cmdline.SearchCommand(m.Replay(res))))
-	return true
-}
-
-// isSelected reports whether a result describes the failure that --failure names, if it names one.
-func isSelected(r *scenarios.Result, name string) bool {
-	return name == "" || verdict.IsNamed(r, name)
+	return run, err
 }

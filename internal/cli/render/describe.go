@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/load"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/phrase"
@@ -14,12 +15,16 @@ import (
 )
 
 // Describe prints the verdict and size of a run. It does not repeat an expected violation that has been explained.
-func Describe(s console.Streams, file scenarios.File, r *scenarios.Result, isGenerated, explained bool) {
+func Describe(s console.Streams, run *load.Run, r *scenarios.Result, explained bool) {
 	decision, word := assess.DecideRun(r), r.Verdict
 	if word == scenarios.Pass {
 		word = scenarios.Verdict(decision.Outcome)
 	}
-	s.Printf("%s  seed %d  %s\n", r.Scenario, r.Seed, s.Paint(console.VerdictColor(word), string(word)))
+	outcome := s.Paint(console.VerdictColor(word), string(word))
+	if run.Lost() && r.Verdict == scenarios.Pass {
+		outcome = s.Paint(console.Yellow, "not reproduced")
+	}
+	s.Printf("%s  seed %d  %s\n", r.Scenario, r.Seed, outcome)
 	if r.Verdict != scenarios.Pass && r.Verdict != scenarios.Stopped {
 		line := r.Line()
 		if rest, ok := strings.CutPrefix(line, r.Property+": "); ok && r.Property != "" {
@@ -48,7 +53,7 @@ func Describe(s console.Streams, file scenarios.File, r *scenarios.Result, isGen
 	s.Printf("  %s, %d with unknown outcome, fingerprint %016x\n", phrase.Count(r.Ops, "operation"), r.OpsUnknown,
 		r.Fingerprint)
 	printLegend(s, "  ", len(r.Services))
-	early := printRunGaps(s, file, r, isGenerated)
+	early := printRunGaps(s, run.File, r, run.Generated())
 	var account triage.Account
 	account.Add(r)
 	printChecks(s, &account, account.Gaps())

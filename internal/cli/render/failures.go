@@ -27,6 +27,8 @@ import (
 type Failures struct {
 	fuzz.Report
 	Accepted *triage.Known
+	// ResultsFile is the file to which this command writes its failures, or "".
+	ResultsFile string
 	// listSeeds adds a few more failing seeds to each group's example.
 	listSeeds bool
 	// warnings holds those of all runs, which an entry may accept too.
@@ -134,7 +136,7 @@ func (all *Failures) printLibraryBugs(s console.Streams, entry int) {
 	for _, g := range all.Groups {
 		if bug := library.Describe(&g.Failures[0].Fields); g.Known == entry && bug != nil {
 			s.Printf("%s; %s: %s\n  replay: %s\n", bug[0], g.Title(), phrase.Count(g.Count, "run"),
-				s.Stored(fuzz.ReplayOf(&g.Failures[0])))
+				s.Stored(all.replayOf(&g.Failures[0])))
 		}
 	}
 }
@@ -154,13 +156,13 @@ func (all *Failures) printGroup(s console.Streams, g *fuzz.Group) {
 	for _, note := range all.advice(s, g) {
 		s.Printf("  %s\n", note)
 	}
-	s.Printf("  replay: %s\n", s.Stored(fuzz.ReplayOf(example)))
+	s.Printf("  replay: %s\n", s.Stored(all.replayOf(example)))
 	if example.Shrink != "" && g.Verdict == string(scenarios.Violation) {
-		s.Printf("  shrink: %s\n", s.Stored(fuzz.ShrinkOf(example)))
+		s.Printf("  shrink: %s\n", s.Stored(all.shrinkOf(example)))
 	}
 	if g.Property == scenarios.ExpectedViolation {
 		s.Printf("  the expected violation no longer shows with this seed; other seeds may show it\n")
-		s.Printf("  search: %s\n", cmdline.SearchCommand(s.Stored(fuzz.ReplayOf(example))))
+		s.Printf("  search: %s\n", cmdline.SearchCommand(s.Stored(all.replayOf(example))))
 	}
 	if all.listSeeds && g.Count > 1 {
 		s.Printf("  other seeds: %s\n", otherSeeds(g))
@@ -221,7 +223,7 @@ func (all *Failures) printKnown(s console.Streams) {
 		for _, g := range all.Groups {
 			if g.Known == i+1 {
 				count += g.Count
-				replay = fuzz.ReplayOf(&g.Failures[0])
+				replay = all.replayOf(&g.Failures[0])
 			}
 		}
 		for _, w := range warnings {

@@ -29,7 +29,7 @@ func (all *Failures) printBug(s console.Streams, bug *fuzz.Bug) {
 		example := &g.Failures[0]
 		s.Printf("  also as %s: %s\n", g.Title(), phrase.Count(g.Count, "run"))
 		s.Printf("    %s\n", strings.TrimPrefix(example.Line, g.Property+": "))
-		s.Printf("    replay: %s\n", s.Stored(fuzz.ReplayOf(example)))
+		s.Printf("    replay: %s\n", s.Stored(all.replayOf(example)))
 		all.printNotes(s, g, "    ")
 	}
 	s.Printf("\n")

@@ -1,19 +1,29 @@
 package render
 
 import (
+	"fmt"
+	"os"
 	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/fuzz"
-	"raftsim/internal/cli/console"
 )
 
-func TestSearchHintChangesOnlyArguments(t *testing.T) {
-	f := &fuzz.Failure{Replay: "raftsim replay --node 'a replay b' 'x --seed 1.yaml' --seed 5 --failure y --mutant m"}
-	require.Equal(t, "search other seeds: raftsim run --node 'a replay b' 'x --seed 1.yaml' --seeds 1..2000 --mutant m",
-		searchHint(console.Streams{}, f))
+func TestCommandNamesOnlyASavedRun(t *testing.T) {
+	const command = "raftsim replay --node 'a replay b' %s --seed 5 --failure no-panic/halt --mutant m"
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("night.jsonl", nil, 0o600))
+	all := &Failures{ResultsFile: "night.jsonl"}
+	all.Next = 4
+	for place, scenario := range map[uint64]string{3: "night.jsonl:3", 4: "'x --seed 1.yaml'"} {
+		f := &fuzz.Failure{
+			Place: place, Verdict: "violation", Property: "no-panic", Code: "halt", Scenario: "duration: 1s",
+			Replay: "raftsim replay --node 'a replay b' 'x --seed 1.yaml' --seed 5 --mutant m",
+		}
+		require.Equal(t, fmt.Sprintf(command, scenario), all.replayOf(f).String())
+	}
 }
 
 func TestOtherSeedsAreListedByScenario(t *testing.T) {

@@ -1,8 +1,10 @@
 package render
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"strings"
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/userfile"
@@ -31,6 +33,33 @@ func useSaved(f *fuzz.Failure) {
 	fuzz.SetScenario(f, fmt.Sprintf("%s:%d", f.Path, f.Place))
 }
 
+func (all *Failures) replayOf(f *fuzz.Failure) cmdline.Command {
+	return all.lasting(fuzz.ReplayOf(f), f)
+}
+
+func (all *Failures) shrinkOf(f *fuzz.Failure) cmdline.Command {
+	return all.lasting(fuzz.ShrinkOf(f), f)
+}
+
+// lasting makes a violation's command name its record, which outlasts a change of the generator. The code stays,
+// because another campaign may replace the file. Stored commands name no results file, since that can move.
+func (all *Failures) lasting(c cmdline.Command, f *fuzz.Failure) cmdline.Command {
+	name := verdict.FailureFlag(f.Property, f.Code)
+	if f.Verdict != string(scenarios.Violation) || name == "" || c.Scenario == "" {
+		return c
+	}
+	c.Failure = cmp.Or(c.Failure, name) // an earlier release stored none
+	path := f.Path
+	if path == "" && f.Place < all.Next { // a run behind an abandoned one is not saved
+		path = all.ResultsFile
+	}
+	// A name such as /dev/stdout means another file in the next command.
+	if f.Scenario != "" && userfile.IsRegular(path) && !strings.HasPrefix(path, "/dev/") {
+		c.Scenario = fmt.Sprintf("%s:%d", path, f.Place)
+	}
+	return c
+}
+
 // Revisit prepares failures that were read from results files for printing. It repeats each example that another build
 // found, and notes if the run now differs.
 func (all *Failures) Revisit(ctx context.Context, s console.Streams, o scenarios.Options) {
@@ -42,10 +71,10 @@ func (all *Failures) Revisit(ctx context.Context, s console.Streams, o scenarios
 		}
 		switch f := &g.Failures[0]; {
 		case f.Arch != "" && f.Arch != abi.Native().Name && g.Known == 0:
-			all.notes[g] = []string{"found on " + f.Arch + "; on this machine the seed gives a different run", searchHint(s, f)}
+			all.notes[g] = []string{"found on " + f.Arch + "; on this machine the seed gives a different run"}
 		case f.Path == "" || f.Source == console.Source() || g.Known != 0 || f.Property == verdict.Determinism:
 		case otherSubject != nil || script.MutantName(f.Mutant) != mutant.Built || ctx.Err() != nil:
-			all.notes[g] = []string{"found by another build, " + f.Source + "; the run may differ now", searchHint(s, f)}
+			all.notes[g] = []string{"found by another build, " + f.Source + "; the run may differ now"}
 		default:
 			done := s.Busy("repeating a run that another build saved")
 			change, finished := abandon.Call(ctx, func() string { return fuzz.Repeat(f, o) })
@@ -53,7 +82,7 @@ func (all *Failures) Revisit(ctx context.Context, s console.Streams, o scenarios
 				change = "the run may differ now"
 			}
 			if change != "" {
-				all.notes[g] = []string{"found by another build, " + f.Source + "; " + change, searchHint(s, f)}
+				all.notes[g] = []string{"found by another build, " + f.Source + "; " + change}
 			}
 			done()
 		}
@@ -61,11 +90,4 @@ func (all *Failures) Revisit(ctx context.Context, s console.Streams, o scenarios
 	if otherSubject == nil {
 		all.findReplaced(ctx, s, o, nil)
 	}
-}
-
-// searchHint returns the command that looks for a saved failure with other seeds.
-func searchHint(s console.Streams, f *fuzz.Failure) string {
-	c := s.Stored(fuzz.ReplayOf(f))
-	c.Verb, c.Seeds, c.Failure = "run", cmdline.FirstSeeds(2000), ""
-	return "search other seeds: " + c.String()
 }

@@ -31,7 +31,7 @@ func (all *Failures) PrintShort(s console.Streams) {
 			continue
 		}
 		g := bugs[i].Groups[0]
-		PrintCommand(s, "also fails", fmt.Sprintf("%s: %s", nameOfGroup(g), s.Stored(fuzz.ReplayOf(&g.Failures[0]))))
+		PrintCommand(s, "also fails", fmt.Sprintf("%s: %s", nameOfGroup(g), s.Stored(all.replayOf(&g.Failures[0]))))
 	}
 }
 
@@ -53,9 +53,9 @@ func (all *Failures) printShortBug(s console.Streams, bug *fuzz.Bug) {
 	printBelow(s, firstFew(symptoms))
 	all.printNotes(s, g, "  ")
 	all.printHowToAccept(s, &example.Fields, entries)
-	s.Printf("  replay: %s\n", s.Stored(fuzz.ReplayOf(example)))
+	s.Printf("  replay: %s\n", s.Stored(all.replayOf(example)))
 	if example.Shrink != "" && g.Verdict == string(scenarios.Violation) {
-		s.Printf("  shrink: %s\n", s.Stored(fuzz.ShrinkOf(example)))
+		s.Printf("  shrink: %s\n", s.Stored(all.shrinkOf(example)))
 	}
 	s.Printf("\n")
 }

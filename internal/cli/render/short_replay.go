@@ -42,10 +42,10 @@ func ConcludeReplay(
 	for _, line := range describeUnmet(d) {
 		printWithBlock(list, "required", line)
 	}
-	if m.Shrink(r).Verb != "" {
+	if m.Shrink(r).Verb != "" && !run.Lost() {
 		PrintItem(list, "look closer", "add --open or --log, or replace \"replay\" by \"shrink\" for a minimal scenario")
 	}
-	if check := retestCommand(s, r, m); check.Verb != "" {
+	if check := retestCommand(s, r, m, run.Remembered); check.Verb != "" && !run.Lost() {
 		PrintCommand(list, afterFix, s.ForUser(check))
 	}
 	if items.Len() > 0 {
@@ -53,6 +53,10 @@ func ConcludeReplay(
 	}
 	outcome := verdictWord(s, d.Outcome) + withWarnings(len(r.Warnings)+len(r.Deviations))
 	switch working := r.Obligations.Find(obligation.Effect, noeffect.WorkingCluster); {
+	case run.Lost() && (r.Verdict == scenarios.Pass || r.NotReproduced()):
+		outcome = s.Paint(console.Yellow, "NOT REPRODUCED") + ": the recorded " + run.Wanted()
+	case run.Lost():
+		outcome += ": " + nameOf(r) + ", not the recorded " + run.Wanted()
 	case r.Verdict == scenarios.Stopped:
 		outcome = s.Paint(console.Yellow, "WARNING") + ": " + explained + ", which fails no test"
 	case r.Verdict != scenarios.Pass:
@@ -75,14 +79,14 @@ func PrintRunWarnings(s console.Streams, r *scenarios.Result, m *mutant.Flag, ex
 
 // retestCommand returns the command that checks a fix of a run's failure, or no command. It needs no arguments if the
 // last result has that run.
-func retestCommand(s console.Streams, r *scenarios.Result, m *mutant.Flag) cmdline.Command {
+func retestCommand(s console.Streams, r *scenarios.Result, m *mutant.Flag, remembered bool) cmdline.Command {
 	c := m.Retest(r, retest.Rate{Failed: 1, Runs: 1})
 	if c.Verb == "" || mutant.Built != "" {
 		return cmdline.Command{}
 	}
 	run := retest.FailedRun{RunID: assess.IDOf(r), Symptom: triage.SymptomOf(r)}
 	for _, f := range load.Memory(s).Load().Open() {
-		if slices.ContainsFunc(f.Runs, run.Same) || f.Select("").Same(run) {
+		if remembered || slices.ContainsFunc(f.Runs, run.Same) || f.Select("").Same(run) {
 			return cmdline.Command{Verb: c.Verb}
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/cli/console"
+	"raftsim/internal/cli/load"
 	"raftsim/internal/cli/render"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/explain/narrative"
@@ -28,6 +29,7 @@ type replayDetails struct {
 	Log         []logRecord        `json:"log,omitempty"`
 	Trace       []eventRecord      `json:"trace,omitempty"`
 	State       *stateRecord       `json:"state,omitempty"`
+	Recorded    *load.Recovery     `json:"recorded,omitempty"`
 }
 
 type explanationRecord struct {

@@ -69,9 +69,9 @@ expects a violation, the default is the first seed that shows it.
 
 Without FILE, replay takes the first failure of the last result, or the one that --failure names.
 
-FILE may be a trace from --trace, which contains the scenario and the seed. If the run now differs
-from the trace, replay names the first different event and continues. If a trace or minimal file no
-longer shows its failure, --search N tries seeds 1 to N for a violation of the same property.
+FILE may be a saved failure: a trace from --trace, a minimal file, or a run of a results file. If
+its seed no longer shows that failure, or the one that --failure names, replay searches other seeds
+and names the new one. --search N tries seeds 1 to N. A scenario with only --seed is never searched.
 
 A run continues after a failed assertion, so it can have several failures. replay lists them and
 explains the first. --failure selects another one, also one that follows a known failure.
@@ -93,7 +93,7 @@ each branch N times with different random choices, and counts the reruns that fa
   raftsim replay my.yaml --seed 173 --step               step through the events
   raftsim replay my.yaml --seed 173 --trace > trace.txt  save the run
   raftsim replay trace.txt                               replay a saved run
-  raftsim replay trace.txt --search 1000                 find its failure again after an upgrade`,
+  raftsim replay night.jsonl:9                           replay a failure of a results file`,
 		Args:              option.OneArgument(false, "replay takes one scenario file"),
 		ValidArgsFunction: load.CompleteOneFile,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -152,6 +152,10 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 	if err != nil {
 		return err
 	}
+	probed, err := run.Find(s, &f.mutant, f.options)
+	if err != nil {
+		return err
+	}
 	file, seed := run.File, run.Seed
 	f.options = run.With(f.options)
 	f.options.Mutant = mutant.Built
@@ -161,12 +165,13 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 		}
 		return nil
 	}
-	if f.options.Elsewhere != nil {
-		if r := file.Run(seed, f.options); r.Fatal {
-			return f.replayFatal(s, &run, &r)
-		}
-		f.options.Elsewhere = nil
+	if probed == nil && f.options.Elsewhere != nil {
+		probed = new(file.Run(seed, f.options))
 	}
+	if probed != nil && probed.Fatal && (f.options.Elsewhere != nil || f.summarizes() && !f.step) {
+		return f.replayFatal(s, &run, probed)
+	}
+	f.options.Elsewhere = nil
 	o := f.untilStop()
 	if f.data.Given {
 		if err := f.saveData(s, file, seed); err != nil {
@@ -213,7 +218,7 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 		}
 	}
 	var timeline outline.Outline
-	var details replayDetails
+	details := replayDetails{Recorded: run.Recovery}
 	if f.json {
 		o = details.collect(&f, o)
 	} else if f.summarizes() {
@@ -264,7 +269,7 @@ func replay(ctx context.Context, s console.Streams, path string, f replayFlags) 
 		return err
 	}
 	same := obligation.Demand(obligation.Command, "the recorded run", "", "")
-	if (run.LacksFailure(s, &res) || run.LostFailure(s, &res, &f.mutant)) && res.Verdict == scenarios.Pass {
+	if run.ReportLoss(s, &res, &f.mutant) && res.Verdict == scenarios.Pass {
 		same.Miss("a different run that passes says nothing about the recorded failure", "")
 	}
 	d := assess.DecideRun(outcome, same)
@@ -292,7 +297,7 @@ func (f *replayFlags) print(s console.Streams, run *load.Run, r *scenarios.Resul
 	if f.summarizes() && f.source.event == 0 && again.Violated() {
 		x = explain(s, again, r)
 	}
-	render.Describe(s, run.File, outcomeOf(r), run.Generated(), x != nil && len(x.Lines) > 0)
+	render.Describe(s, run, outcomeOf(r), x != nil && len(x.Lines) > 0)
 	render.PrintRunWarnings(s, outcomeOf(r), &f.mutant, "")
 	switch {
 	case !f.summarizes() || r.Verdict == scenarios.Error:
@@ -318,7 +323,7 @@ func (f *replayFlags) replayFatal(s console.Streams, run *load.Run, r *scenarios
 		_ = s.PrintJSON(render.NewRecord(s, r, f.mutant.Replay(r)))
 		return console.Exit(console.ExitViolation)
 	}
-	render.Describe(s, run.File, r, run.Generated(), false)
+	render.Describe(s, run, r, false)
 	s.Printf("%s\n", phrase.Indented(r.Stack))
 	if !f.log.wanted() && !f.trace {
 		return console.Exit(console.ExitViolation)

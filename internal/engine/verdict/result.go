@@ -155,7 +155,7 @@ type Result struct {
 	// Faults counts the injected faults by kind, in file order, up to the failure if there is one. AllFaults also
 	// counts those after a failure that did not end the run.
 	Faults, AllFaults []timeline.Fault
-	// Requested lists the kinds of request to the cluster, such as join, that a failed run made. Faults counts them only
+	// Requested lists the kinds of request to the cluster, such as join, that the run has made. Faults counts them only
 	// once they complete, which the failure may have prevented.
 	Requested []string
 	// LostFiles lists the files whose changes, undone by power failures, may explain a violation. Losses says whether
@@ -325,7 +325,7 @@ func (r *Run) countOnce() {
 			res.Instance = "no check failed, but " + in.Skipped
 		}
 	}
-	res.AllFaults = res.Faults
+	res.AllFaults, res.Requested = res.Faults, r.requested()
 	for _, e := range r.scenario.Expect {
 		if s, ok := e.Want.(script.Sometimes); ok {
 			for _, name := range s.States {
