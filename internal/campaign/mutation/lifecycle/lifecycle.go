@@ -1,0 +1,127 @@
+// Package lifecycle follows a bug through a user's commands: find, shrink, make a harmless edit, replay, fix, retest,
+// keep, and undo the fix. Only tests import it.
+package lifecycle
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/recall"
+	"raftsim/internal/util/cmdline"
+)
+
+// Version is a state of the subject's source.
+type Version int
+
+// The versions. Edited has the bug and a harmless edit that changes timing, and Fixed only that edit.
+const (
+	Buggy Version = iota
+	Edited
+	Fixed
+)
+
+// Bug is a subject with a bug.
+type Bug struct {
+	// Program is raftsim, and Flags select the subject.
+	Program string
+	Flags   []string
+	// Install puts a version in place, and returns the environment variables that it needs.
+	Install func(Version) []string
+	// Find holds the arguments with which raftsim run finds the bug. If Check is set, that check must fail.
+	Find  []string
+	Check string
+	// ShrinkRuns bounds shrinking.
+	ShrinkRuns int
+	// MinimalFlags are added to the retest that keeps the minimal file.
+	MinimalFlags []string
+}
+
+// The exit codes.
+const pass, violation = 0, 1
+
+// run holds some fields of the JSON of a run.
+type run struct {
+	Verdict, Property, Code, Replay, Fingerprint string
+	Fields                                       struct{ Outside string }
+}
+
+type session struct {
+	Bug
+	t   *testing.T
+	dir string
+	env []string
+}
+
+// Follow fails the test unless every command gives the right answer.
+func Follow(t *testing.T, b Bug) {
+	s := &session{Bug: b, t: t, dir: t.TempDir(), env: b.Install(Buggy)}
+	runs := s.runs(violation, append([]string{"run"}, b.Find...)...)
+	i := slices.IndexFunc(runs, func(r run) bool {
+		return r.Verdict == "violation" && (b.Check == "" || r.Property == b.Check)
+	})
+	require.GreaterOrEqual(t, i, 0, "no run violates %s: %v", b.Check, runs)
+	found := runs[i]
+	c := cmdline.Parse(found.Replay)
+	printed := append(strings.Fields(string(c.Seeds)), c.Scenario, "--failure", c.Failure)
+	require.Equal(t, found, s.runs(violation, append([]string{"replay"}, printed...)...)[0])
+	s.exits(pass, append([]string{"shrink", "-o", "minimal.yaml", "--runs", strconv.Itoa(b.ShrinkRuns)}, printed...)...)
+
+	s.env = b.Install(Edited)
+	for _, saved := range [][]string{printed, {"--failure", c.Failure}} {
+		again := s.runs(violation, append([]string{"replay"}, saved...)...)[0]
+		require.Equal(t, found.Property+"/"+found.Code, again.Property+"/"+again.Code)
+		require.NotEqual(t, found.Fingerprint, again.Fingerprint, "the edit has not changed the run")
+	}
+	require.Equal(t, found.Property, s.runs(pass, "replay", "minimal.yaml")[0].Property)
+	s.exits(violation, "retest", "minimal.yaml")
+
+	s.env = b.Install(Fixed)
+	s.exits(pass, "retest", "--failure", c.Failure, "--keep", "whole")
+	kept := []string{"whole"}
+	// A fault outside the model, such as a lying disk, can shrink to a scenario that no Raft survives.
+	if found.Fields.Outside == "" {
+		s.exits(pass, append([]string{"retest", "minimal.yaml", "--keep", "minimal"}, b.MinimalFlags...)...)
+		kept = append(kept, "minimal")
+	}
+	s.exits(pass, append([]string{"run"}, kept...)...)
+
+	s.env = b.Install(Edited)
+	for _, dir := range kept {
+		s.exits(violation, "run", dir, "--first")
+	}
+}
+
+// exits runs a command, requires an exit code, and returns the standard output.
+func (s *session) exits(code int, args ...string) []byte {
+	s.t.Helper()
+	cmd := exec.CommandContext(s.t.Context(), s.Program, slices.Concat(args, s.Flags)...)
+	var stderr bytes.Buffer
+	cmd.Dir, cmd.Stderr = s.dir, &stderr
+	cmd.Env = slices.Concat(os.Environ(), s.env, []string{recall.Variable + "=" + filepath.Join(s.dir, "cache")})
+	out, err := cmd.Output()
+	require.NotNil(s.t, cmd.ProcessState, err)
+	s.t.Logf("%v: %v of CPU time", args, cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime())
+	require.Equal(s.t, code, cmd.ProcessState.ExitCode(), "%v: %v\n%s%s", args, err, &stderr, out)
+	return out
+}
+
+// runs is like exits, and returns the runs that the command prints with --json.
+func (s *session) runs(code int, args ...string) (all []run) {
+	s.t.Helper()
+	for line := range bytes.Lines(s.exits(code, append(args, "--json")...)) {
+		var r run
+		require.NoError(s.t, json.Unmarshal(line, &r))
+		all = append(all, r)
+	}
+	require.NotEmpty(s.t, all)
+	return all
+}
