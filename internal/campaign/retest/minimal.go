@@ -79,7 +79,8 @@ func (t *trial) noteEarlyEnd(r *scenarios.Result) {
 		return
 	}
 	const remedy = "; if the failure needed that, retest its original scenario"
-	if leaderless(r) || r.Measurements.FirstLeader > t.file.Scenario.Duration {
+	continues := len(r.Rules) > 0 || r.Interruption != nil || r.AuditAt > 0 // these tests follow the duration
+	if leaderless(r) || !continues && r.Measurements.FirstLeader > t.file.Scenario.Duration {
 		t.result.Caveats = lists.AppendNew(t.result.Caveats, "some runs end before a leader is elected"+remedy)
 	}
 	for _, fault := range r.AllFaults {

@@ -18,15 +18,21 @@ func Passing(sc *script.Scenario, under *subject.Subject) *script.Scenario {
 	return c
 }
 
-// checkable leaves out the comparison of replicas if a server cannot show its data, because that would make every run
-// without the violation inconclusive.
+// checkable leaves out the comparison of replicas if a server cannot show its data, and the history if it has no
+// client, because either would make every run without the violation inconclusive.
 func checkable(expect []script.Expectation, under *subject.Subject, violated string) []script.Expectation {
 	caps := under.Capabilities()
-	if violated == script.ReplicasAgree || !caps.Has(capability.Costly) || !caps.Check(script.ReplicasAgree).Open() {
+	if !caps.Has(capability.Costly) {
 		return expect
 	}
+	lacks := func(check string) bool { return check != violated && caps.Check(check).Open() }
 	return slices.DeleteFunc(slices.Clone(expect), func(e script.Expectation) bool {
-		_, compares := e.Want.(script.ReplicasIdentical)
-		return compares
+		switch e.Want.(type) {
+		case script.ReplicasIdentical:
+			return lacks(script.ReplicasAgree)
+		case script.Linearizable:
+			return lacks(script.Linearizability)
+		}
+		return false
 	})
 }
