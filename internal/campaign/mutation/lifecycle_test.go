@@ -33,6 +33,7 @@ func followMutant(t *testing.T, name, check, path string, first uint64) {
 	lifecycle.Follow(t, lifecycle.Bug{
 		Program: program, Install: func(v lifecycle.Version) []string { return versions[v] },
 		Find: []string{path, "--seeds", fmt.Sprintf("%d..%d", first, first+9)}, Check: check, ShrinkRuns: 300,
+		Scripted: check == "", // some stored catches are
 	})
 }
 

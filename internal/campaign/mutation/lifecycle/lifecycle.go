@@ -39,6 +39,8 @@ type Bug struct {
 	// Find holds the arguments with which raftsim run finds the bug. If Check is set, that check must fail.
 	Find  []string
 	Check string
+	// Scripted allows a scenario that forces every election, so that the edit leaves its run as it is.
+	Scripted bool
 	// ShrinkRuns bounds shrinking.
 	ShrinkRuns int
 	// MinimalFlags are added to the retest that keeps the minimal file.
@@ -79,7 +81,7 @@ func Follow(t *testing.T, b Bug) {
 	for _, saved := range [][]string{printed, {"--failure", c.Failure}} {
 		again := s.runs(violation, append([]string{"replay"}, saved...)...)[0]
 		require.Equal(t, found.Property+"/"+found.Code, again.Property+"/"+again.Code)
-		require.NotEqual(t, found.Fingerprint, again.Fingerprint, "the edit has not changed the run")
+		require.True(t, b.Scripted || found.Fingerprint != again.Fingerprint, "the edit has not changed the run")
 	}
 	require.Equal(t, found.Property, s.runs(pass, "replay", "minimal.yaml")[0].Property)
 	s.exits(violation, "retest", "minimal.yaml")
