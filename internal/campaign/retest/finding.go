@@ -67,6 +67,8 @@ type FailedRun struct {
 	// Text is the [TextOf] its scenario, or "" if an earlier release saved the run. If the scenario is a variation, Base
 	// is the text of the original.
 	Text, Base string
+	// Unfinished lists the kinds of membership change that the run had requested, but not completed.
+	Unfinished []string `json:",omitempty"`
 	// Fingerprint is in hexadecimal, or "" if an earlier release saved the run.
 	Fingerprint string `json:",omitempty"`
 }
@@ -76,6 +78,7 @@ func RunOf(r *scenarios.Result, file scenarios.File, under *subject.Subject) Fai
 	return FailedRun{
 		RunID: assess.IDOf(r), Selector: r.Selector, Symptom: triage.SymptomOf(r), Situations: triage.Situations(r),
 		Events: r.Events, Text: TextOf(file, under, r.Seed), Fingerprint: fmt.Sprintf("%016x", r.Fingerprint),
+		Unfinished: unfinishedChanges(r),
 	}
 }
 
@@ -171,6 +174,8 @@ type Example struct {
 	edited, withoutText bool
 	// superseded is set if File is the saved text, because raftsim now gives its name another scenario.
 	superseded bool
+	// unfinished is the [FailedRun].Unfinished of the old run, if it is known.
+	unfinished []string
 }
 
 // proves reports whether the example has to show the fix. Any other can only refute it.

@@ -73,6 +73,16 @@ func onlyRequested(fault scenarios.Fault, r *scenarios.Result) bool {
 	return isChange && fault.Fired+fault.Refused == 0 && slices.Contains(r.Requested, fault.Kind) && !leaderless(r)
 }
 
+// unfinishedChanges lists the kinds of change that were only requested, up to the run's failure if it has one.
+func unfinishedChanges(r *scenarios.Result) (kinds []string) {
+	for _, fault := range r.Faults {
+		if onlyRequested(fault, r) {
+			kinds = append(kinds, fault.Kind)
+		}
+	}
+	return kinds
+}
+
 // noteEarlyEnd adds a caveat for everything that a run of a minimal file has not reached.
 func (t *trial) noteEarlyEnd(r *scenarios.Result) {
 	if !t.example.minimal() {
@@ -83,9 +93,7 @@ func (t *trial) noteEarlyEnd(r *scenarios.Result) {
 	if leaderless(r) || !continues && r.Measurements.FirstLeader > t.file.Scenario.Duration {
 		t.result.Caveats = lists.AppendNew(t.result.Caveats, "some runs end before a leader is elected"+remedy)
 	}
-	for _, fault := range r.AllFaults {
-		if onlyRequested(fault, r) {
-			t.result.Caveats = lists.AppendNew(t.result.Caveats, "some runs end before their "+fault.Kind+" completes"+remedy)
-		}
+	for _, kind := range unfinishedChanges(r) {
+		t.result.Caveats = lists.AppendNew(t.result.Caveats, "some runs end before their "+kind+" completes"+remedy)
 	}
 }

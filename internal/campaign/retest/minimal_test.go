@@ -61,3 +61,14 @@ func TestFailureAfterTheEndOfAMinimalFileIsNoFix(t *testing.T) {
 	require.Equal(t, Inconclusive, r.Outcome)
 	require.Contains(t, r.Reason, "fails after the end of the file")
 }
+
+func TestChangeMustGetAsFarAsInTheFailedRun(t *testing.T) {
+	const isolatedJoiner = "duration: 1s\ntimeline: [{at: 0s, partition: [n4, [n1, n2, n3]]}, {at: 900ms, join: n4}]"
+	file := savedFailure(t, savedID, isolatedJoiner).Examples[0].File
+	r := file.Run(1, scenarios.Options{})
+	record := Record{FailedRun: RunOf(&r, file, nil), File: file}
+	e := record.example()
+	require.Empty(t, e.missingFault(&r))
+	e.unfinished = nil
+	require.Equal(t, "the fault join had no effect", e.missingFault(&r))
+}

@@ -31,7 +31,10 @@ type Record struct {
 func (r *FailedRun) Name() string { return cmp.Or(r.Selector, r.ID()) }
 
 func (r *Record) example() Example {
-	return Example{File: r.File, Seeds: []uint64{r.Seed}, Faults: r.Symptom.Faults, Situations: r.Situations}
+	return Example{
+		File: r.File, Seeds: []uint64{r.Seed}, Faults: r.Symptom.Faults, Situations: r.Situations,
+		unfinished: r.Unfinished,
+	}
 }
 
 // RunOfFailure describes a failure of a fuzz campaign.

@@ -166,7 +166,7 @@ func (e *Example) missingFault(r *scenarios.Result) string {
 	asked, fired := false, false
 	for _, fault := range r.AllFaults {
 		tried := fault.Fired+fault.Refused > 0 // a fix may be to refuse the request
-		tried = tried || minimal && onlyRequested(fault, r)
+		tried = tried || (minimal || slices.Contains(e.unfinished, fault.Kind)) && onlyRequested(fault, r)
 		if fault.Asked > 0 && !tried && (minimal || slices.Contains(e.Faults, fault.Kind)) {
 			return "the fault " + fault.Kind + " had no effect"
 		}
