@@ -50,6 +50,7 @@ func Retest(t *testing.T, under *subject.Subject, paths ...string) {
 	config := configFor(under, known)
 	config.Commands = retestCommand
 	testrun.New(t, *config).Retest(t, saved)
+	printMachineGaps(t, under)
 }
 
 // savedFiles replaces each directory by the saved runs under it.
