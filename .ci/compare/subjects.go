@@ -74,6 +74,8 @@ var correctSubjects = []subject{
 	core("pipeline,bare-heartbeats,commit-notice,parallel-write,paged-apply,pre-vote,check-quorum"),
 	core("conflict-term,small-appends,chunked-snapshots,vote-retry,votes-for-leader,single-inputs"),
 	core("step-back,whole-tail,ready-batches,volatile-commit,blocking-writes"),
+	core("without-no-op,installs-prefix"),
+	core("lazy-no-op,pipeline"),
 	core("pipeline,step-back,chunked-snapshots,pre-vote"),
 	core("conflict-term,bare-heartbeats,ready-batches,check-quorum,blocking-writes"),
 	{flag: testRaft, tests: defaultRun},
