@@ -129,8 +129,7 @@ func await(cmd *exec.Cmd, dir string, canceled func() bool) error {
 		}
 	}
 	_ = cmd.Process.Kill() // it may have just exited
-	<-exited
-	return fmt.Errorf("it took more than %v", setUpPolls*pollInterval)
+	return fmt.Errorf("it took more than %v (%v)", setUpPolls*pollInterval, <-exited)
 }
 
 var (
