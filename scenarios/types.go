@@ -303,8 +303,8 @@ type Run = verdict.Run
 //	// also counts those after a failure that did not end the run.
 //	Faults, AllFaults []timeline.Fault
 //
-//	// Requested lists the kinds of request to the cluster, such as join, that the run has made. Faults
-//	// counts them only once they complete, which the failure may have prevented.
+//	// Requested lists the kinds of request to the cluster, such as join, that the run has made. Faults counts
+//	// them only once they complete, which the failure may have prevented.
 //	Requested []string
 //
 //	// LostFiles lists the files whose changes, undone by power failures, may explain a violation. Losses says
