@@ -102,7 +102,7 @@ func TestGoTestRunsWhatWasAsked(t *testing.T) {
 		"-test.run=TestScenarios/mine/seed=906":   "--- FAIL: TestScenarios/mine/seed=906 ",
 		"-test.run=TestScenarios/mine/seed=5..7":  "3 of 3 runs failed",
 		"-test.run=TestScenarios/^(mine|typo)$":   "there is no subtest typo",
-		"-test.run=Scenarios/mine/seed=1 -seed=9": " --seed 9\n",
+		"-test.run=Scenarios/mine/seed=1 -seed=9": " --seed 9 --failure ",
 		"-raftsim.seeds=906":                      "--- FAIL: TestScenarios/mine/seed=906 ",
 		"-seeds=906":                              "--- FAIL: TestScenarios/mine/seed=906 ",
 		"-seeds=all":                              ": leader-elected/",
