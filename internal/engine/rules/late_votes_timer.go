@@ -66,15 +66,33 @@ func findTimerLocks(d *situation.Tester) (locks []operator.Lock) {
 	next := d.Await(d.Trace().Mark(), d.Timeouts(2), func(e *trace.Event) bool {
 		return e.SentBy(candidate, wire.PreVote) || e.SentBy(candidate, wire.Vote) && e.Term > v.Term
 	})
+	// The request may leave more than a moment after the timer has fired.
 	return slices.DeleteFunc(locks, func(lock operator.Lock) bool {
-		return next == nil || d.World().Now()-first[lock] > d.Moment()
+		return next == nil || d.World().Now()-first[lock] > d.Moment()+d.Heartbeats(1)/2
 	})
+}
+
+// candidateWithVotes opens an election whose deciding votes are held, or returns nil. A voter may answer too late, so
+// it tries again: the situation counts at any lock, but only one of them may have the bug.
+func candidateWithVotes(d *situation.Tester) *situation.Election {
+	const tries = 6
+	for range tries {
+		v, old := loneCandidate(d)
+		if v == nil {
+			return nil
+		}
+		voters := collectVotes(d, v, v.Term, old)
+		if voters != nil {
+			return v
+		}
+	}
+	return nil
 }
 
 // winDuringStall holds a candidate's votes until a thread stalls at a lock. No request of a later term gets through.
 func winDuringStall(d *situation.Tester, lock operator.Lock) {
-	v, old := loneCandidate(d)
-	if v == nil || collectVotes(d, v, v.Term, old) == nil {
+	v := candidateWithVotes(d)
+	if v == nil {
 		return
 	}
 	candidate, length, stalled := v.Candidates[0], d.Heartbeats(1), false

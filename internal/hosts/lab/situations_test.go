@@ -27,7 +27,9 @@ func TestCandidateWinsDuringItsTimeout(t *testing.T) {
 		return &Raft{n}`)
 	}
 	const line = "run --details --seed 1 rules/late-votes"
-	require.Contains(t, raftsim(t, 1, withTimer("n.term++; n.broadcast()"), line), "minority-leader")
+	out := raftsim(t, 1, withTimer("n.term++; n.broadcast()"), "run --json --seeds 1..6 rules/late-votes")
+	require.Contains(t, out, "minority-leader")
+	require.NotContains(t, out, `"verdict":"pass"`)
 	require.Contains(t, raftsim(t, 0, withTimer(""), line), "3 of 3 situations")
 }
 
