@@ -8,7 +8,8 @@ import (
 
 // compacting is what there is to know about a node's own snapshots.
 type compacting struct {
-	// last is the index of the latest snapshot that was begun or received, and base up to where the log may go once it is durable.
+	// last is the index of the latest snapshot that was begun or installed. Once that is durable, the log is compacted
+	// up to base.
 	last, base raftdef.Index
 	// advanced is the applied index of the last completed Ready. The core may still read the entries after it.
 	advanced raftdef.Index

@@ -555,6 +555,7 @@ func (n *node) install(s *Snapshot) error {
 	n.installs++
 	n.log.restart(s.Index, s.Term)
 	n.synced = 0
+	n.compacts.last = s.Index // only an installed snapshot is stored, and so postpones the node's own
 	return n.fastForward(s)
 }
 
@@ -580,7 +581,6 @@ func (n *node) fastForward(s *Snapshot) error {
 	n.pace = pace{cost: n.pace.cost} // the snapshot includes the backlog
 	n.configured(&s.Members, s.Index)
 	n.now.Applied = s.Index
-	n.compacts.last = s.Index
 	n.compacts.received = s.Index
 	return nil
 }

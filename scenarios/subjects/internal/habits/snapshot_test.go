@@ -60,17 +60,19 @@ timeline:
 }
 
 // The leader compacts an entry before n3 has acknowledged it, so n3 gets a snapshot that ends at its last entry. The
-// next entry arrives while its disk is still busy.
+// next entry arrives while its disk is still busy. The host does not store such a snapshot, so n3's own must go on.
 func TestSnapshotOfTheWholeLog(t *testing.T) {
 	file, err := scenarios.Parse("whole.yaml", []byte(`
 name: whole
-duration: 8s
+duration: 16s
+cluster: {snapshot_every: 7, snapshot_keep: 0}
+expect: [{log_entries: "<= 12"}]
 network: {latency: 1ms}
 clients: {rate: 0/s, mix: {put: 100%}}
 timeline:
   - {at: 0s, timeout: n1}
-  - {during: 500ms..8s, disk: {sync: 100ms}, on: n3}
-  - repeat: 7
+  - {during: 500ms..16s, disk: {sync: 100ms}, on: n3}
+  - repeat: 15
     every: 1007ms
     timeline:
       - {at: 600ms, burst: {requests: 1, within: 1ms}}
