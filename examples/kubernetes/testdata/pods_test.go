@@ -108,7 +108,7 @@ func TestPods(t *testing.T) {
 		failing := []string{"--nodes=3", "--faults=crash,lying-sync", "--first"}
 		c, fuzz := newCampaign(t, image), load[*batch.Job](t, "k8s-job.yml")
 		beside := run(t, 1, c.pod(fuzz, 0, failing...)...)
-		require.Contains(t, beside, "replay /results/failed-")
+		require.Contains(t, beside, "replay /results/part-0.jsonl:")
 		for _, report := range []string{beside, run(t, 1, c.pod(merge, 0)...)} {
 			container(fuzz).Args = replayOf(t, report)
 			run(t, 1, c.pod(fuzz, 0)...)
