@@ -21,8 +21,9 @@
 // A leader starts its term with a no-op, and commits only entries of its own term by counting replicas (§5.4.2, §8). It
 // writes in parallel with its followers and counts itself once its write is durable (dissertation §10.2.1). Appends are
 // pipelined (§10.2.2) up to [Config.MaxInflight] and [Config.MaxInflightBytes], and batched if [Config.Linger] is set.
-// Heartbeats detect lost appends. After a rejection the leader probes with one message per heartbeat, using conflict
-// hints to skip whole terms (§5.3). It rejects proposals beyond [Config.MaxUncommittedBytes].
+// Heartbeats detect lost appends. After a rejection the leader probes with one message at a time, using conflict
+// hints to skip whole terms (§5.3). Beyond a few KiB, it repeats a probe or a snapshot chunk only after the reply to a
+// later heartbeat has shown a loss. It rejects proposals beyond [Config.MaxUncommittedBytes].
 //
 // Without [Config.CheckQuorum], an isolated leader stays leader until it sees a higher term, but serves no reads.
 // Without [Config.PreVote], a node that reconnects after a partition deposes the leader.

@@ -96,6 +96,7 @@ import "embed"
 //go:embed regressions/clock-set-back-costs-a-vote.yaml
 //go:embed regressions/clock-set-back.yaml
 //go:embed regressions/earlier-node-deposes-the-leader.yaml
+//go:embed regressions/joiner-on-a-slow-link.yaml
 //go:embed regressions/last-word-while-a-snapshot-arrives.yaml
 //go:embed regressions/late-word-costs-a-vote.yaml
 //go:embed regressions/leader-cut-off-with-its-clock-set-back.yaml
@@ -113,6 +114,7 @@ import "embed"
 //go:embed regressions/snapshot-for-what-got-lost.yaml
 //go:embed regressions/snapshot-in-small-parts.yaml
 //go:embed regressions/snapshot-kept-waiting.yaml
+//go:embed regressions/snapshot-on-a-slow-link.yaml
 //go:embed regressions/snapshot-word-lost.yaml
 //go:embed regressions/transfer-by-a-clock-set-back.yaml
 //go:embed reports/answers-to-a-vote-are-lost.yaml
