@@ -110,7 +110,7 @@ func TestSweepSummaryHasDowntimeAndSupportedPercentiles(t *testing.T) {
 	inFolder(t, map[string]string{"a.yaml": leaderCrash})
 	const command = "sweep a.yaml@duration=1.5s --vary cluster.pre_vote=false,true --seeds "
 	require.NotRegexp(t, ` p99`, exits(t, console.ExitPass, command+"1..99"))
-	require.Regexp(t, `mean failover +median +p99 +max +mean downtime +max\n`,
+	require.Regexp(t, `mean failover +median +p99 +max +mean downtime +max\s`,
 		exits(t, console.ExitPass, command+"1..100"))
 }
 
@@ -124,4 +124,48 @@ expect: {leaderless: "< 1s"}
 	out := exits(t, console.ExitPass, "sweep x.yaml --seeds 7..8 --vary timeline.0.during=0s..1ms,0s..2s")
 	require.Regexp(t, `warning in 2 of 4 runs: .*\n  replay: .*during=0s..2s'? --seed 7\n`, out)
 	require.Equal(t, 1, strings.Count(out, "warning in"))
+}
+
+func TestSweepComparesWithTheFirstRow(t *testing.T) {
+	inFolder(t, map[string]string{"a.yaml": leaderCrash})
+	const command = "sweep a.yaml@clients.count=0 --vary cluster.heartbeat=20ms,80ms"
+	out := exits(t, console.ExitPass, command+" --plots plots")
+	require.Regexp(t, `messages .* -\d+ +-\d+\.\.-\d+\n`, out)
+	require.Regexp(t, `80ms against cluster.heartbeat=20ms:\n  lower: .*messages -\d\d%, bytes`, out)
+	require.FileExists(t, "plots/syncs-difference.svg")
+	require.Contains(t, exits(t, console.ExitPass, command+" --json"), `"difference":{"direction":"lower"`)
+	require.Contains(t, exits(t, console.ExitPass, command+" --csv"), ",lower,")
+	require.Contains(t, exits(t, console.ExitPass, command+" --seeds 1..9"), "too few seeds")
+	require.Contains(t, exits(t, console.ExitPass, "sweep a.yaml --vary about=a,b"), "no clear difference")
+}
+
+func TestSweepAcceptsKnownFailures(t *testing.T) {
+	inFolder(t, map[string]string{
+		"a.yaml":     leaderCrash + `expect: {during: 1s..2s, failover: "< 1ms"}`,
+		"known.yaml": "- {check: timing, code: failover, note: slow}",
+	})
+	out := exits(t, console.ExitPass, "sweep a.yaml --known known.yaml")
+	require.Contains(t, out, "10 failed with a known cause\n")
+	require.Regexp(t, `known: .*failover in 10 runs`, out)
+	exits(t, console.ExitViolation, "sweep a.yaml@expect.commits=0 --known known.yaml")
+	exits(t, console.ExitUsage, "sweep a.yaml --known missing.yaml")
+}
+
+func TestSweepCountsTheWaitForALateFirstLeader(t *testing.T) {
+	inFolder(t, map[string]string{"a.yaml": leaderCrash})
+	const command = "sweep a.yaml@duration=8s@timeline.0.crash=all@timeline.0.for=100ms " +
+		"--vary cluster.election_timeout=150ms..300ms,2s..4s"
+	out := exits(t, console.ExitPass, command)
+	require.Equal(t, 1, strings.Count(out, "10 had no leader yet at 1s"), out)
+	require.Regexp(t, `higher: failover .* downtime `, out)
+	require.Contains(t, out, "mean first_leader")
+	require.Regexp(t, `unknown, .*latency_max`, out)
+}
+
+func TestSweepLeavesSettlingOutOfItsCounts(t *testing.T) {
+	inFolder(t, map[string]string{"a.yaml": "{name: a, duration: 3s, timeline: [{at: 0s, timeouts: {heartbeat: 1s}}]}"})
+	var row struct{ Elections, Messages struct{ Max float64 } }
+	require.NoError(t, json.Unmarshal([]byte(raftsim(t, "sweep", "a.yaml", "--seeds", "1..3", "--json").out), &row))
+	require.InDelta(t, 14, row.Elections.Max, 6, "a term lasts at least 150ms")
+	require.InDelta(t, 150, row.Messages.Max, 100)
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
 )
 
@@ -20,6 +22,21 @@ type run struct {
 	seed uint64
 	// cutShort reports that a failure ended the run before the scenario's duration.
 	cutShort bool
+	counters []verdict.Counter
+}
+
+// value returns a metric's value, and reports whether the run measured it.
+func (r *run) value(m Metric) (Value, bool) {
+	name, isCounter := m.counter()
+	if !isCounter {
+		return m.read(&r.Measurements)
+	}
+	for _, c := range r.counters {
+		if c.Name == name {
+			return Value{Number: float64(c.Value)}, true
+		}
+	}
+	return Value{}, false
 }
 
 type sample struct {
@@ -32,18 +49,26 @@ type Distribution struct {
 	Metric Metric
 	// Unrecovered counts the lower bounds at the end of samples.
 	Unrecovered int
+	// Difference compares the metric with the first combination's. It is nil if they have no seed in common.
+	Difference *Difference
 	// samples is sorted and not empty.
 	samples []sample
 }
 
 func distributions(runs []run) []Distribution {
 	var all []Distribution
-	for _, m := range metrics {
+	var counters []string
+	for i := range runs {
+		for _, c := range runs[i].counters {
+			counters = lists.AppendNew(counters, c.Name)
+		}
+	}
+	for _, m := range withCounters(counters) {
 		var exact, open []sample
 		measured := false
 		for i := range runs {
 			r := &runs[i]
-			v, ok := m.read(&r.Measurements)
+			v, ok := r.value(m.Metric)
 			measured = measured || ok
 			switch {
 			case !ok && !r.cutShort && m.byClients(): // no client had a request to send
@@ -60,7 +85,7 @@ func distributions(runs []run) []Distribution {
 			}
 			slices.SortFunc(exact, order)
 			slices.SortFunc(open, order)
-			all = append(all, Distribution{m.Metric, len(open), slices.Concat(exact, open)})
+			all = append(all, Distribution{Metric: m.Metric, Unrecovered: len(open), samples: slices.Concat(exact, open)})
 		}
 	}
 	return all
@@ -113,6 +138,24 @@ func (c *Combination) Distribution(m Metric) *Distribution {
 		}
 	}
 	return nil
+}
+
+// metrics returns all metrics, with the counters that some combination has.
+func (s *Sweep) metrics() []titledMetric {
+	var counters []string
+	for _, c := range s.Combinations {
+		for _, d := range c.Distributions {
+			if name, isCounter := d.Metric.counter(); isCounter {
+				counters = lists.AppendNew(counters, name)
+			}
+		}
+	}
+	return withCounters(counters)
+}
+
+// MeasuredService reports whether the runs have shown outages or latencies, and not only their costs.
+func (c *Combination) MeasuredService() bool {
+	return slices.ContainsFunc(metrics, func(m titledMetric) bool { return c.Distribution(m.Metric) != nil })
 }
 
 // headline returns the metric that best describes the outages of some combinations, or "" if none was measured.

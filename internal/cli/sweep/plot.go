@@ -27,6 +27,10 @@ type chart struct {
 // Plots draws every metric that is above 0 in some run.
 func (s *Sweep) Plots(p Program) []Section {
 	means := Section{Title: "Trade-off", About: "The mean over all seeds. A hollow point is a lower bound."}
+	differences := Section{
+		Title: "Differences",
+		About: "The mean difference from the first combination, paired by seed. A filled point is a clear difference.",
+	}
 	cdfs := Section{
 		Title: "Distributions",
 		About: "The share of runs at or below each value. A curve stays below 100% if some runs never recovered.",
@@ -37,11 +41,14 @@ func (s *Sweep) Plots(p Program) []Section {
 		ch := chart{Sweep: s, title: "Pass rate", subject: subject}
 		heat.Plots = append(heat.Plots, Plot{"pass_rate-heat", ch.heatMap("share of runs", passRateCell)})
 	}
-	for _, m := range metrics {
+	for _, m := range s.metrics() {
 		if !occurs(m.Metric, s.Combinations) {
 			continue
 		}
 		ch := chart{s, m.Metric, m.about, subject}
+		if ch.compared() {
+			differences.Plots = append(differences.Plots, Plot{m.Name() + "-difference", ch.differences()})
+		}
 		cdfs.Plots = append(cdfs.Plots, Plot{m.Name() + "-cdf", ch.cdf()})
 		if len(s.Axes) > 0 && len(s.Axes[0].Steps) > 1 &&
 			(m.Metric == headline(s.Combinations...) || slices.Contains(tradeOff, m.Metric)) {
@@ -51,7 +58,7 @@ func (s *Sweep) Plots(p Program) []Section {
 			heat.Plots = append(heat.Plots, Plot{m.Name() + "-heat", ch.heatMap("mean, with p99 below", ch.meanCell)})
 		}
 	}
-	return slices.DeleteFunc([]Section{means, cdfs, heat}, func(s Section) bool { return len(s.Plots) == 0 })
+	return slices.DeleteFunc([]Section{means, differences, cdfs, heat}, func(s Section) bool { return len(s.Plots) == 0 })
 }
 
 var tradeOff = []Metric{Elections, Downtime, LatencyP99}

@@ -28,7 +28,7 @@ func runSweep(t *testing.T, name string, seeds uint64, vary ...string) *Sweep {
 	s, err := New(base, axes, script.Seeds{{First: 1, Last: seeds}})
 	require.NoError(t, err)
 	for _, c := range s.Combinations {
-		require.NoError(t, c.Run(t.Context(), scenarios.SweepOptions{}, func(scenarios.Result) {}))
+		require.NoError(t, c.Run(t.Context(), scenarios.SweepOptions{}, nil, func(scenarios.Result) {}))
 	}
 	return s
 }
@@ -78,8 +78,11 @@ func TestUnrecoveredRunsRankLast(t *testing.T) {
 }
 
 func TestPlotsAreWellFormed(t *testing.T) {
-	s := runSweep(t, "dissertation-wan", 3, "timeline.0.crash=n5,all", `about=plain,"<b> & </svg>"`)
+	s := runSweep(t, "dissertation-wan", minPairs, "timeline.0.crash=n5,all", `about=plain,"<b> & </svg>"`)
 	var names []string
+	for _, c := range s.Combinations {
+		s.Compare(c)
+	}
 	for _, section := range s.Plots(Program{}) {
 		for _, plot := range section.Plots {
 			names = append(names, plot.Name)
@@ -88,6 +91,7 @@ func TestPlotsAreWellFormed(t *testing.T) {
 		}
 	}
 	require.Subset(t, names, []string{"failover-cdf", "failover-mean", "failover-heat", "pass_rate-heat"})
+	require.Contains(t, names, "messages-difference")
 }
 
 func TestHeatMapNeedsEnoughRunsForP99(t *testing.T) {

@@ -5,14 +5,22 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/scenarios"
 )
 
 // Outcome summarizes the verdicts in one line.
 func (c *Combination) Outcome() string {
 	text := fmt.Sprintf("%d of %d runs passed (%s)", c.Verdicts[scenarios.Pass], c.Runs, c.Passed())
+	if known := c.Verdicts[assess.KnownFailure]; known > 0 {
+		text += fmt.Sprintf(", %d failed with a known cause", known)
+	}
 	if c.Unrecovered > 0 {
 		text += fmt.Sprintf(", %d never recovered (> marks a lower bound)", c.Unrecovered)
+	}
+	if c.LateStarts > 0 {
+		text += fmt.Sprintf(", %d had no leader yet at %v (the wait from then on counts as an outage)",
+			c.LateStarts, c.leaderDue)
 	}
 	if !c.Complete() {
 		text += fmt.Sprintf(", interrupted with %d to go", c.Seeds.Len()-c.Runs)
@@ -59,30 +67,37 @@ func withoutEmptyColumns(rows [][]string) [][]string {
 
 // Table returns a header and a row of statistics for each metric.
 func (c *Combination) Table() [][]string {
-	rows := [][]string{slices.Concat([]string{"measurement"}, statisticTitles, []string{"worst seed"})}
+	rows := [][]string{
+		slices.Concat([]string{"measurement"}, statisticTitles, []string{"worst seed", "difference", "95% interval"}),
+	}
 	for _, d := range c.Distributions {
-		rows = append(rows, slices.Concat([]string{d.Metric.Name()}, d.cells(), []string{fmt.Sprint(d.WorstSeed())}))
+		rows = append(rows, slices.Concat(
+			[]string{d.Metric.Name()}, d.cells(), []string{fmt.Sprint(d.WorstSeed())}, d.differenceCells()))
 	}
 	return withoutEmptyColumns(rows)
 }
 
 // Overview returns a header and a row for each combination: the mean election count, the main outage metric, and the
-// downtime that clients have seen.
+// downtime that clients have seen. The wait for the first leader follows if it is the longest of some combination.
 func (s *Sweep) Overview() [][]string {
 	started := s.Started()
 	metric := headline(started...)
 	rows := [][]string{slices.Concat(
 		[]string{s.keys(), "passed", "unrecovered", "elections", "mean " + metric.Name()}, statisticTitles[1:],
-		[]string{"mean downtime", "max"},
+		[]string{"mean downtime", "max", "mean first_leader"},
 	)}
+	showsStart := metric != FirstLeader && slices.ContainsFunc(started, (*Combination).startsSlowly)
 	for _, c := range started {
-		downtime := []string{unmeasured}
+		downtime, start := []string{unmeasured}, unmeasured
+		if showsStart {
+			start = c.Distribution(FirstLeader).cells()[0]
+		}
 		if metric != Downtime {
 			downtime = c.Distribution(Downtime).cells()
 		}
 		rows = append(rows, slices.Concat(
 			[]string{s.Label(c), c.Passed(), fmt.Sprint(c.Unrecovered), c.Distribution(Elections).cells()[0]},
-			c.Distribution(metric).cells(), []string{downtime[0], downtime[len(downtime)-1]},
+			c.Distribution(metric).cells(), []string{downtime[0], downtime[len(downtime)-1], start},
 		))
 	}
 	return withoutEmptyColumns(rows)
