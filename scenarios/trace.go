@@ -68,7 +68,7 @@ func OpenTrace(path string) (*Trace, error) {
 		return nil, fmt.Errorf("cannot read the scenario in this trace from raftsim %s:\n%w", t.By, err)
 	}
 	f.shared = f.tracedFromBuiltIn(t.Source)
-	f.Path = path
+	f.Path, f.tracedFrom = path, t.Source
 	return &Trace{
 		File: f, Seed: t.Seed, Mutant: t.Mutant, Subject: t.Subject, By: t.By, Source: t.Source, Failure: t.Failure,
 		Continue: t.Continue, trace: t,

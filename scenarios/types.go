@@ -322,6 +322,9 @@ type Run = verdict.Run
 //	// Measurements are the run's timing figures, such as the time without a leader.
 //	Measurements Measurements
 //
+//	// Counters holds the totals of the counters that the Raft declares.
+//	Counters []Counter
+//
 //	// History holds the client operations on the key-value store. Sweep keeps it only for runs that did not
 //	// pass, but its Verify sees every history.
 //	History *checker.History

@@ -66,7 +66,7 @@ func TestWithheldPreVoteIsNamed(t *testing.T) {
 	// The same refusal is no cause while the leader is alive.
 	alive := strings.Replace(early, "1.1s, timeout", "900ms, timeout", 1)
 	x = scenariotest.Parse(t, alive).Explain(1, scenarios.Options{})
-	require.Contains(t, x.Summary, "0 elections")
+	require.Contains(t, x.Summary, "but there were 0")
 	require.NotContains(t, x.Summary, "pre-vote")
 }
 

@@ -51,7 +51,7 @@ func (t *Trace) readEnding() (end Ending) {
 			end.Check, end.Code, _ = strings.Cut(id, "/")
 			break
 		}
-		if m := verdictLine.FindStringSubmatch(line); m != nil && m[2] != "warning" {
+		if m := verdictLine.FindStringSubmatch(line); m != nil && m[2] != "warning" && m[2] != "available" {
 			end.Line, end.Check = m[1], m[2]
 			break
 		}

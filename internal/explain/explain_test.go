@@ -209,7 +209,7 @@ expect:
 func TestWhyNothingIsCommittedIsExplained(t *testing.T) {
 	f := scenariotest.Parse(t, withoutLeader)
 	x := f.Explain(1, scenarios.Options{})
-	require.Equal(t, "There were 0 commits from 3.05s to 3.25s instead of at least 1, "+
+	require.Equal(t, "test.yaml:13: expected commits >= 1 from 3.05s to 3.25s, but there were 0, "+
 		"because no node could reach a majority", x.Summary)
 	all := strings.Join(texts(x), "\n")
 	require.Equal(t, 2, strings.Count(all, " crashes"), all)
@@ -217,7 +217,8 @@ func TestWhyNothingIsCommittedIsExplained(t *testing.T) {
 	require.Contains(t, all, "the network is partitioned into")
 	require.NotContains(t, all, "still believes it is the leader")
 	last := x.Lines[len(x.Lines)-1]
-	require.Equal(t, "the check fails: 0 commits from 3.05s to 3.25s, expected commits >= 1", last.Text, "whatever happened at that moment")
+	require.Equal(t, "the check fails: expected commits >= 1 from 3.05s to 3.25s, but there were 0", last.Text,
+		"whatever happened at that moment")
 	require.True(t, last.Fails)
 	require.Equal(t, 3250*time.Millisecond, last.At, "the time that the verdict names")
 }
@@ -260,14 +261,14 @@ expect:
 // Of a count that is too high every occurrence is told, and not only the last.
 func TestEveryOccurrenceThatWasCountedIsTold(t *testing.T) {
 	x := scenariotest.Parse(t, manyElections).Explain(1, scenarios.Options{})
-	require.Equal(t, "There were 3 elections in the run instead of at most 2", x.Summary)
+	require.Equal(t, "test.yaml:10: expected elections <= 2, but there were 3", x.Summary)
 	require.Equal(t, 3, strings.Count(strings.Join(texts(x), "\n"), "becomes leader of term"), texts(x))
 }
 
 // So is every new term, and every commit where there are few.
 func TestTermsAndCommitsThatWereCountedAreTold(t *testing.T) {
 	x := scenariotest.Parse(t, strings.Replace(manyElections, `elections: "<= 2"`, `terms: "<= 2"`, 1)).Explain(1, scenarios.Options{})
-	require.Regexp(t, `There were \d terms in the run instead of at most 2`, x.Summary)
+	require.Regexp(t, `expected terms <= 2, but there were \d`, x.Summary)
 	for _, term := range []string{"candidate in term 1", "candidate in term 2", "candidate in term 3"} {
 		require.Contains(t, strings.Join(texts(x), "\n"), term)
 	}
@@ -293,7 +294,8 @@ expect:
 func TestAMissingMajorityIsExplained(t *testing.T) {
 	f := scenariotest.Parse(t, withoutMajority)
 	x := f.Explain(1, scenarios.Options{})
-	require.Equal(t, "No majority followed the leader n4 at the deadline, because no node could reach a majority",
+	require.Equal(t, "test.yaml:12: expected a leader by 5s, but no majority follows n4, the leader of term 5; "+
+		"no node could reach a majority",
 		x.Summary)
 	var since []string
 	for _, l := range x.Lines {
@@ -346,7 +348,7 @@ expect:
     commits: ">= 10"
 `)
 	x := f.Explain(2, scenarios.Options{})
-	require.Regexp(t, `^There (was 1 commit|were \d commits) from 6s to 6.3s instead of at least 10, `+
+	require.Regexp(t, `expected commits >= 10 from 6s to 6.3s, but there (was 1|were \d), `+
 		`because the clients were still waiting for n\d after n\d became leader$`, x.Summary)
 	require.Len(t, slices.DeleteFunc(texts(x), func(s string) bool { return !strings.Contains(s, " asks n") }), 3, "what they wait for")
 }

@@ -73,6 +73,13 @@ func Premises() []Caveat {
 	}
 }
 
+// Requested reports whether a premise only restates a fault, a setting or an expectation of the scenario.
+func Requested(name string) bool {
+	return slices.Contains([]string{
+		"timers-suspended", "outsiders-muted", "no-pre-vote", "slow-elections", "lossy-client", "lease-clocks",
+	}, name)
+}
+
 // MissingEvidence returns the ways in which a run can show too little for a part of a check.
 func MissingEvidence() []Caveat {
 	return []Caveat{

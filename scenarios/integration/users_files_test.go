@@ -90,6 +90,24 @@ func TestUsersFilesGetTheVerdictOfRun(t *testing.T) {
 	}
 }
 
+func TestGoTestFailsADeadCluster(t *testing.T) {
+	const (
+		head = "name: mine\nduration: 4s\nseeds: 1..2\nclients: {count: 1}\n"
+		dead = head + "network: {loss: 100%}\n"
+		late = head + "timeline: [{at: 1s, apply: 1h}]\n"
+	)
+	for _, c := range []struct{ text, strict, failure string }{
+		{dead, "false", "expect {during: 0s..4s, leader: none}"},
+		{dead + "expect: {during: 0s..4s, leader: none}", "true", ""},
+		{late, "false", ""},
+		{late, "true", "did not work in 2 of 2 runs: no request was answered from"},
+	} {
+		out, passed := goTest(t, map[string]string{"mine.yaml": c.text}, "-raftsim.strict="+c.strict)
+		require.Equal(t, c.failure == "", passed, out)
+		require.Contains(t, out, c.failure)
+	}
+}
+
 func TestUsersFilesKeepAllTheirSeeds(t *testing.T) {
 	files := map[string]string{"mine.yaml": strings.Replace(fails, "1..2", "1..60", 1)}
 	out, _ := goTest(t, files, "-test.short=false")
@@ -105,7 +123,7 @@ func TestGoTestRunsWhatWasAsked(t *testing.T) {
 		"-test.run=Scenarios/mine/seed=1 -seed=9": " --seed 9 --failure ",
 		"-raftsim.seeds=906":                      "--- FAIL: TestScenarios/mine/seed=906 ",
 		"-seeds=906":                              "--- FAIL: TestScenarios/mine/seed=906 ",
-		"-seeds=all":                              ": leader-elected/",
+		"-seeds=all":                              "(leader-elected/",
 		"-raftsim.known=missing.yaml":             "missing.yaml",
 		"-raftsim.only=mine":                      "use -run",
 		"-raftsim.shrink":                         "minimal.yaml",

@@ -23,6 +23,18 @@ func TextOf(file scenarios.File, under *subject.Subject, seed uint64) string {
 	return string(script.Format(scenarioOf(file, under, seed)))
 }
 
+// parseSaved reads a formatted copy of a file. Its lines are not those of the file, so failures must not cite them.
+func parseSaved(path string, text []byte) (scenarios.File, error) {
+	file, err := scenarios.Parse(path, text)
+	if err != nil {
+		return file, err
+	}
+	for i := range file.Scenario.Expect {
+		file.Scenario.Expect[i].Position = script.Position{}
+	}
+	return file, nil
+}
+
 // scenarioOf leaves a written scenario unfitted, because the subject's timing can change with its build.
 func scenarioOf(file scenarios.File, under *subject.Subject, seed uint64) *script.Scenario {
 	if file.Draw == nil && file.Source != nil {
@@ -55,7 +67,7 @@ func (e Example) withSaved(run *FailedRun, under *subject.Subject) []Example {
 	if e.File.Draw != nil && cases.At(run.Path) != nil { // it is written for each build, and proves its own situations
 		return []Example{e}
 	}
-	saved, err := scenarios.Parse(run.Path, []byte(run.Text))
+	saved, err := parseSaved(run.Path, []byte(run.Text))
 	if err != nil {
 		e.withoutText = e.File.Draw == nil
 		return []Example{e}
@@ -82,7 +94,7 @@ func (e Example) withSaved(run *FailedRun, under *subject.Subject) []Example {
 		return []Example{e}
 	}
 	// The saved timeline may name a node that the present cluster lacks. It then keeps its own settings.
-	configured, err := scenarios.Parse(run.Path, script.Format(withSettings(saved.Scenario, now)))
+	configured, err := parseSaved(run.Path, script.Format(withSettings(saved.Scenario, now)))
 	if err == nil && e.File.Draw == nil {
 		saved = configured
 	}
@@ -118,7 +130,7 @@ func (e Example) onlySaved(run *FailedRun, loadErr error) Example {
 	if userfile.Exists(testname.Of(run.Path).Source) {
 		e.edit = fmt.Sprintf("%s cannot be loaded (%v)", run.Path, loadErr)
 	}
-	if saved, err := scenarios.Parse(run.Path, []byte(run.Text)); err == nil {
+	if saved, err := parseSaved(run.Path, []byte(run.Text)); err == nil {
 		e.File = saved
 	}
 	return e

@@ -25,7 +25,7 @@ func leaderless(r *scenarios.Result) bool { return !r.ElectionsUnknown && r.Elec
 func (t *trial) extended() (scenarios.File, bool) {
 	if t.example.minimal() {
 		text := script.Format(shrink.Passing(t.file.For(t.o.Run.Subject, 0), t.o.Run.Subject))
-		if test, err := scenarios.Parse(t.file.Path, text); err == nil { // otherwise verify reports the error
+		if test, err := parseSaved(t.file.Path, text); err == nil { // otherwise verify reports the error
 			return test, true
 		}
 	}

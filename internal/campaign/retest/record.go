@@ -58,7 +58,7 @@ func (l *Loader) OfResults(path string, f fuzz.Failure) (Record, error) {
 		file, err := scenarios.LoadFor(l.Subject, run.Path)
 		return Record{FailedRun: run, File: file}, err
 	}
-	file, err := scenarios.Parse(fmt.Sprintf("%s:%d", path, f.Place), []byte(f.Scenario))
+	file, err := parseSaved(fmt.Sprintf("%s:%d", path, f.Place), []byte(f.Scenario))
 	return Record{FailedRun: RunOfFailure(&f), File: file}, err
 }
 

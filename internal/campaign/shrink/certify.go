@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
@@ -41,6 +42,7 @@ func (s *shrinker) certify() (*Minimum, error) {
 		m.Neighbour = s.neighbour(seeds)
 	}
 	m.Runs, m.Result = s.runs, s.result
+	verdict.Relocate(&m.Result, func(string, int) (string, int) { return "", 0 }) // the candidate is in no file
 	return m, nil
 }
 

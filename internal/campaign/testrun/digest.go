@@ -130,7 +130,10 @@ func fullCode(check, code string) string { return strings.TrimSuffix(check+"/"+c
 
 // describe returns a failure's line with its code, followed by the rule that it breaks if that is known.
 func describe(r *scenarios.Result) string {
-	line := fullCode(r.Property, r.Code) + strings.TrimPrefix(r.Line(), r.Property)
+	line := r.Line()
+	if r.Fields.File == "" { // or else the line has the code
+		line = fullCode(r.Property, r.Code) + strings.TrimPrefix(line, r.Property)
+	}
 	if rule := brokenRule(r); rule != "" {
 		return line + "\n  broken rule: " + rule
 	}

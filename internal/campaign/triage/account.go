@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/engine/availability"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/obligation"
@@ -31,6 +32,8 @@ type Account struct {
 	Machine verdict.MachineCounts `json:"machine,omitzero"`
 	// Deviations holds the warnings about the subject's Raft, which have a code.
 	Deviations []Warning `json:"deviations,omitempty"`
+	// Availability is empty unless the runs are of a written scenario, or variations of one.
+	Availability availability.Summary `json:"availability,omitzero"`
 	// Harm is nil unless the runs are a campaign of timeout schedules.
 	Harm *Harm `json:"harm,omitempty"`
 }
@@ -52,6 +55,7 @@ func (a *Account) AddPlan(r *scenarios.Result, plan obligation.Plan) {
 		})
 	}
 	a.addMachine(r.Machine)
+	a.addAvailability(r, plan)
 	a.Tally.Add(plan, r.Seed, r.Verdict == scenarios.Pass || r.Verdict == KnownFailure)
 	for i, line := range r.Warnings {
 		if !slices.Contains(r.Warnings[:i], line) {
@@ -70,6 +74,7 @@ func (a *Account) warn(line string, runs uint64) {
 // Merge adds the runs of another account.
 func (a *Account) Merge(other *Account) {
 	a.addMachine(other.Machine)
+	a.Availability.Merge(&other.Availability)
 	a.Tally.Merge(&other.Tally)
 	a.Generated = a.Generated || other.Generated
 	for _, line := range slices.Sorted(maps.Keys(other.Warned)) {
@@ -176,7 +181,9 @@ func (a *Account) ExemptionGaps() (all Gaps) {
 		if i := slices.IndexFunc(caveats, func(known failure.Caveat) bool { return known.Name == c.Name }); i >= 0 {
 			reason = caveats[i].Effect
 		}
-		all = append(all, NewGap(ExemptionGap, c.Name, reason, "").counted(c.Runs(), a.Runs))
+		g := NewGap(ExemptionGap, c.Name, reason, "").counted(c.Runs(), a.Runs)
+		g.HiddenBy = Requested.If(failure.Requested(c.Name))
+		all = append(all, g)
 	}
 	slices.SortFunc(all, func(x, y Gap) int { return cmp.Compare(x.Name, y.Name) })
 	return all

@@ -20,6 +20,7 @@ type HidingRule string
 // [HidingRules] describes these.
 const (
 	RuledOut         HidingRule = "ruled-out"
+	Requested        HidingRule = "requested"
 	InLargerGap      HidingRule = "in-larger-gap"
 	MostlyChecked    HidingRule = "mostly-checked"
 	BeyondDefaultRun HidingRule = "beyond-default-run"
@@ -36,10 +37,11 @@ type Hiding struct {
 	Meaning   string
 }
 
-// HidingRules returns every rule. None applies to an exemption.
+// HidingRules returns every rule. Only Requested applies to an exemption.
 func HidingRules() []Hiding {
 	return []Hiding{
 		{RuledOut, DetailedView, "Your Raft lacks the feature, or you have excluded this fault or check."},
+		{Requested, DetailedView, "The exemption follows from what the scenario asks for, as timers-suspended does."},
 		{InLargerGap, DetailedView, "A gap that is shown has the same topic or remedy."},
 		{MostlyChecked, DetailedView, "At most half of the runs left out this check, or this part of one."},
 		{BeyondDefaultRun, DetailedView, "The fault lies outside Raft, or is left to fuzz or to a higher effort."},
@@ -48,7 +50,7 @@ func HidingRules() []Hiding {
 		{GeneratedStep, RunView, "A generated step had an effect in another run, was tried in fewer than ten, or " +
 			"belongs to a test with its own outcome."},
 		{ShownByOtherRuns, RunView, "A situation arose in another run, or a step had an effect in at least half of " +
-			"the runs. A membership change and a working cluster need more than four in five, " +
+			"the runs. A membership change needs more than four in five, a working cluster three in four, " +
 			"and a built-in step more than one in 20."},
 	}
 }

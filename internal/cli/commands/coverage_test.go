@@ -26,7 +26,7 @@ timeline: [{at: 1s, crash: leader}, {at: 1500ms, join: n4}, {at: 1600ms, restart
 	require.Contains(t, got.out, "\ncluster states reached, by group:\n")
 	_, told, _ := strings.Cut(got.out, "by group:\n")
 	lines := strings.Split(strings.TrimSuffix(told, "\n"), "\n")
-	require.Len(t, lines, len(script.StateGroups()), "a line for each group, and nothing after")
+	require.Len(t, lines, len(script.StateGroups())+1, "a line for each group, and the verdict")
 	for i, group := range script.StateGroups() {
 		require.Regexp(t, `^  `+group+` +\d+/\d+(  never [a-z, -]+)?$`, lines[i])
 		reached, known := 0, 0

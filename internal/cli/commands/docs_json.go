@@ -66,7 +66,9 @@ var runFields = fieldTable("json-run", "The JSON of a run, from run, fuzz and re
 	{"subject, arch, services", "The Raft under test, its architecture, and the names of n1, n2 and so on."},
 	{"verdict", "pass, violation, inconclusive, error or stopped."},
 	{"property, code, detail", "The failed check, its code and the message."},
-	{"fields", "The message's data, such as node, term and index."},
+	{"fields", "The message's data, such as node, term and index. An unmet expectation has file, line and expected."},
+	{"availability", "For a written scenario: time_ns and down_ns of each service, the longest_wait, any lag, " +
+		"and the counts of leaders and requests."},
 	{"site", "The location of a panic."},
 	{"known", "True if --known accepts every failure."},
 	{"failures", "All failures, if there are several. Each also has id, event, at_s and after."},

@@ -64,7 +64,7 @@ func outcomes() reference.Table {
 			{"known", "Every failure on this line is accepted by --known."},
 			{"pass", "Nothing failed. The lines above say what was tested, and what was not."},
 			{"incomplete", "Nothing failed, but progress, reads, replication, durability, a lab part or most rules were not " +
-				"tested. Exit code 0."},
+				"tested. Exit code 0, or 3 with --strict."},
 			{"inconclusive", "Nothing failed, but a required test did not take place."},
 			{"error", "A run could not be executed, which says nothing about the subject."},
 		},

@@ -29,8 +29,8 @@ func TestOldTraceThatLostItsFailure(t *testing.T) {
 	require.Regexp(t, `differs from the trace from event \d+ on`, found.err)
 	require.Contains(t, found.err, "seed 101 no longer shows the recorded counts/too-little-progress")
 	require.Equal(t, console.ExitViolation, found.code)
-	require.Contains(t, found.out, "There were 0 commits")
-	_, verdict, _ := strings.Cut(found.out, ", seed ")
+	require.Contains(t, found.out, "expected commits >= 1 from 400ms to 600ms, but there were 0")
+	_, verdict, _ := strings.Cut(found.out, "(quick-failover, seed ")
 	seed, _, _ := strings.Cut(verdict, ";")
 	require.Equal(t, found.out, raftsim(t, "replay", trace, "--seed", seed).out)
 
@@ -107,5 +107,6 @@ timeline:
     4.010000s  the partition that began at 4s ends
 (.*\n){13} +… and 25 more
 --log .* --open .*
+PASS .*
 $`, raftsim(t, "replay", "--details", "busy.yaml", "--seed", "1").out)
 }

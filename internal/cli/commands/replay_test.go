@@ -22,16 +22,18 @@ func TestReplay(t *testing.T) {
 	require.Regexp(t, `^calm  seed 2  pass
   1\.\d+s of virtual time, \d+ events, \d+ commits, 1 election, term 1
   \d+ operations, 0 with unknown outcome, fingerprint [0-9a-f]{16}
-timeline:
+available: .*
+( .*\n)?timeline:
     0\.\d{6}s  n\d becomes leader of term 1
 --log .*, --open .*
+PASS \(calm, seed 2\)
 $`, got.out)
 
 	got = raftsim(t, "replay", "--details", "impatient.yaml", "--seed", "3")
 	require.Equal(t, 1, got.code)
-	require.Regexp(t, `(?s)^The cluster had no leader .*
+	require.Regexp(t, `(?s)^impatient.yaml:7: expected a leader .*
 impatient  seed 3  violation
-leader-elected: no leader was ever elected \(t=0\.300s, event \d+\)
+impatient.yaml:7: expected a leader by 300ms, but none was elected \(leader-elected/never-elected, t=0\.300s, event \d+\)
 `, got.out)
 
 	again := records(t, raftsim(t, "replay", "impatient.yaml", "--seed", "3", "--json").out)
@@ -82,7 +84,7 @@ func TestReplayLog(t *testing.T) {
 	for line := range strings.Lines(got.out) {
 		m := logged.FindStringSubmatch(line)
 		if m == nil {
-			require.Regexp(t, `^(leader-failure  seed 7  pass|  )`, line, "what follows the log")
+			require.Regexp(t, `^(leader-failure  seed 7  pass|  |available:|PASS)`, line, "what follows the log")
 			continue
 		}
 		if rest, is := strings.CutPrefix(m[1], "scenario: "); is {
@@ -123,7 +125,8 @@ func TestReplayTrace(t *testing.T) {
 	require.Equal(t,
 		[]string{"raftsim trace 1", "source: calm.yaml", "seed: 1", "by: " + console.Source(), "| ", "| name: calm"},
 		lines[:6])
-	events, end, summary := lines[head:len(lines)-4], lines[len(lines)-4], lines[len(lines)-2]
+	last := slices.IndexFunc(lines, func(l string) bool { return strings.HasPrefix(l, "end of trace") })
+	events, end, summary := lines[head:last], lines[last], lines[last+2]
 	require.Regexp(t, `^end of trace: pass, fingerprint [0-9a-f]{16}$`, end)
 	for _, l := range events {
 		require.Regexp(t, `^#\d+ \S+ \S`, l)

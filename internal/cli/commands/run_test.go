@@ -22,7 +22,7 @@ func TestRun(t *testing.T) {
 	got := raftsim(t, "run", "--details", "calm.yaml", "impatient.yaml", "--seeds", "1..5")
 	require.Equal(t, 1, got.code)
 	require.Regexp(t, `^leader-elected \(never-elected\) in impatient: 2 runs
-  no leader was ever elected \(t=0\.300s, event \d+\)
+  impatient.yaml:7: expected a leader by 300ms, but none was elected \(leader-elected/never-elected, t=0\.300s, event \d+\)
   replay: raftsim replay impatient\.yaml --seed 3 --failure leader-elected/never-elected
   shrink: raftsim shrink impatient\.yaml --seed 3 --failure leader-elected/never-elected
   other seeds: 4
@@ -35,8 +35,9 @@ func TestRun(t *testing.T) {
   scenario   seeds  pass  violation  inconclusive  error  virtual time  events  commits
   calm           5     5          0             0      0 +\d+s +\d+ +\d+
   impatient      5     3          2             0      0 +\d+s +\d+ +\d+
-10 runs in \d+\.\ds, \d+ seconds of cluster time: 8 passed, 2 failed
+(available: +(calm|impatient): .*\n( .*\n)?){2}10 runs in \d+\.\ds, \d+ seconds of cluster time: 8 passed, 2 failed
 no faults were injected; --coverage gives details
+FAIL: leader-elected/never-elected .*
 $`, got.out)
 	require.Empty(t, got.err)
 
@@ -80,7 +81,7 @@ func TestRunJSON(t *testing.T) {
 	require.Equal(t, "impatient", failed.Scenario)
 	require.Equal(t, "violation", failed.Verdict)
 	require.Equal(t, "leader-elected", failed.Property)
-	require.Equal(t, "no leader was ever elected", failed.Detail)
+	require.Equal(t, "impatient.yaml:7: expected a leader by 300ms, but none was elected", failed.Detail)
 	require.Equal(t, "raftsim replay impatient.yaml --seed 3 --failure leader-elected/never-elected", failed.Replay)
 	calm := all[5]
 	require.Equal(t, "pass", calm.Verdict)
@@ -214,7 +215,7 @@ func TestRunUnreachedState(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm + "  - sometimes: [leader-crashed]\n"})
 	got := raftsim(t, "run", "calm.yaml")
 	require.Equal(t, 1, got.code)
-	require.Contains(t, got.out, `calm.yaml: no seed reached "leader-crashed", which the scenario lists under sometimes`)
+	require.Contains(t, got.out, `: expected a state in some run, but no seed reached "leader-crashed"`)
 	require.Zero(t, raftsim(t, "run", "calm.yaml", "--seeds", "1..3").code, "only its own seeds judge that")
 }
 

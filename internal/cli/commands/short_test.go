@@ -125,7 +125,7 @@ func TestWarningAppearsOnceInEveryOutput(t *testing.T) {
 	f.junit.Value = "r.xml"
 	got := running(t.Context(), runs(f, "calm.yaml"))
 	require.Zero(t, got.code)
-	require.Regexp(t, `^PASS with 1 warning \(4 runs`, requireShort(t, got.out, 10))
+	require.Regexp(t, `^PASS with 1 warning \(4 runs`, requireShort(t, got.out, 11))
 	require.Equal(t, 1, strings.Count(got.out, "refuses every other candidate\n"), got.out)
 	require.Contains(t, got.out, command)
 	report, err := os.ReadFile("r.xml")

@@ -42,8 +42,8 @@ func TestOnlyOwnColoursReachATerminal(t *testing.T) {
 func TestColour(t *testing.T) {
 	inFolder(t, map[string]string{"impatient.yaml": impatient})
 	for seed, wants := range map[string][]string{
-		"1": {"\x1b[32mpass\x1b[0m\n"},
-		"3": {"\x1b[31mviolation\x1b[0m\n", "\x1b[31mleader-elected\x1b[0m: ", "\x1b[31mThe cluster had no leader"},
+		"1": {"\x1b[32mpass\x1b[0m\n", "\x1b[32mPASS"},
+		"3": {"\x1b[31mviolation\x1b[0m\n", "\x1b[31mFAIL\x1b[0m: ", "\x1b[31mimpatient.yaml:7: expected"},
 	} {
 		var out, err bytes.Buffer
 		Execute(t.Context(), []string{"replay", "--details", "impatient.yaml", "--seed", seed}, colored(&out, &err))

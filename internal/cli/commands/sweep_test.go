@@ -59,7 +59,7 @@ func TestSweepOutputs(t *testing.T) {
 
 	got = raftsim(t, "sweep", "a.yaml", "--vary", `expect.failover="< 1ms"`)
 	require.Equal(t, console.ExitViolation, got.code)
-	require.Contains(t, got.out, "failed: timing: no leader for")
+	require.Contains(t, got.out, "expected failover < 1ms, but there was no leader for")
 }
 
 func TestSweepRefusesBeforeRunning(t *testing.T) {

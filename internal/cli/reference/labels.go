@@ -55,7 +55,10 @@ func Labels() Table {
 			{"warning", "Your Raft departs from the paper without failing a check, or a setting had no effect. The " +
 				"exit code is unaffected."},
 			{"tested", "The parts of Raft, or the scenarios, whose tests took place and found no failure."},
-			{"limits", "Every exemption that has limited a check, with its number of runs."},
+			{"available", "The share of a scenario's duration outside waits of over two election timeouts, the longest " +
+				"wait, any member that lagged, and the numbers of leaders and of answered requests."},
+			{"limits", "The exemptions that have limited a check, with their numbers of runs. --details adds those that " +
+				"the scenario has asked for."},
 			{"required", "A test that you asked for did not take place, so the result is inconclusive."},
 			{"found by, also fails", "The scenario and seed of a failure, and the further failures of that run."},
 			{"look closer", "The ways to see more of a failed run, or to reduce its scenario."},

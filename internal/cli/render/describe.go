@@ -61,6 +61,7 @@ func Describe(s console.Streams, run *load.Run, r *scenarios.Result, explained b
 	if early > 0 {
 		s.Printf("  the run ended with %s of the timeline still to come\n", phrase.Entries(early))
 	}
+	printRunAvailability(s, r)
 	PrintUnmet(s, decision)
 }
 

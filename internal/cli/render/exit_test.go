@@ -10,7 +10,7 @@ import (
 )
 
 func campaignCode(totals fuzz.Totals, unfinished bool) console.Exit {
-	return console.ExitOf(decideCampaign(&fuzz.Report{Totals: totals}, unfinished))
+	return console.ExitOf(decideCampaign(console.Streams{}, &fuzz.Report{Totals: totals}, unfinished))
 }
 
 // A hunt ends with the code of the worst that it met: 0 says that every world passed.

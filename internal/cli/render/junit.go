@@ -185,7 +185,7 @@ func WriteJUnit(
 	if unfinished || r.Runs == 0 {
 		u.addUnfinished("the campaign is incomplete after " + phrase.Count(r.Runs, "run"))
 	}
-	u.conclude(decideCampaign(r, unfinished))
+	u.conclude(decideCampaign(s, r, unfinished))
 	return u.write(path)
 }
 
@@ -207,6 +207,9 @@ func (t *Table) junit(s console.Streams, m *mutant.Flag, gaps triage.Gaps) *juni
 		total += r.Wall.Seconds()
 		c := junitCase{Class: u.Name, Name: r.Name, Time: seconds(r.Wall.Seconds())}
 		c.Output = gapsText(gaps, r.Name)
+		if a := &r.Account; a.Availability.Runs > 0 && !a.Generated {
+			c.Output = strings.TrimSpace(fmt.Sprintf("available: %v\n%s", &a.Availability, c.Output))
+		}
 		text, worst := strings.Join(t.notesOf(r).failures, ""), r.Worst()
 		for _, missed := range r.Unreached() {
 			worst = scenarios.Violation

@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/mutant"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/util/lists"
 	"raftsim/internal/util/phrase"
@@ -44,6 +45,8 @@ func mergeGaps(gaps triage.Gaps) (lines []gapLine) {
 // the command's flag that lists all gaps.
 func PrintGaps(s console.Streams, m *mutant.Flag, gaps triage.Gaps, d obligation.Decision, flag string) {
 	gaps = gaps.In(triage.ShortView)
+	outage := func(g triage.Gap) bool { return g.Name == noeffect.WorkingCluster } // it causes the other gaps
+	gaps = append(gaps.Where(outage), slices.DeleteFunc(slices.Clone(gaps), outage)...)
 	lines := mergeGaps(gaps.Where(func(g triage.Gap) bool {
 		required := d.Outcome == obligation.Inconclusive && g.Reason != "" &&
 			d.Unmet.Has(func(o obligation.Obligation) bool { return o.Reason == g.Reason })
@@ -97,7 +100,7 @@ func (g gapLine) print(s console.Streams, m *mutant.Flag) {
 	}
 }
 
-// printLimits names every exemption. It describes the most frequent, and a few that may hide a bug in any run: guesses
+// printLimits names each of the exemptions. It describes the most frequent, and a few that may hide a bug in any run: guesses
 // about the subject, and exemptions that every run has had.
 func printLimits(s console.Streams, exemptions triage.Gaps) {
 	slices.SortStableFunc(exemptions, func(a, b triage.Gap) int { return cmp.Compare(b.Missed, a.Missed) })

@@ -26,14 +26,14 @@ func shortGaps(plan obligation.Plan, otherRuns int) string {
 	return out.String()
 }
 
-func TestShortResultNamesEveryExemption(t *testing.T) {
+func TestShortResultNamesEveryUnrequestedExemption(t *testing.T) {
 	var plan obligation.Plan
 	for _, c := range append(failure.Caveats(), failure.Caveat{Name: "of-another-release"}) {
 		plan.Of(obligation.Exemption, c.Name).Exempt("premise")
 	}
 	out := shortGaps(plan, 99)
 	for _, o := range plan {
-		require.Contains(t, out, o.Name)
+		require.Equal(t, !failure.Requested(o.Name), strings.Contains(out, o.Name), o.Name)
 	}
 	require.Less(t, strings.Count(out, "\n"), 20)
 }

@@ -69,7 +69,7 @@ func TestSteppingForwardsAndBackwards(t *testing.T) {
 func TestSteppingBeginsAtTheViolation(t *testing.T) {
 	screens, _ := stepped(t, "", missesDeadline, "3")
 	require.Len(t, screens, 1)
-	require.Contains(t, screens[0], "leader-elected: no leader was ever elected")
+	require.Contains(t, screens[0], "expected a leader by 300ms, but none was elected")
 	require.Regexp(t, `\[(\d+) of `, screens[0])
 }
 

@@ -98,7 +98,8 @@ func TestNotExercisedFollowsEachFaultsOwnEffect(t *testing.T) {
 			"clients: {count: 2}\ntimeline: [{at: 3s, disk: {rot: log}, on: n1}, {during: 3100ms..3200ms, crash: n1}]", "",
 		},
 		"timeouts of nodes that restart": {
-			"timeline: [{during: 1s..2s, crash: all}, {at: 1500ms, timeouts: {election: 5s..6s}}]", "",
+			"timeline: [{during: 1s..2s, crash: all}, {at: 1500ms, timeouts: {election: 5s..6s}}]\n" +
+				"expect: {during: 1s..4s, leader: none}", "",
 		},
 		"timeouts of a node that stays down": {
 			"timeline: [{at: 1s, crash: n1}, {during: 2s..3s, timeouts: {election: 5s..6s}, on: n1}]", "nodes were down",

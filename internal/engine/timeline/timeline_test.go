@@ -266,7 +266,7 @@ timeline:
 	require.Equal(t, []string{
 		"line 4: crash: no node matched the selector", "line 6: crash: no node matched the selector",
 		"line 7: restart: no node matched the selector",
-		"a working cluster: no leader was elected, and no request was answered",
+		"a working cluster: no leader was elected",
 	}, r.NotExercised)
 }
 

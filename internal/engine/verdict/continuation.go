@@ -123,6 +123,7 @@ func (c *continuation) continues(f *observe.Finding) bool {
 	if f.Kind == observe.Faulty || c.r.watch == nil {
 		return false
 	}
+	c.r.citeExpectation(f)
 	if ignore := c.r.opts.ignore; ignore != nil && ignore(f) {
 		return true
 	}
@@ -234,7 +235,7 @@ func (c *continuation) invalidatedBy(f *observe.Finding) string {
 		if wirecheck.NeedsLogs(f.Property, f.Code) {
 			return c.logs
 		}
-	case slices.Contains(availability, f.Property), kind != nil && kind.About&failure.Stall != 0:
+	case slices.Contains(availabilityChecks, f.Property), kind != nil && kind.About&failure.Stall != 0:
 		if checksProgress(f.Property) {
 			return c.suspension.cause()
 		}
@@ -253,7 +254,7 @@ func (c *continuation) followsEarlyAnswer(f *observe.Finding) bool {
 // needsApplies reports whether a check relies on the state machines or on their answers.
 func needsApplies(property string) bool {
 	return property == script.Linearizability || property == script.ReplicasAgree ||
-		slices.Contains(availability, property)
+		slices.Contains(availabilityChecks, property)
 }
 
 // passedLoop reports whether the run has continued after the snapshot loop of a node. Such a loop is expensive to
@@ -278,7 +279,7 @@ func (c *continuation) incomplete(checked []string) (lines []string) {
 			if id := c.suspension.gap(); id != "" {
 				lines = append(lines, name+": availability after the failure "+id)
 			}
-		case c.availability != "" && slices.Contains(availability, name):
+		case c.availability != "" && slices.Contains(availabilityChecks, name):
 			lines = append(lines, name+": availability after the failure "+c.availability)
 		case c.answers != "" && name == script.Linearizability:
 			lines = append(lines, name+": after the failure "+c.answers)

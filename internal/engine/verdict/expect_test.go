@@ -29,7 +29,7 @@ func TestLagIsExpected(t *testing.T) {
 	r := scenariotest.Play(t, from, scenarios.Options{})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	r = scenariotest.Play(t, from+"timeline: [{at: 1s, partition: [[follower], rest]}]", scenarios.Options{})
-	scenariotest.RequireViolation(t, r, "counts", "committed entries, expected a lag < 20")
+	scenariotest.RequireViolation(t, r, "counts", "expected a lag < 20 at 3s, but n3 has not applied")
 	r = scenariotest.Play(t, from+"timeline: [{at: 1s, crash: follower}]", scenarios.Options{})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 }

@@ -56,7 +56,7 @@ func TestTimingExpectations(t *testing.T) {
 			script.TimingHolds, "ended without a leader"},
 		{"at: 3s, crash: all", `during: 1s..3s, downtime: "< 2s"`, `during: 1s..4s, downtime: "< 2s"`,
 			script.TimingHolds, "ended without a leader"},
-		{outage, `downtime: ">= 1s"`, `by: 900ms, abandoned: ">= 1"`, script.TimingHolds, "abandoned was 0, expected >= 1"},
+		{outage, `downtime: ">= 1s"`, `by: 900ms, abandoned: ">= 1"`, script.TimingHolds, "but abandoned was 0"},
 		{"at: 3s, crash: all", `downtime: "> 1h"`, `downtime: "< 2s"`,
 			script.TimingHolds, "ended without a leader"},
 		{transfer, "by: 1.2s, leader: n2", "by: 1.2s, leader: n1", script.LeaderPresent, "n2 leads"},

@@ -54,7 +54,7 @@ func TestWhatIsNotShownIsNotJudged(t *testing.T) {
 
 	r = scenariotest.Play(t, "duration: 6s\ntimeline: [{during: 2s..6s, crash: [n1, n2]}]\nexpect: [{by: 5s, leader: elected}, {during: 3s..4s, commits: == 0}]"+scenariotest.Writers, o)
 	require.Equal(t, scenarios.Violation, r.Verdict, r.Line())
-	require.Contains(t, r.Line(), "leader-elected: there is no leader: no write has succeeded since ")
+	require.Contains(t, r.Line(), "expected a leader by 5s, but no write has succeeded since ")
 	require.Contains(t, r.NotJudged, "counts: its nodes do not report commits")
 
 	r = scenariotest.Play(t, crash+scenariotest.Writers, scenarios.Options{})

@@ -51,7 +51,7 @@ func TestExpectationsFail(t *testing.T) {
 duration: 3s
 timeline: [{at: 0s, partition: [[n1], [n2], [n3]]}]
 expect: {by: 2s, leader: elected}
-`, "leader-elected", "no leader was ever elected"},
+`, "leader-elected", "but none was elected"},
 		"the leader is gone": {`
 duration: 3s
 timeline: [{at: 1s, crash: random(2)}]
@@ -63,18 +63,18 @@ timeline:
   - {at: 1s, partition: [[n1], [n2], [n3]]}
   - {at: 1s, timeout: all}
 expect: {leader: elected, within: {terms: 2}, of: timeout}
-`, "leader-elected", "no leader within 2 terms of the last timeout at 1s"},
+`, "leader-elected", "a leader within 2 terms of the last timeout"},
 		"a leader after too many terms": {`
 duration: 5s
 timeline:
   - {during: 1s..3s, partition: [[n1], [n2], [n3]]}
   - {at: 1s, timeout: all}
 expect: [{by: 5s, leader: elected}, {leader: elected, within: {terms: 3}, of: timeout}]
-`, "leader-elected", "no leader within 3 terms of the last timeout at 1s, when the term was 1; now it is"},
+`, "leader-elected", "within 3 terms of the last timeout, but the term has gone from 1 at 1s to"},
 		"other members": {`
 duration: 1s
 expect: {by: 500ms, members: [n1, n2]}
-`, "members", "the members are n1 n2 n3, expected n1 n2"},
+`, "members", "[n1, n2] by 500ms, but the members are n1 n2 n3"},
 		"a replica is behind": {`
 duration: 2s
 timeline: [{at: 1s, partition: [[follower], rest]}]
@@ -84,15 +84,15 @@ expect: {by: end, replicas: identical}
 duration: 3s
 timeline: [{during: 1s..2s, partition: [[n1], [n2], [n3]]}]
 expect: {during: 1200ms..2s, commits: ">= 1"}
-` + scenariotest.Clients, "counts", "0 commits from 1.2s to 2s, expected commits >= 1"},
+` + scenariotest.Clients, "counts", "commits >= 1 from 1.2s to 2s, but there were 0"},
 		"too many terms in the run": {`
 duration: 1s
 expect: {terms: "== 0"}
-`, "counts", "1 terms in the run, expected terms == 0"},
+`, "counts", "expected terms == 0, but there was 1"},
 		"too many rpcs": {`
 duration: 1s
 expect: {rpcs: "< 10", bytes: "> 0"}
-`, "counts", "rpcs in the run, expected rpcs < 10"},
+`, "counts", "expected rpcs < 10, but there were"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			scenariotest.RequireViolation(t, scenariotest.Play(t, c.text, scenarios.Options{}), c.property, c.detail)
@@ -110,7 +110,7 @@ expect: {by: 2s, leader: elected}
 	require.Equal(t, 2*time.Second, r.Virtual)
 	require.Equal(t, 2*time.Second, r.At)
 	require.Equal(t, r.Events, r.Event)
-	require.Contains(t, r.Line(), "leader-elected: no leader was ever elected (t=2.000s, event ")
+	require.Contains(t, r.Line(), "none was elected (leader-elected/never-elected, t=2.000s, event ")
 }
 
 // A read of what nobody wrote is not linearizable; with hardly any budget that cannot be said. (That it was served at all is

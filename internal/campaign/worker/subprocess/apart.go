@@ -12,6 +12,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/campaign/worker"
+	"raftsim/internal/engine/availability"
 	"raftsim/internal/engine/outage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
@@ -67,6 +68,8 @@ type answer struct {
 	History []byte
 	States  []uint64
 	Outages *outage.Report `json:",omitempty"`
+
+	Availability *availability.Summary `json:",omitempty"`
 	// Last is set if the run is still stuck in the worker, which must not be used again.
 	Last bool
 }
@@ -95,6 +98,7 @@ func (p *Players) Play(path string, source []byte, seed uint64, o scenarios.Opti
 	}
 	r := &a.Result
 	verdict.SetOutages(r, a.Outages)
+	verdict.SetAvailability(r, a.Availability)
 	r.History = &checker.History{}
 	if len(a.History) > 0 {
 		if h, err := checker.ReadHistory(bytes.NewReader(a.History)); err == nil {

@@ -74,6 +74,7 @@ func (s *server) run(q question) (answer, error) {
 			continue
 		case a.Result = <-done:
 		}
+		a.Availability = verdict.Availability(&a.Result)
 		a.Outages, a.Last = verdict.Outages(&a.Result), a.Result.Fatal
 		if a.Last {
 			addEarlier(&a.Result, earlier)

@@ -108,7 +108,11 @@ func (w twin) verify(t *testing.T, p pair) {
 	if w.exposedIn != (setup{}) {
 		code, short := s.with(w.bug).run(t)
 		require.NotEqual(t, console.ExitViolation, code, "the bug is caught, so remove exposedIn:\n%s", short)
-		require.Contains(t, limits.FindString(short), p.name, "the bug passes in silence:\n%s", short)
+		named := limits.FindString(short)
+		if failure.Requested(p.name) {
+			_, named = s.with(w.bug).run(t, "--details")
+		}
+		require.Contains(t, named, p.name, "the bug passes in silence:\n%s", short)
 		s = w.exposedIn.within(s)
 	}
 	s.with(w.bug).requireFailure(t, w.fails)

@@ -1,0 +1,64 @@
+package commands
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/console"
+)
+
+func inDirectoryWithEachVerdict(t *testing.T) {
+	const head = "name: x\nduration: 3s\nseeds: 1..2\nclients: {count: 1}\n"
+	inFolder(t, map[string]string{
+		"PASS.yaml":       head + "timeline: [{during: 1s..1200ms, timeouts: {election: 5ms..20ms}}]",
+		"FAIL.yaml":       head + "expect: {by: 1ms, leader: elected}",
+		"INCOMPLETE.yaml": head + "network: {loss: 100%}",
+	})
+}
+
+func TestVerdictIsTheLastLineOfEveryView(t *testing.T) {
+	inDirectoryWithEachVerdict(t)
+	for verdict, code := range map[string]int{"PASS": 0, "FAIL": console.ExitViolation, "INCOMPLETE": 0} {
+		for _, command := range []string{
+			"run", "run --details", "run --coverage", "replay --seed 1", "replay --seed 1 --details", "replay --seed 1 --log",
+		} {
+			out := exits(t, code, command+" "+verdict+".yaml")
+			require.Regexp(t, `\n`+verdict+`.*\n$`, out, command)
+			require.Regexp(t, `(?m)^available: +commits`, out, command)
+			if verdict == "FAIL" {
+				require.Regexp(t, `(?m)^ *FAIL.yaml:5: expected a leader by 1ms, but none was elected`, out, command)
+			}
+		}
+	}
+	for _, command := range []string{"fuzz --count 2 --details --out out.jsonl", "merge --details out.jsonl"} {
+		require.Regexp(t, `\nPASS.*\n$`, exits(t, 0, command))
+	}
+}
+
+func TestStrictMakesOnlyAnIncompleteResultInconclusive(t *testing.T) {
+	inDirectoryWithEachVerdict(t)
+	for _, command := range []string{
+		"run INCOMPLETE.yaml", "replay INCOMPLETE.yaml --seed 1", "fuzz INCOMPLETE.yaml --count 2 --out out.jsonl",
+		"merge out.jsonl",
+	} {
+		out := exits(t, console.ExitInconclusive, command+" --strict")
+		require.Regexp(t, `\nINCONCLUSIVE: no failure, but the cluster did not work.*\n`, out)
+	}
+	exits(t, console.ExitPass, "run --strict PASS.yaml")
+	exits(t, console.ExitViolation, "run --strict FAIL.yaml INCOMPLETE.yaml")
+}
+
+func TestRequestedLimitIsLeftToDetails(t *testing.T) {
+	inDirectoryWithEachVerdict(t)
+	for _, command := range []string{"run PASS.yaml", "replay PASS.yaml --seed 1"} {
+		require.NotContains(t, exits(t, 0, command), "limits:")
+		require.Contains(t, exits(t, 0, command+" --details"), "timers-suspended")
+	}
+}
+
+func TestKnownEntryWithTheReleasedMessageMatchesACitedFailure(t *testing.T) {
+	inDirectoryWithEachVerdict(t)
+	writeKnown(t, "- {check: leader-elected, message: no leader was ever elected}")
+	exits(t, console.ExitPass, "run FAIL.yaml --known known.yaml")
+}

@@ -1,0 +1,139 @@
+package availability
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"raftsim/raft/raftdef"
+)
+
+// Service names the success that a wait is for.
+type Service string
+
+const (
+	Quorum Service = "quorum"
+	// Leader replaces Commits for a subject that hides its commit index.
+	Leader  Service = "leader"
+	Commits Service = "commit"
+	Writes  Service = "write"
+	Reads   Service = "read"
+	// Requests are the writes and the reads together.
+	Requests Service = "request"
+	// Replica is a member that has to catch up.
+	Replica Service = "replica"
+)
+
+// Summary is the availability in one or more runs of a scenario. It does not depend on the order of the runs.
+type Summary struct {
+	Runs    uint64 `json:"runs"`
+	Quorum  Share  `json:"quorum,omitzero"`
+	Leader  Share  `json:"leader,omitzero"`
+	Commits Share  `json:"commits,omitzero"`
+	Writes  Share  `json:"writes,omitzero"`
+	Reads   Share  `json:"reads,omitzero"`
+	// Longest is the longest wait for a commit or an answer, and Lag the longest of a member.
+	Longest Wait `json:"longest_wait,omitzero"`
+	Lag     Wait `json:"lag,omitzero"`
+	// Leaders counts the elections won, and Down the members that are stopped or paused at the end. Both may be nil.
+	Leaders *Range `json:"leaders,omitempty"`
+	Down    *Range `json:"members_down,omitempty"`
+	// Latency is the sum over the answered requests.
+	Requests uint64        `json:"requests"`
+	Answered uint64        `json:"answered"`
+	Latency  time.Duration `json:"total_latency_ns"`
+	// Outage covers the passing runs whose cluster did not work, although the scenario does not expect that.
+	Outage Outage `json:"unexpected_outage,omitzero"`
+}
+
+// Share is the time measured, and the part of it that was spent in long waits. It is zero without a demand.
+type Share struct {
+	Time time.Duration `json:"time_ns"`
+	Down time.Duration `json:"down_ns"`
+}
+
+// Wait is one wait of one run.
+type Wait struct {
+	Service Service          `json:"for"`
+	Nodes   []raftdef.NodeID `json:"nodes,omitempty"`
+	Start   time.Duration    `json:"start_ns"`
+	Length  time.Duration    `json:"length_ns"`
+	Seed    uint64           `json:"seed"`
+	// Open is set if the wait had not ended with the measurement. CutShort is that of the [Run].
+	Open     bool `json:"open,omitempty"`
+	CutShort bool `json:"cut_short,omitempty"`
+}
+
+// Range is the lowest and the highest value of a count per run.
+type Range struct {
+	Min uint64 `json:"min"`
+	Max uint64 `json:"max"`
+}
+
+// Outage sums up unexpected outages.
+type Outage struct {
+	// Of the Runs with one, Open have ended in a long wait, and Dead have had no leader or no answer at all.
+	Runs uint64 `json:"runs"`
+	Open uint64 `json:"open"`
+	Dead uint64 `json:"dead"`
+	// Services have had no success from From to To in any of those runs.
+	Services []Service     `json:"for,omitempty"`
+	From     time.Duration `json:"from_ns"`
+	To       time.Duration `json:"to_ns"`
+	// Commit is the highest commit index, which bounds every lag.
+	Commit raftdef.Index `json:"commit"`
+}
+
+// Merge adds the runs of another summary.
+func (s *Summary) Merge(other *Summary) {
+	s.Runs += other.Runs
+	s.Quorum.merge(other.Quorum)
+	s.Leader.merge(other.Leader)
+	s.Commits.merge(other.Commits)
+	s.Writes.merge(other.Writes)
+	s.Reads.merge(other.Reads)
+	s.Longest.merge(other.Longest)
+	s.Lag.merge(other.Lag)
+	s.Leaders, s.Down = s.Leaders.union(other.Leaders), s.Down.union(other.Down)
+	s.Requests += other.Requests
+	s.Answered += other.Answered
+	s.Latency += min(other.Latency, math.MaxInt64-s.Latency)
+	s.Outage.merge(other.Outage)
+}
+
+func (s *Share) merge(other Share) {
+	if other.Time <= math.MaxInt64-s.Time { // 292 years of runs determine the share well enough
+		s.Time, s.Down = s.Time+other.Time, s.Down+other.Down
+	}
+}
+
+func (w *Wait) merge(other Wait) {
+	if other.Length > w.Length || other.Length == w.Length && other.Seed < w.Seed {
+		*w = other
+	}
+}
+
+func (r *Range) union(other *Range) *Range {
+	switch {
+	case r == nil:
+		return other
+	case other == nil:
+		return r
+	}
+	return &Range{min(r.Min, other.Min), max(r.Max, other.Max)}
+}
+
+func (o *Outage) merge(other Outage) {
+	switch {
+	case other.Runs == 0:
+		return
+	case o.Runs == 0:
+		*o = other
+		return
+	}
+	o.Services = slices.DeleteFunc(slices.Clone(o.Services), func(s Service) bool { return !other.has(s) })
+	o.Runs, o.Open, o.Dead = o.Runs+other.Runs, o.Open+other.Open, o.Dead+other.Dead
+	o.From, o.To, o.Commit = max(o.From, other.From), min(o.To, other.To), max(o.Commit, other.Commit)
+}
+
+func (o *Outage) has(s Service) bool { return slices.Contains(o.Services, s) }

@@ -1,0 +1,185 @@
+package verdict
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/failure"
+	"raftsim/internal/generate/testname"
+	"raftsim/internal/model/script"
+	"raftsim/internal/util/phrase"
+)
+
+// This file relates a failure to the item of `expect` that it breaks. Invariants and linearizability are left out: they
+// are checked whatever the file says.
+
+// citeExpectation makes the message of an unmet expectation start with its file, its line and its demand.
+func (r *Run) citeExpectation(f *observe.Finding) {
+	if violates := r.scenario.Violates(); f.Warning || violates != "" && violates != f.Property {
+		return
+	}
+	e, kind := r.brokenExpectation(f), failure.Lookup(f.Property, f.Code)
+	if e == nil || kind == nil {
+		return
+	}
+	plain := kind.Message(f.Fields)
+	r.locate(&f.Fields, e)
+	if f.Fields.File != "" {
+		f.Fields.Expected = describeWant(e.Want, &f.Fields)
+		if holdsThroughout(e.Want) {
+			f.Fields.UnmetAt = f.At
+		}
+		f.Detail = strings.Replace(f.Detail, plain, kind.Message(f.Fields), 1)
+	}
+}
+
+// holdsThroughout reports whether an expectation is checked at every moment of a window.
+func holdsThroughout(want script.Want) bool {
+	switch want.(type) {
+	case script.LeaderIs, script.NoLeader, script.Lag:
+		from, to, _ := periodOf(want, 0)
+		return from < to
+	}
+	return false
+}
+
+// brokenExpectation returns the item whose check has made a finding, or nil.
+func (r *Run) brokenExpectation(f *observe.Finding) *script.Expectation {
+	x := &r.expect
+	if x.current != noObligation && r.plan[x.current].Check == f.Property {
+		return &r.scenario.Expect[slices.Index(x.obligations, x.current)]
+	}
+	return r.findExpectation(func(want script.Want) bool {
+		switch want := want.(type) {
+		case script.Liveness:
+			return f.Property == script.Progress && x.checksLiveness && want == *x.liveness
+		case script.ReplicasIdentical:
+			return f.Property == script.ReplicasAgree && x.digests
+		}
+		return false
+	})
+}
+
+// findExpectation returns the first matching item that applies to the run's subject, or nil.
+func (r *Run) findExpectation(matches func(script.Want) bool) *script.Expectation {
+	for i := range r.scenario.Expect {
+		if e := &r.scenario.Expect[i]; matches(e.Want) && r.applies(e) {
+			return e
+		}
+	}
+	return nil
+}
+
+// citeViolates adds the line of `violates` to a run that did not end with that violation.
+func (r *Run) citeViolates(res *Result) {
+	e := r.findExpectation(func(want script.Want) bool { return want.Key() == script.Violates{}.Key() })
+	if e != nil && res.Property == ExpectedViolation && res.Fields.File == "" {
+		r.locate(&res.Fields, e)
+		res.Detail = failure.Location(&res.Fields) + res.Detail
+	}
+}
+
+func (r *Run) locate(f *failure.Fields, e *script.Expectation) {
+	f.File, f.Line = Locate(r.path, r.scenario, e)
+}
+
+// Locate returns the file and the line of an expectation, given the name under which its scenario runs. The file is ""
+// if a generator has written the expectation, and the line is 0 if the text that runs has other lines.
+func Locate(runPath string, sc *script.Scenario, e *script.Expectation) (file string, line int) {
+	name := testname.Of(runPath)
+	saved := name.Vary == "" && slices.Contains([]string{".yaml", ".yml"}, path.Ext(name.Source))
+	if sc.Generator() != "" && !saved && (name.Vary != testname.Deadlines || e.Position.Line == 0) {
+		return "", 0
+	}
+	replacesAll := func(s script.Setting) bool { return strings.HasPrefix(s.String(), "expect=") }
+	if slices.ContainsFunc(name.Settings, replacesAll) {
+		return name.Source, 0
+	}
+	return name.Source, e.Position.Line
+}
+
+// Relocate changes the file and the line of each failed expectation. The file "" removes both from the message.
+func Relocate(r *Result, move func(file string, line int) (string, int)) {
+	if r.Fields.File == "" && len(r.Others) == 0 {
+		return
+	}
+	edit := func(detail *string, f *failure.Fields) {
+		if old := failure.Location(f); old != "" {
+			f.File, f.Line = move(f.File, f.Line)
+			*detail = strings.Replace(*detail, old, failure.Location(f), 1)
+		}
+	}
+	all := append([]Failure{r.failure()}, r.Others...)
+	for i := range all {
+		f := &all[i]
+		edit(&f.Detail, &f.Fields)
+		if f.Finding != nil {
+			f.Finding = new(*f.Finding)
+			edit(&f.Finding.Detail, &f.Finding.Fields)
+		}
+	}
+	r.describe(&all[0])
+	r.Others = append([]Failure(nil), all[1:]...)
+}
+
+// describeWant completes "expected". If the item has several limits, f selects the one that was missed.
+func describeWant(want script.Want, f *failure.Fields) string {
+	switch w := want.(type) {
+	case script.LeaderElected:
+		return "a leader by " + describeDeadline(w.By)
+	case script.LeaderWithin:
+		return fmt.Sprintf("a leader within %s of the last %s", phrase.Count(w.Terms, "term"), w.Of)
+	case script.LeaderIs:
+		return fmt.Sprintf("%v to lead%s", cmp.Or(f.Peer, f.Node), describeTime(w.By, w.From, w.To))
+	case script.NoLeader:
+		if w.SteppedDown {
+			return "every leader to have stepped down" + describeTime(w.By, w.From, w.To)
+		}
+		return "no leader" + describeTime(w.By, w.From, w.To)
+	case script.Lag:
+		return fmt.Sprintf("a lag %v %d%s", w.Lag.Op, w.Lag.Value, describeTime(w.By, w.From, w.To))
+	case script.Counts:
+		return f.Expand("{reason} {name} {limit}") + describeWindow(w.From, w.To)
+	case script.Timing:
+		name := string(w.Measure)
+		if percentile := strings.TrimSpace(strings.TrimSuffix(f.Name, name)); w.Measure == script.Latency {
+			name = strings.TrimSpace(percentile + " " + name)
+		}
+		return name + " " + f.Text + describeWindow(w.From, w.To)
+	case script.Members:
+		return strings.NewReplacer("{", "", "}", "", ":", "", "], ", "] and ").Replace(w.String()) +
+			" by " + describeDeadline(w.By)
+	case script.ReplicasIdentical:
+		return "identical replicas at the end"
+	case script.Liveness:
+		if w.Within == 0 {
+			return "progress after healing"
+		}
+		return fmt.Sprintf("progress within %v of healing", w.Within)
+	}
+	return want.Key() + " to hold"
+}
+
+func describeDeadline(by script.Deadline) string {
+	if by.End {
+		return "the end"
+	}
+	return by.At.String()
+}
+
+// describeWindow returns "" for the whole run, whose to is 0.
+func describeWindow(from, to time.Duration) string {
+	if to == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" from %v to %v", from, to)
+}
+
+func describeTime(by script.Deadline, from, to time.Duration) string {
+	return cmp.Or(describeWindow(from, to), " at "+describeDeadline(by))
+}

@@ -1,0 +1,110 @@
+package verdict
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/availability"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios/subject"
+)
+
+// This file decides which outages a scenario expects.
+
+// periodOf returns the time that an expectation is about, given the end of the scenario. ok is false if it concerns
+// only safety or coverage.
+func periodOf(want script.Want, end time.Duration) (from, to time.Duration, ok bool) {
+	by := script.Deadline{End: true}
+	switch w := want.(type) {
+	case script.Always, script.Linearizable, script.UncheckedHistory, script.Sometimes:
+		return 0, 0, false
+	case script.LeaderElected:
+		by = w.By
+	case script.Members:
+		by = w.By
+	case script.NoLeader:
+		by, from, to = w.By, w.From, w.To
+	case script.LeaderIs:
+		by, from, to = w.By, w.From, w.To
+	case script.Lag:
+		by, from, to = w.By, w.From, w.To
+	case script.Counts:
+		from, to = w.From, w.To
+	case script.Timing:
+		from, to = w.From, w.To
+	}
+	switch {
+	case to != 0:
+		return from, to, true
+	case by.End:
+		return 0, end, true
+	}
+	return by.At, by.At, true
+}
+
+// demandsOutage reports whether an expectation asks for a cluster that is unavailable in its period.
+func demandsOutage(want script.Want) bool {
+	switch w := want.(type) {
+	case script.Violates, script.NoLeader:
+		return true
+	case script.Counts:
+		return slices.ContainsFunc(w.Comparisons, func(c script.Comparison) bool {
+			// A stable leader needs no election after the first.
+			first := w.From == 0 && (c.Metric == script.Elections || c.Metric == script.Terms)
+			return (c.Metric == script.Commits || first) && c.Holds(0) && !c.Holds(1)
+		})
+	case script.Timing:
+		return script.IsLowerBound(w.Count.Op) ||
+			slices.ContainsFunc(w.Limits, func(l script.TimeLimit) bool { return script.IsLowerBound(l.Op) })
+	}
+	return false
+}
+
+// allows reports whether an expectation that has held accounts for a wait in its period.
+func allows(want script.Want, wait availability.OpenWait) bool {
+	switch w := want.(type) {
+	case script.Lag:
+		return wait.Service == availability.Replica && w.To != 0
+	case script.Timing:
+		tolerates := w.Measure == script.Downtime && wait.Service != availability.Replica
+		return tolerates || demandsOutage(w) && w.Measure != script.FirstLeader
+	}
+	return demandsOutage(want)
+}
+
+// expectedUntil returns the end of the last period in which the scenario expects a wait, or 0. A deadline within a
+// wait sets no end to it, unless the wait is that of the start-up.
+func (r *Run) expectedUntil(wait availability.OpenWait) (until time.Duration) {
+	for i := range r.scenario.Expect {
+		if e := &r.scenario.Expect[i]; r.applies(e) && allows(e.Want, wait) {
+			from, to, _ := periodOf(e.Want, r.uptime.end)
+			if from == to && wait.Start <= to && r.uptime.led {
+				to = wait.To
+			}
+			until = max(until, to)
+		}
+	}
+	return until
+}
+
+// expectsAnythingAfter reports whether an expectation beyond safety reaches past a time.
+func (r *Run) expectsAnythingAfter(t time.Duration) bool {
+	return r.findExpectation(func(want script.Want) bool {
+		_, to, ok := periodOf(want, r.uptime.end)
+		return ok && to > t
+	}) != nil
+}
+
+// ExpectsNoService reports whether a scenario expects a cluster that never works.
+func ExpectsNoService(sc *script.Scenario, under *subject.Subject) bool {
+	r := &Run{scenario: sc, opts: Options{Subject: under}}
+	return r.findExpectation(func(want script.Want) bool {
+		// A period that follows a fault, or that ends early, implies that the cluster works at other times.
+		from, to, _ := periodOf(want, sc.Duration)
+		precedes := func(e script.Entry) bool {
+			return e.Trigger.From > sc.Cluster.ElectionTimeout.Max && e.Trigger.From <= from
+		}
+		return demandsOutage(want) && sc.Duration-to <= min(r.longWait(), sc.Duration/2) &&
+			!slices.ContainsFunc(sc.Timeline, precedes)
+	}) != nil
+}
