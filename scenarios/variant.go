@@ -25,20 +25,19 @@ func (f File) Set(settings ...script.Setting) (File, error) {
 		next = *f.original
 	}
 	next.settings = slices.Concat(next.settings, settings)
-	sc, err := script.ReadWith(next.path, next.source, next.settings)
+	source, err := script.Rewrite(next.path, next.source, script.Roster{}, next.settings)
 	if err != nil {
 		return File{}, err
 	}
 	name := testname.Name{Source: f.Path, Settings: settings}
 	// Traces and subprocesses take the source, so it has to include the settings.
-	changed, err := Parse(name.String(), script.Format(sc))
+	changed, err := Parse(name.String(), source)
 	changed.original, changed.shared = &next, !f.own() && !name.SetsExpectations()
 	changed.written = withSettings(f.written, &next)
 	return changed, err
 }
 
-// original is the file that [File.Set] started from. Formatting sorts the timeline and expands repeats, so further
-// settings have to index into this text.
+// original is the file that [File.Set] started from. Errors in further settings quote its text.
 type original struct {
 	path     string
 	source   []byte

@@ -169,3 +169,17 @@ func TestSweepLeavesSettlingOutOfItsCounts(t *testing.T) {
 	require.InDelta(t, 14, row.Elections.Max, 6, "a term lasts at least 150ms")
 	require.InDelta(t, 150, row.Messages.Max, 100)
 }
+
+func TestSweepCitesTheLinesOfARepeat(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": `name: x
+duration: 3s
+timeline:
+  - repeat: 50
+    timeline:
+      - {at: 0s, await: {name: winner, event: elected}}
+      - {after: winner, for: 500ms, pause: node(winner)}
+`})
+	out := exits(t, console.ExitPass, "sweep x.yaml --seeds 1..3 --vary cluster.election_timeout=200ms..400ms,1s..2s")
+	require.Equal(t, 1, strings.Count(out, "lines 6 and 7"), out)
+	require.NotRegexp(t, `line \d`, out)
+}

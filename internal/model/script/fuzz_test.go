@@ -54,6 +54,11 @@ func FuzzRead(f *testing.F) {
 		back, err := Read("written.yaml", written)
 		require.NoError(t, err, string(written))
 		require.Equal(t, string(written), string(Format(back)))
+		rewritten, err := Rewrite("x.yaml", src, Roster{}, nil)
+		require.NoError(t, err)
+		back, err = Read("rewritten.yaml", rewritten)
+		require.NoError(t, err, string(rewritten))
+		require.Equal(t, string(written), string(Format(back)))
 	})
 }
 

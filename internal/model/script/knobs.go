@@ -111,7 +111,7 @@ func (r *reader) knobs(n *node) {
 		if len(p.value.pairs) == 0 {
 			r.knob(Knob{Name: p.key}, p.value)
 		}
-		for _, of := range p.value.pairs {
+		for i, of := range p.value.pairs {
 			id, named := nodeNumber(of.key)
 			if !named {
 				id = r.roster.Services[of.key]
@@ -119,6 +119,9 @@ func (r *reader) knobs(n *node) {
 			if of.key != "all" && !r.knows(id) {
 				r.at(of.pos, "%s is neither all nor a node; the cluster has %s", quote(of.key), r.size())
 				continue
+			}
+			if id != raftdef.None {
+				p.value.pairs[i].key = id.String() // for [Rewrite]
 			}
 			r.knob(Knob{Name: p.key, Node: id}, of.value)
 		}

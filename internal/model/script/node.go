@@ -26,6 +26,8 @@ const (
 type node struct {
 	kind nodeKind
 	pos  Position
+	// replacedLine is the line of the value that a [Setting] has replaced with this one, or 0.
+	replacedLine int
 	// name is the key the value belongs to, "" for the whole document.
 	name string
 	// text, is and quoted are a scalar's.

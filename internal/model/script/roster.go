@@ -26,6 +26,7 @@ func (r *reader) service(n *node, s string) (id raftdef.NodeID, ok, isNode bool)
 	id, found := r.roster.Services[s]
 	switch {
 	case found && r.knows(id):
+		n.text, n.is = id.String(), text // for [Rewrite]
 		return id, true, true
 	case found:
 		r.on(n, "the service %s is %v, but the cluster has %s", quote(s), id, r.size())
