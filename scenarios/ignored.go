@@ -3,6 +3,7 @@ package scenarios
 import (
 	"slices"
 
+	"raftsim/internal/generate"
 	"raftsim/internal/generate/effect"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
@@ -20,7 +21,7 @@ func (f File) Ignored(under *subject.Subject) []string {
 func (f File) ignored(under *subject.Subject) (warnings []string, unused effect.Unused) {
 	if f.tailored != nil {
 		if base := f.tailored.base; base != nil {
-			return base.Ignored(under), effect.Replaced(under, base.sourcePath(), base.written)
+			return base.Ignored(under), effect.Replaced(under, base.sourcePath(), base.replaceable())
 		}
 		return nil, unused
 	}
@@ -28,6 +29,14 @@ func (f File) ignored(under *subject.Subject) (warnings []string, unused effect.
 		return base.Ignored(under), effect.Dropped(under, base.sourcePath(), base.written, f.deadlines)
 	}
 	return effect.Ignored(under, f.sourcePath(), f.written), unused
+}
+
+// replaceable returns the written keys, without the timeline if a generator that takes the cluster keeps all of it.
+func (f File) replaceable() []script.Key {
+	if slices.ContainsFunc(f.Scenario.Timeline, func(e script.Entry) bool { return !generate.DescribesCluster(e) }) {
+		return f.written
+	}
+	return slices.DeleteFunc(slices.Clone(f.written), func(k script.Key) bool { return k.Path == "timeline" })
 }
 
 // sourcePath is the path of the text to which the lines of the written keys refer.

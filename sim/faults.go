@@ -25,6 +25,8 @@ type cut struct {
 	match func(Message) bool
 	// clients says that it parts clients from nodes: the end that is raftdef.None is all of them.
 	clients bool
+	// reached is set by [World.ConfineClients].
+	reached [][]raftdef.NodeID
 	// fault is the entry of the record that the cut belongs to.
 	fault *fault.Fault
 }
@@ -93,7 +95,7 @@ func (w *World) CutClients(from, to raftdef.NodeID) CutID {
 // for the clients.
 func (w *World) Impeded(from, to raftdef.NodeID) bool {
 	if from == raftdef.None || to == raftdef.None {
-		return slices.ContainsFunc(w.clientCuts, func(c *cut) bool { return c.from == from && c.to == to })
+		return slices.ContainsFunc(w.clientCuts, func(c *cut) bool { return c.partsAnyClient(from, to) })
 	}
 	l := w.existingLink(from, to)
 	return l != nil && (l.severed != 0 || l.filter != nil)
@@ -103,7 +105,7 @@ func (w *World) Impeded(from, to raftdef.NodeID) bool {
 // link's cuts and holds then count as [World.Matched].
 func (w *World) Intercept(from, to raftdef.NodeID) bool {
 	if from == raftdef.None || to == raftdef.None {
-		return w.cutsClients(from, to)
+		return w.cutsClient(0, from, to)
 	}
 	if l := w.existingLink(from, to); l != nil && l.filter != nil {
 		for _, c := range l.filter.cuts {
@@ -117,13 +119,13 @@ func (w *World) Intercept(from, to raftdef.NodeID) bool {
 }
 
 // Matched reports whether a cut or hold has applied to any message, even if it has been undone since. It is false for
-// a partition.
+// a partition of nodes alone.
 func (w *World) Matched(id CutID) bool { return id-1 < CutID(len(w.matched)) && w.matched[id-1] }
 
-// cutsClients reports whether a cut separates the clients, which are raftdef.None, from a node. It marks all that do.
-func (w *World) cutsClients(from, to raftdef.NodeID) (found bool) {
+// cutsClient reports whether a cut separates a client, whose end is raftdef.None, from a node. It marks all that do.
+func (w *World) cutsClient(client ClientID, from, to raftdef.NodeID) (found bool) {
 	for _, c := range w.clientCuts {
-		if c.from == from && c.to == to {
+		if c.partsClient(client, from, to) {
 			w.hit(c)
 			found = true
 		}
@@ -236,7 +238,7 @@ func (w *World) unsever(i int) {
 	} else {
 		w.cuts = slices.Delete(w.cuts, i, i+1)
 	}
-	if c.clients {
+	if c.clients || c.reached != nil {
 		w.clientCuts = without(w.clientCuts, c)
 	}
 	if c.groups != nil {

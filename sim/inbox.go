@@ -45,7 +45,7 @@ func (n *node) NextInput() (m Message, timer, ok bool) {
 	case queuedArrived:
 		return w.packets.at(e.ref()).message, false, true
 	case queuedRequest:
-		return nil, false, !w.cutsClients(raftdef.None, n.id)
+		return nil, false, !w.cutsClient(w.requests.at(e.ref()).client, raftdef.None, n.id)
 	case queuedTimer:
 		a := &n.timers[nodeenv.TimerHeartbeat]
 		return nil, true, e.seq == a.seq && a.armed != never && a.armed <= e.at

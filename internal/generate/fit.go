@@ -56,8 +56,8 @@ type fitter struct {
 	world
 	under  *subject.Subject
 	faults Selection
-	// keepsOwnTimeouts treats the timeouts at 0s as settings, which no selection of faults removes.
-	keepsOwnTimeouts bool
+	// keepsSettings keeps the lasting settings at 0s, which no selection of faults removes.
+	keepsSettings bool
 }
 
 func (f *fitter) forbids(fault subject.Fault) bool { return !f.faults.Allows(f.under, fault) }
@@ -113,7 +113,7 @@ func (f *fitter) fitTimeline() {
 		if timeout, ok := e.Action.(script.FireTimeout); ok && e.Trigger.After != "" && !f.supports(timeout) {
 			e.Action = script.Transfer{To: timeout.Nodes} // the rest of the chain depends on this election
 		}
-		if f.supports(e.Action) || f.keepsOwnTimeouts && setsOwnTimeouts(e) && f.under.Has(subject.SetTimeouts) {
+		if f.supports(e.Action) || f.keepsSettings && f.keepsSetting(e) {
 			f.s.Timeline = append(f.s.Timeline, e)
 		}
 	}
@@ -130,6 +130,14 @@ func (f *fitter) fitTimeline() {
 	if len(f.s.Timeline) == 0 {
 		f.s.Timeline = nil // as when the scenario is read from a file
 	}
+}
+
+// keepsSetting reports whether an entry is a lasting setting of the user's, to which no selection of faults applies.
+func (f *fitter) keepsSetting(e script.Entry) bool {
+	if setsOwnTimeouts(e) {
+		return f.under.Has(subject.SetTimeouts)
+	}
+	return e.Position.Line > 0 && script.IsLastingSetting(e)
 }
 
 // withoutAbsent removes the nodes that never join from the groups of a chain's partition.

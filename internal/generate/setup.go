@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -52,8 +53,8 @@ func (u *Setup) configure(w *world) {
 		s.Mutant, s.Subject, s.Needs, s.Expect = base.Mutant, base.Subject, base.Needs, timeless(base.Expect)
 		s.Cluster.Late = 0
 		for _, e := range base.Timeline {
-			if e.ConfiguresFirstBoot() || setsOwnTimeouts(e) {
-				s.Timeline = append(s.Timeline, e)
+			if DescribesCluster(e) {
+				keepSetting(s, e)
 			}
 		}
 		s.Expect = slices.Insert(s.Expect, len(s.Expect)-1, script.Expectation{Want: script.ReplicasIdentical{}})
@@ -69,10 +70,46 @@ func (u *Setup) configure(w *world) {
 	w.loss = (w.s.Cluster.Nodes - 1) / 2
 }
 
+// DescribesCluster reports whether the generators that take a user's cluster keep an entry of its timeline.
+func DescribesCluster(e script.Entry) bool {
+	return e.ConfiguresFirstBoot() || script.IsLastingSetting(e)
+}
+
+// keepSetting adds such an entry to a scenario. The speed of all disks or all links becomes a setting instead, so that
+// the generated times allow for it, and the check of progress does not heal it.
+func keepSetting(s *script.Scenario, e script.Entry) {
+	overrides := slices.ContainsFunc(s.Timeline, func(earlier script.Entry) bool {
+		return earlier.Action.Verb() == e.Action.Verb()
+	})
+	everywhere := e.On.Kind == script.SelAll && !overrides
+	switch a := e.Action.(type) {
+	case script.SetDisk:
+		if everywhere && a.Sync != nil {
+			s.Cluster.DiskSync = span(max(a.Sync.Min, time.Microsecond), max(a.Sync.Max, time.Microsecond))
+			a.Sync = nil
+		}
+		if a == (script.SetDisk{}) {
+			return
+		}
+		e.Action = a
+	case script.SetNetwork:
+		if n, c := &s.Network, &a.Change; everywhere && a.From == nil && n.Topology == nil {
+			n.Latency, n.Tail = *cmp.Or(c.Latency, &n.Latency), *cmp.Or(c.Tail, &n.Tail)
+			n.Bandwidth = *cmp.Or(c.Bandwidth, &n.Bandwidth)
+			c.Latency, c.Tail, c.Bandwidth = nil, nil, nil
+		}
+		if a.Change == (script.NetworkChange{}) {
+			return
+		}
+		e.Action = a
+	}
+	s.Timeline = append(s.Timeline, e)
+}
+
 // setsOwnTimeouts reports whether an entry gives nodes their timeouts from the start, with no end.
 func setsOwnTimeouts(e script.Entry) bool {
 	_, ok := e.Action.(script.SetTimeouts)
-	return ok && e.Trigger.Kind == script.At && e.Trigger.From+e.Trigger.Spread+e.Trigger.For == 0 && e.Trigger.Until == ""
+	return ok && script.IsLastingSetting(e)
 }
 
 func (u *Setup) chooseSize(w *world) {
@@ -94,7 +131,8 @@ func (u *Setup) chooseSize(w *world) {
 
 func (u *Setup) chooseTiming(w *world) {
 	d, c, caps := w.roll("timing"), &w.s.Cluster, u.Subject.Capabilities()
-	if u.free("cluster.election_timeout", "cluster.heartbeat", "cluster.lease", "network.latency", "network.links") {
+	if u.free("cluster.election_timeout", "cluster.heartbeat", "cluster.lease", "network.latency", "network.links",
+		"cluster.disk_sync") {
 		low := one[time.Duration](d, 150, 150, 150, 100, 300, 50, 1000) * time.Millisecond
 		spread := one(d, low, low, low, low/2, low/4, 2*low)
 		if caps.Has(capability.Streams) { // TCP retransmits after 200 ms
@@ -183,5 +221,5 @@ func roundTripOf(s *script.Scenario) time.Duration {
 			}
 		}
 	}
-	return 2*slowest + time.Millisecond
+	return 2*slowest + s.Cluster.SyncTime().Max
 }

@@ -100,7 +100,7 @@ func (t *tour) end() *script.Scenario {
 
 // limitTimes fits the timeline, and sets the duration so that the chain can reach its end.
 func (t *tour) limitTimes() {
-	t.fitter.keepsOwnTimeouts = true
+	t.fitter.keepsSettings = true
 	t.fitter.fitTimeline()
 	t.s.Duration = min(max(t.length+t.election/2, 100*time.Millisecond).Round(time.Millisecond), longestTime)
 	for i := range t.s.Timeline {

@@ -33,6 +33,9 @@ func Check(f scenarios.File, seed uint64) error {
 	if sc.Shape.Traits != 0 {
 		say(script.Position{}, "shape: real nodes all run alike; use raftsim run --server raftd")
 	}
+	if sc.Cluster.DiskSync.Max != 0 {
+		say(script.Position{}, "disk_sync: raftsim cannot set the speed of a real disk; use raftsim run --server raftd")
+	}
 	for i := range sc.Timeline {
 		if why := impossible(sc.Timeline[i].Action); why != "" {
 			say(sc.Timeline[i].Position, why)

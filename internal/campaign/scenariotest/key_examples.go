@@ -64,6 +64,7 @@ func addOptions(examples map[string]string) {
 		{"lease", "<<400ms|1ms>>", "reads: lease, check_quorum: true, ", "", ""},
 		{"clock_drift", "<<0%|50%>>", "reads: lease, check_quorum: true, lease: 120ms, ", "", ""},
 		{"disk", "<<posix|linux>>", "", "{during: 2s..4s, disk: {crash: 3}}, " + restart, ""},
+		{"disk_sync", "<<1ms|20ms>>", "", "", ""},
 		{"own_timeouts", "<<false|true>>", "", "", ""},
 		{"batch_delay", "<<5ms|0>>", "", "", busy},
 		{"snapshot_every", "<<100000|5>>", "", outage, ""},
@@ -239,6 +240,9 @@ func addExpectations(examples map[string]string) {
 		{"first_leader", "<<always: safety|first_leader: " + never + ">>"},
 		{"abandoned", "<<always: safety|abandoned: 0>>"},
 		{"sometimes", "<<always: safety|sometimes: leader-elected>>"},
+		{"never", "<<always: safety|never: leader-elected>>"},
+		{"after", "by: 1ms, leader: elected<<|, after: a>>"},
+		{"on", `during: 0s..5s, lag: "< 1", on: <<n1|n2>>`},
 		{"violates", "<<always: safety|violates: election-safety>>"},
 		{"audit", "<<always: safety|audit: all>>"},
 		{"rule", "<<always: safety|rule: one-vote-per-term>>"},
@@ -261,6 +265,11 @@ func addExpectations(examples map[string]string) {
 	// The restart never happens, so that nothing can be counted from it.
 	const uncounted = "\ntimeline: [{at: 2s, restart: random(1)}, {at: 2s, heal: all}]"
 	examples["expect.abandoned"] += "\ntimeline: [{at: 2s, crash: all}]\nclients: {count: 1, timeout: 100ms}"
+	examples["expect.after"] += "\ntimeline: [{at: 4s, await: {name: a}}]"
+	for _, op := range []string{"get", "put", "append", "cas", "delete"} {
+		examples["expect.latency."+op] = fmt.Sprintf("expect: [{<<always: safety|latency: {%s: %s}>>}]\n", op, never) +
+			"clients: {count: 2, mix: {get: 20%, put: 20%, append: 20%, cas: 20%, delete: 20%}}"
+	}
 	examples["expect.of"] += uncounted
 	examples["expect.within.terms"] += uncounted
 	for _, p := range []string{"p50", "p90", "p95", "p99", "p99.9", "max"} {

@@ -46,26 +46,31 @@ const aimTolerance = 10 * time.Millisecond
 
 // bound is an entry as it happened. It returns false for one that did nothing.
 func bound(sc *script.Scenario, e *script.Entry, st *scenarios.Started) (script.Entry, bool) {
-	b := *e
-	switch {
+	b, length := *e, e.Trigger.For+st.ExtraFor
+	switch t := &b.Trigger; {
+	case t.After != "" && slices.ContainsFunc(sc.Expect, isRelative):
+		// With a time of its own, the entry could move up to the deadline, which any cluster would then miss.
+		t.Delay, t.For, t.DelaySpread, t.ForSpread = t.Delay+st.ExtraDelay, length, 0, 0
 	case e.Trigger.Kind == script.When:
 		// A milestone starts its entries after the events of its time, an `at` before them.
 		b.Trigger = script.Trigger{Kind: script.At, From: st.At + time.Nanosecond}
 		if st.After != "" {
 			b.Trigger.From = min(st.At+aimTolerance, sc.Duration)
 		}
-		if end := min(b.Trigger.From+e.Trigger.For, sc.Duration); e.Trigger.For > 0 && end > b.Trigger.From {
+		if end := min(b.Trigger.From+length, sc.Duration); length > 0 && end > b.Trigger.From {
 			b.Trigger.Kind, b.Trigger.To = script.During, end
 		}
-	case e.Trigger.Spread > 0:
+	case e.Trigger.Spread+e.Trigger.ForSpread > 0:
 		b.Trigger = script.Trigger{Kind: script.At, From: st.At}
-		if end := min(st.At+e.Trigger.For, sc.Duration); end > st.At {
+		if end := min(st.At+length, sc.Duration); end > st.At {
 			b.Trigger.Kind, b.Trigger.To = script.During, end
 		}
 	case st.At > e.Trigger.From:
 		b.Trigger.From = st.At
 	}
-	b.Trigger.Until = ""
+	if b.Trigger.After == "" {
+		b.Trigger.Until = ""
+	}
 	if st.Asked != raftdef.None {
 		b.OnceAt = new(nodes([]raftdef.NodeID{st.Asked}))
 	}
@@ -90,7 +95,7 @@ func bound(sc *script.Scenario, e *script.Entry, st *scenarios.Started) (script.
 		for i, g := range st.Groups {
 			groups[i] = nodes(g)
 		}
-		b.Action = script.Partition{Groups: groups}
+		b.Action = script.Partition{Groups: groups, Clients: st.Clients}
 		return b, true
 	case script.Cut, script.Hold, script.SetNetwork:
 		if len(st.Groups) < 2 || len(st.Groups[0]) == 0 || len(st.Groups[1]) == 0 {
@@ -114,6 +119,11 @@ func bound(sc *script.Scenario, e *script.Entry, st *scenarios.Started) (script.
 		}
 		return b, true
 	}
+}
+
+func isRelative(e script.Expectation) bool {
+	_, relative := e.Want.(script.After)
+	return relative
 }
 
 // nodes returns a selector for a non-empty list of nodes, in which [raftdef.None] stands for the clients.

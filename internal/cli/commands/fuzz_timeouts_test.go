@@ -108,3 +108,27 @@ func TestTimeoutFuzzingFollowsUpOnWarnings(t *testing.T) {
 		require.Regexp(t, want, got.out)
 	}
 }
+
+func TestTimeoutFuzzingKeepsLastingSettings(t *testing.T) {
+	const command = "fuzz x.yaml --strategy timeouts "
+	file := func(entry string) {
+		inFolder(t, map[string]string{"x.yaml": "{name: x, duration: 5s, timeline: [{at: 0s, " + entry + "}]}"})
+	}
+	for entry, want := range map[string]string{
+		"disk: {sync: 17ms}":               "disk_sync: 17ms",
+		"disk: {sync: 17ms}, on: n2":       "disk: {sync: 17ms}\n    on: n2",
+		"network: {latency: 17ms}":         "\n  latency: 17ms",
+		"network: {latency: 17ms, to: n1}": "{latency: 17ms, from: all, to: n1}",
+		"apply: 17ms":                      "apply: 17ms",
+	} {
+		file(entry)
+		require.Contains(t, exits(t, console.ExitPass, command+"--print --seed 1 --skip-faults slow-disk"), want)
+		out := exits(t, console.ExitPass, command+"--count 20")
+		require.Contains(t, out, "worst outage")
+		require.NotContains(t, out, "not used")
+	}
+	file("disk: {sync: 800ms}")
+	require.Contains(t, exits(t, console.ExitInconclusive, command+"--count 3"), "syncs of 800ms")
+	file("for: 1s, disk: {sync: 800ms}")
+	require.Contains(t, exits(t, console.ExitPass, command+"--count 3"), "timeline is not used")
+}

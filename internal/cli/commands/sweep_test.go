@@ -179,7 +179,7 @@ timeline:
       - {at: 0s, await: {name: winner, event: elected}}
       - {after: winner, for: 500ms, pause: node(winner)}
 `})
-	out := exits(t, console.ExitPass, "sweep x.yaml --seeds 1..3 --vary cluster.election_timeout=200ms..400ms,1s..2s")
+	out := exits(t, console.ExitPass, "sweep x.yaml --seeds 1..3 --vary cluster.election_timeout=900ms..1800ms,1s..2s")
 	require.Equal(t, 1, strings.Count(out, "lines 6 and 7"), out)
 	require.NotRegexp(t, `line \d`, out)
 }

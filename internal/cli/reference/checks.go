@@ -50,7 +50,7 @@ var checkNotes = map[string]checkNote{
 			"time for a split vote."}},
 	script.MembersAgree: {holds: "the membership is as expected", guide: guide{"paper §6",
 		"A new node does not catch up, or a change is dropped when the leader changes."}},
-	script.CountsHold: {holds: "the expected counts and lag hold", guide: guide{"",
+	script.CountsHold: {holds: "the expected counts, lag and never hold", guide: guide{"",
 		"An election takes part of the window, or the expectation assumes another implementation's batching."}},
 	script.Progress: {holds: "a healthy quorum elects a leader, catches up and serves clients",
 		guide: guide{"paper §5.2, §5.6",

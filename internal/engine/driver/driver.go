@@ -165,7 +165,7 @@ func (d *Driver) Timeouts(n int) time.Duration {
 
 // Moment is long enough for a node to handle a request and for its reply to arrive.
 func (d *Driver) Moment() time.Duration {
-	return 4*d.Play.Scenario.Network.Latency.Max + 10*timeline.SyncMax + d.Play.Slowness()
+	return 4*d.Play.Scenario.Network.Latency.Max + 10*timeline.LongestSync(d.Play) + d.Play.Slowness()
 }
 
 // Heartbeats is long enough for n heartbeats and the last one's reply.

@@ -130,6 +130,8 @@ var stateNames = [states_]string{
 type states struct {
 	w       *Watch
 	reached StateSet
+	// listeners are called when a state is first reached.
+	listeners []func()
 	// candidate and led say whether the highest term has had a candidate and a leader.
 	candidate, led bool
 	rivals         rivals
@@ -149,7 +151,18 @@ type past struct {
 	missed, known raftdef.Index
 }
 
-func (s *states) reach(st state) { s.reached[st/64] |= 1 << (st % 64) }
+func (s *states) reach(st state) {
+	if s.has(st) {
+		return
+	}
+	s.reached[st/64] |= 1 << (st % 64)
+	for _, notify := range s.listeners {
+		notify()
+	}
+}
+
+// OnState adds a function to call in the event that first reaches each state.
+func OnState(w *Watch, notify func()) { w.states.listeners = append(w.states.listeners, notify) }
 
 // has says whether a state was reached already, so that it need not be looked for.
 func (s *states) has(st state) bool { return s.reached[st/64]&(1<<(st%64)) != 0 }

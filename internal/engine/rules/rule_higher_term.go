@@ -307,7 +307,7 @@ func pauseWhileDeposed(d *situation.Tester) {
 	if d.Await(from, d.Heartbeats(1), func(e *trace.Event) bool { return e.Deposes(old, term) }) == nil {
 		return
 	}
-	d.Wait(time.Duration(d.World().Draw("provoked pause", uint64(timeline.SyncMax))))
+	d.Wait(time.Duration(d.World().Draw("provoked pause", uint64(timeline.LongestSync(d.Play)))))
 	d.Pause(old)
 	resumeDeposed(d, from, old, term)
 }

@@ -59,7 +59,7 @@ func copyInherited(d *situation.Tester, writes int) bool {
 	group := nodeset.With(d.Others(leader)[:d.Majority()-1], leader)
 	d.IsolateAll()
 	_, base := d.StartWrites(leader, writes)
-	d.Wait(d.Moment() + time.Duration(writes)*4*timeline.SyncMax)
+	d.Wait(d.Moment() + time.Duration(writes)*4*timeline.LongestSync(d.Play))
 	// The entry must not be accepted in its own term. Followers that campaign leave that term. With PreVote they do not,
 	// so the leader restarts, and the old appends stay in their dead connections.
 	left := func() bool {

@@ -137,7 +137,7 @@ func compareElections(d *situation.Tester) {
 	var gaps []time.Duration
 	prompt := d.Cluster().Heartbeat / 2
 	if d.PreVotes() { // each election then waits for a round of pre-votes
-		prompt += 2*d.Play.Scenario.Network.Latency.Max + timeline.SyncMax
+		prompt += 2*d.Play.Scenario.Network.Latency.Max + timeline.LongestSync(d.Play)
 	}
 	// One slow sync can look like a timeout, and queued requests like the lack of one. Neither moves the mean far.
 	hasty := func() bool { return mean(gaps) < prompt }

@@ -131,7 +131,7 @@ func snapshotOverConflict(d *situation.Tester) {
 	v := diverge(d, restartAndSettle(d), 1, func(d *situation.Tester, v *divergence) {
 		d.Crawl(v.old)
 		d.StartWrites(v.old, writes-driver.StaleWrites)
-		d.Until(d.Heartbeats(2)+time.Duration(writes)*4*timeline.SyncMax, func() bool {
+		d.Until(d.Heartbeats(2)+time.Duration(writes)*4*timeline.LongestSync(d.Play), func() bool {
 			return d.Trace().Node(v.old).Led.Index >= v.base.Index+int64(writes)
 		})
 		d.RunFor(d.Heartbeats(1), v.old) // it may send its entries only with a heartbeat

@@ -83,7 +83,7 @@ func (l *outageLog) begin(electors []raftdef.NodeID) {
 	p := l.p
 	o := outage.Outage{Start: p.World.Now(), Former: l.leader, Nodes: l.voters(electors)}
 	o.Spare, o.Timing = len(o.Nodes) > p.Watch.Members.Majority(), observe.ElectionTiming(p.Watch, o.Nodes)
-	o.Timing.Delay += SyncMax
+	o.Timing.Delay += LongestSync(p)
 	switch {
 	case l.leaders == 0 || l.lost.At != o.Start:
 	case slices.Contains(electors, l.leader.Node):

@@ -9,17 +9,13 @@ import (
 )
 
 // bindPartition resolves the groups of a partition. The unselected nodes form one more group.
-func (t *timeline) bindPartition(e *entry, groups []script.Selector) bool {
+func (t *timeline) bindPartition(e *entry, a script.Partition) bool {
 	b := t.p.bind(e.site(), anyNode)
-	e.groups = e.groups[:0]
+	e.groups, e.clients = e.groups[:0], nil
 	shared := map[string][]raftdef.NodeID{}
-	for _, selector := range groups {
-		parts := selector.List
-		if selector.Kind != script.SelList {
-			parts = []script.Selector{selector}
-		}
+	for i, selector := range a.Groups {
 		var group []raftdef.NodeID
-		for _, part := range parts {
+		for _, part := range script.Parts(selector) {
 			nodes, ok := shared[part.String()]
 			if !ok {
 				nodes, ok = b.group(&part)
@@ -37,10 +33,16 @@ func (t *timeline) bindPartition(e *entry, groups []script.Selector) bool {
 		if len(group) > 0 {
 			slices.Sort(group)
 			e.groups = append(e.groups, slices.Compact(group))
+			if i < len(a.Clients) {
+				e.clients = append(e.clients, a.Clients[i])
+			}
 		}
 	}
 	if rest := b.free(); len(rest) > 0 {
 		e.groups = append(e.groups, rest)
+		if e.clients != nil {
+			e.clients = append(e.clients, nil)
+		}
 	}
 	return true
 }
@@ -63,11 +65,44 @@ func (t *timeline) partition(e *entry) {
 	}
 	if len(e.cuts) > 0 {
 		e.fault.Futile = noneDropped
+		if e.clients != nil {
+			w.ConfineClients(e.cuts[0], e.reachedByClients())
+		}
 	}
 	e.leftQuorum = slices.ContainsFunc(nodes, func(n *observe.Node) bool {
 		reached := reachedFrom(n.ID, e.groups)
 		return t.p.Watch.Members.Quorum(func(v raftdef.Member) bool { return slices.Contains(reached, v.ID) })
 	})
+}
+
+// reachedByClients returns the nodes that share a group with each client, by its number. The scenario's clients are the
+// simulation's first hosts, so their numbers are their IDs.
+func (e *entry) reachedByClients() (reached [][]raftdef.NodeID) {
+	for i, clients := range e.clients {
+		for _, number := range clients {
+			for len(reached) <= number {
+				reached = append(reached, nil)
+			}
+			reached[number] = append(reached[number], e.groups[i]...)
+		}
+	}
+	return reached
+}
+
+// sides names the nodes and the clients of each group.
+func (e *entry) sides() [][]string {
+	sides := make([][]string, len(e.groups))
+	for i, group := range e.groups {
+		for _, id := range group {
+			sides[i] = append(sides[i], id.String())
+		}
+	}
+	for i, clients := range e.clients {
+		for _, number := range clients {
+			sides[i] = append(sides[i], script.ClientName(number))
+		}
+	}
+	return sides
 }
 
 // reachedFrom returns the nodes that share a group with a node.

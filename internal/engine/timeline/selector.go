@@ -177,3 +177,15 @@ func (b *binding) learners() []raftdef.NodeID {
 
 // GuessedLeader reports whether a `leader` selector picked the node that last acknowledged a write, for want of roles.
 func (p *Play) GuessedLeader() bool { return p.guessedLeader }
+
+// Select returns the nodes that a selector without a random part matches now, in order. complete is false if a part
+// matches none.
+func Select(p *Play, s script.Selector) (nodes []raftdef.NodeID, complete bool) {
+	complete = true
+	for _, part := range script.Parts(s) {
+		group, ok := p.bind("", anyNode).group(&part)
+		nodes, complete = append(nodes, group...), complete && ok
+	}
+	slices.Sort(nodes)
+	return slices.Compact(nodes), complete
+}

@@ -219,10 +219,10 @@ func (t *timeline) setClocks(e *entry, jump time.Duration, toOffset bool) {
 
 // Disk returns a node's current disk settings, including timeline overrides.
 func (p *Play) Disk(id raftdef.NodeID) sim.Disk {
-	now := p.odd.disk(id)
+	now := p.odd.disk(id, p.baseDisk())
 	derive(&p.timeline, fault.Disk, id, &now, func(e *entry, a script.SetDisk) {
 		if a.Sync != nil {
-			now.SyncLatency, _ = overlay(e, now.SyncLatency, sim.Range(*a.Sync), BaseDisk().SyncLatency, longer)
+			now.SyncLatency, _ = overlay(e, now.SyncLatency, sim.Range(*a.Sync), p.baseDisk().SyncLatency, longer)
 		}
 		now.Full = now.Full || a.Full
 		now.Lies = now.Lies || a.Lies

@@ -205,10 +205,9 @@ func (o *oddNode) options(id raftdef.NodeID, usual *script.Cluster) *script.Clus
 }
 
 // disk returns a node's disk before any entry of the timeline.
-func (o *oddNode) disk(id raftdef.NodeID) sim.Disk {
-	disk := BaseDisk()
+func (o *oddNode) disk(id raftdef.NodeID, disk sim.Disk) sim.Disk {
 	if o.has(id, shape.SyncsSlowly) {
-		disk.SyncLatency = sim.Range{Min: o.Sync / 2, Max: o.Sync}
+		disk.SyncLatency = longer(disk.SyncLatency, sim.Range{Min: o.Sync / 2, Max: o.Sync})
 	}
 	return disk
 }

@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/engine/activity"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/fault"
+	"raftsim/internal/model/script"
 	"raftsim/raft/raftdef"
 )
 
@@ -67,11 +68,19 @@ func (p *Play) setUnforced(electors []raftdef.NodeID) {
 	}
 }
 
+// describesCluster reports whether a fault is part of the cluster whose outages are measured. A timeout schedule takes
+// the lasting settings of the user's file.
+func (p *Play) describesCluster(f *fault.Fault) bool {
+	return activity.InitialTimeouts(f) ||
+		p.outageLog != nil && f.Origin == fault.Timeline && script.IsLastingSetting(p.Scenario.Timeline[f.Entry])
+}
+
 // freeToElect returns the nodes that can reach any other node, if they form a quorum and are free of faults. The
 // result is valid until the next call.
 func (p *Play) freeToElect() []raftdef.NodeID {
 	faults := p.World.Faults()
-	if slices.ContainsFunc(faults.Settings(), func(f *fault.Fault) bool { return len(f.Nodes) == 0 }) {
+	global := func(f *fault.Fault) bool { return len(f.Nodes) == 0 && !p.describesCluster(f) }
+	if slices.ContainsFunc(faults.Settings(), global) {
 		return nil // the fault applies to every node
 	}
 	running := p.Watch.Running()
@@ -86,7 +95,7 @@ func (p *Play) freeToElect() []raftdef.NodeID {
 	inside := func(l fault.Link) bool { return isPresent(l.From) && isPresent(l.To) }
 	blocks := func(f *fault.Fault) bool { return slices.ContainsFunc(f.Links, inside) }
 	slows := func(f *fault.Fault) bool {
-		return slices.ContainsFunc(f.Nodes, isPresent) && !activity.InitialTimeouts(f)
+		return slices.ContainsFunc(f.Nodes, isPresent) && !p.describesCluster(f)
 	}
 	if slices.ContainsFunc(faults.Settings(), slows) ||
 		!p.Watch.Members.Quorum(func(v raftdef.Member) bool { return isPresent(v.ID) && p.Watch.Runs(v) }) ||

@@ -46,6 +46,8 @@ func emptyRunOutcomes() map[string]string {
 		`members: [n1, n2, n3]`:                          "??...",
 		`learners: none`:                                 "??...",
 		`replicas: identical`:                            "???..",
+		`lag: "< 99", on: leader`:                        "???..",
+		`never: session-expired`:                         "?....",
 		`lag: "< 99"`:                                    "???..",
 		`lag: "< 99", during: 2s..3s`:                    "???..",
 		`leaderless: "< 1h"`:                             "FFF..",

@@ -30,8 +30,11 @@ func (r *Run) citeExpectation(f *observe.Finding) {
 	plain := kind.Message(f.Fields)
 	r.locate(&f.Fields, e)
 	if f.Fields.File != "" {
-		f.Fields.Expected = describeWant(e.Want, &f.Fields)
-		if holdsThroughout(e.Want) {
+		f.Fields.Expected = describeWant(script.Unwrap(e.Want), &f.Fields)
+		if round := r.expect.round; round != nil {
+			f.Fields.Expected += fmt.Sprintf(" after the await %s (t=%s)", round.Await, seconds(round.start))
+		}
+		if holdsThroughout(script.Unwrap(e.Want)) {
 			f.Fields.UnmetAt = f.At
 		}
 		f.Detail = strings.Replace(f.Detail, plain, kind.Message(f.Fields), 1)
@@ -44,6 +47,8 @@ func holdsThroughout(want script.Want) bool {
 	case script.LeaderIs, script.NoLeader, script.Lag:
 		from, to, _ := periodOf(want, 0)
 		return from < to
+	case script.Never:
+		return true
 	}
 	return false
 }
@@ -96,8 +101,12 @@ func Locate(runPath string, sc *script.Scenario, e *script.Expectation) (file st
 	if sc.Generator() != "" && !saved && (name.Vary != testname.Deadlines || e.Position.Line == 0) {
 		return "", 0
 	}
-	replacesAll := func(s script.Setting) bool { return strings.HasPrefix(s.String(), "expect=") }
-	if slices.ContainsFunc(name.Settings, replacesAll) {
+	// Only a setting with an index changes an item that the file is known to have.
+	mayAdd := func(s script.Setting) bool {
+		rest, found := strings.CutPrefix(s.Key, "expect")
+		return found && strings.IndexAny(rest, "0123456789") != 1
+	}
+	if slices.ContainsFunc(name.Settings, mayAdd) {
 		return name.Source, 0
 	}
 	return name.Source, e.Position.Line
@@ -134,7 +143,12 @@ func describeWant(want script.Want, f *failure.Fields) string {
 		return "a leader by " + describeDeadline(w.By)
 	case script.LeaderWithin:
 		return fmt.Sprintf("a leader within %s of the last %s", phrase.Count(w.Terms, "term"), w.Of)
+	case script.Never:
+		return "never to reach the state " + f.Reason
 	case script.LeaderIs:
+		if len(f.Group) > 0 {
+			return "one of " + failure.List(f.Group) + " to lead" + describeTime(w.By, w.From, w.To)
+		}
 		return fmt.Sprintf("%v to lead%s", cmp.Or(f.Peer, f.Node), describeTime(w.By, w.From, w.To))
 	case script.NoLeader:
 		if w.SteppedDown {
@@ -142,13 +156,17 @@ func describeWant(want script.Want, f *failure.Fields) string {
 		}
 		return "no leader" + describeTime(w.By, w.From, w.To)
 	case script.Lag:
-		return fmt.Sprintf("a lag %v %d%s", w.Lag.Op, w.Lag.Value, describeTime(w.By, w.From, w.To))
+		on := ""
+		if w.On != nil {
+			on = " on " + w.On.String()
+		}
+		return fmt.Sprintf("a lag %v %d%s%s", w.Lag.Op, w.Lag.Value, on, describeTime(w.By, w.From, w.To))
 	case script.Counts:
 		return f.Expand("{reason} {name} {limit}") + describeWindow(w.From, w.To)
 	case script.Timing:
 		name := string(w.Measure)
 		if percentile := strings.TrimSpace(strings.TrimSuffix(f.Name, name)); w.Measure == script.Latency {
-			name = strings.TrimSpace(percentile + " " + name)
+			name = strings.TrimSpace(cmp.Or(percentile, w.Op) + " " + name)
 		}
 		return name + " " + f.Text + describeWindow(w.From, w.To)
 	case script.Members:

@@ -83,7 +83,7 @@ func TestEveryKeyIsGenerated(t *testing.T) {
 	for seed := range uint64(40) {
 		g := generator{rand.New(rand.NewPCG(seed+1, 0))}
 		text, verb := g.scenario()
-		add([]byte(text + "expect: [{" + strings.Join(g.expectations(verb, true), "}, {") + "}]"))
+		add([]byte(text + "expect: [{" + strings.Join(g.expectations(verb, seed%4 == 0), "}, {") + "}]"))
 	}
 	keys := scenariotest.SchemaKeys(t)
 	for _, key := range keys {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/availability"
+	"raftsim/internal/engine/timeline"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
 )
@@ -16,7 +17,7 @@ import (
 func periodOf(want script.Want, end time.Duration) (from, to time.Duration, ok bool) {
 	by := script.Deadline{End: true}
 	switch w := want.(type) {
-	case script.Always, script.Linearizable, script.UncheckedHistory, script.Sometimes:
+	case script.Always, script.Linearizable, script.UncheckedHistory, script.Sometimes, script.Never:
 		return 0, 0, false
 	case script.LeaderElected:
 		by = w.By
@@ -72,12 +73,29 @@ func allows(want script.Want, wait availability.OpenWait) bool {
 	return demandsOutage(want)
 }
 
+// concerns reports whether a wait is among the nodes or the operations that an expectation selects.
+func (r *Run) concerns(want script.Want, wait availability.OpenWait) bool {
+	switch w := want.(type) {
+	case script.Lag:
+		if w.On != nil {
+			nodes, _ := timeline.Select(r.play, *w.On)
+			return slices.Contains(nodes, wait.Node)
+		}
+	case script.Timing:
+		if w.Op == "get" {
+			return wait.Service != availability.Writes
+		}
+		return w.Op == "" || wait.Service != availability.Reads
+	}
+	return true
+}
+
 // expectedUntil returns the end of the last period in which the scenario expects a wait, or 0. A deadline within a
 // wait sets no end to it, unless the wait is that of the start-up.
 func (r *Run) expectedUntil(wait availability.OpenWait) (until time.Duration) {
-	for i := range r.scenario.Expect {
-		if e := &r.scenario.Expect[i]; r.applies(e) && allows(e.Want, wait) {
-			from, to, _ := periodOf(e.Want, r.uptime.end)
+	for _, want := range r.absoluteWants() {
+		if allows(want, wait) && r.concerns(want, wait) {
+			from, to, _ := periodOf(want, r.uptime.end)
 			if from == to && wait.Start <= to && r.uptime.led {
 				to = wait.To
 			}
@@ -89,10 +107,10 @@ func (r *Run) expectedUntil(wait availability.OpenWait) (until time.Duration) {
 
 // expectsAnythingAfter reports whether an expectation beyond safety reaches past a time.
 func (r *Run) expectsAnythingAfter(t time.Duration) bool {
-	return r.findExpectation(func(want script.Want) bool {
+	return slices.ContainsFunc(r.absoluteWants(), func(want script.Want) bool {
 		_, to, ok := periodOf(want, r.uptime.end)
 		return ok && to > t
-	}) != nil
+	})
 }
 
 // ExpectsNoService reports whether a scenario expects a cluster that never works.

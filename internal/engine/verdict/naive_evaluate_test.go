@@ -44,7 +44,15 @@ func (r *recording) evaluate(want script.Want) truth {
 		}
 		return agreed(r.at(w.By.At).leader() != raftdef.None, r.at(w.By.At-1).leader() != raftdef.None)
 	case script.LeaderIs:
-		return agreed(r.always(w.By, w.From, w.To, func(f *frame) bool { return f.leader() == w.Node }))
+		return agreed(r.always(w.By, w.From, w.To, func(f *frame) bool {
+			return f.leader() != raftdef.None && selects(w.Nodes(), f.nodes[f.leader()-1])
+		}))
+	case script.After:
+		return r.after(w)
+	case script.Never:
+		return agreed(!slices.ContainsFunc(r.frames, func(f frame) bool {
+			return f.at <= r.scenario.Duration && f.inState(w.States[0])
+		}))
 	case script.NoLeader:
 		return agreed(r.always(w.By, w.From, w.To, func(f *frame) bool {
 			return !slices.ContainsFunc(f.nodes, func(l scenarios.NodeView) bool {
@@ -66,7 +74,8 @@ func (r *recording) evaluate(want script.Want) truth {
 	case script.Lag:
 		return agreed(r.always(w.By, w.From, w.To, func(f *frame) bool {
 			return !slices.ContainsFunc(f.runningMembers(), func(n scenarios.NodeView) bool {
-				return !compare(f.counts[script.Commits]-uint64(n.Applied), w.Lag.Op, w.Lag.Value)
+				chosen := w.On == nil || selects(*w.On, n)
+				return chosen && !compare(f.counts[script.Commits]-uint64(n.Applied), w.Lag.Op, w.Lag.Value)
 			})
 		}))
 	case script.Counts:
@@ -75,6 +84,48 @@ func (r *recording) evaluate(want script.Want) truth {
 		return agreed(r.timing(&w, false), r.timing(&w, true))
 	}
 	return open
+}
+
+func selects(s script.Selector, n scenarios.NodeView) bool {
+	return s.Node == n.ID || s.Kind == script.SelFollowers && n.Role == raftdef.Follower ||
+		slices.ContainsFunc(s.List, func(part script.Selector) bool { return selects(part, n) })
+}
+
+func (f *frame) inState(name string) bool {
+	if name == script.StateAllDown {
+		return f.at > 0 && !slices.ContainsFunc(f.nodes, func(n scenarios.NodeView) bool { return n.Up })
+	}
+	return slices.ContainsFunc(f.nodes, func(n scenarios.NodeView) bool { return n.Base > 0 })
+}
+
+// after assumes that the timeline has one await, for an election.
+func (r *recording) after(a script.After) truth {
+	timeline := r.scenario.Timeline
+	await := timeline[slices.IndexFunc(timeline, func(e script.Entry) bool { return e.Action.Verb() == "await" })]
+	before := r.at(await.Trigger.From).counts[script.Elections]
+	i := slices.IndexFunc(r.frames, func(f frame) bool { return f.counts[script.Elections] > before })
+	if i < 0 {
+		return holds // there is nothing to fail
+	}
+	start, last := r.frames[i].at, forever
+	switch w := a.Want.(type) {
+	case script.LeaderElected:
+		w.By.At += start
+		a.Want, last = w, w.By.At
+	case script.LeaderIs:
+		w.From, w.To = start+w.From, start+w.To
+		a.Want, last = w, w.To
+	case script.Counts:
+		w.From, w.To = start+w.From, start+w.To
+		a.Want, last = w, w.To
+	case script.Timing:
+		w.From, w.To = start+w.From, start+w.To
+		a.Want, last = w, w.To
+	}
+	if last > r.scenario.Duration {
+		return holds
+	}
+	return r.evaluate(a.Want)
 }
 
 // mayGetLeader reports whether the run has ended too soon to show that no leader will come.
@@ -115,6 +166,14 @@ func (r *recording) count(w script.Counts) truth {
 	total := r.at(cmp.Or(w.To, forever)).counts[c.Metric]
 	if w.From > 0 && c.Metric != script.LogEntries {
 		total -= r.at(w.From).counts[c.Metric]
+	}
+	transfers := func(e script.Entry) bool { return e.Action.Verb() == "transfer" }
+	if c.Metric == script.Transfers && slices.ContainsFunc(r.scenario.Timeline, transfers) {
+		// The recording has the messages that arrived, but not when they were sent, nor the lost ones.
+		if w.From > 0 {
+			total = 0
+		}
+		return agreed(compare(total, c.Op, c.Value), compare(c.Value+1, c.Op, c.Value))
 	}
 	if c.Metric == script.SplitVotes || c.Metric == script.Overwrites {
 		return agreed(compare(0, c.Op, c.Value), compare(total, c.Op, c.Value))
@@ -205,10 +264,19 @@ func (r *recording) leaderless(worst bool) (outages []span) {
 // waitEnd returns the end of a wait that is unfinished when the clients stop.
 func (r *recording) waitEnd(worst bool) time.Duration {
 	f := r.last()
-	if !f.connected() || !slices.Contains(f.delivers[0][:], true) || worst && f.leader() == raftdef.None {
+	if !f.connected() || !slices.Contains(f.delivers[0][:], true) || worst && !f.delivers[0][f.leader()] {
 		return forever
 	}
 	return r.scenario.Duration
+}
+
+// stranded reports whether a client cannot reach the last leader. That leaves a doubt if the leader came only after
+// the duration, or if another node could forward the request.
+func (r *recording) stranded(client uint64, worst bool) bool {
+	f, leader := r.last(), r.last().leader()
+	forwards := func(n scenarios.NodeView) bool { return f.reaches[client][n.ID] && f.delivers[n.ID][leader] }
+	return leader != raftdef.None && !f.reaches[client][leader] &&
+		(worst || leader == r.at(r.scenario.Duration).leader() && !slices.ContainsFunc(f.nodes, forwards))
 }
 
 // downtimes assumes clients that only write.
@@ -244,6 +312,8 @@ func (r *recording) outcome(i int, worst bool) (end time.Duration, failed bool) 
 		return o.Return, false
 	case next >= 0: // a client that is behind its rate continues at once
 		return later[next].Call, true
+	case r.stranded(o.Client, worst):
+		return forever, true
 	}
 	return max(r.waitEnd(worst), r.last().at+1), r.waitEnd(worst) == forever || worst && earliest <= r.scenario.Duration
 }
@@ -253,7 +323,7 @@ func (r *recording) requests(w *script.Timing, window span, worst bool) bool {
 	var abandoned uint64
 	for i, o := range r.ops {
 		end, failed := r.outcome(i, worst)
-		if o.Call >= window.end || end < window.start {
+		if o.Call >= window.end || end < window.start || w.Op != "" && w.Op != o.Op.String() {
 			continue
 		}
 		if failed {

@@ -30,6 +30,8 @@ type frame struct {
 	nodes []scenarios.NodeView
 	// delivers is indexed by node ID, and 0 stands for the clients.
 	delivers [recordedNodes + 1][recordedNodes + 1]bool
+	// reaches is indexed by client and node.
+	reaches [3][recordedNodes + 1]bool
 	// members is the latest configuration that a node has known to be committed.
 	members      *raftdef.Configuration
 	membersIndex raftdef.Index
@@ -58,6 +60,8 @@ func (f *frame) countEvent(e *sim.Event) {
 		f.counts[script.Gets]++
 	case e.Kind == sim.EventMessage && e.Message.Name() == raftdef.MsgInstallSnapshot.String():
 		f.counts[script.SnapshotParts]++
+	case e.Kind == sim.EventMessage && e.Message.Name() == raftdef.MsgTimeoutNow.String():
+		f.counts[script.Transfers]++
 	}
 }
 
@@ -70,7 +74,8 @@ func (f *frame) update(r *scenarios.Run) {
 		for _, to := range f.nodes {
 			f.delivers[n.ID][to.ID] = n.ID == to.ID || !w.Impeded(n.ID, to.ID) && w.Link(n.ID, to.ID).Loss < sim.Certain
 		}
-		f.delivers[0][n.ID] = !w.Impeded(raftdef.None, n.ID)
+		f.reaches[1][n.ID], f.reaches[2][n.ID] = w.Reaches(1, n.ID), w.Reaches(2, n.ID)
+		f.delivers[0][n.ID] = f.reaches[1][n.ID] || f.reaches[2][n.ID]
 		if c := r.Watch().Node(n.ID).Configuration(); n.Up && c.Known() && n.ConfigurationIndex <= n.Commit &&
 			(f.members == nil || n.ConfigurationIndex > f.membersIndex) {
 			f.members, f.membersIndex = c, n.ConfigurationIndex

@@ -39,9 +39,11 @@ func (g generator) window() string {
 
 // scenario returns a file without expectations, and one of its actions. Half of its faults never end.
 func (g generator) scenario() (text, verb string) {
-	text = fmt.Sprintf("duration: 3s\ncluster: {pre_vote: %s, check_quorum: %s, snapshot_every: 10, snapshot_keep: 2}\n"+
+	text = fmt.Sprintf("duration: 3s\ncluster: {pre_vote: %s, check_quorum: %s, snapshot_every: 10, snapshot_keep: 2%s}\n"+
 		"clients: {count: 2, rate: %s/s, timeout: %s, mix: {%s}}\ntimeline:\n", g.pick("true|false"), g.pick("true|false"),
-		g.pick("20|30"), g.pick("100ms|500ms"), g.pick("put: 100%|put: 100%|put: 50%, get: 50%"))
+		g.pick("||, disk_sync: 1ms..5ms"), g.pick("20|30"), g.pick("100ms|500ms"),
+		g.pick("put: 100%|put: 100%|get: 40%, put: 15%, append: 15%, cas: 15%, delete: 15%"))
+	text += "- {at: " + g.pick("0s|0s|500ms") + ", await: {name: winner, event: elected}}\n"
 	if g.IntN(3) == 0 {
 		text += fmt.Sprintf("- {at: %s, %s}\n", g.moment(), g.pick("join: n4|join: {nodes: n4, as: learner}|timeout: n2"))
 	}
@@ -51,8 +53,10 @@ func (g generator) scenario() (text, verb string) {
 	for range 1 + g.IntN(3) {
 		action := g.pick("crash: leader|crash: follower|crash: [leader, follower]|crash: followers|pause: leader|" +
 			"pause: followers|partition: [[leader], rest]|partition: [[follower], rest]|partition: [n1, n2, n3]|" +
+			"partition: [[leader, c1], rest]|" +
 			"cut: {from: followers, to: leader}|cut: {from: clients, to: all}|network: {loss: 100%}, on: leader")
-		text += fmt.Sprintf("- {%s, %s}\n", g.pick(g.window()+"|at: "+g.moment()), action)
+		window := g.pick(g.window() + "|" + g.window() + "|after: winner, delay: 100ms..1s, for: 300ms..1s")
+		text += fmt.Sprintf("- {%s, %s}\n", g.pick(window+"|at: "+g.moment()), action)
 		verb, _, _ = strings.Cut(action, ":")
 	}
 	return text, verb
@@ -70,6 +74,13 @@ func (g generator) expectations(verb string, onlyWrites bool) []string {
 		`lag: "< ` + g.pick("2|5|20") + `", ` + when(), "first_leader: " + limit(),
 		`abandoned: "` + g.pick("<= 0|< 3|>= 1") + `", ` + when(),
 		"latency: {" + g.pick("p50|p90|p95|p99|p99.9|max") + ": " + limit() + "}, subject: raftsim, " + when(),
+		"leader: [n1, n3], " + when(), "on: " + g.pick("n2|[n1, n3]|followers") + `, lag: "< 3", ` + when(),
+		"never: " + g.pick("all-down|log-compacted"), "elections: " + g.pick("1|2") + ", " + when(),
+		"after: winner, by: " + g.moment() + ", " + g.pick("leader: elected|elections: 0"),
+		"after: winner, " + g.window() + ", " + g.pick("leader: [n1, n2]|failover: "+limit()+"|latency: "+limit()),
+	}
+	if !onlyWrites {
+		items = append(items, "latency: {"+g.pick("get|put|append|cas|delete")+": "+limit()+"}, "+when())
 	}
 	for key := range strings.FieldsSeq("failover leaderless downtime latency latency_p50 latency_p99 latency_max") {
 		if key != "downtime" || onlyWrites {
@@ -110,6 +121,9 @@ func TestNaiveEvaluatorAgrees(t *testing.T) {
 	}
 	t.Log(seen)
 	assert.Greater(t, hopeless, *naiveCount/10, "runs that lose their quorum for good")
+	for _, key := range []string{"after", "on"} {
+		assert.True(t, seen[key][holds] > 0 && seen[key][violated] > 0, "%s: %v", key, seen[key])
+	}
 	// These are no conditions on a correct cluster's run: they need a bug to fail, and the mutants test them.
 	elsewhere := strings.Fields("always history liveness sometimes violates audit rule interrupt")
 	for item := range emptyRunOutcomes() {

@@ -13,10 +13,22 @@ import (
 	"raftsim/sim"
 )
 
-// This file deals with latencies and timeouts that hinder elections. They are settings, so healing keeps them. A
-// cluster may work in spite of them, so they matter only once it has been run and has stalled.
+// This file deals with latencies, disks and timeouts that hinder elections. They are settings, so healing keeps them.
+// A cluster may work in spite of them, so they matter only once it has been run and has stalled.
 
 const settingsRemedy = "raise and widen election_timeout, or lower the latency"
+
+// remedyForSettings returns the way out of [progress.tightSettings].
+func (p *progress) remedyForSettings() string {
+	if p.slowSync() > 0 {
+		return settingsRemedy + " or the time of a sync"
+	}
+	return settingsRemedy
+}
+
+// slowSync returns by how much the cluster's syncs exceed the default. A vote is synced before it is sent, so that time
+// counts like latency.
+func (p *progress) slowSync() time.Duration { return timeline.LongestSync(p.r.play) - timeline.SyncMax }
 
 func delayOf(l sim.Link) time.Duration { return l.Latency.Max + l.Tail.Delay.Max }
 
@@ -92,9 +104,9 @@ func (p *progress) tightSettings() string {
 	c, link := &p.r.scenario.Cluster, p.slowestLink()
 	timeout, delay, why := c.ElectionTimeout, usualDelay(link), ""
 	switch spread := timeout.Max - timeout.Min; {
-	case c.Heartbeat+2*delay+2*timeline.SyncMax >= timeout.Min:
+	case c.Heartbeat+2*delay+2*timeline.LongestSync(p.r.play) >= timeout.Min:
 		why = fmt.Sprintf("the timeouts leave no time for a round trip after a heartbeat of %v", c.Heartbeat)
-	case spread < 2*delay || p.easyLatency() < 1:
+	case spread < 2*(delay+p.slowSync()) || p.easyLatency() < 1:
 		why = "the timeouts are too close together for one candidate to get ahead"
 	case p.exceedsDeadlines(delay):
 		why = "the subject's RPCs may time out"
@@ -105,7 +117,11 @@ func (p *progress) tightSettings() string {
 	if link.Tail.Chance > 0 {
 		latency += fmt.Sprintf(" plus a tail of %v", script.DurationRange(link.Tail.Delay))
 	}
-	return fmt.Sprintf("with election_timeout %v and latency %s, %s", timeout, latency, why)
+	syncs := ""
+	if p.slowSync() > 0 {
+		syncs = fmt.Sprintf(", syncs of %v", c.DiskSync)
+	}
+	return fmt.Sprintf("with election_timeout %v%s and latency %s, %s", timeout, syncs, latency, why)
 }
 
 // exceedsDeadlines reports whether the subject's RPCs may time out at a latency.
@@ -120,15 +136,16 @@ func (p *progress) asConfigured(from, to raftdef.NodeID) bool {
 	t, link, own := run.Timeouts(from), run.World.Link(from, to), timeline.ConfiguredLink(run, from, to)
 	return link.Latency == own.Latency && link.Tail == own.Tail && t.Heartbeat == c.Heartbeat &&
 		t.ElectionMin == c.ElectionTimeout.Min && t.ElectionMax == c.ElectionTimeout.Max &&
-		run.Timers(from).Late.Max == 0 && run.Disk(from).SyncLatency.Max <= timeline.SyncMax
+		run.Timers(from).Late.Max == 0 && run.Disk(from).SyncLatency.Max <= timeline.LongestSync(run)
 }
 
 // slowElectionsTime returns the further time that healed nodes get if their settings make split votes common, or 0.
 func (p *progress) slowElectionsTime() time.Duration {
 	link := p.slowestLink()
 	delay := delayOf(link)
-	futile := 2*link.Latency.Min >= p.r.scenario.Cluster.ElectionTimeout.Max // every vote arrives too late
-	if !p.healed || delay <= p.easyLatency() || futile {
+	c := &p.r.scenario.Cluster
+	futile := 2*link.Latency.Min+c.DiskSync.Min >= c.ElectionTimeout.Max // every vote arrives too late
+	if !p.healed || delay+p.slowSync() <= p.easyLatency() || futile {
 		return 0
 	}
 	return maxExtensions * progressRounds * p.round(p.nodes, delay)
@@ -142,7 +159,7 @@ func (p *progress) blameSettings(s stall) {
 	p.held = false
 	p.giveUp(exemptTimeouts, why)
 	if r.expect.liveness != nil {
-		r.cannotCheck(script.Progress, capability.Gap{Reason: why, Remedy: settingsRemedy})
+		r.cannotCheck(script.Progress, capability.Gap{Reason: why, Remedy: p.remedyForSettings()})
 		r.check(script.Progress).Need = obligation.Always
 	}
 }

@@ -23,10 +23,11 @@ func Action(e *script.Entry, s *timeline.Started) string {
 
 // Moment describes when an entry started that follows an event inside a server: "just after n1 syncs /node/wal".
 func Moment(e *script.Entry, s *timeline.Started) string {
-	if e.Trigger.Delay == 0 {
+	delay := e.Trigger.Delay + s.ExtraDelay
+	if delay == 0 {
 		return "just after " + s.After
 	}
-	return Duration(e.Trigger.Delay) + " after " + s.After
+	return Duration(delay) + " after " + s.After
 }
 
 func action(e *script.Entry, s *timeline.Started) string {
@@ -68,7 +69,7 @@ func action(e *script.Entry, s *timeline.Started) string {
 	case script.Heal:
 		return "the network heals"
 	case script.Partition:
-		return "the network is partitioned into " + Groups(s.Groups)
+		return "the network is partitioned into " + sides(s)
 	case script.Cut:
 		return traffic(a.Messages, s.Groups) + " are cut off"
 	case script.Hold:
@@ -128,6 +129,33 @@ func Fault(f *fault.Fault) string {
 		return "at the step " + f.Step + ", " + f.Text
 	}
 	return f.Text
+}
+
+// sides describes the groups of a partition with their clients.
+func sides(s *timeline.Started) string {
+	if s.Clients == nil {
+		return Groups(s.Groups)
+	}
+	others := "the clients"
+	if slices.ContainsFunc(slices.Concat(s.Clients...), func(number int) bool { return number > 0 }) {
+		others = "the other clients"
+	}
+	all := make([]string, len(s.Groups))
+	for i, group := range s.Groups {
+		var clients []string
+		for _, number := range s.Clients[i] {
+			if number == 0 {
+				clients = append(clients, others)
+			} else {
+				clients = append(clients, fmt.Sprint("client ", number))
+			}
+		}
+		all[i] = List(group)
+		if clients != nil {
+			all[i] += " with " + phrase.And(clients)
+		}
+	}
+	return strings.Join(all, " | ")
 }
 
 func join(a script.Join, s *timeline.Started) string {

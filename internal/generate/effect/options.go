@@ -26,7 +26,7 @@ func Option(under *subject.Subject, key string) capability.Gap {
 	caps := under.Capabilities()
 	timeout := key == "election_timeout" || key == "heartbeat"
 	switch feature := optionFeatures[key]; {
-	case key == "nodes" || key == "late" || key == "disk": // the simulator applies them
+	case key == "nodes" || key == "late" || key == "disk" || key == "disk_sync": // the simulator applies them
 		return capability.Gap{}
 	case key == script.OwnTimeouts && !OffersOwnTimeouts(under):
 		return capability.Gap{Reason: "the subject has only one way to draw its timeouts"}

@@ -218,11 +218,11 @@ func (r *reader) awaitedSelector(n *node, text string) (Selector, bool) {
 func (r *reader) relativeTimes(f fields, t *Trigger) {
 	given := func(key string) bool { return f.get(key) != nil }
 	if n := f.get("delay"); n != nil {
-		t.Delay, _ = r.time(n, "ms", 0)
+		t.Delay, t.DelaySpread, _ = r.timeAndSpread(n, 0)
 		if !given("after") {
 			r.on(n, "delay counts from an await; name one with after")
-		} else if t.Delay > r.to.Duration {
-			r.on(n, "%v is longer than the scenario's duration of %v", t.Delay, r.to.Duration)
+		} else if t.delays().Max > r.to.Duration {
+			r.on(n, "%v is longer than the scenario's duration of %v", t.delays().Max, r.to.Duration)
 		}
 	}
 	if n := f.get("until"); n != nil {

@@ -108,14 +108,14 @@ func (r *reader) milestoneOf(p pair) (Comparison, bool) {
 	return c, true
 }
 
-// comparison reads ">= 1".
+// comparison reads ">= 1". For a count, a plain number means exactly that many.
 func (r *reader) comparison(p pair) (Comparison, bool) {
 	c := Comparison{Metric: metricOf(p.key)}
 	s, ok := r.scalar(p.value, `a comparison like ">= 1"`)
 	if !ok {
 		return c, false
 	}
-	if s == "0" { // any other number might be meant as a bound
+	if s == "0" {
 		c.Op = Equal
 		return c, true
 	}
@@ -125,13 +125,14 @@ func (r *reader) comparison(p pair) (Comparison, bool) {
 			c.Op = Less + CompareOp(i)
 		}
 	}
+	if c.Metric != 0 && decimal(s) {
+		c.Op = Equal
+	}
 	digits = strings.Trim(digits, " ")
 	v, err := strconv.ParseUint(digits, 10, 64)
 	switch {
-	case c.Op == 0 && decimal(s) && c.Metric == 0: // only an upper bound is valid
+	case c.Op == 0 && decimal(s): // only an upper bound is valid
 		r.on(p.value, `%s has no operator; write %s: "<= %[1]s"`, s, p.key)
-	case c.Op == 0 && decimal(s):
-		r.on(p.value, `%s has no operator; write %s: "== %[1]s", "<= %[1]s" or ">= %[1]s"`, s, p.key)
 	case c.Op == 0 || !decimal(digits):
 		r.on(p.value, `%s is not a comparison like ">= 1"; operators are < <= == != >= >`, quote(s))
 	case err != nil:

@@ -46,22 +46,39 @@ func (r *reader) nodeList(n *node) ([]raftdef.NodeID, bool) {
 	return ids, ok
 }
 
+// expectedNodes reads a selector of named nodes and of some other kinds. It returns nil after an error.
+func (r *reader) expectedNodes(n *node, others ...SelectorKind) *Selector {
+	s, ok := r.selector(n)
+	r.checkAwaitUses()
+	if !ok {
+		return nil
+	}
+	for _, part := range Parts(s) {
+		if part.Kind != SelNode && part.Kind != SelAwaited && !slices.Contains(others, part.Kind) {
+			r.on(n, "%v names no particular node; choose one with an await in the timeline, and write node(NAME)", part)
+			return nil
+		}
+	}
+	return &s
+}
+
 // mergeMembers combines `members` and `learners` for the same moment, because `members` alone expects no learners.
 // A node in both lists is a learner.
 func (r *reader) mergeMembers() {
 	type moment struct {
-		by      Deadline
-		subject string
+		by             Deadline
+		subject, await string
 	}
 	var merged []Expectation
 	first, hasLearners := map[moment]int{}, map[moment]bool{}
 	for _, e := range r.to.Expect {
-		m, ok := e.Want.(Members)
+		m, ok := Unwrap(e.Want).(Members)
 		if !ok {
 			merged = append(merged, e)
 			continue
 		}
-		at := moment{m.By, e.Subject}
+		after, _ := e.Want.(After)
+		at := moment{m.By, e.Subject, after.Await}
 		if len(m.Nodes) == 0 && hasLearners[at] {
 			r.at(e.Position, "the learners at this time are already expected; write one list")
 			continue
@@ -72,7 +89,7 @@ func (r *reader) mergeMembers() {
 			first[at], merged = len(merged), append(merged, e)
 			continue
 		}
-		other := merged[i].Want.(Members)
+		other := Unwrap(merged[i].Want).(Members)
 		if len(m.Nodes) > 0 && len(other.Nodes) > 0 {
 			merged = append(merged, e)
 			continue
@@ -82,7 +99,7 @@ func (r *reader) mergeMembers() {
 		if len(m.Nodes) == 0 {
 			r.at(e.Position, "every member is a learner; add the voters to members")
 		}
-		merged[i].Want = m
+		merged[i].Want = Rewrap(e.Want, m)
 	}
 	r.to.Expect = merged
 }

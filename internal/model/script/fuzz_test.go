@@ -114,7 +114,7 @@ func checkScenario(t *testing.T, s *Scenario) {
 		require.Positive(t, e.Position.Line)
 		switch e.Trigger.Kind {
 		case When:
-			require.NotEmpty(t, e.Trigger.Milestone)
+			require.True(t, len(e.Trigger.Milestone) > 0 || e.Trigger.After != "")
 			last = s.Duration
 		case During:
 			require.Less(t, e.Trigger.From, e.Trigger.To)
@@ -184,7 +184,7 @@ func checkScenario(t *testing.T, s *Scenario) {
 			require.NotEqual(t, SetTimers{}, a)
 		case Configure:
 			require.NotEmpty(t, a.Keys)
-		case Heal, SetApply:
+		case Heal, SetApply, Await:
 		case SetNetwork:
 			require.NotEqual(t, NetworkChange{}, a.Change)
 		case SetTimeouts:
@@ -206,6 +206,8 @@ func checkSelector(t *testing.T, s *Scenario, sel Selector) {
 	switch sel.Kind {
 	case SelNode:
 		require.True(t, sel.Node >= 1 && int(sel.Node) <= s.Cluster.Names, "%v", sel)
+	case SelAwaited:
+		require.NotEmpty(t, sel.Name)
 	case SelRandom:
 		require.True(t, sel.Count >= 1 && sel.Count <= s.Cluster.Nodes, "%v", sel)
 	case SelList:

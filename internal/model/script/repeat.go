@@ -129,11 +129,11 @@ func (r *reader) postpone(e *placed, by time.Duration) bool {
 	default:
 		t.From += by
 	}
-	if t.Delay > r.to.Duration {
+	if t.delays().Max > r.to.Duration {
 		r.on(e.trigger, "round %d of the repeat has a delay of %v, longer than the scenario's duration of %v",
-			e.Round+1, t.Delay, r.to.Duration)
+			e.Round+1, t.delays().Max, r.to.Duration)
 	}
-	return t.Delay <= r.to.Duration
+	return t.delays().Max <= r.to.Duration
 }
 
 // follow makes an entry's time count from an await instead of from start, and reports whether it can.
@@ -144,7 +144,9 @@ func (r *reader) follow(e *placed, await string, start time.Duration) bool {
 			"give a single time, or set the interval between rounds with every")
 		return false
 	}
-	e.Trigger = Trigger{Kind: When, After: await, Delay: t.From - start, For: t.For, Until: t.Until}
+	e.Trigger = Trigger{
+		Kind: When, After: await, Delay: t.From - start, For: t.For, ForSpread: t.ForSpread, Until: t.Until,
+	}
 	if t.Kind == During {
 		e.Trigger.For = t.To - t.From
 	}
@@ -170,7 +172,7 @@ func span(entries []placed) time.Duration {
 		if i == 0 || t.From+t.Delay < first {
 			first = t.From + t.Delay
 		}
-		last = max(last, t.latest()+t.Delay)
+		last = max(last, t.latest()+t.delays().Max)
 	}
 	return last - first
 }

@@ -9,6 +9,8 @@ import (
 // it was written, so entries and expectations outside the repeat refer to that round. An unrolled timeline is then an
 // ordinary one, which can be formatted and read again.
 
+const roundInfix = "-round-"
+
 func isAwait(e placed) bool { return e.awaitName != "" }
 
 // roundNames maps the names of a group's awaits to those in round k, whose entries are given.
@@ -23,7 +25,7 @@ func (r *reader) roundNames(g *group, round []placed, k int) (names map[string]s
 			names[a.Name] = a.Name
 			continue
 		}
-		name, written := fmt.Sprintf("%s-round-%d", e.awaitName, e.Round+1), r.awaits.defined[e.awaitName]
+		name, written := fmt.Sprint(e.awaitName, roundInfix, e.Round+1), r.awaits.defined[e.awaitName]
 		if other, taken := r.awaits.defined[name]; taken && other != written {
 			r.at(written, "round %d of this await is named %s, like the await in line %d; choose another name",
 				e.Round+1, name, other.Line)

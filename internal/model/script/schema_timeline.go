@@ -26,6 +26,11 @@ func oneSelectorSchema() *jsonschema.Schema {
 	}}
 }
 
+// groupSchema is one group of a partition.
+func groupSchema() *jsonschema.Schema {
+	return anyOf(ref("one"), listOf(anyOf(ref("one"), matching(clientPattern), oneWord(clientsWord)), 1))
+}
+
 // withClients is a selector, or the word for all clients.
 func withClients() *jsonschema.Schema {
 	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{ref("selector"), oneWord(clientsWord)}}
@@ -113,8 +118,8 @@ func actionSchema() *jsonschema.Schema {
 		property{"during", "Starts at the beginning of this window, and is undone at its end.", aWindow()},
 		property{"when", "Starts as soon as these counts are reached.", milestone},
 		property{"after", "Starts when the await of this name completes.", matching(namePattern)},
-		property{"delay", "With after: how much later the entry starts.", aTime()},
-		property{"for", "With at, when or after: the time after which the action is undone.", aTime()},
+		property{"delay", "With after: how much later the entry starts. For a range, the seed picks the time.", times()},
+		property{"for", "With at, when or after: the time after which the action is undone, or a range of times.", times()},
 		property{"until", "With for or during: undoes the action early if the await of this name completes meanwhile.",
 			matching(namePattern)},
 		property{"crash", "Stops nodes; unsynced writes may be lost or torn. With during they restart at its end.",
@@ -125,8 +130,8 @@ func actionSchema() *jsonschema.Schema {
 			ref("selector")},
 		property{"partition",
 			"Splits the nodes into groups that cannot reach each other. Unlisted nodes form one more group. " +
-				"A node in several groups reaches all of them.",
-			listOf(ref("selector"), 2)},
+				"A node in several groups reaches all of them. A group may also name clients, as in [leader, c1].",
+			listOf(ref("group"), 2)},
 		property{"cut", "Drops the messages from some nodes to others, one way.", cut},
 		property{"hold",
 			"Holds back the messages from some nodes to others, and delivers them in order when the entry ends.", hold},

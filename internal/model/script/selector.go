@@ -68,6 +68,14 @@ func (s Selector) Shareable() bool {
 	return slices.Contains([]SelectorKind{SelLeader, SelFollowers, SelLearners, SelNode, SelAwaited}, s.Kind)
 }
 
+// Parts returns the items of a list, or any other selector alone.
+func Parts(s Selector) []Selector {
+	if s.Kind == SelList {
+		return s.List
+	}
+	return []Selector{s}
+}
+
 // pick is one selector that is no list, with where it stands.
 type pick struct {
 	Selector
@@ -158,7 +166,11 @@ func (r *reader) oneSelector(n *node) (Selector, bool) {
 		return Selector{}, false
 	}
 	if s == clientsWord {
-		r.on(n, "clients can only be one end of a cut, as in cut: {from: clients, to: leader}")
+		r.on(n, "clients can only be in a partition, or one end of a cut, as in cut: {from: clients, to: leader}")
+		return Selector{}, false
+	}
+	if r.namesClients(s) {
+		r.on(n, "only a partition can name a single client, as in partition: [[leader, c1], rest]")
 		return Selector{}, false
 	}
 	r.on(n, "unknown selector %s; %s", quote(s), r.insteadOfSelector(s))

@@ -60,7 +60,11 @@ func order(when bool) int {
 }
 
 // latest returns the latest time at which an entry without a milestone starts or ends.
-func (t *Trigger) latest() time.Duration { return max(t.From+t.Spread+t.For, t.To) }
+func (t *Trigger) latest() time.Duration { return max(t.From+t.Spread+t.lengths().Max, t.To) }
+
+// lengths and delays return the values of `for` and `delay`.
+func (t *Trigger) lengths() DurationRange { return DurationRange{t.For, t.For + t.ForSpread} }
+func (t *Trigger) delays() DurationRange  { return DurationRange{t.Delay, t.Delay + t.DelaySpread} }
 
 // within checks that entries lie within the duration; of a repeated one, the first that does not.
 func (r *reader) within(entries []placed) {
@@ -79,7 +83,7 @@ func (r *reader) within(entries []placed) {
 		case e.Round > 0:
 			r.on(e.trigger, "round %d of the repeat ends at %v, after the scenario's duration of %v",
 				e.Round+1, end, r.to.Duration)
-		case t.Spread > 0:
+		case t.Spread+t.ForSpread > 0:
 			r.on(e.trigger, "the entry may end at %v, after the scenario's duration of %v", end, r.to.Duration)
 		case t.From <= r.to.Duration && t.Kind == At:
 			r.on(e.trigger, "the burst ends at %v, after the scenario's duration of %v", end, r.to.Duration)
@@ -206,11 +210,26 @@ func (r *reader) lasts(t *Trigger, p pair, trigger, verb string) (ok bool) {
 		r.at(p.pos, "%s cannot be undone, so it has no end; leave out for", verb)
 		return false
 	}
-	t.For, ok = r.time(p.value, "ms", time.Microsecond)
-	if ok && t.Kind == At && t.Spread == 0 {
+	t.For, t.ForSpread, ok = r.timeAndSpread(p.value, time.Microsecond)
+	if ok && t.Kind == At && t.Spread+t.ForSpread == 0 {
 		*t = Trigger{Kind: During, From: t.From, To: t.From + t.For}
 	}
 	return ok
+}
+
+// timeAndSpread reads a time of at least low, or a range as its start and its width. A range from 0s starts at low.
+func (r *reader) timeAndSpread(n *node, low time.Duration) (least, spread time.Duration, ok bool) {
+	if !strings.Contains(n.text, "..") {
+		least, ok = r.time(n, "ms", low)
+		return least, 0, ok
+	}
+	t, ok := r.times(n, 0)
+	if ok && t.Max < low {
+		r.on(n, "%v is shorter than %v", t.Max, low)
+		ok = false
+	}
+	least = max(t.Min, low)
+	return least, max(t.Max-least, 0), ok
 }
 
 // undoable are the actions that `during` can take back at its end.
@@ -333,12 +352,15 @@ func (r *reader) partition(n *node) (Action, bool) {
 	}
 	var p Partition
 	var groups [][]pick
+	var clients [][]int
 	for _, item := range items {
-		group, picks, sound := r.picks(item)
-		ok = ok && sound
+		nodes, own := r.splitClients(item)
+		group, picks, sound := r.picks(nodes)
+		ok, clients = ok && sound, append(clients, own)
 		p.Groups = append(p.Groups, group)
 		groups = append(groups, picks)
 	}
+	p.placeClients(clients)
 	if single := (Selector{Kind: SelList, List: p.Groups}); ok && r.partsSingleNodes(p.Groups) {
 		r.notice(n, "%v also separates these nodes from each other; to keep them together, write [%v, rest]", single, single)
 	}
