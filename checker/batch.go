@@ -92,19 +92,19 @@ func (c *Checker) refinesBatch(s *step) *Violation {
 	last := &batch[len(batch)-1].arrival
 	v := justify(batch, c.entersTerm(s, last), func(in *batched) bool { return in.term == o.Term },
 		func(in *batched) *Violation { return c.entersTerm(s, &in.arrival) })
-	if v == nil && s.votes() {
+	if c.unwaived(v) == nil && s.votes() {
 		v = c.grantsVoteIn(s, batch)
 	}
-	if v == nil && s.elected {
+	if c.unwaived(v) == nil && s.elected {
 		v = c.becomesLeader(s)
 	}
-	if v == nil && (o.Changed != 0 || s.renewed) {
+	if c.unwaived(v) == nil && (o.Changed != 0 || s.renewed) {
 		v = c.changesLog(s, last)
 		if v != nil && !s.renewed && o.Role != raftdef.Leader {
 			v = s.takesEntriesOf(batch)
 		}
 	}
-	if v == nil && o.Commit > s.was.commit {
+	if c.unwaived(v) == nil && o.Commit > s.was.commit {
 		v = c.advancesCommit(s, last)
 		if v != nil && o.Role != raftdef.Leader {
 			v = c.advancesCommitIn(s, batch)
@@ -189,6 +189,9 @@ func (s *step) takesEntry(in *batched, i raftdef.Index) *Violation {
 func (c *Checker) advancesCommitIn(s *step, batch []batched) *Violation {
 	o := s.o
 	v := s.violated(failure.CommitsUnprompted, facts{Index: o.Commit})
+	if c.waives(v) && slices.ContainsFunc(batch, func(in batched) bool { return !in.isAppend() }) {
+		return nil // that input may have advanced the commit index
+	}
 	if s.was.leads() {
 		asLeader := *s
 		asLeader.o = new(*o)

@@ -43,7 +43,7 @@ func (c *Checker) configurationChanges(s *step) *Violation {
 	}
 	if s.changes > 0 && o.Role == raftdef.Leader {
 		for k := len(n.configurations) - s.changes; k < len(n.configurations); k++ {
-			if v := c.change(s, k); v != nil {
+			if v := c.unwaived(c.change(s, k)); v != nil {
 				return v
 			}
 		}
@@ -71,14 +71,14 @@ func (c *Checker) change(s *step, k int) *Violation {
 		return nil
 	case !swapsWhole(before.config, next.config):
 		return s.violated(failure.PartialSwap, swapFacts(before.config, next.config, next.index))
-	case stepsTo(before.config, next.config):
+	case c.stepsTo(before.config, next.config):
 		return nil
 	}
 	return s.violated(failure.DisjointChange, changeFacts(before.config, next.config, next.index))
 }
 
-// stepsTo says whether one configuration may follow another.
-func stepsTo(from, to *raftdef.Configuration) bool {
+// stepsTo reports whether one configuration may follow another.
+func (c *Checker) stepsTo(from, to *raftdef.Configuration) bool {
 	switch {
 	case len(from.Outgoing) > 0:
 		return len(to.Outgoing) == 0 && sameVoters(from.Voters, to.Voters)
@@ -93,7 +93,7 @@ func stepsTo(from, to *raftdef.Configuration) bool {
 			}
 		}
 	}
-	return changed <= 1
+	return changed <= 1 && c.quorums.Overlap(len(from.Voters), len(to.Voters))
 }
 
 // swapsWhole says whether a step takes everybody in and out who comes and goes in a swap, if it takes in anybody of it.

@@ -170,10 +170,11 @@ func isMember(g *raftdef.Configuration, id raftdef.NodeID) bool {
 	return false
 }
 
-// quorum asks for a majority of the voters and, while the configuration is joint, for another of those who were.
-// What it returns first is whether both are there; the other results are the list of voters without, and who of them has.
-// A configuration that was forgotten is taken to agree.
-func quorum(g *raftdef.Configuration, has func(m *raftdef.Member) bool) (ok bool, short []raftdef.Member, who []raftdef.NodeID) {
+// quorum reports whether enough voters are selected by has, in both sets of a joint configuration. Otherwise it returns
+// the set that falls short, and its selected voters. A configuration that the checker has forgotten passes.
+func quorum(
+	g *raftdef.Configuration, size func(voters int) int, has func(m *raftdef.Member) bool,
+) (ok bool, short []raftdef.Member, who []raftdef.NodeID) {
 	if g == nil {
 		return true, nil, nil
 	}
@@ -188,7 +189,7 @@ func quorum(g *raftdef.Configuration, has func(m *raftdef.Member) bool) (ok bool
 				n++
 			}
 		}
-		if n < len(list)/2+1 {
+		if n < size(len(list)) {
 			for k := range list {
 				if has(&list[k]) {
 					who = append(who, list[k].ID)

@@ -84,7 +84,7 @@ func (c *Checker) electedByMajority(s *step) *Violation {
 		return nil
 	}
 	g := s.before()[0].config
-	ok, short, who := quorum(g, func(m *raftdef.Member) bool {
+	ok, short, who := quorum(g, c.quorums.Elect, func(m *raftdef.Member) bool {
 		voter := c.known(m.ID)
 		return voter != nil && voter.votes.gave(term, id, m.Incarnation)
 	})

@@ -70,7 +70,7 @@ func (c *Checker) appliedChanges(s *step) *Violation {
 	if from.config != nil && !from.config.Known() {
 		from.config = c.initial // a joiner replays the log from its start
 	}
-	if from.config != nil && !stepsTo(from.config, o.Configuration) {
+	if from.config != nil && !c.stepsTo(from.config, o.Configuration) {
 		return s.violated(failure.DisjointApplied, changeFacts(from.config, o.Configuration, o.ConfigurationIndex))
 	}
 	return nil

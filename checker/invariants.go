@@ -71,7 +71,7 @@ func (c *Checker) judge(s *step) *Violation {
 	}
 	for i, p := range invariants {
 		if p.check != nil && c.checks(1<<i) && (p.needed == nil || p.needed(s)) {
-			if v := p.check(c, s); v != nil {
+			if v := c.unwaived(p.check(c, s)); v != nil {
 				return v
 			}
 		}

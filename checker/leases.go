@@ -54,7 +54,7 @@ func (c *Checker) deposable(n *node, at Moment) bool {
 	if g == nil {
 		return false
 	}
-	ok, _, _ := agree(g, func(m *raftdef.Member) bool {
+	ok, _, _ := quorum(g, c.quorums.Elect, func(m *raftdef.Member) bool {
 		o := c.known(m.ID)
 		return m.ID != n.id && (o == nil || o.backing.of(n.id) <= at.At)
 	})

@@ -136,10 +136,10 @@ func (c *Checker) observe(at Moment, n *node, o *Observation) *Violation {
 
 // keepsPromises judges, unless v is wrong already, what the node has promised and said by what it is after the event.
 func (c *Checker) keepsPromises(s *step, v *Violation) *Violation {
-	n := s.n
+	n, v := s.n, c.unwaived(v)
 	if v == nil && (s.elected || s.claim != 0 || len(n.pending) > 0) {
 		c.promiseToSelf(s)
-		v = c.settle(n)
+		v = c.unwaived(c.settle(n))
 	}
 	if v == nil && n.owing {
 		v = c.keepsClaims(n)
@@ -149,7 +149,7 @@ func (c *Checker) keepsPromises(s *step, v *Violation) *Violation {
 
 // keeps judges what the node has said in messages by what it is after the event.
 func (c *Checker) keeps(n *node) *Violation {
-	if v := c.settle(n); v != nil {
+	if v := c.unwaived(c.settle(n)); v != nil {
 		return v
 	}
 	return c.keepsClaims(n)

@@ -104,7 +104,7 @@ func (c *Checker) judgeUsual(s *step) *Violation {
 		}
 	}
 	if s.o.Commit > s.was.commit && c.checks(committedEntries) {
-		if v := c.committedEntries(s); v != nil {
+		if v := c.unwaived(c.committedEntries(s)); v != nil {
 			return v
 		}
 	}
@@ -119,7 +119,7 @@ func (c *Checker) judgeUsual(s *step) *Violation {
 		} else {
 			v = c.takesEntries(s, a)
 		}
-		if v != nil {
+		if c.unwaived(v) != nil {
 			return c.orBatch(s, v)
 		}
 	}

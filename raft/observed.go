@@ -18,4 +18,7 @@ func (c observed) Changes(s *Status, config *Configuration) (changed Index, stil
 	return changed, false, c.Steady(s) && c.Configuration() == config
 }
 
+// UnwrapCore returns the argument for the Timers of [Variant].
+func (c observed) UnwrapCore() any { return c.Core }
+
 func (c *Core) allowInspection() { *private.Of(&c.inspection) = observed{c} }

@@ -37,6 +37,12 @@ import (
 //
 // Nothing happens between commands. A timer that fires is told so, whatever the clock says.
 func TestTranscripts(t *testing.T) {
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log("A changed transcript alone shows no bug. If the change is intended, run\n" +
+				"  go test raftsim/raft -run TestTranscripts -rewrite\nand review the result with git diff.")
+		}
+	})
 	datadriven.Walk(t, "testdata/transcripts", func(t *testing.T, path string) {
 		s := &stage{t: t}
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {

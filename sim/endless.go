@@ -38,11 +38,18 @@ type patience struct {
 	delivered, stimuli uint64
 	windowStart        time.Duration
 	progress           func()
+	// afterEvent is set by [World.AfterEvents], and nextReport is the event after which progress is called again.
+	afterEvent func()
+	nextReport EventID
 }
 
 // OnProgress has report called every few events, so that a watchdog can tell a busy simulation from a stuck process.
 // It does not affect the run.
 func (w *World) OnProgress(report func()) { w.patience.progress = report }
+
+// AfterEvents has f called after each event, while [World.Event] and [World.Now] still describe that event. It replaces
+// an earlier function, and does not affect the run.
+func (w *World) AfterEvents(f func()) { w.patience.afterEvent, w.patience.next = f, max(w.event, 1) }
 
 // storm describes a message storm, in which messages only cause further messages. Its Count is 0 if there is none.
 func (w *World) storm() failure.Fields {
@@ -98,8 +105,15 @@ func (w *World) look() {
 	}
 	p.next = p.nextCheck
 	if p.progress != nil {
-		p.progress()
-		p.next = min(p.next, w.event+eachReport)
+		if due || w.event >= p.nextReport {
+			p.progress()
+			p.nextReport = w.event + eachReport
+		}
+		p.next = min(p.next, p.nextReport)
+	}
+	if p.afterEvent != nil {
+		p.afterEvent()
+		p.next = w.event + 1
 	}
 	if !due {
 		return

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/generate/faultmodel"
+	"raftsim/internal/generate/knobs"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
@@ -20,7 +21,7 @@ type Selection = faultmodel.Selection
 func Fit(s *script.Scenario, seed uint64, under *subject.Subject, faults Selection) *script.Scenario {
 	reference := under.Capabilities().Has(capability.Reference)
 	if reference && len(faults.Only)+len(faults.Skip) == 0 && !slices.ContainsFunc(s.Timeline, rollsBack) {
-		return s
+		return withKnobs(s, seed, under)
 	}
 	f := fitter{world: world{seed: seed, kind: "fit", s: clone(s)}, under: under, faults: faults}
 	if s.Generator() != "" { // a caller's own settings stay
@@ -44,6 +45,17 @@ func Fit(s *script.Scenario, seed uint64, under *subject.Subject, faults Selecti
 	})
 	f.fitShape()
 	return finish(f.s)
+}
+
+// withKnobs returns a scenario with generated values for the subject's knobs, if it has any.
+func withKnobs(s *script.Scenario, seed uint64, under *subject.Subject) *script.Scenario {
+	declared := under.Capabilities().Knobs()
+	if len(declared) == 0 {
+		return s
+	}
+	s = clone(s)
+	s.Knobs = knobs.ForFuzz(declared, min(s.Cluster.Nodes, minServers), seed)
+	return finish(s)
 }
 
 // rollsBack reports whether an entry is a disk rollback, which a corpus from an earlier release may contain.

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"math"
 	"strings"
 	"time"
 
@@ -15,7 +16,7 @@ import (
 type metrics struct {
 	registry *prometheus.Registry
 
-	in, out  [raft.MsgInstallReply + 1]prometheus.Counter
+	in, out  [math.MaxUint8 + 1]prometheus.Counter // by raft.MessageKind
 	dropped  prometheus.Counter
 	requests [numOps][numStatuses]prometheus.Counter
 	took     prometheus.Histogram
@@ -35,7 +36,7 @@ func newMetrics(s *Server) *metrics {
 	messages := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "raftd_messages_total", Help: "Raft messages, by direction and RPC.",
 	}, []string{"direction", "rpc"})
-	for k := raft.MsgRequestVote; k <= raft.MsgInstallReply; k++ {
+	for k := raft.MsgRequestVote; k.Valid(); k++ {
 		m.in[k] = messages.WithLabelValues("in", k.String())
 		m.out[k] = messages.WithLabelValues("out", k.String())
 	}

@@ -18,3 +18,6 @@ func (n *node) DrawsForCore() bool { return n.timeoutUsed }
 
 // WallClockStepped makes the simulator keep the pace of the ticks across such a step, as a [time.Ticker] does.
 func (*node) WallClockStepped(time.Duration) {}
+
+// UnwrapCore returns the argument for [raftdef.Variant].Timers.
+func (n *node) UnwrapCore() any { return n.can.core }

@@ -1,6 +1,9 @@
 package subject
 
-import "raftsim/internal/model/capability"
+import (
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/variant"
+)
 
 var steppedHints = []capability.Hint{{For: capability.RPCs, Gap: capability.Gap{
 	Reason: "the core has no method Explain that identifies the RPCs of its messages",
@@ -15,7 +18,7 @@ func (s *Subject) Capabilities() capability.Set {
 	switch {
 	case s == nil:
 		const shipped = builtIn | capability.Reference | capability.Mutants | capability.DetectsCorruption
-		return capability.Set{Have: shipped, Features: s}
+		return capability.Set{Have: shipped, Features: s, Variant: variant.BuiltIn()}
 	case s.application != nil:
 		c.Have, c.Application = builtIn|capability.DetectsCorruption, s.application
 	case s.Declared != nil:
@@ -37,6 +40,10 @@ func (s *Subject) Capabilities() capability.Set {
 	}
 	if s.Plain && s.NoCAS {
 		c.Have &^= capability.CAS
+	}
+	c.Variant = variant.OrNil(&s.Variant)
+	if c.Variant == nil && c.Has(capability.Internals) {
+		c.Variant = variant.BuiltIn()
 	}
 	c.Waived, c.Features = s.Unjudged, s
 	c.Startup = s.Timing.Startup + c.Cluster.Warmup

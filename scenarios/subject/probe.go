@@ -23,6 +23,7 @@ func (s Stepped[M]) unimplemented() missingMethods {
 			ElectionMin: 150 * time.Millisecond, ElectionMax: 300 * time.Millisecond, Heartbeat: 50 * time.Millisecond,
 		},
 	}
+	options.SetDefaults(s.Variant)
 	missing := missingMethods{}
 	world := sim.New(sim.Config{})
 	world.AddNode(func(id raftdef.NodeID, env nodeenv.Env) (nodeenv.Process, error) {

@@ -58,6 +58,9 @@ type Subject struct {
 	// ExactTimers declares that nodes keep to their configured timeouts, or to Timing. A timer that fires outside those
 	// bounds is then a failure instead of a warning; see docs/reference/timers.md.
 	ExactTimers bool
+	// Variant declares the Raft's knobs and counters, and how it departs from the paper. Boot gets the knobs' values
+	// and Count in its options.
+	Variant raftdef.Variant
 	// NoCAS is set for a Plain subject without compare-and-swap. Its clients put instead.
 	NoCAS bool
 	// Server is set if the nodes are real servers, whose messages are TCP segments instead of RPCs.

@@ -133,9 +133,9 @@ var figure3 = []string{
 	"election-safety", "leader-append-only", "log-matching", "leader-completeness", "state-machine-safety",
 }
 
-// Properties names the properties of Raft that some runs have checked.
+// Properties names the properties of Raft that some runs have checked, and that no failure has ended.
 func Properties(a *triage.Account) (names []string) {
-	checked := a.Checked()
+	checked := a.Completed()
 	for _, check := range figure3 {
 		if slices.Contains(checked, check) {
 			names = append(names, strings.ReplaceAll(check, "-", " "))

@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/util/phrase"
 	"raftsim/scenarios"
 )
 
@@ -21,6 +22,8 @@ type Digest struct {
 	// laterRuns counts the runs since the first failed test, and skipped the tests that were left out.
 	laterRuns uint64
 	skipped   int
+	// budgets lists the tests with a changed budget. They are no failures of the Raft, and skip no other test.
+	budgets []string
 }
 
 // If the first failure names no bug, the search for one that does ends after this many failed tests or further runs.
@@ -115,6 +118,15 @@ func (d *Digest) Summary() string {
 		tests, fullCode(first.check, first.code), first.test, first.replay)
 }
 
+// ChangedBudgets names the tests whose budgets have changed, or returns "" if there are none.
+func (d *Digest) ChangedBudgets() string {
+	if len(d.budgets) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("Raft's behavior has changed in %s. This alone shows no bug; each test says how to accept it.\n",
+		phrase.First(d.budgets, enoughTests))
+}
+
 // first returns the failure to look into first. The digest must not be empty.
 func (d *Digest) first() *failureKind {
 	rank := func(k *failureKind) int {
@@ -135,7 +147,13 @@ func describe(r *scenarios.Result) string {
 		line = fullCode(r.Property, r.Code) + strings.TrimPrefix(line, r.Property)
 	}
 	if rule := brokenRule(r); rule != "" {
-		return line + "\n  broken rule: " + rule
+		line += "\n  broken rule: " + rule
+	}
+	if r.Variant != "" {
+		line += "\n  variant: " + r.Variant
+	}
+	if r.Fields.ByDesign != "" {
+		line += "\n  " + r.Fields.ByDesign
 	}
 	return line
 }

@@ -26,6 +26,8 @@ type Account struct {
 	Generated bool `json:"generated,omitempty"`
 	// BuiltIn is set for a built-in scenario, whose seeds suffice for steps that rarely have an effect.
 	BuiltIn bool `json:"-"`
+	// Variant is that of the runs' results.
+	Variant string `json:"variant,omitempty"`
 	// Warned counts the runs by warning.
 	Warned map[string]uint64 `json:"warnings,omitempty"`
 	// Machine sums up the tests of a user's state machine.
@@ -54,6 +56,7 @@ func (a *Account) AddPlan(r *scenarios.Result, plan obligation.Plan) {
 			return o.State == obligation.NotShown && (o.Reason == "" || o.Reason == scenarios.NotComeTo)
 		})
 	}
+	a.Variant = cmp.Or(a.Variant, r.Variant)
 	a.addMachine(r.Machine)
 	a.addAvailability(r, plan)
 	a.Tally.Add(plan, r.Seed, r.Verdict == scenarios.Pass || r.Verdict == KnownFailure)
@@ -73,6 +76,7 @@ func (a *Account) warn(line string, runs uint64) {
 
 // Merge adds the runs of another account.
 func (a *Account) Merge(other *Account) {
+	a.Variant = cmp.Or(a.Variant, other.Variant)
 	a.addMachine(other.Machine)
 	a.Availability.Merge(&other.Availability)
 	a.Tally.Merge(&other.Tally)
@@ -125,7 +129,7 @@ func (a *Account) CheckGaps() (all Gaps) {
 		}
 	}
 	for i, g := range all {
-		g.HiddenBy = cmp.Or(g.HiddenBy, MostlyChecked.If(2*g.Missed <= a.Runs && !absent[g.Name]))
+		g.HiddenBy = cmp.Or(g.HiddenBy, MostlyChecked.If(2*g.Missed <= a.Runs && !absent[g.Name] && !a.ended(g.Name)))
 		all[i] = g.counted(g.Missed, a.Runs)
 		if absent[g.Name] { // a count would suggest that the other runs have made the check
 			all[i].Brief = g.Brief
@@ -154,13 +158,28 @@ func (a *Account) Checked() (checked []string) {
 	return checked
 }
 
+// Completed is like [Account.Checked], without the checks that a failure has ended in some run. Those are gaps.
+func (a *Account) Completed() []string { return slices.DeleteFunc(a.Checked(), a.ended) }
+
+func (a *Account) ended(check string) bool {
+	return slices.ContainsFunc(a.Counts, func(c obligation.Count) bool { return c.Ended && c.Name == check })
+}
+
+// VariantLines returns the line that names the subject's declaration, if it has one.
+func (a *Account) VariantLines() []string {
+	if a.Variant == "" {
+		return nil
+	}
+	return []string{"variant: " + a.Variant}
+}
+
 // Summary names the checks that were made and counts the rest. It returns "" if nothing was left out.
 func (a *Account) Summary() string {
 	skipped := a.CheckGaps()
 	if len(skipped) == 0 {
 		return ""
 	}
-	text := "checked: " + cmp.Or(strings.Join(a.Checked(), ", "), "nothing")
+	text := "checked: " + cmp.Or(strings.Join(a.Completed(), ", "), "nothing")
 	for _, state := range []obligation.State{obligation.NotShown, obligation.NotApplicable} {
 		others := skipped.Where(func(g Gap) bool { return g.State == state })
 		if len(others) > 0 {

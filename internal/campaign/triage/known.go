@@ -161,6 +161,24 @@ func (c Cause) Entry() string {
 	return text
 }
 
+// SuggestedEntry is the [Cause.Entry] of a failure, with a comment on the checks that accepting it gives up.
+func SuggestedEntry(c Cause, example Symptom) string { return withEnds(c.Entry(), example) }
+
+func withEnds(entry string, s Symptom) string {
+	const width = 116
+	if entry == "" || len(s.Fields.Ends) == 0 {
+		return entry
+	}
+	line := "  # ends these checks in each run where it occurs:"
+	for word := range strings.FieldsSeq(strings.Join(s.Fields.Ends, ", ")) {
+		if len(line)+len(word) >= width {
+			entry, line = entry+line+"\n", "  #"
+		}
+		line += " " + word
+	}
+	return entry + line + "\n"
+}
+
 // Number returns the position of an entry, counted from 1. It returns 0 for nil.
 func (k *Known) Number(e *Entry) int {
 	if e == nil {

@@ -109,5 +109,5 @@ func updated(old *Entry, s Symptom) string {
 	if old.Note != "" {
 		text += fmt.Sprintf("  note: %q\n", old.Note)
 	}
-	return text
+	return withEnds(text, s)
 }

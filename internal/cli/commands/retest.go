@@ -22,6 +22,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/variant"
 	"raftsim/internal/util/clihelp"
 	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/phrase"
@@ -121,6 +122,7 @@ type retestRecord struct {
 	Known        uint64         `json:"known,omitempty"`
 	NotExercised []string       `json:"not_exercised,omitempty"`
 	Warnings     []string       `json:"warnings,omitempty"`
+	Variant      string         `json:"variant,omitempty"`
 	Next         string         `json:"next,omitempty"`
 	Kept         []string       `json:"kept,omitempty"`
 	AllGaps      triage.Gaps    `json:"all_gaps,omitempty"`
@@ -154,13 +156,13 @@ func retestName(saved *retest.Finding) string { return cmp.Or(saved.ID(), saved.
 func (f *retestFlags) print(
 	s console.Streams, title string, saved *retest.Finding, r *retest.Result, kept []string,
 ) error {
-	next := f.nextCommand(saved, r)
+	next, declared := f.nextCommand(saved, r), variant.Describe(s.Subject.Capabilities().Variant)
 	if f.json {
 		record := retestRecord{
 			Failure: retestName(saved), Outcome: r.Outcome, Before: saved.Rate, AssumedOneIn: r.AssumedOneIn,
 			Needed: r.Needed, Runs: r.Runs, Provoked: r.Provoked, Reason: r.Reason, Caveats: r.Caveats, Build: saved.Build,
 			Known: r.Known, NotExercised: r.NotExercised, Warnings: r.Warnings, Next: s.ForOthers(next), Kept: kept,
-			AllGaps: retest.Gaps(*r).In(triage.DetailedView),
+			AllGaps: retest.Gaps(*r).In(triage.DetailedView), Variant: declared,
 		}
 		for i, e := range r.Examples {
 			one := retestScenarioRecord{
@@ -193,6 +195,9 @@ func (f *retestFlags) print(
 		}
 	case retest.Inconclusive:
 		s.Printf("%s: %s\n  %s\n", s.Paint(console.Yellow, string(r.Outcome)), title, r.Reason)
+	}
+	if declared != "" {
+		s.Printf("  variant: %s\n", declared)
 	}
 	for _, line := range r.Warnings {
 		s.Printf("  %s\n", line)

@@ -3,6 +3,7 @@ package full_test
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io/fs"
 	"os"
@@ -42,7 +43,7 @@ import (
 // raftsim and raftd are built from this checkout, which ../raftsim stands for. Runs without seeds get two, and a
 // campaign with --time gets two runs. Go commands run in the checkout until a page has made a module of its own, or has
 // changed to an example, which is then copied. The subtests of TestScenarios find the files that the page has saved
-// under scenarios/.
+// under scenarios/. After "git apply FILE", the page's commands are built with that patch.
 func TestDocumentsSayWhatWorks(t *testing.T) {
 	tier.Require(t, tier.CI)
 	checkDocuments(t, "raftsim/cmd/...", func(_ *testing.T, b block) bool { return !b.has("needs") })
@@ -165,6 +166,20 @@ func TestReadmeShowsTheExampleScenario(t *testing.T) {
 	example, err := os.ReadFile("../../../examples/scenario/outage.yaml")
 	require.NoError(t, err)
 	require.Contains(t, string(readme), "```yaml\n"+string(example)+"```\n")
+}
+
+func TestFigure2TableNamesExistingFunctions(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/built-in-raft.md")
+	require.NoError(t, err)
+	rows := regexp.MustCompile("(?m)\\| `([\\w`, ]+)` \\| `(\\S+\\.go)` \\|$").FindAllStringSubmatch(string(page), -1)
+	require.Greater(t, len(rows), 20)
+	for _, row := range rows {
+		source, err := os.ReadFile(filepath.Join("../../../raft", row[2]))
+		require.NoError(t, err)
+		for name := range strings.SplitSeq(row[1], "`, `") {
+			require.True(t, bytes.Contains(source, []byte(") "+name+"(")), "raft/%s has no method %s", row[2], name)
+		}
+	}
 }
 
 var link = regexp.MustCompile(`\]\(([^)\s]+)\)`)
@@ -293,6 +308,32 @@ func (d *document) check(t *testing.T, b block) {
 	}
 }
 
+// editCheckout applies a patch to copies of the checkout's files, which the page's later builds use as an overlay.
+func (d *document) editCheckout(t *testing.T, patch string) {
+	patch = filepath.Join(d.dir, patch)
+	text, err := os.ReadFile(patch)
+	require.NoError(t, err)
+	copies, replace := t.TempDir(), map[string]string{}
+	for _, m := range regexp.MustCompile(`(?m)^--- a/(.+)$`).FindAllStringSubmatch(string(text), -1) {
+		original, copied := filepath.Join(d.root, m[1]), filepath.Join(copies, m[1])
+		source, err := os.ReadFile(original)
+		require.NoError(t, err)
+		require.NoError(t, os.MkdirAll(filepath.Dir(copied), 0o777))
+		require.NoError(t, os.WriteFile(copied, source, 0o666))
+		replace[original] = copied
+	}
+	out, err := exec.Command("git", "-C", copies, "apply", patch).CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	overlay := filepath.Join(copies, "overlay.json")
+	text, err = json.Marshal(map[string]any{"Replace": replace})
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(overlay, text, 0o666))
+	t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -overlay="+overlay)
+	d.bin = t.TempDir()
+	out, err = exec.Command("go", "build", "-pgo=off", "-o", d.bin, "raftsim/cmd/raftsim").CombinedOutput()
+	require.NoError(t, err, "%s", out)
+}
+
 // withOneSeed shortens a command that runs real servers, and returns it with its acceptable exit codes.
 func withOneSeed(line, code string) (string, string) {
 	const either = "0 1" // only some seeds show a server's bug, and which ones depends on the machine
@@ -365,6 +406,10 @@ func (d *document) path() string {
 func (d *document) command(t *testing.T, where, line, codes string) {
 	line, _, _ = strings.Cut(line, "  #")
 	line = strings.TrimSpace(strings.TrimPrefix(line, "$ "))
+	if patch, ok := strings.CutPrefix(line, "git apply "); ok {
+		d.editCheckout(t, patch)
+		return
+	}
 	line = strings.Replace(line, "go run ./cmd/raftsim", "raftsim", 1)
 	if line != "raftsim run" && !strings.Contains(line, "--seed") {
 		line = sweep.ReplaceAllString(line, "raftsim run --seeds 1..2")

@@ -60,7 +60,7 @@ var checkNotes = map[string]checkNote{
 		"An index is outside the log after a truncation or snapshot, an RPC error is treated as fatal, or a file is " +
 			"rewritten in place and torn by a power failure."}},
 	script.Promises: {holds: "guarantees beyond safety, such as those of PreVote", guide: guide{"",
-		"The subject declares a feature that it implements only in part."}},
+		"A timer, a limit or an optional feature does not behave as it is configured."}},
 	script.Contradiction: {holds: "each node reports a consistent state", guide: guide{"",
 		"The adapter or the state reports are wrong, rather than the Raft."}},
 	script.TimingHolds: {holds: "outages and latencies are within the expected limits", guide: guide{"paper §5.6",

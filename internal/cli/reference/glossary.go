@@ -41,7 +41,8 @@ func FurtherTerms() Table {
 	return Table{
 		Name: "terms", Title: "Terms of the reference.", Header: []string{"term", "meaning"},
 		Rows: [][]string{
-			{"knob", "A server's setting that raftsim varies, such as a segment size. The server file lists its values."},
+			{"knob", "A setting that raftsim varies, such as a segment size. A server file or a variant lists its values."},
+			{"variant", "A Raft in Go that declares its knobs and how it departs from the paper, as in raft/variant.go."},
 			{"activity", "An operation of the cluster that raftsim interrupts, such as a join."},
 			{"step", "An activity is interrupted at its steps: its messages, file operations and locks. " +
 				"The step leader-syncs-wal.2 is the leader's second sync of that file. " +

@@ -161,6 +161,8 @@ var causes = map[string]string{
 		"deadlines. Look at the start-up, not at the recovery.",
 	"progress/no-campaign": "The election timer is not restarted after a step-down or a failed election, or it waits " +
 		"for a lock that an RPC holds.",
+	"promises/election-late": "The timeout is drawn from another range than the configured one, as after a backoff, " +
+		"or the timer is not set again after it has fired. Declare a deliberate range; see docs/reference/variants.md.",
 	"progress/no-winner": "Timeouts are not randomized for each election, votes are requested one peer at a time, " +
 		"the vote is not cleared in a new term, or the winner sends no heartbeats.",
 	"progress/leaders-step-down": "Heartbeats wait for an unreachable peer or for the disk, or do not reset the " +

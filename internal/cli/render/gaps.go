@@ -138,7 +138,7 @@ func printChecks(s console.Streams, a *triage.Account, gaps triage.Gaps) {
 	default:
 		s.Printf("%s\n", console.WrapLines(summary))
 	}
-	for _, line := range append(a.Warnings(), gaps.Of(triage.ExemptionGap).Lines()...) {
+	for _, line := range slices.Concat(a.VariantLines(), a.Warnings(), gaps.Of(triage.ExemptionGap).Lines()) {
 		s.Printf("%s\n", line)
 	}
 }

@@ -155,6 +155,7 @@ func WriteJUnit(
 ) error {
 	var warnings []string
 	notes := append(campaignGaps(r), more...).In(triage.TestView).Lines()
+	notes = append(campaignAccount(r).VariantLines(), notes...)
 	for _, a := range fuzz.Accounts(r) {
 		warnings = append(warnings, a.Warnings()...)
 	}
@@ -194,7 +195,7 @@ func (t *Table) junit(s console.Streams, m *mutant.Flag, gaps triage.Gaps) *juni
 	account := t.Account()
 	warnings := append(account.Warnings(), warningLines(withCommands(s, m, account.NewWarnings()))...)
 	u := &junitSuite{Name: s.Called() + " run", Warnings: strings.Join(warnings, "\n")}
-	u.Output = gapsText(gaps, "")
+	u.Output = strings.Join(append(account.VariantLines(), gapsText(gaps, "")), "\n")
 	var total float64
 	for _, r := range t.Rows {
 		if r.Runs == 0 {

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/mutant"
 	"raftsim/internal/model/script"
@@ -42,7 +43,8 @@ func (all *Failures) entriesFor(g *fuzz.Group) []string {
 	if r := all.replaced[g]; r != nil {
 		return r.Entries
 	}
-	return []string{fuzz.SymptomOf(&g.Failures[0]).Cause().Entry()}
+	symptom := fuzz.SymptomOf(&g.Failures[0])
+	return []string{triage.SuggestedEntry(symptom.Cause(), symptom)}
 }
 
 // scenarioOf returns the scenario of a failure. It reports false if this program cannot run it.

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"raftsim/internal/engine/verdict"
 	"raftsim/internal/util/lists"
+	"raftsim/raft/raftdef"
 	"raftsim/scenarios"
 )
 
@@ -22,7 +22,7 @@ type run struct {
 	seed uint64
 	// cutShort reports that a failure ended the run before the scenario's duration.
 	cutShort bool
-	counters []verdict.Counter
+	counters []raftdef.Counter
 }
 
 // value returns a metric's value, and reports whether the run measured it.

@@ -37,6 +37,9 @@ func (s *Sweep) Plots(p Program) []Section {
 	}
 	heat := Section{Title: "Heat maps", About: "Darker is worse."}
 	subject := cmp.Or(p.Subject, "built-in core")
+	if p.Variant != nil {
+		subject += ", variant " + p.Variant.Name
+	}
 	if len(s.Axes) == 2 {
 		ch := chart{Sweep: s, title: "Pass rate", subject: subject}
 		heat.Plots = append(heat.Plots, Plot{"pass_rate-heat", ch.heatMap("share of runs", passRateCell)})

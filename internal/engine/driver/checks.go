@@ -1,12 +1,16 @@
 package driver
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
+	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/trace"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
+	"raftsim/internal/model/variant"
 	"raftsim/raft/raftdef"
 )
 
@@ -26,7 +30,7 @@ func (d *Driver) Fail(kind *failure.Kind, f failure.Fields) {
 func (d *Driver) RequireWrite(group []raftdef.NodeID, kind *failure.Kind, f failure.Fields) bool {
 	began, term := d.world.Now(), d.trace.Node(f.Node).Term
 	for d.world.Now()-began < d.Timeouts(SilenceTimeouts) {
-		if d.over || d.unsettled || len(group) == 0 {
+		if d.over || d.unsettled || len(group) == 0 || d.lacksDeclaredQuorum(group) {
 			return false
 		}
 		if d.Commit(group, 1) != raftdef.None {
@@ -75,6 +79,9 @@ func (d *Driver) Suppresses(kind *failure.Kind, origin failure.Origin) string {
 	if !d.watch.Enabled(kind.Check) {
 		return "the check " + kind.Check + " is off"
 	}
+	if variant.Waives(d.watch.Variant, kind.Check, kind.Code) {
+		return "the variant waives " + kind.Check + "/" + kind.Code
+	}
 	if earlier := d.DisabledBy(kind, origin); earlier != "" {
 		if d.Failures != nil && d.Failures.Any() {
 			d.suppressed++
@@ -108,3 +115,13 @@ func (d *Driver) AnswersShowCommits() bool {
 // SilenceTimeouts is how long a node may fail to act, in election timeouts. It is the bound of the progress check, and
 // covers the backoff after failed connections.
 const SilenceTimeouts = 40
+
+// lacksDeclaredQuorum reports whether a variant's quorums need more voters than a group has, in the configuration of
+// any of its nodes.
+func (d *Driver) lacksDeclaredQuorum(group []raftdef.NodeID) bool {
+	present := func(m raftdef.Member) bool { return slices.Contains(group, m.ID) }
+	return d.Quorums() != nil && slices.ContainsFunc(group, func(id raftdef.NodeID) bool {
+		config := cmp.Or(d.watch.Node(id).Configuration(), d.watch.Members.Configuration)
+		return !observe.Reaches(config, d.Quorums().Commit, present)
+	})
+}

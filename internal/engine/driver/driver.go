@@ -19,6 +19,7 @@ import (
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/quorums"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
@@ -132,7 +133,7 @@ func (d *Driver) UpdateHabits() {
 	d.trace.Habits = trace.Habits{
 		Voters: len(d.Voters()), Timeout: d.cluster.ElectionTimeout, Heartbeat: d.cluster.Heartbeat,
 		PreVotes: d.PreVotes(), CheckQuorum: d.cluster.CheckQuorum || d.trace.IgnoredCandidate(d.Moment()),
-		ReportsCommit: d.watch.Capabilities().Has(capability.Indexes),
+		ReportsCommit: d.watch.Capabilities().Has(capability.Indexes), Quorums: d.Quorums(),
 	}
 }
 
@@ -160,7 +161,7 @@ func (d *Driver) Advise(remedy string) { d.shortfall.Remedy = remedy }
 func (d *Driver) Shortfall() capability.Gap { return d.shortfall }
 
 func (d *Driver) Timeouts(n int) time.Duration {
-	return time.Duration(n) * d.cluster.ElectionTimeout.Max
+	return time.Duration(n) * max(d.cluster.ElectionTimeout.Max, observe.LongestDeclared(d.watch))
 }
 
 // Moment is long enough for a node to handle a request and for its reply to arrive.
@@ -229,7 +230,20 @@ func (d *Driver) Running() []raftdef.NodeID {
 	return slices.DeleteFunc(d.Voters(), func(id raftdef.NodeID) bool { return !d.world.Up(id) || d.world.Damaged(id) })
 }
 
-func (d *Driver) Majority() int { return len(d.Voters())/2 + 1 }
+// Majority returns the number of voters that can both elect and commit. A variant may need more than a majority.
+func (d *Driver) Majority() int { return d.Quorums().Progress(len(d.Voters())) }
+
+// Votes returns the size of an election quorum.
+func (d *Driver) Votes() int { return d.Quorums().Elect(len(d.Voters())) }
+
+// Copies returns the size of a commit quorum.
+func (d *Driver) Copies() int { return d.Quorums().Commit(len(d.Voters())) }
+
+// Confirmations returns the number of voters that can confirm a leader.
+func (d *Driver) Confirmations() int { return d.Quorums().Confirm(len(d.Voters())) }
+
+// Quorums returns the quorum sizes for any number of voters.
+func (d *Driver) Quorums() *quorums.Table { return observe.Quorums(d.watch) }
 
 // Others returns the voters except some, starting at one that the seed picks.
 func (d *Driver) Others(except ...raftdef.NodeID) []raftdef.NodeID {

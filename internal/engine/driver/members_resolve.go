@@ -171,6 +171,9 @@ func effectOnQuorum(d *Driver, leader raftdef.NodeID, r *timeline.Request) (took
 		return r.Step == operator.Voter, leader != r.At
 	}
 	rest := nodeset.With(nodeset.Just(leader), nodeset.Without(d.Voters(), leader, r.Target)...)
+	if d.Quorums().Departs(len(rest)) || d.Quorums().Departs(len(rest)+1) {
+		return false, false
+	}
 	group, needsTarget := rest[:(len(rest)+1)/2], len(rest)%2 == 0
 	if needsTarget {
 		if d.Await(d.trace.Mark(), d.Heartbeats(2), func(e *trace.Event) bool { return e.Follows(r.Target) }) == nil {

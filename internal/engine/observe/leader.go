@@ -45,14 +45,14 @@ func (w *Watch) Leader() raftdef.NodeID {
 	return best
 }
 
-// followed says whether a majority follows a leader: it is up and in the leader's term.
+// followed reports whether a commit quorum is up and in the leader's term.
 func (w *Watch) followed() bool {
 	leader := w.Leader()
 	if leader == raftdef.None || w.Hidden() {
 		return leader != raftdef.None // who does not lead with success carries out nothing
 	}
 	term := w.nodes[leader].Seen.Term
-	return w.Members.Quorum(func(v raftdef.Member) bool {
+	return Reaches(w.Members.Configuration, w.Members.sizes.Commit, func(v raftdef.Member) bool {
 		n := &w.nodes[v.ID]
 		return n.Up && n.Seen.Term == term && n.Is(v)
 	})

@@ -3,6 +3,7 @@ package observe
 import (
 	"slices"
 
+	"raftsim/internal/util/quorums"
 	"raftsim/raft/raftdef"
 )
 
@@ -11,6 +12,8 @@ type Members struct {
 	// Configuration is the latest committed configuration, and Index the index of its entry.
 	Configuration *raftdef.Configuration
 	Index         raftdef.Index
+
+	sizes *quorums.Table
 }
 
 // configured records a configuration that a node has committed.
@@ -19,7 +22,8 @@ func (w *Watch) configured(n *Node, config *raftdef.Configuration, index raftdef
 		return
 	}
 	was := w.Members.Configuration
-	w.Members, w.membersFrom = Members{config, index}, n.ID
+	w.Members, w.membersFrom = Members{config, index, w.Members.sizes}, n.ID
+	w.noteQuorums()
 	w.promises.checkMembers(was, config)
 	w.states.membersChanged(was)
 	if w.MembersChanged != nil {
@@ -28,12 +32,20 @@ func (w *Watch) configured(n *Node, config *raftdef.Configuration, index raftdef
 	w.UpdateRoles()
 }
 
-// Quorum reports whether the nodes for which have returns true form a majority, of both voter sets if the configuration
-// is joint.
-func (m *Members) Quorum(have func(raftdef.Member) bool) bool { return QuorumOf(m.Configuration, have) }
+// Quorum reports whether the nodes for which have returns true can elect and commit, in both voter sets if the
+// configuration is joint. That takes a majority, unless a variant declares other sizes.
+func (m *Members) Quorum(have func(raftdef.Member) bool) bool {
+	return Reaches(m.Configuration, m.sizes.Progress, have)
+}
 
-// QuorumOf is [Members.Quorum] for any configuration.
+// QuorumOf reports whether the nodes for which have returns true are a majority of a configuration.
 func QuorumOf(c *raftdef.Configuration, have func(raftdef.Member) bool) bool {
+	var majorities *quorums.Table
+	return Reaches(c, majorities.Progress, have)
+}
+
+// Reaches is like [QuorumOf], for any quorum size.
+func Reaches(c *raftdef.Configuration, size func(voters int) int, have func(raftdef.Member) bool) bool {
 	for _, voters := range [...][]raftdef.Member{c.Voters, c.Outgoing} {
 		yes := 0
 		for _, v := range voters {
@@ -41,14 +53,14 @@ func QuorumOf(c *raftdef.Configuration, have func(raftdef.Member) bool) bool {
 				yes++
 			}
 		}
-		if len(voters) > 0 && yes < len(voters)/2+1 {
+		if len(voters) > 0 && yes < size(len(voters)) {
 			return false
 		}
 	}
 	return true
 }
 
-// Majority returns the quorum size.
+// Majority returns the size of a majority of the voters.
 func (m *Members) Majority() int { return len(m.Configuration.Voters)/2 + 1 }
 
 // Voter reports whether the ID belongs to a voter.

@@ -93,11 +93,12 @@ func (p *promises) noteElectionMessage(n *Node, from raftdef.NodeID, m *raftdef.
 // hasActiveLeader reports whether a follower has heard from its leader within the shortest election timeout. Other
 // Rafts get half of that for coarse ticks, and may have discarded messages for a wiped node's previous incarnation.
 func (p *promises) hasActiveLeader(n *Node) bool {
-	e, s, timeout := &n.election, &n.Seen, n.timeouts.ElectionMin
+	e, s := &n.election, &n.Seen
 	if s.Role != raftdef.Follower || s.Leader == raftdef.None || s.Leader != e.leader.from || s.Term != e.leader.term {
 		return false
 	}
 	ago, certain := n.timers.Elapsed(e.leader.at)
+	timeout := n.timers.ShortestTimeout(n.timeouts.ElectionMin)
 	if p.exact {
 		return certain && ago < timeout-time.Microsecond // a drifting clock is rounded
 	}

@@ -169,12 +169,12 @@ func checkMajoritySuffices(d *driver.Driver, leader raftdef.NodeID) bool {
 	return false
 }
 
-// checkMinorityFails requires that a leader does not commit with one voter less than a majority, whatever the learners
+// checkMinorityFails requires that a leader does not commit with one voter less than a quorum, whatever the learners
 // and removed nodes acknowledge. The wait is short, so that the leader usually survives it.
 func checkMinorityFails(d *driver.Driver, leader raftdef.NodeID) driver.GroupWrite {
 	others := byChange(d, leader)
 	began := d.World().Now()
-	if d.Majority() < 2 || len(others)+2 < d.Majority() || d.Finish(d.Timeouts(2), d.Put(leader)) == 0 {
+	if d.Copies() < 2 || len(others)+2 < d.Copies() || d.Finish(d.Timeouts(2), d.Put(leader)) == 0 {
 		return driver.GroupWrite{}
 	}
 	limit := 2*(d.World().Now()-began) + d.Heartbeats(1)
@@ -182,7 +182,7 @@ func checkMinorityFails(d *driver.Driver, leader raftdef.NodeID) driver.GroupWri
 		return driver.GroupWrite{}
 	}
 	slices.Reverse(others)
-	group := slices.Concat(nodeset.Just(leader), others[:d.Majority()-2], nodeset.Without(d.Participants(), d.Voters()...))
+	group := slices.Concat(nodeset.Just(leader), others[:d.Copies()-2], nodeset.Without(d.Participants(), d.Voters()...))
 	write := d.WriteWithin(leader, group, limit)
 	if write.Outcome() == driver.WriteCommitted {
 		d.Fail(WrongQuorum, LeaderFields(d, leader, group))

@@ -29,7 +29,7 @@ var minorityKeepsLeader = failure.Define(failure.Kind{
 // leadMinority leaves a leader one follower less than it needs, while all followers reach each other. Only the outage
 // is a failure: a leader that is deposed, or that commits because some nodes have no vote, does no harm.
 func leadMinority(d *situation.Tester) {
-	if d.Majority() < 3 || d.Group() != nil || d.Unsettled() ||
+	if d.Confirmations() < 3 || d.Group() != nil || d.Unsettled() ||
 		d.Subject.Capabilities().Waives(capability.PromiseCheckQuorum) {
 		return
 	}
@@ -38,7 +38,7 @@ func leadMinority(d *situation.Tester) {
 		return
 	}
 	followers, base := d.Others(leader), d.Trace().Node(leader).Led
-	loyal, term, bound := followers[:d.Majority()-2], d.Trace().Node(leader).Term, d.Timeouts(driver.SilenceTimeouts)
+	loyal, term, bound := followers[:d.Confirmations()-2], d.Trace().Node(leader).Term, d.Timeouts(driver.SilenceTimeouts)
 	d.Split(followers, nodeset.With(loyal, leader))
 	d.Put(leader)
 	ended := d.Await(d.Trace().Mark(), bound, func(e *trace.Event) bool {

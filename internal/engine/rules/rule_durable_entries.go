@@ -105,7 +105,7 @@ func crashLeader(d *situation.Tester) {
 	if leader == raftdef.None {
 		return
 	}
-	term, lacking := d.Trace().Node(leader).Term, d.Others(leader)[d.Majority()-1:]
+	term, lacking := d.Trace().Node(leader).Term, d.Others(leader)[d.Copies()-1:]
 	d.Hold("this term's appends", nodeset.Just(leader), lacking, func(m *wire.Message) bool {
 		return m.Kind.FromLeader() && m.Term == term
 	})

@@ -63,7 +63,7 @@ func electFollower(d *situation.Tester) {
 	from, rest := d.Trace().Mark(), d.Others(old)
 	successor := rest[0]
 	d.Split(rest)
-	d.Hold("new entries", nodeset.Just(successor), rest[d.Majority()-1:], func(m *wire.Message) bool {
+	d.Hold("new entries", nodeset.Just(successor), rest[d.Copies()-1:], func(m *wire.Message) bool {
 		return slices.ContainsFunc(m.Entries, func(e wire.Entry) bool { return e.Term == m.Term || e.Term == 0 })
 	})
 	if !d.Elect(successor, rest) {

@@ -151,7 +151,7 @@ func readDuringFirstRepair(d *situation.Tester) {
 	}
 	rest, base := d.Others(old), d.Trace().Node(old).Led
 	d.Hold("later commits", nodeset.Just(old), rest, func(m *wire.Message) bool { return m.Commit > base.Index })
-	d.Split(nodeset.With(rest[:d.Majority()-1], old))
+	d.Split(nodeset.With(rest[:d.Copies()-1], old))
 	if d.Finish(d.Timeouts(2), d.PutKey(old, driver.ContestedKey)) == 0 {
 		return
 	}

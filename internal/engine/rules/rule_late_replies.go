@@ -100,7 +100,7 @@ func delayReplies(d *situation.Tester, what string) {
 		return
 	}
 	from, followers, base := d.Trace().Mark(), d.Others(leader), d.Trace().Node(leader).Led
-	late := followers[:d.Majority()-1]
+	late := followers[:d.Copies()-1]
 	withEntry := what != lateHeartbeatReply
 	if withEntry {
 		base.Index++
@@ -221,7 +221,7 @@ func returnToStaleFollower(d *situation.Tester) {
 		return
 	}
 	from := d.Trace().Mark()
-	d.Split(nodeset.With(nodeset.Without(group, old)[:d.Majority()-2], old), []raftdef.NodeID{old, stale})
+	d.Split(nodeset.With(nodeset.Without(group, old)[:max(d.Copies()-2, 0)], old), []raftdef.NodeID{old, stale})
 	d.Hold("appends", nodeset.Just(old), nodeset.Just(stale), trace.FromLeader)
 	d.Crawl(followers...)
 	d.Pace(driver.SlowClock, old) // with CheckQuorum, it must not step down yet
@@ -262,7 +262,7 @@ func staleAcknowledgement(t *trace.Trace, e *trace.Event) string {
 			trace.RequestTerm(r.Message) == r.Node.Term
 	}
 	switch {
-	case len(copies)+1 != t.Habits.Majority():
+	case len(copies)+1 != t.Habits.Copies():
 	case e.Has.All(wire.HasIndex) && e.Index > led.Index:
 	case trace.RequestTerm(e.Message) < led.Term && !copies[e.From]:
 		return earlierReply

@@ -37,7 +37,7 @@ func lateVotes(d *situation.Tester) {
 // nodes, or nil.
 func collectVotes(d *situation.Tester, v *situation.Election, term int64, old raftdef.NodeID) []raftdef.NodeID {
 	from, candidate := d.Trace().Mark(), v.Candidates[0]
-	voters := nodeset.With(nodeset.Without(d.Voters(), nodeset.With(v.Candidates, old)...), old)[:d.Majority()-1]
+	voters := nodeset.With(nodeset.Without(d.Voters(), nodeset.With(v.Candidates, old)...), old)[:d.Votes()-1]
 	v.Deliver(d, func(m *wire.Message) bool { return situation.RequestsOf(candidate, voters...)(m) && m.Term <= term },
 		voters...)
 	if d.Trace().Count(from, func(e *trace.Event) bool {
@@ -108,7 +108,7 @@ func releaseIntoHiddenElection(d *situation.Tester, v *situation.Election, term 
 	})
 	d.Wait(d.Heartbeats(1))
 	votes := d.Trace().Since(from, func(e *trace.Event) bool { return e.Delivered && e.Grants() })
-	if next == nil || next.Kind != wire.Vote || len(votes)+1 < d.Majority() {
+	if next == nil || next.Kind != wire.Vote || len(votes)+1 < d.Votes() {
 		d.Cannot(silent, voteInNextElection)
 		return
 	}

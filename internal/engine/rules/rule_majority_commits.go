@@ -22,6 +22,9 @@ var _ = situation.Define(100, minorityEntry, rule.Rule{
 const oneCopyShort = "write(s) stayed one copy short of a majority"
 
 func minorityEntry(d *situation.Tester) {
+	if d.Copies() == 1 {
+		d.Moot("the leader's own copy is a quorum", oneCopyShort)
+	}
 	d.Try(replicateToMinority, "the leader did not show its commit index while an entry lacked a majority", oneCopyShort)
 	if d.UsesOwnWrites() {
 		commitLastEntry(d)
@@ -37,7 +40,7 @@ func replicateToMinority(d *situation.Tester) {
 		return
 	}
 	from, followers, base := d.Trace().Mark(), d.Others(leader), d.Trace().Node(leader).Led
-	reached, lacking := followers[:d.Majority()-2], followers[d.Majority()-2:]
+	reached, lacking := followers[:d.Copies()-2], followers[d.Copies()-2:]
 	d.Hold("new entries", nodeset.Just(leader), lacking, func(m *wire.Message) bool {
 		return m.Kind == wire.Snapshot || m.Kind == wire.Append && m.End() > base.Index
 	})
@@ -71,7 +74,7 @@ func minorityCopy(t *trace.Trace, e *trace.Event) string {
 			last, copies[r.From] = r, true
 		}
 	}
-	if len(copies)+1 == t.Habits.Majority() && t.ShowsCommit(e.From, last) {
+	if len(copies)+1 == t.Habits.Copies() && t.ShowsCommit(e.From, last) {
 		return oneCopyShort
 	}
 	return ""

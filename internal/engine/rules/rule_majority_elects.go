@@ -30,11 +30,11 @@ const (
 
 func minorityElection(d *situation.Tester) {
 	d.Try(campaignInMinority, "no candidate campaigned with only a minority", oneVoteShort)
-	if d.Majority() >= 3 && d.Trace().Paired && d.Wanted(repeatedVote) {
+	if d.Votes() >= 3 && d.Trace().Paired && d.Wanted(repeatedVote) {
 		answerLate(d)
 	}
 	switch {
-	case d.Majority() < 3:
+	case d.Votes() < 3:
 		d.Moot("with three nodes, the first vote wins", repeatedVote)
 	case d.Evidence.Count(oneVoteShort) > 0 && !repeatsRequest(d.Trace()):
 		d.Moot("a candidate waited out a whole election with a single request to each node", repeatedVote)
@@ -51,16 +51,16 @@ func repeatsRequest(t *trace.Trace) bool {
 	})
 }
 
-// campaignInMinority lets a candidate reach half of the nodes at most. They answer twice where they can, and then give
-// way to other voters, whose votes of later terms must not be added to theirs.
+// campaignInMinority lets a candidate reach one node less than a quorum. They answer twice where they can, and then
+// give way to other voters, whose votes of later terms must not be added to theirs.
 func campaignInMinority(d *situation.Tester) {
 	leader := d.Settle()
 	if leader == raftdef.None {
 		return
 	}
-	from, followers, half := d.Trace().Mark(), d.Others(leader), len(d.Voters())/2
-	candidate, voters := followers[0], followers[1:half]
-	d.SplitFor(trace.ExceptPreVotes, followers[:half])
+	from, followers, short := d.Trace().Mark(), d.Others(leader), d.Votes()-1
+	candidate, voters := followers[0], followers[1:short]
+	d.SplitFor(trace.ExceptPreVotes, followers[:short])
 	d.Crawl(candidate)
 	d.Wait(d.Cluster().ElectionTimeout.Min) // until then, a voter may ignore candidates
 	d.Favor(candidate)
@@ -101,7 +101,7 @@ func answerLate(d *situation.Tester) {
 		return
 	}
 	candidate := v.Candidates[0]
-	voters := nodeset.Without(d.Voters(), candidate, old)[:d.Majority()-2]
+	voters := nodeset.Without(d.Voters(), candidate, old)[:d.Votes()-2]
 	v.Deliver(d, situation.RequestsOf(candidate, voters...), voters...)
 	d.RunFor(d.Cluster().ElectionTimeout.Min*3/4, candidate)
 	v.Win(d, candidate, voters)
@@ -119,7 +119,7 @@ func campaignAgainstRival(d *situation.Tester) {
 		return
 	}
 	candidate, rival := v.Candidates[0], v.Candidates[1]
-	voters := nodeset.Without(d.Voters(), candidate, rival, old)[:d.Majority()-2]
+	voters := nodeset.Without(d.Voters(), candidate, rival, old)[:d.Votes()-2]
 	v.Deliver(d, situation.VotesOf(candidate, voters...), nodeset.With(voters, candidate)...)
 	v.Win(d, candidate, nodeset.Just(rival))
 	d.Tally(from, minorityVote)
@@ -143,7 +143,7 @@ func minorityVote(t *trace.Trace, e *trace.Event) string {
 	switch {
 	case answers(e) && e.OK && voters[e.From]:
 		return repeatedVote
-	case len(voters)+2 != t.Habits.Majority():
+	case len(voters)+2 != t.Habits.Votes():
 	case e.SentBy(id, wire.Vote) && e.Term > n.Term: // it has waited out the election
 		return oneVoteShort
 	case answers(e) && !e.OK && !voters[e.From] && trace.RequestTerm(e.Message) == n.Term:

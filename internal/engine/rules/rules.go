@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"raftsim/internal/engine/driver"
+	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/rules/membership"
 	"raftsim/internal/engine/situation"
 	"raftsim/internal/model/capability"
@@ -46,6 +47,10 @@ func Run(env driver.Env, want script.Rule) *rule.Evidence {
 	driver.StartGroup(env)
 	if gap := Gap(env.Subject, env.Play.Watch.Capabilities(), want); gap.Open() {
 		return &rule.Evidence{Rule: want.Name, Reason: gap.Reason, Remedy: gap.Remedy}
+	}
+	sizes, voters := observe.Quorums(env.Play.Watch), len(env.Play.Watch.Members.Configuration.Voters)
+	if sizes.Departs(voters) && sizes.Progress(voters) == voters {
+		return &rule.Evidence{Rule: want.Name, Reason: "a declared quorum needs every voter, so the test can cut off none"}
 	}
 	env.Load = want.Load
 	d := situation.New(driver.New(env, want.Without))

@@ -6,11 +6,13 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/variant"
 )
 
 // Warn reports a departure from the paper that mature libraries share. The text is for the rule's evidence.
 func (d *Tester) Warn(k *failure.Kind, f failure.Fields, text string) {
-	if k.About&failure.Timers != 0 && d.Subject.Capabilities().Waives(capability.PromiseTimers) {
+	if k.About&failure.Timers != 0 && d.Subject.Capabilities().Waives(capability.PromiseTimers) ||
+		variant.Waives(d.Watch().Variant, k.Check, k.Code) {
 		return
 	}
 	d.Evidence.Warning = cmp.Or(d.Evidence.Warning, text)

@@ -82,7 +82,8 @@ func (l *outageLog) voters(nodes []raftdef.NodeID) []raftdef.NodeID {
 func (l *outageLog) begin(electors []raftdef.NodeID) {
 	p := l.p
 	o := outage.Outage{Start: p.World.Now(), Former: l.leader, Nodes: l.voters(electors)}
-	o.Spare, o.Timing = len(o.Nodes) > p.Watch.Members.Majority(), observe.ElectionTiming(p.Watch, o.Nodes)
+	needed := observe.Quorums(p.Watch).Progress(len(p.Watch.Members.Configuration.Voters))
+	o.Spare, o.Timing = len(o.Nodes) > needed, observe.ElectionTiming(p.Watch, o.Nodes)
 	o.Timing.Delay += LongestSync(p)
 	switch {
 	case l.leaders == 0 || l.lost.At != o.Start:

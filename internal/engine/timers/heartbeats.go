@@ -31,7 +31,7 @@ type leadership struct {
 // peer records a node's exchanges with another node.
 type peer struct {
 	// sent is the node's last message as a leader, and heard the peer's last reply. contact is its last message of
-	// another kind.
+	// another kind that may count for a quorum check.
 	sent, heard, contact time.Duration
 	// appends and entries count what was sent in the window. A snapshot counts as an entry.
 	appends, entries int
@@ -64,7 +64,7 @@ func (n *Node) leaderReceived(from raftdef.NodeID, m *message) {
 	p, reply := &n.peers[from], answersLeader(m.kind) && m.term == n.term
 	if reply {
 		p.heard = n.m.world.Now()
-	} else {
+	} else if m.kind == 0 || !n.exact() {
 		p.contact, n.m.unexplained = n.m.world.Now(), n.m.unexplained || m.kind == 0
 	}
 	n.busy = n.busy || !reply || !m.ok || m.kind == wire.SnapshotReply
@@ -154,7 +154,7 @@ func (n *Node) sweepPeers() {
 // checkRate checks that an idle leader waits for its heartbeat timer.
 func (n *Node) checkRate(to raftdef.NodeID) {
 	elapsed, certain := n.Elapsed(n.window.At)
-	most := int(elapsed/max(n.settings.Heartbeat, 1)) + 3
+	most := int(elapsed/max(n.limits.fastestBeat, 1)) + 3
 	if !n.exact() { // a separate heartbeat may be followed by an empty append
 		most *= 2
 	}
@@ -162,7 +162,7 @@ func (n *Node) checkRate(to raftdef.NodeID) {
 	reachable := func(id raftdef.NodeID) bool { return id == n.id || n.reachableSince(id) < n.window.At }
 	sent := n.peers[to].appends
 	if certain && sent > most && (n.exact() || reachable(to) && n.m.cluster.Quorum(n.id, reachable)) {
-		f := n.facts(n.window, elapsed, n.settings.Heartbeat)
+		f := n.facts(n.window, elapsed, n.limits.fastestBeat)
 		f.Peer, f.Count = to, uint64(sent)
 		n.breach(HeartbeatsTooFrequent, f)
 	}

@@ -27,7 +27,7 @@ const otherRPC = wire.Kinds
 
 // fromRPC fills an empty message and returns it. Copying a struct just after writing its bytes would stall the CPU.
 func fromRPC(out *message, m *raftdef.Message) *message {
-	if m == nil {
+	if m == nil || m.Kind > raftdef.MsgInstallReply { // the meaning of a variant's own message is unknown
 		return out
 	}
 	out.kind, out.term = otherRPC, m.Term

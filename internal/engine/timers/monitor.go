@@ -33,6 +33,8 @@ type Cluster interface {
 	Members(id raftdef.NodeID) *raftdef.Configuration
 	// Quorum reports whether the selected nodes are a quorum of a node's configuration.
 	Quorum(id raftdef.NodeID, selected func(raftdef.NodeID) bool) bool
+	// Confirms is like Quorum, for the nodes that can keep a leader from stepping down. A variant may need fewer.
+	Confirms(id raftdef.NodeID, selected func(raftdef.NodeID) bool) bool
 	// Intact reports whether a node has never lost its disk. Otherwise, its peers may take it for another node.
 	Intact(id raftdef.NodeID) bool
 	// Status returns a node's log, as far as it is known.
@@ -94,6 +96,8 @@ type Node struct {
 	paths []path
 	// termAt is the time at which the node has shown its current term.
 	termAt time.Duration
+	// ranges is nil unless a variant declares the timers.
+	ranges *ranges
 }
 
 const noTerm = ^raftdef.Term(0)
@@ -124,7 +128,7 @@ func (m *Monitor) Sweep() {
 	var period time.Duration
 	for i := range m.nodes {
 		n := &m.nodes[i]
-		period = max(period, 2*n.settings.ElectionMax)
+		period = max(period, n.sweepPeriod())
 		n.noteLongSyncs()
 		switch {
 		case !n.up || m.evidence == Reports:
@@ -185,10 +189,17 @@ func (n *Node) Due(now time.Duration) bool { return now >= n.due }
 
 // Check checks the timers that are due.
 func (n *Node) Check() {
+	n.confirmSuspect()
+	if n.ranges != nil && n.up {
+		n.followRanges()
+	}
 	if n.m.world.Now() >= n.m.sweepAt {
 		n.m.Sweep()
 	}
 	n.due = n.m.sweepAt
+	if n.ranges != nil { // any event may change them
+		n.due = 0
+	}
 	if n.up && n.role == raftdef.Leader && n.m.evidence != Wire {
 		n.checkQuorum()
 		n.checkAcceptedWrite()

@@ -34,6 +34,10 @@ func (b *bench) Members(raftdef.NodeID) *raftdef.Configuration { return &b.membe
 func (b *bench) Intact(raftdef.NodeID) bool                    { return true }
 func (b *bench) Status(id raftdef.NodeID) raftdef.Status       { return b.status[id] }
 
+func (b *bench) Confirms(id raftdef.NodeID, selected func(raftdef.NodeID) bool) bool {
+	return b.Quorum(id, selected)
+}
+
 func (b *bench) Quorum(_ raftdef.NodeID, selected func(raftdef.NodeID) bool) bool {
 	return len(slices.DeleteFunc([]raftdef.NodeID{1, 2, 3}, selected)) <= 1
 }

@@ -29,6 +29,7 @@ const (
 	PathCleared
 	AskedPreVote
 	LastLed
+	NewRange
 )
 
 var causeNames = [...]string{
@@ -38,7 +39,7 @@ var causeNames = [...]string{
 	OtherMessage: "a message exchanged with %v", Elected: "its election", SentAppend: "its last append to %v",
 	HeardQuorum: "replies from a majority", BeganTransfer: "the start of a transfer to %v",
 	PathCleared: "its last attempt to reach %v", AskedPreVote: "a pre-vote that %v has answered",
-	LastLed: "its last message as a leader",
+	LastLed: "its last message as a leader", NewRange: "a change of its declared range",
 }
 
 // Stamp is the restart of a timer.

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/quorums"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
 	"raftsim/raft/raftdef"
@@ -21,9 +22,14 @@ type Habits struct {
 	PreVotes, CheckQuorum bool
 	// ReportsCommit is set if nodes report their commit index.
 	ReportsCommit bool
+	Quorums       *quorums.Table
 }
 
-func (h Habits) Majority() int { return h.Voters/2 + 1 }
+// Votes returns the size of an election quorum.
+func (h Habits) Votes() int { return h.Quorums.Elect(h.Voters) }
+
+// Copies returns the size of a commit quorum.
+func (h Habits) Copies() int { return h.Quorums.Commit(h.Voters) }
 
 // Node is a node's history as its messages show it.
 type Node struct {
@@ -130,7 +136,7 @@ func SettlesLog(request *Event, fits func(*wire.Message) bool) func(*Event) bool
 }
 
 // CompletesMajority reports whether a delivered reply is the one with which matching replies from distinct nodes, and
-// the receiver itself, first make a majority in the receiver's term.
+// the receiver itself, first make a quorum in the receiver's term.
 func (t *Trace) CompletesMajority(reply *Event, match func(*Event) bool) bool {
 	if !reply.Delivered || !match(reply) {
 		return false
@@ -141,7 +147,11 @@ func (t *Trace) CompletesMajority(reply *Event, match func(*Event) bool) bool {
 			senders[e.From] = true
 		}
 	}
-	return !senders[reply.From] && len(senders)+2 == t.Habits.Majority()
+	needed := t.Habits.Copies()
+	if reply.Kind == wire.VoteReply {
+		needed = t.Habits.Votes()
+	}
+	return !senders[reply.From] && len(senders)+2 == needed
 }
 
 // localClock follows a node's clock, which read base at the virtual time since.

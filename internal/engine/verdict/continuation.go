@@ -294,6 +294,23 @@ func (c *continuation) incomplete(checked []string) (lines []string) {
 	return lines
 }
 
+// endedBy names the run's checks that a failure ends, wholly or in part, if it is accepted as known.
+func (c *continuation) endedBy(f *observe.Finding) (names []string) {
+	if f.Warning || f.Origin == failure.FromTimer {
+		return nil
+	}
+	after, caps := continuation{r: c.r, test: c.test}, c.r.watch.Capabilities()
+	after.invalidate(f, failureID(f, nil))
+	for _, name := range script.Properties() {
+		// The list leaves out the scenario's own expectations, so that it is the same for all runs with this failure.
+		general := isInvariant(name) || name == script.Promises || name == script.Progress || name == script.Linearizability
+		if general && !caps.Check(name).Open() && (f.Origin == failure.FromAbort || after.incomplete([]string{name}) != nil) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // exited implements [sim.Hooks].Exited. If the run continues, the node is restarted, as a supervisor would do.
 func (c *continuation) exited(f *sim.Failure) bool {
 	r := c.r

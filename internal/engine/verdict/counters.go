@@ -1,7 +1,16 @@
 package verdict
 
-// Counter is the total of one of the counters that a Raft declares.
-type Counter struct {
-	Name  string `json:"name"`
-	Value uint64 `json:"value"`
+import "fmt"
+
+// addToCounter implements Count of a node's options. The checks that follow the duration do not count.
+func (r *Run) addToCounter(name string, n uint64) {
+	for i := range r.counters {
+		if c := &r.counters[i]; c.Name == name {
+			if r.play == nil || r.Now() <= r.scenario.Duration {
+				c.Value += n
+			}
+			return
+		}
+	}
+	panic(fmt.Sprintf("the counter %q is not declared; add it to the Counters of the variant", name))
 }

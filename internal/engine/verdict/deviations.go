@@ -21,6 +21,9 @@ func (c *continuation) deviates(f *observe.Finding) bool {
 	}
 	one := c.r.newFailure(f, nil)
 	one.Verdict, one.Selector, one.Detail = Pass, id, f.Detail
+	if c.r.variant != nil {
+		c.r.noteKnobs(&one)
+	}
 	c.deviations = append(c.deviations, one)
 	return true
 }

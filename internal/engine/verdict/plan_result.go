@@ -45,7 +45,7 @@ func closePlan(r *Result) {
 // Obligations, which are their only source.
 func Derive(r *Result) {
 	r.Checked, r.Unchecked, r.NotJudged, r.Omissions, r.Missed, r.Exemptions = nil, nil, nil, nil, nil, nil
-	var parts []string
+	var parts, ended []string
 	for i := range r.Obligations {
 		switch o := &r.Obligations[i]; o.Kind {
 		case obligation.Effect:
@@ -55,6 +55,9 @@ func Derive(r *Result) {
 			}
 		case obligation.Part:
 			parts = append(parts, o.Name+": "+o.Reason)
+			if o.Ended {
+				ended = append(ended, o.Name)
+			}
 		case obligation.Exemption:
 			r.Exemptions = append(r.Exemptions, o.Name)
 		case obligation.Case, obligation.Rule, obligation.Activity:
@@ -63,6 +66,7 @@ func Derive(r *Result) {
 			r.deriveCheck(o)
 		}
 	}
+	r.Checked = slices.DeleteFunc(r.Checked, func(name string) bool { return slices.Contains(ended, name) })
 	for _, u := range r.Unchecked {
 		r.Checked = slices.DeleteFunc(r.Checked, func(name string) bool { return name == u.Check })
 		r.NotJudged = append(r.NotJudged, u.Check+": "+u.Reason)

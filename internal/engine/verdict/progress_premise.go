@@ -55,7 +55,7 @@ func (p *progress) quorum(c *raftdef.Configuration) bool {
 	if most := p.r.opts.Subject.Capabilities().MaxVoters; most > 0 && most < len(c.Voters) {
 		return len(slices.DeleteFunc(slices.Clone(c.Voters), present)) <= (most-1)/2
 	}
-	return observe.QuorumOf(c, present)
+	return observe.Reaches(c, observe.Quorums(p.r.watch).Progress, present)
 }
 
 // obstacle returns the reason why the running nodes do not meet the premise of the rule, or "".

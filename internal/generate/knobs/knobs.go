@@ -1,4 +1,4 @@
-// Package knobs chooses values for a server's own settings in generated scenarios.
+// Package knobs chooses values for a subject's own settings in generated scenarios.
 package knobs
 
 import (

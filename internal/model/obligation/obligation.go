@@ -101,6 +101,8 @@ type Obligation struct {
 	Asked Need `json:"asked,omitempty"`
 	// Waived is set if the subject's description has waived the check.
 	Waived bool `json:"waived,omitempty"`
+	// Ended marks the rest of a check, which a failure has left unchecked.
+	Ended bool `json:"ended,omitempty"`
 	// LacksMethod is set if an action needed a method that the subject's core does not have.
 	LacksMethod bool `json:"lacks_method,omitempty"`
 	// Incidental is set if the obligation exists only in the runs that miss it, so that no other run can show it.

@@ -81,7 +81,7 @@ func (c *Count) add(o *Obligation, seed, run uint64) {
 	first := c.Runs() == 0
 	c.Need = max(c.Need, o.Need)
 	if c.lastRun == run {
-		if o.State != NotShown || c.lastState == NotShown {
+		if o.State != NotShown || c.lastState == NotShown && !o.Ended {
 			return
 		}
 		*c.of(c.lastState)--
@@ -93,7 +93,7 @@ func (c *Count) add(o *Obligation, seed, run uint64) {
 
 func (c *Count) takeExample(o *Obligation, seed uint64, first bool) {
 	need := max(c.Need, o.Need)
-	if first || c.Missed == 0 && (o.State == NotShown || o.Reason != "" && c.Reason == "") {
+	if first || o.Ended && !c.Ended || c.Missed == 0 && (o.State == NotShown || o.Reason != "" && c.Reason == "") {
 		c.Obligation, c.Seed = *o, seed
 	}
 	c.Need = need

@@ -10,7 +10,7 @@ import (
 	"raftsim/raft/raftdef"
 )
 
-// Knob sets one of the knobs that a server file lists, for a whole run.
+// Knob sets one of the knobs that a server file or a variant declares, for a whole run.
 type Knob struct {
 	Name string
 	// Node is the node that gets the value, or [raftdef.None] for every node without a value of its own.
@@ -96,7 +96,7 @@ func (all Knobs) has(k Knob) bool {
 	return slices.ContainsFunc(all, func(other Knob) bool { return other.Name == k.Name && other.Node == k.Node })
 }
 
-// knobs reads the section, which may be nil. Only a run can check it against the server file.
+// knobs reads the section, which may be nil. Only a run can check it against the declaration.
 func (r *reader) knobs(n *node) {
 	if n == nil || n.kind == 0 {
 		return

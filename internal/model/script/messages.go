@@ -11,7 +11,7 @@ import (
 // Raft RPCs.
 func MessageNames() []string {
 	var names []string
-	for k := raftdef.MsgRequestVote; k <= raftdef.MsgInstallReply; k++ {
+	for k := raftdef.MsgRequestVote; k.Valid(); k++ {
 		names = append(names, k.String())
 	}
 	return names

@@ -100,7 +100,7 @@ func knobsProperty() property {
 		Types: append(scalars, "object"), MinProperties: new(1), AdditionalProperties: &jsonschema.Schema{Types: scalars},
 	}
 	return property{
-		"knobs", "Values for the knobs of a server file, for all nodes or by node: {batch: 1, segment: {n2: 4096}}.",
+		"knobs", "Values for the knobs of the subject, for all nodes or by node: {batch: 1, segment: {n2: 4096}}.",
 		&jsonschema.Schema{
 			Type: "object", MinProperties: new(1), PropertyNames: matching(knobNamePattern), AdditionalProperties: byNode,
 		},

@@ -158,7 +158,7 @@ func readAmidSlowReplies(d *situation.Tester) {
 		d.Wait(gap / driver.StaleWrites)
 	}
 	replies := d.Trace().Since(from, func(e *trace.Event) bool { return e.Follows(e.From) && e.To == old })
-	needed := d.Majority() - 1
+	needed := d.Confirmations() - 1
 	// deliverNext passes the oldest reply of as many followers as the leader needs, and returns a delivery or nil.
 	deliverNext := func() (delivery *trace.Event) {
 		for delivery == nil && len(replies) > 0 {

@@ -33,6 +33,8 @@ const (
 	beforeFirstCommit     = "change(s) requested before a new leader's first commit"
 )
 
+const needsMajorities = "with the declared quorums, a confined leader may commit"
+
 var (
 	changesOverlap = failure.Define(failure.Kind{
 		Check: "committed-entries", Code: "changes-overlap", Rule: failure.RuleOneChange,
@@ -103,6 +105,10 @@ func removeTwo(d *situation.Tester) {
 	if limitedToThree(d, duringInheritedChange, beforeFirstCommit) {
 		size = 3
 	}
+	if d.Quorums().Departs(size) || d.Quorums().Departs(size-1) && d.Quorums().Overlap(size, size-1) {
+		d.Cannot(needsMajorities, duringOwnChange, duringInheritedChange)
+		return
+	}
 	leader := resize(d, size, duringOwnChange, duringInheritedChange)
 	if leader == raftdef.None {
 		return
@@ -167,6 +173,10 @@ func addsChange(entries []wire.Entry) bool {
 // takes effect at once, when it may compete with a change of the previous leader. A joint change, or one that takes
 // effect when it is applied, is safe at this point, and commits nothing.
 func removeAtNewLeader(d *situation.Tester) {
+	if d.Quorums().Commit(4) <= 2 {
+		d.Cannot(needsMajorities, beforeFirstCommit)
+		return
+	}
 	old := resize(d, 4, beforeFirstCommit)
 	if old == raftdef.None {
 		return

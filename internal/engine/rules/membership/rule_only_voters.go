@@ -124,8 +124,9 @@ func readBesideLearner(d *situation.Tester) {
 		return
 	}
 	others := d.Others(old)
-	rest := others[d.Majority()-2:]
-	d.Split(nodeset.With(others[:d.Majority()-2], old, learner), rest)
+	loyal := max(d.Confirmations()-2, 0)
+	rest := others[loyal:]
+	d.Split(nodeset.With(others[:loyal], old, learner), rest)
 	if d.Overwrite(rest) != raftdef.None && !d.Over() {
 		d.Finish(d.Heartbeats(2), d.ReadContested(old))
 		d.CheckHistory()
@@ -145,7 +146,7 @@ func electBesideLearner(d *situation.Tester) {
 		return
 	}
 	candidate, from := v.Candidates[0], d.Trace().Mark()
-	asked := nodeset.With(d.Others(leader, candidate)[:d.Majority()-2], learner)
+	asked := nodeset.With(d.Others(leader, candidate)[:d.Votes()-2], learner)
 	d.RunFor(d.Timeouts(1), learner) // after that, it does not protect the leader
 	if v.Win(d, candidate, asked) != nil {
 		f := probe.LeaderFields(d.Driver, candidate, nodeset.With(asked, candidate))
@@ -157,7 +158,7 @@ func electBesideLearner(d *situation.Tester) {
 	request := func(e *trace.Event) bool { return e.Kind == wire.Vote && e.To == learner && e.Term == v.Term }
 	handled := d.Trace().First(from, func(e *trace.Event) bool { return request(e) && d.Trace().Handled(e) }) != nil
 	granted := d.Trace().Count(from, func(e *trace.Event) bool { return e.Delivered && e.Grants() && e.From != learner })
-	if granted >= d.Majority()-2 && (handled || d.Trace().First(0, request) == nil) {
+	if granted >= d.Votes()-2 && (handled || d.Trace().First(0, request) == nil) {
 		d.SawTested(candidateWithLearner, noticesRequest(d.Trace(), candidate, wire.Append, v.WonBy(candidate)))
 	}
 }
