@@ -56,6 +56,15 @@ func concludeLosses(lost []string, c verdict.Comparison, fit bool) []string {
 	return append(lost, killedOnly+describeComparison(c, fit))
 }
 
+// decisiveLosses returns the end of a result of concludeLosses, or nil if the run fails without the losses too.
+func decisiveLosses(lines []string, c verdict.Comparison) []string {
+	const most = 4
+	if !c.Vanished() {
+		return nil
+	}
+	return lines[max(0, len(lines)-most):]
+}
+
 const killedOnly = "if the processes are only killed, so that no write is lost, "
 
 // describeComparison draws a conclusion only where the comparison supports it. Keeping the changes also alters the

@@ -26,11 +26,6 @@ func (t trial) helps() bool {
 	return t.Recovered && (t.Cure != verdict.NewElection || t.Elected != raftdef.None)
 }
 
-// fails reports whether the change was made, and the stall has outlasted the observation.
-func (t trial) fails() bool {
-	return t.Tried && !t.Recovered && !t.Advanced && t.Ended == "" && !t.promotes()
-}
-
 // promotes reports whether a node that was to answer as a follower has become the leader instead.
 func (t trial) promotes() bool { return t.Goal.Kind == verdict.AnswerRead && t.Elected == t.Goal.Node }
 
@@ -46,26 +41,24 @@ type experiments struct {
 	unlimited *verdict.Comparison
 }
 
-// helped reports whether a cure has ended the stall. nodes selects among restarts.
-func (x *experiments) helped(c verdict.Cure, nodes ...raftdef.NodeID) bool {
-	return slices.ContainsFunc(x.trials, func(t trial) bool {
-		return t.Cure == c && t.helps() && (nodes == nil || slices.Equal(t.Nodes, nodes))
-	})
+// helped reports whether a cure has ended the stall.
+func (x *experiments) helped(c verdict.Cure) bool {
+	return slices.ContainsFunc(x.trials, func(t trial) bool { return t.Cure == c && t.helps() })
 }
 
 // addExperiments makes the experiments, at the first call, and adds their results to an explanation.
-func (p *Replay) addExperiments(x *Explanation) {
+func (p *Replay) addExperiments(x *Explanation, describe func(*experiments) narrative.Section) {
 	if !p.Violated() || p.err != nil || p.result.Finding == nil {
 		return
 	}
 	if p.tried == nil {
 		p.tried = &experiments{onset: narrative.OnsetOf(&x.Diagnosis)}
-		if o := p.tried.onset; o != nil && o.Goal.Kind != verdict.NoGoal {
+		if o := p.tried.onset; o != nil && o.Goal.Kind != verdict.NoGoal && !narrative.BlamesScenario(&x.Diagnosis) {
 			p.tryCures(p.tried)
 		}
 		p.tryBandwidth(p.tried)
 	}
-	narrative.SetExperiments(&x.Context, p.tried.section())
+	narrative.SetExperiments(&x.Context, describe(p.tried))
 	if cause := p.tried.bandwidthCause(); cause != "" {
 		d := &x.Diagnosis
 		d.Name, d.Text, d.Rule, d.Statements = "bandwidth", cause, "", nil

@@ -46,15 +46,15 @@ func TestCuresLocateAStall(t *testing.T) {
 				commits[n] = m.Append.Commit
 			}
 			return m.Append.Commit <= commits[n]
-		}, `one write to n1: n3 catches up.*hint: .* idle cluster`},
+		}, `one write to n1: n3 catches up`},
 		"term": {func(_ *node, m *raftdef.Message) bool { return m.Term == 1 },
-			`write to n1: n3 does not.*n2 wins: n3 catches up.*restart of n3: n3 does not.*hint: .* the leader n1`},
+			`write to n1: n3 does not.*n2 wins: n3 catches up.*restart of n3: n3 does not`},
 		"process": {func(n *node, _ *raftdef.Message) bool {
 			old[n] = old[n] || n.Env.Now() < time.Second
 			return old[n]
-		}, `wins: n3 does not.*restart of n3: n3 catches up.*hint: .* threads of n3`},
+		}, `wins: n3 does not.*restart of n3: n3 catches up`},
 		"always": {func(*node, *raftdef.Message) bool { return true },
-			`restart of n1, n2 and n3: n3 does not.*hint: nothing helps`},
+			`restart of n1, n2 and n3: n3 does not`},
 	} {
 		for seed := uint64(1); seed <= 3; seed++ {
 			x := scenariotest.Parse(t, laggingFollower).Explain(seed, deafWhile(c.deaf))
@@ -78,14 +78,13 @@ expect: {by: 1900ms, leader: elected}
 `)
 	text := new(f.Explain(1, scenarios.Options{})).Text()
 	require.Contains(t, text, "no change: a leader is established")
-	require.NotRegexp(t, "a restart|hint", text)
+	require.NotRegexp(t, "a restart", text)
 }
 
 func TestElectionRuleNeedsAnOverdueTimer(t *testing.T) {
 	const restart = "duration: 3s\ntimeline: [{during: 1s..2s, crash: all}]\n"
 	x := scenariotest.Parse(t, restart+"expect: {by: 2100ms, leader: elected}").Explain(1, scenarios.Options{})
 	require.NotContains(t, x.Text(), "start an election")
-	require.Contains(t, x.Text(), "after its boot (at 2s), and had not fired")
 
 	x = scenariotest.Parse(t, "duration: 1s\nexpect: {by: 100ms, leader: elected}").Explain(1, scenarios.Options{})
 	require.Contains(t, x.Summary, "could run until 300ms")
@@ -147,18 +146,8 @@ func TestCuresApplyToACoreThatCommitsNothing(t *testing.T) {
 	f := scenariotest.Parse(t, "duration: 2s\nclients: {count: 1, rate: 20/s}\ntimeline: [{at: 0s, timeout: n1}]")
 	x := f.Explain(1, scenarios.Options{Subject: core.Subject()})
 	require.Regexp(t, `(?s)n1 answers no client.*write to n1: the commit index does not.*wins: the commit index rises.*`+
-		`restart of n1: the commit index rises.*hint: .* leader n1`, x.Text())
+		`restart of n1: the commit index rises`, x.Text())
 	require.NotContains(t, x.Text(), "waits for a majority")
-}
-
-func TestHintNamesALaterTerm(t *testing.T) {
-	f := scenariotest.Parse(t, strings.Replace(laggingFollower, "pre_vote: true", "pre_vote: false", 1))
-	x := f.Explain(1, scenariotest.Breaking(scenariotest.Broken{
-		OnReceive: func(n *scenariotest.Broken, m *raftdef.Message) bool {
-			return m.From == 3 && m.Term > 1 && n.Core().Status().Term == 1
-		},
-	}))
-	require.Contains(t, x.Text(), "hint: n3 is in a later term than the leader n1")
 }
 
 func TestAbsentVoterIsRestartedLast(t *testing.T) {
@@ -168,7 +157,7 @@ func TestAbsentVoterIsRestartedLast(t *testing.T) {
 	for _, fault := range []string{"crash", "pause"} {
 		f := scenariotest.Parse(t, "duration: 2s\ncluster: {nodes: 3, pre_vote: true}\n"+
 			"timeline: [{at: 0s, timeout: n1}, {at: 1s, "+fault+": n1}]")
-		require.Regexp(t, `(?s)of n2 and n3: no leader.*restart of n1: a leader is.*why a majority needs n1`,
+		require.Regexp(t, `(?s)of n2 and n3: no leader.*restart of n1: a leader is`,
 			new(f.Explain(1, o)).Text())
 	}
 }

@@ -32,13 +32,19 @@ func faultKinds(sc *script.Scenario) []string {
 
 // withoutKind returns a scenario without one kind of fault. ok is false if the rest is not a valid scenario.
 func withoutKind(sc *script.Scenario, kind string) (f scenarios.File, ok bool) {
+	f, err := scenarios.Parse(shrunkPath, script.Format(dropKinds(sc, kind)))
+	return f, err == nil
+}
+
+func dropKinds(sc *script.Scenario, kinds ...string) *script.Scenario {
 	c := clone(sc)
-	c.Timeline = slices.DeleteFunc(c.Timeline, func(e script.Entry) bool { return e.Action.Verb() == kind })
-	if kind == networkKind {
+	c.Timeline = slices.DeleteFunc(c.Timeline, func(e script.Entry) bool {
+		return slices.Contains(kinds, e.Action.Verb())
+	})
+	if slices.Contains(kinds, networkKind) {
 		c.Network = script.Network{Latency: c.Network.Latency}
 	}
-	f, err := scenarios.Parse(shrunkPath, script.Format(c))
-	return f, err == nil
+	return c
 }
 
 // recurs reports whether a scenario has the original's failure with a seed, whatever its cause.
@@ -56,26 +62,38 @@ func (s *shrinker) findCauses() {
 	if s.immediate || s.result.Fields.Steps != "" || len(s.causes) > 0 {
 		return
 	}
-	// Removing any fault can upset a coincidence. The failure then recurs with another seed, which it does not without
-	// its real cause.
-	var withThisSeed, withAnySeed []string
-	for _, kind := range faultKinds(s.now.Scenario) {
+	s.causes = necessary(faultKinds(s.now.Scenario), s.causeSeeds(), func(kind string, offset uint64) bool {
 		f, ok := withoutKind(s.now.Scenario, kind)
-		if !ok || s.spent() || s.recurs(f, s.seed) {
-			continue
+		if !ok || s.spent() {
+			return offset == 0
 		}
-		withThisSeed = append(withThisSeed, kind)
-		recurs := false
-		for seed := range s.causeSeeds() {
-			recurs = recurs || !s.spent() && s.recurs(f, s.seed+seed+1)
+		return s.recurs(f, s.seed+offset)
+	})
+}
+
+// necessary returns the faults that a failure cannot do without. recurs reports whether it may occur without a fault,
+// at an offset from the failing seed.
+//
+// Removing any fault can upset a coincidence. The failure then recurs with another seed, which it does not without its
+// real cause.
+func necessary[T any](faults []T, otherSeeds uint64, recurs func(fault T, offset uint64) bool) []T {
+	var withThisSeed, withAnySeed []T
+	for _, one := range faults {
+		offset := uint64(0)
+		for offset <= otherSeeds && !recurs(one, offset) {
+			offset++
 		}
-		if !recurs {
-			withAnySeed = append(withAnySeed, kind)
+		if offset > 0 {
+			withThisSeed = append(withThisSeed, one)
+		}
+		if offset > otherSeeds {
+			withAnySeed = append(withAnySeed, one)
 		}
 	}
-	if s.causes = withAnySeed; len(withAnySeed) == 0 {
-		s.causes = withThisSeed
+	if len(withAnySeed) == 0 {
+		return withThisSeed
 	}
+	return withAnySeed
 }
 
 func (s *shrinker) causeSeeds() uint64 {

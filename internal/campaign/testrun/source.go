@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/campaign/rebuild"
 	"raftsim/internal/explain"
 	"raftsim/internal/explain/gotrace"
+	"raftsim/internal/explain/narrative"
 	"raftsim/internal/util/goprobe"
 	"raftsim/scenarios"
 )
@@ -54,13 +55,17 @@ func logSourceLines(t *testing.T, f scenarios.File, failed *scenarios.Result, o 
 	if !rebuild.Worthwhile(failed) && !target.Edited(ctx) {
 		return
 	}
+	x := explain.Account(again.Replay)
+	if narrative.BlamesScenario(&x.Diagnosis) {
+		return
+	}
 	explain.UseProbes(again.Replay, func(q gotrace.Request) (*goprobe.Program, *gotrace.Trace, error) {
 		return target.Trace(ctx, q)
 	})
 	if testing.Verbose() { // otherwise go test prints nothing until the build has ended
 		t.Logf("compiling with probes for source lines; %s=off skips this", rebuild.Variable)
 	}
-	t.Log(again.Where(new(again.Explain())).Text(false))
+	t.Log(again.Where(&x).Text(false))
 }
 
 // serveTrace ends the tests if this process was started to trace the run. Their cleanups still run.

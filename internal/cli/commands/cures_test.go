@@ -33,17 +33,17 @@ func TestRunExplainsARetryLoop(t *testing.T) {
 	}.subject()
 	code := Execute(t.Context(), strings.Fields("run loop.yaml --seed 1 --first"), s)
 	require.EqualValues(t, console.ExitViolation, code, out.String())
-	require.Regexp(t, `(?s)keeps retrying.*n3's last progress.*no change: n3 does not.*wins: n3 catches up`, out.String())
+	require.Regexp(t, `(?s)keeps retrying.*no change: n3 does not.*wins: n3 catches up`, out.String())
 }
 
 func TestLatencyIsTriedAsACure(t *testing.T) {
 	f := scenariotest.Parse(t, "duration: 3s\ncluster: {pre_vote: false}\nnetwork: {latency: 400ms}\n"+
 		"expect: {leader: elected}")
-	require.Regexp(t, `(?s)no change: no leader.*without loss: a leader is established.*hint: .* network's settings`,
+	require.Regexp(t, `(?s)no change: no leader.*without loss: a leader is established`,
 		new(f.Explain(1, scenarios.Options{})).Text())
 }
 
-func TestCureThatMeetsAnotherBugGivesNoHint(t *testing.T) {
+func TestCureThatMeetsAnotherBugNamesIt(t *testing.T) {
 	for want, bug := range map[string]func(){"ended its goroutine": runtime.Goexit, "boom": func() { panic("boom") }} {
 		o := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(n *scenariotest.Broken, m *raftdef.Message) bool {
 			if m.Term > 1 {
@@ -56,7 +56,6 @@ func TestCureThatMeetsAnotherBugGivesNoHint(t *testing.T) {
 		f := scenariotest.Parse(t, strings.Replace(ledByN1, "nodes: 3", "nodes: 3, pre_vote: true", 1))
 		text := new(f.Explain(1, o)).Text()
 		require.Regexp(t, "isolating n1.*"+want, text)
-		require.NotContains(t, text, "hint:")
 	}
 }
 

@@ -25,7 +25,7 @@ func TestReplayJSONHasWhatTheTextHas(t *testing.T) {
 	var r replay.Record
 	require.NoError(t, json.Unmarshal([]byte(got.out), &r))
 
-	text := replayed().out
+	text := replayed("--details").out
 	require.Contains(t, r.Explanation.Summary, "split vote")
 	require.Contains(t, text, r.Explanation.Summary)
 	require.NotEmpty(t, r.Explanation.Cause.Name)

@@ -37,11 +37,10 @@ type Outline struct {
 	members *raftdef.Configuration
 }
 
-// Listen returns options that collect the timeline. It replaces Each and AtEnd.
+// Listen returns options that collect the timeline.
 func (t *Outline) Listen(o verdict.Options) verdict.Options {
 	t.terms = map[raftdef.NodeID]raftdef.Term{}
-	o.Each, o.AtEnd = t.event, t.end
-	return o
+	return verdict.Listen(o, t.event, t.end)
 }
 
 func (t *Outline) addf(format string, args ...any) {

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/load"
 	"raftsim/internal/cli/render"
@@ -121,6 +122,7 @@ func (f *replayFlags) printJSON(
 	var x *scenarios.Explanation
 	if r.Verdict != scenarios.Error && again.Violated() {
 		x = new(again.Explain())
+		narrative.SetNeeds(&x.Context, shrink.Needs(file, r, f.options))
 		d.Explanation = newExplanationRecord(x)
 	}
 	if r.Verdict != scenarios.Error {

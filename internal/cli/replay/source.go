@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/cli/console"
 	"raftsim/internal/cli/option"
+	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/where"
 	"raftsim/scenarios"
 )
@@ -63,6 +64,8 @@ func (f *sourceFlag) find(s console.Streams, r *scenarios.Replay, x *scenarios.E
 	case x == nil && f.whole:
 		return &where.Report{Missing: "nothing failed; add --event to select a step"}
 	case x == nil || inProcess(s) && !f.probed:
+		return nil
+	case !f.whole && narrative.BlamesScenario(&x.Diagnosis):
 		return nil
 	}
 	return r.Where(x)

@@ -48,7 +48,7 @@ func (w *Watch) whyRejected(n *Node, e *activity.Exchange) string {
 	switch {
 	case r.OwnTerm > r.Term:
 		return fmt.Sprintf(": it is in term %d, and the leader in term %d", r.OwnTerm, r.Term)
-	case !r.Placed:
+	case !r.Placed || !e.Unbroken(): // it has accepted entries since
 	case n.Shows() == subject.ShowsAll:
 		return compareEntry(n, &w.nodes[e.Leader], r.Prev)
 	case r.Prev == 0:
@@ -88,7 +88,7 @@ func (w *Watch) compareOnWire(id raftdef.NodeID, r activity.Rejection) string {
 
 func compareTerms(own, leaders raftdef.Term) string {
 	if own == leaders {
-		return fmt.Sprintf(", although its own entry there has the same term, %d", own)
+		return "" // the entry may have been replaced since the rejection
 	}
 	return fmt.Sprintf(": its own entry there has term %d, and the leader's term %d", own, leaders)
 }

@@ -16,3 +16,67 @@ type Mirror interface {
 	// MembersChanging is called before each request for a membership change.
 	MembersChanging()
 }
+
+// AddMirror adds a mirror beside those that a run has.
+func AddMirror(w *Watch, m Mirror) (remove func()) {
+	all, ok := w.Mirror.(*mirrors)
+	if !ok {
+		all = &mirrors{}
+		if w.Mirror != nil {
+			all.add(w.Mirror)
+		}
+		w.Mirror = all
+	}
+	return all.add(m)
+}
+
+// mirrors passes each call on to several mirrors.
+type mirrors struct{ listeners[Mirror] }
+
+func (all *mirrors) Sent(from, to raftdef.NodeID, m sim.Message) {
+	for _, one := range all.listeners {
+		(*one).Sent(from, to, m)
+	}
+}
+
+func (all *mirrors) Received(to, from raftdef.NodeID, m sim.Message) {
+	for _, one := range all.listeners {
+		(*one).Received(to, from, m)
+	}
+}
+
+func (all *mirrors) Stopped(id raftdef.NodeID) {
+	for _, one := range all.listeners {
+		(*one).Stopped(id)
+	}
+}
+
+func (all *mirrors) Erased(id raftdef.NodeID) {
+	for _, one := range all.listeners {
+		(*one).Erased(id)
+	}
+}
+
+func (all *mirrors) MembersChanging() {
+	for _, one := range all.listeners {
+		(*one).MembersChanging()
+	}
+}
+
+func (all *mirrors) ChangeRequested(id raftdef.NodeID, votes bool) {
+	for _, one := range all.listeners {
+		if o, ok := (*one).(ChangeObserver); ok {
+			o.ChangeRequested(id, votes)
+		} else {
+			(*one).MembersChanging()
+		}
+	}
+}
+
+func (all *mirrors) ChangeCommitted(id raftdef.NodeID, votes bool, by raftdef.NodeID) {
+	for _, one := range all.listeners {
+		if o, ok := (*one).(ChangeObserver); ok {
+			o.ChangeCommitted(id, votes, by)
+		}
+	}
+}

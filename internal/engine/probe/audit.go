@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/engine/driver"
 	"raftsim/internal/engine/nodeset"
+	"raftsim/internal/engine/observe"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
@@ -78,12 +79,12 @@ func listenToGroups(d *driver.Driver, limit time.Duration, listen func()) {
 			}
 		}
 	}
-	d.Watch().OnGroupWire = func(m *wire.Message, delivered bool) {
+	remove := observe.ListenToGroups(d.Watch(), func(m *wire.Message, delivered bool) {
 		if !delivered && (m.Kind == wire.Vote || m.Kind == wire.PreVote || m.Kind.FromLeader()) {
 			delete(silent, voter{m.Group, m.From})
 		}
-	}
+	})
 	listen()
 	d.Until(max(end-d.World().Now(), 0), func() bool { return len(silent) == 0 })
-	d.Watch().OnGroupWire = nil
+	remove()
 }

@@ -5,7 +5,6 @@ import (
 	"reflect"
 	"slices"
 
-	"raftsim/internal/engine/observe"
 	"raftsim/internal/linux/kernel/netstack"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
@@ -49,11 +48,9 @@ func KeyOf(to raftdef.NodeID, packet sim.Message) (PacketKey, bool) {
 	return PacketKey{to, packet}, reflect.TypeOf(packet).Kind() == reflect.Pointer
 }
 
-// converter feeds a trace with the messages of nodes that identify their RPCs. It implements [observe.Mirror], and
-// passes everything on to next, which may be nil.
+// converter feeds a trace with the messages of nodes that identify their RPCs. It implements [observe.Mirror].
 type converter struct {
 	trace *Trace
-	next  observe.Mirror
 	// decoded is set if the trace gets its messages from the wire instead.
 	decoded bool
 }
@@ -77,49 +74,15 @@ func (c converter) Sent(from, to raftdef.NodeID, m sim.Message) {
 	if c.trace.PacketObserver != nil {
 		c.trace.PacketObserver(from, to, m)
 	}
-	if c.next != nil {
-		c.next.Sent(from, to, m)
-	}
 }
 
 func (c converter) Received(to, from raftdef.NodeID, m sim.Message) {
 	c.add(from, to, m, true)
-	if c.next != nil {
-		c.next.Received(to, from, m)
-	}
 }
 
-func (c converter) Stopped(id raftdef.NodeID) {
-	if c.next != nil {
-		c.next.Stopped(id)
-	}
-}
-
-func (c converter) Erased(id raftdef.NodeID) {
-	if c.next != nil {
-		c.next.Erased(id)
-	}
-}
-
-func (c converter) MembersChanging() {
-	if c.next != nil {
-		c.next.MembersChanging()
-	}
-}
-
-func (c converter) ChangeRequested(id raftdef.NodeID, votes bool) {
-	if next, ok := c.next.(observe.ChangeObserver); ok {
-		next.ChangeRequested(id, votes)
-	} else {
-		c.MembersChanging()
-	}
-}
-
-func (c converter) ChangeCommitted(id raftdef.NodeID, votes bool, by raftdef.NodeID) {
-	if next, ok := c.next.(observe.ChangeObserver); ok {
-		next.ChangeCommitted(id, votes, by)
-	}
-}
+func (converter) Stopped(raftdef.NodeID) {}
+func (converter) Erased(raftdef.NodeID)  {}
+func (converter) MembersChanging()       {}
 
 // Segment is a packet of a native program.
 type Segment interface {

@@ -85,18 +85,14 @@ func New(world simulation) *Trace {
 // Attach returns a trace of the primary group's messages from now on.
 func Attach(world *sim.World, watch *observe.Watch) *Trace {
 	t := New(world)
-	onWire, mirror := watch.OnWire, watch.Mirror
-	t.detach = func() { watch.OnWire, watch.Mirror = onWire, mirror }
 	_, decoded := watch.Wire(1)
-	watch.Mirror = converter{t, mirror, decoded}
-	if !decoded {
-		return t
+	removeMirror, removeListener := observe.AddMirror(watch, converter{t, decoded}), func() {}
+	if decoded {
+		removeListener = observe.ListenToWire(watch, t.Add)
 	}
-	watch.OnWire = func(m *wire.Message, delivered bool) {
-		if onWire != nil {
-			onWire(m, delivered)
-		}
-		t.Add(m, delivered)
+	t.detach = func() {
+		removeMirror()
+		removeListener()
 	}
 	return t
 }
@@ -104,12 +100,11 @@ func Attach(world *sim.World, watch *observe.Watch) *Trace {
 // AttachGroup returns a trace of a secondary group's messages from now on.
 func AttachGroup(world *sim.World, watch *observe.Watch, group string) *Trace {
 	t := &Trace{world: world, Groups: func(name string) bool { return name == group }}
-	t.detach = func() { watch.OnGroupWire = nil }
-	watch.OnGroupWire = func(m *wire.Message, delivered bool) {
+	t.detach = observe.ListenToGroups(watch, func(m *wire.Message, delivered bool) {
 		if m.Group == group {
 			t.Add(m, delivered)
 		}
-	}
+	})
 	return t
 }
 

@@ -3,6 +3,7 @@ package verdict
 import (
 	"time"
 
+	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
@@ -91,7 +92,7 @@ func newGoalWatch(p *progress, goal Goal) *goalWatch {
 		if p.onWire() {
 			g.had = w.Status(w.Node(g.Node)).LastIndex
 		}
-		w.OnWire = g.noteReply
+		observe.ListenToWire(w, g.noteReply)
 	}
 	return g
 }

@@ -30,6 +30,9 @@ type decoded struct {
 	wire *wire.Message
 }
 
+// withoutEntries is a result of announce that also hides the entries of an append.
+const withoutEntries = -2
+
 type tappedEnv struct {
 	nodeenv.Env
 	tap *wire.Tap
@@ -71,6 +74,9 @@ func (e tappedEnv) Send(to raftdef.NodeID, message nodeenv.Message) {
 	w.Has = e.tap.Dialect().Fields[w.Kind]
 	if w.Commit < 0 && w.Kind == wire.Append && w.Entries == nil {
 		w = &wire.Message{Kind: wire.Heartbeat, From: w.From, To: to, Term: w.Term, Has: wire.HasTerm}
+	}
+	if w.Commit == withoutEntries {
+		w.Entries = nil
 	}
 	w.Commit = max(w.Commit, 0)
 	e.tap.Sent(w)

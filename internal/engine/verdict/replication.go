@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/engine/observe"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
 	"raftsim/raft/kv"
@@ -18,7 +19,7 @@ type replication struct {
 
 func (p *replication) init(r *Run) {
 	if r.opts.Subject.Capabilities().HasAny(capability.Wire) {
-		r.watch.OnWire = p.observe
+		observe.ListenToWire(r.watch, p.observe)
 	}
 }
 

@@ -69,6 +69,7 @@ func unstableLeaders(f *finder, v *Violation) Diagnosis {
 	if text := rejecter(f, lost[0].Event, v.at); text != "" {
 		d.Text += ", while " + text
 	}
+	d.Text += f.counted(lost[0].Event, v.at)
 	return d
 }
 
@@ -162,7 +163,7 @@ func unusedMajority(f *finder, v *Violation) Diagnosis {
 		none{kinds: leading, from: last.ID, term: last.Term})
 	why := fmt.Sprintf("in %d of %d terms a candidate received a majority of the votes and sent nothing as leader, "+
 		"most recently %v in term %d, with the votes of %s", terms, len(all), last.ID, last.Term, words.List(voters))
-	return stalled(NoWinner, why, words.Wins)
+	return stalled(NoWinner, why+f.counted(v.since, v.at), words.Wins)
 }
 
 // missingVoter diagnoses a candidate that cannot win without a voter that it never asks, or that never replies.
@@ -252,7 +253,7 @@ func refusedVotes(f *finder, v *Violation) Diagnosis {
 			f.claim(atLeast{refusals[id], messages{kinds: voteReplies, from: id, says: saysNo}})
 			why := fmt.Sprintf("in %d terms %v refused its vote to the only candidate, whose log was as up to date as its own",
 				refusals[id], id)
-			return stalled(NoWinner, why, words.Grants)
+			return stalled(NoWinner, why+f.counted(v.since, v.at), words.Grants)
 		}
 	}
 	return Diagnosis{}
@@ -304,7 +305,7 @@ func unled(f *finder, v *Violation) Diagnosis {
 	case len(silent) >= often && len(silent) > len(stood):
 		first := silent[len(silent)-1]
 		f.add(first, cause)
-		f.note(first, fmt.Sprintf("no election starts; this is the first of %d such timeouts", len(silent)))
+		f.note(first, "no election starts")
 		set := ""
 		for _, id := range v.Fields.Voters {
 			if jumps(f, id, v.at) {
@@ -313,15 +314,13 @@ func unled(f *finder, v *Violation) Diagnosis {
 		}
 		f.claim(occurred{first, recording.ElectionTimer})
 		why := fmt.Sprintf("their election timers fire %d times%s without starting an election", len(silent), set)
-		return stalled(NoCampaign, why, words.Stands)
+		return stalled(NoCampaign, why+f.counted(first, v.at), words.Stands)
 	case len(deposed) >= often && len(deposed) >= split:
 		f.add(deposed[0], cause)
-		f.note(deposed[0], fmt.Sprintf("this is the last of %d disruptions by a node with a higher term", len(deposed)))
 		last := &f.Events[deposed[0]]
 		f.claim(some{from: last.From, to: last.Node, delivered: true, since: deposed[0]},
 			none{kinds: leading, from: last.From, since: deposed[0]})
-		why := fmt.Sprintf("nodes that cannot win disrupt them %d times with a higher term", len(deposed))
-		return stalled(NoWinner, why, words.Asks)
+		return stalled(NoWinner, "other nodes keep disrupting them with a higher term", words.Asks)
 	}
 	return Diagnosis{}
 }

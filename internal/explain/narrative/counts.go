@@ -33,7 +33,7 @@ func occurrences(f *finder, v *Violation) Diagnosis {
 	}
 	early := 0
 	for _, i := range found {
-		f.add(i, itself)
+		f.add(i, fault)
 		if impatient(f, i, v.Patience) {
 			early++
 		}
@@ -84,7 +84,7 @@ func stranded(f *finder, at int) string {
 		}
 		from = e.Node
 	}
-	if from == raftdef.None || leader == raftdef.None {
+	if from == raftdef.None || leader == raftdef.None || f.lastChange(from, at, wins) < 0 {
 		return ""
 	}
 	for _, i := range asked[:min(len(asked), 3)] {

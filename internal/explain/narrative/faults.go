@@ -208,12 +208,25 @@ func noteRestart(f *finder, i int) {
 	if !is.Up || is.Shows != subject.ShowsAll {
 		return
 	}
+	if is.LastIndex == 0 && is.Term == 0 && f.wiped(e.Node, i) {
+		f.note(i, "its disk has been wiped")
+		return
+	}
 	if is.Term < was.Term {
 		f.note(i, fmt.Sprintf("%v was in term %d before the crash and restarts in term %d", e.Node, was.Term, is.Term))
 	}
 	if is.LastIndex < was.LastIndex {
 		f.note(i, unsaved(e.Node, &was, &is))
 	}
+}
+
+// wiped reports whether a fault has erased a node's disk between its previous start and a boot.
+func (q query) wiped(id raftdef.NodeID, boot int) bool {
+	previous := q.lastBoot(id, -1, boot-1)
+	return slices.ContainsFunc(q.actionsUpTo(boot), func(a recording.Action) bool {
+		_, wipes := a.Scripted().(script.Wipe)
+		return (wipes || a.Fault != nil && a.Fault.Kind == "wipe") && a.From > previous && slices.Contains(a.Nodes, id)
+	})
 }
 
 // addConditions adds the faults in force at an event that no node's state shows.

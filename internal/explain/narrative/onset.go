@@ -36,8 +36,6 @@ type Onset struct {
 	Impeded bool
 	// Absent lists the other voters that are down or paused.
 	Absent []raftdef.NodeID
-	// Ahead reports whether the stuck node is in a later term than the leader.
-	Ahead bool
 
 	// since is the place of Event, and at the last place of the stall.
 	since, at int
@@ -90,7 +88,8 @@ func findOnset(q query, v *Violation) *Onset {
 	if IsWait(v.Code) {
 		return onsetOfWait(q, v)
 	}
-	if !IsStall(v.kind) || v.Fields.Stall == failure.StallNoQuorum && v.hasDeadline() ||
+	if !IsStall(v.kind) || v.is(failure.NamedLeaderMissing, failure.GroupLeaderMissing) ||
+		v.Fields.Stall == failure.StallNoQuorum && v.hasDeadline() ||
 		v.Property == script.MembersAgree && v.Fields.OtherText != "" {
 		return nil
 	}
@@ -107,6 +106,8 @@ func findOnset(q query, v *Violation) *Onset {
 		}
 	case verdict.Reconfigure:
 		o.since = lastMemberRequest(q, v.at)
+	default: // the period of a missed bound need not start with the last progress
+		o.since = lastProgress(q, v.at)
 	}
 	if o.Node != raftdef.None && !slices.Contains(o.Nodes, o.Node) {
 		o.Nodes = append(o.Nodes, o.Node)
@@ -118,8 +119,6 @@ func findOnset(q query, v *Violation) *Onset {
 	settled := &q.Events[q.until(settlingTime(q, v, o), v.at)]
 	o.Settled, o.SettledAt, o.Impeded = settled.ID, settled.At, impeded(q, o.Nodes, v.at)
 	o.Absent = failure.Without(absentVoters(q, v.at), o.Nodes)
-	o.Ahead = o.Leader != raftdef.None && !q.TermsUnknown &&
-		q.Nodes[o.Node-1].At(v.at).Term > q.Nodes[o.Leader-1].At(v.at).Term
 	return o
 }
 

@@ -1,6 +1,7 @@
 package narrative
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
@@ -23,8 +25,8 @@ func TestRetriesAreComparedWithTheFirstAttempt(t *testing.T) {
 		s = append(s, &recording.Delivery{Event: i + 1, From: 1, To: 2, Name: "InstallSnapshot", Fields: size})
 	}
 	q := withTraffic(3, silence).query
-	require.Equal(t, []string{"  first: 437 bytes", "  the last 2, from 2s: 204 bytes"}, s.describe(q)[1:])
-	require.Equal(t, []string{"n1 to n2: InstallSnapshot, 2 times from 2s to 3s, always: 204 bytes"}, s[1:].describe(q))
+	require.Contains(t, s.describe(q), "; first: 437 bytes; the last 2, from 2s: 204 bytes")
+	require.Equal(t, "n1 to n2: InstallSnapshot, 2 times from 2s to 3s, always: 204 bytes", s[1:].describe(q))
 }
 
 func TestPeriodHasNoGap(t *testing.T) {
@@ -53,8 +55,8 @@ func TestLostWritesFitAStallOnlyIfACommittedEntryIsGone(t *testing.T) {
 		f.Events[6].Kind, f.Events[6].Node = recording.Boot, 2
 		lost := []drive.Loss{{Kind: drive.Write, Path: "log", At: 3 * time.Second}, {Kind: drive.Write, At: time.Second}}
 		f.PowerFailures = []sim.PowerFailure{{Node: 2, At: 5 * time.Second, Lost: lost}}
-		text, forgot := describeLoss(f, 2, &Onset{Node: 2, at: 9})
-		require.Contains(t, text, "loses 2 unsynced changes; the oldest, made 4s earlier")
+		forgot := addLoss(f, 2, &Onset{Node: 2, at: 9})
+		require.Contains(t, f.notes[6][0], "has undone 2 unsynced changes")
 		require.Equal(t, want, forgot)
 	}
 }
@@ -70,11 +72,20 @@ func withStatuses(decoded bool, all ...raftdef.Status) *finder {
 	return f
 }
 
-func TestMessagesOnlyBoundTheEndOfALeadership(t *testing.T) {
-	for decoded, want := range map[bool]string{true: "until 2s at the latest", false: "steps down in term 4"} {
-		f := withStatuses(decoded, raftdef.Status{}, raftdef.Status{Role: raftdef.Leader, Term: 1}, raftdef.Status{Term: 4})
-		require.Contains(t, describeRole(f, 2, &Onset{at: 2}), want)
+func TestDecodedFollowerIsNotSaidToCommit(t *testing.T) {
+	for _, decoded := range []bool{true, false} {
+		f := withStatuses(decoded, raftdef.Status{Term: 1}, raftdef.Status{Term: 1, Commit: 1})
+		require.Equal(t, !decoded, strings.Contains(f.Sentence(1), "commits"))
 	}
+}
+
+func TestArrivalOfTheCitedSnapshotIsAStep(t *testing.T) {
+	f := withTraffic(5, silence)
+	for _, i := range []int{2, 3} {
+		f.Events[i].Kind, f.Events[i].RPC, f.Events[i].Node = recording.Snapshot, raftdef.MsgInstallSnapshot, raftdef.NodeID(i)
+	}
+	addSnapshots(f, &Violation{kind: failure.SnapshotOutdated, Fields: failure.Fields{Node: 2}, at: 5})
+	require.Equal(t, map[int]weight{2: itself}, f.steps)
 }
 
 func TestRecoveredTermIsNoChange(t *testing.T) {
@@ -86,12 +97,12 @@ func TestRecoveredTermIsNoChange(t *testing.T) {
 }
 
 func TestLaterSnapshotsMayBeProgress(t *testing.T) {
-	for since, want := range map[int]string{0: "unless later snapshots", 1: "last progress is at"} {
+	for since, want := range map[int]int{0: 0, 1: 1} {
 		f := withStatuses(true, raftdef.Status{}, raftdef.Status{})
 		f.Traffic = call(wire.Snapshot, recording.Transmission{})
 		f.Traffic[1].Event, f.Traffic[2].Event = 1, 1
 		o := &Onset{Node: 2, Goal: verdict.Goal{Kind: verdict.CatchUp}, since: since, at: 2}
-		require.Contains(t, describeProgress(f, &Violation{}, o), want)
+		require.Len(t, describeProgress(f.query, &Violation{}, o), want)
 	}
 }
 

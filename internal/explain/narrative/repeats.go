@@ -43,38 +43,38 @@ func eventKey(q query, i int) string {
 
 var digits = regexp.MustCompile(`\d+`)
 
-// repeats describes the events and log lines that recur during a stall, except those of a healthy idle cluster.
-// It includes messages only if asked to.
-func repeats(q query, since, at int, messages bool) []string {
-	lines := failingCalls(q, at)
-	report := func(times, first, last int, latest string) {
-		if !q.ongoing(first, last, at) {
-			return
-		}
-		lines = append(lines, fmt.Sprintf("%d times since %s, most recently: %s", times, q.timeOf(first), latest))
-	}
-	for _, g := range recurring(since+1, at, func(i int) string {
-		kind := q.Events[i].Kind
-		if !notable(q, i) || !messages && (kind.Sent() || kind == recording.Lost || kind == recording.Timer) {
-			return ""
-		}
-		return eventKey(q, i)
-	}) {
-		report(len(g), g[0], g[len(g)-1], q.Sentence(g[len(g)-1]))
-	}
+// repeats describes the failing calls and the log lines that recur after an event. The account has only one line,
+// which no node had logged before.
+func repeats(q query, v *Violation, since, at int) []string {
+	calls, usual := failingCalls(q, at), map[string]bool{}
+	var logged []string
 	for _, g := range recurring(0, len(q.Output)-1, func(i int) string {
-		if l := &q.Output[i]; l.Event > since && l.Event <= at && l.Node != raftdef.None {
-			return l.Node.String() + digits.ReplaceAllString(l.Text, "")
+		l := &q.Output[i]
+		pattern := digits.ReplaceAllString(l.Text, "")
+		if l.Event <= since {
+			usual[pattern] = v.brief
+		} else if l.Event <= at && l.Node != raftdef.None && isOwnOutput(l) && !usual[pattern] {
+			return l.Node.String() + pattern
 		}
 		return ""
 	}) {
-		l := &q.Output[g[len(g)-1]]
-		report(len(g), q.Output[g[0]].Event, l.Event, fmt.Sprintf("%s: %.200s", sourceOf(l), l.Text))
+		if first, last := &q.Output[g[0]], &q.Output[g[len(g)-1]]; q.ongoing(first.Event, last.Event, at) {
+			logged = append(logged, fmt.Sprintf("%v logs repeatedly from %s to %s, most recently: %.200s",
+				last.Node, q.timeOf(first.Event), q.timeOf(last.Event), last.Text))
+		}
 	}
-	for i := range lines {
-		lines[i] = q.upToStop() + lines[i]
+	for i := range calls {
+		calls[i] = q.upToStop() + calls[i]
 	}
-	return lines
+	if v.brief {
+		return logged[:min(len(logged), 1)]
+	}
+	return append(calls, logged...)
+}
+
+// counted returns the clause that gives the period of a count.
+func (q query) counted(since, at int) string {
+	return fmt.Sprintf(" (counted from %s to %s)", q.timeOf(max(since, 0)), q.timeOf(at))
 }
 
 // upToStop returns the start of a sentence with a count, if the recording ends before the run does.
@@ -86,33 +86,8 @@ func (q query) upToStop() string {
 }
 
 // isOwnOutput reports whether a program has written a line. The log also has raftsim's notes on the program.
-func isOwnOutput(l *recording.Line) bool { return !strings.HasPrefix(l.Text, "raftsim: ") }
-
-func sourceOf(l *recording.Line) string {
-	if isOwnOutput(l) {
-		return l.Node.String() + " logs"
-	}
-	return "at " + l.Node.String()
-}
-
-// notable reports whether the repetition of an event would be a symptom.
-func notable(q query, i int) bool {
-	switch e := &q.Events[i]; e.Kind {
-	case recording.ElectionTimer, recording.AskVote, recording.NoVote, recording.Refusal, recording.Snapshot,
-		recording.Boot, recording.Crash:
-		return true
-	case recording.Message:
-		return !e.Routine() && len(q.Traffic) == 0 // beside decoded messages, packets are noise
-	case recording.Entries:
-		return q.Nodes[e.Node-1].At(i).Event != i
-	case recording.Timer:
-		return q.stands(i) || q.Nodes[e.Node-1].At(i).Term > q.Nodes[e.Node-1].At(i-1).Term
-	case recording.Lost:
-		// Losses to a node that is known to be down or cut off add nothing.
-		return e.From != raftdef.None && !(len(q.Traffic) > 0 && e.Packet()) &&
-			slices.Contains(q.reachable(e.From, i), e.Node)
-	}
-	return false
+func isOwnOutput(l *recording.Line) bool {
+	return !strings.HasPrefix(l.Text, "raftsim: ") && !strings.HasPrefix(l.Text, "[lab] ")
 }
 
 var (

@@ -85,10 +85,9 @@ func ignoredRequests(q query, e *election, at int) []int {
 // stickyVoters diagnoses the elections after an event that failed because voters ignored a candidate.
 func stickyVoters(f *finder, since, at int) Diagnosis {
 	var last []int
-	terms := 0
 	for _, e := range f.elections(since, at) {
 		if ignored := ignoredRequests(f.query, &e, at); ignored != nil {
-			last, terms = ignored, terms+1
+			last = ignored
 		}
 	}
 	if last == nil {
@@ -103,9 +102,6 @@ func stickyVoters(f *finder, since, at int) Diagnosis {
 	voters, reason := citeVoters(f, last, whyIgnored)
 	why := fmt.Sprintf("%s ignored %v's vote request for term %d: %s%s",
 		voters, first.From, first.Term, reason, checkQuorumLabel(f.query))
-	if terms > 1 {
-		why += fmt.Sprintf(". That happened in %d terms", terms)
-	}
 	d := Diagnosis{Name: "vote-request-ignored", Class: IgnoredRequest, Text: why}
 	if checkQuorumLabel(f.query) != "" {
 		d.Rule = words.Sticky

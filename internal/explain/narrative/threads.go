@@ -54,7 +54,7 @@ func resumedThread(f *finder, v *Violation) Diagnosis {
 	f.claim(some{from: s.Node, term: is, since: began, until: ended})
 	f.add(began, itself)
 	f.add(ended, itself)
-	f.note(ended, "the stall ends")
+	f.note(ended, "the thread continues")
 	d := because("a thread of %v had just continued after a stall %s, during which %[1]v had moved on to term %[3]d",
 		s.Node, stallSite(s), is)
 	d.Rule, d.Node, d.Damage = RuleCheckUnderLock, s.Node, f.moment(ended)

@@ -4,10 +4,8 @@ import (
 	"slices"
 
 	"raftsim/internal/engine/timers"
-	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
-	"raftsim/raft/raftdef"
 )
 
 // wrongTimer explains a timer that has fired at the wrong time, by the events that the monitor has cited. The last of
@@ -40,39 +38,13 @@ func wrongTimer(f *finder, v *Violation) Diagnosis {
 	return d
 }
 
-// timerLines describes the latest runs of the timers that matter to a failure: those of the accused node, or the last
-// of each node if there is no leader.
-func timerLines(q query, v *Violation) (lines []string) {
-	left := map[raftdef.NodeID]int{}
-	switch {
-	case v.about(failure.Timers):
-		left[v.Fields.Node] = 3
-	case v.laggard() != raftdef.None:
-	case v.Fields.Stall == failure.StallNoCampaign || v.Fields.Stall == failure.StallNoWinner ||
-		v.Fields.Stall == failure.StallUnstable:
-		for i := range q.Nodes {
-			left[q.Nodes[i].ID] = 1
-		}
-	}
-	for _, s := range slices.Backward(recording.Timers(q.Run)) {
-		awaited := v.Fields.Stall == failure.StallNoCampaign || v.Fields.Stall != "" && s.Start.Cause == timers.Booted
-		unremarkable := s.Routine() || s.Ending == timers.Running && s.End <= s.Latest && !awaited
-		// A timer that was replaced in time says nothing about a long stall.
-		replaced := s.Ending == timers.Restarted || s.Ending == timers.Stopped
-		unremarkable = unremarkable || v.Fields.Stall != "" && !v.hasDeadline() && replaced && s.End <= s.Latest
-		if left[s.Node] > 0 && s.Start.At < v.At && !unremarkable {
-			left[s.Node]--
-			lines = append(lines, s.String())
-		}
-	}
-	slices.Reverse(lines)
-	return lines
-}
-
 // AddDeviation adds a wrong timer that has preceded the failure. If it is certain, and elections have failed, its rule
-// replaces the advice that assumes working timers. The run does not show that it is the cause.
-func AddDeviation(x *Explanation, k *failure.Kind, f failure.Fields, certain bool) {
-	x.timers = append(x.timers, "at "+words.Duration(f.To)+", "+k.Message(f)+" ("+k.Code+")")
+// replaces the advice that assumes working timers. The run does not show that it is the cause. list also adds it to
+// the section on timers.
+func AddDeviation(x *Explanation, k *failure.Kind, f failure.Fields, certain, list bool) {
+	if list {
+		x.timers = append(x.timers, "at "+words.Duration(f.To)+", "+k.Message(f)+" ("+k.Code+")")
+	}
 	if certain && !x.namesTimer && slices.Contains(electionDelays, x.Cause) {
 		x.namesTimer = true
 		x.Summary += "; earlier, " + k.Message(f)

@@ -2,7 +2,6 @@ package narrative
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -10,13 +9,18 @@ import (
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	"raftsim/internal/util/lists"
 	"raftsim/raft/raftdef"
 	"raftsim/scenarios/subject"
 )
 
-// waits describes what each node and the clients are waiting for at an event.
-func waits(q query, timeout time.Duration, at int) []string {
-	var lines []string
+// waits describes what each node is waiting for at the end of a stall. The account gives one line to the nodes in the
+// same state, and none to a follower that waits for nothing.
+func waits(q query, v *Violation) (lines []string) {
+	timeout, at := v.Patience, v.at
+	var states []string
+	nodes := map[string][]raftdef.NodeID{}
 	unstarted := slices.Concat(q.Voters(at)...)
 	for n := range q.Nodes {
 		s := q.Nodes[n].At(at)
@@ -28,22 +32,55 @@ func waits(q query, timeout time.Duration, at int) []string {
 		if last := lastBeforeSilence(q, s.ID, timeout, at); last != nil {
 			activity = describeSilence(q, &s, last, at)
 		}
-		parts := []string{s.ID.String() + " " + activity}
+		parts := []string{activity}
+		if s.Up && s.Shows == subject.ShowsAll && (!v.brief || !v.hasDeadline()) {
+			parts = append(parts, describeLog(&s))
+		}
+		idle := activity == fmt.Sprintf("is a %v in term %d", raftdef.Follower, s.Term) && s.ID != v.behind
 		for i := range q.Spells {
 			if c := &q.Spells[i]; s.Up && c.Node == s.ID && c.Holds(at) {
-				parts = append(parts, c.Text)
+				parts, idle = append(parts, c.Text), false
 			}
 		}
-		lines = append(lines, strings.Join(parts, "; "))
+		if text := strings.Join(parts, "; "); !v.brief {
+			lines = append(lines, s.ID.String()+" "+text)
+		} else if !idle && v.concerns(&s) {
+			states, nodes[text] = lists.AppendNew(states, text), append(nodes[text], s.ID)
+		}
+	}
+	for _, text := range states {
+		line := words.List(nodes[text]) + " " + text
+		if len(nodes[text]) > 1 {
+			line = "each of " + line
+		}
+		lines = append(lines, line)
 	}
 	slices.Sort(unstarted)
 	for _, id := range slices.Compact(unstarted) {
 		lines = append(lines, id.String()+" is a voter and has not started")
 	}
-	if text := unanswered(q, at); text != "" {
-		lines = append(lines, text)
-	}
 	return lines
+}
+
+// concerns reports whether a node's state can bear on a stall.
+func (v *Violation) concerns(s *state) bool {
+	switch {
+	case !s.Runs() || s.ID == v.behind || s.Role == raftdef.Leader:
+		return true
+	case v.behind != raftdef.None && v.leader != raftdef.None:
+		return false
+	}
+	return v.Property != script.Progress || len(v.Fields.Voters) == 0 || slices.Contains(v.Fields.Voters, s.ID)
+}
+
+// describeLog gives the indexes of a node that reports them.
+func describeLog(s *state) string {
+	text := fmt.Sprintf("last index %d (term %d), commit index %d, applied index %d",
+		s.LastIndex, s.LastTerm, s.Commit, s.Applied)
+	if s.Base > 0 {
+		text += fmt.Sprintf(", compacted up to %d", s.Base)
+	}
+	return text
 }
 
 // activityOf describes a node's state as the predicate of a sentence.
@@ -118,27 +155,6 @@ func holders(q query, leader *recording.State, at int) (ids []raftdef.NodeID) {
 		}
 	}
 	return ids
-}
-
-// unanswered describes the clients whose latest request has no reply at an event.
-func unanswered(q query, at int) string {
-	asked := map[uint16]raftdef.NodeID{}
-	for i := 0; i <= at; i++ {
-		switch e := &q.Events[i]; {
-		case e.Kind == recording.Gap:
-			clear(asked)
-		case e.Kind == recording.Answer:
-			delete(asked, e.Client)
-		case e.Client != 0 && e.Node != raftdef.None && (e.Kind == recording.Request || e.Kind == recording.Lost):
-			asked[e.Client] = e.Node
-		}
-	}
-	nodes := slices.Sorted(maps.Values(asked))
-	if len(nodes) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("waiting for a reply from %[2]s: %[1]s",
-		words.Count(len(asked), "client"), words.List(slices.Compact(nodes)))
 }
 
 // silentTimeouts is the number of election timeouts after which a leader or candidate without a message is silent.

@@ -68,6 +68,11 @@ func (r *Recorder) resolveActions() {
 	}
 	for _, s := range started {
 		a := Action{Entry: &r.Scenario.Timeline[s.Entry], From: r.recordOf(s.Event), To: -1, Nodes: s.Nodes, Groups: s.Groups}
+		s.Groups = words.Among(s.Groups, func(id raftdef.NodeID) bool {
+			return slices.ContainsFunc(r.Nodes[id-1].States, func(n State) bool {
+				return n.Up && (s.EndEvent == 0 || r.Events[n.Event].ID < s.EndEvent)
+			})
+		})
 		a.Text, a.Held = words.Action(a.Entry, &s), heldBy(faults[s.Entry])
 		describe(a.From, a.Entry, &s, a.Text)
 		if s.EndEvent != 0 {

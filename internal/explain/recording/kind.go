@@ -119,7 +119,7 @@ func (e *Event) describe(sent sim.Message) {
 	case raftdef.MsgAppendReply:
 		e.Number = m.AppendReply.Round
 	case raftdef.MsgInstallSnapshot:
-		e.Number = uint64(m.Install.Offset)
+		e.Number, e.snapshot = uint64(m.Install.Offset), m.Install.Index
 	case raftdef.MsgReadIndex, raftdef.MsgReadIndexReply:
 		e.Number = m.Read.ID
 	}

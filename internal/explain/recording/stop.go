@@ -12,10 +12,10 @@ import (
 // the ID last. The clean-up after the stop is no part of the original run, and is not recorded.
 func ListenUntil(r *Recorder, o verdict.Options, at time.Duration, last uint64) verdict.Options {
 	o = r.Listen(o)
-	finish, stopped := o.AtEnd, false
+	each, finish, stopped := o.Each, o.AtEnd, false
 	o.Each = func(run *verdict.Run, e *sim.Event) {
 		if !stopped {
-			r.each(run, e)
+			each(run, e)
 		}
 	}
 	o.Log = func(at time.Duration, id raftdef.NodeID, line string) {

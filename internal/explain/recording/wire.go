@@ -89,15 +89,9 @@ func (r *Recorder) listenToWire(w *observe.Watch) {
 		r.groupView = w.ViewGroup(r.Group, record)
 		return
 	}
-	other := w.OnWire
-	w.OnWireError = r.callFailed
-	w.OnWire = func(m *wire.Message, delivered bool) {
-		record(m, delivered)
-		r.transmitted(m, delivered)
-		if other != nil {
-			other(m, delivered)
-		}
-	}
+	observe.ListenToErrors(w, r.callFailed)
+	observe.ListenToWire(w, record)
+	observe.ListenToWire(w, r.transmitted)
 }
 
 // wire records a decoded message. The first that an event delivers takes the place of the packet that carried it. The
@@ -202,7 +196,6 @@ func (r *Recorder) written(w *wire.Message) {
 	}
 	if w.Kind == wire.AppendReply && w.Has.All(wire.HasOK) && !w.OK {
 		text = fmt.Sprintf("%v rejects entries from %v", w.From, w.To)
-		r.Events[r.main].rejects = true
 	}
 	if !slices.Contains(r.parts, text) {
 		r.parts = append(r.parts, text)

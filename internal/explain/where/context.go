@@ -25,14 +25,7 @@ func (s *selection) addContext() {
 	s.sliceFacts()
 	var rest []*statement
 	owner := map[*statement]*passage{}
-	top := -1
-	show := func(one *statement) {
-		added := s.show(owner[one], *one.line, "")
-		rank := 2*one.relevance + min(1, mentions(one.in.name, handlerNames(owner[one].of))) // the handler wins a tie
-		if added && rank > top {
-			top, s.mostRelevant = rank, one.line.position()
-		}
-	}
+	show := func(one *statement) { s.show(owner[one], *one.line, "") }
 	for _, p := range s.passages {
 		candidates := s.candidates(p)
 		for _, one := range candidates {

@@ -288,7 +288,7 @@ func TestOperandOfTheConditionIsFollowed(t *testing.T) {
 		p := e.passages[0]
 		e.acts = []fact{{in: p, line: p.Lines[len(p.Lines)-1], role: Replies}}
 		all = e.facts()
-		require.Regexp(t, `\n> branch .* free  \(in RequestVote\)`, e.report().Text(false))
+		require.Regexp(t, `\n  branch .* free`, e.report().Text(false))
 		return all, e.followOperands()
 	}
 	all, _ := facts("rf.busy", 1)

@@ -19,11 +19,12 @@ import (
 type wait string
 
 const (
-	spinning  wait = "spinning"
-	onSend    wait = "chan send"
-	onMutex   wait = "mutex"
-	notFound  wait = "missing"
-	inSyscall wait = "system call"
+	spinning    wait = "spinning"
+	onSend      wait = "chan send"
+	onMutex     wait = "mutex"
+	onCondition wait = "Cond.Wait"
+	notFound    wait = "missing"
+	inSyscall   wait = "system call"
 )
 
 // waits maps parts of the names of library functions to the waits in them. The first match counts.
@@ -34,7 +35,7 @@ var waits = []struct {
 	{"raftsimPace", spinning}, // a lab's harness sleeps there only after thousands of quick turns of a loop
 	{"runtime.chansend", onSend}, {"runtime.chanrecv", "chan receive"}, {"runtime.selectgo", "select"},
 	{"runtime.block", "select"}, {"SemacquireMutex", onMutex}, {"SemacquireRWMutex", onMutex},
-	{"notifyListWait", "Cond.Wait"}, {"(*WaitGroup).Wait", "WaitGroup.Wait"}, {"time.Sleep", "sleep"},
+	{"notifyListWait", onCondition}, {"(*WaitGroup).Wait", "WaitGroup.Wait"}, {"time.Sleep", "sleep"},
 	{"runtime.netpollblock", "network wait"}, {"runtime.gopark", "waiting"},
 }
 
@@ -76,7 +77,10 @@ func (g *group) key() string {
 }
 
 // blocks reports whether the wait is one in which an idle goroutine does not usually rest.
-func (g *group) blocks() bool { return g.state == spinning || g.state == onSend || g.state == onMutex }
+func (g *group) blocks() bool { return g.active() || g.state == onMutex }
+
+// active reports whether the goroutine spins or sends, which it may do with a mutex held.
+func (g *group) active() bool { return g.state == spinning || g.state == onSend }
 
 // steadyGroups returns the groups of a node's goroutines that have not moved on in a series of samples.
 func steadyGroups(series []sample, node int) (groups []*group) {
@@ -143,8 +147,15 @@ func without(groups, usual []*group, counts func(g, like *group) bool) []*group 
 	for _, g := range usual {
 		byKey[g.key()] = append(byKey[g.key()], g)
 	}
+	deadlocked := map[raftdef.NodeID]bool{}
+	for _, g := range groups {
+		deadlocked[g.process.node] = deadlocked[g.process.node] || g.state == onMutex
+	}
 	return slices.DeleteFunc(groups, func(g *group) bool {
-		return g.state != onMutex && slices.ContainsFunc(byKey[g.key()], func(like *group) bool { return counts(g, like) })
+		if deadlocked[g.process.node] && g.blocks() { // another node may have blocked in the same way
+			return false
+		}
+		return slices.ContainsFunc(byKey[g.key()], func(like *group) bool { return counts(g, like) })
 	})
 }
 
@@ -179,7 +190,7 @@ func (s *samples) stuckGroups(onset *narrative.Onset) (stuck []*group) {
 
 // rank puts the waiters for a mutex after the goroutines that may hold it, and the stuck node before the others.
 func (g *group) rank(stuck raftdef.NodeID) int {
-	own, active := g.process.node == stuck, g.state == spinning || g.state == onSend
+	own, active := g.process.node == stuck, g.active()
 	return slices.Index([]bool{
 		own && active, active, g.state == notFound, own && g.state != onMutex, own, g.state == onMutex, true,
 	}, true)

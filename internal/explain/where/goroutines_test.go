@@ -58,3 +58,18 @@ func TestOnlyUnusualGoroutinesAreShown(t *testing.T) {
 		require.Equal(t, c.want, strings.ReplaceAll(strings.Join(lines, "; "), " (a.go:1)", ""), name)
 	}
 }
+
+func TestHolderOfAMutexMustFitTheSamples(t *testing.T) {
+	sender := &group{state: onSend}
+	sender.process, sender.Frames = &goProcess{node: 1}, []source.Frame{{Function: "applier"}}
+	q := &inquiry{holding: &passage{}, blocked: []*group{sender}, steady: []*group{sender}}
+	require.True(t, q.stillHolds(&Line{Function: "applier", Number: 5}))
+	require.False(t, q.stillHolds(&Line{Function: "broadcast", Number: 5}))
+	q.blocked, q.steady = nil, nil
+	require.True(t, q.stillHolds(&Line{Function: "broadcast", Number: 5}), "it has returned with the mutex")
+
+	waiter := &group{goroutine: sender.goroutine, state: onMutex}
+	always := func(_, _ *group) bool { return true }
+	require.Len(t, without([]*group{sender, waiter}, []*group{sender}, always), 2)
+	require.Empty(t, without([]*group{sender}, []*group{sender}, always))
+}

@@ -3,6 +3,8 @@ package where
 import (
 	"path"
 	"slices"
+
+	"raftsim/internal/linux/source"
 )
 
 // This file finds the goroutine that holds the mutex of a blocked node. A dump of all stacks cannot: the holder may
@@ -114,6 +116,9 @@ func holderOf(lines []Line, m mutex) (acquired, last *Line) {
 // addLockHolder adds the facts of the passage of findLockHolder, once that has its path.
 func (q *inquiry) addLockHolder() {
 	acquired, last := holderOf(q.holding.Lines, q.stuck)
+	if acquired != nil && !q.stillHolds(acquired) {
+		acquired, last = nil, nil
+	}
 	if last != nil {
 		q.acts = append(q.acts, fact{in: q.holding, line: *last, role: Holds, callers: 3})
 	}
@@ -122,6 +127,18 @@ func (q *inquiry) addLockHolder() {
 	} else {
 		q.addBlocked()
 	}
+}
+
+// stillHolds reports whether the samples agree that the call which acquired the mutex has kept it. The path may lack a
+// later acquisition, such as the return from Cond.Wait. So the call must still be on a stack, unless it has returned
+// without a deferred unlock and no goroutine that sends or spins could be the holder.
+func (q *inquiry) stillHolds(acquired *Line) bool {
+	within := func(f source.Frame) bool { return f.Function == acquired.Function && f.Number != acquired.Number }
+	if slices.ContainsFunc(q.steady, func(g *group) bool { return slices.ContainsFunc(g.Frames, within) }) {
+		return true
+	}
+	defersUnlock := func(l Line) bool { return l.Function == acquired.Function && l.read().defers && l.read().releases }
+	return !slices.ContainsFunc(q.holding.Lines, defersUnlock) && !slices.ContainsFunc(q.blocked, (*group).active)
 }
 
 // findStalledLock adds the lock before which a thread of the accused node was stalled, if the diagnosis blames that.

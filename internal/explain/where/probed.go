@@ -212,14 +212,10 @@ func (p *probed) selectVisits(candidates []candidate) {
 	for _, at := range p.earlierOperands() {
 		show(at, Assigns)
 	}
-	ranked := slices.Clone(candidates)
 	for len(s.chosen) < maxSelected && len(candidates) > 0 {
 		i := p.best(candidates, s.chosen)
 		show(candidates[i].at, "")
 		candidates = slices.Delete(candidates, i, i+1)
-	}
-	if len(s.chosen) > 0 {
-		s.mark(p.bestShown(ranked, s.chosen))
 	}
 	for _, in := range p.passages {
 		slices.SortFunc(in.shown, func(a, b Line) int { return cmp.Compare(a.visit, b.visit) })

@@ -135,20 +135,6 @@ func (p *probed) incidental(at int32) bool {
 	return false
 }
 
-// bestShown returns the statement that has panicked, or else the chosen line with the highest score.
-func (p *probed) bestShown(candidates []candidate, chosen []source.Line) source.Line {
-	best, score := chosen[0], 0
-	if len(p.facts) > 0 && p.facts[0].role == Panics {
-		return best
-	}
-	for _, c := range candidates {
-		if line := p.shownFor(c.at); c.score > score && slices.Contains(chosen, line) {
-			best, score = line, c.score
-		}
-	}
-	return best
-}
-
 func (p *probed) addWording(all []candidate, text string) {
 	lines, names := make([]string, len(all)), make([]string, len(p.Functions))
 	for i, f := range p.Functions {

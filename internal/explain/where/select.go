@@ -1,7 +1,6 @@
 package where
 
 import (
-	"cmp"
 	"slices"
 
 	"raftsim/internal/linux/source"
@@ -12,13 +11,16 @@ import (
 // maxSelected is the most lines that are shown by default. Assignments leave minContext of them to context.go.
 const maxSelected, minContext = 8, 2
 
+// directEvidence lists the roles that come from a stack frame or from a mutex that is still held.
+var directEvidence = []Role{Panics, Holds, isBlocked, spins}
+
 // selection holds the lines that are shown so far.
 type selection struct {
 	*findings
 	flows  map[*passage]*flow
 	chosen []source.Line
-	// mostRelevant is the best line without a role, if there is one.
-	mostRelevant source.Line
+	// marked is set once a line has Best.
+	marked bool
 }
 
 // selectLines fills in the lines that each passage shows by default, and moves the passage of the first act to the top.
@@ -49,7 +51,6 @@ func (f *findings) selectLines() {
 		f.passages = slices.DeleteFunc(f.passages, func(p *passage) bool { return p == first.in })
 		f.passages = slices.Insert(f.passages, 0, first.in)
 	}
-	s.markBest()
 }
 
 // showAssignments shows those of the topic's state, and the reasons for the main fact.
@@ -97,57 +98,16 @@ func (s *selection) fill() {
 	s.addContext()
 }
 
-// markBest marks the deciding line, or else the most relevant one.
-func (s *selection) markBest() {
-	if len(s.chosen) == 0 {
-		return
-	}
-	best := cmp.Or(s.mostRelevant, s.chosen[0])
-	if line := s.decidingLine(); line != nil && slices.Contains(s.chosen, line.position()) {
-		best = line.position()
-	}
-	s.mark(best)
-}
-
-// decidingLine returns the main fact, or its condition if the fact itself is an ordinary part of Raft, or nil.
-func (s *selection) decidingLine() *Line {
-	main := s.mainFact()
-	if main == nil {
-		return nil
-	}
-	message := main.message || main.role == Replies
-	ordinary := message || main.role == Assigns && !main.main && !s.about.recovers
-	switch condition := s.flows[main.in].conditionOf(main); {
-	case ordinary && s.about.turnsOn(condition):
-		return condition.line
-	case message:
-		return nil
-	case main.role == Assigns && main.line.inSetter():
-		return main.line.stack()[main.callerDepth()]
-	}
-	return &main.line
-}
-
-// mark sets Best in a line that is shown.
-func (s *selection) mark(best source.Line) {
-	for _, p := range s.passages {
-		for _, lines := range [][]Line{p.shown, p.Lines} {
-			for i := range lines {
-				lines[i].Best = lines[i].Selected && lines[i].position() == best
-			}
-		}
-	}
-}
-
 // show adds a line if there is space and it is not shown yet, and reports whether it did.
 func (s *selection) show(p *passage, line Line, role Role) bool {
 	if len(s.chosen) == maxSelected || slices.Contains(s.chosen, line.position()) {
 		return false
 	}
-	line.Selected, line.Role = true, role
+	line.Selected, line.Role, line.Best = true, role, !s.marked && slices.Contains(directEvidence, role)
+	s.marked = s.marked || line.Best
 	s.chosen, p.shown = append(s.chosen, line.position()), append(p.shown, line)
 	if ran := s.flows[p].known[line.position()]; ran != nil {
-		ran.line.Selected, ran.line.Role = true, role
+		ran.line.Selected, ran.line.Role, ran.line.Best = true, role, line.Best
 	}
 	return true
 }

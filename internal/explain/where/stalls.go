@@ -119,6 +119,7 @@ func (q *inquiry) ofStuckProgram(d *narrative.Diagnosis, focus []*step) *Report 
 		q.blocked = slices.DeleteFunc(slices.Clone(groups), func(g *group) bool {
 			return g.process.node != node || g.state == notFound
 		})
+		q.steady = steadyGroups(sampled.during, int(node))
 		first := q.all.lastUntil(q.all.Events[end].At-longestSilentStep) + 1
 		stuck := &step{kind: kind{activity: leading}, node: node, first: first, last: end}
 		stuck.title = node.String() + " was stuck"
@@ -133,8 +134,11 @@ func (q *inquiry) ofStuckProgram(d *narrative.Diagnosis, focus []*step) *Report 
 	if len(report.Steps) == 0 {
 		report.Missing = cmp.Or(report.Missing, "the node is blocked")
 	}
+	if d.Class == narrative.SlowApply { // an applier that is never woken waits where an idle one does
+		groups = append(groups, sampled.appliers(q.all.onset.Node, groups)...)
+	}
 	report.Waiting = describeGroups(groups, q.finder)
-	report.waitingTitle = fmt.Sprintf("goroutines in all %d samples from %s to %s, without those of a healthy node",
+	report.waitingTitle = fmt.Sprintf("goroutines that stay in one place in all %d samples from %s to %s",
 		samplesPerPeriod, words.Duration(sampled.from), words.Duration(sampled.to))
 	return report
 }
@@ -156,4 +160,13 @@ func (q *inquiry) awaitedMutexes() (fields []string) {
 		}
 	}
 	return fields
+}
+
+// appliers returns the goroutines of a node that wait for a signal, or in a function named after applying, unless they
+// are listed already.
+func (s *samples) appliers(node raftdef.NodeID, listed []*group) []*group {
+	return slices.DeleteFunc(steadyGroups(s.during, int(node)), func(g *group) bool {
+		return g.state != onCondition && mentions(g.Frames[0].Function, applyTopic.names) == 0 ||
+			slices.ContainsFunc(listed, func(other *group) bool { return other.key() == g.key() })
+	})
 }

@@ -141,7 +141,7 @@ var topics = []topic{
 		decided: lastHandled(wire.VoteReply), stalled: lastWin, revealsLater: true,
 	},
 	{
-		rules:   []string{words.BacksUp},
+		rules:   []string{words.BacksUp, words.Replicates},
 		state:   []string{"next", "conflict", "hint", "xterm", "xindex", "xlen"},
 		names:   []string{"next", "conflict", "reject", "success", "match", "error"},
 		stalled: lastRefusal(wire.Append), watched: []variable{nextState}, inputs: true, catchesUp: true,

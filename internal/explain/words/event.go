@@ -5,6 +5,7 @@ package words
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -268,6 +269,9 @@ func Message(sent sim.Message) string {
 		}
 		return "a heartbeat"
 	case raftdef.MsgAppendReply:
+		if !m.AppendReply.Success {
+			return "a rejection"
+		}
 		return "an acknowledgement"
 	}
 	return m.Name()
@@ -350,6 +354,18 @@ func Groups(groups [][]raftdef.NodeID) string {
 		all = append(all, List(g))
 	}
 	return strings.Join(all, " | ")
+}
+
+// Among limits groups to the nodes that are present. A group without any stays as it is, and so do clients.
+func Among(groups [][]raftdef.NodeID, present func(raftdef.NodeID) bool) [][]raftdef.NodeID {
+	absent := func(id raftdef.NodeID) bool { return id != raftdef.None && id <= sim.MaxNodes && !present(id) }
+	groups = slices.Clone(groups)
+	for i, g := range groups {
+		if rest := slices.DeleteFunc(slices.Clone(g), absent); len(rest) > 0 {
+			groups[i] = rest
+		}
+	}
+	return groups
 }
 
 // Clock describes a clock change.

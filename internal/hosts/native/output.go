@@ -153,14 +153,25 @@ type ExitError struct {
 // timestamp is removed from messages, so that equal crashes compare equal.
 var timestamp = regexp.MustCompile(`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d[.,\d]*Z? *`)
 
-func (e *ExitError) Error() string {
-	cause, _ := e.Output.excerpt()
+// harnessPrefix starts the lines that raftsim's harness prints within a lab's program.
+const harnessPrefix = "[lab] "
+
+// ownOutput returns the output without those lines.
+func (e *ExitError) ownOutput() *Tail {
+	ofHarness := func(line string) bool { return strings.HasPrefix(line, harnessPrefix) }
+	return &Tail{lines: slices.DeleteFunc(slices.Clone(e.Output.lines), ofHarness)}
+}
+
+func (e *ExitError) Error() string { return e.quoting(e.ownOutput()) }
+
+func (e *ExitError) quoting(output *Tail) string {
+	cause, _ := output.excerpt()
 	cause = cmp.Or(timestamp.ReplaceAllString(cause, ""), "no output")
 	return fmt.Sprintf("%s %s: %.300s", e.Program, describeExit(e.Exit), cause)
 }
 
 // Stack returns the program's last output.
-func (e *ExitError) Stack() string { return e.Output.String() }
+func (e *ExitError) Stack() string { return e.ownOutput().String() }
 
 func describeExit(e kernel.Exit) string {
 	if e.Signal != 0 {

@@ -17,5 +17,5 @@ func (e *ExitError) ReleasedError() string {
 	} else if len(lines) > 0 {
 		quoted.Add(lines[len(lines)-1])
 	}
-	return (&ExitError{e.Program, e.Exit, quoted}).Error()
+	return e.quoting(quoted)
 }

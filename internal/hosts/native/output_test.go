@@ -57,3 +57,11 @@ func TestTailShowsTheLinesBeforeUsageText(t *testing.T) {
 		require.True(t, tail.Contains(regexp.MustCompile(want)), want)
 	}
 }
+
+func TestExitDoesNotQuoteTheHarness(t *testing.T) {
+	exit := &ExitError{"lab", kernel.Exit{Code: 1}, &Tail{}}
+	exit.Output.Add("[lab] applied 1")
+	require.EqualError(t, exit, "lab exited with code 1: no output")
+	require.Empty(t, exit.Stack())
+	require.Equal(t, "lab exited with code 1: [lab] applied 1", exit.ReleasedError())
+}

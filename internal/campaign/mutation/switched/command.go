@@ -39,6 +39,9 @@ func Command(ctx context.Context, c *mutation.Checkout) (string, error) {
 		Variable, EditVariable)
 	files["raft/replica/raftsim_edit.go"] = fmt.Appendf(nil,
 		"package replica\nimport \"os\"\nvar _raftsimEdited = os.Getenv(%q) == %q\n", EditVariable, Edited)
+	files["cmd/raftsim/raftsim_statements.go"] = fmt.Appendf(nil,
+		"package main\nimport (\"os\"; %q)\nfunc init() { statements.Serve(os.Getenv(%q)) }\n",
+		"raftsim/internal/campaign/mutation/statements", Variable)
 	return c.BuildFiles(ctx, "switched", files)
 }
 

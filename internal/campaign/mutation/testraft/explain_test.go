@@ -51,7 +51,7 @@ var explanations = []explained{
 	{"rejection-keeps-timer", rule.Heartbeats, failure.RuleResetTimer, "after it rejected an append"},
 	{"vote-keeps-timer", rule.Heartbeats, "restarts its election timer when it grants a vote", ""},
 	{"leader-times-out", rule.Heartbeats, "only followers and candidates time out", ""},
-	{"deposed-without-timer", "failover", "", `(?s)reported no new election.*timers and threads of n\d`},
+	{"deposed-without-timer", "failover", "", `(?s)reported no new election.*a restart of n\d: a leader is`},
 
 	{"deposed-keeps-role", rule.HigherTerm, failure.RuleAdoptTerm, ""},
 	{"append-term-ignored", rule.HigherTerm, failure.RuleAdoptTerm, ""},
@@ -71,7 +71,7 @@ var explanations = []explained{
 	{"suffix-kept", rule.PreviousEntry, failure.RuleKeepMatching, ""},
 	{"heartbeat-moves-match", rule.LateReplies, failure.RuleMajorityCopies, ""},
 	{"conflict-kept", rule.PreviousEntry, words.Conflicts, ""},
-	{"no-backtracking", rule.UpToDate, "", `(?s)rejected \d+ appends.*the last \d+, .* prev index.*nothing helps`},
+	{"no-backtracking", rule.UpToDate, "", `(?s)rejected \d+ appends.*the last \d+, .* prev index.*does not catch up`},
 	{"reject-by-error", rule.UpToDate, "", "log does not match"},
 	{"late-reply-moves-match", rule.LateReplies, failure.RuleMajorityCopies, ""},
 	{"replies-add-up", rule.LateReplies, failure.RuleMajorityCopies, ""},
@@ -172,11 +172,14 @@ func explain(t *testing.T, file string, want explained) scenarios.Explanation {
 
 // load returns the scenario that shows the bug.
 func (e explained) load(t *testing.T) scenarios.File {
-	name := e.scenario
-	if !strings.Contains(name, "/") {
-		name = "rules/" + name
-	}
-	f, err := scenarios.Load(name)
+	f, err := scenarios.Load(e.path())
 	require.NoError(t, err)
 	return f
+}
+
+func (e explained) path() string {
+	if strings.Contains(e.scenario, "/") {
+		return e.scenario
+	}
+	return "rules/" + e.scenario
 }

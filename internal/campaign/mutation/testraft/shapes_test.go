@@ -18,12 +18,16 @@ import (
 
 // unequalOptions opens the test Raft with the scenario's snapshot threshold, and with calls that time out.
 func unequalOptions(t *testing.T, flags ...string) scenarios.Options {
+	return withFlags(t, unequalServer(t), append(flags, "-quirk=short-deadlines")...)
+}
+
+func unequalServer(t *testing.T) string {
 	file := buildServer(t)
 	text, err := os.ReadFile(file)
 	require.NoError(t, err)
 	edited := strings.Replace(string(text), "-dir,", `-snapshot-every, "{snapshot_every}", -dir,`, 1)
 	require.NoError(t, os.WriteFile(file, []byte(edited), 0o600))
-	return withFlags(t, file, append(flags, "-quirk=short-deadlines")...)
+	return file
 }
 
 func TestShapesRevealBugs(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	explainer "raftsim/internal/explain"
 	"raftsim/internal/explain/where"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/linux/source"
@@ -34,9 +35,9 @@ var whereSample = []string{
 
 // whereFacts holds patterns for the lines with roles.
 var whereFacts = map[string]string{
-	"no-dir-sync":  `^where: a power failure undid the rename .*\n> lost .*os.Rename.*\n +caller .*replaceBytes`,
-	"vote-cleared": `^where: .*\n +reply .*VoteGranted: true(?s:.*)> set .*n.votedFor = "".*\n +branch .*n.votedFor != ""`,
-	"half-wins":    `^where: .*\n +set .*n.role.*\n +caller .*becomeLeader.*\n> branch .*needed`,
+	"no-dir-sync":  `^where: a power failure undid the rename .*\n +lost .*os.Rename.*\n +caller .*replaceBytes`,
+	"vote-cleared": `^where: .*\n +reply .*VoteGranted: true(?s:.*) set .*n.votedFor = "".*\n +branch .*n.votedFor != ""`,
+	"half-wins":    `^where: .*\n +set .*n.role.*\n +caller .*becomeLeader.*\n +branch .*needed`,
 }
 
 // faultyLines returns the lines of each bug: those that test its switch, and the branches that the switch turns on.
@@ -103,7 +104,7 @@ func whereOf(t *testing.T, file string, want explained) *where.Report {
 		if r := f.Run(seed, o); r.Verdict == scenarios.Violation {
 			replay := f.Again(&r, o)
 			replay.SourceDirs = []string{filepath.Dir(file)}
-			x := replay.Explain()
+			x := explainer.Account(replay.Replay)
 			t.Log(x.Summary)
 			return replay.Where(&x)
 		}
@@ -136,6 +137,8 @@ func TestWhereShowsTheFaultyLine(t *testing.T) {
 				for _, step := range report.Steps {
 					for _, l := range step.Shown(whole) {
 						count++
+						require.True(t, !l.Best || slices.Contains([]where.Role{where.Panics, where.Holds, "blocked", "spin"}, l.Role),
+							"a mark without direct evidence: %s", l.Text)
 						require.False(t, *allBugs && switchUse.MatchString(l.Text), l.Text)
 						found = found || slices.Contains(faulty[want.bug], source.Line{File: path.Base(l.File), Number: l.Number})
 					}
@@ -180,7 +183,7 @@ timeline:
 	o := scenarios.Options{Subject: under}
 	for seed := range nativetest.Seeds(t) {
 		replay := f.Again(new(f.Run(seed, o)), o)
-		require.Regexp(t, `^where: .*\n> failed .*f.Write.*\n +caller .*replaceBytes.*\n +caller .*replaceFile`,
+		require.Regexp(t, `^where: .*\n +failed .*f.Write.*\n +caller .*replaceBytes.*\n +caller .*replaceFile`,
 			replay.Where(new(replay.Explain())).Text(false))
 	}
 }
@@ -194,7 +197,7 @@ func TestWhereBeginsWithTheFailedSync(t *testing.T) {
 	require.NoError(t, err)
 	for seed := range nativetest.Seeds(t) {
 		replay := f.Again(new(f.Run(seed, o)), o)
-		require.Regexp(t, `^where: n.'s sync of /node/journal failed .*\n> failed .*err = f.Sync.*\n +caller `,
+		require.Regexp(t, `^where: n.'s sync of /node/journal failed .*\n +failed .*err = f.Sync.*\n +caller `,
 			replay.Where(new(replay.Explain())).Text(false))
 	}
 }

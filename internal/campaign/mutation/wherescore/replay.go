@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/campaign/rebuild"
 	"raftsim/internal/explain"
 	"raftsim/internal/explain/gotrace"
+	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/where"
 	"raftsim/internal/linux/source"
 	"raftsim/internal/model/script"
@@ -28,8 +29,6 @@ type score struct {
 	// Shown and InPath report a line near the edit, by default and with --source. Lines counts the default's lines.
 	Shown, InPath bool
 	Lines         int
-	// Best reports that the marked line is near the edit.
-	Best bool
 }
 
 // raftOf returns the packages of the built-in Raft, with some edits.
@@ -69,7 +68,7 @@ func replay(ctx context.Context, c *mutation.Checkout, name string) error {
 		program, _, err := raftOf(c.Root, edits).Instrument(ctx)
 		return program, gotrace.Record(&q, sc, builtin.AsDefault(o)), err
 	})
-	x := again.Explain()
+	x := explain.Account(again.Replay)
 	report := again.Where(&x)
 	s := score{Failure: r.ID, Text: fmt.Sprintf("edited: %v\n%s\n%s\n%s", edited, x.Summary, x.Rule, report.Text(false))}
 	isNear := func(l where.Line) bool {
@@ -78,8 +77,7 @@ func replay(ctx context.Context, c *mutation.Checkout, name string) error {
 		})
 	}
 	for _, step := range report.Steps {
-		s.Shown = s.Shown || slices.ContainsFunc(step.Shown(false), isNear)
-		s.Best = s.Best || slices.ContainsFunc(step.Shown(false), func(l where.Line) bool { return l.Best && isNear(l) })
+		s.Shown = s.Shown || !narrative.BlamesScenario(&x.Diagnosis) && slices.ContainsFunc(step.Shown(false), isNear)
 		s.InPath = s.InPath || slices.ContainsFunc(step.Shown(true), isNear)
 		s.Lines += len(step.Shown(false))
 	}

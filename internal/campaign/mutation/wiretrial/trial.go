@@ -8,6 +8,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/builtin"
+	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate"
 	"raftsim/internal/generate/cases"
@@ -105,7 +106,7 @@ func (t Trial) Run(seed uint64) (Outcome, error) {
 	options.Each = func(r *verdict.Run, _ *sim.Event) {
 		if o == nil {
 			o = newObserver(r.World(), scenario, t)
-			r.Watch().Mirror = o
+			observe.AddMirror(r.Watch(), o)
 		}
 	}
 	result := verdict.Scenario("generated", scenario, seed, builtin.AsDefault(options), nil)

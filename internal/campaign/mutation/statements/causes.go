@@ -1,0 +1,298 @@
+package statements
+
+import (
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/wire"
+	"raftsim/raft/raftdef"
+	"raftsim/sim"
+)
+
+// causeStatements cite single facts from earlier in the run.
+var causeStatements = []statement{
+	{`the election timeout of {nodes} could run until {t}`, func(s *scope, a args) bool {
+		return a[1]+precision >= s.at && each(a[0], func(node int64) bool {
+			return s.stateAt(node, s.at-1).role == raftdef.Follower || s.stateAt(node, s.at-1).at < a[1]
+		})
+	}},
+	{`{n} (?:sent |sent it as |sent it again as )?entry {d}(?: in term| and ` +
+		`then|$)(?: {d})?`, func(s *scope, a args) bool {
+		return s.sent.link(a[0], 0, wire.Append).covering(a[1]).some(func(m *message) bool {
+			return m.Index < a[1] && (a[2] == 0 || m.Term == a[2])
+		})
+	}},
+	{`{n} keeps sending {n} appends with (.*), which fits no log`, func(s *scope, a args) bool {
+		return s.sent.link(a[0], a[1], wire.Append).some(func(m *message) bool {
+			return m.Flaw.Kind != 0 && m.Flaw.String() == s.words[2]
+		})
+	}},
+	{`a late rejection of its append of term {d}`, func(s *scope, a args) bool {
+		return s.arrived.link(0, int64(s.Result.Fields.Leader), wire.AppendReply).no().term(a[0]).exist()
+	}},
+	{`{n} had sent it an append with previous index {d} and previous term 0`, func(s *scope, a args) bool {
+		return s.arrived.link(a[0], 0, wire.Append).some(func(m *message) bool { return m.Index == a[1] && m.LogTerm == 0 })
+	}},
+	{`during which {n} had moved on to term {d}`, func(s *scope, a args) bool {
+		return s.sent.link(a[0], 0).term(a[1]).exist()
+	}},
+	{`{n} had restarted and voted for {n}, {t} after its last reply to {n}`, func(s *scope, a args) bool {
+		return s.sent.link(a[0], a[1], wire.VoteReply).yes().some(func(m *message) bool {
+			return s.sent.link(a[0], a[3], replies...).within(m.at-a[2]-precision, m.at-a[2]).exist()
+		})
+	}},
+	{`{n} stepped down at {t}, {t} after it had last heard from a majority`, func(s *scope, a args) bool {
+		heard := s.arrived.link(0, a[0])
+		return s.resigned(a[0], a[1]) && !s.majority(heard.inside(a[1]-a[2]+precision, a[1]).senders()|1<<a[0], a[1]) &&
+			s.majority(heard.within(a[1]-a[2]-precision, a[1]).senders()|1<<a[0], a[1])
+	}},
+	{`{n}'s term {d} deposed the leader {n} at {t}`, func(s *scope, a args) bool {
+		return s.resigned(a[2], a[3]) && s.arrived.link(a[0], a[2]).term(a[1]).within(0, a[3]).exist()
+	}},
+	{`{t} on {n}(?:,| and) `, func(s *scope, a args) bool {
+		syncs := s.happened(sim.EventSync, a[1], 0, s.to)
+		return s.id != 0 || !strings.Contains(s.line, "last syncs") ||
+			slices.ContainsFunc(syncs, func(e event) bool { return near(e.at-s.timeOf(e.cause), a[0]) })
+	}},
+	{`{n} has acknowledged entry {d} and received commit index {d}, but has not applied ` +
+		`entry {d}`, func(s *scope, a args) bool {
+		return s.sent.link(a[0], 0, replies...).yes().ending(a[1]).exist() && int64(s.Result.Fields.Applied) == a[3]-1 &&
+			s.arrived.link(0, a[0], appends...).some(func(m *message) bool { return m.Commit == a[2] })
+	}},
+	{`{n} has not applied all the entries`, func(s *scope, a args) bool {
+		return s.is(a[0], func(n state) bool { return n.applied < n.commit })
+	}},
+	{`{n} does not commit entry {d} of its term {d}(?:.* first uncommitted ` +
+		`entry, {d},)?`, func(s *scope, a args) bool {
+		n := s.stateAt(a[0], s.at)
+		return n.commit < a[1] && s.held(a[0], a[1], a[2]) && s.acknowledged(a[0], a[1]) && (a[3] == 0 || a[3] == n.commit+1)
+	}},
+	{`the leader {n} cannot reach {n}`, func(s *scope, a args) bool {
+		return !has(s.connected(a[0], s.at-1), a[1]) || !s.arrived.link(a[1], a[0]).inside(s.at-s.timeouts[0], s.at).exist()
+	}},
+	{`the last leader was {n}, in term {d}`, func(s *scope, a args) bool {
+		return s.led(a[0], a[1])
+	}},
+	{`the leader of term {d} did not last`, func(s *scope, a args) bool {
+		return s.terms(raftdef.Leader, 0, s.to)[a[0]] != 0
+	}},
+	{`the latest leader, {n}, was elected only at {t}`, func(s *scope, a args) bool {
+		return has(s.terms(raftdef.Leader, a[1], a[1])[s.stateAt(a[0], s.to-1).term], a[0])
+	}},
+	{`the first election started only at {t} \({n}, term {d}\)`, func(s *scope, a args) bool {
+		return has(s.terms(raftdef.Candidate, a[0], a[0])[a[2]], a[1])
+	}},
+	{`{nodes} (?:campaigned but did not receive enough votes|cannot win with an ` +
+		`out-of-date log)`, func(s *scope, a args) bool {
+		before := *s
+		before.at -= precision // the vote that ends the period is too late
+		return each(a[0], func(node int64) bool {
+			campaign := last(filter(s.states[node], func(n state) bool {
+				return n.at <= s.to && (n.role == raftdef.Candidate || n.role == raftdef.PreCandidate)
+			}))
+			return campaign.role == raftdef.PreCandidate || campaign.up && !s.majority(before.votes(node, campaign.term), s.to)
+		})
+	}},
+	{`in term {d}, {n} had the votes of {nodes}`, func(s *scope, a args) bool {
+		return s.votes(a[1], a[0]) == a[2]
+	}},
+	{`{n} keeps asking for votes in term {d}`, func(s *scope, a args) bool {
+		return s.sent.link(a[0], 0, wire.Vote).term(a[1]).exist() && s.stateAt(a[0], s.to).term == a[1]
+	}},
+	{`{nodes} ignored {n}'s vote request for term {d}`, func(s *scope, a args) bool {
+		return s.votes(a[1], a[2])&a[0] == 0 &&
+			each(a[0], func(node int64) bool { return s.arrived.link(a[1], node, wire.Vote).term(a[2]).exist() })
+	}},
+	{`{nodes} gave {n} no pre-vote`, func(s *scope, a args) bool {
+		return each(a[0], func(node int64) bool {
+			return len(s.arrived.link(a[1], node, wire.PreVote)) > len(s.sent.link(node, a[1], wire.PreVoteReply).yes())
+		})
+	}},
+	{`had heard from its leader {n} (?:only )?{t} (?:earlier|before)`, func(s *scope, a args) bool {
+		return s.arrived.link(a[0], 0, appends...).some(func(heard *message) bool {
+			later := s.events[len(filter(s.events, func(e event) bool { return e.at < heard.at+a[1]-precision })):]
+			return len(later) > 0 && near(later[0].at, heard.at+a[1])
+		})
+	}},
+	{`(?:it still led|and last led|as leader of|after leading) term {d}(?: with a log that reached ` +
+		`index {d})?`, func(s *scope, a args) bool {
+		return those(everyNode, func(node int64) bool {
+			return s.led(node, a[0]) && s.ever(node, func(n state) bool { return n.term == a[0] && n.last >= a[1] })
+		}) != 0
+	}},
+	{`it had received {n}'s vote {d} times`, func(s *scope, a args) bool {
+		return len(s.arrived.link(a[0], s.subject, wire.VoteReply).yes().term(int64(s.Result.Fields.Term))) == int(a[1])
+	}},
+	{`(?:also received {n}'s|counts a) vote from term {d}`, func(s *scope, a args) bool {
+		return s.arrived.link(a[0], s.subject, wire.VoteReply).yes().term(a[1]).exist()
+	}},
+	{`{n} had sent no RequestVote in that term`, func(s *scope, a args) bool {
+		return !s.sent.link(a[0], 0, wire.Vote).term(int64(s.Result.Fields.Term)).exist()
+	}},
+	{`{n} did not wait for any vote`, func(s *scope, a args) bool {
+		return size(s.votes(a[0], int64(s.Result.Fields.Term))) == 1
+	}},
+	{`{n} votes for {n} in term {d}, and after a restart for {n} too`, func(s *scope, a args) bool {
+		voted := func(node int64) bool {
+			return s.sent.link(a[0], node, wire.VoteReply).term(a[2]).yes().exist() ||
+				node == a[0] && s.sent.link(node, 0, wire.Vote).term(a[2]).exist()
+		}
+		return voted(a[1]) && voted(a[3])
+	}},
+	{`{n} carries its vote for {n} from term {d} over into term {d}`, func(s *scope, a args) bool {
+		return s.changes(a[0], func(was, is state) bool {
+			return was.term == a[2] && is.term == a[3] && was.vote == a[1] && is.vote == a[1]
+		}) != nil
+	}},
+	{`{n} (?:is in|leads) term {d},? but (?:accepts a message from|grants) {n}(?:, leader|'s vote request) of ` +
+		`term {d}`, func(s *scope, a args) bool {
+		return s.arrived.link(a[2], a[0]).term(a[3]).some(func(m *message) bool { return s.stateAt(a[0], m.at-1).term == a[1] })
+	}},
+	{`{n} grants {n} a vote in term {d}, but has that vote neither in memory ` +
+		`nor on disk`, func(s *scope, a args) bool {
+		return s.sent.link(a[0], a[1], wire.VoteReply).term(a[2]).yes().exist() && last(s.states[a[0]]).vote != a[1]
+	}},
+	{`it acknowledges the entries up to {d}`, func(s *scope, a args) bool {
+		return s.sent.link(s.subject, 0, replies...).yes().ending(a[0]).exist()
+	}},
+	{`it has not written that entry at all`, func(s *scope, _ args) bool {
+		return last(s.states[s.subject]).last < int64(s.Result.Fields.Index)
+	}},
+	{`it is not one of those voters`, func(s *scope, _ args) bool {
+		return !slices.Contains(s.Result.Fields.Voters, s.Result.Fields.Node)
+	}},
+	{`{n} answers a message that {n} sent in term {d} with term {d} and echoes its ` +
+		`round {d}`, func(s *scope, a args) bool {
+		return s.arrived.link(a[1], a[0]).term(a[2]).some(func(m *message) bool { return int64(m.raw.Append.Round) == a[4] }) &&
+			s.sent.link(a[0], a[1]).term(a[3]).some(func(m *message) bool { return int64(m.raw.AppendReply.Round) == a[4] })
+	}},
+	{`{n} answers client {d} as if its request had been committed as entry {d}`, func(s *scope, a args) bool {
+		return slices.ContainsFunc(s.happened(sim.EventRequest, a[0], 0, s.at), func(e event) bool {
+			return e.client == a[1] && s.stateAt(a[0], e.at).last == a[2]
+		})
+	}},
+	{`The request of client {d} to .* was applied twice: as entry {d} and as ` +
+		`entry {d}`, func(s *scope, a args) bool {
+		return a[1] == int64(s.Result.Fields.OtherIndex) && a[2] == int64(s.Result.Fields.Index)
+	}},
+	{`{n}, leader of term {d}, overwrites its own entry {d} of term {d}`, func(s *scope, a args) bool {
+		return s.led(a[0], a[1]) && s.held(a[0], a[2], a[3]) && s.held(a[0], a[2], a[1])
+	}},
+	{`from the overwritten entry {d}: the latest configuration in its log is ` +
+		`entry {d}`, func(s *scope, a args) bool {
+		return last(s.states[s.subject]).configuration == a[0] && a[1] == int64(s.Result.Fields.Index)
+	}},
+	{`entry {d}, which held its previous configuration`, func(s *scope, a args) bool {
+		return s.ever(s.subject, func(n state) bool { return n.configuration == a[0] })
+	}},
+	{`it kept no entry after index {d}`, func(s *scope, a args) bool {
+		return last(s.states[s.subject]).last == a[0]
+	}},
+	{`none of its own messages has carried term {d}`, func(s *scope, a args) bool {
+		return !s.sent.link(s.subject, 0).some(func(m *message) bool {
+			return m.Term == a[0] && m.Kind != wire.PreVote && m.Kind != wire.PreVoteReply
+		})
+	}},
+	{`the acknowledgement from {n} has term {d}, so it does not count`, func(s *scope, a args) bool {
+		return s.arrived.link(a[0], s.subject, replies...).term(a[1]).exist()
+	}},
+	{`late replies from {nodes}, to appends of term {d}`, func(s *scope, a args) bool {
+		return s.arrived.link(0, s.subject, replies...).term(a[1]).senders()&a[0] != 0
+	}},
+	{`the replies from {nodes} covered its log only up to index {d}`, func(s *scope, a args) bool {
+		accepted := s.arrived.link(0, s.subject, replies...).term(int64(s.Result.Fields.Term)).yes()
+		return accepted.ending(a[1]).senders()&a[0] != 0 && accepted.covering(a[1]+1).senders()&a[0] == 0
+	}},
+	{`in term {d}, (?:only {nodes}|no follower) had acknowledged it`, func(s *scope, a args) bool {
+		accepted := s.arrived.link(0, s.subject, replies...).term(a[0]).yes().covering(int64(s.Result.Fields.Index))
+		return accepted.senders() == a[1]&^(1<<s.subject)
+	}},
+	{`{n} had acknowledged that index for an append of term {d}`, func(s *scope, a args) bool {
+		return s.arrived.link(a[0], s.subject, replies...).term(a[1]).yes().covering(int64(s.Result.Fields.Index)).exist()
+	}},
+	{`a majority had the entry, but it is of term {d}, and {n} leads term {d}`, func(s *scope, a args) bool {
+		return s.held(a[1], int64(s.Result.Fields.Index), a[0]) && s.led(a[1], a[2])
+	}},
+	{`(?:an entry of|that entry of|its own is of) term {d}(?: had replaced| in its log| at that ` +
+		`index|$)`, func(s *scope, a args) bool {
+		return s.held(s.subject, int64(s.Result.Fields.Index), a[0])
+	}},
+	{`it had accepted entry {d} from {n}, leader of term {d}`, func(s *scope, a args) bool {
+		return s.sent.link(s.subject, a[1], replies...).term(a[2]).yes().covering(a[0]).exist()
+	}},
+	{`it had accepted an append that follows entry {d} of term {d}`, func(s *scope, a args) bool {
+		return s.sent.link(s.subject, 0, replies...).yes().some(func(m *message) bool {
+			return m.asked.Index == a[0] && m.asked.LogTerm == a[1]
+		})
+	}},
+	{`it had received commit index {d} in an append that covers its log only up to ` +
+		`index {d}`, func(s *scope, a args) bool {
+		return s.arrived.link(0, s.subject, appends...).ending(a[1]).some(func(m *message) bool { return m.Commit == a[0] })
+	}},
+	{`(?:lacks|log ends at {place}, although it acknowledged) entry {d}(?:, which it acknowledged)? in ` +
+		`term {d}`, func(s *scope, a args) bool {
+		return s.sent.link(s.subject, 0, replies...).term(a[3]).yes().covering(a[2]).exist() &&
+			(a[0] == 0 || last(s.states[s.subject]).last == a[0])
+	}},
+	{`it has sent no request to {nodes} in this term`, func(s *scope, a args) bool {
+		requests := s.sent.link(s.subject, 0, slices.Concat(leading, campaigns)...).term(last(s.states[s.subject]).term)
+		return !requests.some(func(m *message) bool { return has(a[0], int64(m.To)) })
+	}},
+	{`make a majority only with the non-voters? {nodes}`, func(s *scope, a args) bool {
+		return s.votersAt(s.at).incoming&a[0] == 0
+	}},
+	{`{n} answered as a (\S+) in term {d}(?: while {n} led term {d})?`, func(s *scope, a args) bool {
+		return s.ever(a[0], func(n state) bool { return n.role.String() == s.words[1] && n.term == a[2] }) &&
+			(a[3] == 0 || s.led(a[3], a[4]))
+	}},
+	{`{n} received the .* answered after it had accepted entries of term {d}`, func(s *scope, a args) bool {
+		return s.ever(a[0], func(n state) bool { return n.lastTerm == a[1] })
+	}},
+	{`{n} installed a snapshot from {n} at {t}`, func(s *scope, a args) bool {
+		return s.arrived.link(a[1], a[0], wire.Snapshot).within(a[2], a[2]).exist()
+	}},
+	{`restart(?:ed)? at {t}(?:, its entry {d} was of term {d})?`, func(s *scope, a args) bool {
+		return s.happened(sim.EventBoot, 0, a[0], a[0]) != nil && (a[1] == 0 || s.held(s.subject, a[1], a[2]))
+	}},
+	{`^at {t}, {n} lost (.*)`, func(s *scope, a args) bool {
+		return s.happened(sim.EventCrash, a[1], a[0], a[0]) != nil && s.lost(a[1], s.words[2])
+	}},
+	{`a power failure had undone (.*)`, func(s *scope, _ args) bool {
+		return s.lost(s.subject, s.words[0])
+	}},
+	{`(the restart lost nothing that it had written to its files|that also happens if the restart loses no ` +
+		`write), so that state was never saved, has been cleared, or is not read back`, func(s *scope, _ args) bool {
+		crash := last(s.happened(sim.EventCrash, s.subject, 0, s.at))
+		return strings.HasPrefix(s.words[0], "that") || !slices.ContainsFunc(s.losses, func(p sim.PowerFailure) bool {
+			return int64(p.Node) == s.subject && int64(p.At) == crash.at
+		})
+	}},
+	{`client {d} (?:found no value for|read (\S+) from) (\S+) (?:again )?after client {d}(?:'s \w+(?: of ` +
+		`(\S+))? was acknowledged| had read ([^\s,]+))`, func(s *scope, a args) bool {
+		return s.readFollows(a)
+	}},
+}
+
+// resigned reports whether a node has stopped leading at a time.
+func (t *Trace) resigned(node, at int64) bool {
+	return t.changes(node, func(was, is state) bool {
+		return was.role == raftdef.Leader && is.role != raftdef.Leader && near(is.at, at)
+	}) != nil
+}
+
+// readFollows reports whether the history has a read that began after another operation had returned.
+func (s *scope) readFollows(a args) bool {
+	shows := func(value, printed string) bool {
+		start, cut := strings.CutSuffix(printed, "…")
+		return value == printed || cut && strings.HasPrefix(value, start) || value == "" && printed == "nothing"
+	}
+	ops := filter(s.Result.History.Operations(), func(o checker.Operation) bool { return o.Key == s.words[2] })
+	return slices.ContainsFunc(ops, func(read checker.Operation) bool {
+		return int64(read.Client) == a[0] && shows(read.Result.Value, s.words[1]) &&
+			slices.ContainsFunc(ops, func(o checker.Operation) bool {
+				return int64(o.Client) == a[3] && !o.Unknown && o.Return < read.Call &&
+					(s.words[5] == "" && shows(o.Value, s.words[4]) || s.words[5] != "" && shows(o.Result.Value, s.words[5]))
+			})
+	})
+}

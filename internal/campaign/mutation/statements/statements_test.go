@@ -1,0 +1,111 @@
+package statements
+
+import (
+	"flag"
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/explain"
+	"raftsim/internal/explain/narrative"
+	"raftsim/scenarios"
+)
+
+var seeds = flag.Uint64("seeds", 6, "the number of generated scenarios whose explanations are checked")
+
+// Most generated scenarios miss these bounds, for all kinds of reason.
+func TestStatementsAboutMissedExpectations(t *testing.T) {
+	bounds := []string{`failover: "< 100ms"`, `downtime: "< 100ms"`, `latency: {p99: "< 100ms"}`, `elections: "< 2"`}
+	fuzz, err := scenarios.Load(scenarios.Fuzz)
+	require.NoError(t, err)
+	for seed := uint64(1); seed <= *seeds; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			sc := *fuzz.With(seed)
+			sc.Expect = scenariotest.Parse(t, "duration: 1s"+scenariotest.Clients+"expect: {"+bounds[seed%4]+"}").Scenario.Expect
+			report := Verify(scenarios.File{Path: sc.Name, Scenario: &sc}, seed, scenarios.Options{})
+			t.Log(report.Account)
+			for _, problem := range report.Problems {
+				t.Error(problem)
+			}
+		})
+	}
+}
+
+const deposed = `
+duration: 3s
+cluster: {nodes: 3}
+clients: {count: 1, rate: 20/s}
+timeline: [{at: 0s, timeout: n1}, {during: 1s..2s, partition: [[n3], rest]}]
+expect: {during: 1s..3s, leader: n1}
+`
+
+func TestFalseAndUnknownStatementsAreFound(t *testing.T) {
+	trace := Record(scenariotest.Parse(t, deposed), 1, scenarios.Options{})
+	for text, want := range map[string]string{
+		"no message of n3 arrives anywhere between 1.1s and 1.9s":  "^$",
+		"no message of n2 arrives anywhere between 1.1s and 1.9s":  "^false",
+		"the cluster's last progress is at 1s":                     "^false",
+		"n1 leads term 1 and has committed 2 of 9 entries":         "^false",
+		"n1 to n2: AppendEntries (empty), 900 times from 1s to 2s": "^false",
+		"n1 has blinked 7 times":                                   "^unchecked",
+		"n1 never blinks":                                          "^unchecked",
+	} {
+		require.Regexp(t, want, strings.Join(trace.Check(text, ""), "\n"), text)
+	}
+}
+
+func TestEveryAlteredNumberIsFound(t *testing.T) {
+	f := scenariotest.Parse(t, deposed)
+	trace, x := Record(f, 1, scenarios.Options{}), f.Explain(1, scenarios.Options{})
+	text := strings.Replace(x.Text(), x.Rule, "", 1)
+	require.Empty(t, trace.Check(text, ""))
+	numbers := regexp.MustCompile(`(?:term|index|entry|at) \d`).FindAllStringIndex(text, -1)
+	require.Greater(t, len(numbers), 10)
+	for _, span := range numbers {
+		start, rest := text[:span[1]-1], text[span[1]-1:]
+		if !strings.HasSuffix(start, "state at ") { // the final state lasts
+			require.NotEmpty(t, trace.Check(start+"9"+rest, ""), start)
+		}
+	}
+}
+
+func TestAccountHasTheDecidingEvent(t *testing.T) {
+	const start = "duration: 4s\ntimeline:\n- {at: 0s, timeout: n1}\n"
+	for _, c := range []struct {
+		scenario, want string
+		byScenario     bool
+	}{
+		{`- {at: 1s, partition: [[n3], rest]}
+cluster: {nodes: 3, reads: index, pre_vote: true}
+clients: {count: 1, rate: 20/s, reads_anywhere: true, timeout: 1s}
+expect: {during: 1s..4s, latency: {max: "< 10ms"}}`, `slowest request, of client 1, reached n.*client 1 asks n`, false},
+		{`- {during: 1s..3s, pause: [n2, n3]}
+cluster: {nodes: 3, check_quorum: true}
+expect: {during: 1s..4s, elections: 0}`, `n1 stepped down at .* a majority.*CheckQuorum.*steps down in term 1`, false},
+		{`- {during: 1s..2s, partition: [[n3], rest]}
+- {at: 3s, join: n4}
+cluster: {nodes: 3}
+expect: {during: 1s..4s, elections: 0}`, `term \d+ deposed the leader n1.*n3 \| n1 and n2; until 2s`, false},
+		{`- {at: 1s, crash: n1}
+- {at: 1s, disk: {sync: 250ms..280ms}}
+cluster: {nodes: 3}
+expect: {by: 4s, leader: elected}`, `the last syncs took \d+ms on n2.*n1 crashes`, true},
+		{`- {at: 1s, crash: [n1, n2]}
+cluster: {nodes: 3}
+expect: {by: 4s, leader: elected}`, `reach a majority.*each of n1 and n2 is down`, true},
+	} {
+		for seed := uint64(1); seed <= 2; seed++ {
+			f, o := scenariotest.Parse(t, start+c.scenario), scenarios.Options{}
+			require.Empty(t, Verify(f, seed, o).Problems)
+			x := explain.Account(f.Again(new(f.Run(seed, o)), o).Replay)
+			require.Regexp(t, "(?s)"+c.want, x.Text())
+			require.NotRegexp(t, `onset|messages from \d|experiments|stall`, x.Text())
+			require.Less(t, strings.Count(x.Text(), "\n"), 16, x.Text())
+			require.Equal(t, c.byScenario, narrative.BlamesScenario(&x.Diagnosis), x.Text())
+		}
+	}
+}

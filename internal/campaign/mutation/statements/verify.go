@@ -1,0 +1,93 @@
+package statements
+
+import (
+	"cmp"
+	"encoding/json"
+	"log"
+	"os"
+	"strings"
+
+	"raftsim/internal/explain"
+	"raftsim/internal/model/script"
+	"raftsim/internal/model/shape"
+	"raftsim/internal/util/lists"
+	"raftsim/raft/raftdef"
+	"raftsim/scenarios"
+)
+
+// Report is the result of [Verify].
+type Report struct {
+	// Account is the text of the default explanation. It is "" if the run has no failure to explain.
+	Account string
+	// Problems lists the statements that are false or unchecked, in the account or in the details.
+	Problems []string
+}
+
+// Verify runs a scenario, and checks both forms of its explanation.
+func Verify(f scenarios.File, seed uint64, o scenarios.Options) (r Report) {
+	result := f.Run(seed, o)
+	again := f.Again(&result, o)
+	if !again.Violated() || result.Fatal {
+		return r
+	}
+	o.Failure = cmp.Or(o.Failure, result.Selector)
+	t, account := Record(f, seed, o), explain.Account(again.Replay)
+	r.Account = account.Text()
+	for _, x := range []scenarios.Explanation{account, again.Explain()} {
+		for _, problem := range t.Check(x.Text(), x.Rule) {
+			r.Problems = lists.AppendNew(r.Problems, problem)
+		}
+	}
+	return r
+}
+
+// Shapes returns the suffix of a scenario's name for each trait and each even size, and "" for no shape.
+func Shapes() []string {
+	all := []string{"", ":shape=two-nodes", ":shape=four-nodes"}
+	for _, trait := range shape.All.Names() {
+		all = append(all, ":shape=target,"+trait)
+	}
+	return all
+}
+
+// Variable makes a program that calls [Serve] verify a run. Its value is the seed, a space and the scenario.
+const Variable = "RAFTSIM_VERIFY_STATEMENTS"
+
+// Serve prints the report that [Variable] asks for as JSON, and exits. It returns if that is not set. A mutant exists
+// only in another build than its test.
+func Serve(mutant string) {
+	seed, name, ok := strings.Cut(os.Getenv(Variable), " ")
+	if !ok {
+		return
+	}
+	f, err := loadShaped(name, uint64(valueOf(seed)))
+	if err == nil {
+		err = json.NewEncoder(os.Stdout).Encode(Verify(f, uint64(valueOf(seed)), scenarios.Options{Mutant: mutant}))
+	}
+	if err != nil {
+		log.Fatal(err)
+	}
+	os.Exit(0)
+}
+
+// loadShaped gives a shape to any scenario. One that cannot have the shape's size keeps its own.
+func loadShaped(name string, seed uint64) (scenarios.File, error) {
+	plain, form, err := shape.CutSuffix(name)
+	if err != nil {
+		return scenarios.File{}, err
+	}
+	f, err := scenarios.Load(plain)
+	if err != nil || plain == name {
+		return f, err
+	}
+	sc := *f.With(seed)
+	if form.Traits != 0 {
+		sc.Shape = shape.Odd{Node: raftdef.NodeID(sc.Cluster.Nodes), Traits: form.Traits}
+		return scenarios.File{Path: f.Path, Scenario: &sc}, nil
+	}
+	sc.Cluster.Nodes, sc.Cluster.Names = form.Nodes, 0
+	if resized, err := scenarios.Parse(f.Path, script.Format(&sc)); err == nil {
+		return resized, nil
+	}
+	return f, nil
+}

@@ -1,0 +1,30 @@
+package shrink_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/shrink"
+	"raftsim/scenarios"
+)
+
+func TestNeedsNamesFaultsByTheirLines(t *testing.T) {
+	const leader = "{by: 3s, leader: elected}"
+	for _, c := range []struct{ first, second, expect, want string }{
+		{"crash: all", "clock: {drift: 1%}", leader, "`crash` in line 5"},
+		{"crash: n1", "crash: n2", leader, "`crash` in line 5 and in line 6"},
+		{"crash: n1", "pause: n2", leader, "`crash` in line 5, and `pause` in line 6"},
+		{"crash: [n1, n2]", "crash: [n2, n3]", leader, "`crash` in line 5 or in line 6"},
+		{"crash: [n1, n2]", "pause: [n2, n3]", leader, "`crash` in line 5, or `pause` in line 6"},
+		{"crash: all", "clock: {drift: 1%}", "[{during: 2s..3s, leader: none}, " + leader + "]", "`crash` in line 5"},
+		{"crash: n1", "pause: n2", `{terms: "> 999"}`, "no fault (this seed also misses the expectation without them)"},
+		{"crash: n1", "clock: {drift: 1%}", leader, ""},
+	} {
+		const format = "name: x\nduration: 3s\ncluster: {nodes: 3}\ntimeline:\n- {at: 1s, %s}\n- {at: 1s, %s}\nexpect: %s"
+		f, err := scenarios.Parse("x.yaml", fmt.Appendf(nil, format, c.first, c.second, c.expect))
+		require.NoError(t, err)
+		require.Equal(t, c.want, shrink.Needs(f, new(f.Run(1, scenarios.Options{})), scenarios.Options{}), c)
+	}
+}

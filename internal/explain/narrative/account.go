@@ -1,0 +1,145 @@
+package narrative
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/failure"
+	"raftsim/internal/util/lists"
+	"raftsim/raft/raftdef"
+)
+
+// This file reduces an explanation to the account that a replay prints by default.
+
+// accountSteps is the number of steps up to which the account has other events than the deciding ones.
+const accountSteps = 8
+
+// Account is like [Explain], with only the cause, the main events and the state of the nodes that matter.
+func Account(r *recording.Run, v Violation) Explanation {
+	v.brief = true
+	return Explain(r, &v)
+}
+
+// Cited returns the IDs of the steps of the full explanation.
+func Cited(c *Context) []uint64 { return c.cited }
+
+// SetNeeds adds a clause about the faults that a missed expectation needs, unless it is "".
+func SetNeeds(c *Context, clause string) {
+	if clause != "" {
+		c.needs = []string{clause}
+	}
+}
+
+// BlamesScenario reports whether the cause of a failure lies in the scenario, so that no code can be at fault.
+func BlamesScenario(d *Diagnosis) bool {
+	return slices.Contains([]Cause{NoMajority, LateMajority, otherRequest}, d.Class) ||
+		slices.Contains([]string{"bandwidth", "clock-drift", "slow-syncs"}, d.Name)
+}
+
+// shorten returns the steps of the account. It keeps every deciding event, and then the latest of each lower rank.
+func (f *finder) shorten(places []int, d *Diagnosis, v *Violation) []int {
+	const deciding, evidence, turningPoint, other = 0, 1, 2, 3
+	ranks := map[int]int{}
+	faults := f.mainFaults(v)
+	for _, i := range places {
+		switch e := &f.Events[i]; {
+		case f.steps[i] == itself || len(f.notes[i]) > 0 || e.ID == d.Trigger.Event || e.ID == d.Damage.Event:
+			ranks[i] = deciding
+		case slices.Contains(d.Evidence, e.ID) || f.changesCited(i, v):
+			ranks[i] = evidence
+		case faults[i] || e.Kind == recording.Boot && e.At > 0 || f.changesAny(i, wins) || f.changesAny(i, stops):
+			ranks[i] = turningPoint
+		default:
+			ranks[i] = other
+		}
+	}
+	ends := f.faultEnds(v.at)
+	for _, start := range places {
+		if end, ended := ends[start]; ended && ranks[end] != deciding {
+			delete(ranks, end)
+		}
+	}
+	places = slices.Sorted(maps.Keys(ranks))
+	slices.SortFunc(places, func(a, b int) int { return cmp.Or(ranks[a]-ranks[b], b-a) })
+	limits := [...]int{mostSteps, accountSteps + 2, accountSteps + 2, accountSteps}
+	if slices.Contains(lasting, v.Property) { // the state of the nodes follows
+		limits = [...]int{mostSteps, accountSteps, accountSteps, accountSteps / 2}
+	}
+	n := 0
+	for n < len(places) && n < limits[ranks[places[n]]] {
+		n++
+	}
+	places = places[:n]
+	for _, i := range places {
+		if end, ended := ends[i]; ended && !slices.Contains(places, end) {
+			f.note(i, "until "+f.timeOf(end))
+		}
+		if f.Events[i].Kind == recording.Check && (v.hasDeadline() || v.Fields.Stall != "") {
+			f.replaced[i] = "the check fails" // the headline has its message
+		}
+	}
+	for _, a := range f.actionsUpTo(v.at) { // a fault must not seem to last
+		if _, noted := ends[a.From]; !noted && a.To >= 0 && slices.Contains(places[:n], a.From) {
+			end := outcome(f.query, a.To)[0]
+			if _, ranked := ranks[end]; ranked {
+				places = lists.AppendNew(places, end)
+			}
+		}
+	}
+	slices.Sort(places)
+	return places
+}
+
+// faultEnds maps the start of each fault that has ended by an event to its end, where neither event has another action.
+func (q query) faultEnds(at int) map[int]int {
+	ends, actions := map[int]int{}, map[int]int{}
+	for _, a := range q.Actions {
+		actions[a.From]++
+		actions[a.To]++
+	}
+	for _, a := range q.Actions {
+		if a.From < a.To && a.To <= at && actions[a.From] == 1 && actions[a.To] == 1 &&
+			q.Events[a.From].Kind == recording.Script && q.Events[a.To].Kind == recording.Script {
+			ends[a.From] = a.To
+		}
+	}
+	return ends
+}
+
+// changesAny reports whether an event has changed the state of some node in a given way.
+func (q query) changesAny(i int, how func(was, is state) bool) bool {
+	return slices.ContainsFunc(q.Nodes, func(t recording.Track) bool { return how(t.At(i-1), t.At(i)) })
+}
+
+// mainFaults returns the starts of the last faults. It adds the timeline's actions that have not ended, or all of
+// them for a check of a period.
+func (q query) mainFaults(v *Violation) map[int]bool {
+	const latest = 2
+	starts := map[int]bool{}
+	for _, a := range slices.Backward(q.actionsUpTo(v.at)) {
+		recent := len(starts) < latest && (a.Fault == nil || !a.Fault.Steers())
+		if recent || a.Entry != nil && (slices.Contains(lasting, v.Property) || a.To < 0 || a.To > v.at) {
+			starts[a.From] = true
+		}
+	}
+	return starts
+}
+
+// changesCited reports whether an event has changed the entry or the vote that a safety violation is about.
+func (q query) changesCited(i int, v *Violation) bool {
+	if slices.Contains(lasting, v.Property) {
+		return false
+	}
+	if e := &q.Events[i]; v.about(failure.Votes) && e.Kind.Election() && e.Term == v.Fields.Term {
+		return e.Node == v.Fields.Node || e.From == v.Fields.Node || v.is(failure.TwoLeaders)
+	}
+	return q.changesAny(i, func(was, is state) bool {
+		return slices.ContainsFunc(v.Fields.Indexes(), func(index raftdef.Index) bool {
+			stores := (was.LastIndex < index) != (is.LastIndex < index)
+			commits := was.Commit < index && index <= is.Commit && (is.Role == raftdef.Leader || !is.Decoded)
+			return (stores || commits) && (is.Role == raftdef.Leader || slices.Contains(v.Nodes, is.ID))
+		})
+	})
+}

@@ -1,0 +1,70 @@
+package narrative
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
+)
+
+// requestCauses add to any other cause of a bound on requests.
+var requestCauses = []proposer{{"slow-request", is(failure.Latency, failure.Abandoned), slowRequest}}
+
+// slowestAttempts returns the events in which the request with the longest wait reached a node, or was dropped.
+func slowestAttempts(q query, v *Violation) (attempts []int) {
+	if !v.is(failure.Latency, failure.Abandoned) {
+		return nil
+	}
+	byClient := map[uint16][]int{}
+	var clients []uint16
+	for i := v.since; i <= v.at; i++ {
+		e, sent := &q.Events[i], q.CausedBy(i)
+		switch earlier := byClient[e.Client]; {
+		case e.Kind == recording.Gap:
+			return nil
+		case e.Request == nil || sent < 0:
+		case earlier == nil && (q.Events[sent].At-v.Fields.From).Abs() <= time.Microsecond:
+			clients, byClient[e.Client] = append(clients, e.Client), []int{i}
+		case earlier != nil && e.Request.Seq == q.Events[earlier[0]].Request.Seq:
+			byClient[e.Client] = append(earlier, i)
+		}
+	}
+	if len(clients) != 1 { // several requests have started together
+		return nil
+	}
+	return byClient[clients[0]]
+}
+
+// slowRequest follows the request with the longest wait, and names the node that took most of that time.
+func slowRequest(f *finder, v *Violation) Diagnosis {
+	attempts := slowestAttempts(f.query, v)
+	if attempts == nil {
+		return Diagnosis{}
+	}
+	worst, longest, client := attempts[0], time.Duration(0), f.Events[attempts[0]].Client
+	for _, i := range attempts {
+		end := v.Fields.To
+		if k := slices.IndexFunc(f.Events[i+1:v.at+1], func(e event) bool { return e.Client == client }); k >= 0 {
+			end = f.Events[i+1+k].At
+		}
+		if wait := end - f.Events[i].At; wait > longest {
+			worst, longest = i, wait
+		}
+	}
+	e := &f.Events[worst]
+	f.add(attempts[0], itself)
+	f.add(worst, itself)
+	f.add(attempts[len(attempts)-1], cause)
+	f.spells(e.Node, worst)
+	f.add(f.lastEvent(worst, v.at, func(m *event) bool { return m.Cause == e.ID && m.From == e.Node }), itself)
+	if e.Kind != recording.Request {
+		return Diagnosis{}
+	}
+	f.claim(occurred{worst, recording.Request})
+	d := because("the slowest request, of client %d, reached %v at %s and had no answer from it for %s",
+		client, e.Node, f.timeOf(worst), words.Duration(longest))
+	d.Node = e.Node
+	return d
+}
