@@ -47,7 +47,7 @@ func TestFailureBeforeAStuckRunIsPrinted(t *testing.T) {
 		Folder + "/a.yaml": own + "expect: [{elections: \"> 9\"}]\n",
 		Folder + "/b.yaml": own + "cluster: {nodes: 5}\n",
 	}
-	const failure = "TestExample/testdata/scenarios/a: counts: "
+	const failure = "TestExample/testdata/scenarios/a: testdata/scenarios/a.yaml:4: expected"
 	var out string
 	// The time kept for reporting grows with -timeout, and a stall of the machine can use up a short one.
 	for _, limit := range []string{"4s", "4s", "2m"} {

@@ -110,7 +110,7 @@ expect:
 `
 	m, err := shrink.Shrink(parse(t, text), 1, shrink.Options{})
 	require.NoError(t, err)
-	require.Regexp(t, `^[2-9] elections .*expected elections == 1$`, m.Result.Detail)
+	require.Regexp(t, `^expected elections == 1 .*but there were [2-9]$`, m.Result.Detail)
 	certified(t, m, scenarios.Options{})
 }
 

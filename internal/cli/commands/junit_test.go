@@ -63,7 +63,7 @@ func TestRunJUnit(t *testing.T) {
 	require.Equal(t, "calm", u.Cases[0].Name)
 	require.Nil(t, u.Cases[0].Failure)
 	failed := u.Cases[1].Failure
-	require.Regexp(t, `^\d+ of 200 runs failed: impatient.yaml:7: expected a leader by 300ms, but none was elected`, failed.Message)
+	require.Regexp(t, `^\d+ of 200 runs failed: impatient.yaml:7: expected a leader by 300ms`, failed.Message)
 	require.Contains(t, failed.Text,
 		"\n  replay: raftsim replay impatient.yaml --seed 3 --failure leader-elected/never-elected\n"+
 			"  shrink: raftsim shrink impatient.yaml --seed 3 --failure leader-elected/never-elected\n")

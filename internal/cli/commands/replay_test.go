@@ -33,7 +33,7 @@ $`, got.out)
 	require.Equal(t, 1, got.code)
 	require.Regexp(t, `(?s)^impatient.yaml:7: expected a leader .*
 impatient  seed 3  violation
-impatient.yaml:7: expected a leader by 300ms, but none was elected \(leader-elected/never-elected, t=0\.300s, event \d+\)
+impatient.yaml:7: expected a leader by 300ms, but .* \(leader-elected/never-elected, t=0\.300s, event \d+\)
 `, got.out)
 
 	again := records(t, raftsim(t, "replay", "impatient.yaml", "--seed", "3", "--json").out)

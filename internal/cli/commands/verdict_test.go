@@ -62,3 +62,10 @@ func TestKnownEntryWithTheReleasedMessageMatchesACitedFailure(t *testing.T) {
 	writeKnown(t, "- {check: leader-elected, message: no leader was ever elected}")
 	exits(t, console.ExitPass, "run FAIL.yaml --known known.yaml")
 }
+
+func TestCopiesOfAScenarioCiteOnlyItsOwnLines(t *testing.T) {
+	inDirectoryWithEachVerdict(t)
+	out := exits(t, console.ExitViolation, "fuzz FAIL.yaml --deadlines --count 1 --out out.jsonl")
+	require.Regexp(t, `^FAIL.yaml:5: expected`, out)
+	require.Regexp(t, `(?m)^out.jsonl:\d+: expected`, exits(t, console.ExitViolation, "replay out.jsonl:0"))
+}

@@ -88,7 +88,7 @@ func TestLiveFails(t *testing.T) {
 	got = raftsim(t, "live", "bad.yaml", "--raftd", raftd, "--slow", "4")
 	require.Contains(t, []int{console.ExitViolation, console.ExitInconclusive}, got.code,
 		"inconclusive where the machine is busy: %s", got.err)
-	require.Contains(t, got.out, "counts: ")
+	require.Contains(t, got.out, "(counts/")
 	require.Contains(t, got.out, "  again: raftsim live bad.yaml --seed 5 --slow 4\n")
 	logs, err := filepath.Glob(filepath.Join(os.Getenv("TMPDIR"), "raftsim-live-*", "seed-5", "n1.log"))
 	require.NoError(t, err)

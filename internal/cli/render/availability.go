@@ -23,14 +23,20 @@ func PrintAvailability(s console.Streams, name string, summary *availability.Sum
 	if name != "" {
 		clauses[0] = name + ": " + clauses[0]
 	}
+	const columns = console.ScreenColumns - labelColumns
 	width := func(clauses []string) int { return console.ColumnsOf(strings.Join(clauses, "; ")) }
 	n := len(clauses)
-	for n > 1 && width(clauses[:n]) > console.ScreenColumns-labelColumns {
+	for n > 1 && width(clauses[:n]) > columns {
 		n--
 	}
-	PrintCommand(s, "available", strings.Join(clauses[:n], "; "))
-	if n < len(clauses) {
-		PrintCommand(s, "", strings.Join(clauses[n:], "; "))
+	first, second := strings.Join(clauses[:n], "; "), strings.Join(clauses[n:], "; ")
+	if width(clauses[n:]) > columns { // the first line has to take a part of a clause
+		lines := console.BreakLine(first+"; "+second, columns)
+		first, second = lines[0], strings.Join(lines[1:], " ")
+	}
+	PrintCommand(s, "available", first)
+	if second != "" {
+		PrintCommand(s, "", second)
 	}
 }
 

@@ -100,7 +100,7 @@ func (g gapLine) print(s console.Streams, m *mutant.Flag) {
 	}
 }
 
-// printLimits names each of the exemptions. It describes the most frequent, and a few that may hide a bug in any run: guesses
+// printLimits names each exemption. It describes the most frequent, and a few that may hide a bug in any run: guesses
 // about the subject, and exemptions that every run has had.
 func printLimits(s console.Streams, exemptions triage.Gaps) {
 	slices.SortStableFunc(exemptions, func(a, b triage.Gap) int { return cmp.Compare(b.Missed, a.Missed) })

@@ -57,13 +57,13 @@ type Run struct {
 	Roles, Commits bool
 	// CutShort is set if the run has ended before the scenario's duration.
 	CutShort bool
-	// Down counts the members that are not running.
-	Down uint64
+	// Down lists the members that are stopped, paused or wiped.
+	Down []raftdef.NodeID
 }
 
 // Summarize returns the measurements from time 0 to now.
 func (r *Recorder) Summarize(now time.Duration, run Run) *Summary {
-	s := &Summary{Runs: 1, Requests: r.asked, Answered: r.answered, Latency: r.latency}
+	s := &Summary{Runs: 1, Requests: r.asked, Answered: r.answered, Refused: r.refused, Latency: r.latency}
 	closed := func(service Service, c clock, to time.Duration) clock {
 		patience := r.patience
 		if !c.served && service != Replica && !r.all.served {
@@ -120,8 +120,8 @@ func (r *Recorder) Summarize(now time.Duration, run Run) *Summary {
 			s.Lag.Nodes = append(s.Lag.Nodes, raftdef.NodeID(id))
 		}
 	}
-	if !run.CutShort {
-		s.Down = &Range{run.Down, run.Down}
+	if !run.CutShort && run.Down != nil {
+		s.Down = Absence{run.Down, run.Seed}
 	}
 	return s
 }

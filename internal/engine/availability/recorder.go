@@ -112,6 +112,7 @@ type Recorder struct {
 	all, writes, reads requests
 	clients            []request
 	asked, answered    uint64
+	refused            uint64
 	latency            time.Duration
 }
 
@@ -157,6 +158,9 @@ func (r *Recorder) End(now time.Duration, client int, answered bool) {
 		r.latency += now - q.since
 	}
 }
+
+// Refuse records that the next answer rejects a write.
+func (r *Recorder) Refuse() { r.refused++ }
 
 // Quorum records whether some node can reach a quorum from now on.
 func (r *Recorder) Quorum(now time.Duration, connected bool) {

@@ -35,12 +35,13 @@ type Summary struct {
 	// Longest is the longest wait for a commit or an answer, and Lag the longest of a member.
 	Longest Wait `json:"longest_wait,omitzero"`
 	Lag     Wait `json:"lag,omitzero"`
-	// Leaders counts the elections won, and Down the members that are stopped or paused at the end. Both may be nil.
-	Leaders *Range `json:"leaders,omitempty"`
-	Down    *Range `json:"members_down,omitempty"`
-	// Latency is the sum over the answered requests.
+	// Leaders counts the elections won. It is nil if the nodes hide their roles.
+	Leaders *Range  `json:"leaders,omitempty"`
+	Down    Absence `json:"members_down,omitzero"`
+	// Answered includes the Refused writes. Latency is the sum over the answered requests.
 	Requests uint64        `json:"requests"`
 	Answered uint64        `json:"answered"`
+	Refused  uint64        `json:"refused,omitempty"`
 	Latency  time.Duration `json:"total_latency_ns"`
 	// Outage covers the passing runs whose cluster did not work, although the scenario does not expect that.
 	Outage Outage `json:"unexpected_outage,omitzero"`
@@ -62,6 +63,12 @@ type Wait struct {
 	// Open is set if the wait had not ended with the measurement. CutShort is that of the [Run].
 	Open     bool `json:"open,omitempty"`
 	CutShort bool `json:"cut_short,omitempty"`
+}
+
+// Absence lists the members that are out of service at the end of the run with the most of them.
+type Absence struct {
+	Nodes []raftdef.NodeID `json:"nodes"`
+	Seed  uint64           `json:"seed"`
 }
 
 // Range is the lowest and the highest value of a count per run.
@@ -94,7 +101,9 @@ func (s *Summary) Merge(other *Summary) {
 	s.Reads.merge(other.Reads)
 	s.Longest.merge(other.Longest)
 	s.Lag.merge(other.Lag)
-	s.Leaders, s.Down = s.Leaders.union(other.Leaders), s.Down.union(other.Down)
+	s.Leaders = s.Leaders.union(other.Leaders)
+	s.Down.merge(other.Down)
+	s.Refused += other.Refused
 	s.Requests += other.Requests
 	s.Answered += other.Answered
 	s.Latency += min(other.Latency, math.MaxInt64-s.Latency)
@@ -110,6 +119,12 @@ func (s *Share) merge(other Share) {
 func (w *Wait) merge(other Wait) {
 	if other.Length > w.Length || other.Length == w.Length && other.Seed < w.Seed {
 		*w = other
+	}
+}
+
+func (a *Absence) merge(other Absence) {
+	if len(other.Nodes) > len(a.Nodes) || len(other.Nodes) == len(a.Nodes) && other.Seed < a.Seed {
+		*a = other
 	}
 }
 

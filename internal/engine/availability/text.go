@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/util/phrase"
+	"raftsim/raft/raftdef"
 )
 
 // Clauses describes the summary, with the shares of time first.
@@ -17,15 +18,10 @@ func (s *Summary) Clauses() []string {
 		clauses = append(clauses, fmt.Sprintf("longest wait %v for a %s (%s)", Round(w.Length), w.Service, w.when()))
 	}
 	if w := s.Lag; w.Length > 0 {
-		const mostNamed = 3
-		nodes := failure.List(w.Nodes)
-		if len(w.Nodes) > mostNamed {
-			nodes = phrase.Count(len(w.Nodes), "member")
-		}
-		clauses = append(clauses, fmt.Sprintf("%s lagged %v (%s)", nodes, Round(w.Length), w.when()))
+		clauses = append(clauses, fmt.Sprintf("%s lagged %v (%s)", nameMembers(w.Nodes), Round(w.Length), w.when()))
 	}
-	if s.Down != nil && s.Down.Max > 0 {
-		clauses = append(clauses, s.Down.count("member")+" down at the end")
+	if d := s.Down; len(d.Nodes) > 0 {
+		clauses = append(clauses, fmt.Sprintf("%s ended out of service (seed %d)", nameMembers(d.Nodes), d.Seed))
 	}
 	if s.Leaders != nil && s.Runs > 1 {
 		clauses = append(clauses, s.Leaders.count("leader")+" per run")
@@ -36,6 +32,9 @@ func (s *Summary) Clauses() []string {
 		text := fmt.Sprintf("%s of %s answered", phrase.Grouped(s.Answered), phrase.Grouped(s.Requests))
 		if s.Answered > 0 {
 			text += fmt.Sprintf(" (mean %v)", Round(s.Latency/time.Duration(s.Answered)))
+		}
+		if s.Refused > 0 {
+			text += ", " + phrase.Count(s.Refused, "write") + " refused"
 		}
 		clauses = append(clauses, text)
 	}
@@ -77,6 +76,14 @@ func (s Share) percent() int64 {
 // Lowest returns the percentage of the least available service.
 func (s *Summary) Lowest() int64 {
 	return min(s.Leader.percent(), s.Commits.percent(), s.Writes.percent(), s.Reads.percent())
+}
+
+func nameMembers(nodes []raftdef.NodeID) string {
+	const mostNamed = 3
+	if len(nodes) > mostNamed {
+		return phrase.Count(len(nodes), "member")
+	}
+	return failure.List(nodes)
 }
 
 func (w Wait) when() string {

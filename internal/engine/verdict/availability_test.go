@@ -60,6 +60,7 @@ func TestOnlyAnOpenUnexpectedOutageIsIncomplete(t *testing.T) {
 	)
 	for text, incomplete := range map[string]bool{
 		lost + "expect: {by: 1900ms, leader: elected}":     true,
+		lost + `expect: {commits: ">= 5"}`:                 true,
 		lost + "expect: {history: linearizable}":           true,
 		stuck + "expect: {during: 2100ms..3s, commits: 0}": true,
 		stuck + `expect: {first_leader: ">= 1ms"}`:         true,
@@ -88,14 +89,15 @@ func TestOnlyAnOpenUnexpectedOutageIsIncomplete(t *testing.T) {
 }
 
 func TestAvailabilityShowsWhatTheClusterDid(t *testing.T) {
-	for text, want := range map[string]string{
-		twoClients: `^commits, writes and reads 100% of the time; longest wait \d+ms [^;]*; 1 leader per run; \d+ of`,
-		twoClients + "timeline: [{at: 3s, apply: 1h}]":               `^commits 100% of the time, writes.* (49|5\d)%; .* to the end, seed`,
-		twoClients + "timeline: [{at: 1s, partition: [[n1], rest]}]": `; n1 lagged [45].*s to the end`,
-		"timeline: [{at: 3s, crash: all}]":                           `^commits and a quorum 50% of the time; longest wait 3s .*; 3 members down`,
-		"timeline: [{at: 0s, timeouts: {heartbeat: 1s}}]":            `[23]\d leaders per run$`,
+	for _, c := range []struct{ text, want string }{
+		{twoClients, `^commits, writes and reads 100% of the time; longest wait \d+ms [^;]*; 1 leader per run; \d+ of`},
+		{twoClients + "timeline: [{at: 3s, apply: 1h}]", `^commits 100% of the time, writes.* (49|5\d)%; .* to the end`},
+		{twoClients + "timeline: [{at: 1s, partition: [[n1], rest]}]", `; n1 lagged [45].*s to the end`},
+		{"timeline: [{at: 3s, crash: all}]", `^commits and a quorum 50% .* wait 3s .*; n1, n2 and n3 ended out of service`},
+		{"timeline: [{at: 0s, timeouts: {heartbeat: 1s}}]", `[23]\d leaders per run$`},
+		{"cluster: {max_appended: 16B}\nclients: {count: 2, keys: 1, mix: {append: 100%}}", `\d+ writes refused$`},
 	} {
-		require.Regexp(t, want, accountOf(t, text, scenarios.Options{}).Availability.String(), text)
+		require.Regexp(t, c.want, accountOf(t, c.text, scenarios.Options{}).Availability.String(), c.text)
 	}
 	hidden := accountOf(t, twoClients, hiding(scenariotest.Breaking(scenariotest.Broken{})))
 	require.Regexp(t, `^writes and reads 100% of the time`, hidden.Availability.String())

@@ -98,7 +98,8 @@ func (r *Run) locate(f *failure.Fields, e *script.Expectation) {
 func Locate(runPath string, sc *script.Scenario, e *script.Expectation) (file string, line int) {
 	name := testname.Of(runPath)
 	saved := name.Vary == "" && slices.Contains([]string{".yaml", ".yml"}, path.Ext(name.Source))
-	if sc.Generator() != "" && !saved && (name.Vary != testname.Deadlines || e.Position.Line == 0) {
+	keepsExpectations := sc.Generator()+":" == testname.Deadlines
+	if sc.Generator() != "" && !saved && !keepsExpectations {
 		return "", 0
 	}
 	// Only a setting with an index changes an item that the file is known to have.
@@ -106,7 +107,7 @@ func Locate(runPath string, sc *script.Scenario, e *script.Expectation) (file st
 		rest, found := strings.CutPrefix(s.Key, "expect")
 		return found && strings.IndexAny(rest, "0123456789") != 1
 	}
-	if slices.ContainsFunc(name.Settings, mayAdd) {
+	if slices.ContainsFunc(name.Settings, mayAdd) || keepsExpectations && !saved && name.Vary == "" {
 		return name.Source, 0
 	}
 	return name.Source, e.Position.Line

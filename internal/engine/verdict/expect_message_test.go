@@ -37,6 +37,10 @@ func TestFailedExpectationStartsWithItsLine(t *testing.T) {
 		"{liveness: {within: 1ms}}":         "progress within 1ms of healing, but ",
 		"{violates: election-safety}":       "a violation of election-safety, but the run passed",
 
+		"{by: 500ms, leader: [n2, n3]}": "one of n2 and n3 to lead at 500ms, but n1 leads",
+		"{by: 950ms, lag: 0, on: n2}":   "a lag <= 0 on n2 at 950ms, but n2 has not applied",
+		`{latency: {get: "< 1ms"}}`:     ".*get.* latency < 1ms, but ",
+
 		"{leader: elected, within: {terms: 1}, of: partition}": "a leader within 1 term of the last partition, but ",
 	} {
 		file := scenariotest.Parse(t, losesQuorum+item)

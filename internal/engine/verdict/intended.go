@@ -105,9 +105,13 @@ func (r *Run) expectedUntil(wait availability.OpenWait) (until time.Duration) {
 	return until
 }
 
-// expectsAnythingAfter reports whether an expectation beyond safety reaches past a time.
+// expectsAnythingAfter reports whether an expectation beyond safety reaches past a time. A total of the whole
+// run does not, because the time before may account for it.
 func (r *Run) expectsAnythingAfter(t time.Duration) bool {
 	return slices.ContainsFunc(r.absoluteWants(), func(want script.Want) bool {
+		if total, ok := want.(script.Counts); ok && total.To == 0 || want.Key() == string(script.FirstLeader) {
+			return false
+		}
 		_, to, ok := periodOf(want, r.uptime.end)
 		return ok && to > t
 	})
