@@ -161,6 +161,7 @@ func playLive(ctx context.Context, s console.Streams, path string, f liveFlags) 
 	s = s.ForReport(f.json)
 	if !f.json {
 		t.Print(s)
+		render.PrintAvailability(s, "", &t.Account().Availability)
 	}
 	t.PrintUntold(s)
 	s.Sayf("%v with real nodes (raftsim run checks them): %s\n", obligation.NotShown, strings.Join(live.Unwatched(), ", "))
