@@ -44,10 +44,10 @@ func (m *Monitor) sampleElection() {
 
 // timeoutsSpread reports whether the first candidate's request usually arrives before another node times out.
 func (m *Monitor) timeoutsSpread(nodes []raftdef.NodeID) bool {
-	spread := m.timing.ElectionMax - m.timing.ElectionMin
+	spread, sync := m.timing.ElectionMax-m.timing.ElectionMin, fault.SlowSync+m.timing.SlowDisks
 	for _, from := range nodes {
 		for _, to := range nodes {
-			if from != to && (m.world.Link(from, to).Latency.Max+fault.SlowSync)*time.Duration(3*len(nodes)) > spread {
+			if from != to && (m.world.Link(from, to).Latency.Max+sync)*time.Duration(3*len(nodes)) > spread {
 				return false
 			}
 		}

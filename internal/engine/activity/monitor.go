@@ -39,6 +39,8 @@ type Timing struct {
 	raftdef.Timeouts
 	// Startup is the time that a process needs to start.
 	Startup time.Duration
+	// SlowDisks is the time by which the cluster's syncs exceed the default. It is a setting, so no fault records it.
+	SlowDisks time.Duration
 	// Connects is set if the nodes keep connections, which back off after a fault.
 	Connects bool
 	// PreVote is set if all nodes use it.

@@ -82,11 +82,11 @@ func (m *Monitor) healthy(nodes []raftdef.NodeID) bool {
 	return true
 }
 
-// reliable reports whether a link delivers every message well within an election timeout.
+// reliable reports whether a link delivers every message well within an election timeout, even if both ends sync.
 func (m *Monitor) reliable(from, to raftdef.NodeID) bool {
 	l := m.world.Link(from, to)
 	return max(l.Loss, l.Some.Loss, l.Tail.Chance) == 0 && l.Bandwidth == 0 &&
-		8*l.Latency.Max <= m.timing.ElectionMin
+		8*(l.Latency.Max+2*m.timing.SlowDisks) <= m.timing.ElectionMin
 }
 
 func obstructs(f *fault.Fault, nodes []raftdef.NodeID) bool {

@@ -22,9 +22,10 @@ func (w *Watch) watchActivities() {
 		Timeouts: raftdef.Timeouts{
 			ElectionMin: c.ElectionTimeout.Min, ElectionMax: c.ElectionTimeout.Max, Heartbeat: c.Heartbeat,
 		},
-		Startup:  max(caps.Startup, c.Lease), // a node may wait for its last lease to end
-		Connects: caps.Has(capability.Native),
-		PreVote:  w.Scenario.Everywhere(script.HasPreVote) && w.Subject.Has(subject.PreVote),
+		Startup:   max(caps.Startup, c.Lease), // a node may wait for its last lease to end
+		SlowDisks: max(c.DiskSync.Max-script.UsualSyncMax, 0),
+		Connects:  caps.Has(capability.Native),
+		PreVote:   w.Scenario.Everywhere(script.HasPreVote) && w.Subject.Has(subject.PreVote),
 	})
 }
 

@@ -64,6 +64,9 @@ func TestHealingKeepsTheClustersDiskSpeed(t *testing.T) {
 	r := runUserFile(t, text+"cluster: {disk_sync: 800ms}")
 	require.Equal(t, scenarios.Inconclusive, r.Verdict)
 	require.Contains(t, r.Detail, "syncs of 800ms")
+	require.Nil(t, r.Obligations.Find(obligation.Effect, "disk_sync"))
+	r = runUserFile(t, "duration: 1s\ncluster: {disk_sync: 5ms}\ntimeline: [{at: 0s, crash: all}]")
+	require.NotNil(t, r.Obligations.Find(obligation.Effect, "disk_sync"), "the setting had no effect")
 }
 
 func TestFailedChoicesAreCited(t *testing.T) {

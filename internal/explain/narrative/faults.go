@@ -134,7 +134,7 @@ func otherFaults(q query, end int, steps []int) []string {
 	return lines
 }
 
-// background describes the faults in the scenario's network section.
+// background describes the faults in the scenario's network section, and the speed of its disks.
 func background(q query) string {
 	if q.Scenario == nil {
 		return ""
@@ -157,10 +157,17 @@ func background(q query) string {
 	if n.Bandwidth > 0 {
 		parts = append(parts, fmt.Sprintf("a bandwidth of %d bytes per second", n.Bandwidth))
 	}
-	if len(parts) == 0 {
+	var settings []string
+	if len(parts) > 0 {
+		settings = append(settings, "the network has "+strings.Join(parts, ", "))
+	}
+	if sync := q.Scenario.Cluster.DiskSync; sync.Max != 0 {
+		settings = append(settings, "each sync takes "+sync.String())
+	}
+	if len(settings) == 0 {
 		return ""
 	}
-	return "from the start: the network has " + strings.Join(parts, ", ")
+	return "from the start: " + strings.Join(settings, "; ")
 }
 
 // addCrashes adds each node's last crash between two events, and the restart that followed.

@@ -143,3 +143,12 @@ func TestSlowMembershipChange(t *testing.T) {
 	requireWarning(t, "", "  - {at: 6s, join: n4}", o)
 	requireWarning(t, "", "  - {at: 2s, join: n4}\n  - {during: 3s..6s, crash: n4}", o)
 }
+
+func TestSlowDisksObstructLikeSlowLinks(t *testing.T) {
+	f := scenariotest.Parse(t, cluster+"  - {during: 1s..2s, hold: {from: n1, to: n3}}\n")
+	deaf := brokenFor(2500*time.Millisecond, func(n *node, _ *raftdef.Message) bool { return n.ID == 3 })
+	for sync, warnings := range map[time.Duration]int{2 * time.Millisecond: 1, 10 * time.Millisecond: 0} {
+		f.Scenario.Cluster.DiskSync.Max = sync
+		require.Len(t, f.Run(1, deaf).Deviations, warnings, sync)
+	}
+}
