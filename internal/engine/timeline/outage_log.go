@@ -155,6 +155,11 @@ func EndOutages(p *Play) *outage.Report {
 	if !p.Watch.Hidden() {
 		r.Outages, r.Leaders = l.outages, l.leaders
 	}
+	if observe.Departure(p.Watch) != "" { // the predictions assume majorities and the configured timeouts
+		for i := range r.Outages {
+			r.Outages[i].Settled = false
+		}
+	}
 	for _, started := range p.Started() {
 		if label := p.Scenario.Timeline[started.Entry].Activity; label != "" {
 			r.Activities = lists.AppendNew(r.Activities, strings.TrimRight(label, "-0123456789"))
