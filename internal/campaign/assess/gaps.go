@@ -121,7 +121,9 @@ const ListChecks = "--unchecked has more"
 // It returns the other skipped checks, which belong at the end of the list and share a line of the short result.
 func (l *gapList) addChecks(all *triage.Account, written bool) (minor triage.Gaps) {
 	major := append(slices.Clone(figure3), script.Linearizability, script.Progress)
-	if slices.Contains(all.Checked(), "log-matching") { // messages never show the applied entries
+	checked := all.Checked()
+	// Messages never show the applied entries.
+	if slices.Contains(checked, "log-matching") && !slices.Contains(checked, "state-machine-safety") {
 		major = slices.DeleteFunc(major, func(name string) bool { return name == "state-machine-safety" })
 	}
 	for _, c := range all.Counts {

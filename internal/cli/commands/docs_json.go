@@ -64,6 +64,7 @@ func fieldTable(name, title string, rows [][]string) reference.Table {
 var runFields = fieldTable("json-run", "The JSON of a run, from run, fuzz and replay.", [][]string{
 	{"scenario, seed, fingerprint", "Identify the run."},
 	{"subject, arch, services", "The Raft under test, its architecture, and the names of n1, n2 and so on."},
+	{"variant", "The declared name of the Raft under test and its departures from the paper, if it has any."},
 	{"verdict", "pass, violation, inconclusive, error or stopped."},
 	{"property, code, detail", "The failed check, its code and the message."},
 	{"fields", "The message's data, such as node, term and index. An unmet expectation has file, line and expected."},
@@ -112,6 +113,7 @@ var replayFields = fieldTable("json-replay", "The fields that replay adds.", [][
 var retestFields = fieldTable("json-retest", "The JSON of retest, for each failure.", [][]string{
 	{"failure, outcome, reason", "The check and code; gone, still fails or inconclusive; and why it is inconclusive."},
 	{"before, assumed_one_in", "The old build's failed runs and all its runs; the assumed rate, if those are too few."},
+	{"variant", "The declared name of the Raft under test and its departures from the paper, if it has any."},
 	{"build", "The build that failed, if it is known."},
 	{"needed, runs, provoked", "The runs that would show a fix, those made, and the passes in which the situation arose."},
 	{"known, not_exercised, all_gaps", "The runs with a known failure; the steps without effect; the gaps, as for run."},

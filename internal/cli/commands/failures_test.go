@@ -64,7 +64,8 @@ func TestKnownFailureHidesNoOther(t *testing.T) {
 			got = mysim(t, twoBugs(), args...)
 			require.Zero(t, got.code, got.out)
 			require.NotContains(t, got.out, "all passed")
-			require.Contains(t, got.out, "known but not seen: known.yaml:9\n")
+			third := strings.Count(entries[0]+entries[1], "\n") + 1
+			require.Contains(t, got.out, fmt.Sprintf("known but not seen: known.yaml:%d\n", third))
 			require.Zero(t, readJUnit(t, "r.xml").Failures)
 		})
 	}
