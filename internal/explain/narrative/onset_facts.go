@@ -57,7 +57,8 @@ func explainOnset(f *finder, v *Violation, x *Explanation, d *Diagnosis) {
 		x.Repeats = append(x.Repeats, failedCommands(f.query)...)
 	}
 	if !v.brief {
-		x.stall.facts, x.stall.messages = append(describeProgress(f.query, v, o), p.absences(f.query)...), p.messages(f.query)
+		x.stall.facts = append(describeProgress(f.query, v, o), p.absences(f.query)...)
+		x.stall.messages = p.messages(f.query)
 	}
 }
 

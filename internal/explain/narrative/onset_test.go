@@ -82,7 +82,8 @@ func TestDecodedFollowerIsNotSaidToCommit(t *testing.T) {
 func TestArrivalOfTheCitedSnapshotIsAStep(t *testing.T) {
 	f := withTraffic(5, silence)
 	for _, i := range []int{2, 3} {
-		f.Events[i].Kind, f.Events[i].RPC, f.Events[i].Node = recording.Snapshot, raftdef.MsgInstallSnapshot, raftdef.NodeID(i)
+		e := &f.Events[i]
+		e.Kind, e.RPC, e.Node = recording.Snapshot, raftdef.MsgInstallSnapshot, raftdef.NodeID(i)
 	}
 	addSnapshots(f, &Violation{kind: failure.SnapshotOutdated, Fields: failure.Fields{Node: 2}, at: 5})
 	require.Equal(t, map[int]weight{2: itself}, f.steps)

@@ -61,8 +61,8 @@ func TestOnlyUnusualGoroutinesAreShown(t *testing.T) {
 
 func TestHolderOfAMutexMustFitTheSamples(t *testing.T) {
 	sender := &group{state: onSend}
-	sender.process, sender.Frames = &goProcess{node: 1}, []source.Frame{{Function: "applier"}}
-	q := &inquiry{holding: &passage{}, blocked: []*group{sender}, steady: []*group{sender}}
+	sender.process, sender.Frames = &goProcess{node: 1}, []source.Frame{{Function: "main.applier"}}
+	q := &inquiry{finder: &source.Finder{}, holding: &passage{}, blocked: []*group{sender}, steady: []*group{sender}}
 	require.True(t, q.stillHolds(&Line{Function: "applier", Number: 5}))
 	require.False(t, q.stillHolds(&Line{Function: "broadcast", Number: 5}))
 	q.blocked, q.steady = nil, nil

@@ -133,7 +133,9 @@ func (q *inquiry) addLockHolder() {
 // later acquisition, such as the return from Cond.Wait. So the call must still be on a stack, unless it has returned
 // without a deferred unlock and no goroutine that sends or spins could be the holder.
 func (q *inquiry) stillHolds(acquired *Line) bool {
-	within := func(f source.Frame) bool { return f.Function == acquired.Function && f.Number != acquired.Number }
+	within := func(f source.Frame) bool {
+		return q.finder.ShortName(f.Function) == acquired.Function && f.Number != acquired.Number
+	}
 	if slices.ContainsFunc(q.steady, func(g *group) bool { return slices.ContainsFunc(g.Frames, within) }) {
 		return true
 	}

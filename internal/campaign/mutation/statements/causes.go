@@ -147,7 +147,9 @@ var causeStatements = []statement{
 	}},
 	{`{n} (?:is in|leads) term {d},? but (?:accepts a message from|grants) {n}(?:, leader|'s vote request) of ` +
 		`term {d}`, func(s *scope, a args) bool {
-		return s.arrived.link(a[2], a[0]).term(a[3]).some(func(m *message) bool { return s.stateAt(a[0], m.at-1).term == a[1] })
+		return s.arrived.link(a[2], a[0]).term(a[3]).some(func(m *message) bool {
+			return s.stateAt(a[0], m.at-1).term == a[1]
+		})
 	}},
 	{`{n} grants {n} a vote in term {d}, but has that vote neither in memory ` +
 		`nor on disk`, func(s *scope, a args) bool {
@@ -164,7 +166,9 @@ var causeStatements = []statement{
 	}},
 	{`{n} answers a message that {n} sent in term {d} with term {d} and echoes its ` +
 		`round {d}`, func(s *scope, a args) bool {
-		return s.arrived.link(a[1], a[0]).term(a[2]).some(func(m *message) bool { return int64(m.raw.Append.Round) == a[4] }) &&
+		return s.arrived.link(a[1], a[0]).term(a[2]).some(func(m *message) bool {
+			return int64(m.raw.Append.Round) == a[4]
+		}) &&
 			s.sent.link(a[0], a[1]).term(a[3]).some(func(m *message) bool { return int64(m.raw.AppendReply.Round) == a[4] })
 	}},
 	{`{n} answers client {d} as if its request had been committed as entry {d}`, func(s *scope, a args) bool {

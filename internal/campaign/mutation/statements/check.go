@@ -132,7 +132,8 @@ func (s *scope) checkLine(line string) (problems []string) {
 		check(row, patterns[i], own)
 	}
 	if checkable.Match(rest) {
-		problems = append(problems, fmt.Sprintf("unchecked: %q in: %s", strings.Join(strings.Fields(string(rest)), " "), line))
+		left := strings.Join(strings.Fields(string(rest)), " ")
+		problems = append(problems, fmt.Sprintf("unchecked: %q in: %s", left, line))
 	}
 	return problems
 }

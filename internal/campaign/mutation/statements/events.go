@@ -179,7 +179,9 @@ var eventStatements = []statement{
 		return s.held(a[0], a[2], a[1])
 	}},
 	{`{n}'s messages show its log only up to index {d}, not entry {d} of term {d}`, func(s *scope, a args) bool {
-		return s.before(a[0]).last == a[1] && s.here().some(func(m *message) bool { return m.Index == a[2] && m.LogTerm == a[3] })
+		return s.before(a[0]).last == a[1] && s.here().some(func(m *message) bool {
+			return m.Index == a[2] && m.LogTerm == a[3]
+		})
 	}},
 	{`this append ends at index {d}, and arrives after {n} has acknowledged ` +
 		`entry {d}`, func(s *scope, a args) bool {
@@ -256,6 +258,7 @@ func (t *Trace) lost(node int64, text string) bool {
 var quotations = []statement{
 	{`(?:liveness: |after a disk error: |the trait |takes up to {t} to apply|each sync of n\d+ takes|the clock of n\d+ ` +
 		`jumps)[^;]*`, nil},
+	{`each message from n\d+ takes {t} longer`, nil},
 	{`no Raft message reaches n\d+|to its leader do not arrive|there is no such node|does not report its ` +
 		`Raft state`, nil},
 	{`\((?:paper|dissertation|Figure)[^)]*\)`, nil},

@@ -106,7 +106,8 @@ var periodStatements = []statement{
 	{`{n} was sent {d} snapshots? by {n}(?: and earlier leaders)?(?:, the last of index {d})?(?:, answered ` +
 		`{d} and confirmed {d})?`, func(s *scope, a args) bool {
 		sent, answers := s.sent.link(0, a[0], wire.Snapshot), s.sent.link(a[0], 0, wire.SnapshotReply)
-		return len(sent) >= int(a[1]) && last(sent).Index == a[3] && len(answers) >= int(a[4]) && len(answers.yes()) >= int(a[5])
+		return len(sent) >= int(a[1]) && last(sent).Index == a[3] && len(answers) >= int(a[4]) &&
+			len(answers.yes()) >= int(a[5])
 	}},
 	{`{n} is stuck in a snapshot loop: {n} has kept sending it a snapshot ` +
 		`since {t}`, func(s *scope, a args) bool {

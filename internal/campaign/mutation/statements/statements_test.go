@@ -25,7 +25,8 @@ func TestStatementsAboutMissedExpectations(t *testing.T) {
 	for seed := uint64(1); seed <= *seeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			sc := *fuzz.With(seed)
-			sc.Expect = scenariotest.Parse(t, "duration: 1s"+scenariotest.Clients+"expect: {"+bounds[seed%4]+"}").Scenario.Expect
+			strict := scenariotest.Parse(t, "duration: 1s"+scenariotest.Clients+"expect: {"+bounds[seed%4]+"}")
+			sc.Expect = strict.Scenario.Expect
 			report := Verify(scenarios.File{Path: sc.Name, Scenario: &sc}, seed, scenarios.Options{})
 			t.Log(report.Account)
 			for _, problem := range report.Problems {

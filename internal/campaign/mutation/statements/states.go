@@ -29,7 +29,8 @@ var stateStatements = []statement{
 	{`(has no entry of that term, without which it cannot commit|has not committed|a majority to acknowledge) ` +
 		`{entries}`, func(s *scope, a args) bool {
 		return s.is(s.subject, func(n state) bool {
-			return n.commit+1 == a[1] && n.last == max(a[1], a[2]) && (n.lastTerm < n.term || !strings.Contains(s.words[0], "term"))
+			return n.commit+1 == a[1] && n.last == max(a[1], a[2]) &&
+				(n.lastTerm < n.term || !strings.Contains(s.words[0], "term"))
 		})
 	}},
 	{`waits for a majority to acknowledge {entries}`, func(s *scope, a args) bool {
