@@ -24,7 +24,7 @@ func (r *Run) citeExpectation(f *observe.Finding) {
 		return
 	}
 	e, kind := r.brokenExpectation(f), failure.Lookup(f.Property, f.Code)
-	if e == nil || kind == nil {
+	if e == nil || kind == nil || f.Origin == failure.FromAbort { // a message storm fails any scenario
 		return
 	}
 	plain := kind.Message(f.Fields)
