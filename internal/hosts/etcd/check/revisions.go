@@ -8,6 +8,7 @@ import (
 	"sort"
 	"strings"
 
+	"raftsim/internal/failure"
 	"raftsim/internal/hosts/etcd/api"
 	"raftsim/raft/raftdef"
 )
@@ -267,7 +268,8 @@ func isSubsequence(part, whole []api.Event) bool {
 // disagreement describes two accounts of a revision that contradict each other.
 func disagreement(number int64, first, second *account, accounts map[int64][]*account) *finding {
 	var f *finding
-	switch other := otherRevision(number, accounts, first, second); {
+	ofPut := otherRevision(number, accounts, first, second)
+	switch other := cmp.Or(ofPut, laterDeletion(number, accounts, first), laterDeletion(number, accounts, second)); {
 	case slices.Equal(first.puts(), second.puts()) && len(first.puts()) > 0:
 		f = found(membersDiffer, second.node, second.at, number,
 			"%v and %v differ in the result of the write at revision %d", first.node, second.node, number)
@@ -275,6 +277,9 @@ func disagreement(number int64, first, second *account, accounts map[int64][]*ac
 		f = found(revisionsDiverge, second.node, second.at, number,
 			"%v and %v disagree about revision %d, because one write has both that revision and %d",
 			first.node, second.node, number, other)
+		if ofPut == 0 {
+			f.Fields = failure.Formerly(f.Fields, revisionReused)
+		}
 	default:
 		f = found(revisionReused, second.node, second.at, number,
 			"%v gave revision %d to another write than %v had", second.node, number, first.node)
@@ -295,6 +300,50 @@ func otherRevision(number int64, accounts map[int64][]*account, first, second *a
 		}
 	}
 	return 0
+}
+
+// laterDeletion returns a later revision under which another member has reported an account's deletion, or 0. A
+// deletion has no unique value. Two are the same only if no put of the key lies between them, and they do not answer
+// two requests.
+func laterDeletion(number int64, accounts map[int64][]*account, of *account) int64 {
+	for _, key := range of.deletedKeys(accounts) {
+		answers := func(a *account) bool { return a.op != nil && a.deletes(key) }
+		elsewhere := func(a *account) bool { return a.node != of.node && a.deletes(key) }
+		restores := func(a *account) bool {
+			return a.node != of.node && slices.ContainsFunc(a.puts(), func(p api.Put) bool { return p.Key == key })
+		}
+		for other := number + 1; len(accounts[other]) > 0 && !slices.ContainsFunc(accounts[other-1], restores); other++ {
+			if slices.ContainsFunc(accounts[number], answers) && slices.ContainsFunc(accounts[other], answers) {
+				break
+			}
+			if slices.ContainsFunc(accounts[other], elsewhere) {
+				return other
+			}
+		}
+	}
+	return 0
+}
+
+// deletedKeys returns the keys that the revision may have deleted. A request names a range, so they are taken from the
+// events of all accounts.
+func (a *account) deletedKeys(accounts map[int64][]*account) (keys []string) {
+	for _, number := range slices.Sorted(maps.Keys(accounts)) {
+		for _, other := range accounts[number] {
+			for _, e := range other.events {
+				if e.Deleted && !slices.Contains(keys, e.Key) && a.deletes(e.Key) {
+					keys = append(keys, e.Key)
+				}
+			}
+		}
+	}
+	return keys
+}
+
+func (a *account) deletes(key string) bool {
+	if a.op != nil {
+		return mayCause(a, &account{events: []api.Event{{KeyValue: api.KeyValue{Key: key}, Deleted: true}}})
+	}
+	return slices.ContainsFunc(a.events, func(e api.Event) bool { return e.Deleted && e.Key == key })
 }
 
 // checkRealTime compares each linearizable response with the revisions that clients had seen before its request.
