@@ -126,8 +126,11 @@ func (c *Checker) WritesGap() string {
 	case !c.countsCopies():
 		return "no configuration of three or more voters is known to be committed"
 	}
-	return "the written values are not visible in the entries"
+	return ValuesHidden
 }
+
+// ValuesHidden is the [Checker.WritesGap] of a run in which no entry has contained a written value.
+const ValuesHidden = "the written values are not visible in the entries"
 
 // AccountsForWrites reports whether every acknowledged write has an entry that may be committed.
 func (c *Checker) AccountsForWrites() bool {

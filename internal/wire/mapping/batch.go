@@ -9,6 +9,7 @@ import (
 
 // namedMessages maps a record of an unknown implementation, which holds one message or lists of them.
 func (m *Mapper) namedMessages(link *Link, r *record.Record) []*wire.Message {
+	r = m.untagged(r)
 	all := m.flatten(r.Body)
 	if r.Body.Kind == record.List {
 		all = append(all, field{value: r.Body})
@@ -53,4 +54,30 @@ func (m *Mapper) batch(link *Link, r *record.Record, envelope fields) (messages 
 		}
 	}
 	return messages, ok
+}
+
+// untagged turns a list of one object and some scalars, such as ["RequestVote", {...}], into that object. The scalar
+// that names the message, or else the first, becomes the method. It returns any other record as it is.
+func (m *Mapper) untagged(r *record.Record) *record.Record {
+	if r.Body.Kind != record.List {
+		return r
+	}
+	part, objects, tag := *r, 0, ""
+	for _, element := range r.Body.Fields {
+		switch {
+		case element.Kind == record.Object:
+			part.Body, objects = element.Value, objects+1
+		case element.Kind == record.List:
+			return r
+		case isScalar(element.Value) && (tag == "" || m.kindOfName(scalarText(element.Value)) != 0):
+			tag = scalarText(element.Value)
+		}
+	}
+	if objects != 1 || tag == "" {
+		return r
+	}
+	if m.kindOfName(tag) != 0 || m.kindOfName(r.Method) == 0 {
+		part.Method = tag
+	}
+	return &part
 }

@@ -148,6 +148,10 @@ func (o *observed) skipped(label string, x *extraction) {
 		slot = slices.IndexFunc(o.others[:], func(text string) bool { return !strings.Contains(text, "wire.fields") })
 	}
 	prefix := strings.TrimSpace(label + " {")
+	isList := len(x.fields) == 1 && x.fields[0].name == "" && x.fields[0].value.Kind == record.List
+	if isList {
+		prefix = strings.TrimSpace(label + " [")
+	}
 	if slot < 0 || slices.ContainsFunc(o.others[:], func(text string) bool { return strings.HasPrefix(text, prefix) }) {
 		return
 	}
@@ -157,6 +161,9 @@ func (o *observed) skipped(label string, x *extraction) {
 	}
 	text := prefix + strings.Join(names, ", ") + "}"
 	switch {
+	case isList:
+		text = fmt.Sprintf("%s%.200s; if it is Raft's, name its elements in a wire.decoder",
+			prefix, x.fields[0].value.Format()[1:])
 	case x.kind == wire.AppendReply && x.used[success] != "" && len(x.candidates(term)) == 0:
 		text += " has no term, and may only confirm a receipt; if it is the follower's answer, " +
 			fmt.Sprintf("add `wire.fields: {success: %s}`", x.used[success])
