@@ -79,6 +79,9 @@ func holderOf(lines []Line, m mutex) (acquired, last *Line) {
 	asking, seen, holder := map[int]*Line{}, map[int]bool{}, 0
 	for i := range lines {
 		line := &lines[i]
+		if !seen[line.Task] {
+			asking[line.Task] = lockAbove(line, m)
+		}
 		if ask := asking[line.Task]; ask != nil && line.position() != ask.position() {
 			acquired, last, holder = ask, nil, line.Task
 			if ask.caller != nil && ask.inSetter() && mentions(ask.Function, []string{"lock"}) > 0 {
@@ -113,6 +116,20 @@ func holderOf(lines []Line, m mutex) (acquired, last *Line) {
 	return acquired, last
 }
 
+// lockAbove returns the previous line of the file if that acquires a mutex, or nil. A task whose path begins below such
+// a line had asked for the mutex earlier.
+func lockAbove(line *Line, m mutex) *Line {
+	if line.file == nil {
+		return nil
+	}
+	above := *line
+	above.Number, above.Text = line.Number-1, line.file.Line(line.Number-1)
+	if s := above.read(); !s.acquires || !m.covers(s.mutexIn(above.File)) {
+		return nil
+	}
+	return &above
+}
+
 // addLockHolder adds the facts of the passage of findLockHolder, once that has its path.
 func (q *inquiry) addLockHolder() {
 	acquired, last := holderOf(q.holding.Lines, q.stuck)
@@ -139,7 +156,9 @@ func (q *inquiry) stillHolds(acquired *Line) bool {
 	if slices.ContainsFunc(q.steady, func(g *group) bool { return slices.ContainsFunc(g.Frames, within) }) {
 		return true
 	}
-	defersUnlock := func(l Line) bool { return l.Function == acquired.Function && l.read().defers && l.read().releases }
+	defersUnlock := func(l Line) bool {
+		return l.Task == acquired.Task && l.Function == acquired.Function && l.read().defers && l.read().releases
+	}
 	return !slices.ContainsFunc(q.holding.Lines, defersUnlock) && !slices.ContainsFunc(q.blocked, (*group).active)
 }
 

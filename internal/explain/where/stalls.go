@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/engine/timeline"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
@@ -23,8 +24,12 @@ func (q *inquiry) onsetOf(d *narrative.Diagnosis) *narrative.Onset {
 		return narrative.OnsetOf(d)
 	}
 	const observed = 400 * time.Millisecond // short, because a node that spins is expensive to simulate
-	began := &q.all.Events[max(0, q.all.lastUntil(r.At-r.Fields.Duration))]
-	last := &q.all.Events[min(q.all.lastUntil(r.At-r.Fields.Duration+observed)+1, q.all.end())]
+	from := r.At - r.Fields.Duration
+	if slices.ContainsFunc(r.Faults, func(f timeline.Fault) bool { return f.Kind == "clock" && f.Fired > 0 }) {
+		from = r.At - 2*observed // the duration is by the node's clock, so the call may have begun much later
+	}
+	began := &q.all.Events[max(0, q.all.lastUntil(from))]
+	last := &q.all.Events[min(q.all.lastUntil(from+observed)+1, q.all.end())]
 	return &narrative.Onset{Node: r.Fields.Node, Event: began.ID, At: began.At, Settled: last.ID, SettledAt: last.At}
 }
 
