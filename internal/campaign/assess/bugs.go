@@ -18,15 +18,11 @@ type Bug struct {
 
 // Bugs combines the new findings. If raftsim has chosen the tests, the first is that of [Assessment.Leading].
 func (a *Assessment) Bugs() (bugs []Bug) {
-	var causes []*triage.Finding
-	for _, f := range a.Causes() {
-		causes = append(causes, &f.Finding)
-	}
 	shortest := slices.SortedStableFunc(slices.Values(a.findings), func(x, y *Finding) int {
 		return cmp.Compare(x.Events, y.Events)
 	})
 	leading := a.Leading()
-	for _, combined := range triage.Bugs(causes) {
+	for _, combined := range a.combined() {
 		b := Bug{Bug: combined}
 		for _, cause := range b.Findings {
 			for _, f := range shortest {
@@ -44,4 +40,12 @@ func (a *Assessment) Bugs() (bugs []Bug) {
 		}
 	}
 	return bugs
+}
+
+func (a *Assessment) combined() []triage.Bug {
+	var causes []*triage.Finding
+	for _, f := range a.Causes() {
+		causes = append(causes, &f.Finding)
+	}
+	return triage.Bugs(causes)
 }

@@ -77,7 +77,7 @@ func (a *Assessment) addFindings(r *scenarios.Result) {
 		symptom := triage.SymptomOf(&one)
 		f := &Finding{File: a.FileOf(r), Known: a.known.Match(symptom), Example: &one, Shortest: &one}
 		f.Finding = triage.NewFinding(symptom.Cause(), a.known.Number(f.Known), one.Events, one.Losses, one.LostFiles)
-		f.Samples = []*scenarios.Result{&one}
+		f.Samples, f.EffectOf = []*scenarios.Result{&one}, one.Fields.EffectOf
 		if broken, tested := BrokenRule(&one), testedRule(&one); broken != nil {
 			f.rule, f.ownTest = broken.Name, tested != nil && tested.Name == broken.Name
 		} else if tested != nil {
@@ -213,9 +213,14 @@ func InAudit(r *scenarios.Result) bool {
 }
 
 // Leading returns the new failure to look into first, or nil. It prefers the subject's own to a library's,
-// safety to a scenario's expectations, and then one from the test of its own rule.
+// safety to a scenario's expectations, the most frequent bug, and then one from the test of its own rule.
 func (a *Assessment) Leading() *Finding {
-	fresh := slices.DeleteFunc(a.violations(), func(f *Finding) bool { return f.Known != nil })
+	bugs := a.combined()
+	fresh := slices.DeleteFunc(a.violations(), func(f *Finding) bool {
+		return !slices.ContainsFunc(bugs, func(b triage.Bug) bool {
+			return b.Compare(&bugs[0]) == 0 && slices.ContainsFunc(b.Causes(), f.Same)
+		})
+	})
 	if len(fresh) == 0 {
 		return nil
 	}

@@ -50,14 +50,21 @@ func (r *Runner) Gaps() triage.Gaps {
 	if r.Default {
 		r.addOmissions(&l)
 	}
-	l.Gaps = append(l.Gaps, AdapterGaps(r.subject())...)
+	if r.subject().Capabilities().KillsOnly { // it qualifies every test of durability, so it must not be cut off
+		l.Gaps = append(AdapterGaps(r.subject()), l.Gaps...)
+	} else {
+		l.Gaps = append(l.Gaps, AdapterGaps(r.subject())...)
+	}
 	r.addPartialTests(&l)
 	r.addCode(&l)
 	return slices.Concat(l.Gaps, minorChecks, all.ExemptionGaps())
 }
 
-// AdapterGaps lists the behavior of real hosts that a stepped core's adapter has left out.
+// AdapterGaps lists the behavior of real hosts that a stepped core's adapter or a server file has left out.
 func AdapterGaps(under *subject.Subject) triage.Gaps {
+	if gap := under.Capabilities().PowerFailures(); gap.Open() {
+		return triage.Gaps{triage.NewGap(triage.AreaGap, "power failures", gap.Reason, gap.Remedy)}
+	}
 	if !under.Capabilities().Unbatched {
 		return nil
 	}

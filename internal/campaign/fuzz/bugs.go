@@ -28,7 +28,7 @@ func (r *Report) Explain(g *Group) (rule string, lostFiles []string) {
 	return g.finding.Explain(r.findings())
 }
 
-// Bugs combines the groups that are not known, in the order of each bug's first group. Failures that need different
+// Bugs combines the groups that are not known, starting with the bug to fix first. Failures that need different
 // faults outside the subject's model stay apart, and so do the known bugs of its library, which come last.
 func (r *Report) Bugs() (bugs []Bug) {
 	for _, b := range triage.Bugs(r.findings()) {

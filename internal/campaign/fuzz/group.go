@@ -115,6 +115,7 @@ func (r *Report) find(f *triage.Finding) *Group {
 // findingOf returns the finding of one failure. byCause is false if the report is too full for a further cause.
 func (r *Report) findingOf(f *Failure) (one triage.Finding, byCause bool) {
 	one = triage.NewFinding(SymptomOf(f).Cause(), 0, f.Events, f.Losses, f.LostFiles)
+	one.EffectOf = f.Fields.EffectOf
 	if r.Known != nil {
 		one.Entry = r.Known(f)
 	}

@@ -15,8 +15,8 @@ var lineNumber = regexp.MustCompile(`(\.\w+)(:\d+)+`)
 
 // LastingCause returns the cause of a symptom without the line numbers, which any edit changes.
 func LastingCause(s triage.Symptom) triage.Cause {
-	c := s.Cause()
-	c.Site = signature.WithoutWrapper(c.Site)
+	c := s.ExactCause() // without its lines, a site no longer tells a function's panics apart
+	c.Site = signature.WithoutWrapper(signature.ReleasedSite(c.Site))
 	c.Site, c.Message, c.Reason = signature.WithoutLines(c.Site), "", lineNumber.ReplaceAllString(c.Reason, "$1")
 	if c.Storage.Unsynced() { // a missing sync shows as either class
 		c.Storage = failure.UnsyncedData

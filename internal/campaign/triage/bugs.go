@@ -20,9 +20,11 @@ type Bug struct {
 	Findings []*Finding
 	// Runs is the number of failures.
 	Runs uint64
+	// effects counts the last Findings, which have followed from the others in a run.
+	effects int
 }
 
-// Bugs combines the findings that are not known, in the order of each bug's first finding. Failures that need different
+// Bugs combines the findings that are not known, starting with the bug to fix first. Failures that need different
 // faults outside the subject's model stay apart, and so do the known bugs of its library.
 func Bugs(all []*Finding) (bugs []Bug) {
 	for _, f := range all {
@@ -46,7 +48,43 @@ func Bugs(all []*Finding) (bugs []Bug) {
 			return cmp.Or(cmp.Compare(b.distance(x), b.distance(y)), cmp.Compare(x.Events, y.Events))
 		})
 	}
+	bugs = foldEffects(bugs)
+	slices.SortStableFunc(bugs, func(a, b Bug) int { return a.Compare(&b) })
 	return bugs
+}
+
+// Causes returns the findings that are not just effects of the others.
+func (b *Bug) Causes() []*Finding { return b.Findings[:len(b.Findings)-b.effects] }
+
+// Compare orders bugs by [CompareCauses], and then the most frequent first: it ends the most tests early, and the rare
+// ones may be its effects.
+func (b *Bug) Compare(other *Bug) int {
+	return cmp.Or(CompareCauses(&b.Findings[0].Cause, &other.Findings[0].Cause), cmp.Compare(other.Runs, b.Runs))
+}
+
+// foldEffects moves a bug under another if each of its findings has followed from that one in some run.
+func foldEffects(bugs []Bug) []Bug {
+	for i := len(bugs) - 1; i >= 0; i-- {
+		effect := bugs[i]
+		k := slices.IndexFunc(bugs, func(b Bug) bool {
+			return b.Findings[0] != effect.Findings[0] && !slices.ContainsFunc(effect.Causes(), b.leavesUnexplained)
+		})
+		if k < 0 {
+			continue
+		}
+		b := &bugs[k]
+		b.Findings, b.effects = append(b.Findings, effect.Findings...), b.effects+len(effect.Findings)
+		b.Runs += effect.Runs
+		bugs = slices.Delete(bugs, i, i+1)
+	}
+	return bugs
+}
+
+func (b *Bug) leavesUnexplained(effect *Finding) bool {
+	return !slices.ContainsFunc(b.Findings, func(f *Finding) bool {
+		c := &f.Cause
+		return effect.EffectOf == c.Check+"/"+c.Code && c.Library == effect.Cause.Library && c.Outside == effect.Cause.Outside
+	})
 }
 
 // Explain returns the broken rule that explains a finding, or "", and the files whose lost changes do. Any failure may

@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/signature"
+	"raftsim/internal/util/exception"
 	"raftsim/internal/util/lists"
 	"raftsim/scenarios"
 )
@@ -94,6 +95,24 @@ func FormerSymptoms(s Symptom) (former []Symptom) {
 
 // Cause returns the group that the symptom belongs to.
 func (s Symptom) Cause() Cause {
+	c := s.ExactCause()
+	if s.locatedBySite() {
+		c.Reason = ""
+	}
+	return c
+}
+
+// locatedBySite reports whether the failure is a panic or an exception with a site. Its message may quote any state.
+func (s Symptom) locatedBySite() bool {
+	k := failure.Lookup(s.Check, s.Code)
+	panicked := k == failure.Panic || k == failure.Halt && strings.Contains(s.Fields.Reason, "panic")
+	// Python's site may be in a library, which fails there for many callers.
+	e := exception.Parse(s.Fields.Traceback)
+	return s.Site != "" && (panicked || e != nil && strings.HasPrefix(s.Site, e.Own()[0].Function+" "))
+}
+
+// ExactCause is like [Symptom.Cause], but always has the reason.
+func (s Symptom) ExactCause() Cause {
 	c := Cause{
 		Verdict: s.Verdict, Check: s.Check, Code: s.Code, Reason: signature.Reason(s.Check, s.Fields.Reason),
 		Outside: s.Fields.Outside, Site: s.Site, Library: s.Fields.LibraryBug,

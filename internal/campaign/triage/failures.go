@@ -15,7 +15,7 @@ func Failures(r *scenarios.Result) []scenarios.Result {
 	}
 	var causes []Cause
 	return slices.DeleteFunc(r.Split(), func(one scenarios.Result) bool {
-		cause := SymptomOf(&one).Cause()
+		cause := SymptomOf(&one).ExactCause() // a known entry may name the reason
 		repeated := slices.Contains(causes, cause)
 		causes = append(causes, cause)
 		return repeated

@@ -15,6 +15,8 @@ type Finding struct {
 	Entry int
 	// Runs counts the failures, and Events the events of the shortest run.
 	Runs, Events uint64
+	// EffectOf is the [failure.Fields].EffectOf of one of the failures, if any has it.
+	EffectOf string
 
 	losses lossEvidence
 }
@@ -42,6 +44,7 @@ func (f *Finding) Same(other *Finding) bool { return f.Cause == other.Cause && f
 // Absorb adds the failures of another finding.
 func (f *Finding) Absorb(other *Finding) {
 	f.Runs, f.Events = f.Runs+other.Runs, min(f.Events, other.Events)
+	f.EffectOf = max(f.EffectOf, other.EffectOf) // independent of the order of the runs
 	own, more := f.losses, other.losses
 	f.losses = lossEvidence{union(own.files, more.files), own.needed || more.needed, own.refuted || more.refuted}
 }

@@ -105,7 +105,8 @@ func sameChecks(s Symptom, reason string) bool {
 func (e *Entry) mismatch(s Symptom) string {
 	if e.Message == "" { // a message includes both
 		reason := signature.Reason(s.Check, s.Fields.Reason)
-		if e.Reason != reason && signature.Reason(s.Check, e.Reason) != reason && !sameChecks(s, e.Reason) {
+		anyReason := e.Reason == "" && e.Site != "" && s.locatedBySite()
+		if !anyReason && e.Reason != reason && signature.Reason(s.Check, e.Reason) != reason && !sameChecks(s, e.Reason) {
 			return differentReason
 		}
 		if e.Outside != s.Fields.Outside {
@@ -113,7 +114,7 @@ func (e *Entry) mismatch(s Symptom) string {
 		}
 	}
 	want, got := signature.WithoutWrapper(e.Site), signature.WithoutWrapper(s.Site)
-	if want != got && want != signature.WithoutLines(got) {
+	if want != got && want != signature.WithoutLines(got) && want != signature.ReleasedSite(got) {
 		if signature.WithoutLines(want) == signature.WithoutLines(got) {
 			return "different line numbers; update it if the code has moved"
 		}

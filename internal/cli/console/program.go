@@ -35,6 +35,8 @@ type Program struct {
 	ResultDir string
 	// Startup is how long it took to check a server before the command began. It counts towards --time.
 	Startup time.Duration
+	// StartupError is set if a command runs although that check has failed. It replaces the command's verdict.
+	StartupError error
 	// elsewhere plays runs in other processes, nil to play them here.
 	elsewhere func(path string, source []byte, seed uint64, o scenarios.Options) scenarios.Result
 	// Name stands before messages: "mysim".

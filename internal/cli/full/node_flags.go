@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/hosts/maelstrom"
 	"raftsim/internal/util/cmdline"
 )
@@ -138,10 +139,15 @@ type startupOptions struct {
 	log   bool
 	// details is --unchecked.
 	details bool
+	// replays is set if the command replays the fault-free case, which needs no check to pass.
+	replays bool
 }
+
+const faultFreeCase = cases.Group + "/" + cases.FaultFree
 
 // startupOptionsOf reads those flags before the command does. The command reports invalid values.
 func startupOptionsOf(args []string) (o startupOptions) {
+	o.replays = len(args) > 0 && args[0] == "replay" && slices.Contains(args, faultFreeCase)
 	for i, arg := range args {
 		name, value, hasValue := strings.Cut(arg, "=")
 		if !hasValue && i+1 < len(args) {

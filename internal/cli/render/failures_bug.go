@@ -1,10 +1,12 @@
 package render
 
 import (
+	"slices"
 	"strings"
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/cli/console"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
@@ -18,7 +20,7 @@ const maxLostFiles = 4
 // printBug prints the rule that explains several groups or a lost file, one example in full, and the other symptoms.
 func (all *Failures) printBug(s console.Streams, bug *fuzz.Bug) {
 	inLibrary := bug.Groups[0].Failures[0].Fields.LibraryBug != ""
-	if len(bug.Groups) > 1 && !inLibrary || len(bug.LostFiles) > 0 {
+	if len(bug.Groups) > 1 && !inLibrary && bug.Rule != "" || len(bug.LostFiles) > 0 {
 		s.Printf("the rule behind %s: %s\n", phrase.Count(bug.Count, "failure"), words.Sentence(bug.Rule))
 	}
 	if len(bug.LostFiles) > 0 {
@@ -56,4 +58,29 @@ func describeLostFiles(files []string) string {
 	}
 	return "power failures lost unsynced changes to " + printable.Line(list) +
 		"; runs repeated without that loss do not fail this way"
+}
+
+const killsAdvice = "if the server need not survive power failures, add `unsynced: kept` to its file or x-raftsim"
+
+// mayAcceptLosses reports whether a group belongs to a server's first bug that needs the loss of unsynced writes.
+func (all *Failures) mayAcceptLosses(s console.Streams, g *fuzz.Group) bool {
+	if caps := s.Subject.Capabilities(); !caps.Has(capability.ServerFile) || caps.Has(capability.Harnessed) {
+		return false
+	}
+	needsLoss := func(f fuzz.Failure) bool {
+		return f.Losses == verdict.LossesNeeded || f.Losses == "" && f.Fields.Storage.Class.Unsynced()
+	}
+	for _, bug := range all.Bugs() {
+		if len(bug.LostFiles) > 0 || slices.ContainsFunc(bug.Groups[0].Failures, needsLoss) {
+			return slices.Contains(bug.Groups, g) && g.Failures[0].Fields.LibraryBug == ""
+		}
+	}
+	return false
+}
+
+// suggestKills names the setting with which a server that does not sync can still be restarted.
+func (all *Failures) suggestKills(s console.Streams, g *fuzz.Group) {
+	if all.mayAcceptLosses(s, g) {
+		printBelow(s, killsAdvice)
+	}
 }

@@ -3,6 +3,7 @@ package render
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"raftsim/internal/campaign/assess"
@@ -10,6 +11,7 @@ import (
 	"raftsim/internal/campaign/retest"
 	"raftsim/internal/cli/console"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/signature"
@@ -40,6 +42,9 @@ func (r *Runner) printBugs(s console.Streams, bugs []assess.Bug) (next nextStep)
 		if len(bugs) == 1 {
 			next = step
 		} else {
+			if i == 0 && !slices.ContainsFunc(bugs[1:], func(b assess.Bug) bool { return b.Runs >= bugs[0].Runs }) {
+				printBelow(s, "Fix this first: it is the most frequent failure.")
+			}
 			s.Printf("  %s: %s\n", step.label, s.ForUser(step.command))
 		}
 		s.Printf("\n")
@@ -68,6 +73,7 @@ func (r *Runner) printBug(s console.Streams, bug *assess.Bug, first bool) nextSt
 	if steps := run.Fields.Steps; steps != "" {
 		s.Printf("  steps that fail without Raft, for suite.Steps:\n%s\n", phrase.Indented(phrase.Indented(steps)))
 	}
+	r.failed.suggestKills(s, g)
 	r.failed.printNotes(s, g, "  ")
 	r.failed.printHowToAccept(s, &run.Fields, r.failed.entriesFor(g))
 	if run.Property == scenarios.ExpectedViolation {
@@ -101,6 +107,7 @@ func (r *Runner) describeBug(s console.Streams, bug *assess.Bug, g *fuzz.Group) 
 		statement, lost = bug.Rule, describeLostFiles(bug.LostFiles)
 	}
 	PrintFinding(s, console.VerdictColor(run.Verdict), words.Rounded(run.Detail), words.Sentence(statement), lost)
+	printBelow(s, narrative.UncaughtException(run.Property, &run.Fields))
 	PrintOrigin(s, run)
 	printBelow(s, r.failed.advice(s, g)...)
 	printBelow(s, r.occurrences(bug))
@@ -117,15 +124,25 @@ func PrintOrigin(s console.Streams, run *scenarios.Result) {
 
 // occurrences says under which codes, how often and in which scenarios a bug has shown.
 func (r *Runner) occurrences(bug *assess.Bug) string {
-	var codes, names []string
+	var codes, effects, names []string
+	var count uint64
 	for _, f := range bug.Sources {
+		if !slices.ContainsFunc(bug.Causes(), f.Same) {
+			effects = lists.AppendNew(effects, nameOf(f.Example))
+			continue
+		}
 		codes, names = lists.AppendNew(codes, nameOf(f.Example)), lists.AppendNew(names, r.table.Row(f.File.Path).Name)
+		count += f.Runs
 	}
-	runs := phrase.Count(bug.Runs, "run")
-	if total := r.table.Row(bug.Run.File).Runs; len(names) == 1 && bug.Runs <= total {
-		runs = fmt.Sprintf("%d of %s", bug.Runs, phrase.Count(total, "run"))
+	runs := phrase.Count(count, "run")
+	if total := r.table.Row(bug.Run.File).Runs; len(names) == 1 && count <= total {
+		runs = fmt.Sprintf("%d of %s", count, phrase.Count(total, "run"))
 	}
-	return fmt.Sprintf("%s in %s of %s", firstFew(codes), runs, firstFew(names))
+	text := fmt.Sprintf("%s in %s of %s", firstFew(codes), runs, firstFew(names))
+	if effects != nil {
+		text += "; it also shows as " + firstFew(effects)
+	}
+	return text
 }
 
 // nameOf names a failure as `raftsim docs` and --failure accept it. An error has no such name.

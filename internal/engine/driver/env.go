@@ -27,6 +27,8 @@ type Env struct {
 	Unhealed func() string
 	// CheckProgress checks that the running nodes elect a leader and serve a new client.
 	CheckProgress func() bool
+	// CheckProgressOf is the same check for a majority whose Raft messages to and from the other nodes are held.
+	CheckProgressOf func([]raftdef.NodeID) bool
 	// CheckIdleProgress is the same check without the client.
 	CheckIdleProgress func() bool
 	// CompareDigests compares the digests of the running nodes. It returns their hash if they have any and all agree.

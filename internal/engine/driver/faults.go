@@ -195,15 +195,19 @@ func (d *Driver) Resume(ids ...raftdef.NodeID) {
 	}
 }
 
-// Crash cuts the power of nodes, which lose all writes that they have not synced.
+// Crash cuts the power of nodes, which lose their unsynced writes. If the subject rules that out, it kills them.
 func (d *Driver) Crash(ids ...raftdef.NodeID) {
 	if d.over || len(ids) == 0 {
 		return
 	}
 	text := fmt.Sprintf("the power of %s fails, and unsynced writes are lost", failure.List(ids))
+	fate := sim.FateLost
+	if d.Subject.Capabilities().KillsOnly {
+		text, fate = "a crash kills "+failure.List(ids)+", and unsynced writes are kept", sim.FateKept
+	}
 	d.Inject(d.Open("crash", text, ids...), func() {
 		for _, id := range ids {
-			timeline.CrashWith(d.Play, id, sim.FateLost)
+			timeline.CrashWith(d.Play, id, fate)
 		}
 	})
 }
@@ -248,13 +252,20 @@ func (d *Driver) SlowDisk(id raftdef.NodeID) (undo func()) {
 }
 
 // EndFaults releases all messages, evens the clocks and resumes all nodes. Crashed nodes stay down.
-func (d *Driver) EndFaults() {
-	if slices.ContainsFunc(d.holds, func(h *Hold) bool { return len(h.cuts) > 0 }) {
+func (d *Driver) EndFaults() { d.endFaults(d.Participants(), nil) }
+
+// endFaults is like [Driver.EndFaults], but resumes only some nodes, and keeps a split unless that is nil.
+func (d *Driver) endFaults(resumed []raftdef.NodeID, split *Hold) {
+	ended := slices.DeleteFunc(d.holds, func(h *Hold) bool { return h == split })
+	d.holds, d.partition = nil, split
+	if split != nil {
+		d.holds = []*Hold{split}
+		d.Release(ended...)
+	} else if slices.ContainsFunc(ended, func(h *Hold) bool { return len(h.cuts) > 0 }) {
 		d.Note("all held messages are released")
 	}
-	d.undo(d.holds...)
-	d.holds, d.partition = nil, nil
+	d.undo(ended...)
 	d.Favor(raftdef.None)
-	d.Resume(d.Participants()...)
+	d.Resume(resumed...)
 	quietNonMembers(d)
 }

@@ -190,18 +190,35 @@ func (d *Driver) StartWrites(leader raftdef.NodeID, writes int) (calls []*worklo
 	return calls, base
 }
 
-// Stop takes a node out by the strongest fault that is allowed, and returns a function that brings it back.
-func (d *Driver) Stop(id raftdef.NodeID) (undo func()) {
+// Stop takes nodes out by the strongest fault that is allowed, and returns a function that brings them back.
+func (d *Driver) Stop(ids ...raftdef.NodeID) (undo func()) {
 	switch {
 	case d.Allows(subject.FaultCrash):
-		d.Crash(id)
-		return func() { d.Restart(id) }
+		d.Crash(ids...)
+		return func() { d.Restart(ids...) }
 	case d.Allows(subject.FaultPause):
-		d.Pause(id)
-		return func() { d.Resume(id) }
+		for _, id := range ids {
+			d.Pause(id)
+		}
+		return func() { d.Resume(ids...) }
 	}
-	d.Split(nodeset.Without(d.Voters(), id))
+	d.Split(nodeset.Without(d.Voters(), ids...))
 	return d.EndFaults
+}
+
+// RequireProgress ends the faults of a majority, checks its progress, and reports whether the run continues. The other
+// voters stay away, whichever fault [Driver.Stop] has used for them.
+func (d *Driver) RequireProgress(group []raftdef.NodeID) bool {
+	away, split := nodeset.Without(d.Running(), group...), (*Hold)(nil)
+	if len(away) > 0 && !d.Allows(subject.FaultPause) {
+		d.Split(group)
+		split = d.partition
+	}
+	d.endFaults(nodeset.Without(d.Participants(), away...), split)
+	if split == nil {
+		return d.CheckProgress()
+	}
+	return d.check(func() bool { return d.CheckProgressOf(group) })
 }
 
 // Listen waits until isolated nodes have campaigned, which shows their terms and logs. It returns how many did. A node

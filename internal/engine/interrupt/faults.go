@@ -123,6 +123,15 @@ func (x *sweepTrial) isolate(ids ...raftdef.NodeID) {
 	x.d.Split(ids, nodeset.Without(x.nodes(), ids...))
 }
 
+// changesDisk reports whether an operation changes the files that a crash leaves. If unsynced changes are lost, those
+// differ only from one sync to the next.
+func (x *sweepTrial) changesDisk(kind fileop.Kind) bool {
+	if x.d.Subject.Capabilities().KillsOnly {
+		return kind != fileop.Sync && kind != fileop.Close && !kind.Loads()
+	}
+	return kind == fileop.Sync
+}
+
 // powerCut crashes some nodes and restarts them at once, so that they meet the rest of the activity.
 func powerCut(name string, choose func(*sweepTrial) []raftdef.NodeID) sweepFault {
 	return sweepFault{
@@ -132,8 +141,8 @@ func powerCut(name string, choose func(*sweepTrial) []raftdef.NodeID) sweepFault
 				return false
 			}
 			ids := choose(x)
-			if s.file != nil { // unsynced changes are lost, so the disk differs only from one sync to the next
-				return len(ids) == 1 && ids[0] == s.actor && s.file.Kind == fileop.Sync
+			if s.file != nil {
+				return len(ids) == 1 && ids[0] == s.actor && x.changesDisk(s.file.Kind)
 			}
 			receives := s.message != nil && slices.Contains(ids, s.message.To)
 			return ids[0] != raftdef.None && (s.name == interruption.End || slices.Contains(ids, s.actor) || receives)

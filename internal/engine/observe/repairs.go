@@ -5,19 +5,20 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/engine/retry"
 	"raftsim/raft/raftdef"
 )
 
 // repair follows the work on a stepped follower's log that its state does not show: the leader's search for the last
 // matching entry, its walk over entries that the follower has, and the chunks of a snapshot. All can take a round trip
-// per step (Raft paper §5.3 and §7). Unlike [retries], it counts no position twice, however slow the messages are.
+// per step (Raft paper §5.3 and §7). Unlike [retry.Series], it counts no position twice, however slow the link is.
 type repair struct {
 	term raftdef.Term
 	// acked is the highest acknowledged index. lowest is the lowest previous index since the follower began to reject
 	// appends beyond it, if searching is set.
 	acked, lowest       raftdef.Index
 	rejected, searching bool
-	chunks              chunkSet
+	chunks              retry.Chunks
 	// advancedAt is the time of the latest step.
 	advancedAt time.Duration
 }
@@ -32,7 +33,7 @@ func (n *Node) noteRepair(m *raftdef.Message, now time.Duration) {
 	switch {
 	case m.Term < r.term:
 	case m.Kind == raftdef.MsgInstallSnapshot:
-		advanced = r.chunks.add(&m.Install)
+		advanced = r.chunks.Add(m.Install.Index, checksum(&m.Install))
 	case m.Kind == raftdef.MsgAppendEntries:
 		if prev := m.Append.PrevIndex; r.rejected && prev > r.acked && (!r.searching || prev < r.lowest) {
 			advanced, r.lowest, r.searching = r.searching, prev, true
@@ -55,18 +56,4 @@ func Repairing(w *Watch, nodes []raftdef.NodeID, since time.Duration) bool {
 	return slices.ContainsFunc(nodes, advanced) && w.Led() && w.LedSince(w.Leader(), since)
 }
 
-// chunkSet holds the checksums of the messages for the snapshot at an index. A stepped core reports no offsets.
-type chunkSet struct {
-	index raftdef.Index
-	seen  map[uint32]bool
-}
-
-// add records a message, and reports whether it is a further part of the previous message's snapshot.
-func (s *chunkSet) add(m *raftdef.InstallSnapshot) bool {
-	if s.seen == nil || m.Index != s.index {
-		s.index, s.seen = m.Index, map[uint32]bool{}
-	}
-	known := len(s.seen)
-	s.seen[crc32.ChecksumIEEE(m.Data)] = true
-	return known > 0 && len(s.seen) > known
-}
+func checksum(m *raftdef.InstallSnapshot) uint64 { return uint64(crc32.ChecksumIEEE(m.Data)) }

@@ -2,8 +2,10 @@ package observe
 
 import (
 	"cmp"
+	"slices"
 
 	"raftsim/internal/model/script"
+	"raftsim/internal/wire/check"
 	"raftsim/raft/raftdef"
 )
 
@@ -40,7 +42,15 @@ func (w *Watch) WritesGap() string {
 	if !w.wireShows() {
 		return "the messages between the nodes are not decoded"
 	}
-	return w.wire.check.WritesGap()
+	gap := w.wire.check.WritesGap()
+	numbers := func(n *Node) bool {
+		server, ok := w.world.Process(n.ID).(interface{ WritesNumbers() bool })
+		return ok && server.WritesNumbers()
+	}
+	if gap == check.ValuesHidden && slices.ContainsFunc(w.all, numbers) {
+		return "client.command writes small integers, which cannot be told from the other numbers in an entry"
+	}
+	return gap
 }
 
 // AccountsForWrites reports whether the wire shows every acknowledged put in the committed log.

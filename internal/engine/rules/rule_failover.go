@@ -75,8 +75,7 @@ func serves(d *situation.Tester, group []raftdef.NodeID) bool {
 	if d.Commit(group, 1) != raftdef.None {
 		return true
 	}
-	d.EndFaults()
-	d.CheckProgress()
+	d.RequireProgress(group)
 	return false
 }
 
@@ -142,8 +141,10 @@ func splitVotes(d *situation.Tester) {
 	d.Favor(raftdef.None)
 	if d.Commit(v.Candidates, 1) != raftdef.None {
 		d.Saw(afterSplitVote, 1)
-	} else if d.Allows(subject.FaultCrash) {
-		d.CheckProgress()
+	} else if d.Allows(subject.FaultCrash) || d.Allows(subject.FaultPause) {
+		d.CheckProgress() // a held vote would end the split, so it stays held
+	} else {
+		d.RequireProgress(v.Candidates)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
+	"raftsim/scenarios/subject"
 )
 
 var _ = situation.Define(80, mismatchedAppends, rule.Rule{
@@ -50,9 +51,7 @@ func mismatchedAppends(d *situation.Tester) {
 	d.Try(appendAfterConflict, unanswered, afterConflict)
 	d.Try(replaceSuffix, "no isolated leader's log outgrew that of its successor", suffixReplaced)
 	d.Try(appendAfterConflict, "the repaired node was not elected", repairedState)
-	if d.MayRestart(afterLaterTerm) {
-		d.Try(appendAfterLaterTerm, "the first of two isolated leaders was not elected again", afterLaterTerm)
-	}
+	d.Try(appendAfterLaterTerm, "the first of two isolated leaders was not elected again", afterLaterTerm)
 }
 
 // raiseTerms lets an isolated follower campaign until its term exceeds the length of the log. Terms are otherwise far
@@ -89,7 +88,7 @@ func appendAfterLaterTerm(d *situation.Tester) {
 	_, base := d.StartWrites(first, 1)
 	d.Wait(d.Moment())
 	tail := d.Trace().Node(first).Led.Index
-	d.Hold("this term's appends", nodeset.Just(first), rest, func(m *wire.Message) bool {
+	outdated := d.Hold("this term's appends", nodeset.Just(first), rest, func(m *wire.Message) bool {
 		return m.Kind.FromLeader() && m.Term == base.Term
 	})
 	appends := d.Hold("appends", nodeset.Just(second), d.Voters(), trace.FromLeader)
@@ -102,9 +101,14 @@ func appendAfterLaterTerm(d *situation.Tester) {
 	d.Finish(d.Moment(), calls...)
 	group := nodeset.Without(d.Voters(), second)
 	d.Split(group)
-	d.Crash(first) // which ends its leadership, and leaves its appends in dead connections
-	d.Restart(first)
-	d.Wait(d.BootTime())
+	if d.Allows(subject.FaultCrash) {
+		d.Crash(first) // which ends its leadership, and leaves its appends in dead connections
+		d.Restart(first)
+		d.Wait(d.BootTime())
+	} else {
+		d.Release(outdated) // the voters reject them, and so depose it
+		d.Wait(d.Heartbeats(1))
+	}
 	// A write follows the election, because accepting an empty append acknowledges nothing.
 	if !d.Elect(first, group) || d.Commit(group, 1) != first {
 		return

@@ -12,11 +12,12 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
+	"raftsim/scenarios/subject"
 )
 
 var _ = situation.Define(160, outdatedSnapshots, rule.Rule{
 	Name: rule.Snapshots, Title: "snapshots keep later entries", Area: rule.Durability, Section: "§7", Nodes: 3,
-	Needs: rule.Messages | rule.Writes | rule.Crashes | rule.Compaction, AfterSnapshot: true,
+	Needs: rule.Messages | rule.Writes | rule.Compaction, AfterSnapshot: true,
 	About: "A follower receives a snapshot that ends before its log does, one that conflicts with it, one of an " +
 		"earlier term, and entries that it has compacted.",
 	Check: "durable-promises", Code: "entry-forgotten",
@@ -49,6 +50,11 @@ func outdatedSnapshots(d *situation.Tester) {
 	d.Cannot("the leader sends no later entries while a snapshot is unanswered", snapshotBelowCommit)
 	d.Cannot("the leader sends no snapshot to a follower whose acknowledgements are late", snapshotBelowEnd)
 	d.Cannot("no append was handled late by a follower that had compacted its log", compactedAppend)
+	if !d.Allows(subject.FaultCrash) {
+		d.Cannot(driver.Excluded(subject.FaultCrash).Reason, outdatedTermSnapshot, snapshotOverTail)
+		stallAroundSnapshots(d)
+		return
+	}
 	d.Try(snapshotOfEarlierTerm, "no whole snapshot was handled after its receiver had left the term",
 		outdatedTermSnapshot)
 	d.Try(snapshotOverConflict, "the deposed leader accepted no snapshot", snapshotOverTail)
@@ -74,7 +80,7 @@ func lateSnapshot(d *situation.Tester) bool {
 	}
 	follower, base := d.Others(leader)[0], d.Trace().Node(leader).Led
 	writes := int64(d.SnapshotWrites())
-	d.Crash(follower)
+	bringBack := takeAway(d, follower)
 	d.AwaitAbsence()
 	d.Fill(leader, d.SnapshotWrites())
 	// A leader that answers early may not have sent the entries yet.
@@ -82,7 +88,7 @@ func lateSnapshot(d *situation.Tester) bool {
 	d.AwaitSnapshotTimer()
 	from, end := d.Trace().Mark(), d.Trace().Node(leader).Led
 	all := d.Hold("snapshots", d.Voters(), nodeset.Just(follower), trace.Kinds(wire.Snapshot))
-	d.Restart(follower)
+	bringBack()
 	first := d.Await(from, d.Timeouts(driver.Patience)+d.BootTime(), func(e *trace.Event) bool {
 		return e.Kind == wire.Snapshot && e.To == follower || e.From == follower && e.Acknowledges() >= end.Index
 	})
@@ -126,6 +132,25 @@ func lateSnapshot(d *situation.Tester) bool {
 		d.Cannot("the follower was not seen to compact its log beyond the late snapshot", snapshotBelowCommit)
 	}
 	return true
+}
+
+// takeAway makes a follower miss the entries until bringBack is called. Without a crash, their appends stay held.
+func takeAway(d *situation.Tester, follower raftdef.NodeID) (bringBack func()) {
+	if d.Allows(subject.FaultCrash) {
+		return d.Stop(follower)
+	}
+	from := d.Trace().Mark()
+	d.Split(nodeset.Without(d.Voters(), follower))
+	d.Crawl(follower)
+	return func() {
+		missed := map[*wire.Message]bool{}
+		for _, e := range d.Trace().Events(from) {
+			missed[e.Message] = e.Kind.FromLeader()
+		}
+		d.Hold("the messages so far", d.Voters(), nodeset.Just(follower), func(m *wire.Message) bool { return missed[m] })
+		d.Split(d.Voters())
+		d.Pace(driver.EvenClock, follower)
+	}
 }
 
 // staysBehind repeats the survey's load, if that has shown a compaction and is small. A restarted follower may have

@@ -36,6 +36,9 @@ func Gap(under *subject.Subject, caps capability.Set, want script.Rule) capabili
 			return capability.Gap{Reason: fmt.Sprintf("it needs the fault %s, which is excluded", fault)}
 		}
 	}
+	if caps.KillsOnly && (r.Name == rule.PowerFailure || r.Name == rule.CrashRecovery) {
+		return caps.PowerFailures()
+	}
 	if driver.MayUseOwnWrites(caps, r) {
 		caps.Have |= capability.Writes
 	}

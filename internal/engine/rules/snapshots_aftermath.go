@@ -41,7 +41,7 @@ func (t *snapshotTest) restartAtSnapshot() {
 		d.Until(d.Timeouts(2), ended)
 		d.Wait(d.Heartbeats(1))
 	}
-	d.Note("the power fails directly after a compaction")
+	d.Note("the nodes crash directly after a compaction")
 	d.Crash(nodes...)
 	d.EndFaults()
 	d.Restart(nodes...)

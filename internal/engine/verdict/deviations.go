@@ -40,10 +40,12 @@ func (c *continuation) timerFailures() (failures []Failure) {
 	return failures
 }
 
-// deviationsBeside returns the deviations that are not among a run's failures.
+// deviationsBeside returns the deviations that are neither among a run's failures nor their effects.
 func (c *continuation) deviationsBeside(failures []Failure) []Failure {
 	return slices.DeleteFunc(c.distinctDeviations(), func(d Failure) bool {
-		return slices.ContainsFunc(failures, func(f Failure) bool { return f.Finding == d.Finding || endsIn(d, f) })
+		return slices.ContainsFunc(failures, func(f Failure) bool {
+			return f.Finding == d.Finding || endsIn(d, f) || silences(&f, &d)
+		})
 	})
 }
 

@@ -9,11 +9,11 @@ import (
 	"raftsim/raft/raftdef"
 )
 
-// Servers that retry without a delay make the bound of the progress check too expensive to wait for. Their host reports
-// each long series of such packets as a [failure.RetryStorm]. This file decides when the series prove a livelock.
+// Servers that retry without a delay make the bound of the progress check too expensive to wait for. Package retry
+// finds the loops of decoded messages. For any other traffic, the host reports each long series of packets as a
+// [failure.RetryStorm], and this file decides when the series prove a livelock.
 
-// blindStorms is the number of series without progress that prove a livelock if nothing shows what the packets do. One
-// is enough if the messages show that a follower keeps rejecting appends, and that its leader does not back up.
+// blindStorms is the number of series without progress that prove a livelock.
 const blindStorms = 4
 
 var stuckLivelock = stuck("livelock", "", "")
@@ -51,7 +51,7 @@ func (r *Run) noteStorm(f failure.Fields) {
 		k, r.storms = len(r.storms), append(r.storms, storm{})
 	}
 	s, counts := &r.storms[k], r.play.Workload().Counts()
-	stalled, state, needed := p.stormStall(link)
+	stalled, state := p.stormStall()
 	if s.link != link || s.state != state || p.obstacle() != "" || r.play.World.Faults().ChangedSince(s.since) {
 		*s = storm{link: link, state: state, since: r.Now(), started: counts.Started}
 		return
@@ -60,7 +60,7 @@ func (r *Run) noteStorm(f failure.Fields) {
 	if stalled.kind == nil && counts.Started > s.started && p.clientObstacle() == "" {
 		stalled = stall{kind: stuckLivelock, symptom: "no request has been answered"}
 	}
-	if stalled.kind == nil || s.series < needed {
+	if stalled.kind == nil || s.series < blindStorms {
 		return
 	}
 	f.Count, f.Duration = s.packets, (r.Now() - s.since).Round(time.Millisecond)
@@ -71,18 +71,24 @@ func (r *Run) noteStorm(f failure.Fields) {
 	r.play.World.Stop()
 }
 
-// stormStall returns what the cluster lacks, the state that has to change, and for how many series it may stay the
-// same.
-func (p *progress) stormStall(link fault.Link) (s stall, state stormState, series int) {
+// stormStall returns what the cluster lacks, and the state that has to change.
+func (p *progress) stormStall() (stall, stormState) {
 	if len(p.nodes) == 0 {
-		return stall{}, stormState{}, blindStorms
+		return stall{}, stormState{}
 	}
-	s = p.blame(p.stall())
-	leader, follower := s.fields.Peer, s.fields.Node
-	between := link == fault.Link{From: leader, To: follower} || link == fault.Link{From: follower, To: leader}
-	if w := p.wire(follower); between && p.onWire() && w.IndexesKnown && w.RejectedAt > p.begun {
-		return s, stormState{last: p.lastIndex(follower), rejected: w.LowestRejected}, 1
+	s := p.blame(p.stall())
+	return s, stormState{
+		last: p.shortestLog(), rejected: p.wire(s.fields.Node).LowestRejected, commit: p.r.watch.Commit,
+		answered: p.r.play.Workload().Counts().Answered,
 	}
-	answered := p.r.play.Workload().Counts().Answered
-	return s, stormState{last: p.shortestLog(), commit: p.r.watch.Commit, answered: answered}, blindStorms
+}
+
+// impaired implements [observe.Config].Impaired. A program may refuse after a disk error, and until its state machine
+// or one of its timers has installed a snapshot. The progress check attributes the loops of a library's known bug.
+func (r *Run) impaired(id raftdef.NodeID) bool {
+	w := r.play.World
+	paced, _ := w.Process(id).(interface{ AppliesSlowly() bool })
+	slow := paced != nil && paced.AppliesSlowly() || r.play.Drift(id) < -maxDrift
+	return w.DiskFaults(id) > 0 || w.Damaged(id) || r.watch.Stranded(id) || r.watch.Members.Find(id) == nil ||
+		slow && r.watch.Node(id).SnapshotsDelivered > 0
 }

@@ -25,6 +25,9 @@ const ReadOfMissingKey = "read of a missing key"
 // ReadOfWrittenKey names the step that reads a key at the node that has just acknowledged its write.
 const ReadOfWrittenKey = "read"
 
+// ErrUnanswered is the problem of a step that has timed out.
+var ErrUnanswered = fmt.Errorf("no response within %v", trialTimeout)
+
 // trialStep is a request and its correct result.
 type trialStep struct {
 	name    string
@@ -68,6 +71,7 @@ type Trial struct {
 	// session is new for each request, and waiting is set until that request is answered.
 	session kv.SessionID
 	waiting bool
+	sentAt  time.Duration
 }
 
 // Problem is a step of a [Trial] that failed.
@@ -75,6 +79,8 @@ type Problem struct {
 	Step string
 	Node raftdef.NodeID
 	Err  error
+	// Sent is the time of the request, and Ended that of its response or timeout.
+	Sent, Ended time.Duration
 }
 
 // StartTrial adds a trial of the nodes 1 to nodes to a simulation, which the caller runs. reason returns the error of a
@@ -96,12 +102,12 @@ func (t *Trial) Wake() {
 		return
 	}
 	if t.waiting {
-		t.startOver(fmt.Errorf("no response within %v", trialTimeout))
+		t.startOver(ErrUnanswered)
 	}
 	t.session++
 	q := t.steps[t.step].request
 	q.Session, q.Seq = t.session, 1
-	t.waiting = true
+	t.waiting, t.sentAt = true, t.world.Now()
 	t.world.Request(t.host, t.target, &q)
 	t.world.WakeAt(t.host, t.world.Now()+trialTimeout)
 }
@@ -135,7 +141,7 @@ func (e *WrongValueError) Error() string {
 }
 
 func (t *Trial) startOver(err error) {
-	t.Latest[t.target] = Problem{t.steps[t.step].name, t.target, err}
+	t.Latest[t.target] = Problem{t.steps[t.step].name, t.target, err, t.sentAt, t.world.Now()}
 	if t.step >= t.furthest {
 		t.furthest, t.Problem = t.step, t.Latest[t.target]
 	}

@@ -211,7 +211,7 @@ func (w *writer) stopLeaderForGood(step int) {
 		w.add("at: %v, crash: leader", from) // the progress check then applies to the rest
 	case w.allows(subject.FaultPause):
 		w.end = w.at(step + 18)
-		w.add("during: %v..%v, pause: leader", from, w.at(step+16))
+		w.add("at: %v, pause: leader", from)
 		w.expect = append(w.expect, fmt.Sprintf("by: %v, leader: elected", w.at(step+16)-time.Millisecond))
 	}
 }

@@ -63,6 +63,7 @@ type Host struct {
 	// output holds the latest lines of all programs on the host.
 	output        Tail
 	closed        bool
+	keepsPower    bool
 	earlierFaults uint64
 	// aborts covers the lines since the first disk error of this boot.
 	aborts threadAborts
@@ -194,12 +195,23 @@ func (h *Host) afterRun() {
 	}
 }
 
+// KeepPower makes every crash a kill of the processes, whatever the disk is set to. It must be called for all nodes.
+func (h *Host) KeepPower() {
+	h.keepsPower = true
+	h.Env.World().KeepDrives()
+}
+
+// LosesPower reports whether a crash at this moment is a power failure.
+func (h *Host) LosesPower() bool {
+	return !h.keepsPower && h.Env.World().Disk(h.ID).Unsynced != sim.FateKept
+}
+
 // Close is a crash. If the disk keeps unsynced writes, only the processes die and their peers see connections close.
 // Otherwise the power fails, and the peers hear nothing.
 func (h *Host) Close() (err error) {
 	w := h.Env.World()
 	for _, member := range h.group.running() {
-		if !member.closed && !w.Stopped() && w.Disk(h.ID).Unsynced == sim.FateKept {
+		if !member.closed && !w.Stopped() && !h.LosesPower() {
 			member.Kernel.Kill()
 		}
 		member.closed = true

@@ -137,3 +137,6 @@ func (c *commandClient) reply(line []byte) error {
 	}
 	return err
 }
+
+// WritesNumbers reports whether the client replaces each value by a small integer, as lin-kv requires.
+func (n *node) WritesNumbers() bool { return n.file.Client.Command != nil }

@@ -147,7 +147,7 @@ func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) 
 			h.node.monitorLine(line)
 		}
 	}
-	stdout, stderr := &native.Lines{Each: line}, &native.Lines{Each: line}
+	stdout, stderr := &native.Lines{Each: h.scanning(line)}, &native.Lines{Each: h.scanning(line)}
 	d.startedAt = h.env.World().Now()
 	d.process = h.startAs(d.program, kernel.Command{
 		// A console loop would spin at the end of its input, so standard input stays open.

@@ -45,8 +45,8 @@ func (s *Description) Monitored() (monitored bool, early *failure.Error) {
 	return true, s.generated.early
 }
 
-// monitorLine passes a line to the run's monitor. The start-up check continues after a failure, and so leaves it
-// to a scenario, which can be replayed.
+// monitorLine passes a line to the run's monitor. The start-up check continues after a failure unless the node is
+// blocked, and leaves it to a scenario, which can be replayed.
 func (n *node) monitorLine(line string) {
 	g := n.server.desc.generated
 	if g == nil {
@@ -67,7 +67,7 @@ func (n *node) monitorLine(line string) {
 		n.machine.Abort(err)
 	case n.server.checked && failure.AtService(found.Kind) && found.Goroutines == "":
 		n.env.World().Report(found.Kind, found.Fields)
-	case n.server.checked:
+	case n.server.checked || found.Kind == failure.CallBlocked:
 		n.env.Halt(found)
 	default:
 		g.early = cmp.Or(g.early, found)

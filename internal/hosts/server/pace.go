@@ -37,6 +37,9 @@ func (n *node) PaceApply(cost func() time.Duration) {
 	}
 }
 
+// AppliesSlowly reports whether the state machine is being slowed down.
+func (n *node) AppliesSlowly() bool { return n.pace.cost != nil }
+
 // answerPace handles a line of output if it is an [ApplyPaceRequest], and reports whether it is.
 func (n *node) answerPace(line string) bool {
 	if line == ApplyPaceRequest && n.pace.cost != nil {

@@ -74,12 +74,22 @@ type Profile struct {
 	// Details lists the lines of Summary that call for no action.
 	Details []string
 	// CutShort is set if the simulation stopped during the measurements. The cause may be a passing shortage on the real
-	// machine, so such findings are not cached.
+	// machine, so such findings are cached only if a scenario has repeated the Bug.
 	CutShort bool
+	Bug      StartupBug
 
 	// Date, if set, replaces that of the server file. OutdatedProto is a .proto file that the trial has disproved.
 	Date          time.Time `json:"-"`
 	OutdatedProto string    `json:"-"`
+}
+
+// StartupBug is a failure of the start-up check that no mistake in the server file is likely to cause.
+type StartupBug struct {
+	// Symptom is "" if there was none.
+	Symptom string
+	// Case and Seed name a run that fails too, if one was found.
+	Case string
+	Seed uint64
 }
 
 // EarlyAnswer is a response that accepts a write without promising its commit.

@@ -36,6 +36,7 @@ type File struct {
 	Subnet    Text             `key:"subnet" doc:"Range of the hosts' addresses, such as 10.5.0.0/24."`
 	Localhost Text             `key:"localhost" doc:"shared if nodes reach each other at localhost:PORT."`
 	Disk      Text             `key:"disk" doc:"What a power failure keeps: linux (default) or posix."`
+	Unsynced  Text             `key:"unsynced" doc:"With kept, every crash only kills the process, and loses no write."`
 	// Layout is derived from the other fields.
 	Layout *Layout
 	// LikelyFounder is the node that bootstraps, as far as the command lines show. Only a trial can confirm it.
@@ -230,3 +231,6 @@ func (m *Match) Matches(code int, text []byte) bool {
 	}
 	return m.Code == code
 }
+
+// KillsOnly reports whether a crash ends only the processes, and leaves their unsynced writes.
+func (f *File) KillsOnly() bool { return f.Unsynced.Text == "kept" }

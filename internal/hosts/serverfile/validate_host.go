@@ -55,6 +55,9 @@ func (v validator) hosts(f *File) {
 	if f.Disk.Line > 0 {
 		v.words("kind of disk", []Text{f.Disk}, []string{"linux", "posix"})
 	}
+	if f.Unsynced.Line > 0 {
+		v.words("fate of unsynced writes", []Text{f.Unsynced}, []string{"kept"})
+	}
 	if f.Localhost.Line > 0 {
 		v.words("kind of localhost", []Text{f.Localhost}, []string{"private", "shared"})
 	}

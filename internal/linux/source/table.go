@@ -113,6 +113,9 @@ func read(file io.ReaderAt, m Machine, withLibrary bool) (*Table, error) {
 	if err != nil {
 		return nil, fmt.Errorf("is not a valid ELF file: %w", err)
 	}
+	if err := checkRuntime(image); err != nil {
+		return nil, err
+	}
 	t := &Table{Language: DWARF, withLibrary: withLibrary}
 	if image.Section(".go.buildinfo") != nil {
 		t.Language, err = Go, t.readGo(file, image, m)

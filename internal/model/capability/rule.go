@@ -45,5 +45,8 @@ func (s Set) breach(r *rule.Rule) Gap {
 	if gap, applies := s.WireRules[r.Code]; applies {
 		return gap
 	}
+	if r.Needs&rule.Crashes == 0 { // a running node's loss of entries shows in the same fields as a wrong acceptance
+		return s.WireRules[rule.Named(rule.LateAppends).Code]
+	}
 	return Gap{Reason: "the nodes are declared to keep nothing on disk"}
 }

@@ -1,5 +1,11 @@
 package operator
 
+import (
+	"time"
+
+	"raftsim/internal/util/exception"
+)
+
 // ReadInspector is a node whose responses to reads may hold more than the value.
 type ReadInspector interface {
 	// ReadMetadata returns the headers and fields of the response to the node's latest successful read of a key.
@@ -26,4 +32,18 @@ type Monitored interface {
 type Aborter interface {
 	// AbortedAfterDiskError reports whether that has happened since a disk error of this boot, and not by accident.
 	AbortedAfterDiskError() bool
+}
+
+// Thrower is a node whose threads may end with an exception while its process lives on.
+type Thrower interface {
+	// Uncaught returns the first and the latest exceptions of the running processes, in order.
+	Uncaught() []Uncaught
+}
+
+// Uncaught is an exception that no code of a program has handled.
+type Uncaught struct {
+	*exception.Exception
+	Traceback string
+	Event     uint64
+	At        time.Duration
 }

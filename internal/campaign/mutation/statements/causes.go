@@ -68,6 +68,17 @@ var causeStatements = []statement{
 		n := s.stateAt(a[0], s.at)
 		return n.commit < a[1] && s.held(a[0], a[1], a[2]) && s.acknowledged(a[0], a[1]) && (a[3] == 0 || a[3] == n.commit+1)
 	}},
+	{`the appends of {n} give entry {d} the term {d}, although entry {d} has the term {d}`, func(s *scope, a args) bool {
+		gives := func(index, term int64) bool {
+			return s.sent.link(a[0], 0, wire.Append).some(func(m *message) bool { return m.Index == index && m.LogTerm == term })
+		}
+		return gives(a[1], a[2]) && gives(a[3], a[4])
+	}},
+	{`At {t}, {n} logs an uncaught .*, and its process keeps running`, func(s *scope, a args) bool {
+		return s.stateAt(a[1], s.at).up && slices.ContainsFunc(s.output, func(l logLine) bool {
+			return l.node == a[1] && max(l.at-a[0], a[0]-l.at) <= precision
+		})
+	}},
 	{`the leader {n} cannot reach {n}`, func(s *scope, a args) bool {
 		return !has(s.connected(a[0], s.at-1), a[1]) || !s.arrived.link(a[1], a[0]).inside(s.at-s.timeouts[0], s.at).exist()
 	}},

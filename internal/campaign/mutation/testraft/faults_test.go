@@ -57,8 +57,9 @@ timeline:
 `
 	file := buildServer(t)
 	r := scenariotest.Play(t, text, withFlags(t, file, "-option=rejection-loop"))
-	scenariotest.RequireViolation(t, r, "progress", "in a tight loop")
-	require.Equal(t, "follower-rejects", r.Code)
+	scenariotest.RequireViolation(t, r, "progress", "the repeated message is AppendEntries")
+	require.Equal(t, "message-storm", r.Code)
+	require.Contains(t, r.Fields.CodesWas, "progress/follower-rejects")
 }
 
 // reportOf returns the explanation and the HTML report of the first failure among some seeds.

@@ -264,7 +264,7 @@ func (n *node) advanceCommit() {
 		copies, holds := 0, func(peer string) bool {
 			return n.progress[peer].match > index || n.progress[peer].match == index && !commitLags.on
 		}
-		if n.counts(n.address, learnerCampaigns) || removedLeaderCounts.on {
+		if n.counts(n.address, learnerCampaigns) && !ownCopyUncounted.on || removedLeaderCounts.on {
 			copies++
 		}
 		for _, peer := range n.peers {

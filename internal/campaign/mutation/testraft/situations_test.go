@@ -165,11 +165,6 @@ func TestCountedSituationRevealsItsBug(t *testing.T) {
 		t.Run(bug+"/"+cmp.Or(habit, "none"), func(t *testing.T) {
 			t.Parallel()
 			under, err := server.Open(file, "-bug="+bug, "-quirk="+habit)
-			if err != nil && bug == "leader-times-out" { // its terms may be too short for the start-up check
-				require.ErrorContains(t, err, "no leader lasts")
-				require.NotContains(t, err.Error(), "read.missing")
-				return
-			}
 			require.NoError(t, err)
 			for seed := uint64(1); seed <= *matrixSeeds; seed++ {
 				if r := runRule(t, under, name, seed); r.Verdict == scenarios.Pass {

@@ -6,15 +6,26 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/assess"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
 	"raftsim/scenarios/subject/server"
 )
 
 func TestStartupCheckPointsToTheServersBug(t *testing.T) {
 	t.Parallel()
 	file := buildServer(t)
-	_, err := server.Open(file, "-members", "-bug=apply-panics")
-	require.ErrorContains(t, err, "look for a bug in the server")
-	require.NotContains(t, err.Error(), "check the ports")
+	under, err := server.Open(file, "-members", "-bug=apply-panics")
+	require.NoError(t, err)
+	// The request's own scenario ends before the first entry.
+	short, err := scenarios.Parse("short.yaml", []byte("name: short\nduration: 1ms\ntimeline: [{at: 0s, crash: all}]\n"))
+	require.NoError(t, err)
+	q := assess.Request{Tests: assess.TestsOf(short), Seeds: script.Seeds{{First: 1, Last: 1}}, WithStartup: true}
+	q.Sweep.Run.Subject = under
+	campaign := assess.NewRunner(q)
+	require.NoError(t, campaign.Run(t.Context()))
+	require.Equal(t, "no-panic/halt", campaign.Leading().Example.ID)
+	require.Equal(t, "cases/election", campaign.Leading().Example.File)
 
 	_, err = server.Open(file, "-members", "-bug=apply-drops-writes")
 	require.ErrorContains(t, err, "had acknowledged the write of that value")

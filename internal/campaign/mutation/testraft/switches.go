@@ -156,6 +156,7 @@ var (
 	timerCompacts        = options.add("timer-compacts", "a node looks at its snapshot threshold only every five minutes")
 	compactionRemovesLog = options.add("compaction-removes-log", "a bug: compaction removes the log before it saves it")
 	rejectionLoop        = options.add("rejection-loop", "a bug: a rejected append is sent again at once, unchanged")
+	ownCopyUncounted     = options.add("own-copy-uncounted", "a bug: a leader does not count its own copy of an entry")
 	voteNamesLeader      = options.add("vote-names-leader", "a defeated candidate changes its vote to the winner")
 	timeoutDrawnOnce     = options.add("timeout-drawn-once", "a node draws its election timeout when it starts")
 )

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft/raftdef"
+	"raftsim/scenarios/subject"
 )
 
 var _ = situation.Define(210, countNonVoters, rule.Rule{
@@ -98,9 +99,10 @@ func countNonVoters(d *situation.Tester) {
 			trial = removeLeaderOfThree
 		}
 		d.Try(trial, unchanged, duringOwnRemoval, leaderRemoved, afterRemoval)
-		if d.MayRestart(leavingCandidate) {
-			d.Try(electLeavingNode, "the leader lost its removal in the restart", leavingCandidate)
+		if !d.Allows(subject.FaultCrash) { // the bug needs no restart, although its test does
+			d.Cannot(driver.Excluded(subject.FaultCrash).Reason, leavingCandidate)
 		}
+		d.Try(electLeavingNode, "the leader lost its removal in the restart", leavingCandidate)
 		d.Try(timeOutRemovedNode, unchanged, removedCandidate)
 	}
 }

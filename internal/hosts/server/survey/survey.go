@@ -4,6 +4,7 @@ package survey
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"raftsim/internal/hosts/native"
@@ -19,6 +20,9 @@ import (
 // Open runs the start-up check, and returns the subject and the lines for the user.
 func Open(ctx context.Context, d *server.Description) (*subject.Subject, []string, error) {
 	found, memo, err := (&survey{ctx, d}).checkOnce()
+	if errors.As(err, new(*trial.Error)) && ctx.Err() == nil {
+		return nil, nil, &Error{err, d, found}
+	}
 	if err != nil {
 		return nil, nil, err
 	}
@@ -70,23 +74,26 @@ func (s *survey) checkOnce() (server.Profile, capability.Memo, error) {
 		certificates.consulted(path)
 	}
 	found, err := s.checkWithDate(declared(s.desc.File()), &certificates)
+	if found.Bug.Symptom != "" {
+		found, err = s.reproduce(found, err)
+	}
 	if err == nil && !found.CutShort {
 		found, err = s.completeClient(found)
 	}
 	if err == nil {
 		found, err = s.completeJoins(found)
 	}
-	if err == nil {
+	if err == nil && found.Bug.Case == "" {
 		found, err = trial.GuessMove(s.ctx, s.desc, found)
 	}
-	if err == nil {
+	if err == nil && found.Bug.Case == "" {
 		found, err = trial.CheckKnobs(s.ctx, s.desc, found)
 	}
 	s.desc.Programs().Consulted = nil
 	if found.SharedLocalhost {
 		found.Notef(SharedLocalhostNote)
 	}
-	if err != nil || found.CutShort {
+	if err != nil || found.CutShort && found.Bug.Case == "" {
 		return found, nil, err
 	}
 	if err := entry.Store(found); err != nil {

@@ -110,6 +110,8 @@ func (d *Trial) Failure() error {
 	case f != nil:
 		output, cause := ExplainFailure(f)
 		return d.Broken(fmt.Errorf("%w%s%s", cause, cmp.Or(d.blameCrash(f), d.obstacles()), output))
+	case d.symptoms.loop != nil:
+		return d.Broken(d.symptoms.loop)
 	case d.watchdog.stuck:
 		return d.giveUp(d.watchdog.busiestNode(), errStuck)
 	}

@@ -15,6 +15,7 @@ import (
 func (d *Trial) Sent(m *wire.Message) {
 	d.stopwatch.sent(m, d.world.Now())
 	d.consensus.sent(m)
+	d.noteSent(m)
 	d.commit = max(d.commit, m.Commit)
 	for i, e := range m.Entries {
 		e.Index, e.Members = m.Index+int64(i), nil
@@ -22,9 +23,13 @@ func (d *Trial) Sent(m *wire.Message) {
 	}
 }
 
-func (d *Trial) Delivered(m *wire.Message) { d.stopwatch.delivered(m, d.world.Now()) }
-func (d *Trial) Restarted(raftdef.NodeID)  {}
-func (d *Trial) Off(string)                {}
+func (d *Trial) Delivered(m *wire.Message) {
+	d.stopwatch.delivered(m, d.world.Now())
+	d.noteDelivered(m)
+}
+
+func (d *Trial) Restarted(raftdef.NodeID) {}
+func (d *Trial) Off(string)               {}
 
 func (d *Trial) undecoded() error { return d.decoder.Undecoded() }
 
@@ -50,6 +55,11 @@ func (u *Trial) learn() error {
 	} else {
 		u.noteAssumedTimeout()
 	}
+	return u.fixProtocol()
+}
+
+// fixProtocol records how later runs decode the messages.
+func (u *Trial) fixProtocol() error {
 	if err := (requestedDecoding{u}).verify(); err != nil {
 		return err
 	}

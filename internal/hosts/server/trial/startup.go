@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"time"
 
+	"raftsim/internal/engine/retry"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/hosts/serverclient"
@@ -32,7 +33,9 @@ func Check(ctx context.Context, s *server.Description, assumed server.Profile, c
 		return assumed, err
 	}
 	defer u.Close()
+	u.symptoms.retries = &retry.Decoded{}
 	err = u.start()
+	u.noteBug(err)
 	return *u.found, err
 }
 

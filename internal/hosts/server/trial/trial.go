@@ -44,6 +44,7 @@ type Trial struct {
 	decoder   *tap.Decoder
 	stopwatch stopwatch
 	consensus consensus
+	symptoms  symptoms
 	// entries holds the log entries that leaders have sent.
 	entries map[entryID]bool
 	// commit is the highest commit index that they have announced.
