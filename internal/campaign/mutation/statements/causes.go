@@ -12,6 +12,9 @@ import (
 
 // causeStatements cite single facts from earlier in the run.
 var causeStatements = []statement{
+	{`^At {t}, {n} logs an uncaught .*?, and its process keeps running`, func(s *scope, a args) bool {
+		return slices.ContainsFunc(s.output, func(l logLine) bool { return l.node == a[1] && near(l.at, a[0]) })
+	}},
 	{`the election timeout of {nodes} could run until {t}`, func(s *scope, a args) bool {
 		return a[1]+precision >= s.at && each(a[0], func(node int64) bool {
 			return s.stateAt(node, s.at-1).role == raftdef.Follower || s.stateAt(node, s.at-1).at < a[1]
@@ -100,7 +103,7 @@ var causeStatements = []statement{
 		before.at -= precision // the vote that ends the period is too late
 		return each(a[0], func(node int64) bool {
 			campaign := last(filter(s.states[node], func(n state) bool {
-				return n.at <= s.to && (n.role == raftdef.Candidate || n.role == raftdef.PreCandidate)
+				return n.up && n.at <= s.to && (n.role == raftdef.Candidate || n.role == raftdef.PreCandidate)
 			}))
 			return campaign.role == raftdef.PreCandidate || campaign.up && !s.majority(before.votes(node, campaign.term), s.to)
 		})
