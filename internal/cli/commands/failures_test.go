@@ -49,14 +49,14 @@ func TestKnownFailureHidesNoOther(t *testing.T) {
 			got := mysim(t, twoBugs(), args...)
 			require.Equal(t, console.ExitViolation, got.code, got.err)
 			const title = `no-panic \(panic\) at [^\n]*`
-			require.Regexp(t, `(?s)^`+title+`: \d runs\n.*\n`+title+`: \d\d runs\n`, got.out, "rarest first")
+			require.Regexp(t, `(?s)^`+title+`: \d\d runs\n.*\n`+title+`: \d runs\n`, got.out, "most frequent first")
 			entries := knownEntry.FindAllString(got.out, -1)
 			require.Len(t, entries, 2)
 
-			writeKnown(t, entries[1])
+			writeKnown(t, entries[0])
 			got = mysim(t, twoBugs(), args...)
 			require.Equal(t, console.ExitViolation, got.code)
-			require.Equal(t, entries[:1], knownEntry.FindAllString(got.out, -1))
+			require.Equal(t, entries[1:], knownEntry.FindAllString(got.out, -1))
 			require.Regexp(t, `known \(known.yaml:1\), \d\d runs`, got.out)
 			require.Equal(t, 1, readJUnit(t, "r.xml").Failures)
 

@@ -90,7 +90,7 @@ func TestHabitsAndBugsHideNoRule(t *testing.T) {
 	})
 	t.Run("entry applied in place of its command", func(t *testing.T) {
 		dir := writeCoded(t, "applyCh <- m", "m.Command = struct{ Command any }{m.Command}; applyCh <- m")
-		require.Contains(t, raftsim(t, 2, dir, "run --seed 1 rules/previous-entry"), "another command was applied")
+		require.Contains(t, raftsim(t, 1, dir, "run --seed 1 rules/previous-entry"), "another command was applied")
 	})
 	t.Run("entries shared with the log", func(t *testing.T) {
 		if runtime.GOARCH != "amd64" {

@@ -38,6 +38,11 @@ func TestStartupCheckDistinguishesLagFromDivergence(t *testing.T) {
 	require.True(t, under.Capabilities().Has(capability.Digests))
 
 	generated.Text = []byte(diverged)
-	_, _, err = generated.Open(t.Context())
+	under, notes, err = generated.Open(t.Context())
+	require.NoError(t, err)
+	require.Contains(t, notes, "in the start-up check: the replicas do not agree")
+	require.NotEmpty(t, under.Capabilities().StartupCase)
+
+	_, err = project.Open(file(diverged))
 	require.ErrorContains(t, err, `n1 has "1" at index 1 and n2 has "2" at index 1`)
 }

@@ -145,7 +145,7 @@ func (s *survey) untilFormed(initial server.Profile) (server.Profile, error) {
 		initial.Apart = true
 		return try(initial)
 	case !apart.Certain:
-		return initial, err
+		return found, err
 	case apart.Soloists != nil:
 		tried += fmt.Sprintf("\nonly one node should bootstrap; if a flag does that, give it to %v alone",
 			apart.Founder)

@@ -72,7 +72,7 @@ func (d *Trial) noteSent(m *wire.Message) {
 	}
 	s.firstCampaign = cmp.Or(s.firstCampaign, d.stopwatch.lastCampaign)
 	if f := s.retries.Sent(retryEnv{d}, m); f != nil {
-		s.loop = errors.New(failure.MessageStorm.Message(*f))
+		s.loop = errors.New(f.Expand(failure.MessageStorm.Detail))
 		d.world.Stop()
 	}
 	if d.servedAt > 0 {
@@ -137,7 +137,7 @@ func (u *Trial) symptom(failed *Error) string {
 	case generated && u.servedAt > 0:
 		return "the replicas do not agree"
 	case generated:
-		return cmp.Or(u.stall(), u.consensus.missingStep(), "no node has asked for a vote")
+		return cmp.Or(u.stall(), Disproof(failed))
 	case !u.symptoms.received && u.respondedToWrite():
 		return u.uncaught((*exception.Exception).OfCode)
 	default:
@@ -153,7 +153,7 @@ func (u *Trial) crashed(f *sim.Failure) bool {
 	exit, ok := errors.AsType[*native.ExitError](f.Err)
 	if ok && !u.symptoms.received {
 		e := exception.Parse(exit.Stack())
-		return e != nil && e.OfCode() && u.respondedToWrite()
+		return e != nil && e.OfCode()
 	}
 	return ok && (u.stopwatch.followed(0) || exit.Panicked() || exit.Accidental() ||
 		exit.Exit.Signal == abortSignal || signature.Fatal(exit.Stack(), exit.Error()))
