@@ -137,7 +137,7 @@ func (u *Trial) symptom(failed *Error) string {
 	case generated && u.servedAt > 0:
 		return "the replicas do not agree"
 	case generated:
-		return cmp.Or(u.stall(), Disproof(failed))
+		return Disproof(failed) // it has the answer of the harness
 	case !u.symptoms.received && u.respondedToWrite():
 		return u.uncaught((*exception.Exception).OfCode)
 	default:
@@ -169,7 +169,7 @@ func (u *Trial) stall() string {
 	}
 	recently, led := u.world.Now()-patience*max(u.electionMax(), s.firstCampaign), w.followed(0)
 	switch {
-	case led && c.leaders >= unstableLeaders, led && c.accepted == 0 && c.rejected > 0 && c.withEntries > 0:
+	case led && c.leaders >= unstableLeaders:
 		return c.missingStep()
 	case led && len(s.uncommitted) > 1 && s.uncommitted[1].at < recently: // a commit index may be one too low
 		return "a leader has sent entries, but does not commit them"
