@@ -43,6 +43,8 @@ type link struct {
 	Network
 	// unprompted counts the requests that have not followed a reply.
 	unprompted uint64
+	// snapshotDue is when the reply to the latest snapshot message is overdue, or 0 once one has arrived.
+	snapshotDue time.Duration
 	// accepted and rejected count the replies that no request has followed yet. They expire at retryBy.
 	accepted, rejected int
 	retryBy            time.Duration
@@ -88,7 +90,11 @@ func (d *Decoded) Sent(env Network, m *wire.Message) *failure.Fields {
 		Kind: m.Kind, From: m.From, To: m.To, Term: raftdef.Term(m.Term), Index: index(m.Index), Entries: len(m.Entries),
 		Chunk: m.Checksum, OutcomeHidden: l.outcomeHidden,
 	}, l.highest)
-	if m.Partial && m.Checksum == 0 { // it may be a new chunk
+	if m.Kind == wire.Snapshot {
+		l.snapshotDue = env.Now() + env.RoundTrip(m.From, m.To) + atOnce
+	}
+	// A follower must reject appends while its snapshot is delayed. A chunk without a checksum may be a new one.
+	if l.snapshotDue > 0 && env.Now() > l.snapshotDue || m.Partial && m.Checksum == 0 {
 		l.restart(l)
 	}
 	return l.Loop(l, programCost)
@@ -131,6 +137,9 @@ func (d *Decoded) Delivered(env Network, m *wire.Message) {
 		l.accepted, l.rejected = 0, 0
 	}
 	l.retryBy, l.outcomeHidden = env.Now()+atOnce, !m.Has.All(wire.HasOK)
+	if m.Kind == wire.SnapshotReply || m.OK {
+		l.snapshotDue = 0
+	}
 	// A retry may wait for a new connection. That is not assumed after a success, since a correct leader's timer may send
 	// acknowledged entries again in that time.
 	if m.Kind != wire.AppendReply || !l.outcomeHidden && !m.OK {

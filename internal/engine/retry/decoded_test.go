@@ -67,6 +67,11 @@ func TestLoopsInDecodedMessages(t *testing.T) {
 		"whole log": {vary: func(r *roundTrip) {
 			r.request.Entries, r.reply.OK = make([]wire.Entry, r.number/500+1), true
 		}},
+		"delayed snapshot": {vary: func(r *roundTrip) {
+			if r.number == 0 {
+				r.request.Kind, r.lost = wire.Snapshot, true
+			}
+		}},
 		"chunks": {vary: func(r *roundTrip) {
 			r.kind(wire.Snapshot)
 			r.request.Checksum = uint64(r.number)
