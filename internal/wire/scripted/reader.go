@@ -57,7 +57,6 @@ func newReaderMethods() map[string]*starlark.Builtin {
 	add("read", (*reader).read)
 	add("until", (*reader).until)
 	add("json", (*reader).json)
-	add("pickle", (*reader).pickle)
 	add("unpack", (*reader).unpack)
 	add("remaining", (*reader).remaining)
 	add("uvarint", (*reader).varint)

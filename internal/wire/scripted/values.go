@@ -34,9 +34,6 @@ func helpers() starlark.StringDict {
 	})
 	add("inflate", inflate)
 	add("protobuf", protobuf)
-	add("pickle", func(b *budget, data string) (starlark.Value, error) {
-		return unpickle(b, &reader{data: []byte(data)})
-	})
 	add("json", func(b *budget, data string) (starlark.Value, error) { return parseJSON(b, []byte(data)) })
 	return all
 }
