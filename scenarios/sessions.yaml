@@ -50,8 +50,7 @@ timeline:
 expect:
   - always: safety
   - history: linearizable
-  - by: 1500ms
-    leader: elected
+  - first_leader: "< 1500ms"   # lost heartbeats can depose a leader at any moment
   - during: 1s..14s
     commits: ">= 100"
   - by: end

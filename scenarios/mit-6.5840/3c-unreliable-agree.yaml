@@ -43,8 +43,7 @@ timeline:
 expect:
   - always: safety
   - history: linearizable
-  - by: 1s
-    leader: elected
+  - first_leader: "< 1s"       # lost heartbeats can depose a leader at any moment
   - during: 1s..5s
     commits: ">= 230"
   - commits: ">= 240"          # of 246; a client gives up after five attempts

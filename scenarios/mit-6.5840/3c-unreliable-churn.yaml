@@ -50,8 +50,7 @@ timeline:
 expect:
   - always: safety
   - history: linearizable
-  - by: 1s
-    leader: elected
+  - first_leader: "< 1s"       # lost heartbeats can depose a leader at any moment
   - during: 1s..13s
     commits: "> 0"             # usually over 100, but random faults and losses can prevent a leader for most of it
     subject: raftsim           # in other Rafts, a candidate with a stale log may delay the election

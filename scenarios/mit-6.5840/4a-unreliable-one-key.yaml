@@ -32,8 +32,7 @@ clients:
 expect:
   - always: safety
   - history: linearizable
-  - by: 1s
-    leader: elected
+  - first_leader: "< 1s"       # lost heartbeats can depose a leader at any moment
   - commits: ">= 100"
   - by: end
     replicas: identical
