@@ -52,9 +52,11 @@ type classes struct {
 	refusals  int
 	refusedAt raftdef.Index
 	refusedIn raftdef.Term
-	// sentBy sent it entries in one message up to sentTo last.
-	sentBy raftdef.NodeID
-	sentTo raftdef.Index
+	// The latest append with entries for this node was sent in term sentIn, and ended at sentTo. pipelined is set if it
+	// continued the append before it, so that it was no probe.
+	sentIn    raftdef.Term
+	sentTo    raftdef.Index
+	pipelined bool
 	// arriving is the index of the latest snapshot a part of which has come.
 	arriving raftdef.Index
 	// joint says that its configuration is.
@@ -134,13 +136,14 @@ func (s *states) sent(from, to raftdef.NodeID, m *raftdef.Message) {
 		c, last := &s.w.nodes[to].classes, len(m.Append.Entries)
 		switch {
 		case last > 0:
-			c.sentBy, c.sentTo = from, m.Append.Entries[last-1].Index
+			c.pipelined = c.sentIn == m.Term && c.sentTo == m.Append.PrevIndex
+			c.sentIn, c.sentTo = m.Term, m.Append.Entries[last-1].Index
 			if s.w.promises.on {
 				s.w.promises.sends(&s.w.nodes[from], to, m)
 			}
-		case c.sentTo == m.Append.PrevIndex && c.sentBy == from && c.sentTo < s.w.nodes[from].Seen.LastIndex:
-			// A heartbeat that stands where the last entries ended and not where the log does: they are taken to be
-			// good, or it would stand before them, and yet the next do not follow.
+		case c.pipelined && c.sentTo == m.Append.PrevIndex && c.sentIn == m.Term &&
+			c.sentTo < s.w.nodes[from].Seen.LastIndex:
+			// The heartbeat follows the entries in flight, although the leader has more to send.
 			s.reach(stateWindowFull)
 		}
 	case raftdef.MsgAppendReply:
