@@ -65,6 +65,8 @@ func TestOnlyAnOpenUnexpectedOutageIsIncomplete(t *testing.T) {
 		stuck + "expect: {during: 2100ms..3s, commits: 0}": true,
 		stuck + `expect: {first_leader: ">= 1ms"}`:         true,
 		lags + `expect: {downtime: "< 1s"}`:                true,
+		lags + `expect: {latency: {p50: ">= 1ms"}}`:        true,
+		stuck + `expect: {latency: {p50: ">= 1ms"}}`:       true,
 		lags + "expect: {replicas: identical}":             true,
 		"network: {loss: 100%}\nexpect: {liveness: core}":  true,
 
@@ -111,4 +113,36 @@ func TestMeasuringAvailabilityChangesNoRun(t *testing.T) {
 	require.NotNil(t, verdict.Availability(&written))
 	require.Nil(t, verdict.Availability(&generated))
 	require.Equal(t, generated.Fingerprint, written.Fingerprint)
+}
+
+func TestOnlyALongExpectedOutageAcceptsADeadCluster(t *testing.T) {
+	const (
+		slow  = twoClients + "timeline:\n- {at: 0s, disk: {sync: 800ms}}\n"
+		crash = slow + "- {at: 1s, crash: n1}\n"
+	)
+	for text, dead := range map[string]bool{
+		slow + `expect: {first_leader: ">= 100ms"}`: true,
+		slow + `expect: {downtime: ">= 100ms"}`:     true,
+		slow + `expect: {latency: {p50: ">= 1ms"}}`: true,
+		slow + `expect: {abandoned: ">= 1"}`:        true,
+		crash + `expect: {failover: ">= 100ms"}`:    true,
+		crash + `expect: {failover: ">= 4s"}`:       true,
+		crash + `expect: {by: end, leader: none}`:   true,
+
+		slow + `expect: {failover: ">= 4s"}`:      false,
+		slow + `expect: {by: end, leader: none}`:  false,
+		crash + `expect: {first_leader: ">= 4s"}`: false,
+		crash + `expect: {commits: 0}`:            false,
+	} {
+		require.Equal(t, dead, accountOf(t, text, scenarios.Options{}).Dead(), text)
+	}
+}
+
+func TestScriptThatOnlyWatchesAcceptsNoDeadCluster(t *testing.T) {
+	dead := func(script func(*verdict.Run)) bool {
+		return accountOf(t, "network: {loss: 100%}", scenarios.Options{Script: script}).Dead()
+	}
+	require.True(t, dead(func(r *verdict.Run) { r.OnEvent(func() {}) }))
+	require.False(t, dead(func(r *verdict.Run) { r.OnEnd(func() {}) }))
+	require.False(t, dead(func(r *verdict.Run) { r.At(0, func() {}) }))
 }

@@ -62,11 +62,14 @@ func demandsOutage(want script.Want) bool {
 }
 
 // allows reports whether an expectation that has held accounts for a wait in its period.
-func allows(want script.Want, wait availability.OpenWait) bool {
+func (r *Run) allows(want script.Want, wait availability.OpenWait) bool {
 	switch w := want.(type) {
 	case script.Lag:
 		return wait.Service == availability.Replica && w.To != 0
 	case script.Timing:
+		if w.Measure == script.Latency {
+			return wait.Service != availability.Replica && r.expectsUnanswered(w)
+		}
 		tolerates := w.Measure == script.Downtime && wait.Service != availability.Replica
 		return tolerates || demandsOutage(w) && w.Measure != script.FirstLeader
 	}
@@ -94,7 +97,7 @@ func (r *Run) concerns(want script.Want, wait availability.OpenWait) bool {
 // wait sets no end to it, unless the wait is that of the start-up.
 func (r *Run) expectedUntil(wait availability.OpenWait) (until time.Duration) {
 	for _, want := range r.absoluteWants() {
-		if allows(want, wait) && r.concerns(want, wait) {
+		if r.allows(want, wait) && r.concerns(want, wait) {
 			from, to, _ := periodOf(want, r.uptime.end)
 			if from == to && wait.Start <= to && r.uptime.led {
 				to = wait.To
@@ -120,13 +123,49 @@ func (r *Run) expectsAnythingAfter(t time.Duration) bool {
 // ExpectsNoService reports whether a scenario expects a cluster that never works.
 func ExpectsNoService(sc *script.Scenario, under *subject.Subject) bool {
 	r := &Run{scenario: sc, opts: Options{Subject: under}}
-	return r.findExpectation(func(want script.Want) bool {
-		// A period that follows a fault, or that ends early, implies that the cluster works at other times.
-		from, to, _ := periodOf(want, sc.Duration)
-		precedes := func(e script.Entry) bool {
-			return e.Trigger.From > sc.Cluster.ElectionTimeout.Max && e.Trigger.From <= from
+	return r.findExpectation(r.expectsNoService) != nil
+}
+
+// expectsNoService reports whether an expectation demands an outage that lasts to the end. An outage that may follow a
+// fault, or that ends early, implies that the cluster works at other times.
+func (r *Run) expectsNoService(want script.Want) bool {
+	sc := r.scenario
+	from, to, _ := periodOf(want, sc.Duration)
+	if !demandsOutage(want) || sc.Duration-to > min(r.longWait(), sc.Duration/2) {
+		return false
+	}
+	latestStart := from
+	switch w := want.(type) {
+	case script.NoLeader:
+		if w.To == 0 {
+			latestStart = to
 		}
-		return demandsOutage(want) && sc.Duration-to <= min(r.longWait(), sc.Duration/2) &&
-			!slices.ContainsFunc(sc.Timeline, precedes)
-	}) != nil
+	case script.Timing:
+		length := demandedOutage(w)
+		if length <= (to-from)/2 && !r.expectsUnanswered(w) {
+			return false
+		}
+		if w.To == 0 && w.Measure != script.FirstLeader {
+			latestStart = to - length
+		}
+	}
+	return !slices.ContainsFunc(sc.Timeline, func(e script.Entry) bool {
+		return e.Trigger.From > sc.Cluster.ElectionTimeout.Max && e.Trigger.From <= latestStart
+	})
+}
+
+// demandedOutage returns the longest lower bound on a time. A count of abandoned requests implies none.
+func demandedOutage(want script.Timing) (length time.Duration) {
+	for _, l := range want.Limits {
+		if script.IsLowerBound(l.Op) {
+			length = max(length, l.Value)
+		}
+	}
+	return length
+}
+
+// expectsUnanswered reports whether a bound on latency demands a request that times out or has a long wait. It allows
+// for the rounding of the bound that a result suggests.
+func (r *Run) expectsUnanswered(want script.Timing) bool {
+	return want.Measure == script.Latency && demandedOutage(want) > min(r.scenario.Clients.Timeout, r.longWait())*9/10
 }
