@@ -58,3 +58,15 @@ func TestGeneratedExpectationHasNoLine(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "n1 leads term 1, but no majority follows it", file.Run(1, scenarios.Options{}).Detail)
 }
+
+func TestFaultModelLabelFollowsAFailedExpectation(t *testing.T) {
+	const text = "duration: 2s\ntimeline: [{at: 0s, disk: {sync: lies}}]\nexpect: {by: 1ms, leader: elected}"
+	written := scenariotest.Play(t, text, scenarios.Options{})
+	require.Regexp(t, `^test.yaml:4: expected a leader by 1ms, but .*; outside the fault model \(`, written.Line())
+
+	file, err := scenarios.Parse("generated", []byte("name: x\norigin: fuzz\n"+text))
+	require.NoError(t, err)
+	uncited := file.Run(1, scenarios.Options{})
+	require.Regexp(t, "^outside the fault model", uncited.Detail)
+	require.Equal(t, triage.SymptomOf(&uncited).Message(), triage.SymptomOf(&written).Message())
+}

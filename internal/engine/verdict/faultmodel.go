@@ -21,14 +21,18 @@ func (r *Run) outsideModel() []subject.Fault {
 	})
 }
 
-// labelOutsideModel prefixes a violation with the faults injected before it that the subject does not claim to survive.
+// labelOutsideModel labels a violation with the faults injected before it that the subject does not claim to survive.
 func (r *Run) labelOutsideModel(f *Failure) {
 	faults := r.outsideModel()
 	described := slices.Clone(faults)
 	if drift := r.excessDrift(f); drift != "" {
 		faults, described = append(faults, faultmodel.Drift), append(described, subject.Fault(drift))
 	}
-	f.Detail = faultmodel.Label(f.Detail, described)
+	if f.Fields.Expected != "" { // the message starts with the expectation's file and line
+		f.Detail = faultmodel.AppendLabel(f.Detail, described)
+	} else {
+		f.Detail = faultmodel.Label(f.Detail, described)
+	}
 	f.Fields.Outside = faultmodel.Join(slices.Compact(slices.Sorted(slices.Values(faults))), ", ")
 }
 
