@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/timeline"
+	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/obligation"
 	"raftsim/internal/model/script"
@@ -151,15 +152,39 @@ func (p *progress) slowElectionsTime() time.Duration {
 	return maxExtensions * progressRounds * p.round(p.nodes, delay)
 }
 
-// blameSettings records a stall that the settings may account for. A run that has asked for progress is inconclusive,
-// even if it is generated, because a generator's own settings allow elections.
-func (p *progress) blameSettings(s stall) {
+// expiryRounds bounds the time between two expired sessions of a client that a working cluster keeps answering.
+const expiryRounds = 4
+
+// sessionsTooShort reports whether the new client's sessions keep expiring, as session_ttl allows: a commit and a round
+// trip to the client lie between the start of a session and its first write.
+func (p *progress) sessionsTooShort() bool {
 	r := p.r
+	ttl, delay := r.scenario.Cluster.SessionTTL, usualDelay(p.slowestLink())
+	return ttl > 0 && ttl < 4*delay+2*timeline.LongestSync(r.play) &&
+		workload.ExpiredSince(p.probe, r.Now()-expiryRounds*p.round(p.nodes, delay))
+}
+
+func (p *progress) blameSessions() {
+	why := fmt.Sprintf("with session_ttl %v and latency %v, a new client's sessions expire before it is served",
+		p.r.scenario.Cluster.SessionTTL, script.DurationRange(p.slowestLink().Latency))
+	p.giveUpForSettings(why, "raise session_ttl")
+}
+
+// blameSettings records a stall that [progress.tightSettings] may account for.
+func (p *progress) blameSettings(s stall) {
 	why := fmt.Sprintf("%s; after %v, %s", p.tightSettings(), p.within.Round(time.Millisecond), s.fields.Expand(s.symptom))
-	p.held = false
-	p.giveUp(exemptTimeouts, why)
+	p.exempt(exemptTimeouts)
+	p.giveUpForSettings(why, p.remedyForSettings())
+}
+
+// giveUpForSettings ends the check. A run that has asked for progress is inconclusive, even if it is generated, because
+// a generator's own settings allow progress.
+func (p *progress) giveUpForSettings(why, remedy string) {
+	r := p.r
+	p.held, p.lack, p.hopeless = false, why, false
+	r.watch.Note("liveness: %s", why)
 	if r.expect.liveness != nil {
-		r.cannotCheck(script.Progress, capability.Gap{Reason: why, Remedy: p.remedyForSettings()})
+		r.cannotCheck(script.Progress, capability.Gap{Reason: why, Remedy: remedy})
 		r.check(script.Progress).Need = obligation.Always
 	}
 }

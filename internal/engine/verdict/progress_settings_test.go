@@ -139,3 +139,16 @@ func TestClusterThatNeverWorksIsAGapUnlessExpected(t *testing.T) {
 		require.Equal(t, gap, r.Obligations.Find(obligation.Effect, noeffect.WorkingCluster) != nil, text)
 	}
 }
+
+func TestShortSessionsAreNoStall(t *testing.T) {
+	accountOf(t, "cluster: {reads: index, session_ttl: 10ms}\nnetwork: {latency: 10ms..20ms}\n"+twoClients+
+		"expect: {liveness: core}", scenarios.Options{})
+}
+
+func TestSessionsThatAlwaysExpireAreBlamedOnTheSetting(t *testing.T) {
+	const text = "cluster: {reads: index, session_ttl: 10ms}\nnetwork: {latency: 30ms}\n" + twoClients
+	require.Contains(t, accountOf(t, text, scenarios.Options{}).NotWorking(), "session_ttl 10ms")
+	r := runUserFile(t, "duration: 2s\n"+text+"expect: {liveness: core}")
+	require.Equal(t, scenarios.Inconclusive, r.Verdict)
+	require.Contains(t, r.Detail, "session_ttl 10ms")
+}
