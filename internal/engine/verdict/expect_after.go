@@ -20,6 +20,8 @@ type relative struct {
 	// start is when the await completed. absolute is nil until then, and if the scenario ends too early for the check.
 	start    time.Duration
 	absolute script.Want
+	// lack says why the round had nothing to examine, or is "".
+	lack string
 }
 
 func (x *expectations) after(want script.After) {
@@ -46,6 +48,20 @@ func (x *expectations) after(want script.After) {
 			r.lacksEvidence(PropertyOf(want), "the await "+want.Await+" did not complete")
 		}
 	})
+}
+
+// settleRounds leaves an expectation unchecked if none of its rounds had evidence, and warns if only some had.
+func (x *expectations) settleRounds() {
+	for _, round := range x.started {
+		checked := func(e *relative) bool { return e.id == round.id && e.lack == "" }
+		switch {
+		case round.lack == "":
+		case slices.ContainsFunc(x.started, checked):
+			x.warnf("in some rounds, %s was not checked: %s", round.Key(), round.lack)
+		default:
+			missInThisRun(&x.r.plan[round.id], round.lack, "")
+		}
+	}
 }
 
 func (x *expectations) completed(e *relative) bool {

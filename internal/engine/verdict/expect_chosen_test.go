@@ -93,3 +93,15 @@ func TestOutageAfterAnAwaitCanBeExpected(t *testing.T) {
 		assert.Equal(t, intended, r.Obligations.Find(obligation.Effect, noeffect.WorkingCluster) == nil, expect)
 	}
 }
+
+func TestRoundWithoutEvidenceKeepsTheOtherRounds(t *testing.T) {
+	const text = "duration: 5s\nexpect: {after: a, during: 100ms..200ms, elections: '< 9'}\ntimeline:\n" +
+		"- {repeat: 2, every: 2s, timeline: [{at: 1s, await: {name: a}}]}\n"
+	const first, second = "- {during: 1050ms..1500ms, crash: all}\n", "- {during: 3050ms..3500ms, crash: all}\n"
+	for _, empty := range []string{first, second} {
+		r := runUserFile(t, text+empty)
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.Regexp(t, "in some rounds, .* was not checked: no node was running", r.Warnings)
+	}
+	require.Equal(t, scenarios.Inconclusive, runUserFile(t, text+first+second).Verdict)
+}
