@@ -53,8 +53,11 @@ func (u *Setup) configure(w *world) {
 		s.Mutant, s.Subject, s.Needs, s.Expect = base.Mutant, base.Subject, base.Needs, timeless(base.Expect)
 		s.Cluster.Late = 0
 		for _, e := range base.Timeline {
-			if DescribesCluster(e) {
-				keepSetting(s, e)
+			if !DescribesCluster(e) {
+				continue
+			}
+			if setting, remains := lastingPart(e, base.Timeline); remains {
+				keepSetting(s, setting)
 			}
 		}
 		s.Expect = slices.Insert(s.Expect, len(s.Expect)-1, script.Expectation{Want: script.ReplicasIdentical{}})

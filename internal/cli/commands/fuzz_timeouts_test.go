@@ -132,3 +132,30 @@ func TestTimeoutFuzzingKeepsLastingSettings(t *testing.T) {
 	file("for: 1s, disk: {sync: 800ms}")
 	require.Contains(t, exits(t, console.ExitPass, command+"--count 3"), "timeline is not used")
 }
+
+func TestTimeoutFuzzingDropsReplacedSettings(t *testing.T) {
+	for _, c := range []struct {
+		first, later string
+		kept         bool
+	}{
+		{"disk: {sync: 17017us}", "at: 2s, disk: {sync: 1ms}", false},
+		{"disk: {sync: 17017us}, on: n1", "at: 2s, disk: {sync: 1ms}", false},
+		{"network: {latency: 17017us, loss: 1%}", "at: 2s, network: {latency: 1ms}", false},
+		{"network: {loss: 17.017%}", "at: 2s, network: {loss: 0%}", false},
+		{"timeouts: {heartbeat: 17017us}", "at: 2s, timeouts: {heartbeat: 50ms}", false},
+		{"apply: 17017us", "at: 2s, apply: 1ms", false},
+		{"disk: {sync: 17017us}", "during: 2s..3s, disk: {sync: 1ms}", true},
+		{"disk: {sync: 17017us}, on: n1", "at: 2s, disk: {sync: 1ms}, on: n2", true},
+		{"network: {latency: 17017us, loss: 100%}", "at: 2s, network: {loss: 0%}", true},
+		{"network: {loss: 17.017%, to: n1}", "at: 2s, network: {loss: 0%, to: n2}", true},
+	} {
+		text := "{name: x, duration: 5s, timeline: [{at: 0s, " + c.first + "}, {" + c.later + "}]}"
+		inFolder(t, map[string]string{"x.yaml": text})
+		out := exits(t, console.ExitPass, "fuzz x.yaml --strategy timeouts --print --seed 1")
+		if c.kept {
+			require.Regexp(t, `17\.?017`, out, text)
+		} else {
+			require.NotRegexp(t, `17\.?017`, out, text)
+		}
+	}
+}
