@@ -140,7 +140,8 @@ func (e Example) onlySaved(run *FailedRun, loadErr error) Example {
 func withSettings(sc, from *script.Scenario) *script.Scenario {
 	c := *sc
 	c.Cluster, c.Knobs, c.Mutant, c.Subject = from.Cluster, from.Knobs, from.Mutant, from.Subject
-	c.Cluster.Late = sc.Cluster.Late // a late start is a fault
+	// A late start and the speed of the disks belong to the test, so changing them is no fix.
+	c.Cluster.Late, c.Cluster.DiskSync = sc.Cluster.Late, sc.Cluster.DiskSync
 	return &c
 }
 

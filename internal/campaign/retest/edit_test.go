@@ -36,6 +36,7 @@ func TestDescribeEdit(t *testing.T) {
 		failover + "seeds: 1..7\nabout: x # comment":     "^$",
 		failover + "cluster: {nodes: 3, pre_vote: true}": "^$",
 		failover + "cluster: {late: 1}":                  "^the test has changed$",
+		failover + "cluster: {disk_sync: 50ms}":          "^the test has changed$",
 		failover + "  - elections: '< 9'":                "^the expectations have changed$",
 		strings.Replace(failover, "2s", "3s", 1):         "had `duration: 2s`",
 		strings.Replace(failover, "crash", "pause", 1):   "no longer has .*crash leader",
